@@ -12,65 +12,65 @@ import (
 
 var tokenLine = regexp.MustCompile(`(?m)rondo_[a-z2-7]{52}`)
 
-// TestAccess: what rondo dev --access prints lets people in, each to what is theirs, on every
+// TestDevAccessEnforcesRoles: what rondo dev --access prints lets people in, each to what is theirs, on every
 // node. A token that was revoked is worth nothing anywhere soon after, also to write with.
 // Who has lost every token comes in with the key in a data directory.
-func TestAccess(t *testing.T) {
+func TestDevAccessEnforcesRoles(t *testing.T) {
 	t.Parallel()
-	c := startDev(t, "--access", "--demo")
+	c := startDevCluster(t, "--access", "--demo")
 	tokens := tokenLine.FindAllString(c.dev.stdout.String(), 3)
 	if len(tokens) != 3 {
 		t.Fatalf("want a sign-in for three roles:\n%s", c.dev.stdout)
 	}
 	agent, supervisor, admin := "Authorization: Bearer "+tokens[0], "Authorization: Bearer "+tokens[1], "Authorization: Bearer "+tokens[2]
-	wantStatus(t, c, "GET", "/v1/agents", "", http.StatusUnauthorized)
-	c.at(2).do(t, "GET", "/v1/self", "", agent).want(t, http.StatusOK, `{"actor":"agent:mallory","role":"agent","controlled":true}`)
-	c.at(0).do(t, "PUT", "/v1/agents/new", `{"name":"New"}`, supervisor).want(t, http.StatusForbidden, `{"code":"not_permitted"}`)
-	c.at(1).do(t, "PUT", "/v1/agents/new", `{"name":"New"}`, admin).want(t, http.StatusCreated, `{"id":"new"}`)
+	awaitStatusOnAllNodes(t, c, "GET", "/v1/agents", "", http.StatusUnauthorized)
+	c.nodeAt(2).requestWithRetry(t, "GET", "/v1/self", "", agent).want(t, http.StatusOK, `{"actor":"agent:mallory","role":"agent","controlled":true}`)
+	c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/new", `{"name":"New"}`, supervisor).want(t, http.StatusForbidden, `{"code":"not_permitted"}`)
+	c.nodeAt(1).requestWithRetry(t, "PUT", "/v1/agents/new", `{"name":"New"}`, admin).want(t, http.StatusCreated, `{"id":"new"}`)
 
-	servers := "--server=" + c.at(0).url
+	servers := "--server=" + c.nodeAt(0).url
 	file := filepath.Join(t.TempDir(), "token")
 	if err := os.WriteFile(file, []byte(tokens[2]+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	made := tokenLine.FindString(mustRun(t, "token", "create", "gateway", "--role", "connector", "--inboxes", "sms", "--token-file", file, servers))
-	gateway := "Authorization: Bearer " + made
+	created := tokenLine.FindString(mustRunRondo(t, "token", "create", "gateway", "--role", "connector", "--inboxes", "sms", "--token-file", file, servers))
+	gateway := "Authorization: Bearer " + created
 	message := `{"id":"%s","from":{"address":"+15550111"}}`
 	for i := range c.nodes {
 		status := http.StatusOK // one conversation takes all three
 		if i == 0 {
 			status = http.StatusCreated
 		}
-		c.at(i).do(t, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(message, fmt.Sprint("m", i)), gateway).want(t, status, `{}`)
+		c.nodeAt(i).requestWithRetry(t, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(message, fmt.Sprint("m", i)), gateway).want(t, status, `{}`)
 	}
-	mustRun(t, "token", "revoke", "gateway", "--token-file", file, servers)
-	wantStatus(t, c, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(message, "late"), http.StatusUnauthorized, gateway)
+	mustRunRondo(t, "token", "revoke", "gateway", "--token-file", file, servers)
+	awaitStatusOnAllNodes(t, c, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(message, "late"), http.StatusUnauthorized, gateway)
 	// Nodes that had not heard of it yet have asked the cluster, which refused.
-	if got := c.at(0).do(t, "GET", "/v1/operations/late?inbox=sms", "", admin); got.status == http.StatusOK && got.text(t, "outcome") == "committed" {
+	if got := c.nodeAt(0).requestWithRetry(t, "GET", "/v1/operations/late?inbox=sms", "", admin); got.status == http.StatusOK && got.textAt(t, "outcome") == "committed" {
 		t.Errorf("a revoked token has brought a message: %s", got.raw)
 	}
 
 	if err := os.Chmod(file, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if code, _, stderr := run(t, "agent", "list", "--token-file", file, servers); code == 0 {
+	if code, _, stderr := runRondo(t, "agent", "list", "--token-file", file, servers); code == 0 {
 		t.Errorf("a token that others can read was taken: %s", stderr)
 	}
 	owner := filepath.Join(c.dir, "n1", "data", "owner.key")
-	mustRun(t, "token", "list", "--token-file", owner, servers)
-	if code, _, stderr := run(t, "access", "start", "--data-dir", filepath.Dir(owner), servers); code == 0 || !strings.HasPrefix(stderr, "rondo: Access control is already on") {
+	mustRunRondo(t, "token", "list", "--token-file", owner, servers)
+	if code, _, stderr := runRondo(t, "access", "start", "--data-dir", filepath.Dir(owner), servers); code == 0 || !strings.HasPrefix(stderr, "rondo: Access control is already on") {
 		t.Errorf("a second start of access control, code %d, says first: %s", code, stderr)
 	}
-	mustRun(t, "access", "stop", "--data-dir", filepath.Dir(owner), servers)
-	wantStatus(t, c, "GET", "/v1/agents", "", http.StatusOK)
+	mustRunRondo(t, "access", "stop", "--data-dir", filepath.Dir(owner), servers)
+	awaitStatusOnAllNodes(t, c, "GET", "/v1/agents", "", http.StatusOK)
 }
 
-// wantStatus waits until every node answers with a status.
-func wantStatus(t *testing.T, c *cluster, method, path, body string, status int, headers ...string) {
+// awaitStatusOnAllNodes waits until every node answers with a status.
+func awaitStatusOnAllNodes(t *testing.T, c *testCluster, method, path, body string, status int, headers ...string) {
 	t.Helper()
 	for i := range c.nodes {
-		eventually(t, fmt.Sprint(c.at(i).id, " answers ", method, " ", path, " with ", status), func() error {
-			if got := c.at(i).do(t, method, path, body, headers...); got.status != status {
+		eventually(t, fmt.Sprint(c.nodeAt(i).id, " answers ", method, " ", path, " with ", status), func() error {
+			if got := c.nodeAt(i).requestWithRetry(t, method, path, body, headers...); got.status != status {
 				return fmt.Errorf("%d: %s", got.status, got.raw)
 			}
 			return nil

@@ -11,7 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-const monitoring = "../../deploy/monitoring"
+const monitoringDir = "../../deploy/monitoring"
 
 // A ruleFile is deploy/monitoring/alerts.yml, as far as the tests look into it.
 type ruleFile struct {
@@ -38,10 +38,10 @@ func readYAML(t *testing.T, path string, into any) {
 	}
 }
 
-func alertRules(t *testing.T) (rules []alertRule) {
+func readAlertRules(t *testing.T) (rules []alertRule) {
 	t.Helper()
 	var file ruleFile
-	readYAML(t, filepath.Join(monitoring, "alerts.yml"), &file)
+	readYAML(t, filepath.Join(monitoringDir, "alerts.yml"), &file)
 	for _, group := range file.Groups {
 		rules = append(rules, group.Rules...)
 	}
@@ -51,15 +51,15 @@ func alertRules(t *testing.T) (rules []alertRule) {
 	return rules
 }
 
-// installed returns the path of a program that the Debian package prometheus has.
-func installed(t *testing.T, program string) string {
+// requireProgram returns the path of a program that the Debian package prometheus has.
+func requireProgram(t *testing.T, program string) string {
 	t.Helper()
 	path, err := exec.LookPath(program)
 	if err != nil && os.Getenv("RONDO_TEST_STRICT") == "1" {
 		t.Fatalf("%s is not installed: install the Debian package prometheus", program)
 	}
 	if err != nil {
-		skip(t, program+" is not installed (Debian package prometheus), so nobody tried the alerts")
+		skipWithNotice(t, program+" is not installed (Debian package prometheus), so nobody tried the alerts")
 	}
 	return path
 }
@@ -67,14 +67,14 @@ func installed(t *testing.T, program string) string {
 // TestAlertRules: Prometheus accepts the alerts and the example of its configuration, and
 // their cases hold.
 func TestAlertRules(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	promtool := installed(t, "promtool")
+	promtool := requireProgram(t, "promtool")
 	for _, args := range [][]string{{"check", "rules", "alerts.yml"}, {"check", "config", "prometheus.yml"}, {"test", "rules", "alerts_test.yml", "alerts_days_test.yml"}} {
 		cmd := exec.Command(promtool, args...)
-		cmd.Dir = monitoring
-		if said, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, said)
+		cmd.Dir = monitoringDir
+		if output, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, output)
 		}
 	}
 }
@@ -94,8 +94,8 @@ func TestAlertsHaveCases(t *testing.T) {
 		} `yaml:"tests"`
 	}
 	var file, days cases
-	readYAML(t, filepath.Join(monitoring, "alerts_test.yml"), &file)
-	readYAML(t, filepath.Join(monitoring, "alerts_days_test.yml"), &days)
+	readYAML(t, filepath.Join(monitoringDir, "alerts_test.yml"), &file)
+	readYAML(t, filepath.Join(monitoringDir, "alerts_days_test.yml"), &days)
 	fires, silent := map[string]bool{}, map[string]bool{}
 	for _, test := range append(file.Tests, days.Tests...) {
 		for _, asked := range test.Asked {
@@ -105,7 +105,7 @@ func TestAlertsHaveCases(t *testing.T) {
 			}
 		}
 	}
-	for _, rule := range alertRules(t) {
+	for _, rule := range readAlertRules(t) {
 		if !fires[rule.Alert] || !silent[rule.Alert] {
 			t.Errorf("%s: the cases for promtool have one in which it fires: %v, in which it is silent: %v; want both", rule.Alert, fires[rule.Alert], silent[rule.Alert])
 		}

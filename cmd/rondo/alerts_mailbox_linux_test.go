@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// unreadableMailbox adds a mailbox without a server.
-func (w *watched) unreadableMailbox(t *testing.T) {
-	w.hosts[0].do(t, "PUT", "/v1/connectors/imap", `{"name":"Mail","kind":"imap","inbox":"hook"}`).want(t, http.StatusCreated, `{}`)
+// triggerMailboxAlert adds a mailbox without a server.
+func (w *monitoredCluster) triggerMailboxAlert(t *testing.T) {
+	w.servers[0].requestWithRetry(t, "PUT", "/v1/connectors/imap", `{"name":"Mail","kind":"imap","inbox":"hook"}`).want(t, http.StatusCreated, `{}`)
 	w.awaitAlerts(t, "RondoMailboxUnreadable")
 }

@@ -23,27 +23,27 @@ import (
 	"github.com/rondohq/rondo/httpapi/contract"
 )
 
-// A node is the API of one node.
-type node struct {
+// A nodeClient is the API of one node.
+type nodeClient struct {
 	id       string
-	url      string // http://127.0.0.1:4600
-	released bool   // it runs an earlier release, whose answers may lack what is documented now
-	https    *https // nil: it is called in plain
+	url      string       // http://127.0.0.1:4600
+	released bool         // it runs an earlier release, whose answers may lack what is documented now
+	https    *httpsClient // nil: it is called in plain
 }
 
-// An answer is what a node said to one call.
-type answer struct {
-	call   string
-	status int
-	header http.Header
-	raw    []byte
+// An apiResponse is what a node said to one call.
+type apiResponse struct {
+	request string
+	status  int
+	header  http.Header
+	raw     []byte
 }
 
 // httpClient holds every call against the OpenAPI document.
-var httpClient = documented(http.DefaultTransport)
+var httpClient = newContractCheckingClient(http.DefaultTransport)
 
-func documented(transport http.RoundTripper) *http.Client {
-	if os.Getenv(wrongClock) != "" {
+func newContractCheckingClient(transport http.RoundTripper) *http.Client {
+	if os.Getenv(clockSkewEnv) != "" {
 		return nil // this binary runs as a node, and reading the document takes seconds
 	}
 	checker, err := contract.New(httpapi.OpenAPI())
@@ -53,14 +53,14 @@ func documented(transport http.RoundTripper) *http.Client {
 	return &http.Client{Timeout: 20 * time.Second, Transport: checker.Transport(transport, nil)}
 }
 
-// do makes a call and returns the answer, whatever it is, unless it is one that
+// requestWithRetry makes a call and returns the answer, whatever it is, unless it is one that
 // asks to come again: no answer, or 503 or 429 while there is no leader. It comes
 // again then under the same key. Headers are "Name: value"; an empty value takes
 // the header away.
-func (n node) do(t *testing.T, method, path, body string, headers ...string) answer {
+func (n nodeClient) requestWithRetry(t *testing.T, method, path, body string, headers ...string) apiResponse {
 	t.Helper()
 	key := uuid.NewString()
-	var got answer
+	var got apiResponse
 	eventually(t, method+" "+path+" on "+n.id, func() error {
 		request, err := http.NewRequest(method, n.url+path, strings.NewReader(body))
 		if err != nil {
@@ -78,7 +78,7 @@ func (n node) do(t *testing.T, method, path, body string, headers ...string) ans
 				request.Header.Set(name, value)
 			}
 		}
-		got, err = n.once(request)
+		got, err = n.sendOnce(request)
 		if violation := (*contract.Violation)(nil); errors.As(err, &violation) {
 			t.Fatal(violation)
 		}
@@ -90,8 +90,8 @@ func (n node) do(t *testing.T, method, path, body string, headers ...string) ans
 	return got
 }
 
-func (n node) once(request *http.Request) (answer, error) {
-	got := answer{call: fmt.Sprintf("%s %s on %s", request.Method, request.URL.RequestURI(), n.id)}
+func (n nodeClient) sendOnce(request *http.Request) (apiResponse, error) {
+	got := apiResponse{request: fmt.Sprintf("%s %s on %s", request.Method, request.URL.RequestURI(), n.id)}
 	caller := httpClient
 	if n.https != nil {
 		caller = n.https.client
@@ -109,26 +109,26 @@ func (n node) once(request *http.Request) (answer, error) {
 	return got, err
 }
 
-func (n node) get(t *testing.T, path string) answer {
+func (n nodeClient) get(t *testing.T, path string) apiResponse {
 	t.Helper()
-	got := n.do(t, http.MethodGet, path, "")
+	got := n.requestWithRetry(t, http.MethodGet, path, "")
 	if got.status != http.StatusOK {
-		t.Fatalf("%s: %d: %s", got.call, got.status, got.raw)
+		t.Fatalf("%s: %d: %s", got.request, got.status, got.raw)
 	}
 	return got
 }
 
-// ask looks at a page for operators once, without insisting.
-func (n node) ask(path string) (answer, error) {
+// getOnce looks at a page for operators once, without insisting.
+func (n nodeClient) getOnce(path string) (apiResponse, error) {
 	request, err := http.NewRequest(http.MethodGet, n.url+path, nil)
 	if err != nil {
-		return answer{}, err
+		return apiResponse{}, err
 	}
-	return n.once(request)
+	return n.sendOnce(request)
 }
 
-// all returns the items of every page of a list.
-func (n node) all(t *testing.T, path string) []any {
+// listAll returns the items of every page of a list.
+func (n nodeClient) listAll(t *testing.T, path string) []any {
 	t.Helper()
 	items := []any{}
 	for token := ""; ; {
@@ -140,23 +140,23 @@ func (n node) all(t *testing.T, path string) []any {
 			page += "&page_token=" + url.QueryEscape(token)
 		}
 		got := n.get(t, page)
-		items = append(items, got.at(t, "items").([]any)...)
-		next, more := got.at(t, "next_page_token").(string)
+		items = append(items, got.valueAt(t, "items").([]any)...)
+		next, more := got.valueAt(t, "next_page_token").(string)
 		if !more {
 			return items
 		}
 		if next == token {
-			t.Fatalf("%s: the page token does not move on", got.call)
+			t.Fatalf("%s: the page token does not move on", got.request)
 		}
 		token = next
 	}
 }
 
-func (a answer) decode(t *testing.T) any {
+func (a apiResponse) decode(t *testing.T) any {
 	t.Helper()
 	body, err := decodeJSON(a.raw)
 	if err != nil {
-		t.Fatalf("%s: %d, not JSON: %v: %s", a.call, a.status, err, a.raw)
+		t.Fatalf("%s: %d, not JSON: %v: %s", a.request, a.status, err, a.raw)
 	}
 	return body
 }
@@ -169,17 +169,17 @@ func decodeJSON(raw []byte) (any, error) {
 	return v, err
 }
 
-// at returns what stands at a path such as decision.passed_over.0.agent.
-func (a answer) at(t *testing.T, path string) any {
+// valueAt returns what stands at a path such as decision.passed_over.0.agent.
+func (a apiResponse) valueAt(t *testing.T, path string) any {
 	t.Helper()
-	v, ok := follow(a.decode(t), path)
+	v, ok := lookupJSONPath(a.decode(t), path)
 	if !ok {
-		t.Fatalf("%s: there is no %s in %s", a.call, path, a.raw)
+		t.Fatalf("%s: there is no %s in %s", a.request, path, a.raw)
 	}
 	return v
 }
 
-func follow(v any, path string) (any, bool) {
+func lookupJSONPath(v any, path string) (any, bool) {
 	for step := range strings.SplitSeq(path, ".") {
 		switch x := v.(type) {
 		case map[string]any:
@@ -201,23 +201,23 @@ func follow(v any, path string) (any, bool) {
 	return v, true
 }
 
-// text is at for strings; null is "".
-func (a answer) text(t *testing.T, path string) string {
+// textAt is at for strings; null is "".
+func (a apiResponse) textAt(t *testing.T, path string) string {
 	t.Helper()
-	return text(a.at(t, path))
+	return formatJSONValue(a.valueAt(t, path))
 }
 
-func text(v any) string {
+func formatJSONValue(v any) string {
 	s, _ := v.(string)
 	return s
 }
 
-// column returns a field of every item of a list.
-func column(items []any, path string) []string {
+// fieldOfEach returns a field of every item of a list.
+func fieldOfEach(items []any, path string) []string {
 	list := make([]string, 0, len(items))
 	for _, item := range items {
-		v, _ := follow(item, path)
-		list = append(list, text(v))
+		v, _ := lookupJSONPath(item, path)
+		list = append(list, formatJSONValue(v))
 	}
 	return list
 }
@@ -225,23 +225,23 @@ func column(items []any, path string) []string {
 // want checks the status, and the body key by key: what want names must be there
 // and equal, and lists as long. Further keys may be there, since the API grows.
 // <number>, <time>, <record>, <id> and <any> stand for what differs each time.
-func (a answer) want(t *testing.T, status int, want string) answer {
+func (a apiResponse) want(t *testing.T, status int, want string) apiResponse {
 	t.Helper()
 	if a.status != status {
-		t.Fatalf("%s: status %d, want %d: %s", a.call, a.status, status, a.raw)
+		t.Fatalf("%s: status %d, want %d: %s", a.request, a.status, status, a.raw)
 	}
 	wanted, err := decodeJSON([]byte(want))
 	if err != nil {
 		t.Fatalf("the test's own JSON: %v: %s", err, want)
 	}
-	if wrong := differences("", a.decode(t), wanted); len(wrong) > 0 {
-		t.Fatalf("%s:\n  %s\nthe answer was\n%s", a.call, strings.Join(wrong, "\n  "), a.raw)
+	if problems := diffJSON("", a.decode(t), wanted); len(problems) > 0 {
+		t.Fatalf("%s:\n  %s\nthe answer was\n%s", a.request, strings.Join(problems, "\n  "), a.raw)
 	}
 	return a
 }
 
-// await reads a path until its body is as want would have it. Every answer must have status 200.
-func (n node) await(t *testing.T, path, want string) {
+// awaitBody reads a path until its body is as want would have it. Every answer must have status 200.
+func (n nodeClient) awaitBody(t *testing.T, path, want string) {
 	t.Helper()
 	wanted, err := decodeJSON([]byte(want))
 	if err != nil {
@@ -249,8 +249,8 @@ func (n node) await(t *testing.T, path, want string) {
 	}
 	eventually(t, "GET "+path+" on "+n.id, func() error {
 		got := n.get(t, path).want(t, 200, `{}`)
-		if wrong := differences("", got.decode(t), wanted); len(wrong) > 0 {
-			return errorText(strings.Join(wrong, "; ") + ": " + string(got.raw))
+		if problems := diffJSON("", got.decode(t), wanted); len(problems) > 0 {
+			return errorText(strings.Join(problems, "; ") + ": " + string(got.raw))
 		}
 		return nil
 	})
@@ -264,7 +264,7 @@ var wildcards = map[string]*regexp.Regexp{
 	"<any>":    regexp.MustCompile(``),
 }
 
-func differences(at string, got, want any) (wrong []string) {
+func diffJSON(at string, got, want any) (problems []string) {
 	switch w := want.(type) {
 	case map[string]any:
 		g, ok := got.(map[string]any)
@@ -274,29 +274,29 @@ func differences(at string, got, want any) (wrong []string) {
 		for key := range w {
 			value, there := g[key]
 			if !there {
-				wrong = append(wrong, fmt.Sprintf("%s.%s is missing", at, key))
+				problems = append(problems, fmt.Sprintf("%s.%s is missing", at, key))
 				continue
 			}
-			wrong = append(wrong, differences(at+"."+key, value, w[key])...)
+			problems = append(problems, diffJSON(at+"."+key, value, w[key])...)
 		}
-		slices.Sort(wrong)
+		slices.Sort(problems)
 	case []any:
 		g, ok := got.([]any)
 		if !ok || len(g) != len(w) {
 			return []string{fmt.Sprintf("%s is %v, want %v", at, got, want)}
 		}
 		for i := range w {
-			wrong = append(wrong, differences(fmt.Sprintf("%s[%d]", at, i), g[i], w[i])...)
+			problems = append(problems, diffJSON(fmt.Sprintf("%s[%d]", at, i), g[i], w[i])...)
 		}
 	default:
-		if !same(got, want) {
-			wrong = append(wrong, fmt.Sprintf("%s is %#v, want %#v", at, got, want))
+		if !matchesJSONValue(got, want) {
+			problems = append(problems, fmt.Sprintf("%s is %#v, want %#v", at, got, want))
 		}
 	}
-	return wrong
+	return problems
 }
 
-func same(got, want any) bool {
+func matchesJSONValue(got, want any) bool {
 	name, _ := want.(string)
 	pattern, ok := wildcards[name]
 	if !ok {
@@ -312,18 +312,18 @@ func same(got, want any) bool {
 	}
 }
 
-// index returns the Raft index an answer was given at.
-func (a answer) index(t *testing.T) uint64 {
+// raftIndex returns the Raft index an answer was given at.
+func (a apiResponse) raftIndex(t *testing.T) uint64 {
 	t.Helper()
 	n, err := strconv.ParseUint(a.header.Get("Rondo-Index"), 10, 64)
 	if err != nil || n == 0 {
-		t.Fatalf("%s: Rondo-Index is %q, want a number above 0", a.call, a.header.Get("Rondo-Index"))
+		t.Fatalf("%s: Rondo-Index is %q, want a number above 0", a.request, a.header.Get("Rondo-Index"))
 	}
 	return n
 }
 
 // The comparison that all these tests stand on must itself be able to fail.
-func TestDifferences(t *testing.T) {
+func TestDiffJSON(t *testing.T) {
 	for _, c := range []struct{ got, want, wrong string }{
 		{`{"a":1,"b":null}`, `{"a":1}`, ""},
 		{`{"a":1}`, `{"a":1,"b":null}`, ".b is missing"},
@@ -350,9 +350,9 @@ func TestDifferences(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		wrong := strings.Join(differences("", got, want), "; ")
-		if c.wrong == "" && wrong != "" || !strings.HasPrefix(wrong, c.wrong) {
-			t.Errorf("%s against %s: %q, want %q", c.got, c.want, wrong, c.wrong)
+		problems := strings.Join(diffJSON("", got, want), "; ")
+		if c.wrong == "" && problems != "" || !strings.HasPrefix(problems, c.wrong) {
+			t.Errorf("%s against %s: %q, want %q", c.got, c.want, problems, c.wrong)
 		}
 	}
 }

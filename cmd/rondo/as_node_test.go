@@ -20,13 +20,13 @@ import (
 
 // proposeAsNode sends commands to the leader that only nodes send, as another node
 // would: through the cluster port.
-func proposeAsNode(t *testing.T, all []*host, commands ...fsm.Command) {
+func proposeAsNode(t *testing.T, all []*testServer, commands ...fsm.Command) {
 	t.Helper()
 	proposeAsNodeAt(t, all, time.Now(), commands...)
 }
 
 // proposeAsNodeAt is proposeAsNode for a cluster whose time is now.
-func proposeAsNodeAt(t *testing.T, all []*host, now time.Time, commands ...fsm.Command) {
+func proposeAsNodeAt(t *testing.T, all []*testServer, now time.Time, commands ...fsm.Command) {
 	t.Helper()
 	id := all[0].clusterID(t)
 	pool, err := wire.NewPool(wire.Options{NodeID: "test", ClusterID: func() string { return id }})
@@ -45,45 +45,45 @@ func proposeAsNodeAt(t *testing.T, all []*host, now time.Time, commands ...fsm.C
 		t.Fatal(err)
 	}
 	eventually(t, "the leader takes what a node proposes", func() error {
-		refused := errors.New("no node runs")
+		rejected := errors.New("no node runs")
 		for _, s := range all {
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-			reply, err := pool.Call(ctx, s.cluster, wire.Frame{Kind: wire.Propose, Hops: 1, Payload: payload})
+			reply, err := pool.Call(ctx, s.clusterAddress, wire.Frame{Kind: wire.Propose, Hops: 1, Payload: payload})
 			cancel()
 			if err == nil && reply.ErrorCode == "" {
 				wantAccepted(t, reply.Payload, commands)
 				return nil
 			}
-			refused = errors.Join(err, errors.New(reply.ErrorText))
+			rejected = errors.Join(err, errors.New(reply.ErrorText))
 		}
-		return refused
+		return rejected
 	})
 }
 
 // wantAccepted checks that commands were carried out, or came too late, as those of nodes may.
 func wantAccepted(t *testing.T, payload []byte, commands []fsm.Command) {
 	t.Helper()
-	var answer struct {
+	var response struct {
 		Outcomes []store.Outcome `cbor:"1,keyasint"`
 	}
-	if err := cbor.Unmarshal(payload, &answer); err != nil {
+	if err := cbor.Unmarshal(payload, &response); err != nil {
 		t.Fatal(err)
 	}
-	for i, o := range answer.Outcomes {
+	for i, o := range response.Outcomes {
 		if o.Rejection != nil && o.Rejection.Reason != store.Superseded {
 			t.Fatalf("%+v: %s: %s", commands[i], o.Rejection.Reason, o.Rejection.Detail)
 		}
 	}
 }
 
-// A logged entry is one of the log of a node's disk.
-type logged struct {
+// A logEntry entry is one of the log of a node's disk.
+type logEntry struct {
 	index uint64
 	entry fsm.Entry
 }
 
-// readLog returns the entries of package fsm in the log of a node that has ended.
-func readLog(t *testing.T, data string) []logged {
+// readRaftLog returns the entries of package fsm in the log of a node that has ended.
+func readRaftLog(t *testing.T, data string) []logEntry {
 	t.Helper()
 	logStore, err := raftboltdb.New(raftboltdb.Options{
 		Path: filepath.Join(data, "groups", "0", "raft.db"), BoltOptions: &bbolt.Options{ReadOnly: true},
@@ -97,7 +97,7 @@ func readLog(t *testing.T, data string) []logged {
 	if err := errors.Join(errFirst, errLast); err != nil {
 		t.Fatal(err)
 	}
-	var log []logged
+	var log []logEntry
 	for index := first; index <= last; index++ {
 		var l raft.Log
 		if err := logStore.GetLog(index, &l); err != nil {
@@ -110,7 +110,7 @@ func readLog(t *testing.T, data string) []logged {
 		if err != nil {
 			t.Fatalf("entry %d: %v", index, err)
 		}
-		log = append(log, logged{index, entry})
+		log = append(log, logEntry{index, entry})
 	}
 	return log
 }

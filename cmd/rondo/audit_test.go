@@ -15,23 +15,23 @@ import (
 
 // TestAuditOfAllNodes: rondo audit shows what each node was asked, by time, and goes on.
 func TestAuditOfAllNodes(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t, "--access", "--demo")
+	c := startDevCluster(t, "--access", "--demo")
 	token := tokenLine.FindAllString(c.dev.stdout.String(), 3)[2]
 	admin := "Authorization: Bearer " + token
 	file := filepath.Join(t.TempDir(), "token")
 	if err := os.WriteFile(file, []byte(token+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	servers := "--server=" + c.at(1).url
+	servers := "--server=" + c.nodeAt(1).url
 	for i := range c.nodes {
-		c.at(i).do(t, "PUT", "/v1/agents/on-"+c.at(i).id, `{"name":"X"}`, admin).want(t, http.StatusCreated, `{}`)
+		c.nodeAt(i).requestWithRetry(t, "PUT", "/v1/agents/on-"+c.nodeAt(i).id, `{"name":"X"}`, admin).want(t, http.StatusCreated, `{}`)
 	}
-	wantStatus(t, c, "GET", "/v1/agents", "", http.StatusUnauthorized)
+	awaitStatusOnAllNodes(t, c, "GET", "/v1/agents", "", http.StatusUnauthorized)
 	var seen []string
 	last := ""
-	for line := range strings.Lines(mustRun(t, "audit", "--since", "1h", "-o", "json", "--token-file", file, servers)) {
+	for line := range strings.Lines(mustRunRondo(t, "audit", "--since", "1h", "-o", "json", "--token-file", file, servers)) {
 		var e audit.Entry
 		if err := json.Unmarshal([]byte(line), &e); err != nil {
 			t.Fatalf("%v in %q", err, line)
@@ -50,10 +50,10 @@ func TestAuditOfAllNodes(t *testing.T) {
 		}
 	}
 
-	following := start(t, "rondo audit", nil, rondo, "audit", "--follow", "--token-file", file, servers)
-	following.stdout.await(t, following, `PUT /v1/agents/on-n3 by `)
-	c.at(0).do(t, "PUT", "/v1/agents/late", `{"name":"X"}`, admin).want(t, http.StatusCreated, `{}`)
-	following.stdout.await(t, following, ` n1 done +201 PUT /v1/agents/late by `)
+	following := startProcess(t, "rondo audit", nil, rondoBinary, "audit", "--follow", "--token-file", file, servers)
+	following.stdout.awaitMatch(t, following, `PUT /v1/agents/on-n3 by `)
+	c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/late", `{"name":"X"}`, admin).want(t, http.StatusCreated, `{}`)
+	following.stdout.awaitMatch(t, following, ` n1 done +201 PUT /v1/agents/late by `)
 	following.signal(t, syscall.SIGINT)
 	if code := following.wait(t, timeout); code != 0 {
 		t.Errorf("it ended with %d\n%s", code, following.stderr)

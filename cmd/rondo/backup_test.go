@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// removedIn returns what the nodes have noted beside the backups in a folder.
-func removedIn(t *testing.T, dir string) (text string) {
+// readErasureNotes returns what the nodes have noted beside the backups in a folder.
+func readErasureNotes(t *testing.T, dir string) (text string) {
 	t.Helper()
 	lists, err := filepath.Glob(filepath.Join(dir, "rondo-removed-*.json"))
 	if err != nil {
@@ -26,10 +26,10 @@ func removedIn(t *testing.T, dir string) (text string) {
 	return text
 }
 
-func awaitRemoved(t *testing.T, dir, id string) {
+func awaitErasureNote(t *testing.T, dir, id string) {
 	t.Helper()
 	eventually(t, id+" is noted beside the backups", func() error {
-		if text := removedIn(t, dir); !strings.Contains(text, `"`+id+`"`) {
+		if text := readErasureNotes(t, dir); !strings.Contains(text, `"`+id+`"`) {
 			return errorText("they have noted " + text)
 		}
 		return nil
@@ -41,28 +41,28 @@ func awaitRemoved(t *testing.T, dir, id string) {
 // is left.
 func TestBackups(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
+	acquireClusterSlot(t)
 	dir := t.TempDir()
-	all := servers(t, 3)
+	all := newTestServers(t, 3)
 	for _, s := range all {
 		s.start(t, "--backup-to", dir)
 	}
 	all[0].awaitVoters(t, 3)
-	list := func(s *host) (items []struct {
+	list := func(s *testServer) (items []struct {
 		Name     string
 		Verified bool
 	}) {
 		t.Helper()
-		var answer struct {
+		var response struct {
 			Items []struct {
 				Name     string
 				Verified bool
 			}
 		}
-		if err := json.Unmarshal([]byte(mustRun(t, "backup", "list", "--server", s.url, "-o", "json")), &answer); err != nil {
+		if err := json.Unmarshal([]byte(mustRunRondo(t, "backup", "list", "--server", s.url, "-o", "json")), &response); err != nil {
 			t.Fatal(err)
 		}
-		return answer.Items
+		return response.Items
 	}
 	eventually(t, "the first backup", func() error {
 		if items := list(all[1]); len(items) != 1 || !items[0].Verified {
@@ -71,20 +71,20 @@ func TestBackups(t *testing.T) {
 		return nil
 	})
 	for _, id := range []string{"ann", "bob"} {
-		all[0].do(t, "PUT", "/v1/contacts/"+id, `{"name":"`+id+`"}`).want(t, http.StatusCreated, `{}`)
+		all[0].requestWithRetry(t, "PUT", "/v1/contacts/"+id, `{"name":"`+id+`"}`).want(t, http.StatusCreated, `{}`)
 	}
-	name := strings.TrimSpace(mustRun(t, "backup", "now", "--server", all[2].url))
+	name := strings.TrimSpace(mustRunRondo(t, "backup", "now", "--server", all[2].url))
 	if items := list(all[0]); len(items) != 2 || items[1].Name != name {
 		t.Errorf("it made %q, and there are %v", name, items)
 	}
-	all[0].do(t, "POST", "/v1/contacts/ann/erase", "").want(t, http.StatusOK, `{}`)
-	awaitRemoved(t, dir, "ann")
-	wantSaid(t, all[1].operate(t, 0, "status"), "The last verified backup is a minute old.")
+	all[0].requestWithRetry(t, "POST", "/v1/contacts/ann/erase", "").want(t, http.StatusOK, `{}`)
+	awaitErasureNote(t, dir, "ann")
+	wantContains(t, all[1].runClusterCommand(t, 0, "status"), "The last verified backup is a minute old.")
 
-	left := all[0].withoutLeader(t, all)
-	left[0].do(t, "POST", "/v1/contacts/bob/erase", "").want(t, http.StatusOK, `{}`)
-	awaitRemoved(t, dir, "bob")
-	if removed := removedIn(t, dir); !strings.Contains(removed, `"ann"`) {
+	left := all[0].killLeader(t, all)
+	left[0].requestWithRetry(t, "POST", "/v1/contacts/bob/erase", "").want(t, http.StatusOK, `{}`)
+	awaitErasureNote(t, dir, "bob")
+	if removed := readErasureNotes(t, dir); !strings.Contains(removed, `"ann"`) {
 		t.Errorf("what was noted before the leader died is lost: %s", removed)
 	}
 
@@ -95,20 +95,20 @@ func TestBackups(t *testing.T) {
 	if err := os.WriteFile(file, fmt.Appendf(nil, "node_id = 'n1'\ndata_dir = '/none'\n[backup]\nto = [%q]\n", dir), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if said := mustRun(t, "backup", "list", "--config", file, "-o", "name"); !strings.HasSuffix(said, name+"\n") {
-		t.Errorf("without a node there are %s", said)
+	if output := mustRunRondo(t, "backup", "list", "--config", file, "-o", "name"); !strings.HasSuffix(output, name+"\n") {
+		t.Errorf("without a node there are %s", output)
 	}
-	mustRun(t, "backup", "verify", name, "--config", file)
+	mustRunRondo(t, "backup", "verify", name, "--config", file)
 	if err := os.Truncate(filepath.Join(dir, name), 100); err != nil {
 		t.Fatal(err)
 	}
-	wantRefused(t, "damaged", "backup", "verify", name, "--config", file)
+	wantCommandRejected(t, "damaged", "backup", "verify", name, "--config", file)
 }
 
-// withoutLeader kills the leader, and returns the others.
-func (s *host) withoutLeader(t *testing.T, all []*host) (left []*host) {
+// killLeader kills the leader, and returns the others.
+func (s *testServer) killLeader(t *testing.T, all []*testServer) (left []*testServer) {
 	t.Helper()
-	list, err := s.members()
+	list, err := s.listMembers()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,8 +121,8 @@ func (s *host) withoutLeader(t *testing.T, all []*host) (left []*host) {
 				left = append(left, other)
 				continue
 			}
-			other.running.signal(t, syscall.SIGKILL)
-			other.gone(t, -1)
+			other.process.signal(t, syscall.SIGKILL)
+			other.wantExitCode(t, -1)
 		}
 	}
 	return left

@@ -8,20 +8,20 @@ import (
 	"testing"
 )
 
-// A slip is a call with something wrong, and what the problem must say of it.
-type slip struct {
+// A badRequestCase is a call with something wrong, and what the problem must say of it.
+type badRequestCase struct {
 	name               string
 	method, path, body string
 	header             string // "Name: value"
 	status             int
 	code               string
-	fault              string // JSON of the first of errors; "" when it is not about one place
-	says               string // a part of detail: what to do
+	firstError         string // JSON of the first of errors; "" when it is not about one place
+	detail             string // a part of detail: what to do
 }
 
 const bodyLimit = 128 << 10
 
-var slips = []slip{
+var badRequestCases = []badRequestCase{
 	{"malformed", "PUT", "/v1/agents/a", `{"name":"A"`, "", 400, "invalid", `{"pointer":"","code":"syntax"}`, "line 1, column 12: a comma or } is missing"},
 	{"not an object", "PUT", "/v1/agents/a", `["name"]`, "", 400, "invalid", `{"pointer":"","code":"type"}`, "must be an object"},
 	{"two objects", "PUT", "/v1/agents/a", `{"name":"A"}{}`, "", 400, "invalid", `{"pointer":"","code":"trailing"}`, "unexpected data after the JSON object"},
@@ -74,26 +74,26 @@ var slips = []slip{
 // Each slip is named with its place and its cure, and changes nothing.
 func TestBadInput(t *testing.T) {
 	t.Parallel()
-	c := startDev(t)
-	n := c.at(0)
-	n.do(t, "PUT", "/v1/agents/a", `{"name":"A"}`).want(t, http.StatusCreated, `{}`)
-	n.do(t, "PUT", "/v1/agents/a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
-	n.do(t, "PUT", "/v1/teams/t", `{"name":"T","members":[{"agent":"a"}]}`).want(t, http.StatusCreated, `{}`)
-	n.do(t, "PUT", "/v1/inboxes/i", `{"name":"I","assignment":{"mode":"rotation","team":"t"}}`).want(t, http.StatusCreated, `{}`)
-	n.do(t, "PUT", "/v1/contacts/p", `{"name":"P"}`).want(t, http.StatusCreated, `{}`)
-	last := n.do(t, "POST", "/v1/conversations", `{"id":"c1","inbox":"i","contact":"p"}`).want(t, http.StatusCreated, `{"conversation":{"assignee":"a"}}`)
-	before := everything(t, n, last.index(t))
+	c := startDevCluster(t)
+	n := c.nodeAt(0)
+	n.requestWithRetry(t, "PUT", "/v1/agents/a", `{"name":"A"}`).want(t, http.StatusCreated, `{}`)
+	n.requestWithRetry(t, "PUT", "/v1/agents/a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
+	n.requestWithRetry(t, "PUT", "/v1/teams/t", `{"name":"T","members":[{"agent":"a"}]}`).want(t, http.StatusCreated, `{}`)
+	n.requestWithRetry(t, "PUT", "/v1/inboxes/i", `{"name":"I","assignment":{"mode":"rotation","team":"t"}}`).want(t, http.StatusCreated, `{}`)
+	n.requestWithRetry(t, "PUT", "/v1/contacts/p", `{"name":"P"}`).want(t, http.StatusCreated, `{}`)
+	last := n.requestWithRetry(t, "POST", "/v1/conversations", `{"id":"c1","inbox":"i","contact":"p"}`).want(t, http.StatusCreated, `{"conversation":{"assignee":"a"}}`)
+	before := dumpAllResources(t, n, last.raftIndex(t))
 
-	for i, s := range slips {
+	for i, s := range badRequestCases {
 		t.Run(s.name, func(t *testing.T) {
-			n := c.at(i)
+			n := c.nodeAt(i)
 			var headers []string
 			if s.header != "" {
 				headers = append(headers, s.header)
 			}
-			got := n.do(t, s.method, s.path, s.body, headers...)
-			s.check(t, got)
-			if after := everything(t, n, max(got.index(t), last.index(t))); after != before {
+			got := n.requestWithRetry(t, s.method, s.path, s.body, headers...)
+			s.checkResponse(t, got)
+			if after := dumpAllResources(t, n, max(got.raftIndex(t), last.raftIndex(t))); after != before {
 				t.Errorf("it changed something:\n%s\nbefore it was\n%s", after, before)
 			}
 		})
@@ -104,47 +104,47 @@ func TestBadInput(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := n.once(request)
+		got, err := n.sendOnce(request)
 		if err != nil {
 			t.Fatal(err)
 		}
-		slip{status: 413, code: "body_too_large", says: "131072 bytes"}.check(t, got)
-		if after := everything(t, n, max(got.index(t), last.index(t))); after != before {
+		badRequestCase{status: 413, code: "body_too_large", detail: "131072 bytes"}.checkResponse(t, got)
+		if after := dumpAllResources(t, n, max(got.raftIndex(t), last.raftIndex(t))); after != before {
 			t.Errorf("it changed something:\n%s\nbefore it was\n%s", after, before)
 		}
 	})
-	n.do(t, "PUT", "/v1/agents/a", `{"name":"B"}`).want(t, http.StatusOK, `{}`)
-	if everything(t, n, last.index(t)+1) == before {
+	n.requestWithRetry(t, "PUT", "/v1/agents/a", `{"name":"B"}`).want(t, http.StatusOK, `{}`)
+	if dumpAllResources(t, n, last.raftIndex(t)+1) == before {
 		t.Error("a real change is not seen, so none of the above proves anything")
 	}
 }
 
-func (s slip) check(t *testing.T, got answer) {
+func (s badRequestCase) checkResponse(t *testing.T, got apiResponse) {
 	t.Helper()
 	got.want(t, s.status, fmt.Sprintf(`{"type":"/errors/%[2]s","status":%[1]d,"code":%[2]q,"title":"<any>","detail":"<any>"}`, s.status, s.code))
 	if kind := got.header.Get("Content-Type"); kind != "application/problem+json" {
 		t.Errorf("Content-Type is %q", kind)
 	}
-	if got.text(t, "title") == "" || !strings.Contains(got.text(t, "detail"), s.says) {
-		t.Errorf("title %q, detail %q; want it to say %q", got.text(t, "title"), got.text(t, "detail"), s.says)
+	if got.textAt(t, "title") == "" || !strings.Contains(got.textAt(t, "detail"), s.detail) {
+		t.Errorf("title %q, detail %q; want it to say %q", got.textAt(t, "title"), got.textAt(t, "detail"), s.detail)
 	}
-	if s.fault == "" {
+	if s.firstError == "" {
 		return
 	}
-	want, err := decodeJSON([]byte(s.fault))
+	want, err := decodeJSON([]byte(s.firstError))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if wrong := differences("errors[0]", got.at(t, "errors.0"), want); len(wrong) > 0 {
-		t.Errorf("%s in %s", strings.Join(wrong, "; "), got.raw)
+	if problems := diffJSON("errors[0]", got.valueAt(t, "errors.0"), want); len(problems) > 0 {
+		t.Errorf("%s in %s", strings.Join(problems, "; "), got.raw)
 	}
-	if detail, _ := follow(got.at(t, "errors.0"), "detail"); text(detail) == "" {
+	if detail, _ := lookupJSONPath(got.valueAt(t, "errors.0"), "detail"); formatJSONValue(detail) == "" {
 		t.Errorf("errors[0] has no detail in %s", got.raw)
 	}
 }
 
-// everything returns all that the node has, at an index or later.
-func everything(t *testing.T, n node, index uint64) string {
+// dumpAllResources returns all that the node has, at an index or later.
+func dumpAllResources(t *testing.T, n nodeClient, index uint64) string {
 	t.Helper()
 	var all []string
 	for _, path := range []string{"agents", "teams", "inboxes", "contacts", "conversations", "decisions", "teams/t/rotation"} {

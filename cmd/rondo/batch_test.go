@@ -10,12 +10,12 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// TestBatchOutlivesItsLeader: the leader is killed in the middle of a long batch, twice. Each
+// TestBatchSurvivesLeaderFailover: the leader is killed in the middle of a long batch, twice. Each
 // line has its answer, in order, and none was done twice or left out.
-func TestBatchOutlivesItsLeader(t *testing.T) {
-	isLong(t)
+func TestBatchSurvivesLeaderFailover(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t)
+	c := startDevCluster(t)
 	var servers []string
 	for _, n := range c.nodes {
 		servers = append(servers, n.url)
@@ -25,7 +25,7 @@ func TestBatchOutlivesItsLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer caller.Close()
-	c.at(0).do(t, http.MethodPut, "/v1/inboxes/batch", `{"name":"Batch"}`).want(t, http.StatusCreated, `{}`)
+	c.nodeAt(0).requestWithRetry(t, http.MethodPut, "/v1/inboxes/batch", `{"name":"Batch"}`).want(t, http.StatusCreated, `{}`)
 	const all = 1500
 	sent := func(yield func(client.Write) bool) {
 		for i := range all {
@@ -42,14 +42,14 @@ func TestBatchOutlivesItsLeader(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var answer struct{ Conversation struct{ ID string } }
-		if err := json.Unmarshal(result.Body, &answer); err != nil {
+		var response struct{ Conversation struct{ ID string } }
+		if err := json.Unmarshal(result.Body, &response); err != nil {
 			t.Fatal(err)
 		}
 		if seen++; result.Line != seen || result.Status != http.StatusCreated {
 			t.Fatalf("answer %d is about line %d: %d %s", seen, result.Line, result.Status, result.Body)
 		}
-		opened = append(opened, answer.Conversation.ID)
+		opened = append(opened, response.Conversation.ID)
 		if seen == all/6 || seen == all/2 {
 			t.Logf("killed the leader, %s, behind line %d", c.killLeader(t), seen)
 		}
@@ -64,7 +64,7 @@ func TestBatchOutlivesItsLeader(t *testing.T) {
 		}
 	}
 	for _, n := range c.nodes {
-		ids := column(n.all(t, "/v1/conversations?inbox=batch"), "id")
+		ids := fieldOfEach(n.listAll(t, "/v1/conversations?inbox=batch"), "id")
 		if seen != all || len(ids) != all {
 			t.Errorf("%d lines have an answer, and %s has %d conversations, want %d", seen, n.id, len(ids), all)
 		}

@@ -13,24 +13,24 @@ import (
 
 // The scripts in testdata/client run client commands against one real cluster of
 // three nodes, whose addresses are in $RONDO_SERVERS. They share it and run at once,
-// so each uses names of its own. Nobody listens at $NOBODY, and $HOOK takes webhooks. Beyond the commands of TestScript they have
+// so each uses names of its own. Nobody listens at $NOBODY, and $HOOK takes webhooks. Beyond the commands of TestCommandLineScripts they have
 //
 //	grab NAME               puts what the last command has said into $NAME
 func TestClientScripts(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	hook := answersWebhooks(t)
-	c := startDevWith(t, []string{"RONDO_WEBHOOK_HOSTS=" + strings.TrimPrefix(hook, "http://")})
+	hook := startWebhookSink(t)
+	c := startDevWithEnv(t, []string{"RONDO_WEBHOOK_HOSTS=" + strings.TrimPrefix(hook, "http://")})
 	var addresses []string
 	for _, n := range c.nodes {
 		addresses = append(addresses, n.url)
 	}
-	nobody := deafAddress(t)
-	testscript.RunT(inTurn{t}, testscript.Params{
+	nobody := unreachableAddress(t)
+	testscript.RunT(sequentialT{t}, testscript.Params{
 		Dir: "testdata/client",
 		Setup: func(env *testscript.Env) error {
-			env.Setenv("GORACE", hasty)
-			env.Setenv("PATH", filepath.Dir(rondo)+string(os.PathListSeparator)+env.Getenv("PATH"))
+			env.Setenv("GORACE", raceExitImmediately)
+			env.Setenv("PATH", filepath.Dir(rondoBinary)+string(os.PathListSeparator)+env.Getenv("PATH"))
 			env.Setenv("RONDO_SERVERS", strings.Join(addresses, ","))
 			env.Setenv("NOBODY", "http://"+nobody)
 			env.Setenv("HOOK", hook)
@@ -38,7 +38,7 @@ func TestClientScripts(t *testing.T) {
 			setDutyDays(env)
 			return nil
 		},
-		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "grab": grab},
+		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": expectExitCode, "grab": captureOutputToEnv},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 	})
@@ -56,9 +56,9 @@ func setDutyDays(env *testscript.Env) {
 	}
 }
 
-// deafAddress returns an address that takes no connection, and that nobody else gets
+// unreachableAddress returns an address that takes no connection, and that nobody else gets
 // during the test: the calling end of a connection.
-func deafAddress(t *testing.T) string {
+func unreachableAddress(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -73,11 +73,11 @@ func deafAddress(t *testing.T) string {
 	return caller.LocalAddr().String()
 }
 
-// grab puts what the last command has said into a variable: an id, say.
-func grab(ts *testscript.TestScript, neg bool, args []string) {
-	said := strings.TrimSpace(ts.ReadFile("stdout"))
-	if neg || len(args) != 1 || said == "" || strings.ContainsAny(said, " \n") {
-		ts.Fatalf("usage: grab NAME, behind a command that says one word; it said %q", said)
+// captureOutputToEnv puts what the last command has said into a variable: an id, say.
+func captureOutputToEnv(ts *testscript.TestScript, neg bool, args []string) {
+	output := strings.TrimSpace(ts.ReadFile("stdout"))
+	if neg || len(args) != 1 || output == "" || strings.ContainsAny(output, " \n") {
+		ts.Fatalf("usage: grab NAME, behind a command that says one word; it said %q", output)
 	}
-	ts.Setenv(args[0], said)
+	ts.Setenv(args[0], output)
 }

@@ -12,79 +12,81 @@ import (
 	"testing"
 )
 
-// A cluster is some nodes that belong together.
-type cluster struct {
-	nodes []node
-	dev   *process // nil when started by hand
-	base  int      // of its ports
-	dir   string   // of data and logs
-	temp  string   // where dev makes dir
-	races string   // where the race detector writes, with dots and pids behind
+// A testCluster is some nodes that belong together.
+type testCluster struct {
+	nodes       []nodeClient
+	dev         *process // nil when started by hand
+	basePort    int      // of its ports
+	dir         string   // of data and logs
+	tempDir     string   // where dev makes dir
+	raceLogPath string   // where the race detector writes, with dots and pids behind
 }
 
 var greetingLine = regexp.MustCompile(`(?m)^  (n\d) +(http://\S+) +\S+ +\S+ +(\d+) `)
 
-// startDev starts `rondo dev` on ports of its own and returns once it has greeted.
+// startDevCluster starts `rondo dev` on ports of its own and returns once it has greeted.
 // When the test ends, dev is interrupted, and must leave nothing behind.
-func startDev(t *testing.T, args ...string) *cluster { return startDevWith(t, nil, args...) }
+func startDevCluster(t *testing.T, args ...string) *testCluster {
+	return startDevWithEnv(t, nil, args...)
+}
 
-// startDevWith does so with more in the environment, which its nodes read.
-func startDevWith(t *testing.T, env []string, args ...string) *cluster {
+// startDevWithEnv does so with more in the environment, which its nodes read.
+func startDevWithEnv(t *testing.T, env []string, args ...string) *testCluster {
 	t.Helper()
-	takeSlot(t)
-	c := &cluster{base: freePorts(t), temp: t.TempDir()}
-	c.races = filepath.Join(t.TempDir(), "race")
-	args = append([]string{"dev", "--port-base", strconv.Itoa(c.base), "--restart-after", "1s", "--traffic", "0"}, args...)
-	c.dev = start(t, "rondo dev", append(env, "TMPDIR="+c.temp, "GORACE=exitcode=0 log_path="+c.races), rondo, args...)
+	acquireClusterSlot(t)
+	c := &testCluster{basePort: allocatePortRange(t), tempDir: t.TempDir()}
+	c.raceLogPath = filepath.Join(t.TempDir(), "race")
+	args = append([]string{"dev", "--port-base", strconv.Itoa(c.basePort), "--restart-after", "1s", "--traffic", "0"}, args...)
+	c.dev = startProcess(t, "rondo dev", append(env, "TMPDIR="+c.tempDir, "GORACE=exitcode=0 log_path="+c.raceLogPath), rondoBinary, args...)
 	t.Cleanup(func() { c.stop(t) })
-	c.dir = c.dev.stdout.await(t, c.dev, `data and logs in (\S+)`)[1]
-	c.dev.stdout.await(t, c.dev, `^Ctrl-C stops all nodes`)
+	c.dir = c.dev.stdout.awaitMatch(t, c.dev, `data and logs in (\S+)`)[1]
+	c.dev.stdout.awaitMatch(t, c.dev, `^Ctrl-C stops all nodes`)
 	for _, line := range greetingLine.FindAllStringSubmatch(c.dev.stdout.String(), -1) {
-		c.nodes = append(c.nodes, node{id: line[1], url: line[2]})
+		c.nodes = append(c.nodes, nodeClient{id: line[1], url: line[2]})
 	}
 	c.awaitReady(t)
 	return c
 }
 
 // stop interrupts dev and checks that it leaves nothing behind.
-func (c *cluster) stop(t *testing.T) {
+func (c *testCluster) stop(t *testing.T) {
 	if t.Failed() {
 		c.printLogs(t)
 	}
 	pids := c.pids()
 	if t.Failed() || c.dir == "" {
-		c.dev.end(t)
-		wantNoneRunning(t, c.temp)
+		c.dev.terminate(t)
+		wantNoneRunning(t, c.tempDir)
 		if c.dir != "" {
 			wantNoneRunning(t, c.dir)
 		}
 		return
 	}
-	c.checkLogs(t)
+	c.wantNoCrashInLogs(t)
 	c.dev.signal(t, syscall.SIGINT)
 	if code := c.dev.wait(t, timeout); code != 0 {
 		t.Errorf("rondo dev ended with %d after an interrupt, want 0\n%s", code, c.dev.stderr)
 	}
-	c.checkGone(t, pids)
-	if left, err := os.ReadDir(c.temp); err != nil || len(left) > 0 {
+	c.wantNothingLeftRunning(t, pids)
+	if left, err := os.ReadDir(c.tempDir); err != nil || len(left) > 0 {
 		t.Errorf("rondo dev leaves %v in its temporary directory (%v), want nothing", left, err)
 	}
 }
 
-// checkGone checks that no process and no port is left of a cluster.
-func (c *cluster) checkGone(t *testing.T, pids map[string]int) {
+// wantNothingLeftRunning checks that no process and no port is left of a cluster.
+func (c *testCluster) wantNothingLeftRunning(t *testing.T, pids map[string]int) {
 	t.Helper()
 	for id, pid := range pids {
-		if alive(pid) {
+		if isProcessAlive(pid) {
 			t.Errorf("%s, pid %d, is still there", id, pid)
 		}
 	}
 	wantNoneRunning(t, c.dir)
-	eventually(t, "all ports are free", func() error { return portsTaken(c.base) })
-	checkRaces(t, c.races)
+	eventually(t, "all ports are free", func() error { return checkPortsFree(c.basePort) })
+	wantNoRaceReports(t, c.raceLogPath)
 }
 
-func checkRaces(t *testing.T, path string) {
+func wantNoRaceReports(t *testing.T, path string) {
 	t.Helper()
 	files, _ := filepath.Glob(path + ".*")
 	for _, file := range files {
@@ -105,34 +107,34 @@ func checkRaces(t *testing.T, path string) {
 var sameID = regexp.MustCompile(`(?s)(Read at \S+ by [^\n]*\n +github.com/hashicorp/raft\.updateLastAppended\(\).*Previous write at \S+ by [^\n]*\n +github.com/hashicorp/raft\.\(\*Raft\)\.startStopReplication\(\))` +
 	`|(Write at \S+ by [^\n]*\n +github.com/hashicorp/raft\.\(\*Raft\)\.startStopReplication\(\).*Previous read at \S+ by [^\n]*\n +github.com/hashicorp/raft\.updateLastAppended\(\))`)
 
-func (c *cluster) logs() []string {
+func (c *testCluster) logFiles() []string {
 	files, _ := filepath.Glob(filepath.Join(c.dir, "n*", "rondo.log"))
 	return files
 }
 
 // printLogs shows what a person needs to understand a failure.
-func (c *cluster) printLogs(t *testing.T) {
-	t.Logf("rondo dev wrote\n%s%s", c.dev.stdout.last(50), c.dev.stderr.last(50))
+func (c *testCluster) printLogs(t *testing.T) {
+	t.Logf("rondo dev wrote\n%s%s", c.dev.stdout.tail(50), c.dev.stderr.tail(50))
 	if c.dir == "" {
 		return
 	}
-	for _, file := range c.logs() {
+	for _, file := range c.logFiles() {
 		data, err := os.ReadFile(file)
 		t.Logf("%s (%v):\n%s", file, err, lastLines(data, 50))
 	}
 }
 
-var crash = regexp.MustCompile(`(?m)^(panic: |fatal error: ).*`)
+var crashPattern = regexp.MustCompile(`(?m)^(panic: |fatal error: ).*`)
 
-// checkLogs finds crashes that a restart has covered.
-func (c *cluster) checkLogs(t *testing.T) {
-	files := c.logs()
+// wantNoCrashInLogs finds crashes that a restart has covered.
+func (c *testCluster) wantNoCrashInLogs(t *testing.T) {
+	files := c.logFiles()
 	if len(files) != len(c.nodes) {
 		t.Errorf("%d nodes have %d logs", len(c.nodes), len(files))
 	}
 	for _, file := range files {
 		data, err := os.ReadFile(file)
-		if found := crash.Find(data); err != nil || found != nil {
+		if found := crashPattern.Find(data); err != nil || found != nil {
 			t.Errorf("%s (%v): %s\n%s", file, err, found, lastLines(data, 50))
 		}
 	}
@@ -141,7 +143,7 @@ func (c *cluster) checkLogs(t *testing.T) {
 var startedLine = regexp.MustCompile(`(?m)(n\d) restarted, pid (\d+)`)
 
 // pids returns the newest pid of each node that dev has told.
-func (c *cluster) pids() map[string]int {
+func (c *testCluster) pids() map[string]int {
 	pids := map[string]int{}
 	out := c.dev.stdout.String()
 	for _, line := range greetingLine.FindAllStringSubmatch(out, -1) {
@@ -153,17 +155,17 @@ func (c *cluster) pids() map[string]int {
 	return pids
 }
 
-func (c *cluster) awaitReady(t *testing.T) {
+func (c *testCluster) awaitReady(t *testing.T) {
 	t.Helper()
 	for _, n := range c.nodes {
 		n.awaitReady(t)
 	}
 }
 
-func (n node) awaitReady(t *testing.T) {
+func (n nodeClient) awaitReady(t *testing.T) {
 	t.Helper()
 	eventually(t, n.id+" is ready", func() error {
-		got, err := n.ask("/readyz")
+		got, err := n.getOnce("/readyz")
 		if err == nil && got.status != http.StatusOK {
 			err = fmt.Errorf("%d: %s", got.status, got.raw)
 		}
@@ -171,19 +173,19 @@ func (n node) awaitReady(t *testing.T) {
 	})
 }
 
-// at returns a node, counted round.
-func (c *cluster) at(i int) node { return c.nodes[i%len(c.nodes)] }
+// nodeAt returns a node, counted round.
+func (c *testCluster) nodeAt(i int) nodeClient { return c.nodes[i%len(c.nodes)] }
 
-// A member is a line of GET /v1/cluster/nodes.
-type member struct {
-	id     string
-	pid    int
-	leader bool
-	there  bool // reachable
+// A clusterMember is a line of GET /v1/cluster/nodes.
+type clusterMember struct {
+	id        string
+	pid       int
+	leader    bool
+	reachable bool // reachable
 }
 
-func (n node) members() ([]member, error) {
-	got, err := n.ask("/v1/cluster/nodes")
+func (n nodeClient) listMembers() ([]clusterMember, error) {
+	got, err := n.getOnce("/v1/cluster/nodes")
 	if err != nil {
 		return nil, err
 	}
@@ -191,27 +193,27 @@ func (n node) members() ([]member, error) {
 	if err != nil || got.status != http.StatusOK {
 		return nil, fmt.Errorf("%d: %s", got.status, got.raw)
 	}
-	var list []member
-	items, _ := follow(body, "items")
+	var list []clusterMember
+	items, _ := lookupJSONPath(body, "items")
 	all, _ := items.([]any)
 	for _, item := range all {
-		pid, _ := follow(item, "pid")
-		leads, _ := follow(item, "leader")
-		there, _ := follow(item, "reachable")
+		pid, _ := lookupJSONPath(item, "pid")
+		leads, _ := lookupJSONPath(item, "leader")
+		there, _ := lookupJSONPath(item, "reachable")
 		number, _ := strconv.Atoi(fmt.Sprint(pid))
-		list = append(list, member{column([]any{item}, "id")[0], number, leads == true, there == true})
+		list = append(list, clusterMember{fieldOfEach([]any{item}, "id")[0], number, leads == true, there == true})
 	}
 	return list, nil
 }
 
 // awaitMembers waits until a node reaches so many members, one of which leads.
-func (n node) awaitMembers(t *testing.T, count int) {
+func (n nodeClient) awaitMembers(t *testing.T, count int) {
 	t.Helper()
 	eventually(t, n.id+" reaches all members and their leader", func() error {
-		list, err := n.members()
+		list, err := n.listMembers()
 		there, leaders := 0, 0
 		for _, m := range list {
-			if m.there {
+			if m.reachable {
 				there++
 			}
 			if m.leader {
@@ -225,21 +227,21 @@ func (n node) awaitMembers(t *testing.T, count int) {
 	})
 }
 
-// leader returns the one member that leads and answers, asking every node that
+// awaitLeader returns the one member that leads and answers, asking every node that
 // does.
-func (c *cluster) leader(t *testing.T) member {
+func (c *testCluster) awaitLeader(t *testing.T) clusterMember {
 	t.Helper()
-	var found member
+	var found clusterMember
 	eventually(t, "a leader is known", func() error {
 		err := fmt.Errorf("no node answers")
 		for _, n := range c.nodes {
-			list, askErr := n.members()
+			list, askErr := n.listMembers()
 			if askErr != nil {
 				continue
 			}
 			err = fmt.Errorf("no leader in %v, says %s", list, n.id)
 			for _, m := range list {
-				if m.leader && m.there {
+				if m.leader && m.reachable {
 					found = m
 					return nil
 				}
@@ -252,16 +254,16 @@ func (c *cluster) leader(t *testing.T) member {
 
 // killLeader kills the leader, waits until another one serves and the dead node
 // is back and ready, and returns who it was.
-func (c *cluster) killLeader(t *testing.T) string {
+func (c *testCluster) killLeader(t *testing.T) string {
 	t.Helper()
-	dead := c.leader(t)
-	c.killOne(t, dead)
+	dead := c.awaitLeader(t)
+	c.killMember(t, dead)
 	for _, n := range c.nodes {
 		if n.id != dead.id {
 			n.get(t, "/v1/agents?limit=1") // linearizable: a leader serves
 		}
 	}
-	c.dev.stdout.await(t, c.dev, fmt.Sprintf(`pid %d: signal: killed(?s:.*)%s restarted`, dead.pid, dead.id))
+	c.dev.stdout.awaitMatch(t, c.dev, fmt.Sprintf(`pid %d: signal: killed(?s:.*)%s restarted`, dead.pid, dead.id))
 	for _, n := range c.nodes {
 		if n.id == dead.id {
 			n.awaitReady(t)
@@ -271,8 +273,8 @@ func (c *cluster) killLeader(t *testing.T) string {
 	return dead.id
 }
 
-// killOne kills a member of which it is known that it is ours.
-func (c *cluster) killOne(t *testing.T, dead member) {
+// killMember kills a member of which it is known that it is ours.
+func (c *testCluster) killMember(t *testing.T, dead clusterMember) {
 	t.Helper()
 	if c.pids()[dead.id] != dead.pid {
 		t.Fatalf("%s leads with pid %d, which is none of ours: %v", dead.id, dead.pid, c.pids())
@@ -280,5 +282,5 @@ func (c *cluster) killOne(t *testing.T, dead member) {
 	if err := syscall.Kill(dead.pid, syscall.SIGKILL); err != nil {
 		t.Fatalf("kill %s: %v", dead.id, err)
 	}
-	c.dev.stdout.await(t, c.dev, fmt.Sprintf(`%s, pid %d: signal: killed`, dead.id, dead.pid))
+	c.dev.stdout.awaitMatch(t, c.dev, fmt.Sprintf(`%s, pid %d: signal: killed`, dead.id, dead.pid))
 }

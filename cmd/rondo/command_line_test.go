@@ -15,15 +15,15 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// ownMachine lists the commands that act on this machine and take no --server, with their subcommands.
-var ownMachine = []string{"rondo server", "rondo init", "rondo join", "rondo dev", "rondo tls", "rondo config", "rondo version", "rondo completion", "rondo help", "rondo man", "rondo snapshot inspect", "rondo snapshot restore", "rondo restore", "rondo recover", "rondo preset list", "rondo preset show"}
+// localCommands lists the commands that act on this machine and take no --server, with their subcommands.
+var localCommands = []string{"rondo server", "rondo init", "rondo join", "rondo dev", "rondo tls", "rondo config", "rondo version", "rondo completion", "rondo help", "rondo man", "rondo snapshot inspect", "rondo snapshot restore", "rondo restore", "rondo recover", "rondo preset list", "rondo preset show"}
 
 // Every command that speaks to a cluster takes --server and the flags for https, and says
 // in its help which variable stands for each.
-func TestServersEverywhere(t *testing.T) {
+func TestClientCommandsAcceptServerFlag(t *testing.T) {
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
-		for _, own := range ownMachine {
+		for _, own := range localCommands {
 			if strings.HasPrefix(cmd.CommandPath()+" ", own+" ") {
 				return
 			}
@@ -43,7 +43,7 @@ func TestServersEverywhere(t *testing.T) {
 }
 
 // run executes a command line in this process.
-func runHere(t *testing.T, args ...string) error {
+func runInProcess(t *testing.T, args ...string) error {
 	t.Helper()
 	root := rootCommand()
 	root.SetArgs(args)
@@ -53,7 +53,7 @@ func runHere(t *testing.T, args ...string) error {
 }
 
 // What RONDO_SERVERS names is asked, also by those commands that have their own ways.
-func TestServersOfTheEnvironment(t *testing.T) {
+func TestServersFromEnvironment(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "log.csv")
 	if err := os.WriteFile(log, []byte("Case ID,Activity,Resource,Complete Timestamp\nc1,Take in charge ticket,Ann,2012/10/09 14:50:17.000\nc1,Closed,Ann,2012/10/09 15:50:17.000\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -71,7 +71,7 @@ func TestServersOfTheEnvironment(t *testing.T) {
 			http.Error(w, "not here", http.StatusNotFound)
 		}))
 		t.Setenv(cli.ServersEnv, s.URL)
-		if err := runHere(t, args...); err == nil || asked.Load() == 0 {
+		if err := runInProcess(t, args...); err == nil || asked.Load() == 0 {
 			t.Errorf("rondo %v asked %d times: %v", args, asked.Load(), err)
 		}
 		s.Close()
@@ -79,7 +79,7 @@ func TestServersOfTheEnvironment(t *testing.T) {
 }
 
 // A mistake in the command line ends with 2, wherever it is made, and says what to do.
-func TestMistakesOnTheCommandLine(t *testing.T) {
+func TestUsageErrors(t *testing.T) {
 	for line, want := range map[string]string{
 		"agnet list":             "did you mean agent?",
 		"agnet list -o json":     "did you mean agent?",
@@ -98,7 +98,7 @@ func TestMistakesOnTheCommandLine(t *testing.T) {
 		"conformance --nonsense": "unknown flag",
 		"version now":            "Usage: rondo version",
 	} {
-		err := runHere(t, strings.Fields(line)...)
+		err := runInProcess(t, strings.Fields(line)...)
 		var coded interface{ ExitCode() int }
 		if !errors.As(err, &coded) || coded.ExitCode() != cli.ExitUsage || !strings.Contains(err.Error(), want) {
 			t.Errorf("rondo %s: %v; want exit code 2 and %q", line, err, want)

@@ -9,10 +9,10 @@ import (
 // TestConfigCheckPorts: a port that another program holds is an error, whether or not the node
 // runs, and the node's own ports are not.
 func TestConfigCheckPorts(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s, spare := servers(t, 1)[0], freePorts(t)
+	acquireClusterSlot(t)
+	s, spare := newTestServers(t, 1)[0], allocatePortRange(t)
 	tcp, udp := portAt(spare, 0, 0), portAt(spare, 0, 2)
 	listener, err := net.Listen("tcp", tcp)
 	if err != nil {
@@ -26,16 +26,16 @@ func TestConfigCheckPorts(t *testing.T) {
 	defer packets.Close()
 	check := func() {
 		t.Helper()
-		mustRun(t, "config", "check", s.config())
+		mustRunRondo(t, "config", "check", s.configPath())
 		for key, address := range map[string]string{"http.listen": tcp, "cluster.listen": tcp, "gossip.listen": udp} {
-			code, said, _ := run(t, "config", "check", s.config(), "--"+strings.ReplaceAll(key, ".", "-"), address)
-			if code != 2 || !strings.Contains(said, key) || !strings.Contains(said, address) || strings.Count(said, "error: ") != 1 {
-				t.Errorf("exit code %d, want 2 and one error with %s and %s:\n%s", code, key, address, said)
+			code, output, _ := runRondo(t, "config", "check", s.configPath(), "--"+strings.ReplaceAll(key, ".", "-"), address)
+			if code != 2 || !strings.Contains(output, key) || !strings.Contains(output, address) || strings.Count(output, "error: ") != 1 {
+				t.Errorf("exit code %d, want 2 and one error with %s and %s:\n%s", code, key, address, output)
 			}
 		}
 	}
 	check()
-	founder(t, s)
+	bootstrapSingleNode(t, s)
 	check()
 	s.kill(t)
 	check()

@@ -11,11 +11,11 @@ import (
 	"testing"
 )
 
-// offered are the calls that the console's screens have made: all that goes through act,
+// consoleCommandPattern are the calls that the console's screens have made: all that goes through act,
 // change or the parts that remove things.
 var (
-	offered = regexp.MustCompile(`(?:\b(?:act|change)\(|call=|\? act\()\s*"((?:GET|PUT|POST|PATCH|DELETE) /[^"]+)"`)
-	part    = regexp.MustCompile(`\{\w+\}`)
+	consoleCommandPattern = regexp.MustCompile(`(?:\b(?:act|change)\(|call=|\? act\()\s*"((?:GET|PUT|POST|PATCH|DELETE) /[^"]+)"`)
+	commandPartPattern    = regexp.MustCompile(`\{\w+\}`)
 )
 
 // TestConsoleOffersCommands finds calls of the console of which nobody has said how a
@@ -63,10 +63,10 @@ func TestConsoleOffersCommands(t *testing.T) {
 			return err
 		}
 		text, err := os.ReadFile(path)
-		for _, call := range offered.FindAllStringSubmatch(string(text), -1) {
+		for _, request := range consoleCommandPattern.FindAllStringSubmatch(string(text), -1) {
 			found++
-			if name := part.ReplaceAllString(call[1], "{}"); !slices.Contains(known, name) {
-				t.Errorf("%s: nobody has said how %s is typed: add it to byHand in command/resource/console_commands_test.go", path, call[1])
+			if name := commandPartPattern.ReplaceAllString(request[1], "{}"); !slices.Contains(known, name) {
+				t.Errorf("%s: nobody has said how %s is typed: add it to byHand in command/resource/console_commands_test.go", path, request[1])
 			}
 		}
 		return err

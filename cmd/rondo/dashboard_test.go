@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// quiet are expressions, by a part of them, that have no series in a cluster that is well.
-var quiet = map[string]string{
+// expectedEmptyQueries are expressions, by a part of them, that have no series in a cluster that is well.
+var expectedEmptyQueries = map[string]string{
 	"ALERTS{":               "no alert fires",
 	"rondo_backup_":         "no backups are set up",
 	"rondo_outgoing_paused": "nothing is paused",
@@ -17,9 +17,9 @@ var quiet = map[string]string{
 	"rondo_connector_":      "no provider is connected",
 }
 
-// expressionsOf returns the expressions of the dashboard, with its variables filled in, by
+// dashboardExpressions returns the expressions of the dashboard, with its variables filled in, by
 // the title of their panel.
-func expressionsOf(t *testing.T) map[string][]string {
+func dashboardExpressions(t *testing.T) map[string][]string {
 	t.Helper()
 	var board struct {
 		Panels []struct {
@@ -30,7 +30,7 @@ func expressionsOf(t *testing.T) map[string][]string {
 			} `json:"targets"`
 		} `json:"panels"`
 	}
-	if err := json.Unmarshal([]byte(read(t, filepath.Join(monitoring, "dashboard.json"))), &board); err != nil {
+	if err := json.Unmarshal([]byte(readFile(t, filepath.Join(monitoringDir, "dashboard.json"))), &board); err != nil {
 		t.Fatalf("dashboard.json: %v", err)
 	}
 	found := map[string][]string{}
@@ -45,21 +45,21 @@ func expressionsOf(t *testing.T) map[string][]string {
 	return found
 }
 
-// wantAnswers puts every question of the dashboard and of the alerts to a Prometheus that
+// wantQueriesReturnData puts every question of the dashboard and of the alerts to a Prometheus that
 // watches real nodes: each is understood, and what it compares is there.
-func (p *prometheus) wantAnswers(t *testing.T) {
+func (p *prometheusServer) wantQueriesReturnData(t *testing.T) {
 	t.Helper()
 	ask := func(where, expr string) {
-		for part := range quiet {
+		for part := range expectedEmptyQueries {
 			if strings.Contains(expr, part) {
-				if _, err := p.series(expr); err != nil {
+				if _, err := p.countSeries(expr); err != nil {
 					t.Errorf("%s: %s: %v", where, expr, err)
 				}
 				return
 			}
 		}
 		eventually(t, where+" has an answer to "+expr, func() error {
-			switch count, err := p.series(expr); {
+			switch count, err := p.countSeries(expr); {
 			case err != nil:
 				return err
 			case count == 0:
@@ -69,20 +69,20 @@ func (p *prometheus) wantAnswers(t *testing.T) {
 			}
 		})
 	}
-	for panel, expressions := range expressionsOf(t) {
+	for panel, expressions := range dashboardExpressions(t) {
 		for _, expr := range expressions {
 			ask("the panel "+panel, expr)
 		}
 	}
-	for _, rule := range alertRules(t) {
-		if _, err := p.series(rule.Expr); err != nil {
+	for _, rule := range readAlertRules(t) {
+		if _, err := p.countSeries(rule.Expr); err != nil {
 			t.Errorf("%s: %v", rule.Alert, err)
 		}
-		for _, series := range seriesIn.FindAllString(rule.Expr, -1) { // the comparison has no answer while all is well
+		for _, series := range seriesPattern.FindAllString(rule.Expr, -1) { // the comparison has no answer while all is well
 			ask(rule.Alert, series)
 		}
 	}
 }
 
-// seriesIn finds what an expression reads.
-var seriesIn = regexp.MustCompile(`\b(?:rondo_\w+|up\b)(?:\{[^}]*\})?`)
+// seriesPattern finds what an expression reads.
+var seriesPattern = regexp.MustCompile(`\b(?:rondo_\w+|up\b)(?:\{[^}]*\})?`)

@@ -27,19 +27,19 @@ const (
 // what was not taken, and some of what was. No message is lost or counted twice, and each
 // customer has one conversation that somebody has or that waits.
 func TestDeliveriesWhileLeaderDies(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t)
+	c := startDevCluster(t)
 	c.setUpChannel(t)
 	var taken, repeats atomic.Int64
 	enough, dead, sent := make(chan struct{}), make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(sent)
-		together(burstMessages, func(i int) {
+		runConcurrently(burstMessages, func(i int) {
 			if i >= burstMessages/2 {
 				<-dead // these find no leader, or a new one
 			}
-			again, err := c.insist(i)
+			again, err := c.deliverWithRetry(i)
 			if err != nil {
 				t.Errorf("message %d is not taken after %d attempts: %v", i, again, err)
 			}
@@ -50,9 +50,9 @@ func TestDeliveriesWhileLeaderDies(t *testing.T) {
 		})
 	}()
 	<-enough
-	leader := c.leader(t)
-	c.loseKey(t, leader.id)
-	c.killOne(t, leader)
+	leader := c.awaitLeader(t)
+	c.deleteSecretsKey(t, leader.id)
+	c.killMember(t, leader)
 	close(dead)
 	<-sent
 	t.Logf("%d messages, %d of them sent again", burstMessages, repeats.Load())
@@ -60,23 +60,23 @@ func TestDeliveriesWhileLeaderDies(t *testing.T) {
 	for i := range burstMessages {
 		all = append(all, i)
 	}
-	c.at(0).awaitReady(t) // it may be the node that was killed
-	began := time.Now()
-	if err := c.at(0).deliver(all...); err != nil {
+	c.nodeAt(0).awaitReady(t) // it may be the node that was killed
+	started := time.Now()
+	if err := c.nodeAt(0).deliverMessages(all...); err != nil {
 		t.Errorf("all of them again, in one call: %v", err)
 	}
-	t.Logf("all of them again, in one call, took %v", time.Since(began))
+	t.Logf("all of them again, in one call, took %v", time.Since(started))
 	for _, n := range c.nodes {
 		n.awaitReady(t)
-		n.wantEachOnce(t)
+		n.wantEachMessageOnce(t)
 		if n.id == leader.id {
-			n.wantServedElsewhere(t)
+			n.wantDeliveriesWithoutKey(t)
 		}
 	}
 }
 
-// loseKey removes the key of secrets of a node, which reads it when it starts.
-func (c *cluster) loseKey(t *testing.T, id string) {
+// deleteSecretsKey removes the key of secrets of a node, which reads it when it starts.
+func (c *testCluster) deleteSecretsKey(t *testing.T, id string) {
 	t.Helper()
 	found, err := filepath.Glob(filepath.Join(c.dir, id, "*", "secrets.key"))
 	if err != nil || len(found) != 1 {
@@ -87,44 +87,44 @@ func (c *cluster) loseKey(t *testing.T, id string) {
 	}
 }
 
-// wantServedElsewhere checks that a node without the key says so, and takes deliveries all the
+// wantDeliveriesWithoutKey checks that a node without the key says so, and takes deliveries all the
 // same.
-func (n node) wantServedElsewhere(t *testing.T) {
+func (n nodeClient) wantDeliveriesWithoutKey(t *testing.T) {
 	t.Helper()
-	if said := mustRun(t, "cluster", "status", "--server", n.url); !regexp.MustCompile(n.id+`\b.*rondo connector key`).MatchString(said) || strings.Contains(said, "--from") {
-		t.Errorf("rondo cluster status does not say that %s lacks the key:\n%s", n.id, said)
+	if output := mustRunRondo(t, "cluster", "status", "--server", n.url); !regexp.MustCompile(n.id+`\b.*rondo connector key`).MatchString(output) || strings.Contains(output, "--from") {
+		t.Errorf("rondo cluster status does not say that %s lacks the key:\n%s", n.id, output)
 	}
-	if err := n.deliver(0); err != nil {
+	if err := n.deliverMessages(0); err != nil {
 		t.Errorf("without the key: %v", err)
 	}
-	mustRun(t, "connector", "key", "--server", n.url)
-	if said := mustRun(t, "cluster", "status", "--server", n.url); strings.Contains(said, "rondo connector key") {
-		t.Errorf("after it was brought there it is said still:\n%s", said)
+	mustRunRondo(t, "connector", "key", "--server", n.url)
+	if output := mustRunRondo(t, "cluster", "status", "--server", n.url); strings.Contains(output, "rondo connector key") {
+		t.Errorf("after it was brought there it is said still:\n%s", output)
 	}
 }
 
 // setUpChannel connects WhatsApp to an inbox whose team has three agents.
-func (c *cluster) setUpChannel(t *testing.T) {
+func (c *testCluster) setUpChannel(t *testing.T) {
 	t.Helper()
-	n := c.at(0)
+	n := c.nodeAt(0)
 	var members []string
 	for _, name := range ringOfThree {
-		n.do(t, "PUT", "/v1/agents/"+name, `{"name":"`+name+`"}`).want(t, http.StatusCreated, `{}`)
+		n.requestWithRetry(t, "PUT", "/v1/agents/"+name, `{"name":"`+name+`"}`).want(t, http.StatusCreated, `{}`)
 		members = append(members, `{"agent":"`+name+`"}`)
 	}
-	n.do(t, "PUT", "/v1/agents/a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
-	n.do(t, "PUT", "/v1/teams/support", `{"name":"Support","members":[`+strings.Join(members, ",")+`]}`).want(t, http.StatusCreated, `{}`)
-	n.do(t, "PUT", "/v1/inboxes/support", `{"name":"Support","assignment":{"mode":"rotation","team":"support"}}`).want(t, http.StatusCreated, `{}`)
-	n.do(t, "PUT", "/v1/connectors/whatsapp", `{"name":"WhatsApp","kind":"whatsapp","inbox":"support","secrets":{"app_secret":"`+burstSecret+`"}}`).
+	n.requestWithRetry(t, "PUT", "/v1/agents/a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
+	n.requestWithRetry(t, "PUT", "/v1/teams/support", `{"name":"Support","members":[`+strings.Join(members, ",")+`]}`).want(t, http.StatusCreated, `{}`)
+	n.requestWithRetry(t, "PUT", "/v1/inboxes/support", `{"name":"Support","assignment":{"mode":"rotation","team":"support"}}`).want(t, http.StatusCreated, `{}`)
+	n.requestWithRetry(t, "PUT", "/v1/connectors/whatsapp", `{"name":"WhatsApp","kind":"whatsapp","inbox":"support","secrets":{"app_secret":"`+burstSecret+`"}}`).
 		want(t, http.StatusCreated, `{}`)
 }
 
-// insist sends a message through any node until it is taken, with growing pauses, and says how
+// deliverWithRetry sends a message through any node until it is taken, with growing pauses, and says how
 // often it was sent again. Of some the provider does not hear that they were taken.
-func (c *cluster) insist(i int) (again int, err error) {
+func (c *testCluster) deliverWithRetry(i int) (again int, err error) {
 	unheard := i%10 == 0
 	for again = range 30 {
-		err = c.at(rand.IntN(len(c.nodes))).deliver(i)
+		err = c.nodeAt(rand.IntN(len(c.nodes))).deliverMessages(i)
 		if err == nil && !unheard {
 			return again, nil
 		}
@@ -134,8 +134,8 @@ func (c *cluster) insist(i int) (again int, err error) {
 	return again, err
 }
 
-// deliver sends messages as WhatsApp does, in one call.
-func (n node) deliver(numbers ...int) error {
+// deliverMessages sends messages as WhatsApp does, in one call.
+func (n nodeClient) deliverMessages(numbers ...int) error {
 	var messages []string
 	for _, i := range numbers {
 		messages = append(messages, fmt.Sprintf(`{"id":"wamid.%d","from":"49155500%05d","timestamp":"%d","type":"text"}`, i, i%burstCustomers, time.Now().Unix()))
@@ -152,27 +152,27 @@ func (n node) deliver(numbers ...int) error {
 		return err
 	}
 	defer response.Body.Close()
-	said, err := io.ReadAll(response.Body)
+	output, err := io.ReadAll(response.Body)
 	if err == nil && response.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%d: %s", response.StatusCode, said)
+		err = fmt.Errorf("%d: %s", response.StatusCode, output)
 	}
 	return err
 }
 
-// wantEachOnce checks that each customer has one conversation with her messages, and that it
+// wantEachMessageOnce checks that each customer has one conversation with her messages, and that it
 // is assigned or waits.
-func (n node) wantEachOnce(t *testing.T) {
+func (n nodeClient) wantEachMessageOnce(t *testing.T) {
 	t.Helper()
-	all := n.all(t, "/v1/conversations?inbox=support")
+	all := n.listAll(t, "/v1/conversations?inbox=support")
 	if len(all) != burstCustomers {
 		t.Errorf("%s has %d conversations, want %d", n.id, len(all), burstCustomers)
 	}
 	for _, item := range all {
-		unread, _ := follow(item, "unread")
+		unread, _ := lookupJSONPath(item, "unread")
 		if got := fmt.Sprint(unread); got != fmt.Sprint(burstMessages/burstCustomers) {
 			t.Errorf("%s: a conversation has %s messages, want %d", n.id, got, burstMessages/burstCustomers)
 		}
-		state, _ := follow(item, "assignment.state")
+		state, _ := lookupJSONPath(item, "assignment.state")
 		if state != "assigned" && state != "queued" {
 			t.Errorf("%s: a conversation is %v, neither assigned nor waiting", n.id, state)
 		}

@@ -16,27 +16,27 @@ import (
 
 const (
 	demoTickets = 12000            // so many that the leader can die three times meanwhile, on a quick machine too
-	demoLimit   = 12 * time.Minute // far more than it takes
+	demoTimeout = 12 * time.Minute // far more than it takes
 )
 
 // scripts/demo.sh is a proof, so it must itself hold: on the event log of a real help
 // desk, if RONDO_TEST_LOG names one, and on one that is made up otherwise.
 func TestDemo(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	log := os.Getenv("RONDO_TEST_LOG")
 	if log == "" {
-		log = syntheticLog(t, demoTickets).path
+		log = writeSyntheticLog(t, demoTickets).path
 	}
 	for _, tool := range []string{"bash", "curl"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			missing(t, "the demo needs "+tool+", which is not installed")
+			skipOrFailIfMissing(t, "the demo needs "+tool+", which is not installed")
 		}
 	}
 	t.Parallel()
-	takeSlot(t)
-	base, temp := freePorts(t), t.TempDir()
-	demo := start(t, "demo.sh", []string{"TMPDIR=" + temp, "DEMO_PORT_BASE=" + portText(base)}, "bash", "../../scripts/demo.sh", log)
-	code := demo.wait(t, demoLimit)
+	acquireClusterSlot(t)
+	base, temp := allocatePortRange(t), t.TempDir()
+	demo := startProcess(t, "demo.sh", []string{"TMPDIR=" + temp, "DEMO_PORT_BASE=" + portText(base)}, "bash", "../../scripts/demo.sh", log)
+	code := demo.wait(t, demoTimeout)
 	out := demo.stdout.String()
 	if code != 0 {
 		t.Errorf("exit code %d, want 0\n%s\n%s", code, out, demo.stderr)
@@ -57,21 +57,21 @@ func TestDemo(t *testing.T) {
 	if left, err := os.ReadDir(temp); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v (%v)", left, err)
 	}
-	eventually(t, "all ports are free", func() error { return portsTaken(base) })
+	eventually(t, "all ports are free", func() error { return checkPortsFree(base) })
 }
 
 // A demo that is interrupted cleans up, too, and says that it is no proof.
 func TestDemoInterrupted(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	if _, err := exec.LookPath("curl"); err != nil {
-		missing(t, "the demo needs curl, which is not installed")
+		skipOrFailIfMissing(t, "the demo needs curl, which is not installed")
 	}
 	t.Parallel()
-	takeSlot(t)
-	desk := syntheticLog(t, deskTickets)
-	base, temp := freePorts(t), t.TempDir()
-	demo := start(t, "demo.sh", []string{"TMPDIR=" + temp, "DEMO_PORT_BASE=" + portText(base)}, "bash", "../../scripts/demo.sh", desk.path)
-	demo.stdout.await(t, demo, `^demo    kill -9 \d+`)
+	acquireClusterSlot(t)
+	desk := writeSyntheticLog(t, deskTickets)
+	base, temp := allocatePortRange(t), t.TempDir()
+	demo := startProcess(t, "demo.sh", []string{"TMPDIR=" + temp, "DEMO_PORT_BASE=" + portText(base)}, "bash", "../../scripts/demo.sh", desk.path)
+	demo.stdout.awaitMatch(t, demo, `^demo    kill -9 \d+`)
 	demo.signal(t, syscall.SIGTERM)
 	if code := demo.wait(t, timeout); code == 0 {
 		t.Errorf("exit code 0 after an interrupt\n%s", demo.stdout)
@@ -80,15 +80,15 @@ func TestDemoInterrupted(t *testing.T) {
 	if left, err := os.ReadDir(temp); err != nil || len(left) > 0 {
 		t.Errorf("left behind: %v (%v)", left, err)
 	}
-	eventually(t, "all ports are free", func() error { return portsTaken(base) })
+	eventually(t, "all ports are free", func() error { return checkPortsFree(base) })
 }
 
 // The demo uses invented names, the agent who can sign in starts with conversations, and those
 // conversations leave the README's example a plain rotation.
 func TestDemoData(t *testing.T) {
 	t.Parallel()
-	c := startDev(t, "--demo", "--nodes", "1", "--traffic", "1")
-	n := c.at(0)
+	c := startDevCluster(t, "--demo", "--nodes", "1", "--traffic", "1")
+	n := c.nodeAt(0)
 	for id, name := range map[string]string{"chris": "Chris Alder", "mallory": "Mallory Quinn", "uk": "UK Team"} {
 		n.get(t, "/v1/agents/"+id).want(t, http.StatusOK, fmt.Sprintf(`{"name":%q}`, name))
 	}
@@ -99,22 +99,22 @@ func TestDemoData(t *testing.T) {
 	}
 	for i, agent := range []string{"chris", "mallory", "uk", "chris"} {
 		message := fmt.Sprintf(`{"id":"SM%d","direction":"inbound","from":{"address":"+1555011%[1]d"}}`, i+1)
-		n.do(t, "POST", "/v1/inboxes/sms/messages", message).want(t, http.StatusCreated,
+		n.requestWithRetry(t, "POST", "/v1/inboxes/sms/messages", message).want(t, http.StatusCreated,
 			fmt.Sprintf(`{"conversation":{"assignee":%q},"decision":{"kind":"rotation"}}`, agent))
 	}
 }
 
-// missing skips a test for want of something on this machine, aloud; where every
+// skipOrFailIfMissing skips a test for want of something on this machine, aloud; where every
 // skip is a failure, it fails and says what is missing.
-func missing(t *testing.T, why string) {
+func skipOrFailIfMissing(t *testing.T, why string) {
 	t.Helper()
 	if os.Getenv("RONDO_TEST_STRICT") == "1" {
 		t.Fatal(why)
 	}
-	skip(t, why)
+	skipWithNotice(t, why)
 }
 
-func skip(t *testing.T, why string) {
+func skipWithNotice(t *testing.T, why string) {
 	t.Helper()
 	t.Skip(why)
 }

@@ -17,7 +17,7 @@ var curlLine = regexp.MustCompile(`(?m)^  curl -s (?:-X (\w+) )?(?:--json '([^']
 // What dev prints is what a newcomer does first, so it must work as it stands.
 func TestDevGreeting(t *testing.T) {
 	t.Parallel()
-	c := startDev(t)
+	c := startDevCluster(t)
 	out := c.dev.stdout.String()
 	if len(c.nodes) != 3 || strings.Count(out, " leader\n") != 1 || !strings.Contains(out, "removed at exit") {
 		t.Errorf("want three nodes, one of which leads, and what becomes of the data:\n%s", out)
@@ -30,8 +30,8 @@ func TestDevGreeting(t *testing.T) {
 		t.Fatalf("want two curl lines to try:\n%s", out)
 	}
 	put, get := lines[0], lines[1]
-	c.at(0).do(t, put[1], put[3], put[2]).want(t, http.StatusCreated, `{"id":"chris","name":"Chris Alder"}`)
-	c.at(2).do(t, "GET", get[3], "").want(t, http.StatusOK, `{"id":"chris","name":"Chris Alder"}`)
+	c.nodeAt(0).requestWithRetry(t, put[1], put[3], put[2]).want(t, http.StatusCreated, `{"id":"chris","name":"Chris Alder"}`)
+	c.nodeAt(2).requestWithRetry(t, "GET", get[3], "").want(t, http.StatusOK, `{"id":"chris","name":"Chris Alder"}`)
 }
 
 // --data keeps the state from one run to the next, and --demo may be given again.
@@ -41,7 +41,7 @@ func TestDevKeepsData(t *testing.T) {
 	cluster := ""
 	for run, name := range []string{"first run", "second run"} {
 		t.Run(name, func(t *testing.T) {
-			c := startDev(t, "--nodes", "1", "--demo", "--data", dir)
+			c := startDevCluster(t, "--nodes", "1", "--demo", "--data", dir)
 			if c.dir != dir || len(c.nodes) != 1 {
 				t.Errorf("%d nodes in %s, want one in %s", len(c.nodes), c.dir, dir)
 			}
@@ -50,11 +50,11 @@ func TestDevKeepsData(t *testing.T) {
 				t.Fatalf("want two curl lines to try:\n%s", c.dev.stdout)
 			}
 			message, rotation := lines[0], lines[1]
-			c.at(0).do(t, "POST", message[3], message[2]).want(t, http.StatusCreated,
+			c.nodeAt(0).requestWithRetry(t, "POST", message[3], message[2]).want(t, http.StatusCreated,
 				`{"opened":true,"conversation":{"assignee":"chris"},"decision":{"kind":"rotation"}}`)
 			// The same message again in the second run is the same message.
-			c.at(0).get(t, rotation[3]).want(t, http.StatusOK, `{"team":"sales","cursors":[{"agent":"chris"}]}`)
-			id := c.at(0).get(t, "/v1/cluster").text(t, "cluster_id")
+			c.nodeAt(0).get(t, rotation[3]).want(t, http.StatusOK, `{"team":"sales","cursors":[{"agent":"chris"}]}`)
+			id := c.nodeAt(0).get(t, "/v1/cluster").textAt(t, "cluster_id")
 			if run > 0 && id != cluster {
 				t.Errorf("the cluster is %s now, was %s", id, cluster)
 			}
@@ -68,22 +68,22 @@ func TestDevKeepsData(t *testing.T) {
 
 // A cluster is started again at other ports: its nodes find each other, elect a leader,
 // and tell the new addresses.
-func TestDevElsewhere(t *testing.T) {
-	isLong(t)
+func TestDevRestartsOnOtherPorts(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
 	for run, name := range []string{"first ports", "second ports", "third ports"} {
 		t.Run(name, func(t *testing.T) {
-			c := startDev(t, "--data", dir)
+			c := startDevCluster(t, "--data", dir)
 			for k := range run {
-				c.at(k).get(t, fmt.Sprintf("/v1/agents/a%d", k)).want(t, http.StatusOK, `{"name":"A"}`)
+				c.nodeAt(k).get(t, fmt.Sprintf("/v1/agents/a%d", k)).want(t, http.StatusOK, `{"name":"A"}`)
 			}
-			c.at(run).do(t, "PUT", fmt.Sprintf("/v1/agents/a%d", run), `{"name":"A"}`).want(t, http.StatusCreated, `{"name":"A"}`)
+			c.nodeAt(run).requestWithRetry(t, "PUT", fmt.Sprintf("/v1/agents/a%d", run), `{"name":"A"}`).want(t, http.StatusCreated, `{"name":"A"}`)
 			eventually(t, "every node is known where it is", func() error {
-				got, err := c.at(run).ask("/v1/cluster/nodes")
+				got, err := c.nodeAt(run).getOnce("/v1/cluster/nodes")
 				for k := range c.nodes {
 					for port, key := range []string{"http", "cluster"} {
-						if want := fmt.Sprintf(`"%s":"127.0.0.1:%d"`, key, c.base+portStep*k+port); err == nil && !strings.Contains(string(got.raw), want) {
+						if want := fmt.Sprintf(`"%s":"127.0.0.1:%d"`, key, c.basePort+portStep*k+port); err == nil && !strings.Contains(string(got.raw), want) {
 							err = fmt.Errorf("no %s in %s", want, got.raw)
 						}
 					}
@@ -95,18 +95,18 @@ func TestDevElsewhere(t *testing.T) {
 }
 
 func TestDevFiveNodes(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t, "--nodes", "5")
-	members, err := c.at(4).members()
+	c := startDevCluster(t, "--nodes", "5")
+	members, err := c.nodeAt(4).listMembers()
 	if err != nil || len(members) != 5 || len(c.nodes) != 5 {
 		t.Errorf("members %v (%v), want five", members, err)
 	}
 	// A node that nobody calls tells the operator how far it is now.
-	wrote := c.at(0).do(t, "PUT", "/v1/agents/a", `{"name":"A"}`).want(t, http.StatusCreated, `{"id":"a"}`).index(t)
+	wrote := c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/a", `{"name":"A"}`).want(t, http.StatusCreated, `{"id":"a"}`).raftIndex(t)
 	for _, n := range c.nodes {
 		eventually(t, n.id+" tells of the newest entry", func() error {
-			if at := n.get(t, "/v1/cluster").index(t); at < wrote {
+			if at := n.get(t, "/v1/cluster").raftIndex(t); at < wrote {
 				return fmt.Errorf("it tells of %d, %d is written", at, wrote)
 			}
 			return nil
@@ -115,23 +115,23 @@ func TestDevFiveNodes(t *testing.T) {
 }
 
 // A dead node is reported, and with 0 stays down; the others go on.
-func TestDevLeavesTheDead(t *testing.T) {
+func TestDevLeavesDeadNodeDown(t *testing.T) {
 	t.Parallel()
-	c := startDev(t, "--restart-after", "0")
-	dead := c.leader(t)
+	c := startDevCluster(t, "--restart-after", "0")
+	dead := c.awaitLeader(t)
 	if err := syscall.Kill(c.pids()[dead.id], syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	c.dev.stdout.await(t, c.dev, dead.id+`, pid \d+: signal: killed; not restarting`)
-	c.dev.stdout.await(t, c.dev, `n\d is now the leader, pid \d+`)
+	c.dev.stdout.awaitMatch(t, c.dev, dead.id+`, pid \d+: signal: killed; not restarting`)
+	c.dev.stdout.awaitMatch(t, c.dev, `n\d is now the leader, pid \d+`)
 	for _, n := range c.nodes {
 		if n.id == dead.id {
-			if _, err := n.ask("/livez"); err == nil {
+			if _, err := n.getOnce("/livez"); err == nil {
 				t.Errorf("%s answers, but was killed and must stay down", n.id)
 			}
 			continue
 		}
-		n.do(t, "PUT", "/v1/agents/"+n.id, `{"name":"A"}`).want(t, http.StatusCreated, `{"kind":"person"}`)
+		n.requestWithRetry(t, "PUT", "/v1/agents/"+n.id, `{"name":"A"}`).want(t, http.StatusCreated, `{"kind":"person"}`)
 	}
 	if strings.Contains(c.dev.stdout.String(), "restarted") {
 		t.Errorf("--restart-after 0 started a node again:\n%s", c.dev.stdout)
@@ -139,14 +139,14 @@ func TestDevLeavesTheDead(t *testing.T) {
 }
 
 // Servers never outlive dev, however it dies.
-func TestDevKilled(t *testing.T) {
+func TestServersExitWhenDevIsKilled(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
-	c := &cluster{base: freePorts(t), temp: t.TempDir(), races: filepath.Join(t.TempDir(), "race")}
-	t.Cleanup(func() { wantNoneRunning(t, c.temp) })
-	c.dev = start(t, "rondo dev", []string{"TMPDIR=" + c.temp, "GORACE=exitcode=0 log_path=" + c.races}, rondo, "dev", "--port-base", portText(c.base))
-	c.dir = c.dev.stdout.await(t, c.dev, `data and logs in (\S+)`)[1]
-	c.dev.stdout.await(t, c.dev, `^Ctrl-C stops all nodes`)
+	acquireClusterSlot(t)
+	c := &testCluster{basePort: allocatePortRange(t), tempDir: t.TempDir(), raceLogPath: filepath.Join(t.TempDir(), "race")}
+	t.Cleanup(func() { wantNoneRunning(t, c.tempDir) })
+	c.dev = startProcess(t, "rondo dev", []string{"TMPDIR=" + c.tempDir, "GORACE=exitcode=0 log_path=" + c.raceLogPath}, rondoBinary, "dev", "--port-base", portText(c.basePort))
+	c.dir = c.dev.stdout.awaitMatch(t, c.dev, `data and logs in (\S+)`)[1]
+	c.dev.stdout.awaitMatch(t, c.dev, `^Ctrl-C stops all nodes`)
 	pids := c.pids()
 	if len(pids) != 3 {
 		t.Fatalf("pids %v, want three", pids)
@@ -157,14 +157,14 @@ func TestDevKilled(t *testing.T) {
 		// Nobody waits for them, so each is there for a moment after it has let go of its
 		// memory, and with that of the command line that running looks for.
 		for id, pid := range pids {
-			if alive(pid) {
+			if isProcessAlive(pid) {
 				return fmt.Errorf("%s, pid %d, is still there", id, pid)
 			}
 		}
 		return nil
 	})
-	c.checkGone(t, pids)
-	for _, file := range c.logs() {
+	c.wantNothingLeftRunning(t, pids)
+	for _, file := range c.logFiles() {
 		data, err := os.ReadFile(file)
 		if err != nil || !strings.Contains(string(data), "supervisor process exited") {
 			t.Errorf("%s (%v) does not say why its node stopped:\n%s", file, err, lastLines(data, 10))
@@ -175,12 +175,12 @@ func TestDevKilled(t *testing.T) {
 // An interrupt while the nodes are still starting is no failure, either.
 func TestDevInterruptedEarly(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
-	base, temp := freePorts(t), t.TempDir()
-	dev := start(t, "rondo dev", []string{"TMPDIR=" + temp}, rondo, "dev", "--port-base", portText(base))
-	began := time.Now()
+	acquireClusterSlot(t)
+	base, temp := allocatePortRange(t), t.TempDir()
+	dev := startProcess(t, "rondo dev", []string{"TMPDIR=" + temp}, rondoBinary, "dev", "--port-base", portText(base))
+	started := time.Now()
 	eventually(t, "the first node starts", func() error {
-		if len(running(temp)) == 0 && time.Since(began) < timeout/2 {
+		if len(findProcesses(temp)) == 0 && time.Since(started) < timeout/2 {
 			return errorText("no child yet")
 		}
 		return nil

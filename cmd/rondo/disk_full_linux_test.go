@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// smallVolume mounts a volume of so many megabytes in a directory of its own.
-func smallVolume(t *testing.T, mebibytes int) string {
+// mountSmallVolume mounts a volume of so many megabytes in a directory of its own.
+func mountSmallVolume(t *testing.T, mebibytes int) string {
 	t.Helper()
 	dir := t.TempDir()
 	err := syscall.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%dm", mebibytes))
@@ -30,8 +30,8 @@ func smallVolume(t *testing.T, mebibytes int) string {
 	return dir
 }
 
-// fill leaves so many bytes free on the volume of dir, and returns what to delete.
-func fill(t *testing.T, dir string, leave uint64) string {
+// fillVolume leaves so many bytes free on the volume of dir, and returns what to delete.
+func fillVolume(t *testing.T, dir string, leave uint64) string {
 	t.Helper()
 	path := filepath.Join(dir, "ballast")
 	f, err := os.Create(path)
@@ -58,38 +58,38 @@ func fill(t *testing.T, dir string, leave uint64) string {
 	}
 }
 
-// post makes a call once, whatever the answer.
-func (n node) post(t *testing.T, method, path, body string) (answer, error) {
+// requestOnce makes a call once, whatever the answer.
+func (n nodeClient) requestOnce(t *testing.T, method, path, body string) (apiResponse, error) {
 	t.Helper()
 	request, err := http.NewRequest(method, n.url+path, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
 	request.Header.Set("Content-Type", "application/json")
-	return n.once(request)
+	return n.sendOnce(request)
 }
 
 // TestDiskFull: below the soft limit new work is refused while presence, closing
 // and reads go on; with room work goes on. A disk that is really full ends the node
 // with a message, and nothing that was acknowledged is lost.
 func TestDiskFull(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	volume := smallVolume(t, 96)
-	s := alone(t, "n1")
+	acquireClusterSlot(t)
+	volume := mountSmallVolume(t, 96)
+	s := newSingleNodeServer(t, "n1")
 	flags := []string{"--data-dir", filepath.Join(volume, "data"), "--disk-soft-free-mib", "16", "--disk-soft-free-percent", "50", "--disk-reserve-mib", "8"}
 	s.start(t, flags...)
 	s.awaitReady(t)
 	reserve := filepath.Join(volume, "data", "reserve")
 	eventually(t, "the reserve is held", func() error { _, err := os.Stat(reserve); return err })
-	w := startWriter(t, []node{s.node}, "w.", writerPause)
-	w.awaitMore(t, 20)
+	w := startLoadWriter(t, []nodeClient{s.nodeClient}, "w.", writerPause)
+	w.awaitMoreAcks(t, 20)
 	acks := w.finish(t)
 
-	ballast := fill(t, volume, 8<<20)
-	open := func(id string) (answer, error) {
-		return s.post(t, "POST", "/v1/conversations", `{"id":"`+id+`","inbox":"w.inbox","contact":"w.contact"}`)
+	ballast := fillVolume(t, volume, 8<<20)
+	open := func(id string) (apiResponse, error) {
+		return s.requestOnce(t, "POST", "/v1/conversations", `{"id":"`+id+`","inbox":"w.inbox","contact":"w.contact"}`)
 	}
 	eventually(t, "new work is refused", func() error {
 		got, err := open("too-late")
@@ -104,37 +104,37 @@ func TestDiskFull(t *testing.T) {
 	if _, err := os.Stat(reserve); err == nil {
 		t.Error("the reserve was not given back")
 	}
-	s.do(t, "PUT", "/v1/agents/w.a/presence", `{"status":"away"}`).want(t, http.StatusOK, `{}`)
-	s.do(t, "PUT", "/v1/agents/w.a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
-	s.do(t, "POST", "/v1/conversations/"+acks[0].conversation+"/close", "").want(t, http.StatusOK, `{}`)
+	s.requestWithRetry(t, "PUT", "/v1/agents/w.a/presence", `{"status":"away"}`).want(t, http.StatusOK, `{}`)
+	s.requestWithRetry(t, "PUT", "/v1/agents/w.a/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
+	s.requestWithRetry(t, "POST", "/v1/conversations/"+acks[0].conversation+"/close", "").want(t, http.StatusOK, `{}`)
 	s.get(t, "/v1/conversations/"+acks[1].conversation)
-	if got, err := s.ask("/readyz?verbose"); err != nil || got.status != http.StatusOK || !strings.Contains(string(got.raw), "[!]disk") {
+	if got, err := s.getOnce("/readyz?verbose"); err != nil || got.status != http.StatusOK || !strings.Contains(string(got.raw), "[!]disk") {
 		t.Errorf("readyz says %s (%v)", got.raw, err)
 	}
 	s.awaitFindings(t, 1, "state=impaired accepts_work=false do=make_room:"+s.id)
-	s.operate(t, 0, "status")
+	s.runClusterCommand(t, 0, "status")
 
 	if err := os.Remove(ballast); err != nil {
 		t.Fatal(err)
 	}
-	s.do(t, "POST", "/v1/conversations", `{"id":"room-again","inbox":"w.inbox","contact":"w.contact"}`).want(t, http.StatusCreated, `{}`)
-	s.operate(t, 0, "status", "--check")
+	s.requestWithRetry(t, "POST", "/v1/conversations", `{"id":"room-again","inbox":"w.inbox","contact":"w.contact"}`).want(t, http.StatusCreated, `{}`)
+	s.runClusterCommand(t, 0, "status", "--check")
 	eventually(t, "the reserve is held again", func() error { _, err := os.Stat(reserve); return err })
 
-	ballast = fill(t, volume, 0)
+	ballast = fillVolume(t, volume, 0)
 	eventually(t, "the reserve is given back", func() error {
 		if _, err := os.Stat(reserve); err == nil {
 			return errors.New("it is there")
 		}
 		return nil
 	})
-	more := fillMore(t, volume)
-	for i := 0; !hasEnded(s.running); i++ {
+	more := fillReleasedReserve(t, volume)
+	for i := 0; !hasExited(s.process); i++ {
 		// Its answers do not matter: it is to run out of room.
-		_, _ = s.post(t, "PUT", "/v1/agents/w.a/presence", fmt.Sprintf(`{"status":%q,"reason":%q}`, []string{"away", "available"}[i%2], strings.Repeat("r", 150)))
+		_, _ = s.requestOnce(t, "PUT", "/v1/agents/w.a/presence", fmt.Sprintf(`{"status":%q,"reason":%q}`, []string{"away", "available"}[i%2], strings.Repeat("r", 150)))
 	}
-	s.gone(t, 3)
-	if !strings.Contains(s.log(), "no space left on device") {
+	s.wantExitCode(t, 3)
+	if !strings.Contains(s.allLogs(), "no space left on device") {
 		t.Error("it does not say that there is no space left")
 	}
 	for _, path := range []string{ballast, more} {
@@ -144,16 +144,16 @@ func TestDiskFull(t *testing.T) {
 	}
 	s.start(t, flags...)
 	s.awaitReady(t)
-	w.wantOnce(t, s.node, append(acks, ack{conversation: "room-again"}), true)
+	w.wantEachAckOnce(t, s.nodeClient, append(acks, ackedWrite{conversation: "room-again"}), true)
 	s.stop(t)
 }
 
-// fillMore takes what the reserve has given back.
-func fillMore(t *testing.T, volume string) string {
+// fillReleasedReserve takes what the reserve has given back.
+func fillReleasedReserve(t *testing.T, volume string) string {
 	t.Helper()
 	dir := filepath.Join(volume, "more")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	return fill(t, dir, 0)
+	return fillVolume(t, dir, 0)
 }

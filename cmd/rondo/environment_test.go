@@ -11,30 +11,30 @@ import (
 	"testing"
 )
 
-// TestEnvironmentsAgree: three nodes of different time zones, languages and zone
+// TestStateIsIndependentOfEnvironment: three nodes of different time zones, languages and zone
 // files (of one, Berlin is where Tokyo is) have the same state, byte for byte,
 // whichever of them took a schedule; and so they have when each of them reads its
 // disk again in the environment of another one.
-func TestEnvironmentsAgree(t *testing.T) {
-	isLong(t)
+func TestStateIsIndependentOfEnvironment(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	wrong, none := zonesOf(t, "Asia/Tokyo"), filepath.Join(t.TempDir(), "none")
+	acquireClusterSlot(t)
+	problems, none := writeAlteredZoneFiles(t, "Asia/Tokyo"), filepath.Join(t.TempDir(), "none")
 	environments := [][]string{
-		{"TZ=Pacific/Kiritimati", "LANG=tr_TR.UTF-8", "LC_ALL=tr_TR.UTF-8", "ZONEINFO=" + wrong},
+		{"TZ=Pacific/Kiritimati", "LANG=tr_TR.UTF-8", "LC_ALL=tr_TR.UTF-8", "ZONEINFO=" + problems},
 		{"TZ=America/St_Johns", "LANG=C", "LC_ALL=C", "ZONEINFO=" + none},
 		{"TZ=Europe/Berlin", "LANG=de_DE.ISO-8859-1", "LC_ALL=de_DE.ISO-8859-1"},
 	}
-	all := servers(t, len(environments))
+	all := newTestServers(t, len(environments))
 	for k, s := range all {
 		s.env = environments[k]
 	}
 	startAll(t, all, 0, 1, 2)
-	all[0].do(t, "PUT", "/v1/agents/ann", `{"name":"Ilgın Öz"}`).want(t, http.StatusCreated, `{"id":"ann"}`)
+	all[0].requestWithRetry(t, "PUT", "/v1/agents/ann", `{"name":"Ilgın Öz"}`).want(t, http.StatusCreated, `{"id":"ann"}`)
 	for k, s := range all {
 		body := `{"name":"Office","zone":"Europe/Berlin","weekly":[{"days":["sun"],"from":"01:30","to":"02:30"},{"days":["mon"],"from":"09:00","to":"17:30"}],
 			"exceptions":[{"date":"2030-12-24","closed":true}],"shifts":[{"name":"night","days":["sat"],"from":"22:00","to":"02:30","agents":[{"agent":"ann"}]}]}`
-		s.do(t, "PUT", fmt.Sprintf("/v1/schedules/s%d", k), body).want(t, http.StatusCreated, `{"zone":"Europe/Berlin"}`)
+		s.requestWithRetry(t, "PUT", fmt.Sprintf("/v1/schedules/s%d", k), body).want(t, http.StatusCreated, `{"zone":"Europe/Berlin"}`)
 	}
 	// Both days of a year on which clocks change, asked of each about what each took.
 	for _, at := range []struct{ moment, next string }{
@@ -47,36 +47,36 @@ func TestEnvironmentsAgree(t *testing.T) {
 			}
 		}
 	}
-	sameStates(t, all)
+	wantIdenticalStates(t, all)
 
 	stopAll(t, all)
 	for k, s := range all {
 		s.env = environments[(k+1)%len(environments)]
 	}
 	startAll(t, all, 2, 1, 0)
-	all[1].do(t, "PUT", "/v1/schedules/later", `{"name":"Later","zone":"Australia/Lord_Howe","weekly":[{"days":["mon","tue"],"from":"09:00","to":"17:30"}]}`).want(t, http.StatusCreated, `{"id":"later"}`)
-	sameStates(t, all)
+	all[1].requestWithRetry(t, "PUT", "/v1/schedules/later", `{"name":"Later","zone":"Australia/Lord_Howe","weekly":[{"days":["mon","tue"],"from":"09:00","to":"17:30"}]}`).want(t, http.StatusCreated, `{"id":"later"}`)
+	wantIdenticalStates(t, all)
 	stopAll(t, all)
 }
 
-// sameStates waits until all nodes have the same index, and compares what they would
+// wantIdenticalStates waits until all nodes have the same index, and compares what they would
 // save, byte for byte. While nothing is asked of the cluster its index rests.
-func sameStates(t *testing.T, all []*host) {
+func wantIdenticalStates(t *testing.T, all []*testServer) {
 	t.Helper()
 	eventually(t, "all nodes have the same index", func() error {
 		var sums, indexes []string
 		for _, s := range all {
 			file := filepath.Join(t.TempDir(), s.id+".snapshot")
-			mustRun(t, "snapshot", "save", file, "--stale", "--server", s.url)
+			mustRunRondo(t, "snapshot", "save", file, "--stale", "--server", s.url)
 			data, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
 			}
-			described, err := decodeJSON([]byte(mustRun(t, "snapshot", "inspect", file, "-o", "json")))
+			described, err := decodeJSON([]byte(mustRunRondo(t, "snapshot", "inspect", file, "-o", "json")))
 			if err != nil {
 				t.Fatal(err)
 			}
-			index, ok := follow(described, "index")
+			index, ok := lookupJSONPath(described, "index")
 			if !ok {
 				t.Fatalf("a snapshot has no index: %v", described)
 			}
@@ -94,8 +94,8 @@ func sameStates(t *testing.T, all []*host) {
 	})
 }
 
-// zonesOf makes zone files in which Europe/Berlin is another zone.
-func zonesOf(t *testing.T, other string) (dir string) {
+// writeAlteredZoneFiles makes zone files in which Europe/Berlin is another zone.
+func writeAlteredZoneFiles(t *testing.T, other string) (dir string) {
 	t.Helper()
 	files, err := zip.OpenReader(filepath.Join("..", "..", "fsm", "input", "hours", "zoneinfo.zip"))
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 // TestEventsCopyDatabase: text arrives unchanged in a database that is not UTF-8, and a write
 // that hangs is given up and can be repeated.
 func TestEventsCopyDatabase(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
 	d := startPostgres(t)
 	admin := d.connect(t)
@@ -40,7 +40,7 @@ func TestEventsCopyDatabase(t *testing.T) {
 		}
 	}
 	keep := func(id, name string) error {
-		return target.Keep(t.Context(), []client.Event{{ID: id, Source: "/clusters/a", Type: "x", Time: time.Unix(0, 0), JSON: fmt.Appendf(nil, `{"name":%q}`, name)}})
+		return target.WriteBatch(t.Context(), []client.Event{{ID: id, Source: "/clusters/a", Type: "x", Time: time.Unix(0, 0), JSON: fmt.Appendf(nil, `{"name":%q}`, name)}})
 	}
 	reopen("0")
 

@@ -23,38 +23,38 @@ import (
 // copiers die in the middle of a batch, two write at once, the database crashes and the leader is
 // killed.
 func TestEventsCopy(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
 	d := startPostgres(t)
-	c := startDev(t)
+	c := startDevCluster(t)
 	files := filepath.Join(t.TempDir(), "events")
 	copyTo := func(to string) *process {
-		return start(t, "rondo events copy", d.env, rondo, "events", "copy", "--to", to, "--server", c.at(0).url, "--server", c.at(1).url, "--server", c.at(2).url)
+		return startProcess(t, "rondo events copy", d.env, rondoBinary, "events", "copy", "--to", to, "--server", c.nodeAt(0).url, "--server", c.nodeAt(1).url, "--server", c.nodeAt(2).url)
 	}
 	first, lines := copyTo(d.url()), copyTo(files)
-	w := startWriter(t, c.nodes, "x.", writerPause)
-	first.stderr.await(t, first, "copying events after 0")
-	w.awaitMore(t, acksBetween)
+	w := startLoadWriter(t, c.nodes, "x.", writerPause)
+	first.stderr.awaitMatch(t, first, "copying events after 0")
+	w.awaitMoreAcks(t, acksBetween)
 
-	killInBatch(t, d, first)
-	killInLine(t, files, lines)
+	killCopierMidBatch(t, d, first)
+	killCopierMidLine(t, files, lines)
 	copiers := []*process{copyTo(d.url()), copyTo(d.url()), copyTo(files)}
-	w.awaitMore(t, acksBetween)
+	w.awaitMoreAcks(t, acksBetween)
 	d.crash(t)
-	w.awaitMore(t, acksBetween)
+	w.awaitMoreAcks(t, acksBetween)
 	d.start(t)
 	t.Logf("killed the leader, %s", c.killLeader(t))
-	w.awaitMore(t, acksBetween)
+	w.awaitMoreAcks(t, acksBetween)
 	w.finish(t)
-	c.at(0).do(t, "PUT", "/v1/agents/the-end", `{"name":"End"}`).want(t, 201, `{}`)
+	c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/the-end", `{"name":"End"}`).want(t, 201, `{}`)
 
-	told := start(t, "rondo events", nil, rondo, "events", "-o", "json", "--after", "0", "--server", c.at(0).url)
-	told.stdout.await(t, told, `"subject":"agents/the-end"`)
-	want := upToTheEnd(t, told.stdout.String())
+	reported := startProcess(t, "rondo events", nil, rondoBinary, "events", "-o", "json", "--after", "0", "--server", c.nodeAt(0).url)
+	reported.stdout.awaitMatch(t, reported, `"subject":"agents/the-end"`)
+	want := parseEventsToEndMarker(t, reported.stdout.String())
 	look := d.connect(t)
 	for where, read := range map[string]func() []map[string]any{
-		"the table": func() []map[string]any { return eventsIn(t, look) },
-		"the files": func() []map[string]any { return eventsBelow(t, files) },
+		"the table": func() []map[string]any { return readEventsFromDatabase(t, look) },
+		"the files": func() []map[string]any { return readEventsFromFiles(t, files) },
 	} {
 		var got []map[string]any
 		eventually(t, where+" has the last event", func() error {
@@ -67,8 +67,8 @@ func TestEventsCopy(t *testing.T) {
 			t.Errorf("%s holds %d events, want the %d that were told (-want +got):\n%.3000s", where, len(got), len(want), diff)
 		}
 	}
-	askAsThePageDoes(t, look)
-	wantGapKept(t, d, look)
+	runDocumentedQueries(t, look)
+	wantGapRecorded(t, d, look)
 	for _, p := range append(copiers, first) {
 		if strings.Contains(p.stderr.String(), databasePassword) {
 			t.Errorf("a copier tells the password:\n%s", p.stderr)
@@ -83,9 +83,9 @@ func TestEventsCopy(t *testing.T) {
 	t.Logf("%d events", len(want))
 }
 
-// wantGapKept: where a cluster has forgotten events before they were copied, a row says so. The
+// wantGapRecorded: where a cluster has forgotten events before they were copied, a row says so. The
 // node is played, since a real one keeps its events for longer than a test takes.
-func wantGapKept(t *testing.T, d *database, look *pgx.Conn) {
+func wantGapRecorded(t *testing.T, d *postgresServer, look *pgx.Conn) {
 	t.Helper()
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Last-Event-ID") != "0" && r.URL.Query().Get("after") != "0" {
@@ -96,7 +96,7 @@ func wantGapKept(t *testing.T, d *database, look *pgx.Conn) {
 			"id: 9.0\nevent: x\ndata: {\"id\":\"9.0\",\"source\":\"/clusters/a\",\"type\":\"x\",\"time\":\"2026-12-24T08:00:00Z\"}\n\n")
 	}))
 	defer node.Close()
-	copier := start(t, "rondo events copy", d.env, rondo, "events", "copy", "--to", d.url(), "--table", "gaps", "--server", node.URL)
+	copier := startProcess(t, "rondo events copy", d.env, rondoBinary, "events", "copy", "--to", d.url(), "--table", "gaps", "--server", node.URL)
 	eventually(t, "the gap is in the table", func() error {
 		var rows string
 		err := look.QueryRow(t.Context(), `SELECT coalesce(string_agg(id || ' ' || type || ' ' || extract(day FROM time AT TIME ZONE 'UTC'), ', ' ORDER BY position), '') FROM gaps`).Scan(&rows)
@@ -112,8 +112,8 @@ func wantGapKept(t *testing.T, d *database, look *pgx.Conn) {
 	}
 }
 
-// askAsThePageDoes: the questions on the page have answers.
-func askAsThePageDoes(t *testing.T, c *pgx.Conn) {
+// runDocumentedQueries: the questions on the page have answers.
+func runDocumentedQueries(t *testing.T, c *pgx.Conn) {
 	t.Helper()
 	page, err := os.ReadFile("../../httpapi/manual/events.md")
 	if err != nil {
@@ -125,19 +125,19 @@ func askAsThePageDoes(t *testing.T, c *pgx.Conn) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		answers, err := pgx.CollectRows(rows, pgx.RowToMap)
-		if err != nil || len(answers) == 0 {
-			t.Errorf("%d answers (%v) to\n%s", len(answers), err, question[1])
+		responses, err := pgx.CollectRows(rows, pgx.RowToMap)
+		if err != nil || len(responses) == 0 {
+			t.Errorf("%d answers (%v) to\n%s", len(responses), err, question[1])
 		}
-		t.Logf("%v", answers[:min(len(answers), 3)])
+		t.Logf("%v", responses[:min(len(responses), 3)])
 	}
 	if len(questions) == 0 {
 		t.Error("events.md has no SQL example")
 	}
 }
 
-// killInBatch has a copier wait inside its transaction, and kills it there.
-func killInBatch(t *testing.T, d *database, p *process) {
+// killCopierMidBatch has a copier wait inside its transaction, and kills it there.
+func killCopierMidBatch(t *testing.T, d *postgresServer, p *process) {
 	t.Helper()
 	look, other := d.connect(t), d.connect(t)
 	block, err := look.Begin(t.Context())
@@ -162,8 +162,8 @@ func killInBatch(t *testing.T, d *database, p *process) {
 	}
 }
 
-// killInLine kills a copier, and leaves half a line where it would have written one.
-func killInLine(t *testing.T, dir string, p *process) {
+// killCopierMidLine kills a copier, and leaves half a line where it would have written one.
+func killCopierMidLine(t *testing.T, dir string, p *process) {
 	t.Helper()
 	p.signal(t, syscall.SIGKILL)
 	p.wait(t, timeout)
@@ -181,8 +181,8 @@ func killInLine(t *testing.T, dir string, p *process) {
 	}
 }
 
-// upToTheEnd reads events, a line each, up to the last that the test has caused.
-func upToTheEnd(t *testing.T, text string) (list []map[string]any) {
+// parseEventsToEndMarker reads events, a line each, up to the last that the test has caused.
+func parseEventsToEndMarker(t *testing.T, text string) (list []map[string]any) {
 	t.Helper()
 	for line := range strings.Lines(text) {
 		var event map[string]any
@@ -196,8 +196,8 @@ func upToTheEnd(t *testing.T, text string) (list []map[string]any) {
 	return list
 }
 
-// eventsIn reads the copy in a database, whose columns must say what the event says.
-func eventsIn(t *testing.T, c *pgx.Conn) []map[string]any {
+// readEventsFromDatabase reads the copy in a database, whose columns must say what the event says.
+func readEventsFromDatabase(t *testing.T, c *pgx.Conn) []map[string]any {
 	t.Helper()
 	rows, err := c.Query(t.Context(), `SELECT body::text FROM rondo_events
 		WHERE id = body->>'id' AND type = body->>'type' AND time = (body->>'time')::timestamptz AND conversation IS NOT DISTINCT FROM body->'data'->>'conversation'
@@ -209,10 +209,10 @@ func eventsIn(t *testing.T, c *pgx.Conn) []map[string]any {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return upToTheEnd(t, strings.Join(lines, "\n"))
+	return parseEventsToEndMarker(t, strings.Join(lines, "\n"))
 }
 
-func eventsBelow(t *testing.T, dir string) []map[string]any {
+func readEventsFromFiles(t *testing.T, dir string) []map[string]any {
 	t.Helper()
 	found, err := filepath.Glob(filepath.Join(dir, "*.ndjson"))
 	if err != nil {
@@ -227,5 +227,5 @@ func eventsBelow(t *testing.T, dir string) []map[string]any {
 		}
 		all.Write(text[:bytes.LastIndexByte(text, '\n')+1]) // the copier may be writing
 	}
-	return upToTheEnd(t, all.String())
+	return parseEventsToEndMarker(t, all.String())
 }

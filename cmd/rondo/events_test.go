@@ -14,33 +14,33 @@ const eventKills = 2
 // and again. Both are shown the same, in order, each once: what the nodes have in
 // their records at the end, and every conversation that was acknowledged.
 func TestEventsWhileLeadersDie(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t)
+	c := startDevCluster(t)
 	var watchers []*process
 	for i := range 2 {
-		watchers = append(watchers, start(t, "rondo events", nil, rondo, "events", "-o", "json", "--after", "0",
-			"--server", c.at(i).url, "--server", c.at(i+1).url, "--server", c.at(i+2).url))
+		watchers = append(watchers, startProcess(t, "rondo events", nil, rondoBinary, "events", "-o", "json", "--after", "0",
+			"--server", c.nodeAt(i).url, "--server", c.nodeAt(i+1).url, "--server", c.nodeAt(i+2).url))
 	}
-	w := startWriter(t, c.nodes, "e.", writerPause)
+	w := startLoadWriter(t, c.nodes, "e.", writerPause)
 	for range eventKills {
-		w.awaitMore(t, acksBetween)
+		w.awaitMoreAcks(t, acksBetween)
 		t.Logf("killed the leader, %s", c.killLeader(t))
 	}
-	w.awaitMore(t, acksBetween)
+	w.awaitMoreAcks(t, acksBetween)
 	acks := w.finish(t)
 
 	// The last thing that happens is one that everybody can wait for.
-	c.at(0).do(t, "PUT", "/v1/agents/the-end", `{"name":"End"}`).want(t, 201, `{}`)
+	c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/the-end", `{"name":"End"}`).want(t, 201, `{}`)
 	var seen [][]string
 	for _, p := range watchers {
-		p.stdout.await(t, p, `"subject":"agents/the-end"`)
+		p.stdout.awaitMatch(t, p, `"subject":"agents/the-end"`)
 		seen = append(seen, eventIDs(t, p))
 	}
 	if !slices.Equal(seen[0], seen[1]) {
-		t.Errorf("the two were shown different events: %d and %d, the first difference is number %d", len(seen[0]), len(seen[1]), firstOther(seen[0], seen[1]))
+		t.Errorf("the two were shown different events: %d and %d, the first difference is number %d", len(seen[0]), len(seen[1]), firstDifference(seen[0], seen[1]))
 	}
-	if !slices.IsSortedFunc(seen[0], compareIDs) || len(slices.Compact(slices.Clone(seen[0]))) != len(seen[0]) {
+	if !slices.IsSortedFunc(seen[0], compareEventIDs) || len(slices.Compact(slices.Clone(seen[0]))) != len(seen[0]) {
 		t.Error("the events are not in order, or not each shown once")
 	}
 	shown := map[string]bool{}
@@ -53,8 +53,8 @@ func TestEventsWhileLeadersDie(t *testing.T) {
 		}
 	}
 	for _, n := range c.nodes {
-		again := start(t, "rondo events", nil, rondo, "events", "-o", "json", "--after", "0", "--server", n.url)
-		again.stdout.await(t, again, `"subject":"agents/the-end"`)
+		again := startProcess(t, "rondo events", nil, rondoBinary, "events", "-o", "json", "--after", "0", "--server", n.url)
+		again.stdout.awaitMatch(t, again, `"subject":"agents/the-end"`)
 		if got := eventIDs(t, again); !slices.Equal(got, seen[0]) {
 			t.Errorf("%s shows %d events afterwards, want the %d that were shown", n.id, len(got), len(seen[0]))
 		}
@@ -77,7 +77,7 @@ func eventIDs(t *testing.T, p *process) (ids []string) {
 	return ids
 }
 
-func firstOther(a, b []string) int {
+func firstDifference(a, b []string) int {
 	for i := range min(len(a), len(b)) {
 		if a[i] != b[i] {
 			return i
@@ -86,8 +86,8 @@ func firstOther(a, b []string) int {
 	return min(len(a), len(b))
 }
 
-// compareIDs compares by index, then by number, as texts without leading zeroes.
-func compareIDs(a, b string) int {
+// compareEventIDs compares by index, then by number, as texts without leading zeroes.
+func compareEventIDs(a, b string) int {
 	ai, an, _ := strings.Cut(a, ".")
 	bi, bn, _ := strings.Cut(b, ".")
 	for _, pair := range [][2]string{{ai, bi}, {an, bn}} {

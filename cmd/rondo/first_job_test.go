@@ -12,10 +12,10 @@ import (
 	"testing"
 )
 
-// TestFirstJob runs the README's commands and the manual's file against a new cluster. Only the
+// TestReadmeQuickStart runs the README's commands and the manual's file against a new cluster. Only the
 // test's own receiver is called: the webhooks for the example host stay disabled.
-func TestFirstJob(t *testing.T) {
-	isLong(t)
+func TestReadmeQuickStart(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	received := make(chan string, 10)
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -23,10 +23,10 @@ func TestFirstJob(t *testing.T) {
 		received <- strings.Join([]string{r.URL.Path, r.Header.Get("Content-Type"), r.Header.Get("X-Api-Key"), string(body)}, " ")
 	}))
 	defer receiver.Close()
-	c := startDevWith(t, []string{"RONDO_WEBHOOK_HOSTS=" + strings.TrimPrefix(receiver.URL, "http://")})
+	c := startDevWithEnv(t, []string{"RONDO_WEBHOOK_HOSTS=" + strings.TrimPrefix(receiver.URL, "http://")})
 	command := func(line string) *exec.Cmd {
-		cmd := exec.CommandContext(t.Context(), rondo, strings.Fields(line)[1:]...)
-		cmd.Env = append(os.Environ(), "RONDO_SERVERS="+c.nodes[0].url, "KEY=sesame", "GORACE="+hasty)
+		cmd := exec.CommandContext(t.Context(), rondoBinary, strings.Fields(line)[1:]...)
+		cmd.Env = append(os.Environ(), "RONDO_SERVERS="+c.nodes[0].url, "KEY=sesame", "GORACE="+raceExitImmediately)
 		return cmd
 	}
 	run := func(line, input, want string) {
@@ -37,7 +37,7 @@ func TestFirstJob(t *testing.T) {
 			t.Fatalf("%s: %v, want %q:\n%s", line, err, want, out)
 		}
 	}
-	job := strings.Split(blockAfter(t, "../../README.md", "## Your first job"), "\n")
+	job := strings.Split(codeBlockAfterHeading(t, "../../README.md", "## Your first job"), "\n")
 	if len(job) != 4 {
 		t.Fatalf("the first job has %d commands", len(job))
 	}
@@ -68,7 +68,7 @@ func TestFirstJob(t *testing.T) {
 		t.Errorf("the receiver got:\n%s\n%s", a, b)
 	}
 
-	file := blockAfter(t, "../../httpapi/manual/cli.md", "### The first job as a file")
+	file := codeBlockAfterHeading(t, "../../httpapi/manual/cli.md", "### The first job as a file")
 	file = strings.NewReplacer("ana", "ida", "ben", "jon", "cho", "kay", "sales", "care", "web-", "site-", "web:", "site:", "web}", "site}", "crm: {", "erp: {off: true, ").Replace(file)
 	run("rondo apply -f -", file, "")
 	run("rondo contact submit-form site demo --from lee@example.com", "", "is owned by ida")
@@ -100,8 +100,8 @@ func TestFirstJob(t *testing.T) {
 	run("rondo agent show boss", "", "admin") // the caller
 }
 
-// blockAfter returns the first code block after a heading of a page.
-func blockAfter(t *testing.T, path, heading string) string {
+// codeBlockAfterHeading returns the first code block after a heading of a page.
+func codeBlockAfterHeading(t *testing.T, path, heading string) string {
 	t.Helper()
 	page, err := os.ReadFile(path)
 	found := regexp.MustCompile("(?s)" + heading + "\n.*?```\\w+\n(.*?)\n```").FindSubmatch(page)

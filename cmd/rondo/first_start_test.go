@@ -7,26 +7,26 @@ import (
 	"testing"
 )
 
-// An alarm is a line that sounds as if something were wrong, or had happened to a
+// An warningLine is a line that sounds as if something were wrong, or had happened to a
 // cluster that has only begun.
-var alarm = regexp.MustCompile(`(?m)^.*(\[(WARN|ERROR)\]|upgrade).*$`)
+var warningLine = regexp.MustCompile(`(?m)^.*(\[(WARN|ERROR)\]|upgrade).*$`)
 
-// allowedAtFirst are the warnings that a first start may log: what is wrong with the machine of
+// allowedFirstStartWarnings are the warnings that a first start may log: what is wrong with the machine of
 // the test, and what one that is too busy to let its processes run in time makes of any cluster.
-var allowedAtFirst = regexp.MustCompile(`raft: (failed to contact|failed to contact quorum of nodes, stepping down|new leader elected, stepping down|duplicate requestVote from|` +
+var allowedFirstStartWarnings = regexp.MustCompile(`raft: (failed to contact|failed to contact quorum of nodes, stepping down|new leader elected, stepping down|duplicate requestVote from|` +
 	`rejecting (pre-)?vote request since our last (term|index) is greater)|` +
 	` sync_ms=|http\.max_connections.* needed=|chrony|: (data_dir is on |memory is low|single-node cluster)`)
 
 // A first start in which nothing is wrong logs nothing that sounds as if something
 // were, alone and as three.
-func TestFirstStartIsCalm(t *testing.T) {
-	isLong(t)
+func TestFirstStartLogsNoWarnings(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	for _, count := range []int{1, 3} {
 		t.Run(fmt.Sprint(count), func(t *testing.T) {
 			t.Parallel()
-			takeSlot(t)
-			all := servers(t, count)
+			acquireClusterSlot(t)
+			all := newTestServers(t, count)
 			for _, s := range all {
 				s.start(t)
 			}
@@ -35,8 +35,8 @@ func TestFirstStartIsCalm(t *testing.T) {
 				s.awaitMembers(t, count)
 			}
 			for _, s := range all {
-				for _, line := range alarm.FindAllString(s.log(), -1) {
-					if !allowedAtFirst.MatchString(line) {
+				for _, line := range warningLine.FindAllString(s.allLogs(), -1) {
+					if !allowedFirstStartWarnings.MatchString(line) {
 						t.Errorf("%s alarms: %s", s.id, line)
 					}
 				}
@@ -46,32 +46,32 @@ func TestFirstStartIsCalm(t *testing.T) {
 	}
 }
 
-// eachLoneFounder runs a test with each setting that lets a server create a cluster alone. found
+// forEachSingleNodeBootstrap runs a test with each setting that lets a server create a cluster alone. found
 // starts such a server, which joins the others by gossip.
-func eachLoneFounder(t *testing.T, test func(t *testing.T, found func(*host))) {
+func forEachSingleNodeBootstrap(t *testing.T, test func(t *testing.T, found func(*testServer))) {
 	t.Helper()
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	for name, flag := range map[string]func(*host) string{
-		"initial_voters":   func(s *host) string { return "--cluster-initial-voters=" + s.id + "=" + s.cluster },
-		"bootstrap_expect": func(*host) string { return "--cluster-bootstrap-expect=1" },
+	for name, flag := range map[string]func(*testServer) string{
+		"initial_voters":   func(s *testServer) string { return "--cluster-initial-voters=" + s.id + "=" + s.clusterAddress },
+		"bootstrap_expect": func(*testServer) string { return "--cluster-bootstrap-expect=1" },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			takeSlot(t)
-			test(t, func(s *host) { joins(t, s, flag(s)) })
+			acquireClusterSlot(t)
+			test(t, func(s *testServer) { startJoiningNode(t, s, flag(s)) })
 		})
 	}
 }
 
-func TestLoneFounderCreatesOneCluster(t *testing.T) {
-	eachLoneFounder(t, func(t *testing.T, found func(*host)) {
-		all := servers(t, 3)
-		joins(t, all[1]) // visible to the first node before it bootstraps
+func TestSingleNodeBootstrapCreatesOneCluster(t *testing.T) {
+	forEachSingleNodeBootstrap(t, func(t *testing.T, found func(*testServer)) {
+		all := newTestServers(t, 3)
+		startJoiningNode(t, all[1]) // visible to the first node before it bootstraps
 		found(all[0])
 		all[0].awaitReady(t)
-		all[0].do(t, http.MethodPut, "/v1/agents/ana", `{"name":"Ana"}`).want(t, http.StatusCreated, `{}`)
-		joins(t, all[2])
+		all[0].requestWithRetry(t, http.MethodPut, "/v1/agents/ana", `{"name":"Ana"}`).want(t, http.StatusCreated, `{}`)
+		startJoiningNode(t, all[2])
 		for _, s := range all {
 			s.awaitReady(t)
 			s.get(t, "/v1/agents/ana").want(t, http.StatusOK, `{"name":"Ana"}`)
@@ -80,9 +80,9 @@ func TestLoneFounderCreatesOneCluster(t *testing.T) {
 	})
 }
 
-func TestSecondLoneFounderJoinsTheFirst(t *testing.T) {
-	eachLoneFounder(t, func(t *testing.T, found func(*host)) {
-		all := servers(t, 2)
+func TestSecondSingleNodeBootstrapJoinsTheFirst(t *testing.T) {
+	forEachSingleNodeBootstrap(t, func(t *testing.T, found func(*testServer)) {
+		all := newTestServers(t, 2)
 		for _, s := range all {
 			found(s)
 			s.awaitReady(t)

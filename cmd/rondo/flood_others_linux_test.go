@@ -20,30 +20,30 @@ const (
 	politeWrites       = 30
 )
 
-// patientRaft is for a machine that others keep busy: what is tested here is who gets
+// longRaftTimeouts is for a machine that others keep busy: what is tested here is who gets
 // through, and not how soon a silent leader is replaced.
-var patientRaft = []string{"--raft-heartbeat-ms=4000", "--raft-election-ms=4000", "--raft-lease-ms=3000"}
+var longRaftTimeouts = []string{"--raft-heartbeat-ms=4000", "--raft-election-ms=4000", "--raft-lease-ms=3000"}
 
 // While one client floods every node over more connections than there may be, every
 // write of another gets through at the first try, by each node; the leader goes on;
 // and who floods is told when to come again.
-func TestPoliteClient(t *testing.T) {
-	isLong(t)
+func TestFloodDoesNotStarveOtherClients(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 3)
+	acquireClusterSlot(t)
+	all := newTestServers(t, 3)
 	for _, s := range all {
-		s.start(t, append(patientRaft, fmt.Sprint("--http-max-connections=", floodedConnections))...)
+		s.start(t, append(longRaftTimeouts, fmt.Sprint("--http-max-connections=", floodedConnections))...)
 	}
 	for _, s := range all {
 		s.awaitReady(t)
 		s.awaitMembers(t, len(all))
 	}
-	all[0].do(t, "PUT", "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
-	term := all[0].get(t, "/v1/cluster").at(t, "term")
+	all[0].requestWithRetry(t, "PUT", "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
+	term := all[0].get(t, "/v1/cluster").valueAt(t, "term")
 
 	var f flooder
-	end := f.start(t, nodesOf(all))
+	end := f.start(t, clientsOf(all))
 	for i := range politeWrites {
 		n := all[i%len(all)]
 		request, err := http.NewRequest(http.MethodPost, n.url+"/v1/conversations", strings.NewReader(floodBody("polite", i)))
@@ -51,17 +51,17 @@ func TestPoliteClient(t *testing.T) {
 			t.Fatal(err)
 		}
 		request.Header.Set("Content-Type", "application/json")
-		if got, err := n.once(request); err != nil || got.status != http.StatusCreated {
+		if got, err := n.sendOnce(request); err != nil || got.status != http.StatusCreated {
 			t.Errorf("write %d, on %s: %d %s %v", i, n.id, got.status, got.raw, err)
 		}
 	}
 	end()
-	t.Logf("who floods was answered 201 %d times, and refused %d times", f.done.Load(), f.refused.Load())
-	if f.refused.Load() == 0 {
+	t.Logf("who floods was answered 201 %d times, and refused %d times", f.done.Load(), f.rejected.Load())
+	if f.rejected.Load() == 0 {
 		t.Error("who floods was never refused")
 	}
 	for _, s := range all {
-		if now := s.get(t, "/v1/cluster").at(t, "term"); now != term {
+		if now := s.get(t, "/v1/cluster").valueAt(t, "term"); now != term {
 			t.Errorf("%s is in term %v, and it was %v before the flood", s.id, now, term)
 		}
 	}
@@ -73,10 +73,10 @@ func floodBody(name string, i int) string {
 }
 
 // A flooder sends without pause, from an address of his own.
-type flooder struct{ done, refused atomic.Int64 }
+type flooder struct{ done, rejected atomic.Int64 }
 
 // start returns when every connection has been tried; end ends the flood.
-func (f *flooder) start(t *testing.T, nodes []node) (end func()) {
+func (f *flooder) start(t *testing.T, nodes []nodeClient) (end func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var tried, flooding sync.WaitGroup
 	for _, n := range nodes {
@@ -86,7 +86,7 @@ func (f *flooder) start(t *testing.T, nodes []node) (end func()) {
 				name, dialed := fmt.Sprint(n.id, "-", i), sync.OnceFunc(tried.Done)
 				defer dialed()
 				for count := 0; ctx.Err() == nil; {
-					f.connect(ctx, t, n, name, &count, dialed)
+					f.floodConnection(ctx, t, n, name, &count, dialed)
 				}
 			})
 		}
@@ -100,8 +100,8 @@ func (f *flooder) start(t *testing.T, nodes []node) (end func()) {
 	return end
 }
 
-// connect sends one request after another until the node ends the connection.
-func (f *flooder) connect(ctx context.Context, t *testing.T, n node, name string, count *int, dialed func()) {
+// floodConnection sends one request after another until the node ends the connection.
+func (f *flooder) floodConnection(ctx context.Context, t *testing.T, n nodeClient, name string, count *int, dialed func()) {
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
 	conn, err := d.DialContext(ctx, "tcp", strings.TrimPrefix(n.url, "http://"))
 	dialed()
@@ -129,7 +129,7 @@ func (f *flooder) connect(ctx context.Context, t *testing.T, n node, name string
 		case http.StatusCreated:
 			f.done.Add(1)
 		case http.StatusTooManyRequests, http.StatusServiceUnavailable:
-			f.refused.Add(1)
+			f.rejected.Add(1)
 			if response.Header.Get("Retry-After") == "" {
 				t.Errorf("%s refused without Retry-After: %v", n.id, response.Header)
 			}

@@ -18,7 +18,7 @@ import (
 // floodSize returns how many connections a node lets in, and how many calls come at
 // once, each on a connection of its own. Under the race detector thousands of clients
 // need so long to send that they are cut off as slow ones.
-func floodSize() (places, calls int) {
+func floodSize() (places, requests int) {
 	if raceDetector {
 		return 1024, 1250
 	}
@@ -28,15 +28,15 @@ func floodSize() (places, calls int) {
 // During a flood every call is answered, operators' and probes' with 200, and what
 // was refused has not happened; clients that retry get on.
 func TestFlood(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s := alone(t, "n1")
-	places, calls := floodSize()
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "n1")
+	places, requests := floodSize()
 	s.start(t, fmt.Sprint("--http-max-connections=", places))
 	s.awaitReady(t)
-	w := startWriter(t, []node{s.node}, "w.", writerPause)
-	w.awaitMore(t, 5)
+	w := startLoadWriter(t, []nodeClient{s.nodeClient}, "w.", writerPause)
+	w.awaitMoreAcks(t, 5)
 
 	flooding, dry := context.WithCancel(context.Background())
 	defer dry()
@@ -45,7 +45,7 @@ func TestFlood(t *testing.T) {
 	for path, count := range served {
 		operators.Go(func() {
 			for flooding.Err() == nil {
-				if got, err := s.ask(path); err != nil || got.status != http.StatusOK {
+				if got, err := s.getOnce(path); err != nil || got.status != http.StatusOK {
 					t.Errorf("%s within a flood: %d %s %v", path, got.status, got.raw, err)
 					return
 				}
@@ -53,35 +53,35 @@ func TestFlood(t *testing.T) {
 			}
 		})
 	}
-	began := time.Now()
-	answers := flood(t, s.node, calls)
-	w.awaitMore(t, 5)
+	started := time.Now()
+	responses := sendFlood(t, s.nodeClient, requests)
+	w.awaitMoreAcks(t, 5)
 	dry()
 	operators.Wait()
-	t.Logf("%v in %v; operators' calls meanwhile: %d, %d, %d", answers, time.Since(began).Round(time.Millisecond),
+	t.Logf("%v in %v; operators' calls meanwhile: %d, %d, %d", responses, time.Since(started).Round(time.Millisecond),
 		*served["/livez"], *served["/readyz"], *served["/v1/cluster/nodes"])
-	if answers[http.StatusCreated] == 0 {
+	if responses[http.StatusCreated] == 0 {
 		t.Error("no call of the flood was carried out")
 	}
 	w.finish(t)
 	done := 0
-	for _, id := range column(s.all(t, "/v1/conversations?inbox=w.inbox"), "id") {
+	for _, id := range fieldOfEach(s.listAll(t, "/v1/conversations?inbox=w.inbox"), "id") {
 		if strings.HasPrefix(id, "flood-") {
 			done++
 		}
 	}
-	if done != answers[http.StatusCreated] {
-		t.Errorf("%d calls were answered with 201, and %d were carried out", answers[http.StatusCreated], done)
+	if done != responses[http.StatusCreated] {
+		t.Errorf("%d calls were answered with 201, and %d were carried out", responses[http.StatusCreated], done)
 	}
 	s.stop(t)
 }
 
-// flood returns how many calls were answered with which status.
-func flood(t *testing.T, n node, calls int) map[int]int {
+// sendFlood returns how many calls were answered with which status.
+func sendFlood(t *testing.T, n nodeClient, requests int) map[int]int {
 	client := &http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	var mu sync.Mutex
-	answers := map[int]int{}
-	together(calls, func(i int) {
+	responses := map[int]int{}
+	runConcurrently(requests, func(i int) {
 		request, err := http.NewRequest(http.MethodPost, n.url+"/v1/conversations",
 			strings.NewReader(fmt.Sprintf(`{"id":"flood-%d","inbox":"w.inbox","contact":"w.contact"}`, i)))
 		if err != nil {
@@ -97,19 +97,19 @@ func flood(t *testing.T, n node, calls int) map[int]int {
 		defer response.Body.Close()
 		body, err := io.ReadAll(response.Body)
 		later := response.Header.Get("Retry-After") != "" && response.Header.Get("Rondo-Outcome") == "rejected"
-		refused := response.StatusCode == http.StatusTooManyRequests || response.StatusCode == http.StatusServiceUnavailable
-		if err != nil || refused && !later || !refused && response.StatusCode != http.StatusCreated {
+		rejected := response.StatusCode == http.StatusTooManyRequests || response.StatusCode == http.StatusServiceUnavailable
+		if err != nil || rejected && !later || !rejected && response.StatusCode != http.StatusCreated {
 			t.Errorf("call %d: %d %v %s %v", i, response.StatusCode, response.Header, body, err)
 		}
 		mu.Lock()
-		answers[response.StatusCode]++
+		responses[response.StatusCode]++
 		mu.Unlock()
 	})
-	return answers
+	return responses
 }
 
-// connect opens a connection for a client that does not behave.
-func (n node) connect(t *testing.T) net.Conn {
+// dial opens a connection for a client that does not behave.
+func (n nodeClient) dial(t *testing.T) net.Conn {
 	t.Helper()
 	conn, err := net.Dial("tcp", strings.TrimPrefix(n.url, "http://"))
 	if err != nil {
@@ -121,10 +121,10 @@ func (n node) connect(t *testing.T) net.Conn {
 }
 
 const (
-	idleConnections = 3000
-	slowConnections = 1200 // more than there are places for calls
-	slowReaders     = 100
-	slowAnswers     = 40 // pipelined; more than the kernel keeps for a reader
+	idleConnections   = 3000
+	slowConnections   = 1200 // more than there are places for calls
+	slowReaders       = 100
+	pipelinedRequests = 40 // pipelined; more than the kernel keeps for a reader
 )
 
 var inFlight = regexp.MustCompile(`(?m)^rondo_http_requests_in_flight (\d+)`)
@@ -132,32 +132,32 @@ var inFlight = regexp.MustCompile(`(?m)^rondo_http_requests_in_flight (\d+)`)
 // Clients that do nothing, that send or read slowly, by the hundred, take no place
 // from others, and are cut off after a while.
 func TestSlowClients(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s := alone(t, "n1")
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "n1")
 	s.start(t, "--http-max-connections=6000")
 	s.awaitReady(t)
-	w := startWriter(t, []node{s.node}, "w.", writerPause)
+	w := startLoadWriter(t, []nodeClient{s.nodeClient}, "w.", writerPause)
 
 	for range idleConnections {
-		s.connect(t)
+		s.dial(t)
 	}
-	w.awaitMore(t, 20)
+	w.awaitMoreAcks(t, 20)
 	var heads, bodies []net.Conn
 	for range slowConnections {
-		heads, bodies = append(heads, s.connect(t)), append(bodies, s.connect(t))
+		heads, bodies = append(heads, s.dial(t)), append(bodies, s.dial(t))
 	}
 	for i, conn := range heads {
-		dribble(t, conn, "GET /v1/agents HT")
-		dribble(t, bodies[i], "POST /v1/conversations HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 60\r\n\r\n{")
+		sendPartialRequest(t, conn, "GET /v1/agents HT")
+		sendPartialRequest(t, bodies[i], "POST /v1/conversations HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: 60\r\n\r\n{")
 	}
 	for i := range slowReaders {
-		conn := s.connect(t)
+		conn := s.dial(t)
 		_ = conn.(*net.TCPConn).SetReadBuffer(4096)
-		dribble(t, conn, strings.Repeat("GET "+[]string{"/metrics", "/v1/decisions?limit=200"}[i%2]+" HTTP/1.1\r\nHost: localhost\r\n\r\n", slowAnswers))
+		sendPartialRequest(t, conn, strings.Repeat("GET "+[]string{"/metrics", "/v1/decisions?limit=200"}[i%2]+" HTTP/1.1\r\nHost: localhost\r\n\r\n", pipelinedRequests))
 	}
-	w.awaitMore(t, 20)
+	w.awaitMoreAcks(t, 20)
 	// None of them holds a place; the writer's own calls come and go.
 	eventually(t, "no place is held", func() error {
 		found := inFlight.FindStringSubmatch(string(s.get(t, "/metrics").raw))
@@ -177,14 +177,14 @@ func TestSlowClients(t *testing.T) {
 			t.Fatalf("slow body %d: %q %v", i, got, err)
 		}
 	}
-	w.awaitMore(t, 20)
-	w.wantKept(t, []node{s.node}, w.finish(t), false)
-	s.running.signal(t, 9) // the slow readers would hold its end up
-	s.gone(t, -1)
+	w.awaitMoreAcks(t, 20)
+	w.wantAcksDurable(t, []nodeClient{s.nodeClient}, w.finish(t), false)
+	s.process.signal(t, 9) // the slow readers would hold its end up
+	s.wantExitCode(t, -1)
 }
 
-// dribble sends a part of what a client should have sent.
-func dribble(t *testing.T, conn net.Conn, part string) {
+// sendPartialRequest sends a part of what a client should have sent.
+func sendPartialRequest(t *testing.T, conn net.Conn, part string) {
 	t.Helper()
 	if _, err := io.WriteString(conn, part); err != nil {
 		t.Fatal(err)

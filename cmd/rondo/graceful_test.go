@@ -14,10 +14,10 @@ import (
 // and ends in order; no call of a client that retries fails.
 func TestGracefulStop(t *testing.T) {
 	t.Parallel()
-	c := startDev(t)
-	w := startWriter(t, c.nodes, "w.", time.Millisecond)
-	w.awaitMore(t, 20)
-	old := c.leader(t)
+	c := startDevCluster(t)
+	w := startLoadWriter(t, c.nodes, "w.", time.Millisecond)
+	w.awaitMoreAcks(t, 20)
+	old := c.awaitLeader(t)
 	if c.pids()[old.id] != old.pid {
 		t.Fatalf("%s leads with pid %d, which is none of ours: %v", old.id, old.pid, c.pids())
 	}
@@ -25,16 +25,16 @@ func TestGracefulStop(t *testing.T) {
 		t.Fatal(err)
 	}
 	// "ended" is an exit code of 0; anything else is named.
-	c.dev.stdout.await(t, c.dev, fmt.Sprintf(`%s, pid %d: exited; restarting in`, old.id, old.pid))
-	w.awaitMore(t, 20)
-	if now := c.leader(t); now.id == old.id {
+	c.dev.stdout.awaitMatch(t, c.dev, fmt.Sprintf(`%s, pid %d: exited; restarting in`, old.id, old.pid))
+	w.awaitMoreAcks(t, 20)
+	if now := c.awaitLeader(t); now.id == old.id {
 		t.Errorf("%s still leads", old.id)
 	}
-	c.dev.stdout.await(t, c.dev, old.id+` restarted`)
+	c.dev.stdout.awaitMatch(t, c.dev, old.id+` restarted`)
 	c.awaitReady(t)
 	acks := w.finish(t)
-	t.Logf("%d conversations acknowledged; the longest gap was %v", len(acks), longestGap(acks))
-	w.wantKept(t, c.nodes, acks, false)
+	t.Logf("%d conversations acknowledged; the longest gap was %v", len(acks), longestAckGap(acks))
+	w.wantAcksDurable(t, c.nodes, acks, false)
 
 	log, err := os.ReadFile(filepath.Join(c.dir, old.id, "rondo.log"))
 	if err != nil {

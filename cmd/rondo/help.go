@@ -46,8 +46,8 @@ var flagGroups = map[string][]helpGroup{
 	},
 }
 
-// manyFlags is the number of flags above which a command's help groups them.
-const manyFlags = 20
+// minFlagsToGroup is the number of flags above which a command's help groups them.
+const minFlagsToGroup = 20
 
 // examples holds the examples of the common subcommands. The others show their parent's.
 var examples = map[string]string{
@@ -70,7 +70,7 @@ func organizeHelp(root *cobra.Command) {
 	for _, g := range commandGroups {
 		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title + ":"})
 		for _, cmd := range root.Commands() {
-			if g.has(cmd.Name()) {
+			if g.contains(cmd.Name()) {
 				cmd.GroupID = g.title
 			}
 		}
@@ -79,17 +79,17 @@ func organizeHelp(root *cobra.Command) {
 	root.SetHelpCommandGroupID(last)
 	root.SetCompletionCommandGroupID(last)
 	for _, cmd := range root.Commands() {
-		completeHelp(cmd, flagGroups[cmd.Name()])
+		organizeCommandHelp(cmd, flagGroups[cmd.Name()])
 	}
 }
 
-func (g helpGroup) has(name string) bool {
+func (g helpGroup) contains(name string) bool {
 	return slices.ContainsFunc(strings.Fields(g.members), func(member string) bool {
 		return member == name || strings.HasSuffix(member, "-") && strings.HasPrefix(name, member)
 	})
 }
 
-func completeHelp(cmd *cobra.Command, groups []helpGroup) {
+func organizeCommandHelp(cmd *cobra.Command, groups []helpGroup) {
 	path := cmd.CommandPath()
 	if example, has := examples[path]; has {
 		cmd.Example = example
@@ -107,14 +107,14 @@ func completeHelp(cmd *cobra.Command, groups []helpGroup) {
 	}
 	flags := 0
 	cmd.Flags().VisitAll(func(*pflag.Flag) { flags++ })
-	if flags > manyFlags && groups != nil {
+	if flags > minFlagsToGroup && groups != nil {
 		cmd.SetUsageFunc(func(c *cobra.Command) error {
 			_, err := fmt.Fprint(c.OutOrStderr(), groupedUsage(c, groups))
 			return err
 		})
 	}
 	for _, sub := range cmd.Commands() {
-		completeHelp(sub, groups)
+		organizeCommandHelp(sub, groups)
 	}
 }
 
@@ -135,7 +135,7 @@ func groupedUsage(cmd *cobra.Command, groups []helpGroup) string {
 	for i, g := range append(slices.Clone(groups), helpGroup{title: "Other flags"}) {
 		flags := pflag.NewFlagSet(g.title, pflag.ContinueOnError)
 		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if at := slices.IndexFunc(groups, func(g helpGroup) bool { return g.has(f.Name) }); at == i || at < 0 && i == len(groups) {
+			if at := slices.IndexFunc(groups, func(g helpGroup) bool { return g.contains(f.Name) }); at == i || at < 0 && i == len(groups) {
 				flags.AddFlag(f)
 			}
 		})

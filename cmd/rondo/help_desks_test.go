@@ -13,29 +13,29 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
-// A desked is a cluster beside a help desk, whose connector is called desk.
-type desked struct {
+// A helpDeskCluster is a cluster beside a help desk, whose connector is called desk.
+type helpDeskCluster struct {
 	*mockDesk
-	nodes []*host
+	nodes []*testServer
 }
 
-// besideDesk starts so many nodes beside a help desk. Chris and Dana take turns there and here.
-func besideDesk(t *testing.T, kind string, nodes int, assignments string, others ...string) desked {
+// startHelpDeskCluster starts so many nodes beside a help desk. Chris and Dana take turns there and here.
+func startHelpDeskCluster(t *testing.T, kind string, nodes int, assignments string, others ...string) helpDeskCluster {
 	t.Helper()
-	takeSlot(t)
-	d := desked{newMockDesk(t, kind), servers(t, nodes)}
-	order, hosts := []int{}, []string{}
+	acquireClusterSlot(t)
+	d := helpDeskCluster{newMockDesk(t, kind), newTestServers(t, nodes)}
+	order, servers := []int{}, []string{}
 	for _, address := range append(others, d.URL) {
-		hosts = append(hosts, fmt.Sprintf("%q", strings.TrimPrefix(address, "http://")))
+		servers = append(servers, fmt.Sprintf("%q", strings.TrimPrefix(address, "http://")))
 	}
 	for k, s := range d.nodes {
-		s.configure(t, fmt.Sprintf("webhook_hosts = [%s]\n", strings.Join(hosts, ", "))+read(t, s.config()))
-		d.hooks = append(d.hooks, s.url+"/v1/connectors/desk/deliveries")
+		s.writeConfig(t, fmt.Sprintf("webhook_hosts = [%s]\n", strings.Join(servers, ", "))+readFile(t, s.configPath()))
+		d.webhookURLs = append(d.webhookURLs, s.url+"/v1/connectors/desk/deliveries")
 		order = append(order, k)
 	}
 	startAll(t, d.nodes, order...)
 	put := func(path, body string) {
-		if got := d.nodes[0].do(t, "PUT", path, body); got.status > 299 {
+		if got := d.nodes[0].requestWithRetry(t, "PUT", path, body); got.status > 299 {
 			t.Fatalf("%s: %d %s", path, got.status, got.raw)
 		}
 	}
@@ -45,11 +45,11 @@ func besideDesk(t *testing.T, kind string, nodes int, assignments string, others
 	put("/v1/agents/dana/presence", `{"status":"available"}`)
 	put("/v1/teams/support", `{"name":"Support","members":[{"agent":"chris"},{"agent":"dana"}],"assignment_message":"{{agent.name}} is here"}`)
 	put("/v1/inboxes/support", `{"name":"Support","assignment":{"mode":"rotation","team":"support"}}`)
-	put("/v1/connectors/desk", d.connector(assignments))
+	put("/v1/connectors/desk", d.connectorBody(assignments))
 	return d
 }
 
-func (d desked) connector(assignments string) string {
+func (d helpDeskCluster) connectorBody(assignments string) string {
 	settings := map[string]map[string]string{
 		"chatwoot": {"site": d.URL, "account": "3"},
 		"intercom": {"api": d.URL, "site": "https://app.intercom.com"},
@@ -64,20 +64,20 @@ func (d desked) connector(assignments string) string {
 	return string(body)
 }
 
-// here returns who has a conversation in the cluster, by the id of the help desk's.
-func (d desked) here(id string) (string, error) {
+// rondoAssignee returns who has a conversation in the cluster, by the id of the help desk's.
+func (d helpDeskCluster) rondoAssignee(id string) (string, error) {
 	for _, s := range d.nodes {
-		got, err := s.ask("/v1/conversations?limit=200")
+		got, err := s.getOnce("/v1/conversations?limit=200")
 		if err != nil {
 			continue
 		}
-		items, _ := follow(got.decode(d.t), "items")
+		items, _ := lookupJSONPath(got.decode(d.t), "items")
 		list, _ := items.([]any)
 		for _, item := range list {
-			address, _ := follow(item, "attributes.url")
-			if strings.HasSuffix(text(address), "/"+id) {
-				agent, _ := follow(item, "assignee")
-				return text(agent), nil
+			address, _ := lookupJSONPath(item, "attributes.url")
+			if strings.HasSuffix(formatJSONValue(address), "/"+id) {
+				agent, _ := lookupJSONPath(item, "assignee")
+				return formatJSONValue(agent), nil
 			}
 		}
 		return "", errorText("conversation " + id + " is not here yet")
@@ -85,11 +85,11 @@ func (d desked) here(id string) (string, error) {
 	return "", errorText("no node answers")
 }
 
-// wantSame waits until both sides say who has a conversation.
-func (d desked) wantSame(id, here, there string) {
+// awaitAssignees waits until both sides say who has a conversation.
+func (d helpDeskCluster) awaitAssignees(id, here, there string) {
 	d.t.Helper()
 	eventually(d.t, "both say that "+here+" has "+id, func() error {
-		agent, err := d.here(id)
+		agent, err := d.rondoAssignee(id)
 		if err != nil {
 			return err
 		}
@@ -102,28 +102,28 @@ func (d desked) wantSame(id, here, there string) {
 	})
 }
 
-// TestHelpDesk: who gets a conversation here has it there, whom a person gives it to there has it
+// TestHelpDeskSync: who gets a conversation here has it there, whom a person gives it to there has it
 // here, nothing comes back as an echo, and the customer is told once who has it.
-func TestHelpDesk(t *testing.T) {
+func TestHelpDeskSync(t *testing.T) {
 	t.Parallel()
 	for kind := range deskKinds {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			d := besideDesk(t, kind, 1, "write")
-			d.write("51")
-			d.wantSame("51", "chris", "7")
-			d.write("52")
-			d.wantSame("52", "dana", "8")
-			d.wantSaid("51 to 7, 52 to 8", "51: Chris is here, 52: Dana is here")
-			d.give("51", "8")
-			d.wantSame("51", "dana", "8")
-			d.wantSaid("51 to 7, 52 to 8", "51: Chris is here, 52: Dana is here, 51: Dana is here")
-			d.write("51")
-			d.write("53")
-			d.wantSame("53", "chris", "7")
-			d.wantSaid("51 to 7, 52 to 8, 53 to 7", "51: Chris is here, 52: Dana is here, 51: Dana is here, 53: Chris is here")
-			for _, item := range d.nodes[0].all(t, "/v1/conversations") {
-				if at, _ := follow(item, "first_reply_at"); at != nil {
+			d := startHelpDeskCluster(t, kind, 1, "write")
+			d.addCustomerMessage("51")
+			d.awaitAssignees("51", "chris", "7")
+			d.addCustomerMessage("52")
+			d.awaitAssignees("52", "dana", "8")
+			d.wantReceived("51 to 7, 52 to 8", "51: Chris is here, 52: Dana is here")
+			d.reassignTicket("51", "8")
+			d.awaitAssignees("51", "dana", "8")
+			d.wantReceived("51 to 7, 52 to 8", "51: Chris is here, 52: Dana is here, 51: Dana is here")
+			d.addCustomerMessage("51")
+			d.addCustomerMessage("53")
+			d.awaitAssignees("53", "chris", "7")
+			d.wantReceived("51 to 7, 52 to 8, 53 to 7", "51: Chris is here, 52: Dana is here, 51: Dana is here, 53: Chris is here")
+			for _, item := range d.nodes[0].listAll(t, "/v1/conversations") {
+				if at, _ := lookupJSONPath(item, "first_reply_at"); at != nil {
 					t.Errorf("the message of the cluster counts as a colleague's answer: %v", item)
 				}
 			}
@@ -131,72 +131,72 @@ func TestHelpDesk(t *testing.T) {
 	}
 }
 
-// TestHelpDeskInTrouble: calls that are refused for a while are made again, what was carried out
+// TestHelpDeskSyncRetriesFailures: calls that are refused for a while are made again, what was carried out
 // though its answer was lost is not done twice, and a wrong token is told where people look.
-func TestHelpDeskInTrouble(t *testing.T) {
-	isLong(t)
+func TestHelpDeskSyncRetriesFailures(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	d := besideDesk(t, "chatwoot", 1, "write")
-	d.write("51")
-	d.wantSame("51", "chris", "7")
-	d.wantSaid("51 to 7", "51: Chris is here")
+	d := startHelpDeskCluster(t, "chatwoot", 1, "write")
+	d.addCustomerMessage("51")
+	d.awaitAssignees("51", "chris", "7")
+	d.wantReceived("51 to 7", "51: Chris is here")
 
-	d.fail(deskmock.Fault{Method: "GET", Status: 429, RetryAfter: "1"}, deskmock.Fault{Method: "POST", Lost: true})
-	d.write("52")
-	d.wantSame("52", "dana", "8")
-	d.wantSaid("51 to 7, 52 to 8", "51: Chris is here, 52: Dana is here")
+	d.injectFaults(deskmock.Fault{Method: "GET", Status: 429, RetryAfter: "1"}, deskmock.Fault{Method: "POST", Lost: true})
+	d.addCustomerMessage("52")
+	d.awaitAssignees("52", "dana", "8")
+	d.wantReceived("51 to 7, 52 to 8", "51: Chris is here, 52: Dana is here")
 
-	d.fail(deskmock.Fault{Method: "GET", Status: 401})
-	d.write("53")
+	d.injectFaults(deskmock.Fault{Method: "GET", Status: 401})
+	d.addCustomerMessage("53")
 	eventually(t, "the wrong token is told", func() error {
-		if got := d.nodes[0].get(t, "/v1/connectors/desk/agents"); got.at(t, "reason") != "unauthorized" {
+		if got := d.nodes[0].get(t, "/v1/connectors/desk/agents"); got.valueAt(t, "reason") != "unauthorized" {
 			return errorText(got.raw)
 		}
 		return nil
 	})
-	d.wantSame("53", "chris", "7")
+	d.awaitAssignees("53", "chris", "7")
 	eventually(t, "it works again", func() error {
-		if got := d.nodes[0].get(t, "/v1/connectors/desk/agents"); got.at(t, "reason") != nil {
+		if got := d.nodes[0].get(t, "/v1/connectors/desk/agents"); got.valueAt(t, "reason") != nil {
 			return errorText(got.raw)
 		}
 		return nil
 	})
 }
 
-// TestHelpDeskLosesLeader: a message that the leader was sending when it died is not sent again,
+// TestHelpDeskSyncAcrossFailover: a message that the leader was sending when it died is not sent again,
 // and the comparison says so. The next leader goes on.
-func TestHelpDeskLosesLeader(t *testing.T) {
+func TestHelpDeskSyncAcrossFailover(t *testing.T) {
 	t.Parallel()
-	isLong(t)
-	d := besideDesk(t, "chatwoot", 3, "write")
-	d.write("51")
-	d.wantSame("51", "chris", "7")
-	d.wantSaid("51 to 7", "51: Chris is here")
+	skipIfShort(t)
+	d := startHelpDeskCluster(t, "chatwoot", 3, "write")
+	d.addCustomerMessage("51")
+	d.awaitAssignees("51", "chris", "7")
+	d.wantReceived("51 to 7", "51: Chris is here")
 	sending := make(chan struct{})
-	d.fail(deskmock.Fault{Method: "POST"}, deskmock.Fault{Method: "POST", Held: sending})
-	d.write("52")
+	d.injectFaults(deskmock.Fault{Method: "POST"}, deskmock.Fault{Method: "POST", Held: sending})
+	d.addCustomerMessage("52")
 	<-sending
-	leader := leadingHost(t, d.nodes)
-	leader.running.signal(t, syscall.SIGKILL)
-	leader.gone(t, -1)
-	d.write("53")
-	d.wantSame("53", "chris", "7")
-	d.wantSame("52", "dana", "8")
-	d.wantSaid("51 to 7, 52 to 8, 53 to 7", "51: Chris is here, 52: Dana is here, 53: Chris is here")
+	leader := awaitLeadingServer(t, d.nodes)
+	leader.process.signal(t, syscall.SIGKILL)
+	leader.wantExitCode(t, -1)
+	d.addCustomerMessage("53")
+	d.awaitAssignees("53", "chris", "7")
+	d.awaitAssignees("52", "dana", "8")
+	d.wantReceived("51 to 7, 52 to 8, 53 to 7", "51: Chris is here, 52: Dana is here, 53: Chris is here")
 	for _, s := range d.nodes {
 		if s != leader {
 			// The desk has a message before the leader has noted that it was sent.
-			s.await(t, "/v1/connectors/desk/comparison", `{"compared":3,"same":2,"items":[{"remote_id":"52","here":"dana","reason":"message_unsure"}]}`)
+			s.awaitBody(t, "/v1/connectors/desk/comparison", `{"compared":3,"same":2,"items":[{"remote_id":"52","here":"dana","reason":"message_unsure"}]}`)
 		}
 	}
 	leader.start(t)
 }
 
-// leadingHost returns the host that leads.
-func leadingHost(t *testing.T, all []*host) (leader *host) {
+// awaitLeadingServer returns the host that leads.
+func awaitLeadingServer(t *testing.T, all []*testServer) (leader *testServer) {
 	t.Helper()
 	eventually(t, "one leads", func() error {
-		list, err := all[0].members()
+		list, err := all[0].listMembers()
 		for _, m := range list {
 			for _, s := range all {
 				if m.leader && s.id == m.id {
@@ -212,37 +212,37 @@ func leadingHost(t *testing.T, all []*host) (leader *host) {
 	return leader
 }
 
-// TestOutage: what customers write to Chatwoot and Twilio while nobody hears it is there
+// TestCatchUpAfterWebhookOutage: what customers write to Chatwoot and Twilio while nobody hears it is there
 // afterwards, once, and so is what a person has changed at the help desk.
-func TestOutage(t *testing.T) {
-	isLong(t)
+func TestCatchUpAfterWebhookOutage(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	const many = 50
 	var sms deskmock.Twilio
 	twilio := httptest.NewServer(&sms)
 	t.Cleanup(twilio.Close)
-	d := besideDesk(t, "chatwoot", 1, "write", twilio.URL)
-	d.write("901")
-	d.wantSame("901", "chris", "7")
-	d.wantSaid("901 to 7", "901: Chris is here")
+	d := startHelpDeskCluster(t, "chatwoot", 1, "write", twilio.URL)
+	d.addCustomerMessage("901")
+	d.awaitAssignees("901", "chris", "7")
+	d.wantReceived("901 to 7", "901: Chris is here")
 	s := d.nodes[0]
-	s.do(t, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`).want(t, 201, `{}`)
-	s.do(t, "PUT", "/v1/connectors/sms", fmt.Sprintf(`{"name":"SMS","kind":"twilio","inbox":"sms","settings":{"api":%q,"account":%q,"numbers":%q},"secrets":{"auth_token":%q}}`,
+	s.requestWithRetry(t, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`).want(t, 201, `{}`)
+	s.requestWithRetry(t, "PUT", "/v1/connectors/sms", fmt.Sprintf(`{"name":"SMS","kind":"twilio","inbox":"sms","settings":{"api":%q,"account":%q,"numbers":%q},"secrets":{"auth_token":%q}}`,
 		twilio.URL, deskmock.TwilioAccount, deskmock.TwilioNumber, deskmock.Token)).want(t, 201, `{}`)
 	for _, connector := range []string{"desk", "sms"} {
 		eventually(t, connector+" knows from where to go on", func() error {
-			if got := s.get(t, "/v1/connectors/"+connector+"/agents"); got.at(t, "caught_up_at") == nil {
+			if got := s.get(t, "/v1/connectors/"+connector+"/agents"); got.valueAt(t, "caught_up_at") == nil {
 				return errorText(got.raw)
 			}
 			return nil
 		})
 	}
 	s.stop(t)
-	d.give("901", "8")
+	d.reassignTicket("901", "8")
 	for n := range many {
 		sms.Add(deskmock.SMS{Customer: fmt.Sprintf("+1555020%04d", n), At: time.Now()})
-		d.write(fmt.Sprint(100 + n))
-		d.write(fmt.Sprint(100 + n))
+		d.addCustomerMessage(fmt.Sprint(100 + n))
+		d.addCustomerMessage(fmt.Sprint(100 + n))
 	}
 	eventually(t, "nobody hears it", func() (left error) {
 		d.Do(func() {
@@ -254,10 +254,10 @@ func TestOutage(t *testing.T) {
 	})
 	s.start(t)
 	s.awaitReady(t)
-	d.wantSame("901", "dana", "8")
+	d.awaitAssignees("901", "dana", "8")
 	wantIn := func(inbox string, want int) {
 		eventually(t, "everything has come to "+inbox, func() error {
-			if got := len(s.all(t, "/v1/conversations?inbox="+inbox)); got != want {
+			if got := len(s.listAll(t, "/v1/conversations?inbox="+inbox)); got != want {
 				return fmt.Errorf("%d conversations, want %d", got, want)
 			}
 			return nil
@@ -266,9 +266,9 @@ func TestOutage(t *testing.T) {
 	wantIn("support", many+1)
 	// Reconciliation can open a conversation before its messages are fetched.
 	eventually(t, "each conversation has its messages", func() error {
-		for _, item := range s.all(t, "/v1/conversations?inbox=support") {
-			address, _ := follow(item, "attributes.url")
-			if unread, _ := follow(item, "unread"); !strings.HasSuffix(text(address), "/901") && fmt.Sprint(unread) != "2" {
+		for _, item := range s.listAll(t, "/v1/conversations?inbox=support") {
+			address, _ := lookupJSONPath(item, "attributes.url")
+			if unread, _ := lookupJSONPath(item, "unread"); !strings.HasSuffix(formatJSONValue(address), "/901") && fmt.Sprint(unread) != "2" {
 				return fmt.Errorf("%v has %v messages, want 2", address, unread)
 			}
 		}
@@ -277,19 +277,19 @@ func TestOutage(t *testing.T) {
 	wantIn("sms", many)
 }
 
-// TestShadow: beside a help desk that assigns itself nothing is changed there, and the report says
+// TestHelpDeskShadowMode: beside a help desk that assigns itself nothing is changed there, and the report says
 // how the two would have shared the conversations.
-func TestShadow(t *testing.T) {
+func TestHelpDeskShadowMode(t *testing.T) {
 	t.Parallel()
-	d := besideDesk(t, "chatwoot", 1, "compare")
+	d := startHelpDeskCluster(t, "chatwoot", 1, "compare")
 	s := d.nodes[0]
 	for _, one := range []struct{ id, there string }{{"51", "7"}, {"52", "7"}, {"53", "9"}} {
-		d.write(one.id)
-		eventually(t, one.id+" is here", func() error { _, err := d.here(one.id); return err })
-		d.give(one.id, one.there)
+		d.addCustomerMessage(one.id)
+		eventually(t, one.id+" is here", func() error { _, err := d.rondoAssignee(one.id); return err })
+		d.reassignTicket(one.id, one.there)
 	}
 	eventually(t, "all are compared", func() error {
-		if got := s.get(t, "/v1/connectors/desk/comparison"); fmt.Sprint(got.at(t, "compared")) != "3" || len(got.at(t, "turns").([]any)) != 3 {
+		if got := s.get(t, "/v1/connectors/desk/comparison"); fmt.Sprint(got.valueAt(t, "compared")) != "3" || len(got.valueAt(t, "turns").([]any)) != 3 {
 			return errorText(got.raw)
 		}
 		return nil
@@ -297,10 +297,10 @@ func TestShadow(t *testing.T) {
 	s.get(t, "/v1/connectors/desk/comparison").want(t, 200, `{"assignments":"compare","compared":3,"same":1,"unknown":0,
 		"turns":[{"agent":"chris","account":"chris@example.com","here":2,"there":2},{"agent":null,"account":"eve@example.com","here":0,"there":1},{"agent":"dana","account":null,"here":1,"there":0}],
 		"items":[{"remote_id":"53","here":"chris","there":"eve@example.com","why":"<any>"},{"remote_id":"52","here":"dana","there":"chris@example.com","why":"<any>"}]}`)
-	told := mustRun(t, "connector", "compare", "desk", "--server="+s.url)
+	reported := mustRunRondo(t, "connector", "compare", "desk", "--server="+s.url)
 	for _, want := range []string{"1 of 3 conversations (33 %)", "eve@example.com", "Dana", "\n\nLatest differences:\n"} {
-		if !strings.Contains(told, want) {
-			t.Errorf("the command does not say %q:\n%s", want, told)
+		if !strings.Contains(reported, want) {
+			t.Errorf("the command does not say %q:\n%s", want, reported)
 		}
 	}
 	d.Do(func() {

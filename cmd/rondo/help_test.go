@@ -21,7 +21,7 @@ func TestHelpIsOrganized(t *testing.T) {
 		if cmd.GroupID == "" && !cmd.Hidden {
 			t.Errorf("%s is not in commandGroups", cmd.Name())
 		}
-		if commandGroups[0].has(cmd.Name()) && cmd.Example == "" {
+		if commandGroups[0].contains(cmd.Name()) && cmd.Example == "" {
 			t.Errorf("%s has no example", cmd.Name())
 		}
 	}

@@ -16,15 +16,15 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
-// An idleSetup configures a kind of connector with everything that makes it call its provider.
+// An idleConnectorConfig configures a kind of connector with everything that makes it call its provider.
 // In settings, URL and HOST stand for the mock provider.
-type idleSetup struct {
+type idleConnectorConfig struct {
 	settings map[string]string
 	secrets  []string
 }
 
-// idleSetups must have every kind of connector.
-var idleSetups = map[string]idleSetup{
+// idleConnectorConfigs must have every kind of connector.
+var idleConnectorConfigs = map[string]idleConnectorConfig{
 	"whatsapp": {map[string]string{"api": "URL", "assignment_message": "on"}, []string{"app_secret", "access_token"}},
 	"twilio":   {map[string]string{"api": "URL", "account": deskmock.TwilioAccount, "numbers": deskmock.TwilioNumber, "assignment_message": "on"}, []string{"auth_token"}},
 	"telegram": {map[string]string{"api": "URL", "assignment_message": "on"}, []string{"secret_token", "bot_token"}},
@@ -44,7 +44,7 @@ var idleSetups = map[string]idleSetup{
 // connections of protocols other than HTTP.
 type idleProvider struct {
 	*httptest.Server
-	calls atomic.Int64
+	requests atomic.Int64
 }
 
 func newIdleProvider(t *testing.T, kind string, status int) *idleProvider {
@@ -57,7 +57,7 @@ func newIdleProvider(t *testing.T, kind string, status int) *idleProvider {
 		mock = &deskmock.Twilio{}
 	}
 	p.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		p.calls.Add(1)
+		p.requests.Add(1)
 		if mock != nil && status == http.StatusOK {
 			mock.ServeHTTP(w, r)
 			return
@@ -69,7 +69,7 @@ func newIdleProvider(t *testing.T, kind string, status int) *idleProvider {
 	p.Config.ReadHeaderTimeout = 200 * time.Millisecond
 	p.Config.ConnState = func(_ net.Conn, state http.ConnState) {
 		if state == http.StateNew {
-			p.calls.Add(1)
+			p.requests.Add(1)
 		}
 	}
 	p.Start()
@@ -77,7 +77,7 @@ func newIdleProvider(t *testing.T, kind string, status int) *idleProvider {
 	return p
 }
 
-func (s idleSetup) body(kind string, at *idleProvider) string {
+func (s idleConnectorConfig) body(kind string, at *idleProvider) string {
 	settings, secrets := map[string]string{}, map[string]string{}
 	for name, value := range s.settings {
 		settings[name] = strings.NewReplacer("URL", at.URL, "HOST", at.Listener.Addr().String()).Replace(value)
@@ -96,8 +96,8 @@ func (s idleSetup) body(kind string, at *idleProvider) string {
 func TestEveryConnectorKindHasAnIdleSetup(t *testing.T) {
 	t.Parallel()
 	for _, kind := range fsm.ConnectorKinds() {
-		if _, ok := idleSetups[kind]; !ok {
-			t.Errorf("add %q to idleSetups, with the settings that make it call its provider", kind)
+		if _, ok := idleConnectorConfigs[kind]; !ok {
+			t.Errorf("add %q to idleConnectorConfigs, with the settings that make it call its provider", kind)
 		}
 	}
 }
@@ -105,52 +105,52 @@ func TestEveryConnectorKindHasAnIdleSetup(t *testing.T) {
 // TestIdleConnectorsAreQuiet runs every kind of connector against a provider that works and one
 // that fails. A loop without a pause makes over a hundred calls in the time observed.
 func TestIdleConnectorsAreQuiet(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
+	acquireClusterSlot(t)
 	const (
 		observed          = 4 * time.Second
 		maxCalls          = 12 // per connector, counting connections and requests, including its first poll
 		maxEntriesPerKind = 3
 	)
-	providers, hosts := map[string]*idleProvider{}, []string{}
-	for kind := range idleSetups {
+	providers, servers := map[string]*idleProvider{}, []string{}
+	for kind := range idleConnectorConfigs {
 		for id, status := range map[string]int{kind: http.StatusOK, kind + "-failing": http.StatusInternalServerError} {
 			if id == kind || store.NotifierChannel(kind) == 0 { // a cluster has one notifier of a kind
 				providers[id] = newIdleProvider(t, kind, status)
-				hosts = append(hosts, fmt.Sprintf("%q", providers[id].Listener.Addr()))
+				servers = append(servers, fmt.Sprintf("%q", providers[id].Listener.Addr()))
 			}
 		}
 	}
-	nodes := servers(t, 1)
+	nodes := newTestServers(t, 1)
 	n := nodes[0]
-	n.configure(t, fmt.Sprintf("webhook_hosts = [%s]\n", strings.Join(hosts, ", "))+read(t, n.config()))
+	n.writeConfig(t, fmt.Sprintf("webhook_hosts = [%s]\n", strings.Join(servers, ", "))+readFile(t, n.configPath()))
 	startAll(t, nodes, 0)
-	n.do(t, "PUT", "/v1/inboxes/support", `{"name":"Support"}`).want(t, 201, `{}`)
+	n.requestWithRetry(t, "PUT", "/v1/inboxes/support", `{"name":"Support"}`).want(t, 201, `{}`)
 	for id, p := range providers {
 		kind := strings.TrimSuffix(id, "-failing")
-		n.do(t, "PUT", "/v1/connectors/"+id, idleSetups[kind].body(kind, p)).want(t, 201, `{}`)
+		n.requestWithRetry(t, "PUT", "/v1/connectors/"+id, idleConnectorConfigs[kind].body(kind, p)).want(t, 201, `{}`)
 	}
 	// A second revision is polled at once, now from the position that the first poll stored.
 	eventually(t, "Twilio's position is stored", func() error {
-		if n.get(t, "/v1/connectors/twilio/agents").at(t, "caught_up_at") == nil {
+		if n.get(t, "/v1/connectors/twilio/agents").valueAt(t, "caught_up_at") == nil {
 			return errorText("not yet")
 		}
 		return nil
 	})
-	before := n.do(t, "PATCH", "/v1/connectors/twilio", `{"name":"Again"}`).index(t)
+	before := n.requestWithRetry(t, "PATCH", "/v1/connectors/twilio", `{"name":"Again"}`).raftIndex(t)
 	time.Sleep(observed) //tidy:sleep measures what happens in an idle period
 
-	if entries := n.get(t, "/v1/inboxes/support").index(t) - before; entries > uint64(maxEntriesPerKind*len(idleSetups)) {
+	if entries := n.get(t, "/v1/inboxes/support").raftIndex(t) - before; entries > uint64(maxEntriesPerKind*len(idleConnectorConfigs)) {
 		t.Errorf("%d log entries in %v", entries, observed)
 	}
 	for id, p := range providers {
-		if calls := p.calls.Load(); calls > maxCalls {
-			t.Errorf("%s: %d connections and requests in %v", id, calls, observed)
+		if requests := p.requests.Load(); requests > maxCalls {
+			t.Errorf("%s: %d connections and requests in %v", id, requests, observed)
 		}
 	}
 	for _, id := range []string{"twilio", "chatwoot", "intercom-failing", "zendesk", "imap", "microsoft365"} {
-		if providers[id].calls.Load() == 0 {
+		if providers[id].requests.Load() == 0 {
 			t.Errorf("%s never called its provider, so its count proves nothing", id)
 		}
 	}

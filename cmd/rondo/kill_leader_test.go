@@ -25,37 +25,37 @@ const (
 // every node shows of a second load.
 func TestKillLeader(t *testing.T) {
 	t.Parallel()
-	c := startDev(t)
-	log := syntheticLog(t, deskTickets)
-	w := startWriter(t, c.nodes, "w.", writerPause)
+	c := startDevCluster(t)
+	log := writeSyntheticLog(t, deskTickets)
+	w := startLoadWriter(t, c.nodes, "w.", writerPause)
 	kills := 0
 	var replays []replayReport
 	// One replay lasts for all kills, unless the machine is very busy.
 	for kills < leaderKills {
-		replay := start(t, "rondo replay", nil, rondo, "replay", log.path, "--format", "json", "--speed", log.speed,
-			"--server", c.at(0).url, "--server", c.at(1).url, "--server", c.at(2).url)
-		replay.stderr.await(t, replay, `ids begin with`)
-		for kills < leaderKills && !hasEnded(replay) {
-			w.awaitMore(t, acksBetween)
+		replay := startProcess(t, "rondo replay", nil, rondoBinary, "replay", log.path, "--format", "json", "--speed", log.speed,
+			"--server", c.nodeAt(0).url, "--server", c.nodeAt(1).url, "--server", c.nodeAt(2).url)
+		replay.stderr.awaitMatch(t, replay, `ids begin with`)
+		for kills < leaderKills && !hasExited(replay) {
+			w.awaitMoreAcks(t, acksBetween)
 			t.Logf("killed the leader, %s", c.killLeader(t))
 			kills++
 		}
 		if code := replay.wait(t, 2*timeout); code != 0 {
-			t.Errorf("rondo replay ended with %d\n%s%s", code, replay.stdout, replay.stderr.last(50))
+			t.Errorf("rondo replay ended with %d\n%s%s", code, replay.stdout, replay.stderr.tail(50))
 		}
-		replays = append(replays, readReport(t, replay.stdout.String()))
+		replays = append(replays, parseReplayReport(t, replay.stdout.String()))
 	}
 	acks := w.finish(t)
-	t.Logf("%d conversations acknowledged besides %d replays; the longest gap was %v", len(acks), len(replays), longestGap(acks))
+	t.Logf("%d conversations acknowledged besides %d replays; the longest gap was %v", len(acks), len(replays), longestAckGap(acks))
 	for _, r := range replays {
 		r.check(t, c, log)
 	}
-	w.wantKept(t, c.nodes, acks, false)
+	w.wantAcksDurable(t, c.nodes, acks, false)
 }
 
-func hasEnded(p *process) bool {
+func hasExited(p *process) bool {
 	select {
-	case <-p.ended:
+	case <-p.exited:
 		return true
 	default:
 		return false
@@ -79,7 +79,7 @@ type replayReport struct {
 	ClosedWaiting []string `json:"closed_while_waiting"`
 }
 
-func readReport(t *testing.T, text string) replayReport {
+func parseReplayReport(t *testing.T, text string) replayReport {
 	t.Helper()
 	var r replayReport
 	if err := json.Unmarshal([]byte(text), &r); err != nil {
@@ -88,7 +88,7 @@ func readReport(t *testing.T, text string) replayReport {
 	return r
 }
 
-func (r replayReport) check(t *testing.T, c *cluster, log helpDesk) {
+func (r replayReport) check(t *testing.T, c *testCluster, log syntheticEventLog) {
 	t.Helper()
 	t.Logf("replay of %d tickets: %d retries, %d of them had been done already", r.Log.Tickets, r.Run.Retries, r.Run.Replayed)
 	if !r.OK || r.Log.Tickets != log.tickets || r.Log.Events != log.events {
@@ -108,18 +108,18 @@ func (r replayReport) check(t *testing.T, c *cluster, log helpDesk) {
 		t.Errorf("%d tickets assigned, waiting or closed while waiting, want %d", sum, log.tickets)
 	}
 	for _, n := range c.nodes {
-		ids := column(n.all(t, "/v1/conversations?inbox="+r.Inbox), "id")
+		ids := fieldOfEach(n.listAll(t, "/v1/conversations?inbox="+r.Inbox), "id")
 		slices.Sort(ids)
 		if unique := len(slices.Compact(slices.Clone(ids))); unique != log.tickets || len(ids) != log.tickets {
 			t.Errorf("%s has %d conversations of the replay, %d different ones, want %d", n.id, len(ids), unique, log.tickets)
 		}
 	}
 	// The agents ended the log unavailable; nothing of it goes on by itself.
-	c.at(0).get(t, "/v1/teams/"+r.Team+"/rotation").want(t, http.StatusOK, `{"next":[]}`)
+	c.nodeAt(0).get(t, "/v1/teams/"+r.Team+"/rotation").want(t, http.StatusOK, `{"next":[]}`)
 }
 
-// A helpDesk is an event log made up for a test.
-type helpDesk struct {
+// A syntheticEventLog is an event log made up for a test.
+type syntheticEventLog struct {
 	path            string
 	speed           string
 	tickets, events int
@@ -129,12 +129,12 @@ const (
 	deskAgents  = 8
 	deskDays    = 6
 	deskTickets = 900
-	deskSeconds = 25 // how long a replay at helpDesk.speed lasts at least
+	deskSeconds = 25 // how long a replay at syntheticEventLog.speed lasts at least
 )
 
-// syntheticLog writes the log of a help desk that works round the clock in shifts,
+// writeSyntheticLog writes the log of a help desk that works round the clock in shifts,
 // always the same one. Some tickets come at night, when nobody is there.
-func syntheticLog(t *testing.T, tickets int) helpDesk {
+func writeSyntheticLog(t *testing.T, tickets int) syntheticEventLog {
 	t.Helper()
 	type event struct {
 		ticket, activity, agent string
@@ -169,7 +169,7 @@ func syntheticLog(t *testing.T, tickets int) helpDesk {
 	}
 	slices.SortStableFunc(events, func(a, b event) int { return cmp.Or(strings.Compare(a.ticket, b.ticket), a.at.Compare(b.at)) })
 
-	desk := helpDesk{path: filepath.Join(t.TempDir(), "desk.csv"), tickets: tickets, events: len(events)}
+	desk := syntheticEventLog{path: filepath.Join(t.TempDir(), "desk.csv"), tickets: tickets, events: len(events)}
 	desk.speed = fmt.Sprintf("%dx", deskDays*24*60*60/deskSeconds)
 	file, err := os.Create(desk.path)
 	if err != nil {

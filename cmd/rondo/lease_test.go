@@ -12,13 +12,13 @@ import (
 
 // With real processes: the leader is killed, and who is heard of is never
 // marked as gone; who is not heard of is.
-func TestLeasesOutlastTheLeader(t *testing.T) {
-	isLong(t)
+func TestLeasesSurviveLeaderFailover(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t)
+	c := startDevCluster(t)
 	for _, agent := range []string{"heard", "silent"} {
-		c.at(0).do(t, "PUT", "/v1/agents/"+agent, `{"name":"A"}`).want(t, http.StatusCreated, `{"id":"`+agent+`"}`)
-		c.at(1).do(t, "PUT", "/v1/agents/"+agent+"/presence", `{"status":"available","lease_seconds":20}`).
+		c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/"+agent, `{"name":"A"}`).want(t, http.StatusCreated, `{"id":"`+agent+`"}`)
+		c.nodeAt(1).requestWithRetry(t, "PUT", "/v1/agents/"+agent+"/presence", `{"status":"available","lease_seconds":20}`).
 			want(t, http.StatusOK, `{"presence":{"status":"available","lease_seconds":20}}`)
 	}
 	stop := sendHeartbeats(t, c.nodes, "heard")
@@ -26,14 +26,14 @@ func TestLeasesOutlastTheLeader(t *testing.T) {
 
 	deadline := time.Now().Add(2 * timeout)
 	const history = "/v1/agents/silent/presence/history"
-	for got := c.at(2).get(t, history); !strings.Contains(string(got.raw), `"reason":"lease_expired"`); {
-		got = c.at(2).get(t, history+"?wait=5s&min_index="+got.header.Get("Rondo-Index"))
+	for got := c.nodeAt(2).get(t, history); !strings.Contains(string(got.raw), `"reason":"lease_expired"`); {
+		got = c.nodeAt(2).get(t, history+"?wait=5s&min_index="+got.header.Get("Rondo-Index"))
 		if time.Now().After(deadline) {
 			t.Fatalf("an agent of whom nobody hears is still there: %s", got.raw)
 		}
 	}
 	stop()
-	got := c.at(0).get(t, "/v1/agents/heard/presence/history")
+	got := c.nodeAt(0).get(t, "/v1/agents/heard/presence/history")
 	if n := strings.Count(string(got.raw), `"status"`); n != 1 {
 		t.Errorf("she was there all the time: %s", got.raw)
 	}
@@ -41,7 +41,7 @@ func TestLeasesOutlastTheLeader(t *testing.T) {
 
 // sendHeartbeats sends those of an agent to one node after the other, once a
 // second, whatever they answer, until stop is called.
-func sendHeartbeats(t *testing.T, nodes []node, agent string) (stop func()) {
+func sendHeartbeats(t *testing.T, nodes []nodeClient, agent string) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() {

@@ -16,21 +16,21 @@ import (
 
 // What `rondo debug` packs is whole, and says nothing of the people whom the cluster knows; a
 // node that is alone says so at its start.
-func TestDebugHoldsNobody(t *testing.T) {
+func TestDebugBundleHasNoPersonalData(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
-	s := alone(t, "n1")
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "n1")
 	s.start(t, "--log-level", "debug")
 	s.awaitReady(t)
-	s.running.stderr.await(t, s.running, `\[WARN\]  n1: single-node cluster`)
+	s.process.stderr.awaitMatch(t, s.process, `\[WARN\]  n1: single-node cluster`)
 	secrets := []string{"Zenobia", "Quist", "zenobia@people.example", "+15550177"}
-	s.do(t, http.MethodPut, "/v1/agents/a1", `{"name":"Zenobia Quist","email":"zenobia@people.example"}`).want(t, http.StatusCreated, `{}`)
-	s.do(t, http.MethodPut, "/v1/contacts/c1", `{"name":"Zenobia Quist","addresses":["+15550177"]}`).want(t, http.StatusCreated, `{}`)
-	s.do(t, http.MethodGet, "/v1/contacts?address=%2B15550177", "").want(t, http.StatusOK, `{}`)
-	s.do(t, http.MethodGet, "/v1/people/zenobia@people.example", "").want(t, http.StatusNotFound, `{}`)
+	s.requestWithRetry(t, http.MethodPut, "/v1/agents/a1", `{"name":"Zenobia Quist","email":"zenobia@people.example"}`).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, http.MethodPut, "/v1/contacts/c1", `{"name":"Zenobia Quist","addresses":["+15550177"]}`).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, http.MethodGet, "/v1/contacts?address=%2B15550177", "").want(t, http.StatusOK, `{}`)
+	s.requestWithRetry(t, http.MethodGet, "/v1/people/zenobia@people.example", "").want(t, http.StatusNotFound, `{}`)
 	file := filepath.Join(t.TempDir(), "debug.tar.gz")
-	mustRun(t, "debug", "--server", s.url, "--seconds", "1", "--file", file)
-	files := unpacked(t, file)
+	mustRunRondo(t, "debug", "--server", s.url, "--seconds", "1", "--file", file)
+	files := extractArchive(t, file)
 	for _, name := range []string{"README.txt", "cluster.json", "health.json", "n1/settings.json", "n1/ready.txt", "n1/metrics.txt", "n1/log.txt", "n1/goroutine.txt", "n1/heap.pprof", "n1/cpu.pprof"} {
 		if len(files["rondo-debug/"+name]) == 0 {
 			t.Errorf("%s is missing", name)
@@ -43,26 +43,26 @@ func TestDebugHoldsNobody(t *testing.T) {
 			}
 		}
 	}
-	for _, says := range []string{"request completed", "single-node cluster"} {
-		if !bytes.Contains(files["rondo-debug/n1/log.txt"], []byte(says)) {
-			t.Errorf("the log that is packed does not say %q", says)
+	for _, message := range []string{"request completed", "single-node cluster"} {
+		if !bytes.Contains(files["rondo-debug/n1/log.txt"], []byte(message)) {
+			t.Errorf("the log that is packed does not say %q", message)
 		}
 	}
-	if frame := mustRun(t, "top", "--once", "--server", s.url); !regexp.MustCompile(`(?m)^n1 +leader `).MatchString(frame) || !strings.Contains(frame, "No queued conversations.") {
+	if frame := mustRunRondo(t, "top", "--once", "--server", s.url); !regexp.MustCompile(`(?m)^n1 +leader `).MatchString(frame) || !strings.Contains(frame, "No queued conversations.") {
 		t.Errorf("top shows\n%s", frame)
 	}
 	s.stop(t)
 }
 
-// unpacked returns the files of an archive, those that are zipped as they are inside.
-func unpacked(t *testing.T, path string) map[string][]byte {
+// extractArchive returns the files of an archive, those that are zipped as they are inside.
+func extractArchive(t *testing.T, path string) map[string][]byte {
 	t.Helper()
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	files := map[string][]byte{}
-	for archive := tar.NewReader(bytes.NewReader(unzipped(t, data))); ; {
+	for archive := tar.NewReader(bytes.NewReader(gunzip(t, data))); ; {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {
 			return files
@@ -75,13 +75,13 @@ func unpacked(t *testing.T, path string) map[string][]byte {
 			t.Fatal(err)
 		}
 		if bytes.HasPrefix(text, []byte{0x1f, 0x8b}) {
-			text = unzipped(t, text)
+			text = gunzip(t, text)
 		}
 		files[header.Name] = text
 	}
 }
 
-func unzipped(t *testing.T, data []byte) []byte {
+func gunzip(t *testing.T, data []byte) []byte {
 	t.Helper()
 	r, err := gzip.NewReader(bytes.NewReader(data))
 	if err != nil {

@@ -14,17 +14,17 @@ import (
 	"testing"
 )
 
-// rondo is the path of the binary under test.
-var rondo string
+// rondoBinary is the path of the binary under test.
+var rondoBinary string
 
-// hasty has the race detector end a process at once.
-const hasty = "atexit_sleep_ms=0"
+// raceExitImmediately has the race detector end a process at once.
+const raceExitImmediately = "atexit_sleep_ms=0"
 
 func TestMain(m *testing.M) {
-	if asNode() {
+	if runAsNodeIfRequested() {
 		return
 	}
-	code, err := runAll(m)
+	code, err := buildAndRunTests(m)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
@@ -32,14 +32,14 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-func runAll(m *testing.M) (code int, err error) {
+func buildAndRunTests(m *testing.M) (code int, err error) {
 	dir, err := os.MkdirTemp("", "rondo-test-")
 	if err != nil {
 		return 1, fmt.Errorf("make a directory for the binary: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	rondo = filepath.Join(dir, "rondo")
-	args := []string{"build", "-buildvcs=false", "-o", rondo}
+	rondoBinary = filepath.Join(dir, "rondo")
+	args := []string{"build", "-buildvcs=false", "-o", rondoBinary}
 	if raceDetector {
 		args = append(args, "-race")
 	}
@@ -48,10 +48,10 @@ func runAll(m *testing.M) (code int, err error) {
 		return 1, fmt.Errorf("build the binary under test: %w\n%s", err, out)
 	}
 	// The race detector waits a second at the end of each process, and there are hundreds.
-	if err := os.Setenv("GORACE", hasty); err != nil {
+	if err := os.Setenv("GORACE", raceExitImmediately); err != nil {
 		return 1, fmt.Errorf("set up the environment: %w", err)
 	}
-	stop, err := keepWatch()
+	stop, err := startWatchdog()
 	if err != nil {
 		return 1, fmt.Errorf("start the watch over our processes: %w", err)
 	}
@@ -59,12 +59,12 @@ func runAll(m *testing.M) (code int, err error) {
 	return m.Run(), nil
 }
 
-// watch tells a process of its own what we start and what has ended. Should we
+// watchdogPipe tells a process of its own what we start and what has ended. Should we
 // end without cleaning up, by a test's panic or its time limit, it interrupts
 // what is left.
-var watch io.Writer
+var watchdogPipe io.Writer
 
-const watchScript = `pids=
+const watchdogScript = `pids=
 while read -r event pid; do
 	case $event in
 	started) pids="$pids $pid" ;;
@@ -77,9 +77,9 @@ while read -r event pid; do
 done
 for p in $pids; do kill -INT "$p"; done`
 
-func keepWatch() (stop func(), err error) {
-	cmd := exec.Command("sh", "-c", watchScript)
-	cmd.SysProcAttr = ownGroup() // an interrupt for us is not one for the watch
+func startWatchdog() (stop func(), err error) {
+	cmd := exec.Command("sh", "-c", watchdogScript)
+	cmd.SysProcAttr = newProcessGroupAttr() // an interrupt for us is not one for the watch
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func keepWatch() (stop func(), err error) {
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	watch = in
+	watchdogPipe = in
 	return func() {
 		_ = in.Close() // the watch ends with it
 		_ = cmd.Wait()

@@ -10,9 +10,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 )
 
-// measured are series of our own that a node shows once it has done everything
+// expectedSeries are series of our own that a node shows once it has done everything
 // that they count; the values that are certain are there.
-var measured = []string{
+var expectedSeries = []string{
 	`rondo_unknown_outcomes_total \d+`,
 	`rondo_replays_total ([2-9]|[1-9]\d+)`,
 	`rondo_queue_length \d+`,
@@ -29,15 +29,15 @@ var measured = []string{
 // What a node measures is there under names that promtool accepts.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
-	s := alone(t, "n1")
-	s.start(t, cutting)
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "n1")
+	s.start(t, frequentSnapshotsFlag)
 	s.awaitReady(t)
-	w := startWriter(t, []node{s.node}, "w.", writerPause)
-	s.running.stderr.await(t, s.running, `snapshot taken`)
+	w := startLoadWriter(t, []nodeClient{s.nodeClient}, "w.", writerPause)
+	s.process.stderr.awaitMatch(t, s.process, `snapshot taken`)
 	w.finish(t)
 	for range 3 {
-		s.do(t, "PUT", "/v1/agents/twice", `{"name":"T"}`, "Idempotency-Key: twice")
+		s.requestWithRetry(t, "PUT", "/v1/agents/twice", `{"name":"T"}`, "Idempotency-Key: twice")
 	}
 	stream, err := http.Get(s.url + "/v1/events")
 	if err != nil {
@@ -46,7 +46,7 @@ func TestMetrics(t *testing.T) {
 	defer stream.Body.Close()
 
 	text := s.get(t, "/metrics").raw
-	for _, line := range measured {
+	for _, line := range expectedSeries {
 		if !regexp.MustCompile(`(?m)^` + line).Match(text) {
 			t.Errorf("no %s", line)
 		}

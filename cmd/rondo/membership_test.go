@@ -11,28 +11,28 @@ import (
 	"time"
 )
 
-// quickly makes nodes earn their vote within a test's patience.
-const quickly = "--cluster-stable-ms=1500"
+// fastPromotionFlag makes nodes earn their vote within a test's patience.
+const fastPromotionFlag = "--cluster-stable-ms=1500"
 
-// founder starts the first server as a cluster of one.
-func founder(t *testing.T, s *host) {
+// bootstrapSingleNode starts the first server as a cluster of one.
+func bootstrapSingleNode(t *testing.T, s *testServer) {
 	t.Helper()
-	s.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", quickly)
+	s.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", fastPromotionFlag)
 	s.awaitReady(t)
 }
 
-// joins starts an empty server that knows nothing but where to gossip.
-func joins(t *testing.T, s *host, flags ...string) {
+// startJoiningNode starts an empty server that knows nothing but where to gossip.
+func startJoiningNode(t *testing.T, s *testServer, flags ...string) {
 	t.Helper()
-	s.start(t, append([]string{"--cluster-bootstrap-expect=0", quickly}, flags...)...)
+	s.start(t, append([]string{"--cluster-bootstrap-expect=0", fastPromotionFlag}, flags...)...)
 }
 
 // awaitVoters waits until so many nodes vote, all are healthy, and there are no
 // others.
-func (n node) awaitVoters(t *testing.T, count int) {
+func (n nodeClient) awaitVoters(t *testing.T, count int) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("%s sees %d voters", n.id, count), func() error {
-		got, err := n.ask("/v1/cluster/nodes")
+		got, err := n.getOnce("/v1/cluster/nodes")
 		if err != nil {
 			return err
 		}
@@ -44,112 +44,112 @@ func (n node) awaitVoters(t *testing.T, count int) {
 	})
 }
 
-// operate runs `rondo cluster` against a node and returns what it wrote.
-func (n node) operate(t *testing.T, wantCode int, args ...string) string {
+// runClusterCommand runs `rondo cluster` against a node and returns what it wrote.
+func (n nodeClient) runClusterCommand(t *testing.T, wantCode int, args ...string) string {
 	t.Helper()
-	p := start(t, "rondo cluster "+args[0], nil, rondo, append(append([]string{"cluster"}, args...), "--server", n.url, "--timeout", timeout.String())...)
+	p := startProcess(t, "rondo cluster "+args[0], nil, rondoBinary, append(append([]string{"cluster"}, args...), "--server", n.url, "--timeout", timeout.String())...)
 	if code := p.wait(t, 2*timeout); code != wantCode {
 		t.Errorf("rondo cluster %v ended with %d, want %d\n%s%s", args, code, wantCode, p.stdout, p.stderr)
 	}
 	return p.stdout.String() + p.stderr.String()
 }
 
-func wantSaid(t *testing.T, said, want string) {
+func wantContains(t *testing.T, output, want string) {
 	t.Helper()
-	if !strings.Contains(said, want) {
-		t.Errorf("it says %q, want %q", said, want)
+	if !strings.Contains(output, want) {
+		t.Errorf("it says %q, want %q", output, want)
 	}
 }
 
 // One node becomes three and five by gossip, and three and one again by its
 // operators, under a load of clients that retry: no call fails, nothing that was
 // acknowledged is lost.
-func TestGrowAndShrinkByHand(t *testing.T) {
-	isLong(t)
+func TestGrowAndShrinkCluster(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 5)
-	founder(t, all[0])
-	joins(t, all[1])
-	joins(t, all[2])
+	acquireClusterSlot(t)
+	all := newTestServers(t, 5)
+	bootstrapSingleNode(t, all[0])
+	startJoiningNode(t, all[1])
+	startJoiningNode(t, all[2])
 	all[0].awaitVoters(t, 3)
-	w := startWriter(t, nodesOf(all[:3]), "w.", writerPause)
-	w.awaitMore(t, 10)
-	wantSaid(t, all[1].operate(t, 0, "status", "--check"), "n3")
-	joins(t, all[3])
-	joins(t, all[4])
+	w := startLoadWriter(t, clientsOf(all[:3]), "w.", writerPause)
+	w.awaitMoreAcks(t, 10)
+	wantContains(t, all[1].runClusterCommand(t, 0, "status", "--check"), "n3")
+	startJoiningNode(t, all[3])
+	startJoiningNode(t, all[4])
 	all[1].awaitVoters(t, 5)
 
 	// The founder leaves, and ends; the others are told to go, and know it.
-	wantSaid(t, all[0].operate(t, 0, "leave"), "n1 has left")
-	all[0].gone(t, 0)
-	w.awaitMore(t, 10)
+	wantContains(t, all[0].runClusterCommand(t, 0, "leave"), "n1 has left")
+	all[0].wantExitCode(t, 0)
+	w.awaitMoreAcks(t, 10)
 	for _, gone := range []int{4, 2, 3} {
 		s := all[gone]
-		wantSaid(t, all[1].operate(t, 0, "remove", s.id), s.id+" was removed")
+		wantContains(t, all[1].runClusterCommand(t, 0, "remove", s.id), s.id+" was removed")
 		eventually(t, s.id+" knows that it is out", func() error {
-			got, err := s.ask("/readyz")
+			got, err := s.getOnce("/readyz")
 			if err == nil && (got.status != http.StatusServiceUnavailable || !strings.Contains(string(got.raw), "removed")) {
 				err = errorText(got.raw)
 			}
 			return err
 		})
-		w.awaitMore(t, 10)
+		w.awaitMoreAcks(t, 10)
 	}
 	all[1].awaitVoters(t, 1)
-	wantSaid(t, all[1].operate(t, 1, "remove", "n2"), "only voter")
+	wantContains(t, all[1].runClusterCommand(t, 1, "remove", "n2"), "only voter")
 	for _, gone := range []int{2, 3, 4} {
 		all[gone].stop(t)
 	}
-	w.wantKept(t, nodesOf(all[1:2]), w.finish(t), false)
+	w.wantAcksDurable(t, clientsOf(all[1:2]), w.finish(t), false)
 	all[1].stop(t)
 }
 
 // A node dies under load and its disk is lost. Under its old id it is kept out and
 // says what to do; removed, and started under a new one, it takes its place.
-func TestReplaceDeadNodeByHand(t *testing.T) {
-	isLong(t)
+func TestReplaceDeadNodeManually(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 3)
-	founder(t, all[0])
-	joins(t, all[1])
-	joins(t, all[2])
+	acquireClusterSlot(t)
+	all := newTestServers(t, 3)
+	bootstrapSingleNode(t, all[0])
+	startJoiningNode(t, all[1])
+	startJoiningNode(t, all[2])
 	all[0].awaitVoters(t, 3)
-	w := startWriter(t, nodesOf(all[:2]), "w.", writerPause)
-	w.awaitMore(t, 10)
+	w := startLoadWriter(t, clientsOf(all[:2]), "w.", writerPause)
+	w.awaitMoreAcks(t, 10)
 	dead := all[2]
-	dead.running.signal(t, syscall.SIGKILL)
-	dead.gone(t, -1)
+	dead.process.signal(t, syscall.SIGKILL)
+	dead.wantExitCode(t, -1)
 	wipe := func() {
-		if err := os.RemoveAll(dead.data()); err != nil {
+		if err := os.RemoveAll(dead.dataDir()); err != nil {
 			t.Fatal(err)
 		}
 	}
 	wipe()
-	joins(t, dead)
+	startJoiningNode(t, dead)
 	eventually(t, "the wiped node knows that it is out", func() error {
-		got, err := dead.ask("/readyz")
+		got, err := dead.getOnce("/readyz")
 		if err == nil && !strings.Contains(string(got.raw), "rondo cluster remove "+dead.id) {
 			err = errorText(got.raw)
 		}
 		return err
 	})
-	wantSaid(t, all[0].operate(t, 1, "status", "--check"), "rondo cluster remove "+dead.id)
-	wantSaid(t, all[0].operate(t, 1, "remove", "n2"), "only 1 of 2 voters would be healthy")
+	wantContains(t, all[0].runClusterCommand(t, 1, "status", "--check"), "rondo cluster remove "+dead.id)
+	wantContains(t, all[0].runClusterCommand(t, 1, "remove", "n2"), "only 1 of 2 voters would be healthy")
 	dead.stop(t)
-	wantSaid(t, all[0].operate(t, 0, "remove", dead.id), "n3 was removed")
+	wantContains(t, all[0].runClusterCommand(t, 0, "remove", dead.id), "n3 was removed")
 	wipe()
-	joins(t, dead, "--node-id=auto")
+	startJoiningNode(t, dead, "--node-id=auto")
 	all[0].awaitVoters(t, 3)
-	w.awaitMore(t, 10)
-	id, err := os.ReadFile(filepath.Join(dead.data(), "node-id"))
+	w.awaitMoreAcks(t, 10)
+	id, err := os.ReadFile(filepath.Join(dead.dataDir(), "node-id"))
 	if err != nil || !strings.HasPrefix(string(id), "node-") {
 		t.Errorf("its id is %q (%v)", id, err)
 	}
-	wantSaid(t, all[0].operate(t, 0, "transfer", "--to", strings.TrimSpace(string(id))), "node-")
-	w.awaitMore(t, 10)
-	w.wantKept(t, nodesOf(all), w.finish(t), false)
+	wantContains(t, all[0].runClusterCommand(t, 0, "transfer", "--to", strings.TrimSpace(string(id))), "node-")
+	w.awaitMoreAcks(t, 10)
+	w.wantAcksDurable(t, clientsOf(all), w.finish(t), false)
 	stopAll(t, all)
 }
 
@@ -157,14 +157,14 @@ func TestReplaceDeadNodeByHand(t *testing.T) {
 // bootstrap, and are added afterwards.
 func TestJoinBeforeBootstrap(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 4)
+	acquireClusterSlot(t)
+	all := newTestServers(t, 4)
 	const two = "--cluster-bootstrap-expect=2"
-	joins(t, all[0])
-	joins(t, all[1], "--read-replica=true")
-	all[2].start(t, two, quickly)
-	all[2].running.stderr.await(t, all[2].running, `\b1\b.*\b2\b.*\(n3\).*bootstrap_expect.*\(n1, n2\)`)
-	all[3].start(t, two, quickly)
+	startJoiningNode(t, all[0])
+	startJoiningNode(t, all[1], "--read-replica=true")
+	all[2].start(t, two, fastPromotionFlag)
+	all[2].process.stderr.awaitMatch(t, all[2].process, `\b1\b.*\b2\b.*\(n3\).*bootstrap_expect.*\(n1, n2\)`)
+	all[3].start(t, two, fastPromotionFlag)
 	for _, s := range all {
 		s.awaitReady(t)
 		s.awaitMembers(t, len(all))
@@ -175,17 +175,17 @@ func TestJoinBeforeBootstrap(t *testing.T) {
 
 // Without gossip a node is added by its address. Whoever is not there is refused.
 func TestAddByAddress(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 3)
-	quiet := []string{"--gossip-listen=", quickly}
-	all[0].start(t, append(quiet, "--cluster-bootstrap-expect=0", "--cluster-initial-voters=n1="+all[0].cluster)...)
+	acquireClusterSlot(t)
+	all := newTestServers(t, 3)
+	quiet := []string{"--gossip-listen=", fastPromotionFlag}
+	all[0].start(t, append(quiet, "--cluster-bootstrap-expect=0", "--cluster-initial-voters=n1="+all[0].clusterAddress)...)
 	all[0].awaitReady(t)
-	wantSaid(t, all[0].operate(t, 1, "add", all[1].cluster), "no node responds")
+	wantContains(t, all[0].runClusterCommand(t, 1, "add", all[1].clusterAddress), "no node responds")
 	for _, s := range all[1:] {
 		s.start(t, append(quiet, "--cluster-bootstrap-expect=0")...)
-		wantSaid(t, all[0].operate(t, 0, "add", s.cluster, "--id", s.id), s.id+" has joined")
+		wantContains(t, all[0].runClusterCommand(t, 0, "add", s.clusterAddress, "--id", s.id), s.id+" has joined")
 	}
 	all[2].awaitReady(t)
 	all[0].awaitVoters(t, 3)
@@ -195,21 +195,21 @@ func TestAddByAddress(t *testing.T) {
 // SIGTERM to each node in turn, as an upgrade does: no call of a client that
 // retries fails.
 func TestRollingRestart(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t)
-	w := startWriter(t, c.nodes, "w.", time.Millisecond)
+	c := startDevCluster(t)
+	w := startLoadWriter(t, c.nodes, "w.", time.Millisecond)
 	for _, n := range c.nodes {
-		w.awaitMore(t, 20)
+		w.awaitMoreAcks(t, 20)
 		pid := c.pids()[n.id]
 		if err := syscall.Kill(pid, syscall.SIGTERM); err != nil {
 			t.Fatal(err)
 		}
-		c.dev.stdout.await(t, c.dev, fmt.Sprintf(`%s, pid %d: exited; restarting in(?s:.*)%s restarted`, n.id, pid, n.id))
+		c.dev.stdout.awaitMatch(t, c.dev, fmt.Sprintf(`%s, pid %d: exited; restarting in(?s:.*)%s restarted`, n.id, pid, n.id))
 		c.awaitReady(t)
 	}
-	w.awaitMore(t, 20)
+	w.awaitMoreAcks(t, 20)
 	acks := w.finish(t)
-	t.Logf("%d conversations acknowledged; the longest gap was %v", len(acks), longestGap(acks))
-	w.wantKept(t, c.nodes, acks, false)
+	t.Logf("%d conversations acknowledged; the longest gap was %v", len(acks), longestAckGap(acks))
+	w.wantAcksDurable(t, c.nodes, acks, false)
 }

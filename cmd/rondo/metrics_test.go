@@ -18,10 +18,10 @@ func TestMetricNames(t *testing.T) {
 	case err != nil:
 		t.Skip("SKIPPED: promtool is not installed (Debian package prometheus): nobody looked at the names of the metrics")
 	}
-	c := startDev(t)
-	c.at(0).do(t, "PUT", "/v1/agents/a", `{"name":"A"}`).want(t, 201, `{}`)
+	c := startDevCluster(t)
+	c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/a", `{"name":"A"}`).want(t, 201, `{}`)
 	for i := range 3 {
-		page := c.at(i).get(t, "/metrics").raw
+		page := c.nodeAt(i).get(t, "/metrics").raw
 		for _, series := range []string{"\nraft_", "\nmemberlist_", "\nrondo_applied_index ", "\nrondo_agents ", "\nrondo_clock_skew_seconds ", "\nrondo_keys "} {
 			if !bytes.Contains(page, []byte(series)) {
 				t.Errorf("no series %q", series)
@@ -29,8 +29,8 @@ func TestMetricNames(t *testing.T) {
 		}
 		check := exec.Command(promtool, "check", "metrics")
 		check.Stdin = bytes.NewReader(page)
-		if said, err := check.CombinedOutput(); err != nil {
-			t.Errorf("promtool: %v\n%s", err, said)
+		if output, err := check.CombinedOutput(); err != nil {
+			t.Errorf("promtool: %v\n%s", err, output)
 		}
 	}
 }

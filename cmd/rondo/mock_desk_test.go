@@ -30,9 +30,9 @@ var deskKinds = map[string]struct {
 // guards closed and pending.
 type mockDesk struct {
 	*deskmock.Desk
-	t     *testing.T
-	URL   string
-	hooks []string // the connector's URL at each node
+	t           *testing.T
+	URL         string
+	webhookURLs []string // the connector's URL at each node
 
 	closed  bool
 	pending int // webhooks not delivered yet
@@ -51,7 +51,7 @@ func newMockDesk(t *testing.T, kind string) *mockDesk {
 	go func() {
 		defer close(done)
 		for body := range queue {
-			d.deliver(body)
+			d.deliverWebhook(body)
 			d.Do(func() { d.pending-- })
 		}
 	}()
@@ -64,13 +64,13 @@ func newMockDesk(t *testing.T, kind string) *mockDesk {
 	return d
 }
 
-// deliver posts a webhook to the first node that accepts it. Chatwoot does not retry.
-func (d *mockDesk) deliver(body []byte) {
+// deliverWebhook posts a webhook to the first node that accepts it. Chatwoot does not retry.
+func (d *mockDesk) deliverWebhook(body []byte) {
 	for {
 		closed := false
 		d.Do(func() { closed = d.closed })
-		for _, address := range d.hooks {
-			if closed || d.post(address, body) {
+		for _, address := range d.webhookURLs {
+			if closed || d.postWebhook(address, body) {
 				return
 			}
 		}
@@ -81,7 +81,7 @@ func (d *mockDesk) deliver(body []byte) {
 	}
 }
 
-func (d *mockDesk) post(address string, body []byte) (accepted bool) {
+func (d *mockDesk) postWebhook(address string, body []byte) (accepted bool) {
 	request, err := http.NewRequest(http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
 		d.t.Error(err)
@@ -106,8 +106,8 @@ func (d *mockDesk) ticket(id string) *deskmock.Ticket {
 	return d.Ticket(n)
 }
 
-// write adds a customer's message to a ticket, which it creates if necessary.
-func (d *mockDesk) write(id string) {
+// addCustomerMessage adds a customer's message to a ticket, which it creates if necessary.
+func (d *mockDesk) addCustomerMessage(id string) {
 	d.Do(func() {
 		if ticket := d.ticket(id); ticket != nil {
 			d.Write(ticket)
@@ -118,21 +118,21 @@ func (d *mockDesk) write(id string) {
 	})
 }
 
-// give reassigns a ticket as a person at the help desk would.
-func (d *mockDesk) give(id, agent string) { d.Do(func() { d.Assign(d.ticket(id), agent) }) }
+// reassignTicket reassigns a ticket as a person at the help desk would.
+func (d *mockDesk) reassignTicket(id, agent string) { d.Do(func() { d.Assign(d.ticket(id), agent) }) }
 
-func (d *mockDesk) fail(faults ...deskmock.Fault) { d.Do(func() { d.Faults = faults }) }
+func (d *mockDesk) injectFaults(faults ...deskmock.Fault) { d.Do(func() { d.Faults = faults }) }
 
-// wantSaid waits until all webhooks are delivered, and checks the assignments and messages that
+// wantReceived waits until all webhooks are delivered, and checks the assignments and messages that
 // the API has received.
-func (d *mockDesk) wantSaid(assigned, sent string) {
+func (d *mockDesk) wantReceived(assigned, sent string) {
 	d.t.Helper()
-	eventually(d.t, d.Kind+" receives the right requests", func() (wrong error) {
+	eventually(d.t, d.Kind+" receives the right requests", func() (problems error) {
 		d.Do(func() {
 			if got := strings.Join(d.Assigned, ", ") + "; " + strings.Join(d.Sent, ", "); got != assigned+"; "+sent || d.pending > 0 {
-				wrong = fmt.Errorf("%d webhooks are pending, and the API received\n%s, want\n%s; %s", d.pending, got, assigned, sent)
+				problems = fmt.Errorf("%d webhooks are pending, and the API received\n%s, want\n%s; %s", d.pending, got, assigned, sent)
 			}
 		})
-		return wrong
+		return problems
 	})
 }

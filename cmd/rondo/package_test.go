@@ -14,27 +14,27 @@ const packageFiles = "../../deploy/package"
 // cluster.
 func TestPackagedNode(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
+	acquireClusterSlot(t)
 	text, err := os.ReadFile(filepath.Join(packageFiles, "rondo.toml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	base, dir := freePorts(t), t.TempDir()
+	base, dir := allocatePortRange(t), t.TempDir()
 	file := filepath.Join(dir, "rondo.toml")
 	here := strings.NewReplacer("/var/lib/rondo", filepath.Join(dir, "data"), "127.0.0.1:4600", portAt(base, 0, 0), "127.0.0.1:4601", portAt(base, 0, 1))
 	if err := os.WriteFile(file, []byte(here.Replace(string(text))), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := start(t, "rondo server", nil, rondo, "server", "--config", file)
-	n := node{id: "the packaged one", url: "http://" + portAt(base, 0, 0)}
+	p := startProcess(t, "rondo server", nil, rondoBinary, "server", "--config", file)
+	n := nodeClient{id: "the packaged one", url: "http://" + portAt(base, 0, 0)}
 	n.awaitReady(t)
 	n.awaitMembers(t, 1)
-	p.end(t)
+	p.terminate(t)
 }
 
-// TestPackagedUnit: systemd understands the unit, which starts the program as the package
+// TestPackagedSystemdUnit: systemd understands the unit, which starts the program as the package
 // installs it.
-func TestPackagedUnit(t *testing.T) {
+func TestPackagedSystemdUnit(t *testing.T) {
 	t.Parallel()
 	verifier, err := exec.LookPath("systemd-analyze")
 	if err != nil {

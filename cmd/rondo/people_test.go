@@ -7,20 +7,20 @@ import (
 	"testing"
 )
 
-// TestPeople: an admin invites an agent, who sets a password on one node and signs in from a
+// TestInviteAndSignIn: an admin invites an agent, who sets a password on one node and signs in from a
 // terminal through another. Signed out, she is so on every node.
-func TestPeople(t *testing.T) {
+func TestInviteAndSignIn(t *testing.T) {
 	t.Parallel()
-	c := startDev(t, "--demo")
-	first, second := "--server="+c.at(0).url, "--server="+c.at(1).url
-	link := strings.TrimSpace(mustRun(t, "agent", "invite", "mallory", first))
+	c := startDevCluster(t, "--demo")
+	first, second := "--server="+c.nodeAt(0).url, "--server="+c.nodeAt(1).url
+	link := strings.TrimSpace(mustRunRondo(t, "agent", "invite", "mallory", first))
 	page, secret, _ := strings.Cut(link, "#")
-	if page != c.at(0).url+"/set-password" || !tokenLine.MatchString(secret) {
+	if page != c.nodeAt(0).url+"/set-password" || !tokenLine.MatchString(secret) {
 		t.Fatalf("the link is %q", link)
 	}
 	const password = "correct horse battery"
 	// As a browser does it, without a key: what holds a secret is never answered again.
-	r, err := http.Post(c.at(2).url+"/v1/password", "application/json", strings.NewReader(`{"secret":"`+secret+`","password":"`+password+`"}`))
+	r, err := http.Post(c.nodeAt(2).url+"/v1/password", "application/json", strings.NewReader(`{"secret":"`+secret+`","password":"`+password+`"}`))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +31,7 @@ func TestPeople(t *testing.T) {
 	home := "HOME=" + t.TempDir()
 	inTerminal := func(input string, args ...string) string {
 		t.Helper()
-		cmd := exec.CommandContext(t.Context(), rondo, args...)
+		cmd := exec.CommandContext(t.Context(), rondoBinary, args...)
 		cmd.Env, cmd.Stdin = append(cleanEnv(), home, "XDG_CONFIG_HOME="), strings.NewReader(input)
 		out, err := cmd.CombinedOutput()
 		if err != nil {

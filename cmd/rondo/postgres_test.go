@@ -16,30 +16,30 @@ import (
 
 const databasePassword = "open-sesame"
 
-// A database is a real PostgreSQL server of a test, on a socket in a directory of its own.
-type database struct {
-	programs string // where its programs are
-	dir      string
-	env      []string // with where the password stands
-	owner    *syscall.SysProcAttr
+// A postgresServer is a real PostgreSQL server of a test, on a socket in a directory of its own.
+type postgresServer struct {
+	binDir string // where its programs are
+	dir    string
+	env    []string // with where the password stands
+	owner  *syscall.SysProcAttr
 }
 
 // startPostgres makes a server and starts it. It ends with the test.
-func startPostgres(t *testing.T) *database {
+func startPostgres(t *testing.T) *postgresServer {
 	t.Helper()
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
 	if path, missing := exec.LookPath("postgres"); missing == nil {
 		found = append(found, path)
 	}
 	if err != nil || len(found) == 0 {
-		skip(t, "PostgreSQL is not installed")
+		skipWithNotice(t, "PostgreSQL is not installed")
 	}
 	dir, err := os.MkdirTemp("", "rondo-pg-") // a socket's path must be short
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	d := &database{programs: filepath.Dir(found[len(found)-1]), dir: dir}
+	d := &postgresServer{binDir: filepath.Dir(found[len(found)-1]), dir: dir}
 	for file, text := range map[string]string{"password": databasePassword, "pgpass": "*:*:*:rondo:" + databasePassword} {
 		if err := os.WriteFile(filepath.Join(dir, file), []byte(text+"\n"), 0o600); err != nil {
 			t.Fatal(err)
@@ -47,17 +47,17 @@ func startPostgres(t *testing.T) *database {
 	}
 	d.env = []string{"PGPASSFILE=" + filepath.Join(dir, "pgpass")}
 	if os.Getuid() == 0 { // which it refuses to run as
-		d.giveToNobody(t)
+		d.chownToNobody(t)
 	}
-	d.run(t, "initdb", "-D", d.data(), "-U", "rondo", "--pwfile", filepath.Join(dir, "password"), "--auth=scram-sha-256", "--locale=C", "--encoding=UTF8", "--no-sync")
+	d.runProgram(t, "initdb", "-D", d.dataDir(), "-U", "rondo", "--pwfile", filepath.Join(dir, "password"), "--auth=scram-sha-256", "--locale=C", "--encoding=UTF8", "--no-sync")
 	d.start(t)
 	t.Cleanup(func() { d.crash(t) })
 	return d
 }
 
-func (d *database) data() string { return filepath.Join(d.dir, "data") }
+func (d *postgresServer) dataDir() string { return filepath.Join(d.dir, "data") }
 
-func (d *database) giveToNobody(t *testing.T) {
+func (d *postgresServer) chownToNobody(t *testing.T) {
 	t.Helper()
 	nobody, err := user.Lookup("nobody")
 	if err != nil {
@@ -76,9 +76,9 @@ func (d *database) giveToNobody(t *testing.T) {
 	}
 }
 
-func (d *database) run(t *testing.T, program string, args ...string) {
+func (d *postgresServer) runProgram(t *testing.T, program string, args ...string) {
 	t.Helper()
-	cmd := exec.Command(filepath.Join(d.programs, program), args...)
+	cmd := exec.Command(filepath.Join(d.binDir, program), args...)
 	cmd.Dir, cmd.SysProcAttr = d.dir, d.owner
 	out, err := os.Create(filepath.Join(d.dir, program+".log")) // no pipe, which the server would keep
 	if err != nil {
@@ -92,28 +92,28 @@ func (d *database) run(t *testing.T, program string, args ...string) {
 	}
 }
 
-func (d *database) start(t *testing.T) {
+func (d *postgresServer) start(t *testing.T) {
 	t.Helper()
-	d.run(t, "pg_ctl", "-D", d.data(), "-w", "-o", fmt.Sprintf("-k %s -c listen_addresses='' -c fsync=off", d.dir), "start")
-	text, err := os.ReadFile(filepath.Join(d.data(), "postmaster.pid"))
+	d.runProgram(t, "pg_ctl", "-D", d.dataDir(), "-w", "-o", fmt.Sprintf("-k %s -c listen_addresses='' -c fsync=off", d.dir), "start")
+	text, err := os.ReadFile(filepath.Join(d.dataDir(), "postmaster.pid"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	pid, _, _ := strings.Cut(string(text), "\n")
-	fmt.Fprintf(watch, "started %s\n", pid)
+	fmt.Fprintf(watchdogPipe, "started %s\n", pid)
 }
 
 // crash ends the server as if its machine had failed: what was not committed is lost.
-func (d *database) crash(t *testing.T) {
+func (d *postgresServer) crash(t *testing.T) {
 	t.Helper()
-	d.run(t, "pg_ctl", "-D", d.data(), "-w", "-m", "immediate", "stop")
+	d.runProgram(t, "pg_ctl", "-D", d.dataDir(), "-w", "-m", "immediate", "stop")
 }
 
 // url is how the server is called, without its password.
-func (d *database) url() string { return "postgres://rondo@/postgres?host=" + d.dir }
+func (d *postgresServer) url() string { return "postgres://rondo@/postgres?host=" + d.dir }
 
 // connect returns a connection for the test to look with.
-func (d *database) connect(t *testing.T) *pgx.Conn {
+func (d *postgresServer) connect(t *testing.T) *pgx.Conn {
 	t.Helper()
 	config, err := pgx.ParseConfig(d.url())
 	if err != nil {

@@ -14,10 +14,10 @@ import (
 // next message, says nothing the second time, and replaces another one wholly. What
 // is then exported is what is there.
 func TestPresetsOnACluster(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t, "--nodes", "1")
-	rondo := func(args ...string) string { return mustRun(t, append(args, "--server", c.at(0).url)...) }
+	c := startDevCluster(t, "--nodes", "1")
+	rondo := func(args ...string) string { return mustRunRondo(t, append(args, "--server", c.nodeAt(0).url)...) }
 	for _, agent := range []string{"ana", "ben", "boss"} {
 		rondo("agent", "create", agent)
 	}
@@ -38,14 +38,14 @@ func TestPresetsOnACluster(t *testing.T) {
 		}
 		for _, args := range [][]string{own, over} {
 			rondo(args...)
-			if said := rondo(append(args, "--dry-run")...); !strings.HasPrefix(said, "Nothing to do: ") {
-				t.Errorf("rondo %v, again: %s", args, said)
+			if output := rondo(append(args, "--dry-run")...); !strings.HasPrefix(output, "Nothing to do: ") {
+				t.Errorf("rondo %v, again: %s", args, output)
 			}
 		}
-		if said := rondo("conversation", "message", p.Name, "--from", "+1555"+p.Name, "--wait"); !strings.Contains(said, " is assigned to ben, team "+p.Name) {
-			t.Errorf("a message under preset %s: %s", p.Name, said)
+		if output := rondo("conversation", "message", p.Name, "--from", "+1555"+p.Name, "--wait"); !strings.Contains(output, " is assigned to ben, team "+p.Name) {
+			t.Errorf("a message under preset %s: %s", p.Name, output)
 		}
-		if one, other := settingsOf(rondo, p.Name), settingsOf(rondo, "shared"); one != other {
+		if one, other := teamAndInboxSettings(rondo, p.Name), teamAndInboxSettings(rondo, "shared"); one != other {
 			t.Errorf("%s over others is\n%s\nwant\n%s", p.Name, other, one)
 		}
 	}
@@ -53,21 +53,21 @@ func TestPresetsOnACluster(t *testing.T) {
 	if err := os.WriteFile(file, []byte(rondo("export")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if said := rondo("apply", "--dry-run", "-f", file); !strings.HasPrefix(said, "Nothing to do: ") {
-		t.Errorf("what was exported differs from what is there: %s", said)
+	if output := rondo("apply", "--dry-run", "-f", file); !strings.HasPrefix(output, "Nothing to do: ") {
+		t.Errorf("what was exported differs from what is there: %s", output)
 	}
 }
 
 // Every preset passes the cases that it names, with its settings and rules applied.
 // With rules they run one after another: those about contacts are the whole cluster's.
 func TestPresetsPassTheirCases(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
 	all, err := preset.All()
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := startDev(t, "--nodes", "1")
+	c := startDevCluster(t, "--nodes", "1")
 	for _, p := range all {
 		t.Run(p.Name, func(t *testing.T) {
 			atOnce := "1"
@@ -87,14 +87,14 @@ func TestPresetsPassTheirCases(t *testing.T) {
 	}
 }
 
-// settingsOf returns the settings of the team and the inbox of one id, without it,
+// teamAndInboxSettings returns the settings of the team and the inbox of one id, without it,
 // and which of their rules are in force.
-func settingsOf(rondo func(...string) string, id string) string {
-	said := rondo("export", "--nouns", "teams,inboxes", "--match", id)
+func teamAndInboxSettings(rondo func(...string) string, id string) string {
+	output := rondo("export", "--nouns", "teams,inboxes", "--match", id)
 	for rule := range strings.Lines(rondo("rule", "list", "--all", "--state", "published", "-o", "name")) {
 		if strings.HasPrefix(rule, id+"-") {
-			said += "in force: " + rule
+			output += "in force: " + rule
 		}
 	}
-	return strings.ReplaceAll(said, id, "IT")
+	return strings.ReplaceAll(output, id, "IT")
 }

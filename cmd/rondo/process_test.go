@@ -26,53 +26,53 @@ const timeout = 90 * time.Second
 // clusterSlots bounds how many clusters run at once.
 var clusterSlots = make(chan struct{}, 2)
 
-// takeSlot waits for a place for a cluster; the test has it until it ends.
-func takeSlot(t *testing.T) {
+// acquireClusterSlot waits for a place for a cluster; the test has it until it ends.
+func acquireClusterSlot(t *testing.T) {
 	t.Helper()
 	clusterSlots <- struct{}{}
 	t.Cleanup(func() { <-clusterSlots })
 }
 
-// isLong skips a slow test under -short. Tests that build an older release must call it.
-func isLong(t *testing.T) {
+// skipIfShort skips a slow test under -short. Tests that build an older release must call it.
+func skipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
-		skip(t, "long test: run scripts/test --all")
+		skipWithNotice(t, "long test: run scripts/test --all")
 	}
 }
 
 // A process is one that a test has started.
 type process struct {
-	name   string
-	cmd    *exec.Cmd
-	stdout *output
-	stderr *output
-	ended  chan struct{}
-	how    error // after ended
+	name    string
+	cmd     *exec.Cmd
+	stdout  *outputBuffer
+	stderr  *outputBuffer
+	exited  chan struct{}
+	waitErr error // after ended
 }
 
-func ownGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
+func newProcessGroupAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
-// start starts a command without our RONDO_* variables and with more of its own.
+// startProcess starts a command without our RONDO_* variables and with more of its own.
 // It does not outlive the test.
-func start(t *testing.T, name string, env []string, command string, args ...string) *process {
+func startProcess(t *testing.T, name string, env []string, command string, args ...string) *process {
 	t.Helper()
-	p := &process{name: name, stdout: newOutput(), stderr: newOutput(), ended: make(chan struct{})}
+	p := &process{name: name, stdout: newOutputBuffer(), stderr: newOutputBuffer(), exited: make(chan struct{})}
 	p.cmd = exec.Command(command, args...)
 	p.cmd.Env = append(cleanEnv(), env...)
 	p.cmd.Stdout, p.cmd.Stderr = p.stdout, p.stderr
-	p.cmd.SysProcAttr = ownGroup()
+	p.cmd.SysProcAttr = newProcessGroupAttr()
 	p.cmd.WaitDelay = 10 * time.Second // should a grandchild keep our pipes
 	if err := p.cmd.Start(); err != nil {
 		t.Fatalf("start %s: %v", name, err)
 	}
-	fmt.Fprintf(watch, "started %d\n", p.pid())
+	fmt.Fprintf(watchdogPipe, "started %d\n", p.pid())
 	go func() {
-		p.how = p.cmd.Wait()
-		fmt.Fprintf(watch, "ended %d\n", p.pid())
-		close(p.ended)
+		p.waitErr = p.cmd.Wait()
+		fmt.Fprintf(watchdogPipe, "ended %d\n", p.pid())
+		close(p.exited)
 	}()
-	t.Cleanup(func() { p.end(t) })
+	t.Cleanup(func() { p.terminate(t) })
 	return p
 }
 
@@ -101,26 +101,26 @@ func (p *process) wait(t *testing.T, limit time.Duration) int {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	select {
-	case <-p.ended:
+	case <-p.exited:
 		return p.cmd.ProcessState.ExitCode()
 	case <-timer.C:
-		t.Fatalf("%s has not ended after %v\nstdout:\n%s\nstderr:\n%s", p.name, limit, p.stdout.last(50), p.stderr.last(50))
+		t.Fatalf("%s has not ended after %v\nstdout:\n%s\nstderr:\n%s", p.name, limit, p.stdout.tail(50), p.stderr.tail(50))
 		return 0
 	}
 }
 
-// end is the last resort of a test that has failed on the way.
-func (p *process) end(t *testing.T) {
+// terminate is the last resort of a test that has failed on the way.
+func (p *process) terminate(t *testing.T) {
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
 		select {
-		case <-p.ended:
+		case <-p.exited:
 			return
 		default:
 		}
 		p.signal(t, s)
 		timer := time.NewTimer(timeout / 2)
 		select {
-		case <-p.ended:
+		case <-p.exited:
 		case <-timer.C:
 			t.Errorf("%s goes on after %v", p.name, s)
 		}
@@ -128,16 +128,16 @@ func (p *process) end(t *testing.T) {
 	}
 }
 
-// An output is what a process has written so far.
-type output struct {
+// An outputBuffer is what a process has written so far.
+type outputBuffer struct {
 	mu    sync.Mutex
 	data  []byte
 	grown chan struct{} // closed when data has grown
 }
 
-func newOutput() *output { return &output{grown: make(chan struct{})} }
+func newOutputBuffer() *outputBuffer { return &outputBuffer{grown: make(chan struct{})} }
 
-func (o *output) Write(p []byte) (int, error) {
+func (o *outputBuffer) Write(p []byte) (int, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.data = append(o.data, p...)
@@ -146,16 +146,16 @@ func (o *output) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (o *output) String() string {
+func (o *outputBuffer) String() string {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return string(o.data)
 }
 
-func (o *output) last(lines int) string { return lastLines([]byte(o.String()), lines) }
+func (o *outputBuffer) tail(lines int) string { return lastLines([]byte(o.String()), lines) }
 
-// await waits until the output matches and returns the first match.
-func (o *output) await(t *testing.T, p *process, pattern string) []string {
+// awaitMatch waits until the output matches and returns the first match.
+func (o *outputBuffer) awaitMatch(t *testing.T, p *process, pattern string) []string {
 	t.Helper()
 	re := regexp.MustCompile("(?m)" + pattern)
 	timer := time.NewTimer(timeout)
@@ -170,13 +170,13 @@ func (o *output) await(t *testing.T, p *process, pattern string) []string {
 		select {
 		case <-grown:
 			continue
-		case <-p.ended:
+		case <-p.exited:
 			if found := re.FindStringSubmatch(o.String()); found != nil {
 				return found
 			}
-			t.Fatalf("%s ended (%v) without writing %q\nstdout:\n%s\nstderr:\n%s", p.name, p.how, pattern, p.stdout.last(50), p.stderr.last(50))
+			t.Fatalf("%s ended (%v) without writing %q\nstdout:\n%s\nstderr:\n%s", p.name, p.waitErr, pattern, p.stdout.tail(50), p.stderr.tail(50))
 		case <-timer.C:
-			t.Fatalf("%s has not written %q after %v\nstdout:\n%s\nstderr:\n%s", p.name, pattern, timeout, p.stdout.last(50), p.stderr.last(50))
+			t.Fatalf("%s has not written %q after %v\nstdout:\n%s\nstderr:\n%s", p.name, pattern, timeout, p.stdout.tail(50), p.stderr.tail(50))
 		}
 	}
 }
@@ -196,13 +196,13 @@ func eventually(t *testing.T, what string, try func() error) {
 	const pause = 50 * time.Millisecond
 	ticker := time.NewTicker(pause)
 	defer ticker.Stop()
-	began := time.Now()
+	started := time.Now()
 	for {
 		err := try()
 		if err == nil {
 			return
 		}
-		if time.Since(began) > timeout {
+		if time.Since(started) > timeout {
 			t.Fatalf("%s: not after %v: %v", what, timeout, err)
 		}
 		<-ticker.C
@@ -212,33 +212,33 @@ func eventually(t *testing.T, what string, try func() error) {
 // Ports of test clusters lie below those that the kernel gives to outgoing
 // connections: a killed node must find its own free when it starts again.
 const (
-	portFirst     = 12_000
-	portLast      = 32_000
-	portsPerNode  = 3
-	portStep      = 10
-	nodesMax      = 9
-	portsOfOneRun = portStep * nodesMax
+	portFirst       = 12_000
+	portLast        = 32_000
+	portsPerNode    = 3
+	portStep        = 10
+	maxNodes        = 9
+	portsPerCluster = portStep * maxNodes
 )
 
 var (
-	portsMu    sync.Mutex
-	portsGiven = map[int]bool{}
+	portsMu        sync.Mutex
+	allocatedPorts = map[int]bool{}
 )
 
-// freePorts returns the base of a range in which a whole cluster finds its ports
+// allocatePortRange returns the base of a range in which a whole cluster finds its ports
 // free, given to nobody else in this process.
-func freePorts(t *testing.T) int {
+func allocatePortRange(t *testing.T) int {
 	t.Helper()
 	portsMu.Lock()
 	defer portsMu.Unlock()
 	var last error
 	for range 200 {
-		base := portFirst + portsOfOneRun*rand.IntN((portLast-portFirst)/portsOfOneRun)
-		if portsGiven[base] {
+		base := portFirst + portsPerCluster*rand.IntN((portLast-portFirst)/portsPerCluster)
+		if allocatedPorts[base] {
 			continue
 		}
-		if last = portsTaken(base); last == nil {
-			portsGiven[base] = true
+		if last = checkPortsFree(base); last == nil {
+			allocatedPorts[base] = true
 			return base
 		}
 	}
@@ -246,9 +246,9 @@ func freePorts(t *testing.T) int {
 	return 0
 }
 
-// portsTaken returns an error that names one of a cluster's ports that is not free.
-func portsTaken(base int) error {
-	for k := range nodesMax {
+// checkPortsFree returns an error that names one of a cluster's ports that is not free.
+func checkPortsFree(base int) error {
+	for k := range maxNodes {
 		for i := range portsPerNode {
 			at := net.JoinHostPort("127.0.0.1", strconv.Itoa(base+portStep*k+i))
 			l, err := net.Listen("tcp", at)
@@ -266,9 +266,9 @@ func portsTaken(base int) error {
 	return nil
 }
 
-// running returns the processes whose command line names dir, as far as the
+// findProcesses returns the processes whose command line names dir, as far as the
 // system shows them, by pid.
-func running(dir string) map[int]string {
+func findProcesses(dir string) map[int]string {
 	found := map[int]string{}
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, file := range files {
@@ -284,7 +284,7 @@ func running(dir string) map[int]string {
 // wantNoneRunning checks that no process of dir is left, and leaves none.
 func wantNoneRunning(t *testing.T, dir string) {
 	t.Helper()
-	for pid, line := range running(dir) {
+	for pid, line := range findProcesses(dir) {
 		t.Errorf("still running, pid %d: %s", pid, line)
 		_ = syscall.Kill(pid, syscall.SIGKILL)
 	}
@@ -297,9 +297,9 @@ func (e errorText) Error() string { return string(e) }
 
 func portText(base int) string { return strconv.Itoa(base) }
 
-// alive says whether a process runs. One that has ended but whose parent has not
+// isProcessAlive says whether a process runs. One that has ended but whose parent has not
 // asked how is not running, although it still has its pid.
-func alive(pid int) bool {
+func isProcessAlive(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err == nil && bytes.Contains(stat, []byte(") Z ")) {
 		return false
@@ -307,8 +307,8 @@ func alive(pid int) bool {
 	return syscall.Kill(pid, 0) == nil
 }
 
-// together runs f(0) to f(n-1) at once and returns when all have.
-func together(n int, f func(i int)) {
+// runConcurrently runs f(0) to f(n-1) at once and returns when all have.
+func runConcurrently(n int, f func(i int)) {
 	var running sync.WaitGroup
 	begin := make(chan struct{})
 	for i := range n {

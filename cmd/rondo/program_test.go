@@ -18,7 +18,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A program is what customers' programs ask of a cluster, one call after another, and
+// A requestScript is what customers' programs ask of a cluster, one call after another, and
 // what a release has answered. It is written as a text:
 //
 //	# a comment
@@ -30,39 +30,39 @@ import (
 //
 // <7d> is the date in seven days, <7d compact> the same without hyphens, <monday> the date of the
 // next Monday, and <hook> the address of a server that answers webhooks.
-type program []step
+type requestScript []scriptStep
 
-type step struct {
+type scriptStep struct {
 	line               string // as it is written
 	actor, key, match  string
 	method, path, body string
-	keep               []kept
+	captures           []capturedValue
 
 	status int // that was answered, and its shape; 0 if nobody knows yet
 	shape  any
 }
 
-// A kept part of an answer goes into later calls.
-type kept struct{ name, path string }
+// A capturedValue part of an answer goes into later calls.
+type capturedValue struct{ name, path string }
 
-func readProgram(t *testing.T, file string) program {
+func readRequestScript(t *testing.T, file string) requestScript {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var p program
+	var p requestScript
 	for number, line := range strings.Split(string(text), "\n") {
 		switch {
 		case line != "" && line[0] == '\t' && len(p) > 0:
-			if err := p[len(p)-1].note(line[1:]); err != nil {
+			if err := p[len(p)-1].parseAnnotation(line[1:]); err != nil {
 				t.Fatalf("%s:%d: %v", file, number+1, err)
 			}
 			continue
-		case !isCall(line):
+		case !isRequestLine(line):
 			continue
 		}
-		s := step{line: line, actor: "system:program"}
+		s := scriptStep{line: line, actor: "system:program"}
 		for strings.ContainsAny(line[:1], "@#=") {
 			word, rest, _ := strings.Cut(line, " ")
 			*map[byte]*string{'@': &s.actor, '#': &s.key, '=': &s.match}[word[0]] = word[1:]
@@ -78,14 +78,16 @@ func readProgram(t *testing.T, file string) program {
 	return p
 }
 
-// isCall tells a call from a comment.
-func isCall(line string) bool { return line != "" && line != "#" && !strings.HasPrefix(line, "# ") }
+// isRequestLine tells a call from a comment.
+func isRequestLine(line string) bool {
+	return line != "" && line != "#" && !strings.HasPrefix(line, "# ")
+}
 
-// note reads a line below a step.
-func (s *step) note(line string) (err error) {
+// parseAnnotation reads a line below a step.
+func (s *scriptStep) parseAnnotation(line string) (err error) {
 	name, rest, _ := strings.Cut(line, " ")
 	if name[0] < '0' || name[0] > '9' {
-		s.keep = append(s.keep, kept{name, rest})
+		s.captures = append(s.captures, capturedValue{name, rest})
 		return nil
 	}
 	if s.status, err = strconv.Atoi(name); err == nil && rest != "" {
@@ -94,18 +96,18 @@ func (s *step) note(line string) (err error) {
 	return err
 }
 
-// A player sends programs to a cluster, as its clients do: what is answered 429 or
+// A scriptRunner sends programs to a cluster, as its clients do: what is answered 429 or
 // 503, or not at all, is sent again under the same key, to the next node. Each lap has
 // a player of its own.
-type player struct {
-	servers []string
-	first   int // the node that it stays with while that answers
-	hook    string
-	clients map[string]*client.Client // by actor
+type scriptRunner struct {
+	servers        []string
+	first          int // the node that it stays with while that answers
+	webhookAddress string
+	clients        map[string]*client.Client // by actor
 }
 
-func newPlayer(t *testing.T, nodes []node, first int, hook string) *player {
-	p := &player{first: first, hook: hook, clients: map[string]*client.Client{}}
+func newScriptRunner(t *testing.T, nodes []nodeClient, first int, hook string) *scriptRunner {
+	p := &scriptRunner{first: first, webhookAddress: hook, clients: map[string]*client.Client{}}
 	for _, n := range nodes {
 		p.servers = append(p.servers, n.url)
 	}
@@ -117,40 +119,40 @@ func newPlayer(t *testing.T, nodes []node, first int, hook string) *player {
 	return p
 }
 
-// A reply is the final answer to a step.
-type reply struct {
+// A stepResponse is the final answer to a step.
+type stepResponse struct {
 	status   int
 	replayed bool
 	body     any // nil unless it is JSON
 }
 
-// lap plays a program once and tells what was answered. What a step needs of an
+// runScript plays a program once and tells what was answered. What a step needs of an
 // answer that did not have it is an error, as is a call that nobody answers.
-func (p *player) lap(ctx context.Context, steps program, lap int, tell func(i int, got reply)) error {
+func (p *scriptRunner) runScript(ctx context.Context, steps requestScript, round int, onResponse func(i int, got stepResponse)) error {
 	words := map[string]string{}
-	suffix := ".lap" + strconv.Itoa(lap)
+	suffix := ".lap" + strconv.Itoa(round)
 	for i, s := range steps {
-		got, err := p.send(ctx, s, suffix, words)
+		got, err := p.sendStep(ctx, s, suffix, words)
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.line, err)
 		}
-		for _, k := range s.keep {
-			v, _ := follow(got.body, k.path)
+		for _, k := range s.captures {
+			v, _ := lookupJSONPath(got.body, k.path)
 			if v == nil {
 				return fmt.Errorf("%s: %d, and no %s in %v", s.line, got.status, k.path, got.body)
 			}
 			words["$"+k.name] = fmt.Sprint(v)
 		}
-		tell(i, got)
+		onResponse(i, got)
 	}
 	return nil
 }
 
-// send sends a step until it is answered.
-func (p *player) send(ctx context.Context, s step, suffix string, words map[string]string) (reply, error) {
+// sendStep sends a step until it is answered.
+func (p *scriptRunner) sendStep(ctx context.Context, s scriptStep, suffix string, words map[string]string) (stepResponse, error) {
 	fill := func(text string) string {
-		text = wordPattern.ReplaceAllStringFunc(text, func(name string) string { return words[name] })
-		return fillDates(strings.ReplaceAll(strings.ReplaceAll(text, "~", suffix), "<hook>", p.hook))
+		text = placeholderPattern.ReplaceAllStringFunc(text, func(name string) string { return words[name] })
+		return expandDatePlaceholders(strings.ReplaceAll(strings.ReplaceAll(text, "~", suffix), "<hook>", p.webhookAddress))
 	}
 	var options []client.CallOption
 	if s.key != "" {
@@ -159,7 +161,7 @@ func (p *player) send(ctx context.Context, s step, suffix string, words map[stri
 	if s.match != "" {
 		revision, err := strconv.ParseUint(fill(s.match), 10, 64)
 		if err != nil {
-			return reply{}, err
+			return stepResponse{}, err
 		}
 		options = append(options, client.IfMatch(revision))
 	}
@@ -167,11 +169,11 @@ func (p *player) send(ctx context.Context, s step, suffix string, words map[stri
 	if s.body != "" {
 		body = json.RawMessage(fill(s.body))
 	}
-	c, err := p.as(fill(s.actor))
+	c, err := p.clientFor(fill(s.actor))
 	if err != nil {
-		return reply{}, err
+		return stepResponse{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var raw []byte
 	meta, err := c.StartAt(p.first).Do(ctx, s.method, fill(s.path), body, &raw, options...)
@@ -179,16 +181,16 @@ func (p *player) send(ctx context.Context, s step, suffix string, words map[stri
 		raw, err = problem.Body, nil
 	}
 	if err != nil {
-		return reply{}, err
+		return stepResponse{}, err
 	}
-	got := reply{status: meta.Status, replayed: meta.Replayed}
+	got := stepResponse{status: meta.Status, replayed: meta.Replayed}
 	if decoded, err := decodeJSON([]byte(strings.ReplaceAll(string(raw), suffix, "~"))); err == nil {
 		got.body = decoded
 	}
 	return got, nil
 }
 
-func (p *player) as(actor string) (*client.Client, error) {
+func (p *scriptRunner) clientFor(actor string) (*client.Client, error) {
 	if c := p.clients[actor]; c != nil {
 		return c, nil
 	}
@@ -198,11 +200,11 @@ func (p *player) as(actor string) (*client.Client, error) {
 }
 
 var (
-	wordPattern = regexp.MustCompile(`\$[a-z0-9]+`)
-	datePattern = regexp.MustCompile(`<(\d+)d( compact)?>`)
+	placeholderPattern = regexp.MustCompile(`\$[a-z0-9]+`)
+	datePattern        = regexp.MustCompile(`<(\d+)d( compact)?>`)
 )
 
-func fillDates(text string) string {
+func expandDatePlaceholders(text string) string {
 	text = strings.ReplaceAll(text, "<monday>", fmt.Sprintf("<%dd>", 7-(time.Now().UTC().Weekday()+6)%7))
 	return datePattern.ReplaceAllStringFunc(text, func(date string) string {
 		found, layout := datePattern.FindStringSubmatch(date), time.DateOnly
@@ -214,8 +216,8 @@ func fillDates(text string) string {
 	})
 }
 
-// answersWebhooks starts a server that is content with whatever it is sent.
-func answersWebhooks(t *testing.T) string {
+// startWebhookSink starts a server that is content with whatever it is sent.
+func startWebhookSink(t *testing.T) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
 	t.Cleanup(server.Close)
 	return server.URL

@@ -15,18 +15,18 @@ import (
 	"time"
 )
 
-// A prometheus is a real server that scrapes nodes each second, with the alerts of
+// A prometheusServer is a real server that scrapes nodes each second, with the alerts of
 // deploy/monitoring in which time runs faster.
-type prometheus struct {
+type prometheusServer struct {
 	url     string
-	running *process
+	process *process
 }
 
-// faster is how many times: windows, `for:` and waiting times of alerts.yml are divided by it.
+// alertSpeedup is how many times: windows, `for:` and waiting times of alerts.yml are divided by it.
 // No `for:` is longer than longestFor then, or three days would last an hour.
 const (
-	faster     = 60
-	longestFor = 5 * time.Second
+	alertSpeedup = 60
+	longestFor   = 5 * time.Second
 )
 
 var (
@@ -35,7 +35,7 @@ var (
 	secondsIn    = regexp.MustCompile(`(\d+) \* 60\b`)
 )
 
-func hasten(t *testing.T, rules string) string {
+func shortenAlertDurations(t *testing.T, rules string) string {
 	t.Helper()
 	span := func(text string) time.Duration {
 		if days, ok := strings.CutSuffix(text, "d"); ok {
@@ -43,13 +43,13 @@ func hasten(t *testing.T, rules string) string {
 			if err != nil {
 				t.Fatalf("alerts.yml: %s is no time: %v", text, err)
 			}
-			return time.Duration(n) * 24 * time.Hour / faster
+			return time.Duration(n) * 24 * time.Hour / alertSpeedup
 		}
 		d, err := time.ParseDuration(text)
 		if err != nil {
 			t.Fatalf("alerts.yml: %s is no time: %v", text, err)
 		}
-		return d / faster
+		return d / alertSpeedup
 	}
 	rules = windowInRule.ReplaceAllStringFunc(rules, func(w string) string {
 		return fmt.Sprintf("[%dms]", span(strings.Trim(w, "[]")).Milliseconds())
@@ -61,31 +61,31 @@ func hasten(t *testing.T, rules string) string {
 	return secondsIn.ReplaceAllString(rules, "$1 * 1")
 }
 
-// askingClient calls Prometheus, which answers at once.
-var askingClient = &http.Client{Timeout: 10 * time.Second}
+// prometheusClient calls Prometheus, which answers at once.
+var prometheusClient = &http.Client{Timeout: 10 * time.Second}
 
 // startPrometheus scrapes addresses, by job.
-func startPrometheus(t *testing.T, jobs map[string][]string) *prometheus {
+func startPrometheus(t *testing.T, jobs map[string][]string) *prometheusServer {
 	t.Helper()
-	dir, at := t.TempDir(), portAt(freePorts(t), 0, 0)
+	dir, at := t.TempDir(), portAt(allocatePortRange(t), 0, 0)
 	config := "global: {scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s}\nrule_files: [alerts.yml]\nscrape_configs:\n"
 	for job, addresses := range jobs {
 		config += fmt.Sprintf("  - {job_name: %q, static_configs: [{targets: [%q]}]}\n", job, strings.Join(addresses, `", "`))
 		config = strings.ReplaceAll(config, `\"`, `"`)
 	}
-	for name, text := range map[string]string{"prometheus.yml": config, "alerts.yml": hasten(t, read(t, filepath.Join(monitoring, "alerts.yml")))} {
+	for name, text := range map[string]string{"prometheus.yml": config, "alerts.yml": shortenAlertDurations(t, readFile(t, filepath.Join(monitoringDir, "alerts.yml")))} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	p := &prometheus{url: "http://" + at}
-	p.running = start(t, "prometheus", nil, installed(t, "prometheus"), "--config.file", filepath.Join(dir, "prometheus.yml"),
+	p := &prometheusServer{url: "http://" + at}
+	p.process = startProcess(t, "prometheus", nil, requireProgram(t, "prometheus"), "--config.file", filepath.Join(dir, "prometheus.yml"),
 		"--storage.tsdb.path", filepath.Join(dir, "data"), "--web.listen-address", at, "--log.level", "warn")
 	eventually(t, "Prometheus is ready", func() error {
-		if hasEnded(p.running) {
-			t.Fatalf("Prometheus has ended:\n%s", p.running.stderr)
+		if hasExited(p.process) {
+			t.Fatalf("Prometheus has ended:\n%s", p.process.stderr)
 		}
-		response, err := askingClient.Get(p.url + "/-/ready")
+		response, err := prometheusClient.Get(p.url + "/-/ready")
 		if err != nil {
 			return err
 		}
@@ -98,34 +98,34 @@ func startPrometheus(t *testing.T, jobs map[string][]string) *prometheus {
 	return p
 }
 
-// ask puts a question to its API and fills in the data of the answer.
-func (p *prometheus) ask(path string, into any) error {
-	response, err := askingClient.Get(p.url + path)
+// getAPI puts a question to its API and fills in the data of the answer.
+func (p *prometheusServer) getAPI(path string, into any) error {
+	response, err := prometheusClient.Get(p.url + path)
 	if err != nil {
 		return err
 	}
 	defer response.Body.Close()
-	var answer struct {
+	var envelope struct {
 		Status string          `json:"status"`
 		Error  string          `json:"error"`
 		Data   json.RawMessage `json:"data"`
 	}
-	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil {
+	if err := json.NewDecoder(response.Body).Decode(&envelope); err != nil {
 		return fmt.Errorf("%s: %w", response.Status, err)
 	}
-	if answer.Status != "success" {
-		return fmt.Errorf("%s", answer.Error)
+	if envelope.Status != "success" {
+		return fmt.Errorf("%s", envelope.Error)
 	}
-	return json.Unmarshal(answer.Data, into)
+	return json.Unmarshal(envelope.Data, into)
 }
 
-// series returns how many an expression has now.
-func (p *prometheus) series(expr string) (int, error) {
+// countSeries returns how many an expression has now.
+func (p *prometheusServer) countSeries(expr string) (int, error) {
 	var found struct {
 		Type   string            `json:"resultType"`
 		Result []json.RawMessage `json:"result"`
 	}
-	err := p.ask("/api/v1/query?query="+url.QueryEscape(expr), &found)
+	err := p.getAPI("/api/v1/query?query="+url.QueryEscape(expr), &found)
 	return len(found.Result), err
 }
 
@@ -133,7 +133,7 @@ func (p *prometheus) series(expr string) (int, error) {
 var runbookURL = regexp.MustCompile(`^https?://[\w.]+:\d+/manual/runbook\.md#`)
 
 // An alarm is an alert that fires, as "job/alert".
-func (p *prometheus) firing(t *testing.T) []string {
+func (p *prometheusServer) firingAlerts(t *testing.T) []string {
 	t.Helper()
 	var now struct {
 		Alerts []struct {
@@ -142,7 +142,7 @@ func (p *prometheus) firing(t *testing.T) []string {
 			Annotations map[string]string `json:"annotations"`
 		} `json:"alerts"`
 	}
-	if err := p.ask("/api/v1/alerts", &now); err != nil {
+	if err := p.getAPI("/api/v1/alerts", &now); err != nil {
 		t.Fatalf("ask Prometheus for alerts: %v", err)
 	}
 	var list []string

@@ -18,8 +18,8 @@ import (
 	"github.com/rondohq/rondo/scripts/released"
 )
 
-// plant creates a contact with a conversation, and puts name wherever a client can.
-func (n node) plant(t *testing.T, id, name string) {
+// plantPersonalData creates a contact with a conversation, and puts name wherever a client can.
+func (n nodeClient) plantPersonalData(t *testing.T, id, name string) {
 	t.Helper()
 	for _, r := range [][3]string{
 		{"PUT", "/v1/agents/ben", `{"name":"Ben"}`},
@@ -31,22 +31,22 @@ func (n node) plant(t *testing.T, id, name string) {
 		{"POST", "/v1/conversations/ID/notes", `{"id":"NAME-c"}`},
 	} {
 		fill := strings.NewReplacer("ID", id, "NAME", name).Replace
-		if got := n.do(t, r[0], fill(r[1]), fill(r[2])); got.status > http.StatusCreated {
+		if got := n.requestWithRetry(t, r[0], fill(r[1]), fill(r[2])); got.status > http.StatusCreated {
 			t.Fatalf("%s %s: %s", r[0], r[1], got.raw)
 		}
 	}
 }
 
-// holding returns the names of the files in the data directory that hold name, compressed or not.
+// filesContaining returns the names of the files in the data directory that hold name, compressed or not.
 // The audit log is left out: it records the tag in a request's path, and has its own retention.
-func (s *host) holding(name string) (files []string, err error) {
-	err = filepath.WalkDir(s.data(), func(path string, e fs.DirEntry, err error) error {
+func (s *testServer) filesContaining(name string) (files []string, err error) {
+	err = filepath.WalkDir(s.dataDir(), func(path string, e fs.DirEntry, err error) error {
 		if err != nil || !e.Type().IsRegular() || filepath.Base(filepath.Dir(path)) == "audit" {
 			return err
 		}
 		content, err := os.ReadFile(path)
 		if err == nil && e.Name() == "state.bin" {
-			content, err = decompressed(content)
+			content, err = decompressSnapshot(content)
 		}
 		if bytes.Contains(content, []byte(name)) {
 			files = append(files, e.Name())
@@ -56,7 +56,7 @@ func (s *host) holding(name string) (files []string, err error) {
 	return slices.Compact(files), err
 }
 
-func decompressed(snapshot []byte) ([]byte, error) {
+func decompressSnapshot(snapshot []byte) ([]byte, error) {
 	state, err := archive.Read(bytes.NewReader(snapshot))
 	if err != nil {
 		return nil, err
@@ -66,11 +66,11 @@ func decompressed(snapshot []byte) ([]byte, error) {
 	return plain.Bytes(), err
 }
 
-// awaitHolding waits until exactly these files hold name.
-func (s *host) awaitHolding(t *testing.T, name string, want ...string) {
+// awaitFilesContaining waits until exactly these files hold name.
+func (s *testServer) awaitFilesContaining(t *testing.T, name string, want ...string) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("%s holds %s in %v", s.id, name, want), func() error {
-		files, err := s.holding(name)
+		files, err := s.filesContaining(name)
 		if err == nil && !slices.Equal(files, want) {
 			err = fmt.Errorf("it is in %v", files)
 		}
@@ -81,47 +81,47 @@ func (s *host) awaitHolding(t *testing.T, name string, want ...string) {
 	})
 }
 
-func (s *host) kill(t *testing.T) {
+func (s *testServer) kill(t *testing.T) {
 	t.Helper()
-	s.running.signal(t, syscall.SIGKILL)
-	s.gone(t, -1)
+	s.process.signal(t, syscall.SIGKILL)
+	s.wantExitCode(t, -1)
 }
 
-// TestErasedNameLeavesEveryDisk searches the data directories of three nodes: after a purge on
+// TestErasedNameIsPurgedFromEveryDisk searches the data directories of three nodes: after a purge on
 // request, which one node misses, and after the deadline in an idle cluster.
-func TestErasedNameLeavesEveryDisk(t *testing.T) {
-	isLong(t)
+func TestErasedNameIsPurgedFromEveryDisk(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := threeServers(t)
+	acquireClusterSlot(t)
+	all := startThreeServers(t)
 	first, down := all[0], all[2]
-	first.plant(t, "p1", "zyxwvut")
-	first.plant(t, "p2", "qponmlk")
-	first.operate(t, 0, "purge")
-	first.do(t, "PUT", "/v1/conversations/p1/tags/zyxwvut-d", "").want(t, http.StatusCreated, `{}`)
+	first.plantPersonalData(t, "p1", "zyxwvut")
+	first.plantPersonalData(t, "p2", "qponmlk")
+	first.runClusterCommand(t, 0, "purge")
+	first.requestWithRetry(t, "PUT", "/v1/conversations/p1/tags/zyxwvut-d", "").want(t, http.StatusCreated, `{}`)
 	for _, s := range all {
-		s.awaitHolding(t, "zyxwvut", "journal", "raft.db", "state.bin")
+		s.awaitFilesContaining(t, "zyxwvut", "journal", "raft.db", "state.bin")
 	}
 
 	down.kill(t)
-	first.do(t, "POST", "/v1/contacts/p1/erase", "").want(t, http.StatusOK, `{}`)
-	wantSaid(t, first.operate(t, 1, "purge"), down.id)
+	first.requestWithRetry(t, "POST", "/v1/contacts/p1/erase", "").want(t, http.StatusOK, `{}`)
+	wantContains(t, first.runClusterCommand(t, 1, "purge"), down.id)
 	down.start(t)
 	for _, s := range all {
-		s.awaitHolding(t, "zyxwvut")
+		s.awaitFilesContaining(t, "zyxwvut")
 	}
 
-	first.do(t, "POST", "/v1/contacts/p2/erase", "").want(t, http.StatusOK, `{}`)
+	first.requestWithRetry(t, "POST", "/v1/contacts/p2/erase", "").want(t, http.StatusOK, `{}`)
 	for _, s := range all {
-		s.awaitHolding(t, "qponmlk", "state.bin")
+		s.awaitFilesContaining(t, "qponmlk", "state.bin")
 	}
 	for _, s := range all {
 		s.kill(t)
-		s.withWrongClock(t, 4*24*time.Hour)
+		s.skewClockWithoutLeapLimit(t, 4*24*time.Hour)
 	}
 	startAll(t, all, 0, 1, 2)
 	for _, s := range all {
-		s.awaitHolding(t, "qponmlk")
+		s.awaitFilesContaining(t, "qponmlk")
 		s.get(t, "/v1/conversations/p2").want(t, http.StatusOK, `{"tags":[]}`)
 	}
 	stopAll(t, all)
@@ -129,29 +129,29 @@ func TestErasedNameLeavesEveryDisk(t *testing.T) {
 
 // TestRollbackAfterPurge: the previous release opens a directory that was purged and then killed.
 func TestRollbackAfterPurge(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s, previous := alone(t, "n1"), releasedBinary(t, released.Newest())
-	s.run(previous)
+	acquireClusterSlot(t)
+	s, previous := newSingleNodeServer(t, "n1"), releasedBinary(t, released.Newest())
+	s.useBinary(previous)
 	s.start(t)
 	s.awaitReady(t)
-	s.do(t, "PUT", "/v1/contacts/p1", `{"name":"zyxwvut"}`).want(t, http.StatusCreated, `{}`)
-	s.do(t, "POST", "/v1/contacts/p1/erase", "").want(t, http.StatusOK, `{}`)
+	s.requestWithRetry(t, "PUT", "/v1/contacts/p1", `{"name":"zyxwvut"}`).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, "POST", "/v1/contacts/p1/erase", "").want(t, http.StatusOK, `{}`)
 	s.stop(t)
-	s.awaitHolding(t, "zyxwvut", "raft.db")
+	s.awaitFilesContaining(t, "zyxwvut", "raft.db")
 
 	// Without a readable mark a purge is due at once.
-	if err := os.WriteFile(filepath.Join(s.data(), "groups", "0", "purged"), nil, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(s.dataDir(), "groups", "0", "purged"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.run("")
+	s.useBinary("")
 	s.start(t)
-	s.awaitHolding(t, "zyxwvut")
-	s.do(t, "PUT", "/v1/contacts/p2", `{"name":"Kept"}`).want(t, http.StatusCreated, `{}`)
+	s.awaitFilesContaining(t, "zyxwvut")
+	s.requestWithRetry(t, "PUT", "/v1/contacts/p2", `{"name":"Kept"}`).want(t, http.StatusCreated, `{}`)
 	s.kill(t)
 
-	s.run(previous)
+	s.useBinary(previous)
 	s.start(t)
 	s.awaitReady(t)
 	s.get(t, "/v1/contacts/p1").want(t, http.StatusOK, `{}`)
@@ -159,74 +159,74 @@ func TestRollbackAfterPurge(t *testing.T) {
 	s.stop(t)
 }
 
-// wantOutput runs rondo cluster with JSON output, which must include the fields of want.
-func (s *host) wantOutput(t *testing.T, want string, args ...string) {
+// wantClusterCommandOutput runs rondo cluster with JSON output, which must include the fields of want.
+func (s *testServer) wantClusterCommandOutput(t *testing.T, want string, args ...string) {
 	t.Helper()
-	out := s.operate(t, 0, append(args, "-o", "json")...)
-	answer{call: "rondo cluster " + strings.Join(args, " "), status: http.StatusOK, raw: []byte(out)}.want(t, http.StatusOK, want)
+	out := s.runClusterCommand(t, 0, append(args, "-o", "json")...)
+	apiResponse{request: "rondo cluster " + strings.Join(args, " "), status: http.StatusOK, raw: []byte(out)}.want(t, http.StatusOK, want)
 }
 
 // TestLimitsCommand sets the limits with the CLI, and reads the warning in status.
 func TestLimitsCommand(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s := alone(t, "n1")
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "n1")
 	s.start(t)
 	s.awaitReady(t)
-	s.wantOutput(t, `{"idempotency_keys":10000000}`, "limits")
-	wantRefused(t, "idempotency_keys", "cluster", "limits", "--idempotency-keys", "5", "--server", s.url)
-	s.wantOutput(t, `{"history_mib":64,"used":{"history_mib":0}}`, "limits", "--history-mib", "64")
-	s.wantOutput(t, `{"idempotency_keys":1000,"history_mib":64,"used":{"history_mib":0}}`, "limits", "--idempotency-keys", "1000")
-	s.do(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`)
+	s.wantClusterCommandOutput(t, `{"idempotency_keys":10000000}`, "limits")
+	wantCommandRejected(t, "idempotency_keys", "cluster", "limits", "--idempotency-keys", "5", "--server", s.url)
+	s.wantClusterCommandOutput(t, `{"history_mib":64,"used":{"history_mib":0}}`, "limits", "--history-mib", "64")
+	s.wantClusterCommandOutput(t, `{"idempotency_keys":1000,"history_mib":64,"used":{"history_mib":0}}`, "limits", "--idempotency-keys", "1000")
+	s.requestWithRetry(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`)
 	for i := range 50 {
-		s.do(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a"}}`, i))
+		s.requestWithRetry(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a"}}`, i))
 	}
 	// 53 keys in a quarter of an hour (the messages, the inbox and two limits) are 6,360 in 30 hours.
-	wantSaid(t, s.operate(t, 0, "status"), "rondo cluster limits --idempotency-keys 6400\n")
+	wantContains(t, s.runClusterCommand(t, 0, "status"), "rondo cluster limits --idempotency-keys 6400\n")
 	const last = `{"id":"last","from":{"address":"a"}}`
-	var got answer
+	var got apiResponse
 	for i := 50; i <= 1000 && got.status != http.StatusTooManyRequests; i++ { // s.do would retry
 		request, err := http.NewRequest(http.MethodPost, s.url+"/v1/inboxes/i/messages", strings.NewReader(strings.Replace(last, "last", fmt.Sprint("m", i), 1)))
 		if err != nil {
 			t.Fatal(err)
 		}
 		request.Header.Set("Content-Type", "application/json")
-		if got, err = s.once(request); err != nil {
+		if got, err = s.sendOnce(request); err != nil {
 			t.Fatal(err)
 		}
 	}
 	got.want(t, http.StatusTooManyRequests, `{"code":"too_many_keys"}`)
-	said := s.operate(t, 1, "status", "--check")
-	wantSaid(t, said, "/manual/runbook#idempotency-key-limit-reached") // cited by the check keys
-	command := regexp.MustCompile(`limits --idempotency-keys \d+`).FindString(said)
+	output := s.runClusterCommand(t, 1, "status", "--check")
+	wantContains(t, output, "/manual/runbook#idempotency-key-limit-reached") // cited by the check keys
+	command := regexp.MustCompile(`limits --idempotency-keys \d+`).FindString(output)
 	if command == "" {
-		t.Fatalf("status names no command that raises the limit:\n%s", said)
+		t.Fatalf("status names no command that raises the limit:\n%s", output)
 	}
-	s.operate(t, 0, strings.Fields(command)...)
-	s.do(t, http.MethodPost, "/v1/inboxes/i/messages", last).want(t, http.StatusOK, `{}`)
+	s.runClusterCommand(t, 0, strings.Fields(command)...)
+	s.requestWithRetry(t, http.MethodPost, "/v1/inboxes/i/messages", last).want(t, http.StatusOK, `{}`)
 	s.awaitNoAdvice(t, "WARNING")
 	s.stop(t)
 }
 
 // TestHistoryRetention sets the period with the CLI, and lets it pass.
 func TestHistoryRetention(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s := alone(t, "n1")
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "n1")
 	s.start(t)
 	s.awaitReady(t)
-	s.plant(t, "p1", "zyxwvut")
-	s.wantOutput(t, `{"days":null}`, "keep-history")
-	wantRefused(t, "36500", "cluster", "keep-history", "6", "--server", s.url)
-	s.wantOutput(t, `{"days":7}`, "keep-history", "7")
+	s.plantPersonalData(t, "p1", "zyxwvut")
+	s.wantClusterCommandOutput(t, `{"days":null}`, "keep-history")
+	wantCommandRejected(t, "36500", "cluster", "keep-history", "6", "--server", s.url)
+	s.wantClusterCommandOutput(t, `{"days":7}`, "keep-history", "7")
 	s.stop(t)
 
-	s.withWrongClock(t, 8*24*time.Hour)
+	s.skewClockWithoutLeapLimit(t, 8*24*time.Hour)
 	s.start(t)
 	s.awaitReady(t)
 	s.get(t, "/v1/decisions").want(t, http.StatusOK, `{"items":[],"truncated":true}`)
-	s.wantOutput(t, `{"days":null}`, "keep-history", "--forever")
+	s.wantClusterCommandOutput(t, `{"days":null}`, "keep-history", "--forever")
 	s.stop(t)
 }

@@ -26,16 +26,16 @@ var (
 // prints with the page. The recipes share one node and run at the same time, which also
 // checks that none depends on another or disturbs it.
 func TestRecipesPage(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	recipes := strings.Split(read(t, "../../httpapi/manual/recipes.md"), "\n## ")[1:]
+	recipes := strings.Split(readFile(t, "../../httpapi/manual/recipes.md"), "\n## ")[1:]
 	if len(recipes) < 15 {
 		t.Fatalf("the page has %d recipes, want at least 15", len(recipes))
 	}
-	server := startDev(t, "--nodes", "1").at(0)
+	server := startDevCluster(t, "--nodes", "1").nodeAt(0)
 	// The recipes that sleep start at once, and the others share the CPU while they sleep.
 	slots := make(chan struct{}, 3)
-	together(len(recipes), func(i int) {
+	runConcurrently(len(recipes), func(i int) {
 		title, text, _ := strings.Cut(recipes[i], "\n")
 		if strings.Contains(text, "\n$ sleep 60\n") {
 			text = recipeMinute.ReplaceAllString(text, "5") // the shortest time that an escalation accepts
@@ -43,15 +43,15 @@ func TestRecipesPage(t *testing.T) {
 			slots <- struct{}{}
 			defer func() { <-slots }()
 		}
-		t.Run(title, func(t *testing.T) { followRecipe(t, server, text) })
+		t.Run(title, func(t *testing.T) { runRecipe(t, server, text) })
 	})
 }
 
 // TestTutorialFile follows the tutorial's section on rondo apply, with a receiver for its webhook.
 func TestTutorialFile(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	_, text, found := strings.Cut(read(t, "../../httpapi/manual/tutorial.md"), "\n## The same setup as a file\n")
+	_, text, found := strings.Cut(readFile(t, "../../httpapi/manual/tutorial.md"), "\n## The same setup as a file\n")
 	if !found || !strings.Contains(text, "\nRONDO_WEBHOOK_HOSTS=127.0.0.1:9000 rondo dev\n") {
 		t.Fatal("the tutorial does not start a cluster that may call 127.0.0.1:9000")
 	}
@@ -63,8 +63,8 @@ func TestTutorialFile(t *testing.T) {
 	}))
 	t.Cleanup(receiver.Close)
 	host := receiver.Listener.Addr().String()
-	server := startDevWith(t, []string{"RONDO_WEBHOOK_HOSTS=" + host}, "--nodes", "1").at(0)
-	followRecipe(t, server, strings.ReplaceAll(text, "127.0.0.1:9000", host))
+	server := startDevWithEnv(t, []string{"RONDO_WEBHOOK_HOSTS=" + host}, "--nodes", "1").nodeAt(0)
+	runRecipe(t, server, strings.ReplaceAll(text, "127.0.0.1:9000", host))
 	eventually(t, "the webhook's delivery", func() error {
 		if !delivered.Load() {
 			return errors.New("the receiver has no conversation.opened event")
@@ -73,8 +73,8 @@ func TestTutorialFile(t *testing.T) {
 	})
 }
 
-// followRecipe saves a recipe's files in a new directory and runs its commands there.
-func followRecipe(t *testing.T, server node, text string) {
+// runRecipe saves a recipe's files in a new directory and runs its commands there.
+func runRecipe(t *testing.T, server nodeClient, text string) {
 	dir := t.TempDir()
 	for _, file := range recipeFile.FindAllStringSubmatch(text, -1) {
 		if err := os.WriteFile(filepath.Join(dir, file[1]), []byte(file[2]), 0o600); err != nil {
@@ -103,10 +103,10 @@ func followRecipe(t *testing.T, server node, text string) {
 
 // runRecipeStep runs a command, which must succeed. Unless shown is empty, the command must
 // print exactly those lines, in which "…" stands for any part of one line.
-func runRecipeStep(t *testing.T, server node, dir, command, shown string) error {
+func runRecipeStep(t *testing.T, server nodeClient, dir, command, shown string) error {
 	t.Helper()
-	env := []string{"RONDO_PROGRAM=" + rondo, "RONDO_SERVERS=" + server.url}
-	p := start(t, command, env, "sh", "-ec", `rondo() { "$RONDO_PROGRAM" "$@"; }; cd "$0"; `+command, dir)
+	env := []string{"RONDO_PROGRAM=" + rondoBinary, "RONDO_SERVERS=" + server.url}
+	p := startProcess(t, command, env, "sh", "-ec", `rondo() { "$RONDO_PROGRAM" "$@"; }; cd "$0"; `+command, dir)
 	if code := p.wait(t, timeout); code != 0 {
 		t.Fatalf("%s\nexits with %d\n%s%s", command, code, p.stdout, p.stderr)
 	}

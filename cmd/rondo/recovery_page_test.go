@@ -16,10 +16,10 @@ var shellBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
 
 var offeredCluster = regexp.MustCompile(`several clusters:\s+(\w+)`)
 
-// textUnder returns the text between a heading of a page of the manual and the next heading.
-func textUnder(t *testing.T, name, title string) string {
+// manualSectionText returns the text between a heading of a page of the manual and the next heading.
+func manualSectionText(t *testing.T, name, title string) string {
 	t.Helper()
-	_, text, found := strings.Cut(read(t, filepath.Join("..", "..", "httpapi", "manual", name)), "## "+title+"\n")
+	_, text, found := strings.Cut(readFile(t, filepath.Join("..", "..", "httpapi", "manual", name)), "## "+title+"\n")
 	if !found {
 		t.Fatalf("%s has no section %q", name, title)
 	}
@@ -27,10 +27,10 @@ func textUnder(t *testing.T, name, title string) string {
 	return text
 }
 
-// section returns the commands of a section of backup-and-restore.md, without their sudo.
-func section(t *testing.T, title string) (commands []string) {
+// manualSectionCommands returns the commands of a section of backup-and-restore.md, without their sudo.
+func manualSectionCommands(t *testing.T, title string) (commands []string) {
 	t.Helper()
-	for _, block := range shellBlock.FindAllStringSubmatch(textUnder(t, "backup-and-restore.md", title), -1) {
+	for _, block := range shellBlock.FindAllStringSubmatch(manualSectionText(t, "backup-and-restore.md", title), -1) {
 		for line := range strings.Lines(block[1]) {
 			if line = strings.TrimSpace(line); line != "" {
 				commands = append(commands, strings.TrimPrefix(line, "sudo "))
@@ -43,20 +43,20 @@ func section(t *testing.T, title string) (commands []string) {
 	return commands
 }
 
-// follow runs the commands of a section on the host and returns their output.
-func (s *host) follow(t *testing.T, title, backups string) string {
+// runManualSection runs the commands of a section on the host and returns their output.
+func (s *testServer) runManualSection(t *testing.T, title, backups string) string {
 	t.Helper()
-	var said strings.Builder
-	for _, command := range section(t, title) {
-		command = strings.NewReplacer("/var/lib/rondo", s.data(), "/var/backups/rondo", backups).Replace(command)
+	var output strings.Builder
+	for _, command := range manualSectionCommands(t, title) {
+		command = strings.NewReplacer("/var/lib/rondo", s.dataDir(), "/var/backups/rondo", backups).Replace(command)
 		words := strings.Fields(command)
 		switch {
 		case command == "systemctl stop rondo":
-			if s.running != nil {
+			if s.process != nil {
 				s.stop(t)
 			}
 		case command == "systemctl start rondo", command == "systemctl enable --now rondo":
-			s.start(t, quickly)
+			s.start(t, fastPromotionFlag)
 			s.awaitReady(t)
 		case words[0] == "mv" && len(words) == 3:
 			if err := os.Rename(words[1], words[2]); err != nil {
@@ -66,64 +66,64 @@ func (s *host) follow(t *testing.T, title, backups string) string {
 			if words[1] == "recover" && len(words) == 2 { // what the operator types
 				words = append(words, "--yes", "--old-nodes-are-off")
 			}
-			env := []string{credentials.NodeConfigEnv + "=" + s.config()}
-			p := start(t, command, env, rondo, words[1:]...)
+			env := []string{credentials.NodeConfigEnv + "=" + s.configPath()}
+			p := startProcess(t, command, env, rondoBinary, words[1:]...)
 			p.wait(t, timeout)
 			if first := offeredCluster.FindStringSubmatch(p.stderr.String()); first != nil { // the operator's choice
-				p = start(t, command, env, rondo, append(words[1:], "--cluster", first[1])...)
+				p = startProcess(t, command, env, rondoBinary, append(words[1:], "--cluster", first[1])...)
 			}
 			if code := p.wait(t, timeout); code != 0 {
 				t.Fatalf("%s: %d\n%s%s", command, code, p.stdout, p.stderr)
 			}
-			fmt.Fprint(&said, p.stdout, p.stderr)
+			fmt.Fprint(&output, p.stdout, p.stderr)
 		default:
 			t.Fatalf("nobody knows how to do %q here", command)
 		}
 	}
-	return said.String()
+	return output.String()
 }
 
 // TestRecoveryPage follows backup-and-restore.md after a total loss: the newest backup is restored,
 // contacts erased since then stay erased, and outgoing requests wait for rondo resume.
 func TestRecoveryPage(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
-	all, backups := servers(t, 2), t.TempDir()
+	acquireClusterSlot(t)
+	all, backups := newTestServers(t, 2), t.TempDir()
 	s := all[0]
-	s.configure(t, s.file(t)+fmt.Sprintf("\n[backup]\nto = [%q]\n", backups))
-	founder(t, s)
+	s.writeConfig(t, s.readConfig(t)+fmt.Sprintf("\n[backup]\nto = [%q]\n", backups))
+	bootstrapSingleNode(t, s)
 	for _, contact := range []string{"kept", "erased"} {
-		s.do(t, http.MethodPut, "/v1/contacts/"+contact, `{"name":"Zyxwvut"}`).want(t, http.StatusCreated, `{}`)
+		s.requestWithRetry(t, http.MethodPut, "/v1/contacts/"+contact, `{"name":"Zyxwvut"}`).want(t, http.StatusCreated, `{}`)
 	}
-	mustRun(t, "backup", "now", "--server", s.url)
-	s.do(t, http.MethodPost, "/v1/contacts/erased/erase", `{}`).want(t, http.StatusOK, `{}`)
+	mustRunRondo(t, "backup", "now", "--server", s.url)
+	s.requestWithRetry(t, http.MethodPost, "/v1/contacts/erased/erase", `{}`).want(t, http.StatusOK, `{}`)
 	eventually(t, "the list beside the backups has who was erased", func() error {
 		lists, _ := filepath.Glob(filepath.Join(backups, "rondo-removed*.json"))
 		for _, list := range lists {
-			if strings.Contains(read(t, list), `"erased"`) {
+			if strings.Contains(readFile(t, list), `"erased"`) {
 				return nil
 			}
 		}
 		return errorText(fmt.Sprint(lists))
 	})
 	s.stop(t)
-	if err := os.RemoveAll(s.data()); err != nil {
+	if err := os.RemoveAll(s.dataDir()); err != nil {
 		t.Fatal(err)
 	}
 
-	said := s.follow(t, "Restore the data", backups)
+	output := s.runManualSection(t, "Restore the data", backups)
 	for _, want := range []string{"1 contact erased", "outgoing requests", "have been paused since"} {
-		wantSaid(t, said, want)
+		wantContains(t, output, want)
 	}
-	s.do(t, http.MethodGet, "/v1/contacts/kept", "").want(t, http.StatusOK, `{"name":"Zyxwvut"}`)
-	if again := s.do(t, http.MethodGet, "/v1/contacts/erased", ""); strings.Contains(string(again.raw), "Zyxwvut") {
+	s.requestWithRetry(t, http.MethodGet, "/v1/contacts/kept", "").want(t, http.StatusOK, `{"name":"Zyxwvut"}`)
+	if again := s.requestWithRetry(t, http.MethodGet, "/v1/contacts/erased", ""); strings.Contains(string(again.raw), "Zyxwvut") {
 		t.Errorf("who was erased is back: %s", again.raw)
 	}
-	wantSaid(t, s.follow(t, "Resume webhooks and backups", backups), "outgoing requests are resumed")
+	wantContains(t, s.runManualSection(t, "Resume webhooks and backups", backups), "outgoing requests are resumed")
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":false}}`)
 
-	s.follow(t, "Roll back to a backup", backups)
-	s.follow(t, "Restore the data", backups)
+	s.runManualSection(t, "Roll back to a backup", backups)
+	s.runManualSection(t, "Restore the data", backups)
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
 	s.stop(t)
 }

@@ -11,14 +11,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// commandsOfNodes are those that no client can send, about what a lap has left.
-func commandsOfNodes(t *testing.T, n node, suffix string) []fsm.Command {
+// nodeOnlyCommands are those that no client can send, about what a lap has left.
+func nodeOnlyCommands(t *testing.T, n nodeClient, suffix string) []fsm.Command {
 	t.Helper()
-	got, err := n.ask("/v1/schedules/never" + suffix)
+	got, err := n.getOnce("/v1/schedules/never" + suffix)
 	if err != nil {
 		t.Fatal(err)
 	}
-	revision, err := got.at(t, "revision").(json.Number).Int64()
+	revision, err := got.valueAt(t, "revision").(json.Number).Int64()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,8 +34,8 @@ func commandsOfNodes(t *testing.T, n node, suffix string) []fsm.Command {
 	}
 }
 
-// wantAllKinds checks that a log has every kind of command there is by some semantics.
-func wantAllKinds(t *testing.T, log []logged, semantics int) {
+// wantAllCommandKinds checks that a log has every kind of command there is by some semantics.
+func wantAllCommandKinds(t *testing.T, log []logEntry, featureLevel int) {
 	t.Helper()
 	seen := map[fsm.Kind]bool{}
 	for _, l := range log {
@@ -43,7 +43,7 @@ func wantAllKinds(t *testing.T, log []logged, semantics int) {
 			seen[it.Kind] = true
 		}
 	}
-	// A purge deletes the log that this check reads. TestErasedNameLeavesEveryDisk sends one.
+	// A purge deletes the log that this check reads. TestErasedNameIsPurgedFromEveryDisk sends one.
 	seen[fsm.NewItem(fsm.RequestPurge{}, "", "", store.IdempotencyKey{}).Kind] = true
 	const kinds = 1 << 16
 	for kind := range fsm.Kind(kinds - 1) {
@@ -52,7 +52,7 @@ func wantAllKinds(t *testing.T, log []logged, semantics int) {
 			continue
 		}
 		command := reflect.ValueOf(empty).Elem().Interface().(fsm.Command)
-		if it := fsm.NewItem(command, "", "", store.IdempotencyKey{}); it.Needs() <= uint32(semantics) {
+		if it := fsm.NewItem(command, "", "", store.IdempotencyKey{}); it.Needs() <= uint32(featureLevel) {
 			t.Errorf("no %s was in the log: add a call that makes one to the program", kind.Name())
 		}
 	}

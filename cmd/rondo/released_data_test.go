@@ -19,18 +19,18 @@ import (
 	"github.com/rondohq/rondo/scripts/released"
 )
 
-// A recording is what a release's binary responded, saved by TestRecord so that tests need not
+// A releaseRecording is what a release's binary responded, saved by TestRecord so that tests need not
 // build the release.
-type recording struct {
-	Data     responses `json:"data"`     // after it opened the recorded data directory
-	Snapshot responses `json:"snapshot"` // after it restored the recorded snapshot
+type releaseRecording struct {
+	Data     recordedResponses `json:"data"`     // after it opened the recorded data directory
+	Snapshot recordedResponses `json:"snapshot"` // after it restored the recorded snapshot
 
 	// Rejected is the end of a killed node's log, which a release without a write-ahead log rejected.
 	Rejected logTail `json:"rejected,omitzero"`
 }
 
-// responses are those of one node, once its overdue timers have fired and its periodic tasks have run.
-type responses struct {
+// recordedResponses are those of one node, once its overdue timers have fired and its periodic tasks have run.
+type recordedResponses struct {
 	Started time.Time      `json:"started"`
 	Events  []any          `json:"events"` // up to the recorded snapshot
 	ByPath  map[string]any `json:"by_path"`
@@ -38,7 +38,7 @@ type responses struct {
 
 const recordingSuffix = ".responses.json.gz"
 
-func readRecording(t *testing.T, r released.Release) (saved recording) {
+func readRecording(t *testing.T, r released.Release) (saved releaseRecording) {
 	t.Helper()
 	f, err := os.Open(releasedFile(r, recordingSuffix))
 	if err != nil {
@@ -57,34 +57,34 @@ func readRecording(t *testing.T, r released.Release) (saved recording) {
 	return saved
 }
 
-// withClockAt sets a host's clock to the time of a recording. The same timers are then due as for the
+// setClockTo sets a host's clock to the time of a recording. The same timers are then due as for the
 // release, on whatever date the test runs.
-func (s *host) withClockAt(t *testing.T, recorded time.Time) {
+func (s *testServer) setClockTo(t *testing.T, recorded time.Time) {
 	t.Helper()
-	s.withFastClock(t, time.Until(recorded))
+	s.skewClock(t, time.Until(recorded))
 }
 
 // TestReleasedData: a node opens the data directory of a release, and two empty nodes join it. Each
 // responds to every request as the release did.
 func TestReleasedData(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
 		t.Run(r.Name(), func(t *testing.T) {
 			t.Parallel()
-			takeSlot(t)
-			want, all := readRecording(t, r).Data, servers(t, 3)
-			unpackReleased(t, r, all[0].dir)
+			acquireClusterSlot(t)
+			want, all := readRecording(t, r).Data, newTestServers(t, 3)
+			unpackReleasedData(t, r, all[0].dir)
 			for _, s := range all {
-				s.withClockAt(t, want.Started)
+				s.setClockTo(t, want.Started)
 			}
 			for _, s := range all {
-				joins(t, s)
+				startJoiningNode(t, s)
 			}
 			for _, s := range all {
 				s.awaitReady(t)
 			}
-			wantSameAnswers(t, releasedState(t, r), want, nodesOf(all))
+			wantSameResponses(t, releasedState(t, r), want, clientsOf(all))
 			stopAll(t, all)
 		})
 	}
@@ -93,72 +93,72 @@ func TestReleasedData(t *testing.T) {
 // TestReleasedSnapshot: a snapshot that a release has saved founds the same cluster
 // with today's binary as with the release.
 func TestReleasedSnapshot(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
 		t.Run(r.Name(), func(t *testing.T) {
 			t.Parallel()
-			takeSlot(t)
-			want, s := readRecording(t, r).Snapshot, alone(t, "m1")
-			restoreReleased(t, r, s)
-			s.withClockAt(t, want.Started)
+			acquireClusterSlot(t)
+			want, s := readRecording(t, r).Snapshot, newSingleNodeServer(t, "m1")
+			restoreReleasedSnapshot(t, r, s)
+			s.setClockTo(t, want.Started)
 			s.start(t)
 			s.awaitReady(t)
-			wantSameAnswers(t, releasedState(t, r), want, []node{s.node})
+			wantSameResponses(t, releasedState(t, r), want, []nodeClient{s.nodeClient})
 			s.stop(t)
 		})
 	}
 }
 
-func restoreReleased(t *testing.T, r released.Release, s *host) {
+func restoreReleasedSnapshot(t *testing.T, r released.Release, s *testServer) {
 	t.Helper()
-	p := start(t, "rondo snapshot restore", nil, s.command(), "snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.config())
+	p := startProcess(t, "rondo snapshot restore", nil, s.binaryPath(), "snapshot", "restore", releasedFile(r, ".snapshot"), "--config", s.configPath())
 	if code := p.wait(t, timeout); code != 0 {
 		t.Fatalf("%d\n%s", code, p.stderr)
 	}
 }
 
 // addLaterEvent writes an event after all that are compared, at which past stops reading.
-func addLaterEvent(t *testing.T, n node) {
+func addLaterEvent(t *testing.T, n nodeClient) {
 	t.Helper()
-	n.do(t, http.MethodPut, "/v1/agents/later", `{"name":"Later"}`)
+	n.requestWithRetry(t, http.MethodPut, "/v1/agents/later", `{"name":"Later"}`)
 }
 
-// wantSameAnswers compares the responses of nodes with those of the release. saved is the state in
+// wantSameResponses compares the responses of nodes with those of the release. saved is the state in
 // which both began. Timers may still be firing, so a node is asked again.
-func wantSameAnswers(t *testing.T, saved *store.State, want responses, nodes []node) {
+func wantSameResponses(t *testing.T, saved *store.State, want recordedResponses, nodes []nodeClient) {
 	t.Helper()
 	if len(want.ByPath) < 100 || len(want.Events) == 0 {
 		t.Fatalf("only %d responses and %d events are compared", len(want.ByPath), len(want.Events))
 	}
-	since := beginningOf(saved, want.Started)
+	since := newBaseline(saved, want.Started)
 	addLaterEvent(t, nodes[0])
 	for _, n := range nodes {
-		if wrong := since.differences("/v1/events", want.Events, past(t, n, saved.Index)); len(wrong) > 0 {
-			t.Errorf("the events of %s differ:\n  %s", n.id, strings.Join(wrong, "\n  "))
+		if problems := since.diffResponse("/v1/events", want.Events, eventsUpTo(t, n, saved.Index)); len(problems) > 0 {
+			t.Errorf("the events of %s differ:\n  %s", n.id, strings.Join(problems, "\n  "))
 		}
-		eventually(t, n.id+" responds as the release did", func() error { return since.compare(t, want.ByPath, n) })
+		eventually(t, n.id+" responds as the release did", func() error { return since.compareResponses(t, want.ByPath, n) })
 	}
 }
 
-// compare returns the first of a node's responses that differs from want.
-func (b beginning) compare(t *testing.T, want map[string]any, n node) error {
+// compareResponses returns the first of a node's responses that differs from want.
+func (b baseline) compareResponses(t *testing.T, want map[string]any, n nodeClient) error {
 	t.Helper()
 	for _, path := range slices.Sorted(maps.Keys(want)) {
-		if found := b.differences(path, want[path], decoded(t, n, path)); len(found) > 0 {
+		if found := b.diffResponse(path, want[path], getJSON(t, n, path)); len(found) > 0 {
 			return errorText(strings.Join(found, "\n  "))
 		}
 	}
 	return nil
 }
 
-func decoded(t *testing.T, n node, path string) any {
+func getJSON(t *testing.T, n nodeClient, path string) any {
 	t.Helper()
-	return n.do(t, http.MethodGet, path, "").decode(t)
+	return n.requestWithRetry(t, http.MethodGet, path, "").decode(t)
 }
 
-// past returns the events up to an index, and needs one behind it.
-func past(t *testing.T, n node, index uint64) (events []any) {
+// eventsUpTo returns the events up to an index, and needs one behind it.
+func eventsUpTo(t *testing.T, n nodeClient, index uint64) (events []any) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
@@ -179,8 +179,8 @@ func past(t *testing.T, n node, index uint64) (events []any) {
 		if err != nil {
 			t.Fatalf("%v: %s", err, lines.Bytes())
 		}
-		id, _ := follow(event, "id")
-		if at, ok := indexOf(text(id)); ok && at > index {
+		id, _ := lookupJSONPath(event, "id")
+		if at, ok := recordIndex(formatJSONValue(id)); ok && at > index {
 			return events
 		} else if ok {
 			events = append(events, event)
@@ -190,16 +190,16 @@ func past(t *testing.T, n node, index uint64) (events []any) {
 	return nil
 }
 
-// indexOf returns the index of a record's id, INDEX.N.
-func indexOf(id string) (uint64, bool) {
+// recordIndex returns the index of a record's id, INDEX.N.
+func recordIndex(id string) (uint64, bool) {
 	index, _, ok := strings.Cut(id, ".")
 	at, err := strconv.ParseUint(index, 10, 64)
 	return at, ok && err == nil
 }
 
-// A beginning is where two clusters had the same state. What has happened since has
+// A baseline is where two clusters had the same state. What has happened since has
 // other numbers and moments in each.
-type beginning struct {
+type baseline struct {
 	index uint64
 	seq   uint64 // of revisions
 	at    time.Time
@@ -207,8 +207,8 @@ type beginning struct {
 	started time.Time // when the nodes started from that state, by their clocks
 }
 
-func beginningOf(saved *store.State, started time.Time) beginning {
-	return beginning{saved.Index, saved.Seq, time.UnixMilli(saved.NowMs), started}
+func newBaseline(saved *store.State, started time.Time) baseline {
+	return baseline{saved.Index, saved.Seq, time.UnixMilli(saved.NowMs), started}
 }
 
 // mayDiffer are sentences, which may be said in better words; zones, which become
@@ -217,8 +217,8 @@ func beginningOf(saved *store.State, started time.Time) beginning {
 // snapshot founds another one.
 var mayDiffer = []string{"explanation", "detail", "sentence", "text", "title", "warnings", "zones", "known_until", "seconds_left", "source"}
 
-// differences says what of an answer of then is not in that of now.
-func (b beginning) differences(at string, was, is any) (wrong []string) {
+// diffResponse says what of an answer of then is not in that of now.
+func (b baseline) diffResponse(at string, was, is any) (problems []string) {
 	switch w := was.(type) {
 	case map[string]any:
 		fields, _ := is.(map[string]any)
@@ -226,37 +226,37 @@ func (b beginning) differences(at string, was, is any) (wrong []string) {
 			now, there := fields[name]
 			switch {
 			case !there:
-				wrong = append(wrong, fmt.Sprintf("%s.%s is missing, was %v", at, name, value))
+				problems = append(problems, fmt.Sprintf("%s.%s is missing, was %v", at, name, value))
 			case !slices.Contains(mayDiffer, name):
-				wrong = append(wrong, b.differences(at+"."+name, value, now)...)
+				problems = append(problems, b.diffResponse(at+"."+name, value, now)...)
 			}
 		}
-		slices.Sort(wrong)
+		slices.Sort(problems)
 	case []any:
 		items, _ := is.([]any)
 		if len(items) != len(w) {
 			return []string{fmt.Sprintf("%s has %d items, had %d", at, len(items), len(w))}
 		}
 		for i := range w {
-			wrong = append(wrong, b.differences(fmt.Sprintf("%s[%d]", at, i), w[i], items[i])...)
+			problems = append(problems, b.diffResponse(fmt.Sprintf("%s[%d]", at, i), w[i], items[i])...)
 		}
 	default:
-		if was != is && !(b.later(was) && b.later(is)) {
-			wrong = append(wrong, fmt.Sprintf("%s is %v, was %v", at, is, was))
+		if was != is && !(b.isAfterBaseline(was) && b.isAfterBaseline(is)) {
+			problems = append(problems, fmt.Sprintf("%s is %v, was %v", at, is, was))
 		}
 	}
-	return wrong
+	return problems
 }
 
-// later says whether a value is a number or a moment of what happened since.
-func (b beginning) later(v any) bool {
+// isAfterBaseline says whether a value is a number or a moment of what happened since.
+func (b baseline) isAfterBaseline(v any) bool {
 	number := fmt.Sprint(v)
-	if at, ok := indexOf(number); ok {
+	if at, ok := recordIndex(number); ok {
 		return at > b.index
 	}
 	if n, err := strconv.ParseUint(number, 10, 64); err == nil {
 		return n > b.seq
 	}
-	moment, err := time.Parse(time.RFC3339, number)
-	return err == nil && moment.After(b.at) && moment.Sub(b.started).Abs() < 2*time.Hour
+	timestamp, err := time.Parse(time.RFC3339, number)
+	return err == nil && timestamp.After(b.at) && timestamp.Sub(b.started).Abs() < 2*time.Hour
 }

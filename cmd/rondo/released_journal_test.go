@@ -21,24 +21,24 @@ import (
 // killedContacts is the number of contacts that a node acknowledges before it is killed.
 const killedContacts = 20
 
-// TestReleasedAndJournal: a release without a write-ahead log rejects the directory of a killed node
+// TestRollbackWithWriteAheadLog: a release without a write-ahead log rejects the directory of a killed node
 // and damages nothing. After a clean shutdown it can use the directory again.
-func TestReleasedAndJournal(t *testing.T) {
-	isLong(t)
+func TestRollbackWithWriteAheadLog(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
-		if r.Semantics >= journalSemantics {
+		if r.Semantics >= walFeatureLevel {
 			continue
 		}
 		t.Run(r.Name(), func(t *testing.T) {
 			t.Parallel()
-			takeSlot(t)
+			acquireClusterSlot(t)
 			if slices.Contains(released.Runnable(), r) {
-				rollBackAroundJournal(t, releasedBinary(t, r))
+				rollBackAfterKill(t, releasedBinary(t, r))
 			}
-			saved, s := readRecording(t, r), alone(t, "n1")
-			unpackReleased(t, r, s.dir)
-			s.withClockAt(t, saved.Data.Started)
+			saved, s := readRecording(t, r), newSingleNodeServer(t, "n1")
+			unpackReleasedData(t, r, s.dir)
+			s.setClockTo(t, saved.Data.Started)
 			if got := killAfterWrites(t, s); got != saved.Rejected {
 				t.Errorf("the log of a killed node ends with %+v, but the release is known to reject %+v", got, saved.Rejected)
 			}
@@ -48,34 +48,34 @@ func TestReleasedAndJournal(t *testing.T) {
 	}
 }
 
-// rollBackAroundJournal runs a release's binary on the directory of a killed node, and again after a
+// rollBackAfterKill runs a release's binary on the directory of a killed node, and again after a
 // clean shutdown. It returns the end of the log that the release rejected.
-func rollBackAroundJournal(t *testing.T, binary string) logTail {
+func rollBackAfterKill(t *testing.T, binary string) logTail {
 	t.Helper()
-	s := alone(t, "n1")
-	s.run(binary) // it creates the cluster, so that a downgrade is possible
+	s := newSingleNodeServer(t, "n1")
+	s.useBinary(binary) // it creates the cluster, so that a downgrade is possible
 	s.start(t)
 	s.awaitReady(t)
 	s.stop(t)
 
-	s.run("")
+	s.useBinary("")
 	rejected := killAfterWrites(t, s)
-	p := start(t, "a release on a journal", nil, binary, "server", "--config", s.config())
+	p := startProcess(t, "a release on a journal", nil, binary, "server", "--config", s.configPath())
 	// The wording is the release's, so it cannot change.
 	if code := p.wait(t, timeout); code == 0 || !strings.Contains(p.stderr.String(), "wrote it: upgrade this") {
 		t.Errorf("the release ends with %d\n%s", code, p.stderr)
 	}
 	recoverAndStop(t, s)
 
-	s.run(binary)
+	s.useBinary(binary)
 	s.start(t)
 	s.awaitReady(t)
 	wantNumberedContacts(t, s, "killed", killedContacts)
 	wantNumberedContacts(t, s, "stopped", 1)
-	s.change(t, "older0")
+	s.writeContact(t, "older0")
 	s.stop(t)
 
-	s.run("")
+	s.useBinary("")
 	s.start(t)
 	s.awaitReady(t)
 	wantNumberedContacts(t, s, "older", 1)
@@ -83,51 +83,51 @@ func rollBackAroundJournal(t *testing.T, binary string) logTail {
 	return rejected
 }
 
-func journalPath(s *host) string { return filepath.Join(s.data(), "groups", "0", "journal") }
+func walPath(s *testServer) string { return filepath.Join(s.dataDir(), "groups", "0", "journal") }
 
 // killAfterWrites starts a node, creates contacts, kills the node, and returns the end of its log.
-func killAfterWrites(t *testing.T, s *host) logTail {
+func killAfterWrites(t *testing.T, s *testServer) logTail {
 	t.Helper()
 	s.start(t)
 	s.awaitReady(t)
 	for i := range killedContacts {
-		s.change(t, fmt.Sprint("killed", i))
+		s.writeContact(t, fmt.Sprint("killed", i))
 	}
 	s.kill(t)
-	if _, err := os.Stat(journalPath(s)); err != nil {
+	if _, err := os.Stat(walPath(s)); err != nil {
 		t.Fatalf("a killed node leaves no journal: %v", err)
 	}
 	return readLogTail(t, s)
 }
 
 // recoverAndStop starts a node after killAfterWrites, creates one more contact, and shuts it down.
-func recoverAndStop(t *testing.T, s *host) {
+func recoverAndStop(t *testing.T, s *testServer) {
 	t.Helper()
 	s.start(t)
 	s.awaitReady(t)
 	wantNumberedContacts(t, s, "killed", killedContacts)
-	s.change(t, "stopped0")
+	s.writeContact(t, "stopped0")
 	s.stop(t)
-	if _, err := os.Stat(journalPath(s)); err == nil {
+	if _, err := os.Stat(walPath(s)); err == nil {
 		t.Error("a node that has stopped leaves a journal")
 	}
 }
 
-func wantNumberedContacts(t *testing.T, s *host, prefix string, count int) {
+func wantNumberedContacts(t *testing.T, s *testServer, prefix string, count int) {
 	t.Helper()
 	for i := range count {
-		if status, said, err := s.probe(fmt.Sprintf("/v1/contacts/%s%d", prefix, i)); err != nil || status != http.StatusOK {
-			t.Errorf("%s%d is missing: %d %s (%v)", prefix, i, status, said, err)
+		if status, output, err := s.probe(fmt.Sprintf("/v1/contacts/%s%d", prefix, i)); err != nil || status != http.StatusOK {
+			t.Errorf("%s%d is missing: %d %s (%v)", prefix, i, status, output, err)
 		}
 	}
 }
 
 // wantLogReadableBy checks that raft.db alone has the contacts after recoverAndStop, in entries that
 // need nothing newer than the release.
-func wantLogReadableBy(t *testing.T, r released.Release, s *host) {
+func wantLogReadableBy(t *testing.T, r released.Release, s *testServer) {
 	t.Helper()
 	state := store.NewState()
-	for _, l := range readLog(t, s.data()) {
+	for _, l := range readRaftLog(t, s.dataDir()) {
 		if int(l.entry.Format) != r.Entry {
 			t.Fatalf("entry %d has format %d, but the release reads %d", l.index, l.entry.Format, r.Entry)
 		}
@@ -152,10 +152,10 @@ type logTail struct {
 	Format byte         `json:"format"` // the first byte of the entry's data
 }
 
-func readLogTail(t *testing.T, s *host) logTail {
+func readLogTail(t *testing.T, s *testServer) logTail {
 	t.Helper()
 	logStore, err := raftboltdb.New(raftboltdb.Options{
-		Path: filepath.Join(s.data(), "groups", "0", "raft.db"), BoltOptions: &bbolt.Options{ReadOnly: true},
+		Path: filepath.Join(s.dataDir(), "groups", "0", "raft.db"), BoltOptions: &bbolt.Options{ReadOnly: true},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -25,7 +25,7 @@ var recordedPorts = []int{14430, 15240, 19020, 20460, 22080, 22350, 22890, 23070
 
 func init() {
 	for _, base := range recordedPorts {
-		portsGiven[base] = true
+		allocatedPorts[base] = true
 	}
 }
 
@@ -41,8 +41,8 @@ func wantReservedPorts(t *testing.T, data string) {
 	}
 }
 
-// unpackReleased puts the data directory that a release has left into dir, as data.
-func unpackReleased(t *testing.T, r released.Release, dir string) {
+// unpackReleasedData puts the data directory that a release has left into dir, as data.
+func unpackReleasedData(t *testing.T, r released.Release, dir string) {
 	t.Helper()
 	if out, err := exec.Command("tar", "-xzf", releasedFile(r, ".tar.gz"), "-C", dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -67,16 +67,16 @@ func releasedState(t *testing.T, r released.Release) *store.State {
 // TestReleasedLog: the log of a release leads to the state that the release had, with
 // the same chain of records. A refusal may say the same in better words.
 func TestReleasedLog(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
 		t.Run(r.Name(), func(t *testing.T) {
 			t.Parallel()
 			dir, want := t.TempDir(), releasedState(t, r)
-			unpackReleased(t, r, dir)
+			unpackReleasedData(t, r, dir)
 			wantReservedPorts(t, filepath.Join(dir, "data"))
 			got := store.NewState()
-			for _, l := range readLog(t, filepath.Join(dir, "data")) {
+			for _, l := range readRaftLog(t, filepath.Join(dir, "data")) {
 				if l.index > want.Index {
 					break
 				}
@@ -95,7 +95,7 @@ func TestReleasedLog(t *testing.T) {
 // wantSameTables compares all rows as they are written, but for sentences.
 func wantSameTables(t *testing.T, got, want *store.State) {
 	t.Helper()
-	if diff := cmp.Diff(written(t, want.Meta), written(t, got.Meta)); diff != "" {
+	if diff := cmp.Diff(roundTripRow(t, want.Meta), roundTripRow(t, got.Meta)); diff != "" {
 		t.Errorf("what the state knows of itself differs (- was, + is):\n%s", diff)
 	}
 	for i := range reflect.TypeFor[store.State]().NumField() {
@@ -104,26 +104,26 @@ func wantSameTables(t *testing.T, got, want *store.State) {
 		if !all.IsValid() || name == "Records" {
 			continue // records are in the chain
 		}
-		if diff := cmp.Diff(rows(t, want, i), rows(t, got, i)); diff != "" {
+		if diff := cmp.Diff(tableRows(t, want, i), tableRows(t, got, i)); diff != "" {
 			t.Errorf("%s differ (- was, + is):\n%s", name, diff)
 		}
 	}
 }
 
-func rows(t *testing.T, s *store.State, field int) (list []any) {
+func tableRows(t *testing.T, s *store.State, field int) (list []any) {
 	t.Helper()
 	for row := range reflect.ValueOf(s).Elem().Field(field).MethodByName("All").Call(nil)[0].Seq() {
 		value := row.Interface()
 		if key, ok := value.(store.KeyRow); ok {
 			value = withoutSentences(key)
 		}
-		list = append(list, written(t, value))
+		list = append(list, roundTripRow(t, value))
 	}
 	return list
 }
 
-// written returns what a reader of another version finds.
-func written(t *testing.T, row any) (found any) {
+// roundTripRow returns what a reader of another version finds.
+func roundTripRow(t *testing.T, row any) (found any) {
 	t.Helper()
 	data, err := cbor.Marshal(row)
 	if err == nil {

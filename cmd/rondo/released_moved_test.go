@@ -8,42 +8,42 @@ import (
 	"testing"
 )
 
-// TestMovedBesideRelease: two nodes of today's and one of a release, which looks for
+// TestMixedVersionClusterRestartsOnNewPorts: two nodes of today's and one of a release, which looks for
 // the others only where Raft's configuration has them, come back with their data at
 // other ports, all at once. Then each leads, and takes calls for the others.
-func TestMovedBesideRelease(t *testing.T) {
-	isLong(t)
+func TestMixedVersionClusterRestartsOnNewPorts(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	for _, r := range besideToday() {
+	for _, r := range mixedClusterReleases() {
 		t.Run(r.Name(), func(t *testing.T) {
 			binary := releasedBinary(t, r)
-			takeSlot(t)
-			before, after := servers(t, 3), servers(t, 3)
-			before[2].run(binary)
-			after[2].run(binary)
+			acquireClusterSlot(t)
+			before, after := newTestServers(t, 3), newTestServers(t, 3)
+			before[2].useBinary(binary)
+			after[2].useBinary(binary)
 			startAll(t, before, 0, 1, 2)
 			id := wantOneCluster(t, before)
 			stopAll(t, before)
 			for k, s := range after {
-				if err := os.Rename(before[k].data(), s.data()); err != nil {
+				if err := os.Rename(before[k].dataDir(), s.dataDir()); err != nil {
 					t.Fatal(err)
 				}
 			}
 			startAll(t, after, 2, 1, 0)
 			eventually(t, "all are known where they are", func() error {
-				got, err := after[2].ask("/v1/cluster/nodes")
+				got, err := after[2].getOnce("/v1/cluster/nodes")
 				for _, s := range after {
-					if want := fmt.Sprintf(`"cluster":%q`, s.cluster); err == nil && !strings.Contains(string(got.raw), want) {
+					if want := fmt.Sprintf(`"cluster":%q`, s.clusterAddress); err == nil && !strings.Contains(string(got.raw), want) {
 						err = fmt.Errorf("no %s in %s", want, got.raw)
 					}
 				}
 				return err
 			})
 			for _, leader := range []int{2, 0, 1} {
-				after[0].operate(t, 0, "transfer", "--to", after[leader].id)
+				after[0].runClusterCommand(t, 0, "transfer", "--to", after[leader].id)
 				for _, s := range after {
 					agent := fmt.Sprintf("%s-%s", after[leader].id, s.id)
-					s.do(t, "PUT", "/v1/agents/"+agent, `{"name":"A"}`).want(t, http.StatusCreated, fmt.Sprintf(`{"id":%q}`, agent))
+					s.requestWithRetry(t, "PUT", "/v1/agents/"+agent, `{"name":"A"}`).want(t, http.StatusCreated, fmt.Sprintf(`{"id":%q}`, agent))
 				}
 			}
 			if again := after[0].clusterID(t); again != id {

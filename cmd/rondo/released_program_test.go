@@ -21,7 +21,7 @@ func releasedBinary(t *testing.T, r released.Release) string {
 	t.Helper()
 	binary, err := released.Build(".", r)
 	if errors.Is(err, released.ErrNoHistory) {
-		missing(t, err.Error())
+		skipOrFailIfMissing(t, err.Error())
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -33,22 +33,22 @@ func releasedBinary(t *testing.T, r released.Release) string {
 // call has the status that the release gave it, and each field of the release's
 // answer is there, with its type. There may be more. A first lap fills the cluster.
 func TestReleasedProgram(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
 		t.Run(r.Name(), func(t *testing.T) {
 			t.Parallel()
-			takeSlot(t)
-			steps := readProgram(t, releasedFile(r, ".txt"))
-			hook := answersWebhooks(t)
-			s := alone(t, "n1")
-			s.start(t, hookFlag(hook))
+			acquireClusterSlot(t)
+			steps := readRequestScript(t, releasedFile(r, ".txt"))
+			hook := startWebhookSink(t)
+			s := newSingleNodeServer(t, "n1")
+			s.start(t, webhookHostsFlag(hook))
 			s.awaitReady(t)
-			p := newPlayer(t, []node{s.node}, 0, hook)
-			for lap := range 2 {
-				err := p.lap(t.Context(), steps, lap, func(i int, got reply) {
-					if wrong := steps[i].differs(got); lap > 0 && len(wrong) > 0 {
-						t.Errorf("%s\n  %s", steps[i].line, strings.Join(wrong, "\n  "))
+			p := newScriptRunner(t, []nodeClient{s.nodeClient}, 0, hook)
+			for round := range 2 {
+				err := p.runScript(t.Context(), steps, round, func(i int, got stepResponse) {
+					if problems := steps[i].diffResponse(got); round > 0 && len(problems) > 0 {
+						t.Errorf("%s\n  %s", steps[i].line, strings.Join(problems, "\n  "))
 					}
 				})
 				if err != nil {
@@ -60,37 +60,39 @@ func TestReleasedProgram(t *testing.T) {
 	}
 }
 
-func hookFlag(hook string) string { return "--webhook-hosts=" + strings.TrimPrefix(hook, "http://") }
+func webhookHostsFlag(hook string) string {
+	return "--webhook-hosts=" + strings.TrimPrefix(hook, "http://")
+}
 
-// differs says what of the release's answer is not in got.
-func (s step) differs(got reply) []string {
+// diffResponse says what of the release's answer is not in got.
+func (s scriptStep) diffResponse(got stepResponse) []string {
 	if s.status == 0 {
 		return []string{"no response is recorded: see scripts/README.md"}
 	}
 	if got.status != s.status {
 		return []string{fmt.Sprintf("status %d, was %d: %v", got.status, s.status, got.body)}
 	}
-	return lacks("", s.shape, got.body)
+	return missingFromShape("", s.shape, got.body)
 }
 
-// shape is what programs rely on in an answer: its fields and their types. Of the
+// jsonShape is what programs rely on in an answer: its fields and their types. Of the
 // codes of problems it is the word itself. What all items of a list have is the shape
 // of its only item.
-func shape(name string, v any) any {
+func jsonShape(name string, v any) any {
 	switch v := v.(type) {
 	case nil:
 		return nil
 	case map[string]any:
 		fields := map[string]any{}
 		for name, value := range v {
-			fields[name] = shape(name, value)
+			fields[name] = jsonShape(name, value)
 		}
 		return fields
 	case []any:
 		var common any
 		for i, item := range v {
-			if common = both(common, shape("", item)); i == 0 {
-				common = shape("", item)
+			if common = intersectShapes(common, jsonShape("", item)); i == 0 {
+				common = jsonShape("", item)
 			}
 		}
 		if len(v) == 0 {
@@ -109,8 +111,8 @@ func shape(name string, v any) any {
 	}
 }
 
-// both is what two shapes have in common. null says nothing about a type.
-func both(a, b any) any {
+// intersectShapes is what two shapes have in common. null says nothing about a type.
+func intersectShapes(a, b any) any {
 	fieldsA, objectA := a.(map[string]any)
 	fieldsB, objectB := b.(map[string]any)
 	listA, isListA := a.([]any)
@@ -120,12 +122,12 @@ func both(a, b any) any {
 		fields := map[string]any{}
 		for name, value := range fieldsA {
 			if other, ok := fieldsB[name]; ok {
-				fields[name] = both(value, other)
+				fields[name] = intersectShapes(value, other)
 			}
 		}
 		return fields
 	case isListA && isListB && len(listA) > 0 && len(listB) > 0:
-		return []any{both(listA[0], listB[0])}
+		return []any{intersectShapes(listA[0], listB[0])}
 	case isListA && isListB:
 		return []any{}
 	case objectA || objectB || isListA || isListB || a != b:
@@ -135,14 +137,14 @@ func both(a, b any) any {
 	}
 }
 
-// dependsOnTheHour says whether a list may be empty now, though it was not when the release was
+// dependsOnTimeOfDay says whether a list may be empty now, though it was not when the release was
 // recorded.
-func dependsOnTheHour(at string) bool {
+func dependsOnTimeOfDay(at string) bool {
 	return strings.HasSuffix(at, ".on_shift")
 }
 
-// lacks says what of a shape is not in v.
-func lacks(at string, want, v any) (wrong []string) {
+// missingFromShape says what of a shape is not in v.
+func missingFromShape(at string, want, v any) (problems []string) {
 	switch w := want.(type) {
 	case nil:
 		return nil
@@ -153,24 +155,24 @@ func lacks(at string, want, v any) (wrong []string) {
 		}
 		for name, value := range w {
 			if _, there := fields[name]; !there {
-				wrong = append(wrong, fmt.Sprintf("%s.%s is missing", at, name))
+				problems = append(problems, fmt.Sprintf("%s.%s is missing", at, name))
 				continue
 			}
-			wrong = append(wrong, lacks(at+"."+name, value, fields[name])...)
+			problems = append(problems, missingFromShape(at+"."+name, value, fields[name])...)
 		}
-		slices.Sort(wrong)
+		slices.Sort(problems)
 	case []any:
 		items, ok := v.([]any)
-		if !ok || len(w) > 0 && len(items) == 0 && !dependsOnTheHour(at) {
+		if !ok || len(w) > 0 && len(items) == 0 && !dependsOnTimeOfDay(at) {
 			return []string{fmt.Sprintf("%s is %v, was a list of %d", at, v, len(w))}
 		}
 		for i := range min(len(w)*len(items), len(items)) {
-			wrong = append(wrong, lacks(fmt.Sprintf("%s[%d]", at, i), w[0], items[i])...)
+			problems = append(problems, missingFromShape(fmt.Sprintf("%s[%d]", at, i), w[0], items[i])...)
 		}
 	default:
-		if got := shape(at[strings.LastIndex(at, ".")+1:], v); got != w {
-			wrong = append(wrong, fmt.Sprintf("%s is %v, was %v", at, got, w))
+		if got := jsonShape(at[strings.LastIndex(at, ".")+1:], v); got != w {
+			problems = append(problems, fmt.Sprintf("%s is %v, was %v", at, got, w))
 		}
 	}
-	return wrong
+	return problems
 }

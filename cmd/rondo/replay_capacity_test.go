@@ -26,20 +26,20 @@ type comparisonReport struct {
 // Real nodes keep a limit of two open conversations with every strategy, by the
 // replay's own checks, while the leader is killed.
 func TestReplayWithCapacity(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	c := startDev(t)
-	log := syntheticLog(t, deskTickets)
-	w := startWriter(t, c.nodes, "w.", writerPause)
-	replay := start(t, "rondo replay", nil, rondo, "replay", log.path, "-o", "json", "--capacity", "2",
-		"--server", c.at(0).url, "--server", c.at(1).url, "--server", c.at(2).url)
-	replay.stderr.await(t, replay, `ids begin with`)
-	w.awaitMore(t, acksBetween)
-	t.Logf("killed the leader, %s; the replay was over: %v", c.killLeader(t), hasEnded(replay))
+	c := startDevCluster(t)
+	log := writeSyntheticLog(t, deskTickets)
+	w := startLoadWriter(t, c.nodes, "w.", writerPause)
+	replay := startProcess(t, "rondo replay", nil, rondoBinary, "replay", log.path, "-o", "json", "--capacity", "2",
+		"--server", c.nodeAt(0).url, "--server", c.nodeAt(1).url, "--server", c.nodeAt(2).url)
+	replay.stderr.awaitMatch(t, replay, `ids begin with`)
+	w.awaitMoreAcks(t, acksBetween)
+	t.Logf("killed the leader, %s; the replay was over: %v", c.killLeader(t), hasExited(replay))
 	if code := replay.wait(t, 4*timeout); code != 0 {
-		t.Errorf("rondo replay ended with %d\n%s%s", code, replay.stdout, replay.stderr.last(50))
+		t.Errorf("rondo replay ended with %d\n%s%s", code, replay.stdout, replay.stderr.tail(50))
 	}
-	w.wantKept(t, c.nodes, w.finish(t), false)
+	w.wantAcksDurable(t, c.nodes, w.finish(t), false)
 
 	var r comparisonReport
 	if err := json.Unmarshal([]byte(replay.stdout.String()), &r); err != nil {

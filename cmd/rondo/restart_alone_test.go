@@ -14,28 +14,28 @@ import (
 // TestRestartWithoutAQuorum restarts a node that has no snapshot and cannot replay its log. The
 // node must still require a token, and accept the tokens that could monitor it before.
 func TestRestartWithoutAQuorum(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 2)
+	acquireClusterSlot(t)
+	all := newTestServers(t, 2)
 	a, b := all[0], all[1]
 	a.start(t)
 	b.start(t)
 	a.awaitHealthy(t, "0")
-	admin, file := tokenLine.FindString(mustRun(t, "access", "start", "--yes", "--data-dir", a.data(), "--server", a.url)), filepath.Join(a.dir, "token")
+	admin, file := tokenLine.FindString(mustRunRondo(t, "access", "start", "--yes", "--data-dir", a.dataDir(), "--server", a.url)), filepath.Join(a.dir, "token")
 	if err := os.WriteFile(file, []byte(admin), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	asAdmin := func(args ...string) string {
-		return mustRun(t, append(args, "--token-file", file, "--server", a.url)...)
+		return mustRunRondo(t, append(args, "--token-file", file, "--server", a.url)...)
 	}
 	tokens := map[string]string{"nobody": ""}
 	for id, role := range map[string]string{"prometheus": "operator", "revoked": "operator", "gateway": "connector"} {
-		var made struct{ Secret string }
-		if err := json.Unmarshal([]byte(asAdmin("token", "create", id, "--role", role, "-o", "json")), &made); err != nil {
+		var created struct{ Secret string }
+		if err := json.Unmarshal([]byte(asAdmin("token", "create", id, "--role", role, "-o", "json")), &created); err != nil {
 			t.Fatal(err)
 		}
-		tokens[id] = made.Secret
+		tokens[id] = created.Secret
 	}
 	asAdmin("token", "revoke", "revoked")
 	b.kill(t)
@@ -73,23 +73,23 @@ func TestRestartWithoutAQuorum(t *testing.T) {
 // TestJoinTokenExpiresDuringAShutdown starts a cluster after its join token's lifetime, while
 // cluster time still waits for the operator.
 func TestJoinTokenExpiresDuringAShutdown(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	all := joiners(t, 2)
+	all := newJoinMachines(t, 2)
 	n1, n2 := all[0], all[1]
-	old := n1.token("init", "--no-start").First
-	late := &host{node: node{id: n1.id}, dir: n1.dir, races: n1.file("race")}
-	late.withFastClock(t, 90*24*time.Hour)
+	old := n1.runForJoinToken("init", "--no-start").First
+	late := &testServer{nodeClient: nodeClient{id: n1.id}, dir: n1.dir, raceLogPath: n1.path("race")}
+	late.skewClock(t, 90*24*time.Hour)
 	late.start(t)
 	eventually(t, "cluster time waits", func() error {
-		if said, _ := n1.rondo(0, "cluster", "status"); !strings.Contains(said, "rondo cluster accept-time") {
-			return errorText(said)
+		if output, _ := n1.runRondo(0, "cluster", "status"); !strings.Contains(output, "rondo cluster accept-time") {
+			return errorText(output)
 		}
 		return nil
 	})
-	n2.fails("rondo join-token create", "join", n1.api, "--token", old, "--no-start")
-	n1.fails("rondo cluster accept-time", "join-token", "create")
-	n1.rondo(0, "cluster", "accept-time")
-	n2.rondo(0, "join", n1.api, "--token", n1.token("join-token", "create").Token, "--no-start")
+	n2.wantCommandFails("rondo join-token create", "join", n1.api, "--token", old, "--no-start")
+	n1.wantCommandFails("rondo cluster accept-time", "join-token", "create")
+	n1.runRondo(0, "cluster", "accept-time")
+	n2.runRondo(0, "join", n1.api, "--token", n1.runForJoinToken("join-token", "create").Token, "--no-start")
 	late.stop(t)
 }

@@ -28,25 +28,25 @@ func TestRestoreEncrypted(t *testing.T) {
 	}
 	ours, recipient := key("ours")
 	theirs, _ := key("theirs")
-	old := alone(t, "n1")
+	old := newSingleNodeServer(t, "n1")
 	old.start(t, "--backup-to", dir, "--backup-recipients", recipient)
 	old.awaitReady(t)
-	old.do(t, "PUT", "/v1/agents/ann", `{"name":"Ann"}`).want(t, http.StatusCreated, `{}`)
-	if name := mustRun(t, "backup", "now", "--server", old.url); !strings.HasSuffix(name, ".age\n") {
+	old.requestWithRetry(t, "PUT", "/v1/agents/ann", `{"name":"Ann"}`).want(t, http.StatusCreated, `{}`)
+	if name := mustRunRondo(t, "backup", "now", "--server", old.url); !strings.HasSuffix(name, ".age\n") {
 		t.Errorf("it made %s", name)
 	}
 	eventually(t, "the list of what was removed", func() error {
-		if removedIn(t, dir) == "" {
+		if readErasureNotes(t, dir) == "" {
 			return errorText("there is none")
 		}
 		return nil
 	})
 	old.stop(t)
 
-	fresh := alone(t, "n2")
-	wantRefused(t, "--identity", "restore", dir, "--config", fresh.config())
-	wantRefused(t, "none of the", "restore", dir, "--config", fresh.config(), "--identity", theirs)
-	mustRun(t, "restore", dir, "--config", fresh.config(), "--identity", ours)
+	fresh := newSingleNodeServer(t, "n2")
+	wantCommandRejected(t, "--identity", "restore", dir, "--config", fresh.configPath())
+	wantCommandRejected(t, "none of the", "restore", dir, "--config", fresh.configPath(), "--identity", theirs)
+	mustRunRondo(t, "restore", dir, "--config", fresh.configPath(), "--identity", ours)
 	fresh.start(t)
 	fresh.awaitReady(t)
 	fresh.get(t, "/v1/agents/ann").want(t, http.StatusOK, `{"name":"Ann"}`)

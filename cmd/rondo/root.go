@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/command/audit"
 	"github.com/rondohq/rondo/cmd/rondo/command/backup"
 	"github.com/rondohq/rondo/cmd/rondo/command/batch"
-	clustercmd "github.com/rondohq/rondo/cmd/rondo/command/cluster"
-	configcmd "github.com/rondohq/rondo/cmd/rondo/command/config"
+	"github.com/rondohq/rondo/cmd/rondo/command/cluster"
+	"github.com/rondohq/rondo/cmd/rondo/command/config"
 	"github.com/rondohq/rondo/cmd/rondo/command/debug"
 	"github.com/rondohq/rondo/cmd/rondo/command/dev"
 	"github.com/rondohq/rondo/cmd/rondo/command/events"
@@ -54,7 +54,7 @@ func rootCommand() *cobra.Command {
 		SilenceErrors: true,
 	}
 	for _, cmd := range []*cobra.Command{
-		serverCommand(), dev.Command(), configcmd.Command(), tls.Command(), versionCommand(), manCommand(), cli.SpeakTLS(clustercmd.Command()), cli.SpeakTLS(replay.Command(hours.Load)),
+		serverCommand(), dev.Command(), config.Command(), tls.Command(), versionCommand(), manCommand(), cli.SpeakTLS(cluster.Command()), cli.SpeakTLS(replay.Command(hours.Load)),
 		cli.SpeakTLS(events.Command(replay.DevServers)), cli.SpeakTLS(events.ListenCommand(replay.DevServers)), cli.SpeakTLS(snapshot.Command()),
 		recovery.RestoreCommand(), recovery.RecoverCommand(),
 		join.InitCommand(), join.JoinCommand(),
@@ -62,13 +62,13 @@ func rootCommand() *cobra.Command {
 		cli.Careful(cmd)
 		root.AddCommand(cmd)
 	}
-	for _, cmd := range clustercmd.OutgoingCommands() {
+	for _, cmd := range cluster.OutgoingCommands() {
 		root.AddCommand(cli.SpeakTLS(cmd))
 	}
 	calling := append(resource.Commands(replay.DevServers), manifest.Commands(replay.DevServers)...)
 	calling = append(calling, access.Commands(replay.DevServers)...)
 	calling = append(calling, join.TokenCommand(replay.DevServers))
-	for _, cmd := range append(calling, conformance.Command(replay.DevServers, presetForCases), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.Simulate(replay.DevServers), simulate.Staff(replay.DevServers), verify.Command(replay.DevServers)) {
+	for _, cmd := range append(calling, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.Simulate(replay.DevServers), simulate.Staff(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.SpeakTLS(cmd))
 	}
 	for _, cmd := range root.Commands() {
@@ -77,7 +77,7 @@ func rootCommand() *cobra.Command {
 		}
 	}
 	organizeHelp(root)
-	refuseUnknown(root)
+	rejectUnknownCommands(root)
 	return root
 }
 
@@ -90,8 +90,8 @@ var manualSections = map[string]string{
 	"recover": "/manual/backup-and-restore#recover-from-quorum-loss",
 }
 
-// elsewhere maps commonly guessed command names to a hint.
-var elsewhere = map[string]string{
+// unknownCommandHints maps commonly guessed command names to a hint.
+var unknownCommandHints = map[string]string{
 	"status": "use rondo cluster status for nodes, or rondo conversation list for conversations",
 	"start":  "use rondo init to create a cluster, rondo server to run a node, or rondo dev to run a local cluster",
 	"user":   "users are called agents; use rondo agent list",
@@ -103,11 +103,11 @@ var elsewhere = map[string]string{
 	"queue":  "use rondo conversation list --state waiting to list queued conversations",
 }
 
-// refuseUnknown reports an unknown command as a usage error, even if it is followed by flags
+// rejectUnknownCommands reports an unknown command as a usage error, even if it is followed by flags
 // that the root command does not know.
-func refuseUnknown(root *cobra.Command) {
+func rejectUnknownCommands(root *cobra.Command) {
 	unknown := func(c *cobra.Command, word string) error {
-		if hint := elsewhere[word]; hint != "" {
+		if hint := unknownCommandHints[word]; hint != "" {
 			return cli.Usage("unknown command %q: %s", word, hint)
 		}
 		return cli.UnknownCommand(c, word)
@@ -143,7 +143,7 @@ error. Three nodes that have cluster.bootstrap_expect = 3 and can gossip with
 each other bootstrap one cluster, regardless of the order in which they start.
 
 SIGHUP reloads the configuration without stopping the node. Reloadable settings:
-` + wrapped(server.Reloadable()) + `.
+` + wrapWords(server.Reloadable()) + `.
 The log lists the applied changes and those that need a restart. If the new
 configuration is invalid, the node logs the error and keeps the current one.
 
@@ -166,7 +166,7 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 		hangup := make(chan os.Signal, 1)
 		signal.Notify(hangup, syscall.SIGHUP) // register first, so that an early SIGHUP cannot terminate the process
 		load := func() (server.Config, error) { return server.Load(file, os.Environ(), cmd.Flags()) }
-		config, err := load()
+		cfg, err := load()
 		if err != nil {
 			for _, unknown := range server.UnknownVariables(os.Environ()) { // often the cause
 				err = fmt.Errorf("%w\n%s", err, unknown)
@@ -177,13 +177,13 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 		if supervised {
 			sup.Ready, sup.Alive = os.NewFile(3, "ready"), os.NewFile(4, "alive")
 		}
-		return server.Run(cmd.Context(), config, version(), os.Stderr, sup)
+		return server.Run(cmd.Context(), cfg, version(), os.Stderr, sup)
 	}
 	return cmd
 }
 
-// wrapped joins words with commas and wraps them for help text.
-func wrapped(words []string) string {
+// wrapWords joins words with commas and wraps them for help text.
+func wrapWords(words []string) string {
 	const width = 80
 	var b strings.Builder
 	column := 0

@@ -19,23 +19,23 @@ import (
 //	exits CODE command...   runs a command, which must end with CODE
 //	freeports NAME          puts the base of free ports into $NAME
 //	taken NAME              likewise, and listens on the first of them
-func TestScript(t *testing.T) {
+func TestCommandLineScripts(t *testing.T) {
 	t.Parallel()
-	testscript.RunT(inTurn{t}, testscript.Params{
+	testscript.RunT(sequentialT{t}, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(env *testscript.Env) error {
-			env.Setenv("GORACE", hasty)
-			env.Setenv("PATH", filepath.Dir(rondo)+string(os.PathListSeparator)+env.Getenv("PATH"))
+			env.Setenv("GORACE", raceExitImmediately)
+			env.Setenv("PATH", filepath.Dir(rondoBinary)+string(os.PathListSeparator)+env.Getenv("PATH"))
 			env.Setenv("TMPDIR", env.WorkDir)
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits": exits,
+			"exits": expectExitCode,
 			"freeports": func(ts *testscript.TestScript, _ bool, args []string) {
-				ts.Setenv(args[0], portText(freePorts(t)))
+				ts.Setenv(args[0], portText(allocatePortRange(t)))
 			},
 			"taken": func(ts *testscript.TestScript, _ bool, args []string) {
-				base := freePorts(t)
+				base := allocatePortRange(t)
 				l, err := net.Listen("tcp", portAt(base, 0, 0))
 				ts.Check(err)
 				ts.Defer(func() { _ = l.Close() })
@@ -47,7 +47,7 @@ func TestScript(t *testing.T) {
 	})
 }
 
-func exits(ts *testscript.TestScript, neg bool, args []string) {
+func expectExitCode(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE command...")
 	}
@@ -66,17 +66,17 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// inTurn has scripts run one after another, at once. In parallel, they would begin when all other
+// sequentialT has scripts run one after another, at once. In parallel, they would begin when all other
 // tests of the package have ended, and keep their cluster, and its slot, until then.
-type inTurn struct{ *testing.T }
+type sequentialT struct{ *testing.T }
 
 // Parallel implements testscript.T.
-func (inTurn) Parallel() {}
+func (sequentialT) Parallel() {}
 
 // Run implements testscript.T.
-func (t inTurn) Run(name string, script func(testscript.T)) {
-	t.T.Run(name, func(t *testing.T) { script(inTurn{t}) })
+func (t sequentialT) Run(name string, script func(testscript.T)) {
+	t.T.Run(name, func(t *testing.T) { script(sequentialT{t}) })
 }
 
 // Verbose implements testscript.T.
-func (inTurn) Verbose() bool { return testing.Verbose() }
+func (sequentialT) Verbose() bool { return testing.Verbose() }

@@ -13,97 +13,97 @@ import (
 // What a customer is called and writes, and what opens doors: none of it may be seen by who
 // reads logs, metrics or the list of processes. Each is told by its middle, so that half of
 // one is found, too. None has the form of an id: what stands as one in a path is taken for one.
-var planted = map[string]string{
+var plantedSecrets = map[string]string{
 	"a name": "Plantina Quux", "the text of a message": "plum jam please", "a phone number": "+15557770142", "an e-mail address": "plantina@quux.example",
 	"the secret of webhooks": "whsec_UGxhbnRlZFNlY3JldEZvcldlYmhvb2tzMTIz", "the key of gossip": "cGxhbnRlZGdvc3NpcGtleQ==", "a token": "", "another token": "", "a password": "quince on toast at noon", "the secret of an invitation": "", "the secret of a session": "", "a token that nobody knows": "rondo_" + strings.Repeat("plant2me", 6) + "abcd",
 }
 
-// searched is what is looked for of a planted word.
-func searched(word string) string {
+// searchFragment is what is looked for of a planted word.
+func searchFragment(word string) string {
 	word = strings.TrimPrefix(strings.TrimPrefix(strings.TrimPrefix(word, "rondo_"), "whsec_"), "+")
 	return word[:min(len(word), 11)]
 }
 
-// TestNothingTold runs a server through a small life, with planted words wherever a client or
+// TestSecretsDoNotLeak runs a server through a small life, with planted words wherever a client or
 // an operator can write any, and looks for them in all that others see.
-func TestNothingTold(t *testing.T) {
-	isLong(t)
+func TestSecretsDoNotLeak(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
+	acquireClusterSlot(t)
 	words := map[string]string{}
-	for what, word := range planted {
+	for what, word := range plantedSecrets {
 		words[what] = word
 	}
-	s := alone(t, "n1")
-	config := fmt.Sprintf("log_level = 'trace'\nwebhook_hosts = ['127.0.0.1:1']\nwebhook_secret = %q\n", words["the secret of webhooks"]) + read(t, s.config())
-	s.configure(t, config)
+	s := newSingleNodeServer(t, "n1")
+	config := fmt.Sprintf("log_level = 'trace'\nwebhook_hosts = ['127.0.0.1:1']\nwebhook_secret = %q\n", words["the secret of webhooks"]) + readFile(t, s.configPath())
+	s.writeConfig(t, config)
 	s.start(t)
 	s.awaitReady(t)
 
 	server := "--server=" + s.url
-	started := mustRun(t, "access", "start", "--yes", "--data-dir", s.data(), server)
+	started := mustRunRondo(t, "access", "start", "--yes", "--data-dir", s.dataDir(), server)
 	words["a token"] = tokenLine.FindString(started)
 	admin := "Authorization: Bearer " + words["a token"]
-	made := s.do(t, "PUT", "/v1/tokens/gateway", `{"name":"Gateway","role":"connector"}`, admin)
-	words["another token"] = made.text(t, "secret")
-	s.do(t, "PUT", "/v1/agents/eve", `{"name":"Eve"}`, admin).want(t, 201, `{}`)
-	words["the secret of an invitation"] = tokenLine.FindString(s.do(t, "POST", "/v1/agents/eve/invite", "", admin).text(t, "path"))
-	s.utter(t, "POST", "/v1/password", fmt.Sprintf(`{"secret":%q,"password":%q}`, words["the secret of an invitation"], words["a password"]))
-	words["the secret of a session"] = tokenLine.FindString(s.utter(t, "POST", "/v1/sign-in", fmt.Sprintf(`{"name":"eve","password":%q}`, words["a password"])))
-	s.utter(t, "POST", "/v1/sign-in", fmt.Sprintf(`{"name":%q,"password":%q}`, words["a password"], words["a phone number"]))
+	created := s.requestWithRetry(t, "PUT", "/v1/tokens/gateway", `{"name":"Gateway","role":"connector"}`, admin)
+	words["another token"] = created.textAt(t, "secret")
+	s.requestWithRetry(t, "PUT", "/v1/agents/eve", `{"name":"Eve"}`, admin).want(t, 201, `{}`)
+	words["the secret of an invitation"] = tokenLine.FindString(s.requestWithRetry(t, "POST", "/v1/agents/eve/invite", "", admin).textAt(t, "path"))
+	s.sendRawRequest(t, "POST", "/v1/password", fmt.Sprintf(`{"secret":%q,"password":%q}`, words["the secret of an invitation"], words["a password"]))
+	words["the secret of a session"] = tokenLine.FindString(s.sendRawRequest(t, "POST", "/v1/sign-in", fmt.Sprintf(`{"name":"eve","password":%q}`, words["a password"])))
+	s.sendRawRequest(t, "POST", "/v1/sign-in", fmt.Sprintf(`{"name":%q,"password":%q}`, words["a password"], words["a phone number"]))
 
-	told := map[string]string{"answers to others": liveAmongWords(t, s, words, admin)}
-	told["metrics"] = string(s.do(t, "GET", "/metrics", "", admin).raw)
+	reported := map[string]string{"answers to others": sendRequestsWithSecrets(t, s, words, admin)}
+	reported["metrics"] = string(s.requestWithRetry(t, "GET", "/metrics", "", admin).raw)
 
 	// A configuration with mistakes is told about, and not its secrets.
-	for _, wrong := range []string{
+	for _, problems := range []string{
 		strings.Replace(config, "whsec_", "whsec-", 1), strings.Replace(config, "webhook_secret", "webhook_sekret", 1),
 		config + "\n[gossip]\nsecret_key = '" + words["the secret of webhooks"] + "'\n", strings.Replace(config, "webhook_secret = ", "webhook_secret = ''", 1),
 	} {
-		s.configure(t, wrong)
-		seen := strings.Count(s.log(), "configuration reload rejected")
-		s.running.signal(t, syscall.SIGHUP)
+		s.writeConfig(t, problems)
+		seen := strings.Count(s.allLogs(), "configuration reload rejected")
+		s.process.signal(t, syscall.SIGHUP)
 		eventually(t, "the mistake is told", func() error {
-			if strings.Count(s.log(), "configuration reload rejected") == seen {
-				return errorText(lastLines([]byte(s.log()), 3))
+			if strings.Count(s.allLogs(), "configuration reload rejected") == seen {
+				return errorText(lastLines([]byte(s.allLogs()), 3))
 			}
 			return nil
 		})
-		code, stdout, stderr := run(t, "server", "--config", s.config())
+		code, stdout, stderr := runRondo(t, "server", "--config", s.configPath())
 		if code == 0 {
 			t.Error("a server starts with a mistake in its configuration")
 		}
-		told["what a server says that does not start"] += stdout + stderr
+		reported["what a server says that does not start"] += stdout + stderr
 	}
-	s.configure(t, config)
+	s.writeConfig(t, config)
 	s.stop(t)
 	s.start(t, "--webhook-secret", words["the secret of webhooks"], "--gossip-secret-key="+words["the key of gossip"], "--zone=z1")
-	told["arguments"] = read(t, fmt.Sprintf("/proc/%d/cmdline", s.running.pid()))
+	reported["arguments"] = readFile(t, fmt.Sprintf("/proc/%d/cmdline", s.process.pid()))
 	s.stop(t)
-	told["the log"] = s.log()
-	files, err := filepath.Glob(filepath.Join(s.data(), "audit", "*"))
+	reported["the log"] = s.allLogs()
+	files, err := filepath.Glob(filepath.Join(s.dataDir(), "audit", "*"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("there is no audit log: %v", err)
 	}
 	for _, file := range files {
-		told["the audit log"] += read(t, file)
+		reported["the audit log"] += readFile(t, file)
 	}
-	wantUntold(t, words, told)
+	wantNoLeaks(t, words, reported)
 	for where, proof := range map[string]string{"the log": "/v1/inboxes", "the audit log": `"outcome":"refused"`, "metrics": "rondo_audit_lines_total", "arguments": "--zone=z1"} {
-		if !strings.Contains(told[where], proof) {
+		if !strings.Contains(reported[where], proof) {
 			t.Errorf("nothing was looked at in %s: there is no %s", where, proof)
 		}
 	}
 }
 
-func wantUntold(t *testing.T, words, told map[string]string) {
+func wantNoLeaks(t *testing.T, words, reported map[string]string) {
 	t.Helper()
-	for where, text := range told {
+	for where, text := range reported {
 		for what, word := range words {
-			if len(searched(word)) < 8 {
+			if len(searchFragment(word)) < 8 {
 				t.Fatalf("%s is %q, which finds nothing", what, word)
 			}
-			for _, form := range []string{searched(word), strings.ReplaceAll(searched(word), " ", "%20"), strings.ReplaceAll(searched(word), " ", "+"), strings.ReplaceAll(searched(word), "@", "%40")} {
+			for _, form := range []string{searchFragment(word), strings.ReplaceAll(searchFragment(word), " ", "%20"), strings.ReplaceAll(searchFragment(word), " ", "+"), strings.ReplaceAll(searchFragment(word), "@", "%40")} {
 				if at := strings.Index(text, form); at >= 0 {
 					t.Errorf("%s stands in %s: %.300q", what, where, text[max(0, at-200):])
 					break
@@ -113,21 +113,21 @@ func wantUntold(t *testing.T, words, told map[string]string) {
 	}
 }
 
-// liveAmongWords makes calls with the words in each place, and returns what others are told
+// sendRequestsWithSecrets makes calls with the words in each place, and returns what others are told
 // who have not sent them.
-func liveAmongWords(t *testing.T, s *host, words map[string]string, admin string) (others string) {
+func sendRequestsWithSecrets(t *testing.T, s *testServer, words map[string]string, admin string) (others string) {
 	t.Helper()
 	gateway := "Authorization: Bearer " + words["another token"]
 	name, text, phone, mail := words["a name"], words["the text of a message"], words["a phone number"], words["an e-mail address"]
-	s.do(t, "PUT", "/v1/agents/ana", `{"name":"Ana"}`, admin).want(t, 201, `{}`)
-	s.do(t, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`, admin).want(t, 201, `{}`)
-	s.do(t, "PUT", "/v1/contacts/"+phone, fmt.Sprintf(`{"name":%q,"addresses":[%q]}`, name, mail), admin).want(t, 201, `{}`)
-	s.do(t, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(`{"id":"m1","text":%q,"from":{"address":%q,"name":%q}}`, text, phone, name), gateway).want(t, 201, `{}`)
-	s.do(t, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(`{"id":%q,"from":{"address":%q}}`, phone, mail), gateway)
+	s.requestWithRetry(t, "PUT", "/v1/agents/ana", `{"name":"Ana"}`, admin).want(t, 201, `{}`)
+	s.requestWithRetry(t, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`, admin).want(t, 201, `{}`)
+	s.requestWithRetry(t, "PUT", "/v1/contacts/"+phone, fmt.Sprintf(`{"name":%q,"addresses":[%q]}`, name, mail), admin).want(t, 201, `{}`)
+	s.requestWithRetry(t, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(`{"id":"m1","text":%q,"from":{"address":%q,"name":%q}}`, text, phone, name), gateway).want(t, 201, `{}`)
+	s.requestWithRetry(t, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(`{"id":%q,"from":{"address":%q}}`, phone, mail), gateway)
 
 	for _, word := range words {
 		escaped := strings.NewReplacer(" ", "%20", "+", "%2B").Replace(word)
-		for _, call := range []struct {
+		for _, request := range []struct {
 			method, path, body string
 			headers            []string
 		}{
@@ -149,20 +149,20 @@ func liveAmongWords(t *testing.T, s *host, words map[string]string, admin string
 			{"GET", "/v1/events", "", []string{admin, "Last-Event-ID: " + word}},
 			{"PUT", "/v1/agents/ana", `{"name":"Ana"}`, []string{admin, "If-Match: " + word, "User-Agent: " + word, "X-Forwarded-For: " + word, "Content-Type: " + word}},
 		} {
-			s.utter(t, call.method, call.path, call.body, call.headers...)
+			s.sendRawRequest(t, request.method, request.path, request.body, request.headers...)
 		}
 	}
 	for _, path := range []string{"/readyz?verbose", "/v1/inboxes/sms", "/v1/self", "/v1/contacts/x", "/v1/operations/m1?inbox=sms", "/v1/operations/" + strings.Replace(phone, "+", "%2B", 1)} {
-		others += s.utter(t, "GET", path, "")
+		others += s.sendRawRequest(t, "GET", path, "")
 		if !strings.Contains(path, "15557") {
-			others += s.utter(t, "GET", path, "", gateway)
+			others += s.sendRawRequest(t, "GET", path, "", gateway)
 		}
 	}
-	return others + s.utter(t, "GET", "/v1/audit", "", admin)
+	return others + s.sendRawRequest(t, "GET", "/v1/audit", "", admin)
 }
 
-// utter makes a call once, however wrong it is, and returns the body of the answer.
-func (s *host) utter(t *testing.T, method, path, body string, headers ...string) string {
+// sendRawRequest makes a call once, however wrong it is, and returns the body of the answer.
+func (s *testServer) sendRawRequest(t *testing.T, method, path, body string, headers ...string) string {
 	t.Helper()
 	request, err := http.NewRequest(method, s.url+path, strings.NewReader(body))
 	if err != nil {
@@ -172,12 +172,12 @@ func (s *host) utter(t *testing.T, method, path, body string, headers ...string)
 		name, value, _ := strings.Cut(h, ": ")
 		request.Header.Set(name, value)
 	}
-	answer, err := http.DefaultClient.Do(request)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	raw, err := io.ReadAll(answer.Body)
+	defer response.Body.Close()
+	raw, err := io.ReadAll(response.Body)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ import (
 // spans in their first cells.
 func securityTable(t *testing.T, head string) map[string][]string {
 	t.Helper()
-	_, table, found := strings.Cut(read(t, filepath.Join("..", "..", "httpapi", "manual", "security.md")), "\n"+head)
+	_, table, found := strings.Cut(readFile(t, filepath.Join("..", "..", "httpapi", "manual", "security.md")), "\n"+head)
 	if !found {
 		t.Fatalf("the page has no table %s", head)
 	}
@@ -57,15 +57,15 @@ func TestSecurityPagePorts(t *testing.T) {
 // than the page states.
 func TestSecurityPageFiles(t *testing.T) {
 	t.Parallel()
-	s := servers(t, 1)[0]
-	s.configure(t, s.file(t)+"\n[raft]\nsnapshot_commands = 1\n")
+	s := newTestServers(t, 1)[0]
+	s.writeConfig(t, s.readConfig(t)+"\n[raft]\nsnapshot_commands = 1\n")
 	s.start(t)
 	s.awaitReady(t)
 	for _, agent := range []string{"a", "b", "c"} {
-		s.do(t, "PUT", "/v1/agents/"+agent, `{"name":"A"}`).want(t, 201, `{}`)
+		s.requestWithRetry(t, "PUT", "/v1/agents/"+agent, `{"name":"A"}`).want(t, 201, `{}`)
 	}
-	s.do(t, "POST", "/v1/cluster/secrets-key", `{}`).want(t, 200, `{"items":[{"state":"holds"}]}`)
-	s.running.stderr.await(t, s.running, `snapshot taken`)
+	s.requestWithRetry(t, "POST", "/v1/cluster/secrets-key", `{}`).want(t, 200, `{"items":[{"state":"holds"}]}`)
+	s.process.stderr.awaitMatch(t, s.process, `snapshot taken`)
 	response, err := http.Post(s.url+"/v1/access/start", "application/json", nil)
 	if err != nil || response.StatusCode >= 300 {
 		t.Fatalf("begin to control access: %+v, %v", response, err)
@@ -73,15 +73,15 @@ func TestSecurityPageFiles(t *testing.T) {
 	response.Body.Close()
 	for _, later := range []string{"canary", "access.controlled", "groups/0/purged"} {
 		eventually(t, later, func() error {
-			_, err := os.Stat(filepath.Join(s.data(), later))
+			_, err := os.Stat(filepath.Join(s.dataDir(), later))
 			return err
 		})
 	}
-	s.running.signal(t, syscall.SIGKILL) // a clean shutdown would remove the write-ahead log
-	s.gone(t, -1)
+	s.process.signal(t, syscall.SIGKILL) // a clean shutdown would remove the write-ahead log
+	s.wantExitCode(t, -1)
 
 	rows, seen := securityTable(t, "| File |"), map[string]bool{}
-	err = fs.WalkDir(os.DirFS(s.data()), ".", func(name string, d fs.DirEntry, err error) error {
+	err = fs.WalkDir(os.DirFS(s.dataDir()), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -100,7 +100,7 @@ func TestSecurityPageFiles(t *testing.T) {
 				continue
 			}
 			seen[pattern] = true
-			if most, err := strconv.ParseUint(strings.TrimSpace(cells[0]), 8, 32); err != nil || info.Mode().Perm()&^fs.FileMode(most) != 0 {
+			if limit, err := strconv.ParseUint(strings.TrimSpace(cells[0]), 8, 32); err != nil || info.Mode().Perm()&^fs.FileMode(limit) != 0 {
 				t.Errorf("%s has the mode %o, and the page says%s", name, info.Mode().Perm(), cells[0])
 			}
 			return nil

@@ -9,147 +9,147 @@ import (
 	"testing"
 )
 
-// run runs the binary to its end and returns its exit code and what it wrote.
-func run(t *testing.T, args ...string) (code int, stdout, stderr string) {
+// runRondo runs the binary to its end and returns its exit code and what it wrote.
+func runRondo(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
-	p := start(t, "rondo "+args[0], nil, rondo, args...)
+	p := startProcess(t, "rondo "+args[0], nil, rondoBinary, args...)
 	code = p.wait(t, timeout)
 	return code, p.stdout.String(), p.stderr.String()
 }
 
-func mustRun(t *testing.T, args ...string) string {
+func mustRunRondo(t *testing.T, args ...string) string {
 	t.Helper()
-	code, stdout, stderr := run(t, args...)
+	code, stdout, stderr := runRondo(t, args...)
 	if code != 0 {
 		t.Fatalf("rondo %s: %d\n%s%s", strings.Join(args, " "), code, stdout, stderr)
 	}
 	return stdout
 }
 
-func wantRefused(t *testing.T, says string, args ...string) {
+func wantCommandRejected(t *testing.T, message string, args ...string) {
 	t.Helper()
-	if code, _, stderr := run(t, args...); code != 1 || !strings.Contains(stderr, says) {
-		t.Errorf("rondo %s: %d, want 1 and %q\n%s", strings.Join(args, " "), code, says, stderr)
+	if code, _, stderr := runRondo(t, args...); code != 1 || !strings.Contains(stderr, message) {
+		t.Errorf("rondo %s: %d, want 1 and %q\n%s", strings.Join(args, " "), code, message, stderr)
 	}
 }
 
-// alone returns a server that is a cluster of its own.
-func alone(t *testing.T, id string) *host {
+// newSingleNodeServer returns a server that is a cluster of its own.
+func newSingleNodeServer(t *testing.T, id string) *testServer {
 	t.Helper()
-	base := freePorts(t)
-	s := &host{node: node{id: id, url: "http://" + portAt(base, 0, 0)}, cluster: portAt(base, 0, 1), dir: t.TempDir()}
-	s.races = filepath.Join(s.dir, "race")
-	s.configure(t, fmt.Sprintf("node_id = %q\ndata_dir = %q\n[http]\nlisten = %q\n[cluster]\nlisten = %q\n[[cluster.initial_voters]]\nid = %q\naddress = %q\n",
-		id, s.data(), portAt(base, 0, 0), s.cluster, id, s.cluster))
+	base := allocatePortRange(t)
+	s := &testServer{nodeClient: nodeClient{id: id, url: "http://" + portAt(base, 0, 0)}, clusterAddress: portAt(base, 0, 1), dir: t.TempDir()}
+	s.raceLogPath = filepath.Join(s.dir, "race")
+	s.writeConfig(t, fmt.Sprintf("node_id = %q\ndata_dir = %q\n[http]\nlisten = %q\n[cluster]\nlisten = %q\n[[cluster.initial_voters]]\nid = %q\naddress = %q\n",
+		id, s.dataDir(), portAt(base, 0, 0), s.clusterAddress, id, s.clusterAddress))
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("%s wrote\n%s", s.id, lastLines([]byte(s.log()), 50))
+			t.Logf("%s wrote\n%s", s.id, lastLines([]byte(s.allLogs()), 50))
 		}
 	})
 	return s
 }
 
-func (s *host) config() string { return filepath.Join(s.dir, "rondo.toml") }
+func (s *testServer) configPath() string { return filepath.Join(s.dir, "rondo.toml") }
 
 // TestSnapshotSaveRestore: a snapshot saved under load founds a cluster of one in
 // which everything acknowledged before is there, keys are known, the next turn is
 // the next one's, and nodes of the old cluster are not let in.
 func TestSnapshotSaveRestore(t *testing.T) {
 	t.Parallel()
-	c := startDev(t)
-	w := startWriter(t, c.nodes, "w.", writerPause)
-	w.awaitMore(t, 30)
+	c := startDevCluster(t)
+	w := startLoadWriter(t, c.nodes, "w.", writerPause)
+	w.awaitMoreAcks(t, 30)
 	key := "Idempotency-Key: once"
-	first := c.at(0).do(t, "POST", "/v1/conversations", `{"id":"kept","inbox":"w.inbox","contact":"w.contact"}`, key)
+	first := c.nodeAt(0).requestWithRetry(t, "POST", "/v1/conversations", `{"id":"kept","inbox":"w.inbox","contact":"w.contact"}`, key)
 	first.want(t, http.StatusCreated, `{}`)
 	w.mu.Lock()
-	before := append([]ack(nil), w.acks...)
+	before := append([]ackedWrite(nil), w.acks...)
 	w.mu.Unlock()
 	file := filepath.Join(t.TempDir(), "s.snapshot")
-	saved := mustRun(t, "snapshot", "save", file, "--server", "http://127.0.0.1:1", "--server", c.at(1).url)
-	w.awaitMore(t, 5) // it goes on
+	saved := mustRunRondo(t, "snapshot", "save", file, "--server", "http://127.0.0.1:1", "--server", c.nodeAt(1).url)
+	w.awaitMoreAcks(t, 5) // it goes on
 	w.finish(t)
-	old := c.at(0).get(t, "/v1/cluster").text(t, "cluster_id")
+	old := c.nodeAt(0).get(t, "/v1/cluster").textAt(t, "cluster_id")
 	if !strings.Contains(saved, "cluster        "+old) || !strings.Contains(saved, "sha256") {
 		t.Errorf("save says\n%s", saved)
 	}
-	wantRefused(t, "--force", "snapshot", "save", file, "--server", c.at(1).url)
+	wantCommandRejected(t, "--force", "snapshot", "save", file, "--server", c.nodeAt(1).url)
 
-	described, err := decodeJSON([]byte(mustRun(t, "snapshot", "inspect", file, "--verify", "-o", "json")))
+	described, err := decodeJSON([]byte(mustRunRondo(t, "snapshot", "inspect", file, "--verify", "-o", "json")))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if wrong := differences("", described, map[string]any{"cluster_id": old, "restored": true}); len(wrong) > 0 {
-		t.Error(wrong)
+	if problems := diffJSON("", described, map[string]any{"cluster_id": old, "restored": true}); len(problems) > 0 {
+		t.Error(problems)
 	}
-	if text := mustRun(t, "snapshot", "inspect", file); !strings.Contains(text, "conversations") || !strings.Contains(text, "chain") {
+	if text := mustRunRondo(t, "snapshot", "inspect", file); !strings.Contains(text, "conversations") || !strings.Contains(text, "chain") {
 		t.Errorf("inspect says\n%s", text)
 	}
 
-	s := alone(t, "m1")
-	said := mustRun(t, "snapshot", "restore", file, "--config", s.config())
-	if !strings.Contains(said, "rondo server --config "+s.config()) {
-		t.Errorf("restore does not say what to do next:\n%s", said)
+	s := newSingleNodeServer(t, "m1")
+	output := mustRunRondo(t, "snapshot", "restore", file, "--config", s.configPath())
+	if !strings.Contains(output, "rondo server --config "+s.configPath()) {
+		t.Errorf("restore does not say what to do next:\n%s", output)
 	}
-	wantRefused(t, "not empty", "snapshot", "restore", file, "--config", s.config())
+	wantCommandRejected(t, "not empty", "snapshot", "restore", file, "--config", s.configPath())
 	backups := t.TempDir()
 	s.start(t, "--backup-to", backups)
 	s.awaitReady(t)
-	wantSaid(t, said, "run: rondo resume")
+	wantContains(t, output, "run: rondo resume")
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":false}}`)
-	wantRefused(t, "backups are on hold", "backup", "now", "--server", s.url)
+	wantCommandRejected(t, "backups are on hold", "backup", "now", "--server", s.url)
 	if written, _ := os.ReadDir(backups); len(written) > 0 {
 		t.Errorf("the restored cluster wrote %v", written)
 	}
-	mustRun(t, "resume", "--server", s.url)
+	mustRunRondo(t, "resume", "--server", s.url)
 	s.backUp(t)
-	wantRefused(t, "stop the node first", "snapshot", "restore", file, "--config", s.config())
+	wantCommandRejected(t, "stop the node first", "snapshot", "restore", file, "--config", s.configPath())
 	if id := s.clusterID(t); id == old || id == "" {
 		t.Errorf("the new cluster is %q, the old one %q", id, old)
 	}
-	w.wantOnce(t, s.node, append(before, ack{conversation: "kept"}), true)
-	again := s.do(t, "POST", "/v1/conversations", `{"id":"kept","inbox":"w.inbox","contact":"w.contact"}`, key)
-	if again.text(t, "decision.id") != first.text(t, "decision.id") || again.header.Get("Idempotency-Replayed") != "true" {
+	w.wantEachAckOnce(t, s.nodeClient, append(before, ackedWrite{conversation: "kept"}), true)
+	again := s.requestWithRetry(t, "POST", "/v1/conversations", `{"id":"kept","inbox":"w.inbox","contact":"w.contact"}`, key)
+	if again.textAt(t, "decision.id") != first.textAt(t, "decision.id") || again.header.Get("Idempotency-Replayed") != "true" {
 		t.Errorf("the key is forgotten: %s", again.raw)
 	}
 	s.wantNextTurn(t, "w.")
 	s.stop(t)
 
 	// A node of the old cluster that finds the new one stays outside.
-	data := filepath.Join(s.data(), "cluster-id")
+	data := filepath.Join(s.dataDir(), "cluster-id")
 	if err := os.WriteFile(data, []byte(old+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.running = start(t, s.id, nil, rondo, "server", "--config", s.config())
-	s.gone(t, 1)
-	if !strings.Contains(s.log(), "disk belongs to another cluster") {
+	s.process = startProcess(t, s.id, nil, rondoBinary, "server", "--config", s.configPath())
+	s.wantExitCode(t, 1)
+	if !strings.Contains(s.allLogs(), "disk belongs to another cluster") {
 		t.Errorf("it does not say why it ended")
 	}
 }
 
 // wantNextTurn opens conversations and checks that the turns of the writer's ring
 // go on from the last one that was taken.
-func (n node) wantNextTurn(t *testing.T, prefix string) {
+func (n nodeClient) wantNextTurn(t *testing.T, prefix string) {
 	t.Helper()
-	decisions := n.all(t, "/v1/decisions?team="+prefix+"team")
-	at := strings.TrimPrefix(column(decisions[len(decisions)-1:], "assignee")[0], prefix)
+	decisions := n.listAll(t, "/v1/decisions?team="+prefix+"team")
+	at := strings.TrimPrefix(fieldOfEach(decisions[len(decisions)-1:], "assignee")[0], prefix)
 	for i := range 4 {
 		at = map[string]string{"a": "b", "b": "c", "c": "a"}[at]
-		n.do(t, "POST", "/v1/conversations", fmt.Sprintf(`{"id":"next%d","inbox":"%sinbox","contact":"%scontact"}`, i, prefix, prefix)).
+		n.requestWithRetry(t, "POST", "/v1/conversations", fmt.Sprintf(`{"id":"next%d","inbox":"%sinbox","contact":"%scontact"}`, i, prefix, prefix)).
 			want(t, http.StatusCreated, `{"decision":{"assignee":"`+prefix+at+`"}}`)
 	}
 }
 
-// TestSnapshotRefusals: what cannot be restored is refused by name, and leaves the
+// TestRestoreRejectsInvalidInput: what cannot be restored is refused by name, and leaves the
 // directory as it was.
-func TestSnapshotRefusals(t *testing.T) {
+func TestRestoreRejectsInvalidInput(t *testing.T) {
 	t.Parallel()
-	takeSlot(t)
-	s := alone(t, "m1")
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "m1")
 	s.start(t)
 	s.awaitReady(t)
 	whole := filepath.Join(t.TempDir(), "whole")
-	mustRun(t, "snapshot", "save", whole, "--server", s.url)
+	mustRunRondo(t, "snapshot", "save", whole, "--server", s.url)
 	s.stop(t)
 	data, err := os.ReadFile(whole)
 	if err != nil {
@@ -163,18 +163,18 @@ func TestSnapshotRefusals(t *testing.T) {
 		return path
 	}
 	empty := filepath.Join(t.TempDir(), "data")
-	for says, file := range map[string]string{
+	for message, file := range map[string]string{
 		"is damaged":     bad("flipped", func(b []byte) []byte { b[len(b)/2] ^= 1; return b }),
 		"end is missing": bad("cut", func(b []byte) []byte { return b[:len(b)-1] }),
 		"no such file":   filepath.Join(t.TempDir(), "none"),
 		"newer version":  bad("newer", func(b []byte) []byte { b[14] = 9; return b }), // the format in the header
 		"cannot be read": bad("other", func([]byte) []byte { return []byte("a text that is no snapshot") }),
 	} {
-		wantRefused(t, says, "snapshot", "restore", file, "--config", s.config(), "--data-dir", empty)
-		wantRefused(t, says, "snapshot", "inspect", file)
+		wantCommandRejected(t, message, "snapshot", "restore", file, "--config", s.configPath(), "--data-dir", empty)
+		wantCommandRejected(t, message, "snapshot", "inspect", file)
 	}
 	if left, _ := os.ReadDir(empty); len(left) > 0 {
 		t.Errorf("a refused restore leaves %v", left)
 	}
-	wantRefused(t, "connection refused", "snapshot", "save", filepath.Join(t.TempDir(), "x"), "--server", s.url)
+	wantCommandRejected(t, "connection refused", "snapshot", "save", filepath.Join(t.TempDir(), "x"), "--server", s.url)
 }

@@ -55,38 +55,38 @@ func bigState(t *testing.T, contacts int) *store.State {
 // TestAliveWhileLoading: from its first moment on a server says that it is alive,
 // not ready and why; it takes no work; and told to stop it stops at once.
 func TestAliveWhileLoading(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
+	acquireClusterSlot(t)
 	state := bigState(t, 150_000)
-	s := alone(t, "n1")
-	err := storage.Found(s.data(), storage.Foundation{
-		NodeID: "n1", ClusterID: "big", Address: s.cluster, Index: state.Index, Term: state.Term,
+	s := newSingleNodeServer(t, "n1")
+	err := storage.Found(s.dataDir(), storage.Foundation{
+		NodeID: "n1", ClusterID: "big", Address: s.clusterAddress, Index: state.Index, Term: state.Term,
 		Write: func(w io.Writer) error { return archive.Write(w, state) },
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	begin := func() *process {
-		return start(t, s.id, []string{"GORACE=log_path=" + s.races}, rondo, "server", "--config", filepath.Join(s.dir, "rondo.toml"))
+		return startProcess(t, s.id, []string{"GORACE=log_path=" + s.raceLogPath}, rondoBinary, "server", "--config", filepath.Join(s.dir, "rondo.toml"))
 	}
 
-	s.running = begin()
+	s.process = begin()
 	s.awaitLoading(t)
-	s.running.signal(t, syscall.SIGTERM)
-	s.gone(t, 0)
-	if !strings.Contains(s.log(), "still starting") {
-		t.Errorf("it was not stopped while it was starting: this proves nothing\n%s", s.log())
+	s.process.signal(t, syscall.SIGTERM)
+	s.wantExitCode(t, 0)
+	if !strings.Contains(s.allLogs(), "still starting") {
+		t.Errorf("it was not stopped while it was starting: this proves nothing\n%s", s.allLogs())
 	}
 
-	s.running = begin()
+	s.process = begin()
 	s.awaitLoading(t)
-	if status, said, err := s.probe("/livez"); err != nil || status != http.StatusOK {
-		t.Errorf("livez: %d %s (%v)", status, said, err)
+	if status, output, err := s.probe("/livez"); err != nil || status != http.StatusOK {
+		t.Errorf("livez: %d %s (%v)", status, output, err)
 	}
 	s.awaitLoaded(t)
-	if status, said, err := s.probe("/v1/contacts/p149999"); err != nil || status != http.StatusOK {
-		t.Errorf("the last contact: %d %s (%v)", status, said, err)
+	if status, output, err := s.probe("/v1/contacts/p149999"); err != nil || status != http.StatusOK {
+		t.Errorf("the last contact: %d %s (%v)", status, output, err)
 	}
 	if _, ready, err := s.probe("/readyz?verbose"); err != nil || !strings.Contains(ready, "[+]snapshots ok no snapshot in progress\n") {
 		t.Errorf("readyz?verbose says\n%s (%v)", ready, err)
@@ -96,39 +96,39 @@ func TestAliveWhileLoading(t *testing.T) {
 
 // awaitLoaded waits until the server is ready, however long that takes a busy machine, as long
 // as it comes further.
-func (s *host) awaitLoaded(t *testing.T) {
+func (s *testServer) awaitLoaded(t *testing.T) {
 	t.Helper()
 	ticker := time.NewTicker(50 * time.Millisecond)
 	defer ticker.Stop()
 	for last, moved := "", time.Now(); ; <-ticker.C {
-		status, said, err := s.probe("/readyz?verbose")
+		status, output, err := s.probe("/readyz?verbose")
 		if err == nil && status == http.StatusOK {
 			return
 		}
-		far, _, _ := strings.Cut(said, " MiB, ")
+		far, _, _ := strings.Cut(output, " MiB, ")
 		if far != last {
 			last, moved = far, time.Now()
 		}
 		if time.Since(moved) > timeout {
-			t.Fatalf("it came no further in %v: %s (%v)", timeout, said, err)
+			t.Fatalf("it came no further in %v: %s (%v)", timeout, output, err)
 		}
 	}
 }
 
 // awaitLoading waits until the server says that it is loading its snapshot, and how
 // far it has come.
-func (s *host) awaitLoading(t *testing.T) {
+func (s *testServer) awaitLoading(t *testing.T) {
 	t.Helper()
 	last := ""
 	eventually(t, "it says that it is loading", func() error {
-		status, said, err := s.probe("/readyz?verbose")
+		status, output, err := s.probe("/readyz?verbose")
 		switch {
 		case err != nil:
 			return err
 		case status == http.StatusOK:
 			t.Fatalf("void: it was ready before anybody could look; it said %q", last)
 		}
-		last = said
+		last = output
 		if !strings.Contains(last, "[-]start loading a snapshot: ") || !strings.Contains(last, " MiB, ") {
 			return errorText(last)
 		}
@@ -137,7 +137,7 @@ func (s *host) awaitLoading(t *testing.T) {
 }
 
 // probe looks at a page as a load balancer does.
-func (n node) probe(path string) (status int, said string, err error) {
+func (n nodeClient) probe(path string) (status int, output string, err error) {
 	response, err := http.Get(n.url + path)
 	if err != nil {
 		return 0, "", err

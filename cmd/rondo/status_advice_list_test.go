@@ -21,8 +21,8 @@ var adviceSources = map[string]*regexp.Regexp{
 	"../../cluster":               regexp.MustCompile(`^(check|checks|\w+Check|hasKeyRoom|votesGiven|oneCluster|judge|outsider|wiped|removedNode|stepAside|status|says|whatHolds)$`),
 }
 
-// advises matches a text that names a command or a page, or has a clause in the imperative.
-var advises = regexp.MustCompile(`rondo [a-z]+|/manual/|(?i:(^|[.:;,] +)(add|check|correct|delete|enable|fix|free|give|move|put|raise|remove|replace|restart|run|see|set|split|start|stop|synchronise|upgrade|use|wait) )`)
+// advicePattern matches a text that names a command or a page, or has a clause in the imperative.
+var advicePattern = regexp.MustCompile(`rondo [a-z]+|/manual/|(?i:(^|[.:;,] +)(add|check|correct|delete|enable|fix|free|give|move|put|raise|remove|replace|restart|run|see|set|split|start|stop|synchronise|upgrade|use|wait) )`)
 
 // followedAdvice lists each piece of advice under the test that follows it: a phrase of the advice,
 // in which %s stands for a value, and the code, command or link by which the test recognises it.
@@ -90,7 +90,7 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 		{"is nearly full: free up space.", "do=make_room"},
 		{"free up space on the data volume", "[!]disk"},
 	},
-	"wantServedElsewhere": {
+	"wantDeliveriesWithoutKey": {
 		{"To copy it, run: rondo connector key.", "rondo connector key"},
 	},
 
@@ -111,8 +111,8 @@ var followedAdvice = map[string][]struct{ phrase, marker string }{
 	},
 }
 
-// texts returns the string literals under a node. A concatenation is one text.
-func texts(root ast.Node) (list []string) {
+// stringLiterals returns the string literals under a node. A concatenation is one text.
+func stringLiterals(root ast.Node) (list []string) {
 	var concatenate func(ast.Node) string
 	concatenate = func(n ast.Node) string {
 		switch n := n.(type) {
@@ -122,7 +122,7 @@ func texts(root ast.Node) (list []string) {
 		case *ast.BinaryExpr:
 			return concatenate(n.X) + concatenate(n.Y)
 		}
-		list = append(list, texts(n)...)
+		list = append(list, stringLiterals(n)...)
 		return "%s"
 	}
 	ast.Inspect(root, func(n ast.Node) bool {
@@ -137,8 +137,8 @@ func texts(root ast.Node) (list []string) {
 	return list
 }
 
-// textsByFunction returns the texts of the functions in a directory's tests, or in its other files.
-func textsByFunction(t *testing.T, dir string, tests bool) map[string][]string {
+// literalsByFunction returns the texts of the functions in a directory's tests, or in its other files.
+func literalsByFunction(t *testing.T, dir string, tests bool) map[string][]string {
 	t.Helper()
 	found := map[string][]string{}
 	files, _ := filepath.Glob(filepath.Join(dir, "*.go"))
@@ -152,7 +152,7 @@ func textsByFunction(t *testing.T, dir string, tests bool) map[string][]string {
 		}
 		for _, d := range file.Decls {
 			if f, ok := d.(*ast.FuncDecl); ok {
-				found[f.Name.Name] = append(found[f.Name.Name], texts(f)...)
+				found[f.Name.Name] = append(found[f.Name.Name], stringLiterals(f)...)
 			}
 		}
 	}
@@ -164,8 +164,8 @@ func textsByFunction(t *testing.T, dir string, tests bool) map[string][]string {
 func TestAllAdviceIsFollowed(t *testing.T) {
 	t.Parallel()
 	var phrases, advice []string
-	tests := textsByFunction(t, ".", true)
-	for test, list := range textsByFunction(t, "../../cluster", true) {
+	tests := literalsByFunction(t, ".", true)
+	for test, list := range literalsByFunction(t, "../../cluster", true) {
 		tests[test] = append(tests[test], list...)
 	}
 	for test, list := range followedAdvice {
@@ -177,9 +177,9 @@ func TestAllAdviceIsFollowed(t *testing.T) {
 		}
 	}
 	for dir, printed := range adviceSources {
-		for name, list := range textsByFunction(t, dir, false) {
+		for name, list := range literalsByFunction(t, dir, false) {
 			for _, text := range list {
-				if !printed.MatchString(name) || !advises.MatchString(text) {
+				if !printed.MatchString(name) || !advicePattern.MatchString(text) {
 					continue
 				}
 				advice = append(advice, text)

@@ -22,56 +22,56 @@ import (
 
 // TestAdviceOnVoters follows the advice on who votes, and where.
 func TestAdviceOnVoters(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 5)
+	acquireClusterSlot(t)
+	all := newTestServers(t, 5)
 	a, b, c, d, e := all[0], all[1], all[2], all[3], all[4]
 	const fast, oneVoter = "--cluster-stable-ms=300", "--cluster-max-voters=1"
 	a.env, b.env, c.env = []string{"RONDO_REGION=eu"}, []string{"RONDO_REGION=eu"}, []string{"RONDO_REGION=us"}
 	d.env, e.env = []string{"RONDO_REGION=asia"}, []string{"RONDO_REGION=africa"}
 	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", oneVoter)
-	joins(t, b, oneVoter)
-	nowhere := portAt(freePorts(t), 0, 1)
-	joins(t, c, oneVoter, "--cluster-advertise", nowhere)
+	startJoiningNode(t, b, oneVoter)
+	nowhere := portAt(allocatePortRange(t), 0, 1)
+	startJoiningNode(t, c, oneVoter, "--cluster-advertise", nowhere)
 	a.awaitFindings(t, 1, "failing=voters", "rondo cluster add "+nowhere)
-	wantSaid(t, a.operate(t, 1, "add", nowhere), "refused")
+	wantContains(t, a.runClusterCommand(t, 1, "add", nowhere), "refused")
 	c.stop(t)
-	joins(t, c, oneVoter)
+	startJoiningNode(t, c, oneVoter)
 
 	a.awaitFindings(t, 0, "do=add_nodes", "cluster.max_voters")
-	for _, s := range []*host{b, c, a} {
+	for _, s := range []*testServer{b, c, a} {
 		s.restart(t, fast)
 	}
 	a.awaitHealthy(t, "1")
 
 	a.awaitAdvice(t, 0, "Region eu", "2 of 3")
-	joins(t, d, fast)
+	startJoiningNode(t, d, fast)
 	a.awaitNoAdvice(t, "Region eu")
 	spare := a
 	eventually(t, "a node in eu has passed its vote on", func() error {
-		said := c.operate(t, 0, "status")
-		found := regexp.MustCompile(`(?m)^(n[12]) +nonvoter`).FindStringSubmatch(said)
-		if found == nil || strings.Count(said, "nonvoter") != 1 {
-			return errorText(said)
+		output := c.runClusterCommand(t, 0, "status")
+		found := regexp.MustCompile(`(?m)^(n[12]) +nonvoter`).FindStringSubmatch(output)
+		if found == nil || strings.Count(output, "nonvoter") != 1 {
+			return errorText(output)
 		}
 		if found[1] == b.id {
 			spare = b
 		}
 		return nil
 	})
-	c.operate(t, 0, "remove", spare.id, "--yes")
+	c.runClusterCommand(t, 0, "remove", spare.id, "--yes")
 	spare.awaitFindings(t, 1, "failing=membership", "rondo join --replace")
 	spare.stop(t)
 
 	d.restart(t, fast, "--cluster-bootstrap-expect=0", "--read-replica=true")
 	c.awaitAdvice(t, 0, "remains a voter")
-	joins(t, e, fast)
+	startJoiningNode(t, e, fast)
 	c.awaitNoAdvice(t, "remains a voter")
 	c.awaitHealthy(t, "1")
 
 	e.stop(t)
-	e.withFastClock(t, time.Minute)
+	e.skewClock(t, time.Minute)
 	e.start(t, fast)
 	c.awaitAdvice(t, 1, "NTP")
 	e.binary, e.env = "", e.env[:1]
@@ -81,18 +81,18 @@ func TestAdviceOnVoters(t *testing.T) {
 
 // TestAdviceOnBackups follows the advice on backup settings.
 func TestAdviceOnBackups(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all, dir := servers(t, 2), filepath.Join(t.TempDir(), "backups")
+	acquireClusterSlot(t)
+	all, dir := newTestServers(t, 2), filepath.Join(t.TempDir(), "backups")
 	a, b := all[0], all[1]
 	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", "--backup-to", dir)
-	joins(t, b)
+	startJoiningNode(t, b)
 	a.awaitFindings(t, 0, "backups_scheduled=false:n2", "backup.to")
 	b.restart(t, "--backup-to", dir)
 	a.awaitFindings(t, 0, "backups_scheduled=true:n2")
 
-	run(t, "backup", "now", "--server", a.url)
+	runRondo(t, "backup", "now", "--server", a.url)
 	a.awaitFindings(t, 0, "backups_failing=true:n1", dir, "backup.to")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
@@ -104,14 +104,14 @@ func TestAdviceOnBackups(t *testing.T) {
 
 // TestAdviceOnSharedSettings follows the advice on settings that must be equal on all nodes.
 func TestAdviceOnSharedSettings(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
+	acquireClusterSlot(t)
 	const allow = "--webhook-hosts=crm.example.com"
-	all := servers(t, 2)
+	all := newTestServers(t, 2)
 	a, b := all[0], all[1]
 	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", allow)
-	joins(t, b)
+	startJoiningNode(t, b)
 	a.awaitAdvice(t, 1, "webhook_hosts differs")
 	b.restart(t, allow)
 	a.awaitNoAdvice(t, "webhook_hosts")
@@ -119,26 +119,26 @@ func TestAdviceOnSharedSettings(t *testing.T) {
 
 // TestAdviceOnSecurity follows the advice on gossip keys, the secrets key and access control.
 func TestAdviceOnSecurity(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s := servers(t, 1)[0]
+	acquireClusterSlot(t)
+	s := newTestServers(t, 1)[0]
 	port := s.url[strings.LastIndex(s.url, ":"):]
 	s.start(t, "--http-advertise", "localhost"+port)
 	s.awaitNoAdvice(t, "WARNING")
-	s.do(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
-	s.do(t, http.MethodPut, "/v1/connectors/wa", `{"name":"WhatsApp","kind":"whatsapp","inbox":"i","secrets":{"app_secret":"secret"}}`).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, http.MethodPut, "/v1/connectors/wa", `{"name":"WhatsApp","kind":"whatsapp","inbox":"i","secrets":{"app_secret":"secret"}}`).want(t, http.StatusCreated, `{}`)
 	s.stop(t)
 	saved := filepath.Join(s.dir, "saved.key")
-	if err := os.Rename(filepath.Join(s.data(), "secrets.key"), saved); err != nil {
+	if err := os.Rename(filepath.Join(s.dataDir(), "secrets.key"), saved); err != nil {
 		t.Fatal(err)
 	}
 
-	gossip := portAt(freePorts(t), 0, 2)
+	gossip := portAt(allocatePortRange(t), 0, 2)
 	exposed := []string{"--insecure-listen", "--http-advertise", "n1.localhost" + port, "--gossip-advertise", gossip, "--gossip-listen", strings.Replace(gossip, "127.0.0.1", "0.0.0.0", 1)}
 	s.start(t, exposed...)
 	s.awaitAdvice(t, 0, "rondo connector key --from FILE")
-	mustRun(t, "connector", "key", "--from", saved, "--server", s.url)
+	mustRunRondo(t, "connector", "key", "--from", saved, "--server", s.url)
 	s.awaitNoAdvice(t, "rondo connector key")
 
 	s.awaitAdvice(t, 0, "gossip.secret_key")
@@ -151,53 +151,53 @@ func TestAdviceOnSecurity(t *testing.T) {
 
 // TestAdviceOnLocalOnly follows the advice of an encrypted node that has no access control yet.
 func TestAdviceOnLocalOnly(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s := alone(t, "n1")
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "n1")
 	port := s.url[strings.LastIndex(s.url, ":"):]
-	mustRun(t, "tls", "ca", "--dir", s.dir)
-	mustRun(t, "tls", "node", "n1", "--dir", s.dir, "--host", "127.0.0.1", "--host", "n1.localhost")
+	mustRunRondo(t, "tls", "ca", "--dir", s.dir)
+	mustRunRondo(t, "tls", "node", "n1", "--dir", s.dir, "--host", "127.0.0.1", "--host", "n1.localhost")
 	ca, cert, key := filepath.Join(s.dir, "ca.crt"), filepath.Join(s.dir, "n1.crt"), filepath.Join(s.dir, "n1.key")
 	s.start(t, "--http-listen", "0.0.0.0"+port, "--http-advertise", "n1.localhost"+port, "--http-tls-cert", cert, "--http-tls-key", key,
 		"--cluster-tls=required", "--cluster-tls-ca", ca, "--cluster-tls-cert", cert, "--cluster-tls-key", key)
 	to := []string{"--server", "https://127.0.0.1" + port, "--tls-ca", ca}
-	said := mustRun(t, append([]string{"cluster", "status", "--check", "--wait", timeout.String()}, to...)...)
-	wantSaid(t, said, "rondo access start")
-	if strings.Contains(said, "WARNING") {
-		t.Errorf("status warns of a node that serves only its own machine:\n%s", said)
+	output := mustRunRondo(t, append([]string{"cluster", "status", "--check", "--wait", timeout.String()}, to...)...)
+	wantContains(t, output, "rondo access start")
+	if strings.Contains(output, "WARNING") {
+		t.Errorf("status warns of a node that serves only its own machine:\n%s", output)
 	}
 	wantNoAdviceAfterAccessStart(t, s, to...)
 }
 
-func wantNoAdviceAfterAccessStart(t *testing.T, s *host, to ...string) {
+func wantNoAdviceAfterAccessStart(t *testing.T, s *testServer, to ...string) {
 	t.Helper()
-	token, file := tokenLine.FindString(mustRun(t, append([]string{"access", "start", "--yes", "--data-dir", s.data()}, to...)...)), filepath.Join(s.dir, "token")
+	token, file := tokenLine.FindString(mustRunRondo(t, append([]string{"access", "start", "--yes", "--data-dir", s.dataDir()}, to...)...)), filepath.Join(s.dir, "token")
 	if err := os.WriteFile(file, []byte(token), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if said := mustRun(t, append([]string{"cluster", "status", "--check", "--token-file", file}, to...)...); strings.Contains(said, "access start") {
-		t.Errorf("status still says:\n%s", said)
+	if output := mustRunRondo(t, append([]string{"cluster", "status", "--check", "--token-file", file}, to...)...); strings.Contains(output, "access start") {
+		t.Errorf("status still says:\n%s", output)
 	}
 }
 
 // TestAdviceOnUpgrade follows the advice during and after an upgrade from the last release that
 // did not check host names.
 func TestAdviceOnUpgrade(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
+	acquireClusterSlot(t)
 	const checksHosts = 6 // the feature level
 	old := releasedBinary(t, released.Releases[slices.IndexFunc(released.Releases, func(r released.Release) bool { return r.Semantics >= checksHosts })-1])
-	all := servers(t, 2)
+	all := newTestServers(t, 2)
 	a, b := all[0], all[1]
-	a.run(old)
-	b.run(old)
-	founder(t, a)
-	joins(t, b)
+	a.useBinary(old)
+	b.useBinary(old)
+	bootstrapSingleNode(t, a)
+	startJoiningNode(t, b)
 	a.awaitMembers(t, 2)
 	b.awaitReady(t)
-	a.run("")
+	a.useBinary("")
 	a.restart(t)
 	eventually(t, "the upgrade waits for n2", func() error {
 		var cluster struct {
@@ -205,16 +205,16 @@ func TestAdviceOnUpgrade(t *testing.T) {
 				WaitsFor string `json:"waits_for"`
 			}
 		}
-		got, err := a.ask("/v1/cluster")
+		got, err := a.getOnce("/v1/cluster")
 		if err != nil || json.Unmarshal(got.raw, &cluster) != nil || !strings.HasPrefix(cluster.Upgrade.WaitsFor, b.id) {
 			return errorText(fmt.Sprint(string(got.raw), err))
 		}
-		return a.statusPrints(t, 0, []string{cluster.Upgrade.WaitsFor})
+		return a.checkStatusOutput(t, 0, []string{cluster.Upgrade.WaitsFor})
 	})
-	b.run("")
+	b.useBinary("")
 	b.restart(t)
 	a.awaitAdvice(t, 0, "rondo cluster finish-upgrade")
-	wantSaid(t, string(a.get(t, "/v1/cluster").raw), `"way_back_closes":"`)
+	wantContains(t, string(a.get(t, "/v1/cluster").raw), `"way_back_closes":"`)
 
 	a.awaitAdvice(t, 0, "http.allowed_hosts", `["localhost"]`)
 	for _, s := range all {
@@ -224,29 +224,29 @@ func TestAdviceOnUpgrade(t *testing.T) {
 
 	a.awaitAdvice(t, 0, "rondo cluster finish-upgrade")
 	a.get(t, "/v1/cluster").want(t, http.StatusOK, `{"upgrade":{"finished":false,"way_back_closes":null}}`)
-	a.operate(t, 0, "finish-upgrade")
+	a.runClusterCommand(t, 0, "finish-upgrade")
 	a.awaitNoAdvice(t, "upgrade")
 	a.get(t, "/v1/cluster").want(t, http.StatusOK, fmt.Sprintf(`{"upgrade":{"finished":true,"semantics":%d}}`, store.Semantics))
 }
 
 // TestAdviceOnWebhooks lets a webhook's endpoint fail for longer and longer.
 func TestAdviceOnWebhooks(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
+	acquireClusterSlot(t)
 	var status atomic.Int64
 	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(status.Load())) }))
 	defer endpoint.Close()
-	s, contacts := alone(t, "n1"), 0
+	s, contacts := newSingleNodeServer(t, "n1"), 0
 	respond := func(code int) {
 		status.Store(int64(code))
 		contacts++
-		s.do(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a%[1]d"}}`, contacts)).want(t, http.StatusCreated, `{}`)
+		s.requestWithRetry(t, http.MethodPost, "/v1/inboxes/i/messages", fmt.Sprintf(`{"id":"m%d","from":{"address":"a%[1]d"}}`, contacts)).want(t, http.StatusCreated, `{}`)
 	}
 	after := func(passed time.Duration) {
 		s.env = nil
-		s.withWrongClock(t, passed)
-		s.restart(t, hookFlag(endpoint.URL))
+		s.skewClockWithoutLeapLimit(t, passed)
+		s.restart(t, webhookHostsFlag(endpoint.URL))
 	}
 	awaitWebhook := func(want string) {
 		eventually(t, "the webhook has "+want, func() error {
@@ -258,13 +258,13 @@ func TestAdviceOnWebhooks(t *testing.T) {
 	}
 	enable := func() {
 		status.Store(http.StatusNoContent)
-		mustRun(t, "webhook", "set", "crm", "--off=false", "--server", s.url)
+		mustRunRondo(t, "webhook", "set", "crm", "--off=false", "--server", s.url)
 		s.awaitNoAdvice(t, "--off=false")
 	}
-	s.start(t, hookFlag(endpoint.URL))
+	s.start(t, webhookHostsFlag(endpoint.URL))
 	s.awaitReady(t)
-	s.do(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
-	s.do(t, http.MethodPut, "/v1/webhooks/crm", fmt.Sprintf(`{"name":"CRM","url":%q,"types":["conversation.opened"]}`, endpoint.URL)).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, http.MethodPut, "/v1/webhooks/crm", fmt.Sprintf(`{"name":"CRM","url":%q,"types":["conversation.opened"]}`, endpoint.URL)).want(t, http.StatusCreated, `{}`)
 	respond(http.StatusGone)
 	s.awaitFindings(t, 0, "trouble=gone:crm", "410", "rondo webhook set crm --off=false")
 	enable()
@@ -273,29 +273,29 @@ func TestAdviceOnWebhooks(t *testing.T) {
 	awaitWebhook(`"failing_since":"`)
 	after(time.Hour)
 	s.awaitFindings(t, 0, "trouble=late:crm", "rondo webhook test crm")
-	_, said, complaint := run(t, "webhook", "test", "crm", "--server", s.url)
-	wantSaid(t, said+complaint, "502")
+	_, output, problem := runRondo(t, "webhook", "test", "crm", "--server", s.url)
+	wantContains(t, output+problem, "502")
 
-	s.operate(t, 0, "keep-history", "7")
+	s.runClusterCommand(t, 0, "keep-history", "7")
 	after(8 * 24 * time.Hour)
 	awaitWebhook(`"last_missed_at":"`)
 
-	s.giveUpOn(t, "crm")
+	s.markWebhookAbandoned(t, "crm")
 	s.awaitFindings(t, 0, "trouble=failing:crm", "rondo webhook set crm --off=false")
 	enable()
 
 	s.awaitFindings(t, 0, "trouble=missed:crm", "rondo webhook show crm")
-	wantSaid(t, strings.ToLower(mustRun(t, "webhook", "show", "crm", "--server", s.url)), "missed")
+	wantContains(t, strings.ToLower(mustRunRondo(t, "webhook", "show", "crm", "--server", s.url)), "missed")
 }
 
-// giveUpOn reports what the leader reports after three days of failed deliveries.
-func (s *host) giveUpOn(t *testing.T, id store.WebhookID) {
+// markWebhookAbandoned reports what the leader reports after three days of failed deliveries.
+func (s *testServer) markWebhookAbandoned(t *testing.T, id store.WebhookID) {
 	t.Helper()
-	state, err := archive.Read(strings.NewReader(mustRun(t, "snapshot", "save", "-", "--server", s.url)))
+	state, err := archive.Read(strings.NewReader(mustRunRondo(t, "snapshot", "save", "-", "--server", s.url)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	row, _ := state.Webhooks.ByID(id)
 	report := fsm.DeliveryReport{Webhook: row.Handle, Era: row.Era, From: row.Position, Position: row.Position, Off: store.OffSinceFailed}
-	proposeAsNodeAt(t, []*host{s}, time.UnixMilli(state.NowMs), fsm.ReportDeliveries{Term: state.Term, Webhooks: []fsm.DeliveryReport{report}})
+	proposeAsNodeAt(t, []*testServer{s}, time.UnixMilli(state.NowMs), fsm.ReportDeliveries{Term: state.Term, Webhooks: []fsm.DeliveryReport{report}})
 }

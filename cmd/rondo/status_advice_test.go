@@ -16,26 +16,26 @@ import (
 
 // awaitAdvice waits until rondo cluster status --check exits with wantCode and prints every name.
 // A name is a command, setting, link or id. Short tests assert the sentences around the names.
-func (s *host) awaitAdvice(t *testing.T, wantCode int, names ...string) {
+func (s *testServer) awaitAdvice(t *testing.T, wantCode int, names ...string) {
 	t.Helper()
-	eventually(t, fmt.Sprintf("status names %q", names), func() error { return s.statusPrints(t, wantCode, names) })
+	eventually(t, fmt.Sprintf("status names %q", names), func() error { return s.checkStatusOutput(t, wantCode, names) })
 }
 
-func (s *host) statusPrints(t *testing.T, wantCode int, parts []string) error {
+func (s *testServer) checkStatusOutput(t *testing.T, wantCode int, parts []string) error {
 	t.Helper()
-	code, said, complaint := run(t, "cluster", "status", "--check", "--server", s.url)
-	if code != wantCode || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(said, part) }) {
-		return fmt.Errorf("exit code %d, want %d and %q: %s%s", code, wantCode, parts, said, complaint)
+	code, output, problem := runRondo(t, "cluster", "status", "--check", "--server", s.url)
+	if code != wantCode || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(output, part) }) {
+		return fmt.Errorf("exit code %d, want %d and %q: %s%s", code, wantCode, parts, output, problem)
 	}
 	return nil
 }
 
 // awaitFindings waits until the cluster's health has all findings, which are separated by spaces,
 // and status prints the summary of that health. The other arguments are those of awaitAdvice.
-func (s *host) awaitFindings(t *testing.T, wantCode int, findings string, names ...string) {
+func (s *testServer) awaitFindings(t *testing.T, wantCode int, findings string, names ...string) {
 	t.Helper()
 	eventually(t, "health has "+findings, func() error {
-		got, err := s.ask("/v1/cluster/health")
+		got, err := s.getOnce("/v1/cluster/health")
 		if err != nil {
 			return err
 		}
@@ -48,7 +48,7 @@ func (s *host) awaitFindings(t *testing.T, wantCode int, findings string, names 
 				return fmt.Errorf("only %v in %s", health.findings(), got.raw)
 			}
 		}
-		return s.statusPrints(t, wantCode, append([]string{health.Says}, names...))
+		return s.checkStatusOutput(t, wantCode, append([]string{health.Says}, names...))
 	})
 }
 
@@ -91,49 +91,49 @@ func (h healthReport) findings() []string {
 	return list
 }
 
-func (s *host) awaitHealthy(t *testing.T, mayFail string) {
+func (s *testServer) awaitHealthy(t *testing.T, mayFail string) {
 	t.Helper()
-	s.operate(t, 0, "status", "--check", "--may-fail", mayFail, "--wait", timeout.String())
+	s.runClusterCommand(t, 0, "status", "--check", "--may-fail", mayFail, "--wait", timeout.String())
 }
 
-func (s *host) wipe(t *testing.T) {
+func (s *testServer) wipeDataDir(t *testing.T) {
 	t.Helper()
-	if err := os.RemoveAll(s.data()); err != nil {
+	if err := os.RemoveAll(s.dataDir()); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func (s *host) backUp(t *testing.T) {
+func (s *testServer) backUp(t *testing.T) {
 	t.Helper()
 	eventually(t, "a backup", func() error { // a scheduled one may be in progress
-		if code, said, complaint := run(t, "backup", "now", "--server", s.url); code != 0 {
-			return errorText(said + complaint)
+		if code, output, problem := runRondo(t, "backup", "now", "--server", s.url); code != 0 {
+			return errorText(output + problem)
 		}
 		return nil
 	})
 }
 
 // wantBackupsHeld checks that a backup is rejected as on hold, with a pointer to command.
-func (s *host) wantBackupsHeld(t *testing.T, command string) {
+func (s *testServer) wantBackupsHeld(t *testing.T, command string) {
 	t.Helper()
-	code, _, complaint := run(t, "backup", "now", "--server", s.url)
-	if code != 1 || !strings.Contains(complaint, backup.ErrHeld.Error()) || !strings.Contains(complaint, command) {
-		t.Errorf("exit code %d, want 1, %q and %q:\n%s", code, backup.ErrHeld, command, complaint)
+	code, _, problem := runRondo(t, "backup", "now", "--server", s.url)
+	if code != 1 || !strings.Contains(problem, backup.ErrHeld.Error()) || !strings.Contains(problem, command) {
+		t.Errorf("exit code %d, want 1, %q and %q:\n%s", code, backup.ErrHeld, command, problem)
 	}
 }
 
 // awaitNoAdvice waits until the cluster is healthy and status no longer says gone.
-func (s *host) awaitNoAdvice(t *testing.T, gone string) {
+func (s *testServer) awaitNoAdvice(t *testing.T, gone string) {
 	t.Helper()
 	eventually(t, "status no longer says "+gone, func() error {
-		if code, said, complaint := run(t, "cluster", "status", "--check", "--server", s.url); code != 0 || strings.Contains(said, gone) {
-			return fmt.Errorf("exit code %d: %s%s", code, said, complaint)
+		if code, output, problem := runRondo(t, "cluster", "status", "--check", "--server", s.url); code != 0 || strings.Contains(output, gone) {
+			return fmt.Errorf("exit code %d: %s%s", code, output, problem)
 		}
 		return nil
 	})
 }
 
-func (s *host) restart(t *testing.T, flags ...string) {
+func (s *testServer) restart(t *testing.T, flags ...string) {
 	t.Helper()
 	s.stop(t)
 	s.start(t, flags...)
@@ -141,16 +141,16 @@ func (s *host) restart(t *testing.T, flags ...string) {
 
 // TestAdviceOnNodes causes each problem with nodes that status reports, and does what status says.
 func TestAdviceOnNodes(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := servers(t, 4)
+	acquireClusterSlot(t)
+	all := newTestServers(t, 4)
 	a, b, c, d := all[0], all[1], all[2], all[3]
 	const three = "--cluster-bootstrap-expect=3"
-	a.start(t, three, quickly)
+	a.start(t, three, fastPromotionFlag)
 	a.awaitFindings(t, 1, "do=mend_node:n1", "/manual/runbook#waiting-for-a-cluster", "1 of the 3")
-	b.start(t, three, quickly)
-	c.start(t, three, quickly)
+	b.start(t, three, fastPromotionFlag)
+	c.start(t, three, fastPromotionFlag)
 	a.awaitHealthy(t, "1")
 
 	c.kill(t)
@@ -160,98 +160,98 @@ func TestAdviceOnNodes(t *testing.T) {
 	a.restart(t, "--raft-heartbeat-ms=600000", "--raft-election-ms=600000")
 	b.start(t, "--raft-heartbeat-ms=600000", "--raft-election-ms=600000")
 	a.awaitFindings(t, 1, "state=leaderless", "/manual/runbook#no-leader-or-quorum-lost")
-	a.restart(t, quickly) // the runbook says to unset long timeouts
-	b.restart(t, quickly)
-	c.start(t, quickly)
+	a.restart(t, fastPromotionFlag) // the runbook says to unset long timeouts
+	b.restart(t, fastPromotionFlag)
+	c.start(t, fastPromotionFlag)
 	a.awaitHealthy(t, "1")
 
 	c.stop(t)
-	if err := os.CopyFS(d.data(), os.DirFS(c.data())); err != nil {
+	if err := os.CopyFS(d.dataDir(), os.DirFS(c.dataDir())); err != nil {
 		t.Fatal(err)
 	}
-	c.start(t, quickly)
+	c.start(t, fastPromotionFlag)
 	d.start(t, "--node-id=n3")
-	a.awaitFindings(t, 1, "failing=identity", "n3 at "+d.cluster)
+	a.awaitFindings(t, 1, "failing=identity", "n3 at "+d.clusterAddress)
 	d.awaitFindings(t, 1, "failing=membership", "/manual/operate#if-a-machine-was-cloned", "rondo cluster status")
 	a.awaitFindings(t, 1, "state=impaired accepts_work=true")
 	d.stop(t)
-	d.wipe(t)
+	d.wipeDataDir(t)
 	a.awaitHealthy(t, "1")
 
-	founder(t, d)
+	bootstrapSingleNode(t, d)
 	d.stop(t)
 	d.start(t)
 	a.awaitFindings(t, 1, "failing=gossip", "(n4)", "cluster.bootstrap_expect")
 	d.stop(t)
-	d.wipe(t)
+	d.wipeDataDir(t)
 
 	c.kill(t)
-	c.wipe(t)
-	joins(t, c)
+	c.wipeDataDir(t)
+	startJoiningNode(t, c)
 	a.awaitAdvice(t, 1, "rondo cluster remove n3")
 	c.stop(t)
-	a.operate(t, 0, "remove", "n3", "--yes")
+	a.runClusterCommand(t, 0, "remove", "n3", "--yes")
 	a.awaitFindings(t, 0, "do=add_nodes")
-	a.operate(t, 1, "status", "--check", "--may-fail", "1")
-	joins(t, d)
-	d.operate(t, 0, "status", "--check", "--wait", timeout.String())
-	a.operate(t, 0, "status", "--check", "--may-fail", "1") // the wait ended only after the promotion
+	a.runClusterCommand(t, 1, "status", "--check", "--may-fail", "1")
+	startJoiningNode(t, d)
+	d.runClusterCommand(t, 0, "status", "--check", "--wait", timeout.String())
+	a.runClusterCommand(t, 0, "status", "--check", "--may-fail", "1") // the wait ended only after the promotion
 
 	b.kill(t)
 	d.kill(t)
-	d.wipe(t)
-	joins(t, d)
+	d.wipeDataDir(t)
+	startJoiningNode(t, d)
 	a.awaitFindings(t, 1, "state=stopped failing=membership:n4 do=resolve", "rondo recover")
 	a.get(t, "/servez")
 	d.stop(t)
-	a.follow(t, "Recover from quorum loss", "")
+	a.runManualSection(t, "Recover from quorum loss", "")
 	a.awaitHealthy(t, "0")
-	b.start(t, quickly)
+	b.start(t, fastPromotionFlag)
 	b.awaitFindings(t, 1, "do=start_node:n1", "/manual/backup-and-restore#rejoin-the-other-nodes")
 	b.stop(t)
-	b.wipe(t)
-	joins(t, b)
+	b.wipeDataDir(t)
+	startJoiningNode(t, b)
 	b.awaitHealthy(t, "0")
 	a.stop(t)
 }
 
 // TestAdviceOnTime accepts the time of wrong clocks, and takes the documented way back.
 func TestAdviceOnTime(t *testing.T) {
-	isLong(t)
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s, backups := servers(t, 1)[0], t.TempDir()
-	s.configure(t, s.file(t)+fmt.Sprintf("\n[backup]\nto = [%q]\n", backups))
-	founder(t, s)
-	s.do(t, http.MethodPut, "/v1/contacts/early", `{"name":"Early"}`).want(t, http.StatusCreated, `{}`)
+	acquireClusterSlot(t)
+	s, backups := newTestServers(t, 1)[0], t.TempDir()
+	s.writeConfig(t, s.readConfig(t)+fmt.Sprintf("\n[backup]\nto = [%q]\n", backups))
+	bootstrapSingleNode(t, s)
+	s.requestWithRetry(t, http.MethodPut, "/v1/contacts/early", `{"name":"Early"}`).want(t, http.StatusCreated, `{}`)
 	s.backUp(t)
 	s.stop(t)
 	early, _ := filepath.Glob(filepath.Join(backups, "*.snapshot"))
 	name := strings.TrimSuffix(early[len(early)-1], ".snapshot")
 	entry := name[strings.LastIndex(name, "-")+1:]
 
-	s.withFastClock(t, 400*24*time.Hour)
+	s.skewClock(t, 400*24*time.Hour)
 	s.start(t)
 	s.awaitFindings(t, 1, "failing=time", "400 days", "rondo cluster accept-time")
 	s.get(t, "/readyz")
 	s.wantBackupsHeld(t, "rondo cluster status")
-	s.operate(t, 0, "accept-time")
+	s.runClusterCommand(t, 0, "accept-time")
 	s.awaitHealthy(t, "0")
-	s.do(t, http.MethodPut, "/v1/contacts/late", `{"name":"Late"}`).want(t, http.StatusCreated, `{}`)
+	s.requestWithRetry(t, http.MethodPut, "/v1/contacts/late", `{"name":"Late"}`).want(t, http.StatusCreated, `{}`)
 	s.stop(t)
 
 	s.binary, s.env = "", nil
 	s.start(t)
 	s.awaitAdvice(t, 1, "/manual/backup-and-restore#undo-a-leap-in-time")
-	wantSaid(t, string(s.get(t, "/metrics").raw), "rondo_cluster_time_offset_seconds 3.45")
+	wantContains(t, string(s.get(t, "/metrics").raw), "rondo_cluster_time_offset_seconds 3.45")
 	s.backUp(t)
 	s.stop(t)
-	wantSaid(t, mustRun(t, "recover", "--missed", entry, "--config", s.config()), " late ")
-	s.follow(t, "Roll back to a backup", backups)
-	wantSaid(t, s.follow(t, "Restore the data", backups), "--backup NAME")
+	wantContains(t, mustRunRondo(t, "recover", "--missed", entry, "--config", s.configPath()), " late ")
+	s.runManualSection(t, "Roll back to a backup", backups)
+	wantContains(t, s.runManualSection(t, "Restore the data", backups), "--backup NAME")
 	s.awaitHealthy(t, "0")
 	s.get(t, "/v1/contacts/early")
-	s.do(t, http.MethodGet, "/v1/contacts/late", "").want(t, http.StatusNotFound, `{}`) // the price that the page states
+	s.requestWithRetry(t, http.MethodGet, "/v1/contacts/late", "").want(t, http.StatusNotFound, `{}`) // the price that the page states
 
 	s.awaitFindings(t, 0, "backups_failing=true:n1", "rondo resume")
 	s.wantBackupsHeld(t, "rondo resume")
@@ -261,9 +261,9 @@ func TestAdviceOnTime(t *testing.T) {
 	}
 	s.awaitAdvice(t, 0, "rondo resume")
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
-	s.follow(t, "Resume webhooks and backups", backups)
+	s.runManualSection(t, "Resume webhooks and backups", backups)
 	s.backUp(t)
 	s.stop(t)
-	wantRefused(t, "--cluster ID", "restore", "--replace", "--config", s.config())
-	wantSaid(t, mustRun(t, "restore", "--replace", "--config", s.config(), "--cluster", id), "(was "+id+")")
+	wantCommandRejected(t, "--cluster ID", "restore", "--replace", "--config", s.configPath())
+	wantContains(t, mustRunRondo(t, "restore", "--replace", "--config", s.configPath(), "--cluster", id), "(was "+id+")")
 }

@@ -29,11 +29,11 @@ func TestTimerSlack(t *testing.T) {
 			if err := unix.Prctl(unix.PR_SET_TIMERSLACK, c.inherited, 0, 0, 0); err != nil {
 				t.Fatal(err)
 			}
-			s := alone(t, "n1")
+			s := newSingleNodeServer(t, "n1")
 			s.env = []string{"GOMAXPROCS=" + c.processors}
 			s.start(t)
 			s.awaitReady(t)
-			for thread, slack := range timerSlacks(t, s.running.pid()) {
+			for thread, slack := range timerSlacks(t, s.process.pid()) {
 				if slack != c.want {
 					t.Errorf("thread %s has %s ns, want %s", thread, slack, c.want)
 				}
@@ -54,7 +54,7 @@ func timerSlacks(t *testing.T, pid int) map[string]string {
 	for _, thread := range threads {
 		text, err := os.ReadFile("/proc/" + thread.Name() + "/timerslack_ns")
 		if errors.Is(err, fs.ErrPermission) {
-			skip(t, "only root may read the timer slack of another process")
+			skipWithNotice(t, "only root may read the timer slack of another process")
 		}
 		if err == nil { // else it has ended
 			slacks[thread.Name()] = strings.TrimSpace(string(text))

@@ -14,35 +14,35 @@ import (
 	"time"
 )
 
-// An https is how a test calls nodes that speak it.
-type https struct {
+// An httpsClient is how a test calls nodes that speak it.
+type httpsClient struct {
 	config *tls.Config
 	client *http.Client
 }
 
-// trusting returns an https that believes the authorities in a file.
-func trusting(t *testing.T, file string) *https {
+// newHTTPSClient returns an https that believes the authorities in a file.
+func newHTTPSClient(t *testing.T, file string) *httpsClient {
 	t.Helper()
 	config := &tls.Config{RootCAs: x509.NewCertPool()}
-	if !config.RootCAs.AppendCertsFromPEM([]byte(read(t, file))) {
+	if !config.RootCAs.AppendCertsFromPEM([]byte(readFile(t, file))) {
 		t.Fatalf("%s holds no certificate", file)
 	}
-	return &https{config, documented(&http.Transport{TLSClientConfig: config})}
+	return &httpsClient{config, newContractCheckingClient(&http.Transport{TLSClientConfig: config})}
 }
 
-// A page holds the commands and the settings of four sections of security.md, block by block.
-type page struct{ sh, toml []string }
+// A securityPage holds the commands and the settings of four sections of security.md, block by block.
+type securityPage struct{ sh, toml []string }
 
-var fenced = regexp.MustCompile("(?ms)^ *```(sh|toml)\n(.*?)^ *```$")
+var fencedBlock = regexp.MustCompile("(?ms)^ *```(sh|toml)\n(.*?)^ *```$")
 
-func readPage(t *testing.T) page {
+func readSecurityPage(t *testing.T) securityPage {
 	t.Helper()
-	var p page
+	var p securityPage
 	var text strings.Builder
 	for _, title := range []string{"Create certificates", "Enable TLS on a running cluster", "Renew certificates manually", "Rotate the CA manually"} { //tidy:wording headings of the manual
-		text.WriteString(textUnder(t, "security.md", title) + "\n")
+		text.WriteString(manualSectionText(t, "security.md", title) + "\n")
 	}
-	for _, block := range fenced.FindAllStringSubmatch(text.String(), -1) {
+	for _, block := range fencedBlock.FindAllStringSubmatch(text.String(), -1) {
 		if block[1] == "sh" {
 			p.sh = append(p.sh, block[2])
 		} else {
@@ -55,119 +55,119 @@ func readPage(t *testing.T) page {
 	return p
 }
 
-// additionOf reads the settings of a block.
-func additionOf(toml string) addition {
+// parseExtraSettings reads the settings of a block.
+func parseExtraSettings(toml string) extraSettings {
 	table := func(name string) string {
 		_, rest, _ := strings.Cut(toml, "["+name+"]\n")
 		lines, _, _ := strings.Cut(rest, "\n[")
 		return strings.TrimSpace(lines)
 	}
-	return addition{table("http"), table("cluster"), table("gossip")}
+	return extraSettings{table("http"), table("cluster"), table("gossip")}
 }
 
-// A site is a cluster and the place where its certificates are made: what security.md
+// A tlsMigration is a cluster and the place where its certificates are made: what security.md
 // leads from plain to encrypted.
-type site struct {
-	hosts  []*host
-	plain  []string // configurations without any TLS
-	dir    string
-	writer *writer
-	before []*writer // have finished
-	page   page
+type tlsMigration struct {
+	servers         []*testServer
+	plainConfigs    []string // configurations without any TLS
+	dir             string
+	writer          *loadWriter
+	finishedWriters []*loadWriter // have finished
+	page            securityPage
 }
 
-// sh runs commands of the page where the certificates are made.
-func (s *site) sh(t *testing.T, commands string) {
+// runShell runs commands of the page where the certificates are made.
+func (s *tlsMigration) runShell(t *testing.T, commands string) {
 	t.Helper()
 	places := []string{"/etc/rondo/", s.dir + "/"}
-	for k, h := range s.hosts {
+	for k, h := range s.servers {
 		places = append(places, fmt.Sprintf("10.0.0.%d:4600", k+1), strings.TrimPrefix(h.url, "https://"))
 	}
-	p := start(t, "sh", []string{"PATH=" + filepath.Dir(rondo) + ":" + os.Getenv("PATH")}, "sh", "-ec", "cd "+s.dir+"\n"+strings.NewReplacer(places...).Replace(commands))
+	p := startProcess(t, "sh", []string{"PATH=" + filepath.Dir(rondoBinary) + ":" + os.Getenv("PATH")}, "sh", "-ec", "cd "+s.dir+"\n"+strings.NewReplacer(places...).Replace(commands))
 	if code := p.wait(t, timeout); code != 0 {
 		t.Fatalf("security.md says\n%s\nand it ends with %d\n%s%s", commands, code, p.stdout, p.stderr)
 	}
 }
 
-// newSite is a cluster that is not encrypted, and has not been started. Each node has its
+// newTLSMigration is a cluster that is not encrypted, and has not been started. Each node has its
 // certificate already.
-func newSite(t *testing.T) *site {
+func newTLSMigration(t *testing.T) *tlsMigration {
 	t.Helper()
-	s := &site{hosts: servers(t, 3), dir: t.TempDir(), page: readPage(t)}
-	s.sh(t, s.page.sh[0])
-	for _, h := range s.hosts {
-		s.plain = append(s.plain, h.file(t))
-		s.copyTo(t, h, map[string]string{"ca.crt": "ca.crt", h.id + ".crt": "node.crt", h.id + ".key": "node.key"})
+	s := &tlsMigration{servers: newTestServers(t, 3), dir: t.TempDir(), page: readSecurityPage(t)}
+	s.runShell(t, s.page.sh[0])
+	for _, h := range s.servers {
+		s.plainConfigs = append(s.plainConfigs, h.readConfig(t))
+		s.copyFilesTo(t, h, map[string]string{"ca.crt": "ca.crt", h.id + ".crt": "node.crt", h.id + ".key": "node.key"})
 	}
 	return s
 }
 
-func (s *site) file(name string) string { return filepath.Join(s.dir, name) }
+func (s *tlsMigration) path(name string) string { return filepath.Join(s.dir, name) }
 
-// copyTo puts files on the machine of a node, under other names.
-func (s *site) copyTo(t *testing.T, h *host, files map[string]string) {
+// copyFilesTo puts files on the machine of a node, under other names.
+func (s *tlsMigration) copyFilesTo(t *testing.T, h *testServer, files map[string]string) {
 	t.Helper()
 	for from, to := range files {
-		must(t, os.WriteFile(filepath.Join(h.dir, to), []byte(read(t, s.file(from))), 0o600))
+		must(t, os.WriteFile(filepath.Join(h.dir, to), []byte(readFile(t, s.path(from))), 0o600))
 	}
 }
 
-// An addition is what a step of the page writes into the tables of a configuration.
-type addition struct{ http, cluster, gossip string }
+// An extraSettings is what a step of the page writes into the tables of a configuration.
+type extraSettings struct{ http, cluster, gossip string }
 
-func (s *site) configure(t *testing.T, k int, add addition) {
+func (s *tlsMigration) configure(t *testing.T, k int, add extraSettings) {
 	t.Helper()
-	text := s.plain[k]
+	text := s.plainConfigs[k]
 	for table, lines := range map[string]string{"[http]": add.http, "[cluster]": add.cluster, "[gossip]": add.gossip} {
-		text = strings.Replace(text, table+"\n", table+"\n"+strings.ReplaceAll(lines, "DIR", s.hosts[k].dir)+"\n", 1)
+		text = strings.Replace(text, table+"\n", table+"\n"+strings.ReplaceAll(lines, "DIR", s.servers[k].dir)+"\n", 1)
 	}
-	s.hosts[k].configure(t, text)
+	s.servers[k].writeConfig(t, text)
 }
 
-// restart has every node start with more settings, one after the other, under load.
-func (s *site) restart(t *testing.T, add addition) {
+// rollingRestart has every node start with more settings, one after the other, under load.
+func (s *tlsMigration) rollingRestart(t *testing.T, add extraSettings) {
 	t.Helper()
-	for k, h := range s.hosts {
-		s.writer.awaitMore(t, 10)
+	for k, h := range s.servers {
+		s.writer.awaitMoreAcks(t, 10)
 		s.configure(t, k, add)
 		h.stop(t)
 		h.start(t)
 		h.awaitReady(t)
-		h.awaitMembers(t, len(s.hosts))
+		h.awaitMembers(t, len(s.servers))
 	}
-	s.writer.awaitMore(t, 10)
+	s.writer.awaitMoreAcks(t, 10)
 }
 
-// reload has every node read its configuration again, one after the other.
-func (s *site) reload(t *testing.T, add addition) {
+// reloadAll has every node read its configuration again, one after the other.
+func (s *tlsMigration) reloadAll(t *testing.T, add extraSettings) {
 	t.Helper()
-	const says = "configuration reloaded"
-	for k, h := range s.hosts {
+	const message = "configuration reloaded"
+	for k, h := range s.servers {
 		s.configure(t, k, add)
-		seen := strings.Count(h.log(), says)
-		h.running.signal(t, hangup)
+		seen := strings.Count(h.allLogs(), message)
+		h.process.signal(t, hangup)
 		eventually(t, h.id+" has read its configuration", func() error {
-			if strings.Count(h.log(), says) == seen {
-				return errorText(lastLines([]byte(h.log()), 5))
+			if strings.Count(h.allLogs(), message) == seen {
+				return errorText(lastLines([]byte(h.allLogs()), 5))
 			}
 			return nil
 		})
 	}
-	s.writer.awaitMore(t, 10)
+	s.writer.awaitMoreAcks(t, 10)
 }
 
-// changeClients has all clients speak https from now on, and believe the authorities in a
+// switchClientsToHTTPS has all clients speak https from now on, and believe the authorities in a
 // file. Those that call already go on until the new ones have been answered.
-func (s *site) changeClients(t *testing.T, authorities string) {
+func (s *tlsMigration) switchClientsToHTTPS(t *testing.T, authorities string) {
 	t.Helper()
-	secure := trusting(t, s.file(authorities))
-	for _, h := range s.hosts {
+	secure := newHTTPSClient(t, s.path(authorities))
+	for _, h := range s.servers {
 		h.url, h.https = strings.Replace(h.url, "http://", "https://", 1), secure
 	}
 	old := s.writer
-	s.before = append(s.before, old)
-	s.writer = startWriter(t, nodesOf(s.hosts), fmt.Sprintf("w%d.", len(s.before)), writerPause)
-	s.writer.awaitMore(t, 10)
+	s.finishedWriters = append(s.finishedWriters, old)
+	s.writer = startLoadWriter(t, clientsOf(s.servers), fmt.Sprintf("w%d.", len(s.finishedWriters)), writerPause)
+	s.writer.awaitMoreAcks(t, 10)
 	old.finish(t)
 }
 
@@ -176,114 +176,114 @@ const (
 	secondKey = "YWJjZGVmZ2hpamFiY2RlZmdoaWphYmNkZWZnaGlqYWI="
 )
 
-// TestFromPlainToEncrypted follows security.md: a cluster goes from plain to encrypted
+// TestMigrationToTLS follows security.md: a cluster goes from plain to encrypted
 // under load, then changes its authority and its gossip key. No call fails, and what was
 // acknowledged is there at the end, once.
-func TestFromPlainToEncrypted(t *testing.T) {
-	isLong(t)
+func TestMigrationToTLS(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	s := newSite(t)
-	startAll(t, s.hosts, 0, 1, 2)
-	s.writer = startWriter(t, nodesOf(s.hosts), "w0.", writerPause)
-	add := additionOf(s.page.toml[0])
-	s.restart(t, add)
-	s.changeClients(t, "ca.crt")
-	s.sh(t, s.page.sh[1])
+	acquireClusterSlot(t)
+	s := newTLSMigration(t)
+	startAll(t, s.servers, 0, 1, 2)
+	s.writer = startLoadWriter(t, clientsOf(s.servers), "w0.", writerPause)
+	add := parseExtraSettings(s.page.toml[0])
+	s.rollingRestart(t, add)
+	s.switchClientsToHTTPS(t, "ca.crt")
+	s.runShell(t, s.page.sh[1])
 
 	const optional = "tls = \"optional\""
 	add.http = strings.Replace(add.http, optional, "", 1)
 	add.cluster = strings.Replace(add.cluster, optional, "tls = \"required\"", 1)
-	add.gossip = additionOf(s.page.toml[1]).gossip
-	s.restart(t, add)
+	add.gossip = parseExtraSettings(s.page.toml[1]).gossip
+	s.rollingRestart(t, add)
 	add.gossip = strings.Replace(add.gossip, "encrypt = \"optional\"", "", 1)
-	s.restart(t, add)
+	s.rollingRestart(t, add)
 	s.wantEncrypted(t)
 
-	s.sh(t, s.page.sh[2])
-	s.copyTo(t, s.hosts[0], map[string]string{"n1.crt": "node.crt", "n1.key": "node.key"})
-	s.reload(t, add)
-	s.changeAuthority(t, add)
+	s.runShell(t, s.page.sh[2])
+	s.copyFilesTo(t, s.servers[0], map[string]string{"n1.crt": "node.crt", "n1.key": "node.key"})
+	s.reloadAll(t, add)
+	s.rotateCA(t, add)
 	for _, keys := range []string{
 		`secret_key = "` + firstKey + `"` + "\n" + `accept_keys = ["` + secondKey + `"]`,
 		`secret_key = "` + secondKey + `"` + "\n" + `accept_keys = ["` + firstKey + `"]`,
 		`secret_key = "` + secondKey + `"`,
 	} {
 		add.gossip = keys
-		s.reload(t, add)
+		s.reloadAll(t, add)
 	}
-	s.restart(t, add) // with nothing left of what was before
+	s.rollingRestart(t, add) // with nothing left of what was before
 	s.wantEncrypted(t)
-	for _, w := range append(s.before, s.writer) {
+	for _, w := range append(s.finishedWriters, s.writer) {
 		w.finish(t)
 	}
-	for _, w := range append(s.before, s.writer) {
-		w.wantKept(t, nodesOf(s.hosts), w.acks, false)
+	for _, w := range append(s.finishedWriters, s.writer) {
+		w.wantAcksDurable(t, clientsOf(s.servers), w.acks, false)
 	}
-	stopAll(t, s.hosts)
+	stopAll(t, s.servers)
 }
 
-// TestReleaseBesideTLS: nodes that have certificates speak plain with one of a release,
+// TestTLSNodesWorkWithOldRelease: nodes that have certificates speak plain with one of a release,
 // which knows no TLS, whoever leads.
-func TestReleaseBesideTLS(t *testing.T) {
-	isLong(t)
+func TestTLSNodesWorkWithOldRelease(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	for _, r := range besideToday() {
+	for _, r := range mixedClusterReleases() {
 		t.Run(r.Name(), func(t *testing.T) {
 			t.Parallel()
-			takeSlot(t)
-			s := newSite(t)
-			s.hosts[0].run(releasedBinary(t, r))
-			add := additionOf(s.page.toml[0])
-			for k := range s.hosts[1:] {
-				s.configure(t, k+1, addition{cluster: add.cluster, gossip: add.gossip})
+			acquireClusterSlot(t)
+			s := newTLSMigration(t)
+			s.servers[0].useBinary(releasedBinary(t, r))
+			add := parseExtraSettings(s.page.toml[0])
+			for k := range s.servers[1:] {
+				s.configure(t, k+1, extraSettings{cluster: add.cluster, gossip: add.gossip})
 			}
-			startAll(t, s.hosts, 0, 1, 2)
-			s.writer = startWriter(t, nodesOf(s.hosts), "w.", writerPause)
-			for k := range s.hosts {
-				lead(t, s.hosts, k)
-				s.writer.awaitMore(t, 10)
+			startAll(t, s.servers, 0, 1, 2)
+			s.writer = startLoadWriter(t, clientsOf(s.servers), "w.", writerPause)
+			for k := range s.servers {
+				transferLeadership(t, s.servers, k)
+				s.writer.awaitMoreAcks(t, 10)
 			}
-			s.writer.wantKept(t, nodesOf(s.hosts), s.writer.finish(t), false)
-			stopAll(t, s.hosts)
+			s.writer.wantAcksDurable(t, clientsOf(s.servers), s.writer.finish(t), false)
+			stopAll(t, s.servers)
 		})
 	}
 }
 
-// changeAuthority goes over to a new one: first both are believed, then the new one signs,
+// rotateCA goes over to a new one: first both are believed, then the new one signs,
 // then the old one is believed no more. No node is restarted.
-func (s *site) changeAuthority(t *testing.T, now addition) {
+func (s *tlsMigration) rotateCA(t *testing.T, now extraSettings) {
 	t.Helper()
-	exchange := func(files func(h *host) map[string]string) {
-		for _, h := range s.hosts {
-			s.copyTo(t, h, files(h))
+	exchange := func(files func(h *testServer) map[string]string) {
+		for _, h := range s.servers {
+			s.copyFilesTo(t, h, files(h))
 		}
-		s.reload(t, now)
+		s.reloadAll(t, now)
 	}
-	s.sh(t, s.page.sh[3])
-	exchange(func(*host) map[string]string { return map[string]string{"both.crt": "ca.crt"} })
-	s.changeClients(t, "both.crt")
-	for _, h := range s.hosts {
-		s.sh(t, "rondo tls node "+h.id+" --dir new --host 127.0.0.1")
+	s.runShell(t, s.page.sh[3])
+	exchange(func(*testServer) map[string]string { return map[string]string{"both.crt": "ca.crt"} })
+	s.switchClientsToHTTPS(t, "both.crt")
+	for _, h := range s.servers {
+		s.runShell(t, "rondo tls node "+h.id+" --dir new --host 127.0.0.1")
 	}
-	exchange(func(h *host) map[string]string {
+	exchange(func(h *testServer) map[string]string {
 		return map[string]string{"new/" + h.id + ".crt": "node.crt", "new/" + h.id + ".key": "node.key"}
 	})
-	exchange(func(*host) map[string]string { return map[string]string{"new/ca.crt": "ca.crt"} })
-	for _, h := range s.hosts {
-		answer, err := trusting(t, s.file("new/ca.crt")).client.Get(h.url + "/livez")
+	exchange(func(*testServer) map[string]string { return map[string]string{"new/ca.crt": "ca.crt"} })
+	for _, h := range s.servers {
+		response, err := newHTTPSClient(t, s.path("new/ca.crt")).client.Get(h.url + "/livez")
 		if err != nil {
 			t.Errorf("%s still shows what the old authority has signed: %v", h.id, err)
 			continue
 		}
-		must(t, answer.Body.Close())
+		must(t, response.Body.Close())
 	}
 }
 
 // wantEncrypted checks what a node says of itself, and that it speaks with nobody in plain.
-func (s *site) wantEncrypted(t *testing.T) {
+func (s *tlsMigration) wantEncrypted(t *testing.T) {
 	t.Helper()
-	for _, h := range s.hosts {
+	for _, h := range s.servers {
 		if ready := string(h.get(t, "/readyz?verbose").raw); !strings.Contains(ready, "API TLS, cluster port TLS, gossip encrypted") {
 			t.Errorf("%s says\n%s", h.id, ready)
 		}
@@ -296,7 +296,7 @@ func (s *site) wantEncrypted(t *testing.T) {
 			}
 		}
 	}
-	h := s.hosts[0]
+	h := s.servers[0]
 	plain := strings.Replace(h.url, "https://", "http://", 1)
 	for _, c := range []struct {
 		args []string
@@ -312,9 +312,9 @@ func (s *site) wantEncrypted(t *testing.T) {
 		{[]string{"snapshot", "save", filepath.Join(t.TempDir(), "saved"), "--server", h.url, "--tls-ca", filepath.Join(h.dir, "ca.crt")}, 0, ""},
 		{[]string{"events", "--after", "0", "--count", "1", "--server", h.url, "--tls-ca", filepath.Join(h.dir, "ca.crt")}, 0, ""},
 	} {
-		code, _, complaint := run(t, c.args...)
-		if code != c.code || !strings.Contains(complaint, c.want) {
-			t.Errorf("rondo %v ends with %d and says\n%s\nwant %d: %s", c.args, code, complaint, c.code, c.want)
+		code, _, problem := runRondo(t, c.args...)
+		if code != c.code || !strings.Contains(problem, c.want) {
+			t.Errorf("rondo %v ends with %d and says\n%s\nwant %d: %s", c.args, code, problem, c.code, c.want)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 // The tour of cli.md is typed while the demo runs: nothing in it may meet what the demo has
 // made already.
-func TestTour(t *testing.T) {
+func TestCLITour(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../httpapi/manual/cli.md")
 	if err != nil {
@@ -29,8 +29,8 @@ ID=$(rondo conversation list --filter assignee=ida -o name)
 CONTACT=$(rondo contact list -o name)
 rondo conversation explain $ID` + strings.NewReplacer(" ID", " $ID", " CONTACT", " $CONTACT").Replace(after)
 
-	c := startDev(t, "--demo", "--nodes", "1")
-	p := start(t, "the tour", []string{"RONDO_PROGRAM=" + rondo, "RONDO_SERVERS=" + c.at(0).url}, "sh", "-c", script)
+	c := startDevCluster(t, "--demo", "--nodes", "1")
+	p := startProcess(t, "the tour", []string{"RONDO_PROGRAM=" + rondoBinary, "RONDO_SERVERS=" + c.nodeAt(0).url}, "sh", "-c", script)
 	if code := p.wait(t, timeout); code != 0 {
 		t.Errorf("the tour ends with %d\n%s%s", code, p.stdout, p.stderr)
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 )
 
-// presetForCases adapts a preset for the conformance suite, which uses only the HTTP API and
+// conformancePreset adapts a preset for the conformance suite, which uses only the HTTP API and
 // does not depend on the CLI.
-func presetForCases(name string) (conformance.Preset, error) {
+func conformancePreset(name string) (conformance.Preset, error) {
 	p, err := preset.Named(name)
 	if err != nil {
 		return conformance.Preset{}, err

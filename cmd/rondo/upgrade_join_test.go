@@ -8,16 +8,16 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// admitAMachine creates, uses and revokes a join token. These nodes have no CA, so the first two
+// exerciseJoinTokens creates, uses and revokes a join token. These nodes have no CA, so the first two
 // commands are proposed as a node would.
-func admitAMachine(t *testing.T, hosts []*host, status int) {
+func exerciseJoinTokens(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	const path = "/v1/cluster/join-tokens/news"
 	if status != http.StatusOK {
-		hosts[0].do(t, http.MethodDelete, path, "").want(t, status, tooEarly)
+		servers[0].requestWithRetry(t, http.MethodDelete, path, "").want(t, status, upgradeUnfinishedProblem)
 		return
 	}
 	hash := store.SecretHash{1}
-	proposeAsNode(t, hosts, fsm.CreateJoinToken{ID: "news", NewSecret: fsm.NewSecret{Minted: hash}}, fsm.UseJoinToken{Node: "news", Hash: hash})
-	hosts[0].do(t, http.MethodDelete, path, "").want(t, status, `{"id":"news"}`)
+	proposeAsNode(t, servers, fsm.CreateJoinToken{ID: "news", NewSecret: fsm.NewSecret{Minted: hash}}, fsm.UseJoinToken{Node: "news", Hash: hash})
+	servers[0].requestWithRetry(t, http.MethodDelete, path, "").want(t, status, `{"id":"news"}`)
 }

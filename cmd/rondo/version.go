@@ -33,17 +33,17 @@ func versionCommand() *cobra.Command {
 // version returns the version of this build.
 func version() string {
 	if info, ok := debug.ReadBuildInfo(); ok && release == "" {
-		return versionOf(info.Main.Version)
+		return versionFromModule(info.Main.Version)
 	}
-	return versionOf(release)
+	return versionFromModule(release)
 }
 
 // pseudoVersion matches the commit time and hash in the version that Go gives an untagged commit.
 var pseudoVersion = regexp.MustCompile(`\d{14}-[0-9a-f]{12}.*`)
 
-// versionOf returns versionNumber with the commit of a module version as build metadata. Several
+// versionFromModule returns versionNumber with the commit of a module version as build metadata. Several
 // commits share a number, and rolling upgrades and package managers must tell them apart.
-func versionOf(module string) string {
+func versionFromModule(module string) string {
 	if commit := pseudoVersion.FindString(module); commit != "" {
 		return "v" + versionNumber + "+" + strings.ReplaceAll(commit, "+", ".")
 	}

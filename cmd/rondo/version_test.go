@@ -20,7 +20,7 @@ func TestVersionNamesTheCommit(t *testing.T) {
 		"v" + versionNumber:                           "",
 		"(devel)":                                     "+devel",
 	} {
-		if got, want := versionOf(module), "v"+versionNumber+metadata; got != want {
+		if got, want := versionFromModule(module), "v"+versionNumber+metadata; got != want {
 			t.Errorf("%s: got %s, want %s", module, got, want)
 		}
 	}

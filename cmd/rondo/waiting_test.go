@@ -10,26 +10,26 @@ import (
 	"time"
 )
 
-// A waitingRead asks again and again, as a client does that waits for news, until
+// A longPoll asks again and again, as a client does that waits for news, until
 // its answer is what it waits for.
-type waitingRead struct {
+type longPoll struct {
 	path string // with wait
 	want string
 	done chan error
 }
 
-var patientClient = &http.Client{Timeout: timeout} // a read may wait for a minute
+var longPollClient = &http.Client{Timeout: timeout} // a read may wait for a minute
 
-func (n node) waits(path, want string) *waitingRead {
-	r := &waitingRead{path, want, make(chan error, 1)}
+func (n nodeClient) startLongPoll(path, want string) *longPoll {
+	r := &longPoll{path, want, make(chan error, 1)}
 	go func() { r.done <- r.run(n) }()
 	return r
 }
 
-func (r *waitingRead) run(n node) error {
+func (r *longPoll) run(n nodeClient) error {
 	last := "nothing"
-	for began := time.Now(); time.Since(began) < timeout; {
-		response, err := patientClient.Get(n.url + r.path)
+	for started := time.Now(); time.Since(started) < timeout; {
+		response, err := longPollClient.Get(n.url + r.path)
 		if err != nil {
 			return fmt.Errorf("%s of %s: %w", r.path, n.id, err)
 		}
@@ -46,15 +46,15 @@ func (r *waitingRead) run(n node) error {
 	return fmt.Errorf("%s of %s: not %s, but %s", r.path, n.id, r.want, last)
 }
 
-// check waits for the end of the read.
-func (r *waitingRead) check(t *testing.T) {
+// awaitResult waits for the end of the read.
+func (r *longPoll) awaitResult(t *testing.T) {
 	t.Helper()
 	if err := <-r.done; err != nil {
 		t.Error(err)
 	}
 }
 
-func (r *waitingRead) wantStillWaiting(t *testing.T) {
+func (r *longPoll) wantStillWaiting(t *testing.T) {
 	t.Helper()
 	select {
 	case err := <-r.done:
@@ -66,50 +66,50 @@ func (r *waitingRead) wantStillWaiting(t *testing.T) {
 
 // Who waits on one node for what happens through another one is told, with a
 // change of leader in between; an index from one node holds on every other.
-func TestWaitingReadsAcrossLeaders(t *testing.T) {
-	isLong(t)
+func TestLongPollsSurviveFailover(t *testing.T) {
+	skipIfShort(t)
 	t.Parallel()
-	takeSlot(t)
-	all := threeServers(t)
-	startWriter(t, nodesOf(all), "w.", writerPause).finish(t)
-	all[0].do(t, "POST", "/v1/conversations", `{"id":"seen","inbox":"w.inbox","contact":"w.contact"}`).want(t, http.StatusCreated, `{}`)
-	dead := leaderOf(t, all)
-	var others []node
+	acquireClusterSlot(t)
+	all := startThreeServers(t)
+	startLoadWriter(t, clientsOf(all), "w.", writerPause).finish(t)
+	all[0].requestWithRetry(t, "POST", "/v1/conversations", `{"id":"seen","inbox":"w.inbox","contact":"w.contact"}`).want(t, http.StatusCreated, `{}`)
+	dead := findLeader(t, all)
+	var others []nodeClient
 	for _, s := range all {
 		if s != dead {
-			others = append(others, s.node)
+			others = append(others, s.nodeClient)
 		}
 	}
-	index := others[0].get(t, "/v1/conversations/seen").index(t)
-	reads := []*waitingRead{
-		others[0].waits(fmt.Sprintf("/v1/conversations/seen?min_index=%d&wait=60s", index), `"status":"closed"`),
-		others[0].waits(fmt.Sprintf("/v1/conversations/not-yet?min_index=%d&wait=60s", index), `"id":"not-yet"`),
-		others[0].waits("/v1/operations/k-later?wait=60s", `"outcome":"committed"`),
-		others[1].waits(fmt.Sprintf("/v1/conversations?inbox=w.inbox&consistency=stale&min_index=%d&wait=60s", index), `"id":"not-yet"`),
+	index := others[0].get(t, "/v1/conversations/seen").raftIndex(t)
+	reads := []*longPoll{
+		others[0].startLongPoll(fmt.Sprintf("/v1/conversations/seen?min_index=%d&wait=60s", index), `"status":"closed"`),
+		others[0].startLongPoll(fmt.Sprintf("/v1/conversations/not-yet?min_index=%d&wait=60s", index), `"id":"not-yet"`),
+		others[0].startLongPoll("/v1/operations/k-later?wait=60s", `"outcome":"committed"`),
+		others[1].startLongPoll(fmt.Sprintf("/v1/conversations?inbox=w.inbox&consistency=stale&min_index=%d&wait=60s", index), `"id":"not-yet"`),
 	}
-	dead.running.signal(t, syscall.SIGKILL)
-	dead.gone(t, -1)
+	dead.process.signal(t, syscall.SIGKILL)
+	dead.wantExitCode(t, -1)
 	others[1].get(t, "/v1/agents?limit=1") // there is a leader
 	for _, r := range reads {
 		r.wantStillWaiting(t)
 	}
 
-	closed := others[1].do(t, "POST", "/v1/conversations/seen/close", "")
-	reads[0].check(t)
-	opened := others[1].do(t, "POST", "/v1/conversations", `{"id":"not-yet","inbox":"w.inbox","contact":"w.contact"}`, "Idempotency-Key: k-later")
+	closed := others[1].requestWithRetry(t, "POST", "/v1/conversations/seen/close", "")
+	reads[0].awaitResult(t)
+	opened := others[1].requestWithRetry(t, "POST", "/v1/conversations", `{"id":"not-yet","inbox":"w.inbox","contact":"w.contact"}`, "Idempotency-Key: k-later")
 	for _, r := range reads[1:] {
-		r.check(t)
+		r.awaitResult(t)
 	}
-	if opened.index(t) <= closed.index(t) || closed.index(t) <= index {
-		t.Errorf("indexes do not rise over a change of leader: %d, %d, %d", index, closed.index(t), opened.index(t))
+	if opened.raftIndex(t) <= closed.raftIndex(t) || closed.raftIndex(t) <= index {
+		t.Errorf("indexes do not rise over a change of leader: %d, %d, %d", index, closed.raftIndex(t), opened.raftIndex(t))
 	}
 
 	// The node that was away has what others have seen, or says that it has not.
 	dead.start(t)
-	for _, n := range []node{dead.node, others[0]} {
-		got := n.get(t, fmt.Sprintf("/v1/conversations/not-yet?consistency=stale&min_index=%d", opened.index(t)))
-		if got.index(t) < opened.index(t) {
-			t.Errorf("%s: index %d, asked for %d", got.call, got.index(t), opened.index(t))
+	for _, n := range []nodeClient{dead.nodeClient, others[0]} {
+		got := n.get(t, fmt.Sprintf("/v1/conversations/not-yet?consistency=stale&min_index=%d", opened.raftIndex(t)))
+		if got.raftIndex(t) < opened.raftIndex(t) {
+			t.Errorf("%s: index %d, asked for %d", got.request, got.raftIndex(t), opened.raftIndex(t))
 		}
 	}
 	stopAll(t, all)

@@ -31,8 +31,8 @@ func sentByRondo(header http.Header, body []byte, secret string) bool {
 	return slices.ContainsFunc(strings.Fields(header.Get("webhook-signature")), func(s string) bool { return hmac.Equal([]byte(s), []byte(want)) })
 }
 
-// TestReceiverOfThePage: the page shows the function with which these tests verify what they are sent.
-func TestReceiverOfThePage(t *testing.T) {
+// TestDocumentedSignatureCheck: the page shows the function with which these tests verify what they are sent.
+func TestDocumentedSignatureCheck(t *testing.T) {
 	page, err := os.ReadFile("../../httpapi/manual/events.md")
 	if err != nil {
 		t.Fatal(err)
@@ -48,72 +48,72 @@ func TestReceiverOfThePage(t *testing.T) {
 	}
 }
 
-// A hookReceiver is a server that notes which events it takes. It fails now and then: it does
+// A webhookReceiver is a server that notes which events it takes. It fails now and then: it does
 // not take some events at first.
-type hookReceiver struct {
+type webhookReceiver struct {
 	*httptest.Server
 	secret string
 
-	mu      sync.Mutex
-	refused map[string]bool // by id of the event
-	taken   []toldEvent
-	wrong   []string
+	mu       sync.Mutex
+	rejected map[string]bool // by id of the event
+	accepted []eventSummary
+	problems []string
 }
 
-// A toldEvent is what these tests read of an event.
-type toldEvent struct {
+// A eventSummary is what these tests read of an event.
+type eventSummary struct {
 	ID, Type, Subject string
 }
 
-// refusesEach is which share of the events is not taken at first.
-const refusesEach = 9
+// rejectOneIn is which share of the events is not taken at first.
+const rejectOneIn = 9
 
-func newHookReceiver(t *testing.T, secret string) *hookReceiver {
-	r := &hookReceiver{secret: secret, refused: map[string]bool{}}
+func newWebhookReceiver(t *testing.T, secret string) *webhookReceiver {
+	r := &webhookReceiver{secret: secret, rejected: map[string]bool{}}
 	r.Server = httptest.NewServer(r)
 	t.Cleanup(r.Close)
 	return r
 }
 
-func (r *hookReceiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+func (r *webhookReceiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	body, _ := io.ReadAll(request.Body)
-	var event toldEvent
+	var event eventSummary
 	err := json.Unmarshal(body, &event)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch id := request.Header.Get("webhook-id"); {
 	case !sentByRondo(request.Header, body, r.secret):
-		r.wrong = append(r.wrong, "the signature of "+id)
+		r.problems = append(r.problems, "the signature of "+id)
 		w.WriteHeader(http.StatusUnauthorized)
 	case err != nil || event.ID != id:
-		r.wrong = append(r.wrong, fmt.Sprintf("%s was sent as %s (%v)", event.ID, id, err))
-	case !r.refused[id] && len(r.refused) < len(r.taken)/refusesEach:
-		r.refused[id] = true
+		r.problems = append(r.problems, fmt.Sprintf("%s was sent as %s (%v)", event.ID, id, err))
+	case !r.rejected[id] && len(r.rejected) < len(r.accepted)/rejectOneIn:
+		r.rejected[id] = true
 		w.WriteHeader(http.StatusServiceUnavailable)
 	default:
-		r.taken = append(r.taken, event)
+		r.accepted = append(r.accepted, event)
 	}
 }
 
-// A hookAccount is what a receiver has seen so far.
-type hookAccount struct {
-	taken            []toldEvent // each at its first time
-	repeats, refused int
-	wrong            []string
+// A receiverStats is what a receiver has seen so far.
+type receiverStats struct {
+	accepted          []eventSummary // each at its first time
+	repeats, rejected int
+	problems          []string
 }
 
-func (r *hookReceiver) account() (a hookAccount) {
+func (r *webhookReceiver) stats() (a receiverStats) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	a.refused, a.wrong = len(r.refused), slices.Clone(r.wrong)
-	seen := map[toldEvent]bool{}
-	for _, event := range r.taken {
+	a.rejected, a.problems = len(r.rejected), slices.Clone(r.problems)
+	seen := map[eventSummary]bool{}
+	for _, event := range r.accepted {
 		if seen[event] {
 			a.repeats++
 			continue
 		}
 		seen[event] = true
-		a.taken = append(a.taken, event)
+		a.accepted = append(a.accepted, event)
 	}
 	return a
 }

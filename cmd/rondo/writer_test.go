@@ -16,10 +16,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A writer opens conversations through all nodes at once, with the client that
+// A loadWriter opens conversations through all nodes at once, with the client that
 // retries, and keeps what was acknowledged. Its team of three is available all the
 // time, so whose turn each is is known.
-type writer struct {
+type loadWriter struct {
 	client *client.Client
 	prefix string
 	quit   context.CancelFunc
@@ -28,28 +28,28 @@ type writer struct {
 
 	mu      sync.Mutex
 	changed chan struct{} // closed at each acknowledgement and failure
-	acks    []ack
+	acks    []ackedWrite
 	failure error
 }
 
-// An ack is what the cluster has promised to keep.
-type ack struct {
+// An ackedWrite is what the cluster has promised to keep.
+type ackedWrite struct {
 	conversation, decision, assignee string
 	at                               time.Time
 }
 
 const (
-	writers     = 4
-	writerPause = 40 * time.Millisecond // after each call, or reading it all back would take long
-	callTimeout = timeout
+	writers        = 4
+	writerPause    = 40 * time.Millisecond // after each call, or reading it all back would take long
+	requestTimeout = timeout
 )
 
 var ringOfThree = []string{"a", "b", "c"}
 
-// startWriter sets the team up and starts the load. It ends with the test.
-func startWriter(t *testing.T, nodes []node, prefix string, pause time.Duration) *writer {
+// startLoadWriter sets the team up and starts the load. It ends with the test.
+func startLoadWriter(t *testing.T, nodes []nodeClient, prefix string, pause time.Duration) *loadWriter {
 	t.Helper()
-	w := &writer{prefix: prefix, changed: make(chan struct{})}
+	w := &loadWriter{prefix: prefix, changed: make(chan struct{})}
 	var servers []string
 	for _, n := range nodes {
 		servers = append(servers, n.url)
@@ -66,17 +66,17 @@ func startWriter(t *testing.T, nodes []node, prefix string, pause time.Duration)
 	for i, name := range ringOfThree {
 		id := prefix + name
 		n := nodes[i%len(nodes)]
-		n.do(t, "PUT", "/v1/agents/"+id, `{"name":"`+name+`"}`).want(t, http.StatusCreated, `{}`)
-		n.do(t, "PUT", "/v1/agents/"+id+"/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
+		n.requestWithRetry(t, "PUT", "/v1/agents/"+id, `{"name":"`+name+`"}`).want(t, http.StatusCreated, `{}`)
+		n.requestWithRetry(t, "PUT", "/v1/agents/"+id+"/presence", `{"status":"available"}`).want(t, http.StatusOK, `{}`)
 		members = append(members, `{"agent":"`+id+`"}`)
 	}
-	nodes[0].do(t, "PUT", "/v1/teams/"+prefix+"team", `{"name":"W","members":[`+strings.Join(members, ",")+`]}`).want(t, http.StatusCreated, `{}`)
-	nodes[0].do(t, "PUT", "/v1/inboxes/"+prefix+"inbox", `{"name":"W","assignment":{"mode":"rotation","team":"`+prefix+`team"}}`).
+	nodes[0].requestWithRetry(t, "PUT", "/v1/teams/"+prefix+"team", `{"name":"W","members":[`+strings.Join(members, ",")+`]}`).want(t, http.StatusCreated, `{}`)
+	nodes[0].requestWithRetry(t, "PUT", "/v1/inboxes/"+prefix+"inbox", `{"name":"W","assignment":{"mode":"rotation","team":"`+prefix+`team"}}`).
 		want(t, http.StatusCreated, `{}`)
-	nodes[0].do(t, "PUT", "/v1/contacts/"+prefix+"contact", `{"name":"W"}`).want(t, http.StatusCreated, `{}`)
+	nodes[0].requestWithRetry(t, "PUT", "/v1/contacts/"+prefix+"contact", `{"name":"W"}`).want(t, http.StatusCreated, `{}`)
 	w.ctx, w.quit = context.WithCancel(context.Background())
 	for i := range writers {
-		w.work.Go(func() { w.write(i, pause) })
+		w.work.Go(func() { w.runWorker(i, pause) })
 	}
 	t.Cleanup(func() {
 		w.quit()
@@ -86,8 +86,8 @@ func startWriter(t *testing.T, nodes []node, prefix string, pause time.Duration)
 	return w
 }
 
-// write opens one conversation after another until the writer ends.
-func (w *writer) write(worker int, pause time.Duration) {
+// runWorker opens one conversation after another until the writer ends.
+func (w *loadWriter) runWorker(worker int, pause time.Duration) {
 	c := w.client.StartAt(worker)
 	pace := time.NewTicker(pause)
 	defer pace.Stop()
@@ -98,10 +98,10 @@ func (w *writer) write(worker int, pause time.Duration) {
 			Decision struct{ ID, Assignee string }
 		}
 		// Not the writer's own context: what has been sent is seen through.
-		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
+		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 		_, err := c.Do(ctx, http.MethodPost, "/v1/conversations", body, &got)
 		cancel()
-		w.note(ack{id, got.Decision.ID, got.Decision.Assignee, time.Now()}, err)
+		w.recordResult(ackedWrite{id, got.Decision.ID, got.Decision.Assignee, time.Now()}, err)
 		if err != nil {
 			return
 		}
@@ -109,7 +109,7 @@ func (w *writer) write(worker int, pause time.Duration) {
 	}
 }
 
-func (w *writer) note(a ack, err error) {
+func (w *loadWriter) recordResult(a ackedWrite, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if err != nil {
@@ -121,8 +121,8 @@ func (w *writer) note(a ack, err error) {
 	w.changed = make(chan struct{})
 }
 
-// awaitMore waits until so many further conversations have been acknowledged.
-func (w *writer) awaitMore(t *testing.T, count int) {
+// awaitMoreAcks waits until so many further conversations have been acknowledged.
+func (w *loadWriter) awaitMoreAcks(t *testing.T, count int) {
 	t.Helper()
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()
@@ -149,7 +149,7 @@ func (w *writer) awaitMore(t *testing.T, count int) {
 
 // finish ends the load and returns everything that was acknowledged. No call may
 // have failed.
-func (w *writer) finish(t *testing.T) []ack {
+func (w *loadWriter) finish(t *testing.T) []ackedWrite {
 	t.Helper()
 	w.quit()
 	w.work.Wait()
@@ -159,8 +159,8 @@ func (w *writer) finish(t *testing.T) []ack {
 	return w.acks
 }
 
-// longestGap returns the longest time without any acknowledgement.
-func longestGap(acks []ack) time.Duration {
+// longestAckGap returns the longest time without any acknowledgement.
+func longestAckGap(acks []ackedWrite) time.Duration {
 	var longest time.Duration
 	for i := 1; i < len(acks); i++ {
 		longest = max(longest, acks[i].at.Sub(acks[i-1].at))
@@ -168,34 +168,34 @@ func longestGap(acks []ack) time.Duration {
 	return longest
 }
 
-// wantKept checks that what was acknowledged is there, once, on every node, as
+// wantAcksDurable checks that what was acknowledged is there, once, on every node, as
 // promised; that all nodes list the same decisions in one strict order; and that
 // the writer's team was served in turn. With others, conversations may be there
 // whose acknowledgement was lost.
-func (w *writer) wantKept(t *testing.T, nodes []node, acks []ack, others bool) {
+func (w *loadWriter) wantAcksDurable(t *testing.T, nodes []nodeClient, acks []ackedWrite, others bool) {
 	t.Helper()
 	var first []any
 	for _, n := range nodes {
-		decisions := n.all(t, "/v1/decisions")
+		decisions := n.listAll(t, "/v1/decisions")
 		if first == nil {
 			first = decisions
 		}
 		if !reflect.DeepEqual(first, decisions) {
 			t.Errorf("%s lists %d decisions, %s %d, and they differ", nodes[0].id, len(first), n.id, len(decisions))
 		}
-		w.wantOnce(t, n, acks, others)
+		w.wantEachAckOnce(t, n, acks, others)
 	}
-	wantStrictOrder(t, column(first, "id"))
+	wantStrictOrder(t, fieldOfEach(first, "id"))
 	decided := map[string][]string{}
 	var turns []string
 	for _, d := range first {
 		row := []any{d}
-		if column(row, "team")[0] != w.prefix+"team" {
+		if fieldOfEach(row, "team")[0] != w.prefix+"team" {
 			continue
 		}
-		id := column(row, "conversation")[0]
-		decided[id] = append(decided[id], column(row, "id")[0]+" "+column(row, "assignee")[0])
-		turns = append(turns, strings.TrimPrefix(column(row, "assignee")[0], w.prefix))
+		id := fieldOfEach(row, "conversation")[0]
+		decided[id] = append(decided[id], fieldOfEach(row, "id")[0]+" "+fieldOfEach(row, "assignee")[0])
+		turns = append(turns, strings.TrimPrefix(fieldOfEach(row, "assignee")[0], w.prefix))
 	}
 	for _, a := range acks {
 		if got := decided[a.conversation]; len(got) != 1 || got[0] != a.decision+" "+a.assignee {
@@ -209,9 +209,9 @@ func (w *writer) wantKept(t *testing.T, nodes []node, acks []ack, others bool) {
 	}
 }
 
-func (w *writer) wantOnce(t *testing.T, n node, acks []ack, others bool) {
+func (w *loadWriter) wantEachAckOnce(t *testing.T, n nodeClient, acks []ackedWrite, others bool) {
 	t.Helper()
-	ids := column(n.all(t, "/v1/conversations?inbox="+w.prefix+"inbox"), "id")
+	ids := fieldOfEach(n.listAll(t, "/v1/conversations?inbox="+w.prefix+"inbox"), "id")
 	slices.Sort(ids)
 	if unique := slices.Compact(slices.Clone(ids)); len(unique) != len(ids) {
 		t.Errorf("%s lists %d conversations twice", n.id, len(ids)-len(unique))

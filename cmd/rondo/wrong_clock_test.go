@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// wrongClock is the variable that has this binary of the tests run as a node whose clock is
+// clockSkewEnv is the variable that has this binary of the tests run as a node whose clock is
 // fast by so much. It does not begin with RONDO_, which are settings of a node.
-const wrongClock = "TEST_CLOCK_FAST_BY"
+const clockSkewEnv = "TEST_CLOCK_FAST_BY"
 
-// asNode runs the command line, and returns true when that has ended, if a test has started
+// runAsNodeIfRequested runs the command line, and returns true when that has ended, if a test has started
 // this binary as a node.
-func asNode() bool {
-	by := os.Getenv(wrongClock)
+func runAsNodeIfRequested() bool {
+	by := os.Getenv(clockSkewEnv)
 	if by == "" {
 		return false
 	}
@@ -26,21 +26,21 @@ func asNode() bool {
 	return true
 }
 
-// withWrongClock has a host run as the same program, with a clock that is fast, and that
+// skewClockWithoutLeapLimit has a host run as the same program, with a clock that is fast, and that
 // cluster time follows however far.
-func (s *host) withWrongClock(t *testing.T, by time.Duration) {
+func (s *testServer) skewClockWithoutLeapLimit(t *testing.T, by time.Duration) {
 	t.Helper()
-	s.withFastClock(t, by)
+	s.skewClock(t, by)
 	s.env = append(s.env, "RONDO_CLUSTER_MAX_LEAP_DAYS=0")
 }
 
-// withFastClock is withWrongClock with the default limit on leaps.
-func (s *host) withFastClock(t *testing.T, by time.Duration) {
+// skewClock is skewClockWithoutLeapLimit with the default limit on leaps.
+func (s *testServer) skewClock(t *testing.T, by time.Duration) {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.binary = self
-	s.env = append(s.env, wrongClock+"="+by.String())
+	s.env = append(s.env, clockSkewEnv+"="+by.String())
 }

@@ -21,19 +21,19 @@ import (
 )
 
 const (
-	// controlledFile exists while access control is on. Each line has the hash of a secret and the
+	// accessControlFile exists while access control is on. Each line has the hash of a secret and the
 	// id of a token that may monitor the node. Earlier releases leave the file empty.
-	controlledFile = "access.controlled"
+	accessControlFile = "access.controlled"
 
-	recordEvery = time.Second
+	accessRecordInterval = time.Second
 )
 
-func wasControlled(dataDir string) bool {
-	_, err := os.Stat(filepath.Join(dataDir, controlledFile))
+func hadAccessControl(dataDir string) bool {
+	_, err := os.Stat(filepath.Join(dataDir, accessControlFile))
 	return err == nil
 }
 
-// An accessRecord keeps controlledFile current. Until a restarted node has caught up, its state is
+// An accessRecord keeps accessControlFile current. Until a restarted node has caught up, its state is
 // that of its last snapshot, which may predate a token or access control itself.
 //
 // Invariant: the file is written only from a state that has caught up, so it never goes back.
@@ -52,8 +52,8 @@ type accessRecord struct {
 }
 
 func openAccessRecord(dataDir string, group *cluster.Group, logger hclog.Logger) *accessRecord {
-	r := &accessRecord{path: filepath.Join(dataDir, controlledFile), group: group, logger: logger}
-	if wasControlled(dataDir) {
+	r := &accessRecord{path: filepath.Join(dataDir, accessControlFile), group: group, logger: logger}
+	if hadAccessControl(dataDir) {
 		r.stored = httpapi.Monitors{}
 	}
 	text, _ := os.ReadFile(r.path) // an unreadable file admits no token
@@ -67,24 +67,24 @@ func openAccessRecord(dataDir string, group *cluster.Group, logger hclog.Logger)
 	return r
 }
 
-// recall implements httpapi.AccessOptions.Recall.
-func (r *accessRecord) recall() httpapi.Monitors {
-	if r.caughtUp() {
+// previousMonitors implements httpapi.AccessOptions.Recall.
+func (r *accessRecord) previousMonitors() httpapi.Monitors {
+	if r.isCaughtUp() {
 		return nil
 	}
 	return r.previous
 }
 
-func (r *accessRecord) caughtUp() bool {
+func (r *accessRecord) isCaughtUp() bool {
 	if !r.current.Load() && r.group.CaughtUp() {
 		r.current.Store(true)
 	}
 	return r.current.Load()
 }
 
-// keep updates the file until ctx ends, because tokens also change through other nodes.
-func (r *accessRecord) keep(ctx context.Context) {
-	ticker := time.NewTicker(recordEvery)
+// updateLoop updates the file until ctx ends, because tokens also change through other nodes.
+func (r *accessRecord) updateLoop(ctx context.Context) {
+	ticker := time.NewTicker(accessRecordInterval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -99,7 +99,7 @@ func (r *accessRecord) keep(ctx context.Context) {
 func (r *accessRecord) update() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.caughtUp() {
+	if !r.isCaughtUp() {
 		return
 	}
 	now := httpapi.MonitorsOf(r.group.Latest())

@@ -12,7 +12,7 @@ var hostAndPort = regexp.MustCompile(`^([\w-]+(\.[\w-]+)*\.?|\[[0-9A-Fa-f:.]+\])
 
 // checkHosts validates the proxies, host names and path prefix through which clients reach the node.
 func (c HTTPConfig) checkHosts() (errs []error) {
-	if _, err := parseProxies(c.TrustedProxies); err != nil {
+	if _, err := ParseProxies(c.TrustedProxies); err != nil {
 		errs = append(errs, fmt.Errorf("http.trusted_proxies: %w", err))
 	}
 	if err := httpapi.CheckPrefix(c.PathPrefix); err != nil {
@@ -26,13 +26,13 @@ func (c HTTPConfig) checkHosts() (errs []error) {
 	return errs
 }
 
-// hostsOf returns the host names that a node serves without access control.
-func hostsOf(c Config) httpapi.Hosts {
+// servedHosts returns the host names that a node serves without access control.
+func servedHosts(c Config) httpapi.Hosts {
 	machine, _ := os.Hostname() // on error, the other names still work
 	return httpapi.Hosts{
 		Private: checkAddress(c.HTTP.Listen, true) == nil || !c.InsecureListen,
 		Own:     []string{c.HTTP.Listen, c.HTTP.Advertise, machine},
 		Allowed: c.HTTP.AllowedHosts,
-		IsProxy: c.HTTP.proxies().trust,
+		IsProxy: c.HTTP.parsedProxies().contains,
 	}
 }

@@ -18,15 +18,15 @@ type AuditConfig struct {
 	ArchiveDir string `toml:"archive_dir"` // see audit.Rule
 }
 
-// auditDaysMax is a hundred years.
-const auditDaysMax = 36_500
+// maxAuditDays is a hundred years.
+const maxAuditDays = 36_500
 
 // auditDir returns the directory of the audit log.
 func auditDir(dataDir string) string { return filepath.Join(dataDir, "audit") }
 
 func (a AuditConfig) check(dataDir string) (errs []error) {
-	if a.KeepDays < 0 || a.KeepDays > auditDaysMax {
-		errs = append(errs, fmt.Errorf("audit.keep_days is %d: use 1 to %d, or 0 to keep files indefinitely", a.KeepDays, auditDaysMax))
+	if a.KeepDays < 0 || a.KeepDays > maxAuditDays {
+		errs = append(errs, fmt.Errorf("audit.keep_days is %d: use 1 to %d, or 0 to keep files indefinitely", a.KeepDays, maxAuditDays))
 	}
 	switch own := auditDir(dataDir) + "/"; {
 	case a.ArchiveDir == "":
@@ -42,10 +42,10 @@ func (a AuditConfig) check(dataDir string) (errs []error) {
 // space to the Raft log, without which the node must stop.
 func openAudit(reload *reloader, group *cluster.Group, registry *prometheus.Registry, logger hclog.Logger) (*audit.Log, error) {
 	log, err := audit.Open(audit.Options{
-		Dir: auditDir(reload.began.DataDir), Node: reload.began.NodeID, Logger: logger, Registry: registry,
+		Dir: auditDir(reload.initial.DataDir), Node: reload.initial.NodeID, Logger: logger, Registry: registry,
 		HasRoom: func() bool { return !cluster.Cramped(group) },
 		Rule: func() audit.Rule {
-			now := reload.now.Load().Audit
+			now := reload.current.Load().Audit
 			if !cluster.ClockTrusted(group) {
 				now.KeepDays = 0 // a wrong clock must not expire the log
 			}

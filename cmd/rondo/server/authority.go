@@ -28,13 +28,13 @@ import (
 // Invariant: the CA's private key is never in the replicated state, so no snapshot, backup or
 // log entry contains it.
 
-// renewEvery is how often a running node checks whether its certificate is due.
-const renewEvery = time.Minute
+// renewalCheckInterval is how often a running node checks whether its certificate is due.
+const renewalCheckInterval = time.Minute
 
-// renewal returns the node's next certificate chain in PEM format, or nil if none is due.
-func renewal(c *Config, now time.Time) ([]byte, error) {
+// renewedChainIfDue returns the node's next certificate chain in PEM format, or nil if none is due.
+func renewedChainIfDue(c *Config, now time.Time) ([]byte, error) {
 	t := c.Cluster.ClusterTLS
-	if t.CAKey == "" || t.CA == "" || t.Cert == "" || !t.encrypts() {
+	if t.CAKey == "" || t.CA == "" || t.Cert == "" || !t.isEnabled() {
 		return nil, nil
 	}
 	ca, err := pki.ReadAuthority(t.CA, t.CAKey)
@@ -56,7 +56,7 @@ func renewal(c *Config, now time.Time) ([]byte, error) {
 	if !wire.Names(old, id) { // a new id needs a join token
 		return nil, fmt.Errorf("cluster.tls_cert: %s is the certificate of %q, but this node is %q; to give the machine a new id, run rondo join --replace", t.Cert, old.Subject.CommonName, id)
 	}
-	fresh, err := ca.Renewed(old, id, certifiedHosts(c), now)
+	fresh, err := ca.RenewIfDue(old, id, certificateHosts(c), now)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("cluster.tls_ca: %w", err)
@@ -74,8 +74,8 @@ func renewal(c *Config, now time.Time) ([]byte, error) {
 	return text, nil
 }
 
-// certifiedHosts returns the names that the node's certificate must have.
-func certifiedHosts(c *Config) (hosts []string) {
+// certificateHosts returns the names that the node's certificate must have.
+func certificateHosts(c *Config) (hosts []string) {
 	for _, address := range append([]string{cmp.Or(c.HTTP.Advertise, c.HTTP.Listen)}, c.HTTP.AllowedHosts...) {
 		if host, _, err := net.SplitHostPort(address); err == nil {
 			address = host
@@ -85,34 +85,34 @@ func certifiedHosts(c *Config) (hosts []string) {
 	return hosts
 }
 
-// renew replaces the node's certificate if it is due. The ports reload the file by themselves.
-func renew(c *Config, now time.Time) error {
-	chain, err := renewal(c, now)
+// renewCertificateIfDue replaces the node's certificate if it is due. The ports reload the file by themselves.
+func renewCertificateIfDue(c *Config, now time.Time) error {
+	chain, err := renewedChainIfDue(c, now)
 	if chain == nil {
 		return err
 	}
 	return pki.WriteFile(c.Cluster.Cert, chain, pki.Public)
 }
 
-// identify gives a starting node a valid certificate, if it renews its own, and resolves its id.
-// A failed renewal is left to keepRenewed while the old certificate is still usable.
-func identify(c *Config) error {
-	if err := renew(c, time.Now()); err != nil {
+// prepareIdentity gives a starting node a valid certificate, if it renews its own, and resolves its id.
+// A failed renewal is left to runCertificateRenewal while the old certificate is still usable.
+func prepareIdentity(c *Config) error {
+	if err := renewCertificateIfDue(c, time.Now()); err != nil {
 		if _, unusable := c.Cluster.files().Read(time.Now()); unusable != nil {
 			return fmt.Errorf("renew the node's certificate: %w", err)
 		}
 	}
-	return c.findNodeID()
+	return c.resolveNodeID()
 }
 
-// keepRenewed renews the node's certificate until ctx ends or the node is removed from its
+// runCertificateRenewal renews the node's certificate until ctx ends or the node is removed from its
 // cluster. It logs a lasting failure once an hour.
-func keepRenewed(ctx context.Context, c *Config, standing func() error, logger hclog.Logger) {
-	ticker := time.NewTicker(renewEvery)
+func runCertificateRenewal(ctx context.Context, c *Config, standing func() error, logger hclog.Logger) {
+	ticker := time.NewTicker(renewalCheckInterval)
 	defer ticker.Stop()
 	var warned time.Time
 	for standing() == nil {
-		if err := renew(c, time.Now()); err != nil && time.Since(warned) >= time.Hour {
+		if err := renewCertificateIfDue(c, time.Now()); err != nil && time.Since(warned) >= time.Hour {
 			warned = time.Now()
 			logger.Warn("failed to renew the node's certificate", "error", err)
 		}
@@ -136,24 +136,24 @@ func StillRemoved(c Config, s *store.State) (removed []store.Node) {
 	return removed
 }
 
-// authority implements httpapi.Authority. It reads the files for each request, so it follows a
+// joinAuthority implements httpapi.Authority. It reads the files for each request, so it follows a
 // rotation of the CA or the gossip key.
-type authority struct {
+type joinAuthority struct {
 	config *reloader
 	node   *cluster.Node
 }
 
-// authorityOf returns nil if the node cannot admit others.
-func authorityOf(r *reloader, node *cluster.Node) httpapi.Authority {
-	if c := r.began; c.Cluster.CAKey == "" || c.Gossip.Listen == "" || !sealed(&c) {
+// newJoinAuthority returns nil if the node cannot admit others.
+func newJoinAuthority(r *reloader, node *cluster.Node) httpapi.Authority {
+	if c := r.initial; c.Cluster.CAKey == "" || c.Gossip.Listen == "" || !isFullyEncrypted(&c) {
 		return nil
 	}
-	return authority{r, node}
+	return joinAuthority{r, node}
 }
 
 // Pin implements httpapi.Authority.
-func (a authority) Pin() (string, error) {
-	t := a.config.began.Cluster
+func (a joinAuthority) Pin() (string, error) {
+	t := a.config.initial.Cluster
 	ca, err := pki.ReadAuthority(t.CA, t.CAKey)
 	if err != nil {
 		return "", err
@@ -162,13 +162,13 @@ func (a authority) Pin() (string, error) {
 }
 
 // Clock implements httpapi.Authority.
-func (a authority) Clock() (time.Time, bool) { return cluster.ClockTime(a.node.Group()) }
+func (a joinAuthority) Clock() (time.Time, bool) { return cluster.ClockTime(a.node.Group()) }
 
 // Admit implements httpapi.Authority.
-func (a authority) Admit(request *x509.CertificateRequest) (httpapi.JoinCredentials, error) {
-	began, now := &a.config.began, a.config.now.Load()
-	bundle, errBundle := os.ReadFile(began.Cluster.CA)
-	key, errKey := os.ReadFile(began.Cluster.CAKey)
+func (a joinAuthority) Admit(request *x509.CertificateRequest) (httpapi.JoinCredentials, error) {
+	started, now := &a.config.initial, a.config.current.Load()
+	bundle, errBundle := os.ReadFile(started.Cluster.CA)
+	key, errKey := os.ReadFile(started.Cluster.CAKey)
 	ca, err := pki.ParseAuthority(bundle, key)
 	if err := errors.Join(errBundle, errKey, err); err != nil {
 		return httpapi.JoinCredentials{}, fmt.Errorf("read the CA: %w", err)
@@ -180,9 +180,9 @@ func (a authority) Admit(request *x509.CertificateRequest) (httpapi.JoinCredenti
 	return httpapi.JoinCredentials{
 		Certificate: string(pki.EncodeCertificates(made, ca.Certificate)), CA: string(bundle), CAKey: string(key),
 		Hosts:    append([]string{}, now.HTTP.AllowedHosts...),
-		Settings: httpapi.SharedSettings{WebhookHosts: append([]string{}, now.WebhookHosts...), WebhookSecret: now.WebhookSecret, AdminHosts: now.recorded().AdminHosts},
+		Settings: httpapi.SharedSettings{WebhookHosts: append([]string{}, now.WebhookHosts...), WebhookSecret: now.WebhookSecret, AdminHosts: now.canonicalSettings().AdminHosts},
 		Gossip: httpapi.JoinGossip{
-			Join: cluster.GossipAddresses(a.node), Label: began.Gossip.Label,
+			Join: cluster.GossipAddresses(a.node), Label: started.Gossip.Label,
 			SecretKey: now.Gossip.SecretKey, AcceptKeys: append([]string{}, now.Gossip.AcceptKeys...),
 		},
 	}, nil

@@ -19,36 +19,36 @@ import (
 
 const oneDay = 24 * time.Hour
 
-func succeed[T any](value T, err error) T {
+func must[T any](value T, err error) T {
 	if err != nil {
 		panic(err)
 	}
 	return value
 }
 
-func writePEM(path string, text []byte) { succeed(0, pki.WriteFile(path, text, pki.Private)) }
+func writePEM(path string, text []byte) { must(0, pki.WriteFile(path, text, pki.Private)) }
 
-// renewingNode returns the configuration of a node whose certificate was issued at the given time.
-func renewingNode(t *testing.T, issued time.Time) *Config {
+// selfRenewingNodeConfig returns the configuration of a node whose certificate was issued at the given time.
+func selfRenewingNodeConfig(t *testing.T, issued time.Time) *Config {
 	t.Helper()
 	dir, c := t.TempDir(), Defaults()
 	at := func(name string) string { return filepath.Join(dir, name) }
 	c.NodeID, c.DataDir, c.HTTP.Cert, c.HTTP.Key = "n1", at("data"), at("node.crt"), at("node.key")
 	c.Cluster.ClusterTLS = ClusterTLS{TLS: tlsRequired, Cert: at("node.crt"), Key: at("node.key"), CA: at("ca.crt"), CAKey: at("ca.key")}
-	ca, key := succeed(pki.NewAuthority(time.Now().Add(-500*oneDay))), succeed(pki.NewKey())
+	ca, key := must(pki.NewAuthority(time.Now().Add(-500*oneDay))), must(pki.NewKey())
 	writePEM(c.Cluster.CA, pki.EncodeCertificates(ca.Certificate))
-	writePEM(c.Cluster.CAKey, succeed(pki.EncodeKey(ca.Key)))
-	writePEM(c.Cluster.Key, succeed(pki.EncodeKey(key)))
-	writePEM(c.Cluster.Cert, pki.EncodeCertificates(succeed(ca.SignNode("n1", []string{"old.example.com"}, key.Public(), issued)), ca.Certificate))
+	writePEM(c.Cluster.CAKey, must(pki.EncodeKey(ca.Key)))
+	writePEM(c.Cluster.Key, must(pki.EncodeKey(key)))
+	writePEM(c.Cluster.Cert, pki.EncodeCertificates(must(ca.SignNode("n1", []string{"old.example.com"}, key.Public(), issued)), ca.Certificate))
 	return &c
 }
 
-// usable returns the node's certificate, and fails the test if other nodes would reject it.
-func usable(t *testing.T, c *Config) *x509.Certificate {
+// requireValidCertificate returns the node's certificate, and fails the test if other nodes would reject it.
+func requireValidCertificate(t *testing.T, c *Config) *x509.Certificate {
 	t.Helper()
 	r, err := c.Cluster.files().Read(time.Now())
 	if err == nil {
-		err = c.Cluster.fits(c.NodeID)(r)
+		err = c.Cluster.certificateValidator(c.NodeID)(r)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -69,37 +69,37 @@ func TestRenewalAtStart(t *testing.T) {
 		"a new address":             {0, func(c *Config) { c.HTTP.Advertise = "10.0.0.9:4600" }, true},
 		"a new host name":           {0, func(c *Config) { c.HTTP.AllowedHosts = []string{"rondo.example.com:443", "[fd00::1]"} }, true},
 		"a new CA": {0, func(c *Config) {
-			next := succeed(pki.NewAuthority(time.Now()))
-			writePEM(c.Cluster.CA, append(succeed(os.ReadFile(c.Cluster.CA)), pki.EncodeCertificates(next.Certificate)...))
-			writePEM(c.Cluster.CAKey, succeed(pki.EncodeKey(next.Key)))
+			next := must(pki.NewAuthority(time.Now()))
+			writePEM(c.Cluster.CA, append(must(os.ReadFile(c.Cluster.CA)), pki.EncodeCertificates(next.Certificate)...))
+			writePEM(c.Cluster.CAKey, must(pki.EncodeKey(next.Key)))
 		}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := renewingNode(t, time.Now().Add(-tc.age))
+			c := selfRenewingNodeConfig(t, time.Now().Add(-tc.age))
 			if tc.change != nil {
 				tc.change(c)
 			}
-			before := string(succeed(os.ReadFile(c.Cluster.Cert)))
-			if err := errors.Join(c.Check(), identify(c)); err != nil {
+			before := string(must(os.ReadFile(c.Cluster.Cert)))
+			if err := errors.Join(c.Check(), prepareIdentity(c)); err != nil {
 				t.Fatal(err)
 			}
-			if renewed := string(succeed(os.ReadFile(c.Cluster.Cert))) != before; renewed != tc.due {
+			if renewed := string(must(os.ReadFile(c.Cluster.Cert))) != before; renewed != tc.due {
 				t.Errorf("renewed: %v", renewed)
 			}
-			leaf := usable(t, c)
-			for _, host := range append(certifiedHosts(c), "old.example.com") {
+			leaf := requireValidCertificate(t, c)
+			for _, host := range append(certificateHosts(c), "old.example.com") {
 				if err := leaf.VerifyHostname(host); err != nil {
 					t.Error(err)
 				}
 			}
-			if again, err := renewal(c, time.Now()); again != nil || err != nil || wire.Names(leaf, "localhost") {
+			if again, err := renewedChainIfDue(c, time.Now()); again != nil || err != nil || wire.Names(leaf, "localhost") {
 				t.Errorf("the certificate is still due, or is valid for another node id (%v)", err)
 			}
 		})
 	}
 }
 
-func TestRenewalMistakes(t *testing.T) {
+func TestRenewalConfigErrors(t *testing.T) {
 	for want, change := range map[string]func(*Config){
 		`is the certificate of "n1", but this node is "n2"`: func(c *Config) { c.NodeID = "n2" },
 		"the private key does not match":                    func(c *Config) { c.Cluster.CAKey = c.Cluster.Key },
@@ -107,7 +107,7 @@ func TestRenewalMistakes(t *testing.T) {
 		"cluster.tls_ca_key requires":                       func(c *Config) { c.Cluster.TLS = tlsOff },
 		"the certificate expired":                           func(c *Config) { c.Cluster.CAKey = "" },
 	} {
-		c := renewingNode(t, time.Now().Add(-100*oneDay))
+		c := selfRenewingNodeConfig(t, time.Now().Add(-100*oneDay))
 		change(c)
 		if err := c.Check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
@@ -119,11 +119,11 @@ func TestRenewalMistakes(t *testing.T) {
 func TestRenewalWhileRunning(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, standing := range []error{nil, errors.New("removed")} {
-			c := renewingNode(t, time.Now().Add(-45*oneDay+time.Hour))
+			c := selfRenewingNodeConfig(t, time.Now().Add(-45*oneDay+time.Hour))
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
-			keepRenewed(ctx, c, func() error { return standing }, hclog.NewNullLogger())
+			runCertificateRenewal(ctx, c, func() error { return standing }, hclog.NewNullLogger())
 			cancel()
-			if left := time.Until(usable(t, c).NotAfter); (left > 89*oneDay) != (standing == nil) || left < ExpiryNotice {
+			if left := time.Until(requireValidCertificate(t, c).NotAfter); (left > 89*oneDay) != (standing == nil) || left < ExpiryNotice {
 				t.Errorf("with the standing %v, the certificate is valid for %s", standing, left)
 			}
 		}

@@ -15,10 +15,10 @@ import (
 // backend adapts the node to httpapi.Cluster. Errors of package cluster already implement
 // httpapi.Unavailable.
 type backend struct {
-	group    *cluster.Group
-	secured  encryption
-	host     *hostWarnings // nil: the host was not checked
-	draining atomic.Bool
+	group        *cluster.Group
+	certificates portCertificates
+	host         *hostWarnings // nil: the host was not checked
+	draining     atomic.Bool
 }
 
 var (
@@ -28,19 +28,19 @@ var (
 
 // Propose implements httpapi.Proposer.
 func (b *backend) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error) {
-	return b.group.Propose(lane(ctx), it)
+	return b.group.Propose(withRequestPriority(ctx), it)
 }
 
 // ProposeInOrder implements httpapi.Proposer.
-func (b *backend) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
-	cluster.ProposeInOrder(lane(ctx), b.group, items, told)
+func (b *backend) ProposeInOrder(ctx context.Context, items []fsm.Item, onResult func(store.Outcome, uint64, error)) {
+	cluster.ProposeInOrder(withRequestPriority(ctx), b.group, items, onResult)
 }
 
 // Read implements httpapi.Cluster.
 func (b *backend) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	index := minIndex
 	if !stale {
-		fence, err := b.group.Fence(lane(ctx))
+		fence, err := b.group.Fence(withRequestPriority(ctx))
 		if err != nil {
 			return nil, err
 		}
@@ -50,14 +50,14 @@ func (b *backend) Read(ctx context.Context, stale bool, minIndex uint64) (*store
 		return nil, err
 	}
 	if stale && !b.group.CaughtUp() {
-		return nil, notReady{}
+		return nil, notReadyError{}
 	}
 	return b.group.Latest(), nil
 }
 
-// lane copies the request's operator priority, client and request id into the context, so that
+// withRequestPriority copies the request's operator priority, client and request id into the context, so that
 // the cluster queues and logs the request as the API does.
-func lane(ctx context.Context) context.Context {
+func withRequestPriority(ctx context.Context) context.Context {
 	ctx = cluster.WithClient(ctx, httpapi.ClientOf(ctx))
 	if mark := httpapi.MarkOf(ctx); mark != (httpapi.Mark{}) {
 		ctx = cluster.WithMark(ctx, cluster.Mark(mark))
@@ -85,16 +85,16 @@ func (b *backend) Await(ctx context.Context, index uint64) error {
 // Age implements httpapi.Cluster.
 func (b *backend) Age() time.Duration { return cluster.Age(b.group) }
 
-// notReady rejects a stale read on a node that has not caught up since it started. Such a read
+// notReadyError rejects a stale read on a node that has not caught up since it started. Such a read
 // could go back in time, and an empty response would look like an empty cluster.
-type notReady struct{}
+type notReadyError struct{}
 
-func (notReady) Error() string {
+func (notReadyError) Error() string {
 	return "this node is starting and has not caught up with the cluster yet"
 }
-func (notReady) Code() string              { return cluster.CodeNotReady }
-func (notReady) Outcome() string           { return cluster.Rejected }
-func (notReady) RetryAfter() time.Duration { return time.Second }
+func (notReadyError) Code() string              { return cluster.CodeNotReady }
+func (notReadyError) Outcome() string           { return cluster.Rejected }
+func (notReadyError) RetryAfter() time.Duration { return time.Second }
 
 // View implements httpapi.Cluster. Index 0 returns the node's latest state, because on an idle
 // node the cached view may be hours old.
@@ -129,10 +129,10 @@ func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 				Healthy: n.Healthy, Reason: n.Reason, LagEntries: n.Lag, LastContactMs: n.LastContact.Milliseconds(),
 				ClockSkewMs: n.Skew.Milliseconds(),
 				NodePlace:   httpapi.NodePlace{Zone: n.Zone, Region: n.Region, RoundTripUs: n.RoundTrip.Microseconds(), ReadReplica: n.ReadReplica},
-				NodePace:    paceOf(n),
+				NodePace:    replicationPace(n),
 				DiskRoom:    httpapi.DiskRoom{Full: n.DiskFull, Free: n.DiskFree, Total: n.DiskTotal, SyncUs: n.SyncUs},
 				NodeProcess: httpapi.ProcessOf(n.StartedMs,
-					httpapi.NoteSnapshot(n.Snapshot.AtMs, n.Snapshot.Index, n.Snapshot.Bytes), failing(n.Failing)).
+					httpapi.NoteSnapshot(n.Snapshot.AtMs, n.Snapshot.Index, n.Snapshot.Bytes), failingChecks(n.Failing)).
 					WithBackups(n.Backups.EverySeconds, n.Backups.AtMs, n.Backups.Problem, n.Backups.Unkept),
 			},
 		})
@@ -143,7 +143,7 @@ func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 	return list, nil
 }
 
-func paceOf(n cluster.NodeStatus) httpapi.NodePace {
+func replicationPace(n cluster.NodeStatus) httpapi.NodePace {
 	pace := httpapi.NodePace{
 		LagBytes: n.Pace.Lag.Bytes, LagMs: n.Pace.Lag.Age.Milliseconds(),
 		BytesPerSecond: n.Pace.PerSecond, CaughtUpInMs: n.Pace.Left().Milliseconds(),
@@ -154,7 +154,7 @@ func paceOf(n cluster.NodeStatus) httpapi.NodePace {
 	return pace
 }
 
-func failing(checks []cluster.Check) []httpapi.NodeCheck {
+func failingChecks(checks []cluster.Check) []httpapi.NodeCheck {
 	list := []httpapi.NodeCheck{}
 	for _, c := range checks {
 		list = append(list, httpapi.NodeCheck{Name: c.Name, Detail: c.Detail})
@@ -166,23 +166,23 @@ func failing(checks []cluster.Check) []httpapi.NodeCheck {
 func (b *backend) Health() []httpapi.Check {
 	var list []httpapi.Check
 	for _, c := range b.group.Health() {
-		list = append(list, httpapi.Check{Name: c.Name, OK: c.OK, Detail: c.Detail, Fails: probesOf(c)})
+		list = append(list, httpapi.Check{Name: c.Name, OK: c.OK, Detail: c.Detail, Fails: probesFailedBy(c)})
 	}
 	draining := httpapi.Check{Name: "draining", OK: !b.draining.Load(), Detail: "not shutting down", Fails: httpapi.AllProbes}
 	if !draining.OK {
 		draining.Detail = "this node is shutting down"
 	}
-	security := httpapi.Check{Name: "security", OK: true, Detail: b.secured.says(time.Now(), b.group.Latest().Settings.Access)}
+	security := httpapi.Check{Name: "security", OK: true, Detail: b.certificates.securitySummary(time.Now(), b.group.Latest().Settings.Access)}
 	list = append(list, draining, security)
-	if says := b.host.says(); says != "" {
-		list = append(list, httpapi.Check{Name: "machine", OK: true, Detail: says})
+	if message := b.host.summary(); message != "" {
+		list = append(list, httpapi.Check{Name: "machine", OK: true, Detail: message})
 	}
 	return list
 }
 
-// probesOf returns the probes that a check fails. A state that differs from the other nodes' must
+// probesFailedBy returns the probes that a check fails. A state that differs from the other nodes' must
 // not be served even as stale.
-func probesOf(c cluster.Check) httpapi.Probes {
+func probesFailedBy(c cluster.Check) httpapi.Probes {
 	switch {
 	case c.Advisory():
 		return httpapi.NoProbe

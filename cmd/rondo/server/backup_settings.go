@@ -39,24 +39,24 @@ var backupSettings = []setting{
 		c.Backup.To = splitList(v)
 		return nil
 	}, func(c *Config) any { return c.Backup.To }},
-	number("backup.every_hours", "backup interval in hours, counted from midnight UTC: 1, 2, 3, 4, 6, 8, 12 or 24", func(c *Config) *int { return &c.Backup.EveryHours }),
-	number("backup.every_minutes", "backup interval in minutes, which overrides backup.every_hours: 5, 10, 15, 20 or 30", func(c *Config) *int { return &c.Backup.EveryMinutes }),
-	number("backup.keep_last", "number of most recent backups to keep", func(c *Config) *int { return &c.Backup.KeepLast }),
-	number("backup.keep_hourly", "with backup.every_minutes: number of hourly backups to keep (the last of each hour)", func(c *Config) *int { return &c.Backup.KeepHourly }),
-	number("backup.keep_daily", "number of daily backups to keep (the last of each UTC day)", func(c *Config) *int { return &c.Backup.KeepDaily }),
-	number("backup.keep_weekly", "number of weekly backups to keep (the last of each week; weeks start on Monday)", func(c *Config) *int { return &c.Backup.KeepWeekly }),
+	intSetting("backup.every_hours", "backup interval in hours, counted from midnight UTC: 1, 2, 3, 4, 6, 8, 12 or 24", func(c *Config) *int { return &c.Backup.EveryHours }),
+	intSetting("backup.every_minutes", "backup interval in minutes, which overrides backup.every_hours: 5, 10, 15, 20 or 30", func(c *Config) *int { return &c.Backup.EveryMinutes }),
+	intSetting("backup.keep_last", "number of most recent backups to keep", func(c *Config) *int { return &c.Backup.KeepLast }),
+	intSetting("backup.keep_hourly", "with backup.every_minutes: number of hourly backups to keep (the last of each hour)", func(c *Config) *int { return &c.Backup.KeepHourly }),
+	intSetting("backup.keep_daily", "number of daily backups to keep (the last of each UTC day)", func(c *Config) *int { return &c.Backup.KeepDaily }),
+	intSetting("backup.keep_weekly", "number of weekly backups to keep (the last of each week; weeks start on Monday)", func(c *Config) *int { return &c.Backup.KeepWeekly }),
 	{"backup.recipients", "age public keys to encrypt backups to, comma-separated; empty disables encryption", func(c *Config, v string) error {
 		c.Backup.Recipients = splitList(v)
 		return nil
 	}, func(c *Config) any { return c.Backup.Recipients }},
-	text("backup.s3_endpoint", "endpoint of S3-compatible storage, https://HOST[:PORT]; default: Amazon S3 in backup.s3_region", func(c *Config) *string { return &c.Backup.Endpoint }),
-	text("backup.s3_region", "S3 region, if the storage has regions", func(c *Config) *string { return &c.Backup.Region }),
-	truth("backup.s3_path_style", "use path-style S3 URLs instead of virtual-hosted-style URLs", func(c *Config) *bool { return &c.Backup.PathStyle }),
-	text("backup.s3_access_key", "S3 access key id; default: AWS_ACCESS_KEY_ID", func(c *Config) *string { return &c.Backup.AccessKey }),
-	text("backup.s3_secret_key", "S3 secret access key; default: AWS_SECRET_ACCESS_KEY", func(c *Config) *string { return &c.Backup.SecretKey }),
-	text("backup.s3_credentials_file", "S3 credentials file in the format of ~/.aws/credentials; read on each use", func(c *Config) *string { return &c.Backup.CredentialsFile }),
-	truth("backup.s3_role", "use the IAM role of the instance, container or Kubernetes service account instead of S3 keys", func(c *Config) *bool { return &c.Backup.Role }),
-	text("backup.s3_role_endpoint", "with backup.s3_role: URL of the STS or instance metadata service; default: Amazon's", func(c *Config) *string { return &c.Backup.RoleEndpoint }),
+	stringSetting("backup.s3_endpoint", "endpoint of S3-compatible storage, https://HOST[:PORT]; default: Amazon S3 in backup.s3_region", func(c *Config) *string { return &c.Backup.Endpoint }),
+	stringSetting("backup.s3_region", "S3 region, if the storage has regions", func(c *Config) *string { return &c.Backup.Region }),
+	boolSetting("backup.s3_path_style", "use path-style S3 URLs instead of virtual-hosted-style URLs", func(c *Config) *bool { return &c.Backup.PathStyle }),
+	stringSetting("backup.s3_access_key", "S3 access key id; default: AWS_ACCESS_KEY_ID", func(c *Config) *string { return &c.Backup.AccessKey }),
+	stringSetting("backup.s3_secret_key", "S3 secret access key; default: AWS_SECRET_ACCESS_KEY", func(c *Config) *string { return &c.Backup.SecretKey }),
+	stringSetting("backup.s3_credentials_file", "S3 credentials file in the format of ~/.aws/credentials; read on each use", func(c *Config) *string { return &c.Backup.CredentialsFile }),
+	boolSetting("backup.s3_role", "use the IAM role of the instance, container or Kubernetes service account instead of S3 keys", func(c *Config) *bool { return &c.Backup.Role }),
+	stringSetting("backup.s3_role_endpoint", "with backup.s3_role: URL of the STS or instance metadata service; default: Amazon's", func(c *Config) *string { return &c.Backup.RoleEndpoint }),
 }
 
 // Options returns the options for opening backup destinations.
@@ -97,24 +97,24 @@ func (b BackupConfig) plan() (backup.Plan, error) {
 
 // Limits of the backup settings.
 const (
-	hoursOfDay = 24
-	mostKept   = 1000 // for each of keep_last, keep_hourly, keep_daily and keep_weekly
+	hoursPerDay    = 24
+	maxBackupsKept = 1000 // for each of keep_last, keep_hourly, keep_daily and keep_weekly
 )
 
 func (b BackupConfig) check(dataDir string) (errs []error) {
 	add := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
-	if b.EveryHours < 1 || b.EveryHours > hoursOfDay || hoursOfDay%b.EveryHours != 0 {
+	if b.EveryHours < 1 || b.EveryHours > hoursPerDay || hoursPerDay%b.EveryHours != 0 {
 		add("backup.every_hours is %d: use 1, 2, 3, 4, 6, 8, 12 or 24, so that backups run at the same times each day", b.EveryHours)
 	}
 	if !slices.Contains([]int{0, 5, 10, 15, 20, 30}, b.EveryMinutes) {
 		add("backup.every_minutes is %d: use 5, 10, 15, 20 or 30; for a longer interval, use 0 and set backup.every_hours", b.EveryMinutes)
 	}
-	if b.KeepLast < 1 || b.KeepLast > mostKept {
-		add("backup.keep_last is %d: use 1 to %d", b.KeepLast, mostKept)
+	if b.KeepLast < 1 || b.KeepLast > maxBackupsKept {
+		add("backup.keep_last is %d: use 1 to %d", b.KeepLast, maxBackupsKept)
 	}
 	for key, n := range map[string]int{"backup.keep_hourly": b.KeepHourly, "backup.keep_daily": b.KeepDaily, "backup.keep_weekly": b.KeepWeekly} {
-		if n < 0 || n > mostKept {
-			add("%s is %d: use 0 (none) to %d", key, n, mostKept)
+		if n < 0 || n > maxBackupsKept {
+			add("%s is %d: use 0 (none) to %d", key, n, maxBackupsKept)
 		}
 	}
 	if (b.AccessKey == "") != (b.SecretKey == "") {

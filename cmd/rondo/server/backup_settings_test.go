@@ -47,7 +47,7 @@ func TestBackupSettings(t *testing.T) {
 		{"backup.s3_access_key and backup.s3_secret_key must be set together", func(b *BackupConfig) { b.AccessKey = "a" }},
 		{"backup.s3_credentials_file and backup.s3_secret_key are both set: use one", func(b *BackupConfig) { b.AccessKey, b.SecretKey, b.CredentialsFile = "a", "b", "/c" }},
 	} {
-		config := complete()
+		config := validConfig()
 		c.change(&config.Backup)
 		switch err := config.Check(); {
 		case c.want == "" && err != nil:

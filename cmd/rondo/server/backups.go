@@ -17,30 +17,30 @@ import (
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
-// backups implements httpapi.Backups. A node takes scheduled backups while it is the leader, and
+// backupAdapter implements httpapi.Backups. A node takes scheduled backups while it is the leader, and
 // on-demand backups at any time.
-type backups struct {
-	keeper   *backup.Keeper
-	places   func() ([]*backup.Place, error)
-	stopping context.Context // ends when the node stops
+type backupAdapter struct {
+	keeper       *backup.Keeper
+	destinations func() ([]*backup.Place, error)
+	stopping     context.Context // ends when the node stops
 }
 
-var _ httpapi.Backups = (*backups)(nil)
+var _ httpapi.Backups = (*backupAdapter)(nil)
 
-// stateOf adapts the node to backup.Cluster.
-type stateOf struct{ *backend }
+// backupCluster adapts the node to backup.Cluster.
+type backupCluster struct{ *backend }
 
 // Read implements backup.Cluster.
-func (s stateOf) Read(ctx context.Context) (*store.State, error) {
+func (s backupCluster) Read(ctx context.Context) (*store.State, error) {
 	return s.backend.Read(ctx, false, 0)
 }
 
 // Latest implements backup.Cluster.
-func (s stateOf) Latest() *store.State { return s.group.Latest() }
+func (s backupCluster) Latest() *store.State { return s.group.Latest() }
 
 // Held implements backup.Cluster. A rehearsed restore or a cloned machine has production's
 // destinations in its configuration, and a wrong clock would date a backup ahead of all later ones.
-func (s stateOf) Held() string {
+func (s backupCluster) Held() string {
 	switch {
 	case s.group.Latest().Settings.Outgoing.RestoredMs != 0:
 		return "this cluster was restored from a backup; if it is not a rehearsal, run: rondo resume"
@@ -52,31 +52,31 @@ func (s stateOf) Held() string {
 	return ""
 }
 
-// newBackups sets r.backups.
-func newBackups(r *reloader, b *backend, registry *prometheus.Registry, logger hclog.Logger) error {
-	plan, err := r.began.Backup.plan()
+// setUpBackups sets r.backups.
+func setUpBackups(r *reloader, b *backend, registry *prometheus.Registry, logger hclog.Logger) error {
+	plan, err := r.initial.Backup.plan()
 	if err != nil {
 		return err
 	}
-	keeper := backup.NewKeeper(r.began.NodeID, stateOf{b}, plan, logger)
-	if err := registry.Register(&backupFigures{keeper}); err != nil {
+	keeper := backup.NewKeeper(r.initial.NodeID, backupCluster{b}, plan, logger)
+	if err := registry.Register(&backupCollector{keeper}); err != nil {
 		return fmt.Errorf("register backup metrics: %w", err)
 	}
-	cluster.ShowBackups(b.group, func() cluster.BackupNote { return noteBackups(keeper, stateOf{b}.Held()) })
-	r.backups = &backups{keeper: keeper, places: func() ([]*backup.Place, error) { return r.now.Load().Backup.Places() }, stopping: context.Background()}
+	cluster.ShowBackups(b.group, func() cluster.BackupNote { return backupStatusNote(keeper, backupCluster{b}.Held()) })
+	r.backups = &backupAdapter{keeper: keeper, destinations: func() ([]*backup.Place, error) { return r.current.Load().Backup.Places() }, stopping: context.Background()}
 	return nil
 }
 
 // start runs scheduled backups while this node is the leader, and monitors the destinations on
 // every node, until stopping ends. It must be called before the API serves backup requests.
-func (b *backups) start(stopping context.Context, leader leaderloop.Node) {
+func (b *backupAdapter) start(stopping context.Context, leader leaderloop.Node) {
 	b.stopping = stopping
 	go leaderloop.Do(b.stopping, leader, leaderloop.Duty{Look: b.keeper.Look, Wake: b.keeper.Changed()})
 	go b.keeper.Watch(b.stopping)
 }
 
-// follow applies new settings.
-func (b *backups) follow(c BackupConfig) error {
+// applyConfig applies new settings.
+func (b *backupAdapter) applyConfig(c BackupConfig) error {
 	plan, err := c.plan()
 	if err == nil {
 		b.keeper.Follow(plan)
@@ -85,17 +85,17 @@ func (b *backups) follow(c BackupConfig) error {
 }
 
 // List implements httpapi.Backups.
-func (b *backups) List(ctx context.Context) ([]httpapi.Backup, error) {
-	places, err := b.places()
+func (b *backupAdapter) List(ctx context.Context) ([]httpapi.Backup, error) {
+	places, err := b.destinations()
 	if err != nil {
-		return nil, refusedBackup(err)
+		return nil, backupAPIError(err)
 	}
 	if len(places) == 0 {
-		return nil, refusedBackup(backup.ErrNoPlaces)
+		return nil, backupAPIError(backup.ErrNoPlaces)
 	}
 	found, err := backup.ListAll(ctx, places)
 	if err != nil {
-		return nil, refusedBackup(err)
+		return nil, backupAPIError(err)
 	}
 	list := make([]httpapi.Backup, 0, len(found))
 	for _, f := range found {
@@ -107,25 +107,25 @@ func (b *backups) List(ctx context.Context) ([]httpapi.Backup, error) {
 }
 
 // Make implements httpapi.Backups.
-func (b *backups) Make(ctx context.Context) (httpapi.BackupRun, error) {
+func (b *backupAdapter) Make(ctx context.Context) (httpapi.BackupRun, error) {
 	run, err := b.keeper.Begin(b.stopping, ctx)
-	return viewOf(run), refusedBackup(err)
+	return backupRunView(run), backupAPIError(err)
 }
 
 // Verify implements httpapi.Backups.
-func (b *backups) Verify(ctx context.Context, name string) (httpapi.BackupRun, error) {
+func (b *backupAdapter) Verify(ctx context.Context, name string) (httpapi.BackupRun, error) {
 	run, err := b.keeper.BeginVerify(b.stopping, ctx, name)
-	return viewOf(run), refusedBackup(err)
+	return backupRunView(run), backupAPIError(err)
 }
 
 // Run implements httpapi.Backups.
-func (b *backups) Run(name string) (httpapi.BackupRun, bool) {
+func (b *backupAdapter) Run(name string) (httpapi.BackupRun, bool) {
 	run, ok := b.keeper.RunOf(name)
-	return viewOf(run), ok
+	return backupRunView(run), ok
 }
 
-// viewOf converts a run to its API representation.
-func viewOf(r backup.Run) httpapi.BackupRun {
+// backupRunView converts a run to its API representation.
+func backupRunView(r backup.Run) httpapi.BackupRun {
 	view := httpapi.BackupRun{Name: r.Name, Verifies: r.Verifies, State: httpapi.BackupUnderWay, Parts: []httpapi.BackupPart{}}
 	if !r.Ended.IsZero() {
 		view.State = httpapi.BackupDone
@@ -136,8 +136,8 @@ func viewOf(r backup.Run) httpapi.BackupRun {
 		case p.Good:
 			part.State = httpapi.BackupDone
 		case p.Err != nil:
-			says := p.Err.Error()
-			part.State, part.Problem = httpapi.BackupFailed, &says
+			message := p.Err.Error()
+			part.State, part.Problem = httpapi.BackupFailed, &message
 			if !r.Ended.IsZero() {
 				view.State = httpapi.BackupFailed
 			}
@@ -149,8 +149,8 @@ func viewOf(r backup.Run) httpapi.BackupRun {
 	return view
 }
 
-// refusedBackup maps a backup error to its API error code.
-func refusedBackup(err error) error {
+// backupAPIError maps a backup error to its API error code.
+func backupAPIError(err error) error {
 	var unavailable httpapi.Unavailable
 	code := "place_failed"
 	switch {
@@ -168,9 +168,9 @@ func refusedBackup(err error) error {
 	return &httpapi.MemberRefusal{Code: code, Detail: err.Error()}
 }
 
-// backupFigures collects the backup metrics. Without destinations it exports only
+// backupCollector collects the backup metrics. Without destinations it exports only
 // rondo_retention_blocked and rondo_backup_interval_seconds.
-type backupFigures struct{ *backup.Keeper }
+type backupCollector struct{ *backup.Keeper }
 
 var (
 	backupSuccess = prometheus.NewDesc("rondo_backup_last_success_timestamp_seconds",
@@ -182,7 +182,7 @@ var (
 )
 
 // Describe implements prometheus.Collector.
-func (f *backupFigures) Describe(to chan<- *prometheus.Desc) {
+func (f *backupCollector) Describe(to chan<- *prometheus.Desc) {
 	to <- backupSuccess
 	to <- backupBytes
 	to <- backupFailures
@@ -191,7 +191,7 @@ func (f *backupFigures) Describe(to chan<- *prometheus.Desc) {
 }
 
 // Collect implements prometheus.Collector.
-func (f *backupFigures) Collect(to chan<- prometheus.Metric) {
+func (f *backupCollector) Collect(to chan<- prometheus.Metric) {
 	blocked := 0.0
 	if backup.Unkept(f.Keeper) != nil {
 		blocked = 1
@@ -213,8 +213,8 @@ func (f *backupFigures) Collect(to chan<- prometheus.Metric) {
 	}
 }
 
-// noteBackups returns the backup status that this node reports to other nodes.
-func noteBackups(k *backup.Keeper, held string) cluster.BackupNote {
+// backupStatusNote returns the backup status that this node reports to other nodes.
+func backupStatusNote(k *backup.Keeper, held string) cluster.BackupNote {
 	var note cluster.BackupNote
 	if err := backup.Unkept(k); err != nil {
 		note.Unkept = err.Error()

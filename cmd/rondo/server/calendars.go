@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// newCalendars returns the job that syncs agents' calendars while this node is the leader.
-func newCalendars(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *calendar.Keeper {
+// newCalendarSync returns the job that syncs agents' calendars while this node is the leader.
+func newCalendarSync(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *calendar.Keeper {
 	return calendar.New(calendar.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(hosts, nil), Logger: logger.Named("calendars"),
 		Open: func(agent store.Agent) (string, error) { return httpapi.CalendarAddress(keys, agent) },

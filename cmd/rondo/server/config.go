@@ -40,7 +40,7 @@ type Config struct {
 	ReadReplica bool `toml:"read_replica"` // never a voter
 
 	LogFormat string `toml:"log_format"`
-	Webhooks
+	WebhookConfig
 	Audit  AuditConfig  `toml:"audit"`
 	OIDC   OIDCConfig   `toml:"oidc"`
 	Backup BackupConfig `toml:"backup"`
@@ -67,7 +67,7 @@ type HTTPConfig struct {
 	AllowedHosts   []string `toml:"allowed_hosts"`   // see httpapi.Hosts
 	PathPrefix     string   `toml:"path_prefix"`     // see httpapi.Mount
 
-	CallRates
+	RateLimitConfig
 	HTTPTLS
 }
 
@@ -127,11 +127,11 @@ func Defaults() Config {
 		HTTP: HTTPConfig{
 			Listen:                "127.0.0.1:4600",
 			EventHeartbeatSeconds: int(httpapi.DefaultHeartbeat.Seconds()), MaxEventStreams: httpapi.DefaultMaxStreams,
-			MaxConnections: defaultConnections, HTTPTLS: HTTPTLS{TLS: tlsRequired},
+			MaxConnections: DefaultConnections, HTTPTLS: HTTPTLS{TLS: tlsRequired},
 		},
 		Cluster:   ClusterConfig{Listen: "127.0.0.1:4601", MaxVoters: 5, StableMs: 10_000, MaxLeapDays: 3, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff}},
 		Gossip:    GossipConfig{Label: "rondo", GossipKeys: GossipKeys{Encrypt: tlsRequired}},
-		LogFormat: logText, Webhooks: Webhooks{AdminHosts: adminHostsAuto}, Audit: AuditConfig{KeepDays: 365}, Backup: defaultBackups,
+		LogFormat: logText, WebhookConfig: WebhookConfig{AdminHosts: adminHostsAuto}, Audit: AuditConfig{KeepDays: 365}, Backup: defaultBackups,
 
 		Disk: DiskConfig{SoftFreeMiB: 512, SoftFreePercent: 5, ReserveMiB: 64},
 		Raft: RaftConfig{
@@ -157,9 +157,9 @@ func (c *Config) LoadFile(path string) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	read := *c
-	err = decode(&read, path, text)
+	err = decodeTOML(&read, path, text)
 	if plain := textfile.Unbroken(text); err != nil && !bytes.Equal(plain, text) {
-		if again := *c; decode(&again, path, plain) == nil {
+		if again := *c; decodeTOML(&again, path, plain) == nil {
 			*c = again
 			return nil
 		}
@@ -168,30 +168,30 @@ func (c *Config) LoadFile(path string) error {
 	return err
 }
 
-// decode applies TOML text to c.
-func decode(c *Config, path string, text []byte) error {
+// decodeTOML applies TOML text to c.
+func decodeTOML(c *Config, path string, text []byte) error {
 	err := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().Decode(c)
 	var missing *toml.StrictMissingError
-	var wrong *toml.DecodeError
+	var invalid *toml.DecodeError
 	switch {
 	case errors.As(err, &missing):
 		errs := make([]error, 0, len(missing.Errors))
 		for _, e := range missing.Errors {
 			row, column := e.Position()
-			errs = append(errs, fmt.Errorf("%s:%d:%d: unknown key %q%s", path, row, column, strings.Join(e.Key(), "."), meant(strings.Join(e.Key(), "."))))
+			errs = append(errs, fmt.Errorf("%s:%d:%d: unknown key %q%s", path, row, column, strings.Join(e.Key(), "."), suggestSetting(strings.Join(e.Key(), "."))))
 		}
 		return errors.Join(errs...)
-	case errors.As(err, &wrong):
-		row, column := wrong.Position()
-		return fmt.Errorf("%s:%d:%d: %s", path, row, column, plain(wrong))
+	case errors.As(err, &invalid):
+		row, column := invalid.Position()
+		return fmt.Errorf("%s:%d:%d: %s", path, row, column, describeDecodeError(invalid))
 	case err != nil:
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	return nil
 }
 
-// meant suggests the setting that an unknown key may be a misplaced or misspelt form of.
-func meant(key string) string {
+// suggestSetting suggests the setting that an unknown key may be a misplaced or misspelt form of.
+func suggestSetting(key string) string {
 	if section, name, nested := strings.Cut(key, "."); nested {
 		for _, s := range settings {
 			if s.key == name {
@@ -199,7 +199,7 @@ func meant(key string) string {
 			}
 		}
 	}
-	if homes := sectionsWith(key[strings.LastIndex(key, ".")+1:]); len(homes) > 0 {
+	if homes := sectionsWithSetting(key[strings.LastIndex(key, ".")+1:]); len(homes) > 0 {
 		return "; this setting belongs in the section " + strings.Join(homes, " or ")
 	}
 	for _, s := range settings {
@@ -210,12 +210,12 @@ func meant(key string) string {
 	return "; rondo server --help lists all settings"
 }
 
-var wrongType = regexp.MustCompile(`^cannot decode TOML (.+) into .*of type (\S+)$`)
+var typeMismatchPattern = regexp.MustCompile(`^cannot decode TOML (.+) into .*of type (\S+)$`)
 
-// plain rewrites a decoding error in terms of TOML types instead of Go types.
-func plain(wrong *toml.DecodeError) string {
-	says := strings.TrimPrefix(wrong.Error(), "toml: ")
-	if found := wrongType.FindStringSubmatch(says); found != nil {
+// describeDecodeError rewrites a decoding error in terms of TOML types instead of Go types.
+func describeDecodeError(invalid *toml.DecodeError) string {
+	message := strings.TrimPrefix(invalid.Error(), "toml: ")
+	if found := typeMismatchPattern.FindStringSubmatch(message); found != nil {
 		wanted, simple := map[string]string{"string": "a quoted string", "int": "an integer", "bool": "true or false"}[found[2]]
 		switch {
 		case simple:
@@ -224,12 +224,12 @@ func plain(wrong *toml.DecodeError) string {
 		default:
 			wanted = "a table"
 		}
-		says = fmt.Sprintf("expected %s, got a TOML %s", wanted, found[1])
+		message = fmt.Sprintf("expected %s, got a TOML %s", wanted, found[1])
 	}
-	if key := strings.Join(wrong.Key(), "."); key != "" {
-		says = key + ": " + says
+	if key := strings.Join(invalid.Key(), "."); key != "" {
+		message = key + ": " + message
 	}
-	return says
+	return message
 }
 
 // Check validates c and returns all errors, each with its key and the fix.
@@ -247,7 +247,7 @@ func (c *Config) Check() error {
 	}
 	errs = append(errs, c.checkLogFormat()...)
 	for _, a := range c.addresses() {
-		if err := checkAddress(a.value, a.listens && !c.InsecureListen && !sealed(c)); err != nil {
+		if err := checkAddress(a.value, a.listens && !c.InsecureListen && !isFullyEncrypted(c)); err != nil {
 			add("%s is %q: %w", a.key, a.value, err)
 		}
 	}
@@ -270,8 +270,8 @@ func (c *Config) Check() error {
 	if n := c.HTTP.EventHeartbeatSeconds; n < 1 || n > 3600 {
 		add("http.event_heartbeat_seconds is %d: use 1 to 3600", n)
 	}
-	if n := c.HTTP.MaxConnections; n < 16 || n > maxConnections {
-		add("http.max_connections is %d: use 16 to %d", n, maxConnections)
+	if n := c.HTTP.MaxConnections; n < 16 || n > MaxConnections {
+		add("http.max_connections is %d: use 16 to %d", n, MaxConnections)
 	}
 	errs = append(errs, c.HTTP.checkHosts()...)
 	if n := c.HTTP.MaxEventStreams; n < 1 || n > maxEventStreams {
@@ -281,9 +281,9 @@ func (c *Config) Check() error {
 		add("raft.commit_ms is %d: use 1 to 1000", c.Raft.CommitMs)
 	}
 	errs = append(errs, c.Raft.checkSnapshots()...)
-	errs = append(errs, c.HTTP.CallRates.check()...)
+	errs = append(errs, c.HTTP.RateLimitConfig.check()...)
 	errs = append(errs, c.Disk.check()...)
-	errs = append(errs, c.Webhooks.check()...)
+	errs = append(errs, c.WebhookConfig.check()...)
 	errs = append(errs, c.Audit.check(c.DataDir)...)
 	errs = append(errs, c.OIDC.check()...)
 	errs = append(errs, c.Backup.check(c.DataDir)...)
@@ -305,7 +305,7 @@ func (r RaftConfig) checkSnapshots() (errs []error) {
 	return errs
 }
 
-func (r RaftConfig) snapshots() cluster.SnapshotPolicy {
+func (r RaftConfig) snapshotPolicy() cluster.SnapshotPolicy {
 	return cluster.SnapshotPolicy{Commands: uint64(r.SnapshotCommands), Bytes: uint64(r.SnapshotMiB) << 20, Deadline: time.Duration(r.PurgeDays) * 24 * time.Hour}
 }
 
@@ -322,7 +322,7 @@ func (d DiskConfig) check() (errs []error) {
 	return errs
 }
 
-func (d DiskConfig) policy() cluster.SpacePolicy {
+func (d DiskConfig) spacePolicy() cluster.SpacePolicy {
 	return cluster.SpacePolicy{SoftBytes: uint64(d.SoftFreeMiB) << 20, SoftPercent: uint64(d.SoftFreePercent), ReserveBytes: uint64(d.ReserveMiB) << 20}
 }
 
@@ -334,13 +334,13 @@ func (c *Config) checkAdvertised() (errs []error) {
 		{"cluster", c.Cluster.Listen, c.Cluster.Advertise},
 		{"gossip", "", c.Gossip.Advertise},
 	} {
-		key, told := a.name+".listen", a.listen
+		key, onResult := a.name+".listen", a.listen
 		if a.advertise != "" {
-			key, told = a.name+".advertise", a.advertise
+			key, onResult = a.name+".advertise", a.advertise
 		}
-		host, _, err := net.SplitHostPort(told)
+		host, _, err := net.SplitHostPort(onResult)
 		if ip := net.ParseIP(host); err == nil && (host == "" || ip != nil && ip.IsUnspecified()) {
-			errs = append(errs, fmt.Errorf("%s is %q, which other machines cannot connect to: set %s.advertise to an address of this machine", key, told, a.name))
+			errs = append(errs, fmt.Errorf("%s is %q, which other machines cannot connect to: set %s.advertise to an address of this machine", key, onResult, a.name))
 		}
 	}
 	return errs

@@ -13,43 +13,43 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
 )
 
-// mistakes splits a joined error into its parts.
-func mistakes(err error) []error {
+// splitErrors splits a joined error into its parts.
+func splitErrors(err error) []error {
 	if joined, ok := err.(interface{ Unwrap() []error }); ok { // unwrap only the outermost join
 		return joined.Unwrap()
 	}
 	return []error{err}
 }
 
-// locate adds to each error from Check the source of the value: a line of the file, or the
+// addErrorLocations adds to each error from Check the source of the value: a line of the file, or the
 // variable or flag that overrides it. A key that is not set has no source.
-func locate(err error, file string, environ []string, flags *pflag.FlagSet) error {
+func addErrorLocations(err error, file string, environ []string, flags *pflag.FlagSet) error {
 	if err == nil {
 		return nil
 	}
-	lines := linesOf(file)
-	located := mistakes(err)
-	for i, mistake := range located {
-		key, _, _ := strings.Cut(mistake.Error(), " ")
+	lines := keyLineNumbers(file)
+	located := splitErrors(err)
+	for i, configErr := range located {
+		key, _, _ := strings.Cut(configErr.Error(), " ")
 		key = strings.TrimRight(key, ",:")
-		if place := placeOf(key, file, lines, environ, flags); place != "" {
-			located[i] = fmt.Errorf("%s: %w", place, mistake)
+		if place := settingLocation(key, file, lines, environ, flags); place != "" {
+			located[i] = fmt.Errorf("%s: %w", place, configErr)
 		}
 	}
 	return errors.Join(located...)
 }
 
-func placeOf(key, file string, lines map[string]int, environ []string, flags *pflag.FlagSet) string {
+func settingLocation(key, file string, lines map[string]int, environ []string, flags *pflag.FlagSet) string {
 	at := slices.IndexFunc(settings, func(s setting) bool { return s.key == key })
 	if at < 0 {
 		return ""
 	}
 	s := settings[at]
-	if f := flags.Lookup(s.flag()); f != nil && f.Changed {
-		return "--" + s.flag()
+	if f := flags.Lookup(s.flagName()); f != nil && f.Changed {
+		return "--" + s.flagName()
 	}
-	if slices.ContainsFunc(environ, func(pair string) bool { return strings.HasPrefix(pair, s.variable()+"=") }) {
-		return s.variable()
+	if slices.ContainsFunc(environ, func(pair string) bool { return strings.HasPrefix(pair, s.envName()+"=") }) {
+		return s.envName()
 	}
 	table, _, _ := strings.Cut(key, ".")
 	for _, name := range []string{key, table} { // fall back to the table, which may be inline
@@ -60,9 +60,9 @@ func placeOf(key, file string, lines map[string]int, environ []string, flags *pf
 	return ""
 }
 
-// linesOf returns the line number of each key in a TOML file. It returns nothing for an
+// keyLineNumbers returns the line number of each key in a TOML file. It returns nothing for an
 // unreadable file, which is reported elsewhere.
-func linesOf(file string) map[string]int {
+func keyLineNumbers(file string) map[string]int {
 	data, err := os.ReadFile(file)
 	if err != nil {
 		return nil
@@ -99,8 +99,8 @@ func linesOf(file string) map[string]int {
 	return lines
 }
 
-// sectionsWith returns the sections that have a setting with the given name, in brackets.
-func sectionsWith(name string) (sections []string) {
+// sectionsWithSetting returns the sections that have a setting with the given name, in brackets.
+func sectionsWithSetting(name string) (sections []string) {
 	for _, s := range settings {
 		if section, own, _ := strings.Cut(s.key, "."); own == name {
 			sections = append(sections, "["+section+"]")

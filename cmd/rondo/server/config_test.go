@@ -101,8 +101,8 @@ var samples = map[string][3]string{
 	"cluster.remove_dead_after_hours": {"24", "48", "72"},
 }
 
-// inFile writes one setting as TOML.
-func inFile(key, value string) string {
+// settingAsTOML writes one setting as TOML.
+func settingAsTOML(key, value string) string {
 	table, name, below := strings.Cut(key, ".")
 	if !below {
 		table, name = "", key
@@ -113,7 +113,7 @@ func inFile(key, value string) string {
 		return "[[cluster.initial_voters]]\nid = '" + id + "'\naddress = '" + address + "'\n"
 	case key == "gossip.join", key == "gossip.accept_keys", key == "webhook_hosts", key == "http.trusted_proxies", key == "http.allowed_hosts", key == "oidc.roles", key == "oidc.scopes", key == "backup.to", key == "backup.recipients":
 		value = "['" + value + "']"
-	case key == "http.max_connections", key == "insecure_listen" || key == "read_replica" || key == "backup.s3_path_style" || key == "backup.s3_role" || key == "oidc.create_agents" || strings.HasPrefix(key, "cluster.bootstrap_") || table == "raft" || table == "disk" || numbers[key],
+	case key == "http.max_connections", key == "insecure_listen" || key == "read_replica" || key == "backup.s3_path_style" || key == "backup.s3_role" || key == "oidc.create_agents" || strings.HasPrefix(key, "cluster.bootstrap_") || table == "raft" || table == "disk" || numericSettings[key],
 		strings.HasPrefix(key, "http.calls_"), key == "cluster.max_leap_days", key == "http.max_event_streams", key == "http.event_heartbeat_seconds":
 	default:
 		value = "'" + value + "'"
@@ -124,10 +124,10 @@ func inFile(key, value string) string {
 	return name + " = " + value + "\n"
 }
 
-var numbers = map[string]bool{"cluster.max_voters": true, "cluster.stable_ms": true, "cluster.remove_dead_after_hours": true, "audit.keep_days": true,
+var numericSettings = map[string]bool{"cluster.max_voters": true, "cluster.stable_ms": true, "cluster.remove_dead_after_hours": true, "audit.keep_days": true,
 	"backup.every_hours": true, "backup.every_minutes": true, "backup.keep_hourly": true, "backup.keep_last": true, "backup.keep_daily": true, "backup.keep_weekly": true}
 
-func write(t *testing.T, text string) string {
+func writeConfigFile(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "rondo.toml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -146,11 +146,11 @@ func flagSet(t *testing.T, args ...string) *pflag.FlagSet {
 	return f
 }
 
-// ofTwo are the settings that have two values, so that one of the samples is the default.
-var ofTwo = map[string]bool{"log_format": true, "insecure_listen": true, "read_replica": true, "cluster.bootstrap_with_quorum": true, "backup.s3_path_style": true, "backup.s3_role": true, "oidc.create_agents": true, "cluster.finish_upgrade": true, "http.tls": true, "gossip.encrypt": true}
+// twoValuedSettings are the settings that have two values, so that one of the samples is the default.
+var twoValuedSettings = map[string]bool{"log_format": true, "insecure_listen": true, "read_replica": true, "cluster.bootstrap_with_quorum": true, "backup.s3_path_style": true, "backup.s3_role": true, "oidc.create_agents": true, "cluster.finish_upgrade": true, "http.tls": true, "gossip.encrypt": true}
 
-// set returns what a configuration is after one setting was given a value.
-func set(t *testing.T, s setting, value string) Config {
+// configWith returns what a configuration is after one setting was given a value.
+func configWith(t *testing.T, s setting, value string) Config {
 	t.Helper()
 	c := Defaults()
 	if err := s.set(&c, value); err != nil {
@@ -167,12 +167,12 @@ func TestPrecedence(t *testing.T) {
 			if !ok {
 				t.Fatal("there are no samples of it: add three values that can be told apart")
 			}
-			if def := Defaults(); reflect.DeepEqual(set(t, s, values[0]), def) || !ofTwo[s.key] && reflect.DeepEqual(set(t, s, values[1]), def) {
+			if def := Defaults(); reflect.DeepEqual(configWith(t, s, values[0]), def) || !twoValuedSettings[s.key] && reflect.DeepEqual(configWith(t, s, values[1]), def) {
 				t.Fatal("a sample is the default, so it proves nothing")
 			}
-			file := write(t, inFile(s.key, values[0]))
-			environ := []string{"PATH=/bin", s.variable() + "=" + values[1], s.variable() + "_MORE=x"}
-			flag := "--" + s.flag() + "=" + values[2]
+			file := writeConfigFile(t, settingAsTOML(s.key, values[0]))
+			environ := []string{"PATH=/bin", s.envName() + "=" + values[1], s.envName() + "_MORE=x"}
+			flag := "--" + s.flagName() + "=" + values[2]
 			for _, c := range []struct {
 				file    string
 				environ []string
@@ -188,7 +188,7 @@ func TestPrecedence(t *testing.T) {
 				{"", nil, []string{flag}, values[2]},
 			} {
 				got, _ := Load(c.file, c.environ, flagSet(t, c.args...)) // alone it does not pass Check
-				if want := set(t, s, c.want); !reflect.DeepEqual(got, want) {
+				if want := configWith(t, s, c.want); !reflect.DeepEqual(got, want) {
 					t.Errorf("file %v, variable %v, flag %v: %+v\nwant %+v", c.file != "", c.environ != nil, c.args != nil, got, want)
 				}
 			}
@@ -230,7 +230,7 @@ func TestSettingsCoverConfig(t *testing.T) {
 }
 
 // A flag that was not given and an empty environment leave the file alone.
-func TestNothingGiven(t *testing.T) {
+func TestUnsetFlagsKeepFileValues(t *testing.T) {
 	got, err := Load("", nil, flagSet(t))
 	if want := Defaults(); !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v, want the defaults", got)
@@ -242,7 +242,7 @@ func TestNothingGiven(t *testing.T) {
 
 // A variable that is set to nothing is set: it takes away what the file says.
 func TestEmptyVariable(t *testing.T) {
-	file := write(t, "node_id = 'n1'\ndata_dir = '/a'\nzone = 'z'\n[gossip]\njoin = ['a:1']\n")
+	file := writeConfigFile(t, "node_id = 'n1'\ndata_dir = '/a'\nzone = 'z'\n[gossip]\njoin = ['a:1']\n")
 	got, err := Load(file, []string{"RONDO_ZONE=", "RONDO_GOSSIP_JOIN="}, flagSet(t))
 	if err != nil || got.Zone != "" || len(got.Gossip.Join) != 0 {
 		t.Errorf("zone %q, join %v (%v), want neither", got.Zone, got.Gossip.Join, err)
@@ -265,7 +265,7 @@ func TestFileErrors(t *testing.T) {
 		{"node_id = \n", "rondo.toml:1:11: "},
 		{"[[cluster.initial_voters]]\nid = 'n1'\nadress = 'a:1'\n", `rondo.toml:3:1: unknown key "cluster.initial_voters.adress"`},
 	} {
-		_, err := Load(write(t, c.text), nil, flagSet(t))
+		_, err := Load(writeConfigFile(t, c.text), nil, flagSet(t))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: error %v\nwant %s", c.text, err, c.want)
 		}
@@ -289,16 +289,16 @@ func TestValueErrors(t *testing.T) {
 	}
 }
 
-// complete is a configuration that passes.
-func complete() Config {
+// validConfig is a configuration that passes.
+func validConfig() Config {
 	c := Defaults()
 	c.NodeID, c.DataDir = "n1", "/var/lib/rondo"
 	c.Gossip.Listen = "127.0.0.1:4602"
 	return c
 }
 
-func TestCheck(t *testing.T) {
-	c := complete()
+func TestConfigValidation(t *testing.T) {
+	c := validConfig()
 	if err := c.Check(); err != nil {
 		t.Fatalf("a complete configuration does not pass: %v", err)
 	}
@@ -364,7 +364,7 @@ func TestCheck(t *testing.T) {
 		{"gossip.secret_key: the key must be", func(c *Config) { c.Gossip.SecretKey = "AAAA" }},
 		{"", func(c *Config) { c.Gossip.SecretKey = samples["gossip.secret_key"][0] }},
 	} {
-		c := complete()
+		c := validConfig()
 		k.change(&c)
 		err := c.Check()
 		switch {
@@ -377,7 +377,7 @@ func TestCheck(t *testing.T) {
 }
 
 // All that is wrong is said at once.
-func TestCheckNamesAll(t *testing.T) {
+func TestCheckReportsAllErrors(t *testing.T) {
 	c := Config{}
 	err := c.Check()
 	for _, want := range []string{"node_id", "data_dir", "log_level", "http.listen", "cluster.listen", "raft.lease_ms", "raft.commit_ms"} {
@@ -399,9 +399,9 @@ func TestBeyondLoopback(t *testing.T) {
 		{true, func(c *Config) { c.InsecureListen, c.HTTP.Listen = true, "10.0.0.1:4600" }},
 		{true, func(c *Config) { c.InsecureListen, c.Gossip.Listen = true, "0.0.0.0:4602" }},
 	} {
-		c := complete()
+		c := validConfig()
 		k.change(&c)
-		if got := c.beyondLoopback(); got != k.want {
+		if got := c.listensBeyondLoopback(); got != k.want {
 			t.Errorf("%+v: beyond loopback %v, want %v", c, got, k.want)
 		}
 	}
@@ -409,13 +409,13 @@ func TestBeyondLoopback(t *testing.T) {
 
 // What a person may copy from a running node's settings is a file that loads.
 func TestFileRoundTrip(t *testing.T) {
-	c := complete()
+	c := validConfig()
 	c.Cluster.InitialVoters = []VoterConfig{{"n1", "127.0.0.1:4601"}, {"n2", "127.0.0.1:4611"}}
 	text, err := toml.Marshal(c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := Load(write(t, string(text)), nil, flagSet(t))
+	got, err := Load(writeConfigFile(t, string(text)), nil, flagSet(t))
 	if err != nil {
 		t.Fatal(err)
 	}

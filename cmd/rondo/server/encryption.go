@@ -19,32 +19,32 @@ import (
 // ExpiryNotice is how long before a certificate expires the node starts to warn.
 const ExpiryNotice = 30 * 24 * time.Hour
 
-// An encryption holds the TLS certificates of a node's ports. A source is nil if its port has no
+// An portCertificates holds the TLS certificates of a node's ports. A source is nil if its port has no
 // TLS.
-type encryption struct {
+type portCertificates struct {
 	config        Config
 	http, cluster *tlsfiles.Source
 }
 
-// openEncryption loads the configured TLS files. The node id must already be resolved.
-func openEncryption(c Config, logger hclog.Logger) (encryption, error) {
-	e := encryption{config: c}
+// loadPortCertificates loads the configured TLS files. The node id must already be resolved.
+func loadPortCertificates(c Config, logger hclog.Logger) (portCertificates, error) {
+	e := portCertificates{config: c}
 	var err error
 	if c.HTTP.Cert != "" {
 		if e.http, err = tlsfiles.Open(c.HTTP.HTTPTLS.files(), nil, logger); err != nil {
 			return e, fmt.Errorf("configuration:\n%w", err)
 		}
 	}
-	if c.Cluster.encrypts() {
-		if e.cluster, err = tlsfiles.Open(c.Cluster.ClusterTLS.files(), c.Cluster.fits(c.NodeID), logger); err != nil {
+	if c.Cluster.isEnabled() {
+		if e.cluster, err = tlsfiles.Open(c.Cluster.ClusterTLS.files(), c.Cluster.certificateValidator(c.NodeID), logger); err != nil {
 			return e, fmt.Errorf("configuration:\n%w", err)
 		}
 	}
 	return e, nil
 }
 
-// clusterPort returns the TLS options of the cluster port.
-func (e encryption) clusterPort() *wire.TLS {
+// clusterTLS returns the TLS options of the cluster port.
+func (e portCertificates) clusterTLS() *wire.TLS {
 	if e.cluster == nil {
 		return nil
 	}
@@ -54,8 +54,8 @@ func (e encryption) clusterPort() *wire.TLS {
 	}}
 }
 
-// ports returns the certificate sources of the TLS ports, keyed by configuration section.
-func (e encryption) ports() map[string]*tlsfiles.Source {
+// sourcesByPort returns the certificate sources of the TLS ports, keyed by configuration section.
+func (e portCertificates) sourcesByPort() map[string]*tlsfiles.Source {
 	ports := map[string]*tlsfiles.Source{}
 	if e.http != nil {
 		ports["http"] = e.http
@@ -66,15 +66,15 @@ func (e encryption) ports() map[string]*tlsfiles.Source {
 	return ports
 }
 
-// look reloads changed files now instead of at the next connection.
-func (e encryption) look() {
-	for _, source := range e.ports() {
+// reloadChangedFiles reloads changed files now instead of at the next connection.
+func (e portCertificates) reloadChangedFiles() {
+	for _, source := range e.sourcesByPort() {
 		source.Now()
 	}
 }
 
-func (e encryption) measure(registry *prometheus.Registry) error {
-	for port, source := range e.ports() {
+func (e portCertificates) registerMetrics(registry *prometheus.Registry) error {
+	for port, source := range e.sourcesByPort() {
 		gauge := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "rondo_tls_certificate_expiry_timestamp_seconds", Help: "Unix time at which the TLS certificate of a port expires.",
 			ConstLabels: prometheus.Labels{"port": port},
@@ -86,12 +86,12 @@ func (e encryption) measure(registry *prometheus.Registry) error {
 	return nil
 }
 
-// warn logs expiring certificates once a day until ctx ends.
-func (e encryption) warn(ctx context.Context, logger hclog.Logger) {
+// runExpiryWarnings logs expiring certificates once a day until ctx ends.
+func (e portCertificates) runExpiryWarnings(ctx context.Context, logger hclog.Logger) {
 	daily := time.NewTicker(24 * time.Hour)
 	defer daily.Stop()
 	for {
-		for _, notice := range e.notices(time.Now()) {
+		for _, notice := range e.expiryWarnings(time.Now()) {
 			logger.Warn("TLS certificate expires soon or has expired", "detail", notice)
 		}
 		select {
@@ -102,21 +102,21 @@ func (e encryption) warn(ctx context.Context, logger hclog.Logger) {
 	}
 }
 
-// notices returns a message for each certificate that expires soon or has expired.
-func (e encryption) notices(now time.Time) (list []string) {
+// expiryWarnings returns a message for each certificate that expires soon or has expired.
+func (e portCertificates) expiryWarnings(now time.Time) (list []string) {
 	for _, port := range []string{"http", "cluster"} {
-		source := e.ports()[port]
+		source := e.sourcesByPort()[port]
 		if source == nil {
 			continue
 		}
-		if notice := expiryOf(port, source.Expires(), now); notice != "" {
+		if notice := expiryWarning(port, source.Expires(), now); notice != "" {
 			list = append(list, notice)
 		}
 	}
 	return list
 }
 
-func expiryOf(port string, expires, now time.Time) string {
+func expiryWarning(port string, expires, now time.Time) string {
 	switch left := expires.Sub(now); {
 	case left <= 0:
 		return fmt.Sprintf("%s.tls_cert expired on %s: connections fail until you renew it", port, expires.UTC().Format(time.DateOnly))
@@ -126,8 +126,8 @@ func expiryOf(port string, expires, now time.Time) string {
 	return ""
 }
 
-// encrypted describes the encryption of each port.
-func (c *Config) encrypted() string {
+// describeEncryption describes the encryption of each port.
+func (c *Config) describeEncryption() string {
 	api, nodes, gossip := "plain", "plain", "plain"
 	switch {
 	case c.HTTP.Cert == "":
@@ -155,52 +155,52 @@ func (c *Config) encrypted() string {
 	return fmt.Sprintf("API %s, cluster port %s, gossip %s", api, nodes, gossip)
 }
 
-// hidden reports whether the API and the cluster port are both protected against eavesdropping
+// hasSecurePorts reports whether the API and the cluster port are both protected against eavesdropping
 // and impersonation. Gossip is left out because it is only advisory.
-func (c *Config) hidden() bool {
+func (c *Config) hasSecurePorts() bool {
 	return c.HTTP.Cert != "" && c.HTTP.TLS == tlsRequired && c.Cluster.TLS == tlsRequired
 }
 
-// sealed is hidden plus encrypted gossip. A sealed node may listen beyond loopback without
+// isFullyEncrypted is hidden plus encrypted gossip. A sealed node may listen beyond loopback without
 // insecure_listen.
-func sealed(c *Config) bool {
-	return c.hidden() && (c.Gossip.Listen == "" || c.Gossip.SecretKey != "" && c.Gossip.Encrypt != tlsOptional)
+func isFullyEncrypted(c *Config) bool {
+	return c.hasSecurePorts() && (c.Gossip.Listen == "" || c.Gossip.SecretKey != "" && c.Gossip.Encrypt != tlsOptional)
 }
 
-// open reports whether other machines can send gossip packets without a key.
-func (g GossipConfig) open() bool {
+// isUnprotected reports whether other machines can send gossip packets without a key.
+func (g GossipConfig) isUnprotected() bool {
 	return g.Listen != "" && checkAddress(g.Listen, true) != nil && (g.SecretKey == "" || g.Encrypt == tlsOptional)
 }
 
-// says returns the "security" line of /readyz. controlled is whether access control is on.
-func (e encryption) says(now time.Time, controlled bool) string {
+// securitySummary returns the "security" line of /readyz. controlled is whether access control is on.
+func (e portCertificates) securitySummary(now time.Time, accessControlled bool) string {
 	where, access := "listening on loopback only", "access control is off"
-	if controlled {
+	if accessControlled {
 		access = "access control is on"
 	}
 	switch {
-	case !e.config.beyondLoopback():
+	case !e.config.listensBeyondLoopback():
 	case !e.config.InsecureListen:
-		if where = "listening beyond loopback"; !controlled {
+		if where = "listening beyond loopback"; !accessControlled {
 			access += ", and other machines are rejected until it is on"
 		}
 	default:
 		where = "listening beyond loopback (insecure_listen)"
-		if !controlled || !e.config.hidden() {
+		if !accessControlled || !e.config.hasSecurePorts() {
 			where = "INSECURE: " + where
 		}
 	}
-	return strings.Join(append([]string{where, access, e.config.encrypted()}, e.notices(now)...), "; ")
+	return strings.Join(append([]string{where, access, e.config.describeEncryption()}, e.expiryWarnings(now)...), "; ")
 }
 
-// warning returns the startup warning of a node that other machines can reach. Whether access
+// exposureWarning returns the startup warning of a node that other machines can reach. Whether access
 // control is on is not known at that point.
-func (c *Config) warning() string {
+func (c *Config) exposureWarning() string {
 	if !c.InsecureListen {
 		return "listening beyond loopback: other machines are rejected until access control is on (rondo access start)"
 	}
-	if c.hidden() {
+	if c.hasSecurePorts() {
 		return "listening beyond loopback: anyone who can reach a port has full access unless access control is on (rondo access)"
 	}
-	return "INSECURE: listening beyond loopback without full encryption: " + c.encrypted()
+	return "INSECURE: listening beyond loopback without full encryption: " + c.describeEncryption()
 }

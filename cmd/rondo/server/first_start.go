@@ -19,11 +19,11 @@ type Warning struct{ Key, Detail string }
 func Warnings(c *Config) (list []Warning) {
 	for _, a := range append(c.addresses(), voterAddresses(c)...) {
 		if !a.listens && !hasValidPort(a.value) {
-			list = append(list, Warning{a.key, fmt.Sprintf("is %q, which cannot be reached: %v", a.value, errPort)})
+			list = append(list, Warning{a.key, fmt.Sprintf("is %q, which cannot be reached: %v", a.value, errInvalidPort)})
 		}
 	}
 	// This is right if only this node has the setting, which package cluster decides from gossip.
-	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(joined string) bool { return gossipsAt(c, joined) })
+	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(joined string) bool { return isOwnGossipAddress(c, joined) })
 	if c.Gossip.Listen != "" && c.Cluster.BootstrapExpect == 1 && len(others) > 0 && !storage.HasCluster(c.DataDir) {
 		list = append(list, Warning{"cluster.bootstrap_expect", fmt.Sprintf("is 1, but gossip.join names other nodes (%s), so this node creates its own cluster "+
 			"unless it reaches one at startup; keep the setting on only one node, or set it to the number of nodes on all of them", strings.Join(others, ", "))})
@@ -31,16 +31,16 @@ func Warnings(c *Config) (list []Warning) {
 	return list
 }
 
-func voterAddresses(c *Config) (list []address) {
+func voterAddresses(c *Config) (list []addressSetting) {
 	for _, v := range c.Cluster.InitialVoters {
-		list = append(list, address{"cluster.initial_voters", v.Address, false})
+		list = append(list, addressSetting{"cluster.initial_voters", v.Address, false})
 	}
 	return list
 }
 
-// gossipsAt reports whether a gossip address may be this node's own. It resolves no names. A
+// isOwnGossipAddress reports whether a gossip address may be this node's own. It resolves no names. A
 // parent domain of the node's name counts, because a headless Kubernetes Service is one.
-func gossipsAt(c *Config, joined string) bool {
+func isOwnGossipAddress(c *Config, joined string) bool {
 	host, port, _ := net.SplitHostPort(joined)
 	if _, own, _ := net.SplitHostPort(cmp.Or(c.Gossip.Advertise, c.Gossip.Listen)); port != own {
 		return joined == c.Gossip.Listen
@@ -50,8 +50,8 @@ func gossipsAt(c *Config, joined string) bool {
 	if ip := net.ParseIP(listen); host == machine || (listen == "" || ip.IsUnspecified()) && (isLoopback(host) || IsOwnIP(host)) {
 		return true
 	}
-	return collide(joined, c.Gossip.Listen) && host == "localhost" ||
-		slices.ContainsFunc(c.addresses(), func(a address) bool {
+	return addressesConflict(joined, c.Gossip.Listen) && host == "localhost" ||
+		slices.ContainsFunc(c.addresses(), func(a addressSetting) bool {
 			own, _, _ := net.SplitHostPort(a.value)
 			return a.key != "gossip.join" && (own == host || strings.HasSuffix(own, "."+host))
 		})
@@ -73,8 +73,8 @@ func checkFiles(c *Config) error {
 	if err := storage.CheckDirectory(c.DataDir, c.NodeID); err != nil {
 		return errors.Join(fmt.Errorf("data_dir: %w", err))
 	}
-	if _, err := openTrust(*c); err != nil {
-		errs = append(errs, mistakes(err)...)
+	if _, err := loadSecretsKeyring(*c); err != nil {
+		errs = append(errs, splitErrors(err)...)
 	}
 	if _, err := c.Backup.plan(); err != nil {
 		errs = append(errs, err)

@@ -11,25 +11,25 @@ import (
 	"github.com/rondohq/rondo/httpapi/manual"
 )
 
-// registerFigures registers all metrics of the group.
-func registerFigures(registry *prometheus.Registry, g *cluster.Group, c Config, version string) error {
+// registerGroupMetrics registers all metrics of the group.
+func registerGroupMetrics(registry *prometheus.Registry, g *cluster.Group, c Config, version string) error {
 	scheme := "http://"
 	if c.HTTP.Cert != "" {
 		scheme = "https://"
 	}
 	manualURL := scheme + cmp.Or(c.HTTP.Advertise, c.HTTP.Listen) + manual.Path
 	for _, c := range []prometheus.Collector{
-		&figures{g}, &healthFigures{group: g, version: version, manualURL: manualURL, began: time.Now()}, &workFigures{group: g},
+		&stateCollector{g}, &healthCollector{group: g, version: version, manualURL: manualURL, started: time.Now()}, &conversationCollector{group: g},
 	} {
 		if err := registry.Register(c); err != nil {
 			return fmt.Errorf("register cluster metrics: %w", err)
 		}
 	}
-	return watchGroup(registry, g)
+	return registerGroupGauges(registry, g)
 }
 
-// watchGroup registers gauges that are read from the group at each scrape.
-func watchGroup(registry *prometheus.Registry, g *cluster.Group) error {
+// registerGroupGauges registers gauges that are read from the group at each scrape.
+func registerGroupGauges(registry *prometheus.Registry, g *cluster.Group) error {
 	ofSnapshot := func(value func(cluster.StoredSnapshot) float64) func() float64 {
 		return func() float64 {
 			s, ok := cluster.NewestSnapshot(g)

@@ -10,45 +10,45 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// healthFigures collects the metrics that alerts use: node and disk health, and the leader's
+// healthCollector collects the metrics that alerts use: node and disk health, and the leader's
 // view of the other nodes. It is registered once per process.
-type healthFigures struct {
+type healthCollector struct {
 	group     *cluster.Group
 	version   string
 	manualURL string
-	began     time.Time
+	started   time.Time
 }
 
 var (
-	buildInfo      = describe("build_info", "Always 1; the label is the version of this node.", "version")
-	manualInfo     = describe("manual_info", "Always 1; the label is the URL of the manual on this node, which the alerts link to.", "url")
-	checkOK        = describe("check_ok", "1 if the node passes a health check, by check; /readyz?verbose gives the reason.", "check")
-	mayFail        = describe("nodes_may_fail", "Further node failures that the cluster tolerates before it loses its quorum. Exported by the leader only.")
-	votersNow      = describe("voters", "Number of voters. Exported by the leader only.")
-	followerLag    = describe("follower_lag_entries", "Replication lag of a node in entries, at its last response. Exported by the leader only, and not after a minute without a response.", "node")
-	followerBytes  = describe("follower_lag_bytes", "Replication lag of a node in bytes. Exported by the leader only.", "node")
-	followerAge    = describe("follower_lag_seconds", "Replication lag of a node, as the age of the oldest entry that it has not applied. Exported by the leader only.", "node")
-	roundTrip      = describe("node_round_trip_seconds", "Minimum recent round-trip time from the leader to a node. Exported by the leader only.", "node")
-	diskFree       = describe("disk_free_bytes", "Free space on the volume of the data directory.")
-	diskSize       = describe("disk_size_bytes", "Size of the volume of the data directory.")
-	diskNeeded     = describe("disk_needed_bytes", "Free space below which new work is rejected, unless a quorum of nodes has enough space.")
-	comparedAge    = describe("states_compared_age_seconds", "Time since the last state comparison (checkpoint) began; 0 if there is nothing new to compare.")
-	timeOffset     = describe("cluster_time_offset_seconds", "How far cluster time is ahead of the nodes' clocks; negative if it is behind. Exported by the leader only.")
-	upgradeWaits   = describe("upgrade_unfinished", "1 while a rolling upgrade waits for a node with an older version, or for the downgrade window to close.")
-	longestWait    = describe("longest_wait_seconds", "Longest current wait of a queued conversation, across all teams; 0 if none is waiting.")
-	longestWaitFor = describe("longest_attended_wait_seconds", "Longest current wait of a queued conversation, across teams with an agent on duty.")
+	buildInfo        = newMetricDesc("build_info", "Always 1; the label is the version of this node.", "version")
+	manualInfo       = newMetricDesc("manual_info", "Always 1; the label is the URL of the manual on this node, which the alerts link to.", "url")
+	checkOK          = newMetricDesc("check_ok", "1 if the node passes a health check, by check; /readyz?verbose gives the reason.", "check")
+	failureTolerance = newMetricDesc("nodes_may_fail", "Further node failures that the cluster tolerates before it loses its quorum. Exported by the leader only.")
+	voterCount       = newMetricDesc("voters", "Number of voters. Exported by the leader only.")
+	followerLag      = newMetricDesc("follower_lag_entries", "Replication lag of a node in entries, at its last response. Exported by the leader only, and not after a minute without a response.", "node")
+	followerBytes    = newMetricDesc("follower_lag_bytes", "Replication lag of a node in bytes. Exported by the leader only.", "node")
+	followerAge      = newMetricDesc("follower_lag_seconds", "Replication lag of a node, as the age of the oldest entry that it has not applied. Exported by the leader only.", "node")
+	roundTrip        = newMetricDesc("node_round_trip_seconds", "Minimum recent round-trip time from the leader to a node. Exported by the leader only.", "node")
+	diskFree         = newMetricDesc("disk_free_bytes", "Free space on the volume of the data directory.")
+	diskSize         = newMetricDesc("disk_size_bytes", "Size of the volume of the data directory.")
+	diskNeeded       = newMetricDesc("disk_needed_bytes", "Free space below which new work is rejected, unless a quorum of nodes has enough space.")
+	checkpointAge    = newMetricDesc("states_compared_age_seconds", "Time since the last state comparison (checkpoint) began; 0 if there is nothing new to compare.")
+	timeOffset       = newMetricDesc("cluster_time_offset_seconds", "How far cluster time is ahead of the nodes' clocks; negative if it is behind. Exported by the leader only.")
+	upgradeWaits     = newMetricDesc("upgrade_unfinished", "1 while a rolling upgrade waits for a node with an older version, or for the downgrade window to close.")
+	longestWait      = newMetricDesc("longest_wait_seconds", "Longest current wait of a queued conversation, across all teams; 0 if none is waiting.")
+	longestWaitFor   = newMetricDesc("longest_attended_wait_seconds", "Longest current wait of a queued conversation, across teams with an agent on duty.")
 )
 
 // Describe implements prometheus.Collector.
-func (f *healthFigures) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{buildInfo, manualInfo, checkOK, mayFail, votersNow, followerLag, followerBytes, followerAge, roundTrip, diskFree, diskSize, diskNeeded, comparedAge,
+func (f *healthCollector) Describe(ch chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{buildInfo, manualInfo, checkOK, failureTolerance, voterCount, followerLag, followerBytes, followerAge, roundTrip, diskFree, diskSize, diskNeeded, checkpointAge,
 		timeOffset, upgradeWaits, longestWait, longestWaitFor} {
 		ch <- d
 	}
 }
 
 // Collect implements prometheus.Collector.
-func (f *healthFigures) Collect(ch chan<- prometheus.Metric) {
+func (f *healthCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 	}
@@ -56,9 +56,9 @@ func (f *healthFigures) Collect(ch chan<- prometheus.Metric) {
 	gauge(buildInfo, 1, f.version)
 	gauge(manualInfo, 1, f.manualURL)
 	for _, check := range f.group.Health() {
-		gauge(checkOK, oneIf(check.OK), check.Name)
+		gauge(checkOK, boolToFloat(check.OK), check.Name)
 	}
-	gaugeMembers(g, gauge)
+	collectMemberGauges(g, gauge)
 	if offset, leads := cluster.TimeOffset(f.group); leads {
 		gauge(timeOffset, offset.Seconds())
 	}
@@ -67,8 +67,8 @@ func (f *healthFigures) Collect(ch chan<- prometheus.Metric) {
 		gauge(diskSize, float64(g.Disk.DiskTotal))
 		gauge(diskNeeded, float64(g.DiskNeeded))
 	}
-	gauge(comparedAge, f.sinceCompared(v, g.NowMs).Seconds())
-	gauge(upgradeWaits, oneIf(g.Upgrade.Behind != "" || g.Upgrade.Next > g.Upgrade.Semantics))
+	gauge(checkpointAge, f.timeSinceCheckpoint(v, g.NowMs).Seconds())
+	gauge(upgradeWaits, boolToFloat(g.Upgrade.Behind != "" || g.Upgrade.Next > g.Upgrade.Semantics))
 	for d, attended := range map[*prometheus.Desc]bool{longestWait: false, longestWaitFor: true} {
 		waited := 0.0
 		if sinceMs, waits := fsm.WaitingSince(v, attended); waits {
@@ -78,14 +78,14 @@ func (f *healthFigures) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// gaugeMembers exports the leader's view of the nodes.
-func gaugeMembers(g cluster.Prospects, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
+// collectMemberGauges exports the leader's view of the nodes.
+func collectMemberGauges(g cluster.Prospects, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
 	if len(g.Members) == 0 {
 		return
 	}
 	more, voters := g.MayFail()
-	gauge(mayFail, float64(more))
-	gauge(votersNow, float64(voters))
+	gauge(failureTolerance, float64(more))
+	gauge(voterCount, float64(voters))
 	for _, m := range g.Members {
 		if m.Answers {
 			gauge(followerLag, float64(m.Behind), m.ID)
@@ -98,20 +98,20 @@ func gaugeMembers(g cluster.Prospects, gauge func(d *prometheus.Desc, value floa
 	}
 }
 
-// sinceCompared returns the time since the last checkpoint, or since process start if there was
+// timeSinceCheckpoint returns the time since the last checkpoint, or since process start if there was
 // none. It returns 0 if there is nothing new to compare or the nodes run different versions.
-func (f *healthFigures) sinceCompared(v *store.State, nowMs int64) time.Duration {
+func (f *healthCollector) timeSinceCheckpoint(v *store.State, nowMs int64) time.Duration {
 	switch {
 	case !fsm.Comparable(v) || v.Records.Newest().Index <= v.Checkpoint.Index:
 		return 0
 	case v.Checkpoint.Index == 0:
-		return time.Since(f.began)
+		return time.Since(f.started)
 	default:
 		return max(0, time.Duration(nowMs-v.Checkpoint.BegunMs)*time.Millisecond)
 	}
 }
 
-func oneIf(yes bool) float64 {
+func boolToFloat(yes bool) float64 {
 	if yes {
 		return 1
 	}

@@ -12,17 +12,17 @@ import (
 // history and idempotency keys, which have no pointers and cost a collection almost nothing. A
 // node therefore sizes the headroom by the part of the heap that the collector scans.
 const (
-	leastHeadroom  = 256 << 20
-	leastGCPercent = 50
-	gcPercentStep  = 5 // a change stops all goroutines briefly, so small ones are skipped
+	minHeadroom   = 256 << 20
+	minGCPercent  = 50
+	gcPercentStep = 5 // a change stops all goroutines briefly, so small ones are skipped
 
-	heapLook = time.Second
+	heapCheckInterval = time.Second
 )
 
 // gcPercent returns the GOGC value for a heap with the given live and scannable bytes.
 func gcPercent(live, scannable uint64) int {
-	percent := 100 * max(min(scannable, live)*3/4, leastHeadroom) / max(live, 1)
-	return int(min(max(percent/gcPercentStep*gcPercentStep, leastGCPercent), 100))
+	percent := 100 * max(min(scannable, live)*3/4, minHeadroom) / max(live, 1)
+	return int(min(max(percent/gcPercentStep*gcPercentStep, minGCPercent), 100))
 }
 
 // heapLimit returns the GOMEMLIMIT value for a process that may use total bytes. It leaves a
@@ -33,17 +33,17 @@ func heapLimit(total, live uint64) int64 {
 	return int64(max(total/10*9, (live+live/8)/step*step))
 }
 
-// paceHeap adjusts the garbage collector to the heap and to the memory of the machine or
+// tuneGarbageCollector adjusts the garbage collector to the heap and to the memory of the machine or
 // container until ctx ends. It leaves alone what GOGC or GOMEMLIMIT sets.
-func paceHeap(ctx context.Context) {
-	ticker := time.NewTicker(heapLook)
+func tuneGarbageCollector(ctx context.Context) {
+	ticker := time.NewTicker(heapCheckInterval)
 	defer ticker.Stop()
 	percent, limit, cycles := 100, int64(0), ^uint64(0)
 	for {
-		if now := runtimeMetric("/gc/cycles/total:gc-cycles"); now != cycles {
+		if now := readRuntimeMetric("/gc/cycles/total:gc-cycles"); now != cycles {
 			cycles = now
 			live, total := liveHeap(), memoryTotal()
-			if want := gcPercent(live, runtimeMetric("/gc/scan/heap:bytes")); want != percent && os.Getenv("GOGC") == "" {
+			if want := gcPercent(live, readRuntimeMetric("/gc/scan/heap:bytes")); want != percent && os.Getenv("GOGC") == "" {
 				percent = want
 				debug.SetGCPercent(percent)
 			}
@@ -62,9 +62,9 @@ func paceHeap(ctx context.Context) {
 
 // liveHeap returns the live heap after the last garbage collection, which approximates the size
 // of the state.
-func liveHeap() uint64 { return runtimeMetric("/gc/heap/live:bytes") }
+func liveHeap() uint64 { return readRuntimeMetric("/gc/heap/live:bytes") }
 
-func runtimeMetric(name string) uint64 {
+func readRuntimeMetric(name string) uint64 {
 	sample := []metrics.Sample{{Name: name}}
 	metrics.Read(sample)
 	if sample[0].Value.Kind() != metrics.KindUint64 {

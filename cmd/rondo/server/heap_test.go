@@ -31,11 +31,11 @@ func TestGOMEMLIMITWins(t *testing.T) {
 	cancel()
 	t.Setenv("GOGC", "100")
 	t.Setenv("GOMEMLIMIT", "off")
-	if paceHeap(ended); debug.SetMemoryLimit(-1) != math.MaxInt64 {
+	if tuneGarbageCollector(ended); debug.SetMemoryLimit(-1) != math.MaxInt64 {
 		t.Error("GOMEMLIMIT was overridden")
 	}
 	t.Setenv("GOMEMLIMIT", "")
-	if paceHeap(ended); debug.SetMemoryLimit(-1) != int64(memoryTotal()/10*9) {
+	if tuneGarbageCollector(ended); debug.SetMemoryLimit(-1) != int64(memoryTotal()/10*9) {
 		t.Errorf("the limit is %d of %d bytes", debug.SetMemoryLimit(-1), memoryTotal())
 	}
 }

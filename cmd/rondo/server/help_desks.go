@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// newHelpDesks returns the job that syncs help desks while this node is the leader.
-func newHelpDesks(c Config, hosts egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *desksync.Keeper {
+// newHelpDeskSync returns the job that syncs help desks while this node is the leader.
+func newHelpDeskSync(c Config, hosts egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *desksync.Keeper {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	missed := httpapi.Missed(&backend{group: group})
 	return desksync.New(desksync.Options{

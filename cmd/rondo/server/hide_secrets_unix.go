@@ -21,12 +21,12 @@ var secretSettings = []string{"webhook_secret", "gossip.secret_key", "gossip.acc
 func HideSecrets(flags *pflag.FlagSet) error {
 	args, environ := os.Args, os.Environ()
 	for _, s := range settings {
-		f := flags.Lookup(s.flag())
+		f := flags.Lookup(s.flagName())
 		if !slices.Contains(secretSettings, s.key) || f == nil || !f.Changed {
 			continue
 		}
-		args = without(args, "--"+s.flag())
-		environ = append(slices.DeleteFunc(environ, func(pair string) bool { return strings.HasPrefix(pair, s.variable()+"=") }), s.variable()+"="+f.Value.String())
+		args = without(args, "--"+s.flagName())
+		environ = append(slices.DeleteFunc(environ, func(pair string) bool { return strings.HasPrefix(pair, s.envName()+"=") }), s.envName()+"="+f.Value.String())
 	}
 	if len(args) == len(os.Args) {
 		return nil

@@ -43,7 +43,7 @@ func volumeKind(dir string) int64 {
 }
 
 // OpenFiles returns the open file limit.
-func OpenFiles() (most uint64, known bool) {
+func OpenFiles() (limit uint64, known bool) {
 	var l unix.Rlimit
 	err := unix.Getrlimit(unix.RLIMIT_NOFILE, &l)
 	return l.Max, err == nil // Go raises the soft limit to Max at startup
@@ -82,7 +82,7 @@ func memoryTotal() uint64 {
 
 // memoryLimit returns the lowest memory limit of this process's cgroups, or 0. root is the
 // directory that contains proc and sys.
-func memoryLimit(root string) (least uint64) {
+func memoryLimit(root string) (lowest uint64) {
 	groups, err := os.ReadFile(path.Join(root, "proc/self/cgroup"))
 	if err != nil {
 		return 0
@@ -99,15 +99,15 @@ func memoryLimit(root string) (least uint64) {
 		for group := path.Join("/", parts[2]); ; group = path.Dir(group) {
 			text, _ := os.ReadFile(path.Join(root, below, group, file))
 			// "No limit" is written as "max" or a number near 2^63.
-			if limit, err := strconv.ParseUint(string(bytes.TrimSpace(text)), 10, 64); err == nil && limit < 1<<60 && (least == 0 || limit < least) {
-				least = limit
+			if limit, err := strconv.ParseUint(string(bytes.TrimSpace(text)), 10, 64); err == nil && limit < 1<<60 && (lowest == 0 || limit < lowest) {
+				lowest = limit
 			}
 			if group == "/" {
 				break
 			}
 		}
 	}
-	return least
+	return lowest
 }
 
 // kibibytes reads a line such as "MemAvailable: 123 kB" and returns bytes, or 0.

@@ -17,35 +17,37 @@ import (
 // At startup a node checks its host and logs conditions that will cause problems later.
 
 const (
-	// slowSync is the sync latency from which a disk counts as slow. Every write waits for the
+	// slowSyncThreshold is the sync latency from which a disk counts as slow. Every write waits for the
 	// disks of a quorum.
-	slowSync = 25 * time.Millisecond
+	slowSyncThreshold = 25 * time.Millisecond
 
 	syncTries   = 5 // the median counts
 	syncTimeout = time.Second
 
-	// memoryBesides is the memory that a node needs in addition to one and a half times its
-	// state, which leaves headroom for the garbage collector; see paceHeap.
-	memoryBesides = 128 << 20
+	// memoryOverhead is the memory that a node needs in addition to one and a half times its
+	// state, which leaves headroom for the garbage collector; see tuneGarbageCollector.
+	memoryOverhead = 128 << 20
 )
 
-// filesBesides is the number of descriptors reserved for storage and cluster connections.
-const filesBesides = 256
+// openFilesOverhead is the number of descriptors reserved for storage and cluster connections.
+const openFilesOverhead = 256
 
 // FilesNeeded returns the open file limit that a node needs. It allows for 25% overflow
 // connections and another 25% that are about to be closed.
 func FilesNeeded(c *Config) uint64 {
-	return uint64(c.HTTP.MaxConnections + c.HTTP.MaxConnections/2 + filesBesides)
+	return uint64(c.HTTP.MaxConnections + c.HTTP.MaxConnections/2 + openFilesOverhead)
 }
 
-func isSlow(sync time.Duration) bool { return sync >= slowSync }
+func isSlowSync(sync time.Duration) bool { return sync >= slowSyncThreshold }
 
-func fewFiles(need, most uint64) bool { return most < need }
+func isFileLimitTooLow(need, limit uint64) bool { return limit < need }
 
-func memoryNeeded(state uint64) uint64 { return state + state/2 + memoryBesides }
+func memoryNeeded(state uint64) uint64 { return state + state/2 + memoryOverhead }
 
-// littleMemory reports whether room is too small for the state. A room of 0 means unknown.
-func littleMemory(room, state uint64) bool { return room > 0 && room < memoryNeeded(state) }
+// isMemoryTooLow reports whether room is too small for the state. A room of 0 means unknown.
+func isMemoryTooLow(available, state uint64) bool {
+	return available > 0 && available < memoryNeeded(state)
+}
 
 // hostWarnings holds the problems found on the host. It is safe for concurrent use.
 type hostWarnings struct {
@@ -55,14 +57,14 @@ type hostWarnings struct {
 	list []string
 }
 
-func (h *hostWarnings) note(says string) {
+func (h *hostWarnings) add(message string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.list = append(h.list, says)
+	h.list = append(h.list, message)
 }
 
-// says returns the "machine" line of /readyz, or "" if there are no warnings.
-func (h *hostWarnings) says() string {
+// summary returns the "machine" line of /readyz, or "" if there are no warnings.
+func (h *hostWarnings) summary() string {
 	if h == nil {
 		return ""
 	}
@@ -71,34 +73,34 @@ func (h *hostWarnings) says() string {
 	return strings.Join(h.list, "; ")
 }
 
-// look runs the host checks while the node is already serving. A trial node (rondo dev) is not
+// runChecks runs the host checks while the node is already serving. A trial node (rondo dev) is not
 // warned about ephemeral storage or being a single node.
-func (h *hostWarnings) look(ctx context.Context, c *Config, group *cluster.Group, trial bool) {
-	if sync, err := measureSync(c.DataDir); err == nil && isSlow(sync) {
-		h.logger.Warn("disk sync is slow, which delays every write: put data_dir on a dedicated SSD", "sync_ms", sync.Milliseconds(), "most_ms", slowSync.Milliseconds(), "data_dir", c.DataDir)
-		h.note(fmt.Sprintf("slow disk (%d ms)", sync.Milliseconds()))
+func (h *hostWarnings) runChecks(ctx context.Context, c *Config, group *cluster.Group, trial bool) {
+	if sync, err := measureSyncLatency(c.DataDir); err == nil && isSlowSync(sync) {
+		h.logger.Warn("disk sync is slow, which delays every write: put data_dir on a dedicated SSD", "sync_ms", sync.Milliseconds(), "most_ms", slowSyncThreshold.Milliseconds(), "data_dir", c.DataDir)
+		h.add(fmt.Sprintf("slow disk (%d ms)", sync.Milliseconds()))
 	}
-	if most, known := OpenFiles(); known && fewFiles(FilesNeeded(c), most) {
-		h.logger.Warn("open file limit is too low for http.max_connections: raise it (LimitNOFILE, ulimit -n) or lower the setting", "limit", most, "needed", FilesNeeded(c))
-		h.note(fmt.Sprintf("low open file limit (%d)", most))
+	if limit, known := OpenFiles(); known && isFileLimitTooLow(FilesNeeded(c), limit) {
+		h.logger.Warn("open file limit is too low for http.max_connections: raise it (LimitNOFILE, ulimit -n) or lower the setting", "limit", limit, "needed", FilesNeeded(c))
+		h.add(fmt.Sprintf("low open file limit (%d)", limit))
 	}
 	if clockLeftAlone() {
 		h.logger.Warn("system clock is not synchronised: run chrony or systemd-timesyncd")
-		h.note("clock not synchronised")
+		h.add("clock not synchronised")
 	}
 	if kind := distantVolume(c.DataDir); kind != "" {
 		h.logger.Warn("data_dir is on a network file system, whose failure would stop this node: use a local disk", "data_dir", c.DataDir, "kind", kind)
-		h.note("data on " + kind)
+		h.add("data on " + kind)
 	}
 	if kind := FleetingVolume(c.DataDir); kind != "" && !trial {
 		h.logger.Warn("data_dir is on ephemeral storage and will not survive a restart: use a persistent disk", "data_dir", c.DataDir, "kind", kind)
-		h.note("data on " + kind)
+		h.add("data on " + kind)
 	}
-	h.lookLater(ctx, group, trial)
+	h.runChecksAfterStartup(ctx, group, trial)
 }
 
-// lookLater runs the checks that need a loaded state and a leader.
-func (h *hostWarnings) lookLater(ctx context.Context, group *cluster.Group, trial bool) {
+// runChecksAfterStartup runs the checks that need a loaded state and a leader.
+func (h *hostWarnings) runChecksAfterStartup(ctx context.Context, group *cluster.Group, trial bool) {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
 	for !group.CaughtUp() {
@@ -108,21 +110,21 @@ func (h *hostWarnings) lookLater(ctx context.Context, group *cluster.Group, tria
 		case <-ticker.C:
 		}
 	}
-	if room, state := memoryRoom(), liveHeap(); littleMemory(room, state) {
-		h.logger.Warn("memory is low for the size of the state: add memory, or the node will be killed as the state grows", "memory_mib", room>>20, "needed_mib", memoryNeeded(state)>>20)
-		h.note("low memory")
+	if available, state := memoryRoom(), liveHeap(); isMemoryTooLow(available, state) {
+		h.logger.Warn("memory is low for the size of the state: add memory, or the node will be killed as the state grows", "memory_mib", available>>20, "needed_mib", memoryNeeded(state)>>20)
+		h.add("low memory")
 	}
-	if nodes := group.Nodes(ctx); !trial && isAlone(nodes) {
+	if nodes := group.Nodes(ctx); !trial && isSingleNodeCluster(nodes) {
 		h.logger.Warn("single-node cluster has no fault tolerance and only one copy of the data: add two nodes (rondo cluster add)")
-		h.note("single-node cluster")
+		h.add("single-node cluster")
 	}
 }
 
-// isAlone reports whether the cluster consists of a single node that is the leader.
-func isAlone(nodes []cluster.NodeStatus) bool { return len(nodes) == 1 && nodes[0].Leader }
+// isSingleNodeCluster reports whether the cluster consists of a single node that is the leader.
+func isSingleNodeCluster(nodes []cluster.NodeStatus) bool { return len(nodes) == 1 && nodes[0].Leader }
 
-// measureSync returns how long a small write and sync takes in dir.
-func measureSync(dir string) (time.Duration, error) {
+// measureSyncLatency returns how long a small write and sync takes in dir.
+func measureSyncLatency(dir string) (time.Duration, error) {
 	f, err := os.CreateTemp(dir, ".sync-*")
 	if err != nil {
 		return 0, fmt.Errorf("measure disk sync time: %w", err)
@@ -132,7 +134,7 @@ func measureSync(dir string) (time.Duration, error) {
 		return 0, fmt.Errorf("measure disk sync time: %w", err)
 	}
 	var took []time.Duration
-	for began := time.Now(); len(took) < syncTries && time.Since(began) < syncTimeout; {
+	for started := time.Now(); len(took) < syncTries && time.Since(started) < syncTimeout; {
 		at := time.Now()
 		if _, err := f.Write(make([]byte, 512)); err != nil {
 			return 0, fmt.Errorf("measure disk sync time: %w", err)

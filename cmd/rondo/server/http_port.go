@@ -14,8 +14,8 @@ import (
 
 // Limits of the HTTP port, documented for operators.
 const (
-	defaultConnections = 4096 // http.max_connections
-	maxConnections     = 65536
+	DefaultConnections = 4096 // http.max_connections
+	MaxConnections     = 65536
 	maxEventStreams    = 4096
 
 	maxHeaderBytes    = 16 << 10
@@ -25,46 +25,46 @@ const (
 	idleTimeout       = 2 * time.Minute
 )
 
-// limits bounds the resources that clients can use. Nodes use the constants above.
-type limits struct {
-	connections int
-	readHeader  time.Duration
-	write       time.Duration
-	proxies     proxies
+// Options bounds the resources that clients can use. Nodes use the constants above.
+type Options struct {
+	MaxConnections    int
+	readHeaderTimeout time.Duration
+	writeTimeout      time.Duration
+	Proxies           TrustedProxies
 }
 
-// A front serves the HTTP port with two servers. The main one serves up to the connection limit.
+// A Server serves the HTTP port with two servers. The main one serves up to the connection limit.
 // The overflow server handles one request per connection: it serves operators, probes and
 // clients with few connections, and tells others to retry. Without it, excess clients would hang
 // in the accept queue, and a liveness probe would fail during every flood.
-type front struct {
-	usual, spare *http.Server
-	door         *limitedListener
+type Server struct {
+	main, overflow *http.Server
+	listener       *limitedListener
 }
 
-// newFront returns a front that does not serve yet.
-func newFront(handler http.Handler, logger hclog.Logger, l limits) *front {
+// NewServer returns a front that does not serve yet.
+func NewServer(handler http.Handler, logger hclog.Logger, l Options) *Server {
 	server := func() *http.Server {
 		return &http.Server{
-			Handler: l.proxies.handler(handler), ConnContext: introduce, MaxHeaderBytes: maxHeaderBytes, ReadHeaderTimeout: l.readHeader,
-			ReadTimeout: readTimeout, WriteTimeout: l.write, IdleTimeout: idleTimeout,
+			Handler: l.Proxies.middleware(handler), ConnContext: connContext, MaxHeaderBytes: maxHeaderBytes, ReadHeaderTimeout: l.readHeaderTimeout,
+			ReadTimeout: readTimeout, WriteTimeout: l.writeTimeout, IdleTimeout: idleTimeout,
 			ErrorLog: logger.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Debug}),
 		}
 	}
-	f := &front{server(), server(), newLimitedListener(l.connections, l.proxies)}
-	f.spare.SetKeepAlivesEnabled(false)
-	f.spare.BaseContext = func(net.Listener) context.Context { return httpapi.Spare(context.Background()) }
-	return f
+	s := &Server{server(), server(), newLimitedListener(l.MaxConnections, l.Proxies)}
+	s.overflow.SetKeepAlivesEnabled(false)
+	s.overflow.BaseContext = func(net.Listener) context.Context { return httpapi.Spare(context.Background()) }
+	return s
 }
 
-// serve serves requests until shutdown, after which it returns http.ErrServerClosed. It closes
+// Serve serves requests until shutdown, after which it returns http.ErrServerClosed. It closes
 // l.
-func (f *front) serve(l net.Listener) error {
-	f.door.Listener = l
+func (s *Server) Serve(l net.Listener) error {
+	s.listener.Listener = l
 	ended := make(chan error, 1)
-	go func() { ended <- f.spare.Serve(overflowListener{f.door}) }()
-	err := f.usual.Serve(f.door)
-	f.door.shut()
+	go func() { ended <- s.overflow.Serve(overflowListener{s.listener}) }()
+	err := s.main.Serve(s.listener)
+	s.listener.stopOverflow()
 	return errors.Join(err, ignoreClosed(<-ended))
 }
 
@@ -75,11 +75,11 @@ func ignoreClosed(err error) error {
 	return err
 }
 
-// shutdown waits for requests in flight until ctx ends.
-func (f *front) shutdown(ctx context.Context) error {
-	f.usual.SetKeepAlivesEnabled(false)
-	return errors.Join(f.usual.Shutdown(ctx), f.spare.Shutdown(ctx))
+// Shutdown waits for requests in flight until ctx ends.
+func (s *Server) Shutdown(ctx context.Context) error {
+	s.main.SetKeepAlivesEnabled(false)
+	return errors.Join(s.main.Shutdown(ctx), s.overflow.Shutdown(ctx))
 }
 
-// close closes all connections immediately.
-func (f *front) close() error { return errors.Join(f.usual.Close(), f.spare.Close()) }
+// Close closes all connections immediately.
+func (s *Server) Close() error { return errors.Join(s.main.Close(), s.overflow.Close()) }

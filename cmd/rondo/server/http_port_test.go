@@ -17,23 +17,23 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// ample is more than anything here takes on a busy machine.
-const ample = 60 * time.Second
+// testTimeout is more than anything here takes on a busy machine.
+const testTimeout = 60 * time.Second
 
-// openFront serves a handler until the test ends, and returns its address.
-func openFront(t *testing.T, h http.HandlerFunc, l limits) (address string, f *front) {
+// startServer serves a handler until the test ends, and returns its address.
+func startServer(t *testing.T, h http.HandlerFunc, l Options) (address string, f *Server) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	f = newFront(h, hclog.NewNullLogger(), l)
+	f = NewServer(h, hclog.NewNullLogger(), l)
 	ended := make(chan error, 1)
-	go func() { ended <- f.serve(listener) }()
+	go func() { ended <- f.Serve(listener) }()
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), ample)
+		ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 		defer cancel()
-		if err := f.shutdown(ctx); err != nil {
+		if err := f.Shutdown(ctx); err != nil {
 			t.Errorf("shutdown: %v", err)
 		}
 		if err := <-ended; !errors.Is(err, http.ErrServerClosed) {
@@ -50,13 +50,13 @@ func dial(t *testing.T, address string) net.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(ample))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	return conn
 }
 
-// ask makes a request on a connection and returns what the handler wrote; false if
+// sendRequest makes a request on a connection and returns what the handler wrote; false if
 // the connection was closed without a word.
-func ask(conn net.Conn) (body string, closes, answered bool) {
+func sendRequest(conn net.Conn) (body string, closes, responded bool) {
 	if _, err := io.WriteString(conn, "GET / HTTP/1.1\r\nHost: x\r\n\r\n"); err != nil {
 		return "", true, false
 	}
@@ -69,7 +69,7 @@ func ask(conn net.Conn) (body string, closes, answered bool) {
 	return string(data), response.Close, err == nil
 }
 
-func tellSpare(w http.ResponseWriter, r *http.Request) {
+func echoSlotKind(w http.ResponseWriter, r *http.Request) {
 	if httpapi.IsSpare(r.Context()) {
 		_, _ = io.WriteString(w, "spare")
 		return
@@ -80,20 +80,20 @@ func tellSpare(w http.ResponseWriter, r *http.Request) {
 // TestLimitedListener: as many connections as there may be stay open; some more are answered
 // once each, beyond that there is nothing; and places come back.
 func TestLimitedListener(t *testing.T) {
-	address, f := openFront(t, tellSpare, limits{connections: 4, readHeader: ample, write: ample})
+	address, f := startServer(t, echoSlotKind, Options{MaxConnections: 4, readHeaderTimeout: testTimeout, writeTimeout: testTimeout})
 	var usual []net.Conn
 	for range 4 {
 		usual = append(usual, dial(t, address))
 	}
 	for _, conn := range usual {
-		if body, closes, _ := ask(conn); body != "usual" || closes {
+		if body, closes, _ := sendRequest(conn); body != "usual" || closes {
 			t.Errorf("within the limit: %q, closes %v", body, closes)
 		}
 	}
 	for spare := 0; spare < 40; { // more than there are spare places: each is given back
 		conn := dial(t, address)
-		body, closes, answered := ask(conn)
-		if !answered {
+		body, closes, responded := sendRequest(conn)
+		if !responded {
 			continue // not yet given back
 		}
 		if spare++; body != "spare" || !closes {
@@ -103,13 +103,13 @@ func TestLimitedListener(t *testing.T) {
 			t.Fatalf("the connection goes on: %d %v", n, err)
 		}
 	}
-	for began := time.Now(); len(f.door.spares) > 0; runtime.Gosched() {
-		if time.Since(began) > ample {
+	for started := time.Now(); len(f.listener.overflowSlots) > 0; runtime.Gosched() {
+		if time.Since(started) > testTimeout {
 			t.Fatal("spare places do not come back")
 		}
 	}
 	var silent []net.Conn
-	for range cap(f.door.spares) {
+	for range cap(f.listener.overflowSlots) {
 		silent = append(silent, dial(t, address))
 	}
 	late := dial(t, address)
@@ -119,11 +119,11 @@ func TestLimitedListener(t *testing.T) {
 	for _, conn := range append(silent, usual[0]) {
 		_ = conn.Close()
 	}
-	for began := time.Now(); ; { // the server learns of it in its own time
-		if body, _, _ := ask(dial(t, address)); body == "usual" {
+	for started := time.Now(); ; { // the server learns of it in its own time
+		if body, _, _ := sendRequest(dial(t, address)); body == "usual" {
 			break
 		}
-		if time.Since(began) > ample {
+		if time.Since(started) > testTimeout {
 			t.Fatal("no place comes back")
 		}
 	}
@@ -131,15 +131,15 @@ func TestLimitedListener(t *testing.T) {
 
 // TestSlowClients: who is too slow to ask, or to read, is cut off.
 func TestSlowClients(t *testing.T) {
-	const most = 300 * time.Millisecond
+	const limit = 300 * time.Millisecond
 	written := make(chan error, 1)
-	address, _ := openFront(t, func(w http.ResponseWriter, _ *http.Request) {
+	address, _ := startServer(t, func(w http.ResponseWriter, _ *http.Request) {
 		var err error
 		for chunk := make([]byte, 1<<20); err == nil; {
 			_, err = w.Write(chunk)
 		}
 		written <- err
-	}, limits{connections: 4, readHeader: most, write: most})
+	}, Options{MaxConnections: 4, readHeaderTimeout: limit, writeTimeout: limit})
 
 	asks := dial(t, address)
 	if _, err := io.WriteString(asks, "GET / HT"); err != nil {
@@ -157,7 +157,7 @@ func TestSlowClients(t *testing.T) {
 		if err == nil {
 			t.Error("an endless answer was written to a client that does not read")
 		}
-	case <-time.After(ample):
+	case <-time.After(testTimeout):
 		t.Error("a client that does not read holds the server")
 	}
 }

@@ -14,43 +14,43 @@ import (
 	"github.com/rondohq/rondo/httpapi/limit/fairqueue"
 )
 
-// An httpsPort terminates TLS on the HTTP port. It sits below the limitedListener, which sees
+// An tlsListener terminates TLS on the HTTP port. It sits below the limitedListener, which sees
 // plain HTTP.
-type httpsPort struct {
+type tlsListener struct {
 	net.Listener
-	source *tlsfiles.Source
-	plain  bool // also serve plain HTTP
-	turns  *fairqueue.Gate
-	logger hclog.Logger
-	config atomic.Pointer[httpsConfig]
+	source     *tlsfiles.Source
+	allowPlain bool // also serve plain HTTP
+	gate       *fairqueue.Gate
+	logger     hclog.Logger
+	config     atomic.Pointer[cachedTLSConfig]
 }
 
-// An httpsConfig is reused until its files change, so that its session ticket keys let clients
+// An cachedTLSConfig is reused until its files change, so that its session ticket keys let clients
 // resume sessions.
-type httpsConfig struct {
+type cachedTLSConfig struct {
 	*tls.Config
 	of *tlsfiles.Reading
 }
 
-// openHTTPS wraps l with TLS, or returns l unchanged if there is no certificate.
-func openHTTPS(l net.Listener, source *tlsfiles.Source, plain bool, turns *fairqueue.Gate, logger hclog.Logger) net.Listener {
+// newTLSListener wraps l with TLS, or returns l unchanged if there is no certificate.
+func newTLSListener(l net.Listener, source *tlsfiles.Source, plain bool, gate *fairqueue.Gate, logger hclog.Logger) net.Listener {
 	if source == nil {
 		return l
 	}
-	return &httpsPort{Listener: l, source: source, plain: plain, turns: turns, logger: logger}
+	return &tlsListener{Listener: l, source: source, allowPlain: plain, gate: gate, logger: logger}
 }
 
 // Accept implements net.Listener. The handshake is deferred to the first Read.
-func (p *httpsPort) Accept() (net.Conn, error) {
+func (p *tlsListener) Accept() (net.Conn, error) {
 	conn, err := p.Listener.Accept()
 	if err != nil {
 		return nil, err
 	}
-	begin := &beginning{Conn: conn, turns: p.turns, client: shareOf(addressOf(conn))}
-	return &httpsConn{Conn: tls.Server(begin, p.current()), port: p, begin: begin}, nil
+	raw := &sniffedConn{Conn: conn, gate: p.gate, client: clientKey(remoteIP(conn))}
+	return &httpsConn{Conn: tls.Server(raw, p.currentConfig()), listener: p, raw: raw}, nil
 }
 
-func (p *httpsPort) current() *tls.Config {
+func (p *tlsListener) currentConfig() *tls.Config {
 	reading := p.source.Now()
 	if c := p.config.Load(); c != nil && c.of == reading {
 		return c.Config
@@ -59,7 +59,7 @@ func (p *httpsPort) current() *tls.Config {
 	if reading.Authorities != nil {
 		c.ClientCAs, c.ClientAuth = reading.Authorities, tls.RequireAndVerifyClientCert
 	}
-	p.config.Store(&httpsConfig{c, reading})
+	p.config.Store(&cachedTLSConfig{c, reading})
 	return c
 }
 
@@ -67,22 +67,22 @@ func (p *httpsPort) current() *tls.Config {
 // used underneath.
 type httpsConn struct {
 	*tls.Conn
-	port  *httpsPort
-	begin *beginning
-	begun bool        // used only by the reader
-	plain atomic.Bool // no TLS: reads and writes go directly to begin
+	listener *tlsListener
+	raw      *sniffedConn
+	sniffed  bool        // used only by the reader
+	plain    atomic.Bool // no TLS: reads and writes go directly to begin
 }
 
 // Read implements net.Conn.
 func (c *httpsConn) Read(p []byte) (int, error) {
-	if !c.begun {
-		if err := c.shakeHands(); err != nil {
+	if !c.sniffed {
+		if err := c.sniffAndHandshake(); err != nil {
 			return 0, err
 		}
-		c.begun = true
+		c.sniffed = true
 	}
 	if c.plain.Load() {
-		return c.begin.Read(p)
+		return c.raw.Read(p)
 	}
 	return c.Conn.Read(p)
 }
@@ -90,7 +90,7 @@ func (c *httpsConn) Read(p []byte) (int, error) {
 // Write implements net.Conn.
 func (c *httpsConn) Write(p []byte) (int, error) {
 	if c.plain.Load() {
-		return c.begin.Write(p)
+		return c.raw.Write(p)
 	}
 	return c.Conn.Write(p)
 }
@@ -98,87 +98,87 @@ func (c *httpsConn) Write(p []byte) (int, error) {
 // CloseWrite shuts down the writing side.
 func (c *httpsConn) CloseWrite() error {
 	if c.plain.Load() {
-		return c.begin.closeWrite()
+		return c.raw.closeWrite()
 	}
 	return c.Conn.CloseWrite()
 }
 
-// tlsBegins is the first byte of a TLS handshake. No HTTP method starts with it.
-const tlsBegins = 0x16
+// tlsHandshakeByte is the first byte of a TLS handshake. No HTTP method starts with it.
+const tlsHandshakeByte = 0x16
 
-func (c *httpsConn) shakeHands() error {
-	defer c.begin.end()
-	first, err := c.begin.peek()
+func (c *httpsConn) sniffAndHandshake() error {
+	defer c.raw.finishSniffing()
+	first, err := c.raw.peek()
 	switch {
 	case err != nil:
 		return err
-	case first != tlsBegins && c.port.plain:
+	case first != tlsHandshakeByte && c.listener.allowPlain:
 		c.plain.Store(true)
 		return nil
-	case first != tlsBegins:
-		c.begin.refusePlain()
+	case first != tlsHandshakeByte:
+		c.raw.rejectPlainHTTP()
 		return io.EOF
 	}
 	if err := c.Handshake(); err != nil {
-		c.port.logger.Debug("TLS handshake with a client failed", "from", c.RemoteAddr().String(), "error", err)
+		c.listener.logger.Debug("TLS handshake with a client failed", "from", c.RemoteAddr().String(), "error", err)
 		return io.EOF // the client has received a TLS alert
 	}
 	return nil
 }
 
-// A beginning is a connection whose protocol is not yet known. Its handshake takes turns with
-// other clients, as requests do (see atOnce), because a handshake costs more than most requests.
-type beginning struct {
+// A sniffedConn is a connection whose protocol is not yet known. Its handshake takes turns with
+// other clients, as requests do (see readersPerCPU), because a handshake costs more than most requests.
+type sniffedConn struct {
 	net.Conn
-	first  []byte // peeked bytes
-	turns  *fairqueue.Gate
-	client string
-	turn   atomic.Bool
-	over   atomic.Bool
+	peeked        []byte // peeked bytes
+	gate          *fairqueue.Gate
+	client        string
+	holdsTurn     atomic.Bool
+	protocolKnown atomic.Bool
 }
 
-func (b *beginning) Read(p []byte) (int, error) {
-	if len(b.first) > 0 {
-		n := copy(p, b.first)
-		b.first = b.first[n:]
+func (b *sniffedConn) Read(p []byte) (int, error) {
+	if len(b.peeked) > 0 {
+		n := copy(p, b.peeked)
+		b.peeked = b.peeked[n:]
 		return n, nil
 	}
-	b.rest()
+	b.releaseTurn()
 	n, err := b.Conn.Read(p)
-	if n > 0 && !b.over.Load() && b.turns.Enter(b.client, nil) {
-		b.turn.Store(true)
+	if n > 0 && !b.protocolKnown.Load() && b.gate.Enter(b.client, nil) {
+		b.holdsTurn.Store(true)
 	}
 	return n, err
 }
 
-func (b *beginning) Write(p []byte) (int, error) {
-	b.rest()
+func (b *sniffedConn) Write(p []byte) (int, error) {
+	b.releaseTurn()
 	return b.Conn.Write(p)
 }
 
-func (b *beginning) peek() (byte, error) {
+func (b *sniffedConn) peek() (byte, error) {
 	first := make([]byte, 1)
 	if _, err := io.ReadFull(b, first); err != nil {
 		return 0, err
 	}
-	b.first = first
+	b.peeked = first
 	return first[0], nil
 }
 
-// rest ends the client's turn.
-func (b *beginning) rest() {
-	if b.turn.Swap(false) {
-		b.turns.Leave(b.client)
+// releaseTurn ends the client's turn.
+func (b *sniffedConn) releaseTurn() {
+	if b.holdsTurn.Swap(false) {
+		b.gate.Leave(b.client)
 	}
 }
 
-// end is called once the protocol is known.
-func (b *beginning) end() {
-	b.over.Store(true)
-	b.rest()
+// finishSniffing is called once the protocol is known.
+func (b *sniffedConn) finishSniffing() {
+	b.protocolKnown.Store(true)
+	b.releaseTurn()
 }
 
-func (b *beginning) closeWrite() error {
+func (b *sniffedConn) closeWrite() error {
 	if half, ok := b.Conn.(interface{ CloseWrite() error }); ok {
 		return half.CloseWrite()
 	}
@@ -186,20 +186,20 @@ func (b *beginning) closeWrite() error {
 }
 
 const (
-	httpsNeeded = `{"status":400,"code":"https_needed","title":"This port requires HTTPS","detail":"use https:// instead of http://"}
+	httpsNeededBody = `{"status":400,"code":"https_needed","title":"This port requires HTTPS","detail":"use https:// instead of http://"}
 `
 
 	// The request of a rejected client is drained within these limits, because closing a
 	// connection with unread data may discard the response.
-	lastWords   = 64 << 10
-	lastTimeout = time.Second
+	maxDrainBytes = 64 << 10
+	drainTimeout_ = time.Second
 )
 
-// refusePlain responds to a plain HTTP request on an HTTPS-only port.
-func (b *beginning) refusePlain() {
-	_ = b.SetDeadline(time.Now().Add(lastTimeout))
-	_, err := fmt.Fprintf(b, "HTTP/1.1 400 Bad Request\r\nContent-Type: application/problem+json\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s", len(httpsNeeded), httpsNeeded)
+// rejectPlainHTTP responds to a plain HTTP request on an HTTPS-only port.
+func (b *sniffedConn) rejectPlainHTTP() {
+	_ = b.SetDeadline(time.Now().Add(drainTimeout_))
+	_, err := fmt.Fprintf(b, "HTTP/1.1 400 Bad Request\r\nContent-Type: application/problem+json\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s", len(httpsNeededBody), httpsNeededBody)
 	if err == nil && b.closeWrite() == nil {
-		_, _ = io.CopyN(io.Discard, b.Conn, lastWords) // drain the request
+		_, _ = io.CopyN(io.Discard, b.Conn, maxDrainBytes) // drain the request
 	}
 }

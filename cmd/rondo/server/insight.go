@@ -4,23 +4,23 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// insight provides this node's settings and recent log lines for troubleshooting.
-type insight struct {
+// diagnostics provides this node's settings and recent log lines for troubleshooting.
+type diagnostics struct {
 	reload *reloader
-	lines  *lastLines
+	lines  *logRingBuffer
 }
 
-var _ httpapi.Insight = insight{}
+var _ httpapi.Insight = diagnostics{}
 
 // Settings implements httpapi.Insight.
-func (i insight) Settings() []httpapi.NodeSetting {
-	c := i.reload.now.Load()
+func (i diagnostics) Settings() []httpapi.NodeSetting {
+	c := i.reload.current.Load()
 	list := make([]httpapi.NodeSetting, 0, len(settings))
 	for _, one := range settings {
-		list = append(list, httpapi.NodeSetting{Key: one.key, Value: shown(one, c)})
+		list = append(list, httpapi.NodeSetting{Key: one.key, Value: displayValue(one, c)})
 	}
 	return list
 }
 
 // LastLines implements httpapi.Insight.
-func (i insight) LastLines() []byte { return i.lines.text() }
+func (i diagnostics) LastLines() []byte { return i.lines.contents() }

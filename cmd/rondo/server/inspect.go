@@ -20,19 +20,19 @@ type Source struct {
 func (s Source) Inspect() (*Config, []error) {
 	c, err := s.read()
 	if err != nil {
-		return nil, mistakes(err)
+		return nil, splitErrors(err)
 	}
 	if c.DataDir != "" {
-		if err := c.findNodeID(); err != nil {
+		if err := c.resolveNodeID(); err != nil {
 			return &c, []error{err}
 		}
 	}
-	err = locate(c.Check(), s.File, s.Environ, s.Flags)
+	err = addErrorLocations(c.Check(), s.File, s.Environ, s.Flags)
 	if err == nil { // the remaining checks need valid settings
-		err = locate(checkFiles(&c), s.File, s.Environ, s.Flags)
+		err = addErrorLocations(checkFiles(&c), s.File, s.Environ, s.Flags)
 	}
 	if err != nil {
-		return &c, mistakes(err)
+		return &c, splitErrors(err)
 	}
 	return &c, nil
 }
@@ -40,28 +40,28 @@ func (s Source) Inspect() (*Config, []error) {
 // PlaceOf returns where a setting was set: FILE:LINE, a variable or a flag. It returns "" for a
 // default.
 func (s Source) PlaceOf(key string) string {
-	return placeOf(key, s.File, linesOf(s.File), s.Environ, s.Flags)
+	return settingLocation(key, s.File, keyLineNumbers(s.File), s.Environ, s.Flags)
 }
 
 // A Value is a setting, its value in environment variable syntax, and its source.
 type Value struct{ Key, Text, Place string }
 
-const hiddenSecret = "***"
+const redactedValue = "***"
 
 // Values lists all settings with their sources. Secrets are redacted.
 func (s Source) Values(c *Config) []Value {
 	list := make([]Value, 0, len(settings))
 	for _, one := range settings {
-		list = append(list, Value{one.key, shown(one, c), s.PlaceOf(one.key)})
+		list = append(list, Value{one.key, displayValue(one, c), s.PlaceOf(one.key)})
 	}
 	return list
 }
 
-// shown returns the value of a setting, redacted if it is a secret.
-func shown(one setting, c *Config) string {
-	text := written(one.get(c))
+// displayValue returns the value of a setting, redacted if it is a secret.
+func displayValue(one setting, c *Config) string {
+	text := formatSettingValue(one.get(c))
 	if isSecret(one.key) && text != "" {
-		return hiddenSecret
+		return redactedValue
 	}
 	return text
 }
@@ -82,7 +82,7 @@ func isSecret(key string) bool {
 	return !strings.HasSuffix(key, "_file") && (strings.Contains(key, "secret") || strings.Contains(key, "password") || strings.HasSuffix(key, "_keys"))
 }
 
-func written(value any) string {
+func formatSettingValue(value any) string {
 	switch v := value.(type) {
 	case []string:
 		return strings.Join(v, ",")

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestCollide: two ports collide where the system would refuse the second.
-func TestCollide(t *testing.T) {
+// TestAddressesConflict: two ports collide where the system would refuse the second.
+func TestAddressesConflict(t *testing.T) {
 	for _, k := range []struct {
 		a, b string
 		want bool
@@ -23,14 +23,14 @@ func TestCollide(t *testing.T) {
 		{"n1.example.com:1", "0.0.0.0:1", true},
 		{"n1.example.com:1", "n1.example.com:1", true},
 	} {
-		if collide(k.a, k.b) != k.want || collide(k.b, k.a) != k.want {
+		if addressesConflict(k.a, k.b) != k.want || addressesConflict(k.b, k.a) != k.want {
 			t.Errorf("%s and %s: want %v", k.a, k.b, k.want)
 		}
 	}
 }
 
-// TestSecrets: whoever adds a setting that holds a secret sees here whether it is hidden.
-func TestSecrets(t *testing.T) {
+// TestSecretSettingsAreRedacted: whoever adds a setting that holds a secret sees here whether it is hidden.
+func TestSecretSettingsAreRedacted(t *testing.T) {
 	if got, want := Secrets(), []string{"gossip.secret_key", "gossip.accept_keys", "webhook_secret", "backup.s3_secret_key"}; !slices.Equal(got, want) {
 		t.Errorf("hidden are %q, want %q", got, want)
 	}

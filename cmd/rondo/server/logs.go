@@ -22,47 +22,47 @@ func (c *Config) checkLogFormat() (errs []error) {
 	return errs
 }
 
-// openLog returns the node's unbuffered logger and the buffer of its recent lines.
-func openLog(c *Config, out io.Writer) (hclog.Logger, *lastLines) {
-	kept := &lastLines{}
+// newLogger returns the node's unbuffered logger and the buffer of its recent lines.
+func newLogger(c *Config, out io.Writer) (hclog.Logger, *logRingBuffer) {
+	kept := &logRingBuffer{}
 	return hclog.New(&hclog.LoggerOptions{Name: c.NodeID, Level: hclog.LevelFromString(c.LogLevel), Output: io.MultiWriter(out, kept), JSONFormat: c.LogFormat == logJSON}), kept
 }
 
-// keptLogBytes is the size of the buffer of recent log lines.
-const keptLogBytes = 256 << 10
+// logBufferBytes is the size of the buffer of recent log lines.
+const logBufferBytes = 256 << 10
 
-// lastLines is a ring buffer of recent log output. Writes never fail. It is safe for concurrent
+// logRingBuffer is a ring buffer of recent log output. Writes never fail. It is safe for concurrent
 // use.
-type lastLines struct {
+type logRingBuffer struct {
 	mu   sync.Mutex
 	ring []byte
 	next int // next write position once the ring is full
 }
 
 // Write implements io.Writer.
-func (l *lastLines) Write(p []byte) (int, error) {
+func (l *logRingBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	rest := p[max(0, len(p)-keptLogBytes):]
-	if free := keptLogBytes - len(l.ring); free > 0 {
+	rest := p[max(0, len(p)-logBufferBytes):]
+	if free := logBufferBytes - len(l.ring); free > 0 {
 		n := min(free, len(rest))
 		l.ring = append(l.ring, rest[:n]...)
 		rest = rest[n:]
 	}
 	for len(rest) > 0 {
 		n := copy(l.ring[l.next:], rest)
-		l.next = (l.next + n) % keptLogBytes
+		l.next = (l.next + n) % logBufferBytes
 		rest = rest[n:]
 	}
 	return len(p), nil
 }
 
-// text returns the buffered output, starting at a line boundary.
-func (l *lastLines) text() []byte {
+// contents returns the buffered output, starting at a line boundary.
+func (l *logRingBuffer) contents() []byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	all := append(append(make([]byte, 0, len(l.ring)), l.ring[l.next:]...), l.ring[:l.next]...)
-	if len(all) < keptLogBytes {
+	if len(all) < logBufferBytes {
 		return all
 	}
 	return all[bytes.IndexByte(all, '\n')+1:]

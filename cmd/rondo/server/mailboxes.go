@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// newMailboxes returns the job that polls mailboxes while this node is the leader.
-func newMailboxes(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Keeper {
+// newMailboxPoller returns the job that polls mailboxes while this node is the leader.
+func newMailboxPoller(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Keeper {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	keeper := mailbox.New(mailbox.Options{
 		Cluster: at, Hosts: hosts, Vault: httpapi.ConnectorVault(keys, at), Logger: logger.Named("mailboxes"),

@@ -9,15 +9,15 @@ import (
 	dto "github.com/prometheus/client_model/go"
 )
 
-// renamed converts the metrics of Raft and memberlist to Prometheus conventions: raft_commitTime
+// withPrometheusNames converts the metrics of Raft and memberlist to Prometheus conventions: raft_commitTime
 // in milliseconds becomes raft_commit_time_seconds, and counters end in _total.
-func renamed(from prometheus.Gatherer) prometheus.Gatherer {
+func withPrometheusNames(from prometheus.Gatherer) prometheus.Gatherer {
 	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		families, err := from.Gather()
 		for _, family := range families {
 			name := family.GetName()
 			if strings.HasPrefix(name, "raft_") || strings.HasPrefix(name, "memberlist_") {
-				rename(family, name)
+				renameFamily(family, name)
 			}
 		}
 		if err != nil {
@@ -27,11 +27,11 @@ func renamed(from prometheus.Gatherer) prometheus.Gatherer {
 	})
 }
 
-// counted lists every library summary that measures a count or bytes; all others measure
+// countSummaries lists every library summary that measures a count or bytes; all others measure
 // milliseconds. It comes from the AddSample calls in hashicorp/raft v1.7.3, raft-boltdb v2.3.1
 // and memberlist v0.6.0 (MeasureSince is always a time). Review it when you upgrade those
 // libraries.
-var counted = map[string]bool{
+var countSummaries = map[string]bool{
 	"raft_fsm_applyBatchNum":      true,
 	"raft_thread_main_saturation": true,
 	"raft_thread_fsm_saturation":  true,
@@ -43,15 +43,15 @@ var counted = map[string]bool{
 	"memberlist_size_remote":      true, // bytes
 }
 
-// timed lists the library gauges that measure milliseconds.
-var timed = map[string]bool{
+// millisecondGauges lists the library gauges that measure milliseconds.
+var millisecondGauges = map[string]bool{
 	"raft_leader_oldestLogAge":     true,
 	"raft_fsm_lastRestoreDuration": true,
 }
 
 const msPerSecond = 1000
 
-func rename(family *dto.MetricFamily, old string) {
+func renameFamily(family *dto.MetricFamily, old string) {
 	name := snakeCase(old)
 	help := "Library metric " + old + "."
 	switch family.GetType() {
@@ -60,12 +60,12 @@ func rename(family *dto.MetricFamily, old string) {
 			name += "_total"
 		}
 	case dto.MetricType_SUMMARY:
-		if !counted[old] {
+		if !countSummaries[old] {
 			name, help = name+"_seconds", help+inSeconds
-			summariesInSeconds(family)
+			convertSummariesToSeconds(family)
 		}
 	case dto.MetricType_GAUGE:
-		if timed[old] {
+		if millisecondGauges[old] {
 			name, help = name+"_seconds", help+inSeconds
 			for _, m := range family.GetMetric() {
 				value := m.GetGauge().GetValue() / msPerSecond
@@ -87,8 +87,8 @@ func rename(family *dto.MetricFamily, old string) {
 
 const inSeconds = " Converted from milliseconds to seconds."
 
-// summariesInSeconds converts copies, because the gathered values are shared.
-func summariesInSeconds(family *dto.MetricFamily) {
+// convertSummariesToSeconds converts copies, because the gathered values are shared.
+func convertSummariesToSeconds(family *dto.MetricFamily) {
 	for _, m := range family.GetMetric() {
 		sum, count := m.GetSummary().GetSampleSum()/msPerSecond, m.GetSummary().GetSampleCount()
 		fresh := &dto.Summary{SampleSum: &sum, SampleCount: &count}

@@ -9,7 +9,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 )
 
-func family(name string, kind dto.MetricType, value float64) *dto.MetricFamily {
+func newMetricFamily(name string, kind dto.MetricType, value float64) *dto.MetricFamily {
 	label, count, quantile := "peerID", uint64(3), 0.5
 	m := &dto.Metric{Label: []*dto.LabelPair{{Name: &label, Value: &name}}}
 	switch kind {
@@ -24,7 +24,7 @@ func family(name string, kind dto.MetricType, value float64) *dto.MetricFamily {
 	return &dto.MetricFamily{Name: &name, Help: &help, Type: &kind, Metric: []*dto.Metric{m}}
 }
 
-func valueOf(m *dto.Metric) float64 {
+func metricValue(m *dto.Metric) float64 {
 	switch {
 	case m.Counter != nil:
 		return m.GetCounter().GetValue()
@@ -35,9 +35,9 @@ func valueOf(m *dto.Metric) float64 {
 	}
 }
 
-// TestRenamed: what the libraries measure in milliseconds is shown in seconds,
+// TestPrometheusNames: what the libraries measure in milliseconds is shown in seconds,
 // under a name that says so; what they count is left as it is.
-func TestRenamed(t *testing.T) {
+func TestPrometheusNames(t *testing.T) {
 	const counter, gauge, summary = dto.MetricType_COUNTER, dto.MetricType_GAUGE, dto.MetricType_SUMMARY
 	for _, c := range []struct {
 		old   string
@@ -66,17 +66,17 @@ func TestRenamed(t *testing.T) {
 		{"raft_state_leader", counter, "raft_state_leader_total", 1500},
 		{"rondo_applied_index", gauge, "rondo_applied_index", 1500},
 	} {
-		before := family(c.old, c.kind, 1500)
+		before := newMetricFamily(c.old, c.kind, 1500)
 		kept := before.GetMetric()[0].GetSummary() // the library's own
-		got, err := renamed(prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
+		got, err := withPrometheusNames(prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 			return []*dto.MetricFamily{before}, nil
 		})).Gather()
 		if err != nil {
 			t.Fatal(err)
 		}
 		m := got[0].GetMetric()[0]
-		if got[0].GetName() != c.name || math.Abs(valueOf(m)-c.value) > 1e-9 {
-			t.Errorf("%s: %s %v, want %s %v", c.old, got[0].GetName(), valueOf(m), c.name, c.value)
+		if got[0].GetName() != c.name || math.Abs(metricValue(m)-c.value) > 1e-9 {
+			t.Errorf("%s: %s %v, want %s %v", c.old, got[0].GetName(), metricValue(m), c.name, c.value)
 		}
 		if c.kind != summary {
 			continue
@@ -93,13 +93,13 @@ func TestRenamed(t *testing.T) {
 	}
 }
 
-// TestRenamedFailure: what could be gathered is shown in spite of an error.
-func TestRenamedFailure(t *testing.T) {
-	wrong := errors.New("one collector failed")
-	got, err := renamed(prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
-		return []*dto.MetricFamily{family("raft_commitTime", dto.MetricType_SUMMARY, 5)}, wrong
+// TestPrometheusNamesOnGatherError: what could be gathered is shown in spite of an error.
+func TestPrometheusNamesOnGatherError(t *testing.T) {
+	invalid := errors.New("one collector failed")
+	got, err := withPrometheusNames(prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
+		return []*dto.MetricFamily{newMetricFamily("raft_commitTime", dto.MetricType_SUMMARY, 5)}, invalid
 	})).Gather()
-	if !errors.Is(err, wrong) || len(got) != 1 || got[0].GetName() != "raft_commit_time_seconds" {
+	if !errors.Is(err, invalid) || len(got) != 1 || got[0].GetName() != "raft_commit_time_seconds" {
 		t.Errorf("%v %v", got, err)
 	}
 }

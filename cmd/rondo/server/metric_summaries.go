@@ -11,16 +11,16 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// summaries records library samples like the go-metrics Prometheus sink, but more cheaply. Raft
+// summaryCollector records library samples like the go-metrics Prometheus sink, but more cheaply. Raft
 // and the disk emit about thirty samples per entry, mostly on the request path, and that sink
 // builds a name and replaces a map entry for each.
-type summaries struct {
+type summaryCollector struct {
 	mu    sync.Mutex
 	byKey map[string]prometheus.Summary
 }
 
-// of returns the summary of a key and its labels. It allocates only for a new one.
-func (s *summaries) of(key []string, labels []metrics.Label) prometheus.Summary {
+// getOrCreate returns the summary of a key and its labels. It allocates only for a new one.
+func (s *summaryCollector) getOrCreate(key []string, labels []metrics.Label) prometheus.Summary {
 	id := make([]byte, 0, 128)
 	for _, part := range key {
 		id = append(append(id, part...), '_')
@@ -55,10 +55,10 @@ func newSummary(key []string, labels []metrics.Label) prometheus.Summary {
 }
 
 // Describe implements prometheus.Collector. The library metrics are not known in advance.
-func (*summaries) Describe(chan<- *prometheus.Desc) {}
+func (*summaryCollector) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
-func (s *summaries) Collect(to chan<- prometheus.Metric) {
+func (s *summaryCollector) Collect(to chan<- prometheus.Metric) {
 	s.mu.Lock()
 	all := slices.Collect(maps.Values(s.byKey))
 	s.mu.Unlock()

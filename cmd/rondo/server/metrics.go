@@ -12,12 +12,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// openMetrics creates the process's registry with the metrics of Raft, memberlist and the Go
+// newMetricsRegistry creates the process's registry with the metrics of Raft, memberlist and the Go
 // runtime. The libraries use one global sink, so call it once per process.
-func openMetrics() (*prometheus.Registry, http.Handler, error) {
+func newMetricsRegistry() (*prometheus.Registry, http.Handler, error) {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	sink, err := newSink(registry, time.Hour)
+	sink, err := newMetricsSink(registry, time.Hour)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -28,45 +28,45 @@ func openMetrics() (*prometheus.Registry, http.Handler, error) {
 	if _, err := metrics.NewGlobal(config, sink); err != nil {
 		return nil, nil, fmt.Errorf("open metrics: %w", err)
 	}
-	return registry, promhttp.HandlerFor(renamed(registry), promhttp.HandlerOpts{}), nil
+	return registry, promhttp.HandlerFor(withPrometheusNames(registry), promhttp.HandlerOpts{}), nil
 }
 
-// A sink stores library metrics. Counters and summaries never expire, because a series that
+// A metricsSink stores library metrics. Counters and summaries never expire, because a series that
 // vanished while idle would restart and rate() would miss its first increments. Gauges do not
 // expire either, except those that only a leader sets.
-type sink struct {
+type metricsSink struct {
 	*bridge.PrometheusSink
-	ofLeader *bridge.PrometheusSink // leader-only gauges, which expire
-	samples  *summaries
+	leaderGauges *bridge.PrometheusSink // leader-only gauges, which expire
+	samples      *summaryCollector
 }
 
-func newSink(registry *prometheus.Registry, forget time.Duration) (*sink, error) {
+func newMetricsSink(registry *prometheus.Registry, expiration time.Duration) (*metricsSink, error) {
 	lasting, err := bridge.NewPrometheusSinkFrom(bridge.PrometheusOpts{Registerer: registry, Name: "lasting"})
 	if err != nil {
 		return nil, fmt.Errorf("open metrics: %w", err)
 	}
-	ofLeader, err := bridge.NewPrometheusSinkFrom(bridge.PrometheusOpts{Registerer: registry, Name: "of_leader", Expiration: forget})
+	ofLeader, err := bridge.NewPrometheusSinkFrom(bridge.PrometheusOpts{Registerer: registry, Name: "of_leader", Expiration: expiration})
 	if err != nil {
 		return nil, fmt.Errorf("open metrics: %w", err)
 	}
-	samples := &summaries{byKey: map[string]prometheus.Summary{}}
+	samples := &summaryCollector{byKey: map[string]prometheus.Summary{}}
 	if err := registry.Register(samples); err != nil {
 		return nil, fmt.Errorf("open metrics: %w", err)
 	}
-	return &sink{lasting, ofLeader, samples}, nil
+	return &metricsSink{lasting, ofLeader, samples}, nil
 }
 
 // SetGaugeWithLabels implements metrics.MetricSink. The library also calls it for unlabelled
 // gauges.
-func (s *sink) SetGaugeWithLabels(key []string, value float32, labels []metrics.Label) {
+func (s *metricsSink) SetGaugeWithLabels(key []string, value float32, labels []metrics.Label) {
 	if len(key) > 1 && key[0] == "raft" && key[1] == "leader" {
-		s.ofLeader.SetGaugeWithLabels(key, value, labels)
+		s.leaderGauges.SetGaugeWithLabels(key, value, labels)
 		return
 	}
 	s.PrometheusSink.SetGaugeWithLabels(key, value, labels)
 }
 
 // AddSampleWithLabels implements metrics.MetricSink. The library calls it for all samples.
-func (s *sink) AddSampleWithLabels(key []string, value float32, labels []metrics.Label) {
-	s.samples.of(key, labels).Observe(float64(value))
+func (s *metricsSink) AddSampleWithLabels(key []string, value float32, labels []metrics.Label) {
+	s.samples.getOrCreate(key, labels).Observe(float64(value))
 }

@@ -14,19 +14,19 @@ import (
 
 // What was counted stays, however long nothing is added: only what a leader is like
 // is forgotten when it has not been said for a while.
-func TestCountersStay(t *testing.T) {
+func TestCountersDoNotExpire(t *testing.T) {
 	registry := prometheus.NewRegistry()
-	sink, err := newSink(registry, time.Nanosecond)
+	sink, err := newMetricsSink(registry, time.Nanosecond)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := measuring(t, sink)
+	s := newLibraryMetrics(t, sink)
 	s.IncrCounter([]string{"raft", "state", "leader"}, 2)
 	s.AddSample([]string{"raft", "commitTime"}, 5)
 	s.SetGauge([]string{"raft", "peers"}, 3)
 	s.SetGauge([]string{"raft", "leader", "oldestLogAge"}, 7)
 	time.Sleep(time.Millisecond) //tidy:sleep the sink reads the clock, and a nanosecond is enough
-	families, err := renamed(registry).Gather()
+	families, err := withPrometheusNames(registry).Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,8 +43,8 @@ func TestCountersStay(t *testing.T) {
 	}
 }
 
-// measuring returns what the libraries speak to. It decides which methods of a sink are called.
-func measuring(t *testing.T, sink metrics.MetricSink) *metrics.Metrics {
+// newLibraryMetrics returns what the libraries speak to. It decides which methods of a sink are called.
+func newLibraryMetrics(t *testing.T, sink metrics.MetricSink) *metrics.Metrics {
 	t.Helper()
 	m, err := metrics.New(&metrics.Config{FilterDefault: true}, sink)
 	if err != nil {
@@ -54,9 +54,9 @@ func measuring(t *testing.T, sink metrics.MetricSink) *metrics.Metrics {
 }
 
 // Summaries have the names, labels and quantiles that the bridge gave them in earlier releases.
-func TestSummariesAsTheBridge(t *testing.T) {
+func TestSummariesMatchPrometheusSink(t *testing.T) {
 	ours, theirs := prometheus.NewRegistry(), prometheus.NewRegistry()
-	ourSink, ourErr := newSink(ours, time.Hour)
+	ourSink, ourErr := newMetricsSink(ours, time.Hour)
 	theirSink, theirErr := bridge.NewPrometheusSinkFrom(bridge.PrometheusOpts{Registerer: theirs})
 	if err := errors.Join(ourErr, theirErr); err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func TestSummariesAsTheBridge(t *testing.T) {
 		}
 		return fmt.Sprint(families)
 	}
-	if got, want := shown(measuring(t, ourSink), ours), shown(measuring(t, theirSink), theirs); got != want {
+	if got, want := shown(newLibraryMetrics(t, ourSink), ours), shown(newLibraryMetrics(t, theirSink), theirs); got != want {
 		t.Errorf("summaries are\n%s\nwant\n%s", got, want)
 	}
 }

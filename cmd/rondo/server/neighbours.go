@@ -16,44 +16,44 @@ import (
 // and webhook secrets. Snapshots and backups do not include it.
 const secretsKeyFile = "secrets.key"
 
-// trust holds the secrets key and the peers that it is shared with.
-type trust struct{ httpapi.Trust }
+// secretsKeyring holds the secrets key and the peers that it is shared with.
+type secretsKeyring struct{ httpapi.Trust }
 
-func openTrust(c Config) (t trust, err error) {
+func loadSecretsKeyring(c Config) (t secretsKeyring, err error) {
 	var errKeys error
 	t.Keys, errKeys = keyring.Read(filepath.Join(c.DataDir, secretsKeyFile))
-	t.OpenID, err = c.OIDC.provider()
+	t.OpenID, err = c.OIDC.newProvider()
 	return t, errors.Join(err, errKeys)
 }
 
-// among adds the other nodes as peers.
-func (t trust) among(node *cluster.Node, config *reloader, hosts func() egress.Hosts) httpapi.Trust {
-	t.Hosts, t.Authority = hosts, authorityOf(config, node)
-	t.AdminHosts = func(v *store.State) bool { return config.now.Load().obeysAdmins(v) }
-	t.Neighbours = neighbours{node.Group(), store.NodeID(config.began.NodeID)}
+// withPeers adds the other nodes as peers.
+func (t secretsKeyring) withPeers(node *cluster.Node, config *reloader, hosts func() egress.Hosts) httpapi.Trust {
+	t.Hosts, t.Authority = hosts, newJoinAuthority(config, node)
+	t.AdminHosts = func(v *store.State) bool { return config.current.Load().allowsAdminHosts(v) }
+	t.Neighbours = peerAdapter{node.Group(), store.NodeID(config.initial.NodeID)}
 	return t.Trust
 }
 
-// neighbours gives the API access to the other nodes.
-type neighbours struct {
+// peerAdapter gives the API access to the other nodes.
+type peerAdapter struct {
 	group *cluster.Group
 	self  store.NodeID
 }
 
-var _ httpapi.Neighbours = neighbours{}
+var _ httpapi.Neighbours = peerAdapter{}
 
 // Self implements httpapi.Neighbours.
-func (n neighbours) Self() store.NodeID { return n.self }
+func (n peerAdapter) Self() store.NodeID { return n.self }
 
 // Others implements httpapi.Neighbours.
-func (n neighbours) Others() []store.NodeID { return cluster.OtherNodes(n.group) }
+func (n peerAdapter) Others() []store.NodeID { return cluster.OtherNodes(n.group) }
 
 // Ask implements httpapi.Neighbours.
-func (n neighbours) Ask(ctx context.Context, node store.NodeID, question []byte) ([]byte, error) {
-	return cluster.Ask(ctx, n.group, node, question)
+func (n peerAdapter) Ask(ctx context.Context, node store.NodeID, request []byte) ([]byte, error) {
+	return cluster.Ask(ctx, n.group, node, request)
 }
 
 // Answer implements httpapi.Neighbours.
-func (n neighbours) Answer(by func(ctx context.Context, question []byte) ([]byte, error)) {
+func (n peerAdapter) Answer(by func(ctx context.Context, request []byte) ([]byte, error)) {
 	cluster.AnswerQuestions(n.group, by)
 }

@@ -9,5 +9,5 @@ func LoadStopped(file string, environ []string, flags *pflag.FlagSet) (Config, e
 	if err != nil {
 		return c, err
 	}
-	return c, c.findNodeID()
+	return c, c.resolveNodeID()
 }

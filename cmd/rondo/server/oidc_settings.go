@@ -44,16 +44,16 @@ func (o OIDCConfig) check() (errs []error) {
 	if len(o.Roles) > 0 && o.RoleClaim == "" {
 		add("oidc.role_claim is required with oidc.roles: the claim whose values are mapped to roles")
 	}
-	if _, err := o.roles(); err != nil {
+	if _, err := o.parseRoles(); err != nil {
 		add("oidc.roles: %w", err)
 	}
-	if _, err := o.relinkBefore(); err != nil {
+	if _, err := o.parseRelinkBefore(); err != nil {
 		errs = append(errs, err)
 	}
 	return errs
 }
 
-func (o OIDCConfig) relinkBefore() (time.Time, error) {
+func (o OIDCConfig) parseRelinkBefore() (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, o.RelinkBefore)
 	if err != nil && o.RelinkBefore != "" {
 		return at, fmt.Errorf(`oidc.relink_before is %q: use the time at which you changed the provider, such as "2027-03-01T09:00:00Z"`, o.RelinkBefore)
@@ -67,24 +67,24 @@ func isSafeURL(text string) bool {
 	return err == nil && at.Host != "" && (at.Scheme == "https" || at.Scheme == "http" && isLoopback(at.Hostname()))
 }
 
-func (o OIDCConfig) roles() (map[string]string, error) {
+func (o OIDCConfig) parseRoles() (map[string]string, error) {
 	roles := map[string]string{}
 	for _, pair := range o.Roles {
 		at := strings.LastIndex(pair, "=") // the value may itself contain "="
 		if at < 1 {
 			return nil, fmt.Errorf("%q is not of the form VALUE=ROLE, such as desk-leads=supervisor", pair)
 		}
-		if wrong := openid.CheckRole(pair[at+1:]); wrong != "" {
-			return nil, errors.New(wrong)
+		if invalid := openid.CheckRole(pair[at+1:]); invalid != "" {
+			return nil, errors.New(invalid)
 		}
 		roles[pair[:at]] = pair[at+1:]
 	}
 	return roles, nil
 }
 
-// provider returns the identity provider, or nil if SSO is disabled. It reads the client secret
+// newProvider returns the identity provider, or nil if SSO is disabled. It reads the client secret
 // but makes no network request.
-func (o OIDCConfig) provider() (*openid.Provider, error) {
+func (o OIDCConfig) newProvider() (*openid.Provider, error) {
 	if o.Issuer == "" {
 		return nil, nil //nolint:nilnil // there is none, and that is no mistake
 	}
@@ -98,11 +98,11 @@ func (o OIDCConfig) provider() (*openid.Provider, error) {
 			return nil, fmt.Errorf("oidc.client_secret_file: %w", err)
 		}
 	}
-	roles, err := o.roles()
+	roles, err := o.parseRoles()
 	if err != nil {
 		return nil, fmt.Errorf("oidc.roles: %w", err)
 	}
-	relinkBefore, err := o.relinkBefore()
+	relinkBefore, err := o.parseRelinkBefore()
 	if err != nil {
 		return nil, err
 	}

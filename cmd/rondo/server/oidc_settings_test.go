@@ -13,7 +13,7 @@ func TestOIDCSettings(t *testing.T) {
 	if errs := good.check(); errs != nil {
 		t.Error(errs)
 	}
-	for says, change := range map[string]func(*OIDCConfig){
+	for message, change := range map[string]func(*OIDCConfig){
 		"oidc.issuer is required":       func(o *OIDCConfig) { o.Issuer = "" },
 		"oidc.issuer is":                func(o *OIDCConfig) { o.Issuer = "http://id.example.com" },
 		"oidc.relink_before":            func(o *OIDCConfig) { o.RelinkBefore = "yesterday" },
@@ -25,8 +25,8 @@ func TestOIDCSettings(t *testing.T) {
 	} {
 		o := good
 		change(&o)
-		if err := errors.Join(o.check()...); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: %v", says, err)
+		if err := errors.Join(o.check()...); err == nil || !strings.Contains(err.Error(), message) {
+			t.Errorf("%s: %v", message, err)
 		}
 	}
 	path := filepath.Join(t.TempDir(), "secret")
@@ -34,13 +34,13 @@ func TestOIDCSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	good.ClientSecretFile, good.Scopes, good.RelinkBefore = path, []string{"openid groups", "roles"}, "2027-03-01T09:00:00Z"
-	if p, err := good.provider(); err != nil || p.ClientSecret != "s3cret" || p.Roles["cn=leads"] != "supervisor" || len(p.Scopes) != 3 || p.RelinkBefore.Year() != 2027 {
+	if p, err := good.newProvider(); err != nil || p.ClientSecret != "s3cret" || p.Roles["cn=leads"] != "supervisor" || len(p.Scopes) != 3 || p.RelinkBefore.Year() != 2027 {
 		t.Errorf("%+v, %v", p, err)
 	}
 	if err := os.Chmod(path, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := good.provider(); err == nil || !strings.Contains(err.Error(), "chmod 600") {
+	if _, err := good.newProvider(); err == nil || !strings.Contains(err.Error(), "chmod 600") {
 		t.Error(err)
 	}
 }

@@ -2,7 +2,7 @@ package server
 
 import "testing"
 
-func TestOpenGossip(t *testing.T) {
+func TestUnprotectedGossipIsDetected(t *testing.T) {
 	for _, test := range []struct {
 		listen, key, encrypt string
 		want                 bool

@@ -14,56 +14,58 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// An operator implements httpapi.Operator, through which the API changes the membership.
-type operator struct {
+// An membershipAdapter implements httpapi.Operator, through which the API changes the membership.
+type membershipAdapter struct {
 	self    string
 	members *cluster.Members
 	left    chan struct{} // closed when this node has left the cluster
 	once    sync.Once
 }
 
-var _ httpapi.Operator = (*operator)(nil)
+var _ httpapi.Operator = (*membershipAdapter)(nil)
 
-func newOperator(self string, m *cluster.Members) *operator {
-	return &operator{self: self, members: m, left: make(chan struct{})}
+func newMembershipAdapter(self string, m *cluster.Members) *membershipAdapter {
+	return &membershipAdapter{self: self, members: m, left: make(chan struct{})}
 }
 
 // AddNode implements httpapi.Operator.
-func (o *operator) AddNode(ctx context.Context, id, address string) (string, error) {
+func (o *membershipAdapter) AddNode(ctx context.Context, id, address string) (string, error) {
 	added, err := o.members.Add(ctx, id, address)
-	return added, refused(err)
+	return added, membershipAPIError(err)
 }
 
 // RemoveNode implements httpapi.Operator.
-func (o *operator) RemoveNode(ctx context.Context, id string) error {
-	return refused(o.members.Remove(ctx, id))
+func (o *membershipAdapter) RemoveNode(ctx context.Context, id string) error {
+	return membershipAPIError(o.members.Remove(ctx, id))
 }
 
 // Leave implements httpapi.Operator. The response is sent before the node stops, because
 // shutdown waits for requests in flight.
-func (o *operator) Leave(ctx context.Context) (string, error) {
+func (o *membershipAdapter) Leave(ctx context.Context) (string, error) {
 	if err := o.members.Leave(ctx); err != nil {
-		return "", refused(err)
+		return "", membershipAPIError(err)
 	}
 	o.once.Do(func() { close(o.left) })
 	return o.self, nil
 }
 
 // Transfer implements httpapi.Operator.
-func (o *operator) Transfer(ctx context.Context, to string) (string, error) {
+func (o *membershipAdapter) Transfer(ctx context.Context, to string) (string, error) {
 	leader, err := o.members.Transfer(ctx, to)
-	return leader, refused(err)
+	return leader, membershipAPIError(err)
 }
 
 // FinishUpgrade implements httpapi.Operator.
-func (o *operator) FinishUpgrade(ctx context.Context) error {
-	return refused(o.members.FinishUpgrade(ctx))
+func (o *membershipAdapter) FinishUpgrade(ctx context.Context) error {
+	return membershipAPIError(o.members.FinishUpgrade(ctx))
 }
 
 // AcceptTime implements httpapi.Operator.
-func (o *operator) AcceptTime(ctx context.Context) error { return refused(o.members.AcceptTime(ctx)) }
+func (o *membershipAdapter) AcceptTime(ctx context.Context) error {
+	return membershipAPIError(o.members.AcceptTime(ctx))
+}
 
-func refused(err error) error {
+func membershipAPIError(err error) error {
 	var no *cluster.Refusal
 	if errors.As(err, &no) {
 		return &httpapi.MemberRefusal{Code: no.Code(), Detail: no.Error()}
@@ -73,15 +75,15 @@ func refused(err error) error {
 
 // Limits of the membership settings.
 const (
-	votersMax       = 9
-	stableMsMax     = 24 * 3600 * 1000
-	removeHoursMax  = 24 * 365
-	leapDaysMax     = 3650
+	maxVoters       = 9
+	maxStableMs     = 24 * 3600 * 1000
+	maxRemoveHours  = 24 * 365
+	maxLeapDays     = 3650
 	autoNodeID      = "auto"
 	autoNodeIDBytes = 8
 )
 
-func (c *ClusterConfig) membership() cluster.MembershipPolicy {
+func (c *ClusterConfig) membershipPolicy() cluster.MembershipPolicy {
 	return cluster.MembershipPolicy{
 		MaxVoters: c.MaxVoters, StableFor: time.Duration(c.StableMs) * time.Millisecond,
 		RemoveDeadAfter: time.Duration(c.RemoveDeadAfterHours) * time.Hour,
@@ -91,40 +93,40 @@ func (c *ClusterConfig) membership() cluster.MembershipPolicy {
 // The values of cluster.finish_upgrade.
 const (
 	finishAfterADay = "after_a_day"
-	finishByHand    = "by_hand"
+	finishManually  = "by_hand"
 )
 
-// wayBack returns the length of the downgrade window, or cluster.ByHand.
-func (c *ClusterConfig) wayBack() time.Duration {
-	if c.FinishUpgrade == finishByHand {
+// downgradeWindow returns the length of the downgrade window, or cluster.ByHand.
+func (c *ClusterConfig) downgradeWindow() time.Duration {
+	if c.FinishUpgrade == finishManually {
 		return cluster.ByHand
 	}
 	return 0
 }
 
 func (c *ClusterConfig) checkMembership() (errs []error) {
-	if c.FinishUpgrade != finishAfterADay && c.FinishUpgrade != finishByHand {
-		errs = append(errs, fmt.Errorf("cluster.finish_upgrade is %q: use %s or %s", c.FinishUpgrade, finishAfterADay, finishByHand))
+	if c.FinishUpgrade != finishAfterADay && c.FinishUpgrade != finishManually {
+		errs = append(errs, fmt.Errorf("cluster.finish_upgrade is %q: use %s or %s", c.FinishUpgrade, finishAfterADay, finishManually))
 	}
-	if c.MaxVoters < 1 || c.MaxVoters > votersMax || c.MaxVoters%2 == 0 {
+	if c.MaxVoters < 1 || c.MaxVoters > maxVoters || c.MaxVoters%2 == 0 {
 		errs = append(errs, fmt.Errorf("cluster.max_voters is %d: use 1, 3, 5, 7 or 9; an even number adds no fault tolerance", c.MaxVoters))
 	}
-	if c.MaxLeapDays < 0 || c.MaxLeapDays > leapDaysMax {
-		errs = append(errs, fmt.Errorf("cluster.max_leap_days is %d: use 1 to %d, or 0 to follow the clocks without confirmation", c.MaxLeapDays, leapDaysMax))
+	if c.MaxLeapDays < 0 || c.MaxLeapDays > maxLeapDays {
+		errs = append(errs, fmt.Errorf("cluster.max_leap_days is %d: use 1 to %d, or 0 to follow the clocks without confirmation", c.MaxLeapDays, maxLeapDays))
 	}
-	if c.StableMs < 1 || c.StableMs > stableMsMax {
-		errs = append(errs, fmt.Errorf("cluster.stable_ms is %d: use 1 to %d", c.StableMs, stableMsMax))
+	if c.StableMs < 1 || c.StableMs > maxStableMs {
+		errs = append(errs, fmt.Errorf("cluster.stable_ms is %d: use 1 to %d", c.StableMs, maxStableMs))
 	}
-	if c.RemoveDeadAfterHours < 0 || c.RemoveDeadAfterHours > removeHoursMax {
-		errs = append(errs, fmt.Errorf("cluster.remove_dead_after_hours is %d: use 1 to %d, or 0 for never", c.RemoveDeadAfterHours, removeHoursMax))
+	if c.RemoveDeadAfterHours < 0 || c.RemoveDeadAfterHours > maxRemoveHours {
+		errs = append(errs, fmt.Errorf("cluster.remove_dead_after_hours is %d: use 1 to %d, or 0 for never", c.RemoveDeadAfterHours, maxRemoveHours))
 	}
 	return errs
 }
 
-// findNodeID resolves node_id = "auto" to the id stored in the data directory. For an empty
+// resolveNodeID resolves node_id = "auto" to the id stored in the data directory. For an empty
 // directory it uses the certificate's name or generates an id, so a wiped machine rejoins under
 // a new id, as Raft requires.
-func (c *Config) findNodeID() error {
+func (c *Config) resolveNodeID() error {
 	if c.NodeID != autoNodeID {
 		return nil
 	}
@@ -135,7 +137,7 @@ func (c *Config) findNodeID() error {
 	if c.NodeID = kept; kept != "" {
 		return nil
 	}
-	if c.Cluster.encrypts() {
+	if c.Cluster.isEnabled() {
 		shown, err := c.Cluster.files().Read(time.Now())
 		if err != nil {
 			return fmt.Errorf("read the node id from the certificate: %w", err)

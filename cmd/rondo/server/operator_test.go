@@ -14,7 +14,7 @@ import (
 func TestAutoNodeID(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	first, second := Config{NodeID: "auto", DataDir: dir}, Config{NodeID: "auto", DataDir: dir}
-	if err := errors.Join(first.findNodeID(), second.findNodeID()); err != nil {
+	if err := errors.Join(first.resolveNodeID(), second.resolveNodeID()); err != nil {
 		t.Fatal(err)
 	}
 	if !strings.HasPrefix(first.NodeID, "node-") || first.NodeID == second.NodeID {
@@ -26,7 +26,7 @@ func TestAutoNodeID(t *testing.T) {
 	}
 	defer disk.Close()
 	again, given := Config{NodeID: "auto", DataDir: dir}, Config{NodeID: "n7", DataDir: dir}
-	if err := errors.Join(again.findNodeID(), given.findNodeID()); err != nil {
+	if err := errors.Join(again.resolveNodeID(), given.resolveNodeID()); err != nil {
 		t.Fatal(err)
 	}
 	if again.NodeID != first.NodeID || given.NodeID != "n7" {
@@ -37,8 +37,8 @@ func TestAutoNodeID(t *testing.T) {
 // TestAutoNodeIDWithTLS: an empty directory gets the id that the certificate names, and keeps
 // it when there is another certificate.
 func TestAutoNodeIDWithTLS(t *testing.T) {
-	certificates, dir := someCertificates(t), filepath.Join(t.TempDir(), "data")
-	makeTLS(t, certificates, "node", "n2")
+	certificates, dir := createCertificates(t), filepath.Join(t.TempDir(), "data")
+	runTLSCommand(t, certificates, "node", "n2")
 	named := func(id string) Config {
 		file := filepath.Join(certificates, id)
 		return Config{NodeID: "auto", DataDir: dir, Cluster: ClusterConfig{ClusterTLS: ClusterTLS{
@@ -46,11 +46,11 @@ func TestAutoNodeIDWithTLS(t *testing.T) {
 		}}}
 	}
 	for _, id := range []string{"n1", "n2"} {
-		if c := named(id); c.findNodeID() != nil || c.NodeID != id {
+		if c := named(id); c.resolveNodeID() != nil || c.NodeID != id {
 			t.Errorf("with the certificate of %s it is %q", id, c.NodeID)
 		}
 	}
-	if c := named("n9"); c.findNodeID() == nil {
+	if c := named("n9"); c.resolveNodeID() == nil {
 		t.Errorf("without a certificate it is %q", c.NodeID)
 	}
 	disk, err := storage.Open(dir, storage.Options{NodeID: "n1"})
@@ -58,7 +58,7 @@ func TestAutoNodeIDWithTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer disk.Close()
-	if c := named("n2"); c.findNodeID() != nil || c.NodeID != "n1" {
+	if c := named("n2"); c.resolveNodeID() != nil || c.NodeID != "n1" {
 		t.Errorf("the directory of n1 has become that of %q", c.NodeID)
 	}
 }
@@ -72,7 +72,7 @@ func TestMembershipSettings(t *testing.T) {
 		{ClusterConfig{MaxVoters: 11, StableMs: 1}, "cluster.max_voters"},
 		{ClusterConfig{MaxVoters: 5}, "cluster.stable_ms"},
 		{ClusterConfig{MaxVoters: 5, StableMs: 1, RemoveDeadAfterHours: -1}, "cluster.remove_dead_after_hours"},
-		{ClusterConfig{MaxVoters: 5, StableMs: 10_000, RemoveDeadAfterHours: 24, FinishUpgrade: finishByHand}, ""},
+		{ClusterConfig{MaxVoters: 5, StableMs: 10_000, RemoveDeadAfterHours: 24, FinishUpgrade: finishManually}, ""},
 	} {
 		err := errors.Join(c.config.checkMembership()...)
 		if (err == nil) != (c.names == "") || err != nil && !strings.Contains(err.Error(), c.names) {

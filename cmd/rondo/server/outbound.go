@@ -11,9 +11,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/egress"
 )
 
-// newOutbound returns the job that sends assignment messages and notifications while this node
+// newOutboundSender returns the job that sends assignment messages and notifications while this node
 // is the leader.
-func newOutbound(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *outbound.Sender {
+func newOutboundSender(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *outbound.Sender {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Network: httpapi.SendingNetwork(keys, at, egress.NewClient(hosts, nil), hosts)})
 }

@@ -21,14 +21,14 @@ const ownerKeyFile = "owner.key"
 // insecure_listen is not set, other machines are rejected until access control is on.
 func accessOptions(c Config, record *accessRecord, logger hclog.Logger) httpapi.AccessOptions {
 	return httpapi.AccessOptions{
-		OwnerKey: ownerKey(c.DataDir, logger), NearbyOnly: c.beyondLoopback() && !c.InsecureListen, Hosts: hostsOf(c),
-		Tell: func(bool) { record.update() }, Recall: record.recall,
+		OwnerKey: rotateOwnerKey(c.DataDir, logger), NearbyOnly: c.listensBeyondLoopback() && !c.InsecureListen, Hosts: servedHosts(c),
+		Tell: func(bool) { record.update() }, Recall: record.previousMonitors,
 	}
 }
 
-// ownerKey writes a new owner key and returns its hash. Failure is only logged: a full disk must
+// rotateOwnerKey writes a new owner key and returns its hash. Failure is only logged: a full disk must
 // not prevent startup.
-func ownerKey(dataDir string, logger hclog.Logger) store.SecretHash {
+func rotateOwnerKey(dataDir string, logger hclog.Logger) store.SecretHash {
 	hash, err := writeOwnerKey(dataDir)
 	if err != nil {
 		logger.Warn("failed to write owner.key; local owner access is unavailable until the next start", "error", err)

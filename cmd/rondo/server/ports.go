@@ -13,10 +13,10 @@ func (c *Config) checkPorts() (errs []error) {
 	list := c.addresses()
 	for i, a := range list {
 		if a.listens && !hasValidPort(a.value) {
-			errs = append(errs, fmt.Errorf("%s is %q: %w", a.key, a.value, errPort))
+			errs = append(errs, fmt.Errorf("%s is %q: %w", a.key, a.value, errInvalidPort))
 		}
 		for _, b := range list[:i] {
-			if a.listens && b.listens && collide(a.value, b.value) {
+			if a.listens && b.listens && addressesConflict(a.value, b.value) {
 				errs = append(errs, fmt.Errorf("%s is %q, which conflicts with %s (%q): use another port", a.key, a.value, b.key, b.value))
 			}
 		}
@@ -24,17 +24,17 @@ func (c *Config) checkPorts() (errs []error) {
 	return errs
 }
 
-func collide(a, b string) bool {
+func addressesConflict(a, b string) bool {
 	hostA, portA, errA := net.SplitHostPort(a)
 	hostB, portB, errB := net.SplitHostPort(b)
 	if errA != nil || errB != nil || portA != portB || portA == "0" {
 		return false
 	}
-	return hostA == hostB || covers(hostA, hostB) || covers(hostB, hostA)
+	return hostA == hostB || bindsHost(hostA, hostB) || bindsHost(hostB, hostA)
 }
 
-// covers reports whether listening on host also binds the port on other.
-func covers(host, other string) bool {
+// bindsHost reports whether listening on host also binds the port on other.
+func bindsHost(host, other string) bool {
 	ip, one := net.ParseIP(host), net.ParseIP(other)
 	switch {
 	case host == "" || ip != nil && ip.Equal(net.IPv6unspecified):
@@ -47,14 +47,14 @@ func covers(host, other string) bool {
 	return ip != nil && ip.Equal(one)
 }
 
-// An address is a configured address and its key.
-type address struct {
+// An addressSetting is a configured address and its key.
+type addressSetting struct {
 	key, value string
 	listens    bool
 }
 
-func (c *Config) addresses() []address {
-	list := []address{
+func (c *Config) addresses() []addressSetting {
+	list := []addressSetting{
 		{"http.listen", c.HTTP.Listen, true},
 		{"cluster.listen", c.Cluster.Listen, true},
 		{"gossip.listen", c.Gossip.Listen, true},
@@ -63,9 +63,9 @@ func (c *Config) addresses() []address {
 		{"gossip.advertise", c.Gossip.Advertise, false},
 	}
 	for _, j := range c.Gossip.Join {
-		list = append(list, address{"gossip.join", j, false})
+		list = append(list, addressSetting{"gossip.join", j, false})
 	}
-	return slices.DeleteFunc(list, func(a address) bool {
+	return slices.DeleteFunc(list, func(a addressSetting) bool {
 		optional := a.key != "http.listen" && a.key != "cluster.listen"
 		return a.value == "" && optional
 	})
@@ -85,7 +85,7 @@ func checkAddress(value string, loopbackOnly bool) error {
 	return nil
 }
 
-var errPort = errors.New("the port must be a number from 0 to 65535")
+var errInvalidPort = errors.New("the port must be a number from 0 to 65535")
 
 // hasValidPort reports whether the port of an address is valid, or missing, which checkAddress rejects.
 func hasValidPort(address string) bool {

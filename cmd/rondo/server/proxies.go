@@ -12,9 +12,9 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// shareOf returns the key under which a client is limited: its address, or for IPv6 its /64
+// clientKey returns the key under which a client is limited: its address, or for IPv6 its /64
 // network, which one machine may own entirely.
-func shareOf(a netip.Addr) string {
+func clientKey(a netip.Addr) string {
 	if a = a.Unmap().WithZone(""); !a.Is6() {
 		return a.String() // also covers the zero Addr
 	}
@@ -22,25 +22,25 @@ func shareOf(a netip.Addr) string {
 	return network.String()
 }
 
-// addressOf returns the remote IP address, or the zero Addr if there is none.
-func addressOf(conn net.Conn) netip.Addr {
+// remoteIP returns the remote IP address, or the zero Addr if there is none.
+func remoteIP(conn net.Conn) netip.Addr {
 	if tcp, ok := conn.RemoteAddr().(*net.TCPAddr); ok {
 		return tcp.AddrPort().Addr().Unmap()
 	}
 	return netip.Addr{}
 }
 
-// proxies are the trusted reverse proxies.
-type proxies []netip.Prefix
+// TrustedProxies are the trusted reverse proxies.
+type TrustedProxies []netip.Prefix
 
-// proxies returns the trusted proxies. Check has validated them.
-func (c HTTPConfig) proxies() proxies {
-	p, _ := parseProxies(c.TrustedProxies)
+// parsedProxies returns the trusted proxies. Check has validated them.
+func (c HTTPConfig) parsedProxies() TrustedProxies {
+	p, _ := ParseProxies(c.TrustedProxies)
 	return p
 }
 
-func parseProxies(list []string) (proxies, error) {
-	var p proxies
+func ParseProxies(list []string) (TrustedProxies, error) {
+	var p TrustedProxies
 	for _, text := range list {
 		prefix, err := netip.ParsePrefix(text)
 		if address, errAddress := netip.ParseAddr(text); errAddress == nil && address.Zone() == "" {
@@ -60,20 +60,20 @@ func parseProxies(list []string) (proxies, error) {
 	return p, nil
 }
 
-func (p proxies) trust(a netip.Addr) bool {
+func (p TrustedProxies) contains(a netip.Addr) bool {
 	a = a.WithZone("") // prefixes have no zone
 	return slices.ContainsFunc(p, func(prefix netip.Prefix) bool { return prefix.Contains(a) })
 }
 
-// handler attributes requests from a trusted proxy to the client behind it. Without proxies, the
+// middleware attributes requests from a trusted proxy to the client behind it. Without proxies, the
 // connection already identifies the client.
-func (p proxies) handler(next http.Handler) http.Handler {
+func (p TrustedProxies) middleware(next http.Handler) http.Handler {
 	if len(p) == 0 {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && p.trust(peer.Addr().Unmap()) {
-			client := shareOf(p.client(peer.Addr().Unmap(), r.Header))
+		if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && p.contains(peer.Addr().Unmap()) {
+			client := clientKey(p.clientAddress(peer.Addr().Unmap(), r.Header))
 			r = r.WithContext(httpapi.WithClient(r.Context(), client))
 			if strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https") {
 				r = r.WithContext(httpapi.WithEncryption(r.Context()))
@@ -83,36 +83,36 @@ func (p proxies) handler(next http.Handler) http.Handler {
 	})
 }
 
-// client returns the rightmost untrusted address in Forwarded or X-Forwarded-For. Each proxy
+// clientAddress returns the rightmost untrusted address in Forwarded or X-Forwarded-For. Each proxy
 // appends its peer, so anything left of an untrusted address can be forged.
 //
 // If the chain ends in an invalid address, the client is the last proxy named, so all clients
 // that it does not identify share one limit. The same applies if both headers are present and
 // disagree, because a proxy that writes one header passes the other through unchanged.
-func (p proxies) client(peer netip.Addr, h http.Header) netip.Addr {
+func (p TrustedProxies) clientAddress(peer netip.Addr, h http.Header) netip.Addr {
 	forwarded, given := h["Forwarded"]
 	old, givenOld := h["X-Forwarded-For"]
 	switch {
 	case given && givenOld:
-		if a, b := p.last(peer, forwarded, forwardedFor), p.last(peer, old, plainAddress); a == b {
+		if a, b := p.lastUntrusted(peer, forwarded, parseForwardedFor), p.lastUntrusted(peer, old, parseAddress); a == b {
 			return a
 		}
 		return peer
 	case given:
-		return p.last(peer, forwarded, forwardedFor)
+		return p.lastUntrusted(peer, forwarded, parseForwardedFor)
 	default:
-		return p.last(peer, old, plainAddress)
+		return p.lastUntrusted(peer, old, parseAddress)
 	}
 }
 
-func (p proxies) last(peer netip.Addr, lines []string, read func(string) (netip.Addr, error)) netip.Addr {
+func (p TrustedProxies) lastUntrusted(peer netip.Addr, lines []string, read func(string) (netip.Addr, error)) netip.Addr {
 	for _, line := range slices.Backward(lines) {
 		for _, element := range slices.Backward(strings.Split(line, ",")) {
 			a, err := read(element)
 			if err != nil {
 				return peer
 			}
-			if peer = a; !p.trust(a) {
+			if peer = a; !p.contains(a) {
 				return a
 			}
 		}
@@ -122,9 +122,9 @@ func (p proxies) last(peer netip.Addr, lines []string, read func(string) (netip.
 
 var errNoAddress = errors.New("no address")
 
-// forwardedFor parses one element of Forwarded (RFC 7239). The caller also splits at quoted
+// parseForwardedFor parses one element of Forwarded (RFC 7239). The caller also splits at quoted
 // commas, and the resulting fragments are rejected as invalid.
-func forwardedFor(element string) (a netip.Addr, err error) {
+func parseForwardedFor(element string) (a netip.Addr, err error) {
 	err = errNoAddress
 	for pair := range strings.SplitSeq(element, ";") {
 		name, value, _ := strings.Cut(strings.TrimSpace(pair), "=")
@@ -137,16 +137,16 @@ func forwardedFor(element string) (a netip.Addr, err error) {
 		if len(value) > 1 && value[0] == '"' && value[len(value)-1] == '"' {
 			value = value[1 : len(value)-1]
 		}
-		if a, err = plainAddress(value); err != nil {
+		if a, err = parseAddress(value); err != nil {
 			return a, err
 		}
 	}
 	return a, err
 }
 
-// plainAddress reads an address with or without a port, as proxies write them:
+// parseAddress reads an address with or without a port, as proxies write them:
 // 192.0.2.1, 192.0.2.1:4711, 2001:db8::1, [2001:db8::1], [2001:db8::1]:4711.
-func plainAddress(text string) (netip.Addr, error) {
+func parseAddress(text string) (netip.Addr, error) {
 	text = strings.TrimSpace(text)
 	if both, err := netip.ParseAddrPort(text); err == nil {
 		return both.Addr().Unmap().WithZone(""), nil

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// TestShareOf: an IPv4 client is his address, and an IPv6 one his network.
-func TestShareOf(t *testing.T) {
+// TestClientKey: an IPv4 client is his address, and an IPv6 one his network.
+func TestClientKey(t *testing.T) {
 	for address, want := range map[string]string{
 		"192.0.2.1":            "192.0.2.1",
 		"::ffff:192.0.2.1":     "192.0.2.1",
@@ -21,7 +21,7 @@ func TestShareOf(t *testing.T) {
 		"2001:db8:1:3::9":      "2001:db8:1:3::/64",
 		"fe80::1%eth0":         "fe80::/64",
 	} {
-		if got := shareOf(netip.MustParseAddr(address)); got != want {
+		if got := clientKey(netip.MustParseAddr(address)); got != want {
 			t.Errorf("%s: %s, want %s", address, got, want)
 		}
 	}
@@ -30,7 +30,7 @@ func TestShareOf(t *testing.T) {
 // TestTrustedProxies: the client is whom the last proxy names, whatever he writes
 // himself.
 func TestTrustedProxies(t *testing.T) {
-	trusted, err := parseProxies([]string{"10.0.0.1", "10.1.0.0/16", "2001:db8:9::/48", "fe80::9"})
+	trusted, err := ParseProxies([]string{"10.0.0.1", "10.1.0.0/16", "2001:db8:9::/48", "fe80::9"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,19 +73,19 @@ func TestTrustedProxies(t *testing.T) {
 		{"both, and one is an invention", proxy, http.Header{"Forwarded": {"for=1.1.1.1"}, "X-Forwarded-For": {"192.0.2.7"}}, proxy},
 	} {
 		var got string
-		h := trusted.handler(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = httpapi.ClientOf(r.Context()) }))
+		h := trusted.middleware(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = httpapi.ClientOf(r.Context()) }))
 		peer := netip.MustParseAddr(c.peer)
 		r := httptest.NewRequest("GET", "/", http.NoBody)
 		r.RemoteAddr, r.Header = netip.AddrPortFrom(peer, 4711).String(), c.header
-		h.ServeHTTP(httptest.NewRecorder(), r.WithContext(httpapi.WithClient(context.Background(), shareOf(peer))))
+		h.ServeHTTP(httptest.NewRecorder(), r.WithContext(httpapi.WithClient(context.Background(), clientKey(peer))))
 		if got != c.want {
 			t.Errorf("%s: the client is %s, want %s", c.name, got, c.want)
 		}
 	}
 }
 
-// TestWrongProxies: what is no proxy is named with the key and the fix.
-func TestWrongProxies(t *testing.T) {
+// TestInvalidProxiesAreRejected: what is no proxy is named with the key and the fix.
+func TestInvalidProxiesAreRejected(t *testing.T) {
 	for value, fix := range map[string]string{
 		"10.0.0":              "use the form 10.1.2.3",
 		"proxy.example":       "use the form 10.1.2.3",
@@ -97,7 +97,7 @@ func TestWrongProxies(t *testing.T) {
 		"::/0":                "list only your reverse proxies",
 		"::ffff:10.0.0.0/104": "write it as 10.1.0.0/16",
 	} {
-		c := complete()
+		c := validConfig()
 		c.HTTP.TrustedProxies = []string{"10.0.0.1", value}
 		if err := c.Check(); err == nil || !strings.Contains(err.Error(), "http.trusted_proxies: ") || !strings.Contains(err.Error(), fix) {
 			t.Errorf("%q: %v, want %q", value, err, fix)

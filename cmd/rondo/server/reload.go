@@ -31,31 +31,31 @@ func Reloadable() []string { return slices.Clone(reloadable) }
 
 // A reloader holds the configuration of a running node.
 type reloader struct {
-	began  Config                 // startup configuration; still applies to settings that cannot be reloaded
-	now    atomic.Pointer[Config] // the last valid configuration read
-	logger hclog.Logger
+	initial Config                 // startup configuration; still applies to settings that cannot be reloaded
+	current atomic.Pointer[Config] // the last valid configuration read
+	logger  hclog.Logger
 
-	secured encryption
-	gossip  func(gossip.Keys) error // changes the keys
-	backups *backups
+	certificates  portCertificates
+	setGossipKeys func(gossip.Keys) error // changes the keys
+	backups       *backupAdapter
 }
 
 func newReloader(c Config, logger hclog.Logger) *reloader {
-	r := &reloader{began: c, logger: logger}
-	r.now.Store(&c)
+	r := &reloader{initial: c, logger: logger}
+	r.current.Store(&c)
 	return r
 }
 
-// events returns the options of GET /v1/events.
-func (r *reloader) events(stopping context.Context) httpapi.EventOptions {
+// eventOptions returns the options of GET /v1/events.
+func (r *reloader) eventOptions(stopping context.Context) httpapi.EventOptions {
 	return httpapi.EventOptions{Stopping: stopping.Done(), Now: func() (int, time.Duration) {
-		c := r.now.Load().HTTP
+		c := r.current.Load().HTTP
 		return c.MaxEventStreams, time.Duration(c.EventHeartbeatSeconds) * time.Second
 	}}
 }
 
 // run reloads the configuration on each signal until ctx ends.
-func (r *reloader) run(ctx context.Context, sup Supervision, group *cluster.Group, hooks *hooks) {
+func (r *reloader) run(ctx context.Context, sup Supervision, group *cluster.Group, outgoing *integrations) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -64,38 +64,38 @@ func (r *reloader) run(ctx context.Context, sup Supervision, group *cluster.Grou
 		}
 		c, err := sup.Load()
 		if err != nil {
-			for _, mistake := range mistakes(err) {
-				r.logger.Error("configuration reload rejected: the configuration is invalid", "mistake", mistake)
+			for _, configErr := range splitErrors(err) {
+				r.logger.Error("configuration reload rejected: the configuration is invalid", "mistake", configErr)
 			}
 			continue
 		}
-		if err := r.take(c, group, hooks); err != nil {
+		if err := r.applyConfig(c, group, outgoing); err != nil {
 			r.logger.Error("configuration reload failed", "error", err)
 		}
 	}
 }
 
-// take applies the reloadable settings and logs those that need a restart.
-func (r *reloader) take(c Config, group *cluster.Group, hooks *hooks) error {
+// applyConfig applies the reloadable settings and logs those that need a restart.
+func (r *reloader) applyConfig(c Config, group *cluster.Group, outgoing *integrations) error {
 	if c.NodeID == autoNodeID {
-		c.NodeID = r.began.NodeID // keep the id resolved at startup
+		c.NodeID = r.initial.NodeID // keep the id resolved at startup
 	}
-	if err := hooks.follow(c.Webhooks, group); err != nil {
+	if err := outgoing.applyConfig(c.WebhookConfig, group); err != nil {
 		return err
 	}
-	if err := r.backups.follow(c.Backup); err != nil {
+	if err := r.backups.applyConfig(c.Backup); err != nil {
 		return err
 	}
-	r.secured.look()
-	if keys := c.Gossip.keys(); keys.CanFollow(r.began.Gossip.keys()) {
-		if err := r.gossip(keys); err != nil {
+	r.certificates.reloadChangedFiles()
+	if keys := c.Gossip.keys(); keys.CanFollow(r.initial.Gossip.keys()) {
+		if err := r.setGossipKeys(keys); err != nil {
 			return err
 		}
 	}
 	r.logger.SetLevel(hclog.LevelFromString(c.LogLevel))
-	cluster.Retune(group, c.Raft.snapshots(), c.Disk.policy())
-	changed, waiting := r.compare(&c)
-	r.now.Store(&c)
+	cluster.Retune(group, c.Raft.snapshotPolicy(), c.Disk.spacePolicy())
+	changed, waiting := r.changedSettings(&c)
+	r.current.Store(&c)
 	if len(waiting) > 0 {
 		r.logger.Warn("changed settings require a restart of this node", "settings", strings.Join(waiting, ", "))
 	}
@@ -107,17 +107,17 @@ func (r *reloader) take(c Config, group *cluster.Group, hooks *hooks) error {
 	return nil
 }
 
-// compare returns the settings that changed since the last reload, and those that differ from
+// changedSettings returns the settings that changed since the last reload, and those that differ from
 // startup but need a restart.
-func (r *reloader) compare(c *Config) (changed, waiting []string) {
-	rekeyed := c.Gossip.keys().CanFollow(r.began.Gossip.keys())
+func (r *reloader) changedSettings(c *Config) (changed, waiting []string) {
+	rekeyed := c.Gossip.keys().CanFollow(r.initial.Gossip.keys())
 	for _, s := range settings {
 		switch {
 		case !slices.Contains(reloadable, s.key), !rekeyed && strings.HasPrefix(s.key, "gossip."):
-			if s.differs(&r.began, c) {
+			if s.differs(&r.initial, c) {
 				waiting = append(waiting, s.key)
 			}
-		case s.differs(r.now.Load(), c):
+		case s.differs(r.current.Load(), c):
 			changed = append(changed, s.key)
 		}
 	}

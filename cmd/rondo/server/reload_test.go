@@ -11,8 +11,8 @@ import (
 // Each setting is either taken over or said to need a restart, and none is both.
 func TestCompareAllSettings(t *testing.T) {
 	for _, s := range settings {
-		before, after := set(t, s, samples[s.key][0]), set(t, s, samples[s.key][1])
-		changed, waiting := newReloader(before, hclog.NewNullLogger()).compare(&after)
+		before, after := configWith(t, s, samples[s.key][0]), configWith(t, s, samples[s.key][1])
+		changed, waiting := newReloader(before, hclog.NewNullLogger()).changedSettings(&after)
 		want, other := waiting, changed
 		if slices.Contains(reloadable, s.key) {
 			want, other = changed, waiting
@@ -29,8 +29,8 @@ func TestCompareAllSettings(t *testing.T) {
 }
 
 // A mistake is told with its place: where the value comes from that counts.
-func TestMistakesHavePlaces(t *testing.T) {
-	file := write(t, `# a comment
+func TestConfigErrorsHaveLocations(t *testing.T) {
+	file := writeConfigFile(t, `# a comment
 node_id = "n1"
 data_dir = "/a"
 disk = { soft_free_mib = 0 }

@@ -47,66 +47,66 @@ type Supervision struct {
 // Run runs a node until ctx ends, its supervisor exits, or a fatal error occurs. It returns nil
 // only after a graceful shutdown. It logs to log.
 func Run(ctx context.Context, c Config, version string, log io.Writer, sup Supervision) error {
-	if err := identify(&c); err != nil {
+	if err := prepareIdentity(&c); err != nil {
 		return err
 	}
-	logger, lines := openLog(&c, log)
+	logger, lines := newLogger(&c, log)
 	for _, w := range Warnings(&c) { // before a bootstrap fills the data directory
 		logger.Warn("check this setting", "detail", w.Key+" "+w.Detail)
 	}
-	registry, metricsHandler, err := openMetrics()
-	secured, errSecured := openEncryption(c, logger.Named("tls"))
-	trusted, errTrusted := openTrust(c)
-	if err := errors.Join(err, errSecured, errTrusted); err != nil {
+	registry, metricsHandler, err := newMetricsRegistry()
+	certificates, errCertificates := loadPortCertificates(c, logger.Named("tls"))
+	trusted, errTrusted := loadSecretsKeyring(c)
+	if err := errors.Join(err, errCertificates, errTrusted); err != nil {
 		return err
 	}
 	progress := storage.NewProgress(logger.Named("storage"))
-	desk := newReception(c.DataDir, progress, metricsHandler)
-	port, served, err := openPort(c, secured, desk, logger.Named("http"))
+	startup := newStartupHandler(c.DataDir, progress, metricsHandler)
+	port, served, err := serveHTTPPort(c, certificates, startup, logger.Named("http"))
 	if err != nil {
 		return err
 	}
-	supervisor, options := gone(sup.Alive), nodeOptions(c, version, logger)
-	options.Host.Progress, options.Host.TLS, options.Host.Wall = progress, secured.clusterPort(), sup.Wall
+	supervisor, options := watchSupervisor(sup.Alive), nodeOptions(c, version, logger)
+	options.Host.Progress, options.Host.TLS, options.Host.Wall = progress, certificates.clusterTLS(), sup.Wall
 	node, err := openNode(ctx, options, supervisor)
 	if err != nil || node == nil {
-		return errors.Join(err, port.close())
+		return errors.Join(err, port.Close())
 	}
-	b, members, reload := &backend{group: node.Group(), secured: secured, host: &hostWarnings{logger: logger}}, newOperator(c.NodeID, node.Group().Members), newReloader(c, logger)
-	hooks, err := newWebhooks(c, node.Group(), trusted.Keys, registry, logger)
-	trail, errTrail := openAudit(reload, node.Group(), registry, logger.Named("audit"))
-	if err := errors.Join(err, errTrail, newBackups(reload, b, registry, logger.Named("backup")), registerFigures(registry, node.Group(), c, version), secured.measure(registry)); err != nil {
-		return errors.Join(fmt.Errorf("register metrics: %w", err), port.close(), node.Close())
+	b, members, reload := &backend{group: node.Group(), certificates: certificates, host: &hostWarnings{logger: logger}}, newMembershipAdapter(c.NodeID, node.Group().Members), newReloader(c, logger)
+	outgoing, err := newIntegrations(c, node.Group(), trusted.Keys, registry, logger)
+	auditLog, errAudit := openAudit(reload, node.Group(), registry, logger.Named("audit"))
+	if err := errors.Join(err, errAudit, setUpBackups(reload, b, registry, logger.Named("backup")), registerGroupMetrics(registry, node.Group(), c, version), certificates.registerMetrics(registry)); err != nil {
+		return errors.Join(fmt.Errorf("register metrics: %w", err), port.Close(), node.Close())
 	}
-	defer trail.Close()
-	reload.secured, reload.gossip = secured, func(k gossip.Keys) error { return cluster.SetGossipKeys(node, k) }
+	defer auditLog.Close()
+	reload.certificates, reload.setGossipKeys = certificates, func(k gossip.Keys) error { return cluster.SetGossipKeys(node, k) }
 	stopping, stopWaiting := context.WithCancel(context.Background())
 	defer stopWaiting()
 	access := openAccessRecord(c.DataDir, node.Group(), logger)
-	go access.keep(stopping)
+	go access.updateLoop(stopping)
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
-		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, logger), Trust: trusted.among(node, reload, hooks.caller.Hosts), Audit: trail,
-		Events: reload.events(stopping), Rates: reload.rates, WebhookAllowed: hooks.caller.Allow, Presets: preset.Source{}, Insight: insight{reload, lines},
+		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, logger), Trust: trusted.withPeers(node, reload, outgoing.caller.Hosts), Audit: auditLog,
+		Events: reload.eventOptions(stopping), Rates: reload.rateLimit, WebhookAllowed: outgoing.caller.Allow, Presets: preset.Source{}, Insight: diagnostics{reload, lines},
 	})
 	if err != nil {
-		return errors.Join(fmt.Errorf("build the API: %w", err), port.close(), node.Close())
+		return errors.Join(fmt.Errorf("build the API: %w", err), port.Close(), node.Close())
 	}
-	runBesides(stopping, b, hooks, reload, sup)
-	desk.let(handler)
-	announce(c, b, version, logger, sup.Ready)
+	startBackgroundJobs(stopping, b, outgoing, reload, sup)
+	startup.switchTo(handler)
+	announceReady(c, b, version, logger, sup.Ready)
 
-	if err := awaitEnd(ctx, supervisor, members.left, served, node, logger); err != nil {
+	if err := waitForStop(ctx, supervisor, members.left, served, node, logger); err != nil {
 		return err
 	}
 	b.draining.Store(true)
 	access.update()
-	hooks.end(stopWaiting)
-	return stop(logger, port, node)
+	outgoing.stopAndWait(stopWaiting)
+	return shutDown(logger, port, node)
 }
 
-// awaitEnd returns nil when the node should stop gracefully, or the error that ends it.
-func awaitEnd(ctx context.Context, supervisor, left <-chan struct{}, served <-chan error, node *cluster.Node, logger hclog.Logger) error {
+// waitForStop returns nil when the node should stop gracefully, or the error that ends it.
+func waitForStop(ctx context.Context, supervisor, left <-chan struct{}, served <-chan error, node *cluster.Node, logger hclog.Logger) error {
 	select {
 	case <-ctx.Done():
 	case <-supervisor:
@@ -121,41 +121,41 @@ func awaitEnd(ctx context.Context, supervisor, left <-chan struct{}, served <-ch
 	return nil
 }
 
-// openPort starts serving the HTTP port. The channel receives the error that ends serving.
-func openPort(c Config, secured encryption, handler http.Handler, logger hclog.Logger) (*front, <-chan error, error) {
+// serveHTTPPort starts serving the HTTP port. The channel receives the error that ends serving.
+func serveHTTPPort(c Config, certificates portCertificates, handler http.Handler, logger hclog.Logger) (*Server, <-chan error, error) {
 	listener, err := net.Listen("tcp", c.HTTP.Listen)
 	if err != nil {
 		return nil, nil, fmt.Errorf("listen for the API: %w", err)
 	}
-	port := newFront(httpapi.Mount(c.HTTP.PathPrefix, handler), logger, limits{c.HTTP.MaxConnections, readHeaderTimeout, writeTimeout, c.HTTP.proxies()})
-	listener = openHTTPS(listener, secured.http, c.HTTP.TLS == tlsOptional, port.door.turns, logger)
+	port := NewServer(httpapi.Mount(c.HTTP.PathPrefix, handler), logger, Options{c.HTTP.MaxConnections, readHeaderTimeout, writeTimeout, c.HTTP.parsedProxies()})
+	listener = newTLSListener(listener, certificates.http, c.HTTP.TLS == tlsOptional, port.listener.gate, logger)
 	served := make(chan error, 1)
-	go func() { served <- port.serve(listener) }()
+	go func() { served <- port.Serve(listener) }()
 	return port, served, nil
 }
 
-// runBesides starts the background jobs, which run until stopping ends. The leader extends
+// startBackgroundJobs starts the background jobs, which run until stopping ends. The leader extends
 // schedules, normalises contact addresses, applies conversation retention and sends webhook
 // requests and events. Every node reloads its configuration on request.
-func runBesides(stopping context.Context, b *backend, hooks *hooks, reload *reloader, sup Supervision) {
-	leader := leaderAdapter{b.group, store.NodeID(reload.began.NodeID)}
+func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integrations, reload *reloader, sup Supervision) {
+	leader := leaderAdapter{b.group, store.NodeID(reload.initial.NodeID)}
 	go jobs.KeepSchedules(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
 	go jobs.KeepAddresses(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
 	go jobs.ArchiveConversations(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.KeepConversations)
 	go recordSharedSettings(stopping, leader, reload)
-	hooks.start(stopping)
+	outgoing.start(stopping)
 	reload.backups.start(stopping, leader)
-	go reload.run(stopping, sup, b.group, hooks)
-	go b.host.look(stopping, &reload.began, b.group, sup.Alive != nil)
-	go keepRenewed(stopping, &reload.began, b.group.Members.Standing, reload.logger.Named("tls"))
-	go b.secured.warn(stopping, reload.logger.Named("tls"))
+	go reload.run(stopping, sup, b.group, outgoing)
+	go b.host.runChecks(stopping, &reload.initial, b.group, sup.Alive != nil)
+	go runCertificateRenewal(stopping, &reload.initial, b.group.Members.Standing, reload.logger.Named("tls"))
+	go b.certificates.runExpiryWarnings(stopping, reload.logger.Named("tls"))
 }
 
-// announce logs that the API is being served and notifies the supervisor.
-func announce(c Config, b *backend, version string, logger hclog.Logger, ready io.Writer) {
-	warnOfVariables(logger, os.Environ())
-	if c.beyondLoopback() {
-		logger.Warn(c.warning(), "insecure_listen", c.InsecureListen)
+// announceReady logs that the API is being served and notifies the supervisor.
+func announceReady(c Config, b *backend, version string, logger hclog.Logger, ready io.Writer) {
+	warnOfUnknownVariables(logger, os.Environ())
+	if c.listensBeyondLoopback() {
+		logger.Warn(c.exposureWarning(), "insecure_listen", c.InsecureListen)
 	}
 	logger.Info("serving", "http", c.HTTP.Listen, "cluster", c.Cluster.Listen, "gossip", c.Gossip.Listen, "data", c.DataDir, "version", version, "pid", os.Getpid())
 	if ready != nil {
@@ -165,9 +165,9 @@ func announce(c Config, b *backend, version string, logger hclog.Logger, ready i
 	}
 }
 
-// stop shuts down gracefully: it fails readiness, transfers leadership, drains requests and
+// shutDown shuts down gracefully: it fails readiness, transfers leadership, drains requests and
 // closes the node.
-func stop(logger hclog.Logger, port *front, node *cluster.Node) error {
+func shutDown(logger hclog.Logger, port *Server, node *cluster.Node) error {
 	logger.Info("stopping")
 	ctx, cancel := context.WithTimeout(context.Background(), transferTimeout)
 	if err := node.Group().Transfer(ctx); err != nil {
@@ -176,7 +176,7 @@ func stop(logger hclog.Logger, port *front, node *cluster.Node) error {
 	cancel()
 	ctx, cancel = context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()
-	err := port.shutdown(ctx)
+	err := port.Shutdown(ctx)
 	if closeErr := node.Close(); closeErr != nil {
 		err = errors.Join(err, fmt.Errorf("stop the node: %w", closeErr))
 	}
@@ -184,8 +184,8 @@ func stop(logger hclog.Logger, port *front, node *cluster.Node) error {
 	return err
 }
 
-// gone returns a channel that is closed when the supervisor's pipe reaches EOF.
-func gone(alive io.ReadCloser) <-chan struct{} {
+// watchSupervisor returns a channel that is closed when the supervisor's pipe reaches EOF.
+func watchSupervisor(alive io.ReadCloser) <-chan struct{} {
 	if alive == nil {
 		return nil
 	}
@@ -213,16 +213,16 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 				Zone:    c.Zone, Region: c.Region, Version: version, Semantics: cluster.Semantics,
 				ReadReplica: c.ReadReplica,
 			},
-			PID: os.Getpid(), Collation: collation.Version, OpenGossip: c.Gossip.open(),
-			DefaultHosts: hostsOf(c).Private && len(c.HTTP.AllowedHosts) == 0,
+			PID: os.Getpid(), Collation: collation.Version, OpenGossip: c.Gossip.isUnprotected(),
+			DefaultHosts: servedHosts(c).Private && len(c.HTTP.AllowedHosts) == 0,
 		},
 		DataDir:   c.DataDir,
 		Bind:      c.Cluster.Listen,
 		Bootstrap: cluster.Bootstrap{Expect: c.Cluster.BootstrapExpect, WithQuorum: c.Cluster.BootstrapWithQuorum},
-		Members:   c.Cluster.membership(),
+		Members:   c.Cluster.membershipPolicy(),
 		Timing:    c.Raft.timing(),
 		Logger:    logger,
-		Upkeep:    cluster.Upkeep{WayBack: c.Cluster.wayBack(), Snapshots: c.Raft.snapshots(), Space: c.Disk.policy(), MaxLeap: time.Duration(c.Cluster.MaxLeapDays) * 24 * time.Hour},
+		Upkeep:    cluster.Upkeep{WayBack: c.Cluster.downgradeWindow(), Snapshots: c.Raft.snapshotPolicy(), Space: c.Disk.spacePolicy(), MaxLeap: time.Duration(c.Cluster.MaxLeapDays) * 24 * time.Hour},
 	}
 	for _, v := range c.Cluster.InitialVoters {
 		o.Bootstrap.InitialVoters = append(o.Bootstrap.InitialVoters, cluster.Voter{ID: v.ID, Address: v.Address})
@@ -238,8 +238,8 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 	return o
 }
 
-// beyondLoopback reports whether any port is reachable from other machines.
-func (c *Config) beyondLoopback() bool {
+// listensBeyondLoopback reports whether any port is reachable from other machines.
+func (c *Config) listensBeyondLoopback() bool {
 	for _, a := range c.addresses() {
 		if a.listens && checkAddress(a.value, true) != nil {
 			return true

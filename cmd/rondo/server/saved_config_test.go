@@ -11,7 +11,7 @@ import (
 
 // A configuration is the same however an editor has saved it, or the message names the
 // cause.
-func TestSavedConfigurations(t *testing.T) {
+func TestConfigFileEncodings(t *testing.T) {
 	const text = "# node one\nnode_id = \"n1\"\ndata_dir = \"/var/lib/rondo/Büro\"\n\n[http]\nevent_heartbeat_seconds = 17\n"
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text)
 	if err != nil {
@@ -31,7 +31,7 @@ func TestSavedConfigurations(t *testing.T) {
 		if err != nil || c.NodeID != "n1" || c.DataDir != "/var/lib/rondo/Büro" || c.HTTP.EventHeartbeatSeconds != 17 {
 			t.Errorf("%q: %+v, %v", saved, c, err)
 		}
-		if lines := linesOf(path); lines["http.event_heartbeat_seconds"] != 6 {
+		if lines := keyLineNumbers(path); lines["http.event_heartbeat_seconds"] != 6 {
 			t.Errorf("%q: lines %v", saved, lines)
 		}
 	}

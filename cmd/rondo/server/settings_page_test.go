@@ -47,7 +47,7 @@ func markLiterals(text string) string { return literal.ReplaceAllString(text, "$
 
 func settingRow(s setting, defaults *Config) string {
 	value, reload := "", ""
-	if text := shown(s, defaults); text != "" {
+	if text := displayValue(s, defaults); text != "" {
 		value = "`" + text + "`"
 	}
 	if s.key == "node_id" || s.key == "data_dir" {
@@ -60,7 +60,7 @@ func settingRow(s setting, defaults *Config) string {
 	if !strings.HasPrefix(about, "mTLS") && !strings.HasPrefix(about, "age ") {
 		about = strings.ToUpper(about[:1]) + about[1:]
 	}
-	return fmt.Sprintf("| `%s` `%s` | %s | %s | %s |\n", s.key, s.variable(), cmp.Or(value, "none"), reload, about)
+	return fmt.Sprintf("| `%s` `%s` | %s | %s | %s |\n", s.key, s.envName(), cmp.Or(value, "none"), reload, about)
 }
 
 func TestSettingsPage(t *testing.T) {

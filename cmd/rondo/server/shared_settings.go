@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
-// The settings in Webhooks must be equal on all nodes, or a failover changes what is sent. A join
+// The settings in WebhookConfig must be equal on all nodes, or a failover changes what is sent. A join
 // copies them, the nodes report fingerprints for `rondo cluster status`, and the leader records its
 // own in the state for `rondo restore`.
 
@@ -27,19 +27,19 @@ const (
 	// adminHostsSince is the feature level that introduced the cluster's list of public hosts.
 	adminHostsSince = 10
 
-	// recordPause is the interval at which the leader compares its settings with the recorded ones.
-	recordPause = 2 * time.Second
+	// settingsRecordInterval is the interval at which the leader compares its settings with the recorded ones.
+	settingsRecordInterval = 2 * time.Second
 )
 
-// obeysAdmins reports whether this node calls the public hosts that admins have allowed. The
+// allowsAdminHosts reports whether this node calls the public hosts that admins have allowed. The
 // operator of an older cluster may rely on webhook_hosts alone, so it is off there by default.
-func (w Webhooks) obeysAdmins(v *store.State) bool {
-	setting := w.recorded().AdminHosts
+func (w WebhookConfig) allowsAdminHosts(v *store.State) bool {
+	setting := w.canonicalSettings().AdminHosts
 	return setting == adminHostsOn || setting == "" && v.FoundedAt >= adminHostsSince
 }
 
-// recorded returns the settings in a canonical form, without the secret.
-func (w Webhooks) recorded() store.NodeSettings {
+// canonicalSettings returns the settings in a canonical form, without the secret.
+func (w WebhookConfig) canonicalSettings() store.NodeSettings {
 	s := store.NodeSettings{WebhookHosts: slices.Compact(slices.Sorted(slices.Values(w.WebhookHosts))), HasSecret: w.WebhookSecret != ""}
 	if w.AdminHosts != adminHostsAuto {
 		s.AdminHosts = w.AdminHosts
@@ -49,8 +49,8 @@ func (w Webhooks) recorded() store.NodeSettings {
 
 // fingerprints returns a short hash of each setting. A secret has at least 24 random bytes, so its
 // hash reveals nothing.
-func (w Webhooks) fingerprints() map[string]string {
-	s := w.recorded()
+func (w WebhookConfig) fingerprints() map[string]string {
+	s := w.canonicalSettings()
 	byName := map[string]string{"webhook_hosts": strings.Join(s.WebhookHosts, ","), "admin_hosts": s.AdminHosts, "webhook_secret": w.WebhookSecret}
 	for name, value := range byName {
 		sum := sha256.Sum256([]byte(value))
@@ -62,9 +62,9 @@ func (w Webhooks) fingerprints() map[string]string {
 // recordSharedSettings keeps the leader's settings in the state, and so in backups, until ctx ends.
 func recordSharedSettings(ctx context.Context, leader leaderAdapter, config *reloader) {
 	leaderloop.Do(ctx, leader, leaderloop.Duty{Look: func(ctx context.Context) time.Duration {
-		v, own := leader.Latest(), config.now.Load().recorded()
+		v, own := leader.Latest(), config.current.Load().canonicalSettings()
 		if v.Semantics < adminHostsSince {
-			return recordPause
+			return settingsRecordInterval
 		}
 		if !reflect.DeepEqual(v.Settings.Egress.Leader, own) {
 			item := fsm.NewItem(fsm.NoteNodeSettings{Settings: own}, "system:"+string(leader.self), "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
@@ -72,6 +72,6 @@ func recordSharedSettings(ctx context.Context, leader leaderAdapter, config *rel
 				config.logger.Debug("could not record the shared settings; retrying", "error", err)
 			}
 		}
-		return recordPause
+		return settingsRecordInterval
 	}})
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func TestOnlyNewClustersObeyAdminsByDefault(t *testing.T) {
+func TestOnlyNewClustersAllowAdminHostsByDefault(t *testing.T) {
 	for _, c := range []struct {
 		setting   string
 		foundedAt uint32
@@ -16,22 +16,22 @@ func TestOnlyNewClustersObeyAdminsByDefault(t *testing.T) {
 	}{{"auto", 10, true}, {"auto", 9, false}, {"auto", 0, false}, {"on", 9, true}, {"off", 10, false}} {
 		v := store.NewState()
 		v.FoundedAt = c.foundedAt
-		if got := (Webhooks{AdminHosts: c.setting}).obeysAdmins(v); got != c.want {
+		if got := (WebhookConfig{AdminHosts: c.setting}).allowsAdminHosts(v); got != c.want {
 			t.Errorf("%+v: %v", c, got)
 		}
 	}
 }
 
 func TestFingerprintsIgnoreTheOrderOfHosts(t *testing.T) {
-	of := func(hosts ...string) map[string]string { return Webhooks{WebhookHosts: hosts}.fingerprints() }
+	of := func(hosts ...string) map[string]string { return WebhookConfig{WebhookHosts: hosts}.fingerprints() }
 	if !maps.Equal(of("a", "b"), of("b", "a")) || maps.Equal(of("a", "b"), of("a")) {
 		t.Error(of("a", "b"), of("b", "a"), of("a"))
 	}
 }
 
-func TestMisplacedSettingNamesItsPlace(t *testing.T) {
+func TestMisplacedSettingNamesItsSection(t *testing.T) {
 	for key, want := range map[string]string{"backup.webhook_hosts": "above the first section", "http.bootstrap_expect": "[cluster]", "every_hours": "[backup]"} {
-		if got := meant(key); !strings.Contains(got, want) {
+		if got := suggestSetting(key); !strings.Contains(got, want) {
 			t.Errorf("%s%s", key, got)
 		}
 	}

@@ -12,49 +12,49 @@ import (
 // under the id "other teams", which no team can have.
 const maxTeamSeries = 200
 
-// figures collects metrics from the state and the group at each scrape. It is registered once
+// stateCollector collects metrics from the state and the group at each scrape. It is registered once
 // per process.
-type figures struct{ group *cluster.Group }
+type stateCollector struct{ group *cluster.Group }
 
-func describe(name, help string, labels ...string) *prometheus.Desc {
+func newMetricDesc(name, help string, labels ...string) *prometheus.Desc {
 	return prometheus.NewDesc("rondo_"+name, help, labels, nil)
 }
 
 var (
-	appliedIndex    = describe("applied_index", "Raft index that this node has applied.")
-	committedIndex  = describe("committed_index", "Raft index that this node knows to be committed.")
-	lastLogIndex    = describe("last_log_index", "Raft index of the last entry of this node's log.")
-	isLeader        = describe("leader", "1 if this node is the leader.")
-	termNumber      = describe("term", "Raft term of the last leader that this node knows of.")
-	sinceContact    = describe("last_contact_seconds", "Time since this node last heard from a leader; 0 on the leader, absent before the first contact.")
-	clockSkew       = describe("clock_skew_seconds", "Offset of this node's clock from the median of all nodes; positive if it is ahead.")
-	sinceSnapshot   = describe("snapshot_pending_commands", "Commands applied since the last snapshot.")
-	bytesToSnapshot = describe("snapshot_pending_bytes", "Bytes of log applied since the last snapshot.")
-	conversations   = describe("conversations", "Conversations in the state.")
-	contacts        = describe("contacts", "Contacts in the state.")
-	agents          = describe("agents", "Agents in the state.")
-	keys            = describe("keys", "Idempotency keys stored.")
-	keysMax         = describe("keys_limit", "Limit on idempotency keys; at the limit, new messages are rejected with too_many_keys.")
-	recordBytes     = describe("record_bytes", "Size of the event history.")
-	recordBytesMax  = describe("record_bytes_limit", "Size limit of the event history.")
-	limitIn         = describe("limit_reached_in_seconds", "Estimated time until a limit is reached, or 0 if it is; absent unless that is within six hours.", "limit")
-	heapLive        = describe("heap_live_bytes", "Live heap after the last garbage collection, which approximates the size of the state.")
-	timers          = describe("timers", "Pending timers.")
-	outgoingPaused  = describe("outgoing_paused", "1 while outgoing requests are paused until rondo resume.")
-	waitingIn       = describe("waiting_conversations", "Queued conversations, by team.", "team")
-	oldestWaiting   = describe("waiting_oldest_seconds", "Time since a team's queue was last empty, in cluster time, by team.", "team")
+	appliedIndex    = newMetricDesc("applied_index", "Raft index that this node has applied.")
+	committedIndex  = newMetricDesc("committed_index", "Raft index that this node knows to be committed.")
+	lastLogIndex    = newMetricDesc("last_log_index", "Raft index of the last entry of this node's log.")
+	isLeader        = newMetricDesc("leader", "1 if this node is the leader.")
+	termNumber      = newMetricDesc("term", "Raft term of the last leader that this node knows of.")
+	sinceContact    = newMetricDesc("last_contact_seconds", "Time since this node last heard from a leader; 0 on the leader, absent before the first contact.")
+	clockSkew       = newMetricDesc("clock_skew_seconds", "Offset of this node's clock from the median of all nodes; positive if it is ahead.")
+	sinceSnapshot   = newMetricDesc("snapshot_pending_commands", "Commands applied since the last snapshot.")
+	bytesToSnapshot = newMetricDesc("snapshot_pending_bytes", "Bytes of log applied since the last snapshot.")
+	conversations   = newMetricDesc("conversations", "Conversations in the state.")
+	contacts        = newMetricDesc("contacts", "Contacts in the state.")
+	agents          = newMetricDesc("agents", "Agents in the state.")
+	keys            = newMetricDesc("keys", "Idempotency keys stored.")
+	maxKeys         = newMetricDesc("keys_limit", "Limit on idempotency keys; at the limit, new messages are rejected with too_many_keys.")
+	recordBytes     = newMetricDesc("record_bytes", "Size of the event history.")
+	maxRecordBytes  = newMetricDesc("record_bytes_limit", "Size limit of the event history.")
+	limitReachedIn  = newMetricDesc("limit_reached_in_seconds", "Estimated time until a limit is reached, or 0 if it is; absent unless that is within six hours.", "limit")
+	heapLive        = newMetricDesc("heap_live_bytes", "Live heap after the last garbage collection, which approximates the size of the state.")
+	timers          = newMetricDesc("timers", "Pending timers.")
+	outgoingPaused  = newMetricDesc("outgoing_paused", "1 while outgoing requests are paused until rondo resume.")
+	waitingIn       = newMetricDesc("waiting_conversations", "Queued conversations, by team.", "team")
+	oldestWaiting   = newMetricDesc("waiting_oldest_seconds", "Time since a team's queue was last empty, in cluster time, by team.", "team")
 )
 
 // Describe implements prometheus.Collector.
-func (f *figures) Describe(ch chan<- *prometheus.Desc) {
+func (f *stateCollector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{appliedIndex, committedIndex, lastLogIndex, isLeader, termNumber, sinceContact, clockSkew, sinceSnapshot,
-		bytesToSnapshot, conversations, contacts, agents, keys, keysMax, recordBytes, recordBytesMax, limitIn, heapLive, timers, outgoingPaused, waitingIn, oldestWaiting} {
+		bytesToSnapshot, conversations, contacts, agents, keys, maxKeys, recordBytes, maxRecordBytes, limitReachedIn, heapLive, timers, outgoingPaused, waitingIn, oldestWaiting} {
 		ch <- d
 	}
 }
 
 // Collect implements prometheus.Collector.
-func (f *figures) Collect(ch chan<- prometheus.Metric) {
+func (f *stateCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 	}
@@ -78,11 +78,11 @@ func (f *figures) Collect(ch chan<- prometheus.Metric) {
 	gauge(contacts, float64(v.Contacts.Len()))
 	gauge(agents, float64(v.Agents.Len()))
 	gauge(keys, float64(v.Keys.Len()))
-	gauge(keysMax, float64(v.Settings.MaxKeys))
+	gauge(maxKeys, float64(v.Settings.MaxKeys))
 	gauge(recordBytes, float64(v.Records.Bytes()))
-	gauge(recordBytesMax, float64(v.Settings.HistoryLimit()))
+	gauge(maxRecordBytes, float64(v.Settings.HistoryLimit()))
 	for _, w := range usage.Warnings(v) {
-		gauge(limitIn, w.In.Seconds(), w.Limit)
+		gauge(limitReachedIn, w.In.Seconds(), w.Limit)
 	}
 	gauge(heapLive, float64(liveHeap()))
 	gauge(timers, float64(v.Timers.Len()))
@@ -91,11 +91,11 @@ func (f *figures) Collect(ch chan<- prometheus.Metric) {
 		paused = 1
 	}
 	gauge(outgoingPaused, paused)
-	gaugeQueues(v, gauge)
+	collectQueueGauges(v, gauge)
 }
 
-// gaugeQueues exports the queue metrics, with separate series for at most maxTeamSeries teams.
-func gaugeQueues(v *store.State, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
+// collectQueueGauges exports the queue metrics, with separate series for at most maxTeamSeries teams.
+func collectQueueGauges(v *store.State, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
 	count, others := 0, uint64(0)
 	for q := range v.Queues.All() {
 		if count++; count > maxTeamSeries {

@@ -11,9 +11,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// waitingIn200And returns a state in which a conversation waits in so many teams
+// stateWithExtraQueues returns a state in which a conversation waits in so many teams
 // more than have a series.
-func waitingIn200And(t *testing.T, more int) *store.State {
+func stateWithExtraQueues(t *testing.T, more int) *store.State {
 	t.Helper()
 	s, nowMs := store.NewState(), int64(1_000_000)
 	apply := func(c fsm.Command) {
@@ -46,7 +46,7 @@ func waitingIn200And(t *testing.T, more int) *store.State {
 func TestTeamSeriesAreBounded(t *testing.T) {
 	for more, want := range map[int]float64{0: 0, 3: 3} {
 		waiting, oldest := map[string]float64{}, 0
-		gaugeQueues(waitingIn200And(t, more), func(d *prometheus.Desc, value float64, labels ...string) {
+		collectQueueGauges(stateWithExtraQueues(t, more), func(d *prometheus.Desc, value float64, labels ...string) {
 			if d == oldestWaiting {
 				oldest++
 				return

@@ -52,7 +52,7 @@ func (t HTTPTLS) files() tlsfiles.Files {
 	}
 }
 
-func (t ClusterTLS) encrypts() bool { return t.TLS == tlsOptional || t.TLS == tlsRequired }
+func (t ClusterTLS) isEnabled() bool { return t.TLS == tlsOptional || t.TLS == tlsRequired }
 
 func (t ClusterTLS) files() tlsfiles.Files {
 	return tlsfiles.Files{
@@ -68,7 +68,7 @@ func (c *Config) checkTLS() (errs []error) {
 	add := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	h, n := c.HTTP.HTTPTLS, c.Cluster.ClusterTLS
 	// A certificate that is due may have expired while the node was off. Run renews it first.
-	due, err := renewal(c, time.Now())
+	due, err := renewedChainIfDue(c, time.Now())
 	if err != nil {
 		return []error{err}
 	}
@@ -88,7 +88,7 @@ func (c *Config) checkTLS() (errs []error) {
 	case due != nil && h.Cert == n.Cert:
 	default:
 		if _, err := h.files().Read(time.Now()); err != nil {
-			errs = append(errs, mistakes(err)...)
+			errs = append(errs, splitErrors(err)...)
 		}
 	}
 	switch {
@@ -103,18 +103,18 @@ func (c *Config) checkTLS() (errs []error) {
 	default:
 		r, err := n.files().Read(time.Now())
 		if err == nil && c.NodeID != autoNodeID {
-			err = n.fits(c.NodeID)(r)
+			err = n.certificateValidator(c.NodeID)(r)
 		}
 		if err != nil {
-			errs = append(errs, mistakes(err)...)
+			errs = append(errs, splitErrors(err)...)
 		}
 	}
 	return errs
 }
 
-// fits returns a check that other nodes would accept the certificate: it must name nodeID and
+// certificateValidator returns a check that other nodes would accept the certificate: it must name nodeID and
 // chain to the CA.
-func (t ClusterTLS) fits(nodeID string) func(*tlsfiles.Reading) error {
+func (t ClusterTLS) certificateValidator(nodeID string) func(*tlsfiles.Reading) error {
 	return func(r *tlsfiles.Reading) error {
 		leaf, chain := r.Certificate.Leaf, r.Chain()
 		if !wire.Names(leaf, nodeID) {
@@ -131,11 +131,11 @@ func (k GossipKeys) checkKeys() (errs []error) {
 	if k.Encrypt != tlsOptional && k.Encrypt != tlsRequired {
 		errs = append(errs, fmt.Errorf("gossip.encrypt is %q: use optional or required; without gossip.secret_key gossip is unencrypted", k.Encrypt))
 	}
-	if _, err := parseKey(k.SecretKey); k.SecretKey != "" && err != nil {
+	if _, err := parseGossipKey(k.SecretKey); k.SecretKey != "" && err != nil {
 		errs = append(errs, fmt.Errorf("gossip.secret_key: %w", err))
 	}
 	for i, text := range k.AcceptKeys {
-		if _, err := parseKey(text); err != nil {
+		if _, err := parseGossipKey(text); err != nil {
 			errs = append(errs, fmt.Errorf("gossip.accept_keys, entry %d: %w", i+1, err))
 		}
 	}
@@ -146,16 +146,16 @@ func (k GossipKeys) checkKeys() (errs []error) {
 func (k GossipKeys) keys() gossip.Keys {
 	keys := gossip.Keys{Optional: k.Encrypt == tlsOptional}
 	if k.SecretKey != "" {
-		keys.Secret, _ = parseKey(k.SecretKey)
+		keys.Secret, _ = parseGossipKey(k.SecretKey)
 	}
 	for _, text := range k.AcceptKeys {
-		key, _ := parseKey(text)
+		key, _ := parseGossipKey(text)
 		keys.Accept = append(keys.Accept, key)
 	}
 	return keys
 }
 
-func parseKey(text string) ([]byte, error) {
+func parseGossipKey(text string) ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(text)
 	if err != nil || len(key) != 16 && len(key) != 24 && len(key) != 32 {
 		return nil, errors.New("the key must be 16, 24 or 32 random bytes in base64 (head -c 32 /dev/urandom | base64)")

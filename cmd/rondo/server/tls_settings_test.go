@@ -16,8 +16,8 @@ import (
 	"time"
 )
 
-// expire writes old.crt and old.key, of a node n1 whose certificate expired yesterday.
-func expire(t *testing.T, dir string) {
+// writeExpiredCertificate writes old.crt and old.key, of a node n1 whose certificate expired yesterday.
+func writeExpiredCertificate(t *testing.T, dir string) {
 	t.Helper()
 	authority, err := tls.LoadX509KeyPair(filepath.Join(dir, "ca.crt"), filepath.Join(dir, "ca.key"))
 	if err != nil {
@@ -45,11 +45,11 @@ func expire(t *testing.T, dir string) {
 	}
 }
 
-// TestTLSMistakes: each is told with its line, its setting, the file and the fix.
-func TestTLSMistakes(t *testing.T) {
-	dir, foreign := someCertificates(t), someCertificates(t)
-	makeTLS(t, dir, "node", "n2")
-	expire(t, dir)
+// TestTLSConfigErrors: each is told with its line, its setting, the file and the fix.
+func TestTLSConfigErrors(t *testing.T) {
+	dir, foreign := createCertificates(t), createCertificates(t)
+	runTLSCommand(t, dir, "node", "n2")
+	writeExpiredCertificate(t, dir)
 	if err := os.WriteFile(filepath.Join(dir, "text"), []byte("hello"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func TestTLSMistakes(t *testing.T) {
 		{"no PEM", http("tls_cert = 'DIR/text'\ntls_key = 'DIR/n1.key'"), ":4: http.tls_cert: DIR/text: no certificate found; the file must be in PEM format"},
 		{"another key", http("tls_cert = 'DIR/n1.crt'\ntls_key = 'DIR/n2.key'"), ":5: http.tls_key: DIR/n2.key: the private key does not match the certificate in DIR/n1.crt; specify the key"},
 		{"no key in it", http("tls_cert = 'DIR/n1.crt'\ntls_key = 'DIR/ca.crt'"), ":5: http.tls_key: DIR/ca.crt: not an unencrypted private key"},
-		{"expired", http("tls_cert = 'DIR/old.crt'\ntls_key = 'DIR/old.key'"), ":4: http.tls_cert: DIR/old.crt: the certificate expired on " + day(-1) + "; create a new one"},
+		{"expired", http("tls_cert = 'DIR/old.crt'\ntls_key = 'DIR/old.key'"), ":4: http.tls_cert: DIR/old.crt: the certificate expired on " + dateInDays(-1) + "; create a new one"},
 		{"no authority", http("tls_cert = 'DIR/n1.crt'\ntls_key = 'DIR/n1.key'\ntls_client_ca = 'DIR/n2.crt'"), ":6: http.tls_client_ca: DIR/n2.crt: the certificate of \"n2\" is not a CA certificate"},
 
 		{"nothing but the word", node + "[cluster]\ntls = 'optional'\n", ":4: cluster.tls is \"optional\", which requires cluster.tls_cert, cluster.tls_key and cluster.tls_ca"},
@@ -83,7 +83,7 @@ func TestTLSMistakes(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			places := strings.NewReplacer("DIR", dir, "FOREIGN", foreign)
-			_, err := Load(write(t, places.Replace(c.text)), nil, flagSet(t))
+			_, err := Load(writeConfigFile(t, places.Replace(c.text)), nil, flagSet(t))
 			if want := places.Replace(c.want); want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 				t.Errorf("it says\n%v\nwant: %s", err, want)
 			}
@@ -91,10 +91,10 @@ func TestTLSMistakes(t *testing.T) {
 	}
 }
 
-func day(from int) string { return time.Now().UTC().AddDate(0, 0, from).Format(time.DateOnly) }
+func dateInDays(from int) string { return time.Now().UTC().AddDate(0, 0, from).Format(time.DateOnly) }
 
-// TestExpiry: operators hear of it 30 days before.
-func TestExpiry(t *testing.T) {
+// TestCertificateExpiryWarnings: operators hear of it 30 days before.
+func TestCertificateExpiryWarnings(t *testing.T) {
 	now := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 	for _, c := range []struct {
 		days int
@@ -105,14 +105,14 @@ func TestExpiry(t *testing.T) {
 		{1, "http.tls_cert expires in 1 day, on 2026-05-02"},
 		{0, "http.tls_cert expired on 2026-05-01: connections fail until you renew it"},
 	} {
-		if got := expiryOf("http", now.AddDate(0, 0, c.days), now); !strings.HasPrefix(got, c.want) || c.want == "" && got != "" {
+		if got := expiryWarning("http", now.AddDate(0, 0, c.days), now); !strings.HasPrefix(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%d days before: %q, want %q", c.days, got, c.want)
 		}
 	}
 }
 
-// TestSecuritySays: what /readyz tells of the security of a node is true of it.
-func TestSecuritySays(t *testing.T) {
+// TestSecuritySummary: what /readyz tells of the security of a node is true of it.
+func TestSecuritySummary(t *testing.T) {
 	encrypted := func(c *Config) { c.HTTP.Cert, c.Cluster.TLS, c.Gossip.SecretKey = "/a.crt", tlsRequired, "x" }
 	beyond := func(c *Config) { c.HTTP.Listen, c.InsecureListen = "10.0.0.1:4600", true }
 	const alone, others = "listening on loopback only", "listening beyond loopback (insecure_listen)"
@@ -134,11 +134,11 @@ func TestSecuritySays(t *testing.T) {
 		{"listening beyond loopback; access control is off, and other machines are rejected until it is on; API TLS,", false,
 			[]func(*Config){beyond, encrypted, func(c *Config) { c.InsecureListen = false }}},
 	} {
-		config := complete()
+		config := validConfig()
 		for _, change := range c.change {
 			change(&config)
 		}
-		if got := (encryption{config: config}).says(time.Now(), c.controlled); !strings.HasPrefix(got, c.want) {
+		if got := (portCertificates{config: config}).securitySummary(time.Now(), c.controlled); !strings.HasPrefix(got, c.want) {
 			t.Errorf("it says %q\nwant %q", got, c.want)
 		}
 	}

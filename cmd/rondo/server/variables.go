@@ -26,7 +26,7 @@ var serviceLink = regexp.MustCompile(`^\w+_(SERVICE_(HOST|PORT\w*)=|PORT_\d+_(TC
 func UnknownVariables(environ []string) (messages []string) {
 	known := slices.Clone(clientVariables)
 	for _, s := range settings {
-		known = append(known, s.variable())
+		known = append(known, s.envName())
 	}
 	for _, pair := range environ {
 		name, _, _ := strings.Cut(pair, "=")
@@ -35,7 +35,7 @@ func UnknownVariables(environ []string) (messages []string) {
 			continue
 		}
 		hint := "rondo server --help lists all settings"
-		if near := nearest(upper, known); near != "" {
+		if near := closestName(upper, known); near != "" {
 			hint = "did you mean " + near + "?"
 		}
 		messages = append(messages, name+" is not a setting and is ignored; "+hint)
@@ -44,9 +44,9 @@ func UnknownVariables(environ []string) (messages []string) {
 	return messages
 }
 
-// nearest returns the candidate that name most likely misspells, or "". Several may be near,
+// closestName returns the candidate that name most likely misspells, or "". Several may be near,
 // because one setting's name can be a prefix of another's.
-func nearest(name string, candidates []string) (best string) {
+func closestName(name string, candidates []string) (best string) {
 	gap := func(s string) int { return max(len(s)-len(name), len(name)-len(s)) }
 	for _, c := range candidates {
 		if c == name {
@@ -59,7 +59,7 @@ func nearest(name string, candidates []string) (best string) {
 	return best
 }
 
-func warnOfVariables(logger hclog.Logger, environ []string) {
+func warnOfUnknownVariables(logger hclog.Logger, environ []string) {
 	for _, message := range UnknownVariables(environ) {
 		logger.Warn("unknown environment variable", "detail", message)
 	}

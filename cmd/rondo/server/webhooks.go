@@ -23,15 +23,15 @@ import (
 	"github.com/rondohq/rondo/httpapi/webhook/deliver"
 )
 
-// Webhooks configures outgoing requests. Use the same values on all nodes, because any node can
+// WebhookConfig configures outgoing requests. Use the same values on all nodes, because any node can
 // become the leader, which sends the requests.
-type Webhooks struct {
+type WebhookConfig struct {
 	WebhookHosts  []string `toml:"webhook_hosts"`  // see egress.ParseHosts; empty allows no host
-	AdminHosts    string   `toml:"admin_hosts"`    // see obeysAdmins
+	AdminHosts    string   `toml:"admin_hosts"`    // see allowsAdminHosts
 	WebhookSecret string   `toml:"webhook_secret"` // whsec_ and base64; "": requests are not signed
 }
 
-func (w Webhooks) check() (errs []error) {
+func (w WebhookConfig) check() (errs []error) {
 	if _, err := egress.ParseHosts(w.WebhookHosts); err != nil {
 		errs = append(errs, fmt.Errorf("webhook_hosts: %w", err))
 	}
@@ -45,7 +45,7 @@ func (w Webhooks) check() (errs []error) {
 }
 
 // parse returns the allowlist, which follows the cluster's list of public hosts, and the signing secret.
-func (w Webhooks) parse(group *cluster.Group) (hosts egress.Hosts, secret webhook.Secret, err error) {
+func (w WebhookConfig) parse(group *cluster.Group) (hosts egress.Hosts, secret webhook.Secret, err error) {
 	if hosts, err = egress.ParseHosts(w.WebhookHosts); err != nil {
 		return hosts, secret, fmt.Errorf("webhook_hosts: %w", err)
 	}
@@ -53,7 +53,7 @@ func (w Webhooks) parse(group *cluster.Group) (hosts egress.Hosts, secret webhoo
 		return hosts, secret, fmt.Errorf("webhook_secret: %w", err)
 	}
 	return hosts.WithPublic(func() []string {
-		if v := group.Latest(); w.obeysAdmins(v) {
+		if v := group.Latest(); w.allowsAdminHosts(v) {
 			return v.Settings.Egress.Hosts
 		}
 		return nil
@@ -74,25 +74,25 @@ func (o leaderAdapter) Leads() bool {
 	return cluster.FiguresOf(o.Group).Leads && o.Latest().Leader == o.self
 }
 
-// hooks runs the outgoing integrations: webhook steps of rules, webhook events and help desk
+// integrations runs the outgoing integrations: webhook steps of rules, webhook events and help desk
 // sync.
-type hooks struct {
-	caller *webhook.Caller
-	sender *deliver.Sender
-	desks  *desksync.Keeper
-	leave  *calendar.Keeper
-	mail   *mailbox.Keeper
-	out    *outbound.Sender
-	done   chan struct{}
+type integrations struct {
+	caller    *webhook.Caller
+	sender    *deliver.Sender
+	helpDesks *desksync.Keeper
+	calendars *calendar.Keeper
+	mailboxes *mailbox.Keeper
+	outbound  *outbound.Sender
+	done      chan struct{}
 }
 
-func newWebhooks(c Config, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) (*hooks, error) {
+func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) (*integrations, error) {
 	hosts, secret, err := c.parse(group)
 	if err != nil {
 		return nil, err
 	}
 	cluster.ShowSharedSettings(group, c.fingerprints())
-	calls, err := webhook.New(webhook.Options{
+	caller, err := webhook.New(webhook.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Hosts: hosts, Secret: secret, Registry: registry, Logger: logger.Named("webhook"),
 		CauseOf: func(seq uint64) webhook.Cause { return webhook.Cause(cluster.MarkOf(group, seq)) },
 	})
@@ -100,47 +100,47 @@ func newWebhooks(c Config, group *cluster.Group, keys *keyring.Keys, registry *p
 		return nil, fmt.Errorf("prepare webhooks: %w", err)
 	}
 	sender, err := deliver.New(deliver.Options{
-		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(calls.Hosts, nil), Hosts: calls.Hosts, Open: keys.Open,
+		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(caller.Hosts, nil), Hosts: caller.Hosts, Open: keys.Open,
 		Render: httpapi.RenderEvent, RenderAssignment: httpapi.RenderAssignment, Sample: httpapi.RenderSample, Registry: registry, Logger: logger.Named("webhook"),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("prepare webhooks: %w", err)
 	}
-	return &hooks{calls, sender, newHelpDesks(c, hosts, group, keys, logger), newCalendars(c, calls.Hosts, group, keys, logger),
-		newMailboxes(c, calls.Hosts, group, keys, registry, logger),
-		newOutbound(c, calls.Hosts, group, keys, logger), make(chan struct{})}, nil
+	return &integrations{caller, sender, newHelpDeskSync(c, hosts, group, keys, logger), newCalendarSync(c, caller.Hosts, group, keys, logger),
+		newMailboxPoller(c, caller.Hosts, group, keys, registry, logger),
+		newOutboundSender(c, caller.Hosts, group, keys, logger), make(chan struct{})}, nil
 }
 
-// follow applies new settings to subsequent requests.
-func (h *hooks) follow(w Webhooks, group *cluster.Group) error {
+// applyConfig applies new settings to subsequent requests.
+func (h *integrations) applyConfig(w WebhookConfig, group *cluster.Group) error {
 	hosts, secret, err := w.parse(group)
 	if err != nil {
 		return err
 	}
 	cluster.ShowSharedSettings(group, w.fingerprints())
 	h.caller.SetTerms(hosts, secret)
-	h.desks.SetHosts(hosts)
+	h.helpDesks.SetHosts(hosts)
 	return nil
 }
 
 // start runs the integrations until ctx ends. Call it once.
-func (h *hooks) start(ctx context.Context) {
+func (h *integrations) start(ctx context.Context) {
 	var all sync.WaitGroup
 	all.Go(func() { h.caller.Run(ctx) })
-	all.Go(func() { h.out.Run(ctx) })
+	all.Go(func() { h.outbound.Run(ctx) })
 	all.Go(func() { h.sender.Run(ctx) })
-	all.Go(func() { h.desks.Run(ctx) })
-	all.Go(func() { h.leave.Run(ctx) })
-	all.Go(func() { h.mail.Run(ctx) })
+	all.Go(func() { h.helpDesks.Run(ctx) })
+	all.Go(func() { h.calendars.Run(ctx) })
+	all.Go(func() { h.mailboxes.Run(ctx) })
 	go func() {
 		all.Wait()
 		close(h.done)
 	}()
 }
 
-// end calls stop, which must cancel the context passed to start, and waits for requests in
+// stopAndWait calls stop, which must cancel the context passed to start, and waits for requests in
 // flight. The next leader retries interrupted requests.
-func (h *hooks) end(stop func()) {
+func (h *integrations) stopAndWait(stop func()) {
 	stop()
 	<-h.done
 }

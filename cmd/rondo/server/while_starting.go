@@ -10,16 +10,16 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// A reception serves HTTP from the moment the process starts, so that liveness probes succeed
+// A startupHandler serves HTTP from the moment the process starts, so that liveness probes succeed
 // while the node loads its state, which can take minutes.
-type reception struct {
+type startupHandler struct {
 	starting http.Handler
-	inside   atomic.Pointer[http.Handler] // nil while the node starts
+	api      atomic.Pointer[http.Handler] // nil while the node starts
 }
 
-func newReception(dataDir string, progress *storage.Progress, metrics http.Handler) *reception {
-	if wasControlled(dataDir) {
-		return &reception{starting: httpapi.Starting(nil, nil)}
+func newStartupHandler(dataDir string, progress *storage.Progress, metrics http.Handler) *startupHandler {
+	if hadAccessControl(dataDir) {
+		return &startupHandler{starting: httpapi.Starting(nil, nil)}
 	}
 	checks := func() []httpapi.Check {
 		text, _ := progress.Now()
@@ -28,25 +28,25 @@ func newReception(dataDir string, progress *storage.Progress, metrics http.Handl
 		}
 		return []httpapi.Check{{Name: "start", Detail: text}}
 	}
-	return &reception{starting: httpapi.Starting(checks, metrics)}
+	return &startupHandler{starting: httpapi.Starting(checks, metrics)}
 }
 
 // ServeHTTP implements http.Handler.
-func (d *reception) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if h := d.inside.Load(); h != nil {
+func (d *startupHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if h := d.api.Load(); h != nil {
 		(*h).ServeHTTP(w, r)
 		return
 	}
 	d.starting.ServeHTTP(w, r)
 }
 
-// let routes all further requests to inside.
-func (d *reception) let(inside http.Handler) { d.inside.Store(&inside) }
+// switchTo routes all further requests to inside.
+func (d *startupHandler) switchTo(api http.Handler) { d.api.Store(&api) }
 
 // openNode opens a node. If ctx ends or the supervisor exits first, it returns nil immediately
 // and the process must exit. The abandoned work is either read-only or crash-safe.
 func openNode(ctx context.Context, o cluster.NodeOptions, supervisor <-chan struct{}) (*cluster.Node, error) {
-	go paceHeap(ctx) // reading a large snapshot already needs the memory limit
+	go tuneGarbageCollector(ctx) // reading a large snapshot already needs the memory limit
 	type opened struct {
 		node *cluster.Node
 		err  error

@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-func TestNeverMeansZero(t *testing.T) {
+func TestNeverParsesAsZero(t *testing.T) {
 	reopen, _ := Inbox.Field("/assignment/reopen_within_seconds")
 	if value, err := reopen.Parse("never"); value != json.Number("0") || err != nil {
 		t.Errorf("--reopen-within never is %v, %v", value, err)

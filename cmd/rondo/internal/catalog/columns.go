@@ -8,16 +8,16 @@ import (
 )
 
 // Plain returns a column that shows the value at pointer.
-func Plain(head, pointer string) Column {
-	return Column{head, func(d cli.Doc) cli.Cell {
+func Plain(header, pointer string) Column {
+	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
 		return cli.Cell{Text: cli.Text(v)}
 	}}
 }
 
-// count returns a column that shows the length of the list at pointer.
-func count(head, pointer string) Column {
-	return Column{head, func(d cli.Doc) cli.Cell {
+// countColumn returns a column that shows the length of the list at pointer.
+func countColumn(header, pointer string) Column {
+	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
 		list, ok := v.([]any)
 		if !ok {
@@ -28,27 +28,27 @@ func count(head, pointer string) Column {
 }
 
 // Moment returns a column that shows a timestamp in the local time zone.
-func Moment(head, pointer string) Column {
-	return Column{head, func(d cli.Doc) cli.Cell {
+func Moment(header, pointer string) Column {
+	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
 		return cli.Cell{Text: Local(v)}
 	}}
 }
 
 // Ago returns a column that shows the age of a timestamp in minutes, hours or days.
-func Ago(head, pointer string) Column {
-	return Column{head, func(d cli.Doc) cli.Cell {
+func Ago(header, pointer string) Column {
+	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
 		text, _ := v.(string)
 		at, err := time.Parse(time.RFC3339, text)
 		if err != nil {
 			return cli.Cell{Text: cli.Text(v)}
 		}
-		return cli.Cell{Text: age(time.Since(at))}
+		return cli.Cell{Text: formatAge(time.Since(at))}
 	}}
 }
 
-func age(d time.Duration) string {
+func formatAge(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch {
 	case d < time.Minute:
@@ -72,9 +72,9 @@ func Local(v any) string {
 	return at.Local().Format(time.DateTime)
 }
 
-// word returns a column that is coloured by its value.
-func word(head, pointer string, colours map[string]cli.Colour) Column {
-	return Column{head, func(d cli.Doc) cli.Cell {
+// colouredColumn returns a column that is coloured by its value.
+func colouredColumn(header, pointer string, colours map[string]cli.Colour) Column {
+	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
 		text := cli.Text(v)
 		return cli.Cell{Text: text, Colour: colours[text]}
@@ -95,26 +95,26 @@ var agentColumns = []Column{
 		if d["suspended"] == true {
 			return cli.Cell{Text: "suspended", Colour: cli.Red}
 		}
-		return word("", "/presence/status", presenceColours).Cell(d)
+		return colouredColumn("", "/presence/status", presenceColours).Cell(d)
 	}},
 	Moment("SINCE", "/presence/since"),
 	Plain("REASON", "/presence/reason"), Plain("OPEN", "/open"), Plain("MAX OPEN", "/limits/open"), Plain("TEAMS", "/teams"),
 }
 
-var groupColumns = []Column{Plain("ID", "/id"), Plain("NAME", "/name"), count("SIZE", "/members"), Plain("MEMBERS", "/members")}
+var groupColumns = []Column{Plain("ID", "/id"), Plain("NAME", "/name"), countColumn("SIZE", "/members"), Plain("MEMBERS", "/members")}
 
 var teamColumns = []Column{
 	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("STRATEGY", "/rotation/strategy"), Plain("ORDER", "/rotation/order"),
 	Plain("PER", "/rotation/per"), Plain("ASSIGN TO", "/rotation/assign_to"),
 	{"FALLBACK", func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, "/rotation/fallback")
-		return cli.Cell{Text: ShowChain(v)}
+		return cli.Cell{Text: formatFallbackChain(v)}
 	}},
 	{"SIZE", func(d cli.Doc) cli.Cell {
 		if _, ok := d["seats"]; ok { // members with groups expanded
-			return count("", "/seats").Cell(d)
+			return countColumn("", "/seats").Cell(d)
 		}
-		return count("", "/members").Cell(d)
+		return countColumn("", "/members").Cell(d)
 	}},
 	Plain("MAX OPEN", "/capacity/open"), rateColumn,
 	Plain("MEMBERS", "/members"),
@@ -127,7 +127,7 @@ var inboxColumns = []Column{
 
 var contactColumns = []Column{
 	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("ADDRESSES", "/addresses"), Plain("OWNER", "/owner"), Plain("KNOWN", "/known"),
-	Plain("TAGS", "/tags"), word("BLOCKED", "/blocked", map[string]cli.Colour{"true": cli.Red}),
+	Plain("TAGS", "/tags"), colouredColumn("BLOCKED", "/blocked", map[string]cli.Colour{"true": cli.Red}),
 }
 
 var viewColumns = []Column{
@@ -136,13 +136,13 @@ var viewColumns = []Column{
 
 var conversationColumns = []Column{
 	Plain("ID", "/id"), Plain("INBOX", "/inbox"), Plain("CONTACT", "/contact"), Plain("STATUS", "/status"),
-	word("STATE", "/assignment/state", stateColours), Plain("REASON", "/assignment/reason"),
+	colouredColumn("STATE", "/assignment/state", stateColours), Plain("REASON", "/assignment/reason"),
 	Plain("TEAM", "/team"), Plain("ASSIGNEE", "/assignee"), Plain("UNREAD", "/unread"), Moment("OPENED", "/opened_at"), Plain("TAGS", "/tags"),
-	{"TIME LEFT", func(d cli.Doc) cli.Cell { return timeLeft(d, time.Now()) }},
+	{"TIME LEFT", func(d cli.Doc) cli.Cell { return timeLeftCell(d, time.Now()) }},
 }
 
-// timeLeft shows how a conversation stands against the deadline for its reply.
-func timeLeft(d cli.Doc, now time.Time) cli.Cell {
+// timeLeftCell shows how a conversation stands against the deadline for its reply.
+func timeLeftCell(d cli.Doc, now time.Time) cli.Cell {
 	level, _ := d["service_level"].(map[string]any)
 	text, _ := level["deadline"].(string)
 	deadline, err := time.Parse(time.RFC3339, text)

@@ -15,7 +15,7 @@ var Connector = &Noun{
 	},
 	Columns: []Column{
 		Plain("ID", "/id"), Plain("NAME", "/name"), Plain("KIND", "/kind"), Plain("INBOX", "/inbox"), Ago("LAST EVENT", "/last_event_at"),
-		{Head: "REJECTED", Cell: refused}, Ago("LAST", "/refusals/last_at"), {Head: "REASON", Cell: lastProblem},
+		{Head: "REJECTED", Cell: rejectedCountCell}, Ago("LAST", "/refusals/last_at"), {Head: "REASON", Cell: lastProblemCell},
 	},
 	Sorts: byID,
 }
@@ -27,9 +27,9 @@ const (
 	WebhookSecret    = "/secret_from"
 )
 
-// lastProblem returns why the connector cannot read its mailbox or send, its failed items, or else
+// lastProblemCell returns why the connector cannot read its mailbox or send, its failed items, or else
 // why it last rejected a delivery.
-func lastProblem(d cli.Doc) cli.Cell {
+func lastProblemCell(d cli.Doc) cli.Cell {
 	if detail, _ := cli.Get(d, "/polling/detail"); detail != nil {
 		return cli.Cell{Text: cli.Text(detail), Colour: cli.Red}
 	}
@@ -42,8 +42,8 @@ func lastProblem(d cli.Doc) cli.Cell {
 	return Plain("REASON", "/refusals/detail").Cell(d)
 }
 
-// refused returns the number of rejected deliveries, in red if none has been accepted since.
-func refused(d cli.Doc) cli.Cell {
+// rejectedCountCell returns the number of rejected deliveries, in red if none has been accepted since.
+func rejectedCountCell(d cli.Doc) cli.Cell {
 	count, _ := cli.Get(d, "/refusals/count")
 	last, _ := cli.Get(d, "/refusals/last_at")
 	cell := cli.Cell{Text: cli.Text(count)}

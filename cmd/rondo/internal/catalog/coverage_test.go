@@ -42,8 +42,8 @@ func (d *apiDocument) resolve(s apiSchema) apiSchema {
 	return s
 }
 
-// uncovered returns the pointers of the fields of s that have no row in rows.
-func (d *apiDocument) uncovered(s apiSchema, at string, rows []Field) []string {
+// fieldsWithoutRow returns the pointers of the fields of s that have no row in rows.
+func (d *apiDocument) fieldsWithoutRow(s apiSchema, at string, rows []Field) []string {
 	var missing []string
 	properties := d.resolve(s).Properties
 	for _, name := range slices.Sorted(maps.Keys(properties)) {
@@ -52,7 +52,7 @@ func (d *apiDocument) uncovered(s apiSchema, at string, rows []Field) []string {
 		case strings.HasPrefix(field.Description, "Taken from the path"):
 		case slices.ContainsFunc(rows, func(f Field) bool { return f.Pointer == pointer }):
 		case slices.ContainsFunc(rows, func(f Field) bool { return strings.HasPrefix(f.Pointer, pointer+"/") }):
-			missing = append(missing, d.uncovered(field, pointer, rows)...)
+			missing = append(missing, d.fieldsWithoutRow(field, pointer, rows)...)
 		default:
 			missing = append(missing, pointer)
 		}
@@ -85,7 +85,7 @@ func TestEveryFieldHasARow(t *testing.T) {
 		if len(doc.resolve(body).Properties) == 0 {
 			t.Errorf("openapi.yaml has no request body for PUT %s", route)
 		}
-		for _, pointer := range doc.uncovered(body, "", slices.Concat(n.Fields, n.Unseen)) {
+		for _, pointer := range doc.fieldsWithoutRow(body, "", slices.Concat(n.Fields, n.Unseen)) {
 			if !slices.Contains(exempt, n.Name+" "+pointer) {
 				t.Errorf("the CLI does not know the field %s of PUT %s; add a row to the %s fields in cmd/rondo/internal/catalog/%s",
 					pointer, route, n.Name, cmp.Or(files[n], "table.go"))

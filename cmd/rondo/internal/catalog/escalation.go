@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-const escalationForm = `use "WHEN SECONDS DO", such as "no_reply 300 next", "waiting 60 team:night", "no_reply 600 priority:5", "no_reply 300 next first" or "no_reply 14400 next hours:inbox"`
+const escalationSyntax = `use "WHEN SECONDS DO", such as "no_reply 300 next", "waiting 60 team:night", "no_reply 600 priority:5", "no_reply 300 next first" or "no_reply 14400 next hours:inbox"`
 
 // Repeats reports whether a field's flag is repeatable.
 func Repeats(f Field) bool { return f.Kind == Mapping || f.Kind == Escalations }
@@ -24,16 +24,16 @@ func parseEscalations(flag, text string) (any, error) {
 		if len(words) == 0 && strings.TrimSpace(text) == "" {
 			continue
 		}
-		doc, ok := escalation(words)
+		doc, ok := parseEscalation(words)
 		if !ok {
-			return nil, cli.Usage("--%s is %q: %s", flag, step, escalationForm)
+			return nil, cli.Usage("--%s is %q: %s", flag, step, escalationSyntax)
 		}
 		list = append(list, doc)
 	}
 	return list, nil
 }
 
-func escalation(words []string) (cli.Doc, bool) {
+func parseEscalation(words []string) (cli.Doc, bool) {
 	doc := cli.Doc{}
 	for len(words) > 3 {
 		last := words[len(words)-1]
@@ -70,10 +70,10 @@ func escalation(words []string) (cli.Doc, bool) {
 	return doc, true
 }
 
-// ShowEscalations formats steps in flag syntax, or "-" if there are none.
-func ShowEscalations(v any) string {
+// formatEscalations formats steps in flag syntax, or "-" if there are none.
+func formatEscalations(v any) string {
 	list, _ := v.([]any)
-	says := []string{}
+	message := []string{}
 	for _, item := range list {
 		doc, _ := item.(cli.Doc)
 		do := cli.Text(doc["do"])
@@ -87,16 +87,16 @@ func ShowEscalations(v any) string {
 		if hours := doc["hours"]; hours != nil && hours != "always" {
 			text += " hours:" + cli.Text(hours)
 		}
-		says = append(says, text)
+		message = append(message, text)
 	}
-	if len(says) == 0 {
+	if len(message) == 0 {
 		return "-"
 	}
-	return strings.Join(says, ", ")
+	return strings.Join(message, ", ")
 }
 
-// settledEscalations removes default values from steps. It returns nil if there are no steps.
-func settledEscalations(v any) any {
+// normalizeEscalations removes default values from steps. It returns nil if there are no steps.
+func normalizeEscalations(v any) any {
 	list, _ := v.([]any)
 	if len(list) == 0 {
 		return nil
@@ -120,26 +120,26 @@ func settledEscalations(v any) any {
 }
 
 // checkEscalations checks the structure of the steps. The cluster validates their values.
-func checkEscalations(pointer string, value any, wrong func(at, says string)) {
+func checkEscalations(pointer string, value any, addError func(at, message string)) {
 	list, ok := value.([]any)
 	if !ok {
-		wrong(pointer, "must be a list of steps")
+		addError(pointer, "must be a list of steps")
 	}
 	known := []string{"when", "after_seconds", "do", "team", "agent", "priority", "only_first", "hours"}
 	for i, item := range list {
 		at := pointer + "/" + strconv.Itoa(i)
 		doc, ok := item.(cli.Doc)
 		if !ok {
-			wrong(at, "must be a step: {when: no_reply, after_seconds: 300, do: next}")
+			addError(at, "must be a step: {when: no_reply, after_seconds: 300, do: next}")
 			continue
 		}
 		for _, name := range Names(doc) {
 			if !slices.Contains(known, name) {
-				wrong(at+"/"+name, "unknown field; valid fields: "+strings.Join(known, ", "))
+				addError(at+"/"+name, "unknown field; valid fields: "+strings.Join(known, ", "))
 			}
 		}
-		if n := doc["after_seconds"]; n != nil && !whole(n) {
-			wrong(at+"/after_seconds", "must be a non-negative integer")
+		if n := doc["after_seconds"]; n != nil && !isWholeNumber(n) {
+			addError(at+"/after_seconds", "must be a non-negative integer")
 		}
 	}
 }

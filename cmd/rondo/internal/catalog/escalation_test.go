@@ -40,11 +40,11 @@ func TestEscalations(t *testing.T) {
 	if asked, _ := field.Parse("no_reply 300 next"); !field.Same(asked, answered) || field.Same(asked, nil) {
 		t.Error("what the cluster answers is not what was asked for")
 	}
-	slips := []string{}
+	errs := []string{}
 	field.check("/escalations", []any{cli.Doc{"wen": "no_reply", "after_seconds": "soon"}, "next"}, new([]Slip))
-	wrong := func(at, _ string) { slips = append(slips, at) }
-	checkEscalations("/escalations", []any{cli.Doc{"wen": "no_reply", "after_seconds": "soon"}, "next"}, wrong)
-	if want := []string{"/escalations/0/wen", "/escalations/0/after_seconds", "/escalations/1"}; !reflect.DeepEqual(slips, want) {
-		t.Errorf("slips at %v, want %v", slips, want)
+	addError := func(at, _ string) { errs = append(errs, at) }
+	checkEscalations("/escalations", []any{cli.Doc{"wen": "no_reply", "after_seconds": "soon"}, "next"}, addError)
+	if want := []string{"/escalations/0/wen", "/escalations/0/after_seconds", "/escalations/1"}; !reflect.DeepEqual(errs, want) {
+		t.Errorf("slips at %v, want %v", errs, want)
 	}
 }

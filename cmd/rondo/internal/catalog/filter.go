@@ -42,9 +42,9 @@ func AgoOr(text string, now time.Time) string {
 	return now.Add(-d).UTC().Format(time.RFC3339)
 }
 
-// stored returns the canonical form of a filter, as stored in a view. On the command line,
+// canonicalFilter returns the canonical form of a filter, as stored in a view. On the command line,
 // spaces can replace &, and + is a literal plus rather than an encoded space.
-func stored(text string) (string, error) {
+func canonicalFilter(text string) (string, error) {
 	pairs := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || r == '&' })
 	f, err := filter.Parse(strings.ReplaceAll(strings.Join(pairs, "&"), "+", "%2B"))
 	if err != nil {

@@ -19,14 +19,14 @@ func TestFilterLanguage(t *testing.T) {
 			t.Errorf("%q is %q, %v; want %q", text, got.Encode(), err, want)
 		}
 	}
-	for text, says := range map[string]string{
+	for text, message := range map[string]string{
 		"assigne=ann": `unknown filter field "assigne"; valid fields: assignee, `,
 		"status":      `"status": use NAME=VALUE`,
 		"tag=":        `"tag=": use NAME=VALUE`,
 		"tag=%zz":     "invalid URL escape",
 	} {
-		if _, err := ParseFilter(text, ConversationFilters); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", text, err, says)
+		if _, err := ParseFilter(text, ConversationFilters); err == nil || !strings.Contains(err.Error(), message) {
+			t.Errorf("%q: %v, want %q", text, err, message)
 		}
 	}
 	f, _ := View.Field("/filter")
@@ -47,7 +47,7 @@ func TestFilterLanguage(t *testing.T) {
 	}
 }
 
-func TestAges(t *testing.T) {
+func TestRelativeTimesInFilters(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for text, want := range map[string]string{"2h": "2026-03-01T10:00:00Z", "2026-03-01T09:00:00Z": "2026-03-01T09:00:00Z", "-2h": "-2h", "soon": "soon"} {
 		if got := AgoOr(text, now); got != want {

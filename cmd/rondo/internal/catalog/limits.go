@@ -15,8 +15,8 @@ import (
 // cleared rate in a request.
 const rateAgents = "/rate/agents"
 
-// unset reports whether a field has no value. In a response, the unused parts of a rate are 0.
-func unset(pointer string, value any) bool {
+// isUnset reports whether a field has no value. In a response, the unused parts of a rate are 0.
+func isUnset(pointer string, value any) bool {
 	return value == nil || value == json.Number("0") && (pointer == "/rate/limit" || pointer == "/rate/window_seconds")
 }
 
@@ -25,27 +25,27 @@ func unset(pointer string, value any) bool {
 func Displace(body, wanted cli.Doc) {
 	for set, other := range map[string]string{"/rate/period": "/rate/window_seconds", "/rate/window_seconds": "/rate/period"} {
 		value, _ := cli.Get(wanted, set)
-		if _, named := cli.Get(wanted, other); !named && !unset(set, value) {
+		if _, named := cli.Get(wanted, other); !named && !isUnset(set, value) {
 			cli.Set(body, other, nil)
 		}
 	}
 }
 
-// entry parses a member with an optional weight: "ana=3", "group:night=2".
-func (f Field) entry(word string) (cli.Doc, error) {
+// parseWeightedMember parses a member with an optional weight: "ana=3", "group:night=2".
+func (f Field) parseWeightedMember(word string) (cli.Doc, error) {
 	id, weight, weighs := strings.Cut(word, "=")
 	entry := Entry(id)
 	if !weighs {
 		return entry, nil
 	}
 	if _, err := strconv.ParseUint(weight, 10, 32); err != nil || f.Kind != Roster {
-		return nil, cli.Usage("--%s is %q: %s", f.Flag, word, f.entryUsage())
+		return nil, cli.Usage("--%s is %q: %s", f.Flag, word, f.memberUsage())
 	}
 	entry["weight"] = json.Number(weight)
 	return entry, nil
 }
 
-func (f Field) entryUsage() string {
+func (f Field) memberUsage() string {
 	if f.Kind == Roster {
 		return "the weight after = must be an integer, such as ana=3"
 	}
@@ -65,14 +65,14 @@ func parseCounts(flag string, pairs []string) (any, error) {
 	return doc, nil
 }
 
-func checkCounts(pointer string, value any, wrong func(at, says string)) {
+func checkCounts(pointer string, value any, addError func(at, message string)) {
 	counts, ok := value.(cli.Doc)
 	if !ok {
-		wrong(pointer, "must be an object that maps ids to integers")
+		addError(pointer, "must be an object that maps ids to integers")
 	}
 	for _, id := range Names(counts) {
-		if !whole(counts[id]) {
-			wrong(pointer+"/"+id, "must be a non-negative integer")
+		if !isWholeNumber(counts[id]) {
+			addError(pointer+"/"+id, "must be a non-negative integer")
 		}
 	}
 }

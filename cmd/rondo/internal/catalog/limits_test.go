@@ -16,14 +16,14 @@ func TestCountsAndWeights(t *testing.T) {
 		text string
 		want any
 	}{
-		{agents, "ana=3, bob=5", cli.Doc{"ana": number("3"), "bob": number("5")}},
+		{agents, "ana=3, bob=5", cli.Doc{"ana": jsonNumber("3"), "bob": jsonNumber("5")}},
 		{agents, "", cli.Doc{}},
-		{members, "ana=3,group:night=2,bob", []any{cli.Doc{"agent": "ana", "weight": number("3")}, cli.Doc{"group": "night", "weight": number("2")}, cli.Doc{"agent": "bob"}}},
+		{members, "ana=3,group:night=2,bob", []any{cli.Doc{"agent": "ana", "weight": jsonNumber("3")}, cli.Doc{"group": "night", "weight": jsonNumber("2")}, cli.Doc{"agent": "bob"}}},
 	} {
 		v, err := c.f.Parse(c.text)
-		var slips []Slip
-		if c.f.check("", v, &slips); err != nil || len(slips) > 0 || !reflect.DeepEqual(v, c.want) {
-			t.Errorf("%s: %v %v %v", c.text, v, err, slips)
+		var errs []Slip
+		if c.f.check("", v, &errs); err != nil || len(errs) > 0 || !reflect.DeepEqual(v, c.want) {
+			t.Errorf("%s: %v %v %v", c.text, v, err, errs)
 		}
 	}
 	for _, text := range []string{"ana", "ana=", "ana=x", "=3", "ana=-1", "ana=1.5"} {
@@ -40,20 +40,20 @@ func TestCountsAndWeights(t *testing.T) {
 			t.Errorf("%q is taken as %v", c.text, v)
 		}
 	}
-	if slips := Team.Check(cli.Doc{"capacity": cli.Doc{"agents": cli.Doc{"ana": "3"}}}); len(slips) != 1 || slips[0].Pointer != "/capacity/agents/ana" {
-		t.Errorf("a text for a number: %v", slips)
+	if errs := Team.Check(cli.Doc{"capacity": cli.Doc{"agents": cli.Doc{"ana": "3"}}}); len(errs) != 1 || errs[0].Pointer != "/capacity/agents/ana" {
+		t.Errorf("a text for a number: %v", errs)
 	}
-	if slips := Team.Check(cli.Doc{"capacity": cli.Doc{"agents": []any{"ana"}}}); len(slips) != 1 {
-		t.Errorf("a list for an object: %v", slips)
+	if errs := Team.Check(cli.Doc{"capacity": cli.Doc{"agents": []any{"ana"}}}); len(errs) != 1 {
+		t.Errorf("a list for an object: %v", errs)
 	}
-	if !agents.Same(nil, cli.Doc{}) || agents.Same(cli.Doc{"ana": number("3")}, nil) {
+	if !agents.Same(nil, cli.Doc{}) || agents.Same(cli.Doc{"ana": jsonNumber("3")}, nil) {
 		t.Error("no limits of single agents are null")
 	}
 }
 
 // What brings the default back is left out, and with it an object that says nothing
 // else: half a rate is refused.
-func TestLean(t *testing.T) {
+func TestRemoveNulls(t *testing.T) {
 	doc := cli.Doc{"name": "T", "rate": cli.Doc{"limit": nil, "window_seconds": nil}, "capacity": cli.Doc{"open": nil, "agents": cli.Doc{}},
 		"rotation": cli.Doc{"order": "list", "per": nil}, "assignment_message": nil}
 	Team.Lean(doc)
@@ -64,13 +64,13 @@ func TestLean(t *testing.T) {
 }
 
 func TestPeriodAndWindowReplaceEachOther(t *testing.T) {
-	window := cli.Doc{"limit": number("4"), "window_seconds": number("60")}
-	quota := cli.Doc{"limit": number("0"), "window_seconds": number("0"), "period": "day", "agents": cli.Doc{"ana": number("2")}}
+	window := cli.Doc{"limit": jsonNumber("4"), "window_seconds": jsonNumber("60")}
+	quota := cli.Doc{"limit": jsonNumber("0"), "window_seconds": jsonNumber("0"), "period": "day", "agents": cli.Doc{"ana": jsonNumber("2")}}
 	for _, c := range []struct{ have, set, want cli.Doc }{
-		{window, cli.Doc{"/rate/period": "day"}, cli.Doc{"limit": number("4"), "period": "day"}},
-		{quota, cli.Doc{"/rate/window_seconds": number("60")}, cli.Doc{"window_seconds": number("60"), "agents": quota["agents"]}},
+		{window, cli.Doc{"/rate/period": "day"}, cli.Doc{"limit": jsonNumber("4"), "period": "day"}},
+		{quota, cli.Doc{"/rate/window_seconds": jsonNumber("60")}, cli.Doc{"window_seconds": jsonNumber("60"), "agents": quota["agents"]}},
 		{quota, cli.Doc{}, cli.Doc{"period": "day", "agents": quota["agents"]}},
-		{window, cli.Doc{"/rate/period": "day", "/rate/window_seconds": number("9")}, cli.Doc{"limit": number("4"), "period": "day", "window_seconds": number("9")}},
+		{window, cli.Doc{"/rate/period": "day", "/rate/window_seconds": jsonNumber("9")}, cli.Doc{"limit": jsonNumber("4"), "period": "day", "window_seconds": jsonNumber("9")}},
 	} {
 		body := Merge(Team.Writable(cli.Doc{"rate": c.have}), c.set)
 		Displace(body, Merge(c.set))
@@ -78,7 +78,7 @@ func TestPeriodAndWindowReplaceEachOther(t *testing.T) {
 			t.Errorf("setting %v on %v sends %v, want %v", c.set, c.have, body["rate"], c.want)
 		}
 	}
-	if limit, _ := Team.Field("/rate/limit"); !limit.Same(number("0"), nil) {
+	if limit, _ := Team.Field("/rate/limit"); !limit.Same(jsonNumber("0"), nil) {
 		t.Error("a limit of 0 differs from none")
 	}
 }

@@ -24,20 +24,20 @@ type Kind uint8
 
 // The kinds of fields.
 const (
-	Text    Kind = iota // a string, or null
-	Choice              // one of Choices
-	Bool                // true or false
-	Number              // a non-negative integer
-	List                // a list of strings
-	Mapping             // a map of strings with arbitrary keys
-	Roster              // a list of {agent: a} and {group: g}
-	Agents              // a list of {agent: a}
-	Chain               // a fallback step: to, agent, team, after_seconds, then
-	Time                // RFC 3339; flags also accept 2h (from now) and 17:30 (next occurrence)
-	Tree                // nested objects, as in rules; validated only by the cluster
-	Filter              // a conversation filter; see ParseFilter
-	Weekly              // a schedule's weekly hours; Dated holds its exceptions, Shifts its shifts
-	Dated
+	Text          Kind = iota // a string, or null
+	Choice                    // one of Choices
+	Bool                      // true or false
+	Number                    // a non-negative integer
+	List                      // a list of strings
+	Mapping                   // a map of strings with arbitrary keys
+	Roster                    // a list of {agent: a} and {group: g}
+	Agents                    // a list of {agent: a}
+	FallbackChain             // a fallback step: to, agent, team, after_seconds, then
+	Time                      // RFC 3339; flags also accept 2h (from now) and 17:30 (next occurrence)
+	Tree                      // nested objects, as in rules; validated only by the cluster
+	Filter                    // a conversation filter; see ParseFilter
+	WeeklyHours               // a schedule's weekly hours; DatedHours holds its exceptions, Shifts its shifts
+	DatedHours
 	Shifts
 	Counts // a map from an id, such as an agent's, to an integer
 
@@ -104,11 +104,11 @@ func (n *Noun) Writable(view cli.Doc) cli.Doc {
 	doc := cli.Doc{}
 	for _, f := range n.Fields {
 		value, ok := cli.Get(view, f.Pointer)
-		if !ok || unset(f.Pointer, value) || f.Apart {
+		if !ok || isUnset(f.Pointer, value) || f.Apart {
 			continue
 		}
 		if itemFields[f.Kind] != nil {
-			value = plainHours(value)
+			value = normalizeHours(value)
 		}
 		cli.Set(doc, f.Pointer, withoutNulls(value))
 	}
@@ -125,12 +125,12 @@ func (n *Noun) Lean(doc cli.Doc) {
 			holder = at
 			at, _ = holder[parent].(cli.Doc)
 		}
-		value, said := at[name]
-		if said && value == nil && f.Kept {
+		value, output := at[name]
+		if output && value == nil && f.Kept {
 			at[name] = f.Default
 			continue
 		}
-		if object, is := value.(cli.Doc); said && (value == nil || f.Pointer == rateAgents && is && len(object) == 0) {
+		if object, is := value.(cli.Doc); output && (value == nil || f.Pointer == rateAgents && is && len(object) == 0) {
 			delete(at, name)
 			if len(at) == 0 || f.Essential {
 				delete(holder, parent)
@@ -160,12 +160,12 @@ func withoutNulls(v any) any {
 	return v
 }
 
-// ofPrograms are the integration resources, which are not listed in All.
-var ofPrograms = []*Noun{Token, Webhook, Connector}
+// integrationResources are the integration resources, which are not listed in All.
+var integrationResources = []*Noun{Token, Webhook, Connector}
 
 // Named returns a noun by its name or plural.
 func Named(word string) (*Noun, bool) {
-	for _, n := range slices.Concat(All, ofPrograms) {
+	for _, n := range slices.Concat(All, integrationResources) {
 		if n.Name == word || n.Plural == word {
 			return n, true
 		}

@@ -13,7 +13,7 @@ import (
 
 // The descriptions agree with themselves: no flag and no pointer twice, no default
 // that is none of the choices, no completion of a noun that is none.
-func TestTableIsRight(t *testing.T) {
+func TestCatalogIsConsistent(t *testing.T) {
 	// Flags that the commands have besides.
 	taken := []string{"server", "actor", "timeout", "output", "color", "key", "wait", "file", "help"}
 	for _, n := range All {
@@ -30,38 +30,38 @@ func TestTableIsRight(t *testing.T) {
 			if _, ok := Named(f.Of); f.Of != "" && !ok {
 				t.Errorf("%s: %s is of %q", n.Name, f.Pointer, f.Of)
 			}
-			var slips []Slip
-			if f.check(f.Pointer, f.Default, &slips); len(slips) > 0 {
-				t.Errorf("%s: the default is wrong: %v", n.Name, slips)
+			var errs []Slip
+			if f.check(f.Pointer, f.Default, &errs); len(errs) > 0 {
+				t.Errorf("%s: the default is wrong: %v", n.Name, errs)
 			}
 		}
 	}
 }
 
 // What a flag says is what Show writes, and the same value.
-func TestChainThereAndBack(t *testing.T) {
+func TestFallbackChainRoundTrip(t *testing.T) {
 	f, _ := Team.Field("/rotation/fallback")
 	for _, text := range []string{"wait", "team_inbox", "agent:boss", "team:night@300>agent:boss>wait", "wait@60>team_inbox"} {
 		v, err := f.Parse(text)
 		if err != nil || f.Show(v) != text {
 			t.Errorf("%s: %v, %v", text, v, err)
 		}
-		var slips []Slip
-		if f.check("", v, &slips); len(slips) > 0 {
-			t.Errorf("%s: %v", text, slips)
+		var errs []Slip
+		if f.check("", v, &errs); len(errs) > 0 {
+			t.Errorf("%s: %v", text, errs)
 		}
 	}
 	if _, err := f.Parse("wait>wait>wait>wait>wait>wait>wait>wait>wait"); err == nil {
 		t.Error("nine steps are taken")
 	}
 	long, err := f.Parse("wait>wait>wait>wait>wait>wait>wait>wait")
-	var slips []Slip
-	if f.check("", cli.Doc{"to": "wait", "then": long}, &slips); err != nil || len(slips) != 1 {
-		t.Errorf("nine steps of a file: %v %v", err, slips)
+	var errs []Slip
+	if f.check("", cli.Doc{"to": "wait", "then": long}, &errs); err != nil || len(errs) != 1 {
+		t.Errorf("nine steps of a file: %v %v", err, errs)
 	}
 }
 
-func TestSame(t *testing.T) {
+func TestFieldEquality(t *testing.T) {
 	fallback, _ := Team.Field("/rotation/fallback")
 	members, _ := Team.Field("/members")
 	order, _ := Team.Field("/rotation/order")
@@ -85,7 +85,7 @@ func TestSame(t *testing.T) {
 	}
 }
 
-func TestTimes(t *testing.T) {
+func TestParseTime(t *testing.T) {
 	now := time.Date(2026, 2, 28, 17, 0, 0, 0, time.FixedZone("x", 3600))
 	for text, want := range map[string]string{
 		"2026-03-01T09:00:00+01:00": "2026-03-01T08:00:00Z",
@@ -106,7 +106,7 @@ func TestTimes(t *testing.T) {
 }
 
 // What is written back is what may be written, without what is null.
-func TestWritable(t *testing.T) {
+func TestWritableFields(t *testing.T) {
 	view := cli.Doc{"id": "t", "name": "T", "seats": []any{"a"}, "members": []any{cli.Doc{"agent": "a", "group": nil}}, "revision": json.Number("7"),
 		"rotation": cli.Doc{"order": "list", "unheard_of": true, "fallback": cli.Doc{"to": "wait", "agent": nil, "then": nil}}}
 	want := cli.Doc{"name": "T", "members": []any{cli.Doc{"agent": "a"}}, "rotation": cli.Doc{"order": "list", "fallback": cli.Doc{"to": "wait"}}}
@@ -115,7 +115,7 @@ func TestWritable(t *testing.T) {
 	}
 }
 
-func TestMeant(t *testing.T) {
+func TestSuggestField(t *testing.T) {
 	for typed, meant := range map[string]bool{"nmae": true, "nam": true, "names": true, "naem": true, "seat": false, "n": false} {
 		if cli.Near(typed, "name") != meant {
 			t.Errorf("%s is near name: %v", typed, !meant)
@@ -123,11 +123,11 @@ func TestMeant(t *testing.T) {
 	}
 }
 
-func TestAge(t *testing.T) {
+func TestFormatAge(t *testing.T) {
 	for d, want := range map[time.Duration]string{
 		-time.Second: "now", 59 * time.Second: "now", 61 * time.Second: "1 min", 59 * time.Minute: "59 min", 47 * time.Hour: "47 h", 50 * time.Hour: "2 days",
 	} {
-		if got := age(d); got != want {
+		if got := formatAge(d); got != want {
 			t.Errorf("%s is %q, want %q", d, got, want)
 		}
 	}

@@ -14,14 +14,14 @@ var Offer = &Noun{Name: "offer", Plural: "offers", Columns: offerColumns, Filter
 
 var offerColumns = []Column{
 	Plain("ID", "/id"), Plain("CONVERSATION", "/conversation"), Plain("AGENT", "/agent"), Plain("TEAM", "/team"),
-	word("STATE", "/state", map[string]cli.Colour{"open": cli.Green}), Moment("CREATED", "/made_at"), Left("SECONDS LEFT", "/seconds_left", time.Time{}),
+	colouredColumn("STATE", "/state", map[string]cli.Colour{"open": cli.Green}), Moment("CREATED", "/made_at"), Left("SECONDS LEFT", "/seconds_left", time.Time{}),
 }
 
 // Left returns a column that shows the remaining seconds. If at is not zero, it is the local
 // time of the response, and the time elapsed since then is subtracted. This avoids depending on
 // the cluster's clocks.
-func Left(head, pointer string, at time.Time) Column {
-	return Column{head, func(d cli.Doc) cli.Cell {
+func Left(header, pointer string, at time.Time) Column {
+	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
 		number, ok := v.(json.Number)
 		if !ok {
@@ -34,15 +34,15 @@ func Left(head, pointer string, at time.Time) Column {
 		if !at.IsZero() {
 			seconds = max(0, seconds-int64(time.Since(at)/time.Second))
 		}
-		return cli.Cell{Text: fmt.Sprint(seconds), Colour: urgency(seconds)}
+		return cli.Cell{Text: fmt.Sprint(seconds), Colour: urgencyColour(seconds)}
 	}}
 }
 
-// hurry is the number of remaining seconds at which an offer turns red.
-const hurry = 10
+// urgentSeconds is the number of remaining seconds at which an offer turns red.
+const urgentSeconds = 10
 
-func urgency(seconds int64) cli.Colour {
-	if seconds <= hurry {
+func urgencyColour(seconds int64) cli.Colour {
+	if seconds <= urgentSeconds {
 		return cli.Red
 	}
 	return cli.Yellow

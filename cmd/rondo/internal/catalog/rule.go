@@ -16,7 +16,7 @@ var Rule = &Noun{
 		{Pointer: "/state", Kind: Choice, Choices: []string{"draft", "published", "paused"}, Default: "draft", Apart: true, Help: "publication state"},
 	},
 	Columns: []Column{
-		Plain("PLACE", "/place"), Plain("ID", "/id"), Plain("NAME", "/name"), word("STATE", "/state", map[string]cli.Colour{"published": cli.Green, "paused": cli.Yellow}),
+		Plain("PLACE", "/place"), Plain("ID", "/id"), Plain("NAME", "/name"), colouredColumn("STATE", "/state", map[string]cli.Colour{"published": cli.Green, "paused": cli.Yellow}),
 		{Head: "DRAFT", Cell: func(d cli.Doc) cli.Cell {
 			if d["changed"] == true && d["state"] != "draft" {
 				return cli.Cell{Text: "changed", Colour: cli.Yellow}

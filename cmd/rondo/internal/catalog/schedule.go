@@ -13,23 +13,23 @@ var Schedule = &Noun{
 	Fields: []Field{
 		{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name"},
 		{Pointer: "/zone", Kind: Text, Flag: "zone", Help: "time zone, such as Europe/Berlin"},
-		{Pointer: "/weekly", Kind: Weekly, Flag: "weekly", Help: "weekly office hours, such as mon-fri 09:00-17:30, sat 10:00-14:00"},
-		{Pointer: "/exceptions", Kind: Dated, Help: "dates that override the weekly hours"},
+		{Pointer: "/weekly", Kind: WeeklyHours, Flag: "weekly", Help: "weekly office hours, such as mon-fri 09:00-17:30, sat 10:00-14:00"},
+		{Pointer: "/exceptions", Kind: DatedHours, Help: "dates that override the weekly hours"},
 		{Pointer: "/shifts", Kind: Shifts, Help: "shifts and their agents"},
 		{Pointer: "/presence", Kind: Bool, Flag: "presence", Default: false, Help: "set agents' presence from their shifts"},
 	},
 	Columns: []Column{
 		Plain("ID", "/id"), Plain("NAME", "/name"), Plain("ZONE", "/zone"),
-		word("OPEN", "/open", map[string]cli.Colour{"yes": cli.Green}), Plain("ON SHIFT", "/on_shift"), ranges("WEEKLY", "/weekly"), count("EXCEPTIONS", "/exceptions"),
+		colouredColumn("OPEN", "/open", map[string]cli.Colour{"yes": cli.Green}), Plain("ON SHIFT", "/on_shift"), weeklyHoursColumn("WEEKLY", "/weekly"), countColumn("EXCEPTIONS", "/exceptions"),
 	},
 	Sorts: byID,
 }
 
-// ranges returns a column that shows weekly hours in flag syntax.
-func ranges(head, pointer string) Column {
-	return Column{head, func(d cli.Doc) cli.Cell {
+// weeklyHoursColumn returns a column that shows weekly hours in flag syntax.
+func weeklyHoursColumn(header, pointer string) Column {
+	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
-		return cli.Cell{Text: Field{Kind: Weekly}.Show(v)}
+		return cli.Cell{Text: Field{Kind: WeeklyHours}.Show(v)}
 	}}
 }
 
@@ -41,9 +41,9 @@ type Part struct {
 
 // itemFields are the fields of an item of a list of hours.
 var itemFields = map[Kind][]string{
-	Weekly: {"days", "from", "to"},
-	Dated:  {"date", "closed", "from", "to", "name", "uid", "agents", "shift"},
-	Shifts: {"name", "days", "from", "to", "agents", "rotate", "rotate_from"},
+	WeeklyHours: {"days", "from", "to"},
+	DatedHours:  {"date", "closed", "from", "to", "name", "uid", "agents", "shift"},
+	Shifts:      {"name", "days", "from", "to", "agents", "rotate", "rotate_from"},
 }
 
 // Parts returns the items of a list of hours, sorted because their order is not significant. It
@@ -55,7 +55,7 @@ func (f Field) Parts(v any) (parts []Part) {
 	}
 	for _, item := range list {
 		doc, _ := item.(cli.Doc)
-		parts = append(parts, f.part(doc))
+		parts = append(parts, f.formatHoursItem(doc))
 	}
 	slices.SortFunc(parts, func(a, b Part) int {
 		return strings.Compare(a.Name+"\x00"+a.Says, b.Name+"\x00"+b.Says)
@@ -63,46 +63,46 @@ func (f Field) Parts(v any) (parts []Part) {
 	return parts
 }
 
-func (f Field) part(doc cli.Doc) Part {
+func (f Field) formatHoursItem(doc cli.Doc) Part {
 	hours := cli.Text(doc["from"]) + "-" + cli.Text(doc["to"])
 	switch f.Kind {
-	case Dated:
-		says := hours
+	case DatedHours:
+		message := hours
 		if doc["closed"] == true {
-			says = "closed"
+			message = "closed"
 		}
 		if list, _ := doc["agents"].([]any); len(list) > 0 {
-			if says == "---" {
-				says = "usual hours"
+			if message == "---" {
+				message = "usual hours"
 			}
 			if shift, _ := doc["shift"].(string); shift != "" {
-				says += ", " + shift
+				message += ", " + shift
 			}
-			says += ": " + cli.Text(list)
+			message += ": " + cli.Text(list)
 		}
 		if name, _ := doc["name"].(string); name != "" {
-			says += " (" + name + ")"
+			message += " (" + name + ")"
 		}
-		return Part{cli.Text(doc["date"]), says}
+		return Part{cli.Text(doc["date"]), message}
 	case Shifts:
-		says := Days(doc["days"]) + " " + hours
+		message := formatWeekdays(doc["days"]) + " " + hours
 		if list, _ := doc["agents"].([]any); len(list) > 0 {
-			says += ": " + cli.Text(list)
+			message += ": " + cli.Text(list)
 		}
 		if rotate, _ := doc["rotate"].(string); rotate != "" && rotate != "none" {
-			says += ", rotating " + rotate
+			message += ", rotating " + rotate
 			if from, _ := doc["rotate_from"].(string); from != "" {
-				says += " from " + from
+				message += " from " + from
 			}
 		}
-		return Part{cli.Text(doc["name"]), says}
+		return Part{cli.Text(doc["name"]), message}
 	default:
-		return Part{Says: Days(doc["days"]) + " " + hours}
+		return Part{Says: formatWeekdays(doc["days"]) + " " + hours}
 	}
 }
 
-// showParts formats a list of parts on one line.
-func showParts(parts []Part) string {
+// formatHoursItems formats a list of parts on one line.
+func formatHoursItems(parts []Part) string {
 	texts := make([]string, 0, len(parts))
 	for _, part := range parts {
 		texts = append(texts, strings.TrimSpace(part.Name+" "+part.Says))
@@ -112,9 +112,9 @@ func showParts(parts []Part) string {
 
 var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
-// Days formats weekdays in order, abbreviating three or more consecutive days as mon-fri.
+// formatWeekdays formats weekdays in order, abbreviating three or more consecutive days as mon-fri.
 // Invalid values are appended unchanged.
-func Days(v any) string {
+func formatWeekdays(v any) string {
 	list, _ := v.([]any)
 	var on [7]bool
 	var parts []string
@@ -143,19 +143,19 @@ func Days(v any) string {
 	return strings.Join(append(days, parts...), ",")
 }
 
-// parseWeekly parses "mon-fri 09:00-17:30, sat 10:00-14:00". Days can also be listed with
+// parseWeeklyHours parses "mon-fri 09:00-17:30, sat 10:00-14:00". Days can also be listed with
 // commas: mon,wed 09:00-12:00.
-func parseWeekly(flag, text string) (any, error) {
+func parseWeeklyHours(flag, text string) (any, error) {
 	list := []any{}
 	days := []any{}
-	slip := func(word string) error {
+	invalid := func(word string) error {
 		return cli.Usage("--%s contains %q: use days and hours, such as mon-fri 09:00-17:30, sat 10:00-14:00", flag, word)
 	}
-	for _, word := range words(text) {
+	for _, word := range splitWords(text) {
 		if strings.Contains(word, ":") {
 			from, to, ok := strings.Cut(word, "-")
 			if !ok || len(days) == 0 {
-				return nil, slip(word)
+				return nil, invalid(word)
 			}
 			list = append(list, cli.Doc{"days": days, "from": from, "to": to})
 			days = []any{}
@@ -167,7 +167,7 @@ func parseWeekly(flag, text string) (any, error) {
 			to = from
 		}
 		if from < 0 || to < 0 {
-			return nil, slip(word)
+			return nil, invalid(word)
 		}
 		for day := from; ; day = (day + 1) % len(weekdays) {
 			days = append(days, weekdays[day])
@@ -177,56 +177,56 @@ func parseWeekly(flag, text string) (any, error) {
 		}
 	}
 	if len(days) > 0 {
-		return nil, slip(cli.Text(days))
+		return nil, invalid(cli.Text(days))
 	}
 	return list, nil
 }
 
 // checkHours finds unknown fields and values of the wrong type in a list of hours.
-func (f Field) checkHours(pointer string, value any, wrong func(at, says string)) {
+func (f Field) checkHours(pointer string, value any, addError func(at, message string)) {
 	list, ok := value.([]any)
 	if !ok {
-		wrong(pointer, "must be a list")
+		addError(pointer, "must be a list")
 	}
 	for i, item := range list {
 		at := pointer + "/" + cli.Text(i)
 		doc, ok := item.(cli.Doc)
 		if !ok {
-			wrong(at, "must be an object with the fields "+strings.Join(itemFields[f.Kind], ", "))
+			addError(at, "must be an object with the fields "+strings.Join(itemFields[f.Kind], ", "))
 		}
 		for _, name := range Names(doc) {
-			f.checkHoursField(at+"/"+name, name, doc[name], wrong)
+			f.checkHoursField(at+"/"+name, name, doc[name], addError)
 		}
 	}
 }
 
-func (f Field) checkHoursField(at, name string, value any, wrong func(at, says string)) {
+func (f Field) checkHoursField(at, name string, value any, addError func(at, message string)) {
 	_, text := value.(string)
 	_, yesNo := value.(bool)
 	switch {
 	case !slices.Contains(itemFields[f.Kind], name):
-		wrong(at, "unknown field; valid fields: "+strings.Join(itemFields[f.Kind], ", "))
+		addError(at, "unknown field; valid fields: "+strings.Join(itemFields[f.Kind], ", "))
 	case value == nil:
 	case name == "days":
 		list, ok := value.([]any)
 		if !ok || slices.ContainsFunc(list, func(day any) bool { return !slices.Contains(weekdays, cli.Text(day)) }) {
-			wrong(at, "must be a list of "+strings.Join(weekdays, ", "))
+			addError(at, "must be a list of "+strings.Join(weekdays, ", "))
 		}
 	case name == "agents":
-		var slips []Slip
-		Field{Kind: Roster}.check(at, value, &slips)
-		for _, s := range slips {
-			wrong(s.Pointer, s.Says)
+		var errs []Slip
+		Field{Kind: Roster}.check(at, value, &errs)
+		for _, s := range errs {
+			addError(s.Pointer, s.Says)
 		}
 	case name == "closed" && !yesNo:
-		wrong(at, "must be true or false")
+		addError(at, "must be true or false")
 	case name != "closed" && !text:
-		wrong(at, "must be a string (quote values that look like numbers)")
+		addError(at, "must be a string (quote values that look like numbers)")
 	}
 }
 
-// plainHours removes null and default values from a list of hours.
-func plainHours(v any) any {
+// normalizeHours removes null and default values from a list of hours.
+func normalizeHours(v any) any {
 	list, ok := withoutNulls(v).([]any)
 	if !ok {
 		return v

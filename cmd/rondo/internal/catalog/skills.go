@@ -46,20 +46,20 @@ func parseSkill(text string) (need cli.Doc, ok bool) {
 	return need, ok
 }
 
-// settleRequirements removes the empty values from every requirement in v. The cluster returns
+// normalizeRequirements removes the empty values from every requirement in v. The cluster returns
 // them, and a manifest usually omits them. inside says whether v is part of a requirement.
-func settleRequirements(v any, inside bool) {
+func normalizeRequirements(v any, inside bool) {
 	switch v := v.(type) {
 	case []any:
 		for _, item := range v {
-			settleRequirements(item, inside)
+			normalizeRequirements(item, inside)
 		}
 	case cli.Doc:
 		for name, value := range v {
 			if list, isList := value.([]any); inside && (value == "" || value == json.Number("0") || isList && len(list) == 0) {
 				delete(v, name)
 			} else {
-				settleRequirements(value, inside || name == "requires")
+				normalizeRequirements(value, inside || name == "requires")
 			}
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/rondohq/rondo/fsm/input/filter"
 )
 
-// number returns a numeric default in its decoded JSON form.
-func number(n string) json.Number { return json.Number(n) }
+// jsonNumber returns a numeric default in its decoded JSON form.
+func jsonNumber(n string) json.Number { return json.Number(n) }
 
 // InitialPresence is the field of a manifest that sets the presence of a new agent.
 const InitialPresence = "/initial_presence"
@@ -146,8 +146,8 @@ var (
 	Limits = &Noun{
 		Name: "limits", Plural: "limits", At: "cluster/limits", Single: "idempotency_keys",
 		Fields: []Field{
-			{Pointer: "/idempotency_keys", Kind: Number, Default: number("10000000"), Help: "number of idempotency keys from which new messages are rejected"},
-			{Pointer: "/history_mib", Kind: Number, Default: number("1024"), Help: "size of the event history in MiB above which the oldest events are deleted"},
+			{Pointer: "/idempotency_keys", Kind: Number, Default: jsonNumber("10000000"), Help: "number of idempotency keys from which new messages are rejected"},
+			{Pointer: "/history_mib", Kind: Number, Default: jsonNumber("1024"), Help: "size of the event history in MiB above which the oldest events are deleted"},
 		},
 	}
 	History = &Noun{
@@ -173,16 +173,16 @@ var teamFields = []Field{
 	{Pointer: "/supervisors", Kind: Agents, Flag: "supervisors", Help: "comma-separated ids of the team's supervisors", Of: "agents"},
 	{Pointer: "/self_join", Kind: Bool, Flag: "self-join", Default: false, Help: "allow agents to join and leave the team themselves"},
 	{Pointer: "/when_away", Kind: Choice, Flag: "when-away", Choices: []string{"keep", "next_message", "at_once"}, Default: "keep", Help: "when to reassign the open conversations of an agent who goes away"},
-	{Pointer: "/dwell_seconds", Kind: Number, Flag: "dwell", Default: number("0"), Help: "seconds an agent must be available before becoming eligible"},
+	{Pointer: "/dwell_seconds", Kind: Number, Flag: "dwell", Default: jsonNumber("0"), Help: "seconds an agent must be available before becoming eligible"},
 	{Pointer: "/unassign_on_close", Kind: Bool, Flag: "unassign-on-close", Default: false, Help: "unassign conversations when they are closed"},
 	{Pointer: "/auto_assign", Kind: Bool, Flag: "auto-assign", Default: true, Help: "if false, conversations transferred to the team wait to be claimed"},
-	{Pointer: "/held_alert_seconds", Kind: Number, Flag: "held-alert", Default: number("1800"), Help: "seconds before supervisors are notified of a held conversation; 0 disables this"},
+	{Pointer: "/held_alert_seconds", Kind: Number, Flag: "held-alert", Default: jsonNumber("1800"), Help: "seconds before supervisors are notified of a held conversation; 0 disables this"},
 	{Pointer: "/assignment_message", Kind: Text, Flag: "assignment-message", Help: "message to the customer on assignment, such as: Hello {{contact.name}}, {{agent.name}} is here"},
 	{Pointer: "/rotation/strategy", Kind: Choice, Flag: "strategy", Choices: []string{"round_robin", "least_open", "weighted", "fewest_given"}, Default: "round_robin", Help: "assignment method"},
 	{Pointer: "/rotation/period", Kind: Choice, Flag: "period", Choices: []string{"day", "week", "month"}, Default: "month", Help: "calendar period over which fewest_given evens out totals"},
 	{Pointer: "/rotation/count_manual", Kind: Bool, Flag: "count-manual", Default: true, Help: "if false, fewest_given ignores claims and manual assignments"},
 	{Pointer: "/rotation/count_owned", Kind: Bool, Flag: "count-owned", Default: true, Help: "if false, fewest_given ignores assignments to an owner or last assignee"},
-	{Pointer: "/rotation/max_catch_up", Kind: Number, Flag: "max-catch-up", Default: number("5"), Help: "assignments that a member can catch up on under fewest_given"},
+	{Pointer: "/rotation/max_catch_up", Kind: Number, Flag: "max-catch-up", Default: jsonNumber("5"), Help: "assignments that a member can catch up on under fewest_given"},
 	{Pointer: "/rotation/least_open_by", Kind: Choice, Flag: "least-open-by", Choices: []string{"overall", "team", "inbox"}, Default: "overall", Help: "which open conversations count for least_open"},
 	{Pointer: "/rotation/respect_capacity", Kind: Bool, Flag: "respect-capacity", Default: true, Help: "if false, ignore members' capacity"},
 	{Pointer: "/capacity/open", Kind: Number, Flag: "max-open", Help: "capacity: maximum open conversations per member in this team"},
@@ -192,10 +192,10 @@ var teamFields = []Field{
 	{Pointer: "/rate/period", Kind: Text, Flag: "rate-period", Help: "quota: count assignments per calendar day, week or month instead of a rate window"},
 	{Pointer: rateAgents, Kind: Counts, Flag: "member-rate-limit", Help: "rate limits or quotas for individual members, such as ana=3,bob=5", Of: "agents"},
 	{Pointer: "/time_zone", Kind: Text, Flag: "time-zone", Help: "time zone of calendar periods, such as Europe/Berlin (default: UTC)"},
-	{Pointer: "/wrap_up_seconds", Kind: Number, Flag: "wrap-up", Default: number("0"), Help: "seconds without automatic assignments after an agent's conversation is closed"},
+	{Pointer: "/wrap_up_seconds", Kind: Number, Flag: "wrap-up", Default: jsonNumber("0"), Help: "seconds without automatic assignments after an agent's conversation is closed"},
 	{Pointer: "/service_level/within_seconds", Kind: Number, Flag: "sla-within", Essential: true, Help: "service level target: seconds allowed for the first reply; --sla-within= removes the target"},
 	{Pointer: "/service_level/next_within_seconds", Kind: Number, Flag: "sla-next-within", Help: "service level target: seconds allowed for each later reply (default: no target)"},
-	{Pointer: "/service_level/percent", Kind: Number, Flag: "sla-percent", Default: number("80"), Help: "service level target: percentage of customers to answer in time"},
+	{Pointer: "/service_level/percent", Kind: Number, Flag: "sla-percent", Default: jsonNumber("80"), Help: "service level target: percentage of customers to answer in time"},
 	{Pointer: "/service_level/hours", Kind: Text, Flag: "sla-hours", Default: "always", Help: "time that counts for the service level: always, inbox (its office hours) or a schedule"},
 	{Pointer: "/service_level/by_priority", Kind: Targets, Flag: "sla-by-priority", Help: "service level target: seconds allowed from a priority upwards, such as 5=3600,9=900/1800 (first/later replies)"},
 	{Pointer: "/rotation/order", Kind: Choice, Flag: "order", Choices: []string{"name", "list", "least_recently_assigned"}, Default: "name", Help: "order of the rotation"},
@@ -203,14 +203,14 @@ var teamFields = []Field{
 	{Pointer: "/rotation/per", Kind: Choice, Flag: "per", Choices: []string{"team", "inbox"}, Default: "team", Help: "use one rotation per team or one per inbox"},
 	{Pointer: "/rotation/on_return", Kind: Choice, Flag: "on-return", Choices: []string{"wait_turn", "next"}, Default: "wait_turn", Help: "when a returning agent gets their next turn"},
 	{Pointer: "/rotation/exclude_tags", Kind: List, Flag: "exclude-tags", Help: "never automatically assign conversations with any of these tags"},
-	{Pointer: "/rotation/fallback", Kind: Chain, Flag: "fallback", Help: "fallback if no agent is eligible: wait, team_inbox, agent:ID or team:ID; chain steps with >, as in agent:boss>wait"},
+	{Pointer: "/rotation/fallback", Kind: FallbackChain, Flag: "fallback", Help: "fallback if no agent is eligible: wait, team_inbox, agent:ID or team:ID; chain steps with >, as in agent:boss>wait"},
 	{Pointer: "/escalations", Kind: Escalations, Flag: "escalate", Help: `escalation step, such as "no_reply 300 next" or "waiting 60 team:night" (repeatable); --escalate= removes all`},
-	{Pointer: "/rotation/drain_burst", Kind: Number, Flag: "drain-burst", Default: number("3"), Help: "queued conversations that an agent gets at once on becoming available; 0 means no limit"},
-	{Pointer: "/rotation/drain_interval_seconds", Kind: Number, Flag: "drain-interval", Default: number("60"), Help: "seconds between further queued conversations after the burst"},
-	{Pointer: "/rotation/offer_seconds", Kind: Number, Flag: "offer-seconds", Default: number("0"), Help: "seconds that an agent has to accept an offer (5 to 3600); 0 assigns directly"},
-	{Pointer: "/rotation/offer_pause_seconds", Kind: Number, Flag: "offer-pause-seconds", Default: number("60"), Help: "seconds before agents who did not accept get the offer again"},
-	{Pointer: "/rotation/pause_after_missed", Kind: Number, Flag: "pause-after-missed", Default: number("0"), Never: true, Help: "expired offers in a row after which an agent is set to away; 0 means never"},
-	{Pointer: "/rotation/alert_after_seconds", Kind: Number, Flag: "alert-after", Default: number("300"), Help: "seconds in the queue before supervisors are notified"},
+	{Pointer: "/rotation/drain_burst", Kind: Number, Flag: "drain-burst", Default: jsonNumber("3"), Help: "queued conversations that an agent gets at once on becoming available; 0 means no limit"},
+	{Pointer: "/rotation/drain_interval_seconds", Kind: Number, Flag: "drain-interval", Default: jsonNumber("60"), Help: "seconds between further queued conversations after the burst"},
+	{Pointer: "/rotation/offer_seconds", Kind: Number, Flag: "offer-seconds", Default: jsonNumber("0"), Help: "seconds that an agent has to accept an offer (5 to 3600); 0 assigns directly"},
+	{Pointer: "/rotation/offer_pause_seconds", Kind: Number, Flag: "offer-pause-seconds", Default: jsonNumber("60"), Help: "seconds before agents who did not accept get the offer again"},
+	{Pointer: "/rotation/pause_after_missed", Kind: Number, Flag: "pause-after-missed", Default: jsonNumber("0"), Never: true, Help: "expired offers in a row after which an agent is set to away; 0 means never"},
+	{Pointer: "/rotation/alert_after_seconds", Kind: Number, Flag: "alert-after", Default: jsonNumber("300"), Help: "seconds in the queue before supervisors are notified"},
 }
 
 var inboxFields = []Field{
@@ -222,7 +222,7 @@ var inboxFields = []Field{
 	{Pointer: "/capacity/agents", Kind: Counts, Flag: "agent-max-open", Help: "capacity overrides for individual agents, such as ana=3,bob=5", Of: "agents"},
 	{Pointer: "/service_level/within_seconds", Kind: Number, Flag: "sla-within", Essential: true, Help: "service level target: seconds allowed for the first reply; --sla-within= removes the target"},
 	{Pointer: "/service_level/next_within_seconds", Kind: Number, Flag: "sla-next-within", Help: "service level target: seconds allowed for each later reply (default: no target)"},
-	{Pointer: "/service_level/percent", Kind: Number, Flag: "sla-percent", Default: number("80"), Help: "service level target: percentage of customers to answer in time"},
+	{Pointer: "/service_level/percent", Kind: Number, Flag: "sla-percent", Default: jsonNumber("80"), Help: "service level target: percentage of customers to answer in time"},
 	{Pointer: "/service_level/hours", Kind: Text, Flag: "sla-hours", Default: "always", Help: "time that counts for the service level: always, inbox (its office hours) or a schedule"},
 	{Pointer: "/service_level/by_priority", Kind: Targets, Flag: "sla-by-priority", Help: "service level target: seconds allowed from a priority upwards, such as 5=3600,9=900/1800 (first/later replies)"},
 	{Pointer: "/access", Kind: Roster, Flag: "access", Help: "agents and groups with access, such as a,b,group:g (default: everyone)", Of: "agents"},
@@ -240,7 +240,7 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/outside_hours", Kind: Choice, Flag: "outside-hours", Choices: []string{"assign", "team_inbox", "wait"}, Default: "assign", Help: "how to handle conversations outside office hours"},
 	{Pointer: "/assignment/answering_takes", Kind: Bool, Flag: "answering-takes", Default: true, Help: "assign an unassigned conversation to the agent who replies"},
 	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"inbox", "writer"}, Default: "inbox", Propose: "writer", Help: "who gets the reply to an outbound conversation"},
-	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: number("604800"), Never: true, Help: "seconds after closing in which a message reopens a conversation; 0 means never"},
+	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: jsonNumber("604800"), Never: true, Help: "seconds after closing in which a message reopens a conversation; 0 means never"},
 	{Pointer: "/assignment/same_company/by", Kind: Choice, Flag: "same-company", Choices: []string{"domain", "field", "both"}, Essential: true, Help: "send colleagues to their account's owner (--same-company= turns this off); recognise them by"},
 	{Pointer: "/assignment/same_company/except", Kind: List, Flag: "same-company-except", Help: "comma-separated domains that form no account in this inbox"},
 	{Pointer: "/assignment/last_assignee", Kind: Bool, Flag: "last-assignee", Default: false, Help: "prefer the contact's previous assignee"},

@@ -30,8 +30,8 @@ func parseTargets(flag string, entries []string) (any, error) {
 	return list, nil
 }
 
-// showTargets formats entries in flag syntax, lowest priority first, or "-" if there are none.
-func showTargets(v any) string {
+// formatTargets formats entries in flag syntax, lowest priority first, or "-" if there are none.
+func formatTargets(v any) string {
 	list, _ := v.([]any)
 	if len(list) == 0 {
 		return "-"
@@ -49,32 +49,32 @@ func showTargets(v any) string {
 	return strings.Join(entries, ",")
 }
 
-// settledTargets returns a form in which the order of the entries does not matter, or nil if there are none.
-func settledTargets(v any) any {
+// normalizeTargets returns a form in which the order of the entries does not matter, or nil if there are none.
+func normalizeTargets(v any) any {
 	if list, _ := v.([]any); len(list) == 0 {
 		return nil
 	}
-	return showTargets(v)
+	return formatTargets(v)
 }
 
 // checkTargets checks the structure of the entries. The cluster validates their values.
-func checkTargets(pointer string, value any, wrong func(at, says string)) {
+func checkTargets(pointer string, value any, addError func(at, message string)) {
 	list, ok := value.([]any)
 	if !ok {
-		wrong(pointer, "must be a list, such as [{priority: 9, within_seconds: 900}]")
+		addError(pointer, "must be a list, such as [{priority: 9, within_seconds: 900}]")
 	}
 	for i, item := range list {
 		at := pointer + "/" + strconv.Itoa(i)
 		doc, ok := item.(cli.Doc)
 		if !ok {
-			wrong(at, "must be an entry, such as {priority: 9, within_seconds: 900}")
+			addError(at, "must be an entry, such as {priority: 9, within_seconds: 900}")
 		}
 		for _, name := range Names(doc) {
 			switch {
 			case !slices.Contains(targetFields, name):
-				wrong(at+"/"+name, "unknown field; valid fields: "+strings.Join(targetFields, ", "))
-			case doc[name] != nil && !whole(doc[name]):
-				wrong(at+"/"+name, "must be a non-negative integer")
+				addError(at+"/"+name, "unknown field; valid fields: "+strings.Join(targetFields, ", "))
+			case doc[name] != nil && !isWholeNumber(doc[name]):
+				addError(at+"/"+name, "must be a non-negative integer")
 			}
 		}
 	}

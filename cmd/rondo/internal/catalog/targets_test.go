@@ -27,8 +27,8 @@ func TestTargetsByPriority(t *testing.T) {
 			t.Errorf("%q was accepted", text)
 		}
 	}
-	var slips []Slip
-	if field.check("", []any{cli.Doc{"priority": "high", "seconds": number("1")}, "9=1"}, &slips); len(slips) != 3 {
-		t.Errorf("got %v, want a wrong value, an unknown field and a wrong entry", slips)
+	var errs []Slip
+	if field.check("", []any{cli.Doc{"priority": "high", "seconds": jsonNumber("1")}, "9=1"}, &errs); len(errs) != 3 {
+		t.Errorf("got %v, want a wrong value, an unknown field and a wrong entry", errs)
 	}
 }

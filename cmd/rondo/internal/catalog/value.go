@@ -15,7 +15,7 @@ import (
 // Parse converts a flag's text to the field's value. Empty text yields null, which selects the
 // default, or an empty collection.
 func (f Field) Parse(text string) (any, error) {
-	if text == "" && f.Kind != List && f.Kind != Roster && f.Kind != Agents && f.Kind != Mapping && f.Kind != Weekly && f.Kind != Counts && f.Kind != Escalations {
+	if text == "" && f.Kind != List && f.Kind != Roster && f.Kind != Agents && f.Kind != Mapping && f.Kind != WeeklyHours && f.Kind != Counts && f.Kind != Escalations {
 		return nil, nil
 	}
 	switch f.Kind {
@@ -29,14 +29,14 @@ func (f Field) Parse(text string) (any, error) {
 		return f.parseNumber(text)
 	case List:
 		list := []any{}
-		for _, word := range words(text) {
+		for _, word := range splitWords(text) {
 			list = append(list, word)
 		}
 		return list, nil
 	case Roster, Agents:
 		list := []any{}
-		for _, word := range words(text) {
-			entry, err := f.entry(word)
+		for _, word := range splitWords(text) {
+			entry, err := f.parseWeightedMember(word)
 			if err != nil {
 				return nil, err
 			}
@@ -44,23 +44,23 @@ func (f Field) Parse(text string) (any, error) {
 		}
 		return list, nil
 	case Mapping:
-		return parsePairs(f.Flag, pairs(text))
+		return parsePairs(f.Flag, splitPairs(text))
 	case Counts:
-		return parseCounts(f.Flag, words(text))
+		return parseCounts(f.Flag, splitWords(text))
 	case Skills:
-		return parseSkills(f.Flag, words(text))
+		return parseSkills(f.Flag, splitWords(text))
 	case Escalations:
 		return parseEscalations(f.Flag, text)
 	case Targets:
-		return parseTargets(f.Flag, words(text))
-	case Chain:
-		return parseChain(strings.Split(text, ">"))
+		return parseTargets(f.Flag, splitWords(text))
+	case FallbackChain:
+		return parseFallbackChain(strings.Split(text, ">"))
 	case Time:
 		return parseTime(f.Flag, text, time.Now())
-	case Weekly:
-		return parseWeekly(f.Flag, text)
+	case WeeklyHours:
+		return parseWeeklyHours(f.Flag, text)
 	case Filter:
-		kept, err := stored(text)
+		kept, err := canonicalFilter(text)
 		if err != nil {
 			return nil, cli.Usage("--%s: %w", f.Flag, err)
 		}
@@ -88,15 +88,15 @@ func Entry(word string) cli.Doc {
 	return cli.Doc{"agent": strings.TrimPrefix(word, "agent:")}
 }
 
-func words(text string) []string {
+func splitWords(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
 // nextPair matches the separator before a NAME=VALUE pair, and the name.
 var nextPair = regexp.MustCompile(`[, ]+[^, =]*=`)
 
-// pairs splits text only where a new pair starts, so that a value can contain spaces and commas.
-func pairs(text string) (list []string) {
+// splitPairs splits text only where a new pair starts, so that a value can contain spaces and commas.
+func splitPairs(text string) (list []string) {
 	from := 0
 	for _, at := range append(nextPair.FindAllStringIndex(text, -1), []int{len(text)}) {
 		if pair := strings.Trim(text[from:at[0]], ", "); pair != "" {
@@ -138,9 +138,9 @@ func parseTime(flag, text string, now time.Time) (any, error) {
 	return at.UTC().Format(time.RFC3339), nil
 }
 
-// parseChain reads steps such as "agent:boss", "wait" and "team:night@300", where
+// parseFallbackChain reads steps such as "agent:boss", "wait" and "team:night@300", where
 // the number is after_seconds.
-func parseChain(steps []string) (any, error) {
+func parseFallbackChain(steps []string) (any, error) {
 	if len(steps) > MaxFallbackSteps {
 		return nil, cli.Usage("--fallback has %d steps, but the limit is %d", len(steps), MaxFallbackSteps)
 	}
@@ -161,7 +161,7 @@ func parseChain(steps []string) (any, error) {
 		doc["after_seconds"] = json.Number(after)
 	}
 	if len(steps) > 1 {
-		then, err := parseChain(steps[1:])
+		then, err := parseFallbackChain(steps[1:])
 		if err != nil {
 			return nil, err
 		}
@@ -173,12 +173,12 @@ func parseChain(steps []string) (any, error) {
 // Same reports whether the cluster treats two values of the field as equal. Null equals the
 // default, and an omitted field of a step equals null.
 func (f Field) Same(a, b any) bool {
-	return reflect.DeepEqual(f.settled(a), f.settled(b))
+	return reflect.DeepEqual(f.normalize(a), f.normalize(b))
 }
 
-// settled returns v in normal form, with defaults applied.
-func (f Field) settled(v any) any {
-	if unset(f.Pointer, v) {
+// normalize returns v in normal form, with defaults applied.
+func (f Field) normalize(v any) any {
+	if isUnset(f.Pointer, v) {
 		v = f.Default
 	}
 	v = withoutNulls(v)
@@ -189,7 +189,7 @@ func (f Field) settled(v any) any {
 			return nil
 		}
 		if f.Kind == Roster {
-			return lightly(list)
+			return withoutDefaultWeights(list)
 		}
 	case Mapping, Counts:
 		if doc, ok := v.(cli.Doc); !ok || len(doc) == 0 {
@@ -201,38 +201,38 @@ func (f Field) settled(v any) any {
 		}
 	case Filter:
 		if text, _ := v.(string); text != "" {
-			if settled, err := stored(text); err == nil {
+			if settled, err := canonicalFilter(text); err == nil {
 				return settled
 			}
 		}
 		return nil
 	case Tree:
-		settleRequirements(v, false)
+		normalizeRequirements(v, false)
 	case Escalations:
-		return settledEscalations(v)
+		return normalizeEscalations(v)
 	case Targets:
-		return settledTargets(v)
-	case Chain:
-		return settledChain(v)
-	case Weekly, Dated, Shifts:
-		return showParts(f.Parts(v))
+		return normalizeTargets(v)
+	case FallbackChain:
+		return normalizeFallbackChain(v)
+	case WeeklyHours, DatedHours, Shifts:
+		return formatHoursItems(f.Parts(v))
 	}
 	return v
 }
 
-// lightly returns a member list without the default weight of 1.
-func lightly(list []any) []any {
+// withoutDefaultWeights returns a member list without the default weight of 1.
+func withoutDefaultWeights(list []any) []any {
 	plain := make([]any, 0, len(list))
 	for _, item := range list {
 		if entry, ok := item.(cli.Doc); ok && fmt.Sprint(entry["weight"]) == "1" {
-			item = unweighed(entry)
+			item = withoutDefaultWeight(entry)
 		}
 		plain = append(plain, item)
 	}
 	return plain
 }
 
-func unweighed(entry cli.Doc) cli.Doc {
+func withoutDefaultWeight(entry cli.Doc) cli.Doc {
 	plain := cli.Doc{}
 	for name, value := range entry {
 		if name != "weight" {
@@ -242,7 +242,7 @@ func unweighed(entry cli.Doc) cli.Doc {
 	return plain
 }
 
-func settledChain(v any) any {
+func normalizeFallbackChain(v any) any {
 	doc, ok := v.(cli.Doc)
 	if !ok {
 		doc = cli.Doc{}
@@ -250,7 +250,7 @@ func settledChain(v any) any {
 	step := cli.Doc{"to": "wait", "after_seconds": json.Number("0")}
 	for name, value := range doc {
 		if name == "then" {
-			value = settledChain(value)
+			value = normalizeFallbackChain(value)
 		}
 		step[name] = value
 	}
@@ -261,20 +261,20 @@ func settledChain(v any) any {
 func (f Field) Show(v any) string {
 	switch f.Kind {
 	case Escalations:
-		return ShowEscalations(v)
+		return formatEscalations(v)
 	case Targets:
-		return showTargets(v)
-	case Chain:
-		return ShowChain(v)
-	case Weekly, Dated, Shifts:
-		return showParts(f.Parts(v))
+		return formatTargets(v)
+	case FallbackChain:
+		return formatFallbackChain(v)
+	case WeeklyHours, DatedHours, Shifts:
+		return formatHoursItems(f.Parts(v))
 	default:
 		return cli.Text(v)
 	}
 }
 
-// ShowChain formats a fallback chain in flag syntax: agent:boss>wait.
-func ShowChain(v any) string {
+// formatFallbackChain formats a fallback chain in flag syntax: agent:boss>wait.
+func formatFallbackChain(v any) string {
 	doc, ok := v.(cli.Doc)
 	if !ok {
 		return "wait"
@@ -283,15 +283,15 @@ func ShowChain(v any) string {
 	if to == "-" {
 		to = "wait"
 	}
-	says := to
+	message := to
 	if id, ok := doc[to].(string); ok {
-		says += ":" + id
+		message += ":" + id
 	}
 	if after := fmt.Sprint(doc["after_seconds"]); doc["after_seconds"] != nil && after != "0" {
-		says += "@" + after
+		message += "@" + after
 	}
 	if doc["then"] != nil {
-		says += ">" + ShowChain(doc["then"])
+		message += ">" + formatFallbackChain(doc["then"])
 	}
-	return says
+	return message
 }

@@ -20,7 +20,7 @@ var Webhook = &Noun{
 	},
 	Unseen: []Field{{Pointer: "/secret", Kind: Text, Help: "signing secret"}, {Pointer: "/header_value", Kind: Text, Help: "value of the secret header"}},
 	Columns: []Column{
-		Plain("ID", "/id"), Plain("NAME", "/name"), Plain("URL", "/url"), word("OFF", "/off_because", map[string]cli.Colour{"gone": cli.Red, "failing": cli.Red}),
+		Plain("ID", "/id"), Plain("NAME", "/name"), Plain("URL", "/url"), colouredColumn("OFF", "/off_because", map[string]cli.Colour{"gone": cli.Red, "failing": cli.Red}),
 		Ago("DELIVERED", "/deliveries/last_delivered_at"), Plain("PENDING", "/deliveries/waiting"), Ago("FAILING", "/deliveries/failing_since"), Plain("FAILED", "/deliveries/given_up"), Plain("MISSED", "/deliveries/missed"),
 	},
 	Sorts: byID,
@@ -37,6 +37,6 @@ var Hosts = &Noun{
 
 // DeliveryColumns are the columns of a webhook's pending and failed deliveries.
 var DeliveryColumns = []Column{
-	Plain("EVENT", "/event"), Plain("TYPE", "/type"), Plain("CONVERSATION", "/conversation"), word("STATE", "/state", map[string]cli.Colour{"given_up": cli.Red, "retrying": cli.Yellow}),
+	Plain("EVENT", "/event"), Plain("TYPE", "/type"), Plain("CONVERSATION", "/conversation"), colouredColumn("STATE", "/state", map[string]cli.Colour{"given_up": cli.Red, "retrying": cli.Yellow}),
 	Plain("ATTEMPTS", "/tries"), Plain("REASON", "/reason"), Plain("STATUS", "/status"), Moment("NEXT ATTEMPT", "/next_try_at"),
 }

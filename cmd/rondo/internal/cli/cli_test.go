@@ -22,7 +22,7 @@ import (
 
 // A table is aligned by what a terminal shows, and cut to it, the widest column
 // first; a pipe gets all.
-func TestTable(t *testing.T) {
+func TestWriteTable(t *testing.T) {
 	rows := func() [][]Cell {
 		return [][]Cell{
 			{{Text: "a"}, {Text: "日本語"}, {Text: strings.Repeat("x", 40)}},
@@ -49,9 +49,9 @@ func TestTable(t *testing.T) {
 }
 
 // What was JSON is the same as YAML, whatever its texts look like, in its order.
-func TestYAMLKeepsTexts(t *testing.T) {
+func TestYAMLPreservesStrings(t *testing.T) {
 	raw := []byte(`{"z":"true","a":"1","n":null,"f":1.5,"i":12345678901234567890,"l":["null",{"x":"a: b","empty":{}}],"e":"","u":"\u001b[31m\nline","t":"2026-01-01"}`)
-	text, err := yamlOf(raw)
+	text, err := jsonToYAML(raw)
 	if err != nil || !strings.HasPrefix(string(text), "z: \"true\"\na: \"1\"\nn: null\n") {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -85,7 +85,7 @@ func TestYAMLIsBounded(t *testing.T) {
 	}
 }
 
-func TestPointers(t *testing.T) {
+func TestJSONPointers(t *testing.T) {
 	doc := Doc{}
 	Set(doc, "/a/b~1c", "x")
 	Set(doc, "/a/d", nil)
@@ -104,7 +104,7 @@ func TestPointers(t *testing.T) {
 
 func TestExitCodes(t *testing.T) {
 	problem := func(status int, outcome string) error {
-		return &failure{fmt.Errorf("do it: %w", &client.Problem{Status: status, Outcome: outcome, Code: "c"})}
+		return &commandError{fmt.Errorf("do it: %w", &client.Problem{Status: status, Outcome: outcome, Code: "c"})}
 	}
 	for _, c := range []struct {
 		err  error
@@ -113,15 +113,15 @@ func TestExitCodes(t *testing.T) {
 	}{
 		{errors.New("of another command"), ExitRefused, false},
 		{&client.Problem{Status: 404}, ExitRefused, false},
-		{&failure{errors.New("x")}, ExitRefused, true},
+		{&commandError{errors.New("x")}, ExitRefused, true},
 		{problem(409, ""), ExitRefused, true},
 		{problem(404, ""), ExitNotThere, true},
 		{problem(503, "unknown"), ExitUnanswered, true},
 		{problem(503, "rejected"), ExitRefused, true},
-		{&failure{&client.UnansweredError{Last: errors.New("x")}}, ExitUnanswered, true},
-		{&failure{&LateError{"w", &client.Problem{Status: 404}}}, ExitUnanswered, true},
-		{&failure{Usage("x")}, ExitUsage, true},
-		{&failure{ErrChanges}, ExitChanges, true},
+		{&commandError{&client.UnansweredError{Last: errors.New("x")}}, ExitUnanswered, true},
+		{&commandError{&LateError{"w", &client.Problem{Status: 404}}}, ExitUnanswered, true},
+		{&commandError{Usage("x")}, ExitUsage, true},
+		{&commandError{ErrChanges}, ExitChanges, true},
 	} {
 		if code, ours := ExitCode(c.err); code != c.code || ours != c.ours {
 			t.Errorf("%v: %d %v, want %d %v", c.err, code, ours, c.code, c.ours)
@@ -129,29 +129,29 @@ func TestExitCodes(t *testing.T) {
 	}
 }
 
-func TestExplainSaysWhatToDo(t *testing.T) {
+func TestErrorsIncludeHints(t *testing.T) {
 	for err, want := range map[error]string{
-		&failure{&client.Problem{Code: "in_use", Title: "In use"}}:                      "Remove the references to it",
-		&failure{&client.Problem{Code: "not_found", Status: 404}}:                       "the corresponding list command",
-		&failure{&client.Problem{Code: "no_backups", Status: 404}}:                      "rondo snapshot save",
-		&failure{&client.UnansweredError{Key: "k1", Last: io.EOF}}:                      "run the command again with --key k1.",
-		&failure{&client.UnansweredError{Last: io.EOF}}:                                 "Check that the cluster is running",
-		&failure{&client.UnansweredError{Last: &client.Problem{Code: "too_many_keys"}}}: "raise the limit with rondo cluster limits",
-		&failure{&HintedError{&client.Problem{Code: "in_use"}, "Do this."}}:             "\nDo this.",
-		error(&client.UnansweredError{Call: "X", Key: "k1", Last: io.EOF, Attempts: 1}): "safe to retry with Idempotency-Key k1",
+		&commandError{&client.Problem{Code: "in_use", Title: "In use"}}:                      "Remove the references to it",
+		&commandError{&client.Problem{Code: "not_found", Status: 404}}:                       "the corresponding list command",
+		&commandError{&client.Problem{Code: "no_backups", Status: 404}}:                      "rondo snapshot save",
+		&commandError{&client.UnansweredError{Key: "k1", Last: io.EOF}}:                      "run the command again with --key k1.",
+		&commandError{&client.UnansweredError{Last: io.EOF}}:                                 "Check that the cluster is running",
+		&commandError{&client.UnansweredError{Last: &client.Problem{Code: "too_many_keys"}}}: "raise the limit with rondo cluster limits",
+		&commandError{&HintedError{&client.Problem{Code: "in_use"}, "Do this."}}:             "\nDo this.",
+		error(&client.UnansweredError{Call: "X", Key: "k1", Last: io.EOF, Attempts: 1}):      "safe to retry with Idempotency-Key k1",
 
-		&failure{&client.Problem{Code: "unknown_reference", Errors: []client.FieldError{{Code: "suspended"}}}}: "--suspended=false",
+		&commandError{&client.Problem{Code: "unknown_reference", Errors: []client.FieldError{{Code: "suspended"}}}}: "--suspended=false",
 	} {
-		if says := Explain(err); !strings.Contains(says, want) {
-			t.Errorf("%v: %q, want %q", err, says, want)
+		if message := Explain(err); !strings.Contains(message, want) {
+			t.Errorf("%v: %q, want %q", err, message, want)
 		}
 	}
-	if says := Explain(&client.UnansweredError{Key: "k1", Last: io.EOF}); strings.Contains(says, "--key") {
-		t.Errorf("a command without --key is told of it: %s", says)
+	if message := Explain(&client.UnansweredError{Key: "k1", Last: io.EOF}); strings.Contains(message, "--key") {
+		t.Errorf("a command without --key is told of it: %s", message)
 	}
 }
 
-func TestAddresses(t *testing.T) {
+func TestServerAddressPrecedence(t *testing.T) {
 	o := New([]string{"d"})
 	t.Setenv(ServersEnv, "")
 	t.Setenv(OldServersEnv, "")
@@ -180,8 +180,8 @@ func TestColoursOnlyWhereWanted(t *testing.T) {
 	}
 }
 
-// serve answers with what next returns, and a rising index.
-func serve(t *testing.T, next func(r *http.Request) string) *client.Client {
+// newStubClient answers with what next returns, and a rising index.
+func newStubClient(t *testing.T, next func(r *http.Request) string) *client.Client {
 	t.Helper()
 	index := 40
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -198,9 +198,9 @@ func serve(t *testing.T, next func(r *http.Request) string) *client.Client {
 	return c
 }
 
-func TestAssignedWaits(t *testing.T) {
+func TestWaitForAssignment(t *testing.T) {
 	var asked []string
-	c := serve(t, func(r *http.Request) string {
+	c := newStubClient(t, func(r *http.Request) string {
 		asked = append(asked, r.URL.RequestURI())
 		if len(asked) < 3 {
 			return `{"assignee":null,"assignment":{"state":"waiting","reason":"no_one_available"}}`
@@ -214,27 +214,27 @@ func TestAssignedWaits(t *testing.T) {
 	}
 }
 
-func TestAssignedGivesUp(t *testing.T) {
-	for _, answer := range []string{
+func TestWaitForAssignmentGivesUp(t *testing.T) {
+	for _, response := range []string{
 		`{"assignee":null,"assignment":{"state":"manual","reason":"mode"}}`, `{"assignee":null,"assignment":{"state":"held"}}`,
 		`{"assignee":null,"assignment":{"state":"outbound"}}`, `{"assignee":null,"status":"closed","assignment":{"state":"waiting"}}`,
 	} {
-		c := serve(t, func(*http.Request) string { return answer })
-		if raw, err := Assigned(t.Context(), c, "c1", 1); !errors.Is(err, ErrByHand) || string(raw) != answer {
-			t.Errorf("%s: %v", answer, err)
+		c := newStubClient(t, func(*http.Request) string { return response })
+		if raw, err := Assigned(t.Context(), c, "c1", 1); !errors.Is(err, ErrByHand) || string(raw) != response {
+			t.Errorf("%s: %v", response, err)
 		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	c := serve(t, func(*http.Request) string { cancel(); return `{"assignee":null,"assignment":{"state":"waiting"}}` })
+	c := newStubClient(t, func(*http.Request) string { cancel(); return `{"assignee":null,"assignment":{"state":"waiting"}}` })
 	var late *LateError
 	if _, err := Assigned(ctx, c, "c1", 1); !errors.As(err, &late) {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestEveryNodeWaits(t *testing.T) {
+func TestWaitForAllNodes(t *testing.T) {
 	asked := 0
-	c := serve(t, func(*http.Request) string {
+	c := newStubClient(t, func(*http.Request) string {
 		asked++
 		return fmt.Sprintf(`{"items":[{"id":"n1","reachable":true,"applied_index":9},{"id":"n2","reachable":%t,"applied_index":%d}]}`, asked > 1, 5+asked)
 	})
@@ -244,7 +244,7 @@ func TestEveryNodeWaits(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	asked = 0
-	dead := serve(t, func(*http.Request) string {
+	dead := newStubClient(t, func(*http.Request) string {
 		if asked++; asked == 2 {
 			cancel()
 		}
@@ -257,7 +257,7 @@ func TestEveryNodeWaits(t *testing.T) {
 }
 
 // A weight of 1 is what everybody has; it is told only where it says something.
-func TestTextOfMembers(t *testing.T) {
+func TestFormatMembers(t *testing.T) {
 	members := []any{Doc{"agent": "ann", "group": nil, "weight": json.Number("1")}, Doc{"group": "day", "weight": json.Number("1")}, Doc{"agent": "ben", "weight": json.Number("3")}}
 	if got := Text(members); got != "ann, group:day, ben=3" {
 		t.Errorf("members are shown as %q", got)

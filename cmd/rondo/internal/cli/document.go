@@ -45,7 +45,7 @@ func Get(v any, pointer string) (any, bool) {
 	for name := range strings.SplitSeq(strings.TrimPrefix(pointer, "/"), "/") {
 		switch at := v.(type) {
 		case Doc:
-			next, ok := at[unescape(name)]
+			next, ok := at[unescapePointerToken(name)]
 			if !ok {
 				return nil, false
 			}
@@ -67,17 +67,19 @@ func Get(v any, pointer string) (any, bool) {
 func Set(doc Doc, pointer string, value any) {
 	names := strings.Split(strings.TrimPrefix(pointer, "/"), "/")
 	for _, name := range names[:len(names)-1] {
-		below, ok := doc[unescape(name)].(Doc)
+		below, ok := doc[unescapePointerToken(name)].(Doc)
 		if !ok {
 			below = Doc{}
-			doc[unescape(name)] = below
+			doc[unescapePointerToken(name)] = below
 		}
 		doc = below
 	}
-	doc[unescape(names[len(names)-1])] = value
+	doc[unescapePointerToken(names[len(names)-1])] = value
 }
 
-func unescape(name string) string { return strings.NewReplacer("~1", "/", "~0", "~").Replace(name) }
+func unescapePointerToken(name string) string {
+	return strings.NewReplacer("~1", "/", "~0", "~").Replace(name)
+}
 
 // Text formats a value for a table cell: lists are comma-separated, members are shown by id, and
 // empty values as a dash.
@@ -102,14 +104,14 @@ func Text(v any) string {
 		}
 		return Text(strings.Join(words, ", "))
 	case Doc:
-		return textOf(v)
+		return formatObject(v)
 	default:
 		return fmt.Sprint(v)
 	}
 }
 
-// skillText formats a required skill as --skills takes it, such as billing=4/2@60s.
-func skillText(need Doc) string {
+// formatSkill formats a required skill as --skills takes it, such as billing=4/2@60s.
+func formatSkill(need Doc) string {
 	text := Text(need["skill"])
 	if level := need["level"]; level != nil && Text(level) != "0" {
 		text += "=" + Text(level)
@@ -122,11 +124,11 @@ func skillText(need Doc) string {
 	return text
 }
 
-// textOf formats an object on one line, omitting null fields. {agent: a} becomes a, and {group:
+// formatObject formats an object on one line, omitting null fields. {agent: a} becomes a, and {group:
 // g} becomes group:g.
-func textOf(v Doc) string {
+func formatObject(v Doc) string {
 	if v["skill"] != nil && (v["level"] != nil || v["relax"] != nil) {
-		return skillText(v)
+		return formatSkill(v)
 	}
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(v)) {
@@ -138,9 +140,9 @@ func textOf(v Doc) string {
 		entry := maps.Clone(v)
 		delete(entry, "weight")
 		if fmt.Sprint(weight) == "1" {
-			return textOf(entry)
+			return formatObject(entry)
 		}
-		return textOf(entry) + "=" + fmt.Sprint(weight)
+		return formatObject(entry) + "=" + fmt.Sprint(weight)
 	}
 	if len(names) == 1 {
 		switch id, text := v[names[0]].(string); {
@@ -156,11 +158,11 @@ func textOf(v Doc) string {
 	return Text(strings.Join(names, " "))
 }
 
-// yamlOf converts JSON to YAML, preserving field order.
-func yamlOf(raw []byte) ([]byte, error) {
+// jsonToYAML converts JSON to YAML, preserving field order.
+func jsonToYAML(raw []byte) ([]byte, error) {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.UseNumber()
-	node, err := nodeOf(d)
+	node, err := decodeYAMLNode(d)
 	if err != nil {
 		return nil, fmt.Errorf("decode the response: %w", err)
 	}
@@ -178,7 +180,7 @@ func EncodeYAML(node *yaml.Node) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-func nodeOf(d *json.Decoder) (*yaml.Node, error) {
+func decodeYAMLNode(d *json.Decoder) (*yaml.Node, error) {
 	token, err := d.Token()
 	if err != nil {
 		return nil, err
@@ -199,7 +201,7 @@ func nodeOf(d *json.Decoder) (*yaml.Node, error) {
 			}
 			node.Content = append(node.Content, Scalar(key))
 		}
-		below, err := nodeOf(d)
+		below, err := decodeYAMLNode(d)
 		if err != nil {
 			return nil, err
 		}
@@ -235,7 +237,7 @@ func Scalar(v any) *yaml.Node {
 // must be unique strings. Aliases are expanded, up to yamlMaxNodes values.
 func ValueOf(node *yaml.Node) (any, error) {
 	left := yamlMaxNodes
-	return valueOf(node, &left, 0)
+	return yamlToValueLimited(node, &left, 0)
 }
 
 // Limits on a document after alias expansion. A few kilobytes of aliases can expand to billions
@@ -245,7 +247,7 @@ const (
 	yamlMaxDepth = 64
 )
 
-func valueOf(node *yaml.Node, left *int, depth int) (any, error) {
+func yamlToValueLimited(node *yaml.Node, left *int, depth int) (any, error) {
 	if *left--; *left < 0 || depth > yamlMaxDepth {
 		return nil, fmt.Errorf("line %d: more than %d values or more than %d levels of nesting", node.Line, yamlMaxNodes, yamlMaxDepth)
 	}
@@ -254,13 +256,13 @@ func valueOf(node *yaml.Node, left *int, depth int) (any, error) {
 	case 0:
 		return nil, nil
 	case yaml.DocumentNode:
-		return valueOf(node.Content[0], left, depth)
+		return yamlToValueLimited(node.Content[0], left, depth)
 	case yaml.AliasNode:
-		return valueOf(node.Alias, left, depth)
+		return yamlToValueLimited(node.Alias, left, depth)
 	case yaml.SequenceNode:
 		list := []any{}
 		for _, item := range node.Content {
-			v, err := valueOf(item, left, depth)
+			v, err := yamlToValueLimited(item, left, depth)
 			if err != nil {
 				return nil, err
 			}
@@ -274,7 +276,7 @@ func valueOf(node *yaml.Node, left *int, depth int) (any, error) {
 			if _, twice := doc[key.Value]; twice {
 				return nil, fmt.Errorf("line %d: duplicate key %s", key.Line, key.Value)
 			}
-			v, err := valueOf(node.Content[i+1], left, depth)
+			v, err := yamlToValueLimited(node.Content[i+1], left, depth)
 			if err != nil {
 				return nil, err
 			}
@@ -282,11 +284,11 @@ func valueOf(node *yaml.Node, left *int, depth int) (any, error) {
 		}
 		return doc, nil
 	default:
-		return scalarOf(node), nil
+		return yamlScalarValue(node), nil
 	}
 }
 
-func scalarOf(node *yaml.Node) any {
+func yamlScalarValue(node *yaml.Node) any {
 	switch node.ShortTag() {
 	case "!!null":
 		return nil

@@ -47,15 +47,15 @@ func Usage(format string, args ...any) error { return &UsageError{fmt.Errorf(for
 // so main does not print this error.
 var ErrChanges = errors.New("changes are pending")
 
-// A failure is an error of a client command, marked by Strict.
-type failure struct{ err error }
+// A commandError is an error of a client command, marked by Strict.
+type commandError struct{ err error }
 
-func (f *failure) Error() string { return f.err.Error() }
+func (f *commandError) Error() string { return f.err.Error() }
 
-func (f *failure) Unwrap() error { return f.err }
+func (f *commandError) Unwrap() error { return f.err }
 
 // ExitCode returns the process exit code.
-func (f *failure) ExitCode() int {
+func (f *commandError) ExitCode() int {
 	code, _ := ExitCode(f)
 	return code
 }
@@ -63,7 +63,7 @@ func (f *failure) ExitCode() int {
 // ExitCode returns the exit code for a client command's error. ok is false if this package does
 // not define the code for err.
 func ExitCode(err error) (code int, ok bool) {
-	var ours *failure
+	var ours *commandError
 	var usage *UsageError
 	var problem *client.Problem
 	var silent *client.UnansweredError
@@ -78,12 +78,12 @@ func ExitCode(err error) (code int, ok bool) {
 	case errors.As(err, &late), errors.As(err, &silent):
 		return ExitUnanswered, true
 	case errors.As(err, &problem):
-		return codeOf(problem), true
+		return exitCodeForProblem(problem), true
 	}
 	return ExitRefused, true
 }
 
-func codeOf(p *client.Problem) int {
+func exitCodeForProblem(p *client.Problem) int {
 	switch {
 	case p.Outcome == "unknown":
 		return ExitUnanswered
@@ -134,26 +134,26 @@ func (e *HintedError) Unwrap() error { return e.Err }
 
 // Explain returns the error's message followed by a suggested next step, if one is known.
 func Explain(err error) string {
-	says := err.Error()
+	message := err.Error()
 	var problem *client.Problem
 	var silent *client.UnansweredError
 	var hinted *HintedError
-	var ours *failure
+	var ours *commandError
 	var untrusted *client.UntrustedError
 	switch {
 	case errors.As(err, &untrusted):
-		if hint := hintTrust(untrusted); hint != "" {
-			says += "\n" + hint
+		if hint := tlsErrorHint(untrusted); hint != "" {
+			message += "\n" + hint
 		}
 	case !errors.As(err, &ours):
 	case errors.As(err, &hinted):
-		says += "\n" + hinted.Hint
+		message += "\n" + hinted.Hint
 	case client.CodeOf(err) == "too_many_keys": // also after retries that timed out
-		says += "\n" + hints["too_many_keys"]
+		message += "\n" + hints["too_many_keys"]
 	case errors.As(err, &silent) && silent.Key != "" && len(silent.Nobody) == 0:
-		says += fmt.Sprintf("\nTo find out whether it was applied, run the command again with --key %s.", silent.Key)
+		message += fmt.Sprintf("\nTo find out whether it was applied, run the command again with --key %s.", silent.Key)
 	case errors.As(err, &silent):
-		says += "\nCheck that the cluster is running, and specify its nodes with --server or " + ServersEnv + "."
+		message += "\nCheck that the cluster is running, and specify its nodes with --server or " + ServersEnv + "."
 	case errors.As(err, &problem):
 		hint := hints[problem.Code]
 		if len(problem.Errors) == 1 && problem.Errors[0].Code == "suspended" {
@@ -163,14 +163,14 @@ func Explain(err error) string {
 			hint = "Use the corresponding list command to see which ids exist."
 		}
 		if hint != "" {
-			says += "\n" + hint
+			message += "\n" + hint
 		}
 	}
-	return says
+	return message
 }
 
-// hintTrust returns a hint that names the flags needed to fix a TLS handshake error.
-func hintTrust(err *client.UntrustedError) string {
+// tlsErrorHint returns a hint that names the flags needed to fix a TLS handshake error.
+func tlsErrorHint(err *client.UntrustedError) string {
 	var authority x509.UnknownAuthorityError
 	var alert *net.OpError
 	switch {
@@ -185,11 +185,11 @@ func hintTrust(err *client.UntrustedError) string {
 // Strict applies Careful to cmd and its subcommands and makes them use this package's exit
 // codes.
 func Strict(cmd *cobra.Command) {
-	careful(cmd)
+	installUsageErrors(cmd)
 	if run := cmd.RunE; run != nil {
 		cmd.RunE = func(c *cobra.Command, args []string) error {
 			if err := run(c, args); err != nil {
-				return &failure{byParameters(c, err)}
+				return &commandError{renameParametersToFlags(c, err)}
 			}
 			return nil
 		}
@@ -199,9 +199,9 @@ func Strict(cmd *cobra.Command) {
 	}
 }
 
-// byParameters rewrites validation errors about query parameters to name the corresponding
+// renameParametersToFlags rewrites validation errors about query parameters to name the corresponding
 // flags.
-func byParameters(c *cobra.Command, err error) error {
+func renameParametersToFlags(c *cobra.Command, err error) error {
 	var problem *client.Problem
 	if !errors.As(err, &problem) {
 		return err
@@ -217,13 +217,13 @@ func byParameters(c *cobra.Command, err error) error {
 // Careful makes cmd and its subcommands return a UsageError for invalid flags, invalid arguments
 // and unknown subcommands. Other errors are unchanged.
 func Careful(cmd *cobra.Command) {
-	careful(cmd)
+	installUsageErrors(cmd)
 	for _, sub := range cmd.Commands() {
 		Careful(sub)
 	}
 }
 
-func careful(cmd *cobra.Command) {
+func installUsageErrors(cmd *cobra.Command) {
 	cmd.SilenceUsage, cmd.SilenceErrors = true, true
 	cmd.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		return Usage("%w\nSee: %s --help", err, c.CommandPath())
@@ -255,9 +255,9 @@ func careful(cmd *cobra.Command) {
 // UnknownCommand returns the error for an unknown subcommand of c.
 func UnknownCommand(c *cobra.Command, word string) error {
 	c.SuggestionsMinimumDistance = 2
-	says := fmt.Sprintf("unknown command %q for %q", word, c.CommandPath())
+	message := fmt.Sprintf("unknown command %q for %q", word, c.CommandPath())
 	if near := c.SuggestionsFor(word); len(near) > 0 {
-		return Usage("%s: did you mean %s?", says, strings.Join(near, ", "))
+		return Usage("%s: did you mean %s?", message, strings.Join(near, ", "))
 	}
-	return Usage("%s; see: %s --help", says, c.CommandPath())
+	return Usage("%s; see: %s --help", message, c.CommandPath())
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// nodePageMost is the maximum response size in bytes.
-const nodePageMost = 64 << 20
+// maxNodePageBytes is the maximum response size in bytes.
+const maxNodePageBytes = 64 << 20
 
 // A Visitor fetches node-local endpoints. Unlike client.Client, it does not retry, and it
 // accepts any status.
@@ -19,7 +19,7 @@ type Visitor struct{ Token string }
 
 // NewVisitor returns a Visitor that uses the token stored for servers.
 func NewVisitor(servers []string) (Visitor, error) {
-	token, err := credentials.FindShared(servers)
+	token, err := credentials.FindClusterToken(servers)
 	return Visitor{token}, err
 }
 
@@ -35,13 +35,13 @@ func (v Visitor) Get(ctx context.Context, url string) (status int, body []byte, 
 	} else if err := credentials.Authorize(r); err != nil { // use the local node's owner key
 		return 0, nil, err
 	}
-	answer, err := http.DefaultClient.Do(r)
+	response, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return 0, nil, err
 	}
-	defer answer.Body.Close()
-	if body, err = io.ReadAll(io.LimitReader(answer.Body, nodePageMost)); err != nil {
+	defer response.Body.Close()
+	if body, err = io.ReadAll(io.LimitReader(response.Body, maxNodePageBytes)); err != nil {
 		return 0, nil, fmt.Errorf("read the response from %s: %w", url, err)
 	}
-	return answer.StatusCode, body, nil
+	return response.StatusCode, body, nil
 }

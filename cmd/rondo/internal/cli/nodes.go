@@ -24,11 +24,11 @@ type Node struct {
 // Nodes lists the cluster's nodes, except those that have never taken part. Their clients use the
 // same URL scheme and token as api. The caller must close them.
 func (o *Options) Nodes(ctx context.Context, api *client.Client) ([]Node, error) {
-	members, meta, err := addressed(ctx, api)
+	members, meta, err := membersWithAddress(ctx, api)
 	if err != nil {
 		return nil, err
 	}
-	token, err := credentials.FindShared(api.Servers())
+	token, err := credentials.FindClusterToken(api.Servers())
 	if err != nil {
 		return nil, err
 	}
@@ -47,16 +47,16 @@ func (o *Options) Nodes(ctx context.Context, api *client.Client) ([]Node, error)
 
 type member struct{ ID, HTTP string }
 
-// addressed returns the members whose API address is known. The founders of a new cluster
+// membersWithAddress returns the members whose API address is known. The founders of a new cluster
 // register theirs just after the first election, so it waits briefly for any that are missing.
-func addressed(ctx context.Context, api *client.Client) ([]member, *client.Meta, error) {
+func membersWithAddress(ctx context.Context, api *client.Client) ([]member, *client.Meta, error) {
 	const attempts, pause = 10, 200 * time.Millisecond
 	for attempt := 1; ; attempt++ {
-		var answer struct{ Items []member }
-		meta, err := api.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &answer)
-		known := slices.DeleteFunc(answer.Items, func(m member) bool { return m.HTTP == "" })
+		var response struct{ Items []member }
+		meta, err := api.Do(ctx, http.MethodGet, "/v1/cluster/nodes", nil, &response)
+		known := slices.DeleteFunc(response.Items, func(m member) bool { return m.HTTP == "" })
 		switch {
-		case err != nil || len(known) == len(answer.Items) || attempt == attempts && len(known) > 0:
+		case err != nil || len(known) == len(response.Items) || attempt == attempts && len(known) > 0:
 			return known, meta, err
 		case attempt == attempts:
 			return nil, meta, errors.New("no node has registered its address yet; wait until the cluster has a leader")

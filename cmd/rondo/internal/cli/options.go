@@ -52,8 +52,8 @@ func (o *Options) Attach(cmd *cobra.Command) {
 	o.timeout = f.Lookup("timeout")
 	f.StringVarP(&o.Output, "output", "o", FormTable, "output format: table, json, yaml or name")
 	f.StringVar(&o.Color, "color", "auto", "colour output: auto (on a terminal, unless NO_COLOR is set), always or never")
-	complete(cmd, "output", FormTable, FormJSON, FormYAML, FormName)
-	complete(cmd, "color", "auto", "always", "never")
+	registerFlagCompletion(cmd, "output", FormTable, FormJSON, FormYAML, FormName)
+	registerFlagCompletion(cmd, "color", "auto", "always", "never")
 }
 
 // SetDefaultTimeout changes the default of --timeout, for commands that send many requests. Call
@@ -71,7 +71,7 @@ func (o *Options) AttachChanges(cmd *cobra.Command, what string) {
 	f.BoolVar(&o.Wait, "wait", false, "wait until "+what)
 }
 
-func complete(cmd *cobra.Command, flag string, words ...string) {
+func registerFlagCompletion(cmd *cobra.Command, flag string, words ...string) {
 	// Registration fails only if the flag is missing or already has completions, which is
 	// harmless.
 	_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
@@ -104,16 +104,16 @@ func Addresses(named, defaults []string) []string {
 	if len(named) > 0 {
 		return named
 	}
-	if list := serversOfEnvironment(); list != nil {
+	if list := serversFromEnvironment(); list != nil {
 		return list
 	}
-	if own := credentials.FindOwnNode(); own != nil {
+	if own := credentials.FindLocalNode(); own != nil {
 		return []string{own.Server}
 	}
 	return defaults
 }
 
-func serversOfEnvironment() []string {
+func serversFromEnvironment() []string {
 	for _, name := range []string{ServersEnv, OldServersEnv} {
 		if list := strings.FieldsFunc(os.Getenv(name), func(r rune) bool { return r == ',' || r == ' ' }); len(list) > 0 {
 			return list
@@ -127,18 +127,18 @@ func (o *Options) Call(ctx context.Context, f func(context.Context, *client.Clie
 	if err := o.Check(); err != nil {
 		return err
 	}
-	lonely := Lonely
+	connectTimeout := Lonely
 	if o.timeout != nil && o.timeout.Changed {
-		lonely = o.Timeout // an explicit --timeout overrides Lonely
+		connectTimeout = o.Timeout // an explicit --timeout overrides Lonely
 	}
-	c, err := o.client(lonely)
+	c, err := o.newClient(connectTimeout)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
-	defer o.reassure(os.Stderr, o.Timeout)()
+	defer o.startProgressNotice(os.Stderr, o.Timeout)()
 	return f(ctx, c)
 }
 
@@ -146,23 +146,23 @@ func (o *Options) Call(ctx context.Context, f func(context.Context, *client.Clie
 // given. It is long enough for a node to restart.
 const Lonely = 5 * time.Second
 
-// silence is how long a command waits before printing a progress message.
-const silence = 2 * time.Second
+// progressDelay is how long a command waits before printing a progress message.
+const progressDelay = 2 * time.Second
 
-// reassure prints a progress message if the command is slow, unless stop is called first.
-func (o *Options) reassure(out io.Writer, timeout time.Duration) (stop func()) {
-	says := "waiting for a response from"
+// startProgressNotice prints a progress message if the command is slow, unless stop is called first.
+func (o *Options) startProgressNotice(out io.Writer, timeout time.Duration) (stop func()) {
+	message := "waiting for a response from"
 	if o.Wait {
-		says = "waiting for completion on"
+		message = "waiting for completion on"
 	}
-	return Reassure(out, says, o.Addresses(), timeout)
+	return Reassure(out, message, o.Addresses(), timeout)
 }
 
 // Reassure prints, after a short delay, which servers the command is waiting for and its
 // timeout. Calling stop cancels the message.
-func Reassure(out io.Writer, says string, servers []string, timeout time.Duration) (stop func()) {
-	timer := time.AfterFunc(silence, func() {
-		fmt.Fprintf(out, "%s %s (--timeout %s); press Ctrl-C to cancel\n", says, strings.Join(servers, ", "), timeout)
+func Reassure(out io.Writer, message string, servers []string, timeout time.Duration) (stop func()) {
+	timer := time.AfterFunc(progressDelay, func() {
+		fmt.Fprintf(out, "%s %s (--timeout %s); press Ctrl-C to cancel\n", message, strings.Join(servers, ", "), timeout)
 	})
 	return func() { timer.Stop() }
 }
@@ -172,15 +172,15 @@ func (o *Options) Client() (*client.Client, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
-	return o.client(0)
+	return o.newClient(0)
 }
 
-func (o *Options) client(lonely time.Duration) (*client.Client, error) {
+func (o *Options) newClient(connectTimeout time.Duration) (*client.Client, error) {
 	actor := o.Actor
 	if actor == "" {
 		actor = os.Getenv(ActorEnv)
 	}
-	c, err := credentials.New(client.Options{Servers: o.Addresses(), Actor: actor, Lonely: lonely})
+	c, err := credentials.New(client.Options{Servers: o.Addresses(), Actor: actor, Lonely: connectTimeout})
 	if err != nil {
 		return nil, &UsageError{err}
 	}

@@ -56,7 +56,7 @@ func (p *Printer) Raw(raw []byte) (done bool, err error) {
 		b.WriteByte('\n')
 		text = b.Bytes()
 	case FormYAML:
-		if text, err = yamlOf(raw); err != nil {
+		if text, err = jsonToYAML(raw); err != nil {
 			return true, err
 		}
 	default:
@@ -76,9 +76,9 @@ func (p *Printer) Data(raw []byte) error {
 	return nil
 }
 
-// Text writes text, escaping the characters that Escaped does.
+// Text writes text, escaping the characters that escapeForTerminal does.
 func (p *Printer) Text(text string) error {
-	if _, err := io.WriteString(p.Out, Escaped(text)); err != nil {
+	if _, err := io.WriteString(p.Out, escapeForTerminal(text)); err != nil {
 		return fmt.Errorf("write output: %w", err)
 	}
 	return nil
@@ -98,13 +98,13 @@ func (p *Printer) Paint(c Colour, text string) string {
 }
 
 // Table writes a table.
-func (p *Printer) Table(head []string, rows [][]Cell) error {
-	return WriteTable(p.Out, head, rows, p.Columns, p.Coloured)
+func (p *Printer) Table(header []string, rows [][]Cell) error {
+	return WriteTable(p.Out, header, rows, p.Columns, p.Coloured)
 }
 
 // Warn prints the warnings in a response, if any.
-func (p *Printer) Warn(answer Doc) {
-	list, _ := answer["warnings"].([]any)
+func (p *Printer) Warn(response Doc) {
+	list, _ := response["warnings"].([]any)
 	for _, item := range list {
 		if w, ok := item.(Doc); ok {
 			p.Warning(Text(w["detail"]), Text(w["code"]))
@@ -120,7 +120,7 @@ func (p *Printer) Warning(detail, code string) {
 
 // Fields prints an object as name and value rows, with dotted names for nested fields.
 func (p *Printer) Fields(raw []byte) error {
-	flat, err := flatten(raw)
+	flat, err := flattenFields(raw)
 	if err != nil {
 		return err
 	}
@@ -133,8 +133,8 @@ func (p *Printer) Fields(raw []byte) error {
 
 type flatField struct{ name, value string }
 
-// flatten returns the fields of a JSON object in their original order.
-func flatten(raw []byte) ([]flatField, error) {
+// flattenFields returns the fields of a JSON object in their original order.
+func flattenFields(raw []byte) ([]flatField, error) {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	if token, err := d.Token(); err != nil || token != json.Delim('{') {
 		return nil, fmt.Errorf("decode the response: not a JSON object: %.80s", raw)
@@ -154,7 +154,7 @@ func flatten(raw []byte) ([]flatField, error) {
 			continue // printed by Warn
 		}
 		if trimmed := bytes.TrimSpace(value); trimmed[0] == '{' && len(trimmed) > 2 {
-			below, err := flatten(trimmed)
+			below, err := flattenFields(trimmed)
 			if err != nil {
 				return nil, err
 			}

@@ -32,16 +32,16 @@ type Cell struct {
 }
 
 const (
-	gap         = 2 // spaces between columns
-	columnLeast = 8 // minimum width of a truncated column
-	ellipsis    = "…"
+	columnGap      = 2 // spaces between columns
+	minColumnWidth = 8 // minimum width of a truncated column
+	ellipsis       = "…"
 )
 
 // WriteTable writes a header and rows, aligned by display width. It truncates the widest columns
 // first to fit a terminal that is columns wide; 0 disables truncation.
-func WriteTable(out io.Writer, head []string, rows [][]Cell, columns int, coloured bool) error {
-	widths := make([]int, len(head))
-	for i, h := range head {
+func WriteTable(out io.Writer, header []string, rows [][]Cell, columns int, coloured bool) error {
+	widths := make([]int, len(header))
+	for i, h := range header {
 		widths[i] = textWidth(h)
 	}
 	for _, row := range rows {
@@ -51,14 +51,14 @@ func WriteTable(out io.Writer, head []string, rows [][]Cell, columns int, colour
 		}
 	}
 	if columns > 0 {
-		shrink(widths, columns)
+		shrinkColumns(widths, columns)
 	}
 	var b strings.Builder
-	titles := make([]Cell, len(head))
-	for i, h := range head {
+	titles := make([]Cell, len(header))
+	for i, h := range header {
 		titles[i] = Cell{h, Dim}
 	}
-	if len(strings.Join(head, "")) > 0 {
+	if len(strings.Join(header, "")) > 0 {
 		writeRow(&b, titles, widths, coloured)
 	}
 	for _, row := range rows {
@@ -70,9 +70,9 @@ func WriteTable(out io.Writer, head []string, rows [][]Cell, columns int, colour
 	return nil
 }
 
-// shrink narrows the widest column until the table fits, but not below columnLeast.
-func shrink(widths []int, columns int) {
-	total := gap * (len(widths) - 1)
+// shrinkColumns narrows the widest column until the table fits, but not below minColumnWidth.
+func shrinkColumns(widths []int, columns int) {
+	total := columnGap * (len(widths) - 1)
 	for _, w := range widths {
 		total += w
 	}
@@ -83,7 +83,7 @@ func shrink(widths []int, columns int) {
 				widest = i
 			}
 		}
-		if widths[widest] <= columnLeast {
+		if widths[widest] <= minColumnWidth {
 			return
 		}
 		widths[widest]--
@@ -96,20 +96,20 @@ func writeRow(b *strings.Builder, row []Cell, widths []int, coloured bool) {
 		row = row[:len(row)-1] // avoid trailing spaces
 	}
 	for i, cell := range row {
-		text := cut(cell.Text, widths[i])
+		text := truncate(cell.Text, widths[i])
 		if coloured && cell.Colour != Plain {
 			b.WriteString(string(cell.Colour) + text + reset)
 		} else {
 			b.WriteString(text)
 		}
 		if i < len(row)-1 {
-			b.WriteString(strings.Repeat(" ", widths[i]-textWidth(text)+gap))
+			b.WriteString(strings.Repeat(" ", widths[i]-textWidth(text)+columnGap))
 		}
 	}
 	b.WriteByte('\n')
 }
 
-func cut(s string, columns int) string {
+func truncate(s string, columns int) string {
 	if textWidth(s) <= columns {
 		return s
 	}

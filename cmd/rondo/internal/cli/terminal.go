@@ -37,9 +37,9 @@ func needsEscape(r rune) bool {
 	return r >= 0x7f && (unicode.IsControl(r) || isDirectionMark(r) || isLineSeparator(r))
 }
 
-// Escaped writes direction marks, line separators and non-ASCII control characters as \uXXXX. In
+// escapeForTerminal writes direction marks, line separators and non-ASCII control characters as \uXXXX. In
 // JSON and in double-quoted YAML this preserves the value.
-func Escaped(s string) string {
+func escapeForTerminal(s string) string {
 	if !strings.ContainsFunc(s, needsEscape) {
 		return s
 	}
@@ -54,14 +54,14 @@ func Escaped(s string) string {
 	return b.String()
 }
 
-// Escaping returns a writer that applies Escaped. Each write must consist of whole characters.
-func Escaping(w io.Writer) io.Writer { return escaping{w} }
+// Escaping returns a writer that applies escapeForTerminal. Each write must consist of whole characters.
+func Escaping(w io.Writer) io.Writer { return escapingWriter{w} }
 
-type escaping struct{ to io.Writer }
+type escapingWriter struct{ to io.Writer }
 
 // Write implements io.Writer.
-func (e escaping) Write(p []byte) (int, error) {
-	if _, err := io.WriteString(e.to, Escaped(string(p))); err != nil {
+func (e escapingWriter) Write(p []byte) (int, error) {
+	if _, err := io.WriteString(e.to, escapeForTerminal(string(p))); err != nil {
 		return 0, err
 	}
 	return len(p), nil

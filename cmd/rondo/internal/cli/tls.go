@@ -26,7 +26,7 @@ const (
 func SpeakTLS(cmd *cobra.Command) *cobra.Command {
 	var ca, certificate, key string
 	f := cmd.PersistentFlags()
-	showToken(f)
+	addTokenFileFlag(f)
 	f.StringVar(&ca, "tls-ca", "", "PEM file of the CA that signed the nodes' certificates ("+TLSCAEnv+"; default: the system's CAs)")
 	f.StringVar(&certificate, "tls-cert", "", "client certificate, for nodes that require mTLS ("+TLSCertEnv+")")
 	f.StringVar(&key, "tls-key", "", "private key for --tls-cert ("+TLSKeyEnv+")")
@@ -36,20 +36,20 @@ func SpeakTLS(cmd *cobra.Command) *cobra.Command {
 		}
 		return tlsfiles.File{Setting: flag, Path: value}
 	}
-	before(cmd, func(c *cobra.Command) error {
+	addPreRunHook(cmd, func(c *cobra.Command) error {
 		authorities := named("--tls-ca", ca, TLSCAEnv)
-		if own := credentials.FindOwnNode(); own != nil && authorities.Path == "" && !c.Flags().Changed("server") && serversOfEnvironment() == nil {
-			authorities = tlsfiles.File{Setting: "cluster.tls_ca", Path: own.Authority}
+		if own := credentials.FindLocalNode(); own != nil && authorities.Path == "" && !c.Flags().Changed("server") && serversFromEnvironment() == nil {
+			authorities = tlsfiles.File{Setting: "cluster.tls_ca", Path: own.CAFile}
 		}
-		return trust(tlsfiles.Files{
+		return configureTLS(tlsfiles.Files{
 			Certificate: named("--tls-cert", certificate, TLSCertEnv), Key: named("--tls-key", key, TLSKeyEnv), Authorities: authorities,
 		})
 	})
 	return cmd
 }
 
-// before makes cmd and its subcommands call first before they run or complete arguments.
-func before(cmd *cobra.Command, first func(*cobra.Command) error) {
+// addPreRunHook makes cmd and its subcommands call first before they run or complete arguments.
+func addPreRunHook(cmd *cobra.Command, first func(*cobra.Command) error) {
 	if run := cmd.RunE; run != nil {
 		cmd.RunE = func(c *cobra.Command, args []string) error {
 			if err := first(c); err != nil {
@@ -67,12 +67,12 @@ func before(cmd *cobra.Command, first func(*cobra.Command) error) {
 		}
 	}
 	for _, sub := range cmd.Commands() {
-		before(sub, first)
+		addPreRunHook(sub, first)
 	}
 }
 
-// trust configures the process's client certificate and trusted CAs, if any are given.
-func trust(files tlsfiles.Files) error {
+// configureTLS configures the process's client certificate and trusted CAs, if any are given.
+func configureTLS(files tlsfiles.Files) error {
 	if cmp.Or(files.Certificate.Path, files.Key.Path, files.Authorities.Path) == "" {
 		return nil
 	}

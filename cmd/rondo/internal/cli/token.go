@@ -13,9 +13,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// showToken adds --token-file, which overrides the token environment variables for the whole
+// addTokenFileFlag adds --token-file, which overrides the token environment variables for the whole
 // process. The token itself is never accepted as an argument.
-func showToken(f *pflag.FlagSet) {
+func addTokenFileFlag(f *pflag.FlagSet) {
 	f.Func("token-file", "file that contains the API token; must not be readable by others ("+credentials.TokenFileEnv+"; or set "+credentials.TokenEnv+" to the token itself)", func(path string) error {
 		return errors.Join(os.Unsetenv(credentials.TokenEnv), os.Setenv(credentials.TokenFileEnv, path))
 	})
@@ -35,7 +35,7 @@ func withCredentialHint(c *cobra.Command, err error) error {
 	if c.Flags().Changed("server") {
 		named, _ = c.Flags().GetStringArray("server") // another type leaves it empty
 	}
-	if path := credentials.UnreadableConfig(); path != "" && !c.Flags().Changed("server") && serversOfEnvironment() == nil {
+	if path := credentials.UnreadableConfigPath(); path != "" && !c.Flags().Changed("server") && serversFromEnvironment() == nil {
 		return fmt.Errorf("%w\nCannot read %s, so the default addresses were tried. To reach this machine's node, use sudo.", err, path) //nolint:revive,staticcheck // the hint is a sentence
 	}
 	if hint := credentials.SavedLoginHint(Addresses(named, nil)); hint != "" && unauthorized && c.Name() != "login" {

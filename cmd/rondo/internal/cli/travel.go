@@ -15,11 +15,11 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// travelLife is the lifetime of a temporary token, in case the command cannot revoke it.
-const travelLife = 12 * time.Hour
+// temporaryTokenLifetime is the lifetime of a temporary token, in case the command cannot revoke it.
+const temporaryTokenLifetime = 12 * time.Hour
 
-// travelTimeout limits the time spent creating or revoking a temporary token.
-const travelTimeout = 3 * time.Second
+// temporaryTokenTimeout limits the time spent creating or revoking a temporary token.
+const temporaryTokenTimeout = 3 * time.Second
 
 // VisitsNodes wraps a command that connects to individual nodes. A user on a node's host may
 // have only that node's owner key, which other nodes do not accept. In that case the wrapper
@@ -29,14 +29,14 @@ const travelTimeout = 3 * time.Second
 func VisitsNodes(cmd *cobra.Command, o *Options, role string) {
 	run := cmd.RunE
 	cmd.RunE = func(c *cobra.Command, args []string) error {
-		revoke := travel(c.Context(), o, c.CommandPath(), role)
+		revoke := createTemporaryToken(c.Context(), o, c.CommandPath(), role)
 		return errors.Join(run(c, args), revoke())
 	}
 }
 
-func travel(ctx context.Context, o *Options, command, role string) (revoke func() error) {
+func createTemporaryToken(ctx context.Context, o *Options, command, role string) (revoke func() error) {
 	stay := func() error { return nil }
-	if !credentials.HasOwnKey(o.Addresses()) {
+	if !credentials.UsesOwnerKey(o.Addresses()) {
 		return stay
 	}
 	path := "/v1/tokens/" + strings.ToLower("cli-"+rand.Text())
@@ -44,14 +44,14 @@ func travel(ctx context.Context, o *Options, command, role string) (revoke func(
 		Controlled bool `json:"access_controlled"`
 	}
 	var token struct{ Secret string }
-	asking, cancel := context.WithTimeout(ctx, travelTimeout)
+	asking, cancel := context.WithTimeout(ctx, temporaryTokenTimeout)
 	defer cancel()
 	err := o.Call(asking, func(ctx context.Context, api *client.Client) error {
 		if _, err := api.Do(ctx, http.MethodGet, "/v1/cluster", nil, &known); err != nil || !known.Controlled {
 			return err
 		}
 		_, err := api.Do(ctx, http.MethodPut, path, map[string]any{
-			"name": command + " (temporary)", "role": role, "expires_at": time.Now().Add(travelLife).UTC().Format(time.RFC3339),
+			"name": command + " (temporary)", "role": role, "expires_at": time.Now().Add(temporaryTokenLifetime).UTC().Format(time.RFC3339),
 		}, &token)
 		return err
 	})
@@ -60,7 +60,7 @@ func travel(ctx context.Context, o *Options, command, role string) (revoke func(
 	}
 	return func() error {
 		// Revoke the token even if the command was cancelled.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), travelTimeout)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), temporaryTokenTimeout)
 		defer cancel()
 		return errors.Join(os.Unsetenv(credentials.TokenEnv), o.Call(ctx, func(ctx context.Context, api *client.Client) error {
 			_, err := api.Do(ctx, http.MethodDelete, path, nil, nil)

@@ -25,8 +25,8 @@ func (e *LateError) Error() string {
 // Unwrap returns the last observed state or error.
 func (e *LateError) Unwrap() error { return e.Err }
 
-// pollPause is the interval between polls of the nodes.
-const pollPause = 50 * time.Millisecond
+// pollInterval is the interval between polls of the nodes.
+const pollInterval = 50 * time.Millisecond
 
 // EveryNode waits until every node of the cluster has applied an index.
 func EveryNode(ctx context.Context, c *client.Client, index uint64) error {
@@ -41,7 +41,7 @@ func EveryNode(ctx context.Context, c *client.Client, index uint64) error {
 		case ctx.Err() == nil || seen == nil:
 			seen = err
 		}
-		timer := time.NewTimer(pollPause)
+		timer := time.NewTimer(pollInterval)
 		select {
 		case <-ctx.Done():
 			timer.Stop()
@@ -73,8 +73,8 @@ func nodesBehind(ctx context.Context, c *client.Client, index uint64) (string, e
 	return "", nil
 }
 
-// longPoll is the wait time of one long-poll request.
-const longPoll = "5s"
+// longPollTimeout is the wait time of one long-poll request.
+const longPollTimeout = "5s"
 
 // ErrByHand reports that a conversation can only be assigned manually, so waiting for an
 // assignee is pointless.
@@ -103,29 +103,29 @@ func Assigned(ctx context.Context, c *client.Client, conversation string, index 
 		if assignee, _ := Get(doc, "/assignee"); assignee != nil {
 			return raw, nil
 		}
-		settled, says := unassignable(doc)
+		settled, message := needsManualAssignment(doc)
 		if settled {
-			return raw, fmt.Errorf("the change was applied, but %w: %s", ErrByHand, says)
+			return raw, fmt.Errorf("the change was applied, but %w: %s", ErrByHand, message)
 		}
-		state = says
-		query = "?wait=" + longPoll + "&min_index=" + strconv.FormatUint(meta.Index, 10)
+		state = message
+		query = "?wait=" + longPollTimeout + "&min_index=" + strconv.FormatUint(meta.Index, 10)
 	}
 }
 
-// unassignable reports whether the conversation can only be assigned manually, and describes its
+// needsManualAssignment reports whether the conversation can only be assigned manually, and describes its
 // state.
-func unassignable(doc Doc) (bool, string) {
+func needsManualAssignment(doc Doc) (bool, string) {
 	state, _ := Get(doc, "/assignment/state")
 	reason, _ := Get(doc, "/assignment/reason")
 	status, _ := Get(doc, "/status")
-	says := fmt.Sprintf("its state is %s (%s)", Text(state), Text(reason))
+	message := fmt.Sprintf("its state is %s (%s)", Text(state), Text(reason))
 	switch {
 	case status == "closed":
 		return true, "it is closed"
 	case state == "manual" || state == "held" || state == "outbound":
-		return true, says
+		return true, message
 	}
-	return false, says
+	return false, message
 }
 
 // Pause sleeps for d or until ctx is cancelled.

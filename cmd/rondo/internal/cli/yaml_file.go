@@ -19,19 +19,19 @@ func Documents(name string, data []byte) ([]*yaml.Node, error) {
 	if err != nil {
 		return nil, Usage("read %s: %w", name, err)
 	}
-	text = pasted.ReplaceAllFunc(text, textfile.Unbroken)
-	list, err := documentsOf(text)
+	text = pastedWhitespace.ReplaceAllFunc(text, textfile.Unbroken)
+	list, err := parseYAMLStream(text)
 	if err != nil {
-		return nil, Usage("read %s: %w%s", name, err, likelyCause(text))
+		return nil, Usage("read %s: %w%s", name, err, syntaxErrorHint(text))
 	}
 	return list, nil
 }
 
-// pasted matches the whitespace before and after a key, where text pasted from a web page may
+// pastedWhitespace matches the whitespace before and after a key, where text pasted from a web page may
 // have non-breaking spaces. Values are not matched.
-var pasted = regexp.MustCompile(`(?m)^[ \x{a0}]*(- *)?([A-Za-z0-9_."'-]+:\x{a0}+)?`)
+var pastedWhitespace = regexp.MustCompile(`(?m)^[ \x{a0}]*(- *)?([A-Za-z0-9_."'-]+:\x{a0}+)?`)
 
-func documentsOf(text []byte) ([]*yaml.Node, error) {
+func parseYAMLStream(text []byte) ([]*yaml.Node, error) {
 	var list []*yaml.Node
 	d := yaml.NewDecoder(bytes.NewReader(text))
 	for {
@@ -47,8 +47,8 @@ func documentsOf(text []byte) ([]*yaml.Node, error) {
 	}
 }
 
-// likelyCause returns a hint about common editor and copy-and-paste mistakes in text.
-func likelyCause(text []byte) string {
+// syntaxErrorHint returns a hint about common editor and copy-and-paste mistakes in text.
+func syntaxErrorHint(text []byte) string {
 	for i, line := range bytes.Split(text, []byte("\n")) {
 		switch {
 		case bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")):

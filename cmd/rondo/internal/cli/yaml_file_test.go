@@ -8,7 +8,7 @@ import (
 )
 
 // A file of settings is the same however it was saved, or the message names the cause.
-func TestDocuments(t *testing.T) {
+func TestParseDocuments(t *testing.T) {
 	const text = "agents:\n  ana: {name: Zoë}\n"
 	wide, err := unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().String(text)
 	if err != nil {
@@ -25,13 +25,13 @@ func TestDocuments(t *testing.T) {
 			t.Errorf("%q: %v, %v", saved, v, err)
 		}
 	}
-	for saved, says := range map[string]string{
+	for saved, message := range map[string]string{
 		"a: Jos\xe9\n":            "read desk.yaml: line 1: the byte 0xe9 is not UTF-8 (in Windows-1252 it is é): save the file as UTF-8",
 		"agents:\n\tana: {}\n":    "line 2 starts with a tab: indent with spaces",
 		"```yaml\nagents:\n```\n": "line 1 is a Markdown code fence: remove it",
 	} {
-		if _, err := Documents("desk.yaml", []byte(saved)); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", saved, err, says)
+		if _, err := Documents("desk.yaml", []byte(saved)); err == nil || !strings.Contains(err.Error(), message) {
+			t.Errorf("%q: %v, want %q", saved, err, message)
 		}
 	}
 }

@@ -13,11 +13,11 @@ func New(o client.Options) (*client.Client, error) {
 		return c, err
 	}
 	servers := c.Servers()
-	if o.Token, err = FindShared(servers); err != nil {
+	if o.Token, err = FindClusterToken(servers); err != nil {
 		return nil, err
 	}
-	if o.Token == "" || o.Token == ownKey(servers) { // read the owner key for each request: the node regenerates it at every start
-		o.TokenFor = func(string) string { return ownKey(servers) }
+	if o.Token == "" || o.Token == localOwnerKey(servers) { // read the owner key for each request: the node regenerates it at every start
+		o.TokenFor = func(string) string { return localOwnerKey(servers) }
 	}
 	return client.New(o)
 }

@@ -22,30 +22,30 @@ const (
 // FindToken returns a cluster-wide token for servers or, failing that, the local node's owner
 // key. It returns "" if there is neither.
 func FindToken(servers []string) (string, error) {
-	token, err := FindShared(servers)
+	token, err := FindClusterToken(servers)
 	if err == nil && token == "" {
-		token = ownKey(servers)
+		token = localOwnerKey(servers)
 	}
 	return token, err
 }
 
-// FindShared returns a token that is valid on all nodes: from the environment, or saved by
+// FindClusterToken returns a token that is valid on all nodes: from the environment, or saved by
 // SaveToken for one of the servers.
-func FindShared(servers []string) (string, error) {
+func FindClusterToken(servers []string) (string, error) {
 	if text := strings.TrimSpace(os.Getenv(TokenEnv)); text != "" {
-		return whole(text, "environment variable "+TokenEnv)
+		return validateToken(text, "environment variable "+TokenEnv)
 	}
 	if path := os.Getenv(TokenFileEnv); path != "" {
-		if ownKey(servers) != "" && path == FindOwnNode().key {
+		if localOwnerKey(servers) != "" && path == FindLocalNode().ownerKeyFile {
 			return "", nil // other nodes do not accept it
 		}
-		text, err := readPrivate(path)
+		text, err := readPrivateFile(path)
 		if err != nil {
 			return "", err
 		}
-		return whole(strings.TrimSpace(text), path)
+		return validateToken(strings.TrimSpace(text), path)
 	}
-	kept, err := keptTokens()
+	kept, err := readSavedTokens()
 	if err != nil {
 		return "", err
 	}
@@ -60,20 +60,20 @@ func FindShared(servers []string) (string, error) {
 // SavedLoginHint returns what to do if the cluster rejects the saved login for servers, or "" if
 // another credential was used.
 func SavedLoginHint(servers []string) string {
-	if token, _ := FindShared(servers); token == "" || os.Getenv(TokenEnv) != "" || os.Getenv(TokenFileEnv) != "" {
+	if token, _ := FindClusterToken(servers); token == "" || os.Getenv(TokenEnv) != "" || os.Getenv(TokenFileEnv) != "" {
 		return ""
 	}
-	if ownKey(servers) != "" {
+	if localOwnerKey(servers) != "" {
 		return "Your saved login is no longer valid. Run rondo logout; commands then use this node's owner key."
 	}
 	return "Your saved login is no longer valid. Run rondo login to sign in again."
 }
 
-// form matches a well-formed token.
-var form = regexp.MustCompile(`^rondo_[a-z2-7]{52}$`)
+// tokenPattern matches a well-formed token.
+var tokenPattern = regexp.MustCompile(`^rondo_[a-z2-7]{52}$`)
 
-func whole(text, where string) (string, error) {
-	if !form.MatchString(text) {
+func validateToken(text, where string) (string, error) {
+	if !tokenPattern.MatchString(text) {
 		return "", fmt.Errorf("%s does not contain a valid token: a token is rondo_ followed by 52 letters and digits", where)
 	}
 	return text, nil
@@ -94,8 +94,8 @@ func Authorize(r *http.Request) error {
 	return err
 }
 
-// A keptToken is one line of the tokens file.
-type keptToken struct{ server, secret string }
+// A savedToken is one line of the tokens file.
+type savedToken struct{ server, secret string }
 
 // TokensPath returns the path of the file that SaveToken writes.
 func TokensPath() (string, error) {
@@ -106,26 +106,26 @@ func TokensPath() (string, error) {
 	return filepath.Join(dir, "rondo", "tokens"), nil
 }
 
-func keptTokens() ([]keptToken, error) {
+func readSavedTokens() ([]savedToken, error) {
 	path, err := TokensPath()
 	if err != nil {
 		return nil, nil //nolint:nilerror // without a home there is nothing kept
 	}
-	text, err := readPrivate(path)
+	text, err := readPrivateFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	var kept []keptToken
+	var kept []savedToken
 	for line := range strings.Lines(text) {
 		if server, token, ok := strings.Cut(strings.TrimSpace(line), " "); ok {
-			kept = append(kept, keptToken{server, token})
+			kept = append(kept, savedToken{server, token})
 		}
 	}
 	return kept, err
 }
 
-// readPrivate reads a file, and fails if other users have access to it.
-func readPrivate(path string) (string, error) {
+// readPrivateFile reads a file, and fails if other users have access to it.
+func readPrivateFile(path string) (string, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return "", fmt.Errorf("read a token: %w", err)
@@ -146,14 +146,14 @@ func SaveToken(servers []string, text string) (path string, err error) {
 	if path, err = TokensPath(); err != nil {
 		return "", err
 	}
-	kept, err := keptTokens()
+	kept, err := readSavedTokens()
 	if err != nil {
 		return path, err
 	}
-	kept = slices.DeleteFunc(kept, func(k keptToken) bool { return slices.Contains(servers, k.server) })
+	kept = slices.DeleteFunc(kept, func(k savedToken) bool { return slices.Contains(servers, k.server) })
 	for _, server := range servers {
 		if text != "" {
-			kept = append(kept, keptToken{server, text})
+			kept = append(kept, savedToken{server, text})
 		}
 	}
 	var lines strings.Builder

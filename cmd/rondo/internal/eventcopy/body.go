@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// bodyOf returns an event's JSON. A gap is encoded as an event, so that readers of the copy
+// eventJSON returns an event's JSON. A gap is encoded as an event, so that readers of the copy
 // notice it.
-func bodyOf(e client.Event) []byte {
+func eventJSON(e client.Event) []byte {
 	if e.Gap == nil {
 		return e.JSON
 	}
@@ -16,6 +16,6 @@ func bodyOf(e client.Event) []byte {
 		e.ID, e.Source, e.Type, e.Time.UTC().Format("2006-01-02T15:04:05.000Z"), e.JSON)
 }
 
-func otherCluster(where Target, before, now string) error {
-	return final("%s contains events from %s, but the new events are from %s: this is a different or restored cluster; start a new copy in another location", where, before, now)
+func clusterMismatchError(where Target, before, now string) error {
+	return permanentErrorf("%s contains events from %s, but the new events are from %s: this is a different or restored cluster; start a new copy in another location", where, before, now)
 }

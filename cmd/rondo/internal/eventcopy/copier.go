@@ -22,12 +22,12 @@ import (
 )
 
 const (
-	// batchMost is the maximum batch size. A batch holds the events that arrived while the
+	// maxBatchSize is the maximum batch size. A batch holds the events that arrived while the
 	// previous one was being written.
-	batchMost = 1000
+	maxBatchSize = 1000
 
-	pauseLeast = time.Second
-	pauseMost  = 15 * time.Second
+	minRetryDelay = time.Second
+	maxRetryDelay = 15 * time.Second
 )
 
 // A Target stores events.
@@ -36,8 +36,8 @@ type Target interface {
 	// event, or "0".
 	Open(ctx context.Context) (last string, err error)
 
-	// Keep appends a batch. After an error, reopen the target to find the last stored event.
-	Keep(ctx context.Context, batch []client.Event) error
+	// WriteBatch appends a batch. After an error, reopen the target to find the last stored event.
+	WriteBatch(ctx context.Context, batch []client.Event) error
 
 	// Close releases the target. It can be opened again.
 	Close()
@@ -46,13 +46,15 @@ type Target interface {
 	String() string
 }
 
-// A finalError is an error that retrying cannot fix.
-type finalError struct{ error }
+// A permanentError is an error that retrying cannot fix.
+type permanentError struct{ error }
 
-func (e finalError) Unwrap() error { return e.error }
+func (e permanentError) Unwrap() error { return e.error }
 
-// final returns an error that ends the copier.
-func final(format string, args ...any) error { return finalError{fmt.Errorf(format, args...)} }
+// permanentErrorf returns an error that ends the copier.
+func permanentErrorf(format string, args ...any) error {
+	return permanentError{fmt.Errorf(format, args...)}
+}
 
 // A Copier copies the events of a cluster.
 type Copier struct {
@@ -67,27 +69,27 @@ type Copier struct {
 // Run copies events until ctx is cancelled, which is not an error, or a permanent error occurs.
 // It retries while the target is unavailable.
 func (c *Copier) Run(ctx context.Context) error {
-	pause := pauseLeast
+	pause := minRetryDelay
 	for {
-		kept, err := c.copy(ctx)
-		var fatal finalError
+		stored, err := c.copyUntilError(ctx)
+		var fatal permanentError
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case errors.As(err, &fatal), errors.Is(err, fs.ErrPermission):
 			return err
-		case kept:
-			pause = pauseLeast
+		case stored:
+			pause = minRetryDelay
 		}
 		fmt.Fprintf(c.Log, "%v; retrying in %s\n", err, pause)
 		cli.Pause(ctx, pause)
-		pause = min(2*pause, pauseMost)
+		pause = min(2*pause, maxRetryDelay)
 	}
 }
 
-// copy resumes from the target's position and runs until an error occurs. kept reports whether
+// copyUntilError resumes from the target's position and runs until an error occurs. kept reports whether
 // it stored any events.
-func (c *Copier) copy(ctx context.Context) (kept bool, err error) {
+func (c *Copier) copyUntilError(ctx context.Context) (stored bool, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer c.Target.Close()
@@ -96,27 +98,27 @@ func (c *Copier) copy(ctx context.Context) (kept bool, err error) {
 		return false, err
 	}
 	fmt.Fprintf(c.Log, "copying events after %s to %s\n", last, c.Target)
-	come, ended := make(chan client.Event, batchMost), make(chan error, 1)
+	events, ended := make(chan client.Event, maxBatchSize), make(chan error, 1)
 	go func() {
-		defer close(come)
-		ended <- c.read(ctx, last, come)
+		defer close(events)
+		ended <- c.streamEvents(ctx, last, events)
 	}()
-	progress := newProgress(c.Log)
+	progress := newProgressReporter(c.Log)
 	for {
-		batch := next(come)
+		batch := nextBatch(events)
 		if len(batch) == 0 {
-			return kept, <-ended
+			return stored, <-ended
 		}
-		if err := c.Target.Keep(ctx, batch); err != nil {
-			return kept, err
+		if err := c.Target.WriteBatch(ctx, batch); err != nil {
+			return stored, err
 		}
-		kept = true
-		progress.tell(batch)
+		stored = true
+		progress.report(batch)
 	}
 }
 
-// read streams events into come. A gap takes its time and source from the following event.
-func (c *Copier) read(ctx context.Context, last string, come chan<- client.Event) error {
+// streamEvents streams events into come. A gap takes its time and source from the following event.
+func (c *Copier) streamEvents(ctx context.Context, last string, events chan<- client.Event) error {
 	var gap *client.Event
 	filter := url.Values{}
 	if c.Types != "" {
@@ -124,11 +126,11 @@ func (c *Copier) read(ctx context.Context, last string, come chan<- client.Event
 	}
 	for event, err := range c.Client.Events(ctx, last, client.Only(filter), c.Trouble) {
 		if err != nil {
-			return finalError{err}
+			return permanentError{err}
 		}
 		if event.Gap != nil {
 			if event.Gap.Reason != "too_old" {
-				return final("the copy is at event %s, which this cluster has not reached: this is a different or restored cluster; start a new copy in another location", last)
+				return permanentErrorf("the copy is at event %s, which this cluster has not reached: this is a different or restored cluster; start a new copy in another location", last)
 			}
 			fmt.Fprintf(c.Log, "events after %s are permanently missing: %s\n", event.Gap.After, event.Gap.Detail)
 			gap = &event
@@ -141,7 +143,7 @@ func (c *Copier) read(ctx context.Context, last string, come chan<- client.Event
 		}
 		for _, one := range append(passed, event) {
 			select {
-			case come <- one:
+			case events <- one:
 			case <-ctx.Done():
 				return ctx.Err()
 			}
@@ -150,16 +152,16 @@ func (c *Copier) read(ctx context.Context, last string, come chan<- client.Event
 	return ctx.Err()
 }
 
-// next waits for an event and returns it with any others that are ready. It returns nil once
+// nextBatch waits for an event and returns it with any others that are ready. It returns nil once
 // come is closed and empty.
-func next(come <-chan client.Event) (batch []client.Event) {
-	event, open := <-come
+func nextBatch(events <-chan client.Event) (batch []client.Event) {
+	event, open := <-events
 	for open {
-		if batch = append(batch, event); len(batch) == batchMost {
+		if batch = append(batch, event); len(batch) == maxBatchSize {
 			return batch
 		}
 		select {
-		case event, open = <-come:
+		case event, open = <-events:
 		default:
 			return batch
 		}

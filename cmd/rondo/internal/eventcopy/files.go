@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	linesEnding = ".ndjson"
-	dayForm     = "2006-01-02"
+	linesSuffix = ".ndjson"
+	dayLayout   = "2006-01-02"
 )
 
 // Files stores events as lines, in one file per day.
@@ -44,18 +44,18 @@ func (f *Files) String() string { return f.directory }
 // Open finds the last complete line and truncates any partial line left by a crash.
 func (f *Files) Open(context.Context) (last string, err error) {
 	if err := os.MkdirAll(f.directory, 0o750); err != nil {
-		return "", final("create the events directory: %w", err)
+		return "", permanentErrorf("create the events directory: %w", err)
 	}
 	if f.lock, err = lockFile(filepath.Join(f.directory, ".lock")); err != nil {
 		return "", fmt.Errorf("%s: %w", f.directory, err)
 	}
-	days, err := f.days(linesEnding)
+	days, err := f.listDays(linesSuffix)
 	if err != nil {
 		return "", err
 	}
 	for _, day := range slices.Backward(days) {
 		f.day = day
-		line, err := f.resume()
+		line, err := f.reopenCurrentDay()
 		if err != nil {
 			return "", err
 		}
@@ -66,41 +66,41 @@ func (f *Files) Open(context.Context) (last string, err error) {
 		}
 		var event struct{ ID, Source string }
 		if err := json.Unmarshal(line, &event); err != nil || event.ID == "" {
-			return "", final("the last line of %s is not a valid event: repair or move the file", f.path(day))
+			return "", permanentErrorf("the last line of %s is not a valid event: repair or move the file", f.path(day))
 		}
 		f.source = event.Source
-		return event.ID, f.finish(days)
+		return event.ID, f.compressPastDays(days)
 	}
-	packed, err := f.days(linesEnding + ".gz")
+	packed, err := f.listDays(linesSuffix + ".gz")
 	if err != nil {
 		return "", err
 	}
 	if len(packed) > 0 {
-		return "", final("%s contains compressed files but no %s file to resume from: restore the last one, or start a new copy in another location", f.directory, linesEnding)
+		return "", permanentErrorf("%s contains compressed files but no %s file to resume from: restore the last one, or start a new copy in another location", f.directory, linesSuffix)
 	}
 	return "0", nil
 }
 
-func (f *Files) path(day string) string { return filepath.Join(f.directory, day+linesEnding) }
+func (f *Files) path(day string) string { return filepath.Join(f.directory, day+linesSuffix) }
 
-// days returns the days that have a file with the given suffix, in order.
-func (f *Files) days(ending string) (list []string, err error) {
+// listDays returns the days that have a file with the given suffix, in order.
+func (f *Files) listDays(suffix string) (list []string, err error) {
 	entries, err := os.ReadDir(f.directory) // sorted by name
 	if err != nil {
 		return nil, fmt.Errorf("list event files: %w", err)
 	}
 	for _, entry := range entries {
-		day, lines := strings.CutSuffix(entry.Name(), ending)
-		if _, err := time.Parse(dayForm, day); lines && err == nil {
+		day, lines := strings.CutSuffix(entry.Name(), suffix)
+		if _, err := time.Parse(dayLayout, day); lines && err == nil {
 			list = append(list, day)
 		}
 	}
 	return list, nil
 }
 
-// resume opens the current day's file, truncates it after its last complete line, and returns
+// reopenCurrentDay opens the current day's file, truncates it after its last complete line, and returns
 // that line, or nil if there is none.
-func (f *Files) resume() (line []byte, err error) {
+func (f *Files) reopenCurrentDay() (line []byte, err error) {
 	if f.file, err = os.OpenFile(f.path(f.day), os.O_RDWR, 0); err != nil {
 		return nil, fmt.Errorf("resume the event file: %w", err)
 	}
@@ -131,8 +131,8 @@ func (f *Files) resume() (line []byte, err error) {
 	}
 }
 
-// Keep appends a batch and syncs it to disk. Open removes a partially written line.
-func (f *Files) Keep(_ context.Context, batch []client.Event) error {
+// WriteBatch appends a batch and syncs it to disk. Open removes a partially written line.
+func (f *Files) WriteBatch(_ context.Context, batch []client.Event) error {
 	var lines bytes.Buffer
 	before := f.day
 	for _, e := range batch {
@@ -140,14 +140,14 @@ func (f *Files) Keep(_ context.Context, batch []client.Event) error {
 			f.source = e.Source
 		}
 		if e.Source != f.source {
-			return otherCluster(f, f.source, e.Source)
+			return clusterMismatchError(f, f.source, e.Source)
 		}
-		if day := e.Time.UTC().Format(dayForm); day > f.day || f.file == nil {
-			if err := errors.Join(f.flush(&lines), f.begin(day)); err != nil {
+		if day := e.Time.UTC().Format(dayLayout); day > f.day || f.file == nil {
+			if err := errors.Join(f.flush(&lines), f.startDay(day)); err != nil {
 				return fmt.Errorf("write events: %w", err)
 			}
 		}
-		lines.Write(bodyOf(e))
+		lines.Write(eventJSON(e))
 		lines.WriteByte('\n')
 	}
 	if err := f.flush(&lines); err != nil {
@@ -156,8 +156,8 @@ func (f *Files) Keep(_ context.Context, batch []client.Event) error {
 	if f.day == before {
 		return nil
 	}
-	days, err := f.days(linesEnding)
-	return errors.Join(err, f.finish(days))
+	days, err := f.listDays(linesSuffix)
+	return errors.Join(err, f.compressPastDays(days))
 }
 
 func (f *Files) flush(lines *bytes.Buffer) error {
@@ -168,8 +168,8 @@ func (f *Files) flush(lines *bytes.Buffer) error {
 	return errors.Join(err, f.file.Sync())
 }
 
-// begin starts the file of a day.
-func (f *Files) begin(day string) (err error) {
+// startDay starts the file of a day.
+func (f *Files) startDay(day string) (err error) {
 	if f.file != nil {
 		if err := f.file.Close(); err != nil {
 			return err
@@ -182,11 +182,11 @@ func (f *Files) begin(day string) (err error) {
 	return syncDirectory(f.directory)
 }
 
-// finish compresses the files of all days before the current one.
-func (f *Files) finish(days []string) error {
+// compressPastDays compresses the files of all days before the current one.
+func (f *Files) compressPastDays(days []string) error {
 	for _, day := range days {
 		if f.compress && day < f.day {
-			if err := compress(f.path(day)); err != nil {
+			if err := compressFile(f.path(day)); err != nil {
 				return fmt.Errorf("compress %s: %w", f.path(day), err)
 			}
 		}
@@ -194,9 +194,9 @@ func (f *Files) finish(days []string) error {
 	return nil
 }
 
-// compress replaces a file with its gzipped version. After a crash, at least one of the two is
+// compressFile replaces a file with its gzipped version. After a crash, at least one of the two is
 // complete.
-func compress(path string) error {
+func compressFile(path string) error {
 	from, err := os.Open(path)
 	if err != nil {
 		return err

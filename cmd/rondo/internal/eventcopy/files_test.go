@@ -17,13 +17,13 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-func event(source, id, moment string) string {
-	return fmt.Sprintf(`{"id":%q,"source":%q,"type":"x","time":%q}`, id, source, moment)
+func eventFixture(source, id, timestamp string) string {
+	return fmt.Sprintf(`{"id":%q,"source":%q,"type":"x","time":%q}`, id, source, timestamp)
 }
 
 // copyStream copies what a node tells, and then no more, and returns what the copier ended with and
 // said.
-func copyStream(t *testing.T, target Target, blocks string) (said string, err error) {
+func copyStream(t *testing.T, target Target, blocks string) (output string, err error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -47,13 +47,13 @@ func copyStream(t *testing.T, target Target, blocks string) (said string, err er
 	return log.String(), err
 }
 
-func block(json string) string {
+func sseBlock(json string) string {
 	_, id, _ := strings.Cut(json, `"id":"`)
 	id, _, _ = strings.Cut(id, `"`)
 	return "id: " + id + "\nevent: x\ndata: " + json + "\n\n"
 }
 
-func read(t *testing.T, path string) string {
+func readFile(t *testing.T, path string) string {
 	t.Helper()
 	f, err := os.Open(path)
 	if err != nil {
@@ -73,22 +73,22 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
-// TestFiles: a file for each day, those that are over compressed, and a gap where events are
+// TestFilesRotateDaily: a file for each day, those that are over compressed, and a gap where events are
 // missing.
-func TestFiles(t *testing.T) {
+func TestFilesRotateDaily(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new", "[1]")
-	first, second, third := event("/clusters/a", "1.0", "2026-12-22T23:59:59.999Z"), event("/clusters/a", "2.0", "2026-12-23T00:00:00.000Z"), event("/clusters/a", "9.0", "2026-12-24T08:00:00.000Z")
-	if said, err := copyStream(t, NewFiles(dir, true), block(first)+block(second)); err != nil {
-		t.Fatal(err, said)
+	first, second, third := eventFixture("/clusters/a", "1.0", "2026-12-22T23:59:59.999Z"), eventFixture("/clusters/a", "2.0", "2026-12-23T00:00:00.000Z"), eventFixture("/clusters/a", "9.0", "2026-12-24T08:00:00.000Z")
+	if output, err := copyStream(t, NewFiles(dir, true), sseBlock(first)+sseBlock(second)); err != nil {
+		t.Fatal(err, output)
 	}
 	gap := "id: 8.0\nevent: reset\ndata: {\"reason\":\"too_old\",\"after\":\"2.0\",\"detail\":\"gone\"}\n\n"
-	said, err := copyStream(t, NewFiles(dir, true), gap+block(third))
-	if err != nil || !strings.Contains(said, "after 2.0 to") || !strings.Contains(said, "events after 2.0 are permanently missing: gone") {
-		t.Errorf("%v, said:\n%s", err, said)
+	output, err := copyStream(t, NewFiles(dir, true), gap+sseBlock(third))
+	if err != nil || !strings.Contains(output, "after 2.0 to") || !strings.Contains(output, "events after 2.0 are permanently missing: gone") {
+		t.Errorf("%v, said:\n%s", err, output)
 	}
 	reset := `{"specversion":"1.0","id":"8.0","source":"/clusters/a","type":"reset","time":"2026-12-24T08:00:00.000Z","data":{"reason":"too_old","after":"2.0","detail":"gone"}}`
 	for name, want := range map[string]string{"2026-12-22.ndjson.gz": first + "\n", "2026-12-23.ndjson.gz": second + "\n", "2026-12-24.ndjson": reset + "\n" + third + "\n"} {
-		if got := read(t, filepath.Join(dir, name)); got != want {
+		if got := readFile(t, filepath.Join(dir, name)); got != want {
 			t.Errorf("%s holds\n%swant\n%s", name, got, want)
 		}
 	}
@@ -101,7 +101,7 @@ func TestFiles(t *testing.T) {
 // stands behind it.
 func TestFilesResume(t *testing.T) {
 	long := fmt.Sprintf(`{"id":"7.0","source":"/clusters/a","text":%q}`, strings.Repeat("x", 300_000))
-	day := event("/clusters/a", "6.0", "2026-12-22T10:00:00Z") + "\n"
+	day := eventFixture("/clusters/a", "6.0", "2026-12-22T10:00:00Z") + "\n"
 	for name, c := range map[string]struct {
 		days []string // from the 22nd of December on
 		want string
@@ -126,29 +126,29 @@ func TestFilesResume(t *testing.T) {
 		if err != nil || last != c.want {
 			t.Errorf("%s: goes on after %q, %v; want %q", name, last, err, c.want)
 		}
-		if c.days != nil && read(t, filepath.Join(dir, "2026-12-22.ndjson")) != c.kept {
+		if c.days != nil && readFile(t, filepath.Join(dir, "2026-12-22.ndjson")) != c.kept {
 			t.Errorf("%s: other lines are left than the whole ones", name)
 		}
 	}
 }
 
-// TestFilesRefuse: what only a person can mend ends the copier, and changes nothing.
-func TestFilesRefuse(t *testing.T) {
+// TestFilesPermanentErrors: what only a person can mend ends the copier, and changes nothing.
+func TestFilesPermanentErrors(t *testing.T) {
 	dir := t.TempDir()
-	mine := event("/clusters/a", "6.0", "2026-12-22T10:00:00Z")
-	if _, err := copyStream(t, NewFiles(dir, false), block(mine)); err != nil {
+	mine := eventFixture("/clusters/a", "6.0", "2026-12-22T10:00:00Z")
+	if _, err := copyStream(t, NewFiles(dir, false), sseBlock(mine)); err != nil {
 		t.Fatal(err)
 	}
 	for want, blocks := range map[string]string{
-		"are from /clusters/b":            block(event("/clusters/b", "7.0", "2026-12-22T11:00:00Z")),
+		"are from /clusters/b":            sseBlock(eventFixture("/clusters/b", "7.0", "2026-12-22T11:00:00Z")),
 		"this cluster has not reached":    "id: 3.0\nevent: reset\ndata: {\"reason\":\"unknown\"}\n\n",
-		"a different or restored cluster": "id: 3.0\nevent: reset\ndata: {\"reason\":\"unknown\"}\n\n" + block(event("/clusters/b", "4.0", "2026-12-22T11:00:00Z")),
+		"a different or restored cluster": "id: 3.0\nevent: reset\ndata: {\"reason\":\"unknown\"}\n\n" + sseBlock(eventFixture("/clusters/b", "4.0", "2026-12-22T11:00:00Z")),
 	} {
-		if said, err := copyStream(t, NewFiles(dir, false), blocks); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v, want %q; said:\n%s", err, want, said)
+		if output, err := copyStream(t, NewFiles(dir, false), blocks); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %q; said:\n%s", err, want, output)
 		}
 	}
-	if got := read(t, filepath.Join(dir, "2026-12-22.ndjson")); got != mine+"\n" {
+	if got := readFile(t, filepath.Join(dir, "2026-12-22.ndjson")); got != mine+"\n" {
 		t.Errorf("the copy holds now\n%s", got)
 	}
 	one := NewFiles(dir, false)
@@ -156,7 +156,7 @@ func TestFilesRefuse(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer one.Close()
-	var fatal finalError
+	var fatal permanentError
 	if _, err := NewFiles(dir, false).Open(t.Context()); err == nil || errors.As(err, &fatal) {
 		t.Errorf("a second copier does not wait for the first: %v", err)
 	}

@@ -13,9 +13,9 @@ import (
 // entry.
 const positionDigits = 10
 
-// positionOf converts an event id to a number that sorts in event order: 1042.3 becomes
+// eventPosition converts an event id to a number that sorts in event order: 1042.3 becomes
 // 1042.0000000003.
-func positionOf(id string) (pgtype.Numeric, error) {
+func eventPosition(id string) (pgtype.Numeric, error) {
 	entry, number, _ := strings.Cut(id, ".")
 	n, err := strconv.ParseUint("0"+number, 10, 32)
 	if _, wrong := strconv.ParseUint(entry, 10, 64); err != nil || wrong != nil {

@@ -29,13 +29,13 @@ const (
 // A Postgres stores one row per event, and the position in a second table. Both are updated in
 // one transaction, so two copiers cannot write the same event.
 type Postgres struct {
-	// Timeout bounds Open and each Keep, so that a lock or a dead connection does not stop the
+	// Timeout bounds Open and each WriteBatch, so that a lock or a dead connection does not stop the
 	// copy silently. The copier then reconnects and reads the position again.
 	Timeout time.Duration
 
 	config *pgx.ConnConfig
 	table  pgx.Identifier
-	link   *pgx.Conn
+	conn   *pgx.Conn
 
 	last   string // id of the last stored event
 	source string // source cluster of the events; "" if there are none
@@ -69,8 +69,8 @@ func (p *Postgres) String() string {
 	return fmt.Sprintf("table %s of database %s at %s", strings.Join(p.table, "."), p.config.Database, p.config.Host)
 }
 
-// positions returns the quoted name of the position table.
-func (p *Postgres) positions() string {
+// positionTableName returns the quoted name of the position table.
+func (p *Postgres) positionTableName() string {
 	name := slices.Clone(p.table)
 	name[len(name)-1] += "_position"
 	return name.Sanitize()
@@ -80,23 +80,23 @@ func (p *Postgres) positions() string {
 func (p *Postgres) Open(ctx context.Context) (last string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
-	if p.link, err = pgx.ConnectConfig(ctx, p.config); err != nil {
-		return "", judge("connect to the database", err)
+	if p.conn, err = pgx.ConnectConfig(ctx, p.config); err != nil {
+		return "", classifyError("connect to the database", err)
 	}
-	err = pgx.BeginFunc(ctx, p.link, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, "SELECT pg_advisory_xact_lock(hashtext($1))", p.positions()); err != nil {
+	err = pgx.BeginFunc(ctx, p.conn, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, "SELECT pg_advisory_xact_lock(hashtext($1))", p.positionTableName()); err != nil {
 			return err
 		}
-		if err := create(ctx, tx, p.table.Sanitize(), eventsTable); err != nil {
+		if err := createTableIfMissing(ctx, tx, p.table.Sanitize(), eventsTable); err != nil {
 			return err
 		}
-		if err := create(ctx, tx, p.positions(), positionTable); err != nil {
+		if err := createTableIfMissing(ctx, tx, p.positionTableName(), positionTable); err != nil {
 			return err
 		}
-		return tx.QueryRow(ctx, "SELECT id, source FROM "+p.positions()).Scan(&p.last, &p.source)
+		return tx.QueryRow(ctx, "SELECT id, source FROM "+p.positionTableName()).Scan(&p.last, &p.source)
 	})
 	if err != nil {
-		return "", judge("open the tables", err)
+		return "", classifyError("open the tables", err)
 	}
 	return p.last, nil
 }
@@ -115,9 +115,9 @@ const (
 	INSERT INTO %[1]s (id, source) VALUES ('0', '')`
 )
 
-// create creates a table unless it exists, so that a user without the CREATE privilege can use
+// createTableIfMissing creates a table unless it exists, so that a user without the CREATE privilege can use
 // tables created in advance.
-func create(ctx context.Context, tx pgx.Tx, name, statements string) error {
+func createTableIfMissing(ctx context.Context, tx pgx.Tx, name, statements string) error {
 	var there bool
 	if err := tx.QueryRow(ctx, "SELECT to_regclass($1) IS NOT NULL", name).Scan(&there); err != nil || there {
 		return err
@@ -126,27 +126,27 @@ func create(ctx context.Context, tx pgx.Tx, name, statements string) error {
 	return err
 }
 
-// Keep writes a batch. It fails if another copier has advanced the position.
-func (p *Postgres) Keep(ctx context.Context, batch []client.Event) error {
+// WriteBatch writes a batch. It fails if another copier has advanced the position.
+func (p *Postgres) WriteBatch(ctx context.Context, batch []client.Event) error {
 	rows := make([][]any, len(batch))
 	for i, e := range batch {
 		if p.source == "" {
 			p.source = e.Source
 		}
 		if e.Source != p.source {
-			return otherCluster(p, p.source, e.Source)
+			return clusterMismatchError(p, p.source, e.Source)
 		}
-		position, err := positionOf(e.ID)
+		position, err := eventPosition(e.ID)
 		if err != nil {
-			return finalError{err}
+			return permanentError{err}
 		}
-		rows[i] = []any{position, e.ID, e.Type, e.Time, orNull(e.Data.Conversation), orNull(agentOf(e)), orNull(e.Data.Inbox), orNull(e.Data.Team), bodyOf(e)}
+		rows[i] = []any{position, e.ID, e.Type, e.Time, nullIfEmpty(e.Data.Conversation), nullIfEmpty(eventAgent(e)), nullIfEmpty(e.Data.Inbox), nullIfEmpty(e.Data.Team), eventJSON(e)}
 	}
 	last := batch[len(batch)-1].ID
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
-	err := pgx.BeginFunc(ctx, p.link, func(tx pgx.Tx) error {
-		moved, err := tx.Exec(ctx, "UPDATE "+p.positions()+" SET id = $1, source = $2 WHERE id = $3", last, p.source, p.last)
+	err := pgx.BeginFunc(ctx, p.conn, func(tx pgx.Tx) error {
+		moved, err := tx.Exec(ctx, "UPDATE "+p.positionTableName()+" SET id = $1, source = $2 WHERE id = $3", last, p.source, p.last)
 		if err != nil {
 			return err
 		}
@@ -157,21 +157,21 @@ func (p *Postgres) Keep(ctx context.Context, batch []client.Event) error {
 		return err
 	})
 	if err != nil {
-		return judge("write events", err)
+		return classifyError("write events", err)
 	}
 	p.last = last
 	return nil
 }
 
-// agentOf returns the event's agent, or else the decision's assignee.
-func agentOf(e client.Event) string {
+// eventAgent returns the event's agent, or else the decision's assignee.
+func eventAgent(e client.Event) string {
 	if e.Data.Agent == "" && e.Data.Decision != nil {
 		return e.Data.Decision.Assignee
 	}
 	return e.Data.Agent
 }
 
-func orNull(text string) any {
+func nullIfEmpty(text string) any {
 	if text == "" {
 		return nil
 	}
@@ -180,31 +180,31 @@ func orNull(text string) any {
 
 // Close closes the connection, which rolls back any open transaction.
 func (p *Postgres) Close() {
-	if p.link != nil {
+	if p.conn != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 		defer cancel()
-		_ = p.link.Close(ctx) // the connection is closed even on error
-		p.link = nil
+		_ = p.conn.Close(ctx) // the connection is closed even on error
+		p.conn = nil
 	}
 }
 
-// judge wraps err with the failed operation and marks it as final if retrying cannot help, as
+// classifyError wraps err with the failed operation and marks it as final if retrying cannot help, as
 // with a wrong password.
-func judge(what string, err error) error {
+func classifyError(what string, err error) error {
 	err = fmt.Errorf("%s: %w", what, err)
-	var said *pgconn.PgError
+	var output *pgconn.PgError
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) || pgconn.Timeout(err):
 		return fmt.Errorf("%w: the database did not finish in time; check the network, and for locks on the tables", err)
-	case !errors.As(err, &said) || len(said.Code) != 5:
-	case said.Code == untranslatableCharacter:
-		return final("%w: copy to a database that was created with ENCODING 'UTF8'", err)
-	case slices.Contains(hopeless, said.Code[:2]):
-		return finalError{err}
+	case !errors.As(err, &output) || len(output.Code) != 5:
+	case output.Code == untranslatableCharacter:
+		return permanentErrorf("%w: copy to a database that was created with ENCODING 'UTF8'", err)
+	case slices.Contains(permanentSQLStates, output.Code[:2]):
+		return permanentError{err}
 	}
 	return err
 }
 
-// hopeless lists the SQLSTATE classes of permanent errors: invalid data or statements (0A, 22,
+// permanentSQLStates lists the SQLSTATE classes of permanent errors: invalid data or statements (0A, 22,
 // 23, 42), failed authentication (28), and a missing database or schema (3D, 3F).
-var hopeless = []string{"0A", "22", "23", "28", "3D", "3F", "42"}
+var permanentSQLStates = []string{"0A", "22", "23", "28", "3D", "3F", "42"}

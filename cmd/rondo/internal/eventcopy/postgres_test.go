@@ -10,11 +10,11 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// TestPositions: they sort as the events do.
-func TestPositions(t *testing.T) {
+// TestPositionsSortInEventOrder: they sort as the events do.
+func TestPositionsSortInEventOrder(t *testing.T) {
 	var before *big.Int
 	for _, id := range []string{"0", "0.0", "9.0", "9.9", "9.10", "9.4294967295", "10.0", "18446744073709551615.1"} {
-		p, err := positionOf(id)
+		p, err := eventPosition(id)
 		if err != nil || p.Exp != -10 {
 			t.Fatalf("%s: %+v, %v", id, p, err)
 		}
@@ -24,14 +24,14 @@ func TestPositions(t *testing.T) {
 		before = p.Int
 	}
 	for _, id := range []string{"", "x", "1.x", "-1.0", "1.4294967296"} {
-		if p, err := positionOf(id); err == nil {
+		if p, err := eventPosition(id); err == nil {
 			t.Errorf("%q is %+v", id, p)
 		}
 	}
 }
 
-// TestPostgresAddress: a password in it is refused, and not repeated.
-func TestPostgresAddress(t *testing.T) {
+// TestPostgresAddressRejectsPassword: a password in it is refused, and not repeated.
+func TestPostgresAddressRejectsPassword(t *testing.T) {
 	for address, want := range map[string]string{
 		"postgres://rondo:open-sesame@db/reports":          "PGPASSFILE",
 		"postgres://db/reports?password=open-sesame":       "PGPASSFILE",
@@ -50,17 +50,17 @@ func TestPostgresAddress(t *testing.T) {
 		}
 	}
 	p, err := NewPostgres("postgres://db/reports", `odd.na"me`)
-	if err != nil || p.positions() != `"odd"."na""me_position"` {
+	if err != nil || p.positionTableName() != `"odd"."na""me_position"` {
 		t.Errorf("%v, %v", p, err)
 	}
 }
 
-// TestJudge: waiting helps against a database that starts, not against a wrong password.
-func TestJudge(t *testing.T) {
+// TestClassifyError: waiting helps against a database that starts, not against a wrong password.
+func TestClassifyError(t *testing.T) {
 	var stays []string
 	for _, code := range []string{"57P03", "28P01", "53100", "42501", "08006", "3D000"} {
-		var fatal finalError
-		if errors.As(judge("write", &pgconn.PgError{Code: code}), &fatal) {
+		var fatal permanentError
+		if errors.As(classifyError("write", &pgconn.PgError{Code: code}), &fatal) {
 			stays = append(stays, code)
 		}
 	}

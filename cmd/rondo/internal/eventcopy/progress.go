@@ -10,30 +10,32 @@ import (
 )
 
 const (
-	tellEvery = 10 * time.Second
-	behind    = time.Minute // lag above which progress is reported
+	reportInterval = 10 * time.Second
+	lagThreshold   = time.Minute // lag above which progress is reported
 )
 
-// A progress reports how far a copier has got while it is catching up.
-type progress struct {
-	log    io.Writer
-	copied int
-	told   time.Time
-	late   bool
+// A progressReporter reports how far a copier has got while it is catching up.
+type progressReporter struct {
+	log        io.Writer
+	copied     int
+	lastReport time.Time
+	lagging    bool
 }
 
-func newProgress(log io.Writer) *progress { return &progress{log: log, told: time.Now()} }
+func newProgressReporter(log io.Writer) *progressReporter {
+	return &progressReporter{log: log, lastReport: time.Now()}
+}
 
-func (p *progress) tell(batch []client.Event) {
+func (p *progressReporter) report(batch []client.Event) {
 	p.copied += len(batch)
 	last := batch[len(batch)-1]
 	left := time.Since(last.Time)
 	switch {
-	case left > behind && time.Since(p.told) >= tellEvery:
+	case left > lagThreshold && time.Since(p.lastReport) >= reportInterval:
 		fmt.Fprintf(p.log, "%s copied, up to %s, %s ago\n", cli.Count(p.copied, "event"), last.Time.Local().Format(time.DateTime), left.Round(time.Minute))
-		p.told, p.late = time.Now(), true
-	case left <= behind && p.late:
+		p.lastReport, p.lagging = time.Now(), true
+	case left <= lagThreshold && p.lagging:
 		fmt.Fprintf(p.log, "%s copied: up to date\n", cli.Count(p.copied, "event"))
-		p.late = false
+		p.lagging = false
 	}
 }

@@ -21,10 +21,10 @@ import (
 )
 
 const (
-	authorityYears = 10
+	caValidityYears = 10
 
-	// early backdates certificates to tolerate clock skew.
-	early = time.Hour
+	// backdate backdates certificates to tolerate clock skew.
+	backdate = time.Hour
 )
 
 // A Pair is a certificate with its private key.
@@ -43,9 +43,9 @@ func NewAuthority(now time.Time) (Pair, error) {
 		// The timestamp distinguishes the old and new CA during a rotation.
 		Subject: pkix.Name{CommonName: "Rondo authority of " + now.UTC().Format(time.DateTime)},
 		IsCA:    true, BasicConstraintsValid: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
-		NotBefore: now.Add(-early), NotAfter: now.AddDate(authorityYears, 0, 0),
+		NotBefore: now.Add(-backdate), NotAfter: now.AddDate(caValidityYears, 0, 0),
 	}
-	made, err := Pair{t, key}.create(t, key.Public())
+	made, err := Pair{t, key}.createCertificate(t, key.Public())
 	return Pair{made, key}, err
 }
 
@@ -66,13 +66,13 @@ func (ca Pair) Sign(t *x509.Certificate, public crypto.PublicKey, now, until tim
 		return nil, fmt.Errorf("the CA expired on %s: correct this machine's clock, or rotate the CA (see /manual/security#rotate-the-certificate-authority)", end.UTC().Format(time.DateOnly))
 	}
 	t.KeyUsage = x509.KeyUsageDigitalSignature
-	if t.NotBefore, t.NotAfter = now.Add(-early), until; until.After(end) {
+	if t.NotBefore, t.NotAfter = now.Add(-backdate), until; until.After(end) {
 		t.NotAfter = end
 	}
-	return ca.create(t, public)
+	return ca.createCertificate(t, public)
 }
 
-func (ca Pair) create(t *x509.Certificate, public crypto.PublicKey) (*x509.Certificate, error) {
+func (ca Pair) createCertificate(t *x509.Certificate, public crypto.PublicKey) (*x509.Certificate, error) {
 	raw, err := x509.CreateCertificate(rand.Reader, t, ca.Certificate, public, ca.Key)
 	if err != nil {
 		return nil, fmt.Errorf("create a certificate: %w", err)
@@ -104,7 +104,7 @@ func ForNode(id string, hosts []string) (*x509.Certificate, error) {
 			}
 			continue
 		}
-		if !isHost(host) {
+		if !isValidHost(host) {
 			if host == id {
 				continue // the id is still in the common name
 			}
@@ -117,7 +117,7 @@ func ForNode(id string, hosts []string) (*x509.Certificate, error) {
 	return t, nil
 }
 
-func isHost(name string) bool {
+func isValidHost(name string) bool {
 	return name != "" && !strings.ContainsFunc(name, func(r rune) bool {
 		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && r != '-' && r != '.' && r != '_' && r != '*'
 	})
@@ -129,9 +129,9 @@ func ForClient(name string) *x509.Certificate {
 }
 
 // NamesOf returns the host names and IP addresses in a certificate.
-func NamesOf(c *x509.Certificate) []string { return names(c.DNSNames, c.IPAddresses) }
+func NamesOf(c *x509.Certificate) []string { return joinHostsAndIPs(c.DNSNames, c.IPAddresses) }
 
-func names(hosts []string, addresses []net.IP) []string {
+func joinHostsAndIPs(hosts []string, addresses []net.IP) []string {
 	list := slices.Clone(hosts)
 	for _, ip := range addresses {
 		list = append(list, ip.String())

@@ -15,8 +15,8 @@ import (
 // A self-renewing certificate is renewed halfway through its life, which leaves two weeks for
 // retries before the expiry warnings start.
 const (
-	nodeLife  = 90 * 24 * time.Hour
-	renewWith = nodeLife / 2
+	nodeCertificateLifetime = 90 * 24 * time.Hour
+	renewBeforeExpiry       = nodeCertificateLifetime / 2
 )
 
 // SignNode creates the self-renewing certificate of a node. It is valid for that node id alone,
@@ -28,13 +28,13 @@ func (ca Pair) SignNode(id string, hosts []string, public crypto.PublicKey, now 
 	}
 	t.Subject.OrganizationalUnit = []string{wire.OneNode}
 	t.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
-	return ca.Sign(t, public, now, now.Add(nodeLife))
+	return ca.Sign(t, public, now, now.Add(nodeCertificateLifetime))
 }
 
-// Renewed returns a replacement for a node's certificate, with the same key, its names and hosts.
+// RenewIfDue returns a replacement for a node's certificate, with the same key, its names and hosts.
 // It returns nil if old is good enough: signed by ca, valid for hosts, and far from expiry.
-func (ca Pair) Renewed(old *x509.Certificate, id string, hosts []string, now time.Time) (*x509.Certificate, error) {
-	ending := old.NotAfter.Sub(now) < renewWith && old.NotAfter.Before(ca.Certificate.NotAfter)
+func (ca Pair) RenewIfDue(old *x509.Certificate, id string, hosts []string, now time.Time) (*x509.Certificate, error) {
+	ending := old.NotAfter.Sub(now) < renewBeforeExpiry && old.NotAfter.Before(ca.Certificate.NotAfter)
 	unnamed := slices.ContainsFunc(hosts, func(host string) bool { return old.VerifyHostname(host) != nil })
 	if !ending && !unnamed && !now.Before(old.NotBefore) && old.CheckSignatureFrom(ca.Certificate) == nil {
 		return nil, nil
@@ -58,5 +58,5 @@ func NewRequest(id string, hosts []string, key crypto.Signer) (string, error) {
 // SignRequest answers a CSR, whose signature the caller has checked. Only its common name, hosts
 // and public key are used, so it cannot ask for further rights.
 func (ca Pair) SignRequest(r *x509.CertificateRequest, now time.Time) (*x509.Certificate, error) {
-	return ca.SignNode(r.Subject.CommonName, names(r.DNSNames, r.IPAddresses), r.PublicKey, now)
+	return ca.SignNode(r.Subject.CommonName, joinHostsAndIPs(r.DNSNames, r.IPAddresses), r.PublicKey, now)
 }

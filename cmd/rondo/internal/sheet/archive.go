@@ -39,8 +39,8 @@ func (o Options) openArchive(in io.Reader, columns []Column, nested bool) (*Read
 	}
 	var tables []table
 	switch {
-	case partOf(archive, workbookPart) != nil:
-		if tables, err = sheetsOf(archive, columns); err != nil {
+	case findPart(archive, workbookPart) != nil:
+		if tables, err = listWorksheets(archive, columns); err != nil {
 			return nil, fmt.Errorf("read the workbook: %w", err)
 		}
 	case !nested:
@@ -56,7 +56,7 @@ func (o Options) openArchive(in io.Reader, columns []Column, nested bool) (*Read
 	case len(tables) > maxTables:
 		return nil, fmt.Errorf("the file has %d sheets, but at most %d are allowed: save the sheet as its own file", len(tables), maxTables)
 	}
-	return o.choose(tables)
+	return o.chooseTable(tables)
 }
 
 // readArchive checks the declared sizes. Package zip fails when a part is larger than declared.
@@ -98,9 +98,9 @@ func (o Options) openEntry(f *zip.File, columns []Column) (*Reader, error) {
 	return o.open(in, columns, true)
 }
 
-// choose opens the table that o names, or else the only one that has the requested columns. It
+// chooseTable opens the table that o names, or else the only one that has the requested columns. It
 // never guesses between two, because a sheet of customers also has the columns of agents.
-func (o Options) choose(tables []table) (*Reader, error) {
+func (o Options) chooseTable(tables []table) (*Reader, error) {
 	var all, fitting []string
 	var best *Reader
 	var failed error
@@ -111,7 +111,7 @@ func (o Options) choose(tables []table) (*Reader, error) {
 		}
 	}
 	if o.Sheet != "" {
-		return nil, fmt.Errorf("no sheet %q; the file has: %s", o.Sheet, quoted(all))
+		return nil, fmt.Errorf("no sheet %q; the file has: %s", o.Sheet, quoteNames(all))
 	}
 	for _, t := range tables {
 		if t.hidden {
@@ -122,27 +122,27 @@ func (o Options) choose(tables []table) (*Reader, error) {
 		case err != nil && failed == nil:
 			failed = err
 		case err != nil:
-		case s.matched() > 0 && o.Prefer != "" && Plain(t.name) == Plain(o.Prefer):
+		case s.countMatchedColumns() > 0 && o.Prefer != "" && Plain(t.name) == Plain(o.Prefer):
 			return s, nil
-		case best == nil || min(s.matched(), 2) > min(best.matched(), 2): // a single match may be a cover sheet's label
+		case best == nil || min(s.countMatchedColumns(), 2) > min(best.countMatchedColumns(), 2): // a single match may be a cover sheet's label
 			best, fitting = s, []string{t.name}
-		case s.matched() > 0 && min(s.matched(), 2) == min(best.matched(), 2):
+		case s.countMatchedColumns() > 0 && min(s.countMatchedColumns(), 2) == min(best.countMatchedColumns(), 2):
 			fitting = append(fitting, t.name)
 		}
 	}
 	switch {
 	case len(fitting) > 1:
-		return nil, fmt.Errorf("several sheets have the columns (%s): choose one with --sheet", quoted(fitting))
-	case failed != nil && (best == nil || best.matched() == 0):
+		return nil, fmt.Errorf("several sheets have the columns (%s): choose one with --sheet", quoteNames(fitting))
+	case failed != nil && (best == nil || best.countMatchedColumns() == 0):
 		return nil, failed
 	case best == nil:
-		return nil, fmt.Errorf("all sheets are hidden (%s): choose one with --sheet", quoted(all))
+		return nil, fmt.Errorf("all sheets are hidden (%s): choose one with --sheet", quoteNames(all))
 	}
 	return best, nil
 }
 
-// matched returns the number of requested columns that the table has.
-func (s *Reader) matched() (n int) {
+// countMatchedColumns returns the number of requested columns that the table has.
+func (s *Reader) countMatchedColumns() (n int) {
 	for _, at := range s.At {
 		if at >= 0 {
 			n++

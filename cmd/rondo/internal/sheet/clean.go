@@ -11,16 +11,16 @@ import (
 // colourCode matches the styling in text that was copied from a terminal.
 var colourCode = regexp.MustCompile("\x1b\\[[0-9;]*m")
 
-// clean removes invisible characters from a cell, such as direction marks around a phone number,
+// cleanCell removes invisible characters from a cell, such as direction marks around a phone number,
 // and replaces unusual whitespace with spaces. The result is in Unicode form NFC, so that a name
 // is the same whether its accents were composed or not.
-func clean(cell string) string {
-	if !strings.ContainsFunc(cell, odd) {
+func cleanCell(cell string) string {
+	if !strings.ContainsFunc(cell, isUnusualRune) {
 		return norm.NFC.String(cell)
 	}
 	return norm.NFC.String(strings.Map(func(r rune) rune {
 		switch {
-		case !odd(r):
+		case !isUnusualRune(r):
 			return r
 		case unicode.IsSpace(r):
 			return ' '
@@ -30,8 +30,8 @@ func clean(cell string) string {
 	}, colourCode.ReplaceAllString(cell, "")))
 }
 
-// odd reports whether r is invisible or unusual whitespace.
-func odd(r rune) bool {
+// isUnusualRune reports whether r is invisible or unusual whitespace.
+func isUnusualRune(r rune) bool {
 	switch {
 	case r >= ' ' && r < 0x7f, r == '\n', r == '\t':
 		return false

@@ -20,65 +20,65 @@ var separators = map[rune]struct{ one, many string }{
 
 var candidates = []rune{',', ';', '\t', '|'}
 
-// rowsAbove is the maximum number of rows, such as titles, above the header.
-const rowsAbove = 30
+// maxRowsAboveHeader is the maximum number of rows, such as titles, above the header.
+const maxRowsAboveHeader = 30
 
-// A place is a candidate position of the header.
-type place struct {
+// A headerCandidate is a candidate position of the header.
+type headerCandidate struct {
 	separator rune
-	above     int // rows before it
-	wanted    int // score of the matched columns; required columns weigh most
+	rowsAbove int // rows before it
+	score     int // score of the matched columns; required columns weigh most
 	cells     int
 }
 
-// said matches the "sep=" line with which a spreadsheet declares its separator.
-var said = regexp.MustCompile(`^"?(?i:sep)=(.)"?\r?\n`)
+// separatorLine matches the "sep=" line with which a spreadsheet declares its separator.
+var separatorLine = regexp.MustCompile(`^"?(?i:sep)=(.)"?\r?\n`)
 
-// search returns the row and separator that match the most columns. On a tie, the first row with
+// findHeader returns the row and separator that match the most columns. On a tie, the first row with
 // more than one cell wins.
-func search(head []byte, columns []Column) place {
+func findHeader(head []byte, columns []Column) headerCandidate {
 	try := candidates
-	if found := said.FindSubmatch(head); found != nil {
+	if found := separatorLine.FindSubmatch(head); found != nil {
 		if r := rune(found[1][0]); slices.Contains(candidates, r) {
 			try = []rune{r}
 		}
 	}
-	best := place{separator: try[0], wanted: -1}
+	best := headerCandidate{separator: try[0], score: -1}
 	for _, separator := range try {
-		rows := rowsOf(bytes.NewReader(head), separator)
+		rows := newCSVReader(bytes.NewReader(head), separator)
 		widthAbove := 0
-		for above := range rowsAbove + 1 {
+		for above := range maxRowsAboveHeader + 1 {
 			row, err := rows.Read()
 			if errors.Is(err, io.EOF) {
 				break
 			}
-			if p := (place{separator, above, score(row, widthAbove, columns), len(row)}); p.beats(best) {
+			if p := (headerCandidate{separator, above, scoreHeaderRow(row, widthAbove, columns), len(row)}); p.isBetterThan(best) {
 				best = p
 			}
-			widthAbove = filled(row)
+			widthAbove = countNonEmpty(row)
 		}
 	}
 	return best
 }
 
-func (p place) beats(best place) bool {
-	return p.wanted > best.wanted || p.wanted == best.wanted && p.cells > 1 && best.cells <= 1
+func (p headerCandidate) isBetterThan(best headerCandidate) bool {
+	return p.score > best.score || p.score == best.score && p.cells > 1 && best.cells <= 1
 }
 
-// score rates a row as the header. widthAbove is the number of filled cells in the row above.
+// scoreHeaderRow rates a row as the header. widthAbove is the number of filled cells in the row above.
 //
 // A value such as User can equal a column name. A row therefore scores 0 if it holds an email
 // address, or if it continues a table and only a cell or two of it are column names.
-func score(row []string, widthAbove int, columns []Column) (n int) {
+func scoreHeaderRow(row []string, widthAbove int, columns []Column) (n int) {
 	matched := 0
 	for _, c := range columns {
-		if at, _ := find(row, c); at >= 0 {
+		if at, _ := findColumn(row, c); at >= 0 {
 			if matched, n = matched+1, n+1; !c.Optional {
 				n += 999
 			}
 		}
 	}
-	width := filled(row)
+	width := countNonEmpty(row)
 	if slices.ContainsFunc(row, emailAddress.MatchString) || widthAbove >= width && matched <= 2 && 2*matched <= width {
 		return 0
 	}
@@ -87,7 +87,7 @@ func score(row []string, widthAbove int, columns []Column) (n int) {
 
 var emailAddress = regexp.MustCompile(`^\s*[^@\s,;|]+@[^@\s,;|]+\.[^@\s,;|]+\s*$`)
 
-func filled(row []string) (n int) {
+func countNonEmpty(row []string) (n int) {
 	for _, cell := range row {
 		if strings.TrimSpace(cell) != "" {
 			n++
@@ -96,11 +96,11 @@ func filled(row []string) (n int) {
 	return n
 }
 
-// locate returns the index of each column in header.
-func locate(header []string, columns []Column) ([]int, error) {
+// locateColumns returns the index of each column in header.
+func locateColumns(header []string, columns []Column) ([]int, error) {
 	places := make([]int, len(columns))
 	for i, c := range columns {
-		at, err := find(header, c)
+		at, err := findColumn(header, c)
 		if err != nil {
 			return nil, err
 		}
@@ -109,15 +109,15 @@ func locate(header []string, columns []Column) ([]int, error) {
 			if c.Flag != "" {
 				missing += ": use " + c.Flag
 			}
-			return nil, fmt.Errorf("%s; the file has: %s", missing, quoted(header))
+			return nil, fmt.Errorf("%s; the file has: %s", missing, quoteNames(header))
 		}
 		places[i] = at
 	}
 	return places, nil
 }
 
-// find returns the index of column c, or -1 if it is missing. A duplicate is an error.
-func find(header []string, c Column) (int, error) {
+// findColumn returns the index of column c, or -1 if it is missing. A duplicate is an error.
+func findColumn(header []string, c Column) (int, error) {
 	for _, name := range append([]string{c.Name}, c.Known...) {
 		for _, same := range []func(string) bool{
 			func(other string) bool { return strings.TrimSpace(other) == name },
@@ -147,7 +147,7 @@ func Plain(name string) string {
 	}, norm.NFC.String(name))
 }
 
-func quoted(names []string) string {
+func quoteNames(names []string) string {
 	const most = 20
 	list := make([]string, 0, len(names))
 	for _, name := range names {

@@ -75,7 +75,7 @@ func openText(r io.Reader, encoding string, columns []Column) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	in, head, err := peek(text)
+	in, head, err := peekText(text)
 	if err != nil {
 		return nil, err
 	}
@@ -85,9 +85,9 @@ func openText(r io.Reader, encoding string, columns []Column) (*Reader, error) {
 	if bytes.HasPrefix(bytes.TrimSpace(head), []byte("<")) {
 		return nil, errors.New("this is XML or HTML, not a table: save it as CSV")
 	}
-	found := search(head, columns)
-	rows := rowsOf(in, found.separator)
-	for range found.above {
+	found := findHeader(head, columns)
+	rows := newCSVReader(in, found.separator)
+	for range found.rowsAbove {
 		_, _ = rows.Read() // title rows need not be valid CSV
 	}
 	s := &Reader{separator: found.separator, format: func() string { return text.Encoding() + ", " + separators[found.separator].many }}
@@ -109,24 +109,24 @@ func openText(r io.Reader, encoding string, columns []Column) (*Reader, error) {
 func (s *Reader) setHeader(header Row, columns []Column) (err error) {
 	s.line = header.Line
 	for _, name := range header.Cells {
-		s.Header = append(s.Header, strings.TrimSpace(clean(name)))
+		s.Header = append(s.Header, strings.TrimSpace(cleanCell(name)))
 	}
 	if at := slices.IndexFunc(s.Header, emailAddress.MatchString); at >= 0 {
 		return fmt.Errorf("line %d is not a header, because column %d holds an email address: add a first row with the column names", s.line, at+1)
 	}
-	s.At, err = locate(s.Header, columns)
+	s.At, err = locateColumns(s.Header, columns)
 	return err
 }
 
-// peek returns a reader for text and its first bytes, converting CR line endings to LF.
-func peek(text io.Reader) (*bufio.Reader, []byte, error) {
+// peekText returns a reader for text and its first bytes, converting CR line endings to LF.
+func peekText(text io.Reader) (*bufio.Reader, []byte, error) {
 	in := bufio.NewReaderSize(text, lookAhead)
 	head, err := in.Peek(lookAhead)
 	if err == nil || errors.Is(err, io.EOF) {
 		if bytes.IndexByte(head, '\r') < 0 || bytes.IndexByte(head, '\n') >= 0 {
 			return in, head, nil
 		}
-		in = bufio.NewReaderSize(transform.NewReader(in, oldLines{}), lookAhead)
+		in = bufio.NewReaderSize(transform.NewReader(in, crToLF{}), lookAhead)
 		head, err = in.Peek(lookAhead)
 	}
 	if errors.Is(err, io.EOF) {
@@ -135,11 +135,11 @@ func peek(text io.Reader) (*bufio.Reader, []byte, error) {
 	return in, head, err
 }
 
-// oldLines converts the CR line endings of classic Mac OS files to LF.
-type oldLines struct{ transform.NopResetter }
+// crToLF converts the CR line endings of classic Mac OS files to LF.
+type crToLF struct{ transform.NopResetter }
 
 // Transform implements transform.Transformer.
-func (oldLines) Transform(dst, src []byte, _ bool) (nDst, nSrc int, err error) {
+func (crToLF) Transform(dst, src []byte, _ bool) (nDst, nSrc int, err error) {
 	n := copy(dst, src)
 	for i, b := range dst[:n] {
 		if b == '\r' {
@@ -152,7 +152,7 @@ func (oldLines) Transform(dst, src []byte, _ bool) (nDst, nSrc int, err error) {
 	return n, n, err
 }
 
-func rowsOf(in io.Reader, separator rune) *csv.Reader {
+func newCSVReader(in io.Reader, separator rune) *csv.Reader {
 	rows := csv.NewReader(in)
 	rows.Comma, rows.FieldsPerRecord, rows.ReuseRecord = separator, -1, true
 	return rows
@@ -184,7 +184,7 @@ func (s *Reader) Next() (Row, error) {
 		// Spreadsheets omit trailing empty cells.
 		s.row = s.row[:0]
 		for _, cell := range row[:min(len(row), len(s.Header))] {
-			s.row = append(s.row, clean(cell))
+			s.row = append(s.row, cleanCell(cell))
 		}
 		for len(s.row) < len(s.Header) {
 			s.row = append(s.row, "")
@@ -196,9 +196,9 @@ func (s *Reader) Next() (Row, error) {
 // Found describes the detected format, such as "UTF-16, tabs". The result is final only after
 // the whole file has been read.
 func (s *Reader) Found() string {
-	says := s.format()
+	message := s.format()
 	if s.line > 1 {
-		says += fmt.Sprintf(", header on line %d", s.line)
+		message += fmt.Sprintf(", header on line %d", s.line)
 	}
-	return says
+	return message
 }

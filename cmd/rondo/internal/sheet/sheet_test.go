@@ -10,11 +10,11 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-var people = []Column{{Name: "ID", Known: []string{"login"}}, {Name: "Full name", Known: []string{"name"}}, {Name: "email", Optional: true}}
+var peopleColumns = []Column{{Name: "ID", Known: []string{"login"}}, {Name: "Full name", Known: []string{"name"}}, {Name: "email", Optional: true}}
 
-func read(t *testing.T, text string) (string, *Reader) {
+func readTable(t *testing.T, text string) (string, *Reader) {
 	t.Helper()
-	s, err := Options{}.Open(strings.NewReader(text), people)
+	s, err := Options{}.Open(strings.NewReader(text), peopleColumns)
 	if err != nil {
 		return err.Error(), nil
 	}
@@ -32,7 +32,7 @@ func read(t *testing.T, text string) (string, *Reader) {
 }
 
 // One table, as people, Windows and spreadsheets save it.
-func TestSpellings(t *testing.T) {
+func TestSeparatorsAndEncodings(t *testing.T) {
 	const plain = "id,full name,email\nana,Ana Ruiz,a@example.org\nben,Ben,\n"
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(plain, ",", "\t"))
 	if err != nil {
@@ -54,7 +54,7 @@ func TestSpellings(t *testing.T) {
 		{"comma in a name", "id;full name\nana;Ruiz, Ana\n", "2:ana/Ruiz, Ana ", "ASCII, semicolons"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got, s := read(t, c.text)
+			got, s := readTable(t, c.text)
 			if got != c.want {
 				t.Fatalf("%q, want %q", got, c.want)
 			}
@@ -65,8 +65,8 @@ func TestSpellings(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
-	for text, says := range map[string]string{
+func TestInvalidTablesAreRejected(t *testing.T) {
+	for text, message := range map[string]string{
 		"":                              "the file is empty",
 		"\n\n":                          "the file is empty",
 		"<log><trace/></log>":           "XML",
@@ -77,8 +77,8 @@ func TestRefusals(t *testing.T) {
 		"id,name\nana,\"Ruiz\nben,Ben":  "line 2",
 		"PK\x03\x04 some packed things": "save it as CSV",
 	} {
-		if got, _ := read(t, text); !strings.Contains(got, says) {
-			t.Errorf("%q: %q, want %q", text, got, says)
+		if got, _ := readTable(t, text); !strings.Contains(got, message) {
+			t.Errorf("%q: %q, want %q", text, got, message)
 		}
 	}
 }

@@ -31,8 +31,8 @@ type workbook struct {
 	from1904 bool     // dates count from 1904 instead of 1900
 }
 
-// partOf returns a part by name, or nil. Part names are case-insensitive.
-func partOf(archive *zip.Reader, name string) *zip.File {
+// findPart returns a part by name, or nil. Part names are case-insensitive.
+func findPart(archive *zip.Reader, name string) *zip.File {
 	at := slices.IndexFunc(archive.File, func(f *zip.File) bool { return strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), name) })
 	if at < 0 {
 		return nil
@@ -40,15 +40,15 @@ func partOf(archive *zip.Reader, name string) *zip.File {
 	return archive.File[at]
 }
 
-// A part reads XML tokens in bounded memory: it keeps no stack of open elements, and limits the
+// A xmlPart reads XML tokens in bounded memory: it keeps no stack of open elements, and limits the
 // size of a token.
-type part struct {
+type xmlPart struct {
 	decoder *xml.Decoder
 	in      *io.LimitedReader
 }
 
-func openPart(archive *zip.Reader, name string) (*part, error) {
-	f := partOf(archive, name)
+func openPart(archive *zip.Reader, name string) (*xmlPart, error) {
+	f := findPart(archive, name)
 	if f == nil {
 		return nil, fmt.Errorf("%q is missing", name)
 	}
@@ -56,7 +56,7 @@ func openPart(archive *zip.Reader, name string) (*part, error) {
 	if err != nil {
 		return nil, fmt.Errorf("unpack %q: %w", name, err)
 	}
-	p := &part{in: &io.LimitedReader{R: in}}
+	p := &xmlPart{in: &io.LimitedReader{R: in}}
 	p.decoder = xml.NewDecoder(p.in)
 	return p, nil
 }
@@ -64,7 +64,7 @@ func openPart(archive *zip.Reader, name string) (*part, error) {
 // errTooLong reports a token or cell above maxTokenBytes.
 var errTooLong = fmt.Errorf("a value is longer than %d MiB", maxTokenBytes>>20)
 
-func (p *part) token() (xml.Token, error) {
+func (p *xmlPart) nextToken() (xml.Token, error) {
 	p.in.N = maxTokenBytes
 	token, err := p.decoder.RawToken()
 	if p.in.N <= 0 {
@@ -74,11 +74,11 @@ func (p *part) token() (xml.Token, error) {
 }
 
 // eachElement calls visit for each start tag in a part.
-func eachElement(archive *zip.Reader, name string, visit func(*part, xml.StartElement) error) error {
+func eachElement(archive *zip.Reader, name string, visit func(*xmlPart, xml.StartElement) error) error {
 	p, err := openPart(archive, name)
 	for err == nil {
 		var token xml.Token
-		if token, err = p.token(); errors.Is(err, io.EOF) {
+		if token, err = p.nextToken(); errors.Is(err, io.EOF) {
 			return nil
 		}
 		if e, ok := token.(xml.StartElement); ok {
@@ -88,9 +88,9 @@ func eachElement(archive *zip.Reader, name string, visit func(*part, xml.StartEl
 	return err
 }
 
-// elements returns the start tags of a part that have one of the names, in order.
-func elements(archive *zip.Reader, name string, wanted ...string) (list []xml.StartElement, err error) {
-	err = eachElement(archive, name, func(p *part, e xml.StartElement) error {
+// findElements returns the start tags of a part that have one of the names, in order.
+func findElements(archive *zip.Reader, name string, wanted ...string) (list []xml.StartElement, err error) {
+	err = eachElement(archive, name, func(p *xmlPart, e xml.StartElement) error {
 		if slices.Contains(wanted, e.Name.Local) {
 			list = append(list, e)
 		}
@@ -111,13 +111,13 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
-// text returns the value of the cell or shared string that ends with the tag end. It omits
+// readText returns the value of the cell or shared string that ends with the tag end. It omits
 // formulas and phonetic guides.
-func (p *part) text(end string) (string, error) {
+func (p *xmlPart) readText(end string) (string, error) {
 	var b strings.Builder
 	inValue, phonetic := false, false
 	for b.Len() <= maxTokenBytes {
-		token, err := p.token()
+		token, err := p.nextToken()
 		if errors.Is(err, io.EOF) {
 			err = io.ErrUnexpectedEOF
 		}
@@ -141,9 +141,9 @@ func (p *part) text(end string) (string, error) {
 	return "", errTooLong
 }
 
-// sheetsOf returns the worksheets of a workbook in order.
-func sheetsOf(archive *zip.Reader, columns []Column) ([]table, error) {
-	relations, err := elements(archive, relationsPart, "Relationship")
+// listWorksheets returns the worksheets of a workbook in order.
+func listWorksheets(archive *zip.Reader, columns []Column) ([]table, error) {
+	relations, err := findElements(archive, relationsPart, "Relationship")
 	if err != nil {
 		return nil, err
 	}
@@ -158,10 +158,10 @@ func sheetsOf(archive *zip.Reader, columns []Column) ([]table, error) {
 		}
 	}
 	book := &workbook{}
-	if err := errors.Join(book.readStrings(archive, parts["sharedStrings"]), book.readFormats(archive, parts["styles"])); err != nil {
+	if err := errors.Join(book.readSharedStrings(archive, parts["sharedStrings"]), book.readFormats(archive, parts["styles"])); err != nil {
 		return nil, err
 	}
-	listed, err := elements(archive, workbookPart, "workbookPr", "sheet")
+	listed, err := findElements(archive, workbookPart, "workbookPr", "sheet")
 	var tables []table
 	for _, e := range listed {
 		if flag := attribute(e, "date1904"); flag == "1" || flag == "true" {
@@ -175,16 +175,16 @@ func sheetsOf(archive *zip.Reader, columns []Column) ([]table, error) {
 	return tables, err
 }
 
-func (w *workbook) readStrings(archive *zip.Reader, name string) error {
-	if partOf(archive, name) == nil { // all strings are inline
+func (w *workbook) readSharedStrings(archive *zip.Reader, name string) error {
+	if findPart(archive, name) == nil { // all strings are inline
 		return nil
 	}
 	size := 0
-	return eachElement(archive, name, func(p *part, e xml.StartElement) error {
+	return eachElement(archive, name, func(p *xmlPart, e xml.StartElement) error {
 		if e.Name.Local != "si" {
 			return nil
 		}
-		text, err := p.text("si")
+		text, err := p.readText("si")
 		w.shared = append(w.shared, text)
 		if size += len(text); size > maxSharedBytes || len(w.shared) > maxSharedStrings {
 			return fmt.Errorf("more than %d distinct values or %d MiB of text: save the sheet as CSV", maxSharedStrings, maxSharedBytes>>20)
@@ -194,10 +194,10 @@ func (w *workbook) readStrings(archive *zip.Reader, name string) error {
 }
 
 func (w *workbook) readFormats(archive *zip.Reader, name string) error {
-	if partOf(archive, name) == nil {
+	if findPart(archive, name) == nil {
 		return nil
 	}
-	list, err := elements(archive, name, "numFmt", "cellXfs", "xf")
+	list, err := findElements(archive, name, "numFmt", "cellXfs", "xf")
 	custom, ofCells := map[string]string{}, false
 	for _, e := range list {
 		switch id := attribute(e, "numFmtId"); {
@@ -206,7 +206,7 @@ func (w *workbook) readFormats(archive *zip.Reader, name string) error {
 		case e.Name.Local == "cellXfs": // earlier xf elements are named styles
 			ofCells = true
 		case ofCells:
-			w.formats = append(w.formats, formatOf(id, custom))
+			w.formats = append(w.formats, classifyNumberFormat(id, custom))
 		}
 	}
 	return err

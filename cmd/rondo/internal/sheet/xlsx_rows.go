@@ -18,7 +18,7 @@ const (
 // sheetRows streams the non-empty rows of a worksheet.
 type sheetRows struct {
 	book  *workbook
-	part  *part
+	part  *xmlPart
 	line  int
 	width int  // cells beyond it, such as notes beside the table, are ignored
 	ended bool // the end tag of the cells has been read
@@ -32,8 +32,8 @@ func (w *workbook) openSheet(archive *zip.Reader, name, target string, columns [
 	}
 	rows := &sheetRows{book: w, part: p, width: maxColumns}
 	var head []Row
-	best, widthAbove := place{wanted: -1}, 0
-	for len(head) <= rowsAbove {
+	best, widthAbove := headerCandidate{score: -1}, 0
+	for len(head) <= maxRowsAboveHeader {
 		row, err := rows.next()
 		if errors.Is(err, io.EOF) {
 			break
@@ -41,15 +41,15 @@ func (w *workbook) openSheet(archive *zip.Reader, name, target string, columns [
 		if err != nil {
 			return nil, fmt.Errorf("sheet %q: %w", name, err)
 		}
-		if p := (place{above: len(head), wanted: score(row.Cells, widthAbove, columns), cells: len(row.Cells)}); p.beats(best) {
+		if p := (headerCandidate{rowsAbove: len(head), score: scoreHeaderRow(row.Cells, widthAbove, columns), cells: len(row.Cells)}); p.isBetterThan(best) {
 			best = p
 		}
-		head, widthAbove = append(head, row), filled(row.Cells)
+		head, widthAbove = append(head, row), countNonEmpty(row.Cells)
 	}
 	if len(head) == 0 {
 		return nil, fmt.Errorf("sheet %q is empty: it needs a header row with the column names", name)
 	}
-	header, rest := head[best.above], head[best.above+1:]
+	header, rest := head[best.rowsAbove], head[best.rowsAbove+1:]
 	rows.width = len(header.Cells)
 	s := &Reader{format: func() string { return fmt.Sprintf("Excel workbook, sheet %q", name) }}
 	s.read = func() (Row, error) {
@@ -67,7 +67,7 @@ func (w *workbook) openSheet(archive *zip.Reader, name, target string, columns [
 func (r *sheetRows) next() (Row, error) {
 	var cells []string
 	for column, size := -1, 0; ; {
-		token, err := r.part.token()
+		token, err := r.part.nextToken()
 		switch t := token.(type) {
 		case xml.StartElement:
 			switch t.Name.Local {
@@ -76,7 +76,7 @@ func (r *sheetRows) next() (Row, error) {
 				err = r.beginRow(t)
 			case "c":
 				var text string
-				if column, text, err = r.cell(t, column+1); err == nil && text != "" && column < r.width {
+				if column, text, err = r.readCell(t, column+1); err == nil && text != "" && column < r.width {
 					cells = append(cells, make([]string, max(0, column+1-len(cells)))...)
 					cells[column] = text
 				}
@@ -108,8 +108,8 @@ func (r *sheetRows) beginRow(e xml.StartElement) error {
 	return nil
 }
 
-// cell reads a cell. A cell without a reference, such as C7, is in the column implied.
-func (r *sheetRows) cell(e xml.StartElement, implied int) (column int, text string, err error) {
+// readCell reads a cell. A cell without a reference, such as C7, is in the column implied.
+func (r *sheetRows) readCell(e xml.StartElement, implied int) (column int, text string, err error) {
 	for _, letter := range attribute(e, "r") {
 		if letter >= 'A' && letter <= 'Z' && column <= maxColumns {
 			column = column*26 + int(letter-'A') + 1
@@ -121,9 +121,9 @@ func (r *sheetRows) cell(e xml.StartElement, implied int) (column int, text stri
 	if column >= maxColumns {
 		return 0, "", fmt.Errorf("a sheet has at most %d columns", maxColumns)
 	}
-	if text, err = r.part.text("c"); err != nil || text == "" {
+	if text, err = r.part.readText("c"); err != nil || text == "" {
 		return column, "", err
 	}
-	text, err = r.book.value(text, attribute(e, "t"), attribute(e, "s"))
+	text, err = r.book.cellText(text, attribute(e, "t"), attribute(e, "s"))
 	return column, text, err
 }

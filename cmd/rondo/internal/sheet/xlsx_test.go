@@ -11,9 +11,9 @@ import (
 	"testing"
 )
 
-// dump returns all rows of a file, or the first error.
-func dump(o Options, file []byte) string {
-	s, err := o.Open(bytes.NewReader(file), people)
+// dumpRows returns all rows of a file, or the first error.
+func dumpRows(o Options, file []byte) string {
+	s, err := o.Open(bytes.NewReader(file), peopleColumns)
 	var b strings.Builder
 	for err == nil {
 		var row Row
@@ -27,7 +27,7 @@ func dump(o Options, file []byte) string {
 	return b.String()
 }
 
-func fixture(t *testing.T, name string) []byte {
+func readFixture(t *testing.T, name string) []byte {
 	t.Helper()
 	file, err := os.ReadFile("testdata/" + name + ".xlsx")
 	if err != nil {
@@ -36,8 +36,8 @@ func fixture(t *testing.T, name string) []byte {
 	return file
 }
 
-// zipOf returns a ZIP file of alternating names and contents.
-func zipOf(t *testing.T, parts ...string) []byte {
+// buildZip returns a ZIP file of alternating names and contents.
+func buildZip(t *testing.T, parts ...string) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
@@ -70,14 +70,14 @@ func TestWorkbooksOfOtherPrograms(t *testing.T) {
 		{"xlsxwriter_shared", Options{Prefer: "people"}, want},
 		{"xlsxwriter_shared", Options{}, `several sheets have the columns ("People", "Leads"): choose one with --sheet`},
 	} {
-		if got := dump(c.options, fixture(t, c.file)); got != c.want {
+		if got := dumpRows(c.options, readFixture(t, c.file)); got != c.want {
 			t.Errorf("%s %+v:\n%s\nwant:\n%s", c.file, c.options, got, c.want)
 		}
 	}
-	if got := dump(Options{}, zipOf(t, "export.xlsx", string(fixture(t, "openpyxl")))); got != want {
+	if got := dumpRows(Options{}, buildZip(t, "export.xlsx", string(readFixture(t, "openpyxl")))); got != want {
 		t.Errorf("a zipped workbook: %s", got)
 	}
-	if got := dump(Options{}, zipOf(t, "summary.csv", "Exported,today\n", "all.csv", "id,name\nana,Ana\n")); got != "2:ana|Ana\n" {
+	if got := dumpRows(Options{}, buildZip(t, "summary.csv", "Exported,today\n", "all.csv", "id,name\nana,Ana\n")); got != "2:ana|Ana\n" {
 		t.Errorf("a zipped CSV file: %s", got)
 	}
 }
@@ -85,7 +85,7 @@ func TestWorkbooksOfOtherPrograms(t *testing.T) {
 func TestDamagedAndOversizedWorkbooks(t *testing.T) {
 	const header = `<sheetData><row><c t="str"><v>id</v></c><c t="str"><v>name</v></c></row>`
 	workbook := func(sheet string) []byte {
-		return zipOf(t, workbookPart, `<workbook><sheet name="S" r:id="1"/></workbook>`,
+		return buildZip(t, workbookPart, `<workbook><sheet name="S" r:id="1"/></workbook>`,
 			relationsPart, `<Relationships><Relationship Id="1" Type="x/worksheet" Target="s.xml"/></Relationships>`, "xl/s.xml", sheet)
 	}
 	var bomb bytes.Buffer
@@ -93,10 +93,10 @@ func TestDamagedAndOversizedWorkbooks(t *testing.T) {
 	if _, err := w.CreateRaw(&zip.FileHeader{Name: workbookPart, UncompressedSize64: smallUnpacked + 1}); err != nil || w.Close() != nil {
 		t.Fatal(err)
 	}
-	for says, file := range map[string][]byte{
+	for message, file := range map[string][]byte{
 		"unpacks to more than 16 MiB": bomb.Bytes(),
-		"is damaged":                  fixture(t, "openpyxl")[:2000],
-		"contains no table":           zipOf(t, "content.xml", "<a/>"),
+		"is damaged":                  readFixture(t, "openpyxl")[:2000],
+		"contains no table":           buildZip(t, "content.xml", "<a/>"),
 		"cut off after line 1":        workbook(header),
 		"longer than 1 MiB":           workbook(header + `<row><c><v>` + strings.Repeat("1", 2*maxTokenBytes)),
 		"at most 16384 columns":       workbook(header + `<row><c r="ZZZZZZZZZZZZZZZZ2"><v>1</v></c></row>`),
@@ -104,8 +104,8 @@ func TestDamagedAndOversizedWorkbooks(t *testing.T) {
 		`string "7" is missing`:       workbook(header + `<row><c t="s"><v>7</v></c></row>`),
 		"2:1|山田\n":                    workbook(header + `<row><c><v>1</v></c><c t="inlineStr"><is><t>山_x7530_</t><rPh><t>ヤマダ</t></rPh></is></c></row></sheetData>`),
 	} {
-		if got := dump(Options{}, file); !strings.Contains(got, says) {
-			t.Errorf("got %.200q, want %q", got, says)
+		if got := dumpRows(Options{}, file); !strings.Contains(got, message) {
+			t.Errorf("got %.200q, want %q", got, message)
 		}
 	}
 }
@@ -129,22 +129,22 @@ func TestArchiveLimits(t *testing.T) {
 	}
 	const cell = `<c t="str"><v>%s</v></c>`
 	workbook := func(sheets int, row string) []byte {
-		return zipOf(t, workbookPart, `<workbook><sheet name="S" r:id="1"/>`+strings.Repeat(`<sheet name="H" state="hidden" r:id="1"/>`, sheets-1)+`</workbook>`,
+		return buildZip(t, workbookPart, `<workbook><sheet name="S" r:id="1"/>`+strings.Repeat(`<sheet name="H" state="hidden" r:id="1"/>`, sheets-1)+`</workbook>`,
 			relationsPart, `<Relationships><Relationship Id="1" Type="x/worksheet" Target="s.xml"/></Relationships>`,
 			"xl/s.xml", fmt.Sprintf(`<sheetData><row>`+cell+cell+`</row><row>%s</row></sheetData>`, "id", "name", row))
 	}
-	for says, file := range map[string][]byte{
+	for message, file := range map[string][]byte{
 		"larger than 64 MiB":           append([]byte(zipMagic), make([]byte, maxArchiveBytes)...),
 		"contains no table":            declaring(1<<20, 200<<20),
 		"unpacks to more than 200 MiB": declaring(1<<20, 201<<20),
 		"unpacks to more than 512 MiB": declaring(3<<20, maxUnpackedBytes+1),
 		"2:ana|":                       workbook(maxTables, fmt.Sprintf(cell, "ana")),
 		"has 257 sheets":               workbook(maxTables+1, ""),
-		"is too large":                 zipOf(t, workbookPart, "", relationsPart, strings.Repeat("<Relationship/>", maxListEntries+1)),
+		"is too large":                 buildZip(t, workbookPart, "", relationsPart, strings.Repeat("<Relationship/>", maxListEntries+1)),
 		"row is longer than 1 MiB":     workbook(1, strings.Repeat(fmt.Sprintf(cell, strings.Repeat("x", 600<<10)), 2)),
 	} {
-		if got := dump(Options{}, file); !strings.Contains(got, says) {
-			t.Errorf("got %.200q, want %q", got, says)
+		if got := dumpRows(Options{}, file); !strings.Contains(got, message) {
+			t.Errorf("got %.200q, want %q", got, message)
 		}
 	}
 }
@@ -153,15 +153,15 @@ func TestSharedStringLimit(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
 	}
-	archive, err := readArchive(bytes.NewReader(zipOf(t, "s.xml", "<sst><si><t>a</t></si></sst>")))
+	archive, err := readArchive(bytes.NewReader(buildZip(t, "s.xml", "<sst><si><t>a</t></si></sst>")))
 	if err != nil {
 		t.Fatal(err)
 	}
 	book := &workbook{shared: make([]string, maxSharedStrings-1, maxSharedStrings+1)}
-	if err := book.readStrings(archive, "s.xml"); err != nil {
+	if err := book.readSharedStrings(archive, "s.xml"); err != nil {
 		t.Errorf("the last value within the limit: %v", err)
 	}
-	if err := book.readStrings(archive, "s.xml"); err == nil || !strings.Contains(err.Error(), "distinct values") {
+	if err := book.readSharedStrings(archive, "s.xml"); err == nil || !strings.Contains(err.Error(), "distinct values") {
 		t.Errorf("the first value above the limit: %v", err)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// value returns the text of a cell, given its stored value, type and style.
-func (w *workbook) value(stored, kind, style string) (string, error) {
+// cellText returns the text of a cell, given its stored value, type and style.
+func (w *workbook) cellText(stored, kind, style string) (string, error) {
 	switch kind {
 	case "s":
 		at, err := strconv.Atoi(strings.TrimSpace(stored))
@@ -25,7 +25,7 @@ func (w *workbook) value(stored, kind, style string) (string, error) {
 		if at, _ := strconv.Atoi(style); at >= 0 && at < len(w.formats) {
 			format = w.formats[at]
 		}
-		return w.number(stored, format), nil
+		return w.formatNumber(stored, format), nil
 	}
 	return stored, nil // an inline string, a formula's text, an ISO date or an error
 }
@@ -40,8 +40,8 @@ var (
 	digitFormat = regexp.MustCompile(`^\+?[-0# ()]+$`)
 )
 
-// formatOf returns dateFormat, a digitFormat or "" for the id of a number format.
-func formatOf(id string, custom map[string]string) string {
+// classifyNumberFormat returns dateFormat, a digitFormat or "" for the id of a number format.
+func classifyNumberFormat(id string, custom map[string]string) string {
 	code, isCustom := custom[id]
 	if n, _ := strconv.Atoi(id); !isCustom && (n >= 14 && n <= 22 || n >= 27 && n <= 36 || n >= 45 && n <= 47 || n >= 50 && n <= 58) {
 		return dateFormat
@@ -61,15 +61,15 @@ const (
 	lastSerial = 2958466 // the day after 9999-12-31
 )
 
-// number formats a stored number. A phone number keeps the plus and the leading zeros that its
+// formatNumber formats a stored number. A phone number keeps the plus and the leading zeros that its
 // format shows. One that has lost digits is in scientific notation, so that callers can reject it.
-func (w *workbook) number(stored, format string) string {
+func (w *workbook) formatNumber(stored, format string) string {
 	n, err := strconv.ParseFloat(strings.TrimSpace(stored), 64)
 	switch {
 	case err != nil:
 		return stored
 	case format == dateFormat && n >= 0 && n < lastSerial:
-		return w.date(n)
+		return w.formatDate(n)
 	case math.Abs(n) >= exactBelow:
 		return strconv.FormatFloat(n, 'E', -1, 64)
 	case n < 0 || n != math.Trunc(n):
@@ -82,8 +82,8 @@ func (w *workbook) number(stored, format string) string {
 	return digits
 }
 
-// date formats a serial day number as ISO 8601, without a zone.
-func (w *workbook) date(serial float64) string {
+// formatDate formats a serial day number as ISO 8601, without a zone.
+func (w *workbook) formatDate(serial float64) string {
 	epoch := time.Date(1899, time.December, 30, 0, 0, 0, 0, time.UTC)
 	if w.from1904 {
 		epoch = time.Date(1904, time.January, 1, 0, 0, 0, 0, time.UTC)
@@ -96,14 +96,14 @@ func (w *workbook) date(serial float64) string {
 	return at.Format("2006-01-02 15:04:05.999")
 }
 
-// escaped matches the form in which a workbook stores characters that XML does not allow.
-var escaped = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
+// escapePattern matches the form in which a workbook stores characters that XML does not allow.
+var escapePattern = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 
 func unescape(text string) string {
 	if !strings.Contains(text, "_x") {
 		return text
 	}
-	return escaped.ReplaceAllStringFunc(text, func(code string) string {
+	return escapePattern.ReplaceAllStringFunc(text, func(code string) string {
 		r, _ := strconv.ParseUint(code[2:6], 16, 16)
 		return string(rune(r))
 	})

@@ -9,16 +9,16 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// A guess decodes a file that has no byte order mark. The first non-ASCII character decides
+// A guessingDecoder decodes a file that has no byte order mark. The first non-ASCII character decides
 // between UTF-8 and Windows-1252. The bytes before it are the same in both.
-type guess struct {
-	line          int
-	decided, page bool
+type guessingDecoder struct {
+	line                 int
+	decided, windows1252 bool
 }
 
-func (g *guess) name() string {
+func (g *guessingDecoder) encodingName() string {
 	switch {
-	case g.page:
+	case g.windows1252:
 		return "Windows-1252"
 	case g.decided:
 		return "UTF-8"
@@ -28,12 +28,12 @@ func (g *guess) name() string {
 }
 
 // Reset implements transform.Transformer.
-func (g *guess) Reset() { *g = guess{line: 1} }
+func (g *guessingDecoder) Reset() { *g = guessingDecoder{line: 1} }
 
 // Transform implements transform.Transformer.
-func (g *guess) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
+func (g *guessingDecoder) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
 	for nSrc < len(src) {
-		if n := plain(src[nSrc:]); n > 0 {
+		if n := asciiPrefixLength(src[nSrc:]); n > 0 {
 			n = copy(dst[nDst:], src[nSrc:nSrc+n])
 			if n == 0 {
 				return nDst, nSrc, transform.ErrShortDst
@@ -46,14 +46,14 @@ func (g *guess) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err erro
 			return nDst, nSrc, transform.ErrShortDst
 		}
 		r, size := utf8.RuneError, 1
-		if !g.page {
+		if !g.windows1252 {
 			if !atEOF && !utf8.FullRune(src[nSrc:]) {
 				return nDst, nSrc, transform.ErrShortSrc
 			}
 			r, size = utf8.DecodeRune(src[nSrc:])
 		}
 		if r == utf8.RuneError && size == 1 {
-			if r, err = g.old(src[nSrc]); err != nil {
+			if r, err = g.decodeWindows1252(src[nSrc]); err != nil {
 				return nDst, nSrc, err
 			}
 		}
@@ -64,21 +64,21 @@ func (g *guess) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err erro
 	return nDst, nSrc, nil
 }
 
-// old decodes a byte that is not valid UTF-8 as Windows-1252.
-func (g *guess) old(b byte) (rune, error) {
-	if g.decided && !g.page {
+// decodeWindows1252 decodes a byte that is not valid UTF-8 as Windows-1252.
+func (g *guessingDecoder) decodeWindows1252(b byte) (rune, error) {
+	if g.decided && !g.windows1252 {
 		return 0, fmt.Errorf("line %d: the byte %#x is not UTF-8, but the preceding text is: save the whole file as UTF-8", g.line, b)
 	}
 	r := charmap.Windows1252.DecodeByte(b)
 	if r == utf8.RuneError || r < 0xa0 { // unassigned in Windows-1252
 		return 0, fmt.Errorf("line %d: the byte %#x is neither UTF-8 nor Windows-1252: save the file as UTF-8", g.line, b)
 	}
-	g.page = true
+	g.windows1252 = true
 	return r, nil
 }
 
-// plain returns the length of the ASCII prefix of src.
-func plain(src []byte) int {
+// asciiPrefixLength returns the length of the ASCII prefix of src.
+func asciiPrefixLength(src []byte) int {
 	for i, b := range src {
 		if b >= utf8.RuneSelf {
 			return i
@@ -87,21 +87,21 @@ func plain(src []byte) int {
 	return len(src)
 }
 
-// strict passes valid UTF-8 through and rejects anything else.
-type strict struct{ line int }
+// utf8Validator passes valid UTF-8 through and rejects anything else.
+type utf8Validator struct{ line int }
 
 // Reset implements transform.Transformer.
-func (s *strict) Reset() { s.line = 1 }
+func (s *utf8Validator) Reset() { s.line = 1 }
 
 // Transform implements transform.Transformer.
-func (s *strict) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
+func (s *utf8Validator) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err error) {
 	for nSrc < len(src) {
 		r, size := utf8.DecodeRune(src[nSrc:])
 		if r == utf8.RuneError && size == 1 {
 			if !atEOF && !utf8.FullRune(src[nSrc:]) {
 				return nDst, nSrc, transform.ErrShortSrc
 			}
-			return nDst, nSrc, fmt.Errorf("line %d: the byte %#x is not UTF-8%s: save the file as UTF-8", s.line, src[nSrc], meant(src[nSrc]))
+			return nDst, nSrc, fmt.Errorf("line %d: the byte %#x is not UTF-8%s: save the file as UTF-8", s.line, src[nSrc], windows1252Hint(src[nSrc]))
 		}
 		if len(dst)-nDst < size {
 			return nDst, nSrc, transform.ErrShortDst
@@ -115,8 +115,8 @@ func (s *strict) Transform(dst, src []byte, atEOF bool) (nDst, nSrc int, err err
 	return nDst, nSrc, nil
 }
 
-// meant returns a hint with the character that b represents in Windows-1252.
-func meant(b byte) string {
+// windows1252Hint returns a hint with the character that b represents in Windows-1252.
+func windows1252Hint(b byte) string {
 	if r := charmap.Windows1252.DecodeByte(b); r >= 0xa0 && r != utf8.RuneError {
 		return fmt.Sprintf(" (in Windows-1252 it is %c)", r)
 	}

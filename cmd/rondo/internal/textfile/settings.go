@@ -16,7 +16,7 @@ func Settings(data []byte) ([]byte, error) {
 		return nil, err
 	}
 	if r.guess != nil {
-		r.Reader = transform.NewReader(bytes.NewReader(data), &strict{line: 1})
+		r.Reader = transform.NewReader(bytes.NewReader(data), &utf8Validator{line: 1})
 	}
 	text, err := io.ReadAll(r)
 	if bytes.IndexByte(text, '\n') < 0 {

@@ -11,11 +11,11 @@ import (
 	"golang.org/x/text/encoding/unicode/utf32"
 )
 
-const text = "who,what\nJosé,5 €\nJürgen,„so“\n"
+const sampleText = "who,what\nJosé,5 €\nJürgen,„so“\n"
 
-func encoded(t *testing.T, encode func(string) (string, error)) string {
+func encodeSample(t *testing.T, encode func(string) (string, error)) string {
 	t.Helper()
-	out, err := encode(text)
+	out, err := encode(sampleText)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,15 +25,15 @@ func encoded(t *testing.T, encode func(string) (string, error)) string {
 // The same text comes out however it was saved, and the reader says how.
 func TestEncodings(t *testing.T) {
 	for _, c := range []struct{ name, saved, encoding, want string }{
-		{"plain", text, "", "UTF-8"},
-		{"with a mark", "\uFEFF" + text, "", "UTF-8"},
-		{"little", encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String), "", "UTF-16"},
-		{"big", encoded(t, unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().String), "", "UTF-16"},
-		{"little without a mark", encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewEncoder().String), "", "UTF-16"},
-		{"big without a mark", encoded(t, unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewEncoder().String), "", "UTF-16"},
-		{"utf-32", encoded(t, utf32.UTF32(utf32.LittleEndian, utf32.UseBOM).NewEncoder().String), "", "UTF-32"},
-		{"code page", encoded(t, charmap.Windows1252.NewEncoder().String), "", "Windows-1252"},
-		{"named", encoded(t, charmap.Windows1250.NewEncoder().String), "windows-1250", "windows-1250"},
+		{"plain", sampleText, "", "UTF-8"},
+		{"with a mark", "\uFEFF" + sampleText, "", "UTF-8"},
+		{"little", encodeSample(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String), "", "UTF-16"},
+		{"big", encodeSample(t, unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().String), "", "UTF-16"},
+		{"little without a mark", encodeSample(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewEncoder().String), "", "UTF-16"},
+		{"big without a mark", encodeSample(t, unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewEncoder().String), "", "UTF-16"},
+		{"utf-32", encodeSample(t, utf32.UTF32(utf32.LittleEndian, utf32.UseBOM).NewEncoder().String), "", "UTF-32"},
+		{"code page", encodeSample(t, charmap.Windows1252.NewEncoder().String), "", "Windows-1252"},
+		{"named", encodeSample(t, charmap.Windows1250.NewEncoder().String), "windows-1250", "windows-1250"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for _, in := range []io.Reader{strings.NewReader(c.saved), iotest.OneByteReader(strings.NewReader(c.saved))} {
@@ -42,7 +42,7 @@ func TestEncodings(t *testing.T) {
 					t.Fatal(err)
 				}
 				got, err := io.ReadAll(r)
-				if err != nil || string(got) != text || r.Encoding() != c.want {
+				if err != nil || string(got) != sampleText || r.Encoding() != c.want {
 					t.Errorf("%q (%s), %v", got, r.Encoding(), err)
 				}
 			}
@@ -68,7 +68,7 @@ func TestLongFile(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
+func TestUnreadableFilesAreRejected(t *testing.T) {
 	for _, c := range []struct{ saved, encoding, says string }{
 		{"a\nJosé\nJos\xe9\n", "", "line 3: the byte 0xe9 is not UTF-8"},
 		{"a\nM\x81ller\n", "", "line 2: the byte 0x81 is neither"},
@@ -88,9 +88,9 @@ func TestRefusals(t *testing.T) {
 }
 
 // Settings are never guessed.
-func TestSettings(t *testing.T) {
-	for _, saved := range []string{text, "\uFEFF" + text, encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String)} {
-		if got, err := Settings([]byte(saved)); err != nil || string(got) != text {
+func TestConfigEncodingIsNotGuessed(t *testing.T) {
+	for _, saved := range []string{sampleText, "\uFEFF" + sampleText, encodeSample(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String)} {
+		if got, err := Settings([]byte(saved)); err != nil || string(got) != sampleText {
 			t.Errorf("%q: %q, %v", saved, got, err)
 		}
 	}

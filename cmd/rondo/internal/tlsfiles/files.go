@@ -35,7 +35,7 @@ type Reading struct {
 // Read loads the files and checks that they are valid at the time now.
 func (f Files) Read(now time.Time) (*Reading, error) {
 	certificate, errCertificate := f.readCertificate(now)
-	authorities, errAuthorities := f.Authorities.readAuthorities(now)
+	authorities, errAuthorities := f.Authorities.readCAPool(now)
 	if err := errors.Join(errCertificate, errAuthorities); err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func (f Files) readCertificate(now time.Time) (*tls.Certificate, error) {
 	}
 	certificate, err := f.Certificate.read()
 	if err == nil {
-		_, err = f.Certificate.parse(certificate)
+		_, err = f.Certificate.parseCertificates(certificate)
 	}
 	if err != nil {
 		return nil, err
@@ -60,21 +60,21 @@ func (f Files) readCertificate(now time.Time) (*tls.Certificate, error) {
 	pair, err := tls.X509KeyPair(certificate, key)
 	switch {
 	case err != nil && strings.Contains(err.Error(), "does not match"):
-		return nil, f.Key.wrong("the private key does not match the certificate in %s; specify the key that belongs to it", f.Certificate.Path)
+		return nil, f.Key.errorf("the private key does not match the certificate in %s; specify the key that belongs to it", f.Certificate.Path)
 	case err != nil:
-		return nil, f.Key.wrong("not an unencrypted private key in PEM format (%w)", err)
+		return nil, f.Key.errorf("not an unencrypted private key in PEM format (%w)", err)
 	case now.After(pair.Leaf.NotAfter):
-		return nil, f.Certificate.wrong("the certificate expired on %s; create a new one, for example with rondo tls", day(pair.Leaf.NotAfter))
+		return nil, f.Certificate.errorf("the certificate expired on %s; create a new one, for example with rondo tls", formatDate(pair.Leaf.NotAfter))
 	case now.Before(pair.Leaf.NotBefore):
-		return nil, f.Certificate.wrong("the certificate is not valid until %s; correct this machine's clock, or wait", pair.Leaf.NotBefore.UTC().Format(time.DateTime))
+		return nil, f.Certificate.errorf("the certificate is not valid until %s; correct this machine's clock, or wait", pair.Leaf.NotBefore.UTC().Format(time.DateTime))
 	}
 	return &pair, nil
 }
 
-func day(t time.Time) string { return t.UTC().Format(time.DateOnly) }
+func formatDate(t time.Time) string { return t.UTC().Format(time.DateOnly) }
 
-func (f File) wrong(says string, args ...any) error {
-	return fmt.Errorf("%s: %s: "+says, append([]any{f.Setting, f.Path}, args...)...)
+func (f File) errorf(format string, args ...any) error {
+	return fmt.Errorf("%s: %s: "+format, append([]any{f.Setting, f.Path}, args...)...)
 }
 
 func (f File) read() ([]byte, error) {
@@ -86,11 +86,11 @@ func (f File) read() ([]byte, error) {
 	if errors.As(err, &at) {
 		err = at.Err // the message already includes the path
 	}
-	return nil, f.wrong("cannot read the file (%w); make sure that it exists and is readable by this user", err)
+	return nil, f.errorf("cannot read the file (%w); make sure that it exists and is readable by this user", err)
 }
 
-// parse returns the certificates in PEM data, and fails if there are none.
-func (f File) parse(data []byte) ([]*x509.Certificate, error) {
+// parseCertificates returns the certificates in PEM data, and fails if there are none.
+func (f File) parseCertificates(data []byte) ([]*x509.Certificate, error) {
 	var found []*x509.Certificate
 	for block, rest := pem.Decode(data); block != nil; block, rest = pem.Decode(rest) {
 		if block.Type != "CERTIFICATE" {
@@ -98,17 +98,17 @@ func (f File) parse(data []byte) ([]*x509.Certificate, error) {
 		}
 		c, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
-			return nil, f.wrong("certificate %d is corrupt (%w); copy the file again", len(found)+1, err)
+			return nil, f.errorf("certificate %d is corrupt (%w); copy the file again", len(found)+1, err)
 		}
 		found = append(found, c)
 	}
 	if len(found) == 0 {
-		return nil, f.wrong("no certificate found; the file must be in PEM format, with the line -----BEGIN CERTIFICATE-----")
+		return nil, f.errorf("no certificate found; the file must be in PEM format, with the line -----BEGIN CERTIFICATE-----")
 	}
 	return found, nil
 }
 
-func (f File) readAuthorities(now time.Time) (*x509.CertPool, error) {
+func (f File) readCAPool(now time.Time) (*x509.CertPool, error) {
 	if f.Path == "" {
 		return nil, nil
 	}
@@ -116,14 +116,14 @@ func (f File) readAuthorities(now time.Time) (*x509.CertPool, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := f.parse(data)
+	all, err := f.parseCertificates(data)
 	if err != nil {
 		return nil, err
 	}
 	pool, good := x509.NewCertPool(), 0
 	for _, c := range all {
-		if !c.IsCA && !selfIssued(c) {
-			return nil, f.wrong("the certificate of %q is not a CA certificate; specify the signing CA's file, such as ca.crt", c.Subject.CommonName)
+		if !c.IsCA && !isSelfIssued(c) {
+			return nil, f.errorf("the certificate of %q is not a CA certificate; specify the signing CA's file, such as ca.crt", c.Subject.CommonName)
 		}
 		pool.AddCert(c)
 		if now.Before(c.NotAfter) {
@@ -131,14 +131,14 @@ func (f File) readAuthorities(now time.Time) (*x509.CertPool, error) {
 		}
 	}
 	if good == 0 {
-		return nil, f.wrong("all CA certificates in the file have expired; create a new one, for example with rondo tls ca")
+		return nil, f.errorf("all CA certificates in the file have expired; create a new one, for example with rondo tls ca")
 	}
 	return pool, nil
 }
 
-// selfIssued reports whether a certificate is its own issuer, like a self-signed server
+// isSelfIssued reports whether a certificate is its own issuer, like a self-signed server
 // certificate.
-func selfIssued(c *x509.Certificate) bool { return c.Issuer.String() == c.Subject.String() }
+func isSelfIssued(c *x509.Certificate) bool { return c.Issuer.String() == c.Subject.String() }
 
 // Chain returns the certificate followed by its intermediates.
 func (r *Reading) Chain() []*x509.Certificate {

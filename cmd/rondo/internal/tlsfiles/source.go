@@ -14,9 +14,9 @@ type Source struct {
 	check  func(*Reading) error
 	logger hclog.Logger
 
-	mu   sync.Mutex
-	seen [3]os.FileInfo // file metadata at the last read
-	now  *Reading
+	mu      sync.Mutex
+	seen    [3]os.FileInfo // file metadata at the last read
+	current *Reading
 }
 
 // Open loads the files. If check is not nil, it validates each reading, including reloads.
@@ -24,9 +24,9 @@ func Open(files Files, check func(*Reading) error, logger hclog.Logger) (*Source
 	if check == nil {
 		check = func(*Reading) error { return nil }
 	}
-	s := &Source{files: files, check: check, logger: logger, seen: files.look()}
+	s := &Source{files: files, check: check, logger: logger, seen: files.statAll()}
 	var err error
-	s.now, err = s.read()
+	s.current, err = s.read()
 	return s, err
 }
 
@@ -44,26 +44,26 @@ func (s *Source) read() (*Reading, error) {
 func (s *Source) Now() *Reading {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	seen := s.files.look()
-	if same(seen, s.seen) {
-		return s.now
+	seen := s.files.statAll()
+	if sameFileInfos(seen, s.seen) {
+		return s.current
 	}
 	s.seen = seen
 	r, err := s.read()
 	if err != nil {
 		s.logger.Warn("changed TLS files are invalid; keeping the previous certificates", "mistake", err)
-		return s.now
+		return s.current
 	}
-	s.now = r
-	s.logger.Info("reloaded TLS certificates", "setting", s.files.Certificate.Setting, "file", s.files.Certificate.Path, "expires", day(r.Certificate.Leaf.NotAfter))
+	s.current = r
+	s.logger.Info("reloaded TLS certificates", "setting", s.files.Certificate.Setting, "file", s.files.Certificate.Path, "expires", formatDate(r.Certificate.Leaf.NotAfter))
 	return r
 }
 
 // Expires returns the expiry time of the current certificate.
 func (s *Source) Expires() time.Time { return s.Now().Certificate.Leaf.NotAfter }
 
-// look returns the metadata used to detect changes, with nil for a missing file.
-func (f Files) look() (seen [3]os.FileInfo) {
+// statAll returns the metadata used to detect changes, with nil for a missing file.
+func (f Files) statAll() (seen [3]os.FileInfo) {
 	for i, file := range []File{f.Certificate, f.Key, f.Authorities} {
 		if info, err := os.Stat(file.Path); err == nil {
 			seen[i] = info
@@ -72,7 +72,7 @@ func (f Files) look() (seen [3]os.FileInfo) {
 	return seen
 }
 
-func same(a, b [3]os.FileInfo) bool {
+func sameFileInfos(a, b [3]os.FileInfo) bool {
 	for i := range a {
 		switch {
 		case a[i] == nil || b[i] == nil:
