@@ -6,13 +6,14 @@ import (
 	"regexp"
 
 	"github.com/rondohq/rondo/httpapi"
+	"github.com/rondohq/rondo/httpapi/listener"
 )
 
 var hostAndPort = regexp.MustCompile(`^([\w-]+(\.[\w-]+)*\.?|\[[0-9A-Fa-f:.]+\])(:\d{1,5})?$`)
 
 // checkHosts validates the proxies, host names and path prefix through which clients reach the node.
 func (c HTTPConfig) checkHosts() (errs []error) {
-	if _, err := ParseProxies(c.TrustedProxies); err != nil {
+	if _, err := listener.ParseProxies(c.TrustedProxies); err != nil {
 		errs = append(errs, fmt.Errorf("http.trusted_proxies: %w", err))
 	}
 	if err := httpapi.CheckPrefix(c.PathPrefix); err != nil {
@@ -33,6 +34,12 @@ func servedHosts(c Config) httpapi.Hosts {
 		Private: checkAddress(c.HTTP.Listen, true) == nil || !c.InsecureListen,
 		Own:     []string{c.HTTP.Listen, c.HTTP.Advertise, machine},
 		Allowed: c.HTTP.AllowedHosts,
-		IsProxy: c.HTTP.parsedProxies().contains,
+		IsProxy: c.HTTP.parsedProxies().Contains,
 	}
+}
+
+// parsedProxies returns the trusted proxies. Check has validated them.
+func (c HTTPConfig) parsedProxies() listener.TrustedProxies {
+	proxies, _ := listener.ParseProxies(c.TrustedProxies)
+	return proxies
 }

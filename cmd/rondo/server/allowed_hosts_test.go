@@ -3,6 +3,7 @@ package server
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -34,6 +35,27 @@ func TestHostsOfConfig(t *testing.T) {
 		if h.Private != test.private || nodeOptions(c, "", nil).Self.DefaultHosts != test.unnamed || !slices.Equal(h.Allowed, test.allowed) ||
 			!slices.Contains(h.Own, "n1:4600") || !h.IsProxy(netip.MustParseAddr("10.0.0.1")) {
 			t.Errorf("%+v: %+v", test, h)
+		}
+	}
+}
+
+// TestInvalidProxiesAreRejected: what is no proxy is named with the key and the fix.
+func TestInvalidProxiesAreRejected(t *testing.T) {
+	for value, fix := range map[string]string{
+		"10.0.0":              "use the form 10.1.2.3",
+		"proxy.example":       "use the form 10.1.2.3",
+		"10.0.0.1:80":         "use the form 10.1.2.3",
+		"10.0.0.0/33":         "use the form 10.1.2.3",
+		"fe80::1%eth0":        "use the form 10.1.2.3",
+		"":                    "use the form 10.1.2.3",
+		"0.0.0.0/0":           "list only your reverse proxies",
+		"::/0":                "list only your reverse proxies",
+		"::ffff:10.0.0.0/104": "write it as 10.1.0.0/16",
+	} {
+		c := validConfig()
+		c.HTTP.TrustedProxies = []string{"10.0.0.1", value}
+		if err := c.Check(); err == nil || !strings.Contains(err.Error(), "http.trusted_proxies: ") || !strings.Contains(err.Error(), fix) {
+			t.Errorf("%q: %v, want %q", value, err, fix)
 		}
 	}
 }

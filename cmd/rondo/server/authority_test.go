@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/cluster/wire"
+	"github.com/rondohq/rondo/cmd/rondo/command/tls"
 	"github.com/rondohq/rondo/cmd/rondo/internal/pki"
 )
 
@@ -128,4 +130,25 @@ func TestRenewalWhileRunning(t *testing.T) {
 			}
 		}
 	})
+}
+
+// runTLSCommand runs `rondo tls` in a directory.
+func runTLSCommand(t *testing.T, dir string, args ...string) {
+	t.Helper()
+	cmd := tls.Command()
+	cmd.SetArgs(append(args, "--dir", dir, "--force"))
+	cmd.SetOut(io.Discard)
+	if err := cmd.Execute(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// createCertificates returns a directory with an authority, a node n1 and a client ana.
+func createCertificates(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	runTLSCommand(t, dir, "ca")
+	runTLSCommand(t, dir, "node", "n1")
+	runTLSCommand(t, dir, "client", "ana")
+	return dir
 }

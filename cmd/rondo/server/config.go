@@ -18,6 +18,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
 	"github.com/rondohq/rondo/httpapi"
+	"github.com/rondohq/rondo/httpapi/listener"
 )
 
 // A Config is the configuration of a node. The file, the environment and the flags set the same
@@ -53,6 +54,8 @@ type DiskConfig struct {
 	ReserveMiB      int `toml:"reserve_mib"`       // reserved, and released when the volume is full
 }
 
+const maxEventStreams = 4096
+
 // HTTPConfig configures the API port.
 type HTTPConfig struct {
 	Listen    string `toml:"listen"`
@@ -61,9 +64,9 @@ type HTTPConfig struct {
 	EventHeartbeatSeconds int `toml:"event_heartbeat_seconds"` // see httpapi.EventOptions
 	MaxEventStreams       int `toml:"max_event_streams"`
 
-	MaxConnections int `toml:"max_connections"` // 25% more are served one request; see front
+	MaxConnections int `toml:"max_connections"` // 25% more are served one request; see listener.Server
 
-	TrustedProxies []string `toml:"trusted_proxies"` // addresses and prefixes; see proxies
+	TrustedProxies []string `toml:"trusted_proxies"` // addresses and prefixes; see listener.ParseProxies
 	AllowedHosts   []string `toml:"allowed_hosts"`   // see httpapi.Hosts
 	PathPrefix     string   `toml:"path_prefix"`     // see httpapi.Mount
 
@@ -127,7 +130,7 @@ func Defaults() Config {
 		HTTP: HTTPConfig{
 			Listen:                "127.0.0.1:4600",
 			EventHeartbeatSeconds: int(httpapi.DefaultHeartbeat.Seconds()), MaxEventStreams: httpapi.DefaultMaxStreams,
-			MaxConnections: DefaultConnections, HTTPTLS: HTTPTLS{TLS: tlsRequired},
+			MaxConnections: listener.DefaultConnections, HTTPTLS: HTTPTLS{TLS: tlsRequired},
 		},
 		Cluster:   ClusterConfig{Listen: "127.0.0.1:4601", MaxVoters: 5, StableMs: 10_000, MaxLeapDays: 3, FinishUpgrade: finishAfterADay, ClusterTLS: ClusterTLS{TLS: tlsOff}},
 		Gossip:    GossipConfig{Label: "rondo", GossipKeys: GossipKeys{Encrypt: tlsRequired}},
@@ -270,8 +273,8 @@ func (c *Config) Check() error {
 	if n := c.HTTP.EventHeartbeatSeconds; n < 1 || n > 3600 {
 		add("http.event_heartbeat_seconds is %d: use 1 to 3600", n)
 	}
-	if n := c.HTTP.MaxConnections; n < 16 || n > MaxConnections {
-		add("http.max_connections is %d: use 16 to %d", n, MaxConnections)
+	if n := c.HTTP.MaxConnections; n < 16 || n > listener.MaxConnections {
+		add("http.max_connections is %d: use 16 to %d", n, listener.MaxConnections)
 	}
 	errs = append(errs, c.HTTP.checkHosts()...)
 	if n := c.HTTP.MaxEventStreams; n < 1 || n > maxEventStreams {

@@ -4,5 +4,5 @@
 //
 // The package has no domain logic. Start with config.go and settings.go (configuration), run.go
 // (startup and shutdown), backend.go (the API's view of the node) and metrics.go. TLS is in
-// https.go and encryption.go.
+// encryption.go, and connection handling in package httpapi/listener.
 package server

@@ -14,6 +14,7 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
+	"github.com/rondohq/rondo/httpapi/listener"
 )
 
 // ExpiryNotice is how long before a certificate expires the node starts to warn.
@@ -52,6 +53,17 @@ func (e portCertificates) clusterTLS() *wire.TLS {
 		r := e.cluster.Now()
 		return r.Certificate, r.Authorities
 	}}
+}
+
+// httpSource returns the certificates of the HTTP port, or nil if it has none.
+func (e portCertificates) httpSource() listener.CertificateSource {
+	if e.http == nil {
+		return nil
+	}
+	return func() (*tls.Certificate, *x509.CertPool) {
+		loaded := e.http.Now()
+		return loaded.Certificate, loaded.Authorities
+	}
 }
 
 // sourcesByPort returns the certificate sources of the TLS ports, keyed by configuration section.

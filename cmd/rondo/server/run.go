@@ -22,6 +22,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi"
 	"github.com/rondohq/rondo/httpapi/jobs"
+	"github.com/rondohq/rondo/httpapi/listener"
 )
 
 const (
@@ -122,15 +123,16 @@ func waitForStop(ctx context.Context, supervisor, left <-chan struct{}, served <
 }
 
 // serveHTTPPort starts serving the HTTP port. The channel receives the error that ends serving.
-func serveHTTPPort(c Config, certificates portCertificates, handler http.Handler, logger hclog.Logger) (*Server, <-chan error, error) {
-	listener, err := net.Listen("tcp", c.HTTP.Listen)
+func serveHTTPPort(c Config, certificates portCertificates, handler http.Handler, logger hclog.Logger) (*listener.Server, <-chan error, error) {
+	l, err := net.Listen("tcp", c.HTTP.Listen)
 	if err != nil {
 		return nil, nil, fmt.Errorf("listen for the API: %w", err)
 	}
-	port := NewServer(httpapi.Mount(c.HTTP.PathPrefix, handler), logger, Options{c.HTTP.MaxConnections, readHeaderTimeout, writeTimeout, c.HTTP.parsedProxies()})
-	listener = newTLSListener(listener, certificates.http, c.HTTP.TLS == tlsOptional, port.listener.gate, logger)
+	port := listener.NewServer(httpapi.Mount(c.HTTP.PathPrefix, handler), logger, listener.Options{
+		MaxConnections: c.HTTP.MaxConnections, Proxies: c.HTTP.parsedProxies(), Certificates: certificates.httpSource(), AllowPlain: c.HTTP.TLS == tlsOptional,
+	})
 	served := make(chan error, 1)
-	go func() { served <- port.Serve(listener) }()
+	go func() { served <- port.Serve(l) }()
 	return port, served, nil
 }
 
@@ -167,7 +169,7 @@ func announceReady(c Config, b *backend, version string, logger hclog.Logger, re
 
 // shutDown shuts down gracefully: it fails readiness, transfers leadership, drains requests and
 // closes the node.
-func shutDown(logger hclog.Logger, port *Server, node *cluster.Node) error {
+func shutDown(logger hclog.Logger, port *listener.Server, node *cluster.Node) error {
 	logger.Info("stopping")
 	ctx, cancel := context.WithTimeout(context.Background(), transferTimeout)
 	if err := node.Group().Transfer(ctx); err != nil {

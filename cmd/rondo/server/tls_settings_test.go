@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hashicorp/go-hclog"
 )
 
 // writeExpiredCertificate writes old.crt and old.key, of a node n1 whose certificate expired yesterday.
@@ -141,5 +143,22 @@ func TestSecuritySummary(t *testing.T) {
 		if got := (portCertificates{config: config}).securitySummary(time.Now(), c.controlled); !strings.HasPrefix(got, c.want) {
 			t.Errorf("it says %q\nwant %q", got, c.want)
 		}
+	}
+}
+
+// TestCertificateReload: a new certificate is used at once, and a damaged file changes nothing.
+func TestCertificateReload(t *testing.T) {
+	dir := createCertificates(t)
+	c := validConfig()
+	c.HTTP.Cert, c.HTTP.Key = filepath.Join(dir, "n1.crt"), filepath.Join(dir, "n1.key")
+	source := must(loadPortCertificates(c, hclog.NewNullLogger())).httpSource()
+	first, _ := source()
+	writePEM(c.HTTP.Key, []byte("half a k"))
+	if got, _ := source(); got != first {
+		t.Error("a damaged key changed the certificate")
+	}
+	runTLSCommand(t, dir, "node", "n1")
+	if got, _ := source(); got.Leaf.Equal(first.Leaf) {
+		t.Error("the replaced certificate is still in use")
 	}
 }

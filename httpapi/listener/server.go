@@ -1,6 +1,9 @@
-package server
+// Package listener serves the HTTP port. Read server.go first, then connection_limit.go (slots and
+// fairness between clients), tls.go (TLS detection) and proxies.go (trusted reverse proxies).
+package listener
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -16,7 +19,6 @@ import (
 const (
 	DefaultConnections = 4096 // http.max_connections
 	MaxConnections     = 65536
-	maxEventStreams    = 4096
 
 	maxHeaderBytes    = 16 << 10
 	readHeaderTimeout = 5 * time.Second
@@ -25,12 +27,14 @@ const (
 	idleTimeout       = 2 * time.Minute
 )
 
-// Options bounds the resources that clients can use. Nodes use the constants above.
+// Options configure a Server.
 type Options struct {
-	MaxConnections    int
-	readHeaderTimeout time.Duration
-	writeTimeout      time.Duration
-	Proxies           TrustedProxies
+	MaxConnections int
+	Proxies        TrustedProxies
+	Certificates   CertificateSource // nil serves only plain HTTP
+	AllowPlain     bool              // with Certificates: also serve plain HTTP
+
+	readHeaderTimeout, writeTimeout time.Duration // for tests; 0 means the constants above
 }
 
 // A Server serves the HTTP port with two servers. The main one serves up to the connection limit.
@@ -40,18 +44,20 @@ type Options struct {
 type Server struct {
 	main, overflow *http.Server
 	listener       *limitedListener
+	options        Options
+	logger         hclog.Logger
 }
 
-// NewServer returns a front that does not serve yet.
-func NewServer(handler http.Handler, logger hclog.Logger, l Options) *Server {
+// NewServer returns a Server that does not serve yet.
+func NewServer(handler http.Handler, logger hclog.Logger, o Options) *Server {
 	server := func() *http.Server {
 		return &http.Server{
-			Handler: l.Proxies.middleware(handler), ConnContext: connContext, MaxHeaderBytes: maxHeaderBytes, ReadHeaderTimeout: l.readHeaderTimeout,
-			ReadTimeout: readTimeout, WriteTimeout: l.writeTimeout, IdleTimeout: idleTimeout,
+			Handler: o.Proxies.middleware(handler), ConnContext: connContext, MaxHeaderBytes: maxHeaderBytes, ReadHeaderTimeout: cmp.Or(o.readHeaderTimeout, readHeaderTimeout),
+			ReadTimeout: readTimeout, WriteTimeout: cmp.Or(o.writeTimeout, writeTimeout), IdleTimeout: idleTimeout,
 			ErrorLog: logger.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Debug}),
 		}
 	}
-	s := &Server{server(), server(), newLimitedListener(l.MaxConnections, l.Proxies)}
+	s := &Server{server(), server(), newLimitedListener(o.MaxConnections, o.Proxies), o, logger}
 	s.overflow.SetKeepAlivesEnabled(false)
 	s.overflow.BaseContext = func(net.Listener) context.Context { return httpapi.Spare(context.Background()) }
 	return s
@@ -60,7 +66,7 @@ func NewServer(handler http.Handler, logger hclog.Logger, l Options) *Server {
 // Serve serves requests until shutdown, after which it returns http.ErrServerClosed. It closes
 // l.
 func (s *Server) Serve(l net.Listener) error {
-	s.listener.Listener = l
+	s.listener.Listener = newTLSListener(l, s.options.Certificates, s.options.AllowPlain, s.listener.gate, s.logger)
 	ended := make(chan error, 1)
 	go func() { ended <- s.overflow.Serve(overflowListener{s.listener}) }()
 	err := s.main.Serve(s.listener)

@@ -1,7 +1,8 @@
-package server
+package listener
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"io"
 	"net"
@@ -10,34 +11,37 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 	"github.com/rondohq/rondo/httpapi/limit/fairqueue"
 )
 
-// An tlsListener terminates TLS on the HTTP port. It sits below the limitedListener, which sees
+// A CertificateSource returns the current certificate, and the CAs of clients or nil if clients need
+// no certificate. Invariant: it returns the same certificate pointer only while both are unchanged.
+type CertificateSource func() (certificate *tls.Certificate, clientCAs *x509.CertPool)
+
+// A tlsListener terminates TLS on the HTTP port. It sits below the limitedListener, which sees
 // plain HTTP.
 type tlsListener struct {
 	net.Listener
-	source     *tlsfiles.Source
+	source     CertificateSource
 	allowPlain bool // also serve plain HTTP
 	gate       *fairqueue.Gate
 	logger     hclog.Logger
 	config     atomic.Pointer[cachedTLSConfig]
 }
 
-// An cachedTLSConfig is reused until its files change, so that its session ticket keys let clients
+// A cachedTLSConfig is reused until its source changes, so that its session ticket keys let clients
 // resume sessions.
 type cachedTLSConfig struct {
 	*tls.Config
-	of *tlsfiles.Reading
+	certificate *tls.Certificate
 }
 
 // newTLSListener wraps l with TLS, or returns l unchanged if there is no certificate.
-func newTLSListener(l net.Listener, source *tlsfiles.Source, plain bool, gate *fairqueue.Gate, logger hclog.Logger) net.Listener {
+func newTLSListener(l net.Listener, source CertificateSource, allowPlain bool, gate *fairqueue.Gate, logger hclog.Logger) net.Listener {
 	if source == nil {
 		return l
 	}
-	return &tlsListener{Listener: l, source: source, allowPlain: plain, gate: gate, logger: logger}
+	return &tlsListener{Listener: l, source: source, allowPlain: allowPlain, gate: gate, logger: logger}
 }
 
 // Accept implements net.Listener. The handshake is deferred to the first Read.
@@ -51,15 +55,15 @@ func (p *tlsListener) Accept() (net.Conn, error) {
 }
 
 func (p *tlsListener) currentConfig() *tls.Config {
-	reading := p.source.Now()
-	if c := p.config.Load(); c != nil && c.of == reading {
+	certificate, clientCAs := p.source()
+	if c := p.config.Load(); c != nil && c.certificate == certificate {
 		return c.Config
 	}
-	c := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{*reading.Certificate}, NextProtos: []string{"http/1.1"}}
-	if reading.Authorities != nil {
-		c.ClientCAs, c.ClientAuth = reading.Authorities, tls.RequireAndVerifyClientCert
+	c := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{*certificate}, NextProtos: []string{"http/1.1"}}
+	if clientCAs != nil {
+		c.ClientCAs, c.ClientAuth = clientCAs, tls.RequireAndVerifyClientCert
 	}
-	p.config.Store(&cachedTLSConfig{c, reading})
+	p.config.Store(&cachedTLSConfig{c, certificate})
 	return c
 }
 
@@ -70,7 +74,7 @@ type httpsConn struct {
 	listener *tlsListener
 	raw      *sniffedConn
 	sniffed  bool        // used only by the reader
-	plain    atomic.Bool // no TLS: reads and writes go directly to begin
+	plain    atomic.Bool // no TLS: reads and writes go directly to raw
 }
 
 // Read implements net.Conn.
@@ -130,7 +134,7 @@ func (c *httpsConn) sniffAndHandshake() error {
 // other clients, as requests do (see readersPerCPU), because a handshake costs more than most requests.
 type sniffedConn struct {
 	net.Conn
-	peeked        []byte // peeked bytes
+	peeked        []byte
 	gate          *fairqueue.Gate
 	client        string
 	holdsTurn     atomic.Bool
@@ -192,12 +196,12 @@ const (
 	// The request of a rejected client is drained within these limits, because closing a
 	// connection with unread data may discard the response.
 	maxDrainBytes = 64 << 10
-	drainTimeout_ = time.Second
+	drainTimeout  = time.Second
 )
 
 // rejectPlainHTTP responds to a plain HTTP request on an HTTPS-only port.
 func (b *sniffedConn) rejectPlainHTTP() {
-	_ = b.SetDeadline(time.Now().Add(drainTimeout_))
+	_ = b.SetDeadline(time.Now().Add(drainTimeout))
 	_, err := fmt.Fprintf(b, "HTTP/1.1 400 Bad Request\r\nContent-Type: application/problem+json\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s", len(httpsNeededBody), httpsNeededBody)
 	if err == nil && b.closeWrite() == nil {
 		_, _ = io.CopyN(io.Discard, b.Conn, maxDrainBytes) // drain the request

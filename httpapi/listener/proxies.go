@@ -1,4 +1,4 @@
-package server
+package listener
 
 import (
 	"errors"
@@ -33,12 +33,7 @@ func remoteIP(conn net.Conn) netip.Addr {
 // TrustedProxies are the trusted reverse proxies.
 type TrustedProxies []netip.Prefix
 
-// parsedProxies returns the trusted proxies. Check has validated them.
-func (c HTTPConfig) parsedProxies() TrustedProxies {
-	p, _ := ParseProxies(c.TrustedProxies)
-	return p
-}
-
+// ParseProxies parses IP addresses and CIDR prefixes.
 func ParseProxies(list []string) (TrustedProxies, error) {
 	var p TrustedProxies
 	for _, text := range list {
@@ -60,7 +55,8 @@ func ParseProxies(list []string) (TrustedProxies, error) {
 	return p, nil
 }
 
-func (p TrustedProxies) contains(a netip.Addr) bool {
+// Contains reports whether a is the address of a trusted proxy.
+func (p TrustedProxies) Contains(a netip.Addr) bool {
 	a = a.WithZone("") // prefixes have no zone
 	return slices.ContainsFunc(p, func(prefix netip.Prefix) bool { return prefix.Contains(a) })
 }
@@ -72,7 +68,7 @@ func (p TrustedProxies) middleware(next http.Handler) http.Handler {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && p.contains(peer.Addr().Unmap()) {
+		if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && p.Contains(peer.Addr().Unmap()) {
 			client := clientKey(p.clientAddress(peer.Addr().Unmap(), r.Header))
 			r = r.WithContext(httpapi.WithClient(r.Context(), client))
 			if strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https") {
@@ -112,7 +108,7 @@ func (p TrustedProxies) lastUntrusted(peer netip.Addr, lines []string, read func
 			if err != nil {
 				return peer
 			}
-			if peer = a; !p.contains(a) {
+			if peer = a; !p.Contains(a) {
 				return a
 			}
 		}

@@ -1,4 +1,4 @@
-package server
+package listener
 
 import (
 	"context"
@@ -30,7 +30,7 @@ const (
 )
 
 // A limitedListener limits the connections of the HTTP port. Connections get regular slots
-// first, then overflow slots (see front); the rest are closed without a response. Accept returns
+// first, then overflow slots (see Server); the rest are closed without a response. Accept returns
 // only connections with a regular slot.
 type limitedListener struct {
 	net.Listener
@@ -92,7 +92,7 @@ func (d *limitedListener) closeExcess(conn net.Conn) {
 	}
 }
 
-// admitOverflow takes an overflow slot for g. Only Accept calls it, so the number of free slots
+// admitOverflow takes an overflow slot for c. Only Accept calls it, so the number of free slots
 // cannot drop concurrently.
 func (d *limitedListener) admitOverflow(c *limitedConn) bool {
 	free := cap(d.overflowSlots) - len(d.overflowSlots)
@@ -103,7 +103,7 @@ func (d *limitedListener) admitOverflow(c *limitedConn) bool {
 	c.overflow = true
 	d.counts.add(c)
 	// A proxy carries many clients, which are limited individually.
-	c.withinFairShare = d.proxies.contains(remoteIP(c.Conn)) || d.counts.isWithinFairShare(c.client, cap(d.slots))
+	c.withinFairShare = d.proxies.Contains(remoteIP(c.Conn)) || d.counts.isWithinFairShare(c.client, cap(d.slots))
 	return true
 }
 
@@ -129,7 +129,7 @@ func (d overflowListener) Close() error {
 	return nil
 }
 
-// A connCounts counts the connections of each client.
+// connCounts counts the connections of each client.
 type connCounts struct {
 	mu            sync.Mutex
 	all, overflow map[string]int
@@ -234,7 +234,7 @@ func (c *limitedConn) Judged() {
 // Refused implements httpapi.Connection.
 func (c *limitedConn) Refused() {
 	c.Judged()
-	if c.listener.proxies.contains(remoteIP(c.Conn)) {
+	if c.listener.proxies.Contains(remoteIP(c.Conn)) {
 		return // a proxy's connection also carries other clients
 	}
 	if c.overflow {

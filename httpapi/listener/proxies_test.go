@@ -1,4 +1,4 @@
-package server
+package listener
 
 import (
 	"context"
@@ -80,27 +80,6 @@ func TestTrustedProxies(t *testing.T) {
 		h.ServeHTTP(httptest.NewRecorder(), r.WithContext(httpapi.WithClient(context.Background(), clientKey(peer))))
 		if got != c.want {
 			t.Errorf("%s: the client is %s, want %s", c.name, got, c.want)
-		}
-	}
-}
-
-// TestInvalidProxiesAreRejected: what is no proxy is named with the key and the fix.
-func TestInvalidProxiesAreRejected(t *testing.T) {
-	for value, fix := range map[string]string{
-		"10.0.0":              "use the form 10.1.2.3",
-		"proxy.example":       "use the form 10.1.2.3",
-		"10.0.0.1:80":         "use the form 10.1.2.3",
-		"10.0.0.0/33":         "use the form 10.1.2.3",
-		"fe80::1%eth0":        "use the form 10.1.2.3",
-		"":                    "use the form 10.1.2.3",
-		"0.0.0.0/0":           "list only your reverse proxies",
-		"::/0":                "list only your reverse proxies",
-		"::ffff:10.0.0.0/104": "write it as 10.1.0.0/16",
-	} {
-		c := validConfig()
-		c.HTTP.TrustedProxies = []string{"10.0.0.1", value}
-		if err := c.Check(); err == nil || !strings.Contains(err.Error(), "http.trusted_proxies: ") || !strings.Contains(err.Error(), fix) {
-			t.Errorf("%q: %v, want %q", value, err, fix)
 		}
 	}
 }

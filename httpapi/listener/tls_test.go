@@ -1,0 +1,193 @@
+package listener
+
+import (
+	"bufio"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rondohq/rondo/httpapi/limit/fairqueue"
+)
+
+// newCertificate returns a self-signed certificate for localhost, and a pool that trusts it.
+func newCertificate(t *testing.T) (*tls.Certificate, *x509.CertPool) {
+	t.Helper()
+	key, errKey := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	template := &x509.Certificate{DNSNames: []string{"localhost"}, NotAfter: time.Now().Add(time.Hour)}
+	der, errCreate := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	leaf, err := x509.ParseCertificate(der)
+	if err := errors.Join(errKey, errCreate, err); err != nil {
+		t.Fatal(err)
+	}
+	pool := x509.NewCertPool()
+	pool.AddCert(leaf)
+	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, pool
+}
+
+// tlsOptions returns the options of a server with a new certificate, and a pool that trusts it.
+func tlsOptions(t *testing.T, clientCAs *x509.CertPool) (Options, *x509.CertPool) {
+	t.Helper()
+	certificate, roots := newCertificate(t)
+	source := func() (*tls.Certificate, *x509.CertPool) { return certificate, clientCAs }
+	return Options{MaxConnections: 16, Certificates: source, readHeaderTimeout: testTimeout, writeTimeout: testTimeout}, roots
+}
+
+func clientTLSConfig(roots *x509.CertPool) *tls.Config {
+	return &tls.Config{ServerName: "localhost", RootCAs: roots}
+}
+
+// TestHTTPS: who speaks https is answered, who does not is told so, and while clients
+// change both are answered.
+func TestHTTPS(t *testing.T) {
+	o, roots := tlsOptions(t, nil)
+	strict, _ := startServer(t, echoSlotKind, o)
+	o.AllowPlain = true
+	both, _ := startServer(t, echoSlotKind, o)
+	for _, address := range []string{strict, both} {
+		conn := tls.Client(dial(t, address), clientTLSConfig(roots))
+		for range 2 { // the connection stays
+			if body, closes, _ := sendRequest(conn); body != "usual" || closes {
+				t.Errorf("over https: %q, closes %v", body, closes)
+			}
+		}
+		if v := conn.ConnectionState().Version; v != tls.VersionTLS13 {
+			t.Errorf("version %x", v)
+		}
+		old := clientTLSConfig(roots)
+		old.MaxVersion = tls.VersionTLS11
+		old.MinVersion = tls.VersionTLS10
+		if err := tls.Client(dial(t, address), old).Handshake(); err == nil {
+			t.Error("TLS 1.1 is spoken")
+		}
+	}
+	if body, _, _ := sendRequest(dial(t, both)); body != "usual" {
+		t.Errorf("over http, which is optional: %q", body)
+	}
+	for _, more := range []string{"", strings.Repeat("x", 30_000)} { // nor does what he sends besides hide the answer
+		conn := dial(t, strict)
+		if _, err := io.WriteString(conn, "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 30000\r\n\r\n"+more); err != nil {
+			t.Fatal(err)
+		}
+		response, err := http.ReadResponse(bufio.NewReader(conn), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+		output, err := io.ReadAll(response.Body)
+		if err != nil || response.StatusCode != http.StatusBadRequest || !strings.Contains(string(output), "use https://") {
+			t.Errorf("over http: %s %s (%v)", response.Status, output, err)
+		}
+	}
+}
+
+// TestClientCertificates: where clients need a certificate, nobody is answered without.
+func TestClientCertificates(t *testing.T) {
+	trusted, clientCAs := newCertificate(t)
+	untrusted, _ := newCertificate(t)
+	o, roots := tlsOptions(t, clientCAs)
+	address, _ := startServer(t, echoSlotKind, o)
+	for _, c := range []struct {
+		name        string
+		certificate *tls.Certificate
+		want        string
+	}{{"trusted", trusted, "usual"}, {"untrusted", untrusted, ""}, {"no certificate", &tls.Certificate{}, ""}} {
+		config := clientTLSConfig(roots)
+		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return c.certificate, nil }
+		if body, _, _ := sendRequest(tls.Client(dial(t, address), config)); body != c.want {
+			t.Errorf("%s: %q, want %q", c.name, body, c.want)
+		}
+	}
+}
+
+// TestNextConnectionUsesNewCertificate: the TLS configuration is cached only until the source changes.
+func TestNextConnectionUsesNewCertificate(t *testing.T) {
+	var current atomic.Pointer[tls.Certificate]
+	o, _ := tlsOptions(t, nil)
+	o.Certificates = func() (*tls.Certificate, *x509.CertPool) { return current.Load(), nil }
+	address, _ := startServer(t, echoSlotKind, o)
+	for i := range 2 {
+		certificate, roots := newCertificate(t)
+		current.Store(certificate)
+		if err := tls.Client(dial(t, address), clientTLSConfig(roots)).Handshake(); err != nil {
+			t.Errorf("certificate %d: %v", i, err)
+		}
+	}
+}
+
+// TestSilentTLSClients: who does not get beyond the handshake is cut off like who does
+// not ask, and holds no turn meanwhile.
+func TestSilentTLSClients(t *testing.T) {
+	o, roots := tlsOptions(t, nil)
+	o.readHeaderTimeout = testTimeout / 100
+	address, _ := startServer(t, echoSlotKind, o)
+	var silent []net.Conn
+	for range 15 {
+		conn := dial(t, address)
+		if _, err := conn.Write([]byte{tlsHandshakeByte, 3, 1}); err != nil {
+			t.Fatal(err)
+		}
+		silent = append(silent, conn)
+	}
+	if body, _, _ := sendRequest(tls.Client(dial(t, address), clientTLSConfig(roots))); body != "usual" {
+		t.Errorf("beside silent clients: %q", body)
+	}
+	for _, conn := range silent {
+		if _, err := io.ReadAll(conn); err != nil && strings.Contains(err.Error(), "timeout") {
+			t.Fatalf("who never went on is still there: %v", err)
+		}
+	}
+}
+
+// TestHandshakesTakeTurns: no handshake is worked on while as many clients as there may be
+// are being served, so that many at once do not make Raft late.
+func TestHandshakesTakeTurns(t *testing.T) {
+	o, roots := tlsOptions(t, nil)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	gate := fairqueue.New(1, 10, 0)
+	port := newTLSListener(listener, o.Certificates, false, gate, hclog.NewNullLogger())
+	go func() {
+		for conn, err := port.Accept(); err == nil; conn, err = port.Accept() {
+			go func() { _, _ = conn.Read(make([]byte, 1)) }()
+		}
+	}()
+	gate.Enter("another", nil)
+	waiting := dial(t, listener.Addr().String())
+	shaken := make(chan error, 1)
+	go func() { shaken <- tls.Client(waiting, clientTLSConfig(roots)).Handshake() }()
+	for started := time.Now(); gate.Within() < 2; runtime.Gosched() { // it has come, and waits
+		if time.Since(started) > testTimeout {
+			t.Fatal("the handshake asks for no turn")
+		}
+	}
+	select {
+	case err := <-shaken:
+		t.Fatalf("it did not wait: %v", err)
+	default:
+	}
+	gate.Leave("another")
+	if err := <-shaken; err != nil {
+		t.Fatal(err)
+	}
+	for started := time.Now(); gate.Within() > 0; runtime.Gosched() {
+		if time.Since(started) > testTimeout {
+			t.Fatal("a turn was not given back")
+		}
+	}
+}
