@@ -415,3 +415,9 @@ func (w *monitoredCluster) triggerNodeLossAlerts(t *testing.T) {
 	kill(0) // or the last calls would take ten seconds
 	rest()
 }
+
+// triggerMailboxAlert adds a mailbox without a server.
+func (w *monitoredCluster) triggerMailboxAlert(t *testing.T) {
+	w.servers[0].requestWithRetry(t, "PUT", "/v1/connectors/imap", `{"name":"Mail","kind":"imap","inbox":"hook"}`).want(t, http.StatusCreated, `{}`)
+	w.awaitAlerts(t, "RondoMailboxUnreadable")
+}

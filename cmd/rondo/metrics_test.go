@@ -2,9 +2,14 @@ package main
 
 import (
 	"bytes"
+	"net/http"
 	"os"
 	"os/exec"
+	"regexp"
+	"strings"
 	"testing"
+
+	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 )
 
 // TestMetricNames: names, units and help are what Prometheus expects of them, and
@@ -33,4 +38,61 @@ func TestMetricNames(t *testing.T) {
 			t.Errorf("promtool: %v\n%s", err, output)
 		}
 	}
+}
+
+// expectedSeries are series of our own that a node shows once it has done everything
+// that they count; the values that are certain are there.
+var expectedSeries = []string{
+	`rondo_unknown_outcomes_total \d+`,
+	`rondo_replays_total ([2-9]|[1-9]\d+)`,
+	`rondo_queue_length \d+`,
+	`rondo_batch_wait_seconds_count [1-9]\d*`,
+	`rondo_snapshot_age_seconds (0\.\d*[1-9]|[1-9]\d*)`,
+	`rondo_snapshot_duration_seconds_count [1-9]\d*`,
+	`rondo_snapshot_size_bytes [1-9]`,
+	`rondo_leader_changes_total [1-9]\d*`,
+	`rondo_event_streams_open 1`,
+	`rondo_disk_operation_seconds_count\{operation="store_log_entries"\} [1-9]\d*`,
+	`raft_\w+ `,
+}
+
+// What a node measures is there under names that promtool accepts.
+func TestMetrics(t *testing.T) {
+	t.Parallel()
+	acquireClusterSlot(t)
+	s := newSingleNodeServer(t, "n1")
+	s.start(t, frequentSnapshotsFlag)
+	s.awaitReady(t)
+	w := startLoadWriter(t, []nodeClient{s.nodeClient}, "w.", writerPause)
+	s.process.stderr.awaitMatch(t, s.process, `snapshot taken`)
+	w.finish(t)
+	for range 3 {
+		s.requestWithRetry(t, "PUT", "/v1/agents/twice", `{"name":"T"}`, "Idempotency-Key: twice")
+	}
+	stream, err := http.Get(s.url + "/v1/events")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stream.Body.Close()
+
+	text := s.get(t, "/metrics").raw
+	for _, line := range expectedSeries {
+		if !regexp.MustCompile(`(?m)^` + line).Match(text) {
+			t.Errorf("no %s", line)
+		}
+	}
+	problems, err := promlint.New(bytes.NewReader(text)).Lint()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range problems {
+		if strings.HasPrefix(p.Metric, "rondo_") {
+			t.Errorf("promtool would say of %s: %s", p.Metric, p.Text)
+		}
+	}
+	if t.Failed() {
+		t.Logf("%s", regexp.MustCompile(`(?m)^.*rondo_[^h].*$`).FindAll(text, -1))
+	}
+	_ = stream.Body.Close()
+	s.stop(t)
 }

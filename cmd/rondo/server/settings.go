@@ -220,3 +220,13 @@ func (s Source) read() (Config, error) {
 	}
 	return c, errors.Join(errs...)
 }
+
+// LoadStopped is Load for offline commands that work on a stopped node's data directory. It also
+// resolves node_id = "auto".
+func LoadStopped(file string, environ []string, flags *pflag.FlagSet) (Config, error) {
+	c, err := Load(file, environ, flags)
+	if err != nil {
+		return c, err
+	}
+	return c, c.resolveNodeID()
+}

@@ -5,13 +5,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/big"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/rondohq/rondo/httpapi/client"
 )
@@ -208,3 +211,19 @@ func classifyError(what string, err error) error {
 // permanentSQLStates lists the SQLSTATE classes of permanent errors: invalid data or statements (0A, 22,
 // 23, 42), failed authentication (28), and a missing database or schema (3D, 3F).
 var permanentSQLStates = []string{"0A", "22", "23", "28", "3D", "3F", "42"}
+
+// positionDigits is the number of decimal digits in an event's 32-bit number within its log
+// entry.
+const positionDigits = 10
+
+// eventPosition converts an event id to a number that sorts in event order: 1042.3 becomes
+// 1042.0000000003.
+func eventPosition(id string) (pgtype.Numeric, error) {
+	entry, number, _ := strings.Cut(id, ".")
+	n, err := strconv.ParseUint("0"+number, 10, 32)
+	if _, wrong := strconv.ParseUint(entry, 10, 64); err != nil || wrong != nil {
+		return pgtype.Numeric{}, fmt.Errorf("invalid event id %q", id)
+	}
+	digits, _ := new(big.Int).SetString(fmt.Sprintf("%s%0*d", entry, positionDigits, n), 10)
+	return pgtype.Numeric{Int: digits, Exp: -positionDigits, Valid: true}, nil
+}

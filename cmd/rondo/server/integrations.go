@@ -15,8 +15,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 	"github.com/rondohq/rondo/httpapi/connectors/calendar"
 	"github.com/rondohq/rondo/httpapi/connectors/desksync"
+	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 	"github.com/rondohq/rondo/httpapi/connectors/mailbox"
 	"github.com/rondohq/rondo/httpapi/connectors/outbound"
+	"github.com/rondohq/rondo/httpapi/connectors/retry"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 	"github.com/rondohq/rondo/httpapi/webhook"
@@ -143,4 +145,47 @@ func (h *integrations) start(ctx context.Context) {
 func (h *integrations) stopAndWait(stop func()) {
 	stop()
 	<-h.done
+}
+
+// newCalendarSync returns the job that syncs agents' calendars while this node is the leader.
+func newCalendarSync(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *calendar.Keeper {
+	return calendar.New(calendar.Options{
+		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(hosts, nil), Logger: logger.Named("calendars"),
+		Open: func(agent store.Agent) (string, error) { return httpapi.CalendarAddress(keys, agent) },
+	})
+}
+
+// newHelpDeskSync returns the job that syncs help desks while this node is the leader.
+func newHelpDeskSync(c Config, hosts egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *desksync.Keeper {
+	at := leaderAdapter{group, store.NodeID(c.NodeID)}
+	missed := httpapi.Missed(&backend{group: group})
+	return desksync.New(desksync.Options{
+		Cluster: at, Hosts: hosts, Logger: logger.Named("help-desks"),
+		Read: httpapi.ReadAddresses,
+		Open: func(connector store.Connector, name string) (string, error) {
+			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
+		},
+		Receive: missed,
+	})
+}
+
+// newMailboxPoller returns the job that polls mailboxes while this node is the leader.
+func newMailboxPoller(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Keeper {
+	at := leaderAdapter{group, store.NodeID(c.NodeID)}
+	keeper := mailbox.New(mailbox.Options{
+		Cluster: at, Hosts: hosts, Vault: httpapi.ConnectorVault(keys, at), Logger: logger.Named("mailboxes"),
+		Taker: ingest.Taker{Cluster: &backend{group: group}, Read: httpapi.ReadAddresses},
+		Open: func(connector store.Connector, name string) (string, error) {
+			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
+		},
+	})
+	registry.MustRegister(keeper, retry.Collector(at.Latest))
+	return keeper
+}
+
+// newOutboundSender returns the job that sends assignment messages and notifications while this node
+// is the leader.
+func newOutboundSender(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *outbound.Sender {
+	at := leaderAdapter{group, store.NodeID(c.NodeID)}
+	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Network: httpapi.SendingNetwork(keys, at, egress.NewClient(hosts, nil), hosts)})
 }

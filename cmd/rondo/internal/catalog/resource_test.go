@@ -132,3 +132,36 @@ func TestFormatAge(t *testing.T) {
 		}
 	}
 }
+
+func TestSplitPairs(t *testing.T) {
+	for text, want := range map[string][]string{
+		"":                               nil,
+		"a=1,b=2 c=, d=x=y,":             {"a=1", "b=2", "c=", "d=x=y"},
+		"company=Acme, Inc.,size=1 to 9": {"company=Acme, Inc.", "size=1 to 9"},
+		"plan pro=yes":                   {"plan", "pro=yes"},
+	} {
+		if got := splitPairs(text); !slices.Equal(got, want) {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestNeverParsesAsZero(t *testing.T) {
+	reopen, _ := Inbox.Field("/assignment/reopen_within_seconds")
+	if value, err := reopen.Parse("never"); value != json.Number("0") || err != nil {
+		t.Errorf("--reopen-within never is %v, %v", value, err)
+	}
+	capacity, _ := Agent.Field("/limits/open")
+	if value, err := capacity.Parse("never"); err == nil {
+		t.Errorf("--max-open never is %v", value)
+	}
+}
+
+func TestClearingASuspensionReinstates(t *testing.T) {
+	cleared, omitted := cli.Doc{"suspended": nil}, cli.Doc{}
+	Agent.Lean(cleared)
+	Agent.Lean(omitted)
+	if cleared["suspended"] != false || len(omitted) > 0 {
+		t.Errorf("cleared: %v, omitted: %v", cleared, omitted)
+	}
+}

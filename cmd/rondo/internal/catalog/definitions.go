@@ -245,3 +245,10 @@ var inboxFields = []Field{
 	{Pointer: "/assignment/same_company/except", Kind: List, Flag: "same-company-except", Help: "comma-separated domains that form no account in this inbox"},
 	{Pointer: "/assignment/last_assignee", Kind: Bool, Flag: "last-assignee", Default: false, Help: "prefer the contact's previous assignee"},
 }
+
+// Token is an API token. It has no Fields, because a dedicated command creates it together with
+// its secret, and manifests never contain tokens.
+var Token = &Noun{Name: "token", Plural: "tokens", Columns: []Column{
+	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("ROLE", "/role"), Plain("AGENT", "/agent"), Plain("INBOXES", "/inboxes"), Plain("TEAMS", "/teams"),
+	Moment("EXPIRES", "/expires_at"), Ago("USED", "/last_used_at"),
+}}
