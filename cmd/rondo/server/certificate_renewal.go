@@ -32,7 +32,7 @@ import (
 const renewalCheckInterval = time.Minute
 
 // renewedChainIfDue returns the node's next certificate chain in PEM format, or nil if none is due.
-func renewedChainIfDue(c *Config, now time.Time) ([]byte, error) {
+func (c *Config) renewedChainIfDue(now time.Time) ([]byte, error) {
 	t := c.Cluster.ClusterTLS
 	if t.CAKey == "" || t.CA == "" || t.Cert == "" || !t.isEnabled() {
 		return nil, nil
@@ -56,7 +56,7 @@ func renewedChainIfDue(c *Config, now time.Time) ([]byte, error) {
 	if !wire.Names(old, id) { // a new id needs a join token
 		return nil, fmt.Errorf("cluster.tls_cert: %s is the certificate of %q, but this node is %q; to give the machine a new id, run rondo join --replace", t.Cert, old.Subject.CommonName, id)
 	}
-	fresh, err := ca.RenewIfDue(old, id, certificateHosts(c), now)
+	fresh, err := ca.RenewIfDue(old, id, c.certificateHosts(), now)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("cluster.tls_ca: %w", err)
@@ -75,7 +75,7 @@ func renewedChainIfDue(c *Config, now time.Time) ([]byte, error) {
 }
 
 // certificateHosts returns the names that the node's certificate must have.
-func certificateHosts(c *Config) (hosts []string) {
+func (c *Config) certificateHosts() (hosts []string) {
 	for _, address := range append([]string{cmp.Or(c.HTTP.Advertise, c.HTTP.Listen)}, c.HTTP.AllowedHosts...) {
 		if host, _, err := net.SplitHostPort(address); err == nil {
 			address = host
@@ -86,8 +86,8 @@ func certificateHosts(c *Config) (hosts []string) {
 }
 
 // renewCertificateIfDue replaces the node's certificate if it is due. The ports reload the file by themselves.
-func renewCertificateIfDue(c *Config, now time.Time) error {
-	chain, err := renewedChainIfDue(c, now)
+func (c *Config) renewCertificateIfDue(now time.Time) error {
+	chain, err := c.renewedChainIfDue(now)
 	if chain == nil {
 		return err
 	}
@@ -96,8 +96,8 @@ func renewCertificateIfDue(c *Config, now time.Time) error {
 
 // prepareIdentity gives a starting node a valid certificate, if it renews its own, and resolves its id.
 // A failed renewal is left to runCertificateRenewal while the old certificate is still usable.
-func prepareIdentity(c *Config) error {
-	if err := renewCertificateIfDue(c, time.Now()); err != nil {
+func (c *Config) prepareIdentity() error {
+	if err := c.renewCertificateIfDue(time.Now()); err != nil {
 		if _, unusable := c.Cluster.files().Read(time.Now()); unusable != nil {
 			return fmt.Errorf("renew the node's certificate: %w", err)
 		}
@@ -112,7 +112,7 @@ func runCertificateRenewal(ctx context.Context, c *Config, standing func() error
 	defer ticker.Stop()
 	var warned time.Time
 	for standing() == nil {
-		if err := renewCertificateIfDue(c, time.Now()); err != nil && time.Since(warned) >= time.Hour {
+		if err := c.renewCertificateIfDue(time.Now()); err != nil && time.Since(warned) >= time.Hour {
 			warned = time.Now()
 			logger.Warn("failed to renew the node's certificate", "error", err)
 		}
@@ -145,7 +145,7 @@ type joinAuthority struct {
 
 // newJoinAuthority returns nil if the node cannot admit others.
 func newJoinAuthority(r *reloader, node *cluster.Node) httpapi.Authority {
-	if c := r.initial; c.Cluster.CAKey == "" || c.Gossip.Listen == "" || !isFullyEncrypted(&c) {
+	if c := r.initial; c.Cluster.CAKey == "" || c.Gossip.Listen == "" || !c.isFullyEncrypted() {
 		return nil
 	}
 	return joinAuthority{r, node}

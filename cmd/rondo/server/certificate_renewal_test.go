@@ -82,19 +82,19 @@ func TestRenewalAtStart(t *testing.T) {
 				tc.change(c)
 			}
 			before := string(must(os.ReadFile(c.Cluster.Cert)))
-			if err := errors.Join(c.Check(), prepareIdentity(c)); err != nil {
+			if err := errors.Join(c.Check(), c.prepareIdentity()); err != nil {
 				t.Fatal(err)
 			}
 			if renewed := string(must(os.ReadFile(c.Cluster.Cert))) != before; renewed != tc.due {
 				t.Errorf("renewed: %v", renewed)
 			}
 			leaf := requireValidCertificate(t, c)
-			for _, host := range append(certificateHosts(c), "old.example.com") {
+			for _, host := range append(c.certificateHosts(), "old.example.com") {
 				if err := leaf.VerifyHostname(host); err != nil {
 					t.Error(err)
 				}
 			}
-			if again, err := renewedChainIfDue(c, time.Now()); again != nil || err != nil || wire.Names(leaf, "localhost") {
+			if again, err := c.renewedChainIfDue(time.Now()); again != nil || err != nil || wire.Names(leaf, "localhost") {
 				t.Errorf("the certificate is still due, or is valid for another node id (%v)", err)
 			}
 		})

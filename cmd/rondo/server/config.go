@@ -160,9 +160,9 @@ func (c *Config) LoadFile(path string) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	read := *c
-	err = decodeTOML(&read, path, text)
+	err = read.decodeTOML(path, text)
 	if plain := textfile.Unbroken(text); err != nil && !bytes.Equal(plain, text) {
-		if again := *c; decodeTOML(&again, path, plain) == nil {
+		if again := *c; again.decodeTOML(path, plain) == nil {
 			*c = again
 			return nil
 		}
@@ -172,7 +172,7 @@ func (c *Config) LoadFile(path string) error {
 }
 
 // decodeTOML applies TOML text to c.
-func decodeTOML(c *Config, path string, text []byte) error {
+func (c *Config) decodeTOML(path string, text []byte) error {
 	err := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().Decode(c)
 	var missing *toml.StrictMissingError
 	var invalid *toml.DecodeError
@@ -250,7 +250,7 @@ func (c *Config) Check() error {
 	}
 	errs = append(errs, c.checkLogFormat()...)
 	for _, a := range c.addresses() {
-		if err := checkAddress(a.value, a.listens && !c.InsecureListen && !isFullyEncrypted(c)); err != nil {
+		if err := checkAddress(a.value, a.listens && !c.InsecureListen && !c.isFullyEncrypted()); err != nil {
 			add("%s is %q: %w", a.key, a.value, err)
 		}
 	}

@@ -29,7 +29,7 @@ func (s Source) Inspect() (*Config, []error) {
 	}
 	err = addErrorLocations(c.Check(), s.File, s.Environ, s.Flags)
 	if err == nil { // the remaining checks need valid settings
-		err = addErrorLocations(checkFiles(&c), s.File, s.Environ, s.Flags)
+		err = addErrorLocations(c.checkFiles(), s.File, s.Environ, s.Flags)
 	}
 	if err != nil {
 		return &c, splitErrors(err)
@@ -52,13 +52,13 @@ const redactedValue = "***"
 func (s Source) Values(c *Config) []Value {
 	list := make([]Value, 0, len(settings))
 	for _, one := range settings {
-		list = append(list, Value{one.key, displayValue(one, c), s.PlaceOf(one.key)})
+		list = append(list, Value{one.key, one.displayValue(c), s.PlaceOf(one.key)})
 	}
 	return list
 }
 
 // displayValue returns the value of a setting, redacted if it is a secret.
-func displayValue(one setting, c *Config) string {
+func (one setting) displayValue(c *Config) string {
 	text := formatSettingValue(one.get(c))
 	if isSecret(one.key) && text != "" {
 		return redactedValue

@@ -17,13 +17,13 @@ type Warning struct{ Key, Detail string }
 
 // Warnings returns what the node logs at startup, and rondo config check shows.
 func Warnings(c *Config) (list []Warning) {
-	for _, a := range append(c.addresses(), voterAddresses(c)...) {
+	for _, a := range append(c.addresses(), c.voterAddresses()...) {
 		if !a.listens && !hasValidPort(a.value) {
 			list = append(list, Warning{a.key, fmt.Sprintf("is %q, which cannot be reached: %v", a.value, errInvalidPort)})
 		}
 	}
 	// This is right if only this node has the setting, which package cluster decides from gossip.
-	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(joined string) bool { return isOwnGossipAddress(c, joined) })
+	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(joined string) bool { return c.isOwnGossipAddress(joined) })
 	if c.Gossip.Listen != "" && c.Cluster.BootstrapExpect == 1 && len(others) > 0 && !storage.HasCluster(c.DataDir) {
 		list = append(list, Warning{"cluster.bootstrap_expect", fmt.Sprintf("is 1, but gossip.join names other nodes (%s), so this node creates its own cluster "+
 			"unless it reaches one at startup; keep the setting on only one node, or set it to the number of nodes on all of them", strings.Join(others, ", "))})
@@ -31,7 +31,7 @@ func Warnings(c *Config) (list []Warning) {
 	return list
 }
 
-func voterAddresses(c *Config) (list []addressSetting) {
+func (c *Config) voterAddresses() (list []addressSetting) {
 	for _, v := range c.Cluster.InitialVoters {
 		list = append(list, addressSetting{"cluster.initial_voters", v.Address, false})
 	}
@@ -40,7 +40,7 @@ func voterAddresses(c *Config) (list []addressSetting) {
 
 // isOwnGossipAddress reports whether a gossip address may be this node's own. It resolves no names. A
 // parent domain of the node's name counts, because a headless Kubernetes Service is one.
-func isOwnGossipAddress(c *Config, joined string) bool {
+func (c *Config) isOwnGossipAddress(joined string) bool {
 	host, port, _ := net.SplitHostPort(joined)
 	if _, own, _ := net.SplitHostPort(cmp.Or(c.Gossip.Advertise, c.Gossip.Listen)); port != own {
 		return joined == c.Gossip.Listen
@@ -68,7 +68,7 @@ func IsOwnIP(host string) bool {
 
 // checkFiles returns the errors that startup would find in the data directory and in the files
 // that the configuration names.
-func checkFiles(c *Config) error {
+func (c *Config) checkFiles() error {
 	var errs []error
 	if err := storage.CheckDirectory(c.DataDir, c.NodeID); err != nil {
 		return errors.Join(fmt.Errorf("data_dir: %w", err))

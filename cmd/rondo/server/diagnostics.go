@@ -17,7 +17,7 @@ func (i diagnostics) Settings() []httpapi.NodeSetting {
 	c := i.reload.current.Load()
 	list := make([]httpapi.NodeSetting, 0, len(settings))
 	for _, one := range settings {
-		list = append(list, httpapi.NodeSetting{Key: one.key, Value: displayValue(one, c)})
+		list = append(list, httpapi.NodeSetting{Key: one.key, Value: one.displayValue(c)})
 	}
 	return list
 }

@@ -175,7 +175,7 @@ func (c *Config) hasSecurePorts() bool {
 
 // isFullyEncrypted is hidden plus encrypted gossip. A sealed node may listen beyond loopback without
 // insecure_listen.
-func isFullyEncrypted(c *Config) bool {
+func (c *Config) isFullyEncrypted() bool {
 	return c.hasSecurePorts() && (c.Gossip.Listen == "" || c.Gossip.SecretKey != "" && c.Gossip.Encrypt != tlsOptional)
 }
 

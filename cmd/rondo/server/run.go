@@ -48,7 +48,7 @@ type Supervision struct {
 // Run runs a node until ctx ends, its supervisor exits, or a fatal error occurs. It returns nil
 // only after a graceful shutdown. It logs to log.
 func Run(ctx context.Context, c Config, version string, log io.Writer, sup Supervision) error {
-	if err := prepareIdentity(&c); err != nil {
+	if err := c.prepareIdentity(); err != nil {
 		return err
 	}
 	logger, lines := newLogger(&c, log)

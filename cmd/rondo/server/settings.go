@@ -172,7 +172,7 @@ func Flags(f *pflag.FlagSet) {
 	defaults := Defaults()
 	for _, s := range settings {
 		usage := fmt.Sprintf("%s (%s)", s.usage, s.envName())
-		if value := displayValue(s, &defaults); value != "" && value != "false" {
+		if value := s.displayValue(&defaults); value != "" && value != "false" {
 			usage += fmt.Sprintf(" (default %s)", value)
 		}
 		if s.key == "insecure_listen" || s.key == "read_replica" || s.key == "cluster.bootstrap_with_quorum" {

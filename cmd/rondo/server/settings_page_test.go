@@ -47,7 +47,7 @@ func markLiterals(text string) string { return literal.ReplaceAllString(text, "$
 
 func settingRow(s setting, defaults *Config) string {
 	value, reload := "", ""
-	if text := displayValue(s, defaults); text != "" {
+	if text := s.displayValue(defaults); text != "" {
 		value = "`" + text + "`"
 	}
 	if s.key == "node_id" || s.key == "data_dir" {
