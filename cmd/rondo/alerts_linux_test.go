@@ -60,7 +60,7 @@ func serveAlteredMetrics(t *testing.T, n nodeClient, series string) (address str
 	return strings.TrimPrefix(server.URL, "http://")
 }
 
-// A monitoredCluster cluster is one that a real Prometheus looks at.
+// A monitoredCluster is a cluster that a real Prometheus scrapes.
 type monitoredCluster struct {
 	servers        []*testServer
 	volumes        []string // of their data
@@ -131,7 +131,7 @@ func injectDiskLatency(t *testing.T, s *testServer, by time.Duration) (repair fu
 }
 
 // TestAlertsFire: a cluster has one fault after the other, and a real Prometheus raises the
-// alert for it. Its times run faster; see hasten.
+// alert for it. Its times run faster; see shortenAlertDurations.
 func TestAlertsFire(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()

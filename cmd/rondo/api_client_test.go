@@ -201,7 +201,7 @@ func lookupJSONPath(v any, path string) (any, bool) {
 	return v, true
 }
 
-// textAt is at for strings; null is "".
+// textAt is valueAt for strings; null is "".
 func (a apiResponse) textAt(t *testing.T, path string) string {
 	t.Helper()
 	return formatJSONValue(a.valueAt(t, path))

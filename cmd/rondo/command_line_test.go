@@ -42,7 +42,7 @@ func TestClientCommandsAcceptServerFlag(t *testing.T) {
 	walk(rootCommand())
 }
 
-// run executes a command line in this process.
+// runInProcess executes a command line in this process.
 func runInProcess(t *testing.T, args ...string) error {
 	t.Helper()
 	root := rootCommand()

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// An warningLine is a line that sounds as if something were wrong, or had happened to a
+// A warningLine is a line that sounds as if something were wrong, or had happened to a
 // cluster that has only begun.
 var warningLine = regexp.MustCompile(`(?m)^.*(\[(WARN|ERROR)\]|upgrade).*$`)
 

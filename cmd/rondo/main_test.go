@@ -2,7 +2,7 @@ package main
 
 // The tests of this package run the real binary, as real processes that speak
 // over real ports, and kill them. Read process_test.go (how processes are started
-// and watched), api_test.go (how a node is called), cluster_test.go (a cluster
+// and watched), api_client_test.go (how requests are sent), dev_cluster_test.go (a cluster
 // under rondo dev), then any of the others.
 
 import (

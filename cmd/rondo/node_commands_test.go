@@ -76,7 +76,7 @@ func wantAccepted(t *testing.T, payload []byte, commands []fsm.Command) {
 	}
 }
 
-// A logEntry entry is one of the log of a node's disk.
+// A logEntry is an entry of the Raft log on a node's disk.
 type logEntry struct {
 	index uint64
 	entry fsm.Entry

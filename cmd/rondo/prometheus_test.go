@@ -132,7 +132,7 @@ func (p *prometheusServer) countSeries(expr string) (int, error) {
 // runbookURL matches a link to a node. The packaged copy is only for when no node is up.
 var runbookURL = regexp.MustCompile(`^https?://[\w.]+:\d+/manual/runbook\.md#`)
 
-// An alarm is an alert that fires, as "job/alert".
+// firingAlerts returns the alerts that fire, each as "job/alert".
 func (p *prometheusServer) firingAlerts(t *testing.T) []string {
 	t.Helper()
 	var now struct {

@@ -42,7 +42,7 @@ type scriptStep struct {
 	shape  any
 }
 
-// A capturedValue part of an answer goes into later calls.
+// A capturedValue is a part of a response that later requests use.
 type capturedValue struct{ name, path string }
 
 func readRequestScript(t *testing.T, file string) requestScript {

@@ -60,7 +60,7 @@ type webhookReceiver struct {
 	problems []string
 }
 
-// A eventSummary is what these tests read of an event.
+// An eventSummary is what these tests read of an event.
 type eventSummary struct {
 	ID, Type, Subject string
 }

@@ -32,7 +32,7 @@ func TestWorkedExample(t *testing.T) {
 	}
 }
 
-// An workedExample speaks to one node, and where that matters to the two others.
+// A workedExample speaks to one node, and where that matters to the two others.
 type workedExample struct{ on, second, third nodeClient }
 
 // conversationJSON is a JSON object with the fields of one, changed as told.

@@ -20,7 +20,7 @@ import (
 // ExpiryNotice is how long before a certificate expires the node starts to warn.
 const ExpiryNotice = 30 * 24 * time.Hour
 
-// An portCertificates holds the TLS certificates of a node's ports. A source is nil if its port has no
+// portCertificates holds the TLS certificates of a node's ports. A source is nil if its port has no
 // TLS.
 type portCertificates struct {
 	config        Config
@@ -173,7 +173,7 @@ func (c *Config) hasSecurePorts() bool {
 	return c.HTTP.Cert != "" && c.HTTP.TLS == tlsRequired && c.Cluster.TLS == tlsRequired
 }
 
-// isFullyEncrypted is hidden plus encrypted gossip. A sealed node may listen beyond loopback without
+// isFullyEncrypted is hasSecurePorts plus encrypted gossip. Such a node may listen beyond loopback without
 // insecure_listen.
 func (c *Config) isFullyEncrypted() bool {
 	return c.hasSecurePorts() && (c.Gossip.Listen == "" || c.Gossip.SecretKey != "" && c.Gossip.Encrypt != tlsOptional)

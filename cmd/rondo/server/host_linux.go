@@ -11,15 +11,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// fleetingVolumes are the ephemeral file systems.
-var fleetingVolumes = map[int64]string{
+// ephemeralFileSystems are the ephemeral file systems.
+var ephemeralFileSystems = map[int64]string{
 	unix.TMPFS_MAGIC:           "an in-memory file system (tmpfs)",
 	unix.RAMFS_MAGIC:           "an in-memory file system (ramfs)",
 	unix.OVERLAYFS_SUPER_MAGIC: "a container layer (overlay)",
 }
 
-// distantVolumes are the network file systems, where each sync costs a round trip.
-var distantVolumes = map[int64]string{
+// networkFileSystems are the network file systems, where each sync costs a round trip.
+var networkFileSystems = map[int64]string{
 	unix.NFS_SUPER_MAGIC:  "a network file system (nfs)",
 	unix.SMB_SUPER_MAGIC:  "a network file system (smb)",
 	unix.SMB2_SUPER_MAGIC: "a network file system (smb)",
@@ -30,11 +30,11 @@ var distantVolumes = map[int64]string{
 }
 
 // FleetingVolume describes the file system of dir if it is ephemeral, and returns "" otherwise.
-func FleetingVolume(dir string) string { return fleetingVolumes[volumeKind(dir)] }
+func FleetingVolume(dir string) string { return ephemeralFileSystems[fileSystemType(dir)] }
 
-func distantVolume(dir string) string { return distantVolumes[volumeKind(dir)] }
+func networkVolumeKind(dir string) string { return networkFileSystems[fileSystemType(dir)] }
 
-func volumeKind(dir string) int64 {
+func fileSystemType(dir string) int64 {
 	var s unix.Statfs_t
 	if err := unix.Statfs(dir, &s); err != nil {
 		return 0
@@ -49,21 +49,21 @@ func OpenFiles() (limit uint64, known bool) {
 	return l.Max, err == nil // Go raises the soft limit to Max at startup
 }
 
-// clockLeftAlone reports whether the kernel considers the clock unsynchronised. It returns false
+// isClockUnsynchronised reports whether the kernel considers the clock unsynchronised. It returns false
 // if the query is not permitted, as in some containers.
-func clockLeftAlone() bool {
+func isClockUnsynchronised() bool {
 	var t unix.Timex
 	_, err := unix.Adjtimex(&t)
 	return err == nil && t.Status&unix.STA_UNSYNC != 0
 }
 
-// memoryRoom returns the memory available to this process: its cgroup limit, or else its current
+// availableMemory returns the memory available to this process: its cgroup limit, or else its current
 // use plus free memory. It returns 0 if unknown.
-func memoryRoom() uint64 {
+func availableMemory() uint64 {
 	if limit := memoryLimit("/"); limit > 0 {
 		return limit
 	}
-	free, used := kibibytes("/proc/meminfo", "MemAvailable:"), kibibytes("/proc/self/status", "VmRSS:")
+	free, used := readKiBField("/proc/meminfo", "MemAvailable:"), readKiBField("/proc/self/status", "VmRSS:")
 	if free == 0 {
 		return 0
 	}
@@ -73,7 +73,7 @@ func memoryRoom() uint64 {
 // memoryTotal returns the machine's memory or, if that is lower, the cgroup limit. It returns 0
 // if unknown.
 func memoryTotal() uint64 {
-	total := kibibytes("/proc/meminfo", "MemTotal:")
+	total := readKiBField("/proc/meminfo", "MemTotal:")
 	if limit := memoryLimit("/"); limit > 0 && (total == 0 || limit < total) {
 		return limit
 	}
@@ -110,8 +110,8 @@ func memoryLimit(root string) (lowest uint64) {
 	return lowest
 }
 
-// kibibytes reads a line such as "MemAvailable: 123 kB" and returns bytes, or 0.
-func kibibytes(file, name string) uint64 {
+// readKiBField reads a line such as "MemAvailable: 123 kB" and returns bytes, or 0.
+func readKiBField(file, name string) uint64 {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return 0

@@ -7,13 +7,13 @@ package server
 // FleetingVolume always returns "" on this platform.
 func FleetingVolume(string) string { return "" }
 
-func distantVolume(string) string { return "" }
+func networkVolumeKind(string) string { return "" }
 
 // OpenFiles reports an unknown limit on this platform.
-func OpenFiles() (most uint64, known bool) { return 0, false }
+func OpenFiles() (limit uint64, known bool) { return 0, false }
 
-func clockLeftAlone() bool { return false }
+func isClockUnsynchronised() bool { return false }
 
-func memoryRoom() uint64 { return 0 }
+func availableMemory() uint64 { return 0 }
 
 func memoryTotal() uint64 { return 0 }

@@ -84,11 +84,11 @@ func (h *hostWarnings) runChecks(ctx context.Context, c *Config, group *cluster.
 		h.logger.Warn("open file limit is too low for http.max_connections: raise it (LimitNOFILE, ulimit -n) or lower the setting", "limit", limit, "needed", FilesNeeded(c))
 		h.add(fmt.Sprintf("low open file limit (%d)", limit))
 	}
-	if clockLeftAlone() {
+	if isClockUnsynchronised() {
 		h.logger.Warn("system clock is not synchronised: run chrony or systemd-timesyncd")
 		h.add("clock not synchronised")
 	}
-	if kind := distantVolume(c.DataDir); kind != "" {
+	if kind := networkVolumeKind(c.DataDir); kind != "" {
 		h.logger.Warn("data_dir is on a network file system, whose failure would stop this node: use a local disk", "data_dir", c.DataDir, "kind", kind)
 		h.add("data on " + kind)
 	}
@@ -110,7 +110,7 @@ func (h *hostWarnings) runChecksAfterStartup(ctx context.Context, group *cluster
 		case <-ticker.C:
 		}
 	}
-	if available, state := memoryRoom(), liveHeap(); isMemoryTooLow(available, state) {
+	if available, state := availableMemory(), liveHeap(); isMemoryTooLow(available, state) {
 		h.logger.Warn("memory is low for the size of the state: add memory, or the node will be killed as the state grows", "memory_mib", available>>20, "needed_mib", memoryNeeded(state)>>20)
 		h.add("low memory")
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// An membershipAdapter implements httpapi.Operator, through which the API changes the membership.
+// A membershipAdapter implements httpapi.Operator, through which the API changes the membership.
 type membershipAdapter struct {
 	self    string
 	members *cluster.Members

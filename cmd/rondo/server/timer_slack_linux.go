@@ -13,8 +13,8 @@ import (
 // sysmon thread wakes every 20 µs plus the slack and preempts another thread: 14,000 times per
 // second with the default slack. No timer in a node needs better than millisecond precision.
 const (
-	usualTimerSlack = 50 * time.Microsecond
-	nodeTimerSlack  = time.Millisecond
+	defaultTimerSlack = 50 * time.Microsecond
+	nodeTimerSlack    = time.Millisecond
 )
 
 // fewProcessors is the largest CPU count at which the slack is raised. Slack also lengthens the
@@ -31,7 +31,7 @@ func RaiseTimerSlack() {
 	defer runtime.UnlockOSThread()
 	program, err := os.Executable()
 	var files syscall.Rlimit
-	if err != nil || runtime.GOMAXPROCS(0) > fewProcessors || timerSlack() != usualTimerSlack || syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files) != nil {
+	if err != nil || runtime.GOMAXPROCS(0) > fewProcessors || timerSlack() != defaultTimerSlack || syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files) != nil {
 		return
 	}
 	// Verify the new value: a kernel that ignores the call would cause an endless exec loop.

@@ -34,7 +34,7 @@ type ClusterTLS struct {
 	Key  string `toml:"tls_key"`
 	CA   string `toml:"tls_ca"`
 
-	CAKey string `toml:"tls_ca_key"` // "" disables renewal and rondo join; see authority.go
+	CAKey string `toml:"tls_ca_key"` // "" disables renewal and rondo join; see certificate_renewal.go
 }
 
 // GossipKeys configures gossip encryption. Each key is 16, 24 or 32 bytes in base64.

@@ -88,7 +88,7 @@ func TestEveryFieldHasARow(t *testing.T) {
 		for _, pointer := range doc.fieldsWithoutRow(body, "", slices.Concat(n.Fields, n.Unseen)) {
 			if !slices.Contains(exempt, n.Name+" "+pointer) {
 				t.Errorf("the CLI does not know the field %s of PUT %s; add a row to the %s fields in cmd/rondo/internal/catalog/%s",
-					pointer, route, n.Name, cmp.Or(files[n], "table.go"))
+					pointer, route, n.Name, cmp.Or(files[n], "definitions.go"))
 			}
 		}
 	}

@@ -104,10 +104,10 @@ var (
 // values are comma-separated. "me" refers to the caller, or to the agent in "as".
 var ConversationFilters = append(filter.Fields(), "as")
 
-// All lists the nouns in dependency order, which is the order in which a manifest is applied.
+// All lists the resources in dependency order, which is the order in which a manifest is applied.
 var All = []*Noun{Agent, Group, Team, Schedule, Inbox, Contact, Account, View, Rule, Conversation, Decision, Offer}
 
-// Files lists the nouns that can appear in a manifest, in dependency order.
+// Files lists the resources that can appear in a manifest, in dependency order.
 var Files = []*Noun{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, AccountSettings, Account, View, Rule, Criteria, Hosts, Connector, Webhook, Regions, Retention, History, Limits, Reports}
 
 // Numbering, AccountSettings, Criteria, Regions, Retention, History, Limits and Reports are cluster-wide settings.

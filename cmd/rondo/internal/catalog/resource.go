@@ -5,7 +5,7 @@
 // contact a cluster. It catches structural errors before a request is sent; the cluster
 // validates the values.
 //
-// Start with noun.go, then table.go, rule.go and schedule.go (the descriptions), check.go
+// Start with resource.go, then definitions.go, rule.go and schedule.go (the descriptions), check.go
 // (validation), value.go (flag parsing) and columns.go.
 package catalog
 
@@ -53,14 +53,14 @@ type Field struct {
 	Flag    string // command-line flag; "" if there is none
 	Choices []string
 	Default any // the API's default, as decoded from JSON; nil means null or []
-	Propose any // value that rondo NOUN create sends if the flag is absent; nil means Default
+	Propose any // value that rondo RESOURCE create sends if the flag is absent; nil means Default
 
 	Essential bool // clearing the field removes its parent object
 	Kept      bool // a PUT that omits the field keeps its value, so clearing it sends Default
 	Never     bool // the flag also accepts the word never, for 0
 	Help      string
 	Apart     bool   // appears in manifests but not in the PUT body; applied by a separate request
-	Of        string // plural noun whose ids the field holds, for completion; may be ""
+	Of        string // plural name of the resource whose ids the field holds, for completion; may be ""
 }
 
 // A Column is one column of a list.
@@ -163,7 +163,7 @@ func withoutNulls(v any) any {
 // integrationResources are the integration resources, which are not listed in All.
 var integrationResources = []*Noun{Token, Webhook, Connector}
 
-// Named returns a noun by its name or plural.
+// Named returns a resource by its name or plural.
 func Named(word string) (*Noun, bool) {
 	for _, n := range slices.Concat(All, integrationResources) {
 		if n.Name == word || n.Plural == word {

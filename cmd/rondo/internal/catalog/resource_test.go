@@ -12,7 +12,7 @@ import (
 )
 
 // The descriptions agree with themselves: no flag and no pointer twice, no default
-// that is none of the choices, no completion of a noun that is none.
+// that is none of the choices, no completion of a resource that is none.
 func TestCatalogIsConsistent(t *testing.T) {
 	// Flags that the commands have besides.
 	taken := []string{"server", "actor", "timeout", "output", "color", "key", "wait", "file", "help"}

@@ -1,7 +1,7 @@
 // Package credentials finds the CLI's credentials: a token from the environment or a file, or
 // the local node's owner key.
 //
-// Start with token.go (the lookup order), then own_node.go.
+// Start with token.go (the lookup order), then local_node.go.
 package credentials
 
 import "github.com/rondohq/rondo/httpapi/client"

@@ -21,7 +21,7 @@ const NodeConfigEnv = "RONDO_NODE_CONFIG"
 // PackagedConfig is the path of the configuration file installed by the OS package.
 const PackagedConfig = "/etc/rondo/rondo.toml"
 
-// An LocalNode is the node on this machine. A user who can read its configuration and owner key,
+// A LocalNode is the node on this machine. A user who can read its configuration and owner key,
 // such as root, needs neither --server nor a token.
 type LocalNode struct {
 	Server       string // its API URL
