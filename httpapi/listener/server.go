@@ -1,5 +1,6 @@
-// Package listener serves the HTTP port. Read server.go first, then connection_limit.go (slots and
-// fairness between clients), tls.go (TLS detection) and proxies.go (trusted reverse proxies).
+// Package listener serves the HTTP port: it limits connections, detects TLS and identifies clients
+// behind proxies. It knows nothing of the cluster or the configuration. Start with server.go, then
+// connection_limit.go (slots and fairness between clients), tls.go and proxies.go.
 package listener
 
 import (
