@@ -52,11 +52,6 @@ type reader struct {
 
 	effects map[store.RecordID]bool // written by a redistribution, in the name of its actor
 
-	standIns
-}
-
-// standIns is what a reader knows about deputies.
-type standIns struct {
 	presences map[store.AgentHandle]*fsm.PutPresence  // each agent's latest in the period
 	deputies  map[store.AgentHandle]store.AgentHandle // of the absences that began before the period
 }
@@ -81,7 +76,7 @@ func Recorded(src Source, pace Pace) (*History, error) {
 	}
 	r := &reader{History: h, now: s, open: map[store.ConversationHandle]*reading{}, contacts: map[store.ContactHandle]bool{},
 		asked: map[store.RunHandle]int64{}, absences: map[store.AgentHandle]int64{},
-		standIns: standIns{map[store.AgentHandle]*fsm.PutPresence{}, map[store.AgentHandle]store.AgentHandle{}}, effects: map[store.RecordID]bool{}}
+		presences: map[store.AgentHandle]*fsm.PutPresence{}, deputies: map[store.AgentHandle]store.AgentHandle{}, effects: map[store.RecordID]bool{}}
 	if err := r.read(first, src.MaxRecords, pace.Part(0.3, 0.8)); err != nil {
 		return nil, err
 	}

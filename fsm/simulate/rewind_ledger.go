@@ -33,11 +33,6 @@ type entry struct {
 	turns             uint8
 	credit            *store.Credit // that the record granted
 
-	taken
-}
-
-// taken is what an assignment or an offer used up.
-type taken struct {
 	passed           []store.PassedOver // and those known to have been ineligible
 	turn             bool               // the rotation chose the agent
 	first            store.Note         // why the agent went first, if they did

@@ -50,6 +50,7 @@ type Agent struct {
 
 // Abilities are the agent attributes that a conversation can require, in the order given.
 type Abilities struct {
+	// What a conversation can require, in the order given.
 	Languages []string `cbor:"10,keyasint,omitempty"`
 	Regions   []string `cbor:"11,keyasint,omitempty"`
 	Skills    []string `cbor:"12,keyasint,omitempty"`

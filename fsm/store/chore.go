@@ -89,6 +89,7 @@ func (t Chores) Delete(row Chore) { t.Remove(row.Key()) }
 // An OfContact identifies the contact whose conversations a chore processes, and the inbox where
 // it resumes. See Chore.Resume.
 type OfContact struct {
+	// The contact whose conversations the job processes, and the inbox where it resumes.
 	Contact ContactHandle `cbor:"9,keyasint,omitempty"`
 	Inbox   InboxHandle   `cbor:"10,keyasint,omitempty"`
 }

@@ -28,21 +28,16 @@ type Connector struct {
 	ID     ConnectorID     `cbor:"2,keyasint"`
 	Name   string          `cbor:"3,keyasint"`
 	Kind   string          `cbor:"4,keyasint"`
-	ConnectorAim
+	Inbox  InboxHandle     `cbor:"5,keyasint"`           // inbox of its conversations
+	Links  bool            `cbor:"6,keyasint,omitempty"` // only links conversations that other connectors opened
+
+	// Mapped lists the inboxes that the connector's mapping names. It is empty without a mapping.
+	Mapped   []InboxHandle     `cbor:"70,keyasint,omitempty" since:"7"`
 	Settings []Attribute       `cbor:"7,keyasint,omitempty"` // sorted by name
 	Secrets  []ConnectorSecret `cbor:"8,keyasint,omitempty"` // sorted by name, then oldest first
 	News     ConnectorNews     `cbor:"9,keyasint,omitzero"`
 	Revision uint64            `cbor:"10,keyasint"`
 	Removed  bool              `cbor:"11,keyasint,omitempty"` // the row is kept so that records can refer to it
-}
-
-// A ConnectorAim is the destination of a connector's messages.
-type ConnectorAim struct {
-	Inbox InboxHandle `cbor:"5,keyasint"`           // inbox of its conversations
-	Links bool        `cbor:"6,keyasint,omitempty"` // only links conversations that other connectors opened
-
-	// Mapped lists the inboxes that the connector's mapping names. It is empty without a mapping.
-	Mapped []InboxHandle `cbor:"70,keyasint,omitempty" since:"7"`
 }
 
 // A ConnectorSecret is a signing secret or API credential of the provider.

@@ -154,22 +154,13 @@ type Mirror struct {
 	Reason string `cbor:"11,keyasint,omitempty"` // error code if out of sync; "": in sync, or a sync is due
 	Detail string `cbor:"12,keyasint,omitempty"`
 
-	MirrorMessage
-	MirrorTurn
-}
-
-// A MirrorMessage is the delivery state of a conversation's assignment message. Sending is a
-// message that the leader has started to send, with an unknown result. Invariant: a message is
-// sent at most once.
-type MirrorMessage struct {
+	// Delivery of the assignment message. Sending is a message that the leader has started to send,
+	// with an unknown result. Invariant: a message is sent at most once.
 	Message   Position `cbor:"13,keyasint,omitempty"` // the assignment.message_due record to send
 	MessageMs int64    `cbor:"14,keyasint,omitempty"` // when it became due
 	Sending   Position `cbor:"15,keyasint,omitempty"`
 	Sent      string   `cbor:"16,keyasint,omitempty"` // help desk id of the last message sent
-}
-
-// A MirrorTurn records the conversation's first assignee on each side, for comparison.
-type MirrorTurn struct {
+	// The first assignee on each side, for comparison.
 	First      AgentHandle `cbor:"17,keyasint,omitempty"` // first assignee or offer recipient in the cluster
 	FirstAt    Position    `cbor:"18,keyasint,omitempty"` // record of that decision
 	FirstThere string      `cbor:"19,keyasint,omitempty"` // help desk id of the first assignee there

@@ -41,6 +41,7 @@ type Member struct {
 
 // Returns is the member state for teams whose on_return is next.
 type Returns struct {
+	// For teams whose on_return is next.
 	CouldBefore bool   `cbor:"20,keyasint,omitempty"` // has been eligible before; the first time is not a return
 	ReturnSeq   uint64 `cbor:"21,keyasint,omitempty"` // Seq of the return Credit; 0: none
 
@@ -49,6 +50,7 @@ type Returns struct {
 
 // Rated is the member state for the team's rate limit.
 type Rated struct {
+	// For the team's rate limit.
 	Given  cbor.ByteString `cbor:"30,keyasint,omitempty"`
 	RateMs int64           `cbor:"31,keyasint,omitempty"` // when the rate limit lifts; 0: not limited
 }

@@ -73,6 +73,7 @@ type Telling struct {
 
 // OfThing identifies the subject of an event about a view, token, connector, webhook or account.
 type OfThing struct {
+	// The subject of an event about one of these resources.
 	View  ViewHandle  `cbor:"30,keyasint,omitempty"`
 	Token TokenHandle `cbor:"42,keyasint,omitempty" since:"2"`
 
@@ -83,11 +84,13 @@ type OfThing struct {
 
 // Offering holds the fields of offer events. Record.Agent is the offer's recipient.
 type Offering struct {
+	// In offer events, Record.Agent is the recipient.
 	Offer OfferHandle `cbor:"40,keyasint,omitempty"` // also set on the assignment that follows acceptance
 }
 
 // OfSchedule holds the fields of schedule events. Telling.FromMs is when the transition was due.
 type OfSchedule struct {
+	// In schedule events, FromMs is when the transition was due.
 	Schedule ScheduleHandle `cbor:"32,keyasint,omitempty"`
 	Shift    string         `cbor:"33,keyasint,omitempty"` // for shift.began and shift.ended: the shift's name
 }

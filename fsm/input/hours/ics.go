@@ -142,32 +142,22 @@ func cutValue(text string) (head, value string, ok bool) {
 
 // A calendarEvent holds the relevant properties of a VEVENT.
 type calendarEvent struct {
-	line      int
-	uid       string
-	sequence  int // among events with the same UID, the highest is the latest
-	name      string
-	about     string // categories, and the first line of the description
-	cancelled bool
-	busy      string // Outlook's busy status; OOF means out of office
-	free      bool   // the event does not block time
-	organizer contentLine
-	eventSpan
-	eventSeries
-}
-
-// An eventSpan holds an event's start and end.
-type eventSpan struct {
+	line       int
+	uid        string
+	sequence   int // among events with the same UID, the highest is the latest
+	name       string
+	about      string // categories, and the first line of the description
+	cancelled  bool
+	busy       string // Outlook's busy status; OOF means out of office
+	free       bool   // the event does not block time
+	organizer  contentLine
 	begin, end contentLine
 	duration   string
-}
-
-// An eventSeries holds an event's recurrence.
-type eventSeries struct {
-	rules    []string
-	more     []contentLine // RDATE
-	without  []contentLine // EXDATE, plus moved and cancelled occurrences
-	never    bool          // EXRULE
-	instance contentLine   // RECURRENCE-ID: the occurrence that this event overrides
+	rules      []string
+	more       []contentLine // RDATE
+	without    []contentLine // EXDATE, plus moved and cancelled occurrences
+	never      bool          // EXRULE
+	instance   contentLine   // RECURRENCE-ID: the occurrence that this event overrides
 }
 
 // calendarEvents returns a calendar's events, ignoring nested components such as alarms.

@@ -67,23 +67,13 @@ type aCase struct {
 	judgedMs  int64   // of its first service level event; 0: none
 	abandoned stretch // the wait that its latest close ended, if the customer left
 
-	holder
-	later int // number of the open wait for a later reply; 0: none
-	recurrence
-}
-
-// A recurrence links the cases of a conversation that was reopened.
-type recurrence struct {
-	returning bool  // the case began when the customer wrote after a close
-	closedMs  int64 // of the close that a reopening without a message undid
-}
-
-// A holder says who has a case.
-type holder struct {
 	assignee   store.AgentHandle // the person who has it, or had it when it was closed
 	assigneeMs int64             // when assignee last changed
 	pending    bool              // assigned to a bot, or awaiting handoff
 	keptOpen   bool              // a lead that its assignee answers by working it, not by getting it
+	later      int               // number of the open wait for a later reply; 0: none
+	returning  bool              // the case began when the customer wrote after a close
+	closedMs   int64             // of the close that a reopening without a message undid
 }
 
 // A later is a wait for a reply after the first.
@@ -241,8 +231,8 @@ func (l *cases) caseOf(rec *store.Record) (*aCase, int) {
 	}
 	start := stretch{fromMs: rec.TimeMs}
 	l.list = push(l.list, aCase{handle: rec.Conversation, cameMs: rec.TimeMs, inbox: rec.Inbox,
-		waited: start, replied: answer{stretch: start}, resolved: start, holder: holder{assigneeMs: rec.TimeMs, keptOpen: rec.Routing.KeepOpen},
-		recurrence: recurrence{returning: returns && (c != nil || !known)}})
+		waited: start, replied: answer{stretch: start}, resolved: start, assigneeMs: rec.TimeMs, keptOpen: rec.Routing.KeepOpen,
+		returning: returns && (c != nil || !known)})
 	assigned := t.number == 0 && t.person != 0 && !returns && rec.Decision == nil // before the customer replied
 	t.sinceMs, t.number = rec.TimeMs, l.casesGone+len(l.list)
 	if c = l.numbered(t.number); assigned {

@@ -17,31 +17,21 @@ type measure struct {
 	clock   clock
 	targets targets
 	groups  []Figures
-	subjects
-	calendar
+	teams   map[store.TeamHandle]uint32
+	inboxes map[store.InboxHandle]uint32
+	agents  map[store.AgentHandle]uint32 // the number of each agent's place
+	// The day groups, and the last lookup, which consecutive waits usually share.
+	quarter   int64
+	hour, day uint32
+	days      map[time.Time]uint32 // by noon of the day
 
 	places  []place
 	samples [spanCount][]uint64 // seconds in the high bits, the number of a place in the low bits
 	waiting []Waiting
 }
 
-// subjects holds the groups of teams, inboxes and agents.
-type subjects struct {
-	teams   map[store.TeamHandle]uint32
-	inboxes map[store.InboxHandle]uint32
-	agents  map[store.AgentHandle]uint32 // the number of each agent's place
-}
-
 // A place lists the groups that a wait counts for. noGroup ends the list early.
 type place [5]uint32
-
-// A calendar holds the day groups. It caches the last lookup, which consecutive waits usually
-// share.
-type calendar struct {
-	quarter   int64
-	hour, day uint32
-	days      map[time.Time]uint32 // by noon of the day
-}
 
 const (
 	noGroup   = 0
@@ -70,9 +60,9 @@ func (f *Figures) span(which int) *Span {
 func newMeasure(s *store.State, q Question) *measure {
 	return &measure{
 		Question: q, clock: clock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newTargets(s),
-		groups:   make([]Figures, hoursAt+weekHours),
-		subjects: subjects{map[store.TeamHandle]uint32{}, map[store.InboxHandle]uint32{}, map[store.AgentHandle]uint32{}},
-		calendar: calendar{quarter: -1, days: map[time.Time]uint32{}},
+		groups: make([]Figures, hoursAt+weekHours),
+		teams:  map[store.TeamHandle]uint32{}, inboxes: map[store.InboxHandle]uint32{}, agents: map[store.AgentHandle]uint32{},
+		quarter: -1, days: map[time.Time]uint32{},
 	}
 }
 
