@@ -19,7 +19,7 @@ func LeastOpen(ring Ring, cursor Key, open func(agent uint32) uint32) Turn {
 		}
 	}
 	if !found {
-		return passEverybody(ring, cursor)
+		return skipAllSeats(ring, cursor)
 	}
 	return Reach(ring, cursor, best)
 }

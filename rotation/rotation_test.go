@@ -100,8 +100,8 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// TestNamesAreForEver: the numbers stand in logs and the names in the API.
-func TestNamesAreForEver(t *testing.T) {
+// TestEnumNumbersAndNamesAreStable: the numbers stand in logs and the names in the API.
+func TestEnumNumbersAndNamesAreStable(t *testing.T) {
 	if Away.String() != "away" || DrainAllowance.String() != "drain_allowance" || DrainAllowance != 10 {
 		t.Error("a verdict has moved")
 	}

@@ -25,13 +25,13 @@ func RoundRobin(ring Ring, cursor Key) Turn {
 	for key := range ring.Eligible(cursor) {
 		return Reach(ring, cursor, key)
 	}
-	return passEverybody(ring, cursor)
+	return skipAllSeats(ring, cursor)
 }
 
 // Reach returns the turn that picks next, which must be an eligible seat. The seats between
 // cursor and next are reported as skipped, the eligible ones with the verdict Busier.
 func Reach(ring Ring, cursor, next Key) Turn {
-	var tally tally
+	var tally skipCounter
 	for seat := range ring.After(cursor) {
 		if seat.Key == next {
 			break
@@ -39,34 +39,34 @@ func Reach(ring Ring, cursor, next Key) Turn {
 		if seat.Verdict == Eligible {
 			seat.Verdict = Busier
 		}
-		tally.pass(seat)
+		tally.addSkipped(seat)
 	}
 	turn := tally.turn()
 	turn.Next, turn.Found = next, true
 	return turn
 }
 
-func passEverybody(ring Ring, cursor Key) Turn {
-	var tally tally
+func skipAllSeats(ring Ring, cursor Key) Turn {
+	var tally skipCounter
 	for seat := range ring.After(cursor) {
-		tally.pass(seat)
+		tally.addSkipped(seat)
 	}
 	return tally.turn()
 }
 
-type tally struct {
+type skipCounter struct {
 	passed []Seat
 	counts [verdictCount]uint32
 }
 
-func (t *tally) pass(seat Seat) {
+func (t *skipCounter) addSkipped(seat Seat) {
 	if len(t.passed) < PassedOverLimit {
 		t.passed = append(t.passed, seat)
 	}
 	t.counts[min(seat.Verdict, verdictCount-1)]++
 }
 
-func (t *tally) turn() Turn {
+func (t *skipCounter) turn() Turn {
 	turn := Turn{Passed: t.passed}
 	for v, n := range t.counts {
 		if n > 0 {

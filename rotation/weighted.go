@@ -24,19 +24,19 @@ type Slot struct{ N, Of uint32 }
 // Every call visits every seat of the ring.
 func Weighted(ring Ring, cursor Key, slot Slot) Turn {
 	seats := slices.Collect(ring.After(Key{}))
-	lap := lapOf(seats, cursor, slot)
+	lap := newLap(seats, cursor, slot)
 	var best candidate
 	found := false
 	for i, seat := range seats {
 		if seat.Verdict != Eligible {
 			continue
 		}
-		if c := lap.next(i, weightOf(seat)); !found || c.before(best) {
+		if c := lap.nextCandidate(i, weightOf(seat)); !found || c.less(best) {
 			best, found = c, true
 		}
 	}
 	if !found {
-		return passEverybody(ring, cursor)
+		return skipAllSeats(ring, cursor)
 	}
 
 	var passed []candidate
@@ -44,14 +44,14 @@ func Weighted(ring Ring, cursor Key, slot Slot) Turn {
 		if seat.Verdict == Eligible {
 			continue
 		}
-		if c := lap.next(i, weightOf(seat)); c.before(best) {
+		if c := lap.nextCandidate(i, weightOf(seat)); c.less(best) {
 			passed = append(passed, c)
 		}
 	}
 	slices.SortFunc(passed, candidate.compare)
-	var tally tally
+	var tally skipCounter
 	for _, c := range passed {
-		tally.pass(seats[c.seat])
+		tally.addSkipped(seats[c.seat])
 	}
 	turn := tally.turn()
 	turn.Next, turn.Slot, turn.Found = seats[best.seat].Key, best.slot, true
@@ -62,14 +62,14 @@ func Weighted(ring Ring, cursor Key, slot Slot) Turn {
 // Turn.Passed, the list has no limit.
 func WeightedBefore(ring Ring, cursor Key, slot Slot, next Key) (passed []Seat) {
 	seats := slices.Collect(ring.After(Key{}))
-	lap := lapOf(seats, cursor, slot)
+	lap := newLap(seats, cursor, slot)
 	at, found := slices.BinarySearchFunc(seats, next, func(s Seat, k Key) int { return s.Compare(k) })
 	if !found {
 		return nil
 	}
-	picked := lap.next(at, weightOf(seats[at]))
+	picked := lap.nextCandidate(at, weightOf(seats[at]))
 	for i, seat := range seats {
-		if lap.next(i, weightOf(seat)).before(picked) {
+		if lap.nextCandidate(i, weightOf(seat)).less(picked) {
 			passed = append(passed, seat)
 		}
 	}
@@ -84,7 +84,7 @@ type lap struct {
 	size      uint64
 	beyond    fraction // position of the last turn
 	last      int      // index of the seat that took the last turn, or of its successor if it has left
-	begun     bool     // a turn has been taken
+	started   bool     // a turn has been taken
 	stillHere bool     // the seat that took the last turn is still in the ring
 }
 
@@ -93,8 +93,8 @@ type fraction struct{ n, of uint64 }
 
 func (f fraction) compare(other fraction) int { return cmp.Compare(f.n*other.of, other.n*f.of) }
 
-func lapOf(seats []Seat, cursor Key, slot Slot) lap {
-	l := lap{size: uint64(len(seats)), begun: cursor != Key{}}
+func newLap(seats []Seat, cursor Key, slot Slot) lap {
+	l := lap{size: uint64(len(seats)), started: cursor != Key{}}
 	l.last, l.stillHere = slices.BinarySearchFunc(seats, cursor, func(s Seat, k Key) int { return s.Compare(k) })
 	place := uint64(2 * l.last) // between two seats
 	if l.stillHere {
@@ -104,7 +104,7 @@ func lapOf(seats []Seat, cursor Key, slot Slot) lap {
 	return l
 }
 
-func (l lap) at(seat int, s Slot) fraction {
+func (l lap) positionOf(seat int, s Slot) fraction {
 	return fraction{2*l.size*uint64(s.N) + uint64(2*seat+1), 2 * l.size * uint64(s.Of)}
 }
 
@@ -126,30 +126,30 @@ func (c candidate) compare(other candidate) int {
 	return cmp.Or(c.at.compare(other.at), cmp.Compare(c.seat, other.seat))
 }
 
-func (c candidate) before(other candidate) bool { return c.compare(other) < 0 }
+func (c candidate) less(other candidate) bool { return c.compare(other) < 0 }
 
-// next returns the first slot of a seat after the last turn.
-func (l lap) next(seat int, weight uint32) candidate {
+// nextCandidate returns the first slot of a seat after the last turn.
+func (l lap) nextCandidate(seat int, weight uint32) candidate {
 	s := Slot{Of: weight}
-	if l.begun {
+	if l.started {
 		// Start from an underestimate of how many of the seat's slots precede the last turn.
 		before := l.beyond.n * uint64(weight) / l.beyond.of
 		s.N = uint32(max(before, 1) - 1)
-		for s.N < weight && !l.behind(seat, s) {
+		for s.N < weight && !l.isAfterLastTurn(seat, s) {
 			s.N++
 		}
 		if s.N == weight {
 			s.N = 0
-			return candidate{true, l.at(seat, s), seat, s}
+			return candidate{true, l.positionOf(seat, s), seat, s}
 		}
 	}
-	return candidate{false, l.at(seat, s), seat, s}
+	return candidate{false, l.positionOf(seat, s), seat, s}
 }
 
-// behind reports whether a slot comes after the last turn. Slots at the same position are
+// isAfterLastTurn reports whether a slot comes after the last turn. Slots at the same position are
 // ordered by key.
-func (l lap) behind(seat int, s Slot) bool {
-	if c := l.at(seat, s).compare(l.beyond); c != 0 {
+func (l lap) isAfterLastTurn(seat int, s Slot) bool {
+	if c := l.positionOf(seat, s).compare(l.beyond); c != 0 {
 		return c > 0
 	}
 	return seat > l.last || seat == l.last && !l.stillHere

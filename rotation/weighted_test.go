@@ -49,8 +49,8 @@ func TestWeightedShares(t *testing.T) {
 	})
 }
 
-// TestWeightedEqually: with equal weights it is the ring, passed over and all.
-func TestWeightedEqually(t *testing.T) {
+// TestEqualWeightsMatchRoundRobin: with equal weights it is the ring, passed over and all.
+func TestEqualWeightsMatchRoundRobin(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ring := drawRing(t)
 		cursor := Key{Rank: rapid.StringMatching(`[a-c]?`).Draw(t, "rank"), Agent: rapid.Uint32Range(0, 9).Draw(t, "agent")}

@@ -13,8 +13,8 @@ type Compactor[K, V any] struct {
 // maxLoose is the number of loose writes after which a leaf is compacted.
 const maxLoose = 10
 
-// wrote counts a write of value to l, which t must own.
-func (t *Map[K, V]) wrote(l *leaf[K, V], value V) {
+// countWrite counts a write of value to l, which t must own.
+func (t *Map[K, V]) countWrite(l *leaf[K, V], value V) {
 	if t.compactor != nil && t.compactor.Loose(value) {
 		l.loose++
 	}

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// A stamped is a value that counts how often it was compacted.
-type stamped struct {
+// A countedValue is a value that counts how often it was compacted.
+type countedValue struct {
 	key   uint64
 	moves int
 }
@@ -15,19 +15,19 @@ type stamped struct {
 // never touched.
 func TestCompaction(t *testing.T) {
 	const rows = 5000
-	entries := NewMap(byNumber, &Compactor[uint64, stamped]{
-		Loose: func(stamped) bool { return true },
-		Compact: func(_ []uint64, values []stamped) {
+	entries := NewMap(byNumber, &Compactor[uint64, countedValue]{
+		Loose: func(countedValue) bool { return true },
+		Compact: func(_ []uint64, values []countedValue) {
 			for i := range values {
 				values[i].moves++
 			}
 		},
 	})
-	tree := &tree[stamped, uint64, stamped]{entries,
-		func(s stamped) (uint64, stamped) { return s.key, s },
-		func(_ uint64, s stamped) stamped { return s }}
+	tree := &tree[countedValue, uint64, countedValue]{entries,
+		func(s countedValue) (uint64, countedValue) { return s.key, s },
+		func(_ uint64, s countedValue) countedValue { return s }}
 	for i := range uint64(rows) {
-		tree.Set(stamped{key: i * 997 % rows * 2})
+		tree.Set(countedValue{key: i * 997 % rows * 2})
 	}
 	frozen := Copy(tree)
 	before, loose, moves := frozen.Items(), 0, 0
@@ -42,12 +42,12 @@ func TestCompaction(t *testing.T) {
 
 	tree.entries.Gather(true)
 	for i := range uint64(rows) {
-		tree.Set(stamped{key: 2*i + 1})
+		tree.Set(countedValue{key: 2*i + 1})
 	}
 	tree.entries.Gather(false)
 	for i := range uint64(2 * rows) {
 		if i%20 != 0 { // the leaves merge
-			tree.Delete(stamped{key: i})
+			tree.Delete(countedValue{key: i})
 		}
 	}
 	if !slices.Equal(frozen.Items(), before) {

@@ -11,7 +11,7 @@ func TestDeepTree(t *testing.T) {
 	const keys = 3 * leafSize * branchSize * branchSize
 	for seed := range uint64(60) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		tree, there := newPlainTree().tree, make([]bool, keys)
+		tree, there := newModelledTree().tree, make([]bool, keys)
 		change := func(key int, in bool) {
 			do := tree.Delete
 			if in {

@@ -12,11 +12,11 @@ type entry[K comparable, V any] struct {
 // ten times faster. The entries must have distinct keys, and the map must not be read in between.
 func (t *Map[K, V]) Gather(on bool) {
 	if on {
-		t.gathered = new([]entry[K, V])
+		t.buffered = new([]entry[K, V])
 		return
 	}
-	entries := *t.gathered
-	t.gathered = nil
+	entries := *t.buffered
+	t.buffered = nil
 	t.setAll(entries)
 }
 
@@ -30,36 +30,36 @@ func (t *Map[K, V]) setAll(rows []entry[K, V]) {
 	})
 	for len(rows) > 0 {
 		t.Set(rows[0].key, rows[0].value) // t now owns every page on the path to this leaf
-		l, end, ends := t.leafOf(rows[0].key)
+		l, end, ends := t.findLeaf(rows[0].key)
 		rows = rows[1:]
 		for len(rows) > 0 && l.n < leafSize && (!ends || t.order.Before(rows[0].key, end)) {
-			t.setIn(l, rows[0])
+			t.setInLeaf(l, rows[0])
 			rows = rows[1:]
 		}
 		t.compactIfDue(l)
 	}
 }
 
-// setIn stores row in l, which must be the right leaf, have room, and be owned by t.
-func (t *Map[K, V]) setIn(l *leaf[K, V], row entry[K, V]) {
+// setInLeaf stores row in l, which must be the right leaf, have room, and be owned by t.
+func (t *Map[K, V]) setInLeaf(l *leaf[K, V], row entry[K, V]) {
 	at, found := int(l.n), false
 	if !t.order.Before(l.keys[l.n-1], row.key) {
 		at, found = t.order.Find(l.keys[:l.n], row.key)
 	}
-	if put(t, l, at, found, row.key, row.value); !found {
+	if putInLeaf(t, l, at, found, row.key, row.value); !found {
 		t.size++
 	}
 }
 
-// leafOf returns the leaf for key and, if another leaf follows, that leaf's lower bound.
-func (t *Map[K, V]) leafOf(key K) (l *leaf[K, V], end K, ends bool) {
+// findLeaf returns the leaf for key and, if another leaf follows, that leaf's lower bound.
+func (t *Map[K, V]) findLeaf(key K) (l *leaf[K, V], end K, ends bool) {
 	p := t.root
 	for {
 		b, isBranch := p.(*branch[K, V])
 		if !isBranch {
 			return p.(*leaf[K, V]), end, ends
 		}
-		at := b.way(t, key)
+		at := b.childIndex(t, key)
 		if at+1 < b.n {
 			end, ends = b.keys[at+1], true
 		}

@@ -10,11 +10,11 @@ type leaf[K comparable, V any] struct {
 	keys    [leafSize]K
 }
 
-func (l *leaf[K, V]) len() int  { return int(l.n) }
-func (l *leaf[K, V]) room() int { return leafSize }
+func (l *leaf[K, V]) len() int      { return int(l.n) }
+func (l *leaf[K, V]) capacity() int { return leafSize }
 
-// own returns a page that t may modify: l if t owns it, otherwise a copy.
-func (l *leaf[K, V]) own(t *Map[K, V]) *leaf[K, V] {
+// mutable returns a page that t may modify: l if t owns it, otherwise a copy.
+func (l *leaf[K, V]) mutable(t *Map[K, V]) *leaf[K, V] {
 	if l.owner == t.owner {
 		return l
 	}
@@ -60,11 +60,11 @@ func (l *leaf[K, V]) descend(t *Map[K, V], from K, bounded bool, each func(K, V)
 	return true
 }
 
-func (l *leaf[K, V]) set(t *Map[K, V], key K, value V) (self page[K, V], more grown[K, V], old V, replaced bool) {
+func (l *leaf[K, V]) set(t *Map[K, V], key K, value V) (self page[K, V], more splitResult[K, V], old V, replaced bool) {
 	at, found := t.order.Find(l.keys[:l.n], key)
-	l = l.own(t)
+	l = l.mutable(t)
 	if found || l.n < leafSize {
-		old = put(t, l, at, found, key, value)
+		old = putInLeaf(t, l, at, found, key, value)
 		t.compactIfDue(l)
 		return l, more, old, found
 	}
@@ -72,7 +72,7 @@ func (l *leaf[K, V]) set(t *Map[K, V], key K, value V) (self page[K, V], more gr
 	if at == int(l.follows) && at > 0 {
 		cut = at // sequential inserts leave full pages
 	}
-	right := l.cut(cut)
+	right := l.splitAt(cut)
 	if at < cut {
 		l.insert(at, key, value)
 	} else {
@@ -80,17 +80,17 @@ func (l *leaf[K, V]) set(t *Map[K, V], key K, value V) (self page[K, V], more gr
 	}
 	t.compact(l)
 	t.compact(right)
-	return l, grown[K, V]{t.separator(right), right}, old, false
+	return l, splitResult[K, V]{t.separator(right), right}, old, false
 }
 
-// put replaces the value at index at if the key was found there, and otherwise inserts the entry.
-func put[K comparable, V any](t *Map[K, V], l *leaf[K, V], at int, found bool, key K, value V) (old V) {
+// putInLeaf replaces the value at index at if the key was found there, and otherwise inserts the entry.
+func putInLeaf[K comparable, V any](t *Map[K, V], l *leaf[K, V], at int, found bool, key K, value V) (old V) {
 	if found {
 		old, l.values[at] = l.values[at], value
 	} else {
 		l.insert(at, key, value)
 	}
-	t.wrote(l, value)
+	t.countWrite(l, value)
 	return old
 }
 
@@ -102,8 +102,8 @@ func (l *leaf[K, V]) insert(at int, key K, value V) {
 	l.follows = int16(at) + 1
 }
 
-// cut moves the entries from index at onwards to a new leaf.
-func (l *leaf[K, V]) cut(at int) *leaf[K, V] {
+// splitAt moves the entries from index at onwards to a new leaf.
+func (l *leaf[K, V]) splitAt(at int) *leaf[K, V] {
 	right := &leaf[K, V]{owner: l.owner}
 	right.n = int32(copy(right.keys[:], l.keys[at:l.n]))
 	copy(right.values[:], l.values[at:l.n])
@@ -123,7 +123,7 @@ func (l *leaf[K, V]) remove(t *Map[K, V], key K) (self page[K, V], old V, remove
 	if !found {
 		return l, old, false
 	}
-	l = l.own(t)
+	l = l.mutable(t)
 	old = l.values[at]
 	copy(l.keys[at:], l.keys[at+1:l.n])
 	copy(l.values[at:], l.values[at+1:l.n])
@@ -131,9 +131,9 @@ func (l *leaf[K, V]) remove(t *Map[K, V], key K) (self page[K, V], old V, remove
 	return l, old, true
 }
 
-func (l *leaf[K, V]) absorb(t *Map[K, V], _ K, right page[K, V]) page[K, V] {
+func (l *leaf[K, V]) mergeRight(t *Map[K, V], _ K, right page[K, V]) page[K, V] {
 	r := right.(*leaf[K, V])
-	l = l.own(t)
+	l = l.mutable(t)
 	copy(l.keys[l.n:], r.keys[:r.n])
 	copy(l.values[l.n:], r.values[:r.n])
 	l.n += r.n

@@ -15,7 +15,7 @@ type Map[K comparable, V any] struct {
 	owner     uint64 // a page with a different owner is shared, and is copied before a write
 	order     *Order[K]
 	compactor *Compactor[K, V] // nil: leaves are never compacted
-	gathered  *[]entry[K, V]   // entries buffered by Gather; nil if Set inserts immediately
+	buffered  *[]entry[K, V]   // entries buffered by Gather; nil if Set inserts immediately
 }
 
 // An Order defines how keys are sorted.
@@ -46,19 +46,19 @@ type page[K comparable, V any] interface {
 	descend(t *Map[K, V], from K, bounded bool, each func(K, V) bool) bool
 
 	// set and remove return the page that replaces the receiver.
-	set(t *Map[K, V], key K, value V) (self page[K, V], more grown[K, V], old V, replaced bool)
+	set(t *Map[K, V], key K, value V) (self page[K, V], more splitResult[K, V], old V, replaced bool)
 	remove(t *Map[K, V], key K) (self page[K, V], old V, removed bool)
 
-	// absorb appends the entries of the right sibling, whose lower bound is lowest, and returns
+	// mergeRight appends the entries of the right sibling, whose lower bound is lowest, and returns
 	// the merged page.
-	absorb(t *Map[K, V], lowest K, right page[K, V]) page[K, V]
+	mergeRight(t *Map[K, V], lowest K, right page[K, V]) page[K, V]
 	len() int
-	room() int
+	capacity() int
 }
 
-// grown is the result of a split: the new right page (nil if there was no split) and a lower
+// splitResult is the result of a split: the new right page (nil if there was no split) and a lower
 // bound of its keys.
-type grown[K comparable, V any] struct {
+type splitResult[K comparable, V any] struct {
 	lowest K
 	page   page[K, V]
 }
@@ -98,7 +98,7 @@ func (t *Map[K, V]) Descend(from K, bounded bool, each func(K, V) bool) {
 func (t *Map[K, V]) Get(key K) (value V, ok bool) {
 	p := t.root
 	for b, is := p.(*branch[K, V]); is; b, is = p.(*branch[K, V]) {
-		p = b.pages[b.way(t, key)]
+		p = b.pages[b.childIndex(t, key)]
 	}
 	l := p.(*leaf[K, V])
 	if at, found := t.order.Find(l.keys[:l.n], key); found {
@@ -109,8 +109,8 @@ func (t *Map[K, V]) Get(key K) (value V, ok bool) {
 
 // Set stores value under key and returns the value that it replaced.
 func (t *Map[K, V]) Set(key K, value V) (old V, replaced bool) {
-	if t.gathered != nil {
-		*t.gathered = append(*t.gathered, entry[K, V]{key, value})
+	if t.buffered != nil {
+		*t.buffered = append(*t.buffered, entry[K, V]{key, value})
 		return old, false
 	}
 	self, more, old, replaced := t.root.set(t, key, value)

@@ -15,11 +15,11 @@ type Tree[T any] interface {
 	Ascend(from T, each func(T) bool)
 	Descend(from T, each func(T) bool)
 	Items() []T
-	copied() any // a Tree; naming the type here would also instantiate it in every package
+	cloneAny() any // a Tree; naming the type here would also instantiate it in every package
 }
 
 // Copy returns a copy of t that is isolated from later changes; see Map.Copy.
-func Copy[T any](t Tree[T]) Tree[T] { return t.copied().(Tree[T]) }
+func Copy[T any](t Tree[T]) Tree[T] { return t.cloneAny().(Tree[T]) }
 
 // New returns an empty tree. split divides an element into a sort key and a value, and join is
 // its inverse.
@@ -33,8 +33,8 @@ type tree[T any, K comparable, V any] struct {
 	join    func(K, V) T
 }
 
-// element converts the result of a lookup to an element.
-func element[T any, K comparable, V any](t *tree[T, K, V], key K, value V, ok bool) (found T, _ bool) {
+// toElement converts the result of a lookup to an element.
+func toElement[T any, K comparable, V any](t *tree[T, K, V], key K, value V, ok bool) (found T, _ bool) {
 	if !ok {
 		return found, false
 	}
@@ -46,25 +46,25 @@ func (t *tree[T, K, V]) Len() int { return t.entries.Len() }
 func (t *tree[T, K, V]) Get(key T) (T, bool) {
 	packed, _ := t.split(key)
 	value, ok := t.entries.Get(packed)
-	return element(t, packed, value, ok)
+	return toElement(t, packed, value, ok)
 }
 
 func (t *tree[T, K, V]) Set(row T) (T, bool) {
 	packed, value := t.split(row)
 	old, replaced := t.entries.Set(packed, value)
-	return element(t, packed, old, replaced)
+	return toElement(t, packed, old, replaced)
 }
 
 func (t *tree[T, K, V]) Delete(key T) (T, bool) {
 	packed, _ := t.split(key)
 	old, deleted := t.entries.Delete(packed)
-	return element(t, packed, old, deleted)
+	return toElement(t, packed, old, deleted)
 }
 
 func (t *tree[T, K, V]) Next(from T) (T, bool) {
 	packed, _ := t.split(from)
 	key, value, ok := t.entries.Next(packed)
-	return element(t, key, value, ok)
+	return toElement(t, key, value, ok)
 }
 
 func (t *tree[T, K, V]) Scan(each func(T) bool) {
@@ -93,4 +93,4 @@ func (t *tree[T, K, V]) Items() []T {
 	return list
 }
 
-func (t *tree[T, K, V]) copied() any { return &tree[T, K, V]{t.entries.Copy(), t.split, t.join} }
+func (t *tree[T, K, V]) cloneAny() any { return &tree[T, K, V]{t.entries.Copy(), t.split, t.join} }

@@ -16,21 +16,21 @@ type row struct {
 
 var byNumber = &Order[uint64]{slices.BinarySearch[[]uint64], cmp.Less[uint64]}
 
-// A plainTree is a tree and the plain map that it must agree with.
-type plainTree struct {
+// A modelledTree is a tree and the plain map that it must agree with.
+type modelledTree struct {
 	tree  Tree[row]
 	plain map[uint64]uint32
 }
 
-func newPlainTree() plainTree {
-	return plainTree{New(byNumber,
+func newModelledTree() modelledTree {
+	return modelledTree{New(byNumber,
 		func(r row) (uint64, uint32) { return r.key, r.n },
 		func(key uint64, n uint32) row { return row{key, n} }), map[uint64]uint32{}}
 }
 
-func (p plainTree) clone() plainTree { return plainTree{Copy(p.tree), maps.Clone(p.plain)} }
+func (p modelledTree) clone() modelledTree { return modelledTree{Copy(p.tree), maps.Clone(p.plain)} }
 
-func (p plainTree) set(t *rapid.T, key uint64, n uint32) {
+func (p modelledTree) set(t *rapid.T, key uint64, n uint32) {
 	old, had := p.plain[key]
 	if got, replaced := p.tree.Set(row{key, n}); replaced != had || got.n != old {
 		t.Fatalf("set %d replaced %v, %v; want %d, %v", key, got, replaced, old, had)
@@ -38,12 +38,12 @@ func (p plainTree) set(t *rapid.T, key uint64, n uint32) {
 	p.plain[key] = n
 }
 
-// gather sets many at once, as when a snapshot is read.
-func (p plainTree) gather(from, n uint64, value uint32) {
+// bulkSet sets many at once, as when a snapshot is read.
+func (p modelledTree) bulkSet(from, n uint64, value uint32) {
 	entries := &p.tree.(*tree[row, uint64, uint32]).entries
 	entries.Gather(true)
 	for k := range n {
-		if key := (from + k*997) % 2100; !has(p.plain, key) {
+		if key := (from + k*997) % 2100; !hasKey(p.plain, key) {
 			p.tree.Set(row{key, value})
 			p.plain[key] = value
 		}
@@ -51,9 +51,9 @@ func (p plainTree) gather(from, n uint64, value uint32) {
 	entries.Gather(false)
 }
 
-func has(plain map[uint64]uint32, key uint64) bool { _, there := plain[key]; return there }
+func hasKey(plain map[uint64]uint32, key uint64) bool { _, there := plain[key]; return there }
 
-func (p plainTree) remove(t *rapid.T, key uint64) {
+func (p modelledTree) remove(t *rapid.T, key uint64) {
 	old, had := p.plain[key]
 	if got, deleted := p.tree.Delete(row{key: key}); deleted != had || got.n != old {
 		t.Fatalf("delete %d returned %v, %v; want %d, %v", key, got, deleted, old, had)
@@ -61,7 +61,7 @@ func (p plainTree) remove(t *rapid.T, key uint64) {
 	delete(p.plain, key)
 }
 
-func (p plainTree) sorted() []row {
+func (p modelledTree) sorted() []row {
 	list := make([]row, 0, len(p.plain))
 	for _, key := range slices.Sorted(maps.Keys(p.plain)) {
 		list = append(list, row{key, p.plain[key]})
@@ -70,7 +70,7 @@ func (p plainTree) sorted() []row {
 }
 
 // check compares all that can be read, from a place on and from the ends.
-func (p plainTree) check(t *rapid.T, place uint64) {
+func (p modelledTree) check(t *rapid.T, place uint64) {
 	all := p.sorted()
 	if got := p.tree.Items(); !slices.Equal(got, all) || p.tree.Len() != len(all) {
 		t.Fatalf("the tree has %d rows, %v; want %d, %v", p.tree.Len(), got, len(all), all)
@@ -111,7 +111,7 @@ func (p plainTree) check(t *rapid.T, place uint64) {
 // tree holds what a sorted map would, and no clone sees what another one does.
 func TestTreeAgreesWithPlainMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		trees := []plainTree{newPlainTree()}
+		trees := []modelledTree{newModelledTree()}
 		for k := range rapid.SampledFrom([]uint64{0, 4 * leafSize * branchSize}).Draw(t, "at first") {
 			trees[0].set(t, k, 0) // many are enough for branches below branches
 		}
@@ -133,7 +133,7 @@ func TestTreeAgreesWithPlainMap(t *testing.T) {
 					p.set(t, (from+k*997)%2100, uint32(i))
 				}
 			case "gathered":
-				p.gather(from, n, uint32(i))
+				p.bulkSet(from, n, uint32(i))
 			case "remove":
 				for k := range n {
 					p.remove(t, from+k)

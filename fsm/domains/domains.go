@@ -28,7 +28,7 @@ func (l List) Has(name string, level uint32) bool {
 		line, after, _ := strings.Cut(rest[start:], "\n")
 		switch found, changes, _ := strings.Cut(line, " "); {
 		case found == name:
-			return applies(changes, level)
+			return isListedAtLevel(changes, level)
 		case found < name:
 			rest = after
 		default:
@@ -42,14 +42,14 @@ func (l List) Has(name string, level uint32) bool {
 func (l List) At(level uint32) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for line := range strings.Lines(string(l)) {
-			if name, changes, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " "); applies(changes, level) && !yield(name) {
+			if name, changes, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " "); isListedAtLevel(changes, level) && !yield(name) {
 				return
 			}
 		}
 	}
 }
 
-func applies(changes string, level uint32) (listed bool) {
+func isListedAtLevel(changes string, level uint32) (listed bool) {
 	if changes == "" {
 		return level >= FirstLevel
 	}
@@ -86,9 +86,9 @@ func Parents(domain string) iter.Seq[string] {
 	}
 }
 
-// Registrable returns the part of a domain that its holder registered, such as acme.co.uk for
+// registrableDomain returns the part of a domain that its holder registered, such as acme.co.uk for
 // mail.acme.co.uk. It returns "" for a public suffix. domain must be case-folded Unicode.
-func Registrable(domain string, level uint32) (registered string) {
+func registrableDomain(domain string, level uint32) (registered string) {
 	for name := range Parents(domain) {
 		_, parent, _ := strings.Cut(name, ".")
 		switch {
@@ -105,7 +105,7 @@ func Registrable(domain string, level uint32) (registered string) {
 // Company returns the registrable domain, or "" if there is none or the domain belongs to a
 // free-mail provider.
 func Company(domain string, level uint32) string {
-	registered := Registrable(domain, level)
+	registered := registrableDomain(domain, level)
 	for name := range Parents(domain) {
 		if len(name) >= len(registered) && FreeMail.Has(name, level) {
 			return ""

@@ -42,7 +42,7 @@ func Head(data []byte) (major byte, n uint64, rest []byte, ok bool) {
 	if short < 24 {
 		return data[0] >> 5, uint64(short), data[1:], true
 	}
-	n, rest, ok = long(short, data[1:])
+	n, rest, ok = readLongArgument(short, data[1:])
 	return data[0] >> 5, n, rest, ok
 }
 
@@ -78,11 +78,11 @@ func Uint(data []byte) (value uint64, rest []byte, ok bool) {
 	if data[0] < 24 {
 		return uint64(data[0]), data[1:], true
 	}
-	return long(data[0], data[1:])
+	return readLongArgument(data[0], data[1:])
 }
 
-// long reads an argument that follows the initial byte of a head.
-func long(short byte, data []byte) (n uint64, rest []byte, ok bool) {
+// readLongArgument reads an argument that follows the initial byte of a head.
+func readLongArgument(short byte, data []byte) (n uint64, rest []byte, ok bool) {
 	switch {
 	case short == 24 && len(data) >= 1:
 		return uint64(data[0]), data[1:], true

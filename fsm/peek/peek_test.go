@@ -6,22 +6,22 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-type packed struct {
-	Number uint64   `cbor:"1,keyasint"`
-	Text   string   `cbor:"2,keyasint"`
-	List   []string `cbor:"3,keyasint"`
-	Inner  inner    `cbor:"4,keyasint"`
-	Last   uint64   `cbor:"300,keyasint"`
+type sampleRow struct {
+	Number uint64      `cbor:"1,keyasint"`
+	Text   string      `cbor:"2,keyasint"`
+	List   []string    `cbor:"3,keyasint"`
+	Inner  sampleInner `cbor:"4,keyasint"`
+	Last   uint64      `cbor:"300,keyasint"`
 }
 
-type inner struct {
+type sampleInner struct {
 	Bytes []byte `cbor:"1,keyasint"`
 	Yes   bool   `cbor:"2,keyasint"`
 }
 
-func data(t *testing.T) []byte {
+func encodeSample(t *testing.T) []byte {
 	t.Helper()
-	data, err := cbor.Marshal(packed{70_000, "ann", []string{"a", "b"}, inner{[]byte{1, 2}, true}, 5})
+	data, err := cbor.Marshal(sampleRow{70_000, "ann", []string{"a", "b"}, sampleInner{[]byte{1, 2}, true}, 5})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +31,7 @@ func data(t *testing.T) []byte {
 // TestFields: each field is seen with its value, and none behind the one that was enough.
 func TestFields(t *testing.T) {
 	found := map[uint64]uint64{}
-	Fields(data(t), func(key uint64, value []byte) bool {
+	Fields(encodeSample(t), func(key uint64, value []byte) bool {
 		found[key], _, _ = Uint(value)
 		return key < 300
 	})
@@ -39,15 +39,15 @@ func TestFields(t *testing.T) {
 		t.Errorf("found %v", found)
 	}
 	seen := 0
-	Fields(data(t), func(key uint64, _ []byte) bool { seen++; return key < 2 })
+	Fields(encodeSample(t), func(key uint64, _ []byte) bool { seen++; return key < 2 })
 	if seen != 2 {
 		t.Errorf("saw %d fields, want 2", seen)
 	}
 }
 
-// TestCutOff: what ends too early is never read as a whole, wherever it ends.
-func TestCutOff(t *testing.T) {
-	whole := data(t)
+// TestTruncatedInput: what ends too early is never read as a whole, wherever it ends.
+func TestTruncatedInput(t *testing.T) {
+	whole := encodeSample(t)
 	if rest, ok := Skip(append(whole, 7)); !ok || len(rest) != 1 || rest[0] != 7 {
 		t.Errorf("what follows is %v, %v", rest, ok)
 	}

@@ -54,10 +54,10 @@ type Said struct {
 
 func (s Said) String() string { return s.Text }
 
-// SaidList is a list of messages used as one argument.
-type SaidList []Said
+// MessageList is a list of messages used as one argument.
+type MessageList []Said
 
-func (l SaidList) String() string {
+func (l MessageList) String() string {
 	texts := make([]string, 0, len(l))
 	for _, s := range l {
 		texts = append(texts, s.Text)
@@ -78,16 +78,16 @@ func Say(format string, args ...any) Said {
 		for verb == '%' {
 			_, verb, format = cutVerb(format)
 		}
-		s.Kept.Args = append(s.Kept.Args, keptArgument(verb, arg))
+		s.Kept.Args = append(s.Kept.Args, storedArgument(verb, arg))
 	}
 	return s
 }
 
-func keptArgument(verb byte, arg any) Argument {
+func storedArgument(verb byte, arg any) Argument {
 	switch arg := arg.(type) {
 	case Said:
 		return Argument{Said: []Kept{arg.Kept}}
-	case SaidList:
+	case MessageList:
 		var kept []Kept
 		for _, s := range arg {
 			kept = append(kept, s.Kept)
@@ -125,8 +125,8 @@ func VerbsOf(format string) (verbs string) {
 // the arguments do not match the format.
 func (s Kept) Words() (text string, ok bool) { return s.render(nil) }
 
-// FirstWords is like Words, but uses the first release's wording where it had the message.
-func (s Kept) FirstWords() (text string, ok bool) { return s.render(firstRelease) }
+// RenderFirstRelease is like Words, but uses the first release's wording where it had the message.
+func (s Kept) RenderFirstRelease() (text string, ok bool) { return s.render(firstRelease) }
 
 func (s Kept) render(wording map[uint16]string) (text string, ok bool) {
 	if s.Number == 0 || int(s.Number) >= len(sentences) {

@@ -19,9 +19,9 @@ type (
 
 func (handle) String() string { return "something else" }
 
-// TestSentencesAreKept: each says the same from its number and arguments, behind a
+// TestStoredMessagesRenderTheSame: each says the same from its number and arguments, behind a
 // trip through a snapshot, too.
-func TestSentencesAreKept(t *testing.T) {
+func TestStoredMessagesRenderTheSame(t *testing.T) {
 	for number, listed := range sentences[1:] {
 		var args []any
 		for _, verb := range VerbsOf(listed.Text) {
@@ -29,7 +29,7 @@ func TestSentencesAreKept(t *testing.T) {
 			case 'd':
 				args = append(args, handle(1042)) // whose String says something else
 			case 's':
-				args = append(args, SaidList{Say("nobody"), Say("%q", "t%d")})
+				args = append(args, MessageList{Say("nobody"), Say("%q", "t%d")})
 			case 'q':
 				args = append(args, id("it's \"\x01\" 100%s, \u00e9"))
 			default:
@@ -47,7 +47,7 @@ func TestSentencesAreKept(t *testing.T) {
 				if _, is := arg.(handle); is {
 					verb = 'd'
 				}
-				first.Kept.Args = append(first.Kept.Args, keptArgument(verb, arg))
+				first.Kept.Args = append(first.Kept.Args, storedArgument(verb, arg))
 			}
 		}
 		var kept Kept

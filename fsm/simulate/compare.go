@@ -25,34 +25,34 @@ type Question struct {
 }
 
 // Compare replays the history unchanged and with the draft.
-func (h *History) Compare(ctx context.Context, q Question, pace Pace) (*Comparison, error) {
+func (h *History) Compare(ctx context.Context, q Question, progress Pace) (*Comparison, error) {
 	if q.Draft != nil {
 		if err := q.Draft.check(h.Current); err != nil {
 			return nil, err
 		}
 	}
-	if q.Model.FixedClosing && h.habits.absenceGapMs != 0 {
+	if q.Model.FixedClosing && h.behavior.absenceGapMs != 0 {
 		return nil, errorf("fixed_closing", "unsupported", "a call cannot end before it is answered; omit this setting")
 	}
-	q.Model.PatienceMs = cmp.Or(q.Model.PatienceMs, h.habits.patienceMs)
-	unchanged, drafted, err := h.playBoth(ctx, q, nil, pace.Part(0, 0.7))
+	q.Model.PatienceMs = cmp.Or(q.Model.PatienceMs, h.behavior.abandonAfterMs)
+	unchanged, drafted, err := h.replayBoth(ctx, q, nil, progress.Part(0, 0.7))
 	if err != nil {
 		return nil, err
 	}
-	m := h.measure(q, unchanged, drafted)
-	if err := tooFew(len(m.counted)); err != nil {
+	m := h.newCalculator(q, unchanged, drafted)
+	if err := tooFewConversationsError(len(m.counted)); err != nil {
 		return nil, err
 	}
-	c := &Comparison{Scope: Scope{timeText(h.FromMs), timeText(h.ToMs), h.origin, q.WithinMs / secondMs}, Columns: m.columns(unchanged, drafted),
-		Fidelity: m.fidelity(unchanged), Agents: m.shares(unchanged, drafted), Differences: m.differences(unchanged, drafted)}
-	c.Verdict, c.Assumptions = verdictOf(c.Columns), assumptions(h, q, cmp.Or(drafted, unchanged).counts)
-	calls := h.habits.absenceGapMs != 0 // a call cannot end before it is answered
+	c := &Comparison{Scope: Scope{formatTime(h.FromMs), formatTime(h.ToMs), h.origin, q.WithinMs / secondMs}, Columns: m.columns(unchanged, drafted),
+		Fidelity: m.fidelity(unchanged), Agents: m.agentShares(unchanged, drafted), Differences: m.differences(unchanged, drafted)}
+	c.Verdict, c.Assumptions = verdictOf(c.Columns), listAssumptions(h, q, cmp.Or(drafted, unchanged).counts)
+	calls := h.behavior.absenceGapMs != 0 // a call cannot end before it is answered
 	if !calls && !q.Model.FixedClosing && cmp.Or(drafted, unchanged).counts.displaced+unchanged.counts.displaced > 0 {
 		q.Model.FixedClosing = true
 		if unchanged.counts.displaced > 0 {
 			unchanged = nil
 		}
-		if unchanged, drafted, err = h.playBoth(ctx, q, unchanged, pace.Part(0.7, 1)); err != nil {
+		if unchanged, drafted, err = h.replayBoth(ctx, q, unchanged, progress.Part(0.7, 1)); err != nil {
 			return nil, err
 		}
 		c.addAlternative(m.columns(unchanged, drafted))
@@ -63,28 +63,28 @@ func (h *History) Compare(ctx context.Context, q Question, pace Pace) (*Comparis
 	return c, nil
 }
 
-// playBoth plays the draft, and the unchanged configuration unless its result is known.
-func (h *History) playBoth(ctx context.Context, q Question, known *result, pace Pace) (unchanged, drafted *result, err error) {
+// replayBoth plays the draft, and the unchanged configuration unless its result is known.
+func (h *History) replayBoth(ctx context.Context, q Question, known *replayResult, progress Pace) (unchanged, drafted *replayResult, err error) {
 	half := 0.5
 	if q.Draft == nil {
 		half = 1
 	}
 	if unchanged = known; known != nil {
 		half = 0
-	} else if unchanged, err = h.play(ctx, q.Model, q.Translate, nil, pace.Part(0, half)); err != nil {
+	} else if unchanged, err = h.runReplay(ctx, q.Model, q.Translate, nil, progress.Part(0, half)); err != nil {
 		return nil, nil, err
 	}
 	if q.Draft != nil {
-		drafted, err = h.play(ctx, q.Model, q.Translate, q.Draft, pace.Part(half, 1))
+		drafted, err = h.runReplay(ctx, q.Model, q.Translate, q.Draft, progress.Part(half, 1))
 	}
 	return unchanged, drafted, err
 }
 
 // addAlternative adds the figures under the other assumption about closing, if they differ noticeably.
 func (c *Comparison) addAlternative(other Columns) {
-	differs := change(c.Columns.Unchanged, other.Unchanged) != VerdictSame
+	differs := compareFigures(c.Columns.Unchanged, other.Unchanged) != VerdictSame
 	if other.Draft != nil {
-		differs = differs || change(*c.Columns.Draft, *other.Draft) != VerdictSame
+		differs = differs || compareFigures(*c.Columns.Draft, *other.Draft) != VerdictSame
 	}
 	if verdictOf(other) != c.Verdict {
 		c.Verdict, differs = VerdictDepends, true
@@ -98,12 +98,12 @@ func verdictOf(c Columns) string {
 	if c.Draft == nil {
 		return VerdictNone
 	}
-	return change(c.Unchanged, *c.Draft)
+	return compareFigures(c.Unchanged, *c.Draft)
 }
 
-// change compares two columns. It ignores less than one point of a share, and less than a tenth or five
+// compareFigures compares two columns. It ignores less than one point of a share, and less than a tenth or five
 // seconds of the mean wait.
-func change(before, after Figures) string {
+func compareFigures(before, after Figures) string {
 	gains := []float64{after.WithinPercent - before.WithinPercent, percent(before.Unassigned, before.Conversations) - percent(after.Unassigned, after.Conversations),
 		float64(before.Wait.Mean-after.Wait.Mean) / max(float64(before.Wait.Mean)/10, 5)}
 	if before.ServiceLevelPercent != nil && after.ServiceLevelPercent != nil {
@@ -121,20 +121,20 @@ func change(before, after Figures) string {
 	}
 }
 
-// A measure computes figures over the tracks that a question is about.
-type measure struct {
+// A figureCalculator computes figures over the tracks that a question is about.
+type figureCalculator struct {
 	history  *History
 	question Question
 	visible  []int // indexes of tracks
 	counted  []int // those that arrived in the period
-	actual   *result
+	actual   *replayResult
 }
 
-func (h *History) measure(q Question, runs ...*result) measure {
-	m := measure{history: h, question: q, actual: &result{}}
+func (h *History) newCalculator(q Question, runs ...*replayResult) figureCalculator {
+	m := figureCalculator{history: h, question: q, actual: &replayResult{}}
 	for i, t := range h.tracks {
 		m.actual.outcomes = append(m.actual.outcomes, t.actual)
-		inTeam := q.Team == "" || t.actual.team == q.Team || slices.ContainsFunc(runs, func(r *result) bool { return r != nil && r.outcomes[i].team == q.Team })
+		inTeam := q.Team == "" || t.actual.team == q.Team || slices.ContainsFunc(runs, func(r *replayResult) bool { return r != nil && r.outcomes[i].team == q.Team })
 		if !inTeam || q.Sees != nil && !q.Sees(t.id) {
 			continue
 		}
@@ -145,16 +145,16 @@ func (h *History) measure(q Question, runs ...*result) measure {
 	return m
 }
 
-func (m measure) fidelity(unchanged *result) (f Fidelity) {
+func (m figureCalculator) fidelity(unchanged *replayResult) (f Fidelity) {
 	for _, i := range m.visible {
-		same, of := unchanged.outcomes[i].reproduces(&m.actual.outcomes[i], m.history.FromMs)
+		same, of := unchanged.outcomes[i].countReproduced(&m.actual.outcomes[i], m.history.FromMs)
 		f.Reproduced, f.Decisions = f.Reproduced+same, f.Decisions+of
 	}
 	f.Trusted = f.Decisions > 0 && 100*f.Reproduced >= TrustedPercent*f.Decisions
 	return f
 }
 
-func (m measure) columns(unchanged, drafted *result) Columns {
+func (m figureCalculator) columns(unchanged, drafted *replayResult) Columns {
 	c := Columns{Actual: m.figures(m.actual), Unchanged: m.figures(unchanged)}
 	if drafted != nil {
 		c.Draft = new(m.figures(drafted))
@@ -165,7 +165,7 @@ func (m measure) columns(unchanged, drafted *result) Columns {
 // distributionMs holds the upper bounds of the first classes of Figures.Distribution.
 var distributionMs = []int64{0, minuteMs, 5 * minuteMs, 15 * minuteMs, hourMs, 4 * hourMs}
 
-func (m measure) figures(r *result) Figures {
+func (m figureCalculator) figures(r *replayResult) Figures {
 	f := Figures{Conversations: len(m.counted), Distribution: make([]int, len(distributionMs)+2)}
 	var waits []int64
 	var totalMs int64
@@ -208,7 +208,7 @@ func percentile(sorted []int64, p int) int64 {
 	return sorted[(p*len(sorted)+99)/100-1]
 }
 
-func (m measure) shares(unchanged, drafted *result) []AgentShare {
+func (m figureCalculator) agentShares(unchanged, drafted *replayResult) []AgentShare {
 	names, list := m.history.Current, []AgentShare{}
 	if names.Settings.Reports.HideAgents {
 		return list
@@ -217,7 +217,7 @@ func (m measure) shares(unchanged, drafted *result) []AgentShare {
 		names = d.State
 	}
 	counts := map[store.AgentID][3]int{}
-	for column, r := range []*result{m.actual, unchanged, drafted} {
+	for column, r := range []*replayResult{m.actual, unchanged, drafted} {
 		for _, i := range m.counted {
 			if r != nil && r.outcomes[i].agent != "" {
 				n := counts[r.outcomes[i].agent]
@@ -233,7 +233,7 @@ func (m measure) shares(unchanged, drafted *result) []AgentShare {
 	return list
 }
 
-func (m measure) differences(unchanged, drafted *result) Differences {
+func (m figureCalculator) differences(unchanged, drafted *replayResult) Differences {
 	d := Differences{Examples: []Difference{}}
 	if drafted == nil {
 		return d
@@ -250,13 +250,13 @@ func (m measure) differences(unchanged, drafted *result) Differences {
 	slices.SortStableFunc(differing, func(a, b int) int { return cmp.Compare(gap(b), gap(a)) })
 	for _, i := range differing {
 		if t := m.history.tracks[i]; !t.erased && len(d.Examples) < maxExamples {
-			d.Examples = append(d.Examples, Difference{t.id, timeText(t.actual.arrivedMs), m.fate(&unchanged.outcomes[i]), m.fate(&drafted.outcomes[i])})
+			d.Examples = append(d.Examples, Difference{t.id, formatTime(t.actual.arrivedMs), m.firstAssignment(&unchanged.outcomes[i]), m.firstAssignment(&drafted.outcomes[i])})
 		}
 	}
 	return d
 }
 
-func (m measure) fate(o *outcome) (f Fate) {
+func (m figureCalculator) firstAssignment(o *outcome) (f Fate) {
 	if wait, assigned := o.waitMs(); assigned {
 		if f.WaitSeconds = new(wait / secondMs); !m.history.Current.Settings.Reports.HideAgents {
 			f.Agent = new(o.agent)
@@ -265,7 +265,7 @@ func (m measure) fate(o *outcome) (f Fate) {
 	return f
 }
 
-func assumptions(h *History, q Question, n counts) []Assumption {
+func listAssumptions(h *History, q Question, n deviationCounts) []Assumption {
 	list := []Assumption{
 		{"times", 0, "Customers arrive, and agents come and go, when they really did."},
 		{"work", 0, "Accepting, replying and closing take as long after the assignment as they really did, regardless of the assignee and their workload."},
@@ -288,8 +288,8 @@ func assumptions(h *History, q Question, n counts) []Assumption {
 		list = append(list, Assumption{"no_patience_limit", 0, "Customers who were served never give up, however long they wait."})
 	}
 	duration("wrap_up", q.Model.WrapUpMs, "A conversation keeps its slot for %s of wrap-up.")
-	duration("absence_gap", h.habits.absenceGapMs, "The log has no presence. An agent who takes no call for %s counts as absent.")
-	if h.habits.tickets {
+	duration("absence_gap", h.behavior.absenceGapMs, "The log has no presence. An agent who takes no call for %s counts as absent.")
+	if h.behavior.tickets {
 		list = append(list, Assumption{"working_day", 0, "The log has no presence. An agent counts as available from their first to their last event of each day."})
 	}
 	if q.Sees != nil { // the counts are those of the whole cluster

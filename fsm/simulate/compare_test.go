@@ -26,18 +26,18 @@ func TestUnchangedSimulationReproducesHistory(t *testing.T) {
 	}
 	var all simulate.Fidelity
 	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
-		w := company(t, seed)
+		w := newFullCompany(t, seed)
 		addSales(w)
-		w.until(monday + day + 12*hour)
+		w.runUntil(monday + day + 12*hour)
 		backup := w.State.Clone()
-		w.until(monday + 4*day)
+		w.runUntil(monday + 4*day)
 		since := time.UnixMilli(backup.NowMs).UTC().Format(time.RFC3339)
 		wantSalesFeatures(t, w.State, backup.NowMs)
 		for name, history := range map[string]httpapi.Offline{"backup": {State: w.State, Backup: backup}, "history": {State: w.State}} {
-			c := compare(t, history, `{"since":%q}`, since)
+			c := runComparison(t, history, `{"since":%q}`, since)
 			f := c.Fidelity
 			t.Logf("seed %d, from the %s: %d of %d", seed, c.Start, f.Reproduced, f.Decisions)
-			if c.Start != name || f.Decisions < 300 || assumed(c, "rejected") != 0 {
+			if c.Start != name || f.Decisions < 300 || assumptionValue(c, "rejected") != 0 {
 				t.Errorf("seed %d, %s: start %s, %d decisions, %v", seed, name, c.Start, f.Decisions, c.Assumptions)
 			}
 			if name == "history" {
@@ -56,13 +56,13 @@ func TestDrafts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates several days")
 	}
-	w := company(t, 1)
-	w.until(monday + 3*day)
+	w := newFullCompany(t, 1)
+	w.runUntil(monday + 3*day)
 	digest := fsm.Digest(w.State)
 	try := func(more string, changes ...string) *simulate.Comparison {
 		t.Helper()
-		c := compare(t, httpapi.Offline{State: w.State}, `{"since":"47h","changes":[%s]%s}`, strings.Join(changes, ","), more)
-		if !c.Fidelity.Trusted || assumed(c, "rejected") != 0 {
+		c := runComparison(t, httpapi.Offline{State: w.State}, `{"since":"47h","changes":[%s]%s}`, strings.Join(changes, ","), more)
+		if !c.Fidelity.Trusted || assumptionValue(c, "rejected") != 0 {
 			t.Errorf("%s: fidelity %+v, assumptions %v", changes, c.Fidelity, c.Assumptions)
 		}
 		return c
@@ -94,13 +94,13 @@ func TestDrafts(t *testing.T) {
 	if c := try("", `{"method":"PUT","path":"/v1/teams/mail/members/ivy"}`); share(c, "ivy").Draft <= share(c, "ivy").Unchanged {
 		t.Errorf("an agent who was created during the period: %+v", share(c, "ivy"))
 	}
-	late := patch("schedules/office", `{"shifts":[`+shift("all", "11:00", "20:00", strings.Fields("ana ben cho dev eli fay gus hal")...)+`]}`)
+	late := patch("schedules/office", `{"shifts":[`+shiftJSON("all", "11:00", "20:00", strings.Fields("ana ben cho dev eli fay gus hal")...)+`]}`)
 	if c := try("", late); c.Verdict != "worse" || c.Columns.Draft.Wait.P95 < 3*3600 {
 		t.Errorf("no early shift: verdict %s, %+v", c.Verdict, c.Columns.Draft)
 	}
 	c := try("", `{"method":"PUT","path":"/v1/rules/all","body":{"name":"All","place":1,"on":{"on":"conversation_opened"},"steps":[{"webhook":{"url":"https://crm.invalid/",
 		"otherwise":[{"assign":{"agent":"hal"}}]}}]}}`, `{"method":"POST","path":"/v1/rules/all/publish"}`)
-	if share(c, "hal").Draft < c.Columns.Draft.Conversations/2 || assumed(c, "unknown_webhooks") == 0 {
+	if share(c, "hal").Draft < c.Columns.Draft.Conversations/2 || assumptionValue(c, "unknown_webhooks") == 0 {
 		t.Errorf("a rule with a webhook: %+v, %v", share(c, "hal"), c.Assumptions)
 	}
 	if fsm.Digest(w.State) != digest {
@@ -108,8 +108,8 @@ func TestDrafts(t *testing.T) {
 	}
 
 	first, _ := w.State.Conversations.ByID(try("", late).Differences.Examples[0].Conversation)
-	w.do("contact.erase", `{"contact":%q}`, w.State.Contacts.IDOf(first.Contact))
-	w.do("report_settings.put", `{"per_agent":false}`)
+	w.applyCommand("contact.erase", `{"contact":%q}`, w.State.Contacts.IDOf(first.Contact))
+	w.applyCommand("report_settings.put", `{"per_agent":false}`)
 	after := try("", late)
 	for _, d := range after.Differences.Examples {
 		if d.Conversation == first.ID || d.Draft.Agent != nil || d.Unchanged.Agent != nil {
@@ -121,25 +121,25 @@ func TestDrafts(t *testing.T) {
 	}
 }
 
-// queueOfOne returns a world in which a call of ten minutes arrives every five, for an agent with two slots.
-func queueOfOne(t *testing.T, calls int64) *world {
-	w := newWorld(t, 1)
-	w.do("agent.put", `{"id":"ana","name":"Ana"}`)
-	w.do("agent.presence", `{"agent":"ana","status":"available"}`)
-	w.do("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}],"capacity":{"open":2}}`)
-	w.do("inbox.put", `{"id":"desk","name":"Desk","assignment":{"mode":"rotation","team":"desk"}}`)
-	w.do("contact.put", `{"id":"customer"}`)
+// newSingleAgentCompany returns a world in which a call of ten minutes arrives every five, for an agent with two slots.
+func newSingleAgentCompany(t *testing.T, calls int64) *testCompany {
+	w := newTestCompany(t, 1)
+	w.applyCommand("agent.put", `{"id":"ana","name":"Ana"}`)
+	w.applyCommand("agent.presence", `{"agent":"ana","status":"available"}`)
+	w.applyCommand("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}],"capacity":{"open":2}}`)
+	w.applyCommand("inbox.put", `{"id":"desk","name":"Desk","assignment":{"mode":"rotation","team":"desk"}}`)
+	w.applyCommand("contact.put", `{"id":"customer"}`)
 	for i := range calls {
-		w.At(monday+i*5*minute, 1, func() { w.do("conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer"}`, i) })
-		w.At(monday+(i+2)*5*minute, 0, func() { w.do("conversation.close", `{"conversation":"c%d"}`, i) })
+		w.At(monday+i*5*minute, 1, func() { w.applyCommand("conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer"}`, i) })
+		w.At(monday+(i+2)*5*minute, 0, func() { w.applyCommand("conversation.close", `{"conversation":"c%d"}`, i) })
 	}
-	w.At(monday+day, 0, func() { w.do("agent.presence", `{"agent":"ana","status":"away"}`) })
-	w.until(monday + day)
+	w.At(monday+day, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"away"}`) })
+	w.runUntil(monday + day)
 	return w
 }
 
 func TestBothAssumptionsAboutClosing(t *testing.T) {
-	c := compare(t, httpapi.Offline{State: queueOfOne(t, 12).State}, `{"changes":[{"method":"PATCH","path":"/v1/teams/desk","body":{"capacity":{"open":1}}}]}`)
+	c := runComparison(t, httpapi.Offline{State: newSingleAgentCompany(t, 12).State}, `{"changes":[{"method":"PATCH","path":"/v1/teams/desk","body":{"capacity":{"open":1}}}]}`)
 	// If each lasts ten minutes, call n waits 5n minutes. If each closes on time, all but the first wait five.
 	if got := c.Columns.Draft.Wait.Longest; got != 55*60 || c.Alternative == nil || c.Alternative.Draft.Wait.Longest != 5*60 {
 		t.Errorf("longest wait %d s, alternative %+v", got, c.Alternative)
@@ -149,8 +149,8 @@ func TestBothAssumptionsAboutClosing(t *testing.T) {
 	}
 }
 
-func TestQuestionsThatCannotBeAnswered(t *testing.T) {
-	w := queueOfOne(t, 12)
+func TestInvalidSimulationRequests(t *testing.T) {
+	w := newSingleAgentCompany(t, 12)
 	for _, c := range []struct{ path, body, want string }{
 		{"simulations", `{"since":"1h"}`, "too little history"},
 		{"simulations", `{"since":"last week"}`, `"/since"`},
@@ -165,20 +165,20 @@ func TestQuestionsThatCannotBeAnswered(t *testing.T) {
 		{"staffing", `{"team":"desk","at":"mon 10:30"}`, "a day and a full hour"},
 		{"staffing", `{"team":"desk","at":"mon 10:00"}`, "no conversation has arrived"},
 	} {
-		if _, problem := ask[any](t, httpapi.Offline{State: w.State}, "/v1/"+c.path, c.body); !strings.Contains(problem, c.want) {
+		if _, problem := requestUntilDone[any](t, httpapi.Offline{State: w.State}, "/v1/"+c.path, c.body); !strings.Contains(problem, c.want) {
 			t.Errorf("%.80s: got %q, want %q", c.body, problem, c.want)
 		}
 	}
-	w.do("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}]}`)
-	if _, problem := ask[any](t, httpapi.Offline{State: w.State}, "/v1/staffing", `{"team":"desk"}`); !strings.Contains(problem, "no_capacity") {
+	w.applyCommand("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}]}`)
+	if _, problem := requestUntilDone[any](t, httpapi.Offline{State: w.State}, "/v1/staffing", `{"team":"desk"}`); !strings.Contains(problem, "no_capacity") {
 		t.Errorf("a team without a capacity: %q", problem)
 	}
 }
 
-func TestStaffingBesideShifts(t *testing.T) {
-	w := queueOfOne(t, 24)
-	w.do("schedule.put", `{"id":"office","name":"Office","zone":"UTC","shifts":[%s]}`, shift("night", "00:00", "01:00", "ana"))
-	s, problem := ask[simulate.Staffing](t, httpapi.Offline{State: w.State}, "/v1/staffing", `{"team":"desk"}`)
+func TestStaffingReportsScheduledAgents(t *testing.T) {
+	w := newSingleAgentCompany(t, 24)
+	w.applyCommand("schedule.put", `{"id":"office","name":"Office","zone":"UTC","shifts":[%s]}`, shiftJSON("night", "00:00", "01:00", "ana"))
+	s, problem := requestUntilDone[simulate.Staffing](t, httpapi.Offline{State: w.State}, "/v1/staffing", `{"team":"desk"}`)
 	if s == nil {
 		t.Fatal(problem)
 	}
@@ -194,15 +194,15 @@ func TestStaffingBesideShifts(t *testing.T) {
 }
 
 func TestStaffingCountsTheTeamsWrapUp(t *testing.T) {
-	w := queueOfOne(t, 24)
-	w.do("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}],"capacity":{"open":2},"wrap_up_seconds":60}`)
-	if s, problem := ask[simulate.Staffing](t, httpapi.Offline{State: w.State}, "/v1/staffing", `{"team":"desk"}`); s == nil || s.Workload.HandlingSeconds != 660 {
+	w := newSingleAgentCompany(t, 24)
+	w.applyCommand("team.put", `{"id":"desk","name":"Desk","members":[{"agent":"ana"}],"capacity":{"open":2},"wrap_up_seconds":60}`)
+	if s, problem := requestUntilDone[simulate.Staffing](t, httpapi.Offline{State: w.State}, "/v1/staffing", `{"team":"desk"}`); s == nil || s.Workload.HandlingSeconds != 660 {
 		t.Errorf("%+v %s", s, problem)
 	}
 }
 
 func TestDraftedQuotaFollowsTheTimeZone(t *testing.T) {
-	c := compare(t, httpapi.Offline{State: queueOfOne(t, 12).State},
+	c := runComparison(t, httpapi.Offline{State: newSingleAgentCompany(t, 12).State},
 		`{"changes":[{"method":"PATCH","path":"/v1/teams/desk","body":{"time_zone":"America/Chicago","rate":{"limit":11,"period":"day"}}}]}`)
 	// The last call arrives at 00:55 UTC, and waits for midnight in Chicago.
 	if got := c.Columns.Draft.Wait.Longest; got != (6*60-55)*60 {
@@ -210,8 +210,8 @@ func TestDraftedQuotaFollowsTheTimeZone(t *testing.T) {
 	}
 }
 
-func TestSourcesThatCannotBeUsed(t *testing.T) {
-	w := queueOfOne(t, 12)
+func TestInvalidHistorySources(t *testing.T) {
+	w := newSingleAgentCompany(t, 12)
 	other := w.State.Clone()
 	other.ClusterID = "other"
 	for want, source := range map[string]simulate.Source{"more than 20 events": {MaxRecords: 20}, "different clusters": {Backup: other}, "not the older one": {Backup: w.State}} {

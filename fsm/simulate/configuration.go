@@ -39,16 +39,16 @@ func ChangedBy(rec *store.Record) (store.Subject, bool) {
 
 // revisionAt returns the revision of a resource that was in force after seq. With orOldest, a resource
 // that has none gets its oldest one.
-func revisionAt(s *store.State, thing store.Subject, seq uint64, orOldest bool) (store.Revision, bool) {
-	if r, ok := s.Revisions.InForce(thing, seq); ok {
+func revisionAt(s *store.State, resource store.Subject, seq uint64, orOldest bool) (store.Revision, bool) {
+	if r, ok := s.Revisions.InForce(resource, seq); ok {
 		return r, true
 	}
-	kept := slices.Collect(s.Revisions.Of(thing))
+	kept := slices.Collect(s.Revisions.Of(resource))
 	if len(kept) == 0 {
-		return store.PresentRevision(s, thing)
+		return store.PresentRevision(s, resource)
 	}
 	// Only rules, accounts and contacts lose revisions while their events are retained.
-	return kept[0], orOldest || (thing.Noun == store.NounRule || thing.Noun == store.NounAccount) && len(kept) == store.MaxRevisions
+	return kept[0], orOldest || (resource.Noun == store.NounRule || resource.Noun == store.NounAccount) && len(kept) == store.MaxRevisions
 }
 
 // A resource is what all configuration rows have in common.
@@ -85,11 +85,11 @@ func resourceOf(r store.Revision) resource {
 }
 
 // configurationInput returns the input for a recorded change of configuration, or nil.
-func configurationInput(read *reader, rec *store.Record) func(*run) {
+func configurationInput(read *historyReader, rec *store.Record) func(*replay) {
 	now := read.now
 	var revisions []store.Revision
-	if thing, changed := ChangedBy(rec); changed {
-		r, _ := revisionAt(now, thing, rec.Seq, true)
+	if resource, changed := ChangedBy(rec); changed {
+		r, _ := revisionAt(now, resource, rec.Seq, true)
 		revisions = append(revisions, r)
 	} else if rec.Event == store.RulesOrdered {
 		for rule := range now.Rules.All() {
@@ -103,22 +103,22 @@ func configurationInput(read *reader, rec *store.Record) func(*run) {
 	}
 	var special fsm.Command // the request, if a revision does not say enough
 	if rec.Event == store.AgentRemoved {
-		special = removalOf(read, rec)
+		special = removalCommand(read, rec)
 	}
-	return func(r *run) {
+	return func(r *replay) {
 		for _, revision := range revisions {
 			switch {
 			case r.draft.replaces(revision):
 			case special != nil:
-				r.attempt(system, special)
-			case r.configure(revision) != nil:
+				r.tryApply(system, special)
+			case r.applyRevision(revision) != nil:
 				r.counts.rejected++
 			}
 		}
 	}
 }
 
-func (r *run) translated(revision store.Revision) fsm.Command {
+func (r *replay) commandForRevision(revision store.Revision) fsm.Command {
 	c, err := r.translate(revision)
 	if err != nil {
 		r.Fail(fmt.Errorf("replay revision %d of a %s: %w", revision.Revision, revision.Noun, err))
@@ -126,8 +126,8 @@ func (r *run) translated(revision store.Revision) fsm.Command {
 	return c
 }
 
-// configure gives a resource the configuration of a revision.
-func (r *run) configure(revision store.Revision) *store.Rejection {
+// applyRevision gives a resource the configuration of a revision.
+func (r *replay) applyRevision(revision store.Revision) *store.Rejection {
 	var commands []fsm.Command
 	switch of := resourceOf(revision); {
 	case of.removed:
@@ -137,7 +137,7 @@ func (r *run) configure(revision store.Revision) *store.Rejection {
 	case revision.Noun == store.NounRule:
 		commands = ruleCommands(revision)
 	default:
-		commands = append(commands, r.translated(revision))
+		commands = append(commands, r.commandForRevision(revision))
 	}
 	for _, c := range commands {
 		if put, ok := c.(fsm.PutSchedule); ok {
@@ -177,11 +177,11 @@ func horizonAt(zoneName string, h store.ScheduleHours, nowMs int64) store.Horizo
 }
 
 // extendSchedules does the leader's job, often enough for the shortest horizon.
-func (r *run) extendSchedules() {
+func (r *replay) extendSchedules() {
 	const everyMs = 5 * dayMs
 	for _, row := range slices.Collect(r.State.Schedules.FromID("")) {
 		if row.Ahead.UntilMs < r.NowMs+2*everyMs {
-			r.attempt(system, fsm.ExtendSchedule{ID: row.ID, Revision: row.Revision, Ahead: horizonAt(row.Zone, row.Hours, r.NowMs)})
+			r.tryApply(system, fsm.ExtendSchedule{ID: row.ID, Revision: row.Revision, Ahead: horizonAt(row.Zone, row.Hours, r.NowMs)})
 		}
 	}
 	r.At(r.NowMs+everyMs, 0, r.extendSchedules)

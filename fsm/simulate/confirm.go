@@ -35,12 +35,12 @@ type Trial struct {
 	WithinPercent float64 `json:"within_percent"` // The share of the conversations of all runs that were assigned in time.
 }
 
-// A caller is one generated conversation.
-type caller struct{ atMs, handlingMs, patienceMs int64 }
+// A syntheticArrival is one generated conversation.
+type syntheticArrival struct{ atMs, handlingMs, abandonAfterMs int64 }
 
-// confirm simulates an hour with the estimated number of agents, and with one fewer and one more. All
+// confirmBySimulation simulates an hour with the estimated number of agents, and with one fewer and one more. All
 // numbers get the same customers, so that chance does not hide their difference.
-func (p *plan) confirm(ctx context.Context, hour, estimate int, pace Pace) (*Confirmation, error) {
+func (p *staffingPlan) confirmBySimulation(ctx context.Context, hour, estimate int, progress Pace) (*Confirmation, error) {
 	c := &Confirmation{Day: Weekdays[hour/24], Hour: hour % 24}
 	expected := 0.0
 	for before := range warmUpHours + 1 {
@@ -54,15 +54,15 @@ func (p *plan) confirm(ctx context.Context, hour, estimate int, pace Pace) (*Con
 	}
 	const counts = 3
 	for agents := max(estimate-1, 1); len(c.Trials) < counts; agents++ {
-		desk, err := staffedDesk(agents, p.slots)
+		desk, err := newStaffedState(agents, p.slots)
 		if err != nil {
 			return nil, err
 		}
 		trial, inTime, all := Trial{Agents: agents}, 0, 0
 		for i := range c.Runs {
-			served, arrived, err := p.tryOnce(ctx, desk.Clone(), p.callers(hour, uint64(i)))
+			served, arrived, err := p.simulateOnce(ctx, desk.Clone(), p.generateArrivals(hour, uint64(i)))
 			if err == nil {
-				err = pace(float64(len(c.Trials)*c.Runs+i) / float64(counts*c.Runs))
+				err = progress(float64(len(c.Trials)*c.Runs+i) / float64(counts*c.Runs))
 			}
 			if err != nil {
 				return nil, err
@@ -80,13 +80,13 @@ func (p *plan) confirm(ctx context.Context, hour, estimate int, pace Pace) (*Con
 // deskEpochMs is when a generated run starts.
 const deskEpochMs = 1_700_000_000_000
 
-// staffedDesk returns a team of identical agents who are all available.
-func staffedDesk(n, slots int) (*store.State, error) {
+// newStaffedState returns a team of identical agents who are all available.
+func newStaffedState(n, slots int) (*store.State, error) {
 	agents := make([]LogAgent, n)
 	for i := range agents {
 		agents[i] = LogAgent{ID: fmt.Sprint("agent-", i), Name: fmt.Sprint("Agent ", i)}
 	}
-	s, err := newDesk(agents, uint32(slots), "round_robin", deskEpochMs)
+	s, err := newSingleTeamState(agents, uint32(slots), "round_robin", deskEpochMs)
 	if err != nil {
 		return nil, err
 	}
@@ -98,9 +98,9 @@ func staffedDesk(n, slots int) (*store.State, error) {
 	return s, t.Err()
 }
 
-// callers generates the warm-up and the hour from one of the past weeks: as many arrivals as there really
+// generateArrivals generates the warm-up and the hour from one of the past weeks: as many arrivals as there really
 // were, at random times. With only a few weeks, the number is random too.
-func (p *plan) callers(hour int, seed uint64) (list []caller) {
+func (p *staffingPlan) generateArrivals(hour int, seed uint64) (list []syntheticArrival) {
 	random := rand.New(rand.NewPCG(seed, uint64(hour)))
 	week := random.Float64()
 	for i := range int64(warmUpHours + 1) {
@@ -113,12 +113,12 @@ func (p *plan) callers(hour int, seed uint64) (list []caller) {
 			}
 		}
 		for range n {
-			c := caller{atMs: deskEpochMs + i*hourMs + random.Int64N(hourMs), handlingMs: int64(random.ExpFloat64() * float64(p.WorkMs))}
+			c := syntheticArrival{atMs: deskEpochMs + i*hourMs + random.Int64N(hourMs), handlingMs: int64(random.ExpFloat64() * float64(p.WorkMs))}
 			if p.handlingMs != nil {
 				c.handlingMs = p.handlingMs[random.IntN(len(p.handlingMs))]
 			}
 			if c.handlingMs += p.Model.WrapUpMs; p.Model.PatienceMs > 0 {
-				c.patienceMs = 1 + int64(random.ExpFloat64()*float64(p.Model.PatienceMs))
+				c.abandonAfterMs = 1 + int64(random.ExpFloat64()*float64(p.Model.PatienceMs))
 			}
 			list = append(list, c)
 		}
@@ -129,10 +129,10 @@ func (p *plan) callers(hour int, seed uint64) (list []caller) {
 // minWeeksToResample is the number of weeks from which their own variation is used instead of Poisson's.
 const minWeeksToResample = 4
 
-// tryOnce returns how many of the last hour's callers were assigned in time, and how many there were.
-func (p *plan) tryOnce(ctx context.Context, desk *store.State, callers []caller) (inTime, arrived int, err error) {
+// simulateOnce returns how many of the last hour's callers were assigned in time, and how many there were.
+func (p *staffingPlan) simulateOnce(ctx context.Context, desk *store.State, callers []syntheticArrival) (inTime, arrived int, err error) {
 	const fromMs = deskEpochMs + warmUpHours*hourMs
-	waits, err := serve(ctx, desk, callers, fromMs+hourMs+p.Goal.WithinSeconds*secondMs)
+	waits, err := simulateWaits(ctx, desk, callers, fromMs+hourMs+p.Goal.WithinSeconds*secondMs)
 	for i, wait := range waits {
 		if callers[i].atMs >= fromMs {
 			if arrived++; wait >= 0 && wait <= p.Goal.WithinSeconds*secondMs {
@@ -143,8 +143,8 @@ func (p *plan) tryOnce(ctx context.Context, desk *store.State, callers []caller)
 	return inTime, arrived, err
 }
 
-// serve plays callers against a desk until endMs, and returns each one's wait, or -1 for no assignment.
-func serve(ctx context.Context, desk *store.State, callers []caller, endMs int64) ([]int64, error) {
+// simulateWaits plays callers against a desk until endMs, and returns each one's wait, or -1 for no assignment.
+func simulateWaits(ctx context.Context, desk *store.State, callers []syntheticArrival, endMs int64) ([]int64, error) {
 	t := &timeline.Timeline{State: desk, NowMs: desk.NowMs}
 	waits, index := make([]int64, len(callers)), map[store.ConversationID]int{}
 	t.Observe = func(rec *store.Record) {
@@ -159,8 +159,8 @@ func serve(ctx context.Context, desk *store.State, callers []caller, endMs int64
 		id := store.ConversationID(fmt.Sprint("call-", i))
 		waits[i], index[id] = -1, i
 		t.At(c.atMs, 1, func() { t.Must(system, fsm.OpenConversation{ID: id, Inbox: LogTeam, Contact: "customer"}) })
-		if c.patienceMs > 0 {
-			t.At(c.atMs+c.patienceMs, 1, func() {
+		if c.abandonAfterMs > 0 {
+			t.At(c.atMs+c.abandonAfterMs, 1, func() {
 				if waits[i] < 0 {
 					t.Must(system, fsm.CloseConversation{Conversation: id})
 				}

@@ -11,9 +11,9 @@ import (
 // becomes an anonymous one, because its conversations still took up agents' time.
 func contactAt(now *store.State, handle store.ContactHandle, seq uint64) store.Contact {
 	row, _ := now.Contacts.Get(handle)
-	thing := store.Subject{Noun: store.NounContact, Handle: uint64(handle)}
-	if _, revised := now.Revisions.InForce(thing, now.Seq); revised && row.Revision > seq {
-		r, _ := revisionAt(now, thing, seq, true)
+	resource := store.Subject{Noun: store.NounContact, Handle: uint64(handle)}
+	if _, revised := now.Revisions.InForce(resource, now.Seq); revised && row.Revision > seq {
+		r, _ := revisionAt(now, resource, seq, true)
 		if then, err := store.RowOf[store.Contact](r); err == nil {
 			if slices.Equal(then.Addresses, row.Addresses) {
 				then.Normals = row.Normals
@@ -34,17 +34,17 @@ func contactAt(now *store.State, handle store.ContactHandle, seq uint64) store.C
 	return row
 }
 
-// contact returns the simulated contact for a real one, and creates it if this is its first mention.
-func (r *run) contact(real store.ContactHandle, seq uint64) store.Contact {
+// ensureContact returns the simulated contact for a real one, and creates it if this is its first mention.
+func (r *replay) ensureContact(real store.ContactHandle, seq uint64) store.Contact {
 	s, now := r.State, r.history.Current
 	if row, ok := s.Contacts.ByID(now.Contacts.IDOf(real)); ok && len(row.Addresses) > 0 {
 		return row
 	}
-	return r.overwrite(contactAt(now, real, seq))
+	return r.overwriteContact(contactAt(now, real, seq))
 }
 
-// overwrite stores a real contact's row without an event.
-func (r *run) overwrite(row store.Contact) store.Contact {
+// overwriteContact stores a real contact's row without an event.
+func (r *replay) overwriteContact(row store.Contact) store.Contact {
 	s := r.State
 	old, exists := s.Contacts.ByID(row.ID)
 	if row.Handle = old.Handle; !exists {
@@ -60,7 +60,7 @@ func (r *run) overwrite(row store.Contact) store.Contact {
 }
 
 // contactInput returns the input for a request that changed a contact.
-func contactInput(r *reader, rec store.Record) func(*run) {
+func contactInput(r *historyReader, rec store.Record) func(*replay) {
 	now := r.now
 	before, after := contactAt(now, rec.Contact, rec.Seq-1), contactAt(now, rec.Contact, rec.Seq)
 	switch {
@@ -69,30 +69,30 @@ func contactInput(r *reader, rec store.Record) func(*run) {
 	case rec.Event == store.FormSubmitted:
 		return formInput(r, rec, before, after)
 	case rec.Event == store.ContactQualified:
-		return func(run *run) {
-			run.attempt(rec.Actor, fsm.QualifyContact{Contact: run.contact(rec.Contact, rec.Seq-1).ID})
+		return func(run *replay) {
+			run.tryApply(rec.Actor, fsm.QualifyContact{Contact: run.ensureContact(rec.Contact, rec.Seq-1).ID})
 		}
 	case rec.Event == store.ContactMerged:
 		r.contacts[rec.Other] = true
-		return func(run *run) {
-			run.attempt(system, fsm.MergeContacts{Contact: run.contact(rec.Contact, rec.Seq-1).ID, From: run.contact(rec.Other, rec.Seq-1).ID})
+		return func(run *replay) {
+			run.tryApply(system, fsm.MergeContacts{Contact: run.ensureContact(rec.Contact, rec.Seq-1).ID, From: run.ensureContact(rec.Other, rec.Seq-1).ID})
 		}
 	}
-	moves := movedWithOwner(now, rec)
-	return func(run *run) {
+	moves := conversationsMovedMode(now, rec)
+	return func(run *replay) {
 		simulated, exists := run.State.Contacts.ByID(after.ID)
 		if !after.Known {
 			if exists && before.Owner != 0 && after.Owner == 0 {
-				run.attempt(system, fsm.DeleteContactOwner{Contact: after.ID, Conversations: moves})
+				run.tryApply(system, fsm.DeleteContactOwner{Contact: after.ID, Conversations: moves})
 			}
-			if row := run.overwrite(after); exists && before.Owner == after.Owner {
+			if row := run.overwriteContact(after); exists && before.Owner == after.Owner {
 				row.Owner, row.OwnedSeq = simulated.Owner, simulated.OwnedSeq // the router may have chosen another
 				run.State.Contacts.Put(row)
 			}
 			return
 		}
 		revision, _ := revisionAt(now, store.Subject{Noun: store.NounContact, Handle: uint64(rec.Contact)}, rec.Seq, true)
-		put, ok := run.translated(revision).(fsm.PutContact)
+		put, ok := run.commandForRevision(revision).(fsm.PutContact)
 		if !ok {
 			return
 		}
@@ -102,12 +102,12 @@ func contactInput(r *reader, rec store.Record) func(*run) {
 		if len(put.Normals) == 0 {
 			put.Normals = put.Addresses
 		}
-		run.attempt(rec.Actor, put)
+		run.tryApply(rec.Actor, put)
 	}
 }
 
-// movedWithOwner returns which of a contact's conversations followed a change of the contact: all or none.
-func movedWithOwner(now *store.State, change store.Record) string {
+// conversationsMovedMode returns which of a contact's conversations followed a change of the contact: all or none.
+func conversationsMovedMode(now *store.State, change store.Record) string {
 	for rec := range now.Records.From(change.ID) {
 		if rec.ID.Index != change.ID.Index {
 			break
@@ -121,7 +121,7 @@ func movedWithOwner(now *store.State, change store.Record) string {
 
 // formInput returns the input for a form. Its name has no record, so it is taken from a rule that it
 // triggered.
-func formInput(r *reader, rec store.Record, before, after store.Contact) func(*run) {
+func formInput(r *historyReader, rec store.Record, before, after store.Contact) func(*replay) {
 	form := fsm.SubmitForm{Inbox: r.now.Inboxes.IDOf(rec.Inbox), Form: "form", Fields: fieldMap(after.Fields),
 		Language: after.Language, Region: after.Region, Tags: after.Tags, MintedContact: after.ID}
 	for _, other := range r.group {
@@ -131,11 +131,11 @@ func formInput(r *reader, rec store.Record, before, after store.Contact) func(*r
 			break
 		}
 	}
-	return func(run *run) {
+	return func(run *replay) {
 		form := form
-		form.ID, form.From = run.mint(), senderOf(after)
+		form.ID, form.From = run.newMessageID(), senderOf(after)
 		if before.CreatedMs < rec.TimeMs {
-			form.From = senderOf(run.contact(rec.Contact, rec.Seq-1))
+			form.From = senderOf(run.ensureContact(rec.Contact, rec.Seq-1))
 		}
 		run.apply(rec.Actor, form)
 	}

@@ -21,52 +21,52 @@ type Draft struct {
 
 // replaces reports whether the draft overrides a recorded revision entirely.
 func (d *Draft) replaces(r store.Revision) bool {
-	thing := store.Subject{Noun: r.Noun, Handle: r.Handle}
-	if d == nil || !slices.Contains(d.Changed, thing) {
+	resource := store.Subject{Noun: r.Noun, Handle: r.Handle}
+	if d == nil || !slices.Contains(d.Changed, resource) {
 		return false
 	}
-	drafted, _ := store.PresentRevision(d.State, thing)
+	drafted, _ := store.PresentRevision(d.State, resource)
 	return r.Noun == store.NounRule || resourceOf(drafted).removed || resourceOf(r).removed
 }
 
 // applyDraft changes the configuration at the start of the period. If the draft refers to resources
 // that were only created later, they are created now.
-func (r *run) applyDraft(d *Draft) {
+func (r *replay) applyDraft(d *Draft) {
 	before := r.State.Clone()
 	r.draft, r.translate = d, d.Translate
 	var wanted []store.Revision
-	for _, thing := range d.Changed {
-		revision, _ := store.PresentRevision(d.State, thing)
-		if then, ok := r.history.revisionThen(thing); ok && !d.replaces(then) {
+	for _, resource := range d.Changed {
+		revision, _ := store.PresentRevision(d.State, resource)
+		if then, ok := r.history.revisionAtStart(resource); ok && !d.replaces(then) {
 			revision = then
 		}
 		wanted = append(wanted, revision)
 	}
-	wanted, rejection := r.configureAll(wanted)
-	for _, nouns := range [][]store.Noun{{store.NounAgent, store.NounGroup}, {store.NounSchedule, store.NounTeam, store.NounInbox}} {
+	wanted, rejection := r.applyRevisions(wanted)
+	for _, kinds := range [][]store.Noun{{store.NounAgent, store.NounGroup}, {store.NounSchedule, store.NounTeam, store.NounInbox}} {
 		if len(wanted) > 0 {
-			_, _ = r.configureAll(missing(r.State, d.State, nouns)) // only a rejection of wanted matters
-			wanted, rejection = r.configureAll(wanted)
+			_, _ = r.applyRevisions(missingResources(r.State, d.State, kinds)) // only a rejection of wanted matters
+			wanted, rejection = r.applyRevisions(wanted)
 		}
 	}
 	if len(wanted) > 0 {
 		r.Fail(errorf("changes", "not_applicable", "the draft cannot be applied to the configuration at the start of the period: %s; choose a shorter period", rejection.Detail))
 	}
-	r.rescheduled = rescheduled(before, r.State)
+	r.rescheduled = rescheduledAgents(before, r.State)
 	for id, model := range d.Like {
 		if like, ok := r.State.Agents.ByID(model); ok {
-			r.attempt(system, fsm.PutPresence{Agent: id, Status: like.Presence.Status.String()})
+			r.tryApply(system, fsm.PutPresence{Agent: id, Status: like.Presence.Status.String()})
 		}
 	}
 }
 
-// configureAll applies revisions in an order that satisfies their references, and returns those that
+// applyRevisions applies revisions in an order that satisfies their references, and returns those that
 // are left.
-func (r *run) configureAll(wanted []store.Revision) (left []store.Revision, last *store.Rejection) {
+func (r *replay) applyRevisions(wanted []store.Revision) (left []store.Revision, last *store.Rejection) {
 	for n := -1; n != len(wanted); {
 		n = len(wanted)
 		wanted = slices.DeleteFunc(wanted, func(revision store.Revision) bool {
-			rejection := r.configure(revision)
+			rejection := r.applyRevision(revision)
 			last = cmp.Or(rejection, last)
 			return rejection == nil
 		})
@@ -74,34 +74,34 @@ func (r *run) configureAll(wanted []store.Revision) (left []store.Revision, last
 	return wanted, last
 }
 
-// revisionThen returns a resource's configuration at the start of the period.
-func (h *History) revisionThen(thing store.Subject) (store.Revision, bool) {
-	r, ok := store.PresentRevision(h.Current, thing)
-	if _, kept := h.Current.Revisions.InForce(thing, r.Revision); !ok || !kept {
+// revisionAtStart returns a resource's configuration at the start of the period.
+func (h *History) revisionAtStart(resource store.Subject) (store.Revision, bool) {
+	r, ok := store.PresentRevision(h.Current, resource)
+	if _, kept := h.Current.Revisions.InForce(resource, r.Revision); !ok || !kept {
 		return r, ok
 	}
-	for r, ok = h.Current.Revisions.InForce(thing, h.Current.Seq); ok && r.TimeMs >= h.FromMs; {
-		r, ok = h.Current.Revisions.InForce(thing, r.Revision-1)
+	for r, ok = h.Current.Revisions.InForce(resource, h.Current.Seq); ok && r.TimeMs >= h.FromMs; {
+		r, ok = h.Current.Revisions.InForce(resource, r.Revision-1)
 	}
 	return r, ok
 }
 
-// missing returns the resources of all that s does not have.
-func missing(s, all *store.State, nouns []store.Noun) (list []store.Revision) {
+// missingResources returns the resources of all that s does not have.
+func missingResources(s, all *store.State, kinds []store.Noun) (list []store.Revision) {
 	have := map[string]bool{}
-	for _, r := range resources(s) {
+	for _, r := range currentRevisions(s) {
 		have[r.Noun.String()+" "+resourceOf(r).id] = !resourceOf(r).removed
 	}
-	for _, r := range resources(all) {
-		if of := resourceOf(r); slices.Contains(nouns, r.Noun) && !of.removed && !have[r.Noun.String()+" "+of.id] {
+	for _, r := range currentRevisions(all) {
+		if of := resourceOf(r); slices.Contains(kinds, r.Noun) && !of.removed && !have[r.Noun.String()+" "+of.id] {
 			list = append(list, r)
 		}
 	}
 	return list
 }
 
-// resources returns the present configuration of s, including removed resources.
-func resources(s *store.State) (list []store.Revision) {
+// currentRevisions returns the present configuration of s, including removed resources.
+func currentRevisions(s *store.State) (list []store.Revision) {
 	for handle := range uint64(s.LastSmall) {
 		for _, noun := range []store.Noun{store.NounAgent, store.NounGroup, store.NounSchedule, store.NounTeam, store.NounInbox, store.NounRule, store.NounAccount} {
 			if r, ok := store.PresentRevision(s, store.Subject{Noun: noun, Handle: handle + 1}); ok {
@@ -112,8 +112,8 @@ func resources(s *store.State) (list []store.Revision) {
 	return list
 }
 
-// rescheduled returns the agents whose presence follows different shifts in the two states.
-func rescheduled(before, after *store.State) map[store.AgentID]bool {
+// rescheduledAgents returns the agents whose presence follows different shifts in the two states.
+func rescheduledAgents(before, after *store.State) map[store.AgentID]bool {
 	was, is := shiftsByAgent(before), shiftsByAgent(after)
 	changed := map[store.AgentID]bool{}
 	for agent := range after.Agents.FromID("") {
@@ -139,9 +139,9 @@ func shiftsByAgent(s *store.State) map[store.AgentID]string {
 	return shifts
 }
 
-// onShift returns the agents who are on a shift at ms. With presence, it only looks at schedules that
+// agentsOnShift returns the agents who are on a shift at ms. With presence, it only looks at schedules that
 // control presence.
-func onShift(s *store.State, ms int64, presence bool) map[store.AgentID]bool {
+func agentsOnShift(s *store.State, ms int64, presence bool) map[store.AgentID]bool {
 	agents := map[store.AgentID]bool{}
 	for row := range s.Schedules.FromID("") {
 		for shift := range row.OnShift(ms) {

@@ -67,9 +67,9 @@ func (q Queue) erlangA(rate, b, withinSeconds float64) (inTime, abandoned float6
 	return (atOnce + integral(min(withinSeconds, end), true)) / (atOnce + waiting), (waiting - integral(end, true)) / (atOnce + waiting)
 }
 
-// agentsFor returns the fewest agents, each with the given number of slots, who serve a share of arrivals
+// minAgentsFor returns the fewest agents, each with the given number of slots, who serve a share of arrivals
 // within a time. share must be below 1.
-func (q Queue) agentsFor(slots int, share, withinSeconds float64) int {
+func (q Queue) minAgentsFor(slots int, share, withinSeconds float64) int {
 	if q.PerSecond == 0 {
 		return 0
 	}

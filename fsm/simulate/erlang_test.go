@@ -14,8 +14,8 @@ var calls = flag.Int("calls", 6000, "calls per queue that are compared with Erla
 func TestErlangFormulas(t *testing.T) {
 	// Ten erlangs on 13 servers wait with the probability 0.2853, by Erlang C.
 	monday := Queue{PerSecond: 120.0 / 3600, HandlingSeconds: 300}
-	if atOnce, _ := monday.Served(13, 0); math.Abs(1-atOnce-0.2853) > 1e-4 || monday.agentsFor(1, 0.8, 120) != 13 || monday.agentsFor(3, 0.8, 120) != 5 {
-		t.Errorf("%.4f wait, %d agents", 1-atOnce, monday.agentsFor(1, 0.8, 120))
+	if atOnce, _ := monday.Served(13, 0); math.Abs(1-atOnce-0.2853) > 1e-4 || monday.minAgentsFor(1, 0.8, 120) != 13 || monday.minAgentsFor(3, 0.8, 120) != 5 {
+		t.Errorf("%.4f wait, %d agents", 1-atOnce, monday.minAgentsFor(1, 0.8, 120))
 	}
 	// With patience equal to the handling time, the number in the system is Poisson. For one erlang on
 	// one server, 1/e of the customers give up, and 1/e are served at once.
@@ -30,8 +30,8 @@ func TestErlangFormulas(t *testing.T) {
 	}
 }
 
-// interval returns the mean of a series and the half-width of its 99% confidence interval, from ten batch means.
-func interval(series []float64) (centre, half float64) {
+// confidenceInterval returns the mean of a series and the half-width of its 99% confidence interval, from ten batch means.
+func confidenceInterval(series []float64) (centre, half float64) {
 	const batches, student = 10, 3.25
 	var means []float64
 	for batch := range slices.Chunk(series[:len(series)/batches*batches], len(series)/batches) {
@@ -57,16 +57,16 @@ func TestRouterMatchesQueueingTheory(t *testing.T) {
 	}{{3, Queue{1.0 / 150, 300, 0}}, {13, Queue{1.0 / 30, 300, 0}}, {10, Queue{1.0 / 30, 300, 300}}} {
 		random, atMs := rand.New(rand.NewPCG(1, uint64(c.agents))), int64(deskEpochMs)
 		draw := func(meanSeconds float64) int64 { return int64(math.Ceil(random.ExpFloat64() * meanSeconds * secondMs)) }
-		callers := make([]caller, *calls)
+		callers := make([]syntheticArrival, *calls)
 		for i := range callers {
 			atMs += draw(1 / c.queue.PerSecond)
-			callers[i] = caller{atMs, draw(c.queue.HandlingSeconds), draw(c.queue.PatienceSeconds)}
+			callers[i] = syntheticArrival{atMs, draw(c.queue.HandlingSeconds), draw(c.queue.PatienceSeconds)}
 		}
-		desk, err := staffedDesk(c.agents, 1)
+		desk, err := newStaffedState(c.agents, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		waits, err := serve(context.Background(), desk, callers, atMs+dayMs)
+		waits, err := simulateWaits(context.Background(), desk, callers, atMs+dayMs)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,7 +74,7 @@ func TestRouterMatchesQueueingTheory(t *testing.T) {
 		for i, one := range callers { // a textbook queue
 			first := slices.Index(free, slices.Min(free))
 			want := max(free[first]-one.atMs, 0)
-			if one.patienceMs > 0 && want > one.patienceMs {
+			if one.abandonAfterMs > 0 && want > one.abandonAfterMs {
 				want, gaveUp[i] = -1, 1
 			} else if free[first] = one.atMs + want + one.handlingMs; want <= 120*secondMs {
 				inTime[i] = 1
@@ -85,7 +85,7 @@ func TestRouterMatchesQueueingTheory(t *testing.T) {
 		}
 		wantInTime, wantGaveUp := c.queue.Served(c.agents, 120)
 		for i, want := range []float64{wantInTime, wantGaveUp} {
-			got, half := interval([][]float64{inTime, gaveUp}[i])
+			got, half := confidenceInterval([][]float64{inTime, gaveUp}[i])
 			t.Logf("%d agents, %s: %.1f ± %.1f%%, formula %.1f%%", c.agents, []string{"in time", "gave up"}[i], 100*got, 100*half, 100*want)
 			if math.Abs(got-want) > half {
 				t.Error("the formula is outside the confidence interval")
@@ -98,9 +98,9 @@ func TestConfirmationShowsTheUncertainty(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates an hour 300 times")
 	}
-	p := &plan{StaffingQuestion: StaffingQuestion{Goal: Goal{80, 120}, WorkMs: 5 * minuteMs}, slots: 1}
+	p := &staffingPlan{StaffingQuestion: StaffingQuestion{Goal: Goal{80, 120}, WorkMs: 5 * minuteMs}, slots: 1}
 	p.arrivals[10] = []int{20}
-	c, err := p.confirm(context.Background(), 10, 3, Pace(nil).Part(0, 1))
+	c, err := p.confirmBySimulation(context.Background(), 10, 3, Pace(nil).Part(0, 1))
 	if err != nil {
 		t.Fatal(err)
 	}

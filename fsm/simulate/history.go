@@ -60,32 +60,32 @@ type History struct {
 
 	origin string       // one of the Start constants
 	start  *store.State // at or before FromMs; the time in between is a warm-up
-	tracks []*track
-	inputs []input // in order
-	ticks  []int64 // when timers fired
-	calls  map[webhookCall][]webhookAnswer
+	tracks []*conversationTrack
+	inputs []globalInput // in order
+	ticks  []int64       // when timers fired
+	calls  map[webhookCall][]webhookResponse
 
 	responses map[store.AgentID][]int64 // when each agent accepted or declined an offer, in order
-	habits    habits
+	behavior  fittedBehavior
 }
 
-// An input concerns no single conversation, and keeps its time.
-type input struct {
+// An globalInput concerns no single conversation, and keeps its time.
+type globalInput struct {
 	atMs  int64
 	order int
-	play  func(*run)
+	play  func(*replay)
 }
 
-// A track is the part that people played in one conversation.
-type track struct {
-	id      store.ConversationID
-	leadOf  store.ContactID // for a lead that a rule or form opened; its id differs between runs
-	opening *input          // nil if it was open at the start, or a rule opens it
-	early   []step          // before anyone worked on it; each keeps its time
-	steps   []step          // each follows the previous one
-	answers []answer        // to its offers, in order
-	actual  outcome
-	erased  bool // its id must not be shown
+// A conversationTrack is the part that people played in one conversation.
+type conversationTrack struct {
+	id             store.ConversationID
+	leadOf         store.ContactID // for a lead that a rule or form opened; its id differs between runs
+	opening        *globalInput    // nil if it was open at the start, or a rule opens it
+	early          []trackStep     // before anyone worked on it; each keeps its time
+	steps          []trackStep     // each follows the previous one
+	offerResponses []offerResponse // to its offers, in order
+	actual         outcome
+	erased         bool // its id must not be shown
 }
 
 type stepKind uint8
@@ -98,21 +98,21 @@ const (
 	stepDecision // a person's response to one particular assignment
 )
 
-// A step is one request about a conversation.
-type step struct {
+// A trackStep is one request about a conversation.
+type trackStep struct {
 	atMs     int64
 	order    int
 	kind     stepKind
 	actor    string
-	byHolder bool   // the assignee did it, so the simulated assignee does
-	work     bool   // it needs an assignee, and follows the assignment
-	after    tenure // for work: the real assignments since the previous step
+	byHolder bool              // the assignee did it, so the simulated assignee does
+	work     bool              // it needs an assignee, and follows the assignment
+	after    assignmentHistory // for work: the real assignments since the previous step
 	// command returns nil if the step makes no sense in the simulated conversation.
-	command func(*run, store.Conversation) fsm.Command
+	command func(*replay, store.Conversation) fsm.Command
 }
 
-// A tenure describes the assignments of a conversation since its previous step.
-type tenure struct {
+// A assignmentHistory describes the assignments of a conversation since its previous step.
+type assignmentHistory struct {
 	holder  store.AgentID // "": unassigned
 	firstMs int64         // the first time with an assignee; 0: none yet
 	lastMs  int64         // when the latest assignee got it
@@ -120,15 +120,15 @@ type tenure struct {
 }
 
 // restart begins the tenure of the next step.
-func (t *tenure) restart(nowMs int64) {
+func (t *assignmentHistory) restart(nowMs int64) {
 	t.firstMs, t.lastMs, t.count = 0, nowMs, 0
 	if t.holder != "" {
 		t.firstMs = nowMs
 	}
 }
 
-// pass notes the assignee after a decision, and reports whether it changed.
-func (t *tenure) pass(to store.AgentID, nowMs int64) bool {
+// recordAssignee notes the assignee after a decision, and reports whether it changed.
+func (t *assignmentHistory) recordAssignee(to store.AgentID, nowMs int64) bool {
 	switch {
 	case to == t.holder:
 		return false
@@ -144,8 +144,8 @@ func (t *tenure) pass(to store.AgentID, nowMs int64) bool {
 	return true
 }
 
-// An answer is the response to one offer.
-type answer struct {
+// An offerResponse is the response to one offer.
+type offerResponse struct {
 	delayMs int64
 	order   int
 	end     store.OfferEnd // open or withdrawn: the agent would have taken longer than delayMs
@@ -156,8 +156,8 @@ type webhookCall struct {
 	contact store.ContactID
 }
 
-// A webhookAnswer is the recorded result of one attempt of a rule's webhook step.
-type webhookAnswer struct {
+// A webhookResponse is the recorded result of one attempt of a rule's webhook step.
+type webhookResponse struct {
 	delayMs int64
 	order   int
 	ok      bool
@@ -165,8 +165,8 @@ type webhookAnswer struct {
 	fields  []store.Attribute // the contact's fields afterwards; nil: unchanged
 }
 
-// add appends a step to the track.
-func (t *track) add(s step) (early bool) {
+// addStep appends a step to the track.
+func (t *conversationTrack) addStep(s trackStep) (early bool) {
 	if n := len(t.early); s.work || len(t.steps) > 0 || n > 0 && t.early[n-1].kind == stepClose {
 		t.steps = append(t.steps, s)
 		return false
@@ -175,32 +175,32 @@ func (t *track) add(s step) (early bool) {
 	return true
 }
 
-func closeCommand(_ *run, c store.Conversation) fsm.Command {
+func closeCommand(_ *replay, c store.Conversation) fsm.Command {
 	if c.Status == store.StatusClosed {
 		return nil
 	}
 	return fsm.CloseConversation{Conversation: c.ID}
 }
 
-func messageCommand(direction store.Direction, automatic bool) func(*run, store.Conversation) fsm.Command {
-	return func(r *run, c store.Conversation) fsm.Command {
-		id := r.mint()
+func messageCommand(direction store.Direction, automatic bool) func(*replay, store.Conversation) fsm.Command {
+	return func(r *replay, c store.Conversation) fsm.Command {
+		id := r.newMessageID()
 		return fsm.AddMessage{Conversation: c.ID, ID: id, Direction: direction.String(), Automatic: automatic, MintedID: store.ConversationID(id)}
 	}
 }
 
-// enough returns an error if the period has too few conversations.
-func (h *History) enough() error {
+// checkEnoughConversations returns an error if the period has too few conversations.
+func (h *History) checkEnoughConversations() error {
 	n := 0
 	for _, t := range h.tracks {
 		if t.actual.arrivedMs >= h.FromMs {
 			n++
 		}
 	}
-	return tooFew(n)
+	return tooFewConversationsError(n)
 }
 
-func tooFew(conversations int) error {
+func tooFewConversationsError(conversations int) error {
 	if conversations >= MinConversations {
 		return nil
 	}

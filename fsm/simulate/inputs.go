@@ -9,8 +9,8 @@ import (
 
 // The history holds events, not requests. This file infers the request from the records that it wrote.
 
-// openingOf returns the input that opens a conversation. row is the conversation as it is today.
-func openingOf(now *store.State, rec store.Record, row store.Conversation, id store.ConversationID) func(*run) {
+// openingInput returns the input that opens a conversation. row is the conversation as it is today.
+func openingInput(now *store.State, rec store.Record, row store.Conversation, id store.ConversationID) func(*replay) {
 	inbox, _ := now.Inboxes.Get(rec.Inbox)
 	open := fsm.OpenConversation{ID: id, Inbox: inbox.ID, Priority: rec.Routing.Priority, Tags: rec.Tags, Attributes: fieldMap(row.Attributes)}
 	if requires := rec.Routing.Requires; !requires.IsZero() {
@@ -30,8 +30,8 @@ func openingOf(now *store.State, rec store.Record, row store.Conversation, id st
 	}
 	contact, seq, actor, written, lead, team := rec.Contact, rec.Seq, rec.Actor, rec.MessageID != "", rec.Routing.Lead, now.Teams.IDOf(rec.Team)
 	keepOpen := row.KeepOpen
-	return func(r *run) {
-		customer := r.contact(contact, seq-1)
+	return func(r *replay) {
+		customer := r.ensureContact(contact, seq-1)
 		open := open
 		open.Contact = customer.ID
 		switch {
@@ -46,12 +46,12 @@ func openingOf(now *store.State, rec store.Record, row store.Conversation, id st
 }
 
 // openByMessage opens a conversation with the customer's message.
-func openByMessage(r *run, actor string, open fsm.OpenConversation, customer store.Contact) {
+func openByMessage(r *replay, actor string, open fsm.OpenConversation, customer store.Contact) {
 	s := r.State
 	inbox, _ := s.Inboxes.ByID(open.Inbox)
 	latest, found := s.Conversations.LatestOf(customer.Handle, inbox.Handle)
 	if !found || !fsm.TakesMessage(inbox, &latest, r.NowMs) {
-		r.apply(actor, fsm.ReceiveMessage{Inbox: open.Inbox, ID: r.mint(), From: senderOf(customer), Tags: open.Tags, Requires: open.Requires,
+		r.apply(actor, fsm.ReceiveMessage{Inbox: open.Inbox, ID: r.newMessageID(), From: senderOf(customer), Tags: open.Tags, Requires: open.Requires,
 			Attributes: open.Attributes, MintedContact: customer.ID, MintedID: open.ID})
 		return
 	}
@@ -81,14 +81,14 @@ func fieldMap(list []store.Attribute) map[string]string {
 	return fields
 }
 
-// on returns a step that sends a command about the conversation.
-func on(work bool, command func(store.ConversationID) fsm.Command) step {
-	return step{work: work, command: func(_ *run, c store.Conversation) fsm.Command { return command(c.ID) }}
+// commandStep returns a step that sends a command about the conversation.
+func commandStep(work bool, command func(store.ConversationID) fsm.Command) trackStep {
+	return trackStep{work: work, command: func(_ *replay, c store.Conversation) fsm.Command { return command(c.ID) }}
 }
 
-// when returns a step of work that only applies to a conversation in one of the statuses.
-func when(command func(*run, store.ConversationID) fsm.Command, statuses ...store.ConversationStatus) []step {
-	return []step{{work: true, command: func(r *run, c store.Conversation) fsm.Command {
+// stepsIfStatus returns a step of work that only applies to a conversation in one of the statuses.
+func stepsIfStatus(command func(*replay, store.ConversationID) fsm.Command, statuses ...store.ConversationStatus) []trackStep {
+	return []trackStep{{work: true, command: func(r *replay, c store.Conversation) fsm.Command {
 		if !slices.Contains(statuses, c.Status) {
 			return nil
 		}
@@ -98,30 +98,30 @@ func when(command func(*run, store.ConversationID) fsm.Command, statuses ...stor
 
 // stepsOf returns the requests that a record about a conversation reports. Most records are
 // consequences, and report none.
-func stepsOf(r *reader, rec *store.Record) []step {
+func stepsOf(r *historyReader, rec *store.Record) []trackStep {
 	switch event := rec.Event; {
 	case event == store.MessageReceived, rec.MessageID != "" && event == store.ConversationReopened:
-		return []step{{kind: stepMessage, command: messageCommand(store.Inbound, rec.Automatic)}}
+		return []trackStep{{kind: stepMessage, command: messageCommand(store.Inbound, rec.Automatic)}}
 	case event == store.MessageSent:
-		return []step{{kind: stepReply, work: !rec.Automatic, command: messageCommand(store.Outbound, rec.Automatic)}}
+		return []trackStep{{kind: stepReply, work: !rec.Automatic, command: messageCommand(store.Outbound, rec.Automatic)}}
 	case event == store.ConversationIsClosed:
-		return []step{{kind: stepClose, work: true, command: closeCommand}}
+		return []trackStep{{kind: stepClose, work: true, command: closeCommand}}
 	case event == store.ConversationReopened:
-		return when(func(_ *run, id store.ConversationID) fsm.Command { return fsm.ReopenConversation{Conversation: id} }, store.StatusClosed, store.StatusSnoozed)
+		return stepsIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.ReopenConversation{Conversation: id} }, store.StatusClosed, store.StatusSnoozed)
 	case event == store.ConversationHandedOff:
-		return when(func(_ *run, id store.ConversationID) fsm.Command { return fsm.HandOffConversation{Conversation: id} }, store.StatusPending)
+		return stepsIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.HandOffConversation{Conversation: id} }, store.StatusPending)
 	case event == store.ConversationSnoozed:
 		lastsMs := rec.UntilMs - rec.TimeMs
-		return when(func(r *run, id store.ConversationID) fsm.Command {
-			return fsm.SnoozeConversation{Conversation: id, Until: timeText(r.NowMs + lastsMs)}
+		return stepsIfStatus(func(r *replay, id store.ConversationID) fsm.Command {
+			return fsm.SnoozeConversation{Conversation: id, Until: formatTime(r.NowMs + lastsMs)}
 		}, store.StatusOpen, store.StatusSnoozed)
 	case event == store.LeadWorked:
-		return when(func(_ *run, id store.ConversationID) fsm.Command { return fsm.WorkLead{Conversation: id} }, store.StatusOpen)
+		return stepsIfStatus(func(_ *replay, id store.ConversationID) fsm.Command { return fsm.WorkLead{Conversation: id} }, store.StatusOpen)
 	case event == store.ConversationRead:
-		return []step{on(true, func(id store.ConversationID) fsm.Command { return fsm.ReadConversation{Conversation: id} })}
+		return []trackStep{commandStep(true, func(id store.ConversationID) fsm.Command { return fsm.ReadConversation{Conversation: id} })}
 	case event == store.ConversationPrioritized:
 		priority := rec.Priority
-		return when(func(_ *run, id store.ConversationID) fsm.Command {
+		return stepsIfStatus(func(_ *replay, id store.ConversationID) fsm.Command {
 			return fsm.PutPriority{Conversation: id, Priority: &priority}
 		}, store.StatusOpen, store.StatusPending, store.StatusSnoozed)
 	case event == store.ConversationTagged, event == store.ConversationUntagged:
@@ -131,10 +131,10 @@ func stepsOf(r *reader, rec *store.Record) []step {
 	}
 }
 
-func tagSteps(rec *store.Record) (steps []step) {
+func tagSteps(rec *store.Record) (steps []trackStep) {
 	added := rec.Event == store.ConversationTagged
 	for _, tag := range rec.Tags {
-		steps = append(steps, step{command: func(_ *run, c store.Conversation) fsm.Command {
+		steps = append(steps, trackStep{command: func(_ *replay, c store.Conversation) fsm.Command {
 			switch {
 			case added == slices.Contains(c.Tags, tag):
 				return nil
@@ -151,13 +151,13 @@ func tagSteps(rec *store.Record) (steps []step) {
 // decisionSteps returns the step for a person's decision. A transfer is about the conversation's
 // subject, so it is always made. The others respond to one assignee, and are only made while the
 // conversation has the same one.
-func decisionSteps(r *reader, rec *store.Record) []step {
+func decisionSteps(r *historyReader, rec *store.Record) []trackStep {
 	holder, refund := r.open[rec.Conversation].tenure.holder, rec.Event == store.TurnRefunded
 	command, always := decisionCommand(r.now, rec)
 	if command == nil {
 		return nil
 	}
-	return []step{{kind: stepDecision, work: true, command: func(run *run, c store.Conversation) fsm.Command {
+	return []trackStep{{kind: stepDecision, work: true, command: func(run *replay, c store.Conversation) fsm.Command {
 		if c.Status == store.StatusClosed && !refund || !always && run.State.Agents.IDOf(c.Assignment.Assignee) != holder {
 			return nil
 		}
@@ -165,7 +165,7 @@ func decisionSteps(r *reader, rec *store.Record) []step {
 	}}}
 }
 
-func decisionCommand(now *store.State, rec *store.Record) (command func(*run, store.Conversation) fsm.Command, always bool) {
+func decisionCommand(now *store.State, rec *store.Record) (command func(*replay, store.Conversation) fsm.Command, always bool) {
 	d := rec.Decision
 	if d == nil {
 		d = &store.Decision{Trigger: rec.Event} // the decision is an offer, with a record of its own
@@ -176,22 +176,22 @@ func decisionCommand(now *store.State, rec *store.Record) (command func(*run, st
 		(d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual || d.Kind == store.DecidedTransfer):
 		return assignCommand(d.Kind, agent, team), false
 	case rec.Event == store.ConversationUnassigned && d.Kind == store.DecidedUnassign:
-		return func(_ *run, c store.Conversation) fsm.Command { return fsm.UnassignConversation{Conversation: c.ID} }, false
+		return func(_ *replay, c store.Conversation) fsm.Command { return fsm.UnassignConversation{Conversation: c.ID} }, false
 	case rec.Event == store.ConversationRequeued && d.Trigger == store.ConversationRequeued:
-		return func(_ *run, c store.Conversation) fsm.Command { return fsm.RequeueConversation{Conversation: c.ID} }, false
+		return func(_ *replay, c store.Conversation) fsm.Command { return fsm.RequeueConversation{Conversation: c.ID} }, false
 	case rec.Event == store.ConversationTransferred && team == "":
-		return func(_ *run, c store.Conversation) fsm.Command { return fsm.RemoveFromTeam{Conversation: c.ID} }, true
+		return func(_ *replay, c store.Conversation) fsm.Command { return fsm.RemoveFromTeam{Conversation: c.ID} }, true
 	case rec.Event == store.ConversationTransferred:
 		reassign := d.Assignee == 0 || d.Assignee != d.Before
-		return func(_ *run, c store.Conversation) fsm.Command {
+		return func(_ *replay, c store.Conversation) fsm.Command {
 			return fsm.TransferConversation{Conversation: c.ID, Team: team, Reassign: reassign}
 		}, true
 	case rec.Event == store.DecisionUndone:
-		return func(r *run, c store.Conversation) fsm.Command {
+		return func(r *replay, c store.Conversation) fsm.Command {
 			return fsm.UndoDecision{Decision: newestDecision(r.State, c, false)}
 		}, false
 	case rec.Event == store.TurnRefunded:
-		return func(r *run, c store.Conversation) fsm.Command {
+		return func(r *replay, c store.Conversation) fsm.Command {
 			return fsm.RefundDecision{Decision: newestDecision(r.State, c, true), Reason: "spam"}
 		}, true
 	default:
@@ -199,11 +199,11 @@ func decisionCommand(now *store.State, rec *store.Record) (command func(*run, st
 	}
 }
 
-func assignCommand(kind store.DecisionKind, agent store.AgentID, team store.TeamID) func(*run, store.Conversation) fsm.Command {
+func assignCommand(kind store.DecisionKind, agent store.AgentID, team store.TeamID) func(*replay, store.Conversation) fsm.Command {
 	if kind != store.DecidedTransfer {
 		team = ""
 	}
-	return func(r *run, c store.Conversation) fsm.Command {
+	return func(r *replay, c store.Conversation) fsm.Command {
 		switch _, exists := r.State.Agents.ByID(agent); {
 		case !exists:
 			return nil
@@ -227,10 +227,10 @@ func newestDecision(s *store.State, c store.Conversation, turn bool) string {
 
 // generalInput returns the input for a record about no conversation, or nil. first means that it is
 // the first record of its request.
-func generalInput(r *reader, rec *store.Record, first bool) func(*run) {
+func generalInput(r *historyReader, rec *store.Record, first bool) func(*replay) {
 	now := r.now
 	agent, team := now.Agents.IDOf(rec.Agent), now.Teams.IDOf(rec.Team)
-	send := func(c fsm.Command) func(*run) { return func(run *run) { run.attempt(system, c) } }
+	send := func(c fsm.Command) func(*replay) { return func(run *replay) { run.tryApply(system, c) } }
 	switch rec.Event {
 	case store.SkipPlanned:
 		skip := fsm.SkipTurn{Team: team, Agent: agent}
@@ -245,7 +245,7 @@ func generalInput(r *reader, rec *store.Record, first bool) func(*run) {
 	case store.WrapUpEnded:
 		return send(fsm.EndWrapUp{Agent: agent})
 	case store.AgentRedistributed:
-		return send(redistributionOf(r, rec))
+		return send(redistributionCommand(r, rec))
 	case store.SkipCancelled:
 		return send(fsm.UnskipTurn{Team: team, Agent: agent})
 	case store.RotationResorted:
@@ -253,7 +253,7 @@ func generalInput(r *reader, rec *store.Record, first bool) func(*run) {
 	case store.ClusterUpgraded:
 		return send(fsm.RaiseSemantics{To: now.Semantics})
 	case store.AgentReleased:
-		return send(fsm.ReleaseAgent{Agent: agent, To: handedBack(now, rec, store.AgentReleased)})
+		return send(fsm.ReleaseAgent{Agent: agent, To: requeueMode(now, rec, store.AgentReleased)})
 	case store.FormSubmitted, store.ContactChanged, store.ContactMerged, store.ContactQualified:
 		if !first {
 			return nil
@@ -264,8 +264,8 @@ func generalInput(r *reader, rec *store.Record, first bool) func(*run) {
 	}
 }
 
-// handedBack returns what a request did with an agent's conversations: requeue or keep.
-func handedBack(now *store.State, request *store.Record, trigger store.Event) string {
+// requeueMode returns what a request did with an agent's conversations: requeue or keep.
+func requeueMode(now *store.State, request *store.Record, trigger store.Event) string {
 	for rec := range now.Records.From(request.ID) {
 		if rec.ID.Index != request.ID.Index {
 			break

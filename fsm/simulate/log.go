@@ -58,43 +58,43 @@ const (
 // History returns the log as the history of a team that uses round robin. For calls, an agent counts as
 // absent during gaps of more than gapMs.
 func (l *Log) History(gapMs int64) (*History, error) {
-	if err := tooFew(len(l.Cases)); err != nil {
+	if err := tooFewConversationsError(len(l.Cases)); err != nil {
 		return nil, err
 	}
 	h := &History{origin: StartLog, FromMs: l.Cases[0].ArrivedMs}
 	beginMs := h.FromMs
-	for i, agent := range l.agents(gapMs) {
+	for i, agent := range l.agentsWithPresence(gapMs) {
 		for _, span := range agent.Present {
-			for j, at := range []input{{atMs: span.FromMs, order: orderAvailable + i}, {atMs: span.ToMs, order: orderUnavailable + i}} {
+			for j, at := range []globalInput{{atMs: span.FromMs, order: orderAvailable + i}, {atMs: span.ToMs, order: orderUnavailable + i}} {
 				put := fsm.PutPresence{Agent: store.AgentID(agent.ID), Status: [...]string{"available", "unavailable"}[j]}
-				at.play = func(r *run) { r.setPresence(put, false) }
+				at.play = func(r *replay) { r.setPresence(put, false) }
 				h.inputs = append(h.inputs, at)
 			}
 			beginMs, h.ToMs = min(beginMs, span.FromMs), max(h.ToMs, span.ToMs)
 		}
 	}
 	for i, c := range l.Cases {
-		h.tracks, h.ToMs = append(h.tracks, l.track(i, c)), max(h.ToMs, c.ArrivedMs, c.ClosedMs)
+		h.tracks, h.ToMs = append(h.tracks, l.trackOfCase(i, c)), max(h.ToMs, c.ArrivedMs, c.ClosedMs)
 	}
-	if h.habits = habitsOf(h); l.Calls {
-		h.habits.absenceGapMs = gapMs
+	if h.behavior = fitBehavior(h); l.Calls {
+		h.behavior.absenceGapMs = gapMs
 	} else {
-		h.habits.patienceMs, h.habits.tickets = NoPatienceLimit, true
+		h.behavior.abandonAfterMs, h.behavior.tickets = NoPatienceLimit, true
 	}
 	capacity := uint32(0)
 	if l.Calls {
 		capacity = 1
 	}
 	var err error
-	if h.start, err = newDesk(l.Agents, capacity, "round_robin", beginMs-1); err != nil {
+	if h.start, err = newSingleTeamState(l.Agents, capacity, "round_robin", beginMs-1); err != nil {
 		return nil, err
 	}
 	h.Current = h.start.Clone()
 	return h, nil
 }
 
-// newDesk returns a state with one team and one inbox. A capacity of 0 means no limit.
-func newDesk(agents []LogAgent, capacity uint32, strategy string, nowMs int64) (*store.State, error) {
+// newSingleTeamState returns a state with one team and one inbox. A capacity of 0 means no limit.
+func newSingleTeamState(agents []LogAgent, capacity uint32, strategy string, nowMs int64) (*store.State, error) {
 	t := &timeline.Timeline{State: store.NewState(), NowMs: nowMs}
 	t.Must(system, fsm.BeginTerm{Node: "simulation", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "simulation"})
 	t.Must(system, fsm.RaiseSemantics{To: store.Semantics, Founding: true})
@@ -114,9 +114,9 @@ func newDesk(agents []LogAgent, capacity uint32, strategy string, nowMs int64) (
 	return t.State, nil
 }
 
-func (l *Log) track(i int, c Case) *track {
-	t := &track{id: store.ConversationID(c.ID), actual: outcome{arrivedMs: c.ArrivedMs, closedMs: c.ClosedMs, team: LogTeam}}
-	t.opening = &input{c.ArrivedMs, orderArrival + i, func(r *run) {
+func (l *Log) trackOfCase(i int, c Case) *conversationTrack {
+	t := &conversationTrack{id: store.ConversationID(c.ID), actual: outcome{arrivedMs: c.ArrivedMs, closedMs: c.ClosedMs, team: LogTeam}}
+	t.opening = &globalInput{c.ArrivedMs, orderArrival + i, func(r *replay) {
 		contact := fmt.Sprint("customer-", i)
 		r.apply(system, fsm.OpenConversation{ID: t.id, Inbox: LogTeam, Priority: c.Priority, Attributes: c.Attributes,
 			From: &store.Sender{Address: contact, Normal: contact}, MintedContact: store.ContactID(contact)})
@@ -130,14 +130,14 @@ func (l *Log) track(i int, c Case) *track {
 		if l.Calls {
 			beganMs = c.TakenMs
 		}
-		t.add(step{atMs: c.ClosedMs, order: orderClosing + i, kind: stepClose, actor: system, work: beganMs != 0,
-			after: tenure{firstMs: beganMs, lastMs: beganMs, count: 1}, command: closeCommand})
+		t.addStep(trackStep{atMs: c.ClosedMs, order: orderClosing + i, kind: stepClose, actor: system, work: beganMs != 0,
+			after: assignmentHistory{firstMs: beganMs, lastMs: beganMs, count: 1}, command: closeCommand})
 	}
 	return t
 }
 
-// agents returns the agents with their presence.
-func (l *Log) agents(gapMs int64) []LogAgent {
+// agentsWithPresence returns the agents with their presence.
+func (l *Log) agentsWithPresence(gapMs int64) []LogAgent {
 	if !l.Calls {
 		return l.Agents
 	}
@@ -188,8 +188,8 @@ const maxFitCalls = 10_000
 
 // Fit tries each pair of candidates on the first week of a call log, up to maxFitCalls. The rest of the
 // log is not looked at, so it can test the result.
-func (l *Log) Fit(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64, pace Pace) (Fit, error) {
-	if err := tooFew(len(l.Cases)); err != nil {
+func (l *Log) Fit(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64, progress Pace) (Fit, error) {
+	if err := tooFewConversationsError(len(l.Cases)); err != nil {
 		return Fit{}, err
 	}
 	firstDay := l.Cases[0].ArrivedMs / dayMs * dayMs
@@ -203,7 +203,7 @@ func (l *Log) Fit(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64
 			return best, err
 		}
 		for _, wrapUpMs := range wrapUpsMs {
-			r, err := h.play(ctx, Model{WrapUpMs: wrapUpMs, PatienceMs: patienceMs}, nil, nil, pace.Part(tried/pairs, (tried+1)/pairs))
+			r, err := h.runReplay(ctx, Model{WrapUpMs: wrapUpMs, PatienceMs: patienceMs}, nil, nil, progress.Part(tried/pairs, (tried+1)/pairs))
 			if err != nil {
 				return best, err
 			}
@@ -216,7 +216,7 @@ func (l *Log) Fit(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64
 	return best, nil
 }
 
-func dailyError(h *History, r *result, withinMs int64) float64 {
+func dailyError(h *History, r *replayResult, withinMs int64) float64 {
 	inTime := func(o *outcome) float64 {
 		if wait, assigned := o.waitMs(); assigned && wait <= withinMs {
 			return 1
@@ -240,7 +240,7 @@ func dailyError(h *History, r *result, withinMs int64) float64 {
 func (l *Log) PatienceMs() int64 {
 	var outcomes []*outcome
 	for i, c := range l.Cases {
-		outcomes = append(outcomes, &l.track(i, c).actual)
+		outcomes = append(outcomes, &l.trackOfCase(i, c).actual)
 	}
 	return fitPatience(outcomes)
 }

@@ -23,8 +23,8 @@ type decision struct {
 	offer bool
 }
 
-// note updates the outcome from one of the conversation's records in s.
-func (o *outcome) note(s *store.State, rec *store.Record) {
+// applyRecord updates the outcome from one of the conversation's records in s.
+func (o *outcome) applyRecord(s *store.State, rec *store.Record) {
 	if rec.Event == store.ConversationOpened && o.arrivedMs == 0 {
 		o.arrivedMs = notYet
 	}
@@ -54,7 +54,7 @@ func (o *outcome) note(s *store.State, rec *store.Record) {
 	switch {
 	case rec.Event == store.OfferMade:
 		o.decisions = append(o.decisions, decision{rec.TimeMs, s.Agents.IDOf(rec.Agent), true})
-	case d.Assignee != 0 && !replayedAsInput(d.Kind):
+	case d.Assignee != 0 && !isManualDecision(d.Kind):
 		o.decisions = append(o.decisions, decision{rec.TimeMs, s.Agents.IDOf(d.Assignee), false})
 	}
 }
@@ -62,9 +62,9 @@ func (o *outcome) note(s *store.State, rec *store.Record) {
 // notYet is the arrival time of a conversation that is with a bot, or is outbound and unanswered.
 const notYet = -1
 
-// replayedAsInput reports whether a person chose the assignee. A simulation copies such decisions, so
+// isManualDecision reports whether a person chose the assignee. A simulation copies such decisions, so
 // they do not count as reproduced.
-func replayedAsInput(kind store.DecisionKind) bool {
+func isManualDecision(kind store.DecisionKind) bool {
 	switch kind {
 	case store.DecidedOffer, store.DecidedClaim, store.DecidedManual, store.DecidedTransfer, store.DecidedUndo:
 		return true
@@ -76,8 +76,8 @@ func replayedAsInput(kind store.DecisionKind) bool {
 // waitMs returns the time from arrival to assignment, or false if there was no assignment.
 func (o *outcome) waitMs() (int64, bool) { return o.assignedMs - o.arrivedMs, o.assignedMs != 0 }
 
-// reproduces returns how many of the actual decisions from fromMs on are in o, at the same position.
-func (o *outcome) reproduces(actual *outcome, fromMs int64) (same, of int) {
+// countReproduced returns how many of the actual decisions from fromMs on are in o, at the same position.
+func (o *outcome) countReproduced(actual *outcome, fromMs int64) (same, of int) {
 	for i, d := range actual.decisions {
 		if d.atMs < fromMs {
 			continue

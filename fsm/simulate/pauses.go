@@ -22,9 +22,9 @@ func pausesAgent(s *store.State, id store.AgentID) bool {
 	return false
 }
 
-// resumeLater ends an agent's pause when they really next responded to an offer, unless a recorded
+// scheduleResume ends an agent's pause when they really next responded to an offer, unless a recorded
 // presence has ended it by then.
-func resumeLater(r *run, id store.AgentID) {
+func scheduleResume(r *replay, id store.AgentID) {
 	times := r.history.responses[id]
 	next, _ := slices.BinarySearch(times, r.NowMs+1)
 	if next == len(times) {
@@ -32,7 +32,7 @@ func resumeLater(r *run, id store.AgentID) {
 	}
 	r.At(times[next], 0, func() {
 		if agent, _ := r.State.Agents.ByID(id); agent.Presence.Reason == store.ReasonMissedOffers {
-			r.attempt(system, fsm.PutPresence{Agent: id, Status: rotation.StatusAvailable.String()})
+			r.tryApply(system, fsm.PutPresence{Agent: id, Status: rotation.StatusAvailable.String()})
 		}
 	})
 }

@@ -36,10 +36,10 @@ type Model struct {
 // NoPatienceLimit is the patience of customers who never give up.
 const NoPatienceLimit = -1
 
-// habits are fitted to a history.
-type habits struct {
-	acceptMs   int64 // median time to accept an offer
-	patienceMs int64
+// fittedBehavior are fitted to a history.
+type fittedBehavior struct {
+	acceptMs       int64 // median time to accept an offer
+	abandonAfterMs int64
 	// absenceGapMs is the gap between calls from which a call log's agent counts as absent; otherwise 0.
 	absenceGapMs int64
 	// tickets is set for an event log, in which a case that nobody took was neither abandoned nor unhandled.
@@ -53,19 +53,19 @@ const (
 	minAbandoned = 20
 )
 
-func habitsOf(h *History) habits {
+func fitBehavior(h *History) fittedBehavior {
 	var accepts []int64
 	var outcomes []*outcome
 	for _, t := range h.tracks {
 		outcomes = append(outcomes, &t.actual)
-		for _, a := range t.answers {
+		for _, a := range t.offerResponses {
 			if a.end == store.OfferEndAccepted {
 				accepts = append(accepts, a.delayMs)
 			}
 		}
 	}
 	slices.Sort(accepts)
-	return habits{acceptMs: cmp.Or(percentile(accepts, 50), defaultAcceptMs), patienceMs: fitPatience(outcomes)}
+	return fittedBehavior{acceptMs: cmp.Or(percentile(accepts, 50), defaultAcceptMs), abandonAfterMs: fitPatience(outcomes)}
 }
 
 // fitPatience returns the maximum-likelihood mean of exponential patience: all waiting, divided by the
@@ -87,40 +87,42 @@ func fitPatience(outcomes []*outcome) int64 {
 
 func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }
 
-// A cast matches a run's conversations to tracks. It goes by id, because handles shift with a draft.
-type cast struct {
-	all      []*player
-	byID     map[store.ConversationID]*player
-	leads    map[store.ContactID][]*player
-	byHandle map[store.ConversationHandle]*player
+// A playerRegistry matches a run's conversations to tracks. It goes by id, because handles shift with a draft.
+type playerRegistry struct {
+	all      []*trackPlayer
+	byID     map[store.ConversationID]*trackPlayer
+	leads    map[store.ContactID][]*trackPlayer
+	byHandle map[store.ConversationHandle]*trackPlayer
 }
 
-// A player plays one track in one run.
-type player struct {
-	run     *run
-	track   *track
+// A trackPlayer plays one track in one run.
+type trackPlayer struct {
+	run     *replay
+	track   *conversationTrack
 	handle  store.ConversationHandle // 0: not opened yet
 	outcome outcome
-	steps   []step // those still to come
-	tenure  tenure
+	steps   []trackStep // those still to come
+	tenure  assignmentHistory
 	plan    int // counts the times that the next step was scheduled; only the latest is valid
 	offers  int
-	spare   *track // lends its steps if this one was never handled
+	spare   *conversationTrack // lends its steps if this one was never handled
 	seed    uint64
 }
 
-func newCast(r *run) cast {
-	c := cast{byID: map[store.ConversationID]*player{}, leads: map[store.ContactID][]*player{}, byHandle: map[store.ConversationHandle]*player{}}
-	handled := func(t *track) bool { return t.actual.assignedMs != 0 && t.actual.closedMs != 0 && len(t.steps) > 0 }
-	var spare *track
+func newPlayerRegistry(r *replay) playerRegistry {
+	c := playerRegistry{byID: map[store.ConversationID]*trackPlayer{}, leads: map[store.ContactID][]*trackPlayer{}, byHandle: map[store.ConversationHandle]*trackPlayer{}}
+	handled := func(t *conversationTrack) bool {
+		return t.actual.assignedMs != 0 && t.actual.closedMs != 0 && len(t.steps) > 0
+	}
+	var spare *conversationTrack
 	if i := slices.IndexFunc(r.history.tracks, handled); i >= 0 {
 		spare = r.history.tracks[i]
 	}
 	for i, t := range r.history.tracks {
-		p := &player{run: r, track: t, steps: t.steps, seed: uint64(i)}
+		p := &trackPlayer{run: r, track: t, steps: t.steps, seed: uint64(i)}
 		if handled(t) {
 			spare = t
-		} else if t.actual.arrivedMs > 0 && t.actual.assignedMs == 0 && len(t.steps) == 0 && !r.history.habits.tickets {
+		} else if t.actual.arrivedMs > 0 && t.actual.assignedMs == 0 && len(t.steps) == 0 && !r.history.behavior.tickets {
 			p.spare = spare
 		}
 		c.all = append(c.all, p)
@@ -133,17 +135,17 @@ func newCast(r *run) cast {
 		case exists:
 			c.byHandle[row.Handle], p.tenure.holder = p, r.State.Agents.IDOf(row.Assignment.Assignee)
 			p.tenure.restart(r.NowMs)
-			p.begin(row.Handle)
+			p.start(row.Handle)
 			if offer, open := r.State.Offers.OpenOf(row.Handle); open {
-				p.answerOffer(offer.Handle)
+				p.respondToOffer(offer.Handle)
 			}
 		}
 	}
 	return c
 }
 
-// of returns the player of a record's conversation, or nil.
-func (c cast) of(s *store.State, rec *store.Record) *player {
+// playerOf returns the player of a record's conversation, or nil.
+func (c playerRegistry) playerOf(s *store.State, rec *store.Record) *trackPlayer {
 	p, known := c.byHandle[rec.Conversation]
 	if known || rec.Previous != 0 {
 		return p
@@ -156,15 +158,15 @@ func (c cast) of(s *store.State, rec *store.Record) *player {
 		return nil
 	}
 	if c.byHandle[rec.Conversation] = p; p.handle == 0 {
-		p.begin(rec.Conversation)
+		p.start(rec.Conversation)
 	} else {
 		p.handle = rec.Conversation
 	}
 	return p
 }
 
-// begin schedules what keeps its time, once the conversation exists.
-func (p *player) begin(handle store.ConversationHandle) {
+// start schedules what keeps its time, once the conversation exists.
+func (p *trackPlayer) start(handle store.ConversationHandle) {
 	r := p.run
 	p.handle = handle
 	for _, s := range p.track.early {
@@ -179,7 +181,7 @@ func (p *player) begin(handle store.ConversationHandle) {
 			r.At(s.atMs, s.order, func() {
 				if rest := p.track.steps[i:]; len(rest) <= len(p.steps) {
 					p.steps = rest
-					p.step()
+					p.performNextStep()
 				}
 			})
 		}
@@ -189,51 +191,51 @@ func (p *player) begin(handle store.ConversationHandle) {
 		r.At(p.track.actual.arrivedMs+wait+1+int64(more), 0, func() {
 			if p.outcome.assignedMs == 0 {
 				p.steps = nil
-				p.perform(step{kind: stepClose, actor: system, command: closeCommand})
+				p.perform(trackStep{kind: stepClose, actor: system, command: closeCommand})
 			}
 		})
 	}
-	p.schedule()
+	p.scheduleNextStep()
 }
 
-func (p *player) observe(rec *store.Record) {
+func (p *trackPlayer) observe(rec *store.Record) {
 	r := p.run
-	p.outcome.note(r.State, rec)
+	p.outcome.applyRecord(r.State, rec)
 	if rec.Event == store.OfferMade {
-		p.answerOffer(rec.Offer)
+		p.respondToOffer(rec.Offer)
 	}
 	if rec.Decision == nil {
 		return
 	}
 	was := p.tenure
-	if !p.tenure.pass(r.State.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs) {
+	if !p.tenure.recordAssignee(r.State.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs) {
 		return
 	}
 	if len(p.steps) > 0 && len(p.steps) < len(p.track.steps) && was.firstMs != 0 && p.tenure.count > p.steps[0].after.count {
 		p.tenure.lastMs = was.lastMs // work that has begun does not start again with another assignee
 	}
 	if p.spare != nil && p.outcome.assignedMs != 0 {
-		p.borrow()
+		p.borrowHandling()
 	}
-	p.schedule()
+	p.scheduleNextStep()
 }
 
-// borrow gives a conversation that nobody really handled the first reply and the closing of another.
-func (p *player) borrow() {
+// borrowHandling gives a conversation that nobody really handled the first reply and the closing of another.
+func (p *trackPlayer) borrowHandling() {
 	spare, r := p.spare, p.run
 	p.spare = nil
 	r.counts.borrowed++
-	if i := slices.IndexFunc(spare.steps, func(s step) bool { return s.kind == stepReply }); i >= 0 && spare.steps[i].atMs < spare.actual.closedMs {
-		reply := step{kind: stepReply, actor: system, byHolder: true, command: spare.steps[i].command}
+	if i := slices.IndexFunc(spare.steps, func(s trackStep) bool { return s.kind == stepReply }); i >= 0 && spare.steps[i].atMs < spare.actual.closedMs {
+		reply := trackStep{kind: stepReply, actor: system, byHolder: true, command: spare.steps[i].command}
 		r.At(r.NowMs+spare.steps[i].atMs-spare.actual.assignedMs, 0, func() { p.perform(reply) })
 	}
 	r.At(r.NowMs+spare.actual.closedMs-spare.actual.assignedMs+r.model.WrapUpMs, 0, func() {
-		p.perform(step{kind: stepClose, actor: system, command: closeCommand})
+		p.perform(trackStep{kind: stepClose, actor: system, command: closeCommand})
 	})
 }
 
-// schedule plans the next step, replacing any earlier plan.
-func (p *player) schedule() {
+// scheduleNextStep plans the next step, replacing any earlier plan.
+func (p *trackPlayer) scheduleNextStep() {
 	p.plan++
 	if len(p.steps) == 0 {
 		return
@@ -243,7 +245,7 @@ func (p *player) schedule() {
 	switch t := p.tenure; {
 	case s.kind == stepClose && r.model.FixedClosing:
 		return
-	case !s.work, t.holder == "" && p.outcome.closedMs != 0 && p.closed():
+	case !s.work, t.holder == "" && p.outcome.closedMs != 0 && p.isClosed():
 	case t.holder == "":
 		return // until it is assigned
 	case s.after.count >= carriedOver:
@@ -257,18 +259,18 @@ func (p *player) schedule() {
 	}
 	r.At(dueMs, s.order, func() {
 		if p.plan == plan && len(p.steps) > 0 {
-			p.step()
+			p.performNextStep()
 		}
 	})
 }
 
-func (p *player) closed() bool {
+func (p *trackPlayer) isClosed() bool {
 	c, _ := p.run.State.Conversations.Get(p.handle)
 	return c.Status == store.StatusClosed
 }
 
-// step performs the next step.
-func (p *player) step() {
+// performNextStep performs the next step.
+func (p *trackPlayer) performNextStep() {
 	s := p.steps[0]
 	if s.kind == stepClose && s.atMs != p.run.NowMs {
 		p.run.counts.displaced++
@@ -276,10 +278,10 @@ func (p *player) step() {
 	p.steps = p.steps[1:]
 	p.tenure.restart(p.run.NowMs)
 	p.perform(s)
-	p.schedule()
+	p.scheduleNextStep()
 }
 
-func (p *player) perform(s step) {
+func (p *trackPlayer) perform(s trackStep) {
 	r := p.run
 	c, _ := r.State.Conversations.Get(p.handle)
 	actor := s.actor
@@ -288,11 +290,11 @@ func (p *player) perform(s step) {
 	}
 	command := s.command(r, c)
 	if message, ok := command.(fsm.AddMessage); ok && c.Status == store.StatusClosed {
-		r.cast.byID[message.MintedID] = p // after the reopen period, the track continues in the new conversation
+		r.players.byID[message.MintedID] = p // after the reopen period, the track continues in the new conversation
 	}
 	switch {
 	case s.kind == stepDecision:
-		if command == nil || !r.attempt(actor, command) {
+		if command == nil || !r.tryApply(actor, command) {
 			r.counts.dropped++
 		}
 	case command != nil:
@@ -300,13 +302,13 @@ func (p *player) perform(s step) {
 	}
 }
 
-// answerOffer responds to the conversation's nth offer as its nth real offer was answered. Further
+// respondToOffer responds to the conversation's nth offer as its nth real offer was answered. Further
 // offers are accepted after the usual time.
-func (p *player) answerOffer(handle store.OfferHandle) {
+func (p *trackPlayer) respondToOffer(handle store.OfferHandle) {
 	r := p.run
-	a := answer{delayMs: r.history.habits.acceptMs, end: store.OfferEndAccepted}
-	if p.offers < len(p.track.answers) {
-		a = p.track.answers[p.offers]
+	a := offerResponse{delayMs: r.history.behavior.acceptMs, end: store.OfferEndAccepted}
+	if p.offers < len(p.track.offerResponses) {
+		a = p.track.offerResponses[p.offers]
 	}
 	p.offers++
 	var response fsm.Command = fsm.AcceptOffer{Offer: handle}
@@ -316,7 +318,7 @@ func (p *player) answerOffer(handle store.OfferHandle) {
 	case store.OfferEndDeclined:
 		response = fsm.DeclineOffer{Offer: handle}
 	case store.OfferOpen, store.OfferEndWithdrawn:
-		a.delayMs = max(a.delayMs+1, r.history.habits.acceptMs)
+		a.delayMs = max(a.delayMs+1, r.history.behavior.acceptMs)
 	default:
 	}
 	r.At(r.NowMs+a.delayMs, a.order, func() {

@@ -8,14 +8,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// quietStart returns where to begin a replay that is measured from fromMs: the entry in the day before
+// findQuietStart returns where to begin a replay that is measured from fromMs: the entry in the day before
 // with the least work in flight, because queues, offers and timers cannot be rebuilt exactly.
-func quietStart(s *store.State, fromMs int64, pace Pace) (store.RecordID, error) {
+func findQuietStart(s *store.State, fromMs int64, progress Pace) (store.RecordID, error) {
 	var scan store.RecordID
 	n := 0
 	for rec := range s.Records.Back(store.RecordID{}) {
-		if n++; n%recordsPerPace == 0 {
-			if err := pace(float64(s.NowMs-rec.TimeMs) / float64(s.NowMs-fromMs+2*dayMs)); err != nil {
+		if n++; n%recordsPerProgress == 0 {
+			if err := progress(float64(s.NowMs-rec.TimeMs) / float64(s.NowMs-fromMs+2*dayMs)); err != nil {
 				return scan, err
 			}
 		}
@@ -23,7 +23,7 @@ func quietStart(s *store.State, fromMs int64, pace Pace) (store.RecordID, error)
 			break
 		}
 	}
-	busy, least := inFlight{}, math.MaxInt
+	busy, least := inFlightSet{}, math.MaxInt
 	best, index := store.RecordID{Index: s.Index + 1}, uint64(0)
 	for rec := range s.Records.From(scan) {
 		if rec.ID.Index != index && rec.TimeMs >= fromMs-dayMs && len(busy) <= least {
@@ -32,30 +32,30 @@ func quietStart(s *store.State, fromMs int64, pace Pace) (store.RecordID, error)
 		if index = rec.ID.Index; rec.TimeMs >= fromMs {
 			break
 		}
-		if n++; n%recordsPerPace == 0 {
-			if err := pace(1); err != nil {
+		if n++; n%recordsPerProgress == 0 {
+			if err := progress(1); err != nil {
 				return scan, err
 			}
 		}
-		busy.note(&rec)
+		busy.applyRecord(&rec)
 	}
 	return best, nil
 }
 
-// inFlight is the set of conversations and runs that wait for something.
-type inFlight map[flight]bool
+// inFlightSet is the set of conversations and runs that wait for something.
+type inFlightSet map[inFlightKey]bool
 
-type flight struct {
+type inFlightKey struct {
 	what   store.Event
 	handle uint64
 }
 
-func (f inFlight) note(rec *store.Record) {
+func (f inFlightSet) applyRecord(rec *store.Record) {
 	set := func(what store.Event, handle uint64, on bool) {
 		if on {
-			f[flight{what, handle}] = true
+			f[inFlightKey{what, handle}] = true
 		} else {
-			delete(f, flight{what, handle})
+			delete(f, inFlightKey{what, handle})
 		}
 	}
 	c := uint64(rec.Conversation)

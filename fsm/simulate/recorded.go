@@ -25,8 +25,8 @@ func (p Pace) Part(from, to float64) Pace {
 	}
 }
 
-// recordsPerPace is the number of records between two calls of a Pace.
-const recordsPerPace = 1024
+// recordsPerProgress is the number of records between two calls of a Pace.
+const recordsPerProgress = 1024
 
 // A Source selects a period of a cluster's history.
 type Source struct {
@@ -38,13 +38,13 @@ type Source struct {
 	Translate  Translate
 }
 
-// A reader turns records into a History.
-type reader struct {
+// A historyReader turns records into a History.
+type historyReader struct {
 	*History
 
 	now      *store.State
 	order    int // of the current record
-	open     map[store.ConversationHandle]*reading
+	open     map[store.ConversationHandle]*trackInProgress
 	contacts map[store.ContactHandle]bool // that the period mentions
 	asked    map[store.RunHandle]int64    // when a webhook was due
 	absences map[store.AgentHandle]int64  // when the agent's presence ends
@@ -56,44 +56,44 @@ type reader struct {
 	deputies  map[store.AgentHandle]store.AgentHandle // of the absences that began before the period
 }
 
-// reading is a track that is being read.
-type reading struct {
-	*track
+// trackInProgress is a track that is being read.
+type trackInProgress struct {
+	*conversationTrack
 	formSeq uint64 // of the command that opened it as a form's lead
 
-	tenure  tenure
+	tenure  assignmentHistory
 	offerMs int64 // when its open offer was made
 }
 
 // Recorded reads a period of a cluster's history.
-func Recorded(src Source, pace Pace) (*History, error) {
+func Recorded(src Source, progress Pace) (*History, error) {
 	s := src.State
-	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]webhookAnswer{},
+	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]webhookResponse{},
 		responses: map[store.AgentID][]int64{}}
-	first, err := h.begin(src, pace.Part(0, 0.3))
+	first, err := h.findFirstRecord(src, progress.Part(0, 0.3))
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{History: h, now: s, open: map[store.ConversationHandle]*reading{}, contacts: map[store.ContactHandle]bool{},
+	r := &historyReader{History: h, now: s, open: map[store.ConversationHandle]*trackInProgress{}, contacts: map[store.ContactHandle]bool{},
 		asked: map[store.RunHandle]int64{}, absences: map[store.AgentHandle]int64{},
 		presences: map[store.AgentHandle]*fsm.PutPresence{}, deputies: map[store.AgentHandle]store.AgentHandle{}, effects: map[store.RecordID]bool{}}
-	if err := r.read(first, src.MaxRecords, pace.Part(0.3, 0.8)); err != nil {
+	if err := r.read(first, src.MaxRecords, progress.Part(0.3, 0.8)); err != nil {
 		return nil, err
 	}
-	if err := h.enough(); err != nil {
+	if err := h.checkEnoughConversations(); err != nil {
 		return nil, err
 	}
-	h.habits = habitsOf(h)
+	h.behavior = fitBehavior(h)
 	if src.Backup != nil {
-		h.start = isolate(src.Backup.Clone())
+		h.start = disableSideEffects(src.Backup.Clone())
 		return h, nil
 	}
-	h.start, err = rewind(s, first, r, src.Translate, pace.Part(0.8, 1))
+	h.start, err = rewindState(s, first, r, src.Translate, progress.Part(0.8, 1))
 	return h, err
 }
 
-// begin returns the first record to replay, and narrows the period to the history that exists.
-func (h *History) begin(src Source, pace Pace) (first store.Record, err error) {
+// findFirstRecord returns the first record to replay, and narrows the period to the history that exists.
+func (h *History) findFirstRecord(src Source, progress Pace) (first store.Record, err error) {
 	var from store.RecordID
 	s := src.State
 	if b := src.Backup; b != nil {
@@ -106,7 +106,7 @@ func (h *History) begin(src Source, pace Pace) (first store.Record, err error) {
 			return first, errorf("start", "too_little_history", "retention has deleted events that follow the older backup; start from a later backup")
 		}
 		h.origin, h.FromMs, from = StartBackup, max(h.FromMs, b.NowMs), store.RecordID{Index: b.Index + 1}
-	} else if from, err = quietStart(s, h.FromMs, pace); err != nil {
+	} else if from, err = findQuietStart(s, h.FromMs, progress); err != nil {
 		return first, err
 	}
 	for rec := range s.Records.From(from) {
@@ -115,10 +115,10 @@ func (h *History) begin(src Source, pace Pace) (first store.Record, err error) {
 			return rec, nil
 		}
 	}
-	return first, tooFew(0)
+	return first, tooFewConversationsError(0)
 }
 
-func (r *reader) read(first store.Record, limit int, pace Pace) error {
+func (r *historyReader) read(first store.Record, limit int, progress Pace) error {
 	n := 0
 	for rec := range r.now.Records.From(first.ID) {
 		if rec.TimeMs > r.ToMs {
@@ -128,8 +128,8 @@ func (r *reader) read(first store.Record, limit int, pace Pace) error {
 			return errorf("since", "too_much_history", "the period has more than %d events, which is the limit on a node; choose a shorter period, "+
 				"or run rondo simulate --backup on a snapshot", limit)
 		}
-		if n%recordsPerPace == 0 {
-			if err := pace(float64(rec.TimeMs-first.TimeMs) / float64(r.ToMs-first.TimeMs+1)); err != nil {
+		if n%recordsPerProgress == 0 {
+			if err := progress(float64(rec.TimeMs-first.TimeMs) / float64(r.ToMs-first.TimeMs+1)); err != nil {
 				return err
 			}
 		}
@@ -141,19 +141,19 @@ func (r *reader) read(first store.Record, limit int, pace Pace) error {
 	r.readGroup()
 	for _, c := range r.open {
 		if c.offerMs != 0 {
-			c.answers = append(c.answers, answer{delayMs: r.ToMs - c.offerMs})
+			c.offerResponses = append(c.offerResponses, offerResponse{delayMs: r.ToMs - c.offerMs})
 		}
 	}
 	return nil
 }
 
 // readGroup reads the records of one command or timer.
-func (r *reader) readGroup() {
+func (r *historyReader) readGroup() {
 	configured := false
 	for i := range r.group {
 		rec := &r.group[i]
 		r.order++
-		if n := len(r.ticks); !fromOutside(rec) && (n == 0 || r.ticks[n-1] != rec.TimeMs) {
+		if n := len(r.ticks); !isFromRequest(rec) && (n == 0 || r.ticks[n-1] != rec.TimeMs) {
 			r.ticks = append(r.ticks, rec.TimeMs)
 		}
 		if rec.Contact != 0 {
@@ -166,31 +166,31 @@ func (r *reader) readGroup() {
 		case rec.Event == store.PresenceChanged:
 			r.readPresence(rec)
 		case r.effects[rec.ID]:
-		case fromOutside(rec) && !configured: // later changes in the group are consequences
+		case isFromRequest(rec) && !configured: // later changes in the group are consequences
 			if play := generalInput(r, rec, i == 0); play != nil {
-				r.inputs, configured = append(r.inputs, input{rec.TimeMs, r.order, play}), true
+				r.inputs, configured = append(r.inputs, globalInput{rec.TimeMs, r.order, play}), true
 			}
 		}
 	}
 	r.group = r.group[:0]
 }
 
-// fromOutside reports whether a request wrote the record. What timers and rules do is output.
-func fromOutside(rec *store.Record) bool {
+// isFromRequest reports whether a request wrote the record. What timers and rules do is output.
+func isFromRequest(rec *store.Record) bool {
 	return rec.Actor != timer && !strings.HasPrefix(rec.Actor, "rule:")
 }
 
-func (r *reader) readConversation(rec *store.Record) {
+func (r *historyReader) readConversation(rec *store.Record) {
 	c := r.open[rec.Conversation]
 	if c == nil {
 		c = r.newTrack(rec)
 	}
-	if fromOutside(rec) && !r.effects[rec.ID] && rec.Seq != c.formSeq {
+	if isFromRequest(rec) && !r.effects[rec.ID] && rec.Seq != c.formSeq {
 		for _, s := range stepsOf(r, rec) {
 			s.atMs, s.order, s.actor, s.after = rec.TimeMs, r.order, rec.Actor, c.tenure
 			s.byHolder = c.tenure.holder != "" && rec.Actor == agentActor(c.tenure.holder)
 			s.work = c.tenure.holder != "" && (s.work || s.byHolder) && s.kind != stepMessage
-			if !c.add(s) {
+			if !c.addStep(s) {
 				c.tenure.restart(rec.TimeMs)
 			}
 		}
@@ -199,7 +199,7 @@ func (r *reader) readConversation(rec *store.Record) {
 	case rec.Event == store.OfferMade:
 		c.offerMs = rec.TimeMs
 	case ends:
-		c.answers = append(c.answers, answer{rec.TimeMs - cmp.Or(c.offerMs, r.group[0].TimeMs), r.order, end})
+		c.offerResponses = append(c.offerResponses, offerResponse{rec.TimeMs - cmp.Or(c.offerMs, r.group[0].TimeMs), r.order, end})
 		c.offerMs = 0
 		if agent := r.now.Agents.IDOf(rec.Agent); end == store.OfferEndAccepted || end == store.OfferEndDeclined {
 			r.responses[agent] = append(r.responses[agent], rec.TimeMs)
@@ -207,9 +207,9 @@ func (r *reader) readConversation(rec *store.Record) {
 	}
 	if rec.Decision != nil {
 		r.readDeputy(rec)
-		c.tenure.pass(r.now.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs)
+		c.tenure.recordAssignee(r.now.Agents.IDOf(rec.Decision.Assignee), rec.TimeMs)
 	}
-	c.actual.note(r.now, rec)
+	c.actual.applyRecord(r.now, rec)
 }
 
 var offerEnds = map[store.Event]store.OfferEnd{
@@ -218,22 +218,22 @@ var offerEnds = map[store.Event]store.OfferEnd{
 }
 
 // newTrack begins the track of a conversation at its first record in the period.
-func (r *reader) newTrack(rec *store.Record) *reading {
+func (r *historyReader) newTrack(rec *store.Record) *trackInProgress {
 	row, _ := store.EverConversation(r.now, rec.Conversation)
-	c := &reading{track: &track{id: row.ID, erased: store.IsErased(&r.now.Contacts, rec.Contact)}}
+	c := &trackInProgress{conversationTrack: &conversationTrack{id: row.ID, erased: store.IsErased(&r.now.Contacts, rec.Contact)}}
 	if c.id == "" {
 		c.id = store.ConversationID("deleted-" + rec.ID.String())
 	}
-	r.open[rec.Conversation], r.tracks = c, append(r.tracks, c.track)
+	r.open[rec.Conversation], r.tracks = c, append(r.tracks, c.conversationTrack)
 	switch {
 	case rec.Previous != 0:
-		c.tenure.holder = r.now.Agents.IDOf(holderAt(r.now, rec.Previous, rec, row))
+		c.tenure.holder = r.now.Agents.IDOf(assigneeAt(r.now, rec.Previous, rec, row))
 		c.tenure.restart(rec.TimeMs) // so that its next step keeps its time
 		c.tenure.count = carriedOver
 	case rec.Decision != nil && rec.Decision.Trigger == store.FormSubmitted: // playing the form opens it again
 		c.leadOf, c.formSeq = r.now.Contacts.IDOf(rec.Contact), rec.Seq
-	case fromOutside(rec):
-		c.opening = &input{rec.TimeMs, r.order, openingOf(r.now, *rec, row, c.id)}
+	case isFromRequest(rec):
+		c.opening = &globalInput{rec.TimeMs, r.order, openingInput(r.now, *rec, row, c.id)}
 	default:
 		c.leadOf = r.now.Contacts.IDOf(rec.Contact)
 	}
@@ -243,8 +243,8 @@ func (r *reader) newTrack(rec *store.Record) *reading {
 // carriedOver is the tenure count of a conversation that was open before the start. No run reaches it.
 const carriedOver = 1 << 20
 
-// holderAt returns a conversation's assignee after the record at p. next is the record that follows.
-func holderAt(s *store.State, p store.Position, next *store.Record, row store.Conversation) store.AgentHandle {
+// assigneeAt returns a conversation's assignee after the record at p. next is the record that follows.
+func assigneeAt(s *store.State, p store.Position, next *store.Record, row store.Conversation) store.AgentHandle {
 	for rec, ok := s.Records.At(p); ok; rec, ok = s.Records.At(rec.Previous) {
 		if rec.Decision != nil {
 			return rec.Decision.Assignee
@@ -258,10 +258,10 @@ func holderAt(s *store.State, p store.Position, next *store.Record, row store.Co
 
 // readPresence makes an input of a presence change. Heartbeats have no record, so a lease is played
 // as the changes that it caused.
-func (r *reader) readPresence(rec *store.Record) {
+func (r *historyReader) readPresence(rec *store.Record) {
 	agent, untilMs := r.now.Agents.IDOf(rec.Agent), r.absences[rec.Agent]
 	r.absences[rec.Agent] = rec.UntilMs
-	put := fsm.PutPresence{Agent: agent, Status: rec.Status.String(), Reason: rec.Reason, Until: timeText(rec.UntilMs)}
+	put := fsm.PutPresence{Agent: agent, Status: rec.Status.String(), Reason: rec.Reason, Until: formatTime(rec.UntilMs)}
 	derived := rec.Reason == fsm.ReasonShift || rec.Actor == timer && rec.PlannedBy == "" && untilMs != 0 && untilMs <= rec.TimeMs
 	r.presences[rec.Agent] = &put
 	if today, _ := r.now.Agents.Get(rec.Agent); today.Presence.Deputy != 0 {
@@ -270,7 +270,7 @@ func (r *reader) readPresence(rec *store.Record) {
 		}
 	}
 	paused := rec.PausesAgent()
-	r.inputs = append(r.inputs, input{rec.TimeMs, r.order, func(run *run) {
+	r.inputs = append(r.inputs, globalInput{rec.TimeMs, r.order, func(run *replay) {
 		if !paused || pausesAgent(run.State, agent) {
 			run.setPresence(put, derived || paused)
 		}
@@ -278,7 +278,7 @@ func (r *reader) readPresence(rec *store.Record) {
 }
 
 // readDeputy completes an absence with its deputy. Only the decisions that went to a deputy name them.
-func (r *reader) readDeputy(rec *store.Record) {
+func (r *historyReader) readDeputy(rec *store.Record) {
 	d := rec.Decision
 	if d.Kind != store.DecidedDeputy || len(d.Passed) == 0 {
 		return
@@ -293,7 +293,7 @@ func (r *reader) readDeputy(rec *store.Record) {
 		put.Deputy = cmp.Or(put.Deputy, deputy)
 	}
 	// The first decision may have gone to the deputy's deputy, so each later one corrects the absence.
-	r.inputs = append(r.inputs, input{rec.TimeMs - 1, r.order, func(run *run) {
+	r.inputs = append(r.inputs, globalInput{rec.TimeMs - 1, r.order, func(run *replay) {
 		agent, _ := run.State.Agents.ByID(put.Agent)
 		if named, ok := run.State.Agents.ByID(deputy); ok && agent.Handle != 0 && agent.Presence.Status != rotation.StatusAvailable {
 			agent.Presence.Deputy = named.Handle
@@ -303,12 +303,12 @@ func (r *reader) readDeputy(rec *store.Record) {
 }
 
 // readWebhook keeps the results of rules' webhook steps, because a simulation never calls out.
-func (r *reader) readWebhook(rec *store.Record) {
+func (r *historyReader) readWebhook(rec *store.Record) {
 	switch rec.Event {
 	case store.WebhookDue:
 		r.asked[rec.Run] = rec.TimeMs
 	case store.WebhookAnswered:
-		a := webhookAnswer{delayMs: rec.TimeMs - cmp.Or(r.asked[rec.Run], rec.TimeMs), order: r.order, ok: rec.Outcome == "answered", silent: rec.Actor == timer}
+		a := webhookResponse{delayMs: rec.TimeMs - cmp.Or(r.asked[rec.Run], rec.TimeMs), order: r.order, ok: rec.Outcome == "answered", silent: rec.Actor == timer}
 		if slices.ContainsFunc(r.group, func(other store.Record) bool { return other.Event == store.ContactChanged }) {
 			a.fields = contactAt(r.now, rec.Contact, rec.Seq).Fields
 		}
@@ -320,8 +320,8 @@ func (r *reader) readWebhook(rec *store.Record) {
 
 func agentActor(id store.AgentID) string { return "agent:" + string(id) }
 
-// timeText formats a time for a command, or returns "" for 0.
-func timeText(ms int64) string {
+// formatTime formats a time for a command, or returns "" for 0.
+func formatTime(ms int64) string {
 	if ms == 0 {
 		return ""
 	}

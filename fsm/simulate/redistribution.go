@@ -8,35 +8,35 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// choreGapMs is the longest pause between two steps of a redistribution. A leader continues one at once,
+// jobGapMs is the longest pause between two steps of a redistribution. A leader continues one at once,
 // so only an election delays it.
-const choreGapMs = 10 * secondMs
+const jobGapMs = 10 * secondMs
 
-// removalOf returns the request that removed an agent.
-func removalOf(r *reader, rec *store.Record) fsm.Command {
+// removalCommand returns the request that removed an agent.
+func removalCommand(r *historyReader, rec *store.Record) fsm.Command {
 	if i := slices.IndexFunc(r.group, func(other store.Record) bool { return other.Event == store.AgentRedistributed }); i >= 0 {
-		c := redistributionOf(r, &r.group[i])
+		c := redistributionCommand(r, &r.group[i])
 		return fsm.DeleteAgent{ID: c.Agent, Conversations: c.Conversations, ToAgent: c.ToAgent, ToTeam: c.ToTeam}
 	}
-	return fsm.DeleteAgent{ID: r.now.Agents.IDOf(rec.Agent), Conversations: handedBack(r.now, rec, store.AgentRemoved)}
+	return fsm.DeleteAgent{ID: r.now.Agents.IDOf(rec.Agent), Conversations: requeueMode(r.now, rec, store.AgentRemoved)}
 }
 
-// redistributionOf returns the request that passed on an agent's work. The record names only a team, so
+// redistributionCommand returns the request that passed on an agent's work. The record names only a team, so
 // the other options are inferred from the effects, which are marked so that they are not replayed as requests.
-func redistributionOf(r *reader, request *store.Record) fsm.RedistributeAgent {
-	now, leaver, lastMs := r.now, request.Agent, request.TimeMs
-	c := fsm.RedistributeAgent{Agent: now.Agents.IDOf(leaver), ToTeam: now.Teams.IDOf(request.Team), Conversations: "keep"}
+func redistributionCommand(r *historyReader, request *store.Record) fsm.RedistributeAgent {
+	now, departing, lastMs := r.now, request.Agent, request.TimeMs
+	c := fsm.RedistributeAgent{Agent: now.Agents.IDOf(departing), ToTeam: now.Teams.IDOf(request.Team), Conversations: "keep"}
 	var successor store.AgentHandle
 	for rec := range now.Records.From(request.ID) {
-		if rec.TimeMs > lastMs+choreGapMs {
+		if rec.TimeMs > lastMs+jobGapMs {
 			break
 		}
 		if rec.Actor != request.Actor {
 			continue
 		}
-		if d := rec.Decision; d != nil && d.Before == leaver && !replayedAsInput(d.Kind) {
+		if d := rec.Decision; d != nil && d.Before == departing && !isManualDecision(d.Kind) {
 			c.Conversations = "requeue"
-		} else if was, is := ownersAround(now, &rec); was == leaver && is != leaver && is != 0 {
+		} else if was, is := ownersBeforeAndAfter(now, &rec); was == departing && is != departing && is != 0 {
 			successor = cmp.Or(successor, is)
 		} else {
 			continue
@@ -44,13 +44,13 @@ func redistributionOf(r *reader, request *store.Record) fsm.RedistributeAgent {
 		r.effects[rec.ID], lastMs = true, rec.TimeMs
 	}
 	if c.ToTeam == "" {
-		c.ToAgent = now.Agents.IDOf(cmp.Or(successor, colleagueOf(now, leaver)))
+		c.ToAgent = now.Agents.IDOf(cmp.Or(successor, longestServingOtherAgent(now, departing)))
 	}
 	return c
 }
 
-// ownersAround returns the owner of a contact or account before and after the record that changed it.
-func ownersAround(now *store.State, rec *store.Record) (was, is store.AgentHandle) {
+// ownersBeforeAndAfter returns the owner of a contact or account before and after the record that changed it.
+func ownersBeforeAndAfter(now *store.State, rec *store.Record) (was, is store.AgentHandle) {
 	switch rec.Event {
 	case store.ContactChanged:
 		return contactAt(now, rec.Contact, rec.Seq-1).Owner, contactAt(now, rec.Contact, rec.Seq).Owner
@@ -66,11 +66,11 @@ func ownersAround(now *store.State, rec *store.Record) (was, is store.AgentHandl
 	}
 }
 
-// colleagueOf returns the longest-serving other agent. They stand in for the successor of an agent who
+// longestServingOtherAgent returns the longest-serving other agent. They stand in for the successor of an agent who
 // owned nothing, whom no record names.
-func colleagueOf(now *store.State, leaver store.AgentHandle) store.AgentHandle {
+func longestServingOtherAgent(now *store.State, departing store.AgentHandle) store.AgentHandle {
 	for agent := range now.Agents.All() {
-		if agent.Handle != leaver && !agent.Removed && !agent.Pending && !agent.Suspended && agent.Kind != store.Bot {
+		if agent.Handle != departing && !agent.Removed && !agent.Pending && !agent.Suspended && agent.Kind != store.Bot {
 			return agent.Handle
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// isolate removes from a state what would delete history, deny requests or prepare calls to other
+// disableSideEffects removes from a state what would delete history, deny requests or prepare calls to other
 // systems.
-func isolate(s *store.State) *store.State {
+func disableSideEffects(s *store.State) *store.State {
 	empty := store.NewState()
 	s.Settings.Access, s.Settings.Outgoing, s.Settings.Retention, s.Settings.History = false, store.Outgoing{}, store.Retention{}, store.HistoryRetention{}
 	s.Keys, s.Webhooks, s.Deliveries, s.Links, s.Mirrors, s.Awaited = empty.Keys, empty.Webhooks, empty.Deliveries, empty.Links, empty.Mirrors, empty.Awaited
@@ -34,16 +34,16 @@ type rewinder struct {
 	unclosed  []store.ConversationHandle
 }
 
-// rewind returns the state before first. period lists what the replay refers to.
-func rewind(now *store.State, first store.Record, period *reader, translate Translate, pace Pace) (*store.State, error) {
-	s, empty := isolate(now.Clone()), store.NewState()
+// rewindState returns the state before first. period lists what the replay refers to.
+func rewindState(now *store.State, first store.Record, period *historyReader, translate Translate, progress Pace) (*store.State, error) {
+	s, empty := disableSideEffects(now.Clone()), store.NewState()
 	s.Members, s.Cursors, s.Credits, s.Queues, s.Offers, s.Runs = empty.Members, empty.Cursors, empty.Credits, empty.Queues, empty.Offers, empty.Runs
 	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
 	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
 	s.NowMs, s.Leaving = first.TimeMs-1, store.Leaving{}
 	w := &rewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
 	var teams, rules []store.Revision
-	for _, present := range resources(now) {
+	for _, present := range currentRevisions(now) {
 		r, existed := revisionAt(now, store.Subject{Noun: present.Noun, Handle: present.Handle}, first.Seq-1, false)
 		switch err := w.putResource(r, existed); {
 		case err != nil:
@@ -55,13 +55,13 @@ func rewind(now *store.State, first store.Record, period *reader, translate Tran
 			rules = append(rules, r)
 		}
 	}
-	if err := w.putConversations(period, pace.Part(0, 0.3)); err != nil {
+	if err := w.putConversations(period, progress.Part(0, 0.3)); err != nil {
 		return nil, err
 	}
-	if err := putContacts(w, period, pace.Part(0.3, 0.5)); err != nil {
+	if err := putContacts(w, period, progress.Part(0.3, 0.5)); err != nil {
 		return nil, err
 	}
-	if err := seatTeams(w, teams, pace.Part(0.5, 1)); err != nil {
+	if err := restoreTeams(w, teams, progress.Part(0.5, 1)); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(w.queued, func(a, b store.Conversation) int { return cmp.Compare(a.Assignment.QueueSeq, b.Assignment.QueueSeq) })
@@ -70,15 +70,15 @@ func rewind(now *store.State, first store.Record, period *reader, translate Tran
 	}
 	for _, r := range rules { // last, so that rebuilding triggers none
 		rule, _ := store.RowOf[store.Rule](r)
-		if s.Rules.Put(rule); rule.Live != nil && !hasEdition(s, rule) {
+		if s.Rules.Put(rule); rule.Live != nil && !hasRuleVersion(s, rule) {
 			s.Editions.Put(store.Edition{Rule: rule.Handle, Edition: rule.Edition, Body: *rule.Live})
 		}
 	}
-	watchSilences(w)
+	setReplyTimers(w)
 	return s, w.Err()
 }
 
-func hasEdition(s *store.State, rule store.Rule) bool {
+func hasRuleVersion(s *store.State, rule store.Rule) bool {
 	for e := range s.Editions.All() {
 		if e.Rule == rule.Handle && e.Edition == rule.Edition {
 			return true
@@ -93,19 +93,19 @@ func (w *rewinder) putResource(r store.Revision, existed bool) error {
 	s := w.State
 	switch r.Noun {
 	case store.NounAgent:
-		return withRow(r, func(row store.Agent) {
+		return withDecodedRow(r, func(row store.Agent) {
 			row.Removed, row.Calendar = row.Removed || !existed, nil
 			s.Agents.Put(w.withPresence(row))
 		})
 	case store.NounGroup:
-		return withRow(r, func(row store.Group) {
+		return withDecodedRow(r, func(row store.Group) {
 			if !existed {
 				row = store.Group{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Groups.Put(row)
 		})
 	case store.NounTeam:
-		return withRow(r, func(row store.Team) {
+		return withDecodedRow(r, func(row store.Team) {
 			if !existed {
 				row = store.Team{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
@@ -113,27 +113,27 @@ func (w *rewinder) putResource(r store.Revision, existed bool) error {
 			s.Teams.Put(row)
 		})
 	case store.NounInbox:
-		return withRow(r, func(row store.Inbox) {
+		return withDecodedRow(r, func(row store.Inbox) {
 			if !existed {
 				row = store.Inbox{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Inboxes.Put(row)
 		})
 	case store.NounAccount:
-		return withRow(r, func(row store.Account) {
+		return withDecodedRow(r, func(row store.Account) {
 			if !existed {
 				row = store.Account{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Accounts.Put(row)
 		})
 	case store.NounSchedule:
-		return withRow(r, func(row store.Schedule) { w.putSchedule(row, existed) })
+		return withDecodedRow(r, func(row store.Schedule) { w.putSchedule(row, existed) })
 	default:
-		return withRow(r, func(row store.Rule) { s.Rules.Put(store.Rule{Handle: row.Handle, ID: row.ID, Removed: true}) })
+		return withDecodedRow(r, func(row store.Rule) { s.Rules.Put(store.Rule{Handle: row.Handle, ID: row.ID, Removed: true}) })
 	}
 }
 
-func withRow[R any](r store.Revision, use func(R)) error {
+func withDecodedRow[R any](r store.Revision, use func(R)) error {
 	row, err := store.RowOf[R](r)
 	if err == nil {
 		use(row)
@@ -186,7 +186,7 @@ func (w *rewinder) withPresence(row store.Agent) store.Agent {
 
 // putConversations copies the conversations that were open, and the earlier ones of the period's
 // contacts, which decide who their last assignee is.
-func (w *rewinder) putConversations(period *reader, pace Pace) error {
+func (w *rewinder) putConversations(period *historyReader, progress Pace) error {
 	wanted := map[store.ConversationHandle]bool{}
 	for handle := range period.open {
 		wanted[handle] = true
@@ -196,8 +196,8 @@ func (w *rewinder) putConversations(period *reader, pace Pace) error {
 		if c.OpenedMs > w.first.TimeMs {
 			break
 		}
-		if n++; n%recordsPerPace == 0 {
-			if err := pace(float64(n) / float64(total)); err != nil {
+		if n++; n%recordsPerProgress == 0 {
+			if err := progress(float64(n) / float64(total)); err != nil {
 				return err
 			}
 		}
@@ -206,8 +206,8 @@ func (w *rewinder) putConversations(period *reader, pace Pace) error {
 		}
 	}
 	for _, handle := range slices.Sorted(maps.Keys(wanted)) {
-		if n++; n%recordsPerPace == 0 {
-			if err := pace(1); err != nil {
+		if n++; n%recordsPerProgress == 0 {
+			if err := progress(1); err != nil {
 				return err
 			}
 		}
@@ -265,9 +265,9 @@ func conversationBefore(now *store.State, c store.Conversation, id store.RecordI
 	}
 	c.Talk, c.Escalated, c.GaveUp, c.Willed, c.Decided, c.ClosedMs = store.Talk{}, nil, 0, store.Willed{}, 0, 0
 	c.Status, c.Home, c.Narrowed, c.MadeOwner = store.StatusOpen, 0, nil, false
-	c.Assignment = store.Assignment{State: store.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: holderAt(now, 0, later, c)}
+	c.Assignment = store.Assignment{State: store.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: assigneeAt(now, 0, later, c)}
 	for i, rec := range slices.Backward(earlier) {
-		replayOnto(&c, &rec)
+		applyRecordTo(&c, &rec)
 		if d := rec.Decision; d != nil {
 			if d.Assignee != d.Before {
 				c.MadeOwner = d.Assignee != 0 && contactAt(now, rec.Contact, rec.Seq).Owner == d.Assignee && contactAt(now, rec.Contact, rec.Seq-1).Owner != d.Assignee
@@ -294,8 +294,8 @@ func tagsBefore(tags []string, rec *store.Record) []string {
 	}
 }
 
-// replayOnto updates a conversation's row from one of its records.
-func replayOnto(c *store.Conversation, rec *store.Record) {
+// applyRecordTo updates a conversation's row from one of its records.
+func applyRecordTo(c *store.Conversation, rec *store.Record) {
 	c.Contact, c.Inbox = rec.Contact, rec.Inbox
 	if d := rec.Decision; d != nil {
 		c.Assignment = store.Assignment{Cause: d.Cause, SinceMs: rec.TimeMs, Team: rec.Team, Assignee: d.Assignee,
@@ -315,7 +315,7 @@ func replayOnto(c *store.Conversation, rec *store.Record) {
 	case rec.Event == store.ConversationIsClosed:
 		c.ClosedMs = rec.TimeMs
 	case rec.Event == store.ConversationSnoozed:
-		if c.UntilMs = rec.UntilMs; !fromOutside(rec) && talk.SinceMs == 0 && talk.OutboundMs != 0 {
+		if c.UntilMs = rec.UntilMs; !isFromRequest(rec) && talk.SinceMs == 0 && talk.OutboundMs != 0 {
 			talk.Asked = uint32((rec.TimeMs - talk.OutboundMs) / secondMs) // a customer_silent rule fires once per reply
 		}
 	case rec.Event == store.ConversationRead:

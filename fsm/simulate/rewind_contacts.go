@@ -4,11 +4,11 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // putContacts copies the period's contacts, and all that had an owner: those decide who owns an account,
 // and how a redistribution shares the others.
-func putContacts(w *rewinder, period *reader, pace Pace) error {
+func putContacts(w *rewinder, period *historyReader, progress Pace) error {
 	n, total := 0, w.now.Contacts.Len()
 	for today := range w.now.Contacts.All() {
-		if n++; n%recordsPerPace == 0 {
-			if err := pace(float64(n) / float64(total)); err != nil {
+		if n++; n%recordsPerProgress == 0 {
+			if err := progress(float64(n) / float64(total)); err != nil {
 				return err
 			}
 		}
@@ -23,9 +23,9 @@ func putContacts(w *rewinder, period *reader, pace Pace) error {
 	return nil
 }
 
-// watchSilences sets the timers of no_reply and customer_silent rules. A deadline that has passed counts
+// setReplyTimers sets the timers of no_reply and customer_silent rules. A deadline that has passed counts
 // as handled.
-func watchSilences(w *rewinder) {
+func setReplyTimers(w *rewinder) {
 	s, watched := w.State, false
 	for rule := range s.Rules.All() {
 		watched = watched || rule.Live != nil && (rule.Live.On.On == store.OnNoReply || rule.Live.On.On == store.OnCustomerSilent)

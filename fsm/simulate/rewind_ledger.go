@@ -12,20 +12,20 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A ledger recounts, from the records before the start, what members have had and are owed: rate limits
+// A turnLedger recounts, from the records before the start, what members have had and are owed: rate limits
 // and quotas, totals, skips, credits and wrap-up.
-type ledger struct {
-	fromMs  int64 // the earliest time that a rate limit or total counts from
-	teams   map[store.TeamHandle]*teamLedger
-	entries []entry // newest first
-	wrapUps map[store.AgentHandle]bool
-	shares  map[seatKey]*share
+type turnLedger struct {
+	fromMs   int64 // the earliest time that a rate limit or total counts from
+	teams    map[store.TeamHandle]*teamLedger
+	entries  []ledgerEntry // newest first
+	wrapUps  map[store.AgentHandle]bool
+	accounts map[seatKey]*memberAccount
 
 	beforeFairShare bool // see fsm.FairShareSince
 }
 
-// An entry is the part of a record that a ledger needs.
-type entry struct {
+// An ledgerEntry is the part of a record that a ledger needs.
+type ledgerEntry struct {
 	seatKey
 
 	timeMs, chargedMs int64
@@ -47,15 +47,15 @@ type teamLedger struct {
 	skippers                []store.AgentHandle // the members who have had a skip
 }
 
-type share struct {
+type memberAccount struct {
 	givenMs []int64
 	total   store.Total
 	skips   uint32
 	credits []store.Credit // unspent, oldest first
 }
 
-func newLedger(w *rewinder) *ledger {
-	l := &ledger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, shares: map[seatKey]*share{}}
+func newTurnLedger(w *rewinder) *turnLedger {
+	l := &turnLedger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, accounts: map[seatKey]*memberAccount{}}
 	l.beforeFairShare = w.now.Semantics < fsm.FairShareSince
 	for team := range w.State.Teams.FromID("") {
 		t := &teamLedger{Team: team, rateFromMs: w.NowMs + 2, totalFromMs: w.NowMs + 2}
@@ -63,21 +63,21 @@ func newLedger(w *rewinder) *ledger {
 			if t.rateFromMs = w.NowMs - team.Rate.WindowMs + 1; team.Rate.Period != 0 {
 				t.rateFromMs, _ = team.Zone.Span(team.Rate.Period, w.NowMs)
 			}
-			t.rateFromMs = trueSince(w, team, t.rateFromMs, limits)
+			t.rateFromMs = conditionHeldSince(w, team, t.rateFromMs, limits)
 		}
 		if evens := func(row store.Team) bool { return row.Rotation.Strategy == store.FewestGiven }; evens(team) {
 			t.totalFromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), w.NowMs)
-			t.totalFromMs = trueSince(w, team, t.totalFromMs, evens)
+			t.totalFromMs = conditionHeldSince(w, team, t.totalFromMs, evens)
 		}
 		l.teams[team.Handle], l.fromMs = t, min(l.fromMs, t.rateFromMs, t.totalFromMs)
 	}
 	return l
 }
 
-// trueSince returns since when a condition has held for a team's configuration, but not before fromMs.
-func trueSince(w *rewinder, team store.Team, fromMs int64, holds func(store.Team) bool) int64 {
-	thing, sinceMs := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, w.NowMs
-	for r, ok := w.now.Revisions.InForce(thing, w.first.Seq-1); ok && sinceMs > fromMs; r, ok = w.now.Revisions.InForce(thing, r.Revision-1) {
+// conditionHeldSince returns since when a condition has held for a team's configuration, but not before fromMs.
+func conditionHeldSince(w *rewinder, team store.Team, fromMs int64, holds func(store.Team) bool) int64 {
+	resource, sinceMs := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, w.NowMs
+	for r, ok := w.now.Revisions.InForce(resource, w.first.Seq-1); ok && sinceMs > fromMs; r, ok = w.now.Revisions.InForce(resource, r.Revision-1) {
 		if row, err := store.RowOf[store.Team](r); err == nil && !holds(row) {
 			return sinceMs
 		}
@@ -86,9 +86,9 @@ func trueSince(w *rewinder, team store.Team, fromMs int64, holds func(store.Team
 	return fromMs
 }
 
-// collect takes the records before the start, newest first. It keeps only what settle needs, because a
+// collectRecord takes the records before the start, newest first. It keeps only what settle needs, because a
 // quota can reach back a month.
-func (l *ledger) collect(w *rewinder, rec *store.Record) {
+func (l *turnLedger) collectRecord(w *rewinder, rec *store.Record) {
 	t, d := l.teams[rec.Team], rec.Decision
 	switch rec.Event {
 	case store.WrapUpStarted, store.WrapUpEnded:
@@ -100,12 +100,12 @@ func (l *ledger) collect(w *rewinder, rec *store.Record) {
 		l.wrapUps[rec.Agent] = true
 	case store.SkipPlanned, store.SkipCancelled, store.TurnsCredited, store.CreditCancelled, store.TurnRefunded:
 		if t != nil {
-			l.entries = append(l.entries, entry{seatKey: seatKey{rec.Team, rec.Agent}, timeMs: rec.TimeMs, chargedMs: rec.Routing.ChargedMs,
+			l.entries = append(l.entries, ledgerEntry{seatKey: seatKey{rec.Team, rec.Agent}, timeMs: rec.TimeMs, chargedMs: rec.Routing.ChargedMs,
 				event: rec.Event, turns: rec.Turns, credit: creditOf(t.Team, rec)})
 		}
 	default:
 		if d != nil && t != nil && (d.Assignee != 0 || rec.Event == store.OfferMade) {
-			l.entries = append(l.entries, entryOf(t.Rotation.Totals, rec))
+			l.entries = append(l.entries, ledgerEntryOf(t.Rotation.Totals, rec))
 		}
 	}
 }
@@ -127,10 +127,10 @@ func creditOf(team store.Team, rec *store.Record) *store.Credit {
 	return &c
 }
 
-// entryOf returns the entry for an assignment or an offer.
-func entryOf(totals store.Totals, rec *store.Record) entry {
+// ledgerEntryOf returns the entry for an assignment or an offer.
+func ledgerEntryOf(totals store.Totals, rec *store.Record) ledgerEntry {
 	d := rec.Decision
-	e := entry{seatKey: seatKey{rec.Team, cmp.Or(d.Assignee, rec.Agent)}, timeMs: rec.TimeMs}
+	e := ledgerEntry{seatKey: seatKey{rec.Team, cmp.Or(d.Assignee, rec.Agent)}, timeMs: rec.TimeMs}
 	if e.turn = rec.Event == store.OfferMade || d.Turn && d.Kind != store.DecidedOffer; e.turn {
 		e.passed = slices.Clip(d.Passed)
 		for _, agent := range append(slices.Clip(rec.Routing.Paused), d.Before) {
@@ -151,17 +151,17 @@ func entryOf(totals store.Totals, rec *store.Record) entry {
 	return e
 }
 
-func (l *ledger) of(seat seatKey) *share {
-	if l.shares[seat] == nil {
-		l.shares[seat] = &share{}
+func (l *turnLedger) accountOf(seat seatKey) *memberAccount {
+	if l.accounts[seat] == nil {
+		l.accounts[seat] = &memberAccount{}
 	}
-	return l.shares[seat]
+	return l.accounts[seat]
 }
 
-// settle adds up the entries, oldest first.
-func (l *ledger) settle() {
+// applyEntries adds up the entries, oldest first.
+func (l *turnLedger) applyEntries() {
 	for _, e := range slices.Backward(l.entries) {
-		m := l.of(e.seatKey)
+		m := l.accountOf(e.seatKey)
 		m.credits = slices.DeleteFunc(m.credits, func(c store.Credit) bool {
 			return c.ExpiresMs < e.timeMs || e.event == store.CreditCancelled && c.Granted > 0
 		})
@@ -181,36 +181,36 @@ func (l *ledger) settle() {
 				m.givenMs = slices.Delete(m.givenMs, i, i+1)
 			}
 		case store.EventNone:
-			l.settleDecision(e, m)
+			l.applyDecision(e, m)
 		default:
 		}
 	}
 	l.entries = nil
 }
 
-func (l *ledger) settleDecision(e entry, m *share) {
+func (l *turnLedger) applyDecision(e ledgerEntry, m *memberAccount) {
 	t := l.teams[e.team]
 	if e.turn {
 		l.useSkips(t, e, m)
 		if l.beforeFairShare {
 			m.skips = max(m.skips, 1) - 1 // nobody else could take the turn
 		}
-		m.spend(e.first)
+		m.spendCredit(e.first)
 	}
 	if e.charged && e.timeMs >= t.rateFromMs {
 		m.givenMs = append(m.givenMs, e.timeMs)
 	}
 	if e.counted && (e.first == 0 || e.first == store.WentFirstReturned && !l.beforeFairShare) {
-		t.raise(m, e.timeMs)
+		t.raiseLevel(m, e.timeMs)
 	}
 }
 
 // useSkips uses up the skips of the members who came before the taker of a turn. A decision lists only those
 // between the cursor and the taker. The others came first by an older credit or a lower level, and are
 // assumed to have been eligible unless the decision says otherwise.
-func (l *ledger) useSkips(t *teamLedger, e entry, taker *share) {
+func (l *turnLedger) useSkips(t *teamLedger, e ledgerEntry, taker *memberAccount) {
 	for _, agent := range t.skippers {
-		m, listed, eligible := l.of(seatKey{e.team, agent}), false, true
+		m, listed, eligible := l.accountOf(seatKey{e.team, agent}), false, true
 		if m == taker || m.skips == 0 {
 			continue
 		}
@@ -224,36 +224,36 @@ func (l *ledger) useSkips(t *teamLedger, e entry, taker *share) {
 		case !eligible && !listed:
 		case len(m.credits) > 0 && (e.first == 0 || len(taker.credits) == 0 || m.credits[0].Seq < taker.credits[0].Seq):
 			m.skips-- // a skip cancels out a credit
-			m.spendAt(0)
+			m.spendCreditAt(0)
 		case listed, e.first == 0 && t.level(m) < t.level(taker):
 			m.skips--
-			t.raise(m, e.timeMs)
+			t.raiseLevel(m, e.timeMs)
 		}
 	}
 }
 
 // level returns a member's level within the team's catch-up limit.
-func (t *teamLedger) level(m *share) uint32 {
+func (t *teamLedger) level(m *memberAccount) uint32 {
 	limit := t.Rotation.Totals.MaxCatchUp()
 	return max(m.total.Level, max(t.highest, limit)-limit)
 }
 
-// raise adds one to a member's level, if the team counts from atMs or earlier.
-func (t *teamLedger) raise(m *share, atMs int64) {
+// raiseLevel adds one to a member's level, if the team counts from atMs or earlier.
+func (t *teamLedger) raiseLevel(m *memberAccount, atMs int64) {
 	if atMs >= t.totalFromMs {
 		m.total.Level = t.level(m) + 1
 		t.highest = max(t.highest, m.total.Level)
 	}
 }
 
-// spend uses one turn of the oldest credit of the kind that a note names.
-func (m *share) spend(first store.Note) {
-	m.spendAt(slices.IndexFunc(m.credits, func(c store.Credit) bool {
+// spendCredit uses one turn of the oldest credit of the kind that a note names.
+func (m *memberAccount) spendCredit(first store.Note) {
+	m.spendCreditAt(slices.IndexFunc(m.credits, func(c store.Credit) bool {
 		return first == store.WentFirstCredited && c.Granted > 0 || first == store.WentFirstRefunded && c.Granted == 0
 	}))
 }
 
-func (m *share) spendAt(i int) {
+func (m *memberAccount) spendCreditAt(i int) {
 	switch {
 	case i < 0:
 	case m.credits[i].Granted > 1:
@@ -264,8 +264,8 @@ func (m *share) spendAt(i int) {
 }
 
 // restoreLimits gives a member what their verdict depends on.
-func (l *ledger) restoreLimits(m *store.Member) {
-	past := l.of(seatKey{m.Team, m.Agent})
+func (l *turnLedger) restoreLimits(m *store.Member) {
+	past := l.accountOf(seatKey{m.Team, m.Agent})
 	var given []byte
 	for _, ms := range past.givenMs {
 		given = binary.BigEndian.AppendUint64(given, uint64(ms))
@@ -273,11 +273,11 @@ func (l *ledger) restoreLimits(m *store.Member) {
 	m.Given, m.Skips, m.MoreSkips = cbor.ByteString(given), past.skips > 0, uint8(max(past.skips, 1)-1)
 }
 
-// restoreShares gives a team's members their totals and credits.
-func (l *ledger) restoreShares(w *rewinder, team store.Team) {
+// restoreTotalsAndCredits gives a team's members their totals and credits.
+func (l *turnLedger) restoreTotalsAndCredits(w *rewinder, team store.Team) {
 	s := w.State
 	for _, m := range s.MembersOf(team.Handle) {
-		past := l.of(seatKey{m.Team, m.Agent})
+		past := l.accountOf(seatKey{m.Team, m.Agent})
 		if m.Total = past.total; m.Total.Level > 0 {
 			m.Total.FromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), w.NowMs)
 			s.Members.Put(m)

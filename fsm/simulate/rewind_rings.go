@@ -29,12 +29,12 @@ type seatKey struct {
 type pastTurns struct {
 	cursors  map[ringKey]store.Cursor
 	lastTurn map[seatKey]store.Record
-	ledger   *ledger
+	ledger   *turnLedger
 }
 
-// seatTeams gives the teams their members and the state of their rotations.
-func seatTeams(w *rewinder, teams []store.Revision, pace Pace) error {
-	past, err := turnsBefore(w, pace)
+// restoreTeams gives the teams their members and the state of their rotations.
+func restoreTeams(w *rewinder, teams []store.Revision, progress Pace) error {
+	past, err := turnsBefore(w, progress)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func seatTeams(w *rewinder, teams []store.Revision, pace Pace) error {
 		past.restoreMembers(w, team, r)
 		create()
 		past.restoreCursors(w, team)
-		past.ledger.restoreShares(w, team)
+		past.ledger.restoreTotalsAndCredits(w, team)
 	}
 	return w.Err()
 }
@@ -74,19 +74,19 @@ func ringOf(s *store.State, rec *store.Record) (ringKey, bool) {
 	return key, true
 }
 
-func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
-	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}, newLedger(w)}
+func turnsBefore(w *rewinder, progress Pace) (pastTurns, error) {
+	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}, newTurnLedger(w)}
 	n := 0
 	for rec := range w.now.Records.Back(w.first.ID) {
 		if n++; n > lookBack && rec.TimeMs < past.ledger.fromMs {
 			break
 		}
-		if n%recordsPerPace == 0 {
-			if err := pace(float64(n) / lookBack); err != nil {
+		if n%recordsPerProgress == 0 {
+			if err := progress(float64(n) / lookBack); err != nil {
 				return past, err
 			}
 		}
-		past.ledger.collect(w, &rec)
+		past.ledger.collectRecord(w, &rec)
 		d := rec.Decision
 		if d == nil {
 			continue
@@ -101,7 +101,7 @@ func turnsBefore(w *rewinder, pace Pace) (pastTurns, error) {
 			}
 		}
 	}
-	past.ledger.settle()
+	past.ledger.applyEntries()
 	return past, nil
 }
 
@@ -192,7 +192,7 @@ func inferSlot(w *rewinder, ring ringKey, cursor store.Cursor, weight uint32) (b
 	for candidate := range weight {
 		at, slot, same := rotation.Key{Rank: string(cursor.Rank), Agent: uint32(cursor.Agent)}, rotation.Slot{N: candidate, Of: weight}, 0
 		for _, d := range next {
-			turn := rotation.Weighted(judged(seats, d), at, slot)
+			turn := rotation.Weighted(seatsWithVerdicts(seats, d), at, slot)
 			if turn.Next.Agent != uint32(d.CursorAfter) {
 				break
 			}
@@ -208,8 +208,8 @@ func inferSlot(w *rewinder, ring ringKey, cursor store.Cursor, weight uint32) (b
 	return best
 }
 
-// judged makes all seats eligible, except those that a decision skipped.
-func judged(seats rotation.Seats, d *store.Decision) rotation.Seats {
+// seatsWithVerdicts makes all seats eligible, except those that a decision skipped.
+func seatsWithVerdicts(seats rotation.Seats, d *store.Decision) rotation.Seats {
 	for i := range seats {
 		seats[i].Verdict = rotation.Eligible
 		for _, passed := range d.Passed {

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A run is one replay of a History.
-type run struct {
+// A replay is one replay of a History.
+type replay struct {
 	*timeline.Timeline
 
 	history     *History
@@ -20,13 +20,13 @@ type run struct {
 	draft       *Draft // nil until it applies
 	translate   Translate
 	rescheduled map[store.AgentID]bool // agents whose shifts the draft changes
-	cast        cast
+	players     playerRegistry
 	calls       map[webhookCall]int // answers used
-	counts      counts
+	counts      deviationCounts
 }
 
-// counts says where a run left the record.
-type counts struct {
+// deviationCounts says where a run left the record.
+type deviationCounts struct {
 	rejected  int // requests that the state machine rejected
 	dropped   int // people's decisions about an assignment that was not made
 	unknown   int // webhook calls without a recorded answer
@@ -34,18 +34,18 @@ type counts struct {
 	displaced int // closings that did not keep their time
 }
 
-// A result is the outcome of each track in one run.
-type result struct {
+// A replayResult is the outcome of each track in one run.
+type replayResult struct {
 	outcomes []outcome
-	counts   counts
+	counts   deviationCounts
 }
 
-// play replays the history. draft may be nil.
-func (h *History) play(ctx context.Context, model Model, translate Translate, draft *Draft, pace Pace) (*result, error) {
+// runReplay replays the history. draft may be nil.
+func (h *History) runReplay(ctx context.Context, model Model, translate Translate, draft *Draft, progress Pace) (*replayResult, error) {
 	s := h.start.Clone()
-	r := &run{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs, Ticks: h.ticks}, history: h, model: model, translate: translate, calls: map[webhookCall]int{}}
+	r := &replay{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs, Ticks: h.ticks}, history: h, model: model, translate: translate, calls: map[webhookCall]int{}}
 	r.Observe = r.observe
-	r.cast = newCast(r)
+	r.players = newPlayerRegistry(r)
 	r.At(s.NowMs, 0, r.extendSchedules)
 	if draft != nil {
 		r.At(h.FromMs, 0, func() { r.applyDraft(draft) })
@@ -60,29 +60,29 @@ func (h *History) play(ctx context.Context, model Model, translate Translate, dr
 		if err := r.RunUntil(ctx, beginMs+(h.ToMs-beginMs)*i/slices); err != nil {
 			return nil, err
 		}
-		if err := pace(float64(i) / float64(slices)); err != nil {
+		if err := progress(float64(i) / float64(slices)); err != nil {
 			return nil, err
 		}
 	}
-	done := &result{counts: r.counts}
-	for _, p := range r.cast.all {
+	done := &replayResult{counts: r.counts}
+	for _, p := range r.players.all {
 		done.outcomes = append(done.outcomes, p.outcome)
 	}
 	return done, nil
 }
 
-// mint returns a new id for a message.
-func (r *run) mint() string { return "simulated-" + strconv.FormatUint(r.State.Index, 10) }
+// newMessageID returns a new id for a message.
+func (r *replay) newMessageID() string { return "simulated-" + strconv.FormatUint(r.State.Index, 10) }
 
 // apply applies a command that is expected to succeed.
-func (r *run) apply(actor string, c fsm.Command) {
-	if !r.attempt(actor, c) {
+func (r *replay) apply(actor string, c fsm.Command) {
+	if !r.tryApply(actor, c) {
 		r.counts.rejected++
 	}
 }
 
-// attempt applies a command that a draft may have made pointless, and reports whether it succeeded.
-func (r *run) attempt(actor string, c fsm.Command) bool {
+// tryApply applies a command that a draft may have made pointless, and reports whether it succeeded.
+func (r *replay) tryApply(actor string, c fsm.Command) bool {
 	if id, isAgent := strings.CutPrefix(actor, "agent:"); isAgent {
 		if _, exists := r.State.Agents.ByID(store.AgentID(id)); !exists {
 			actor = system
@@ -93,48 +93,48 @@ func (r *run) attempt(actor string, c fsm.Command) bool {
 
 // setPresence plays a recorded presence. The state machine derives some changes itself, from shifts
 // and the ends of absences; those only correct it where it lacks a lease or a plan.
-func (r *run) setPresence(put fsm.PutPresence, derived bool) {
+func (r *replay) setPresence(put fsm.PutPresence, derived bool) {
 	if _, exists := r.State.Agents.ByID(put.Deputy); !exists {
 		put.Deputy = ""
 	}
 	agent, exists := r.State.Agents.ByID(put.Agent)
 	switch {
 	case !exists:
-	case r.rescheduled[put.Agent] && (derived || !onShift(r.State, r.NowMs, true)[put.Agent]):
+	case r.rescheduled[put.Agent] && (derived || !agentsOnShift(r.State, r.NowMs, true)[put.Agent]):
 	case derived && agent.Presence.Status.String() == put.Status:
 	default:
-		r.attempt(system, put)
+		r.tryApply(system, put)
 	}
 }
 
 // observe lets the simulated people react to a record.
-func (r *run) observe(rec *store.Record) {
+func (r *replay) observe(rec *store.Record) {
 	switch {
 	case rec.Event == store.WebhookDue:
-		answerWebhook(r, rec)
+		respondToWebhook(r, rec)
 	case rec.PausesAgent():
-		resumeLater(r, r.State.Agents.IDOf(rec.Agent))
+		scheduleResume(r, r.State.Agents.IDOf(rec.Agent))
 	case rec.Event == store.PresenceChanged && r.draft != nil:
-		imitate(r, r.State.Agents.IDOf(rec.Agent), rec.Status)
+		copyPresence(r, r.State.Agents.IDOf(rec.Agent), rec.Status)
 	case rec.Conversation != 0:
-		if p := r.cast.of(r.State, rec); p != nil {
+		if p := r.players.playerOf(r.State, rec); p != nil {
 			p.observe(rec)
 		}
 	}
 }
 
-// imitate gives a presence to the new agents who work like model.
-func imitate(r *run, model store.AgentID, status rotation.Status) {
+// copyPresence gives a presence to the new agents who work like model.
+func copyPresence(r *replay, model store.AgentID, status rotation.Status) {
 	for _, id := range sortedKeys(r.draft.Like) {
 		if r.draft.Like[id] == model && id != model {
-			r.At(r.NowMs, 0, func() { r.attempt(system, fsm.PutPresence{Agent: id, Status: status.String()}) })
+			r.At(r.NowMs, 0, func() { r.tryApply(system, fsm.PutPresence{Agent: id, Status: status.String()}) })
 		}
 	}
 }
 
-// answerWebhook gives a rule's webhook step the response that it really got. Without one, the step
+// respondToWebhook gives a rule's webhook step the response that it really got. Without one, the step
 // times out.
-func answerWebhook(r *run, rec *store.Record) {
+func respondToWebhook(r *replay, rec *store.Record) {
 	call := webhookCall{r.State.Rules.IDOf(rec.Rule), r.State.Contacts.IDOf(rec.Contact)}
 	recorded, handle := r.history.calls[call], rec.Run
 	if len(recorded) == 0 {
@@ -156,7 +156,7 @@ func answerWebhook(r *run, rec *store.Record) {
 				if !a.ok {
 					response.Failure = store.WebhookConnection
 				}
-				r.attempt(system, response)
+				r.tryApply(system, response)
 				return
 			}
 		}

@@ -19,49 +19,53 @@ var sellers, carers = strings.Fields("ida jon kai lea"), strings.Fields("max ned
 
 // addSales adds open leads, forms, accounts, skill levels, quotas, even totals, corrections of turns, wrap-up,
 // silent customers, deputies and agents who leave.
-func addSales(w *world) {
+func addSales(w *testCompany) {
 	for i, id := range slices.Concat(sellers, carers) {
-		w.do("agent.put", `{"id":%q,"name":%q,"skills":["billing"],"skill_levels":{"billing":%d}}`, id, strings.ToUpper(id), 2+2*(i%4))
-		w.do("agent.presence", `{"agent":%q,"status":"available"}`, id)
+		w.applyCommand("agent.put", `{"id":%q,"name":%q,"skills":["billing"],"skill_levels":{"billing":%d}}`, id, strings.ToUpper(id), 2+2*(i%4))
+		w.applyCommand("agent.presence", `{"agent":%q,"status":"available"}`, id)
 	}
-	w.do("team.put", salesTeam, 14)
-	w.do("team.put", `{"id":"care","name":"Care","members":[{"agent":"max"},{"agent":"ned"},{"agent":"oli"},{"agent":"pia"}],"capacity":{"open":2},"wrap_up_seconds":240}`)
-	w.do("inbox.put", `{"id":"web","name":"Web","assignment":{"mode":"rotation","team":"care","same_company":{"by":"domain"},"set_owner":"first_assignee"}}`)
-	w.do("inbox.put", `{"id":"site","name":"Site","assignment":{"mode":"rotation","team":"sales","same_company":{"by":"domain"}}}`)
-	w.do("account.put", `{"id":"first","domains":["firm1.com","firm2.com"],"owner":"max"}`)
-	w.do("rule.put", `{"id":"demo","name":"Demo","on":{"on":"form_submitted","form":"demo"},"steps":[{"assign":{"team":"sales","keep_open":true}}]}`)
-	w.do("rule.put", `{"id":"silent","name":"Silent","on":{"on":"customer_silent","team":"care","for_seconds":300},"steps":[{"snooze":{"seconds":7200}}]}`)
-	w.do("rule.publish", `{"id":"demo"}`)
-	w.do("rule.publish", `{"id":"silent"}`)
-	w.At(monday+2*day+9*hour, 0, func() { w.do("account.put", `{"id":"second","domains":["firm3.com"],"owner":"oli"}`) })
-	w.At(monday+2*day+11*hour, 0, func() { w.do("agent.redistribute", `{"agent":"max","to_team":"care"}`) })
-	w.At(monday+2*day+15*hour, 0, func() { w.do("team.put", salesTeam, 11) })
-	w.At(monday+3*day+10*hour, 0, func() { w.do("agent.redistribute", `{"agent":"ida","to_agent":"jon","conversations":"keep"}`) })
-	w.At(monday+3*day+14*hour, 0, func() { w.do("agent.delete", `{"id":"oli","to_agent":"ned"}`) })
-	w.every(9*minute, w.prospect)
-	w.every(5*hour, w.correctTurns)
-	w.every(3*hour, w.leaveToDeputy)
-	w.every(10*minute, func() { w.Apply("system:test", fsm.EndWrapUp{Agent: w.oneOf(carers)}) })
-	w.every(6*hour, func() {
+	w.applyCommand("team.put", salesTeam, 14)
+	w.applyCommand("team.put", `{"id":"care","name":"Care","members":[{"agent":"max"},{"agent":"ned"},{"agent":"oli"},{"agent":"pia"}],"capacity":{"open":2},"wrap_up_seconds":240}`)
+	w.applyCommand("inbox.put", `{"id":"web","name":"Web","assignment":{"mode":"rotation","team":"care","same_company":{"by":"domain"},"set_owner":"first_assignee"}}`)
+	w.applyCommand("inbox.put", `{"id":"site","name":"Site","assignment":{"mode":"rotation","team":"sales","same_company":{"by":"domain"}}}`)
+	w.applyCommand("account.put", `{"id":"first","domains":["firm1.com","firm2.com"],"owner":"max"}`)
+	w.applyCommand("rule.put", `{"id":"demo","name":"Demo","on":{"on":"form_submitted","form":"demo"},"steps":[{"assign":{"team":"sales","keep_open":true}}]}`)
+	w.applyCommand("rule.put", `{"id":"silent","name":"Silent","on":{"on":"customer_silent","team":"care","for_seconds":300},"steps":[{"snooze":{"seconds":7200}}]}`)
+	w.applyCommand("rule.publish", `{"id":"demo"}`)
+	w.applyCommand("rule.publish", `{"id":"silent"}`)
+	w.At(monday+2*day+9*hour, 0, func() { w.applyCommand("account.put", `{"id":"second","domains":["firm3.com"],"owner":"oli"}`) })
+	w.At(monday+2*day+11*hour, 0, func() { w.applyCommand("agent.redistribute", `{"agent":"max","to_team":"care"}`) })
+	w.At(monday+2*day+15*hour, 0, func() { w.applyCommand("team.put", salesTeam, 11) })
+	w.At(monday+3*day+10*hour, 0, func() {
+		w.applyCommand("agent.redistribute", `{"agent":"ida","to_agent":"jon","conversations":"keep"}`)
+	})
+	w.At(monday+3*day+14*hour, 0, func() { w.applyCommand("agent.delete", `{"id":"oli","to_agent":"ned"}`) })
+	w.scheduleRepeatedly(9*minute, w.sendProspect)
+	w.scheduleRepeatedly(5*hour, w.correctTurns)
+	w.scheduleRepeatedly(3*hour, w.leaveToDeputy)
+	w.scheduleRepeatedly(10*minute, func() { w.Apply("system:test", fsm.EndWrapUp{Agent: w.randomAgent(carers)}) })
+	w.scheduleRepeatedly(6*hour, func() {
 		if contact, ok := w.State.Contacts.ByID(w.prospectID()); ok {
 			w.Must("system:crm", fsm.PutContactOwner{Contact: contact.ID, Agent: "pia"})
 		}
 	})
 }
 
-func (w *world) every(meanMs int64, do func()) {
-	w.soon(meanMs, func() { do(); w.every(meanMs, do) })
+func (w *testCompany) scheduleRepeatedly(meanMs int64, do func()) {
+	w.scheduleSoon(meanMs, func() { do(); w.scheduleRepeatedly(meanMs, do) })
 }
 
-func (w *world) oneOf(ids []string) store.AgentID { return store.AgentID(ids[w.random.IntN(len(ids))]) }
+func (w *testCompany) randomAgent(ids []string) store.AgentID {
+	return store.AgentID(ids[w.random.IntN(len(ids))])
+}
 
 // prospectID returns one of the three contacts of one of 150 firms. It is also the contact's address.
-func (w *world) prospectID() store.ContactID {
+func (w *testCompany) prospectID() store.ContactID {
 	return store.ContactID(fmt.Sprintf("buyer%d@firm%d.com", w.random.IntN(3), w.random.IntN(1+w.random.IntN(150))))
 }
 
-// prospect sends a form or a message, during the day.
-func (w *world) prospect() {
+// sendProspect sends a form or a message, during the day.
+func (w *testCompany) sendProspect() {
 	if h := (w.NowMs - monday) % day / hour; h < 4 || h > 20 {
 		return
 	}
@@ -81,19 +85,19 @@ func (w *world) prospect() {
 	w.Must("connector:web", message)
 }
 
-func (w *world) correctTurns() {
-	agent, turns := w.oneOf(sellers), new(uint32(1+w.random.IntN(3)))
+func (w *testCompany) correctTurns() {
+	agent, turns := w.randomAgent(sellers), new(uint32(1+w.random.IntN(3)))
 	credit, skip := fsm.CreditTurns{Team: "sales", Agent: agent, Turns: turns}, fsm.SkipTurn{Team: "sales", Agent: agent, Turns: turns}
 	w.Apply("system:test", []fsm.Command{credit, credit, skip, skip, fsm.CancelCredits{Team: "sales", Agent: agent}}[w.random.IntN(5)])
 }
 
-func (w *world) leaveToDeputy() {
+func (w *testCompany) leaveToDeputy() {
 	until := time.UnixMilli(w.NowMs + 2*hour).UTC().Format(time.RFC3339)
-	w.Apply("system:test", fsm.PutPresence{Agent: w.oneOf(carers), Status: "away", Until: until, Deputy: w.oneOf(carers)})
+	w.Apply("system:test", fsm.PutPresence{Agent: w.randomAgent(carers), Status: "away", Until: until, Deputy: w.randomAgent(carers)})
 }
 
 // workLead works a lead, ignores it, or closes it as junk. n is a random number below 40.
-func (w *world) workLead(c store.Conversation, by string, n int) {
+func (w *testCompany) workLead(c store.Conversation, by string, n int) {
 	switch {
 	case n < 5:
 		w.Must(by, fsm.CloseConversation{Conversation: c.ID})

@@ -69,7 +69,7 @@ type Demand struct {
 }
 
 // RecordedDemand reads a team's demand from a cluster's history. counts selects the conversations.
-func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(store.InboxHandle) bool, pace Pace) (*Demand, error) {
+func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(store.InboxHandle) bool, progress Pace) (*Demand, error) {
 	d := &Demand{state: s, team: team, fromMs: s.NowMs, toMs: s.NowMs, present: map[store.AgentID][]Span{}}
 	records := map[store.ConversationHandle][]store.Record{} // newest first, until the opening is found
 	n := 0
@@ -78,8 +78,8 @@ func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(s
 			d.fromMs = fromMs
 			break
 		}
-		if n++; n%recordsPerPace == 0 {
-			if err := pace(float64(s.NowMs-rec.TimeMs) / float64(s.NowMs-fromMs+1)); err != nil {
+		if n++; n%recordsPerProgress == 0 {
+			if err := progress(float64(s.NowMs-rec.TimeMs) / float64(s.NowMs-fromMs+1)); err != nil {
 				return nil, err
 			}
 		}
@@ -90,7 +90,7 @@ func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(s
 		if rec.Event == store.ConversationOpened {
 			o := &outcome{}
 			for _, rec := range slices.Backward(records[rec.Conversation]) {
-				o.note(s, &rec)
+				o.applyRecord(s, &rec)
 			}
 			if delete(records, rec.Conversation); o.team == team.ID && o.arrivedMs > 0 && counts(rec.Inbox) {
 				o.decisions, d.outcomes = nil, append(d.outcomes, o)
@@ -99,13 +99,13 @@ func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(s
 	}
 	for _, m := range s.MembersOf(team.Handle) {
 		agent, _ := s.Agents.Get(m.Agent)
-		d.present[agent.ID] = availability(s, agent, d.fromMs)
+		d.present[agent.ID] = availableSpans(s, agent, d.fromMs)
 	}
 	return d, nil
 }
 
-// availability returns when an agent was available, back to fromMs.
-func availability(s *store.State, agent store.Agent, fromMs int64) (spans []Span) {
+// availableSpans returns when an agent was available, back to fromMs.
+func availableSpans(s *store.State, agent store.Agent, fromMs int64) (spans []Span) {
 	untilMs := s.NowMs
 	for rec := range store.PresenceHistory(s, agent, 0) {
 		if rec.Status == rotation.StatusAvailable {
@@ -137,8 +137,8 @@ type StaffingQuestion struct {
 	At     *int  // the hour of the week to confirm, from 0
 }
 
-// A plan is a demand under the assumptions of a question.
-type plan struct {
+// A staffingPlan is a demand under the assumptions of a question.
+type staffingPlan struct {
 	StaffingQuestion
 
 	handlingMs []int64 // samples; nil: exponential, with the mean WorkMs
@@ -148,12 +148,12 @@ type plan struct {
 }
 
 // Staff estimates the agents needed in each hour, and confirms one hour by simulation.
-func (d *Demand) Staff(ctx context.Context, q StaffingQuestion, pace Pace) (*Staffing, error) {
-	p, err := d.plan(q)
+func (d *Demand) Staff(ctx context.Context, q StaffingQuestion, progress Pace) (*Staffing, error) {
+	p, err := d.newPlan(q)
 	if err != nil {
 		return nil, err
 	}
-	s := &Staffing{Team: d.team.ID, Zone: q.Zone.String(), Goal: q.Goal, Workload: Workload{From: timeText(d.fromMs), To: timeText(d.toMs),
+	s := &Staffing{Team: d.team.ID, Zone: q.Zone.String(), Goal: q.Goal, Workload: Workload{From: formatTime(d.fromMs), To: formatTime(d.toMs),
 		Conversations: len(d.outcomes), HandlingSeconds: int64(math.Round(p.queue.HandlingSeconds)), WrapUpSeconds: q.Model.WrapUpMs / secondMs, Slots: p.slots}}
 	if p.Model.PatienceMs > 0 {
 		s.Workload.PatienceSeconds = new(p.Model.PatienceMs / secondMs)
@@ -161,25 +161,25 @@ func (d *Demand) Staff(ctx context.Context, q StaffingQuestion, pace Pace) (*Sta
 	for hour, counts := range p.arrivals {
 		queue := p.queue
 		queue.PerSecond = mean(counts) / 3600
-		s.Hours = append(s.Hours, StaffingHour{Day: Weekdays[hour/24], Hour: hour % 24, Weeks: len(counts), Arrivals: tenths(mean(counts)),
-			Needed: queue.agentsFor(p.slots, float64(q.Goal.Percent)/100, float64(q.Goal.WithinSeconds))})
-		if err := pace.Part(0, 0.02)(float64(hour) / hoursPerWeek); err != nil {
+		s.Hours = append(s.Hours, StaffingHour{Day: Weekdays[hour/24], Hour: hour % 24, Weeks: len(counts), Arrivals: roundToTenths(mean(counts)),
+			Needed: queue.minAgentsFor(p.slots, float64(q.Goal.Percent)/100, float64(q.Goal.WithinSeconds))})
+		if err := progress.Part(0, 0.02)(float64(hour) / hoursPerWeek); err != nil {
 			return nil, err
 		}
 	}
-	d.addCover(s.Hours, q.Zone)
+	d.addCoverage(s.Hours, q.Zone)
 	if q.At != nil {
-		s.Check, err = p.confirm(ctx, *q.At, s.Hours[*q.At].Needed, pace.Part(0.02, 1))
+		s.Check, err = p.confirmBySimulation(ctx, *q.At, s.Hours[*q.At].Needed, progress.Part(0.02, 1))
 	}
 	return s, err
 }
 
-func (d *Demand) plan(q StaffingQuestion) (*plan, error) {
+func (d *Demand) newPlan(q StaffingQuestion) (*staffingPlan, error) {
 	if len(d.outcomes) < MinConversations {
 		return nil, errorf("team", "too_little_history", "there is too little history: team %q had %d conversations, and at least %d are needed; try again later",
 			d.team.ID, len(d.outcomes), MinConversations)
 	}
-	p := &plan{StaffingQuestion: q, slots: 1}
+	p := &staffingPlan{StaffingQuestion: q, slots: 1}
 	if q.WorkMs == 0 {
 		if err := d.measureHandling(p); err != nil {
 			return nil, err
@@ -191,14 +191,14 @@ func (d *Demand) plan(q StaffingQuestion) (*plan, error) {
 	for _, o := range d.outcomes {
 		arrived[hourStart(o.arrivedMs, q.Zone)]++
 	}
-	for _, ms := range d.hours(q.Zone) {
+	for _, ms := range d.coveredHourStarts(q.Zone) {
 		p.arrivals[hourOfWeek(ms, q.Zone)] = append(p.arrivals[hourOfWeek(ms, q.Zone)], arrived[ms])
 	}
 	return p, nil
 }
 
 // measureHandling takes the handling time from how long conversations were open, if that is plausible.
-func (d *Demand) measureHandling(p *plan) error {
+func (d *Demand) measureHandling(p *staffingPlan) error {
 	const remedy = "state the minutes of work per conversation (--work 10m)"
 	assigned := 0
 	for _, o := range d.outcomes {
@@ -210,7 +210,7 @@ func (d *Demand) measureHandling(p *plan) error {
 		}
 	}
 	slices.Sort(p.handlingMs)
-	switch p.slots = d.slots(); {
+	switch p.slots = d.medianCapacity(); {
 	case p.slots == 0:
 		return errorf("work_seconds", "no_capacity", "team %q has no capacity limit, so one agent could take everything and nobody would wait; set a capacity, or %s", d.team.ID, remedy)
 	case len(p.handlingMs) < MinConversations || 4*len(p.handlingMs) < 3*assigned || percentile(p.handlingMs, 50) > maxHandlingMs:
@@ -219,8 +219,8 @@ func (d *Demand) measureHandling(p *plan) error {
 	return nil
 }
 
-// slots returns the median capacity of the team's members, or 0 if most have no limit.
-func (d *Demand) slots() int {
+// medianCapacity returns the median capacity of the team's members, or 0 if most have no limit.
+func (d *Demand) medianCapacity() int {
 	var limits []int64
 	for _, m := range d.state.MembersOf(d.team.Handle) {
 		agent, _ := d.state.Agents.Get(m.Agent)
@@ -234,18 +234,18 @@ func (d *Demand) slots() int {
 	return 0
 }
 
-// hours returns the start of each hour that the history covers for the most part.
-func (d *Demand) hours(zone *time.Location) (starts []int64) {
+// coveredHourStarts returns the start of each hour that the history covers for the most part.
+func (d *Demand) coveredHourStarts(zone *time.Location) (starts []int64) {
 	for ms := hourStart(d.fromMs+hourMs/2, zone); ms+hourMs/2 <= d.toMs; ms = hourStart(ms+hourMs*3/2, zone) {
 		starts = append(starts, ms)
 	}
 	return starts
 }
 
-// addCover adds how many members are scheduled, and how many were available.
-func (d *Demand) addCover(hours []StaffingHour, zone *time.Location) {
+// addCoverage adds how many members are scheduled, and how many were available.
+func (d *Demand) addCoverage(hours []StaffingHour, zone *time.Location) {
 	var available [hoursPerWeek][]int
-	for _, ms := range d.hours(zone) {
+	for _, ms := range d.coveredHourStarts(zone) {
 		n := 0
 		for _, spans := range d.present {
 			if slices.ContainsFunc(spans, func(s Span) bool { return s.FromMs <= ms+hourMs/2 && ms+hourMs/2 < s.ToMs }) {
@@ -257,7 +257,7 @@ func (d *Demand) addCover(hours []StaffingHour, zone *time.Location) {
 	var scheduled [hoursPerWeek]int
 	for i := range int64(hoursPerWeek + 1) { // one more, in case the clocks go back
 		ms := hourStart(d.state.NowMs, zone) + (i+1)*hourMs + hourMs/2
-		working, n := onShift(d.state, ms, false), 0
+		working, n := agentsOnShift(d.state, ms, false), 0
 		for id := range d.present {
 			if working[id] {
 				n++
@@ -270,7 +270,7 @@ func (d *Demand) addCover(hours []StaffingHour, zone *time.Location) {
 			hours[i].Scheduled = &scheduled[i]
 		}
 		if d.present != nil && len(available[i]) > 0 {
-			hours[i].Available = new(tenths(mean(available[i])))
+			hours[i].Available = new(roundToTenths(mean(available[i])))
 		}
 	}
 }
@@ -293,4 +293,4 @@ func mean[N int | int64](values []N) float64 {
 	return sum / float64(max(len(values), 1))
 }
 
-func tenths(x float64) float64 { return math.Round(10*x) / 10 }
+func roundToTenths(x float64) float64 { return math.Round(10*x) / 10 }

@@ -34,8 +34,8 @@ const (
 // monday is when every world begins.
 var monday = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC).UnixMilli()
 
-// A world is a company whose people act at random. They share no code with the simulator's model of people.
-type world struct {
+// A testCompany is a company whose people act at random. They share no code with the simulator's model of people.
+type testCompany struct {
 	timeline.Timeline
 
 	t      *testing.T
@@ -43,16 +43,16 @@ type world struct {
 	opened int
 }
 
-func newWorld(t *testing.T, seed uint64) *world {
-	w := &world{t: t, random: rand.New(rand.NewPCG(seed, 7))}
+func newTestCompany(t *testing.T, seed uint64) *testCompany {
+	w := &testCompany{t: t, random: rand.New(rand.NewPCG(seed, 7))}
 	w.State, w.NowMs = store.NewState(), monday
 	w.Must("system:test", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
 	w.Must("system:test", fsm.RaiseSemantics{To: store.Semantics, Founding: true})
 	return w
 }
 
-// do applies a command that is written as in the API.
-func (w *world) do(name, format string, args ...any) {
+// applyCommand applies a command that is written as in the API.
+func (w *testCompany) applyCommand(name, format string, args ...any) {
 	w.t.Helper()
 	zero, _ := fsm.ZeroCommand(name)
 	decoder := json.NewDecoder(strings.NewReader(fmt.Sprintf(format, args...)))
@@ -77,14 +77,14 @@ func (w *world) do(name, format string, args ...any) {
 	}
 }
 
-func (w *world) until(ms int64) {
+func (w *testCompany) runUntil(ms int64) {
 	w.t.Helper()
 	if err := w.RunUntil(context.Background(), ms); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-func (w *world) soon(meanMs int64, do func()) {
+func (w *testCompany) scheduleSoon(meanMs int64, do func()) {
 	w.At(w.NowMs+1+int64(w.random.ExpFloat64()*float64(meanMs)), 0, do)
 }
 
@@ -92,50 +92,50 @@ const chatTeam = `{"id":"chat","name":"Chat","members":[{"agent":"ana"},{"agent"
 	"rotation":{"offer_seconds":30,"fallback":{"to":"team","team":"mail","after_seconds":600}},"service_level":{"within_seconds":180},
 	"escalations":[{"when":"no_reply","after_seconds":300,"do":"next"}]}`
 
-// company returns a world with rules, shifts, offers, escalations, three strategies, and changes on its third day.
-func company(t *testing.T, seed uint64) *world {
-	w := newWorld(t, seed)
+// newFullCompany returns a world with rules, shifts, offers, escalations, three strategies, and changes on its third day.
+func newFullCompany(t *testing.T, seed uint64) *testCompany {
+	w := newTestCompany(t, seed)
 	for _, id := range strings.Fields("ana ben cho dev eli fay gus hal") {
-		w.do("agent.put", `{"id":%q,"name":%q,"languages":["en",%q]}`, id, strings.ToUpper(id), []string{"de", "fr"}[id[0]%2])
-		w.soon(4*hour, func() { w.takeBreak(store.AgentID(id)) })
+		w.applyCommand("agent.put", `{"id":%q,"name":%q,"languages":["en",%q]}`, id, strings.ToUpper(id), []string{"de", "fr"}[id[0]%2])
+		w.scheduleSoon(4*hour, func() { w.takeBreak(store.AgentID(id)) })
 	}
-	w.do("group.put", `{"id":"seniors","name":"Seniors","members":[{"agent":"gus"},{"agent":"hal"},{"agent":"ana"}]}`)
-	w.do("team.put", `{"id":"mail","name":"Mail","members":[{"agent":"eli","weight":3},{"agent":"fay","weight":2},{"agent":"gus"}],"rotation":{"strategy":"weighted"},"when_away":"next_message"}`)
-	w.do("team.put", `{"id":"vip","name":"VIP","members":[{"group":"seniors"}],"rotation":{"order":"least_recently_assigned"},"rate":{"limit":2,"window_seconds":3600}}`)
-	w.do("team.put", chatTeam, 2)
-	w.do("inbox.put", `{"id":"chat","name":"Chat","assignment":{"mode":"rotation","team":"chat"}}`)
-	w.do("inbox.put", `{"id":"mail","name":"Mail","assignment":{"mode":"rotation","team":"mail","last_assignee":true}}`)
-	w.do("schedule.put", `{"id":"office","name":"Office","zone":"UTC","presence":true,"shifts":[%s,%s]}`,
-		shift("early", "06:00", "15:00", "ana", "ben", "eli", "gus"), shift("late", "11:00", "20:00", "cho", "dev", "fay", "hal"))
-	w.do("rule.put", `{"id":"vip","name":"VIP","on":{"on":"conversation_opened"},"when":{"field":"conversation.tags","op":"has","value":"vip"},"steps":[{"set_priority":{"priority":5}},{"assign":{"team":"vip"}}]}`)
-	w.do("rule.publish", `{"id":"vip"}`)
+	w.applyCommand("group.put", `{"id":"seniors","name":"Seniors","members":[{"agent":"gus"},{"agent":"hal"},{"agent":"ana"}]}`)
+	w.applyCommand("team.put", `{"id":"mail","name":"Mail","members":[{"agent":"eli","weight":3},{"agent":"fay","weight":2},{"agent":"gus"}],"rotation":{"strategy":"weighted"},"when_away":"next_message"}`)
+	w.applyCommand("team.put", `{"id":"vip","name":"VIP","members":[{"group":"seniors"}],"rotation":{"order":"least_recently_assigned"},"rate":{"limit":2,"window_seconds":3600}}`)
+	w.applyCommand("team.put", chatTeam, 2)
+	w.applyCommand("inbox.put", `{"id":"chat","name":"Chat","assignment":{"mode":"rotation","team":"chat"}}`)
+	w.applyCommand("inbox.put", `{"id":"mail","name":"Mail","assignment":{"mode":"rotation","team":"mail","last_assignee":true}}`)
+	w.applyCommand("schedule.put", `{"id":"office","name":"Office","zone":"UTC","presence":true,"shifts":[%s,%s]}`,
+		shiftJSON("early", "06:00", "15:00", "ana", "ben", "eli", "gus"), shiftJSON("late", "11:00", "20:00", "cho", "dev", "fay", "hal"))
+	w.applyCommand("rule.put", `{"id":"vip","name":"VIP","on":{"on":"conversation_opened"},"when":{"field":"conversation.tags","op":"has","value":"vip"},"steps":[{"set_priority":{"priority":5}},{"assign":{"team":"vip"}}]}`)
+	w.applyCommand("rule.publish", `{"id":"vip"}`)
 	w.At(monday+2*day+10*hour, 0, func() {
-		w.do("team.put", chatTeam, 3)
-		w.do("agent.put", `{"id":"ivy","name":"IVY","languages":["en"]}`)
-		w.do("agent.presence", `{"agent":"ivy","status":"available"}`)
-		w.do("group.member_put", `{"group":"seniors","agent":"ivy"}`)
+		w.applyCommand("team.put", chatTeam, 3)
+		w.applyCommand("agent.put", `{"id":"ivy","name":"IVY","languages":["en"]}`)
+		w.applyCommand("agent.presence", `{"agent":"ivy","status":"available"}`)
+		w.applyCommand("group.member_put", `{"group":"seniors","agent":"ivy"}`)
 	})
-	w.At(monday+2*day+14*hour, 0, func() { w.do("rule.pause", `{"id":"vip"}`) })
-	w.At(monday+2*day+16*hour, 0, func() { w.do("rule.resume", `{"id":"vip"}`) })
-	w.Observe = w.react
-	w.arrive()
+	w.At(monday+2*day+14*hour, 0, func() { w.applyCommand("rule.pause", `{"id":"vip"}`) })
+	w.At(monday+2*day+16*hour, 0, func() { w.applyCommand("rule.resume", `{"id":"vip"}`) })
+	w.Observe = w.reactToRecord
+	w.openConversation()
 	return w
 }
 
-func shift(name, from, to string, agents ...string) string {
+func shiftJSON(name, from, to string, agents ...string) string {
 	return fmt.Sprintf(`{"name":%q,"days":["mon","tue","wed","thu","fri","sat","sun"],"from":%q,"to":%q,"agents":[{"agent":"%s"}]}`,
 		name, from, to, strings.Join(agents, `"},{"agent":"`))
 }
 
-func (w *world) takeBreak(id store.AgentID) {
+func (w *testCompany) takeBreak(id store.AgentID) {
 	if agent, _ := w.State.Agents.ByID(id); agent.Presence.Status.String() == "available" {
 		w.Must("agent:"+string(id), fsm.PutPresence{Agent: id, Status: "in_break", Until: time.UnixMilli(w.NowMs + 20*minute).UTC().Format(time.RFC3339)})
 	}
-	w.soon(4*hour, func() { w.takeBreak(id) })
+	w.scheduleSoon(4*hour, func() { w.takeBreak(id) })
 }
 
-func (w *world) arrive() {
-	w.soon(5*minute, w.arrive)
+func (w *testCompany) openConversation() {
+	w.scheduleSoon(5*minute, w.openConversation)
 	if h := (w.NowMs - monday) % day / hour; (h < 6 || h > 18) && w.random.IntN(30) > 0 {
 		return
 	}
@@ -152,11 +152,11 @@ func (w *world) arrive() {
 	w.Must("connector:web", message)
 }
 
-// react makes agents answer offers and work on what they are assigned.
-func (w *world) react(rec *store.Record) {
+// reactToRecord makes agents answer offers and work on what they are assigned.
+func (w *testCompany) reactToRecord(rec *store.Record) {
 	offer, handle := rec.Offer, rec.Conversation
 	if by := "agent:" + string(w.State.Agents.IDOf(rec.Agent)); rec.Event == store.OfferMade {
-		w.soon(12*second, func() {
+		w.scheduleSoon(12*second, func() {
 			if w.random.IntN(8) == 0 {
 				w.Apply(by, fsm.DeclineOffer{Offer: offer})
 			} else {
@@ -164,11 +164,11 @@ func (w *world) react(rec *store.Record) {
 			}
 		})
 	} else if d := rec.Decision; d != nil && d.Assignee != 0 {
-		w.soon(2*minute, func() { w.work(handle, d.Assignee) })
+		w.scheduleSoon(2*minute, func() { w.handleConversation(handle, d.Assignee) })
 	}
 }
 
-func (w *world) work(handle store.ConversationHandle, agent store.AgentHandle) {
+func (w *testCompany) handleConversation(handle store.ConversationHandle, agent store.AgentHandle) {
 	c, _ := w.State.Conversations.Get(handle)
 	if c.Assignment.Assignee != agent || c.Status != store.StatusOpen {
 		return
@@ -192,11 +192,11 @@ func (w *world) work(handle store.ConversationHandle, agent store.AgentHandle) {
 	default:
 		w.Must(by, fsm.CloseConversation{Conversation: c.ID})
 	}
-	w.soon(5*minute, func() { w.work(handle, agent) })
+	w.scheduleSoon(5*minute, func() { w.handleConversation(handle, agent) })
 }
 
-// ask sends a request until it is done. It returns the result, or the detail of the problem.
-func ask[R any](t *testing.T, history httpapi.Offline, path, body string) (*R, string) {
+// requestUntilDone sends a request until it is done. It returns the result, or the detail of the problem.
+func requestUntilDone[R any](t *testing.T, history httpapi.Offline, path, body string) (*R, string) {
 	t.Helper()
 	history.State = history.State.Clone()
 	handler, err := history.Handler()
@@ -219,16 +219,16 @@ func ask[R any](t *testing.T, history httpapi.Offline, path, body string) (*R, s
 	}
 }
 
-func compare(t *testing.T, history httpapi.Offline, format string, args ...any) *simulate.Comparison {
+func runComparison(t *testing.T, history httpapi.Offline, format string, args ...any) *simulate.Comparison {
 	t.Helper()
-	c, problem := ask[simulate.Comparison](t, history, "/v1/simulations", fmt.Sprintf(format, args...))
+	c, problem := requestUntilDone[simulate.Comparison](t, history, "/v1/simulations", fmt.Sprintf(format, args...))
 	if c == nil {
 		t.Fatal(problem)
 	}
 	return c
 }
 
-func assumed(c *simulate.Comparison, code string) int64 {
+func assumptionValue(c *simulate.Comparison, code string) int64 {
 	for _, a := range c.Assumptions {
 		if a.Code == code {
 			return a.Value

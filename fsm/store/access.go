@@ -5,15 +5,15 @@ import (
 	"slices"
 )
 
-// HasAccess reports whether the agent may read and claim the inbox's conversations. Admins
+// HasInboxAccess reports whether the agent may read and claim the inbox's conversations. Admins
 // always may; other agents are subject to the access list.
-func HasAccess(s *State, inbox Inbox, agent Agent) bool {
+func HasInboxAccess(s *State, inbox Inbox, agent Agent) bool {
 	return agent.Role == RoleAdmin || AgentHasAccess(s, inbox, agent.Handle)
 }
 
-// InboxAllows reports whether the inbox's access and member lists let a rotation pick the agent.
+// InboxAllowsPick reports whether the inbox's access and member lists let a rotation pick the agent.
 // It ignores presence.
-func InboxAllows(s *State, inbox Inbox, agent AgentHandle) bool {
+func InboxAllowsPick(s *State, inbox Inbox, agent AgentHandle) bool {
 	return inbox.Handle == 0 || InboxAllowsAgent(s, inbox, agent)
 }
 

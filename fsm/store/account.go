@@ -43,37 +43,39 @@ type Account struct {
 type Accounts struct {
 	Named[AccountID, AccountHandle, Account]
 	aliases Index[accountAlias, Account]
-	owners  Index[pair, Account] // owner and account
+	owners  Index[handlePair, Account] // owner and account
 }
 
 // An accountAlias is a domain of an account with the prefix "@", or its folded id or name with
 // the prefix "=".
-type accountAlias = called[string, AccountHandle]
+type accountAlias = idKey[string, AccountHandle]
 
 func newAccounts() Accounts {
 	return Accounts{
-		newNamedUnless(func(a *Account) (AccountID, AccountHandle) { return a.ID, a.Handle }, func(a *Account) bool { return a.Removed }),
-		newManyIndex[Account](calledKeys[string, AccountHandle]()), // maintained by Put
-		newIndex(numberKeys[pair](), func(a *Account) (pair, bool) { return pair(pairOf(uint32(a.Owner), uint32(a.Handle))), a.Owner != 0 }),
+		newSoftDeleteTable(func(a *Account) (AccountID, AccountHandle) { return a.ID, a.Handle }, func(a *Account) bool { return a.Removed }),
+		newMultiKeyIndex[Account](idKeys[string, AccountHandle]()), // maintained by Put
+		newIndex(numberKeys[handlePair](), func(a *Account) (handlePair, bool) {
+			return handlePair(packPair(uint32(a.Owner), uint32(a.Handle))), a.Owner != 0
+		}),
 	}
 }
 
 func (t Accounts) clone() Accounts {
-	return Accounts{cloneNamed(t.Named), cloneIndex(t.aliases), cloneIndex(t.owners)}
+	return Accounts{cloneNamedTable(t.Named), cloneIndex(t.aliases), cloneIndex(t.owners)}
 }
 
 // Put stores row under its handle.
 func (t Accounts) Put(row Account) {
 	old := t.put(row.Handle, &row)
-	moveAll(t.aliases, old.aliases(), row.aliases())
-	t.owners.move(old, &row)
+	reindexAll(t.aliases, old.aliases(), row.aliases())
+	t.owners.reindex(old, &row)
 }
 
 // OwnedBy yields the accounts that name an agent as their owner, even if the agent was removed.
 func (t Accounts) OwnedBy(agent AgentHandle) iter.Seq[AccountHandle] {
 	return func(yield func(AccountHandle) bool) {
-		for key := range t.owners.From(pair(pairOf(uint32(agent), 0))) {
-			if highOf[AgentHandle](uint64(key)) != agent || !yield(lowOf[AccountHandle](uint64(key))) {
+		for key := range t.owners.From(handlePair(packPair(uint32(agent), 0))) {
+			if highHalf[AgentHandle](uint64(key)) != agent || !yield(lowHalf[AccountHandle](uint64(key))) {
 				return
 			}
 		}
@@ -88,7 +90,7 @@ func (a *Account) aliases() (keys []accountAlias) {
 		keys = append(keys, accountAlias{"@" + domain, a.Handle})
 	}
 	for _, name := range []string{string(a.ID), a.Name} {
-		keys = append(keys, accountAlias{"=" + companyName(name), a.Handle})
+		keys = append(keys, accountAlias{"=" + normalizeCompanyName(name), a.Handle})
 	}
 	return keys
 }
@@ -101,16 +103,16 @@ func (t Accounts) ByAlias(alias string) (Account, bool) {
 	return Account{}, false
 }
 
-// companyName returns the form in which company names are compared.
-func companyName(text string) string { return casefold.Text(strings.Trim(text, " ")) }
+// normalizeCompanyName returns the form in which company names are compared.
+func normalizeCompanyName(text string) string { return casefold.Text(strings.Trim(text, " ")) }
 
-// placeholders are what people without a company enter when a form requires one.
-var placeholders = []string{"", "n/a", "n.a", "na", "no", "no company", "none", "null", "unknown", "private", "personal", "self", "self-employed",
+// placeholderCompanyNames are what people without a company enter when a form requires one.
+var placeholderCompanyNames = []string{"", "n/a", "n.a", "na", "no", "no company", "none", "null", "unknown", "private", "personal", "self", "self-employed",
 	"self employed", "freelance", "freelancer", "student", "k.a", "keine", "privat"}
 
-// isPlaceholder reports whether a folded company name stands for no company.
-func isPlaceholder(name string) bool {
-	return slices.Contains(placeholders, strings.Trim(name, " -–—_./?*"))
+// isPlaceholderCompany reports whether a folded company name stands for no company.
+func isPlaceholderCompany(name string) bool {
+	return slices.Contains(placeholderCompanyNames, strings.Trim(name, " -–—_./?*"))
 }
 
 // emailDomain returns the folded domain of a normalised address, or "" if it is no email address.
@@ -149,10 +151,10 @@ func (a Account) membership(by string) Membership {
 	return Membership{By: by, Key: string(a.ID), Saved: a}
 }
 
-// membershipOf returns the contact's account by one way. Domains in except form no account.
-func membershipOf(s *State, contact *Contact, by string, except []string) Membership {
+// contactMembership returns the contact's account by one way. Domains in except form no account.
+func contactMembership(s *State, contact *Contact, by string, except []string) Membership {
 	if by == ByField {
-		return membershipNamed(s, companyName(AttributeNamed(contact.Fields, s.Settings.Accounts.CompanyField())))
+		return membershipByCompanyName(s, normalizeCompanyName(AttributeNamed(contact.Fields, s.Settings.Accounts.CompanyField())))
 	}
 	for i := range contact.Addresses {
 		if domain := emailDomain(contact.Normal(i)); domain != "" && ListedParent(except, domain) == "" {
@@ -164,12 +166,12 @@ func membershipOf(s *State, contact *Contact, by string, except []string) Member
 	return Membership{}
 }
 
-// membershipNamed returns the account of a folded company name.
-func membershipNamed(s *State, name string) Membership {
+// membershipByCompanyName returns the account of a folded company name.
+func membershipByCompanyName(s *State, name string) Membership {
 	if saved, ok := s.Accounts.ByAlias("=" + name); ok && name != "" {
 		return saved.membership(ByField)
 	}
-	if s.Semantics >= 9 && isPlaceholder(name) {
+	if s.Semantics >= 9 && isPlaceholderCompany(name) {
 		name = ""
 	}
 	return Membership{By: ByField, Key: name}
@@ -212,7 +214,7 @@ func MembershipsOf(s *State, contact *Contact, how *SameCompany) (list []Members
 		if how.By != by && how.By != byBoth {
 			continue
 		}
-		if m := membershipOf(s, contact, by, how.Except); m.Key != "" {
+		if m := contactMembership(s, contact, by, how.Except); m.Key != "" {
 			list = append(list, m)
 		}
 	}
@@ -229,7 +231,7 @@ func AccountOwner(s *State, accounts []Membership) (owner AgentHandle, colleague
 		if agent, ok := s.Agents.Shown(m.Saved.Owner); ok {
 			return agent.Handle, 0
 		}
-		if first := firstOwned(s, m); first.contact != 0 {
+		if first := longestOwnedContact(s, m); first.contact != 0 {
 			return first.owner, first.contact
 		}
 	}
@@ -308,11 +310,11 @@ type CompanyInbox struct {
 	Inbox InboxHandle
 }
 
-var companyInboxKeys = packNumbers(
+var companyInboxKeys = newNumberPacking(
 	func(k CompanyInbox) NumberKey { return NumberKey{uint64(k.Team), uint64(k.Inbox), 0} },
 	func(n NumberKey) CompanyInbox { return CompanyInbox{TeamHandle(n.a), InboxHandle(n.b)} })
 
-func newCompanyInboxes() Index[CompanyInbox, Inbox] {
+func newCompanyInboxIndex() Index[CompanyInbox, Inbox] {
 	return newIndex(companyInboxKeys, func(i *Inbox) (CompanyInbox, bool) {
 		return CompanyInbox{i.Team, i.Handle}, i.SameCompany != nil && !i.Removed
 	})

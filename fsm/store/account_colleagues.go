@@ -16,36 +16,36 @@ import (
 // company field or the public suffixes: it holds a hash of every field and of every parent domain,
 // and a lookup confirms each contact that it finds.
 
-// A colleague is a key in that index. Sorting by owner lets a lookup skip all contacts of a removed
+// A colleagueKey is a key in that index. Sorting by owner lets a lookup skip all contacts of a removed
 // agent at once.
-type colleague struct {
-	trait    uint32
-	owner    AgentHandle
-	ownedSeq uint64
-	contact  ContactHandle
+type colleagueKey struct {
+	companyHash uint32
+	owner       AgentHandle
+	ownedSeq    uint64
+	contact     ContactHandle
 }
 
-var colleagueKeys = packNumbers(
-	func(c colleague) NumberKey {
-		return NumberKey{pairOf(c.trait, uint32(c.owner)), c.ownedSeq, uint64(c.contact)}
+var colleagueKeys = newNumberPacking(
+	func(c colleagueKey) NumberKey {
+		return NumberKey{packPair(c.companyHash, uint32(c.owner)), c.ownedSeq, uint64(c.contact)}
 	},
-	func(n NumberKey) colleague {
-		return colleague{highOf[uint32](n.a), lowOf[AgentHandle](n.a), n.b, ContactHandle(n.c)}
+	func(n NumberKey) colleagueKey {
+		return colleagueKey{highHalf[uint32](n.a), lowHalf[AgentHandle](n.a), n.b, ContactHandle(n.c)}
 	})
 
-// maxStrangers limits how many contacts of other accounts one lookup examines per owner. They share
+// maxUnrelatedContacts limits how many contacts of other accounts one lookup examines per owner. They share
 // a parent domain with the account, or a hash.
-const maxStrangers = 32
+const maxUnrelatedContacts = 32
 
-// traitOf hashes a folded field value or, if field is "", a domain.
-func traitOf(field, value string) uint32 { return crc32.ChecksumIEEE([]byte(field + "=" + value)) }
+// companyHash hashes a folded field value or, if field is "", a domain.
+func companyHash(field, value string) uint32 { return crc32.ChecksumIEEE([]byte(field + "=" + value)) }
 
-func (c *Contact) colleagueKeys() (keys []colleague) {
+func (c *Contact) colleagueKeys() (keys []colleagueKey) {
 	if c == nil || c.Owner == 0 {
 		return nil
 	}
 	add := func(field, value string) {
-		keys = append(keys, colleague{traitOf(field, value), c.Owner, c.OwnedSeq, c.Handle})
+		keys = append(keys, colleagueKey{companyHash(field, value), c.Owner, c.OwnedSeq, c.Handle})
 	}
 	for i := range c.Addresses {
 		for name := range domains.Parents(emailDomain(c.Normal(i))) {
@@ -53,50 +53,50 @@ func (c *Contact) colleagueKeys() (keys []colleague) {
 		}
 	}
 	for _, field := range c.Fields {
-		add(field.Name, companyName(field.Value))
+		add(field.Name, normalizeCompanyName(field.Value))
 	}
 	return keys
 }
 
-// traitsOf returns the hashes under which the account's contacts are indexed.
-func traitsOf(s *State, m Membership) (traits []uint32) {
+// companyHashes returns the hashes under which the account's contacts are indexed.
+func companyHashes(s *State, m Membership) (traits []uint32) {
 	field := s.Settings.Accounts.CompanyField()
 	switch {
 	case m.Saved.Handle == 0 && m.By == ByField:
-		return []uint32{traitOf(field, m.Key)}
+		return []uint32{companyHash(field, m.Key)}
 	case m.Saved.Handle == 0:
-		return []uint32{traitOf("", m.Key)}
+		return []uint32{companyHash("", m.Key)}
 	}
 	for _, domain := range m.Saved.Domains {
-		traits = append(traits, traitOf("", domain))
+		traits = append(traits, companyHash("", domain))
 	}
-	return append(traits, traitOf(field, companyName(m.Key)), traitOf(field, companyName(m.Saved.Name)))
+	return append(traits, companyHash(field, normalizeCompanyName(m.Key)), companyHash(field, normalizeCompanyName(m.Saved.Name)))
 }
 
-// firstOwned returns the account's contact that has had an owner for longest, ignoring removed
+// longestOwnedContact returns the account's contact that has had an owner for longest, ignoring removed
 // owners, or the zero value. It costs a few lookups for each distinct owner.
-func firstOwned(s *State, m Membership) (first colleague) {
-	for _, trait := range traitsOf(s, m) {
-		for from := (colleague{trait: trait}); ; {
+func longestOwnedContact(s *State, m Membership) (first colleagueKey) {
+	for _, trait := range companyHashes(s, m) {
+		for from := (colleagueKey{companyHash: trait}); ; {
 			key, ok := s.Contacts.colleagues.Next(from)
-			if !ok || key.trait != trait {
+			if !ok || key.companyHash != trait {
 				break
 			}
 			from.owner = key.owner + 1
-			if _, there := s.Agents.Shown(key.owner); there {
-				first = seniorOf(s, m, key, first)
+			if _, exists := s.Agents.Shown(key.owner); exists {
+				first = longerOwnedContact(s, m, key, first)
 			}
 		}
 	}
 	return first
 }
 
-// seniorOf returns the first contact of the account with the trait and owner of from, unless best
+// longerOwnedContact returns the first contact of the account with the trait and owner of from, unless best
 // has had an owner for longer.
-func seniorOf(s *State, m Membership, from, best colleague) colleague {
+func longerOwnedContact(s *State, m Membership, from, best colleagueKey) colleagueKey {
 	looked := 0
 	for key := range s.Contacts.colleagues.From(from) {
-		if looked++; key.trait != from.trait || key.owner != from.owner || looked > maxStrangers ||
+		if looked++; key.companyHash != from.companyHash || key.owner != from.owner || looked > maxUnrelatedContacts ||
 			best.contact != 0 && cmp.Or(cmp.Compare(key.ownedSeq, best.ownedSeq), cmp.Compare(key.contact, best.contact)) >= 0 {
 			break
 		}

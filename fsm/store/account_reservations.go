@@ -11,12 +11,12 @@ import (
 
 // A companyKey is a key in the index of reserved conversations by the traits of their contacts.
 type companyKey struct {
-	trait  uint32
-	handle ConversationHandle
+	companyHash uint32
+	handle      ConversationHandle
 }
 
-var companyKeys = packNumbers(
-	func(k companyKey) NumberKey { return NumberKey{uint64(k.trait), uint64(k.handle), 0} },
+var companyKeys = newNumberPacking(
+	func(k companyKey) NumberKey { return NumberKey{uint64(k.companyHash), uint64(k.handle), 0} },
 	func(n NumberKey) companyKey { return companyKey{uint32(n.a), ConversationHandle(n.b)} })
 
 func companyKeysOf(c *Conversation) (keys []companyKey) {
@@ -37,12 +37,12 @@ func CompanyOf(s *State, contact *Contact) string {
 	var traits []byte
 	for i := range contact.Addresses {
 		for name := range domains.Parents(emailDomain(contact.Normal(i))) {
-			traits = fmt.Appendf(traits, "%x ", traitOf("", name))
+			traits = fmt.Appendf(traits, "%x ", companyHash("", name))
 		}
 	}
 	field := s.Settings.Accounts.CompanyField()
-	if name := companyName(AttributeNamed(contact.Fields, field)); name != "" {
-		traits = fmt.Appendf(traits, "%x ", traitOf(field, name))
+	if name := normalizeCompanyName(AttributeNamed(contact.Fields, field)); name != "" {
+		traits = fmt.Appendf(traits, "%x ", companyHash(field, name))
 	}
 	return string(traits)
 }
@@ -52,15 +52,15 @@ func CompanyOf(s *State, contact *Contact) string {
 func ReservationsOfAccounts(s *State, accounts []Membership) (handles []ConversationHandle) {
 	var traits []uint32
 	for _, m := range accounts {
-		traits = append(traits, traitsOf(s, m)...)
+		traits = append(traits, companyHashes(s, m)...)
 	}
 	slices.Sort(traits)
 	for _, trait := range slices.Compact(traits) {
-		s.Conversations.byCompany.Each(companyKey{trait: trait}, func(key companyKey) bool {
-			if key.trait == trait {
+		s.Conversations.byCompany.Each(companyKey{companyHash: trait}, func(key companyKey) bool {
+			if key.companyHash == trait {
 				handles = append(handles, key.handle)
 			}
-			return key.trait == trait
+			return key.companyHash == trait
 		})
 	}
 	slices.Sort(handles)
@@ -74,7 +74,7 @@ func AccountsNamedBy(s *State, rows ...Account) (accounts []Membership) {
 			accounts = append(accounts, MembershipAt(s, domain))
 		}
 		for _, name := range []string{string(row.ID), row.Name} {
-			accounts = append(accounts, membershipNamed(s, companyName(name)))
+			accounts = append(accounts, membershipByCompanyName(s, normalizeCompanyName(name)))
 		}
 	}
 	return accounts

@@ -23,18 +23,18 @@ type ActivityKey struct {
 	Handle   ConversationHandle
 }
 
-// unclaimed selects the pulses of all unassigned conversations that are not closed. It reuses
+// unclaimedRange selects the pulses of all unassigned conversations that are not closed. It reuses
 // the key (team 0, assigned), which no other pulse has.
-var unclaimed = pulseSource{team: 0, assigned: true}
+var unclaimedRange = activityRange{team: 0, assigned: true}
 
-func (c *Conversation) appendPulses(to []ActivityKey) []ActivityKey {
+func (c *Conversation) appendActivityKeys(to []ActivityKey) []ActivityKey {
 	ms := c.ActivityMs()
 	to = append(to, ActivityKey{0, false, ms, c.Handle})
 	if team := c.Assignment.Team; team != 0 && c.Status != StatusClosed {
 		to = append(to, ActivityKey{team, c.Assignment.Assignee != 0, ms, c.Handle})
 	}
 	if c.Assignment.Assignee == 0 && c.Status != StatusClosed {
-		to = append(to, ActivityKey{unclaimed.team, unclaimed.assigned, ms, c.Handle})
+		to = append(to, ActivityKey{unclaimedRange.team, unclaimedRange.assigned, ms, c.Handle})
 	}
 	return to
 }
@@ -50,16 +50,16 @@ const MaxCollected = 2000
 // A Recent iterates over matching conversations by last activity, ascending or descending. It is
 // single-use and not safe for concurrent use.
 type Recent struct {
-	state     *State
-	where     Where
-	falling   bool
-	at        Moment
-	Collected []Conversation // nil: scan the pulse index
-	sources   []pulseSource
-	most      int
-	steps     int
-	done      bool
-	rows      unpacker
+	state      *State
+	where      Where
+	descending bool
+	at         Moment
+	Collected  []Conversation // nil: scan the pulse index
+	sources    []activityRange
+	maxSteps   int
+	steps      int
+	done       bool
+	rows       conversationDecoder
 }
 
 // A Moment is a position in the order of last activity.
@@ -81,41 +81,41 @@ var (
 
 // SelectRecent returns the conversations that match w, starting after the given moment. As with
 // Select, most limits the number of steps.
-func SelectRecent(s *State, w Where, after Moment, falling bool, most int) *Recent {
-	x := &Recent{state: s, where: w, falling: falling, at: after, most: most}
-	if x.collect() {
+func SelectRecent(s *State, w Where, after Moment, descending bool, limit int) *Recent {
+	x := &Recent{state: s, where: w, descending: descending, at: after, maxSteps: limit}
+	if x.collectMatches() {
 		return x
 	}
-	x.sources = x.pulses()
-	x.most += x.steps
+	x.sources = x.indexRanges()
+	x.maxSteps += x.steps
 	return x
 }
 
-// pulses returns index ranges that together cover every match.
-func (x *Recent) pulses() (sources []pulseSource) {
-	free, had := x.where.acceptsLive(false), x.where.acceptsLive(true)
+// indexRanges returns index ranges that together cover every match.
+func (x *Recent) indexRanges() (sources []activityRange) {
+	free, had := x.where.acceptsUnclosed(false), x.where.acceptsUnclosed(true)
 	switch w := &x.where; {
 	case w.acceptsClosed() || had && (w.Team == nil || len(w.Team) > wideUnion/2 || w.Team.Has(0)):
-		return []pulseSource{{}}
+		return []activityRange{{}}
 	case w.Team == nil || len(w.Team) > wideUnion/2 || w.Team.Has(0):
-		return []pulseSource{unclaimed}
+		return []activityRange{unclaimedRange}
 	}
 	for _, team := range x.where.Team {
 		if free {
-			sources = append(sources, pulseSource{team: team})
+			sources = append(sources, activityRange{team: team})
 		}
 		if had {
-			sources = append(sources, pulseSource{team: team, assigned: true})
+			sources = append(sources, activityRange{team: team, assigned: true})
 		}
 	}
 	return sources
 }
 
-// collect reads and sorts all matches. It reports false if there are too many.
-func (x *Recent) collect() bool {
+// collectMatches reads and sorts all matches. It reports false if there are too many.
+func (x *Recent) collectMatches() bool {
 	start := ConversationHandle(0)
-	all := Select(x.state, x.where, start, false, x.most)
-	if !all.narrow() {
+	all := Select(x.state, x.where, start, false, x.maxSteps)
+	if !all.canUseIndex() {
 		return false
 	}
 	list := []Conversation{}
@@ -130,7 +130,7 @@ func (x *Recent) collect() bool {
 		return false
 	}
 	slices.SortFunc(list, func(a, b Conversation) int {
-		if x.falling {
+		if x.descending {
 			a, b = b, a
 		}
 		return a.Moment().Compare(b.Moment())
@@ -151,13 +151,13 @@ func (x *Recent) Next() (Conversation, bool) {
 		}
 		row := x.Collected[0]
 		x.Collected = x.Collected[1:]
-		if x.isBehind(row.Moment(), x.at) {
+		if x.isAfter(row.Moment(), x.at) {
 			x.at = row.Moment()
 			return row, true
 		}
 	}
-	for !x.done && x.steps < x.most {
-		at, ok := x.nextPulse()
+	for !x.done && x.steps < x.maxSteps {
+		at, ok := x.nextPosition()
 		if !ok {
 			x.done = true
 			break
@@ -171,16 +171,16 @@ func (x *Recent) Next() (Conversation, bool) {
 	return Conversation{}, false
 }
 
-func (x *Recent) isBehind(a, b Moment) bool {
-	if x.falling {
+func (x *Recent) isAfter(a, b Moment) bool {
+	if x.descending {
 		return a.Compare(b) < 0
 	}
 	return a.Compare(b) > 0
 }
 
-// A pulseSource is a range of the pulse index: a team's assigned or unassigned conversations or,
+// A activityRange is a range of the pulse index: a team's assigned or unassigned conversations or,
 // with team 0, the global or unclaimed range.
-type pulseSource struct {
+type activityRange struct {
 	team     TeamHandle
 	assigned bool
 	head     Moment
@@ -188,26 +188,26 @@ type pulseSource struct {
 	ended    bool
 }
 
-// nextPulse returns the first pulse after the current position, across all sources.
-func (x *Recent) nextPulse() (best Moment, found bool) {
+// nextPosition returns the first pulse after the current position, across all sources.
+func (x *Recent) nextPosition() (best Moment, found bool) {
 	for i := range x.sources {
 		source := &x.sources[i]
-		if !source.ended && (!source.known || !x.isBehind(source.head, x.at)) {
+		if !source.ended && (!source.known || !x.isAfter(source.head, x.at)) {
 			x.steps++
 			x.advance(source)
 		}
-		if !source.ended && (!found || x.isBehind(best, source.head)) {
+		if !source.ended && (!found || x.isAfter(best, source.head)) {
 			best, found = source.head, true
 		}
 	}
 	return best, found
 }
 
-func (x *Recent) advance(source *pulseSource) {
+func (x *Recent) advance(source *activityRange) {
 	index := x.state.Conversations.Pulses
 	from := ActivityKey{source.team, source.assigned, x.at.Ms, x.at.Handle}
 	keys := index.From(from)
-	if x.falling {
+	if x.descending {
 		keys = index.Back(from)
 	}
 	source.known, source.ended = true, true
@@ -222,7 +222,7 @@ func (x *Recent) advance(source *pulseSource) {
 }
 
 // Cut reports whether the step limit was reached. A new list can continue after At.
-func (x *Recent) Cut() bool { return !x.done && x.Collected == nil && x.steps >= x.most }
+func (x *Recent) Cut() bool { return !x.done && x.Collected == nil && x.steps >= x.maxSteps }
 
 // At returns the position after which the list continues.
 func (x *Recent) At() Moment { return x.at }
@@ -236,7 +236,7 @@ type Urgent struct {
 	where    Where
 	priority uint8
 	rest     *Selection
-	most     int
+	maxSteps int
 	steps    int // used by earlier selections
 	done     bool
 }
@@ -244,20 +244,20 @@ type Urgent struct {
 // SelectUrgent returns the conversations that match w, highest priority first and then oldest
 // first, starting after the given priority and handle. To start at the beginning, pass
 // math.MaxUint8 and 0. most limits the number of steps.
-func SelectUrgent(s *State, w Where, priority uint8, after ConversationHandle, most int) *Urgent {
-	x := &Urgent{state: s, where: w, most: most}
-	x.begin(priority, after)
+func SelectUrgent(s *State, w Where, priority uint8, after ConversationHandle, limit int) *Urgent {
+	x := &Urgent{state: s, where: w, maxSteps: limit}
+	x.selectPriority(priority, after)
 	return x
 }
 
-// begin selects the conversations with the given priority, or with the next lower priority in
+// selectPriority selects the conversations with the given priority, or with the next lower priority in
 // use.
-func (x *Urgent) begin(priority uint8, after ConversationHandle) {
+func (x *Urgent) selectPriority(priority uint8, after ConversationHandle) {
 	x.steps++
-	key, ok := First(x.state.Conversations.Marks.Back(PhaseKey{markTraits, phase(lastTraits(priority)), math.MaxUint64}))
+	key, ok := First(x.state.Conversations.Marks.Back(PhaseKey{markFlags, conversationPhase(maxFlagsAtPriority(priority)), math.MaxUint64}))
 	found := uint8(0)
-	if ok && key.Owner == markTraits {
-		found = traits(key.Phase).priority()
+	if ok && key.Owner == markFlags {
+		found = conversationFlags(key.Phase).priority()
 	}
 	if found != priority {
 		after = 0
@@ -265,7 +265,7 @@ func (x *Urgent) begin(priority uint8, after ConversationHandle) {
 	w := x.where
 	w.Priority = w.Priority.And(OneOf(found))
 	x.priority = found
-	x.rest = Select(x.state, w, after, false, max(x.most-x.steps, 1))
+	x.rest = Select(x.state, w, after, false, max(x.maxSteps-x.steps, 1))
 }
 
 // Next returns the next conversation, or false at the end or when the step limit is reached.
@@ -282,7 +282,7 @@ func (x *Urgent) Next() (Conversation, bool) {
 			return row, false
 		}
 		x.steps += x.rest.steps
-		x.begin(x.priority-1, 0)
+		x.selectPriority(x.priority-1, 0)
 	}
 }
 

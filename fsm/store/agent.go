@@ -62,30 +62,30 @@ type Abilities struct {
 // Agents is the table of agents.
 type Agents struct {
 	Named[AgentID, AgentHandle, Agent]
-	names   Index[NameKey, Agent]
-	leaders Index[AgentHandle, Agent] // supervisors and admins
-	limited Index[AgentHandle, Agent] // agents with their own limits, or in wrap-up
+	names       Index[NameKey, Agent]
+	supervisors Index[AgentHandle, Agent] // supervisors and admins
+	limited     Index[AgentHandle, Agent] // agents with their own limits, or in wrap-up
 }
 
 func newAgents() Agents {
 	return Agents{
-		newNamedUnless(func(a *Agent) (AgentID, AgentHandle) { return a.ID, a.Handle }, func(a *Agent) bool { return a.Removed }),
-		newIndex(spellingKeys, func(a *Agent) (NameKey, bool) { return NameKey{a.SortKey, a.Handle}, !a.Removed }),
+		newSoftDeleteTable(func(a *Agent) (AgentID, AgentHandle) { return a.ID, a.Handle }, func(a *Agent) bool { return a.Removed }),
+		newIndex(nameKeys, func(a *Agent) (NameKey, bool) { return NameKey{a.SortKey, a.Handle}, !a.Removed }),
 		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Role >= RoleSupervisor && !a.Removed }),
 		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Limits != Limits{} || a.WrapUpMs != 0 }),
 	}
 }
 
 func (t Agents) clone() Agents {
-	return Agents{cloneNamed(t.Named), cloneIndex(t.names), cloneIndex(t.leaders), cloneIndex(t.limited)}
+	return Agents{cloneNamedTable(t.Named), cloneIndex(t.names), cloneIndex(t.supervisors), cloneIndex(t.limited)}
 }
 
 // Put stores row under its handle.
 func (t Agents) Put(row Agent) {
 	old := t.put(row.Handle, &row)
-	t.names.move(old, &row)
-	t.leaders.move(old, &row)
-	t.limited.move(old, &row)
+	t.names.reindex(old, &row)
+	t.supervisors.reindex(old, &row)
+	t.limited.reindex(old, &row)
 }
 
 // WithEmail returns the agent with the given e-mail address. It reports false if several agents
@@ -141,7 +141,7 @@ func (s NameKey) Compare(other NameKey) int {
 
 // ByName yields agents ordered by sort key and then handle (descending if falling is set),
 // starting after the given key and handle. An empty key starts at the beginning of that order.
-func (t Agents) ByName(key string, handle AgentHandle, falling bool) iter.Seq[Agent] {
+func (t Agents) ByName(key string, handle AgentHandle, descending bool) iter.Seq[Agent] {
 	return func(yield func(Agent) bool) {
 		each := func(k NameKey) bool {
 			row, ok := t.Get(k.Handle)
@@ -149,12 +149,12 @@ func (t Agents) ByName(key string, handle AgentHandle, falling bool) iter.Seq[Ag
 		}
 		at := NameKey{cbor.ByteString(key), handle}
 		switch {
-		case falling && key == "" && handle == 0:
-			t.names.FromEnd()(each)
-		case falling && handle > 0:
+		case descending && key == "" && handle == 0:
+			t.names.DescendAll()(each)
+		case descending && handle > 0:
 			at.Handle--
 			t.names.Back(at)(each)
-		case !falling:
+		case !descending:
 			at.Handle++
 			t.names.From(at)(each)
 		}
@@ -210,10 +210,10 @@ type Succession struct {
 }
 
 // Next returns the agent who gets leaver's next contact, or 0 if no one can.
-func (to Succession) Next(s *State, leaver AgentHandle) AgentHandle {
+func (to Succession) Next(s *State, departing AgentHandle) AgentHandle {
 	succeeds := func(handle AgentHandle) bool {
 		agent, ok := s.Agents.Shown(handle)
-		return ok && handle != leaver && agent.Kind != Bot && !agent.Pending && !agent.Suspended
+		return ok && handle != departing && agent.Kind != Bot && !agent.Pending && !agent.Suspended
 	}
 	if succeeds(to.Agent) {
 		return to.Agent
@@ -233,7 +233,7 @@ func (to Succession) Next(s *State, leaver AgentHandle) AgentHandle {
 
 // OfAccount returns the member of the successors' team who owns the contact's account, or 0. Where
 // inboxes route by account, colleagues stay together.
-func (to Succession) OfAccount(s *State, contact *Contact, leaver AgentHandle) AgentHandle {
+func (to Succession) OfAccount(s *State, contact *Contact, departing AgentHandle) AgentHandle {
 	if s.Inboxes.ByCompany.Len() == 0 {
 		return 0
 	}
@@ -241,7 +241,7 @@ func (to Succession) OfAccount(s *State, contact *Contact, leaver AgentHandle) A
 	if _, member := s.Members.Of(to.Team, owner); !member {
 		return 0
 	}
-	return Succession{Agent: owner}.Next(s, leaver)
+	return Succession{Agent: owner}.Next(s, departing)
 }
 
 // maxIdentityBytes bounds an issuer and a subject. OpenID Connect allows 255 bytes for a

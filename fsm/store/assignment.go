@@ -20,7 +20,7 @@ const (
 // ReassignNames holds the values of the setting that says who may reassign.
 var ReassignNames = []string{"anyone", "supervisors"}
 
-func (r Reassign) String() string { return nameOf(ReassignNames, int(r)) }
+func (r Reassign) String() string { return enumName(ReassignNames, int(r)) }
 
 // NewestDecision returns the record of the conversation's latest decision, if it is still
 // retained.
@@ -52,9 +52,9 @@ type Sender struct {
 	Normal string `json:"-" cbor:"3,keyasint,omitempty" since:"3"`
 }
 
-// hadBefore returns the assignee before d or, if the conversation was left to the rules in
+// previousAssignee returns the assignee before d or, if the conversation was left to the rules in
 // between, before that.
-func hadBefore(s *State, d *Decision, c *Conversation) AgentHandle {
+func previousAssignee(s *State, d *Decision, c *Conversation) AgentHandle {
 	if d.Before != 0 || d.Former == nil || d.Former.State != StateManual || d.Former.Cause != CauseRule {
 		return d.Before
 	}
@@ -102,8 +102,8 @@ type PolicyOverride struct {
 	Shift     ScheduleHandle `cbor:"5,keyasint,omitempty"` // only agents on a shift of this schedule; 0: any
 }
 
-// text returns the canonical form. Conversations with equal overrides share a queue line.
-func (a PolicyOverride) text() string {
+// canonicalText returns the canonical form. Conversations with equal overrides share a queue line.
+func (a PolicyOverride) canonicalText() string {
 	if a == (PolicyOverride{}) {
 		return ""
 	}

@@ -25,8 +25,8 @@ type TemplateRows struct {
 	Conversation Conversation
 }
 
-// greetingFields lists the placeholders, in the order that a validation error shows them.
-var greetingFields = []struct {
+// greetingPlaceholders lists the placeholders, in the order that a validation error shows them.
+var greetingPlaceholders = []struct {
 	name string
 	of   func(TemplateRows) string
 }{
@@ -39,7 +39,7 @@ var greetingFields = []struct {
 
 // GreetingField returns the function that fills the named template placeholder, or nil.
 func GreetingField(name string) func(TemplateRows) string {
-	for _, f := range greetingFields {
+	for _, f := range greetingPlaceholders {
 		if f.name == name {
 			return f.of
 		}
@@ -82,7 +82,7 @@ func CheckGreeting(c *Checker, pointer, template string) {
 // GreetingNames returns the names of the template placeholders.
 func GreetingNames() []string {
 	var names []string
-	for _, f := range greetingFields {
+	for _, f := range greetingPlaceholders {
 		names = append(names, f.name)
 	}
 	return names

@@ -96,9 +96,9 @@ func IsLimitReached(s *State, at LoadKey) bool {
 	return limit > 0 && LoadOf(s, at) >= limit
 }
 
-// full reports whether the agent has reached their own limit or the team's, and the team's
+// isAtCapacity reports whether the agent has reached their own limit or the team's, and the team's
 // rotation respects capacity.
-func full(s *State, team Team, agent AgentHandle) bool {
+func isAtCapacity(s *State, team Team, agent AgentHandle) bool {
 	return !team.Rotation.IgnoreCapacity && (IsLimitReached(s, LoadKey{Agent: agent}) ||
 		team.Handle != 0 && IsLimitReached(s, LoadKey{Agent: agent, Team: team.Handle}))
 }
@@ -107,14 +107,14 @@ func full(s *State, team Team, agent AgentHandle) bool {
 // verdict is not enough, because it may name another reason, such as being away.
 func AtRate(s *State, m Member) bool {
 	team, _ := s.Teams.Get(m.Team)
-	return m.Verdict == rotation.RateLimited || ratedByOffer(s, m) || s.Semantics >= 6 && m.HasRateLimit(s, team)
+	return m.Verdict == rotation.RateLimited || offerReachesRateLimit(s, m) || s.Semantics >= 6 && m.HasRateLimit(s, team)
 }
 
 // LimitReachedBy reports whether the agent has no free slot for c in a team.
 func LimitReachedBy(s *State, c *Conversation, handle TeamHandle, agent AgentHandle) bool {
 	team, _ := s.Teams.Get(handle)
 	team = OverrideOf(c).Over(team)
-	return full(s, team, agent) ||
+	return isAtCapacity(s, team, agent) ||
 		c.Inbox != 0 && !team.Rotation.IgnoreCapacity && IsLimitReached(s, LoadKey{Agent: agent, Inbox: c.Inbox})
 }
 
@@ -145,27 +145,27 @@ func ShareOf(c *Conversation) LoadKey {
 	return LoadKey{agent, c.Assignment.Team, c.Inbox}
 }
 
-// A pair is an agent and a team, or an agent and an inbox.
-type pair uint64
+// A handlePair is an agent and a team, or an agent and an inbox.
+type handlePair uint64
 
 // InTeam returns the tally key of the agent's load in the team.
-func (s LoadKey) InTeam() pair { return pair(s.Agent)<<32 | pair(s.Team) }
+func (s LoadKey) InTeam() handlePair { return handlePair(s.Agent)<<32 | handlePair(s.Team) }
 
 // InInbox returns the tally key of the agent's load in the inbox.
-func (s LoadKey) InInbox() pair { return pair(s.Agent)<<32 | pair(s.Inbox) }
+func (s LoadKey) InInbox() handlePair { return handlePair(s.Agent)<<32 | handlePair(s.Inbox) }
 
-// shares counts agents' open conversations by team and by inbox, and tracks changes.
-type shares struct {
-	team    Tally[pair, Conversation]
-	inbox   Tally[pair, Conversation]
-	Changes *changes
+// loadCounters counts agents' open conversations by team and by inbox, and tracks changes.
+type loadCounters struct {
+	team    Counter[handlePair, Conversation]
+	inbox   Counter[handlePair, Conversation]
+	Changes *loadChangeLog
 }
 
-// changes lists the shares gained and lost since the last watchLimits. It is only recorded while
+// loadChangeLog lists the shares gained and lost since the last watchLimits. It is only recorded while
 // an entry is applied.
-type changes struct {
-	noted bool
-	List  []LoadChange
+type loadChangeLog struct {
+	recording bool
+	List      []LoadChange
 }
 
 // A LoadChange is one conversation more or less under a key.
@@ -174,27 +174,29 @@ type LoadChange struct {
 	N int32 // 1 or -1
 }
 
-func newShares() shares {
-	return shares{
-		newTally(func(c *Conversation) (pair, bool) {
+func newLoadCounters() loadCounters {
+	return loadCounters{
+		newCounter(func(c *Conversation) (handlePair, bool) {
 			s := ShareOf(c)
 			return s.InTeam(), s.Agent != 0 && s.Team != 0
 		}),
-		newTally(func(c *Conversation) (pair, bool) {
+		newCounter(func(c *Conversation) (handlePair, bool) {
 			s := ShareOf(c)
 			return s.InInbox(), s.Agent != 0
 		}),
-		&changes{},
+		&loadChangeLog{},
 	}
 }
 
-func (s shares) clone() shares { return shares{cloneTally(s.team), cloneTally(s.inbox), &changes{}} }
+func (s loadCounters) clone() loadCounters {
+	return loadCounters{cloneCounter(s.team), cloneCounter(s.inbox), &loadChangeLog{}}
+}
 
-func (s shares) move(old, row *Conversation) {
-	s.team.move(old, row)
-	s.inbox.move(old, row)
+func (s loadCounters) reindex(old, row *Conversation) {
+	s.team.reindex(old, row)
+	s.inbox.reindex(old, row)
 	lost, won := ShareOf(old), ShareOf(row)
-	if lost == won || !s.Changes.noted {
+	if lost == won || !s.Changes.recording {
 		return
 	}
 	if lost.Agent != 0 {
@@ -206,8 +208,8 @@ func (s shares) move(old, row *Conversation) {
 }
 
 // Note starts recording changes, and stop ends it. Apply calls both.
-func (s shares) Note() { s.Changes.noted, s.Changes.List = true, s.Changes.List[:0] }
-func (s shares) Stop() { s.Changes.noted, s.Changes.List = false, s.Changes.List[:0] }
+func (s loadCounters) Note() { s.Changes.recording, s.Changes.List = true, s.Changes.List[:0] }
+func (s loadCounters) Stop() { s.Changes.recording, s.Changes.List = false, s.Changes.List[:0] }
 
 // LoadOf returns the agent's open conversations in the share's inbox or team, or overall if it
 // has neither.
@@ -245,10 +247,10 @@ func (r Rate) Limits() bool { return r.Limit > 0 || len(r.Agents) > 0 }
 // Charged returns the times of m's assignments that count towards the team's rate limit now.
 func (m Member) Charged(s *State, team Team) AssignmentTimes {
 	if team.Rate.Period == 0 {
-		return givenSince(m.Given, s.NowMs-team.Rate.WindowMs)
+		return assignmentTimesAfter(m.Given, s.NowMs-team.Rate.WindowMs)
 	}
 	fromMs, _ := team.Zone.Span(team.Rate.Period, s.NowMs)
-	return givenSince(m.Given, fromMs-1)
+	return assignmentTimesAfter(m.Given, fromMs-1)
 }
 
 // RateUsed returns how many of m's assignments count towards the team's rate limit now.
@@ -268,8 +270,8 @@ func GivenAt(g AssignmentTimes, i int) (ms int64) {
 	return int64(binary.BigEndian.Uint64([]byte(g[i*GivenBytes : (i+1)*GivenBytes])))
 }
 
-// givenSince returns the times after ms.
-func givenSince(g AssignmentTimes, ms int64) AssignmentTimes {
+// assignmentTimesAfter returns the times after ms.
+func assignmentTimesAfter(g AssignmentTimes, ms int64) AssignmentTimes {
 	for len(g) > 0 && GivenAt(g, 0) <= ms {
 		g = g[GivenBytes:]
 	}

@@ -46,7 +46,7 @@ const (
 )
 
 // CauseWordings holds the API name and the sentence of each Cause.
-var CauseWordings = [causeCount]Wording{
+var CauseWordings = [causeCount]EnumLabel{
 	CauseNone:              {},
 	NoOneAvailable:         {"no_one_available", "Queued: no one in {team} was available."},
 	NoMembers:              {"no_members", "Queued: {team} has no members."},
@@ -79,10 +79,10 @@ var CauseWordings = [causeCount]Wording{
 	CauseAgentSuspended:     {"agent_suspended", "Waiting to be claimed: the default assignee of {inbox} is suspended."},
 }
 
-func (c Cause) String() string { return nameIn(CauseWordings[:], int(c)) }
+func (c Cause) String() string { return labelName(CauseWordings[:], int(c)) }
 
 // Sentence returns the timeline text for c. See Event.Sentence.
-func (c Cause) Sentence() (string, bool) { return sentenceIn(CauseWordings[:], int(c)) }
+func (c Cause) Sentence() (string, bool) { return labelSentence(CauseWordings[:], int(c)) }
 
 // A Note adds an explanation to a decision.
 type Note uint8
@@ -130,7 +130,7 @@ const (
 )
 
 // NoteWordings holds the API name and the sentence of each Note.
-var NoteWordings = [noteCount]Wording{
+var NoteWordings = [noteCount]EnumLabel{
 	NoteNone:            {},
 	AssigneeAbsent:      {"assignee_absent", "{Assignee} was assigned despite being unavailable."},
 	OwnerAbsent:         {"owner_absent", "The contact's owner was skipped: not available."},
@@ -159,7 +159,7 @@ var NoteWordings = [noteCount]Wording{
 	NotReopened:         {"not_reopened", "The contact's previous conversation was not reopened, because the reopen period of {inbox} had passed."},
 }
 
-func (n Note) String() string { return nameIn(NoteWordings[:], int(n)) }
+func (n Note) String() string { return labelName(NoteWordings[:], int(n)) }
 
 // Sentence returns the timeline text for n. See Event.Sentence.
-func (n Note) Sentence() (string, bool) { return sentenceIn(NoteWordings[:], int(n)) }
+func (n Note) Sentence() (string, bool) { return labelSentence(NoteWordings[:], int(n)) }

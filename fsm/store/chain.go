@@ -38,7 +38,7 @@ func (v *chainVerifier) Add(s SnapshotSegment) {
 		}
 		if id.Compare(v.deleted) > 0 {
 			if v.entry == nil || id.Index != v.last.Index {
-				v.seal()
+				v.finishEntry()
 				v.entry = sha256.New()
 				v.entry.Write(v.link[:])
 			}
@@ -48,14 +48,14 @@ func (v *chainVerifier) Add(s SnapshotSegment) {
 	}
 }
 
-func (v *chainVerifier) seal() {
+func (v *chainVerifier) finishEntry() {
 	if v.entry != nil {
 		v.entry.Sum(v.link[:0])
 	}
 }
 
 func (v *chainVerifier) Finish() error {
-	if v.seal(); v.err == nil && v.link != v.want {
+	if v.finishEntry(); v.err == nil && v.link != v.want {
 		return fmt.Errorf("%w: the records hash to %x, but the stored chain is %x", ErrChain, v.link[:8], v.want[:8])
 	}
 	return v.err
@@ -68,7 +68,7 @@ func NextRecord(data []byte) (id RecordID, size int, ok bool) {
 	if !ok {
 		return id, 0, false
 	}
-	if id, ok = PeekID(unframed(frame)); ok {
+	if id, ok = PeekID(stripLengthPrefix(frame)); ok {
 		return id, len(frame), true
 	}
 	record, _, err := UnpackRecord(frame) // not in the deterministic encoding

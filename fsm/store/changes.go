@@ -7,10 +7,10 @@ import "sort"
 func (r *Records) TimeOf(seq uint64) (ms int64) {
 	var buffer []byte
 	next := sort.Search(SegmentCount(r), func(i int) bool {
-		oldest, _, err := UnpackRecord(r.Kept(uint64(i)).block(0, &buffer))
+		oldest, _, err := UnpackRecord(r.Kept(uint64(i)).readBlock(0, &buffer))
 		return err != nil || oldest.Seq > seq
 	})
-	for _, rec := range unpackUntil(RecordID{}, r.Kept(uint64(max(next, 1)-1)).Whole(&buffer)) {
+	for _, rec := range unpackRecordsBefore(RecordID{}, r.Kept(uint64(max(next, 1)-1)).Whole(&buffer)) {
 		if ms = rec.TimeMs; rec.Seq >= seq {
 			break
 		}

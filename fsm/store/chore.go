@@ -76,7 +76,7 @@ func (c Chore) Key() ChoreKey {
 	return k
 }
 
-func newChores() Chores { return Chores{newTable[Chore](choreKeys)} }
+func newJobs() Chores { return Chores{newTable[Chore](jobKeys)} }
 
 func (t Chores) clone() Chores { return Chores{cloneTable(t.Table)} }
 
@@ -151,10 +151,10 @@ func (c Chore) NextOfRule(s *State) (uint64, bool) {
 
 // NextOpenOn returns the lowest handle >= from among an owner's open conversations. It checks
 // each phase, since there are few.
-func NextOpenOn(shelves Index[PhaseKey, Conversation], owner uint32, from ConversationHandle) (uint64, bool) {
+func NextOpenOn(phaseIndex Index[PhaseKey, Conversation], owner uint32, from ConversationHandle) (uint64, bool) {
 	next, found := ConversationHandle(0), false
-	for p := phase(0); ; {
-		key, ok := shelves.Next(PhaseKey{owner, p, from})
+	for p := conversationPhase(0); ; {
+		key, ok := phaseIndex.Next(PhaseKey{owner, p, from})
 		if !ok || key.Owner != owner || key.Phase.Closed() {
 			return uint64(next), found
 		}

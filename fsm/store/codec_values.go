@@ -19,9 +19,9 @@ import (
 
 // CBOR simple values.
 const (
-	codedFalse = 7<<5 | 20
-	codedTrue  = 7<<5 | 21
-	codedNull  = 7<<5 | 22
+	cborFalse = 7<<5 | 20
+	codedTrue = 7<<5 | 21
+	cborNull  = 7<<5 | 22
 )
 
 // Interfaces that the generated code implements.
@@ -40,8 +40,8 @@ type CodeWriter struct {
 	Unsupported bool // the library must encode the value; text is invalid
 }
 
-// head appends the shortest CBOR head for the major type and argument n.
-func (w *CodeWriter) head(major byte, n uint64) {
+// writeHead appends the shortest CBOR head for the major type and argument n.
+func (w *CodeWriter) writeHead(major byte, n uint64) {
 	major <<= 5
 	switch {
 	case n < 24:
@@ -76,23 +76,23 @@ func (w *CodeWriter) End(at, fields int) {
 }
 
 // Field appends the key of a struct field.
-func (w *CodeWriter) Field(number uint64) { w.head(peek.Number, number) }
+func (w *CodeWriter) Field(number uint64) { w.writeHead(peek.Number, number) }
 
 // Array appends the head of an array of the given length.
-func (w *CodeWriter) Array(length uint64) { w.head(peek.Array, length) }
+func (w *CodeWriter) Array(length uint64) { w.writeHead(peek.Array, length) }
 
 // WriteNumber appends an unsigned integer.
 func WriteNumber[N ~uint8 | ~uint16 | ~uint32 | ~uint64](w *CodeWriter, n *N) {
-	w.head(peek.Number, uint64(*n))
+	w.writeHead(peek.Number, uint64(*n))
 }
 
 // WriteSigned appends a signed integer.
 func WriteSigned[N ~int64](w *CodeWriter, n *N) {
 	if *n < 0 {
-		w.head(peek.Negative, uint64(-1-*n))
+		w.writeHead(peek.Negative, uint64(-1-*n))
 		return
 	}
-	w.head(peek.Number, uint64(*n))
+	w.writeHead(peek.Number, uint64(*n))
 }
 
 // WriteBool appends a Boolean.
@@ -101,22 +101,22 @@ func WriteBool(w *CodeWriter, b *bool) {
 		w.Bytes = append(w.Bytes, codedTrue)
 		return
 	}
-	w.Bytes = append(w.Bytes, codedFalse)
+	w.Bytes = append(w.Bytes, cborFalse)
 }
 
 // WriteText appends a text string.
 func WriteText[S ~string](w *CodeWriter, s *S) {
-	w.head(peek.Text, uint64(len(*s)))
+	w.writeHead(peek.Text, uint64(len(*s)))
 	w.Bytes = append(w.Bytes, *s...)
 }
 
 // WriteBytes writes a list of byte-sized values, such as notes, as a byte string.
 func WriteBytes[B ~uint8](w *CodeWriter, list []B) {
 	if list == nil {
-		w.Bytes = append(w.Bytes, codedNull)
+		w.Bytes = append(w.Bytes, cborNull)
 		return
 	}
-	w.head(peek.Bytes, uint64(len(list)))
+	w.writeHead(peek.Bytes, uint64(len(list)))
 	for _, b := range list {
 		w.Bytes = append(w.Bytes, byte(b))
 	}
@@ -129,17 +129,17 @@ func WriteTexts(w *CodeWriter, texts *map[string]string) {
 	}
 	list := SortedAttributes(*texts)
 	slices.SortStableFunc(list, func(a, b Attribute) int { return cmp.Compare(len(a.Name), len(b.Name)) })
-	w.head(peek.Map, uint64(len(list)))
+	w.writeHead(peek.Map, uint64(len(list)))
 	for i := range list {
 		WriteText(w, &list[i].Name)
 		WriteText(w, &list[i].Value)
 	}
 }
 
-// WriteRaw appends pre-encoded data, which must be one plain value (see skipPlain).
+// WriteRaw appends pre-encoded data, which must be one plain value (see skipPlainValue).
 func WriteRaw(w *CodeWriter, raw *cbor.RawMessage) {
 	r := CodeReader{Data: *raw, OK: true}
-	skipPlain(&r, plainNesting)
+	skipPlainValue(&r, maxPlainNesting)
 	w.Unsupported = w.Unsupported || !r.OK || r.Offset < len(r.Data)
 	w.Bytes = append(w.Bytes, *raw...)
 }
@@ -155,7 +155,7 @@ func WriteLength[E any](w *CodeWriter, list []E) {
 // instead.
 func WriteNull(w *CodeWriter, none bool) (some bool) {
 	if none {
-		w.Bytes = append(w.Bytes, codedNull)
+		w.Bytes = append(w.Bytes, cborNull)
 	}
 	return !none
 }
@@ -167,26 +167,26 @@ type CodeReader struct {
 	OK     bool
 }
 
-// head reads a CBOR head, with a fast path for one-byte heads.
-func (r *CodeReader) head(major byte) uint64 {
+// readHead reads a CBOR head, with a fast path for one-byte heads.
+func (r *CodeReader) readHead(major byte) uint64 {
 	if r.Offset < len(r.Data) {
 		if n := r.Data[r.Offset] ^ major<<5; n < 24 {
 			r.Offset++
 			return uint64(n)
 		}
 	}
-	return r.longHead(major)
+	return r.readLongHead(major)
 }
 
-func (r *CodeReader) longHead(want byte) uint64 {
+func (r *CodeReader) readLongHead(want byte) uint64 {
 	major, n, rest, whole := peek.Head(r.Data[r.Offset:])
 	r.OK = r.OK && whole && major == want
 	r.Offset = len(r.Data) - len(rest)
 	return n
 }
 
-// simple consumes the next byte if it equals value, and reports whether it did.
-func (r *CodeReader) simple(value byte) bool {
+// consumeByte consumes the next byte if it equals value, and reports whether it did.
+func (r *CodeReader) consumeByte(value byte) bool {
 	if r.Offset < len(r.Data) && r.Data[r.Offset] == value {
 		r.Offset++
 		return true
@@ -194,8 +194,8 @@ func (r *CodeReader) simple(value byte) bool {
 	return false
 }
 
-// take returns the next n bytes.
-func (r *CodeReader) take(n uint64) []byte {
+// readBytes returns the next n bytes.
+func (r *CodeReader) readBytes(n uint64) []byte {
 	if r.OK = r.OK && n <= uint64(len(r.Data)-r.Offset); !r.OK {
 		return nil
 	}
@@ -204,71 +204,71 @@ func (r *CodeReader) take(n uint64) []byte {
 	return r.Data[from:r.Offset]
 }
 
-// codedFields iterates over a struct's fields, whose keys must be strictly increasing.
-type codedFields struct {
+// fieldIterator iterates over a struct's fields, whose keys must be strictly increasing.
+type fieldIterator struct {
 	Number uint64 // of the field whose value is next
 	left   uint64
 }
 
 // Fields reads the map head of a struct.
-func (r *CodeReader) Fields() codedFields { return codedFields{left: r.head(peek.Map)} }
+func (r *CodeReader) Fields() fieldIterator { return fieldIterator{left: r.readHead(peek.Map)} }
 
 // Next reads the number of the next field, if there is one.
-func (r *CodeReader) Next(f *codedFields) bool {
+func (r *CodeReader) Next(f *fieldIterator) bool {
 	if f.left == 0 || !r.OK {
 		return false
 	}
 	before := f.Number
 	f.left--
-	f.Number = r.head(peek.Number)
+	f.Number = r.readHead(peek.Number)
 	r.OK = r.OK && f.Number > before
 	return r.OK
 }
 
 // Array reads the head of an array, which must have the given length.
-func (r *CodeReader) Array(length uint64) { r.OK = r.head(peek.Array) == length && r.OK }
+func (r *CodeReader) Array(length uint64) { r.OK = r.readHead(peek.Array) == length && r.OK }
 
 // ReadNumber reads an unsigned integer that fits in N.
 func ReadNumber[N ~uint8 | ~uint16 | ~uint32 | ~uint64](r *CodeReader, to *N) {
-	n := r.head(peek.Number)
+	n := r.readHead(peek.Number)
 	*to = N(n)
 	r.OK = r.OK && uint64(*to) == n
 }
 
 // ReadSigned reads a signed integer.
 func ReadSigned[N ~int64](r *CodeReader, to *N) {
-	n := r.head(peek.Number)
+	n := r.readHead(peek.Number)
 	*to = N(n)
 	r.OK = r.OK && *to >= 0 // negative values are rare and left to the library
 }
 
 // ReadBool reads a Boolean.
 func ReadBool(r *CodeReader, to *bool) {
-	*to = r.simple(codedTrue)
-	r.OK = r.OK && (*to || r.simple(codedFalse))
+	*to = r.consumeByte(codedTrue)
+	r.OK = r.OK && (*to || r.consumeByte(cborFalse))
 }
 
 // ReadText reads a text string, which must be valid UTF-8.
 func ReadText[S ~string](r *CodeReader, to *S) {
-	text := r.take(r.head(peek.Text))
+	text := r.readBytes(r.readHead(peek.Text))
 	r.OK = r.OK && utf8.Valid(text)
 	*to = S(text)
 }
 
 // ReadArray reads a byte string of exactly len(to) bytes.
 func ReadArray[B ~uint8](r *CodeReader, to []B) {
-	r.OK = r.head(peek.Bytes) == uint64(len(to)) && r.OK
-	for i, b := range r.take(uint64(len(to))) {
+	r.OK = r.readHead(peek.Bytes) == uint64(len(to)) && r.OK
+	for i, b := range r.readBytes(uint64(len(to))) {
 		to[i] = B(b)
 	}
 }
 
 // ReadBytes reads a byte string, or null.
 func ReadBytes[B ~uint8](r *CodeReader, to *[]B) {
-	if r.simple(codedNull) {
+	if r.consumeByte(cborNull) {
 		return
 	}
-	data := r.take(r.head(peek.Bytes))
+	data := r.readBytes(r.readHead(peek.Bytes))
 	*to = make([]B, len(data))
 	for i, b := range data {
 		(*to)[i] = B(b)
@@ -277,10 +277,10 @@ func ReadBytes[B ~uint8](r *CodeReader, to *[]B) {
 
 // ReadLength reads an array head and allocates the list. The caller reads the elements.
 func ReadLength[E any](r *CodeReader, to *[]E) {
-	if r.simple(codedNull) {
+	if r.consumeByte(cborNull) {
 		return
 	}
-	n := r.head(peek.Array)
+	n := r.readHead(peek.Array)
 	r.OK = r.OK && n <= MaxDecodedElements && n <= uint64(len(r.Data)-r.Offset) // each element takes at least one byte
 	if r.OK {
 		*to = make([]E, n)
@@ -289,7 +289,7 @@ func ReadLength[E any](r *CodeReader, to *[]E) {
 
 // ReadPointer reports whether a non-null value follows, and if so allocates it.
 func ReadPointer[E any](r *CodeReader, to **E) (some bool) {
-	if r.simple(codedNull) {
+	if r.consumeByte(cborNull) {
 		return false
 	}
 	*to = new(E)
@@ -298,7 +298,7 @@ func ReadPointer[E any](r *CodeReader, to **E) (some bool) {
 
 // ReadTexts reads a map of at most MaxAttributes strings.
 func ReadTexts(r *CodeReader, to *map[string]string) {
-	n := r.head(peek.Map)
+	n := r.readHead(peek.Map)
 	if r.OK = r.OK && n <= MaxAttributes; !r.OK {
 		return
 	}
@@ -315,19 +315,19 @@ func ReadTexts(r *CodeReader, to *map[string]string) {
 // ReadRaw copies the encoding of one plain value.
 func ReadRaw(r *CodeReader, to *cbor.RawMessage) {
 	from := r.Offset
-	if skipPlain(r, plainNesting); r.OK {
+	if skipPlainValue(r, maxPlainNesting); r.OK {
 		*to = bytes.Clone(r.Data[from:r.Offset])
 	}
 }
 
-// plainNesting is far enough below MaxEntryNesting to be safe at any depth where a raw value
+// maxPlainNesting is far enough below MaxEntryNesting to be safe at any depth where a raw value
 // occurs.
-const plainNesting = 16
+const maxPlainNesting = 16
 
-// skipPlain skips a plain value: one that the library is certain to accept, with no tags or
+// skipPlainValue skips a plain value: one that the library is certain to accept, with no tags or
 // floats and within the decoder limits.
-func skipPlain(r *CodeReader, nesting int) {
-	if r.simple(codedFalse) || r.simple(codedTrue) || r.simple(codedNull) {
+func skipPlainValue(r *CodeReader, nesting int) {
+	if r.consumeByte(cborFalse) || r.consumeByte(codedTrue) || r.consumeByte(cborNull) {
 		return
 	}
 	major, n, rest, whole := peek.Head(r.Data[r.Offset:])
@@ -335,14 +335,14 @@ func skipPlain(r *CodeReader, nesting int) {
 	r.OK = r.OK && whole && major <= peek.Map
 	switch major {
 	case peek.Bytes, peek.Text:
-		r.take(n)
+		r.readBytes(n)
 	case peek.Array, peek.Map:
 		r.OK = r.OK && nesting > 0 && n <= MaxDecodedElements
 		if major == peek.Map {
 			n *= 2
 		}
 		for ; r.OK && n > 0; n-- {
-			skipPlain(r, nesting-1)
+			skipPlainValue(r, nesting-1)
 		}
 	}
 }

@@ -17,7 +17,7 @@ var textCompactor = &btree.Compactor[TextKey, struct{}]{
 		var all strings.Builder
 		all.Grow(size)
 		for i := range keys {
-			keys[i].text = appended(&all, keys[i].text)
+			keys[i].text = appendCopy(&all, keys[i].text)
 		}
 	},
 }
@@ -41,15 +41,15 @@ var rowCompactor = &btree.Compactor[NumberKey, any]{
 		headers := make([]PackedRow, 0, n)
 		for i, row := range rows {
 			if packed, is := row.(*PackedRow); is {
-				headers = append(headers, PackedRow(appended(&all, string(*packed))))
+				headers = append(headers, PackedRow(appendCopy(&all, string(*packed))))
 				rows[i] = &headers[len(headers)-1]
 			}
 		}
 	},
 }
 
-// appended adds text to all, which must have room for it, and returns the copy.
-func appended(all *strings.Builder, text string) string {
+// appendCopy adds text to all, which must have room for it, and returns the copy.
+func appendCopy(all *strings.Builder, text string) string {
 	from := all.Len()
 	all.WriteString(text)
 	return all.String()[from:]

@@ -82,19 +82,19 @@ func (c *Condition) Met(f *Facts) bool {
 	case c.Not != nil:
 		return !c.Not.Met(f)
 	default:
-		return c.compares(f)
+		return c.evaluateComparison(f)
 	}
 }
 
-// compares evaluates a leaf node. A field or operator that this binary does not know was
+// evaluateComparison evaluates a leaf node. A field or operator that this binary does not know was
 // validated by a newer version, and evaluates to false.
-func (c *Condition) compares(f *Facts) bool {
+func (c *Condition) evaluateComparison(f *Facts) bool {
 	field, name := ConditionFieldOf(c.Field)
 	if field == nil {
 		return false
 	}
-	found := f.find(field.Number, name, c.Of)
-	return found.there && c.Accepts(field, &found, f.State.NowMs)
+	found := f.fieldValue(field.Number, name, c.Of)
+	return found.exists && c.Accepts(field, &found, f.State.NowMs)
 }
 
 // Failed appends the JSON pointer of the first failing node under c, which must not be met.

@@ -12,60 +12,60 @@ import (
 // pointer. References are checked by refer.
 func (c *Condition) Check(check *Checker, pointer string) {
 	if c != nil {
-		walk := conditionWalk{check: check, root: pointer}
-		walk.node(c, pointer, 1)
+		walk := conditionValidator{check: check, root: pointer}
+		walk.checkNode(c, pointer, 1)
 	}
 }
 
-// A conditionWalk is one traversal of a tree of unchecked size.
-type conditionWalk struct {
-	check *Checker
-	root  string
-	nodes int
-	full  bool // the node limit has been reported
+// A conditionValidator is one traversal of a tree of unchecked size.
+type conditionValidator struct {
+	check     *Checker
+	root      string
+	nodes     int
+	overLimit bool // the node limit has been reported
 }
 
-func (w *conditionWalk) node(c *Condition, pointer string, depth int) {
+func (w *conditionValidator) checkNode(c *Condition, pointer string, depth int) {
 	if w.nodes++; w.nodes > MaxConditionNodes {
-		if !w.full {
+		if !w.overLimit {
 			w.check.Add(w.root, "too_many", "the condition has more than %d nodes; split it into two rules, or use in, has_any or has_all to compare many values", MaxConditionNodes)
 		}
-		w.full = true
+		w.overLimit = true
 		return
 	}
 	if depth > MaxConditionDepth {
 		w.check.Add(pointer, "too_deep", "conditions are nested more than %d levels deep; flatten an all inside an all, or an any inside an any, into one list", MaxConditionDepth)
 		return
 	}
-	if !w.oneKind(c, pointer) {
+	if !w.checkSingleKind(c, pointer) {
 		return
 	}
 	switch {
 	case c.All != nil:
-		w.list(c.All, pointer+"/all", depth)
+		w.checkNodes(c.All, pointer+"/all", depth)
 	case c.Any != nil:
-		w.list(c.Any, pointer+"/any", depth)
+		w.checkNodes(c.Any, pointer+"/any", depth)
 	case c.Not != nil:
-		w.node(c.Not, pointer+"/not", depth+1)
+		w.checkNode(c.Not, pointer+"/not", depth+1)
 	default:
 		c.checkComparison(w.check, pointer)
 	}
 }
 
-func (w *conditionWalk) list(nodes []Condition, pointer string, depth int) {
+func (w *conditionValidator) checkNodes(nodes []Condition, pointer string, depth int) {
 	if len(nodes) == 0 {
 		w.check.Add(pointer, "required", "the list is empty; add a condition or omit the list")
 	}
 	for i := range nodes {
-		if w.full {
+		if w.overLimit {
 			return
 		}
-		w.node(&nodes[i], pointer+"/"+strconv.Itoa(i), depth+1)
+		w.checkNode(&nodes[i], pointer+"/"+strconv.Itoa(i), depth+1)
 	}
 }
 
-// oneKind rejects a node that does not have exactly one of all, any, not and field.
-func (w *conditionWalk) oneKind(c *Condition, pointer string) bool {
+// checkSingleKind rejects a node that does not have exactly one of all, any, not and field.
+func (w *conditionValidator) checkSingleKind(c *Condition, pointer string) bool {
 	kinds := make([]string, 0, 4)
 	for _, kind := range []struct {
 		name string
@@ -98,13 +98,13 @@ func (w *conditionWalk) oneKind(c *Condition, pointer string) bool {
 func (c *Condition) checkComparison(check *Checker, pointer string) {
 	field, own := ConditionFieldOf(c.Field)
 	if field == nil {
-		check.Add(pointer+"/field", "unknown_field", "unknown field %q; %s", ClipText(c.Field), meant(c.Field, ConditionFieldNames()))
+		check.Add(pointer+"/field", "unknown_field", "unknown field %q; %s", ClipText(c.Field), suggestionHint(c.Field, ConditionFieldNames()))
 		return
 	}
 	if strings.HasSuffix(field.Name, ".") {
 		check.ID(pointer+"/field", own)
 	}
-	field.checkOf(check, pointer+"/of", c.Of)
+	field.checkSubject(check, pointer+"/of", c.Of)
 	if !field.checkOperator(check, pointer+"/op", c.Op) {
 		return
 	}
@@ -112,17 +112,17 @@ func (c *Condition) checkComparison(check *Checker, pointer string) {
 	one, list := pointer+"/value", pointer+"/values"
 	takes := OperatorTakes(c.Op)
 	switch {
-	case takes == takesNone && c.Value != "":
+	case takes == operandNone && c.Value != "":
 		check.Add(one, "unexpected", `operator %q takes no value; omit "value"`, c.Op)
 	case takes != TakesOne && c.Value != "":
 		check.Add(one, "unexpected", `operator %q takes a list; use "values"`, c.Op)
 	case takes == TakesOne && c.Value == "":
-		check.Add(one, "required", "a value to compare with is required%s", field.example())
+		check.Add(one, "required", "a value to compare with is required%s", field.valueHint())
 	case takes == TakesOne:
 		field.checkValue(check, one, c.Op, c.Value)
 	}
 	switch {
-	case takes == takesNone && c.Values != nil:
+	case takes == operandNone && c.Values != nil:
 		check.Add(list, "unexpected", `operator %q takes no values; omit "values"`, c.Op)
 	case takes == TakesOne && c.Values != nil:
 		check.Add(list, "unexpected", `operator %q takes a single value; use "value"`, c.Op)
@@ -153,7 +153,7 @@ func ConditionFieldNames() []string {
 	return names
 }
 
-func (f *ConditionField) checkOf(check *Checker, pointer, of string) {
+func (f *ConditionField) checkSubject(check *Checker, pointer, of string) {
 	switch {
 	case f.Of == "" && of != "":
 		check.Add(pointer, "unexpected", `%s always refers to the subject of the rule; omit "of"`, f.Name)
@@ -172,9 +172,9 @@ func (f *ConditionField) checkOperator(check *Checker, pointer, op string) bool 
 	case slices.Contains(allowed, op):
 		return true
 	case slices.ContainsFunc(ConditionFields, func(other ConditionField) bool { return slices.Contains(other.Operators(), op) }):
-		check.Add(pointer, "operator", "%s is a %s field and does not support %q; use one of %s", f.Name, f.Type.word(), op, strings.Join(allowed, ", "))
+		check.Add(pointer, "operator", "%s is a %s field and does not support %q; use one of %s", f.Name, f.Type.description(), op, strings.Join(allowed, ", "))
 	default:
-		check.Add(pointer, "unknown_value", "unknown operator %q; %s", ClipText(op), meant(op, allowed))
+		check.Add(pointer, "unknown_value", "unknown operator %q; %s", ClipText(op), suggestionHint(op, allowed))
 	}
 	return false
 }
@@ -185,8 +185,8 @@ func (f *ConditionField) checkAnyCase(check *Checker, pointer string, c *Conditi
 	}
 }
 
-// checkOrdered validates the number or date that a custom field or attribute is compared with.
-func checkOrdered(check *Checker, pointer, op, value string) {
+// checkOrderedValue validates the number or date that a custom field or attribute is compared with.
+func checkOrderedValue(check *Checker, pointer, op, value string) {
 	if _, ok := parseDecimal(value); !ok && slices.Contains(numberOperators, op) {
 		check.Add(pointer, "type", `operator %q needs a number such as "500" or "19.99", not %q; for dates, use before or after`, op, ClipText(Printable(value)))
 	}
@@ -195,7 +195,7 @@ func checkOrdered(check *Checker, pointer, op, value string) {
 	}
 }
 
-func (t FieldType) word() string {
+func (t FieldType) description() string {
 	switch t {
 	case FieldSet:
 		return "list"
@@ -206,8 +206,8 @@ func (t FieldType) word() string {
 	}
 }
 
-// example returns a hint about valid values, to append to a validation error.
-func (f *ConditionField) example() Sentence {
+// valueHint returns a hint about valid values, to append to a validation error.
+func (f *ConditionField) valueHint() Sentence {
 	switch {
 	case f.Type == FieldYesNo:
 		return Say(`: "true" or "false"`)
@@ -225,25 +225,25 @@ func (f *ConditionField) checkValue(check *Checker, pointer, op, value string) {
 	part := op == OpStartsWith || op == OpEndsWith || op == OpContains
 	switch {
 	case value == "":
-		check.Add(pointer, "required", "the value is empty%s", f.example())
+		check.Add(pointer, "required", "the value is empty%s", f.valueHint())
 	case f.Type == FieldNumber:
 		f.checkNumber(check, pointer, value)
 	case f.Type == FieldYesNo:
-		if value != yesOrNo(true) && value != yesOrNo(false) {
+		if value != formatBool(true) && value != formatBool(false) {
 			check.Add(pointer, "type", `%s must be "true" or "false", not %q`, f.Name, ClipText(value))
 		}
 	case f.Values != nil && !part:
 		if !slices.Contains(f.Values, value) {
-			check.Add(pointer, "unknown_value", "%s cannot be %q; %s", f.Name, ClipText(value), meant(value, f.Values))
+			check.Add(pointer, "unknown_value", "%s cannot be %q; %s", f.Name, ClipText(value), suggestionHint(value, f.Values))
 		}
 	case len(value) > MaxConditionBytes:
 		check.Add(pointer, "too_long", "%d bytes, but at most %d are allowed", len(value), MaxConditionBytes)
-	case f.form == formDomain && (strings.ContainsAny(value, "@ *") || !part && !IsDomain(value)):
+	case f.valueFormat == formDomain && (strings.ContainsAny(value, "@ *") || !part && !IsDomain(value)):
 		check.Add(pointer, "impossible", "%q is not an email domain; use the part after the @, such as example.com", ClipText(Printable(value)))
-	case f.form == formFree || f.form == formDomain:
+	case f.valueFormat == formFree || f.valueFormat == formDomain:
 		check.Text(pointer, value, MaxConditionBytes)
-		checkOrdered(check, pointer, op, value)
-	case f.form == formCountry && strings.Contains(value, "-"):
+		checkOrderedValue(check, pointer, op, value)
+	case f.valueFormat == formCountry && strings.Contains(value, "-"):
 		check.Add(pointer, "impossible", `a country is the part of a region before the "-", such as US; to compare with %q, use contact.region`, ClipText(value))
 	default:
 		check.ID(pointer, value)
@@ -273,41 +273,41 @@ func Printable(s string) string {
 	}, s)
 }
 
-// refer passes to refs every resource that the condition reads or compares with.
-func (c *Condition) refer(refs References, pointer string) {
+// visitReferences passes to refs every resource that the condition reads or compares with.
+func (c *Condition) visitReferences(refs References, pointer string) {
 	switch {
 	case c == nil:
 	case c.Field != "":
-		c.referComparison(refs, pointer)
+		c.visitComparisonReferences(refs, pointer)
 	default:
 		for i := range c.All {
-			c.All[i].refer(refs, pointer+"/all/"+strconv.Itoa(i))
+			c.All[i].visitReferences(refs, pointer+"/all/"+strconv.Itoa(i))
 		}
 		for i := range c.Any {
-			c.Any[i].refer(refs, pointer+"/any/"+strconv.Itoa(i))
+			c.Any[i].visitReferences(refs, pointer+"/any/"+strconv.Itoa(i))
 		}
-		c.Not.refer(refs, pointer+"/not")
+		c.Not.visitReferences(refs, pointer+"/not")
 	}
 }
 
-func (c *Condition) referComparison(refs References, pointer string) {
+func (c *Condition) visitComparisonReferences(refs References, pointer string) {
 	field, _ := ConditionFieldOf(c.Field)
 	if field == nil {
 		return
 	}
 	switch field.Of {
 	case "team":
-		refs.team(pointer+"/of", TeamID(c.Of))
+		refs.visitTeam(pointer+"/of", TeamID(c.Of))
 	case "agent":
-		refs.agent(pointer+"/of", AgentID(c.Of))
+		refs.visitAgent(pointer+"/of", AgentID(c.Of))
 	case "schedule":
-		refs.schedule(pointer+"/of", ScheduleID(c.Of))
+		refs.visitSchedule(pointer+"/of", ScheduleID(c.Of))
 	}
 	if !refs.Compared || c.Op == OpStartsWith || c.Op == OpContains {
 		return
 	}
-	refs.named(field.names, pointer+"/value", c.Value)
+	refs.visitResource(field.resourceKind, pointer+"/value", c.Value)
 	for i, value := range c.Values {
-		refs.named(field.names, pointer+"/values/"+strconv.Itoa(i), value)
+		refs.visitResource(field.resourceKind, pointer+"/values/"+strconv.Itoa(i), value)
 	}
 }

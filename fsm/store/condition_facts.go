@@ -5,39 +5,39 @@ import (
 	"strings"
 )
 
-// find returns the current value of a field. Each value is a row read or an index lookup, never
+// fieldValue returns the current value of a field. Each value is a row read or an index lookup, never
 // a scan.
 //
 // It uses a switch instead of a table of functions to avoid allocations.
-func (f *Facts) find(field fieldNumber, name, of string) Fact {
+func (f *Facts) fieldValue(field fieldNumber, name, of string) Fact {
 	switch {
 	case field < contactAddressField:
-		return f.ofContact(field, name)
+		return f.contactField(field, name)
 	case field < conversationInbox:
-		return f.ofCompany(field)
+		return f.companyField(field)
 	case field < teamEligible:
-		return f.ofConversation(field, name)
+		return f.conversationField(field, name)
 	case field < agentStatus:
-		return f.ofTeam(field, of)
+		return f.teamField(field, of)
 	case field < scheduleOpenField:
-		return f.ofAgent(field, of)
+		return f.agentField(field, of)
 	case field < formField:
-		return f.ofSchedule(field, of)
+		return f.scheduleField(field, of)
 	default:
-		return Fact{there: f.Form != "", Text: f.Form}
+		return Fact{exists: f.Form != "", Text: f.Form}
 	}
 }
 
-func (f *Facts) ofContact(field fieldNumber, name string) (found Fact) {
+func (f *Facts) contactField(field fieldNumber, name string) (found Fact) {
 	c := &f.Contact
-	found.there = c.Handle != 0
+	found.exists = c.Handle != 0
 	switch field {
 	case contactKnown:
 		found.yes = c.Known
 	case ContactNew:
-		found.yes = !f.returning()
+		found.yes = !f.isReturningContact()
 	case ContactReturning:
-		found.yes = f.returning()
+		found.yes = f.isReturningContact()
 	case contactOwnerField:
 		found.Text = agentIDOf(f.State, c.Owner)
 	case contactTagsField:
@@ -55,15 +55,15 @@ func (f *Facts) ofContact(field fieldNumber, name string) (found Fact) {
 	case contactFieldNamed:
 		found.Text = AttributeNamed(c.Fields, name)
 	default:
-		found.there = false
+		found.exists = false
 	}
 	return found
 }
 
-// ofCompany returns a field that follows from the contact's addresses or company field.
-func (f *Facts) ofCompany(field fieldNumber) (found Fact) {
+// companyField returns a field that follows from the contact's addresses or company field.
+func (f *Facts) companyField(field fieldNumber) (found Fact) {
 	c := f.Contact
-	found.there = c.Handle != 0
+	found.exists = c.Handle != 0
 	switch field {
 	case contactAddressField, contactDomain:
 		for i := range c.Addresses {
@@ -88,12 +88,12 @@ func (f *Facts) ofCompany(field fieldNumber) (found Fact) {
 	return found
 }
 
-func (f *Facts) ofConversation(field fieldNumber, name string) (found Fact) {
+func (f *Facts) conversationField(field fieldNumber, name string) (found Fact) {
 	c := f.Conversation
 	if c == nil {
 		return found
 	}
-	found.there = true
+	found.exists = true
 	switch field {
 	case conversationInbox, conversationChannel:
 		inbox, _ := f.State.Inboxes.Get(c.Inbox)
@@ -128,13 +128,13 @@ func (f *Facts) ofConversation(field fieldNumber, name string) (found Fact) {
 	case conversationLandingPage:
 		found.Text = AttributeNamed(c.Attributes, "landing_page")
 	default:
-		found.there = false
+		found.exists = false
 	}
 	return found
 }
 
-// ofTeam returns a field of the team named by of, or else of the conversation's team.
-func (f *Facts) ofTeam(field fieldNumber, of string) (found Fact) {
+// teamField returns a field of the team named by of, or else of the conversation's team.
+func (f *Facts) teamField(field fieldNumber, of string) (found Fact) {
 	team, ok := f.State.Teams.ByID(TeamID(of))
 	if of == "" && f.Conversation != nil {
 		team, ok = f.State.Teams.Shown(f.Conversation.Assignment.Team)
@@ -142,7 +142,7 @@ func (f *Facts) ofTeam(field fieldNumber, of string) (found Fact) {
 	if !ok {
 		return found
 	}
-	found.there = true
+	found.exists = true
 	switch field {
 	case teamEligible:
 		found.yes = !team.ByHand && f.State.Members.AnyEligible(team.Handle)
@@ -154,14 +154,14 @@ func (f *Facts) ofTeam(field fieldNumber, of string) (found Fact) {
 			found.number = secondsSince(f.State, oldest.Assignment.SinceMs)
 		}
 	default:
-		found.there = false
+		found.exists = false
 	}
 	return found
 }
 
-// ofAgent returns a field of the agent named by of, or else of the agent whose presence changed,
+// agentField returns a field of the agent named by of, or else of the agent whose presence changed,
 // or else of the assignee.
-func (f *Facts) ofAgent(field fieldNumber, of string) (found Fact) {
+func (f *Facts) agentField(field fieldNumber, of string) (found Fact) {
 	agent, ok := f.State.Agents.ByID(AgentID(of))
 	switch {
 	case of != "":
@@ -173,36 +173,36 @@ func (f *Facts) ofAgent(field fieldNumber, of string) (found Fact) {
 	if !ok {
 		return found
 	}
-	found.there = true
+	found.exists = true
 	switch field {
 	case agentStatus:
 		found.Text = agent.Presence.Status.String()
 	case agentOpen:
 		found.number = uint64(f.State.Conversations.Load.Of(agent.Handle))
 	default:
-		found.there = false
+		found.exists = false
 	}
 	return found
 }
 
-func (f *Facts) ofSchedule(field fieldNumber, of string) (found Fact) {
+func (f *Facts) scheduleField(field fieldNumber, of string) (found Fact) {
 	schedule, ok := ScheduleNamed(f.State, ScheduleID(of))
 	if !ok {
 		return found
 	}
-	found.there = true
+	found.exists = true
 	if field == scheduleOpenField {
 		found.yes = ScheduleOpen(f.State, schedule)
 	} else {
-		found.set = shiftsOn(f.State, schedule)
+		found.set = activeShiftNames(f.State, schedule)
 	}
 	return found
 }
 
-// returning reports whether the contact has a conversation older than the current one, excluding
+// isReturningContact reports whether the contact has a conversation older than the current one, excluding
 // leads. It makes one lookup per inbox that the contact has written to since, so usually just
 // one.
-func (f *Facts) returning() bool {
+func (f *Facts) isReturningContact() bool {
 	index := f.State.Conversations.ByContact
 	from := ContactInboxKey{Contact: f.Contact.Handle, Inbox: 1} // leads have inbox 0
 	for {

@@ -62,15 +62,15 @@ const (
 	FieldYesNo  FieldType = "yes_no"
 )
 
-// A fieldForm is the required format of a field's values.
-type fieldForm uint8
+// A fieldFormat is the required format of a field's values.
+type fieldFormat uint8
 
 const (
-	formID      fieldForm = iota // an id
-	formLong                     // a long id
-	formFree                     // any text
-	formCountry                  // an id without a dash
-	formDomain                   // all or part of an email domain
+	formID      fieldFormat = iota // an id
+	formLong                       // a long id
+	formFree                       // any text
+	formCountry                    // an id without a dash
+	formDomain                     // all or part of an email domain
 )
 
 // A ConditionField describes a field that a condition can test. Names and their meanings never
@@ -84,9 +84,9 @@ type ConditionField struct {
 	Max    uint64    // largest allowed number; 0: no limit
 	Says   string    // one-sentence description
 
-	Number fieldNumber
-	form   fieldForm
-	names  Noun // the kind of resource that a value is the id of
+	Number       fieldNumber
+	valueFormat  fieldFormat
+	resourceKind Noun // the kind of resource that a value is the id of
 }
 
 const (
@@ -98,24 +98,24 @@ const (
 
 // ConditionFields lists all fields in display order.
 var ConditionFields = []ConditionField{
-	yesNo(contactKnown, "contact.known", "Whether the contact was saved explicitly, rather than created by a first message."),
-	yesNo(ContactNew, "contact.new", "Whether this is the contact's first conversation."),
-	yesNo(ContactReturning, "contact.returning", "Whether the contact has an earlier conversation."),
-	{Name: "contact.owner", Type: FieldText, Number: contactOwnerField, names: NounAgent, Says: "The id of the agent who owns the contact."},
+	newBoolField(contactKnown, "contact.known", "Whether the contact was saved explicitly, rather than created by a first message."),
+	newBoolField(ContactNew, "contact.new", "Whether this is the contact's first conversation."),
+	newBoolField(ContactReturning, "contact.returning", "Whether the contact has an earlier conversation."),
+	{Name: "contact.owner", Type: FieldText, Number: contactOwnerField, resourceKind: NounAgent, Says: "The id of the agent who owns the contact."},
 	{Name: "contact.tags", Type: FieldSet, Number: contactTagsField, Says: "The tags of the contact."},
-	yesNo(contactVIP, "contact.vip", `Whether the contact has the tag "vip".`),
-	yesNo(contactQualifiedField, "contact.qualified", "Whether the contact is qualified."),
+	newBoolField(contactVIP, "contact.vip", `Whether the contact has the tag "vip".`),
+	newBoolField(contactQualifiedField, "contact.qualified", "Whether the contact is qualified."),
 	{Name: "contact.language", Type: FieldText, Number: contactLanguage, Says: "The contact's language, as entered."},
 	{Name: "contact.region", Type: FieldText, Number: contactRegion, Says: "The contact's region, as entered."},
-	{Name: "contact.country", Type: FieldText, Number: contactCountry, form: formCountry, Says: `The part of the contact's region before the first "-".`},
-	{Name: "contact.address", Type: FieldText, Number: contactAddressField, form: formFree, Says: "Any of the contact's addresses, in normal form, such as kim@example.com or +15550100."},
-	{Name: "contact.domain", Type: FieldText, Number: contactDomain, form: formDomain, Says: "The part after the @ in any of the contact's email addresses."},
-	{Name: "contact.account", Type: FieldText, Number: contactAccount, form: formFree, Says: "The contact's account: the id of a saved account, or else the company's domain or name."},
-	{Name: "contact.account_owner", Type: FieldText, Number: contactAccountOwner, names: NounAgent, Says: "The id of the agent who owns the contact's account."},
+	{Name: "contact.country", Type: FieldText, Number: contactCountry, valueFormat: formCountry, Says: `The part of the contact's region before the first "-".`},
+	{Name: "contact.address", Type: FieldText, Number: contactAddressField, valueFormat: formFree, Says: "Any of the contact's addresses, in normal form, such as kim@example.com or +15550100."},
+	{Name: "contact.domain", Type: FieldText, Number: contactDomain, valueFormat: formDomain, Says: "The part after the @ in any of the contact's email addresses."},
+	{Name: "contact.account", Type: FieldText, Number: contactAccount, valueFormat: formFree, Says: "The contact's account: the id of a saved account, or else the company's domain or name."},
+	{Name: "contact.account_owner", Type: FieldText, Number: contactAccountOwner, resourceKind: NounAgent, Says: "The id of the agent who owns the contact's account."},
 	{Name: "contact.account_tags", Type: FieldSet, Number: contactAccountTags, Says: "The tags of the contact's saved account."},
-	{Name: fieldPrefix, Type: FieldText, Number: contactFieldNamed, form: formFree, Says: "A custom field of the contact, by name."},
+	{Name: fieldPrefix, Type: FieldText, Number: contactFieldNamed, valueFormat: formFree, Says: "A custom field of the contact, by name."},
 
-	{Name: "conversation.inbox", Type: FieldText, Number: conversationInbox, names: NounInbox, Says: "The id of the conversation's inbox."},
+	{Name: "conversation.inbox", Type: FieldText, Number: conversationInbox, resourceKind: NounInbox, Says: "The id of the conversation's inbox."},
 	{Name: "conversation.channel", Type: FieldText, Number: conversationChannel, Says: "The channel kind of the conversation's inbox."},
 	{Name: "conversation.direction", Type: FieldText, Number: conversationDirection, Values: DirectionNames, Says: "Whether the conversation is inbound or outbound."},
 	{Name: "conversation.priority", Type: FieldNumber, Number: conversationPriority, Max: MaxPriority, Says: "The priority of the conversation; 0 is normal."},
@@ -124,32 +124,32 @@ var ConditionFields = []ConditionField{
 	{Name: "conversation.status", Type: FieldText, Number: conversationStatusField, Values: ConversationStatuses, Says: "The status of the conversation."},
 	{Name: "conversation.state", Type: FieldText, Number: conversationState,
 		Values: AssignmentStates[StateAssigned : StateOutbound+1], Says: "The assignment state of the conversation."},
-	{Name: "conversation.team", Type: FieldText, Number: conversationTeam, names: NounTeam, Says: "The id of the conversation's team."},
-	{Name: "conversation.assignee", Type: FieldText, Number: conversationAssignee, names: NounAgent, Says: "The id of the conversation's assignee."},
+	{Name: "conversation.team", Type: FieldText, Number: conversationTeam, resourceKind: NounTeam, Says: "The id of the conversation's team."},
+	{Name: "conversation.assignee", Type: FieldText, Number: conversationAssignee, resourceKind: NounAgent, Says: "The id of the conversation's assignee."},
 	{Name: "conversation.unread", Type: FieldNumber, Number: conversationUnread, Says: "The number of customer messages that no one has read or replied to."},
-	{Name: attributePrefix, Type: FieldText, Number: conversationAttribute, form: formFree, Says: "A custom attribute of the conversation, by name."},
-	{Name: "conversation.source", Type: FieldText, Number: conversationSource, form: formFree, Says: "The source attribute: where the customer came from."},
-	{Name: "conversation.ad", Type: FieldText, Number: conversationAd, form: formFree, Says: "The ad attribute: the advertisement that brought the customer."},
-	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, form: formFree, Says: "The landing_page attribute: the page where the customer started."},
+	{Name: attributePrefix, Type: FieldText, Number: conversationAttribute, valueFormat: formFree, Says: "A custom attribute of the conversation, by name."},
+	{Name: "conversation.source", Type: FieldText, Number: conversationSource, valueFormat: formFree, Says: "The source attribute: where the customer came from."},
+	{Name: "conversation.ad", Type: FieldText, Number: conversationAd, valueFormat: formFree, Says: "The ad attribute: the advertisement that brought the customer."},
+	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, valueFormat: formFree, Says: "The landing_page attribute: the page where the customer started."},
 
-	ofTeam(FieldYesNo, teamEligible, "team.eligible", "Whether any member of the team is eligible for a turn now."),
-	ofTeam(FieldNumber, teamQueueLength, "team.queue_length", "The number of conversations in the team's queue."),
-	ofTeam(FieldNumber, teamLongestWait, "team.longest_wait_seconds", "Seconds that the oldest conversation in the team's queue has waited; 0 if the queue is empty."),
+	newTeamField(FieldYesNo, teamEligible, "team.eligible", "Whether any member of the team is eligible for a turn now."),
+	newTeamField(FieldNumber, teamQueueLength, "team.queue_length", "The number of conversations in the team's queue."),
+	newTeamField(FieldNumber, teamLongestWait, "team.longest_wait_seconds", "Seconds that the oldest conversation in the team's queue has waited; 0 if the queue is empty."),
 	{Name: "agent.status", Type: FieldText, Of: "agent", Number: agentStatus, Values: presenceStatuses, Says: "The agent's presence status."},
 	{Name: "agent.open", Type: FieldNumber, Of: "agent", Number: agentOpen, Says: "The number of open conversations that the agent has."},
 	{Name: "schedule.open", Type: FieldYesNo, Of: "schedule", OfNeed: true, Number: scheduleOpenField, Says: "Whether the schedule is open now."},
-	{Name: "schedule.shift", Type: FieldSet, Of: "schedule", OfNeed: true, Number: scheduleShift, form: formFree, Says: "The schedule's shifts that are active now."},
+	{Name: "schedule.shift", Type: FieldSet, Of: "schedule", OfNeed: true, Number: scheduleShift, valueFormat: formFree, Says: "The schedule's shifts that are active now."},
 	{Name: "form", Type: FieldText, Number: formField, Says: "The form that was submitted, in a rule on form_submitted."},
 }
 
 var presenceStatuses = []string{"available", "away", "unavailable", "in_break"}
 
-func yesNo(number fieldNumber, name, says string) ConditionField {
-	return ConditionField{Name: name, Type: FieldYesNo, Number: number, Says: says}
+func newBoolField(number fieldNumber, name, description string) ConditionField {
+	return ConditionField{Name: name, Type: FieldYesNo, Number: number, Says: description}
 }
 
-func ofTeam(is FieldType, number fieldNumber, name, says string) ConditionField {
-	return ConditionField{Name: name, Type: is, Of: "team", Number: number, Says: says}
+func newTeamField(is FieldType, number fieldNumber, name, description string) ConditionField {
+	return ConditionField{Name: name, Type: is, Of: "team", Number: number, Says: description}
 }
 
 // Operators returns the operators that the field supports.
@@ -166,7 +166,7 @@ func (f ConditionField) Operators() []string {
 
 // MayIgnoreCase reports whether the field supports AnyCase. Ids and fixed values have one spelling.
 func (f ConditionField) MayIgnoreCase() bool {
-	return (f.Type == FieldText || f.Type == FieldSet) && f.Values == nil && f.names == NounNone
+	return (f.Type == FieldText || f.Type == FieldSet) && f.Values == nil && f.resourceKind == NounNone
 }
 
 // Several reports whether a text field can have several values, which are compared without regard

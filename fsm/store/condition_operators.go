@@ -50,20 +50,20 @@ var OperatorsOf = map[FieldType][]string{
 	FieldYesNo:  {OpIs},
 }
 
-// takes is the operand that an operator needs: none, one value or a list.
-type takes uint8
+// operandKind is the operand that an operator needs: none, one value or a list.
+type operandKind uint8
 
 const (
-	TakesOne takes = iota
-	takesNone
+	TakesOne operandKind = iota
+	operandNone
 	TakesList
 )
 
 // OperatorTakes returns the kind of operand that the operator needs.
-func OperatorTakes(op string) takes {
+func OperatorTakes(op string) operandKind {
 	switch op {
 	case OpSet, OpNotSet:
-		return takesNone
+		return operandNone
 	case OpIn, OpNotIn, OpHasAny, OpHasAll:
 		return TakesList
 	default:
@@ -73,7 +73,7 @@ func OperatorTakes(op string) takes {
 
 // A Fact is the current value of a field. The field's type determines which member is used.
 type Fact struct {
-	there  bool // the field's subject exists
+	exists bool // the field's subject exists
 	yes    bool
 	number uint64
 	Text   string   // "": it is not set
@@ -89,18 +89,18 @@ func (c *Condition) Accepts(field *ConditionField, found *Fact, nowMs int64) boo
 	switch {
 	case field.Several() && len(found.set) > 0:
 		if c.Op == OpIsNot || c.Op == OpNotIn {
-			return !slices.ContainsFunc(found.set, func(text string) bool { return !acceptsText(c, text, nowMs) })
+			return !slices.ContainsFunc(found.set, func(text string) bool { return !matchesText(c, text, nowMs) })
 		}
-		return slices.ContainsFunc(found.set, func(text string) bool { return acceptsText(c, text, nowMs) })
+		return slices.ContainsFunc(found.set, func(text string) bool { return matchesText(c, text, nowMs) })
 	case field.Type == FieldText:
-		return acceptsText(c, found.Text, nowMs)
+		return matchesText(c, found.Text, nowMs)
 	case field.Type == FieldSet:
-		return acceptsSet(c, found.set)
+		return matchesSet(c, found.set)
 	case field.Type == FieldNumber:
 		wanted, err := strconv.ParseUint(c.Value, 10, 64)
-		return err == nil && acceptsOrder(c.Op, cmp.Compare(found.number, wanted))
+		return err == nil && matchesOrdering(c.Op, cmp.Compare(found.number, wanted))
 	default:
-		return field.Type == FieldYesNo && c.Op == OpIs && c.Value == yesOrNo(found.yes)
+		return field.Type == FieldYesNo && c.Op == OpIs && c.Value == formatBool(found.yes)
 	}
 }
 
@@ -112,14 +112,14 @@ func foldAll(list []string) []string {
 	return folded
 }
 
-func yesOrNo(yes bool) string {
+func formatBool(yes bool) string {
 	if yes {
 		return "true"
 	}
 	return "false"
 }
 
-func acceptsText(c *Condition, text string, nowMs int64) bool {
+func matchesText(c *Condition, text string, nowMs int64) bool {
 	switch c.Op {
 	case OpIs:
 		return text == c.Value
@@ -134,9 +134,9 @@ func acceptsText(c *Condition, text string, nowMs int64) bool {
 	case OpEndsWith:
 		return strings.HasSuffix(text, c.Value)
 	case OpAtLeast, OpAtMost, OpMoreThan, OpLessThan:
-		return acceptsDecimal(c, text)
+		return matchesDecimal(c, text)
 	case OpBefore, OpAfter, OpOnOrBefore, OpOnOrAfter:
-		return acceptsDate(c, text, nowMs)
+		return matchesDate(c, text, nowMs)
 	case OpContains:
 		return strings.Contains(text, c.Value)
 	case OpSet:
@@ -148,7 +148,7 @@ func acceptsText(c *Condition, text string, nowMs int64) bool {
 	}
 }
 
-func acceptsSet(c *Condition, set []string) bool {
+func matchesSet(c *Condition, set []string) bool {
 	switch c.Op {
 	case OpHas:
 		return slices.Contains(set, c.Value)

@@ -43,19 +43,19 @@ func (d decimal) compare(other decimal) int {
 	return order
 }
 
-func acceptsDecimal(c *Condition, text string) bool {
+func matchesDecimal(c *Condition, text string) bool {
 	number, isNumber := parseDecimal(text)
 	wanted, valid := parseDecimal(c.Value)
-	return isNumber && valid && acceptsOrder(c.Op, number.compare(wanted))
+	return isNumber && valid && matchesOrdering(c.Op, number.compare(wanted))
 }
 
-// A period is a day or a second, in Unix seconds. to is exclusive.
-type period struct{ from, to int64 }
+// A timeRange is a day or a second, in Unix seconds. to is exclusive.
+type timeRange struct{ from, to int64 }
 
 const secondsPerDay = 24 * 3600
 
-// digitsIn returns the numbers in text if it has the shape of layout, in which 0 stands for a digit.
-func digitsIn(text, layout string) (list []int, ok bool) {
+// parseDigitGroups returns the numbers in text if it has the shape of layout, in which 0 stands for a digit.
+func parseDigitGroups(text, layout string) (list []int, ok bool) {
 	if len(text) != len(layout) {
 		return nil, false
 	}
@@ -75,25 +75,25 @@ func digitsIn(text, layout string) (list []int, ok bool) {
 
 // parseDate reads a day in UTC, such as 2026-12-31, or a time, such as 2026-12-31T09:30:00+01:00.
 // A time can have a space for the T, and can omit the seconds and the offset (UTC).
-func parseDate(text string) (period, bool) {
+func parseDate(text string) (timeRange, bool) {
 	day, clock, timed := strings.Cut(strings.Replace(strings.Trim(text, " "), " ", "T", 1), "T")
-	n, ok := digitsIn(day, "0000-00-00")
+	n, ok := parseDigitGroups(day, "0000-00-00")
 	if !ok {
-		return period{}, false
+		return timeRange{}, false
 	}
 	date := time.Date(n[0], time.Month(n[1]), n[2], 0, 0, 0, 0, time.UTC)
 	start, exists := date.Unix(), int(date.Month()) == n[1] && date.Day() == n[2]
 	if !timed {
-		return period{start, start + secondsPerDay}, exists
+		return timeRange{start, start + secondsPerDay}, exists
 	}
-	seconds, ok := parseClock(clock)
-	return period{start + seconds, start + seconds + 1}, exists && ok
+	seconds, ok := parseTimeOfDay(clock)
+	return timeRange{start + seconds, start + seconds + 1}, exists && ok
 }
 
-// parseClock returns the seconds from midnight in UTC.
-func parseClock(text string) (seconds int64, ok bool) {
+// parseTimeOfDay returns the seconds from midnight in UTC.
+func parseTimeOfDay(text string) (seconds int64, ok bool) {
 	if at := strings.IndexAny(text, "+-"); at >= 0 {
-		n, ok := digitsIn(text[at+1:], "00:00")
+		n, ok := parseDigitGroups(text[at+1:], "00:00")
 		if !ok || n[0] > 23 || n[1] > 59 {
 			return 0, false
 		}
@@ -108,7 +108,7 @@ func parseClock(text string) (seconds int64, ok bool) {
 	if len(text) == len("00:00") && !point {
 		text += ":00"
 	}
-	n, ok := digitsIn(text, "00:00:00")
+	n, ok := parseDigitGroups(text, "00:00:00")
 	if !ok || n[0] > 23 || n[1] > 59 || n[2] > 59 || point && !isDigits(fraction) {
 		return 0, false
 	}
@@ -117,7 +117,7 @@ func parseClock(text string) (seconds int64, ok bool) {
 
 // parseDateValue reads a condition's value: a date, or "today" or "now" with an optional offset in
 // days, hours or minutes, such as today+30d or now-2h.
-func parseDateValue(text string, nowMs int64) (period, bool) {
+func parseDateValue(text string, nowMs int64) (timeRange, bool) {
 	now, length := nowMs/1000, int64(1)
 	offset, relative := strings.CutPrefix(text, "now")
 	if !relative {
@@ -127,20 +127,20 @@ func parseDateValue(text string, nowMs int64) (period, bool) {
 		now, length = now-now%secondsPerDay, secondsPerDay
 	}
 	if offset == "" {
-		return period{now, now + length}, true
+		return timeRange{now, now + length}, true
 	}
 	unit := strings.IndexByte("mhd", offset[len(offset)-1])
 	n, err := strconv.ParseInt(offset[:len(offset)-1], 10, 24)
 	if err != nil || unit < 0 || offset[0] != '+' && offset[0] != '-' {
-		return period{}, false
+		return timeRange{}, false
 	}
 	step := [...]int64{60, 3600, secondsPerDay}[unit]
-	return period{now + n*step, now + n*step + length}, step >= length
+	return timeRange{now + n*step, now + n*step + length}, step >= length
 }
 
-// acceptsDate compares the start of the date in text with the whole period of the value, so that
+// matchesDate compares the start of the date in text with the whole period of the value, so that
 // any time on a day is neither before nor after that day.
-func acceptsDate(c *Condition, text string, nowMs int64) bool {
+func matchesDate(c *Condition, text string, nowMs int64) bool {
 	date, isDate := parseDate(text)
 	wanted, valid := parseDateValue(c.Value, nowMs)
 	order := 0
@@ -149,11 +149,11 @@ func acceptsDate(c *Condition, text string, nowMs int64) bool {
 	} else if date.from >= wanted.to {
 		order = 1
 	}
-	return isDate && valid && acceptsOrder(c.Op, order)
+	return isDate && valid && matchesOrdering(c.Op, order)
 }
 
-// acceptsOrder reports whether an operator accepts the result of comparing a field with the value.
-func acceptsOrder(op string, order int) bool {
+// matchesOrdering reports whether an operator accepts the result of comparing a field with the value.
+func matchesOrdering(op string, order int) bool {
 	switch op {
 	case OpIs:
 		return order == 0

@@ -64,10 +64,10 @@ type Connectors struct {
 }
 
 func newConnectors() Connectors {
-	return Connectors{newNamedUnless(func(c *Connector) (ConnectorID, ConnectorHandle) { return c.ID, c.Handle }, func(c *Connector) bool { return c.Removed })}
+	return Connectors{newSoftDeleteTable(func(c *Connector) (ConnectorID, ConnectorHandle) { return c.ID, c.Handle }, func(c *Connector) bool { return c.Removed })}
 }
 
-func (t Connectors) clone() Connectors { return Connectors{cloneNamed(t.Named)} }
+func (t Connectors) clone() Connectors { return Connectors{cloneNamedTable(t.Named)} }
 
 // Put stores row under its handle.
 func (t Connectors) Put(row Connector) { t.put(row.Handle, &row) }
@@ -156,7 +156,7 @@ type Link struct {
 // Links is the table of links, indexed in both directions.
 type Links struct {
 	Table[RemoteKey, Link]
-	ofConversation Index[linked, Link]
+	ofConversation Index[conversationLinkKey, Link]
 }
 
 // A RemoteKey identifies a provider's conversation.
@@ -165,15 +165,15 @@ type RemoteKey struct {
 	Remote    string
 }
 
-type linked struct {
+type conversationLinkKey struct {
 	conversation ConversationHandle
 	RemoteKey
 }
 
-func newLinks() Links {
+func newConversationLinks() Links {
 	return Links{
 		newTable[Link](remoteKeys),
-		newIndex(linkedKeys, func(l *Link) (linked, bool) { return linked{l.Conversation, l.key()}, true }),
+		newIndex(conversationLinkKeys, func(l *Link) (conversationLinkKey, bool) { return conversationLinkKey{l.Conversation, l.key()}, true }),
 	}
 }
 
@@ -182,10 +182,10 @@ func (t Links) clone() Links { return Links{cloneTable(t.Table), cloneIndex(t.of
 func (l Link) key() RemoteKey { return RemoteKey{l.Connector, l.Remote} }
 
 // Put stores row under its connector and remote id.
-func (t Links) Put(row Link) { t.ofConversation.move(t.set(row.key(), &row), &row) }
+func (t Links) Put(row Link) { t.ofConversation.reindex(t.set(row.key(), &row), &row) }
 
 // Delete removes a row and its index entries.
-func (t Links) Delete(row Link) { t.ofConversation.move(t.Remove(row.key()), nil) }
+func (t Links) Delete(row Link) { t.ofConversation.reindex(t.Remove(row.key()), nil) }
 
 // At returns the link for a provider's conversation id.
 func (t Links) At(connector ConnectorHandle, remote string) (Link, bool) {
@@ -206,7 +206,7 @@ func (t Links) By(connector ConnectorHandle) iter.Seq[Link] {
 // Of yields the links of a conversation.
 func (t Links) Of(conversation ConversationHandle) iter.Seq[Link] {
 	return func(yield func(Link) bool) {
-		for key := range t.ofConversation.From(linked{conversation: conversation}) {
+		for key := range t.ofConversation.From(conversationLinkKey{conversation: conversation}) {
 			if key.conversation != conversation {
 				return
 			}

@@ -57,7 +57,7 @@ type Contacts struct {
 	Merged    Index[MergedContactKey, Contact]
 	Ended     Index[ContactHandle, Contact] // merged or erased
 
-	colleagues Index[colleague, Contact] // see account_colleagues.go
+	colleagues Index[colleagueKey, Contact] // see account_colleagues.go
 }
 
 // A MergedContactKey is a key in the index of merged contacts by surviving contact.
@@ -72,36 +72,36 @@ type OwnerKey struct {
 // NewContacts returns an empty table.
 func NewContacts() Contacts {
 	return Contacts{
-		nameRows(newPackedTable[Contact, ContactHandle](func(*Contact) bool { return false }),
+		addIDIndex(newPackedTable[Contact, ContactHandle](func(*Contact) bool { return false }),
 			func(c *Contact) (ContactID, ContactHandle) { return c.ID, c.Handle }, func(c *Contact) bool { return c.MergedInto != 0 }),
-		newManyIndex[Contact](addressKeys), // both are maintained by Put
-		newManyIndex[Contact](addressKeys),
-		newIndex(ownedKeys, func(c *Contact) (OwnerKey, bool) { return OwnerKey{c.Owner, c.Handle}, c.Owner != 0 }),
-		newManyIndex[Contact](aspectKeys), // maintained by Put
+		newMultiKeyIndex[Contact](addressKeys), // both are maintained by Put
+		newMultiKeyIndex[Contact](addressKeys),
+		newIndex(ownerKeys, func(c *Contact) (OwnerKey, bool) { return OwnerKey{c.Owner, c.Handle}, c.Owner != 0 }),
+		newMultiKeyIndex[Contact](propertyKeys), // maintained by Put
 		newIndex(mergedKeys, func(c *Contact) (MergedContactKey, bool) {
 			return MergedContactKey{c.MergedInto, c.Handle}, c.MergedInto != 0
 		}),
 		newIndex(numberKeys[ContactHandle](), func(c *Contact) (ContactHandle, bool) { return c.Handle, c.End != End{} }),
-		newManyIndex[Contact](colleagueKeys), // maintained by Put
+		newMultiKeyIndex[Contact](colleagueKeys), // maintained by Put
 	}
 }
 
 func (t Contacts) clone() Contacts {
-	return Contacts{cloneNamed(t.Named), cloneIndex(t.Addresses), cloneIndex(t.Doubled), cloneIndex(t.Owners), cloneIndex(t.Aspects), cloneIndex(t.Merged),
+	return Contacts{cloneNamedTable(t.Named), cloneIndex(t.Addresses), cloneIndex(t.Doubled), cloneIndex(t.Owners), cloneIndex(t.Aspects), cloneIndex(t.Merged),
 		cloneIndex(t.Ended), cloneIndex(t.colleagues)}
 }
 
 // Put stores row under its handle.
 func (t Contacts) Put(row Contact) {
 	old := t.put(row.Handle, &row)
-	t.Owners.move(old, &row)
-	t.Merged.move(old, &row)
-	t.Ended.move(old, &row)
-	t.moveAspects(old, &row)
-	t.moveAddresses(old, &row)
-	moveAll(t.colleagues, old.colleagueKeys(), row.colleagueKeys())
+	t.Owners.reindex(old, &row)
+	t.Merged.reindex(old, &row)
+	t.Ended.reindex(old, &row)
+	t.reindexProperties(old, &row)
+	t.reindexAddresses(old, &row)
+	reindexAll(t.colleagues, old.colleagueKeys(), row.colleagueKeys())
 	if old == nil {
-		packOld(t.Named, row.Handle, func(*Contact) bool { return true })
+		packOldRows(t.Named, row.Handle, func(*Contact) bool { return true })
 	}
 }
 
@@ -177,7 +177,7 @@ const (
 // SetOwners holds the values of the setting that says when a contact gets an owner.
 var SetOwners = []string{"never", "first_assignee"}
 
-func (o SetOwner) String() string { return nameOf(SetOwners, int(o)) }
+func (o SetOwner) String() string { return enumName(SetOwners, int(o)) }
 
 // MaxTags limits the tags of a conversation, and the tags that a rotation excludes.
 const MaxTags = 32

@@ -97,8 +97,8 @@ func (c *Contact) AddressKeys() (keys []ContactAddress) {
 	return keys
 }
 
-// moveAddresses updates the address indexes after old was replaced by row.
-func (t Contacts) moveAddresses(old, row *Contact) {
+// reindexAddresses updates the address indexes after old was replaced by row.
+func (t Contacts) reindexAddresses(old, row *Contact) {
 	if old != nil && slices.Equal(old.Addresses, row.Addresses) && slices.Equal(old.Normals, row.Normals) {
 		return
 	}
@@ -106,25 +106,25 @@ func (t Contacts) moveAddresses(old, row *Contact) {
 	for _, key := range before {
 		if !slices.Contains(after, key) {
 			t.Addresses.Remove(key)
-			noteDoubled(t, key)
+			updateDuplicateIndex(t, key)
 		}
 	}
 	for _, key := range after {
 		if !slices.Contains(before, key) {
 			t.Addresses.Add(key)
-			noteDoubled(t, key)
+			updateDuplicateIndex(t, key)
 		}
 	}
 }
 
-// noteDoubled updates the index of duplicates after a contact gained or lost key.
-func noteDoubled(t Contacts, key ContactAddress) {
+// updateDuplicateIndex updates the index of duplicates after a contact gained or lost key.
+func updateDuplicateIndex(t Contacts, key ContactAddress) {
 	if key.Written {
 		return
 	}
 	form := ContactAddress{Address: key.Address}
 	shared := 0
-	eachSharing(t, form, func(ContactHandle) bool { shared++; return shared < 2 })
+	eachWithAddressKey(t, form, func(ContactHandle) bool { shared++; return shared < 2 })
 	if shared > 1 {
 		t.Doubled.Add(form)
 		return
@@ -137,12 +137,12 @@ func noteDoubled(t Contacts, key ContactAddress) {
 // Sharing yields the contacts that have key, oldest first.
 func (t Contacts) Sharing(key ContactAddress) iter.Seq[Contact] {
 	return func(yield func(Contact) bool) {
-		eachSharing(t, key, func(handle ContactHandle) bool { return yield(*t.Find(handle)) })
+		eachWithAddressKey(t, key, func(handle ContactHandle) bool { return yield(*t.Find(handle)) })
 	}
 }
 
-// eachSharing is sharing for the path of every message: it neither allocates nor copies rows.
-func eachSharing(t Contacts, key ContactAddress, do func(ContactHandle) bool) {
+// eachWithAddressKey is sharing for the path of every message: it neither allocates nor copies rows.
+func eachWithAddressKey(t Contacts, key ContactAddress, do func(ContactHandle) bool) {
 	for range MaxSharing {
 		next, ok := t.Addresses.Next(key)
 		if !ok || next.Address != key.Address || next.Written != key.Written || !do(next.Handle) {
@@ -166,14 +166,14 @@ func (t Contacts) Writer(from Sender) (Contact, bool) {
 		keys = keys[:2] // the same spelling may be another number in another country
 	}
 	for _, key := range keys {
-		if row, found := likeliestWriter(t, key, from.Address); found {
+		if row, found := bestSenderMatch(t, key, from.Address); found {
 			return row, true
 		}
 	}
 	return Contact{}, false
 }
 
-func likeliestWriter(t Contacts, key ContactAddress, written string) (best Contact, found bool) {
+func bestSenderMatch(t Contacts, key ContactAddress, written string) (best Contact, found bool) {
 	rank := func(c Contact) int {
 		switch {
 		case c.Blocked:
@@ -186,7 +186,7 @@ func likeliestWriter(t Contacts, key ContactAddress, written string) (best Conta
 			return 0
 		}
 	}
-	eachSharing(t, key, func(handle ContactHandle) bool {
+	eachWithAddressKey(t, key, func(handle ContactHandle) bool {
 		if row := t.Find(handle); !found || rank(*row) > rank(best) {
 			best, found = *row, true
 		}

@@ -12,64 +12,64 @@ import (
 // A ContactPropertyKey is a key in the index that contacts are filtered by. A contact has one for each
 // searchable property, ordered by kind and value.
 type ContactPropertyKey struct {
-	kind   aspectKind
+	kind   propertyKind
 	value  string
 	Handle ContactHandle
 }
 
-type aspectKind uint8
+type propertyKind uint8
 
 const (
-	aspectTag aspectKind = iota
-	aspectLanguage
-	aspectRegion
-	aspectBlocked // only blocked contacts, which are few
-	aspectStranger
-	aspectWord // see contact_search.go
+	propertyTag propertyKind = iota
+	propertyLanguage
+	propertyRegion
+	propertyBlocked // only blocked contacts, which are few
+	propertyUnknown
+	propertyWord // see contact_search.go
 )
 
-// aspects yields the contact's index keys. A merged or erased contact has none.
-func (c *Contact) aspects() iter.Seq[ContactPropertyKey] {
+// propertyKeys yields the contact's index keys. A merged or erased contact has none.
+func (c *Contact) propertyKeys() iter.Seq[ContactPropertyKey] {
 	return func(yield func(ContactPropertyKey) bool) {
 		if c == nil || c.End != (End{}) {
 			return
 		}
 		for _, tag := range c.Tags {
-			if !yield(ContactPropertyKey{aspectTag, tag, c.Handle}) {
+			if !yield(ContactPropertyKey{propertyTag, tag, c.Handle}) {
 				return
 			}
 		}
 		for _, a := range []struct {
-			kind  aspectKind
+			kind  propertyKind
 			value string
 			has   bool
 		}{
-			{aspectLanguage, c.Language, c.Language != ""},
-			{aspectRegion, c.Region, c.Region != ""},
-			{aspectBlocked, "", c.Blocked},
-			{aspectStranger, "", !c.Known},
+			{propertyLanguage, c.Language, c.Language != ""},
+			{propertyRegion, c.Region, c.Region != ""},
+			{propertyBlocked, "", c.Blocked},
+			{propertyUnknown, "", !c.Known},
 		} {
 			if a.has && !yield(ContactPropertyKey{a.kind, a.value, c.Handle}) {
 				return
 			}
 		}
 		for word := range c.searchWords() {
-			if !yield(ContactPropertyKey{aspectWord, word, c.Handle}) {
+			if !yield(ContactPropertyKey{propertyWord, word, c.Handle}) {
 				return
 			}
 		}
 	}
 }
 
-func (t Contacts) moveAspects(old, row *Contact) {
+func (t Contacts) reindexProperties(old, row *Contact) {
 	if old != nil && old.End == row.End && old.Known == row.Known && old.Name == row.Name && old.Traits.equal(row.Traits) &&
 		slices.Equal(old.Addresses, row.Addresses) && slices.Equal(old.Normals, row.Normals) {
 		return
 	}
-	for key := range old.aspects() {
+	for key := range old.propertyKeys() {
 		t.Aspects.Remove(key)
 	}
-	for key := range row.aspects() {
+	for key := range row.propertyKeys() {
 		t.Aspects.Add(key)
 	}
 }
@@ -91,24 +91,24 @@ func (w ContactsWhere) Matches(c Contact) bool {
 
 // A contactPostingList returns the first matching contact at or after handle, or at or before it
 // if falling is set.
-type contactPostingList func(handle ContactHandle, falling bool) (ContactHandle, bool)
+type contactPostingList func(handle ContactHandle, descending bool) (ContactHandle, bool)
 
 // Walk yields candidates for w in creation order, or newest first if falling is set, starting
 // after the given handle. To start at the beginning, pass 0, or math.MaxUint64 if falling. It
 // leapfrogs through the indexes of w's filters and yields every contact it lands on, matching or
 // not, so that the caller can limit the work. The caller must check each with
 // ContactsWhere.Matches.
-func (t Contacts) Walk(w ContactsWhere, after ContactHandle, falling bool) iter.Seq[Contact] {
-	lists := t.postings(w)
+func (t Contacts) Walk(w ContactsWhere, after ContactHandle, descending bool) iter.Seq[Contact] {
+	lists := t.postingLists(w)
 	return func(yield func(Contact) bool) {
 		for at := after; ; {
-			if falling && at == 0 || !falling && at == math.MaxUint64 {
+			if descending && at == 0 || !descending && at == math.MaxUint64 {
 				return
 			}
-			at = step(at, falling)
+			at = adjacentContactHandle(at, descending)
 			for _, next := range lists {
 				var ok bool
-				if at, ok = next(at, falling); !ok {
+				if at, ok = next(at, descending); !ok {
 					return
 				}
 			}
@@ -119,46 +119,46 @@ func (t Contacts) Walk(w ContactsWhere, after ContactHandle, falling bool) iter.
 	}
 }
 
-func step(at ContactHandle, falling bool) ContactHandle {
-	if falling {
+func adjacentContactHandle(at ContactHandle, descending bool) ContactHandle {
+	if descending {
 		return at - 1
 	}
 	return at + 1
 }
 
-func (t Contacts) postings(w ContactsWhere) []contactPostingList {
+func (t Contacts) postingLists(w ContactsWhere) []contactPostingList {
 	var lists []contactPostingList
-	along := func(kind aspectKind, value string) {
-		lists = append(lists, func(h ContactHandle, falling bool) (ContactHandle, bool) {
-			k, ok := nearest(t.Aspects, ContactPropertyKey{kind, value, h}, falling)
+	along := func(kind propertyKind, value string) {
+		lists = append(lists, func(h ContactHandle, descending bool) (ContactHandle, bool) {
+			k, ok := nearestKey(t.Aspects, ContactPropertyKey{kind, value, h}, descending)
 			return k.Handle, ok && k.kind == kind && k.value == value
 		})
 	}
 	if w.Owner != 0 {
-		lists = append(lists, func(h ContactHandle, falling bool) (ContactHandle, bool) {
-			k, ok := nearest(t.Owners, OwnerKey{w.Owner, h}, falling)
+		lists = append(lists, func(h ContactHandle, descending bool) (ContactHandle, bool) {
+			k, ok := nearestKey(t.Owners, OwnerKey{w.Owner, h}, descending)
 			return k.Contact, ok && k.Owner == w.Owner
 		})
 	}
 	if w.Tag != "" {
-		along(aspectTag, w.Tag)
+		along(propertyTag, w.Tag)
 	}
 	if w.Language != "" {
-		along(aspectLanguage, w.Language)
+		along(propertyLanguage, w.Language)
 	}
 	if w.Region != "" {
-		along(aspectRegion, w.Region)
+		along(propertyRegion, w.Region)
 	}
 	if w.Blocked != nil && *w.Blocked {
-		along(aspectBlocked, "")
+		along(propertyBlocked, "")
 	}
 	if w.Known != nil && !*w.Known {
-		along(aspectStranger, "")
+		along(propertyUnknown, "")
 	}
 	if len(lists) == 0 { // no indexed filter: scan all contacts
-		lists = append(lists, func(h ContactHandle, falling bool) (ContactHandle, bool) {
+		lists = append(lists, func(h ContactHandle, descending bool) (ContactHandle, bool) {
 			seq := t.From(h)
-			if falling {
+			if descending {
 				seq = t.Back(h)
 			}
 			row, ok := First(seq)
@@ -168,8 +168,8 @@ func (t Contacts) postings(w ContactsWhere) []contactPostingList {
 	return lists
 }
 
-func nearest[K comparable](x Index[K, Contact], key K, falling bool) (K, bool) {
-	if falling {
+func nearestKey[K comparable](x Index[K, Contact], key K, descending bool) (K, bool) {
+	if descending {
 		return First(x.Back(key))
 	}
 	return x.Next(key)
@@ -191,31 +191,31 @@ func (c *Contact) searchWords() iter.Seq[string] {
 		words := strings.Fields(fold.Text(c.Name))
 		words = words[:min(len(words), maxSearchWords)]
 		for i, word := range words {
-			if !slices.Contains(words[:i], word) && !yield(clipWord(word)) {
+			if !slices.Contains(words[:i], word) && !yield(truncateSearchWord(word)) {
 				return
 			}
 		}
-		if folded := fold.Text(string(c.ID)); folded != string(c.ID) && !yield(clipWord(folded)) {
+		if folded := fold.Text(string(c.ID)); folded != string(c.ID) && !yield(truncateSearchWord(folded)) {
 			return
 		}
 		for i := range c.Addresses {
-			if folded := fold.Text(c.Normal(i)); folded != c.Normal(i) && !yield(clipWord(folded)) {
+			if folded := fold.Text(c.Normal(i)); folded != c.Normal(i) && !yield(truncateSearchWord(folded)) {
 				return
 			}
 		}
 	}
 }
 
-func clipWord(word string) string { return word[:min(len(word), maxSearchedLetter)] }
+func truncateSearchWord(word string) string { return word[:min(len(word), maxSearchedLetter)] }
 
 // Beginning yields candidates that have a word or id starting with word, which must be folded,
 // or an address starting with one of addresses. It may yield a contact more than once, and may
 // yield false matches because only the first 32 bytes of a word are indexed.
 func (t Contacts) Beginning(word string, addresses []string) iter.Seq[ContactHandle] {
-	word = clipWord(word)
+	word = truncateSearchWord(word)
 	return func(yield func(ContactHandle) bool) {
-		for key := range t.Aspects.From(ContactPropertyKey{kind: aspectWord, value: word}) {
-			if key.kind != aspectWord || !strings.HasPrefix(key.value, word) {
+		for key := range t.Aspects.From(ContactPropertyKey{kind: propertyWord, value: word}) {
+			if key.kind != propertyWord || !strings.HasPrefix(key.value, word) {
 				break
 			}
 			if !yield(key.Handle) {

@@ -115,17 +115,17 @@ type Attribute struct {
 // Conversations is the table of conversations.
 type Conversations struct {
 	Named[ConversationID, ConversationHandle, Conversation]
-	waiting                                         // queued conversations, in three orders
-	threads                                         // by contact
-	ListIndexes                                     // see phase.go
-	Load           Tally[AgentHandle, Conversation] // open conversations per agent
-	ByAssignee     Index[PhaseKey, Conversation]
-	OpenByAssignee Index[AssigneeKey, Conversation] // only the open ones
-	ByTeam         Index[PhaseKey, Conversation]
-	ByInbox        Index[PhaseKey, Conversation]
-	unqueued       // pending, snoozed, or held for an owner
-	Shares         shares
-	backlog        backlog
+	queueIndexes                                       // queued conversations, in three orders
+	contactIndexes                                     // by contact
+	ListIndexes                                        // see phase.go
+	Load            Counter[AgentHandle, Conversation] // open conversations per agent
+	ByAssignee      Index[PhaseKey, Conversation]
+	OpenByAssignee  Index[AssigneeKey, Conversation] // only the open ones
+	ByTeam          Index[PhaseKey, Conversation]
+	ByInbox         Index[PhaseKey, Conversation]
+	unqueuedIndexes // pending, snoozed, or held for an owner
+	Shares          loadCounters
+	backlog         backlogIndexes
 }
 
 // A QueueKey is a position in a team's queue: highest priority first, then oldest.
@@ -163,86 +163,86 @@ type AssigneeKey struct {
 func newConversations() Conversations {
 	rows := newPackedTable[Conversation, ConversationHandle](func(c *Conversation) bool { return c.Status == StatusClosed })
 	return Conversations{
-		nameRows(rows,
+		addIDIndex(rows,
 			func(c *Conversation) (ConversationID, ConversationHandle) { return c.ID, c.Handle },
 			func(*Conversation) bool { return false }),
-		newWaiting(),
-		newThreads(),
-		newReading(),
-		newTally(func(c *Conversation) (AgentHandle, bool) {
+		newQueueIndexes(),
+		newContactIndexes(),
+		newListIndexes(),
+		newCounter(func(c *Conversation) (AgentHandle, bool) {
 			agent := ShareOf(c).Agent
 			return agent, agent != 0
 		}),
-		newIndex(shelfKeys, func(c *Conversation) (PhaseKey, bool) {
+		newIndex(phaseKeys, func(c *Conversation) (PhaseKey, bool) {
 			return PhaseKey{uint32(c.Assignment.Assignee), c.phase(), c.Handle}, c.Assignment.Assignee != 0
 		}),
-		newIndex(assignedKeys,
+		newIndex(assigneeKeys,
 			func(c *Conversation) (AssigneeKey, bool) {
 				return AssigneeKey{c.Assignment.Assignee, c.Handle}, c.Assignment.Assignee != 0 && c.Status == StatusOpen
 			}),
-		newIndex(shelfKeys, func(c *Conversation) (PhaseKey, bool) {
+		newIndex(phaseKeys, func(c *Conversation) (PhaseKey, bool) {
 			return PhaseKey{uint32(c.Assignment.Team), c.phase(), c.Handle}, c.Assignment.Team != 0
 		}),
-		newIndex(shelfKeys, func(c *Conversation) (PhaseKey, bool) {
+		newIndex(phaseKeys, func(c *Conversation) (PhaseKey, bool) {
 			return PhaseKey{uint32(c.Inbox), c.phase(), c.Handle}, true
 		}),
-		newUnqueued(),
-		newShares(),
-		newBacklog(),
+		newUnqueuedIndexes(),
+		newLoadCounters(),
+		newBacklogIndexes(),
 	}
 }
 
 func (t Conversations) clone() Conversations {
-	return Conversations{cloneNamed(t.Named), t.waiting.clone(), t.threads.clone(), t.ListIndexes.clone(), cloneTally(t.Load), cloneIndex(t.ByAssignee), cloneIndex(t.OpenByAssignee),
-		cloneIndex(t.ByTeam), cloneIndex(t.ByInbox), t.unqueued.clone(), t.Shares.clone(), t.backlog.clone()}
+	return Conversations{cloneNamedTable(t.Named), t.queueIndexes.clone(), t.contactIndexes.clone(), t.ListIndexes.clone(), cloneCounter(t.Load), cloneIndex(t.ByAssignee), cloneIndex(t.OpenByAssignee),
+		cloneIndex(t.ByTeam), cloneIndex(t.ByInbox), t.unqueuedIndexes.clone(), t.Shares.clone(), t.backlog.clone()}
 }
 
 // Put stores row under its handle.
 func (t Conversations) Put(row Conversation) {
 	old := t.put(row.Handle, &row)
-	t.move(old, &row)
+	t.reindex(old, &row)
 	if old == nil {
-		packOld(t.Named, row.Handle, isAssigned)
+		packOldRows(t.Named, row.Handle, isAssigned)
 	}
 }
 
-// restored loads snapshot rows, which arrive in handle order. It bulk-loads the indexes that
+// restoreRows loads snapshot rows, which arrive in handle order. It bulk-loads the indexes that
 // have a key for nearly every row.
-func (t Conversations) restored(rows []writtenRow[Conversation], newest ConversationHandle) {
+func (t Conversations) restoreRows(rows []encodedRow[Conversation], newest ConversationHandle) {
 	restoreRows(t.Named, rows, func(c *Conversation) ConversationHandle { return c.Handle })
-	packRestored(t, rows, newest)
-	common := []interface{ gather(on bool) }{
+	packRestoredRows(t, rows, newest)
+	common := []interface{ setBulkLoad(on bool) }{
 		t.ByContact, t.Marks, t.Pulses, t.ByAssignee, t.ByTeam, t.ByInbox,
 	}
 	for _, index := range common {
-		index.gather(true)
+		index.setBulkLoad(true)
 	}
 	for i := range rows {
-		t.move(nil, &rows[i].row)
+		t.reindex(nil, &rows[i].row)
 	}
 	for _, index := range common {
-		index.gather(false)
+		index.setBulkLoad(false)
 	}
 }
 
 // Drop deletes a conversation.
 func (t Conversations) Drop(row Conversation) {
-	t.move(t.Named.drop(row.Handle), nil)
+	t.reindex(t.Named.drop(row.Handle), nil)
 }
 
-// move updates the indexes after old was replaced by row. Either may be nil.
-func (t Conversations) move(old, row *Conversation) {
-	t.waiting.move(old, row)
-	t.threads.move(old, row)
-	t.ListIndexes.move(old, row)
-	t.Load.move(old, row)
-	t.ByAssignee.move(old, row)
-	t.OpenByAssignee.move(old, row)
-	t.ByTeam.move(old, row)
-	t.ByInbox.move(old, row)
-	t.unqueued.move(old, row)
-	t.Shares.move(old, row)
-	t.backlog.move(old, row)
+// reindex updates the indexes after old was replaced by row. Either may be nil.
+func (t Conversations) reindex(old, row *Conversation) {
+	t.queueIndexes.reindex(old, row)
+	t.contactIndexes.reindex(old, row)
+	t.ListIndexes.reindex(old, row)
+	t.Load.reindex(old, row)
+	t.ByAssignee.reindex(old, row)
+	t.OpenByAssignee.reindex(old, row)
+	t.ByTeam.reindex(old, row)
+	t.ByInbox.reindex(old, row)
+	t.unqueuedIndexes.reindex(old, row)
+	t.Shares.reindex(old, row)
+	t.backlog.reindex(old, row)
 }
 
 // LatestOf returns the conversation that a new message from the contact in the inbox belongs to:

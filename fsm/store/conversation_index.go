@@ -2,18 +2,18 @@ package store
 
 import "iter"
 
-// A phase packs a conversation's status, its assignment state and whether it has an assignee
+// A conversationPhase packs a conversation's status, its assignment state and whether it has an assignee
 // into one byte. A single index per team, inbox or agent can then serve any combination of these
 // filters. Closed conversations, which are soon the vast majority, sort after all others.
-type phase uint8
+type conversationPhase uint8
 
 const (
-	phaseClosed   phase = 1 << 7
-	phaseAssigned phase = 1
+	phaseClosed   conversationPhase = 1 << 7
+	phaseAssigned conversationPhase = 1
 )
 
-func (c *Conversation) phase() phase {
-	p := phase(c.Status)<<5&^phaseClosed | phase(c.Assignment.State)<<1
+func (c *Conversation) phase() conversationPhase {
+	p := conversationPhase(c.Status)<<5&^phaseClosed | conversationPhase(c.Assignment.State)<<1
 	if c.Status == StatusClosed {
 		p |= phaseClosed
 	}
@@ -23,15 +23,15 @@ func (c *Conversation) phase() phase {
 	return p
 }
 
-func (p phase) Closed() bool               { return p&phaseClosed != 0 }
-func (p phase) assigned() bool             { return p&phaseAssigned != 0 }
-func (p phase) status() ConversationStatus { return ConversationStatus(p >> 5 & 3) }
-func (p phase) state() AssignmentState     { return AssignmentState(p >> 1 & 15) }
+func (p conversationPhase) Closed() bool               { return p&phaseClosed != 0 }
+func (p conversationPhase) isAssigned() bool           { return p&phaseAssigned != 0 }
+func (p conversationPhase) status() ConversationStatus { return ConversationStatus(p >> 5 & 3) }
+func (p conversationPhase) state() AssignmentState     { return AssignmentState(p >> 1 & 15) }
 
 // A PhaseKey is an index key that groups the conversations of a team, inbox or agent by phase.
 type PhaseKey struct {
 	Owner  uint32 // handle of the team, inbox or agent; in the marks index, the kind of mark
-	Phase  phase
+	Phase  conversationPhase
 	Handle ConversationHandle
 }
 
@@ -39,55 +39,55 @@ type PhaseKey struct {
 // Each conversation has one mark of each kind, stored as shelf keys in one index. Even the most
 // common phase and traits are indexed, because they may be rare on another cluster.
 const (
-	MarkPhase  uint32 = iota // by phase
-	markTraits               // by traits
+	MarkPhase uint32 = iota // by phase
+	markFlags               // by traits
 	markCount
 )
 
-func (c *Conversation) marks() [markCount]PhaseKey {
-	return [markCount]PhaseKey{{MarkPhase, c.phase(), c.Handle}, {markTraits, phase(c.traits()), c.Handle}}
+func (c *Conversation) markKeys() [markCount]PhaseKey {
+	return [markCount]PhaseKey{{MarkPhase, c.phase(), c.Handle}, {markFlags, conversationPhase(c.flags()), c.Handle}}
 }
 
-// traits packs the filterable properties that are independent of the phase into one byte:
+// conversationFlags packs the filterable properties that are independent of the phase into one byte:
 // unread, outbound, lead and priority.
-type traits uint8
+type conversationFlags uint8
 
 const (
-	traitUnread traits = 1 << iota
-	traitOutbound
-	traitLead
-	traitBits = iota // the remaining bits hold the priority
+	flagUnread conversationFlags = 1 << iota
+	flagOutbound
+	flagLead
+	flagBits = iota // the remaining bits hold the priority
 )
 
-func (c *Conversation) traits() traits {
-	t := traits(c.Priority) << traitBits
+func (c *Conversation) flags() conversationFlags {
+	t := conversationFlags(c.Priority) << flagBits
 	if c.Talk.Unread > 0 {
-		t |= traitUnread
+		t |= flagUnread
 	}
 	if c.Direction == Outbound {
-		t |= traitOutbound
+		t |= flagOutbound
 	}
 	if c.Lead {
-		t |= traitLead
+		t |= flagLead
 	}
 	return t
 }
 
-func (t traits) Has(one traits) uint8 { return BoolToBit(t&one != 0) }
-func (t traits) priority() uint8      { return uint8(t >> traitBits) }
-func lastTraits(priority uint8) traits { // the highest traits value with at most this priority
-	return traits(min(priority, MaxPriority)+1)<<traitBits - 1
+func (t conversationFlags) Has(one conversationFlags) uint8 { return BoolToBit(t&one != 0) }
+func (t conversationFlags) priority() uint8                 { return uint8(t >> flagBits) }
+func maxFlagsAtPriority(priority uint8) conversationFlags { // the highest traits value with at most this priority
+	return conversationFlags(min(priority, MaxPriority)+1)<<flagBits - 1
 }
 
-// A label is an index key for one tag of a conversation.
-type label struct {
+// A tagKey is an index key for one tag of a conversation.
+type tagKey struct {
 	tag    string
 	handle ConversationHandle
 }
 
-func (c *Conversation) appendLabels(to []label) []label {
+func (c *Conversation) appendTagKeys(to []tagKey) []tagKey {
 	for _, tag := range c.Tags {
-		to = append(to, label{tag, c.Handle})
+		to = append(to, tagKey{tag, c.Handle})
 	}
 	return to
 }
@@ -95,58 +95,60 @@ func (c *Conversation) appendLabels(to []label) []label {
 // ListIndexes holds the indexes that only list queries use. A row can have several keys in each.
 type ListIndexes struct {
 	Marks  Index[PhaseKey, Conversation]
-	labels Index[label, Conversation]
+	byTag  Index[tagKey, Conversation]
 	Pulses Index[ActivityKey, Conversation]
 }
 
-func newReading() ListIndexes {
-	return ListIndexes{newManyIndex[Conversation](shelfKeys), newManyIndex[Conversation](labelKeys), newManyIndex[Conversation](pulseKeys)}
+func newListIndexes() ListIndexes {
+	return ListIndexes{newMultiKeyIndex[Conversation](phaseKeys), newMultiKeyIndex[Conversation](tagKeys), newMultiKeyIndex[Conversation](activityKeyPacking)}
 }
 
 func (r ListIndexes) clone() ListIndexes {
-	return ListIndexes{cloneIndex(r.Marks), cloneIndex(r.labels), cloneIndex(r.Pulses)}
+	return ListIndexes{cloneIndex(r.Marks), cloneIndex(r.byTag), cloneIndex(r.Pulses)}
 }
 
-// move updates the indexes after old was replaced by row. The fixed arrays avoid allocations.
-func (r ListIndexes) move(old, row *Conversation) {
+// reindex updates the indexes after old was replaced by row. The fixed arrays avoid allocations.
+func (r ListIndexes) reindex(old, row *Conversation) {
 	var marks [2][markCount]PhaseKey
-	var labels [2][4]label
-	var pulses [2][3]ActivityKey
+	var labels [2][4]tagKey
+	var activityKeys [2][3]ActivityKey
 	var had, has []PhaseKey
-	var tagged, tags []label
+	var tagged, tags []tagKey
 	var beat, beats []ActivityKey
 	if old != nil {
-		marks[0] = old.marks()
-		had, tagged, beat = marks[0][:], old.appendLabels(labels[0][:0]), old.appendPulses(pulses[0][:0])
+		marks[0] = old.markKeys()
+		had, tagged, beat = marks[0][:], old.appendTagKeys(labels[0][:0]), old.appendActivityKeys(activityKeys[0][:0])
 	}
 	if row != nil {
-		marks[1] = row.marks()
-		has, tags, beats = marks[1][:], row.appendLabels(labels[1][:0]), row.appendPulses(pulses[1][:0])
+		marks[1] = row.markKeys()
+		has, tags, beats = marks[1][:], row.appendTagKeys(labels[1][:0]), row.appendActivityKeys(activityKeys[1][:0])
 	}
-	moveAll(r.Marks, had, has)
-	moveAll(r.labels, tagged, tags)
-	moveAll(r.Pulses, beat, beats)
+	reindexAll(r.Marks, had, has)
+	reindexAll(r.byTag, tagged, tags)
+	reindexAll(r.Pulses, beat, beats)
 }
 
-// threads holds the indexes of conversations by contact and inbox.
-type threads struct {
+// contactIndexes holds the indexes of conversations by contact and inbox.
+type contactIndexes struct {
 	ByContact Index[ContactInboxKey, Conversation]
 	Live      Index[ContactInboxKey, Conversation] // only unclosed conversations
 }
 
-func newThreads() threads {
+func newContactIndexes() contactIndexes {
 	key := func(c *Conversation) ContactInboxKey { return ContactInboxKey{c.Contact, c.Inbox, c.Handle} }
-	return threads{
-		newIndex(threadKeys, func(c *Conversation) (ContactInboxKey, bool) { return key(c), true }),
-		newIndex(threadKeys, func(c *Conversation) (ContactInboxKey, bool) { return key(c), c.Status != StatusClosed }),
+	return contactIndexes{
+		newIndex(contactInboxKeys, func(c *Conversation) (ContactInboxKey, bool) { return key(c), true }),
+		newIndex(contactInboxKeys, func(c *Conversation) (ContactInboxKey, bool) { return key(c), c.Status != StatusClosed }),
 	}
 }
 
-func (t threads) clone() threads { return threads{cloneIndex(t.ByContact), cloneIndex(t.Live)} }
+func (t contactIndexes) clone() contactIndexes {
+	return contactIndexes{cloneIndex(t.ByContact), cloneIndex(t.Live)}
+}
 
-func (t threads) move(old, row *Conversation) {
-	t.ByContact.move(old, row)
-	t.Live.move(old, row)
+func (t contactIndexes) reindex(old, row *Conversation) {
+	t.ByContact.reindex(old, row)
+	t.Live.reindex(old, row)
 }
 
 // InboxesOf yields the inboxes in which a contact has conversations, each once.
@@ -162,8 +164,8 @@ func (t Conversations) InboxesOf(contact ContactHandle) iter.Seq[InboxHandle] {
 	}
 }
 
-// unqueued holds the indexes of conversations that are waiting for something outside any queue.
-type unqueued struct {
+// unqueuedIndexes holds the indexes of conversations that are waiting for something outside any queue.
+type unqueuedIndexes struct {
 	Aside    Index[AssigneeKey, Conversation]    // pending or snoozed, by assignee
 	Reserved Index[ReservationKey, Conversation] // open and reserved for an agent
 	Urgent   Index[ReservedPlace, Conversation]  // like Reserved, in queue order
@@ -172,32 +174,32 @@ type unqueued struct {
 	byCompany Index[companyKey, Conversation] // reserved, by each trait in Assignment.Company
 }
 
-func newUnqueued() unqueued {
-	return unqueued{
-		newIndex(assignedKeys, func(c *Conversation) (AssigneeKey, bool) {
+func newUnqueuedIndexes() unqueuedIndexes {
+	return unqueuedIndexes{
+		newIndex(assigneeKeys, func(c *Conversation) (AssigneeKey, bool) {
 			return AssigneeKey{c.Assignment.Assignee, c.Handle}, c.Assignment.Assignee != 0 && c.Aside()
 		}),
 		newIndex(reservationKeys, func(c *Conversation) (ReservationKey, bool) {
 			return ReservationKey{c.Assignment.For, ReservationClassOf(c), c.Handle}, IsReserved(c)
 		}),
-		newIndex(reservedPlaceKeys, func(c *Conversation) (ReservedPlace, bool) {
+		newIndex(reservedQueueKeys, func(c *Conversation) (ReservedPlace, bool) {
 			return ReservedPlace{c.Assignment.For, ReservationClassOf(c), c.Place()}, IsReserved(c)
 		}),
-		newOutsiders(),
-		newManyIndex[Conversation](companyKeys),
+		newOfficeHoursIndex(),
+		newMultiKeyIndex[Conversation](companyKeys),
 	}
 }
 
-func (l unqueued) clone() unqueued {
-	return unqueued{cloneIndex(l.Aside), cloneIndex(l.Reserved), cloneIndex(l.Urgent), cloneIndex(l.Outside), cloneIndex(l.byCompany)}
+func (l unqueuedIndexes) clone() unqueuedIndexes {
+	return unqueuedIndexes{cloneIndex(l.Aside), cloneIndex(l.Reserved), cloneIndex(l.Urgent), cloneIndex(l.Outside), cloneIndex(l.byCompany)}
 }
 
-func (l unqueued) move(old, row *Conversation) {
-	l.Aside.move(old, row)
-	l.Reserved.move(old, row)
-	l.Urgent.move(old, row)
-	l.Outside.move(old, row)
-	moveAll(l.byCompany, companyKeysOf(old), companyKeysOf(row))
+func (l unqueuedIndexes) reindex(old, row *Conversation) {
+	l.Aside.reindex(old, row)
+	l.Reserved.reindex(old, row)
+	l.Urgent.reindex(old, row)
+	l.Outside.reindex(old, row)
+	reindexAll(l.byCompany, companyKeysOf(old), companyKeysOf(row))
 }
 
 // Aside reports whether c is pending or snoozed. Such a conversation does not count towards

@@ -43,8 +43,8 @@ type InvitationKey struct {
 
 func newCredentials() Credentials {
 	return Credentials{
-		newTable[Credential](numberKeys[AgentHandle]().packing),
-		newIndex(linkKeys, func(c *Credential) (InvitationKey, bool) {
+		newTable[Credential](numberKeys[AgentHandle]().keyPacking),
+		newIndex(invitationKeys, func(c *Credential) (InvitationKey, bool) {
 			return InvitationKey{c.Link, c.Agent}, c.Link != SecretHash{}
 		}),
 	}
@@ -55,10 +55,10 @@ func (t Credentials) clone() Credentials {
 }
 
 // Put stores row under its agent.
-func (t Credentials) Put(row Credential) { t.Links.move(t.set(row.Agent, &row), &row) }
+func (t Credentials) Put(row Credential) { t.Links.reindex(t.set(row.Agent, &row), &row) }
 
 // Delete removes a row and its index entries.
-func (t Credentials) Delete(agent AgentHandle) { t.Links.move(t.Remove(agent), nil) }
+func (t Credentials) Delete(agent AgentHandle) { t.Links.reindex(t.Remove(agent), nil) }
 
 // Knows reports whether the agent has signed in from place before.
 func (c Credential) Knows(place TryMark) bool { return slices.Contains(c.Places, place) }
@@ -106,28 +106,28 @@ func (s Session) asToken() Token { return Token{TokenScope: TokenScope{Agent: s.
 // Sessions is the table of sessions.
 type Sessions struct {
 	Table[SessionMark, Session]
-	agents Index[sessionOf, Session]
+	agents Index[agentSessionKey, Session]
 }
 
-type sessionOf struct {
+type agentSessionKey struct {
 	agent AgentHandle
 	mark  SessionMark
 }
 
 func newSessions() Sessions {
 	return Sessions{
-		newTable[Session](numberKeys[SessionMark]().packing),
-		newIndex(sessionKeys, func(s *Session) (sessionOf, bool) { return sessionOf{s.Agent, MarkOf(s.Hash)}, true }),
+		newTable[Session](numberKeys[SessionMark]().keyPacking),
+		newIndex(sessionKeys, func(s *Session) (agentSessionKey, bool) { return agentSessionKey{s.Agent, MarkOf(s.Hash)}, true }),
 	}
 }
 
 func (t Sessions) clone() Sessions { return Sessions{cloneTable(t.Table), cloneIndex(t.agents)} }
 
 // Put stores row under the hash of its secret.
-func (t Sessions) Put(row Session) { t.agents.move(t.set(MarkOf(row.Hash), &row), &row) }
+func (t Sessions) Put(row Session) { t.agents.reindex(t.set(MarkOf(row.Hash), &row), &row) }
 
 // Delete removes a row and its index entries.
-func (t Sessions) Delete(mark SessionMark) { t.agents.move(t.Remove(mark), nil) }
+func (t Sessions) Delete(mark SessionMark) { t.agents.reindex(t.Remove(mark), nil) }
 
 // BySecret returns the session that a secret belongs to.
 func (t Sessions) BySecret(hash SecretHash) (Session, bool) {
@@ -138,7 +138,7 @@ func (t Sessions) BySecret(hash SecretHash) (Session, bool) {
 // Of yields the sessions of an agent.
 func (t Sessions) Of(agent AgentHandle) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
-		for key := range t.agents.From(sessionOf{agent: agent}) {
+		for key := range t.agents.From(agentSessionKey{agent: agent}) {
 			if key.agent != agent {
 				return
 			}
@@ -149,8 +149,8 @@ func (t Sessions) Of(agent AgentHandle) iter.Seq[Session] {
 	}
 }
 
-// SessionVia returns the session that via names, if it has not ended.
-func SessionVia(s *State, via string) (Session, bool) {
+// sessionByVia returns the session that via names, if it has not ended.
+func sessionByVia(s *State, via string) (Session, bool) {
 	digits, ok := strings.CutPrefix(via, ViaSession)
 	mark, err := strconv.ParseUint(digits, 16, 64)
 	if !ok || err != nil {
@@ -176,7 +176,7 @@ type Try struct {
 // Tries is the table of failed sign-in attempts.
 type Tries struct{ Table[TryMark, Try] }
 
-func newTries() Tries { return Tries{newTable[Try](numberKeys[TryMark]().packing)} }
+func newSignInFailures() Tries { return Tries{newTable[Try](numberKeys[TryMark]().keyPacking)} }
 
 func (t Tries) clone() Tries { return Tries{cloneTable(t.Table)} }
 

@@ -44,7 +44,7 @@ type Credits struct {
 	Table[CreditKey, Credit]
 	Pending    Index[CreditKey, Credit]
 	ByMember   Index[MemberCreditKey, Credit] // unspent credits
-	ofDecision Index[refunded, Credit]
+	ofDecision Index[refundKey, Credit]
 }
 
 // A CreditKey identifies a credit.
@@ -61,18 +61,18 @@ type MemberCreditKey struct {
 	Seq   uint64
 }
 
-type refunded struct {
+type refundKey struct {
 	decision RecordID
 	by       CreditKey
 }
 
-func newCredits() Credits {
+func newTurnCredits() Credits {
 	return Credits{
-		newTable[Credit](creditKeys.packing),
+		newTable[Credit](creditKeys.keyPacking),
 		newIndex(creditKeys, func(c *Credit) (CreditKey, bool) { return c.Key(), !c.Spent }),
-		newIndex(earnedKeys, func(c *Credit) (MemberCreditKey, bool) { return MemberCreditKey{c.Team, c.Agent, c.Seq}, !c.Spent }),
-		newIndex(refundedKeys,
-			func(c *Credit) (refunded, bool) { return refunded{c.Decision, c.Key()}, !c.Decision.IsZero() }),
+		newIndex(memberCreditKeys, func(c *Credit) (MemberCreditKey, bool) { return MemberCreditKey{c.Team, c.Agent, c.Seq}, !c.Spent }),
+		newIndex(refundKeys,
+			func(c *Credit) (refundKey, bool) { return refundKey{c.Decision, c.Key()}, !c.Decision.IsZero() }),
 	}
 }
 
@@ -81,15 +81,15 @@ func (t Credits) clone() Credits {
 }
 
 // Put stores row.
-func (t Credits) Put(row Credit) { t.move(t.set(row.Key(), &row), &row) }
+func (t Credits) Put(row Credit) { t.reindex(t.set(row.Key(), &row), &row) }
 
 // Delete removes a credit.
-func (t Credits) Delete(key CreditKey) { t.move(t.Remove(key), nil) }
+func (t Credits) Delete(key CreditKey) { t.reindex(t.Remove(key), nil) }
 
-func (t Credits) move(old, row *Credit) {
-	t.Pending.move(old, row)
-	t.ByMember.move(old, row)
-	t.ofDecision.move(old, row)
+func (t Credits) reindex(old, row *Credit) {
+	t.Pending.reindex(old, row)
+	t.ByMember.reindex(old, row)
+	t.ofDecision.reindex(old, row)
 }
 
 // Of yields a team's unspent credits, oldest first.
@@ -109,7 +109,7 @@ func (t Credits) Of(team TeamHandle) iter.Seq[Credit] {
 // Refunded reports whether the decision's turn was refunded. The result is only reliable within
 // the refund period.
 func (t Credits) Refunded(decision RecordID) bool {
-	found, ok := t.ofDecision.Next(refunded{decision: decision})
+	found, ok := t.ofDecision.Next(refundKey{decision: decision})
 	return ok && found.decision == decision
 }
 

@@ -43,7 +43,7 @@ type CursorKey struct {
 	Restriction string
 }
 
-func (c Cursor) place() CursorKey { return CursorKey{c.Team, c.Inbox, c.Restriction} }
+func (c Cursor) tableKey() CursorKey { return CursorKey{c.Team, c.Inbox, c.Restriction} }
 
 func newCursors() Cursors {
 	return Cursors{newTable[Cursor](cursorKeys)}
@@ -52,7 +52,7 @@ func newCursors() Cursors {
 func (t Cursors) clone() Cursors { return Cursors{cloneTable(t.Table)} }
 
 // Put stores row under its ring and restriction.
-func (t Cursors) Put(row Cursor) { t.set(row.place(), &row) }
+func (t Cursors) Put(row Cursor) { t.set(row.tableKey(), &row) }
 
 // OfTeam yields the cursors of all rings of a team, except shared rings, which have none.
 func (t Cursors) OfTeam(team TeamHandle) iter.Seq[Cursor] {
@@ -67,14 +67,14 @@ func (t Cursors) OfTeam(team TeamHandle) iter.Seq[Cursor] {
 
 // Use stores a cursor that has just advanced, and enforces MaxRestrictions.
 func (t Cursors) Use(row Cursor) {
-	if row.Restriction != "" && t.Find(row.place()) == nil {
-		t.makeRoom(row.Team, row.Inbox)
+	if row.Restriction != "" && t.Find(row.tableKey()) == nil {
+		t.evictIfFull(row.Team, row.Inbox)
 	}
 	t.Put(row)
 }
 
-// makeRoom drops the ring's least recently used restricted cursor if the ring is at the limit.
-func (t Cursors) makeRoom(team TeamHandle, inbox InboxHandle) {
+// evictIfFull drops the ring's least recently used restricted cursor if the ring is at the limit.
+func (t Cursors) evictIfFull(team TeamHandle, inbox InboxHandle) {
 	oldest, n := Cursor{}, 0
 	for other := range t.From(CursorKey{Team: team, Inbox: inbox}) {
 		if other.Team != team || other.Inbox != inbox {
@@ -88,7 +88,7 @@ func (t Cursors) makeRoom(team TeamHandle, inbox InboxHandle) {
 		}
 	}
 	if n >= MaxRestrictions {
-		t.Remove(oldest.place())
+		t.Remove(oldest.tableKey())
 	}
 }
 
@@ -181,7 +181,7 @@ func RingOf(s *State, team Team, cursor Cursor) (ring rotation.Ring, from rotati
 	case TurnMovesMember(team, cursor):
 		return s.Members.Ring(team.Handle), rotation.Key{} // the longest-idle member is first
 	default:
-		return circle{s.Members, team.Handle}, rotation.Key{Agent: uint32(cursor.Agent)}
+		return creationOrderRing{s.Members, team.Handle}, rotation.Key{Agent: uint32(cursor.Agent)}
 	}
 }
 
@@ -190,27 +190,27 @@ func TurnMovesMember(team Team, cursor Cursor) bool {
 	return team.Rotation.Order == OrderLeastRecent && cursor.Inbox == 0 && cursor.Restriction == ""
 }
 
-// A circle is a ring of a team's members in creation order. Per-inbox and restricted cursors use
+// A creationOrderRing is a ring of a team's members in creation order. Per-inbox and restricted cursors use
 // it in teams whose ranks change with every turn.
-type circle struct {
+type creationOrderRing struct {
 	members Members
 	team    TeamHandle
 }
 
 // After implements rotation.Ring.
-func (r circle) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
+func (r creationOrderRing) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 	return func(yield func(rotation.Seat) bool) {
 		last := AgentHandle(cursor.Agent)
 		for m := range r.members.From(MemberKey{r.team, last + 1}) {
 			if m.Team != r.team {
 				break
 			}
-			if !yield(m.unranked()) {
+			if !yield(m.unrankedSeat()) {
 				return
 			}
 		}
 		for m := range r.members.From(MemberKey{Team: r.team}) {
-			if m.Team != r.team || m.Agent > last || !yield(m.unranked()) {
+			if m.Team != r.team || m.Agent > last || !yield(m.unrankedSeat()) {
 				return
 			}
 		}
@@ -218,7 +218,7 @@ func (r circle) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 }
 
 // Eligible implements rotation.Ring.
-func (r circle) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
+func (r creationOrderRing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
 	return func(yield func(rotation.Key) bool) {
 		for seat := range r.After(cursor) {
 			if seat.Verdict == rotation.Eligible && !yield(seat.Key) {
@@ -228,7 +228,7 @@ func (r circle) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
 	}
 }
 
-func (m Member) unranked() rotation.Seat {
+func (m Member) unrankedSeat() rotation.Seat {
 	return rotation.Seat{Key: rotation.Key{Agent: uint32(m.Agent)}, Verdict: m.Verdict}
 }
 

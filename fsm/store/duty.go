@@ -20,7 +20,7 @@ const (
 // RotateNames holds the intervals at which a shift's agents rotate.
 var RotateNames = []string{"none", "daily", "weekly"}
 
-func (r Rotate) String() string { return nameOf(RotateNames, int(r)) }
+func (r Rotate) String() string { return enumName(RotateNames, int(r)) }
 
 // A Stint says who works a shift from AtMs on, for shifts whose agents vary. The node that
 // extends the schedule computes the dates, because this package has no time zone data.
@@ -92,11 +92,11 @@ func (r Schedule) ToldRoster() (all Roster) {
 	return all
 }
 
-// duty returns shift i with the agents of its latest stint that has started by ms.
-func (r Schedule) duty(i int, ms int64) ShiftRow { return r.dutyBack(i, ms, 0) }
+// shiftAt returns shift i with the agents of its latest stint that has started by ms.
+func (r Schedule) shiftAt(i int, ms int64) ShiftRow { return r.earlierShiftAt(i, ms, 0) }
 
-// dutyBack is like duty, but goes back the given number of stints.
-func (r Schedule) dutyBack(i int, ms int64, back int) ShiftRow {
+// earlierShiftAt is like duty, but goes back the given number of stints.
+func (r Schedule) earlierShiftAt(i int, ms int64, back int) ShiftRow {
 	shift := r.Hours.Shifts[i]
 	for _, s := range slices.Backward(r.Ahead.Stints) {
 		if int(s.Shift) != i || s.AtMs > ms {
@@ -120,7 +120,7 @@ func (r Schedule) dutyBack(i int, ms int64, back int) ShiftRow {
 }
 
 // ToldDuty is duty as of the schedule's last announced change.
-func (r Schedule) ToldDuty(i int) ShiftRow { return r.duty(i, r.Ahead.FromMs) }
+func (r Schedule) ToldDuty(i int) ShiftRow { return r.shiftAt(i, r.Ahead.FromMs) }
 
 // ClockOfInbox is the clock that follows the schedule of the conversation's inbox. Clock 0 never
 // stops, and any other clock is a schedule's handle.
@@ -187,9 +187,9 @@ func (r Schedule) OpenFor(sinceMs, lengthMs int64) (dueMs int64) {
 	return atMs + leftMs
 }
 
-// Openings returns the schedule's past and future openings and closings, in order. As in OpenFor,
+// OpenTransitions returns the schedule's past and future openings and closings, in order. As in OpenFor,
 // earlier times have the state of the first, and time beyond the horizon counts as open.
-func (r Schedule) Openings() []Flip {
+func (r Schedule) OpenTransitions() []Flip {
 	if r.Ahead.UntilMs == 0 {
 		return r.Lived
 	}

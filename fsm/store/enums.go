@@ -4,28 +4,28 @@ package store
 // snapshots and the event history, and their names appear in the API. Invariant: neither ever
 // changes, and new values are appended. A number from a newer version reads as "unknown".
 
-func nameOf(names []string, i int) string {
+func enumName(names []string, i int) string {
 	if i < len(names) {
 		return names[i]
 	}
 	return "unknown"
 }
 
-// A Wording is the API name and timeline text of a value stored in records. The text can be
+// A EnumLabel is the API name and timeline text of a value stored in records. The text can be
 // reworded at any time; the name never changes. Package fsm/query/explain fills in the
 // placeholders in braces. A capitalised placeholder starts a sentence, and an empty one leaves
 // no gap.
-type Wording struct{ Name, sentence string }
+type EnumLabel struct{ Name, sentence string }
 
-func nameIn(rows []Wording, i int) string {
+func labelName(rows []EnumLabel, i int) string {
 	if i < len(rows) {
 		return rows[i].Name
 	}
 	return "unknown"
 }
 
-// sentenceIn returns false for a number that a newer version wrote.
-func sentenceIn(rows []Wording, i int) (string, bool) {
+// labelSentence returns false for a number that a newer version wrote.
+func labelSentence(rows []EnumLabel, i int) (string, bool) {
 	if i < len(rows) {
 		return rows[i].sentence, true
 	}
@@ -33,7 +33,7 @@ func sentenceIn(rows []Wording, i int) (string, bool) {
 }
 
 // NamesOf returns the API name of each row.
-func NamesOf(rows []Wording) []string {
+func NamesOf(rows []EnumLabel) []string {
 	names := make([]string, len(rows))
 	for i, r := range rows {
 		names[i] = r.Name
@@ -64,7 +64,7 @@ const (
 // AgentKindNames holds the API names of the values, indexed by their stored numbers.
 var AgentKindNames = []string{"person", "shared", "bot"}
 
-func (k AgentKind) String() string { return nameOf(AgentKindNames, int(k)) }
+func (k AgentKind) String() string { return enumName(AgentKindNames, int(k)) }
 
 // A Role determines what a principal may read and change; see right.go.
 type Role uint8
@@ -85,7 +85,7 @@ var (
 	AgentRoleNames = RoleNames[:RoleAdmin+1]                                                                     // the API names of the values, indexed by their stored numbers
 )
 
-func (r Role) String() string { return nameOf(RoleNames, int(r)) }
+func (r Role) String() string { return enumName(RoleNames, int(r)) }
 
 // An Order is the sort order of a ring.
 type Order uint8
@@ -102,7 +102,7 @@ const (
 // OrderNames holds the API names of the values, indexed by their stored numbers.
 var OrderNames = []string{"name", "list", "least_recently_assigned"}
 
-func (o Order) String() string { return nameOf(OrderNames, int(o)) }
+func (o Order) String() string { return enumName(OrderNames, int(o)) }
 
 // A Strategy determines which eligible member of a ring is picked.
 type Strategy uint8
@@ -117,7 +117,7 @@ const (
 // StrategyNames holds the API names of the values, indexed by their stored numbers.
 var StrategyNames = []string{"round_robin", "least_open", "weighted", "fewest_given"}
 
-func (s Strategy) String() string { return nameOf(StrategyNames, int(s)) }
+func (s Strategy) String() string { return enumName(StrategyNames, int(s)) }
 
 // An OnReturn determines what happens when a member becomes available again.
 type OnReturn uint8
@@ -127,9 +127,9 @@ const (
 	GoNext                   // the member goes first, once
 )
 
-var onReturns = []string{"wait_turn", "next"}
+var returnPolicyNames = []string{"wait_turn", "next"}
 
-func (r OnReturn) String() string { return nameOf(onReturns, int(r)) }
+func (r OnReturn) String() string { return enumName(returnPolicyNames, int(r)) }
 
 // A Per selects whether there is one ring per team or per inbox.
 type Per uint8
@@ -142,7 +142,7 @@ const (
 // PerNames holds the API names of the values, indexed by their stored numbers.
 var PerNames = []string{"team", "inbox"}
 
-func (p Per) String() string { return nameOf(PerNames, int(p)) }
+func (p Per) String() string { return enumName(PerNames, int(p)) }
 
 // A FallbackTo is the action of a fallback step, taken when no member is eligible.
 type FallbackTo uint8
@@ -162,7 +162,7 @@ var FallbackNames = []string{
 	FallbackTeam:      "team",
 }
 
-func (f FallbackTo) String() string { return nameOf(FallbackNames, int(f)) }
+func (f FallbackTo) String() string { return enumName(FallbackNames, int(f)) }
 
 // A Mode is an inbox's assignment mode.
 type Mode uint8
@@ -176,7 +176,7 @@ const (
 // ModeNames holds the API names of the values, indexed by their stored numbers.
 var ModeNames = []string{"manual", "rotation", "default_assignee"}
 
-func (m Mode) String() string { return nameOf(ModeNames, int(m)) }
+func (m Mode) String() string { return enumName(ModeNames, int(m)) }
 
 // A KnownWithoutOwner determines how a known contact without an owner is routed.
 type KnownWithoutOwner uint8
@@ -189,7 +189,7 @@ const (
 // KnownWithoutOwners holds the API names of the values, indexed by their stored numbers.
 var KnownWithoutOwners = []string{"rotation", "team_inbox"}
 
-func (k KnownWithoutOwner) String() string { return nameOf(KnownWithoutOwners, int(k)) }
+func (k KnownWithoutOwner) String() string { return enumName(KnownWithoutOwners, int(k)) }
 
 // A WhenOwnerAbsent determines who receives a conversation while the contact's owner is absent.
 // Ownership never changes.
@@ -204,7 +204,7 @@ const (
 // WhenOwnerAbsentNames holds the API names of the values, indexed by their stored numbers.
 var WhenOwnerAbsentNames = []string{"reassign", "keep", "wait"}
 
-func (w WhenOwnerAbsent) String() string { return nameOf(WhenOwnerAbsentNames, int(w)) }
+func (w WhenOwnerAbsent) String() string { return enumName(WhenOwnerAbsentNames, int(w)) }
 
 // A Direction says whether the customer (Inbound) or the company (Outbound) wrote first.
 type Direction uint8
@@ -217,7 +217,7 @@ const (
 // DirectionNames holds the API names of the values, indexed by their stored numbers.
 var DirectionNames = []string{"inbound", "outbound"}
 
-func (d Direction) String() string { return nameOf(DirectionNames, int(d)) }
+func (d Direction) String() string { return enumName(DirectionNames, int(d)) }
 
 // A ConversationStatus is a conversation's lifecycle status.
 type ConversationStatus uint8
@@ -237,7 +237,7 @@ var ConversationStatuses = []string{
 	StatusSnoozed: "snoozed",
 }
 
-func (s ConversationStatus) String() string { return nameOf(ConversationStatuses, int(s)) }
+func (s ConversationStatus) String() string { return enumName(ConversationStatuses, int(s)) }
 
 // ParseConversationStatus is the inverse of String.
 func ParseConversationStatus(name string) (ConversationStatus, bool) {
@@ -269,7 +269,7 @@ var AssignmentStates = []string{
 	StateOffered:  "offered",
 }
 
-func (s AssignmentState) String() string { return nameOf(AssignmentStates, int(s)) }
+func (s AssignmentState) String() string { return enumName(AssignmentStates, int(s)) }
 
 // ParseAssignmentState is the inverse of String.
 func ParseAssignmentState(name string) (AssignmentState, bool) {
@@ -330,4 +330,4 @@ var DecisionKinds = []string{
 	DecidedAccountOwner:    "account_owner",
 }
 
-func (k DecisionKind) String() string { return nameOf(DecisionKinds, int(k)) }
+func (k DecisionKind) String() string { return enumName(DecisionKinds, int(k)) }

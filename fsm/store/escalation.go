@@ -33,7 +33,7 @@ var EscalationTriggerNames = []string{
 	WhenNoReply:      "no_reply",
 }
 
-func (w EscalationWhen) String() string { return nameOf(EscalationTriggerNames, int(w)) }
+func (w EscalationWhen) String() string { return enumName(EscalationTriggerNames, int(w)) }
 
 // An EscalationDo is the action of an escalation step.
 type EscalationDo uint8
@@ -55,7 +55,7 @@ var EscalationActionNames = []string{
 	EscalateToAgent:     "agent",
 }
 
-func (d EscalationDo) String() string { return nameOf(EscalationActionNames, int(d)) }
+func (d EscalationDo) String() string { return enumName(EscalationActionNames, int(d)) }
 
 // An EscalationOutcome is the result of an escalation step.
 type EscalationOutcome uint8
@@ -89,7 +89,7 @@ var escalationOutcomes = []string{
 	EscalationAgentSuspended: "agent_suspended",
 }
 
-func (o EscalationOutcome) String() string { return nameOf(escalationOutcomes, int(o)) }
+func (o EscalationOutcome) String() string { return enumName(escalationOutcomes, int(o)) }
 
 // An Escalation is a conversation's progress through its team's escalation steps. Each step runs
 // once per episode. An episode ends with a reply, a close or a manual decision.
@@ -176,14 +176,14 @@ func (e *Escalation) TurnOf(team Team, step int, sinceMs int64) (int64, bool) {
 	return sinceMs, earlier == 0
 }
 
-// escalated notifies the supervisors of the record's team if the step says to, or if it failed
+// notifyEscalation notifies the supervisors of the record's team if the step says to, or if it failed
 // because no one at its destination could ever take the conversation.
-func (n *notices) escalated() {
+func (n *noticeBuilder) notifyEscalation() {
 	team, _ := n.state.Teams.Get(n.rec.Team)
 	outcome, _ := NumberOf(escalationOutcomes, n.rec.Outcome)
 	i := int(n.rec.Escalation) - 1
 	if i >= 0 && i < len(team.Escalations) && (team.Escalations[i].Do == EscalateSupervisors || EscalationOutcome(outcome) >= EscalationNoMembers) {
 		inbox, _ := n.state.Inboxes.Get(n.rec.Inbox)
-		n.leaders(n.rec.Team, NoticeEscalated, &inbox)
+		n.notifySupervisors(n.rec.Team, NoticeEscalated, &inbox)
 	}
 }

@@ -135,7 +135,7 @@ const (
 )
 
 // EventWordings holds the API name and the sentence of each Event.
-var EventWordings = [EventCount]Wording{
+var EventWordings = [EventCount]EnumLabel{
 	EventNone:               {},
 	TermBegun:               {"term.begun", "A new leader was elected."},
 	NodeAnnounced:           {"node.announced", "A node announced itself."},
@@ -250,11 +250,11 @@ var EventWordings = [EventCount]Wording{
 	AccountRemoved:          {"account.removed", "{Actor} removed an account."},
 }
 
-func (e Event) String() string { return nameIn(EventWordings[:], int(e)) }
+func (e Event) String() string { return labelName(EventWordings[:], int(e)) }
 
 // Sentence returns the timeline text for e, with placeholders in braces that package
 // fsm/query/explain fills in. It reports false for a value from a newer version.
-func (e Event) Sentence() (string, bool) { return sentenceIn(EventWordings[:], int(e)) }
+func (e Event) Sentence() (string, bool) { return labelSentence(EventWordings[:], int(e)) }
 
 // JoinedEvents lists all event types, for error messages.
 var JoinedEvents = AssignmentChanged + ", " + strings.Join(EventNames(), ", ")

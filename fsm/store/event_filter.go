@@ -34,7 +34,7 @@ func (w *WantedEvents) AddType(name string) bool {
 		w.Assignments = true
 		return true
 	}
-	at := slices.IndexFunc(EventWordings[1:], func(w Wording) bool { return w.Name == name })
+	at := slices.IndexFunc(EventWordings[1:], func(w EnumLabel) bool { return w.Name == name })
 	if at >= 0 {
 		w.Types = append(w.Types, Event(at+1))
 		slices.Sort(w.Types)

@@ -39,8 +39,8 @@ type FallbackSettings struct {
 	Then *FallbackSettings `json:"then" cbor:"5,keyasint,omitempty"`
 }
 
-// each calls visit with every step and the JSON pointer to it.
-func (f *FallbackSettings) each(visit func(pointer string, f *FallbackSettings)) {
+// eachStep calls visit with every step and the JSON pointer to it.
+func (f *FallbackSettings) eachStep(visit func(pointer string, f *FallbackSettings)) {
 	pointer := "/rotation/fallback"
 	for ; f != nil; f, pointer = f.Then, pointer+"/then" {
 		visit(pointer, f)
@@ -49,7 +49,7 @@ func (f *FallbackSettings) each(visit func(pointer string, f *FallbackSettings))
 
 func (f *FallbackSettings) check(c *Checker) {
 	steps := 0
-	f.each(func(pointer string, f *FallbackSettings) {
+	f.eachStep(func(pointer string, f *FallbackSettings) {
 		if steps++; steps > MaxFallbackSteps {
 			if steps == MaxFallbackSteps+1 {
 				c.Add(pointer, "too_many", "at most %d steps are allowed", MaxFallbackSteps)
@@ -79,7 +79,7 @@ func (f *FallbackSettings) check(c *Checker) {
 // Refer reports unknown agents and teams. A reference to the team itself, which may not exist
 // yet, is left to RefuseCycle.
 func (f *FallbackSettings) Refer(s *State, team TeamID, c *Checker) {
-	f.each(func(pointer string, f *FallbackSettings) {
+	f.eachStep(func(pointer string, f *FallbackSettings) {
 		if _, ok := s.Agents.ByID(f.Agent); !ok && f.Agent != "" {
 			c.Add(pointer+"/agent", "unknown_agent", "there is no agent %q; create it first", f.Agent)
 		}
@@ -115,7 +115,7 @@ func (f *FallbackSettings) RefuseCycle(s *State, team TeamID) error {
 		return nil
 	}
 	var found *Rejection
-	f.each(func(pointer string, f *FallbackSettings) {
+	f.eachStep(func(pointer string, f *FallbackSettings) {
 		if f.Team == "" || found != nil {
 			return
 		}
@@ -139,7 +139,7 @@ func (f *FallbackSettings) RefuseCycle(s *State, team TeamID) error {
 // resolve converts the settings to a FallbackChain.
 func (f *FallbackSettings) resolve(s *State) FallbackChain {
 	var list []FallbackStep
-	f.each(func(_ string, f *FallbackSettings) {
+	f.eachStep(func(_ string, f *FallbackSettings) {
 		to, _ := NumberOf(FallbackNames, f.To)
 		agent, _ := s.Agents.ByID(f.Agent)
 		team, _ := s.Teams.ByID(f.Team)

@@ -22,8 +22,8 @@ type Follow struct {
 // Followers is the table of follows.
 type Followers struct {
 	Table[followKey, Follow]
-	ofAgent        Index[following, Follow]
-	FollowedCounts Tally[AgentHandle, Follow]
+	ofAgent        Index[agentFollowKey, Follow]
+	FollowedCounts Counter[AgentHandle, Follow]
 }
 
 type followKey struct {
@@ -31,7 +31,7 @@ type followKey struct {
 	agent   AgentHandle
 }
 
-type following struct {
+type agentFollowKey struct {
 	agent   AgentHandle
 	contact ContactHandle
 }
@@ -39,28 +39,28 @@ type following struct {
 func newFollowers() Followers {
 	return Followers{
 		newTable[Follow](followKeys),
-		newIndex(followingKeys,
-			func(f *Follow) (following, bool) { return following{f.Agent, f.Contact}, true }),
-		newTally(func(f *Follow) (AgentHandle, bool) { return f.Agent, true }),
+		newIndex(agentFollowKeys,
+			func(f *Follow) (agentFollowKey, bool) { return agentFollowKey{f.Agent, f.Contact}, true }),
+		newCounter(func(f *Follow) (AgentHandle, bool) { return f.Agent, true }),
 	}
 }
 
 func (t Followers) clone() Followers {
-	return Followers{cloneTable(t.Table), cloneIndex(t.ofAgent), cloneTally(t.FollowedCounts)}
+	return Followers{cloneTable(t.Table), cloneIndex(t.ofAgent), cloneCounter(t.FollowedCounts)}
 }
 
 // Put stores row under its contact and agent.
 func (t Followers) Put(row Follow) {
 	old := t.set(followKey{row.Contact, row.Agent}, &row)
-	t.ofAgent.move(old, &row)
-	t.FollowedCounts.move(old, &row)
+	t.ofAgent.reindex(old, &row)
+	t.FollowedCounts.reindex(old, &row)
 }
 
 // Delete removes a follow, if it exists.
 func (t Followers) Delete(contact ContactHandle, agent AgentHandle) {
 	old := t.Remove(followKey{contact, agent})
-	t.ofAgent.move(old, nil)
-	t.FollowedCounts.move(old, nil)
+	t.ofAgent.reindex(old, nil)
+	t.FollowedCounts.reindex(old, nil)
 }
 
 // Following returns the agent's follow of the contact.
@@ -92,7 +92,7 @@ func (t Followers) OfFrom(contact ContactHandle, agent AgentHandle) iter.Seq[Fol
 // contact.
 func (t Followers) FollowedBy(agent AgentHandle, contact ContactHandle) iter.Seq[ContactHandle] {
 	return func(yield func(ContactHandle) bool) {
-		for key := range t.ofAgent.From(following{agent, contact}) {
+		for key := range t.ofAgent.From(agentFollowKey{agent, contact}) {
 			if key.agent != agent || !yield(key.contact) {
 				return
 			}
@@ -100,10 +100,10 @@ func (t Followers) FollowedBy(agent AgentHandle, contact ContactHandle) iter.Seq
 	}
 }
 
-// FollowedBack is like FollowedBy, in descending order.
-func (t Followers) FollowedBack(agent AgentHandle, contact ContactHandle) iter.Seq[ContactHandle] {
+// followedByDescending is like FollowedBy, in descending order.
+func (t Followers) followedByDescending(agent AgentHandle, contact ContactHandle) iter.Seq[ContactHandle] {
 	return func(yield func(ContactHandle) bool) {
-		for key := range t.ofAgent.Back(following{agent, contact}) {
+		for key := range t.ofAgent.Back(agentFollowKey{agent, contact}) {
 			if key.agent != agent || !yield(key.contact) {
 				return
 			}

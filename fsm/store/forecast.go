@@ -109,8 +109,8 @@ func markOffered(seats rotation.Seats, agent uint32) {
 	}
 }
 
-// likeliest returns the element of names that name is most likely a typo of, or "".
-func likeliest(name string, names []string) string {
+// closestName returns the element of names that name is most likely a typo of, or "".
+func closestName(name string, names []string) string {
 	const tooLong = 64 // limits the cost of the edit distance
 	if len(name) > tooLong {
 		return ""
@@ -146,17 +146,17 @@ func LettersApart(a, b string) int {
 	return row[len(b)]
 }
 
-// meant returns a hint for an unknown name: the likely intended name, or else all valid names.
-func meant(name string, names []string) Sentence {
-	if near := likeliest(name, names); near != "" {
+// suggestionHint returns a hint for an unknown name: the likely intended name, or else all valid names.
+func suggestionHint(name string, names []string) Sentence {
+	if near := closestName(name, names); near != "" {
 		return Say("did you mean %q?", near)
 	}
 	return Say("valid values are %s", strings.Join(names, ", "))
 }
 
-// addNoneOf reports that name is not one of names, with a suggestion if one is close.
-func addNoneOf(c *Checker, pointer, name string, names []string) {
-	if near := likeliest(name, names); near != "" {
+// addUnknownNameError reports that name is not one of names, with a suggestion if one is close.
+func addUnknownNameError(c *Checker, pointer, name string, names []string) {
+	if near := closestName(name, names); near != "" {
 		c.Add(pointer, "unknown_value", "did you mean %q? %q is not one of %s", near, ClipText(name), strings.Join(names, ", "))
 		return
 	}

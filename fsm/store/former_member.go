@@ -2,9 +2,9 @@ package store
 
 import "iter"
 
-// FormerMemberLifeMs is how long a member's counts are kept after they leave. It covers the longest
+// FormerMemberRetentionMs is how long a member's counts are kept after they leave. It covers the longest
 // quota period, rate window and period of totals.
-const FormerMemberLifeMs = 31 * DayMs
+const FormerMemberRetentionMs = 31 * DayMs
 
 // A FormerMember is the row of an agent who has left a team, kept so that leaving and rejoining
 // does not reset their quota, total, debits or drain limit.
@@ -16,7 +16,7 @@ type FormerMember struct {
 
 // Timer returns the timer at which the row is deleted.
 func (f FormerMember) Timer() Timer {
-	return Timer{DueMs: f.LeftMs + FormerMemberLifeMs, Kind: TimerFormerMember, Team: f.Member.Team, Agent: f.Member.Agent}
+	return Timer{DueMs: f.LeftMs + FormerMemberRetentionMs, Kind: TimerFormerMember, Team: f.Member.Team, Agent: f.Member.Agent}
 }
 
 // FormerMembers is the table of former members.
@@ -25,7 +25,7 @@ type FormerMembers struct {
 }
 
 func newFormerMembers() FormerMembers {
-	return FormerMembers{newTable[FormerMember](memberKeys.packing)}
+	return FormerMembers{newTable[FormerMember](memberKeys.keyPacking)}
 }
 
 func (t FormerMembers) clone() FormerMembers { return FormerMembers{cloneTable(t.Table)} }

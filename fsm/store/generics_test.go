@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// TestStateNamesNoGenericStructs: each package that knows the state would compile their
+// TestStateHasNoGenericStructFields: each package that knows the state would compile their
 // methods anew, some hundred of them for a second or more. See Index.
-func TestStateNamesNoGenericStructs(t *testing.T) {
+func TestStateHasNoGenericStructFields(t *testing.T) {
 	generic, seen := 0, map[reflect.Type]bool{}
 	var walk func(path string, typ reflect.Type)
 	walk = func(path string, typ reflect.Type) {

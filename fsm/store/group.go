@@ -19,22 +19,22 @@ type Group struct {
 // Groups is the table of groups.
 type Groups struct {
 	Named[GroupID, GroupHandle, Group]
-	ofAgent Index[grouped, Group]
+	ofAgent Index[agentGroupKey, Group]
 }
 
-type grouped struct {
+type agentGroupKey struct {
 	agent AgentHandle
 	group GroupHandle
 }
 
 func newGroups() Groups {
 	return Groups{
-		newNamedUnless(func(g *Group) (GroupID, GroupHandle) { return g.ID, g.Handle }, func(g *Group) bool { return g.Removed }),
-		newManyIndex[Group](groupedKeys), // maintained by Put
+		newSoftDeleteTable(func(g *Group) (GroupID, GroupHandle) { return g.ID, g.Handle }, func(g *Group) bool { return g.Removed }),
+		newMultiKeyIndex[Group](agentGroupKeys), // maintained by Put
 	}
 }
 
-func (t Groups) clone() Groups { return Groups{cloneNamed(t.Named), cloneIndex(t.ofAgent)} }
+func (t Groups) clone() Groups { return Groups{cloneNamedTable(t.Named), cloneIndex(t.ofAgent)} }
 
 // Put stores row under its handle.
 func (t Groups) Put(row Group) {
@@ -44,17 +44,17 @@ func (t Groups) Put(row Group) {
 		before = old.Members
 	}
 	for _, agent := range MissingFrom(row.Members, before) {
-		t.ofAgent.Remove(grouped{agent, row.Handle})
+		t.ofAgent.Remove(agentGroupKey{agent, row.Handle})
 	}
 	for _, agent := range MissingFrom(before, row.Members) {
-		t.ofAgent.Add(grouped{agent, row.Handle})
+		t.ofAgent.Add(agentGroupKey{agent, row.Handle})
 	}
 }
 
 // OfAgent yields the groups an agent is in.
 func (t Groups) OfAgent(agent AgentHandle) iter.Seq[GroupHandle] {
 	return func(yield func(GroupHandle) bool) {
-		for key := range t.ofAgent.From(grouped{agent: agent}) {
+		for key := range t.ofAgent.From(agentGroupKey{agent: agent}) {
 			if key.agent != agent || !yield(key.group) {
 				return
 			}

@@ -40,7 +40,7 @@ type HelpDesks struct {
 }
 
 func newHelpDesks() HelpDesks {
-	return HelpDesks{newTable[HelpDesk](numberKeys[ConnectorHandle]().packing)}
+	return HelpDesks{newTable[HelpDesk](numberKeys[ConnectorHandle]().keyPacking)}
 }
 
 func (t HelpDesks) clone() HelpDesks { return HelpDesks{cloneTable(t.Table)} }
@@ -179,16 +179,16 @@ const (
 )
 
 const (
-	MaxMirrorTries = 14 // the last retries are an hour apart
-	mirrorFirstMs  = 5_000
-	MirrorMaxMs    = 3600_000 // the longest wait between two attempts to sync
+	MaxMirrorTries       = 14 // the last retries are an hour apart
+	deskSyncFirstRetryMs = 5_000
+	MirrorMaxMs          = 3600_000 // the longest wait between two attempts to sync
 )
 
 // Mirrors is the table of sync states.
 type Mirrors struct {
 	Table[MirrorKey, Mirror]
-	due         Index[mirrorDue, Mirror]
-	ofConnector Index[mirrorOf, Mirror]
+	due         Index[deskSyncDueKey, Mirror]
+	ofConnector Index[connectorConversationKey, Mirror]
 }
 
 // A MirrorKey identifies a mirror.
@@ -197,24 +197,26 @@ type MirrorKey struct {
 	Connector    ConnectorHandle
 }
 
-type mirrorDue struct {
+type deskSyncDueKey struct {
 	connector    ConnectorHandle
 	ms           int64
 	conversation ConversationHandle
 }
 
-type mirrorOf struct {
+type connectorConversationKey struct {
 	connector    ConnectorHandle
 	conversation ConversationHandle
 }
 
-func newMirrors() Mirrors {
+func newDeskSyncs() Mirrors {
 	return Mirrors{
-		newTable[Mirror](mirrorKeys),
-		newIndex(mirrorDueKeys, func(m *Mirror) (mirrorDue, bool) {
-			return mirrorDue{m.Connector, m.DueMs, m.Conversation}, m.DueMs != 0
+		newTable[Mirror](deskSyncKeys),
+		newIndex(deskSyncDueKeys, func(m *Mirror) (deskSyncDueKey, bool) {
+			return deskSyncDueKey{m.Connector, m.DueMs, m.Conversation}, m.DueMs != 0
 		}),
-		newIndex(mirrorOfKeys, func(m *Mirror) (mirrorOf, bool) { return mirrorOf{m.Connector, m.Conversation}, true }),
+		newIndex(connectorConversationKeys, func(m *Mirror) (connectorConversationKey, bool) {
+			return connectorConversationKey{m.Connector, m.Conversation}, true
+		}),
 	}
 }
 
@@ -226,14 +228,14 @@ func (t Mirrors) clone() Mirrors {
 func (m Mirror) Key() MirrorKey { return MirrorKey{m.Conversation, m.Connector} }
 
 // Put stores row under its conversation and connector.
-func (t Mirrors) Put(row Mirror) { t.move(t.set(row.Key(), &row), &row) }
+func (t Mirrors) Put(row Mirror) { t.reindex(t.set(row.Key(), &row), &row) }
 
 // Delete removes a row and its index entries.
-func (t Mirrors) Delete(key MirrorKey) { t.move(t.Remove(key), nil) }
+func (t Mirrors) Delete(key MirrorKey) { t.reindex(t.Remove(key), nil) }
 
-func (t Mirrors) move(old, row *Mirror) {
-	t.due.move(old, row)
-	t.ofConnector.move(old, row)
+func (t Mirrors) reindex(old, row *Mirror) {
+	t.due.reindex(old, row)
+	t.ofConnector.reindex(old, row)
 }
 
 // Of yields a conversation's sync states.
@@ -250,7 +252,7 @@ func (t Mirrors) Of(conversation ConversationHandle) iter.Seq[Mirror] {
 // NewestOf yields a connector's sync states, newest conversation first.
 func (t Mirrors) NewestOf(connector ConnectorHandle) iter.Seq[Mirror] {
 	return func(yield func(Mirror) bool) {
-		for key := range t.ofConnector.Back(mirrorOf{connector, math.MaxUint64}) {
+		for key := range t.ofConnector.Back(connectorConversationKey{connector, math.MaxUint64}) {
 			if key.connector != connector {
 				return
 			}
@@ -274,7 +276,7 @@ func DueMirrors(s *State, connector ConnectorHandle, nowMs int64) iter.Seq[Mirro
 		if s.Settings.Outgoing.Paused() {
 			return
 		}
-		for key := range s.Mirrors.due.From(mirrorDue{connector: connector}) {
+		for key := range s.Mirrors.due.From(deskSyncDueKey{connector: connector}) {
 			if key.connector != connector || key.ms > nowMs {
 				return
 			}
@@ -299,5 +301,5 @@ const LinkGraceMs = 60_000
 
 // BackOffMs returns the retry delay after the given number of failures.
 func BackOffMs(tries uint8) int64 {
-	return min(int64(mirrorFirstMs)<<min(max(tries, 1)-1, 20), MirrorMaxMs)
+	return min(int64(deskSyncFirstRetryMs)<<min(max(tries, 1)-1, 20), MirrorMaxMs)
 }

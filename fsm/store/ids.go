@@ -46,7 +46,7 @@ const (
 	NounSchedule
 	NounRule
 	NounRun
-	NounOffer
+	ResourceOffer
 	NounToken
 	NounConnector
 	NounWebhook

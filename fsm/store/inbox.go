@@ -68,7 +68,7 @@ type InboxRules struct {
 // Inboxes is the table of inboxes. A removed inbox can only be found by handle.
 type Inboxes struct {
 	Named[InboxID, InboxHandle, Inbox]
-	channels Index[inboxChannel, Inbox]
+	channels Index[inboxChannelKey, Inbox]
 	listed   Index[InboxListKey, Inbox]
 	Hours    Index[InboxScheduleKey, Inbox]
 	Limited  Index[InboxHandle, Inbox] // with a capacity
@@ -76,7 +76,7 @@ type Inboxes struct {
 	ByCompany Index[CompanyInbox, Inbox]
 }
 
-type inboxChannel struct {
+type inboxChannelKey struct {
 	Channel
 	handle InboxHandle
 }
@@ -99,44 +99,44 @@ const (
 
 func newInboxes() Inboxes {
 	return Inboxes{
-		newNamed(func(i *Inbox) (InboxID, InboxHandle) { return i.ID, i.Handle }),
+		newNamedTable(func(i *Inbox) (InboxID, InboxHandle) { return i.ID, i.Handle }),
 		newIndex(channelKeys,
-			func(i *Inbox) (inboxChannel, bool) {
-				return inboxChannel{i.Channel, i.Handle}, i.Channel.Address != "" && !i.Removed
+			func(i *Inbox) (inboxChannelKey, bool) {
+				return inboxChannelKey{i.Channel, i.Handle}, i.Channel.Address != "" && !i.Removed
 			}),
-		newManyIndex[Inbox](listingKeys), // maintained by Put
-		newInboxHours(),
+		newMultiKeyIndex[Inbox](inboxListKeys), // maintained by Put
+		newInboxScheduleIndex(),
 		newIndex(numberKeys[InboxHandle](), func(i *Inbox) (InboxHandle, bool) { return i.Handle, i.Capacity.Limits() }),
-		newCompanyInboxes(),
+		newCompanyInboxIndex(),
 	}
 }
 
 func (t Inboxes) clone() Inboxes {
-	return Inboxes{cloneNamed(t.Named), cloneIndex(t.channels), cloneIndex(t.listed), cloneIndex(t.Hours), cloneIndex(t.Limited), cloneIndex(t.ByCompany)}
+	return Inboxes{cloneNamedTable(t.Named), cloneIndex(t.channels), cloneIndex(t.listed), cloneIndex(t.Hours), cloneIndex(t.Limited), cloneIndex(t.ByCompany)}
 }
 
 // Put stores row under its handle.
 func (t Inboxes) Put(row Inbox) {
 	old := t.put(row.Handle, &row)
-	t.channels.move(old, &row)
-	t.Hours.move(old, &row)
-	t.Limited.move(old, &row)
-	t.ByCompany.move(old, &row)
+	t.channels.reindex(old, &row)
+	t.Hours.reindex(old, &row)
+	t.Limited.reindex(old, &row)
+	t.ByCompany.reindex(old, &row)
 	if old != nil && old.Removed == row.Removed && old.People.Equal(row.People) {
 		return
 	}
 	if old != nil {
-		for key := range old.listings() {
+		for key := range old.listKeys() {
 			t.listed.Remove(key)
 		}
 	}
-	for key := range row.listings() {
+	for key := range row.listKeys() {
 		t.listed.Add(key)
 	}
 }
 
-// listings yields the inbox's index keys. A removed inbox has none.
-func (i *Inbox) listings() iter.Seq[InboxListKey] {
+// listKeys yields the inbox's index keys. A removed inbox has none.
+func (i *Inbox) listKeys() iter.Seq[InboxListKey] {
 	return func(yield func(InboxListKey) bool) {
 		if i.Removed {
 			return
@@ -164,12 +164,12 @@ func (t Inboxes) ByID(id InboxID) (Inbox, bool) {
 }
 
 // FromID yields the inboxes that are not removed, in id order, starting at id.
-func (t Inboxes) FromID(id InboxID) iter.Seq[Inbox] { return unremoved(t.Named.FromID(id)) }
+func (t Inboxes) FromID(id InboxID) iter.Seq[Inbox] { return skipRemovedInboxes(t.Named.FromID(id)) }
 
 // BackID is like FromID in descending order, starting before id, or at the end if id is "".
-func (t Inboxes) BackID(id InboxID) iter.Seq[Inbox] { return unremoved(t.Named.BackID(id)) }
+func (t Inboxes) BackID(id InboxID) iter.Seq[Inbox] { return skipRemovedInboxes(t.Named.BackID(id)) }
 
-func unremoved(rows iter.Seq[Inbox]) iter.Seq[Inbox] {
+func skipRemovedInboxes(rows iter.Seq[Inbox]) iter.Seq[Inbox] {
 	return func(yield func(Inbox) bool) {
 		for row := range rows {
 			if !row.Removed && !yield(row) {
@@ -181,7 +181,7 @@ func unremoved(rows iter.Seq[Inbox]) iter.Seq[Inbox] {
 
 // ByChannel returns the inbox that has a channel address.
 func (t Inboxes) ByChannel(c Channel) (Inbox, bool) {
-	key, ok := t.channels.Next(inboxChannel{Channel: c})
+	key, ok := t.channels.Next(inboxChannelKey{Channel: c})
 	if !ok || key.Channel != c {
 		return Inbox{}, false
 	}
@@ -233,9 +233,9 @@ func (i Inbox) Equal(other Inbox) bool {
 }
 
 // RejectUnknown returns the rejection for a reference to a resource that does not exist.
-func RejectUnknown(pointer, noun, id string) *Rejection {
+func RejectUnknown(pointer, kind, id string) *Rejection {
 	var check Checker
-	check.Add(pointer, "unknown_"+noun, "there is no %s %q; create it first", noun, id)
+	check.Add(pointer, "unknown_"+kind, "there is no %s %q; create it first", kind, id)
 	r, _ := AsRejection(check.As(UnknownReference))
 	return r
 }
@@ -254,7 +254,7 @@ const (
 // OutsideHoursNames holds the API names of the values, indexed by their stored numbers.
 var OutsideHoursNames = []string{"assign", "team_inbox", "wait"}
 
-func (o OutsideHours) String() string { return nameOf(OutsideHoursNames, int(o)) }
+func (o OutsideHours) String() string { return enumName(OutsideHoursNames, int(o)) }
 
 // OfficeHours are an inbox's schedule and its action outside that schedule.
 type OfficeHours struct {
@@ -269,8 +269,8 @@ type OfficeHoursKey struct {
 	Handle  ConversationHandle
 }
 
-func newOutsiders() Index[OfficeHoursKey, Conversation] {
-	return newIndex(outsiderKeys, func(c *Conversation) (OfficeHoursKey, bool) {
+func newOfficeHoursIndex() Index[OfficeHoursKey, Conversation] {
+	return newIndex(officeHoursKeys, func(c *Conversation) (OfficeHoursKey, bool) {
 		at := c.Assignment
 		return OfficeHoursKey{c.Inbox, at.SinceMs, c.Handle}, at.Cause == CauseOutsideHours && at.State == StateManual && c.Status == StatusOpen
 	})
@@ -282,8 +282,8 @@ type InboxScheduleKey struct {
 	Inbox    InboxHandle
 }
 
-func newInboxHours() Index[InboxScheduleKey, Inbox] {
-	return newIndex(inboxHoursKeys, func(i *Inbox) (InboxScheduleKey, bool) {
+func newInboxScheduleIndex() Index[InboxScheduleKey, Inbox] {
+	return newIndex(inboxScheduleKeys, func(i *Inbox) (InboxScheduleKey, bool) {
 		return InboxScheduleKey{i.Rules.Hours, i.Handle}, i.Rules.Hours != 0 && !i.Removed
 	})
 }

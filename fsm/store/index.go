@@ -10,7 +10,7 @@ import (
 // An Index is a set of keys derived from a table's rows by a pure function. It is never stored,
 // and is rebuilt when a snapshot is read.
 //
-// Index, Table, Named and Tally are interfaces to keep compile times down. The methods of a
+// Index, Table, Named and Counter are interfaces to keep compile times down. The methods of a
 // generic type are compiled again by every package that uses a struct with such a field, and
 // State has hundreds of them. The same applies to generic types in method signatures, which is
 // why copied returns any.
@@ -24,23 +24,23 @@ type Index[K comparable, V any] interface {
 	// Back yields the keys in descending order, starting at the last that is <= key.
 	Back(key K) iter.Seq[K]
 
-	// FromEnd yields all keys in descending order.
-	FromEnd() iter.Seq[K]
+	// DescendAll yields all keys in descending order.
+	DescendAll() iter.Seq[K]
 
 	// Next returns the first key that is >= key. each calls do for the keys that From would
 	// yield, until do returns false. Both allocate less than From.
 	Next(key K) (K, bool)
 	Each(key K, do func(K) bool)
 
-	// move updates the index after old was replaced by row. Either may be nil. It modifies the
+	// reindex updates the index after old was replaced by row. Either may be nil. It modifies the
 	// tree only if the key changed.
-	move(old, row *V)
+	reindex(old, row *V)
 
 	Has(key K) bool
 	Add(key K)
 	Remove(key K)
-	gather(on bool) // see btree.Map.Gather
-	copied() any    // an Index; see cloneIndex
+	setBulkLoad(on bool) // see btree.Map.Gather
+	cloneAny() any       // an Index; see cloneIndex
 }
 
 // An index stores each key as a packed key P and a value W, which is usually empty.
@@ -58,15 +58,15 @@ func newIndex[K, P comparable, V any](p indexPacking[K, P], of func(*V) (K, bool
 		func(packed P, _ struct{}) K { return p.unpack(packed) }, of}
 }
 
-// newManyIndex returns an index with any number of keys per row. The caller maintains it, for
-// example with moveAll.
-func newManyIndex[V any, K, P comparable](p indexPacking[K, P]) Index[K, V] {
+// newMultiKeyIndex returns an index with any number of keys per row. The caller maintains it, for
+// example with reindexAll.
+func newMultiKeyIndex[V any, K, P comparable](p indexPacking[K, P]) Index[K, V] {
 	return newIndex(p, func(*V) (key K, in bool) { return key, false })
 }
 
-func cloneIndex[K comparable, V any](x Index[K, V]) Index[K, V] { return x.copied().(Index[K, V]) }
+func cloneIndex[K comparable, V any](x Index[K, V]) Index[K, V] { return x.cloneAny().(Index[K, V]) }
 
-func (x *index[K, P, W, V]) copied() any {
+func (x *index[K, P, W, V]) cloneAny() any {
 	return &index[K, P, W, V]{x.keys.Copy(), x.split, x.join, x.of}
 }
 
@@ -96,15 +96,15 @@ func (x *index[K, P, W, V]) Each(key K, do func(K) bool) {
 	x.keys.Ascend(from, true, func(packed P, value W) bool { return do(x.join(packed, value)) })
 }
 
-func (x *index[K, P, W, V]) FromEnd() iter.Seq[K] {
+func (x *index[K, P, W, V]) DescendAll() iter.Seq[K] {
 	return func(yield func(K) bool) {
 		var none P
 		x.keys.Descend(none, false, func(packed P, value W) bool { return yield(x.join(packed, value)) })
 	}
 }
 
-func (x *index[K, P, W, V]) Add(key K)      { x.keys.Set(x.split(key)) }
-func (x *index[K, P, W, V]) gather(on bool) { x.keys.Gather(on) }
+func (x *index[K, P, W, V]) Add(key K)           { x.keys.Set(x.split(key)) }
+func (x *index[K, P, W, V]) setBulkLoad(on bool) { x.keys.Gather(on) }
 
 func (x *index[K, P, W, V]) Remove(key K) {
 	packed, _ := x.split(key)
@@ -113,11 +113,11 @@ func (x *index[K, P, W, V]) Remove(key K) {
 
 func (x *index[K, P, W, V]) Has(key K) bool {
 	packed, _ := x.split(key)
-	_, there := x.keys.Get(packed)
-	return there
+	_, exists := x.keys.Get(packed)
+	return exists
 }
 
-func (x *index[K, P, W, V]) move(old, row *V) {
+func (x *index[K, P, W, V]) reindex(old, row *V) {
 	var before, after K
 	var had, has bool
 	if old != nil {
@@ -137,8 +137,8 @@ func (x *index[K, P, W, V]) move(old, row *V) {
 	}
 }
 
-// moveAll is like move for a row with a few distinct keys, which change from had to has.
-func moveAll[K comparable, V any](x Index[K, V], had, has []K) {
+// reindexAll is like move for a row with a few distinct keys, which change from had to has.
+func reindexAll[K comparable, V any](x Index[K, V], had, has []K) {
 	for _, key := range had {
 		if !slices.Contains(has, key) {
 			x.Remove(key)

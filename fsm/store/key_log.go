@@ -9,12 +9,12 @@ import (
 	"github.com/rondohq/rondo/fsm/btree"
 )
 
-// A keyLog stores idempotency keys in order of expiry, in append-only chunks without pointers.
+// A idempotencyKeyLog stores idempotency keys in order of expiry, in append-only chunks without pointers.
 // The garbage collector does not scan the chunks, and clones share them.
 //
 // Invariants: expiry times never decrease from one slot to the next; a slot is live only while
 // the index refers to it; the oldest slot is live.
-type keyLog struct {
+type idempotencyKeyLog struct {
 	Full []*keyChunk
 	tail []keySlot // clipped in a clone, so that an append copies it
 
@@ -36,7 +36,7 @@ type slotIndex interface {
 	Delete(r slotRef) (_ struct{}, removed bool)
 }
 
-// ChunkSlots is the number of slots in one chunk of a keyLog.
+// ChunkSlots is the number of slots in one chunk of a idempotencyKeyLog.
 const ChunkSlots = 1024
 
 type keyChunk [ChunkSlots]keySlot
@@ -48,22 +48,22 @@ type keySlot struct {
 	warnings           Warnings
 	decision           uint16 // 1 + the decision's number within its entry; 0: no decision
 	seq, index, handle uint40
-	noun               Noun
+	kind               Noun
 	created            bool
 }
 
 // A uint40 holds a counter below a million million, which takes years to reach at full speed.
 type uint40 [5]byte
 
-func uint40Of(n uint64) uint40 {
+func toUint40(n uint64) uint40 {
 	return uint40{byte(n), byte(n >> 8), byte(n >> 16), byte(n >> 24), byte(n >> 32)}
 }
 
 func (n uint40) value() uint64 { return uint64(binary.LittleEndian.Uint32(n[:])) | uint64(n[4])<<32 }
 
-// slotOf converts a row, and reports whether a slot can hold all of it.
-func slotOf(k *KeyRow) (keySlot, bool) {
-	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Warnings, 0, uint40Of(k.Seq), uint40Of(k.Index), uint40Of(k.Subject.Handle), k.Subject.Noun, k.Created}
+// slotFromRow converts a row, and reports whether a slot can hold all of it.
+func slotFromRow(k *KeyRow) (keySlot, bool) {
+	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Warnings, 0, toUint40(k.Seq), toUint40(k.Index), toUint40(k.Subject.Handle), k.Subject.Noun, k.Created}
 	if !k.Decision.IsZero() {
 		slot.decision = uint16(k.Decision.N + 1)
 	}
@@ -78,22 +78,22 @@ func (s *keySlot) decisionID() RecordID {
 }
 
 func (s *keySlot) Row() KeyRow {
-	return KeyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.ExpiresMs, Created: s.created, Subject: Subject{s.noun, s.handle.value()},
+	return KeyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.ExpiresMs, Created: s.created, Subject: Subject{s.kind, s.handle.value()},
 		Decision: s.decisionID(), Seq: s.seq.value(), Index: s.index.value(), Warnings: s.warnings}
 }
 
 // A slotRef is an index entry: the first 32 bits of a key's hash, then the number of its slot.
 type slotRef uint64
 
-func refOf(hash KeyHash, number uint32) slotRef {
-	return slotRef(pairOf(binary.BigEndian.Uint32(hash[:]), number))
+func newSlotRef(hash KeyHash, number uint32) slotRef {
+	return slotRef(packPair(binary.BigEndian.Uint32(hash[:]), number))
 }
 
-func (r slotRef) prefix() uint32 { return highOf[uint32](uint64(r)) }
+func (r slotRef) prefix() uint32 { return highHalf[uint32](uint64(r)) }
 
 var slotRefOrder = &btree.Order[slotRef]{Find: findSlotRef, Before: func(a, b slotRef) bool { return a < b }}
 
-// findSlotRef counts the smaller keys, for the reason given at findNumbers.
+// findSlotRef counts the smaller keys, for the reason given at searchNumberKeys.
 func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
 	for _, other := range keys {
 		if other < key {
@@ -103,43 +103,45 @@ func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
 	return at, at < len(keys) && keys[at] == key
 }
 
-func newKeyLog() *keyLog {
-	return &keyLog{index: new(btree.NewMap[slotRef, struct{}](slotRefOrder, nil))}
+func newIdempotencyKeyLog() *idempotencyKeyLog {
+	return &idempotencyKeyLog{index: new(btree.NewMap[slotRef, struct{}](slotRefOrder, nil))}
 }
 
-func (l *keyLog) clone() *keyLog {
+func (l *idempotencyKeyLog) clone() *idempotencyKeyLog {
 	index := l.index.(*btree.Map[slotRef, struct{}]).Copy()
-	return &keyLog{slices.Clip(l.Full), slices.Clip(l.tail), l.Base, l.Skip, &index}
+	return &idempotencyKeyLog{slices.Clip(l.Full), slices.Clip(l.tail), l.Base, l.Skip, &index}
 }
 
-// end returns the offset after the newest slot. Offsets count from the start of the oldest chunk.
-func (l *keyLog) end() int { return len(l.Full)*ChunkSlots + len(l.tail) }
+// endOffset returns the offset after the newest slot. Offsets count from the start of the oldest chunk.
+func (l *idempotencyKeyLog) endOffset() int { return len(l.Full)*ChunkSlots + len(l.tail) }
 
-func (l *keyLog) at(offset int) *keySlot {
+func (l *idempotencyKeyLog) slotAt(offset int) *keySlot {
 	if chunk := offset / ChunkSlots; chunk < len(l.Full) {
 		return &l.Full[chunk][offset%ChunkSlots]
 	}
 	return &l.tail[offset%ChunkSlots]
 }
 
-func (l *keyLog) slot(r slotRef) *keySlot { return l.at(int(uint32(r) - l.Base)) }
-func (l *keyLog) Ref(offset int) slotRef  { return refOf(l.at(offset).hash, l.Base+uint32(offset)) }
+func (l *idempotencyKeyLog) slot(r slotRef) *keySlot { return l.slotAt(int(uint32(r) - l.Base)) }
+func (l *idempotencyKeyLog) Ref(offset int) slotRef {
+	return newSlotRef(l.slotAt(offset).hash, l.Base+uint32(offset))
+}
 
 // After returns the offset of the first slot that expires after ms.
-func (l *keyLog) After(ms int64) int {
-	return l.Skip + sort.Search(l.end()-l.Skip, func(i int) bool { return l.at(l.Skip+i).ExpiresMs > ms })
+func (l *idempotencyKeyLog) After(ms int64) int {
+	return l.Skip + sort.Search(l.endOffset()-l.Skip, func(i int) bool { return l.slotAt(l.Skip+i).ExpiresMs > ms })
 }
 
 // Oldest returns the slot that expires first, or nil.
-func (l *keyLog) Oldest() *keySlot {
+func (l *idempotencyKeyLog) Oldest() *keySlot {
 	if l.index.Len() == 0 {
 		return nil
 	}
-	return l.at(l.Skip)
+	return l.slotAt(l.Skip)
 }
 
-func (l *keyLog) find(hash KeyHash) (slotRef, bool) {
-	from := refOf(hash, 0)
+func (l *idempotencyKeyLog) find(hash KeyHash) (slotRef, bool) {
+	from := newSlotRef(hash, 0)
 	for r, _, ok := l.index.Next(from); ok && r.prefix() == from.prefix(); r, _, ok = l.index.Next(r + 1) {
 		if l.slot(r).hash == hash {
 			return r, true
@@ -153,19 +155,19 @@ func (l *keyLog) find(hash KeyHash) (slotRef, bool) {
 
 // add stores a row whose hash is not in the log. It reports false if the row does not fit a
 // slot, or expires before the newest one.
-func (l *keyLog) add(row *KeyRow) bool {
-	slot, fits := slotOf(row)
-	if !fits || l.index.Len() > 0 && row.ExpiresMs < l.at(l.end()-1).ExpiresMs {
+func (l *idempotencyKeyLog) add(row *KeyRow) bool {
+	slot, fits := slotFromRow(row)
+	if !fits || l.index.Len() > 0 && row.ExpiresMs < l.slotAt(l.endOffset()-1).ExpiresMs {
 		return false
 	}
 	l.push(slot)
-	l.index.Set(l.Ref(l.end()-1), struct{}{})
+	l.index.Set(l.Ref(l.endOffset()-1), struct{}{})
 	return true
 }
 
 // push appends a slot without indexing it. A new log grows gradually, because most states in dry
 // runs and tests hold only a few keys.
-func (l *keyLog) push(slot keySlot) {
+func (l *idempotencyKeyLog) push(slot keySlot) {
 	if len(l.tail) == ChunkSlots {
 		l.Full, l.tail = append(l.Full, (*keyChunk)(l.tail)), make([]keySlot, 0, ChunkSlots)
 	}
@@ -176,9 +178,9 @@ func (l *keyLog) push(slot keySlot) {
 }
 
 // Remove deletes a key, and frees the chunks that precede the oldest live slot.
-func (l *keyLog) Remove(r slotRef) {
+func (l *idempotencyKeyLog) Remove(r slotRef) {
 	l.index.Delete(r)
-	for l.Skip < l.end() {
+	for l.Skip < l.endOffset() {
 		if _, live := l.index.Get(l.Ref(l.Skip)); live {
 			break
 		}
@@ -191,7 +193,7 @@ func (l *keyLog) Remove(r slotRef) {
 }
 
 // scan calls each for every key in hash order, until each returns false.
-func (l *keyLog) scan(each func(*keySlot) bool) {
+func (l *idempotencyKeyLog) scan(each func(*keySlot) bool) {
 	// Slots are read in batches, so that the CPU can wait for their cache lines in parallel.
 	const batch = 64
 	refs, slots := make([]slotRef, 0, batch), make([]keySlot, 0, batch)
@@ -221,12 +223,12 @@ func (l *keyLog) scan(each func(*keySlot) bool) {
 	flush()
 }
 
-// arrangeKeys finishes a new log whose slots were pushed in hash order: it sorts them by expiry and
+// sortAndIndexKeys finishes a new log whose slots were pushed in hash order: it sorts them by expiry and
 // builds the index. Their expiry times must lie within 2^32 ms after fromMs.
-func arrangeKeys(l *keyLog, fromMs int64) {
-	order := make([]uint64, l.end())
+func sortAndIndexKeys(l *idempotencyKeyLog, fromMs int64) {
+	order := make([]uint64, l.endOffset())
 	for i := range order {
-		order[i] = pairOf(uint32(l.at(i).ExpiresMs-fromMs), uint32(i))
+		order[i] = packPair(uint32(l.slotAt(i).ExpiresMs-fromMs), uint32(i))
 	}
 	slices.Sort(order)
 	target := make([]uint32, len(order))
@@ -234,12 +236,12 @@ func arrangeKeys(l *keyLog, fromMs int64) {
 		target[uint32(pair)] = uint32(to)
 	}
 	for i, to := range target {
-		l.index.Set(refOf(l.at(i).hash, to), struct{}{})
+		l.index.Set(newSlotRef(l.slotAt(i).hash, to), struct{}{})
 	}
 	for i := range target {
 		for to := target[i]; int(to) != i; to = target[i] {
-			here, there := l.at(i), l.at(int(to))
-			*here, *there = *there, *here
+			here, exists := l.slotAt(i), l.slotAt(int(to))
+			*here, *exists = *exists, *here
 			target[i], target[to] = target[to], to
 		}
 	}

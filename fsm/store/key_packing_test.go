@@ -21,26 +21,26 @@ type keyOrder struct {
 	check func(t *testing.T)
 }
 
-// inIndex, inTable and inTree put keys where they belong and list them.
+// indexKeyOrder, tableKeyOrder and treeKeyOrder put keys where they belong and list them.
 
-func inIndex[K, P comparable](p indexPacking[K, P], compare func(a, b K) int) keyOrder {
-	return inIndexOf(func() Index[K, struct{}] { return newManyIndex[struct{}](p) }, compare)
+func indexKeyOrder[K, P comparable](p indexPacking[K, P], compare func(a, b K) int) keyOrder {
+	return builtIndexKeyOrder(func() Index[K, struct{}] { return newMultiKeyIndex[struct{}](p) }, compare)
 }
 
-func inIndexOf[K comparable, V any](empty func() Index[K, V], compare func(a, b K) int) keyOrder {
-	return orderOf(func(keys []K) []K {
+func builtIndexKeyOrder[K comparable, V any](empty func() Index[K, V], compare func(a, b K) int) keyOrder {
+	return newKeyOrder(func(keys []K) []K {
 		x := empty()
 		for _, key := range keys {
 			x.Add(key)
 		}
-		listed := slices.Collect(x.FromEnd())
+		listed := slices.Collect(x.DescendAll())
 		slices.Reverse(listed)
 		return listed
 	}, compare)
 }
 
-func inTable[K, P comparable](p packing[K, P], compare func(a, b K) int) keyOrder {
-	return orderOf(func(keys []K) []K {
+func tableKeyOrder[K, P comparable](p keyPacking[K, P], compare func(a, b K) int) keyOrder {
+	return newKeyOrder(func(keys []K) []K {
 		table := newTable[K](p)
 		for i, key := range keys {
 			table.set(key, &keys[i])
@@ -49,8 +49,8 @@ func inTable[K, P comparable](p packing[K, P], compare func(a, b K) int) keyOrde
 	}, compare)
 }
 
-func inTree[K comparable](empty func() btree.Tree[K], compare func(a, b K) int) keyOrder {
-	return orderOf(func(keys []K) []K {
+func treeKeyOrder[K comparable](empty func() btree.Tree[K], compare func(a, b K) int) keyOrder {
+	return newKeyOrder(func(keys []K) []K {
 		tree := empty()
 		for _, key := range keys {
 			tree.Set(key)
@@ -59,7 +59,7 @@ func inTree[K comparable](empty func() btree.Tree[K], compare func(a, b K) int) 
 	}, compare)
 }
 
-func orderOf[K comparable](list func([]K) []K, compare func(a, b K) int) keyOrder {
+func newKeyOrder[K comparable](list func([]K) []K, compare func(a, b K) int) keyOrder {
 	return keyOrder{reflect.TypeFor[K](), func(t *testing.T) {
 		random := rand.New(rand.NewPCG(1, 2))
 		for range 200 {
@@ -67,12 +67,12 @@ func orderOf[K comparable](list func([]K) []K, compare func(a, b K) int) keyOrde
 			for i := range keys {
 				// Most keys share fields with the one before, so that the last field counts too.
 				keys[i] = keys[max(0, i-1)]
-				vary(random, reflect.ValueOf(&keys[i]).Elem())
+				randomizeFields(random, reflect.ValueOf(&keys[i]).Elem())
 			}
 			var want []K
 			for _, key := range keys {
-				at, there := slices.BinarySearchFunc(want, key, compare)
-				if there {
+				at, exists := slices.BinarySearchFunc(want, key, compare)
+				if exists {
 					want[at] = key
 				} else {
 					want = slices.Insert(want, at, key)
@@ -85,18 +85,18 @@ func orderOf[K comparable](list func([]K) []K, compare func(a, b K) int) keyOrde
 	}}
 }
 
-// vary gives about half of the fields a value at an edge.
-func vary(random *rand.Rand, v reflect.Value) {
+// randomizeFields gives about half of the fields a value at an edge.
+func randomizeFields(random *rand.Rand, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
 			f := v.Field(i)
-			vary(random, reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem())
+			randomizeFields(random, reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem())
 		}
 		return
 	case reflect.Array:
 		for i := range v.Len() {
-			vary(random, v.Index(i))
+			randomizeFields(random, v.Index(i))
 		}
 		return
 	}
@@ -107,35 +107,35 @@ func vary(random *rand.Rand, v reflect.Value) {
 	case reflect.Bool:
 		v.SetBool(!v.Bool())
 	case reflect.String:
-		v.SetString(pick(random, "", "\x00", "\x00\x00", "\x00\x01", "\x01", "a", "a\x00", "a\x00b", "a\x01", "ab", "b", "é", "\x7f", "\x80", "\xff", "\xff\x00", "\xff\xff",
+		v.SetString(pickRandom(random, "", "\x00", "\x00\x00", "\x00\x01", "\x01", "a", "a\x00", "a\x00b", "a\x01", "ab", "b", "é", "\x7f", "\x80", "\xff", "\xff\x00", "\xff\xff",
 			"abcdefg", "abcdefg\x00", "abcdefgh", "abcdefgh\x00", "abcdefghi", "abcdefgi", "abcdefh"))
 	case reflect.Int64:
-		v.SetInt(pick[int64](random, math.MinInt64, -1<<56, -256, -1, 0, 1, 255, 256, 1<<56, math.MaxInt64))
+		v.SetInt(pickRandom[int64](random, math.MinInt64, -1<<56, -256, -1, 0, 1, 255, 256, 1<<56, math.MaxInt64))
 	default:
 		bits := v.Type().Bits()
-		v.SetUint(pick[uint64](random, 0, 1, 2, 127, 128, 255, 256, 1<<31, 1<<32-1, 1<<32, 1<<63, math.MaxUint64) & (math.MaxUint64 >> (64 - bits)))
+		v.SetUint(pickRandom[uint64](random, 0, 1, 2, 127, 128, 255, 256, 1<<31, 1<<32-1, 1<<32, 1<<63, math.MaxUint64) & (math.MaxUint64 >> (64 - bits)))
 	}
 }
 
-func pick[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
+func pickRandom[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
 
-// listReservedPlaces lists keys in index order. The index stores the team once, as that of the class.
-func listReservedPlaces(keys []ReservedPlace) (listed []ReservedPlace) {
-	x, original := newManyIndex[struct{}](reservedPlaceKeys), map[ReservedPlace]ReservedPlace{}
+// listReservedQueueKeys lists keys in index order. The index stores the team once, as that of the class.
+func listReservedQueueKeys(keys []ReservedPlace) (listed []ReservedPlace) {
+	x, original := newMultiKeyIndex[struct{}](reservedQueueKeys), map[ReservedPlace]ReservedPlace{}
 	for _, key := range keys {
 		stored := key
 		stored.Place.Team = key.Class.Team
 		x.Add(stored)
 		original[stored] = key
 	}
-	for stored := range x.FromEnd() {
+	for stored := range x.DescendAll() {
 		listed = append(listed, original[stored])
 	}
 	slices.Reverse(listed)
 	return listed
 }
 
-func comparePlaces(a, b QueueKey) int {
+func compareQueueKeys(a, b QueueKey) int {
 	return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.urgency, b.urgency), cmp.Compare(a.seq, b.seq), cmp.Compare(a.Handle, b.Handle))
 }
 
@@ -143,17 +143,17 @@ func compareCredits(a, b CreditKey) int {
 	return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Seq, b.Seq), cmp.Compare(a.Agent, b.Agent))
 }
 
-func compareCalled[ID ~string, H numeric](a, b called[ID, H]) int {
+func compareIDKeys[ID ~string, H numeric](a, b idKey[ID, H]) int {
 	return cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.handle, b.handle))
 }
 
 func numberOrder[K numeric]() []keyOrder {
 	return []keyOrder{
-		inIndex(numberKeys[K](), cmp.Compare[K]),
-		orderOf(func(keys []K) []K {
-			tally := newTally(func(key *K) (K, bool) { return *key, true })
+		indexKeyOrder(numberKeys[K](), cmp.Compare[K]),
+		newKeyOrder(func(keys []K) []K {
+			tally := newCounter(func(key *K) (K, bool) { return *key, true })
 			for i := range keys {
-				tally.move(nil, &keys[i])
+				tally.reindex(nil, &keys[i])
 			}
 			return tally.Keys()
 		}, cmp.Compare[K]),
@@ -161,214 +161,218 @@ func numberOrder[K numeric]() []keyOrder {
 }
 
 func namedOrder[ID ~string, H numeric]() []keyOrder {
-	return append(numberOrder[H](), inIndex(calledKeys[ID, H](), compareCalled[ID, H]))
+	return append(numberOrder[H](), indexKeyOrder(idKeys[ID, H](), compareIDKeys[ID, H]))
 }
 
 var keyOrders = slices.Concat(
 	namedOrder[AgentID, AgentHandle](), namedOrder[GroupID, GroupHandle](), namedOrder[TeamID, TeamHandle](), namedOrder[InboxID, InboxHandle](),
 	namedOrder[ContactID, ContactHandle](), namedOrder[ConversationID, ConversationHandle](), namedOrder[ScheduleID, ScheduleHandle](),
-	namedOrder[RuleID, RuleHandle](), namedOrder[ViewID, ViewHandle](), numberOrder[OfferHandle](), numberOrder[RunHandle](), numberOrder[pair](), numberOrder[source](), numberOrder[queueBlock](),
+	namedOrder[RuleID, RuleHandle](), namedOrder[ViewID, ViewHandle](), numberOrder[OfferHandle](), numberOrder[RunHandle](), numberOrder[handlePair](), numberOrder[teamInboxKey](), numberOrder[queueBlock](),
 	namedOrder[AccountID, AccountHandle](), accountOrders,
-	conversationOrders, contactOrders, teamOrders, settingOrders, innerOrders, entryOrders, forgottenOrders)
+	conversationOrders, contactOrders, teamOrders, settingOrders, innerOrders, entryOrders, retentionOrders)
 
 var accountOrders = []keyOrder{
-	inIndex(calledKeys[string, AccountHandle](), compareCalled[string, AccountHandle]),
-	inIndex(companyInboxKeys, func(a, b CompanyInbox) int { return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox)) }),
-	inIndex(colleagueKeys, func(a, b colleague) int {
-		return cmp.Or(cmp.Compare(a.trait, b.trait), cmp.Compare(a.owner, b.owner), cmp.Compare(a.ownedSeq, b.ownedSeq), cmp.Compare(a.contact, b.contact))
+	indexKeyOrder(idKeys[string, AccountHandle](), compareIDKeys[string, AccountHandle]),
+	indexKeyOrder(companyInboxKeys, func(a, b CompanyInbox) int { return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox)) }),
+	indexKeyOrder(colleagueKeys, func(a, b colleagueKey) int {
+		return cmp.Or(cmp.Compare(a.companyHash, b.companyHash), cmp.Compare(a.owner, b.owner), cmp.Compare(a.ownedSeq, b.ownedSeq), cmp.Compare(a.contact, b.contact))
 	}),
 }
 
-// forgottenOrders are those of what is left of conversations.
-var forgottenOrders = []keyOrder{
-	inIndex(endingKeys, func(a, b TombstoneAgeKey) int {
+// retentionOrders are those of what is left of conversations.
+var retentionOrders = []keyOrder{
+	indexKeyOrder(tombstoneAgeKeys, func(a, b TombstoneAgeKey) int {
 		return cmp.Or(cmp.Compare(a.Latest, b.Latest), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inTree(func() btree.Tree[LastAssignee] { return newLastAssignees().rows }, func(a, b LastAssignee) int {
+	treeKeyOrder(func() btree.Tree[LastAssignee] { return newLastAssignees().rows }, func(a, b LastAssignee) int {
 		return cmp.Or(cmp.Compare(a.Contact, b.Contact), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.Agent, b.Agent))
 	}),
 }
 
 // entryOrders are those of what lets people and programs in.
 var entryOrders = slices.Concat(namedOrder[TokenID, TokenHandle](), namedOrder[ConnectorID, ConnectorHandle](), namedOrder[WebhookID, WebhookHandle](), numberOrder[SessionMark](), numberOrder[TryMark](), []keyOrder{
-	inTable(remoteKeys, func(a, b RemoteKey) int {
+	tableKeyOrder(remoteKeys, func(a, b RemoteKey) int {
 		return cmp.Or(cmp.Compare(a.Connector, b.Connector), cmp.Compare(a.Remote, b.Remote))
 	}),
-	inIndex(linkedKeys, func(a, b linked) int {
+	indexKeyOrder(conversationLinkKeys, func(a, b conversationLinkKey) int {
 		return cmp.Or(cmp.Compare(a.conversation, b.conversation), cmp.Compare(a.Remote, b.Remote), cmp.Compare(a.Connector, b.Connector))
 	}),
-	inTable(mirrorKeys, func(a, b MirrorKey) int {
+	tableKeyOrder(deskSyncKeys, func(a, b MirrorKey) int {
 		return cmp.Or(cmp.Compare(a.Conversation, b.Conversation), cmp.Compare(a.Connector, b.Connector))
 	}),
-	inIndex(mirrorDueKeys, func(a, b mirrorDue) int {
+	indexKeyOrder(deskSyncDueKeys, func(a, b deskSyncDueKey) int {
 		return cmp.Or(cmp.Compare(a.connector, b.connector), cmp.Compare(a.ms, b.ms), cmp.Compare(a.conversation, b.conversation))
 	}),
-	inIndex(mirrorOfKeys, func(a, b mirrorOf) int {
+	indexKeyOrder(connectorConversationKeys, func(a, b connectorConversationKey) int {
 		return cmp.Or(cmp.Compare(a.connector, b.connector), cmp.Compare(a.conversation, b.conversation))
 	}),
-	inIndex(secretKeys, func(a, b secretOf) int {
+	indexKeyOrder(secretKeys, func(a, b tokenSecretKey) int {
 		return cmp.Or(bytes.Compare(a.hash[:], b.hash[:]), cmp.Compare(a.handle, b.handle))
 	}),
-	inIndex(sessionKeys, func(a, b sessionOf) int { return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.mark, b.mark)) }),
-	inIndex(linkKeys, func(a, b InvitationKey) int {
+	indexKeyOrder(sessionKeys, func(a, b agentSessionKey) int {
+		return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.mark, b.mark))
+	}),
+	indexKeyOrder(invitationKeys, func(a, b InvitationKey) int {
 		return cmp.Or(bytes.Compare(a.Hash[:], b.Hash[:]), cmp.Compare(a.Agent, b.Agent))
 	}),
 })
 
 var conversationOrders = []keyOrder{
-	inIndex(shelfKeys, func(a, b PhaseKey) int {
+	indexKeyOrder(phaseKeys, func(a, b PhaseKey) int {
 		return cmp.Or(cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inIndex(assignedKeys, func(a, b AssigneeKey) int {
+	indexKeyOrder(assigneeKeys, func(a, b AssigneeKey) int {
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inIndex(threadKeys, func(a, b ContactInboxKey) int {
+	indexKeyOrder(contactInboxKeys, func(a, b ContactInboxKey) int {
 		return cmp.Or(cmp.Compare(a.Contact, b.Contact), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inIndex(labelKeys, func(a, b label) int { return cmp.Or(cmp.Compare(a.tag, b.tag), cmp.Compare(a.handle, b.handle)) }),
-	inIndex(pulseKeys, func(a, b ActivityKey) int {
+	indexKeyOrder(tagKeys, func(a, b tagKey) int { return cmp.Or(cmp.Compare(a.tag, b.tag), cmp.Compare(a.handle, b.handle)) }),
+	indexKeyOrder(activityKeyPacking, func(a, b ActivityKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(BoolToBit(a.Assigned), BoolToBit(b.Assigned)), cmp.Compare(a.Ms, b.Ms), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inIndex(outsiderKeys, func(a, b OfficeHoursKey) int {
+	indexKeyOrder(officeHoursKeys, func(a, b OfficeHoursKey) int {
 		return cmp.Or(cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.sinceMs, b.sinceMs), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inIndex(reservationKeys, func(a, b ReservationKey) int {
+	indexKeyOrder(reservationKeys, func(a, b ReservationKey) int {
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inIndex(placeKeys, comparePlaces),
-	inIndexOf(func() Index[LineHead, Conversation] { return newWaiting().heads }, func(a, b LineHead) int { return comparePlaces(a.QueueKey, b.QueueKey) }),
-	inIndex(companyKeys, func(a, b companyKey) int {
-		return cmp.Or(cmp.Compare(a.trait, b.trait), cmp.Compare(a.handle, b.handle))
+	indexKeyOrder(queueKeys, compareQueueKeys),
+	builtIndexKeyOrder(func() Index[LineHead, Conversation] { return newQueueIndexes().heads }, func(a, b LineHead) int { return compareQueueKeys(a.QueueKey, b.QueueKey) }),
+	indexKeyOrder(companyKeys, func(a, b companyKey) int {
+		return cmp.Or(cmp.Compare(a.companyHash, b.companyHash), cmp.Compare(a.handle, b.handle))
 	}),
-	orderOf(listReservedPlaces, func(a, b ReservedPlace) int {
+	newKeyOrder(listReservedQueueKeys, func(a, b ReservedPlace) int {
 		b.Place.Team = a.Place.Team
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Class.Team, b.Class.Team), cmp.Compare(a.Class.Inbox, b.Class.Inbox),
-			cmp.Compare(a.Class.Cause, b.Class.Cause), comparePlaces(a.Place, b.Place))
+			cmp.Compare(a.Class.Cause, b.Class.Cause), compareQueueKeys(a.Place, b.Place))
 	}),
-	inIndex(standKeys, func(a, b LineKey) int {
+	indexKeyOrder(lineKeys, func(a, b LineKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.desk, b.desk),
-			strings.Compare(a.requires, b.requires), comparePlaces(a.QueueKey, b.QueueKey))
+			strings.Compare(a.requires, b.requires), compareQueueKeys(a.QueueKey, b.QueueKey))
 	}),
-	inIndex(stageKeys, func(a, b ProgressKey) int {
+	indexKeyOrder(fallbackProgressKeys, func(a, b ProgressKey) int {
 		return cmp.Or(cmp.Compare(a.Chain, b.Chain), cmp.Compare(a.Step, b.Step), cmp.Compare(a.StepMs, b.StepMs), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inIndex(sourceAgeKeys, func(a, b sourceAge) int {
+	indexKeyOrder(unassignedAgeKeys, func(a, b unassignedAgeKey) int {
 		return cmp.Or(cmp.Compare(a.source, b.source), cmp.Compare(a.sinceMs, b.sinceMs), cmp.Compare(a.handle, b.handle))
 	}),
-	inIndex(ageKeys, func(a, b QueueAgeKey) int {
+	indexKeyOrder(queueAgeKeys, func(a, b QueueAgeKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.SinceMs, b.SinceMs), cmp.Compare(a.handle, b.handle))
 	}),
-	inIndex(offerKeys, func(a, b OfferKey) int { return cmp.Or(cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Offer, b.Offer)) }),
+	indexKeyOrder(offerKeys, func(a, b OfferKey) int { return cmp.Or(cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Offer, b.Offer)) }),
 }
 
 var contactOrders = []keyOrder{
-	inIndex(ownedKeys, func(a, b OwnerKey) int {
+	indexKeyOrder(ownerKeys, func(a, b OwnerKey) int {
 		return cmp.Or(cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Contact, b.Contact))
 	}),
-	inIndex(mergedKeys, func(a, b MergedContactKey) int {
+	indexKeyOrder(mergedKeys, func(a, b MergedContactKey) int {
 		return cmp.Or(cmp.Compare(a.Into, b.Into), cmp.Compare(a.From, b.From))
 	}),
-	inIndex(contactTextKeys, func(a, b contactText) int {
+	indexKeyOrder(contactTextKeys, func(a, b contactTextKey) int {
 		return cmp.Or(cmp.Compare(a.contact, b.contact), a.record.Compare(b.record))
 	}),
-	inTable(recordKeys, RecordID.Compare),
-	inIndex(addressKeys, func(a, b ContactAddress) int {
+	tableKeyOrder(recordKeys, RecordID.Compare),
+	indexKeyOrder(addressKeys, func(a, b ContactAddress) int {
 		return cmp.Or(cmp.Compare(BoolToBit(a.Written), BoolToBit(b.Written)), cmp.Compare(a.Address, b.Address), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inIndex(aspectKeys, func(a, b ContactPropertyKey) int {
+	indexKeyOrder(propertyKeys, func(a, b ContactPropertyKey) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.value, b.value), cmp.Compare(a.Handle, b.Handle))
 	}),
-	inTable(followKeys, func(a, b followKey) int {
+	tableKeyOrder(followKeys, func(a, b followKey) int {
 		return cmp.Or(cmp.Compare(a.contact, b.contact), cmp.Compare(a.agent, b.agent))
 	}),
-	inIndex(followingKeys, func(a, b following) int {
+	indexKeyOrder(agentFollowKeys, func(a, b agentFollowKey) int {
 		return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.contact, b.contact))
 	}),
 }
 
 var teamOrders = []keyOrder{
-	inIndex(spellingKeys, NameKey.Compare),
-	inIndex(groupedKeys, func(a, b grouped) int { return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.group, b.group)) }),
-	inIndex(invitedKeys, func(a, b invited) int { return cmp.Or(cmp.Compare(a.group, b.group), cmp.Compare(a.team, b.team)) }),
-	inIndex(memberKeys, func(a, b MemberKey) int { return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.agent, b.agent)) }),
-	inIndexOf(newSeats, func(a, b seat) int {
+	indexKeyOrder(nameKeys, NameKey.Compare),
+	indexKeyOrder(agentGroupKeys, func(a, b agentGroupKey) int {
+		return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.group, b.group))
+	}),
+	indexKeyOrder(groupTeamKeys, func(a, b groupTeamKey) int { return cmp.Or(cmp.Compare(a.group, b.group), cmp.Compare(a.team, b.team)) }),
+	indexKeyOrder(memberKeys, func(a, b MemberKey) int { return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.agent, b.agent)) }),
+	builtIndexKeyOrder(newSeatIndex, func(a, b seatKey) int {
 		return cmp.Or(cmp.Compare(a.team, b.team), a.Compare(b.Key))
 	}),
-	inIndex(spotKeys, func(a, b EligibleKey) int { return cmp.Or(cmp.Compare(a.Team, b.Team), a.Compare(b.Key)) }),
-	inIndex(membershipKeys, func(a, b membership) int { return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.team, b.team)) }),
-	inTable(cursorKeys, func(a, b CursorKey) int {
+	indexKeyOrder(eligibleKeys, func(a, b EligibleKey) int { return cmp.Or(cmp.Compare(a.Team, b.Team), a.Compare(b.Key)) }),
+	indexKeyOrder(agentTeamKeys, func(a, b agentTeamKey) int { return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.team, b.team)) }),
+	tableKeyOrder(cursorKeys, func(a, b CursorKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), strings.Compare(a.Restriction, b.Restriction))
 	}),
-	inIndex(creditKeys, compareCredits),
-	inIndex(earnedKeys, func(a, b MemberCreditKey) int {
+	indexKeyOrder(creditKeys, compareCredits),
+	indexKeyOrder(memberCreditKeys, func(a, b MemberCreditKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Seq, b.Seq))
 	}),
-	inIndex(refundedKeys, func(a, b refunded) int { return cmp.Or(a.decision.Compare(b.decision), compareCredits(a.by, b.by)) }),
+	indexKeyOrder(refundKeys, func(a, b refundKey) int { return cmp.Or(a.decision.Compare(b.decision), compareCredits(a.by, b.by)) }),
 }
 
 var settingOrders = []keyOrder{
-	inIndex(channelKeys, func(a, b inboxChannel) int {
+	indexKeyOrder(channelKeys, func(a, b inboxChannelKey) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Address, b.Address), cmp.Compare(a.handle, b.handle))
 	}),
-	inIndex(listingKeys, func(a, b InboxListKey) int {
+	indexKeyOrder(inboxListKeys, func(a, b InboxListKey) int {
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.group, b.group), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.List, b.List))
 	}),
-	inIndex(inboxHoursKeys, func(a, b InboxScheduleKey) int {
+	indexKeyOrder(inboxScheduleKeys, func(a, b InboxScheduleKey) int {
 		return cmp.Or(cmp.Compare(a.Schedule, b.Schedule), cmp.Compare(a.Inbox, b.Inbox))
 	}),
-	inIndex(rosteredKeys, func(a, b rostered) int {
+	indexKeyOrder(scheduleRosterKeys, func(a, b scheduleRosterKey) int {
 		return cmp.Or(cmp.Compare(a.agent, b.agent), cmp.Compare(a.group, b.group), cmp.Compare(a.schedule, b.schedule))
 	}),
-	inIndex(viewPlaceKeys, func(a, b viewPlace) int {
+	indexKeyOrder(viewOwnerKeys, func(a, b viewOwnerKey) int {
 		return cmp.Or(cmp.Compare(a.owner, b.owner), cmp.Compare(a.team, b.team), cmp.Compare(a.handle, b.handle))
 	}),
-	inIndex(rulePlaceKeys, RuleOrderKey.compare),
-	inTable(deliveryKeys, func(a, b DeliveryKey) int {
+	indexKeyOrder(ruleOrderKeys, RuleOrderKey.compare),
+	tableKeyOrder(deliveryKeys, func(a, b DeliveryKey) int {
 		return cmp.Or(cmp.Compare(a.Webhook, b.Webhook), a.Event.Compare(b.Event))
 	}),
-	inTable(editionKeys, func(a, b EditionKey) int {
+	tableKeyOrder(ruleVersionKeys, func(a, b EditionKey) int {
 		return cmp.Or(cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Edition, b.Edition))
 	}),
-	inIndex(runOfKeys, func(a, b RuleRunKey) int {
+	indexKeyOrder(ruleRunKeys, func(a, b RuleRunKey) int {
 		return cmp.Or(cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Edition, b.Edition), cmp.Compare(a.run, b.run))
 	}),
-	inIndex(runAboutKeys, func(a, b SubjectRunKey) int {
+	indexKeyOrder(subjectRunKeys, func(a, b SubjectRunKey) int {
 		return cmp.Or(cmp.Compare(a.Conversation, b.Conversation), cmp.Compare(a.contact, b.contact), cmp.Compare(a.run, b.run))
 	}),
-	inIndex(runPendingKeys, func(a, b PendingRunKey) int {
+	indexKeyOrder(pendingRunKeys, func(a, b PendingRunKey) int {
 		return cmp.Or(cmp.Compare(a.Waits, b.Waits), cmp.Compare(a.Schedule, b.Schedule), cmp.Compare(a.Run, b.Run))
 	}),
 }
 
 var innerOrders = []keyOrder{
-	inTable(nodeKeys, cmp.Compare[NodeID]),
-	inTable(revisionKeys, func(a, b revisionKey) int {
-		return cmp.Or(cmp.Compare(a.noun, b.noun), cmp.Compare(a.handle, b.handle), cmp.Compare(a.revision, b.revision))
+	tableKeyOrder(nodeKeys, cmp.Compare[NodeID]),
+	tableKeyOrder(revisionKeys, func(a, b revisionKey) int {
+		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.handle, b.handle), cmp.Compare(a.revision, b.revision))
 	}),
-	inTable(hashKeys.packing, func(a, b KeyHash) int { return bytes.Compare(a[:], b[:]) }),
-	orderOf(func(refs []slotRef) (listed []slotRef) {
-		l := newKeyLog()
+	tableKeyOrder(hashKeys.keyPacking, func(a, b KeyHash) int { return bytes.Compare(a[:], b[:]) }),
+	newKeyOrder(func(refs []slotRef) (listed []slotRef) {
+		l := newIdempotencyKeyLog()
 		for _, r := range refs {
 			l.index.Set(r, struct{}{})
 		}
 		l.index.Ascend(0, false, func(r slotRef, _ struct{}) bool { listed = append(listed, r); return true })
 		return listed
 	}, cmp.Compare[slotRef]),
-	inIndex(expiryKeys, func(a, b KeyExpiry) int { return cmp.Or(cmp.Compare(a.Ms, b.Ms), bytes.Compare(a.Hash[:], b.Hash[:])) }),
-	inTable(timerKeys, func(a, b Timer) int {
+	indexKeyOrder(expiryKeys, func(a, b KeyExpiry) int { return cmp.Or(cmp.Compare(a.Ms, b.Ms), bytes.Compare(a.Hash[:], b.Hash[:])) }),
+	tableKeyOrder(timerKeys, func(a, b Timer) int {
 		return cmp.Or(cmp.Compare(a.DueMs, b.DueMs), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Ref, b.Ref))
 	}),
-	inIndex(teamTimerKeys, func(a, b teamTimer) int { return cmp.Or(cmp.Compare(a.team, b.team), cmp.Compare(a.dueMs, b.dueMs)) }),
-	inTable(choreKeys, func(a, b ChoreKey) int {
+	indexKeyOrder(teamTimerKeys, func(a, b teamTimerKey) int { return cmp.Or(cmp.Compare(a.team, b.team), cmp.Compare(a.dueMs, b.dueMs)) }),
+	tableKeyOrder(jobKeys, func(a, b ChoreKey) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.team, b.team),
 			cmp.Compare(a.Contact, b.Contact), cmp.Compare(a.inbox, b.inbox),
 			cmp.Compare(a.rule.On, b.rule.On), cmp.Compare(a.rule.Schedule, b.rule.Schedule),
 			cmp.Compare(a.rule.Word, b.rule.Word), cmp.Compare(a.rule.Waits, b.rule.Waits), cmp.Compare(a.rule.Rule, b.rule.Rule))
 	}),
-	inTree(func() btree.Tree[Notification] { return newNotifications().rows }, func(a, b Notification) int {
+	treeKeyOrder(func() btree.Tree[Notification] { return newNotifications().rows }, func(a, b Notification) int {
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), a.Record.Compare(b.Record))
 	}),
-	inTree(func() btree.Tree[notified] { return newNotifications().counts }, func(a, b notified) int { return cmp.Compare(a.agent, b.agent) }),
+	treeKeyOrder(func() btree.Tree[notificationCounts] { return newNotifications().counts }, func(a, b notificationCounts) int { return cmp.Compare(a.agent, b.agent) }),
 }
 
 // TestPackedKeysSortAsTheirFields: for every type of key, whatever its values.
@@ -378,9 +382,9 @@ func TestPackedKeysSortAsTheirFields(t *testing.T) {
 	}
 }
 
-// TestEveryTypeOfKeyIsCompared: no tree of the state has keys of which keyOrders does
+// TestEveryKeyTypeHasOrderTest: no tree of the state has keys of which keyOrders does
 // not know.
-func TestEveryTypeOfKeyIsCompared(t *testing.T) {
+func TestEveryKeyTypeHasOrderTest(t *testing.T) {
 	known := map[reflect.Type]bool{}
 	for _, order := range keyOrders {
 		known[order.key] = true

@@ -14,7 +14,7 @@ import (
 // Invariant: a key is in exactly one of the two, and no result depends on which. A node that
 // restored a snapshot divides the keys differently from a node that applied every entry.
 type Keys struct {
-	Log    *keyLog
+	Log    *idempotencyKeyLog
 	others Table[KeyHash, KeyRow]
 	Expiry Index[KeyExpiry, KeyRow] // of others
 }
@@ -25,10 +25,10 @@ type KeyExpiry struct {
 	Hash KeyHash
 }
 
-func newKeys() Keys {
+func newIdempotencyKeys() Keys {
 	return Keys{
-		newKeyLog(),
-		newTable[KeyRow](hashKeys.packing),
+		newIdempotencyKeyLog(),
+		newTable[KeyRow](hashKeys.keyPacking),
 		newIndex(expiryKeys, func(k *KeyRow) (KeyExpiry, bool) { return KeyExpiry{k.ExpiresMs, k.Hash}, true }),
 	}
 }
@@ -55,7 +55,7 @@ func (t Keys) Put(row KeyRow) {
 }
 
 // PutOther stores a row outside the key log.
-func (t Keys) PutOther(row KeyRow) { t.Expiry.move(t.others.set(row.Hash, &row), &row) }
+func (t Keys) PutOther(row KeyRow) { t.Expiry.reindex(t.others.set(row.Hash, &row), &row) }
 
 // Delete removes a key.
 func (t Keys) Delete(hash KeyHash) {
@@ -63,7 +63,7 @@ func (t Keys) Delete(hash KeyHash) {
 		t.Log.Remove(r)
 		return
 	}
-	t.Expiry.move(t.others.Remove(hash), nil)
+	t.Expiry.reindex(t.others.Remove(hash), nil)
 }
 
 // All yields the rows in hash order.
@@ -84,21 +84,21 @@ func (t Keys) Written() iter.Seq[any] {
 		other := nextRow[NumberKey](t.others, KeyHash{})
 		t.Log.scan(func(slot *keySlot) bool {
 			if other != nil && bytes.Compare(other.Hash[:], slot.hash[:]) < 0 {
-				other, more = t.othersBetween(other.Hash, &slot.hash, yield)
+				other, more = t.yieldOthersBetween(other.Hash, &slot.hash, yield)
 			}
 			*row = slot.Row()
 			more = more && yield(row)
 			return more
 		})
 		if more && other != nil {
-			t.othersBetween(other.Hash, nil, yield)
+			t.yieldOthersBetween(other.Hash, nil, yield)
 		}
 	}
 }
 
-// othersBetween yields the rows of others, starting at from and stopping before end, if there is
+// yieldOthersBetween yields the rows of others, starting at from and stopping before end, if there is
 // one. It returns the row that it stopped at, and false if yield did.
-func (t Keys) othersBetween(from KeyHash, end *KeyHash, yield func(any) bool) (next *KeyRow, more bool) {
+func (t Keys) yieldOthersBetween(from KeyHash, end *KeyHash, yield func(any) bool) (next *KeyRow, more bool) {
 	more = true
 	others := t.others.(*table[KeyHash, KeyRow, NumberKey])
 	others.rows.Ascend(others.pack(from), true, func(_ NumberKey, stored any) bool {
@@ -139,13 +139,13 @@ func (t Keys) FirstExpiry() (ms int64, ok bool) {
 func readKeys(in *snapshotReader, s *State) {
 	t, fromMs := s.Keys, s.NowMs-KeyLifeMs
 	readRows(in, "keys", func(row KeyRow) {
-		if slot, fits := slotOf(&row); fits && row.ExpiresMs >= fromMs && row.ExpiresMs-fromMs <= math.MaxUint32 {
+		if slot, fits := slotFromRow(&row); fits && row.ExpiresMs >= fromMs && row.ExpiresMs-fromMs <= math.MaxUint32 {
 			t.Log.push(slot)
 		} else {
 			t.PutOther(row)
 		}
 	})
-	in.aside(func() { arrangeKeys(t.Log, fromMs) })
+	in.runAsync(func() { sortAndIndexKeys(t.Log, fromMs) })
 }
 
 // A KeySource is the origin of an idempotency key. The numbers are stored in the log.

@@ -68,9 +68,9 @@ func PositionRank(position uint32) cbor.ByteString {
 // Members is the table of members.
 type Members struct {
 	Table[MemberKey, Member]
-	seats    Index[seat, Member]
+	seats    Index[seatKey, Member]
 	Eligible Index[EligibleKey, Member]
-	ofAgent  Index[membership, Member]
+	ofAgent  Index[agentTeamKey, Member]
 	draining Index[MemberKey, Member]
 	Skipping Index[MemberKey, Member]
 }
@@ -81,9 +81,9 @@ type MemberKey struct {
 	agent AgentHandle
 }
 
-// A seat is a ring index key that includes the verdict, so that the next turn and the skip
+// A seatKey is a ring index key that includes the verdict, so that the next turn and the skip
 // reasons can be read from the index alone.
-type seat struct {
+type seatKey struct {
 	team TeamHandle
 	rotation.Seat
 }
@@ -95,20 +95,20 @@ type EligibleKey struct {
 	rotation.Key
 }
 
-type membership struct {
+type agentTeamKey struct {
 	agent AgentHandle
 	team  TeamHandle
 }
 
 func newMembers() Members {
 	return Members{
-		newTable[Member](memberKeys.packing),
-		newSeats(),
-		newIndex(spotKeys, func(m *Member) (EligibleKey, bool) {
+		newTable[Member](memberKeys.keyPacking),
+		newSeatIndex(),
+		newIndex(eligibleKeys, func(m *Member) (EligibleKey, bool) {
 			return EligibleKey{m.Team, m.Key()}, m.Verdict == rotation.Eligible
 		}),
-		newIndex(membershipKeys,
-			func(m *Member) (membership, bool) { return membership{m.Agent, m.Team}, true }),
+		newIndex(agentTeamKeys,
+			func(m *Member) (agentTeamKey, bool) { return agentTeamKey{m.Agent, m.Team}, true }),
 		newIndex(memberKeys,
 			func(m *Member) (MemberKey, bool) { return MemberKey{m.Team, m.Agent}, m.Draining }),
 		newIndex(memberKeys,
@@ -116,22 +116,22 @@ func newMembers() Members {
 	}
 }
 
-// newSeats returns an index keyed by team and ring key, with the verdict and weight as the
+// newSeatIndex returns an index keyed by team and ring key, with the verdict and weight as the
 // value.
-func newSeats() Index[seat, Member] {
-	return &index[seat, TextKey, uint64, Member]{
+func newSeatIndex() Index[seatKey, Member] {
+	return &index[seatKey, TextKey, uint64, Member]{
 		btree.NewMap[TextKey, uint64](textsOrder, nil),
-		func(s seat) (TextKey, uint64) {
-			return TextKey{uint64(s.team), s.Rank, uint64(s.Agent)}, pairOf(uint32(s.Verdict), s.Weight)
+		func(s seatKey) (TextKey, uint64) {
+			return TextKey{uint64(s.team), s.Rank, uint64(s.Agent)}, packPair(uint32(s.Verdict), s.Weight)
 		},
-		func(key TextKey, rest uint64) seat {
-			return seat{TeamHandle(key.head), rotation.Seat{
+		func(key TextKey, rest uint64) seatKey {
+			return seatKey{TeamHandle(key.head), rotation.Seat{
 				Key:     rotation.Key{Rank: key.text, Agent: uint32(key.tail)},
-				Verdict: highOf[rotation.Verdict](rest), Weight: lowOf[uint32](rest),
+				Verdict: highHalf[rotation.Verdict](rest), Weight: lowHalf[uint32](rest),
 			}}
 		},
-		func(m *Member) (seat, bool) {
-			return seat{m.Team, rotation.Seat{Key: m.Key(), Verdict: m.Verdict, Weight: uint32(m.Weight)}}, true
+		func(m *Member) (seatKey, bool) {
+			return seatKey{m.Team, rotation.Seat{Key: m.Key(), Verdict: m.Verdict, Weight: uint32(m.Weight)}}, true
 		},
 	}
 }
@@ -141,19 +141,19 @@ func (t Members) clone() Members {
 }
 
 // Put stores row under its team and agent.
-func (t Members) Put(row Member) { t.move(t.set(MemberKey{row.Team, row.Agent}, &row), &row) }
+func (t Members) Put(row Member) { t.reindex(t.set(MemberKey{row.Team, row.Agent}, &row), &row) }
 
 // Delete removes the agent from the team.
 func (t Members) Delete(team TeamHandle, agent AgentHandle) {
-	t.move(t.Remove(MemberKey{team, agent}), nil)
+	t.reindex(t.Remove(MemberKey{team, agent}), nil)
 }
 
-func (t Members) move(old, row *Member) {
-	t.seats.move(old, row)
-	t.Eligible.move(old, row)
-	t.ofAgent.move(old, row)
-	t.draining.move(old, row)
-	t.Skipping.move(old, row)
+func (t Members) reindex(old, row *Member) {
+	t.seats.reindex(old, row)
+	t.Eligible.reindex(old, row)
+	t.ofAgent.reindex(old, row)
+	t.draining.reindex(old, row)
+	t.Skipping.reindex(old, row)
 }
 
 // Of returns the agent's membership of the team.
@@ -169,7 +169,7 @@ func (t Members) FindOf(team TeamHandle, agent AgentHandle) *Member {
 // TeamsOf yields the teams of an agent.
 func (t Members) TeamsOf(agent AgentHandle) iter.Seq[TeamHandle] {
 	return func(yield func(TeamHandle) bool) {
-		for key := range t.ofAgent.From(membership{agent: agent}) {
+		for key := range t.ofAgent.From(agentTeamKey{agent: agent}) {
 			if key.agent != agent || !yield(key.team) {
 				return
 			}
@@ -206,16 +206,16 @@ func (t Members) AnyEligible(team TeamHandle) bool {
 }
 
 // Ring returns the members of a team in the order of their turns.
-func (t Members) Ring(team TeamHandle) rotation.Ring { return ring{t.seats, t.Eligible, team} }
+func (t Members) Ring(team TeamHandle) rotation.Ring { return teamRing{t.seats, t.Eligible, team} }
 
-type ring struct {
-	seats    Index[seat, Member]
+type teamRing struct {
+	seats    Index[seatKey, Member]
 	eligible Index[EligibleKey, Member]
 	team     TeamHandle
 }
 
 // Eligible implements rotation.Ring.
-func (r ring) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
+func (r teamRing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
 	return func(yield func(rotation.Key) bool) {
 		more := true
 		r.eligible.Each(EligibleKey{r.team, cursor}, func(s EligibleKey) bool {
@@ -234,10 +234,10 @@ func (r ring) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] {
 }
 
 // After implements rotation.Ring.
-func (r ring) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
+func (r teamRing) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 	return func(yield func(rotation.Seat) bool) {
 		more := true
-		r.seats.Each(seat{r.team, rotation.Seat{Key: cursor}}, func(s seat) bool {
+		r.seats.Each(seatKey{r.team, rotation.Seat{Key: cursor}}, func(s seatKey) bool {
 			if s.team != r.team {
 				return false
 			}
@@ -245,7 +245,7 @@ func (r ring) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 			return more
 		})
 		if more {
-			r.seats.Each(seat{team: r.team}, func(s seat) bool {
+			r.seats.Each(seatKey{team: r.team}, func(s seatKey) bool {
 				return s.team == r.team && s.Compare(cursor) <= 0 && yield(s.Seat)
 			})
 		}
@@ -296,7 +296,7 @@ func VerdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverri
 		return rotation.Settling
 	case HasOffer(s, m.Agent):
 		return rotation.Offered
-	case full(s, team, m.Agent), override.FewerThan > 0 && LoadOf(s, LoadKey{Agent: m.Agent}) >= override.FewerThan:
+	case isAtCapacity(s, team, m.Agent), override.FewerThan > 0 && LoadOf(s, LoadKey{Agent: m.Agent}) >= override.FewerThan:
 		return rotation.AtCapacity
 	case m.HasRateLimit(s, team):
 		return rotation.RateLimited

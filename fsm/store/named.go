@@ -43,64 +43,64 @@ type Named[ID ~string, H numeric, V any] interface {
 	drop(handle H) *V
 }
 
-type named[ID ~string, H numeric, V any] struct {
+type namedTable[ID ~string, H numeric, V any] struct {
 	table[H, V, NumberKey]
-	ids  index[called[ID, H], TextKey, struct{}, V]
-	gone func(*V) bool // reports a removed row, which is kept but not found by id
+	ids       index[idKey[ID, H], TextKey, struct{}, V]
+	isRemoved func(*V) bool // reports a removed row, which is kept but not found by id
 }
 
-type called[ID ~string, H numeric] struct {
+type idKey[ID ~string, H numeric] struct {
 	id     ID
 	handle H
 }
 
-// newNamed returns a table whose rows are never marked as removed.
-func newNamed[ID ~string, H numeric, V any](of func(*V) (ID, H)) Named[ID, H, V] {
-	return newNamedUnless(of, func(*V) bool { return false })
+// newNamedTable returns a table whose rows are never marked as removed.
+func newNamedTable[ID ~string, H numeric, V any](of func(*V) (ID, H)) Named[ID, H, V] {
+	return newSoftDeleteTable(of, func(*V) bool { return false })
 }
 
-// newNamedUnless returns a table in which gone identifies removed rows. They keep their handles,
+// newSoftDeleteTable returns a table in which gone identifies removed rows. They keep their handles,
 // for old records and in case the id is created again.
-func newNamedUnless[ID ~string, H numeric, V any](of func(*V) (ID, H), gone func(*V) bool) Named[ID, H, V] {
-	return nameRows(newTable[V](numberKeys[H]().packing), of, gone)
+func newSoftDeleteTable[ID ~string, H numeric, V any](of func(*V) (ID, H), isRemoved func(*V) bool) Named[ID, H, V] {
+	return addIDIndex(newTable[V](numberKeys[H]().keyPacking), of, isRemoved)
 }
 
-// nameRows adds an id index to an empty table.
-func nameRows[ID ~string, H numeric, V any](rows Table[H, V], of func(*V) (ID, H), gone func(*V) bool) Named[ID, H, V] {
-	ids := newIndex(calledKeys[ID, H](), func(row *V) (called[ID, H], bool) {
+// addIDIndex adds an id index to an empty table.
+func addIDIndex[ID ~string, H numeric, V any](rows Table[H, V], of func(*V) (ID, H), isRemoved func(*V) bool) Named[ID, H, V] {
+	ids := newIndex(idKeys[ID, H](), func(row *V) (idKey[ID, H], bool) {
 		id, handle := of(row)
-		return called[ID, H]{id, handle}, true
+		return idKey[ID, H]{id, handle}, true
 	})
-	return &named[ID, H, V]{*rows.(*table[H, V, NumberKey]), *ids.(*index[called[ID, H], TextKey, struct{}, V]), gone}
+	return &namedTable[ID, H, V]{*rows.(*table[H, V, NumberKey]), *ids.(*index[idKey[ID, H], TextKey, struct{}, V]), isRemoved}
 }
 
-func cloneNamed[ID ~string, H numeric, V any](t Named[ID, H, V]) Named[ID, H, V] {
-	source := t.(*named[ID, H, V])
+func cloneNamedTable[ID ~string, H numeric, V any](t Named[ID, H, V]) Named[ID, H, V] {
+	source := t.(*namedTable[ID, H, V])
 	clone := *source
 	clone.rows, clone.ids.keys = source.rows.Copy(), source.ids.keys.Copy()
 	return &clone
 }
 
-func (t *named[ID, H, V]) put(handle H, row *V) (old *V) {
+func (t *namedTable[ID, H, V]) put(handle H, row *V) (old *V) {
 	old = t.set(handle, row)
-	t.ids.move(old, row)
+	t.ids.reindex(old, row)
 	return old
 }
 
-func (t *named[ID, H, V]) drop(handle H) *V {
+func (t *namedTable[ID, H, V]) drop(handle H) *V {
 	old := t.Remove(handle)
-	t.ids.move(old, nil)
+	t.ids.reindex(old, nil)
 	return old
 }
 
-func (t *named[ID, H, V]) ByID(id ID) (row V, ok bool) {
-	if key, found := t.ids.Next(called[ID, H]{id: id}); found && key.id == id {
+func (t *namedTable[ID, H, V]) ByID(id ID) (row V, ok bool) {
+	if key, found := t.ids.Next(idKey[ID, H]{id: id}); found && key.id == id {
 		return t.Shown(key.handle)
 	}
 	return row, false
 }
 
-func (t *named[ID, H, V]) IDOf(handle H) ID {
+func (t *namedTable[ID, H, V]) IDOf(handle H) ID {
 	if handle == 0 {
 		return ""
 	}
@@ -112,34 +112,34 @@ func (t *named[ID, H, V]) IDOf(handle H) ID {
 	return key.id
 }
 
-func (t *named[ID, H, V]) EverByID(id ID) (row V, ok bool) {
-	if key, found := t.ids.Next(called[ID, H]{id: id}); found && key.id == id {
+func (t *namedTable[ID, H, V]) EverByID(id ID) (row V, ok bool) {
+	if key, found := t.ids.Next(idKey[ID, H]{id: id}); found && key.id == id {
 		return t.Get(key.handle)
 	}
 	return row, false
 }
 
-func (t *named[ID, H, V]) Shown(handle H) (row V, ok bool) {
-	if found := t.Find(handle); found != nil && !t.gone(found) {
+func (t *namedTable[ID, H, V]) Shown(handle H) (row V, ok bool) {
+	if found := t.Find(handle); found != nil && !t.isRemoved(found) {
 		return *found, true
 	}
 	return row, false
 }
 
-func (t *named[ID, H, V]) FromID(id ID) iter.Seq[V] {
-	return t.each(t.ids.From(called[ID, H]{id: id}))
+func (t *namedTable[ID, H, V]) FromID(id ID) iter.Seq[V] {
+	return t.rowsForKeys(t.ids.From(idKey[ID, H]{id: id}))
 }
 
-func (t *named[ID, H, V]) BackID(id ID) iter.Seq[V] {
+func (t *namedTable[ID, H, V]) BackID(id ID) iter.Seq[V] {
 	if id == "" {
-		return t.each(t.ids.FromEnd())
+		return t.rowsForKeys(t.ids.DescendAll())
 	}
 	// A handle is never 0, so this key sorts before the key of id itself.
-	return t.each(t.ids.Back(called[ID, H]{id: id}))
+	return t.rowsForKeys(t.ids.Back(idKey[ID, H]{id: id}))
 }
 
-// each yields the rows for keys, skipping removed rows.
-func (t *named[ID, H, V]) each(keys iter.Seq[called[ID, H]]) iter.Seq[V] {
+// rowsForKeys yields the rows for keys, skipping removed rows.
+func (t *namedTable[ID, H, V]) rowsForKeys(keys iter.Seq[idKey[ID, H]]) iter.Seq[V] {
 	return func(yield func(V) bool) {
 		for key := range keys {
 			if row, ok := t.Shown(key.handle); ok && !yield(row) {

@@ -51,7 +51,7 @@ func (t Nodes) CountKnown() (n int) {
 }
 
 // DropOldest deletes the row of the earliest removed node if there are more than most.
-func (t Nodes) DropOldest(most int) {
+func (t Nodes) DropOldest(limit int) {
 	count, oldest := 0, Node{}
 	for row := range t.All() {
 		if !row.Forgotten {
@@ -61,7 +61,7 @@ func (t Nodes) DropOldest(most int) {
 			oldest = row
 		}
 	}
-	if count > most {
+	if count > limit {
 		t.Remove(oldest.ID)
 	}
 }

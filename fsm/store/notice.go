@@ -56,7 +56,7 @@ var NoticeKinds = []string{
 	NoticePaused:     "paused",
 }
 
-func (k NoticeKind) String() string { return nameOf(NoticeKinds, int(k)) }
+func (k NoticeKind) String() string { return enumName(NoticeKinds, int(k)) }
 
 // ParseNoticeKind is the inverse of String.
 func ParseNoticeKind(name string) (NoticeKind, bool) {
@@ -111,27 +111,27 @@ func OptInShift(kind NoticeKind) int { return optInWidth * (int(kind) - 1) }
 // MutedShift returns the bit offset of a notice kind in the muted channels.
 func MutedShift(kind NoticeKind) int { return ChannelsWidth * (int(kind) - 1) }
 
-// MaxLeadersTold limits the supervisors and admins who are notified when a team has no
+// MaxSupervisorsNotified limits the supervisors and admins who are notified when a team has no
 // supervisor of its own.
-const MaxLeadersTold = 100
+const MaxSupervisorsNotified = 100
 
 // NoticesOf returns the notices to store with rec. about is the record's conversation, or nil.
 // It never includes the actor, a duplicate, or a follower or supervisor without access to the
 // inbox. It depends only on its arguments.
 func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
-	n := notices{state: s, rec: noticed{rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome}}
+	n := noticeBuilder{state: s, rec: noticeSource{rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome}}
 	switch rec.Event {
 	case QueueWaiting, QueueAlert:
-		n.leaders(rec.Team, NoticeWaiting, nil)
+		n.notifySupervisors(rec.Team, NoticeWaiting, nil)
 	case HeldAlert:
 		inbox, _ := s.Inboxes.Get(rec.Inbox)
-		n.leaders(rec.Team, NoticeHeld, &inbox)
+		n.notifySupervisors(rec.Team, NoticeHeld, &inbox)
 	case ConversationEscalated:
-		n.escalated()
+		n.notifyEscalation()
 	case ServiceLevelBreached:
-		n.breached(about)
+		n.notifyBreach(about)
 	case RuleNotified:
-		n.notified()
+		n.notifyRuleRecipients()
 	case OfferMade:
 		n.add(rec.Agent, NoticeOffered)
 	case PresenceChanged:
@@ -142,19 +142,19 @@ func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
 	if about == nil {
 		return n.list
 	}
-	wrote := customerWrote(rec, about)
-	n.decided(about, wrote)
-	n.deserted(about)
-	n.work(about)
+	wrote := isCustomerMessage(rec, about)
+	n.notifyAssignees(about, wrote)
+	n.notifyUnattendedTeam(about)
+	n.notifyManualWork(about)
 	if wrote {
 		n.add(about.Holder(), NoticeMessage)
-		n.followers(about)
+		n.notifyFollowers(about)
 	}
 	return n.list
 }
 
-// customerWrote reports whether rec represents a message from the customer.
-func customerWrote(rec *Record, about *Conversation) bool {
+// isCustomerMessage reports whether rec represents a message from the customer.
+func isCustomerMessage(rec *Record, about *Conversation) bool {
 	switch rec.Event {
 	case MessageReceived:
 		return !rec.Automatic
@@ -175,16 +175,16 @@ func (c Conversation) Holder() AgentHandle {
 	return c.Assignment.Assignee
 }
 
-// notices collects the notices for one record.
-type notices struct {
+// noticeBuilder collects the notices for one record.
+type noticeBuilder struct {
 	state *State
-	rec   noticed
+	rec   noticeSource
 	list  []Notice
 }
 
-// noticed holds the fields of a Record that notices depend on. A pointer to the record would move
+// noticeSource holds the fields of a Record that notices depend on. A pointer to the record would move
 // every emitted record to the heap.
-type noticed struct {
+type noticeSource struct {
 	Event        Event
 	Actor        string
 	Conversation ConversationHandle
@@ -196,14 +196,14 @@ type noticed struct {
 	Outcome      string
 }
 
-// decided notifies the new and the previous assignee.
-func (n *notices) decided(about *Conversation, customerWrote bool) {
+// notifyAssignees notifies the new and the previous assignee.
+func (n *noticeBuilder) notifyAssignees(about *Conversation, customerWrote bool) {
 	d := n.rec.Decision
 	if d == nil || d.Cause == CauseRule {
 		return // notify once the rule has decided
 	}
 	again := n.rec.Event == ConversationReopened && !customerWrote
-	switch before := hadBefore(n.state, d, about); {
+	switch before := previousAssignee(n.state, d, about); {
 	case d.Assignee != before || d.Assignee != d.Before:
 		n.add(d.Assignee, NoticeAssigned)
 		if d.Assignee != 0 {
@@ -218,12 +218,12 @@ func (n *notices) decided(about *Conversation, customerWrote bool) {
 
 // add adds a notice, unless the agent is unknown, removed, suspended, the actor, already
 // listed or has muted the kind. The linear search is cheap, because a record has few recipients.
-func (n *notices) add(agent AgentHandle, kind NoticeKind) {
+func (n *noticeBuilder) add(agent AgentHandle, kind NoticeKind) {
 	if agent == 0 || slices.ContainsFunc(n.list, func(have Notice) bool { return have.Agent == agent }) {
 		return
 	}
-	row, there := n.state.Agents.Get(agent)
-	if !there || row.Removed || row.Suspended || n.isActor(row.ID) {
+	row, exists := n.state.Agents.Get(agent)
+	if !exists || row.Removed || row.Suspended || n.isActor(row.ID) {
 		return
 	}
 	if channels := row.ChannelsFor(kind); channels != 0 {
@@ -231,12 +231,12 @@ func (n *notices) add(agent AgentHandle, kind NoticeKind) {
 	}
 }
 
-func (n *notices) isActor(agent AgentID) bool {
+func (n *noticeBuilder) isActor(agent AgentID) bool {
 	id, isAgent := strings.CutPrefix(n.rec.Actor, "agent:")
 	return isAgent && id == string(agent)
 }
 
-func (n *notices) followers(about *Conversation) {
+func (n *noticeBuilder) notifyFollowers(about *Conversation) {
 	if n.state.Followers.Len() == 0 {
 		return
 	}
@@ -258,10 +258,10 @@ func MayFollowIn(s *State, inbox Inbox, agent AgentHandle) bool {
 	return row.Role == RoleAdmin
 }
 
-// leaders notifies the team's supervisors who have access to inbox. If there are none, it
+// notifySupervisors notifies the team's supervisors who have access to inbox. If there are none, it
 // notifies all supervisors and admins with access, so that nothing goes unnoticed. A nil inbox
 // skips the access check.
-func (n *notices) leaders(handle TeamHandle, kind NoticeKind, inbox *Inbox) {
+func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, inbox *Inbox) {
 	team, _ := n.state.Teams.Get(handle)
 	found := false
 	for _, agent := range team.Supervisors {
@@ -274,8 +274,8 @@ func (n *notices) leaders(handle TeamHandle, kind NoticeKind, inbox *Inbox) {
 		return
 	}
 	asked := 0
-	for agent := range n.state.Agents.leaders.From(0) {
-		if asked++; asked > MaxLeadersTold {
+	for agent := range n.state.Agents.supervisors.From(0) {
+		if asked++; asked > MaxSupervisorsNotified {
 			return
 		}
 		if inbox == nil || MayFollowIn(n.state, *inbox, agent) {
@@ -284,13 +284,13 @@ func (n *notices) leaders(handle TeamHandle, kind NoticeKind, inbox *Inbox) {
 	}
 }
 
-// MaxToldOfWork limits the agents notified of a new conversation to claim.
-const MaxToldOfWork = 100
+// MaxNotifiedOfWork limits the agents notified of a new conversation to claim.
+const MaxNotifiedOfWork = 100
 
-// work notifies agents of a conversation that has arrived for manual assignment. The recipients
+// notifyManualWork notifies agents of a conversation that has arrived for manual assignment. The recipients
 // are the team's members or, without a team, the agents that the inbox lists, if the inbox
 // allows them to take it. If there is no team and the inbox lists no one, no one is notified.
-func (n *notices) work(about *Conversation) {
+func (n *noticeBuilder) notifyManualWork(about *Conversation) {
 	at, d := about.Assignment, n.rec.Decision
 	came := d != nil && at.State == StateManual && at.For == 0 &&
 		(at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule || at.Cause == CauseAgentSuspended)
@@ -298,13 +298,13 @@ func (n *notices) work(about *Conversation) {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)
-	told := 0
+	announced := 0
 	tell := func(agent AgentHandle) (more bool) {
 		if InboxAllowsAgent(n.state, inbox, agent) {
 			n.add(agent, NoticeWork)
-			told++
+			announced++
 		}
-		return told < MaxToldOfWork
+		return announced < MaxNotifiedOfWork
 	}
 	if at.Team != 0 {
 		for m := range n.state.Members.From(MemberKey{Team: at.Team}) {

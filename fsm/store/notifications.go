@@ -21,11 +21,11 @@ type Notification struct {
 // them inline. The rules of Table apply.
 type Notifications struct {
 	rows   btree.Tree[Notification]
-	counts btree.Tree[notified] // derived
+	counts btree.Tree[notificationCounts] // derived
 }
 
-// notified holds an agent's notification counts.
-type notified struct {
+// notificationCounts holds an agent's notification counts.
+type notificationCounts struct {
 	agent        AgentHandle
 	kept, unread uint32
 }
@@ -50,9 +50,11 @@ func newNotifications() Notifications {
 					Record: RecordID{key.b, uint32(key.c)}, Conversation: t.conversation, TimeMs: t.timeMs}
 			}),
 		btree.New(numbersOrder,
-			func(n notified) (NumberKey, uint64) { return NumberKey{a: uint64(n.agent)}, pairOf(n.kept, n.unread) },
-			func(key NumberKey, counts uint64) notified {
-				return notified{AgentHandle(key.a), highOf[uint32](counts), lowOf[uint32](counts)}
+			func(n notificationCounts) (NumberKey, uint64) {
+				return NumberKey{a: uint64(n.agent)}, packPair(n.kept, n.unread)
+			},
+			func(key NumberKey, counts uint64) notificationCounts {
+				return notificationCounts{AgentHandle(key.a), highHalf[uint32](counts), lowHalf[uint32](counts)}
 			}),
 	}
 }
@@ -72,22 +74,22 @@ func (t Notifications) All() iter.Seq[Notification] {
 // Put stores row under its agent and record.
 func (t Notifications) Put(row Notification) {
 	old, replaced := t.rows.Set(row)
-	t.count(row.Agent, int(BoolToBit(!replaced)), int(BoolToBit(!row.Read))-int(BoolToBit(replaced && !old.Read)))
+	t.adjustCounts(row.Agent, int(BoolToBit(!replaced)), int(BoolToBit(!row.Read))-int(BoolToBit(replaced && !old.Read)))
 }
 
 // Delete drops a row.
 func (t Notifications) Delete(row Notification) {
-	old, there := t.rows.Delete(row)
-	if !there {
+	old, exists := t.rows.Delete(row)
+	if !exists {
 		return
 	}
-	t.count(row.Agent, -1, -int(BoolToBit(!old.Read)))
+	t.adjustCounts(row.Agent, -1, -int(BoolToBit(!old.Read)))
 }
 
-// count adjusts an agent's counts by the given deltas.
-func (t Notifications) count(agent AgentHandle, kept, unread int) {
-	n, _ := t.counts.Get(notified{agent: agent})
-	n = notified{agent, uint32(int(n.kept) + kept), uint32(int(n.unread) + unread)}
+// adjustCounts adjusts an agent's counts by the given deltas.
+func (t Notifications) adjustCounts(agent AgentHandle, kept, unread int) {
+	n, _ := t.counts.Get(notificationCounts{agent: agent})
+	n = notificationCounts{agent, uint32(int(n.kept) + kept), uint32(int(n.unread) + unread)}
 	switch {
 	case kept == 0 && unread == 0:
 	case n.kept == 0:
@@ -99,7 +101,7 @@ func (t Notifications) count(agent AgentHandle, kept, unread int) {
 
 // Counts returns an agent's total and unread notifications, without scanning them.
 func (t Notifications) Counts(agent AgentHandle) (kept, unread int) {
-	n, _ := t.counts.Get(notified{agent: agent})
+	n, _ := t.counts.Get(notificationCounts{agent: agent})
 	return int(n.kept), int(n.unread)
 }
 

@@ -45,7 +45,7 @@ var OfferEnds = []string{
 	OfferEndWithdrawn: "withdrawn",
 }
 
-func (e OfferEnd) String() string { return nameOf(OfferEnds, int(e)) }
+func (e OfferEnd) String() string { return enumName(OfferEnds, int(e)) }
 
 // Offers is the table of offers. Invariant: each agent and each conversation has at most one
 // open offer.
@@ -67,7 +67,7 @@ type OfferKey struct {
 
 func newOffers() Offers {
 	return Offers{
-		newTable[Offer](numberKeys[OfferHandle]().packing),
+		newTable[Offer](numberKeys[OfferHandle]().keyPacking),
 		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Agent), o.Handle}, o.End == OfferOpen }),
 		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Team), o.Handle}, o.End == OfferOpen }),
 		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Conversation), o.Handle}, true }),
@@ -82,18 +82,18 @@ func (t Offers) clone() Offers {
 }
 
 // Put stores row under its handle.
-func (t Offers) Put(row Offer) { t.move(t.set(row.Handle, &row), &row) }
+func (t Offers) Put(row Offer) { t.reindex(t.set(row.Handle, &row), &row) }
 
 // Delete removes an offer.
-func (t Offers) Delete(handle OfferHandle) { t.move(t.Remove(handle), nil) }
+func (t Offers) Delete(handle OfferHandle) { t.reindex(t.Remove(handle), nil) }
 
-func (t Offers) move(old, row *Offer) {
-	t.OpenByAgent.move(old, row)
-	t.ofTeam.move(old, row)
-	t.ByConversation.move(old, row)
-	t.Ended.move(old, row)
-	t.Stale.move(old, row)
-	t.open.move(old, row)
+func (t Offers) reindex(old, row *Offer) {
+	t.OpenByAgent.reindex(old, row)
+	t.ofTeam.reindex(old, row)
+	t.ByConversation.reindex(old, row)
+	t.Ended.reindex(old, row)
+	t.Stale.reindex(old, row)
+	t.open.reindex(old, row)
 }
 
 // OfAgent returns the open offer of an agent.
@@ -177,9 +177,9 @@ const (
 	MaxEndedOffers = 100_000          // beyond this, the oldest are deleted
 )
 
-// offersDue returns when an entry is needed to delete an expired offer. It adds a delay, because
+// offerCleanupDue returns when an entry is needed to delete an expired offer. It adds a delay, because
 // an idle cluster need not be exact.
-func offersDue(s *State) (ms int64, ok bool) {
+func offerCleanupDue(s *State) (ms int64, ok bool) {
 	oldest, ok := s.Offers.Ended.Next(OfferKey{})
 	return int64(oldest.Owner) + OfferKeptMs + MintedKeyLifeMs, ok
 }
@@ -195,9 +195,9 @@ func WasAsked(c *Conversation, agent AgentHandle) bool {
 	return found
 }
 
-// askedText encodes list as part of a conversation's line key. Those agents cannot take the
+// encodeOfferedAgents encodes list as part of a conversation's line key. Those agents cannot take the
 // conversation, so it must not share a line with conversations that they can take.
-func askedText(list []AgentHandle) string {
+func encodeOfferedAgents(list []AgentHandle) string {
 	if len(list) == 0 {
 		return ""
 	}
@@ -226,9 +226,9 @@ func HasOffer(s *State, agent AgentHandle) bool {
 	return open
 }
 
-// ratedByOffer reports whether the member would be at the team's rate limit after accepting
+// offerReachesRateLimit reports whether the member would be at the team's rate limit after accepting
 // their open offer.
-func ratedByOffer(s *State, m Member) bool {
+func offerReachesRateLimit(s *State, m Member) bool {
 	if m.Verdict != rotation.Offered {
 		return false
 	}
@@ -249,11 +249,11 @@ func (h OfferHandle) String() string {
 	return strconv.FormatUint(uint64(h), 10)
 }
 
-// OpenFrom yields the open offers in order of creation, starting at from.
-func (t Offers) OpenFrom(from OfferHandle) iter.Seq[Offer] { return t.rowsOf(t.open.From(from)) }
+// openFrom yields the open offers in order of creation, starting at from.
+func (t Offers) openFrom(from OfferHandle) iter.Seq[Offer] { return t.rowsOf(t.open.From(from)) }
 
-// OpenOfTeam is OpenFrom for the offers of one team.
-func (t Offers) OpenOfTeam(team TeamHandle, from OfferHandle) iter.Seq[Offer] {
+// openOfTeam is openFrom for the offers of one team.
+func (t Offers) openOfTeam(team TeamHandle, from OfferHandle) iter.Seq[Offer] {
 	return t.rowsOf(func(yield func(OfferHandle) bool) {
 		for at := range t.ofTeam.From(OfferKey{uint64(team), from}) {
 			if at.Owner != uint64(team) || !yield(at.Offer) {
@@ -280,7 +280,7 @@ type OffersWhere struct {
 	Conversation ConversationHandle
 }
 
-func (w OffersWhere) keeps(o Offer) bool {
+func (w OffersWhere) matches(o Offer) bool {
 	return (w.Agent == 0 || o.Agent == w.Agent) && (w.Team == 0 || o.Team == w.Team) && (w.Conversation == 0 || o.Conversation == w.Conversation)
 }
 
@@ -289,20 +289,20 @@ func (w OffersWhere) keeps(o Offer) bool {
 func (t Offers) OpenWhere(w OffersWhere, from OfferHandle) iter.Seq[Offer] {
 	switch {
 	case w.Agent != 0:
-		return w.only(from, func() (Offer, bool) { return t.OfAgent(w.Agent) })
+		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OfAgent(w.Agent) })
 	case w.Conversation != 0:
-		return w.only(from, func() (Offer, bool) { return t.OpenOf(w.Conversation) })
+		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OpenOf(w.Conversation) })
 	case w.Team != 0:
-		return t.OpenOfTeam(w.Team, from)
+		return t.openOfTeam(w.Team, from)
 	default:
-		return t.OpenFrom(from)
+		return t.openFrom(from)
 	}
 }
 
-// only yields the offer that find returns, if it matches.
-func (w OffersWhere) only(from OfferHandle, find func() (Offer, bool)) iter.Seq[Offer] {
+// yieldIfMatches yields the offer that find returns, if it matches.
+func (w OffersWhere) yieldIfMatches(from OfferHandle, find func() (Offer, bool)) iter.Seq[Offer] {
 	return func(yield func(Offer) bool) {
-		if row, ok := find(); ok && row.Handle >= from && w.keeps(row) {
+		if row, ok := find(); ok && row.Handle >= from && w.matches(row) {
 			yield(row)
 		}
 	}
@@ -330,7 +330,7 @@ const (
 	WithdrawnShift               // the agent is no longer on the shift that a rule requires
 )
 
-var withdrawals = []string{
+var withdrawalNames = []string{
 	WithdrawnNot:      "",
 	WithdrawnDecided:  "decided",
 	WithdrawnPresence: "presence",
@@ -341,4 +341,4 @@ var withdrawals = []string{
 	WithdrawnShift:    "shift",
 }
 
-func (w Withdrawal) String() string { return nameOf(withdrawals, int(w)) }
+func (w Withdrawal) String() string { return enumName(withdrawalNames, int(w)) }

@@ -78,7 +78,7 @@ func (j Subject) Name(s *State) string {
 	}
 }
 
-var nouns = []string{
+var resourceKindNames = []string{
 	NounNone:         "",
 	NounAgent:        "agent",
 	NounTeam:         "team",
@@ -91,11 +91,11 @@ var nouns = []string{
 	NounSchedule:     "schedule",
 	NounRule:         "rule",
 	NounRun:          "run",
-	NounOffer:        "offer",
+	ResourceOffer:    "offer",
 	NounToken:        "token",
 	NounConnector:    "connector",
 	NounWebhook:      "webhook",
 	NounAccount:      "account",
 }
 
-func (n Noun) String() string { return nameOf(nouns, int(n)) }
+func (n Noun) String() string { return enumName(resourceKindNames, int(n)) }

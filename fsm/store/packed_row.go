@@ -19,44 +19,44 @@ func unpackRow(stored, row any) {
 }
 
 // newPackedTable returns a table that stores a row in encoded form if rests reports true for it.
-func newPackedTable[V any, H numeric](rests func(*V) bool) Table[H, V] {
-	return &table[H, V, NumberKey]{btree.NewMap(numbersOrder, rowCompactor), numberKeys[H]().pack, rests}
+func newPackedTable[V any, H numeric](shouldPack func(*V) bool) Table[H, V] {
+	return &table[H, V, NumberKey]{btree.NewMap(numbersOrder, rowCompactor), numberKeys[H]().pack, shouldPack}
 }
 
 // StoredRows returns the map behind a named table.
 func StoredRows[ID ~string, H numeric, V any](t Named[ID, H, V]) *btree.Map[NumberKey, any] {
-	return &t.(*named[ID, H, V]).rows
+	return &t.(*namedTable[ID, H, V]).rows
 }
 
-// A writtenRow is a decoded row together with its encoding.
-type writtenRow[V any] struct {
+// A encodedRow is a decoded row together with its encoding.
+type encodedRow[V any] struct {
 	row     V
-	written PackedRow
+	encoded PackedRow
 }
 
 // restoreRows inserts rows that are new to a packed table. A packed row keeps its encoding and any
 // other row is copied, so the caller can reuse the slice.
-func restoreRows[ID ~string, H numeric, V any](into Named[ID, H, V], rows []writtenRow[V], key func(*V) H) {
-	t := into.(*named[ID, H, V])
+func restoreRows[ID ~string, H numeric, V any](into Named[ID, H, V], rows []encodedRow[V], key func(*V) H) {
+	t := into.(*namedTable[ID, H, V])
 	t.rows.Gather(true)
-	t.ids.gather(true)
+	t.ids.setBulkLoad(true)
 	for i := range rows {
 		r := &rows[i]
-		if t.rests(&r.row) {
-			t.rows.Set(t.pack(key(&r.row)), new(r.written))
+		if t.shouldPack(&r.row) {
+			t.rows.Set(t.pack(key(&r.row)), new(r.encoded))
 		} else {
 			t.rows.Set(t.pack(key(&r.row)), new(r.row))
 		}
-		t.ids.move(nil, &r.row)
+		t.ids.reindex(nil, &r.row)
 	}
 	t.rows.Gather(false)
-	t.ids.gather(false)
+	t.ids.setBulkLoad(false)
 }
 
 // nearestConversation returns the first handle >= handle or, if falling, the last one <= handle.
-func nearestConversation(t Conversations, handle ConversationHandle, falling bool) (ConversationHandle, bool) {
+func nearestConversation(t Conversations, handle ConversationHandle, descending bool) (ConversationHandle, bool) {
 	rows, from := StoredRows(t.Named), NumberKeyOf(handle)
-	if !falling {
+	if !descending {
 		key, _, ok := rows.Next(from)
 		return ConversationHandle(key.a), ok
 	}
@@ -66,8 +66,8 @@ func nearestConversation(t Conversations, handle ConversationHandle, falling boo
 	return ConversationHandle(key.a), ok
 }
 
-// writtenRows yields a table's rows for snapshotWriter.put, leaving packed rows encoded.
-func writtenRows(rows *btree.Map[NumberKey, any]) iter.Seq[any] {
+// encodedRows yields a table's rows for snapshotWriter.put, leaving packed rows encoded.
+func encodedRows(rows *btree.Map[NumberKey, any]) iter.Seq[any] {
 	return func(yield func(any) bool) {
 		rows.Ascend(NumberKey{}, false, func(_ NumberKey, stored any) bool {
 			if packed, ok := stored.(*PackedRow); ok {
@@ -83,15 +83,15 @@ func writtenRows(rows *btree.Map[NumberKey, any]) iter.Seq[any] {
 // never close conversations would otherwise spend most of its memory on them.
 const RecentHandles = 1 << 17
 
-func isOld(c *Conversation, newest ConversationHandle) bool {
+func isOldEnoughToPack(c *Conversation, newest ConversationHandle) bool {
 	return c.Handle+RecentHandles <= newest && isAssigned(c)
 }
 
 func isAssigned(c *Conversation) bool { return c.Assignment.Assignee != 0 }
 
-// packOld packs the rows that became old when newest was added, if rests reports true for them.
+// packOldRows packs the rows that became old when newest was added, if rests reports true for them.
 // It looks at a few, because other tables take handles too.
-func packOld[ID ~string, H numeric, V any](t Named[ID, H, V], newest H, rests func(*V) bool) {
+func packOldRows[ID ~string, H numeric, V any](t Named[ID, H, V], newest H, shouldPack func(*V) bool) {
 	if newest <= RecentHandles {
 		return
 	}
@@ -106,32 +106,32 @@ func packOld[ID ~string, H numeric, V any](t Named[ID, H, V], newest H, rests fu
 		return n < len(found)
 	})
 	for _, f := range found {
-		if row, ok := f.stored.(*V); ok && rests(row) {
+		if row, ok := f.stored.(*V); ok && shouldPack(row) {
 			rows.Set(f.key, packRow(row))
 		}
 	}
 }
 
-// packRestored is packOld for rows that were just read from a snapshot.
-func packRestored(t Conversations, restored []writtenRow[Conversation], newest ConversationHandle) {
+// packRestoredRows is packOldRows for rows that were just read from a snapshot.
+func packRestoredRows(t Conversations, restored []encodedRow[Conversation], newest ConversationHandle) {
 	rows := StoredRows(t.Named)
 	rows.Gather(true)
 	for i := range restored {
-		if r := &restored[i]; r.row.Status != StatusClosed && isOld(&r.row, newest) {
-			rows.Set(NumberKeyOf(r.row.Handle), new(r.written))
+		if r := &restored[i]; r.row.Status != StatusClosed && isOldEnoughToPack(&r.row, newest) {
+			rows.Set(NumberKeyOf(r.row.Handle), new(r.encoded))
 		}
 	}
 	rows.Gather(false)
 }
 
-// An unpacker decodes conversations one at a time, reusing its memory.
-type unpacker struct {
+// An conversationDecoder decodes conversations one at a time, reusing its memory.
+type conversationDecoder struct {
 	row  Conversation
 	text []byte
 }
 
 // find returns a conversation, or nil. The result is valid until the next call.
-func (u *unpacker) find(t Conversations, handle ConversationHandle) *Conversation {
+func (u *conversationDecoder) find(t Conversations, handle ConversationHandle) *Conversation {
 	stored, _ := StoredRows(t.Named).Get(NumberKeyOf(handle))
 	packed, ok := stored.(*PackedRow)
 	if !ok {

@@ -8,10 +8,10 @@ import (
 	"github.com/rondohq/rondo/fsm/btree"
 )
 
-// A packing is an order-preserving conversion of a tree's keys to numbers or texts. With only
+// A keyPacking is an order-preserving conversion of a tree's keys to numbers or texts. With only
 // two packed key types, the B-tree is instantiated only twice. Keys of type numbers have no
 // pointers, so the garbage collector does not scan them.
-type packing[K, P any] struct {
+type keyPacking[K, P any] struct {
 	order *btree.Order[P]
 	pack  func(K) P
 }
@@ -19,7 +19,7 @@ type packing[K, P any] struct {
 // An indexPacking is a reversible packing. Indexes need one because they yield keys; tables
 // yield only rows.
 type indexPacking[K, P any] struct {
-	packing[K, P]
+	keyPacking[K, P]
 	unpack func(P) K
 }
 
@@ -34,19 +34,19 @@ type TextKey struct {
 }
 
 var (
-	numbersOrder = &btree.Order[NumberKey]{Find: findNumbers, Before: NumberKey.before}
-	textsOrder   = &btree.Order[TextKey]{Find: findTexts, Before: TextKey.before}
+	numbersOrder = &btree.Order[NumberKey]{Find: searchNumberKeys, Before: NumberKey.less}
+	textsOrder   = &btree.Order[TextKey]{Find: searchTextKeys, Before: TextKey.less}
 )
 
-func packNumbers[K any](pack func(K) NumberKey, unpack func(NumberKey) K) indexPacking[K, NumberKey] {
-	return indexPacking[K, NumberKey]{packing[K, NumberKey]{numbersOrder, pack}, unpack}
+func newNumberPacking[K any](pack func(K) NumberKey, unpack func(NumberKey) K) indexPacking[K, NumberKey] {
+	return indexPacking[K, NumberKey]{keyPacking[K, NumberKey]{numbersOrder, pack}, unpack}
 }
 
-func packTexts[K any](pack func(K) TextKey, unpack func(TextKey) K) indexPacking[K, TextKey] {
-	return indexPacking[K, TextKey]{packing[K, TextKey]{textsOrder, pack}, unpack}
+func newTextPacking[K any](pack func(K) TextKey, unpack func(TextKey) K) indexPacking[K, TextKey] {
+	return indexPacking[K, TextKey]{keyPacking[K, TextKey]{textsOrder, pack}, unpack}
 }
 
-func (n NumberKey) before(other NumberKey) bool {
+func (n NumberKey) less(other NumberKey) bool {
 	if n.a != other.a {
 		return n.a < other.a
 	}
@@ -56,7 +56,7 @@ func (n NumberKey) before(other NumberKey) bool {
 	return n.c < other.c
 }
 
-func (t TextKey) before(other TextKey) bool {
+func (t TextKey) less(other TextKey) bool {
 	if t.head != other.head {
 		return t.head < other.head
 	}
@@ -66,37 +66,37 @@ func (t TextKey) before(other TextKey) bool {
 	return t.tail < other.tail
 }
 
-// precedes is a branch-free version of before that returns 1 or 0.
-func (n *NumberKey) precedes(other NumberKey) int {
+// lessBit is a branch-free version of before that returns 1 or 0.
+func (n *NumberKey) lessBit(other NumberKey) int {
 	_, borrow := bits.Sub64(n.c, other.c, 0)
 	_, borrow = bits.Sub64(n.b, other.b, borrow)
 	_, borrow = bits.Sub64(n.a, other.a, borrow)
 	return int(borrow)
 }
 
-// findNumbers returns the index of the first element >= key. It and findTexts are the hottest
+// searchNumberKeys returns the index of the first element >= key. It and searchTextKeys are the hottest
 // tree operations, so they are not generic.
 //
 // A page is rarely in the CPU cache, and a binary search would wait for one cache line after
 // another. Counting the smaller keys lets the CPU fetch all lines in parallel. The first pass
 // checks every fourth key, and the second the rest of the matching group.
-func findNumbers(keys []NumberKey, key NumberKey) (at int, found bool) {
+func searchNumberKeys(keys []NumberKey, key NumberKey) (at int, found bool) {
 	const stride = 4
-	if end := len(keys); end > 0 && keys[end-1].before(key) {
+	if end := len(keys); end > 0 && keys[end-1].less(key) {
 		return end, false // handles and times increase, so most new keys sort last
 	}
 	for i := stride - 1; i < len(keys); i += stride {
-		at += stride * keys[i].precedes(key)
+		at += stride * keys[i].lessBit(key)
 	}
 	for i, end := at, min(at+stride-1, len(keys)); i < end; i++ {
-		at += keys[i].precedes(key)
+		at += keys[i].lessBit(key)
 	}
 	return at, at < len(keys) && keys[at] == key
 }
 
-// findTexts is findNumbers for texts. It counts by head, then does a binary search among the
+// searchTextKeys is searchNumberKeys for texts. It counts by head, then does a binary search among the
 // keys with an equal head.
-func findTexts(keys []TextKey, key TextKey) (at int, found bool) {
+func searchTextKeys(keys []TextKey, key TextKey) (at int, found bool) {
 	end := 0
 	for i := range keys {
 		_, lower := bits.Sub64(keys[i].head, key.head, 0)
@@ -104,7 +104,7 @@ func findTexts(keys []TextKey, key TextKey) (at int, found bool) {
 		at, end = at+int(lower), end+1-int(higher)
 	}
 	for at < end {
-		if middle := int(uint(at+end) >> 1); keys[middle].before(key) {
+		if middle := int(uint(at+end) >> 1); keys[middle].less(key) {
 			at = middle + 1
 		} else {
 			end = middle
@@ -113,25 +113,25 @@ func findTexts(keys []TextKey, key TextKey) (at int, found bool) {
 	return at, at < len(keys) && keys[at] == key
 }
 
-// pairOf packs two 32-bit numbers into one; highOf and lowOf extract them.
+// packPair packs two 32-bit numbers into one; highHalf and lowHalf extract them.
 
-func pairOf(high, low uint32) uint64        { return uint64(high)<<32 | uint64(low) }
-func highOf[N ~uint32 | ~uint8](n uint64) N { return N(n >> 32) }
-func lowOf[N ~uint32 | ~uint8](n uint64) N  { return N(n) }
+func packPair(high, low uint32) uint64        { return uint64(high)<<32 | uint64(low) }
+func highHalf[N ~uint32 | ~uint8](n uint64) N { return N(n >> 32) }
+func lowHalf[N ~uint32 | ~uint8](n uint64) N  { return N(n) }
 
-// prefixOf returns the first eight bytes of text as a number that sorts the same way. As the
+// sortablePrefix returns the first eight bytes of text as a number that sorts the same way. As the
 // head of a key, it settles most comparisons without reading the string, which is rarely in the
 // CPU cache.
-func prefixOf(text string) uint64 {
+func sortablePrefix(text string) uint64 {
 	var first [8]byte
 	copy(first[:], text)
 	return binary.BigEndian.Uint64(first[:])
 }
 
-// kindAndPrefix returns the head of a key that sorts by kind, then by text. kindIn extracts the
+// kindAndPrefix returns the head of a key that sorts by kind, then by text. kindFromHead extracts the
 // kind.
-func kindAndPrefix(kind uint8, text string) uint64 { return uint64(kind)<<56 | prefixOf(text)>>8 }
-func kindIn(head uint64) uint8                     { return uint8(head >> 56) }
+func kindAndPrefix(kind uint8, text string) uint64 { return uint64(kind)<<56 | sortablePrefix(text)>>8 }
+func kindFromHead(head uint64) uint8               { return uint8(head >> 56) }
 
 // packMs converts a time to an unsigned number, preserving the order of negative times.
 func packMs(ms int64) uint64       { return uint64(ms) ^ 1<<63 }
@@ -179,7 +179,7 @@ func cutText(packed string) (text, rest string) {
 	}
 }
 
-// uint32Of and uint64Of read a big-endian number at the start of a packed key.
+// unpackUint32 and unpackUint64 read a big-endian number at the start of a packed key.
 
-func uint32Of(packed string) uint32 { return binary.BigEndian.Uint32([]byte(packed[:4])) }
-func uint64Of(packed string) uint64 { return binary.BigEndian.Uint64([]byte(packed[:8])) }
+func unpackUint32(packed string) uint32 { return binary.BigEndian.Uint32([]byte(packed[:4])) }
+func unpackUint64(packed string) uint64 { return binary.BigEndian.Uint64([]byte(packed[:8])) }

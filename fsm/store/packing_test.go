@@ -10,20 +10,20 @@ import (
 	"github.com/rondohq/rondo/fsm/btree"
 )
 
-// TestFindInPages: both searches find what a look at one key after the other does. The parts of
+// TestKeySearchMatchesLinearScan: both searches find what a look at one key after the other does. The parts of
 // the keys are few, so that many are equal.
-func TestFindInPages(t *testing.T) {
+func TestKeySearchMatchesLinearScan(t *testing.T) {
 	number := rapid.SampledFrom([]uint64{0, 1, 2, 1 << 63, math.MaxUint64})
 	text := rapid.SampledFrom([]string{"", "a", "a\x00", "b"})
-	t.Run("numbers", findsInOrder(numbersOrder, rapid.Custom(func(t *rapid.T) NumberKey {
+	t.Run("numbers", testKeySearch(numbersOrder, rapid.Custom(func(t *rapid.T) NumberKey {
 		return NumberKey{number.Draw(t, "a"), number.Draw(t, "b"), number.Draw(t, "c")}
 	})))
-	t.Run("texts", findsInOrder(textsOrder, rapid.Custom(func(t *rapid.T) TextKey {
+	t.Run("texts", testKeySearch(textsOrder, rapid.Custom(func(t *rapid.T) TextKey {
 		return TextKey{number.Draw(t, "head"), text.Draw(t, "text"), number.Draw(t, "tail")}
 	})))
 }
 
-func findsInOrder[K comparable](order *btree.Order[K], key *rapid.Generator[K]) func(*testing.T) {
+func testKeySearch[K comparable](order *btree.Order[K], key *rapid.Generator[K]) func(*testing.T) {
 	return rapid.MakeCheck(func(t *rapid.T) {
 		var page []K
 		for range rapid.IntRange(20, 60).Draw(t, "keys") {

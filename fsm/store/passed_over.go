@@ -21,12 +21,12 @@ type PassedOverSearch struct {
 func (q PassedOverSearch) Each(s *State, found func(rec Record, passed PassedOver)) (next RecordID) {
 	r := &s.Records
 	looked := 0
-	from := r.Kept(uint64(q.segment(r))).First
+	from := r.Kept(uint64(q.startSegment(r))).First
 	if from.Compare(q.From) < 0 {
 		from = q.From
 	}
 	eachFrame(r, from, func(frame []byte) bool {
-		p, ok := PeekRecord(unframed(frame))
+		p, ok := PeekRecord(stripLengthPrefix(frame))
 		switch {
 		case !ok || p.TimeMs < q.SinceMs:
 			return true
@@ -51,9 +51,9 @@ func (q PassedOverSearch) Each(s *State, found func(rec Record, passed PassedOve
 	return next
 }
 
-// segment returns the index of the segment to start in: the last one that begins before the
+// startSegment returns the index of the segment to start in: the last one that begins before the
 // search range, because it may hold the first match.
-func (q PassedOverSearch) segment(r *Records) int {
+func (q PassedOverSearch) startSegment(r *Records) int {
 	i, _ := slices.BinarySearchFunc(r.Full, q, func(s Segment, q PassedOverSearch) int {
 		if s.FirstMs >= q.SinceMs && s.First.Compare(q.From) >= 0 {
 			return 1
@@ -72,9 +72,9 @@ type peekedRecord struct {
 
 // CBOR keys of the peeked fields. A test compares them with the struct tags.
 const (
-	RecordTimeKey     = 3
-	RecordDecisionKey = 13
-	decisionPassedKey = 8
+	RecordTimeKey      = 3
+	RecordDecisionKey  = 13
+	decisionSkippedKey = 8
 )
 
 // PeekRecord reads a record's id, time and decision. It relies on deterministic CBOR sorting
@@ -99,8 +99,8 @@ func PeekRecord(packed []byte) (p peekedRecord, ok bool) {
 // Passes reports whether the decision lists agent as skipped.
 func (p peekedRecord) Passes(agent AgentHandle) (named bool) {
 	peek.Fields(p.Decision, func(key uint64, list []byte) bool {
-		if key != decisionPassedKey {
-			return key < decisionPassedKey
+		if key != decisionSkippedKey {
+			return key < decisionSkippedKey
 		}
 		_, n, rest, ok := peek.Head(list)
 		for ; ok && n > 0; n-- {

@@ -219,7 +219,7 @@ const (
 // WhenAwayNames holds the API names of the values, indexed by their stored numbers.
 var WhenAwayNames = []string{"keep", "next_message", "at_once"}
 
-func (w WhenAway) String() string { return nameOf(WhenAwayNames, int(w)) }
+func (w WhenAway) String() string { return enumName(WhenAwayNames, int(w)) }
 
 // SettledTimer returns the timer that is due at the member's SettledMs.
 func (m Member) SettledTimer() Timer {
@@ -241,7 +241,7 @@ func (r Schedule) Flipping(s *State, t ShiftFlip) []AgentHandle {
 		}
 		roster := r.ToldDuty(i).Agents
 		if t.Began&t.Ended&bit != 0 {
-			roster = slices.Concat(roster, r.dutyBack(i, r.Ahead.FromMs, 1).Agents)
+			roster = slices.Concat(roster, r.earlierShiftAt(i, r.Ahead.FromMs, 1).Agents)
 		}
 		for _, agent := range ExpandRoster(s, roster) {
 			agents = append(agents, agent.Handle)
@@ -251,8 +251,8 @@ func (r Schedule) Flipping(s *State, t ShiftFlip) []AgentHandle {
 	return slices.Compact(agents)
 }
 
-// A rostered is an index key for an agent or group listed in a schedule that controls presence.
-type rostered struct {
+// A scheduleRosterKey is an index key for an agent or group listed in a schedule that controls presence.
+type scheduleRosterKey struct {
 	agent    AgentHandle
 	group    GroupHandle
 	schedule ScheduleHandle
@@ -271,15 +271,15 @@ func (h ScheduleHours) rosters() (list []Roster) {
 	return list
 }
 
-// rosters yields the schedule's rostered keys, possibly with duplicates.
-func (r *Schedule) rosters() iter.Seq[rostered] {
-	return func(yield func(rostered) bool) {
+// rosterKeys yields the schedule's rostered keys, possibly with duplicates.
+func (r *Schedule) rosterKeys() iter.Seq[scheduleRosterKey] {
+	return func(yield func(scheduleRosterKey) bool) {
 		if !r.Presence || r.Removed {
 			return
 		}
 		for _, roster := range r.Hours.rosters() {
 			for _, p := range roster {
-				if !yield(rostered{p.Agent, p.Group, r.Handle}) {
+				if !yield(scheduleRosterKey{p.Agent, p.Group, r.Handle}) {
 					return
 				}
 			}
@@ -290,7 +290,7 @@ func (r *Schedule) rosters() iter.Seq[rostered] {
 // Followed yields the schedules that control an agent's presence, possibly with duplicates.
 func (t Schedules) Followed(s *State, agent AgentHandle) iter.Seq[ScheduleHandle] {
 	naming := func(p Participant, yield func(ScheduleHandle) bool) bool {
-		for key := range t.following.From(rostered{agent: p.Agent, group: p.Group}) {
+		for key := range t.following.From(scheduleRosterKey{agent: p.Agent, group: p.Group}) {
 			if key.agent != p.Agent || key.group != p.Group {
 				break
 			}

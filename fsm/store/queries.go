@@ -102,16 +102,16 @@ func HappenedSince(s *State, after RecordID, events ...Event) bool {
 	}
 	happened := false
 	eachFrame(r, after, func(frame []byte) bool {
-		rec := unframed(frame)
+		rec := stripLengthPrefix(frame)
 		id, ok := PeekID(rec)
-		happened = ok && id.Compare(after) > 0 && slices.Contains(events, eventOf(rec))
+		happened = ok && id.Compare(after) > 0 && slices.Contains(events, peekEvent(rec))
 		return !happened
 	})
 	return happened
 }
 
-// eventOf returns the event of an encoded record.
-func eventOf(packed []byte) (event Event) {
+// peekEvent returns the event of an encoded record.
+func peekEvent(packed []byte) (event Event) {
 	peek.Fields(packed, func(key uint64, value []byte) bool {
 		if key == eventField {
 			n, _, _ := peek.Uint(value)
@@ -151,41 +151,41 @@ func (rec *Record) Slots(yield func(Slot) bool) {
 	}
 }
 
-// A RingThen is a team's ring as of one revision.
-type RingThen struct {
+// A RingRevision is a team's ring as of one revision.
+type RingRevision struct {
 	SinceMs  int64 // 0: before revisions were kept
 	PerInbox bool
 	ByWait   bool // the order is least recently assigned
-	Seats    []SeatThen
+	Seats    []SeatRevision
 	Strategy Strategy
 	Actor    string // who made the change
 }
 
 // Weighted reports whether a turn in this ring used the members' weights. override is the
 // PolicyOverride.Strategy of its conversation.
-func (r RingThen) Weighted(override uint8) bool {
+func (r RingRevision) Weighted(override uint8) bool {
 	return PolicyOverride{Strategy: override}.Over(Team{Rotation: Rotation{Strategy: r.Strategy}}).Rotation.Strategy == Weighted
 }
 
-// A SeatThen is a member and their configured weight at that revision.
-type SeatThen struct {
+// A SeatRevision is a member and their configured weight at that revision.
+type SeatRevision struct {
 	Agent  AgentHandle
 	Weight uint32
 }
 
-// RingsThen returns a team's past rings from its stored revisions, oldest first. whole is true
+// RingRevisions returns a team's past rings from its stored revisions, oldest first. whole is true
 // if they go back to the team's creation.
-func RingsThen(s *State, team TeamHandle) (rings []RingThen, whole bool) {
+func RingRevisions(s *State, team TeamHandle) (rings []RingRevision, whole bool) {
 	for revision := range s.Revisions.Of(Subject{NounTeam, uint64(team)}) {
 		row, err := RowOf[Team](revision)
 		if err != nil {
 			continue // written by a newer release
 		}
-		ring, weights := RingThen{SinceMs: revision.TimeMs, PerInbox: row.Rotation.Per == PerInbox, ByWait: row.Rotation.Order == OrderLeastRecent,
+		ring, weights := RingRevision{SinceMs: revision.TimeMs, PerInbox: row.Rotation.Per == PerInbox, ByWait: row.Rotation.Order == OrderLeastRecent,
 			Strategy: row.Rotation.Strategy, Actor: revision.Actor}, WeightsThen(s, row, revision)
 		for _, agent := range revision.Seats {
 			if !row.Removed {
-				ring.Seats = append(ring.Seats, SeatThen{agent, max(weights[agent], 1)})
+				ring.Seats = append(ring.Seats, SeatRevision{agent, max(weights[agent], 1)})
 			}
 		}
 		rings = append(rings, ring)

@@ -35,7 +35,7 @@ type Queues struct {
 
 func newQueues() Queues {
 	return Queues{
-		newTable[Queue](numberKeys[TeamHandle]().packing),
+		newTable[Queue](numberKeys[TeamHandle]().keyPacking),
 		newIndex(numberKeys[TeamHandle](), func(q *Queue) (TeamHandle, bool) { return q.Team, q.Unserved }),
 	}
 }
@@ -43,53 +43,53 @@ func newQueues() Queues {
 func (t Queues) clone() Queues { return Queues{cloneTable(t.Table), cloneIndex(t.Unserved)} }
 
 // Put stores row under its team.
-func (t Queues) Put(row Queue) { t.Unserved.move(t.set(row.Team, &row), &row) }
+func (t Queues) Put(row Queue) { t.Unserved.reindex(t.set(row.Team, &row), &row) }
 
 // Delete removes a team's Queue row.
-func (t Queues) Delete(team TeamHandle) { t.Unserved.move(t.Remove(team), nil) }
+func (t Queues) Delete(team TeamHandle) { t.Unserved.reindex(t.Remove(team), nil) }
 
-// waiting holds the indexes of queued conversations.
-type waiting struct {
+// queueIndexes holds the indexes of queued conversations.
+type queueIndexes struct {
 	Queues     Index[QueueKey, Conversation]    // by team, in serving order
 	Lines      Index[LineKey, Conversation]     // by team and line
 	Declined   Index[LineKey, Conversation]     // like Lines, but only those that were offered in this lap
 	heads      Index[LineHead, Conversation]    // the first of each line, by team, in serving order
 	Stages     Index[ProgressKey, Conversation] // by fallback chain
 	Ages       Index[QueueAgeKey, Conversation] // by team, oldest first
-	Overriding Tally[TeamHandle, Conversation]
+	Overriding Counter[TeamHandle, Conversation]
 }
 
-func newWaiting() waiting {
-	return waiting{
-		newIndex(placeKeys,
+func newQueueIndexes() queueIndexes {
+	return queueIndexes{
+		newIndex(queueKeys,
 			func(c *Conversation) (QueueKey, bool) { return c.Place(), c.Assignment.State == StateWaiting }),
-		newManyIndex[Conversation](standKeys), // these three are maintained by moveInLines
-		newManyIndex[Conversation](standKeys),
+		newMultiKeyIndex[Conversation](lineKeys), // these three are maintained by reindexLines
+		newMultiKeyIndex[Conversation](lineKeys),
 		&index[LineHead, NumberKey, LineSummary, Conversation]{keys: btree.NewMap[NumberKey, LineSummary](numbersOrder, nil),
-			split: func(h LineHead) (NumberKey, LineSummary) { return placeKeys.pack(h.QueueKey), h.LineSummary },
-			join:  func(n NumberKey, s LineSummary) LineHead { return LineHead{placeKeys.unpack(n), s} }},
-		newIndex(stageKeys, func(c *Conversation) (ProgressKey, bool) {
+			split: func(h LineHead) (NumberKey, LineSummary) { return queueKeys.pack(h.QueueKey), h.LineSummary },
+			join:  func(n NumberKey, s LineSummary) LineHead { return LineHead{queueKeys.unpack(n), s} }},
+		newIndex(fallbackProgressKeys, func(c *Conversation) (ProgressKey, bool) {
 			return ProgressKey{c.Assignment.Progress, c.Handle}, c.Assignment.State == StateWaiting
 		}),
-		newIndex(ageKeys, func(c *Conversation) (QueueAgeKey, bool) {
+		newIndex(queueAgeKeys, func(c *Conversation) (QueueAgeKey, bool) {
 			return QueueAgeKey{c.Assignment.Team, c.Assignment.SinceMs, c.Handle}, c.Assignment.State == StateWaiting
 		}),
-		newTally(func(c *Conversation) (TeamHandle, bool) {
+		newCounter(func(c *Conversation) (TeamHandle, bool) {
 			return c.Assignment.Team, c.Assignment.State == StateWaiting && OverrideOf(c) != PolicyOverride{}
 		}),
 	}
 }
 
-func (w waiting) clone() waiting {
-	return waiting{cloneIndex(w.Queues), cloneIndex(w.Lines), cloneIndex(w.Declined), cloneIndex(w.heads), cloneIndex(w.Stages), cloneIndex(w.Ages), cloneTally(w.Overriding)}
+func (w queueIndexes) clone() queueIndexes {
+	return queueIndexes{cloneIndex(w.Queues), cloneIndex(w.Lines), cloneIndex(w.Declined), cloneIndex(w.heads), cloneIndex(w.Stages), cloneIndex(w.Ages), cloneCounter(w.Overriding)}
 }
 
-func (w waiting) move(old, row *Conversation) {
-	w.Queues.move(old, row)
-	w.moveInLines(old, row)
-	w.Stages.move(old, row)
-	w.Ages.move(old, row)
-	w.Overriding.move(old, row)
+func (w queueIndexes) reindex(old, row *Conversation) {
+	w.Queues.reindex(old, row)
+	w.reindexLines(old, row)
+	w.Stages.reindex(old, row)
+	w.Ages.reindex(old, row)
+	w.Overriding.reindex(old, row)
 }
 
 // Precedes reports whether p is served before other. Invariant: this is the only definition of queue
@@ -109,7 +109,7 @@ const (
 	blockNumberBits = 28
 )
 
-func blockOf(c *Conversation) queueBlock {
+func queueBlockOf(c *Conversation) queueBlock {
 	number := min(c.Assignment.QueueSeq>>blockSeqBits, 1<<blockNumberBits-1)
 	return queueBlock(uint64(c.Assignment.Team)<<32 | uint64(MaxPriority-c.Priority)<<blockNumberBits | number)
 }
@@ -119,7 +119,7 @@ func QueuePosition(s *State, c *Conversation) int {
 	if c.Assignment.State != StateWaiting {
 		return 0
 	}
-	block, own := blockOf(c), c.Place()
+	block, own := queueBlockOf(c), c.Place()
 	position := int(s.Conversations.backlog.blocks.sum(block>>32<<32, block))
 	start := QueueKey{Team: own.Team, urgency: own.urgency, seq: uint64(block) % (1 << blockNumberBits) << blockSeqBits}
 	s.Conversations.Queues.Each(start, func(at QueueKey) bool {
@@ -162,16 +162,16 @@ func (m Member) Timer() Timer {
 // assigned to them. Supervisors are notified of the first such conversation only, until a member
 // of the team is available again.
 
-// fellToAbsent reports whether the record is a fallback assignment to an absent agent.
-func (n *notices) fellToAbsent() bool {
+// isFallbackToAbsent reports whether the record is a fallback assignment to an absent agent.
+func (n *noticeBuilder) isFallbackToAbsent() bool {
 	d := n.rec.Decision
 	return d != nil && d.Kind == DecidedFallback && IsAbsent(n.state, d.Assignee)
 }
 
-// deserted notifies the supervisors with access to the inbox, if the record starts an episode.
+// notifyUnattendedTeam notifies the supervisors with access to the inbox, if the record starts an episode.
 // The state is still as it was before the record.
-func (n *notices) deserted(about *Conversation) {
-	if !n.fellToAbsent() {
+func (n *noticeBuilder) notifyUnattendedTeam(about *Conversation) {
+	if !n.isFallbackToAbsent() {
 		return
 	}
 	team, _ := n.state.Teams.Get(n.rec.Team)
@@ -179,7 +179,7 @@ func (n *notices) deserted(about *Conversation) {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)
-	n.leaders(team.Handle, NoticeWaiting, &inbox)
+	n.notifySupervisors(team.Handle, NoticeWaiting, &inbox)
 }
 
 // IsAbsent reports whether the agent exists and is not available.
@@ -214,33 +214,37 @@ func (r HandoverRules) HeldAlertSeconds() int64 {
 	}
 }
 
-// backlog holds the indexes that summarise unfinished conversations by team and inbox.
-type backlog struct {
-	unassigned    Tally[source, Conversation]
-	unassignedAge Index[sourceAge, Conversation]
-	running       Tally[source, Conversation] // see Response.Running
-	overdue       Tally[source, Conversation] // see Response.Overdue
-	open          Tally[source, Conversation] // see ShareOf
-	blocks        Tally[queueBlock, Conversation]
+// backlogIndexes holds the indexes that summarise unfinished conversations by team and inbox.
+type backlogIndexes struct {
+	unassigned    Counter[teamInboxKey, Conversation]
+	unassignedAge Index[unassignedAgeKey, Conversation]
+	running       Counter[teamInboxKey, Conversation] // see Response.Running
+	overdue       Counter[teamInboxKey, Conversation] // see Response.Overdue
+	open          Counter[teamInboxKey, Conversation] // see ShareOf
+	blocks        Counter[queueBlock, Conversation]
 }
 
-// A source is a team and an inbox, which together decide who can see a conversation.
-type source uint64
+// A teamInboxKey is a team and an inbox, which together decide who can see a conversation.
+type teamInboxKey uint64
 
-func sourceOf(c *Conversation) source {
-	return source(pairOf(uint32(c.Assignment.Team), uint32(c.Inbox)))
+func teamInboxKeyOf(c *Conversation) teamInboxKey {
+	return teamInboxKey(packPair(uint32(c.Assignment.Team), uint32(c.Inbox)))
 }
 
-// A sourceAge is a key in the index of unassigned conversations, oldest first.
-type sourceAge struct {
-	source  source
+// A unassignedAgeKey is a key in the index of unassigned conversations, oldest first.
+type unassignedAgeKey struct {
+	source  teamInboxKey
 	sinceMs int64
 	handle  ConversationHandle
 }
 
-var sourceAgeKeys = packNumbers(
-	func(a sourceAge) NumberKey { return NumberKey{uint64(a.source), packMs(a.sinceMs), uint64(a.handle)} },
-	func(n NumberKey) sourceAge { return sourceAge{source(n.a), unpackMs(n.b), ConversationHandle(n.c)} })
+var unassignedAgeKeys = newNumberPacking(
+	func(a unassignedAgeKey) NumberKey {
+		return NumberKey{uint64(a.source), packMs(a.sinceMs), uint64(a.handle)}
+	},
+	func(n NumberKey) unassignedAgeKey {
+		return unassignedAgeKey{teamInboxKey(n.a), unpackMs(n.b), ConversationHandle(n.c)}
+	})
 
 // AwaitsAgent reports whether c is waiting: it is open and needs an assignee, so it is queued,
 // offered, held or left to be claimed. The overview and the reports all count by this definition.
@@ -248,31 +252,31 @@ func AwaitsAgent(c *Conversation) bool {
 	return c.Status == StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != StateOutbound
 }
 
-func newBacklog() backlog {
-	return backlog{
-		newTally(func(c *Conversation) (source, bool) { return sourceOf(c), AwaitsAgent(c) }),
-		newIndex(sourceAgeKeys, func(c *Conversation) (sourceAge, bool) {
-			return sourceAge{sourceOf(c), c.Assignment.SinceMs, c.Handle}, AwaitsAgent(c)
+func newBacklogIndexes() backlogIndexes {
+	return backlogIndexes{
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return teamInboxKeyOf(c), AwaitsAgent(c) }),
+		newIndex(unassignedAgeKeys, func(c *Conversation) (unassignedAgeKey, bool) {
+			return unassignedAgeKey{teamInboxKeyOf(c), c.Assignment.SinceMs, c.Handle}, AwaitsAgent(c)
 		}),
-		newTally(func(c *Conversation) (source, bool) { return sourceOf(c), c.Response.Running() }),
-		newTally(func(c *Conversation) (source, bool) { return sourceOf(c), c.Response.Overdue() }),
-		newTally(func(c *Conversation) (source, bool) { return sourceOf(c), ShareOf(c).Agent != 0 }),
-		newTally(func(c *Conversation) (queueBlock, bool) { return blockOf(c), c.Assignment.State == StateWaiting }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return teamInboxKeyOf(c), c.Response.Running() }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return teamInboxKeyOf(c), c.Response.Overdue() }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return teamInboxKeyOf(c), ShareOf(c).Agent != 0 }),
+		newCounter(func(c *Conversation) (queueBlock, bool) { return queueBlockOf(c), c.Assignment.State == StateWaiting }),
 	}
 }
 
-func (b backlog) clone() backlog {
-	return backlog{cloneTally(b.unassigned), cloneIndex(b.unassignedAge), cloneTally(b.running), cloneTally(b.overdue),
-		cloneTally(b.open), cloneTally(b.blocks)}
+func (b backlogIndexes) clone() backlogIndexes {
+	return backlogIndexes{cloneCounter(b.unassigned), cloneIndex(b.unassignedAge), cloneCounter(b.running), cloneCounter(b.overdue),
+		cloneCounter(b.open), cloneCounter(b.blocks)}
 }
 
-func (b backlog) move(old, row *Conversation) {
-	b.unassigned.move(old, row)
-	b.unassignedAge.move(old, row)
-	b.running.move(old, row)
-	b.overdue.move(old, row)
-	b.open.move(old, row)
-	b.blocks.move(old, row)
+func (b backlogIndexes) reindex(old, row *Conversation) {
+	b.unassigned.reindex(old, row)
+	b.unassignedAge.reindex(old, row)
+	b.running.reindex(old, row)
+	b.overdue.reindex(old, row)
+	b.open.reindex(old, row)
+	b.blocks.reindex(old, row)
 }
 
 // A CustomerBacklog counts the unfinished conversations of one team and inbox.
@@ -292,9 +296,9 @@ func CustomerBacklogs(s *State) iter.Seq[CustomerBacklog] {
 	b := s.Conversations.backlog
 	return func(yield func(CustomerBacklog) bool) {
 		for _, at := range OneOf(slices.Concat(b.unassigned.Keys(), b.running.Keys(), b.overdue.Keys(), b.open.Keys())...) {
-			one := CustomerBacklog{Team: highOf[TeamHandle](uint64(at)), Inbox: lowOf[InboxHandle](uint64(at)),
+			one := CustomerBacklog{Team: highHalf[TeamHandle](uint64(at)), Inbox: lowHalf[InboxHandle](uint64(at)),
 				Unassigned: int(b.unassigned.Of(at)), Running: int(b.running.Of(at)), Overdue: int(b.overdue.Of(at)), Open: int(b.open.Of(at))}
-			if oldest, ok := b.unassignedAge.Next(sourceAge{at, math.MinInt64, 0}); ok && oldest.source == at {
+			if oldest, ok := b.unassignedAge.Next(unassignedAgeKey{at, math.MinInt64, 0}); ok && oldest.source == at {
 				one.SinceMs = oldest.sinceMs
 			}
 			if !yield(one) {

@@ -19,7 +19,7 @@ type QueueLine struct {
 
 // LineOf returns the line of its team's queue that c waits in.
 func LineOf(c *Conversation) QueueLine {
-	return QueueLine{c.Inbox, c.RepliesTo.Inbox, RequirementOf(c).text() + OverrideOf(c).text() + askedText(c.Asked)}
+	return QueueLine{c.Inbox, c.RepliesTo.Inbox, RequirementOf(c).canonicalText() + OverrideOf(c).canonicalText() + encodeOfferedAgents(c.Asked)}
 }
 
 // A LineKey is a position in a line.
@@ -60,7 +60,7 @@ type LineHead struct {
 // A LineSummary is what the index of heads stores about a line.
 type LineSummary struct {
 	Kind  LineKind
-	needs [4]ability // the first ones of the requirement; 0: no more
+	needs [4]abilityHash // the first ones of the requirement; 0: no more
 }
 
 // A LineKind is what lines have in common that differ only in their requirements and offers.
@@ -75,22 +75,22 @@ func (k LineKind) Sample(team TeamHandle) *Conversation {
 	return &Conversation{Inbox: k.inbox, RepliesTo: ReplyTarget{Inbox: k.desk}, Assignment: Assignment{Team: team}, Narrowed: &Narrowing{Override: k.override}}
 }
 
-// An ability is the hash of a language, region or skill, with a level in the low bits.
-type ability uint32
+// An abilityHash is the hash of a language, region or skill, with a level in the low bits.
+type abilityHash uint32
 
 const abilityLevelBits = 4
 
-func abilityOf(name string, level uint8) ability {
-	return ability(crc32.ChecksumIEEE([]byte(name)))<<abilityLevelBits | ability(level)
+func hashAbility(name string, level uint8) abilityHash {
+	return abilityHash(crc32.ChecksumIEEE([]byte(name)))<<abilityLevelBits | abilityHash(level)
 }
 
-func summaryOf(c *Conversation) LineSummary {
+func lineSummaryOf(c *Conversation) LineSummary {
 	summary, n := LineSummary{Kind: LineKind{c.Inbox, c.RepliesTo.Inbox, OverrideOf(c)}}, 0
 	for _, need := range RequirementOf(c).Needs() {
 		if need.Name != "not" && n < len(summary.needs) {
 			name, digits, _ := strings.Cut(need.Value, ">=")
 			level, _ := strconv.ParseUint(cmp.Or(digits, "1"), 10, 8)
-			summary.needs[n] = abilityOf(name, uint8(level))
+			summary.needs[n] = hashAbility(name, uint8(level))
 			n++
 		}
 	}
@@ -98,18 +98,18 @@ func summaryOf(c *Conversation) LineSummary {
 }
 
 // An AbilitySet holds an agent's languages, regions and skills, as sorted hashes.
-type AbilitySet []ability
+type AbilitySet []abilityHash
 
 // AbilitySetOf returns the abilities of an agent.
 func AbilitySetOf(agent *Agent) AbilitySet {
 	list := make(AbilitySet, 0, len(agent.Languages)+len(agent.Regions)+len(agent.Skills)+len(agent.SkillLevels))
 	for _, names := range [...][]string{agent.Languages, agent.Regions, agent.Skills} {
 		for _, name := range names {
-			list = append(list, abilityOf(name, 1))
+			list = append(list, hashAbility(name, 1))
 		}
 	}
 	for _, has := range agent.SkillLevels {
-		list = append(list, abilityOf(has.Skill, has.Level))
+		list = append(list, hashAbility(has.Skill, has.Level))
 	}
 	slices.Sort(list)
 	return list
@@ -129,8 +129,8 @@ func (a AbilitySet) MayMeet(head *LineHead) bool {
 	return true
 }
 
-// moveInLines updates Lines and heads after old was replaced by row.
-func (w waiting) moveInLines(old, row *Conversation) {
+// reindexLines updates Lines and heads after old was replaced by row.
+func (w queueIndexes) reindexLines(old, row *Conversation) {
 	before, had := lineKeyOf(old)
 	after, has := lineKeyOf(row)
 	if before == after {
@@ -149,7 +149,7 @@ func (w waiting) moveInLines(old, row *Conversation) {
 	if has {
 		if first, ok := w.nextInLine(LineKey{after.QueueLine, QueueKey{Team: after.Team}}); !ok || after.Precedes(first) {
 			w.heads.Remove(LineHead{QueueKey: first})
-			w.heads.Add(LineHead{after.QueueKey, summaryOf(row)})
+			w.heads.Add(LineHead{after.QueueKey, lineSummaryOf(row)})
 		}
 		if w.Lines.Add(after); len(row.Asked) > 0 {
 			w.Declined.Add(after)
@@ -158,7 +158,7 @@ func (w waiting) moveInLines(old, row *Conversation) {
 }
 
 // nextInLine returns the first position of a line that is at or after from.
-func (w waiting) nextInLine(from LineKey) (QueueKey, bool) {
+func (w queueIndexes) nextInLine(from LineKey) (QueueKey, bool) {
 	next, ok := w.Lines.Next(from)
 	if !ok || next.Team != from.Team || next.QueueLine != from.QueueLine {
 		return QueueKey{}, false

@@ -133,7 +133,7 @@ func (r *Records) At(p Position) (Record, bool) {
 	if number == r.Forgotten.Segments+1 {
 		offset -= int(r.Forgotten.Offset)
 	}
-	data := r.Kept(number - r.Forgotten.Segments - 1).from(offset)
+	data := r.Kept(number - r.Forgotten.Segments - 1).readFrom(offset)
 	if len(data) == 0 {
 		return Record{}, false
 	}
@@ -175,7 +175,7 @@ func Emitted(r *Records, index, seq uint64) bool {
 	const seqKey = 2
 	var found uint64
 	eachFrame(r, RecordID{Index: index}, func(frame []byte) bool {
-		peek.Fields(unframed(frame), func(key uint64, value []byte) bool {
+		peek.Fields(stripLengthPrefix(frame), func(key uint64, value []byte) bool {
 			found, _, _ = peek.Uint(value)
 			return key < seqKey
 		})
@@ -191,7 +191,7 @@ func eachFrame(r *Records, id RecordID, do func(frame []byte) bool) {
 		id = RecordID{Index: r.Forgotten.Last.Index + 1}
 	}
 	if len(r.Tail.Data) > 0 && r.Tail.First.Compare(id) <= 0 {
-		eachFrameIn(skipTo(id, tailFrom(r, id.Index)), do)
+		eachFrameIn(skipRecordsBefore(id, tailFrom(r, id.Index)), do)
 		return
 	}
 	start := sort.Search(len(r.Full), func(i int) bool { return r.Full[i].First.Compare(id) > 0 })
@@ -199,7 +199,7 @@ func eachFrame(r *Records, id RecordID, do func(frame []byte) bool) {
 	for i := max(start-1, 0); i <= len(r.Full); i++ {
 		s := r.Kept(uint64(i))
 		for k := s.blockOf(id); k < s.blockCount(); k++ {
-			if !eachFrameIn(skipTo(id, s.block(k, &buffer)), do) {
+			if !eachFrameIn(skipRecordsBefore(id, s.readBlock(k, &buffer)), do) {
 				return
 			}
 		}
@@ -227,8 +227,8 @@ func firstFrame(data []byte) (frame []byte, ok bool) {
 	return data[:n+int(length)], true
 }
 
-// unframed strips the length prefix of a frame.
-func unframed(frame []byte) []byte {
+// stripLengthPrefix strips the length prefix of a frame.
+func stripLengthPrefix(frame []byte) []byte {
 	_, n := binary.Uvarint(frame)
 	return frame[n:]
 }
@@ -244,8 +244,8 @@ func tailFrom(r *Records, index uint64) []byte {
 	return r.Tail.Data
 }
 
-// skipTo drops the leading records of data that precede id, without decoding them.
-func skipTo(id RecordID, data []byte) []byte {
+// skipRecordsBefore drops the leading records of data that precede id, without decoding them.
+func skipRecordsBefore(id RecordID, data []byte) []byte {
 	for {
 		found, size, ok := NextRecord(data)
 		if !ok || found.Compare(id) >= 0 {
@@ -278,7 +278,7 @@ func UnpackRecord(data []byte) (Record, int, error) {
 		return Record{}, 0, fmt.Errorf("truncated record: %w", ErrCorrupt)
 	}
 	var rec Record
-	if err := Decode(unframed(frame), &rec); err != nil {
+	if err := Decode(stripLengthPrefix(frame), &rec); err != nil {
 		return Record{}, 0, fmt.Errorf("decode record: %w", err)
 	}
 	return rec, len(frame), nil
@@ -312,14 +312,14 @@ func putSegment(r *Records, s SnapshotSegment) {
 	}
 	oldest, _, _ := UnpackRecord(s.Data) // corruption is caught by the snapshot's checksum
 	r.Tail, r.borrowed = Segment{First: s.First, FirstMs: oldest.TimeMs, Data: s.Data}, true
-	r.NewestID = lastID(s.Data)
+	r.NewestID = lastRecordID(s.Data)
 }
 
-// lastID returns the id of the last record of a segment.
-func lastID(data []byte) (last RecordID) {
+// lastRecordID returns the id of the last record of a segment.
+func lastRecordID(data []byte) (last RecordID) {
 	eachFrameIn(data, func(frame []byte) bool {
 		if data = data[len(frame):]; len(data) == 0 {
-			last, _ = PeekID(unframed(frame))
+			last, _ = PeekID(stripLengthPrefix(frame))
 		}
 		return true
 	})
@@ -341,7 +341,7 @@ func (r *Records) Back(id RecordID) iter.Seq[Record] {
 				last = min(last, s.blockOf(id))
 			}
 			for k := last; k >= 0; k-- {
-				list := unpackUntil(id, s.block(k, &buffer))
+				list := unpackRecordsBefore(id, s.readBlock(k, &buffer))
 				for n := len(list) - 1; n >= 0; n-- {
 					CompleteRecord(r, &list[n])
 					if list[n].ID.Compare(r.Forgotten.Last) <= 0 || !yield(list[n]) {
@@ -353,8 +353,8 @@ func (r *Records) Back(id RecordID) iter.Seq[Record] {
 	}
 }
 
-// unpackUntil decodes the records in data that precede id, or all of them for the zero id.
-func unpackUntil(id RecordID, data []byte) []Record {
+// unpackRecordsBefore decodes the records in data that precede id, or all of them for the zero id.
+func unpackRecordsBefore(id RecordID, data []byte) []Record {
 	var list []Record
 	for len(data) > 0 {
 		rec, n, err := UnpackRecord(data)

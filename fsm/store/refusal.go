@@ -147,7 +147,7 @@ func Reject(reason Reason, format string, args ...any) *Rejection {
 // said is a message that can be an argument of another message.
 type (
 	Sentence     = sentence.Said
-	SentenceList = sentence.SaidList
+	SentenceList = sentence.MessageList
 )
 
 // Say formats a message. format must be listed in package sentence, which TestSentences
@@ -187,8 +187,8 @@ const (
 
 // A Checker collects validation errors, so that a client gets all of them in one response.
 type Checker struct {
-	Fields []FieldError
-	said   []sentence.Kept // stored form of each field's Detail
+	Fields   []FieldError
+	messages []sentence.Kept // stored form of each field's Detail
 }
 
 // Add records a validation error of the field at pointer.
@@ -197,7 +197,7 @@ func (c *Checker) Add(pointer, code, format string, args ...any) {
 	if len(c.Fields) < enough {
 		s := Say(format, args...)
 		c.Fields = append(c.Fields, FieldError{pointer, code, s.Text})
-		c.said = append(c.said, s.Kept)
+		c.messages = append(c.messages, s.Kept)
 	}
 }
 
@@ -208,11 +208,11 @@ func (c *Checker) As(reason Reason) error {
 	if len(c.Fields) == 0 {
 		return nil
 	}
-	return &Rejection{Reason: reason, Detail: joined(c.Fields), Fields: c.Fields, Said: append([]sentence.Kept{{}}, c.said...)}
+	return &Rejection{Reason: reason, Detail: joinFieldErrors(c.Fields), Fields: c.Fields, Said: append([]sentence.Kept{{}}, c.messages...)}
 }
 
-// joined combines field errors into one message.
-func joined(fields []FieldError) string {
+// joinFieldErrors combines field errors into one message.
+func joinFieldErrors(fields []FieldError) string {
 	parts := make([]string, 0, len(fields))
 	for _, f := range fields {
 		parts = append(parts, strings.TrimPrefix(f.Pointer, "/")+": "+f.Detail)
@@ -298,8 +298,8 @@ func ClipText(s string) string {
 
 // KeptBy returns r in the form stored in an idempotency key row. Feature level 1 stores the
 // text, as the first release does; later levels store message numbers.
-func (r *Rejection) KeptBy(semantics uint32) *Rejection {
-	if r == nil || semantics < 2 {
+func (r *Rejection) KeptBy(featureLevel uint32) *Rejection {
+	if r == nil || featureLevel < 2 {
 		return r.Told()
 	}
 	kept := r.Wordless()
@@ -309,11 +309,11 @@ func (r *Rejection) KeptBy(semantics uint32) *Rejection {
 
 // WordedFor returns r in the wording of a feature level. Level 1 stores the text, so it must be
 // the first release's.
-func (r *Rejection) WordedFor(semantics uint32) *Rejection {
-	if r == nil || semantics >= 2 || len(r.Said) == 0 {
+func (r *Rejection) WordedFor(featureLevel uint32) *Rejection {
+	if r == nil || featureLevel >= 2 || len(r.Said) == 0 {
 		return r
 	}
-	return r.rendered(sentence.Kept.FirstWords)
+	return r.withWording(sentence.Kept.RenderFirstRelease)
 }
 
 // Told returns r in the form sent to clients, rendering the text if only message numbers were
@@ -322,17 +322,17 @@ func (r *Rejection) Told() *Rejection {
 	if r == nil {
 		return nil
 	}
-	told := *r
-	if told.Detail == "" {
-		told = *r.rendered(sentence.Kept.Words)
+	announced := *r
+	if announced.Detail == "" {
+		announced = *r.withWording(sentence.Kept.Words)
 	}
-	told.Said = nil
-	return &told
+	announced.Said = nil
+	return &announced
 }
 
-// rendered returns a copy of r with its messages in the given wording. A message that the wording
+// withWording returns a copy of r with its messages in the given wording. A message that the wording
 // lacks keeps its text. If it has none, only a newer release knows it, and its error code is used.
-func (r *Rejection) rendered(wording func(sentence.Kept) (string, bool)) *Rejection {
+func (r *Rejection) withWording(wording func(sentence.Kept) (string, bool)) *Rejection {
 	words := func(i int, text, code string) string {
 		if i < len(r.Said) {
 			if worded, ok := wording(r.Said[i]); ok {
@@ -347,7 +347,7 @@ func (r *Rejection) rendered(wording func(sentence.Kept) (string, bool)) *Reject
 		out.Fields[i].Detail = words(i+1, field.Detail, field.Code)
 	}
 	if len(r.Fields) > 0 && len(r.Said) > 0 && r.Said[0].Number == 0 {
-		out.Detail = joined(out.Fields)
+		out.Detail = joinFieldErrors(out.Fields)
 	} else {
 		out.Detail = words(0, r.Detail, string(r.Reason))
 	}

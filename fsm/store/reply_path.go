@@ -42,28 +42,32 @@ type ReplyPath struct {
 // ReplyPaths is the table of reply paths, by conversation.
 type ReplyPaths struct {
 	Table[ConversationHandle, ReplyPath]
-	due Index[mirrorOf, ReplyPath]
+	due Index[connectorConversationKey, ReplyPath]
 }
 
 func newReplyPaths() ReplyPaths {
 	return ReplyPaths{
-		newTable[ReplyPath](numberKeys[ConversationHandle]().packing),
-		newIndex(mirrorOfKeys, func(p *ReplyPath) (mirrorOf, bool) { return mirrorOf{p.Connector, p.Conversation}, p.Due != 0 }),
+		newTable[ReplyPath](numberKeys[ConversationHandle]().keyPacking),
+		newIndex(connectorConversationKeys, func(p *ReplyPath) (connectorConversationKey, bool) {
+			return connectorConversationKey{p.Connector, p.Conversation}, p.Due != 0
+		}),
 	}
 }
 
 func (t ReplyPaths) clone() ReplyPaths { return ReplyPaths{cloneTable(t.Table), cloneIndex(t.due)} }
 
 // Put stores row under its conversation.
-func (t ReplyPaths) Put(row ReplyPath) { t.due.move(t.set(row.Conversation, &row), &row) }
+func (t ReplyPaths) Put(row ReplyPath) { t.due.reindex(t.set(row.Conversation, &row), &row) }
 
 // Delete removes a row and its index entries.
-func (t ReplyPaths) Delete(conversation ConversationHandle) { t.due.move(t.Remove(conversation), nil) }
+func (t ReplyPaths) Delete(conversation ConversationHandle) {
+	t.due.reindex(t.Remove(conversation), nil)
+}
 
 // DueAt yields the paths of a connector that have a message to send, oldest conversation first.
 func (t ReplyPaths) DueAt(connector ConnectorHandle) iter.Seq[ReplyPath] {
 	return func(yield func(ReplyPath) bool) {
-		for key := range t.due.From(mirrorOf{connector: connector}) {
+		for key := range t.due.From(connectorConversationKey{connector: connector}) {
 			if row, _ := t.Get(key.conversation); key.connector != connector || !yield(row) {
 				return
 			}

@@ -44,7 +44,7 @@ const (
 // RepliesGoTo holds the API names of the values, indexed by their stored numbers.
 var RepliesGoTo = []string{"inbox", "writer"}
 
-func (r ReplyGoesTo) String() string { return nameOf(RepliesGoTo, int(r)) }
+func (r ReplyGoesTo) String() string { return enumName(RepliesGoTo, int(r)) }
 
 // Answering holds an inbox's settings for agents who reply or write first.
 type Answering struct {
@@ -65,15 +65,17 @@ type Awaited struct {
 // Timer returns the Timer.Ref of the row's expiry timer.
 func (a Awaited) Timer() uint64 { return binary.BigEndian.Uint64(a.Customer[:8]) }
 
-// AwaitedTable is the table of Awaited rows.
-type AwaitedTable struct{ Table[KeyHash, Awaited] }
+// AwaitedTickets is the table of Awaited rows.
+type AwaitedTickets struct{ Table[KeyHash, Awaited] }
 
-func newAwaited() AwaitedTable { return AwaitedTable{newTable[Awaited](hashKeys.packing)} }
+func newAwaitedTickets() AwaitedTickets {
+	return AwaitedTickets{newTable[Awaited](hashKeys.keyPacking)}
+}
 
-func (t AwaitedTable) clone() AwaitedTable { return AwaitedTable{cloneTable(t.Table)} }
+func (t AwaitedTickets) clone() AwaitedTickets { return AwaitedTickets{cloneTable(t.Table)} }
 
 // Put stores row under its customer.
-func (t AwaitedTable) Put(row Awaited) { t.set(row.Customer, &row) }
+func (t AwaitedTickets) Put(row Awaited) { t.set(row.Customer, &row) }
 
 // OpenOf returns the contact's newest unclosed conversation, preferring the given inbox.
 func (t Conversations) OpenOf(contact ContactHandle, inbox InboxHandle) (Conversation, bool) {
@@ -177,9 +179,9 @@ func (r Response) Running() bool { return r.Waits() && r.DueMs != 0 && !r.Breach
 // Overdue reports whether the customer is still waiting after a breach.
 func (r Response) Overdue() bool { return r.Waits() && r.Breached }
 
-// breached notifies the assignee of a breach or, if no person has the conversation, the team's
+// notifyBreach notifies the assignee of a breach or, if no person has the conversation, the team's
 // supervisors.
-func (n *notices) breached(about *Conversation) {
+func (n *noticeBuilder) notifyBreach(about *Conversation) {
 	if about.Response.Quiet {
 		return
 	}
@@ -188,7 +190,7 @@ func (n *notices) breached(about *Conversation) {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)
-	n.leaders(n.rec.Team, NoticeBreached, &inbox)
+	n.notifySupervisors(n.rec.Team, NoticeBreached, &inbox)
 }
 
 // A ServiceLevel is the target of a team or inbox. The zero value means that there is none.

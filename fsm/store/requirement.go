@@ -149,7 +149,7 @@ func (r Requirement) Needs() (list []Need) {
 	among("region", r.Region, func(a *Agent) []string { return a.Regions })
 	among("skill", r.Skill, func(a *Agent) []string { return a.Skills })
 	for _, n := range r.Skills {
-		add("skill", n.String(), func(a *Agent) bool { return SkillLevelOf(a, n.Skill) >= max(n.Level, 1) })
+		add("skill", n.String(), func(a *Agent) bool { return skillLevelOf(a, n.Skill) >= max(n.Level, 1) })
 	}
 	for _, id := range r.Not {
 		add("not", string(id), func(a *Agent) bool { return a.ID != id })
@@ -182,8 +182,8 @@ func (r Requirement) MetBy(agent Agent) bool {
 	return true
 }
 
-// text returns the canonical form: sorted name=value pairs.
-func (r Requirement) text() string {
+// canonicalText returns the canonical form: sorted name=value pairs.
+func (r Requirement) canonicalText() string {
 	if r.IsZero() {
 		return ""
 	}
@@ -214,8 +214,8 @@ type SkillLevel struct {
 	Level uint8  `cbor:"2,keyasint"`
 }
 
-// SkillLevelOf returns the agent's level in a skill, or 0 if they lack the skill.
-func SkillLevelOf(agent *Agent, skill string) uint8 {
+// skillLevelOf returns the agent's level in a skill, or 0 if they lack the skill.
+func skillLevelOf(agent *Agent, skill string) uint8 {
 	for _, has := range agent.SkillLevels {
 		if has.Skill == skill {
 			return has.Level
@@ -246,8 +246,8 @@ func (r *Relaxation) Value() Relaxation {
 	return *r
 }
 
-// after returns the requirement that applies after waiting for a time, without its steps.
-func (r Requirement) after(seconds uint32) Requirement {
+// relaxedAfter returns the requirement that applies after waiting for a time, without its steps.
+func (r Requirement) relaxedAfter(seconds uint32) Requirement {
 	stated := r.Skills
 	r.Skills = nil
 	for _, need := range stated {
@@ -265,4 +265,4 @@ func (r Requirement) after(seconds uint32) Requirement {
 }
 
 // Loosest returns the requirement that applies after all steps.
-func (r Requirement) Loosest() Requirement { return r.after(math.MaxUint32) }
+func (r Requirement) Loosest() Requirement { return r.relaxedAfter(math.MaxUint32) }

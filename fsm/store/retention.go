@@ -132,8 +132,8 @@ func PackedRecords(r *Records) iter.Seq2[int, packedRecord] {
 		for i := range SegmentCount(r) {
 			s := r.Kept(uint64(i))
 			for k := range s.blockCount() {
-				if !eachFrameIn(s.block(k, &buffer), func(frame []byte) bool {
-					id, ok := PeekID(unframed(frame))
+				if !eachFrameIn(s.readBlock(k, &buffer), func(frame []byte) bool {
+					id, ok := PeekID(stripLengthPrefix(frame))
 					return ok && yield(i, packedRecord{id, frame})
 				}) {
 					return

@@ -29,8 +29,8 @@ type Revision struct {
 	Ring  []AgentHandle `cbor:"9,keyasint,omitempty" since:"6"` // see RingOrder; empty if equal to Seats
 	Event RecordID      `cbor:"10,keyasint,omitzero" since:"6"` // the event that reported the change
 
-	Archived Archival `cbor:"11,keyasint,omitzero" since:"6"`
-	Middle   []byte   `cbor:"12,keyasint,omitempty" since:"6"` // replaces Row in a spliced revision
+	Archived ArchiveInfo `cbor:"11,keyasint,omitzero" since:"6"`
+	Middle   []byte      `cbor:"12,keyasint,omitempty" since:"6"` // replaces Row in a spliced revision
 }
 
 // Revisions is the table of revisions. It holds contacts' names and addresses, so erasing a
@@ -42,7 +42,7 @@ type Revisions struct {
 }
 
 type revisionKey struct {
-	noun     Noun
+	kind     Noun
 	handle   uint64
 	revision uint64
 }
@@ -78,18 +78,18 @@ func (t Revisions) Put(row Revision) {
 // restore stores a row as it is.
 func (t Revisions) restore(row Revision) {
 	t.set(row.key(), &row)
-	if row.archived() {
+	if row.isArchived() {
 		t.expiry.set(row.Archived.Until, &revisionExpiry{row.Archived.Until, row.key()})
 		*t.Bytes += row.archivedBytes()
 	}
 }
 
 // Of yields the revisions of a resource that are not archived, oldest first.
-func (t Revisions) Of(thing Subject) iter.Seq[Revision] { return slices.Values(t.newest(thing)) }
+func (t Revisions) Of(resource Subject) iter.Seq[Revision] { return slices.Values(t.newest(resource)) }
 
-func (t Revisions) newest(thing Subject) (list []Revision) {
-	for row := range t.Back(revisionKey{thing.Noun, thing.Handle, math.MaxUint64}) {
-		if row.Noun != thing.Noun || row.Handle != thing.Handle || row.archived() {
+func (t Revisions) newest(resource Subject) (list []Revision) {
+	for row := range t.Back(revisionKey{resource.Noun, resource.Handle, math.MaxUint64}) {
+		if row.Noun != resource.Noun || row.Handle != resource.Handle || row.isArchived() {
 			break
 		}
 		list = append(list, row)
@@ -99,14 +99,14 @@ func (t Revisions) newest(thing Subject) (list []Revision) {
 }
 
 // InForce returns the revision of a resource that was current at seq, if it is still kept.
-func (t Revisions) InForce(thing Subject, seq uint64) (Revision, bool) {
-	row, ok := t.stored(thing, seq)
-	return wholeRevision(t, row), ok
+func (t Revisions) InForce(resource Subject, seq uint64) (Revision, bool) {
+	row, ok := t.storedAt(resource, seq)
+	return expandRevision(t, row), ok
 }
 
-// stored is like InForce, but returns an archived revision as it is stored.
-func (t Revisions) stored(thing Subject, seq uint64) (Revision, bool) {
-	if row, ok := First(t.Back(revisionKey{thing.Noun, thing.Handle, seq})); ok && row.Noun == thing.Noun && row.Handle == thing.Handle {
+// storedAt is like InForce, but returns an archived revision as it is stored.
+func (t Revisions) storedAt(resource Subject, seq uint64) (Revision, bool) {
+	if row, ok := First(t.Back(revisionKey{resource.Noun, resource.Handle, seq})); ok && row.Noun == resource.Noun && row.Handle == resource.Handle {
 		return row, true
 	}
 	return Revision{}, false
@@ -115,24 +115,24 @@ func (t Revisions) stored(thing Subject, seq uint64) (Revision, bool) {
 // MadeBy returns the revision that a change event reports. There is none if the event predates
 // feature level 6, or if the same command changed the resource again.
 func (t Revisions) MadeBy(rec Record) (Revision, bool) {
-	thing, changed := rec.Revised()
+	resource, changed := rec.Revised()
 	if !changed {
 		return Revision{}, false
 	}
-	row, _ := t.InForce(thing, rec.Seq)
+	row, _ := t.InForce(resource, rec.Seq)
 	return row, row.Event == rec.ID
 }
 
 // IsFirst reports whether r created its resource. It is reliable while r.Event is retained,
 // because the predecessor is retained at least as long.
 func (t Revisions) IsFirst(r Revision) bool {
-	_, earlier := t.stored(Subject{r.Noun, r.Handle}, r.Revision-1)
+	_, earlier := t.storedAt(Subject{r.Noun, r.Handle}, r.Revision-1)
 	return !earlier
 }
 
 // DeleteOf deletes all revisions of a resource whose revisions are never archived.
-func (t Revisions) DeleteOf(thing Subject) {
-	for _, row := range t.newest(thing) {
+func (t Revisions) DeleteOf(resource Subject) {
+	for _, row := range t.newest(resource) {
 		t.Remove(row.key())
 	}
 }
@@ -176,59 +176,59 @@ func (rec Record) Revised() (Subject, bool) {
 
 // PresentRevision returns a resource's current configuration as a revision without an author or
 // time. It stands in for the history of a resource that has no stored revisions.
-func PresentRevision(s *State, thing Subject) (Revision, bool) {
-	return PresentRevisionWith(s, thing, nil)
+func PresentRevision(s *State, resource Subject) (Revision, bool) {
+	return PresentRevisionWith(s, resource, nil)
 }
 
 // PresentRevisionWith takes the listing of a team's seats, or nil to compute it.
-func PresentRevisionWith(s *State, thing Subject, listing []AgentHandle) (Revision, bool) {
-	kept := Revision{Noun: thing.Noun, Handle: thing.Handle}
-	switch thing.Noun {
+func PresentRevisionWith(s *State, resource Subject, listing []AgentHandle) (Revision, bool) {
+	kept := Revision{Noun: resource.Noun, Handle: resource.Handle}
+	switch resource.Noun {
 	case NounAgent:
-		row, ok := s.Agents.Get(AgentHandle(thing.Handle))
+		row, ok := s.Agents.Get(AgentHandle(resource.Handle))
 		row.Presence, row.Plan, row.LeftMs, row.WrapUpMs = Presence{}, Plan{}, 0, 0 // presence has its own history
 		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn, row.MissedOffers = 0, 0, 0, 0, 0
-		return kept.holding(row, row.Revision), ok
+		return kept.withRow(row, row.Revision), ok
 	case NounGroup:
-		row, ok := s.Groups.Get(GroupHandle(thing.Handle))
-		return kept.holding(row, row.Revision), ok
+		row, ok := s.Groups.Get(GroupHandle(resource.Handle))
+		return kept.withRow(row, row.Revision), ok
 	case NounTeam:
-		row, ok := s.Teams.Get(TeamHandle(thing.Handle))
+		row, ok := s.Teams.Get(TeamHandle(resource.Handle))
 		row.Deserted, row.LastSuccessor = false, 0 // runtime state
 		if kept.Seats = listing; listing == nil {
 			kept.Seats = SeatsOf(s, row)
 		}
-		return kept.holding(row, row.Revision), ok
+		return kept.withRow(row, row.Revision), ok
 	case NounInbox:
-		row, ok := s.Inboxes.Get(InboxHandle(thing.Handle))
-		return kept.holding(row, row.Revision), ok
+		row, ok := s.Inboxes.Get(InboxHandle(resource.Handle))
+		return kept.withRow(row, row.Revision), ok
 	case NounAccount:
-		row, ok := s.Accounts.Get(AccountHandle(thing.Handle))
-		return kept.holding(row, row.Revision), ok
+		row, ok := s.Accounts.Get(AccountHandle(resource.Handle))
+		return kept.withRow(row, row.Revision), ok
 	case NounView:
-		row, ok := s.Views.Get(ViewHandle(thing.Handle))
-		return kept.holding(row, row.Revision), ok
+		row, ok := s.Views.Get(ViewHandle(resource.Handle))
+		return kept.withRow(row, row.Revision), ok
 	case NounRule:
-		row, ok := s.Rules.Get(RuleHandle(thing.Handle))
-		return kept.holding(row, row.Revision), ok
+		row, ok := s.Rules.Get(RuleHandle(resource.Handle))
+		return kept.withRow(row, row.Revision), ok
 	case NounConnector:
-		row, ok := s.Connectors.Get(ConnectorHandle(thing.Handle))
+		row, ok := s.Connectors.Get(ConnectorHandle(resource.Handle))
 		row.Secrets, row.News = nil, ConnectorNews{} // secrets must not outlive their validity
-		return kept.holding(row, row.Revision), ok
+		return kept.withRow(row, row.Revision), ok
 	case NounContact:
-		row, ok := s.Contacts.Get(ContactHandle(thing.Handle))
+		row, ok := s.Contacts.Get(ContactHandle(resource.Handle))
 		row.Normals = nil // derived
-		return kept.holding(row, row.Revision), ok
+		return kept.withRow(row, row.Revision), ok
 	case NounSchedule:
-		row, ok := s.Schedules.Get(ScheduleHandle(thing.Handle))
+		row, ok := s.Schedules.Get(ScheduleHandle(resource.Handle))
 		row.Ahead, row.Lived = Horizon{}, nil // runtime state
-		return kept.holding(row, row.Revision), ok
+		return kept.withRow(row, row.Revision), ok
 	default:
 		return kept, false
 	}
 }
 
-func (r Revision) holding(row any, revision uint64) Revision {
+func (r Revision) withRow(row any, revision uint64) Revision {
 	r.Row, r.Revision = Encode(row), revision
 	return r
 }

@@ -16,8 +16,8 @@ const maxSplices = 32
 // archivedRowBytes is about what an archived row costs besides its lists.
 const archivedRowBytes = 128
 
-// An Archival describes how an archived revision is stored.
-type Archival struct {
+// An ArchiveInfo describes how an archived revision is stored.
+type ArchiveInfo struct {
 	Until RecordID `cbor:"1,keyasint,omitzero" since:"6"`  // the event that displaced the revision
 	Depth uint8    `cbor:"2,keyasint,omitempty" since:"6"` // place in a run of spliced revisions; 0: stored in full
 	Row   Splice   `cbor:"3,keyasint,omitzero" since:"6"`
@@ -31,60 +31,60 @@ type Splice struct {
 	Tail uint32 `cbor:"2,keyasint,omitempty" since:"6"`
 }
 
-// cutShared returns list without the head and the tail that it shares with next.
-func cutShared[S ~[]E, E comparable](list, next S) (middle S, at Splice) {
-	head, tail, most := 0, 0, min(len(list), len(next))
-	for head < most && list[head] == next[head] {
+// trimSharedEnds returns list without the head and the tail that it shares with next.
+func trimSharedEnds[S ~[]E, E comparable](list, next S) (middle S, at Splice) {
+	head, tail, limit := 0, 0, min(len(list), len(next))
+	for head < limit && list[head] == next[head] {
 		head++
 	}
-	for head+tail < most && list[len(list)-1-tail] == next[len(next)-1-tail] {
+	for head+tail < limit && list[len(list)-1-tail] == next[len(next)-1-tail] {
 		tail++
 	}
 	return append(S(nil), list[head:len(list)-tail]...), Splice{uint32(head), uint32(tail)}
 }
 
-// addShared is the inverse of cutShared.
-func addShared[S ~[]E, E any](middle, next S, at Splice) S {
+// restoreSharedEnds is the inverse of trimSharedEnds.
+func restoreSharedEnds[S ~[]E, E any](middle, next S, at Splice) S {
 	return slices.Concat(next[:at.Head], middle, next[len(next)-int(at.Tail):])
 }
 
-func (r *Revision) archived() bool { return r != nil && !r.Archived.Until.IsZero() }
+func (r *Revision) isArchived() bool { return r != nil && !r.Archived.Until.IsZero() }
 
 // archivedBytes returns what the revision adds to the size of the event history.
 func (r *Revision) archivedBytes() int {
-	if !r.archived() {
+	if !r.isArchived() {
 		return 0
 	}
 	return archivedRowBytes + len(r.Row) + len(r.Middle) + 4*(len(r.Seats)+len(r.Ring))
 }
 
 // AffectsRouting reports whether decisions depend on the noun's revisions.
-func AffectsRouting(noun Noun) bool {
-	return slices.Contains([]Noun{NounAgent, NounGroup, NounTeam, NounInbox, NounRule, NounSchedule}, noun)
+func AffectsRouting(kind Noun) bool {
+	return slices.Contains([]Noun{NounAgent, NounGroup, NounTeam, NounInbox, NounRule, NounSchedule}, kind)
 }
 
 // archive archives old, whose successor is next, until the given event is deleted.
 func (t Revisions) archive(old, next Revision, until RecordID) {
-	before, _ := t.stored(Subject{old.Noun, old.Handle}, old.Revision-1)
-	old.Archived = Archival{Until: until, Depth: (before.Archived.Depth + 1) % maxSplices}
+	before, _ := t.storedAt(Subject{old.Noun, old.Handle}, old.Revision-1)
+	old.Archived = ArchiveInfo{Until: until, Depth: (before.Archived.Depth + 1) % maxSplices}
 	if old.Archived.Depth != 0 {
-		old.Middle, old.Archived.Row = cutShared([]byte(old.Row), next.Row)
-		old.Seats, old.Archived.Seats = cutShared(old.Seats, next.Seats)
-		old.Ring, old.Archived.Ring = cutShared(old.Ring, next.Ring)
+		old.Middle, old.Archived.Row = trimSharedEnds([]byte(old.Row), next.Row)
+		old.Seats, old.Archived.Seats = trimSharedEnds(old.Seats, next.Seats)
+		old.Ring, old.Archived.Ring = trimSharedEnds(old.Ring, next.Ring)
 		old.Row = Encode(nil)
 	}
 	t.restore(old)
 }
 
-// wholeRevision returns a stored revision with everything that it shares with its successors.
-func wholeRevision(t Revisions, r Revision) Revision {
+// expandRevision returns a stored revision with everything that it shares with its successors.
+func expandRevision(t Revisions, r Revision) Revision {
 	if at := r.Archived; at.Depth != 0 {
 		next, _ := First(t.From(revisionKey{r.Noun, r.Handle, r.Revision + 1}))
-		next = wholeRevision(t, next)
-		r.Row = addShared(r.Middle, next.Row, at.Row)
-		r.Seats, r.Ring = addShared(r.Seats, next.Seats, at.Seats), addShared(r.Ring, next.Ring, at.Ring)
+		next = expandRevision(t, next)
+		r.Row = restoreSharedEnds(r.Middle, next.Row, at.Row)
+		r.Seats, r.Ring = restoreSharedEnds(r.Seats, next.Seats, at.Seats), restoreSharedEnds(r.Ring, next.Ring, at.Ring)
 	}
-	r.Archived, r.Middle = Archival{}, nil
+	r.Archived, r.Middle = ArchiveInfo{}, nil
 	return r
 }
 

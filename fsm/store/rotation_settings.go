@@ -121,15 +121,15 @@ func (r *RotationSettings) Check(c *Checker) {
 	}
 	checkOffers(c, r)
 	r.checkTotals(c)
-	c.OneOf("/rotation/on_return", r.OnReturn, onReturns...)
+	c.OneOf("/rotation/on_return", r.OnReturn, returnPolicyNames...)
 	CheckTags(c, "/rotation/exclude_tags", r.ExcludeTags)
 	r.Fallback.check(c)
 }
 
 // Seconds validates an optional duration between least and MaxSeconds.
-func (c *Checker) Seconds(pointer string, n *uint32, least uint32) {
-	if n != nil && (*n < least || *n > MaxSeconds) {
-		c.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d", *n, least, MaxSeconds)
+func (c *Checker) Seconds(pointer string, n *uint32, minimum uint32) {
+	if n != nil && (*n < minimum || *n > MaxSeconds) {
+		c.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d", *n, minimum, MaxSeconds)
 	}
 }
 
@@ -144,7 +144,7 @@ func (r *RotationSettings) Resolve(s *State) Rotation {
 	per, _ := NumberOf(PerNames, r.Per)
 	policy, _ := rotation.ParsePolicy(r.AssignTo)
 	by, _ := NumberOf(LeastOpenByNames, r.LeastOpenBy)
-	onReturn, _ := NumberOf(onReturns, r.OnReturn)
+	onReturn, _ := NumberOf(returnPolicyNames, r.OnReturn)
 	return Rotation{
 		Strategy:        Strategy(strategy),
 		Order:           Order(order),
@@ -186,7 +186,7 @@ const (
 // LeastOpenByNames holds the API names of the values, indexed by their stored numbers.
 var LeastOpenByNames = []string{"overall", "team", "inbox"}
 
-func (b LeastOpenBy) String() string { return nameOf(LeastOpenByNames, int(b)) }
+func (b LeastOpenBy) String() string { return enumName(LeastOpenByNames, int(b)) }
 
 // PicksLowest reports whether the strategy picks the member with the lowest score; see ScoreBy.
 func (s Strategy) PicksLowest() bool { return s == LeastOpen || s == FewestGiven }
@@ -195,7 +195,7 @@ func (s Strategy) PicksLowest() bool { return s == LeastOpen || s == FewestGiven
 // open conversations as the team's LeastOpenBy specifies.
 func ScoreBy(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32 {
 	if team.Rotation.Strategy == FewestGiven {
-		return levelsOf(s, team)
+		return levelFunc(s, team)
 	}
 	at := LoadKey{}
 	switch team.Rotation.LeastOpenBy {
@@ -223,8 +223,8 @@ type Narrowing struct {
 	Override PolicyOverride `cbor:"3,keyasint,omitzero"`
 }
 
-// narrowing returns the Narrowing that currently applies to c.
-func narrowing(c *Conversation) Narrowing {
+// ruleConstraintsOf returns the Narrowing that currently applies to c.
+func ruleConstraintsOf(c *Conversation) Narrowing {
 	if c.Narrowed == nil || c.Narrowed.Team != c.Home {
 		return Narrowing{}
 	}
@@ -236,7 +236,7 @@ func OverrideOf(c *Conversation) PolicyOverride {
 	if c.Narrowed == nil {
 		return PolicyOverride{}
 	}
-	return narrowing(c).Override
+	return ruleConstraintsOf(c).Override
 }
 
 // RequirementOf returns what c requires of its assignee now, after any relaxation.
@@ -244,7 +244,7 @@ func RequirementOf(c *Conversation) Requirement {
 	if c.Narrowed == nil && len(c.Requires.Skills) == 0 {
 		return c.Requires
 	}
-	return StatedRequirement(c).after(c.Relaxed.Value().Seconds)
+	return StatedRequirement(c).relaxedAfter(c.Relaxed.Value().Seconds)
 }
 
 // StatedRequirement combines the requirements of c and of a rule. Where both set one, the rule's
@@ -253,7 +253,7 @@ func StatedRequirement(c *Conversation) Requirement {
 	if c.Narrowed == nil {
 		return c.Requires
 	}
-	r := narrowing(c).Requires
+	r := ruleConstraintsOf(c).Requires
 	r.Language, r.Region, r.Skill = cmp.Or(r.Language, c.Requires.Language), cmp.Or(r.Region, c.Requires.Region), cmp.Or(r.Skill, c.Requires.Skill)
 	if len(r.Skills) == 0 {
 		r.Skills = c.Requires.Skills

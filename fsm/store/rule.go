@@ -44,7 +44,7 @@ const (
 // RuleStateNames holds the API names of the values, indexed by their stored numbers.
 var RuleStateNames = []string{"draft", "published", "paused"}
 
-func (r RuleState) String() string { return nameOf(RuleStateNames, int(r)) }
+func (r RuleState) String() string { return enumName(RuleStateNames, int(r)) }
 
 // Rules is the table of rules.
 type Rules struct {
@@ -66,9 +66,9 @@ func (p RuleOrderKey) compare(other RuleOrderKey) int {
 
 func newRules() Rules {
 	return Rules{
-		newNamedUnless(func(r *Rule) (RuleID, RuleHandle) { return r.ID, r.Handle }, func(r *Rule) bool { return r.Removed }),
-		newIndex(rulePlaceKeys, func(r *Rule) (RuleOrderKey, bool) { return RuleOrderKey{"", r.Place, r.Handle}, !r.Removed }),
-		newIndex(rulePlaceKeys, func(r *Rule) (RuleOrderKey, bool) {
+		newSoftDeleteTable(func(r *Rule) (RuleID, RuleHandle) { return r.ID, r.Handle }, func(r *Rule) bool { return r.Removed }),
+		newIndex(ruleOrderKeys, func(r *Rule) (RuleOrderKey, bool) { return RuleOrderKey{"", r.Place, r.Handle}, !r.Removed }),
+		newIndex(ruleOrderKeys, func(r *Rule) (RuleOrderKey, bool) {
 			if r.Removed || r.State != RulePublished || r.Live == nil {
 				return RuleOrderKey{}, false
 			}
@@ -78,26 +78,26 @@ func newRules() Rules {
 }
 
 func (t Rules) clone() Rules {
-	return Rules{cloneNamed(t.Named), cloneIndex(t.Order), cloneIndex(t.Live)}
+	return Rules{cloneNamedTable(t.Named), cloneIndex(t.Order), cloneIndex(t.Live)}
 }
 
 // Put stores row under its handle.
 func (t Rules) Put(row Rule) {
 	old := t.put(row.Handle, &row)
-	t.Order.move(old, &row)
-	t.Live.move(old, &row)
+	t.Order.reindex(old, &row)
+	t.Live.reindex(old, &row)
 }
 
 // Count returns the number of rules that are not removed.
 func (t Rules) Count() int { return t.Order.Len() }
 
 // InOrder yields all rules in evaluation order.
-func (t Rules) InOrder() iter.Seq[Rule] { return t.along(t.Order, "") }
+func (t Rules) InOrder() iter.Seq[Rule] { return t.inIndexOrder(t.Order, "") }
 
 // On yields the published rules for a trigger, in evaluation order.
-func (t Rules) On(trigger string) iter.Seq[Rule] { return t.along(t.Live, trigger) }
+func (t Rules) On(trigger string) iter.Seq[Rule] { return t.inIndexOrder(t.Live, trigger) }
 
-func (t Rules) along(index Index[RuleOrderKey, Rule], on string) iter.Seq[Rule] {
+func (t Rules) inIndexOrder(index Index[RuleOrderKey, Rule], on string) iter.Seq[Rule] {
 	return func(yield func(Rule) bool) {
 		for key := range index.From(RuleOrderKey{on: on}) {
 			if key.on != on {
@@ -130,7 +130,7 @@ type EditionKey struct {
 // Editions is the table of editions.
 type Editions struct{ Table[EditionKey, Edition] }
 
-func newEditions() Editions { return Editions{newTable[Edition](editionKeys)} }
+func newRuleVersions() Editions { return Editions{newTable[Edition](ruleVersionKeys)} }
 
 func (t Editions) clone() Editions { return Editions{cloneTable(t.Table)} }
 
@@ -232,11 +232,11 @@ func (t Trigger) check(check *Checker, pointer string) {
 		check.Add(pointer+"/on", "required", "a trigger is required: one of %s", strings.Join(TriggerNames(), ", "))
 		return
 	case at < 0:
-		addNoneOf(check, pointer+"/on", t.On, TriggerNames())
+		addUnknownNameError(check, pointer+"/on", t.On, TriggerNames())
 		return
 	}
 	kind := triggerKinds[at]
-	for _, member := range t.members() {
+	for _, member := range t.filters() {
 		mine := slices.Contains(kind.members, member.name)
 		switch {
 		case member.set && !mine && len(kind.members) == 0:
@@ -254,7 +254,7 @@ func (t Trigger) check(check *Checker, pointer string) {
 		}
 	}
 	if t.Status != "" && !slices.Contains(presenceStatuses, t.Status) {
-		addNoneOf(check, pointer+"/status", t.Status, presenceStatuses)
+		addUnknownNameError(check, pointer+"/status", t.Status, presenceStatuses)
 	}
 	if t.ForSeconds > MaxSeconds {
 		check.Add(pointer+"/for_seconds", "out_of_range", "%d is out of range; use 1 to %d (30 days)", t.ForSeconds, MaxSeconds)
@@ -264,17 +264,17 @@ func (t Trigger) check(check *Checker, pointer string) {
 	}
 }
 
-// A triggerMember is one filter field of a Trigger.
-type triggerMember struct {
+// A triggerFilter is one filter field of a Trigger.
+type triggerFilter struct {
 	name string
 	set  bool
 	isID bool
 	id   string
 }
 
-func (t Trigger) members() []triggerMember {
-	id := func(name, id string) triggerMember { return triggerMember{name, id != "", true, id} }
-	return []triggerMember{
+func (t Trigger) filters() []triggerFilter {
+	id := func(name, id string) triggerFilter { return triggerFilter{name, id != "", true, id} }
+	return []triggerFilter{
 		id("inbox", string(t.Inbox)), id("team", string(t.Team)), id("tag", t.Tag), id("field", t.Field), id("form", t.Form),
 		id("schedule", string(t.Schedule)), id("shift", t.Shift),
 		{"status", t.Status != "", false, ""}, {"for_seconds", t.ForSeconds != 0, false, ""},
@@ -285,33 +285,33 @@ func (t Trigger) members() []triggerMember {
 // MissedBy is the part of missed that checks the conversation. ok is false if there is none.
 func (t Trigger) MissedBy(s *State, c *Conversation, ok bool) string {
 	switch {
-	case t.Inbox != "" && !(ok && t.inInbox(s, c)):
+	case t.Inbox != "" && !(ok && t.matchesInbox(s, c)):
 		return "inbox"
-	case t.Team != "" && !(ok && t.withTeam(s, c)):
+	case t.Team != "" && !(ok && t.matchesTeam(s, c)):
 		return "team"
-	case t.ForSeconds != 0 && !(ok && t.isLate(s, c)):
+	case t.ForSeconds != 0 && !(ok && t.hasWaitedLongEnough(s, c)):
 		return "for_seconds"
 	default:
 		return ""
 	}
 }
 
-// inInbox reports whether c is in the trigger's inbox or, for reply_to_outbound, has its replies
+// matchesInbox reports whether c is in the trigger's inbox or, for reply_to_outbound, has its replies
 // routed there.
-func (t Trigger) inInbox(s *State, c *Conversation) bool {
+func (t Trigger) matchesInbox(s *State, c *Conversation) bool {
 	inbox, ok := s.Inboxes.ByID(t.Inbox)
 	return ok && (c.Inbox == inbox.Handle || t.On == OnReply && c.RepliesTo.Inbox == inbox.Handle)
 }
 
-// withTeam is like inInbox, for the trigger's team.
-func (t Trigger) withTeam(s *State, c *Conversation) bool {
+// matchesTeam is like matchesInbox, for the trigger's team.
+func (t Trigger) matchesTeam(s *State, c *Conversation) bool {
 	team, ok := s.Teams.ByID(t.Team)
 	return ok && (c.Assignment.Team == team.Handle || t.On == OnReply && c.RepliesTo.Team == team.Handle)
 }
 
-// isLate reports whether the customer has waited for a reply, or been silent, for at least
+// hasWaitedLongEnough reports whether the customer has waited for a reply, or been silent, for at least
 // ForSeconds.
-func (t Trigger) isLate(s *State, c *Conversation) bool {
+func (t Trigger) hasWaitedLongEnough(s *State, c *Conversation) bool {
 	on, since := WaitOf(c)
 	return since != 0 && on == t.On && PassedBy(s, c, t.Clock(s), since, int64(t.ForSeconds)*1000) <= s.NowMs
 }

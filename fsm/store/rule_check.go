@@ -8,12 +8,12 @@ import (
 
 // Limits on a rule's steps. Each has a test.
 const (
-	MaxSteps             = 50 // per rule, including nested steps
-	MaxStepDepth         = 5  // nesting depth; top-level steps have depth 1
-	MaxFewerThan         = 10_000
-	MaxWebhookURLBytes   = 2000
-	MaxWebhookSaved      = 32  // response fields saved per step
-	MaxAnswerMemberBytes = 128 // length of a response field's name
+	MaxSteps              = 50 // per rule, including nested steps
+	MaxStepDepth          = 5  // nesting depth; top-level steps have depth 1
+	MaxFewerThan          = 10_000
+	MaxWebhookURLBytes    = 2000
+	MaxWebhookSaved       = 32  // response fields saved per step
+	MaxResponseFieldBytes = 128 // length of a response field's name
 )
 
 // Check validates a rule without consulting the state; RefuseUnknown checks its references. A
@@ -21,41 +21,41 @@ const (
 func (b RuleBody) Check(check *Checker, pointer string) {
 	b.On.check(check, pointer+"/on")
 	b.When.Check(check, pointer+"/when")
-	walk := stepWalk{check: check, root: pointer + "/steps", labels: map[string]string{}}
-	walk.steps(b.Steps, walk.root, 1)
+	walk := stepValidator{check: check, root: pointer + "/steps", labels: map[string]string{}}
+	walk.checkSteps(b.Steps, walk.root, 1)
 	walk.checkJumps()
 }
 
-// A stepWalk validates a tree of steps, whose size and depth are not yet known to be bounded.
-type stepWalk struct {
-	check  *Checker
-	root   string
-	count  int
-	full   bool              // the step limit has been reported
-	labels map[string]string // JSON pointer of each label
-	jumps  []jumpAt
+// A stepValidator validates a tree of steps, whose size and depth are not yet known to be bounded.
+type stepValidator struct {
+	check     *Checker
+	root      string
+	count     int
+	overLimit bool              // the step limit has been reported
+	labels    map[string]string // JSON pointer of each label
+	jumps     []jumpRef
 }
 
-type jumpAt struct{ pointer, to string }
+type jumpRef struct{ pointer, to string }
 
-func (w *stepWalk) steps(steps []Step, pointer string, depth int) {
+func (w *stepValidator) checkSteps(steps []Step, pointer string, depth int) {
 	if depth > MaxStepDepth && len(steps) > 0 {
 		w.check.Add(pointer, "too_deep", "steps are nested more than %d levels deep; use jump to continue at a label, or move steps to another rule and call it with trigger_rule", MaxStepDepth)
 		return
 	}
 	for i := range steps {
 		if w.count++; w.count > MaxSteps {
-			if !w.full {
+			if !w.overLimit {
 				w.check.Add(w.root, "too_many", "the rule has more than %d steps; move some to another rule and call it with trigger_rule", MaxSteps)
 			}
-			w.full = true
+			w.overLimit = true
 			return
 		}
-		w.step(&steps[i], pointer+"/"+strconv.Itoa(i), depth)
+		w.checkStep(&steps[i], pointer+"/"+strconv.Itoa(i), depth)
 	}
 }
 
-func (w *stepWalk) step(s *Step, pointer string, depth int) {
+func (w *stepValidator) checkStep(s *Step, pointer string, depth int) {
 	if s.Label != "" {
 		w.check.ID(pointer+"/label", s.Label)
 		if other, taken := w.labels[s.Label]; taken {
@@ -76,8 +76,8 @@ func (w *stepWalk) step(s *Step, pointer string, depth int) {
 }
 
 // checkJumps reports jumps to unknown labels. Call it after the walk has collected all labels.
-func (w *stepWalk) checkJumps() {
-	if w.full {
+func (w *stepValidator) checkJumps() {
+	if w.overLimit {
 		return // the label may be on a step that was not visited
 	}
 	names := make([]string, 0, len(w.labels))
@@ -86,12 +86,12 @@ func (w *stepWalk) checkJumps() {
 	}
 	slices.Sort(names)
 	for _, jump := range w.jumps {
-		switch _, there := w.labels[jump.to]; {
-		case there:
+		switch _, exists := w.labels[jump.to]; {
+		case exists:
 		case len(names) == 0:
 			w.check.Add(jump.pointer, "unknown_label", `no step has a label; add "label":%q to the step to jump to`, ClipText(jump.to))
 		default:
-			w.check.Add(jump.pointer, "unknown_label", "no step has the label %q; %s", ClipText(jump.to), meant(jump.to, names))
+			w.check.Add(jump.pointer, "unknown_label", "no step has the label %q; %s", ClipText(jump.to), suggestionHint(jump.to, names))
 		}
 	}
 }
@@ -99,7 +99,7 @@ func (w *stepWalk) checkJumps() {
 // A stepKind is an action that a step can perform.
 type stepKind struct {
 	name  string
-	check func(w *stepWalk, pointer string, depth int)
+	check func(w *stepValidator, pointer string, depth int)
 }
 
 // kinds returns the actions set on a step. A valid step has exactly one.
@@ -122,16 +122,16 @@ func stepNames() []string {
 
 // A checkedStep is an action that can validate its parameters.
 type checkedStep interface {
-	checkStep(w *stepWalk, pointer string, depth int)
+	checkStep(w *stepValidator, pointer string, depth int)
 }
 
-// stepIs returns a function that gives the validator of one field of Step, or nil if that field
+// validatorOfField returns a function that gives the validator of one field of Step, or nil if that field
 // is not set.
-func stepIs[T any, P interface {
+func validatorOfField[T any, P interface {
 	*T
 	checkedStep
-}](member func(*Step) *T) func(*Step) func(*stepWalk, string, int) {
-	return func(s *Step) func(*stepWalk, string, int) {
+}](member func(*Step) *T) func(*Step) func(*stepValidator, string, int) {
+	return func(s *Step) func(*stepValidator, string, int) {
 		if m := member(s); m != nil {
 			return P(m).checkStep
 		}
@@ -142,25 +142,25 @@ func stepIs[T any, P interface {
 // stepKinds lists the action fields of Step, in the order of their CBOR keys.
 var stepKinds = []struct {
 	name string
-	of   func(*Step) func(*stepWalk, string, int)
+	of   func(*Step) func(*stepValidator, string, int)
 }{
-	{"assign", stepIs(func(s *Step) *AssignStep { return s.Assign })},
-	{"add_tag", stepIs(func(s *Step) *TagStep { return s.AddTag })},
-	{"remove_tag", stepIs(func(s *Step) *TagStep { return s.RemoveTag })},
-	{"set_field", stepIs(func(s *Step) *FieldStep { return s.SetField })},
-	{"set_priority", stepIs(func(s *Step) *PriorityStep { return s.SetPriority })},
-	{"move", stepIs(func(s *Step) *MoveStep { return s.Move })},
-	{"send_assignment_message", stepIs(func(s *Step) *MessageStep { return s.SendMessage })},
-	{"add_comment", stepIs(func(s *Step) *CommentStep { return s.AddComment })},
-	{"notify", stepIs(func(s *Step) *NotifyStep { return s.Notify })},
-	{"follow", stepIs(func(s *Step) *FollowStep { return s.Follow })},
-	{"close", stepIs(func(s *Step) *PlainStep { return s.Close })},
-	{"reopen", stepIs(func(s *Step) *PlainStep { return s.Reopen })},
-	{"snooze", stepIs(func(s *Step) *SnoozeStep { return s.Snooze })},
-	{"branch", stepIs(func(s *Step) *BranchStep { return s.Branch })},
-	{"wait", stepIs(func(s *Step) *WaitStep { return s.Wait })},
-	{"jump", stepIs(func(s *Step) *JumpStep { return s.Jump })},
-	{"trigger_rule", stepIs(func(s *Step) *RuleStep { return s.TriggerRule })},
-	{"webhook", stepIs(func(s *Step) *WebhookStep { return s.Webhook })},
-	{"requeue", stepIs(func(s *Step) *PlainStep { return s.Requeue })},
+	{"assign", validatorOfField(func(s *Step) *AssignStep { return s.Assign })},
+	{"add_tag", validatorOfField(func(s *Step) *TagStep { return s.AddTag })},
+	{"remove_tag", validatorOfField(func(s *Step) *TagStep { return s.RemoveTag })},
+	{"set_field", validatorOfField(func(s *Step) *FieldStep { return s.SetField })},
+	{"set_priority", validatorOfField(func(s *Step) *PriorityStep { return s.SetPriority })},
+	{"move", validatorOfField(func(s *Step) *MoveStep { return s.Move })},
+	{"send_assignment_message", validatorOfField(func(s *Step) *MessageStep { return s.SendMessage })},
+	{"add_comment", validatorOfField(func(s *Step) *CommentStep { return s.AddComment })},
+	{"notify", validatorOfField(func(s *Step) *NotifyStep { return s.Notify })},
+	{"follow", validatorOfField(func(s *Step) *FollowStep { return s.Follow })},
+	{"close", validatorOfField(func(s *Step) *PlainStep { return s.Close })},
+	{"reopen", validatorOfField(func(s *Step) *PlainStep { return s.Reopen })},
+	{"snooze", validatorOfField(func(s *Step) *SnoozeStep { return s.Snooze })},
+	{"branch", validatorOfField(func(s *Step) *BranchStep { return s.Branch })},
+	{"wait", validatorOfField(func(s *Step) *WaitStep { return s.Wait })},
+	{"jump", validatorOfField(func(s *Step) *JumpStep { return s.Jump })},
+	{"trigger_rule", validatorOfField(func(s *Step) *RuleStep { return s.TriggerRule })},
+	{"webhook", validatorOfField(func(s *Step) *WebhookStep { return s.Webhook })},
+	{"requeue", validatorOfField(func(s *Step) *PlainStep { return s.Requeue })},
 }

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// oneOfMembers checks that exactly one of the fields is set. Build the arguments with
-// memberGiven.
-func (w *stepWalk) oneOfMembers(pointer string, members ...string) {
+// checkExactlyOne checks that exactly one of the fields is set. Build the arguments with
+// fieldIfSet.
+func (w *stepValidator) checkExactlyOne(pointer string, members ...string) {
 	given := slices.DeleteFunc(slices.Clone(members), func(m string) bool { return strings.HasPrefix(m, "-") })
 	names := make([]string, 0, len(members))
 	for _, m := range members {
@@ -23,47 +23,47 @@ func (w *stepWalk) oneOfMembers(pointer string, members ...string) {
 	}
 }
 
-// memberGiven returns a field name for oneOfMembers, prefixed with "-" if the field is not set.
-func memberGiven(name string, is bool) string {
+// fieldIfSet returns a field name for checkExactlyOne, prefixed with "-" if the field is not set.
+func fieldIfSet(name string, is bool) string {
 	if is {
 		return name
 	}
 	return "-" + name
 }
 
-// only reports an error if a field is set although it does not apply (is is false).
-func (w *stepWalk) only(is, set bool, pointer, format string, args ...any) {
+// rejectIfInapplicable reports an error if a field is set although it does not apply (is is false).
+func (w *stepValidator) rejectIfInapplicable(is, set bool, pointer, format string, args ...any) {
 	if set && !is {
 		w.check.Add(pointer, "unexpected", format, args...)
 	}
 }
 
-func (w *stepWalk) optionalID(pointer, id string) {
+func (w *stepValidator) checkOptionalID(pointer, id string) {
 	if id != "" {
 		w.check.ID(pointer, id)
 	}
 }
 
-// seconds validates a step's duration.
-func (w *stepWalk) seconds(pointer string, seconds uint32, least uint32, most uint32) {
+// checkSeconds validates a step's duration.
+func (w *stepValidator) checkSeconds(pointer string, seconds uint32, minimum uint32, limit uint32) {
 	switch {
-	case seconds == 0 && least > 0:
-		w.check.Add(pointer, "required", "a number of seconds from %d to %d is required", least, most)
-	case seconds > most:
-		w.check.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d", seconds, least, most)
+	case seconds == 0 && minimum > 0:
+		w.check.Add(pointer, "required", "a number of seconds from %d to %d is required", minimum, limit)
+	case seconds > limit:
+		w.check.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d", seconds, minimum, limit)
 	}
 }
 
-func (a *AssignStep) checkStep(w *stepWalk, at string, depth int) {
-	w.oneOfMembers(at, memberGiven("agent", a.Agent != ""), memberGiven("team", a.Team != ""), memberGiven("owner", a.Owner),
-		memberGiven("field", a.Field != ""), memberGiven("nobody", a.Nobody))
-	w.optionalID(at+"/agent", string(a.Agent))
-	w.optionalID(at+"/team", string(a.Team))
-	w.optionalID(at+"/field", a.Field)
+func (a *AssignStep) checkStep(w *stepValidator, at string, depth int) {
+	w.checkExactlyOne(at, fieldIfSet("agent", a.Agent != ""), fieldIfSet("team", a.Team != ""), fieldIfSet("owner", a.Owner),
+		fieldIfSet("field", a.Field != ""), fieldIfSet("nobody", a.Nobody))
+	w.checkOptionalID(at+"/agent", string(a.Agent))
+	w.checkOptionalID(at+"/team", string(a.Team))
+	w.checkOptionalID(at+"/field", a.Field)
 	isTeam, isAgent := a.Team != "", a.Agent != "" || a.Owner || a.Field != ""
 	a.AssignTeam.checkStep(w, at, isTeam)
 	ofSomebody := func(set bool, member string) {
-		w.only(isTeam || isAgent, set, at+"/"+member, "allowed only when assigning to an agent or a team; omit it")
+		w.rejectIfInapplicable(isTeam || isAgent, set, at+"/"+member, "allowed only when assigning to an agent or a team; omit it")
 	}
 	ofSomebody(a.OnlyAvailable, "only_available")
 	ofSomebody(a.KeepOpen, "keep_open")
@@ -71,10 +71,10 @@ func (a *AssignStep) checkStep(w *stepWalk, at string, depth int) {
 	if a.FewerThan > MaxFewerThan {
 		w.check.Add(at+"/fewer_than", "out_of_range", "%d is out of range; it must be from 1 to %d", a.FewerThan, MaxFewerThan)
 	}
-	w.only(isTeam, a.WithinSeconds > 0, at+"/within_seconds", "allowed only when assigning to a team, where the conversation can be queued; omit it")
-	w.seconds(at+"/within_seconds", a.WithinSeconds, 0, MaxSeconds)
+	w.rejectIfInapplicable(isTeam, a.WithinSeconds > 0, at+"/within_seconds", "allowed only when assigning to a team, where the conversation can be queued; omit it")
+	w.checkSeconds(at+"/within_seconds", a.WithinSeconds, 0, MaxSeconds)
 	ofSomebody(len(a.Otherwise) > 0, "otherwise")
-	w.steps(a.Otherwise, at+"/otherwise", depth+1)
+	w.checkSteps(a.Otherwise, at+"/otherwise", depth+1)
 }
 
 var assignTos = []string{"available", "not_away", "anyone"}
@@ -83,7 +83,7 @@ var assignTos = []string{"available", "not_away", "anyone"}
 var stepStrategies = []string{"round_robin", "least_open", "weighted"}
 
 // checkStep validates the rotation overrides of an assign step.
-func (a *AssignTeam) checkStep(w *stepWalk, at string, isTeam bool) {
+func (a *AssignTeam) checkStep(w *stepValidator, at string, isTeam bool) {
 	for _, member := range []struct {
 		name string
 		set  bool
@@ -91,11 +91,11 @@ func (a *AssignTeam) checkStep(w *stepWalk, at string, isTeam bool) {
 		{"strategy", a.Strategy != ""}, {"assign_to", a.AssignTo != ""}, {"requires", a.Requires != nil},
 		{"match", len(a.Match) > 0}, {"ignore_limits", a.IgnoreLimit}, {"on_shift", a.Schedule != ""},
 	} {
-		w.only(isTeam, member.set, at+"/"+member.name, "allowed only when assigning to a team; omit it")
+		w.rejectIfInapplicable(isTeam, member.set, at+"/"+member.name, "allowed only when assigning to a team; omit it")
 	}
 	w.check.OneOf(at+"/strategy", a.Strategy, stepStrategies...)
 	w.check.OneOf(at+"/assign_to", a.AssignTo, assignTos...)
-	w.optionalID(at+"/on_shift", string(a.Schedule))
+	w.checkOptionalID(at+"/on_shift", string(a.Schedule))
 	a.Requires.Check(w.check, at+"/requires")
 	if len(a.Match) > 2 {
 		w.check.Add(at+"/match", "too_many", "%d entries, but only language and region can be matched", len(a.Match))
@@ -114,53 +114,53 @@ func (a *AssignTeam) checkStep(w *stepWalk, at string, isTeam bool) {
 	}
 }
 
-func (t *TagStep) checkStep(w *stepWalk, at string, _ int) {
+func (t *TagStep) checkStep(w *stepValidator, at string, _ int) {
 	w.check.ID(at+"/tag", t.Tag)
 	w.check.OneOf(at+"/of", t.Of, ofTheConversation, OfTheContact)
 }
 
-func (f *FieldStep) checkStep(w *stepWalk, at string, _ int) {
+func (f *FieldStep) checkStep(w *stepValidator, at string, _ int) {
 	w.check.ID(at+"/field", f.Field)
 	w.check.Text(at+"/value", f.Value, MaxAttributeRunes)
 }
 
-func (p *PriorityStep) checkStep(w *stepWalk, at string, _ int) {
+func (p *PriorityStep) checkStep(w *stepValidator, at string, _ int) {
 	if p.Priority > MaxPriority {
 		w.check.Add(at+"/priority", "out_of_range", "%d is out of range; it must be from 0 (normal) to %d", p.Priority, MaxPriority)
 	}
 }
 
-func (m *MoveStep) checkStep(w *stepWalk, at string, _ int) {
-	w.oneOfMembers(at, memberGiven("inbox", m.Inbox != ""), memberGiven("team", m.Team != ""))
-	w.optionalID(at+"/inbox", string(m.Inbox))
-	w.optionalID(at+"/team", string(m.Team))
+func (m *MoveStep) checkStep(w *stepValidator, at string, _ int) {
+	w.checkExactlyOne(at, fieldIfSet("inbox", m.Inbox != ""), fieldIfSet("team", m.Team != ""))
+	w.checkOptionalID(at+"/inbox", string(m.Inbox))
+	w.checkOptionalID(at+"/team", string(m.Team))
 }
 
-func (m *MessageStep) checkStep(w *stepWalk, at string, _ int) {
+func (m *MessageStep) checkStep(w *stepValidator, at string, _ int) {
 	CheckGreeting(w.check, at+"/template", m.Template)
 }
 
-func (c *CommentStep) checkStep(w *stepWalk, at string, _ int) {
+func (c *CommentStep) checkStep(w *stepValidator, at string, _ int) {
 	w.check.IDUpTo(at+"/note", c.Note, MaxLongIDBytes)
 }
 
-func (n *NotifyStep) checkStep(w *stepWalk, at string, _ int) {
-	w.oneOfMembers(at, memberGiven("agent", n.Agent != ""), memberGiven("assignee", n.Assignee), memberGiven("supervisors", n.Supervisors != ""))
-	w.optionalID(at+"/agent", string(n.Agent))
-	w.optionalID(at+"/supervisors", string(n.Supervisors))
+func (n *NotifyStep) checkStep(w *stepValidator, at string, _ int) {
+	w.checkExactlyOne(at, fieldIfSet("agent", n.Agent != ""), fieldIfSet("assignee", n.Assignee), fieldIfSet("supervisors", n.Supervisors != ""))
+	w.checkOptionalID(at+"/agent", string(n.Agent))
+	w.checkOptionalID(at+"/supervisors", string(n.Supervisors))
 }
 
-func (f *FollowStep) checkStep(w *stepWalk, at string, _ int) {
+func (f *FollowStep) checkStep(w *stepValidator, at string, _ int) {
 	w.check.ID(at+"/agent", string(f.Agent))
 }
 
-func (*PlainStep) checkStep(*stepWalk, string, int) {}
+func (*PlainStep) checkStep(*stepValidator, string, int) {}
 
-func (s *SnoozeStep) checkStep(w *stepWalk, at string, _ int) {
-	w.seconds(at+"/seconds", s.Seconds, 1, MaxSeconds)
+func (s *SnoozeStep) checkStep(w *stepValidator, at string, _ int) {
+	w.checkSeconds(at+"/seconds", s.Seconds, 1, MaxSeconds)
 }
 
-func (b *BranchStep) checkStep(w *stepWalk, at string, depth int) {
+func (b *BranchStep) checkStep(w *stepValidator, at string, depth int) {
 	if b.If == nil {
 		w.check.Add(at+"/if", "required", "a condition is required")
 	}
@@ -168,29 +168,31 @@ func (b *BranchStep) checkStep(w *stepWalk, at string, depth int) {
 	if len(b.Then)+len(b.Else) == 0 {
 		w.check.Add(at, "required", `both branches are empty; add steps to "then" or "else"`)
 	}
-	w.steps(b.Then, at+"/then", depth+1)
-	w.steps(b.Else, at+"/else", depth+1)
+	w.checkSteps(b.Then, at+"/then", depth+1)
+	w.checkSteps(b.Else, at+"/else", depth+1)
 }
 
-func (s *WaitStep) checkStep(w *stepWalk, at string, _ int) {
-	w.oneOfMembers(at, memberGiven("seconds", s.Seconds != 0), memberGiven("schedule", s.Schedule != ""))
-	w.seconds(at+"/seconds", s.Seconds, 0, MaxSeconds)
-	w.optionalID(at+"/schedule", string(s.Schedule))
-	w.only(s.Schedule != "", s.Until != "", at+"/until", "allowed only when waiting for a schedule; omit it")
+func (s *WaitStep) checkStep(w *stepValidator, at string, _ int) {
+	w.checkExactlyOne(at, fieldIfSet("seconds", s.Seconds != 0), fieldIfSet("schedule", s.Schedule != ""))
+	w.checkSeconds(at+"/seconds", s.Seconds, 0, MaxSeconds)
+	w.checkOptionalID(at+"/schedule", string(s.Schedule))
+	w.rejectIfInapplicable(s.Schedule != "", s.Until != "", at+"/until", "allowed only when waiting for a schedule; omit it")
 	w.check.OneOf(at+"/until", s.Until, "opened", "closed")
 }
 
-func (j *JumpStep) checkStep(w *stepWalk, at string, _ int) {
+func (j *JumpStep) checkStep(w *stepValidator, at string, _ int) {
 	if j.To == "" {
 		w.check.Add(at+"/to", "required", "the label of a step is required")
 		return
 	}
-	w.jumps = append(w.jumps, jumpAt{at + "/to", j.To})
+	w.jumps = append(w.jumps, jumpRef{at + "/to", j.To})
 }
 
-func (r *RuleStep) checkStep(w *stepWalk, at string, _ int) { w.check.ID(at+"/rule", string(r.Rule)) }
+func (r *RuleStep) checkStep(w *stepValidator, at string, _ int) {
+	w.check.ID(at+"/rule", string(r.Rule))
+}
 
-func (h *WebhookStep) checkStep(w *stepWalk, at string, depth int) {
+func (h *WebhookStep) checkStep(w *stepValidator, at string, depth int) {
 	CheckWebhookURL(w.check, at+"/url", h.URL)
 	if h.TimeoutSeconds > MaxWebhookSeconds {
 		w.check.Add(at+"/timeout_seconds", "out_of_range", "%d is out of range; it must be from 1 to %d", h.TimeoutSeconds, MaxWebhookSeconds)
@@ -207,10 +209,10 @@ func (h *WebhookStep) checkStep(w *stepWalk, at string, depth int) {
 			if saved.Value == "" {
 				w.check.Add(pointer, "required", "the name of the response field to save is required")
 			}
-			w.check.Text(pointer, saved.Value, MaxAnswerMemberBytes)
+			w.check.Text(pointer, saved.Value, MaxResponseFieldBytes)
 		}
 	}
-	w.steps(h.Otherwise, at+"/otherwise", depth+1)
+	w.checkSteps(h.Otherwise, at+"/otherwise", depth+1)
 }
 
 // CheckWebhookURL validates a URL without net/url, whose rules can change between Go versions.
@@ -243,11 +245,11 @@ func CheckWebhookURL(check *Checker, pointer, url string) {
 		check.Add(pointer, "url", "the URL must start with https:// or http://")
 	case strings.Contains(host, "@"):
 		check.Add(pointer, "url", "the URL must not contain a user name or password; requests are signed instead")
-	case name == "" || strings.IndexFunc(name, func(r rune) bool { return !hostRune(r) }) >= 0:
+	case name == "" || strings.IndexFunc(name, func(r rune) bool { return !isHostRune(r) }) >= 0:
 		check.Add(pointer, "url", "the URL needs a host name and may have a port, such as https://example.com:8443/score")
 	}
 }
 
-func hostRune(r rune) bool {
+func isHostRune(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '-'
 }

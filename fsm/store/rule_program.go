@@ -22,12 +22,12 @@ type Instruction struct {
 // NewProgram flattens steps, which must have passed validation so that their depth is bounded.
 func NewProgram(steps []Step) Program {
 	p := make(Program, SizeOf(steps))
-	p.lay(steps, 0, len(p))
+	p.layOutSteps(steps, 0, len(p))
 	return p
 }
 
-// lay writes steps starting at index at. The last of them continues at after.
-func (p Program) lay(steps []Step, at, after int) {
+// layOutSteps writes steps starting at index at. The last of them continues at after.
+func (p Program) layOutSteps(steps []Step, at, after int) {
 	for i := range steps {
 		s := &steps[i]
 		next := at + s.Size()
@@ -38,11 +38,11 @@ func (p Program) lay(steps []Step, at, after int) {
 		in := Instruction{Step: s, Number: at, Next: next, Then: next, Otherwise: next}
 		if len(then) > 0 {
 			in.Then = at + 1
-			p.lay(then, in.Then, next)
+			p.layOutSteps(then, in.Then, next)
 		}
 		if len(otherwise) > 0 {
 			in.Otherwise = at + 1 + SizeOf(then)
-			p.lay(otherwise, in.Otherwise, next)
+			p.layOutSteps(otherwise, in.Otherwise, next)
 		}
 		p[at] = in
 		at += s.Size()
@@ -108,18 +108,18 @@ func (a *AssignStep) Target(s *State, c Conversation) (Agent, DecisionKind) {
 	}
 }
 
-// notified adds the recipients of a rule's notification: one agent, or a team's supervisors.
-func (n *notices) notified() {
+// notifyRuleRecipients adds the recipients of a rule's notification: one agent, or a team's supervisors.
+func (n *noticeBuilder) notifyRuleRecipients() {
 	if n.rec.Agent != 0 {
 		n.add(n.rec.Agent, NoticeRule)
 		return
 	}
 	if n.rec.Conversation == 0 {
-		n.leaders(n.rec.Team, NoticeRule, nil)
+		n.notifySupervisors(n.rec.Team, NoticeRule, nil)
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(n.rec.Inbox)
-	n.leaders(n.rec.Team, NoticeRule, &inbox)
+	n.notifySupervisors(n.rec.Team, NoticeRule, &inbox)
 }
 
 // Limits on webhook steps. Each has a test.

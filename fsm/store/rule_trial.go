@@ -48,30 +48,30 @@ func (c *Condition) Says(f *Facts) string {
 		}
 		return "none of the conditions is met: " + strings.Join(reasons, "; ")
 	case c.Not != nil:
-		return "the negated condition is met: " + holding(c.Not, f)
+		return "the negated condition is met: " + explainMatch(c.Not, f)
 	case c.Field != "":
-		return fmt.Sprintf("%s (condition: %s)", f.Found(c.Field, c.Of), comparison(c))
+		return fmt.Sprintf("%s (condition: %s)", f.Found(c.Field, c.Of), describeComparison(c))
 	default:
 		return "the condition is met"
 	}
 }
 
-// holding explains why a condition is met.
-func holding(c *Condition, f *Facts) string {
+// explainMatch explains why a condition is met.
+func explainMatch(c *Condition, f *Facts) string {
 	if c.Field != "" {
 		return f.Found(c.Field, c.Of)
 	}
 	return "its nested conditions are met as a whole"
 }
 
-// comparison describes a condition's operator and values.
-func comparison(c *Condition) string {
+// describeComparison describes a condition's operator and values.
+func describeComparison(c *Condition) string {
 	op := strings.ReplaceAll(c.Op, "_", " ")
 	if c.AnyCase {
 		op += ", in any case,"
 	}
 	switch OperatorTakes(c.Op) {
-	case takesNone:
+	case operandNone:
 		return op
 	case TakesList:
 		return op + " " + strings.Join(c.Values, ", ")
@@ -86,12 +86,12 @@ func (f *Facts) Found(name, of string) string {
 	if field == nil {
 		return name + " is not a known field"
 	}
-	fact := f.find(field.Number, own, of)
+	fact := f.fieldValue(field.Number, own, of)
 	if of != "" {
 		name += " of " + of
 	}
 	switch {
-	case !fact.there:
+	case !fact.exists:
 		return name + " refers to something that does not exist"
 	case field.Type == FieldYesNo && fact.yes:
 		return name + " is true"

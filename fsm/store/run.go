@@ -83,12 +83,12 @@ type PendingRunKey struct {
 	Run      RunHandle
 }
 
-func newRuns() Runs {
+func newRuleRuns() Runs {
 	return Runs{
-		newTable[Run](numberKeys[RunHandle]().packing),
-		newIndex(runOfKeys, func(r *Run) (RuleRunKey, bool) { return RuleRunKey{r.Rule, r.Edition, r.Handle}, true }),
-		newIndex(runAboutKeys, func(r *Run) (SubjectRunKey, bool) { return SubjectRunKey{r.Conversation, r.Contact, r.Handle}, true }),
-		newIndex(runPendingKeys, func(r *Run) (PendingRunKey, bool) {
+		newTable[Run](numberKeys[RunHandle]().keyPacking),
+		newIndex(ruleRunKeys, func(r *Run) (RuleRunKey, bool) { return RuleRunKey{r.Rule, r.Edition, r.Handle}, true }),
+		newIndex(subjectRunKeys, func(r *Run) (SubjectRunKey, bool) { return SubjectRunKey{r.Conversation, r.Contact, r.Handle}, true }),
+		newIndex(pendingRunKeys, func(r *Run) (PendingRunKey, bool) {
 			return PendingRunKey{r.Pending.For, r.Pending.Schedule, r.Handle}, true
 		}),
 	}
@@ -101,17 +101,17 @@ func (t Runs) clone() Runs {
 // Put stores row under its handle.
 func (t Runs) Put(row Run) {
 	old := t.set(row.Handle, &row)
-	t.ByRule.move(old, &row)
-	t.ByConversation.move(old, &row)
-	t.Pending.move(old, &row)
+	t.ByRule.reindex(old, &row)
+	t.ByConversation.reindex(old, &row)
+	t.Pending.reindex(old, &row)
 }
 
 // Delete removes a run.
 func (t Runs) Delete(handle RunHandle) {
 	old := t.Remove(handle)
-	t.ByRule.move(old, nil)
-	t.ByConversation.move(old, nil)
-	t.Pending.move(old, nil)
+	t.ByRule.reindex(old, nil)
+	t.ByConversation.reindex(old, nil)
+	t.Pending.reindex(old, nil)
 }
 
 // Timer returns the timer at which the run's wait ends.
@@ -157,7 +157,7 @@ func (h RunHandle) String() string {
 	return strconv.FormatUint(uint64(h), 10)
 }
 
-var pendings = []string{
+var runWaitNames = []string{
 	PendingNothing:    "",
 	PendingTime:       "time",
 	PendingOpened:     "schedule_opened",
@@ -167,4 +167,4 @@ var pendings = []string{
 }
 
 // String returns the API name, which must never change.
-func (p PendingFor) String() string { return nameOf(pendings, int(p)) }
+func (p PendingFor) String() string { return enumName(runWaitNames, int(p)) }

@@ -49,10 +49,10 @@ type ScheduleHours struct {
 	Shifts     []ShiftRow     `cbor:"3,keyasint,omitempty"` // shift i is bit 1+i of Horizon.On
 }
 
-// CoverOf returns the 1-based index of the exception whose agents cover a shift, or 0 if there
+// CoveringException returns the 1-based index of the exception whose agents cover a shift, or 0 if there
 // is none. date is the day on which the period starts, and by is the index of the exception that
 // defines its hours, or -1. A cover that names the shift precedes one for all shifts.
-func (h ScheduleHours) CoverOf(shift, date, by int) int {
+func (h ScheduleHours) CoveringException(shift, date, by int) int {
 	covers := func(e ExceptionRow) bool { return e.Covers && (e.Shift == "" || e.Shift == h.Shifts[shift].Name) }
 	if by >= 0 && covers(h.Exceptions[by]) {
 		return by + 1
@@ -161,7 +161,7 @@ func (r Schedule) OnShift(ms int64) iter.Seq[ShiftRow] {
 	on := r.Ahead.At(ms)
 	return func(yield func(ShiftRow) bool) {
 		for i := range r.Hours.Shifts {
-			if on>>(1+i)&1 == 1 && !yield(r.duty(i, ms)) {
+			if on>>(1+i)&1 == 1 && !yield(r.shiftAt(i, ms)) {
 				return
 			}
 		}
@@ -172,31 +172,31 @@ func (r Schedule) OnShift(ms int64) iter.Seq[ShiftRow] {
 type Schedules struct {
 	Named[ScheduleID, ScheduleHandle, Schedule]
 	present   Index[ScheduleHandle, Schedule]
-	following Index[rostered, Schedule]
+	following Index[scheduleRosterKey, Schedule]
 }
 
 func newSchedules() Schedules {
 	return Schedules{
-		newNamedUnless(func(r *Schedule) (ScheduleID, ScheduleHandle) { return r.ID, r.Handle }, func(r *Schedule) bool { return r.Removed }),
+		newSoftDeleteTable(func(r *Schedule) (ScheduleID, ScheduleHandle) { return r.ID, r.Handle }, func(r *Schedule) bool { return r.Removed }),
 		newIndex(numberKeys[ScheduleHandle](), func(r *Schedule) (ScheduleHandle, bool) { return r.Handle, !r.Removed }),
-		newManyIndex[Schedule](rosteredKeys), // maintained by Put
+		newMultiKeyIndex[Schedule](scheduleRosterKeys), // maintained by Put
 	}
 }
 
 func (t Schedules) clone() Schedules {
-	return Schedules{cloneNamed(t.Named), cloneIndex(t.present), cloneIndex(t.following)}
+	return Schedules{cloneNamedTable(t.Named), cloneIndex(t.present), cloneIndex(t.following)}
 }
 
 // Put stores row under its handle.
 func (t Schedules) Put(row Schedule) {
 	old := t.put(row.Handle, &row)
-	t.present.move(old, &row)
+	t.present.reindex(old, &row)
 	if old != nil {
-		for key := range old.rosters() {
+		for key := range old.rosterKeys() {
 			t.following.Remove(key)
 		}
 	}
-	for key := range row.rosters() {
+	for key := range row.rosterKeys() {
 		t.following.Add(key)
 	}
 }
@@ -229,8 +229,8 @@ func ScheduleNamed(s *State, id ScheduleID) (ScheduleHandle, bool) {
 	return row.Handle, ok
 }
 
-// shiftsOn returns the sorted names of a schedule's active shifts.
-func shiftsOn(s *State, h ScheduleHandle) (names []string) {
+// activeShiftNames returns the sorted names of a schedule's active shifts.
+func activeShiftNames(s *State, h ScheduleHandle) (names []string) {
 	row, ok := s.Schedules.Get(h)
 	if !ok || row.Removed {
 		return nil
@@ -280,11 +280,11 @@ func (r ShiftRow) Has(s *State, agent AgentHandle) bool {
 }
 
 // CheckLimit reports whether n exceeds most, and records a validation error if so.
-func CheckLimit(c *Checker, pointer string, n, most int) (beyond bool) {
-	if n > most {
-		c.Add(pointer, "too_many", "%d items, but at most %d are allowed", n, most)
+func CheckLimit(c *Checker, pointer string, n, limit int) (beyond bool) {
+	if n > limit {
+		c.Add(pointer, "too_many", "%d items, but at most %d are allowed", n, limit)
 	}
-	return n > most
+	return n > limit
 }
 
 // WeekdayNames holds the API names of the weekdays, starting with Monday.

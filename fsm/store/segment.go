@@ -20,11 +20,11 @@ type Segment struct {
 	Data    []byte // nil if the segment is compressed
 
 	Compressed []byte
-	Blocks     []block
+	Blocks     []compressedBlock
 }
 
-// A block is a run of whole records in a compressed segment.
-type block struct {
+// A compressedBlock is a run of whole records in a compressed segment.
+type compressedBlock struct {
 	first  RecordID
 	offset uint32 // in the uncompressed segment
 	start  uint32 // in segment.compressed
@@ -37,13 +37,13 @@ const blockBytes = 4 << 10
 // CompressSegment returns the compressed form of a segment that is no longer appended to.
 func CompressSegment(s Segment) Segment {
 	all := make([]byte, 0, len(s.Data)/2)
-	blocks := make([]block, 0, len(s.Data)/blockBytes+1)
+	blocks := make([]compressedBlock, 0, len(s.Data)/blockBytes+1)
 	var buffer []byte
 	for offset := 0; offset < len(s.Data); {
 		rest := s.Data[offset:]
 		first, _, _ := NextRecord(rest)
 		size := blockSize(rest)
-		blocks = append(blocks, block{first, uint32(offset), uint32(len(all))})
+		blocks = append(blocks, compressedBlock{first, uint32(offset), uint32(len(all))})
 		buffer = s2.Encode(buffer[:cap(buffer)], rest[:size])
 		all, offset = append(all, buffer...), offset+size
 	}
@@ -69,8 +69,8 @@ func blockSize(data []byte) (size int) {
 // blockCount returns the number of blocks. An uncompressed segment counts as one, unless it is empty.
 func (s *Segment) blockCount() int { return max(len(s.Blocks), min(len(s.Data), 1)) }
 
-// block returns the records of block k. It decompresses them into *buffer, which it grows as needed.
-func (s *Segment) block(k int, buffer *[]byte) []byte {
+// readBlock returns the records of block k. It decompresses them into *buffer, which it grows as needed.
+func (s *Segment) readBlock(k int, buffer *[]byte) []byte {
 	if s.Blocks == nil {
 		return s.Data
 	}
@@ -90,17 +90,17 @@ func (s *Segment) Whole(buffer *[]byte) []byte {
 	*buffer = slices.Grow((*buffer)[:0], SegmentBytes)
 	var one []byte
 	for k := range s.Blocks {
-		*buffer = append(*buffer, s.block(k, &one)...)
+		*buffer = append(*buffer, s.readBlock(k, &one)...)
 	}
 	return *buffer
 }
 
-// from returns the bytes from offset to the end of their block.
-func (s *Segment) from(offset int) []byte {
+// readFrom returns the bytes from offset to the end of their block.
+func (s *Segment) readFrom(offset int) []byte {
 	data := s.Data
 	if s.Blocks != nil {
 		k := sort.Search(len(s.Blocks), func(k int) bool { return int(s.Blocks[k].offset) > offset }) - 1
-		data, offset = s.block(k, new([]byte)), offset-int(s.Blocks[k].offset)
+		data, offset = s.readBlock(k, new([]byte)), offset-int(s.Blocks[k].offset)
 	}
 	return data[min(offset, len(data)):]
 }

@@ -26,9 +26,9 @@ const (
 )
 
 // Behind returns the nodes whose announced release does not support the feature level.
-func (t Nodes) Behind(semantics uint32) (behind []Node) {
+func (t Nodes) Behind(featureLevel uint32) (behind []Node) {
 	for row := range t.All() {
-		if !row.Forgotten && row.Semantics < semantics {
+		if !row.Forgotten && row.Semantics < featureLevel {
 			behind = append(behind, row)
 		}
 	}

@@ -15,8 +15,8 @@ const (
 	SizeLimitsSince = 6
 )
 
-// refuseOneMore rejects a new row in a table that is at its limit. stored includes removed rows.
-func refuseOneMore[V any](s *State, plural string, limit, stored int, rows iter.Seq[V], removed func(V) bool) error {
+// rejectIfTableFull rejects a new row in a table that is at its limit. stored includes removed rows.
+func rejectIfTableFull[V any](s *State, plural string, limit, stored int, rows iter.Seq[V], removed func(V) bool) error {
 	if s.Semantics < SizeLimitsSince || stored < limit {
 		return nil
 	}
@@ -34,22 +34,22 @@ func refuseOneMore[V any](s *State, plural string, limit, stored int, rows iter.
 
 // RefuseMoreAgents returns a rejection if the cluster has MaxAgents agents.
 func RefuseMoreAgents(s *State) error {
-	return refuseOneMore(s, "agents", MaxAgents, s.Agents.Len(), s.Agents.All(), func(a Agent) bool { return a.Removed })
+	return rejectIfTableFull(s, "agents", MaxAgents, s.Agents.Len(), s.Agents.All(), func(a Agent) bool { return a.Removed })
 }
 
 // RefuseAnotherTeam returns a rejection if the cluster has MaxTeams teams.
 func RefuseAnotherTeam(s *State) error {
-	return refuseOneMore(s, "teams", MaxTeams, s.Teams.Len(), s.Teams.All(), func(t Team) bool { return t.Removed })
+	return rejectIfTableFull(s, "teams", MaxTeams, s.Teams.Len(), s.Teams.All(), func(t Team) bool { return t.Removed })
 }
 
 // RefuseMoreInboxes returns a rejection if the cluster has MaxInboxes inboxes.
 func RefuseMoreInboxes(s *State) error {
-	return refuseOneMore(s, "inboxes", MaxInboxes, s.Inboxes.Len(), s.Inboxes.All(), func(i Inbox) bool { return i.Removed })
+	return rejectIfTableFull(s, "inboxes", MaxInboxes, s.Inboxes.Len(), s.Inboxes.All(), func(i Inbox) bool { return i.Removed })
 }
 
 // RefuseAnotherGroup returns a rejection if the cluster has MaxGroups groups.
 func RefuseAnotherGroup(s *State) error {
-	return refuseOneMore(s, "groups", MaxGroups, s.Groups.Len(), s.Groups.All(), func(g Group) bool { return g.Removed })
+	return rejectIfTableFull(s, "groups", MaxGroups, s.Groups.Len(), s.Groups.All(), func(g Group) bool { return g.Removed })
 }
 
 // SeatsFit is a cheap test that more seats certainly stay within MaxSeats.

@@ -12,15 +12,15 @@ import (
 // record is valid until the next one is yielded.
 func Sketches(r *Records, id RecordID) iter.Seq[*Record] {
 	return func(yield func(*Record) bool) {
-		var s sketch
+		var s partialDecoder
 		eachFrame(r, id, func(frame []byte) bool {
-			return !s.read(unframed(frame)) || s.rec.ID.Compare(id) <= 0 || yield(&s.rec)
+			return !s.decodeRecord(stripLengthPrefix(frame)) || s.rec.ID.Compare(id) <= 0 || yield(&s.rec)
 		})
 	}
 }
 
-// A sketch partially decodes records one at a time, reusing its memory.
-type sketch struct {
+// A partialDecoder partially decodes records one at a time, reusing its memory.
+type partialDecoder struct {
 	rec      Record
 	decision Decision
 	actor    []byte
@@ -72,8 +72,8 @@ var SketchedEvents = [EventCount]bool{
 	ConversationSnoozed: true, ConversationRequeued: true, ConversationTransferred: true,
 }
 
-// read partially decodes a record, and reports whether reports count it.
-func (s *sketch) read(packed []byte) bool {
+// decodeRecord partially decodes a record, and reports whether reports count it.
+func (s *partialDecoder) decodeRecord(packed []byte) bool {
 	id, ok := PeekID(packed)
 	if !ok {
 		return false
@@ -88,31 +88,31 @@ func (s *sketch) read(packed []byte) bool {
 	peek.Fields(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case recordSeqKey:
-			rec.Seq = uintOf[uint64](value)
+			rec.Seq = decodeUint[uint64](value)
 		case recordReturnedKey:
 			rec.Returned = value[0] == cborTrue
 		case recordActorKey:
 			s.actor = value
 		case RecordTimeKey:
-			rec.TimeMs = uintOf[int64](value)
+			rec.TimeMs = decodeUint[int64](value)
 		case recordEventKey:
-			rec.Event = uintOf[Event](value)
+			rec.Event = decodeUint[Event](value)
 		case recordConversationKey:
-			rec.Conversation = uintOf[ConversationHandle](value)
+			rec.Conversation = decodeUint[ConversationHandle](value)
 		case recordAgentKey:
-			rec.Agent = uintOf[AgentHandle](value)
+			rec.Agent = decodeUint[AgentHandle](value)
 		case recordTeamKey:
-			rec.Team = uintOf[TeamHandle](value)
+			rec.Team = decodeUint[TeamHandle](value)
 		case recordInboxKey:
-			rec.Inbox = uintOf[InboxHandle](value)
+			rec.Inbox = decodeUint[InboxHandle](value)
 		case RecordDecisionKey:
-			rec.Decision = s.decide(value)
+			rec.Decision = s.decodeDecision(value)
 		case recordAutomaticKey:
 			rec.Automatic = value[0] == cborTrue
 		case recordMessageKey:
 			rec.MessageID = SketchedMessage
 		case recordRoutingKey:
-			s.route(value)
+			s.decodeRouting(value)
 		}
 		return key < RecordDecisionKey || rec.Decision != nil || rec.Event < EventCount && SketchedEvents[rec.Event]
 	})
@@ -126,22 +126,22 @@ func (s *sketch) read(packed []byte) bool {
 	return true
 }
 
-func uintOf[N ~uint8 | ~uint32 | ~uint64 | ~int64](value []byte) N {
+func decodeUint[N ~uint8 | ~uint32 | ~uint64 | ~int64](value []byte) N {
 	n, _, _ := peek.Uint(value)
 	return N(n)
 }
 
-// decide partially decodes a decision. It sets Counts only if there is a restriction.
-func (s *sketch) decide(packed []byte) *Decision {
+// decodeDecision partially decodes a decision. It sets Counts only if there is a restriction.
+func (s *partialDecoder) decodeDecision(packed []byte) *Decision {
 	d := &s.decision
 	*d = Decision{Passed: d.Passed[:0], Counts: d.Counts[:0], Notes: d.Notes[:0]}
 	var counts []byte
 	peek.Fields(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case decisionKindKey:
-			d.Kind = uintOf[DecisionKind](value)
+			d.Kind = decodeUint[DecisionKind](value)
 		case decisionTriggerKey:
-			d.Trigger = uintOf[Event](value)
+			d.Trigger = decodeUint[Event](value)
 		case decisionNotesKey: // a byte string
 			if _, n, notes, ok := peek.Head(value); ok && n <= uint64(len(notes)) {
 				for _, note := range notes[:n] {
@@ -149,15 +149,15 @@ func (s *sketch) decide(packed []byte) *Decision {
 				}
 			}
 		case decisionAssigneeKey:
-			d.Assignee = uintOf[AgentHandle](value)
+			d.Assignee = decodeUint[AgentHandle](value)
 		case decisionBeforeKey:
-			d.Before = uintOf[AgentHandle](value)
+			d.Before = decodeUint[AgentHandle](value)
 		case decisionTurnKey:
 			d.Turn = value[0] == cborTrue
-		case decisionPassedKey:
-			d.Passed = appendPassed(d.Passed, value)
+		case decisionSkippedKey:
+			d.Passed = appendSkipped(d.Passed, value)
 		case decisionCauseKey:
-			d.Cause = uintOf[Cause](value)
+			d.Cause = decodeUint[Cause](value)
 		case decisionCountsKey:
 			counts = value
 		case decisionDemandKey:
@@ -172,7 +172,7 @@ func (s *sketch) decide(packed []byte) *Decision {
 }
 
 // intern decodes a text.
-func (s *sketch) intern(value []byte) string {
+func (s *partialDecoder) intern(value []byte) string {
 	_, n, raw, ok := peek.Head(value)
 	if !ok || n > uint64(len(raw)) {
 		return ""
@@ -188,13 +188,13 @@ func (s *sketch) intern(value []byte) string {
 	return text
 }
 
-// route reads a rule's strategy, and whether a lead is kept open, from the routing inputs.
-func (s *sketch) route(packed []byte) {
+// decodeRouting reads a rule's strategy, and whether a lead is kept open, from the routing inputs.
+func (s *partialDecoder) decodeRouting(packed []byte) {
 	peek.Fields(packed, func(key uint64, value []byte) bool {
 		if key == routingOverrideKey {
 			peek.Fields(value, func(key uint64, value []byte) bool {
 				if key == overrideStrategyKey {
-					s.rec.Routing.Override.Strategy = uintOf[uint8](value)
+					s.rec.Routing.Override.Strategy = decodeUint[uint8](value)
 				}
 				return key < overrideStrategyKey
 			})
@@ -206,8 +206,8 @@ func (s *sketch) route(packed []byte) {
 	})
 }
 
-// appendPassed decodes a list of skipped members, encoded as (agent, verdict) pairs.
-func appendPassed(into []PassedOver, list []byte) []PassedOver {
+// appendSkipped decodes a list of skipped members, encoded as (agent, verdict) pairs.
+func appendSkipped(into []PassedOver, list []byte) []PassedOver {
 	eachPair(list, func(agent, verdict uint64) {
 		into = append(into, PassedOver{Agent: AgentHandle(agent), Verdict: rotation.Verdict(verdict)})
 	})

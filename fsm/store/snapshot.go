@@ -75,8 +75,8 @@ func WriteTables(out *snapshotWriter, s *State, keys iter.Seq[any]) {
 	WriteRows(out, "cursors", s.Cursors.Len(), s.Cursors.All())
 	WriteRows(out, "credits", s.Credits.Len(), s.Credits.All())
 	WriteRows(out, "inboxes", s.Inboxes.Len(), s.Inboxes.All())
-	WriteRows(out, "contacts", s.Contacts.Len(), writtenRows(StoredRows(s.Contacts.Named)))
-	WriteRows(out, "conversations", s.Conversations.Len(), writtenRows(StoredRows(s.Conversations.Named)))
+	WriteRows(out, "contacts", s.Contacts.Len(), encodedRows(StoredRows(s.Contacts.Named)))
+	WriteRows(out, "conversations", s.Conversations.Len(), encodedRows(StoredRows(s.Conversations.Named)))
 	WriteRows(out, "queues", s.Queues.Len(), s.Queues.All())
 	WriteRows(out, "timers", s.Timers.Len(), s.Timers.All())
 	WriteRows(out, "chores", s.Chores.Len(), s.Chores.All())
@@ -207,10 +207,10 @@ const MaxAside = 16
 // decoding, which takes about as long. It passes the work of inserting rows and verifying the
 // hash chain to aside. aside must run the functions in order on one goroutine, with at most
 // MaxAside queued. wait must block until all of them have run.
-func ReadSnapshotAside(r io.Reader, aside func(build func()), wait func()) (*State, error) {
+func ReadSnapshotAside(r io.Reader, runAsync func(build func()), wait func()) (*State, error) {
 	in := newSnapshotReader(r)
-	in.aside = aside
-	header, err := in.header()
+	in.runAsync = runAsync
+	header, err := in.readHeader()
 	if err != nil {
 		return nil, err
 	}
@@ -225,8 +225,8 @@ func ReadSnapshotAside(r io.Reader, aside func(build func()), wait func()) (*Sta
 	readRows(in, "credits", s.Credits.Put)
 	readRows(in, "inboxes", s.Inboxes.Put)
 	readRows(in, "contacts", s.Contacts.Put)
-	readWritten(in, "conversations", func(rows []writtenRow[Conversation]) {
-		s.Conversations.restored(rows, ConversationHandle(s.LastHandle))
+	readEncodedRows(in, "conversations", func(rows []encodedRow[Conversation]) {
+		s.Conversations.restoreRows(rows, ConversationHandle(s.LastHandle))
 	})
 	readRows(in, "queues", s.Queues.Put)
 	readRows(in, "timers", s.Timers.Put)
@@ -246,7 +246,7 @@ func ReadSnapshotAside(r io.Reader, aside func(build func()), wait func()) (*Sta
 	chain := readRecords(in, s)
 	wait()
 	if in.err != nil {
-		return nil, in.failed(in.table)
+		return nil, in.wrapError(in.table)
 	}
 	if err := in.verify(chain); err != nil {
 		return nil, err
@@ -281,10 +281,10 @@ func readLaterTables(in *snapshotReader, s *State) {
 // read. Segments are not batched like rows, because a batch would hold them all uncompressed.
 func readRecords(in *snapshotReader, s *State) *chainVerifier {
 	chain := NewChainVerifier(s.Meta)
-	readParts(in, lastTable, func(*struct{}) {
+	readRowBatches(in, lastTable, func(*struct{}) {
 		var segment SnapshotSegment
-		in.get(&segment)
-		in.aside(func() {
+		in.decodeNext(&segment)
+		in.runAsync(func() {
 			chain.Add(segment)
 			putSegment(&s.Records, segment)
 		})

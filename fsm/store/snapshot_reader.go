@@ -14,14 +14,14 @@ import (
 // A snapshotReader decodes a sequence of values. It hashes only the bytes of those values, not
 // those it has read ahead.
 type snapshotReader struct {
-	source io.Reader
-	sum    hash.Hash
-	buffer []byte // bytes read from source and not yet hashed
-	taken  int    // bytes of buffer already decoded
-	table  string
-	ahead  *SnapshotTable // a table header read early, because the snapshot omits the tables before it
-	aside  func(build func())
-	err    error
+	source   io.Reader
+	sum      hash.Hash
+	buffer   []byte // bytes read from source and not yet hashed
+	taken    int    // bytes of buffer already decoded
+	table    string
+	ahead    *SnapshotTable // a table header read early, because the snapshot omits the tables before it
+	runAsync func(build func())
+	err      error
 }
 
 // snapshotBuffer is the initial read-ahead. The buffer grows for larger values.
@@ -31,8 +31,8 @@ func newSnapshotReader(r io.Reader) *snapshotReader {
 	return &snapshotReader{source: r, sum: sha256.New(), buffer: make([]byte, 0, snapshotBuffer)}
 }
 
-// get decodes the next value into v and returns its bytes, which are valid until the next call.
-func (in *snapshotReader) get(v any) (written []byte) {
+// decodeNext decodes the next value into v and returns its bytes, which are valid until the next call.
+func (in *snapshotReader) decodeNext(v any) (written []byte) {
 	for in.err == nil {
 		left := in.buffer[in.taken:]
 		rest, err := decodeFirst(left, v)
@@ -42,15 +42,15 @@ func (in *snapshotReader) get(v any) (written []byte) {
 		}
 		in.err = err
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			in.fill()
+			in.fillBuffer()
 		}
 	}
 	return nil
 }
 
-// fill reads more input, and clears the end-of-input error if there was any.
-func (in *snapshotReader) fill() {
-	in.settle()
+// fillBuffer reads more input, and clears the end-of-input error if there was any.
+func (in *snapshotReader) fillBuffer() {
+	in.hashConsumed()
 	if len(in.buffer) == cap(in.buffer) {
 		in.buffer = append(make([]byte, 0, 2*cap(in.buffer)), in.buffer...)
 	}
@@ -61,21 +61,21 @@ func (in *snapshotReader) fill() {
 	}
 }
 
-// settle hashes the decoded bytes and drops them from the buffer.
-func (in *snapshotReader) settle() {
+// hashConsumed hashes the decoded bytes and drops them from the buffer.
+func (in *snapshotReader) hashConsumed() {
 	in.sum.Write(in.buffer[:in.taken])
 	in.buffer = in.buffer[:copy(in.buffer, in.buffer[in.taken:])]
 	in.taken = 0
 }
 
-// header reads the header, and rejects a format or feature level that this binary does not
+// readHeader reads the header, and rejects a format or feature level that this binary does not
 // support.
-func (in *snapshotReader) header() (SnapshotHeader, error) {
+func (in *snapshotReader) readHeader() (SnapshotHeader, error) {
 	var header SnapshotHeader
-	in.get(&header)
+	in.decodeNext(&header)
 	switch {
 	case in.err != nil:
-		return header, in.failed("header")
+		return header, in.wrapError("header")
 	case header.Magic != SnapshotMagic:
 		return header, fmt.Errorf("not a rondo snapshot: %w", ErrSnapshot)
 	case header.Format > SnapshotFormat:
@@ -86,7 +86,7 @@ func (in *snapshotReader) header() (SnapshotHeader, error) {
 	return header, nil
 }
 
-func (in *snapshotReader) failed(part string) error {
+func (in *snapshotReader) wrapError(part string) error {
 	var newer *cbor.UnknownFieldError
 	if errors.As(in.err, &newer) {
 		return fmt.Errorf("read %s: %w: written by a newer version; upgrade this binary: %w", part, in.err, ErrSnapshot)
@@ -97,7 +97,7 @@ func (in *snapshotReader) failed(part string) error {
 // verify checks the trailing checksum, that nothing follows it, and the hash chain. chain must
 // have been given every segment.
 func (in *snapshotReader) verify(chain *chainVerifier) error {
-	in.settle()
+	in.hashConsumed()
 	rest, err := io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(in.buffer), in.source), sha256.Size+1))
 	switch {
 	case err != nil:
@@ -111,28 +111,28 @@ func (in *snapshotReader) verify(chain *chainVerifier) error {
 	return nil
 }
 
-// rowsAside is the number of rows inserted per batch; see ReadSnapshotAside.
-const rowsAside = 2048
+// rowsPerBuild is the number of rows inserted per batch; see ReadSnapshotAside.
+const rowsPerBuild = 2048
 
 // readRows reads a table. A table missing from the snapshot stays empty. An unknown table causes
 // an error when the records table is expected.
 func readRows[V any](in *snapshotReader, name string, put func(V)) {
-	readParts(in, name, func(row *V) { in.get(row) }, func(rows []V) {
+	readRowBatches(in, name, func(row *V) { in.decodeNext(row) }, func(rows []V) {
 		for _, row := range rows {
 			put(row)
 		}
 	})
 }
 
-// readWritten is readRows for a table that keeps rows in encoded form.
-func readWritten[V any](in *snapshotReader, name string, put func([]writtenRow[V])) {
-	readParts(in, name, func(r *writtenRow[V]) { r.written = PackedRow(in.get(&r.row)) }, put)
+// readEncodedRows is readRows for a table that keeps rows in encoded form.
+func readEncodedRows[V any](in *snapshotReader, name string, put func([]encodedRow[V])) {
+	readRowBatches(in, name, func(r *encodedRow[V]) { r.encoded = PackedRow(in.decodeNext(&r.row)) }, put)
 }
 
-func readParts[R any](in *snapshotReader, name string, get func(*R), put func([]R)) {
+func readRowBatches[R any](in *snapshotReader, name string, get func(*R), put func([]R)) {
 	if in.ahead == nil {
 		in.ahead = new(SnapshotTable)
-		in.get(in.ahead)
+		in.decodeNext(in.ahead)
 	}
 	if in.err != nil {
 		return
@@ -152,10 +152,10 @@ func readParts[R any](in *snapshotReader, name string, get func(*R), put func([]
 	for left, part := t.Rows, 0; left > 0; part++ {
 		rows := used[part%len(used)]
 		if rows == nil {
-			rows = make([]R, min(left, rowsAside))
+			rows = make([]R, min(left, rowsPerBuild))
 			used[part%len(used)] = rows
 		}
-		rows = rows[:min(left, rowsAside)]
+		rows = rows[:min(left, rowsPerBuild)]
 		clear(rows)
 		for i := range rows {
 			if get(&rows[i]); in.err != nil {
@@ -163,7 +163,7 @@ func readParts[R any](in *snapshotReader, name string, get func(*R), put func([]
 			}
 		}
 		left -= uint64(len(rows))
-		in.aside(func() { put(rows) })
+		in.runAsync(func() { put(rows) })
 	}
 }
 
@@ -182,7 +182,7 @@ const lastTable = "records"
 // ReadSnapshot.
 func ScanSnapshot(r io.Reader) (Meta, []TableSize, error) {
 	in := newSnapshotReader(r)
-	header, err := in.header()
+	header, err := in.readHeader()
 	if err != nil {
 		return Meta{}, nil, err
 	}
@@ -190,22 +190,22 @@ func ScanSnapshot(r io.Reader) (Meta, []TableSize, error) {
 	chain := NewChainVerifier(header.Meta)
 	for done := false; !done; {
 		var t SnapshotTable
-		in.get(&t)
+		in.decodeNext(&t)
 		var size uint64
 		for range t.Rows {
 			if t.Name == lastTable {
 				var segment SnapshotSegment
-				size += uint64(len(in.get(&segment)))
+				size += uint64(len(in.decodeNext(&segment)))
 				chain.Add(segment)
 			} else {
-				size += uint64(len(in.get(new(cbor.RawMessage))))
+				size += uint64(len(in.decodeNext(new(cbor.RawMessage))))
 			}
 			if in.err != nil {
 				break
 			}
 		}
 		if in.err != nil {
-			return header.Meta, sizes, in.failed(t.Name)
+			return header.Meta, sizes, in.wrapError(t.Name)
 		}
 		sizes = append(sizes, TableSize{t.Name, t.Rows, size})
 		done = t.Name == lastTable

@@ -36,8 +36,8 @@ type Table[K, V any] interface {
 	// Remove returns the row it removed, or nil.
 	Remove(key K) *V
 
-	copied() any  // a Table; see cloneTable
-	version() any // see btree.Map.Version
+	cloneAny() any // a Table; see cloneTable
+	version() any  // see btree.Map.Version
 }
 
 // A table stores each row as any, so that all tables share two instantiations of the B-tree. The
@@ -46,18 +46,18 @@ type Table[K, V any] interface {
 // Every method is compiled once per table. An operation that few tables need is therefore a
 // function, which is compiled only for its callers.
 type table[K, V any, P comparable] struct {
-	rows  btree.Map[P, any]
-	pack  func(K) P
-	rests func(*V) bool // reports whether a row is stored packed; nil: none is
+	rows       btree.Map[P, any]
+	pack       func(K) P
+	shouldPack func(*V) bool // reports whether a row is stored packed; nil: none is
 }
 
-func newTable[V, K any, P comparable](p packing[K, P]) Table[K, V] {
+func newTable[V, K any, P comparable](p keyPacking[K, P]) Table[K, V] {
 	return &table[K, V, P]{rows: btree.NewMap[P, any](p.order, nil), pack: p.pack}
 }
 
-func cloneTable[K, V any](t Table[K, V]) Table[K, V] { return t.copied().(Table[K, V]) }
+func cloneTable[K, V any](t Table[K, V]) Table[K, V] { return t.cloneAny().(Table[K, V]) }
 
-func (t *table[K, V, P]) copied() any { return &table[K, V, P]{t.rows.Copy(), t.pack, t.rests} }
+func (t *table[K, V, P]) cloneAny() any { return &table[K, V, P]{t.rows.Copy(), t.pack, t.shouldPack} }
 
 func (t *table[K, V, P]) version() any { return t.rows.Version() }
 
@@ -114,7 +114,7 @@ func (t *table[K, V, P]) Back(key K) iter.Seq[V] {
 
 func (t *table[K, V, P]) set(key K, row *V) *V {
 	var stored any = row
-	if t.rests != nil && t.rests(row) {
+	if t.shouldPack != nil && t.shouldPack(row) {
 		stored = packRow(row)
 	}
 	old, _ := t.rows.Set(t.pack(key), stored)

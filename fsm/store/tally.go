@@ -2,9 +2,9 @@ package store
 
 import "github.com/rondohq/rondo/fsm/btree"
 
-// A Tally counts a table's rows by a key that a pure function derives from each row. Like an
+// A Counter counts a table's rows by a key that a pure function derives from each row. Like an
 // Index, it is derived and never stored.
-type Tally[K numeric, V any] interface {
+type Counter[K numeric, V any] interface {
 	// Of returns how many rows have the key.
 	Of(key K) uint32
 
@@ -17,38 +17,38 @@ type Tally[K numeric, V any] interface {
 	// sum returns how many rows have a key that is at least from and less than before.
 	sum(from, before K) uint32
 
-	// move updates the counts after old was replaced by row. Either may be nil.
-	move(old, row *V)
+	// reindex updates the counts after old was replaced by row. Either may be nil.
+	reindex(old, row *V)
 }
 
-type tally[K numeric, V any] struct {
+type counter[K numeric, V any] struct {
 	counts btree.Map[NumberKey, uint64]
 	of     func(*V) (K, bool) // false: the row is not counted
 }
 
-func newTally[K numeric, V any](of func(*V) (K, bool)) Tally[K, V] {
-	return &tally[K, V]{btree.NewMap[NumberKey, uint64](numbersOrder, nil), of}
+func newCounter[K numeric, V any](of func(*V) (K, bool)) Counter[K, V] {
+	return &counter[K, V]{btree.NewMap[NumberKey, uint64](numbersOrder, nil), of}
 }
 
-func cloneTally[K numeric, V any](t Tally[K, V]) Tally[K, V] {
-	source := t.(*tally[K, V])
-	return &tally[K, V]{source.counts.Copy(), source.of}
+func cloneCounter[K numeric, V any](t Counter[K, V]) Counter[K, V] {
+	source := t.(*counter[K, V])
+	return &counter[K, V]{source.counts.Copy(), source.of}
 }
 
-func (t *tally[K, V]) Of(key K) uint32 {
+func (t *counter[K, V]) Of(key K) uint32 {
 	n, _ := t.counts.Get(NumberKeyOf(key))
 	return uint32(n)
 }
 
-func (t *tally[K, V]) Len() int { return t.counts.Len() }
+func (t *counter[K, V]) Len() int { return t.counts.Len() }
 
-func (t *tally[K, V]) Keys() []K {
+func (t *counter[K, V]) Keys() []K {
 	keys := make([]K, 0, t.Len())
 	t.counts.Ascend(NumberKey{}, false, func(key NumberKey, _ uint64) bool { keys = append(keys, K(key.a)); return true })
 	return keys
 }
 
-func (t *tally[K, V]) sum(from, before K) (n uint32) {
+func (t *counter[K, V]) sum(from, before K) (n uint32) {
 	t.counts.Ascend(NumberKeyOf(from), true, func(key NumberKey, count uint64) bool {
 		if K(key.a) < before {
 			n += uint32(count)
@@ -58,7 +58,7 @@ func (t *tally[K, V]) sum(from, before K) (n uint32) {
 	return n
 }
 
-func (t *tally[K, V]) move(old, row *V) {
+func (t *counter[K, V]) reindex(old, row *V) {
 	var before, after K
 	var had, has bool
 	if old != nil {

@@ -44,22 +44,22 @@ type Team struct {
 // Teams is the table of teams.
 type Teams struct {
 	Named[TeamID, TeamHandle, Team]
-	ofGroup Index[invited, Team]
+	ofGroup Index[groupTeamKey, Team]
 	Limited Index[TeamHandle, Team] // with a capacity, a rate or totals to keep
 
 	Escalating Index[TeamHandle, Team] // with escalations
 }
 
-// An invited is an index key for a group listed in a team.
-type invited struct {
+// An groupTeamKey is an index key for a group listed in a team.
+type groupTeamKey struct {
 	group GroupHandle
 	team  TeamHandle
 }
 
 func newTeams() Teams {
 	return Teams{
-		newNamedUnless(func(t *Team) (TeamID, TeamHandle) { return t.ID, t.Handle }, func(t *Team) bool { return t.Removed }),
-		newManyIndex[Team](invitedKeys), // maintained by Put
+		newSoftDeleteTable(func(t *Team) (TeamID, TeamHandle) { return t.ID, t.Handle }, func(t *Team) bool { return t.Removed }),
+		newMultiKeyIndex[Team](groupTeamKeys), // maintained by Put
 		newIndex(numberKeys[TeamHandle](), func(t *Team) (TeamHandle, bool) {
 			return t.Handle, t.Capacity.Limits() || t.Rate.Limits() || t.Rotation.Strategy == FewestGiven
 		}),
@@ -68,25 +68,25 @@ func newTeams() Teams {
 }
 
 func (t Teams) clone() Teams {
-	return Teams{cloneNamed(t.Named), cloneIndex(t.ofGroup), cloneIndex(t.Limited), cloneIndex(t.Escalating)}
+	return Teams{cloneNamedTable(t.Named), cloneIndex(t.ofGroup), cloneIndex(t.Limited), cloneIndex(t.Escalating)}
 }
 
 // Put stores row under its handle.
 func (t Teams) Put(row Team) {
 	old := t.put(row.Handle, &row)
-	t.Limited.move(old, &row)
-	t.Escalating.move(old, &row)
+	t.Limited.reindex(old, &row)
+	t.Escalating.reindex(old, &row)
 	if old != nil && slices.Equal(old.Roster, row.Roster) {
 		return
 	}
 	if old != nil {
 		for _, p := range old.Roster {
-			t.ofGroup.Remove(invited{p.Group, row.Handle})
+			t.ofGroup.Remove(groupTeamKey{p.Group, row.Handle})
 		}
 	}
 	for _, p := range row.Roster {
 		if p.Group != 0 {
-			t.ofGroup.Add(invited{p.Group, row.Handle})
+			t.ofGroup.Add(groupTeamKey{p.Group, row.Handle})
 		}
 	}
 }
@@ -94,7 +94,7 @@ func (t Teams) Put(row Team) {
 // OfGroup yields the teams that a group is in.
 func (t Teams) OfGroup(group GroupHandle) iter.Seq[TeamHandle] {
 	return func(yield func(TeamHandle) bool) {
-		for key := range t.ofGroup.From(invited{group: group}) {
+		for key := range t.ofGroup.From(groupTeamKey{group: group}) {
 			if key.group != group || !yield(key.team) {
 				return
 			}

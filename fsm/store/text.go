@@ -29,19 +29,19 @@ func (t *Text) Size() int {
 // Texts is the table of free text. Invariant: the record of every row is still retained.
 type Texts struct {
 	Table[RecordID, Text]
-	ofContact Index[contactText, Text]
+	ofContact Index[contactTextKey, Text]
 	Bytes     *int // derived; counts towards Settings.RecordBytes
 }
 
-type contactText struct {
+type contactTextKey struct {
 	contact ContactHandle
 	record  RecordID
 }
 
-func newTexts() Texts {
+func newRecordTexts() Texts {
 	return Texts{
 		newTable[Text](recordKeys),
-		newIndex(contactTextKeys, func(t *Text) (contactText, bool) { return contactText{t.Contact, t.Record}, true }),
+		newIndex(contactTextKeys, func(t *Text) (contactTextKey, bool) { return contactTextKey{t.Contact, t.Record}, true }),
 		new(int),
 	}
 }
@@ -51,12 +51,12 @@ func (t Texts) clone() Texts {
 }
 
 // Put stores row under the id of its record.
-func (t Texts) Put(row Text) { t.move(t.set(row.Record, &row), &row) }
+func (t Texts) Put(row Text) { t.reindex(t.set(row.Record, &row), &row) }
 
-func (t Texts) delete(id RecordID) { t.move(t.Remove(id), nil) }
+func (t Texts) delete(id RecordID) { t.reindex(t.Remove(id), nil) }
 
-func (t Texts) move(old, row *Text) {
-	t.ofContact.move(old, row)
+func (t Texts) reindex(old, row *Text) {
+	t.ofContact.reindex(old, row)
 	*t.Bytes += row.Size() - old.Size()
 }
 
@@ -70,7 +70,7 @@ func (t Texts) DeleteThrough(last RecordID) {
 // DeleteOf deletes up to limit texts of a contact, and reports whether there were any.
 func (t Texts) DeleteOf(contact ContactHandle, limit int) (found bool) {
 	for range limit {
-		key, ok := t.ofContact.Next(contactText{contact: contact})
+		key, ok := t.ofContact.Next(contactTextKey{contact: contact})
 		if !ok || key.contact != contact {
 			break
 		}

@@ -70,10 +70,10 @@ type Timer struct {
 // Timers is the table of timers, ordered by due time.
 type Timers struct {
 	Table[Timer, Timer]
-	fallbacks Index[teamTimer, Timer]
+	fallbacks Index[teamTimerKey, Timer]
 }
 
-type teamTimer struct {
+type teamTimerKey struct {
 	team  TeamHandle
 	dueMs int64
 }
@@ -82,7 +82,7 @@ func newTimers() Timers {
 	return Timers{
 		newTable[Timer](timerKeys),
 		newIndex(teamTimerKeys,
-			func(t *Timer) (teamTimer, bool) { return teamTimer{t.Team, t.DueMs}, t.Kind == TimerFallback }),
+			func(t *Timer) (teamTimerKey, bool) { return teamTimerKey{t.Team, t.DueMs}, t.Kind == TimerFallback }),
 	}
 }
 
@@ -99,14 +99,14 @@ func (t Timers) Earliest() (Timer, bool) {
 }
 
 // Put sets a timer.
-func (t Timers) Put(row Timer) { t.fallbacks.move(t.set(row, &row), &row) }
+func (t Timers) Put(row Timer) { t.fallbacks.reindex(t.set(row, &row), &row) }
 
 // Delete cancels a timer. It does nothing if the timer is not set.
-func (t Timers) Delete(row Timer) { t.fallbacks.move(t.Remove(row), nil) }
+func (t Timers) Delete(row Timer) { t.fallbacks.reindex(t.Remove(row), nil) }
 
 // OfFallback returns the timer of a team's fallback chain.
 func (t Timers) OfFallback(team TeamHandle) (Timer, bool) {
-	at, ok := t.fallbacks.Next(teamTimer{team: team})
+	at, ok := t.fallbacks.Next(teamTimerKey{team: team})
 	return Timer{DueMs: at.dueMs, Kind: TimerFallback, Team: team}, ok && at.team == team
 }
 
@@ -126,7 +126,7 @@ func (s *State) NextDue() (ms int64, ok bool) {
 			ms, ok = due, true
 		}
 	}
-	if due, found := offersDue(s); found && (!ok || due < ms) {
+	if due, found := offerCleanupDue(s); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
 	if due, found := RecordsDue(s); found && (!ok || due < ms) {

@@ -55,35 +55,35 @@ type TokenSecret struct {
 // Tokens is the table of tokens.
 type Tokens struct {
 	Named[TokenID, TokenHandle, Token]
-	secrets Index[secretOf, Token]
+	secrets Index[tokenSecretKey, Token]
 }
 
-type secretOf struct {
+type tokenSecretKey struct {
 	hash   SecretHash
 	handle TokenHandle
 }
 
 func newTokens() Tokens {
 	return Tokens{
-		newNamedUnless(func(t *Token) (TokenID, TokenHandle) { return t.ID, t.Handle }, func(t *Token) bool { return t.Removed }),
-		newManyIndex[Token](secretKeys),
+		newSoftDeleteTable(func(t *Token) (TokenID, TokenHandle) { return t.ID, t.Handle }, func(t *Token) bool { return t.Removed }),
+		newMultiKeyIndex[Token](secretKeys),
 	}
 }
 
-func (t Tokens) clone() Tokens { return Tokens{cloneNamed(t.Named), cloneIndex(t.secrets)} }
+func (t Tokens) clone() Tokens { return Tokens{cloneNamedTable(t.Named), cloneIndex(t.secrets)} }
 
 // Put stores row under its handle.
 func (t Tokens) Put(row Token) {
-	var had []secretOf
+	var had []tokenSecretKey
 	if old := t.put(row.Handle, &row); old != nil {
 		had = old.secretKeys()
 	}
-	moveAll(t.secrets, had, row.secretKeys())
+	reindexAll(t.secrets, had, row.secretKeys())
 }
 
-func (t *Token) secretKeys() (keys []secretOf) {
+func (t *Token) secretKeys() (keys []tokenSecretKey) {
 	for _, s := range t.Secrets {
-		keys = append(keys, secretOf{s.Hash, t.Handle})
+		keys = append(keys, tokenSecretKey{s.Hash, t.Handle})
 	}
 	return keys
 }
@@ -91,7 +91,7 @@ func (t *Token) secretKeys() (keys []secretOf) {
 // BySecret returns the token that a secret belongs to. Expired secrets are not found, because a
 // timer deletes them.
 func (t Tokens) BySecret(hash SecretHash) (row Token, ok bool) {
-	if key, found := t.secrets.Next(secretOf{hash: hash}); found && key.hash == hash {
+	if key, found := t.secrets.Next(tokenSecretKey{hash: hash}); found && key.hash == hash {
 		return t.Shown(key.handle)
 	}
 	return row, false
@@ -117,7 +117,7 @@ func ViaToken(id TokenID) string { return viaToken + string(id) }
 // TokenVia returns the token that via names, if it is still valid. For a session, it returns an
 // equivalent token that acts as the agent.
 func TokenVia(s *State, via string) (Token, bool) {
-	if session, ok := SessionVia(s, via); ok {
+	if session, ok := sessionByVia(s, via); ok {
 		return session.asToken(), true
 	}
 	id, ok := strings.CutPrefix(via, viaToken)

@@ -28,19 +28,21 @@ type TombstoneAgeKey struct {
 
 func newTombstones() Tombstones {
 	return Tombstones{
-		newNamed(func(t *Tombstone) (ConversationID, ConversationHandle) { return t.ID, t.Handle }),
-		newIndex(endingKeys, func(t *Tombstone) (TombstoneAgeKey, bool) { return TombstoneAgeKey{t.Latest, t.Handle}, true }),
+		newNamedTable(func(t *Tombstone) (ConversationID, ConversationHandle) { return t.ID, t.Handle }),
+		newIndex(tombstoneAgeKeys, func(t *Tombstone) (TombstoneAgeKey, bool) { return TombstoneAgeKey{t.Latest, t.Handle}, true }),
 	}
 }
 
-func (t Tombstones) clone() Tombstones { return Tombstones{cloneNamed(t.Named), cloneIndex(t.Ends)} }
+func (t Tombstones) clone() Tombstones {
+	return Tombstones{cloneNamedTable(t.Named), cloneIndex(t.Ends)}
+}
 
 // Put stores row under its handle.
-func (t Tombstones) Put(row Tombstone) { t.Ends.move(t.put(row.Handle, &row), &row) }
+func (t Tombstones) Put(row Tombstone) { t.Ends.reindex(t.put(row.Handle, &row), &row) }
 
 // Delete removes a row and its index entries.
 func (t Tombstones) Delete(handle ConversationHandle) {
-	t.Ends.move(t.drop(handle), nil)
+	t.Ends.reindex(t.drop(handle), nil)
 }
 
 // Conversation returns a Conversation with the fields that the tombstone preserves.

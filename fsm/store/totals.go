@@ -119,8 +119,8 @@ func (b scoreboard) Of(m Member) Total {
 	return m.Total
 }
 
-// levelsOf returns a function that gives a member's level.
-func levelsOf(s *State, team Team) func(agent uint32) uint32 {
+// levelFunc returns a function that gives a member's level.
+func levelFunc(s *State, team Team) func(agent uint32) uint32 {
 	board, handle := ScoreboardOf(s, team), team.Handle
 	return func(agent uint32) uint32 {
 		m, _ := s.Members.Of(handle, AgentHandle(agent))
@@ -157,7 +157,7 @@ const (
 // PeriodNames holds the API names of the values, indexed by their stored numbers.
 var PeriodNames = []string{"", "day", "week", "month"}
 
-func (p Period) String() string { return nameOf(PeriodNames, int(p)) }
+func (p Period) String() string { return enumName(PeriodNames, int(p)) }
 
 // PeriodNamed returns the period with the given API name, or the zero Period.
 func PeriodNamed(name string) Period {
@@ -182,8 +182,8 @@ type Offset struct {
 
 var utc = []Offset{{}}
 
-// around returns the offsets from the one in force at ms on.
-func (z *Zone) around(ms int64) []Offset {
+// offsetsFrom returns the offsets from the one in force at ms on.
+func (z *Zone) offsetsFrom(ms int64) []Offset {
 	if z == nil || len(z.Offsets) == 0 {
 		return utc
 	}
@@ -193,15 +193,15 @@ func (z *Zone) around(ms int64) []Offset {
 
 // Between returns the offsets that apply from fromMs until untilMs. The first starts at fromMs.
 func (z *Zone) Between(fromMs, untilMs int64) []Offset {
-	list := slices.Clone(z.around(fromMs))
+	list := slices.Clone(z.offsetsFrom(fromMs))
 	list[0].FromMs = fromMs
 	return slices.DeleteFunc(list, func(o Offset) bool { return o.FromMs >= untilMs })
 }
 
-// instant returns the first instant at which the local clock shows wall or later. A midnight that
+// wallToUnixMs returns the first instant at which the local clock shows wall or later. A midnight that
 // daylight saving skips thus takes effect at the jump, and a repeated one at its first occurrence.
-func (z *Zone) instant(wall time.Time) int64 {
-	offsets, fromMs := z.around(wall.UnixMilli()-DayMs), int64(math.MinInt64)
+func (z *Zone) wallToUnixMs(wall time.Time) int64 {
+	offsets, fromMs := z.offsetsFrom(wall.UnixMilli()-DayMs), int64(math.MinInt64)
 	for {
 		ms := max(wall.UnixMilli()-int64(offsets[0].Seconds)*1000, fromMs)
 		if offsets = offsets[1:]; len(offsets) == 0 || ms < offsets[0].FromMs {
@@ -213,7 +213,7 @@ func (z *Zone) instant(wall time.Time) int64 {
 
 // Span returns the start and the exclusive end of the period that contains ms.
 func (z *Zone) Span(p Period, ms int64) (fromMs, untilMs int64) {
-	wall := time.UnixMilli(ms + int64(z.around(ms)[0].Seconds)*1000).UTC()
+	wall := time.UnixMilli(ms + int64(z.offsetsFrom(ms)[0].Seconds)*1000).UTC()
 	year, month, day := wall.Date()
 	months, days := 0, 1
 	switch p {
@@ -226,8 +226,8 @@ func (z *Zone) Span(p Period, ms int64) (fromMs, untilMs int64) {
 	start := time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
 	for { // repeats only if the clock was set back across the end of the period
 		end := start.AddDate(0, months, days)
-		if untilMs = z.instant(end); untilMs > ms {
-			return z.instant(start), untilMs
+		if untilMs = z.wallToUnixMs(end); untilMs > ms {
+			return z.wallToUnixMs(start), untilMs
 		}
 		start = end
 	}

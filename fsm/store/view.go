@@ -25,33 +25,33 @@ type View struct {
 // Views is the table of views.
 type Views struct {
 	Named[ViewID, ViewHandle, View]
-	drawers Index[viewPlace, View]
+	byOwner Index[viewOwnerKey, View]
 }
 
-// A viewPlace is an index key that groups views by owner or team.
-type viewPlace struct {
+// A viewOwnerKey is an index key that groups views by owner or team.
+type viewOwnerKey struct {
 	owner  AgentHandle
 	team   TeamHandle
 	handle ViewHandle
 }
 
-func newViews() Views {
+func newSavedViews() Views {
 	return Views{
-		newNamedUnless(func(v *View) (ViewID, ViewHandle) { return v.ID, v.Handle }, func(v *View) bool { return v.Removed }),
-		newIndex(viewPlaceKeys, func(v *View) (viewPlace, bool) { return viewPlace{v.Owner, v.Team, v.Handle}, !v.Removed }),
+		newSoftDeleteTable(func(v *View) (ViewID, ViewHandle) { return v.ID, v.Handle }, func(v *View) bool { return v.Removed }),
+		newIndex(viewOwnerKeys, func(v *View) (viewOwnerKey, bool) { return viewOwnerKey{v.Owner, v.Team, v.Handle}, !v.Removed }),
 	}
 }
 
-func (t Views) clone() Views { return Views{cloneNamed(t.Named), cloneIndex(t.drawers)} }
+func (t Views) clone() Views { return Views{cloneNamedTable(t.Named), cloneIndex(t.byOwner)} }
 
 // Put stores row under its handle.
-func (t Views) Put(row View) { t.drawers.move(t.put(row.Handle, &row), &row) }
+func (t Views) Put(row View) { t.byOwner.reindex(t.put(row.Handle, &row), &row) }
 
 // Of yields an owner's private views. If owner is 0, it yields the views shared with team or, if
 // that is 0 too, with everyone.
 func (t Views) Of(owner AgentHandle, team TeamHandle) iter.Seq[View] {
 	return func(yield func(View) bool) {
-		for key := range t.drawers.From(viewPlace{owner: owner, team: team}) {
+		for key := range t.byOwner.From(viewOwnerKey{owner: owner, team: team}) {
 			if key.owner != owner || key.team != team {
 				return
 			}

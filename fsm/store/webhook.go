@@ -107,9 +107,9 @@ const (
 	webhookOffCount
 )
 
-var webhookOffs = []string{"", "by_hand", "gone", "failing"}
+var webhookDisabledNames = []string{"", "by_hand", "gone", "failing"}
 
-func (o WebhookOff) String() string { return nameOf(webhookOffs, int(o)) }
+func (o WebhookOff) String() string { return enumName(webhookDisabledNames, int(o)) }
 
 // Webhooks is the table of webhooks.
 type Webhooks struct {
@@ -117,10 +117,10 @@ type Webhooks struct {
 }
 
 func newWebhooks() Webhooks {
-	return Webhooks{newNamedUnless(func(w *Webhook) (WebhookID, WebhookHandle) { return w.ID, w.Handle }, func(w *Webhook) bool { return w.Removed })}
+	return Webhooks{newSoftDeleteTable(func(w *Webhook) (WebhookID, WebhookHandle) { return w.ID, w.Handle }, func(w *Webhook) bool { return w.Removed })}
 }
 
-func (t Webhooks) clone() Webhooks { return Webhooks{cloneNamed(t.Named)} }
+func (t Webhooks) clone() Webhooks { return Webhooks{cloneNamedTable(t.Named)} }
 
 // Put stores row under its handle.
 func (t Webhooks) Put(row Webhook) { t.put(row.Handle, &row) }
@@ -263,15 +263,15 @@ type Backlog struct {
 
 // BacklogOf returns a webhook's backlog, examining at most the given number of records after its
 // position. It only reads view.
-func BacklogOf(view *State, w Webhook, most int) Backlog {
-	return BacklogsOf(view, []Webhook{w}, most)[0]
+func BacklogOf(view *State, w Webhook, limit int) Backlog {
+	return BacklogsOf(view, []Webhook{w}, limit)[0]
 }
 
 // BacklogsOf is like BacklogOf for several webhooks, and reads each record only once.
-func BacklogsOf(view *State, webhooks []Webhook, most int) []Backlog {
+func BacklogsOf(view *State, webhooks []Webhook, limit int) []Backlog {
 	list := make([]Backlog, len(webhooks))
 	for i := range webhooks {
-		list[i] = begunBacklog(view, &webhooks[i])
+		list[i] = inFlightBacklog(view, &webhooks[i])
 	}
 	order := make([]int, len(webhooks)) // furthest behind first
 	for i := range order {
@@ -287,7 +287,7 @@ func BacklogsOf(view *State, webhooks []Webhook, most int) []Backlog {
 			}
 			counting := false
 			for _, i := range order[:began] {
-				if looked[i] == most {
+				if looked[i] == limit {
 					list[i].Exact = false
 					continue
 				}
@@ -306,8 +306,8 @@ func BacklogsOf(view *State, webhooks []Webhook, most int) []Backlog {
 	return list
 }
 
-// begunBacklog counts the webhook's Delivery rows and the events that they block.
-func begunBacklog(view *State, w *Webhook) Backlog {
+// inFlightBacklog counts the webhook's Delivery rows and the events that they block.
+func inFlightBacklog(view *State, w *Webhook) Backlog {
 	b := Backlog{Exact: true}
 	for d := range view.Deliveries.Of(w.Handle) {
 		if d.Dead {

@@ -96,11 +96,11 @@ func (w Where) And(other Where) Where {
 		Assignee: w.Assignee.And(other.Assignee), Team: w.Team.And(other.Team), Inbox: w.Inbox.And(other.Inbox),
 		Contact: w.Contact.And(other.Contact), Owner: w.Owner.And(other.Owner), Status: w.Status.And(other.Status),
 		State: w.State.And(other.State), Tags: slices.Concat(w.Tags, other.Tags), Priority: w.Priority.And(other.Priority),
-		WhereMarked: w.WhereMarked.and(other.WhereMarked),
+		WhereMarked: w.WhereMarked.intersect(other.WhereMarked),
 	}
 }
 
-func (w WhereMarked) and(other WhereMarked) WhereMarked {
+func (w WhereMarked) intersect(other WhereMarked) WhereMarked {
 	both := WhereMarked{
 		Unread: w.Unread.And(other.Unread), Outbound: w.Outbound.And(other.Outbound), Lead: w.Lead.And(other.Lead),
 		Deadline: w.Deadline.And(other.Deadline), Replied: w.Replied.And(other.Replied), ReturnedFromMs: max(w.ReturnedFromMs, other.ReturnedFromMs),
@@ -114,11 +114,11 @@ func (w WhereMarked) and(other WhereMarked) WhereMarked {
 
 // Keeps reports whether c matches the filter.
 func (w *Where) Keeps(s *State, c *Conversation) bool {
-	return w.accepts(c.phase()) && w.Assignee.Has(c.Assignment.Assignee) && w.Team.Has(c.Assignment.Team) && w.Inbox.Has(c.Inbox) &&
-		w.Contact.Has(c.Contact) && w.ownedBy(s, c.Contact) && w.tagged(c) && w.Priority.Has(c.Priority) && w.WhereMarked.keeps(c)
+	return w.acceptsPhase(c.phase()) && w.Assignee.Has(c.Assignment.Assignee) && w.Team.Has(c.Assignment.Team) && w.Inbox.Has(c.Inbox) &&
+		w.Contact.Has(c.Contact) && w.matchesOwner(s, c.Contact) && w.matchesTags(c) && w.Priority.Has(c.Priority) && w.WhereMarked.matchesFlags(c)
 }
 
-func (w *WhereMarked) keeps(c *Conversation) bool {
+func (w *WhereMarked) matchesFlags(c *Conversation) bool {
 	return w.Unread.Has(BoolToBit(c.Talk.Unread > 0)) && w.Outbound.Has(BoolToBit(c.Direction == Outbound)) && w.Lead.Has(BoolToBit(c.Lead)) &&
 		w.Replied.Has(BoolToBit(c.Talk.FirstReplyMs != 0)) && c.Talk.ReturnedMs >= w.ReturnedFromMs &&
 		w.Deadline.Has(c.Response.deadlineState()) && c.OpenedMs >= w.OpenedFromMs && (w.OpenedBeforeMs == 0 || c.OpenedMs < w.OpenedBeforeMs)
@@ -132,7 +132,7 @@ func BoolToBit(yes bool) uint8 {
 	return 0
 }
 
-func (w *Where) ownedBy(s *State, contact ContactHandle) bool {
+func (w *Where) matchesOwner(s *State, contact ContactHandle) bool {
 	if w.Owner == nil {
 		return true
 	}
@@ -140,7 +140,7 @@ func (w *Where) ownedBy(s *State, contact ContactHandle) bool {
 	return w.Owner.Has(row.Owner)
 }
 
-func (w *Where) tagged(c *Conversation) bool {
+func (w *Where) matchesTags(c *Conversation) bool {
 	for _, wanted := range w.Tags {
 		if !slices.ContainsFunc(c.Tags, wanted.Has) {
 			return false
@@ -149,10 +149,10 @@ func (w *Where) tagged(c *Conversation) bool {
 	return true
 }
 
-// accepts reports whether a conversation in phase p can match the status, state and assignee
+// acceptsPhase reports whether a conversation in phase p can match the status, state and assignee
 // filters.
-func (w *Where) accepts(p phase) bool {
-	return w.acceptsAssigned(p.assigned()) && w.Status.Has(p.status()) && w.State.Has(p.state())
+func (w *Where) acceptsPhase(p conversationPhase) bool {
+	return w.acceptsAssigned(p.isAssigned()) && w.Status.Has(p.status()) && w.State.Has(p.state())
 }
 
 // acceptsAssigned reports whether an assigned, or an unassigned, conversation can match.
@@ -172,13 +172,13 @@ func (w *Where) acceptsAssigned(assigned bool) bool {
 // acceptsClosed reports whether a closed conversation can match.
 func (w *Where) acceptsClosed() bool { return w.Status.Has(StatusClosed) }
 
-// acceptsLive reports whether an assigned, or an unassigned, conversation that is not closed can
+// acceptsUnclosed reports whether an assigned, or an unassigned, conversation that is not closed can
 // match. Such a conversation has an assignee only in StateAssigned.
-func (w *Where) acceptsLive(assigned bool) bool {
+func (w *Where) acceptsUnclosed(assigned bool) bool {
 	for _, status := range []ConversationStatus{StatusOpen, StatusPending, StatusSnoozed} {
 		for state := range StateOffered + 1 {
 			c := Conversation{Status: status, Assignment: Assignment{State: state, Assignee: AgentHandle(BoolToBit(assigned))}}
-			if (!assigned || state == StateAssigned) && w.accepts(c.phase()) {
+			if (!assigned || state == StateAssigned) && w.acceptsPhase(c.phase()) {
 				return true
 			}
 		}
@@ -186,17 +186,17 @@ func (w *Where) acceptsLive(assigned bool) bool {
 	return false
 }
 
-// asksPhase reports whether any filter depends on the phase.
-func (w *Where) asksPhase() bool {
+// filtersByPhase reports whether any filter depends on the phase.
+func (w *Where) filtersByPhase() bool {
 	return w.Status != nil || w.State != nil || w.Assignee != nil
 }
 
-// hasTraits reports whether a conversation with traits t can match.
-func (w *Where) hasTraits(t traits) bool {
-	return w.Priority.Has(t.priority()) && w.Unread.Has(t.Has(traitUnread)) && w.Outbound.Has(t.Has(traitOutbound)) && w.Lead.Has(t.Has(traitLead))
+// acceptsFlags reports whether a conversation with traits t can match.
+func (w *Where) acceptsFlags(t conversationFlags) bool {
+	return w.Priority.Has(t.priority()) && w.Unread.Has(t.Has(flagUnread)) && w.Outbound.Has(t.Has(flagOutbound)) && w.Lead.Has(t.Has(flagLead))
 }
 
-// asksTraits reports whether any filter depends on the traits.
-func (w *Where) asksTraits() bool {
+// filtersByFlags reports whether any filter depends on the traits.
+func (w *Where) filtersByFlags() bool {
 	return w.Priority != nil || w.Unread != nil || w.Outbound != nil || w.Lead != nil
 }

@@ -59,8 +59,8 @@ func (r Reading) Form(written string) string {
 	if !utf8.ValidString(written) {
 		return written
 	}
-	text := visible(written)
-	form := r.read(norm.NFKC.String(text))
+	text := stripInvisible(written)
+	form := r.normalizeAddress(norm.NFKC.String(text))
 	if form == "" {
 		form = norm.NFC.String(text)
 	}
@@ -70,39 +70,39 @@ func (r Reading) Form(written string) string {
 	return form
 }
 
-// read normalises an email address, a phone number or a WhatsApp user id. It returns "" for
+// normalizeAddress normalises an email address, a phone number or a WhatsApp user id. It returns "" for
 // anything else.
-func (r Reading) read(text string) string {
+func (r Reading) normalizeAddress(text string) string {
 	scheme, rest, schemed := strings.Cut(text, ":")
 	if !schemed {
-		return r.bare(text)
+		return r.normalizeBare(text)
 	}
 	rest = strings.TrimLeft(strings.TrimSpace(rest), "/")
 	switch strings.ToLower(strings.TrimSpace(scheme)) {
 	case "mailto":
-		return mail(rest)
+		return normalizeEmail(rest)
 	case "tel", "sms", "callto":
-		return r.number(rest)
+		return r.normalizePhone(rest)
 	case "whatsapp":
 		if whatsAppUser.MatchString(rest) {
 			return rest
 		}
 		r.International = true
-		return r.number(rest)
+		return r.normalizePhone(rest)
 	default:
-		return r.bare(text) // such as a device address, or ann@[IPv6:::1]
+		return r.normalizeBare(text) // such as a device address, or ann@[IPv6:::1]
 	}
 }
 
-func (r Reading) bare(text string) string {
+func (r Reading) normalizeBare(text string) string {
 	if !strings.Contains(text, "@") {
-		return r.number(text)
+		return r.normalizePhone(text)
 	}
 	if number, isPhone := cutPhoneHost(text); isPhone {
 		r.International = true
-		return r.number(number)
+		return r.normalizePhone(number)
 	}
-	return mail(text)
+	return normalizeEmail(text)
 }
 
 // cutPhoneHost extracts the number from a WhatsApp address such as
@@ -116,8 +116,8 @@ func cutPhoneHost(text string) (number string, ok bool) {
 	return number, true
 }
 
-// mail normalises an email address, bare or in header form: Ann <ann@example.com>.
-func mail(text string) string {
+// normalizeEmail normalises an email address, bare or in header form: Ann <ann@example.com>.
+func normalizeEmail(text string) string {
 	if begin := strings.LastIndexByte(text, '<'); begin >= 0 && strings.HasSuffix(text, ">") {
 		text = strings.TrimSpace(text[begin+1 : len(text)-1])
 	}
@@ -132,11 +132,11 @@ func mail(text string) string {
 	if unicoded, err := idna.Punycode.ToUnicode(strings.ToLower(domain)); err == nil {
 		domain = unicoded
 	}
-	return norm.NFC.String(strings.Map(caseless, text[:at]+"@"+domain))
+	return norm.NFC.String(strings.Map(foldCase, text[:at]+"@"+domain))
 }
 
-// caseless folds the case of r, including letters with three forms such as the Greek sigma.
-func caseless(r rune) rune {
+// foldCase folds the case of r, including letters with three forms such as the Greek sigma.
+func foldCase(r rune) rune {
 	if r < utf8.RuneSelf {
 		return unicode.ToLower(r)
 	}
@@ -147,8 +147,8 @@ func caseless(r rune) rune {
 	return unicode.ToLower(least)
 }
 
-// visible removes directional marks, zero-width characters and surrounding whitespace.
-func visible(text string) string {
+// stripInvisible removes directional marks, zero-width characters and surrounding whitespace.
+func stripInvisible(text string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
 		if unicode.In(r, unicode.Cf, unicode.Cc, unicode.Variation_Selector) && !unicode.IsSpace(r) {
 			return -1

@@ -9,9 +9,9 @@ import (
 	"github.com/nyaruka/phonenumbers"
 )
 
-// TestForms: when a line must change, since the library knows numbers otherwise, Version
+// TestNormalize: when a line must change, since the library knows numbers otherwise, Version
 // must rise: contacts have the older forms.
-func TestForms(t *testing.T) {
+func TestNormalize(t *testing.T) {
 	nowhere, germany, whatsApp := Reading{}, Reading{Region: "DE"}, Reading{International: true}
 	for _, c := range []struct {
 		reading       Reading
@@ -80,9 +80,9 @@ func TestForms(t *testing.T) {
 	}
 }
 
-// TestDigitsAreIDsWherePeopleHaveNoNumber: a customer on Telegram is nobody with the same
+// TestDigitsAreIDsOnNonPhoneChannels: a customer on Telegram is nobody with the same
 // digits in a telephone number.
-func TestDigitsAreIDsWherePeopleHaveNoNumber(t *testing.T) {
+func TestDigitsAreIDsOnNonPhoneChannels(t *testing.T) {
 	for kind, form := range map[string]string{"": "+4930123456789", "SMS": "+4930123456789", "telegram": "030123456789", "email": "030123456789"} {
 		if got := OfChannel(kind, "DE").Form("030123456789"); got != form {
 			t.Errorf("on %q: %q, want %q", kind, got, form)
@@ -90,8 +90,8 @@ func TestDigitsAreIDsWherePeopleHaveNoNumber(t *testing.T) {
 	}
 }
 
-// TestSettledNumbers: what is not given to the library is as the library would have it.
-func TestSettledNumbers(t *testing.T) {
+// TestNormalizedFastPathMatchesLibrary: what is not given to the library is as the library would have it.
+func TestNormalizedFastPathMatchesLibrary(t *testing.T) {
 	settledOnes := 0
 	for region := range phonenumbers.GetSupportedRegions() {
 		for _, kind := range []phonenumbers.PhoneNumberType{phonenumbers.MOBILE, phonenumbers.FIXED_LINE} {
@@ -103,11 +103,11 @@ func TestSettledNumbers(t *testing.T) {
 			code := len("+") + len(strconv.Itoa(int(example.GetCountryCode())))
 			for _, between := range []string{"", "0", "1", "8", "9", "15"} {
 				number := whole[:code] + between + whole[code:]
-				if !settled(number) {
+				if !isNormalized(number) {
 					continue
 				}
 				settledOnes++
-				if want := possible(number, ""); want != "" && want != number {
+				if want := formatIfPossible(number, ""); want != "" && want != number {
 					t.Errorf("%s is %s to the library", number, want)
 				}
 			}
@@ -118,8 +118,8 @@ func TestSettledNumbers(t *testing.T) {
 	}
 }
 
-// TestAgain: another country changes what was read by the one before, and nothing else.
-func TestAgain(t *testing.T) {
+// TestRenormalize: another country changes what was read by the one before, and nothing else.
+func TestRenormalize(t *testing.T) {
 	for _, c := range []struct{ written, known, before, now, form string }{
 		{"Ann@Example.com", "Ann@Example.com", "", "", "ann@example.com"},
 		{"+49 151 23456789", "+49 151 23456789", "", "AT", "+4915123456789"},
@@ -135,7 +135,7 @@ func TestAgain(t *testing.T) {
 	}
 }
 
-func TestBeginnings(t *testing.T) {
+func TestNormalizedPrefixes(t *testing.T) {
 	for text, want := range map[string]string{
 		"+49 (151) 2": "[+491512]", "0049 151": "[+49151]", "0151 23": "[+015123 +4915123]", "4915": "[+4915 +494915]", "12": "[]", "ann": "[]", "": "[]",
 	} {

@@ -19,49 +19,49 @@ const (
 	separators = "-.‐‑‒–—―−·/()[]~"
 )
 
-// number returns a possible phone number in E.164 format, or "".
-func (r Reading) number(text string) string {
-	digits, plus := digitsOf(text)
+// normalizePhone returns a possible phone number in E.164 format, or "".
+func (r Reading) normalizePhone(text string) string {
+	digits, plus := phoneDigits(text)
 	if digits == "" {
 		return ""
 	}
 	if plus {
-		if full := "+" + digits; full == text && settled(full) {
+		if full := "+" + digits; full == text && isNormalized(full) {
 			return full
 		}
-		return possible("+"+digits, "")
+		return formatIfPossible("+"+digits, "")
 	}
 	if rest, dialled := strings.CutPrefix(digits, "00"); dialled {
-		if form := possible("+"+rest, ""); form != "" {
+		if form := formatIfPossible("+"+rest, ""); form != "" {
 			return form
 		}
 	}
 	if r.International {
-		if form := possible("+"+digits, ""); form != "" {
+		if form := formatIfPossible("+"+digits, ""); form != "" {
 			return form
 		}
 	}
 	if r.Region == "" || len(digits) < minNational {
 		return ""
 	}
-	return r.national(digits)
+	return r.normalizeNational(digits)
 }
 
-// national normalises a number without a leading plus. The digits may still start with the
+// normalizeNational normalises a number without a leading plus. The digits may still start with the
 // region's own country code.
-func (r Reading) national(digits string) string {
-	if form := possible("+"+digits, ""); form != "" {
+func (r Reading) normalizeNational(digits string) string {
+	if form := formatIfPossible("+"+digits, ""); form != "" {
 		abroad, err := phonenumbers.Parse(form, "")
 		if err == nil && phonenumbers.IsValidNumberForRegion(abroad, r.Region) {
 			return form
 		}
 	}
-	return possible(digits, r.Region)
+	return formatIfPossible(digits, r.Region)
 }
 
-// digitsOf returns the digits of text, in any script, if it is only a phone number, and whether
+// phoneDigits returns the digits of text, in any script, if it is only a phone number, and whether
 // it starts with a plus.
-func digitsOf(text string) (digits string, plus bool) {
+func phoneDigits(text string) (digits string, plus bool) {
 	var b strings.Builder
 	for _, r := range text {
 		switch {
@@ -70,7 +70,7 @@ func digitsOf(text string) (digits string, plus bool) {
 		case r == '+' && b.Len() == 0 && !plus:
 			plus = true
 		case unicode.Is(unicode.Nd, r):
-			b.WriteByte(valueOf(r))
+			b.WriteByte(asciiDigit(r))
 		case unicode.IsSpace(r), strings.ContainsRune(separators, r):
 		default:
 			return "", false
@@ -79,9 +79,9 @@ func digitsOf(text string) (digits string, plus bool) {
 	return b.String(), plus
 }
 
-// valueOf converts a decimal digit of any script to ASCII. Unicode encodes each script's digits
+// asciiDigit converts a decimal digit of any script to ASCII. Unicode encodes each script's digits
 // consecutively.
-func valueOf(r rune) byte {
+func asciiDigit(r rune) byte {
 	zero := r
 	for unicode.Is(unicode.Nd, zero-1) {
 		zero--
@@ -89,17 +89,17 @@ func valueOf(r rune) byte {
 	return '0' + byte((r-zero)%10)
 }
 
-// possible returns a possible number in E.164 format, or "". A number that would change if
+// formatIfPossible returns a possible number in E.164 format, or "". A number that would change if
 // parsed again is rejected, to keep Form idempotent.
-func possible(text, region string) string {
-	form := read(text, region)
-	if form != text && form != read(form, "") {
+func formatIfPossible(text, region string) string {
+	form := parsePhone(text, region)
+	if form != text && form != parsePhone(form, "") {
 		return ""
 	}
 	return form
 }
 
-func read(text, region string) string {
+func parsePhone(text, region string) string {
 	number, err := phonenumbers.Parse(text, region)
 	if err != nil || !phonenumbers.IsPossibleNumber(number) {
 		return ""
@@ -129,7 +129,7 @@ func OfChannel(kind, region string) Reading {
 // 0151 23 gives +4915123.
 func (r Reading) Beginnings(text string) []string {
 	const least = 3
-	digits, plus := digitsOf(norm.NFKC.String(visible(text)))
+	digits, plus := phoneDigits(norm.NFKC.String(stripInvisible(text)))
 	if len(digits) < least {
 		return nil
 	}

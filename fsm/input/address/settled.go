@@ -36,8 +36,8 @@ var homePrefixes = sync.OnceValue(func() map[string]*regexp.Regexp {
 	return known
 })
 
-// settled reports whether number, a plus followed by digits, is already in normal form.
-func settled(number string) bool {
+// isNormalized reports whether number, a plus followed by digits, is already in normal form.
+func isNormalized(number string) bool {
 	const longestCode = 3
 	digits := number[1:]
 	for n := 1; n <= min(longestCode, len(digits)); n++ {

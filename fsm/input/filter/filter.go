@@ -99,7 +99,7 @@ func Parse(text string) (Filter, error) {
 	given := map[string]string{}
 	for _, name := range slices.Sorted(keys(values)) {
 		if len(values[name]) > 1 {
-			return nil, FieldError{clip(name), "duplicate", "give this field once, and separate its values with commas"}
+			return nil, FieldError{truncate(name), "duplicate", "give this field once, and separate its values with commas"}
 		}
 		given[name] = values[name][0]
 	}
@@ -111,7 +111,7 @@ func Of(given map[string]string) (Filter, error) {
 	f := Filter{}
 	for _, name := range slices.Sorted(keys(given)) {
 		if !slices.Contains(fields, name) {
-			return nil, FieldError{clip(name), "unknown_parameter", "unknown filter; the filters are " + strings.Join(fields, ", ")}
+			return nil, FieldError{truncate(name), "unknown_parameter", "unknown filter; the filters are " + strings.Join(fields, ", ")}
 		}
 		list := strings.Split(given[name], ",")
 		slices.Sort(list)
@@ -120,11 +120,11 @@ func Of(given map[string]string) (Filter, error) {
 			return nil, FieldError{name, "too_many", fmt.Sprintf("%d values, at most %d are allowed", len(list), MaxValues)}
 		}
 		for _, value := range list {
-			if code, detail := judge(name, value); code != "" {
+			if code, detail := validateValue(name, value); code != "" {
 				return nil, FieldError{name, code, detail}
 			}
 		}
-		if single(name) && len(list) > 1 {
+		if isSingleValued(name) && len(list) > 1 {
 			return nil, FieldError{name, "too_many", "only one value is allowed"}
 		}
 		f[name] = list
@@ -132,25 +132,25 @@ func Of(given map[string]string) (Filter, error) {
 	return f, nil
 }
 
-func single(field string) bool {
+func isSingleValued(field string) bool {
 	return field == OpenedAfter || field == OpenedBefore || field == ReturnedAfter
 }
 
-// judge validates one value. It returns empty strings if the value is valid.
-func judge(field, value string) (code, detail string) {
+// validateValue validates one value. It returns empty strings if the value is valid.
+func validateValue(field, value string) (code, detail string) {
 	if value == "" {
 		return "required", "a value is required; omit the filter to match everything"
 	}
 	if known := enumerations[field]; known != nil {
 		if !slices.Contains(known, value) {
-			return "unknown_value", fmt.Sprintf("%q is not one of %s", clip(value), strings.Join(known, ", "))
+			return "unknown_value", fmt.Sprintf("%q is not one of %s", truncate(value), strings.Join(known, ", "))
 		}
 		return "", ""
 	}
 	switch field {
 	case Priority:
 		if len(value) != 1 || value[0] < '0' || value[0] > '9' {
-			return "unknown_value", fmt.Sprintf("%q is not a number from 0 to 9", clip(value))
+			return "unknown_value", fmt.Sprintf("%q is not a number from 0 to 9", truncate(value))
 		}
 	case OpenedAfter, OpenedBefore, ReturnedAfter:
 		if _, err := Time(value, time.Time{}); err != nil {
@@ -158,7 +158,7 @@ func judge(field, value string) (code, detail string) {
 		}
 	default:
 		if !isID(value) {
-			return "format", fmt.Sprintf("%q is not a valid id: use at most 128 letters, digits and . _ : @ + -, and separate ids with commas", clip(value))
+			return "format", fmt.Sprintf("%q is not a valid id: use at most 128 letters, digits and . _ : @ + -, and separate ids with commas", truncate(value))
 		}
 	}
 	return "", ""
@@ -177,7 +177,7 @@ func Time(value string, now time.Time) (time.Time, error) {
 			return now.Add(-time.Duration(count) * unit), nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-11-21T09:00:00Z nor an age such as 30m, 2h or 7d, at most 36500d", clip(value))
+	return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-11-21T09:00:00Z nor an age such as 30m, 2h or 7d, at most 36500d", truncate(value))
 }
 
 const maxAge = 36500 * 24 * time.Hour
@@ -234,8 +234,8 @@ func isID(s string) bool {
 	return s != "" && len(s) <= most
 }
 
-// clip shortens client input for an error message.
-func clip(s string) string {
+// truncate shortens client input for an error message.
+func truncate(s string) string {
 	const most = 40
 	if len(s) <= most {
 		return s

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestFiltersAreWrittenInOneWay(t *testing.T) {
+func TestCanonicalForm(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                     "",
 		"status=open&assignee=bob,ann,bob":     "assignee=ann,bob&status=open",
@@ -28,25 +28,25 @@ func TestFiltersAreWrittenInOneWay(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoFilter(t *testing.T) {
+func TestInvalidFilters(t *testing.T) {
 	for text, want := range map[string]string{
-		"state=lost":                      "state unknown_value",
-		"status=new":                      "status unknown_value",
-		"asignee=ann":                     "asignee unknown_parameter",
-		"team=":                           "team required",
-		"team=a,":                         "team required",
-		"team=a&team=b":                   "team duplicate",
-		"team=a b":                        "team format",
-		"priority=10":                     "priority unknown_value",
-		"unread=yes":                      "unread unknown_value",
-		"opened_after=1y":                 "opened_after format",
-		"opened_after=36501d":             "opened_after format",
-		"opened_after=1d,2d":              "opened_after too_many",
-		"team=%zz":                        " syntax",
-		"team=a;b":                        " syntax",
-		"tag=" + strings.Repeat("x", 129): "tag format",
-		strings.Repeat("x", MaxBytes+1):   " too_long",
-		"tag=" + numbered(MaxValues+1):    "tag too_many",
+		"state=lost":                         "state unknown_value",
+		"status=new":                         "status unknown_value",
+		"asignee=ann":                        "asignee unknown_parameter",
+		"team=":                              "team required",
+		"team=a,":                            "team required",
+		"team=a&team=b":                      "team duplicate",
+		"team=a b":                           "team format",
+		"priority=10":                        "priority unknown_value",
+		"unread=yes":                         "unread unknown_value",
+		"opened_after=1y":                    "opened_after format",
+		"opened_after=36501d":                "opened_after format",
+		"opened_after=1d,2d":                 "opened_after too_many",
+		"team=%zz":                           " syntax",
+		"team=a;b":                           " syntax",
+		"tag=" + strings.Repeat("x", 129):    "tag format",
+		strings.Repeat("x", MaxBytes+1):      " too_long",
+		"tag=" + numberedValues(MaxValues+1): "tag too_many",
 	} {
 		_, err := Parse(text)
 		var f FieldError
@@ -54,12 +54,12 @@ func TestWhatIsNoFilter(t *testing.T) {
 			t.Errorf("%.50q: %+v, want %q", text, err, want)
 		}
 	}
-	if _, err := Parse("tag=" + numbered(MaxValues)); err != nil {
+	if _, err := Parse("tag=" + numberedValues(MaxValues)); err != nil {
 		t.Errorf("as many values as there may be: %v", err)
 	}
 }
 
-func numbered(n int) string {
+func numberedValues(n int) string {
 	var list []string
 	for i := range n {
 		list = append(list, strings.Repeat("x", 1+i%9)+string(rune('a'+i/9)))
@@ -67,7 +67,7 @@ func numbered(n int) string {
 	return strings.Join(list, ",")
 }
 
-func TestAges(t *testing.T) {
+func TestParseRelativeTimes(t *testing.T) {
 	now := time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC)
 	for value, want := range map[string]time.Time{
 		"30s": now.Add(-30 * time.Second), "5m": now.Add(-5 * time.Minute), "2h": now.Add(-2 * time.Hour), "7d": now.AddDate(0, 0, -7),
@@ -79,9 +79,9 @@ func TestAges(t *testing.T) {
 	}
 }
 
-// TestWhateverIsReadIsReadAgain: what was taken is written so that it is taken again
+// TestParseStringRoundTrip: what was taken is written so that it is taken again
 // as the same.
-func TestWhateverIsReadIsReadAgain(t *testing.T) {
+func TestParseStringRoundTrip(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		text := rapid.StringMatching(`(assignee|tag|team|status|unread|opened_after)=[a-z:+@,%&=0-9]{0,12}(&(contact|priority)=[0-9a-z,%]{1,4})?`).Draw(r, "text")
 		f, err := Parse(text)

@@ -20,7 +20,7 @@ const LengthMs = 35 * 24 * 3600 * 1000
 // horizon is shortened, but never below ten days.
 func Of(zone *time.Location, h store.ScheduleHours, fromMs int64) store.Horizon {
 	ahead := store.Horizon{Zones: hours.Version, FromMs: fromMs, UntilMs: fromMs + LengthMs}
-	on, turns := planOf(h).Expand(zone, ahead.FromMs, ahead.UntilMs)
+	on, turns := toHoursPlan(h).Expand(zone, ahead.FromMs, ahead.UntilMs)
 	ahead.On = on
 	if len(turns) > store.MaxFlips {
 		ahead.UntilMs, turns = turns[store.MaxFlips].AtMs, turns[:store.MaxFlips]
@@ -41,9 +41,9 @@ func withStints(ahead store.Horizon, zone *time.Location, h store.ScheduleHours)
 	if !slices.Contains(changes, true) {
 		return ahead
 	}
-	own, covers := ownHours(h), coversOf(h)
+	own, covers := hourOverrideIndexes(h), coverIndexes(h)
 	last := map[uint8]store.Stint{}
-	for _, s := range planOf(h).Stints(zone, ahead.FromMs, ahead.UntilMs) {
+	for _, s := range toHoursPlan(h).Stints(zone, ahead.FromMs, ahead.UntilMs) {
 		if !changes[s.Shift] {
 			continue
 		}
@@ -51,7 +51,7 @@ func withStints(ahead store.Horizon, zone *time.Location, h store.ScheduleHours)
 		if s.Exception >= 0 {
 			by = own[s.Exception]
 		}
-		next := store.Stint{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoverOf(s.Shift, s.Date, by))}
+		next := store.Stint{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoveringException(s.Shift, s.Date, by))}
 		if s.Extra {
 			next.Turn = store.ExtraTurn
 		}
@@ -90,9 +90,9 @@ func withHandovers(ahead store.Horizon) store.Horizon {
 	return ahead
 }
 
-// ownHours returns the indexes of the exceptions that override hours. The others only override
+// hourOverrideIndexes returns the indexes of the exceptions that override hours. The others only override
 // staffing.
-func ownHours(h store.ScheduleHours) (list []int) {
+func hourOverrideIndexes(h store.ScheduleHours) (list []int) {
 	for i, row := range h.Exceptions {
 		if !row.Usual && !row.CoverOnly {
 			list = append(list, i)
@@ -101,9 +101,9 @@ func ownHours(h store.ScheduleHours) (list []int) {
 	return list
 }
 
-// coversOf returns the indexes of the exceptions that are covers and nothing else, in rising
+// coverIndexes returns the indexes of the exceptions that are covers and nothing else, in rising
 // precedence: for a whole day, for some hours of all shifts, and for some hours of one.
-func coversOf(h store.ScheduleHours) (list []int) {
+func coverIndexes(h store.ScheduleHours) (list []int) {
 	var ranks [4][]int
 	for i, row := range h.Exceptions {
 		rank := min(len(row.Shift), 1)
@@ -117,21 +117,21 @@ func coversOf(h store.ScheduleHours) (list []int) {
 	return slices.Concat(ranks[:]...)
 }
 
-func planOf(h store.ScheduleHours) (p hours.Plan) {
+func toHoursPlan(h store.ScheduleHours) (p hours.Plan) {
 	window := func(row store.HoursRow) hours.Window {
 		return hours.Window{Days: row.Days, From: int(row.From), To: int(row.To)}
 	}
 	for _, row := range h.Weekly {
 		p.Weekly = append(p.Weekly, window(row))
 	}
-	for _, i := range ownHours(h) {
+	for _, i := range hourOverrideIndexes(h) {
 		row := h.Exceptions[i]
 		p.Exceptions = append(p.Exceptions, hours.Exception{Date: int(row.Date), Closed: row.Closed, From: int(row.From), To: int(row.To)})
 	}
 	for _, row := range h.Shifts {
 		p.Shifts = append(p.Shifts, window(row.Hours))
 	}
-	for _, i := range coversOf(h) {
+	for _, i := range coverIndexes(h) {
 		row := h.Exceptions[i]
 		shift := slices.IndexFunc(h.Shifts, func(s store.ShiftRow) bool { return s.Name == row.Shift }) // hours.AllShifts if none is named
 		p.Covers = append(p.Covers, hours.Cover{Date: int(row.Date), Shift: shift, From: int(row.From), To: int(row.To), AllDay: row.Usual})

@@ -20,17 +20,17 @@ type Absence struct{ From, To time.Time }
 // and before, in order. All-day events and floating times use zone. A *LineError means that
 // nothing was read; any other error names an event that was skipped.
 func ReadAbsences(file string, owner Owner, zone *time.Location, after, before time.Time) (list []Absence, err error) {
-	lines, err := unfold(file)
+	lines, err := unfoldLines(file)
 	if err != nil {
 		return nil, err
 	}
-	events, err := calendarEvents(lines)
+	events, err := parseCalendarEvents(lines)
 	if err != nil {
 		return nil, err
 	}
 	end := time.Now().Add(MaxRuleTime)
 	var left error
-	for _, e := range newest(events, zone) {
+	for _, e := range latestEventVersions(events, zone) {
 		if e.cancelled || !e.isAbsenceOf(owner) {
 			continue
 		}
@@ -43,12 +43,12 @@ func ReadAbsences(file string, owner Owner, zone *time.Location, after, before t
 		}
 		list = append(list, found...)
 	}
-	return joined(list), left
+	return mergeAbsences(list), left
 }
 
 // absences returns the event's occurrences between after and before.
 func (e *calendarEvent) absences(zone *time.Location, after, before time.Time) (list []Absence, err error) {
-	begin, err := stampOf(e.begin, e.begin.value)
+	begin, err := parseICSTime(e.begin, e.begin.value)
 	if err != nil {
 		return nil, fmt.Errorf("DTSTART is %w", err)
 	}
@@ -56,34 +56,34 @@ func (e *calendarEvent) absences(zone *time.Location, after, before time.Time) (
 	if begin.zone != nil && !begin.date {
 		own = begin.zone
 	}
-	length, err := e.lasts(begin, own, zone)
+	length, err := e.wallDuration(begin, own, zone)
 	if err != nil {
 		return nil, err
 	}
-	starts, err := e.beginnings(begin, own, zone, Absence{after.Add(-length), before})
+	starts, err := e.occurrenceStarts(begin, own, zone, Absence{after.Add(-length), before})
 	if err != nil {
 		return nil, err
 	}
 	for _, shown := range starts {
-		if one := (Absence{atClock(shown, own), atClock(shown.Add(length), own)}); one.To.After(after) && one.From.Before(before) {
+		if one := (Absence{wallTimeToInstant(shown, own), wallTimeToInstant(shown.Add(length), own)}); one.To.After(after) && one.From.Before(before) {
 			list = append(list, one)
 		}
 	}
 	return list, nil
 }
 
-// lasts returns the event's wall-clock duration.
-func (e *calendarEvent) lasts(begin stamp, own, zone *time.Location) (time.Duration, error) {
-	length, err := lengthOf(e.duration)
+// wallDuration returns the event's wall-clock duration.
+func (e *calendarEvent) wallDuration(begin icsTime, own, zone *time.Location) (time.Duration, error) {
+	length, err := parseDuration(e.duration)
 	if err != nil {
 		return 0, err
 	}
 	if e.end.value != "" {
-		end, err := stampOf(e.end, e.end.value)
+		end, err := parseICSTime(e.end, e.end.value)
 		if err != nil {
 			return 0, fmt.Errorf("DTEND is %w", err)
 		}
-		length = end.clockIn(own, zone).Sub(begin.shown)
+		length = end.wallTimeIn(own, zone).Sub(begin.shown)
 	} else if length == 0 && begin.date {
 		length = 24 * time.Hour
 	}
@@ -93,44 +93,44 @@ func (e *calendarEvent) lasts(begin stamp, own, zone *time.Location) (time.Durat
 	return length, nil
 }
 
-// beginnings returns the wall-clock start of each occurrence in the given period.
-func (e *calendarEvent) beginnings(begin stamp, own, zone *time.Location, within Absence) (starts []time.Time, err error) {
+// occurrenceStarts returns the wall-clock start of each occurrence in the given period.
+func (e *calendarEvent) occurrenceStarts(begin icsTime, own, zone *time.Location, within Absence) (starts []time.Time, err error) {
 	if e.never || strings.EqualFold(e.instance.param("RANGE"), "THISANDFUTURE") {
 		return nil, errors.New("unsupported recurrence (EXRULE or THISANDFUTURE)")
 	}
-	if !e.repeats() || len(e.rules) == 0 {
+	if !e.isRecurring() || len(e.rules) == 0 {
 		starts = []time.Time{begin.shown}
 	}
-	if e.repeats() {
+	if e.isRecurring() {
 		for _, rule := range e.rules {
-			options, err := timedOptions(rule, begin, own, zone, e.begin)
+			options, err := parseTimedRecurrence(rule, begin, own, zone, e.begin)
 			if err != nil {
 				return nil, err
 			}
 			repeats, err := rrule.NewRRule(*options)
 			if err != nil {
-				return nil, unknownRule(rule)
+				return nil, unsupportedRuleError(rule)
 			}
 			const day = 24 * time.Hour // larger than any zone offset
 			starts = append(starts, repeats.Between(within.From.UTC().Add(-day), within.To.UTC().Add(day), true)...)
 		}
-		more, err := clocksOf("RDATE", e.more, own, zone)
+		more, err := parseWallTimes("RDATE", e.more, own, zone)
 		if err != nil {
 			return nil, err
 		}
 		starts = append(starts, more...)
 	}
-	without, err := clocksOf("EXDATE", e.without, own, zone)
+	without, err := parseWallTimes("EXDATE", e.without, own, zone)
 	if err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(starts, func(at time.Time) bool {
-		return slices.ContainsFunc(without, func(not time.Time) bool { return not.Equal(at) || midnight(not) && dayNumber(not) == dayNumber(at) })
+		return slices.ContainsFunc(without, func(not time.Time) bool { return not.Equal(at) || isMidnight(not) && dayNumber(not) == dayNumber(at) })
 	}), nil
 }
 
-// timedOptions parses the recurrence rule of an event that may have a time of day.
-func timedOptions(rule string, begin stamp, own, zone *time.Location, line contentLine) (*rrule.ROption, error) {
+// parseTimedRecurrence parses the recurrence rule of an event that may have a time of day.
+func parseTimedRecurrence(rule string, begin icsTime, own, zone *time.Location, line contentLine) (*rrule.ROption, error) {
 	var parts []string
 	var until time.Time
 	for part := range strings.SplitSeq(strings.TrimSuffix(rule, ";"), ";") {
@@ -139,39 +139,39 @@ func timedOptions(rule string, begin stamp, own, zone *time.Location, line conte
 			parts = append(parts, part)
 			continue
 		}
-		s, err := stampOf(line, value)
+		s, err := parseICSTime(line, value)
 		if err != nil {
 			return nil, fmt.Errorf("UNTIL is %w", err)
 		}
-		if until = s.clockIn(own, zone); s.date {
+		if until = s.wallTimeIn(own, zone); s.date {
 			until = until.Add(24*time.Hour - time.Second)
 		}
 	}
 	options, err := rrule.StrToROption(strings.Join(parts, ";"))
 	if err != nil || options.Freq > rrule.DAILY || options.Interval < 0 || options.Count < 0 {
-		return nil, unknownRule(rule)
+		return nil, unsupportedRuleError(rule)
 	}
 	options.Dtstart, options.Until = begin.shown, until
 	return options, nil
 }
 
-// clocksOf parses lists of times as wall-clock times in own.
-func clocksOf(name string, lines []contentLine, own, zone *time.Location) (list []time.Time, err error) {
+// parseWallTimes parses lists of times as wall-clock times in own.
+func parseWallTimes(name string, lines []contentLine, own, zone *time.Location) (list []time.Time, err error) {
 	for _, l := range lines {
 		for text := range strings.SplitSeq(l.value, ",") {
 			from, _, _ := strings.Cut(text, "/") // the start of a PERIOD
-			s, err := stampOf(l, from)
+			s, err := parseICSTime(l, from)
 			if err != nil {
 				return nil, fmt.Errorf("%s is %w", name, err)
 			}
-			list = append(list, s.clockIn(own, zone))
+			list = append(list, s.wallTimeIn(own, zone))
 		}
 	}
 	return list, nil
 }
 
-// clockIn returns the wall-clock time of s in own, represented as UTC. Floating times use zone.
-func (s stamp) clockIn(own, zone *time.Location) time.Time {
+// wallTimeIn returns the wall-clock time of s in own, represented as UTC. Floating times use zone.
+func (s icsTime) wallTimeIn(own, zone *time.Location) time.Time {
 	if s.date {
 		return s.shown
 	}
@@ -179,17 +179,17 @@ func (s stamp) clockIn(own, zone *time.Location) time.Time {
 	if written == nil {
 		written = zone
 	}
-	at := atClock(s.shown, written).In(own)
+	at := wallTimeToInstant(s.shown, written).In(own)
 	return time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), at.Second(), 0, time.UTC)
 }
 
-// atClock converts a wall-clock time in zone to an instant.
-func atClock(shown time.Time, zone *time.Location) time.Time {
+// wallTimeToInstant converts a wall-clock time in zone to an instant.
+func wallTimeToInstant(shown time.Time, zone *time.Location) time.Time {
 	return time.Date(shown.Year(), shown.Month(), shown.Day(), shown.Hour(), shown.Minute(), shown.Second(), 0, zone)
 }
 
-// joined sorts absences and merges those that overlap or touch.
-func joined(list []Absence) (whole []Absence) {
+// mergeAbsences sorts absences and merges those that overlap or touch.
+func mergeAbsences(list []Absence) (whole []Absence) {
 	slices.SortFunc(list, func(a, b Absence) int { return a.From.Compare(b.From) })
 	for _, one := range list {
 		last := len(whole) - 1

@@ -21,51 +21,51 @@ type Cover struct {
 	AllDay bool
 }
 
-// A coveredStretch is the part of a cover that belongs to one shift. by indexes Plan.Covers.
-type coveredStretch struct {
-	stretch
+// A coveredPeriod is the part of a cover that belongs to one shift. by indexes Plan.Covers.
+type coveredPeriod struct {
+	wallPeriod
 	shift int
 	opens bool
 }
 
-// covered returns the parts of the covers from the date first to the date last, in the order of
+// coveredPeriods returns the parts of the covers from the date first to the date last, in the order of
 // Plan.Covers.
-func (p Plan) covered(exceptions map[int][]int, first, last int) (list []coveredStretch) {
+func (p Plan) coveredPeriods(exceptions map[int][]int, first, last int) (list []coveredPeriod) {
 	for by, c := range p.Covers {
 		if c.Date < first || c.Date > last {
 			continue
 		}
-		open := p.open(c.Date, exceptions[c.Date])
-		periods := []stretch{stretchOf(c.Date, c.From, c.To, by)}
+		open := p.openPeriods(c.Date, exceptions[c.Date])
+		periods := []wallPeriod{newWallPeriod(c.Date, c.From, c.To, by)}
 		if c.AllDay {
-			runs := func(shift Window) bool { return len(p.onShift(shift, c.Date, exceptions[c.Date])) > 0 }
+			runs := func(shift Window) bool { return len(p.shiftPeriods(shift, c.Date, exceptions[c.Date])) > 0 }
 			if periods = open; slices.ContainsFunc(p.Shifts, runs) {
 				continue
 			}
 		}
 		for _, period := range periods {
 			period.by = by
-			usual, extra := p.split(c, period, exceptions)
+			usual, extra := p.splitCover(c, period, exceptions)
 			list = append(list, usual...)
 			for _, s := range extra {
-				list = append(list, coveredStretch{s, max(c.Shift, 0), len(p.Weekly) == 0 || len(open) == 0 && len(usual) == 0})
+				list = append(list, coveredPeriod{s, max(c.Shift, 0), len(p.Weekly) == 0 || len(open) == 0 && len(usual) == 0})
 			}
 		}
 	}
 	return list
 }
 
-// split divides a period of a cover into the usual hours of the shifts that it covers, and the rest.
-func (p Plan) split(c Cover, period stretch, exceptions map[int][]int) (usual []coveredStretch, extra []stretch) {
-	extra = []stretch{period}
+// splitCover divides a period of a cover into the usual hours of the shifts that it covers, and the rest.
+func (p Plan) splitCover(c Cover, period wallPeriod, exceptions map[int][]int) (usual []coveredPeriod, extra []wallPeriod) {
+	extra = []wallPeriod{period}
 	for i, shift := range p.Shifts {
 		if c.Shift != i && c.Shift != AllShifts {
 			continue
 		}
 		for date := c.Date - 1; date <= c.Date+1; date++ { // windows can cross midnight
-			for _, s := range p.onShift(shift, date, exceptions[date]) {
-				if cut := (stretch{max(s.from, period.from), min(s.to, period.to), period.by}); cut.from < cut.to {
-					usual, extra = append(usual, coveredStretch{stretch: cut, shift: i}), without(extra, cut)
+			for _, s := range p.shiftPeriods(shift, date, exceptions[date]) {
+				if cut := (wallPeriod{max(s.from, period.from), min(s.to, period.to), period.by}); cut.from < cut.to {
+					usual, extra = append(usual, coveredPeriod{wallPeriod: cut, shift: i}), subtractPeriod(extra, cut)
 				}
 			}
 		}
@@ -73,12 +73,12 @@ func (p Plan) split(c Cover, period stretch, exceptions map[int][]int) (usual []
 	return usual, extra
 }
 
-// without returns the parts of list outside gap.
-func without(list []stretch, gap stretch) (rest []stretch) {
+// subtractPeriod returns the parts of list outside gap.
+func subtractPeriod(list []wallPeriod, gap wallPeriod) (rest []wallPeriod) {
 	for _, s := range list {
-		rest = append(rest, stretch{s.from, min(s.to, gap.from), s.by}, stretch{max(s.from, gap.to), s.to, s.by})
+		rest = append(rest, wallPeriod{s.from, min(s.to, gap.from), s.by}, wallPeriod{max(s.from, gap.to), s.to, s.by})
 	}
-	return slices.DeleteFunc(rest, func(s stretch) bool { return s.from >= s.to })
+	return slices.DeleteFunc(rest, func(s wallPeriod) bool { return s.from >= s.to })
 }
 
 // A Stint is an occurrence of a shift, or a part of one that has the same cover throughout.
@@ -101,45 +101,45 @@ type interval struct {
 // overlap, the last one applies.
 func (p Plan) Stints(zone *time.Location, fromMs, untilMs int64) (list []Stint) {
 	const daysBefore = 15 // far enough back to find the previous occurrence of a weekly shift
-	first, last, exceptions := DateOf(zone, fromMs)-daysBefore, DateOf(zone, untilMs)+1, p.byDate()
-	covered := p.covered(exceptions, first, last)
+	first, last, exceptions := DateOf(zone, fromMs)-daysBefore, DateOf(zone, untilMs)+1, p.exceptionsByDate()
+	covered := p.coveredPeriods(exceptions, first, last)
 	for i, shift := range p.Shifts {
 		var usual, covers []interval
 		for date := first; date <= last; date++ {
-			for _, s := range p.onShift(shift, date, exceptions[date]) {
-				usual = append(usual, interval{instant(zone, s.from), instant(zone, s.to), date, s.by})
+			for _, s := range p.shiftPeriods(shift, date, exceptions[date]) {
+				usual = append(usual, interval{wallMinuteToUnixMs(zone, s.from), wallMinuteToUnixMs(zone, s.to), date, s.by})
 			}
 		}
 		for _, c := range covered {
 			if c.shift == i {
-				covers = append(covers, interval{fromMs: instant(zone, c.from), toMs: instant(zone, c.to), by: c.by})
+				covers = append(covers, interval{fromMs: wallMinuteToUnixMs(zone, c.from), toMs: wallMinuteToUnixMs(zone, c.to), by: c.by})
 			}
 		}
-		list = append(list, stintsOf(i, usual, covers)...)
+		list = append(list, shiftAssignmentsOf(i, usual, covers)...)
 	}
 	list = slices.DeleteFunc(list, func(s Stint) bool { return s.AtMs >= untilMs })
 	slices.SortStableFunc(list, func(a, b Stint) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	return list
 }
 
-// stintsOf returns a stint for each start and end of an interval after which the shift is active.
-func stintsOf(shift int, usual, covers []interval) (list []Stint) {
+// shiftAssignmentsOf returns a stint for each start and end of an interval after which the shift is active.
+func shiftAssignmentsOf(shift int, usual, covers []interval) (list []Stint) {
 	var times []int64
 	for _, v := range slices.Concat(usual, covers) {
 		times = append(times, v.fromMs, v.toMs)
 	}
 	slices.Sort(times)
 	for _, ms := range slices.Compact(times) {
-		occurrence, runs := lastAt(usual, ms)
-		if cover, covered := lastAt(covers, ms); runs || covered {
+		occurrence, runs := lastIntervalAt(usual, ms)
+		if cover, covered := lastIntervalAt(covers, ms); runs || covered {
 			list = append(list, Stint{ms, shift, !runs, occurrence.date, occurrence.by, cover.by})
 		}
 	}
 	return list
 }
 
-// lastAt returns the last interval that contains ms. If there is none, its by is -1.
-func lastAt(list []interval, ms int64) (interval, bool) {
+// lastIntervalAt returns the last interval that contains ms. If there is none, its by is -1.
+func lastIntervalAt(list []interval, ms int64) (interval, bool) {
 	for _, v := range slices.Backward(list) {
 		if v.fromMs <= ms && ms < v.toMs {
 			return v, true

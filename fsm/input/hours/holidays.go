@@ -61,24 +61,24 @@ func (e *LineError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e
 // ReadHolidays reads the all-day events of an iCalendar file (RFC 5545), applying recurrences,
 // moves and cancellations. Timed events and endless daily or weekly recurrences are listed as
 // skipped. Any error is a *LineError and means that nothing was read.
-func ReadHolidays(file string, wish Wish) (found Holidays, err error) {
-	lines, err := unfold(file)
+func ReadHolidays(file string, opts Wish) (found Holidays, err error) {
+	lines, err := unfoldLines(file)
 	if err != nil {
 		return found, err
 	}
-	events, err := calendarEvents(lines)
+	events, err := parseCalendarEvents(lines)
 	if err != nil {
 		return found, err
 	}
-	r := ruler{until: time.Now().Add(MaxRuleTime), known: map[string][]int{}}
-	for _, e := range newest(events, wish.Zone) {
+	r := recurrenceExpander{until: time.Now().Add(MaxRuleTime), known: map[string][]int{}}
+	for _, e := range latestEventVersions(events, opts.Zone) {
 		if e.uid != "" {
 			found.UIDs = append(found.UIDs, e.uid)
 		}
 		if time.Now().After(r.until) {
 			return Holidays{}, &LineError{e.line, fmt.Sprintf("expanding the recurring events up to here took longer than %v; split the file, or fix recurrence rules that never match", MaxRuleTime)}
 		}
-		days, skipped := e.holidays(wish, &r)
+		days, skipped := e.holidays(opts, &r)
 		found.Days = append(found.Days, days...)
 		found.Skipped = append(found.Skipped, skipped...)
 	}
@@ -89,15 +89,15 @@ func ReadHolidays(file string, wish Wish) (found Holidays, err error) {
 	return found, nil
 }
 
-// newest keeps the latest version of each event, and removes moved or cancelled occurrences from
+// latestEventVersions keeps the latest version of each event, and removes moved or cancelled occurrences from
 // their series.
-func newest(events []calendarEvent, zone *time.Location) []*calendarEvent {
+func latestEventVersions(events []calendarEvent, zone *time.Location) []*calendarEvent {
 	type version struct {
 		uid string
 		of  int // the date of the occurrence it overrides; 0 if none
 	}
 	newest, series := map[version]int{}, map[string][]*calendarEvent{}
-	at := func(e *calendarEvent) version { return version{e.uid, e.replaces(zone)} }
+	at := func(e *calendarEvent) version { return version{e.uid, e.overriddenDate(zone)} }
 	for i := range events {
 		e := &events[i]
 		newest[at(e)] = max(newest[at(e)], e.sequence)
@@ -124,12 +124,12 @@ func newest(events []calendarEvent, zone *time.Location) []*calendarEvent {
 }
 
 // holidays returns the selected days of an event and the skipped ones.
-func (e *calendarEvent) holidays(wish Wish, r *ruler) (days []Holiday, skipped []Skipped) {
+func (e *calendarEvent) holidays(opts Wish, r *recurrenceExpander) (days []Holiday, skipped []Skipped) {
 	skip := func(date int, reason string) []Skipped { return []Skipped{{e.line, date, e.name, reason}} }
-	starts, n, err := e.days(wish, r)
-	begins := e.begins(wish.Zone)
-	switch once := !e.repeats(); {
-	case (e.cancelled || err != nil) && once && begins != 0 && (begins > wish.Last || begins < wish.First):
+	starts, n, err := e.occurrenceDates(opts, r)
+	begins := e.startDate(opts.Zone)
+	switch once := !e.isRecurring(); {
+	case (e.cancelled || err != nil) && once && begins != 0 && (begins > opts.Last || begins < opts.First):
 		return nil, nil // outside the selection
 	case e.cancelled:
 		return nil, skip(begins, "the event is cancelled")
@@ -138,7 +138,7 @@ func (e *calendarEvent) holidays(wish Wish, r *ruler) (days []Holiday, skipped [
 	}
 	for _, start := range starts {
 		for date := start; date < start+n; date++ {
-			if wish.First <= date && date <= wish.Last {
+			if opts.First <= date && date <= opts.Last {
 				days = append(days, Holiday{date, e.name, e.uid})
 			}
 		}
@@ -146,17 +146,17 @@ func (e *calendarEvent) holidays(wish Wish, r *ruler) (days []Holiday, skipped [
 	if len(days) == 0 {
 		return nil, nil
 	}
-	if word, out := e.matches(wish.Except); out {
-		return nil, skip(days[0].Date, fmt.Sprintf("excluded by %q", short(word)))
+	if word, out := e.matchingWord(opts.Except); out {
+		return nil, skip(days[0].Date, fmt.Sprintf("excluded by %q", truncateForMessage(word)))
 	}
-	if _, in := e.matches(wish.Only); !in && len(wish.Only) > 0 {
+	if _, in := e.matchingWord(opts.Only); !in && len(opts.Only) > 0 {
 		return nil, skip(days[0].Date, "the event contains none of the required words")
 	}
 	return days, nil
 }
 
-// matches returns the first of words that the event's text contains, ignoring case.
-func (e *calendarEvent) matches(words []string) (word string, ok bool) {
+// matchingWord returns the first of words that the event's text contains, ignoring case.
+func (e *calendarEvent) matchingWord(words []string) (word string, ok bool) {
 	text := strings.ToLower(e.name + "\n" + e.about)
 	at := slices.IndexFunc(words, func(word string) bool { return strings.Contains(text, strings.ToLower(word)) })
 	if at < 0 {

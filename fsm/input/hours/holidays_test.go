@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/input/hours"
 )
 
-func day(text string) int {
+func parseDay(text string) int {
 	at, err := time.Parse(time.DateOnly, text)
 	if err != nil {
 		panic(err)
@@ -19,11 +19,11 @@ func day(text string) int {
 	return int(at.Unix() / 86400)
 }
 
-func dateOf(day int) string { return time.Unix(int64(day)*86400, 0).UTC().Format(time.DateOnly) }
+func formatDay(day int) string { return time.Unix(int64(day)*86400, 0).UTC().Format(time.DateOnly) }
 
-// calendarOf puts events into a calendar; each is lines with blanks between them, which
+// buildCalendar puts events into a calendar; each is lines with blanks between them, which
 // stand for line feeds, and _ for a blank.
-func calendarOf(events ...string) string {
+func buildCalendar(events ...string) string {
 	var b strings.Builder
 	b.WriteString("BEGIN:VCALENDAR\r\nVERSION:2.0\r\n")
 	for _, e := range events {
@@ -32,18 +32,18 @@ func calendarOf(events ...string) string {
 	return b.String() + "END:VCALENDAR\r\n"
 }
 
-func wishIn(t *testing.T, zone string) hours.Wish {
-	return hours.Wish{Zone: load(t, zone), First: day("2026-12-01"), Last: day("2028-12-31")}
+func holidayOptionsIn(t *testing.T, zone string) hours.Wish {
+	return hours.Wish{Zone: load(t, zone), First: parseDay("2026-12-01"), Last: parseDay("2028-12-31")}
 }
 
-// says writes what was found in one line each.
-func says(found hours.Holidays) (days, skipped string) {
+// formatHolidays writes what was found in one line each.
+func formatHolidays(found hours.Holidays) (days, skipped string) {
 	var list, left []string
 	for _, h := range found.Days {
-		list = append(list, dateOf(h.Date)+" "+h.Name)
+		list = append(list, formatDay(h.Date)+" "+h.Name)
 	}
 	for _, s := range found.Skipped {
-		left = append(left, fmt.Sprintf("%s %s: %s", dateOf(s.Date), s.Name, s.Reason))
+		left = append(left, fmt.Sprintf("%s %s: %s", formatDay(s.Date), s.Name, s.Reason))
 	}
 	return strings.Join(list, ", "), strings.Join(left, ", ")
 }
@@ -84,16 +84,16 @@ func TestHolidays(t *testing.T) {
 				"2027-01-01 H: recurrence in the HEBREW calendar is not supported, 2027-01-01 L: the event lasts 151 days, at most 62 are allowed, 1970-01-01 Never: DTSTART is missing"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			found, err := hours.ReadHolidays(calendarOf(test.events...), wishIn(t, test.zone))
-			if days, skipped := says(found); err != nil || days != test.days || skipped != test.skipped {
+			found, err := hours.ReadHolidays(buildCalendar(test.events...), holidayOptionsIn(t, test.zone))
+			if days, skipped := formatHolidays(found); err != nil || days != test.days || skipped != test.skipped {
 				t.Errorf("%v\ngot  %s\nwant %s\nskipped %s\nwant    %s", err, days, test.days, skipped, test.skipped)
 			}
 		})
 	}
 }
 
-// TestRules: the dates of each rule are those that dateutil.rrule of Python gives.
-func TestRules(t *testing.T) {
+// TestRecurrenceRules: the dates of each rule are those that dateutil.rrule of Python gives.
+func TestRecurrenceRules(t *testing.T) {
 	for _, test := range []struct{ start, rule, want string }{
 		{"20211125", "FREQ=YEARLY;BYMONTH=11;BYDAY=4TH", "2027-11-25 2028-11-23"},
 		{"20000501", "FREQ=YEARLY", "2027-05-01 2028-05-01"},
@@ -111,10 +111,10 @@ func TestRules(t *testing.T) {
 		{"20270103", "FREQ=WEEKLY;INTERVAL=2;COUNT=4;BYDAY=SU,MO;WKST=MO", "2027-01-03 2027-01-11 2027-01-17 2027-01-25"},
 		{"20200229", "FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=-1", "2027-02-28 2028-02-29"},
 	} {
-		found, err := hours.ReadHolidays(calendarOf("DTSTART;VALUE=DATE:"+test.start+" RRULE:"+test.rule), wishIn(t, "UTC"))
+		found, err := hours.ReadHolidays(buildCalendar("DTSTART;VALUE=DATE:"+test.start+" RRULE:"+test.rule), holidayOptionsIn(t, "UTC"))
 		var got []string
 		for _, h := range found.Days {
-			got = append(got, dateOf(h.Date))
+			got = append(got, formatDay(h.Date))
 		}
 		if strings.Join(got, " ") != test.want || err != nil || len(found.Skipped) > 0 {
 			t.Errorf("%s: got %v, %v, %v, want %s", test.rule, got, err, found.Skipped, test.want)
@@ -123,7 +123,7 @@ func TestRules(t *testing.T) {
 }
 
 func TestOnlyAndExcept(t *testing.T) {
-	file := calendarOf(`UID:a DTSTART:20270214 SUMMARY:Valentine's_Day DESCRIPTION:Observance\nTo_hide_a_public_holiday`,
+	file := buildCalendar(`UID:a DTSTART:20270214 SUMMARY:Valentine's_Day DESCRIPTION:Observance\nTo_hide_a_public_holiday`,
 		"UID:b DTSTART:20270704 SUMMARY:Independence_Day DESCRIPTION:Public_holiday", "UID:c DTSTART:20270401 SUMMARY:Fools CATEGORIES:Fun")
 	for _, test := range []struct {
 		only, except []string
@@ -131,9 +131,9 @@ func TestOnlyAndExcept(t *testing.T) {
 	}{
 		{nil, nil, "a c b"}, {nil, []string{"OBSERVANCE", "fun"}, "b"}, {[]string{"public holiday"}, nil, "b"}, {[]string{"day"}, []string{"valentine"}, "b"},
 	} {
-		wish := wishIn(t, "UTC")
-		wish.Only, wish.Except = test.only, test.except
-		found, err := hours.ReadHolidays(file, wish)
+		opts := holidayOptionsIn(t, "UTC")
+		opts.Only, opts.Except = test.only, test.except
+		found, err := hours.ReadHolidays(file, opts)
 		var got []string
 		for _, h := range found.Days {
 			got = append(got, h.UID)
@@ -144,9 +144,9 @@ func TestOnlyAndExcept(t *testing.T) {
 	}
 }
 
-// TestWholeLetters: a letter of several bytes that a fold cuts is whole again, and nothing
+// TestRepairFoldedUTF8: a letter of several bytes that a fold cuts is whole again, and nothing
 // else is changed.
-func TestWholeLetters(t *testing.T) {
+func TestRepairFoldedUTF8(t *testing.T) {
 	for _, text := range []string{"Drei Könige", "元日 und mehr", "🎄x", "ö", "K\xf6nige"} {
 		for cut := 0; cut <= len(text); cut++ {
 			for _, fold := range []string{"\r\n ", "\n\t"} {
@@ -171,7 +171,7 @@ func TestBadCalendars(t *testing.T) {
 		strings.Repeat("BEGIN:VCALENDAR\n", 9): "nested",
 		"BEGIN:VCALENDAR\n" + strings.Repeat(event, hours.MaxEvents+1) + "END:VCALENDAR": "split it",
 	} {
-		_, err := hours.ReadHolidays(file, hours.Wish{Zone: time.UTC, Last: day("2100-01-01")})
+		_, err := hours.ReadHolidays(file, hours.Wish{Zone: time.UTC, Last: parseDay("2100-01-01")})
 		var line *hours.LineError
 		if !errors.As(err, &line) || !strings.Contains(err.Error(), says) {
 			t.Errorf("%.40q: %v does not say %q", file, err, says)
@@ -179,8 +179,8 @@ func TestBadCalendars(t *testing.T) {
 	}
 }
 
-// TestRulesThatNeverComeTrue: each takes a look at every year to come, so there is a limit.
-func TestRulesThatNeverComeTrue(t *testing.T) {
+// TestRecurrenceWithoutOccurrencesIsBounded: each takes a look at every year to come, so there is a limit.
+func TestRecurrenceWithoutOccurrencesIsBounded(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
 	}
@@ -189,7 +189,7 @@ func TestRulesThatNeverComeTrue(t *testing.T) {
 		events = append(events, fmt.Sprintf("DTSTART:20260101 RRULE:FREQ=DAILY;BYMONTH=2;BYMONTHDAY=30;COUNT=%d", i+1))
 	}
 	began := time.Now()
-	_, err := hours.ReadHolidays(calendarOf(events...), wishIn(t, "UTC"))
+	_, err := hours.ReadHolidays(buildCalendar(events...), holidayOptionsIn(t, "UTC"))
 	var line *hours.LineError
 	if took := time.Since(began); !errors.As(err, &line) || !strings.Contains(err.Error(), "split the file") || took > 10*hours.MaxRuleTime {
 		t.Errorf("after %v: %v", took, err)
@@ -199,9 +199,9 @@ func TestRulesThatNeverComeTrue(t *testing.T) {
 // Whatever a file holds, reading it ends, and gives dates that were asked for, each
 // once and with a name that fits.
 func FuzzHolidays(f *testing.F) {
-	f.Add(calendarOf("UID:1 DTSTART;VALUE=DATE:20261225 RRULE:FREQ=YEARLY", "UID:1 RECURRENCE-ID:20271225 DTSTART:20271226 DURATION:P2D"))
+	f.Add(buildCalendar("UID:1 DTSTART;VALUE=DATE:20261225 RRULE:FREQ=YEARLY", "UID:1 RECURRENCE-ID:20271225 DTSTART:20271226 DURATION:P2D"))
 	f.Add("BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:20200101\nRRULE:FREQ=YEARLY;INTERVAL=0;COUNT=-1\nEND:VEVENT\nEND:VCALENDAR")
-	first, last := day("2026-01-01"), day("2030-12-31")
+	first, last := parseDay("2026-01-01"), parseDay("2030-12-31")
 	f.Fuzz(func(t *testing.T, file string) {
 		found, err := hours.ReadHolidays(string(hours.WholeLetters([]byte(file))), hours.Wish{Zone: time.UTC, First: first, Last: last})
 		if err != nil && len(found.Days) > 0 {

@@ -101,8 +101,8 @@ type edge struct {
 	by   int
 }
 
-// A stretch is a window on a specific date, in wall-clock minutes since 1970.
-type stretch struct {
+// A wallPeriod is a window on a specific date, in wall-clock minutes since 1970.
+type wallPeriod struct {
 	from, to int
 	by       int // index of the exception that defines it; -1 if none
 }
@@ -111,33 +111,33 @@ type stretch struct {
 const longest = 2
 
 func (p Plan) edges(zone *time.Location, fromMs, untilMs int64) (edges []edge) {
-	exceptions := p.byDate()
-	add := func(bit int, s stretch) {
-		from, to := instant(zone, s.from), instant(zone, s.to)
+	exceptions := p.exceptionsByDate()
+	add := func(bit int, s wallPeriod) {
+		from, to := wallMinuteToUnixMs(zone, s.from), wallMinuteToUnixMs(zone, s.to)
 		if from < to {
 			edges = append(edges, edge{from, bit, 1}, edge{to, bit, -1})
 		}
 	}
 	for date := DateOf(zone, fromMs) - longest - 1; date <= DateOf(zone, untilMs)+1; date++ {
-		for _, s := range p.open(date, exceptions[date]) {
+		for _, s := range p.openPeriods(date, exceptions[date]) {
 			add(0, s)
 		}
 		for i, shift := range p.Shifts {
-			for _, s := range p.onShift(shift, date, exceptions[date]) {
+			for _, s := range p.shiftPeriods(shift, date, exceptions[date]) {
 				add(1+i, s)
 			}
 		}
 	}
-	for _, c := range p.covered(exceptions, DateOf(zone, fromMs)-longest-1, DateOf(zone, untilMs)+1) {
-		if add(1+c.shift, c.stretch); c.opens {
-			add(0, c.stretch)
+	for _, c := range p.coveredPeriods(exceptions, DateOf(zone, fromMs)-longest-1, DateOf(zone, untilMs)+1) {
+		if add(1+c.shift, c.wallPeriod); c.opens {
+			add(0, c.wallPeriod)
 		}
 	}
 	return edges
 }
 
-// byDate indexes the exceptions by date.
-func (p Plan) byDate() map[int][]int {
+// exceptionsByDate indexes the exceptions by date.
+func (p Plan) exceptionsByDate() map[int][]int {
 	exceptions := map[int][]int{}
 	for i, e := range p.Exceptions {
 		exceptions[e.Date] = append(exceptions[e.Date], i)
@@ -145,8 +145,8 @@ func (p Plan) byDate() map[int][]int {
 	return exceptions
 }
 
-// open returns the open periods that start on date.
-func (p Plan) open(date int, special []int) (list []stretch) {
+// openPeriods returns the open periods that start on date.
+func (p Plan) openPeriods(date int, special []int) (list []wallPeriod) {
 	windows := p.Weekly
 	if len(windows) == 0 {
 		windows = p.Shifts
@@ -154,51 +154,51 @@ func (p Plan) open(date int, special []int) (list []stretch) {
 	if len(special) > 0 {
 		for _, i := range special {
 			if e := p.Exceptions[i]; !e.Closed {
-				list = append(list, stretchOf(date, e.From, e.To, i))
+				list = append(list, newWallPeriod(date, e.From, e.To, i))
 			}
 		}
 		return list
 	}
 	for _, w := range windows {
-		if w.on(date) {
-			list = append(list, stretchOf(date, w.From, w.To, -1))
+		if w.startsOn(date) {
+			list = append(list, newWallPeriod(date, w.From, w.To, -1))
 		}
 	}
 	return list
 }
 
-// onShift returns the periods of shift that start on date.
-func (p Plan) onShift(shift Window, date int, special []int) (list []stretch) {
-	if !shift.on(date) {
+// shiftPeriods returns the periods of shift that start on date.
+func (p Plan) shiftPeriods(shift Window, date int, special []int) (list []wallPeriod) {
+	if !shift.startsOn(date) {
 		return nil
 	}
-	whole := stretchOf(date, shift.From, shift.To, -1)
+	whole := newWallPeriod(date, shift.From, shift.To, -1)
 	if len(special) == 0 {
-		return []stretch{whole}
+		return []wallPeriod{whole}
 	}
-	for _, s := range p.open(date, special) {
-		if cut := (stretch{max(s.from, whole.from), min(s.to, whole.to), s.by}); cut.from < cut.to {
+	for _, s := range p.openPeriods(date, special) {
+		if cut := (wallPeriod{max(s.from, whole.from), min(s.to, whole.to), s.by}); cut.from < cut.to {
 			list = append(list, cut)
 		}
 	}
 	return list
 }
 
-// on reports whether the window starts on date. 1970-01-01 was a Thursday.
-func (w Window) on(date int) bool {
+// startsOn reports whether the window starts on date. 1970-01-01 was a Thursday.
+func (w Window) startsOn(date int) bool {
 	const thursday = 3
 	return w.Days>>(((date+thursday)%7+7)%7)&1 == 1
 }
 
-func stretchOf(date, from, to, by int) stretch {
+func newWallPeriod(date, from, to, by int) wallPeriod {
 	if to <= from {
 		to += DayMinutes
 	}
-	return stretch{date*DayMinutes + from, date*DayMinutes + to, by}
+	return wallPeriod{date*DayMinutes + from, date*DayMinutes + to, by}
 }
 
-// instant returns the first instant at which the zone's clocks show minute or later.
-func instant(zone *time.Location, minute int) int64 {
+// wallMinuteToUnixMs returns the first instant at which the zone's clocks show minute or later.
+func wallMinuteToUnixMs(zone *time.Location, minute int) int64 {
 	shown := int64(minute) * minuteMs
 	at := time.UnixMilli(shown - dayMs).In(zone) // zone offsets are less than a day
 	for {

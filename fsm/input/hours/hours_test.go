@@ -19,7 +19,7 @@ const minute = int64(60_000)
 
 // A dumb oracle looks at every minute by itself: what the clocks have shown at
 // most until then is within a window, or not.
-func oracle(t interface{ Fatal(args ...any) }, p hours.Plan, zone *time.Location, fromMs, untilMs int64) (on uint32, turns []hours.Flip) {
+func expandByMinute(t interface{ Fatal(args ...any) }, p hours.Plan, zone *time.Location, fromMs, untilMs int64) (on uint32, turns []hours.Flip) {
 	shown, last := -1<<62, uint32(0)
 	for at := fromMs - 4*24*60*minute; at < untilMs; at += minute {
 		_, offset := time.UnixMilli(at).In(zone).Zone()
@@ -27,7 +27,7 @@ func oracle(t interface{ Fatal(args ...any) }, p hours.Plan, zone *time.Location
 			t.Fatal("the oracle knows whole minutes only")
 		}
 		shown = max(shown, int(at/minute)+offset/60)
-		now := holds(p, shown)
+		now := expectedState(p, shown)
 		switch {
 		case at <= fromMs:
 			on = now
@@ -39,7 +39,7 @@ func oracle(t interface{ Fatal(args ...any) }, p hours.Plan, zone *time.Location
 	return on, turns
 }
 
-func holds(p hours.Plan, shown int) (on uint32) {
+func expectedState(p hours.Plan, shown int) (on uint32) {
 	for date := shown/hours.DayMinutes - 3; date <= shown/hours.DayMinutes; date++ {
 		within := func(from, to int) bool {
 			if to <= from {
@@ -83,7 +83,7 @@ func load(t interface{ Fatal(args ...any) }, name string) *time.Location {
 	return zone
 }
 
-func ms(t *testing.T, text string) int64 {
+func parseUnixMs(t *testing.T, text string) int64 {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
 		t.Fatal(err)
@@ -91,7 +91,7 @@ func ms(t *testing.T, text string) int64 {
 	return at.UnixMilli()
 }
 
-func hm(text string) int {
+func parseHourMinute(text string) int {
 	var h, m int
 	_, _ = fmt.Sscanf(text, "%d:%d", &h, &m)
 	return h*60 + m
@@ -101,7 +101,7 @@ const every = 0x7f
 
 // Both days of the year on which clocks change, and stranger ones. Each line says
 // when it opens and closes; an empty one that it does not open.
-func TestClocksChange(t *testing.T) {
+func TestDaylightSavingTransitions(t *testing.T) {
 	for _, test := range []struct {
 		name, zone, from, to, day string // of the zone's midnight, in UTC
 		turns                     string
@@ -120,9 +120,9 @@ func TestClocksChange(t *testing.T) {
 		{"a quarter past", "Asia/Kathmandu", "09:00", "17:30", "2026-01-05T18:15:00Z", "03:15 11:45"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			zone, from := load(t, test.zone), ms(t, test.day)
+			zone, from := load(t, test.zone), parseUnixMs(t, test.day)
 			date := hours.DateOf(zone, from)
-			plan := hours.Plan{Exceptions: []hours.Exception{{Date: date, From: hm(test.from), To: hm(test.to)}}}
+			plan := hours.Plan{Exceptions: []hours.Exception{{Date: date, From: parseHourMinute(test.from), To: parseHourMinute(test.to)}}}
 			_, turns := plan.Expand(zone, from, from+30*60*minute)
 			var got []string
 			for _, turn := range turns {
@@ -139,10 +139,10 @@ func TestClocksChange(t *testing.T) {
 // alone never happens, and a night that begins on the 29th ends with it.
 func TestSkippedDay(t *testing.T) {
 	zone := load(t, "Pacific/Apia")
-	from, until := ms(t, "2011-12-29T12:00:00Z"), ms(t, "2012-01-01T00:00:00Z")
-	plan := hours.Plan{Weekly: []hours.Window{{Days: 1 << 4, From: hm("09:00"), To: hm("17:00")}, {Days: 1 << 3, From: hm("22:00"), To: hm("06:00")}}}
+	from, until := parseUnixMs(t, "2011-12-29T12:00:00Z"), parseUnixMs(t, "2012-01-01T00:00:00Z")
+	plan := hours.Plan{Weekly: []hours.Window{{Days: 1 << 4, From: parseHourMinute("09:00"), To: parseHourMinute("17:00")}, {Days: 1 << 3, From: parseHourMinute("22:00"), To: parseHourMinute("06:00")}}}
 	_, turns := plan.Expand(zone, from, until)
-	want := fmt.Sprint([]hours.Flip{{AtMs: ms(t, "2011-12-30T08:00:00Z"), On: 1}, {AtMs: ms(t, "2011-12-30T10:00:00Z"), On: 0}})
+	want := fmt.Sprint([]hours.Flip{{AtMs: parseUnixMs(t, "2011-12-30T08:00:00Z"), On: 1}, {AtMs: parseUnixMs(t, "2011-12-30T10:00:00Z"), On: 0}})
 	if fmt.Sprint(turns) != want {
 		t.Errorf("got %v, want %s", turns, want)
 	}
@@ -183,7 +183,7 @@ func drawPlan(t *rapid.T, date int) hours.Plan {
 
 // Every plan turns exactly when an oracle that looks at each minute says so, also
 // from any moment on.
-func TestLikeTheOracle(t *testing.T) {
+func TestExpandMatchesOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		place := rapid.SampledFrom(odd).Draw(t, "place")
 		zone := load(t, place.zone)
@@ -192,7 +192,7 @@ func TestLikeTheOracle(t *testing.T) {
 		until := from + 15*24*60*minute
 		plan := drawPlan(t, hours.DateOf(zone, from))
 		on, turns := plan.Expand(zone, from, until)
-		wantOn, want := oracle(t, plan, zone, from, until)
+		wantOn, want := expandByMinute(t, plan, zone, from, until)
 		if on != wantOn || fmt.Sprint(turns) != fmt.Sprint(want) {
 			t.Fatalf("%s: %+v\ngot  %b %v\nwant %b %v", place.zone, plan, on, turns, wantOn, want)
 		}
@@ -200,7 +200,7 @@ func TestLikeTheOracle(t *testing.T) {
 }
 
 // Two stretches of a time that are expanded one behind the other are the whole.
-func TestPiecesMakeTheWhole(t *testing.T) {
+func TestExpandInPiecesMatchesWhole(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone := load(t, "Europe/Berlin")
 		from := time.Date(2026, 10, 20, 0, 0, 0, 0, time.UTC).UnixMilli()

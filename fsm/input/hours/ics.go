@@ -32,7 +32,7 @@ func WholeLetters(file []byte) []byte {
 	var whole []byte
 	for at := 0; at < len(file); at++ {
 		whole = append(whole, file[at])
-		missing := lettersEnd(whole)
+		missing := missingUTF8Bytes(whole)
 		if missing == 0 {
 			continue
 		}
@@ -44,7 +44,7 @@ func WholeLetters(file []byte) []byte {
 		if rest+missing > len(file) || file[fold] != '\n' || file[fold+1] != ' ' && file[fold+1] != '\t' {
 			continue
 		}
-		if letter := append(whole[len(whole)-begun(whole):len(whole):len(whole)], file[rest:rest+missing]...); utf8.Valid(letter) {
+		if letter := append(whole[len(whole)-incompleteUTF8Bytes(whole):len(whole):len(whole)], file[rest:rest+missing]...); utf8.Valid(letter) {
 			whole = append(append(whole, file[rest:rest+missing]...), file[at+1:rest]...)
 			at = rest + missing - 1
 		}
@@ -52,8 +52,8 @@ func WholeLetters(file []byte) []byte {
 	return whole
 }
 
-// begun returns the number of bytes in an incomplete UTF-8 sequence at the end of text, or 0.
-func begun(text []byte) int {
+// incompleteUTF8Bytes returns the number of bytes in an incomplete UTF-8 sequence at the end of text, or 0.
+func incompleteUTF8Bytes(text []byte) int {
 	for n := 1; n < utf8.UTFMax && n <= len(text); n++ {
 		if tail := text[len(text)-n:]; utf8.RuneStart(tail[0]) {
 			if utf8.FullRune(tail) {
@@ -65,9 +65,9 @@ func begun(text []byte) int {
 	return 0
 }
 
-// lettersEnd returns how many bytes the last UTF-8 sequence in text is missing.
-func lettersEnd(text []byte) int {
-	n := begun(text)
+// missingUTF8Bytes returns how many bytes the last UTF-8 sequence in text is missing.
+func missingUTF8Bytes(text []byte) int {
+	n := incompleteUTF8Bytes(text)
 	if n == 0 {
 		return 0
 	}
@@ -81,8 +81,8 @@ func lettersEnd(text []byte) int {
 	}
 }
 
-// unfold joins folded lines and parses each one.
-func unfold(file string) (lines []contentLine, err error) {
+// unfoldLines joins folded lines and parses each one.
+func unfoldLines(file string) (lines []contentLine, err error) {
 	if !utf8.ValidString(file) {
 		return nil, &LineError{1, "the file is not UTF-8"}
 	}
@@ -160,10 +160,10 @@ type calendarEvent struct {
 	instance   contentLine   // RECURRENCE-ID: the occurrence that this event overrides
 }
 
-// calendarEvents returns a calendar's events, ignoring nested components such as alarms.
-func calendarEvents(lines []contentLine) (events []calendarEvent, err error) {
+// parseCalendarEvents returns a calendar's events, ignoring nested components such as alarms.
+func parseCalendarEvents(lines []contentLine) (events []calendarEvent, err error) {
 	var open []string
-	zones := zonesOf(lines)
+	zones := parseFileZones(lines)
 	for _, l := range lines {
 		kind := strings.ToUpper(strings.TrimSpace(l.value))
 		if len(open) == 0 && (l.name != "BEGIN" || kind != "VCALENDAR") {
@@ -182,16 +182,16 @@ func calendarEvents(lines []contentLine) (events []calendarEvent, err error) {
 			}
 		case l.name == "END":
 			if open[len(open)-1] != kind {
-				return nil, &LineError{l.number, fmt.Sprintf("found END:%s, but %s is still open", short(kind), short(open[len(open)-1]))}
+				return nil, &LineError{l.number, fmt.Sprintf("found END:%s, but %s is still open", truncateForMessage(kind), truncateForMessage(open[len(open)-1]))}
 			}
 			open = open[:len(open)-1]
 		case len(open) == 2 && open[1] == "VEVENT":
 			l.zones = zones
-			events[len(events)-1].note(l)
+			events[len(events)-1].setProperty(l)
 		}
 	}
 	if len(open) > 0 {
-		return nil, &LineError{lines[len(lines)-1].number, fmt.Sprintf("the file ends before END:%s; check that it is complete", short(open[len(open)-1]))}
+		return nil, &LineError{lines[len(lines)-1].number, fmt.Sprintf("the file ends before END:%s; check that it is complete", truncateForMessage(open[len(open)-1]))}
 	}
 	if len(lines) == 0 {
 		return nil, &LineError{1, "the file is empty"}
@@ -199,7 +199,7 @@ func calendarEvents(lines []contentLine) (events []calendarEvent, err error) {
 	return events, nil
 }
 
-func (e *calendarEvent) note(l contentLine) {
+func (e *calendarEvent) setProperty(l contentLine) {
 	value := strings.TrimSpace(l.value)
 	switch l.name {
 	case "UID":
@@ -213,12 +213,12 @@ func (e *calendarEvent) note(l contentLine) {
 	case "DURATION":
 		e.duration = strings.ToUpper(value)
 	case "SUMMARY":
-		e.name = clipped(plainText(l.value), MaxHolidayName)
+		e.name = truncateTo(unescapeText(l.value), MaxHolidayName)
 	case "DESCRIPTION":
 		first, _, _ := strings.Cut(strings.ReplaceAll(l.value, `\N`, `\n`), `\n`)
-		e.about += "\n" + plainText(first)
+		e.about += "\n" + unescapeText(first)
 	case "CATEGORIES":
-		e.about += "\n" + plainText(l.value)
+		e.about += "\n" + unescapeText(l.value)
 	case "RRULE":
 		e.rules = append(e.rules, strings.ToUpper(value))
 	case "EXRULE":
@@ -240,20 +240,20 @@ func (e *calendarEvent) note(l contentLine) {
 	}
 }
 
-// plainText unescapes an iCalendar text value.
-func plainText(text string) string {
+// unescapeText unescapes an iCalendar text value.
+func unescapeText(text string) string {
 	text = strings.NewReplacer(`\n`, " ", `\N`, " ", `\,`, ",", `\;`, ";", `\\`, `\`).Replace(text)
 	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r <= ' ' || r == 0x7f }), " ")
 }
 
-func clipped(text string, most int) string {
-	if runes := []rune(text); len(runes) > most {
-		text = strings.TrimSpace(string(runes[:most]))
+func truncateTo(text string, limit int) string {
+	if runes := []rune(text); len(runes) > limit {
+		text = strings.TrimSpace(string(runes[:limit]))
 	}
 	return text
 }
 
-func short(text string) string {
+func truncateForMessage(text string) string {
 	if runes := []rune(text); len(runes) > 40 {
 		return string(runes[:40]) + "..."
 	}

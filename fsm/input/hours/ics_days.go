@@ -11,15 +11,15 @@ import (
 
 var errTimes = errors.New("the event has a time of day; only all-day events are imported")
 
-// A stamp is an iCalendar DATE or DATE-TIME value.
-type stamp struct {
+// A icsTime is an iCalendar DATE or DATE-TIME value.
+type icsTime struct {
 	shown time.Time      // the wall-clock value, represented as UTC
 	date  bool           // a DATE value
 	zone  *time.Location // nil for a floating time
 }
 
-// stampOf parses one of a line's values.
-func stampOf(l contentLine, value string) (s stamp, err error) {
+// parseICSTime parses one of a line's values.
+func parseICSTime(l contentLine, value string) (s icsTime, err error) {
 	value = strings.TrimSpace(value)
 	if value == "" {
 		return s, errors.New("missing")
@@ -32,7 +32,7 @@ func stampOf(l contentLine, value string) (s stamp, err error) {
 	text, utc := strings.CutSuffix(value, "Z")
 	s.shown, err = time.Parse(layout, text)
 	if err != nil || s.shown.Year() < 1900 {
-		return s, fmt.Errorf("%q, not a date", short(value))
+		return s, fmt.Errorf("%q, not a date", truncateForMessage(value))
 	}
 	if utc && !s.date {
 		s.zone = time.UTC
@@ -43,7 +43,7 @@ func stampOf(l contentLine, value string) (s stamp, err error) {
 }
 
 // in returns the wall-clock time of s in zone. Only UTC stamps are converted.
-func (s stamp) in(zone *time.Location) time.Time {
+func (s icsTime) in(zone *time.Location) time.Time {
 	if s.zone != time.UTC || s.date {
 		return s.shown
 	}
@@ -51,12 +51,12 @@ func (s stamp) in(zone *time.Location) time.Time {
 	return time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), at.Second(), 0, time.UTC)
 }
 
-func midnight(at time.Time) bool { return at.Hour() == 0 && at.Minute() == 0 }
+func isMidnight(at time.Time) bool { return at.Hour() == 0 && at.Minute() == 0 }
 
 // dayOf returns the date of s in zone. Midnight UTC keeps its UTC date, because some
 // applications write all-day events that way.
-func (s stamp) dayOf(zone *time.Location) int {
-	if at := s.in(zone); midnight(at) || !midnight(s.shown) {
+func (s icsTime) dayOf(zone *time.Location) int {
+	if at := s.in(zone); isMidnight(at) || !isMidnight(s.shown) {
 		return dayNumber(at)
 	}
 	return dayNumber(s.shown)
@@ -64,36 +64,36 @@ func (s stamp) dayOf(zone *time.Location) int {
 
 func dayNumber(at time.Time) int { return int(at.Truncate(24*time.Hour).Unix() / 86400) }
 
-// begins returns the event's start date or the date it overrides, or 0 if it has neither.
-func (e *calendarEvent) begins(zone *time.Location) int {
-	s, err := stampOf(e.begin, e.begin.value)
+// startDate returns the event's start date or the date it overrides, or 0 if it has neither.
+func (e *calendarEvent) startDate(zone *time.Location) int {
+	s, err := parseICSTime(e.begin, e.begin.value)
 	if err != nil {
-		return e.replaces(zone)
+		return e.overriddenDate(zone)
 	}
 	return s.dayOf(zone)
 }
 
-// replaces returns the date of the occurrence that the event overrides, or 0.
-func (e *calendarEvent) replaces(zone *time.Location) int {
-	if s, err := stampOf(e.instance, e.instance.value); err == nil {
+// overriddenDate returns the date of the occurrence that the event overrides, or 0.
+func (e *calendarEvent) overriddenDate(zone *time.Location) int {
+	if s, err := parseICSTime(e.instance, e.instance.value); err == nil {
 		return s.dayOf(zone)
 	}
 	return 0
 }
 
-// span returns the event's first date and its length in whole days.
-func (e *calendarEvent) span(zone *time.Location) (first, n int, err error) {
-	begin, err := stampOf(e.begin, e.begin.value)
+// daySpan returns the event's first date and its length in whole days.
+func (e *calendarEvent) daySpan(zone *time.Location) (first, n int, err error) {
+	begin, err := parseICSTime(e.begin, e.begin.value)
 	if err != nil {
 		return 0, 0, fmt.Errorf("DTSTART is %w", err)
 	}
 	end := begin
 	if e.end.value != "" {
-		if end, err = stampOf(e.end, e.end.value); err != nil {
+		if end, err = parseICSTime(e.end, e.end.value); err != nil {
 			return 0, 0, fmt.Errorf("DTEND is %w", err)
 		}
 	}
-	lasts, err := lengthOf(e.duration)
+	lasts, err := parseDuration(e.duration)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -116,13 +116,13 @@ func (e *calendarEvent) span(zone *time.Location) (first, n int, err error) {
 
 // wholeDays returns the first date and length of an event that runs from midnight to midnight. A
 // UTC event may do so in the schedule's zone or in UTC.
-func wholeDays(begin, end stamp, lasts time.Duration, zone *time.Location) (first, n int, whole bool) {
+func wholeDays(begin, end icsTime, lasts time.Duration, zone *time.Location) (first, n int, whole bool) {
 	for _, at := range []*time.Location{zone, time.UTC} {
 		from, to := begin.in(at), end.in(at).Add(lasts)
 		if to.Hour() == 23 && to.Minute() == 59 {
 			to = to.Truncate(24 * time.Hour).Add(24 * time.Hour)
 		}
-		if midnight(from) && midnight(to) {
+		if isMidnight(from) && isMidnight(to) {
 			return dayNumber(from), max(1, int(to.Sub(from)/(24*time.Hour))), true // DTEND is exclusive
 		}
 	}
@@ -131,14 +131,14 @@ func wholeDays(begin, end stamp, lasts time.Duration, zone *time.Location) (firs
 
 var duration = regexp.MustCompile(`^\+?P(?:(\d{1,4})W)?(?:(\d{1,5})D)?(?:T(?:(\d{1,6})H)?(?:(\d{1,8})M)?(?:(\d{1,9})S)?)?$`)
 
-// lengthOf parses a DURATION.
-func lengthOf(text string) (length time.Duration, err error) {
+// parseDuration parses a DURATION.
+func parseDuration(text string) (length time.Duration, err error) {
 	if text == "" {
 		return 0, nil
 	}
 	parts := duration.FindStringSubmatch(text)
 	if parts == nil {
-		return 0, fmt.Errorf("DURATION is %q, not a duration such as P3D", short(text))
+		return 0, fmt.Errorf("DURATION is %q, not a duration such as P3D", truncateForMessage(text))
 	}
 	for i, unit := range []time.Duration{7 * 24 * time.Hour, 24 * time.Hour, time.Hour, time.Minute, time.Second} {
 		number, _ := strconv.Atoi(parts[1+i]) // an omitted part is 0

@@ -10,41 +10,43 @@ import (
 	"github.com/teambition/rrule-go"
 )
 
-// repeats reports whether the event can have more than one occurrence.
-func (e *calendarEvent) repeats() bool { return len(e.rules)+len(e.more) > 0 && e.instance.value == "" }
+// isRecurring reports whether the event can have more than one occurrence.
+func (e *calendarEvent) isRecurring() bool {
+	return len(e.rules)+len(e.more) > 0 && e.instance.value == ""
+}
 
-// days returns the start dates of the occurrences that overlap the wanted range, and their
+// occurrenceDates returns the start dates of the occurrences that overlap the wanted range, and their
 // length in days.
-func (e *calendarEvent) days(wish Wish, r *ruler) (starts []int, n int, err error) {
-	first, n, err := e.span(wish.Zone)
+func (e *calendarEvent) occurrenceDates(opts Wish, r *recurrenceExpander) (starts []int, n int, err error) {
+	first, n, err := e.daySpan(opts.Zone)
 	if err != nil {
 		return nil, 0, err
 	}
 	if strings.EqualFold(e.instance.param("RANGE"), "THISANDFUTURE") {
 		return nil, 0, errors.New("moving an occurrence and all later ones is not supported")
 	}
-	without, err := datesOf("EXDATE", e.without, wish.Zone)
+	without, err := parseDates("EXDATE", e.without, opts.Zone)
 	if err != nil {
 		return nil, 0, err
 	}
-	if e.never && e.repeats() {
+	if e.never && e.isRecurring() {
 		return nil, 0, errors.New("exclusion rules (EXRULE) are not supported")
 	}
 	rules, dates := e.rules, e.more
-	if !e.repeats() {
+	if !e.isRecurring() {
 		rules, dates = nil, nil
 	}
 	if len(rules) == 0 {
 		starts = []int{first}
 	}
 	for _, rule := range rules {
-		list, err := r.starts(rule, e.begin, first, wish.First-n+1, wish)
+		list, err := r.expandDates(rule, e.begin, first, opts.First-n+1, opts)
 		if err != nil {
 			return nil, 0, err
 		}
 		starts = append(starts, list...)
 	}
-	more, err := datesOf("RDATE", dates, wish.Zone)
+	more, err := parseDates("RDATE", dates, opts.Zone)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -52,12 +54,12 @@ func (e *calendarEvent) days(wish Wish, r *ruler) (starts []int, n int, err erro
 	return starts, n, nil
 }
 
-// datesOf parses lists of dates.
-func datesOf(name string, lines []contentLine, zone *time.Location) (days []int, err error) {
+// parseDates parses lists of dates.
+func parseDates(name string, lines []contentLine, zone *time.Location) (days []int, err error) {
 	for _, l := range lines {
 		for text := range strings.SplitSeq(l.value, ",") {
 			from, _, _ := strings.Cut(text, "/") // the start of a PERIOD
-			s, err := stampOf(l, from)
+			s, err := parseICSTime(l, from)
 			if err != nil {
 				return nil, fmt.Errorf("%s is %w", name, err)
 			}
@@ -67,31 +69,31 @@ func datesOf(name string, lines []contentLine, zone *time.Location) (days []int,
 	return days, nil
 }
 
-// A ruler expands recurrence rules. It caches results, because many events in a file share a
+// A recurrenceExpander expands recurrence rules. It caches results, because many events in a file share a
 // rule.
-type ruler struct {
+type recurrenceExpander struct {
 	until time.Time // deadline for expansion
 	known map[string][]int
 }
 
-// starts returns the dates that rule produces on or after from. The event starts on the date
+// expandDates returns the dates that rule produces on or after from. The event starts on the date
 // first, given by the line begin.
-func (r *ruler) starts(rule string, begin contentLine, first, from int, wish Wish) ([]int, error) {
+func (r *recurrenceExpander) expandDates(rule string, begin contentLine, first, from int, opts Wish) ([]int, error) {
 	key := fmt.Sprint(rule, " ", first, " ", from, " ", begin.params, " ", strings.HasSuffix(begin.value, "Z"), strings.Contains(begin.value, "T"))
 	if list, ok := r.known[key]; ok {
 		return list, nil
 	}
-	options, err := optionsOf(rule, begin, wish.Zone)
+	options, err := parseAllDayRecurrence(rule, begin, opts.Zone)
 	if err != nil {
 		return nil, err
 	}
 	options.Dtstart = dateAt(first)
 	repeats, err := rrule.NewRRule(*options)
 	if err != nil {
-		return nil, unknownRule(rule)
+		return nil, unsupportedRuleError(rule)
 	}
 	list := []int{}
-	for _, at := range repeats.Between(dateAt(from), dateAt(wish.Last), true) {
+	for _, at := range repeats.Between(dateAt(from), dateAt(opts.Last), true) {
 		list = append(list, dayNumber(at))
 	}
 	r.known[key] = list
@@ -100,19 +102,19 @@ func (r *ruler) starts(rule string, begin contentLine, first, from int, wish Wis
 
 func dateAt(day int) time.Time { return time.Unix(int64(day)*86400, 0).UTC() }
 
-func unknownRule(rule string) error {
-	return fmt.Errorf("the recurrence rule %q is not supported", short(rule))
+func unsupportedRuleError(rule string) error {
+	return fmt.Errorf("the recurrence rule %q is not supported", truncateForMessage(rule))
 }
 
-// optionsOf parses the recurrence rule of an all-day event.
-func optionsOf(rule string, begin contentLine, zone *time.Location) (*rrule.ROption, error) {
+// parseAllDayRecurrence parses the recurrence rule of an all-day event.
+func parseAllDayRecurrence(rule string, begin contentLine, zone *time.Location) (*rrule.ROption, error) {
 	var parts []string
-	var until *stamp
+	var until *icsTime
 	for part := range strings.SplitSeq(strings.TrimSuffix(rule, ";"), ";") {
 		name, value, _ := strings.Cut(part, "=")
 		switch name {
 		case "UNTIL":
-			s, err := stampOf(begin, value)
+			s, err := parseICSTime(begin, value)
 			if err != nil {
 				return nil, fmt.Errorf("UNTIL is %w", err)
 			}
@@ -120,7 +122,7 @@ func optionsOf(rule string, begin contentLine, zone *time.Location) (*rrule.ROpt
 		case "BYHOUR", "BYMINUTE", "BYSECOND", "SKIP": // all-day events have no time, and invalid dates are always skipped
 		case "RSCALE":
 			if value != "GREGORIAN" {
-				return nil, fmt.Errorf("recurrence in the %s calendar is not supported", short(value))
+				return nil, fmt.Errorf("recurrence in the %s calendar is not supported", truncateForMessage(value))
 			}
 		default:
 			parts = append(parts, part)
@@ -128,20 +130,20 @@ func optionsOf(rule string, begin contentLine, zone *time.Location) (*rrule.ROpt
 	}
 	options, err := rrule.StrToROption(strings.Join(parts, ";"))
 	if err != nil || options.Freq > rrule.DAILY || options.Interval < 0 || options.Count < 0 {
-		return nil, unknownRule(rule)
+		return nil, unsupportedRuleError(rule)
 	}
 	if until != nil {
 		options.Until = dateAt(lastDay(*until, begin, zone))
 	}
 	if options.Freq >= rrule.WEEKLY && options.Count == 0 && until == nil {
-		return nil, fmt.Errorf("the recurrence rule %q has no end; use the weekly hours for anything that repeats every week", short(rule))
+		return nil, fmt.Errorf("the recurrence rule %q has no end; use the weekly hours for anything that repeats every week", truncateForMessage(rule))
 	}
 	return options, nil
 }
 
 // lastDay returns the last date that UNTIL allows. For timed events UNTIL is in UTC, so it is
 // converted to the event's zone.
-func lastDay(until stamp, begin contentLine, zone *time.Location) int {
+func lastDay(until icsTime, begin contentLine, zone *time.Location) int {
 	if strings.Contains(begin.value, "T") {
 		if own, err := begin.zones.load(begin.param("TZID")); err == nil {
 			zone = own

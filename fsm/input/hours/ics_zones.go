@@ -38,8 +38,8 @@ type observance struct {
 	more                  []string // RDATE
 }
 
-// zonesOf collects a file's VTIMEZONE components.
-func zonesOf(lines []contentLine) *fileZones {
+// parseFileZones collects a file's VTIMEZONE components.
+func parseFileZones(lines []contentLine) *fileZones {
 	z := &fileZones{map[string][]observance{}, map[string]loadedZone{}}
 	name, inside := "", false
 	var list []observance
@@ -52,17 +52,17 @@ func zonesOf(lines []contentLine) *fileZones {
 		case l.name == "END" && value == "VTIMEZONE":
 			z.defined[name], inside = list, false
 		case l.name == "TZID":
-			name = plainText(l.value)
+			name = unescapeText(l.value)
 		case l.name == "BEGIN":
 			list = append(list, observance{})
 		case len(list) > 0:
-			list[len(list)-1].note(l.name, value)
+			list[len(list)-1].setProperty(l.name, value)
 		}
 	}
 	return z
 }
 
-func (o *observance) note(name, value string) {
+func (o *observance) setProperty(name, value string) {
 	switch name {
 	case "DTSTART":
 		o.start = value
@@ -92,13 +92,13 @@ func (z *fileZones) find(name string) (*time.Location, error) {
 	if zone, err := Load(name); err == nil {
 		return zone, nil
 	}
-	failure := fmt.Errorf("in the unknown time zone %q; export the calendar with its time zones", clip(name))
+	failure := fmt.Errorf("in the unknown time zone %q; export the calendar with its time zones", truncateName(name))
 	if list := z.defined[name]; len(list) > 0 {
-		zone, err := definedZone(name, list)
+		zone, err := buildZone(name, list)
 		if err == nil {
 			return zone, nil
 		}
-		failure = fmt.Errorf("in the time zone %q, whose VTIMEZONE %w", clip(name), err)
+		failure = fmt.Errorf("in the time zone %q, whose VTIMEZONE %w", truncateName(name), err)
 	}
 	if iana, known := windowsZones[name]; known {
 		return Load(iana)
@@ -112,17 +112,17 @@ type zoneChange struct {
 	observance int
 }
 
-// definedZone builds a zone from the observances of a VTIMEZONE.
-func definedZone(name string, list []observance) (*time.Location, error) {
+// buildZone builds a zone from the observances of a VTIMEZONE.
+func buildZone(name string, list []observance) (*time.Location, error) {
 	if len(list) > maxObservances {
 		return nil, fmt.Errorf("has more than %d offsets", maxObservances)
 	}
 	var changes []zoneChange
 	froms, tos := make([]int, len(list)), make([]int, len(list))
 	for i, o := range list {
-		from, errFrom := offsetSeconds(o.from)
-		to, errTo := offsetSeconds(o.to)
-		starts, errStarts := o.starts(from)
+		from, errFrom := parseUTCOffset(o.from)
+		to, errTo := parseUTCOffset(o.to)
+		starts, errStarts := o.startTimes(from)
 		if err := cmp.Or(errFrom, errTo, errStarts); err != nil {
 			return nil, err
 		}
@@ -133,12 +133,12 @@ func definedZone(name string, list []observance) (*time.Location, error) {
 	}
 	slices.SortStableFunc(changes, func(a, b zoneChange) int { return cmp.Compare(a.unix, b.unix) })
 	changes = slices.CompactFunc(changes, func(a, b zoneChange) bool { return a.unix == b.unix })
-	return time.LoadLocationFromTZData(name, tzif(changes, append([]int{froms[changes[0].observance]}, tos...)))
+	return time.LoadLocationFromTZData(name, encodeTZif(changes, append([]int{froms[changes[0].observance]}, tos...)))
 }
 
-// tzif encodes a zone as in RFC 8536, the only way to construct a time.Location with transitions.
+// encodeTZif encodes a zone as in RFC 8536, the only way to construct a time.Location with transitions.
 // offsets has the offset before the first change, followed by that of each observance.
-func tzif(changes []zoneChange, offsets []int) (data []byte) {
+func encodeTZif(changes []zoneChange, offsets []int) (data []byte) {
 	header := func(times, types, characters int) {
 		data = append(append(data, "TZif2"...), make([]byte, 15+3*4)...) // padding and three unused counts
 		for _, n := range []int{times, types, characters} {
@@ -159,25 +159,25 @@ func tzif(changes []zoneChange, offsets []int) (data []byte) {
 	return append(data, 0) // the empty abbreviation
 }
 
-// offsetSeconds parses a UTC offset such as +0530.
-func offsetSeconds(text string) (int, error) {
+// parseUTCOffset parses a UTC offset such as +0530.
+func parseUTCOffset(text string) (int, error) {
 	for _, layout := range []string{"-0700", "-070000"} {
 		if at, err := time.Parse(layout, text); err == nil {
 			_, seconds := at.Zone()
 			return seconds, nil
 		}
 	}
-	return 0, fmt.Errorf("has the invalid offset %q", short(text))
+	return 0, fmt.Errorf("has the invalid offset %q", truncateForMessage(text))
 }
 
 const localLayout = "20060102T150405"
 
-// starts returns the wall-clock times at which the observance starts. from is the offset before it.
-func (o observance) starts(from int) (list []time.Time, err error) {
+// startTimes returns the wall-clock times at which the observance starts. from is the offset before it.
+func (o observance) startTimes(from int) (list []time.Time, err error) {
 	for _, text := range append([]string{o.start}, o.more...) {
 		at, err := time.Parse(localLayout, strings.TrimSuffix(text, "Z"))
 		if err != nil {
-			return nil, fmt.Errorf("has the invalid start %q", short(text))
+			return nil, fmt.Errorf("has the invalid start %q", truncateForMessage(text))
 		}
 		list = append(list, at)
 	}
@@ -185,9 +185,9 @@ func (o observance) starts(from int) (list []time.Time, err error) {
 		return list, nil
 	}
 	first := list[0]
-	rule, err := yearlyRuleOf(o.rule, first, from)
+	rule, err := parseYearlyRule(o.rule, first, from)
 	if err != nil {
-		return nil, fmt.Errorf("has the unsupported rule %q", short(o.rule))
+		return nil, fmt.Errorf("has the unsupported rule %q", truncateForMessage(o.rule))
 	}
 	for year := max(first.Year(), firstZoneYear); year <= lastZoneYear; year++ {
 		at := time.Date(year, rule.month, 1, first.Hour(), first.Minute(), first.Second(), 0, time.UTC)
@@ -212,7 +212,7 @@ type yearlyRule struct {
 
 var errNotYearly = errors.New("not a yearly rule")
 
-func yearlyRuleOf(text string, first time.Time, from int) (rule yearlyRule, err error) {
+func parseYearlyRule(text string, first time.Time, from int) (rule yearlyRule, err error) {
 	rule.month = first.Month()
 	for part := range strings.SplitSeq(strings.TrimSuffix(text, ";"), ";") {
 		switch name, value, _ := strings.Cut(part, "="); {

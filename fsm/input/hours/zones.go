@@ -86,7 +86,7 @@ func Load(name string) (*time.Location, error) {
 			return load(f)
 		}
 	}
-	return nil, &UnknownZoneError{clip(name), suggest(files, name)}
+	return nil, &UnknownZoneError{truncateName(name), suggestZones(files, name)}
 }
 
 func load(f *zip.File) (*time.Location, error) {
@@ -108,21 +108,21 @@ func load(f *zip.File) (*time.Location, error) {
 
 const maxZoneBytes = 64
 
-func clip(name string) string {
+func truncateName(name string) string {
 	if len(name) > maxZoneBytes {
 		return strings.ToValidUTF8(name[:maxZoneBytes], "") + "..."
 	}
 	return name
 }
 
-// suggest returns the closest zone names, matching on the city first.
-func suggest(files *zip.Reader, name string) []string {
-	const most = 3
+// suggestZones returns the closest zone names, matching on the city first.
+func suggestZones(files *zip.Reader, name string) []string {
+	const limit = 3
 	type guess struct {
 		name string
 		off  int
 	}
-	asked := plain(name[strings.LastIndexByte(name, '/')+1:])
+	asked := normalizeZoneName(name[strings.LastIndexByte(name, '/')+1:])
 	if asked == "" || len(name) > maxZoneBytes {
 		return nil
 	}
@@ -131,7 +131,7 @@ func suggest(files *zip.Reader, name string) []string {
 		if f.FileInfo().IsDir() {
 			continue
 		}
-		city := plain(f.Name[strings.LastIndexByte(f.Name, '/')+1:])
+		city := normalizeZoneName(f.Name[strings.LastIndexByte(f.Name, '/')+1:])
 		off := store.LettersApart(asked, city)
 		if len(asked) >= 4 && strings.Contains(city, asked) {
 			off = min(off, 1)
@@ -145,13 +145,13 @@ func suggest(files *zip.Reader, name string) []string {
 	}
 	slices.SortStableFunc(list, func(a, b guess) int { return a.off - b.off })
 	var names []string
-	for _, g := range list[:min(most, len(list))] {
+	for _, g := range list[:min(limit, len(list))] {
 		names = append(names, g.name)
 	}
 	return names
 }
 
-func plain(name string) string {
+func normalizeZoneName(name string) string {
 	return strings.Map(func(r rune) rune {
 		if r == ' ' || r == '_' || r == '-' {
 			return -1

@@ -18,14 +18,14 @@ type fixture struct {
 
 const second = 1000
 
-// begin puts a template in force. Ana and Ben are there; she is on the early shift,
+// newTemplateFixture puts a template in force. Ana and Ben are there; she is on the early shift,
 // he on the late one that follows it after 10 seconds. The schedule opens then.
-func begin(t *testing.T, name string, values map[string]string) *fixture {
+func newTemplateFixture(t *testing.T, name string, values map[string]string) *fixture {
 	filled, _ := fill(t, name, values)
 	d := &fixture{t: t, state: newState(t), nowMs: second}
 	roster := func(id store.AgentID) []fsm.RosterEntry { return []fsm.RosterEntry{{Agent: id}} }
 	days := []string{"mon"}
-	d.do(
+	d.applyCommands(
 		fsm.PutPresence{Agent: "ana", Status: "available"}, fsm.PutPresence{Agent: "ben", Status: "available"},
 		fsm.PutContact{ID: "p", Name: "P", Addresses: []string{"+1"}},
 		fsm.PutSchedule{ID: "office", Name: "Office", Zone: "Europe/Berlin", Weekly: []fsm.WeeklyHours{{Days: days, From: "09:00", To: "17:00"}},
@@ -36,7 +36,7 @@ func begin(t *testing.T, name string, values map[string]string) *fixture {
 	return d
 }
 
-func (d *fixture) do(commands ...fsm.Command) {
+func (d *fixture) applyCommands(commands ...fsm.Command) {
 	d.t.Helper()
 	for _, c := range commands {
 		d.n++
@@ -54,16 +54,16 @@ func (d *fixture) apply(items ...fsm.Item) {
 	}
 }
 
-// pass lets time go on, as an entry without items does.
-func (d *fixture) pass(seconds int64) {
+// advanceSeconds lets time go on, as an entry without items does.
+func (d *fixture) advanceSeconds(seconds int64) {
 	d.nowMs += seconds * second
 	for range 4 { // chores go on in the next entry
 		d.apply()
 	}
 }
 
-// has checks who has a conversation; "" is nobody.
-func (d *fixture) has(when string, id store.ConversationID, agent store.AgentID) store.Conversation {
+// wantAssignee checks who has a conversation; "" is nobody.
+func (d *fixture) wantAssignee(when string, id store.ConversationID, agent store.AgentID) store.Conversation {
 	d.t.Helper()
 	c, _ := d.state.Conversations.ByID(id)
 	row, _ := d.state.Agents.Get(c.Assignment.Assignee)
@@ -73,32 +73,32 @@ func (d *fixture) has(when string, id store.ConversationID, agent store.AgentID)
 	return c
 }
 
-func opened(id store.ConversationID) fsm.Command {
+func openCommand(id store.ConversationID) fsm.Command {
 	return fsm.OpenConversation{ID: id, Inbox: "wa", Contact: "p"}
 }
 
 // TestTemplatesOfSchedulesRun: by-shift, next-shift and office-hours.
 func TestTemplatesOfSchedulesRun(t *testing.T) {
-	d := begin(t, "by-shift", map[string]string{"team": "sales", "schedule": "office"})
-	d.do(opened("c1"), opened("c2"))
-	d.has("early", "c1", "ana")
-	d.has("early, the second", "c2", "ana")
-	d.do(fsm.PutPresence{Agent: "ana", Status: "away"}, opened("c3"))
-	d.has("nobody on shift is there", "c3", "")
-	d.pass(10)
-	d.has("the late shift has begun", "c3", "ben")
+	d := newTemplateFixture(t, "by-shift", map[string]string{"team": "sales", "schedule": "office"})
+	d.applyCommands(openCommand("c1"), openCommand("c2"))
+	d.wantAssignee("early", "c1", "ana")
+	d.wantAssignee("early, the second", "c2", "ana")
+	d.applyCommands(fsm.PutPresence{Agent: "ana", Status: "away"}, openCommand("c3"))
+	d.wantAssignee("nobody on shift is there", "c3", "")
+	d.advanceSeconds(10)
+	d.wantAssignee("the late shift has begun", "c3", "ben")
 
-	d = begin(t, "next-shift", map[string]string{"team": "sales", "schedule": "office"})
-	d.do(opened("c1"))
-	d.has("early", "c1", "ana")
-	d.pass(10)
-	d.has("late", "c1", "ben")
+	d = newTemplateFixture(t, "next-shift", map[string]string{"team": "sales", "schedule": "office"})
+	d.applyCommands(openCommand("c1"))
+	d.wantAssignee("early", "c1", "ana")
+	d.advanceSeconds(10)
+	d.wantAssignee("late", "c1", "ben")
 
-	d = begin(t, "office-hours", map[string]string{"team": "sales", "schedule": "office"})
-	d.do(opened("c1"))
-	d.has("closed", "c1", "")
-	d.pass(10)
-	d.has("open", "c1", "ana")
+	d = newTemplateFixture(t, "office-hours", map[string]string{"team": "sales", "schedule": "office"})
+	d.applyCommands(openCommand("c1"))
+	d.wantAssignee("closed", "c1", "")
+	d.advanceSeconds(10)
+	d.wantAssignee("open", "c1", "ana")
 }
 
 // TestTemplatesOfRepliesRun: prompt-transfer and escalate, and what a reply spares.
@@ -106,28 +106,28 @@ func TestTemplatesOfRepliesRun(t *testing.T) {
 	heard := fsm.ReceiveMessage{Inbox: "wa", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "q", MintedID: "c1"}
 	said := fsm.AddMessage{Conversation: "c1", ID: "m2", Direction: "outbound", MintedID: "c9"}
 	for _, answered := range []bool{false, true} {
-		d := begin(t, "prompt-transfer", map[string]string{"team": "sales", "seconds": "60"})
-		d.do(heard)
-		d.has("new", "c1", "ana")
+		d := newTemplateFixture(t, "prompt-transfer", map[string]string{"team": "sales", "seconds": "60"})
+		d.applyCommands(heard)
+		d.wantAssignee("new", "c1", "ana")
 		if answered {
-			d.do(said)
+			d.applyCommands(said)
 		}
-		d.pass(59)
-		d.has("in time", "c1", "ana")
-		d.pass(2)
-		d.has("too late", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
-		d.pass(300)
-		d.has("once", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
+		d.advanceSeconds(59)
+		d.wantAssignee("in time", "c1", "ana")
+		d.advanceSeconds(2)
+		d.wantAssignee("too late", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
+		d.advanceSeconds(300)
+		d.wantAssignee("once", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
 
-		d = begin(t, "escalate", map[string]string{"team": "sales", "to": "vip", "seconds": "60"})
-		d.do(fsm.PutPresence{Agent: "ana", Status: "away"}, heard)
-		d.has("new", "c1", "ben")
+		d = newTemplateFixture(t, "escalate", map[string]string{"team": "sales", "to": "vip", "seconds": "60"})
+		d.applyCommands(fsm.PutPresence{Agent: "ana", Status: "away"}, heard)
+		d.wantAssignee("new", "c1", "ben")
 		if answered {
-			d.do(said)
+			d.applyCommands(said)
 		}
-		d.do(fsm.PutPresence{Agent: "ana", Status: "available"})
-		d.pass(61)
-		c := d.has("escalated", "c1", map[bool]store.AgentID{false: "ana", true: "ben"}[answered])
+		d.applyCommands(fsm.PutPresence{Agent: "ana", Status: "available"})
+		d.advanceSeconds(61)
+		c := d.wantAssignee("escalated", "c1", map[bool]store.AgentID{false: "ana", true: "ben"}[answered])
 		if want := map[bool]uint8{false: 3, true: 0}[answered]; c.Priority != want {
 			t.Errorf("answered %t: priority %d, want %d", answered, c.Priority, want)
 		}
@@ -136,9 +136,9 @@ func TestTemplatesOfRepliesRun(t *testing.T) {
 
 // TestTagTeamRuns: a tag brings a conversation to the team that it chooses.
 func TestTagTeamRuns(t *testing.T) {
-	d := begin(t, "tag-team", map[string]string{"tag": "gold", "team": "vip"})
-	d.do(opened("c1"), opened("c2"))
-	d.has("untagged", "c2", "ben")
-	d.do(fsm.PutTag{Conversation: "c2", Tag: "gold"})
-	d.has("tagged", "c2", "ana")
+	d := newTemplateFixture(t, "tag-team", map[string]string{"tag": "gold", "team": "vip"})
+	d.applyCommands(openCommand("c1"), openCommand("c2"))
+	d.wantAssignee("untagged", "c2", "ben")
+	d.applyCommands(fsm.PutTag{Conversation: "c2", Tag: "gold"})
+	d.wantAssignee("tagged", "c2", "ana")
 }

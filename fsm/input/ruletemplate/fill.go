@@ -24,8 +24,8 @@ type FieldError struct {
 	Parameter, Code, Detail string
 }
 
-// A Filled is a rule built from a template, ready to be saved.
-type Filled struct {
+// A FilledRule is a rule built from a template, ready to be saved.
+type FilledRule struct {
 	Document map[string]any // the rule as decoded JSON
 	store.RuleBody
 }
@@ -47,29 +47,29 @@ func WithoutKeepOpen(rule map[string]any) {
 // Fill builds a rule from the template. Empty values count as omitted. The field errors cover
 // the format of the values; Fill does not check that ids exist. A non-nil error means that the
 // built-in template is broken.
-func (t Template) Fill(values map[string]string) (Filled, []FieldError, error) {
-	given, fieldErrors := t.given(values)
+func (t Template) Fill(values map[string]string) (FilledRule, []FieldError, error) {
+	given, fieldErrors := t.parseValues(values)
 	if len(fieldErrors) > 0 {
-		return Filled{}, fieldErrors, nil
+		return FilledRule{}, fieldErrors, nil
 	}
 	var pattern any
 	if err := t.Rule.Decode(&pattern); err != nil {
-		return Filled{}, nil, fmt.Errorf("read template %s: %w", t.Name, err)
+		return FilledRule{}, nil, fmt.Errorf("read template %s: %w", t.Name, err)
 	}
 	document, ok := given.fill(pattern).(map[string]any)
 	if !ok {
-		return Filled{}, nil, fmt.Errorf("read template %s: its rule is not an object", t.Name)
+		return FilledRule{}, nil, fmt.Errorf("read template %s: its rule is not an object", t.Name)
 	}
-	f := Filled{Document: document}
-	if err := f.read(); err != nil {
-		return Filled{}, nil, fmt.Errorf("read template %s: %w", t.Name, err)
+	f := FilledRule{Document: document}
+	if err := f.decodeDocument(); err != nil {
+		return FilledRule{}, nil, fmt.Errorf("read template %s: %w", t.Name, err)
 	}
 	f.Document["name"] = t.Title
 	return f, nil, nil
 }
 
-// read decodes Document strictly as a rule.
-func (f *Filled) read() error {
+// decodeDocument decodes Document strictly as a rule.
+func (f *FilledRule) decodeDocument() error {
 	data, err := json.Marshal(f.Document)
 	if err != nil {
 		return fmt.Errorf("encode the rule: %w", err)
@@ -85,11 +85,11 @@ func (f *Filled) read() error {
 // A pair is one entry of a parameter of kind teams.
 type pair struct{ key, value string }
 
-// given maps each placeholder to its value. Omitted parameters map to nil.
-type given map[string]any
+// placeholderValues maps each placeholder to its value. Omitted parameters map to nil.
+type placeholderValues map[string]any
 
-func (t Template) given(values map[string]string) (given, []FieldError) {
-	g, fieldErrors := given{}, []FieldError{}
+func (t Template) parseValues(values map[string]string) (placeholderValues, []FieldError) {
+	g, fieldErrors := placeholderValues{}, []FieldError{}
 	for _, p := range t.Parameters {
 		text := cmp.Or(strings.TrimSpace(values[p.Name]), p.Default)
 		v, code, detail := p.parse(text)
@@ -136,39 +136,39 @@ func (p Parameter) parse(text string) (value any, code, detail string) {
 	case KindText, KindShift:
 		return text, "", ""
 	case KindSeconds:
-		return number(text, 1, store.MaxSeconds)
+		return parseNumber(text, 1, store.MaxSeconds)
 	case KindPriority:
-		return number(text, 0, store.MaxPriority)
+		return parseNumber(text, 0, store.MaxPriority)
 	case KindNumber:
-		return number(text, 0, MaxNumber)
+		return parseNumber(text, 0, MaxNumber)
 	case KindTeams:
-		return pairsOf(text)
+		return parsePairs(text)
 	default:
-		return text, badID(text), fmt.Sprintf("%q is not a valid id: use at most %d letters, digits and . _ : @ + -", clip(text), store.MaxIDBytes)
+		return text, idErrorCode(text), fmt.Sprintf("%q is not a valid id: use at most %d letters, digits and . _ : @ + -", truncate(text), store.MaxIDBytes)
 	}
 }
 
-func number(text string, least, most uint64) (value any, code, detail string) {
+func parseNumber(text string, minimum, maximum uint64) (value any, code, detail string) {
 	n, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || n < least || n > most {
-		return nil, "out_of_range", fmt.Sprintf("%q is not a whole number from %d to %d", clip(text), least, most)
+	if err != nil || n < minimum || n > maximum {
+		return nil, "out_of_range", fmt.Sprintf("%q is not a whole number from %d to %d", truncate(text), minimum, maximum)
 	}
 	return n, "", ""
 }
 
-func pairsOf(text string) (value any, code, detail string) {
+func parsePairs(text string) (value any, code, detail string) {
 	var pairs []pair
 	for word := range strings.SplitSeq(text, ",") {
 		at := strings.LastIndex(word, "=")
 		if at < 0 {
-			return nil, "format", fmt.Sprintf("%q is not a pair: use the form de=support-de, and separate pairs with commas", clip(word))
+			return nil, "format", fmt.Sprintf("%q is not a pair: use the form de=support-de, and separate pairs with commas", truncate(word))
 		}
 		p := pair{strings.TrimSpace(word[:at]), strings.TrimSpace(word[at+1:])}
 		switch {
-		case p.key == "" || badID(p.value) != "":
-			return nil, "format", fmt.Sprintf("%q is not a value=team pair: use the form de=support-de", clip(word))
+		case p.key == "" || idErrorCode(p.value) != "":
+			return nil, "format", fmt.Sprintf("%q is not a value=team pair: use the form de=support-de", truncate(word))
 		case slices.ContainsFunc(pairs, func(q pair) bool { return q.key == p.key }):
-			return nil, "duplicate", fmt.Sprintf("%q appears twice", clip(p.key))
+			return nil, "duplicate", fmt.Sprintf("%q appears twice", truncate(p.key))
 		}
 		pairs = append(pairs, p)
 	}
@@ -178,8 +178,8 @@ func pairsOf(text string) (value any, code, detail string) {
 	return pairs, "", ""
 }
 
-// badID returns the error code for an invalid id, or "" for a valid one.
-func badID(id string) string {
+// idErrorCode returns the error code for an invalid id, or "" for a valid one.
+func idErrorCode(id string) string {
 	if id == "" || len(id) > store.MaxIDBytes || strings.ContainsFunc(id, func(r rune) bool {
 		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && !strings.ContainsRune("._:@+-", r)
 	}) {
@@ -188,7 +188,7 @@ func badID(id string) string {
 	return ""
 }
 
-func clip(s string) string {
+func truncate(s string) string {
 	const enough = 40
 	if len(s) <= enough {
 		return s
@@ -202,7 +202,7 @@ const (
 )
 
 // fill returns a copy of v with its placeholders replaced. Members that become nil are omitted.
-func (g given) fill(v any) any {
+func (g placeholderValues) fill(v any) any {
 	switch v := v.(type) {
 	case map[string]any:
 		filled := map[string]any{}
@@ -215,7 +215,7 @@ func (g given) fill(v any) any {
 	case []any:
 		filled := []any{}
 		for _, item := range v {
-			filled = append(filled, g.items(item)...)
+			filled = append(filled, g.expandListItem(item)...)
 		}
 		return filled
 	case string:
@@ -226,15 +226,15 @@ func (g given) fill(v any) any {
 	return v
 }
 
-// items expands a list item: once normally, once per pair with $each, and not at all if its
+// expandListItem expands a list item: once normally, once per pair with $each, and not at all if its
 // $with parameter is omitted.
-func (g given) items(item any) (list []any) {
+func (g placeholderValues) expandListItem(item any) (list []any) {
 	object, _ := item.(map[string]any)
 	if name, depends := object[withWord].(string); depends {
 		if g["$"+name] == nil {
 			return nil
 		}
-		return []any{g.fill(but(object, withWord))}
+		return []any{g.fill(withoutKey(object, withWord))}
 	}
 	name, repeats := object[eachWord].(string)
 	if !repeats {
@@ -245,17 +245,17 @@ func (g given) items(item any) (list []any) {
 	}
 	pairs, _ := g["$"+name].([]pair)
 	for _, p := range pairs {
-		with := given{"$key": p.key, "$value": p.value}
+		with := placeholderValues{"$key": p.key, "$value": p.value}
 		for place, value := range g {
 			with[place] = value
 		}
-		list = append(list, with.fill(but(object, eachWord)))
+		list = append(list, with.fill(withoutKey(object, eachWord)))
 	}
 	return list
 }
 
-// but returns a copy of object without member.
-func but(object map[string]any, member string) map[string]any {
+// withoutKey returns a copy of object without member.
+func withoutKey(object map[string]any, member string) map[string]any {
 	rest := maps.Clone(object)
 	delete(rest, member)
 	return rest

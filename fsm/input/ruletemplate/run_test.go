@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// carryOut applies one command that must be accepted.
-func carryOut(t *testing.T, s *store.State, n int, c fsm.Command) store.Result {
+// mustApply applies one command that must be accepted.
+func mustApply(t *testing.T, s *store.State, n int, c fsm.Command) store.Result {
 	t.Helper()
 	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("run", n)})
 	it.NotAfterMs = 60_000
@@ -38,11 +38,11 @@ func TestTemplatesRun(t *testing.T) {
 			}
 			filled, _ := fill(t, name, values)
 			s := newState(t)
-			carryOut(t, s, 1, fsm.PutPresence{Agent: "ana", Status: "available"})
-			carryOut(t, s, 2, fsm.PutContact{ID: "p", Name: "P", Language: "de", Region: "US-TX", Tags: []string{"vip"}})
-			carryOut(t, s, 3, fsm.PutRule{ID: "new", Name: template.Title, RuleBody: filled.RuleBody})
-			carryOut(t, s, 4, fsm.PublishRule{ID: "new"})
-			r := carryOut(t, s, 5, fsm.OpenConversation{ID: "c", Inbox: "wa", Contact: "p"})
+			mustApply(t, s, 1, fsm.PutPresence{Agent: "ana", Status: "available"})
+			mustApply(t, s, 2, fsm.PutContact{ID: "p", Name: "P", Language: "de", Region: "US-TX", Tags: []string{"vip"}})
+			mustApply(t, s, 3, fsm.PutRule{ID: "new", Name: template.Title, RuleBody: filled.RuleBody})
+			mustApply(t, s, 4, fsm.PublishRule{ID: "new"})
+			r := mustApply(t, s, 5, fsm.OpenConversation{ID: "c", Inbox: "wa", Contact: "p"})
 			rec, ok := s.Records.ByID(r.Decision)
 			if !ok || rec.Decision == nil || rec.Decision.Rule != "new" || rec.Decision.Assignee == 0 {
 				t.Errorf("%s, inbox %q: %+v", name, inbox, rec.Decision)
@@ -61,10 +61,10 @@ func TestLeadTemplatesRun(t *testing.T) {
 		}
 		filled, _ := fill(t, name, values)
 		s := newState(t)
-		carryOut(t, s, 1, fsm.PutPresence{Agent: "ana", Status: "available"})
-		carryOut(t, s, 2, fsm.PutContact{ID: "p", Name: "P"})
-		carryOut(t, s, 3, fsm.PutRule{ID: "new", Name: name, RuleBody: filled.RuleBody})
-		carryOut(t, s, 4, fsm.PublishRule{ID: "new"})
+		mustApply(t, s, 1, fsm.PutPresence{Agent: "ana", Status: "available"})
+		mustApply(t, s, 2, fsm.PutContact{ID: "p", Name: "P"})
+		mustApply(t, s, 3, fsm.PutRule{ID: "new", Name: name, RuleBody: filled.RuleBody})
+		mustApply(t, s, 4, fsm.PublishRule{ID: "new"})
 		return s
 	}
 	given := func(s *store.State, contact store.ContactHandle) bool {
@@ -72,22 +72,22 @@ func TestLeadTemplatesRun(t *testing.T) {
 		return row.Owner != 0
 	}
 	s := begun("form-leads")
-	r := carryOut(t, s, 5, fsm.SubmitForm{Inbox: "wa", ID: "f", Form: "landing", From: store.Sender{Address: "+1"}, MintedContact: "q"})
+	r := mustApply(t, s, 5, fsm.SubmitForm{Inbox: "wa", ID: "f", Form: "landing", From: store.Sender{Address: "+1"}, MintedContact: "q"})
 	if !given(s, store.ContactHandle(r.Subject.Handle)) {
 		t.Error("a form became nobody's lead")
 	}
 	s = begun("qualified-leads")
-	r = carryOut(t, s, 5, fsm.QualifyContact{Contact: "p"})
+	r = mustApply(t, s, 5, fsm.QualifyContact{Contact: "p"})
 	if !given(s, store.ContactHandle(r.Subject.Handle)) {
 		t.Error("a qualified contact became nobody's lead")
 	}
 	for _, paused := range []bool{true, false} {
 		s = begun("unassign-after-close")
 		if paused {
-			carryOut(t, s, 5, fsm.PauseRule{ID: "new"})
+			mustApply(t, s, 5, fsm.PauseRule{ID: "new"})
 		}
-		carryOut(t, s, 6, fsm.OpenConversation{ID: "c", Inbox: "wa", Contact: "p"})
-		carryOut(t, s, 7, fsm.CloseConversation{Conversation: "c"})
+		mustApply(t, s, 6, fsm.OpenConversation{ID: "c", Inbox: "wa", Contact: "p"})
+		mustApply(t, s, 7, fsm.CloseConversation{Conversation: "c"})
 		if row, _ := s.Conversations.ByID("c"); (row.Assignment.Assignee != 0) != paused || row.Status != store.StatusClosed {
 			t.Errorf("closed, with the rule paused: %v, it is %+v", paused, row.Assignment)
 		}

@@ -34,8 +34,8 @@ func newState(t *testing.T) *store.State {
 		fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"},
 		fsm.PutAgent{ID: "ana", Name: "Ana", Languages: []string{"de"}, Regions: []string{"US-TX"}},
 		fsm.PutAgent{ID: "ben", Name: "Ben", Languages: []string{"fr"}},
-		fsm.PutTeam{ID: "sales", Name: "Sales", Members: team("ana", "ben")},
-		fsm.PutTeam{ID: "vip", Name: "VIP", Members: team("ana")},
+		fsm.PutTeam{ID: "sales", Name: "Sales", Members: teamMembers("ana", "ben")},
+		fsm.PutTeam{ID: "vip", Name: "VIP", Members: teamMembers("ana")},
 		fsm.PutInbox{ID: "wa", Name: "WhatsApp", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
 	} {
 		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(i)})
@@ -48,8 +48,8 @@ func newState(t *testing.T) *store.State {
 	return s
 }
 
-// office is a schedule on which ana is on shift at all times.
-func office(s *store.State) rulelint.World {
+// alwaysOnShiftEnvironment is a schedule on which ana is on shift at all times.
+func alwaysOnShiftEnvironment(s *store.State) rulelint.World {
 	ana, _ := s.Agents.ByID("ana")
 	all := rulelint.Span{FromMs: 1000, ToMs: time.Hour.Milliseconds()}
 	row := rulelint.Schedule{Zone: time.UTC, Name: "UTC", Open: all, Hours: []rulelint.Span{all},
@@ -59,7 +59,7 @@ func office(s *store.State) rulelint.World {
 
 // Every template gives a rule without faults where its set-up fits, with and without
 // what is optional, and leaves no place unfilled.
-func TestTemplatesAreRight(t *testing.T) {
+func TestTemplatesPassLint(t *testing.T) {
 	all, err := All()
 	if err != nil {
 		t.Fatal(err)
@@ -91,7 +91,7 @@ func TestTemplatesAreRight(t *testing.T) {
 			if err != nil || len(fieldErrors) > 0 {
 				t.Fatalf("%s: %v, %+v", template.Name, err, fieldErrors)
 			}
-			if found := rulelint.Rule(s, "new", filled.RuleBody, office(s)); len(found) > 0 {
+			if found := rulelint.Rule(s, "new", filled.RuleBody, alwaysOnShiftEnvironment(s)); len(found) > 0 {
 				t.Errorf("%s: %+v", template.Name, found)
 			}
 			if err := (fsm.PutRule{ID: "new", Name: template.Title, RuleBody: filled.RuleBody}).Check(); err != nil {
@@ -101,7 +101,7 @@ func TestTemplatesAreRight(t *testing.T) {
 			if strings.Contains(string(text), "$") || filled.Document["name"] != template.Title || len(filled.Steps) == 0 {
 				t.Errorf("%s: %s", template.Name, text)
 			}
-			if !check(template, filled) {
+			if !namesTemplateTeam(template, filled) {
 				t.Errorf("%s uses no parameter %v in %s", template.Name, values, text)
 			}
 		}
@@ -111,15 +111,15 @@ func TestTemplatesAreRight(t *testing.T) {
 	}
 }
 
-// check says whether the rule names the team of the template, if it has one.
-func check(template Template, filled Filled) bool {
+// namesTemplateTeam says whether the rule names the team of the template, if it has one.
+func namesTemplateTeam(template Template, filled FilledRule) bool {
 	text, _ := json.Marshal(filled.Document)
 	return !slices.ContainsFunc(template.Parameters, func(p Parameter) bool {
 		return p.Required() && p.Kind != KindTeams && !strings.Contains(string(text), fitting[p.Name])
 	})
 }
 
-func fill(t *testing.T, name string, values map[string]string) (Filled, []FieldError) {
+func fill(t *testing.T, name string, values map[string]string) (FilledRule, []FieldError) {
 	t.Helper()
 	template, ok, err := Named(name)
 	if err != nil || !ok {
@@ -147,7 +147,7 @@ func TestFill(t *testing.T) {
 }
 
 // A step that is about something is left out where that is.
-func TestStepWithout(t *testing.T) {
+func TestStepOmittedWithoutItsParameter(t *testing.T) {
 	for message, want := range map[string]int{"": 1, "{{agent.name}} is with you": 2} {
 		if filled, fieldErrors := fill(t, "round-robin-online", map[string]string{"team": "a", "message": message}); len(fieldErrors) > 0 || len(filled.Steps) != want {
 			t.Errorf("%q: %v, %+v", message, fieldErrors, filled.Document)
@@ -155,7 +155,7 @@ func TestStepWithout(t *testing.T) {
 	}
 }
 
-func TestFaults(t *testing.T) {
+func TestParameterValidation(t *testing.T) {
 	many := strings.Repeat("k%d=a,", MaxPairs) + "z=a"
 	for i := range MaxPairs {
 		many = strings.Replace(many, "%d", fmt.Sprint(i), 1)
@@ -204,8 +204,8 @@ func TestParse(t *testing.T) {
 	}
 }
 
-// team are members of a team.
-func team(ids ...store.AgentID) (list []fsm.TeamMember) {
+// teamMembers are members of a team.
+func teamMembers(ids ...store.AgentID) (list []fsm.TeamMember) {
 	for _, id := range ids {
 		list = append(list, fsm.TeamMember{Agent: id})
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A story holds everything needed to describe one event.
-type story struct {
+// A explainer holds everything needed to describe one event.
+type explainer struct {
 	state    *store.State
 	rec      store.Record
 	decision *store.Decision
@@ -20,22 +20,22 @@ type story struct {
 // Decision returns the full explanation of rec, which must hold a decision. Names are the
 // current ones in state.
 func Decision(state *store.State, rec store.Record) string {
-	return moment(rec.TimeMs) + ". " + newStory(state, rec).tell()
+	return formatTimestamp(rec.TimeMs) + ". " + newExplainer(state, rec).fullExplanation()
 }
 
 // Preview explains the decision of a dry run. rec comes from a copy of the state.
 func Preview(state *store.State, rec store.Record) string {
-	s := newStory(state, rec)
+	s := newExplainer(state, rec)
 	s.preview = true
-	return "Preview for " + moment(rec.TimeMs) + "; nothing was changed. " + s.tell()
+	return "Preview for " + formatTimestamp(rec.TimeMs) + "; nothing was changed. " + s.fullExplanation()
 }
 
-func newStory(state *store.State, rec store.Record) story {
-	return story{state: state, rec: rec, decision: rec.Decision, team: teamThen(state, rec.Team, rec.Seq)}
+func newExplainer(state *store.State, rec store.Record) explainer {
+	return explainer{state: state, rec: rec, decision: rec.Decision, team: teamAtSeq(state, rec.Team, rec.Seq)}
 }
 
-// teamThen returns a team as it was configured when item seq was applied.
-func teamThen(state *store.State, h store.TeamHandle, seq uint64) store.Team {
+// teamAtSeq returns a team as it was configured when item seq was applied.
+func teamAtSeq(state *store.State, h store.TeamHandle, seq uint64) store.Team {
 	now, _ := state.Teams.Get(h)
 	kept, ok := state.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(h)}, seq)
 	if !ok {
@@ -48,28 +48,28 @@ func teamThen(state *store.State, h store.TeamHandle, seq uint64) store.Team {
 	return then
 }
 
-// tell returns the full explanation: the trigger, the rules, the outcome and any notes.
-func (s story) tell() string {
-	kind := s.kind()
+// fullExplanation returns the full explanation: the trigger, the rules, the outcome and any notes.
+func (s explainer) fullExplanation() string {
+	kind := s.templateKey()
 	how, known := kinds[kind]
 	if !known {
-		how = kindText{text: "Decided by " + plain(kind) + ": the assignee is {assignee}."}
+		how = kindText{text: "Decided by " + humanizeValue(kind) + ": the assignee is {assignee}."}
 	}
 	var text []string
 	opening, asked := "", Ruled(s.state, s.decision)
-	if how.say != nil {
-		how.text = how.say(s)
+	if how.describe != nil {
+		how.text = how.describe(s)
 	}
 	if !how.alone {
-		off := s.setOff()
-		said := trigger(off)
-		opening = off.fill(said)
-		other := freedByOtherOffer(s)
+		off := s.withTriggerActor()
+		said := triggerTemplate(off)
+		opening = off.expandTemplate(said)
+		other := isFreedByOtherOffer(s)
 		if said == "{Answer}" && !other {
-			opening = s.fill("{Conversation}:") + " " + opening // an offer's outcome does not name it
+			opening = s.expandTemplate("{Conversation}:") + " " + opening // an offer's outcome does not name it
 		}
 		if other || !arrivals[s.decision.Trigger.String()] {
-			text = append(text, until(s, strings.Contains(said, "onversation}")))
+			text = append(text, describePreviousState(s, strings.Contains(said, "onversation}")))
 		}
 	}
 	text = append(text, how.text)
@@ -77,7 +77,7 @@ func (s story) tell() string {
 	for _, note := range s.decision.Notes {
 		said, known := note.Sentence()
 		if !known {
-			said = "Note: " + plain(note.String()) + "."
+			said = "Note: " + humanizeValue(note.String()) + "."
 		}
 		text = append(text, said)
 	}
@@ -85,22 +85,22 @@ func (s story) tell() string {
 	if before := s.decision.Before; before != 0 && before != s.decision.Assignee && !said {
 		text = append(text, "The previous assignee was {before}.")
 	}
-	parts := slices.DeleteFunc([]string{opening, asked, s.fill(strings.Join(text, " "))}, func(t string) bool { return t == "" })
-	return strings.Join(parts, " ") + reasonGiven(s)
+	parts := slices.DeleteFunc([]string{opening, asked, s.expandTemplate(strings.Join(text, " "))}, func(t string) bool { return t == "" })
+	return strings.Join(parts, " ") + actorReasonSentence(s)
 }
 
-// part matches a placeholder.
-var part = regexp.MustCompile(`\{[A-Za-z]+\}`)
+// placeholderPattern matches a placeholder.
+var placeholderPattern = regexp.MustCompile(`\{[A-Za-z]+\}`)
 
-// fill expands the placeholders in text and collapses whitespace. Expanded values are not
+// expandTemplate expands the placeholders in text and collapses whitespace. Expanded values are not
 // scanned again, so a name may contain braces.
-func (s story) fill(text string) string {
-	text = strings.ReplaceAll(text, "{cause}", causeOf(s)) // a cause contains placeholders itself
+func (s explainer) expandTemplate(text string) string {
+	text = strings.ReplaceAll(text, "{cause}", describeCause(s)) // a cause contains placeholders itself
 	if isLead(s) {
 		text = nowhere.Replace(text)
 	}
-	text = part.ReplaceAllStringFunc(text, func(name string) string {
-		if say, known := parts[name]; known {
+	text = placeholderPattern.ReplaceAllStringFunc(text, func(name string) string {
+		if say, known := placeholders[name]; known {
 			return say(s)
 		}
 		return name

@@ -23,18 +23,18 @@ type Change struct {
 // Compare returns the differences between two values decoded by encoding/json, with object
 // fields in name order. Lists are reported as added and removed elements, so an insertion does
 // not change the elements after it. A move is a removal plus an addition.
-func Compare(before, after any) []Change { return comparison{}.compare(nil, "", before, after) }
+func Compare(before, after any) []Change { return differ{}.compare(nil, "", before, after) }
 
 // CompareDeep is like Compare, but reports field by field when one object replaces another in a
 // list. This suits rule steps, which are usually edited rather than replaced.
 func CompareDeep(before, after any) []Change {
-	return comparison{deep: true}.compare(nil, "", before, after)
+	return differ{deep: true}.compare(nil, "", before, after)
 }
 
-// A comparison holds the options of one comparison.
-type comparison struct{ deep bool }
+// A differ holds the options of one comparison.
+type differ struct{ deep bool }
 
-func (how comparison) compare(found []Change, at string, before, after any) []Change {
+func (how differ) compare(found []Change, at string, before, after any) []Change {
 	if reflect.DeepEqual(before, after) {
 		return found
 	}
@@ -51,7 +51,7 @@ func (how comparison) compare(found []Change, at string, before, after any) []Ch
 	return append(found, Change{at, before, after})
 }
 
-func (how comparison) compareObjects(found []Change, at string, before, after map[string]any) []Change {
+func (how differ) compareObjects(found []Change, at string, before, after map[string]any) []Change {
 	both := maps.Clone(before)
 	maps.Copy(both, after)
 	for _, name := range slices.Sorted(maps.Keys(both)) {
@@ -66,8 +66,8 @@ const maxCells = 250_000
 
 // compareLists trims the common prefix and suffix, then diffs the rest along a longest common
 // subsequence.
-func (how comparison) compareLists(found []Change, at string, before, after []any) []Change {
-	b, a := printed(before), printed(after)
+func (how differ) compareLists(found []Change, at string, before, after []any) []Change {
+	b, a := formatElements(before), formatElements(after)
 	skip := 0
 	for skip < len(b) && skip < len(a) && b[skip] == a[skip] {
 		skip++
@@ -97,7 +97,7 @@ func (how comparison) compareLists(found []Change, at string, before, after []an
 		switch {
 		case i < len(b) && j < len(a) && b[i] == a[j]:
 			i, j = i+1, j+1
-		case how.deep && i < len(b) && j < len(a) && common[i+1][j+1] == common[i][j] && sameKind(before[skip+i], after[skip+j]):
+		case how.deep && i < len(b) && j < len(a) && common[i+1][j+1] == common[i][j] && shareAnyField(before[skip+i], after[skip+j]):
 			found = how.compare(found, at+"/"+strconv.Itoa(skip+j), before[skip+i], after[skip+j])
 			i, j = i+1, j+1
 		case j == len(a) || i < len(b) && common[i+1][j] >= common[i][j+1]:
@@ -111,9 +111,9 @@ func (how comparison) compareLists(found []Change, at string, before, after []an
 	return found
 }
 
-// sameKind reports whether two objects share a field, in which case after may be an edit of
+// shareAnyField reports whether two objects share a field, in which case after may be an edit of
 // before.
-func sameKind(before, after any) bool {
+func shareAnyField(before, after any) bool {
 	one, _ := before.(map[string]any)
 	other, _ := after.(map[string]any)
 	for name := range one {
@@ -124,10 +124,10 @@ func sameKind(before, after any) bool {
 	return false
 }
 
-func printed(list []any) []string {
+func formatElements(list []any) []string {
 	texts := make([]string, 0, len(list))
 	for _, v := range list {
-		texts = append(texts, compact(v))
+		texts = append(texts, formatJSON(v))
 	}
 	return texts
 }
@@ -136,7 +136,7 @@ func printed(list []any) []string {
 func Changes(state *store.State, r store.Revision, changes []Change) string {
 	head := "Time and author unknown. "
 	if r.TimeMs != 0 {
-		head = fmt.Sprintf("%s, by %s. ", moment(r.TimeMs), Actor(state, r.Actor, false))
+		head = fmt.Sprintf("%s, by %s. ", formatTimestamp(r.TimeMs), Actor(state, r.Actor, false))
 	}
 	return head + Differences(changes)
 }
@@ -156,12 +156,12 @@ func Differences(changes []Change) string {
 		}
 		switch {
 		case inList != "" && c.Before == nil:
-			parts = append(parts, fmt.Sprintf("added %s to %s", said(c.After), inList))
+			parts = append(parts, fmt.Sprintf("added %s to %s", formatValue(c.After), inList))
 		case inList != "" && c.After == nil:
-			parts = append(parts, fmt.Sprintf("removed %s from %s", said(c.Before), inList))
+			parts = append(parts, fmt.Sprintf("removed %s from %s", formatValue(c.Before), inList))
 		default:
-			parts = append(parts, fmt.Sprintf("changed %s from %s to %s", where, said(c.Before), said(c.After)))
+			parts = append(parts, fmt.Sprintf("changed %s from %s to %s", where, formatValue(c.Before), formatValue(c.After)))
 		}
 	}
-	return capital(strings.Join(parts, "; ")) + "."
+	return capitalize(strings.Join(parts, "; ")) + "."
 }

@@ -56,7 +56,7 @@ func TestCompareLongLists(t *testing.T) {
 }
 
 // What differs is said without the braces of JSON.
-func TestSaid(t *testing.T) {
+func TestFormatValue(t *testing.T) {
 	for raw, want := range map[string]string{
 		`"ann"`: `"ann"`,
 		`7`:     `7`,
@@ -73,7 +73,7 @@ func TestSaid(t *testing.T) {
 		if err := json.Unmarshal([]byte(raw), &v); err != nil {
 			t.Fatal(err)
 		}
-		if got := said(v); got != want {
+		if got := formatValue(v); got != want {
 			t.Errorf("%s is said %q, want %q", raw, got, want)
 		}
 	}

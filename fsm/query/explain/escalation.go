@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// tooLong describes each escalation condition, keyed by its API name. A duration follows.
-var tooLong = map[string]string{
+// escalationTriggerTexts describes each escalation condition, keyed by its API name. A duration follows.
+var escalationTriggerTexts = map[string]string{
 	"waiting":        "queued for",
 	"no_acceptance":  "not accepted, read or answered for",
 	"no_first_reply": "no first reply for",
@@ -23,8 +23,8 @@ var steps = map[string]string{
 	"agent":       "reassigned to a specific agent",
 }
 
-// inVain describes why an escalation had no effect, keyed by outcome.
-var inVain = map[string]string{
+// escalationFailureTexts describes why an escalation had no effect, keyed by outcome.
+var escalationFailureTexts = map[string]string{
 	"nobody_else":     "no other agent was available",
 	"at_capacity":     "the agent was at capacity",
 	"unnecessary":     "no change was needed",
@@ -37,35 +37,35 @@ var inVain = map[string]string{
 	"agent_suspended": "the agent is suspended",
 }
 
-// escalated describes an escalation step, using the team's settings at the time.
-func escalated(s story) string {
-	step, ok := escalationThen(s)
+// describeEscalation describes an escalation step, using the team's settings at the time.
+func describeEscalation(s explainer) string {
+	step, ok := recordedEscalationStep(s)
 	if !ok {
-		return s.fill("Escalated.")
+		return s.expandTemplate("Escalated.")
 	}
 	counted := ""
 	if step.Clock != 0 {
 		counted = " of office hours"
 	}
-	said := fmt.Sprintf("Escalation step %d of %s (%s %s%s)", s.rec.Escalation, teamName(s), tooLong[step.When.String()], length(step.AfterMs), counted)
-	if why, known := inVain[s.rec.Outcome]; known {
+	said := fmt.Sprintf("Escalation step %d of %s (%s %s%s)", s.rec.Escalation, teamName(s), escalationTriggerTexts[step.When.String()], formatDuration(step.AfterMs), counted)
+	if why, known := escalationFailureTexts[s.rec.Outcome]; known {
 		return said + " had no effect: " + why + "."
 	}
 	return said + ": " + steps[step.Do.String()] + "."
 }
 
-// escalationThen returns the escalation step that the record refers to.
-func escalationThen(s story) (store.EscalationStep, bool) {
-	list := teamThen(s.state, s.rec.Team, s.rec.Seq).Escalations
+// recordedEscalationStep returns the escalation step that the record refers to.
+func recordedEscalationStep(s explainer) (store.EscalationStep, bool) {
+	list := teamAtSeq(s.state, s.rec.Team, s.rec.Seq).Escalations
 	if i := int(s.rec.Escalation) - 1; i >= 0 && i < len(list) {
 		return list[i], true
 	}
 	return store.EscalationStep{}, false
 }
 
-// escalating explains an assignment made by an escalation, through the rotation or to a named
+// explainEscalatedAssignment explains an assignment made by an escalation, through the rotation or to a named
 // agent.
-func escalating(s story) string {
+func explainEscalatedAssignment(s explainer) string {
 	if s.decision.Turn {
 		return "{Conversation} was escalated. {Only} {Last} {Passed} {Next} and was assigned, using a turn."
 	}

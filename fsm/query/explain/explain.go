@@ -26,25 +26,25 @@ const (
 	timeLayout = "15:04:05"
 )
 
-func at(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
+func toTime(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 
 // Time formats the timestamp that precedes a timeline entry.
-func Time(ms int64) string { return moment(ms) }
+func Time(ms int64) string { return formatTimestamp(ms) }
 
-// moment formats a full date and time.
-func moment(ms int64) string { return at(ms).Format(dayLayout+" "+timeLayout) + " UTC" }
+// formatTimestamp formats a full date and time.
+func formatTimestamp(ms int64) string { return toTime(ms).Format(dayLayout+" "+timeLayout) + " UTC" }
 
-// since formats ms, omitting the date if it is the same as that of nowMs.
-func since(ms, nowMs int64) string {
-	t := at(ms)
-	if t.Format(dayLayout) == at(nowMs).Format(dayLayout) {
+// formatRelativeTo formats ms, omitting the date if it is the same as that of nowMs.
+func formatRelativeTo(ms, nowMs int64) string {
+	t := toTime(ms)
+	if t.Format(dayLayout) == toTime(nowMs).Format(dayLayout) {
 		return t.Format("15:04")
 	}
 	return t.Format(dayLayout + " 15:04")
 }
 
-// list joins parts as "a, b and c".
-func list(parts []string) string {
+// joinWithAnd joins parts as "a, b and c".
+func joinWithAnd(parts []string) string {
 	if len(parts) < 2 {
 		return strings.Join(parts, "")
 	}
@@ -52,8 +52,8 @@ func list(parts []string) string {
 	return strings.Join(parts[:last], ", ") + " and " + parts[last]
 }
 
-// agent returns an agent's name, followed by the id if another agent has the same name.
-func agent(v *store.State, h store.AgentHandle) string {
+// agentName returns an agent's name, followed by the id if another agent has the same name.
+func agentName(v *store.State, h store.AgentHandle) string {
 	row, ok := v.Agents.Get(h)
 	if !ok {
 		return "nobody"
@@ -63,10 +63,10 @@ func agent(v *store.State, h store.AgentHandle) string {
 			break
 		}
 		if other.Handle != row.Handle && other.Name == row.Name {
-			return isolate(row.Name) + " (" + string(row.ID) + ")"
+			return isolateBidi(row.Name) + " (" + string(row.ID) + ")"
 		}
 	}
-	return isolate(row.Name)
+	return isolateBidi(row.Name)
 }
 
 // Actor returns the display name of a principal. If begins is true, the result is capitalised to
@@ -77,7 +77,7 @@ func Actor(v *store.State, principal string, begins bool) string {
 	switch {
 	case kind == "agent":
 		if row, ok := v.Agents.ByID(store.AgentID(name)); ok {
-			return agent(v, row.Handle)
+			return agentName(v, row.Handle)
 		}
 		said = "agent " + name
 	case kind == "rule":
@@ -90,18 +90,18 @@ func Actor(v *store.State, principal string, begins bool) string {
 		said = "someone"
 	}
 	if begins {
-		said = capital(said)
+		said = capitalize(said)
 	}
 	return said
 }
 
-// capital upper-cases the first letter of s, which must be ASCII.
-func capital(s string) string {
+// capitalize upper-cases the first letter of s, which must be ASCII.
+func capitalize(s string) string {
 	if s == "" {
 		return s
 	}
 	return strings.ToUpper(s[:1]) + s[1:]
 }
 
-// plain renders an API value that has no text here, such as one written by a newer version.
-func plain(word string) string { return strings.ReplaceAll(word, "_", " ") }
+// humanizeValue renders an API value that has no text here, such as one written by a newer version.
+func humanizeValue(word string) string { return strings.ReplaceAll(word, "_", " ") }

@@ -30,13 +30,13 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	d := &fixture{t: t, state: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
-	d.do("system:node", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
+	d.applyAndExplain("system:node", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 	return d
 }
 
-// do applies a command ten seconds after the one before, and tells every decision
+// applyAndExplain applies a command ten seconds after the one before, and tells every decision
 // that it led to.
-func (d *fixture) do(actor string, commands ...fsm.Command) {
+func (d *fixture) applyAndExplain(actor string, commands ...fsm.Command) {
 	d.t.Helper()
 	d.nowMs += 10_000
 	var items []fsm.Item
@@ -65,7 +65,7 @@ func (d *fixture) do(actor string, commands ...fsm.Command) {
 	}
 }
 
-func (d *fixture) title(text string) { fmt.Fprintf(&d.out, "\n# %s\n", text) }
+func (d *fixture) writeTitle(text string) { fmt.Fprintf(&d.out, "\n# %s\n", text) }
 
 func putAgent(id, name string) fsm.Command {
 	return fsm.PutAgent{ID: store.AgentID(id), Name: name, SortKey: cbor.ByteString(strings.ToLower(name))}
@@ -91,17 +91,17 @@ func putInbox(id, name, team string) fsm.Command {
 	return fsm.PutInbox{ID: store.InboxID(id), Name: name, Assignment: fsm.InboxAssignment{Mode: mode, Team: store.TeamID(team)}}
 }
 
-func opened(id, inbox string) fsm.Command {
+func openCommand(id, inbox string) fsm.Command {
 	return fsm.OpenConversation{ID: store.ConversationID(id), Inbox: store.InboxID(inbox), Contact: "ben"}
 }
 
-func (d *fixture) golden(path string) {
+func (d *fixture) checkGolden(path string) {
 	d.t.Helper()
-	d.compare(path, d.out.String())
-	d.compare(strings.TrimSuffix(path, ".txt")+"_timeline.txt", d.timeline.String())
+	d.compareWithFile(path, d.out.String())
+	d.compareWithFile(strings.TrimSuffix(path, ".txt")+"_timeline.txt", d.timeline.String())
 }
 
-func (d *fixture) compare(path, got string) {
+func (d *fixture) compareWithFile(path, got string) {
 	d.t.Helper()
 	if *update {
 		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
@@ -122,77 +122,77 @@ func (d *fixture) compare(path, got string) {
 // these texts are for.
 func TestDecisionsInWords(t *testing.T) {
 	d := newFixture(t)
-	d.do("system:anonymous", fsm.PutAgent{ID: "ann", Name: "Ann", SortKey: cbor.ByteString("ann"), Role: "supervisor"}, putAgent("bob", "Bob"), putAgent("cleo", "Cleo"), putAgent("dan", "Dan"), putAgent("dan2", "Dan"),
+	d.applyAndExplain("system:anonymous", fsm.PutAgent{ID: "ann", Name: "Ann", SortKey: cbor.ByteString("ann"), Role: "supervisor"}, putAgent("bob", "Bob"), putAgent("cleo", "Cleo"), putAgent("dan", "Dan"), putAgent("dan2", "Dan"),
 		fsm.PutContact{ID: "ben", Name: "Ben"}, putTeam("sales", "Sales", store.RotationSettings{}, "ann", "bob", "cleo"), putInbox("support", "Support", "sales"))
-	d.do("agent:ann", putPresence("ann", "available"), putPresence("bob", "available"), putPresence("cleo", "available"))
-	d.title("a rotation")
-	d.do("system:anonymous", opened("c1", "support"))
-	d.do("agent:bob", putPresence("bob", "away"))
-	d.do("connector:twilio", fsm.ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1", Name: "Eve"}, MintedContact: "eve", MintedID: "c2"})
-	d.title("people decide")
-	d.do("agent:ann", fsm.AssignConversation{Conversation: "c2", Agent: "bob"})
-	d.do("agent:ann", fsm.UnassignConversation{Conversation: "c2"})
-	d.do("agent:cleo", fsm.ClaimConversation{Conversation: "c2", Agent: "cleo"})
-	d.do("agent:bob", fsm.RequeueConversation{Conversation: "c2"})
-	d.do("agent:ann", fsm.CloseConversation{Conversation: "c2"})
-	d.do("agent:ann", fsm.ReopenConversation{Conversation: "c2"})
-	d.title("nobody")
-	d.do("agent:ann", putPresence("ann", "in_break"), putPresence("cleo", "unavailable"))
-	d.do("system:anonymous", opened("c3", "support"), opened("c4", "support"))
+	d.applyAndExplain("agent:ann", putPresence("ann", "available"), putPresence("bob", "available"), putPresence("cleo", "available"))
+	d.writeTitle("a rotation")
+	d.applyAndExplain("system:anonymous", openCommand("c1", "support"))
+	d.applyAndExplain("agent:bob", putPresence("bob", "away"))
+	d.applyAndExplain("connector:twilio", fsm.ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1", Name: "Eve"}, MintedContact: "eve", MintedID: "c2"})
+	d.writeTitle("people decide")
+	d.applyAndExplain("agent:ann", fsm.AssignConversation{Conversation: "c2", Agent: "bob"})
+	d.applyAndExplain("agent:ann", fsm.UnassignConversation{Conversation: "c2"})
+	d.applyAndExplain("agent:cleo", fsm.ClaimConversation{Conversation: "c2", Agent: "cleo"})
+	d.applyAndExplain("agent:bob", fsm.RequeueConversation{Conversation: "c2"})
+	d.applyAndExplain("agent:ann", fsm.CloseConversation{Conversation: "c2"})
+	d.applyAndExplain("agent:ann", fsm.ReopenConversation{Conversation: "c2"})
+	d.writeTitle("nobody")
+	d.applyAndExplain("agent:ann", putPresence("ann", "in_break"), putPresence("cleo", "unavailable"))
+	d.applyAndExplain("system:anonymous", openCommand("c3", "support"), openCommand("c4", "support"))
 	d.nowMs += 24 * 3600 * 1000
-	d.do("system:anonymous", opened("c5", "support"))
-	d.do("agent:cleo", putPresence("cleo", "available"))
+	d.applyAndExplain("system:anonymous", openCommand("c5", "support"))
+	d.applyAndExplain("agent:cleo", putPresence("cleo", "available"))
 	d.nowMs += 60_000
-	d.do("system:anonymous")
-	d.title("fallbacks and other inboxes")
-	d.do("system:anonymous", putTeam("late", "Late", store.RotationSettings{Per: "inbox", Order: "list", Fallback: &store.FallbackSettings{To: "agent", Agent: "dan"}}, "dan2", "bob"),
+	d.applyAndExplain("system:anonymous")
+	d.writeTitle("fallbacks and other inboxes")
+	d.applyAndExplain("system:anonymous", putTeam("late", "Late", store.RotationSettings{Per: "inbox", Order: "list", Fallback: &store.FallbackSettings{To: "agent", Agent: "dan"}}, "dan2", "bob"),
 		putInbox("night", "Night", "late"), putInbox("post", "Post", ""), putTeam("empty", "Empty", store.RotationSettings{}), putInbox("lost", "Lost", "empty"))
-	d.do("system:anonymous", opened("n1", "night"))
-	d.do("agent:dan2", putPresence("dan2", "available"))
-	d.do("system:anonymous", opened("n2", "night"))
-	d.do("system:anonymous", opened("n3", "night"))
-	d.do("system:anonymous", opened("p1", "post"), opened("l1", "lost"))
-	d.do("agent:ann", fsm.OpenConversation{ID: "o1", Inbox: "support", Contact: "ben", Direction: "outbound"})
-	d.do("system:anonymous", putTeam("late", "Late", store.RotationSettings{Fallback: &store.FallbackSettings{To: "team_inbox"}}, "bob"))
-	d.do("system:anonymous", opened("n4", "night"))
-	d.title("and as that looked later")
-	d.do("system:anonymous", putTeam("late", "Early", store.RotationSettings{Order: "name"}, "bob"), putPresence("bob", "available"))
+	d.applyAndExplain("system:anonymous", openCommand("n1", "night"))
+	d.applyAndExplain("agent:dan2", putPresence("dan2", "available"))
+	d.applyAndExplain("system:anonymous", openCommand("n2", "night"))
+	d.applyAndExplain("system:anonymous", openCommand("n3", "night"))
+	d.applyAndExplain("system:anonymous", openCommand("p1", "post"), openCommand("l1", "lost"))
+	d.applyAndExplain("agent:ann", fsm.OpenConversation{ID: "o1", Inbox: "support", Contact: "ben", Direction: "outbound"})
+	d.applyAndExplain("system:anonymous", putTeam("late", "Late", store.RotationSettings{Fallback: &store.FallbackSettings{To: "team_inbox"}}, "bob"))
+	d.applyAndExplain("system:anonymous", openCommand("n4", "night"))
+	d.writeTitle("and as that looked later")
+	d.applyAndExplain("system:anonymous", putTeam("late", "Early", store.RotationSettings{Order: "name"}, "bob"), putPresence("bob", "available"))
 	for rec := range d.state.Records.From(store.RecordID{}) {
 		if row, _ := d.state.Conversations.Get(rec.Conversation); rec.Decision != nil && (row.ID == "n2" || row.ID == "c2") {
 			fmt.Fprintln(&d.out, Decision(d.state, rec))
 		}
 	}
-	d.golden("testdata/decisions.txt")
+	d.checkGolden("testdata/decisions.txt")
 }
 
-// TestManyPassedOver: those beyond the ones that a record names are counted.
-func TestManyPassedOver(t *testing.T) {
+// TestManySkippedAgents: those beyond the ones that a record names are counted.
+func TestManySkippedAgents(t *testing.T) {
 	d := newFixture(t)
 	var members []store.AgentID
 	for i := range 41 {
 		id := fmt.Sprintf("a%02d", i)
-		d.do("system:anonymous", putAgent(id, id))
+		d.applyAndExplain("system:anonymous", putAgent(id, id))
 		members = append(members, store.AgentID(id))
 	}
-	d.do("system:anonymous", fsm.PutContact{ID: "ben", Name: "Ben"}, putTeam("t", "T", store.RotationSettings{}, members...), putInbox("i", "I", "t"))
+	d.applyAndExplain("system:anonymous", fsm.PutContact{ID: "ben", Name: "Ben"}, putTeam("t", "T", store.RotationSettings{}, members...), putInbox("i", "I", "t"))
 	for i, m := range members {
-		d.do("agent:"+string(m), putPresence(string(m), []string{"away", "in_break"}[i%2]))
+		d.applyAndExplain("agent:"+string(m), putPresence(string(m), []string{"away", "in_break"}[i%2]))
 	}
-	d.do("agent:x", putPresence("a40", "available"))
-	d.do("agent:x", opened("c1", "i"))
-	d.golden("testdata/many.txt")
+	d.applyAndExplain("agent:x", putPresence("a40", "available"))
+	d.applyAndExplain("agent:x", openCommand("c1", "i"))
+	d.checkGolden("testdata/many.txt")
 }
 
-// everyWord calls each word of an enumeration.
-func everyWord[E ~uint8](name func(E) string, look func(E, string)) {
+// eachEnumValue calls each word of an enumeration.
+func eachEnumValue[E ~uint8](name func(E) string, look func(E, string)) {
 	for e := E(0); name(e) != "unknown"; e++ {
 		look(e, name(e))
 	}
 }
 
-// TestEveryWordHasASentence: whoever adds a kind, a reason, a note or an event adds
+// TestEveryEnumValueHasText: whoever adds a kind, a reason, a note or an event adds
 // what people read of it, too. The first of most means that there is nothing to say.
-func TestEveryWordHasASentence(t *testing.T) {
+func TestEveryEnumValueHasText(t *testing.T) {
 	missing := func(where, word, said string) {
 		if word != "" && said == "" {
 			t.Errorf("there is nothing to say of %q: add a sentence in %s", word, where)
@@ -200,15 +200,15 @@ func TestEveryWordHasASentence(t *testing.T) {
 	}
 	sentence := func(s string, _ bool) string { return s }
 	seen := map[string]bool{}
-	everyWord(store.Event.String, func(e store.Event, w string) {
+	eachEnumValue(store.Event.String, func(e store.Event, w string) {
 		missing("fsm/store/event.go", w, sentence(e.Sentence()))
 		seen[w] = true
 	})
-	everyWord(store.Cause.String, func(c store.Cause, w string) { missing("fsm/store/cause.go", w, sentence(c.Sentence())) })
-	everyWord(store.Note.String, func(n store.Note, w string) { missing("fsm/store/cause.go", w, sentence(n.Sentence())) })
-	everyWord(rotation.Verdict.String, func(v rotation.Verdict, w string) { missing("rotation/verdict.go", w, v.Phrase()) })
-	everyWord(store.Order.String, func(_ store.Order, w string) { missing("sentences.go", w, orders[w]) })
-	everyWord(store.DecisionKind.String, func(_ store.DecisionKind, w string) {
+	eachEnumValue(store.Cause.String, func(c store.Cause, w string) { missing("fsm/store/cause.go", w, sentence(c.Sentence())) })
+	eachEnumValue(store.Note.String, func(n store.Note, w string) { missing("fsm/store/cause.go", w, sentence(n.Sentence())) })
+	eachEnumValue(rotation.Verdict.String, func(v rotation.Verdict, w string) { missing("rotation/verdict.go", w, v.Phrase()) })
+	eachEnumValue(store.Order.String, func(_ store.Order, w string) { missing("sentences.go", w, orders[w]) })
+	eachEnumValue(store.DecisionKind.String, func(_ store.DecisionKind, w string) {
 		if _, known := kinds[w]; !known {
 			t.Errorf("there is nothing to say of %q: add a sentence in sentences.go", w)
 		}
@@ -220,11 +220,11 @@ func TestEveryWordHasASentence(t *testing.T) {
 	}
 }
 
-// TestEverySentenceIsWhole: whatever is put together, nothing is left unfilled, and
+// TestNoPlaceholderIsLeftUnfilled: whatever is put together, nothing is left unfilled, and
 // words of a newer version are said as they are.
-func TestEverySentenceIsWhole(t *testing.T) {
+func TestNoPlaceholderIsLeftUnfilled(t *testing.T) {
 	d := newFixture(t)
-	d.do("system:anonymous", putAgent("ann", "{team}"), putTeam("t", "T", store.RotationSettings{}, "ann"), putInbox("i", "I", "t"))
+	d.applyAndExplain("system:anonymous", putAgent("ann", "{team}"), putTeam("t", "T", store.RotationSettings{}, "ann"), putInbox("i", "I", "t"))
 	whole := func(dec store.Decision) {
 		t.Helper()
 		dec.Rule, dec.RuleRevision, dec.Restriction = "vip", 3, "inbox=i;language=es"
@@ -233,10 +233,10 @@ func TestEverySentenceIsWhole(t *testing.T) {
 			t.Errorf("%+v: %q", dec, text)
 		}
 	}
-	everyWord(store.DecisionKind.String, func(k store.DecisionKind, _ string) {
-		everyWord(store.Event.String, func(e store.Event, _ string) { whole(store.Decision{Kind: k, Trigger: e}) })
-		everyWord(store.Cause.String, func(c store.Cause, _ string) { whole(store.Decision{Kind: k, Cause: c, FallbackStep: new(uint8)}) })
-		everyWord(rotation.Verdict.String, func(v rotation.Verdict, _ string) {
+	eachEnumValue(store.DecisionKind.String, func(k store.DecisionKind, _ string) {
+		eachEnumValue(store.Event.String, func(e store.Event, _ string) { whole(store.Decision{Kind: k, Trigger: e}) })
+		eachEnumValue(store.Cause.String, func(c store.Cause, _ string) { whole(store.Decision{Kind: k, Cause: c, FallbackStep: new(uint8)}) })
+		eachEnumValue(rotation.Verdict.String, func(v rotation.Verdict, _ string) {
 			whole(store.Decision{Kind: k, Counts: []store.Count{{Verdict: v, N: 2}}})
 		})
 	})

@@ -8,8 +8,8 @@ import (
 
 // Explanations of manual actions: transfer, unassign and undo. Each names the actor.
 
-// passing explains a transfer to or from a team.
-func passing(s story) string {
+// explainTransfer explains a transfer to or from a team.
+func explainTransfer(s explainer) string {
 	switch d := s.decision; {
 	case s.rec.Team == 0 && d.Assignee != 0:
 		return "{Actor} removed {conversation} from {earlier}. It stays assigned to {assignee}."
@@ -27,14 +27,14 @@ func passing(s story) string {
 }
 
 // isLead reports whether the record is about a lead, which has no inbox.
-func isLead(s story) bool {
+func isLead(s explainer) bool {
 	row, _ := store.EverConversation(s.state, s.rec.Conversation)
 	return row.Lead && s.rec.Inbox == 0
 }
 
 // leadOutcome returns what an assignment means for a lead, or "". The note BecameOwner says whether
 // the assignee of an open lead owns the contact.
-func leadOutcome(s story) string {
+func leadOutcome(s explainer) string {
 	switch {
 	case s.decision.Assignee == 0:
 	case s.rec.Routing.KeepOpen:
@@ -48,13 +48,13 @@ func leadOutcome(s story) string {
 // nowhere removes the inbox from a template, for leads.
 var nowhere = strings.NewReplacer(", in {inbox},", "", ", in {inbox}", "", " in {inbox}", "")
 
-// trigger returns the template that describes what triggered the decision.
-func trigger(s story) string {
+// triggerTemplate returns the template that describes what triggered the decision.
+func triggerTemplate(s explainer) string {
 	changed := s.decision.Trigger == store.ContactChanged
 	switch {
 	case isLead(s) && s.decision.Trigger == store.ConversationOpened:
 		return "{Actor} asked {team} to assign an owner to a contact ({conversation})."
-	case pauseOver(s):
+	case startsNewOfferRound(s):
 		return "A new round of offers started for {conversation}."
 	case changed && s.decision.Kind == store.DecidedOwner:
 		return "{Actor} made {assignee} the owner of the contact."
@@ -63,39 +63,39 @@ func trigger(s story) string {
 	}
 	said, known := s.decision.Trigger.Sentence()
 	if !known {
-		said = "Triggered by " + plain(s.decision.Trigger.String()) + "."
+		said = "Triggered by " + humanizeValue(s.decision.Trigger.String()) + "."
 	}
 	return said
 }
 
-// owning explains an assignment to the contact's owner.
-func owning(s story) string {
+// explainOwnerAssignment explains an assignment to the contact's owner.
+func explainOwnerAssignment(s explainer) string {
 	if s.decision.Trigger == store.ContactChanged {
 		return "It was assigned to the owner. No turn was used."
 	}
 	return "It was assigned to {assignee}, the contact's owner. No turn was used."
 }
 
-func unassigning(s story) string {
+func explainUnassignment(s explainer) string {
 	if s.decision.Before == 0 {
 		return "{Actor} left {conversation} unassigned. {cause}"
 	}
 	return "{Actor} unassigned {conversation} from {before}. {cause}"
 }
 
-func undoing(s story) string {
+func explainUndo(s explainer) string {
 	if s.decision.Assignee == 0 {
 		return "{Actor} undid decision {undone} on {conversation}. {cause}"
 	}
 	return "{Actor} undid decision {undone} on {conversation}, which is assigned to {assignee} again."
 }
 
-// reasonGiven returns the reason that the actor gave, as a sentence with a leading space.
-func reasonGiven(s story) string {
+// actorReasonSentence returns the reason that the actor gave, as a sentence with a leading space.
+func actorReasonSentence(s explainer) string {
 	if s.rec.Reason == "" {
 		return ""
 	}
-	said := " Reason: " + isolate(s.rec.Reason)
+	said := " Reason: " + isolateBidi(s.rec.Reason)
 	if strings.ContainsRune(".!?", rune(s.rec.Reason[len(s.rec.Reason)-1])) {
 		return said
 	}

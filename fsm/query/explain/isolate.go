@@ -7,10 +7,10 @@ import (
 	"golang.org/x/text/unicode/bidi"
 )
 
-// isolate keeps a user's text from reordering the sentence around it (Unicode Standard Annex 9).
+// isolateBidi keeps a user's text from reordering the sentence around it (Unicode Standard Annex 9).
 // It removes directional controls, and encloses right-to-left text in an isolate. Other text is
 // returned unchanged.
-func isolate(text string) string {
+func isolateBidi(text string) string {
 	rightToLeft := false
 	text = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Bidi_Control, r) {

@@ -10,12 +10,12 @@ import (
 
 func TestNamesCannotReorderATimeline(t *testing.T) {
 	d := newFixture(t)
-	d.do("system:anonymous", putAgent("ann", "\u2069\u202eAnn"), putAgent("lea", "לאה"), putPresence("ann", "available"),
+	d.applyAndExplain("system:anonymous", putAgent("ann", "\u2069\u202eAnn"), putAgent("lea", "לאה"), putPresence("ann", "available"),
 		putTeam("sales", "\u202eSales", store.RotationSettings{}, "ann"), putInbox("sms", "\u202eSMS", "sales"), fsm.PutContact{ID: "ben", Name: "Ben"})
-	d.do("agent:ann", opened("c1", "sms"))
-	d.do("agent:lea", fsm.NoteConversation{Conversation: "c1", Note: "n1", Text: "\u202eCall\nback"})
+	d.applyAndExplain("agent:ann", openCommand("c1", "sms"))
+	d.applyAndExplain("agent:lea", fsm.NoteConversation{Conversation: "c1", Note: "n1", Text: "\u202eCall\nback"})
 	d.out.Reset()
-	d.tellAll("c1")
+	d.writeAllEntries("c1")
 	got := d.out.String()
 	if strings.Contains(got, "\u202e") || !strings.Contains(got, "Assigned to Ann by") || !strings.Contains(got, "Note added by \u2068לאה\u2069: Call back.") {
 		t.Errorf("timeline: %+q", got)

@@ -14,75 +14,75 @@ import (
 //
 // Invariant: the entry is a single line, whatever a name, note or reason contains.
 func Moment(state *store.State, rec store.Record) string {
-	return strings.Join(strings.Fields(entry(newStory(state, rec))), " ")
+	return strings.Join(strings.Fields(eventEntry(newExplainer(state, rec))), " ")
 }
 
-func entry(s story) string {
+func eventEntry(s explainer) string {
 	if s.decision != nil {
-		return s.line()
+		return s.decisionEntry()
 	}
 	event := s.rec.Event
 	s.decision = &store.Decision{Trigger: event}
-	if how, known := moments[event.String()]; known {
+	if how, known := eventTexts[event.String()]; known {
 		return how(s)
 	}
 	if said, known := briefEvent(s, event); known {
 		return said
 	}
 	if said, known := event.Sentence(); known && said != "" {
-		return s.fill(said)
+		return s.expandTemplate(said)
 	}
-	return capital(plain(strings.ReplaceAll(event.String(), ".", " "))) + "."
+	return capitalize(humanizeValue(strings.ReplaceAll(event.String(), ".", " "))) + "."
 }
 
-// moments holds the timeline entries that show details of the record, keyed by event.
-var moments = map[string]func(story) string{
-	"conversation.tagged":   func(s story) string { return tags(s.rec.Tags) + " added" + by(s) + "." },
-	"conversation.untagged": func(s story) string { return tags(s.rec.Tags) + " removed" + by(s) + "." },
-	"conversation.priority_changed": func(s story) string {
-		return fmt.Sprintf("Priority set to %d%s.", s.rec.Priority, by(s))
+// eventTexts holds the timeline entries that show details of the record, keyed by event.
+var eventTexts = map[string]func(explainer) string{
+	"conversation.tagged":   func(s explainer) string { return formatTags(s.rec.Tags) + " added" + byActorSuffix(s) + "." },
+	"conversation.untagged": func(s explainer) string { return formatTags(s.rec.Tags) + " removed" + byActorSuffix(s) + "." },
+	"conversation.priority_changed": func(s explainer) string {
+		return fmt.Sprintf("Priority set to %d%s.", s.rec.Priority, byActorSuffix(s))
 	},
-	"conversation.requirement_relaxed":    relaxed,
-	"conversation.service_level_met":      serviceLevel,
-	"conversation.service_level_breached": serviceLevel,
-	"conversation.snoozed": func(s story) string {
+	"conversation.requirement_relaxed":    describeRelaxation,
+	"conversation.service_level_met":      describeServiceLevel,
+	"conversation.service_level_breached": describeServiceLevel,
+	"conversation.snoozed": func(s explainer) string {
 		if s.rec.UntilMs == 0 {
-			return "Snoozed" + by(s) + " until the customer replies."
+			return "Snoozed" + byActorSuffix(s) + " until the customer replies."
 		}
-		return "Snoozed" + by(s) + " until " + moment(s.rec.UntilMs) + "."
+		return "Snoozed" + byActorSuffix(s) + " until " + formatTimestamp(s.rec.UntilMs) + "."
 	},
-	"assignment.message_due": func(s story) string {
-		return "Assignment message due to the customer (assignee: " + agent(s.state, s.rec.Agent) + ")."
+	"assignment.message_due": func(s explainer) string {
+		return "Assignment message due to the customer (assignee: " + agentName(s.state, s.rec.Agent) + ")."
 	},
-	"conversation.noted": func(s story) string {
+	"conversation.noted": func(s explainer) string {
 		if s.rec.Note == "" { // the contact was erased
-			return "Note added" + by(s) + "."
+			return "Note added" + byActorSuffix(s) + "."
 		}
-		return "Note added" + by(s) + ": " + isolate(strings.TrimSuffix(cmp.Or(s.rec.Reason, s.rec.Note), ".")) + "."
+		return "Note added" + byActorSuffix(s) + ": " + isolateBidi(strings.TrimSuffix(cmp.Or(s.rec.Reason, s.rec.Note), ".")) + "."
 	},
-	"offer.accepted": answerOf, "offer.declined": answerOf, "offer.timed_out": answerOf, "offer.withdrawn": answerOf,
-	"rule.waits": func(s story) string {
+	"offer.accepted": describeOfferEnd, "offer.declined": describeOfferEnd, "offer.timed_out": describeOfferEnd, "offer.withdrawn": describeOfferEnd,
+	"rule.waits": func(s explainer) string {
 		if s.rec.UntilMs == 0 {
-			return capital(ranRule(s)) + " waits, then " + goesOnWith(s) + "."
+			return capitalize(runRuleName(s)) + " waits, then " + describeNextStep(s) + "."
 		}
-		return capital(ranRule(s)) + " waits until " + moment(s.rec.UntilMs) + " at the latest, then " + goesOnWith(s) + "."
+		return capitalize(runRuleName(s)) + " waits until " + formatTimestamp(s.rec.UntilMs) + " at the latest, then " + describeNextStep(s) + "."
 	},
-	"rule.ran": func(s story) string {
+	"rule.ran": func(s explainer) string {
 		if said, known := outcomes[s.rec.Outcome]; known {
-			return capital(ranRule(s)) + " " + said + "."
+			return capitalize(runRuleName(s)) + " " + said + "."
 		}
-		place, _ := stepPlace(s)
-		return fmt.Sprintf("%s stopped at %s: %s.", capital(ranRule(s)), place, plain(s.rec.Outcome))
+		place, _ := ruleStepName(s)
+		return fmt.Sprintf("%s stopped at %s: %s.", capitalize(runRuleName(s)), place, humanizeValue(s.rec.Outcome))
 	},
-	"conversation.escalated": escalated,
-	"rule.notified": func(s story) string {
-		return capital(ranRule(s)) + " sent a notification."
+	"conversation.escalated": describeEscalation,
+	"rule.notified": func(s explainer) string {
+		return capitalize(runRuleName(s)) + " sent a notification."
 	},
 }
 
-// stepPlace names the record's step by its position in the rule, or by its index among all steps
+// ruleStepName names the record's step by its position in the rule, or by its index among all steps
 // if that published version is no longer retained. end is true past the last step.
-func stepPlace(s story) (name string, end bool) {
+func ruleStepName(s explainer) (name string, end bool) {
 	place, kept := fsm.StepPlace(s.state, s.rec.Rule, s.rec.Edition, s.rec.Step)
 	switch {
 	case !kept:
@@ -94,9 +94,9 @@ func stepPlace(s story) (name string, end bool) {
 	}
 }
 
-// goesOnWith describes the step at which a run continues.
-func goesOnWith(s story) string {
-	name, end := stepPlace(s)
+// describeNextStep describes the step at which a run continues.
+func describeNextStep(s explainer) string {
+	name, end := ruleStepName(s)
 	if end {
 		return "ends"
 	}
@@ -111,18 +111,18 @@ var outcomes = map[string]string{
 	"already_running":   "did not start: it is already running for this conversation",
 }
 
-func tags(names []string) string {
+func formatTags(names []string) string {
 	if len(names) == 0 { // the contact was erased
 		return "Tag"
 	}
 	if len(names) == 1 {
 		return "Tag " + names[0]
 	}
-	return "Tags " + list(names)
+	return "Tags " + joinWithAnd(names)
 }
 
-// ranRule names the rule of a run.
-func ranRule(s story) string {
+// runRuleName names the rule of a run.
+func runRuleName(s explainer) string {
 	row, _ := s.state.Rules.Get(s.rec.Rule)
 	return ruleName(s.state, row.ID)
 }

@@ -9,9 +9,9 @@ import (
 // A decision's record names the actor. The agent that the trigger concerned is in a separate
 // record of the same command.
 
-// occasion returns the trigger's own record, if the command wrote one. If the command ended several
+// triggerRecord returns the trigger's own record, if the command wrote one. If the command ended several
 // offers, it prefers the conversation's own.
-func occasion(s story) (found store.Record, ok bool) {
+func triggerRecord(s explainer) (found store.Record, ok bool) {
 	for rec := range s.state.Records.From(store.RecordID{Index: s.rec.ID.Index}) {
 		if rec.Seq > s.rec.Seq || rec.ID == s.rec.ID {
 			break
@@ -27,32 +27,32 @@ func occasion(s story) (found store.Record, ok bool) {
 	return found, ok
 }
 
-// about names the agent that the trigger concerned.
-func about(s story) string {
-	if rec, ok := occasion(s); ok {
-		return agent(s.state, rec.Agent)
+// triggerAgentName names the agent that the trigger concerned.
+func triggerAgentName(s explainer) string {
+	if rec, ok := triggerRecord(s); ok {
+		return agentName(s.state, rec.Agent)
 	}
 	return "an agent"
 }
 
-// became describes a change to each status, keyed by its API name.
-var became = map[string]string{
+// presenceTexts describes a change to each status, keyed by its API name.
+var presenceTexts = map[string]string{
 	"available": "became available", "away": "went away", "in_break": "went on a break", "unavailable": "became unavailable",
 }
 
-// presence describes a status change and who made it.
-func presence(s story) string {
-	rec, ok := occasion(s)
+// describePresenceChange describes a status change and who made it.
+func describePresenceChange(s explainer) string {
+	rec, ok := triggerRecord(s)
 	if !ok {
 		if s.rec.Actor == "system:timer" {
 			return "An agent's dwell time ended."
 		}
 		return Actor(s.state, s.rec.Actor, true) + " changed an agent's status."
 	}
-	who := agent(s.state, rec.Agent)
-	what, known := became[rec.Status.String()]
+	who := agentName(s.state, rec.Agent)
+	what, known := presenceTexts[rec.Status.String()]
 	if !known {
-		what = "became " + plain(rec.Status.String())
+		what = "became " + humanizeValue(rec.Status.String())
 	}
 	by := Actor(s.state, s.rec.Actor, false)
 	switch {
@@ -69,35 +69,35 @@ func presence(s story) string {
 	}
 }
 
-// had names the previous assignee, if there is one.
-func had(s story) string {
+// previousAssigneeName names the previous assignee, if there is one.
+func previousAssigneeName(s explainer) string {
 	if s.decision.Before != 0 {
-		return agent(s.state, s.decision.Before)
+		return agentName(s.state, s.decision.Before)
 	}
 	return "an agent"
 }
 
-// lastHad names what the last assignee handled: this conversation, if it was reopened, or else
+// lastHandledName names what the last assignee handled: this conversation, if it was reopened, or else
 // the contact.
-func lastHad(s story) string {
+func lastHandledName(s explainer) string {
 	if s.decision.Trigger == store.ConversationReopened && s.decision.Before == s.decision.Assignee {
 		return "it"
 	}
 	return "this contact"
 }
 
-// owner names the owner that the conversation is waiting for, while it still waits.
-func owner(s story) string {
+// awaitedOwnerName names the owner that the conversation is waiting for, while it still waits.
+func awaitedOwnerName(s explainer) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if ok && row.Assignment.For != 0 && isLatest(s, row) {
-		return agent(s.state, row.Assignment.For)
+	if ok && row.Assignment.For != 0 && isLatestDecision(s, row) {
+		return agentName(s.state, row.Assignment.For)
 	}
 	return "the owner"
 }
 
 // excludedTag names the tag that excludes the conversation from the rotation, if the
 // conversation still has it.
-func excludedTag(s story) string {
+func excludedTag(s explainer) string {
 	row, _ := s.state.Conversations.Get(s.rec.Conversation)
 	for _, tag := range row.Tags {
 		if slices.Contains(s.team.Rotation.ExcludeTags, tag) {
@@ -107,8 +107,8 @@ func excludedTag(s story) string {
 	return "a tag"
 }
 
-// decisionBefore returns the conversation's previous decision.
-func decisionBefore(s story) (store.Record, bool) {
+// previousDecision returns the conversation's previous decision.
+func previousDecision(s explainer) (store.Record, bool) {
 	for at := s.rec.Previous; at != 0; {
 		earlier, ok := s.state.Records.At(at)
 		if !ok {
@@ -121,25 +121,25 @@ func decisionBefore(s story) (store.Record, bool) {
 	return store.Record{}, false
 }
 
-// until describes the conversation's state before the trigger. named is true if the previous
+// describePreviousState describes the conversation's state before the trigger. named is true if the previous
 // sentence already names the conversation.
-func until(s story, named bool) string {
-	earlier, ok := decisionBefore(s)
+func describePreviousState(s explainer, named bool) string {
+	earlier, ok := previousDecision(s)
 	switch {
 	case ok && named && queued[earlier.Decision.Cause]:
-		return "It had been queued in {earlier} since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
+		return "It had been queued in {earlier} since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
 	case named && s.decision.Before != 0:
 		return "It had been assigned to {before}."
 	case named:
 		return "It had been unassigned."
 	case ok && queued[earlier.Decision.Cause]:
-		return "{Conversation} had been queued in {earlier} since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
+		return "{Conversation} had been queued in {earlier} since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
 	case ok && earlier.Decision.Cause == store.CauseOwnerAbsent:
-		return "{Conversation} in {inbox} had been waiting for the contact's owner since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
+		return "{Conversation} in {inbox} had been waiting for the contact's owner since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
 	case ok && earlier.Decision.Cause == store.CauseAccountOwnerAbsent:
-		return "{Conversation} in {inbox} had been waiting for the account's owner since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
+		return "{Conversation} in {inbox} had been waiting for the account's owner since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
 	case ok && earlier.Decision.Cause == store.CauseOwnerWrapUp:
-		return "{Conversation} in {inbox} had been waiting for the owner to finish wrap-up since " + since(earlier.TimeMs, s.rec.TimeMs) + "."
+		return "{Conversation} in {inbox} had been waiting for the owner to finish wrap-up since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
 	case s.decision.Before != 0:
 		return "{Conversation} in {inbox} had been assigned to {before}."
 	default:
@@ -147,8 +147,8 @@ func until(s story, named bool) string {
 	}
 }
 
-// earlierTeam names the team of the previous decision.
-func earlierTeam(s story) string {
-	earlier, _ := decisionBefore(s)
-	return teamName(story{rec: earlier, team: teamThen(s.state, earlier.Team, earlier.Seq)})
+// previousTeamName names the team of the previous decision.
+func previousTeamName(s explainer) string {
+	earlier, _ := previousDecision(s)
+	return teamName(explainer{rec: earlier, team: teamAtSeq(s.state, earlier.Team, earlier.Seq)})
 }

@@ -10,39 +10,39 @@ import (
 // maxPlace bounds the scan for a queue position.
 const maxPlace = 1000
 
-// parts maps each placeholder to its expansion. Templates in this package and in package fsm use
+// placeholders maps each placeholder to its expansion. Templates in this package and in package fsm use
 // them.
-var parts = map[string]func(story) string{
+var placeholders = map[string]func(explainer) string{
 	"{conversation}": conversationName,
-	"{Conversation}": func(s story) string { return capital(conversationName(s)) },
+	"{Conversation}": func(s explainer) string { return capitalize(conversationName(s)) },
 	"{inbox}":        inboxName,
-	"{Inbox}":        func(s story) string { return capital(inboxName(s)) },
+	"{Inbox}":        func(s explainer) string { return capitalize(inboxName(s)) },
 	"{team}":         teamName,
-	"{Team}":         func(s story) string { return capital(teamName(s)) },
-	"{actor}":        func(s story) string { return Actor(s.state, s.rec.Actor, false) },
-	"{Actor}":        func(s story) string { return Actor(s.state, s.rec.Actor, true) },
+	"{Team}":         func(s explainer) string { return capitalize(teamName(s)) },
+	"{actor}":        func(s explainer) string { return Actor(s.state, s.rec.Actor, false) },
+	"{Actor}":        func(s explainer) string { return Actor(s.state, s.rec.Actor, true) },
 	"{assignee}":     assigneeName,
-	"{Assignee}":     func(s story) string { return capitalNobody(assigneeName(s)) },
-	"{before}":       func(s story) string { return agent(s.state, s.decision.Before) },
+	"{Assignee}":     func(s explainer) string { return capitalizeNobody(assigneeName(s)) },
+	"{before}":       func(s explainer) string { return agentName(s.state, s.decision.Before) },
 
-	"{opener}": opener, "{again}": again, "{asked}": asked,
-	"{order}": orderOf, "{ring}": ringOf,
-	"{Only}": onlyThose, "{Last}": lastTurn, "{Passed}": skipped, "{Absent}": skipped,
-	"{Next}": nextTurn, "{Given}": given, "{Step}": stepOf, "{Place}": placeOf,
-	"{Later}": later, "{Chosen}": chosen, "{lastHad}": lastHad, "{had}": had, "{about}": about, "{Presence}": presence,
-	"{owner}": owner, "{tag}": excludedTag, "{earlier}": earlierTeam,
-	"{Answer}": answer, "{Asks}": asks, "{answerTime}": answerTime, "{Again}": asksAgain,
-	"{undone}": func(s story) string { return s.rec.Undoes.String() },
+	"{opener}": describeOpening, "{again}": describeReopening, "{asked}": claimActorText,
+	"{order}": describeRingOrder, "{ring}": describeRing,
+	"{Only}": describeRequirements, "{Last}": describeLastTurn, "{Passed}": describeSkipped, "{Absent}": describeSkipped,
+	"{Next}": describeNextTurn, "{Given}": fallbackAssigneeName, "{Step}": describeFallbackStep, "{Place}": describeQueuePosition,
+	"{Later}": describeNextFallback, "{Chosen}": describeLeastOpenChoice, "{lastHad}": lastHandledName, "{had}": previousAssigneeName, "{about}": triggerAgentName, "{Presence}": describePresenceChange,
+	"{owner}": awaitedOwnerName, "{tag}": excludedTag, "{earlier}": previousTeamName,
+	"{Answer}": describeTriggeringOfferEnd, "{Asks}": describeOfferStrategy, "{answerTime}": describeOfferTimeout, "{Again}": describeNextOfferRound,
+	"{undone}": func(s explainer) string { return s.rec.Undoes.String() },
 }
 
-func capitalNobody(name string) string {
+func capitalizeNobody(name string) string {
 	if name == "nobody" {
 		return "Nobody"
 	}
 	return name
 }
 
-func conversationName(s story) string {
+func conversationName(s explainer) string {
 	if s.preview {
 		return "the conversation"
 	}
@@ -56,25 +56,25 @@ func conversationName(s story) string {
 	return "conversation " + string(row.ID)
 }
 
-func inboxName(s story) string {
+func inboxName(s explainer) string {
 	if s.rec.Inbox == 0 && s.rec.Routing.Lead {
 		return "the team inbox"
 	}
 	row, _ := s.state.Inboxes.Get(s.rec.Inbox)
-	return "inbox " + cmp.Or(isolate(row.Name), "without a name")
+	return "inbox " + cmp.Or(isolateBidi(row.Name), "without a name")
 }
 
-func teamName(s story) string {
+func teamName(s explainer) string {
 	if s.rec.Team == 0 {
 		return "no team"
 	}
-	return "team " + cmp.Or(isolate(s.team.Name), string(s.team.ID))
+	return "team " + cmp.Or(isolateBidi(s.team.Name), string(s.team.ID))
 }
 
-func assigneeName(s story) string { return agent(s.state, chosenOne(s)) }
+func assigneeName(s explainer) string { return agentName(s.state, chosenAgent(s)) }
 
-// opener describes how the conversation was opened.
-func opener(s story) string {
+// describeOpening describes how the conversation was opened.
+func describeOpening(s explainer) string {
 	switch {
 	case s.preview:
 		return "(simulated)"
@@ -85,8 +85,8 @@ func opener(s story) string {
 	}
 }
 
-// again describes what reopened the conversation.
-func again(s story) string {
+// describeReopening describes what reopened the conversation.
+func describeReopening(s explainer) string {
 	switch {
 	case s.rec.MessageID != "":
 		return "by a message"
@@ -96,8 +96,8 @@ func again(s story) string {
 	return "by " + Actor(s.state, s.rec.Actor, false)
 }
 
-// asked names the actor of a claim made on another agent's behalf.
-func asked(s story) string {
+// claimActorText names the actor of a claim made on another agent's behalf.
+func claimActorText(s explainer) string {
 	row, _ := s.state.Agents.Get(s.decision.Assignee)
 	if s.rec.Actor == "agent:"+string(row.ID) {
 		return ""
@@ -109,41 +109,41 @@ func asked(s story) string {
 var queued = map[store.Cause]bool{store.NoOneAvailable: true, store.NoMembers: true, store.QueueAhead: true, store.CauseDeclined: true,
 	store.CauseNoAccess: true, store.CauseNoLanguage: true, store.CauseNoRegion: true, store.CauseNoSkill: true, store.CauseAgentExcluded: true}
 
-func orderOf(s story) string {
+func describeRingOrder(s explainer) string {
 	word := s.team.Rotation.Order.String()
 	if said, known := orders[word]; known {
 		return said
 	}
-	return "by " + plain(word)
+	return "by " + humanizeValue(word)
 }
 
-func ringOf(s story) string {
+func describeRing(s explainer) string {
 	if s.team.Rotation.Per == store.PerInbox {
 		return ", with a separate rotation for each inbox"
 	}
 	return ""
 }
 
-func causeOf(s story) string {
+func describeCause(s explainer) string {
 	if said, known := s.decision.Cause.Sentence(); known {
 		return said
 	}
-	return "It is unassigned: " + plain(s.decision.Cause.String()) + "."
+	return "It is unassigned: " + humanizeValue(s.decision.Cause.String()) + "."
 }
 
-// given names the agent that a fallback assigned.
-func given(s story) string {
+// fallbackAssigneeName names the agent that a fallback assigned.
+func fallbackAssigneeName(s explainer) string {
 	if s.decision.Assignee == 0 {
 		return ""
 	}
 	return "It was assigned to " + assigneeName(s) + ". No turn was used."
 }
 
-// placeOf gives the current queue position, if the conversation is still queued because of this
+// describeQueuePosition gives the current queue position, if the conversation is still queued because of this
 // decision.
-func placeOf(s story) string {
+func describeQueuePosition(s explainer) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if !ok || row.Assignment.State != store.StateWaiting || row.Assignment.Team != s.rec.Team || !isLatest(s, row) {
+	if !ok || row.Assignment.State != store.StateWaiting || row.Assignment.Team != s.rec.Team || !isLatestDecision(s, row) {
 		return ""
 	}
 	number := 0
@@ -163,7 +163,7 @@ func placeOf(s story) string {
 	return fmt.Sprintf("It is %sat position %d of %d in the queue.", now, number, max(queue.Waiting, uint32(number)))
 }
 
-func isLatest(s story, row store.Conversation) bool {
+func isLatestDecision(s explainer, row store.Conversation) bool {
 	for rec := range s.state.History(row) {
 		if rec.Decision != nil {
 			return rec.ID == s.rec.ID

@@ -7,18 +7,18 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// skipped lists the skipped agents in a sentence, or returns "" if there are none.
-func skipped(s story) string {
-	who, n := missing(s)
+// describeSkipped lists the skipped agents in a sentence, or returns "" if there are none.
+func describeSkipped(s explainer) string {
+	who, n := listSkipped(s)
 	if n == 0 {
 		return ""
 	}
 	return "Skipped: " + who + "."
 }
 
-// missing lists the skipped agents with their skip reasons and returns how many there are.
+// listSkipped lists the skipped agents with their skip reasons and returns how many there are.
 // Agents that the record does not name are counted by reason.
-func missing(s story) (who string, n uint32) {
+func listSkipped(s explainer) (who string, n uint32) {
 	var rest []store.Count // counts by reason, in the record's order
 	for _, c := range s.decision.Counts {
 		if at := slices.IndexFunc(rest, func(r store.Count) bool { return r.Verdict == c.Verdict }); at >= 0 {
@@ -30,7 +30,7 @@ func missing(s story) (who string, n uint32) {
 	}
 	var parts []string
 	for _, p := range s.decision.Passed {
-		parts = append(parts, fmt.Sprintf("%s (%s)", agent(s.state, p.Agent), reasonOf(s, p)))
+		parts = append(parts, fmt.Sprintf("%s (%s)", agentName(s.state, p.Agent), skipReason(s, p)))
 		if at := slices.IndexFunc(rest, func(r store.Count) bool { return r.Verdict == p.Verdict && r.N > 0 }); at >= 0 {
 			rest[at].N--
 		}
@@ -44,17 +44,17 @@ func missing(s story) (who string, n uint32) {
 		}
 	}
 	if more > 0 {
-		parts = append(parts, fmt.Sprintf("%d more (%s)", more, list(counts)))
+		parts = append(parts, fmt.Sprintf("%d more (%s)", more, joinWithAnd(counts)))
 	}
-	return list(parts), max(n, uint32(len(s.decision.Passed)))
+	return joinWithAnd(parts), max(n, uint32(len(s.decision.Passed)))
 }
 
-// reasonOf returns the skip reason. For a status that has not changed since, it adds when that
+// skipReason returns the skip reason. For a status that has not changed since, it adds when that
 // status began.
-func reasonOf(s story, p store.PassedOver) string {
+func skipReason(s explainer, p store.PassedOver) string {
 	word, said := p.Verdict.String(), p.Verdict.Phrase()
 	row, ok := s.state.Agents.Get(p.Agent)
-	if lacks := unmet(s, row); word == "requirement" && lacks != "" {
+	if lacks := describeUnmetRequirements(s, row); word == "requirement" && lacks != "" {
 		return lacks
 	}
 	if period := s.team.Rate.Period; word == "rate_limited" && period != 0 {
@@ -64,7 +64,7 @@ func reasonOf(s story, p store.PassedOver) string {
 		if row.Presence.Reason == store.ReasonMissedOffers {
 			said = "paused after missed offers"
 		}
-		said += " since " + since(row.Presence.SinceMs, s.rec.TimeMs)
+		said += " since " + formatRelativeTo(row.Presence.SinceMs, s.rec.TimeMs)
 	}
 	return said
 }

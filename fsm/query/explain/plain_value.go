@@ -11,13 +11,13 @@ import (
 // first lists the fields that are printed first, in this order, so that a value reads naturally.
 var first = []string{"agent", "group", "name", "date", "days", "from", "to", "field", "op", "value", "values"}
 
-// said formats a JSON value for people. A top-level string is quoted.
-func said(v any) string {
+// formatValue formats a JSON value for people. A top-level string is quoted.
+func formatValue(v any) string {
 	switch v := v.(type) {
 	case nil:
 		return "nothing"
 	case map[string]any:
-		if text := saidFields(v); text != "" {
+		if text := formatObject(v); text != "" {
 			return text
 		}
 		return "nothing"
@@ -25,14 +25,14 @@ func said(v any) string {
 		if len(v) == 0 {
 			return "nothing"
 		}
-		return inside(v)
+		return formatNested(v)
 	default:
-		return compact(v)
+		return formatJSON(v)
 	}
 }
 
-// saidFields formats an object, omitting null fields.
-func saidFields(object map[string]any) string {
+// formatObject formats an object, omitting null fields.
+func formatObject(object map[string]any) string {
 	names := slices.DeleteFunc(slices.Clone(first), func(name string) bool { _, there := object[name]; return !there })
 	for _, name := range slices.Sorted(maps.Keys(object)) {
 		if !slices.Contains(first, name) {
@@ -51,12 +51,12 @@ func saidFields(object map[string]any) string {
 			}
 			parts = append(parts, word)
 		case map[string]any:
-			if below := saidFields(v); below != "" {
+			if below := formatObject(v); below != "" {
 				word += " (" + below + ")"
 			}
 			parts = append(parts, word)
 		default:
-			text := inside(v)
+			text := formatNested(v)
 			if name == "op" {
 				text = strings.ReplaceAll(text, "_", " ")
 			}
@@ -69,26 +69,26 @@ func saidFields(object map[string]any) string {
 	return strings.Join(parts, " ")
 }
 
-// inside formats a nested value, without quotes.
-func inside(v any) string {
+// formatNested formats a nested value, without quotes.
+func formatNested(v any) string {
 	switch v := v.(type) {
 	case string:
 		return v
 	case []any:
 		list := make([]string, 0, len(v))
 		for _, item := range v {
-			list = append(list, inside(item))
+			list = append(list, formatNested(item))
 		}
 		return strings.Join(list, ", ")
 	case map[string]any:
-		return saidFields(v)
+		return formatObject(v)
 	default:
-		return compact(v)
+		return formatJSON(v)
 	}
 }
 
-// compact returns v as JSON. Different values give different strings.
-func compact(v any) string {
+// formatJSON returns v as JSON. Different values give different strings.
+func formatJSON(v any) string {
 	data, err := json.Marshal(v)
 	if err != nil {
 		return fmt.Sprint(v)

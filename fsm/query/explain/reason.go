@@ -47,18 +47,18 @@ var unassignments = map[store.Event]string{
 // so it holds no personal data and never changes.
 func Reason(state *store.State, rec store.Record) string {
 	d := rec.Decision
-	text := "Assigned to {assignee} " + cmp.Or(reasons[d.Kind], "by "+plain(d.Kind.String()))
+	text := "Assigned to {assignee} " + cmp.Or(reasons[d.Kind], "by "+humanizeValue(d.Kind.String()))
 	if d.Assignee == 0 {
 		text = "Unassigned from {before} " + cmp.Or(unassignments[rec.Event], "because the conversation is routed again")
 	}
 	return strings.NewReplacer(
 		"{assignee}", string(state.Agents.IDOf(d.Assignee)), "{before}", string(state.Agents.IDOf(d.Before)), "{actor}", rec.Actor,
-		"{team}", labelled("team", string(state.Teams.IDOf(rec.Team))), "{rule}", labelled("rule", d.Rule),
+		"{team}", resourceLabel("team", string(state.Teams.IDOf(rec.Team))), "{rule}", resourceLabel("rule", d.Rule),
 	).Replace(text) + "."
 }
 
-// labelled returns a noun followed by an id, or with an article if the id is not known.
-func labelled(noun, id string) string {
+// resourceLabel returns a noun followed by an id, or with an article if the id is not known.
+func resourceLabel(noun, id string) string {
 	if id == "" {
 		return "a " + noun
 	}

@@ -18,7 +18,7 @@ func Ruled(v *store.State, d *store.Decision) string {
 	var missed []string
 	for _, m := range d.Missed {
 		row, _ := v.Rules.Get(m.Rule)
-		missed = append(missed, ruleName(v, row.ID)+" failed at "+placed(m.Failed))
+		missed = append(missed, ruleName(v, row.ID)+" failed at "+describeConditionNode(m.Failed))
 	}
 	switch {
 	case d.Rule == "" && len(missed) == 0:
@@ -26,20 +26,20 @@ func Ruled(v *store.State, d *store.Decision) string {
 	case d.Rule == "":
 		return "No rule matched: " + strings.Join(missed, "; ") + "."
 	case len(missed) == 0:
-		return capital(edition(v, d)) + " matched."
+		return capitalize(ruleVersionName(v, d)) + " matched."
 	default:
-		return capital(edition(v, d)) + " matched after " + strings.Join(missed, "; ") + "."
+		return capitalize(ruleVersionName(v, d)) + " matched after " + strings.Join(missed, "; ") + "."
 	}
 }
 
-// edition names the decision's rule and its published version.
-func edition(v *store.State, d *store.Decision) string {
+// ruleVersionName names the decision's rule and its published version.
+func ruleVersionName(v *store.State, d *store.Decision) string {
 	return fmt.Sprintf("%s (version %d)", ruleName(v, store.RuleID(d.Rule)), d.RuleRevision)
 }
 
 func ruleName(v *store.State, id store.RuleID) string {
 	if row, ok := v.Rules.ByID(id); ok && row.Name != "" {
-		return "rule " + isolate(row.Name)
+		return "rule " + isolateBidi(row.Name)
 	}
 	if id == "" {
 		return "a deleted rule"
@@ -47,17 +47,17 @@ func ruleName(v *store.State, id store.RuleID) string {
 	return "rule " + string(id)
 }
 
-// placed names the part of a condition at a JSON pointer.
-func placed(pointer string) string {
+// describeConditionNode names the part of a condition at a JSON pointer.
+func describeConditionNode(pointer string) string {
 	if pointer == "" {
 		return "its condition"
 	}
 	return pointer
 }
 
-// setOff returns s with the actor who caused the trigger. This differs from the record's actor
+// withTriggerActor returns s with the actor who caused the trigger. This differs from the record's actor
 // when a rule decided, or when normal routing resumed after a rule.
-func (s story) setOff() story {
+func (s explainer) withTriggerActor() explainer {
 	if strings.HasPrefix(s.rec.Actor, rulePrincipal) {
 		s.rec.Actor = s.rec.Via
 	}
@@ -80,9 +80,9 @@ func (s story) setOff() story {
 	return s
 }
 
-// goesOn reports whether an earlier timeline entry already showed the trigger and the rules,
+// continuesEarlierEntry reports whether an earlier timeline entry already showed the trigger and the rules,
 // when the conversation was passed to a rule.
-func (s story) goesOn() bool {
+func (s explainer) continuesEarlierEntry() bool {
 	was := s.decision.Former
 	return was != nil && was.Cause == store.CauseRule && s.decision.Trigger != s.rec.Event
 }

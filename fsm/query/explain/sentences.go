@@ -19,7 +19,7 @@ type kindText struct {
 	text  string
 	alone bool // the template includes the trigger
 
-	say func(story) string // replaces text if the template depends on the decision
+	describe func(explainer) string // replaces text if the template depends on the decision
 }
 
 // kinds holds the template for each kind of decision, keyed by its API name.
@@ -30,23 +30,23 @@ var kinds = map[string]kindText{
 		"{order}{ring}. {Only} {Last} {Passed} {Chosen} and was assigned, using a turn."},
 	kindFewestGiven: {text: "{Step} {Team} assigns to the agent with the fewest assignments and breaks ties by round robin " +
 		"{order}{ring}. {Only} {Last} {Passed} {Chosen} and was assigned, using a turn."},
-	"owner":            {say: owning},
+	"owner":            {describe: explainOwnerAssignment},
 	"account_owner":    {text: "It was assigned to {assignee}, the owner of the contact's account. No turn was used."},
 	"writer":           {text: "The reply was assigned to {assignee}, who started the conversation. No turn was used."},
 	"last_assignee":    {text: "It was assigned to {assignee}, who last handled {lastHad}. No turn was used."},
 	"default_assignee": {text: "It was assigned to {assignee}, the default assignee of {inbox}. No turn was used."},
 	"rule":             {text: "The rule assigned it to {assignee}. No turn was used."},
-	"fallback":         {say: fallingBack},
+	"fallback":         {describe: explainFallback},
 	"offer":            {text: "{Step} {Asks} {Only} {Last} {Passed} {Next} and received an offer, with {answerTime} to accept."},
 	kindAccepted:       {text: "{Answer} {Conversation} was assigned to {assignee}, using a turn.", alone: true},
 	"claim":            {text: "{Assignee} claimed {conversation}{asked}. No turn was used.", alone: true},
 	"manual":           {text: "{Actor} assigned {conversation} to {assignee}. No turn was used.", alone: true},
-	"transfer":         {say: passing, alone: true},
+	"transfer":         {describe: explainTransfer, alone: true},
 	"requeue":          {text: "{Conversation} was requeued in {team}.", alone: true},
-	"escalation":       {say: escalating, alone: true},
-	"unassign":         {say: unassigning, alone: true},
+	"escalation":       {describe: explainEscalatedAssignment, alone: true},
+	"unassign":         {describe: explainUnassignment, alone: true},
 	"waiting":          {text: "{Step} {cause} {Only} {Absent} {Place} {Later}"},
-	"undo":             {say: undoing, alone: true},
+	"undo":             {describe: explainUndo, alone: true},
 	"deputy":           {text: "{Absent} It was assigned to the deputy, {assignee}. No turn was used."},
 	"bot":              {text: "It was assigned to {assignee}, the bot of {inbox}. No turn was used."},
 }

@@ -7,22 +7,22 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// serviceLevel describes a target that was met or breached. If the target has several times, it
+// describeServiceLevel describes a target that was met or breached. If the target has several times, it
 // names the one that applied.
-func serviceLevel(s story) string {
+func describeServiceLevel(s explainer) string {
 	said, _ := s.rec.Event.Sentence()
 	if s.rec.LaterReply {
 		said = strings.TrimSuffix(said, ".") + " for later replies."
 	}
-	said = s.fill(said)
-	if times := serviceLevelThen(s).At(s.rec.Priority); times.Priority != 0 {
-		said += fmt.Sprintf(" From priority %d, the target is %s.", times.Priority, length(times.AllowedMs(s.rec.LaterReply)))
+	said = s.expandTemplate(said)
+	if times := recordedServiceLevel(s).At(s.rec.Priority); times.Priority != 0 {
+		said += fmt.Sprintf(" From priority %d, the target is %s.", times.Priority, formatDuration(times.AllowedMs(s.rec.LaterReply)))
 	}
 	return said
 }
 
-// serviceLevelThen returns the target of the record's inbox or team, as it was at the time.
-func serviceLevelThen(s story) store.ServiceLevel {
+// recordedServiceLevel returns the target of the record's inbox or team, as it was at the time.
+func recordedServiceLevel(s explainer) store.ServiceLevel {
 	inbox, _ := s.state.Inboxes.Get(s.rec.Inbox)
 	if kept, ok := s.state.Revisions.InForce(store.Subject{Noun: store.NounInbox, Handle: uint64(s.rec.Inbox)}, s.rec.Seq); ok {
 		if then, err := store.RowOf[store.Inbox](kept); err == nil {

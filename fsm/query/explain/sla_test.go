@@ -12,12 +12,12 @@ import (
 func TestTimelineNamesTheTargetThatApplied(t *testing.T) {
 	d := newFixture(t)
 	d.state.Semantics = store.Semantics
-	d.do("system:anonymous", fsm.PutContact{ID: "ben", Name: "Ben"}, fsm.PutInbox{ID: "mail", Name: "Mail", ServiceLevel: &fsm.ServiceLevelSettings{
+	d.applyAndExplain("system:anonymous", fsm.PutContact{ID: "ben", Name: "Ben"}, fsm.PutInbox{ID: "mail", Name: "Mail", ServiceLevel: &fsm.ServiceLevelSettings{
 		WithinSeconds: 3600, ByPriority: []fsm.PriorityTargetSettings{{Priority: 5, WithinSeconds: 600, NextWithinSeconds: new(uint32(1200))}}}})
-	d.do("system:anonymous", fsm.OpenConversation{ID: "c", Inbox: "mail", Contact: "ben", Priority: 7},
+	d.applyAndExplain("system:anonymous", fsm.OpenConversation{ID: "c", Inbox: "mail", Contact: "ben", Priority: 7},
 		fsm.AddMessage{Conversation: "c", ID: "m1", Direction: "outbound", MintedID: "x"}, fsm.AddMessage{Conversation: "c", ID: "m2", MintedID: "x"})
 	d.nowMs += 1_200_001
-	d.do("system:anonymous", fsm.PutInbox{ID: "mail", Name: "Mail"})
+	d.applyAndExplain("system:anonymous", fsm.PutInbox{ID: "mail", Name: "Mail"})
 	var got []string
 	for rec := range d.state.Records.From(store.RecordID{}) {
 		if _, said, found := strings.Cut(Moment(d.state, rec), "answered within the service level "); found {

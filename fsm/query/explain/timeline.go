@@ -12,23 +12,23 @@ import (
 // rest are counted; Decision gives the details.
 const maxListed = 3
 
-// line returns the timeline entry of a decision: the trigger, the outcome, and who was
+// decisionEntry returns the timeline entry of a decision: the trigger, the outcome, and who was
 // skipped. It leaves out what earlier entries have shown and what changes over time,
 // such as the queue position.
-func (s story) line() string {
+func (s explainer) decisionEntry() string {
 	text := []string{s.briefTrigger(), s.briefOutcome() + ".", briefSkipped(s)}
 	for _, note := range s.decision.Notes {
 		said, known := briefNotes[note]
 		if !known {
-			said = "Note: " + plain(note.String()) + "."
+			said = "Note: " + humanizeValue(note.String()) + "."
 		}
 		text = append(text, said)
 	}
-	return strings.Join(append(text, briefMissed(s), reasonGiven(s)), " ")
+	return strings.Join(append(text, briefUnmatchedRules(s), actorReasonSentence(s)), " ")
 }
 
-// by names the actor as " by Ann". It returns "" if the actor is the system or unknown.
-func by(s story) string {
+// byActorSuffix names the actor as " by Ann". It returns "" if the actor is the system or unknown.
+func byActorSuffix(s explainer) string {
 	if s.rec.Actor == "" || strings.HasPrefix(s.rec.Actor, "system:") {
 		return ""
 	}
@@ -36,14 +36,14 @@ func by(s story) string {
 }
 
 // briefTrigger describes the trigger, unless the outcome or the previous entry shows it.
-func (s story) briefTrigger() string {
-	if kinds[s.kind()].alone || s.follows() || s.goesOn() {
+func (s explainer) briefTrigger() string {
+	if kinds[s.templateKey()].alone || s.followsTrigger() || s.continuesEarlierEntry() {
 		return ""
 	}
-	if freedByOtherOffer(s) {
-		return answer(s)
+	if isFreedByOtherOffer(s) {
+		return describeTriggeringOfferEnd(s)
 	}
-	s = s.setOff()
+	s = s.withTriggerActor()
 	switch s.decision.Trigger {
 	case store.FallbackDue, store.QueueResumed, store.AllowanceDue, store.WindowPassed:
 		return "" // a timer, which adds nothing to the outcome
@@ -51,126 +51,126 @@ func (s story) briefTrigger() string {
 	if said, known := briefEvent(s, s.decision.Trigger); known {
 		return said
 	}
-	return s.fill(trigger(s))
+	return s.expandTemplate(triggerTemplate(s))
 }
 
 // briefEvent describes an event that concerns the conversation itself.
-func briefEvent(s story, event store.Event) (string, bool) {
+func briefEvent(s explainer, event store.Event) (string, bool) {
 	switch {
 	case event == store.ConversationOpened && isLead(s):
-		return "Lead created" + by(s) + ".", true
+		return "Lead created" + byActorSuffix(s) + ".", true
 	case event == store.ConversationOpened && s.rec.MessageID != "":
 		return "Received in " + inboxName(s) + ".", true
 	case event == store.ConversationOpened:
-		return "Opened in " + inboxName(s) + by(s) + ".", true
+		return "Opened in " + inboxName(s) + byActorSuffix(s) + ".", true
 	case event == store.ConversationReopened:
-		return "Reopened " + again(s) + ".", true
+		return "Reopened " + describeReopening(s) + ".", true
 	case event == store.ConversationReturned:
 		return "Assignee no longer available.", true
 	case event == store.ConversationTransferred && s.rec.Team != 0:
-		return "Transferred to " + teamName(s) + by(s) + ".", true
+		return "Transferred to " + teamName(s) + byActorSuffix(s) + ".", true
 	case event == store.HeldAlert:
 		return "Alert: the conversation is still unassigned.", true
 	case event == store.MessageReceived:
 		return "Message received.", true
 	}
 	said, known := briefEvents[event]
-	return said + by(s) + ".", known
+	return said + byActorSuffix(s) + ".", known
 }
 
 // briefOutcome says who was assigned and how, or why nobody was.
-func (s story) briefOutcome() string {
+func (s explainer) briefOutcome() string {
 	d := s.decision
 	switch {
 	case s.rec.Event == store.OfferMade:
 		return "Offered to " + assigneeName(s) + briefStrategy(s, s.team.Rotation.Strategy == store.LeastOpen)
-	case s.kind() == kindAccepted:
-		return s.assigned() + " (offer accepted)"
+	case s.templateKey() == kindAccepted:
+		return s.describeAssigneeChange() + " (offer accepted)"
 	}
-	switch s.kind() {
+	switch s.templateKey() {
 	case "rotation", "least_open", kindFewestGiven:
-		return s.assigned() + briefStrategy(s, s.kind() == "least_open")
+		return s.describeAssigneeChange() + briefStrategy(s, s.templateKey() == "least_open")
 	case "claim":
-		return "Claimed by " + assigneeName(s) + asked(s)
+		return "Claimed by " + assigneeName(s) + claimActorText(s)
 	case "manual":
-		return s.assigned() + by(s)
+		return s.describeAssigneeChange() + byActorSuffix(s)
 	case "transfer":
 		if s.rec.Team == 0 {
-			return "Removed from " + earlierTeam(s) + by(s) + ". " + s.briefState()
+			return "Removed from " + previousTeamName(s) + byActorSuffix(s) + ". " + s.briefState()
 		}
-		return "Transferred to " + teamName(s) + by(s) + ". " + s.briefState()
+		return "Transferred to " + teamName(s) + byActorSuffix(s) + ". " + s.briefState()
 	case "requeue":
-		return "Requeued in " + teamName(s) + by(s)
+		return "Requeued in " + teamName(s) + byActorSuffix(s)
 	case "unassign":
 		if d.Before == 0 {
-			return "Left unassigned" + by(s)
+			return "Left unassigned" + byActorSuffix(s)
 		}
-		return "Unassigned from " + agent(s.state, d.Before) + by(s)
+		return "Unassigned from " + agentName(s.state, d.Before) + byActorSuffix(s)
 	case "undo":
-		return "Last decision undone" + by(s) + ". " + s.briefState()
+		return "Last decision undone" + byActorSuffix(s) + ". " + s.briefState()
 	}
 	if d.Assignee == 0 {
 		return s.briefState() + s.briefDetails()
 	}
-	if s.kind() == "rule" && d.Rule != "" {
-		return s.assigned() + " by " + ruleName(s.state, store.RuleID(d.Rule))
+	if s.templateKey() == "rule" && d.Rule != "" {
+		return s.describeAssigneeChange() + " by " + ruleName(s.state, store.RuleID(d.Rule))
 	}
-	how, known := briefKinds[s.kind()]
+	how, known := briefKinds[s.templateKey()]
 	if !known {
-		how = " by " + plain(s.kind())
+		how = " by " + humanizeValue(s.templateKey())
 	}
-	return s.assigned() + how + s.briefDetails()
+	return s.describeAssigneeChange() + how + s.briefDetails()
 }
 
-// assigned names the new assignee, and the previous one if there was another.
-func (s story) assigned() string {
+// describeAssigneeChange names the new assignee, and the previous one if there was another.
+func (s explainer) describeAssigneeChange() string {
 	if before := s.decision.Before; before != 0 && before != s.decision.Assignee {
-		return "Reassigned from " + agent(s.state, before) + " to " + assigneeName(s)
+		return "Reassigned from " + agentName(s.state, before) + " to " + assigneeName(s)
 	}
 	return "Assigned to " + assigneeName(s)
 }
 
 // briefState names the assignee after the decision, or the reason why there is none.
-func (s story) briefState() string {
+func (s explainer) briefState() string {
 	d := s.decision
 	if d.Assignee != 0 && d.Assignee == d.Before {
 		return "Still assigned to " + assigneeName(s)
 	}
 	if d.Assignee != 0 {
-		return s.assigned()
+		return s.describeAssigneeChange()
 	}
-	if s.kind() == "fallback" {
-		return s.fill(briefCauses[store.CauseFallback])
+	if s.templateKey() == "fallback" {
+		return s.expandTemplate(briefCauses[store.CauseFallback])
 	}
 	if d.Cause == store.CauseRule && d.Rule != "" {
 		return "Passed to " + ruleName(s.state, store.RuleID(d.Rule))
 	}
 	if said, known := briefCauses[d.Cause]; known {
-		return s.fill(said)
+		return s.expandTemplate(said)
 	}
-	return "Unassigned: " + plain(d.Cause.String())
+	return "Unassigned: " + humanizeValue(d.Cause.String())
 }
 
 // briefStrategy names the strategy, the team and the agent who had the previous turn.
-func briefStrategy(s story, leastOpen bool) string {
-	if byTotals(s) {
-		return " by fewest assignments" + s.briefDetails(isolate(s.team.Name))
+func briefStrategy(s explainer, leastOpen bool) string {
+	if usedTotals(s) {
+		return " by fewest assignments" + s.briefDetails(isolateBidi(s.team.Name))
 	}
 	if leastOpen {
-		return " by fewest open conversations" + s.briefDetails(isolate(s.team.Name))
+		return " by fewest open conversations" + s.briefDetails(isolateBidi(s.team.Name))
 	}
 	after := ""
-	if s.decision.CursorBefore != 0 && !byCredit(s) {
-		after = "after " + agent(s.state, s.decision.CursorBefore)
+	if s.decision.CursorBefore != 0 && !usedCredit(s) {
+		after = "after " + agentName(s.state, s.decision.CursorBefore)
 	}
-	return " by round robin" + s.briefDetails(isolate(s.team.Name), after)
+	return " by round robin" + s.briefDetails(isolateBidi(s.team.Name), after)
 }
 
 // briefDetails returns details in parentheses, followed by the requirements, the
 // fallback step and the rule. It returns "" if there are none.
-func (s story) briefDetails(details ...string) string {
+func (s explainer) briefDetails(details ...string) string {
 	d := s.decision
-	for _, need := range demands(s) {
+	for _, need := range recordedRequirements(s) {
 		if need.name != "inbox" { // shown as a skip reason
 			details = append(details, need.name+" "+need.value)
 		}
@@ -189,30 +189,30 @@ func (s story) briefDetails(details ...string) string {
 
 // briefSkipped names the first skipped agents with their reasons and counts the rest.
 // Neighbours with the same reason share it: "Ann, Bob (away), Cleo (at capacity)".
-func briefSkipped(s story) string {
-	_, total := missing(s)
+func briefSkipped(s explainer) string {
+	_, total := listSkipped(s)
 	if total == 0 {
 		return ""
 	}
 	shown := s.decision.Passed[:min(maxListed, len(s.decision.Passed))]
 	if len(shown) == 0 {
-		return "Skipped " + plural(int64(total), "agent") + "."
+		return "Skipped " + pluralize(int64(total), "agent") + "."
 	}
 	var names []string
 	for i, p := range shown {
-		name := agent(s.state, p.Agent)
+		name := agentName(s.state, p.Agent)
 		if i == len(shown)-1 || briefReason(s, shown[i+1]) != briefReason(s, p) {
 			name += " (" + briefReason(s, p) + ")"
 		}
 		names = append(names, name)
 	}
-	return "Skipped: " + strings.Join(names, ", ") + andMore(int(total)-len(shown)) + "."
+	return "Skipped: " + strings.Join(names, ", ") + andMoreSuffix(int(total)-len(shown)) + "."
 }
 
 // briefReason is the skip reason, which tells exclusions and quotas from the others of their verdict.
-func briefReason(s story, p store.PassedOver) string {
+func briefReason(s explainer, p store.PassedOver) string {
 	switch word := p.Verdict.String(); {
-	case word == "requirement" && slices.Contains(demands(s), demand{"not", string(s.state.Agents.IDOf(p.Agent))}):
+	case word == "requirement" && slices.Contains(recordedRequirements(s), requirementPart{"not", string(s.state.Agents.IDOf(p.Agent))}):
 		return "excluded"
 	case word == "rate_limited" && s.team.Rate.Period != 0:
 		return "quota reached"
@@ -221,10 +221,10 @@ func briefReason(s story, p store.PassedOver) string {
 	}
 }
 
-// briefMissed names the rules that were evaluated and did not match.
-func briefMissed(s story) string {
+// briefUnmatchedRules names the rules that were evaluated and did not match.
+func briefUnmatchedRules(s explainer) string {
 	missed := s.decision.Missed
-	if len(missed) == 0 || s.goesOn() {
+	if len(missed) == 0 || s.continuesEarlierEntry() {
 		return ""
 	}
 	var names []string
@@ -236,10 +236,10 @@ func briefMissed(s story) string {
 		}
 		names = append(names, name)
 	}
-	return "Not matched: " + strings.Join(names, ", ") + andMore(len(missed)-len(names)) + "."
+	return "Not matched: " + strings.Join(names, ", ") + andMoreSuffix(len(missed)-len(names)) + "."
 }
 
-func andMore(n int) string {
+func andMoreSuffix(n int) string {
 	if n <= 0 {
 		return ""
 	}

@@ -27,25 +27,25 @@ func (d *fixture) checkEntry(rec store.Record) {
 // TestTimelineCoversEveryValue checks that every cause, note, kind and event has a
 // timeline text, and that a line break in a reason does not split the entry.
 func TestTimelineCoversEveryValue(t *testing.T) {
-	everyWord(store.Cause.String, func(c store.Cause, word string) {
+	eachEnumValue(store.Cause.String, func(c store.Cause, word string) {
 		if briefCauses[c] == "" {
 			t.Errorf("cause %q has no timeline text: add it to briefCauses in timeline_texts.go", word)
 		}
 	})
-	everyWord(store.Note.String, func(n store.Note, word string) {
+	eachEnumValue(store.Note.String, func(n store.Note, word string) {
 		if word != "" && briefNotes[n] == "" {
 			t.Errorf("note %q has no timeline text: add it to briefNotes in timeline_texts.go", word)
 		}
 	})
 	d := newFixture(t)
-	everyWord(store.Event.String, func(e store.Event, word string) {
+	eachEnumValue(store.Event.String, func(e store.Event, word string) {
 		if word == "" {
 			return
 		}
 		rec := store.Record{Event: e, Actor: "agent:ann"}
 		rec.Reason = "two\nlines"
 		d.checkEntry(rec)
-		everyWord(store.DecisionKind.String, func(k store.DecisionKind, _ string) {
+		eachEnumValue(store.DecisionKind.String, func(k store.DecisionKind, _ string) {
 			rec.Decision = &store.Decision{Kind: k, Trigger: e}
 			d.checkEntry(rec)
 		})

@@ -8,21 +8,21 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// demands returns the conversation's requirements, as recorded in the decision.
-func demands(s story) (list []demand) {
+// recordedRequirements returns the conversation's requirements, as recorded in the decision.
+func recordedRequirements(s explainer) (list []requirementPart) {
 	for part := range strings.SplitSeq(s.decision.Restriction, ";") {
 		if name, value, ok := strings.Cut(part, "="); ok {
-			list = append(list, demand{name, value})
+			list = append(list, requirementPart{name, value})
 		}
 	}
 	return list
 }
 
-type demand struct{ name, value string }
+type requirementPart struct{ name, value string }
 
 // texts returns how agents who meet the demand are described, and one who does not. ok is false if
 // the demand is not about the agent's attributes.
-func (d demand) texts(s story) (met, unmet string, requires store.Requirement, ok bool) {
+func (d requirementPart) texts(s explainer) (met, unmet string, requires store.Requirement, ok bool) {
 	switch d.name {
 	case "language":
 		return "speak " + d.value, "does not speak " + d.value, store.Requirement{Language: d.value}, true
@@ -36,7 +36,7 @@ func (d demand) texts(s story) (met, unmet string, requires store.Requirement, o
 	case "not":
 		name := d.value
 		if row, there := s.state.Agents.ByID(store.AgentID(d.value)); there {
-			name = agent(s.state, row.Handle)
+			name = agentName(s.state, row.Handle)
 		}
 		return "are not " + name, "excluded from this conversation", store.Requirement{Not: []store.AgentID{store.AgentID(d.value)}}, true
 	default:
@@ -51,8 +51,8 @@ func skillText(need store.SkillNeed) string {
 	return need.Skill + " at level " + strconv.Itoa(int(need.Level)) + " or higher"
 }
 
-// relaxed is the timeline entry for a step of relaxation.
-func relaxed(s story) string {
+// describeRelaxation is the timeline entry for a step of relaxation.
+func describeRelaxation(s explainer) string {
 	var skills []string
 	if skill := s.rec.Routing.Requires.Skill; skill != "" {
 		skills = append(skills, skill)
@@ -63,19 +63,19 @@ func relaxed(s story) string {
 	if len(skills) == 0 {
 		return "Requirement relaxed after waiting: no skill is required any more."
 	}
-	return "Requirement relaxed after waiting: it now requires " + list(skills) + "."
+	return "Requirement relaxed after waiting: it now requires " + joinWithAnd(skills) + "."
 }
 
-// onlyThose describes the conversation's requirements.
-func onlyThose(s story) string {
+// describeRequirements describes the conversation's requirements.
+func describeRequirements(s explainer) string {
 	var parts []string
-	for _, d := range demands(s) {
+	for _, d := range recordedRequirements(s) {
 		met, _, _, known := d.texts(s)
 		switch inbox, there := s.state.Inboxes.ByID(store.InboxID(d.value)); {
 		case known:
 			parts = append(parts, met)
 		case d.name == "inbox" && there:
-			parts = append(parts, "may be assigned in inbox "+isolate(inbox.Name))
+			parts = append(parts, "may be assigned in inbox "+isolateBidi(inbox.Name))
 		default:
 			parts = append(parts, "match "+d.name+"="+d.value)
 		}
@@ -83,23 +83,23 @@ func onlyThose(s story) string {
 	if len(parts) == 0 {
 		return ""
 	}
-	return "Only agents who " + list(parts) + " were eligible; they have a separate rotation."
+	return "Only agents who " + joinWithAnd(parts) + " were eligible; they have a separate rotation."
 }
 
-// unmet lists the requirements that agent does not meet, judged by the agent's current settings.
-func unmet(s story, agent store.Agent) string {
+// describeUnmetRequirements lists the requirements that agent does not meet, judged by the agent's current settings.
+func describeUnmetRequirements(s explainer, agent store.Agent) string {
 	var parts []string
-	for _, d := range demands(s) {
+	for _, d := range recordedRequirements(s) {
 		if _, lacks, requires, known := d.texts(s); known && !requires.MetBy(agent) {
 			parts = append(parts, lacks)
 		}
 	}
-	return list(parts)
+	return joinWithAnd(parts)
 }
 
-// lastTurn describes the cursor before the decision. In a team that requires acceptance, every
+// describeLastTurn describes the cursor before the decision. In a team that requires acceptance, every
 // offer moves the cursor, even a declined one.
-func lastTurn(s story) string {
+func describeLastTurn(s explainer) string {
 	asked := s.decision.Kind == store.DecidedOffer
 	switch {
 	case slices.Contains(s.decision.Notes, store.SharedRing):
@@ -109,40 +109,40 @@ func lastTurn(s story) string {
 	case s.decision.CursorBefore == 0:
 		return "This was the rotation's first turn."
 	case asked:
-		return agent(s.state, s.decision.CursorBefore) + " had the previous offer."
+		return agentName(s.state, s.decision.CursorBefore) + " had the previous offer."
 	default:
-		return agent(s.state, s.decision.CursorBefore) + " had the previous turn."
+		return agentName(s.state, s.decision.CursorBefore) + " had the previous turn."
 	}
 }
 
-// byCredit reports whether the agent went first on a credit, out of ring order.
-func byCredit(s story) bool { return s.decision.WentFirst() }
+// usedCredit reports whether the agent went first on a credit, out of ring order.
+func usedCredit(s explainer) bool { return s.decision.WentFirst() }
 
 // kindFewestGiven is a turn of that strategy, whose decision has the kind rotation.
 const kindFewestGiven = "fewest_given"
 
-func byTotals(s story) bool {
-	return slices.Contains(s.decision.Notes, store.LowestTotal) || byCredit(s) && s.team.Rotation.Strategy == store.FewestGiven
+func usedTotals(s explainer) bool {
+	return slices.Contains(s.decision.Notes, store.LowestTotal) || usedCredit(s) && s.team.Rotation.Strategy == store.FewestGiven
 }
 
-// nextTurn describes how the turn reached the chosen agent.
-func nextTurn(s story) string {
+// describeNextTurn describes how the turn reached the chosen agent.
+func describeNextTurn(s explainer) string {
 	switch {
-	case byCredit(s):
+	case usedCredit(s):
 		return assigneeName(s) + " went first"
 	case len(s.decision.Counts) > 0:
 		return assigneeName(s) + " was the next eligible agent"
-	case chosenOne(s) == s.decision.CursorBefore:
+	case chosenAgent(s) == s.decision.CursorBefore:
 		return assigneeName(s) + " was next again"
 	default:
 		return assigneeName(s) + " was next"
 	}
 }
 
-// chosen is nextTurn for the least_open strategy.
-func chosen(s story) string {
-	if byCredit(s) {
-		return nextTurn(s)
+// describeLeastOpenChoice is describeNextTurn for the least_open strategy.
+func describeLeastOpenChoice(s explainer) string {
+	if usedCredit(s) {
+		return describeNextTurn(s)
 	}
 	return assigneeName(s) + " was chosen"
 }

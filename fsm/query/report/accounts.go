@@ -10,7 +10,7 @@ import (
 // An accountAssignment is a conversation or lead that went to the owner of its contact's account.
 type accountAssignment struct {
 	ms int64
-	source
+	inboxTeam
 	agent store.AgentHandle
 }
 

@@ -49,7 +49,7 @@ const atOnceMs = 60_000
 // An agentAction is one Action in the history.
 type agentAction struct {
 	ms int64
-	source
+	inboxTeam
 	agent  store.AgentHandle
 	action Action
 }
@@ -65,8 +65,8 @@ type actionLog struct {
 	withdrewSeq uint64 // the latest command that withdrew a colleague's offer, which counts as one reassignment
 }
 
-func (l *actionLog) note(s *store.State, rec *store.Record) {
-	one, d := agentAction{ms: rec.TimeMs, source: source{rec.Inbox, rec.Team}}, rec.Decision
+func (l *actionLog) addRecord(s *store.State, rec *store.Record) {
+	one, d := agentAction{ms: rec.TimeMs, inboxTeam: inboxTeam{rec.Inbox, rec.Team}}, rec.Decision
 	if rec.TimeMs >= l.recentMs+atOnceMs {
 		l.recent, l.earlier, l.recentMs = map[store.ConversationHandle]agentAction{}, l.recent, rec.TimeMs
 	}
@@ -81,7 +81,7 @@ func (l *actionLog) note(s *store.State, rec *store.Record) {
 		if one.action = action; rec.Event == store.OfferWithdrawn {
 			l.withdrewSeq = rec.Seq
 		}
-		l.list = push(l.list, one)
+		l.list = appendOne(l.list, one)
 	}
 	if d != nil && d.Assignee != 0 && d.Assignee != d.Before && d.Automatic() && (rec.Inbox != 0 || rec.Routing.KeepOpen) {
 		l.recent[rec.Conversation] = agentAction{ms: rec.TimeMs, agent: d.Assignee}
@@ -125,18 +125,18 @@ func (l *actionLog) actionOf(rec *store.Record, agent store.AgentHandle) (Action
 // addActions counts the period's actions of the agents who are in the report.
 func (s *Shares) addActions(list []agentAction, period Period) {
 	for _, one := range list {
-		if share := s.of(one.agent); share != nil && period.FromMs <= one.ms && one.ms < period.ToMs && period.Counts(one.inbox, one.team) {
+		if share := s.agentTurns(one.agent); share != nil && period.FromMs <= one.ms && one.ms < period.ToMs && period.Counts(one.inbox, one.team) {
 			share.Actions[one.action]++
 		}
 	}
 }
 
 // addMembershipChanges counts the revisions of a team in which an agent changed their own seat.
-func (s *Shares) addMembershipChanges(state *store.State, rings []store.RingThen, period Period) {
+func (s *Shares) addMembershipChanges(state *store.State, rings []store.RingRevision, period Period) {
 	for i := 1; i < len(rings); i++ {
 		id, isAgent := strings.CutPrefix(rings[i].Actor, "agent:")
 		agent, _ := store.EverAgent(state, store.AgentID(id))
-		share := s.of(agent.Handle)
+		share := s.agentTurns(agent.Handle)
 		if !isAgent || share == nil || rings[i].SinceMs < period.FromMs || rings[i].SinceMs >= period.ToMs {
 			continue
 		}
@@ -151,8 +151,8 @@ func (s *Shares) addMembershipChanges(state *store.State, rings []store.RingThen
 }
 
 // weightIn returns the agent's weight in a ring, or 0 if they have no seat.
-func weightIn(ring store.RingThen, agent store.AgentHandle) uint32 {
-	if i := slices.IndexFunc(ring.Seats, func(seat store.SeatThen) bool { return seat.Agent == agent }); i >= 0 {
+func weightIn(ring store.RingRevision, agent store.AgentHandle) uint32 {
+	if i := slices.IndexFunc(ring.Seats, func(seat store.SeatRevision) bool { return seat.Agent == agent }); i >= 0 {
 		return ring.Seats[i].Weight
 	}
 	return 0

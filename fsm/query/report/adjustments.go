@@ -20,7 +20,7 @@ type Adjustment struct {
 // AdjustmentKinds lists the values of Adjustment.Kind.
 var AdjustmentKinds = []string{"credit", "skip", "credit_cancelled", "skip_cancelled"}
 
-var adjusting = map[store.Event]struct {
+var adjustmentEvents = map[store.Event]struct {
 	kind string
 	sign int
 }{
@@ -28,17 +28,17 @@ var adjusting = map[store.Event]struct {
 	store.CreditCancelled: {"credit_cancelled", -1}, store.SkipCancelled: {"skip_cancelled", 1},
 }
 
-// adjust adds the record with the given id, which is one of the events in adjusting.
-func (l *Ledger) adjust(s *store.State, id store.RecordID) {
+// addAdjustment adds the record with the given id, which is one of the events in adjusting.
+func (l *Ledger) addAdjustment(s *store.State, id store.RecordID) {
 	rec, _ := s.Records.ByID(id)
-	how := adjusting[rec.Event]
+	how := adjustmentEvents[rec.Event]
 	l.adjustments = append(l.adjustments, Adjustment{rec.TimeMs, rec.Team, rec.Agent, how.kind, how.sign * int(max(rec.Turns, 1)), rec.Reason, rec.Actor})
 }
 
 // Phrase describes the adjustment, such as "3 turns credited (trade fair)".
 func (a Adjustment) Phrase() string {
 	verb := map[string]string{"credit": "credited", "skip": "debited", "credit_cancelled": "of credit cancelled", "skip_cancelled": "of debit cancelled"}
-	phrase := plural(max(a.Turns, -a.Turns), "turn") + " " + verb[a.Kind]
+	phrase := pluralize(max(a.Turns, -a.Turns), "turn") + " " + verb[a.Kind]
 	if a.Reason == "" {
 		return phrase
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A clock measures periods, either in full or only while a schedule is open.
-type clock struct {
+// A businessClock measures periods, either in full or only while a schedule is open.
+type businessClock struct {
 	state   *store.State
 	handle  store.ScheduleHandle // 0, fsm.ClockOfInbox or a schedule
 	nowMs   int64                // the end of open periods
@@ -28,8 +28,8 @@ type opening struct {
 }
 
 // elapsedMs returns the time that counts in a period of a conversation in the inbox.
-func (c *clock) elapsedMs(inbox store.InboxHandle, s stretch) int64 {
-	if !s.over() {
+func (c *businessClock) elapsedMs(inbox store.InboxHandle, s interval) int64 {
+	if !s.hasEnded() {
 		s.toMs = max(c.nowMs, s.fromMs)
 	}
 	if c.handle == 0 {
@@ -43,21 +43,21 @@ func (c *clock) elapsedMs(inbox store.InboxHandle, s stretch) int64 {
 		list = c.openingsOf(inbox)
 		c.hours[inbox] = list
 	}
-	return list.until(s.toMs) - list.until(s.fromMs)
+	return list.openMsUntil(s.toMs) - list.openMsUntil(s.fromMs)
 }
 
-func (c *clock) openingsOf(handle store.InboxHandle) (list openings) {
+func (c *businessClock) openingsOf(handle store.InboxHandle) (list openings) {
 	of := c.handle
 	if of == store.ClockOfInbox {
 		inbox, _ := c.state.Inboxes.Get(handle)
 		of = inbox.Rules.Hours
 	}
 	schedule, _ := c.state.Schedules.Get(of)
-	for _, flip := range append(assumedOpenings(schedule, c.sinceMs), schedule.Openings()...) {
+	for _, flip := range append(assumedOpenings(schedule, c.sinceMs), schedule.OpenTransitions()...) {
 		next := opening{atMs: flip.AtMs, open: flip.On&1 == 1}
 		if n := len(list); n > 0 {
 			next.atMs = max(next.atMs, list[n-1].atMs) // the horizon can overlap the past
-			next.sumMs = list.until(next.atMs)
+			next.sumMs = list.openMsUntil(next.atMs)
 		}
 		list = append(list, next)
 	}
@@ -67,7 +67,7 @@ func (c *clock) openingsOf(handle store.InboxHandle) (list openings) {
 // assumedOpenings applies a schedule's current hours to the time from sinceMs until its recorded
 // openings start, which is at its creation at the earliest.
 func assumedOpenings(schedule store.Schedule, sinceMs int64) (list []store.Flip) {
-	recorded := schedule.Openings()
+	recorded := schedule.OpenTransitions()
 	zone, err := hours.Load(schedule.Zone)
 	if err != nil || len(recorded) == 0 {
 		return nil
@@ -80,9 +80,9 @@ func assumedOpenings(schedule store.Schedule, sinceMs int64) (list []store.Flip)
 	return slices.DeleteFunc(list, func(f store.Flip) bool { return f.AtMs >= recorded[0].AtMs })
 }
 
-// until returns the open time between the first change and ms. Earlier times have the state of
+// openMsUntil returns the open time between the first change and ms. Earlier times have the state of
 // the first change.
-func (o openings) until(ms int64) int64 {
+func (o openings) openMsUntil(ms int64) int64 {
 	if len(o) == 0 {
 		return ms
 	}

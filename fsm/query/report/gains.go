@@ -43,11 +43,11 @@ func GainNames() (names []string) {
 	return names
 }
 
-// outOfOrder counts the turns that were taken out of ring order, by their GainCause.
-type outOfOrder [GainOthersSkipped]int
+// outOfOrderCounts counts the turns that were taken out of ring order, by their GainCause.
+type outOfOrderCounts [GainOthersSkipped]int
 
-// wentFirstFor returns the cause for which a decision went first, plus 1, or 0 if it did not.
-func wentFirstFor(d *store.Decision) uint8 {
+// creditGainCause returns the cause for which a decision went first, plus 1, or 0 if it did not.
+func creditGainCause(d *store.Decision) uint8 {
 	for cause, note := range [...]store.Note{GainReturned: store.WentFirstReturned, GainCredited: store.WentFirstCredited, GainRefunded: store.WentFirstRefunded} {
 		if d != nil && slices.Contains(d.Notes, note) {
 			return uint8(cause + 1)
@@ -59,9 +59,9 @@ func wentFirstFor(d *store.Decision) uint8 {
 // explainGains divides what each member of a team has gained among the causes. A turn out of order
 // is a gain for its taker at everyone's expense. Others' skips explain at most what the others
 // lost, and an incomplete round at most one turn in each ring.
-func (l *lap) explainGains() {
+func (l *teamTurns) explainGains() {
 	var lostByAll, withdrawnOfAll float64
-	var firstOfAll outOfOrder
+	var firstOfAll outOfOrderCounts
 	for _, m := range l.at {
 		lostByAll += m.lostTurns()
 		withdrawnOfAll += float64(m.withdrawn)
@@ -92,7 +92,7 @@ func (l *lap) explainGains() {
 	}
 }
 
-func (m *standing) lostTurns() (turns float64) {
+func (m *memberAccount) lostTurns() (turns float64) {
 	for _, lost := range m.lost {
 		turns += lost.turns
 	}

@@ -16,21 +16,21 @@ type Ledger struct {
 	mu    sync.RWMutex
 	read  store.RecordID // the last record read
 	index uint64         // Raft index of the state last read
-	slots []slot
-	cases cases
+	slots []ringVisit
+	cases caseLog
 
 	adjustments []Adjustment // in record order
 	accounts    []accountAssignment
-	demands     []demanding // in record order
+	demands     []requirementEntry // in record order
 	actions     actionLog
 
 	wentFirst map[store.AgentHandle]uint8 // the slot.first of each agent's latest offer
 }
 
-// A slot records that the rotation reached an agent.
+// A ringVisit records that the rotation reached an agent.
 //
 // Invariant: slots are in record order, so their times never decrease.
-type slot struct {
+type ringVisit struct {
 	ms    int64
 	team  store.TeamHandle
 	inbox store.InboxHandle
@@ -38,7 +38,7 @@ type slot struct {
 	strategy  uint8 // a rule's strategy; see fsm.PolicyOverride
 	refunded  bool  // the turn was taken and later refunded
 	withdrawn bool  // the agent's offer was withdrawn; the ring did not reach them
-	first     uint8 // see wentFirstFor
+	first     uint8 // see creditGainCause
 }
 
 // Follow reads new records periodically until ctx ends, so that report requests do not have to.
@@ -71,38 +71,38 @@ func (l *Ledger) catchUp(s *store.State) {
 		return // another goroutine has caught up
 	}
 	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Forgotten.Misses(l.read) && l.read != s.Forgotten.Last {
-		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = store.RecordID{}, nil, cases{}, nil, nil, nil // the cluster was restored from a snapshot
+		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = store.RecordID{}, nil, caseLog{}, nil, nil, nil // the cluster was restored from a snapshot
 		l.actions = actionLog{}
 	}
-	staff := staffOf(s)
+	staff := newAgentDirectory(s)
 	for rec := range store.Sketches(&s.Records, l.read) {
-		l.note(s, rec, staff)
+		l.addRecord(s, rec, staff)
 	}
 	l.read, l.index = newest, s.Index
-	l.forget(KeptSince(s))
+	l.dropBefore(KeptSince(s))
 }
 
-// forget drops entries that retention has deleted, once they are the majority.
-func (l *Ledger) forget(beforeMs int64) {
-	if old := l.slotsFrom(beforeMs); 2*old > len(l.slots) {
-		l.slots = without(l.slots, old)
+// dropBefore drops entries that retention has deleted, once they are the majority.
+func (l *Ledger) dropBefore(beforeMs int64) {
+	if old := l.firstVisitFrom(beforeMs); 2*old > len(l.slots) {
+		l.slots = dropFirst(l.slots, old)
 	}
-	if old := firstFrom(l.demands, beforeMs); 2*old > len(l.demands) {
-		l.demands = without(l.demands, old)
+	if old := firstIndexFrom(l.demands, beforeMs); 2*old > len(l.demands) {
+		l.demands = dropFirst(l.demands, old)
 	}
 	l.adjustments = slices.DeleteFunc(l.adjustments, func(a Adjustment) bool { return a.Ms < beforeMs })
 	if n := len(l.accounts); n > 0 && l.accounts[n/2].ms < beforeMs {
-		l.accounts = without(l.accounts, n/2+1)
+		l.accounts = dropFirst(l.accounts, n/2+1)
 	}
 	if n := len(l.actions.list); n > 0 && l.actions.list[n/2].ms < beforeMs {
-		l.actions.list = without(l.actions.list, n/2+1)
+		l.actions.list = dropFirst(l.actions.list, n/2+1)
 	}
-	l.cases.forget(beforeMs)
+	l.cases.dropBefore(beforeMs)
 }
 
-// note adds a record to the ledger.
-func (l *Ledger) note(s *store.State, rec *store.Record, staff staff) {
-	first := wentFirstFor(rec.Decision)
+// addRecord adds a record to the ledger.
+func (l *Ledger) addRecord(s *store.State, rec *store.Record, staff agentDirectory) {
+	first := creditGainCause(rec.Decision)
 	if rec.Event == store.OfferMade { // the turn is taken on acceptance
 		if l.wentFirst == nil {
 			l.wentFirst = map[store.AgentHandle]uint8{}
@@ -112,17 +112,17 @@ func (l *Ledger) note(s *store.State, rec *store.Record, staff staff) {
 		first = l.wentFirst[d.Assignee]
 	}
 	for at := range rec.Slots {
-		l.slots = push(l.slots, slot{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, false, first})
+		l.slots = appendOne(l.slots, ringVisit{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, false, first})
 	}
-	l.actions.note(s, rec)
+	l.actions.addRecord(s, rec)
 	if rec.Event == store.OfferWithdrawn {
-		l.slots = push(l.slots, slot{ms: rec.TimeMs, team: rec.Team, inbox: rec.Inbox, Slot: store.Slot{PassedOver: store.PassedOver{Agent: rec.Agent}}, withdrawn: true})
+		l.slots = appendOne(l.slots, ringVisit{ms: rec.TimeMs, team: rec.Team, inbox: rec.Inbox, Slot: store.Slot{PassedOver: store.PassedOver{Agent: rec.Agent}}, withdrawn: true})
 		return
 	}
 	if d := rec.Decision; d != nil && d.Kind == store.DecidedAccountOwner {
-		l.accounts = push(l.accounts, accountAssignment{rec.TimeMs, source{rec.Inbox, rec.Team}, d.Assignee})
+		l.accounts = appendOne(l.accounts, accountAssignment{rec.TimeMs, inboxTeam{rec.Inbox, rec.Team}, d.Assignee})
 	}
-	l.noteDemand(rec)
+	l.addRequirementEntry(rec)
 	switch rec.Event {
 	case store.RequirementRelaxed:
 		return
@@ -131,19 +131,19 @@ func (l *Ledger) note(s *store.State, rec *store.Record, staff staff) {
 			return
 		}
 	case store.TurnRefunded:
-		l.refund(s, rec)
+		l.markRefunded(s, rec)
 	case store.TurnsCredited, store.CreditCancelled, store.SkipPlanned, store.SkipCancelled:
-		l.adjust(s, rec.ID)
+		l.addAdjustment(s, rec.ID)
 		return
 	default:
 	}
-	l.cases.note(rec, staff)
+	l.cases.addRecord(rec, staff)
 }
 
-// refund marks a turn as refunded.
-func (l *Ledger) refund(s *store.State, refund *store.Record) {
+// markRefunded marks a turn as refunded.
+func (l *Ledger) markRefunded(s *store.State, refund *store.Record) {
 	rec, _ := s.Records.ByID(refund.Refunds)
-	for i := l.slotsFrom(rec.TimeMs); i < len(l.slots) && l.slots[i].ms == rec.TimeMs; i++ {
+	for i := l.firstVisitFrom(rec.TimeMs); i < len(l.slots) && l.slots[i].ms == rec.TimeMs; i++ {
 		if at := &l.slots[i]; at.Took && !at.refunded && at.Agent == refund.Agent && at.team == rec.Team {
 			at.refunded = true
 			return
@@ -151,8 +151,8 @@ func (l *Ledger) refund(s *store.State, refund *store.Record) {
 	}
 }
 
-// slotsFrom returns the index of the first slot at or after ms.
-func (l *Ledger) slotsFrom(ms int64) int {
+// firstVisitFrom returns the index of the first slot at or after ms.
+func (l *Ledger) firstVisitFrom(ms int64) int {
 	return sort.Search(len(l.slots), func(i int) bool { return l.slots[i].ms >= ms })
 }
 
@@ -175,18 +175,18 @@ func (p Period) Previous(nowMs int64, zone *time.Location) Period {
 	}
 	from := time.UnixMilli(p.FromMs).In(zone)
 	if y, m, d := from.Date(); !from.Equal(time.Date(y, m, d, 0, 0, 0, 0, zone)) {
-		return p.during(p.FromMs-(endMs-p.FromMs), elapsedMs-(endMs-p.FromMs))
+		return p.withBounds(p.FromMs-(endMs-p.FromMs), elapsedMs-(endMs-p.FromMs))
 	}
 	days := max(1, int((endMs-p.FromMs)/(24*time.Hour).Milliseconds()))
 	if from.AddDate(0, 0, days).UnixMilli() < endMs {
 		days++
 	}
-	return p.during(from.AddDate(0, 0, -days).UnixMilli(), time.UnixMilli(elapsedMs).In(zone).AddDate(0, 0, -days).UnixMilli())
+	return p.withBounds(from.AddDate(0, 0, -days).UnixMilli(), time.UnixMilli(elapsedMs).In(zone).AddDate(0, 0, -days).UnixMilli())
 }
 
-// during returns p with other bounds. A very long period has a predecessor that would end before
+// withBounds returns p with other bounds. A very long period has a predecessor that would end before
 // the year 0, which RFC 3339 cannot express, so the end is never before the epoch.
-func (p Period) during(fromMs, toMs int64) Period {
+func (p Period) withBounds(fromMs, toMs int64) Period {
 	p.FromMs, p.ToMs = fromMs, max(toMs, 1)
 	return p
 }
@@ -203,8 +203,8 @@ func KeptSince(s *store.State) int64 {
 	return s.NowMs
 }
 
-// kept clips p to the retained history.
-func (p Period) kept(s *store.State) Period {
+// clipToRetained clips p to the retained history.
+func (p Period) clipToRetained(s *store.State) Period {
 	p.FromMs = max(p.FromMs, KeptSince(s))
 	return p
 }

@@ -9,18 +9,18 @@ import "slices"
 // piece is the number of elements in one copy, which takes less than a millisecond.
 const piece = 4096
 
-// push is append for one element.
-func push[T any](list []T, element T) []T {
+// appendOne is append for one element.
+func appendOne[T any](list []T, element T) []T {
 	if n := len(list); n == cap(list) && n > piece {
-		list = copied(list, n+n/4)
+		list = copyWithCapacity(list, n+n/4)
 	}
 	return append(list, element)
 }
 
-// without returns a copy of list without its first n elements.
-func without[T any](list []T, n int) []T { return copied(list[n:], len(list)-n) }
+// dropFirst returns a copy of list without its first n elements.
+func dropFirst[T any](list []T, n int) []T { return copyWithCapacity(list[n:], len(list)-n) }
 
-func copied[T any](list []T, capacity int) []T {
+func copyWithCapacity[T any](list []T, capacity int) []T {
 	to := make([]T, 0, capacity)
 	for part := range slices.Chunk(list, piece) {
 		to = append(to, part...)

@@ -6,9 +6,9 @@ func TestListsKeepTheirOrderAcrossPieces(t *testing.T) {
 	const n, dropped = 5*piece + 7, piece + 3
 	var list []int
 	for i := range n {
-		list = push(list, i)
+		list = appendOne(list, i)
 	}
-	if list = without(list, dropped); len(list) != n-dropped || cap(list) != len(list) {
+	if list = dropFirst(list, dropped); len(list) != n-dropped || cap(list) != len(list) {
 		t.Fatalf("%d elements are left, with room for %d", len(list), cap(list))
 	}
 	for i, got := range list {

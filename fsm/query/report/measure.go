@@ -10,12 +10,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A measure sums waits by team, inbox, agent, hour of the week and day. Groups are indexes into
+// A waitAggregator sums waits by team, inbox, agent, hour of the week and day. Groups are indexes into
 // one list.
-type measure struct {
+type waitAggregator struct {
 	Question
-	clock   clock
-	targets targets
+	clock   businessClock
+	targets targetCache
 	groups  []Figures
 	teams   map[store.TeamHandle]uint32
 	inboxes map[store.InboxHandle]uint32
@@ -25,13 +25,13 @@ type measure struct {
 	hour, day uint32
 	days      map[time.Time]uint32 // by noon of the day
 
-	places  []place
-	samples [spanCount][]uint64 // seconds in the high bits, the number of a place in the low bits
-	waiting []Waiting
+	groupSets []groupSet
+	samples   [spanCount][]uint64 // seconds in the high bits, the number of a place in the low bits
+	waiting   []Waiting
 }
 
-// A place lists the groups that a wait counts for. noGroup ends the list early.
-type place [5]uint32
+// A groupSet lists the groups that a wait counts for. noGroup ends the list early.
+type groupSet [5]uint32
 
 const (
 	noGroup   = 0
@@ -57,9 +57,9 @@ func (f *Figures) span(which int) *Span {
 	return [spanCount]*Span{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead, &f.Abandoned}[which]
 }
 
-func newMeasure(s *store.State, q Question) *measure {
-	return &measure{
-		Question: q, clock: clock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newTargets(s),
+func newWaitAggregator(s *store.State, q Question) *waitAggregator {
+	return &waitAggregator{
+		Question: q, clock: businessClock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newTargetCache(s),
 		groups: make([]Figures, hoursAt+weekHours),
 		teams:  map[store.TeamHandle]uint32{}, inboxes: map[store.InboxHandle]uint32{}, agents: map[store.AgentHandle]uint32{},
 		quarter: -1, days: map[time.Time]uint32{},
@@ -67,7 +67,7 @@ func newMeasure(s *store.State, q Question) *measure {
 }
 
 // groupOf returns the index of a group, creating the group if needed.
-func groupOf[K comparable](m *measure, groups map[K]uint32, key K) uint32 {
+func groupOf[K comparable](m *waitAggregator, groups map[K]uint32, key K) uint32 {
 	at, known := groups[key]
 	if !known {
 		at = m.newGroup()
@@ -76,53 +76,53 @@ func groupOf[K comparable](m *measure, groups map[K]uint32, key K) uint32 {
 	return at
 }
 
-func (m *measure) newGroup() uint32 {
+func (m *waitAggregator) newGroup() uint32 {
 	m.groups = append(m.groups, Figures{})
 	return uint32(len(m.groups) - 1)
 }
 
-func (m *measure) newPlace(p place) uint32 {
-	m.places = append(m.places, p)
-	return uint32(len(m.places) - 1)
+func (m *waitAggregator) newGroupSet(p groupSet) uint32 {
+	m.groupSets = append(m.groupSets, p)
+	return uint32(len(m.groupSets) - 1)
 }
 
-// placeOf returns the number of the place of a wait that began at ms.
-func (m *measure) placeOf(from source, ms int64) uint32 {
-	p := m.besideTeams(from.inbox, ms)
-	return m.newPlace(place{groupOf(m, m.teams, from.team), p[0], p[1], p[2], p[3]})
+// groupSetOf returns the number of the place of a wait that began at ms.
+func (m *waitAggregator) groupSetOf(from inboxTeam, ms int64) uint32 {
+	p := m.groupsExceptTeam(from.inbox, ms)
+	return m.newGroupSet(groupSet{groupOf(m, m.teams, from.team), p[0], p[1], p[2], p[3]})
 }
 
-// besideTeams returns the groups of a wait that began at ms, other than its team.
-func (m *measure) besideTeams(inbox store.InboxHandle, ms int64) place {
+// groupsExceptTeam returns the groups of a wait that began at ms, other than its team.
+func (m *waitAggregator) groupsExceptTeam(inbox store.InboxHandle, ms int64) groupSet {
 	if quarter := ms / quarterMs; quarter != m.quarter {
 		t := time.UnixMilli(ms).In(m.Zone)
 		m.quarter, m.hour = quarter, hoursAt+uint32((int(t.Weekday())+6)%7*24+t.Hour())
 		m.day = groupOf(m, m.days, time.Date(t.Year(), t.Month(), t.Day(), 12, 0, 0, 0, time.UTC))
 	}
-	p := place{allGroup, m.hour, m.day}
+	p := groupSet{allGroup, m.hour, m.day}
 	if inbox != 0 {
 		p[3] = groupOf(m, m.inboxes, inbox)
 	}
 	return p
 }
 
-// placeOfAgent returns the number of an agent's place, or false if there is no agent or figures
+// groupSetOfAgent returns the number of an agent's place, or false if there is no agent or figures
 // per agent are off.
-func (m *measure) placeOfAgent(agent store.AgentHandle) (uint32, bool) {
+func (m *waitAggregator) groupSetOfAgent(agent store.AgentHandle) (uint32, bool) {
 	if agent == 0 || !m.PerAgent {
 		return 0, false
 	}
 	at, known := m.agents[agent]
 	if !known {
-		at = m.newPlace(place{m.newGroup()})
+		at = m.newGroupSet(groupSet{m.newGroup()})
 		m.agents[agent] = at
 	}
 	return at, true
 }
 
-// each calls do with the figures of every group of a place.
-func (m *measure) each(at uint32, do func(*Figures)) {
-	for _, g := range m.places[at] {
+// eachGroup calls do with the figures of every group of a place.
+func (m *waitAggregator) eachGroup(at uint32, do func(*Figures)) {
+	for _, g := range m.groupSets[at] {
 		if g == noGroup {
 			return
 		}
@@ -130,15 +130,15 @@ func (m *measure) each(at uint32, do func(*Figures)) {
 	}
 }
 
-// sample adds a period to a span. An open period counts with its length so far.
-func (m *measure) sample(which int, at uint32, inbox store.InboxHandle, s stretch) {
-	m.sampleTime(which, at, m.clock.elapsedMs(inbox, s), s.over())
+// addSample adds a period to a span. An open period counts with its length so far.
+func (m *waitAggregator) addSample(which int, at uint32, inbox store.InboxHandle, s interval) {
+	m.addDurationSample(which, at, m.clock.elapsedMs(inbox, s), s.hasEnded())
 }
 
-func (m *measure) sampleTime(which int, at uint32, ms int64, over bool) {
+func (m *waitAggregator) addDurationSample(which int, at uint32, ms int64, over bool) {
 	seconds := min(ms/1000, math.MaxUint32)
 	m.samples[which] = append(m.samples[which], uint64(seconds)<<32|uint64(at))
-	m.each(at, func(f *Figures) {
+	m.eachGroup(at, func(f *Figures) {
 		span := f.span(which)
 		if span.Sum += seconds; !over {
 			span.Ongoing++
@@ -148,86 +148,86 @@ func (m *measure) sampleTime(which int, at uint32, ms int64, over bool) {
 	})
 }
 
-// sampleAnswer adds a wait for a reply, and credits it to the agent who replied or, if it is
+// addReplySample adds a wait for a reply, and credits it to the agent who replied or, if it is
 // open, to the assignee.
-func (m *measure) sampleAnswer(which int, at uint32, c *aCase, wait answer) {
-	m.sample(which, at, c.inbox, wait.stretch)
-	if !wait.over() {
-		wait = c.credited(wait.stretch, c.assignee)
+func (m *waitAggregator) addReplySample(which int, at uint32, c *supportCase, wait replyWait) {
+	m.addSample(which, at, c.inbox, wait.interval)
+	if !wait.hasEnded() {
+		wait = c.waitCreditedTo(wait.interval, c.assignee)
 	}
-	if own, ok := m.placeOfAgent(wait.by); ok {
-		m.sample(which, own, c.inbox, stretch{wait.byFromMs, wait.toMs})
+	if own, ok := m.groupSetOfAgent(wait.by); ok {
+		m.addSample(which, own, c.inbox, interval{wait.byFromMs, wait.toMs})
 	}
 }
 
-// sampleTransferred adds the wait for an assignee of a case that changed teams. Each team gets the
+// addTransferredSample adds the wait for an assignee of a case that changed teams. Each team gets the
 // part that passed in it, and the other groups get the sum.
-func (m *measure) sampleTransferred(c *aCase, wait stretch) {
+func (m *waitAggregator) addTransferredSample(c *supportCase, wait interval) {
 	spentMs, sumMs := map[store.TeamHandle]int64{}, int64(0)
-	for team, part := range c.partsOf(wait) {
+	for team, part := range c.splitByTeam(wait) {
 		if m.Counts(c.inbox, team) {
 			ms := m.clock.elapsedMs(c.inbox, part)
 			spentMs[team], sumMs = spentMs[team]+ms, sumMs+ms
 		}
 	}
 	for team, ms := range spentMs {
-		m.sampleTime(waited, m.newPlace(place{groupOf(m, m.teams, team)}), ms, wait.over() || team != c.now.team)
+		m.addDurationSample(waited, m.newGroupSet(groupSet{groupOf(m, m.teams, team)}), ms, wait.hasEnded() || team != c.now.team)
 	}
 	if len(spentMs) > 0 {
-		m.sampleTime(waited, m.newPlace(m.besideTeams(c.inbox, c.cameMs)), sumMs, wait.over() || !m.Counts(c.inbox, c.now.team))
+		m.addDurationSample(waited, m.newGroupSet(m.groupsExceptTeam(c.inbox, c.arrivedMs)), sumMs, wait.hasEnded() || !m.Counts(c.inbox, c.now.team))
 	}
 }
 
-func (m *measure) addCase(s *store.State, c *aCase) {
-	from, waiting := c.row(m.NowMs), c.waiting(s)
-	wait, waits := c.waited, c.waited.over()
+func (m *waitAggregator) addCase(s *store.State, c *supportCase) {
+	from, waiting := c.attributedTo(m.NowMs), c.waitingConversation(s)
+	wait, waits := c.waited, c.waited.hasEnded()
 	if waiting != nil {
-		wait, waits = stretch{fromMs: max(c.waited.fromMs, c.assigneeMs)}, true
+		wait, waits = interval{fromMs: max(c.waited.fromMs, c.assigneeMs)}, true
 		if m.Counts(c.now.inbox, c.now.team) {
 			m.waiting = append(m.waiting, Waiting{c.handle, waiting.Assignment.SinceMs})
 		}
 	}
 	if waits && len(c.left) > 0 {
-		m.sampleTransferred(c, wait)
+		m.addTransferredSample(c, wait)
 	}
 	if !m.Counts(from.inbox, from.team) {
 		return
 	}
-	at, aside := m.placeOf(from, c.cameMs), c.aside(waiting != nil)
-	if m.each(at, func(f *Figures) { f.count(c, aside) }); aside {
+	at, aside := m.groupSetOf(from, c.arrivedMs), c.isParked(waiting != nil)
+	if m.eachGroup(at, func(f *Figures) { f.countCase(c, aside) }); aside {
 		return
 	}
 	if waits && len(c.left) == 0 {
-		m.sample(waited, at, c.inbox, wait)
+		m.addSample(waited, at, c.inbox, wait)
 	}
-	m.addEnds(at, c)
+	m.addReplyAndClose(at, c)
 }
 
-// addEnds adds the first reply and the close of a case that needed a person.
-func (m *measure) addEnds(at uint32, c *aCase) {
-	if own, ok := m.placeOfAgent(cmp.Or(c.replied.by, c.assignee)); ok {
-		m.each(own, func(f *Figures) { f.Came++ })
+// addReplyAndClose adds the first reply and the close of a case that needed a person.
+func (m *waitAggregator) addReplyAndClose(at uint32, c *supportCase) {
+	if own, ok := m.groupSetOfAgent(cmp.Or(c.replied.by, c.assignee)); ok {
+		m.eachGroup(own, func(f *Figures) { f.Came++ })
 	}
-	if c.replied.over() || !c.closed() {
-		m.sampleAnswer(replied, at, c, c.replied)
-		if c.lead() {
-			m.sampleAnswer(toLead, at, c, c.replied)
+	if c.replied.hasEnded() || !c.isClosed() {
+		m.addReplySample(replied, at, c, c.replied)
+		if c.isLead() {
+			m.addReplySample(toLead, at, c, c.replied)
 		}
 	}
 	if c.isAbandoned() {
-		m.sample(abandoned, at, c.inbox, c.abandoned)
-	} else if c.closed() && !c.lead() {
-		m.sample(resolved, at, c.inbox, c.resolved)
-		if own, ok := m.placeOfAgent(c.assignee); ok {
-			m.sample(resolved, own, c.inbox, c.resolved)
+		m.addSample(abandoned, at, c.inbox, c.abandoned)
+	} else if c.isClosed() && !c.isLead() {
+		m.addSample(resolved, at, c.inbox, c.resolved)
+		if own, ok := m.groupSetOfAgent(c.assignee); ok {
+			m.addSample(resolved, own, c.inbox, c.resolved)
 		}
 	}
 }
 
-// count adds a case to the counts that are not part of a span.
-func (f *Figures) count(c *aCase, aside bool) {
+// countCase adds a case to the counts that are not part of a span.
+func (f *Figures) countCase(c *supportCase, aside bool) {
 	f.Came++
-	if c.lead() {
+	if c.isLead() {
 		f.Leads++
 	}
 	if c.returning {
@@ -237,33 +237,33 @@ func (f *Figures) count(c *aCase, aside bool) {
 		f.Pending++
 		return
 	}
-	if c.closed() && !c.waited.over() {
+	if c.isClosed() && !c.waited.hasEnded() {
 		f.Unassigned++
 	}
-	if c.closed() && !c.replied.over() {
+	if c.isClosed() && !c.replied.hasEnded() {
 		f.Silent++
 	}
 }
 
-func (m *measure) addOutcome(o outcome, c *aCase) {
-	add := func(f *Figures) { f.Level.add(o, m.targets.of(o.source)) }
-	m.each(m.placeOf(c.row(m.NowMs), c.cameMs), add)
-	if own, ok := m.placeOfAgent(o.agent); ok {
-		m.each(own, add)
+func (m *waitAggregator) addOutcome(o slaOutcome, c *supportCase) {
+	add := func(f *Figures) { f.Level.add(o, m.targets.percentFor(o.inboxTeam)) }
+	m.eachGroup(m.groupSetOf(c.attributedTo(m.NowMs), c.arrivedMs), add)
+	if own, ok := m.groupSetOfAgent(o.agent); ok {
+		m.eachGroup(own, add)
 	}
 }
 
-// rank computes the percentiles of one span for all groups from a single sort.
-func (m *measure) rank(which int) {
+// computePercentiles computes the percentiles of one span for all groups from a single sort.
+func (m *waitAggregator) computePercentiles(which int) {
 	m.samples[which] = sortedBySeconds(m.samples[which])
 	passed, next := make([]int, len(m.groups)), make([]int, len(m.groups))
 	for g := range m.groups {
-		next[g] = m.groups[g].span(which).reach(0, 0)
+		next[g] = m.groups[g].span(which).recordRank(0, 0)
 	}
 	for _, sample := range m.samples[which] {
-		for _, g := range m.places[uint32(sample)] {
+		for _, g := range m.groupSets[uint32(sample)] {
 			if passed[g]++; passed[g] == next[g] {
-				next[g] = m.groups[g].span(which).reach(passed[g], int(sample>>32))
+				next[g] = m.groups[g].span(which).recordRank(passed[g], int(sample>>32))
 			}
 		}
 	}
@@ -292,8 +292,8 @@ func sortedBySeconds(samples []uint64) []uint64 {
 	return samples
 }
 
-// reach records the group's nth smallest time and returns the next rank needed.
-func (s *Span) reach(n, seconds int) (next int) {
+// recordRank records the group's nth smallest time and returns the next rank needed.
+func (s *Span) recordRank(n, seconds int) (next int) {
 	size := s.Count + s.Ongoing
 	for _, figure := range []struct {
 		rank int
@@ -309,9 +309,9 @@ func (s *Span) reach(n, seconds int) (next int) {
 	return 0
 }
 
-func (m *measure) times() Times {
+func (m *waitAggregator) buildReport() Times {
 	for which := range spanCount {
-		m.rank(which)
+		m.computePercentiles(which)
 	}
 	t := Times{All: m.groups[allGroup]}
 	for _, team := range slices.Sorted(maps.Keys(m.teams)) {
@@ -321,7 +321,7 @@ func (m *measure) times() Times {
 		t.Inboxes = append(t.Inboxes, InboxTimes{inbox, m.groups[m.inboxes[inbox]]})
 	}
 	for _, agent := range slices.Sorted(maps.Keys(m.agents)) {
-		t.Agents = append(t.Agents, AgentTimes{agent, m.groups[m.places[m.agents[agent]][0]]})
+		t.Agents = append(t.Agents, AgentTimes{agent, m.groups[m.groupSets[m.agents[agent]][0]]})
 	}
 	for i := range weekHours {
 		if f := m.groups[hoursAt+i]; f != (Figures{}) {

@@ -29,8 +29,8 @@ type Live struct {
 	Level              Level
 }
 
-// A TeamLive is one team's row in the overview.
-type TeamLive struct {
+// A TeamLiveStats is one team's row in the overview.
+type TeamLiveStats struct {
 	Team store.Team // zero for conversations without a team
 	Live
 
@@ -43,29 +43,29 @@ type TeamLive struct {
 
 // An Overview is the current state of all teams.
 type Overview struct {
-	All     Live       // counts each agent once
-	Teams   []TeamLive // teams in trouble first, then by longest wait and name
+	All     Live            // counts each agent once
+	Teams   []TeamLiveStats // teams in trouble first, then by longest wait and name
 	Inboxes map[store.InboxHandle]Level
 }
 
 // Overview returns the state of the given teams at nowMs, with the service levels of the period.
 // It visits no conversations.
 func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], period Period, nowMs int64) Overview {
-	levels := l.Levels(s, period)
+	levels := l.serviceLevels(s, period)
 	o := Overview{All: Live{Level: levels.All}, Inboxes: levels.Inboxes}
 	backlogs := map[store.TeamHandle]Live{}
 	for b := range store.CustomerBacklogs(s) {
 		if period.Counts(b.Inbox, b.Team) {
-			backlogs[b.Team] = backlogs[b.Team].with(b)
-			o.All = o.All.with(b)
+			backlogs[b.Team] = backlogs[b.Team].withBacklog(b)
+			o.All = o.All.withBacklog(b)
 		}
 	}
 	counted := map[store.AgentHandle]bool{}
 	add := func(team store.Team) {
-		row := TeamLive{Team: team, Live: backlogs[team.Handle]}
+		row := TeamLiveStats{Team: team, Live: backlogs[team.Handle]}
 		row.Level = levels.Teams[team.Handle]
-		row.staff(s, &o.All, counted)
-		row.Trouble = row.trouble(nowMs)
+		row.countMembers(s, &o.All, counted)
+		row.Trouble = row.findProblems(nowMs)
 		o.Teams = append(o.Teams, row)
 	}
 	for team := range s.Teams.All() {
@@ -76,14 +76,14 @@ func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], p
 	if _, busy := backlogs[0]; busy || levels.Teams[0] != (Level{}) {
 		add(store.Team{})
 	}
-	slices.SortFunc(o.Teams, func(a, b TeamLive) int {
+	slices.SortFunc(o.Teams, func(a, b TeamLiveStats) int {
 		return cmp.Or(cmp.Compare(a.severity(), b.severity()), cmp.Compare(cmp.Or(a.SinceMs, nowMs), cmp.Or(b.SinceMs, nowMs)),
 			cmp.Compare(a.Team.Name, b.Team.Name), cmp.Compare(a.Team.ID, b.Team.ID))
 	})
 	return o
 }
 
-func (l Live) with(b store.CustomerBacklog) Live {
+func (l Live) withBacklog(b store.CustomerBacklog) Live {
 	l.Waiting, l.Due, l.Overdue, l.Open = l.Waiting+b.Unassigned, l.Due+b.Running, l.Overdue+b.Overdue, l.Open+b.Open
 	if l.SinceMs == 0 || b.SinceMs != 0 && b.SinceMs < l.SinceMs {
 		l.SinceMs = b.SinceMs
@@ -91,8 +91,8 @@ func (l Live) with(b store.CustomerBacklog) Live {
 	return l
 }
 
-// staff counts the team's members and their slots, and adds to all those not counted yet.
-func (t *TeamLive) staff(s *store.State, all *Live, counted map[store.AgentHandle]bool) {
+// countMembers counts the team's members and their slots, and adds to all those not counted yet.
+func (t *TeamLiveStats) countMembers(s *store.State, all *Live, counted map[store.AgentHandle]bool) {
 	limited := true
 	for _, m := range s.MembersOf(t.Team.Handle) {
 		agent, _ := s.Agents.Get(m.Agent)
@@ -113,7 +113,7 @@ func (t *TeamLive) staff(s *store.State, all *Live, counted map[store.AgentHandl
 	}
 }
 
-func (t *TeamLive) trouble(nowMs int64) []string {
+func (t *TeamLiveStats) findProblems(nowMs int64) []string {
 	percent, _ := t.Level.Percent()
 	target, _ := t.Level.TargetPercent()
 	alertMs := t.Team.Rotation.AlertAfterMs
@@ -127,7 +127,7 @@ func (t *TeamLive) trouble(nowMs int64) []string {
 }
 
 // severity is lowest for the most serious trouble.
-func (t *TeamLive) severity() int {
+func (t *TeamLiveStats) severity() int {
 	if len(t.Trouble) == 0 {
 		return len(Troubles)
 	}

@@ -23,21 +23,21 @@ type Requirements struct {
 	Relaxed     int      // conversations with at least one step
 }
 
-// A demanding entry is a decision with a requirement, or a step of relaxation.
-type demanding struct {
+// A requirementEntry entry is a decision with a requirement, or a step of relaxation.
+type requirementEntry struct {
 	ms int64
-	source
+	inboxTeam
 	restriction  string
 	relaxed      store.ConversationHandle // 0 for a decision
 	skipped      uint32
 	took, queued bool
 }
 
-func (d demanding) timeMs() int64 { return d.ms }
+func (d requirementEntry) timeMs() int64 { return d.ms }
 
-// noteDemand adds rec to the ledger if it is a step of relaxation or a restricted decision.
-func (l *Ledger) noteDemand(rec *store.Record) {
-	entry, d := demanding{ms: rec.TimeMs, source: source{rec.Inbox, rec.Team}}, rec.Decision
+// addRequirementEntry adds rec to the ledger if it is a step of relaxation or a restricted decision.
+func (l *Ledger) addRequirementEntry(rec *store.Record) {
+	entry, d := requirementEntry{ms: rec.TimeMs, inboxTeam: inboxTeam{rec.Inbox, rec.Team}}, rec.Decision
 	switch {
 	case rec.Event == store.RequirementRelaxed:
 		entry.relaxed = rec.Conversation
@@ -55,14 +55,14 @@ func (l *Ledger) noteDemand(rec *store.Record) {
 	default:
 		return
 	}
-	l.demands = push(l.demands, entry)
+	l.demands = appendOne(l.demands, entry)
 }
 
-// requirementsOf sums the entries of a period.
-func requirementsOf(entries []demanding, period Period) (all Requirements) {
+// sumRequirements sums the entries of a period.
+func sumRequirements(entries []requirementEntry, period Period) (all Requirements) {
 	rows, relaxed := map[string]*Demand{}, map[store.ConversationHandle]bool{}
 	requirements := map[string]string{} // by restriction
-	for _, entry := range during(entries, period) {
+	for _, entry := range sliceInPeriod(entries, period) {
 		if !period.Counts(entry.inbox, entry.team) {
 			continue
 		}
@@ -73,7 +73,7 @@ func requirementsOf(entries []demanding, period Period) (all Requirements) {
 		}
 		requirement, known := requirements[entry.restriction]
 		if !known {
-			requirement = requirementIn(entry.restriction)
+			requirement = requirementOfRestriction(entry.restriction)
 			requirements[entry.restriction] = requirement
 			rows[requirement] = cmp.Or(rows[requirement], &Demand{Requirement: requirement})
 		}
@@ -94,8 +94,8 @@ func requirementsOf(entries []demanding, period Period) (all Requirements) {
 	return all
 }
 
-// requirementIn removes the inbox and the excluded agents from a restriction.
-func requirementIn(restriction string) string {
+// requirementOfRestriction removes the inbox and the excluded agents from a restriction.
+func requirementOfRestriction(restriction string) string {
 	return strings.Join(slices.DeleteFunc(strings.Split(restriction, ";"), func(part string) bool {
 		return strings.HasPrefix(part, "inbox=") || strings.HasPrefix(part, "not=")
 	}), ";")

@@ -15,11 +15,11 @@ func BenchmarkYear(b *testing.B) {
 	s := store.NewState()
 	for i := range many {
 		ms := int64(i) * 365 * 24 * 4 * quarterMs / many
-		from, agent := source{store.InboxHandle(i%7 + 1), store.TeamHandle(i%5 + 1)}, store.AgentHandle(i%100+1)
-		after := func(seconds int) stretch { return stretch{ms, ms + 1 + int64(seconds)*1000} }
-		l.cases.list = append(l.cases.list, aCase{handle: store.ConversationHandle(i + 1), cameMs: ms, inbox: from.inbox, now: from, assignee: agent,
-			waited: after(i * 7919 % 3600), replied: answer{after(i * 104729 % 86400), agent, ms}, resolved: after(i * 7919 % 86400)})
-		l.slots = append(l.slots, slot{ms: ms, team: store.TeamHandle(i%5 + 1), inbox: 1, Slot: store.Slot{PassedOver: store.PassedOver{Agent: store.AgentHandle(i%100 + 1)}, Took: true}})
+		from, agent := inboxTeam{store.InboxHandle(i%7 + 1), store.TeamHandle(i%5 + 1)}, store.AgentHandle(i%100+1)
+		after := func(seconds int) interval { return interval{ms, ms + 1 + int64(seconds)*1000} }
+		l.cases.list = append(l.cases.list, supportCase{handle: store.ConversationHandle(i + 1), arrivedMs: ms, inbox: from.inbox, now: from, assignee: agent,
+			waited: after(i * 7919 % 3600), replied: replyWait{after(i * 104729 % 86400), agent, ms}, resolved: after(i * 7919 % 86400)})
+		l.slots = append(l.slots, ringVisit{ms: ms, team: store.TeamHandle(i%5 + 1), inbox: 1, Slot: store.Slot{PassedOver: store.PassedOver{Agent: store.AgentHandle(i%100 + 1)}, Took: true}})
 	}
 	all := Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
 	b.Run("turns", func(b *testing.B) {

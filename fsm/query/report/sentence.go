@@ -15,7 +15,7 @@ func (s Share) Sentence() string {
 		parts = append(parts, -lost.Turns)
 	}
 	more, causes, skips := 0, []string(nil), []string(nil)
-	for i, n := range wholes(parts, 100*s.Turns-s.Fair) {
+	for i, n := range roundPreservingSum(parts, 100*s.Turns-s.Fair) {
 		switch more += n; {
 		case n == 0:
 		case i >= len(s.Gains):
@@ -35,13 +35,13 @@ func (s Share) Sentence() string {
 	text := "matches the fair share"
 	switch {
 	case more < 0:
-		text = plural(-more, "turn") + " below the fair share"
+		text = pluralize(-more, "turn") + " below the fair share"
 	case more > 0:
-		text = plural(more, "turn") + " above the fair share"
+		text = pluralize(more, "turn") + " above the fair share"
 	case s.Actions[ActionChangedWeight]+s.Actions[ActionRejoined] > 0:
-		text = plural(s.Turns, "turn") + ", for a share that the agent changed"
+		text = pluralize(s.Turns, "turn") + ", for a share that the agent changed"
 	case actions != nil:
-		text = plural(s.Turns, "turn") + ", as due"
+		text = pluralize(s.Turns, "turn") + ", as due"
 	}
 	if all := append(skips, causes...); all != nil {
 		text += ": " + strings.Join(all, ", ")
@@ -52,16 +52,16 @@ func (s Share) Sentence() string {
 	return text
 }
 
-func plural(n int, noun string) string {
+func pluralize(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// wholes rounds hundredths to integers by the largest remainder method, preserving their rounded
+// roundPreservingSum rounds hundredths to integers by the largest remainder method, preserving their rounded
 // sum.
-func wholes(parts []int, sum int) []int {
+func roundPreservingSum(parts []int, sum int) []int {
 	floor := func(n int) int { return (n - (n%100+100)%100) / 100 }
 	left := floor(sum + 50)
 	order, list := make([]int, len(parts)), make([]int, len(parts))

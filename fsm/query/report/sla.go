@@ -15,7 +15,7 @@ type Level struct {
 	targeted, targetSum int // the waits whose inbox or team still has a target, and the sum of its percentages
 }
 
-func (l *Level) add(o outcome, targetPercent int) {
+func (l *Level) add(o slaOutcome, targetPercent int) {
 	switch {
 	case o.met:
 		l.Met++
@@ -32,46 +32,48 @@ func (l *Level) add(o outcome, targetPercent int) {
 
 // Percent returns the share of waits that met their target, rounded down to a tenth so that a
 // missed target never appears to be reached. It returns false if there were no waits.
-func (l Level) Percent() (float64, bool) { return tenths(100*l.Met, l.Met+l.Breached+l.Abandoned) }
+func (l Level) Percent() (float64, bool) {
+	return ratioInTenths(100*l.Met, l.Met+l.Breached+l.Abandoned)
+}
 
 // TargetPercent returns the mean of the current targets of the waits, or false if none has one.
-func (l Level) TargetPercent() (float64, bool) { return tenths(l.targetSum, l.targeted) }
+func (l Level) TargetPercent() (float64, bool) { return ratioInTenths(l.targetSum, l.targeted) }
 
-func tenths(sum, n int) (float64, bool) {
+func ratioInTenths(sum, n int) (float64, bool) {
 	if n == 0 {
 		return 0, false
 	}
 	return float64(10*sum/n) / 10, true
 }
 
-// targets caches the current target percentage of each inbox and team.
-type targets struct {
+// targetCache caches the current target percentage of each inbox and team.
+type targetCache struct {
 	state   *store.State
-	percent map[source]int
-	had     map[revisionOf]bool // whether a revision of a team or inbox has a target
+	percent map[inboxTeam]int
+	had     map[revisionKey]bool // whether a revision of a team or inbox has a target
 }
 
-type revisionOf struct {
+type revisionKey struct {
 	owner    store.Subject
 	revision uint64
 }
 
-func newTargets(s *store.State) targets {
-	return targets{s, map[source]int{}, map[revisionOf]bool{}}
+func newTargetCache(s *store.State) targetCache {
+	return targetCache{s, map[inboxTeam]int{}, map[revisionKey]bool{}}
 }
 
-// appliedAt reports whether an inbox or team had a target at the command seq.
-func (t targets) appliedAt(from source, seq uint64) bool {
+// hadTargetAt reports whether an inbox or team had a target at the command seq.
+func (t targetCache) hadTargetAt(from inboxTeam, seq uint64) bool {
 	return t.hadTarget(store.Subject{Noun: store.NounInbox, Handle: uint64(from.inbox)}, seq) ||
 		t.hadTarget(store.Subject{Noun: store.NounTeam, Handle: uint64(from.team)}, seq)
 }
 
-func (t targets) hadTarget(owner store.Subject, seq uint64) bool {
+func (t targetCache) hadTarget(owner store.Subject, seq uint64) bool {
 	revision, ok := t.state.Revisions.InForce(owner, seq)
 	if !ok {
 		return false
 	}
-	key := revisionOf{owner, revision.Revision}
+	key := revisionKey{owner, revision.Revision}
 	had, known := t.had[key]
 	if !known {
 		if owner.Noun == store.NounTeam {
@@ -88,24 +90,24 @@ func (t targets) hadTarget(owner store.Subject, seq uint64) bool {
 
 // outcomesOf yields the outcomes of the cases of a period, each with its case. A customer who left
 // counts only if a target applied and had not been breached.
-func (l *cases) outcomesOf(period Period, targets targets) iter.Seq2[outcome, *aCase] {
-	return func(yield func(outcome, *aCase) bool) {
-		for _, o := range l.outcomes[firstFrom(l.outcomes, period.FromMs):] {
-			c := l.numbered(o.number)
-			if c == nil || c.cameMs < period.FromMs || c.cameMs >= period.ToMs {
+func (l *caseLog) outcomesOf(period Period, targets targetCache) iter.Seq2[slaOutcome, *supportCase] {
+	return func(yield func(slaOutcome, *supportCase) bool) {
+		for _, o := range l.outcomes[firstIndexFrom(l.outcomes, period.FromMs):] {
+			c := l.caseByNumber(o.number)
+			if c == nil || c.arrivedMs < period.FromMs || c.arrivedMs >= period.ToMs {
 				continue
 			}
-			if o.leftSeq != 0 && (!c.isAbandoned() || c.abandoned.toMs != o.ms || c.judgedMs != 0 || !targets.appliedAt(o.source, o.leftSeq)) {
+			if o.leftSeq != 0 && (!c.isAbandoned() || c.abandoned.toMs != o.ms || c.judgedMs != 0 || !targets.hadTargetAt(o.inboxTeam, o.leftSeq)) {
 				continue
 			}
-			if row := c.row(o.ms); period.Counts(row.inbox, row.team) && !yield(o, c) {
+			if row := c.attributedTo(o.ms); period.Counts(row.inbox, row.team) && !yield(o, c) {
 				return
 			}
 		}
 	}
 }
 
-func (t targets) of(from source) int {
+func (t targetCache) percentFor(from inboxTeam) int {
 	percent, known := t.percent[from]
 	if !known {
 		percent = int(fsm.ServiceLevelOf(t.state, from.inbox, from.team).Percent)
@@ -114,24 +116,24 @@ func (t targets) of(from source) int {
 	return percent
 }
 
-// Levels holds the service levels of a period.
-type Levels struct {
+// ServiceLevels holds the service levels of a period.
+type ServiceLevels struct {
 	All     Level
 	Teams   map[store.TeamHandle]Level  // handle 0 means no team
 	Inboxes map[store.InboxHandle]Level // handle 0 means leads
 }
 
-// Levels returns the same service levels as Waiting, at a fraction of its cost.
-func (l *Ledger) Levels(s *store.State, period Period) Levels {
+// serviceLevels returns the same service levels as Waiting, at a fraction of its cost.
+func (l *Ledger) serviceLevels(s *store.State, period Period) ServiceLevels {
 	l.catchUp(s)
-	period = period.kept(s)
+	period = period.clipToRetained(s)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	levels := Levels{Teams: map[store.TeamHandle]Level{}, Inboxes: map[store.InboxHandle]Level{}}
-	current := newTargets(s)
+	levels := ServiceLevels{Teams: map[store.TeamHandle]Level{}, Inboxes: map[store.InboxHandle]Level{}}
+	current := newTargetCache(s)
 	for o, c := range l.cases.outcomesOf(period, current) {
-		row := c.row(o.ms)
-		team, inbox, percent := levels.Teams[row.team], levels.Inboxes[row.inbox], current.of(o.source)
+		row := c.attributedTo(o.ms)
+		team, inbox, percent := levels.Teams[row.team], levels.Inboxes[row.inbox], current.percentFor(o.inboxTeam)
 		levels.All.add(o, percent)
 		team.add(o, percent)
 		inbox.add(o, percent)

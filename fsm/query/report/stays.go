@@ -7,37 +7,37 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A stay is the time that a case spent in a team before a transfer. It starts where the previous
+// A teamStay is the time that a case spent in a team before a transfer. It starts where the previous
 // one ends.
-type stay struct {
+type teamStay struct {
 	team store.TeamHandle
 	toMs int64
 }
 
-// move records the case's inbox and team from ms on. A team that passes it on at once has no stay.
-func (c *aCase) move(to source, ms int64) {
-	sinceMs := c.cameMs
+// moveTo records the case's inbox and team from ms on. A team that passes it on at once has no stay.
+func (c *supportCase) moveTo(to inboxTeam, ms int64) {
+	sinceMs := c.arrivedMs
 	if n := len(c.left); n > 0 {
 		sinceMs = c.left[n-1].toMs
 	}
 	if to.team != c.now.team && ms > sinceMs {
-		c.left = append(c.left, stay{c.now.team, ms})
+		c.left = append(c.left, teamStay{c.now.team, ms})
 	}
 	c.now = to
 }
 
-// partsOf divides a period among the teams that had the case, in order. The last part is that of
+// splitByTeam divides a period among the teams that had the case, in order. The last part is that of
 // the team in which the period ended or goes on, and is the only one that can be empty.
-func (c *aCase) partsOf(period stretch) iter.Seq2[store.TeamHandle, stretch] {
-	return func(yield func(store.TeamHandle, stretch) bool) {
+func (c *supportCase) splitByTeam(period interval) iter.Seq2[store.TeamHandle, interval] {
+	return func(yield func(store.TeamHandle, interval) bool) {
 		rest := period
 		for _, s := range c.left {
-			if rest.over() && s.toMs > rest.toMs {
+			if rest.hasEnded() && s.toMs > rest.toMs {
 				yield(s.team, rest)
 				return
 			}
 			if s.toMs > rest.fromMs {
-				if !yield(s.team, stretch{rest.fromMs, s.toMs}) {
+				if !yield(s.team, interval{rest.fromMs, s.toMs}) {
 					return
 				}
 				rest.fromMs = s.toMs
@@ -47,17 +47,17 @@ func (c *aCase) partsOf(period stretch) iter.Seq2[store.TeamHandle, stretch] {
 	}
 }
 
-// row returns the inbox and team that the case and its service level count for. The team is the one
+// attributedTo returns the inbox and team that the case and its service level count for. The team is the one
 // in which the customer waited longest for the first reply, up to the deadline if that was breached.
 // On a tie it is the later one.
-func (c *aCase) row(nowMs int64) source {
-	row := source{c.inbox, c.now.team}
+func (c *supportCase) attributedTo(nowMs int64) inboxTeam {
+	row := inboxTeam{c.inbox, c.now.team}
 	if len(c.left) == 0 {
 		return row
 	}
 	endMs := cmp.Or(c.judgedMs, c.replied.toMs, c.resolved.toMs, max(nowMs, c.left[len(c.left)-1].toMs))
 	spentMs := map[store.TeamHandle]int64{}
-	for team, part := range c.partsOf(stretch{min(c.replied.fromMs, endMs), endMs}) {
+	for team, part := range c.splitByTeam(interval{min(c.replied.fromMs, endMs), endMs}) {
 		if spentMs[team] += part.toMs - part.fromMs; spentMs[team] >= spentMs[row.team] {
 			row.team = team
 		}

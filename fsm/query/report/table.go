@@ -22,7 +22,7 @@ func (t Table) CSV() string {
 		cells := make([]string, 0, len(row))
 		for _, cell := range row {
 			if text, isText := cell.(string); isText {
-				cells = append(cells, plainText(text))
+				cells = append(cells, escapeFormula(text))
 			} else {
 				cells = append(cells, fmt.Sprint(cell))
 			}
@@ -37,8 +37,8 @@ func (t Table) CSV() string {
 // full-width forms and whitespace that spreadsheets skip.
 const formulas = "=+-@|%\t\r\n\uff1d\uff0b\uff0d\uff20"
 
-// plainText prefixes an apostrophe to a cell that would be read as a formula.
-func plainText(cell string) string {
+// escapeFormula prefixes an apostrophe to a cell that would be read as a formula.
+func escapeFormula(cell string) string {
 	if begin := strings.TrimLeft(cell, " \u00a0\u3000\ufeff"); begin != "" && strings.ContainsRune(formulas, []rune(begin)[0]) {
 		return "'" + cell
 	}

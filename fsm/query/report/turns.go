@@ -56,31 +56,31 @@ type Shares struct {
 // therefore add up under any strategy.
 func (l *Ledger) Turns(s *store.State, period Period) Shares {
 	l.catchUp(s)
-	period = period.kept(s)
+	period = period.clipToRetained(s)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	count := tally{state: s, teams: map[store.TeamHandle]*lap{}}
-	for _, at := range l.slots[l.slotsFrom(period.FromMs):] {
+	count := turnCounter{state: s, teams: map[store.TeamHandle]*teamTurns{}}
+	for _, at := range l.slots[l.firstVisitFrom(period.FromMs):] {
 		if at.ms >= period.ToMs {
 			break
 		}
 		switch {
 		case !period.Counts(at.inbox, at.team):
 		case at.withdrawn:
-			count.lap(at.team, at.ms).of(at.Agent).withdrawn++
+			count.teamAt(at.team, at.ms).accountOf(at.Agent).withdrawn++
 		case at.refunded:
-			count.lap(at.team, at.ms).of(at.Agent).first[GainRefunded]--
+			count.teamAt(at.team, at.ms).accountOf(at.Agent).first[GainRefunded]--
 		default:
-			count.lap(at.team, at.ms).come(at)
+			count.teamAt(at.team, at.ms).addVisit(at)
 		}
 	}
-	shares := count.shares()
+	shares := count.buildReport()
 	shares.addAccounts(l.accounts, period)
 	shares.addActions(l.actions.list, period)
 	for _, team := range count.teams {
 		shares.addMembershipChanges(s, team.history, period)
 	}
-	shares.Requirements = requirementsOf(l.demands, period)
+	shares.Requirements = sumRequirements(l.demands, period)
 	for _, a := range l.adjustments {
 		if period.FromMs <= a.Ms && a.Ms < period.ToMs && period.Counts(0, a.Team) {
 			shares.Adjustments = append(shares.Adjustments, a)
@@ -89,52 +89,52 @@ func (l *Ledger) Turns(s *store.State, period Period) Shares {
 	return shares
 }
 
-// of returns the agent's share, or nil.
-func (s *Shares) of(agent store.AgentHandle) *Share {
+// agentTurns returns the agent's share, or nil.
+func (s *Shares) agentTurns(agent store.AgentHandle) *Share {
 	if i, listed := slices.BinarySearchFunc(s.Agents, agent, func(share Share, agent store.AgentHandle) int { return cmp.Compare(share.Agent, agent) }); listed {
 		return &s.Agents[i]
 	}
 	return nil
 }
 
-// A tally counts turns.
-type tally struct {
+// A turnCounter counts turns.
+type turnCounter struct {
 	state          *store.State
-	teams          map[store.TeamHandle]*lap
+	teams          map[store.TeamHandle]*teamTurns
 	membersSinceMs int64
 }
 
-// A lap is the running account of one team.
-type lap struct {
-	rings   []store.RingThen           // the current membership, followed by later ones
-	history []store.RingThen           // every known membership
+// A teamTurns is the running account of one team.
+type teamTurns struct {
+	rings   []store.RingRevision       // the current membership, followed by later ones
+	history []store.RingRevision       // every known membership
 	cursors map[store.InboxHandle]bool // the inboxes whose own ring had a turn
 	members float64                    // number of current members
 	weight  float64                    // their total weight
-	due     due
+	due     turnsDue
 	turns   int
 	makesUp bool // a skipped member catches up later
-	at      map[store.AgentHandle]*standing
+	at      map[store.AgentHandle]*memberAccount
 }
 
-// A due is the turns due so far to one member. A rule can choose the strategy for each
+// A turnsDue is the turns due so far to one member. A rule can choose the strategy for each
 // conversation, so weighted and unweighted turns can alternate in one team.
-type due struct {
+type turnsDue struct {
 	even     float64 // from turns that ignored the weights
 	weighted float64 // from weighted turns, for a member of weight 1
 }
 
-// A standing is the running account of one member.
-type standing struct {
-	weight    float64 // 0 if not currently a member
-	seen      due     // lap.due at the last settlement
-	open      float64 // credit accumulated since the rotation last reached the member
+// A memberAccount is the running account of one member.
+type memberAccount struct {
+	weight    float64  // 0 if not currently a member
+	seen      turnsDue // lap.due at the last settlement
+	open      float64  // credit accumulated since the rotation last reached the member
 	taken     int
 	fair      float64
 	lost      map[string]*loss
 	last      *loss // the latest skip reason; nil if the member took their last turn
 	withdrawn int   // offers
-	first     outOfOrder
+	first     outOfOrderCounts
 	gains     [gainCount]float64
 }
 
@@ -144,62 +144,62 @@ type loss struct {
 	turns float64
 }
 
-// lap returns a team's lap, with the membership at ms.
-func (t *tally) lap(team store.TeamHandle, ms int64) *lap {
+// teamAt returns a team's lap, with the membership at ms.
+func (t *turnCounter) teamAt(team store.TeamHandle, ms int64) *teamTurns {
 	l := t.teams[team]
 	if l == nil {
-		l = &lap{at: map[store.AgentHandle]*standing{}, cursors: map[store.InboxHandle]bool{}}
+		l = &teamTurns{at: map[store.AgentHandle]*memberAccount{}, cursors: map[store.InboxHandle]bool{}}
 		var whole bool
-		if l.rings, whole = store.RingsThen(t.state, team); !whole && l.rings[0].SinceMs > ms {
+		if l.rings, whole = store.RingRevisions(t.state, team); !whole && l.rings[0].SinceMs > ms {
 			t.membersSinceMs = max(t.membersSinceMs, l.rings[0].SinceMs)
 		}
 		if l.history = l.rings; len(l.rings) > 0 {
-			l.seat(l.rings[0])
+			l.setMembers(l.rings[0])
 		}
 		t.teams[team] = l
 	}
 	for len(l.rings) > 1 && l.rings[1].SinceMs <= ms {
 		l.rings = l.rings[1:]
-		l.seat(l.rings[0])
+		l.setMembers(l.rings[0])
 	}
 	return l
 }
 
-// seat replaces the team's members.
-func (l *lap) seat(ring store.RingThen) {
+// setMembers replaces the team's members.
+func (l *teamTurns) setMembers(ring store.RingRevision) {
 	for _, m := range l.at {
-		m.settle(l.due)
+		m.accrueFairShare(l.due)
 		m.weight = 0
 	}
 	l.members, l.weight = float64(len(ring.Seats)), 0
 	for _, seat := range ring.Seats {
-		l.of(seat.Agent).weight = float64(seat.Weight)
+		l.accountOf(seat.Agent).weight = float64(seat.Weight)
 		l.weight += float64(seat.Weight)
 	}
 }
 
-func (l *lap) of(agent store.AgentHandle) *standing {
+func (l *teamTurns) accountOf(agent store.AgentHandle) *memberAccount {
 	m := l.at[agent]
 	if m == nil {
-		m = &standing{seen: l.due, lost: map[string]*loss{}}
+		m = &memberAccount{seen: l.due, lost: map[string]*loss{}}
 		l.at[agent] = m
 	}
 	return m
 }
 
-// settle credits the member with the share due so far.
-func (m *standing) settle(now due) {
+// accrueFairShare credits the member with the share due so far.
+func (m *memberAccount) accrueFairShare(now turnsDue) {
 	if m.weight > 0 {
 		m.open += now.even - m.seen.even + (now.weighted-m.seen.weighted)*m.weight
 	}
 	m.seen = now
 }
 
-// come accounts for the rotation reaching a member.
-func (l *lap) come(at slot) {
-	m := l.of(at.Agent)
+// addVisit accounts for the rotation reaching a member.
+func (l *teamTurns) addVisit(at ringVisit) {
+	m := l.accountOf(at.Agent)
 	if m.weight == 0 { // the membership is not recorded, but the slot proves it
-		m.settle(l.due)
+		m.accrueFairShare(l.due)
 		m.weight = 1
 		l.weight++
 		l.members++
@@ -218,7 +218,7 @@ func (l *lap) come(at slot) {
 			l.due.even += 1 / l.members
 		}
 	}
-	m.settle(l.due)
+	m.accrueFairShare(l.due)
 	m.fair += m.open
 	if m.last = nil; at.Took {
 		m.taken++
@@ -230,7 +230,7 @@ func (l *lap) come(at slot) {
 	m.open = 0
 }
 
-func (m *standing) lossOf(p store.PassedOver) *loss {
+func (m *memberAccount) lossOf(p store.PassedOver) *loss {
 	reason := p.Verdict.String()
 	if m.lost[reason] == nil {
 		m.lost[reason] = &loss{PassedOver: p}
@@ -238,10 +238,10 @@ func (m *standing) lossOf(p store.PassedOver) *loss {
 	return m.lost[reason]
 }
 
-// end closes a member's account. If the member was skipped last time, the remaining credit is
+// closeAccount closes a member's account. If the member was skipped last time, the remaining credit is
 // lost to the same reason.
-func (m *standing) end(now due) {
-	m.settle(now)
+func (m *memberAccount) closeAccount(now turnsDue) {
+	m.accrueFairShare(now)
 	m.fair += m.open
 	if m.last != nil {
 		m.last.turns += m.open
@@ -249,14 +249,14 @@ func (m *standing) end(now due) {
 	m.open = 0
 }
 
-// shares sums each agent's accounts across teams.
-func (t *tally) shares() Shares {
+// buildReport sums each agent's accounts across teams.
+func (t *turnCounter) buildReport() Shares {
 	result := Shares{MembersSinceMs: t.membersSinceMs}
-	all := map[store.AgentHandle]*standing{}
+	all := map[store.AgentHandle]*memberAccount{}
 	for _, l := range t.teams {
 		result.Turns += l.turns
 		for _, m := range l.at {
-			m.end(l.due)
+			m.closeAccount(l.due)
 		}
 		l.explainGains()
 		for agent, m := range l.at {
@@ -279,25 +279,25 @@ func (t *tally) shares() Shares {
 	}
 	for agent, m := range all {
 		if m.taken > 0 || m.fair > 0 {
-			result.Agents = append(result.Agents, m.share(agent))
+			result.Agents = append(result.Agents, m.toAgentTurns(agent))
 		}
 	}
 	slices.SortFunc(result.Agents, func(a, b Share) int { return cmp.Compare(a.Agent, b.Agent) })
 	return result
 }
 
-func (m *standing) share(agent store.AgentHandle) Share {
-	share := Share{Agent: agent, Turns: m.taken, Fair: hundredths(m.fair)}
+func (m *memberAccount) toAgentTurns(agent store.AgentHandle) Share {
+	share := Share{Agent: agent, Turns: m.taken, Fair: toHundredths(m.fair)}
 	share.Gained = 100*share.Turns - share.Fair
 	for reason, lost := range m.lost {
-		turns := hundredths(lost.turns)
+		turns := toHundredths(lost.turns)
 		share.Lost = append(share.Lost, Loss{reason, lost.Verdict.Phrase(), lost.times, turns})
 		share.Gained += turns
 	}
 	share.Gains[GainIncompleteRound] = share.Gained // it takes the rounding error
 	for cause, turns := range m.gains {
 		if GainCause(cause) != GainIncompleteRound {
-			share.Gains[cause] = hundredths(turns)
+			share.Gains[cause] = toHundredths(turns)
 			share.Gains[GainIncompleteRound] -= share.Gains[cause]
 		}
 	}
@@ -305,4 +305,4 @@ func (m *standing) share(agent store.AgentHandle) Share {
 	return share
 }
 
-func hundredths(turns float64) int { return int(math.Round(100 * turns)) }
+func toHundredths(turns float64) int { return int(math.Round(100 * turns)) }

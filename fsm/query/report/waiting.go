@@ -51,7 +51,7 @@ type Times struct {
 	Waiting []Waiting // conversations waiting now, longest first
 }
 
-// TeamTimes holds the figures of a team; see aCase.row.
+// TeamTimes holds the figures of a team; see supportCase.row.
 type TeamTimes struct {
 	Team store.TeamHandle
 	Figures
@@ -105,25 +105,25 @@ type Question struct {
 func (l *Ledger) Waiting(s *store.State, q Question) Times {
 	l.catchUp(s)
 	keptMs := KeptSince(s)
-	q.Period = q.kept(s)
-	m := newMeasure(s, q)
+	q.Period = q.clipToRetained(s)
+	m := newWaitAggregator(s, q)
 	l.mu.RLock()
 	if len(l.cases.list) > 0 {
-		m.clock.sinceMs = max(q.FromMs, l.cases.list[0].cameMs)
+		m.clock.sinceMs = max(q.FromMs, l.cases.list[0].arrivedMs)
 	}
-	list := during(l.cases.list, q.Period)
+	list := sliceInPeriod(l.cases.list, q.Period)
 	for i := range list {
 		m.addCase(s, &list[i])
 	}
-	for _, wait := range during(l.cases.laters, q.Period) {
+	for _, wait := range sliceInPeriod(l.cases.laters, q.Period) {
 		// A node that has just started does not know the cases from before keptMs.
-		if c := l.cases.numbered(wait.number); c != nil && c.cameMs >= keptMs && !wait.abandoned && q.Counts(wait.inbox, wait.team) {
-			m.sampleAnswer(repliedLater, m.placeOf(wait.source, wait.fromMs), c, wait.answer)
+		if c := l.cases.caseByNumber(wait.number); c != nil && c.arrivedMs >= keptMs && !wait.abandoned && q.Counts(wait.inbox, wait.team) {
+			m.addReplySample(repliedLater, m.groupSetOf(wait.inboxTeam, wait.fromMs), c, wait.replyWait)
 		}
 	}
 	for o, c := range l.cases.outcomesOf(q.Period, m.targets) {
 		m.addOutcome(o, c)
 	}
 	l.mu.RUnlock()
-	return m.times()
+	return m.buildReport()
 }

@@ -32,7 +32,7 @@ func textField(c *store.Condition) (store.ConditionField, bool) {
 	return field, ok
 }
 
-func several(c *store.Condition) bool {
+func isMultiValued(c *store.Condition) bool {
 	field, _ := textField(c)
 	return field.Several()
 }
@@ -45,22 +45,22 @@ var bounds = map[string]bound{
 	store.OpOnOrAfter: {true, true}, store.OpAfter: {true, true}, store.OpOnOrBefore: {true, false}, store.OpBefore: {true, false},
 }
 
-// evaluated reports whether c must be judged by evaluation.
-func evaluated(c *store.Condition) bool {
+// needsEvaluation reports whether c must be judged by evaluation.
+func needsEvaluation(c *store.Condition) bool {
 	_, text := textField(c)
 	_, ordered := bounds[c.Op]
-	return c.AnyCase || text && ordered || several(c)
+	return c.AnyCase || text && ordered || isMultiValued(c)
 }
 
-// fixed reports whether c is a comparison of text whose result does not depend on the time.
-func fixed(c *store.Condition) bool {
+// isTimeIndependent reports whether c is a comparison of text whose result does not depend on the time.
+func isTimeIndependent(c *store.Condition) bool {
 	_, text := textField(c)
 	return text && (!bounds[c.Op].date || !strings.HasPrefix(c.Value, "now") && !strings.HasPrefix(c.Value, "today"))
 }
 
-// decides reports whether evaluating other on the operands of c covers every text that c accepts.
-func decides(c, other *store.Condition) bool {
-	return isOneOf(c.Op) && fixed(other) && (!c.AnyCase || other.AnyCase || several(c))
+// evaluationDecides reports whether evaluating other on the operands of c covers every text that c accepts.
+func evaluationDecides(c, other *store.Condition) bool {
+	return isOneOf(c.Op) && isTimeIndependent(other) && (!c.AnyCase || other.AnyCase || isMultiValued(c))
 }
 
 // boundsOf returns the bounds of two comparisons, if both order numbers or both order whole days.
@@ -68,48 +68,48 @@ func boundsOf(x, y *store.Condition) (bx, by bound, ok bool) {
 	bx, okX := bounds[x.Op]
 	by, okY := bounds[y.Op]
 	const day = len("2026-12-31")
-	return bx, by, okX && okY && bx.date == by.date && fixed(x) && fixed(y) && (!bx.date || len(x.Value) == day && len(y.Value) == day)
+	return bx, by, okX && okY && bx.date == by.date && isTimeIndependent(x) && isTimeIndependent(y) && (!bx.date || len(x.Value) == day && len(y.Value) == day)
 }
 
-func acceptedBy(c *store.Condition) func(string) bool {
+func valueMatcher(c *store.Condition) func(string) bool {
 	return func(text string) bool { return fsm.Accepts(*c, text, 0) }
 }
 
-func negative(c *store.Condition) bool { return c.Op == store.OpIsNot || c.Op == store.OpNotIn }
+func isNegated(c *store.Condition) bool { return c.Op == store.OpIsNot || c.Op == store.OpNotIn }
 
 // evaluatedImplies is leafImplies for two comparisons of one field.
 func evaluatedImplies(b, a *store.Condition) bool {
-	if a.Op == b.Op && a.AnyCase == b.AnyCase && slices.Equal(values(a), values(b)) || a.Op == store.OpSet && presupposes(b) {
+	if a.Op == b.Op && a.AnyCase == b.AnyCase && slices.Equal(operands(a), operands(b)) || a.Op == store.OpSet && requiresFieldSet(b) {
 		return true
 	}
 	if ofA, ofB, ok := boundsOf(a, b); ok {
-		return ofA == ofB && acceptedBy(a)(b.Value)
+		return ofA == ofB && valueMatcher(a)(b.Value)
 	}
-	return decides(b, a) && (!several(a) || !negative(a)) && within(values(b), acceptedBy(a))
+	return evaluationDecides(b, a) && (!isMultiValued(a) || !isNegated(a)) && allSatisfy(operands(b), valueMatcher(a))
 }
 
 // evaluatedContradict is leafContradict for two comparisons of one field.
 func evaluatedContradict(x, y *store.Condition) bool {
 	if y.Op == store.OpNotSet {
-		return presupposes(x)
+		return requiresFieldSet(x)
 	}
 	if ofX, ofY, ok := boundsOf(x, y); ok {
-		return ofX != ofY && !acceptedBy(y)(x.Value)
+		return ofX != ofY && !valueMatcher(y)(x.Value)
 	}
-	return decides(x, y) && (!several(y) || negative(y)) && within(values(x), func(text string) bool { return !acceptedBy(y)(text) })
+	return evaluationDecides(x, y) && (!isMultiValued(y) || isNegated(y)) && allSatisfy(operands(x), func(text string) bool { return !valueMatcher(y)(text) })
 }
 
-// freeMail finds comparisons of the account with a domain that never forms one.
-func freeMail(j *judge) {
-	j.trees(func(c *store.Condition, pointer string) {
-		leaves(c, pointer, func(c *store.Condition, pointer string) {
+// checkFreeMailDomains finds comparisons of the account with a domain that never forms one.
+func checkFreeMailDomains(j *linter) {
+	j.eachCondition(func(c *store.Condition, pointer string) {
+		eachComparison(c, pointer, func(c *store.Condition, pointer string) {
 			if c.Field != "contact.account" || !isOneOf(c.Op) {
 				return
 			}
-			for _, value := range values(c) {
+			for _, value := range operands(c) {
 				_, saved := j.state.Accounts.ByID(store.AccountID(value))
 				if !saved && fsm.IsFreeDomain(j.state, casefold.Text(value)) {
-					j.warn(ValueUnknown, pointer, "%q is a free-mail domain or a public suffix, so it is never an account: test contact.domain instead", value)
+					j.addWarning(ValueUnknown, pointer, "%q is a free-mail domain or a public suffix, so it is never an account: test contact.domain instead", value)
 				}
 			}
 		})

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// compared reads "op value", with a trailing ~ on the operator for any_case.
-func compared(field, text string) *store.Condition {
+// parseComparison reads "op value", with a trailing ~ on the operator for any_case.
+func parseComparison(field, text string) *store.Condition {
 	op, value, _ := strings.Cut(text, " ")
 	op, anyCase := strings.CutSuffix(op, "~")
 	return &store.Condition{Field: field, Op: op, Value: value, AnyCase: anyCase}
@@ -36,7 +36,7 @@ func TestEvaluatedComparisons(t *testing.T) {
 		{domain, "is a.example", "is_not A.example", false, true},
 		{domain, "is eu.a.example", "ends_with .a.example", true, false},
 	} {
-		x, y := compared(c.field, c.x), compared(c.field, c.y)
+		x, y := parseComparison(c.field, c.x), parseComparison(c.field, c.y)
 		if implies(x, y) != c.implies || contradict(x, y) != c.contradict || contradict(y, x) != c.contradict {
 			t.Errorf("%s and %s: implies %t, contradict %t", c.x, c.y, implies(x, y), contradict(x, y))
 		}
@@ -49,15 +49,15 @@ func TestEvaluatedComparisonsAreSound(t *testing.T) {
 	var all []*store.Condition
 	for _, op := range []string{"is", "is~", "is_not", "is_not~", "starts_with", "ends_with~", "at_least", "more_than", "at_most", "less_than", "before", "after", "on_or_before", "on_or_after"} {
 		for _, value := range texts[1:] {
-			if c := compared("contact.field.x", op+" "+value); (fsm.PutCriteria{Qualified: c}).Check() == nil {
+			if c := parseComparison("contact.field.x", op+" "+value); (fsm.PutCriteria{Qualified: c}).Check() == nil {
 				all = append(all, c)
 			}
 		}
 	}
 	for _, x := range all {
 		for _, y := range all {
-			accepted := slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return !acceptedBy(x)(text) })
-			if implies(x, y) && len(accepted) > 0 && !within(accepted, acceptedBy(y)) || contradict(x, y) && slices.ContainsFunc(accepted, acceptedBy(y)) {
+			accepted := slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return !valueMatcher(x)(text) })
+			if implies(x, y) && len(accepted) > 0 && !allSatisfy(accepted, valueMatcher(y)) || contradict(x, y) && slices.ContainsFunc(accepted, valueMatcher(y)) {
 				t.Errorf("wrong claim about %+v and %+v", *x, *y)
 			}
 		}

@@ -29,20 +29,20 @@ type Shift struct {
 // A Span is a period in Unix milliseconds.
 type Span struct{ FromMs, ToMs int64 }
 
-func (r Schedule) has(shift string) bool {
+func (r Schedule) hasShift(shift string) bool {
 	return slices.ContainsFunc(r.Shifts, func(s Shift) bool { return s.Name == shift })
 }
 
-// zones finds schedules whose time zone this node does not know. Their hours come from other
+// checkTimeZones finds schedules whose time zone this node does not know. Their hours come from other
 // nodes and cannot be checked here.
-func zones(j *judge) {
+func checkTimeZones(j *linter) {
 	judgeZone := func(pointer string, id store.ScheduleID) {
 		if row, ok := j.scheduleOf(id); ok && row.Zone == nil {
-			j.err(UnknownZone, pointer, "schedule %q uses time zone %q, which this node does not know: use an IANA time zone such as Europe/Berlin", id, row.Name)
+			j.addError(UnknownZone, pointer, "schedule %q uses time zone %q, which this node does not know: use an IANA time zone such as Europe/Berlin", id, row.Name)
 		}
 	}
 	judgeZone("/on/schedule", j.body.On.Schedule)
-	j.steps(func(s store.Step, at place) {
+	j.eachStep(func(s store.Step, at stepLocation) {
 		switch {
 		case s.Assign != nil:
 			judgeZone(at.pointer+"/assign/on_shift", s.Assign.Schedule)
@@ -50,8 +50,8 @@ func zones(j *judge) {
 			judgeZone(at.pointer+"/wait/schedule", s.Wait.Schedule)
 		}
 	})
-	j.trees(func(c *store.Condition, pointer string) {
-		leaves(c, pointer, func(c *store.Condition, pointer string) {
+	j.eachCondition(func(c *store.Condition, pointer string) {
+		eachComparison(c, pointer, func(c *store.Condition, pointer string) {
 			if noun, _, _ := cutField(c.Field); noun == "schedule" {
 				judgeZone(pointer+"/of", store.ScheduleID(c.Of))
 			}
@@ -59,11 +59,11 @@ func zones(j *judge) {
 	})
 }
 
-// cover finds hours in which a step that assigns by shift has no agent on shift. Conversations
+// checkShiftCoverage finds hours in which a step that assigns by shift has no agent on shift. Conversations
 // then wait for the next shift. That may be intended, so it is a warning.
-func cover(rule *judge) {
-	j := people{rule}
-	j.steps(func(s store.Step, at place) {
+func checkShiftCoverage(rule *linter) {
+	j := assigneeChecker{rule}
+	j.eachStep(func(s store.Step, at stepLocation) {
 		if s.Assign == nil || s.Assign.Schedule == "" || s.Assign.Team == "" {
 			return
 		}
@@ -71,47 +71,47 @@ func cover(rule *judge) {
 		if !ok || row.Zone == nil || row.Open == (Span{}) {
 			return
 		}
-		covered, all := j.covered(at, *s.Assign, row.Open)
+		covered, all := j.coveredPeriods(at, *s.Assign, row.Open)
 		if all {
 			return
 		}
 		if len(covered) == 0 {
-			j.err(NobodyOnShift, at.pointer+"/assign/on_shift", "no eligible member of team %q is on a shift of schedule %q in the coming weeks: add members to its shifts, or choose another schedule", s.Assign.Team, s.Assign.Schedule)
+			j.addError(NobodyOnShift, at.pointer+"/assign/on_shift", "no eligible member of team %q is on a shift of schedule %q in the coming weeks: add members to its shifts, or choose another schedule", s.Assign.Team, s.Assign.Schedule)
 			return
 		}
-		if gaps := whole(without(j.asked(at, row.Open), covered), row.Open); len(gaps) > 0 {
-			j.warn(NoCover, at.pointer+"/assign/on_shift", "%s no agent is eligible for %s: extend a shift of schedule %q, or add otherwise steps for those hours", inWords(gaps, row), j.called(), s.Assign.Schedule)
+		if gaps := dropTruncatedGaps(subtractSpans(j.reachablePeriods(at, row.Open), covered), row.Open); len(gaps) > 0 {
+			j.addWarning(NoCover, at.pointer+"/assign/on_shift", "%s no agent is eligible for %s: extend a shift of schedule %q, or add otherwise steps for those hours", describeGaps(gaps, row), j.ruleName(), s.Assign.Schedule)
 		}
 	})
 }
 
-// called returns the rule's display name.
-func (j people) called() string {
+// ruleName returns the rule's display name.
+func (j assigneeChecker) ruleName() string {
 	if row, ok := j.state.Rules.ByID(j.id); ok && row.Name != "" {
 		return row.Name
 	}
 	return string(j.id)
 }
 
-// asked returns the periods in which a conversation can reach a step, as far as the rule
+// reachablePeriods returns the periods in which a conversation can reach a step, as far as the rule
 // restricts them.
-func (j people) asked(at place, all Span) []Span {
+func (j assigneeChecker) reachablePeriods(at stepLocation, all Span) []Span {
 	for _, c := range at.given {
 		row, ok := j.scheduleOf(store.ScheduleID(c.Of))
 		if c.Field != fieldOpen || c.Op != store.OpIs || !ok || row.Open == (Span{}) {
 			continue
 		}
 		if c.Value == yes {
-			return without(row.Hours, []Span{{row.Open.FromMs, all.FromMs}, {all.ToMs, row.Open.ToMs}})
+			return subtractSpans(row.Hours, []Span{{row.Open.FromMs, all.FromMs}, {all.ToMs, row.Open.ToMs}})
 		}
-		return without([]Span{all}, row.Hours)
+		return subtractSpans([]Span{all}, row.Hours)
 	}
 	return []Span{all}
 }
 
-// covered returns the periods in which an eligible agent is on shift for step. all is true if
+// coveredPeriods returns the periods in which an eligible agent is on shift for step. all is true if
 // schedules impose no gaps.
-func (j people) covered(at place, step store.AssignStep, window Span) (list []Span, all bool) {
+func (j assigneeChecker) coveredPeriods(at stepLocation, step store.AssignStep, window Span) (list []Span, all bool) {
 	if step.Team == "" || step.Schedule == "" {
 		return nil, !step.Nobody
 	}
@@ -133,7 +133,7 @@ func (j people) covered(at place, step store.AssignStep, window Span) (list []Sp
 		if next.Assign == nil {
 			continue
 		}
-		more, always := j.covered(at, *next.Assign, window)
+		more, always := j.coveredPeriods(at, *next.Assign, window)
 		if always {
 			return nil, true
 		}
@@ -142,8 +142,8 @@ func (j people) covered(at place, step store.AssignStep, window Span) (list []Sp
 	return list, false
 }
 
-// without subtracts others from spans, which must be sorted.
-func without(spans, others []Span) (rest []Span) {
+// subtractSpans subtracts others from spans, which must be sorted.
+func subtractSpans(spans, others []Span) (rest []Span) {
 	others = slices.SortedFunc(slices.Values(others), func(a, b Span) int { return cmp.Compare(a.FromMs, b.FromMs) })
 	for _, s := range spans {
 		for _, o := range others {
@@ -162,9 +162,9 @@ func without(spans, others []Span) (rest []Span) {
 	return rest
 }
 
-// whole drops gaps that the window cuts off, if other gaps remain. Such gaps recur within the
+// dropTruncatedGaps drops gaps that the window cuts off, if other gaps remain. Such gaps recur within the
 // window.
-func whole(gaps []Span, window Span) []Span {
+func dropTruncatedGaps(gaps []Span, window Span) []Span {
 	list := slices.DeleteFunc(slices.Clone(gaps), func(g Span) bool { return g.FromMs == window.FromMs || g.ToMs == window.ToMs })
 	if len(list) == 0 {
 		return gaps
@@ -172,19 +172,19 @@ func whole(gaps []Span, window Span) []Span {
 	return list
 }
 
-// inWords describes the first few gaps: weekly ones by weekday, others by date.
-func inWords(gaps []Span, row Schedule) string {
+// describeGaps describes the first few gaps: weekly ones by weekday, others by date.
+func describeGaps(gaps []Span, row Schedule) string {
 	const enough = 4
 	const weeks = 2 // occurrences after which a gap counts as weekly
 	seen := map[string]int{}
 	var parts []string
 	for _, g := range gaps {
-		seen[words(g, row, weekly)]++
+		seen[describeGap(g, row, weekly)]++
 	}
 	for _, g := range gaps {
-		says := words(g, row, weekly)
+		says := describeGap(g, row, weekly)
 		if seen[says] < weeks {
-			says = words(g, row, dated)
+			says = describeGap(g, row, dated)
 		}
 		if !slices.Contains(parts, says) {
 			parts = append(parts, says)
@@ -202,7 +202,7 @@ const (
 	dated  = "Monday, January 2"
 )
 
-func words(g Span, row Schedule, layout string) string {
+func describeGap(g Span, row Schedule, layout string) string {
 	from, to := time.UnixMilli(g.FromMs).In(row.Zone), time.UnixMilli(g.ToMs).In(row.Zone)
 	end := to.Format("15:04")
 	switch {

@@ -24,9 +24,9 @@ func schedule(shifts ...Shift) Schedule {
 
 func shift(name string, hours ...Span) Shift { return Shift{Name: name, Hours: hours} }
 
-// each returns what is from one hour of the week to another one, each week; hour 0
+// weeklySpans returns what is from one hour of the week to another one, each week; hour 0
 // is Monday's first.
-func each(from, to int) (list []Span) {
+func weeklySpans(from, to int) (list []Span) {
 	monday := time.Date(2026, 11, 16, 0, 0, 0, 0, time.UTC)
 	for range 6 {
 		s := Span{max(window.FromMs, monday.Add(time.Duration(from)*time.Hour).UnixMilli()), min(window.ToMs, monday.Add(time.Duration(to)*time.Hour).UnixMilli())}
@@ -40,7 +40,7 @@ func each(from, to int) (list []Span) {
 
 const sunday = 6 * 24
 
-func (l *lab) on(s Shift, ids ...store.AgentID) Shift {
+func (l *fixture) shiftWithAgents(s Shift, ids ...store.AgentID) Shift {
 	for _, id := range ids {
 		row, ok := l.state.Agents.ByID(id)
 		if !ok {
@@ -53,75 +53,75 @@ func (l *lab) on(s Shift, ids ...store.AgentID) Shift {
 
 const byShift = `{"assign":{"team":"sales","on_shift":"office"}}`
 
-// detail returns the sentence of the one finding that is wanted.
-func (l *lab) detail(code Code, text string) string {
+// findingDetail returns the sentence of the one finding that is wanted.
+func (l *fixture) findingDetail(code Code, text string) string {
 	l.t.Helper()
-	found := Rule(l.state, "vip", body(l.t, text), l.world)
+	found := Rule(l.state, "vip", parseBody(l.t, text), l.env)
 	if len(found) != 1 || found[0].Code != code {
 		l.t.Fatalf("found %+v, not one %s", found, code)
 	}
 	return found[0].Detail
 }
 
-func (l *lab) says(code Code, text, want string) {
+func (l *fixture) wantDetail(code Code, text, want string) {
 	l.t.Helper()
-	if got := l.detail(code, text); !strings.HasPrefix(got, want) {
+	if got := l.findingDetail(code, text); !strings.HasPrefix(got, want) {
 		l.t.Errorf("%q does not begin with %q", got, want)
 	}
 }
 
 func TestHoursWithoutCover(t *testing.T) {
-	l := newLab(t)
-	l.draft("vip", opened(byShift))
-	put := func(shifts ...Shift) { l.world.Schedule = schedules{"office": schedule(shifts...)}.get }
+	l := newFixture(t)
+	l.draft("vip", onOpenedRule(byShift))
+	put := func(shifts ...Shift) { l.env.Schedule = schedules{"office": schedule(shifts...)}.get }
 
-	put(l.on(shift("week", each(0, sunday+2)...), "ana"), l.on(shift("sunday", each(sunday+6, 7*24)...), "ben"))
-	l.says(NoCover, opened(byShift), "Sunday 02:00 to 06:00 (UTC) no agent is eligible for VIP: ")
+	put(l.shiftWithAgents(shift("week", weeklySpans(0, sunday+2)...), "ana"), l.shiftWithAgents(shift("sunday", weeklySpans(sunday+6, 7*24)...), "ben"))
+	l.wantDetail(NoCover, onOpenedRule(byShift), "Sunday 02:00 to 06:00 (UTC) no agent is eligible for VIP: ")
 
 	// Who is not in the team, or may not take it, covers nothing.
-	put(l.on(shift("week", window), "cleo"), l.on(shift("noon", each(12, 14)...), "ana"))
-	l.says(NoCover, opened(byShift), "Monday 14:00 to Monday 12:00 (UTC)")
-	put(l.on(shift("all", window), "ben"))
-	l.judge(opened(byShift))
-	l.judge(opened(strings.Replace(byShift, `"on_shift"`, `"requires":{"language":"de"},"on_shift"`, 1)), "error nobody_on_shift /steps/0/assign/on_shift")
-	put(l.on(shift("all", window), "cleo"))
-	l.judge(opened(byShift), "error nobody_on_shift /steps/0/assign/on_shift")
+	put(l.shiftWithAgents(shift("week", window), "cleo"), l.shiftWithAgents(shift("noon", weeklySpans(12, 14)...), "ana"))
+	l.wantDetail(NoCover, onOpenedRule(byShift), "Monday 14:00 to Monday 12:00 (UTC)")
+	put(l.shiftWithAgents(shift("all", window), "ben"))
+	l.wantFindings(onOpenedRule(byShift))
+	l.wantFindings(onOpenedRule(strings.Replace(byShift, `"on_shift"`, `"requires":{"language":"de"},"on_shift"`, 1)), "error nobody_on_shift /steps/0/assign/on_shift")
+	put(l.shiftWithAgents(shift("all", window), "cleo"))
+	l.wantFindings(onOpenedRule(byShift), "error nobody_on_shift /steps/0/assign/on_shift")
 
 	// A day off is told by its date.
 	off := time.Date(2026, 12, 8, 0, 0, 0, 0, time.UTC)
-	put(l.on(shift("all", Span{window.FromMs, off.UnixMilli()}, Span{off.AddDate(0, 0, 1).UnixMilli(), window.ToMs}), "ana"))
-	l.says(NoCover, opened(byShift), "Tuesday, December 8 00:00 to 24:00 (UTC)")
+	put(l.shiftWithAgents(shift("all", Span{window.FromMs, off.UnixMilli()}, Span{off.AddDate(0, 0, 1).UnixMilli(), window.ToMs}), "ana"))
+	l.wantDetail(NoCover, onOpenedRule(byShift), "Tuesday, December 8 00:00 to 24:00 (UTC)")
 }
 
 // What else happens then, and when nothing comes, is counted.
-func TestCoverOtherwise(t *testing.T) {
-	l := newLab(t)
-	office := schedule(l.on(shift("day", each(8, 18)...), "ana"))
-	night := schedule(l.on(shift("night", each(18, 7*24)...), "ben"), l.on(shift("early", each(0, 8)...), "ben"))
-	office.Hours = each(9, 17)
-	l.world.Schedule = schedules{"office": office, "night": night}.get
+func TestCoverageCountsOtherwiseSteps(t *testing.T) {
+	l := newFixture(t)
+	office := schedule(l.shiftWithAgents(shift("day", weeklySpans(8, 18)...), "ana"))
+	night := schedule(l.shiftWithAgents(shift("night", weeklySpans(18, 7*24)...), "ben"), l.shiftWithAgents(shift("early", weeklySpans(0, 8)...), "ben"))
+	office.Hours = weeklySpans(9, 17)
+	l.env.Schedule = schedules{"office": office, "night": night}.get
 	with := func(otherwise string) string {
-		return opened(`{"assign":{"team":"sales","on_shift":"office","within_seconds":5,"otherwise":[` + otherwise + `]}}`)
+		return onOpenedRule(`{"assign":{"team":"sales","on_shift":"office","within_seconds":5,"otherwise":[` + otherwise + `]}}`)
 	}
 	const gap = "warning no_cover /steps/0/assign/on_shift"
-	l.judge(opened(byShift), gap)
-	l.judge(with(`{"assign":{"nobody":true}}`), gap)
-	l.judge(with(`{"assign":{"team":"sales"}}`))
-	l.judge(with(`{"assign":{"agent":"ana"}}`))
-	l.judge(with(`{"assign":{"team":"sales","on_shift":"night"}}`), "warning no_cover /steps/0/assign/otherwise/0/assign/on_shift")
+	l.wantFindings(onOpenedRule(byShift), gap)
+	l.wantFindings(with(`{"assign":{"nobody":true}}`), gap)
+	l.wantFindings(with(`{"assign":{"team":"sales"}}`))
+	l.wantFindings(with(`{"assign":{"agent":"ana"}}`))
+	l.wantFindings(with(`{"assign":{"team":"sales","on_shift":"night"}}`), "warning no_cover /steps/0/assign/otherwise/0/assign/on_shift")
 
 	asked := func(value string) string {
 		return `{"on":{"on":"conversation_opened"},"when":{"field":"schedule.open","of":"office","op":"is","value":"` + value + `"},"steps":[` + byShift + `]}`
 	}
-	l.judge(asked("true"))
-	l.judge(asked("false"), gap)
+	l.wantFindings(asked("true"))
+	l.wantFindings(asked("false"), gap)
 }
 
 func TestUnknownZone(t *testing.T) {
-	l := newLab(t)
-	l.world.Schedule = schedules{"moon": {Name: "Moon/Tycho"}}.get
-	l.judge(`{"on":{"on":"schedule_opened","schedule":"moon"},"steps":[{"close":{}}]}`, "error unknown_zone /on/schedule")
-	l.judge(opened(`{"wait":{"schedule":"moon"}},{"assign":{"team":"sales","on_shift":"moon"}}`),
+	l := newFixture(t)
+	l.env.Schedule = schedules{"moon": {Name: "Moon/Tycho"}}.get
+	l.wantFindings(`{"on":{"on":"schedule_opened","schedule":"moon"},"steps":[{"close":{}}]}`, "error unknown_zone /on/schedule")
+	l.wantFindings(onOpenedRule(`{"wait":{"schedule":"moon"}},{"assign":{"team":"sales","on_shift":"moon"}}`),
 		"error unknown_zone /steps/0/wait/schedule", "error unknown_zone /steps/1/assign/on_shift")
-	l.judge(when(`{"field":"schedule.open","of":"moon","op":"is","value":"true"}`), "error unknown_zone /when/of")
+	l.wantFindings(ruleWithCondition(`{"field":"schedule.open","of":"moon","op":"is","value":"true"}`), "error unknown_zone /when/of")
 }

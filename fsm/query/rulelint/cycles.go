@@ -8,10 +8,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// fallbackCycles finds otherwise steps that assign to a team whose fallback leads back to the
+// checkFallbackCycles finds otherwise steps that assign to a team whose fallback leads back to the
 // first team. Cycles among team fallbacks alone are rejected when a team is saved.
-func fallbackCycles(j *judge) {
-	j.steps(func(s store.Step, at place) {
+func checkFallbackCycles(j *linter) {
+	j.eachStep(func(s store.Step, at stepLocation) {
 		if s.Assign == nil || s.Assign.Team == "" {
 			return
 		}
@@ -19,7 +19,7 @@ func fallbackCycles(j *judge) {
 		if !ok {
 			return
 		}
-		walk(s.Assign.Otherwise, place{pointer: at.pointer + "/assign/otherwise"}, func(below store.Step, at place) {
+		walkSteps(s.Assign.Otherwise, stepLocation{pointer: at.pointer + "/assign/otherwise"}, func(below store.Step, at stepLocation) {
 			if below.Assign == nil || below.Assign.Team == "" {
 				return
 			}
@@ -27,16 +27,16 @@ func fallbackCycles(j *judge) {
 			if !ok || next.Handle == home.Handle {
 				return
 			}
-			if path := wayTo(j.state, next, home.Handle, nil); path != nil {
-				j.warn(FallbackCycle, at.pointer+"/assign/team", "a conversation that team %q cannot assign returns to it through the fallback of team %q (%s): choose another team, or change that fallback",
+			if path := fallbackPath(j.state, next, home.Handle, nil); path != nil {
+				j.addWarning(FallbackCycle, at.pointer+"/assign/team", "a conversation that team %q cannot assign returns to it through the fallback of team %q (%s): choose another team, or change that fallback",
 					home.ID, next.ID, strings.Join(append([]string{string(home.ID)}, path...), " -> "))
 			}
 		})
 	})
 }
 
-// wayTo returns the chain of fallback teams between from and to.
-func wayTo(s *store.State, from store.Team, to store.TeamHandle, seen []store.TeamHandle) []string {
+// fallbackPath returns the chain of fallback teams between from and to.
+func fallbackPath(s *store.State, from store.Team, to store.TeamHandle, seen []store.TeamHandle) []string {
 	if from.Handle == to {
 		return []string{string(from.ID)}
 	}
@@ -49,35 +49,35 @@ func wayTo(s *store.State, from store.Team, to store.TeamHandle, seen []store.Te
 			continue
 		}
 		next, _ := s.Teams.Get(step.Team)
-		if path := wayTo(s, next, to, seen); path != nil {
+		if path := fallbackPath(s, next, to, seen); path != nil {
 			return append([]string{string(from.ID)}, path...)
 		}
 	}
 	return nil
 }
 
-// ruleCycles finds steps that trigger a chain of rules leading back to this rule without a wait.
-func ruleCycles(j *judge) {
+// checkRuleCycles finds steps that trigger a chain of rules leading back to this rule without a wait.
+func checkRuleCycles(j *linter) {
 	seen := map[store.RuleID]bool{}
-	var search func(at reference) (path []string, sure bool)
-	search = func(at reference) (path []string, sure bool) {
+	var search func(at ruleReference) (path []string, sure bool)
+	search = func(at ruleReference) (path []string, sure bool) {
 		if at.id == j.id {
 			return []string{string(at.id)}, at.sure
 		}
 		row, _ := j.state.Rules.ByID(at.id)
-		body := bodyInForce(row)
+		body := activeBody(row)
 		if seen[at.id] || body == nil {
 			return nil, false
 		}
 		seen[at.id] = true
-		for _, next := range setOff(*body) {
+		for _, next := range triggeredRules(*body) {
 			if path, sure := search(next); path != nil {
 				return append([]string{string(at.id)}, path...), sure && at.sure
 			}
 		}
 		return nil, false
 	}
-	for _, first := range setOff(j.body) {
+	for _, first := range triggeredRules(j.body) {
 		clear(seen)
 		path, sure := search(first)
 		if path == nil {
@@ -85,31 +85,31 @@ func ruleCycles(j *judge) {
 		}
 		says := strings.Join(append([]string{string(j.id)}, path...), " -> ")
 		if sure {
-			j.err(RuleCycle, first.pointer, "these rules trigger each other endlessly: %s; remove one of these steps, or add a wait before it", says)
+			j.addError(RuleCycle, first.pointer, "these rules trigger each other endlessly: %s; remove one of these steps, or add a wait before it", says)
 		} else {
-			j.warn(RuleCycle, first.pointer, "these rules may trigger each other in a loop until the limit stops them: %s; add a wait before one of these steps", says)
+			j.addWarning(RuleCycle, first.pointer, "these rules may trigger each other in a loop until the limit stops them: %s; add a wait before one of these steps", says)
 		}
 	}
 }
 
-// A reference is a step that triggers a rule. sure is true if the step always runs.
-type reference struct {
+// A ruleReference is a step that triggers a rule. sure is true if the step always runs.
+type ruleReference struct {
 	pointer string
 	id      store.RuleID
 	sure    bool
 }
 
-// setOff returns the rules that body triggers with no earlier wait in the step's own list or an
+// triggeredRules returns the rules that body triggers with no earlier wait in the step's own list or an
 // enclosing one.
-func setOff(body store.RuleBody) (list []reference) {
+func triggeredRules(body store.RuleBody) (list []ruleReference) {
 	var search func(steps []store.Step, pointer string, sure bool)
 	search = func(steps []store.Step, pointer string, sure bool) {
 		for i, s := range steps {
 			at := pointer + "/" + strconv.Itoa(i)
 			if s.TriggerRule != nil {
-				list = append(list, reference{at + "/trigger_rule/rule", s.TriggerRule.Rule, sure})
+				list = append(list, ruleReference{at + "/trigger_rule/rule", s.TriggerRule.Rule, sure})
 			}
-			for _, below := range lists(s) {
+			for _, below := range nestedLists(s) {
 				search(below.steps, at+below.pointer, false)
 			}
 			if s.Wait != nil {

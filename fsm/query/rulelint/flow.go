@@ -7,42 +7,42 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A node is a step in the rule's control-flow graph.
-type node struct {
+// A stepNode is a step in the rule's control-flow graph.
+type stepNode struct {
 	step    store.Step
 	pointer string
-	within  *node   // the enclosing step; nil at the top level
-	before  *node   // the previous step in the same list
-	out     []*node // successors; a nil entry is the end of the rule
+	within  *stepNode   // the enclosing step; nil at the top level
+	before  *stepNode   // the previous step in the same list
+	out     []*stepNode // successors; a nil entry is the end of the rule
 	reached bool
 }
 
-// pauses reports whether the step always waits.
-func (n *node) pauses() bool { return n.step.Wait != nil || n.step.Webhook != nil }
+// alwaysWaits reports whether the step always waits.
+func (n *stepNode) alwaysWaits() bool { return n.step.Wait != nil || n.step.Webhook != nil }
 
-type graph struct {
-	all    []*node // in source order
-	labels map[string]*node
+type flowGraph struct {
+	all    []*stepNode // in source order
+	labels map[string]*stepNode
 }
 
-func graphOf(steps []store.Step) (g graph, first *node) {
-	g.labels = map[string]*node{}
-	first = g.list(steps, "/steps", nil, nil)
+func buildFlowGraph(steps []store.Step) (g flowGraph, first *stepNode) {
+	g.labels = map[string]*stepNode{}
+	first = g.addSteps(steps, "/steps", nil, nil)
 	for _, n := range g.all {
 		if n.step.Jump != nil {
-			n.out = []*node{g.labels[n.step.Jump.To]}
+			n.out = []*stepNode{g.labels[n.step.Jump.To]}
 		}
 	}
 	return g, first
 }
 
-// list adds steps, which are followed by after. It returns the first step, or after if steps is
+// addSteps adds steps, which are followed by after. It returns the first step, or after if steps is
 // empty.
-func (g *graph) list(steps []store.Step, pointer string, within, after *node) *node {
-	nodes := make([]*node, len(steps)+1)
+func (g *flowGraph) addSteps(steps []store.Step, pointer string, within, after *stepNode) *stepNode {
+	nodes := make([]*stepNode, len(steps)+1)
 	nodes[len(steps)] = after
 	for i, s := range steps {
-		nodes[i] = &node{step: s, pointer: pointer + "/" + strconv.Itoa(i), within: within}
+		nodes[i] = &stepNode{step: s, pointer: pointer + "/" + strconv.Itoa(i), within: within}
 		if i > 0 {
 			nodes[i].before = nodes[i-1]
 		}
@@ -52,9 +52,9 @@ func (g *graph) list(steps []store.Step, pointer string, within, after *node) *n
 		if n.step.Label != "" {
 			g.labels[n.step.Label] = n
 		}
-		for _, below := range lists(n.step) {
+		for _, below := range nestedLists(n.step) {
 			if n.step.Branch != nil || len(below.steps) > 0 {
-				n.out = append(n.out, g.list(below.steps, n.pointer+below.pointer, n, nodes[i+1]))
+				n.out = append(n.out, g.addSteps(below.steps, n.pointer+below.pointer, n, nodes[i+1]))
 			}
 		}
 		if n.step.Branch == nil {
@@ -64,10 +64,10 @@ func (g *graph) list(steps []store.Step, pointer string, within, after *node) *n
 	return nodes[0]
 }
 
-// reach returns the steps reachable from the given ones without passing a step for which stop is
+// reachableSteps returns the steps reachable from the given ones without passing a step for which stop is
 // true. A step in a loop reaches itself.
-func reach(from []*node, stop func(*node) bool) map[*node]bool {
-	seen := map[*node]bool{}
+func reachableSteps(from []*stepNode, stop func(*stepNode) bool) map[*stepNode]bool {
+	seen := map[*stepNode]bool{}
 	for queue := slices.Clone(from); len(queue) > 0; queue = queue[1:] {
 		n := queue[0]
 		if n == nil || seen[n] {
@@ -81,51 +81,53 @@ func reach(from []*node, stop func(*node) bool) map[*node]bool {
 	return seen
 }
 
-// flow finds loops without a wait, and unreachable steps.
-func flow(j *judge) {
-	g, first := graphOf(j.body.Steps)
-	for n := range reach([]*node{first}, func(*node) bool { return false }) {
+// checkControlFlow finds loops without a wait, and unreachable steps.
+func checkControlFlow(j *linter) {
+	g, first := buildFlowGraph(j.body.Steps)
+	for n := range reachableSteps([]*stepNode{first}, func(*stepNode) bool { return false }) {
 		n.reached = true
 	}
 	for _, n := range g.all {
 		switch {
 		case n.reached && n.step.Jump != nil:
-			round(j, g, n)
+			checkJumpLoop(j, g, n)
 		case !n.reached && (n.within == nil || n.within.reached) && (n.before == nil || n.before.reached):
-			j.warn(StepNeverReached, n.pointer, "this step is unreachable because an earlier step jumps elsewhere: label it and jump to it, or remove it")
+			j.addWarning(StepNeverReached, n.pointer, "this step is unreachable because an earlier step jumps elsewhere: label it and jump to it, or remove it")
 		}
 	}
 }
 
-// round checks whether a jump can reach itself without a wait.
-func round(j *judge, g graph, jump *node) {
-	ahead := reach(jump.out, (*node).pauses)
+// checkJumpLoop checks whether a jump can reach itself without a wait.
+func checkJumpLoop(j *linter, g flowGraph, jump *stepNode) {
+	ahead := reachableSteps(jump.out, (*stepNode).alwaysWaits)
 	if !ahead[jump] {
 		return
 	}
 	for _, n := range g.all[:slices.Index(g.all, jump)] {
-		if n.step.Jump != nil && ahead[n] && reach(n.out, (*node).pauses)[jump] {
+		if n.step.Jump != nil && ahead[n] && reachableSteps(n.out, (*stepNode).alwaysWaits)[jump] {
 			return // already reported for the loop's first jump
 		}
 	}
 	label := jump.step.Jump.To
 	for _, n := range g.all {
-		if n != jump && mayLeave(n, ahead, jump) {
-			j.warn(LoopWithoutWait, jump.pointer+"/jump/to", "the jump to %q may loop without waiting, and is stopped after 100 steps: add a wait to the loop", label)
+		if n != jump && mayLeaveLoop(n, ahead, jump) {
+			j.addWarning(LoopWithoutWait, jump.pointer+"/jump/to", "the jump to %q may loop without waiting, and is stopped after 100 steps: add a wait to the loop", label)
 			return
 		}
 	}
-	j.err(LoopWithoutWait, jump.pointer+"/jump/to", "the jump to %q loops endlessly without waiting: add a wait, or a branch that leaves the loop", label)
+	j.addError(LoopWithoutWait, jump.pointer+"/jump/to", "the jump to %q loops endlessly without waiting: add a wait, or a branch that leaves the loop", label)
 }
 
-// mayLeave reports whether execution can leave the loop of jump at step n.
-func mayLeave(n *node, ahead map[*node]bool, jump *node) bool {
-	onCircle := func(n *node) bool { return n != nil && !n.pauses() && reach([]*node{n}, (*node).pauses)[jump] }
+// mayLeaveLoop reports whether execution can leave the loop of jump at step n.
+func mayLeaveLoop(n *stepNode, ahead map[*stepNode]bool, jump *stepNode) bool {
+	onCircle := func(n *stepNode) bool {
+		return n != nil && !n.alwaysWaits() && reachableSteps([]*stepNode{n}, (*stepNode).alwaysWaits)[jump]
+	}
 	if !ahead[n] || !onCircle(n) {
 		return false
 	}
 	if n.step.Assign != nil && n.step.Assign.WithinSeconds > 0 {
 		return true // the step may wait
 	}
-	return slices.ContainsFunc(n.out, func(next *node) bool { return !onCircle(next) })
+	return slices.ContainsFunc(n.out, func(next *stepNode) bool { return !onCircle(next) })
 }

@@ -14,15 +14,15 @@ import (
 // maxSteps bounds the work for one query. Beyond it, the result is false.
 const maxSteps = 10_000
 
-type logic struct{ steps int }
+type implicationSolver struct{ steps int }
 
 // implies reports whether a is true whenever b is. A nil condition is always true.
-func implies(b, a *store.Condition) bool { return (&logic{}).implies(b, a) }
+func implies(b, a *store.Condition) bool { return (&implicationSolver{}).implies(b, a) }
 
 // contradict reports whether x and y can never both be true.
-func contradict(x, y *store.Condition) bool { return (&logic{}).contradict(x, y) }
+func contradict(x, y *store.Condition) bool { return (&implicationSolver{}).contradict(x, y) }
 
-func (l *logic) implies(b, a *store.Condition) bool {
+func (l *implicationSolver) implies(b, a *store.Condition) bool {
 	if l.steps++; l.steps > maxSteps || a == nil || b == nil {
 		return l.steps <= maxSteps && a == nil
 	}
@@ -49,7 +49,7 @@ func (l *logic) implies(b, a *store.Condition) bool {
 	}
 }
 
-func (l *logic) contradict(x, y *store.Condition) bool {
+func (l *implicationSolver) contradict(x, y *store.Condition) bool {
 	if l.steps++; l.steps > maxSteps || x == nil || y == nil {
 		return false
 	}
@@ -79,8 +79,8 @@ func sameField(b, a *store.Condition) bool {
 	return a.Field != "" && a.Field == b.Field && a.Of == b.Of
 }
 
-// values returns the operands of a comparison.
-func values(c *store.Condition) []string {
+// operands returns the operands of a comparison.
+func operands(c *store.Condition) []string {
 	if c.Value == "" {
 		return c.Values
 	}
@@ -89,19 +89,19 @@ func values(c *store.Condition) []string {
 
 func isOneOf(op string) bool { return op == store.OpIs || op == store.OpIn }
 
-// presupposes reports whether a comparison can be true only if the field is set.
-func presupposes(c *store.Condition) bool {
+// requiresFieldSet reports whether a comparison can be true only if the field is set.
+func requiresFieldSet(c *store.Condition) bool {
 	switch c.Op {
 	case store.OpSet, store.OpStartsWith, store.OpContains, store.OpHas, store.OpHasAny, store.OpHasAll, store.OpAtLeast, store.OpMoreThan, store.OpAtMost, store.OpLessThan,
 		store.OpEndsWith, store.OpBefore, store.OpAfter, store.OpOnOrBefore, store.OpOnOrAfter:
 		return true
 	default:
-		return isOneOf(c.Op) && len(values(c)) > 0
+		return isOneOf(c.Op) && len(operands(c)) > 0
 	}
 }
 
-// plain expands shorthand field names in a comparison.
-func plain(c *store.Condition) *store.Condition {
+// expandShorthand expands shorthand field names in a comparison.
+func expandShorthand(c *store.Condition) *store.Condition {
 	as := *c
 	switch c.Field {
 	case "contact.vip":
@@ -118,14 +118,14 @@ func plain(c *store.Condition) *store.Condition {
 }
 
 func leafImplies(b, a *store.Condition) bool {
-	a, b = plain(a), plain(b)
+	a, b = expandShorthand(a), expandShorthand(b)
 	if !sameField(b, a) {
 		return false
 	}
-	if evaluated(a) || evaluated(b) {
+	if needsEvaluation(a) || needsEvaluation(b) {
 		return evaluatedImplies(b, a)
 	}
-	vb, va := values(b), values(a)
+	vb, va := operands(b), operands(a)
 	if a.Op == b.Op && slices.Equal(va, vb) {
 		return true
 	}
@@ -134,32 +134,32 @@ func leafImplies(b, a *store.Condition) bool {
 	}
 	switch {
 	case a.Op == store.OpSet:
-		return presupposes(b)
+		return requiresFieldSet(b)
 	case isOneOf(a.Op) && isOneOf(b.Op):
-		return within(vb, in(va))
+		return allSatisfy(vb, in(va))
 	case (a.Op == store.OpIsNot || a.Op == store.OpNotIn) && isOneOf(b.Op):
-		return len(vb) > 0 && apart(vb, va)
+		return len(vb) > 0 && areDisjoint(vb, va)
 	case a.Op == store.OpIsNot && b.Op == store.OpNotIn, a.Op == store.OpNotIn && b.Op == store.OpNotIn:
-		return within(va, in(vb))
+		return allSatisfy(va, in(vb))
 	case (a.Op == store.OpHas || a.Op == store.OpHasAny) && (b.Op == store.OpHas || b.Op == store.OpHasAny):
-		return within(vb, in(va))
+		return allSatisfy(vb, in(va))
 	case (a.Op == store.OpHas || a.Op == store.OpHasAny) && b.Op == store.OpHasAll:
 		return slices.ContainsFunc(vb, in(va))
 	case a.Op == store.OpHasAll && (b.Op == store.OpHasAll || b.Op == store.OpHas):
-		return len(va) > 0 && within(va, in(vb))
+		return len(va) > 0 && allSatisfy(va, in(vb))
 	}
-	lowA, highA, okA := span(a)
-	lowB, highB, okB := span(b)
+	lowA, highA, okA := integerRange(a)
+	lowB, highB, okB := integerRange(b)
 	return okA && okB && lowA <= lowB && highB <= highA
 }
 
-// within reports whether list is non-empty and ok is true for every element.
-func within(list []string, ok func(string) bool) bool {
+// allSatisfy reports whether list is non-empty and ok is true for every element.
+func allSatisfy(list []string, ok func(string) bool) bool {
 	return len(list) > 0 && !slices.ContainsFunc(list, func(v string) bool { return !ok(v) })
 }
 
-// apart reports whether no value in x can equal a value in y.
-func apart(x, y []string) bool {
+// areDisjoint reports whether no value in x can equal a value in y.
+func areDisjoint(x, y []string) bool {
 	for _, a := range x {
 		for _, b := range y {
 			m, errM := strconv.ParseInt(a, 10, 64)
@@ -174,39 +174,39 @@ func apart(x, y []string) bool {
 
 // leafContradict is asymmetric; callers try both orders.
 func leafContradict(x, y *store.Condition) bool {
-	x, y = plain(x), plain(y)
+	x, y = expandShorthand(x), expandShorthand(y)
 	if !sameField(x, y) {
-		return onlyOneOf(x, y)
+		return areMutuallyExclusive(x, y)
 	}
-	if evaluated(x) || evaluated(y) {
+	if needsEvaluation(x) || needsEvaluation(y) {
 		return evaluatedContradict(x, y)
 	}
-	vx, vy := values(x), values(y)
+	vx, vy := operands(x), operands(y)
 	in := func(v string) bool { return slices.Contains(vy, v) }
 	switch {
 	case isOneOf(x.Op) && isOneOf(y.Op):
-		return len(vx) > 0 && len(vy) > 0 && apart(vx, vy)
+		return len(vx) > 0 && len(vy) > 0 && areDisjoint(vx, vy)
 	case isOneOf(x.Op) && (y.Op == store.OpIsNot || y.Op == store.OpNotIn):
-		return within(vx, in)
+		return allSatisfy(vx, in)
 	case y.Op == store.OpNotSet:
-		return presupposes(x)
+		return requiresFieldSet(x)
 	case x.Op == store.OpHas && y.Op == store.OpHasNot, x.Op == store.OpHasAll && y.Op == store.OpHasNot:
 		return slices.ContainsFunc(vx, in)
 	case isOneOf(x.Op) && y.Op == store.OpStartsWith:
-		return within(vx, func(v string) bool { return !strings.HasPrefix(strings.ToLower(v), strings.ToLower(y.Value)) })
+		return allSatisfy(vx, func(v string) bool { return !strings.HasPrefix(strings.ToLower(v), strings.ToLower(y.Value)) })
 	}
-	lowX, highX, okX := span(x)
-	lowY, highY, okY := span(y)
+	lowX, highX, okX := integerRange(x)
+	lowY, highY, okY := integerRange(y)
 	return okX && okY && (highX < lowY || highY < lowX)
 }
 
-// onlyOneOf reports whether x and y test two mutually exclusive fields.
-func onlyOneOf(x, y *store.Condition) bool {
+// areMutuallyExclusive reports whether x and y test two mutually exclusive fields.
+func areMutuallyExclusive(x, y *store.Condition) bool {
 	return x.Field == fieldNew && y.Field == fieldReturning && x.Op == store.OpIs && y.Op == store.OpIs && x.Value == yes && y.Value == yes
 }
 
-// span returns the range of integers that satisfy a comparison.
-func span(c *store.Condition) (low, high int64, ok bool) {
+// integerRange returns the range of integers that satisfy a comparison.
+func integerRange(c *store.Condition) (low, high int64, ok bool) {
 	n, err := strconv.ParseInt(c.Value, 10, 64)
 	low, high = math.MinInt64, math.MaxInt64
 	if err != nil || len(c.Values) > 0 || n == low || n == high {

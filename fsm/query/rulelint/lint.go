@@ -56,35 +56,35 @@ type World struct {
 	CannotSend func(store.Connector) string
 }
 
-// A judge collects the findings for one rule.
-type judge struct {
-	state  *store.State
-	world  World
-	id     store.RuleID
-	handle store.RuleHandle // 0 if the rule is not in the state yet
-	place  uint32
-	body   store.RuleBody
-	found  []Finding
+// A linter collects the findings for one rule.
+type linter struct {
+	state    *store.State
+	env      World
+	id       store.RuleID
+	handle   store.RuleHandle // 0 if the rule is not in the state yet
+	position uint32
+	body     store.RuleBody
+	found    []Finding
 }
 
 // Rule returns the findings for body as if it were published under id, at the rule's current
 // position or, for a new rule, last. body must be well-formed. Rule is safe for concurrent use
 // on an immutable state.
-func Rule(s *store.State, id store.RuleID, body store.RuleBody, world World) []Finding {
-	j := &judge{state: s, world: world, id: id, place: math.MaxUint32, body: body}
+func Rule(s *store.State, id store.RuleID, body store.RuleBody, env World) []Finding {
+	j := &linter{state: s, env: env, id: id, position: math.MaxUint32, body: body}
 	if row, ok := s.Rules.ByID(id); ok && !row.Removed {
-		j.handle, j.place = row.Handle, row.Place
+		j.handle, j.position = row.Handle, row.Place
 	}
-	for _, ask := range []func(*judge){
-		references, zones, targets, agents, fallbackCycles, ruleCycles, flow, conditions, freeMail, order, snoozes, rounds, webhooks, messages, owned, cover,
+	for _, ask := range []func(*linter){
+		checkReferences, checkTimeZones, checkTargetTeams, checkNamedAgents, checkFallbackCycles, checkRuleCycles, checkControlFlow, checkConditions, checkFreeMailDomains, checkShadowedRules, checkSnoozes, checkSelfTriggering, checkWebhookURLs, checkAssignmentMessages, checkEvenIfOwned, checkShiftCoverage,
 	} {
 		ask(j)
 	}
-	slices.SortStableFunc(j.found, func(a, b Finding) int { return cmp.Compare(rank(a.Severity), rank(b.Severity)) })
+	slices.SortStableFunc(j.found, func(a, b Finding) int { return cmp.Compare(severityRank(a.Severity), severityRank(b.Severity)) })
 	return j.found[:min(len(j.found), MaxFindings)]
 }
 
-func rank(s Severity) int {
+func severityRank(s Severity) int {
 	if s == Error {
 		return 0
 	}
@@ -101,17 +101,17 @@ func Errors(found []Finding) (n int) {
 	return n
 }
 
-func (j *judge) add(severity Severity, code Code, pointer, format string, args ...any) {
+func (j *linter) addFinding(severity Severity, code Code, pointer, format string, args ...any) {
 	f := Finding{severity, code, j.id, pointer, fmt.Sprintf(format, args...)}
 	if !slices.Contains(j.found, f) {
 		j.found = append(j.found, f)
 	}
 }
 
-func (j *judge) err(code Code, pointer, format string, args ...any) {
-	j.add(Error, code, pointer, format, args...)
+func (j *linter) addError(code Code, pointer, format string, args ...any) {
+	j.addFinding(Error, code, pointer, format, args...)
 }
 
-func (j *judge) warn(code Code, pointer, format string, args ...any) {
-	j.add(Warning, code, pointer, format, args...)
+func (j *linter) addWarning(code Code, pointer, format string, args ...any) {
+	j.addFinding(Warning, code, pointer, format, args...)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// cond reads "field op value,value".
-func cond(text string) string {
+// comparisonJSON reads "field op value,value".
+func comparisonJSON(text string) string {
 	words := strings.SplitN(text, " ", 3)
 	c := store.Condition{Field: words[0], Op: words[1]}
 	if len(words) == 3 {
@@ -27,29 +27,29 @@ func cond(text string) string {
 	return string(data)
 }
 
-func all(texts ...string) string    { return join("all", texts) }
-func either(texts ...string) string { return join("any", texts) }
-func not(text string) string        { return `{"not":` + tree(text) + `}` }
+func allJSON(texts ...string) string { return joinConditions("all", texts) }
+func anyJSON(texts ...string) string { return joinConditions("any", texts) }
+func notJSON(text string) string     { return `{"not":` + conditionJSON(text) + `}` }
 
-func join(word string, texts []string) string {
+func joinConditions(word string, texts []string) string {
 	var list []string
 	for _, text := range texts {
-		list = append(list, tree(text))
+		list = append(list, conditionJSON(text))
 	}
 	return `{"` + word + `":[` + strings.Join(list, ",") + `]}`
 }
 
-func tree(text string) string {
+func conditionJSON(text string) string {
 	if strings.HasPrefix(text, "{") {
 		return text
 	}
-	return cond(text)
+	return comparisonJSON(text)
 }
 
 func parse(t *testing.T, text string) *store.Condition {
 	t.Helper()
 	var c store.Condition
-	if err := json.Unmarshal([]byte(tree(text)), &c); err != nil {
+	if err := json.Unmarshal([]byte(conditionJSON(text)), &c); err != nil {
 		t.Fatal(err)
 	}
 	return &c
@@ -69,14 +69,14 @@ func TestImplies(t *testing.T) {
 		{"contact.tags has_all vip,gold", "contact.tags set"},
 		{"conversation.age_seconds at_least 5", "conversation.age_seconds more_than 3"},
 		{"conversation.priority is 2", "conversation.priority at_most 3"},
-		{all("contact.new is true", "contact.language is de"), "contact.language is de"},
-		{"contact.language is de", either("contact.language is de", "contact.new is true")},
-		{either("contact.language is de", "contact.language is en"), "contact.language in de,en"},
-		{all("contact.language is de", "contact.new is true"), all("contact.language set", "contact.new is true")},
-		{not("contact.language set"), not("contact.language is de")},
-		{"contact.language is de", not("contact.language is en")},
-		{all("contact.vip is true", "contact.new is true"), "contact.tags has vip"},
-		{all("conversation.source is ads", "contact.new is true"), "conversation.attribute.source is ads"},
+		{allJSON("contact.new is true", "contact.language is de"), "contact.language is de"},
+		{"contact.language is de", anyJSON("contact.language is de", "contact.new is true")},
+		{anyJSON("contact.language is de", "contact.language is en"), "contact.language in de,en"},
+		{allJSON("contact.language is de", "contact.new is true"), allJSON("contact.language set", "contact.new is true")},
+		{notJSON("contact.language set"), notJSON("contact.language is de")},
+		{"contact.language is de", notJSON("contact.language is en")},
+		{allJSON("contact.vip is true", "contact.new is true"), "contact.tags has vip"},
+		{allJSON("conversation.source is ads", "contact.new is true"), "conversation.attribute.source is ads"},
 	} {
 		b, a := parse(t, pair[0]), parse(t, pair[1])
 		if !implies(b, a) {
@@ -94,8 +94,8 @@ func TestImpliesNot(t *testing.T) {
 		{"contact.language starts_with d", "contact.language is de"},
 		{"contact.tags has vip", "contact.tags has_all vip,gold"},
 		{`{"field":"team.queue_length","of":"a","op":"at_least","value":"5"}`, `{"field":"team.queue_length","of":"b","op":"at_least","value":"5"}`},
-		{either("contact.language is de", "contact.new is true"), "contact.language is de"},
-		{not("contact.language is de"), "contact.language is_not de"},
+		{anyJSON("contact.language is de", "contact.new is true"), "contact.language is de"},
+		{notJSON("contact.language is de"), "contact.language is_not de"},
 		{"contact.language is_not de", "contact.language is en"},
 	} {
 		if implies(parse(t, pair[0]), parse(t, pair[1])) {
@@ -121,8 +121,8 @@ func TestContradict(t *testing.T) {
 		{"contact.new is true", "contact.returning is true"},
 		{"contact.new is true", "contact.new is false"},
 		{"contact.vip is false", "contact.tags has vip"},
-		{"contact.language is de", not("contact.language in de,en")},
-		{all("contact.language is de", "contact.new is true"), either("contact.language is en", "contact.new is false")},
+		{"contact.language is de", notJSON("contact.language in de,en")},
+		{allJSON("contact.language is de", "contact.new is true"), anyJSON("contact.language is en", "contact.new is false")},
 	} {
 		for range 2 {
 			pair[0], pair[1] = pair[1], pair[0]
@@ -139,8 +139,8 @@ func TestContradict(t *testing.T) {
 		{"contact.language is_not de", "contact.language not_set"},
 		{"conversation.priority at_least 3", "conversation.priority at_most 3"},
 		{"contact.new is false", "contact.returning is false"},
-		{not("contact.language is de"), not("contact.language is en")},
-		{either("contact.language is de", "contact.new is true"), "contact.language is en"},
+		{notJSON("contact.language is de"), notJSON("contact.language is en")},
+		{anyJSON("contact.language is de", "contact.new is true"), "contact.language is en"},
 	} {
 		if contradict(parse(t, pair[0]), parse(t, pair[1])) {
 			t.Errorf("%s contradicts %s", pair[0], pair[1])
@@ -151,38 +151,38 @@ func TestContradict(t *testing.T) {
 // A question about trees that are as large as they may be ends.
 func TestLogicIsBounded(t *testing.T) {
 	deep := func(word, leaf string) string {
-		text := cond(leaf)
+		text := comparisonJSON(leaf)
 		for i := range 9 {
-			text = `{"` + word + `":[` + text + `,` + strings.TrimSuffix(strings.Repeat(cond(fmt.Sprintf("contact.field.f%d is x", i))+",", 6), ",") + `]}`
+			text = `{"` + word + `":[` + text + `,` + strings.TrimSuffix(strings.Repeat(comparisonJSON(fmt.Sprintf("contact.field.f%d is x", i))+",", 6), ",") + `]}`
 		}
 		return text
 	}
-	l := &logic{}
+	l := &implicationSolver{}
 	l.implies(parse(t, deep("all", "contact.field.x is 1")), parse(t, deep("any", "contact.field.y is 1")))
 	if l.steps > 2*maxSteps {
 		t.Errorf("%d steps", l.steps)
 	}
 }
 
-func TestNeverHolds(t *testing.T) {
-	l := newLab(t)
-	l.judge(when(all("contact.language is de", "contact.new is true", "contact.language is en")), "error never_holds /when/all/2")
-	l.judge(when(all("contact.language is de", all("contact.new is true", "contact.language not_set"))), "error never_holds /when/all/1/all/1")
-	l.judge(when(all("contact.language is de", either("contact.language is en", "contact.language is fr"))), "error never_holds /when/all/1")
-	l.judge(when(all("contact.language is de", either("contact.language is en", "contact.new is true"))), "warning choice_never_holds /when/all/1/any/0")
-	l.judge(when(either(all("contact.new is true", "contact.new is false"), "contact.new is true")), "warning choice_never_holds /when/any/0/all/1")
-	l.judge(`{"on":{"on":"conversation_opened","inbox":"wa"},"when":`+cond("conversation.inbox is mail")+`,"steps":[{"close":{}}]}`, "error never_holds /when")
-	l.judge(`{"on":{"on":"reply_to_outbound"},"when":`+cond("conversation.direction is inbound")+`,"steps":[{"close":{}}]}`, "error never_holds /when")
-	branch := func(c string) string { return opened(`{"branch":{"if":` + c + `,"then":[{"close":{}}]}}`) }
-	l.judge(branch(all("contact.new is true", "contact.returning is true")), "warning never_holds /steps/0/branch/if/all/1")
-	l.judge(branch(either(all("contact.new is true", "contact.returning is true"), "contact.vip is true")), "warning choice_never_holds /steps/0/branch/if/any/0/all/1")
+func TestUnsatisfiableConditions(t *testing.T) {
+	l := newFixture(t)
+	l.wantFindings(ruleWithCondition(allJSON("contact.language is de", "contact.new is true", "contact.language is en")), "error never_holds /when/all/2")
+	l.wantFindings(ruleWithCondition(allJSON("contact.language is de", allJSON("contact.new is true", "contact.language not_set"))), "error never_holds /when/all/1/all/1")
+	l.wantFindings(ruleWithCondition(allJSON("contact.language is de", anyJSON("contact.language is en", "contact.language is fr"))), "error never_holds /when/all/1")
+	l.wantFindings(ruleWithCondition(allJSON("contact.language is de", anyJSON("contact.language is en", "contact.new is true"))), "warning choice_never_holds /when/all/1/any/0")
+	l.wantFindings(ruleWithCondition(anyJSON(allJSON("contact.new is true", "contact.new is false"), "contact.new is true")), "warning choice_never_holds /when/any/0/all/1")
+	l.wantFindings(`{"on":{"on":"conversation_opened","inbox":"wa"},"when":`+comparisonJSON("conversation.inbox is mail")+`,"steps":[{"close":{}}]}`, "error never_holds /when")
+	l.wantFindings(`{"on":{"on":"reply_to_outbound"},"when":`+comparisonJSON("conversation.direction is inbound")+`,"steps":[{"close":{}}]}`, "error never_holds /when")
+	branch := func(c string) string { return onOpenedRule(`{"branch":{"if":` + c + `,"then":[{"close":{}}]}}`) }
+	l.wantFindings(branch(allJSON("contact.new is true", "contact.returning is true")), "warning never_holds /steps/0/branch/if/all/1")
+	l.wantFindings(branch(anyJSON(allJSON("contact.new is true", "contact.returning is true"), "contact.vip is true")), "warning choice_never_holds /steps/0/branch/if/any/0/all/1")
 }
 
-func TestOrder(t *testing.T) {
-	l := newLab(t)
+func TestShadowedRules(t *testing.T) {
+	l := newFixture(t)
 	rule := func(on, condition string) string {
 		if condition != "" {
-			condition = `"when":` + tree(condition) + `,`
+			condition = `"when":` + conditionJSON(condition) + `,`
 		}
 		return `{"on":` + on + `,` + condition + `"steps":[{"close":{}}]}`
 	}
@@ -191,49 +191,49 @@ func TestOrder(t *testing.T) {
 	l.publish("wa", rule(wa, ""))
 	l.draft("paused", rule(opens, ""))
 	const never = "warning rule_never_reached /on"
-	l.judge(rule(opens, ""))
-	l.judge(rule(opens, all("contact.new is true", "contact.vip is true")), never)
-	l.judge(rule(wa, "contact.new is true"), never)
-	l.judge(rule(`{"on":"conversation_closed","inbox":"wa"}`, "contact.vip is true"))
+	l.wantFindings(rule(opens, ""))
+	l.wantFindings(rule(opens, allJSON("contact.new is true", "contact.vip is true")), never)
+	l.wantFindings(rule(wa, "contact.new is true"), never)
+	l.wantFindings(rule(`{"on":"conversation_closed","inbox":"wa"}`, "contact.vip is true"))
 	l.publish("inbox", rule(`{"on":"tag_applied"}`, "conversation.inbox is wa"))
-	l.judge(rule(`{"on":"tag_applied","inbox":"wa"}`, ""), never)
-	l.judge(rule(`{"on":"tag_applied","inbox":"mail"}`, ""))
+	l.wantFindings(rule(`{"on":"tag_applied","inbox":"wa"}`, ""), never)
+	l.wantFindings(rule(`{"on":"tag_applied","inbox":"mail"}`, ""))
 	l.publish("any", rule(`{"on":"field_changed","field":"plan"}`, ""))
-	l.judge(rule(`{"on":"field_changed"}`, ""))
-	l.judge(rule(`{"on":"field_changed","field":"plan"}`, ""), never)
+	l.wantFindings(rule(`{"on":"field_changed"}`, ""))
+	l.wantFindings(rule(`{"on":"field_changed","field":"plan"}`, ""), never)
 
 	// Each of these has its own time, or is set off by name.
 	for _, on := range []string{`{"on":"no_reply","for_seconds":60}`, `{"on":"rule"}`} {
 		l.publish("first", rule(on, ""))
-		l.judge(rule(on, ""))
+		l.wantFindings(rule(on, ""))
 	}
 
 	// A rule that stands before others hides them.
 	row, _ := l.state.Rules.ByID("vip")
 	row.ID, row.Handle, row.Place = "new", 9000, 0
 	l.state.Rules.Put(row)
-	l.judge(rule(opens, ""), "warning hides_rule /on", "warning hides_rule /on")
-	l.judge(rule(opens, "contact.vip is true"), "warning hides_rule /on")
+	l.wantFindings(rule(opens, ""), "warning hides_rule /on", "warning hides_rule /on")
+	l.wantFindings(rule(opens, "contact.vip is true"), "warning hides_rule /on")
 }
 
-func TestFlow(t *testing.T) {
-	l := newLab(t)
+func TestControlFlow(t *testing.T) {
+	l := newFixture(t)
 	const tag = `{"label":"again","add_tag":{"tag":"x"}}`
 	const jump = `{"jump":{"to":"again"}}`
 	branch := func(then, otherwise string) string {
-		return `{"branch":{"if":` + cond("contact.new is true") + `,"then":[` + then + `],"else":[` + otherwise + `]}}`
+		return `{"branch":{"if":` + comparisonJSON("contact.new is true") + `,"then":[` + then + `],"else":[` + otherwise + `]}}`
 	}
 	const loop = "error loop_without_wait "
-	l.judge(opened(tag+","+jump), loop+"/steps/1/jump/to")
-	l.judge(opened(`{"label":"again","jump":{"to":"again"}}`), loop+"/steps/0/jump/to")
-	l.judge(opened(tag + `,{"wait":{"seconds":5}},` + jump))
-	l.judge(opened(tag+","+branch(jump, "")), "warning loop_without_wait /steps/1/branch/then/0/jump/to")
-	l.judge(opened(tag+","+branch(jump, jump)), loop+"/steps/1/branch/then/0/jump/to")
-	l.judge(opened(tag+`,{"assign":{"team":"sales","within_seconds":60,"otherwise":[`+jump+`]}}`), "warning loop_without_wait /steps/1/assign/otherwise/0/jump/to")
-	l.world.WebhookAllowed = func(string) bool { return true }
-	l.judge(opened(tag + `,{"webhook":{"url":"https://x.example/"}},` + jump))
-	l.judge(opened(`{"jump":{"to":"end"}},{"close":{}},{"label":"end","reopen":{}}`), "warning step_never_reached /steps/1")
-	l.judge(opened(branch(`{"jump":{"to":"end"}},{"close":{}},{"requeue":{}}`, "")+`,{"label":"end","reopen":{}}`), "warning step_never_reached /steps/0/branch/then/1")
-	l.judge(opened(branch(`{"jump":{"to":"end"}}`, `{"jump":{"to":"end"}}`)+`,`+branch(`{"close":{}}`, "")+`,{"label":"end","reopen":{}}`), "warning step_never_reached /steps/1")
-	l.judge(opened(branch(`{"jump":{"to":"end"}}`, "") + `,{"close":{}},{"label":"end","reopen":{}}`))
+	l.wantFindings(onOpenedRule(tag+","+jump), loop+"/steps/1/jump/to")
+	l.wantFindings(onOpenedRule(`{"label":"again","jump":{"to":"again"}}`), loop+"/steps/0/jump/to")
+	l.wantFindings(onOpenedRule(tag + `,{"wait":{"seconds":5}},` + jump))
+	l.wantFindings(onOpenedRule(tag+","+branch(jump, "")), "warning loop_without_wait /steps/1/branch/then/0/jump/to")
+	l.wantFindings(onOpenedRule(tag+","+branch(jump, jump)), loop+"/steps/1/branch/then/0/jump/to")
+	l.wantFindings(onOpenedRule(tag+`,{"assign":{"team":"sales","within_seconds":60,"otherwise":[`+jump+`]}}`), "warning loop_without_wait /steps/1/assign/otherwise/0/jump/to")
+	l.env.WebhookAllowed = func(string) bool { return true }
+	l.wantFindings(onOpenedRule(tag + `,{"webhook":{"url":"https://x.example/"}},` + jump))
+	l.wantFindings(onOpenedRule(`{"jump":{"to":"end"}},{"close":{}},{"label":"end","reopen":{}}`), "warning step_never_reached /steps/1")
+	l.wantFindings(onOpenedRule(branch(`{"jump":{"to":"end"}},{"close":{}},{"requeue":{}}`, "")+`,{"label":"end","reopen":{}}`), "warning step_never_reached /steps/0/branch/then/1")
+	l.wantFindings(onOpenedRule(branch(`{"jump":{"to":"end"}}`, `{"jump":{"to":"end"}}`)+`,`+branch(`{"close":{}}`, "")+`,{"label":"end","reopen":{}}`), "warning step_never_reached /steps/1")
+	l.wantFindings(onOpenedRule(branch(`{"jump":{"to":"end"}}`, "") + `,{"close":{}},{"label":"end","reopen":{}}`))
 }

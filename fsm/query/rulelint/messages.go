@@ -10,39 +10,39 @@ import (
 // maxObstacles limits the connectors named in one finding.
 const maxObstacles = 3
 
-// messages finds assignment messages that no connector can send. It only warns, because an
+// checkAssignmentMessages finds assignment messages that no connector can send. It only warns, because an
 // application may send them in response to the event.
-func messages(j *judge) {
-	if j.world.CannotSend == nil {
+func checkAssignmentMessages(j *linter) {
+	if j.env.CannotSend == nil {
 		return
 	}
-	j.steps(func(s store.Step, at place) {
+	j.eachStep(func(s store.Step, at stepLocation) {
 		if s.SendMessage == nil {
 			return
 		}
 		inbox, _ := at.givenValue(fieldInbox)
 		const otherwise = "unless your application sends it for the event assignment.message_due"
-		switch obstacles, sends := obstaclesIn(j, store.InboxID(inbox)); {
+		switch obstacles, sends := sendObstacles(j, store.InboxID(inbox)); {
 		case len(obstacles) > 0:
-			j.warn(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach every customer %s: %s", otherwise, strings.Join(obstacles, "; "))
+			j.addWarning(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach every customer %s: %s", otherwise, strings.Join(obstacles, "; "))
 		case !sends:
-			j.warn(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach the customer %s: connect a channel or a help desk to the inbox", otherwise)
+			j.addWarning(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach the customer %s: connect a channel or a help desk to the inbox", otherwise)
 		}
 	})
 }
 
-// obstaclesIn lists why the connectors of an inbox, or of all inboxes if only is "", cannot send
+// sendObstacles lists why the connectors of an inbox, or of all inboxes if only is "", cannot send
 // assignment messages, and reports whether any connector can. A help desk that only links
 // conversations sends on behalf of the other connectors of its inbox.
-func obstaclesIn(j *judge, only store.InboxID) (obstacles []string, sends bool) {
+func sendObstacles(j *linter, only store.InboxID) (obstacles []string, sends bool) {
 	covered := map[store.InboxHandle]bool{}
 	for c := range j.state.Connectors.Listed() {
 		for _, inbox := range inboxesOf(c) {
-			covered[inbox] = covered[inbox] || c.Links && j.world.CannotSend(c) == ""
+			covered[inbox] = covered[inbox] || c.Links && j.env.CannotSend(c) == ""
 		}
 	}
 	for c := range j.state.Connectors.Listed() {
-		why, named := j.world.CannotSend(c), false
+		why, named := j.env.CannotSend(c), false
 		for _, handle := range inboxesOf(c) {
 			switch inbox, ok := j.state.Inboxes.Get(handle); {
 			case !ok || inbox.Removed || only != "" && inbox.ID != only:

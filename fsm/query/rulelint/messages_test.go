@@ -9,14 +9,14 @@ import (
 )
 
 func TestMessagesThatNoConnectorSends(t *testing.T) {
-	l := newLab(t)
-	world := World{CannotSend: func(c store.Connector) string { return c.Setting("obstacle") }}
+	l := newFixture(t)
+	env := World{CannotSend: func(c store.Connector) string { return c.Setting("obstacle") }}
 	want := func(inbox, detail string) {
 		t.Helper()
-		rule := body(t, opened(`{"send_assignment_message":{"template":"Hello"}}`))
+		rule := parseBody(t, onOpenedRule(`{"send_assignment_message":{"template":"Hello"}}`))
 		rule.On.Inbox = store.InboxID(inbox)
 		got := ""
-		for _, f := range Rule(l.state, "new", rule, world) {
+		for _, f := range Rule(l.state, "new", rule, env) {
 			if f.Code == MessageNotSent && f.Severity == Warning && f.Pointer == "/steps/0/send_assignment_message" {
 				got = f.Detail
 			}

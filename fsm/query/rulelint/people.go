@@ -8,61 +8,61 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// targets checks that each team the rule assigns to has a member who could be assigned.
-func targets(rule *judge) {
-	j := people{rule}
-	j.steps(func(s store.Step, at place) {
+// checkTargetTeams checks that each team the rule assigns to has a member who could be assigned.
+func checkTargetTeams(rule *linter) {
+	j := assigneeChecker{rule}
+	j.eachStep(func(s store.Step, at stepLocation) {
 		switch {
 		case s.Assign != nil && s.Assign.Team != "":
-			if j.turns(at.pointer+"/assign/team", s.Assign.Team) {
-				j.eligible(at, at.pointer+"/assign", *s.Assign)
-				j.weights(at.pointer+"/assign/strategy", *s.Assign)
+			if j.checkRotation(at.pointer+"/assign/team", s.Assign.Team) {
+				j.checkEligibleMembers(at, at.pointer+"/assign", *s.Assign)
+				j.checkWeightsWithOffers(at.pointer+"/assign/strategy", *s.Assign)
 			}
 		case s.Move != nil && s.Move.Team != "":
-			if j.turns(at.pointer+"/move/team", s.Move.Team) {
-				j.eligible(at, at.pointer+"/move/team", store.AssignStep{Team: s.Move.Team})
+			if j.checkRotation(at.pointer+"/move/team", s.Move.Team) {
+				j.checkEligibleMembers(at, at.pointer+"/move/team", store.AssignStep{Team: s.Move.Team})
 			}
 		}
 	})
 }
 
-// people checks which agents a rule can assign to.
-type people struct{ *judge }
+// assigneeChecker checks which agents a rule can assign to.
+type assigneeChecker struct{ *linter }
 
-// turns checks a team's rotation and reports whether the team has members.
-func (j people) turns(pointer string, id store.TeamID) (members bool) {
+// checkRotation checks a team's rotation and reports whether the team has members.
+func (j assigneeChecker) checkRotation(pointer string, id store.TeamID) (members bool) {
 	team, ok := j.state.Teams.ByID(id)
 	if !ok {
 		return false // reported by references
 	}
 	if team.Members == 0 {
-		if way := j.wayOut(team); way != "" {
-			j.warn(TeamEmpty, pointer, "team %q has no members, so its fallback sends every conversation to %s: add members, or assign to the fallback directly", id, way)
+		if way := j.describeFallback(team); way != "" {
+			j.addWarning(TeamEmpty, pointer, "team %q has no members, so its fallback sends every conversation to %s: add members, or assign to the fallback directly", id, way)
 		} else {
-			j.err(TeamEmpty, pointer, "team %q has no members, so conversations from this rule wait indefinitely: add members, or choose another team", id)
+			j.addError(TeamEmpty, pointer, "team %q has no members, so conversations from this rule wait indefinitely: add members, or choose another team", id)
 		}
 		return false
 	}
 	if team.ByHand {
-		j.warn(TeamByHand, pointer, "team %q does not assign automatically, so agents must claim conversations from this rule: enable auto_assign on the team, or choose another team", id)
+		j.addWarning(TeamByHand, pointer, "team %q does not assign automatically, so agents must claim conversations from this rule: enable auto_assign on the team, or choose another team", id)
 	}
 	if ids := j.idleInboxes(team); len(ids) > 0 {
-		j.warn(TeamNotInRotation, pointer, "no inbox of team %q is in rotation mode (%s), but this rule still assigns by rotation: turn the rotation on, or choose another team", id, short(ids))
+		j.addWarning(TeamNotInRotation, pointer, "no inbox of team %q is in rotation mode (%s), but this rule still assigns by rotation: turn the rotation on, or choose another team", id, abbreviateIDs(ids))
 	}
 	return true
 }
 
-// weights warns about a step that sets the weighted strategy in a team that uses offers. The
+// checkWeightsWithOffers warns about a step that sets the weighted strategy in a team that uses offers. The
 // team's own warning covers only the team's strategy.
-func (j people) weights(pointer string, step store.AssignStep) {
+func (j assigneeChecker) checkWeightsWithOffers(pointer string, step store.AssignStep) {
 	if team, _ := j.state.Teams.ByID(step.Team); step.Strategy == "weighted" && team.Rotation.OfferMs > 0 {
-		j.warn(WeightsWithOffers, pointer, "team %q uses offers and skips an agent with an open offer, so weights are not guaranteed: set the team's offer_seconds to 0, or choose another strategy", team.ID)
+		j.addWarning(WeightsWithOffers, pointer, "team %q uses offers and skips an agent with an open offer, so weights are not guaranteed: set the team's offer_seconds to 0, or choose another strategy", team.ID)
 	}
 }
 
 // idleInboxes returns a team's inboxes if none of them is in rotation mode. A team without
 // inboxes is normal: only rules assign to it.
-func (j people) idleInboxes(team store.Team) (ids []string) {
+func (j assigneeChecker) idleInboxes(team store.Team) (ids []string) {
 	for inbox := range j.state.Inboxes.FromID("") {
 		switch {
 		case inbox.Team != team.Handle:
@@ -75,8 +75,8 @@ func (j people) idleInboxes(team store.Team) (ids []string) {
 	return ids
 }
 
-// wayOut describes the target of a team's fallback, or returns "" if there is none.
-func (j people) wayOut(team store.Team) string {
+// describeFallback describes the target of a team's fallback, or returns "" if there is none.
+func (j assigneeChecker) describeFallback(team store.Team) string {
 	for _, step := range team.Rotation.Steps() {
 		switch step.To {
 		case store.FallbackTeamInbox:
@@ -94,36 +94,36 @@ func (j people) wayOut(team store.Team) string {
 	return ""
 }
 
-// eligible checks whether any member of the team could ever be assigned by step.
-func (j people) eligible(at place, pointer string, step store.AssignStep) {
+// checkEligibleMembers checks whether any member of the team could ever be assigned by step.
+func (j assigneeChecker) checkEligibleMembers(at stepLocation, pointer string, step store.AssignStep) {
 	team, _ := j.state.Teams.ByID(step.Team)
 	inbox := j.inboxAt(at)
 	if anybodyMayTake(j, at, step, inbox, team) {
-		reached(j, at, pointer, step, inbox, team)
+		checkReachableInboxes(j, at, pointer, step, inbox, team)
 		return
 	}
-	why := j.wants(at, step, inbox)
+	why := j.describeUnmetRequirements(at, step, inbox)
 	if why == "" {
 		why = "is onboarded"
 	}
-	if way := j.wayOut(team); way != "" {
-		j.warn(NobodyEligible, pointer, "no member of team %q %s, so its fallback sends every conversation to %s: change the members or the step's requirements", team.ID, why, way)
+	if way := j.describeFallback(team); way != "" {
+		j.addWarning(NobodyEligible, pointer, "no member of team %q %s, so its fallback sends every conversation to %s: change the members or the step's requirements", team.ID, why, way)
 		return
 	}
 	if len(step.Otherwise) > 0 {
-		j.warn(NobodyEligible, pointer, "no member of team %q %s, so the otherwise steps always run: change the members or the step's requirements", team.ID, why)
+		j.addWarning(NobodyEligible, pointer, "no member of team %q %s, so the otherwise steps always run: change the members or the step's requirements", team.ID, why)
 		return
 	}
-	if step.Match = certain(step.Match, requiredAt(at, step)); anybodyMayTake(j, at, step, inbox, team) { // a contact may lack the matched attribute
-		j.warn(NobodyEligible, pointer, "no member of team %q %s, so conversations from contacts with that attribute wait indefinitely: change the members or the step's requirements", team.ID, why)
+	if step.Match = fixedMatchEntries(step.Match, requiredAt(at, step)); anybodyMayTake(j, at, step, inbox, team) { // a contact may lack the matched attribute
+		j.addWarning(NobodyEligible, pointer, "no member of team %q %s, so conversations from contacts with that attribute wait indefinitely: change the members or the step's requirements", team.ID, why)
 		return
 	}
-	j.err(NobodyEligible, pointer, "no member of team %q %s, so this step can never assign: change the members or the step's requirements", team.ID, why)
+	j.addError(NobodyEligible, pointer, "no member of team %q %s, so this step can never assign: change the members or the step's requirements", team.ID, why)
 }
 
-// reached warns about inboxes in which no member of the team takes turns, when the rule does not
+// checkReachableInboxes warns about inboxes in which no member of the team takes turns, when the rule does not
 // name an inbox.
-func reached(j people, at place, pointer string, step store.AssignStep, inbox store.Inbox, team store.Team) {
+func checkReachableInboxes(j assigneeChecker, at stepLocation, pointer string, step store.AssignStep, inbox store.Inbox, team store.Team) {
 	if inbox.Handle != 0 {
 		return
 	}
@@ -139,9 +139,9 @@ func reached(j people, at place, pointer string, step store.AssignStep, inbox st
 	}
 	switch {
 	case inboxes > 0 && !served && len(barred) == 0:
-		j.warn(NobodyEligible, pointer, "no member of team %q has access to any inbox: give the team access to one, or choose another team", team.ID)
-	case len(barred) > 0 && (!served || len(step.Otherwise) == 0 && j.wayOut(team) == "" && !slices.ContainsFunc(at.given, limitsInboxes)):
-		j.warn(NobodyEligible, pointer, "the member list (Manage Members) of inbox %s excludes every member of team %q, so this step cannot assign conversations from there: change that list, or restrict the trigger to another inbox", short(barred), team.ID)
+		j.addWarning(NobodyEligible, pointer, "no member of team %q has access to any inbox: give the team access to one, or choose another team", team.ID)
+	case len(barred) > 0 && (!served || len(step.Otherwise) == 0 && j.describeFallback(team) == "" && !slices.ContainsFunc(at.given, limitsInboxes)):
+		j.addWarning(NobodyEligible, pointer, "the member list (Manage Members) of inbox %s excludes every member of team %q, so this step cannot assign conversations from there: change that list, or restrict the trigger to another inbox", abbreviateIDs(barred), team.ID)
 	}
 }
 
@@ -151,28 +151,28 @@ func limitsInboxes(c store.Condition) bool {
 		slices.ContainsFunc(c.All, limitsInboxes) || slices.ContainsFunc(c.Any, limitsInboxes)
 }
 
-// certain returns the entries of match whose value the rule fixes for every contact.
-func certain(match []string, known store.Requirement) []string {
+// fixedMatchEntries returns the entries of match whose value the rule fixes for every contact.
+func fixedMatchEntries(match []string, known store.Requirement) []string {
 	return slices.DeleteFunc(slices.Clone(match), func(name string) bool {
 		return name == "language" && known.Language == "" || name == "region" && known.Region == ""
 	})
 }
 
 // anybodyMayTake reports whether step could assign to some member of team.
-func anybodyMayTake(j people, at place, step store.AssignStep, inbox store.Inbox, team store.Team) bool {
+func anybodyMayTake(j assigneeChecker, at stepLocation, step store.AssignStep, inbox store.Inbox, team store.Team) bool {
 	return slices.ContainsFunc(j.state.MembersOf(team.Handle), func(m store.Member) bool { return j.mayTake(at, step, inbox, m.Agent) })
 }
 
 // inboxAt returns the inbox of the conversations that reach a step, if the rule fixes it.
-func (j people) inboxAt(at place) store.Inbox {
+func (j assigneeChecker) inboxAt(at stepLocation) store.Inbox {
 	id, _ := at.givenValue(fieldInbox)
 	inbox, _ := j.state.Inboxes.ByID(store.InboxID(id))
 	return inbox
 }
 
-func (j people) mayTake(at place, step store.AssignStep, inbox store.Inbox, handle store.AgentHandle) bool {
+func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox store.Inbox, handle store.AgentHandle) bool {
 	agent, ok := j.state.Agents.Get(handle)
-	if !ok || agent.Pending || agent.Suspended || !store.InboxAllows(j.state, inbox, handle) {
+	if !ok || agent.Pending || agent.Suspended || !store.InboxAllowsPick(j.state, inbox, handle) {
 		return false
 	}
 	required := requiredAt(at, step)
@@ -185,7 +185,7 @@ func (j people) mayTake(at place, step store.AssignStep, inbox store.Inbox, hand
 
 // requiredAt returns the requirements that always apply at a step: its own, and the matched
 // attributes whose value is known there.
-func requiredAt(at place, step store.AssignStep) (r store.Requirement) {
+func requiredAt(at stepLocation, step store.AssignStep) (r store.Requirement) {
 	if step.Requires != nil {
 		r = step.Requires.Loosest()
 	}
@@ -198,8 +198,8 @@ func requiredAt(at place, step store.AssignStep) (r store.Requirement) {
 	return r
 }
 
-// wants describes the requirements that no member meets.
-func (j people) wants(at place, step store.AssignStep, inbox store.Inbox) string {
+// describeUnmetRequirements describes the requirements that no member meets.
+func (j assigneeChecker) describeUnmetRequirements(at stepLocation, step store.AssignStep, inbox store.Inbox) string {
 	var parts []string
 	r := requiredAt(at, step)
 	for _, part := range []struct{ name, value string }{{"language", r.Language}, {"region", r.Region}, {"skill", r.Skill}} {
@@ -231,51 +231,51 @@ func (j people) wants(at place, step store.AssignStep, inbox store.Inbox) string
 	return says
 }
 
-// agents checks that the agents named in a rule are onboarded and have access to the inbox.
-func agents(rule *judge) {
-	j := people{rule}
-	j.steps(func(s store.Step, at place) {
+// checkNamedAgents checks that the agents named in a rule are onboarded and have access to the inbox.
+func checkNamedAgents(rule *linter) {
+	j := assigneeChecker{rule}
+	j.eachStep(func(s store.Step, at stepLocation) {
 		switch {
 		case s.Assign != nil && s.Assign.Agent != "":
 			agent, ok := j.state.Agents.ByID(s.Assign.Agent)
 			if ok && agent.Pending {
-				j.warn(AgentNotOnboarded, at.pointer+"/assign/agent", "agent %q is not onboarded but will still be assigned: choose another agent until they are onboarded", agent.ID)
+				j.addWarning(AgentNotOnboarded, at.pointer+"/assign/agent", "agent %q is not onboarded but will still be assigned: choose another agent until they are onboarded", agent.ID)
 			}
-			j.access(Error, at, at.pointer+"/assign/agent", s.Assign.Agent)
+			j.checkInboxAccess(Error, at, at.pointer+"/assign/agent", s.Assign.Agent)
 		case s.Notify != nil:
-			j.access(Warning, at, at.pointer+"/notify/agent", s.Notify.Agent)
+			j.checkInboxAccess(Warning, at, at.pointer+"/notify/agent", s.Notify.Agent)
 		case s.Follow != nil:
-			j.access(Warning, at, at.pointer+"/follow/agent", s.Follow.Agent)
+			j.checkInboxAccess(Warning, at, at.pointer+"/follow/agent", s.Follow.Agent)
 		}
 	})
 }
 
-// access checks that an agent has access to the inbox. If the rule names no inbox, the finding
+// checkInboxAccess checks that an agent has access to the inbox. If the rule names no inbox, the finding
 // is a warning.
-func (j people) access(severity Severity, at place, pointer string, id store.AgentID) {
+func (j assigneeChecker) checkInboxAccess(severity Severity, at stepLocation, pointer string, id store.AgentID) {
 	agent, ok := j.state.Agents.ByID(id)
 	if !ok {
 		return
 	}
 	if inbox := j.inboxAt(at); inbox.Handle != 0 {
-		if !store.HasAccess(j.state, inbox, agent) {
-			j.add(severity, AgentNoAccess, pointer, "agent %q has no access to inbox %q and cannot see its conversations: grant access, or choose another agent", id, inbox.ID)
+		if !store.HasInboxAccess(j.state, inbox, agent) {
+			j.addFinding(severity, AgentNoAccess, pointer, "agent %q has no access to inbox %q and cannot see its conversations: grant access, or choose another agent", id, inbox.ID)
 		}
 		return
 	}
 	var closed []string
 	for inbox := range j.state.Inboxes.FromID("") {
-		if !store.HasAccess(j.state, inbox, agent) {
+		if !store.HasInboxAccess(j.state, inbox, agent) {
 			closed = append(closed, string(inbox.ID))
 		}
 	}
 	if len(closed) > 0 {
-		j.warn(AgentNoAccess, pointer, "agent %q has no access to inbox %s: grant access, or restrict the trigger to another inbox", id, short(closed))
+		j.addWarning(AgentNoAccess, pointer, "agent %q has no access to inbox %s: grant access, or restrict the trigger to another inbox", id, abbreviateIDs(closed))
 	}
 }
 
-// short lists the first few ids and counts the rest.
-func short(ids []string) string {
+// abbreviateIDs lists the first few ids and counts the rest.
+func abbreviateIDs(ids []string) string {
 	const enough = 3
 	if len(ids) <= enough {
 		return strings.Join(ids, ", ")

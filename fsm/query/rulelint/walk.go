@@ -7,39 +7,39 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A place is a step's location in a rule.
-type place struct {
+// A stepLocation is a step's location in a rule.
+type stepLocation struct {
 	pointer string
 	given   []store.Condition // conditions known to be true when the step starts
 }
 
-// steps calls visit for every step, in source order.
-func (j *judge) steps(visit func(store.Step, place)) {
+// eachStep calls visit for every step, in source order.
+func (j *linter) eachStep(visit func(store.Step, stepLocation)) {
 	given := append(triggerFacts(j.body.On), conjuncts(j.body.When)...)
-	if j.moves() {
+	if j.movesInbox() {
 		given = slices.DeleteFunc(given, func(c store.Condition) bool { return c.Field == fieldInbox })
 	}
-	walk(j.body.Steps, place{"/steps", given}, visit)
+	walkSteps(j.body.Steps, stepLocation{"/steps", given}, visit)
 }
 
-// moves reports whether any step moves conversations to another inbox.
-func (j *judge) moves() (does bool) {
-	walk(j.body.Steps, place{}, func(s store.Step, _ place) {
+// movesInbox reports whether any step moves conversations to another inbox.
+func (j *linter) movesInbox() (does bool) {
+	walkSteps(j.body.Steps, stepLocation{}, func(s store.Step, _ stepLocation) {
 		does = does || s.Move != nil && s.Move.Inbox != ""
 	})
 	return does
 }
 
-func walk(steps []store.Step, list place, visit func(store.Step, place)) {
+func walkSteps(steps []store.Step, list stepLocation, visit func(store.Step, stepLocation)) {
 	for i, s := range steps {
-		at := place{list.pointer + "/" + strconv.Itoa(i), list.given}
+		at := stepLocation{list.pointer + "/" + strconv.Itoa(i), list.given}
 		visit(s, at)
-		for _, below := range lists(s) {
+		for _, below := range nestedLists(s) {
 			given := at.given
 			if below.when != nil {
 				given = append(slices.Clip(given), conjuncts(below.when)...)
 			}
-			walk(below.steps, place{at.pointer + below.pointer, given}, visit)
+			walkSteps(below.steps, stepLocation{at.pointer + below.pointer, given}, visit)
 		}
 	}
 }
@@ -51,7 +51,7 @@ type sublist struct {
 	when    *store.Condition // true whenever these steps run; nil if unknown
 }
 
-func lists(s store.Step) []sublist {
+func nestedLists(s store.Step) []sublist {
 	switch {
 	case s.Branch != nil:
 		return []sublist{{"/branch/then", s.Branch.Then, s.Branch.If}, {"/branch/else", s.Branch.Else, nil}}
@@ -64,28 +64,28 @@ func lists(s store.Step) []sublist {
 	}
 }
 
-// trees calls visit for every condition tree in the rule.
-func (j *judge) trees(visit func(c *store.Condition, pointer string)) {
+// eachCondition calls visit for every condition tree in the rule.
+func (j *linter) eachCondition(visit func(c *store.Condition, pointer string)) {
 	if j.body.When != nil {
 		visit(j.body.When, "/when")
 	}
-	j.steps(func(s store.Step, at place) {
+	j.eachStep(func(s store.Step, at stepLocation) {
 		if s.Branch != nil && s.Branch.If != nil {
 			visit(s.Branch.If, at.pointer+"/branch/if")
 		}
 	})
 }
 
-// leaves calls visit for every comparison in c.
-func leaves(c *store.Condition, pointer string, visit func(c *store.Condition, pointer string)) {
+// eachComparison calls visit for every comparison in c.
+func eachComparison(c *store.Condition, pointer string, visit func(c *store.Condition, pointer string)) {
 	for i := range c.All {
-		leaves(&c.All[i], pointer+"/all/"+strconv.Itoa(i), visit)
+		eachComparison(&c.All[i], pointer+"/all/"+strconv.Itoa(i), visit)
 	}
 	for i := range c.Any {
-		leaves(&c.Any[i], pointer+"/any/"+strconv.Itoa(i), visit)
+		eachComparison(&c.Any[i], pointer+"/any/"+strconv.Itoa(i), visit)
 	}
 	if c.Not != nil {
-		leaves(c.Not, pointer+"/not", visit)
+		eachComparison(c.Not, pointer+"/not", visit)
 	}
 	if c.Field != "" {
 		visit(c, pointer)
@@ -139,7 +139,7 @@ func triggerFacts(t store.Trigger) (list []store.Condition) {
 }
 
 // givenValue returns the value that field is known to have at this step.
-func (at place) givenValue(field string) (string, bool) {
+func (at stepLocation) givenValue(field string) (string, bool) {
 	for _, c := range at.given {
 		if c.Field == field && c.Op == store.OpIs && !c.AnyCase {
 			return c.Value, true

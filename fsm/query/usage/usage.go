@@ -46,7 +46,7 @@ type Warning struct {
 
 // Warnings returns a warning for each limit that needs attention.
 func Warnings(s *store.State) (list []Warning) {
-	for _, forecast := range []func(*store.State) (Warning, bool){keys, history} {
+	for _, forecast := range []func(*store.State) (Warning, bool){keyLimitWarning, historyLimitWarning} {
 		if w, due := forecast(s); due {
 			list = append(list, w)
 		}
@@ -54,15 +54,15 @@ func Warnings(s *store.State) (list []Warning) {
 	return list
 }
 
-// perHour returns the current rate of what since counts.
-func perHour(since func(ms int64) int, nowMs int64) int64 {
+// ratePerHour returns the current rate of what since counts.
+func ratePerHour(since func(ms int64) int, nowMs int64) int64 {
 	return int64(max(since(nowMs-hourMs), 4*since(nowMs-quarterMs)))
 }
 
-// keys adds new keys at the current rate and subtracts the stored keys as they expire, so a daily
+// keyLimitWarning adds new keys at the current rate and subtracts the stored keys as they expire, so a daily
 // peak that repeats yesterday's causes no warning.
-func keys(s *store.State) (Warning, bool) {
-	rate := perHour(func(ms int64) int { return s.Keys.Expiring(ms+store.KeyLifeMs, s.NowMs+store.KeyLifeMs) }, s.NowMs)
+func keyLimitWarning(s *store.State) (Warning, bool) {
+	rate := ratePerHour(func(ms int64) int { return s.Keys.Expiring(ms+store.KeyLifeMs, s.NowMs+store.KeyLifeMs) }, s.NowMs)
 	used, limit := int64(s.Keys.Len()), int64(s.Settings.MaxKeys)
 	w := Warning{Limit: Keys, Used: uint64(used), Max: uint64(limit),
 		Suggested: min(roundUp(max(2*limit, used+used/4, 30*rate)), fsm.MaxKeyLimit)}
@@ -73,7 +73,7 @@ func keys(s *store.State) (Warning, bool) {
 		// Generated keys expire within a minute, but others replace them.
 		growth := rate/4 - int64(s.Keys.Expiring(s.NowMs+max(ms, store.MintedKeyLifeMs), s.NowMs+ms+quarterMs))
 		if used+growth >= limit {
-			w.In = after(ms + quarterMs*(limit-used)/growth)
+			w.In = roundUpToMinutes(ms + quarterMs*(limit-used)/growth)
 			return w, true
 		}
 		used += growth
@@ -81,11 +81,11 @@ func keys(s *store.State) (Warning, bool) {
 	return w, false
 }
 
-// history warns before the size limit first deletes events, while it deletes events within the
+// historyLimitWarning warns before the size limit first deletes events, while it deletes events within the
 // retention period, and before it deletes events of the last 24 hours. A history that stays at
 // its limit and loses only older events, with no period set, is working as configured.
-func history(s *store.State) (Warning, bool) {
-	rate := perHour(func(ms int64) int { return fsm.RecordBytesSince(&s.Records, ms) }, s.NowMs)
+func historyLimitWarning(s *store.State) (Warning, bool) {
+	rate := ratePerHour(func(ms int64) int { return fsm.RecordBytesSince(&s.Records, ms) }, s.NowMs)
 	used, limit := int64(s.Records.Bytes()), int64(s.Settings.HistoryLimit())
 	keptMs, periodMs := s.NowMs-fsm.OldestRecordMs(&s.Records), int64(s.Settings.History.Days)*dayMs
 	needed := max(2*limit, 30*rate)
@@ -109,13 +109,15 @@ func history(s *store.State) (Warning, bool) {
 		return w, false
 	}
 	if inMs > 0 {
-		w.In = after(inMs)
+		w.In = roundUpToMinutes(inMs)
 	}
 	return w, inMs < horizonMs
 }
 
-// after rounds a positive time up to whole minutes.
-func after(ms int64) time.Duration { return time.Duration(max((ms+59_999)/60_000, 1)) * time.Minute }
+// roundUpToMinutes rounds a positive time up to whole minutes.
+func roundUpToMinutes(ms int64) time.Duration {
+	return time.Duration(max((ms+59_999)/60_000, 1)) * time.Minute
+}
 
 // roundUp rounds n up to two significant digits.
 func roundUp(n int64) uint64 {

@@ -10,22 +10,22 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A world applies one entry every ten minutes of virtual time.
-type world struct {
+// A fixture applies one entry every ten minutes of virtual time.
+type fixture struct {
 	t *testing.T
 	*store.State
 	sent, padding int
 }
 
-func newWorld(t *testing.T) *world {
-	w := &world{t: t, State: store.NewState()}
+func newFixture(t *testing.T) *fixture {
+	w := &fixture{t: t, State: store.NewState()}
 	w.Semantics, w.NowMs = store.Semantics, 1_800_000_000_000
 	return w
 }
 
-// pass applies n writes every ten minutes for d. Each write stores a key and an event of about
+// writeFor applies n writes every ten minutes for d. Each write stores a key and an event of about
 // padding bytes.
-func (w *world) pass(d time.Duration, n, padding int) {
+func (w *fixture) writeFor(d time.Duration, n, padding int) {
 	for range d / (10 * time.Minute) {
 		list := make([]fsm.Command, n)
 		for i := range list {
@@ -37,7 +37,7 @@ func (w *world) pass(d time.Duration, n, padding int) {
 }
 
 // apply advances the time and applies one entry.
-func (w *world) apply(afterMs int64, commands ...fsm.Command) {
+func (w *fixture) apply(afterMs int64, commands ...fsm.Command) {
 	nowMs, items := w.NowMs+afterMs, make([]fsm.Item, len(commands))
 	for i, command := range commands {
 		w.sent++
@@ -50,15 +50,15 @@ func (w *world) apply(afterMs int64, commands ...fsm.Command) {
 	}
 }
 
-func (w *world) want(limit string, least, most time.Duration, says string) {
+func (w *fixture) wantWarning(limit string, minimum, maximum time.Duration, says string) {
 	w.t.Helper()
 	list := Warnings(w.State)
-	if len(list) != 1 || list[0].Limit != limit || list[0].In < least || list[0].In > most || !strings.Contains(list[0].Says(), says) {
-		w.t.Fatalf("got %+v, want %s in %s to %s, saying %q", list, limit, least, most, says)
+	if len(list) != 1 || list[0].Limit != limit || list[0].In < minimum || list[0].In > maximum || !strings.Contains(list[0].Says(), says) {
+		w.t.Fatalf("got %+v, want %s in %s to %s, saying %q", list, limit, minimum, maximum, says)
 	}
 }
 
-func (w *world) wantNone() {
+func (w *fixture) wantNoWarning() {
 	w.t.Helper()
 	if list := Warnings(w.State); len(list) > 0 {
 		w.t.Fatal(list[0].Says())
@@ -66,49 +66,49 @@ func (w *world) wantNone() {
 }
 
 func TestKeyForecast(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.Settings.MaxKeys = 1000
 	for range 48 { // 86 % of the limit, but steady
-		w.pass(time.Hour, 6, 0)
+		w.writeFor(time.Hour, 6, 0)
 		if w.sent > 900 {
-			w.wantNone()
+			w.wantNoWarning()
 		}
 	}
-	w.pass(time.Hour, 9, 0)
-	w.want(Keys, 2*time.Hour, Horizon, "run: rondo cluster limits --idempotency-keys 2")
-	w.pass(8*time.Hour, 9, 0)
-	w.want(Keys, 0, 0, "is reached")
+	w.writeFor(time.Hour, 9, 0)
+	w.wantWarning(Keys, 2*time.Hour, Horizon, "run: rondo cluster limits --idempotency-keys 2")
+	w.writeFor(8*time.Hour, 9, 0)
+	w.wantWarning(Keys, 0, 0, "is reached")
 	w.Settings.MaxKeys = Warnings(w.State)[0].Suggested
-	w.pass(25*time.Hour, 9, 0)
-	w.wantNone()
+	w.writeFor(25*time.Hour, 9, 0)
+	w.wantNoWarning()
 }
 
 func TestHistoryForecast(t *testing.T) {
 	const padding = 60_000 // with one write, 8 MiB a day
-	w := newWorld(t)
+	w := newFixture(t)
 	w.Settings.RecordBytes = 16 << 20
-	w.pass(24*time.Hour, 1, padding)
-	w.wantNone()
-	w.pass(14*time.Hour, 1, padding)
-	w.want(History, time.Minute, Horizon, "--history-mib 3")
-	w.pass(12*time.Hour, 1, padding)
-	w.wantNone() // only events older than a day are deleted, and no period promises more
+	w.writeFor(24*time.Hour, 1, padding)
+	w.wantNoWarning()
+	w.writeFor(14*time.Hour, 1, padding)
+	w.wantWarning(History, time.Minute, Horizon, "--history-mib 3")
+	w.writeFor(12*time.Hour, 1, padding)
+	w.wantNoWarning() // only events older than a day are deleted, and no period promises more
 
 	w.Settings.History.Days = 7
-	w.want(History, 0, 0, "is deleting")
+	w.wantWarning(History, 0, 0, "is deleting")
 	w.Settings.History.Days = 0
 
 	for w.Forgotten.Early == 0 {
-		w.pass(time.Hour, 12, padding)
-		w.want(History, 0, Horizon, "--history-mib")
+		w.writeFor(time.Hour, 12, padding)
+		w.wantWarning(History, 0, Horizon, "--history-mib")
 	}
-	w.want(History, 0, 0, "is deleting")
+	w.wantWarning(History, 0, 0, "is deleting")
 }
 
 // Notes are stored beside the events. They count towards the limit, so they must count towards the
 // rate, also while deletions keep the history small.
 func TestHistoryForecastCountsNotes(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	w.Settings.RecordBytes = 16 << 20
 	w.apply(1, fsm.PutInbox{ID: "in", Name: "In"})
 	w.apply(1, fsm.OpenConversation{ID: "c", Inbox: "in", From: &store.Sender{Address: "+15550100"}, MintedContact: "k"})
@@ -128,12 +128,12 @@ func TestHistoryForecastCountsNotes(t *testing.T) {
 	}
 	for range 90 {
 		if notes(200, strings.Repeat("字", 1990)); w.Forgotten.Early > 0 {
-			w.want(History, 0, Horizon, "--history-mib")
+			w.wantWarning(History, 0, Horizon, "--history-mib")
 		}
 	}
 	if w.Forgotten.Early < 3 {
 		t.Fatalf("only %d segments were deleted early", w.Forgotten.Early)
 	}
 	w.Settings.RecordBytes = Warnings(w.State)[0].Suggested << 20
-	w.wantNone()
+	w.wantNoWarning()
 }

@@ -28,7 +28,7 @@ type Timeline struct {
 	// Observe, if set, is called for each new record. It may schedule actions, but not apply commands.
 	Observe func(*store.Record)
 
-	planned actions
+	planned actionHeap
 	added   int
 	err     error // the first failure; it ends the run
 }
@@ -127,11 +127,11 @@ type action struct {
 	do           func()
 }
 
-// actions is a heap, earliest first.
-type actions []action
+// actionHeap is a heap, earliest first.
+type actionHeap []action
 
-func (a *actions) Len() int { return len(*a) }
-func (a *actions) Less(i, j int) bool {
+func (a *actionHeap) Len() int { return len(*a) }
+func (a *actionHeap) Less(i, j int) bool {
 	switch x, y := &(*a)[i], &(*a)[j]; {
 	case x.ms != y.ms:
 		return x.ms < y.ms
@@ -141,9 +141,9 @@ func (a *actions) Less(i, j int) bool {
 		return x.added < y.added
 	}
 }
-func (a *actions) Swap(i, j int) { (*a)[i], (*a)[j] = (*a)[j], (*a)[i] }
-func (a *actions) Push(x any)    { *a = append(*a, x.(action)) }
-func (a *actions) Pop() any {
+func (a *actionHeap) Swap(i, j int) { (*a)[i], (*a)[j] = (*a)[j], (*a)[i] }
+func (a *actionHeap) Push(x any)    { *a = append(*a, x.(action)) }
+func (a *actionHeap) Pop() any {
 	last := (*a)[len(*a)-1]
 	*a = (*a)[:len(*a)-1]
 	return last
