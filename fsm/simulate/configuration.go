@@ -85,7 +85,7 @@ func resourceOf(r store.Revision) resource {
 }
 
 // configurationInput returns the input for a recorded change of configuration, or nil.
-func configurationInput(read *historyReader, rec *store.Record) func(*replay) {
+func (read *historyReader) configurationInput(rec *store.Record) func(*replay) {
 	now := read.now
 	var revisions []store.Revision
 	if resource, changed := ChangedBy(rec); changed {
@@ -103,7 +103,7 @@ func configurationInput(read *historyReader, rec *store.Record) func(*replay) {
 	}
 	var special fsm.Command // the request, if a revision does not say enough
 	if rec.Event == store.AgentRemoved {
-		special = removalCommand(read, rec)
+		special = read.removalCommand(rec)
 	}
 	return func(r *replay) {
 		for _, revision := range revisions {

@@ -60,14 +60,14 @@ func (r *replay) overwriteContact(row store.Contact) store.Contact {
 }
 
 // contactInput returns the input for a request that changed a contact.
-func contactInput(r *historyReader, rec store.Record) func(*replay) {
+func (r *historyReader) contactInput(rec store.Record) func(*replay) {
 	now := r.now
 	before, after := contactAt(now, rec.Contact, rec.Seq-1), contactAt(now, rec.Contact, rec.Seq)
 	switch {
 	case store.IsErased(&now.Contacts, rec.Contact) && rec.Event != store.FormSubmitted:
 		return nil
 	case rec.Event == store.FormSubmitted:
-		return formInput(r, rec, before, after)
+		return r.formInput(rec, before, after)
 	case rec.Event == store.ContactQualified:
 		return func(run *replay) {
 			run.tryApply(rec.Actor, fsm.QualifyContact{Contact: run.ensureContact(rec.Contact, rec.Seq-1).ID})
@@ -121,7 +121,7 @@ func conversationsMovedMode(now *store.State, change store.Record) string {
 
 // formInput returns the input for a form. Its name has no record, so it is taken from a rule that it
 // triggered.
-func formInput(r *historyReader, rec store.Record, before, after store.Contact) func(*replay) {
+func (r *historyReader) formInput(rec store.Record, before, after store.Contact) func(*replay) {
 	form := fsm.SubmitForm{Inbox: r.now.Inboxes.IDOf(rec.Inbox), Form: "form", Fields: fieldMap(after.Fields),
 		Language: after.Language, Region: after.Region, Tags: after.Tags, MintedContact: after.ID}
 	for _, other := range r.group {

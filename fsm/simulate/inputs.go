@@ -38,7 +38,7 @@ func openingInput(now *store.State, rec store.Record, row store.Conversation, id
 		case lead:
 			r.apply(actor, fsm.AssignContact{Contact: customer.ID, Team: team, KeepOpen: keepOpen, MintedID: id})
 		case written:
-			openByMessage(r, actor, open, customer)
+			r.openByMessage(actor, open, customer)
 		default:
 			r.apply(actor, open)
 		}
@@ -46,7 +46,7 @@ func openingInput(now *store.State, rec store.Record, row store.Conversation, id
 }
 
 // openByMessage opens a conversation with the customer's message.
-func openByMessage(r *replay, actor string, open fsm.OpenConversation, customer store.Contact) {
+func (r *replay) openByMessage(actor string, open fsm.OpenConversation, customer store.Contact) {
 	s := r.State
 	inbox, _ := s.Inboxes.ByID(open.Inbox)
 	latest, found := s.Conversations.LatestOf(customer.Handle, inbox.Handle)
@@ -98,7 +98,7 @@ func stepsIfStatus(command func(*replay, store.ConversationID) fsm.Command, stat
 
 // stepsOf returns the requests that a record about a conversation reports. Most records are
 // consequences, and report none.
-func stepsOf(r *historyReader, rec *store.Record) []trackStep {
+func (r *historyReader) stepsOf(rec *store.Record) []trackStep {
 	switch event := rec.Event; {
 	case event == store.MessageReceived, rec.MessageID != "" && event == store.ConversationReopened:
 		return []trackStep{{kind: stepMessage, command: messageCommand(store.Inbound, rec.Automatic)}}
@@ -127,7 +127,7 @@ func stepsOf(r *historyReader, rec *store.Record) []trackStep {
 	case event == store.ConversationTagged, event == store.ConversationUntagged:
 		return tagSteps(rec)
 	default:
-		return decisionSteps(r, rec)
+		return r.decisionSteps(rec)
 	}
 }
 
@@ -151,7 +151,7 @@ func tagSteps(rec *store.Record) (steps []trackStep) {
 // decisionSteps returns the step for a person's decision. A transfer is about the conversation's
 // subject, so it is always made. The others respond to one assignee, and are only made while the
 // conversation has the same one.
-func decisionSteps(r *historyReader, rec *store.Record) []trackStep {
+func (r *historyReader) decisionSteps(rec *store.Record) []trackStep {
 	holder, refund := r.open[rec.Conversation].tenure.holder, rec.Event == store.TurnRefunded
 	command, always := decisionCommand(r.now, rec)
 	if command == nil {
@@ -227,7 +227,7 @@ func newestDecision(s *store.State, c store.Conversation, turn bool) string {
 
 // generalInput returns the input for a record about no conversation, or nil. first means that it is
 // the first record of its request.
-func generalInput(r *historyReader, rec *store.Record, first bool) func(*replay) {
+func (r *historyReader) generalInput(rec *store.Record, first bool) func(*replay) {
 	now := r.now
 	agent, team := now.Agents.IDOf(rec.Agent), now.Teams.IDOf(rec.Team)
 	send := func(c fsm.Command) func(*replay) { return func(run *replay) { run.tryApply(system, c) } }
@@ -245,7 +245,7 @@ func generalInput(r *historyReader, rec *store.Record, first bool) func(*replay)
 	case store.WrapUpEnded:
 		return send(fsm.EndWrapUp{Agent: agent})
 	case store.AgentRedistributed:
-		return send(redistributionCommand(r, rec))
+		return send(r.redistributionCommand(rec))
 	case store.SkipCancelled:
 		return send(fsm.UnskipTurn{Team: team, Agent: agent})
 	case store.RotationResorted:
@@ -258,9 +258,9 @@ func generalInput(r *historyReader, rec *store.Record, first bool) func(*replay)
 		if !first {
 			return nil
 		}
-		return contactInput(r, *rec)
+		return r.contactInput(*rec)
 	default:
-		return configurationInput(r, rec)
+		return r.configurationInput(rec)
 	}
 }
 

@@ -24,7 +24,7 @@ func pausesAgent(s *store.State, id store.AgentID) bool {
 
 // scheduleResume ends an agent's pause when they really next responded to an offer, unless a recorded
 // presence has ended it by then.
-func scheduleResume(r *replay, id store.AgentID) {
+func (r *replay) scheduleResume(id store.AgentID) {
 	times := r.history.responses[id]
 	next, _ := slices.BinarySearch(times, r.NowMs+1)
 	if next == len(times) {

@@ -109,7 +109,7 @@ type trackPlayer struct {
 	seed    uint64
 }
 
-func newPlayerRegistry(r *replay) playerRegistry {
+func (r *replay) newPlayerRegistry() playerRegistry {
 	c := playerRegistry{byID: map[store.ConversationID]*trackPlayer{}, leads: map[store.ContactID][]*trackPlayer{}, byHandle: map[store.ConversationHandle]*trackPlayer{}}
 	handled := func(t *conversationTrack) bool {
 		return t.actual.assignedMs != 0 && t.actual.closedMs != 0 && len(t.steps) > 0

@@ -167,7 +167,7 @@ func (r *historyReader) readGroup() {
 			r.readPresence(rec)
 		case r.effects[rec.ID]:
 		case isFromRequest(rec) && !configured: // later changes in the group are consequences
-			if play := generalInput(r, rec, i == 0); play != nil {
+			if play := r.generalInput(rec, i == 0); play != nil {
 				r.inputs, configured = append(r.inputs, globalInput{rec.TimeMs, r.order, play}), true
 			}
 		}
@@ -186,7 +186,7 @@ func (r *historyReader) readConversation(rec *store.Record) {
 		c = r.newTrack(rec)
 	}
 	if isFromRequest(rec) && !r.effects[rec.ID] && rec.Seq != c.formSeq {
-		for _, s := range stepsOf(r, rec) {
+		for _, s := range r.stepsOf(rec) {
 			s.atMs, s.order, s.actor, s.after = rec.TimeMs, r.order, rec.Actor, c.tenure
 			s.byHolder = c.tenure.holder != "" && rec.Actor == agentActor(c.tenure.holder)
 			s.work = c.tenure.holder != "" && (s.work || s.byHolder) && s.kind != stepMessage

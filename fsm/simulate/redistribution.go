@@ -13,9 +13,9 @@ import (
 const jobGapMs = 10 * secondMs
 
 // removalCommand returns the request that removed an agent.
-func removalCommand(r *historyReader, rec *store.Record) fsm.Command {
+func (r *historyReader) removalCommand(rec *store.Record) fsm.Command {
 	if i := slices.IndexFunc(r.group, func(other store.Record) bool { return other.Event == store.AgentRedistributed }); i >= 0 {
-		c := redistributionCommand(r, &r.group[i])
+		c := r.redistributionCommand(&r.group[i])
 		return fsm.DeleteAgent{ID: c.Agent, Conversations: c.Conversations, ToAgent: c.ToAgent, ToTeam: c.ToTeam}
 	}
 	return fsm.DeleteAgent{ID: r.now.Agents.IDOf(rec.Agent), Conversations: requeueMode(r.now, rec, store.AgentRemoved)}
@@ -23,7 +23,7 @@ func removalCommand(r *historyReader, rec *store.Record) fsm.Command {
 
 // redistributionCommand returns the request that passed on an agent's work. The record names only a team, so
 // the other options are inferred from the effects, which are marked so that they are not replayed as requests.
-func redistributionCommand(r *historyReader, request *store.Record) fsm.RedistributeAgent {
+func (r *historyReader) redistributionCommand(request *store.Record) fsm.RedistributeAgent {
 	now, departing, lastMs := r.now, request.Agent, request.TimeMs
 	c := fsm.RedistributeAgent{Agent: now.Agents.IDOf(departing), ToTeam: now.Teams.IDOf(request.Team), Conversations: "keep"}
 	var successor store.AgentHandle

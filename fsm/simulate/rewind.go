@@ -58,10 +58,10 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 	if err := w.putConversations(period, progress.Part(0, 0.3)); err != nil {
 		return nil, err
 	}
-	if err := putContacts(w, period, progress.Part(0.3, 0.5)); err != nil {
+	if err := w.putContacts(period, progress.Part(0.3, 0.5)); err != nil {
 		return nil, err
 	}
-	if err := restoreTeams(w, teams, progress.Part(0.5, 1)); err != nil {
+	if err := w.restoreTeams(teams, progress.Part(0.5, 1)); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(w.queued, func(a, b store.Conversation) int { return cmp.Compare(a.Assignment.QueueSeq, b.Assignment.QueueSeq) })
@@ -74,7 +74,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 			s.Editions.Put(store.Edition{Rule: rule.Handle, Edition: rule.Edition, Body: *rule.Live})
 		}
 	}
-	setReplyTimers(w)
+	w.setReplyTimers()
 	return s, w.Err()
 }
 

@@ -54,7 +54,7 @@ type memberAccount struct {
 	credits []store.Credit // unspent, oldest first
 }
 
-func newTurnLedger(w *rewinder) *turnLedger {
+func (w *rewinder) newTurnLedger() *turnLedger {
 	l := &turnLedger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, accounts: map[seatKey]*memberAccount{}}
 	l.beforeFairShare = w.now.Semantics < fsm.FairShareSince
 	for team := range w.State.Teams.FromID("") {
@@ -63,11 +63,11 @@ func newTurnLedger(w *rewinder) *turnLedger {
 			if t.rateFromMs = w.NowMs - team.Rate.WindowMs + 1; team.Rate.Period != 0 {
 				t.rateFromMs, _ = team.Zone.Span(team.Rate.Period, w.NowMs)
 			}
-			t.rateFromMs = conditionHeldSince(w, team, t.rateFromMs, limits)
+			t.rateFromMs = w.conditionHeldSince(team, t.rateFromMs, limits)
 		}
 		if evens := func(row store.Team) bool { return row.Rotation.Strategy == store.FewestGiven }; evens(team) {
 			t.totalFromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), w.NowMs)
-			t.totalFromMs = conditionHeldSince(w, team, t.totalFromMs, evens)
+			t.totalFromMs = w.conditionHeldSince(team, t.totalFromMs, evens)
 		}
 		l.teams[team.Handle], l.fromMs = t, min(l.fromMs, t.rateFromMs, t.totalFromMs)
 	}
@@ -75,7 +75,7 @@ func newTurnLedger(w *rewinder) *turnLedger {
 }
 
 // conditionHeldSince returns since when a condition has held for a team's configuration, but not before fromMs.
-func conditionHeldSince(w *rewinder, team store.Team, fromMs int64, holds func(store.Team) bool) int64 {
+func (w *rewinder) conditionHeldSince(team store.Team, fromMs int64, holds func(store.Team) bool) int64 {
 	resource, sinceMs := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, w.NowMs
 	for r, ok := w.now.Revisions.InForce(resource, w.first.Seq-1); ok && sinceMs > fromMs; r, ok = w.now.Revisions.InForce(resource, r.Revision-1) {
 		if row, err := store.RowOf[store.Team](r); err == nil && !holds(row) {

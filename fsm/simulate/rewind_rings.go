@@ -33,8 +33,8 @@ type pastTurns struct {
 }
 
 // restoreTeams gives the teams their members and the state of their rotations.
-func restoreTeams(w *rewinder, teams []store.Revision, progress Pace) error {
-	past, err := turnsBefore(w, progress)
+func (w *rewinder) restoreTeams(teams []store.Revision, progress Pace) error {
+	past, err := w.turnsBefore(progress)
 	if err != nil {
 		return err
 	}
@@ -74,8 +74,8 @@ func ringOf(s *store.State, rec *store.Record) (ringKey, bool) {
 	return key, true
 }
 
-func turnsBefore(w *rewinder, progress Pace) (pastTurns, error) {
-	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}, newTurnLedger(w)}
+func (w *rewinder) turnsBefore(progress Pace) (pastTurns, error) {
+	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}, w.newTurnLedger()}
 	n := 0
 	for rec := range w.now.Records.Back(w.first.ID) {
 		if n++; n > lookBack && rec.TimeMs < past.ledger.fromMs {
@@ -158,7 +158,7 @@ func (p pastTurns) restoreCursors(w *rewinder, team store.Team) {
 			cursor.Rank = agent.SortKey
 		}
 		if team.Rotation.Strategy == store.Weighted && cursor.Slot == (rotation.Slot{}) && m.Weight > 1 {
-			cursor.Slot = inferSlot(w, ring, cursor, uint32(m.Weight))
+			cursor.Slot = w.inferSlot(ring, cursor, uint32(m.Weight))
 		}
 		w.State.Cursors.Put(cursor)
 		restricted = restricted || ring.restriction != ""
@@ -176,7 +176,7 @@ const sharedRing = "*"
 
 // inferSlot finds which of the agent's turns in a weighted lap was the last. No record says so, but
 // only one of them leads to the turns that followed.
-func inferSlot(w *rewinder, ring ringKey, cursor store.Cursor, weight uint32) (best rotation.Slot) {
+func (w *rewinder) inferSlot(ring ringKey, cursor store.Cursor, weight uint32) (best rotation.Slot) {
 	const compared = 64
 	var next []*store.Decision
 	n := 0

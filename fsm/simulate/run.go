@@ -45,7 +45,7 @@ func (h *History) runReplay(ctx context.Context, model Model, translate Translat
 	s := h.start.Clone()
 	r := &replay{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs, Ticks: h.ticks}, history: h, model: model, translate: translate, calls: map[webhookCall]int{}}
 	r.Observe = r.observe
-	r.players = newPlayerRegistry(r)
+	r.players = r.newPlayerRegistry()
 	r.At(s.NowMs, 0, r.extendSchedules)
 	if draft != nil {
 		r.At(h.FromMs, 0, func() { r.applyDraft(draft) })
@@ -111,11 +111,11 @@ func (r *replay) setPresence(put fsm.PutPresence, derived bool) {
 func (r *replay) observe(rec *store.Record) {
 	switch {
 	case rec.Event == store.WebhookDue:
-		respondToWebhook(r, rec)
+		r.respondToWebhook(rec)
 	case rec.PausesAgent():
-		scheduleResume(r, r.State.Agents.IDOf(rec.Agent))
+		r.scheduleResume(r.State.Agents.IDOf(rec.Agent))
 	case rec.Event == store.PresenceChanged && r.draft != nil:
-		copyPresence(r, r.State.Agents.IDOf(rec.Agent), rec.Status)
+		r.copyPresence(r.State.Agents.IDOf(rec.Agent), rec.Status)
 	case rec.Conversation != 0:
 		if p := r.players.playerOf(r.State, rec); p != nil {
 			p.observe(rec)
@@ -124,7 +124,7 @@ func (r *replay) observe(rec *store.Record) {
 }
 
 // copyPresence gives a presence to the new agents who work like model.
-func copyPresence(r *replay, model store.AgentID, status rotation.Status) {
+func (r *replay) copyPresence(model store.AgentID, status rotation.Status) {
 	for _, id := range sortedKeys(r.draft.Like) {
 		if r.draft.Like[id] == model && id != model {
 			r.At(r.NowMs, 0, func() { r.tryApply(system, fsm.PutPresence{Agent: id, Status: status.String()}) })
@@ -134,7 +134,7 @@ func copyPresence(r *replay, model store.AgentID, status rotation.Status) {
 
 // respondToWebhook gives a rule's webhook step the response that it really got. Without one, the step
 // times out.
-func respondToWebhook(r *replay, rec *store.Record) {
+func (r *replay) respondToWebhook(rec *store.Record) {
 	call := webhookCall{r.State.Rules.IDOf(rec.Rule), r.State.Contacts.IDOf(rec.Contact)}
 	recorded, handle := r.history.calls[call], rec.Run
 	if len(recorded) == 0 {

@@ -152,9 +152,9 @@ func (a Account) membership(by string) Membership {
 }
 
 // contactMembership returns the contact's account by one way. Domains in except form no account.
-func contactMembership(s *State, contact *Contact, by string, except []string) Membership {
+func (s *State) contactMembership(contact *Contact, by string, except []string) Membership {
 	if by == ByField {
-		return membershipByCompanyName(s, normalizeCompanyName(AttributeNamed(contact.Fields, s.Settings.Accounts.CompanyField())))
+		return s.membershipByCompanyName(normalizeCompanyName(AttributeNamed(contact.Fields, s.Settings.Accounts.CompanyField())))
 	}
 	for i := range contact.Addresses {
 		if domain := emailDomain(contact.Normal(i)); domain != "" && ListedParent(except, domain) == "" {
@@ -167,7 +167,7 @@ func contactMembership(s *State, contact *Contact, by string, except []string) M
 }
 
 // membershipByCompanyName returns the account of a folded company name.
-func membershipByCompanyName(s *State, name string) Membership {
+func (s *State) membershipByCompanyName(name string) Membership {
 	if saved, ok := s.Accounts.ByAlias("=" + name); ok && name != "" {
 		return saved.membership(ByField)
 	}
@@ -214,7 +214,7 @@ func MembershipsOf(s *State, contact *Contact, how *SameCompany) (list []Members
 		if how.By != by && how.By != byBoth {
 			continue
 		}
-		if m := contactMembership(s, contact, by, how.Except); m.Key != "" {
+		if m := s.contactMembership(contact, by, how.Except); m.Key != "" {
 			list = append(list, m)
 		}
 	}
@@ -231,7 +231,7 @@ func AccountOwner(s *State, accounts []Membership) (owner AgentHandle, colleague
 		if agent, ok := s.Agents.Shown(m.Saved.Owner); ok {
 			return agent.Handle, 0
 		}
-		if first := longestOwnedContact(s, m); first.contact != 0 {
+		if first := s.longestOwnedContact(m); first.contact != 0 {
 			return first.owner, first.contact
 		}
 	}

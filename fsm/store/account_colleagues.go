@@ -59,7 +59,7 @@ func (c *Contact) colleagueKeys() (keys []colleagueKey) {
 }
 
 // companyHashes returns the hashes under which the account's contacts are indexed.
-func companyHashes(s *State, m Membership) (traits []uint32) {
+func (s *State) companyHashes(m Membership) (traits []uint32) {
 	field := s.Settings.Accounts.CompanyField()
 	switch {
 	case m.Saved.Handle == 0 && m.By == ByField:
@@ -75,8 +75,8 @@ func companyHashes(s *State, m Membership) (traits []uint32) {
 
 // longestOwnedContact returns the account's contact that has had an owner for longest, ignoring removed
 // owners, or the zero value. It costs a few lookups for each distinct owner.
-func longestOwnedContact(s *State, m Membership) (first colleagueKey) {
-	for _, trait := range companyHashes(s, m) {
+func (s *State) longestOwnedContact(m Membership) (first colleagueKey) {
+	for _, trait := range s.companyHashes(m) {
 		for from := (colleagueKey{companyHash: trait}); ; {
 			key, ok := s.Contacts.colleagues.Next(from)
 			if !ok || key.companyHash != trait {
@@ -84,7 +84,7 @@ func longestOwnedContact(s *State, m Membership) (first colleagueKey) {
 			}
 			from.owner = key.owner + 1
 			if _, exists := s.Agents.Shown(key.owner); exists {
-				first = longerOwnedContact(s, m, key, first)
+				first = s.longerOwnedContact(m, key, first)
 			}
 		}
 	}
@@ -93,7 +93,7 @@ func longestOwnedContact(s *State, m Membership) (first colleagueKey) {
 
 // longerOwnedContact returns the first contact of the account with the trait and owner of from, unless best
 // has had an owner for longer.
-func longerOwnedContact(s *State, m Membership, from, best colleagueKey) colleagueKey {
+func (s *State) longerOwnedContact(m Membership, from, best colleagueKey) colleagueKey {
 	looked := 0
 	for key := range s.Contacts.colleagues.From(from) {
 		if looked++; key.companyHash != from.companyHash || key.owner != from.owner || looked > maxUnrelatedContacts ||

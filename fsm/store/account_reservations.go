@@ -19,7 +19,7 @@ var companyKeys = newNumberPacking(
 	func(k companyKey) NumberKey { return NumberKey{uint64(k.companyHash), uint64(k.handle), 0} },
 	func(n NumberKey) companyKey { return companyKey{uint32(n.a), ConversationHandle(n.b)} })
 
-func companyKeysOf(c *Conversation) (keys []companyKey) {
+func (c *Conversation) companyKeys() (keys []companyKey) {
 	if c == nil || !IsReserved(c) {
 		return nil
 	}
@@ -52,7 +52,7 @@ func CompanyOf(s *State, contact *Contact) string {
 func ReservationsOfAccounts(s *State, accounts []Membership) (handles []ConversationHandle) {
 	var traits []uint32
 	for _, m := range accounts {
-		traits = append(traits, companyHashes(s, m)...)
+		traits = append(traits, s.companyHashes(m)...)
 	}
 	slices.Sort(traits)
 	for _, trait := range slices.Compact(traits) {
@@ -74,7 +74,7 @@ func AccountsNamedBy(s *State, rows ...Account) (accounts []Membership) {
 			accounts = append(accounts, MembershipAt(s, domain))
 		}
 		for _, name := range []string{string(row.ID), row.Name} {
-			accounts = append(accounts, membershipByCompanyName(s, normalizeCompanyName(name)))
+			accounts = append(accounts, s.membershipByCompanyName(normalizeCompanyName(name)))
 		}
 	}
 	return accounts

@@ -54,7 +54,7 @@ type Sender struct {
 
 // previousAssignee returns the assignee before d or, if the conversation was left to the rules in
 // between, before that.
-func previousAssignee(s *State, d *Decision, c *Conversation) AgentHandle {
+func (s *State) previousAssignee(d *Decision, c *Conversation) AgentHandle {
 	if d.Before != 0 || d.Former == nil || d.Former.State != StateManual || d.Former.Cause != CauseRule {
 		return d.Before
 	}

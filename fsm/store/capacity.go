@@ -98,7 +98,7 @@ func IsLimitReached(s *State, at LoadKey) bool {
 
 // isAtCapacity reports whether the agent has reached their own limit or the team's, and the team's
 // rotation respects capacity.
-func isAtCapacity(s *State, team Team, agent AgentHandle) bool {
+func (s *State) isAtCapacity(team Team, agent AgentHandle) bool {
 	return !team.Rotation.IgnoreCapacity && (IsLimitReached(s, LoadKey{Agent: agent}) ||
 		team.Handle != 0 && IsLimitReached(s, LoadKey{Agent: agent, Team: team.Handle}))
 }
@@ -107,14 +107,14 @@ func isAtCapacity(s *State, team Team, agent AgentHandle) bool {
 // verdict is not enough, because it may name another reason, such as being away.
 func AtRate(s *State, m Member) bool {
 	team, _ := s.Teams.Get(m.Team)
-	return m.Verdict == rotation.RateLimited || offerReachesRateLimit(s, m) || s.Semantics >= 6 && m.HasRateLimit(s, team)
+	return m.Verdict == rotation.RateLimited || s.offerReachesRateLimit(m) || s.Semantics >= 6 && m.HasRateLimit(s, team)
 }
 
 // LimitReachedBy reports whether the agent has no free slot for c in a team.
 func LimitReachedBy(s *State, c *Conversation, handle TeamHandle, agent AgentHandle) bool {
 	team, _ := s.Teams.Get(handle)
 	team = OverrideOf(c).Over(team)
-	return isAtCapacity(s, team, agent) ||
+	return s.isAtCapacity(team, agent) ||
 		c.Inbox != 0 && !team.Rotation.IgnoreCapacity && IsLimitReached(s, LoadKey{Agent: agent, Inbox: c.Inbox})
 }
 

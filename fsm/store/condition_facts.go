@@ -39,7 +39,7 @@ func (f *Facts) contactField(field fieldNumber, name string) (found Fact) {
 	case ContactReturning:
 		found.yes = f.isReturningContact()
 	case contactOwnerField:
-		found.Text = agentIDOf(f.State, c.Owner)
+		found.Text = f.State.agentIDOf(c.Owner)
 	case contactTagsField:
 		found.set = c.Tags
 	case contactLanguage:
@@ -75,7 +75,7 @@ func (f *Facts) companyField(field fieldNumber) (found Fact) {
 		}
 	case contactAccountOwner:
 		owner, _ := AccountOwner(f.State, MembershipsOf(f.State, &c, nil))
-		found.Text = agentIDOf(f.State, owner)
+		found.Text = f.State.agentIDOf(owner)
 	default:
 		for _, m := range MembershipsOf(f.State, &c, nil) {
 			if field == contactAccount {
@@ -107,7 +107,7 @@ func (f *Facts) conversationField(field fieldNumber, name string) (found Fact) {
 	case conversationTagsField:
 		found.set = c.Tags
 	case conversationAge:
-		found.number = secondsSince(f.State, c.OpenedMs)
+		found.number = f.State.secondsSince(c.OpenedMs)
 	case conversationStatusField:
 		found.Text = c.Status.String()
 	case conversationState:
@@ -116,7 +116,7 @@ func (f *Facts) conversationField(field fieldNumber, name string) (found Fact) {
 		team, _ := f.State.Teams.Get(c.Assignment.Team)
 		found.Text = string(team.ID)
 	case conversationAssignee:
-		found.Text = agentIDOf(f.State, c.Assignment.Assignee)
+		found.Text = f.State.agentIDOf(c.Assignment.Assignee)
 	case conversationUnread:
 		found.number = uint64(c.Talk.Unread)
 	case conversationAttribute:
@@ -151,7 +151,7 @@ func (f *Facts) teamField(field fieldNumber, of string) (found Fact) {
 		found.number = uint64(queue.Waiting)
 	case teamLongestWait:
 		if oldest, waits := OldestIn(f.State.Conversations, team.Handle); waits {
-			found.number = secondsSince(f.State, oldest.Assignment.SinceMs)
+			found.number = f.State.secondsSince(oldest.Assignment.SinceMs)
 		}
 	default:
 		found.exists = false
@@ -194,7 +194,7 @@ func (f *Facts) scheduleField(field fieldNumber, of string) (found Fact) {
 	if field == scheduleOpenField {
 		found.yes = ScheduleOpen(f.State, schedule)
 	} else {
-		found.set = activeShiftNames(f.State, schedule)
+		found.set = f.State.activeShiftNames(schedule)
 	}
 	return found
 }
@@ -220,7 +220,7 @@ func (f *Facts) isReturningContact() bool {
 }
 
 // agentIDOf returns the agent's id, or "" if there is no such agent or the agent was removed.
-func agentIDOf(s *State, handle AgentHandle) string {
+func (s *State) agentIDOf(handle AgentHandle) string {
 	if handle == 0 {
 		return ""
 	}
@@ -238,7 +238,7 @@ func AttributeNamed(list []Attribute, name string) string {
 	return ""
 }
 
-func secondsSince(s *State, ms int64) uint64 { return uint64(max(s.NowMs-ms, 0) / 1000) }
+func (s *State) secondsSince(ms int64) uint64 { return uint64(max(s.NowMs-ms, 0) / 1000) }
 
 // IsQualified reports whether the contact is qualified.
 func IsQualified(c *Contact) bool { return c.QualifiedMs != 0 }

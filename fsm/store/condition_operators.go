@@ -89,13 +89,13 @@ func (c *Condition) Accepts(field *ConditionField, found *Fact, nowMs int64) boo
 	switch {
 	case field.Several() && len(found.set) > 0:
 		if c.Op == OpIsNot || c.Op == OpNotIn {
-			return !slices.ContainsFunc(found.set, func(text string) bool { return !matchesText(c, text, nowMs) })
+			return !slices.ContainsFunc(found.set, func(text string) bool { return !c.matchesText(text, nowMs) })
 		}
-		return slices.ContainsFunc(found.set, func(text string) bool { return matchesText(c, text, nowMs) })
+		return slices.ContainsFunc(found.set, func(text string) bool { return c.matchesText(text, nowMs) })
 	case field.Type == FieldText:
-		return matchesText(c, found.Text, nowMs)
+		return c.matchesText(found.Text, nowMs)
 	case field.Type == FieldSet:
-		return matchesSet(c, found.set)
+		return c.matchesSet(found.set)
 	case field.Type == FieldNumber:
 		wanted, err := strconv.ParseUint(c.Value, 10, 64)
 		return err == nil && matchesOrdering(c.Op, cmp.Compare(found.number, wanted))
@@ -119,7 +119,7 @@ func formatBool(yes bool) string {
 	return "false"
 }
 
-func matchesText(c *Condition, text string, nowMs int64) bool {
+func (c *Condition) matchesText(text string, nowMs int64) bool {
 	switch c.Op {
 	case OpIs:
 		return text == c.Value
@@ -134,9 +134,9 @@ func matchesText(c *Condition, text string, nowMs int64) bool {
 	case OpEndsWith:
 		return strings.HasSuffix(text, c.Value)
 	case OpAtLeast, OpAtMost, OpMoreThan, OpLessThan:
-		return matchesDecimal(c, text)
+		return c.matchesDecimal(text)
 	case OpBefore, OpAfter, OpOnOrBefore, OpOnOrAfter:
-		return matchesDate(c, text, nowMs)
+		return c.matchesDate(text, nowMs)
 	case OpContains:
 		return strings.Contains(text, c.Value)
 	case OpSet:
@@ -148,7 +148,7 @@ func matchesText(c *Condition, text string, nowMs int64) bool {
 	}
 }
 
-func matchesSet(c *Condition, set []string) bool {
+func (c *Condition) matchesSet(set []string) bool {
 	switch c.Op {
 	case OpHas:
 		return slices.Contains(set, c.Value)

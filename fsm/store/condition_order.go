@@ -43,7 +43,7 @@ func (d decimal) compare(other decimal) int {
 	return order
 }
 
-func matchesDecimal(c *Condition, text string) bool {
+func (c *Condition) matchesDecimal(text string) bool {
 	number, isNumber := parseDecimal(text)
 	wanted, valid := parseDecimal(c.Value)
 	return isNumber && valid && matchesOrdering(c.Op, number.compare(wanted))
@@ -140,7 +140,7 @@ func parseDateValue(text string, nowMs int64) (timeRange, bool) {
 
 // matchesDate compares the start of the date in text with the whole period of the value, so that
 // any time on a day is neither before nor after that day.
-func matchesDate(c *Condition, text string, nowMs int64) bool {
+func (c *Condition) matchesDate(text string, nowMs int64) bool {
 	date, isDate := parseDate(text)
 	wanted, valid := parseDateValue(c.Value, nowMs)
 	order := 0

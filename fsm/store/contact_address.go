@@ -106,25 +106,25 @@ func (t Contacts) reindexAddresses(old, row *Contact) {
 	for _, key := range before {
 		if !slices.Contains(after, key) {
 			t.Addresses.Remove(key)
-			updateDuplicateIndex(t, key)
+			t.updateDuplicateIndex(key)
 		}
 	}
 	for _, key := range after {
 		if !slices.Contains(before, key) {
 			t.Addresses.Add(key)
-			updateDuplicateIndex(t, key)
+			t.updateDuplicateIndex(key)
 		}
 	}
 }
 
 // updateDuplicateIndex updates the index of duplicates after a contact gained or lost key.
-func updateDuplicateIndex(t Contacts, key ContactAddress) {
+func (t Contacts) updateDuplicateIndex(key ContactAddress) {
 	if key.Written {
 		return
 	}
 	form := ContactAddress{Address: key.Address}
 	shared := 0
-	eachWithAddressKey(t, form, func(ContactHandle) bool { shared++; return shared < 2 })
+	t.eachWithAddressKey(form, func(ContactHandle) bool { shared++; return shared < 2 })
 	if shared > 1 {
 		t.Doubled.Add(form)
 		return
@@ -137,12 +137,12 @@ func updateDuplicateIndex(t Contacts, key ContactAddress) {
 // Sharing yields the contacts that have key, oldest first.
 func (t Contacts) Sharing(key ContactAddress) iter.Seq[Contact] {
 	return func(yield func(Contact) bool) {
-		eachWithAddressKey(t, key, func(handle ContactHandle) bool { return yield(*t.Find(handle)) })
+		t.eachWithAddressKey(key, func(handle ContactHandle) bool { return yield(*t.Find(handle)) })
 	}
 }
 
 // eachWithAddressKey is sharing for the path of every message: it neither allocates nor copies rows.
-func eachWithAddressKey(t Contacts, key ContactAddress, do func(ContactHandle) bool) {
+func (t Contacts) eachWithAddressKey(key ContactAddress, do func(ContactHandle) bool) {
 	for range MaxSharing {
 		next, ok := t.Addresses.Next(key)
 		if !ok || next.Address != key.Address || next.Written != key.Written || !do(next.Handle) {
@@ -166,14 +166,14 @@ func (t Contacts) Writer(from Sender) (Contact, bool) {
 		keys = keys[:2] // the same spelling may be another number in another country
 	}
 	for _, key := range keys {
-		if row, found := bestSenderMatch(t, key, from.Address); found {
+		if row, found := t.bestSenderMatch(key, from.Address); found {
 			return row, true
 		}
 	}
 	return Contact{}, false
 }
 
-func bestSenderMatch(t Contacts, key ContactAddress, written string) (best Contact, found bool) {
+func (t Contacts) bestSenderMatch(key ContactAddress, written string) (best Contact, found bool) {
 	rank := func(c Contact) int {
 		switch {
 		case c.Blocked:
@@ -186,7 +186,7 @@ func bestSenderMatch(t Contacts, key ContactAddress, written string) (best Conta
 			return 0
 		}
 	}
-	eachWithAddressKey(t, key, func(handle ContactHandle) bool {
+	t.eachWithAddressKey(key, func(handle ContactHandle) bool {
 		if row := t.Find(handle); !found || rank(*row) > rank(best) {
 			best, found = *row, true
 		}

@@ -210,7 +210,7 @@ func (t Conversations) Put(row Conversation) {
 // have a key for nearly every row.
 func (t Conversations) restoreRows(rows []encodedRow[Conversation], newest ConversationHandle) {
 	restoreRows(t.Named, rows, func(c *Conversation) ConversationHandle { return c.Handle })
-	packRestoredRows(t, rows, newest)
+	t.packRestoredRows(rows, newest)
 	common := []interface{ setBulkLoad(on bool) }{
 		t.ByContact, t.Marks, t.Pulses, t.ByAssignee, t.ByTeam, t.ByInbox,
 	}

@@ -199,7 +199,7 @@ func (l unqueuedIndexes) reindex(old, row *Conversation) {
 	l.Reserved.reindex(old, row)
 	l.Urgent.reindex(old, row)
 	l.Outside.reindex(old, row)
-	reindexAll(l.byCompany, companyKeysOf(old), companyKeysOf(row))
+	reindexAll(l.byCompany, old.companyKeys(), row.companyKeys())
 }
 
 // Aside reports whether c is pending or snoozed. Such a conversation does not count towards

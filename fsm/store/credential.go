@@ -150,7 +150,7 @@ func (t Sessions) Of(agent AgentHandle) iter.Seq[Session] {
 }
 
 // sessionByVia returns the session that via names, if it has not ended.
-func sessionByVia(s *State, via string) (Session, bool) {
+func (s *State) sessionByVia(via string) (Session, bool) {
 	digits, ok := strings.CutPrefix(via, ViaSession)
 	mark, err := strconv.ParseUint(digits, 16, 64)
 	if !ok || err != nil {

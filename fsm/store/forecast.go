@@ -22,7 +22,7 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 		m, _ := s.Members.Of(team.Handle, agent)
 		skips[uint32(agent)] = m.PendingSkips()
 	}
-	list := firstByCredit(s, team, cursor, n, skips)
+	list := s.firstByCredit(team, cursor, n, skips)
 
 	load := map[uint32]uint32{}                    // predicted assignments so far
 	evens := team.Rotation.Strategy == FewestGiven // counts skipped turns, but not credits
@@ -73,7 +73,7 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 }
 
 // firstByCredit returns up to n members who go first because they have a credit.
-func firstByCredit(s *State, team Team, cursor Cursor, n int, skips map[uint32]uint32) (list []AgentHandle) {
+func (s *State) firstByCredit(team Team, cursor Cursor, n int, skips map[uint32]uint32) (list []AgentHandle) {
 	for credit := range s.Credits.Of(team.Handle) {
 		m, seated := s.Members.Of(team.Handle, credit.Agent)
 		if len(list) == n || !seated || m.Verdict != rotation.Eligible || credit.ExpiresMs < s.NowMs || !credit.Serves(cursor) {

@@ -225,7 +225,7 @@ func (l *idempotencyKeyLog) scan(each func(*keySlot) bool) {
 
 // sortAndIndexKeys finishes a new log whose slots were pushed in hash order: it sorts them by expiry and
 // builds the index. Their expiry times must lie within 2^32 ms after fromMs.
-func sortAndIndexKeys(l *idempotencyKeyLog, fromMs int64) {
+func (l *idempotencyKeyLog) sortAndIndexKeys(fromMs int64) {
 	order := make([]uint64, l.endOffset())
 	for i := range order {
 		order[i] = packPair(uint32(l.slotAt(i).ExpiresMs-fromMs), uint32(i))

@@ -136,7 +136,7 @@ func (t Keys) FirstExpiry() (ms int64, ok bool) {
 }
 
 // readKeys reads the table from a snapshot, where the rows are in hash order.
-func readKeys(in *snapshotReader, s *State) {
+func (in *snapshotReader) readKeys(s *State) {
 	t, fromMs := s.Keys, s.NowMs-KeyLifeMs
 	readRows(in, "keys", func(row KeyRow) {
 		if slot, fits := slotFromRow(&row); fits && row.ExpiresMs >= fromMs && row.ExpiresMs-fromMs <= math.MaxUint32 {
@@ -145,7 +145,7 @@ func readKeys(in *snapshotReader, s *State) {
 			t.PutOther(row)
 		}
 	})
-	in.runAsync(func() { sortAndIndexKeys(t.Log, fromMs) })
+	in.runAsync(func() { t.Log.sortAndIndexKeys(fromMs) })
 }
 
 // A KeySource is the origin of an idempotency key. The numbers are stored in the log.

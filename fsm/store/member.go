@@ -296,7 +296,7 @@ func VerdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverri
 		return rotation.Settling
 	case HasOffer(s, m.Agent):
 		return rotation.Offered
-	case isAtCapacity(s, team, m.Agent), override.FewerThan > 0 && LoadOf(s, LoadKey{Agent: m.Agent}) >= override.FewerThan:
+	case s.isAtCapacity(team, m.Agent), override.FewerThan > 0 && LoadOf(s, LoadKey{Agent: m.Agent}) >= override.FewerThan:
 		return rotation.AtCapacity
 	case m.HasRateLimit(s, team):
 		return rotation.RateLimited

@@ -142,7 +142,7 @@ func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
 	if about == nil {
 		return n.list
 	}
-	wrote := isCustomerMessage(rec, about)
+	wrote := rec.isCustomerMessage(about)
 	n.notifyAssignees(about, wrote)
 	n.notifyUnattendedTeam(about)
 	n.notifyManualWork(about)
@@ -154,7 +154,7 @@ func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
 }
 
 // isCustomerMessage reports whether rec represents a message from the customer.
-func isCustomerMessage(rec *Record, about *Conversation) bool {
+func (rec *Record) isCustomerMessage(about *Conversation) bool {
 	switch rec.Event {
 	case MessageReceived:
 		return !rec.Automatic
@@ -203,7 +203,7 @@ func (n *noticeBuilder) notifyAssignees(about *Conversation, customerWrote bool)
 		return // notify once the rule has decided
 	}
 	again := n.rec.Event == ConversationReopened && !customerWrote
-	switch before := previousAssignee(n.state, d, about); {
+	switch before := n.state.previousAssignee(d, about); {
 	case d.Assignee != before || d.Assignee != d.Before:
 		n.add(d.Assignee, NoticeAssigned)
 		if d.Assignee != 0 {

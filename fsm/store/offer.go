@@ -179,7 +179,7 @@ const (
 
 // offerCleanupDue returns when an entry is needed to delete an expired offer. It adds a delay, because
 // an idle cluster need not be exact.
-func offerCleanupDue(s *State) (ms int64, ok bool) {
+func (s *State) offerCleanupDue() (ms int64, ok bool) {
 	oldest, ok := s.Offers.Ended.Next(OfferKey{})
 	return int64(oldest.Owner) + OfferKeptMs + MintedKeyLifeMs, ok
 }
@@ -228,7 +228,7 @@ func HasOffer(s *State, agent AgentHandle) bool {
 
 // offerReachesRateLimit reports whether the member would be at the team's rate limit after accepting
 // their open offer.
-func offerReachesRateLimit(s *State, m Member) bool {
+func (s *State) offerReachesRateLimit(m Member) bool {
 	if m.Verdict != rotation.Offered {
 		return false
 	}

@@ -54,7 +54,7 @@ func restoreRows[ID ~string, H numeric, V any](into Named[ID, H, V], rows []enco
 }
 
 // nearestConversation returns the first handle >= handle or, if falling, the last one <= handle.
-func nearestConversation(t Conversations, handle ConversationHandle, descending bool) (ConversationHandle, bool) {
+func (t Conversations) nearestConversation(handle ConversationHandle, descending bool) (ConversationHandle, bool) {
 	rows, from := StoredRows(t.Named), NumberKeyOf(handle)
 	if !descending {
 		key, _, ok := rows.Next(from)
@@ -83,7 +83,7 @@ func encodedRows(rows *btree.Map[NumberKey, any]) iter.Seq[any] {
 // never close conversations would otherwise spend most of its memory on them.
 const RecentHandles = 1 << 17
 
-func isOldEnoughToPack(c *Conversation, newest ConversationHandle) bool {
+func (c *Conversation) isOldEnoughToPack(newest ConversationHandle) bool {
 	return c.Handle+RecentHandles <= newest && isAssigned(c)
 }
 
@@ -113,11 +113,11 @@ func packOldRows[ID ~string, H numeric, V any](t Named[ID, H, V], newest H, shou
 }
 
 // packRestoredRows is packOldRows for rows that were just read from a snapshot.
-func packRestoredRows(t Conversations, restored []encodedRow[Conversation], newest ConversationHandle) {
+func (t Conversations) packRestoredRows(restored []encodedRow[Conversation], newest ConversationHandle) {
 	rows := StoredRows(t.Named)
 	rows.Gather(true)
 	for i := range restored {
-		if r := &restored[i]; r.row.Status != StatusClosed && isOldEnoughToPack(&r.row, newest) {
+		if r := &restored[i]; r.row.Status != StatusClosed && r.row.isOldEnoughToPack(newest) {
 			rows.Set(NumberKeyOf(r.row.Handle), new(r.encoded))
 		}
 	}

@@ -25,7 +25,7 @@ func (q PassedOverSearch) Each(s *State, found func(rec Record, passed PassedOve
 	if from.Compare(q.From) < 0 {
 		from = q.From
 	}
-	eachFrame(r, from, func(frame []byte) bool {
+	r.eachFrame(from, func(frame []byte) bool {
 		p, ok := PeekRecord(stripLengthPrefix(frame))
 		switch {
 		case !ok || p.TimeMs < q.SinceMs:

@@ -32,13 +32,13 @@ func phasePostings(x Index[PhaseKey, Conversation], owner uint32, p conversation
 
 // allPostings lists every conversation. It reads only keys, because decoding a packed row is
 // slow.
-func allPostings(t Conversations) postingList {
+func (t Conversations) allPostings() postingList {
 	return func(after ConversationHandle, descending bool) (ConversationHandle, bool) {
 		switch {
 		case descending && after > 0:
-			return nearestConversation(t, after-1, true)
+			return t.nearestConversation(after-1, true)
 		case !descending && after < math.MaxUint64:
-			return nearestConversation(t, after+1, false)
+			return t.nearestConversation(after+1, false)
 		}
 		return 0, false
 	}

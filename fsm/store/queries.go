@@ -101,7 +101,7 @@ func HappenedSince(s *State, after RecordID, events ...Event) bool {
 		return true
 	}
 	happened := false
-	eachFrame(r, after, func(frame []byte) bool {
+	r.eachFrame(after, func(frame []byte) bool {
 		rec := stripLengthPrefix(frame)
 		id, ok := PeekID(rec)
 		happened = ok && id.Compare(after) > 0 && slices.Contains(events, peekEvent(rec))

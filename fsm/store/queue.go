@@ -109,7 +109,7 @@ const (
 	blockNumberBits = 28
 )
 
-func queueBlockOf(c *Conversation) queueBlock {
+func (c *Conversation) queueBlock() queueBlock {
 	number := min(c.Assignment.QueueSeq>>blockSeqBits, 1<<blockNumberBits-1)
 	return queueBlock(uint64(c.Assignment.Team)<<32 | uint64(MaxPriority-c.Priority)<<blockNumberBits | number)
 }
@@ -119,7 +119,7 @@ func QueuePosition(s *State, c *Conversation) int {
 	if c.Assignment.State != StateWaiting {
 		return 0
 	}
-	block, own := queueBlockOf(c), c.Place()
+	block, own := c.queueBlock(), c.Place()
 	position := int(s.Conversations.backlog.blocks.sum(block>>32<<32, block))
 	start := QueueKey{Team: own.Team, urgency: own.urgency, seq: uint64(block) % (1 << blockNumberBits) << blockSeqBits}
 	s.Conversations.Queues.Each(start, func(at QueueKey) bool {
@@ -227,7 +227,7 @@ type backlogIndexes struct {
 // A teamInboxKey is a team and an inbox, which together decide who can see a conversation.
 type teamInboxKey uint64
 
-func teamInboxKeyOf(c *Conversation) teamInboxKey {
+func (c *Conversation) teamInboxKey() teamInboxKey {
 	return teamInboxKey(packPair(uint32(c.Assignment.Team), uint32(c.Inbox)))
 }
 
@@ -254,14 +254,14 @@ func AwaitsAgent(c *Conversation) bool {
 
 func newBacklogIndexes() backlogIndexes {
 	return backlogIndexes{
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return teamInboxKeyOf(c), AwaitsAgent(c) }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), AwaitsAgent(c) }),
 		newIndex(unassignedAgeKeys, func(c *Conversation) (unassignedAgeKey, bool) {
-			return unassignedAgeKey{teamInboxKeyOf(c), c.Assignment.SinceMs, c.Handle}, AwaitsAgent(c)
+			return unassignedAgeKey{c.teamInboxKey(), c.Assignment.SinceMs, c.Handle}, AwaitsAgent(c)
 		}),
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return teamInboxKeyOf(c), c.Response.Running() }),
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return teamInboxKeyOf(c), c.Response.Overdue() }),
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return teamInboxKeyOf(c), ShareOf(c).Agent != 0 }),
-		newCounter(func(c *Conversation) (queueBlock, bool) { return queueBlockOf(c), c.Assignment.State == StateWaiting }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.Response.Running() }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.Response.Overdue() }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), ShareOf(c).Agent != 0 }),
+		newCounter(func(c *Conversation) (queueBlock, bool) { return c.queueBlock(), c.Assignment.State == StateWaiting }),
 	}
 }
 

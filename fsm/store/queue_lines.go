@@ -28,8 +28,8 @@ type LineKey struct {
 	QueueKey
 }
 
-// lineKeyOf returns the position of c in its line, or false if c is nil or not queued.
-func lineKeyOf(c *Conversation) (LineKey, bool) {
+// lineKey returns the position of c in its line, or false if c is nil or not queued.
+func (c *Conversation) lineKey() (LineKey, bool) {
 	if c == nil || c.Assignment.State != StateWaiting {
 		return LineKey{}, false
 	}
@@ -84,7 +84,7 @@ func hashAbility(name string, level uint8) abilityHash {
 	return abilityHash(crc32.ChecksumIEEE([]byte(name)))<<abilityLevelBits | abilityHash(level)
 }
 
-func lineSummaryOf(c *Conversation) LineSummary {
+func (c *Conversation) lineSummary() LineSummary {
 	summary, n := LineSummary{Kind: LineKind{c.Inbox, c.RepliesTo.Inbox, OverrideOf(c)}}, 0
 	for _, need := range RequirementOf(c).Needs() {
 		if need.Name != "not" && n < len(summary.needs) {
@@ -131,8 +131,8 @@ func (a AbilitySet) MayMeet(head *LineHead) bool {
 
 // reindexLines updates Lines and heads after old was replaced by row.
 func (w queueIndexes) reindexLines(old, row *Conversation) {
-	before, had := lineKeyOf(old)
-	after, has := lineKeyOf(row)
+	before, had := old.lineKey()
+	after, has := row.lineKey()
 	if before == after {
 		return
 	}
@@ -149,7 +149,7 @@ func (w queueIndexes) reindexLines(old, row *Conversation) {
 	if has {
 		if first, ok := w.nextInLine(LineKey{after.QueueLine, QueueKey{Team: after.Team}}); !ok || after.Precedes(first) {
 			w.heads.Remove(LineHead{QueueKey: first})
-			w.heads.Add(LineHead{after.QueueKey, lineSummaryOf(row)})
+			w.heads.Add(LineHead{after.QueueKey, row.lineSummary()})
 		}
 		if w.Lines.Add(after); len(row.Asked) > 0 {
 			w.Declined.Add(after)
@@ -182,7 +182,7 @@ func (t Conversations) EachHead(team TeamHandle, without ConversationHandle, do 
 			more = more && do(head)
 			return more
 		}
-		at, _ := lineKeyOf(t.Find(without))
+		at, _ := t.Find(without).lineKey()
 		at.Handle++
 		successor.QueueKey, _ = t.nextInLine(at)
 		successor.LineSummary = head.LineSummary

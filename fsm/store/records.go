@@ -60,11 +60,11 @@ func (r *Records) clone() Records {
 
 // Bytes returns the size of the event history, including its free text and archived revisions.
 func (r *Records) Bytes() int {
-	return len(r.Full)*SegmentBytes + tailOffset(r) - int(r.Forgotten.Offset) + *r.Texts.Bytes + *r.archived
+	return len(r.Full)*SegmentBytes + r.tailOffset() - int(r.Forgotten.Offset) + *r.Texts.Bytes + *r.archived
 }
 
 // tailOffset returns the offset of the next record in the tail.
-func tailOffset(r *Records) int {
+func (r *Records) tailOffset() int {
 	if len(r.Full) == 0 {
 		return int(r.Forgotten.Offset) + len(r.Tail.Data)
 	}
@@ -89,13 +89,13 @@ func (r *Records) Add(rec *Record) (Position, []byte) {
 	copy(framed, length)
 
 	switch {
-	case tailOffset(r)+len(framed) > SegmentBytes:
+	case r.tailOffset()+len(framed) > SegmentBytes:
 		r.Full = append(r.Full, CompressSegment(r.Tail))
 		r.Tail, r.borrowed = Segment{Data: make([]byte, 0, SegmentBytes)}, false
 	case r.borrowed:
 		r.Tail.Data, r.borrowed = append(make([]byte, 0, SegmentBytes), r.Tail.Data...), false
 	}
-	offset := tailOffset(r)
+	offset := r.tailOffset()
 	if len(r.Tail.Data) == 0 {
 		r.Tail.First, r.Tail.FirstMs = rec.ID, rec.TimeMs
 	}
@@ -144,7 +144,7 @@ func (r *Records) At(p Position) (Record, bool) {
 
 // ByID returns the record with the given id.
 func (r *Records) ByID(id RecordID) (rec Record, ok bool) {
-	eachFrame(r, id, func(frame []byte) bool {
+	r.eachFrame(id, func(frame []byte) bool {
 		if found, _, _ := NextRecord(frame); found == id {
 			var err error
 			rec, _, err = UnpackRecord(frame)
@@ -159,7 +159,7 @@ func (r *Records) ByID(id RecordID) (rec Record, ok bool) {
 // From yields the records in order, starting at id (inclusive). No record may be added meanwhile.
 func (r *Records) From(id RecordID) iter.Seq[Record] {
 	return func(yield func(Record) bool) {
-		eachFrame(r, id, func(frame []byte) bool {
+		r.eachFrame(id, func(frame []byte) bool {
 			rec, _, err := UnpackRecord(frame)
 			if err != nil {
 				return false
@@ -174,7 +174,7 @@ func (r *Records) From(id RecordID) iter.Seq[Record] {
 func Emitted(r *Records, index, seq uint64) bool {
 	const seqKey = 2
 	var found uint64
-	eachFrame(r, RecordID{Index: index}, func(frame []byte) bool {
+	r.eachFrame(RecordID{Index: index}, func(frame []byte) bool {
 		peek.Fields(stripLengthPrefix(frame), func(key uint64, value []byte) bool {
 			found, _, _ = peek.Uint(value)
 			return key < seqKey
@@ -186,12 +186,12 @@ func Emitted(r *Records, index, seq uint64) bool {
 
 // eachFrame calls do with each retained record from id on, until do returns false. A frame is an
 // encoded record with its length prefix, and is valid only during the call. do must not add records.
-func eachFrame(r *Records, id RecordID, do func(frame []byte) bool) {
+func (r *Records) eachFrame(id RecordID, do func(frame []byte) bool) {
 	if id.Compare(r.Forgotten.Last) <= 0 {
 		id = RecordID{Index: r.Forgotten.Last.Index + 1}
 	}
 	if len(r.Tail.Data) > 0 && r.Tail.First.Compare(id) <= 0 {
-		eachFrameIn(skipRecordsBefore(id, tailFrom(r, id.Index)), do)
+		eachFrameIn(skipRecordsBefore(id, r.tailFrom(id.Index)), do)
 		return
 	}
 	start := sort.Search(len(r.Full), func(i int) bool { return r.Full[i].First.Compare(id) > 0 })
@@ -234,8 +234,8 @@ func stripLengthPrefix(frame []byte) []byte {
 }
 
 // tailFrom returns the tail without a part that is known to precede the entry at index.
-func tailFrom(r *Records, index uint64) []byte {
-	end := Position((r.Forgotten.Segments+uint64(len(r.Full))+1)<<SegmentBits + uint64(tailOffset(r)))
+func (r *Records) tailFrom(index uint64) []byte {
+	end := Position((r.Forgotten.Segments+uint64(len(r.Full))+1)<<SegmentBits + uint64(r.tailOffset()))
 	for _, e := range slices.Backward(r.recent[:]) {
 		if e.index <= index && e.at != 0 && end-e.at <= Position(len(r.Tail.Data)) {
 			return r.Tail.Data[len(r.Tail.Data)-int(end-e.at):]
@@ -306,7 +306,7 @@ func AllSegments(r *Records) iter.Seq[SnapshotSegment] {
 }
 
 // putSegment appends a segment read from a snapshot.
-func putSegment(r *Records, s SnapshotSegment) {
+func (r *Records) putSegment(s SnapshotSegment) {
 	if len(r.Tail.Data) > 0 {
 		r.Full = append(r.Full, CompressSegment(r.Tail))
 	}

@@ -101,7 +101,7 @@ func (t Revisions) newest(resource Subject) (list []Revision) {
 // InForce returns the revision of a resource that was current at seq, if it is still kept.
 func (t Revisions) InForce(resource Subject, seq uint64) (Revision, bool) {
 	row, ok := t.storedAt(resource, seq)
-	return expandRevision(t, row), ok
+	return t.expandRevision(row), ok
 }
 
 // storedAt is like InForce, but returns an archived revision as it is stored.

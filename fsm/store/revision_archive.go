@@ -77,10 +77,10 @@ func (t Revisions) archive(old, next Revision, until RecordID) {
 }
 
 // expandRevision returns a stored revision with everything that it shares with its successors.
-func expandRevision(t Revisions, r Revision) Revision {
+func (t Revisions) expandRevision(r Revision) Revision {
 	if at := r.Archived; at.Depth != 0 {
 		next, _ := First(t.From(revisionKey{r.Noun, r.Handle, r.Revision + 1}))
-		next = expandRevision(t, next)
+		next = t.expandRevision(next)
 		r.Row = restoreSharedEnds(r.Middle, next.Row, at.Row)
 		r.Seats, r.Ring = restoreSharedEnds(r.Seats, next.Seats, at.Seats), restoreSharedEnds(r.Ring, next.Ring, at.Ring)
 	}

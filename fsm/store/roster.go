@@ -25,7 +25,7 @@ func ExpandRoster(s *State, roster Roster) []Agent {
 	seen := make(map[AgentHandle]bool, len(roster))
 	for _, p := range roster {
 		unseen := slices.DeleteFunc(slices.Clone(p.agents(s, nil)), func(h AgentHandle) bool { return seen[h] })
-		for _, handle := range sortAgentsByName(s, unseen) {
+		for _, handle := range s.sortAgentsByName(unseen) {
 			if agent, ok := s.Agents.Shown(handle); ok {
 				seen[handle] = true
 				list = append(list, agent)
@@ -93,7 +93,7 @@ func (r Roster) AtMost(s *State, changed Group) (n int) {
 }
 
 // sortAgentsByName returns agents sorted by the collation keys of their names.
-func sortAgentsByName(s *State, agents []AgentHandle) []AgentHandle {
+func (s *State) sortAgentsByName(agents []AgentHandle) []AgentHandle {
 	list := make([]NameKey, 0, len(agents))
 	for _, handle := range agents {
 		agent, _ := s.Agents.Get(handle)

@@ -195,7 +195,7 @@ func (s Strategy) PicksLowest() bool { return s == LeastOpen || s == FewestGiven
 // open conversations as the team's LeastOpenBy specifies.
 func ScoreBy(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32 {
 	if team.Rotation.Strategy == FewestGiven {
-		return levelFunc(s, team)
+		return s.levelFunc(team)
 	}
 	at := LoadKey{}
 	switch team.Rotation.LeastOpenBy {
@@ -223,8 +223,8 @@ type Narrowing struct {
 	Override PolicyOverride `cbor:"3,keyasint,omitzero"`
 }
 
-// ruleConstraintsOf returns the Narrowing that currently applies to c.
-func ruleConstraintsOf(c *Conversation) Narrowing {
+// ruleConstraints returns the Narrowing that currently applies to c.
+func (c *Conversation) ruleConstraints() Narrowing {
 	if c.Narrowed == nil || c.Narrowed.Team != c.Home {
 		return Narrowing{}
 	}
@@ -236,7 +236,7 @@ func OverrideOf(c *Conversation) PolicyOverride {
 	if c.Narrowed == nil {
 		return PolicyOverride{}
 	}
-	return ruleConstraintsOf(c).Override
+	return c.ruleConstraints().Override
 }
 
 // RequirementOf returns what c requires of its assignee now, after any relaxation.
@@ -253,7 +253,7 @@ func StatedRequirement(c *Conversation) Requirement {
 	if c.Narrowed == nil {
 		return c.Requires
 	}
-	r := ruleConstraintsOf(c).Requires
+	r := c.ruleConstraints().Requires
 	r.Language, r.Region, r.Skill = cmp.Or(r.Language, c.Requires.Language), cmp.Or(r.Region, c.Requires.Region), cmp.Or(r.Skill, c.Requires.Skill)
 	if len(r.Skills) == 0 {
 		r.Skills = c.Requires.Skills

@@ -48,16 +48,16 @@ func (c *Condition) Says(f *Facts) string {
 		}
 		return "none of the conditions is met: " + strings.Join(reasons, "; ")
 	case c.Not != nil:
-		return "the negated condition is met: " + explainMatch(c.Not, f)
+		return "the negated condition is met: " + c.Not.explainMatch(f)
 	case c.Field != "":
-		return fmt.Sprintf("%s (condition: %s)", f.Found(c.Field, c.Of), describeComparison(c))
+		return fmt.Sprintf("%s (condition: %s)", f.Found(c.Field, c.Of), c.describeComparison())
 	default:
 		return "the condition is met"
 	}
 }
 
 // explainMatch explains why a condition is met.
-func explainMatch(c *Condition, f *Facts) string {
+func (c *Condition) explainMatch(f *Facts) string {
 	if c.Field != "" {
 		return f.Found(c.Field, c.Of)
 	}
@@ -65,7 +65,7 @@ func explainMatch(c *Condition, f *Facts) string {
 }
 
 // describeComparison describes a condition's operator and values.
-func describeComparison(c *Condition) string {
+func (c *Condition) describeComparison() string {
 	op := strings.ReplaceAll(c.Op, "_", " ")
 	if c.AnyCase {
 		op += ", in any case,"

@@ -230,7 +230,7 @@ func ScheduleNamed(s *State, id ScheduleID) (ScheduleHandle, bool) {
 }
 
 // activeShiftNames returns the sorted names of a schedule's active shifts.
-func activeShiftNames(s *State, h ScheduleHandle) (names []string) {
+func (s *State) activeShiftNames(h ScheduleHandle) (names []string) {
 	row, ok := s.Schedules.Get(h)
 	if !ok || row.Removed {
 		return nil

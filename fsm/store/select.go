@@ -127,7 +127,7 @@ func (x *Selection) planUnions() []*postingUnion {
 	var unions []*postingUnion
 	add := func(lists []postingList) { unions = append(unions, newPostingUnion(lists...)) }
 	for _, tags := range w.Tags {
-		add(tagPostings(t, tags))
+		add(t.tagPostings(tags))
 	}
 	phased := len(unions) // index of the first union that filters by phase
 	if agents := w.Assignee; agents != nil && (!agents.Has(0) || len(agents) > 1) {
@@ -154,7 +154,7 @@ func (x *Selection) planUnions() []*postingUnion {
 	}
 	slices.SortStableFunc(unions, func(a, b *postingUnion) int { return len(a.lists) - len(b.lists) })
 	if len(unions) == 0 {
-		return []*postingUnion{newPostingUnion(allPostings(t))}
+		return []*postingUnion{newPostingUnion(t.allPostings())}
 	}
 	narrow := slices.IndexFunc(unions, func(w *postingUnion) bool { return len(w.lists) > wideUnion })
 	if narrow < 0 {
@@ -203,7 +203,7 @@ func phasePostingsByOwner[H ~uint32](x *Selection, index Index[PhaseKey, Convers
 	return lists
 }
 
-func tagPostings(t Conversations, tags []string) (lists []postingList) {
+func (t Conversations) tagPostings(tags []string) (lists []postingList) {
 	for _, tag := range tags {
 		lists = append(lists, indexPostings(t.byTag, func(h ConversationHandle) tagKey { return tagKey{tag, h} },
 			func(k tagKey) ConversationHandle { return k.handle }))

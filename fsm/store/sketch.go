@@ -13,7 +13,7 @@ import (
 func Sketches(r *Records, id RecordID) iter.Seq[*Record] {
 	return func(yield func(*Record) bool) {
 		var s partialDecoder
-		eachFrame(r, id, func(frame []byte) bool {
+		r.eachFrame(id, func(frame []byte) bool {
 			return !s.decodeRecord(stripLengthPrefix(frame)) || s.rec.ID.Compare(id) <= 0 || yield(&s.rec)
 		})
 	}

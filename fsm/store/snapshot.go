@@ -231,7 +231,7 @@ func ReadSnapshotAside(r io.Reader, runAsync func(build func()), wait func()) (*
 	readRows(in, "queues", s.Queues.Put)
 	readRows(in, "timers", s.Timers.Put)
 	readRows(in, "chores", s.Chores.Put)
-	readKeys(in, s)
+	in.readKeys(s)
 	readRows(in, "nodes", s.Nodes.Put)
 	readRows(in, "revisions", s.Revisions.restore)
 	readRows(in, "followers", s.Followers.Put)
@@ -242,8 +242,8 @@ func ReadSnapshotAside(r io.Reader, runAsync func(build func()), wait func()) (*
 	readRows(in, "editions", s.Editions.Put)
 	readRows(in, "runs", s.Runs.Put)
 	readRows(in, "offers", s.Offers.Put)
-	readLaterTables(in, s)
-	chain := readRecords(in, s)
+	in.readLaterTables(s)
+	chain := in.readRecords(s)
 	wait()
 	if in.err != nil {
 		return nil, in.wrapError(in.table)
@@ -255,7 +255,7 @@ func ReadSnapshotAside(r io.Reader, runAsync func(build func()), wait func()) (*
 }
 
 // readLaterTables reads the tables that came after the first release.
-func readLaterTables(in *snapshotReader, s *State) {
+func (in *snapshotReader) readLaterTables(s *State) {
 	readRows(in, "tokens", s.Tokens.Put)
 	readRows(in, "sessions", s.Sessions.Put)
 	readRows(in, "credentials", s.Credentials.Put)
@@ -279,14 +279,14 @@ func readLaterTables(in *snapshotReader, s *State) {
 
 // readRecords reads the last table. Each segment is hashed and compressed aside while the next one is
 // read. Segments are not batched like rows, because a batch would hold them all uncompressed.
-func readRecords(in *snapshotReader, s *State) *chainVerifier {
+func (in *snapshotReader) readRecords(s *State) *chainVerifier {
 	chain := NewChainVerifier(s.Meta)
 	readRowBatches(in, lastTable, func(*struct{}) {
 		var segment SnapshotSegment
 		in.decodeNext(&segment)
 		in.runAsync(func() {
 			chain.Add(segment)
-			putSegment(&s.Records, segment)
+			s.Records.putSegment(segment)
 		})
 	}, func([]struct{}) {})
 	return chain

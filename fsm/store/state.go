@@ -140,7 +140,7 @@ type Settings struct {
 
 // NewState returns the state before the first entry.
 func NewState() *State {
-	return linkRecords(&State{
+	return (&State{
 		Meta:          Meta{Semantics: FirstSemantics, Settings: Settings{MaxKeys: DefaultMaxKeys}},
 		Agents:        newAgents(),
 		Groups:        newGroups(),
@@ -185,11 +185,11 @@ func NewState() *State {
 		LastAssignees: newLastAssignees(),
 		Texts:         newRecordTexts(),
 		Records:       newRecords(),
-	})
+	}).linkRecords()
 }
 
 // linkRecords gives the records of s the tables that they are read with.
-func linkRecords(s *State) *State {
+func (s *State) linkRecords() *State {
 	s.Records.Texts, s.Records.contacts, s.Records.archived = &s.Texts, &s.Contacts, s.Revisions.Bytes
 	return s
 }
@@ -218,7 +218,7 @@ func cloneOrShare[T interface{ version() any }](share bool, now, last T, clone f
 }
 
 func copyState(s, last *State, share bool) *State {
-	return linkRecords(&State{
+	return (&State{
 		Meta:          s.Meta,
 		Agents:        cloneOrShare(share, s.Agents, last.Agents, Agents.clone),
 		Groups:        cloneOrShare(share, s.Groups, last.Groups, Groups.clone),
@@ -263,7 +263,7 @@ func copyState(s, last *State, share bool) *State {
 		LastAssignees: s.LastAssignees.clone(),
 		Texts:         cloneOrShare(share, s.Texts, last.Texts, Texts.clone),
 		Records:       s.Records.clone(),
-	})
+	}).linkRecords()
 }
 
 // Successor returns a clone that replaces s as the writable state. s must only be read from then

@@ -126,7 +126,7 @@ func (s *State) NextDue() (ms int64, ok bool) {
 			ms, ok = due, true
 		}
 	}
-	if due, found := offerCleanupDue(s); found && (!ok || due < ms) {
+	if due, found := s.offerCleanupDue(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
 	if due, found := RecordsDue(s); found && (!ok || due < ms) {

@@ -117,7 +117,7 @@ func ViaToken(id TokenID) string { return viaToken + string(id) }
 // TokenVia returns the token that via names, if it is still valid. For a session, it returns an
 // equivalent token that acts as the agent.
 func TokenVia(s *State, via string) (Token, bool) {
-	if session, ok := sessionByVia(s, via); ok {
+	if session, ok := s.sessionByVia(via); ok {
 		return session.asToken(), true
 	}
 	id, ok := strings.CutPrefix(via, viaToken)

@@ -120,7 +120,7 @@ func (b scoreboard) Of(m Member) Total {
 }
 
 // levelFunc returns a function that gives a member's level.
-func levelFunc(s *State, team Team) func(agent uint32) uint32 {
+func (s *State) levelFunc(team Team) func(agent uint32) uint32 {
 	board, handle := ScoreboardOf(s, team), team.Handle
 	return func(agent uint32) uint32 {
 		m, _ := s.Members.Of(handle, AgentHandle(agent))

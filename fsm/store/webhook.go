@@ -271,7 +271,7 @@ func BacklogOf(view *State, w Webhook, limit int) Backlog {
 func BacklogsOf(view *State, webhooks []Webhook, limit int) []Backlog {
 	list := make([]Backlog, len(webhooks))
 	for i := range webhooks {
-		list[i] = inFlightBacklog(view, &webhooks[i])
+		list[i] = view.inFlightBacklog(&webhooks[i])
 	}
 	order := make([]int, len(webhooks)) // furthest behind first
 	for i := range order {
@@ -307,7 +307,7 @@ func BacklogsOf(view *State, webhooks []Webhook, limit int) []Backlog {
 }
 
 // inFlightBacklog counts the webhook's Delivery rows and the events that they block.
-func inFlightBacklog(view *State, w *Webhook) Backlog {
+func (view *State) inFlightBacklog(w *Webhook) Backlog {
 	b := Backlog{Exact: true}
 	for d := range view.Deliveries.Of(w.Handle) {
 		if d.Dead {

@@ -62,18 +62,18 @@ func (s explainer) fullExplanation() string {
 	}
 	if !how.alone {
 		off := s.withTriggerActor()
-		said := triggerTemplate(off)
+		said := off.triggerTemplate()
 		opening = off.expandTemplate(said)
-		other := isFreedByOtherOffer(s)
+		other := s.isFreedByOtherOffer()
 		if said == "{Answer}" && !other {
 			opening = s.expandTemplate("{Conversation}:") + " " + opening // an offer's outcome does not name it
 		}
 		if other || !arrivals[s.decision.Trigger.String()] {
-			text = append(text, describePreviousState(s, strings.Contains(said, "onversation}")))
+			text = append(text, s.describePreviousState(strings.Contains(said, "onversation}")))
 		}
 	}
 	text = append(text, how.text)
-	text = append(text, leadOutcome(s))
+	text = append(text, s.leadOutcome())
 	for _, note := range s.decision.Notes {
 		said, known := note.Sentence()
 		if !known {
@@ -86,7 +86,7 @@ func (s explainer) fullExplanation() string {
 		text = append(text, "The previous assignee was {before}.")
 	}
 	parts := slices.DeleteFunc([]string{opening, asked, s.expandTemplate(strings.Join(text, " "))}, func(t string) bool { return t == "" })
-	return strings.Join(parts, " ") + actorReasonSentence(s)
+	return strings.Join(parts, " ") + s.actorReasonSentence()
 }
 
 // placeholderPattern matches a placeholder.
@@ -95,8 +95,8 @@ var placeholderPattern = regexp.MustCompile(`\{[A-Za-z]+\}`)
 // expandTemplate expands the placeholders in text and collapses whitespace. Expanded values are not
 // scanned again, so a name may contain braces.
 func (s explainer) expandTemplate(text string) string {
-	text = strings.ReplaceAll(text, "{cause}", describeCause(s)) // a cause contains placeholders itself
-	if isLead(s) {
+	text = strings.ReplaceAll(text, "{cause}", s.describeCause()) // a cause contains placeholders itself
+	if s.isLead() {
 		text = nowhere.Replace(text)
 	}
 	text = placeholderPattern.ReplaceAllStringFunc(text, func(name string) string {

@@ -39,7 +39,7 @@ var escalationFailureTexts = map[string]string{
 
 // describeEscalation describes an escalation step, using the team's settings at the time.
 func describeEscalation(s explainer) string {
-	step, ok := recordedEscalationStep(s)
+	step, ok := s.recordedEscalationStep()
 	if !ok {
 		return s.expandTemplate("Escalated.")
 	}
@@ -55,7 +55,7 @@ func describeEscalation(s explainer) string {
 }
 
 // recordedEscalationStep returns the escalation step that the record refers to.
-func recordedEscalationStep(s explainer) (store.EscalationStep, bool) {
+func (s explainer) recordedEscalationStep() (store.EscalationStep, bool) {
 	list := teamAtSeq(s.state, s.rec.Team, s.rec.Seq).Escalations
 	if i := int(s.rec.Escalation) - 1; i >= 0 && i < len(list) {
 		return list[i], true

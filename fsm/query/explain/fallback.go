@@ -14,7 +14,7 @@ func describeFallbackStep(s explainer) string {
 		return ""
 	}
 	number := int(*s.decision.FallbackStep)
-	home, step, found := recordedFallbackStep(s, number)
+	home, step, found := s.recordedFallbackStep(number)
 	whose, after := "the fallback", ""
 	if found {
 		whose = "the fallback of team " + isolateBidi(home.Name)
@@ -31,19 +31,19 @@ func describeFallbackStep(s explainer) string {
 // recordedFallbackStep finds the team whose fallback step led to the decision. The record does not name that
 // team, so the candidates are the conversation's previous team, its current team and the inbox's
 // team.
-func recordedFallbackStep(s explainer, number int) (store.Team, store.FallbackStep, bool) {
+func (s explainer) recordedFallbackStep(number int) (store.Team, store.FallbackStep, bool) {
 	inbox, _ := s.state.Inboxes.Get(s.rec.Inbox)
-	before, _ := previousDecision(s)
+	before, _ := s.previousDecision()
 	for _, handle := range []store.TeamHandle{before.Team, s.rec.Team, inbox.Team} {
 		team := teamAtSeq(s.state, handle, s.rec.Seq)
-		if steps := team.Rotation.Steps(); handle != 0 && number < len(steps) && stepLeadsToDecision(s, steps[number]) {
+		if steps := team.Rotation.Steps(); handle != 0 && number < len(steps) && s.stepLeadsToDecision(steps[number]) {
 			return team, steps[number], true
 		}
 	}
 	return store.Team{}, store.FallbackStep{}, false
 }
 
-func stepLeadsToDecision(s explainer, step store.FallbackStep) bool {
+func (s explainer) stepLeadsToDecision(step store.FallbackStep) bool {
 	switch step.To {
 	case store.FallbackTeam:
 		return s.decision.Kind != store.DecidedFallback && step.Team == s.rec.Team
@@ -74,7 +74,7 @@ func fallbackDelayMs(team store.Team, number int) int64 {
 // decision.
 func describeNextFallback(s explainer) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if !ok || row.Assignment.State != store.StateWaiting || !isLatestDecision(s, row) {
+	if !ok || row.Assignment.State != store.StateWaiting || !s.isLatestDecision(row) {
 		return ""
 	}
 	step, dueMs, ok := fsm.NextFallback(s.state, row)

@@ -27,19 +27,19 @@ func explainTransfer(s explainer) string {
 }
 
 // isLead reports whether the record is about a lead, which has no inbox.
-func isLead(s explainer) bool {
+func (s explainer) isLead() bool {
 	row, _ := store.EverConversation(s.state, s.rec.Conversation)
 	return row.Lead && s.rec.Inbox == 0
 }
 
 // leadOutcome returns what an assignment means for a lead, or "". The note BecameOwner says whether
 // the assignee of an open lead owns the contact.
-func leadOutcome(s explainer) string {
+func (s explainer) leadOutcome() string {
 	switch {
 	case s.decision.Assignee == 0:
 	case s.rec.Routing.KeepOpen:
 		return "The lead stays open until it is worked."
-	case isLead(s) && s.decision.Kind != store.DecidedOwner:
+	case s.isLead() && s.decision.Kind != store.DecidedOwner:
 		return "{Assignee} is now the contact's owner."
 	}
 	return ""
@@ -49,12 +49,12 @@ func leadOutcome(s explainer) string {
 var nowhere = strings.NewReplacer(", in {inbox},", "", ", in {inbox}", "", " in {inbox}", "")
 
 // triggerTemplate returns the template that describes what triggered the decision.
-func triggerTemplate(s explainer) string {
+func (s explainer) triggerTemplate() string {
 	changed := s.decision.Trigger == store.ContactChanged
 	switch {
-	case isLead(s) && s.decision.Trigger == store.ConversationOpened:
+	case s.isLead() && s.decision.Trigger == store.ConversationOpened:
 		return "{Actor} asked {team} to assign an owner to a contact ({conversation})."
-	case startsNewOfferRound(s):
+	case s.startsNewOfferRound():
 		return "A new round of offers started for {conversation}."
 	case changed && s.decision.Kind == store.DecidedOwner:
 		return "{Actor} made {assignee} the owner of the contact."
@@ -91,7 +91,7 @@ func explainUndo(s explainer) string {
 }
 
 // actorReasonSentence returns the reason that the actor gave, as a sentence with a leading space.
-func actorReasonSentence(s explainer) string {
+func (s explainer) actorReasonSentence() string {
 	if s.rec.Reason == "" {
 		return ""
 	}

@@ -14,10 +14,10 @@ import (
 //
 // Invariant: the entry is a single line, whatever a name, note or reason contains.
 func Moment(state *store.State, rec store.Record) string {
-	return strings.Join(strings.Fields(eventEntry(newExplainer(state, rec))), " ")
+	return strings.Join(strings.Fields(newExplainer(state, rec).eventEntry()), " ")
 }
 
-func eventEntry(s explainer) string {
+func (s explainer) eventEntry() string {
 	if s.decision != nil {
 		return s.decisionEntry()
 	}
@@ -26,7 +26,7 @@ func eventEntry(s explainer) string {
 	if how, known := eventTexts[event.String()]; known {
 		return how(s)
 	}
-	if said, known := briefEvent(s, event); known {
+	if said, known := s.briefEvent(event); known {
 		return said
 	}
 	if said, known := event.Sentence(); known && said != "" {
@@ -37,52 +37,52 @@ func eventEntry(s explainer) string {
 
 // eventTexts holds the timeline entries that show details of the record, keyed by event.
 var eventTexts = map[string]func(explainer) string{
-	"conversation.tagged":   func(s explainer) string { return formatTags(s.rec.Tags) + " added" + byActorSuffix(s) + "." },
-	"conversation.untagged": func(s explainer) string { return formatTags(s.rec.Tags) + " removed" + byActorSuffix(s) + "." },
+	"conversation.tagged":   func(s explainer) string { return formatTags(s.rec.Tags) + " added" + s.byActorSuffix() + "." },
+	"conversation.untagged": func(s explainer) string { return formatTags(s.rec.Tags) + " removed" + s.byActorSuffix() + "." },
 	"conversation.priority_changed": func(s explainer) string {
-		return fmt.Sprintf("Priority set to %d%s.", s.rec.Priority, byActorSuffix(s))
+		return fmt.Sprintf("Priority set to %d%s.", s.rec.Priority, s.byActorSuffix())
 	},
 	"conversation.requirement_relaxed":    describeRelaxation,
 	"conversation.service_level_met":      describeServiceLevel,
 	"conversation.service_level_breached": describeServiceLevel,
 	"conversation.snoozed": func(s explainer) string {
 		if s.rec.UntilMs == 0 {
-			return "Snoozed" + byActorSuffix(s) + " until the customer replies."
+			return "Snoozed" + s.byActorSuffix() + " until the customer replies."
 		}
-		return "Snoozed" + byActorSuffix(s) + " until " + formatTimestamp(s.rec.UntilMs) + "."
+		return "Snoozed" + s.byActorSuffix() + " until " + formatTimestamp(s.rec.UntilMs) + "."
 	},
 	"assignment.message_due": func(s explainer) string {
 		return "Assignment message due to the customer (assignee: " + agentName(s.state, s.rec.Agent) + ")."
 	},
 	"conversation.noted": func(s explainer) string {
 		if s.rec.Note == "" { // the contact was erased
-			return "Note added" + byActorSuffix(s) + "."
+			return "Note added" + s.byActorSuffix() + "."
 		}
-		return "Note added" + byActorSuffix(s) + ": " + isolateBidi(strings.TrimSuffix(cmp.Or(s.rec.Reason, s.rec.Note), ".")) + "."
+		return "Note added" + s.byActorSuffix() + ": " + isolateBidi(strings.TrimSuffix(cmp.Or(s.rec.Reason, s.rec.Note), ".")) + "."
 	},
 	"offer.accepted": describeOfferEnd, "offer.declined": describeOfferEnd, "offer.timed_out": describeOfferEnd, "offer.withdrawn": describeOfferEnd,
 	"rule.waits": func(s explainer) string {
 		if s.rec.UntilMs == 0 {
-			return capitalize(runRuleName(s)) + " waits, then " + describeNextStep(s) + "."
+			return capitalize(s.runRuleName()) + " waits, then " + s.describeNextStep() + "."
 		}
-		return capitalize(runRuleName(s)) + " waits until " + formatTimestamp(s.rec.UntilMs) + " at the latest, then " + describeNextStep(s) + "."
+		return capitalize(s.runRuleName()) + " waits until " + formatTimestamp(s.rec.UntilMs) + " at the latest, then " + s.describeNextStep() + "."
 	},
 	"rule.ran": func(s explainer) string {
 		if said, known := outcomes[s.rec.Outcome]; known {
-			return capitalize(runRuleName(s)) + " " + said + "."
+			return capitalize(s.runRuleName()) + " " + said + "."
 		}
-		place, _ := ruleStepName(s)
-		return fmt.Sprintf("%s stopped at %s: %s.", capitalize(runRuleName(s)), place, humanizeValue(s.rec.Outcome))
+		place, _ := s.ruleStepName()
+		return fmt.Sprintf("%s stopped at %s: %s.", capitalize(s.runRuleName()), place, humanizeValue(s.rec.Outcome))
 	},
 	"conversation.escalated": describeEscalation,
 	"rule.notified": func(s explainer) string {
-		return capitalize(runRuleName(s)) + " sent a notification."
+		return capitalize(s.runRuleName()) + " sent a notification."
 	},
 }
 
 // ruleStepName names the record's step by its position in the rule, or by its index among all steps
 // if that published version is no longer retained. end is true past the last step.
-func ruleStepName(s explainer) (name string, end bool) {
+func (s explainer) ruleStepName() (name string, end bool) {
 	place, kept := fsm.StepPlace(s.state, s.rec.Rule, s.rec.Edition, s.rec.Step)
 	switch {
 	case !kept:
@@ -95,8 +95,8 @@ func ruleStepName(s explainer) (name string, end bool) {
 }
 
 // describeNextStep describes the step at which a run continues.
-func describeNextStep(s explainer) string {
-	name, end := ruleStepName(s)
+func (s explainer) describeNextStep() string {
+	name, end := s.ruleStepName()
 	if end {
 		return "ends"
 	}
@@ -122,7 +122,7 @@ func formatTags(names []string) string {
 }
 
 // runRuleName names the rule of a run.
-func runRuleName(s explainer) string {
+func (s explainer) runRuleName() string {
 	row, _ := s.state.Rules.Get(s.rec.Rule)
 	return ruleName(s.state, row.ID)
 }

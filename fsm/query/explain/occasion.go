@@ -11,7 +11,7 @@ import (
 
 // triggerRecord returns the trigger's own record, if the command wrote one. If the command ended several
 // offers, it prefers the conversation's own.
-func triggerRecord(s explainer) (found store.Record, ok bool) {
+func (s explainer) triggerRecord() (found store.Record, ok bool) {
 	for rec := range s.state.Records.From(store.RecordID{Index: s.rec.ID.Index}) {
 		if rec.Seq > s.rec.Seq || rec.ID == s.rec.ID {
 			break
@@ -29,7 +29,7 @@ func triggerRecord(s explainer) (found store.Record, ok bool) {
 
 // triggerAgentName names the agent that the trigger concerned.
 func triggerAgentName(s explainer) string {
-	if rec, ok := triggerRecord(s); ok {
+	if rec, ok := s.triggerRecord(); ok {
 		return agentName(s.state, rec.Agent)
 	}
 	return "an agent"
@@ -42,7 +42,7 @@ var presenceTexts = map[string]string{
 
 // describePresenceChange describes a status change and who made it.
 func describePresenceChange(s explainer) string {
-	rec, ok := triggerRecord(s)
+	rec, ok := s.triggerRecord()
 	if !ok {
 		if s.rec.Actor == "system:timer" {
 			return "An agent's dwell time ended."
@@ -89,7 +89,7 @@ func lastHandledName(s explainer) string {
 // awaitedOwnerName names the owner that the conversation is waiting for, while it still waits.
 func awaitedOwnerName(s explainer) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if ok && row.Assignment.For != 0 && isLatestDecision(s, row) {
+	if ok && row.Assignment.For != 0 && s.isLatestDecision(row) {
 		return agentName(s.state, row.Assignment.For)
 	}
 	return "the owner"
@@ -108,7 +108,7 @@ func excludedTag(s explainer) string {
 }
 
 // previousDecision returns the conversation's previous decision.
-func previousDecision(s explainer) (store.Record, bool) {
+func (s explainer) previousDecision() (store.Record, bool) {
 	for at := s.rec.Previous; at != 0; {
 		earlier, ok := s.state.Records.At(at)
 		if !ok {
@@ -123,8 +123,8 @@ func previousDecision(s explainer) (store.Record, bool) {
 
 // describePreviousState describes the conversation's state before the trigger. named is true if the previous
 // sentence already names the conversation.
-func describePreviousState(s explainer, named bool) string {
-	earlier, ok := previousDecision(s)
+func (s explainer) describePreviousState(named bool) string {
+	earlier, ok := s.previousDecision()
 	switch {
 	case ok && named && queued[earlier.Decision.Cause]:
 		return "It had been queued in {earlier} since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
@@ -149,6 +149,6 @@ func describePreviousState(s explainer, named bool) string {
 
 // previousTeamName names the team of the previous decision.
 func previousTeamName(s explainer) string {
-	earlier, _ := previousDecision(s)
+	earlier, _ := s.previousDecision()
 	return teamName(explainer{rec: earlier, team: teamAtSeq(s.state, earlier.Team, earlier.Seq)})
 }

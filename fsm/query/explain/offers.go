@@ -13,14 +13,14 @@ func (s explainer) templateKey() string {
 	if s.decision.Kind == store.DecidedOffer && s.rec.Event != store.OfferMade {
 		return kindAccepted
 	}
-	if s.decision.Kind == store.DecidedRotation && usedTotals(s) {
+	if s.decision.Kind == store.DecidedRotation && s.usedTotals() {
 		return kindFewestGiven
 	}
 	return s.decision.Kind.String()
 }
 
 // chosenAgent returns the agent who was assigned or offered the conversation.
-func chosenAgent(s explainer) store.AgentHandle {
+func (s explainer) chosenAgent() store.AgentHandle {
 	if s.rec.Event == store.OfferMade {
 		return s.rec.Agent
 	}
@@ -35,7 +35,7 @@ func (s explainer) followsTrigger() bool {
 
 // describeOfferStrategy describes the strategy of a team that requires acceptance.
 func describeOfferStrategy(s explainer) string {
-	if usedTotals(s) {
+	if s.usedTotals() {
 		return capitalize(teamName(s)) + " offers to the agent with the fewest assignments and breaks ties by round robin " + describeRingOrder(s) + describeRing(s) + "."
 	}
 	if s.team.Rotation.Strategy == store.LeastOpen {
@@ -54,10 +54,10 @@ func describeOfferTimeout(s explainer) string {
 
 // describeTriggeringOfferEnd describes how the offer that triggered the decision ended.
 func describeTriggeringOfferEnd(s explainer) string {
-	if isFreedByOtherOffer(s) {
+	if s.isFreedByOtherOffer() {
 		return "An offer of another conversation to " + triggerAgentName(s) + " ended."
 	}
-	if rec, ok := triggerRecord(s); ok {
+	if rec, ok := s.triggerRecord(); ok {
 		s.rec = rec
 	}
 	return describeOfferEnd(s)
@@ -65,8 +65,8 @@ func describeTriggeringOfferEnd(s explainer) string {
 
 // isFreedByOtherOffer reports whether the trigger is the end of another conversation's offer, which
 // let its recipient take this one.
-func isFreedByOtherOffer(s explainer) bool {
-	rec, ok := triggerRecord(s)
+func (s explainer) isFreedByOtherOffer() bool {
+	rec, ok := s.triggerRecord()
 	return ok && rec.Offer != 0 && rec.Conversation != s.rec.Conversation
 }
 
@@ -80,18 +80,18 @@ func describeOfferEnd(s explainer) string {
 	case store.OfferAccepted:
 		return "Offer accepted by " + behalf + who + "."
 	case store.OfferDeclined:
-		return "Offer declined by " + behalf + who + "." + actorReasonSentence(s)
+		return "Offer declined by " + behalf + who + "." + s.actorReasonSentence()
 	case store.OfferTimedOut:
-		return "Offer to " + who + " expired after " + describeOfferTimeout(s) + "." + describePauseAfterOffer(s)
+		return "Offer to " + who + " expired after " + describeOfferTimeout(s) + "." + s.describePauseAfterOffer()
 	case store.OfferWithdrawn:
-		return "Offer to " + who + " withdrawn: " + describeWithdrawal(s) + "."
+		return "Offer to " + who + " withdrawn: " + s.describeWithdrawal() + "."
 	default: // the offer's own record is no longer retained
 		return "An offer ended."
 	}
 }
 
 // describePauseAfterOffer says whether the record's expired offer paused its recipient.
-func describePauseAfterOffer(s explainer) string {
+func (s explainer) describePauseAfterOffer() string {
 	for rec := range s.state.Records.From(s.rec.ID) {
 		if rec.Seq != s.rec.Seq {
 			break
@@ -113,7 +113,7 @@ var withdrawals = map[store.Withdrawal]string{
 	store.WithdrawnShift:    "off shift",
 }
 
-func describeWithdrawal(s explainer) string {
+func (s explainer) describeWithdrawal() string {
 	if s.rec.Reason == store.WithdrawnDecided.String() {
 		return "superseded by another decision"
 	}
@@ -138,11 +138,11 @@ func explainFallback(s explainer) string {
 
 // startsNewOfferRound reports whether the decision starts a new round of offers after the pause between
 // rounds.
-func startsNewOfferRound(s explainer) bool {
+func (s explainer) startsNewOfferRound() bool {
 	if s.decision.Trigger != store.QueueResumed || s.rec.Event != store.OfferMade {
 		return false
 	}
-	before, ok := previousDecision(s)
+	before, ok := s.previousDecision()
 	return ok && before.Decision.Cause == store.CauseDeclined && before.TimeMs+s.team.Rotation.Pause() <= s.rec.TimeMs
 }
 
@@ -150,7 +150,7 @@ func startsNewOfferRound(s explainer) bool {
 // it.
 func describeNextOfferRound(s explainer) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if !ok || row.Assignment.AgainMs == 0 || !isLatestDecision(s, row) {
+	if !ok || row.Assignment.AgainMs == 0 || !s.isLatestDecision(row) {
 		return ""
 	}
 	return "The next round of offers starts at " + toTime(row.Assignment.AgainMs).Format(timeLayout) + " UTC."

@@ -71,7 +71,7 @@ func teamName(s explainer) string {
 	return "team " + cmp.Or(isolateBidi(s.team.Name), string(s.team.ID))
 }
 
-func assigneeName(s explainer) string { return agentName(s.state, chosenAgent(s)) }
+func assigneeName(s explainer) string { return agentName(s.state, s.chosenAgent()) }
 
 // describeOpening describes how the conversation was opened.
 func describeOpening(s explainer) string {
@@ -124,7 +124,7 @@ func describeRing(s explainer) string {
 	return ""
 }
 
-func describeCause(s explainer) string {
+func (s explainer) describeCause() string {
 	if said, known := s.decision.Cause.Sentence(); known {
 		return said
 	}
@@ -143,7 +143,7 @@ func fallbackAssigneeName(s explainer) string {
 // decision.
 func describeQueuePosition(s explainer) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if !ok || row.Assignment.State != store.StateWaiting || row.Assignment.Team != s.rec.Team || !isLatestDecision(s, row) {
+	if !ok || row.Assignment.State != store.StateWaiting || row.Assignment.Team != s.rec.Team || !s.isLatestDecision(row) {
 		return ""
 	}
 	number := 0
@@ -163,7 +163,7 @@ func describeQueuePosition(s explainer) string {
 	return fmt.Sprintf("It is %sat position %d of %d in the queue.", now, number, max(queue.Waiting, uint32(number)))
 }
 
-func isLatestDecision(s explainer, row store.Conversation) bool {
+func (s explainer) isLatestDecision(row store.Conversation) bool {
 	for rec := range s.state.History(row) {
 		if rec.Decision != nil {
 			return rec.ID == s.rec.ID

@@ -9,7 +9,7 @@ import (
 
 // describeSkipped lists the skipped agents in a sentence, or returns "" if there are none.
 func describeSkipped(s explainer) string {
-	who, n := listSkipped(s)
+	who, n := s.listSkipped()
 	if n == 0 {
 		return ""
 	}
@@ -18,7 +18,7 @@ func describeSkipped(s explainer) string {
 
 // listSkipped lists the skipped agents with their skip reasons and returns how many there are.
 // Agents that the record does not name are counted by reason.
-func listSkipped(s explainer) (who string, n uint32) {
+func (s explainer) listSkipped() (who string, n uint32) {
 	var rest []store.Count // counts by reason, in the record's order
 	for _, c := range s.decision.Counts {
 		if at := slices.IndexFunc(rest, func(r store.Count) bool { return r.Verdict == c.Verdict }); at >= 0 {
@@ -30,7 +30,7 @@ func listSkipped(s explainer) (who string, n uint32) {
 	}
 	var parts []string
 	for _, p := range s.decision.Passed {
-		parts = append(parts, fmt.Sprintf("%s (%s)", agentName(s.state, p.Agent), skipReason(s, p)))
+		parts = append(parts, fmt.Sprintf("%s (%s)", agentName(s.state, p.Agent), s.skipReason(p)))
 		if at := slices.IndexFunc(rest, func(r store.Count) bool { return r.Verdict == p.Verdict && r.N > 0 }); at >= 0 {
 			rest[at].N--
 		}
@@ -51,10 +51,10 @@ func listSkipped(s explainer) (who string, n uint32) {
 
 // skipReason returns the skip reason. For a status that has not changed since, it adds when that
 // status began.
-func skipReason(s explainer, p store.PassedOver) string {
+func (s explainer) skipReason(p store.PassedOver) string {
 	word, said := p.Verdict.String(), p.Verdict.Phrase()
 	row, ok := s.state.Agents.Get(p.Agent)
-	if lacks := describeUnmetRequirements(s, row); word == "requirement" && lacks != "" {
+	if lacks := s.describeUnmetRequirements(row); word == "requirement" && lacks != "" {
 		return lacks
 	}
 	if period := s.team.Rate.Period; word == "rate_limited" && period != 0 {

@@ -16,7 +16,7 @@ const maxListed = 3
 // skipped. It leaves out what earlier entries have shown and what changes over time,
 // such as the queue position.
 func (s explainer) decisionEntry() string {
-	text := []string{s.briefTrigger(), s.briefOutcome() + ".", briefSkipped(s)}
+	text := []string{s.briefTrigger(), s.briefOutcome() + ".", s.briefSkipped()}
 	for _, note := range s.decision.Notes {
 		said, known := briefNotes[note]
 		if !known {
@@ -24,11 +24,11 @@ func (s explainer) decisionEntry() string {
 		}
 		text = append(text, said)
 	}
-	return strings.Join(append(text, briefUnmatchedRules(s), actorReasonSentence(s)), " ")
+	return strings.Join(append(text, s.briefUnmatchedRules(), s.actorReasonSentence()), " ")
 }
 
 // byActorSuffix names the actor as " by Ann". It returns "" if the actor is the system or unknown.
-func byActorSuffix(s explainer) string {
+func (s explainer) byActorSuffix() string {
 	if s.rec.Actor == "" || strings.HasPrefix(s.rec.Actor, "system:") {
 		return ""
 	}
@@ -40,7 +40,7 @@ func (s explainer) briefTrigger() string {
 	if kinds[s.templateKey()].alone || s.followsTrigger() || s.continuesEarlierEntry() {
 		return ""
 	}
-	if isFreedByOtherOffer(s) {
+	if s.isFreedByOtherOffer() {
 		return describeTriggeringOfferEnd(s)
 	}
 	s = s.withTriggerActor()
@@ -48,34 +48,34 @@ func (s explainer) briefTrigger() string {
 	case store.FallbackDue, store.QueueResumed, store.AllowanceDue, store.WindowPassed:
 		return "" // a timer, which adds nothing to the outcome
 	}
-	if said, known := briefEvent(s, s.decision.Trigger); known {
+	if said, known := s.briefEvent(s.decision.Trigger); known {
 		return said
 	}
-	return s.expandTemplate(triggerTemplate(s))
+	return s.expandTemplate(s.triggerTemplate())
 }
 
 // briefEvent describes an event that concerns the conversation itself.
-func briefEvent(s explainer, event store.Event) (string, bool) {
+func (s explainer) briefEvent(event store.Event) (string, bool) {
 	switch {
-	case event == store.ConversationOpened && isLead(s):
-		return "Lead created" + byActorSuffix(s) + ".", true
+	case event == store.ConversationOpened && s.isLead():
+		return "Lead created" + s.byActorSuffix() + ".", true
 	case event == store.ConversationOpened && s.rec.MessageID != "":
 		return "Received in " + inboxName(s) + ".", true
 	case event == store.ConversationOpened:
-		return "Opened in " + inboxName(s) + byActorSuffix(s) + ".", true
+		return "Opened in " + inboxName(s) + s.byActorSuffix() + ".", true
 	case event == store.ConversationReopened:
 		return "Reopened " + describeReopening(s) + ".", true
 	case event == store.ConversationReturned:
 		return "Assignee no longer available.", true
 	case event == store.ConversationTransferred && s.rec.Team != 0:
-		return "Transferred to " + teamName(s) + byActorSuffix(s) + ".", true
+		return "Transferred to " + teamName(s) + s.byActorSuffix() + ".", true
 	case event == store.HeldAlert:
 		return "Alert: the conversation is still unassigned.", true
 	case event == store.MessageReceived:
 		return "Message received.", true
 	}
 	said, known := briefEvents[event]
-	return said + byActorSuffix(s) + ".", known
+	return said + s.byActorSuffix() + ".", known
 }
 
 // briefOutcome says who was assigned and how, or why nobody was.
@@ -83,31 +83,31 @@ func (s explainer) briefOutcome() string {
 	d := s.decision
 	switch {
 	case s.rec.Event == store.OfferMade:
-		return "Offered to " + assigneeName(s) + briefStrategy(s, s.team.Rotation.Strategy == store.LeastOpen)
+		return "Offered to " + assigneeName(s) + s.briefStrategy(s.team.Rotation.Strategy == store.LeastOpen)
 	case s.templateKey() == kindAccepted:
 		return s.describeAssigneeChange() + " (offer accepted)"
 	}
 	switch s.templateKey() {
 	case "rotation", "least_open", kindFewestGiven:
-		return s.describeAssigneeChange() + briefStrategy(s, s.templateKey() == "least_open")
+		return s.describeAssigneeChange() + s.briefStrategy(s.templateKey() == "least_open")
 	case "claim":
 		return "Claimed by " + assigneeName(s) + claimActorText(s)
 	case "manual":
-		return s.describeAssigneeChange() + byActorSuffix(s)
+		return s.describeAssigneeChange() + s.byActorSuffix()
 	case "transfer":
 		if s.rec.Team == 0 {
-			return "Removed from " + previousTeamName(s) + byActorSuffix(s) + ". " + s.briefState()
+			return "Removed from " + previousTeamName(s) + s.byActorSuffix() + ". " + s.briefState()
 		}
-		return "Transferred to " + teamName(s) + byActorSuffix(s) + ". " + s.briefState()
+		return "Transferred to " + teamName(s) + s.byActorSuffix() + ". " + s.briefState()
 	case "requeue":
-		return "Requeued in " + teamName(s) + byActorSuffix(s)
+		return "Requeued in " + teamName(s) + s.byActorSuffix()
 	case "unassign":
 		if d.Before == 0 {
-			return "Left unassigned" + byActorSuffix(s)
+			return "Left unassigned" + s.byActorSuffix()
 		}
-		return "Unassigned from " + agentName(s.state, d.Before) + byActorSuffix(s)
+		return "Unassigned from " + agentName(s.state, d.Before) + s.byActorSuffix()
 	case "undo":
-		return "Last decision undone" + byActorSuffix(s) + ". " + s.briefState()
+		return "Last decision undone" + s.byActorSuffix() + ". " + s.briefState()
 	}
 	if d.Assignee == 0 {
 		return s.briefState() + s.briefDetails()
@@ -152,15 +152,15 @@ func (s explainer) briefState() string {
 }
 
 // briefStrategy names the strategy, the team and the agent who had the previous turn.
-func briefStrategy(s explainer, leastOpen bool) string {
-	if usedTotals(s) {
+func (s explainer) briefStrategy(leastOpen bool) string {
+	if s.usedTotals() {
 		return " by fewest assignments" + s.briefDetails(isolateBidi(s.team.Name))
 	}
 	if leastOpen {
 		return " by fewest open conversations" + s.briefDetails(isolateBidi(s.team.Name))
 	}
 	after := ""
-	if s.decision.CursorBefore != 0 && !usedCredit(s) {
+	if s.decision.CursorBefore != 0 && !s.usedCredit() {
 		after = "after " + agentName(s.state, s.decision.CursorBefore)
 	}
 	return " by round robin" + s.briefDetails(isolateBidi(s.team.Name), after)
@@ -170,7 +170,7 @@ func briefStrategy(s explainer, leastOpen bool) string {
 // fallback step and the rule. It returns "" if there are none.
 func (s explainer) briefDetails(details ...string) string {
 	d := s.decision
-	for _, need := range recordedRequirements(s) {
+	for _, need := range s.recordedRequirements() {
 		if need.name != "inbox" { // shown as a skip reason
 			details = append(details, need.name+" "+need.value)
 		}
@@ -189,8 +189,8 @@ func (s explainer) briefDetails(details ...string) string {
 
 // briefSkipped names the first skipped agents with their reasons and counts the rest.
 // Neighbours with the same reason share it: "Ann, Bob (away), Cleo (at capacity)".
-func briefSkipped(s explainer) string {
-	_, total := listSkipped(s)
+func (s explainer) briefSkipped() string {
+	_, total := s.listSkipped()
 	if total == 0 {
 		return ""
 	}
@@ -201,8 +201,8 @@ func briefSkipped(s explainer) string {
 	var names []string
 	for i, p := range shown {
 		name := agentName(s.state, p.Agent)
-		if i == len(shown)-1 || briefReason(s, shown[i+1]) != briefReason(s, p) {
-			name += " (" + briefReason(s, p) + ")"
+		if i == len(shown)-1 || s.briefReason(shown[i+1]) != s.briefReason(p) {
+			name += " (" + s.briefReason(p) + ")"
 		}
 		names = append(names, name)
 	}
@@ -210,9 +210,9 @@ func briefSkipped(s explainer) string {
 }
 
 // briefReason is the skip reason, which tells exclusions and quotas from the others of their verdict.
-func briefReason(s explainer, p store.PassedOver) string {
+func (s explainer) briefReason(p store.PassedOver) string {
 	switch word := p.Verdict.String(); {
-	case word == "requirement" && slices.Contains(recordedRequirements(s), requirementPart{"not", string(s.state.Agents.IDOf(p.Agent))}):
+	case word == "requirement" && slices.Contains(s.recordedRequirements(), requirementPart{"not", string(s.state.Agents.IDOf(p.Agent))}):
 		return "excluded"
 	case word == "rate_limited" && s.team.Rate.Period != 0:
 		return "quota reached"
@@ -222,7 +222,7 @@ func briefReason(s explainer, p store.PassedOver) string {
 }
 
 // briefUnmatchedRules names the rules that were evaluated and did not match.
-func briefUnmatchedRules(s explainer) string {
+func (s explainer) briefUnmatchedRules() string {
 	missed := s.decision.Missed
 	if len(missed) == 0 || s.continuesEarlierEntry() {
 		return ""

@@ -9,7 +9,7 @@ import (
 )
 
 // recordedRequirements returns the conversation's requirements, as recorded in the decision.
-func recordedRequirements(s explainer) (list []requirementPart) {
+func (s explainer) recordedRequirements() (list []requirementPart) {
 	for part := range strings.SplitSeq(s.decision.Restriction, ";") {
 		if name, value, ok := strings.Cut(part, "="); ok {
 			list = append(list, requirementPart{name, value})
@@ -69,7 +69,7 @@ func describeRelaxation(s explainer) string {
 // describeRequirements describes the conversation's requirements.
 func describeRequirements(s explainer) string {
 	var parts []string
-	for _, d := range recordedRequirements(s) {
+	for _, d := range s.recordedRequirements() {
 		met, _, _, known := d.texts(s)
 		switch inbox, there := s.state.Inboxes.ByID(store.InboxID(d.value)); {
 		case known:
@@ -87,9 +87,9 @@ func describeRequirements(s explainer) string {
 }
 
 // describeUnmetRequirements lists the requirements that agent does not meet, judged by the agent's current settings.
-func describeUnmetRequirements(s explainer, agent store.Agent) string {
+func (s explainer) describeUnmetRequirements(agent store.Agent) string {
 	var parts []string
-	for _, d := range recordedRequirements(s) {
+	for _, d := range s.recordedRequirements() {
 		if _, lacks, requires, known := d.texts(s); known && !requires.MetBy(agent) {
 			parts = append(parts, lacks)
 		}
@@ -116,23 +116,23 @@ func describeLastTurn(s explainer) string {
 }
 
 // usedCredit reports whether the agent went first on a credit, out of ring order.
-func usedCredit(s explainer) bool { return s.decision.WentFirst() }
+func (s explainer) usedCredit() bool { return s.decision.WentFirst() }
 
 // kindFewestGiven is a turn of that strategy, whose decision has the kind rotation.
 const kindFewestGiven = "fewest_given"
 
-func usedTotals(s explainer) bool {
-	return slices.Contains(s.decision.Notes, store.LowestTotal) || usedCredit(s) && s.team.Rotation.Strategy == store.FewestGiven
+func (s explainer) usedTotals() bool {
+	return slices.Contains(s.decision.Notes, store.LowestTotal) || s.usedCredit() && s.team.Rotation.Strategy == store.FewestGiven
 }
 
 // describeNextTurn describes how the turn reached the chosen agent.
 func describeNextTurn(s explainer) string {
 	switch {
-	case usedCredit(s):
+	case s.usedCredit():
 		return assigneeName(s) + " went first"
 	case len(s.decision.Counts) > 0:
 		return assigneeName(s) + " was the next eligible agent"
-	case chosenAgent(s) == s.decision.CursorBefore:
+	case s.chosenAgent() == s.decision.CursorBefore:
 		return assigneeName(s) + " was next again"
 	default:
 		return assigneeName(s) + " was next"
@@ -141,7 +141,7 @@ func describeNextTurn(s explainer) string {
 
 // describeLeastOpenChoice is describeNextTurn for the least_open strategy.
 func describeLeastOpenChoice(s explainer) string {
-	if usedCredit(s) {
+	if s.usedCredit() {
 		return describeNextTurn(s)
 	}
 	return assigneeName(s) + " was chosen"

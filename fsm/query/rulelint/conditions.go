@@ -14,7 +14,7 @@ func checkConditions(j *linter) {
 		if pointer, never := findUnsatisfiable(j.body.When, "/when", given); never {
 			j.addError(NeverHolds, pointer, "this condition contradicts an earlier one, so the rule never runs: remove one of them, or combine them with any")
 		} else {
-			checkAlternatives(j, j.body.When, "/when", given)
+			j.checkAlternatives(j.body.When, "/when", given)
 		}
 	}
 	j.eachStep(func(s store.Step, at stepLocation) {
@@ -24,7 +24,7 @@ func checkConditions(j *linter) {
 		if pointer, never := findUnsatisfiable(s.Branch.If, at.pointer+"/branch/if", nil); never {
 			j.addWarning(NeverHolds, pointer, "this condition contradicts an earlier one, so the branch always takes the else path: remove one of them")
 		} else {
-			checkAlternatives(j, s.Branch.If, at.pointer+"/branch/if", nil)
+			j.checkAlternatives(s.Branch.If, at.pointer+"/branch/if", nil)
 		}
 	})
 }
@@ -89,7 +89,7 @@ func withOtherConjuncts(parts []conjunct, i int, given []store.Condition) []stor
 }
 
 // checkAlternatives finds alternatives that are never true within a satisfiable condition.
-func checkAlternatives(j *linter, c *store.Condition, pointer string, given []store.Condition) {
+func (j *linter) checkAlternatives(c *store.Condition, pointer string, given []store.Condition) {
 	parts := conjunctsWithPointers(c, pointer)
 	for i, p := range parts {
 		for k := range p.Any {
@@ -97,7 +97,7 @@ func checkAlternatives(j *linter, c *store.Condition, pointer string, given []st
 			if where, never := findUnsatisfiable(&p.Any[k], at, withOtherConjuncts(parts, i, given)); never {
 				j.addWarning(ChoiceNeverHolds, where, "this alternative contradicts the rest of the condition: remove or change it")
 			} else {
-				checkAlternatives(j, &p.Any[k], at, withOtherConjuncts(parts, i, given))
+				j.checkAlternatives(&p.Any[k], at, withOtherConjuncts(parts, i, given))
 			}
 		}
 	}

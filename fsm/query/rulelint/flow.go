@@ -90,7 +90,7 @@ func checkControlFlow(j *linter) {
 	for _, n := range g.all {
 		switch {
 		case n.reached && n.step.Jump != nil:
-			checkJumpLoop(j, g, n)
+			j.checkJumpLoop(g, n)
 		case !n.reached && (n.within == nil || n.within.reached) && (n.before == nil || n.before.reached):
 			j.addWarning(StepNeverReached, n.pointer, "this step is unreachable because an earlier step jumps elsewhere: label it and jump to it, or remove it")
 		}
@@ -98,7 +98,7 @@ func checkControlFlow(j *linter) {
 }
 
 // checkJumpLoop checks whether a jump can reach itself without a wait.
-func checkJumpLoop(j *linter, g flowGraph, jump *stepNode) {
+func (j *linter) checkJumpLoop(g flowGraph, jump *stepNode) {
 	ahead := reachableSteps(jump.out, (*stepNode).alwaysWaits)
 	if !ahead[jump] {
 		return

@@ -98,8 +98,8 @@ func (j assigneeChecker) describeFallback(team store.Team) string {
 func (j assigneeChecker) checkEligibleMembers(at stepLocation, pointer string, step store.AssignStep) {
 	team, _ := j.state.Teams.ByID(step.Team)
 	inbox := j.inboxAt(at)
-	if anybodyMayTake(j, at, step, inbox, team) {
-		checkReachableInboxes(j, at, pointer, step, inbox, team)
+	if j.anybodyMayTake(at, step, inbox, team) {
+		j.checkReachableInboxes(at, pointer, step, inbox, team)
 		return
 	}
 	why := j.describeUnmetRequirements(at, step, inbox)
@@ -114,7 +114,7 @@ func (j assigneeChecker) checkEligibleMembers(at stepLocation, pointer string, s
 		j.addWarning(NobodyEligible, pointer, "no member of team %q %s, so the otherwise steps always run: change the members or the step's requirements", team.ID, why)
 		return
 	}
-	if step.Match = fixedMatchEntries(step.Match, requiredAt(at, step)); anybodyMayTake(j, at, step, inbox, team) { // a contact may lack the matched attribute
+	if step.Match = fixedMatchEntries(step.Match, requiredAt(at, step)); j.anybodyMayTake(at, step, inbox, team) { // a contact may lack the matched attribute
 		j.addWarning(NobodyEligible, pointer, "no member of team %q %s, so conversations from contacts with that attribute wait indefinitely: change the members or the step's requirements", team.ID, why)
 		return
 	}
@@ -123,7 +123,7 @@ func (j assigneeChecker) checkEligibleMembers(at stepLocation, pointer string, s
 
 // checkReachableInboxes warns about inboxes in which no member of the team takes turns, when the rule does not
 // name an inbox.
-func checkReachableInboxes(j assigneeChecker, at stepLocation, pointer string, step store.AssignStep, inbox store.Inbox, team store.Team) {
+func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, step store.AssignStep, inbox store.Inbox, team store.Team) {
 	if inbox.Handle != 0 {
 		return
 	}
@@ -131,9 +131,9 @@ func checkReachableInboxes(j assigneeChecker, at stepLocation, pointer string, s
 	inboxes, served := 0, false
 	for other := range j.state.Inboxes.FromID("") {
 		inboxes++
-		if anybodyMayTake(j, at, step, other, team) {
+		if j.anybodyMayTake(at, step, other, team) {
 			served = true
-		} else if other.People.Members = nil; anybodyMayTake(j, at, step, other, team) {
+		} else if other.People.Members = nil; j.anybodyMayTake(at, step, other, team) {
 			barred = append(barred, string(other.ID))
 		}
 	}
@@ -159,7 +159,7 @@ func fixedMatchEntries(match []string, known store.Requirement) []string {
 }
 
 // anybodyMayTake reports whether step could assign to some member of team.
-func anybodyMayTake(j assigneeChecker, at stepLocation, step store.AssignStep, inbox store.Inbox, team store.Team) bool {
+func (j assigneeChecker) anybodyMayTake(at stepLocation, step store.AssignStep, inbox store.Inbox, team store.Team) bool {
 	return slices.ContainsFunc(j.state.MembersOf(team.Handle), func(m store.Member) bool { return j.mayTake(at, step, inbox, m.Agent) })
 }
 

@@ -7,9 +7,9 @@ import (
 )
 
 // checkSnoozes finds waits that outlast the preceding snooze.
-func checkSnoozes(j *linter) { checkWaitsAfterSnooze(j, j.body.Steps, "/steps") }
+func checkSnoozes(j *linter) { j.checkWaitsAfterSnooze(j.body.Steps, "/steps") }
 
-func checkWaitsAfterSnooze(j *linter, steps []store.Step, pointer string) {
+func (j *linter) checkWaitsAfterSnooze(steps []store.Step, pointer string) {
 	left := uint32(0) // seconds left of the last snooze; 0 if none
 	for i, s := range steps {
 		at := pointer + "/" + strconv.Itoa(i)
@@ -25,7 +25,7 @@ func checkWaitsAfterSnooze(j *linter, steps []store.Step, pointer string) {
 			left -= s.Wait.Seconds
 		}
 		for _, below := range nestedLists(s) {
-			checkWaitsAfterSnooze(j, below.steps, at+below.pointer)
+			j.checkWaitsAfterSnooze(below.steps, at+below.pointer)
 		}
 	}
 }
