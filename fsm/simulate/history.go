@@ -3,14 +3,14 @@
 // staffing. It works on copies, uses only the exported API of package fsm, and does no I/O.
 //
 // Routing is exact, because it is the code that runs in the cluster. People are a model, which
-// people.go describes.
+// players.go describes.
 //
 // Read this file first, then:
-//   - recorded.go and inputs.go: from a cluster's records to a History; log.go: from another product's log
+//   - history_reader.go and inputs.go: from a cluster's records to a History; external_log.go: from another product's log
 //   - rewind.go and rewind_*.go: the state at the start of the period
-//   - run.go and people.go: one replay; configuration.go: recorded changes and the draft
+//   - replay.go and players.go: one replay; configuration.go: recorded changes and the draft
 //   - compare.go and report.go: the result
-//   - staffing.go, erlang.go and confirm.go: staffing
+//   - staffing.go, erlang.go and staffing_confirm.go: staffing
 package simulate
 
 import (

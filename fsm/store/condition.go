@@ -15,7 +15,7 @@ const (
 //
 // Invariant: the meaning of a field or operator never changes, so old logs replay identically.
 // Read condition.go (evaluation), then condition_fields.go (fields), condition_operators.go
-// and condition_order.go (operators), condition_facts.go (field values), condition_check.go (validation) and
+// and condition_order.go (operators), condition_values.go (field values), condition_check.go (validation) and
 // rule_trial.go (explaining why a condition is not met).
 type Condition struct {
 	// True if all of these conditions are true.

@@ -18,7 +18,7 @@ type (
 // which has no effect until it is published. Publishing is atomic.
 //
 // Read rule.go (the row) first, then rule_body.go (the definition), condition.go, rule_match.go
-// (matching), run.go (runs, which can span many entries) and the files for the kinds of step.
+// (matching), rule_run.go (runs, which can span many entries) and the files for the kinds of step.
 type Rule struct {
 	Handle   RuleHandle `cbor:"1,keyasint"`
 	ID       RuleID     `cbor:"2,keyasint"`

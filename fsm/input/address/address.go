@@ -5,7 +5,7 @@
 // package. The receiving node normalises an address and puts the result in the command. Normal
 // forms are only for comparison; users see the address as written.
 //
-// Start with Reading.Form. number.go handles phone numbers.
+// Start with Reading.Form. phone.go handles phone numbers.
 package address
 
 import (

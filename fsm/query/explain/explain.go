@@ -6,9 +6,9 @@
 // same text. The wording may change in any release, so programs should read the fields of a
 // decision instead.
 //
-// For timelines, read moment.go and timeline.go. For explanations, read decision.go (sentence
-// order), sentences.go (templates) and parts.go (placeholders), then occasion.go (triggers),
-// ruled.go (rules), turn.go, fallback.go and passed.go (skipped agents). diff.go compares
+// For timelines, read event_entry.go and timeline.go. For explanations, read decision.go (sentence
+// order), decision_texts.go (templates) and placeholders.go (placeholders), then trigger.go (triggers),
+// rule_matches.go (rules), turn.go, fallback.go and skipped.go (skipped agents). diff.go compares
 // revisions.
 package explain
 

@@ -7,8 +7,8 @@
 // first.
 //
 // Read this file, then walk.go (traversal), then the checks in the order they run:
-// references.go, people.go (eligible agents), flow.go (jumps and loops), conditions.go and
-// implied.go, order.go (shadowed rules), steps.go, rounds.go and cover.go (shift coverage).
+// references.go, assignees.go (eligible agents), control_flow.go (jumps and loops), conditions.go and
+// implication.go, shadowing.go (shadowed rules), steps.go, cycles.go and shift_coverage.go (shift coverage).
 package rulelint
 
 import (
