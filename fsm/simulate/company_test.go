@@ -31,7 +31,7 @@ const (
 	day    = 24 * hour
 )
 
-// monday is when every world begins.
+// monday is when every company begins.
 var monday = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC).UnixMilli()
 
 // A testCompany is a company whose people act at random. They share no code with the simulator's model of people.
@@ -92,7 +92,7 @@ const chatTeam = `{"id":"chat","name":"Chat","members":[{"agent":"ana"},{"agent"
 	"rotation":{"offer_seconds":30,"fallback":{"to":"team","team":"mail","after_seconds":600}},"service_level":{"within_seconds":180},
 	"escalations":[{"when":"no_reply","after_seconds":300,"do":"next"}]}`
 
-// newFullCompany returns a world with rules, shifts, offers, escalations, three strategies, and changes on its third day.
+// newFullCompany returns a company with rules, shifts, offers, escalations, three strategies, and changes on its third day.
 func newFullCompany(t *testing.T, seed uint64) *testCompany {
 	w := newTestCompany(t, seed)
 	for _, id := range strings.Fields("ana ben cho dev eli fay gus hal") {

@@ -121,7 +121,7 @@ func TestDrafts(t *testing.T) {
 	}
 }
 
-// newSingleAgentCompany returns a world in which a call of ten minutes arrives every five, for an agent with two slots.
+// newSingleAgentCompany returns a company in which a call of ten minutes arrives every five, for an agent with two slots.
 func newSingleAgentCompany(t *testing.T, calls int64) *testCompany {
 	w := newTestCompany(t, 1)
 	w.applyCommand("agent.put", `{"id":"ana","name":"Ana"}`)

@@ -69,7 +69,7 @@ type History struct {
 	behavior  fittedBehavior
 }
 
-// An globalInput concerns no single conversation, and keeps its time.
+// A globalInput concerns no single conversation, and keeps its time.
 type globalInput struct {
 	atMs  int64
 	order int
@@ -111,7 +111,7 @@ type trackStep struct {
 	command func(*replay, store.Conversation) fsm.Command
 }
 
-// A assignmentHistory describes the assignments of a conversation since its previous step.
+// An assignmentHistory describes the assignments of a conversation since its previous step.
 type assignmentHistory struct {
 	holder  store.AgentID // "": unassigned
 	firstMs int64         // the first time with an assignee; 0: none yet

@@ -15,7 +15,7 @@ import (
 // block to save CPU. An error cancels the work.
 type Pace func(done float64) error
 
-// Part returns the pace of the work from one share of p to another.
+// Part returns the progress function of the work from one share of p to another.
 func (p Pace) Part(from, to float64) Pace {
 	return func(done float64) error {
 		if p == nil {

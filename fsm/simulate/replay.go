@@ -53,7 +53,7 @@ func (h *History) runReplay(ctx context.Context, model Model, translate Translat
 	for _, in := range h.inputs {
 		r.At(in.atMs, in.order, func() { in.play(r) })
 	}
-	// The slices are short enough that no pause of the pace is far from the next.
+	// The slices are short enough that no progress call is far from the next.
 	const conversationsPerSlice = 8
 	slices, beginMs := int64(len(h.tracks)/conversationsPerSlice+1), s.NowMs
 	for i := int64(1); i <= slices; i++ {

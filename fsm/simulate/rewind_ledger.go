@@ -24,7 +24,7 @@ type turnLedger struct {
 	beforeFairShare bool // see fsm.FairShareSince
 }
 
-// An ledgerEntry is the part of a record that a ledger needs.
+// A ledgerEntry is the part of a record that a ledger needs.
 type ledgerEntry struct {
 	seatKey
 

@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// compareDraft compares a world with one change.
+// compareDraft compares a company with one change.
 func compareDraft(t *testing.T, w *testCompany, path, body string) *simulate.Comparison {
 	t.Helper()
 	c := runComparison(t, httpapi.Offline{State: w.State}, `{"changes":[{"method":"PATCH","path":"/v1/%s","body":%s}]}`, path, body)
@@ -19,7 +19,7 @@ func compareDraft(t *testing.T, w *testCompany, path, body string) *simulate.Com
 	return c
 }
 
-// newHourlyCompany returns a world with one agent who has one slot. Every hour, it calls each with a function
+// newHourlyCompany returns a company with one agent who has one slot. Every hour, it calls each with a function
 // that schedules a command some minutes later. Its format takes the number of the hour.
 func newHourlyCompany(t *testing.T, team string, each func(after func(minutes int64, name, format string))) *testCompany {
 	w := newTestCompany(t, 1)
@@ -51,7 +51,7 @@ func TestDraftedReopenPeriodKeepsTheWork(t *testing.T) {
 	}
 }
 
-// newMissedCallsCompany returns a world in which ana misses the first four of twelve hourly calls, and is back
+// newMissedCallsCompany returns a company in which ana misses the first four of twelve hourly calls, and is back
 // half an hour after each.
 func newMissedCallsCompany(t *testing.T, limit int) *testCompany {
 	w := newTestCompany(t, 1)

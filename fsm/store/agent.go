@@ -139,7 +139,7 @@ func (s NameKey) Compare(other NameKey) int {
 	return cmp.Or(cmp.Compare(s.Key, other.Key), cmp.Compare(s.Handle, other.Handle))
 }
 
-// ByName yields agents ordered by sort key and then handle (descending if falling is set),
+// ByName yields agents ordered by sort key and then handle (in reverse if descending is set),
 // starting after the given key and handle. An empty key starts at the beginning of that order.
 func (t Agents) ByName(key string, handle AgentHandle, descending bool) iter.Seq[Agent] {
 	return func(yield func(Agent) bool) {

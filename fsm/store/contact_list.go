@@ -90,11 +90,11 @@ func (w ContactsWhere) Matches(c Contact) bool {
 }
 
 // A contactPostingList returns the first matching contact at or after handle, or at or before it
-// if falling is set.
+// if descending is set.
 type contactPostingList func(handle ContactHandle, descending bool) (ContactHandle, bool)
 
-// Walk yields candidates for w in creation order, or newest first if falling is set, starting
-// after the given handle. To start at the beginning, pass 0, or math.MaxUint64 if falling. It
+// Walk yields candidates for w in creation order, or newest first if descending is set, starting
+// after the given handle. To start at the beginning, pass 0, or math.MaxUint64 if descending. It
 // leapfrogs through the indexes of w's filters and yields every contact it lands on, matching or
 // not, so that the caller can limit the work. The caller must check each with
 // ContactsWhere.Matches.
@@ -176,7 +176,7 @@ func nearestKey[K comparable](x Index[K, Contact], key K, descending bool) (K, b
 }
 
 // Contacts are searched by the prefix of a word in the name, of the id or of an address. Because
-// there may be millions of contacts, the words are kept in the aspect index, folded by
+// there may be millions of contacts, the words are kept in the property index, folded by
 // fold.Text.
 
 const (

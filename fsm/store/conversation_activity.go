@@ -13,8 +13,8 @@ func (c *Conversation) ActivityMs() int64 {
 	return max(c.OpenedMs, c.Talk.InboundMs, c.Talk.OutboundMs, c.Assignment.SinceMs, c.ClosedMs)
 }
 
-// An ActivityKey is a key in the index of last activity. Every conversation has a global pulse. One
-// that is not closed also has a pulse under its team (split into assigned and unassigned) and,
+// An ActivityKey is a key in the index of last activity. Every conversation has a global key. One
+// that is not closed also has a key under its team (split into assigned and unassigned) and,
 // if it is unassigned, one under unclaimed.
 type ActivityKey struct {
 	Team     TeamHandle // 0: the global index
@@ -23,8 +23,8 @@ type ActivityKey struct {
 	Handle   ConversationHandle
 }
 
-// unclaimedRange selects the pulses of all unassigned conversations that are not closed. It reuses
-// the key (team 0, assigned), which no other pulse has.
+// unclaimedRange selects the keys of all unassigned conversations that are not closed. It reuses
+// the key (team 0, assigned), which no other key has.
 var unclaimedRange = activityRange{team: 0, assigned: true}
 
 func (c *Conversation) appendActivityKeys(to []ActivityKey) []ActivityKey {
@@ -40,7 +40,7 @@ func (c *Conversation) appendActivityKeys(to []ActivityKey) []ActivityKey {
 }
 
 // A list by activity uses one of two plans. If few conversations match, they are collected from
-// the filter indexes and sorted. Otherwise the pulse index is scanned (per team if closed
+// the filter indexes and sorted. Otherwise the activity index is scanned (per team if closed
 // conversations are excluded, globally if not) and each row is filtered, which finds matches
 // quickly when there are many.
 
@@ -54,7 +54,7 @@ type Recent struct {
 	where      Where
 	descending bool
 	at         Moment
-	Collected  []Conversation // nil: scan the pulse index
+	Collected  []Conversation // nil: scan the activity index
 	sources    []activityRange
 	maxSteps   int
 	steps      int
@@ -68,7 +68,7 @@ type Moment struct {
 	Handle ConversationHandle
 }
 
-// Compare orders moments by time, then by handle.
+// Compare orders positions by time, then by handle.
 func (m Moment) Compare(other Moment) int {
 	return cmp.Or(cmp.Compare(m.Ms, other.Ms), cmp.Compare(m.Handle, other.Handle))
 }
@@ -79,7 +79,7 @@ var (
 	LastMoment  = Moment{math.MaxInt64, math.MaxUint64}
 )
 
-// SelectRecent returns the conversations that match w, starting after the given moment. As with
+// SelectRecent returns the conversations that match w, starting after the given position. As with
 // Select, most limits the number of steps.
 func SelectRecent(s *State, w Where, after Moment, descending bool, limit int) *Recent {
 	x := &Recent{state: s, where: w, descending: descending, at: after, maxSteps: limit}
@@ -178,7 +178,7 @@ func (x *Recent) isAfter(a, b Moment) bool {
 	return a.Compare(b) > 0
 }
 
-// A activityRange is a range of the pulse index: a team's assigned or unassigned conversations or,
+// An activityRange is a range of the activity index: a team's assigned or unassigned conversations or,
 // with team 0, the global or unclaimed range.
 type activityRange struct {
 	team     TeamHandle
@@ -188,7 +188,7 @@ type activityRange struct {
 	ended    bool
 }
 
-// nextPosition returns the first pulse after the current position, across all sources.
+// nextPosition returns the first key after the current position, across all sources.
 func (x *Recent) nextPosition() (best Moment, found bool) {
 	for i := range x.sources {
 		source := &x.sources[i]

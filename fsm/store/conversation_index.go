@@ -36,7 +36,7 @@ type PhaseKey struct {
 }
 
 // Marks index conversations by phase or by traits alone, regardless of team, inbox and assignee.
-// Each conversation has one mark of each kind, stored as shelf keys in one index. Even the most
+// Each conversation has one mark of each kind, stored as phase keys in one index. Even the most
 // common phase and traits are indexed, because they may be rare on another cluster.
 const (
 	MarkPhase uint32 = iota // by phase

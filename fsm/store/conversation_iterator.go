@@ -37,7 +37,7 @@ type Selection struct {
 const maxContactInboxLists = 2 * MaxMergedContacts
 
 // Select returns the conversations that match w, starting after the given handle. To start at
-// the beginning, pass 0, or math.MaxUint64 if falling. After planning, the selection makes about
+// the beginning, pass 0, or math.MaxUint64 if descending. After planning, the selection makes about
 // most index lookups and row reads, but always enough to make progress.
 func Select(s *State, w Where, after ConversationHandle, descending bool, limit int) *Selection {
 	x := &Selection{state: s, where: w, descending: descending, at: after}

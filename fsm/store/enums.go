@@ -11,7 +11,7 @@ func enumName(names []string, i int) string {
 	return "unknown"
 }
 
-// A EnumLabel is the API name and timeline text of a value stored in records. The text can be
+// An EnumLabel is the API name and timeline text of a value stored in records. The text can be
 // reworded at any time; the name never changes. Package fsm/query/explain fills in the
 // placeholders in braces. A capitalised placeholder starts a sentence, and an empty one leaves
 // no gap.

@@ -2,11 +2,11 @@ package store
 
 // The log and the state outlive the binary that wrote them, and during a rolling upgrade nodes
 // of two releases read each other's entries. New behaviour is therefore gated by a feature
-// level, State.Semantics. The leader raises it with RaiseSemantics once every node supports the
+// level, State.FeatureLevel. The leader raises it with RaiseSemantics once every node supports the
 // new level. Until then, and whenever older entries are replayed, Apply behaves as before and
 // writes nothing that the new level introduced.
 //
-// Give a new feature the level Semantics. If that level has been released (see
+// Give a new feature the level MaxFeatureLevel. If that level has been released (see
 // testdata/semantics), increment Semantics first. Then gate the feature:
 //
 //   - A field of a command, row or record: tag it since:"N", with omitempty or omitzero. Its

@@ -191,7 +191,7 @@ type Mirrors struct {
 	ofConnector Index[connectorConversationKey, Mirror]
 }
 
-// A MirrorKey identifies a mirror.
+// A MirrorKey identifies a sync state.
 type MirrorKey struct {
 	Conversation ConversationHandle
 	Connector    ConnectorHandle

@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/btree"
 )
 
-// A idempotencyKeyLog stores idempotency keys in order of expiry, in append-only chunks without pointers.
+// An idempotencyKeyLog stores idempotency keys in order of expiry, in append-only chunks without pointers.
 // The garbage collector does not scan the chunks, and clones share them.
 //
 // Invariants: expiry times never decrease from one slot to the next; a slot is live only while

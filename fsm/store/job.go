@@ -23,11 +23,11 @@ type Chore struct {
 	Succession Succession `cbor:"90,keyasint,omitzero" since:"8"` // for ChoreRedistribute
 }
 
-// A ChoreKind identifies what a chore does. The numbers are stored in snapshots.
+// A ChoreKind identifies what a job does. The numbers are stored in snapshots.
 type ChoreKind uint8
 
-// Chores run in the order of their kinds, so a contact's conversations are merged before they go
-// to its owner. A new kind needs an unused number and a row in chores.
+// Jobs run in the order of their kinds, so a contact's conversations are merged before they go
+// to its owner. A new kind needs an unused number and a row in the table of job kinds.
 const (
 	ChoreRequeue     ChoreKind = 1  // requeue an agent's conversations
 	ChoreRehome      ChoreKind = 2  // reroute conversations queued in a removed team or by its fallback
@@ -53,10 +53,10 @@ const (
 )
 
 // Chores is the table of chores. There is at most one per kind, agent, team and contact;
-// starting the same chore again restarts it.
+// starting the same job again restarts it.
 type Chores struct{ Table[ChoreKey, Chore] }
 
-// A ChoreKey identifies a chore, and defines the order in which chores run.
+// A ChoreKey identifies a job, and defines the order in which jobs run.
 type ChoreKey struct {
 	Kind  ChoreKind
 	Agent AgentHandle
@@ -86,7 +86,7 @@ func (t Chores) Put(row Chore) { t.set(row.Key(), &row) }
 // Delete ends a chore.
 func (t Chores) Delete(row Chore) { t.Remove(row.Key()) }
 
-// An OfContact identifies the contact whose conversations a chore processes, and the inbox where
+// An OfContact identifies the contact whose conversations a job processes, and the inbox where
 // it resumes. See Chore.Resume.
 type OfContact struct {
 	// The contact whose conversations the job processes, and the inbox where it resumes.
@@ -94,7 +94,7 @@ type OfContact struct {
 	Inbox   InboxHandle   `cbor:"10,keyasint,omitempty"`
 }
 
-// NextOfContact returns the chore's next conversation. A merge removes conversations from the
+// NextOfContact returns the job's next conversation. A merge removes conversations from the
 // contact, so it always takes the first, and it takes unclosed ones first because they may
 // receive messages.
 func (c Chore) NextOfContact(s *State) (Conversation, bool) {

@@ -50,7 +50,7 @@ func (t Nodes) CountKnown() (n int) {
 	return n
 }
 
-// DropOldest deletes the row of the earliest removed node if there are more than most.
+// DropOldest deletes the row of the earliest removed node if there are more than limit.
 func (t Nodes) DropOldest(limit int) {
 	count, oldest := 0, Node{}
 	for row := range t.All() {

@@ -231,7 +231,7 @@ func (c *Conversation) teamInboxKey() teamInboxKey {
 	return teamInboxKey(packPair(uint32(c.Assignment.Team), uint32(c.Inbox)))
 }
 
-// A unassignedAgeKey is a key in the index of unassigned conversations, oldest first.
+// An unassignedAgeKey is a key in the index of unassigned conversations, oldest first.
 type unassignedAgeKey struct {
 	source  teamInboxKey
 	sinceMs int64

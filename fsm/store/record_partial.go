@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// Sketches yields partial records after id for reports: decisions, and the events in sketched.
+// Sketches yields partial records after id for reports: decisions, and the events in PartiallyDecodedEvents.
 // Only the fields that reports use are set, which is ten times faster than full decoding. Each
 // record is valid until the next one is yielded.
 func Sketches(r *Records, id RecordID) iter.Seq[*Record] {
@@ -28,8 +28,8 @@ type partialDecoder struct {
 	texts map[string]string // restrictions and actors are interned, because few distinct ones occur
 }
 
-// CBOR keys of the fields that a sketch reads, in addition to those of PeekRecord. A test
-// compares sketches with fully decoded records.
+// CBOR keys of the fields that a partialDecoder reads, in addition to those of PeekRecord. A test
+// compares partial with fully decoded records.
 const (
 	recordSeqKey          = 2
 	recordActorKey        = 4
@@ -60,7 +60,7 @@ const (
 	cborTrue = 0xf5
 )
 
-// SketchedMessage replaces every message id in a sketch, which saves copying the id.
+// SketchedMessage replaces every message id in a partial record, which saves copying the id.
 const SketchedMessage = "message"
 
 // SketchedEvents marks the events that reports count even without a decision.

@@ -58,7 +58,7 @@ func (r *Revision) archivedBytes() int {
 	return archivedRowBytes + len(r.Row) + len(r.Middle) + 4*(len(r.Seats)+len(r.Ring))
 }
 
-// AffectsRouting reports whether decisions depend on the noun's revisions.
+// AffectsRouting reports whether decisions depend on the revisions of a kind of resource.
 func AffectsRouting(kind Noun) bool {
 	return slices.Contains([]Noun{NounAgent, NounGroup, NounTeam, NounInbox, NounRule, NounSchedule}, kind)
 }

@@ -141,7 +141,7 @@ const (
 	MaxSeatsOfChanges = 20_000
 )
 
-// ReseatChore returns the chore that brings a team's members up to date with its groups.
+// ReseatChore returns the job that brings a team's members up to date with its groups.
 func ReseatChore(team TeamHandle) Chore {
 	return Chore{Kind: ChoreReseat, Team: team, Because: GroupChanged}
 }

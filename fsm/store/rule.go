@@ -117,7 +117,7 @@ type Edition struct {
 	Edition uint64     `cbor:"2,keyasint"`
 	Body    RuleBody   `cbor:"3,keyasint"`
 
-	// Publisher limits the conversations that the edition runs on; nil: no limit. See reach_rules.go.
+	// Publisher limits the conversations that the version runs on; nil: no limit. See reach_rules.go.
 	Publisher *TokenScope `cbor:"4,keyasint,omitempty" since:"6"`
 }
 
@@ -127,7 +127,7 @@ type EditionKey struct {
 	Edition uint64
 }
 
-// Editions is the table of editions.
+// Editions is the table of published versions.
 type Editions struct{ Table[EditionKey, Edition] }
 
 func newRuleVersions() Editions { return Editions{newTable[Edition](ruleVersionKeys)} }

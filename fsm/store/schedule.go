@@ -18,7 +18,7 @@ const (
 	MaxUIDBytes       = 128 // of a calendar event
 	MaxZoneBytes      = 64
 	MaxFlips          = 2000 // precomputed transitions per schedule
-	MaxStints         = 2500 // precomputed stints, including a few past days
+	MaxStints         = 2500 // precomputed shift assignments, including a few past days
 
 	// MaxHorizonMs limits how far ahead transitions are precomputed: 35 days, plus one for clock
 	// skew.
@@ -279,7 +279,7 @@ func (r ShiftRow) Has(s *State, agent AgentHandle) bool {
 	return false
 }
 
-// CheckLimit reports whether n exceeds most, and records a validation error if so.
+// CheckLimit reports whether n exceeds limit, and records a validation error if so.
 func CheckLimit(c *Checker, pointer string, n, limit int) (beyond bool) {
 	if n > limit {
 		c.Add(pointer, "too_many", "%d items, but at most %d are allowed", n, limit)

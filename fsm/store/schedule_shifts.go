@@ -32,7 +32,7 @@ type Stint struct {
 	Cover uint16 // if not 0, the 1-based exception whose agents work instead
 }
 
-// ExtraTurn is the Turn of a stint outside the shift's usual hours, which only its cover works.
+// ExtraTurn is the Turn of a shift assignment outside the shift's usual hours, which only its cover works.
 const ExtraTurn = math.MinInt32
 
 // FirstMonday is the default date that shift turns are counted from, in days since 1970-01-01.
@@ -92,10 +92,10 @@ func (r Schedule) ToldRoster() (all Roster) {
 	return all
 }
 
-// shiftAt returns shift i with the agents of its latest stint that has started by ms.
+// shiftAt returns shift i with the agents of its latest shift assignment that has started by ms.
 func (r Schedule) shiftAt(i int, ms int64) ShiftRow { return r.earlierShiftAt(i, ms, 0) }
 
-// earlierShiftAt is like duty, but goes back the given number of stints.
+// earlierShiftAt is like shiftAt, but goes back the given number of shift assignments.
 func (r Schedule) earlierShiftAt(i int, ms int64, back int) ShiftRow {
 	shift := r.Hours.Shifts[i]
 	for _, s := range slices.Backward(r.Ahead.Stints) {
@@ -119,7 +119,7 @@ func (r Schedule) earlierShiftAt(i int, ms int64, back int) ShiftRow {
 	return shift
 }
 
-// ToldDuty is duty as of the schedule's last announced change.
+// ToldDuty is shiftAt as of the schedule's last announced change.
 func (r Schedule) ToldDuty(i int) ShiftRow { return r.shiftAt(i, r.Ahead.FromMs) }
 
 // ClockOfInbox is the clock that follows the schedule of the conversation's inbox. Clock 0 never

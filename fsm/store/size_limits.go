@@ -65,7 +65,7 @@ func SeatsDue(s *State, team Team) int {
 	return int(team.Members)
 }
 
-// RefuseMoreSeats rejects growth beyond MaxSeats. Seats that chores have yet to add count.
+// RefuseMoreSeats rejects growth beyond MaxSeats. Seats that jobs have yet to add count.
 func RefuseMoreSeats(s *State, more int) error {
 	if s.Semantics < SizeLimitsSince || more <= 0 || SeatsFit(s, more) {
 		return nil

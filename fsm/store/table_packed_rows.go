@@ -29,7 +29,7 @@ func StoredRows[ID ~string, H numeric, V any](t Named[ID, H, V]) *btree.Map[Numb
 	return &t.(*namedTable[ID, H, V]).rows
 }
 
-// A encodedRow is a decoded row together with its encoding.
+// An encodedRow is a decoded row together with its encoding.
 type encodedRow[V any] struct {
 	row     V
 	encoded PackedRow
@@ -54,7 +54,7 @@ func restoreRows[ID ~string, H numeric, V any](into Named[ID, H, V], rows []enco
 	t.ids.setBulkLoad(false)
 }
 
-// nearestConversation returns the first handle >= handle or, if falling, the last one <= handle.
+// nearestConversation returns the first handle >= handle or, if descending, the last one <= handle.
 func (t Conversations) nearestConversation(handle ConversationHandle, descending bool) (ConversationHandle, bool) {
 	rows, from := StoredRows(t.Named), NumberKeyOf(handle)
 	if !descending {
@@ -125,7 +125,7 @@ func (t Conversations) packRestoredRows(restored []encodedRow[Conversation], new
 	rows.Gather(false)
 }
 
-// An conversationDecoder decodes conversations one at a time, reusing its memory.
+// A conversationDecoder decodes conversations one at a time, reusing its memory.
 type conversationDecoder struct {
 	row  Conversation
 	text []byte

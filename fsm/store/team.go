@@ -50,7 +50,7 @@ type Teams struct {
 	Escalating Index[TeamHandle, Team] // with escalations
 }
 
-// An groupTeamKey is an index key for a group listed in a team.
+// A groupTeamKey is an index key for a group listed in a team.
 type groupTeamKey struct {
 	group GroupHandle
 	team  TeamHandle

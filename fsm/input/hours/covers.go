@@ -97,7 +97,7 @@ type interval struct {
 	date, by     int
 }
 
-// Stints returns the stints in order, from some days before fromMs until untilMs. Where covers
+// Stints returns the shift assignments in order, from some days before fromMs until untilMs. Where covers
 // overlap, the last one applies.
 func (p Plan) Stints(zone *time.Location, fromMs, untilMs int64) (list []Stint) {
 	const daysBefore = 15 // far enough back to find the previous occurrence of a weekly shift
@@ -122,7 +122,7 @@ func (p Plan) Stints(zone *time.Location, fromMs, untilMs int64) (list []Stint) 
 	return list
 }
 
-// shiftAssignmentsOf returns a stint for each start and end of an interval after which the shift is active.
+// shiftAssignmentsOf returns a shift assignment for each start and end of an interval after which the shift is active.
 func shiftAssignmentsOf(shift int, usual, covers []interval) (list []Stint) {
 	var times []int64
 	for _, v := range slices.Concat(usual, covers) {

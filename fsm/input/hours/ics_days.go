@@ -11,7 +11,7 @@ import (
 
 var errTimes = errors.New("the event has a time of day; only all-day events are imported")
 
-// A icsTime is an iCalendar DATE or DATE-TIME value.
+// An icsTime is an iCalendar DATE or DATE-TIME value.
 type icsTime struct {
 	shown time.Time      // the wall-clock value, represented as UTC
 	date  bool           // a DATE value

@@ -57,7 +57,7 @@ func (d *fixture) apply(items ...fsm.Item) {
 // advanceSeconds lets time go on, as an entry without items does.
 func (d *fixture) advanceSeconds(seconds int64) {
 	d.nowMs += seconds * second
-	for range 4 { // chores go on in the next entry
+	for range 4 { // jobs go on in the next entry
 		d.apply()
 	}
 }

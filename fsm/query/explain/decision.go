@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A explainer holds everything needed to describe one event.
+// An explainer holds everything needed to describe one event.
 type explainer struct {
 	state    *store.State
 	rec      store.Record

@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// writeAllEntries writes the story of a conversation.
+// writeAllEntries writes the timeline of a conversation.
 func (d *fixture) writeAllEntries(id string) {
 	row, _ := d.state.Conversations.ByID(store.ConversationID(id))
 	history := slices.Collect(d.state.History(row))

@@ -35,25 +35,25 @@ type latestCaseRef struct {
 	person  store.AgentHandle // who has it while number is 0
 }
 
-// A inboxTeam is the inbox and team that a figure counts for.
+// An inboxTeam is the inbox and team that a figure counts for.
 type inboxTeam struct {
 	inbox store.InboxHandle // 0: a lead
 	team  store.TeamHandle
 }
 
-// A interval is a period. toMs is 0 while it is open.
+// An interval is a period. toMs is 0 while it is open.
 type interval struct{ fromMs, toMs int64 }
 
 func (s interval) hasEnded() bool { return s.toMs != 0 }
 
-// An replyWait is a wait for a reply.
+// A replyWait is a wait for a reply.
 type replyWait struct {
 	interval
 	by       store.AgentHandle // who replied; 0: unknown, or no one has yet
 	byFromMs int64             // when the wait became that agent's
 }
 
-// An supportCase holds the times of one case.
+// A supportCase holds the times of one case.
 type supportCase struct {
 	handle    store.ConversationHandle
 	arrivedMs int64
