@@ -51,7 +51,7 @@ type Times struct {
 	Waiting []Waiting // conversations waiting now, longest first
 }
 
-// TeamTimes holds the figures of a team; see supportCase.row.
+// TeamTimes holds the figures of a team; see supportCase.attributedTo.
 type TeamTimes struct {
 	Team store.TeamHandle
 	Figures
