@@ -41,7 +41,6 @@ type Member struct {
 
 // Returns is the member state for teams whose on_return is next.
 type Returns struct {
-	// For teams whose on_return is next.
 	CouldBefore bool   `cbor:"20,keyasint,omitempty"` // has been eligible before; the first time is not a return
 	ReturnSeq   uint64 `cbor:"21,keyasint,omitempty"` // Seq of the return Credit; 0: none
 
