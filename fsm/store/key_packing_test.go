@@ -422,7 +422,7 @@ func keyTypeOf(typ reflect.Type) reflect.Type {
 		field, _ := typ.FieldByName(name)
 		return field.Type.In(0)
 	}
-	if name, ok := map[string]string{"tally": "Of", "Map": "Get"}[generic]; ok {
+	if name, ok := map[string]string{"counter": "Of", "Map": "Get"}[generic]; ok {
 		method, _ := reflect.PointerTo(typ).MethodByName(name)
 		return method.Type.In(1)
 	}
