@@ -69,7 +69,7 @@ func (w *nodeAddresses) addressesOf(id string) []string {
 		}
 	}
 	if r != nil {
-		if row, ok := r.machine.Latest().Nodes.Known(store.NodeID(id)); ok {
+		if row, ok := r.machine.Latest().Nodes.Announced(store.NodeID(id)); ok {
 			add(row.Cluster)
 		}
 	}
@@ -95,7 +95,7 @@ func (w *nodeAddresses) allAddresses() []string {
 			ids[string(s.ID)] = true
 		}
 		for row := range r.machine.Latest().Nodes.All() {
-			ids[string(row.ID)] = !row.Forgotten
+			ids[string(row.ID)] = !row.Removed
 		}
 	}
 	var all []string

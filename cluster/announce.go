@@ -78,7 +78,7 @@ func (a *announcer) catchUpAndAnnounce(ctx context.Context) error {
 // announce writes this node's addresses to the replicated node table.
 func (a *announcer) announce(ctx context.Context) error {
 	state, self := a.machine.Latest(), a.self
-	if state.Semantics < readReplicaFeatureLevel {
+	if state.FeatureLevel < readReplicaFeatureLevel {
 		self.ReadReplica = false // older releases cannot decode the field; the leader gets it from Stats
 	}
 	if row, ok := state.Nodes.Get(self.ID); ok && matchesAnnouncement(row, self) {
@@ -108,5 +108,5 @@ func (a *announcer) retryIfReplicaUnannounced(applied <-chan struct{}) <-chan st
 func matchesAnnouncement(row store.Node, want fsm.AnnounceNode) bool {
 	row.Revision = 0
 	return row == store.Node{ID: want.ID, HTTP: want.HTTP, Cluster: want.Cluster, Zone: want.Zone,
-		Region: want.Region, Version: want.Version, Semantics: want.Semantics, ReadReplica: want.ReadReplica}
+		Region: want.Region, Version: want.Version, FeatureLevel: want.Semantics, ReadReplica: want.ReadReplica}
 }

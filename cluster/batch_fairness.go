@@ -31,8 +31,8 @@ const maxClientBytes = 64
 type batchOrigins struct {
 	operators         int
 	clients           []string
-	traces            []Mark // nil if no item has a mark
-	continuesSequence []bool // items that must share an entry with their predecessor; nil if none
+	traces            []RequestTrace // nil if no item has a mark
+	continuesSequence []bool         // items that must share an entry with their predecessor; nil if none
 }
 
 func (b batch) senders() (from batchOrigins) {

@@ -81,7 +81,7 @@ func TestClientIDsAreForwarded(t *testing.T) {
 	ours := batch{
 		newProposal(WithOperator(WithClient(t.Context(), "192.0.2.1")), ptr(newItem(openConversation("a"), "a"))),
 		newProposal(WithClient(t.Context(), strings.Repeat("x", 1000)), nil),
-		newProposal(WithMark(WithClient(t.Context(), "192.0.2.2"), Mark{"r2", trace}), ptr(newItem(openConversation("b"), "b"))),
+		newProposal(WithRequestTrace(WithClient(t.Context(), "192.0.2.2"), RequestTrace{"r2", trace}), ptr(newItem(openConversation("b"), "b"))),
 		newProposal(context.Background(), ptr(newItem(openConversation("c"), "c"))),
 	}
 	from := ours.senders()
@@ -96,7 +96,7 @@ func TestClientIDsAreForwarded(t *testing.T) {
 		}
 	}
 
-	for i, want := range []Mark{{}, {"r2", trace}, {}} {
+	for i, want := range []RequestTrace{{}, {"r2", trace}, {}} {
 		if mark := got.traceAt(i); mark != want {
 			t.Errorf("item %d is marked %v, want %v", i, mark, want)
 		}

@@ -215,7 +215,7 @@ func TestNodeOfAnotherClusterIsRejected(t *testing.T) {
 		if ours := w.healAndConverge(ctx).ClusterID; theirs == ours || theirs == "" {
 			t.Fatalf("clusters %q and %q", ours, theirs)
 		}
-		other.await(ctx, "the stranger's log to rest", func() bool { return stranger.group().Upgrade().Semantics == store.Semantics })
+		other.await(ctx, "the stranger's log to rest", func() bool { return stranger.group().Upgrade().FeatureLevel == store.MaxFeatureLevel })
 		before := stranger.group().replica.raft.LastIndex()
 
 		_, err := stranger.node.Load().pool.Call(ctx, leader.name, wire.Frame{Kind: wire.Stats})
@@ -301,7 +301,7 @@ func openGossipNode(t *testing.T, i int, ports []string) *Node {
 	name := fmt.Sprintf("n%d", i+1)
 	n, err := OpenNode(NodeOptions{
 		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(name), HTTP: "127.0.0.1:1", Cluster: ports[i],
-			Version: "test", Semantics: store.Semantics}, Collation: collation.Version},
+			Version: "test", Semantics: store.MaxFeatureLevel}, Collation: collation.Version},
 		DataDir:   t.TempDir(),
 		Bind:      ports[i],
 		Bootstrap: Bootstrap{Expect: 3},

@@ -129,7 +129,7 @@ func (r *capacityChecker) checkRecord(rec store.Record) {
 // checkAssignment judges what automation has given.
 func (r *capacityChecker) checkAssignment(rec store.Record, conversation *capacityConversationModel) {
 	d := rec.Decision
-	if d.Assignee == 0 || d.Assignee == d.Before || d.Kind != store.DecidedRotation && d.Kind != store.DecidedLeastOpen {
+	if d.Assignee == 0 || d.Assignee == d.PreviousAssignee || d.Kind != store.DecidedRotation && d.Kind != store.DecidedLeastOpen {
 		return
 	}
 	key := teamAgentKey{uint32(rec.Team), uint32(d.Assignee)}
@@ -152,7 +152,7 @@ func (r *capacityChecker) checkAssignment(rec store.Record, conversation *capaci
 
 // checkSkipped judges why members were passed over.
 func (r *capacityChecker) checkSkipped(rec store.Record, conversation *capacityConversationModel) {
-	for _, p := range rec.Decision.Passed {
+	for _, p := range rec.Decision.Skipped {
 		key := teamAgentKey{uint32(rec.Team), uint32(p.Agent)}
 		switch p.Verdict {
 		case rotation.RateLimited: // timers fire one after the other: hers may be behind this

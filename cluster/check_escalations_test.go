@@ -62,7 +62,7 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 	}
 	if d.Assignee != 0 {
 		t.offeredMs = 0
-		if d.Assignee != d.Before || t.givenMs == 0 {
+		if d.Assignee != d.PreviousAssignee || t.givenMs == 0 {
 			t.givenMs = rec.TimeMs
 			t.seen = d.Kind == store.DecidedClaim || d.Kind == store.DecidedOffer || rec.Event == d.Trigger && rec.Actor == holder
 		}

@@ -145,7 +145,7 @@ func (m modelState) step(o *clientOp) (bool, modelState) {
 	if reads {
 		return *o.View == m.teamView, m
 	}
-	var rejected store.Reason
+	var rejected store.RejectionReason
 	assignee, holder := nobody, ""
 	switch o.Kind {
 	case opOpen:
@@ -175,7 +175,7 @@ func (m modelState) step(o *clientOp) (bool, modelState) {
 }
 
 // applyAction is a claim, a close or a requeue of a conversation that exists.
-func (m *modelState) applyAction(o *clientOp, f byte) (rejected store.Reason, holder string, assignee int) {
+func (m *modelState) applyAction(o *clientOp, f byte) (rejected store.RejectionReason, holder string, assignee int) {
 	closed := f < stateWaiting
 	waits, has := f == stateWaiting, int(f)-stateWaiting-1
 	switch {

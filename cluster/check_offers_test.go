@@ -36,7 +36,7 @@ type offerModel struct {
 	conversation store.ConversationHandle
 	agent        store.AgentHandle
 	dueMs        int64
-	end          store.Event
+	end          store.EventType
 	endedMs      int64
 }
 

@@ -102,7 +102,7 @@ func (f *randomRuleChecker) applyRuleCommand(it appliedItem) {
 		}
 		rule.draft, f.bodies[number] = number, c.RuleBody
 	}
-	if rule == nil || it.Subject.Noun != store.NounRule {
+	if rule == nil || it.Subject.Kind != store.ResourceRule {
 		return
 	}
 	switch c := it.command.(type) {
@@ -250,7 +250,7 @@ func (f *randomRuleChecker) checkFinalState(s *store.State) {
 			f.addViolation("run %d of rule %d is there, and was never told, or has ended", run.Handle, run.Rule)
 		}
 		schedule, there := s.Schedules.Get(run.Pending.Schedule)
-		open := there && schedule.Open(s.NowMs)
+		open := there && schedule.IsOpenAt(s.NowMs)
 		if run.Pending.For == store.PendingOpened && open || run.Pending.For == store.PendingClosed && !open {
 			f.addViolation("run %d of rule %d waits for schedule %s to be as it is", run.Handle, run.Rule, schedule.ID)
 		}

@@ -13,7 +13,7 @@ import (
 // what must have been told of it.
 type scheduleModel struct {
 	open        bool
-	transitions []store.Flip
+	transitions []store.ScheduleTransition
 	expected    []string
 }
 
@@ -38,10 +38,10 @@ func (h *scheduleModel) advanceTo(nowMs int64) {
 }
 
 // applyHorizon is what a command says at a time, about what was as about what will be.
-func (h *scheduleModel) applyHorizon(ahead store.Horizon, nowMs int64) {
+func (h *scheduleModel) applyHorizon(ahead store.ScheduleHorizon, nowMs int64) {
 	h.advanceTo(nowMs)
 	on := ahead.On
-	for h.transitions = ahead.Flips; len(h.transitions) > 0 && h.transitions[0].AtMs <= nowMs; h.transitions = h.transitions[1:] {
+	for h.transitions = ahead.Transitions; len(h.transitions) > 0 && h.transitions[0].AtMs <= nowMs; h.transitions = h.transitions[1:] {
 		on = h.transitions[0].On
 	}
 	h.expectTransition(on == 1, 0)
@@ -54,7 +54,7 @@ func (j *logChecker) checkRandomSchedules(log replayedLog) {
 	all := map[store.ScheduleHandle]*scheduleModel{}
 	for _, it := range log.items {
 		handle := store.ScheduleHandle(it.Subject.Handle)
-		if it.Replayed || it.Rejection != nil || it.Subject.Noun != store.NounSchedule {
+		if it.Replayed || it.Rejection != nil || it.Subject.Kind != store.ResourceSchedule {
 			continue
 		}
 		if put, puts := it.command.(fsm.PutSchedule); puts && all[handle] == nil && strings.HasPrefix(string(put.ID), "ks") {
@@ -70,7 +70,7 @@ func (j *logChecker) checkRandomSchedules(log replayedLog) {
 		case fsm.ExtendSchedule:
 			h.applyHorizon(c.Ahead, it.nowMs)
 		case fsm.DeleteSchedule:
-			h.applyHorizon(store.Horizon{}, it.nowMs)
+			h.applyHorizon(store.ScheduleHorizon{}, it.nowMs)
 			j.counts["schedules removed"]++
 		}
 	}

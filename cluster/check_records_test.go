@@ -113,8 +113,8 @@ func (b *recordChecker) checkUndo(j *logChecker, rec store.Record, conversation 
 		j.addViolation("record %s takes back %s, and the newest decision was %s", rec.ID, rec.Undoes, was.ID)
 	case b.undone[was.ID]:
 		j.addViolation("record %s takes back %s for the second time", rec.ID, was.ID)
-	case was.Decision.Former != nil && was.Decision.Former.State == store.StateAssigned && was.Decision.Former.Status != store.StatusClosed && rec.Decision.Assignee != was.Decision.Before:
-		j.addViolation("record %s takes back %s and gives it to agent %d, not to %d who had it", rec.ID, was.ID, rec.Decision.Assignee, was.Decision.Before)
+	case was.Decision.PreviousState != nil && was.Decision.PreviousState.State == store.StateAssigned && was.Decision.PreviousState.Status != store.StatusClosed && rec.Decision.Assignee != was.Decision.PreviousAssignee:
+		j.addViolation("record %s takes back %s and gives it to agent %d, not to %d who had it", rec.ID, was.ID, rec.Decision.Assignee, was.Decision.PreviousAssignee)
 	}
 	b.undone[was.ID] = true
 }
@@ -178,11 +178,11 @@ func (b *recordChecker) expectedNotifications(rec store.Record, conversation con
 	if d := rec.Decision; d != nil {
 		holder = d.Assignee
 		switch {
-		case d.Assignee != d.Before && d.Assignee != 0:
+		case d.Assignee != d.PreviousAssignee && d.Assignee != 0:
 			add(d.Assignee, store.NoticeAssigned)
-			add(d.Before, store.NoticeReassigned)
-		case d.Assignee != d.Before:
-			add(d.Before, store.NoticeUnassigned)
+			add(d.PreviousAssignee, store.NoticeReassigned)
+		case d.Assignee != d.PreviousAssignee:
+			add(d.PreviousAssignee, store.NoticeUnassigned)
 		case rec.Event == store.ConversationReopened && !wrote:
 			add(d.Assignee, store.NoticeAssigned)
 		}
@@ -241,7 +241,7 @@ func (b *recordChecker) checkNotifications(j *logChecker, rec store.Record, want
 func (b *recordChecker) checkFinalState(j *logChecker) {
 	for principal, agent := range b.agents {
 		var rows []store.RecordID
-		for n := range b.state.Notifications.Of(agent) {
+		for n := range b.state.Notifications.OfAgent(agent) {
 			rows = append(rows, n.Record)
 		}
 		want := b.listed[agent]

@@ -32,7 +32,7 @@ func (j *logChecker) checkRules(log replayedLog) {
 	start := map[store.RunHandle]store.Record{} // the first that tells of a run
 	for _, rec := range log.records {
 		if rec.Event == store.RuleIsPublished {
-			inForce[rec.Rule] = rec.Edition
+			inForce[rec.Rule] = rec.Version
 			j.counts["rules put in force"]++
 		}
 		if rec.Run != 0 {
@@ -57,11 +57,11 @@ func (j *logChecker) checkRuleRunVersion(rec store.Record, inForce map[store.Rul
 	first, known := start[rec.Run]
 	if !known {
 		start[rec.Run] = rec
-		if inForce[rec.Rule] != rec.Edition {
-			j.addViolation("record %s: run %d of rule %d begins with edition %d, and %d is in force", rec.ID, rec.Run, rec.Rule, rec.Edition, inForce[rec.Rule])
+		if inForce[rec.Rule] != rec.Version {
+			j.addViolation("record %s: run %d of rule %d begins with edition %d, and %d is in force", rec.ID, rec.Run, rec.Rule, rec.Version, inForce[rec.Rule])
 		}
-	} else if first.Rule != rec.Rule || first.Edition != rec.Edition {
-		j.addViolation("record %s: run %d of edition %d goes on with edition %d", rec.ID, rec.Run, first.Edition, rec.Edition)
+	} else if first.Rule != rec.Rule || first.Version != rec.Version {
+		j.addViolation("record %s: run %d of edition %d goes on with edition %d", rec.ID, rec.Run, first.Version, rec.Version)
 	}
 	switch rec.Event {
 	case store.RuleWaits:

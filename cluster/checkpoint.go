@@ -79,7 +79,7 @@ func (c *checkpointer) run(ctx context.Context) {
 		}
 		select {
 		case s := <-c.replica.machine.checkpointState:
-			if fsm.Comparable(s) {
+			if fsm.DigestsAreComparable(s) {
 				hashTook = c.hashAndReport(ctx, s)
 			}
 		default:
@@ -110,7 +110,7 @@ func (c *checkpointer) canCompareStates() bool {
 	m := c.replica.machine
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return fsm.Comparable(m.state)
+	return fsm.DigestsAreComparable(m.state)
 }
 
 // isDue reports whether this node is the leader, the interval has passed, and events were
@@ -121,7 +121,7 @@ func (c *checkpointer) isDue(begun time.Time, interval time.Duration) bool {
 	}
 	last, changed := c.latestCheckpoint()
 	return changed && time.Since(begun) >= min(interval, time.Minute) &&
-		c.replica.machine.nowMs()-last.BegunMs >= interval.Milliseconds()
+		c.replica.machine.nowMs()-last.StartedMs >= interval.Milliseconds()
 }
 
 // latestCheckpoint returns the latest checkpoint, whose reports are immutable, and whether events were
@@ -130,7 +130,7 @@ func (c *checkpointer) latestCheckpoint() (point store.Checkpoint, changed bool)
 	m := c.replica.machine
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.state.Checkpoint, m.state.Records.Newest().Index > m.state.Checkpoint.Index
+	return m.state.Checkpoint, m.state.Records.NewestRecordID().Index > m.state.Checkpoint.Index
 }
 
 // queueForHashing passes a state to run, replacing an unconsumed one. It never blocks, because there is
@@ -152,7 +152,7 @@ func (c *checkpointer) proposeCheckpoint(ctx context.Context) {
 // hashAndReport hashes s and reports the result. It returns how long the hashing took.
 func (c *checkpointer) hashAndReport(ctx context.Context, s *store.State) time.Duration {
 	index, start := s.Checkpoint.Index, time.Now()
-	report := store.CheckpointReport{Node: c.self, Hash: fsm.Digest(s)}
+	report := store.CheckpointReport{Node: c.self, Hash: fsm.StateDigest(s)}
 	took := time.Since(start)
 	c.mu.Lock()
 	c.own, c.at = report, index

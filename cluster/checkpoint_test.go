@@ -136,7 +136,7 @@ func (w *testCluster) awaitCheckpointAgreement(ctx context.Context) {
 // when no hashes are compared.
 func TestBrokenHashChainStopsANode(t *testing.T) {
 	skipIfShort(t)
-	withOldReleaseCluster(t, ByHand, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
+	withOldReleaseCluster(t, ManualUpgradeFinish, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		upgrade(w.nodes[0])
 		damaged := w.nodes[0].node.Load()
 		m := damaged.group.replica.machine

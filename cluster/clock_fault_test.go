@@ -104,9 +104,9 @@ func playDecisions(t *testing.T, skewClocks func(w *testCluster, step int)) (dec
 	state := w.healAndConverge(ctx)
 	for rec := range state.Records.From(store.RecordID{}) {
 		if d := rec.Decision; d != nil {
-			decision, was := *d, store.FormerState{}
-			if d.Former != nil {
-				was, decision.Former = *d.Former, nil
+			decision, was := *d, store.PreviousAssignment{}
+			if d.PreviousState != nil {
+				was, decision.PreviousState = *d.PreviousState, nil
 				was.SinceMs, was.QueueSeq = 0, 0 // numbers count what timers did, too
 			}
 			decisions = append(decisions, fmt.Sprint(rec.Conversation, rec.Event, decision, was))

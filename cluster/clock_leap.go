@@ -29,7 +29,7 @@ const (
 func (w *clockMonitor) isLeap(r clockReading) bool {
 	s := w.replica.machine.Latest()
 	known := max(r.estimateMs, s.Settings.Outgoing.PausedMs, w.acceptedMs.Load())
-	return w.maxLeap > 0 && s.Semantics >= leapGuardFeatureLevel && r.median()-known > w.maxLeap.Milliseconds()
+	return w.maxLeap > 0 && s.FeatureLevel >= leapGuardFeatureLevel && r.median()-known > w.maxLeap.Milliseconds()
 }
 
 // mayLeap is leaps for a new leader that may not have applied its log yet.
@@ -120,17 +120,17 @@ func (w *clockMonitor) acceptLeap(ctx context.Context) error {
 	return nil
 }
 
-// Current is like Group.CaughtUp, but also holds for a ready leader before its first fence, which
+// IsCurrent is like Group.CaughtUp, but also holds for a ready leader before its first fence, which
 // is when the leader's background jobs start. It is safe for concurrent use.
-func Current(g *Group) bool {
+func IsCurrent(g *Group) bool {
 	return g.CaughtUp() || g.overview.leaderState.isReady() && g.Members.Standing() == nil
 }
 
-// ClockTrusted reports whether this node's wall clock is known not to have leapt ahead of cluster
+// IsClockTrusted reports whether this node's wall clock is known not to have leapt ahead of cluster
 // time. Until it is, nothing may be dated or deleted by that clock. It is safe for concurrent use.
-func ClockTrusted(g *Group) bool {
+func IsClockTrusted(g *Group) bool {
 	w := g.overview.clocks
-	return w.maxLeap == 0 || Current(g) && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
+	return w.maxLeap == 0 || IsCurrent(g) && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
 }
 
 // TimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is

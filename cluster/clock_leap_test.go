@@ -60,7 +60,7 @@ func TestWrongClocksDoNotMoveClusterTime(t *testing.T) {
 			w.restartAll(ctx, 0, 400*testDay)
 			w.wantClusterTime(ctx, 0, "400 days behind the nodes' clocks")
 			w.mustPropose(ctx, openConversation("c"))
-			if ClockTrusted(w.nodes[0].group()) {
+			if IsClockTrusted(w.nodes[0].group()) {
 				t.Error("the wrong clock is trusted")
 			}
 			w.restartAll(ctx, 0, 0)
@@ -87,7 +87,7 @@ func TestLongShutdownNeedsOneConfirmation(t *testing.T) {
 			}
 			w.wantClusterTime(ctx, 0, "")
 		}
-		if !ClockTrusted(w.nodes[0].group()) {
+		if !IsClockTrusted(w.nodes[0].group()) {
 			t.Error("the confirmed clock is not trusted")
 		}
 	})
@@ -125,11 +125,11 @@ func TestLeapsAreTakenDuringAnUpgrade(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		w := newStoppedCluster(t, 1, 851)
-		w.maxLeap, w.downgradeWindow, w.nodes[0].release = testDay, ByHand, leapGuardFeatureLevel-1
+		w.maxLeap, w.downgradeWindow, w.nodes[0].release = testDay, ManualUpgradeFinish, leapGuardFeatureLevel-1
 		defer w.close()
 		w.boot(w.nodes[0])
 		w.healAndConverge(ctx)
-		w.nodes[0].release = store.Semantics
+		w.nodes[0].release = store.MaxFeatureLevel
 		w.restartAll(ctx, 0, 9*testDay)
 		w.wantClusterTime(ctx, 9*testDay, "")
 	})

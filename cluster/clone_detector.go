@@ -36,8 +36,8 @@ type cloneDetector struct {
 	addresses   *nodeAddresses
 	logger      hclog.Logger
 
-	firstCheckDone chan struct{}           // closed once this node has looked for its original, if it has moved
-	rejection      atomic.Pointer[Refusal] // set if this node is a copy
+	firstCheckDone chan struct{}                   // closed once this node has looked for its original, if it has moved
+	rejection      atomic.Pointer[MembershipError] // set if this node is a copy
 
 	marked atomic.Bool // the node can find out from its original and from another node at once
 

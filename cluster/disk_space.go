@@ -62,7 +62,7 @@ func (p SpacePolicy) isFull(s storage.Space, was bool) bool {
 
 // A diskSpaceMonitor rejects work before a disk is completely full, because a failed write stops the
 // node (storage.FailStopGuard). A leader with a full disk transfers leadership. If no quorum has space,
-// the leader accepts only vital commands (fsm.Vital), such as operator commands, presence and
+// the leader accepts only vital commands (fsm.IsVital), such as operator commands, presence and
 // closing.
 type diskSpaceMonitor struct {
 	disk     *storage.Disk
@@ -97,7 +97,7 @@ const (
 	// CodeDiskFull is the error code of work rejected for lack of disk space.
 	CodeDiskFull = "disk_full"
 
-	reasonDiskFull store.Reason = CodeDiskFull
+	reasonDiskFull store.RejectionReason = CodeDiskFull
 
 	// diskFullRetry is the Retry-After delay. It is long because an operator must free space.
 	diskFullRetry = 10 * time.Second
@@ -140,7 +140,7 @@ func (w *diskSpaceMonitor) checkFreeSpace() error {
 		return nil
 	case full:
 		return w.reserve.Release()
-	case !w.reserve.Held() && s.Free > policy.ReserveBytes+2*policy.requiredFreeBytes(s.Total):
+	case !w.reserve.IsAllocated() && s.Free > policy.ReserveBytes+2*policy.requiredFreeBytes(s.Total):
 		return w.reserve.Allocate()
 	}
 	return nil
@@ -182,16 +182,16 @@ func (w *diskSpaceMonitor) quorumHasSpace(ctx context.Context) bool {
 	return full == 0 || room > voters/2
 }
 
-// Cramped reports whether half of the space kept free for the Raft log is used up. Optional data
+// IsLogSpaceLow reports whether half of the space kept free for the Raft log is used up. Optional data
 // must not be written then. It is safe for concurrent use.
-func Cramped(g *Group) bool {
+func IsLogSpaceLow(g *Group) bool {
 	w := g.overview.space
 	s, err := w.disk.Space()
 	return err == nil && s.Known && s.Free < w.policy.Load().requiredFreeBytes(s.Total)/2
 }
 
-func (w *diskSpaceMonitor) diskUsage() DiskRoom {
-	room := DiskRoom{DiskFull: w.full.Load(), SyncUs: w.disk.SyncTime().Microseconds()}
+func (w *diskSpaceMonitor) diskUsage() DiskUsage {
+	room := DiskUsage{DiskFull: w.full.Load(), SyncUs: w.disk.SyncTime().Microseconds()}
 	if volume := w.volume.Load(); volume != nil {
 		room.DiskFree, room.DiskTotal = volume.Free, volume.Total
 	}
@@ -219,7 +219,7 @@ func (w *diskSpaceMonitor) admitItems(items []fsm.Item, behind []bool, view func
 	rejected = make([]bool, len(items))
 	for i, it := range items {
 		blocked = blocked && behind != nil && behind[i]
-		if fsm.Repeated(s, it) || !blocked && fsm.Vital(it) {
+		if fsm.HasIdempotencyKey(s, it) || !blocked && fsm.IsVital(it) {
 			admitted = append(admitted, it)
 		} else {
 			rejected[i], blocked = true, true

@@ -38,7 +38,7 @@ func openSlowNode(t *testing.T, i int, ports []string, dir string, host Environm
 	}
 	n, err := OpenNode(NodeOptions{
 		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(voters[i].ID), HTTP: "127.0.0.1:1", Cluster: ports[i],
-			Version: "test", Semantics: store.Semantics}, Collation: collation.Version},
+			Version: "test", Semantics: store.MaxFeatureLevel}, Collation: collation.Version},
 		DataDir: dir, Bind: ports[i], Bootstrap: Bootstrap{InitialVoters: voters}, Timing: slowTiming, Host: host, Logger: logger,
 	})
 	if err != nil {

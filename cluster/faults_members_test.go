@@ -123,7 +123,7 @@ func (s *simulation) awaitCaughtUp(nodes []*simNode) {
 	for _, n := range nodes {
 		if err := s.retryUntilSuccess(s.rng, func(ctx context.Context, _ *Group) error {
 			_, err := n.group().Fence(ctx)
-			if doubt := n.node.Load().disk.Doubt(); err == nil && doubt != "" {
+			if doubt := n.node.Load().disk.TailDoubt(); err == nil && doubt != "" {
 				return errors.New(doubt)
 			}
 			return err

@@ -22,7 +22,7 @@ const foundingTimeout = 2 * time.Second
 // isNewCluster reports whether nothing but elections has happened in a cluster. An upgraded or
 // restored cluster is never new: its nodes have announced themselves.
 func isNewCluster(s *store.State) bool {
-	if s.Semantics > store.FirstSemantics || s.Forgotten.Any() {
+	if s.FeatureLevel > store.FirstFeatureLevel || s.Deleted.HasAny() {
 		return false
 	}
 	for record := range s.Records.From(store.RecordID{}) {
@@ -36,11 +36,11 @@ func isNewCluster(s *store.State) bool {
 // initFeatureLevel raises a new cluster to the highest feature level that its founding members
 // support. The caller has applied every committed entry.
 func (i *leaderTerm) initFeatureLevel(ctx context.Context, c clusterClock) error {
-	if i.self.Semantics == store.FirstSemantics || !isNewCluster(i.replica.machine.Latest()) {
+	if i.self.Semantics == store.FirstFeatureLevel || !isNewCluster(i.replica.machine.Latest()) {
 		return nil
 	}
 	level, err := i.commonFeatureLevel(ctx)
-	if err == nil && level > store.FirstSemantics {
+	if err == nil && level > store.FirstFeatureLevel {
 		_, err = i.appendDirect(ctx, c, fsm.RaiseSemantics{To: level, Founding: true})
 	}
 	if err != nil {
@@ -59,7 +59,7 @@ func (i *leaderTerm) commonFeatureLevel(ctx context.Context) (uint32, error) {
 		for range asked {
 			if r := <-reports; r.err == nil {
 				responded[r.peer.id] = true
-				level = min(level, max(r.stats.Member.FeatureLevel, store.FirstSemantics))
+				level = min(level, max(r.stats.Member.FeatureLevel, store.FirstFeatureLevel))
 			}
 		}
 		if len(responded) >= voters || len(responded) > voters/2 && time.Now().After(deadline) {

@@ -17,18 +17,18 @@ import (
 // check sees a feature level below the highest that the founding members share.
 func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
 	skipIfShort(t)
-	const previous = store.Semantics - 1
+	const previous = store.MaxFeatureLevel - 1
 	for name, test := range map[string]struct {
 		third  uint32        // feature level of the third node
 		late   time.Duration // when the third node starts
 		want   uint32
 		behind string
 	}{
-		"all are current":        {store.Semantics, 0, store.Semantics, ""},
-		"one is down":            {store.Semantics, time.Minute, store.Semantics, ""},
+		"all are current":        {store.MaxFeatureLevel, 0, store.MaxFeatureLevel, ""},
+		"one is down":            {store.MaxFeatureLevel, time.Minute, store.MaxFeatureLevel, ""},
 		"one is older":           {previous, 0, previous, "n3 runs"},
 		"one is older, and late": {previous, time.Second, previous, "n3 runs"},
-		"one is the oldest":      {store.FirstSemantics, 0, store.FirstSemantics, "n3 runs"},
+		"one is the oldest":      {store.FirstFeatureLevel, 0, store.FirstFeatureLevel, "n3 runs"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -47,10 +47,10 @@ func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
 				clients.Wait()
 
 				w.await(ctx, "every node to announce itself", func() bool { return w.nodes[0].group().Latest().Nodes.Len() == 3 })
-				if s := w.nodes[0].group().Upgrade(); s.Semantics != test.want || (s.Behind == "") != (test.behind == "") || !strings.Contains(s.Behind, test.behind) {
+				if s := w.nodes[0].group().Upgrade(); s.FeatureLevel != test.want || (s.Behind == "") != (test.behind == "") || !strings.Contains(s.Behind, test.behind) {
 					t.Errorf("%+v, want level %d and %q", s, test.want, test.behind)
 				}
-				if test.want < store.Semantics {
+				if test.want < store.MaxFeatureLevel {
 					wantRollbackWindow(ctx, w, test.want)
 				}
 			})
@@ -63,7 +63,7 @@ func sendFirstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGrou
 	g := n.group()
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	check := func(what string, index uint64, err error) {
-		if got := g.View(index).Semantics; err != nil || got != want {
+		if got := g.View(index).FeatureLevel; err != nil || got != want {
 			t.Errorf("%s: %s at feature level %d, want %d (%v)", n.name, what, got, want, err)
 		}
 	}
@@ -78,12 +78,12 @@ func sendFirstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGrou
 	})
 	requests.Go(func() {
 		for ; !findHealthCheck(n, "applied").OK && ctx.Err() == nil; sleep(ctx, time.Millisecond) {
-			if s := g.Upgrade(); want == store.Semantics && (s.Behind != "" || s.Next != s.Semantics) {
+			if s := g.Upgrade(); want == store.MaxFeatureLevel && (s.Behind != "" || s.Next != s.FeatureLevel) {
 				t.Errorf("%s reports an upgrade: %+v", n.name, s)
 				return
 			}
 		}
-		check("ready", Applied(g), ctx.Err())
+		check("ready", AppliedIndex(g), ctx.Err())
 	})
 	clients.Go(func() {
 		requests.Wait()
@@ -101,7 +101,7 @@ func wantRollbackWindow(ctx context.Context, w *testCluster, level uint32) {
 	w.crash(w.awaitLeader(ctx))
 	sleep(ctx, time.Minute)
 	for _, n := range w.nodes {
-		if s := n.group().Upgrade(); s.Semantics != level || s.ClosesMs == 0 || !findHealthCheck(n, "applied").OK {
+		if s := n.group().Upgrade(); s.FeatureLevel != level || s.ClosesMs == 0 || !findHealthCheck(n, "applied").OK {
 			w.t.Errorf("%s: %+v and %+v, want a ready node and an open rollback window", n.name, s, findHealthCheck(n, "applied"))
 		}
 	}
@@ -119,14 +119,14 @@ func TestRestoredClusterIsNotNew(t *testing.T) {
 		{fsm.BeginTerm{Node: "n2", Term: 3, ClusterID: "old"}, true},
 		{fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Semantics: 1}, false},
 	} {
-		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.Semantics, 0, []fsm.Item{newItem(step.command, fmt.Sprint(i))})); err != nil {
+		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.FeatureLevel, 0, []fsm.Item{newItem(step.command, fmt.Sprint(i))})); err != nil {
 			t.Fatal(err)
 		}
 		if isNewCluster(state) != step.isNew {
 			t.Errorf("after %T: new is %t", step.command, !step.isNew)
 		}
 	}
-	if fsm.Refound(state, "restored"); isNewCluster(state) {
+	if fsm.ResetAsNewCluster(state, "restored"); isNewCluster(state) {
 		t.Error("a restored cluster counts as new")
 	}
 }

@@ -148,17 +148,17 @@ func (c *forwarder) forward(ctx context.Context, leader raft.ServerID, request p
 // slowForward is the latency above which the leader logs forwarded requests.
 const slowForward = time.Second
 
-// traceAt returns the Mark of item i. Older releases send none.
-func (r proposeRequest) traceAt(i int) Mark {
+// traceAt returns the RequestTrace of item i. Older releases send none.
+func (r proposeRequest) traceAt(i int) RequestTrace {
 	if len(r.Traces) == 0 {
-		return Mark{}
+		return RequestTrace{}
 	}
 	return r.Traces[i].truncated()
 }
 
 // logForwarded logs each forwarded request, at debug level unless it was slow or failed. The
 // forwarding node retries failures.
-func (d *proposer) logForwarded(from string, marks []Mark, response wire.Frame, took time.Duration) {
+func (d *proposer) logForwarded(from string, marks []RequestTrace, response wire.Frame, took time.Duration) {
 	failed, slow := response.ErrorCode != "", took >= slowForward
 	if !failed && !slow && !d.logger.IsDebug() {
 		return

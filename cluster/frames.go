@@ -22,7 +22,7 @@ type proposeRequest struct {
 	Clients []string `cbor:"3,keyasint,omitempty"`
 
 	// Traces identifies the request of each item, if any has a mark. Older releases ignore it.
-	Traces []Mark `cbor:"4,keyasint,omitempty"`
+	Traces []RequestTrace `cbor:"4,keyasint,omitempty"`
 
 	// ContinuesSequence flags the items that must directly follow their predecessor in the same entry; see
 	// propose_in_order.go. An older leader ignores it.
@@ -52,8 +52,8 @@ type Stats struct {
 	Member memberStats `cbor:"20,keyasint,omitempty"`
 }
 
-// DiskRoom describes a node's data volume.
-type DiskRoom struct {
+// DiskUsage describes a node's data volume.
+type DiskUsage struct {
 	DiskFull bool   `cbor:"20,keyasint,omitempty"`
 	DiskFree uint64 `cbor:"21,keyasint,omitempty"` // bytes
 
@@ -74,14 +74,14 @@ type ProcessInfo struct {
 	StartedMs int64        `cbor:"10,keyasint,omitempty"`
 	Snapshot  SnapshotInfo `cbor:"11,keyasint,omitempty"`
 	Failing   []Check      `cbor:"12,keyasint,omitempty"` // failing readiness checks
-	Backups   BackupNote   `cbor:"13,keyasint,omitempty"`
+	Backups   BackupStatus `cbor:"13,keyasint,omitempty"`
 
 	LogEnd logEnd `cbor:"42,keyasint,omitempty"`
 
 	OpenGossip   bool `cbor:"50,keyasint,omitempty"` // see Identity
 	DefaultHosts bool `cbor:"57,keyasint,omitempty"` // see Identity
 
-	SharedSettings map[string]string `cbor:"70,keyasint,omitempty"` // see ShowSharedSettings
+	SharedSettings map[string]string `cbor:"70,keyasint,omitempty"` // see SetSharedSettings
 
 	Purged storage.PurgeMark `cbor:"55,keyasint,omitempty"`
 
@@ -92,19 +92,19 @@ type ProcessInfo struct {
 // A ReplicationReport is the leader's view of the replication progress of a node that responded recently.
 type ReplicationReport struct {
 	ID        string `cbor:"1,keyasint"`
-	Does      string `cbor:"2,keyasint"` // see ReplicationStatus
+	State     string `cbor:"2,keyasint"` // see ReplicationStatus
 	Newest    uint64 `cbor:"3,keyasint"` // the index that the node had to reach to have no lag at that time
 	Bytes     uint64 `cbor:"4,keyasint,omitempty"`
 	AgeMs     int64  `cbor:"5,keyasint,omitempty"`
 	PerSecond uint64 `cbor:"6,keyasint,omitempty"`
 }
 
-// A BackupNote is a node's backup status. A backup directory may be local to the node.
-type BackupNote struct {
-	EverySeconds int64  `cbor:"1,keyasint,omitempty"` // 0: backups are disabled
-	AtMs         int64  `cbor:"2,keyasint,omitempty"` // time of the newest backup present in every destination; 0: none
-	Problem      string `cbor:"3,keyasint,omitempty"` // why backups fail, and the fix
-	Unkept       string `cbor:"4,keyasint,omitempty"` // why conversation retention is blocked, or ""
+// A BackupStatus is a node's backup status. A backup directory may be local to the node.
+type BackupStatus struct {
+	EverySeconds     int64  `cbor:"1,keyasint,omitempty"` // 0: backups are disabled
+	AtMs             int64  `cbor:"2,keyasint,omitempty"` // time of the newest backup present in every destination; 0: none
+	Problem          string `cbor:"3,keyasint,omitempty"` // why backups fail, and the fix
+	RetentionBlocked string `cbor:"4,keyasint,omitempty"` // why conversation retention is blocked, or ""
 }
 
 // memberStats holds the fields that only members report.
@@ -114,7 +114,7 @@ type memberStats struct {
 	ContactMs        int64  `cbor:"3,keyasint,omitempty"` // time since the last leader contact
 	SkewMs           int64  `cbor:"4,keyasint,omitempty"` // how far its clock is ahead
 	RemovalReason    string `cbor:"5,keyasint,omitempty"` // why it is no longer a member
-	DiskRoom
+	DiskUsage
 
 	// FeatureLevel is the highest supported feature level; 0 for the first release.
 	FeatureLevel uint32 `cbor:"6,keyasint,omitempty"`

@@ -46,7 +46,7 @@ type GroupOptions struct {
 	Connections
 	Timing  Timing
 	Logger  hclog.Logger
-	Upkeep  Upkeep
+	Upkeep  MaintenanceOptions
 	Members MembersOptions
 
 	// Wall is the wall clock; nil means time.Now. It is read at the start of a term and reported
@@ -80,27 +80,27 @@ type Connections struct {
 	clones     *cloneDetector // set by OpenGroup
 }
 
-// Upkeep configures background maintenance. The zero value uses the defaults.
-type Upkeep struct {
+// MaintenanceOptions configures background maintenance. The zero value uses the defaults.
+type MaintenanceOptions struct {
 	Snapshots  SnapshotPolicy
 	Space      SpacePolicy
 	Checkpoint time.Duration // how often the nodes compare their states; 0 is 10 minutes
 
-	// WayBack is the downgrade window after the last member is upgraded; 0 means one day. See
+	// DowngradeWindow is the downgrade window after the last member is upgraded; 0 means one day. See
 	// upgrade.
-	WayBack time.Duration
+	DowngradeWindow time.Duration
 
 	// MaxLeap is how far cluster time may advance at once without an operator's confirmation; 0
 	// means any distance. See Members.AcceptTime.
 	MaxLeap time.Duration
 }
 
-func (u Upkeep) withDefaults() Upkeep {
+func (u MaintenanceOptions) withDefaults() MaintenanceOptions {
 	if u.Checkpoint <= 0 {
 		u.Checkpoint = defaultCheckpoint
 	}
-	if u.WayBack == 0 {
-		u.WayBack = defaultDowngradeWindow
+	if u.DowngradeWindow == 0 {
+		u.DowngradeWindow = defaultDowngradeWindow
 	}
 	return u
 }
@@ -176,7 +176,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	arrival := &announcer{self: o.Self.AnnounceNode, proposer: g.proposer, machine: r.machine, leader: leader, logger: o.Logger}
 	clocks := &clockMonitor{wall: o.Wall, peers: peers, replica: r, transfer: g.transfer, leaderState: leaderState, proposer: g.proposer, maxLeap: o.Upkeep.MaxLeap, logger: o.Logger}
 	points := &checkpointer{self: o.Self.ID, interval: o.Upkeep.Checkpoint, replica: r, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
-	g.upgrade = &upgrader{self: o.Self, downgradeWindow: o.Upkeep.WayBack, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
+	g.upgrade = &upgrader{self: o.Self, downgradeWindow: o.Upkeep.DowngradeWindow, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
 	replay := newReplayMonitor(r, o.Logger)
 	g.overview = &statusReporter{
 		self: o.Self, clusterID: o.Disk.ClusterID, replica: r, leaderState: leaderState, peers: peers,
@@ -218,7 +218,7 @@ func (g *Group) Handler() wire.Handler {
 			return responseFrame(stats)
 		case wire.Members:
 			return g.Members.memberClient.serve(ctx, f)
-		case wire.Question:
+		case wire.PeerRequest:
 			return g.peerRequests.serve(ctx, f)
 		default:
 			return errorFrame(codeBadFrame, fmt.Sprintf("frame kind %d is unknown to this binary", f.Kind))
@@ -314,9 +314,9 @@ func (g *Group) Close() error {
 	return err
 }
 
-// Retune applies new snapshot and disk space policies to a running group. Zero values take
+// SetPolicies applies new snapshot and disk space policies to a running group. Zero values take
 // defaults, and the reserve keeps its size. It is safe for concurrent use.
-func Retune(g *Group, snapshots SnapshotPolicy, space SpacePolicy) {
+func SetPolicies(g *Group, snapshots SnapshotPolicy, space SpacePolicy) {
 	space.ReserveBytes = g.overview.space.policy.Load().ReserveBytes
 	g.snapshotter.setPolicy(snapshots)
 	g.overview.space.setPolicy(space)

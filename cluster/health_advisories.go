@@ -52,7 +52,7 @@ func (p *autopilot) pendingPromotionCheck() Check {
 	}
 	for _, n := range p.gossipHints.peerMetadata() {
 		member := slices.ContainsFunc(servers, func(s raft.Server) bool { return string(s.ID) == n.ID })
-		if !member && !n.HasState && n.ClusterID == "" && !nodes.IsForgotten(store.NodeID(n.ID)) {
+		if !member && !n.HasState && n.ClusterID == "" && !nodes.IsRemoved(store.NodeID(n.ID)) {
 			return notJoinedCheck(n.ID, n.ClusterAddr)
 		}
 	}

@@ -87,5 +87,5 @@ func TestStartErrorWording(t *testing.T) {
 	wantDetail(t, newer.Error(), "upgrade this binary")
 
 	_, newer = fsm.Apply(store.NewState(), 1, fsm.Entry{MinSemantics: 99})
-	wantDetail(t, fmt.Sprint(newer), fmt.Sprintf("requires feature level 99, but this binary supports %d: upgrade the binary", store.Semantics))
+	wantDetail(t, fmt.Sprint(newer), fmt.Sprintf("requires feature level 99, but this binary supports %d: upgrade the binary", store.MaxFeatureLevel))
 }

@@ -127,7 +127,7 @@ func (i *leaderTerm) newTermClock(ctx context.Context) (clusterClock, error) {
 // leader. It returns the index of the entry.
 func (i *leaderTerm) appendDirect(ctx context.Context, c clusterClock, command fsm.Command) (uint64, error) {
 	it, nowMs := fsm.NewItem(command, principalNode, "", newIdempotencyKey()), c.nowMs(time.Now())
-	it.NotAfterMs = nowMs + store.MintedKeyLifeMs
+	it.NotAfterMs = nowMs + store.GeneratedKeyLifetimeMs
 	ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 	defer cancel()
 	done, err := i.replica.append(ctx, nowMs, []fsm.Item{it})
@@ -197,5 +197,5 @@ func (i *leaderTerm) readVoterClocks(ctx context.Context) clockReading {
 
 // newIdempotencyKey returns a new idempotency key for a command of this node.
 func newIdempotencyKey() store.IdempotencyKey {
-	return store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}
+	return store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}
 }

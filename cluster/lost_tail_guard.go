@@ -74,7 +74,7 @@ func newLostTailGuard(o GroupOptions, r *replica, peers *peerClient, p *proposer
 // mayVoteFor reports whether this node may vote for a candidate.
 func (d *lostTailGuard) mayVoteFor(candidate string, end logEnd) bool {
 	// The leader of a later term had every committed entry, and so has a log that ends in that term.
-	if d.disk.Doubt() == "" || end.Term > d.term {
+	if d.disk.TailDoubt() == "" || end.Term > d.term {
 		return true
 	}
 	others, _ := d.replica.peers()
@@ -88,10 +88,10 @@ func (d *lostTailGuard) mayVoteFor(candidate string, end logEnd) bool {
 
 // run returns when the doubt is over or ctx ends.
 func (d *lostTailGuard) run(ctx context.Context) {
-	if others, _ := d.replica.peers(); d.disk.Doubt() != "" && len(others) == 0 {
+	if others, _ := d.replica.peers(); d.disk.TailDoubt() != "" && len(others) == 0 {
 		d.logger.Warn("this node has the only copy of the log, so its last acknowledged writes may be lost: check that clients' latest requests took effect")
 	}
-	for d.disk.Doubt() != "" && ctx.Err() == nil {
+	for d.disk.TailDoubt() != "" && ctx.Err() == nil {
 		if d.replica.hasLeaderContact() && d.confirmLogRepaired(ctx) {
 			if err := d.disk.ClearTailDoubt(); err == nil { // a disk failure stops the node
 				d.logger.Info("the log is complete: this node votes normally again")
@@ -137,7 +137,7 @@ func (d *lostTailGuard) pollLogEnds(ctx context.Context) {
 
 // healthChecks returns a failing health check while the node is in doubt, and none otherwise.
 func (d *lostTailGuard) healthChecks() []Check {
-	reason := d.disk.Doubt()
+	reason := d.disk.TailDoubt()
 	if reason == "" {
 		return nil
 	}

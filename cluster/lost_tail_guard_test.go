@@ -29,7 +29,7 @@ func truncateLogTail(ctx context.Context, t *testing.T, n *simNode, from uint64)
 				t.Fatal(err)
 			}
 		}
-		if doubt = disk.Doubt(); doubt == "" {
+		if doubt = disk.TailDoubt(); doubt == "" {
 			go func() { _ = disk.Logs().StoreLog(&raft.Log{Index: from, Term: 1, Data: make([]byte, 20000)}) }()
 			sleep(ctx, time.Millisecond/2) // the power fails during the sync
 			n.disk = n.disk.Crash()

@@ -54,13 +54,13 @@ func (p MembershipPolicy) withDefaults() MembershipPolicy {
 	return p
 }
 
-// A Refusal is a rejected membership change. Nothing was changed.
-type Refusal struct {
+// A MembershipError is a rejected membership change. Nothing was changed.
+type MembershipError struct {
 	code   string
 	detail string
 }
 
-// The error codes of a Refusal. They are part of the API.
+// The error codes of a MembershipError. They are part of the API.
 const (
 	CodeUnknownNode     = "not_found"        // no server has the id
 	CodeMalformed       = "invalid"          // the id or the address is malformed
@@ -82,17 +82,17 @@ const (
 	CodeTimeAhead         = "time_ahead"         // cluster time is ahead of the clocks and cannot go back
 )
 
-func (r *Refusal) Error() string { return r.detail }
+func (r *MembershipError) Error() string { return r.detail }
 
 // Code returns the error code.
-func (r *Refusal) Code() string { return r.code }
+func (r *MembershipError) Code() string { return r.code }
 
-func newMembershipError(code, format string, args ...any) *Refusal {
-	return &Refusal{code, fmt.Sprintf(format, args...)}
+func newMembershipError(code, format string, args ...any) *MembershipError {
+	return &MembershipError{code, fmt.Sprintf(format, args...)}
 }
 
 // Members manages a group's membership. Its methods may be called concurrently on any node; the
-// leader executes them one at a time. An error is a *Refusal if the change was rejected, or an
+// leader executes them one at a time. An error is a *MembershipError if the change was rejected, or an
 // *Error on a timeout, in which case the change may have been made. Every change is safe to
 // retry.
 type Members struct {
@@ -122,7 +122,7 @@ func (m *Members) Remove(ctx context.Context, id string) error {
 
 // Leave removes this node, which the caller must then stop. It is idempotent.
 func (m *Members) Leave(ctx context.Context) error {
-	var no *Refusal
+	var no *MembershipError
 	if err := m.Standing(); errors.As(err, &no) && no.code == CodeNotMember {
 		return nil
 	}
@@ -154,7 +154,7 @@ func (m *Members) AcceptTime(ctx context.Context) error {
 	return err
 }
 
-// Standing returns a *Refusal with instructions if this node is no longer a member, and
+// Standing returns a *MembershipError with instructions if this node is no longer a member, and
 // otherwise nil.
 func (m *Members) Standing() error { return m.status.removalError() }
 

@@ -72,7 +72,7 @@ func (m *membershipChanger) addNode(ctx context.Context, id, address string) (me
 	switch {
 	case errors.Is(err, wire.ErrOtherCluster):
 		return memberResponse{}, newMembershipError(CodeOtherCluster, "the node at %s belongs to another cluster: move its data directory aside, and start it with a new node_id", address)
-	case err == nil && max(found.Member.FeatureLevel, store.FirstSemantics) < m.replica.machine.applied.featureLevel.Load():
+	case err == nil && max(found.Member.FeatureLevel, store.FirstFeatureLevel) < m.replica.machine.applied.featureLevel.Load():
 		return memberResponse{}, newMembershipError(CodeUpgradeUnfinished, "%s at %s runs %s, which cannot read what this cluster writes: upgrade it first", found.NodeID, address, found.Version)
 	case err != nil:
 		return memberResponse{}, newMembershipError(CodeUnreachable, "no node responds at %s: start it first, and check its cluster.listen and cluster.advertise (%v)", address, err)
@@ -98,10 +98,10 @@ func (m *membershipChanger) addNode(ctx context.Context, id, address string) (me
 }
 
 // checkNewcomer returns why a non-member must not join, or nil.
-func (m *membershipChanger) checkNewcomer(servers []raft.Server, address string, found Stats) *Refusal {
+func (m *membershipChanger) checkNewcomer(servers []raft.Server, address string, found Stats) *MembershipError {
 	id := found.NodeID
 	switch {
-	case m.replica.machine.Latest().Nodes.IsForgotten(store.NodeID(id)):
+	case m.replica.machine.Latest().Nodes.IsRemoved(store.NodeID(id)):
 		return newMembershipError(CodeNodeRemoved, `%s was permanently removed from this cluster: start the machine with an empty data directory and a new node_id (node_id = "auto" generates one)`, id)
 	case found.HasState:
 		return newMembershipError(CodeNodeHasState, "%s at %s already has Raft state: move its data directory aside, and start it with a new node_id", id, address)
@@ -119,7 +119,7 @@ func (m *membershipChanger) checkNewcomer(servers []raft.Server, address string,
 // updateAddress updates the address of a member that has moved with its disk intact.
 func (m *membershipChanger) updateAddress(ctx context.Context, s raft.Server, address string, found Stats) error {
 	id := string(s.ID)
-	if _, known := m.replica.machine.Latest().Nodes.Known(store.NodeID(id)); known && !found.HasState {
+	if _, known := m.replica.machine.Latest().Nodes.Announced(store.NodeID(id)); known && !found.HasState {
 		return wipedNodeError(id)
 	}
 	if found.Member.IsClone || m.health.overview.membership.clones.isKnownClone(found.Member.Incarnation) {
@@ -159,7 +159,7 @@ func (m *membershipChanger) writeAddress(ctx context.Context, s raft.Server, add
 	})
 }
 
-func wipedNodeError(id string) *Refusal {
+func wipedNodeError(id string) *MembershipError {
 	return newMembershipError(CodeNodeWiped, `%s is a member, but its disk is empty: it may have lost votes or acknowledged entries. Start it with a new node_id (node_id = "auto" generates one), and remove %s: rondo cluster remove %s`, id, id, id)
 }
 
@@ -168,7 +168,7 @@ func (m *membershipChanger) removeNode(ctx context.Context, id string) (memberRe
 	done := memberResponse{ID: id}
 	servers := m.health.pollServers(ctx)
 	switch no := checkRemoval(servers, id); {
-	case no != nil && no.code == CodeUnknownNode && m.replica.machine.Latest().Nodes.IsForgotten(store.NodeID(id)):
+	case no != nil && no.code == CodeUnknownNode && m.replica.machine.Latest().Nodes.IsRemoved(store.NodeID(id)):
 		return done, nil // already removed by an earlier attempt
 	case no != nil:
 		return done, no
@@ -240,7 +240,7 @@ func (m *membershipChanger) transferLeadership(ctx context.Context, id string) (
 			member, votes = true, p.voter
 		}
 	}
-	row, _ := m.replica.machine.Latest().Nodes.Known(store.NodeID(id))
+	row, _ := m.replica.machine.Latest().Nodes.Announced(store.NodeID(id))
 	switch {
 	case row.ReadReplica:
 		return memberResponse{}, newMembershipError(CodeNoSuccessor, "%s is a read replica and cannot be the leader: choose a voter, or set read_replica = false on that node and restart it", id)

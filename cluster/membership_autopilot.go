@@ -126,7 +126,7 @@ func (p *autopilot) findRemovedNode() (store.NodeID, bool) {
 		servers[store.NodeID(s.ID)] = true
 	}
 	for row := range p.members.replica.machine.Latest().Nodes.All() {
-		if !row.Forgotten && !servers[row.ID] {
+		if !row.Removed && !servers[row.ID] {
 			return row.ID, true
 		}
 	}
@@ -146,7 +146,7 @@ func (p *autopilot) applySuggestions(ctx context.Context, servers []serverStatus
 			continue
 		}
 		_, failed := p.members.addNode(ctx, s.id, s.address)
-		var no *Refusal
+		var no *MembershipError
 		switch {
 		case failed == nil:
 			return true, err
@@ -169,7 +169,7 @@ func (p *autopilot) suggestions(servers []serverStatus) []nodeHint {
 	}
 	nodes := p.members.replica.machine.Latest().Nodes
 	for _, s := range servers {
-		if row, ok := nodes.Known(store.NodeID(s.id)); ok && !spoken[s.id] && row.Cluster != s.address {
+		if row, ok := nodes.Announced(store.NodeID(s.id)); ok && !spoken[s.id] && row.Cluster != s.address {
 			list = append(list, nodeHint{s.id, row.Cluster})
 		}
 	}
@@ -180,7 +180,7 @@ func (p *autopilot) suggestions(servers []serverStatus) []nodeHint {
 const maxLoggedRejections = 1024
 
 // logRejection logs that a node cannot join, once per reason.
-func (p *autopilot) logRejection(id string, no *Refusal) {
+func (p *autopilot) logRejection(id string, no *MembershipError) {
 	if p.loggedRejections[id] == no.code {
 		return
 	}

@@ -119,9 +119,9 @@ func TestMemberKeepsVoteAtNewAddress(t *testing.T) {
 		w.bootAs(mover, Bootstrap{})
 		w.enableDiscovery(mover)
 		w.await(ctx, "the others to follow it", func() bool {
-			row, _ := leader.group().Latest().Nodes.Known("n1")
+			row, _ := leader.group().Latest().Nodes.Announced("n1")
 			if mover.id != "n1" {
-				row, _ = leader.group().Latest().Nodes.Known("n2")
+				row, _ = leader.group().Latest().Nodes.Announced("n2")
 			}
 			voters, _ := configuredMembers(leader)
 			return row.Cluster == "elsewhere" && slices.Contains(voters, mover.id)

@@ -72,7 +72,7 @@ func (b *healthTracker) pollServers(ctx context.Context) []serverStatus {
 		if responses[i] != nil {
 			line.recordReplication(now, *responses[i], newest, b.replica.machine)
 		}
-		line.recordPoll(now, responses[i] != nil, responses[i] != nil && b.isHealthy(*responses[i], s.ID, last) && line.replication.Does == ReplicationCurrent)
+		line.recordPoll(now, responses[i] != nil, responses[i] != nil && b.isHealthy(*responses[i], s.ID, last) && line.replication.State == ReplicationCurrent)
 		list[i] = line.toServerStatus(now)
 		list[i].id, list[i].address = string(s.ID), string(s.Address)
 		list[i].voter, list[i].placement = s.Suffrage == raft.Voter, placementOf(nodes, string(s.ID), responses[i])
@@ -132,7 +132,7 @@ func (l *serverHealth) recordReplication(now time.Time, response Stats, newest u
 func (b *healthTracker) replicationReports() (notes []ReplicationReport) {
 	for _, s := range b.lastPoll() {
 		if s.applied > 0 && s.id != string(b.replica.self) {
-			notes = append(notes, ReplicationReport{s.id, s.replication.Does, s.applied + s.replication.Lag.Entries, s.replication.Lag.Bytes, s.replication.Lag.Age.Milliseconds(), s.replication.PerSecond})
+			notes = append(notes, ReplicationReport{s.id, s.replication.State, s.applied + s.replication.Lag.Entries, s.replication.Lag.Bytes, s.replication.Lag.Age.Milliseconds(), s.replication.PerSecond})
 		}
 	}
 	return notes

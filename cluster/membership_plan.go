@@ -43,7 +43,7 @@ func quorumSize(voters int) int { return voters/2 + 1 }
 
 // checkRemoval returns why a server must not be removed, or nil. A quorum of the remaining voters
 // must be healthy, or the cluster could no longer commit.
-func checkRemoval(servers []serverStatus, id string) *Refusal {
+func checkRemoval(servers []serverStatus, id string) *MembershipError {
 	at := slices.IndexFunc(servers, func(s serverStatus) bool { return s.id == id })
 	switch {
 	case at < 0:

@@ -59,7 +59,7 @@ func (c *memberClient) sendToLeader(ctx context.Context, r memberRequest) (membe
 			return memberResponse{ID: string(leads)}, nil
 		}
 		done, err := c.sendOnce(ctx, r)
-		var no *Refusal
+		var no *MembershipError
 		switch {
 		case err == nil:
 			return done, nil
@@ -86,7 +86,7 @@ func hasLeadershipMoved(r memberRequest, from, leads raft.ServerID) bool {
 	return r.Action == actionTransfer && r.ID == "" && from != "" && leads != "" && leads != from
 }
 
-// sendOnce makes one attempt. Any error other than a Refusal is retryable.
+// sendOnce makes one attempt. Any error other than a MembershipError is retryable.
 func (c *memberClient) sendOnce(ctx context.Context, r memberRequest) (done memberResponse, err error) {
 	_, id := c.replica.raft.LeaderWithID()
 	switch id {
@@ -116,7 +116,7 @@ func (c *memberClient) sendOnce(ctx context.Context, r memberRequest) (done memb
 		return done, fmt.Errorf("decode the leader's response: %w: %w", err, errUncertain)
 	}
 	if done.Code != "" {
-		return done, &Refusal{done.Code, done.Detail}
+		return done, &MembershipError{done.Code, done.Detail}
 	}
 	return done, nil
 }
@@ -134,7 +134,7 @@ func (c *memberClient) serve(ctx context.Context, f wire.Frame) wire.Frame {
 		return errorFrame(codeBadFrame, "decode the request: "+err.Error())
 	}
 	done, err := c.members.execute(ctx, r)
-	var no *Refusal
+	var no *MembershipError
 	switch {
 	case errors.As(err, &no):
 		return responseFrame(memberResponse{Code: no.code, Detail: no.detail})

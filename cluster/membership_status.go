@@ -31,7 +31,7 @@ type membershipStatus struct {
 	clones      *cloneDetector
 	logger      hclog.Logger
 
-	removal       atomic.Pointer[Refusal]
+	removal       atomic.Pointer[MembershipError]
 	missingVoters missingVoters
 }
 
@@ -74,7 +74,7 @@ var (
 func (s *membershipStatus) admitPeer(id string, blank bool) error {
 	row, ok := s.replica.machine.Latest().Nodes.Get(store.NodeID(id))
 	switch {
-	case row.Forgotten:
+	case row.Removed:
 		return errRemovedPeer
 	case !blank:
 		return nil
@@ -97,10 +97,10 @@ func (s *membershipStatus) isFromRemovedNode(from string, f wire.Frame) bool {
 	if f.Kind == wire.Members && frameDecoding.Unmarshal(f.Payload, &r) == nil && r.Action == actionRemove && r.ID == from {
 		return false
 	}
-	return s.replica.machine.Latest().Nodes.IsForgotten(store.NodeID(from))
+	return s.replica.machine.Latest().Nodes.IsRemoved(store.NodeID(from))
 }
 
-func removedNodeError(id string) *Refusal {
+func removedNodeError(id string) *MembershipError {
 	return newMembershipError(CodeNotMember, `%s was removed from its cluster: stop it. To reuse the machine, run rondo join --replace, or in a manual setup start it with an empty data directory and a new node_id (node_id = "auto" generates one)`, id)
 }
 
@@ -110,7 +110,7 @@ func (s *membershipStatus) statusOf(requester string) uint8 {
 	switch {
 	case !ok:
 		return 0
-	case row.Forgotten:
+	case row.Removed:
 		return requesterIsRemoved
 	default:
 		return requesterIsMember
@@ -129,8 +129,8 @@ func (s *membershipStatus) run(ctx context.Context) {
 	}
 }
 
-func (s *membershipStatus) detectRemoval(ctx context.Context) *Refusal {
-	if s.replica.machine.Latest().Nodes.IsForgotten(s.self) {
+func (s *membershipStatus) detectRemoval(ctx context.Context) *MembershipError {
+	if s.replica.machine.Latest().Nodes.IsRemoved(s.self) {
 		return removedNodeError(string(s.self))
 	}
 	_, leader := s.replica.raft.LeaderWithID()

@@ -82,7 +82,7 @@ func (w *testCluster) removeNode(ctx context.Context, through, n *simNode) {
 }
 
 func errorCode(err error) string {
-	var no *Refusal
+	var no *MembershipError
 	if errors.As(err, &no) {
 		return no.Code()
 	}
@@ -142,8 +142,8 @@ func TestGrowAndShrink(t *testing.T) {
 
 func checkNodeTable(t *testing.T, s *store.State, known, forgotten int) {
 	t.Helper()
-	if s.Nodes.CountKnown() != known || s.Nodes.Len() != known+forgotten {
-		t.Errorf("the table has %d nodes and %d rows, want %d and %d", s.Nodes.CountKnown(), s.Nodes.Len(), known, known+forgotten)
+	if s.Nodes.CountAnnounced() != known || s.Nodes.Len() != known+forgotten {
+		t.Errorf("the table has %d nodes and %d rows, want %d and %d", s.Nodes.CountAnnounced(), s.Nodes.Len(), known, known+forgotten)
 	}
 }
 

@@ -13,7 +13,7 @@ type RaftMetrics struct {
 	Applied   uint64 // Raft index
 	Committed uint64 // as far as this node knows
 	LastLog   uint64
-	Leads     bool
+	IsLeader  bool
 
 	// SinceContact is the time since the last leader contact: 0 on the leader, negative if there
 	// was none.
@@ -24,11 +24,11 @@ type RaftMetrics struct {
 	CommandsSinceSnapshot, BytesSinceSnapshot uint64
 }
 
-// Prospects holds the metrics that warn of upcoming problems.
-type Prospects struct {
+// EarlyWarningMetrics holds the metrics that warn of upcoming problems.
+type EarlyWarningMetrics struct {
 	NowMs int64 // the cluster time, which also advances while idle
 
-	Disk       DiskRoom
+	Disk       DiskUsage
 	DiskNeeded uint64 // bytes; with less free space the disk counts as full
 
 	Upgrade UpgradeStatus
@@ -45,15 +45,15 @@ type MemberMetrics struct {
 
 	// Behind is the replication lag in entries at the node's last response. Answers reports
 	// whether that was within a minute.
-	Behind  uint64
-	Answers bool
+	Behind   uint64
+	Responds bool
 
 	Lag       Lag // the lag relative to the leader's applied index
 	RoundTrip time.Duration
 }
 
-// MayFail returns how many more voter failures the quorum tolerates, and the number of voters.
-func (p Prospects) MayFail() (more, voters int) {
+// FailureTolerance returns how many more voter failures the quorum tolerates, and the number of voters.
+func (p EarlyWarningMetrics) FailureTolerance() (more, voters int) {
 	healthy := 0
 	for _, m := range p.Members {
 		if m.Voter {
@@ -70,12 +70,12 @@ func (p Prospects) MayFail() (more, voters int) {
 func FiguresOf(g *Group) RaftMetrics {
 	r, load := g.replica, g.replica.machine.load.current()
 	f := RaftMetrics{
-		Applied: r.machine.applied.current(), Committed: r.raft.CommitIndex(), LastLog: r.raft.LastIndex(), Leads: r.isLeader(),
+		Applied: r.machine.applied.current(), Committed: r.raft.CommitIndex(), LastLog: r.raft.LastIndex(), IsLeader: r.isLeader(),
 		ClockSkew:             time.Duration(g.overview.clocks.skew.Load()),
 		CommandsSinceSnapshot: load.commands, BytesSinceSnapshot: load.bytes,
 	}
 	switch last := r.lastContact(); {
-	case f.Leads:
+	case f.IsLeader:
 	case last.IsZero():
 		f.SinceContact = -1
 	default:
@@ -84,10 +84,10 @@ func FiguresOf(g *Group) RaftMetrics {
 	return f
 }
 
-// ProspectsOf returns g's Prospects. It is safe for concurrent use, also during Close.
-func ProspectsOf(g *Group) Prospects {
+// ProspectsOf returns g's EarlyWarningMetrics. It is safe for concurrent use, also during Close.
+func ProspectsOf(g *Group) EarlyWarningMetrics {
 	space := g.overview.space
-	p := Prospects{NowMs: g.replica.machine.nowMs(), Disk: space.diskUsage(), Upgrade: g.Upgrade()}
+	p := EarlyWarningMetrics{NowMs: g.replica.machine.nowMs(), Disk: space.diskUsage(), Upgrade: g.Upgrade()}
 	p.DiskNeeded = space.policy.Load().requiredFreeBytes(p.Disk.DiskTotal)
 	if members := g.Members.autopilot.members; members.isLeader() {
 		for _, s := range members.health.lastPoll() {
@@ -113,9 +113,9 @@ func recordSnapshotDuration(took time.Duration) {
 
 func countLeaderChange() { metrics.IncrCounter([]string{"rondo", "leader", "changes_total"}, 1) }
 
-// Queued returns the number of requests queued on this node for the leader. It is safe for
+// QueueLength returns the number of requests queued on this node for the leader. It is safe for
 // concurrent use.
-func Queued(g *Group) int {
+func QueueLength(g *Group) int {
 	return len(g.proposer.batcher.queue) + len(g.proposer.batcher.operatorQueue)
 }
 

@@ -25,7 +25,7 @@ type NodeOptions struct {
 	Bootstrap Bootstrap
 	Gossip    *GossipOptions // nil disables gossip
 	Timing    Timing
-	Upkeep    Upkeep
+	Upkeep    MaintenanceOptions
 	Members   MembershipPolicy
 	Logger    hclog.Logger
 	Host      Environment
@@ -100,7 +100,7 @@ func (n *Node) open() (err error) {
 		return fmt.Errorf("open connections: %w", err)
 	}
 	layer := n.listener.RaftLayer(advertisedAddr(o.Self.Cluster))
-	transport := newRequestFilter(wire.NewTransport(layer, wire.TransportConfig{Logger: newRaftLogFilter(o.Logger), Raft: gate.raft}), gate.mayVoteFor, n.disk.Progress().Expect, where.recordReported, n.ctx.Done())
+	transport := newRequestFilter(wire.NewTransport(layer, wire.TransportConfig{Logger: newRaftLogFilter(o.Logger), Raft: gate.raft}), gate.mayVoteFor, n.disk.Progress().ExpectSnapshot, where.recordReported, n.ctx.Done())
 	transport.history = &historyGuard{n.disk.Logs(), gate.raft, logThenFatal(o.Logger, n.quarantine)}
 	transport.OnHeartbeat(transport.heartbeats.receive)
 	n.running.Go(transport.run)
@@ -173,5 +173,5 @@ func (n *Node) Close() error {
 	return errors.Join(errs...)
 }
 
-// Semantics is the highest feature level that this binary supports.
-const Semantics = store.Semantics
+// FeatureLevel is the highest feature level that this binary supports.
+const FeatureLevel = store.MaxFeatureLevel

@@ -233,7 +233,7 @@ func TestItemsDoNotOutliveTheirKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, entry, _ := commandAt(t, leader, done.Index)
-		if got, limit := entry.Items[0].NotAfterMs, entry.TimeMs+store.MintedKeyLifeMs; got > limit {
+		if got, limit := entry.Items[0].NotAfterMs, entry.TimeMs+store.GeneratedKeyLifetimeMs; got > limit {
 			t.Errorf("the item lives until %d, its key until %d", got, limit)
 		}
 	})

@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An PeerRequestHandler handles a request from another node's API layer. The bytes are opaque to this
+// A PeerRequestHandler handles a request from another node's API layer. The bytes are opaque to this
 // package.
 type PeerRequestHandler func(ctx context.Context, request []byte) ([]byte, error)
 
@@ -24,13 +24,13 @@ type peerRequests struct {
 	handler atomic.Pointer[PeerRequestHandler]
 }
 
-// AnswerQuestions sets the handler for Ask. Until it is set, requests fail as not ready.
-func AnswerQuestions(g *Group, by PeerRequestHandler) { g.peerRequests.handler.Store(&by) }
+// HandlePeerRequests sets the handler for SendPeerRequest. Until it is set, requests fail as not ready.
+func HandlePeerRequests(g *Group, by PeerRequestHandler) { g.peerRequests.handler.Store(&by) }
 
-// Ask sends a request to another node. ErrPeerRejected means that the node rejected it; after any
+// SendPeerRequest sends a request to another node. ErrPeerRejected means that the node rejected it; after any
 // other error the node may have handled it.
-func Ask(ctx context.Context, g *Group, node store.NodeID, request []byte) ([]byte, error) {
-	response, err := g.peerRequests.peers.send(ctx, raft.ServerID(node), wire.Frame{Kind: wire.Question, Payload: request})
+func SendPeerRequest(ctx context.Context, g *Group, node store.NodeID, request []byte) ([]byte, error) {
+	response, err := g.peerRequests.peers.send(ctx, raft.ServerID(node), wire.Frame{Kind: wire.PeerRequest, Payload: request})
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("ask node %s: %w", node, err)
@@ -49,7 +49,7 @@ func OtherNodes(g *Group) (ids []store.NodeID) {
 	return ids
 }
 
-// ErrPeerRejected means that a node rejected a request sent with Ask.
+// ErrPeerRejected means that a node rejected a request sent with SendPeerRequest.
 var ErrPeerRejected = errors.New("request rejected")
 
 func (q *peerRequests) serve(ctx context.Context, f wire.Frame) wire.Frame {

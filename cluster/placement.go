@@ -13,7 +13,7 @@ type placement struct {
 
 // placementOf combines a server's response, which may be nil, with its row in the node table.
 func placementOf(nodes store.Nodes, id string, response *Stats) placement {
-	row, announced := nodes.Known(store.NodeID(id))
+	row, announced := nodes.Announced(store.NodeID(id))
 	p := placement{announced: announced, region: row.Region, zone: row.Zone, readReplica: row.ReadReplica}
 	if response != nil {
 		more := response.Member

@@ -113,7 +113,7 @@ func (w *preferredRegionMonitor) checkLeaderRegion(ctx context.Context) {
 	if len(preferred) == 0 || leader == "" {
 		return
 	}
-	row, _ := state.Nodes.Known(store.NodeID(leader))
+	row, _ := state.Nodes.Announced(store.NodeID(leader))
 	w.backoff.recordLeaderRank(time.Now(), regionRank(preferred, row.Region), state.Settings.Regions.Revision)
 	if leader != w.members.replica.self || !w.members.isLeader() || !w.backoff.isRetryDue(time.Now()) {
 		return

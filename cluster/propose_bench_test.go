@@ -74,7 +74,7 @@ func openTCPNodes(b *testing.B) []*Node {
 	for i, v := range voters {
 		n, err := OpenNode(NodeOptions{
 			Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(v.ID), HTTP: "127.0.0.1:1", Cluster: v.Address,
-				Version: "bench", Semantics: store.Semantics}, Collation: collation.Version},
+				Version: "bench", Semantics: store.MaxFeatureLevel}, Collation: collation.Version},
 			DataDir: b.TempDir(), Bind: ports[i], Bootstrap: Bootstrap{InitialVoters: voters}, Timing: LANTiming, Logger: hclog.NewNullLogger(),
 		})
 		if err != nil {

@@ -112,7 +112,7 @@ func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(s
 // blocksLaterItems reports whether the caller will send the item again, so that later items must wait.
 func (r proposalResult) blocksLaterItems() bool {
 	if r.err == nil {
-		return r.outcome.Retryable()
+		return r.outcome.IsRetryable()
 	}
 	return r.err.code != CodeTooLarge // clients retry every other error
 }
@@ -185,7 +185,7 @@ func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (resul
 		return slices.Repeat([]proposalResult{{err: e}}, len(items))
 	}
 	for try := 0; ; try++ {
-		notAfter := d.machine.nowMs() + store.MintedKeyLifeMs
+		notAfter := d.machine.nowMs() + store.GeneratedKeyLifetimeMs
 		for i := range items {
 			items[i].NotAfterMs = notAfter
 			items[i].Follows = i > 0 && d.machine.applied.featureLevel.Load() >= fsm.FollowsSince

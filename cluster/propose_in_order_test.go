@@ -140,7 +140,7 @@ func proposeAllInOrder(ctx context.Context, n *simNode, items []fsm.Item) (resul
 // TestUpgradeGateKeepsTheOrder: upgrade_unfinished is final and stops no other item. If the gate
 // cannot reach the leader, the item has no outcome, and the items behind it are not proposed.
 func TestUpgradeGateKeepsTheOrder(t *testing.T) {
-	withOldReleaseCluster(t, ByHand, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
+	withOldReleaseCluster(t, ManualUpgradeFinish, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		upgrade(w.nodes[0])
 		n := w.nodes[0]
 		got := proposeAllInOrder(ctx, n, []fsm.Item{newItem(newerLevelCommand, "new"), newItem(fsm.PutContact{ID: "a", Name: "A"}, "a")})

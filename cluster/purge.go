@@ -105,7 +105,7 @@ func (k *snapshotter) awaitErasuresApplied(ctx context.Context) (storage.PurgeMa
 		if err := k.fenceForPurge(ctx); err != nil {
 			return storage.PurgeMark{}, err
 		}
-		if s := k.replica.machine.Latest(); !fsm.Erasing(s) {
+		if s := k.replica.machine.Latest(); !fsm.IsErasing(s) {
 			return storage.PurgeMark{Index: s.Index, AtMs: s.NowMs}, nil
 		}
 		sleep(ctx, k.policy.Load().Every)

@@ -208,10 +208,10 @@ func TestMachineStopsAtWhatItCannotApply(t *testing.T) {
 	entry := func(index uint64, data []byte) *raft.Log {
 		return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: data}
 	}
-	good := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.Semantics, TimeMs: 1000})
+	good := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: 1000})
 	bad := append([]byte(nil), good...)
 	bad[len(bad)-1]++
-	newer := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.Semantics + 1, TimeMs: 2000})
+	newer := fsm.EncodeEntry(fsm.Entry{MinSemantics: store.MaxFeatureLevel + 1, TimeMs: 2000})
 	for _, violations := range [][]byte{bad, newer} {
 		m.state, m.errs, fatal = store.NewState(), machineErrors{}, nil
 		responses := m.ApplyBatch([]*raft.Log{entry(2, good), entry(3, violations), entry(4, good)})

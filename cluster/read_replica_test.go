@@ -16,7 +16,7 @@ func TestReadReplica(t *testing.T) {
 		w.startEmptyNode("n2")
 		reader := w.startEmptyNodeAt("n3", placement{region: "asia", readReplica: true})
 		w.await(ctx, "n3 to say what it is", func() bool {
-			row, _ := first.group().Latest().Nodes.Known("n3")
+			row, _ := first.group().Latest().Nodes.Announced("n3")
 			return row.ReadReplica && row.Region == "asia"
 		})
 		sleep(ctx, 30*time.Second)

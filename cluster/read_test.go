@@ -189,7 +189,7 @@ func TestNodeStatusesAgree(t *testing.T) {
 				t.Fatalf("%d nodes: %+v", len(list), list)
 			}
 			for i, n := range w.nodes {
-				want := NodeStatus{ID: n.name, HTTP: n.name + ":http", Cluster: n.name, Voter: true, Leader: n == leader, Reachable: true, PID: 1, Version: fmt.Sprint("v", Semantics)}
+				want := NodeStatus{ID: n.name, HTTP: n.name + ":http", Cluster: n.name, Voter: true, Leader: n == leader, Reachable: true, PID: 1, Version: fmt.Sprint("v", FeatureLevel)}
 				if cut && n == away {
 					want.Reachable, want.PID, want.Version = false, 0, ""
 				}
@@ -256,15 +256,15 @@ func TestFenceOfALeaderThatIsCutOff(t *testing.T) {
 func TestClonedStateIsPrivate(t *testing.T) {
 	withCluster(t, 43, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		w.mustProposeOn(ctx, leader, openConversation("c1"))
-		scratch := Copy(leader.group())
-		out, err := fsm.Rehearse(scratch, newItem(openConversation("c2"), "try"))
+		scratch := CloneState(leader.group())
+		out, err := fsm.DryRun(scratch, newItem(openConversation("c2"), "try"))
 		if err != nil || out[0].Rejection != nil {
 			t.Fatalf("%+v, %v", out, err)
 		}
 		if _, tried := scratch.Conversations.ByID("c2"); !tried {
 			t.Error("the copy did not take the command")
 		}
-		if _, ok := Copy(leader.group()).Conversations.ByID("c2"); ok {
+		if _, ok := CloneState(leader.group()).Conversations.ByID("c2"); ok {
 			t.Error("what was tried on a copy has reached the group")
 		}
 		if _, ok := leader.group().Latest().Conversations.ByID("c1"); !ok {

@@ -146,7 +146,7 @@ func raftConfig(o GroupOptions, notify chan<- bool) *raft.Config {
 // time.
 func (r *replica) append(ctx context.Context, stampMs int64, items []fsm.Item) (batchResult, error) {
 	for i := range items {
-		items[i].NotAfterMs = min(items[i].NotAfterMs, stampMs+store.MintedKeyLifeMs)
+		items[i].NotAfterMs = min(items[i].NotAfterMs, stampMs+store.GeneratedKeyLifetimeMs)
 	}
 	data := fsm.EncodeEntry(fsm.NewEntry(r.machine.applied.featureLevel.Load(), stampMs, items))
 	if err := checkEntryDecodable(data); err != nil {

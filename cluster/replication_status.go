@@ -25,7 +25,7 @@ const (
 
 // A ReplicationStatus is a node's replication progress as seen by the leader.
 type ReplicationStatus struct {
-	Does      string // ReplicationCurrent, ReplicationCatchingUp or ReplicationStuck; "" if unknown
+	State     string // ReplicationCurrent, ReplicationCatchingUp or ReplicationStuck; "" if unknown
 	Lag       Lag
 	PerSecond uint64 // bytes per second by which the lag shrinks; 0 if it does not, or unknown
 }
@@ -33,14 +33,14 @@ type ReplicationStatus struct {
 // statusAt returns the pace given the node's current applied index. The node may have caught up
 // since the note.
 func (n ReplicationReport) statusAt(applied uint64) ReplicationStatus {
-	if n.Does != "" && applied >= n.Newest {
-		return ReplicationStatus{Does: ReplicationCurrent}
+	if n.State != "" && applied >= n.Newest {
+		return ReplicationStatus{State: ReplicationCurrent}
 	}
-	return ReplicationStatus{n.Does, Lag{n.Newest - min(n.Newest, applied), n.Bytes, time.Duration(n.AgeMs) * time.Millisecond}, n.PerSecond}
+	return ReplicationStatus{n.State, Lag{n.Newest - min(n.Newest, applied), n.Bytes, time.Duration(n.AgeMs) * time.Millisecond}, n.PerSecond}
 }
 
-// Left estimates the time until the node has caught up, or returns 0 if unknown.
-func (p ReplicationStatus) Left() time.Duration {
+// TimeToCatchUp estimates the time until the node has caught up, or returns 0 if unknown.
+func (p ReplicationStatus) TimeToCatchUp() time.Duration {
 	if p.PerSecond == 0 {
 		return 0
 	}
@@ -73,7 +73,7 @@ func (c *lagSamples) record(now time.Time, lag Lag) {
 // or at least a quarter below its peak.
 func (c *lagSamples) replicationStatus(lag Lag) ReplicationStatus {
 	if len(c.samples) == 0 {
-		return ReplicationStatus{Does: ReplicationCurrent, Lag: lag}
+		return ReplicationStatus{State: ReplicationCurrent, Lag: lag}
 	}
 	first, last, worst := c.samples[0], c.samples[len(c.samples)-1], c.samples[0]
 	for _, s := range c.samples {
@@ -83,9 +83,9 @@ func (c *lagSamples) replicationStatus(lag Lag) ReplicationStatus {
 	}
 	closer := last.missing < first.missing || last.missing < worst.missing/4*3
 	if !closer && last.at.Sub(first.at) >= stuckAfter {
-		return ReplicationStatus{Does: ReplicationStuck, Lag: lag}
+		return ReplicationStatus{State: ReplicationStuck, Lag: lag}
 	}
-	p := ReplicationStatus{Does: ReplicationCatchingUp, Lag: lag}
+	p := ReplicationStatus{State: ReplicationCatchingUp, Lag: lag}
 	if took := last.at.Sub(worst.at); took > 0 {
 		p.PerSecond = uint64(float64(worst.missing-last.missing) / took.Seconds())
 	}
@@ -94,12 +94,12 @@ func (c *lagSamples) replicationStatus(lag Lag) ReplicationStatus {
 
 // describeLag explains why a lagging node is unhealthy, or returns "" if it keeps up.
 func (p ReplicationStatus) describeLag(response *Stats, newest uint64) string {
-	switch left := p.Left(); {
-	case p.Does == ReplicationStuck:
+	switch left := p.TimeToCatchUp(); {
+	case p.State == ReplicationStuck:
 		return fmt.Sprintf("replication is stuck %s behind: %s", formatBytes(p.Lag.Bytes), likelyBottleneck(response, newest))
-	case p.Does == ReplicationCatchingUp && left > 0:
+	case p.State == ReplicationCatchingUp && left > 0:
 		return fmt.Sprintf("catching up: %s behind, about %s left", formatBytes(p.Lag.Bytes), max(left, time.Second).Round(time.Second))
-	case p.Does == ReplicationCatchingUp:
+	case p.State == ReplicationCatchingUp:
 		return fmt.Sprintf("catching up: %s behind", formatBytes(p.Lag.Bytes))
 	}
 	return ""

@@ -43,8 +43,8 @@ func TestReplicationStatus(t *testing.T) {
 			c.record(start.Add(time.Duration(s)*time.Second), lag)
 			got = c.replicationStatus(lag)
 		}
-		if got.Does != test.does || got.Left().Round(time.Second) != test.left {
-			t.Errorf("%s: %s, %s left; want %s, %s", test.name, got.Does, got.Left(), test.does, test.left)
+		if got.State != test.does || got.TimeToCatchUp().Round(time.Second) != test.left {
+			t.Errorf("%s: %s, %s left; want %s, %s", test.name, got.State, got.TimeToCatchUp(), test.does, test.left)
 		}
 		if len(c.samples) > 32 {
 			t.Errorf("%s: it remembers %d steps", test.name, len(c.samples))
@@ -59,28 +59,28 @@ func TestRemoteNodeCountsAsCurrent(t *testing.T) {
 	for s := range 100 {
 		c.record(time.Now().Add(time.Duration(s)*time.Second), lag)
 	}
-	if got := c.replicationStatus(lag); got != (ReplicationStatus{Does: ReplicationCurrent, Lag: lag}) {
+	if got := c.replicationStatus(lag); got != (ReplicationStatus{State: ReplicationCurrent, Lag: lag}) {
 		t.Errorf("%+v", got)
 	}
 }
 
 // TestStaleReplicationReport: a node may have caught up since its leader looked.
 func TestStaleReplicationReport(t *testing.T) {
-	note := ReplicationReport{ID: "n2", Does: ReplicationStuck, Newest: 100, Bytes: 5000, AgeMs: 60_000}
-	if got, want := note.statusAt(40), (ReplicationStatus{Does: ReplicationStuck, Lag: Lag{60, 5000, time.Minute}}); got != want {
+	note := ReplicationReport{ID: "n2", State: ReplicationStuck, Newest: 100, Bytes: 5000, AgeMs: 60_000}
+	if got, want := note.statusAt(40), (ReplicationStatus{State: ReplicationStuck, Lag: Lag{60, 5000, time.Minute}}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	if got, want := note.statusAt(100), (ReplicationStatus{Does: ReplicationCurrent}); got != want {
+	if got, want := note.statusAt(100), (ReplicationStatus{State: ReplicationCurrent}); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	if got := (ReplicationReport{}).statusAt(40); got.Does != "" {
-		t.Errorf("a leader of an older version says nothing, and it is told that it %s", got.Does)
+	if got := (ReplicationReport{}).statusAt(40); got.State != "" {
+		t.Errorf("a leader of an older version says nothing, and it is told that it %s", got.State)
 	}
 }
 
 // TestDescribeReplicationLag: a node that is behind is not healthy, and one that is stuck says where to look.
 func TestDescribeReplicationLag(t *testing.T) {
-	stuck := ReplicationStatus{Does: ReplicationStuck, Lag: Lag{70, 18 << 20, time.Minute}}
+	stuck := ReplicationStatus{State: ReplicationStuck, Lag: Lag{70, 18 << 20, time.Minute}}
 	for want, test := range map[string]struct {
 		pace   ReplicationStatus
 		answer Stats
@@ -90,10 +90,10 @@ func TestDescribeReplicationLag(t *testing.T) {
 		"replication is stuck 18.0 MiB behind: the log arrives too slowly; give the node a faster network link to the leader": {stuck, Stats{LastIndex: 30}},
 		"replication is stuck 18.0 MiB behind: the node has all entries but is not applying them; give it more CPU":           {stuck, Stats{LastIndex: 100}},
 		"replication is stuck 18.0 MiB behind: a disk sync takes 800ms; move the data directory to a faster disk": {stuck,
-			Stats{LastIndex: 30, Member: memberStats{DiskRoom: DiskRoom{SyncUs: 800_000}}}},
-		"": {ReplicationStatus{Does: ReplicationCurrent, Lag: Lag{900, 9 << 20, time.Second}}, Stats{}},
+			Stats{LastIndex: 30, Member: memberStats{DiskUsage: DiskUsage{SyncUs: 800_000}}}},
+		"": {ReplicationStatus{State: ReplicationCurrent, Lag: Lag{900, 9 << 20, time.Second}}, Stats{}},
 	} {
-		n := NodeStatus{NodeHealth: NodeHealth{Pace: test.pace}}
+		n := NodeStatus{NodeHealth: NodeHealth{Replication: test.pace}}
 		test.answer.Applied, test.answer.HasState, test.answer.Member.HasLeaderContact = 30, true, true
 		n.setHealth(&test.answer, true, 100)
 		if n.Reason != want || n.Healthy != (want == "") {

@@ -8,24 +8,24 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Mark identifies a request in the logs of all nodes and in the caller's trace. It is
+// A RequestTrace identifies a request in the logs of all nodes and in the caller's trace. It is
 // forwarded to the leader but never stored in the Raft log or the state.
-type Mark struct {
+type RequestTrace struct {
 	Request string `cbor:"1,keyasint,omitempty"` // the request id
 	Trace   string `cbor:"2,keyasint,omitempty"` // the traceparent, or ""
 }
 
 type traceContextKey struct{}
 
-// WithMark attaches m to a request's context.
-func WithMark(ctx context.Context, m Mark) context.Context {
+// WithRequestTrace attaches m to a request's context.
+func WithRequestTrace(ctx context.Context, m RequestTrace) context.Context {
 	return context.WithValue(ctx, traceContextKey{}, m)
 }
 
 // A proposalOrigin is the origin of a proposal.
 type proposalOrigin struct {
 	from  string // the client
-	trace Mark
+	trace RequestTrace
 }
 
 // Size limits of a mark in a frame.
@@ -34,23 +34,23 @@ const (
 	maxTraceBytes   = 55
 )
 
-func (m Mark) truncated() Mark {
-	return Mark{m.Request[:min(len(m.Request), maxRequestBytes)], m.Trace[:min(len(m.Trace), maxTraceBytes)]}
+func (m RequestTrace) truncated() RequestTrace {
+	return RequestTrace{m.Request[:min(len(m.Request), maxRequestBytes)], m.Trace[:min(len(m.Trace), maxTraceBytes)]}
 }
 
 func originOf(ctx context.Context) proposalOrigin {
-	mark, _ := ctx.Value(traceContextKey{}).(Mark)
+	mark, _ := ctx.Value(traceContextKey{}).(RequestTrace)
 	return proposalOrigin{clientOf(ctx), mark.truncated()}
 }
 
 // requestTraces returns the mark of each item, or nil if no item has one.
-func (b batch) requestTraces() []Mark {
-	var list []Mark
+func (b batch) requestTraces() []RequestTrace {
+	var list []RequestTrace
 	marked := false
 	for _, p := range b {
 		if p.item != nil {
 			list = append(list, p.trace)
-			marked = marked || p.trace != Mark{}
+			marked = marked || p.trace != RequestTrace{}
 		}
 	}
 	if !marked {
@@ -63,10 +63,10 @@ func (b batch) requestTraces() []Mark {
 // can be traced to its cause. Only the leader has this data, and only for its own term.
 type commandTraces struct {
 	mu      sync.Mutex
-	awaited map[string]Mark // by idempotency key, until the item is applied
+	awaited map[string]RequestTrace // by idempotency key, until the item is applied
 	recent  [recentTraceCount]struct {
 		seq  uint64
-		mark Mark
+		mark RequestTrace
 	}
 }
 
@@ -75,14 +75,14 @@ const recentTraceCount = 4096
 
 // trackPending records the marks of items that are about to be appended. Call forget afterwards,
 // whatever the outcome.
-func (c *commandTraces) trackPending(items []fsm.Item, marks []Mark) (forget func()) {
+func (c *commandTraces) trackPending(items []fsm.Item, marks []RequestTrace) (forget func()) {
 	if len(marks) != len(items) {
 		return func() {}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.awaited == nil {
-		c.awaited = map[string]Mark{}
+		c.awaited = map[string]RequestTrace{}
 	}
 	for i, it := range items {
 		c.awaited[string(it.Key)] = marks[i]
@@ -111,14 +111,14 @@ func (c *commandTraces) recordApplied(items []fsm.Item, outcomes []store.Outcome
 	}
 }
 
-// MarkOf returns the mark of command seq if it is recent and this node was the leader then. It
+// RequestTraceOf returns the mark of command seq if it is recent and this node was the leader then. It
 // is safe for concurrent use.
-func MarkOf(g *Group, seq uint64) Mark {
+func RequestTraceOf(g *Group, seq uint64) RequestTrace {
 	c := &g.replica.traces
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if at := c.recent[seq%recentTraceCount]; at.seq == seq {
 		return at.mark
 	}
-	return Mark{}
+	return RequestTrace{}
 }

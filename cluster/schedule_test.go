@@ -21,10 +21,10 @@ const (
 var transitionCycle = []uint32{0, 0b011, 0b101}
 
 // horizonFrom is a horizon with a turn a minute.
-func horizonFrom(ms int64) store.Horizon {
-	ahead := store.Horizon{Zones: "test", FromMs: ms, UntilMs: ms + 24*3600*1000, On: transitionCycle[0]}
+func horizonFrom(ms int64) store.ScheduleHorizon {
+	ahead := store.ScheduleHorizon{Zones: "test", FromMs: ms, UntilMs: ms + 24*3600*1000, On: transitionCycle[0]}
 	for i := range transitionCount {
-		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: ms + int64(i+1)*transitionIntervalMs, On: transitionCycle[(i+1)%len(transitionCycle)]})
+		ahead.Transitions = append(ahead.Transitions, store.ScheduleTransition{AtMs: ms + int64(i+1)*transitionIntervalMs, On: transitionCycle[(i+1)%len(transitionCycle)]})
 	}
 	return ahead
 }
@@ -50,13 +50,13 @@ func TestScheduleTransitionsAcrossFailovers(t *testing.T) {
 		w.mustPropose(ctx, fsm.PutInbox{ID: "inbox", Name: "Inbox", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "team", Hours: "office", OutsideHours: "wait"}})
 
 		failovers := 0
-		for i, turn := range leaderState.Ahead.Flips {
+		for i, turn := range leaderState.Ahead.Transitions {
 			sleepUntil(turn.AtMs - transitionIntervalMs/2)
 			w.mustPropose(ctx, openConversation(conversationID(i)))
 			sleepUntil(turn.AtMs - int64(i%5)*250) // up to a second before it, and right at it
 			failovers += w.disruptLeader(ctx, i)
 		}
-		sleepUntil(leaderState.Ahead.Flips[transitionCount-1].AtMs + 1000)
+		sleepUntil(leaderState.Ahead.Transitions[transitionCount-1].AtMs + 1000)
 		s := w.healAndConverge(ctx)
 		if failovers < transitionCount/2 {
 			t.Errorf("void: %d changes of leaders", failovers)
@@ -90,19 +90,19 @@ func (w *testCluster) disruptLeader(ctx context.Context, round int) (failovers i
 }
 
 // checkScheduleTransitions holds what was told against the horizon.
-func checkScheduleTransitions(t *testing.T, s *store.State, ahead store.Horizon) {
+func checkScheduleTransitions(t *testing.T, s *store.State, ahead store.ScheduleHorizon) {
 	t.Helper()
 	row, _ := s.Schedules.ByID("office")
 	var want, got []string
 	on := ahead.On
-	tell := func(event store.Event, shift string, dueMs int64) string {
+	tell := func(event store.EventType, shift string, dueMs int64) string {
 		return fmt.Sprintf("%v %s %d", event, shift, dueMs-ahead.FromMs)
 	}
-	for _, turn := range ahead.Flips {
+	for _, turn := range ahead.Transitions {
 		for _, step := range []struct {
 			now   uint32
 			bit   uint32
-			event store.Event
+			event store.EventType
 			shift string
 		}{{on &^ turn.On, 2, store.ShiftEnded, "early"}, {on &^ turn.On, 4, store.ShiftEnded, "late"}, {on &^ turn.On, 1, store.ScheduleClosed, ""},
 			{turn.On &^ on, 1, store.ScheduleOpened, ""}, {turn.On &^ on, 2, store.ShiftBegan, "early"}, {turn.On &^ on, 4, store.ShiftBegan, "late"}} {
@@ -122,7 +122,7 @@ func checkScheduleTransitions(t *testing.T, s *store.State, ahead store.Horizon)
 				t.Errorf("%v %s was told %d ms before it was due, of schedule %d", rec.Event, rec.Shift, rec.FromMs-rec.TimeMs, rec.Schedule)
 			}
 		default:
-			if next := turned + transitionIntervalMs; rec.TimeMs >= next && next <= ahead.Flips[transitionCount-1].AtMs {
+			if next := turned + transitionIntervalMs; rec.TimeMs >= next && next <= ahead.Transitions[transitionCount-1].AtMs {
 				t.Errorf("%v of %d ms stands before the turn of %d ms", rec.Event, rec.TimeMs-ahead.FromMs, next-ahead.FromMs)
 			}
 		}
@@ -134,7 +134,7 @@ func checkScheduleTransitions(t *testing.T, s *store.State, ahead store.Horizon)
 
 // checkOfficeHours: what came while it was open was assigned by its own entry, and
 // what came while it was closed by the turn that opened it.
-func checkOfficeHours(t *testing.T, s *store.State, ahead store.Horizon) {
+func checkOfficeHours(t *testing.T, s *store.State, ahead store.ScheduleHorizon) {
 	t.Helper()
 	opened, waited := map[store.ConversationHandle]int64{}, 0
 	for rec := range s.Records.From(store.RecordID{}) {
@@ -146,8 +146,8 @@ func checkOfficeHours(t *testing.T, s *store.State, ahead store.Horizon) {
 		}
 		came := opened[rec.Conversation]
 		delete(opened, rec.Conversation)
-		turn := ahead.Flips[slices.IndexFunc(ahead.Flips, func(turn store.Flip) bool { return turn.AtMs > came })]
-		switch isOpen := ahead.At(came)&1 == 1; {
+		turn := ahead.Transitions[slices.IndexFunc(ahead.Transitions, func(turn store.ScheduleTransition) bool { return turn.AtMs > came })]
+		switch isOpen := ahead.StateAt(came)&1 == 1; {
 		case isOpen && rec.TimeMs != came:
 			t.Errorf("what came at %d ms, while it was open, was assigned at %d ms", came-ahead.FromMs, rec.TimeMs-ahead.FromMs)
 		case !isOpen && (rec.TimeMs < turn.AtMs || rec.TimeMs >= turn.AtMs+transitionIntervalMs):

@@ -43,7 +43,7 @@ type clientOp struct {
 	End          string
 	Call, Return int64  // nanoseconds of virtual time
 	Seq          uint64 // of the item, or of the view
-	Refused      store.Reason
+	Refused      store.RejectionReason
 	Holder       string           // who has it, in a refusal
 	Decision     store.RecordID   // of what was decided
 	Assignee     int              // in that decision; nobody: -1

@@ -172,7 +172,7 @@ func (w *testCluster) start(n *simNode, b Bootstrap) (err error) {
 	if err != nil {
 		return err
 	}
-	host, featureLevel := n.host, cmp.Or(n.release, store.Semantics)
+	host, featureLevel := n.host, cmp.Or(n.release, store.MaxFeatureLevel)
 	n.log = &nodeLog{logTail: w.log, process: p}
 	node, err := OpenNode(NodeOptions{
 		Self: Identity{AnnounceNode: fsm.AnnounceNode{ID: store.NodeID(id), HTTP: n.name + ":http",
@@ -180,7 +180,7 @@ func (w *testCluster) start(n *simNode, b Bootstrap) (err error) {
 			Region: n.region, Zone: n.zone, ReadReplica: n.readReplica}, PID: 1, Collation: collation.Version},
 		Bootstrap: b,
 		Timing:    w.timing,
-		Upkeep:    Upkeep{Snapshots: w.snapshots, Checkpoint: w.checkpoint, WayBack: w.downgradeWindow, MaxLeap: w.maxLeap}, Members: w.members,
+		Upkeep:    MaintenanceOptions{Snapshots: w.snapshots, Checkpoint: w.checkpoint, DowngradeWindow: w.downgradeWindow, MaxLeap: w.maxLeap}, Members: w.members,
 		Logger: hclog.New(&hclog.LoggerOptions{Name: n.name, Level: hclog.Info, Output: n.log}),
 		Host: Environment{Disk: disk, Listener: socket,
 			Dial:    func(ctx context.Context, to string) (net.Conn, error) { return host.Dial(ctx, w.resolveName(to)) },

@@ -143,7 +143,7 @@ func (k *snapshotter) refreshSnapshotInfo() {
 
 // healthCheck reports snapshots in progress and a damaged newest snapshot.
 func (k *snapshotter) healthCheck() Check {
-	text, replacing := k.disk.Progress().Now()
+	text, replacing := k.disk.Progress().Describe()
 	if text == "" {
 		text = "no snapshot in progress"
 	}

@@ -66,7 +66,7 @@ func newStateMachine(logger hclog.Logger, fatal func(error), adopt func(string) 
 	m.tip.Store(&lastAppliedEntry{})
 	m.views.reset(nil)
 	m.applied.changed = make(chan struct{})
-	m.applied.featureLevel.Store(m.state.Semantics)
+	m.applied.featureLevel.Store(m.state.FeatureLevel)
 	return m
 }
 
@@ -140,7 +140,7 @@ func (m *stateMachine) applyToState(entry *raft.Log, decoded fsm.Entry) (outcome
 	}
 	m.tip.Store(&lastAppliedEntry{entry.Index, entry.Term, len(outcomes), m.state.NowMs, time.Since(processStart)})
 	m.logSamples.add(entry.Index, m.state.NowMs, len(entry.Data))
-	m.applied.featureLevel.Store(m.state.Semantics)
+	m.applied.featureLevel.Store(m.state.FeatureLevel)
 	if m.state.Checkpoint.Index == entry.Index {
 		queueForHashing(m.checkpointState, m.state.Clone())
 	}

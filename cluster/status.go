@@ -38,11 +38,11 @@ type NodeHealth struct {
 	Lag          uint64        // entries behind the newest that any node knows
 	LastContact  time.Duration // since its last leader contact; 0 for the leader
 	Skew         time.Duration // how far its clock is ahead
-	Pace         ReplicationStatus
+	Replication  ReplicationStatus
 	Zone, Region string
 	RoundTrip    time.Duration // from the reporting node; 0 if unknown or the same node
 	ReadReplica  bool          // never a voter
-	DiskRoom
+	DiskUsage
 	ProcessInfo
 }
 
@@ -79,20 +79,22 @@ type statusReporter struct {
 // statusSources holds callbacks through which other components contribute to the status.
 type statusSources struct {
 	checks      []func() Check
-	backups     atomic.Pointer[func() BackupNote]
+	backups     atomic.Pointer[func() BackupStatus]
 	shared      atomic.Pointer[map[string]string]
 	replication func() []ReplicationReport
 	tailGuard   *lostTailGuard
 	waiting     atomic.Pointer[string] // why bootstrap last waited; nil if it never did
 }
 
-// ShowBackups sets the source of the backup status that this node reports. It may be called at
+// SetBackupStatusSource sets the source of the backup status that this node reports. It may be called at
 // any time.
-func ShowBackups(g *Group, note func() BackupNote) { g.overview.sources.backups.Store(&note) }
+func SetBackupStatusSource(g *Group, note func() BackupStatus) {
+	g.overview.sources.backups.Store(&note)
+}
 
-// ShowSharedSettings sets the fingerprints that this node reports of the settings that must be equal
+// SetSharedSettings sets the fingerprints that this node reports of the settings that must be equal
 // on all nodes. It may be called at any time, and the map must not be modified afterwards.
-func ShowSharedSettings(g *Group, byName map[string]string) { g.overview.sources.shared.Store(&byName) }
+func SetSharedSettings(g *Group, byName map[string]string) { g.overview.sources.shared.Store(&byName) }
 
 // stats describes this node.
 func (o *statusReporter) stats() Stats {
@@ -112,7 +114,7 @@ func (o *statusReporter) memberStats() memberStats {
 	more := memberStats{Incarnation: o.self.incarnation, FeatureLevel: o.self.Semantics, HasLeaderContact: leader != "",
 		Leader: string(leader), LeaderAddress: string(address), Replication: o.sources.replication(),
 		SkewMs:      time.Duration(o.clocks.skew.Load()).Milliseconds(),
-		DiskRoom:    o.space.diskUsage(),
+		DiskUsage:   o.space.diskUsage(),
 		ProcessInfo: ProcessInfo{StartedMs: o.replica.startedAt.UnixMilli(), LogEnd: logEndOf(o.replica.raft), OpenGossip: o.self.OpenGossip, DefaultHosts: o.self.DefaultHosts}}
 	more.ReadReplica, more.TransferredTo = o.self.ReadReplica, o.space.transfer.last.recentTarget()
 	if newest := o.replica.newestSnapshot.Load(); newest != nil {
@@ -165,7 +167,7 @@ func (o *statusReporter) nodeStatuses(ctx context.Context) []NodeStatus {
 				list[i].Reason = "a node of another cluster responds at its address"
 			}
 			if err == nil {
-				list[i].DiskRoom = stats.Member.DiskRoom
+				list[i].DiskUsage = stats.Member.DiskUsage
 				list[i].Applied, list[i].PID, list[i].Version, list[i].Reachable = stats.Applied, stats.PID, stats.Version, true
 				responses[i] = &stats
 			}
@@ -175,11 +177,11 @@ func (o *statusReporter) nodeStatuses(ctx context.Context) []NodeStatus {
 	newest, replication := summarizeStats(responses)
 	state := o.replica.machine.Latest()
 	for i := range list {
-		row, announced := state.Nodes.Known(store.NodeID(list[i].ID))
+		row, announced := state.Nodes.Announced(store.NodeID(list[i].ID))
 		list[i].HTTP, list[i].Zone, list[i].Region = row.HTTP, row.Zone, row.Region
 		list[i].RoundTrip, list[i].ReadReplica = o.peers.rtts.rtt(list[i].ID), placementOf(state.Nodes, list[i].ID, responses[i]).readReplica
 		if responses[i] != nil {
-			list[i].Pace = replication[list[i].ID].statusAt(responses[i].Applied)
+			list[i].Replication = replication[list[i].ID].statusAt(responses[i].Applied)
 		}
 		list[i].setHealth(responses[i], announced, newest)
 		if a := responses[i]; a != nil && !a.HasState && o.replica.raft.LastIndex() > foundersIndex && (announced || leader == "") {
@@ -196,7 +198,7 @@ func (o *statusReporter) nodeStatuses(ctx context.Context) []NodeStatus {
 func (o *statusReporter) nonMemberStatus() NodeStatus {
 	own := o.stats()
 	n := NodeStatus{ID: own.NodeID, HTTP: o.self.HTTP, Cluster: o.self.Cluster, Applied: own.Applied, PID: own.PID, Version: own.Version, Reachable: true}
-	n.DiskRoom, n.ProcessInfo = own.Member.DiskRoom, own.Member.ProcessInfo
+	n.DiskUsage, n.ProcessInfo = own.Member.DiskUsage, own.Member.ProcessInfo
 	n.Reason = cmp.Or(own.Member.RemovalReason, "not a cluster member yet")
 	if why := o.sources.waiting.Load(); why != nil && !own.HasState && own.Member.RemovalReason == "" {
 		n.Reason += ": " + *why
@@ -225,7 +227,7 @@ func summarizeStats(responses []*Stats) (newest uint64, replication map[string]R
 			replication[n.ID] = n
 		}
 		if a.Leader {
-			replication[a.NodeID] = ReplicationReport{Does: ReplicationCurrent}
+			replication[a.NodeID] = ReplicationReport{State: ReplicationCurrent}
 		}
 	}
 	return newest, replication
@@ -255,8 +257,8 @@ func (n *NodeStatus) setHealth(a *Stats, announced bool, newest uint64) {
 		n.Reason = "elected as leader, but not accepting writes yet"
 	case n.LastContact >= staleContact:
 		n.Reason = fmt.Sprintf("no contact with the leader for %s", n.LastContact.Round(time.Millisecond))
-	case n.Pace.Does != "" && n.Pace.Does != ReplicationCurrent:
-		n.Reason = n.Pace.describeLag(a, newest)
+	case n.Replication.State != "" && n.Replication.State != ReplicationCurrent:
+		n.Reason = n.Replication.describeLag(a, newest)
 	case n.Lag > maxLag:
 		n.Reason = fmt.Sprintf("replication lag of %d entries", n.Lag)
 	case n.Skew.Abs() > skewLimit:
@@ -304,12 +306,12 @@ func (o *statusReporter) checkLeaderContact() Check {
 func (o *statusReporter) checkEventHistory() Check {
 	s := o.replica.machine.Latest()
 	c := Check{"records", true, fmt.Sprintf("%d KiB", s.Records.Bytes()>>10)}
-	if s.Forgotten.Any() && !s.Records.Oldest().IsZero() {
-		c.Detail += ", from " + s.Records.Oldest().String() + " onwards"
+	if s.Deleted.HasAny() && !s.Records.OldestRecordID().IsZero() {
+		c.Detail += ", from " + s.Records.OldestRecordID().String() + " onwards"
 	}
-	if s.Forgotten.Early > 0 {
+	if s.Deleted.Early > 0 {
 		c.Detail += fmt.Sprintf("; %d KiB were deleted before they were a day old: the write rate exceeds the size limit of the event history",
-			s.Forgotten.Early*store.SegmentBytes>>10)
+			s.Deleted.Early*store.SegmentBytes>>10)
 	}
 	return c
 }

@@ -17,8 +17,8 @@ const (
 	// defaultDowngradeWindow is the default downgrade window after the last member is upgraded.
 	defaultDowngradeWindow = 24 * time.Hour
 
-	// ByHand, as Upkeep.WayBack, keeps the downgrade window open until FinishUpgrade is called.
-	ByHand time.Duration = -1
+	// ManualUpgradeFinish, as Upkeep.DowngradeWindow, keeps the downgrade window open until FinishUpgrade is called.
+	ManualUpgradeFinish time.Duration = -1
 
 	// upgradeCheckInterval is how often the leader checks whether an upgrade can be finished.
 	upgradeCheckInterval = time.Second
@@ -28,7 +28,7 @@ const (
 // supports it and the downgrade window has passed or an operator requests it.
 type upgrader struct {
 	self            Identity
-	downgradeWindow time.Duration // the downgrade window, or ByHand
+	downgradeWindow time.Duration // the downgrade window, or ManualUpgradeFinish
 	replica         *replica
 	peers           *peerClient
 	proposer        *proposer
@@ -49,10 +49,10 @@ type versionChanges struct {
 
 // An UpgradeStatus is the progress of a rolling upgrade.
 type UpgradeStatus struct {
-	Semantics uint32 // current feature level
-	Next      uint32 // feature level after the upgrade; equal to Semantics if there is none
-	Behind    string // the members that block the upgrade, and the fix; "" if none
-	ClosesMs  int64  // when the downgrade window closes; 0 if it is closed or has no deadline
+	FeatureLevel uint32 // current feature level
+	Next         uint32 // feature level after the upgrade; equal to FeatureLevel if there is none
+	Behind       string // the members that block the upgrade, and the fix; "" if none
+	ClosesMs     int64  // when the downgrade window closes; 0 if it is closed or has no deadline
 }
 
 // run loops until ctx ends. finish must call u.finish while excluding membership changes.
@@ -70,30 +70,30 @@ func (u *upgrader) run(ctx context.Context, finish func(context.Context) error) 
 // status implements Group.Upgrade.
 func (u *upgrader) status(state *store.State) UpgradeStatus {
 	if isNewCluster(state) {
-		return UpgradeStatus{Semantics: state.Semantics, Next: state.Semantics}
+		return UpgradeStatus{FeatureLevel: state.FeatureLevel, Next: state.FeatureLevel}
 	}
-	s := UpgradeStatus{Semantics: state.Semantics, Next: u.self.Semantics}
-	finished := state.Semantics >= u.self.Semantics
+	s := UpgradeStatus{FeatureLevel: state.FeatureLevel, Next: u.self.Semantics}
+	finished := state.FeatureLevel >= u.self.Semantics
 	var behind []string
 	for _, server := range u.replica.servers() {
-		row, known := state.Nodes.Known(store.NodeID(server.ID))
+		row, known := state.Nodes.Announced(store.NodeID(server.ID))
 		switch {
 		case !known && finished: // a joining node, which cannot have an older version
 		case !known:
 			behind = append(behind, fmt.Sprintf("%s has not announced itself yet", server.ID))
-		case row.Semantics < u.self.Semantics:
+		case row.FeatureLevel < u.self.Semantics:
 			behind = append(behind, fmt.Sprintf("%s runs %s", row.ID, row.Version))
 		}
-		s.Next = min(s.Next, max(row.Semantics, state.Semantics))
+		s.Next = min(s.Next, max(row.FeatureLevel, state.FeatureLevel))
 	}
 	if len(behind) > 0 {
 		s.Behind = strings.Join(behind, ", ") + ": upgrade it, or remove it if it is permanently lost"
 	}
 	if finished {
-		s.Next = state.Semantics
+		s.Next = state.FeatureLevel
 		return s
 	}
-	if upgradedMs := u.lastUpgradeMs(state); s.Behind == "" && u.downgradeWindow != ByHand {
+	if upgradedMs := u.lastUpgradeMs(state); s.Behind == "" && u.downgradeWindow != ManualUpgradeFinish {
 		s.ClosesMs = upgradedMs + u.downgradeWindow.Milliseconds()
 	}
 	return s
@@ -105,15 +105,15 @@ func (u *upgrader) status(state *store.State) UpgradeStatus {
 func (u *upgrader) lastUpgradeMs(state *store.State) int64 {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	newest := state.Records.Newest()
+	newest := state.Records.NewestRecordID()
 	if newest.Compare(u.since.seen) <= 0 {
 		return u.since.lastMs
 	}
 	rows := map[store.NodeID]store.Node{}
 	for row := range state.Nodes.All() {
 		rows[row.ID] = row
-		if was := u.since.rows[row.ID]; !row.Forgotten && row != was && !hasKeptVersion(state, u.since.seen, was, row) {
-			u.since.lastMs = max(u.since.lastMs, state.Records.TimeOf(row.Revision))
+		if was := u.since.rows[row.ID]; !row.Removed && row != was && !hasKeptVersion(state, u.since.seen, was, row) {
+			u.since.lastMs = max(u.since.lastMs, state.Records.TimeOfSeq(row.Revision))
 		}
 	}
 	u.since.seen, u.since.rows = newest, rows
@@ -124,7 +124,7 @@ func (u *upgrader) lastUpgradeMs(state *store.State) int64 {
 // Builds may share a version string, so the feature level is compared too. Two announcements
 // may be a rollback and a second upgrade.
 func hasKeptVersion(state *store.State, seen store.RecordID, was, now store.Node) bool {
-	if was.Version != now.Version || was.Semantics != now.Semantics || state.Forgotten.Misses(seen) {
+	if was.Version != now.Version || was.FeatureLevel != now.FeatureLevel || state.Deleted.HasDeletedAfter(seen) {
 		return false
 	}
 	for record := range state.Records.From(seen) {
@@ -141,9 +141,9 @@ func hasKeptVersion(state *store.State, seen store.RecordID, was, now store.Node
 func (u *upgrader) finish(ctx context.Context) error {
 	s := u.status(u.replica.machine.Latest())
 	switch {
-	case s.Next == s.Semantics && s.Behind != "":
+	case s.Next == s.FeatureLevel && s.Behind != "":
 		return newMembershipError(CodeUpgradeUnfinished, "%s", s.Behind)
-	case s.Next == s.Semantics:
+	case s.Next == s.FeatureLevel:
 		return nil
 	}
 	if err := u.confirmMembersSupport(ctx, s.Next); err != nil {
@@ -194,15 +194,15 @@ func (u *upgrader) rejectIfNotEnabled(ctx context.Context, it fsm.Item) (*store.
 	if u.replica.machine.applied.featureLevel.Load() >= u.self.Semantics {
 		return nil, 0, nil // no upgrade is in progress, so skip decoding the item
 	}
-	need := it.Needs()
-	if need <= store.FirstSemantics || need <= u.replica.machine.applied.featureLevel.Load() || need > u.self.Semantics {
+	need := it.RequiredFeatureLevel()
+	if need <= store.FirstFeatureLevel || need <= u.replica.machine.applied.featureLevel.Load() || need > u.self.Semantics {
 		return nil, 0, nil // the proposer rejects undecodable items
 	}
 	index, err := u.proposer.fence(ctx) // this node may be behind
 	if err != nil {
 		return nil, 0, err
 	}
-	if state := u.replica.machine.Latest(); need > state.Semantics {
+	if state := u.replica.machine.Latest(); need > state.FeatureLevel {
 		return &store.Rejection{Reason: store.UpgradeUnfinished, Detail: u.explainUnfinished(state)}, index, nil
 	}
 	return nil, 0, nil

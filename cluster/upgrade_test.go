@@ -23,7 +23,7 @@ func withOldReleaseCluster(t *testing.T, downgradeWindow time.Duration, f func(c
 		defer w.close()
 		w.downgradeWindow = downgradeWindow
 		for _, n := range w.nodes {
-			n.release = store.FirstSemantics
+			n.release = store.FirstFeatureLevel
 			w.boot(n)
 		}
 		w.setUpTeam(ctx, 2, nil)
@@ -33,15 +33,15 @@ func withOldReleaseCluster(t *testing.T, downgradeWindow time.Duration, f func(c
 			n.release = 0
 			w.boot(n)
 			w.await(ctx, "it to announce itself", func() bool {
-				row, _ := w.healAndConverge(ctx).Nodes.Known(store.NodeID(n.name))
-				return row.Semantics == store.Semantics
+				row, _ := w.healAndConverge(ctx).Nodes.Announced(store.NodeID(n.name))
+				return row.FeatureLevel == store.MaxFeatureLevel
 			})
 		})
 	})
 }
 
 // newerLevelCommand is a command that the first release does not know.
-var newerLevelCommand = fsm.RaiseSemantics{To: store.Semantics}
+var newerLevelCommand = fsm.RaiseSemantics{To: store.MaxFeatureLevel}
 
 // TestUpgrade: until the last node is upgraded, and for as long after that as the way
 // back is open, nothing is
@@ -59,20 +59,20 @@ func TestUpgrade(t *testing.T) {
 		}
 		upgrade(w.nodes[0])
 		rejected(w.nodes[0], "n2 runs v1, n3 runs v1")
-		var no *Refusal
+		var no *MembershipError
 		if err := w.nodes[0].group().Members.FinishUpgrade(ctx); !errors.As(err, &no) || no.Code() != CodeUpgradeUnfinished {
 			t.Fatalf("finished with nodes behind: %v", err)
 		}
 		upgrade(w.nodes[1])
 		upgrade(w.nodes[2])
-		if s := w.nodes[1].group().Upgrade(); s.Behind != "" || s.Semantics != 1 || s.Next != store.Semantics || s.ClosesMs == 0 {
+		if s := w.nodes[1].group().Upgrade(); s.Behind != "" || s.FeatureLevel != 1 || s.Next != store.MaxFeatureLevel || s.ClosesMs == 0 {
 			t.Fatalf("all are upgraded: %+v", s)
 		}
 		rejected(w.nodes[2], "finish-upgrade")
 		before := w.healAndConverge(ctx)
 		sleep(ctx, 4*time.Minute)
-		if after := w.healAndConverge(ctx); after.Semantics != store.FirstSemantics || after.Seq > before.Seq+10 {
-			t.Fatalf("before the way back closes: semantics %d, %d more items", after.Semantics, after.Seq-before.Seq)
+		if after := w.healAndConverge(ctx); after.FeatureLevel != store.FirstFeatureLevel || after.Seq > before.Seq+10 {
+			t.Fatalf("before the way back closes: semantics %d, %d more items", after.FeatureLevel, after.Seq-before.Seq)
 		}
 
 		// Who is away at that moment may come back with the older version.
@@ -80,14 +80,14 @@ func TestUpgrade(t *testing.T) {
 		w.stop(away)
 		sleep(ctx, 2*time.Minute)
 		leader := w.awaitLeader(ctx, away)
-		if s := leader.group().Upgrade(); s.Semantics != store.FirstSemantics {
+		if s := leader.group().Upgrade(); s.FeatureLevel != store.FirstFeatureLevel {
 			t.Fatalf("finished without %s: %+v", away.name, s)
 		}
 		if err := leader.group().Members.FinishUpgrade(ctx); !errors.As(err, &no) || !strings.Contains(err.Error(), "rondo cluster remove "+away.name) {
 			t.Fatalf("finished without %s: %v", away.name, err)
 		}
 		w.boot(away)
-		w.await(ctx, "the end of the upgrade", func() bool { return w.healAndConverge(ctx).Semantics == store.Semantics })
+		w.await(ctx, "the end of the upgrade", func() bool { return w.healAndConverge(ctx).FeatureLevel == store.MaxFeatureLevel })
 		if outcome, failed := propose(ctx, away, time.Minute, newerLevelCommand, "again"); failed != nil || outcome.Rejection != nil {
 			t.Fatalf("what is new is refused still: %v %+v", failed, outcome.Rejection)
 		}
@@ -110,8 +110,8 @@ func TestAddressChangeKeepsDowngradeDeadline(t *testing.T) {
 			w.restartAtAddress(moving, fmt.Sprint("pod-", i))
 			w.awaitAddresses(ctx)
 		}
-		if s := w.healAndConverge(ctx); s.Semantics != store.Semantics {
-			t.Errorf("after 20 minutes semantics %d are in force: %+v", s.Semantics, w.awaitLeader(ctx).group().Upgrade())
+		if s := w.healAndConverge(ctx); s.FeatureLevel != store.MaxFeatureLevel {
+			t.Errorf("after 20 minutes semantics %d are in force: %+v", s.FeatureLevel, w.awaitLeader(ctx).group().Upgrade())
 		}
 	})
 }
@@ -120,13 +120,13 @@ func TestAddressChangeKeepsDowngradeDeadline(t *testing.T) {
 // before.
 func TestManualUpgradeFinish(t *testing.T) {
 	skipIfShort(t)
-	withOldReleaseCluster(t, ByHand, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
+	withOldReleaseCluster(t, ManualUpgradeFinish, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		for _, n := range w.nodes {
 			upgrade(n)
 		}
 		sleep(ctx, 10*time.Minute)
-		if s := w.healAndConverge(ctx); s.Semantics != store.FirstSemantics {
-			t.Fatalf("semantics %d are in force", s.Semantics)
+		if s := w.healAndConverge(ctx); s.FeatureLevel != store.FirstFeatureLevel {
+			t.Fatalf("semantics %d are in force", s.FeatureLevel)
 		}
 		follower := w.nodesExcept(w.awaitLeader(ctx))[0]
 		for range 2 {
@@ -134,8 +134,8 @@ func TestManualUpgradeFinish(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if s := w.healAndConverge(ctx); s.Semantics != store.Semantics {
-			t.Fatalf("semantics %d are in force", s.Semantics)
+		if s := w.healAndConverge(ctx); s.FeatureLevel != store.MaxFeatureLevel {
+			t.Fatalf("semantics %d are in force", s.FeatureLevel)
 		}
 	})
 }
@@ -155,7 +155,7 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 
 		doubted := w.nodesExcept(leader)[0]
 		w.stop(doubted)
-		doubted.release = store.FirstSemantics
+		doubted.release = store.FirstFeatureLevel
 		w.boot(doubted)
 		w.await(ctx, "the rollback", func() bool { return leader.group().Upgrade().Behind != "" })
 		if s := leader.group().Upgrade(); s.ClosesMs != 0 {
@@ -168,7 +168,7 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 
 		state := w.healAndConverge(ctx)
 		for name, s := range map[string]UpgradeStatus{"leader": leader.group().Upgrade(), "absent node": absent.status(state)} {
-			if s.Semantics != store.FirstSemantics || s.ClosesMs < earliest {
+			if s.FeatureLevel != store.FirstFeatureLevel || s.ClosesMs < earliest {
 				t.Errorf("%s: %+v, want an open window until %d or later", name, s, earliest)
 			}
 		}
@@ -187,7 +187,7 @@ func TestUpgradeWithTheSameVersionString(t *testing.T) {
 		nowMs := int64(i+1) * 1000
 		it := newItem(fsm.AnnounceNode{ID: "n1", HTTP: step.address, Cluster: step.address, Version: "(devel)", Semantics: step.level}, fmt.Sprint(i))
 		it.NotAfterMs = nowMs
-		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.Semantics, nowMs, []fsm.Item{it})); err != nil {
+		if _, err := fsm.Apply(state, state.Index+1, fsm.NewEntry(state.FeatureLevel, nowMs, []fsm.Item{it})); err != nil {
 			t.Fatal(err)
 		}
 		if got := u.lastUpgradeMs(state); got != step.wantMs {

@@ -50,7 +50,7 @@ func (m *stateMachine) View(index uint64) *store.State {
 			return last
 		}
 	}
-	v := &stateView{store.ViewOf(m.state, last), max(m.applied.current(), index)}
+	v := &stateView{store.ReadView(m.state, last), max(m.applied.current(), index)}
 	m.views.last.Store(v)
 	return v.state
 }
@@ -85,6 +85,6 @@ func (m *stateMachine) detachFromBorrowers() {
 		return
 	}
 	left := &stateView{m.state, m.applied.current()}
-	m.state = store.Successor(m.state)
+	m.state = store.WritableClone(m.state)
 	m.views.reset(left)
 }

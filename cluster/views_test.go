@@ -28,7 +28,7 @@ func newStandaloneMachine(t *testing.T) (m *stateMachine, apply func(contacts in
 			items[i] = newItem(fsm.PutContact{ID: store.ContactID(id), Name: "Ann"}, id)
 			items[i].NotAfterMs = 1000
 		}
-		data := fsm.EncodeEntry(fsm.NewEntry(store.FirstSemantics, 1000, items))
+		data := fsm.EncodeEntry(fsm.NewEntry(store.FirstFeatureLevel, 1000, items))
 		m.Apply(&raft.Log{Index: m.applied.current() + 1, Term: 1, Type: raft.LogCommand, Data: data})
 	}
 }

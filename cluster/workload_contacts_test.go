@@ -191,7 +191,7 @@ func (b *contactWorkload) recentConversation(fits func(store.Conversation) bool)
 		contact, _ := state.Contacts.ByAddress(of[0])
 		for i := range contactWorkloadInboxes {
 			inbox, _ := state.Inboxes.ByID(contactWorkloadInboxes[(i+len(b.contacts))%len(contactWorkloadInboxes)])
-			if c, ok := state.Conversations.LatestOf(contact.Handle, inbox.Handle); ok && fits(c) {
+			if c, ok := state.Conversations.LatestInInbox(contact.Handle, inbox.Handle); ok && fits(c) {
 				return c, true
 			}
 		}

@@ -121,7 +121,7 @@ func (k *randomRuleWorkload) randomRevision(id store.RuleID) uint64 {
 	state := k.randomLiveNode(k.rng).group.Latest()
 	row, _ := state.Rules.ByID(id)
 	kept := []uint64{1}
-	for r := range state.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}) {
+	for r := range state.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}) {
 		kept = append(kept, r.Revision)
 	}
 	return kept[k.rng.IntN(len(kept))]
@@ -168,14 +168,14 @@ func (k *randomRuleWorkload) sendWebhookResult() {
 func (k *randomRuleWorkload) randomSchedule(i int) fsm.Command {
 	state := k.randomLiveNode(k.rng).group.Latest()
 	id, now := randomScheduleID(i), state.NowMs-k.rng.Int64N(1500)
-	ahead := store.Horizon{Zones: fmt.Sprintf("test-%d", k.requests), FromMs: now, On: uint32(k.rng.IntN(2))}
+	ahead := store.ScheduleHorizon{Zones: fmt.Sprintf("test-%d", k.requests), FromMs: now, On: uint32(k.rng.IntN(2))}
 	at, on := now, ahead.On
 	for range k.rng.IntN(12) {
 		at += []int64{1, 700, 3100, 9000}[k.rng.IntN(4)]
 		if k.rng.IntN(4) > 0 { // else it is a turn at which nothing is different
 			on = 1 - on
 		}
-		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: at, On: on})
+		ahead.Transitions = append(ahead.Transitions, store.ScheduleTransition{AtMs: at, On: on})
 	}
 	ahead.UntilMs = at + 1000
 	if row, known := state.Schedules.ByID(id); known && k.rng.IntN(2) == 0 {

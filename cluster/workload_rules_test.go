@@ -104,9 +104,9 @@ func (r *ruleWorkload) extendSchedule(first bool) {
 	if !first && r.untilMs > state.NowMs+5*60_000 {
 		return
 	}
-	ahead := store.Horizon{Zones: "test", FromMs: state.NowMs, UntilMs: state.NowMs + 10*60_000, On: uint32(state.NowMs/ruleTransitionMs+1) % 2}
+	ahead := store.ScheduleHorizon{Zones: "test", FromMs: state.NowMs, UntilMs: state.NowMs + 10*60_000, On: uint32(state.NowMs/ruleTransitionMs+1) % 2}
 	for at := (state.NowMs/ruleTransitionMs + 1) * ruleTransitionMs; at < ahead.UntilMs; at += ruleTransitionMs {
-		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: at, On: uint32(at/ruleTransitionMs+1) % 2})
+		ahead.Transitions = append(ahead.Transitions, store.ScheduleTransition{AtMs: at, On: uint32(at/ruleTransitionMs+1) % 2})
 	}
 	r.untilMs = ahead.UntilMs
 	if first {

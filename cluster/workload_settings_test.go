@@ -150,7 +150,7 @@ func (u *settingsWorkload) randomMessage() fsm.Command {
 func (u *settingsWorkload) randomConversationCommand() fsm.Command {
 	state := u.randomLiveNode(u.rng).group.Latest()
 	inbox, _ := state.Inboxes.ByID("hi")
-	for c := range state.Conversations.Back(store.ConversationHandle(1) << 62) {
+	for c := range state.Conversations.Descend(store.ConversationHandle(1) << 62) {
 		if c.Inbox != inbox.Handle || u.rng.IntN(3) == 0 {
 			continue
 		}

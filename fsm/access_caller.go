@@ -30,7 +30,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 	if !s.Settings.Access {
 		return by
 	}
-	by.accessControlOn, by.role, by.level = true, store.RoleOf(s, *token), s.Semantics
+	by.accessControlOn, by.role, by.level = true, store.EffectiveRole(s, *token), s.FeatureLevel
 	if by.role < store.RoleAdmin && by.Agent.Handle == 0 {
 		by.Agent = store.Agent{Handle: store.NoAgent, Role: by.role}
 	}
@@ -41,30 +41,30 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 // caller returns the caller of the command being applied. Its token counts only from
 // AccessSemantics on, so that older entries keep their meaning.
 func (tx *Tx) caller() Caller {
-	if tx.Semantics >= store.AccessSemantics && tx.Settings.Access {
-		if token, ok := store.TokenVia(tx.State, tx.via); ok {
+	if tx.FeatureLevel >= store.AccessFeatureLevel && tx.Settings.Access {
+		if token, ok := store.TokenByVia(tx.State, tx.via); ok {
 			return NewCaller(tx.State, tx.actor, &token)
 		}
 	}
 	return NewCaller(tx.State, tx.actor, nil)
 }
 
-// Unlimited reports whether nothing is hidden from the caller.
-func (by Caller) Unlimited() bool {
-	return !by.token.Scoped() && (!by.accessControlOn || by.role == store.RoleAdmin) &&
+// IsUnrestricted reports whether nothing is hidden from the caller.
+func (by Caller) IsUnrestricted() bool {
+	return !by.token.IsScoped() && (!by.accessControlOn || by.role == store.RoleAdmin) &&
 		(by.Agent.Handle == 0 || by.Agent.Role == store.RoleAdmin && !by.Agent.Removed)
 }
 
-// Lacks returns why the caller does not have a permission, or nil.
-func (by Caller) Lacks(name Right) *store.Rejection {
-	switch right := RowOfRight(name); {
+// CheckPermission returns why the caller does not have a permission, or nil.
+func (by Caller) CheckPermission(name Permission) *store.Rejection {
+	switch right := PermissionInfoOf(name); {
 	case !by.accessControlOn:
 		return nil
-	case !right.Of(by.role):
+	case !right.IsGrantedTo(by.role):
 		return missingPermissionRejection(right, by.role, by.level)
-	case by.token.Scoped() && !right.Scopable():
+	case by.token.IsScoped() && !right.IsScopable():
 		return store.Reject(store.NotPermitted, "token %q is scoped to specific inboxes or teams, but the permission %s is cluster-wide; use an unscoped token", by.token.ID, name)
-	case by.Agent.Handle != 0 && !right.Of(by.Agent.Role):
+	case by.Agent.Handle != 0 && !right.IsGrantedTo(by.Agent.Role):
 		return missingPermissionRejection(right, by.Agent.Role, by.level)
 	}
 	return nil
@@ -77,7 +77,7 @@ func (by Caller) onAccessList(s *store.State, inbox store.Inbox) bool {
 	case 0:
 		return true
 	case store.NoAgent:
-		return len(inbox.People.Access) == 0 || by.token.HasInbox(inbox) ||
+		return len(inbox.People.Access) == 0 || by.token.CoversInbox(inbox) ||
 			by.Agent.Role == store.RoleSupervisor && !s.Settings.RestrictSupervisors
 	default:
 		return !by.Agent.Removed && (store.SeesAllInboxes(s, by.Agent) || store.AgentHasAccess(s, inbox, by.Agent.Handle))
@@ -86,13 +86,13 @@ func (by Caller) onAccessList(s *store.State, inbox store.Inbox) bool {
 
 // SeesInbox reports whether the caller may see what arrives in an inbox.
 func (by Caller) SeesInbox(s *store.State, inbox store.Inbox) bool {
-	return by.role != store.RoleOperator && (!by.token.Scoped() || by.token.HasInbox(inbox)) && by.onAccessList(s, inbox)
+	return by.role != store.RoleOperator && (!by.token.IsScoped() || by.token.CoversInbox(inbox)) && by.onAccessList(s, inbox)
 }
 
 // SeesConversation reports whether the caller may see a conversation.
 func (by Caller) SeesConversation(s *store.State, c store.Conversation) bool {
 	switch {
-	case by.role == store.RoleOperator || !by.token.Has(c.Inbox, c.Assignment.Team):
+	case by.role == store.RoleOperator || !by.token.Covers(c.Inbox, c.Assignment.Team):
 		return false
 	case by.Agent.Handle == 0:
 		return true
@@ -100,18 +100,18 @@ func (by Caller) SeesConversation(s *store.State, c store.Conversation) bool {
 		inbox, _ := s.Inboxes.Get(c.Inbox)
 		return by.onAccessList(s, inbox)
 	}
-	return store.Sees(s, by.Agent, c)
+	return store.CanSeeConversation(s, by.Agent, c)
 }
 
-// Narrow restricts a query to the conversations that the caller may see.
-func (by Caller) Narrow(s *store.State, w store.Where) store.Where {
-	w = w.And(store.Where{Inbox: by.token.Inboxes, Team: by.token.Teams})
+// RestrictQuery restricts a query to the conversations that the caller may see.
+func (by Caller) RestrictQuery(s *store.State, w store.ConversationFilter) store.ConversationFilter {
+	w = w.Intersect(store.ConversationFilter{Inbox: by.token.Inboxes, Team: by.token.Teams})
 	switch own := len(w.Assignee) == 1 && w.Assignee[0] == by.Agent.Handle; {
 	case by.Agent.Handle == 0 || own && !by.Agent.Removed:
 	case by.Agent.Handle == store.NoAgent:
-		w.Inbox = w.Inbox.And(store.InboxesWhere(s, func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) }))
+		w.Inbox = w.Inbox.Intersect(store.InboxesMatching(s, func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) }))
 	default:
-		w.Inbox = w.Inbox.And(store.InboxesSeenBy(s, by.Agent))
+		w.Inbox = w.Inbox.Intersect(store.InboxesVisibleTo(s, by.Agent))
 	}
 	return w
 }
@@ -119,7 +119,7 @@ func (by Caller) Narrow(s *store.State, w store.Where) store.Where {
 // SeesContact reports whether the caller may learn a contact's id: with the right to read contacts,
 // or through an inbox that the contact has written to.
 func (by Caller) SeesContact(s *store.State, contact store.ContactHandle) bool {
-	if !by.token.Scoped() {
+	if !by.token.IsScoped() {
 		return by.role != store.RoleOperator
 	}
 	for handle := range s.Conversations.InboxesOf(contact) {
@@ -133,7 +133,7 @@ func (by Caller) SeesContact(s *store.State, contact store.ContactHandle) bool {
 // SeesConnector reports whether all of a connector's inboxes are within the caller's scope.
 func (by Caller) SeesConnector(s *store.State, c store.Connector) bool {
 	for _, handle := range append([]store.InboxHandle{c.Inbox}, c.Mapped...) {
-		if inbox, _ := s.Inboxes.Get(handle); by.token.Scoped() && !by.token.HasInbox(inbox) {
+		if inbox, _ := s.Inboxes.Get(handle); by.token.IsScoped() && !by.token.CoversInbox(inbox) {
 			return false
 		}
 	}
@@ -149,7 +149,7 @@ func (by Caller) SeesAbsenceReason(s *store.State, agent store.AgentHandle) bool
 		return true
 	}
 	for handle := range s.Members.TeamsOf(agent) {
-		if team, _ := s.Teams.Get(handle); store.Supervises(team, by.Agent) {
+		if team, _ := s.Teams.Get(handle); store.SupervisesTeam(team, by.Agent) {
 			return true
 		}
 	}
@@ -159,8 +159,8 @@ func (by Caller) SeesAbsenceReason(s *store.State, agent store.AgentHandle) bool
 // hasAgentInScope reports whether an agent is within the caller's scope: the acting agent is, and so
 // are the members of the scope's teams.
 func (by Caller) hasAgentInScope(s *store.State, agent store.AgentHandle) bool {
-	return !by.token.Scoped() || agent != 0 && agent == by.Agent.Handle || slices.ContainsFunc(by.token.Teams, func(team store.TeamHandle) bool {
-		_, member := s.Members.Of(team, agent)
+	return !by.token.IsScoped() || agent != 0 && agent == by.Agent.Handle || slices.ContainsFunc(by.token.Teams, func(team store.TeamHandle) bool {
+		_, member := s.Members.Lookup(team, agent)
 		return member
 	})
 }
@@ -168,7 +168,7 @@ func (by Caller) hasAgentInScope(s *store.State, agent store.AgentHandle) bool {
 // SeesRecord reports whether the caller may see an event: only if they may read what it is about.
 func (by Caller) SeesRecord(s *store.State, rec store.Record) bool {
 	switch {
-	case by.Unlimited():
+	case by.IsUnrestricted():
 		return true
 	case rec.Conversation != 0:
 		return by.SeesConversation(s, conversationOf(s, rec))
@@ -176,19 +176,19 @@ func (by Caller) SeesRecord(s *store.State, rec store.Record) bool {
 		inbox, _ := s.Inboxes.Get(rec.Inbox)
 		return by.SeesInbox(s, inbox)
 	case rec.Contact != 0 || rec.Account != 0:
-		return by.Lacks("contacts.read") == nil
+		return by.CheckPermission("contacts.read") == nil
 	case rec.View != 0:
 		view, _ := s.Views.Get(rec.View)
-		return by.Agent.Handle == 0 || view.MayUse(s, by.Agent)
+		return by.Agent.Handle == 0 || view.IsUsableBy(s, by.Agent)
 	case rec.Connector != 0:
 		connector, _ := s.Connectors.Get(rec.Connector)
-		return by.Lacks("connectors.read") == nil && by.SeesConnector(s, connector)
+		return by.CheckPermission("connectors.read") == nil && by.SeesConnector(s, connector)
 	case rec.Webhook != 0:
-		return by.Lacks("webhooks.read") == nil
+		return by.CheckPermission("webhooks.read") == nil
 	case rec.Token != 0:
-		return by.Lacks("access.read") == nil
+		return by.CheckPermission("access.read") == nil
 	case rec.Node != "":
-		return by.Lacks("cluster.read") == nil
+		return by.CheckPermission("cluster.read") == nil
 	}
 	return true
 }
@@ -196,7 +196,7 @@ func (by Caller) SeesRecord(s *store.State, rec store.Record) bool {
 // conversationOf returns the conversation that a record is about. If retention has deleted it, the
 // result has only the inbox and team of the record.
 func conversationOf(s *store.State, rec store.Record) store.Conversation {
-	if row, ok := store.EverConversation(s, rec.Conversation); ok {
+	if row, ok := store.ConversationIncludingDeleted(s, rec.Conversation); ok {
 		return row
 	}
 	return store.Conversation{Inbox: rec.Inbox, Assignment: store.Assignment{Team: rec.Team}}

@@ -21,11 +21,11 @@ const firstToken = "admin"
 
 var rolesAfterJoin = strings.Join(store.RoleNames, ", ")
 
-// Check implements Command.
-func (c StartAccess) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c StartAccess) Validate() error {
+	var check store.Validator
 	if c.Token != "" {
-		check.ID("/token", string(c.Token))
+		check.CheckID("/token", string(c.Token))
 	}
 	c.check(&check)
 	return check.Err()
@@ -45,28 +45,28 @@ func (c StartAccess) apply(tx *Tx) (store.Result, error) {
 		id = firstToken
 	}
 	token, known := tx.Tokens.ByID(id)
-	if known && store.RoleOf(tx.State, token) != store.RoleAdmin {
-		return store.Result{}, store.Reject(store.IDTaken, "token %q already exists with role %s; choose another id", id, store.RoleOf(tx.State, token))
+	if known && store.EffectiveRole(tx.State, token) != store.RoleAdmin {
+		return store.Result{}, store.Reject(store.IDTaken, "token %q already exists with role %s; choose another id", id, store.EffectiveRole(tx.State, token))
 	}
 	if !known {
-		gone, _ := tx.Tokens.EverByID(id)
+		gone, _ := tx.Tokens.ByIDIncludingRemoved(id)
 		token = store.Token{Handle: gone.Handle, ID: id, Name: string(id), TokenScope: store.TokenScope{Role: store.RoleAdmin}}
 		if token.Handle == 0 {
-			token.Handle = store.TokenHandle(tx.MintSmall())
+			token.Handle = store.TokenHandle(tx.NewSmallHandle())
 		}
 	}
 	tx.renewSecret(&token, c.hash(), 0)
 	tx.Settings.Access = true
-	tx.emit(store.Record{Event: store.AccessStarted, Telling: store.OfToken(token)}, nil)
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
+	tx.emit(store.Record{Event: store.AccessStarted, EventDetails: store.TokenEventDetails(token)}, nil)
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceToken, Handle: uint64(token.Handle)}}, nil
 }
 
 // StopAccess turns off access control, so that anyone who can reach a node can do everything.
 // Tokens are kept.
 type StopAccess struct{}
 
-// Check implements Command.
-func (StopAccess) Check() error { return nil }
+// Validate implements Command.
+func (StopAccess) Validate() error { return nil }
 
 func (StopAccess) apply(tx *Tx) (store.Result, error) {
 	if !tx.Settings.Access {
@@ -87,9 +87,9 @@ type PutAccessSettings struct {
 	RestrictAgents *bool `json:"restrict_agents" cbor:"2,keyasint,omitempty" since:"10"`
 }
 
-// Check implements Command.
-func (c PutAccessSettings) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PutAccessSettings) Validate() error {
+	var check store.Validator
 	if c.RestrictSupervisors == nil && c.RestrictAgents == nil {
 		check.Add("/restrict_supervisors", "required", "set it to true or false")
 	}

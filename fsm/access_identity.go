@@ -4,8 +4,8 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // LinkedAgent returns the agent who is linked to id. For relinkBeforeMs, see SignIn.
 func LinkedAgent(s *store.State, id store.Identity, relinkBeforeMs int64) (store.Agent, bool) {
-	row, ok := s.Credentials.WithIdentity(id)
-	if !ok || !row.Linked(s, relinkBeforeMs) {
+	row, ok := s.Credentials.ByIdentity(id)
+	if !ok || !row.HasValidIdentityLink(s, relinkBeforeMs) {
 		return store.Agent{}, false
 	}
 	return s.Agents.Get(row.Agent)
@@ -16,7 +16,7 @@ func LinkedAgent(s *store.State, id store.Identity, relinkBeforeMs int64) (store
 // agent has a link, so older entries are replayed unchanged.
 func (tx *Tx) linkIdentity(agent store.Agent, c SignIn) error {
 	row, _ := tx.Credentials.Get(agent.Handle)
-	if row.Linked(tx.State, c.RelinkBeforeMs) {
+	if row.HasValidIdentityLink(tx.State, c.RelinkBeforeMs) {
 		if row.Identity != c.Identity {
 			return store.Reject(store.NotPermitted, "agent %q is linked to another company account; if that account was replaced, run rondo agent identity unlink %s", agent.ID, agent.ID)
 		}
@@ -25,8 +25,8 @@ func (tx *Tx) linkIdentity(agent store.Agent, c SignIn) error {
 	if c.Identity == (store.Identity{}) {
 		return nil
 	}
-	if other, ok := tx.Credentials.WithIdentity(c.Identity); ok && other.Agent != agent.Handle {
-		if other.Linked(tx.State, c.RelinkBeforeMs) {
+	if other, ok := tx.Credentials.ByIdentity(c.Identity); ok && other.Agent != agent.Handle {
+		if other.HasValidIdentityLink(tx.State, c.RelinkBeforeMs) {
 			return store.Reject(store.NotPermitted, "the company account is linked to another agent; sign in again")
 		}
 		tx.unlinkIdentity(other)
@@ -49,10 +49,10 @@ type UnlinkIdentity struct {
 	ID store.AgentID `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c UnlinkIdentity) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c UnlinkIdentity) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
@@ -69,5 +69,5 @@ func (c UnlinkIdentity) apply(tx *Tx) (store.Result, error) {
 			tx.emit(store.Record{Event: store.SignedOut, Agent: agent.Handle}, nil)
 		}
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }

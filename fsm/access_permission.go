@@ -36,7 +36,7 @@ func (tx *Tx) authorize(c Command) error {
 	if _, several := c.(MakeChanges); several {
 		return nil // each change is authorised separately
 	}
-	token, ok := store.TokenVia(tx.State, tx.via)
+	token, ok := store.TokenByVia(tx.State, tx.via)
 	if tx.via != "" { // a connector may still report what the agent did at a help desk
 		if r := rejectSuspendedCaller(tx.State, tx.actor, token); r != nil {
 			return r
@@ -52,11 +52,11 @@ func (tx *Tx) authorize(c Command) error {
 	if !ok {
 		return invalidCredentialRejection(tx.via)
 	}
-	if tx.Semantics < store.AccessSemantics {
+	if tx.FeatureLevel < store.AccessFeatureLevel {
 		return tx.authorizeBeforeLevel6(token, c)
 	}
 	by := NewCaller(tx.State, tx.actor, &token)
-	if r := cmp.Or(by.Lacks(RightOf(c)), rejectUnknownActor(tx.State, tx.actor)); r != nil {
+	if r := cmp.Or(by.CheckPermission(PermissionOf(c)), rejectUnknownActor(tx.State, tx.actor)); r != nil {
 		return r
 	}
 	if r := rejectOutOfScope(tx.State, by, c); r != nil {
@@ -69,14 +69,14 @@ func (tx *Tx) authorize(c Command) error {
 func rejectUnknownActor(s *store.State, actor string) *store.Rejection {
 	id, isAgent := strings.CutPrefix(actor, agentPrincipal)
 	if _, known := s.Agents.ByID(store.AgentID(id)); isAgent && !known {
-		return store.Reject(store.NotPermitted, "the acting agent %q does not exist; create the agent first, or name another one", store.ClipText(id))
+		return store.Reject(store.NotPermitted, "the acting agent %q does not exist; create the agent first, or name another one", store.TruncateText(id))
 	}
 	return nil
 }
 
-// PermittedRight returns why a principal with a token lacks a permission, or nil.
-func PermittedRight(view *store.State, actor string, token store.Token, right Right) *store.Rejection {
-	return cmp.Or(rejectSuspendedCaller(view, actor, token), NewCaller(view, actor, &token).Lacks(right), rejectUnknownActor(view, actor))
+// CheckPermission returns why a principal with a token lacks a permission, or nil.
+func CheckPermission(view *store.State, actor string, token store.Token, right Permission) *store.Rejection {
+	return cmp.Or(rejectSuspendedCaller(view, actor, token), NewCaller(view, actor, &token).CheckPermission(right), rejectUnknownActor(view, actor))
 }
 
 // invalidCredentialRejection returns the rejection for a session or token that is no longer valid.
@@ -89,11 +89,11 @@ func invalidCredentialRejection(via string) *store.Rejection {
 
 // missingPermissionRejection returns a rejection that names the missing permission and the roles
 // that have it. Apply stores the rejection, so it names only the roles of the given feature level.
-func missingPermissionRejection(right RightRow, role store.Role, level uint32) *store.Rejection {
+func missingPermissionRejection(right PermissionInfo, role store.Role, level uint32) *store.Rejection {
 	if level < integrationsSince {
 		right.roles &^= integrations
 	}
-	return store.Reject(store.NotPermitted, "this request needs the permission %s, which the role %s does not have (roles that have it: %s); ask an admin", right.Right, role, right.Roles())
+	return store.Reject(store.NotPermitted, "this request needs the permission %s, which the role %s does not have (roles that have it: %s); ask an admin", right.Permission, role, right.Roles())
 }
 
 const integrationsSince = 10 // store.RoleIntegration
@@ -107,7 +107,7 @@ func (tx *Tx) callerAgent() store.Agent {
 	if !isAgent {
 		return store.Agent{}
 	}
-	by, _ := tx.Agents.EverByID(store.AgentID(id))
+	by, _ := tx.Agents.ByIDIncludingRemoved(store.AgentID(id))
 	return by
 }
 
@@ -139,16 +139,16 @@ func roleRejection(by store.Agent) *store.Rejection {
 	return store.Reject(store.NotPermitted, "agent %q has the role %s, which does not allow this; ask a supervisor or an admin", by.ID, by.Role)
 }
 
-// Permitted runs Apply's authorisation check against a read view, for requests that a node
+// CheckAuthorized runs Apply's authorisation check against a read view, for requests that a node
 // serves locally. It returns nil if the command is permitted.
-func Permitted(view *store.State, actor, via string, c Command) *store.Rejection {
+func CheckAuthorized(view *store.State, actor, via string, c Command) *store.Rejection {
 	r, _ := (&Tx{State: view, actor: actor, via: via}).authorize(c).(*store.Rejection) //nolint:errorlint // permit gives nothing else
 	return r
 }
 
-// PermittedNotifications returns why a caller may not read an agent's notifications and
+// CheckNotificationAccess returns why a caller may not read an agent's notifications and
 // preferences, or nil.
-func PermittedNotifications(view *store.State, by Caller, agent store.Agent) *store.Rejection {
+func CheckNotificationAccess(view *store.State, by Caller, agent store.Agent) *store.Rejection {
 	if !by.hasAgentInScope(view, agent.Handle) {
 		return outOfScopeRejection(by)
 	}
@@ -176,10 +176,10 @@ func (DeleteInbox) isAllowed(*Tx, store.Agent) bool       { return false }
 // can change its list of supervisors.
 func (c PutTeam) isAllowed(tx *Tx, by store.Agent) bool {
 	team, ok := tx.Teams.ByID(c.ID)
-	if !ok || !store.Supervises(team, by) {
+	if !ok || !store.SupervisesTeam(team, by) {
 		return false
 	}
-	var check store.Checker
+	var check store.Validator
 	return slices.Equal(resolveAgentList(tx.State, &check, "", c.Supervisors), team.Supervisors)
 }
 
@@ -190,8 +190,8 @@ func (c PutMember) isAllowed(tx *Tx, by store.Agent) bool {
 
 func (c PutMember) changesOwnWeight(tx *Tx, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(c.Team)
-	m, _ := tx.Members.Of(team.Handle, by.Handle)
-	return tx.Semantics >= FairShareSince && c.Weight != nil && *c.Weight != uint32(max(m.Weight, 1)) && !store.Supervises(team, by)
+	m, _ := tx.Members.Lookup(team.Handle, by.Handle)
+	return tx.FeatureLevel >= FairShareSince && c.Weight != nil && *c.Weight != uint32(max(m.Weight, 1)) && !store.SupervisesTeam(team, by)
 }
 
 func (c PutMember) forbiddenRejection(tx *Tx, by store.Agent) *store.Rejection {
@@ -207,13 +207,13 @@ func (c DeleteMember) isAllowed(tx *Tx, by store.Agent) bool {
 
 func (tx *Tx) canChangeMembership(id store.TeamID, agent store.AgentID, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(id)
-	return store.Supervises(team, by) || team.SelfJoin && agent == by.ID
+	return store.SupervisesTeam(team, by) || team.SelfJoin && agent == by.ID
 }
 
 // Re-sorting a ring needs the same authority as changing the team.
 func (c ResortRotation) isAllowed(tx *Tx, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(c.Team)
-	return store.Supervises(team, by)
+	return store.SupervisesTeam(team, by)
 }
 
 // Only supervisors can refund turns, so agents cannot refund their own.
@@ -242,7 +242,7 @@ func rejectPeerAction(s *store.State, c Command, by store.Agent) (r *store.Rejec
 	if !isPeer(s, store.Team{}, by) || !s.Settings.RestrictAgents && s.Offers.OpenByAgent.Len() == 0 {
 		return nil
 	}
-	right := RightOf(c)
+	right := PermissionOf(c)
 	switch {
 	case right == "conversations.note", right == "contacts.follow":
 		return nil
@@ -265,15 +265,15 @@ func createsWork(c Command) bool {
 	if message, ok := c.(AddMessage); ok {
 		return message.Direction != store.DirectionNames[store.Outbound]
 	}
-	return RightOf(c) == "conversations.open" || RightOf(c) == "messages.receive"
+	return PermissionOf(c) == "conversations.open" || PermissionOf(c) == "messages.receive"
 }
 
 // rejectPeerChange is rejectPeerAction for one conversation that c names.
 func rejectPeerChange(s *store.State, c Command, row store.Conversation, by store.Agent) *store.Rejection {
 	team, inTeam := s.Teams.Get(row.Assignment.Team)
 	inbox, _ := s.Inboxes.Get(row.Inbox)
-	offer, offered := s.Offers.OpenOf(row.Handle)
-	_, member := s.Members.Of(team.Handle, by.Handle)
+	offer, offered := s.Offers.OpenOfConversation(row.Handle)
+	_, member := s.Members.Lookup(team.Handle, by.Handle)
 	_, claims := c.(ClaimConversation)
 	_, replies := c.(AddMessage)
 	switch {

@@ -7,13 +7,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Right is a permission. Every command (see commands.go) and every API route names the one
+// A Permission is a permission. Every command (see commands.go) and every API route names the one
 // that it needs. Permissions are enforced once access control is on (see access_control.go); until
 // then only the checks in access_permission.go apply.
-type Right string
+type Permission string
 
 // nodesOnly is the permission for commands that nodes propose internally. No token has it.
-const nodesOnly Right = "nodes"
+const nodesOnly Permission = "nodes"
 
 // A roleSet is a bit set of roles, with one extra bit for unauthenticated callers.
 type roleSet uint8
@@ -32,16 +32,16 @@ const (
 	everybody  = colleagues | operators | auditors | connectors | integrations
 )
 
-// A RightRow describes a permission and the roles that have it.
-type RightRow struct {
-	Right Right
-	roles roleSet
-	About string
+// A PermissionInfo describes a permission and the roles that have it.
+type PermissionInfo struct {
+	Permission  Permission
+	roles       roleSet
+	Description string
 }
 
 // permissionTable lists all permissions, sorted by name. Apply authorises commands with this table,
 // so changing the roles of a permission requires a new feature level.
-var permissionTable = [...]RightRow{
+var permissionTable = [...]PermissionInfo{
 	{"access.read", admins | auditors, "view tokens (never their secrets) and callers that send no token"},
 	{"access.write", admins, "create and revoke tokens, turn access control on and off, allow public hosts"},
 	{"agents.presence", colleagues, "set presence (agents can set only their own)"},
@@ -100,7 +100,7 @@ var permissionTable = [...]RightRow{
 
 // scopablePermissions lists the permissions that a scoped token can have. All others are
 // cluster-wide, including any new permission until it is added here.
-var scopablePermissions = []Right{
+var scopablePermissions = []Permission{
 	"agents.presence", "agents.read", "changes.make", "connectors.read", "connectors.write", "contacts.follow", "contract.read",
 	"conversations.assign", "conversations.claim", "conversations.close", "conversations.note", "conversations.open",
 	"conversations.read", "conversations.tag", "decisions.read", "decisions.refund", "decisions.undo", "events.read", "groups.read",
@@ -109,34 +109,36 @@ var scopablePermissions = []Right{
 	"teams.read", "teams.write", "views.read", "views.write", "webhooks.write",
 }
 
-// Scopable reports whether a scoped token can have the permission.
-func (r RightRow) Scopable() bool { return slices.Contains(scopablePermissions, r.Right) }
+// IsScopable reports whether a scoped token can have the permission.
+func (r PermissionInfo) IsScopable() bool { return slices.Contains(scopablePermissions, r.Permission) }
 
-// Rights returns all permissions.
-func Rights() []RightRow { return permissionTable[:] }
+// Permissions returns all permissions.
+func Permissions() []PermissionInfo { return permissionTable[:] }
 
-// Of reports whether role has the permission.
-func (r RightRow) Of(role store.Role) bool { return r.roles&(1<<role) != 0 }
+// IsGrantedTo reports whether role has the permission.
+func (r PermissionInfo) IsGrantedTo(role store.Role) bool { return r.roles&(1<<role) != 0 }
 
-// OfStrangers reports whether callers without a token have the permission.
-func (r RightRow) OfStrangers() bool { return r.roles&unauthenticated != 0 }
+// IsPublic reports whether callers without a token have the permission.
+func (r PermissionInfo) IsPublic() bool { return r.roles&unauthenticated != 0 }
 
 // Roles returns a comma-separated list of the roles that have the permission.
-func (r RightRow) Roles() string {
+func (r PermissionInfo) Roles() string {
 	var names []string
 	for role := range store.RoleCount {
-		if r.Of(role) {
+		if r.IsGrantedTo(role) {
 			names = append(names, role.String())
 		}
 	}
 	return strings.Join(names, ", ")
 }
 
-// RowOfRight returns the row of a permission. An unknown permission has no roles.
-func RowOfRight(name Right) RightRow {
-	at, ok := slices.BinarySearchFunc(permissionTable[:], name, func(r RightRow, name Right) int { return strings.Compare(string(r.Right), string(name)) })
+// PermissionInfoOf returns the row of a permission. An unknown permission has no roles.
+func PermissionInfoOf(name Permission) PermissionInfo {
+	at, ok := slices.BinarySearchFunc(permissionTable[:], name, func(r PermissionInfo, name Permission) int {
+		return strings.Compare(string(r.Permission), string(name))
+	})
 	if !ok {
-		return RightRow{Right: name}
+		return PermissionInfo{Permission: name}
 	}
 	return permissionTable[at]
 }

@@ -21,7 +21,7 @@ type scopeChecker struct {
 
 // rejectOutOfScope returns why a caller may not touch the rows of a command, or nil.
 func rejectOutOfScope(s *store.State, by Caller, c Command) *store.Rejection {
-	if !by.token.Scoped() && (by.Agent.Handle == 0 || store.SeesAllInboxes(s, by.Agent)) {
+	if !by.token.IsScoped() && (by.Agent.Handle == 0 || store.SeesAllInboxes(s, by.Agent)) {
 		return nil
 	}
 	r := &scopeChecker{state: s, by: by}
@@ -35,7 +35,7 @@ func rejectOutOfScope(s *store.State, by Caller, c Command) *store.Rejection {
 	})
 	r.checkImpliedRows(c)
 	r.checkAffectedConversations(c)
-	if by.token.Scoped() && (r.outside || !r.inside) {
+	if by.token.IsScoped() && (r.outside || !r.inside) {
 		return outOfScopeRejection(by)
 	}
 	return r.hidden
@@ -55,12 +55,12 @@ func (r *scopeChecker) checkID(id any) {
 	s, scope := r.state, r.by.token.TokenScope
 	switch id := id.(type) {
 	case store.ConversationID:
-		if row, ok := EverConversationByID(s, id); ok && !r.checkConversation(row) {
+		if row, ok := ConversationOrTombstoneByID(s, id); ok && !r.checkConversation(row) {
 			r.hidden = store.Reject(store.NotFound, "there is no conversation %q", id)
 		}
 	case store.InboxID:
 		if row, ok := s.Inboxes.ByID(id); ok {
-			r.recordScope(scope.HasInbox(row))
+			r.recordScope(scope.CoversInbox(row))
 			if !r.by.onAccessList(s, row) {
 				r.hidden = store.Reject(store.NoAccess, "you are not on the access list of inbox %q; ask an admin to add you", id)
 			}
@@ -75,7 +75,7 @@ func (r *scopeChecker) checkID(id any) {
 		}
 	case store.WebhookID:
 		if row, ok := s.Webhooks.ByID(id); ok {
-			r.recordScope(scope.Has(row.Inbox, row.Team))
+			r.recordScope(scope.Covers(row.Inbox, row.Team))
 		}
 	case store.ViewID:
 		if row, ok := s.Views.ByID(id); ok {
@@ -91,7 +91,7 @@ func (r *scopeChecker) checkID(id any) {
 
 // checkConversation checks a conversation against the scope, and reports whether the caller sees it.
 func (r *scopeChecker) checkConversation(row store.Conversation) bool {
-	r.recordScope(r.by.token.Has(row.Inbox, row.Assignment.Team))
+	r.recordScope(r.by.token.Covers(row.Inbox, row.Assignment.Team))
 	return r.by.SeesConversation(r.state, row)
 }
 
@@ -137,7 +137,7 @@ func (r *scopeChecker) checkImpliedRows(c Command) {
 	case PutWebhook:
 		inbox, _ := s.Inboxes.ByID(c.Inbox)
 		team, _ := s.Teams.ByID(c.Team)
-		r.recordScope(r.by.token.Has(inbox.Handle, team.Handle))
+		r.recordScope(r.by.token.Covers(inbox.Handle, team.Handle))
 	case PutView:
 		r.recordScope(c.Owner != "" && c.Owner == r.by.Agent.ID || c.Team != "" && len(r.by.token.Teams) > 0)
 	case PutRule:
@@ -156,7 +156,7 @@ func (r *scopeChecker) checkDecision(text string) {
 
 func (r *scopeChecker) checkOffer(handle store.OfferHandle) {
 	offer, _ := r.state.Offers.Get(handle)
-	if row, ok := store.EverConversation(r.state, offer.Conversation); ok && !r.checkConversation(row) {
+	if row, ok := store.ConversationIncludingDeleted(r.state, offer.Conversation); ok && !r.checkConversation(row) {
 		r.hidden = store.Reject(store.NotFound, "there is no %s %q", "offer", handle.String())
 	}
 }
@@ -204,9 +204,9 @@ func seesMessageTargets(s *store.State, by Caller, m ReceiveMessage) bool {
 		customer = *m.To
 	}
 	return !ok || !slices.ContainsFunc(append([]store.Sender{customer}, m.Also...), func(sender store.Sender) bool {
-		contact, known := s.Contacts.Writer(sender)
-		row, found := s.Conversations.LatestOf(contact.Handle, inbox.Handle)
-		return known && found && TakesMessage(inbox, &row, s.NowMs) && !by.SeesConversation(s, row)
+		contact, known := s.Contacts.BySender(sender)
+		row, found := s.Conversations.LatestInInbox(contact.Handle, inbox.Handle)
+		return known && found && ConversationAcceptsMessage(inbox, &row, s.NowMs) && !by.SeesConversation(s, row)
 	})
 }
 
@@ -253,9 +253,9 @@ func checkTokenScope(t store.Token, s *store.State, c Command) *store.Rejection 
 	forEachStringField(c, func(id any) {
 		switch id := id.(type) {
 		case store.ConversationID:
-			if row, ok := EverConversationByID(s, id); ok {
+			if row, ok := ConversationOrTombstoneByID(s, id); ok {
 				named = true
-				within = within && t.Has(row.Inbox, row.Assignment.Team)
+				within = within && t.Covers(row.Inbox, row.Assignment.Team)
 			}
 		case store.InboxID:
 			if row, ok := s.Inboxes.ByID(id); ok && len(t.Inboxes) > 0 {
@@ -280,7 +280,7 @@ func checkTokenScope(t store.Token, s *store.State, c Command) *store.Rejection 
 func rejectHiddenConversation(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
 	forEachStringField(c, func(id any) {
 		if id, ok := id.(store.ConversationID); ok {
-			if row, known := EverConversationByID(s, id); known && !store.Sees(s, by, row) {
+			if row, known := ConversationOrTombstoneByID(s, id); known && !store.CanSeeConversation(s, by, row) {
 				r = store.Reject(store.NotFound, "there is no conversation %q", id)
 			}
 		}
@@ -291,8 +291,8 @@ func rejectHiddenConversation(s *store.State, by store.Agent, c Command) (r *sto
 // authorizeBeforeLevel6 authorises a command that was sent with a token.
 func (tx *Tx) authorizeBeforeLevel6(token store.Token, c Command) error {
 	right := permissionRowOf(c)
-	if role := store.RoleOf(tx.State, token); !right.Of(role) {
-		return missingPermissionRejection(right, role, tx.Semantics)
+	if role := store.EffectiveRole(tx.State, token); !right.IsGrantedTo(role) {
+		return missingPermissionRejection(right, role, tx.FeatureLevel)
 	}
 	if r := checkTokenScope(token, tx.State, c); r != nil {
 		return r
@@ -304,8 +304,8 @@ func (tx *Tx) authorizeBeforeLevel6(token store.Token, c Command) error {
 	if !isAgent {
 		return nil
 	}
-	if !right.Of(by.Role) {
-		return missingPermissionRejection(right, by.Role, tx.Semantics)
+	if !right.IsGrantedTo(by.Role) {
+		return missingPermissionRejection(right, by.Role, tx.FeatureLevel)
 	}
 	if r := rejectHiddenConversation(tx.State, by, c); r != nil {
 		return r

@@ -10,7 +10,7 @@ import (
 
 // ViaSession returns the Via of requests made in a session.
 func ViaSession(secret store.SecretHash) string {
-	digits := strconv.FormatUint(uint64(store.MarkOf(secret)), 16)
+	digits := strconv.FormatUint(uint64(store.SessionIDOf(secret)), 16)
 	return store.ViaSession + strings.Repeat("0", store.MarkHexadecimal-len(digits)) + digits
 }
 
@@ -22,26 +22,26 @@ func (tx *Tx) startSession(agent store.AgentHandle, secret store.SecretHash) {
 	tx.emit(store.Record{Event: store.SignedIn, Agent: agent}, nil)
 	var oldest store.Session
 	n := 0
-	for s := range tx.Sessions.Of(agent) {
+	for s := range tx.Sessions.OfAgent(agent) {
 		if n++; s.Hash != secret && (oldest.SinceMs == 0 || s.SinceMs < oldest.SinceMs) {
 			oldest = s
 		}
 	}
 	if n > store.MaxSessions {
-		tx.Sessions.Delete(store.MarkOf(oldest.Hash))
+		tx.Sessions.Delete(store.SessionIDOf(oldest.Hash))
 	}
 }
 
 func (tx *Tx) setSessionTimer(row store.Session) {
-	tx.Timers.Put(store.Timer{DueMs: row.EndMs(), Kind: store.TimerSession, Ref: uint64(store.MarkOf(row.Hash))})
+	tx.Timers.Put(store.Timer{DueMs: row.ExpiresMs(), Kind: store.TimerSession, Ref: uint64(store.SessionIDOf(row.Hash))})
 }
 
 // expireSession ends an expired session, or resets the timer if the session has been used since.
-func (tx *Tx) expireSession(mark store.SessionMark) {
+func (tx *Tx) expireSession(mark store.SessionID) {
 	row, ok := tx.Sessions.Get(mark)
 	switch {
 	case !ok:
-	case row.EndMs() > tx.NowMs:
+	case row.ExpiresMs() > tx.NowMs:
 		tx.setSessionTimer(row)
 	default:
 		tx.Sessions.Delete(mark)
@@ -51,9 +51,9 @@ func (tx *Tx) expireSession(mark store.SessionMark) {
 
 // endSessions ends all of an agent's sessions, and reports whether there were any.
 func (tx *Tx) endSessions(agent store.AgentHandle) (were bool) {
-	var marks []store.SessionMark
-	for s := range tx.Sessions.Of(agent) {
-		marks = append(marks, store.MarkOf(s.Hash))
+	var marks []store.SessionID
+	for s := range tx.Sessions.OfAgent(agent) {
+		marks = append(marks, store.SessionIDOf(s.Hash))
 	}
 	for _, mark := range marks {
 		tx.Sessions.Delete(mark)
@@ -75,12 +75,12 @@ func (tx *Tx) deleteAgentCredentials(agent store.Agent) {
 // attempts are throttled. Counting first ensures that concurrent attempts on any node all count.
 type TrySignIn struct{ TryMarks }
 
-// Check implements Command.
-func (TrySignIn) Check() error { return nil }
+// Validate implements Command.
+func (TrySignIn) Validate() error { return nil }
 
 func (c TrySignIn) apply(tx *Tx) (store.Result, error) {
 	if pause := c.PauseMs(tx.State); pause > 0 {
-		return store.Result{}, store.Reject(store.TooManyTries, "too many failed sign-in attempts; try again in %d s", (pause+999)/1000)
+		return store.Result{}, store.Reject(store.TooManyAttempts, "too many failed sign-in attempts; try again in %d s", (pause+999)/1000)
 	}
 	c.recordFailure(tx)
 	return store.Result{}, nil
@@ -105,11 +105,11 @@ type SignIn struct {
 	Minted store.SecretHash `json:"-" cbor:"20,keyasint"` // hash of the session's secret
 }
 
-// Check implements Command.
-func (c SignIn) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.OneOf("/role", c.Role, store.AgentRoleNames...)
+// Validate implements Command.
+func (c SignIn) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckOneOf("/role", c.Role, store.AgentRoleNames...)
 	c.Identity.Check(&check)
 	return check.Err()
 }
@@ -125,18 +125,18 @@ func (c SignIn) apply(tx *Tx) (store.Result, error) {
 	}
 	if c.Password != 0 {
 		c.recordSuccess(tx)
-		tx.Credentials.Put(row.Came(c.Address))
+		tx.Credentials.Put(row.WithSignInFrom(c.Address))
 	} else if err := tx.linkIdentity(agent, c); err != nil {
 		return store.Result{}, err
 	}
-	if role, _ := store.NumberOf(store.AgentRoleNames, c.Role); c.Role != "" && agent.Role != store.Role(role) {
+	if role, _ := store.EnumValue(store.AgentRoleNames, c.Role); c.Role != "" && agent.Role != store.Role(role) {
 		agent.Role, agent.Revision = store.Role(role), tx.Seq
 		tx.Agents.Put(agent)
 		tx.emit(store.Record{Event: store.AgentChanged, Agent: agent.Handle}, nil)
 		tx.serveAfterAttributeChange(agent)
 	}
 	tx.startSession(agent.Handle, c.Minted)
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // SetPassword sets an agent's password with a single-use invitation link. It ends the agent's
@@ -147,22 +147,22 @@ type SetPassword struct {
 	// The hash of the password, as a PHC string.
 	Password string `json:"password" cbor:"2,keyasint"`
 	// The hash of the client's address.
-	Address store.TryMark    `json:"address" cbor:"11,keyasint,omitempty"`
+	Address store.SignInKey  `json:"address" cbor:"11,keyasint,omitempty"`
 	Minted  store.SecretHash `json:"-" cbor:"20,keyasint"` // hash of the session's secret
 }
 
-// LinkIsUsed returns the rejection for an invitation link that is no longer valid.
-func LinkIsUsed() *store.Rejection {
+// InvitationUsedRejection returns the rejection for an invitation link that is no longer valid.
+func InvitationUsedRejection() *store.Rejection {
 	return store.Reject(store.LinkUsed, "this link has already been used, has expired or was replaced by a newer one; ask an admin for a new link")
 }
 
 const maxPHCBytes = 256
 
-// Check implements Command.
-func (c SetPassword) Check() error { return checkPasswordHash(c.Password) }
+// Validate implements Command.
+func (c SetPassword) Validate() error { return checkPasswordHash(c.Password) }
 
 func checkPasswordHash(hash string) error {
-	var check store.Checker
+	var check store.Validator
 	if !strings.HasPrefix(hash, "$argon2id$") || len(hash) > maxPHCBytes {
 		check.Add("/password", "format", "not a valid password hash")
 	}
@@ -170,31 +170,31 @@ func checkPasswordHash(hash string) error {
 }
 
 func (c SetPassword) apply(tx *Tx) (store.Result, error) {
-	row, ok := ByLink(tx.State, c.Link)
-	agent, there := tx.Agents.Shown(row.Agent)
+	row, ok := CredentialByInvitation(tx.State, c.Link)
+	agent, there := tx.Agents.GetUnlessRemoved(row.Agent)
 	if !ok || !there {
-		return store.Result{}, LinkIsUsed()
+		return store.Result{}, InvitationUsedRejection()
 	}
 	if agent.Suspended {
 		return store.Result{}, suspendedRejection(store.NotSignedIn, agent)
 	}
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
-	tx.Credentials.Put(row.Came(c.Address))
+	tx.Credentials.Put(row.WithSignInFrom(c.Address))
 	tx.emit(store.Record{Event: store.PasswordChanged, Agent: agent.Handle}, nil)
 	tx.endSessions(agent.Handle)
 	tx.startSession(agent.Handle, c.Minted)
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // NoteSessions updates the last-used time of sessions. Nodes propose it periodically.
 type NoteSessions struct {
 	// The sessions that were used, at most 1000.
-	Marks []store.SessionMark `json:"marks" cbor:"1,keyasint"`
+	Marks []store.SessionID `json:"marks" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c NoteSessions) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c NoteSessions) Validate() error {
+	var check store.Validator
 	if len(c.Marks) > store.MaxTokens {
 		check.Add("/marks", "too_many", "%d items, but at most %d are allowed", len(c.Marks), store.MaxTokens)
 	}
@@ -211,8 +211,8 @@ func (c NoteSessions) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// ByLink returns the credential that an invitation link belongs to, if the link is still valid.
-func ByLink(s *store.State, link store.SecretHash) (row store.Credential, ok bool) {
+// CredentialByInvitation returns the credential that an invitation link belongs to, if the link is still valid.
+func CredentialByInvitation(s *store.State, link store.SecretHash) (row store.Credential, ok bool) {
 	key, found := s.Credentials.Links.Next(store.InvitationKey{Hash: link})
 	if !found || key.Hash != link || link == (store.SecretHash{}) {
 		return row, false
@@ -233,8 +233,8 @@ type ChangePassword struct {
 	TryMarks
 }
 
-// Check implements Command.
-func (c ChangePassword) Check() error { return checkPasswordHash(c.Password) }
+// Validate implements Command.
+func (c ChangePassword) Validate() error { return checkPasswordHash(c.Password) }
 
 func (c ChangePassword) apply(tx *Tx) (store.Result, error) {
 	session, ok := tx.Sessions.BySecret(c.Session)
@@ -246,10 +246,10 @@ func (c ChangePassword) apply(tx *Tx) (store.Result, error) {
 	row.Password, row.Revision, row.Link, row.LinkUntilMs = c.Password, tx.Seq, store.SecretHash{}, 0
 	tx.Credentials.Put(row)
 	tx.emit(store.Record{Event: store.PasswordChanged, Agent: row.Agent}, nil)
-	for _, other := range slices.Collect(tx.Sessions.Of(row.Agent)) {
+	for _, other := range slices.Collect(tx.Sessions.OfAgent(row.Agent)) {
 		if other.Hash != c.Session {
-			tx.Sessions.Delete(store.MarkOf(other.Hash))
+			tx.Sessions.Delete(store.SessionIDOf(other.Hash))
 		}
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Agent)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(row.Agent)}}, nil
 }

@@ -28,24 +28,24 @@ const (
 // TryMarks identifies the name and the address that a sign-in attempt counts against.
 type TryMarks struct {
 	// The hash of the sign-in name.
-	Name store.TryMark `json:"name" cbor:"10,keyasint"`
+	Name store.SignInKey `json:"name" cbor:"10,keyasint"`
 	// The hash of the client's address.
-	Address store.TryMark `json:"address" cbor:"11,keyasint"`
+	Address store.SignInKey `json:"address" cbor:"11,keyasint"`
 }
 
-// MarksOf returns the marks of an attempt. agent is the agent with that name, or 0. Known and
+// SignInAttemptKeys returns the marks of an attempt. agent is the agent with that name, or 0. Known and
 // unknown names are throttled alike.
-func MarksOf(s *store.State, name string, agent store.AgentHandle, address string) TryMarks {
+func SignInAttemptKeys(s *store.State, name string, agent store.AgentHandle, address string) TryMarks {
 	name, from := strings.ToLower(name), attemptKey("address", address)
-	if row, ok := s.Credentials.Get(agent); ok && row.Knows(from) {
+	if row, ok := s.Credentials.Get(agent); ok && row.KnowsOrigin(from) {
 		return TryMarks{attemptKey("name at address", name+" "+address), from}
 	}
 	return TryMarks{attemptKey("name", name), from}
 }
 
-func attemptKey(kind, text string) store.TryMark {
+func attemptKey(kind, text string) store.SignInKey {
 	sum := sha256.Sum256([]byte(kind + "\x00" + text))
-	return store.TryMark(binary.BigEndian.Uint64(sum[:8]))
+	return store.SignInKey(binary.BigEndian.Uint64(sum[:8]))
 }
 
 // PauseMs returns how long the next attempt must wait, or 0.
@@ -53,7 +53,7 @@ func (m TryMarks) PauseMs(s *store.State) int64 {
 	return max(backoffByName.pauseMs(s, m.Name), backoffByAddress.pauseMs(s, m.Address), 0)
 }
 
-func (w backoffPolicy) pauseMs(s *store.State, mark store.TryMark) int64 {
+func (w backoffPolicy) pauseMs(s *store.State, mark store.SignInKey) int64 {
 	row, ok := s.Tries.Get(mark)
 	if !ok || row.Count < w.freeAttempts {
 		return 0
@@ -68,7 +68,7 @@ func (w backoffPolicy) pauseMs(s *store.State, mark store.TryMark) int64 {
 
 // recordFailure records an attempt as failed. succeeded reverses it.
 func (m TryMarks) recordFailure(tx *Tx) {
-	for _, mark := range []store.TryMark{m.Name, m.Address} {
+	for _, mark := range []store.SignInKey{m.Name, m.Address} {
 		row, known := tx.Tries.Get(mark)
 		switch {
 		case known:
@@ -77,7 +77,7 @@ func (m TryMarks) recordFailure(tx *Tx) {
 		default:
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs + attemptRetentionMs, Kind: store.TimerTries, Ref: uint64(mark)})
 		}
-		tx.Tries.Put(store.Try{Mark: mark, Count: row.Count + 1, LastMs: tx.NowMs})
+		tx.Tries.Put(store.SignInFailure{Mark: mark, Count: row.Count + 1, LastMs: tx.NowMs})
 	}
 }
 
@@ -93,7 +93,7 @@ func (m TryMarks) recordSuccess(tx *Tx) {
 }
 
 // expireSignInAttempts deletes an expired count, or resets its timer if there was a later attempt.
-func (tx *Tx) expireSignInAttempts(mark store.TryMark) {
+func (tx *Tx) expireSignInAttempts(mark store.SignInKey) {
 	row, ok := tx.Tries.Get(mark)
 	switch end := row.LastMs + attemptRetentionMs; {
 	case !ok:

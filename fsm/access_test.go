@@ -10,13 +10,13 @@ import (
 func init() {
 	samples = append(samples, PutAccessSettings{RestrictSupervisors: new(true)})
 	laterSamples["later entry of access.settings_put, restrict_agents"] = PutAccessSettings{RestrictAgents: new(true)}
-	laterRows["editions, with a publisher"] = store.Edition{Rule: 1, Edition: 3, Publisher: &store.TokenScope{Role: store.RoleSupervisor, Agent: 2, Inboxes: []store.InboxHandle{4}, Teams: []store.TeamHandle{5}}}
+	laterRows["editions, with a publisher"] = store.RuleVersion{Rule: 1, Version: 3, Publisher: &store.TokenScope{Role: store.RoleSupervisor, Agent: 2, Inboxes: []store.InboxHandle{4}, Teams: []store.TeamHandle{5}}}
 }
 
 // newTokenHarness is a cluster at a feature level, with access control on and one token called t.
 func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
 	h := newHarness(t)
-	h.state.Semantics = level
+	h.state.FeatureLevel = level
 	token.ID, token.Name = "t", "T"
 	h.mustApply(putAgent(0), PutInbox{ID: "own", Name: "Own"}, token)
 	h.state.Settings.Access = true
@@ -26,13 +26,13 @@ func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
 // TestScopeDeniesByDefault: every command, also one that is added later, is rejected unless it
 // touches a row within the scope.
 func TestScopeDeniesByDefault(t *testing.T) {
-	h := newTokenHarness(t, store.Semantics, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
+	h := newTokenHarness(t, store.MaxFeatureLevel, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
 	for _, c := range samples {
-		if _, several := c.(MakeChanges); !several && Permitted(h.state, "system:t", store.ViaToken("t"), c) == nil {
+		if _, several := c.(MakeChanges); !several && CheckAuthorized(h.state, "system:t", store.ViaToken("t"), c) == nil {
 			t.Errorf("%T is permitted", c)
 		}
 	}
-	if r := Permitted(h.state, "system:t", store.ViaToken("t"), PutInbox{ID: "own"}); r != nil {
+	if r := CheckAuthorized(h.state, "system:t", store.ViaToken("t"), PutInbox{ID: "own"}); r != nil {
 		t.Errorf("its own inbox: %v", r)
 	}
 }
@@ -40,7 +40,7 @@ func TestScopeDeniesByDefault(t *testing.T) {
 func TestOldEntriesKeepTheirPermissions(t *testing.T) {
 	for level, want := range map[uint32]bool{5: true, 6: false} {
 		h := newTokenHarness(t, level, PutToken{Role: "supervisor"})
-		if r := Permitted(h.state, "system:t", store.ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
+		if r := CheckAuthorized(h.state, "system:t", store.ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
 			t.Errorf("level %d: a supervisor token creates a team: %v", level, r)
 		}
 	}
@@ -54,7 +54,7 @@ func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 			t.Errorf("level %d: the token is alive: %v", level, alive)
 		}
 		h.mustApply(RaiseSemantics{To: 6}, putAgent(0))
-		if _, alive := store.TokenVia(h.state, store.ViaToken("t")); alive {
+		if _, alive := store.TokenByVia(h.state, store.ViaToken("t")); alive {
 			t.Errorf("level %d: the token works for the next agent with that id", level)
 		}
 	}
@@ -64,7 +64,7 @@ func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 func TestSupervisorsStayRestricted(t *testing.T) {
 	old := func() *harness {
 		h := newHarness(t)
-		h.state.Semantics = 5
+		h.state.FeatureLevel = 5
 		return h
 	}
 	for _, founding := range []bool{true, false} {
@@ -96,7 +96,7 @@ func TestHeartbeatPermissions(t *testing.T) {
 		for _, c := range []Command{RenewPresence{Agents: []store.AgentID{agentID(0), agentID(1)}}, RenewPresence{Agents: []store.AgentID{agentID(1)}}} {
 			it := h.item(c)
 			it.Principal = actor
-			seen := Permitted(h.state, actor, "asserted", c)
+			seen := CheckAuthorized(h.state, actor, "asserted", c)
 			if o := h.apply(it)[0]; (o.Rejection == nil) != may || (seen == nil) != may || !may && o.Rejection.Reason != store.NotPermitted {
 				t.Errorf("%s sends %+v: %+v, and a view says %v", actor, c, o.Rejection, seen)
 			}
@@ -113,7 +113,7 @@ func init() {
 	id := store.Identity{Issuer: "https://id.example.com", Subject: "248289761001"}
 	samples = append(samples, UnlinkIdentity{"chris"})
 	laterSamples["later entry of session.begin, identity"] = SignIn{ID: "chris", Identity: id, RelinkBeforeMs: 5, Minted: store.SecretHash{1}}
-	laterRows["credentials, identity"] = store.Credential{Agent: 1, Password: "$argon2id$x", Revision: 2, Link: store.SecretHash{3}, LinkUntilMs: 4, Places: []store.TryMark{5}, Identity: id, LinkedMs: 6}
+	laterRows["credentials, identity"] = store.Credential{Agent: 1, Password: "$argon2id$x", Revision: 2, Link: store.SecretHash{3}, LinkUntilMs: 4, KnownOrigins: []store.SignInKey{5}, Identity: id, LinkedMs: 6}
 }
 
 // TestSignInBeforeIdentities: a single sign-on without an identity, as nodes propose it until
@@ -126,7 +126,7 @@ func TestSignInBeforeIdentities(t *testing.T) {
 		t.Errorf("%d credentials were written, and feature level 5 writes none", n)
 	}
 	for _, c := range []Command{SignIn{ID: "ann", Identity: store.Identity{Issuer: "i", Subject: "s"}}, SignIn{ID: "ann", RelinkBeforeMs: 1}, UnlinkIdentity{"ann"}} {
-		if need := h.item(c).Needs(); need != 6 {
+		if need := h.item(c).RequiredFeatureLevel(); need != 6 {
 			t.Errorf("%+v needs feature level %d, want 6", c, need)
 		}
 	}
@@ -142,7 +142,7 @@ func TestSignInLimits(t *testing.T) {
 	row, _ := h.state.Credentials.Get(agent.Handle)
 	for i := range store.MaxSessions {
 		h.nowMs++
-		h.mustApply(SignIn{ID: agent.ID, Password: row.Revision, TryMarks: TryMarks{1, store.TryMark(i + 2)}, Minted: store.SecretHash{byte(i + 2)}})
+		h.mustApply(SignIn{ID: agent.ID, Password: row.Revision, TryMarks: TryMarks{1, store.SignInKey(i + 2)}, Minted: store.SecretHash{byte(i + 2)}})
 	}
 	if n := h.state.Sessions.Len(); n != store.MaxSessions {
 		t.Errorf("she has %d sessions", n)
@@ -150,20 +150,20 @@ func TestSignInLimits(t *testing.T) {
 	if _, in := h.state.Sessions.BySecret(store.SecretHash{1}); in {
 		t.Error("the oldest has not ended")
 	}
-	if row, _ = h.state.Credentials.Get(agent.Handle); len(row.Places) != store.MaxPlacesKnown || row.Knows(1) || !row.Knows(store.MaxSessions+1) {
-		t.Errorf("she is known from %v", row.Places)
+	if row, _ = h.state.Credentials.Get(agent.Handle); len(row.KnownOrigins) != store.MaxKnownOrigins || row.KnowsOrigin(1) || !row.KnowsOrigin(store.MaxSessions+1) {
+		t.Errorf("she is known from %v", row.KnownOrigins)
 	}
 	for i := range backoffByAddress.freeAttempts {
-		h.mustApply(TrySignIn{TryMarks{Name: store.TryMark(1000 + i), Address: 999}})
+		h.mustApply(TrySignIn{TryMarks{Name: store.SignInKey(1000 + i), Address: 999}})
 	}
-	if r := h.mustReject(TrySignIn{TryMarks{Name: 1, Address: 999}}); r.Reason != store.TooManyTries {
+	if r := h.mustReject(TrySignIn{TryMarks{Name: 1, Address: 999}}); r.Reason != store.TooManyAttempts {
 		t.Errorf("%+v", r)
 	}
 }
 
 func init() {
 	samples = append(samples, CreateJoinToken{"first", 2, 60, NewSecret{Minted: store.SecretHash{1}}}, RevokeJoinToken{"first"}, UseJoinToken{"n2", [32]byte{2}, store.SecretHash{1}})
-	laterRows["join token"] = store.JoinToken{ID: "first", Hash: store.SecretHash{1}, ExpiresMs: 2, Uses: 3, UsedBy: []store.Joiner{{Node: "n2", Key: [32]byte{4}}}}
+	laterRows["join token"] = store.JoinToken{ID: "first", Hash: store.SecretHash{1}, ExpiresMs: 2, Uses: 3, UsedBy: []store.JoinedNode{{Node: "n2", Key: [32]byte{4}}}}
 }
 
 func joinToken(id string, uses, seconds uint32) CreateJoinToken {
@@ -175,7 +175,7 @@ func useJoinTokenCommand(token string, node store.NodeID, key byte) UseJoinToken
 }
 
 func TestJoinTokens(t *testing.T) {
-	h := newTextHarness(t, store.Semantics)
+	h := newTextHarness(t, store.MaxFeatureLevel)
 	h.mustApply(AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2"})
 	h.mustApply(ForgetNode{"gone"})
 	h.mustApply(joinToken("a", 2, 60))
@@ -184,7 +184,7 @@ func TestJoinTokens(t *testing.T) {
 	for i, step := range []struct {
 		afterMs int64
 		command Command
-		want    store.Reason
+		want    store.RejectionReason
 	}{
 		{0, joinToken("a", 1, 60), store.IDTaken},
 		{0, joinToken("c", MaxJoinUses+1, 60), store.Invalid},
@@ -209,7 +209,7 @@ func TestJoinTokens(t *testing.T) {
 	} {
 		h.nowMs += step.afterMs
 		h.state = restoreSnapshot(t, snapshotBytes(t, h.state))
-		var got store.Reason
+		var got store.RejectionReason
 		if no := h.apply(h.item(step.command))[0].Rejection; no != nil {
 			got = no.Reason
 		}
@@ -227,7 +227,7 @@ func TestJoinTokens(t *testing.T) {
 	if no := h.apply(h.item(joinToken("over", 1, 60)))[0].Rejection; no == nil || no.Reason != store.TooManyTokens {
 		t.Errorf("a token beyond the limit: %v", no)
 	}
-	if Refound(h.state, "restored"); len(h.state.JoinTokens) > 0 {
+	if ResetAsNewCluster(h.state, "restored"); len(h.state.JoinTokens) > 0 {
 		t.Error("a restore brings back join tokens, which may have been revoked since")
 	}
 }

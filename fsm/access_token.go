@@ -18,7 +18,7 @@ type NewSecret struct {
 	Minted store.SecretHash `json:"-" cbor:"20,keyasint"`
 }
 
-func (n NewSecret) check(check *store.Checker) {
+func (n NewSecret) check(check *store.Validator) {
 	if given, err := hex.DecodeString(n.SHA256); n.SHA256 != "" && (err != nil || len(given) != len(store.SecretHash{})) {
 		check.Add("/secret_sha256", "sha256", "must be the SHA-256 of the secret as 64 hexadecimal digits; omit it to have a secret generated")
 	}
@@ -58,15 +58,15 @@ type PutToken struct {
 	NewSecret
 }
 
-// Check implements Command.
-func (c PutToken) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Name("/name", c.Name)
-	check.OneOf("/role", c.Role, store.RoleNames...)
+// Validate implements Command.
+func (c PutToken) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckName("/name", c.Name)
+	check.CheckOneOf("/role", c.Role, store.RoleNames...)
 	switch {
 	case c.Agent != "":
-		check.ID("/agent", string(c.Agent))
+		check.CheckID("/agent", string(c.Agent))
 		if c.Role != "" {
 			check.Add("/role", "ambiguous", "a token that acts as an agent has the agent's role; omit role")
 		}
@@ -86,15 +86,15 @@ func (c PutToken) Check() error {
 }
 
 // checkScopeIDs validates the inboxes or teams of a token's scope.
-func checkScopeIDs[ID ~string](check *store.Checker, pointer string, list []ID) {
-	if len(list) > store.MaxTokenPlaces {
-		check.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), store.MaxTokenPlaces)
+func checkScopeIDs[ID ~string](check *store.Validator, pointer string, list []ID) {
+	if len(list) > store.MaxTokenScopeItems {
+		check.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), store.MaxTokenScopeItems)
 		return
 	}
 	for i, id := range list {
 		at := fmt.Sprintf("%s/%d", pointer, i)
-		if check.ID(at, string(id)); slices.Contains(list[:i], id) {
-			check.Add(at, "duplicate", "%q is listed twice", store.ClipText(string(id)))
+		if check.CheckID(at, string(id)); slices.Contains(list[:i], id) {
+			check.Add(at, "duplicate", "%q is listed twice", store.TruncateText(string(id)))
 		}
 	}
 }
@@ -108,24 +108,24 @@ func (c PutToken) target(s *store.State) Target { return tokenTarget(s, c.ID, tr
 
 func tokenTarget(s *store.State, id store.TokenID, creates bool) Target {
 	row, ok := s.Tokens.ByID(id)
-	return Target{store.NounToken.String(), string(id), ok, row.Revision, creates}
+	return Target{store.ResourceToken.String(), string(id), ok, row.Revision, creates}
 }
 
 func (c PutToken) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Tokens.ByID(c.ID)
 	if !known {
-		gone, _ := tx.Tokens.EverByID(c.ID)
+		gone, _ := tx.Tokens.ByIDIncludingRemoved(c.ID)
 		old = store.Token{Handle: gone.Handle, ID: c.ID}
 	}
 	row, err := c.appliedTo(tx.State, old)
 	switch {
 	case err != nil:
 		return store.Result{}, err
-	case !known && tx.Tokens.Live() >= store.MaxTokens:
+	case !known && tx.Tokens.CountActive() >= store.MaxTokens:
 		return store.Result{}, store.Reject(store.TooManyTokens, "the limit of %d tokens has been reached; revoke one first", store.MaxTokens)
 	}
 	if row.Handle == 0 {
-		row.Handle = store.TokenHandle(tx.MintSmall())
+		row.Handle = store.TokenHandle(tx.NewSmallHandle())
 	}
 	if !known {
 		row.Secrets = []store.TokenSecret{{Hash: c.hash(), SinceMs: tx.NowMs}}
@@ -134,18 +134,18 @@ func (c PutToken) apply(tx *Tx) (store.Result, error) {
 		row.Revision = tx.Seq
 		tx.Tokens.Put(row)
 		tx.setSecretTimers(row)
-		tx.emit(store.Record{Event: store.TokenChanged, Telling: store.OfToken(row)}, nil)
+		tx.emit(store.Record{Event: store.TokenChanged, EventDetails: store.TokenEventDetails(row)}, nil)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounToken, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceToken, Handle: uint64(row.Handle)}}, nil
 }
 
 // appliedTo returns old with the command applied.
 func (c PutToken) appliedTo(s *store.State, old store.Token) (store.Token, error) {
-	var check store.Checker
+	var check store.Validator
 	row := old
-	role, _ := store.NumberOf(store.RoleNames, c.Role)
+	role, _ := store.EnumValue(store.RoleNames, c.Role)
 	row.Name, row.Role, row.ActsFor = c.Name, store.Role(role), c.ActsFor
-	row.ExpiresMs, _ = parseTime(c.ExpiresAt) // validated by Check
+	row.ExpiresMs, _ = parseTime(c.ExpiresAt) // validated by Validate
 	agent, ok := s.Agents.ByID(c.Agent)
 	if c.Agent != "" && !ok {
 		check.Add("/agent", "unknown_agent", "there is no agent %q; create it first", c.Agent)
@@ -170,7 +170,7 @@ func (c PutToken) appliedTo(s *store.State, old store.Token) (store.Token, error
 	if row.ExpiresMs != 0 && row.ExpiresMs <= s.NowMs {
 		check.Add("/expires_at", "past", "the expiry time %s is in the past; use a later time", c.ExpiresAt)
 	}
-	return row, check.As(store.UnknownReference)
+	return row, check.ErrWithReason(store.UnknownReference)
 }
 
 // ExchangeToken rotates a token's secret. The previous secret stays valid for a grace period, so
@@ -187,10 +187,10 @@ type ExchangeToken struct {
 
 const defaultKeepSeconds = 24 * 3600
 
-// Check implements Command.
-func (c ExchangeToken) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c ExchangeToken) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	if c.KeepSeconds != nil && *c.KeepSeconds > store.MaxSeconds {
 		check.Add("/keep_seconds", "range", "%d is out of range; it must be from 0 to %d", *c.KeepSeconds, store.MaxSeconds)
 	}
@@ -215,7 +215,7 @@ func (c ExchangeToken) apply(tx *Tx) (store.Result, error) {
 		keepMs = int64(*c.KeepSeconds) * 1000
 	}
 	tx.renewSecret(&token, c.hash(), keepMs)
-	return store.Result{Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceToken, Handle: uint64(token.Handle)}}, nil
 }
 
 // renewSecret adds a secret to a token. The previous one stays valid for keepMs, and older ones
@@ -230,7 +230,7 @@ func (tx *Tx) renewSecret(token *store.Token, secret store.SecretHash, keepMs in
 	token.Secrets, token.Revision = append(secrets, store.TokenSecret{Hash: secret, SinceMs: tx.NowMs}), tx.Seq
 	tx.Tokens.Put(*token)
 	tx.setSecretTimers(*token)
-	tx.emit(store.Record{Event: store.TokenChanged, Telling: store.OfToken(*token)}, nil)
+	tx.emit(store.Record{Event: store.TokenChanged, EventDetails: store.TokenEventDetails(*token)}, nil)
 }
 
 // DeleteToken revokes a token and all its secrets.
@@ -239,10 +239,10 @@ type DeleteToken struct {
 	ID store.TokenID `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteToken) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c DeleteToken) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
@@ -257,18 +257,18 @@ func (c DeleteToken) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.LastEntry, "token %q is the last admin token, and revoking it would lock everyone out; create another one first, or turn off access control", c.ID)
 	}
 	tx.revokeToken(token)
-	return store.Result{Subject: store.Subject{Noun: store.NounToken, Handle: uint64(token.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceToken, Handle: uint64(token.Handle)}}, nil
 }
 
 func (tx *Tx) revokeToken(token store.Token) {
 	token.Removed, token.Secrets, token.Revision = true, nil, tx.Seq
 	tx.Tokens.Put(token)
-	tx.emit(store.Record{Event: store.TokenRevoked, Telling: store.OfToken(token)}, nil)
+	tx.emit(store.Record{Event: store.TokenRevoked, EventDetails: store.TokenEventDetails(token)}, nil)
 }
 
 // revokeTokens revokes the tokens of an agent who was just removed.
 func (tx *Tx) revokeTokens(_ store.Agent) {
-	if tx.Semantics >= store.AccessSemantics {
+	if tx.FeatureLevel >= store.AccessFeatureLevel {
 		tx.revokeOrphanedTokens()
 	}
 }
@@ -276,7 +276,7 @@ func (tx *Tx) revokeTokens(_ store.Agent) {
 // revokeOrphanedTokens revokes the tokens of removed agents. An agent's handle is reused with the
 // id, so such a token would otherwise work again for the next person with that id.
 func (tx *Tx) revokeOrphanedTokens() {
-	for _, token := range slices.Collect(tx.Tokens.Listed()) {
+	for _, token := range slices.Collect(tx.Tokens.Active()) {
 		if agent, _ := tx.Agents.Get(token.Agent); agent.Removed {
 			tx.revokeToken(token)
 		}
@@ -285,14 +285,14 @@ func (tx *Tx) revokeOrphanedTokens() {
 
 // isLastAdminToken reports whether token is the only one that can create tokens.
 func isLastAdminToken(s *store.State, token store.Token) bool {
-	if store.RoleOf(s, token) != store.RoleAdmin {
+	if store.EffectiveRole(s, token) != store.RoleAdmin {
 		return false
 	}
-	for other := range s.Tokens.Listed() {
-		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || other.Scoped() && s.Semantics >= store.AccessSemantics {
+	for other := range s.Tokens.Active() {
+		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || other.IsScoped() && s.FeatureLevel >= store.AccessFeatureLevel {
 			continue // it cannot create tokens
 		}
-		if other.Handle != token.Handle && store.RoleOf(s, other) == store.RoleAdmin && len(other.Secrets) > 0 {
+		if other.Handle != token.Handle && store.EffectiveRole(s, other) == store.RoleAdmin && len(other.Secrets) > 0 {
 			return false
 		}
 	}
@@ -305,9 +305,9 @@ type NoteTokens struct {
 	IDs []store.TokenID `json:"ids" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c NoteTokens) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c NoteTokens) Validate() error {
+	var check store.Validator
 	if len(c.IDs) > store.MaxTokens {
 		check.Add("/ids", "too_many", "%d items, but at most %d are allowed", len(c.IDs), store.MaxTokens)
 	}
@@ -326,13 +326,13 @@ func (c NoteTokens) apply(tx *Tx) (store.Result, error) {
 
 // dropTokenSecrets deletes a token's expired secrets. A token without secrets is no longer valid.
 func (tx *Tx) dropTokenSecrets(handle store.TokenHandle) {
-	token, ok := tx.Tokens.Shown(handle)
+	token, ok := tx.Tokens.GetUnlessRemoved(handle)
 	if !ok {
 		return
 	}
 	var left []store.TokenSecret
 	for _, s := range token.Secrets {
-		if end := token.EndOf(s); end == 0 || end > tx.NowMs {
+		if end := token.SecretExpiresMs(s); end == 0 || end > tx.NowMs {
 			left = append(left, s)
 		}
 	}
@@ -341,14 +341,14 @@ func (tx *Tx) dropTokenSecrets(handle store.TokenHandle) {
 	}
 	token.Secrets, token.Revision = left, tx.Seq
 	tx.Tokens.Put(token)
-	tx.emit(store.Record{Event: store.SecretExpired, Telling: store.OfToken(token)}, nil)
+	tx.emit(store.Record{Event: store.SecretExpired, EventDetails: store.TokenEventDetails(token)}, nil)
 }
 
 // setSecretTimers sets a timer for each secret's expiry. Stale timers are harmless, so they are
 // not cancelled.
 func (tx *Tx) setSecretTimers(token store.Token) {
 	for _, s := range token.Secrets {
-		if end := token.EndOf(s); end != 0 {
+		if end := token.SecretExpiresMs(s); end != 0 {
 			tx.Timers.Put(store.Timer{DueMs: end, Kind: store.TimerToken, Ref: uint64(token.Handle)})
 		}
 	}

@@ -25,14 +25,14 @@ type PutAccount struct {
 	Tags []string `json:"tags" cbor:"5,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutAccount) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Text("/name", c.Name, store.MaxNameRunes)
+// Validate implements Command.
+func (c PutAccount) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckText("/name", c.Name, store.MaxNameRunes)
 	store.CheckDomains(&check, "/domains", c.Domains, store.MaxAccountDomains)
 	if c.Owner != "" {
-		check.ID("/owner", string(c.Owner))
+		check.CheckID("/owner", string(c.Owner))
 	}
 	store.CheckTags(&check, "/tags", c.Tags)
 	return check.Err()
@@ -47,16 +47,16 @@ func (c DeleteAccount) target(s *store.State) Target { return accountTarget(s, c
 
 func accountTarget(s *store.State, id store.AccountID, creates bool) Target {
 	row, ok := s.Accounts.ByID(id)
-	return Target{store.NounAccount.String(), string(id), ok, row.Revision, creates}
+	return Target{store.ResourceAccount.String(), string(id), ok, row.Revision, creates}
 }
 
 func (c PutAccount) apply(tx *Tx) (store.Result, error) {
-	old, ever := tx.Accounts.EverByID(c.ID)
-	owner, _ := tx.Agents.EverByID(c.Owner)
+	old, ever := tx.Accounts.ByIDIncludingRemoved(c.ID)
+	owner, _ := tx.Agents.ByIDIncludingRemoved(c.Owner)
 	if c.Owner != "" && (owner.Handle == 0 || owner.Removed && owner.Handle != old.Owner) { // a removed owner must not block other changes
-		return store.Result{}, store.RejectUnknown("/owner", "agent", string(c.Owner))
+		return store.Result{}, store.RejectUnknownReference("/owner", "agent", string(c.Owner))
 	}
-	var check store.Checker
+	var check store.Validator
 	for i, domain := range c.Domains {
 		if other, taken := tx.Accounts.ByAlias("@" + domain); taken && other.ID != c.ID {
 			return store.Result{}, store.Reject(store.AddressTaken, "account %q already has the domain %q; remove it there first", other.ID, domain)
@@ -70,27 +70,27 @@ func (c PutAccount) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 
-	row := store.Account{Handle: old.Handle, ID: c.ID, Name: c.Name, Domains: store.OrNil(c.Domains), Owner: owner.Handle, Tags: store.SortedTags(c.Tags), Revision: old.Revision, Removed: false}
+	row := store.Account{Handle: old.Handle, ID: c.ID, Name: c.Name, Domains: store.NilIfEmpty(c.Domains), Owner: owner.Handle, Tags: store.SortedTags(c.Tags), Revision: old.Revision, Removed: false}
 	if !ever {
-		row.Handle = store.AccountHandle(tx.MintSmall())
+		row.Handle = store.AccountHandle(tx.NewSmallHandle())
 	}
 	if !store.SameRow(row, old) {
 		tx.putAccount(row, store.AccountChanged)
 	}
-	return store.Result{Created: !ever || old.Removed, Subject: store.Subject{Noun: store.NounAccount, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Created: !ever || old.Removed, Subject: store.ResourceRef{Kind: store.ResourceAccount, Handle: uint64(row.Handle)}}, nil
 }
 
 // putAccount stores row, and reviews the reservations of the accounts that gain or lose contacts or
 // an owner through it.
-func (tx *Tx) putAccount(row store.Account, event store.Event) {
+func (tx *Tx) putAccount(row store.Account, event store.EventType) {
 	old, _ := tx.Accounts.Get(row.Handle)
 	before := store.AccountsNamedBy(tx.State, old, row)
 	row.Revision = tx.Seq
 	tx.Accounts.Put(row)
-	tx.emit(store.Record{Event: event, Telling: store.Telling{OfThing: store.OfThing{Account: row.Handle}}}, nil)
+	tx.emit(store.Record{Event: event, EventDetails: store.EventDetails{Account: row.Handle}}, nil)
 	old.Tags, old.Revision = row.Tags, row.Revision
 	switch {
-	case tx.Semantics < narrowReviewSince:
+	case tx.FeatureLevel < narrowReviewSince:
 		tx.reviewReservations()
 	case !store.SameRow(old, row):
 		tx.scheduleObsoleteReviews(store.ReservationsOfAccounts(tx.State, append(before, store.AccountsNamedBy(tx.State, old, row)...)))
@@ -104,10 +104,10 @@ type DeleteAccount struct {
 	ID store.AccountID `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteAccount) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c DeleteAccount) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
@@ -116,15 +116,15 @@ func (c DeleteAccount) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no %s %q", "account", c.ID)
 	}
-	resource := store.Subject{Noun: store.NounAccount, Handle: uint64(old.Handle)}
-	tx.Revisions.DeleteOf(resource) // a sole trader's name and domain are personal data
+	resource := store.ResourceRef{Kind: store.ResourceAccount, Handle: uint64(old.Handle)}
+	tx.Revisions.DeleteOfResource(resource) // a sole trader's name and domain are personal data
 	tx.putAccount(store.Account{Handle: old.Handle, ID: old.ID, Removed: true}, store.AccountRemoved)
 	return store.Result{Subject: resource}, nil
 }
 
 // IsFreeDomain reports whether a folded text is a domain that forms no account.
 func IsFreeDomain(s *store.State, text string) bool {
-	return s.Semantics >= store.AccountsSince && store.IsDomain(text) && store.MembershipAt(s, text).Key == ""
+	return s.FeatureLevel >= store.AccountsSince && store.IsDomain(text) && store.MembershipByDomain(s, text).Key == ""
 }
 
 // PutAccountSettings sets which contacts form an account. It applies to all contacts immediately.
@@ -139,11 +139,11 @@ type PutAccountSettings struct {
 	Business []string `json:"business_domains" cbor:"3,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutAccountSettings) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PutAccountSettings) Validate() error {
+	var check store.Validator
 	if c.Field != "" {
-		check.ID("/field", c.Field)
+		check.CheckID("/field", c.Field)
 	}
 	store.CheckDomains(&check, "/free_domains", c.Free, store.MaxListedDomains)
 	store.CheckDomains(&check, "/business_domains", c.Business, store.MaxListedDomains)
@@ -151,7 +151,7 @@ func (c PutAccountSettings) Check() error {
 		return check.Err()
 	}
 	for i, domain := range c.Business {
-		if free := store.ListedParent(c.Free, domain); free != "" {
+		if free := store.FindParentDomain(c.Free, domain); free != "" {
 			check.Add("/business_domains/"+strconv.Itoa(i), "ambiguous", "free_domains has %q; remove the domain from one of the lists", free)
 		}
 	}
@@ -166,7 +166,7 @@ func (PutAccountSettings) target(s *store.State) Target {
 
 func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Accounts
-	next := store.AccountSettings{Field: c.Field, Free: store.OrNil(c.Free), Business: store.OrNil(c.Business), Revision: old.Revision}
+	next := store.AccountSettings{Field: c.Field, Free: store.NilIfEmpty(c.Free), Business: store.NilIfEmpty(c.Business), Revision: old.Revision}
 	if next.Field == store.DefaultCompanyField {
 		next.Field = ""
 	}
@@ -182,7 +182,7 @@ func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 // its owner changes, so reassigning the first contact reassigns the account.
 func ownedSeqOf(s *store.State, row, old store.Contact) uint64 {
 	switch {
-	case row.Owner == 0 || s.Semantics < store.AccountsSince:
+	case row.Owner == 0 || s.FeatureLevel < store.AccountsSince:
 		return 0
 	case row.Owner != old.Owner && ownerOf(s, old) == 0:
 		return s.Seq

@@ -43,7 +43,7 @@ func (h *harness) openFromAddress(address string) {
 }
 
 // wantDecision checks the assignee of a conversation and its latest decision.
-func (h *harness) wantDecision(id string, agent int, kind store.DecisionKind, notes ...store.Note) {
+func (h *harness) wantDecision(id string, agent int, kind store.DecisionKind, notes ...store.DecisionNote) {
 	h.t.Helper()
 	c := h.conversation(store.ConversationID(id))
 	rec, _ := h.state.Records.At(c.Decided)
@@ -52,7 +52,7 @@ func (h *harness) wantDecision(id string, agent int, kind store.DecisionKind, no
 	}
 }
 
-func (h *harness) wantRoute(address string, agent int, kind store.DecisionKind, notes ...store.Note) {
+func (h *harness) wantRoute(address string, agent int, kind store.DecisionKind, notes ...store.DecisionNote) {
 	h.t.Helper()
 	h.openFromAddress(address)
 	h.wantDecision(address, agent, kind, notes...)
@@ -200,10 +200,10 @@ func TestPlaceholdersFormNoAccount(t *testing.T) {
 	h := newAccountHarness(t, store.SameCompany{})
 	h.mustApply(PutAccount{ID: "nordic", Name: "NO"})
 	for name, want := range map[string]int{"N/A": 0, " - ": 0, "n.a.": 0, "Self-employed": 0, "None Such Ltd": 1, "no": 1} {
-		contact := store.Contact{Addresses: []string{"kim@tuta.com"}, Traits: store.Traits{Fields: []store.Attribute{{Name: "company", Value: name}}}}
+		contact := store.Contact{Addresses: []string{"kim@tuta.com"}, ContactTraits: store.ContactTraits{Fields: []store.Attribute{{Name: "company", Value: name}}}}
 		for level, want := range map[uint32]int{8: 2, 9: want} { // level 9 also lists tuta.com as free mail
-			if h.state.Semantics = level; len(store.MembershipsOf(h.state, &contact, nil)) != want {
-				t.Errorf("at level %d, %q has the accounts %+v", level, name, store.MembershipsOf(h.state, &contact, nil))
+			if h.state.FeatureLevel = level; len(store.AccountMemberships(h.state, &contact, nil)) != want {
+				t.Errorf("at level %d, %q has the accounts %+v", level, name, store.AccountMemberships(h.state, &contact, nil))
 			}
 		}
 	}
@@ -221,9 +221,9 @@ func newAbsentOwnerHarness(t *testing.T, absent string) *harness {
 	return h
 }
 
-func (h *harness) wantUnassigned(id store.ConversationID, cause store.Cause, reserved store.AgentID) {
+func (h *harness) wantUnassigned(id store.ConversationID, cause store.AssignmentCause, reserved store.AgentID) {
 	h.t.Helper()
-	if at := h.conversation(id).Assignment; at.Assignee != 0 || at.Cause != cause || h.state.Agents.IDOf(at.For) != reserved {
+	if at := h.conversation(id).Assignment; at.Assignee != 0 || at.Cause != cause || h.state.Agents.IDOf(at.ReservedFor) != reserved {
 		h.t.Errorf("%s is %+v, want it to wait as %s for %q", id, at, cause, reserved)
 	}
 }
@@ -287,7 +287,7 @@ func TestLeadWaitsForAnAbsentOwner(t *testing.T) {
 	for name, c := range map[string]struct {
 		owner    store.AgentID
 		keepOpen bool
-		cause    store.Cause
+		cause    store.AssignmentCause
 	}{
 		"of the account": {"", true, store.CauseAccountOwnerAbsent}, "closing": {"", false, store.CauseAccountOwnerAbsent}, "of the contact": {agentID(2), true, store.CauseOwnerAbsent},
 	} {

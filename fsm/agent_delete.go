@@ -29,10 +29,10 @@ func (c DeleteAgent) redistribution() RedistributeAgent {
 	return RedistributeAgent{c.ID, c.ToAgent, c.ToTeam, c.Conversations}
 }
 
-// Check implements Command.
-func (c DeleteAgent) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c DeleteAgent) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	c.redistribution().checkOptions(&check)
 	return check.Err()
 }
@@ -47,7 +47,7 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	if err := rejectIfInUse(tx.State, "agent", string(c.ID), agent.Handle, usesOfAgent); err != nil {
 		return store.Result{}, err
 	}
-	var to store.Succession
+	var to store.Redistribution
 	if c.ToAgent != "" || c.ToTeam != "" {
 		var err error
 		if to, err = c.redistribution().resolveSuccessors(tx.State, agent.Handle); err != nil {
@@ -62,12 +62,12 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 	for _, depart := range agentRemovalSteps {
 		depart(tx, agent)
 	}
-	if to != (store.Succession{}) {
+	if to != (store.Redistribution{}) {
 		tx.startRedistribution(to, agent.Handle)
 	} else if c.Conversations != toKeep {
-		tx.startJob(store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Because: store.AgentRemoved})
+		tx.startJob(store.Job{Kind: store.JobRequeue, Agent: agent.Handle, Trigger: store.AgentRemoved})
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.NounAgent, string(agent.ID))}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}, Warnings: ruleReferenceWarnings(tx.State, store.ResourceAgent, string(agent.ID))}, nil
 }
 
 // The tables below list the references that block removing an agent, group or team, and the cleanup
@@ -75,7 +75,7 @@ func (c DeleteAgent) apply(tx *Tx) (store.Result, error) {
 // these lists.
 
 // usesOfAgent find the references that block removing an agent.
-var usesOfAgent = []func(s *store.State, agent store.AgentHandle) store.SentenceList{
+var usesOfAgent = []func(s *store.State, agent store.AgentHandle) store.MessageList{
 	fallbacksUsingAgent,
 	inboxesDefaultingTo,
 	inboxesUsingBot,
@@ -83,14 +83,14 @@ var usesOfAgent = []func(s *store.State, agent store.AgentHandle) store.Sentence
 }
 
 // usesOfGroup find the references that block removing a group.
-var usesOfGroup = []func(s *store.State, group store.GroupHandle) store.SentenceList{
+var usesOfGroup = []func(s *store.State, group store.GroupHandle) store.MessageList{
 	teamsUsingGroup,
 	inboxesUsingGroup,
 	schedulesUsingGroup,
 }
 
 // usesOfTeam find the references that block removing a team.
-var usesOfTeam = []func(s *store.State, team store.TeamHandle) store.SentenceList{
+var usesOfTeam = []func(s *store.State, team store.TeamHandle) store.MessageList{
 	inboxesUsingTeam,
 	fallbacksUsingTeam,
 	viewsSharedWith,
@@ -115,8 +115,8 @@ var agentRemovalSteps = []func(tx *Tx, agent store.Agent){
 
 // rejectIfInUse rejects the removal of a resource that is still referenced, and names the first
 // few references.
-func rejectIfInUse[H any](s *store.State, resourceKind, id string, handle H, uses []func(*store.State, H) store.SentenceList) error {
-	var list store.SentenceList
+func rejectIfInUse[H any](s *store.State, resourceKind, id string, handle H, uses []func(*store.State, H) store.MessageList) error {
+	var list store.MessageList
 	for _, find := range uses {
 		list = append(list, find(s, handle)...)
 	}
@@ -130,54 +130,54 @@ func rejectIfInUse[H any](s *store.State, resourceKind, id string, handle H, use
 	return store.Reject(store.InUse, "%s %q is still in use: it is %s; remove these references first", resourceKind, id, list)
 }
 
-func fallbacksUsingAgent(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
-	for team := range s.Teams.FromID("") {
+func fallbacksUsingAgent(s *store.State, agent store.AgentHandle) (list store.MessageList) {
+	for team := range s.Teams.AscendByID("") {
 		if slices.ContainsFunc(team.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Agent == agent }) {
-			list = append(list, store.Say("the fallback of team %q", team.ID))
+			list = append(list, store.FormatMessage("the fallback of team %q", team.ID))
 		}
 	}
 	return list
 }
 
-func fallbacksUsingTeam(s *store.State, team store.TeamHandle) (list store.SentenceList) {
-	for other := range s.Teams.FromID("") {
+func fallbacksUsingTeam(s *store.State, team store.TeamHandle) (list store.MessageList) {
+	for other := range s.Teams.AscendByID("") {
 		if slices.ContainsFunc(other.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Team == team }) {
-			list = append(list, store.Say("the fallback of team %q", other.ID))
+			list = append(list, store.FormatMessage("the fallback of team %q", other.ID))
 		}
 	}
 	return list
 }
 
-func inboxesDefaultingTo(s *store.State, agent store.AgentHandle) (list store.SentenceList) {
-	for inbox := range s.Inboxes.FromID("") {
+func inboxesDefaultingTo(s *store.State, agent store.AgentHandle) (list store.MessageList) {
+	for inbox := range s.Inboxes.AscendByID("") {
 		if inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == agent {
-			list = append(list, store.Say("the default assignee of inbox %q", inbox.ID))
+			list = append(list, store.FormatMessage("the default assignee of inbox %q", inbox.ID))
 		}
 	}
 	return list
 }
 
-func inboxesUsingGroup(s *store.State, group store.GroupHandle) (list store.SentenceList) {
-	for handle := range s.Inboxes.Naming(store.Participant{Group: group}) {
+func inboxesUsingGroup(s *store.State, group store.GroupHandle) (list store.MessageList) {
+	for handle := range s.Inboxes.ListingParticipant(store.RosterEntry{Group: group}) {
 		if inbox, _ := s.Inboxes.Get(handle); !inbox.Removed {
-			list = append(list, store.Say("in the access or member list of inbox %q", inbox.ID))
+			list = append(list, store.FormatMessage("in the access or member list of inbox %q", inbox.ID))
 		}
 	}
 	return list
 }
 
-func teamsUsingGroup(s *store.State, group store.GroupHandle) (list store.SentenceList) {
+func teamsUsingGroup(s *store.State, group store.GroupHandle) (list store.MessageList) {
 	for handle := range s.Teams.OfGroup(group) {
 		team, _ := s.Teams.Get(handle)
-		list = append(list, store.Say("in team %q", team.ID))
+		list = append(list, store.FormatMessage("in team %q", team.ID))
 	}
 	return list
 }
 
-func inboxesUsingTeam(s *store.State, team store.TeamHandle) (list store.SentenceList) {
-	for inbox := range s.Inboxes.FromID("") {
+func inboxesUsingTeam(s *store.State, team store.TeamHandle) (list store.MessageList) {
+	for inbox := range s.Inboxes.AscendByID("") {
 		if inbox.Team == team {
-			list = append(list, store.Say("the team of inbox %q", inbox.ID))
+			list = append(list, store.FormatMessage("the team of inbox %q", inbox.ID))
 		}
 	}
 	return list
@@ -187,17 +187,17 @@ func inboxesUsingTeam(s *store.State, team store.TeamHandle) (list store.Sentenc
 func (tx *Tx) clearPresence(agent store.Agent) {
 	tx.cancelPresenceTimers(agent)
 	tx.Timers.Delete(agent.PlanTimer())
-	agent.Presence, agent.Plan, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.Plan{}, 0
+	agent.Presence, agent.Plan, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.PlannedPresence{}, 0
 	tx.Agents.Put(agent)
-	if tx.Semantics < 6 {
+	if tx.FeatureLevel < 6 {
 		return
 	}
 	// Leaving a group or team can route conversations while the agent is still in other teams,
 	// which must not go by the old status. rejudge would withdraw an offer for the wrong reason.
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent.Handle)) {
 		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Of(handle, agent.Handle)
-		m.Verdict = store.VerdictOn(tx.State, team, agent, m, store.PolicyOverride{})
+		m, _ := tx.Members.Lookup(handle, agent.Handle)
+		m.Verdict = store.MemberVerdict(tx.State, team, agent, m, store.PolicyOverride{})
 		tx.Members.Put(m)
 	}
 }
@@ -205,7 +205,7 @@ func (tx *Tx) clearPresence(agent store.Agent) {
 func (tx *Tx) removeAgentFromGroups(agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Groups.OfAgent(agent.Handle)) {
 		group, _ := tx.Groups.Get(handle)
-		tx.changeGroup(group, group.Without(agent.Handle))
+		tx.changeGroup(group, group.WithoutAgent(agent.Handle))
 	}
 }
 
@@ -216,10 +216,10 @@ func (tx *Tx) removeAgentFromTeams(agent store.Agent) {
 		team, _ := tx.Teams.Get(handle)
 		tx.removeFromRoster(team, agent.Handle)
 	}
-	for _, team := range slices.Collect(tx.Teams.FromID("")) {
+	for _, team := range slices.Collect(tx.Teams.AscendByID("")) {
 		if slices.Contains(team.Supervisors, agent.Handle) {
 			team.Supervisors = slices.DeleteFunc(slices.Clone(team.Supervisors), func(h store.AgentHandle) bool { return h == agent.Handle })
-			team.Supervisors = store.OrNil(team.Supervisors)
+			team.Supervisors = store.NilIfEmpty(team.Supervisors)
 			tx.changeTeam(team)
 		}
 	}
@@ -232,9 +232,9 @@ func (tx *Tx) removeAgentFromInboxes(agent store.Agent) {
 		if len(list) < 2 {
 			return list
 		}
-		return slices.DeleteFunc(slices.Clone(list), func(p store.Participant) bool { return p.Agent == agent.Handle })
+		return slices.DeleteFunc(slices.Clone(list), func(p store.RosterEntry) bool { return p.Agent == agent.Handle })
 	}
-	for _, handle := range slices.Collect(tx.Inboxes.Naming(store.Participant{Agent: agent.Handle})) {
+	for _, handle := range slices.Collect(tx.Inboxes.ListingParticipant(store.RosterEntry{Agent: agent.Handle})) {
 		inbox, _ := tx.Inboxes.Get(handle)
 		row := inbox
 		row.People = store.InboxPeople{Access: without(inbox.People.Access), Members: without(inbox.People.Members)}

@@ -24,10 +24,10 @@ type RedistributeAgent struct {
 	Conversations string `json:"conversations" cbor:"4,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c RedistributeAgent) Check() error {
-	var check store.Checker
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c RedistributeAgent) Validate() error {
+	var check store.Validator
+	check.CheckID("/agent", string(c.Agent))
 	if c.ToAgent == "" && c.ToTeam == "" {
 		check.Add("/to_team", "required", "specify who gets the contacts: to_team or to_agent")
 	}
@@ -35,27 +35,27 @@ func (c RedistributeAgent) Check() error {
 	return check.Err()
 }
 
-func (c RedistributeAgent) checkOptions(check *store.Checker) {
-	check.OneOf("/conversations", c.Conversations, toRequeue, toKeep)
+func (c RedistributeAgent) checkOptions(check *store.Validator) {
+	check.CheckOneOf("/conversations", c.Conversations, toRequeue, toKeep)
 	switch {
 	case c.ToAgent != "" && c.ToTeam != "":
 		check.Add("/to_team", "ambiguous", "specify only one of to_team and to_agent")
 	case c.ToTeam != "":
-		check.ID("/to_team", string(c.ToTeam))
+		check.CheckID("/to_team", string(c.ToTeam))
 	case c.ToAgent != "":
-		check.ID("/to_agent", string(c.ToAgent))
+		check.CheckID("/to_agent", string(c.ToAgent))
 	}
 }
 
 func (c RedistributeAgent) target(s *store.State) Target {
-	row, ok := s.Agents.EverByID(c.Agent)
-	return Target{store.NounAgent.String(), string(c.Agent), ok, row.Revision, false}
+	row, ok := s.Agents.ByIDIncludingRemoved(c.Agent)
+	return Target{store.ResourceAgent.String(), string(c.Agent), ok, row.Revision, false}
 }
 
 func (RedistributeAgent) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c RedistributeAgent) apply(tx *Tx) (store.Result, error) {
-	agent, ok := tx.Agents.EverByID(c.Agent)
+	agent, ok := tx.Agents.ByIDIncludingRemoved(c.Agent)
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
@@ -64,22 +64,22 @@ func (c RedistributeAgent) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	tx.startRedistribution(to, agent.Handle)
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // resolveSuccessors looks up the successors of the departing agent, and rejects the command if none
 // can own contacts.
-func (c RedistributeAgent) resolveSuccessors(s *store.State, departing store.AgentHandle) (store.Succession, error) {
+func (c RedistributeAgent) resolveSuccessors(s *store.State, departing store.AgentHandle) (store.Redistribution, error) {
 	agent, isAgent := s.Agents.ByID(c.ToAgent)
 	team, isTeam := s.Teams.ByID(c.ToTeam)
-	to := store.Succession{Agent: agent.Handle, Team: team.Handle, Keep: c.Conversations == toKeep}
-	var check store.Checker
+	to := store.Redistribution{Agent: agent.Handle, Team: team.Handle, Keep: c.Conversations == toKeep}
+	var check store.Validator
 	switch {
 	case c.ToAgent != "" && !isAgent:
-		return to, store.RejectUnknown("/to_agent", "agent", string(c.ToAgent))
+		return to, store.RejectUnknownReference("/to_agent", "agent", string(c.ToAgent))
 	case c.ToTeam != "" && !isTeam:
-		return to, store.RejectUnknown("/to_team", "team", string(c.ToTeam))
-	case to.Next(s, departing) != 0:
+		return to, store.RejectUnknownReference("/to_team", "team", string(c.ToTeam))
+	case to.NextSuccessor(s, departing) != 0:
 	case isTeam:
 		check.Add("/to_team", "no_successor", "team %q has no other onboarded member who is not a bot; add one, or choose another team", team.ID)
 	default:
@@ -90,28 +90,28 @@ func (c RedistributeAgent) resolveSuccessors(s *store.State, departing store.Age
 
 // startRedistribution starts the redistribution of the departing agent's work, replacing one that
 // is under way.
-func (tx *Tx) startRedistribution(to store.Succession, departing store.AgentHandle) {
+func (tx *Tx) startRedistribution(to store.Redistribution, departing store.AgentHandle) {
 	tx.emit(store.Record{Event: store.AgentRedistributed, Agent: departing, Team: to.Team}, nil)
-	tx.startJob(store.Chore{Kind: store.ChoreRedistribute, Agent: departing, Because: store.AgentRedistributed, Succession: to})
+	tx.startJob(store.Job{Kind: store.JobRedistribute, Agent: departing, Trigger: store.AgentRedistributed, Redistribution: to})
 }
 
 // stepRedistributeJob runs one step of ChoreRedistribute. Accounts and contacts go first, so that
 // each conversation finds its new owner. If every successor has left in the meantime, the remaining
 // accounts and contacts stay.
-func (tx *Tx) stepRedistributeJob(job store.Chore) (more bool) {
-	team, _ := tx.Teams.Get(job.Succession.Team)
-	job.Succession.Last = cmp.Or(team.LastSuccessor, job.Succession.Last)
+func (tx *Tx) stepRedistributeJob(job store.Job) (more bool) {
+	team, _ := tx.Teams.Get(job.Redistribution.Team)
+	job.Redistribution.Last = cmp.Or(team.LastSuccessor, job.Redistribution.Last)
 	saved, ownsAccount := store.First(tx.Accounts.OwnedBy(job.Agent))
-	handle, owns := store.First(ContactsOf(tx.State, job.Agent))
-	if successor := job.Succession.Next(tx.State, job.Agent); (owns || ownsAccount) && successor != 0 {
+	handle, owns := store.First(ContactsOwnedBy(tx.State, job.Agent))
+	if successor := job.Redistribution.NextSuccessor(tx.State, job.Agent); (owns || ownsAccount) && successor != 0 {
 		if !tx.takeStep() {
 			return false
 		}
 		contact, _ := tx.Contacts.Get(handle)
-		if owner := job.Succession.OfAccount(tx.State, &contact, job.Agent); owner != 0 && !ownsAccount {
+		if owner := job.Redistribution.AccountSuccessor(tx.State, &contact, job.Agent); owner != 0 && !ownsAccount {
 			successor = owner
 		} else {
-			job.Succession.Last = successor
+			job.Redistribution.Last = successor
 			tx.recordSuccessor(team, successor)
 		}
 		tx.Chores.Put(job)
@@ -127,8 +127,8 @@ func (tx *Tx) stepRedistributeJob(job store.Chore) (more bool) {
 		return true
 	}
 	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume)
-	found = found && !job.Succession.Keep
-	if more = tx.advanceJob(job, c, found); found && more && c.Assignment.SinceMs <= job.BegunMs {
+	found = found && !job.Redistribution.Keep
+	if more = tx.advanceJob(job, c, found); found && more && c.Assignment.SinceMs <= job.StartedMs {
 		tx.assignToOwnerOrRequeue(job, c)
 	}
 	return more
@@ -139,7 +139,7 @@ func (tx *Tx) stepRedistributeJob(job store.Chore) (more bool) {
 const successorKeptSince = 10
 
 func (tx *Tx) recordSuccessor(team store.Team, successor store.AgentHandle) {
-	if team.Handle != 0 && tx.Semantics >= successorKeptSince {
+	if team.Handle != 0 && tx.FeatureLevel >= successorKeptSince {
 		team.LastSuccessor = successor
 		tx.Teams.Put(team)
 	}
@@ -147,10 +147,10 @@ func (tx *Tx) recordSuccessor(team store.Team, successor store.AgentHandle) {
 
 // assignToOwnerOrRequeue gives row to its contact's owner, or requeues it if the owner cannot take
 // it now.
-func (tx *Tx) assignToOwnerOrRequeue(c store.Chore, row store.Conversation) {
+func (tx *Tx) assignToOwnerOrRequeue(c store.Job, row store.Conversation) {
 	tx.beginJobStep(c)
 	tx.subject = row.Handle
-	owner, team := ownerOf(tx.State, store.CustomerOf(tx.State, row)), row.Assignment.Team
+	owner, team := ownerOf(tx.State, store.ContactOf(tx.State, row)), row.Assignment.Team
 	direct := directAssignment{route: routeOwner, conversation: &row, team: team, agent: owner}
 	succeeds := owner != 0 && owner != c.Agent && row.Status == store.StatusOpen && direct.failedChecks(tx.State)&^(checkPresence|checkLimits) == 0
 	switch {
@@ -164,8 +164,8 @@ func (tx *Tx) assignToOwnerOrRequeue(c store.Chore, row store.Conversation) {
 	tx.runRules()
 }
 
-// ContactsOf yields the contacts that an agent owns, oldest first. A deleted agent keeps their contacts.
-func ContactsOf(s *store.State, agent store.AgentHandle) iter.Seq[store.ContactHandle] {
+// ContactsOwnedBy yields the contacts that an agent owns, oldest first. A deleted agent keeps their contacts.
+func ContactsOwnedBy(s *store.State, agent store.AgentHandle) iter.Seq[store.ContactHandle] {
 	return func(yield func(store.ContactHandle) bool) {
 		for key := range s.Contacts.Owners.From(store.OwnerKey{Owner: agent}) {
 			if key.Owner != agent || !yield(key.Contact) {
@@ -177,12 +177,12 @@ func ContactsOf(s *store.State, agent store.AgentHandle) iter.Seq[store.ContactH
 
 // OwnsContacts reports whether an agent owns a contact.
 func OwnsContacts(s *store.State, agent store.AgentHandle) bool {
-	_, ok := store.First(ContactsOf(s, agent))
+	_, ok := store.First(ContactsOwnedBy(s, agent))
 	return ok
 }
 
-// Redistributing reports whether the agent's work is still being passed on.
-func Redistributing(s *store.State, agent store.AgentHandle) bool {
-	_, ok := s.Chores.Get(store.ChoreKey{Kind: store.ChoreRedistribute, Agent: agent})
+// IsRedistributing reports whether the agent's work is still being passed on.
+func IsRedistributing(s *store.State, agent store.AgentHandle) bool {
+	_, ok := s.Chores.Get(store.JobKey{Kind: store.JobRedistribute, Agent: agent})
 	return ok
 }

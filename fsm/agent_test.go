@@ -19,7 +19,7 @@ func TestAgentWithEmail(t *testing.T) {
 		PutAgent{ID: "kris", Name: "Kris", Email: "kris@example.com"})
 	for address, want := range map[string]store.AgentID{"ann@EXAMPLE.com": "ann", "both@example.com": "", "": "", "nobody@example.com": "",
 		"KRIS@example.com": "kris", "kri\u017f@example.com": "", "\u212aris@example.com": ""} {
-		if agent, ok := h.state.Agents.WithEmail(address); agent.ID != want || ok != (want != "") {
+		if agent, ok := h.state.Agents.ByEmail(address); agent.ID != want || ok != (want != "") {
 			t.Errorf("%q is %q's, %v; want %q", address, agent.ID, ok, want)
 		}
 	}
@@ -37,12 +37,12 @@ func TestRedistributeInStepsWithinLimits(t *testing.T) {
 	h.mustApply(OpenConversation{ID: "colleague", Inbox: "i", Contact: "p4"}, AssignConversation{Conversation: "colleague", Agent: agentID(1)}, h.limitedAgent(0, 1))
 	departing := h.agentHandle(2)
 	h.mustApply(DeleteAgent{ID: agentID(2), ToTeam: "sales"})
-	if !Redistributing(h.state, departing) {
+	if !IsRedistributing(h.state, departing) {
 		t.Error("one entry did all the work")
 	}
 	h.finishJobs()
 	for agent, want := range map[store.AgentHandle]int{h.agentHandle(0): contacts / 2, h.agentHandle(1): contacts / 2, departing: 0} {
-		if got := len(slices.Collect(ContactsOf(h.state, agent))); got != want {
+		if got := len(slices.Collect(ContactsOwnedBy(h.state, agent))); got != want {
 			t.Errorf("agent %d owns %d contacts, want %d", agent, got, want)
 		}
 	}
@@ -71,7 +71,7 @@ func TestRedistributionContinuesWhereTheLastEnded(t *testing.T) {
 			h.mustApply(same, RedistributeAgent{Agent: agentID(i), ToTeam: "t"})
 		}
 		for i, n := range want {
-			if got := len(slices.Collect(ContactsOf(h.state, h.agentHandle(i)))); got != n {
+			if got := len(slices.Collect(ContactsOwnedBy(h.state, h.agentHandle(i)))); got != n {
 				t.Errorf("level %d: member %d got %d contacts, want %d", level, i, got, n)
 			}
 		}
@@ -120,7 +120,7 @@ func suspendTargetAgent(s *directRouteFixture) {
 func TestNoRouteLeadsToASuspendedAgent(t *testing.T) {
 	for route := range directRouteCount {
 		for _, strict := range []bool{false, true} {
-			if reachesDirectly(t, store.Semantics, route, strict, checkNotSuspended, suspendTargetAgent) {
+			if reachesDirectly(t, store.MaxFeatureLevel, route, strict, checkNotSuspended, suspendTargetAgent) {
 				t.Errorf("%s, strict %t: the suspended agent got the conversation", directRouteCases[route].name, strict)
 			}
 		}
@@ -128,16 +128,16 @@ func TestNoRouteLeadsToASuspendedAgent(t *testing.T) {
 }
 
 func TestSuspensionReleasesReservations(t *testing.T) {
-	s := newDirectRouteFixture(t, store.Semantics, true)
+	s := newDirectRouteFixture(t, store.MaxFeatureLevel, true)
 	s.inbox.Assignment.WhenOwnerAbsent = "wait"
 	s.mustApply(s.inbox, PutContactOwner{Contact: "p", Agent: "z"}, PutPresence{Agent: "z", Status: "away"}, openCommand("before"))
-	if s.conversation("before").Assignment.For == 0 {
+	if s.conversation("before").Assignment.ReservedFor == 0 {
 		t.Fatal("the conversation does not wait for its owner")
 	}
 	suspendTargetAgent(s)
 	s.mustApply(openCommand("after"))
 	for _, id := range []store.ConversationID{"before", "after"} {
-		if c := s.conversation(id); s.state.Agents.IDOf(c.Holder()) != "ann" || s.state.Agents.IDOf(store.CustomerOf(s.state, c).Owner) != "z" {
+		if c := s.conversation(id); s.state.Agents.IDOf(c.CurrentAssignee()) != "ann" || s.state.Agents.IDOf(store.ContactOf(s.state, c).Owner) != "z" {
 			t.Errorf("%s: %+v, want it with ann, and the contact with z", id, c.Assignment)
 		}
 	}

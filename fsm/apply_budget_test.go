@@ -229,9 +229,9 @@ func TestKeysExpireInBatches(t *testing.T) {
 	h.mustApplyAll(openCommands("c", 1000))
 	last := h.item(openCommand("c0999"))
 
-	h.nowMs += store.MintedKeyLifeMs + 1
+	h.nowMs += store.GeneratedKeyLifetimeMs + 1
 	for want := 1000 - StepsPerEntry; want > 0; want -= StepsPerEntry {
-		if due, ok := h.state.NextDue(); !ok || due > h.nowMs+store.MintedKeyLifeMs {
+		if due, ok := h.state.NextDue(); !ok || due > h.nowMs+store.GeneratedKeyLifetimeMs {
 			t.Fatalf("the next entry is due at %d, %v, with %d expired keys", due, ok, h.state.Keys.Len())
 		}
 		h.apply()
@@ -240,12 +240,12 @@ func TestKeysExpireInBatches(t *testing.T) {
 		}
 	}
 	// Of the last ones each is expired; one of them is used again.
-	var dead store.KeyRow
+	var dead store.IdempotencyRow
 	for row := range h.state.Keys.All() {
 		dead = row
 	}
 	for i := range 1000 {
-		if key := (store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(h.keyCount - 1 - i)}); key.Hash() == dead.Hash {
+		if key := (store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: fmt.Sprint(h.keyCount - 1 - i)}); key.Hash() == dead.Hash {
 			last.Key = key.Bytes()
 		}
 	}
@@ -310,7 +310,7 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 	if len(order) != many || order[0] != "c0000" || order[many-1] != "c0999" {
 		t.Fatalf("%d came back", len(order))
 	}
-	if c := h.conversation("c0000"); h.state.OpenOf(c.Assignment.Assignee) != 1 {
+	if c := h.conversation("c0000"); h.state.OpenCount(c.Assignment.Assignee) != 1 {
 		t.Errorf("what was given to her meanwhile is %+v", c.Assignment)
 	}
 	if due, _ := h.state.NextDue(); due == 0 {

@@ -49,7 +49,7 @@ func TestCostOfAssignment(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	for _, items := range made {
 		h.apply(items...)
-		view = store.ViewOf(h.state, view)
+		view = store.ReadView(h.state, view)
 	}
 	runtime.ReadMemStats(&after)
 	if n := view.Conversations.Len(); n != existing+entries*batch {
@@ -78,7 +78,7 @@ func requireCostWithin(t *testing.T, what string, got, limit uint64) {
 // name of its place.
 func TestCostOfAttributes(t *testing.T) {
 	fields := map[string]string{"campaign": "spring", "source": "landing page", "plan": "pro", "seats": "12"}
-	var check store.Checker
+	var check store.Validator
 	const limit = 8
 	if got := testing.AllocsPerRun(100, func() { checkFields(&check, "/attributes", fields) }); got > limit || check.Err() != nil {
 		t.Errorf("%.0f allocations, the limit is %d: %v", got, limit, check.Err())
@@ -103,7 +103,7 @@ func newLargeHarness(b *testing.B, n int) (*harness, float64) {
 		}
 		batch = append(batch, openCommandNumbered(i, n/10))
 		if len(batch) > MaxEntryItems-2 {
-			h.nowMs += store.MintedKeyLifeMs + 1
+			h.nowMs += store.GeneratedKeyLifetimeMs + 1
 			h.mustApply(batch...)
 			batch = batch[:0]
 		}
@@ -146,7 +146,7 @@ func BenchmarkOpen(b *testing.B) {
 				h.apply(h.item(openCommandNumbered(next, existing/10)))
 				next++
 				if every > 0 && n%every == 0 {
-					view = store.ViewOf(h.state, view)
+					view = store.ReadView(h.state, view)
 				}
 			}
 			b.ReportMetric(size, "B/conversation")

@@ -284,7 +284,7 @@ func conversationGrowthCases() []growthCase {
 	offering := PutTeam{ID: "small", Name: "Small", Members: []TeamMember{{Agent: "spare"}}, Rotation: &store.RotationSettings{OfferSeconds: new(uint32(30))}}
 	offer := func(h *harness) store.OfferHandle {
 		agent, _ := h.state.Agents.ByID("spare")
-		row, _ := h.state.Offers.OfAgent(agent.Handle)
+		row, _ := h.state.Offers.OpenOfAgent(agent.Handle)
 		return row.Handle
 	}
 	decision := func(h *harness) string { return h.state.LastDecision(h.conversation("c")).String() }
@@ -347,7 +347,7 @@ func contactGrowthCases() []growthCase {
 		growthCaseOf("account_settings.put", PutAccountSettings{Field: "firm"}).growsWith("waiting"), // any contact may be in another account
 		growthCaseOf("numbering.put", PutNumbering{Region: "DE"}),
 		growthCaseFrom("addresses.read", func(h *harness) Command {
-			return ReadAddresses{Rules: 1, From: h.state.AddressPass.Next, Next: h.state.AddressPass.Next + 1}
+			return ReadAddresses{Rules: 1, From: h.state.AddressNormalization.Next, Next: h.state.AddressNormalization.Next + 1}
 		}),
 	}
 }
@@ -360,7 +360,7 @@ func teamGrowthCases() []growthCase {
 	away, free := PutPresence{Agent: "novice", Status: "away"}, CloseConversation{"c-novice"}
 	plan := func(h *harness) Command { return PutPresence{Agent: "novice", Status: "away", From: h.inAnHour()} }
 	credit, skip := CreditTurns{Team: "t", Agent: "novice"}, SkipTurn{Team: "t", Agent: "novice"}
-	berlin := store.Zone{Name: "Europe/Berlin", Offsets: berlin}
+	berlin := store.TimeZone{Name: "Europe/Berlin", Offsets: berlin}
 	return []growthCase{
 		growthCaseOf("agent.put", free, agentWithAllSkills("novice", 1), PutAgent{ID: "novice", Name: "Novice", Skills: []string{"other"}}),
 		growthCaseOf("agent.presence", free, away, PutPresence{Agent: "novice", Status: "available"}),
@@ -414,7 +414,7 @@ func ruleGrowthCases() []growthCase {
 	rule := PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnTagApplied, Tag: "vip"},
 		Steps: []store.Step{{Webhook: &store.WebhookStep{URL: "https://crm.example/hook"}}}}}
 	publish, tag := PublishRule{"r"}, PutTag{"queued", "vip"}
-	run := func(h *harness) store.Run { row, _ := store.First(h.state.Runs.All()); return row }
+	run := func(h *harness) store.RuleRun { row, _ := store.First(h.state.Runs.All()); return row }
 	hours := func(h *harness) Command { return officeSchedule(newHorizon(h.nowMs, 1), "early") }
 	return []growthCase{
 		growthCaseOf("rule.put", rule),
@@ -427,7 +427,7 @@ func ruleGrowthCases() []growthCase {
 		growthCaseOf("criteria.put", PutCriteria{}),
 		growthCaseFrom("run.end", func(h *harness) Command { return EndRun{run(h).Handle} }, rule, publish, tag),
 		growthCaseFrom("run.answer", func(h *harness) Command {
-			return AnswerRun{WebhookTry: store.WebhookTry{Run: run(h).Handle, Call: run(h).Pending.Call, Try: run(h).Pending.Tries}, OK: true, Status: 200}
+			return AnswerRun{WebhookTry: store.WebhookTry{Run: run(h).Handle, Call: run(h).Pending.Call, Try: run(h).Pending.Attempts}, OK: true, Status: 200}
 		}, rule, publish, tag),
 		growthCaseFrom("schedule.put", hours),
 		growthCaseFrom("schedule.delete", func(h *harness) Command { h.mustApply(hours(h)); return DeleteSchedule{"office"} }),
@@ -464,7 +464,7 @@ func accessGrowthCases() []growthCase {
 		growthCaseOf("session.begin", signIn),
 		growthCaseFrom("session.note", func(h *harness) Command {
 			session, _ := store.First(h.state.Sessions.All())
-			return NoteSessions{[]store.SessionMark{store.MarkOf(session.Hash)}}
+			return NoteSessions{[]store.SessionID{store.SessionIDOf(session.Hash)}}
 		}, signIn),
 		growthCaseOf("agent.sign_out", signIn, SignOut{"spare"}),
 		growthCaseOf("agent.identity_unlink", signIn, UnlinkIdentity{"spare"}),
@@ -476,7 +476,7 @@ func connectorGrowthCases() []growthCase {
 	link, customer := LinkConversation{"cw", "51", "", "queued"}, store.Sender{Address: "+15550111"}
 	ticket := Ticket{Connector: "cw", Remote: "52", Inbox: "idle", Customer: []store.Sender{customer}, Status: TicketOpen, AtMs: 5, FirstID: "t52", MintedContact: "new", MintedID: "c"}
 	failed := NoteFailedItem{Connector: "cw", Item: "ticket:51", Reason: "forbidden"}
-	calendar := PutCalendar{Agent: "novice", Zone: "UTC", Host: "calendar.example", Address: store.Sealed{1, 2}}
+	calendar := PutCalendar{Agent: "novice", Zone: "UTC", Host: "calendar.example", Address: store.EncryptedSecret{1, 2}}
 	return []growthCase{
 		growthCaseOf("connector.put", desk),
 		growthCaseOf("connector.delete", desk, link, DeleteConnector{"cw"}),
@@ -487,7 +487,7 @@ func connectorGrowthCases() []growthCase {
 		growthCaseOf("connector.item_note", desk, failed),
 		growthCaseOf("connector.items_retry", desk, failed, RetryFailedItems{Connector: "cw"}),
 		growthCaseOf("connector.items_dismiss", desk, failed, DismissFailedItems{Connector: "cw"}),
-		growthCaseOf("connector.secret_rotate", mailboxWithToken(1, "idle"), RotateConnectorSecret{"mail", "refresh_token", store.Sealed{1}, store.Sealed{2}}),
+		growthCaseOf("connector.secret_rotate", mailboxWithToken(1, "idle"), RotateConnectorSecret{"mail", "refresh_token", store.EncryptedSecret{1}, store.EncryptedSecret{2}}),
 		growthCaseOf("conversation.link", desk, link),
 		growthCaseOf("conversation.await", desk, AwaitConversation{"cw", "53", "", []store.Sender{customer}}),
 		growthCaseOf("conversation.import", desk, ImportConversation{Connector: "cw", Remote: "54", From: customer, ShareOut: true, MintedContact: "new", MintedID: "c"}),
@@ -510,16 +510,16 @@ func connectorGrowthCases() []growthCase {
 }
 
 func clusterGrowthCases() []growthCase {
-	secret := NewWebhookSecret{Given: store.Sealed{1}}
+	secret := NewWebhookSecret{Given: store.EncryptedSecret{1}}
 	hook := PutWebhook{ID: "w", Name: "W", URL: "https://crm.example/hook", NewWebhookSecret: secret}
-	node := AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Semantics: store.Semantics}
+	node := AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Semantics: store.MaxFeatureLevel}
 	return []growthCase{
 		growthCaseOf("term.begin", BeginTerm{Node: "n1", Term: 2, ClusterID: "test"}),
 		growthCaseOf("node.announce", node),
 		growthCaseOf("node.forget", node, ForgetNode{"n2"}),
 		growthCaseOf("checkpoint.begin", BeginCheckpoint{}),
 		growthCaseFrom("checkpoint.report", func(h *harness) Command { return ReportCheckpoint{Node: "n1", Index: h.state.Index, Hash: [32]byte{8}} }, BeginCheckpoint{}),
-		growthCaseOf("semantics.raise", RaiseSemantics{To: store.Semantics}),
+		growthCaseOf("semantics.raise", RaiseSemantics{To: store.MaxFeatureLevel}),
 		growthCaseOf("outgoing.pause", PauseOutgoing{}),
 		growthCaseOf("outgoing.resume", PauseOutgoing{}, ResumeOutgoing{}),
 		growthCaseOf("hosts.put", PutHosts{[]string{"crm.example.com"}}),
@@ -542,7 +542,7 @@ func clusterGrowthCases() []growthCase {
 		growthCaseOf("webhook.drop", hook, DropDeliveries{Webhook: "w", Waiting: true}),
 		growthCaseFrom("webhook.report", func(h *harness) Command {
 			row, _ := h.state.Webhooks.ByID("w")
-			return ReportDeliveries{Webhooks: []DeliveryReport{{Webhook: row.Handle, Era: row.Era}}, Term: 1}
+			return ReportDeliveries{Webhooks: []DeliveryReport{{Webhook: row.Handle, Era: row.Epoch}}, Term: 1}
 		}, hook),
 	}
 }

@@ -31,7 +31,7 @@ func TestKeysNeverCollide(t *testing.T) {
 	texts := []string{"", "a", "b", "aa", "ab", "a:b", "\x01", "\x02", "\x03", "\x01a", "agent:a", "0"}
 	seen := map[store.KeyHash]store.IdempotencyKey{}
 	rows := map[string]store.IdempotencyKey{}
-	for _, source := range []store.KeySource{store.KeyMessage, store.KeyClient, store.KeyMinted} {
+	for _, source := range []store.KeySource{store.KeyMessage, store.KeyClient, store.KeyGenerated} {
 		for _, scope := range texts {
 			for _, text := range texts {
 				k := store.IdempotencyKey{Source: source, Scope: scope, Text: text}
@@ -52,7 +52,7 @@ func TestKeysNeverCollide(t *testing.T) {
 func TestKeySourcesAndScopesAreDistinct(t *testing.T) {
 	h := newHarness(t)
 	keys := []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "1"}, {Source: store.KeyMessage, Scope: "web", Text: "1"}, {Source: store.KeyClient, Scope: "sms", Text: "1"}, {Source: store.KeyClient, Scope: "agent:a", Text: "1"},
-		{Source: store.KeyClient, Scope: "agent:b", Text: "1"}, {Source: store.KeyMinted, Scope: "", Text: "1-"}, {Source: store.KeyMinted, Scope: "", Text: "2-"}}
+		{Source: store.KeyClient, Scope: "agent:b", Text: "1"}, {Source: store.KeyGenerated, Scope: "", Text: "1-"}, {Source: store.KeyGenerated, Scope: "", Text: "2-"}}
 	for i, key := range keys {
 		if o := h.apply(h.itemWithKey(putAgent(i), key))[0]; o.Replayed || !o.Created {
 			t.Fatalf("%+v met another key: %+v", key, o)
@@ -78,7 +78,7 @@ func TestIdempotencyKeyLifetimes(t *testing.T) {
 	}{
 		{store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}, 24 * 60 * 60 * 1000},
 		{store.IdempotencyKey{Source: store.KeyMessage, Scope: "sms", Text: "k"}, 24 * 60 * 60 * 1000},
-		{store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: "k"}, 60 * 1000},
+		{store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: "k"}, 60 * 1000},
 	} {
 		h := newHarness(t)
 		first := h.apply(h.itemWithKey(putAgent(1), test.key))[0]
@@ -105,7 +105,7 @@ func TestIdempotencyKeyLifetimes(t *testing.T) {
 // TestRetriedItemIsAppliedOnce: an item is sent again at every moment until long
 // after it has expired. It is applied once, then answered, then refused.
 func TestRetriedItemIsAppliedOnce(t *testing.T) {
-	for _, key := range []store.IdempotencyKey{{Source: store.KeyMinted, Scope: "", Text: "x"}, {Source: store.KeyClient, Scope: "agent:a", Text: "x"}} {
+	for _, key := range []store.IdempotencyKey{{Source: store.KeyGenerated, Scope: "", Text: "x"}, {Source: store.KeyClient, Scope: "agent:a", Text: "x"}} {
 		h := newHarness(t)
 		h.setUpTeam(1, store.RotationSettings{})
 		it := h.itemWithKey(openCommand("c"), key)
@@ -215,7 +215,7 @@ func TestTooManyKeys(t *testing.T) {
 		t.Errorf("the limit is %d after a restore", restored.Settings.MaxKeys)
 	}
 
-	h.nowMs += store.MintedKeyLifeMs + 1
+	h.nowMs += store.GeneratedKeyLifetimeMs + 1
 	h.apply()
 	if o := h.apply(h.item(putAgent(99)))[0]; o.Rejection != nil {
 		t.Fatalf("there is room again: %s", o.Rejection.Detail)
@@ -225,14 +225,14 @@ func TestTooManyKeys(t *testing.T) {
 // A keyTableFixture is a state and a plain map that must hold the same idempotency keys.
 type keyTableFixture struct {
 	state     *store.State
-	reference map[store.KeyHash]store.KeyRow
+	reference map[store.KeyHash]store.IdempotencyRow
 }
 
 func (p keyTableFixture) put(r *rand.Rand) {
 	counter := func() uint64 { return r.Uint64N(1<<40 + 1<<35) } // a few are too large for a slot
 	// Few prefixes and few hashes, so that prefixes collide and keys are used again.
-	row := store.KeyRow{Hash: store.KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: store.KeyHash{byte(r.IntN(256))},
-		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: store.Subject{Noun: store.NounConversation, Handle: counter()}, Seq: counter(), Index: counter()}
+	row := store.IdempotencyRow{Hash: store.KeyHash{0: byte(r.IntN(256)), 1: 255, 2: 255, 3: 255, 15: byte(r.IntN(16))}, Request: store.KeyHash{byte(r.IntN(256))},
+		ExpiresMs: p.state.NowMs + 40, Created: r.IntN(2) == 0, Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: counter()}, Seq: counter(), Index: counter()}
 	switch r.IntN(16) {
 	case 0:
 		row.Rejection = &store.Rejection{Reason: store.NotFound}
@@ -251,8 +251,8 @@ func (p keyTableFixture) put(r *rand.Rand) {
 	p.reference[row.Hash] = row
 }
 
-func (p keyTableFixture) sorted(byExpiry bool) []store.KeyRow {
-	return slices.SortedFunc(maps.Values(p.reference), func(a, b store.KeyRow) int {
+func (p keyTableFixture) sorted(byExpiry bool) []store.IdempotencyRow {
+	return slices.SortedFunc(maps.Values(p.reference), func(a, b store.IdempotencyRow) int {
 		if byExpiry && a.ExpiresMs != b.ExpiresMs {
 			return cmp.Compare(a.ExpiresMs, b.ExpiresMs)
 		}
@@ -290,7 +290,7 @@ func (p keyTableFixture) check(t *testing.T) {
 // that are written to, successors, restores, and slot numbers that wrap around.
 func TestKeysMatchAMap(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	p := keyTableFixture{store.NewState(), map[store.KeyHash]store.KeyRow{}}
+	p := keyTableFixture{store.NewState(), map[store.KeyHash]store.IdempotencyRow{}}
 	p.state.Keys.Log.Base = math.MaxUint32 - 2*store.ChunkSlots
 	var earlier []keyTableFixture
 	for round := range 240 {
@@ -307,7 +307,7 @@ func TestKeysMatchAMap(t *testing.T) {
 		case round%120 == 119:
 			p.state = restoreSnapshot(t, snapshotBytes(t, p.state))
 		case round%40 == 19:
-			p.state = store.Successor(p.state)
+			p.state = store.WritableClone(p.state)
 		default:
 			left.state = p.state.Clone()
 			left.put(r)
@@ -329,10 +329,10 @@ func TestKeysMatchAMap(t *testing.T) {
 // the previous view.
 func TestViewsShareUnchangedTables(t *testing.T) {
 	h := newFullHarness(t)
-	views, want := []*store.State{store.ViewOf(h.state, nil)}, [][]byte{snapshotBytes(t, h.state)}
+	views, want := []*store.State{store.ReadView(h.state, nil)}, [][]byte{snapshotBytes(t, h.state)}
 	for _, c := range []Command{putAgent(90), PutContact{ID: "seen", Name: "Seen"}, PutAgent{ID: agentID(90), Name: "Renamed"}, EraseContact{"seen"}} {
 		h.mustApply(c)
-		view := store.ViewOf(h.state, views[len(views)-1])
+		view := store.ReadView(h.state, views[len(views)-1])
 		if dumpDerivedState(view) != dumpDerivedState(h.state) {
 			t.Fatalf("after %T: %s", c, firstDifference(dumpDerivedState(view), dumpDerivedState(h.state)))
 		}

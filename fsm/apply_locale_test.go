@@ -66,7 +66,7 @@ func applyLocaleLog(t *testing.T, path string) {
 	if err := cbor.Unmarshal(data, &entries); err != nil {
 		t.Fatal(err)
 	}
-	s, events := store.NewState(), map[store.Event]int{}
+	s, events := store.NewState(), map[store.EventType]int{}
 	for i, entry := range entries {
 		out, err := Apply(s, uint64(i+1), entry)
 		if err != nil {
@@ -98,15 +98,15 @@ func localeTestEntries() (entries []Entry) {
 		e := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: nowMs}
 		for _, c := range commands {
 			n++
-			it := NewItem(c, "system:test", "asserted", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(n)})
+			it := NewItem(c, "system:test", "asserted", store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: fmt.Sprint(n)})
 			it.NotAfterMs = nowMs + 60_000
 			e.Items = append(e.Items, it)
 		}
 		entries = append(entries, e)
 	}
-	ahead := store.Horizon{Zones: "2026a", FromMs: nowMs, UntilMs: nowMs + 3*store.DayMs}
+	ahead := store.ScheduleHorizon{Zones: "2026a", FromMs: nowMs, UntilMs: nowMs + 3*store.DayMs}
 	for i := int64(1); i <= 20; i++ {
-		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: nowMs + i*3*3_600_000, On: uint32(i % 4)})
+		ahead.Transitions = append(ahead.Transitions, store.ScheduleTransition{AtMs: nowMs + i*3*3_600_000, On: uint32(i % 4)})
 	}
 	entry(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 	entry(PutAgent{ID: "a", Name: "İrem"}, PutAgent{ID: "b", Name: "Zoë"}, PutPresence{Agent: "a", Status: "available"},

@@ -9,9 +9,9 @@ import (
 func renderTemplate(template string, g store.TemplateRows) string {
 	var text strings.Builder
 	for rest, more := template, true; more; {
-		before, name, otherwise, after, found, whole := store.NextField(rest)
+		before, name, otherwise, after, found, whole := store.CutPlaceholder(rest)
 		text.WriteString(before)
-		if of := store.GreetingField(name); found && of != nil {
+		if of := store.GreetingPlaceholder(name); found && of != nil {
 			if value := of(g); value != "" {
 				text.WriteString(value)
 			} else {
@@ -33,14 +33,14 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 	g := store.TemplateRows{}
 	g.Team, _ = s.Teams.Get(rec.Team)
 	contact, _ := s.Contacts.Get(rec.Contact)
-	g.Contact = store.SurvivorOf(s, contact)
+	g.Contact = store.MergeSurvivor(s, contact)
 	template := templateOf(s, rec, g.Team)
 	if template == "" || g.Contact.ErasedMs != 0 {
 		return "", false
 	}
 	g.Agent, _ = s.Agents.Get(rec.Agent)
 	g.Inbox, _ = s.Inboxes.Get(rec.Inbox)
-	g.Conversation, _ = store.EverConversation(s, rec.Conversation)
+	g.Conversation, _ = store.ConversationIncludingDeleted(s, rec.Conversation)
 	return renderTemplate(template, g), true
 }
 
@@ -48,7 +48,7 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 // AssignmentMessageDue if the record assigns an agent whom the customer has not been told about and
 // the team has a template. The caller stores the conversation.
 func (tx *Tx) emitAssignmentMessage(rec *store.Record, about *store.Conversation) {
-	if rec.Decision == nil || about.Holder() == 0 || about.Holder() == about.Greeted ||
+	if rec.Decision == nil || about.CurrentAssignee() == 0 || about.CurrentAssignee() == about.Greeted ||
 		about.Lead || about.Status == store.StatusPending || about.Status == store.StatusClosed {
 		return
 	}
@@ -56,23 +56,23 @@ func (tx *Tx) emitAssignmentMessage(rec *store.Record, about *store.Conversation
 	if team.Greeting == "" {
 		return
 	}
-	if contact := store.CustomerOf(tx.State, *about); contact.Blocked || contact.ErasedMs != 0 {
+	if contact := store.ContactOf(tx.State, *about); contact.Blocked || contact.ErasedMs != 0 {
 		return
 	}
-	about.Greeted = about.Holder()
+	about.Greeted = about.CurrentAssignee()
 	tx.emit(store.Record{Event: store.AssignmentMessageDue, Agent: about.Greeted}, about)
 }
 
 // awaitsAssignee reports whether a message step must wait for c to be assigned.
 func (tx *Tx) awaitsAssignee(c store.Conversation) bool {
-	return tx.Semantics >= 7 && !c.Lead && c.Status != store.StatusClosed && (c.Holder() == 0 || c.Status == store.StatusPending)
+	return tx.FeatureLevel >= 7 && !c.Lead && c.Status != store.StatusClosed && (c.CurrentAssignee() == 0 || c.Status == store.StatusPending)
 }
 
 // deferStepMessage stores the current step on c, replacing an earlier one. A step without a template
 // needs no entry, because greet sends the team's message with every new assignee.
 func (tx *Tx) deferStepMessage(s *store.MessageStep, exec *ruleExecution, c store.Conversation) {
 	if s.Template != "" {
-		c.Deferred = &store.DeferredMessage{Rule: exec.run.Rule, Edition: exec.run.Edition, Run: exec.run.Handle, Step: uint16(exec.currentStep)}
+		c.Deferred = &store.DeferredMessage{Rule: exec.run.Rule, Version: exec.run.Version, Run: exec.run.Handle, Step: uint16(exec.currentStep)}
 		tx.Conversations.Put(c)
 	}
 }
@@ -83,14 +83,14 @@ func (tx *Tx) emitDeferredMessage(c *store.Conversation) {
 	if c.Status == store.StatusClosed {
 		c.Deferred = nil
 	}
-	if c.Deferred == nil || c.Holder() == 0 || c.Status != store.StatusOpen {
+	if c.Deferred == nil || c.CurrentAssignee() == 0 || c.Status != store.StatusOpen {
 		return
 	}
-	ruling, ok := c.Deferred.Ruling(tx.State)
+	ruling, ok := c.Deferred.RuleStep(tx.State)
 	c.Deferred = nil
-	if contact := store.CustomerOf(tx.State, *c); !ok || contact.Blocked || contact.ErasedMs != 0 {
+	if contact := store.ContactOf(tx.State, *c); !ok || contact.Blocked || contact.ErasedMs != 0 {
 		return
 	}
-	c.Greeted = c.Holder()
-	tx.emit(store.Record{Event: store.AssignmentMessageDue, Agent: c.Greeted, Telling: store.Telling{Ruling: ruling}}, c)
+	c.Greeted = c.CurrentAssignee()
+	tx.emit(store.Record{Event: store.AssignmentMessageDue, Agent: c.Greeted, EventDetails: store.EventDetails{RuleDetails: ruling}}, c)
 }

@@ -10,7 +10,7 @@ import (
 
 func init() {
 	maps.Copy(laterRows, map[string]any{
-		"conversations, with a deferred message": store.Conversation{Handle: 1, ID: "c1", Deferred: &store.DeferredMessage{Rule: 2, Edition: 3, Run: 4, Step: 5}},
+		"conversations, with a deferred message": store.Conversation{Handle: 1, ID: "c1", Deferred: &store.DeferredMessage{Rule: 2, Version: 3, Run: 4, Step: 5}},
 	})
 }
 

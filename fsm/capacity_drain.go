@@ -10,7 +10,7 @@ import (
 
 // spendDrainAllowance deducts a turn from a draining member's allowance.
 func (tx *Tx) spendDrainAllowance(team store.Team, agent store.AgentHandle) {
-	m, ok := tx.Members.Of(team.Handle, agent)
+	m, ok := tx.Members.Lookup(team.Handle, agent)
 	if !ok || !m.Draining {
 		return
 	}
@@ -28,7 +28,7 @@ func (tx *Tx) spendDrainAllowance(team store.Team, agent store.AgentHandle) {
 // agent could take if eligible.
 func hasQueuedFor(s *store.State, team store.Team, agent store.AgentHandle, without store.ConversationHandle) bool {
 	_, found := lineSearch{team: team.Handle, agent: agent, without: without, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
-		return !store.WasAsked(c, agent) && criteriaOf(s, c).allows(agent)
+		return !store.WasOffered(c, agent) && criteriaOf(s, c).allows(agent)
 	}}.first(s)
 	return found
 }
@@ -39,7 +39,7 @@ func (tx *Tx) updateDrainingAfterDequeue(team store.Team, c *store.Conversation)
 	if _, drains := store.First(tx.Members.DrainingIn(team.Handle)); !drains {
 		return
 	}
-	line := store.LineOf(c)
+	line := store.QueueLineOf(c)
 	for at := range tx.Conversations.Lines.From(store.LineKey{QueueLine: line, QueueKey: store.QueueKey{Team: team.Handle}}) {
 		if at.Team != team.Handle || at.QueueLine != line {
 			break
@@ -56,7 +56,7 @@ func (tx *Tx) updateDrainingAfterDequeue(team store.Team, c *store.Conversation)
 }
 
 func (tx *Tx) endDrainingOf(team store.Team, agent store.AgentHandle) {
-	m, _ := tx.Members.Of(team.Handle, agent)
+	m, _ := tx.Members.Lookup(team.Handle, agent)
 	tx.Timers.Delete(m.Timer())
 	m.Draining, m.Allowance, m.AllowanceMs = false, 0, 0
 	if m.Verdict == rotation.DrainAllowance {
@@ -77,7 +77,7 @@ func (tx *Tx) endDraining(team store.Team) {
 }
 
 func (tx *Tx) refillDrainAllowance(team store.Team, agent store.AgentHandle) {
-	m, ok := tx.Members.Of(team.Handle, agent)
+	m, ok := tx.Members.Lookup(team.Handle, agent)
 	if !ok || !m.Draining {
 		return
 	}
@@ -101,7 +101,7 @@ func (tx *Tx) refillDrainAllowance(team store.Team, agent store.AgentHandle) {
 // serveHeldBack serves one held-back conversation that would lose a slot if the agent got c in
 // team. It reports whether there was one, in which case the caller must check the agent's limits
 // again, and whether the agent got it. The caller pays the step.
-func (tx *Tx) serveHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.Event) (served, taken bool) {
+func (tx *Tx) serveHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.EventType) (served, taken bool) {
 	handle := tx.firstHeldBack(team, c, agent)
 	if handle == 0 {
 		return false, false
@@ -112,7 +112,7 @@ func (tx *Tx) serveHeldBack(team store.TeamHandle, c *store.Conversation, agent 
 	}
 	other, _ := tx.Teams.Get(row.Assignment.Team)
 	a, _ := tx.Agents.Get(agent)
-	m, _ := tx.Members.Of(other.Handle, agent)
+	m, _ := tx.Members.Lookup(other.Handle, agent)
 	drained := isOutOfAllowance(m)
 	if drained {
 		tx.Timers.Delete(m.Timer())
@@ -123,7 +123,7 @@ func (tx *Tx) serveHeldBack(team store.TeamHandle, c *store.Conversation, agent 
 	if ch := pickNext(tx.State, other, &row); ch.Found {
 		tx.serveEarliest(other, row, ch, trigger)
 	}
-	if m, _ = tx.Members.Of(other.Handle, agent); m.Allowance > 0 || !drained {
+	if m, _ = tx.Members.Lookup(other.Handle, agent); m.Allowance > 0 || !drained {
 		tx.serveQueueLater(other.Handle) // the agent may still be eligible there
 	}
 	row, _ = tx.Conversations.Get(handle)
@@ -134,9 +134,9 @@ func isOutOfAllowance(m store.Member) bool { return m.Draining && m.Allowance ==
 
 // swapForHeldBack is serveHeldBack for the queued conversation c. If the agent is draining c's team
 // too, the conversation uses that allowance, so that the agent's queues drain no faster in total.
-func (tx *Tx) swapForHeldBack(team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.Event) bool {
+func (tx *Tx) swapForHeldBack(team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.EventType) bool {
 	served, taken := tx.serveHeldBack(team.Handle, c, agent, trigger)
-	if m, _ := tx.Members.Of(team.Handle, agent); taken && m.Allowance > 0 {
+	if m, _ := tx.Members.Lookup(team.Handle, agent); taken && m.Allowance > 0 {
 		tx.spendDrainAllowance(team, agent)
 	}
 	return served
@@ -144,10 +144,10 @@ func (tx *Tx) swapForHeldBack(team store.Team, c *store.Conversation, agent stor
 
 // assignReservedInOrder assigns the reserved conversation c and returns true, or serves a held-back
 // conversation instead.
-func (tx *Tx) assignReservedInOrder(c *store.Conversation, trigger store.Event) bool {
-	served, _ := tx.serveHeldBack(c.Assignment.Team, c, c.Assignment.For, trigger)
+func (tx *Tx) assignReservedInOrder(c *store.Conversation, trigger store.EventType) bool {
+	served, _ := tx.serveHeldBack(c.Assignment.Team, c, c.Assignment.ReservedFor, trigger)
 	if !served {
-		tx.assignReserved(c, c.Assignment.For, trigger)
+		tx.assignReserved(c, c.Assignment.ReservedFor, trigger)
 	}
 	return !served
 }
@@ -170,7 +170,7 @@ func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agen
 // to feature level 6: escalations, fallback agents, deputies, reopened conversations, and those
 // that follow a new owner.
 func (tx *Tx) yieldToHeldBackSince7(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
-	return tx.Semantics >= 7 && tx.yieldToHeldBack(team, c, agent)
+	return tx.FeatureLevel >= 7 && tx.yieldToHeldBack(team, c, agent)
 }
 
 // yieldToHeldBackForDeputy calls yieldToHeldBackSince7 for the agent who would get c in place of
@@ -201,12 +201,12 @@ func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent 
 		return 0
 	}
 	old, _ := tx.Conversations.Get(c.Handle)
-	has := store.ShareOf(&old)
+	has := store.LoadKeyOf(&old)
 	for _, at := range [...]store.LoadKey{{Agent: agent}, {Agent: agent, Team: team}, {Agent: agent, Inbox: c.Inbox}} {
-		if has.Agent == agent && (tx.Semantics < 7 || cmp.Or(at.Team, has.Team) == has.Team && cmp.Or(at.Inbox, has.Inbox) == has.Inbox) {
+		if has.Agent == agent && (tx.FeatureLevel < 7 || cmp.Or(at.Team, has.Team) == has.Team && cmp.Or(at.Inbox, has.Inbox) == has.Inbox) {
 			continue // c already has this slot
 		}
-		if limit, load := store.LimitOn(tx.State, at), store.LoadOf(tx.State, at); load < limit {
+		if limit, load := store.CapacityLimit(tx.State, at), store.LoadOf(tx.State, at); load < limit {
 			if handle := tx.firstHeldBackUnderLimit(at, c, min(limit-load, StepsPerEntry)); handle != 0 {
 				return handle
 			}
@@ -221,23 +221,23 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 	var best store.QueueKey
 	var n uint32
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(at.Agent)) {
-		m, _ := tx.Members.Of(handle, at.Agent)
+		m, _ := tx.Members.Lookup(handle, at.Agent)
 		if at.Team != 0 && at.Team != handle || !mayHoldBack(tx.State, m) {
 			continue
 		}
 		search := lineSearch{team: handle, agent: at.Agent, without: tx.routing, canTake: func(row *store.Conversation, _ store.AgentHandle) bool {
 			return (at.Inbox == 0 || at.Inbox == row.Inbox) && isBlockedOnlyByDrain(tx.State, m, row)
 		}}
-		if tx.Semantics >= queueOrderSince {
+		if tx.FeatureLevel >= queueOrderSince {
 			search.before = queueKeyOf(c)
 		}
 		search.forEachHead(tx.State, func(head *store.Conversation) bool {
 			ahead := countAhead(tx.State, head, c, free)
-			if ahead > 0 && (best.Handle == 0 || head.Place().Precedes(best)) {
-				best = head.Place()
+			if ahead > 0 && (best.Handle == 0 || head.QueueKey().Precedes(best)) {
+				best = head.QueueKey()
 			}
 			n += ahead
-			return n < free || head.Place().Precedes(best)
+			return n < free || head.QueueKey().Precedes(best)
 		})
 	}
 	if n < free {
@@ -248,7 +248,7 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 
 // mayHoldBack reports whether the queue of m's team can have a conversation that is held back from m.
 func mayHoldBack(s *store.State, m store.Member) bool {
-	if s.Queues.Find(m.Team) == nil || s.Semantics < queueOrderSince && !isOutOfAllowance(m) {
+	if s.Queues.Find(m.Team) == nil || s.FeatureLevel < queueOrderSince && !isOutOfAllowance(m) {
 		return false
 	}
 	return hasQueuedOverrides(s, m.Team) || isBlockedOnlyByDrain(s, m, &store.Conversation{})
@@ -256,7 +256,7 @@ func mayHoldBack(s *store.State, m store.Member) bool {
 
 // countAhead returns how many conversations of a line, from head on, are ahead of c, up to limit.
 func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n uint32) {
-	from := store.LineKey{QueueLine: store.LineOf(head), QueueKey: head.Place()}
+	from := store.LineKey{QueueLine: store.QueueLineOf(head), QueueKey: head.QueueKey()}
 	for next := range s.Conversations.Lines.From(from) {
 		if n == limit || next.Team != from.Team || next.QueueLine != from.QueueLine || !isServedBefore(s, s.Conversations.Find(next.Handle), c) {
 			break
@@ -270,7 +270,7 @@ func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n ui
 // for the drain allowance.
 func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation) bool {
 	team, _ := s.Teams.Get(m.Team)
-	team, m.Draining = store.OverrideOf(c).Over(team), false
-	return !store.ClosesOnAssignment(c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !store.WasAsked(c, m.Agent) &&
-		store.VerdictOver(s, team, c, m) == rotation.Eligible && criteriaOf(s, c).allowsWithCapacity(m.Agent)
+	team, m.Draining = store.PolicyOverrideOf(c).ApplyTo(team), false
+	return !store.ClosesOnAssignment(c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !store.WasOffered(c, m.Agent) &&
+		store.MemberVerdictFor(s, team, c, m) == rotation.Eligible && criteriaOf(s, c).allowsWithCapacity(m.Agent)
 }

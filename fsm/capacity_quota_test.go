@@ -10,19 +10,19 @@ import (
 )
 
 // berlin has the offsets of Europe/Berlin in 2027.
-var berlin = []store.Offset{{Seconds: 3600}, {FromMs: utcMs("2027-03-28 01:00"), Seconds: 7200}, {FromMs: utcMs("2027-10-31 01:00"), Seconds: 3600}}
+var berlin = []store.ZoneOffset{{Seconds: 3600}, {FromMs: utcMs("2027-03-28 01:00"), Seconds: 7200}, {FromMs: utcMs("2027-10-31 01:00"), Seconds: 3600}}
 
 func init() {
 	samples = append(samples, CreditTurns{Team: "sales", Agent: "uk", Turns: uint32Ptr(3), Reason: "no-shows"}, CancelCredits{"sales", "uk"}, EndWrapUp{"uk"},
-		RefreshZone{"sales", store.Zone{Name: "Europe/Berlin", Offsets: berlin}})
+		RefreshZone{"sales", store.TimeZone{Name: "Europe/Berlin", Offsets: berlin}})
 	laterSamples["later entry of team.put, quotas and totals"] = PutTeam{ID: "sales", Name: "Sales", TimeZone: "Europe/Berlin", Offsets: berlin, WrapUpSeconds: 30,
 		Rate:     &RateSettings{Limit: 5, Period: "week", Agents: map[store.AgentID]uint32{"uk": 2}},
 		Rotation: &store.RotationSettings{Strategy: "fewest_given", Period: "day", CountManual: new(false), CountOwned: new(false), MaxCatchUp: uint32Ptr(2)}}
 	laterSamples["later entry of rotation.skip, several turns"] = SkipTurn{Team: "sales", Agent: "uk", Turns: uint32Ptr(3)}
-	laterRows["teams, quotas and totals"] = store.Team{Handle: 1, ID: "sales", Zone: &store.Zone{Name: "Europe/Berlin", Offsets: berlin}, WrapUpMs: 2,
-		Rate: store.Rate{Period: store.PeriodWeek, Agents: []store.AgentLimit{{Agent: 3, Open: 4}}}, Rotation: store.Rotation{Strategy: store.FewestGiven, Totals: store.Totals{Per: store.PeriodDay, IgnoreManual: true, IgnoreOwned: true, CatchUp: 5}}}
-	laterRows["members, a total and skips"] = store.Member{Team: 1, Agent: 2, Skips: true, MoreSkips: 3, Total: store.Total{FromMs: 4, Count: 5, Level: 6}}
-	laterRows["credits, granted"] = store.Credit{Team: 1, Agent: 2, Seq: 3, Granted: 4}
+	laterRows["teams, quotas and totals"] = store.Team{Handle: 1, ID: "sales", Zone: &store.TimeZone{Name: "Europe/Berlin", Offsets: berlin}, WrapUpMs: 2,
+		Rate: store.RateLimit{Period: store.PeriodWeek, Agents: []store.AgentLimit{{Agent: 3, Open: 4}}}, Rotation: store.Rotation{Strategy: store.FewestGiven, Totals: store.TotalsSettings{Per: store.PeriodDay, IgnoreManual: true, IgnoreOwned: true, CatchUp: 5}}}
+	laterRows["members, a total and skips"] = store.Member{Team: 1, Agent: 2, Skips: true, MoreSkips: 3, Total: store.MemberTotal{FromMs: 4, Count: 5, Level: 6}}
+	laterRows["credits, granted"] = store.TurnCredit{Team: 1, Agent: 2, Seq: 3, Granted: 4}
 	laterRows["agents, in wrap-up"] = store.Agent{Handle: 1, ID: "uk", WrapUpMs: 2}
 }
 
@@ -85,12 +85,12 @@ func (h *quotaHarness) refund(n int) {
 }
 
 func TestPeriodSpans(t *testing.T) {
-	zone := &store.Zone{Offsets: berlin}
-	midnightJumps := &store.Zone{Offsets: []store.Offset{{Seconds: -5 * 3600}, {FromMs: utcMs("2027-03-14 05:00"), Seconds: -4 * 3600}, {FromMs: utcMs("2027-11-07 05:00"), Seconds: -5 * 3600}}}
-	setBackAfterMidnight := &store.Zone{Offsets: []store.Offset{{Seconds: 3600}, {FromMs: utcMs("2027-11-06 23:01")}}}
+	zone := &store.TimeZone{Offsets: berlin}
+	midnightJumps := &store.TimeZone{Offsets: []store.ZoneOffset{{Seconds: -5 * 3600}, {FromMs: utcMs("2027-03-14 05:00"), Seconds: -4 * 3600}, {FromMs: utcMs("2027-11-07 05:00"), Seconds: -5 * 3600}}}
+	setBackAfterMidnight := &store.TimeZone{Offsets: []store.ZoneOffset{{Seconds: 3600}, {FromMs: utcMs("2027-11-06 23:01")}}}
 	for _, test := range []struct {
-		zone            *store.Zone
-		period          store.Period
+		zone            *store.TimeZone
+		period          store.CalendarPeriod
 		at, from, until string
 	}{
 		{nil, store.PeriodDay, "2027-01-15 00:00", "2027-01-15 00:00", "2027-01-16 00:00"},
@@ -104,7 +104,7 @@ func TestPeriodSpans(t *testing.T) {
 		{midnightJumps, store.PeriodDay, "2027-11-07 05:30", "2027-11-07 04:00", "2027-11-08 05:00"},
 		{setBackAfterMidnight, store.PeriodDay, "2027-11-06 23:30", "2027-11-06 23:00", "2027-11-08 00:00"},
 	} {
-		if from, until := test.zone.Span(test.period, utcMs(test.at)); from != utcMs(test.from) || until != utcMs(test.until) {
+		if from, until := test.zone.PeriodBounds(test.period, utcMs(test.at)); from != utcMs(test.from) || until != utcMs(test.until) {
 			t.Errorf("the %s of %s is %s to %s, want %s to %s", test.period, test.at, formatTime(from), formatTime(until), test.from, test.until)
 		}
 	}
@@ -129,7 +129,7 @@ func TestQuotaOfOneAgentOnly(t *testing.T) {
 	h := newQuotaHarness(t, PutTeam{Rate: &RateSettings{Period: "month", Agents: map[store.AgentID]uint32{agentID(0): 1}}})
 	h.openAndWantAssignees("0121212")
 	h.mustApply(DeleteAgent{ID: agentID(0)})
-	if team, _ := h.state.Teams.ByID("t"); team.Rate.Limits() || team.Rate.Period != 0 {
+	if team, _ := h.state.Teams.ByID("t"); team.Rate.HasLimits() || team.Rate.Period != 0 {
 		t.Errorf("the rate of a deleted agent remains: %+v", team.Rate)
 	}
 }
@@ -166,7 +166,7 @@ func TestFewestGiven(t *testing.T) {
 	h.mustApply(SkipTurn{Team: "t", Agent: agentID(0), Turns: uint32Ptr(2)}, CreditTurns{Team: "t", Agent: agentID(2), Turns: uint32Ptr(2)})
 	team, _ := h.state.Teams.ByID("t")
 	var forecast strings.Builder
-	for _, agent := range h.state.NextTurns(team, 0, 12) {
+	for _, agent := range h.state.ForecastTurns(team, 0, 12) {
 		forecast.WriteString(string(h.state.Agents.IDOf(agent)[4:]))
 	}
 	h.openAndWantAssignees("221212012012") // the strategy does not take the corrections back
@@ -256,7 +256,7 @@ func TestQuotaSettings(t *testing.T) {
 		"/rotation/period":       {Rotation: &store.RotationSettings{Period: "year"}},
 		"/rotation/max_catch_up": {Rotation: &store.RotationSettings{MaxCatchUp: uint32Ptr(store.MaxCatchUp + 1)}},
 		"/wrap_up_seconds":       {WrapUpSeconds: MaxWrapUpSeconds + 1},
-		"/time_zone":             {TimeZone: "X", Offsets: []store.Offset{{FromMs: 2}, {FromMs: 1}}},
+		"/time_zone":             {TimeZone: "X", Offsets: []store.ZoneOffset{{FromMs: 2}, {FromMs: 1}}},
 	} {
 		team.ID, team.Name = "t", "T"
 		if r := h.mustReject(team); len(r.Fields) != 1 || r.Fields[0].Pointer != pointer {
@@ -264,11 +264,11 @@ func TestQuotaSettings(t *testing.T) {
 		}
 	}
 	for want, team := range map[uint32]PutTeam{
-		store.FirstSemantics: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds},
+		store.FirstFeatureLevel: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds},
 			Rotation: &store.RotationSettings{Period: "month", CountManual: new(true), CountOwned: new(true), MaxCatchUp: uint32Ptr(store.DefaultCatchUp)}},
 		8: {Rate: &RateSettings{Limit: 1, WindowSeconds: shortWindowSeconds + 1}},
 	} {
-		if got := h.item(team).Needs(); got != want {
+		if got := h.item(team).RequiredFeatureLevel(); got != want {
 			t.Errorf("%+v needs feature level %d, want %d", team.Rate, got, want)
 		}
 	}
@@ -286,7 +286,7 @@ func newWrapUpHarness(t *testing.T) *quotaHarness {
 
 func (h *quotaHarness) wantHeld(id store.ConversationID, agent int) {
 	h.t.Helper()
-	if at := h.conversation(id).Assignment; at.Cause != store.CauseOwnerWrapUp || at.For != h.agentHandle(agent) || at.Assignee != 0 {
+	if at := h.conversation(id).Assignment; at.Cause != store.CauseOwnerWrapUp || at.ReservedFor != h.agentHandle(agent) || at.Assignee != 0 {
 		h.t.Fatalf("%s is not held for the wrap-up of %s: %+v", id, agentID(agent), at)
 	}
 }

@@ -18,15 +18,15 @@ func (tx *Tx) resetRateTimer(row *store.Member, team store.Team) {
 		tx.Timers.Delete(row.RateTimer())
 		row.RateMs = 0
 	}
-	limit := team.Rate.Of(row.Agent)
+	limit := team.Rate.LimitFor(row.Agent)
 	if limit == 0 {
-		row.Given = ""
+		row.AssignmentTimes = ""
 		return
 	}
-	row.Given = row.Charged(tx.State, team)
-	if over := len(row.Given)/store.GivenBytes - int(limit); over >= 0 {
-		if row.RateMs = store.GivenAt(row.Given, over) + team.Rate.WindowMs; team.Rate.Period != 0 {
-			_, row.RateMs = team.Zone.Span(team.Rate.Period, tx.NowMs)
+	row.AssignmentTimes = row.RateLimitedAssignments(tx.State, team)
+	if over := len(row.AssignmentTimes)/store.AssignmentTimeBytes - int(limit); over >= 0 {
+		if row.RateMs = store.AssignmentTimeAt(row.AssignmentTimes, over) + team.Rate.WindowMs; team.Rate.Period != 0 {
+			_, row.RateMs = team.Zone.PeriodBounds(team.Rate.Period, tx.NowMs)
 		}
 		tx.Timers.Put(row.RateTimer())
 	}
@@ -38,14 +38,14 @@ func (tx *Tx) chargeRateLimit(handle store.TeamHandle, to store.AgentHandle) {
 		return
 	}
 	team, _ := tx.Teams.Get(handle)
-	m, member := tx.Members.Of(handle, to)
-	limit := team.Rate.Of(to)
+	m, member := tx.Members.Lookup(handle, to)
+	limit := team.Rate.LimitFor(to)
 	if !member || limit == 0 {
 		return
 	}
-	m.Given = withAssignmentTime(m.Charged(tx.State, team), tx.NowMs)
+	m.AssignmentTimes = withAssignmentTime(m.RateLimitedAssignments(tx.State, team), tx.NowMs)
 	tx.Members.Put(m)
-	if len(m.Given)/store.GivenBytes >= int(limit) {
+	if len(m.AssignmentTimes)/store.AssignmentTimeBytes >= int(limit) {
 		agent, _ := tx.Agents.Get(to)
 		tx.updateEligibility(team, m, agent)
 	}
@@ -54,14 +54,14 @@ func (tx *Tx) chargeRateLimit(handle store.TeamHandle, to store.AgentHandle) {
 // refundRateLimit returns the rate allowance that a refunded decision used.
 func (tx *Tx) refundRateLimit(rec store.Record) {
 	d := rec.Decision
-	if tx.Semantics < 6 || d.Assignee == d.Before {
+	if tx.FeatureLevel < 6 || d.Assignee == d.PreviousAssignee {
 		return
 	}
 	tx.subtractFromTotal(rec)
-	m, _ := tx.Members.Of(rec.Team, d.Assignee)
-	for i := range len(m.Given) / store.GivenBytes {
-		if store.GivenAt(m.Given, i) == rec.TimeMs {
-			m.Given = m.Given[:i*store.GivenBytes] + m.Given[(i+1)*store.GivenBytes:]
+	m, _ := tx.Members.Lookup(rec.Team, d.Assignee)
+	for i := range len(m.AssignmentTimes) / store.AssignmentTimeBytes {
+		if store.AssignmentTimeAt(m.AssignmentTimes, i) == rec.TimeMs {
+			m.AssignmentTimes = m.AssignmentTimes[:i*store.AssignmentTimeBytes] + m.AssignmentTimes[(i+1)*store.AssignmentTimeBytes:]
 			tx.Members.Put(m)
 			tx.vacancies = append(tx.vacancies, vacancy{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
 			return
@@ -71,7 +71,7 @@ func (tx *Tx) refundRateLimit(rec store.Record) {
 
 // handleRateWindowEnd re-evaluates a member after an assignment has left the rate window.
 func (tx *Tx) handleRateWindowEnd(team store.Team, handle store.AgentHandle) {
-	m, ok := tx.Members.Of(team.Handle, handle)
+	m, ok := tx.Members.Lookup(team.Handle, handle)
 	if !ok {
 		return
 	}
@@ -104,7 +104,7 @@ func (tx *Tx) renewQuotas(own store.Team) {
 			tx.updateEligibility(team, m, agent)
 			agents = append(agents, m.Agent)
 			for handle := range tx.Members.TeamsOf(m.Agent) {
-				if other, _ := tx.Members.Of(handle, m.Agent); due(other) && !slices.Contains(teams, handle) {
+				if other, _ := tx.Members.Lookup(handle, m.Agent); due(other) && !slices.Contains(teams, handle) {
 					teams = append(teams, handle)
 				}
 			}
@@ -146,14 +146,14 @@ type RateSettings struct {
 	LongWindow bool `json:"-" cbor:"112,keyasint,omitempty" since:"8"`
 }
 
-func (r *RateSettings) check(c *store.Checker) {
+func (r *RateSettings) check(c *store.Validator) {
 	if r == nil {
 		return
 	}
 	if r.Limit != 0 || len(r.Agents) == 0 {
 		checkAtLeastOne(c, "/rate/limit", r.Limit, MaxRateLimit)
 	}
-	c.OneOf("/rate/period", r.Period, store.PeriodNames[1:]...)
+	c.CheckOneOf("/rate/period", r.Period, store.PeriodNames[1:]...)
 	switch {
 	case r.Period == "":
 		checkAtLeastOne(c, "/rate/window_seconds", r.WindowSeconds, MaxRateWindowSeconds)
@@ -164,7 +164,7 @@ func (r *RateSettings) check(c *store.Checker) {
 }
 
 // checkAtLeastOne checks that n is from 1 to limit. It reports 0 as a missing field.
-func checkAtLeastOne(c *store.Checker, pointer string, n, limit uint32) {
+func checkAtLeastOne(c *store.Validator, pointer string, n, limit uint32) {
 	switch {
 	case n == 0:
 		c.Add(pointer, "required", "a value from 1 to %d is required; omit rate for no rate limit", limit)
@@ -184,10 +184,10 @@ func (r *RateSettings) withoutDefaults() *RateSettings {
 }
 
 // resolve converts the settings to a Rate and reports unknown agents to c.
-func (r *RateSettings) resolve(s *store.State, c *store.Checker) store.Rate {
+func (r *RateSettings) resolve(s *store.State, c *store.Validator) store.RateLimit {
 	if r == nil {
-		return store.Rate{}
+		return store.RateLimit{}
 	}
-	return store.Rate{Limit: r.Limit, WindowMs: int64(r.WindowSeconds) * 1000, Period: store.PeriodNamed(r.Period),
+	return store.RateLimit{Limit: r.Limit, WindowMs: int64(r.WindowSeconds) * 1000, Period: store.ParsePeriod(r.Period),
 		Agents: resolveAgentLimits(s, c, "/rate/agents", r.Agents)}
 }

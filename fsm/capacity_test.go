@@ -155,7 +155,7 @@ func (w *capacityFixture) applyAndCheck(items ...Item) {
 		}
 		w.coverage[d.Kind.String()]++
 		w.coverage["on "+d.Trigger.String()]++
-		for _, p := range d.Passed {
+		for _, p := range d.Skipped {
 			w.coverage[p.Verdict.String()]++
 		}
 		for _, note := range d.Notes {
@@ -166,14 +166,14 @@ func (w *capacityFixture) applyAndCheck(items ...Item) {
 			store.DecidedDefaultAssignee, store.DecidedFallback}, d.Kind) {
 			continue
 		}
-		if d.Assignee != d.Before {
+		if d.Assignee != d.PreviousAssignee {
 			w.given[[2]uint32{uint32(rec.Team), uint32(d.Assignee)}] = append(w.given[[2]uint32{uint32(rec.Team), uint32(d.Assignee)}], w.nowMs)
 		}
 		w.later = records[i+1:]
 		if broken := w.exceededLimit(c, rec.Team, d.Assignee, 0); broken != "" {
 			w.t.Fatalf("%s was given to %d as %s on %s, and so she is above %s", c.ID, d.Assignee, d.Kind, d.Trigger, broken)
 		}
-		if n := w.countInRateWindow(rec.Team, d.Assignee); d.Assignee != d.Before && n > w.rateOf(rec.Team) {
+		if n := w.countInRateWindow(rec.Team, d.Assignee); d.Assignee != d.PreviousAssignee && n > w.rateOf(rec.Team) {
 			w.t.Fatalf("%s was given to %d as the %dth within the window of team %d", c.ID, d.Assignee, n, rec.Team)
 		}
 	}
@@ -184,7 +184,7 @@ func (w *capacityFixture) applyAndCheck(items ...Item) {
 // refund returns the rate allowance that a refunded turn used.
 func (w *capacityFixture) refund(turn store.Record) {
 	key := [2]uint32{uint32(turn.Team), uint32(turn.Decision.Assignee)}
-	if i := slices.Index(w.given[key], turn.TimeMs); i >= 0 && turn.Decision.Assignee != turn.Decision.Before {
+	if i := slices.Index(w.given[key], turn.TimeMs); i >= 0 && turn.Decision.Assignee != turn.Decision.PreviousAssignee {
 		w.given[key] = slices.Delete(w.given[key], i, i+1)
 	}
 }
@@ -209,7 +209,7 @@ func (w *capacityFixture) exceededLimit(c store.Conversation, team store.TeamHan
 		}
 	}
 	for _, rec := range w.later {
-		if d := rec.Decision; d != nil && d.Assignee == agent && d.Before != agent {
+		if d := rec.Decision; d != nil && d.Assignee == agent && d.PreviousAssignee != agent {
 			all--
 			if rec.Team == team {
 				inTeam--
@@ -225,9 +225,9 @@ func (w *capacityFixture) exceededLimit(c store.Conversation, team store.TeamHan
 	switch {
 	case above(all, a.Limits.Open):
 		return "her own limit"
-	case team != 0 && above(inTeam, t.Capacity.Of(agent)):
+	case team != 0 && above(inTeam, t.Capacity.LimitFor(agent)):
 		return "the team's limit"
-	case above(inInbox, i.Capacity.Of(agent)):
+	case above(inInbox, i.Capacity.LimitFor(agent)):
 		return "the inbox's limit"
 	default:
 		return ""
@@ -244,7 +244,7 @@ func (w *capacityFixture) rateOf(team store.TeamHandle) int {
 // countInRateWindow counts what an agent who is a member was given within the team's window.
 func (w *capacityFixture) countInRateWindow(team store.TeamHandle, agent store.AgentHandle) (n int) {
 	t, _ := w.state.Teams.Get(team)
-	if _, member := w.state.Members.Of(team, agent); !member {
+	if _, member := w.state.Members.Lookup(team, agent); !member {
 		return 0
 	}
 	for _, ms := range w.given[[2]uint32{uint32(team), uint32(agent)}] {
@@ -262,8 +262,8 @@ func (w *capacityFixture) checkNoFreeSlotWhileQueued() {
 		var mayGet []store.AgentHandle
 		switch q, _ := w.state.Queues.Get(at.Team); {
 		case c.Status != store.StatusOpen:
-		case at.For != 0:
-			mayGet = []store.AgentHandle{at.For}
+		case at.ReservedFor != 0:
+			mayGet = []store.AgentHandle{at.ReservedFor}
 		case at.State == store.StateWaiting && !q.Unserved:
 			for m := range w.state.Members.All() {
 				if m.Team == at.Team {
@@ -273,7 +273,7 @@ func (w *capacityFixture) checkNoFreeSlotWhileQueued() {
 		}
 		for _, handle := range mayGet {
 			agent, _ := w.state.Agents.Get(handle)
-			m, _ := w.state.Members.Of(at.Team, handle)
+			m, _ := w.state.Members.Lookup(at.Team, handle)
 			if agent.Presence.Status == rotation.StatusAvailable && m.Verdict != rotation.DrainAllowance &&
 				w.exceededLimit(c, at.Team, handle, 1) == "" && w.countInRateWindow(at.Team, handle) < w.rateOf(at.Team) {
 				w.t.Fatalf("%s waits in team %d, and %s is there and has a place", c.ID, at.Team, agent.ID)

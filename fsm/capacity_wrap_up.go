@@ -22,8 +22,8 @@ type EndWrapUp struct {
 	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c EndWrapUp) Check() error { return DeletePlan(c).Check() }
+// Validate implements Command.
+func (c EndWrapUp) Validate() error { return DeletePlan(c).Validate() }
 
 func (c EndWrapUp) target(s *store.State) Target          { return DeletePlan(c).target(s) }
 func (c EndWrapUp) isAllowed(tx *Tx, by store.Agent) bool { return DeletePlan(c).isAllowed(tx, by) }
@@ -35,14 +35,14 @@ func (c EndWrapUp) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
 	tx.endWrapUp(agent)
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // startWrapUp starts or extends an agent's wrap-up after one of their conversations in team was
 // closed. A conversation that a rule or a peer closes leaves no work to wrap up. It must run before the
 // freed slot is filled.
 func (tx *Tx) startWrapUp(team store.Team, handle store.AgentHandle) {
-	agent, ok := tx.Agents.Shown(handle)
+	agent, ok := tx.Agents.GetUnlessRemoved(handle)
 	untilMs := tx.NowMs + team.WrapUpMs
 	if !ok || agent.Kind == store.Bot || tx.rules.current != nil || untilMs <= agent.WrapUpMs || tx.isCalledByPeerOf(team, handle) {
 		return
@@ -51,9 +51,9 @@ func (tx *Tx) startWrapUp(team store.Team, handle store.AgentHandle) {
 	agent.WrapUpMs = untilMs
 	tx.Agents.Put(agent)
 	tx.Timers.Put(agent.WrapUpTimer())
-	tx.emit(store.Record{Event: store.WrapUpStarted, Agent: handle, Telling: store.Telling{UntilMs: untilMs}}, nil)
+	tx.emit(store.Record{Event: store.WrapUpStarted, Agent: handle, EventDetails: store.EventDetails{UntilMs: untilMs}}, nil)
 	for other := range tx.Members.TeamsOf(handle) {
-		if m, _ := tx.Members.Of(other, handle); m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance {
+		if m, _ := tx.Members.Lookup(other, handle); m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance {
 			m.Verdict = rotation.WrapUp
 			tx.Members.Put(m)
 		}
@@ -74,34 +74,34 @@ func (tx *Tx) endWrapUp(agent store.Agent) {
 
 // isBlockedOnlyByWrapUp reports whether the agent would be available for a team but for wrap-up.
 func (tx *Tx) isBlockedOnlyByWrapUp(team store.TeamHandle, agent store.AgentHandle) bool {
-	if m, member := tx.Members.Of(team, agent); member {
+	if m, member := tx.Members.Lookup(team, agent); member {
 		return m.Verdict == rotation.WrapUp
 	}
-	return store.InWrapUp(tx.State, agent) && tx.isAvailableForTeam(team, agent) && !store.IsLimitReached(tx.State, store.LoadKey{Agent: agent})
+	return store.IsInWrapUp(tx.State, agent) && tx.isAvailableForTeam(team, agent) && !store.IsLimitReached(tx.State, store.LoadKey{Agent: agent})
 }
 
 // holdForWrapUp reserves c for an owner who could take it but for wrap-up, and reports whether it
 // did. A lead has no inbox, so it remembers the one whose settings apply.
-func (tx *Tx) holdForWrapUp(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
+func (tx *Tx) holdForWrapUp(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.EventType) bool {
 	team := inbox.Team
-	if c.Lead && tx.Semantics < 9 || !tx.isBlockedOnlyByWrapUp(team, owner) {
+	if c.Lead && tx.FeatureLevel < 9 || !tx.isBlockedOnlyByWrapUp(team, owner) {
 		return false
 	}
 	if c.Lead {
 		c.AwaitsAccount = inbox.Handle
 	}
 	tx.setAssignment(c,
-		store.Assignment{State: store.StateManual, Cause: store.CauseOwnerWrapUp, SinceMs: tx.NowMs, Team: team, For: owner},
-		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseOwnerWrapUp}, event)
+		store.Assignment{State: store.StateManual, Cause: store.CauseOwnerWrapUp, SinceMs: tx.NowMs, Team: team, ReservedFor: owner},
+		store.Decision{Kind: store.DecidedWaiting, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseOwnerWrapUp}, event)
 	return true
 }
 
 // awaitsWrapUp reports whether holdForWrapUp's reservation of c still stands: the agent owns the
 // contact or its account, and is in wrap-up or can take c now.
 func awaitsWrapUp(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	if ownerOf(s, store.CustomerOf(s, *c)) != agent && !awaitsAccountOwner(s, c, agent) {
+	if ownerOf(s, store.ContactOf(s, *c)) != agent && !awaitsAccountOwner(s, c, agent) {
 		return false
 	}
 	direct := directAssignment{route: routeOwner, conversation: &store.Conversation{Inbox: c.Inbox}, team: c.Assignment.Team, agent: agent}
-	return store.InWrapUp(s, agent) || direct.failedChecks(s) == 0
+	return store.IsInWrapUp(s, agent) || direct.failedChecks(s) == 0
 }

@@ -16,12 +16,12 @@ const maxCheckpointReports = 64
 // proposes it every few minutes.
 type BeginCheckpoint struct{}
 
-// Check implements Command.
-func (BeginCheckpoint) Check() error { return nil }
+// Validate implements Command.
+func (BeginCheckpoint) Validate() error { return nil }
 
 func (BeginCheckpoint) apply(tx *Tx) (store.Result, error) {
-	tx.Checkpoint = store.Checkpoint{Index: tx.Index, BegunMs: tx.NowMs}
-	return store.Result{Created: true, Subject: store.Subject{Noun: store.NounNode}}, nil
+	tx.Checkpoint = store.Checkpoint{Index: tx.Index, StartedMs: tx.NowMs}
+	return store.Result{Created: true, Subject: store.ResourceRef{Kind: store.ResourceNode}}, nil
 }
 
 // ReportCheckpoint reports a node's hash. It is ignored if a later checkpoint has started.
@@ -34,15 +34,15 @@ type ReportCheckpoint struct {
 	Hash [32]byte `json:"hash" cbor:"3,keyasint"`
 }
 
-// Check implements Command.
-func (c ReportCheckpoint) Check() error {
-	var check store.Checker
-	check.ID("/node", string(c.Node))
+// Validate implements Command.
+func (c ReportCheckpoint) Validate() error {
+	var check store.Validator
+	check.CheckID("/node", string(c.Node))
 	return check.Err()
 }
 
 func (c ReportCheckpoint) apply(tx *Tx) (store.Result, error) {
-	result := store.Result{Subject: store.Subject{Noun: store.NounNode}}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceNode}}
 	if c.Index != tx.Checkpoint.Index {
 		return result, nil
 	}
@@ -62,27 +62,27 @@ func (c ReportCheckpoint) apply(tx *Tx) (store.Result, error) {
 	return result, nil
 }
 
-// Comparable reports whether equal logs guarantee equal digests on all nodes. That requires all
+// DigestsAreComparable reports whether equal logs guarantee equal digests on all nodes. That requires all
 // nodes to run the same version, at a feature level that does not hash rejection texts.
-func Comparable(s *store.State) bool {
+func DigestsAreComparable(s *store.State) bool {
 	versions := map[string]bool{}
 	for row := range s.Nodes.All() {
-		if !row.Forgotten {
+		if !row.Removed {
 			versions[row.Version] = true
 		}
 	}
-	return s.Semantics >= 2 && len(versions) == 1
+	return s.FeatureLevel >= 2 && len(versions) == 1
 }
 
-// Digest returns the SHA-256 of the tables and metadata of s in snapshot format. Rejection texts
+// StateDigest returns the SHA-256 of the tables and metadata of s in snapshot format. Rejection texts
 // are excluded, because versions may word them differently. Records are covered by the hash
 // chain. It takes about as long as writing a snapshot, and can run on a clone while the original
 // state advances.
-func Digest(s *store.State) (hash [32]byte) {
+func StateDigest(s *store.State) (hash [32]byte) {
 	sum := sha256.New()
 	buffered := bufio.NewWriterSize(sum, 64<<10)
 	out := store.NewSnapshotWriter(buffered)
-	store.WriteTables(&out, s, keysWithoutMessages(s.Keys.Written()))
+	store.WriteTables(&out, s, keysWithoutMessages(s.Keys.SnapshotRows()))
 	_ = buffered.Flush() // writing to a hash cannot fail
 	sum.Sum(hash[:0])
 	return hash

@@ -27,10 +27,10 @@ type CreateJoinToken struct {
 	NewSecret
 }
 
-// Check implements Command.
-func (c CreateJoinToken) Check() error {
-	var check store.Checker
-	check.ID("/id", c.ID)
+// Validate implements Command.
+func (c CreateJoinToken) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", c.ID)
 	if c.Uses > MaxJoinUses {
 		check.Add("/uses", "too_many", "a join token can be used at most %d times; create several", MaxJoinUses)
 	}
@@ -71,10 +71,10 @@ type RevokeJoinToken struct {
 	ID string `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c RevokeJoinToken) Check() error {
-	var check store.Checker
-	check.ID("/id", c.ID)
+// Validate implements Command.
+func (c RevokeJoinToken) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", c.ID)
 	return check.Err()
 }
 
@@ -99,26 +99,26 @@ type UseJoinToken struct {
 	Hash store.SecretHash `json:"-" cbor:"3,keyasint"`
 }
 
-// Check implements Command.
-func (c UseJoinToken) Check() error {
-	var check store.Checker
-	check.ID("/node", string(c.Node))
+// Validate implements Command.
+func (c UseJoinToken) Validate() error {
+	var check store.Validator
+	check.CheckID("/node", string(c.Node))
 	return check.Err()
 }
 
-// Refusal returns why s rejects the command, or nil. Nodes call it before they propose, so that
+// Rejection returns why s rejects the command, or nil. Nodes call it before they propose, so that
 // callers without a valid token cannot write to the log.
-func (c UseJoinToken) Refusal(s *store.State) *store.Rejection {
+func (c UseJoinToken) Rejection(s *store.State) *store.Rejection {
 	at := c.tokenIndex(s)
 	if at < 0 {
 		return store.Reject(store.NotSignedIn, "the join token has expired, was revoked or belongs to another cluster; create a new one on a node: rondo join-token create")
 	}
 	token := s.JoinTokens[at]
-	_, member := s.Nodes.Known(c.Node)
+	_, member := s.Nodes.Announced(c.Node)
 	switch {
-	case s.Nodes.IsForgotten(c.Node):
+	case s.Nodes.IsRemoved(c.Node):
 		return store.Reject(store.NodeRemoved, "node %s was removed from the cluster, and its id cannot be used again; choose another with --node-id", c.Node)
-	case slices.Contains(token.UsedBy, store.Joiner{Node: c.Node, Key: c.Key}):
+	case slices.Contains(token.UsedBy, store.JoinedNode{Node: c.Node, Key: c.Key}):
 		return nil
 	case len(token.UsedBy) >= int(token.Uses):
 		return store.Reject(store.NotSignedIn, "the join token has no uses left; create a new one on a node: rondo join-token create")
@@ -126,7 +126,7 @@ func (c UseJoinToken) Refusal(s *store.State) *store.Rejection {
 		return store.Reject(store.IDTaken, "node %s is already a member; choose another id with --node-id, or first remove the old node with rondo cluster remove", c.Node)
 	}
 	for _, other := range s.JoinTokens {
-		if other.ExpiresMs > s.NowMs && slices.ContainsFunc(other.UsedBy, func(j store.Joiner) bool { return j.Node == c.Node && j.Key != c.Key }) {
+		if other.ExpiresMs > s.NowMs && slices.ContainsFunc(other.UsedBy, func(j store.JoinedNode) bool { return j.Node == c.Node && j.Key != c.Key }) {
 			return store.Reject(store.IDTaken, "another machine is joining as %s with join token %q; choose another id with --node-id", c.Node, other.ID)
 		}
 	}
@@ -139,12 +139,12 @@ func (c UseJoinToken) tokenIndex(s *store.State) int {
 }
 
 func (c UseJoinToken) apply(tx *Tx) (store.Result, error) {
-	if no := c.Refusal(tx.State); no != nil {
+	if no := c.Rejection(tx.State); no != nil {
 		return store.Result{}, no
 	}
 	tx.JoinTokens = slices.Clone(tx.JoinTokens)
 	token := &tx.JoinTokens[c.tokenIndex(tx.State)]
-	if by := (store.Joiner{Node: c.Node, Key: c.Key}); !slices.Contains(token.UsedBy, by) {
+	if by := (store.JoinedNode{Node: c.Node, Key: c.Key}); !slices.Contains(token.UsedBy, by) {
 		token.UsedBy = append(slices.Clone(token.UsedBy), by)
 	}
 	return store.Result{}, nil

@@ -30,9 +30,9 @@ type PutLimits struct {
 	HistoryMiB uint32 `json:"history_mib" cbor:"2,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutLimits) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PutLimits) Validate() error {
+	var check store.Validator
 	within := func(pointer string, n, minimum, limit uint64) {
 		if n != 0 && (n < minimum || n > limit) {
 			check.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d, or omitted for the default", n, minimum, limit)
@@ -79,7 +79,7 @@ func (tx *Tx) rejectAtKeyLimit(c Command) *store.Rejection {
 	if uint64(tx.Keys.Len()) < limit {
 		return nil
 	}
-	if tx.Semantics < limitsSince {
+	if tx.FeatureLevel < limitsSince {
 		return store.Reject(store.TooManyKeys, "idempotency key limit reached (%d keys); retry after older keys have expired", limit)
 	}
 	if _, is := c.(intakeCommand); is || tx.sequenceRejected {
@@ -94,14 +94,14 @@ func (tx *Tx) rejectAtKeyLimit(c Command) *store.Rejection {
 // plus the size of their free text.
 func RecordBytesSince(r *store.Records, ms int64) int {
 	n := store.SegmentCount(r)
-	older := sort.Search(n, func(i int) bool { return r.Kept(uint64(i)).FirstMs > ms })
+	older := sort.Search(n, func(i int) bool { return r.RetainedSegment(uint64(i)).FirstMs > ms })
 	size := 0
 	if older < n {
 		size = (len(r.Full)-older)*store.SegmentBytes + len(r.Tail.Data)
 	}
 	// The text of one segment can be many times its size, so the exact record is needed.
 	if r.Texts.Len() > 0 {
-		for rec := range r.From(r.Kept(uint64(max(older-1, 0))).First) {
+		for rec := range r.From(r.RetainedSegment(uint64(max(older-1, 0))).First) {
 			if rec.TimeMs > ms {
 				return size + textBytesFrom(r, rec.ID)
 			}
@@ -125,7 +125,7 @@ func textBytesFrom(r *store.Records, from store.RecordID) int {
 }
 
 // OldestRecordMs returns the time of the oldest stored record, or 0.
-func OldestRecordMs(r *store.Records) int64 { return r.Kept(0).FirstMs }
+func OldestRecordMs(r *store.Records) int64 { return r.RetainedSegment(0).FirstMs }
 
 // vitalCommand marks the commands that are accepted while disks are nearly full: those that the
 // cluster needs to operate, presence changes, and those that finish existing work. All others are
@@ -150,15 +150,15 @@ func (UseJoinToken) isVital()    {}
 func (AcceptOffer) isVital()  {}
 func (DeclineOffer) isVital() {}
 
-// Repeated reports whether s knows the item's idempotency key. Applying such an item
+// HasIdempotencyKey reports whether s knows the item's idempotency key. Applying such an item
 // changes nothing and only returns an outcome.
-func Repeated(s *store.State, it Item) bool {
+func HasIdempotencyKey(s *store.State, it Item) bool {
 	row, ok := s.Keys.Get(store.HashOf(it.Key))
 	return ok && row.ExpiresMs >= s.NowMs
 }
 
-// Vital reports whether an item is applied even while disks are nearly full.
-func Vital(it Item) bool {
+// IsVital reports whether an item is applied even while disks are nearly full.
+func IsVital(it Item) bool {
 	c, err := DecodeItem(it)
 	if err != nil {
 		return true // let Apply report the error
@@ -172,8 +172,8 @@ func Vital(it Item) bool {
 // It replaces the PurgeRequest, which package cluster carries out.
 type RequestPurge struct{}
 
-// Check implements Command.
-func (RequestPurge) Check() error { return nil }
+// Validate implements Command.
+func (RequestPurge) Validate() error { return nil }
 
 func (RequestPurge) isAllowed(*Tx, store.Agent) bool { return false }
 

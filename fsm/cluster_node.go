@@ -28,32 +28,32 @@ type AnnounceNode struct {
 	ReadReplica bool `json:"read_replica" cbor:"8,keyasint,omitempty" since:"5"` // a permanent non-voter
 }
 
-// Check implements Command.
-func (c AnnounceNode) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Address("/http", c.HTTP)
-	check.Address("/cluster", c.Cluster)
-	check.Text("/zone", c.Zone, store.MaxNameRunes)
-	check.Text("/region", c.Region, store.MaxNameRunes)
-	check.Text("/version", c.Version, store.MaxNameRunes)
+// Validate implements Command.
+func (c AnnounceNode) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckAddress("/http", c.HTTP)
+	check.CheckAddress("/cluster", c.Cluster)
+	check.CheckText("/zone", c.Zone, store.MaxNameRunes)
+	check.CheckText("/region", c.Region, store.MaxNameRunes)
+	check.CheckText("/version", c.Version, store.MaxNameRunes)
 	return check.Err()
 }
 
 func (c AnnounceNode) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Nodes.Get(c.ID)
-	if old.Forgotten {
+	if old.Removed {
 		return store.Result{}, store.Reject(store.NodeRemoved, "node %s was removed from the cluster; start it with an empty data directory and a new node_id", c.ID)
 	}
 	row := store.Node{ID: c.ID, HTTP: c.HTTP, Cluster: c.Cluster, Zone: c.Zone, Region: c.Region,
-		Version: c.Version, Semantics: c.Semantics, Revision: old.Revision, ReadReplica: c.ReadReplica}
+		Version: c.Version, FeatureLevel: c.Semantics, Revision: old.Revision, ReadReplica: c.ReadReplica}
 	if known && row == old {
-		return store.Result{Subject: store.Subject{Noun: store.NounNode}}, nil
+		return store.Result{Subject: store.ResourceRef{Kind: store.ResourceNode}}, nil
 	}
 	row.Revision = tx.Seq
 	tx.Nodes.Put(row)
 	tx.emit(store.Record{Event: store.NodeAnnounced, Node: c.ID}, nil)
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounNode}}, nil
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceNode}}, nil
 }
 
 // ForgetNode records that a node was permanently removed from the cluster. Its id is kept so
@@ -69,21 +69,21 @@ type ForgetNode struct {
 // reusable.
 const MaxForgottenNodes = 1000
 
-// Check implements Command.
-func (c ForgetNode) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c ForgetNode) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
 func (c ForgetNode) apply(tx *Tx) (store.Result, error) {
-	if old, known := tx.Nodes.Get(c.ID); known && old.Forgotten {
-		return store.Result{Subject: store.Subject{Noun: store.NounNode}}, nil
+	if old, known := tx.Nodes.Get(c.ID); known && old.Removed {
+		return store.Result{Subject: store.ResourceRef{Kind: store.ResourceNode}}, nil
 	}
-	tx.Nodes.Put(store.Node{ID: c.ID, Forgotten: true, Revision: tx.Seq})
-	tx.Nodes.DropOldest(MaxForgottenNodes)
+	tx.Nodes.Put(store.Node{ID: c.ID, Removed: true, Revision: tx.Seq})
+	tx.Nodes.DropOldestRemoved(MaxForgottenNodes)
 	tx.emit(store.Record{Event: store.NodeForgotten, Node: c.ID}, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounNode}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceNode}}, nil
 }
 
 // BeginTerm is a leader's first command. It acts as a fence, and records the new leader in the
@@ -103,11 +103,11 @@ type BeginTerm struct {
 	ClusterID string `json:"cluster_id" cbor:"6,keyasint"`
 }
 
-// Check implements Command.
-func (c BeginTerm) Check() error {
-	var check store.Checker
-	check.ID("/node", string(c.Node))
-	check.ID("/cluster_id", c.ClusterID)
+// Validate implements Command.
+func (c BeginTerm) Validate() error {
+	var check store.Validator
+	check.CheckID("/node", string(c.Node))
+	check.CheckID("/cluster_id", c.ClusterID)
 	return check.Err()
 }
 
@@ -121,7 +121,7 @@ func (c BeginTerm) apply(tx *Tx) (store.Result, error) {
 	tx.Term, tx.Leader = c.Term, c.Node
 	tx.LeaseGraceMs = tx.NowMs
 	tx.emit(store.Record{Event: store.TermBegun, Node: c.Node}, nil)
-	return store.Result{Created: true, Subject: store.Subject{Noun: store.NounNode}}, nil
+	return store.Result{Created: true, Subject: store.ResourceRef{Kind: store.ResourceNode}}, nil
 }
 
 // MaxPreferredRegions limits the preferred regions. It exceeds the number of nodes in a cluster.
@@ -136,9 +136,9 @@ type PreferRegions struct {
 	Regions []string `json:"preferred" cbor:"1,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PreferRegions) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PreferRegions) Validate() error {
+	var check store.Validator
 	if n := len(c.Regions); n > MaxPreferredRegions {
 		check.Add("/preferred", "too_many", "%d regions, but at most %d are allowed", n, MaxPreferredRegions)
 	}
@@ -148,9 +148,9 @@ func (c PreferRegions) Check() error {
 		case name == "":
 			check.Add(pointer, "required", "a region name is required; use the value of the nodes' region setting")
 		case slices.Contains(c.Regions[:i], name):
-			check.Add(pointer, "duplicate", "%q is listed twice", store.ClipText(name))
+			check.Add(pointer, "duplicate", "%q is listed twice", store.TruncateText(name))
 		default:
-			check.Text(pointer, name, store.MaxNameRunes)
+			check.CheckText(pointer, name, store.MaxNameRunes)
 		}
 	}
 	return check.Err()
@@ -182,39 +182,39 @@ type RaiseSemantics struct {
 
 const foundedAtSince = 6 // Meta.FoundedAt
 
-// Check implements Command.
-func (c RaiseSemantics) Check() error {
-	var check store.Checker
-	if c.To < store.FirstSemantics || c.To > store.Semantics {
-		check.Add("/to", "out_of_range", "%d is out of range; it must be from %d to %d", c.To, store.FirstSemantics, store.Semantics)
+// Validate implements Command.
+func (c RaiseSemantics) Validate() error {
+	var check store.Validator
+	if c.To < store.FirstFeatureLevel || c.To > store.MaxFeatureLevel {
+		check.Add("/to", "out_of_range", "%d is out of range; it must be from %d to %d", c.To, store.FirstFeatureLevel, store.MaxFeatureLevel)
 	}
 	return check.Err()
 }
 
 func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
-	result := store.Result{Subject: store.Subject{Noun: store.NounNode}}
-	if c.To <= tx.Semantics {
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceNode}}
+	if c.To <= tx.FeatureLevel {
 		return result, nil
 	}
-	if behind := tx.Nodes.Behind(c.To); len(behind) > 0 {
-		var nodes store.SentenceList
+	if behind := tx.Nodes.BelowFeatureLevel(c.To); len(behind) > 0 {
+		var nodes store.MessageList
 		for _, n := range behind {
-			nodes = append(nodes, store.Say("%s runs %s", n.ID, n.Version))
+			nodes = append(nodes, store.FormatMessage("%s runs %s", n.ID, n.Version))
 		}
 		return store.Result{}, store.Reject(store.UpgradeUnfinished, "%s: upgrade each listed node first, or remove it if it is permanently gone", nodes)
 	}
-	if tx.Semantics < store.AccessSemantics && c.To >= store.AccessSemantics {
+	if tx.FeatureLevel < store.AccessFeatureLevel && c.To >= store.AccessFeatureLevel {
 		tx.Settings.RestrictSupervisors = true // earlier levels hid closed inboxes from supervisors too
 		tx.revokeOrphanedTokens()
 	}
-	if tx.Semantics < textsSince && c.To >= textsSince {
+	if tx.FeatureLevel < textsSince && c.To >= textsSince {
 		tx.startRepeatErasure()
 	}
-	if tx.Semantics < 7 && c.To >= 7 && (!c.Founding || tx.actor == restorePrincipal) {
+	if tx.FeatureLevel < 7 && c.To >= 7 && (!c.Founding || tx.actor == restorePrincipal) {
 		tx.startBaseline()
 	}
-	places := tx.Semantics < queueOrderSince && c.To >= queueOrderSince
-	if tx.Semantics = c.To; places {
+	places := tx.FeatureLevel < queueOrderSince && c.To >= queueOrderSince
+	if tx.FeatureLevel = c.To; places {
 		tx.migrateReservationOrder()
 	}
 	if c.Founding && c.To >= foundedAtSince && tx.actor != restorePrincipal {

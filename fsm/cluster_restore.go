@@ -34,7 +34,7 @@ const (
 	restoreBatch = 32
 )
 
-// Restore turns s, read from a backup, into the initial state of a new cluster, like Refound. It
+// Restore turns s, read from a backup, into the initial state of a new cluster, like ResetAsNewCluster. It
 // also reapplies the erasures and revocations made since the backup, and pauses outgoing requests.
 // nowMs is the local time; it does not advance the cluster's clock, which the first leader sets.
 //
@@ -42,7 +42,7 @@ const (
 // have exclusive access to s, and must discard s after an error.
 func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Restoration, error) {
 	takenSeq, takenMs := s.Seq, s.NowMs
-	Refound(s, clusterID)
+	ResetAsNewCluster(s, clusterID)
 
 	// Neither the idempotency key limit nor the protection of the last admin token may block an
 	// erasure or a revocation.
@@ -51,9 +51,9 @@ func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Re
 	defer func() { s.Settings.Access, s.Settings.MaxKeys = settings.Access, settings.MaxKeys }()
 
 	r := restorer{state: s}
-	r.applyCommands(RaiseSemantics{To: store.Semantics, Founding: true})
+	r.applyCommands(RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
 	r.applyCommands(PauseOutgoing{})
-	s.Settings.Outgoing = store.Outgoing{PausedMs: max(nowMs, 1), RestoredMs: takenMs, Restored: takenSeq}
+	s.Settings.Outgoing = store.OutgoingState{PausedMs: max(nowMs, 1), RestoredMs: takenMs, Restored: takenSeq}
 	var done Restoration
 	for batch := range slices.Chunk(eraseCommands(s, removed.Contacts), restoreBatch) {
 		done.Contacts += r.applyCommands(batch...)
@@ -68,7 +68,7 @@ func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Re
 	for r.err == nil && s.Chores.Len() > 0 {
 		r.applyCommands()
 	}
-	done.Calls = CallsHeld(s).All
+	done.Calls = CountHeldCalls(s).All
 	return done, r.err
 }
 
@@ -134,11 +134,11 @@ func (r *restorer) applyCommands(commands ...Command) (accepted int) {
 	var items []Item
 	for _, c := range commands {
 		r.count++
-		it := NewItem(c, restorePrincipal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(r.state.ClusterID, " ", r.count)})
+		it := NewItem(c, restorePrincipal, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(r.state.ClusterID, " ", r.count)})
 		it.NotAfterMs = r.state.NowMs
 		items = append(items, it)
 	}
-	outcomes, err := Apply(r.state, r.state.Index+1, NewEntry(r.state.Semantics, r.state.NowMs, items))
+	outcomes, err := Apply(r.state, r.state.Index+1, NewEntry(r.state.FeatureLevel, r.state.NowMs, items))
 	if err != nil {
 		r.err = fmt.Errorf("reapply erasures and revocations made after the backup: %w", err)
 	}
@@ -150,13 +150,13 @@ func (r *restorer) applyCommands(commands ...Command) (accepted int) {
 	return accepted
 }
 
-// Refound turns s, read from a snapshot, into the initial state of a new cluster. Everything is
+// ResetAsNewCluster turns s, read from a snapshot, into the initial state of a new cluster. Everything is
 // preserved, including turns and idempotency keys, except the cluster id, the leader, the nodes
 // and the join tokens. An old node that restarts cannot join, because nodes reject connections
 // from a different cluster id.
 //
 // Refound runs offline, never from Apply. The caller must have exclusive access to s.
-func Refound(s *store.State, clusterID string) {
+func ResetAsNewCluster(s *store.State, clusterID string) {
 	s.ClusterID, s.Leader = clusterID, ""
 	s.Nodes, s.JoinTokens = store.NewNodes(), nil
 }

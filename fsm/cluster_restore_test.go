@@ -11,7 +11,7 @@ import (
 
 func init() {
 	samples = append(samples, PauseOutgoing{}, ResumeOutgoing{DropRestored: true})
-	laterRows["runs, of a webhook that is held"] = store.Pending{For: store.PendingWebhook, DueMs: 1, Schedule: 2, Tries: 1, Left: true, Paused: true, Call: 7, SinceSeq: 7, Held: true}
+	laterRows["runs, of a webhook that is held"] = store.RunWait{For: store.PendingWebhook, DueMs: 1, Schedule: 2, Attempts: 1, Left: true, Paused: true, Call: 7, SinceSeq: 7, Held: true}
 }
 
 // publishWebhookRule puts a rule in force that calls another system for each new conversation.
@@ -55,7 +55,7 @@ func TestRestore(t *testing.T) {
 	if backup.Sessions.Len() != 0 || h.state.Sessions.Len() != 1 {
 		t.Errorf("%d sessions are left", backup.Sessions.Len())
 	}
-	if backup.ClusterID != "another" || !backup.Settings.Outgoing.Paused() || !backup.Settings.Access || backup.Settings.MaxKeys != h.state.Settings.MaxKeys {
+	if backup.ClusterID != "another" || !backup.Settings.Outgoing.IsPaused() || !backup.Settings.Access || backup.Settings.MaxKeys != h.state.Settings.MaxKeys {
 		t.Errorf("%q, %+v, %+v", backup.ClusterID, backup.Settings.Outgoing, backup.Settings)
 	}
 	if backup.Conversations.Len() != h.state.Conversations.Len() || backup.NowMs != h.state.NowMs || backup.Chores.Len() != 0 {
@@ -112,12 +112,12 @@ func TestRestoredCalls(t *testing.T) {
 		for range 3 {
 			h.apply()
 		}
-		if held := CallsHeld(h.state); held != (HeldCalls{All: before + behind, Restored: before, Exact: true}) || len(slices.Collect(DueWebhooks(h.state))) > 0 {
+		if held := CountHeldCalls(h.state); held != (HeldCalls{All: before + behind, Restored: before, Exact: true}) || len(slices.Collect(DueWebhooks(h.state))) > 0 {
 			t.Fatalf("%+v wait, and some are called", held)
 		}
 		h.mustApply(ResumeOutgoing{drop})
 		for range 4 {
-			if due := len(slices.Collect(DueWebhooks(h.state))); h.state.Settings.Outgoing.Paused() && due > 0 {
+			if due := len(slices.Collect(DueWebhooks(h.state))); h.state.Settings.Outgoing.IsPaused() && due > 0 {
 				t.Fatalf("%d are called before every call was seen to", due)
 			}
 			h.apply()
@@ -126,7 +126,7 @@ func TestRestoredCalls(t *testing.T) {
 		if drop {
 			want = behind
 		}
-		if due := len(slices.Collect(DueWebhooks(h.state))); due != want || h.state.Settings.Outgoing != (store.Outgoing{}) {
+		if due := len(slices.Collect(DueWebhooks(h.state))); due != want || h.state.Settings.Outgoing != (store.OutgoingState{}) {
 			t.Errorf("drop %v: %d are called, want %d; %+v", drop, due, want, h.state.Settings.Outgoing)
 		}
 		if tags := h.conversation("old0").Tags; drop != (len(tags) == 2) {
@@ -152,7 +152,7 @@ func TestPauseOutgoingWhileResuming(t *testing.T) {
 	h.apply()
 	h.apply()
 	h.mustApply(ResumeOutgoing{})
-	if !h.state.Settings.Outgoing.Paused() {
+	if !h.state.Settings.Outgoing.IsPaused() {
 		t.Fatal("one entry has seen to all calls: make more")
 	}
 	h.mustApply(PauseOutgoing{})
@@ -160,7 +160,7 @@ func TestPauseOutgoingWhileResuming(t *testing.T) {
 	for range 4 {
 		h.apply()
 	}
-	if held := CallsHeld(h.state); held.All != StepsPerEntry+10 || !h.state.Settings.Outgoing.Paused() {
+	if held := CountHeldCalls(h.state); held.All != StepsPerEntry+10 || !h.state.Settings.Outgoing.IsPaused() {
 		t.Errorf("%+v wait", held)
 	}
 }

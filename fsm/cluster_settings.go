@@ -22,17 +22,17 @@ type PutHosts struct {
 	Hosts []string `json:"allowed" cbor:"1,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutHosts) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PutHosts) Validate() error {
+	var check store.Validator
 	if n := len(c.Hosts); n > MaxHosts {
 		check.Add("/allowed", "too_many", "%d items, but at most %d are allowed", n, MaxHosts)
 		return check.Err()
 	}
 	for i, host := range c.Hosts {
 		pointer := fmt.Sprintf("/allowed/%d", i)
-		if check.Text(pointer, host, maxHostRunes); slices.Contains(c.Hosts[:i], host) {
-			check.Add(pointer, "duplicate", "%q is listed twice", store.ClipText(host))
+		if check.CheckText(pointer, host, maxHostRunes); slices.Contains(c.Hosts[:i], host) {
+			check.Add(pointer, "duplicate", "%q is listed twice", store.TruncateText(host))
 		}
 	}
 	return check.Err()
@@ -50,7 +50,7 @@ func (c PutHosts) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, nil
 	}
 	created := e.Revision == 0
-	e.Hosts, e.Revision = store.OrNil(c.Hosts), tx.Seq
+	e.Hosts, e.Revision = store.NilIfEmpty(c.Hosts), tx.Seq
 	return store.Result{Created: created}, nil
 }
 
@@ -60,18 +60,18 @@ type NoteNodeSettings struct {
 	Settings store.NodeSettings `json:"settings" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c NoteNodeSettings) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c NoteNodeSettings) Validate() error {
+	var check store.Validator
 	if n := len(c.Settings.WebhookHosts); n > MaxHosts {
 		check.Add("/settings/webhook_hosts", "too_many", "%d items, but at most %d are allowed", n, MaxHosts)
 	}
-	check.OneOf("/settings/admin_hosts", c.Settings.AdminHosts, "on", "off")
+	check.CheckOneOf("/settings/admin_hosts", c.Settings.AdminHosts, "on", "off")
 	return check.Err()
 }
 
 func (c NoteNodeSettings) apply(tx *Tx) (store.Result, error) {
-	c.Settings.WebhookHosts = store.OrNil(c.Settings.WebhookHosts)
+	c.Settings.WebhookHosts = store.NilIfEmpty(c.Settings.WebhookHosts)
 	tx.Settings.Egress.Leader = c.Settings
 	return store.Result{}, nil
 }
@@ -84,19 +84,19 @@ type PutNumbering struct {
 	Region string `json:"phone_region" cbor:"1,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutNumbering) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PutNumbering) Validate() error {
+	var check store.Validator
 	checkPhoneRegion(&check, "/phone_region", c.Region)
 	return check.Err()
 }
 
 // checkPhoneRegion checks only the syntax. The proposing node checks the code against its
 // numbering tables.
-func checkPhoneRegion(check *store.Checker, pointer, region string) {
+func checkPhoneRegion(check *store.Validator, pointer, region string) {
 	letter := func(b byte) bool { return b >= 'A' && b <= 'Z' }
 	if region != "" && (len(region) != 2 || !letter(region[0]) || !letter(region[1])) {
-		check.Add(pointer, "country", "%q is not a country code; use the two upper-case letters of ISO 3166, such as DE", store.ClipText(region))
+		check.Add(pointer, "country", "%q is not a country code; use the two upper-case letters of ISO 3166, such as DE", store.TruncateText(region))
 	}
 }
 
@@ -109,7 +109,7 @@ func (c PutNumbering) target(s *store.State) Target {
 func (c PutNumbering) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Numbering
 	if old.Region != c.Region {
-		tx.Settings.Numbering = store.Numbering{Region: c.Region, Revision: tx.Seq}
+		tx.Settings.Numbering = store.PhoneNumbering{Region: c.Region, Revision: tx.Seq}
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Numbering.Revision != 0}, nil
 }
@@ -120,8 +120,8 @@ type PutReportSettings struct {
 	PerAgent *bool `json:"per_agent" cbor:"1,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (PutReportSettings) Check() error { return nil }
+// Validate implements Command.
+func (PutReportSettings) Validate() error { return nil }
 
 func (PutReportSettings) isAllowed(*Tx, store.Agent) bool { return false }
 

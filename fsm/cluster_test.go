@@ -23,7 +23,7 @@ func TestPutLimits(t *testing.T) {
 		{}: true, {MinKeyLimit, MinHistoryMiB}: true, {MaxKeyLimit, MaxHistoryMiB}: true,
 		{MinKeyLimit - 1, 0}: false, {MaxKeyLimit + 1, 0}: false, {0, MinHistoryMiB - 1}: false, {0, MaxHistoryMiB + 1}: false,
 	} {
-		if err := c.Check(); (err == nil) != valid {
+		if err := c.Validate(); (err == nil) != valid {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
@@ -69,7 +69,7 @@ func TestPastTheKeyLimit(t *testing.T) {
 		return out
 	}
 	rejected, recovered := 0, 0
-	for n, endMs := 0, h.nowMs+2*store.KeyLifeMs; h.nowMs < endMs; n++ {
+	for n, endMs := 0, h.nowMs+2*store.KeyLifetimeMs; h.nowMs < endMs; n++ {
 		h.nowMs += r.Int64N(140_000)
 		full := h.state.Keys.Len() >= MinKeyLimit
 		switch out := send(messageNumbered(n)); {
@@ -87,7 +87,7 @@ func TestPastTheKeyLimit(t *testing.T) {
 			}
 			open = open[1:]
 		}
-		if again := applied[r.IntN(len(applied))]; h.nowMs-again.atMs <= store.KeyLifeMs {
+		if again := applied[r.IntN(len(applied))]; h.nowMs-again.atMs <= store.KeyLifetimeMs {
 			again.first.Replayed = true
 			if out := h.apply(again.item)[0]; !reflect.DeepEqual(out, again.first) {
 				t.Fatalf("a retry got %+v, want %+v", out, again.first)
@@ -116,7 +116,7 @@ func TestKeyLimitRejectsRestOfSequence(t *testing.T) {
 		items[i].Follows = true
 	}
 	for i, out := range h.apply(items...) {
-		if want := i == 1 || i == 3; (out.Rejection != nil) != want || out.Retryable() != want {
+		if want := i == 1 || i == 3; (out.Rejection != nil) != want || out.IsRetryable() != want {
 			t.Errorf("item %d: %+v", i, out.Rejection)
 		}
 	}
@@ -128,20 +128,20 @@ func TestForgottenNodesAreBounded(t *testing.T) {
 	nodes := store.NewNodes()
 	nodes.Put(store.Node{ID: "n1", Revision: 1})
 	for i := range MaxForgottenNodes + 3 {
-		nodes.Put(store.Node{ID: store.NodeID(fmt.Sprintf("old%d", MaxForgottenNodes+3-i)), Forgotten: true, Revision: uint64(2 + i)})
-		nodes.DropOldest(MaxForgottenNodes)
+		nodes.Put(store.Node{ID: store.NodeID(fmt.Sprintf("old%d", MaxForgottenNodes+3-i)), Removed: true, Revision: uint64(2 + i)})
+		nodes.DropOldestRemoved(MaxForgottenNodes)
 	}
-	if nodes.Len() != MaxForgottenNodes+1 || nodes.CountKnown() != 1 {
-		t.Fatalf("%d rows, %d known", nodes.Len(), nodes.CountKnown())
+	if nodes.Len() != MaxForgottenNodes+1 || nodes.CountAnnounced() != 1 {
+		t.Fatalf("%d rows, %d known", nodes.Len(), nodes.CountAnnounced())
 	}
 	first, last := store.NodeID(fmt.Sprintf("old%d", MaxForgottenNodes+3)), store.NodeID("old1")
-	if nodes.IsForgotten(first) || !nodes.IsForgotten(last) {
-		t.Errorf("kept the first: %v, the last: %v", nodes.IsForgotten(first), nodes.IsForgotten(last))
+	if nodes.IsRemoved(first) || !nodes.IsRemoved(last) {
+		t.Errorf("kept the first: %v, the last: %v", nodes.IsRemoved(first), nodes.IsRemoved(last))
 	}
-	if _, ok := nodes.Known("n1"); !ok {
+	if _, ok := nodes.Announced("n1"); !ok {
 		t.Error("a node that is there was dropped")
 	}
-	if _, ok := nodes.Known(last); ok {
+	if _, ok := nodes.Announced(last); ok {
 		t.Error("a removed node is known")
 	}
 }
@@ -153,7 +153,7 @@ func init() {
 	})
 	maps.Copy(laterRows, map[string]any{
 		"preferred regions":   store.PreferredRegions{Names: []string{"eu", "us"}, Revision: 3},
-		"nodes, read replica": store.Node{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", Semantics: 5, Revision: 3, ReadReplica: true},
+		"nodes, read replica": store.Node{ID: "n4", HTTP: "10.0.0.4:4600", Cluster: "10.0.0.4:4601", Version: "2", FeatureLevel: 5, Revision: 3, ReadReplica: true},
 	})
 }
 
@@ -174,7 +174,7 @@ func TestPreferRegions(t *testing.T) {
 		"preferred: 17 regions, but at most 16":        strings.Split("a b c d e f g h i j k l m n o p q", " "),
 		"preferred/0: 201 characters, but at most 200": {strings.Repeat("é", 201)},
 	} {
-		if err := (PreferRegions{regions}).Check(); err == nil || !strings.Contains(err.Error(), want) {
+		if err := (PreferRegions{regions}).Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", regions, err, want)
 		}
 	}
@@ -188,12 +188,12 @@ func init() {
 	node := store.NodeSettings{WebhookHosts: []string{"10.0.0.7"}, AdminHosts: "on", HasSecret: true}
 	samples = append(samples, PutHosts{[]string{"crm.example.com"}}, NoteNodeSettings{node})
 	laterSamples["entry with webhook.put, options"] = PutWebhook{ID: "crm", Name: "CRM", URL: "https://crm.example.com/", Types: []string{store.AssignmentChanged},
-		WebhookOptions: WebhookOptions{ContentType: store.PlainJSON, IncludeDetails: true, HeaderName: "X-Api-Key", HeaderSealed: store.Sealed("sealed")}}
+		WebhookOptions: WebhookOptions{ContentType: store.PlainJSON, IncludeDetails: true, HeaderName: "X-Api-Key", HeaderSealed: store.EncryptedSecret("sealed")}}
 	maps.Copy(laterRows, map[string]any{
 		"egress":                  store.Egress{Hosts: []string{"crm.example.com"}, Revision: 3, Leader: node},
-		"webhooks, within a team": store.Webhook{Handle: 3, ID: "crm", WantedEvents: store.WantedEvents{Team: 2, Assignments: true, WithinTeam: true}},
-		"webhooks, options": store.Webhook{Handle: 3, ID: "crm", WantedEvents: store.WantedEvents{Assignments: true},
-			Format: store.WebhookFormat{PlainJSON: true, Details: true, HeaderName: "X-Api-Key", HeaderValue: store.Sealed("sealed")}},
+		"webhooks, within a team": store.Webhook{Handle: 3, ID: "crm", EventFilter: store.EventFilter{Team: 2, Assignments: true, WithinTeam: true}},
+		"webhooks, options": store.Webhook{Handle: 3, ID: "crm", EventFilter: store.EventFilter{Assignments: true},
+			Format: store.WebhookFormat{PlainJSON: true, Details: true, HeaderName: "X-Api-Key", HeaderValue: store.EncryptedSecret("sealed")}},
 	})
 }
 
@@ -204,7 +204,7 @@ func TestHostsLimit(t *testing.T) {
 	}
 	newHarness(t).mustApply(c)
 	c.Hosts = append(c.Hosts, "more.example.com")
-	if err := c.Check(); err == nil || !strings.Contains(err.Error(), "at most 200") {
+	if err := c.Validate(); err == nil || !strings.Contains(err.Error(), "at most 200") {
 		t.Errorf("one host too many: %v", err)
 	}
 }
@@ -214,12 +214,12 @@ func TestWebhookOptionsAndIntegrationsNeedLevel10(t *testing.T) {
 		PutWebhook{Types: []string{store.AssignmentChanged}}, PutWebhook{WebhookOptions: WebhookOptions{ContentType: store.PlainJSON}},
 		PutWebhook{WebhookOptions: WebhookOptions{HeaderName: "X-Api-Key"}}, PutToken{Role: "integration"}, PutHosts{}, NoteNodeSettings{},
 	} {
-		if level := NewItem(c, "system:test", "", store.IdempotencyKey{}).Needs(); level != 10 {
+		if level := NewItem(c, "system:test", "", store.IdempotencyKey{}).RequiredFeatureLevel(); level != 10 {
 			t.Errorf("%+v needs level %d", c, level)
 		}
 	}
 	for level, named := range map[uint32]bool{9: false, 10: true} {
-		if r := missingPermissionRejection(RowOfRight("events.read"), store.RoleConnector, level); strings.Contains(r.Error(), "integration") != named {
+		if r := missingPermissionRejection(PermissionInfoOf("events.read"), store.RoleConnector, level); strings.Contains(r.Error(), "integration") != named {
 			t.Errorf("at level %d: %v", level, r)
 		}
 	}
@@ -227,9 +227,9 @@ func TestWebhookOptionsAndIntegrationsNeedLevel10(t *testing.T) {
 
 // TestFoundedAt: neither an upgrade nor the restore of an old backup makes a cluster new.
 func TestFoundedAt(t *testing.T) {
-	for raise, want := range map[RaiseSemantics]uint32{{store.Semantics, true}: store.Semantics, {store.Semantics, false}: 0, {5, true}: 0} {
+	for raise, want := range map[RaiseSemantics]uint32{{store.MaxFeatureLevel, true}: store.MaxFeatureLevel, {store.MaxFeatureLevel, false}: 0, {5, true}: 0} {
 		h := newHarness(t)
-		h.state.Semantics = store.FirstSemantics
+		h.state.FeatureLevel = store.FirstFeatureLevel
 		h.mustApply(raise)
 		if _, err := Restore(h.state, "restored", Removed{}, h.nowMs); err != nil || h.state.FoundedAt != want {
 			t.Errorf("%+v: founded at %d, want %d: %v", raise, h.state.FoundedAt, want, err)

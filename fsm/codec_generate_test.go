@@ -21,7 +21,7 @@ import (
 
 // generatedTypes are the types of which there are most.
 var generatedTypes = []reflect.Type{
-	reflect.TypeFor[Entry](), reflect.TypeFor[store.Record](), reflect.TypeFor[store.Conversation](), reflect.TypeFor[store.KeyRow](), reflect.TypeFor[store.Contact](),
+	reflect.TypeFor[Entry](), reflect.TypeFor[store.Record](), reflect.TypeFor[store.Conversation](), reflect.TypeFor[store.IdempotencyRow](), reflect.TypeFor[store.Contact](),
 	reflect.TypeFor[OpenConversation](), reflect.TypeFor[CloseConversation](), reflect.TypeFor[ReceiveMessage](),
 }
 
@@ -295,7 +295,7 @@ func TestGeneratedCodecMatchesLibrary(t *testing.T) {
 				few := random.IntN(8)
 				fillRandomFields(random, row.Elem(), 0, few)
 				data := store.Must(store.EncMode.Marshal(row.Interface()))
-				if text, whole := row.Interface().(store.CodeWritten).AppendCBOR(nil); whole && !bytes.Equal(text, data) {
+				if text, whole := row.Interface().(store.CBORAppender).AppendCBOR(nil); whole && !bytes.Equal(text, data) {
 					t.Fatalf("%+v is written as\n%x, want\n%x", row.Elem(), text, data)
 				}
 				data = append(data, 7) // something follows
@@ -304,7 +304,7 @@ func TestGeneratedCodecMatchesLibrary(t *testing.T) {
 					data = data[:randomOf(random, len(data), random.IntN(len(data)+1))]
 				}
 				got, want := reflect.New(of), reflect.New(of)
-				rest, ok := got.Interface().(store.CodeRead).ParseCBOR(data)
+				rest, ok := got.Interface().(store.CBORParser).ParseCBOR(data)
 				if !ok {
 					if !got.Elem().IsZero() {
 						t.Fatalf("%x: %+v is left", data, got.Elem())

@@ -17,19 +17,19 @@ type Kind uint16
 // A Command is a requested change to the state. Adding one takes only its type and a row in
 // commands.go.
 type Command interface {
-	// Check validates the command without the state: syntax, limits and enumerations. It returns
+	// Validate validates the command without the state: syntax, limits and enumerations. It returns
 	// a Rejection that identifies each invalid field by JSON pointer. It is called before the
 	// command is proposed, and again by Apply.
-	Check() error
+	Validate() error
 
 	// apply makes all checks before any change, and depends only on the command and tx.
 	// Invariant: after a Rejection, tx is unchanged.
 	apply(tx *Tx) (store.Result, error)
 }
 
-// A Minter is a command with fields that the proposing node generates. They differ between
+// A HasGeneratedFields is a command with fields that the proposing node generates. They differ between
 // retries of one request, so they are excluded when requests are compared.
-type Minter interface{ withoutGenerated() Command }
+type HasGeneratedFields interface{ withoutGenerated() Command }
 
 // defaultsClearer is implemented by commands with fields added at a later feature level. plain
 // clears those fields if they hold their defaults, so that a PATCH that repeats them does not
@@ -40,9 +40,9 @@ type registration struct {
 	kind           Kind
 	name           string
 	typ            reflect.Type
-	permission     RightRow // required permission
-	since          uint32   // feature level that introduced the command
-	hasGatedFields bool     // has fields or values from a later feature level
+	permission     PermissionInfo // required permission
+	since          uint32         // feature level that introduced the command
+	hasGatedFields bool           // has fields or values from a later feature level
 }
 
 // registrations holds the rows of commands, sorted by kind. It is read-only.
@@ -60,14 +60,14 @@ func buildRegistrations(table []registration) (list []registration) {
 }
 
 // registerCommand returns the registration of a command from the first feature level.
-func registerCommand(zero Command, name string, right Right) registration {
-	return registerCommandSince(store.FirstSemantics, zero, name, right)
+func registerCommand(zero Command, name string, right Permission) registration {
+	return registerCommandSince(store.FirstFeatureLevel, zero, name, right)
 }
 
 // registerCommandSince returns the registration of a command introduced at feature level since.
-func registerCommandSince(since uint32, zero Command, name string, right Right) registration {
+func registerCommandSince(since uint32, zero Command, name string, right Permission) registration {
 	typ := reflect.TypeOf(zero)
-	return registration{name: name, typ: typ, permission: RowOfRight(right), since: since, hasGatedFields: hasGatedFields(typ, map[reflect.Type]bool{})}
+	return registration{name: name, typ: typ, permission: PermissionInfoOf(right), since: since, hasGatedFields: hasGatedFields(typ, map[reflect.Type]bool{})}
 }
 
 func (r *registration) decode(body cbor.RawMessage) (Command, error) {
@@ -94,11 +94,11 @@ func kindOf(c Command) Kind {
 	panic(fmt.Sprintf("fsm: %T is not registered", c))
 }
 
-// RightOf returns the permission that c requires.
-func RightOf(c Command) Right { return permissionRowOf(c).Right }
+// PermissionOf returns the permission that c requires.
+func PermissionOf(c Command) Permission { return permissionRowOf(c).Permission }
 
-// permissionRowOf is like RightOf, but returns the permission's table row.
-func permissionRowOf(c Command) RightRow {
+// permissionRowOf is like PermissionOf, but returns the permission's table row.
+func permissionRowOf(c Command) PermissionInfo {
 	typ := reflect.TypeOf(c)
 	at := slices.IndexFunc(registrations, func(r registration) bool { return r.typ == typ })
 	return registrations[at].permission

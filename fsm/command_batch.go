@@ -32,14 +32,16 @@ func (c Change) item() Item { return Item{Kind: c.Kind, Body: c.Body} }
 
 // batchablePermissions lists the permissions of the commands that MakeChanges accepts. Commands about
 // conversations are always applied individually.
-var batchablePermissions = []Right{"agents.presence", "agents.write", "groups.write", "inboxes.write", "rules.write", "schedules.write", "teams.write", "views.write"}
+var batchablePermissions = []Permission{"agents.presence", "agents.write", "groups.write", "inboxes.write", "rules.write", "schedules.write", "teams.write", "views.write"}
 
-// ChangesSettings reports whether a command with this permission can be part of a MakeChanges.
-func ChangesSettings(right Right) bool { return slices.Contains(batchablePermissions, right) }
+// IsBatchablePermission reports whether a command with this permission can be part of a MakeChanges.
+func IsBatchablePermission(right Permission) bool {
+	return slices.Contains(batchablePermissions, right)
+}
 
-// Check implements Command.
-func (c MakeChanges) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c MakeChanges) Validate() error {
+	var check store.Validator
 	if len(c.Changes) == 0 || len(c.Changes) > MaxChanges {
 		check.Add("/changes", "length", "%d changes, but a request must have 1 to %d", len(c.Changes), MaxChanges)
 	}
@@ -56,7 +58,7 @@ func (c MakeChanges) isOutdated(s *store.State) bool {
 
 func (c MakeChanges) requiredLevel() (need uint32) {
 	for _, one := range c.Changes {
-		need = max(need, one.item().Needs())
+		need = max(need, one.item().RequiredFeatureLevel())
 	}
 	return need
 }
@@ -64,7 +66,7 @@ func (c MakeChanges) requiredLevel() (need uint32) {
 // apply runs the changes on a clone first, so that a rejection leaves the state untouched.
 func (c MakeChanges) apply(tx *Tx) (store.Result, error) {
 	scratch := &Tx{State: tx.Clone(), actor: tx.actor, via: tx.via, steps: tx.steps, records: tx.records, seatBudget: tx.seatBudget}
-	scratch.Conversations.Shares.Note()
+	scratch.Conversations.LoadCounters.StartRecording()
 	if _, err := c.applyChanges(scratch); err != nil {
 		return store.Result{}, err
 	}
@@ -83,14 +85,14 @@ func (c MakeChanges) applyChanges(tx *Tx) (store.Result, error) {
 		if err != nil {
 			return store.Result{}, err
 		}
-		if !ChangesSettings(RightOf(command)) {
+		if !IsBatchablePermission(PermissionOf(command)) {
 			return store.Result{}, withChangeNumber(i, store.Reject(store.Invalid, "%s cannot be combined with other changes; send it as a separate request", one.Kind.Name()))
 		}
 		result, err := tx.executeCommand(command, one.If)
 		if err != nil {
 			return store.Result{}, withChangeNumber(i, err)
 		}
-		if tx.Semantics >= store.SeatBudgetSince && tx.seatBudget.spent-spent > store.MaxSeatsOfChanges {
+		if tx.FeatureLevel >= store.SeatBudgetSince && tx.seatBudget.spent-spent > store.MaxSeatsOfChanges {
 			return store.Result{}, withChangeNumber(i, store.Reject(store.LimitReached, "these changes rewrite more than %d team memberships; send them in several requests", store.MaxSeatsOfChanges))
 		}
 		done.Each = append(done.Each, result)

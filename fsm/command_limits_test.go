@@ -55,7 +55,7 @@ func idLimits() []limitCase {
 		}, "/channel/kind", "too_long"),
 		newLimitCase("attribute name", store.MaxIDBytes, func(n int) Command {
 			return OpenConversation{ID: "c-name", Inbox: "i", Contact: "p", Attributes: map[string]string{asciiText(n): "v"}}
-		}, "/attributes/"+store.ClipText(asciiText(store.MaxIDBytes+1)), "too_long"),
+		}, "/attributes/"+store.TruncateText(asciiText(store.MaxIDBytes+1)), "too_long"),
 		newLimitCase("conversation id", store.MaxLongIDBytes, func(n int) Command { return openCommand(asciiText(n)) }, "/id", "too_long"),
 		newLimitCase("minted id", store.MaxLongIDBytes, func(n int) Command {
 			return OpenConversation{MintedID: store.ConversationID("y" + asciiText(n-1)), Inbox: "i", Contact: "p"}
@@ -158,7 +158,7 @@ func TestLimits(t *testing.T) {
 				h = newHarness(t)
 				h.setUpTeam(store.MaxMembers, store.RotationSettings{})
 			}
-			if err := x.at.Check(); err != nil {
+			if err := x.at.Validate(); err != nil {
 				t.Fatalf("at the limit: %v", err)
 			}
 			o := h.apply(h.item(x.at))[0]
@@ -166,7 +166,7 @@ func TestLimits(t *testing.T) {
 				t.Errorf("at the limit it was refused: %s", o.Rejection.Detail)
 			}
 			r := h.mustReject(x.beyond)
-			if checked, _ := store.AsRejection(x.beyond.Check()); checked == nil || checked.Detail != r.Detail {
+			if checked, _ := store.AsRejection(x.beyond.Validate()); checked == nil || checked.Detail != r.Detail {
 				t.Errorf("the edge says %v and the state says %v", checked, r)
 			}
 			if r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != x.pointer || r.Fields[0].Code != x.code {
@@ -256,7 +256,7 @@ func TestEntriesAreBounded(t *testing.T) {
 	open := OpenConversation{ID: store.ConversationID(asciiText(store.MaxLongIDBytes)), Inbox: "i", Attributes: all,
 		From: &store.Sender{Address: asciiText(store.MaxAddressBytes), Name: wideText(store.MaxNameRunes)}, MintedContact: store.ContactID(asciiText(store.MaxIDBytes))}
 	for _, c := range []Command{team, contact, open} {
-		if err := c.Check(); err != nil {
+		if err := c.Validate(); err != nil {
 			t.Errorf("%T: %v", c, err)
 		}
 		if n := len(EncodeEntry(Entry{Items: []Item{h.item(c)}})); n > MaxEntryBytes-1024 {
@@ -265,7 +265,7 @@ func TestEntriesAreBounded(t *testing.T) {
 	}
 }
 
-func (h *harness) mustRejectWith(want store.Reason, c Command) {
+func (h *harness) mustRejectWith(want store.RejectionReason, c Command) {
 	h.t.Helper()
 	if r := h.apply(h.item(c))[0].Rejection; r == nil || r.Reason != want {
 		h.t.Fatalf("%T: %+v, want %s", c, r, want)
@@ -292,9 +292,9 @@ func TestSizeLimits(t *testing.T) {
 			h.mustApplyAll(commands)
 			h.mustRejectWith(store.LimitReached, test.put(test.limit))
 
-			h.state.Semantics = store.SizeLimitsSince - 1
+			h.state.FeatureLevel = store.SizeLimitsSince - 1
 			h.mustApply(test.put(test.limit))
-			h.state.Semantics = store.SizeLimitsSince
+			h.state.FeatureLevel = store.SizeLimitsSince
 			h.mustApply(test.put(0), test.remove(0))
 			h.mustRejectWith(store.LimitReached, test.put(0))
 			h.mustApply(test.remove(1), test.put(0))
@@ -405,7 +405,7 @@ func TestNotificationsAreLimited(t *testing.T) {
 	if kept, unread := h.state.Notifications.Counts(agent); kept != MaxNotifications || unread != MaxNotifications {
 		t.Errorf("%d are kept, %d of them unread", kept, unread)
 	}
-	oldest, _ := store.First(h.state.Notifications.Of(agent))
+	oldest, _ := store.First(h.state.Notifications.OfAgent(agent))
 	if c := h.conversation("c7"); oldest.Conversation != c.Handle {
 		t.Errorf("the oldest is of conversation %d, want that of c7", oldest.Conversation)
 	}
@@ -468,11 +468,11 @@ func TestSnoozeIsLimited(t *testing.T) {
 // TestPriorityIsLimited: 0 to 9.
 func TestPriorityIsLimited(t *testing.T) {
 	for priority, good := range map[uint8]bool{0: true, store.MaxPriority: true, store.MaxPriority + 1: false, 255: false} {
-		if err := (PutPriority{"c", &priority}).Check(); (err == nil) != good {
+		if err := (PutPriority{"c", &priority}).Validate(); (err == nil) != good {
 			t.Errorf("%d: %v", priority, err)
 		}
 	}
-	if err := (PutPriority{"c", nil}).Check(); err == nil {
+	if err := (PutPriority{"c", nil}).Validate(); err == nil {
 		t.Error("none is taken for one")
 	}
 }

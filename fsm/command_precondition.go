@@ -5,17 +5,17 @@ import "github.com/rondohq/rondo/fsm/store"
 // A Precondition must hold for a command's target, or the command is rejected. It implements the
 // API's If-Match and If-None-Match. The zero value always holds.
 type Precondition struct {
-	Demand   Demand `cbor:"1,keyasint"`
-	Revision uint64 `cbor:"2,keyasint,omitempty"` // for MustHaveRevision
+	Demand   PreconditionKind `cbor:"1,keyasint"`
+	Revision uint64           `cbor:"2,keyasint,omitempty"` // for MustHaveRevision
 }
 
-// A Demand is the kind of a precondition. The numbers are stored in the log.
-type Demand uint8
+// A PreconditionKind is the kind of a precondition. The numbers are stored in the log.
+type PreconditionKind uint8
 
 // The kinds of precondition.
 const (
-	AsksNothing      Demand = iota
-	MustHaveRevision        // guards against concurrent changes
+	NoPrecondition   PreconditionKind = iota
+	MustHaveRevision                  // guards against concurrent changes
 	MustExist
 	MustNotExist
 )
@@ -44,7 +44,7 @@ func TargetOf(s *store.State, c Targeted) Target { return c.target(s) }
 // rejectIfUnmet checks the precondition. It runs inside Apply, so the check and the change are
 // atomic.
 func (p Precondition) rejectIfUnmet(tx *Tx, c Command) error {
-	if p.Demand == AsksNothing {
+	if p.Demand == NoPrecondition {
 		return nil
 	}
 	targeted, ok := c.(Targeted)
@@ -79,7 +79,7 @@ func (c PutPresence) target(s *store.State) Target { return agentTarget(s, c.Age
 
 func (c PutTeam) target(s *store.State) Target {
 	row, ok := s.Teams.ByID(c.ID)
-	return Target{store.NounTeam.String(), string(c.ID), ok, row.Revision, true}
+	return Target{store.ResourceTeam.String(), string(c.ID), ok, row.Revision, true}
 }
 
 func (c PutMember) target(s *store.State) Target { return teamMemberTarget(s, c.Team, c.Agent, true) }
@@ -89,12 +89,12 @@ func (c DeleteMember) target(s *store.State) Target {
 
 func (c PutInbox) target(s *store.State) Target {
 	row, ok := s.Inboxes.ByID(c.ID)
-	return Target{store.NounInbox.String(), string(c.ID), ok, row.Revision, true}
+	return Target{store.ResourceInbox.String(), string(c.ID), ok, row.Revision, true}
 }
 
 func (c PutContact) target(s *store.State) Target {
 	row, ok := s.Contacts.ByID(c.ID)
-	return Target{store.NounContact.String(), string(c.ID), ok, row.Revision, true}
+	return Target{store.ResourceContact.String(), string(c.ID), ok, row.Revision, true}
 }
 
 func (c AssignConversation) target(s *store.State) Target {
@@ -123,12 +123,12 @@ func (c ReopenConversation) target(s *store.State) Target {
 
 func agentTarget(s *store.State, id store.AgentID, creates bool) Target {
 	row, ok := s.Agents.ByID(id)
-	return Target{store.NounAgent.String(), string(id), ok, row.Revision, creates}
+	return Target{store.ResourceAgent.String(), string(id), ok, row.Revision, creates}
 }
 
 func conversationTarget(s *store.State, id store.ConversationID) Target {
 	row, ok := s.Conversations.ByID(id)
-	return Target{store.NounConversation.String(), string(id), ok, row.Revision, false}
+	return Target{store.ResourceConversation.String(), string(id), ok, row.Revision, false}
 }
 
 // teamMemberTarget returns the target for a team membership, which has no revision of its own and
@@ -136,7 +136,7 @@ func conversationTarget(s *store.State, id store.ConversationID) Target {
 func teamMemberTarget(s *store.State, team store.TeamID, agent store.AgentID, creates bool) Target {
 	t, ok := s.Teams.ByID(team)
 	a, known := s.Agents.ByID(agent)
-	_, seated := s.Members.Of(t.Handle, a.Handle)
+	_, seated := s.Members.Lookup(t.Handle, a.Handle)
 	return Target{"member", string(agent), ok && known && seated, t.Revision, creates && ok && known}
 }
 
@@ -161,13 +161,13 @@ func (c DeleteInboxMember) target(s *store.State) Target {
 func inboxEntryTarget(s *store.State, inbox store.InboxID, agent store.AgentID, list store.InboxList, creates bool) Target {
 	i, ok := s.Inboxes.ByID(inbox)
 	a, known := s.Agents.ByID(agent)
-	there := s.Inboxes.Has(store.InboxListKey{Agent: a.Handle, Inbox: i.Handle, List: list})
+	there := s.Inboxes.HasListEntry(store.InboxListKey{Agent: a.Handle, Inbox: i.Handle, List: list})
 	return Target{list.String() + " entry", string(agent), ok && known && there, i.Revision, creates && ok && known}
 }
 
 func (c DeleteInbox) target(s *store.State) Target {
 	row, ok := s.Inboxes.ByID(c.Inbox)
-	return Target{store.NounInbox.String(), string(c.Inbox), ok, row.Revision, false}
+	return Target{store.ResourceInbox.String(), string(c.Inbox), ok, row.Revision, false}
 }
 
 func (c PutContactOwner) target(s *store.State) Target    { return ownerTarget(s, c.Contact, true) }

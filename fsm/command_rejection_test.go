@@ -27,11 +27,11 @@ func checkReplays(t interface {
 		if again := row.Outcome().Rejection; !reflect.DeepEqual(again, o.Rejection) {
 			t.Fatalf("%s was refused by %+v, and again by %+v", items[i].Kind.Name(), o.Rejection, again)
 		}
-		if o.Rejection.Said != nil || o.Rejection.Detail == "" {
+		if o.Rejection.Messages != nil || o.Rejection.Detail == "" {
 			t.Fatalf("an answer is in words, and this is %+v", o.Rejection)
 		}
-		if inWords := row.Rejection.Detail != ""; inWords != (s.Semantics < 2) || inWords != (row.Rejection.Said == nil) {
-			t.Fatalf("by semantics %d this is kept: %+v", s.Semantics, row.Rejection)
+		if inWords := row.Rejection.Detail != ""; inWords != (s.FeatureLevel < 2) || inWords != (row.Rejection.Messages == nil) {
+			t.Fatalf("by semantics %d this is kept: %+v", s.FeatureLevel, row.Rejection)
 		}
 	}
 }
@@ -46,11 +46,11 @@ func TestRejectionsAreReplayed(t *testing.T) {
 		DeleteTeam{"t"}, // by a list of sentences
 		PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team", Team: "t"}}}, // by one that stands for both
 		PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: "tag_aplied"}, When: &store.Condition{Field: "contact.tag", Op: "has"}}},
-		RaiseSemantics{To: store.Semantics + 1},
+		RaiseSemantics{To: store.MaxFeatureLevel + 1},
 	}
-	for _, featureLevel := range []uint32{store.FirstSemantics, store.Semantics} {
+	for _, featureLevel := range []uint32{store.FirstFeatureLevel, store.MaxFeatureLevel} {
 		h := newHarness(t)
-		h.state.Semantics = featureLevel
+		h.state.FeatureLevel = featureLevel
 		h.setUpTeam(1, store.RotationSettings{})
 		h.mustApply(openCommand("c"))
 		var items []Item
@@ -59,7 +59,7 @@ func TestRejectionsAreReplayed(t *testing.T) {
 		}
 		first := h.apply(items...)
 		checkReplays(t, h.state, items, first)
-		h.state.Semantics = store.Semantics
+		h.state.FeatureLevel = store.MaxFeatureLevel
 		for i, again := range h.apply(items...) {
 			if first[i].Rejection == nil {
 				t.Fatalf("%+v was accepted", rejected[i])
@@ -74,21 +74,21 @@ func TestRejectionsAreReplayed(t *testing.T) {
 // TestUnknownMessageNumbers: one that this version does not know, or not with such arguments,
 // leaves an answer all the same.
 func TestUnknownMessageNumbers(t *testing.T) {
-	known := store.Say("there is no conversation %q", "c").Kept
-	for _, s := range []sentence.Kept{
+	known := store.FormatMessage("there is no conversation %q", "c").Stored
+	for _, s := range []sentence.Stored{
 		{Number: 65535}, {}, {Number: known.Number}, {Number: known.Number, Args: make([]sentence.Argument, 2)},
-		{Number: known.Number, Args: []sentence.Argument{{Said: []sentence.Kept{{Number: 65535}}}}},
+		{Number: known.Number, Args: []sentence.Argument{{Messages: []sentence.Stored{{Number: 65535}}}}},
 	} {
-		r := (&store.Rejection{Reason: store.NotFound, Said: []sentence.Kept{s}}).Told()
+		r := (&store.Rejection{Reason: store.NotFound, Messages: []sentence.Stored{s}}).ForClient()
 		if r.Detail != "not found; a node running a newer version can give details" {
 			t.Errorf("%+v is told as %q", s, r.Detail)
 		}
-		r = (&store.Rejection{Reason: store.Invalid, Fields: []store.FieldError{{Pointer: "/a", Code: "too_odd"}}, Said: []sentence.Kept{{}, s}}).Told()
+		r = (&store.Rejection{Reason: store.Invalid, Fields: []store.FieldError{{Pointer: "/a", Code: "too_odd"}}, Messages: []sentence.Stored{{}, s}}).ForClient()
 		if r.Detail != "a: too odd; a node running a newer version can give details" || r.Fields[0].Detail == "" {
 			t.Errorf("%+v of a field is told as %+v", s, r)
 		}
 	}
-	if r := (&store.Rejection{Reason: store.NotFound}).Told(); r.Detail == "" {
+	if r := (&store.Rejection{Reason: store.NotFound}).ForClient(); r.Detail == "" {
 		t.Error("a refusal of which nothing was kept says nothing")
 	}
 }
@@ -96,9 +96,9 @@ func TestUnknownMessageNumbers(t *testing.T) {
 // TestDigestIgnoresMessageWording: states that differ only in how refusals are worded, or in what
 // is put into the words, have one digest.
 func TestDigestIgnoresMessageWording(t *testing.T) {
-	for _, featureLevel := range []uint32{store.FirstSemantics, store.Semantics} {
+	for _, featureLevel := range []uint32{store.FirstFeatureLevel, store.MaxFeatureLevel} {
 		h := newHarness(t)
-		h.state.Semantics = featureLevel
+		h.state.FeatureLevel = featureLevel
 		rejected := h.item(PutAgent{ID: "no id"})
 		h.apply(rejected)
 		other := h.state.Clone()
@@ -108,18 +108,18 @@ func TestDigestIgnoresMessageWording(t *testing.T) {
 		if featureLevel < 2 {
 			r.Detail, r.Fields[0].Detail = "better", "better, too"
 		} else {
-			r.Said = []sentence.Kept{{}, {Number: 1}, {Number: 2, Args: []sentence.Argument{{Text: "better"}}}}
+			r.Messages = []sentence.Stored{{}, {Number: 1}, {Number: 2, Args: []sentence.Argument{{Text: "better"}}}}
 		}
 		row.Rejection = &r
 		other.Keys.Put(row)
 		if bytes.Equal(snapshotBytes(t, other), snapshotBytes(t, h.state)) {
 			t.Fatal("the states are equal")
 		}
-		if Digest(other) != Digest(h.state) {
+		if StateDigest(other) != StateDigest(h.state) {
 			t.Errorf("semantics %d: other words give another digest", featureLevel)
 		}
 		r.Fields[0].Code = "other"
-		if Digest(other) == Digest(h.state) {
+		if StateDigest(other) == StateDigest(h.state) {
 			t.Errorf("semantics %d: another refusal gives the same digest", featureLevel)
 		}
 	}
@@ -148,7 +148,7 @@ func checkNoMessagesInDigest(t testing.TB, s *store.State, heard []byte) {
 			look(name, row)
 		}
 	}
-	for row := range keysWithoutMessages(s.Keys.Written()) {
+	for row := range keysWithoutMessages(s.Keys.SnapshotRows()) {
 		look("Keys", reflect.ValueOf(row))
 	}
 	for rec := range s.Records.From(store.RecordID{}) {
@@ -187,7 +187,7 @@ func forEachString(v reflect.Value, f func(string)) {
 
 // TestFirstLevelKeepsOriginalMessages: the first release hashes the stored text of a rejection.
 func TestFirstLevelKeepsOriginalMessages(t *testing.T) {
-	h := newHarnessAt(t, store.FirstSemantics)
+	h := newHarnessAt(t, store.FirstFeatureLevel)
 	if r := h.mustReject(PutAgent{Name: "Ann"}); !strings.Contains(r.Detail, "id: an id is needed") {
 		t.Errorf("the rejection is %q", r.Detail)
 	}

@@ -221,7 +221,7 @@ func TestPreconditionOfAnAmendment(t *testing.T) {
 	row, _ := h.state.Agents.ByID(agentID(1))
 	for _, step := range []struct {
 		madeOf   uint64
-		want     store.Reason
+		want     store.RejectionReason
 		replayed bool
 	}{{row.Revision - 1, store.Outdated, false}, {row.Revision, store.RevisionMismatch, false}, {row.Revision - 1, store.RevisionMismatch, true}} {
 		it := h.amendmentItem(PutAgent{ID: agentID(1), Name: "Ann", Collation: h.state.Collation}, `{}`, step.madeOf, store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"})
@@ -249,7 +249,7 @@ func TestAmendmentInTheLog(t *testing.T) {
 
 func init() {
 	samples = append(samples, MakeChanges{[]Change{changeOf(PutAgent{ID: "chris", Name: "Chris"})}})
-	laterRows["keys, of several changes"] = store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Each: []store.Result{{Created: true, Subject: store.Subject{Noun: store.NounAgent, Handle: 7}}},
+	laterRows["keys, of several changes"] = store.IdempotencyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Each: []store.Result{{Created: true, Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: 7}}},
 		Rejection: &store.Rejection{Reason: store.Invalid, Change: 2}}
 	laterRows["refusals, of one of several changes"] = store.Rejection{Reason: store.Invalid, Detail: "no", Change: 2}
 }
@@ -274,7 +274,7 @@ func TestMakeChangesIsAtomic(t *testing.T) {
 		})
 	}
 	done := h.mustApply(MakeChanges{put})[0]
-	if len(done.Each) != len(put) || !done.Each[3].Created || done.Each[3].Subject.Noun != store.NounInbox {
+	if len(done.Each) != len(put) || !done.Each[3].Created || done.Each[3].Subject.Kind != store.ResourceInbox {
 		t.Errorf("they did %+v", done.Each)
 	}
 	team, _ := h.state.Teams.ByID("sales")
@@ -291,7 +291,7 @@ func TestRemarks(t *testing.T) {
 			DeclineOffer{Reason: remark}, RequeueConversation{Reason: remark}, UnassignConversation{Reason: remark}, UndoDecision{Reason: remark},
 			AssignConversation{Reason: remark}, TransferConversation{Reason: remark}, RemoveFromTeam{Reason: remark},
 		} {
-			if got := NewItem(c, "agent:ana", "", store.IdempotencyKey{}).Needs(); got != need {
+			if got := NewItem(c, "agent:ana", "", store.IdempotencyKey{}).RequiredFeatureLevel(); got != need {
 				t.Errorf("%T with the reason %q needs semantics %d, not %d", c, remark, got, need)
 			}
 		}
@@ -303,7 +303,7 @@ func TestRemarkLimits(t *testing.T) {
 		strings.Repeat("ä", store.MaxReasonRunes): "", strings.Repeat("ä", store.MaxReasonRunes+1): "too_long", "two\nlines": "characters", "\xff": "encoding",
 	} {
 		var rejected *store.Rejection
-		if errors.As(DeclineOffer{Offer: 1, Reason: Remark(remark)}.Check(), &rejected); code == "" && rejected != nil ||
+		if errors.As(DeclineOffer{Offer: 1, Reason: Remark(remark)}.Validate(), &rejected); code == "" && rejected != nil ||
 			code != "" && (rejected == nil || rejected.Fields[0].Code != code || rejected.Fields[0].Pointer != "/reason") {
 			t.Errorf("%q was answered %v, want %q", remark, rejected, code)
 		}
@@ -316,9 +316,9 @@ func TestSanitizedTextPassesValidation(t *testing.T) {
 	for text, want := range map[string]string{
 		"Ann Lee": "Ann Lee", " Ann\r\n\tLee\x00 ": "Ann Lee", "caf\xc3": "caf", strings.Repeat("ü", 30): strings.Repeat("ü", 20), "\u0085": "",
 	} {
-		got := Fitting(text, 20)
-		var check store.Checker
-		check.Text("/name", got, 20)
+		got := SanitizeText(text, 20)
+		var check store.Validator
+		check.CheckText("/name", got, 20)
 		if err := check.Err(); got != want || err != nil {
 			t.Errorf("%q becomes %q, want %q: %v", text, got, want, err)
 		}

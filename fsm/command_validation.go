@@ -9,9 +9,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Fitting sanitises external text so that it passes checker.text. It drops invalid UTF-8,
+// SanitizeText sanitises external text so that it passes checker.text. It drops invalid UTF-8,
 // collapses control characters and white space to single spaces, and truncates to limit runes.
-func Fitting(text string, limit int) string {
+func SanitizeText(text string, limit int) string {
 	blank := func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '
@@ -30,9 +30,9 @@ func Fitting(text string, limit int) string {
 func keysWithoutMessages(rows iter.Seq[any]) iter.Seq[any] {
 	return func(yield func(any) bool) {
 		for row := range rows {
-			if key := row.(*store.KeyRow); key.Rejection != nil {
+			if key := row.(*store.IdempotencyRow); key.Rejection != nil {
 				plain := *key
-				plain.Rejection = key.Rejection.Wordless()
+				plain.Rejection = key.Rejection.WithoutMessages()
 				row = &plain
 			}
 			if !yield(row) {
@@ -53,17 +53,17 @@ func (r Remark) requiredLevel() uint32 {
 	if len(r) > store.MaxIDBytes || strings.ContainsFunc(string(r), func(letter rune) bool { return !store.IsIDRune(letter) }) {
 		return sentencesSince
 	}
-	return store.FirstSemantics
+	return store.FirstFeatureLevel
 }
 
-func checkRemark(check *store.Checker, pointer string, r Remark) {
-	check.Text(pointer, string(r), store.MaxReasonRunes)
+func checkRemark(check *store.Validator, pointer string, r Remark) {
+	check.CheckText(pointer, string(r), store.MaxReasonRunes)
 }
 
 // MaxOffsets limits the UTC offsets of a Zone.
 const MaxOffsets = 200
 
-func checkZone(c *store.Checker, name string, offsets []store.Offset) {
+func checkZone(c *store.Validator, name string, offsets []store.ZoneOffset) {
 	if len(name) > store.MaxZoneBytes {
 		c.Add("/time_zone", "too_long", "%d bytes, but at most %d are allowed", len(name), store.MaxZoneBytes)
 	}

@@ -42,19 +42,19 @@ type PutConnector struct {
 
 // A NamedSealed is an encrypted connector secret. An empty value removes the secret.
 type NamedSealed struct {
-	Name   string       `cbor:"1,keyasint"`
-	Sealed store.Sealed `cbor:"2,keyasint,omitempty"`
+	Name   string                `cbor:"1,keyasint"`
+	Sealed store.EncryptedSecret `cbor:"2,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutConnector) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Name("/name", c.Name)
+// Validate implements Command.
+func (c PutConnector) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckName("/name", c.Name)
 	if c.Kind == "" {
 		check.Add("/kind", "required", "the provider kind is required")
 	}
-	check.OneOf("/kind", c.Kind, connectorKinds...)
+	check.CheckOneOf("/kind", c.Kind, connectorKinds...)
 	c.checkInbox(&check)
 	checkSettings(&check, c.Settings)
 	if len(c.Secrets) > store.MaxConnectorSecrets || len(c.Sealed) > store.MaxConnectorSecrets {
@@ -62,29 +62,29 @@ func (c PutConnector) Check() error {
 		return check.Err()
 	}
 	for _, s := range store.SortedAttributes(c.Secrets) {
-		check.ID(store.FieldPointer("/secrets", s.Name), s.Name)
+		check.CheckID(store.FieldPointer("/secrets", s.Name), s.Name)
 		if len(s.Value) > store.MaxSecretBytes {
 			check.Add(store.FieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Value), store.MaxSecretBytes)
 		}
 	}
 	for _, s := range c.Sealed {
-		check.ID(store.FieldPointer("/secrets", s.Name), s.Name)
-		if len(s.Sealed) > store.MaxSealedBytes {
-			check.Add(store.FieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Sealed), store.MaxSealedBytes)
+		check.CheckID(store.FieldPointer("/secrets", s.Name), s.Name)
+		if len(s.Sealed) > store.MaxEncryptedSecretBytes {
+			check.Add(store.FieldPointer("/secrets", s.Name), "too_long", "%d bytes, but at most %d are allowed", len(s.Sealed), store.MaxEncryptedSecretBytes)
 		}
 	}
 	return check.Err()
 }
 
-func checkSettings(check *store.Checker, settings map[string]string) {
+func checkSettings(check *store.Validator, settings map[string]string) {
 	if len(settings) > store.MaxConnectorSettings {
 		check.Add("/settings", "too_many", "%d items, but at most %d are allowed", len(settings), store.MaxConnectorSettings)
 		return
 	}
 	for _, s := range store.SortedAttributes(settings) {
 		at := store.FieldPointer("/settings", s.Name)
-		check.ID(at, s.Name)
-		check.Text(at, s.Value, store.MaxSettingRunes)
+		check.CheckID(at, s.Name)
+		check.CheckText(at, s.Value, store.MaxSettingRunes)
 	}
 }
 
@@ -92,7 +92,7 @@ func (c PutConnector) target(s *store.State) Target { return connectorTarget(s, 
 
 func connectorTarget(s *store.State, id store.ConnectorID, creates bool) Target {
 	row, ok := s.Connectors.ByID(id)
-	return Target{store.NounConnector.String(), string(id), ok, row.Revision, creates}
+	return Target{store.ResourceConnector.String(), string(id), ok, row.Revision, creates}
 }
 
 func (PutConnector) isAllowed(*Tx, store.Agent) bool { return false }
@@ -104,7 +104,7 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 	}
 	old, known := tx.Connectors.ByID(c.ID)
 	if !known {
-		gone, _ := tx.Connectors.EverByID(c.ID)
+		gone, _ := tx.Connectors.ByIDIncludingRemoved(c.ID)
 		old = store.Connector{Handle: gone.Handle, ID: c.ID}
 	}
 	row := c.appliedTo(old, inbox, tx.NowMs)
@@ -112,18 +112,18 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 	for _, id := range c.Mapped {
 		mapped, exists := tx.Inboxes.ByID(id)
 		if !exists {
-			return store.Result{}, store.RejectUnknown("/settings/only_inboxes", "inbox", string(id))
+			return store.Result{}, store.RejectUnknownReference("/settings/only_inboxes", "inbox", string(id))
 		}
 		row.Mapped = append(row.Mapped, mapped.Handle)
 	}
 	switch names := countSecretNames(row.Secrets); {
-	case !known && tx.Connectors.Live() >= store.MaxConnectors:
+	case !known && tx.Connectors.CountActive() >= store.MaxConnectors:
 		return store.Result{}, store.Reject(store.TooManyConnectors, "connector limit reached (%d); delete a connector first", store.MaxConnectors)
 	case names > store.MaxConnectorSecrets:
 		return store.Result{}, store.Reject(store.ListFull, "the connector would have %d secrets, but at most %d are allowed; remove one first", names, store.MaxConnectorSecrets)
 	}
 	if row.Handle == 0 {
-		row.Handle = store.ConnectorHandle(tx.MintSmall())
+		row.Handle = store.ConnectorHandle(tx.NewSmallHandle())
 	}
 	if !known || !store.SameRow(row, old) {
 		row.Revision = tx.Seq
@@ -133,9 +133,9 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 				tx.Timers.Put(store.Timer{DueMs: s.UntilMs, Kind: store.TimerConnector, Ref: uint64(row.Handle)})
 			}
 		}
-		tx.emit(store.Record{Event: store.ConnectorChanged, Telling: connectorEventDetails(row)}, nil)
+		tx.emit(store.Record{Event: store.ConnectorChanged, EventDetails: connectorEventDetails(row)}, nil)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(row.Handle)}}, nil
 }
 
 // appliedTo returns old with the command's values applied.
@@ -168,10 +168,10 @@ type DeleteConnector struct {
 	ID store.ConnectorID `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteConnector) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c DeleteConnector) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
@@ -184,14 +184,14 @@ func (c DeleteConnector) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.ID)
 	}
-	row.Removed, row.Secrets, row.News, row.Revision = true, nil, store.ConnectorNews{}, tx.Seq
+	row.Removed, row.Secrets, row.Stats, row.Revision = true, nil, store.ConnectorStats{}, tx.Seq
 	tx.Connectors.Put(row)
 	tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerUnlink, Ref: uint64(row.Handle)})
 	tx.HelpDesks.Delete(row.Handle)
 	tx.deletePollCursors(row.Handle)
 	tx.deleteFailedItems(row.Handle)
-	tx.emit(store.Record{Event: store.ConnectorRemoved, Telling: connectorEventDetails(row)}, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(row.Handle)}}, nil
+	tx.emit(store.Record{Event: store.ConnectorRemoved, EventDetails: connectorEventDetails(row)}, nil)
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(row.Handle)}}, nil
 }
 
 // NoteConnectors reports a node's connector statistics since its last report.
@@ -211,16 +211,16 @@ type ConnectorNote struct {
 	Detail string `json:"detail" cbor:"5,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c NoteConnectors) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c NoteConnectors) Validate() error {
+	var check store.Validator
 	if len(c.Notes) > store.MaxConnectors {
 		check.Add("/notes", "too_many", "%d items, but at most %d are allowed", len(c.Notes), store.MaxConnectors)
 		return check.Err()
 	}
 	for i, n := range c.Notes {
-		check.Text(fmt.Sprintf("/notes/%d/reason", i), n.Reason, store.MaxIDBytes)
-		check.Text(fmt.Sprintf("/notes/%d/detail", i), n.Detail, store.MaxAttributeRunes)
+		check.CheckText(fmt.Sprintf("/notes/%d/reason", i), n.Reason, store.MaxIDBytes)
+		check.CheckText(fmt.Sprintf("/notes/%d/detail", i), n.Detail, store.MaxAttributeRunes)
 	}
 	return check.Err()
 }
@@ -232,11 +232,11 @@ func (c NoteConnectors) apply(tx *Tx) (store.Result, error) {
 			continue
 		}
 		if n.Event {
-			row.News.EventMs = tx.NowMs
+			row.Stats.EventMs = tx.NowMs
 		}
 		if n.Refused > 0 {
-			row.News.Refused += n.Refused
-			row.News.RefusedMs, row.News.Reason, row.News.Detail = tx.NowMs, n.Reason, n.Detail
+			row.Stats.Rejected += n.Refused
+			row.Stats.RejectedMs, row.Stats.Reason, row.Stats.Detail = tx.NowMs, n.Reason, n.Detail
 		}
 		tx.Connectors.Put(row)
 	}
@@ -258,7 +258,7 @@ func ConnectorKinds() []string { return slices.Clone(connectorKinds) }
 
 // dropConnectorSecrets deletes the connector's expired secrets.
 func (tx *Tx) dropConnectorSecrets(handle store.ConnectorHandle) {
-	row, ok := tx.Connectors.Shown(handle)
+	row, ok := tx.Connectors.GetUnlessRemoved(handle)
 	if !ok {
 		return
 	}
@@ -269,8 +269,8 @@ func (tx *Tx) dropConnectorSecrets(handle store.ConnectorHandle) {
 	}
 }
 
-func connectorEventDetails(c store.Connector) store.Telling {
-	return store.Telling{OfThing: store.OfThing{Connector: c.Handle}}
+func connectorEventDetails(c store.Connector) store.EventDetails {
+	return store.EventDetails{Connector: c.Handle}
 }
 
 // RotateConnectorSecret stores the value with which a provider has replaced a secret, such as a
@@ -283,15 +283,15 @@ type RotateConnectorSecret struct {
 
 	// Old is the stored value that the provider was shown. If an operator has entered another
 	// since, the command is rejected.
-	Old store.Sealed `json:"-" cbor:"3,keyasint"`
-	New store.Sealed `json:"-" cbor:"4,keyasint"`
+	Old store.EncryptedSecret `json:"-" cbor:"3,keyasint"`
+	New store.EncryptedSecret `json:"-" cbor:"4,keyasint"`
 }
 
-// Check implements Command.
-func (c RotateConnectorSecret) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.ID("/name", c.Name)
+// Validate implements Command.
+func (c RotateConnectorSecret) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckID("/name", c.Name)
 	c.Old.Check(&check, "/old")
 	c.New.Check(&check, "/new")
 	return check.Err()
@@ -312,10 +312,10 @@ func (c RotateConnectorSecret) apply(tx *Tx) (store.Result, error) {
 }
 
 // checkInbox validates the inbox, which every connector except a notifier needs.
-func (c PutConnector) checkInbox(check *store.Checker) {
+func (c PutConnector) checkInbox(check *store.Validator) {
 	switch {
 	case store.NotifierChannel(c.Kind) == 0:
-		check.ID("/inbox", string(c.Inbox))
+		check.CheckID("/inbox", string(c.Inbox))
 	case c.Inbox != "":
 		check.Add("/inbox", "unexpected", "a connector of the kind %s sends notifications and has no inbox; omit it", c.Kind)
 	}
@@ -327,11 +327,11 @@ func (c PutConnector) inbox(s *store.State) (store.Inbox, error) {
 	if store.NotifierChannel(c.Kind) == 0 {
 		inbox, ok := s.Inboxes.ByID(c.Inbox)
 		if !ok {
-			return inbox, store.RejectUnknown("/inbox", "inbox", string(c.Inbox))
+			return inbox, store.RejectUnknownReference("/inbox", "inbox", string(c.Inbox))
 		}
 		return inbox, nil
 	}
-	for other := range s.Connectors.Listed() {
+	for other := range s.Connectors.Active() {
 		if other.Kind == c.Kind && other.ID != c.ID {
 			return store.Inbox{}, store.Reject(store.TooManyConnectors, "connector %q already sends notifications through %s; change or delete it", other.ID, c.Kind)
 		}

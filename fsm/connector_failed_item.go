@@ -25,17 +25,17 @@ type NoteFailedItem struct {
 	Final bool `json:"final" cbor:"6,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c NoteFailedItem) Check() error {
+// Validate implements Command.
+func (c NoteFailedItem) Validate() error {
 	check := checkFailedItemID(c.Connector, c.Item)
-	check.Text("/reason", c.Reason, store.MaxIDBytes)
-	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+	check.CheckText("/reason", c.Reason, store.MaxIDBytes)
+	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
 	return check.Err()
 }
 
-func checkFailedItemID(connector store.ConnectorID, item store.ItemID) (check store.Checker) {
-	check.ID("/connector", string(connector))
-	check.Text("/item", string(item), maxItemIDRunes)
+func checkFailedItemID(connector store.ConnectorID, item store.ItemID) (check store.Validator) {
+	check.CheckID("/connector", string(connector))
+	check.CheckText("/item", string(item), maxItemIDRunes)
 	return check
 }
 
@@ -44,7 +44,7 @@ func (c NoteFailedItem) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
 	}
-	row, _ := tx.FailedItems.At(connector.Handle, c.Item)
+	row, _ := tx.FailedItems.ByID(connector.Handle, c.Item)
 	if c.Reason == "" || c.Final && row.Dismissed || row.Reason == "" && !tx.makeRoomForFailedItem(connector.Handle) {
 		tx.FailedItems.Delete(row)
 		return store.Result{}, nil
@@ -64,7 +64,7 @@ func (c NoteFailedItem) apply(tx *Tx) (store.Result, error) {
 func (tx *Tx) makeRoomForFailedItem(connector store.ConnectorHandle) bool {
 	var oldest store.FailedItem
 	n := 0
-	for row := range tx.FailedItems.Of(connector) {
+	for row := range tx.FailedItems.OfConnector(connector) {
 		if row.Reason != "" {
 			n++
 		}
@@ -81,11 +81,11 @@ func (tx *Tx) makeRoomForFailedItem(connector store.ConnectorHandle) bool {
 
 // setSending records whether the leader is sending a claimed message, so that its successor can
 // report a message whose result was never stored.
-func (tx *Tx) setSending(path store.ReplyPath, message store.Position, sending bool) {
-	if _, exists := tx.Connectors.Shown(path.Connector); !exists || tx.Semantics < store.FailedItemLevel {
+func (tx *Tx) setSending(path store.ReplyPath, message store.RecordPosition, sending bool) {
+	if _, exists := tx.Connectors.GetUnlessRemoved(path.Connector); !exists || tx.FeatureLevel < store.FailedItemFeatureLevel {
 		return
 	}
-	row, _ := tx.FailedItems.At(path.Connector, store.MessageItemID(message))
+	row, _ := tx.FailedItems.ByID(path.Connector, store.MessageItemID(message))
 	if row.Conversation, row.Sending = path.Conversation, sending; sending || row.Reason != "" {
 		tx.FailedItems.Put(row)
 	} else {
@@ -94,7 +94,7 @@ func (tx *Tx) setSending(path store.ReplyPath, message store.Position, sending b
 }
 
 func (tx *Tx) deleteFailedItems(connector store.ConnectorHandle) {
-	for _, row := range slices.Collect(tx.FailedItems.Of(connector)) {
+	for _, row := range slices.Collect(tx.FailedItems.OfConnector(connector)) {
 		tx.FailedItems.Delete(row)
 	}
 }
@@ -115,14 +115,14 @@ type DismissFailedItems struct {
 	Item store.ItemID `json:"item" cbor:"2,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c RetryFailedItems) Check() error {
+// Validate implements Command.
+func (c RetryFailedItems) Validate() error {
 	check := checkFailedItemID(c.Connector, c.Item)
 	return check.Err()
 }
 
-// Check implements Command.
-func (c DismissFailedItems) Check() error {
+// Validate implements Command.
+func (c DismissFailedItems) Validate() error {
 	check := checkFailedItemID(c.Connector, c.Item)
 	return check.Err()
 }
@@ -161,13 +161,13 @@ func (tx *Tx) selectFailedItems(id store.ConnectorID, item store.ItemID) (result
 	if !ok {
 		return result, nil, store.Reject(store.NotFound, "there is no connector %q", id)
 	}
-	for row := range tx.FailedItems.Of(connector.Handle) {
-		if row.IsShown() && (item == "" || item == row.ID) {
+	for row := range tx.FailedItems.OfConnector(connector.Handle) {
+		if row.IsVisible() && (item == "" || item == row.ID) {
 			rows = append(rows, row)
 		}
 	}
 	if item != "" && rows == nil {
 		return result, nil, store.Reject(store.NotFound, "connector %q has no failed item %q; it may have succeeded since", id, item)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(connector.Handle)}}, rows, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(connector.Handle)}}, rows, nil
 }

@@ -24,9 +24,9 @@ const (
 const URLAttribute = "url"
 
 // deleteLink deletes a link and its sync state.
-func (tx *Tx) deleteLink(row store.Link) {
+func (tx *Tx) deleteLink(row store.ConversationLink) {
 	tx.Links.Delete(row)
-	key := store.MirrorKey{Conversation: row.Conversation, Connector: row.Connector}
+	key := store.DeskSyncKey{Conversation: row.Conversation, Connector: row.Connector}
 	if m, ok := tx.Mirrors.Get(key); ok && m.Remote == row.Remote {
 		tx.Mirrors.Delete(key)
 	}
@@ -36,10 +36,10 @@ func (tx *Tx) deleteLink(row store.Link) {
 // personal data.
 func (tx *Tx) unlinkConversation(conversation store.ConversationHandle) {
 	tx.ReplyPaths.Delete(conversation)
-	for _, row := range slices.Collect(tx.Links.Of(conversation)) {
+	for _, row := range slices.Collect(tx.Links.OfConversation(conversation)) {
 		tx.Links.Delete(row)
 	}
-	for _, m := range slices.Collect(tx.Mirrors.Of(conversation)) {
+	for _, m := range slices.Collect(tx.Mirrors.OfConversation(conversation)) {
 		tx.Mirrors.Delete(m.Key())
 	}
 }
@@ -51,8 +51,8 @@ func (tx *Tx) unlinkConnector(t store.Timer) {
 	if !connector.Removed {
 		return
 	}
-	var links []store.Link
-	for row := range tx.Links.By(connector.Handle) {
+	var links []store.ConversationLink
+	for row := range tx.Links.OfConnector(connector.Handle) {
 		if len(links) == linksPerStep {
 			break
 		}
@@ -61,8 +61,8 @@ func (tx *Tx) unlinkConnector(t store.Timer) {
 	for _, row := range links {
 		tx.deleteLink(row)
 	}
-	var mirrors []store.MirrorKey // left over from links that have moved to a later conversation
-	for m := range tx.Mirrors.NewestOf(connector.Handle) {
+	var mirrors []store.DeskSyncKey // left over from links that have moved to a later conversation
+	for m := range tx.Mirrors.NewestOfConnector(connector.Handle) {
 		if len(links)+len(mirrors) == linksPerStep {
 			break
 		}
@@ -87,13 +87,13 @@ type LinkConversation struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"4,keyasint"`
 }
 
-// Check implements Command.
-func (c LinkConversation) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.Text("/remote", c.Remote, maxRemoteBytes)
-	check.Text("/url", c.URL, maxURLRunes)
+// Validate implements Command.
+func (c LinkConversation) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.CheckText("/remote", c.Remote, maxRemoteBytes)
+	check.CheckText("/url", c.URL, maxURLRunes)
 	return check.Err()
 }
 
@@ -104,30 +104,30 @@ func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
-	if tx.Semantics >= TicketLevel && store.CustomerOf(tx.State, row).ErasedMs != 0 {
-		return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil // a link would undo the erasure
+	if tx.FeatureLevel >= TicketLevel && store.ContactOf(tx.State, row).ErasedMs != 0 {
+		return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: uint64(row.Handle)}}, nil // a link would undo the erasure
 	}
-	if known, _ := tx.Links.At(connector.Handle, c.Remote); c.Remote != "" && known.Conversation != row.Handle {
+	if known, _ := tx.Links.ByRemoteID(connector.Handle, c.Remote); c.Remote != "" && known.Conversation != row.Handle {
 		tx.stopMirroring(known)
-		tx.Links.Put(store.Link{Connector: connector.Handle, Remote: c.Remote, Conversation: row.Handle, Seq: tx.Seq})
+		tx.Links.Put(store.ConversationLink{Connector: connector.Handle, Remote: c.Remote, Conversation: row.Handle, Seq: tx.Seq})
 		tx.dropOldestLink(row.Handle)
 	}
 	tx.startMirroring(connector, c.Remote, row)
-	if c.URL != "" && store.AttributeNamed(row.Attributes, URLAttribute) == "" && len(row.Attributes) < store.MaxAttributes {
+	if c.URL != "" && store.AttributeValue(row.Attributes, URLAttribute) == "" && len(row.Attributes) < store.MaxAttributes {
 		row.Attributes = append(slices.Clone(row.Attributes), store.Attribute{Name: URLAttribute, Value: c.URL})
 		store.SortAttributes(row.Attributes)
 		row.Revision = tx.Seq
 		tx.Conversations.Put(row)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: uint64(row.Handle)}}, nil
 }
 
 func (tx *Tx) dropOldestLink(conversation store.ConversationHandle) {
-	var oldest store.Link
+	var oldest store.ConversationLink
 	n := 0
-	for row := range tx.Links.Of(conversation) {
+	for row := range tx.Links.OfConversation(conversation) {
 		if n++; oldest.Seq == 0 || row.Seq < oldest.Seq {
 			oldest = row
 		}
@@ -162,14 +162,14 @@ type AwaitConversation struct {
 	Customer []store.Sender `json:"customer" cbor:"4,keyasint"` // the customer's addresses
 }
 
-// Check implements Command.
-func (c AwaitConversation) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.Text("/remote", c.Remote, maxRemoteBytes)
-	check.Text("/url", c.URL, maxURLRunes)
+// Validate implements Command.
+func (c AwaitConversation) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckText("/remote", c.Remote, maxRemoteBytes)
+	check.CheckText("/url", c.URL, maxURLRunes)
 	for _, sender := range c.Customer {
-		check.Address("/customer/address", sender.Address)
+		check.CheckAddress("/customer/address", sender.Address)
 	}
 	return check.Err()
 }
@@ -180,16 +180,16 @@ func (c AwaitConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
 	}
 	for _, sender := range c.Customer {
-		contact, known := tx.Contacts.Writer(sender)
-		if row, open := tx.Conversations.OpenOf(contact.Handle, connector.Inbox); known && open {
+		contact, known := tx.Contacts.BySender(sender)
+		if row, open := tx.Conversations.NewestUnclosed(contact.Handle, connector.Inbox); known && open {
 			return LinkConversation{c.Connector, c.Remote, c.URL, row.ID}.apply(tx)
 		}
 	}
 	for _, sender := range c.Customer {
-		row := store.Awaited{Customer: hashAddress(cmp.Or(sender.Normal, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitedMs}
+		row := store.AwaitedTicket{Customer: hashAddress(cmp.Or(sender.Normal, sender.Address)), Connector: connector.Handle, Remote: c.Remote, URL: c.URL, UntilMs: tx.NowMs + awaitedMs}
 		if _, known := tx.Awaited.Get(row.Customer); known || tx.Awaited.Len() < MaxAwaited {
 			tx.Awaited.Put(row)
-			tx.Timers.Put(store.Timer{DueMs: row.UntilMs, Kind: store.TimerAwaited, Ref: row.Timer()})
+			tx.Timers.Put(store.Timer{DueMs: row.UntilMs, Kind: store.TimerAwaited, Ref: row.TimerRef()})
 		}
 	}
 	return store.Result{}, nil
@@ -201,7 +201,7 @@ func hashAddress(normal string) store.KeyHash { return store.HashOf([]byte(norma
 // conversations that await it.
 func (tx *Tx) linkAwaitedConversations(customer store.Contact) {
 	for _, row := range tx.popAwaitedLinks(customer) {
-		link, _ := tx.Links.At(row.Connector, row.Remote)
+		link, _ := tx.Links.ByRemoteID(row.Connector, row.Remote)
 		if known, linked := tx.Conversations.Get(link.Conversation); linked && known.Status != store.StatusClosed {
 			continue // already linked through another address
 		}
@@ -213,12 +213,12 @@ func (tx *Tx) linkAwaitedConversations(customer store.Contact) {
 }
 
 // popAwaitedLinks removes and returns the customer's Awaited rows.
-func (tx *Tx) popAwaitedLinks(customer store.Contact) (list []store.Awaited) {
+func (tx *Tx) popAwaitedLinks(customer store.Contact) (list []store.AwaitedTicket) {
 	if tx.Awaited.Len() == 0 {
 		return nil
 	}
 	for i := range customer.Addresses {
-		if row, ok := tx.Awaited.Get(hashAddress(customer.Normal(i))); ok {
+		if row, ok := tx.Awaited.Get(hashAddress(customer.NormalizedAddress(i))); ok {
 			tx.Awaited.Remove(row.Customer)
 			list = append(list, row)
 		}
@@ -231,7 +231,7 @@ func (tx *Tx) expireAwaitedLink(t store.Timer) {
 	var from store.KeyHash
 	binary.BigEndian.PutUint64(from[:8], t.Ref)
 	row, ok := store.First(tx.Awaited.From(from))
-	if ok && row.Timer() == t.Ref && row.UntilMs <= tx.NowMs {
+	if ok && row.TimerRef() == t.Ref && row.UntilMs <= tx.NowMs {
 		tx.Awaited.Remove(row.Customer)
 	}
 }

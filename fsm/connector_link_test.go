@@ -30,13 +30,13 @@ func TestLinksAreFoundFromBothSides(t *testing.T) {
 		h.mustApply(LinkConversation{"desk", fmt.Sprint("r", i), "https://desk.example.com/1", "c1"})
 	}
 	c := h.conversation("c1")
-	if link, ok := h.state.Links.At(desk.Handle, "r3"); !ok || link.Conversation != c.Handle {
+	if link, ok := h.state.Links.ByRemoteID(desk.Handle, "r3"); !ok || link.Conversation != c.Handle {
 		t.Errorf("r3 leads to %+v", link)
 	}
-	if _, ok := h.state.Links.At(desk.Handle, "r0"); ok {
+	if _, ok := h.state.Links.ByRemoteID(desk.Handle, "r0"); ok {
 		t.Error("the oldest link did not give way")
 	}
-	if n := len(slices.Collect(h.state.Links.Of(c.Handle))); n != MaxLinksOfConversation || store.AttributeNamed(c.Attributes, URLAttribute) != "https://desk.example.com/1" {
+	if n := len(slices.Collect(h.state.Links.OfConversation(c.Handle))); n != MaxLinksOfConversation || store.AttributeValue(c.Attributes, URLAttribute) != "https://desk.example.com/1" {
 		t.Errorf("%d links, attributes %v", n, c.Attributes)
 	}
 	written := snapshotBytes(t, h.state)
@@ -86,7 +86,7 @@ func TestAwaitedConversation(t *testing.T) {
 	h := newLinkHarness(t)
 	desk, _ := h.state.Connectors.ByID("desk")
 	leads := func(remote string) store.ConversationID {
-		link, _ := h.state.Links.At(desk.Handle, remote)
+		link, _ := h.state.Links.ByRemoteID(desk.Handle, remote)
 		row, _ := h.state.Conversations.Get(link.Conversation)
 		return row.ID
 	}
@@ -105,7 +105,7 @@ func TestAwaitedConversation(t *testing.T) {
 		t.Error("the state holds the address of somebody who has not written")
 	}
 	h.mustApply(ReceiveMessage{Inbox: "support", ID: "m2", From: store.Sender{Address: other}, MintedContact: "p2", MintedID: "c2"})
-	if c := h.conversation("c2"); leads("2") != "c2" || store.AttributeNamed(c.Attributes, URLAttribute) != "https://desk.example.com/2" {
+	if c := h.conversation("c2"); leads("2") != "c2" || store.AttributeValue(c.Attributes, URLAttribute) != "https://desk.example.com/2" {
 		t.Errorf("2 leads to %q, want c2, whose attributes are %v", leads("2"), c.Attributes)
 	}
 	// The other address is hers, too, as another channel finds out.
@@ -153,11 +153,11 @@ func replyPathIn(h *harness) store.ReplyPath {
 func TestReplyIsClaimedOnce(t *testing.T) {
 	h := newReplyHarness(t)
 	path := replyPathIn(h)
-	if text, _, ok := DueReply(h.state, path); !ok || text != "Ann is here" || path.Address.To != "+1555" {
+	if text, _, ok := PendingReplyText(h.state, path); !ok || text != "Ann is here" || path.Address.To != "+1555" {
 		t.Fatalf("due is %q, %v on %+v", text, ok, path)
 	}
 	read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, h.state)))
-	if err != nil || !slices.Equal(slices.Collect(read.ReplyPaths.DueAt(path.Connector)), []store.ReplyPath{path}) {
+	if err != nil || !slices.Equal(slices.Collect(read.ReplyPaths.DueOfConnector(path.Connector)), []store.ReplyPath{path}) {
 		t.Errorf("the snapshot lost the due message: %v", err)
 	}
 	claim := ClaimReply{Conversation: "c1", Message: path.Due}
@@ -167,11 +167,11 @@ func TestReplyIsClaimedOnce(t *testing.T) {
 
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"}, ClaimReply{"c1", path.Due, ReleaseReply})
 	_ = h.mustReject(claim)
-	if text, _, _ := DueReply(h.state, replyPathIn(h)); text != "Bob is here" {
+	if text, _, _ := PendingReplyText(h.state, replyPathIn(h)); text != "Bob is here" {
 		t.Errorf("releasing an older message left %q due", text)
 	}
 	h.mustApply(ClaimReply{"c1", replyPathIn(h).Due, DropReply})
-	if due := slices.Collect(h.state.ReplyPaths.DueAt(path.Connector)); len(due) != 0 {
+	if due := slices.Collect(h.state.ReplyPaths.DueOfConnector(path.Connector)); len(due) != 0 {
 		t.Errorf("still due: %+v", due)
 	}
 }
@@ -200,7 +200,7 @@ func TestObsoleteRepliesAreNotSent(t *testing.T) {
 	} {
 		h := newReplyHarness(t)
 		h.mustApply(command)
-		if text, _, ok := DueReply(h.state, replyPathIn(h)); ok {
+		if text, _, ok := PendingReplyText(h.state, replyPathIn(h)); ok {
 			t.Errorf("%s: %q is sent", name, text)
 		}
 	}
@@ -227,7 +227,7 @@ func TestReplyPathFollowsTheNewestMessageAndIsErased(t *testing.T) {
 func TestNotifiersHaveNoInboxAndAreUnique(t *testing.T) {
 	h := newConnectorHarness(t)
 	slack := PutConnector{ID: "slack", Name: "Slack", Kind: store.SlackKind}
-	if need := h.item(slack).Needs(); need != 7 {
+	if need := h.item(slack).RequiredFeatureLevel(); need != 7 {
 		t.Errorf("a notifier needs feature level %d", need)
 	}
 	h.mustApply(slack, slack)
@@ -250,7 +250,7 @@ func TestSlackAndEmailAreOptIn(t *testing.T) {
 	ann, _ := h.state.Agents.ByID("ann")
 	for _, name := range store.NoticeKindNames() {
 		kind, _ := store.ParseNoticeKind(name)
-		want, chosen := map[store.NoticeKind]store.Channels{store.NoticeOffered: store.ChannelList | store.ChannelWebhook | store.ChannelSlack, store.NoticeWork: store.AllChannels | store.ChannelEmail, store.NoticeBreached: store.AllChannels | store.ChannelSlack}[kind]
+		want, chosen := map[store.NoticeKind]store.NotificationChannels{store.NoticeOffered: store.ChannelList | store.ChannelWebhook | store.ChannelSlack, store.NoticeWork: store.AllChannels | store.ChannelEmail, store.NoticeBreached: store.AllChannels | store.ChannelSlack}[kind]
 		if !chosen {
 			want = store.AllChannels
 		}

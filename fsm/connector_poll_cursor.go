@@ -13,7 +13,7 @@ const (
 )
 
 func (tx *Tx) deletePollCursors(connector store.ConnectorHandle) {
-	for _, row := range slices.Collect(tx.PollCursors.Of(connector)) {
+	for _, row := range slices.Collect(tx.PollCursors.OfConnector(connector)) {
 		tx.PollCursors.Remove(store.RemoteKey{Connector: connector, Remote: row.Stream})
 	}
 }
@@ -37,14 +37,14 @@ type PutPollCursor struct {
 	Detail string `json:"detail" cbor:"7,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutPollCursor) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.ID("/stream", c.Stream)
-	check.Text("/position", c.Position, MaxPollPositionRunes)
-	check.Text("/reason", c.Reason, store.MaxIDBytes)
-	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+// Validate implements Command.
+func (c PutPollCursor) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckID("/stream", c.Stream)
+	check.CheckText("/position", c.Position, MaxPollPositionRunes)
+	check.CheckText("/reason", c.Reason, store.MaxIDBytes)
+	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
 	return check.Err()
 }
 
@@ -53,11 +53,11 @@ func (c PutPollCursor) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
 	}
-	row := tx.PollCursors.At(connector.Handle, c.Stream)
+	row := tx.PollCursors.ByStream(connector.Handle, c.Stream)
 	switch {
 	case connector.Revision != c.Revision || row.Version != c.Version:
 		return store.Result{}, store.Reject(store.Superseded, "connector %q or its cursor changed during the poll; poll again", c.Connector)
-	case row.Version == 0 && len(slices.Collect(tx.PollCursors.Of(connector.Handle))) >= MaxPollStreams:
+	case row.Version == 0 && len(slices.Collect(tx.PollCursors.OfConnector(connector.Handle))) >= MaxPollStreams:
 		return store.Result{}, store.Reject(store.ListFull, "a connector can poll at most %d streams", MaxPollStreams)
 	}
 	if row.Position != c.Position {

@@ -40,7 +40,7 @@ func (tx *Tx) queueReply(rec *store.Record, about *store.Conversation) {
 
 // claimedByChannel reports whether a channel has claimed the assignment message at, so that a
 // help desk that is linked later must not send it too.
-func claimedByChannel(s *store.State, conversation store.ConversationHandle, at store.Position) bool {
+func claimedByChannel(s *store.State, conversation store.ConversationHandle, at store.RecordPosition) bool {
 	row, ok := s.ReplyPaths.Get(conversation)
 	return ok && row.Claimed == at
 }
@@ -51,7 +51,7 @@ type ClaimReply struct {
 	// The id of the conversation.
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// The record of the message.
-	Message store.Position `json:"message" cbor:"2,keyasint"`
+	Message store.RecordPosition `json:"message" cbor:"2,keyasint"`
 	// What to do: claim the message (the default), `release` a claimed message that certainly was
 	// not sent so that it is due again, or `drop` a message that is not to be sent.
 	Do string `json:"do" cbor:"3,keyasint,omitempty"`
@@ -63,11 +63,11 @@ const (
 	DropReply    = "drop"
 )
 
-// Check implements Command.
-func (c ClaimReply) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.OneOf("/do", c.Do, ReleaseReply, DropReply)
+// Validate implements Command.
+func (c ClaimReply) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.CheckOneOf("/do", c.Do, ReleaseReply, DropReply)
 	return check.Err()
 }
 
@@ -95,7 +95,7 @@ func (c ClaimReply) apply(tx *Tx) (store.Result, error) {
 // sentThroughDesk reports whether a linked help desk sends the conversation's assignment
 // messages. It takes precedence over the channel, because agents see its message in the ticket.
 func sentThroughDesk(s *store.State, conversation store.ConversationHandle) bool {
-	for m := range s.Mirrors.Of(conversation) {
+	for m := range s.Mirrors.OfConversation(conversation) {
 		if connector, _ := s.Connectors.Get(m.Connector); connector.SendsThroughDesk() {
 			return true
 		}
@@ -103,14 +103,14 @@ func sentThroughDesk(s *store.State, conversation store.ConversationHandle) bool
 	return false
 }
 
-// DueReply returns the text of the path's pending message. ok is false if the message must be
+// PendingReplyText returns the text of the path's pending message. ok is false if the message must be
 // dropped: the customer opted out, the conversation was closed or reassigned, or a help desk
 // sends the message.
-func DueReply(s *store.State, path store.ReplyPath) (text string, dueMs int64, ok bool) {
+func PendingReplyText(s *store.State, path store.ReplyPath) (text string, dueMs int64, ok bool) {
 	rec, _ := s.Records.At(path.Due)
 	conversation, _ := s.Conversations.Get(path.Conversation)
-	if path.Address.OptedOut || conversation.Status == store.StatusClosed || conversation.Holder() != rec.Agent ||
-		store.CustomerOf(s, conversation).Blocked || sentThroughDesk(s, path.Conversation) {
+	if path.Address.OptedOut || conversation.Status == store.StatusClosed || conversation.CurrentAssignee() != rec.Agent ||
+		store.ContactOf(s, conversation).Blocked || sentThroughDesk(s, path.Conversation) {
 		return "", 0, false
 	}
 	text, ok = AssignmentMessage(s, rec)

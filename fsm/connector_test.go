@@ -12,7 +12,7 @@ import (
 func init() {
 	samples = append(samples,
 		PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "sms", Opens: new(false), Settings: map[string]string{"account": "1055"},
-			Sealed: []NamedSealed{{"app_secret", store.Sealed{1, 2}}}},
+			Sealed: []NamedSealed{{"app_secret", store.EncryptedSecret{1, 2}}}},
 		DeleteConnector{"wa"},
 		NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true, Refused: 2, Reason: "late", Detail: "its clock is wrong"}}},
 	)
@@ -35,21 +35,21 @@ func TestConnectorSecretRotation(t *testing.T) {
 		row, _ := h.state.Connectors.ByID("wa")
 		return fmt.Sprint(row.SecretsAt(name, h.state.NowMs))
 	}
-	put(NamedSealed{"token", store.Sealed{9}}, NamedSealed{"app_secret", store.Sealed{1}})
+	put(NamedSealed{"token", store.EncryptedSecret{9}}, NamedSealed{"app_secret", store.EncryptedSecret{1}})
 	before, _ := h.state.Connectors.ByID("wa")
-	put(NamedSealed{"app_secret", store.Sealed{1}})
+	put(NamedSealed{"app_secret", store.EncryptedSecret{1}})
 	if after, _ := h.state.Connectors.ByID("wa"); after.Revision != before.Revision {
 		t.Error("the same secret again is a change")
 	}
-	put(NamedSealed{"app_secret", store.Sealed{2}})
+	put(NamedSealed{"app_secret", store.EncryptedSecret{2}})
 	if got := good("app_secret") + good("token"); got != "[[2] [1]][[9]]" {
 		t.Errorf("good are %s, not the new one, the one before and what was not named", got)
 	}
-	put(NamedSealed{"app_secret", store.Sealed{3}})
+	put(NamedSealed{"app_secret", store.EncryptedSecret{3}})
 	if got := good("app_secret"); got != "[[3] [2]]" {
 		t.Errorf("good are %s, not two at most", got)
 	}
-	h.nowMs += store.ConnectorSecretKeptMs
+	h.nowMs += store.ConnectorSecretRetentionMs
 	h.apply()
 	if row, _ := h.state.Connectors.ByID("wa"); len(row.Secrets) != 2 {
 		t.Errorf("after a day it has %d secrets, want 2", len(row.Secrets))
@@ -58,8 +58,8 @@ func TestConnectorSecretRotation(t *testing.T) {
 	if got := good("app_secret") + good("token"); got != "[][[9]]" {
 		t.Errorf("good are %s after one was taken away", got)
 	}
-	for r := range h.state.Revisions.Of(store.Subject{Noun: store.NounConnector, Handle: uint64(before.Handle)}) {
-		if row, err := store.RowOf[store.Connector](r); err != nil || len(row.Secrets) > 0 {
+	for r := range h.state.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(before.Handle)}) {
+		if row, err := store.DecodeRevisionRow[store.Connector](r); err != nil || len(row.Secrets) > 0 {
 			t.Errorf("revision %d holds secrets: %v", r.Revision, err)
 		}
 	}
@@ -69,19 +69,21 @@ func TestConnectorsAreLimited(t *testing.T) {
 	h := newConnectorHarness(t)
 	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support"}
 	for want, change := range map[string]func(c *PutConnector){
-		"/kind":              func(c *PutConnector) { c.Kind = "pigeon" },
-		"/inbox":             func(c *PutConnector) { c.Inbox = "no-such" },
-		"/settings":          func(c *PutConnector) { c.Settings = numberedAttributes(store.MaxConnectorSettings + 1) },
-		"/settings/mapping":  func(c *PutConnector) { c.Settings = map[string]string{"mapping": asciiText(store.MaxSettingRunes + 1)} },
-		"/secrets/app a":     func(c *PutConnector) { c.Sealed = []NamedSealed{{"app a", store.Sealed{1}}} },
-		"/secrets/token":     func(c *PutConnector) { c.Sealed = []NamedSealed{{"token", make(store.Sealed, store.MaxSealedBytes+1)}} },
+		"/kind":             func(c *PutConnector) { c.Kind = "pigeon" },
+		"/inbox":            func(c *PutConnector) { c.Inbox = "no-such" },
+		"/settings":         func(c *PutConnector) { c.Settings = numberedAttributes(store.MaxConnectorSettings + 1) },
+		"/settings/mapping": func(c *PutConnector) { c.Settings = map[string]string{"mapping": asciiText(store.MaxSettingRunes + 1)} },
+		"/secrets/app a":    func(c *PutConnector) { c.Sealed = []NamedSealed{{"app a", store.EncryptedSecret{1}}} },
+		"/secrets/token": func(c *PutConnector) {
+			c.Sealed = []NamedSealed{{"token", make(store.EncryptedSecret, store.MaxEncryptedSecretBytes+1)}}
+		},
 		"/secrets/app_token": func(c *PutConnector) { c.Secrets = map[string]string{"app_token": asciiText(store.MaxSecretBytes + 1)} },
 		"/secrets":           func(c *PutConnector) { c.Sealed = make([]NamedSealed, store.MaxConnectorSecrets+1) },
 	} {
 		c := put
 		change(&c)
 		if c.Secrets != nil { // they never come into the log
-			if r, _ := store.AsRejection(c.Check()); r == nil || r.Fields[0].Pointer != want {
+			if r, _ := store.AsRejection(c.Validate()); r == nil || r.Fields[0].Pointer != want {
 				t.Errorf("%s: %v", want, r)
 			}
 			continue
@@ -100,10 +102,10 @@ func TestConnectorsAreLimited(t *testing.T) {
 	}
 	put.ID = "c0"
 	for i := range store.MaxConnectorSecrets {
-		put.Sealed = []NamedSealed{{fmt.Sprint("s", i), store.Sealed{1}}}
+		put.Sealed = []NamedSealed{{fmt.Sprint("s", i), store.EncryptedSecret{1}}}
 		h.mustApply(put)
 	}
-	put.Sealed = []NamedSealed{{"another", store.Sealed{1}}}
+	put.Sealed = []NamedSealed{{"another", store.EncryptedSecret{1}}}
 	if r := h.mustReject(put); r.Reason != store.ListFull {
 		t.Errorf("one secret more than may be: %s", r.Reason)
 	}
@@ -113,10 +115,10 @@ func TestConnectorsAreLimited(t *testing.T) {
 // is put again, without its secrets.
 func TestConnectorsSurviveSnapshot(t *testing.T) {
 	h := newConnectorHarness(t)
-	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedSealed{{"app_secret", store.Sealed{1}}}}
+	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedSealed{{"app_secret", store.EncryptedSecret{1}}}}
 	h.mustApply(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
 	first, _ := h.state.Connectors.ByID("wa")
-	if first.News != (store.ConnectorNews{EventMs: h.nowMs, Refused: 3, RefusedMs: h.nowMs, Reason: "late", Detail: "x"}) || first.Setting("a") != "1" {
+	if first.Stats != (store.ConnectorStats{EventMs: h.nowMs, Rejected: 3, RejectedMs: h.nowMs, Reason: "late", Detail: "x"}) || first.Setting("a") != "1" {
 		t.Errorf("it is %+v", first)
 	}
 	written := snapshotBytes(t, h.state)
@@ -133,14 +135,14 @@ func TestConnectorsSurviveSnapshot(t *testing.T) {
 	}
 	put.Sealed = nil
 	h.mustApply(put)
-	if again, _ := h.state.Connectors.ByID("wa"); again.Handle != first.Handle || len(again.Secrets) != 0 || again.News != (store.ConnectorNews{}) {
+	if again, _ := h.state.Connectors.ByID("wa"); again.Handle != first.Handle || len(again.Secrets) != 0 || again.Stats != (store.ConnectorStats{}) {
 		t.Errorf("put again it is %+v", again)
 	}
 }
 
 func init() {
 	samples = append(samples, NoteFailedItem{"sms", "message:5", "c1", "expired", "too late", true}, RetryFailedItems{"sms", "message:5"},
-		DismissFailedItems{"sms", "message:5"}, RotateConnectorSecret{"mail", "refresh_token", store.Sealed{1}, store.Sealed{2}})
+		DismissFailedItems{"sms", "message:5"}, RotateConnectorSecret{"mail", "refresh_token", store.EncryptedSecret{1}, store.EncryptedSecret{2}})
 	laterRows["failed_items"] = store.FailedItem{
 		Connector: 1, ID: "message:5", Conversation: 2, Reason: "expired", Detail: "too late", SinceMs: 3, Final: true, Dismissed: true, Sending: true, RetrySeq: 4,
 	}
@@ -162,7 +164,7 @@ func TestRetryAndDismissFailedItems(t *testing.T) {
 		t.Errorf("the snapshot lost the items: %v", err)
 	}
 	h.mustApply(DismissFailedItems{Connector: "sms"}, NoteFailedItem{Connector: "sms", Item: "message:2", Reason: "refused"})
-	if items = failedItemsIn(h); len(items) != 1 || items[0].IsShown() {
+	if items = failedItemsIn(h); len(items) != 1 || items[0].IsVisible() {
 		t.Errorf("after a dismissal and another failure: %+v", items)
 	}
 	if h.mustApply(DeleteConnector{"sms"}); len(failedItemsIn(h)) != 0 {
@@ -185,7 +187,7 @@ func TestClaimedMessageIsMarkedAsSending(t *testing.T) {
 	h := newReplyHarness(t)
 	due := replyPathIn(h).Due
 	h.mustApply(ClaimReply{Conversation: "c1", Message: due})
-	if items := failedItemsIn(h); len(items) != 1 || !items[0].Sending || items[0].IsShown() {
+	if items := failedItemsIn(h); len(items) != 1 || !items[0].Sending || items[0].IsVisible() {
 		t.Errorf("after the claim: %+v", items)
 	}
 	if h.mustApply(ClaimReply{"c1", due, ReleaseReply}); len(failedItemsIn(h)) != 0 {
@@ -194,7 +196,7 @@ func TestClaimedMessageIsMarkedAsSending(t *testing.T) {
 }
 
 func mailboxWithToken(token byte, inbox store.InboxID) PutConnector {
-	return PutConnector{ID: "mail", Name: "Mail", Kind: IMAPKind, Inbox: inbox, Sealed: []NamedSealed{{"refresh_token", store.Sealed{token}}}}
+	return PutConnector{ID: "mail", Name: "Mail", Kind: IMAPKind, Inbox: inbox, Sealed: []NamedSealed{{"refresh_token", store.EncryptedSecret{token}}}}
 }
 
 func TestRotatedSecretNeverReplacesAnOperators(t *testing.T) {
@@ -202,12 +204,12 @@ func TestRotatedSecretNeverReplacesAnOperators(t *testing.T) {
 	inbox, _ := h.state.Inboxes.Get(h.conversation("c1").Inbox)
 	h.mustApply(mailboxWithToken(1, inbox.ID))
 	before, _ := h.state.Connectors.ByID("mail")
-	h.mustApply(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{1}, store.Sealed{2}})
+	h.mustApply(RotateConnectorSecret{"mail", "refresh_token", store.EncryptedSecret{1}, store.EncryptedSecret{2}})
 	if c, _ := h.state.Connectors.ByID("mail"); c.Revision != before.Revision || len(c.Secrets) != 1 || c.Secrets[0].Sealed[0] != 2 || before.Secrets[0].Sealed[0] != 1 {
 		t.Errorf("%+v became %+v", before, c)
 	}
 	h.mustApply(mailboxWithToken(9, inbox.ID))
-	_ = h.mustReject(RotateConnectorSecret{"mail", "refresh_token", store.Sealed{2}, store.Sealed{3}})
+	_ = h.mustReject(RotateConnectorSecret{"mail", "refresh_token", store.EncryptedSecret{2}, store.EncryptedSecret{3}})
 }
 
 func init() {
@@ -225,7 +227,7 @@ func newPollingHarness(t *testing.T) (*harness, PutConnector, store.Connector) {
 
 func TestPollCursorRejectsStaleWrites(t *testing.T) {
 	h, put, c := newPollingHarness(t)
-	cursor := func() store.PollCursor { return h.state.PollCursors.At(c.Handle, "inbox") }
+	cursor := func() store.PollCursor { return h.state.PollCursors.ByStream(c.Handle, "inbox") }
 	first := PutPollCursor{Connector: c.ID, Revision: c.Revision, Stream: "inbox", Position: "1"}
 	h.mustApply(first)
 	if r := h.mustReject(first); r.Reason != store.Superseded {
@@ -239,7 +241,7 @@ func TestPollCursorRejectsStaleWrites(t *testing.T) {
 		t.Errorf("after a failure the cursor is %+v", got)
 	}
 	read, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, h.state)))
-	if err != nil || read.PollCursors.At(c.Handle, "inbox") != cursor() {
+	if err != nil || read.PollCursors.ByStream(c.Handle, "inbox") != cursor() {
 		t.Errorf("the snapshot lost the cursor: %v", err)
 	}
 
@@ -270,7 +272,7 @@ func TestPollCursorLimits(t *testing.T) {
 		put.Stream = fmt.Sprint("s", i)
 		h.mustApply(put)
 	}
-	put.Version = h.state.PollCursors.At(c.Handle, put.Stream).Version
+	put.Version = h.state.PollCursors.ByStream(c.Handle, put.Stream).Version
 	h.mustApply(put)
 	put.Stream, put.Version = "one-more", 0
 	if r := h.mustReject(put); r.Reason != store.ListFull {

@@ -6,13 +6,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An AddressReader returns the normal form of an address in the context of an inbox, or of no
+// An AddressNormalizer returns the normal form of an address in the context of an inbox, or of no
 // inbox if inbox is "".
-type AddressReader func(inbox store.InboxID, written string) (normal string)
+type AddressNormalizer func(inbox store.InboxID, written string) (normal string)
 
-// NormalForms returns c with the normal forms of all its addresses filled in. The proposing node
+// WithNormalizedAddresses returns c with the normal forms of all its addresses filled in. The proposing node
 // must call it from feature level 3 on, and not before.
-func NormalForms(c Command, read AddressReader) Command {
+func WithNormalizedAddresses(c Command, read AddressNormalizer) Command {
 	switch c := c.(type) {
 	case ReceiveMessage:
 		c.From.Normal = read.normalize(c.Inbox, c.From)
@@ -43,7 +43,7 @@ func NormalForms(c Command, read AddressReader) Command {
 	}
 }
 
-func (read AddressReader) normalize(inbox store.InboxID, from store.Sender) string {
+func (read AddressNormalizer) normalize(inbox store.InboxID, from store.Sender) string {
 	if from.Address == "" {
 		return ""
 	}
@@ -53,8 +53,8 @@ func (read AddressReader) normalize(inbox store.InboxID, from store.Sender) stri
 // scheduleNormalization schedules a contact for normalisation if its addresses arrived without
 // normal forms. That happens when the proposing node had not yet seen feature level 3.
 func (tx *Tx) scheduleNormalization(contact store.ContactHandle, normals []string) {
-	pass := &tx.AddressPass
-	if len(normals) > 0 || tx.Semantics < 3 || !pass.Done && pass.Next <= contact {
+	pass := &tx.AddressNormalization
+	if len(normals) > 0 || tx.FeatureLevel < 3 || !pass.Done && pass.Next <= contact {
 		return
 	}
 	if pass.Done {
@@ -92,9 +92,9 @@ type ContactReadings struct {
 // apply than an entry full of messages.
 const MaxReadings = 250
 
-// Check implements Command.
-func (c ReadAddresses) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c ReadAddresses) Validate() error {
+	var check store.Validator
 	if len(c.Contacts) > MaxReadings {
 		check.Add("/contacts", "too_many", "%d items, but at most %d are allowed", len(c.Contacts), MaxReadings)
 	}
@@ -109,9 +109,9 @@ func (c ReadAddresses) Check() error {
 func (ReadAddresses) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c ReadAddresses) apply(tx *Tx) (store.Result, error) {
-	pass := tx.AddressPass
+	pass := tx.AddressNormalization
 	if pass.Done || pass.Rules == 0 {
-		pass = store.AddressPass{Rules: c.Rules, Region: c.Region, Before: pass.Region}
+		pass = store.AddressNormalization{Rules: c.Rules, Region: c.Region, Before: pass.Region}
 	}
 	if c.From != pass.Next || c.Rules != pass.Rules || c.Region != pass.Region {
 		return store.Result{}, store.Reject(store.RevisionMismatch, "the address normalisation pass has moved to another position; read its position again")
@@ -121,10 +121,10 @@ func (c ReadAddresses) apply(tx *Tx) (store.Result, error) {
 		if !ok || row.Revision != read.Revision || len(row.Addresses) != len(read.Normals) {
 			continue
 		}
-		row.ReadAs(read.Normals)
+		row.SetNormalizedAddresses(read.Normals)
 		tx.Contacts.Put(row)
 	}
 	pass.Next, pass.Done = c.Next, c.Done
-	tx.AddressPass = pass
-	return store.Result{Subject: store.Subject{Noun: store.NounContact}}, nil
+	tx.AddressNormalization = pass
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact}}, nil
 }

@@ -18,8 +18,8 @@ func checkAddresses(t interface {
 	t.Helper()
 	keys, shared := 0, map[string][]store.ContactHandle{}
 	for c := range s.Contacts.All() {
-		if len(c.Normals) > 0 && (len(c.Normals) != len(c.Addresses) || s.Semantics < 3) {
-			t.Fatalf("%s has the addresses %q and the normal forms %q", c.ID, c.Addresses, c.Normals)
+		if len(c.NormalizedAddresses) > 0 && (len(c.NormalizedAddresses) != len(c.Addresses) || s.FeatureLevel < 3) {
+			t.Fatalf("%s has the addresses %q and the normal forms %q", c.ID, c.Addresses, c.NormalizedAddresses)
 		}
 		for _, key := range slices.Compact(c.AddressKeys()) {
 			if !s.Contacts.Addresses.Has(key) {
@@ -35,7 +35,7 @@ func checkAddresses(t interface {
 	}
 	for address, of := range shared {
 		slices.Sort(of)
-		noted := s.Contacts.Doubled.Has(store.ContactAddress{Address: address})
+		noted := s.Contacts.DuplicateAddresses.Has(store.ContactAddressKey{Address: address})
 		if several := len(slices.Compact(of)) > 1; several != noted {
 			t.Fatalf("%q of %v: noted as of several: %t", address, of, noted)
 		}
@@ -45,7 +45,7 @@ func checkAddresses(t interface {
 // newNormalizingHarness begins a state in which all nodes know normal forms.
 func newNormalizingHarness(t *testing.T) *harness {
 	h := newHarness(t)
-	h.state.Semantics = store.Semantics
+	h.state.FeatureLevel = store.MaxFeatureLevel
 	h.setUpTeam(2, store.RotationSettings{})
 	h.mustApply(setAvailable(0), setAvailable(1))
 	return h
@@ -60,7 +60,7 @@ func (h *harness) contactOfMessage(m ReceiveMessage) store.ContactID {
 	h.t.Helper()
 	out := h.mustApply(m)
 	about := out[0].Subject
-	if about.Noun == store.NounContact {
+	if about.Kind == store.ResourceContact {
 		row, _ := h.state.Contacts.Get(store.ContactHandle(about.Handle))
 		return row.ID
 	}
@@ -118,7 +118,7 @@ func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
 	h.setUpTeam(2, store.RotationSettings{})
 	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"ann@example.com"}}, PutContact{ID: "ann2", Name: "Ann", Addresses: []string{"Ann@Example.com"}},
 		PutContact{ID: "bob", Name: "Bob", Addresses: []string{"bob@example.com"}})
-	h.state.Semantics = store.Semantics
+	h.state.FeatureLevel = store.MaxFeatureLevel
 	read := func(from, next store.ContactHandle, done bool, list ...ContactReadings) ReadAddresses {
 		return ReadAddresses{Rules: 1, From: from, Next: next, Done: done, Contacts: list}
 	}
@@ -131,7 +131,7 @@ func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
 	if after, _ := h.state.Contacts.ByID("ann2"); after.Revision != ann2.Revision {
 		t.Error("nobody has changed the contact, and it has a new revision")
 	}
-	doubles := slices.Collect(h.state.Contacts.Doubles(""))
+	doubles := slices.Collect(h.state.Contacts.Duplicates(""))
 	if len(doubles) != 1 || doubles[0].Address != "ann@example.com" || len(doubles[0].Contacts) != 2 {
 		t.Fatalf("doubles: %+v", doubles)
 	}
@@ -149,7 +149,7 @@ func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
 	h.mustApply(put, MergeContacts{"ann", "ann2"})
 	checkAddresses(t, h.state)
 	ann, _ := h.state.Contacts.ByID("ann")
-	if left := slices.Collect(h.state.Contacts.Doubles("")); len(left) != 0 || !slices.Equal(ann.Addresses, []string{"ann@example.com"}) {
+	if left := slices.Collect(h.state.Contacts.Duplicates("")); len(left) != 0 || !slices.Equal(ann.Addresses, []string{"ann@example.com"}) {
 		t.Errorf("after the merge: %+v, addresses %q", left, ann.Addresses)
 	}
 	checkRevisions(t, h.state)
@@ -160,12 +160,12 @@ func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
 func TestAddressesFromOlderNodesAreNormalized(t *testing.T) {
 	h := newNormalizingHarness(t)
 	h.mustApply(ReadAddresses{Rules: 1, Next: 1000, Done: true}, messageFromAddress("m1", "Ann@Example.com", "ann@example.com"))
-	if !h.state.AddressPass.Done {
+	if !h.state.AddressNormalization.Done {
 		t.Fatal("a message with a normal form has the pass go on")
 	}
 	h.mustApply(messageFromAddress("m2", "Bob@Example.com", ""))
 	bob, _ := h.state.Contacts.ByAddress("Bob@Example.com")
-	if pass := h.state.AddressPass; pass.Done || pass.Next != bob.Handle {
+	if pass := h.state.AddressNormalization; pass.Done || pass.Next != bob.Handle {
 		t.Errorf("the pass is at %+v, want at %d", pass, bob.Handle)
 	}
 }
@@ -173,12 +173,12 @@ func TestAddressesFromOlderNodesAreNormalized(t *testing.T) {
 // TestDuplicateContactLookupIsBounded: nobody looks at more than a few.
 func TestDuplicateContactLookupIsBounded(t *testing.T) {
 	s := store.NewState()
-	s.Semantics = store.Semantics
-	for i := range 3 * store.MaxSharing {
+	s.FeatureLevel = store.MaxFeatureLevel
+	for i := range 3 * store.MaxContactsPerAddress {
 		written := fmt.Sprint("Ann", i)
-		s.Contacts.Put(store.Contact{Handle: store.ContactHandle(i + 1), ID: store.ContactID(written), Addresses: []string{written}, Normals: []string{"ann"}})
+		s.Contacts.Put(store.Contact{Handle: store.ContactHandle(i + 1), ID: store.ContactID(written), Addresses: []string{written}, NormalizedAddresses: []string{"ann"}})
 	}
-	if n := len(slices.Collect(s.Contacts.Sharing(store.ContactAddress{Address: "ann"}))); n != store.MaxSharing {
+	if n := len(slices.Collect(s.Contacts.WithAddressKey(store.ContactAddressKey{Address: "ann"}))); n != store.MaxContactsPerAddress {
 		t.Errorf("%d are looked at", n)
 	}
 	checkAddresses(t, s)
@@ -194,9 +194,9 @@ func init() {
 		"entry with inbox.put, phone region": PutInbox{ID: "sms", Name: "SMS", PhoneRegion: "DE"},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"contacts, normal forms": store.Contact{Handle: 7, ID: "p1", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}},
+		"contacts, normal forms": store.Contact{Handle: 7, ID: "p1", Addresses: []string{"Ann@Example.com"}, NormalizedAddresses: []string{"ann@example.com"}},
 		"inboxes, phone region":  store.Inbox{Handle: 4, ID: "sms", PhoneRegion: "DE"},
-		"numbering":              store.Numbering{Region: "DE", Revision: 3},
-		"address pass":           store.AddressPass{Rules: 1, Region: "DE", Before: "AT", Next: 9, Done: true},
+		"numbering":              store.PhoneNumbering{Region: "DE", Revision: 3},
+		"address pass":           store.AddressNormalization{Rules: 1, Region: "DE", Before: "AT", Next: 9, Done: true},
 	})
 }

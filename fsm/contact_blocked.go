@@ -9,24 +9,24 @@ import "github.com/rondohq/rondo/fsm/store"
 // with, a blocked contact. The subject is the contact's unclosed conversation in the inbox, or else
 // the contact.
 func (tx *Tx) blockedContactResult(contact store.Contact, inbox store.Inbox) store.Result {
-	result := store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnContactBlocked}
-	if row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && row.Status != store.StatusClosed {
-		result.Subject = store.Subject{Noun: store.NounConversation, Handle: uint64(row.Handle)}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnContactBlocked}
+	if row, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle); found && row.Status != store.StatusClosed {
+		result.Subject = store.ResourceRef{Kind: store.ResourceConversation, Handle: uint64(row.Handle)}
 	}
 	return result
 }
 
 // blockedSender returns the sender's contact and whether it is blocked.
 func blockedSender(s *store.State, from store.Sender) (store.Contact, bool) {
-	contact, _ := s.Contacts.Writer(from)
+	contact, _ := s.Contacts.BySender(from)
 	return contact, contact.Blocked
 }
 
 // closeWaitingOfBlocked closes the waiting conversations of a blocked contact, so that they use no
 // turn. Like Chore.run, it belongs at the end of a command.
 func (tx *Tx) closeWaitingOfBlocked(contact store.Contact) {
-	if tx.Semantics >= 6 && contact.Blocked {
-		tx.runJobNow(store.Chore{Kind: store.ChoreBlocked, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact.Handle}})
+	if tx.FeatureLevel >= 6 && contact.Blocked {
+		tx.runJobNow(store.Job{Kind: store.JobBlocked, Trigger: store.ContactChanged, Contact: contact.Handle})
 	}
 }
 
@@ -34,8 +34,8 @@ func (tx *Tx) closeWaitingOfBlocked(contact store.Contact) {
 // automatically. A conversation that has an assignee, is on hold or must be claimed stays open.
 func (tx *Tx) closeIfBlocked(c store.Conversation) {
 	at := c.Assignment
-	waits := at.Queued() || at.For != 0 || at.Cause == store.CauseOutsideHours || c.LeftToRule() || c.Aside() && at.Assignee == 0
-	if (waits || c.Lead) && store.CustomerOf(tx.State, c).Blocked {
+	waits := at.IsQueued() || at.ReservedFor != 0 || at.Cause == store.CauseOutsideHours || c.AwaitsRule() || c.IsPendingOrSnoozed() && at.Assignee == 0
+	if (waits || c.Lead) && store.ContactOf(tx.State, c).Blocked {
 		tx.closeAsSideEffect(c)
 	}
 }
@@ -43,7 +43,7 @@ func (tx *Tx) closeIfBlocked(c store.Conversation) {
 // closeRequeuedIfBlocked closes c, which is being requeued, if its contact is blocked, so that it
 // uses no turn. It reports whether it closed c.
 func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
-	if tx.Semantics < 6 || !store.CustomerOf(tx.State, *c).Blocked {
+	if tx.FeatureLevel < 6 || !store.ContactOf(tx.State, *c).Blocked {
 		return false
 	}
 	tx.unsnooze(c)
@@ -55,5 +55,5 @@ func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
 // isBlockedFromRotation reports whether c must stay out of the rotation because its contact is
 // blocked. A new conversation needs no lookup, because a blocked contact cannot open one.
 func isBlockedFromRotation(s *store.State, c *store.Conversation) bool {
-	return s.Semantics >= 7 && c.Opening != 0 && store.CustomerOf(s, *c).Blocked
+	return s.FeatureLevel >= 7 && c.Opening != 0 && store.ContactOf(s, *c).Blocked
 }

@@ -17,10 +17,10 @@ type EraseContact struct {
 	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c EraseContact) Check() error {
-	var check store.Checker
-	check.ID("/contact", string(c.Contact))
+// Validate implements Command.
+func (c EraseContact) Validate() error {
+	var check store.Validator
+	check.CheckID("/contact", string(c.Contact))
 	return check.Err()
 }
 
@@ -30,24 +30,24 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	if err != nil && (old.ErasedMs == 0 || id == old.ID) { // an earlier erasure can have left an address as the id
 		return store.Result{}, err
 	}
-	row := store.Contact{Handle: old.Handle, ID: id, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, End: store.End{ErasedMs: tx.NowMs}}
-	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)})
+	row := store.Contact{Handle: old.Handle, ID: id, CreatedMs: old.CreatedMs, Revision: tx.Seq, Known: true, ContactEnd: store.ContactEnd{ErasedMs: tx.NowMs}}
+	tx.Revisions.DeleteOfResource(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)})
 	tx.Contacts.Put(row)
 	tx.eraseMergedIDs(old)
 	tx.popAwaitedLinks(old)
 	tx.removeAllFollowers(row.Handle)
-	tx.LastAssignees.Take(row.Handle)
+	tx.LastAssignees.RemoveOfContact(row.Handle)
 	tx.endRunsForErasure(0, row.Handle)
 	tx.emit(store.Record{Event: store.ContactErased, Contact: row.Handle}, nil)
 	if old.Owner != 0 {
 		tx.releaseContactReservations(old)
 	}
-	if tx.Semantics >= narrowReviewSince {
+	if tx.FeatureLevel >= narrowReviewSince {
 		tx.reviewReservationsOf(row.Handle)
 	}
 	tx.startTextErasure(row.Handle)
-	tx.runJobNow(store.Chore{Kind: store.ChoreErase, Because: store.ContactErased, OfContact: store.OfContact{Contact: row.Handle}})
-	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
+	tx.runJobNow(store.Job{Kind: store.JobErase, Trigger: store.ContactErased, Contact: row.Handle})
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)}}, nil
 }
 
 // erasedLeadKeptSince is the feature level from which a lead that an erasure closes keeps its
@@ -55,12 +55,12 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 const erasedLeadKeptSince = 10
 
 // eraseConversationData removes personal data from one conversation, and closes it if it is a lead.
-func (tx *Tx) eraseConversationData(c store.Chore, row store.Conversation) {
+func (tx *Tx) eraseConversationData(c store.Job, row store.Conversation) {
 	if row.Lead && row.Status != store.StatusClosed {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
 		tx.removeFromQueue(&row, team)
-		if row.Assignment.State != store.StateAssigned || tx.Semantics < erasedLeadKeptSince {
-			row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
+		if row.Assignment.State != store.StateAssigned || tx.FeatureLevel < erasedLeadKeptSince {
+			row.Assignment, row.OfferedTo = store.Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
 		}
 		tx.closeLead(&row)
 	}
@@ -70,7 +70,7 @@ func (tx *Tx) eraseConversationData(c store.Chore, row store.Conversation) {
 	tx.deleteEndedOffersOf(row.Handle)
 	tx.unlinkConversation(row.Handle)
 	// A conversation that a tag kept out of the rotation stays out: an erasure assigns nothing.
-	if untag := tx.Semantics >= textsSince && len(row.Tags) > 0; untag || len(row.Attributes) > 0 {
+	if untag := tx.FeatureLevel >= textsSince && len(row.Tags) > 0; untag || len(row.Attributes) > 0 {
 		row.Attributes, row.Revision = nil, tx.Seq
 		if untag {
 			row.Tags = nil
@@ -94,11 +94,11 @@ const erasedIDFormat = "erased-%d-%d"
 
 // erasedID returns the id that row has after an erasure. addresses are those of the erased person.
 func erasedID(s *store.State, row store.Contact, addresses []string) store.ContactID {
-	if s.Semantics < erasedIDsSince || !store.IsAddress(string(row.ID), addresses) {
+	if s.FeatureLevel < erasedIDsSince || !store.IsEmailOrPhone(string(row.ID), addresses) {
 		return row.ID
 	}
 	for id := store.ContactID(fmt.Sprintf(erasedIDFormat, row.Handle, row.CreatedMs)); ; id += "x" {
-		if _, taken := s.Contacts.EverByID(id); !taken {
+		if _, taken := s.Contacts.ByIDIncludingRemoved(id); !taken {
 			return id
 		}
 	}
@@ -106,7 +106,7 @@ func erasedID(s *store.State, row store.Contact, addresses []string) store.Conta
 
 // eraseMergedIDs replaces the ids of the contacts that were merged into erased, if they are addresses.
 func (tx *Tx) eraseMergedIDs(erased store.Contact) {
-	if tx.Semantics < erasedIDsSince {
+	if tx.FeatureLevel < erasedIDsSince {
 		return
 	}
 	for list := []store.ContactHandle{erased.Handle}; len(list) > 0; list = list[1:] {
@@ -134,7 +134,7 @@ func contactBeforeErasure(s *store.State, id store.ContactID) (store.Contact, bo
 	if _, err := fmt.Sscanf(string(id), erasedIDFormat, &handle, &createdMs); err != nil {
 		return store.Contact{}, false
 	}
-	row, ok := s.Contacts.Shown(handle)
+	row, ok := s.Contacts.GetUnlessRemoved(handle)
 	return row, ok && row.CreatedMs == createdMs
 }
 
@@ -144,18 +144,18 @@ const textsErasedPerStep = 16
 // startTextErasure deletes the free text about an erased contact. Readers stop seeing the text
 // at once, however many entries the job takes.
 func (tx *Tx) startTextErasure(contact store.ContactHandle) {
-	if tx.Semantics >= textsSince {
-		tx.startJob(store.Chore{Kind: store.ChoreEraseTexts, Because: store.ContactErased, OfContact: store.OfContact{Contact: contact}})
+	if tx.FeatureLevel >= textsSince {
+		tx.startJob(store.Job{Kind: store.JobEraseTexts, Trigger: store.ContactErased, Contact: contact})
 	}
 }
 
 // stepEraseTextsJob is one step of ChoreEraseTexts. After the contact's own texts it begins the same
 // job for each contact that was merged into it; Resume is the next of their handles.
-func (tx *Tx) stepEraseTextsJob(c store.Chore) (more bool) {
+func (tx *Tx) stepEraseTextsJob(c store.Job) (more bool) {
 	if !tx.takeStep() {
 		return false
 	}
-	if tx.Texts.DeleteOf(c.Contact, textsErasedPerStep) {
+	if tx.Texts.DeleteOfContact(c.Contact, textsErasedPerStep) {
 		return true
 	}
 	next, ok := tx.Contacts.Merged.Next(store.MergedContactKey{Into: c.Contact, From: store.ContactHandle(c.Resume)})
@@ -174,12 +174,12 @@ func (tx *Tx) stepEraseTextsJob(c store.Chore) (more bool) {
 // conversations in place.
 func (tx *Tx) startRepeatErasure() {
 	if tx.Contacts.Len() > 0 {
-		tx.startJob(store.Chore{Kind: store.ChoreReerase, Because: store.ContactErased})
+		tx.startJob(store.Job{Kind: store.JobReerase, Trigger: store.ContactErased})
 	}
 }
 
 // stepRepeatErasureJob is one step of ChoreReerase. Resume is the handle of the next contact.
-func (tx *Tx) stepRepeatErasureJob(c store.Chore) (more bool) {
+func (tx *Tx) stepRepeatErasureJob(c store.Job) (more bool) {
 	if !tx.takeStep() {
 		return false
 	}
@@ -192,7 +192,7 @@ func (tx *Tx) stepRepeatErasureJob(c store.Chore) (more bool) {
 		}
 		if row.ErasedMs != 0 {
 			again := c
-			again.Kind, again.Contact, again.Resume = store.ChoreErase, row.Handle, 0
+			again.Kind, again.Contact, again.Resume = store.JobErase, row.Handle, 0
 			tx.Chores.Put(again)
 		}
 	}
@@ -200,10 +200,10 @@ func (tx *Tx) stepRepeatErasureJob(c store.Chore) (more bool) {
 	return true
 }
 
-// Erasing reports whether an erasure still has data to delete from the state.
-func Erasing(s *store.State) bool {
-	for c := range s.Chores.From(store.ChoreKey{Kind: store.ChoreErase}) {
-		if c.Kind == store.ChoreErase || c.Kind == store.ChoreEraseTexts || c.Kind == store.ChoreReerase {
+// IsErasing reports whether an erasure still has data to delete from the state.
+func IsErasing(s *store.State) bool {
+	for c := range s.Chores.From(store.JobKey{Kind: store.JobErase}) {
+		if c.Kind == store.JobErase || c.Kind == store.JobEraseTexts || c.Kind == store.JobReerase {
 			return true
 		}
 	}

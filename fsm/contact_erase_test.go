@@ -79,10 +79,10 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 		if contact.ErasedMs != h.nowMs || contact.Name != "" {
 			t.Errorf("the row is %+v", contact)
 		}
-		for key := range s.Contacts.Addresses.From(store.ContactAddress{}) {
+		for key := range s.Contacts.Addresses.From(store.ContactAddressKey{}) {
 			t.Errorf("the index still has %v", key)
 		}
-		for key := range s.Contacts.Aspects.From(store.ContactPropertyKey{}) {
+		for key := range s.Contacts.Properties.From(store.ContactPropertyKey{}) {
 			if row, _ := s.Contacts.Get(key.Handle); row.ID != "p" { // somebody else
 				t.Errorf("the index still has %v", key)
 			}
@@ -147,7 +147,7 @@ func TestContactJobsContinueAcrossEntries(t *testing.T) {
 	}
 
 	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
-	if n := h.state.OpenOf(agentHandleOf(h, 1)); n == 0 || n > StepsPerEntry {
+	if n := h.state.OpenCount(agentHandleOf(h, 1)); n == 0 || n > StepsPerEntry {
 		t.Fatalf("%d were given in the entry itself", n)
 	}
 	if due, ok := h.state.NextDue(); !ok || due != 0 {
@@ -195,7 +195,7 @@ func TestMergeLimits(t *testing.T) {
 		fields.Fields[fmt.Sprint("f", i)] = "v"
 	}
 	h.mustApply(full("a"), PutContact{ID: "b", Addresses: []string{"one"}}, tags, fields, more, other)
-	for c, want := range map[Command]store.Reason{
+	for c, want := range map[Command]store.RejectionReason{
 		MergeContacts{"a", "b"}: store.ListFull, MergeContacts{"tags", "more"}: store.TooManyTags, MergeContacts{"other", "fields"}: store.ListFull,
 		PutContactTag{"tags", "new"}: store.TooManyTags,
 	} {
@@ -218,7 +218,7 @@ func TestErasureReplacesAnIDThatIsAnAddress(t *testing.T) {
 		before, _ := h.state.Contacts.ByID(id)
 		h.mustApply(EraseContact{id})
 		after, _ := h.state.Contacts.Get(before.Handle)
-		if _, found := h.state.Contacts.EverByID(id); found == replaced || (after.ID != id) != replaced {
+		if _, found := h.state.Contacts.ByIDIncludingRemoved(id); found == replaced || (after.ID != id) != replaced {
 			t.Errorf("%s became %s", id, after.ID)
 		}
 		if done, err := Restore(backup, "restored", Removed{Contacts: []store.ContactID{after.ID}}, h.nowMs); err != nil || done.Contacts != 1 {
@@ -241,15 +241,15 @@ func TestErasingAgainReplacesAnIDThatWasLeft(t *testing.T) {
 	if r := h.mustReject(EraseContact{id}); r.Reason != store.ErasedContact {
 		t.Errorf("rejected with %+v", r)
 	}
-	h.state.Semantics = erasedIDsSince
+	h.state.FeatureLevel = erasedIDsSince
 	h.mustApply(EraseContact{id})
-	if row, found := h.state.Contacts.EverByID(id); found {
+	if row, found := h.state.Contacts.ByIDIncludingRemoved(id); found {
 		t.Errorf("left %+v", row)
 	}
 }
 
 func init() {
-	laterRows["texts"] = store.Text{Record: store.RecordID{Index: 1, N: 2}, Contact: 3, Reason: "asked for Ben", Tags: []string{"vip"}, Note: "n1"}
+	laterRows["texts"] = store.RecordText{Record: store.RecordID{Index: 1, N: 2}, Contact: 3, Reason: "asked for Ben", Tags: []string{"vip"}, Note: "n1"}
 }
 
 // writeFreeText writes name into every kind of free text about a new conversation of a contact.
@@ -280,9 +280,9 @@ func visibleFreeText(t *testing.T, s *store.State) string {
 		}
 		return true
 	}
-	s.Records.Back(store.RecordID{})(compare)
+	s.Records.Before(store.RecordID{})(compare)
 	for c := range s.Conversations.All() {
-		s.History(c)(compare)
+		s.ConversationHistory(c)(compare)
 		fmt.Fprint(&all, c.Tags)
 	}
 	return all.String()
@@ -290,21 +290,21 @@ func visibleFreeText(t *testing.T, s *store.State) string {
 
 func newTextHarness(t *testing.T, level uint32) *harness {
 	h := newHarness(t)
-	h.state.Semantics = level
+	h.state.FeatureLevel = level
 	h.setUpTeam(2, store.RotationSettings{})
 	h.mustApply(setAvailable(0), PutContact{ID: "q", Name: "Q"}, PutContact{ID: "r", Name: "R"}, PutContact{ID: "other", Name: "O"})
 	return h
 }
 
 func (h *harness) finishErasing() (entries int) {
-	for ; Erasing(h.state); entries++ {
+	for ; IsErasing(h.state); entries++ {
 		h.apply()
 	}
 	return entries
 }
 
 func TestErasureDeletesFreeText(t *testing.T) {
-	h := newTextHarness(t, store.Semantics)
+	h := newTextHarness(t, store.MaxFeatureLevel)
 	h.writeFreeText("forgotten", "r", "Zyxwvut")
 	h.mustApply(CloseConversation{"forgotten"})
 	h.setRetentionDays(7)
@@ -340,7 +340,7 @@ func TestErasureDeletesFreeText(t *testing.T) {
 }
 
 func TestErasingTextsIsBounded(t *testing.T) {
-	h := newTextHarness(t, store.Semantics)
+	h := newTextHarness(t, store.MaxFeatureLevel)
 	h.mustApply(openCommand("c"))
 	var notes []Command
 	for i := range 2 * StepsPerEntry * textsErasedPerStep {
@@ -389,10 +389,10 @@ func TestOlderTextIsHiddenAndExpires(t *testing.T) {
 // entries. An answer that comes in between brings it no fields back.
 func TestWebhookResponseForErasedContact(t *testing.T) {
 	s := store.NewState()
-	s.Contacts.Put(store.Contact{Handle: 7, ID: "p", End: store.End{ErasedMs: 1}})
+	s.Contacts.Put(store.Contact{Handle: 7, ID: "p", ContactEnd: store.ContactEnd{ErasedMs: 1}})
 	s.Conversations.Put(store.Conversation{Handle: 9, ID: "c", Contact: 7})
 	tx := &Tx{State: s}
-	for _, run := range []store.Run{{Handle: 1, Conversation: 9}, {Handle: 2, Contact: 7}} {
+	for _, run := range []store.RuleRun{{Handle: 1, Conversation: 9}, {Handle: 2, Contact: 7}} {
 		tx.saveWebhookValues(store.WebhookStep{Save: map[string]string{"plan": "plan"}}, &run, map[string]string{"plan": "gold"})
 		if row, _ := s.Contacts.Get(7); len(row.Fields) != 0 {
 			t.Errorf("run %d: an erased contact has the fields %v", run.Handle, row.Fields)

@@ -39,29 +39,31 @@ type UnfollowConversation struct {
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c FollowContact) Check() error { return checkFollow(c.Contact, c.Agent) }
+// Validate implements Command.
+func (c FollowContact) Validate() error { return checkFollow(c.Contact, c.Agent) }
 
-// Check implements Command.
-func (c UnfollowContact) Check() error { return checkFollow(c.Contact, c.Agent) }
+// Validate implements Command.
+func (c UnfollowContact) Validate() error { return checkFollow(c.Contact, c.Agent) }
 
-// Check implements Command.
-func (c FollowConversation) Check() error { return checkConversationFollow(c.Conversation, c.Agent) }
+// Validate implements Command.
+func (c FollowConversation) Validate() error { return checkConversationFollow(c.Conversation, c.Agent) }
 
-// Check implements Command.
-func (c UnfollowConversation) Check() error { return checkConversationFollow(c.Conversation, c.Agent) }
+// Validate implements Command.
+func (c UnfollowConversation) Validate() error {
+	return checkConversationFollow(c.Conversation, c.Agent)
+}
 
 func checkFollow(contact store.ContactID, agent store.AgentID) error {
-	var check store.Checker
-	check.ID("/contact", string(contact))
-	check.ID("/agent", string(agent))
+	var check store.Validator
+	check.CheckID("/contact", string(contact))
+	check.CheckID("/agent", string(agent))
 	return check.Err()
 }
 
 func checkConversationFollow(conversation store.ConversationID, agent store.AgentID) error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(conversation), store.MaxLongIDBytes)
-	check.ID("/agent", string(agent))
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(conversation), store.MaxLongIDBytes)
+	check.CheckID("/agent", string(agent))
 	return check.Err()
 }
 
@@ -71,7 +73,7 @@ func (c FollowContact) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	began, err := tx.addFollower(contact, c.Agent)
-	return store.Result{Created: began, Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, err
+	return store.Result{Created: began, Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}}, err
 }
 
 func (c UnfollowContact) apply(tx *Tx) (store.Result, error) {
@@ -79,15 +81,15 @@ func (c UnfollowContact) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, tx.removeFollower(contact, c.Agent)
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}}, tx.removeFollower(contact, c.Agent)
 }
 
 func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
-	contact := store.CustomerOf(tx.State, row)
+	contact := store.ContactOf(tx.State, row)
 	tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
 	began, err := tx.addFollower(contact, c.Agent)
 	return tx.conversationResult(began), err
@@ -96,9 +98,9 @@ func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
 func (c UnfollowConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
-	contact := store.CustomerOf(tx.State, row)
+	contact := store.ContactOf(tx.State, row)
 	tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
 	return tx.conversationResult(false), tx.removeFollower(contact, c.Agent)
 }
@@ -108,17 +110,17 @@ func (c UnfollowConversation) apply(tx *Tx) (store.Result, error) {
 func (tx *Tx) addFollower(contact store.Contact, id store.AgentID) (began bool, err error) {
 	agent, ok := tx.Agents.ByID(id)
 	if !ok {
-		return false, store.RejectUnknown("/agent", "agent", string(id))
+		return false, store.RejectUnknownReference("/agent", "agent", string(id))
 	}
-	if _, already := tx.Followers.Following(contact.Handle, agent.Handle); already {
+	if _, already := tx.Followers.Lookup(contact.Handle, agent.Handle); already {
 		return false, nil
 	}
 	switch {
 	case contact.ErasedMs != 0:
 		return false, store.Reject(store.NotFound, "contact %q was erased and cannot be followed", contact.ID)
-	case tx.Followers.CountOf(contact.Handle) >= store.MaxFollowers:
+	case tx.Followers.CountOfContact(contact.Handle) >= store.MaxFollowers:
 		return false, store.Reject(store.TooManyFollowers, "contact %q already has the maximum of %d followers; remove one first", contact.ID, store.MaxFollowers)
-	case tx.Followers.FollowedCounts.Of(agent.Handle) >= store.MaxFollowing:
+	case tx.Followers.FollowedCounts.Count(agent.Handle) >= store.MaxFollowing:
 		return false, store.Reject(store.TooManyFollowers, "agent %q already follows the maximum of %d contacts; unfollow one first", agent.ID, store.MaxFollowing)
 	}
 	tx.Followers.Put(store.Follow{Contact: contact.Handle, Agent: agent.Handle, SinceMs: tx.NowMs})
@@ -128,7 +130,7 @@ func (tx *Tx) addFollower(contact store.Contact, id store.AgentID) (began bool, 
 
 func (tx *Tx) removeFollower(contact store.Contact, id store.AgentID) error {
 	agent, _ := tx.Agents.ByID(id)
-	if _, follows := tx.Followers.Following(contact.Handle, agent.Handle); !follows {
+	if _, follows := tx.Followers.Lookup(contact.Handle, agent.Handle); !follows {
 		return store.Reject(store.NotFound, "agent %q does not follow contact %q", id, contact.ID)
 	}
 	tx.Followers.Delete(contact.Handle, agent.Handle)
@@ -156,13 +158,13 @@ func (c UnfollowConversation) target(s *store.State) Target {
 func followTarget(s *store.State, id store.ContactID, agent store.AgentID, creates bool) Target {
 	contact, ok := s.Contacts.ByID(id)
 	a, known := s.Agents.ByID(agent)
-	_, follows := s.Followers.Following(contact.Handle, a.Handle)
+	_, follows := s.Followers.Lookup(contact.Handle, a.Handle)
 	return Target{"follower", string(agent), ok && known && follows, contact.Revision, creates && ok && known}
 }
 
 func conversationFollowTarget(s *store.State, id store.ConversationID, agent store.AgentID, creates bool) Target {
 	row, _ := s.Conversations.ByID(id)
-	contact := store.CustomerOf(s, row)
+	contact := store.ContactOf(s, row)
 	t := followTarget(s, contact.ID, agent, creates)
 	t.Revision = row.Revision
 	return t
@@ -171,7 +173,7 @@ func conversationFollowTarget(s *store.State, id store.ConversationID, agent sto
 // removeAllFollowers removes all followers of an erased contact. It emits no records; the erasure's
 // record covers it.
 func (tx *Tx) removeAllFollowers(contact store.ContactHandle) {
-	for _, agent := range slices.Collect(tx.Followers.Of(contact)) {
+	for _, agent := range slices.Collect(tx.Followers.OfContact(contact)) {
 		tx.Followers.Delete(contact, agent)
 	}
 }
@@ -179,10 +181,10 @@ func (tx *Tx) removeAllFollowers(contact store.ContactHandle) {
 // moveFollowers moves the followers of from to to in a merge, up to MaxFollowers. Existing
 // follows of to are unchanged. It emits no records; the merge's record covers it.
 func (tx *Tx) moveFollowers(from, to store.ContactHandle) {
-	room := store.MaxFollowers - tx.Followers.CountOf(to)
-	for _, row := range slices.Collect(tx.Followers.OfFrom(from, 0)) {
+	room := store.MaxFollowers - tx.Followers.CountOfContact(to)
+	for _, row := range slices.Collect(tx.Followers.OfContactFrom(from, 0)) {
 		tx.Followers.Delete(from, row.Agent)
-		if _, already := tx.Followers.Following(to, row.Agent); already || room <= 0 {
+		if _, already := tx.Followers.Lookup(to, row.Agent); already || room <= 0 {
 			continue
 		}
 		row.Contact = to
@@ -194,10 +196,10 @@ func (tx *Tx) moveFollowers(from, to store.ContactHandle) {
 // removeAgentFollows deletes a removed agent's notifications, and sets a timer that deletes the
 // agent's follows in batches.
 func (tx *Tx) removeAgentFollows(agent store.Agent) {
-	for _, row := range slices.Collect(tx.Notifications.Of(agent.Handle)) {
+	for _, row := range slices.Collect(tx.Notifications.OfAgent(agent.Handle)) {
 		tx.Notifications.Delete(row)
 	}
-	if tx.Followers.FollowedCounts.Of(agent.Handle) == 0 {
+	if tx.Followers.FollowedCounts.Count(agent.Handle) == 0 {
 		return
 	}
 	tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerUnfollow, Agent: agent.Handle, Ref: uint64(tx.NowMs)})
@@ -207,17 +209,17 @@ func (tx *Tx) removeAgentFollows(agent store.Agent) {
 func (tx *Tx) deleteNextFollows(t store.Timer) {
 	var some []store.ContactHandle
 	for contact := range tx.Followers.FollowedBy(t.Agent, store.ContactHandle(t.Resume)) {
-		if some = append(some, contact); len(some) == store.UnfollowedAtOnce {
+		if some = append(some, contact); len(some) == store.UnfollowBatchSize {
 			break
 		}
 	}
 	for _, contact := range some {
-		if row, _ := tx.Followers.Following(contact, t.Agent); row.SinceMs <= int64(t.Ref) {
+		if row, _ := tx.Followers.Lookup(contact, t.Agent); row.SinceMs <= int64(t.Ref) {
 			tx.Followers.Delete(contact, t.Agent)
 		}
 		t.Resume = store.ConversationHandle(contact) + 1 // contact and conversation handles share one sequence
 	}
-	if len(some) == store.UnfollowedAtOnce {
+	if len(some) == store.UnfollowBatchSize {
 		t.DueMs = tx.NowMs
 		tx.Timers.Put(t)
 	}

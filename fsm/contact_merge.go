@@ -20,11 +20,11 @@ type MergeContacts struct {
 	From store.ContactID `json:"from" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c MergeContacts) Check() error {
-	var check store.Checker
-	check.ID("/contact", string(c.Contact))
-	check.ID("/from", string(c.From))
+// Validate implements Command.
+func (c MergeContacts) Validate() error {
+	var check store.Validator
+	check.CheckID("/contact", string(c.Contact))
+	check.CheckID("/from", string(c.From))
 	if c.From == c.Contact {
 		check.Add("/from", "same", "a contact cannot be merged into itself; specify another contact")
 	}
@@ -40,8 +40,8 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	row := into.With(from, ownerOf(tx.State, into))
-	if tx.Semantics >= 3 && from.Blocked {
+	row := into.MergedWith(from, ownerOf(tx.State, into))
+	if tx.FeatureLevel >= 3 && from.Blocked {
 		row.Blocked = true // a merge must not unblock anyone
 	}
 	switch {
@@ -53,46 +53,46 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.TooManyTags, "the merged contact would have %d tags, but at most %d are allowed; remove some first", len(row.Tags), store.MaxTags)
 	}
 
-	tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(into.Handle)}, into.Revision)
-	tx.Revisions.DeleteOf(store.Subject{Noun: store.NounContact, Handle: uint64(from.Handle)})
-	tx.Contacts.Put(store.Contact{Handle: from.Handle, ID: from.ID, CreatedMs: from.CreatedMs, Revision: tx.Seq, End: store.End{MergedInto: into.Handle}})
+	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(into.Handle)}, into.Revision)
+	tx.Revisions.DeleteOfResource(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(from.Handle)})
+	tx.Contacts.Put(store.Contact{Handle: from.Handle, ID: from.ID, CreatedMs: from.CreatedMs, Revision: tx.Seq, ContactEnd: store.ContactEnd{MergedInto: into.Handle}})
 	row.Revision, row.OwnedSeq = tx.Seq, mergedOwnedSeq(row, into, from)
 	tx.Contacts.Put(row)
-	if pass := tx.AddressPass; !pass.Done && pass.Next <= from.Handle {
+	if pass := tx.AddressNormalization; !pass.Done && pass.Next <= from.Handle {
 		tx.scheduleNormalization(row.Handle, nil)
 	}
 	tx.moveFollowers(from.Handle, row.Handle)
 	tx.moveRuns(from.Handle, row.Handle)
 	tx.mergeLastAssignees(from.Handle, row.Handle)
-	tx.emit(store.Record{Event: store.ContactMerged, Contact: row.Handle, Telling: store.Telling{Other: from.Handle}}, nil)
+	tx.emit(store.Record{Event: store.ContactMerged, Contact: row.Handle, EventDetails: store.EventDetails{Other: from.Handle}}, nil)
 	if into.Owner != row.Owner && into.Owner != 0 { // the previous owner was removed
 		tx.releaseContactReservations(into)
 	}
-	if tx.Semantics >= narrowReviewSince {
+	if tx.FeatureLevel >= narrowReviewSince {
 		tx.reviewReservationsOf(row.Handle)
 		tx.reviewReservationsOf(from.Handle)
 	}
 	tx.fireContactTriggers(row, into)
-	tx.runJobNow(store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: from.Handle}})
+	tx.runJobNow(store.Job{Kind: store.JobMerge, Trigger: store.ContactMerged, Contact: from.Handle})
 	tx.closeWaitingOfBlocked(row)
 	if row.Owner != 0 && (row.Owner != from.Owner || row.Owner != into.Owner) {
 		tx.runJobNow(jobWithinLimits(tx.State, ownerChangeJob(row.Handle, 0)))
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)}}, nil
 }
 
 // moveToSurvivingContact moves a conversation from a merged contact to the surviving contact.
-func (tx *Tx) moveToSurvivingContact(c store.Chore, row store.Conversation) {
+func (tx *Tx) moveToSurvivingContact(c store.Job, row store.Conversation) {
 	from, _ := tx.Contacts.Get(c.Contact)
-	into := store.SurvivorOf(tx.State, from)
-	other, asked := tx.Conversations.LatestOf(into.Handle, 0)
+	into := store.MergeSurvivor(tx.State, from)
+	other, asked := tx.Conversations.LatestInInbox(into.Handle, 0)
 	row.Contact, row.Revision = into.Handle, tx.Seq
 	tx.Conversations.Put(row)
-	if tx.Semantics >= 6 && row.Lead && row.Status != store.StatusClosed && asked && other.Status != store.StatusClosed {
+	if tx.FeatureLevel >= 6 && row.Lead && row.Status != store.StatusClosed && asked && other.Status != store.StatusClosed {
 		tx.closeAsSideEffect(lessAdvancedLead(row, other))
 	}
 	if into.MergedInto != 0 { // the chain of merges is longer than SurvivorOf follows
-		tx.startJob(store.Chore{Kind: store.ChoreMerge, Because: store.ContactMerged, OfContact: store.OfContact{Contact: into.Handle}})
+		tx.startJob(store.Job{Kind: store.JobMerge, Trigger: store.ContactMerged, Contact: into.Handle})
 	}
 }
 
@@ -119,9 +119,9 @@ func (c MergeContacts) target(s *store.State) Target { return contactTarget(s, c
 // see its effects. Only a command may call it, as its last action. While a merge is still moving
 // conversations to the contact, the job is deferred to the end of the entry so that it does
 // not miss them.
-func (tx *Tx) runJobNow(c store.Chore) {
+func (tx *Tx) runJobNow(c store.Job) {
 	tx.startJob(c)
-	if c.Kind != store.ChoreMerge && isMerging(tx.State, c.Contact) {
+	if c.Kind != store.JobMerge && isMerging(tx.State, c.Contact) {
 		return
 	}
 	c, _ = tx.Chores.Get(c.Key())
@@ -132,7 +132,7 @@ func (tx *Tx) runJobNow(c store.Chore) {
 }
 
 // runContactJob runs a contact job for as long as the entry has steps.
-func (tx *Tx) runContactJob(c store.Chore) (more bool) {
+func (tx *Tx) runContactJob(c store.Job) (more bool) {
 	for tx.stepContactJob(&c) {
 		tx.runRules()
 	}
@@ -141,8 +141,8 @@ func (tx *Tx) runContactJob(c store.Chore) (more bool) {
 
 // stepContactJob runs one step of a contact job and reports whether it made progress. It stores the
 // job's new position, or deletes the finished job.
-func (tx *Tx) stepContactJob(c *store.Chore) (more bool) {
-	row, found := c.NextOfContact(tx.State)
+func (tx *Tx) stepContactJob(c *store.Job) (more bool) {
+	row, found := c.NextContactConversation(tx.State)
 	if !found {
 		tx.Chores.Delete(*c)
 		return false
@@ -153,15 +153,15 @@ func (tx *Tx) stepContactJob(c *store.Chore) (more bool) {
 	c.Inbox, c.Resume = row.Inbox, row.Handle+1
 	tx.Chores.Put(*c)
 	tx.beginTimerWork()
-	tx.actor, tx.via, tx.triggerOverride = c.Actor, c.Via, c.Because
+	tx.actor, tx.via, tx.triggerOverride = c.Actor, c.Via, c.Trigger
 	switch c.Kind {
-	case store.ChoreMerge:
+	case store.JobMerge:
 		tx.moveToSurvivingContact(*c, row)
-	case store.ChoreOwner, store.ChoreLeads:
+	case store.JobOwner, store.JobLeads:
 		tx.moveToOwnerForJob(*c, row)
-	case store.ChoreBlocked:
+	case store.JobBlocked:
 		tx.closeIfBlocked(row)
-	case store.ChoreErase:
+	case store.JobErase:
 		tx.eraseConversationData(*c, row)
 	}
 	tx.finishUnitOfWork()
@@ -170,11 +170,11 @@ func (tx *Tx) stepContactJob(c *store.Chore) (more bool) {
 
 // isMerging reports whether a merge is still moving conversations to the contact.
 func isMerging(s *store.State, contact store.ContactHandle) bool {
-	for c := range s.Chores.From(store.ChoreKey{Kind: store.ChoreMerge}) {
-		if c.Kind != store.ChoreMerge {
+	for c := range s.Chores.From(store.JobKey{Kind: store.JobMerge}) {
+		if c.Kind != store.JobMerge {
 			return false
 		}
-		if from, _ := s.Contacts.Get(c.Contact); store.SurvivorOf(s, from).Handle == contact {
+		if from, _ := s.Contacts.Get(c.Contact); store.MergeSurvivor(s, from).Handle == contact {
 			return true
 		}
 	}
@@ -186,17 +186,17 @@ func isMerging(s *store.State, contact store.ContactHandle) bool {
 // owner or closes it. It reports whether c or another conversation has left a queue, in which case
 // the caller must choose again.
 func (tx *Tx) applyPendingContactJobs(c store.Conversation) (left bool) {
-	if tx.Semantics < 6 || tx.Chores.Len() == 0 {
+	if tx.FeatureLevel < 6 || tx.Chores.Len() == 0 {
 		return false
 	}
-	for _, kind := range []store.ChoreKind{store.ChoreBlocked, store.ChoreOwner, store.ChoreLeads} {
-		job, pending := tx.Chores.Get(store.ChoreKey{Kind: kind, Contact: c.Contact})
-		if !pending || kind == store.ChoreLeads && !c.Lead {
+	for _, kind := range []store.JobKind{store.JobBlocked, store.JobOwner, store.JobLeads} {
+		job, pending := tx.Chores.Get(store.JobKey{Kind: kind, Contact: c.Contact})
+		if !pending || kind == store.JobLeads && !c.Lead {
 			continue
 		}
 		actor, via, was := tx.actor, tx.via, tx.commandState
-		tx.actor, tx.via, tx.commandState = job.Actor, job.Via, commandState{triggerOverride: job.Because}
-		if kind == store.ChoreBlocked {
+		tx.actor, tx.via, tx.commandState = job.Actor, job.Via, commandState{triggerOverride: job.Trigger}
+		if kind == store.JobBlocked {
 			tx.closeIfBlocked(c)
 		} else {
 			left = tx.moveToOwnerForJob(job, c)

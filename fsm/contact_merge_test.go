@@ -60,7 +60,7 @@ func TestCommandsDuringMerge(t *testing.T) {
 		h := start(t)
 		h.mustApply(PutContactOwner{Contact: "q", Agent: agentID(1)})
 		h.finishBackgroundWork()
-		if n := h.state.OpenOf(agentHandleOf(h, 1)); n != many {
+		if n := h.state.OpenCount(agentHandleOf(h, 1)); n != many {
 			t.Errorf("%d of %d are the owner's", n, many)
 		}
 	})
@@ -68,7 +68,7 @@ func TestCommandsDuringMerge(t *testing.T) {
 		h := start(t)
 		h.mustApply(FollowConversation{last, agentID(2)})
 		q, _ := h.state.Contacts.ByID("q")
-		if _, follows := h.state.Followers.Following(q.Handle, agentHandleOf(h, 2)); !follows {
+		if _, follows := h.state.Followers.Lookup(q.Handle, agentHandleOf(h, 2)); !follows {
 			t.Error("she follows what is no contact any more")
 		}
 		h.mustApply(AddMessage{Conversation: last, ID: "m", MintedID: "m"})

@@ -26,12 +26,12 @@ type PutContactOwner struct {
 	Conversations string `json:"conversations" cbor:"3,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutContactOwner) Check() error {
-	var check store.Checker
-	check.ID("/contact", string(c.Contact))
-	check.ID("/agent", string(c.Agent))
-	check.OneOf("/conversations", c.Conversations, moveAllConversations, moveNoConversations)
+// Validate implements Command.
+func (c PutContactOwner) Validate() error {
+	var check store.Validator
+	check.CheckID("/contact", string(c.Contact))
+	check.CheckID("/agent", string(c.Agent))
+	check.CheckOneOf("/conversations", c.Conversations, moveAllConversations, moveNoConversations)
 	return check.Err()
 }
 
@@ -42,7 +42,7 @@ func (c PutContactOwner) apply(tx *Tx) (store.Result, error) {
 	}
 	agent, ok := tx.Agents.ByID(c.Agent)
 	if !ok {
-		return store.Result{}, store.RejectUnknown("/agent", "agent", string(c.Agent))
+		return store.Result{}, store.RejectUnknownReference("/agent", "agent", string(c.Agent))
 	}
 	row := contact
 	row.Owner, row.Known = agent.Handle, true
@@ -67,11 +67,11 @@ type DeleteContactOwner struct {
 	Conversations string `json:"conversations" cbor:"2,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c DeleteContactOwner) Check() error {
-	var check store.Checker
-	check.ID("/contact", string(c.Contact))
-	check.OneOf("/conversations", c.Conversations, moveAllConversations, moveNoConversations)
+// Validate implements Command.
+func (c DeleteContactOwner) Validate() error {
+	var check store.Validator
+	check.CheckID("/contact", string(c.Contact))
+	check.CheckOneOf("/conversations", c.Conversations, moveAllConversations, moveNoConversations)
 	return check.Err()
 }
 
@@ -95,7 +95,7 @@ func (c DeleteContactOwner) apply(tx *Tx) (store.Result, error) {
 // putContact stores row if it differs from old.
 func (tx *Tx) putContact(row, old store.Contact) store.Result {
 	if !row.Equal(old) {
-		tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, old.Revision)
+		tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)}, old.Revision)
 		row.Revision, row.OwnedSeq = tx.Seq, ownedSeqOf(tx.State, row, old)
 		row.OwnerByAgent = tx.ownerChosenByAgent(row, old)
 		tx.Contacts.Put(row)
@@ -107,10 +107,10 @@ func (tx *Tx) putContact(row, old store.Contact) store.Result {
 		tx.reviewReservationsOf(row.Handle)
 		tx.fireContactTriggers(row, old)
 	}
-	if row.Equal(old) && !slices.Equal(row.Normals, old.Normals) {
+	if row.Equal(old) && !slices.Equal(row.NormalizedAddresses, old.NormalizedAddresses) {
 		tx.Contacts.Put(row) // only the normal forms changed, so no new revision
 	}
-	result := store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)}}
 	if owner, owned := tx.Agents.Get(row.Owner); owned && row.Owner != old.Owner {
 		result.Warnings = ownerWarnings(owner)
 	}
@@ -124,11 +124,11 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 		return
 	}
 	agent, _ := tx.Agents.Get(c.Assignment.Assignee)
-	contact := store.CustomerOf(tx.State, *c)
+	contact := store.ContactOf(tx.State, *c)
 	switch {
 	case store.ClosesOnAssignment(c):
-		if contact.End == (store.End{}) && contact.Owner != agent.Handle {
-			if c.OfForm {
+		if contact.ContactEnd == (store.ContactEnd{}) && contact.Owner != agent.Handle {
+			if c.FromForm {
 				tx.replaceOwner(contact, agent.Handle)
 			} else {
 				tx.setOwnerByAssignment(contact, agent.Handle)
@@ -136,12 +136,12 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 			}
 		}
 		tx.closeLead(c)
-	case (c.Lead || agent.Kind != store.Bot) && contact.End == (store.End{}) && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0):
-		if tx.Semantics >= leadsSince {
+	case (c.Lead || agent.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0):
+		if tx.FeatureLevel >= leadsSince {
 			c.MadeOwner, c.ReplacesOwner = true, false
 			tx.Conversations.Put(*c)
 		}
-		if tx.Semantics < leadsSince || contact.Owner != agent.Handle { // earlier levels also rewrite an unchanged owner
+		if tx.FeatureLevel < leadsSince || contact.Owner != agent.Handle { // earlier levels also rewrite an unchanged owner
 			tx.replaceOwner(contact, agent.Handle)
 		}
 		tx.closeWaitingLead(contact.Handle)
@@ -150,7 +150,7 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 
 // closeWaitingLead ends a waiting lead that would replace the owner whom the contact has just got.
 func (tx *Tx) closeWaitingLead(contact store.ContactHandle) {
-	if lead, asked := tx.Conversations.LatestOf(contact, 0); asked && lead.Status != store.StatusClosed && !lead.KeepOpen {
+	if lead, asked := tx.Conversations.LatestInInbox(contact, 0); asked && lead.Status != store.StatusClosed && !lead.KeepOpen {
 		tx.startJob(closeLeadsJob(contact))
 	}
 }
@@ -160,18 +160,18 @@ func (tx *Tx) closeWaitingLead(contact store.ContactHandle) {
 // conversation follows it only through an escalation, and only if the owner has never responded to
 // the contact.
 func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
-	if d.Before == d.Assignee || c.Status == store.StatusClosed {
+	if d.PreviousAssignee == d.Assignee || c.Status == store.StatusClosed {
 		return
 	}
-	contact := store.CustomerOf(tx.State, *c)
-	lost := c.MadeOwner && d.Before != 0 && contact.Owner == d.Before &&
-		(c.Lead || tx.isEscalationDecision(d) && !c.Talk.Answered() && !hasResponded(tx.State, contact))
+	contact := store.ContactOf(tx.State, *c)
+	lost := c.MadeOwner && d.PreviousAssignee != 0 && contact.Owner == d.PreviousAssignee &&
+		(c.Lead || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasResponded(tx.State, contact))
 	if lost {
 		d.Notes = append(d.Notes, store.OwnershipLost)
 	}
 	next, assigned := tx.Agents.Get(d.Assignee)
 	vacant := lost || c.Lead && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0)
-	if assigned && vacant && (c.Lead || next.Kind != store.Bot) && contact.End == (store.End{}) {
+	if assigned && vacant && (c.Lead || next.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) {
 		d.Notes = append(d.Notes, store.BecameOwner)
 	}
 }
@@ -180,7 +180,7 @@ func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 // contact has no owner until makeAssigneeOwner gives it one. The caller stores c.
 func (tx *Tx) transferLostOwnership(rec *store.Record, c *store.Conversation) {
 	d := rec.Decision
-	if !c.MadeOwner || d == nil || d.Before == d.Assignee {
+	if !c.MadeOwner || d == nil || d.PreviousAssignee == d.Assignee {
 		return
 	}
 	if c.MadeOwner = false; slices.Contains(d.Notes, store.OwnershipLost) {
@@ -188,7 +188,7 @@ func (tx *Tx) transferLostOwnership(rec *store.Record, c *store.Conversation) {
 		if slices.Contains(d.Notes, store.BecameOwner) {
 			next, c.MadeOwner = d.Assignee, true
 		}
-		tx.replaceOwner(store.CustomerOf(tx.State, *c), next)
+		tx.replaceOwner(store.ContactOf(tx.State, *c), next)
 	}
 }
 
@@ -207,7 +207,7 @@ func hasResponded(s *store.State, contact store.Contact) bool {
 			forms--
 			continue
 		}
-		if c.Assignment.Assignee == contact.Owner && c.Talk.OutboundMs != 0 {
+		if c.Assignment.Assignee == contact.Owner && c.Messages.OutboundMs != 0 {
 			return true
 		}
 		if left--; left == 0 {
@@ -226,7 +226,7 @@ func (tx *Tx) replaceOwner(contact store.Contact, owner store.AgentHandle) {
 
 // setOwnerByAssignment sets a contact's owner as the result of an assignment.
 func (tx *Tx) setOwnerByAssignment(contact store.Contact, owner store.AgentHandle) {
-	tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, contact.Revision)
+	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}, contact.Revision)
 	contact.OwnedSeq = ownedSeqOf(tx.State, store.Contact{Owner: owner}, contact)
 	contact.OwnerByAgent = contact.OwnerByAgent && contact.Owner == owner
 	contact.Owner, contact.Revision = owner, tx.Seq
@@ -260,20 +260,20 @@ func (tx *Tx) closeLeadsOfOwnedContact(row, old store.Contact) {
 	}
 }
 
-func closeLeadsJob(contact store.ContactHandle) store.Chore {
-	return store.Chore{Kind: store.ChoreLeads, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact}}
+func closeLeadsJob(contact store.ContactHandle) store.Job {
+	return store.Job{Kind: store.JobLeads, Trigger: store.ContactChanged, Contact: contact}
 }
 
 // ownerChangeJob returns the job that moves a contact's conversations. before is the previous owner,
 // whose conversations are requeued if there is no new owner.
-func ownerChangeJob(contact store.ContactHandle, before store.AgentHandle) store.Chore {
-	return store.Chore{Kind: store.ChoreOwner, Agent: before, Because: store.ContactChanged, OfContact: store.OfContact{Contact: contact}}
+func ownerChangeJob(contact store.ContactHandle, before store.AgentHandle) store.Job {
+	return store.Job{Kind: store.JobOwner, Agent: before, Trigger: store.ContactChanged, Contact: contact}
 }
 
 // jobWithinLimits returns the job for an owner who results from a lead or a merge. Unlike setting
 // the owner, that is not a manual assignment.
-func jobWithinLimits(s *store.State, c store.Chore) store.Chore {
-	c.WithinLimits = s.Semantics >= 6
+func jobWithinLimits(s *store.State, c store.Job) store.Job {
+	c.WithinLimits = s.FeatureLevel >= 6
 	return c
 }
 
@@ -281,7 +281,7 @@ func jobWithinLimits(s *store.State, c store.Chore) store.Chore {
 // conversations that a person assigned or unassigned individually, those decided since the change,
 // and those that the caller may not reassign. An outbound conversation goes to the owner when the customer replies.
 // It reports whether it first served queued conversations that row must not displace.
-func (tx *Tx) moveToOwnerForJob(c store.Chore, row store.Conversation) (served bool) {
+func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served bool) {
 	at := row.Assignment
 	contact, _ := tx.Contacts.Get(c.Contact)
 	owner := ownerOf(tx.State, contact)
@@ -294,10 +294,10 @@ func (tx *Tx) moveToOwnerForJob(c store.Chore, row store.Conversation) (served b
 		}
 	case store.ClosesOnAssignment(&row) && owner != 0:
 		tx.reassignToOwner(&row, owner)
-	case row.KeepOpen && c.Kind == store.ChoreLeads: // it will not replace the owner
-	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.BegunMs:
+	case row.KeepOpen && c.Kind == store.JobLeads: // it will not replace the owner
+	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.StartedMs:
 	case failed&checkNotExcluded != 0:
-		if at.For != 0 && isReservationObsoleteFor(tx.State, &row, at.For) {
+		if at.ReservedFor != 0 && isReservationObsoleteFor(tx.State, &row, at.ReservedFor) {
 			tx.rerouteReservation(&row)
 		}
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):
@@ -307,10 +307,10 @@ func (tx *Tx) moveToOwnerForJob(c store.Chore, row store.Conversation) (served b
 			tx.requeue(&row, store.ConversationRequeued)
 		}
 	case failed&checkCapacity != 0:
-		if at.For != 0 && isReservationObsoleteFor(tx.State, &row, at.For) {
+		if at.ReservedFor != 0 && isReservationObsoleteFor(tx.State, &row, at.ReservedFor) {
 			tx.rerouteReservation(&row)
 		}
-	case at.Assignee != owner && at.For != owner && failed == 0:
+	case at.Assignee != owner && at.ReservedFor != owner && failed == 0:
 		if served = c.WithinLimits && row.Status == store.StatusOpen && tx.yieldToHeldBackSince7(at.Team, &row, owner); served {
 			row, _ = tx.Conversations.Get(row.Handle)
 			tx.moveToOwnerForJob(c, row) // the owner may now be at a limit
@@ -328,7 +328,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Chore, row store.Conversation) (served b
 func servedSinceChange(s *store.State, c *store.Conversation, contact store.Contact) bool {
 	turn, ok := s.Records.At(c.Decided)
 	d := turn.Decision
-	if !ok || d == nil || turn.Seq < contact.Revision || d.Former == nil || d.Former.State != store.StateWaiting ||
+	if !ok || d == nil || turn.Seq < contact.Revision || d.PreviousState == nil || d.PreviousState.State != store.StateWaiting ||
 		!d.Turn && turn.Event != store.OfferMade || d.Rule != "" || d.FallbackStep != nil {
 		return false
 	}
@@ -350,5 +350,5 @@ func (tx *Tx) reassignToOwner(c *store.Conversation, owner store.AgentHandle) {
 	tx.removeFromQueue(c, team)
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team.Handle, Assignee: owner},
-		store.Decision{Kind: store.DecidedOwner, Trigger: store.ContactChanged, Before: before}, store.ConversationAssigned)
+		store.Decision{Kind: store.DecidedOwner, Trigger: store.ContactChanged, PreviousAssignee: before}, store.ConversationAssigned)
 }

@@ -14,10 +14,10 @@ type QualifyContact struct {
 	Contact store.ContactID `json:"contact" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c QualifyContact) Check() error {
-	var check store.Checker
-	check.ID("/contact", string(c.Contact))
+// Validate implements Command.
+func (c QualifyContact) Validate() error {
+	var check store.Validator
+	check.CheckID("/contact", string(c.Contact))
 	return check.Err()
 }
 
@@ -29,7 +29,7 @@ func (c QualifyContact) apply(tx *Tx) (store.Result, error) {
 	if contact.QualifiedMs == 0 {
 		tx.markQualified(contact)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}}, nil
 }
 
 func (c QualifyContact) target(s *store.State) Target { return contactTarget(s, c.Contact) }
@@ -38,16 +38,16 @@ func (c QualifyContact) target(s *store.State) Target { return contactTarget(s, 
 // first time.
 func (tx *Tx) qualifyIfCriteriaMet(row store.Contact) {
 	criteria := tx.Settings.Criteria.Qualified
-	if criteria == nil || row.QualifiedMs != 0 || row.End != (store.End{}) {
+	if criteria == nil || row.QualifiedMs != 0 || row.ContactEnd != (store.ContactEnd{}) {
 		return
 	}
-	if met, _ := criteria.Holds(store.Facts{State: tx.State, Contact: row}); met {
+	if met, _ := criteria.Evaluate(store.ConditionContext{State: tx.State, Contact: row}); met {
 		tx.markQualified(row)
 	}
 }
 
 func (tx *Tx) markQualified(row store.Contact) {
-	tx.saveInitialRevision(store.Subject{Noun: store.NounContact, Handle: uint64(row.Handle)}, row.Revision)
+	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)}, row.Revision)
 	row.QualifiedMs, row.Revision = tx.NowMs, tx.Seq
 	tx.Contacts.Put(row)
 	tx.emit(store.Record{Event: store.ContactQualified, Contact: row.Handle}, nil)
@@ -64,9 +64,9 @@ type PutCriteria struct {
 	Qualified *store.Condition `json:"qualified" cbor:"1,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutCriteria) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PutCriteria) Validate() error {
+	var check store.Validator
 	if c.Qualified != nil {
 		c.Qualified.Check(&check, "/qualified")
 		checkContactFieldsOnly(c.Qualified, &check, "/qualified")
@@ -79,7 +79,7 @@ func (c PutCriteria) Check() error {
 
 // checkContactFieldsOnly rejects fields other than contact fields, because the criteria are evaluated
 // without a conversation.
-func checkContactFieldsOnly(c *store.Condition, check *store.Checker, pointer string) {
+func checkContactFieldsOnly(c *store.Condition, check *store.Validator, pointer string) {
 	if c == nil {
 		return
 	}
@@ -91,7 +91,7 @@ func checkContactFieldsOnly(c *store.Condition, check *store.Checker, pointer st
 	}
 	checkContactFieldsOnly(c.Not, check, pointer+"/not")
 	if c.Field != "" && !strings.HasPrefix(c.Field, "contact.") {
-		check.Add(pointer+"/field", "not_here", "%q is not a contact field; qualification criteria can only use contact fields", store.ClipText(c.Field))
+		check.Add(pointer+"/field", "not_here", "%q is not a contact field; qualification criteria can only use contact fields", store.TruncateText(c.Field))
 	}
 }
 
@@ -104,7 +104,7 @@ func (c PutCriteria) target(s *store.State) Target {
 func (c PutCriteria) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Criteria
 	if !store.SameRow(old.Qualified, c.Qualified) {
-		tx.Settings.Criteria = store.Criteria{Qualified: c.Qualified, Revision: tx.Seq}
+		tx.Settings.Criteria = store.QualificationCriteria{Qualified: c.Qualified, Revision: tx.Seq}
 		tx.emit(store.Record{Event: store.CriteriaChanged}, nil)
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Criteria.Revision != 0}, nil

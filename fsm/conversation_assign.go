@@ -51,14 +51,14 @@ func (e *Expectation) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// Check implements Command.
-func (c AssignConversation) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c AssignConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.CheckID("/agent", string(c.Agent))
 	checkExpectations(&check, TeamExpectation{}, c.IfAssignee, c.IfDecision)
 	if c.Team != "" {
-		check.ID("/team", string(c.Team))
+		check.CheckID("/team", string(c.Team))
 	}
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
@@ -75,7 +75,7 @@ func (c AssignConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	team, ok := tx.Teams.ByID(c.Team)
 	if !ok && c.Team != "" {
-		return store.Result{}, store.RejectUnknown("/team", "team", string(c.Team))
+		return store.Result{}, store.RejectUnknownReference("/team", "team", string(c.Team))
 	}
 	moves := c.Team != "" && team.Handle != row.Assignment.Team
 	isAssignee := isAlreadyAssignedTo(row, agent)
@@ -109,7 +109,7 @@ func (tx *Tx) findUnclosedConversation(id store.ConversationID) (store.Conversat
 	row, ok := tx.Conversations.ByID(id)
 	switch {
 	case !ok:
-		return row, NoConversation(tx.State, id)
+		return row, ConversationNotFound(tx.State, id)
 	case row.Status == store.StatusClosed:
 		return row, store.Reject(store.ConversationClosed, "conversation %q is closed; reopen it first", id)
 	default:
@@ -130,23 +130,23 @@ func (tx *Tx) assignManuallyInTeam(row *store.Conversation, agent store.Agent, k
 	tx.openForAssignee(row, agent)
 	tx.setAssignment(row,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: to, Assignee: agent.Handle, Individual: true},
-		store.Decision{Kind: kind, Trigger: store.ConversationAssigned, Before: before}, store.ConversationAssigned)
+		store.Decision{Kind: kind, Trigger: store.ConversationAssigned, PreviousAssignee: before}, store.ConversationAssigned)
 }
 
 // conflictRejection returns the rejection for a request that lost a race. It names the current
 // assignee and the latest decision.
-func (tx *Tx) conflictRejection(row store.Conversation, reason store.Reason, format string, args ...any) *store.Rejection {
+func (tx *Tx) conflictRejection(row store.Conversation, reason store.RejectionReason, format string, args ...any) *store.Rejection {
 	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	r := store.Reject(reason, format, args...)
 	r.Assignee, r.Decision, r.SinceMs = assignee.ID, tx.LastDecision(row), row.Assignment.SinceMs
 	return r
 }
 
-func agentOrNobody(id store.AgentID) store.Sentence {
+func agentOrNobody(id store.AgentID) store.Message {
 	if id == "" {
-		return store.Say("nobody")
+		return store.FormatMessage("nobody")
 	}
-	return store.Say("%q", id)
+	return store.FormatMessage("%q", id)
 }
 
 // ClaimConversation lets an agent take an unassigned conversation. If two agents claim it at the
@@ -161,11 +161,11 @@ type ClaimConversation struct {
 	IfDecision string `json:"if_decision" cbor:"20,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c ClaimConversation) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c ClaimConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.CheckID("/agent", string(c.Agent))
 	checkDecisionID(&check, "/if_decision", c.IfDecision)
 	return check.Err()
 }
@@ -215,7 +215,7 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 func failedClaimChecks(s *store.State, c store.Conversation, agent store.Agent) agentChecks {
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	c.Status = store.StatusOpen // its status once taken
-	direct := directAssignment{route: routeClaim, conversation: &c, inbox: &inbox, team: c.Assignment.Team, agent: agent.Handle, waiveOptional: !agent.Limits.BindsPeople}
+	direct := directAssignment{route: routeClaim, conversation: &c, inbox: &inbox, team: c.Assignment.Team, agent: agent.Handle, waiveOptional: !agent.Limits.BindsManual}
 	return direct.failedChecks(s)
 }
 
@@ -249,18 +249,18 @@ type UnassignConversation struct {
 	Reason Remark `json:"reason" cbor:"22,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c UnassignConversation) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+// Validate implements Command.
+func (c UnassignConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	checkExpectations(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
 func checkConversation(id store.ConversationID) error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(id), store.MaxLongIDBytes)
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(id), store.MaxLongIDBytes)
 	return check.Err()
 }
 
@@ -284,7 +284,7 @@ func (c UnassignConversation) apply(tx *Tx) (store.Result, error) {
 	tx.removeFromQueue(&row, team)
 	tx.setAssignment(&row,
 		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: row.Assignment.Team, Individual: true},
-		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: before, Cause: store.CauseUnassigned},
+		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, PreviousAssignee: before, Cause: store.CauseUnassigned},
 		store.ConversationUnassigned)
 	return tx.conversationResult(false), nil
 }

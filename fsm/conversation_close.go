@@ -9,14 +9,14 @@ type CloseConversation struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c CloseConversation) Check() error { return checkConversation(c.Conversation) }
+// Validate implements Command.
+func (c CloseConversation) Validate() error { return checkConversation(c.Conversation) }
 
 func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	switch {
 	case !ok:
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case row.Status == store.StatusClosed:
 		return store.Result{}, store.Reject(store.AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, formatTime(row.ClosedMs))
 	}
@@ -37,7 +37,7 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 		return tx.conversationResult(false), nil
 	}
 	if row.Assignment.State != store.StateAssigned {
-		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
+		row.Assignment, row.OfferedTo = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
 	tx.emit(store.Record{Event: store.ConversationIsClosed}, &row)
 	tx.Conversations.Put(row)
@@ -47,7 +47,7 @@ func (c CloseConversation) apply(tx *Tx) (store.Result, error) {
 // unassignOnClose unassigns c as it closes. If reopened, it is routed like a new conversation.
 func (tx *Tx) unassignOnClose(c *store.Conversation) {
 	tx.setAssignment(c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
-		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationIsClosed, Before: c.Assignment.Assignee, Cause: store.CauseClosed},
+		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationIsClosed, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseClosed},
 		store.ConversationIsClosed)
 }
 
@@ -58,14 +58,14 @@ type ReopenConversation struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c ReopenConversation) Check() error { return checkConversation(c.Conversation) }
+// Validate implements Command.
+func (c ReopenConversation) Validate() error { return checkConversation(c.Conversation) }
 
 func (c ReopenConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	switch {
 	case !ok:
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case row.Status == store.StatusOpen:
 		return store.Result{}, store.Reject(store.AlreadyOpen, "conversation %q is already open", row.ID)
 	case row.Lead:
@@ -108,9 +108,9 @@ func ReopenPeriodMs(inbox store.Inbox) int64 {
 	return max(inbox.Rules.ReopenMs, 0)
 }
 
-// TakesMessage reports whether a customer's message at nowMs belongs to c, which is in the inbox.
+// ConversationAcceptsMessage reports whether a customer's message at nowMs belongs to c, which is in the inbox.
 // Otherwise the message opens a new conversation.
-func TakesMessage(inbox store.Inbox, c *store.Conversation, nowMs int64) bool {
+func ConversationAcceptsMessage(inbox store.Inbox, c *store.Conversation, nowMs int64) bool {
 	period := ReopenPeriodMs(inbox)
 	return c.Status != store.StatusClosed || period > 0 && nowMs-c.ClosedMs <= period
 }
@@ -147,10 +147,10 @@ func (c SnoozeConversation) withoutDefaults() Command {
 	return c
 }
 
-// Check implements Command.
-func (c SnoozeConversation) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+// Validate implements Command.
+func (c SnoozeConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	if c.Until == "" {
 		check.Add("/until", "required", "the end of the snooze is required, as an RFC 3339 time such as 2026-11-21T09:14:02Z")
 	}
@@ -184,17 +184,17 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 	}
 
 	tx.unsnooze(&row)
-	if row.Assignment.Queued() {
+	if row.Assignment.IsQueued() {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
 		tx.removeFromQueue(&row, team)
-		row.Assignment, row.Asked = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
+		row.Assignment, row.OfferedTo = store.Assignment{SinceMs: tx.NowMs, Team: row.Assignment.Team}, nil
 	}
-	if row.Assignment.For != 0 {
+	if row.Assignment.ReservedFor != 0 {
 		row.Assignment.QueueSeq, row.Assignment.Company = 0, "" // it loses its position, like a queued one
 	}
 	row.Status, row.UntilMs, row.SleepsOn, row.Revision = store.StatusSnoozed, untilMs, sleepsOn, tx.Seq
 	tx.Timers.Put(row.WakeTimer())
-	tx.emit(store.Record{Event: store.ConversationSnoozed, Telling: store.Telling{UntilMs: untilMs}}, &row)
+	tx.emit(store.Record{Event: store.ConversationSnoozed, EventDetails: store.EventDetails{UntilMs: untilMs}}, &row)
 	tx.Conversations.Put(row)
 	return tx.conversationResult(false), nil
 }
@@ -202,7 +202,7 @@ func (c SnoozeConversation) apply(tx *Tx) (store.Result, error) {
 // parseUntil parses Until, and rejects a time in the past or too far in the future.
 func (c SnoozeConversation) parseUntil(tx *Tx) (ms int64, err error) {
 	ms, _ = parseTime(c.Until)
-	var check store.Checker
+	var check store.Validator
 	switch {
 	case ms <= tx.NowMs:
 		check.Add("/until", "past", "the time is in the past; choose a future time, or reopen the conversation")

@@ -16,20 +16,20 @@ type PutTag struct {
 	Tag string `json:"tag" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c PutTag) Check() error { return checkTag(c.Conversation, c.Tag) }
+// Validate implements Command.
+func (c PutTag) Validate() error { return checkTag(c.Conversation, c.Tag) }
 
 func checkTag(conversation store.ConversationID, tag string) error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(conversation), store.MaxLongIDBytes)
-	check.ID("/tag", tag)
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(conversation), store.MaxLongIDBytes)
+	check.CheckID("/tag", tag)
 	return check.Err()
 }
 
 func (c PutTag) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
 	tx.lastDecision = tx.LastDecision(row)
@@ -48,10 +48,10 @@ func (tx *Tx) addTags(c *store.Conversation, tags []string) {
 	added := slices.DeleteFunc(store.SortedTags(tags), func(tag string) bool { return slices.Contains(c.Tags, tag) })
 	c.Tags = store.SortedTags(append(slices.Clone(c.Tags), tags...))
 	c.Revision = tx.Seq
-	tx.emit(store.Record{Event: store.ConversationTagged, Telling: store.Telling{Tags: added}}, c)
+	tx.emit(store.Record{Event: store.ConversationTagged, EventDetails: store.EventDetails{Tags: added}}, c)
 	tx.Conversations.Put(*c)
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	if c.Assignment.Queued() && team.Rotation.Excludes(*c) {
+	if c.Assignment.IsQueued() && team.Rotation.ExcludesByTag(*c) {
 		tx.removeFromQueue(c, team)
 		tx.excludeFromRotation(c, store.ConversationTagged, store.ConversationTagged, nil)
 	}
@@ -66,16 +66,16 @@ type DeleteTag struct {
 	Tag string `json:"tag" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteTag) Check() error { return checkTag(c.Conversation, c.Tag) }
+// Validate implements Command.
+func (c DeleteTag) Validate() error { return checkTag(c.Conversation, c.Tag) }
 
 func (c DeleteTag) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
 	at := slices.Index(row.Tags, c.Tag)
-	if at < 0 && tx.Semantics >= textsSince { // an idempotency key would keep the tag beyond an erasure
+	if at < 0 && tx.FeatureLevel >= textsSince { // an idempotency key would keep the tag beyond an erasure
 		return store.Result{}, store.Reject(store.NotFound, "conversation %q has no such tag", row.ID)
 	}
 	if at < 0 {
@@ -88,25 +88,25 @@ func (c DeleteTag) apply(tx *Tx) (store.Result, error) {
 		row.Tags = nil
 	}
 	row.Revision = tx.Seq
-	tx.emit(store.Record{Event: store.ConversationUntagged, Telling: store.Telling{Tags: []string{c.Tag}}}, &row)
+	tx.emit(store.Record{Event: store.ConversationUntagged, EventDetails: store.EventDetails{Tags: []string{c.Tag}}}, &row)
 	tx.Conversations.Put(row)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	switch was := row.Assignment; {
-	case row.Status != store.StatusOpen, was.Cause != store.CauseExcluded || team.Rotation.Excludes(row) && !team.Removed:
+	case row.Status != store.StatusOpen, was.Cause != store.CauseExcluded || team.Rotation.ExcludesByTag(row) && !team.Removed:
 	case team.Removed:
 		tx.requeue(&row, store.ConversationUntagged)
 	default:
 		tx.routeToTeamAt(&row, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, QueueSeq: was.QueueSeq,
-			Progress: store.Progress{Chain: was.Team, StepMs: tx.NowMs}}, store.ConversationUntagged)
+			FallbackProgress: store.FallbackProgress{Chain: was.Team, StepMs: tx.NowMs}}, store.ConversationUntagged)
 	}
 	return tx.conversationResult(false), nil
 }
 
 // excludeFromRotation leaves c to be claimed, and preserves its waiting time. c must not be queued.
-func (tx *Tx) excludeFromRotation(c *store.Conversation, trigger, event store.Event, step *uint8) {
+func (tx *Tx) excludeFromRotation(c *store.Conversation, trigger, event store.EventType, step *uint8) {
 	at := c.Assignment
 	tx.setAssignment(c, store.Assignment{State: store.StateManual, Cause: store.CauseExcluded, SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq},
-		store.Decision{Kind: store.DecidedWaiting, Trigger: trigger, Before: at.Assignee, Cause: store.CauseExcluded, FallbackStep: step}, event)
+		store.Decision{Kind: store.DecidedWaiting, Trigger: trigger, PreviousAssignee: at.Assignee, Cause: store.CauseExcluded, FallbackStep: step}, event)
 }
 
 // withTags returns the tags of c plus the given ones, up to MaxTags. Extra tags are dropped, so
@@ -133,10 +133,10 @@ type PutPriority struct {
 	Priority *uint8 `json:"priority" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c PutPriority) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+// Validate implements Command.
+func (c PutPriority) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	if c.Priority == nil {
 		check.Add("/priority", "required", "a priority is required, from 0 (normal) to %d", store.MaxPriority)
 	} else {
@@ -145,7 +145,7 @@ func (c PutPriority) Check() error {
 	return check.Err()
 }
 
-func checkPriority(check *store.Checker, priority uint8) {
+func checkPriority(check *store.Validator, priority uint8) {
 	if priority > store.MaxPriority {
 		check.Add("/priority", "out_of_range", "%d is out of range; it must be from 0 (normal) to %d", priority, store.MaxPriority)
 	}
@@ -164,7 +164,7 @@ func (c PutPriority) apply(tx *Tx) (store.Result, error) {
 		return tx.conversationResult(false), nil
 	}
 	row.Priority, row.Revision = *c.Priority, tx.Seq
-	tx.emit(store.Record{Event: store.ConversationPrioritized, Telling: store.Telling{Priority: row.Priority}}, &row)
+	tx.emit(store.Record{Event: store.ConversationPrioritized, EventDetails: store.EventDetails{Priority: row.Priority}}, &row)
 	tx.Conversations.Put(row)
 	return tx.conversationResult(false), nil
 }
@@ -184,23 +184,23 @@ type NoteConversation struct {
 	Text string `json:"text" cbor:"50,keyasint,omitempty" since:"7"`
 }
 
-// Check implements Command.
-func (c NoteConversation) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.IDUpTo("/id", c.Note, store.MaxLongIDBytes)
-	check.Text("/text", strings.ReplaceAll(c.Text, "\n", " "), MaxNoteRunes)
+// Validate implements Command.
+func (c NoteConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.CheckIDUpTo("/id", c.Note, store.MaxLongIDBytes)
+	check.CheckText("/text", strings.ReplaceAll(c.Text, "\n", " "), MaxNoteRunes)
 	return check.Err()
 }
 
 func (c NoteConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
 	tx.lastDecision = tx.LastDecision(row)
-	tx.emit(store.Record{Event: store.ConversationNoted, Telling: store.Telling{Reason: c.Text, Ruling: store.Ruling{Note: c.Note}}}, &row)
+	tx.emit(store.Record{Event: store.ConversationNoted, EventDetails: store.EventDetails{Reason: c.Text, RuleDetails: store.RuleDetails{Note: c.Note}}}, &row)
 	tx.Conversations.Put(row)
 	return tx.conversationResult(false), nil
 }
@@ -213,22 +213,22 @@ type ReadConversation struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c ReadConversation) Check() error { return checkConversation(c.Conversation) }
+// Validate implements Command.
+func (c ReadConversation) Validate() error { return checkConversation(c.Conversation) }
 
 func (c ReadConversation) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }
 
 func (c ReadConversation) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	if !ok {
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
 	tx.subject = row.Handle
 	tx.lastDecision = tx.LastDecision(row)
-	if row.Talk.Unread == 0 && !isUnseenByAssignee(tx.State, &row, tx.actor) {
+	if row.Messages.Unread == 0 && !isUnseenByAssignee(tx.State, &row, tx.actor) {
 		return tx.conversationResult(false), nil
 	}
-	row.Talk.Unread, row.Revision = 0, tx.Seq
+	row.Messages.Unread, row.Revision = 0, tx.Seq
 	tx.emit(store.Record{Event: store.ConversationRead}, &row)
 	tx.Conversations.Put(row)
 	return tx.conversationResult(false), nil

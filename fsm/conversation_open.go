@@ -56,7 +56,7 @@ type ReplyDesk struct {
 	Inbox store.InboxID `json:"inbox" cbor:"2,keyasint,omitempty"`
 }
 
-func (d *ReplyDesk) check(check *store.Checker, direction string) {
+func (d *ReplyDesk) check(check *store.Validator, direction string) {
 	switch {
 	case d == nil:
 	case direction != store.Outbound.String():
@@ -64,9 +64,9 @@ func (d *ReplyDesk) check(check *store.Checker, direction string) {
 	case d.Team != "" && d.Inbox != "":
 		check.Add("/replies_to/inbox", "unexpected", `specify either "team" or "inbox", not both`)
 	case d.Inbox != "":
-		check.ID("/replies_to/inbox", string(d.Inbox))
+		check.CheckID("/replies_to/inbox", string(d.Inbox))
 	default:
-		check.ID("/replies_to/team", string(d.Team))
+		check.CheckID("/replies_to/team", string(d.Team))
 	}
 }
 
@@ -79,29 +79,29 @@ func (d *ReplyDesk) resolve(tx *Tx) (store.ReplyTarget, error) {
 	inbox, isInbox := tx.Inboxes.ByID(d.Inbox)
 	switch {
 	case d.Inbox != "" && !isInbox:
-		return store.ReplyTarget{}, store.RejectUnknown("/replies_to/inbox", "inbox", string(d.Inbox))
+		return store.ReplyTarget{}, store.RejectUnknownReference("/replies_to/inbox", "inbox", string(d.Inbox))
 	case d.Inbox == "" && !isTeam:
-		return store.ReplyTarget{}, store.RejectUnknown("/replies_to/team", "team", string(d.Team))
+		return store.ReplyTarget{}, store.RejectUnknownReference("/replies_to/team", "team", string(d.Team))
 	default:
 		return store.ReplyTarget{Team: team.Handle, Inbox: inbox.Handle}, nil
 	}
 }
 
-// Check implements Command.
-func (c OpenConversation) Check() error {
-	var check store.Checker
-	check.IDUpTo("/id", string(cmp.Or(c.ID, c.MintedID)), store.MaxLongIDBytes)
-	check.ID("/inbox", string(c.Inbox))
-	check.OneOf("/direction", c.Direction, store.DirectionNames...)
+// Validate implements Command.
+func (c OpenConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/id", string(cmp.Or(c.ID, c.MintedID)), store.MaxLongIDBytes)
+	check.CheckID("/inbox", string(c.Inbox))
+	check.CheckOneOf("/direction", c.Direction, store.DirectionNames...)
 	switch {
 	case c.From != nil && c.Contact != "":
 		check.Add("/contact", "unexpected", `specify either "contact" or "from", not both`)
 	case c.From != nil:
-		check.Address("/from/address", c.From.Address)
-		check.Text("/from/name", c.From.Name, store.MaxNameRunes)
-		check.ID("/from", string(c.MintedContact))
+		check.CheckAddress("/from/address", c.From.Address)
+		check.CheckText("/from/name", c.From.Name, store.MaxNameRunes)
+		check.CheckID("/from", string(c.MintedContact))
 	default:
-		check.ID("/contact", string(c.Contact))
+		check.CheckID("/contact", string(c.Contact))
 	}
 	checkFields(&check, "/attributes", c.Attributes)
 	store.CheckTags(&check, "/tags", c.Tags)
@@ -112,23 +112,23 @@ func (c OpenConversation) Check() error {
 	return check.Err()
 }
 
-func (c OpenConversation) checkStatus(check *store.Checker) {
-	check.OneOf("/status", c.Status, store.StatusOpen.String(), store.StatusPending.String())
+func (c OpenConversation) checkStatus(check *store.Validator) {
+	check.CheckOneOf("/status", c.Status, store.StatusOpen.String(), store.StatusPending.String())
 	if c.Status == store.StatusPending.String() && c.Direction == store.Outbound.String() {
 		check.Add("/status", "unexpected", "an outbound conversation cannot be pending, because it is unassigned until the customer replies; omit the status")
 	}
 }
 
 // checkFields validates custom fields or attributes.
-func checkFields(check *store.Checker, pointer string, fields map[string]string) {
+func checkFields(check *store.Validator, pointer string, fields map[string]string) {
 	if len(fields) > store.MaxAttributes {
 		check.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(fields), store.MaxAttributes)
 		return
 	}
 	for _, a := range store.SortedAttributes(fields) {
 		at := store.FieldPointer(pointer, a.Name)
-		check.ID(at, a.Name)
-		check.Text(at, a.Value, store.MaxAttributeRunes)
+		check.CheckID(at, a.Name)
+		check.CheckText(at, a.Value, store.MaxAttributeRunes)
 	}
 }
 
@@ -143,18 +143,18 @@ func (c OpenConversation) withoutGenerated() Command {
 func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 	inbox, ok := tx.Inboxes.ByID(c.Inbox)
 	if !ok {
-		return store.Result{}, store.RejectUnknown("/inbox", "inbox", string(c.Inbox))
+		return store.Result{}, store.RejectUnknownReference("/inbox", "inbox", string(c.Inbox))
 	}
 	var contact store.Contact
 	if c.From == nil {
-		if contact, ok = tx.Contacts.EverByID(c.Contact); !ok {
-			return store.Result{}, store.RejectUnknown("/contact", "contact", string(c.Contact))
+		if contact, ok = tx.Contacts.ByIDIncludingRemoved(c.Contact); !ok {
+			return store.Result{}, store.RejectUnknownReference("/contact", "contact", string(c.Contact))
 		}
 		if err := rejectMergedOrErased(tx.State, contact); err != nil {
 			return store.Result{}, err
 		}
 	} else {
-		contact, _ = tx.Contacts.Writer(*c.From)
+		contact, _ = tx.Contacts.BySender(*c.From)
 	}
 	desk, err := c.RepliesTo.resolve(tx)
 	if err != nil {
@@ -164,7 +164,7 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 		return c.applyDuplicate(tx, old, desk)
 	}
 
-	if err := c.Requires.RefuseUnknown(tx.State); err != nil {
+	if err := c.Requires.RejectUnknown(tx.State); err != nil {
 		return store.Result{}, err
 	}
 	if contact.Blocked {
@@ -173,11 +173,11 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 	if contact.Handle == 0 {
 		contact = tx.createContact(*c.From, c.MintedContact)
 	}
-	direction, _ := store.NumberOf(store.DirectionNames, c.Direction)
+	direction, _ := store.EnumValue(store.DirectionNames, c.Direction)
 	row := tx.newConversation(cmp.Or(c.ID, c.MintedID), inbox, contact)
 	row.Direction, row.Attributes = store.Direction(direction), store.SortedAttributes(c.Attributes)
 	row.RepliesTo, row.Priority = desk, c.Priority
-	row.Tags, row.Requires = store.SortedTags(c.Tags), c.Requires.Value()
+	row.Tags, row.Requires = store.SortedTags(c.Tags), c.Requires.OrZero()
 	if row.Direction == store.Outbound {
 		tx.recordFirstWriter(&row)
 		tx.holdUntilReply(&row)
@@ -198,13 +198,13 @@ func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk st
 		differs = append(differs, "inbox")
 	}
 	contact, _ := tx.Contacts.Get(old.Contact)
-	if c.From != nil && !slices.Contains(contact.Addresses, c.From.Address) && !contact.HasNormal(c.From.Normal) {
+	if c.From != nil && !slices.Contains(contact.Addresses, c.From.Address) && !contact.HasNormalizedAddress(c.From.Normal) {
 		differs = append(differs, "from")
 	}
 	if c.From == nil && contact.ID != c.Contact {
 		differs = append(differs, "contact")
 	}
-	if direction, _ := store.NumberOf(store.DirectionNames, c.Direction); store.Direction(direction) != old.Direction {
+	if direction, _ := store.EnumValue(store.DirectionNames, c.Direction); store.Direction(direction) != old.Direction {
 		differs = append(differs, "direction")
 	}
 	if !slices.Equal(store.SortedAttributes(c.Attributes), old.Attributes) {
@@ -213,7 +213,7 @@ func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk st
 	if desk != old.RepliesTo {
 		differs = append(differs, "replies_to")
 	}
-	if !store.SameRow(c.Requires.Value(), old.Requires) { // tags are not compared: they can change later
+	if !store.SameRow(c.Requires.OrZero(), old.Requires) { // tags are not compared: they can change later
 		differs = append(differs, "requires")
 	}
 	if c.Status != "" && (c.Status == store.StatusPending.String()) != wasOpenedPending(opening) && known {
@@ -224,7 +224,7 @@ func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk st
 		r.Differs = differs
 		return store.Result{}, r
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounConversation, Handle: uint64(old.Handle)}, Decision: opening.ID}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: uint64(old.Handle)}, Decision: opening.ID}, nil
 }
 
 // wasOpenedPending reports whether the conversation was opened as pending.

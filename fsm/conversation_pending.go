@@ -34,9 +34,9 @@ func (tx *Tx) setNewPending(c *store.Conversation, inbox store.Inbox, bot store.
 	tx.setPending(c, inbox, bot, store.ConversationOpened)
 }
 
-func (tx *Tx) setPending(c *store.Conversation, inbox store.Inbox, bot store.AgentHandle, event store.Event) {
+func (tx *Tx) setPending(c *store.Conversation, inbox store.Inbox, bot store.AgentHandle, event store.EventType) {
 	next := store.Assignment{State: store.StateManual, Cause: store.CausePending, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: bot}
-	d := store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CausePending}
+	d := store.Decision{Kind: store.DecidedWaiting, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: store.CausePending}
 	if bot != 0 {
 		next.State, next.Cause = store.StateAssigned, store.CauseNone
 		d.Kind, d.Cause = store.DecidedBot, store.CauseNone
@@ -52,14 +52,14 @@ func botOf(s *store.State, inbox store.Inbox) (store.AgentHandle, bool) {
 // isBotAvailable reports whether a bot can take conversations. A bot needs no presence, but once it
 // has one it is bypassed unless available, for example after its lease expires.
 func isBotAvailable(s *store.State, handle store.AgentHandle) bool {
-	bot, ok := s.Agents.Shown(handle)
+	bot, ok := s.Agents.GetUnlessRemoved(handle)
 	saysNothing := bot.LatestPresence == 0
 	return ok && bot.Kind == store.Bot && !bot.Pending && !bot.Suspended && (saysNothing || bot.Presence.Status == rotation.StatusAvailable)
 }
 
 // handOffFromBot opens a pending conversation and routes it to people. The turn is taken at this
 // point.
-func (tx *Tx) handOffFromBot(c *store.Conversation, event store.Event) {
+func (tx *Tx) handOffFromBot(c *store.Conversation, event store.EventType) {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	tx.subject = c.Handle
 	c.Status = store.StatusOpen
@@ -121,7 +121,7 @@ func (tx *Tx) unassignFromRemovedAgent(c *store.Conversation) {
 		tx.handOffFromBot(c, store.ConversationHandedOff)
 	case store.StatusSnoozed:
 		tx.setAssignment(c, store.Assignment{SinceMs: tx.NowMs, Team: c.Assignment.Team},
-			store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: c.Assignment.Assignee}, store.ConversationUnassigned)
+			store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, PreviousAssignee: c.Assignment.Assignee}, store.ConversationUnassigned)
 	default:
 		team, _ := tx.Teams.Get(c.Assignment.Team)
 		tx.removeFromQueue(c, team)
@@ -136,8 +136,8 @@ type HandOffConversation struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c HandOffConversation) Check() error { return checkConversation(c.Conversation) }
+// Validate implements Command.
+func (c HandOffConversation) Validate() error { return checkConversation(c.Conversation) }
 
 func (c HandOffConversation) target(s *store.State) Target {
 	return conversationTarget(s, c.Conversation)

@@ -62,7 +62,7 @@ func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) erro
 	switch restricted := inbox.Rules.Reassign == store.ReassignSupervisors; {
 	case bot && !store.AgentHasAccess(tx.State, inbox, by.Handle):
 		return store.Reject(store.NoAccess, "bot %q has no access to inbox %q; grant it access, or have someone else reassign conversation %q", by.ID, inbox.ID, row.ID)
-	case by.Role == store.RoleAdmin || store.Supervises(team, by):
+	case by.Role == store.RoleAdmin || store.SupervisesTeam(team, by):
 		return nil
 	case assignee.Kind == store.Bot && assignee.Handle != by.Handle && to.Handle == by.Handle:
 		return store.Reject(store.NotPermitted, "bot %q is handling conversation %q; hand the conversation off, or ask a supervisor to reassign it", assignee.ID, row.ID)
@@ -80,7 +80,7 @@ func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) erro
 func (tx *Tx) isReassignmentBarred(row store.Conversation, to store.AgentHandle) bool {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	agent, _ := tx.Agents.Get(to)
-	if tx.Semantics < 6 || inbox.Rules.Reassign != store.ReassignSupervisors {
+	if tx.FeatureLevel < 6 || inbox.Rules.Reassign != store.ReassignSupervisors {
 		return false
 	}
 	return tx.authorizeReassignment(row, agent) != nil || tx.isOfferedToColleague(row)
@@ -88,7 +88,7 @@ func (tx *Tx) isReassignmentBarred(row store.Conversation, to store.AgentHandle)
 
 // isOfferedToColleague reports whether the caller is a peer of an agent who has an open offer of row.
 func (tx *Tx) isOfferedToColleague(row store.Conversation) bool {
-	offer, open := tx.Offers.OpenOf(row.Handle)
+	offer, open := tx.Offers.OpenOfConversation(row.Handle)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	return open && tx.isCalledByPeerOf(team, offer.Agent)
 }
@@ -128,13 +128,13 @@ func actingAgent(s *store.State, principal string) (store.Agent, bool) {
 	if !isAgent {
 		return store.Agent{}, false
 	}
-	return s.Agents.EverByID(store.AgentID(id))
+	return s.Agents.ByIDIncludingRemoved(store.AgentID(id))
 }
 
 // checkDecisionID validates an optional decision id.
-func checkDecisionID(check *store.Checker, pointer, id string) {
+func checkDecisionID(check *store.Validator, pointer, id string) {
 	if _, err := store.ParseRecordID(id); id != "" && err != nil {
-		check.Add(pointer, "format", "%q is not a decision id; use the form 1042.0", store.ClipText(id))
+		check.Add(pointer, "format", "%q is not a decision id; use the form 1042.0", store.TruncateText(id))
 	}
 }
 
@@ -143,11 +143,11 @@ func checkDecisionID(check *store.Checker, pointer, id string) {
 func (c ClaimConversation) isAllowed(tx *Tx, by store.Agent) bool {
 	row, _ := tx.Conversations.ByID(c.Conversation)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
-	return c.Agent == by.ID || store.Supervises(team, by)
+	return c.Agent == by.ID || store.SupervisesTeam(team, by)
 }
 
 // handoverRules converts the team's settings to HandoverRules.
-func (c PutTeam) handoverRules() (r store.HandoverRules) {
+func (c PutTeam) handoverRules() (r store.ManualHandling) {
 	r.ByHand = c.AutoAssign != nil && !*c.AutoAssign
 	switch after := store.ValueOr(c.HeldAlertSeconds, store.DefaultHeldAlertSeconds); after {
 	case store.DefaultHeldAlertSeconds:
@@ -183,7 +183,7 @@ func (tx *Tx) cancelHoldAlert(c store.Conversation) {
 
 // cancelHoldAlertOnDecision cancels the alert if rec is a decision that ends a hold.
 func (tx *Tx) cancelHoldAlertOnDecision(rec *store.Record, about *store.Conversation) {
-	if d := rec.Decision; d != nil && d.Former != nil && d.Former.State == store.StateHeld {
+	if d := rec.Decision; d != nil && d.PreviousState != nil && d.PreviousState.State == store.StateHeld {
 		old, _ := tx.Conversations.Get(about.Handle)
 		tx.cancelHoldAlert(old)
 	}

@@ -45,13 +45,13 @@ type contentionFixture struct {
 	model map[store.ConversationID]expectedAssignment
 }
 
-// A observedAssignment is what somebody believes of a conversation.
+// An observedAssignment is what somebody believes of a conversation.
 type observedAssignment struct {
 	decision string
 	assignee store.AgentID
 }
 
-// A expectedAssignment is what the model knows of one.
+// An expectedAssignment is what the model knows of one.
 type expectedAssignment struct {
 	observedAssignment
 	person bool // decided it
@@ -76,7 +76,7 @@ func newContentionFixture(t *rapid.T) *contentionFixture {
 
 func (d *contentionFixture) apply(t *rapid.T, actor string, c Command) store.Outcome {
 	d.index++
-	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(d.index)})
+	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(d.index)})
 	it.NotAfterMs = 1_800_000_030_000
 	outs, err := Apply(d.s, d.index, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
 	if err != nil {
@@ -175,7 +175,7 @@ func init() {
 		"entry with inbox.put, reassign":         PutInbox{ID: "sms", Name: "SMS", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", Reassign: "supervisors"}},
 	})
 	laterRecords["record of an undo"] = store.Record{ID: store.RecordID{Index: 7, N: 1}, Actor: "agent:boss", Event: store.DecisionUndone, Conversation: 3,
-		Decision: &store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Assignee: 1, Before: 2, Former: &store.FormerState{State: store.StateWaiting, Cause: store.NoOneAvailable,
-			SinceMs: 4, Team: 5, QueueSeq: 6, For: 7, Individual: true, Status: store.StatusPending, Home: 8}},
-		Telling: store.Telling{Reason: "mistake", Undoes: store.RecordID{Index: 6, N: 0}}}
+		Decision: &store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Assignee: 1, PreviousAssignee: 2, PreviousState: &store.PreviousAssignment{State: store.StateWaiting, Cause: store.NoOneAvailable,
+			SinceMs: 4, Team: 5, QueueSeq: 6, ReservedFor: 7, Individual: true, Status: store.StatusPending, Home: 8}},
+		EventDetails: store.EventDetails{Reason: "mistake", Undoes: store.RecordID{Index: 6, N: 0}}}
 }

@@ -27,7 +27,7 @@ func TestUndoWakesSnoozedConversation(t *testing.T) {
 		t.Errorf("%d wait in the queue, want 1", q.Waiting)
 	}
 	h.mustApply(setAvailable(1))
-	if _, waits := h.queue(); waits || h.state.OpenOf(agentHandleOf(h, 1)) != 1 {
+	if _, waits := h.queue(); waits || h.state.OpenCount(agentHandleOf(h, 1)) != 1 {
 		t.Error("it was not given to who came")
 	}
 }
@@ -111,10 +111,10 @@ func TestAutomaticMessages(t *testing.T) {
 		t.Errorf("from a stranger: %+v, %d conversations, %d contacts", o, h.state.Conversations.Len(), h.state.Contacts.Len())
 	}
 	h.mustApply(write("m1", false), replyCommand("of-m1", "a1"))
-	before := h.conversation("of-m1").Talk
+	before := h.conversation("of-m1").Messages
 	h.mustApply(write("m2", true))
-	if c := h.conversation("of-m1"); c.Talk.Unread != 0 || c.Talk.SinceMs != 0 || c.Talk.InboundMs != before.InboundMs {
-		t.Errorf("it counts as written: %+v", c.Talk)
+	if c := h.conversation("of-m1"); c.Messages.Unread != 0 || c.Messages.SinceMs != 0 || c.Messages.InboundMs != before.InboundMs {
+		t.Errorf("it counts as written: %+v", c.Messages)
 	}
 	h.mustApply(SnoozeConversation{Conversation: "of-m1", Until: formatRFC3339(h.nowMs + 60_000)}, write("m3", true))
 	if c := h.conversation("of-m1"); c.Status != store.StatusSnoozed {
@@ -126,8 +126,8 @@ func TestAutomaticMessages(t *testing.T) {
 	}
 	h.mustApply(write("m5", false), UnassignConversation{Conversation: "of-m1"})
 	h.applyAs(agentID(1), AddMessage{Conversation: "of-m1", ID: "a2", Direction: "outbound", Automatic: true, MintedID: "y"})
-	if c := h.conversation("of-m1"); c.Talk.Unread == 0 || h.assigneeOf("of-m1") != "" {
-		t.Errorf("a receipt counts as an answer: %+v, %q has it", c.Talk, h.assigneeOf("of-m1"))
+	if c := h.conversation("of-m1"); c.Messages.Unread == 0 || h.assigneeOf("of-m1") != "" {
+		t.Errorf("a receipt counts as an answer: %+v, %q has it", c.Messages, h.assigneeOf("of-m1"))
 	}
 }
 
@@ -139,8 +139,8 @@ func TestSnoozeSurvivesInboundMessage(t *testing.T) {
 	h.mustApply(setAvailable(0), ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 	h.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 60_000), WakeOnMessage: new(false)},
 		ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "d"})
-	if c := h.conversation("c"); c.Status != store.StatusSnoozed || c.Talk.Unread != 2 || h.state.Conversations.Len() != 1 {
-		t.Errorf("it is %s with %d unread, of %d conversations", c.Status, c.Talk.Unread, h.state.Conversations.Len())
+	if c := h.conversation("c"); c.Status != store.StatusSnoozed || c.Messages.Unread != 2 || h.state.Conversations.Len() != 1 {
+		t.Errorf("it is %s with %d unread, of %d conversations", c.Status, c.Messages.Unread, h.state.Conversations.Len())
 	}
 	h.advanceBy(60_000)
 	if c := h.conversation("c"); c.Status != store.StatusOpen || c.SleepsOn || h.assigneeOf("c") != agentID(0) {
@@ -179,7 +179,7 @@ func TestManualInboxNotifiesAgents(t *testing.T) {
 	}
 	for i, want := range []int{1, 1, 0, 0} {
 		agent, _ := h.state.Agents.ByID(agentID(i))
-		notified := slices.DeleteFunc(slices.Collect(h.state.Notifications.Of(agent.Handle)), func(n store.Notification) bool { return n.Kind != store.NoticeWork })
+		notified := slices.DeleteFunc(slices.Collect(h.state.Notifications.OfAgent(agent.Handle)), func(n store.Notification) bool { return n.Kind != store.NoticeWork })
 		if len(notified) != want {
 			t.Errorf("agent %d was told %d times, want %d", i, len(notified), want)
 		}
@@ -190,7 +190,7 @@ func init() {
 	maps.Copy(laterSamples, map[string]Command{
 		"later entry of inbox.put, reopen period": PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{ReopenWithinSeconds: uint32Ptr(0)}},
 	})
-	maps.Copy(laterRows, map[string]any{"inboxes, reopen period": store.Inbox{Handle: 4, ID: "sms", Rules: store.InboxRules{ReopenMs: neverReopens}}})
+	maps.Copy(laterRows, map[string]any{"inboxes, reopen period": store.Inbox{Handle: 4, ID: "sms", Rules: store.InboxRouting{ReopenMs: neverReopens}}})
 }
 
 func inboxReopening(seconds *uint32) PutInbox {
@@ -249,8 +249,8 @@ func TestReopenPeriodLimit(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 	week := NewItem(inboxReopening(uint32Ptr(DefaultReopenMs/1000)), "system:test", "", store.IdempotencyKey{})
-	if never := NewItem(inboxReopening(uint32Ptr(0)), "system:test", "", store.IdempotencyKey{}); week.Needs() == 10 || never.Needs() != 10 {
-		t.Errorf("the default needs feature level %d, and never %d", week.Needs(), never.Needs())
+	if never := NewItem(inboxReopening(uint32Ptr(0)), "system:test", "", store.IdempotencyKey{}); week.RequiredFeatureLevel() == 10 || never.RequiredFeatureLevel() != 10 {
+		t.Errorf("the default needs feature level %d, and never %d", week.RequiredFeatureLevel(), never.RequiredFeatureLevel())
 	}
 }
 

@@ -57,22 +57,22 @@ func (e *TeamExpectation) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-// Check implements Command.
-func (c TransferConversation) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.ID("/team", string(c.Team))
+// Validate implements Command.
+func (c TransferConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.CheckID("/team", string(c.Team))
 	checkExpectations(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
-func checkExpectations(check *store.Checker, team TeamExpectation, assignee Expectation, decision string) {
+func checkExpectations(check *store.Validator, team TeamExpectation, assignee Expectation, decision string) {
 	if team.Team != "" {
-		check.ID("/if_team", string(team.Team))
+		check.CheckID("/if_team", string(team.Team))
 	}
 	if assignee.Agent != "" {
-		check.ID("/if_assignee", string(assignee.Agent))
+		check.CheckID("/if_assignee", string(assignee.Agent))
 	}
 	checkDecisionID(check, "/if_decision", decision)
 }
@@ -84,7 +84,7 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	}
 	team, ok := tx.Teams.ByID(c.Team)
 	if !ok {
-		return store.Result{}, store.RejectUnknown("/team", "team", string(c.Team))
+		return store.Result{}, store.RejectUnknownReference("/team", "team", string(c.Team))
 	}
 	if err := c.IfTeam.rejectMismatch(tx, row); err != nil {
 		return store.Result{}, err
@@ -114,11 +114,11 @@ func (e TeamExpectation) rejectMismatch(tx *Tx, row store.Conversation) error {
 	return tx.conflictRejection(row, store.InAnotherTeam, "the team of conversation %q is now %s, not %s", row.ID, teamOrNone(team.ID), teamOrNone(e.Team))
 }
 
-func teamOrNone(id store.TeamID) store.Sentence {
+func teamOrNone(id store.TeamID) store.Message {
 	if id == "" {
-		return store.Say("none")
+		return store.FormatMessage("none")
 	}
-	return store.Say("%q", id)
+	return store.FormatMessage("%q", id)
 }
 
 // isWithBot reports whether c is pending and assigned to a bot.
@@ -137,7 +137,7 @@ func (tx *Tx) transferToTeam(c *store.Conversation, team store.Team, reassign bo
 	switch {
 	case was.State == store.StateOutbound, was.State == store.StateAssigned && (isWithBot(tx.State, c) || !reassign && tx.canAssigneeKeep(routeTransferred, *c, team.Handle)):
 		was.Team = team.Handle
-		tx.setAssignment(c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
+		tx.setAssignment(c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, PreviousAssignee: was.Assignee, Cause: was.Cause}, store.ConversationTransferred)
 	case team.ByHand, c.Status != store.StatusOpen:
 		tx.leaveInManualTeam(c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 	default:
@@ -149,7 +149,7 @@ func (tx *Tx) transferToTeam(c *store.Conversation, team store.Team, reassign bo
 // leaveInManualTeam leaves c, which must not be queued, to be claimed in a team without automatic
 // assignment.
 func (tx *Tx) leaveInManualTeam(c *store.Conversation, team store.Team, o decisionContext) {
-	d := store.Decision{Kind: store.DecidedWaiting, Trigger: o.trigger, Before: c.Assignment.Assignee, Cause: store.CauseMode, FallbackStep: o.step}
+	d := store.Decision{Kind: store.DecidedWaiting, Trigger: o.trigger, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseMode, FallbackStep: o.step}
 	if o.event == store.ConversationTransferred {
 		d.Kind, d.Cause = store.DecidedTransfer, store.CauseTransferred
 	}
@@ -175,10 +175,10 @@ type RemoveFromTeam struct {
 	Reason Remark `json:"reason" cbor:"5,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c RemoveFromTeam) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+// Validate implements Command.
+func (c RemoveFromTeam) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	checkExpectations(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
@@ -205,10 +205,10 @@ func (c RemoveFromTeam) apply(tx *Tx) (store.Result, error) {
 	next := row.Assignment
 	tx.removeFromQueue(&row, team)
 	row.Home, next.Team = 0, 0
-	if next.Queued() || next.Cause == store.CauseExcluded || next.Cause == store.CauseOwnerAbsent || next.Cause == store.CauseAccountOwnerAbsent || next.Cause == store.CauseOwnerWrapUp {
+	if next.IsQueued() || next.Cause == store.CauseExcluded || next.Cause == store.CauseOwnerAbsent || next.Cause == store.CauseAccountOwnerAbsent || next.Cause == store.CauseOwnerWrapUp {
 		next = store.Assignment{State: store.StateManual, Cause: store.CauseTransferred, SinceMs: tx.NowMs}
 	}
-	tx.setAssignment(&row, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, Before: row.Assignment.Assignee, Cause: next.Cause}, store.ConversationTransferred)
+	tx.setAssignment(&row, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationTransferred, PreviousAssignee: row.Assignment.Assignee, Cause: next.Cause}, store.ConversationTransferred)
 	return tx.conversationResult(false), nil
 }
 
@@ -233,10 +233,10 @@ type RequeueConversation struct {
 	Reason Remark `json:"reason" cbor:"22,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c RequeueConversation) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+// Validate implements Command.
+func (c RequeueConversation) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	checkExpectations(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
 	checkRemark(&check, "/reason", c.Reason)
 	return check.Err()
@@ -276,14 +276,14 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 // avoidAgent makes the rotation prefer anyone else to the agent, if not 0, until c is assigned or
 // closed.
 func avoidAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) {
-	if s.Semantics >= 6 && agent != 0 {
+	if s.FeatureLevel >= 6 && agent != 0 {
 		c.GaveUp = agent
 	}
 }
 
 // requeue routes c again, to its explicit team or inbox if it has one, or else by its inbox's
 // mode. It bypasses the contact's owner and last assignee. If the contact is blocked, it closes c.
-func (tx *Tx) requeue(c *store.Conversation, event store.Event) {
+func (tx *Tx) requeue(c *store.Conversation, event store.EventType) {
 	tx.subject = c.Handle
 	inbox, had := servingInbox(tx.State, *c), c.Assignment.Assignee
 	avoidAgent(tx.State, c, had)

@@ -18,9 +18,9 @@ type UndoDecision struct {
 	Reason Remark `json:"reason" cbor:"2,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c UndoDecision) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c UndoDecision) Validate() error {
+	var check store.Validator
 	if c.Decision == "" {
 		check.Add("/decision", "required", "a decision id is required, such as 1042.0")
 	}
@@ -34,7 +34,7 @@ func (c UndoDecision) isAllowed(tx *Tx, by store.Agent) bool {
 	id, _ := store.ParseRecordID(c.Decision)
 	rec, _ := tx.Records.ByID(id)
 	team, _ := tx.Teams.Get(rec.Team)
-	return store.Supervises(team, by)
+	return store.SupervisesTeam(team, by)
 }
 
 func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
@@ -43,7 +43,7 @@ func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
 	if !ok || rec.Decision == nil {
 		return store.Result{}, store.Reject(store.NotFound, "there is no decision %q", c.Decision)
 	}
-	row, _ := store.EverConversation(tx.State, rec.Conversation)
+	row, _ := store.ConversationIncludingDeleted(tx.State, rec.Conversation)
 	if row, err := tx.findUnclosedConversation(row.ID); err != nil {
 		return store.Result{}, err
 	} else if err := tx.rejectInvalidUndo(row, rec); err != nil {
@@ -75,7 +75,7 @@ func (tx *Tx) rejectInvalidUndo(row store.Conversation, rec store.Record) error 
 	case tx.NowMs-rec.TimeMs >= CreditLifeMs:
 		return tx.conflictRejection(row, store.UndoTooLate, "decision %s was made at %s and can only be undone within 24 hours; assign or unassign conversation %q instead",
 			rec.ID, formatTime(rec.TimeMs), row.ID)
-	case rec.Decision.Assignee == 0 && rec.Decision.Former == nil:
+	case rec.Decision.Assignee == 0 && rec.Decision.PreviousState == nil:
 		return tx.conflictRejection(row, store.NothingToUndo, "decision %s neither assigned nor unassigned conversation %q, so there is nothing to undo", rec.ID, row.ID)
 	}
 	return nil
@@ -84,8 +84,8 @@ func (tx *Tx) rejectInvalidUndo(row store.Conversation, rec store.Record) error 
 // refundForUndo reports whether undoing rec refunds a turn, and to which member. There is no refund
 // if the turn was already refunded or the agent has left the team.
 func (tx *Tx) refundForUndo(rec store.Record) (refund bool, member store.Member, err error) {
-	member, seated := tx.Members.Of(rec.Team, rec.Decision.Assignee)
-	if !rec.Decision.Turn || !seated || tx.Credits.Refunded(rec.ID) {
+	member, seated := tx.Members.Lookup(rec.Team, rec.Decision.Assignee)
+	if !rec.Decision.Turn || !seated || tx.Credits.IsRefunded(rec.ID) {
 		return false, member, nil
 	}
 	return true, member, tx.rejectAtRefundLimit(rec.Team)
@@ -94,11 +94,11 @@ func (tx *Tx) refundForUndo(rec store.Record) (refund bool, member store.Member,
 // restoreBeforeDecision wakes c and restores its state from before d. The caller must refund d's turn
 // afterwards; otherwise the agent who loses c would be first to get it from the queue.
 func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
-	var was store.FormerState
-	if d.Former != nil && d.Former.Status != store.StatusClosed {
-		was = *d.Former
-	} else if d.Former != nil {
-		was.Home = d.Former.Home
+	var was store.PreviousAssignment
+	if d.PreviousState != nil && d.PreviousState.Status != store.StatusClosed {
+		was = *d.PreviousState
+	} else if d.PreviousState != nil {
+		was.Home = d.PreviousState.Home
 	}
 	tx.unsnooze(c)
 	now := c.Assignment
@@ -109,21 +109,21 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	if was.Status == store.StatusPending {
 		c.Status = store.StatusPending
 	}
-	back := store.Assignment{State: was.State, Cause: was.Cause, SinceMs: was.SinceMs, Team: was.Team, For: was.For, Individual: was.Individual}
+	back := store.Assignment{State: was.State, Cause: was.Cause, SinceMs: was.SinceMs, Team: was.Team, ReservedFor: was.ReservedFor, Individual: was.Individual}
 	switch {
 	case team.Removed, was.Cause == store.CauseRule: // the rule has already run
 		back = store.Assignment{}
-	case was.State == store.StateAssigned && isActiveAgent(tx.State, d.Before):
-		back.Assignee, back.SinceMs = d.Before, tx.NowMs
-	case was.State == store.StateAssigned, was.For != 0 && was.For == now.Assignee:
+	case was.State == store.StateAssigned && isActiveAgent(tx.State, d.PreviousAssignee):
+		back.Assignee, back.SinceMs = d.PreviousAssignee, tx.NowMs
+	case was.State == store.StateAssigned, was.ReservedFor != 0 && was.ReservedFor == now.Assignee:
 		back = store.Assignment{}
 	case was.State == store.StateWaiting && (now.Assignee == 0 || !wouldQueueAssign(tx.State, team, *c, now.Assignee)):
 		tx.routeToTeamAt(c, store.Assignment{SinceMs: was.SinceMs, Team: was.Team, Assignee: now.Assignee, QueueSeq: was.QueueSeq,
-			Progress: store.Progress{Chain: was.Team, StepMs: tx.NowMs}}, store.DecisionUndone)
+			FallbackProgress: store.FallbackProgress{Chain: was.Team, StepMs: tx.NowMs}}, store.DecisionUndone)
 		return
 	case was.State == store.StateWaiting:
 		back = store.Assignment{}
-	case was.State == store.StateManual && was.Cause == store.CauseExcluded, was.For != 0:
+	case was.State == store.StateManual && was.Cause == store.CauseExcluded, was.ReservedFor != 0:
 		back.QueueSeq = was.QueueSeq
 	case was.State == store.StateHeld:
 		back.SinceMs = tx.NowMs // the hold starts again
@@ -131,10 +131,10 @@ func (tx *Tx) restoreBeforeDecision(c *store.Conversation, d store.Decision) {
 	if back.State == store.StateNone {
 		back = store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: cmp.Or(was.Team, now.Team)}
 	}
-	tx.setAssignment(c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, Before: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
-	if back.For != 0 {
-		tx.releaseObsoleteAmong(back.For, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
-		tx.serveReservations(back.For, store.DecisionUndone)
+	tx.setAssignment(c, back, store.Decision{Kind: store.DecidedUndo, Trigger: store.DecisionUndone, PreviousAssignee: now.Assignee, Cause: back.Cause}, store.DecisionUndone)
+	if back.ReservedFor != 0 {
+		tx.releaseObsoleteAmong(back.ReservedFor, func() []store.ConversationHandle { return []store.ConversationHandle{c.Handle} })
+		tx.serveReservations(back.ReservedFor, store.DecisionUndone)
 	}
 	if back.Cause == store.CauseOutsideHours { // the inbox may have opened since
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
@@ -151,8 +151,8 @@ func wouldQueueAssign(s *store.State, team store.Team, c store.Conversation, age
 	if ch.Found {
 		return store.AgentHandle(ch.Next.Agent) == agent
 	}
-	m, member := s.Members.Of(team.Handle, agent)
-	return store.ShareOf(&had).Agent == agent && store.LimitReachedBy(s, &c, team.Handle, agent) || s.Semantics >= 6 && member && m.HasRateLimit(s, team)
+	m, member := s.Members.Lookup(team.Handle, agent)
+	return store.LoadKeyOf(&had).Agent == agent && store.IsAtCapacityFor(s, &c, team.Handle, agent) || s.FeatureLevel >= 6 && member && m.HasReachedRateLimit(s, team)
 }
 
 // RefundDecision refunds the turn that a decision used, for example because the conversation was
@@ -166,13 +166,13 @@ type RefundDecision struct {
 	Reason string `json:"reason" cbor:"2,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c RefundDecision) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c RefundDecision) Validate() error {
+	var check store.Validator
 	if _, err := store.ParseRecordID(c.Decision); err != nil {
-		check.Add("/decision", "format", "%q is not a decision id; use the form 1042.0", store.ClipText(c.Decision))
+		check.Add("/decision", "format", "%q is not a decision id; use the form 1042.0", store.TruncateText(c.Decision))
 	}
-	check.Text("/reason", c.Reason, store.MaxReasonRunes)
+	check.CheckText("/reason", c.Reason, store.MaxReasonRunes)
 	return check.Err()
 }
 
@@ -184,16 +184,16 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	}
 	agent, _ := tx.Agents.Get(rec.Decision.Assignee)
 	team, _ := tx.Teams.Get(rec.Team)
-	row, _ := store.EverConversation(tx.State, rec.Conversation)
-	m, seated := tx.Members.Of(rec.Team, agent.Handle)
+	row, _ := store.ConversationIncludingDeleted(tx.State, rec.Conversation)
+	m, seated := tx.Members.Lookup(rec.Team, agent.Handle)
 	switch {
 	case !rec.Decision.Turn:
 		return store.Result{}, store.Reject(store.NoTurn, "decision %s did not use a turn, so there is nothing to refund", id)
-	case tx.Credits.Refunded(id), tx.Semantics >= longRefundsSince && isRefunded(tx.State, row, rec):
+	case tx.Credits.IsRefunded(id), tx.FeatureLevel >= longRefundsSince && isRefunded(tx.State, row, rec):
 		return store.Result{}, store.Reject(store.AlreadyRefunded, "the turn of decision %s was already refunded", id)
-	case tx.Semantics >= longRefundsSince && tx.NowMs-rec.TimeMs >= RefundLifeMs:
+	case tx.FeatureLevel >= longRefundsSince && tx.NowMs-rec.TimeMs >= RefundLifeMs:
 		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, formatTime(rec.TimeMs))
-	case tx.Semantics < longRefundsSince && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
+	case tx.FeatureLevel < longRefundsSince && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
 		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, formatTime(rec.TimeMs))
 	case !seated:
 		return store.Result{}, store.Reject(store.NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
@@ -206,8 +206,8 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	tx.refundTurn(&row, m, rec, c.Reason)
 	tx.lastDecision = id
 	result := tx.conversationResult(false)
-	if now, _ := tx.Members.Of(m.Team, m.Agent); now.Given != m.Given {
-		m.Verdict = store.VerdictOn(tx.State, team, agent, now, store.PolicyOverride{}) // the refund may have lifted the rate limit
+	if now, _ := tx.Members.Lookup(m.Team, m.Agent); now.AssignmentTimes != m.AssignmentTimes {
+		m.Verdict = store.MemberVerdict(tx.State, team, agent, now, store.PolicyOverride{}) // the refund may have lifted the rate limit
 	}
 	if m.Verdict != rotation.Eligible {
 		result.Warnings = store.WarnRefundedAbsent
@@ -235,11 +235,11 @@ func isRefunded(s *store.State, c store.Conversation, turn store.Record) bool {
 // return credits are counted too, and the limit leaves room for one per member.
 func (tx *Tx) rejectAtRefundLimit(handle store.TeamHandle) error {
 	pending, limit := 0, MaxRefunds
-	if tx.Semantics < 7 {
+	if tx.FeatureLevel < 7 {
 		limit += store.MaxMembers
 	}
-	for credit := range tx.Credits.Of(handle) {
-		if tx.Semantics < 7 || !credit.Decision.IsZero() {
+	for credit := range tx.Credits.UnspentOfTeam(handle) {
+		if tx.FeatureLevel < 7 || !credit.Decision.IsZero() {
 			pending++
 		}
 	}
@@ -254,13 +254,13 @@ func (tx *Tx) rejectAtRefundLimit(handle store.TeamHandle) error {
 // reduced c to a tombstone.
 func (tx *Tx) refundTurn(c *store.Conversation, m store.Member, rec store.Record, reason string) {
 	team, _ := tx.Teams.Get(m.Team)
-	credit := store.Credit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
+	credit := store.TurnCredit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
 		Decision: rec.ID, Restriction: rec.Decision.Restriction}
-	if tx.Semantics < textsSince { // later levels omit it: it is never shown, and an erasure could not find it
+	if tx.FeatureLevel < textsSince { // later levels omit it: it is never shown, and an erasure could not find it
 		credit.Reason = reason
 	}
 	refund := store.Record{Event: store.TurnRefunded, Agent: m.Agent, Refunds: rec.ID}
-	if tx.Semantics >= longRefundsSince {
+	if tx.FeatureLevel >= longRefundsSince {
 		credit.ExpiresMs = tx.NowMs + RefundLifeMs
 		refund.UntilMs = credit.ExpiresMs
 	}

@@ -89,10 +89,10 @@ func EncodeEntry(e Entry) []byte {
 	if e.Items == nil {
 		e.Items = []Item{} // nil and empty must encode identically
 	}
-	size := entryHeader + store.UsualBytes/8
+	size := entryHeader + store.TypicalEncodedBytes/8
 	for i := range e.Items {
 		it := &e.Items[i]
-		size += store.UsualBytes/8 + len(it.Principal) + len(it.Via) + len(it.Key) + len(it.Body)
+		size += store.TypicalEncodedBytes/8 + len(it.Principal) + len(it.Via) + len(it.Key) + len(it.Body)
 	}
 	data, whole := e.AppendCBOR(make([]byte, entryHeader, size))
 	if !whole {

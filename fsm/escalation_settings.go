@@ -51,7 +51,7 @@ type EscalationSettings struct {
 	Hours string `json:"hours" cbor:"8,keyasint,omitempty" since:"3"`
 }
 
-func checkEscalations(c *store.Checker, own store.TeamID, list []EscalationSettings) {
+func checkEscalations(c *store.Validator, own store.TeamID, list []EscalationSettings) {
 	if len(list) > MaxEscalations {
 		c.Add("/escalations", "too_many", "%d items, but at most %d are allowed", len(list), MaxEscalations)
 		return
@@ -61,12 +61,12 @@ func checkEscalations(c *store.Checker, own store.TeamID, list []EscalationSetti
 	}
 }
 
-func (f EscalationSettings) check(c *store.Checker, at string, own store.TeamID) {
+func (f EscalationSettings) check(c *store.Validator, at string, own store.TeamID) {
 	checkRequiredEnum(c, at+"/when", f.When, store.EscalationTriggerNames)
 	checkRequiredEnum(c, at+"/do", f.Do, store.EscalationActionNames)
-	c.Seconds(at+"/after_seconds", &f.AfterSeconds, MinEscalationSeconds)
+	c.CheckSeconds(at+"/after_seconds", &f.AfterSeconds, MinEscalationSeconds)
 	if f.Hours != "" {
-		c.ID(at+"/hours", f.Hours)
+		c.CheckID(at+"/hours", f.Hours)
 	}
 	waits := f.When == store.WhenWaiting.String()
 	if waits && f.Do == store.EscalateNext.String() {
@@ -77,7 +77,7 @@ func (f EscalationSettings) check(c *store.Checker, at string, own store.TeamID)
 	}
 	switch {
 	case f.Do == store.EscalateToTeam.String():
-		c.ID(at+"/team", string(f.Team))
+		c.CheckID(at+"/team", string(f.Team))
 		if f.Team == own && own != "" {
 			c.Add(at+"/team", "same", `a team cannot escalate to itself; specify another team, or use "do":"next"`)
 		}
@@ -86,7 +86,7 @@ func (f EscalationSettings) check(c *store.Checker, at string, own store.TeamID)
 	}
 	switch {
 	case f.Do == store.EscalateToAgent.String():
-		c.ID(at+"/agent", string(f.Agent))
+		c.CheckID(at+"/agent", string(f.Agent))
 	case f.Agent != "":
 		c.Add(at+"/agent", "unexpected", `only allowed with "do":"agent"`)
 	}
@@ -101,15 +101,15 @@ func (f EscalationSettings) check(c *store.Checker, at string, own store.TeamID)
 }
 
 // checkRequiredEnum is like OneOf, for a field without a default.
-func checkRequiredEnum(c *store.Checker, pointer, value string, allowed []string) {
+func checkRequiredEnum(c *store.Validator, pointer, value string, allowed []string) {
 	if value == "" {
 		c.Add(pointer, "required", "one of these values is required: %s", strings.Join(allowed, ", "))
 		return
 	}
-	c.OneOf(pointer, value, allowed...)
+	c.CheckOneOf(pointer, value, allowed...)
 }
 
-func resolveEscalations(s *store.State, c *store.Checker, list []EscalationSettings) (rows []store.EscalationStep) {
+func resolveEscalations(s *store.State, c *store.Validator, list []EscalationSettings) (rows []store.EscalationStep) {
 	for i, one := range list {
 		at := fmt.Sprintf("/escalations/%d", i)
 		agent, ok := s.Agents.ByID(one.Agent)
@@ -120,13 +120,13 @@ func resolveEscalations(s *store.State, c *store.Checker, list []EscalationSetti
 		if !ok && one.Team != "" {
 			c.Add(at+"/team", "unknown_team", "there is no team %q; create it first", one.Team)
 		}
-		clock, ok := store.ClockNamed(s, one.Hours)
+		clock, ok := store.ClockByName(s, one.Hours)
 		if !ok {
 			c.Add(at+"/hours", "unknown_schedule", "there is no schedule %q; create it first", one.Hours)
 		}
-		when, _ := store.NumberOf(store.EscalationTriggerNames, one.When)
-		do, _ := store.NumberOf(store.EscalationActionNames, one.Do)
-		row := store.EscalationStep{When: store.EscalationWhen(when), AfterMs: int64(one.AfterSeconds) * 1000, Do: store.EscalationDo(do), Team: team.Handle, Agent: agent.Handle, Priority: 0, OnlyFirst: one.OnlyFirst, Clock: clock}
+		when, _ := store.EnumValue(store.EscalationTriggerNames, one.When)
+		do, _ := store.EnumValue(store.EscalationActionNames, one.Do)
+		row := store.EscalationStep{When: store.EscalationTrigger(when), AfterMs: int64(one.AfterSeconds) * 1000, Do: store.EscalationAction(do), Team: team.Handle, Agent: agent.Handle, Priority: 0, OnlyFirst: one.OnlyFirst, Clock: clock}
 		if one.Priority != nil {
 			row.Priority = *one.Priority
 		}

@@ -29,7 +29,7 @@ func describeEscalation(b *strings.Builder, rec store.Record) {
 
 // printEscalation shows how far a conversation has come in the escalations of its team.
 func (s *transcriptRunner) printEscalation(c store.Conversation) {
-	e := c.Escalated
+	e := c.Escalation
 	if e == nil {
 		fmt.Fprint(&s.out, "  none\n")
 		return
@@ -79,8 +79,8 @@ func TestChangedEscalationsApplyToOpenConversations(t *testing.T) {
 		t.Errorf("%d conversations in %d more entries", many, rounds)
 	}
 	for c := range h.state.Conversations.All() {
-		if c.Escalated == nil || c.Escalated.DueMs != c.Assignment.SinceMs+3_600_000 {
-			t.Fatalf("%s waits since %d: %+v", c.ID, c.Assignment.SinceMs, c.Escalated)
+		if c.Escalation == nil || c.Escalation.DueMs != c.Assignment.SinceMs+3_600_000 {
+			t.Fatalf("%s waits since %d: %+v", c.ID, c.Assignment.SinceMs, c.Escalation)
 		}
 	}
 	if n := h.timerCount(); n != timers+many {
@@ -139,18 +139,18 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 		}
 	}
 	for job := range s.Chores.All() {
-		if job.Kind == store.ChoreEscalate {
+		if job.Kind == store.JobEscalate {
 			anew[job.Team] = true // it has not come to all yet
 		}
 	}
 	for c := range s.Conversations.All() {
-		e := c.Escalated
+		e := c.Escalation
 		team, _ := s.Teams.Get(c.Assignment.Team)
 		if e == nil {
 			if _, _, due, ok := NextEscalation(s, c); ok || due != 0 {
 				t.Fatalf("%s: a step is due at %d of nothing", c.ID, due)
 			}
-			if len(team.Escalations) > 0 && !team.Removed && !anew[team.Handle] && (c.Assignment.Queued() || c.Assignment.State == store.StateAssigned) && c.Status == store.StatusOpen {
+			if len(team.Escalations) > 0 && !team.Removed && !anew[team.Handle] && (c.Assignment.IsQueued() || c.Assignment.State == store.StateAssigned) && c.Status == store.StatusOpen {
 				t.Fatalf("%s is %+v, and nobody watches it", c.ID, c.Assignment)
 			}
 			continue
@@ -177,11 +177,11 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 
 // checkEscalationStepCounts: no step is done more often than it stands in a list.
 func checkEscalationStepCounts(t *rapid.T, c store.Conversation) {
-	done := map[store.DoneEscalation]int{}
-	for _, one := range c.Escalated.Done {
-		key := store.DoneEscalation{Team: one.Team, Step: one.Step}
-		if done[key]++; done[key] > 2 || len(c.Escalated.Done) > MaxStepsOfEpisode {
-			t.Fatalf("%s did a step once more: %+v", c.ID, c.Escalated.Done)
+	done := map[store.CompletedEscalation]int{}
+	for _, one := range c.Escalation.Done {
+		key := store.CompletedEscalation{Team: one.Team, Step: one.Step}
+		if done[key]++; done[key] > 2 || len(c.Escalation.Done) > MaxStepsOfEpisode {
+			t.Fatalf("%s did a step once more: %+v", c.ID, c.Escalation.Done)
 		}
 	}
 }
@@ -200,7 +200,7 @@ func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]
 			continue // an offer that has ended in this very entry, say
 		}
 		was, _ := before.Conversations.Get(rec.Conversation)
-		if begins := slices.ContainsFunc(slices.Collect(before.Chores.All()), func(c store.Chore) bool { return c.Kind == store.ChoreEscalate }); begins {
+		if begins := slices.ContainsFunc(slices.Collect(before.Chores.All()), func(c store.Job) bool { return c.Kind == store.JobEscalate }); begins {
 			continue // its steps may have come in this very entry
 		}
 		step, number, due, ok := NextEscalation(before, was)
@@ -209,7 +209,7 @@ func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]
 		met["escalated: "+rec.Outcome]++
 		switch {
 		case !ok || due > s.NowMs || number != rec.Escalation:
-			t.Fatalf("%s was escalated by step %d at %d; due was %d at %d: %+v, %+v", was.ID, rec.Escalation, s.NowMs, number, due, was.Assignment, was.Escalated)
+			t.Fatalf("%s was escalated by step %d at %d; due was %d at %d: %+v, %+v", was.ID, rec.Escalation, s.NowMs, number, due, was.Assignment, was.Escalation)
 		case was.Status != store.StatusOpen || was.Assignment.State != store.StateWaiting && was.Assignment.State != store.StateOffered && was.Assignment.State != store.StateAssigned:
 			t.Fatalf("%s was escalated, and was %s and %+v", was.ID, was.Status, was.Assignment)
 		}
@@ -277,6 +277,6 @@ func init() {
 	})
 	maps.Copy(laterRecords, map[string]store.Record{
 		"record of an escalation": {ID: store.RecordID{Index: 8, N: 3}, Actor: "system:timer", Event: store.ConversationEscalated, Conversation: 9, Agent: 3,
-			Telling: store.Telling{Escalation: 2, Ruling: store.Ruling{Outcome: "nobody_else"}}},
+			EventDetails: store.EventDetails{Escalation: 2, RuleDetails: store.RuleDetails{Outcome: "nobody_else"}}},
 	})
 }

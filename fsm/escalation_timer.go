@@ -14,17 +14,17 @@ func escalationTimer(c store.ConversationHandle, dueMs int64) store.Timer {
 // updateEscalation updates c's escalation state from rec, and sets or stops its timer.
 // consequences calls it for each record, before the caller stores c.
 func (tx *Tx) updateEscalation(rec *store.Record, c *store.Conversation) {
-	if c.Escalated == nil && !tx.Teams.Escalates(c.Assignment.Team) {
+	if c.Escalation == nil && !tx.Teams.HasEscalations(c.Assignment.Team) {
 		return
 	}
 	if c.Status == store.StatusClosed {
-		if e := c.Escalated; e != nil && e.DueMs != 0 {
+		if e := c.Escalation; e != nil && e.DueMs != 0 {
 			tx.Timers.Delete(escalationTimer(c.Handle, e.DueMs))
 		}
-		c.Escalated = nil
+		c.Escalation = nil
 		return
 	}
-	c.Escalated = tx.escalationAfterRecord(rec, c)
+	c.Escalation = tx.escalationAfterRecord(rec, c)
 	tx.setEscalationTimer(c)
 }
 
@@ -32,7 +32,7 @@ func (tx *Tx) updateEscalation(rec *store.Record, c *store.Conversation) {
 func (tx *Tx) escalationAfterRecord(rec *store.Record, c *store.Conversation) *store.Escalation {
 	e := escalationOf(tx.State, c, rec.Previous)
 	d := rec.Decision
-	if c.Escalated == nil && (rec.Previous == 0 || wasClosedBefore(d)) {
+	if c.Escalation == nil && (rec.Previous == 0 || wasClosedBefore(d)) {
 		e.Seq = tx.Seq
 	}
 	if e.Team != c.Assignment.Team {
@@ -75,13 +75,13 @@ func (tx *Tx) escalationAfterRecord(rec *store.Record, c *store.Conversation) *s
 
 // escalationOf returns c's escalation state, creating it if needed. Earlier assignments are
 // counted from the history up to drawUpTo.
-func escalationOf(s *store.State, c *store.Conversation, upTo store.Position) store.Escalation {
-	if c.Escalated != nil {
-		return *c.Escalated
+func escalationOf(s *store.State, c *store.Conversation, upTo store.RecordPosition) store.Escalation {
+	if c.Escalation != nil {
+		return *c.Escalation
 	}
 	e := store.Escalation{Team: c.Assignment.Team, Given: countAssignmentsSinceOpen(s, upTo),
-		Seen: c.Talk.Unread == 0 && c.Talk.InboundMs != 0 || c.Talk.OutboundMs != 0 && c.Talk.OutboundMs >= c.Assignment.SinceMs}
-	if offer, open := s.Offers.OpenOf(c.Handle); open {
+		Seen: c.Messages.Unread == 0 && c.Messages.InboundMs != 0 || c.Messages.OutboundMs != 0 && c.Messages.OutboundMs >= c.Assignment.SinceMs}
+	if offer, open := s.Offers.OpenOfConversation(c.Handle); open {
 		e.OfferedMs = offer.MadeMs
 	}
 	return e
@@ -97,7 +97,7 @@ func readsAsAssignee(s *store.State, c *store.Conversation, reader string) bool 
 // isUnseenByAssignee reports whether reader counts as the assignee and has not yet seen c, even if
 // others have read it.
 func isUnseenByAssignee(s *store.State, c *store.Conversation, reader string) bool {
-	e := c.Escalated
+	e := c.Escalation
 	return e != nil && !e.Seen && c.Assignment.State == store.StateAssigned && readsAsAssignee(s, c, reader)
 }
 
@@ -115,16 +115,16 @@ func isSelfAssignment(s *store.State, rec *store.Record) bool {
 // assignee on reopening.
 func isAssignmentRecord(rec *store.Record) bool {
 	d := rec.Decision
-	return d != nil && d.Assignee != 0 && (d.Assignee != d.Before || wasClosedBefore(d))
+	return d != nil && d.Assignee != 0 && (d.Assignee != d.PreviousAssignee || wasClosedBefore(d))
 }
 
 func wasClosedBefore(d *store.Decision) bool {
-	return d != nil && d.Former != nil && d.Former.Status == store.StatusClosed
+	return d != nil && d.PreviousState != nil && d.PreviousState.Status == store.StatusClosed
 }
 
 // countAssignmentsSinceOpen counts the assignments since the conversation was last opened, up to
 // the record at. It reads at most 64 records.
-func countAssignmentsSinceOpen(s *store.State, at store.Position) (n uint8) {
+func countAssignmentsSinceOpen(s *store.State, at store.RecordPosition) (n uint8) {
 	const enough = 64
 	for range enough {
 		rec, ok := s.Records.At(at)
@@ -142,7 +142,7 @@ func countAssignmentsSinceOpen(s *store.State, at store.Position) (n uint8) {
 // setEscalationTimer sets c's timer for the next step, or stops it. The caller stores c.
 func (tx *Tx) setEscalationTimer(c *store.Conversation) {
 	_, _, due, _ := NextEscalation(tx.State, *c)
-	e := c.Escalated
+	e := c.Escalation
 	if due == e.DueMs {
 		return
 	}
@@ -153,20 +153,20 @@ func (tx *Tx) setEscalationTimer(c *store.Conversation) {
 	if row.DueMs = due; due != 0 {
 		tx.Timers.Put(escalationTimer(c.Handle, due))
 	}
-	c.Escalated = &row
+	c.Escalation = &row
 }
 
 // startEscalationJobIfChanged starts ChoreEscalate if the team's escalations have changed.
 func (tx *Tx) startEscalationJobIfChanged(old, row store.Team) {
 	if !slices.Equal(old.Escalations, row.Escalations) || old.Removed && len(row.Escalations) > 0 {
-		tx.startJob(store.Chore{Kind: store.ChoreEscalate, Team: row.Handle, Because: store.TeamChanged})
+		tx.startJob(store.Job{Kind: store.JobEscalate, Team: row.Handle, Trigger: store.TeamChanged})
 	}
 }
 
 // stepEscalationJob runs one step of ChoreEscalate. It stores the job's new position, or deletes
 // the finished job.
-func (tx *Tx) stepEscalationJob(c store.Chore) {
-	next, found := store.NextOpenOn(tx.Conversations.ByTeam, uint32(c.Team), c.Resume)
+func (tx *Tx) stepEscalationJob(c store.Job) {
+	next, found := store.NextOpenConversation(tx.Conversations.ByTeam, uint32(c.Team), c.Resume)
 	if !found {
 		tx.Chores.Delete(c)
 		return
@@ -177,11 +177,11 @@ func (tx *Tx) stepEscalationJob(c store.Chore) {
 	c.Resume = store.ConversationHandle(next) + 1
 	tx.Chores.Put(c)
 	row, _ := tx.Conversations.Get(store.ConversationHandle(next))
-	if row.Escalated == nil && !tx.Teams.Escalates(c.Team) {
+	if row.Escalation == nil && !tx.Teams.HasEscalations(c.Team) {
 		return
 	}
 	e := escalationOf(tx.State, &row, row.Latest)
-	row.Escalated = &e
+	row.Escalation = &e
 	tx.setEscalationTimer(&row)
 	tx.Conversations.Put(row)
 }

@@ -19,30 +19,30 @@ type PutGroup struct {
 	Members []ListedAgent `json:"members" cbor:"3,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutGroup) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Name("/name", c.Name)
+// Validate implements Command.
+func (c PutGroup) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckName("/name", c.Name)
 	checkAgentList(&check, "/members", c.Members, store.MaxMembers)
 	return check.Err()
 }
 
 func (c PutGroup) target(s *store.State) Target {
 	row, ok := s.Groups.ByID(c.ID)
-	return Target{store.NounGroup.String(), string(c.ID), ok, row.Revision, true}
+	return Target{store.ResourceGroup.String(), string(c.ID), ok, row.Revision, true}
 }
 
 func (c PutGroup) apply(tx *Tx) (store.Result, error) {
-	var check store.Checker
+	var check store.Validator
 	members := resolveAgentList(tx.State, &check, "/members", c.Members)
-	if err := check.As(store.UnknownReference); err != nil {
+	if err := check.ErrWithReason(store.UnknownReference); err != nil {
 		return store.Result{}, err
 	}
 	old, known := tx.Groups.ByID(c.ID)
 	if !known {
-		old, _ = tx.Groups.EverByID(c.ID)
-		if err := store.RefuseAnotherGroup(tx.State); err != nil {
+		old, _ = tx.Groups.ByIDIncludingRemoved(c.ID)
+		if err := store.CheckGroupLimit(tx.State); err != nil {
 			return store.Result{}, err
 		}
 	}
@@ -56,12 +56,12 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	}
 
 	if row.Handle == 0 {
-		row.Handle = store.GroupHandle(tx.MintSmall())
+		row.Handle = store.GroupHandle(tx.NewSmallHandle())
 	}
 	if !store.SameRow(row, old) {
 		tx.changeGroup(old, row)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceGroup, Handle: uint64(row.Handle)}}, nil
 }
 
 // findGroupAndAgent looks up a group and an agent.
@@ -86,13 +86,13 @@ type PutGroupMember struct {
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c PutGroupMember) Check() error { return checkGroupMember(c.Group, c.Agent) }
+// Validate implements Command.
+func (c PutGroupMember) Validate() error { return checkGroupMember(c.Group, c.Agent) }
 
 func checkGroupMember(group store.GroupID, agent store.AgentID) error {
-	var check store.Checker
-	check.ID("/group", string(group))
-	check.ID("/agent", string(agent))
+	var check store.Validator
+	check.CheckID("/group", string(group))
+	check.CheckID("/agent", string(agent))
 	return check.Err()
 }
 
@@ -115,7 +115,7 @@ func (c PutGroupMember) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	result := store.Result{Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(old.Handle)}}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceGroup, Handle: uint64(old.Handle)}}
 	if old.Has(agent.Handle) {
 		return result, nil
 	}
@@ -144,8 +144,8 @@ type DeleteGroupMember struct {
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteGroupMember) Check() error { return checkGroupMember(c.Group, c.Agent) }
+// Validate implements Command.
+func (c DeleteGroupMember) Validate() error { return checkGroupMember(c.Group, c.Agent) }
 
 func (c DeleteGroupMember) apply(tx *Tx) (store.Result, error) {
 	old, agent, err := tx.findGroupAndAgent(c.Group, c.Agent)
@@ -155,8 +155,8 @@ func (c DeleteGroupMember) apply(tx *Tx) (store.Result, error) {
 	if !old.Has(agent.Handle) {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in group %q", agent.ID, old.ID)
 	}
-	tx.changeGroup(old, old.Without(agent.Handle))
-	return store.Result{Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(old.Handle)}}, nil
+	tx.changeGroup(old, old.WithoutAgent(agent.Handle))
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceGroup, Handle: uint64(old.Handle)}}, nil
 }
 
 // DeleteGroup removes a group. It is rejected while a team, inbox or schedule lists the group.
@@ -165,16 +165,16 @@ type DeleteGroup struct {
 	ID store.GroupID `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteGroup) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c DeleteGroup) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
 func (c DeleteGroup) target(s *store.State) Target {
 	row, ok := s.Groups.ByID(c.ID)
-	return Target{store.NounGroup.String(), string(c.ID), ok, row.Revision, false}
+	return Target{store.ResourceGroup.String(), string(c.ID), ok, row.Revision, false}
 }
 
 func (c DeleteGroup) apply(tx *Tx) (store.Result, error) {
@@ -188,7 +188,7 @@ func (c DeleteGroup) apply(tx *Tx) (store.Result, error) {
 	group.Removed, group.Members, group.Revision = true, nil, tx.Seq
 	tx.Groups.Put(group)
 	tx.emit(store.Record{Event: store.GroupRemoved, Group: group.Handle}, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounGroup, Handle: uint64(group.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceGroup, Handle: uint64(group.Handle)}}, nil
 }
 
 // changeGroup stores a changed group, emits the event, and updates the teams and inboxes that
@@ -198,7 +198,7 @@ func (tx *Tx) changeGroup(old, row store.Group) {
 	tx.Groups.Put(row)
 	tx.emit(store.Record{Event: store.GroupChanged, Group: row.Handle}, nil)
 	if !slices.Equal(old.Members, row.Members) {
-		moved := slices.Concat(store.MissingFrom(old.Members, row.Members), store.MissingFrom(row.Members, old.Members))
+		moved := slices.Concat(store.AgentsMissingFrom(old.Members, row.Members), store.AgentsMissingFrom(row.Members, old.Members))
 		tx.syncTeamsOfGroup(row.Handle, moved)
 		tx.serveQueuesAfterGroupChange(row)
 		tx.syncPresenceAfterGroupEdit(old, moved)
@@ -207,7 +207,7 @@ func (tx *Tx) changeGroup(old, row store.Group) {
 
 // syncTeamsOfGroup updates the teams of a group that the agents in moved have joined or left.
 func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandle) {
-	budgeted := tx.Semantics >= store.SeatBudgetSince
+	budgeted := tx.FeatureLevel >= store.SeatBudgetSince
 	if budgeted && len(moved) == 0 {
 		return // teams list a group's members by name, whatever their order in the group
 	}
@@ -216,8 +216,8 @@ func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandl
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
 		switch {
-		case tx.isOverSeatBudget() || store.AwaitsReseat(tx.State, handle):
-			tx.startJob(store.ReseatChore(handle))
+		case tx.isOverSeatBudget() || store.AwaitsMemberSync(tx.State, handle):
+			tx.startJob(store.SyncMembersJob(handle))
 		case budgeted && len(moved) == 1 && tx.syncMembership(team, moved[0]):
 		default:
 			tx.replaceTeamRoster(team, team, team.Roster, store.ExpandRoster(tx.State, team.Roster))
@@ -229,26 +229,26 @@ func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandl
 
 // rejectGroupOverLimits rejects a change of a group that would break a limit of teams or seats.
 func (tx *Tx) rejectGroupOverLimits(old, changed store.Group) error {
-	teams, joining := slices.Collect(tx.Teams.OfGroup(changed.Handle)), store.MissingFrom(old.Members, changed.Members)
-	budgeted := tx.Semantics >= store.SeatBudgetSince
+	teams, joining := slices.Collect(tx.Teams.OfGroup(changed.Handle)), store.AgentsMissingFrom(old.Members, changed.Members)
+	budgeted := tx.FeatureLevel >= store.SeatBudgetSince
 	if budgeted && len(joining) == 0 {
 		return nil
 	}
-	exact, more := !store.SeatsFit(tx.State, len(teams)*len(joining)), 0
+	exact, more := !store.HasRoomForSeats(tx.State, len(teams)*len(joining)), 0
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
-		roomy := budgeted && int(team.Members)+len(joining) <= store.MaxMembers && !store.AwaitsReseat(tx.State, handle)
-		if !exact && (roomy || team.Roster.AtMost(tx.State, changed) <= store.MaxMembers) {
+		roomy := budgeted && int(team.Members)+len(joining) <= store.MaxMembers && !store.AwaitsMemberSync(tx.State, handle)
+		if !exact && (roomy || team.Roster.MaxAgents(tx.State, changed) <= store.MaxMembers) {
 			continue
 		}
-		n := len(team.Roster.Entries(tx.State, &changed))
+		n := len(team.Roster.EntryIndexes(tx.State, &changed))
 		if n > store.MaxMembers {
 			return store.Reject(store.TeamFull, "team %q includes group %q and would have %d members; the limit is %d",
 				team.ID, changed.ID, n, store.MaxMembers)
 		}
-		more += n - store.SeatsDue(tx.State, team)
+		more += n - store.SeatCountAfterSync(tx.State, team)
 	}
-	waiting := len(store.AwaitingReseat(tx.State)) > 0
+	waiting := len(store.TeamsAwaitingMemberSync(tx.State)) > 0
 	for _, handle := range joining {
 		has, joins := teamsOfAgent(tx.State, handle, waiting), 0
 		if len(has)+len(teams) <= store.MaxTeamsOfAgent {
@@ -265,7 +265,7 @@ func (tx *Tx) rejectGroupOverLimits(old, changed store.Group) error {
 				agent.ID, len(has), joins, changed.ID, store.MaxTeamsOfAgent)
 		}
 	}
-	return store.RefuseMoreSeats(tx.State, more)
+	return store.CheckSeatLimit(tx.State, more)
 }
 
 // teamsOfAgent returns an agent's teams, sorted. If any team is waiting to be reseated, that

@@ -48,12 +48,12 @@ func (h *harness) finishJobs() (entries int) {
 // checkSeats compares seats, positions and list order with the expanded rosters.
 func (h *harness) checkSeats() {
 	h.t.Helper()
-	for team := range h.state.Teams.FromID("") {
+	for team := range h.state.Teams.AscendByID("") {
 		want, seats := store.ExpandRoster(h.state, team.Roster), h.state.MembersOf(team.Handle)
 		if len(seats) != len(want) || int(team.Members) != len(want) {
 			h.t.Fatalf("team %s has %d seats and counts %d, want %d", team.ID, len(seats), team.Members, len(want))
 		}
-		position := Positions(h.state, team)
+		position := MemberPositions(h.state, team)
 		for i, m := range seats {
 			if !slices.ContainsFunc(want, func(a store.Agent) bool { return a.Handle == m.Agent }) || m.Weight != weightOf(h.state, team, m.Agent) {
 				h.t.Fatalf("team %s has the wrong seat %+v", team.ID, m)
@@ -87,7 +87,7 @@ func TestCostOfOneGroupMember(t *testing.T) {
 		}
 		h.checkSeats()
 	}
-	h.state.Semantics = store.SeatBudgetSince - 1
+	h.state.FeatureLevel = store.SeatBudgetSince - 1
 	if n := countAllocations(func() { h.mustApply(PutGroupMember{"g", agentID(0)}) }) / teams; n <= mostPerTeam {
 		t.Errorf("reseating a whole team takes only %d allocations: lower the limit", n)
 	}
@@ -127,13 +127,13 @@ func TestRemovedAgentLosesSeatsAtOnce(t *testing.T) {
 // After the upgrade those teams take single members in the right place.
 func TestMemberSyncByFeatureLevel(t *testing.T) {
 	h := newGroupHarness(t, 500, 12)
-	h.state.Semantics = store.SeatBudgetSince - 1
+	h.state.FeatureLevel = store.SeatBudgetSince - 1
 	h.mustApply(groupOf(501, 500))
 	if n := h.state.Chores.Len(); n > 0 {
 		t.Fatalf("%d chores", n)
 	}
 	h.checkSeats()
-	h.state.Semantics = store.SeatBudgetSince
+	h.state.FeatureLevel = store.SeatBudgetSince
 	h.mustApply(PutGroupMember{"g", agentID(0)})
 	h.finishJobs()
 	h.checkSeats()

@@ -24,12 +24,12 @@ type harness struct {
 	keyCount int
 }
 
-func newHarness(t testing.TB) *harness { return newHarnessAt(t, store.Semantics) }
+func newHarness(t testing.TB) *harness { return newHarnessAt(t, store.MaxFeatureLevel) }
 
 // newHarnessAt starts a cluster at the given feature level.
 func newHarnessAt(t testing.TB, level uint32) *harness {
 	h := &harness{t: t, state: store.NewState(), nowMs: 1_800_000_000_000}
-	h.state.Semantics = level
+	h.state.FeatureLevel = level
 	h.mustApply(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})
 	return h
 }
@@ -37,7 +37,7 @@ func newHarnessAt(t testing.TB, level uint32) *harness {
 // item packs a command under a key of its own that is good for a minute.
 func (h *harness) item(c Command) Item {
 	h.keyCount++
-	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(h.keyCount)})
+	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: fmt.Sprint(h.keyCount)})
 	it.NotAfterMs = h.nowMs + 60_000
 	return it
 }
@@ -97,7 +97,7 @@ func (h *harness) mustApplyAll(commands []Command) {
 // expireKeys lets all minted keys expire and be forgotten.
 func (h *harness) expireKeys() {
 	h.t.Helper()
-	h.nowMs += store.MintedKeyLifeMs + 1
+	h.nowMs += store.GeneratedKeyLifetimeMs + 1
 	for range h.state.Keys.Len()/StepsPerEntry + 1 {
 		h.apply()
 	}

@@ -27,21 +27,21 @@ type NoteHelpDesk struct {
 	Detail string `json:"detail" cbor:"6,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c NoteHelpDesk) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.Text("/reason", c.Reason, store.MaxIDBytes)
-	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+// Validate implements Command.
+func (c NoteHelpDesk) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckText("/reason", c.Reason, store.MaxIDBytes)
+	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
 	if len(c.Agents) > MaxDeskAgents {
 		check.Add("/agents", "too_many", "%d items, but at most %d are allowed", len(c.Agents), MaxDeskAgents)
 		return check.Err()
 	}
 	for i, a := range c.Agents {
 		at := fmt.Sprintf("/agents/%d", i)
-		check.Text(at+"/id", a.ID, maxDeskIDRunes)
-		check.Text(at+"/name", a.Name, store.MaxNameRunes)
-		check.Text(at+"/email", a.Email, store.MaxAddressBytes)
+		check.CheckText(at+"/id", a.ID, maxDeskIDRunes)
+		check.CheckText(at+"/name", a.Name, store.MaxNameRunes)
+		check.CheckText(at+"/email", a.Email, store.MaxAddressBytes)
 	}
 	return check.Err()
 }
@@ -63,9 +63,9 @@ func (c NoteHelpDesk) apply(tx *Tx) (store.Result, error) {
 	row, _ := tx.HelpDesks.Get(connector.Handle)
 	row.Connector = connector.Handle
 	if c.Listed {
-		row.Agents, row.HeardMs = c.Agents, tx.NowMs
+		row.Agents, row.AgentsFetchedMs = c.Agents, tx.NowMs
 	}
-	row.CaughtMs = max(row.CaughtMs, c.CaughtMs)
+	row.CaughtUpMs = max(row.CaughtUpMs, c.CaughtMs)
 	row.Reason, row.Detail, row.FailedMs = c.Reason, c.Detail, failingSince(row.FailedMs, c.Reason, tx.NowMs)
 	tx.HelpDesks.Put(row)
 	return store.Result{}, nil
@@ -88,16 +88,16 @@ type FollowAvailability struct {
 	Found bool `json:"found" cbor:"5,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c FollowAvailability) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.Text("/there", c.There, maxDeskIDRunes)
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c FollowAvailability) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckText("/there", c.There, maxDeskIDRunes)
+	check.CheckID("/agent", string(c.Agent))
 	if c.Status == "" {
 		check.Add("/status", "required", "a status is required: available, away or unavailable")
 	}
-	check.OneOf("/status", c.Status, "available", "away", "unavailable")
+	check.CheckOneOf("/status", c.Status, "available", "away", "unavailable")
 	return check.Err()
 }
 
@@ -112,9 +112,9 @@ func (c FollowAvailability) apply(tx *Tx) (store.Result, error) {
 	case !known:
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	result := store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}
 	desk, _ := tx.HelpDesks.Get(connector.Handle)
-	before := desk.Said(c.There)
+	before := desk.LastKnownStatus(c.There)
 	if before == c.Status {
 		return result, nil
 	}
@@ -154,7 +154,7 @@ func (tx *Tx) presenceFromHelpDesk(connector store.Connector, was store.Presence
 
 func withAvailability(old []store.DeskAvailability, one store.DeskAvailability) []store.DeskAvailability {
 	list := slices.Clone(old)
-	at, found := slices.BinarySearchFunc(list, one.Agent, store.ByAgentThere)
+	at, found := slices.BinarySearchFunc(list, one.Agent, store.CompareDeskAgentID)
 	switch {
 	case found:
 		list[at] = one

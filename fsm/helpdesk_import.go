@@ -27,15 +27,15 @@ type ImportDesk struct {
 
 const maxNewAgents = 5000
 
-// Check implements Command.
-func (c ImportDesk) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
+// Validate implements Command.
+func (c ImportDesk) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
 	if len(c.NewAgents) > maxNewAgents || len(c.NewAgents) > 0 && !c.DryRun {
 		check.Add("/new_agents", "unexpected", "only a dry run takes new agents, at most 5,000; create the agents first")
 	}
 	for _, id := range c.NewAgents {
-		check.Text("/new_agents", id, maxDeskIDRunes)
+		check.CheckText("/new_agents", id, maxDeskIDRunes)
 	}
 	return check.Err()
 }
@@ -49,16 +49,16 @@ func (c ImportDesk) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
 	case !slices.Contains(helpDeskKinds, connector.Kind):
 		return store.Result{}, store.Reject(store.NotFound, "connector %q is a %s connector, which cannot list open conversations; use rondo import conversations", c.Connector, connector.Kind)
-	case tx.Settings.Outgoing.Paused():
+	case tx.Settings.Outgoing.IsPaused():
 		return store.Result{}, store.Reject(store.CallsPaused, "outgoing requests are paused; resume them first")
 	}
 	row, _ := tx.HelpDesks.Get(connector.Handle)
 	row.Connector = connector.Handle
-	if !row.Importing() || row.Import.Preview != c.DryRun || row.Import.ShareOut != c.ShareOut || !slices.Equal(row.Import.NewAgents, c.NewAgents) {
-		row.Import = &store.DeskImport{Run: tx.Seq, Preview: c.DryRun, ShareOut: c.ShareOut, BeganMs: tx.NowMs, NewAgents: c.NewAgents}
+	if !row.IsImporting() || row.Import.Preview != c.DryRun || row.Import.Distribute != c.ShareOut || !slices.Equal(row.Import.NewAgents, c.NewAgents) {
+		row.Import = &store.DeskImport{Run: tx.Seq, Preview: c.DryRun, Distribute: c.ShareOut, StartedMs: tx.NowMs, NewAgents: c.NewAgents}
 		tx.HelpDesks.Put(row)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(connector.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(connector.Handle)}}, nil
 }
 
 // helpDeskKinds are the connector kinds that can list conversations.
@@ -71,11 +71,11 @@ type StopImport struct {
 	Detail    string            `json:"-" cbor:"2,keyasint,omitempty"` // the reason, if the cluster stopped it
 }
 
-// Check implements Command.
-func (c StopImport) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+// Validate implements Command.
+func (c StopImport) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
 	return check.Err()
 }
 
@@ -86,13 +86,13 @@ func (c StopImport) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no connector %q", c.Connector)
 	}
-	if row, _ := tx.HelpDesks.Get(connector.Handle); row.Importing() {
+	if row, _ := tx.HelpDesks.Get(connector.Handle); row.IsImporting() {
 		next := *row.Import
 		next.EndedMs, next.Stopped, next.Detail = tx.NowMs, true, cmp.Or(c.Detail, next.Detail)
 		row.Import = &next
 		tx.HelpDesks.Put(row)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounConnector, Handle: uint64(connector.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(connector.Handle)}}, nil
 }
 
 // NoteImport reports the result of one page of an import, and the next page.
@@ -115,19 +115,19 @@ const (
 	maxPageShares = 1000
 )
 
-// Check implements Command.
-func (c NoteImport) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.Text("/page", c.Page, maxPageRunes)
-	check.Text("/next", c.Next, maxPageRunes)
-	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+// Validate implements Command.
+func (c NoteImport) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckText("/page", c.Page, maxPageRunes)
+	check.CheckText("/next", c.Next, maxPageRunes)
+	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
 	if len(c.Shares) > maxPageShares {
 		check.Add("/shares", "too_many", "%d items, but at most %d are allowed", len(c.Shares), maxPageShares)
 		return check.Err()
 	}
 	for i, s := range c.Shares {
-		check.Text(fmt.Sprintf("/shares/%d/agent", i), s.Agent, maxDeskIDRunes)
+		check.CheckText(fmt.Sprintf("/shares/%d/agent", i), s.Agent, maxDeskIDRunes)
 	}
 	return check.Err()
 }
@@ -135,7 +135,7 @@ func (c NoteImport) Check() error {
 func (c NoteImport) apply(tx *Tx) (store.Result, error) {
 	connector, _ := tx.Connectors.ByID(c.Connector)
 	row, _ := tx.HelpDesks.Get(connector.Handle)
-	if !row.Importing() || row.Import.Run != c.Run || row.Import.Page != c.Page {
+	if !row.IsImporting() || row.Import.Run != c.Run || row.Import.Page != c.Page {
 		return store.Result{}, store.Reject(store.Superseded, "another import is running for connector %q, or this page was already reported", c.Connector)
 	}
 	next := *row.Import
@@ -190,27 +190,27 @@ type ImportConversation struct {
 	MintedID      store.ConversationID `json:"-" cbor:"21,keyasint"`
 }
 
-// Check implements Command.
-func (c ImportConversation) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
+// Validate implements Command.
+func (c ImportConversation) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
 	if c.Remote == "" {
 		check.Add("/remote", "required", "the help desk's id of the conversation is required")
 	}
-	check.Text("/remote", c.Remote, maxRemoteBytes)
-	check.Text("/url", c.URL, maxURLRunes)
-	check.Address("/from/address", c.From.Address)
-	check.Text("/from/name", c.From.Name, store.MaxNameRunes)
+	check.CheckText("/remote", c.Remote, maxRemoteBytes)
+	check.CheckText("/url", c.URL, maxURLRunes)
+	check.CheckAddress("/from/address", c.From.Address)
+	check.CheckText("/from/name", c.From.Name, store.MaxNameRunes)
 	for _, other := range c.Also {
-		check.Address("/also", other.Address)
+		check.CheckAddress("/also", other.Address)
 	}
-	check.Text("/there", c.There, maxDeskIDRunes)
+	check.CheckText("/there", c.There, maxDeskIDRunes)
 	checkFields(&check, "/attributes", c.Attributes)
 	if c.Agent != "" {
-		check.ID("/agent", string(c.Agent))
+		check.CheckID("/agent", string(c.Agent))
 	}
-	check.ID("/from", string(c.MintedContact))
-	check.IDUpTo("/from", string(c.MintedID), store.MaxLongIDBytes)
+	check.CheckID("/from", string(c.MintedContact))
+	check.CheckIDUpTo("/from", string(c.MintedID), store.MaxLongIDBytes)
 	return check.Err()
 }
 
@@ -229,11 +229,11 @@ func (c ImportConversation) connector(s *store.State) (store.Connector, bool) {
 	return connector, ok
 }
 
-// Fate returns what the import would do in s, and the matching conversation, if any.
-func (c ImportConversation) Fate(s *store.State) (store.ImportFate, store.Conversation) {
+// PlannedOutcome returns what the import would do in s, and the matching conversation, if any.
+func (c ImportConversation) PlannedOutcome(s *store.State) (store.ImportOutcome, store.Conversation) {
 	connector, _ := c.connector(s)
 	if _, blocked := findBlockedContact(s, c.From, c.Also); blocked {
-		return store.ImportRefuses, store.Conversation{}
+		return store.ImportRejects, store.Conversation{}
 	}
 	row, known := c.findExisting(s, connector)
 	agent, _ := s.Agents.ByID(c.Agent)
@@ -242,19 +242,19 @@ func (c ImportConversation) Fate(s *store.State) (store.ImportFate, store.Conver
 		return store.ImportLeaves, row
 	case !known:
 		return store.ImportOpens, row
-	case agent.Handle == 0 || agent.Suspended || row.Holder() == agent.Handle || !c.canReassign(s, connector, row):
+	case agent.Handle == 0 || agent.Suspended || row.CurrentAssignee() == agent.Handle || !c.canReassign(s, connector, row):
 		return store.ImportKeeps, row
 	default:
-		return store.ImportGives, row
+		return store.ImportAssigns, row
 	}
 }
 
-// FateWithNewAgent is Fate as it will be once the help desk's assignee has become an agent.
-func (c ImportConversation) FateWithNewAgent(s *store.State) store.ImportFate {
+// PlannedOutcomeWithNewAgent is PlannedOutcome as it will be once the help desk's assignee has become an agent.
+func (c ImportConversation) PlannedOutcomeWithNewAgent(s *store.State) store.ImportOutcome {
 	connector, _ := c.connector(s)
-	fate, row := c.Fate(s)
+	fate, row := c.PlannedOutcome(s)
 	if fate == store.ImportKeeps && c.Agent == "" && c.canReassign(s, connector, row) {
-		return store.ImportGives
+		return store.ImportAssigns
 	}
 	return fate
 }
@@ -262,16 +262,16 @@ func (c ImportConversation) FateWithNewAgent(s *store.State) store.ImportFate {
 // findExisting returns the cluster's conversation for the help desk conversation: the linked one
 // or, if the customer arrived by another route, their open conversation in the same inbox.
 func (c ImportConversation) findExisting(s *store.State, connector store.Connector) (store.Conversation, bool) {
-	if link, linked := s.Links.At(connector.Handle, c.Remote); linked {
+	if link, linked := s.Links.ByRemoteID(connector.Handle, c.Remote); linked {
 		return s.Conversations.Get(link.Conversation)
 	}
 	for _, sender := range append([]store.Sender{c.From}, c.Also...) {
-		contact, found := s.Contacts.Writer(sender)
+		contact, found := s.Contacts.BySender(sender)
 		if !found {
 			continue
 		}
-		row, open := s.Conversations.LatestOf(contact.Handle, connector.Inbox)
-		isAnother := slices.ContainsFunc(slices.Collect(s.Links.Of(row.Handle)), func(l store.Link) bool { return l.Connector == connector.Handle })
+		row, open := s.Conversations.LatestInInbox(contact.Handle, connector.Inbox)
+		isAnother := slices.ContainsFunc(slices.Collect(s.Links.OfConversation(row.Handle)), func(l store.ConversationLink) bool { return l.Connector == connector.Handle })
 		return row, open && row.Status != store.StatusClosed && !row.Lead && !isAnother
 	}
 	return store.Conversation{}, false
@@ -281,7 +281,7 @@ func (c ImportConversation) findExisting(s *store.State, connector store.Connect
 // automatic decision, never a person's. If the connector writes assignments, sync reconciles an
 // assigned conversation instead.
 func (c ImportConversation) canReassign(s *store.State, connector store.Connector, row store.Conversation) bool {
-	if connector.Assignments() == store.AssignmentsWrite && row.Holder() != 0 || row.Status != store.StatusOpen && row.Status != store.StatusPending {
+	if connector.AssignmentSyncMode() == store.AssignmentsWrite && row.CurrentAssignee() != 0 || row.Status != store.StatusOpen && row.Status != store.StatusPending {
 		return false
 	}
 	rec, notified := store.NewestDecision(s, row)
@@ -297,13 +297,13 @@ func (c ImportConversation) apply(tx *Tx) (store.Result, error) {
 	case inbox.Handle == 0 || inbox.Removed:
 		return store.Result{}, store.Reject(store.InboxRemoved, "the inbox of connector %q was deleted; set another inbox on the connector", c.Connector)
 	}
-	fate, row := c.Fate(tx.State)
+	fate, row := c.PlannedOutcome(tx.State)
 	switch fate {
-	case store.ImportLeaves, store.ImportRefuses:
+	case store.ImportLeaves, store.ImportRejects:
 		return store.Result{}, nil
 	case store.ImportOpens:
 		row = c.createPending(tx, inbox)
-	case store.ImportGives, store.ImportKeeps:
+	case store.ImportAssigns, store.ImportKeeps:
 	}
 	link := LinkConversation{c.Connector, c.Remote, c.URL, row.ID}
 	if _, err := link.apply(tx); err != nil {
@@ -330,16 +330,16 @@ func (c ImportConversation) createPending(tx *Tx, inbox store.Inbox) store.Conve
 		tx.routeNew(&row, inbox, store.StatusOpen.String())
 		return row
 	}
-	row.Talk.OutboundMs = tx.NowMs // so that no escalation takes it from an agent who replied long ago
-	row.Response = store.Response{}
+	row.Messages.OutboundMs = tx.NowMs // so that no escalation takes it from an agent who replied long ago
+	row.Response = store.ResponseWait{}
 	tx.setNewPending(&row, inbox, 0)
 	return row
 }
 
 // markInSync marks both sides as in sync, so that nothing is written to the help desk.
 func (c ImportConversation) markInSync(tx *Tx, connector store.Connector, row store.Conversation) {
-	if m, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: row.Handle, Connector: connector.Handle}); ok {
-		m.Looked, m.There, m.Agent, m.Tried, m.DueMs, m.Message = true, c.There, row.Holder(), "", 0, 0
+	if m, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: row.Handle, Connector: connector.Handle}); ok {
+		m.Looked, m.RemoteAssignee, m.Agent, m.Tried, m.DueMs, m.Message = true, c.There, row.CurrentAssignee(), "", 0, 0
 		tx.Mirrors.Put(m)
 	}
 }

@@ -9,11 +9,11 @@ import (
 // startMirroring starts syncing a conversation with the help desk conversation remote. An existing
 // row for the same remote id is kept.
 func (tx *Tx) startMirroring(connector store.Connector, remote string, about store.Conversation) {
-	row, known := tx.Mirrors.Get(store.MirrorKey{Conversation: about.Handle, Connector: connector.Handle})
-	if remote == "" || connector.Assignments() == "" || about.Lead || about.Status == store.StatusClosed || known && row.Remote == remote {
+	row, known := tx.Mirrors.Get(store.DeskSyncKey{Conversation: about.Handle, Connector: connector.Handle})
+	if remote == "" || connector.AssignmentSyncMode() == "" || about.Lead || about.Status == store.StatusClosed || known && row.Remote == remote {
 		return
 	}
-	row = store.Mirror{Conversation: about.Handle, Connector: connector.Handle, Remote: remote}
+	row = store.DeskSync{Conversation: about.Handle, Connector: connector.Handle, Remote: remote}
 	tx.requestSync(&row)
 	tx.recordFirstAssignee(&row, about)
 	if at, due := tx.recentAssignmentMessage(about); due {
@@ -24,7 +24,7 @@ func (tx *Tx) startMirroring(connector store.Connector, remote string, about sto
 
 // recentAssignmentMessage returns a recent assignment.message_due record for the current assignee,
 // which could not be sent because the conversation was not linked yet.
-func (tx *Tx) recentAssignmentMessage(about store.Conversation) (store.Position, bool) {
+func (tx *Tx) recentAssignmentMessage(about store.Conversation) (store.RecordPosition, bool) {
 	const nearest = 8 // how many records to search back
 	at := about.Latest
 	for range nearest {
@@ -33,7 +33,7 @@ func (tx *Tx) recentAssignmentMessage(about store.Conversation) (store.Position,
 		case !ok || rec.TimeMs < tx.NowMs-store.LinkGraceMs:
 			return 0, false
 		case rec.Event == store.AssignmentMessageDue:
-			return at, rec.Agent == about.Holder()
+			return at, rec.Agent == about.CurrentAssignee()
 		}
 		at = rec.Previous
 	}
@@ -41,19 +41,21 @@ func (tx *Tx) recentAssignmentMessage(about store.Conversation) (store.Position,
 }
 
 // stopMirroring stops syncing a conversation whose link has moved to another conversation.
-func (tx *Tx) stopMirroring(old store.Link) {
-	if row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: old.Conversation, Connector: old.Connector}); ok && row.Remote == old.Remote {
+func (tx *Tx) stopMirroring(old store.ConversationLink) {
+	if row, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: old.Conversation, Connector: old.Connector}); ok && row.Remote == old.Remote {
 		row.DueMs, row.Message = 0, 0
 		tx.Mirrors.Put(row)
 	}
 }
 
 // requestSync requests a sync. The caller stores the row.
-func (tx *Tx) requestSync(m *store.Mirror) { m.DueMs, m.Asked, m.Tries = max(tx.NowMs, 1), tx.Seq, 0 }
+func (tx *Tx) requestSync(m *store.DeskSync) {
+	m.DueMs, m.Asked, m.Attempts = max(tx.NowMs, 1), tx.Seq, 0
+}
 
 // scheduleAssignmentMessage schedules the assignment message for the record at, if the connector
 // sends them.
-func (tx *Tx) scheduleAssignmentMessage(m *store.Mirror, connector store.Connector, at store.Position) {
+func (tx *Tx) scheduleAssignmentMessage(m *store.DeskSync, connector store.Connector, at store.RecordPosition) {
 	if !connector.SendsThroughDesk() || claimedByChannel(tx.State, m.Conversation, at) {
 		return
 	}
@@ -63,8 +65,8 @@ func (tx *Tx) scheduleAssignmentMessage(m *store.Mirror, connector store.Connect
 
 // recordFirstAssignee records the conversation's first assignee in the cluster. A claim does not count,
 // because it uses no turn.
-func (tx *Tx) recordFirstAssignee(m *store.Mirror, about store.Conversation) {
-	agent := cmp.Or(about.Holder(), about.Assignment.Offered)
+func (tx *Tx) recordFirstAssignee(m *store.DeskSync, about store.Conversation) {
+	agent := cmp.Or(about.CurrentAssignee(), about.Assignment.Offered)
 	if m.First != 0 || agent == 0 {
 		return
 	}
@@ -81,15 +83,15 @@ func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, about *store.Conversation)
 	if rec.Decision == nil && !greets || tx.Mirrors.Len() == 0 || about.Status == store.StatusClosed {
 		return
 	}
-	for row := range tx.Mirrors.Of(about.Handle) {
+	for row := range tx.Mirrors.OfConversation(about.Handle) {
 		connector, _ := tx.Connectors.Get(row.Connector)
-		link, _ := tx.Links.At(row.Connector, row.Remote)
-		if connector.Assignments() == "" || link.Conversation != about.Handle { // sync is off, or the link has moved on
+		link, _ := tx.Links.ByRemoteID(row.Connector, row.Remote)
+		if connector.AssignmentSyncMode() == "" || link.Conversation != about.Handle { // sync is off, or the link has moved on
 			continue
 		}
 		before := row
 		tx.recordFirstAssignee(&row, *about)
-		known := row.Looked && row.Agent == about.Holder() || !row.Looked && about.Holder() == 0
+		known := row.Looked && row.Agent == about.CurrentAssignee() || !row.Looked && about.CurrentAssignee() == 0
 		switch {
 		case greets:
 			tx.scheduleAssignmentMessage(&row, connector, about.Latest)
@@ -114,12 +116,12 @@ type LookAtDesk struct {
 	Assignee  string            `json:"assignee" cbor:"3,keyasint"` // help desk id; "": unassigned
 }
 
-// Check implements Command.
-func (c LookAtDesk) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.Text("/remote", c.Remote, maxDeskIDRunes)
-	check.Text("/assignee", c.Assignee, maxDeskIDRunes)
+// Validate implements Command.
+func (c LookAtDesk) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckText("/remote", c.Remote, maxDeskIDRunes)
+	check.CheckText("/assignee", c.Assignee, maxDeskIDRunes)
 	return check.Err()
 }
 
@@ -127,14 +129,14 @@ func (LookAtDesk) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
 	connector, _ := tx.Connectors.ByID(c.Connector)
-	link, ok := tx.Links.At(connector.Handle, c.Remote)
+	link, ok := tx.Links.ByRemoteID(connector.Handle, c.Remote)
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "no conversation is linked to %q at connector %q", c.Remote, c.Connector)
 	}
 	conversation, _ := tx.Conversations.Get(link.Conversation)
 	tx.startMirroring(connector, c.Remote, conversation)
-	row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: conversation.Handle, Connector: connector.Handle})
-	if !ok || row.Looked && row.There == c.Assignee || conversation.Status == store.StatusClosed || connector.Assignments() == "" {
+	row, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
+	if !ok || row.Looked && row.RemoteAssignee == c.Assignee || conversation.Status == store.StatusClosed || connector.AssignmentSyncMode() == "" {
 		return store.Result{}, nil
 	}
 	tx.requestSync(&row)
@@ -165,29 +167,29 @@ type NoteMirror struct {
 
 // A NotedMessage reports the progress of an assignment message.
 type NotedMessage struct {
-	Sends  store.Position `json:"sends" cbor:"11,keyasint,omitempty"`   // about to be sent; the leader must not send it if this is rejected
-	Unsent store.Position `json:"unsent" cbor:"12,keyasint,omitempty"`  // definitely not sent
-	Over   store.Position `json:"over" cbor:"13,keyasint,omitempty"`    // sent, or the result is unknowable
-	SentAs string         `json:"sent_as" cbor:"14,keyasint,omitempty"` // message id at the help desk; "": unknown
+	Sends  store.RecordPosition `json:"sends" cbor:"11,keyasint,omitempty"`   // about to be sent; the leader must not send it if this is rejected
+	Unsent store.RecordPosition `json:"unsent" cbor:"12,keyasint,omitempty"`  // definitely not sent
+	Over   store.RecordPosition `json:"over" cbor:"13,keyasint,omitempty"`    // sent, or the result is unknowable
+	SentAs string               `json:"sent_as" cbor:"14,keyasint,omitempty"` // message id at the help desk; "": unknown
 }
 
-// Check implements Command.
-func (c NoteMirror) Check() error {
-	var check store.Checker
-	check.ID("/connector", string(c.Connector))
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.Text("/there", c.There, maxDeskIDRunes)
-	check.Text("/tried", c.Tried, maxDeskIDRunes)
-	check.Text("/sent_as", c.SentAs, maxDeskIDRunes)
-	check.Text("/reason", c.Reason, store.MaxIDBytes)
-	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+// Validate implements Command.
+func (c NoteMirror) Validate() error {
+	var check store.Validator
+	check.CheckID("/connector", string(c.Connector))
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.CheckText("/there", c.There, maxDeskIDRunes)
+	check.CheckText("/tried", c.Tried, maxDeskIDRunes)
+	check.CheckText("/sent_as", c.SentAs, maxDeskIDRunes)
+	check.CheckText("/reason", c.Reason, store.MaxIDBytes)
+	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
 	return check.Err()
 }
 
 func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	connector, _ := tx.Connectors.ByID(c.Connector)
 	conversation, _ := tx.Conversations.ByID(c.Conversation)
-	row, ok := tx.Mirrors.Get(store.MirrorKey{Conversation: conversation.Handle, Connector: connector.Handle})
+	row, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
 	switch {
 	case !ok:
 		return store.Result{}, store.Reject(store.NotFound, "conversation %q is not linked to connector %q", c.Conversation, c.Connector)
@@ -201,22 +203,22 @@ func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	c.applyTo(&row)
 	if c.Looked {
 		agent, _ := tx.Agents.ByID(c.Agent)
-		row.Looked, row.There, row.Agent, row.Tried = true, c.There, agent.Handle, ""
-		row.FirstThere = cmp.Or(row.FirstThere, c.There)
+		row.Looked, row.RemoteAssignee, row.Agent, row.Tried = true, c.There, agent.Handle, ""
+		row.FirstRemoteAssignee = cmp.Or(row.FirstRemoteAssignee, c.There)
 	}
 	if c.Tried != "" {
 		row.Tried = c.Tried
 	}
 	c.scheduleNextSync(tx, &row, conversation)
 	tx.Mirrors.Put(row)
-	if link, _ := tx.Links.At(connector.Handle, row.Remote); link.Conversation != conversation.Handle {
-		tx.stopMirroring(store.Link{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
+	if link, _ := tx.Links.ByRemoteID(connector.Handle, row.Remote); link.Conversation != conversation.Handle {
+		tx.stopMirroring(store.ConversationLink{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
 	}
 	return store.Result{}, nil
 }
 
 // applyTo applies the message's progress to row.
-func (c NotedMessage) applyTo(row *store.Mirror) {
+func (c NotedMessage) applyTo(row *store.DeskSync) {
 	if c.Unsent != 0 && row.Message == 0 && row.Sending == c.Unsent {
 		row.Message, row.Sending = c.Unsent, 0
 	}
@@ -228,15 +230,15 @@ func (c NotedMessage) applyTo(row *store.Mirror) {
 
 // scheduleNextSync schedules the next sync: only after a transient failure, or if something has
 // changed since this sync started.
-func (c NoteMirror) scheduleNextSync(tx *Tx, row *store.Mirror, conversation store.Conversation) {
+func (c NoteMirror) scheduleNextSync(tx *Tx, row *store.DeskSync, conversation store.Conversation) {
 	row.Reason, row.Detail = c.Reason, c.Detail
 	switch {
-	case c.Again && row.Tries < store.MaxMirrorTries:
-		row.Tries++
-		row.DueMs = tx.NowMs + store.BackOffMs(row.Tries)
-	case c.Asked != row.Asked && (conversation.Status != store.StatusClosed || tx.Semantics >= TicketLevel):
+	case c.Again && row.Attempts < store.MaxDeskSyncAttempts:
+		row.Attempts++
+		row.DueMs = tx.NowMs + store.RetryBackoffMs(row.Attempts)
+	case c.Asked != row.Asked && (conversation.Status != store.StatusClosed || tx.FeatureLevel >= TicketLevel):
 	default:
-		row.DueMs, row.Tries = 0, 0
+		row.DueMs, row.Attempts = 0, 0
 		if c.Again || conversation.Status == store.StatusClosed {
 			row.Message = 0 // the message is stale
 		}

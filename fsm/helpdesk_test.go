@@ -29,12 +29,12 @@ func newMirrorHarness(t *testing.T, assignments string) *harness {
 	return h
 }
 
-func (h *harness) mirror() store.Mirror {
+func (h *harness) mirror() store.DeskSync {
 	for row := range h.state.Mirrors.All() {
 		return row
 	}
 	h.t.Fatal("there is no mirror")
-	return store.Mirror{}
+	return store.DeskSync{}
 }
 
 // TestHelpDeskSyncScheduling: what changes hands is, until the leader has made both sides equal, and
@@ -47,7 +47,7 @@ func TestHelpDeskSyncScheduling(t *testing.T) {
 	due := func(want bool, when string) {
 		t.Helper()
 		n := 0
-		for range store.DueMirrors(h.state, h.mirror().Connector, h.nowMs) {
+		for range store.DueDeskSyncs(h.state, h.mirror().Connector, h.nowMs) {
 			n++
 		}
 		if n > 0 != want {
@@ -86,16 +86,16 @@ func TestHelpDeskSyncScheduling(t *testing.T) {
 func TestHelpDeskFailuresBackOff(t *testing.T) {
 	h := newMirrorHarness(t, store.AssignmentsWrite)
 	last := int64(0)
-	for range store.MaxMirrorTries {
+	for range store.MaxDeskSyncAttempts {
 		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: h.mirror().Asked, Reason: "server_error", Again: true})
 		wait := h.mirror().DueMs - h.nowMs
-		if wait < last || wait > store.MirrorMaxMs {
+		if wait < last || wait > store.DeskSyncMaxRetryMs {
 			t.Errorf("it waits %d ms after %d ms", wait, last)
 		}
 		last = wait
 	}
 	h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: h.mirror().Asked, Reason: "server_error", Again: true})
-	if m := h.mirror(); last != store.MirrorMaxMs || m.DueMs != 0 || m.Reason != "server_error" {
+	if m := h.mirror(); last != store.DeskSyncMaxRetryMs || m.DueMs != 0 || m.Reason != "server_error" {
 		t.Errorf("after the last try it waits %d ms and says %+v", last, m)
 	}
 }
@@ -128,7 +128,7 @@ func TestMirrorKeepsFirstAssignees(t *testing.T) {
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"})
 	there("8")
 	ann, _ := h.state.Agents.ByID("ann")
-	if m := h.mirror(); m.First != ann.Handle || m.FirstThere != "7" || m.There != "8" {
+	if m := h.mirror(); m.First != ann.Handle || m.FirstRemoteAssignee != "7" || m.RemoteAssignee != "8" {
 		t.Errorf("it says %+v, want ann and 7", m)
 	}
 }
@@ -143,7 +143,7 @@ func TestSnapshotsHoldHelpDesks(t *testing.T) {
 	}
 	row := h.mirror()
 	desk, _ := back.HelpDesks.Get(row.Connector)
-	if at, ok := back.Mirrors.Get(row.Key()); !ok || at != row || at.DueMs == 0 || len(desk.Agents) != 1 || desk.CaughtMs != 5 {
+	if at, ok := back.Mirrors.Get(row.Key()); !ok || at != row || at.DueMs == 0 || len(desk.Agents) != 1 || desk.CaughtUpMs != 5 {
 		t.Errorf("it came back as %+v and %+v", at, desk)
 	}
 	h.mustApply(DeleteConnector{"cw"})
@@ -159,8 +159,8 @@ func TestMirrorsAreDeletedWithLinks(t *testing.T) {
 	h := newMirrorHarness(t, store.AssignmentsWrite)
 	h.mustApply(OpenConversation{ID: "c2", Inbox: "support", From: &store.Sender{Address: "+1556"}, MintedContact: "p2"},
 		LinkConversation{Connector: "cw", Remote: "51", Conversation: "c2"})
-	of := func(id store.ConversationID) []store.Mirror {
-		return slices.Collect(h.state.Mirrors.Of(h.conversation(id).Handle))
+	of := func(id store.ConversationID) []store.DeskSync {
+		return slices.Collect(h.state.Mirrors.OfConversation(h.conversation(id).Handle))
 	}
 	before := of("c1")
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: "bob"})
@@ -249,7 +249,7 @@ func TestImportKeepsAssignee(t *testing.T) {
 		}
 	}
 	connector, _ := h.state.Connectors.ByID("cw")
-	if link, ok := h.state.Links.At(connector.Handle, "51"); !ok || link.Conversation != c.Handle || store.AttributeNamed(c.Attributes, URLAttribute) == "" {
+	if link, ok := h.state.Links.ByRemoteID(connector.Handle, "51"); !ok || link.Conversation != c.Handle || store.AttributeValue(c.Attributes, URLAttribute) == "" {
 		t.Errorf("it is linked as %+v, with attributes %v", link, c.Attributes)
 	}
 	h.applyAsSystem(ReceiveMessage{Inbox: "support", ID: "m1", From: store.Sender{Address: "+1555"}, MintedContact: "p9", MintedID: "c9"})

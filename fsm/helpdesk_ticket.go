@@ -60,41 +60,41 @@ type Ticket struct {
 	MintedID      store.ConversationID `json:"-" cbor:"21,keyasint"`
 }
 
-func (t Ticket) check(check *store.Checker) {
-	check.ID("/connector", string(t.Connector))
+func (t Ticket) check(check *store.Validator) {
+	check.CheckID("/connector", string(t.Connector))
 	if t.Remote == "" {
 		check.Add("/remote", "required", "the help desk's id of the conversation is required")
 	}
-	check.Text("/remote", t.Remote, maxRemoteBytes)
-	check.Text("/url", t.URL, maxURLRunes)
+	check.CheckText("/remote", t.Remote, maxRemoteBytes)
+	check.CheckText("/url", t.URL, maxURLRunes)
 	checkFields(check, "/attributes", t.Attributes)
 	for _, sender := range t.Customer {
-		check.Address("/customer/address", sender.Address)
-		check.Text("/customer/name", sender.Name, store.MaxNameRunes)
+		check.CheckAddress("/customer/address", sender.Address)
+		check.CheckText("/customer/name", sender.Name, store.MaxNameRunes)
 	}
-	check.OneOf("/status", t.Status, TicketOpen, TicketPending, TicketSnoozed, TicketClosed, TicketDeleted)
-	check.Text("/there", t.There, maxDeskIDRunes)
-	check.ID("/customer", string(t.MintedContact))
-	check.IDUpTo("/remote", string(t.FirstID), store.MaxLongIDBytes)
-	check.IDUpTo("/remote", string(t.MintedID), store.MaxLongIDBytes)
+	check.CheckOneOf("/status", t.Status, TicketOpen, TicketPending, TicketSnoozed, TicketClosed, TicketDeleted)
+	check.CheckText("/there", t.There, maxDeskIDRunes)
+	check.CheckID("/customer", string(t.MintedContact))
+	check.CheckIDUpTo("/remote", string(t.FirstID), store.MaxLongIDBytes)
+	check.CheckIDUpTo("/remote", string(t.MintedID), store.MaxLongIDBytes)
 }
 
-// TicketAt returns a ticket's link and conversation. own is false if there is no link, or if the
+// FindTicket returns a ticket's link and conversation. own is false if there is no link, or if the
 // conversation follows another ticket of the connector: before TicketLevel, and still for
 // link-only connectors, a customer's tickets share a conversation, which follows the newest.
-func TicketAt(s *store.State, connector store.ConnectorHandle, remote string) (link store.Link, row store.Conversation, own bool) {
-	link, linked := s.Links.At(connector, remote)
+func FindTicket(s *store.State, connector store.ConnectorHandle, remote string) (link store.ConversationLink, row store.Conversation, own bool) {
+	link, linked := s.Links.ByRemoteID(connector, remote)
 	if !linked {
 		return link, row, false
 	}
 	row, own = s.Conversations.Get(link.Conversation)
 	link.Status = cmp.Or(link.Status, assumedStatus(row))
-	if m, synced := s.Mirrors.Get(store.MirrorKey{Conversation: row.Handle, Connector: connector}); synced && m.Remote == remote {
+	if m, synced := s.Mirrors.Get(store.DeskSyncKey{Conversation: row.Handle, Connector: connector}); synced && m.Remote == remote {
 		return link, row, own
-	} else if other, _ := s.Links.At(connector, m.Remote); synced && other.Conversation == row.Handle {
+	} else if other, _ := s.Links.ByRemoteID(connector, m.Remote); synced && other.Conversation == row.Handle {
 		return link, row, false
 	}
-	for other := range s.Links.Of(row.Handle) {
+	for other := range s.Links.OfConversation(row.Handle) {
 		own = own && (other.Connector != connector || other.Seq <= link.Seq)
 	}
 	return link, row, own
@@ -130,9 +130,9 @@ type ticketTx struct {
 	tx *Tx
 	Ticket
 	connector        store.Connector
-	link             store.Link
+	link             store.ConversationLink
 	row              store.Conversation
-	ownsConversation bool // see TicketAt
+	ownsConversation bool // see FindTicket
 	deleted          bool
 }
 
@@ -148,7 +148,7 @@ func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
 	if isSuspended(tx.State, x.Agent) {
 		x.Agent = "" // like an assignee who is no agent here
 	}
-	x.link, x.row, x.ownsConversation = TicketAt(tx.State, connector.Handle, t.Remote)
+	x.link, x.row, x.ownsConversation = FindTicket(tx.State, connector.Handle, t.Remote)
 	tx.subject = x.row.Handle
 	return x, nil
 }
@@ -159,7 +159,7 @@ func (x *ticketTx) isOutdated() bool { return x.AtMs != 0 && x.AtMs/1000 < x.lin
 // prepareConversation prepares a new conversation for the ticket. The caller routes and stores it,
 // and then calls linkConversation. ok is false if the ticket cannot have one.
 func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
-	tx, contact := x.tx, store.CustomerOf(x.tx.State, x.row)
+	tx, contact := x.tx, store.ContactOf(x.tx.State, x.row)
 	inbox, ok = tx.Inboxes.ByID(x.Inbox)
 	switch {
 	case !ok || x.connector.Links || contact.Blocked, x.row.Handle == 0 && len(x.Customer) == 0:
@@ -171,7 +171,7 @@ func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 		contact = tx.findOrCreateContactByAny(x.Customer[0], x.Customer[1:], x.MintedContact)
 	}
 	id := x.FirstID
-	if _, taken := EverConversationByID(tx.State, id); taken {
+	if _, taken := ConversationOrTombstoneByID(tx.State, id); taken {
 		id = x.MintedID
 	}
 	x.row = tx.newConversation(id, inbox, contact)
@@ -200,7 +200,7 @@ func (x *ticketTx) linkConversation() {
 	if x.link.Conversation != 0 {
 		x.tx.deleteLink(x.link)
 	}
-	x.link = store.Link{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
+	x.link = store.ConversationLink{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
 	x.storeLink()
 	x.tx.startMirroring(x.connector, x.Remote, x.row)
 	if x.There != "" {
@@ -219,11 +219,11 @@ func (x *ticketTx) storeLink() {
 // adoptAssignee gives the conversation the ticket's assignee, and opens it. If the ticket is
 // unassigned, or its assignee is no agent here, the conversation is put on hold so that routing
 // leaves it alone.
-func (x *ticketTx) adoptAssignee(event store.Event, greets bool) {
+func (x *ticketTx) adoptAssignee(event store.EventType, greets bool) {
 	tx, c := x.tx, &x.row
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	next := store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Individual: true}
-	d := store.Decision{Kind: store.DecidedUnassign, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseUnassigned}
+	d := store.Decision{Kind: store.DecidedUnassign, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseUnassigned}
 	if agent, known := tx.Agents.ByID(x.Agent); known {
 		next.State, next.Cause, next.Assignee = store.StateAssigned, store.CauseNone, agent.Handle
 		d.Kind, d.Cause = store.DecidedManual, store.CauseNone
@@ -236,7 +236,7 @@ func (x *ticketTx) adoptAssignee(event store.Event, greets bool) {
 	c.Status, c.ClosedMs = store.StatusOpen, 0
 	tx.setAssignment(c, next, d, event)
 	x.reload()
-	c.WilledSeq = tx.Seq + 1 // also binds the rules that this command triggers
+	c.ManualSeq = tx.Seq + 1 // also binds the rules that this command triggers
 	tx.Conversations.Put(*c)
 }
 
@@ -258,20 +258,20 @@ func (x *ticketTx) closeOrSnooze() {
 
 // markSynced records that the conversation's assignee reflects the ticket's.
 func (x *ticketTx) markSynced() {
-	if m, ok := x.tx.Mirrors.Get(store.MirrorKey{Conversation: x.row.Handle, Connector: x.connector.Handle}); ok && x.connector.Assignments() == store.AssignmentsWrite {
-		m.Looked, m.There, m.Agent, m.Tried, m.FirstThere = true, x.There, x.row.Holder(), "", cmp.Or(m.FirstThere, x.There)
+	if m, ok := x.tx.Mirrors.Get(store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle}); ok && x.connector.AssignmentSyncMode() == store.AssignmentsWrite {
+		m.Looked, m.RemoteAssignee, m.Agent, m.Tried, m.FirstRemoteAssignee = true, x.There, x.row.CurrentAssignee(), "", cmp.Or(m.FirstRemoteAssignee, x.There)
 		x.tx.Mirrors.Put(m)
 	}
 }
 
 // requestVerification asks the leader to read the ticket, because a webhook may be out of date.
 func (x *ticketTx) requestVerification() {
-	if x.connector.Assignments() == "" {
+	if x.connector.AssignmentSyncMode() == "" {
 		return
 	}
-	m, _ := x.tx.Mirrors.Get(store.MirrorKey{Conversation: x.row.Handle, Connector: x.connector.Handle})
+	m, _ := x.tx.Mirrors.Get(store.DeskSyncKey{Conversation: x.row.Handle, Connector: x.connector.Handle})
 	if m.Remote != x.Remote {
-		m = store.Mirror{Conversation: x.row.Handle, Connector: x.connector.Handle, Remote: x.Remote}
+		m = store.DeskSync{Conversation: x.row.Handle, Connector: x.connector.Handle, Remote: x.Remote}
 	}
 	x.tx.requestSync(&m)
 	if x.deleted {

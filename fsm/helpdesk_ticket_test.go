@@ -55,8 +55,8 @@ func (h *ticketHarness) followTicket(t Ticket) { h.mustApply(FollowTicket{Ticket
 func (h *ticketHarness) wantConversation(remote string, status store.ConversationStatus, agent store.AgentID) store.Conversation {
 	h.t.Helper()
 	connector, _ := h.state.Connectors.ByID("cw")
-	_, row, own := TicketAt(h.state, connector.Handle, remote)
-	if assignee, _ := h.state.Agents.Get(row.Holder()); !own || row.Status != status || assignee.ID != agent {
+	_, row, own := FindTicket(h.state, connector.Handle, remote)
+	if assignee, _ := h.state.Agents.Get(row.CurrentAssignee()); !own || row.Status != status || assignee.ID != agent {
 		h.t.Errorf("ticket %s: own %v, %s with %q; want %s with %q", remote, own, row.Status, assignee.ID, status, agent)
 	}
 	return row
@@ -97,7 +97,7 @@ func TestTicketKeepsItsAssignee(t *testing.T) {
 		ticket := h.ticket(remote, TicketOpen)
 		ticket.There, ticket.Agent = "8", agent
 		h.receiveMessage(ticket)
-		if row := h.wantConversation(remote, store.StatusOpen, agent); row.WilledSeq <= h.state.Seq {
+		if row := h.wantConversation(remote, store.StatusOpen, agent); row.ManualSeq <= h.state.Seq {
 			t.Errorf("ticket %s is not protected from the rules that its opening triggers", remote)
 		}
 	}
@@ -120,7 +120,7 @@ func TestTicketStartedByAnAgentHasNoDeadline(t *testing.T) {
 	ticket := h.ticket("1", TicketOpen)
 	ticket.There, ticket.Agent = "7", "ann"
 	h.mustApply(ReceiveTicketMessage{Ticket: ticket, ID: "m1", Outbound: true})
-	if got := h.wantConversation("1", store.StatusOpen, "ann").Response; got != (store.Response{}) {
+	if got := h.wantConversation("1", store.StatusOpen, "ann").Response; got != (store.ResponseWait{}) {
 		t.Errorf("no customer has written, but the response is %+v", got)
 	}
 }
@@ -148,14 +148,14 @@ func TestReturningCustomerHasADeadlineInEitherOrder(t *testing.T) {
 		h.followTicket(reopened)
 		row, _ := h.state.Conversations.ByID("t1")
 		marked := false
-		for rec := range store.Sketches(&h.state.Records, store.RecordID{}) {
+		for rec := range store.PartialRecords(&h.state.Records, store.RecordID{}) {
 			marked = marked || rec.Returned
 		}
 		if marked != (c.statusFirst && c.laterMs == 0) {
 			t.Errorf("%s: a record is marked for reports: %v", c.name, marked)
 		}
-		if want := c.laterMs == 0; row.Response.Running() != want || (row.Talk.ReturnedMs != 0) != want {
-			t.Errorf("%s: the response is %+v, and the customer returned at %d", c.name, row.Response, row.Talk.ReturnedMs)
+		if want := c.laterMs == 0; row.Response.IsRunning() != want || (row.Messages.ReturnedMs != 0) != want {
+			t.Errorf("%s: the response is %+v, and the customer returned at %d", c.name, row.Response, row.Messages.ReturnedMs)
 		}
 	}
 }
@@ -167,7 +167,7 @@ func TestTicketMovesToAnotherInbox(t *testing.T) {
 	moved.Inbox, moved.Attributes = "sales", map[string]string{"provider_group": "9"}
 	h.followTicket(moved)
 	row := h.wantConversation("1", store.StatusOpen, "")
-	if inbox, _ := h.state.Inboxes.Get(row.Inbox); inbox.ID != "sales" || store.AttributeNamed(row.Attributes, "provider_group") != "9" || h.conversation("t1").Status != store.StatusClosed {
+	if inbox, _ := h.state.Inboxes.Get(row.Inbox); inbox.ID != "sales" || store.AttributeValue(row.Attributes, "provider_group") != "9" || h.conversation("t1").Status != store.StatusClosed {
 		t.Errorf("after the move: %+v, and before it: %+v", row, h.conversation("t1"))
 	}
 }
@@ -197,7 +197,7 @@ func TestTicketOfErasedContact(t *testing.T) {
 		t.Errorf("%d links, %d contacts, and the conversation is %s", h.state.Links.Len(), h.state.Contacts.Len(), h.conversation("t1").Status)
 	}
 	h.receiveMessage(h.ticket("1", TicketOpen))
-	if row := h.wantConversation("1", store.StatusOpen, "bob"); store.CustomerOf(h.state, row).ErasedMs != 0 {
+	if row := h.wantConversation("1", store.StatusOpen, "bob"); store.ContactOf(h.state, row).ErasedMs != 0 {
 		t.Error("the new message belongs to the erased contact")
 	}
 }

@@ -16,9 +16,9 @@ type FollowTicket struct {
 	Assigns bool `json:"assigns" cbor:"12,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c FollowTicket) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c FollowTicket) Validate() error {
+	var check store.Validator
 	c.check(&check)
 	return check.Err()
 }
@@ -120,7 +120,7 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 	case x.Status == TicketOpen && x.row.Status == store.StatusPending:
 		x.tx.handOffFromBot(&x.row, store.ConversationHandedOff)
 	}
-	if closed && x.row.Status != store.StatusClosed && x.tx.Semantics >= returnsSince {
+	if closed && x.row.Status != store.StatusClosed && x.tx.FeatureLevel >= returnsSince {
 		x.link.ReopenedMs = cmp.Or(x.AtMs, x.tx.NowMs)
 	}
 	x.storeLink()
@@ -130,14 +130,14 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 // hasUnknownAssignee reports whether the ticket's assignee is no agent here. Closing ends the hold
 // that protects such a ticket from routing, so reopening must restore it.
 func (x *ticketTx) hasUnknownAssignee() bool {
-	return x.There != "" && x.Agent == "" && x.row.Holder() == 0
+	return x.There != "" && x.Agent == "" && x.row.CurrentAssignee() == 0
 }
 
 // mayReopenTicket is false if the inbox is gone, or if the connector only links and the channel has
 // opened a newer conversation for the customer.
 func (x *ticketTx) mayReopenTicket() bool {
 	inbox, _ := x.tx.Inboxes.Get(x.row.Inbox)
-	latest, _ := x.tx.Conversations.LatestOf(x.row.Contact, x.row.Inbox)
+	latest, _ := x.tx.Conversations.LatestInInbox(x.row.Contact, x.row.Inbox)
 	return !inbox.Removed && (!x.connector.Links || latest.Handle == x.row.Handle)
 }
 
@@ -177,7 +177,7 @@ func (x *ticketTx) leaveToDeskBot() {
 // at capacity, because a person at the help desk may have reopened the ticket for them.
 func (x *ticketTx) resumeTicket() {
 	tx, c := x.tx, &x.row
-	agent, known := tx.Agents.Shown(c.Holder())
+	agent, known := tx.Agents.GetUnlessRemoved(c.CurrentAssignee())
 	if !known || agent.Suspended || agent.Kind == store.Bot {
 		tx.reopen(c)
 		return
@@ -186,7 +186,7 @@ func (x *ticketTx) resumeTicket() {
 	tx.unsnooze(c)
 	next := c.Assignment
 	c.Status, c.ClosedMs, next.SinceMs = store.StatusOpen, 0, tx.NowMs
-	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee, Notes: []store.Note{store.ReopenedAtDesk}}, store.ConversationReopened)
+	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, PreviousAssignee: next.Assignee, Notes: []store.DecisionNote{store.ReopenedAtDesk}}, store.ConversationReopened)
 	if !eligible {
 		x.link.Kept = c.Decided
 	}
@@ -208,11 +208,11 @@ type ReceiveTicketMessage struct {
 	Automatic bool `json:"automatic" cbor:"13,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c ReceiveTicketMessage) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c ReceiveTicketMessage) Validate() error {
+	var check store.Validator
 	c.check(&check)
-	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	check.CheckIDUpTo("/id", c.ID, store.MaxLongIDBytes)
 	return check.Err()
 }
 
@@ -225,7 +225,7 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	}
 	sent := message{c.ID, c.AtMs}
 	inbox, _ := tx.Inboxes.Get(x.row.Inbox)
-	switch contact := store.CustomerOf(tx.State, x.row); {
+	switch contact := store.ContactOf(tx.State, x.row); {
 	case !x.ownsConversation || inbox.Removed:
 		return c.open(x, sent), nil
 	case contact.Blocked && !c.Outbound:
@@ -253,12 +253,12 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
 	switch {
 	case !c.Outbound:
 		tx.message = sent
-		tx.markInbound(&x.row.Talk)
+		tx.markInbound(&x.row.Messages)
 		x.routeNewTicket(inbox)
 	case x.There == "":
 		tx.startOutbound(&x.row, sent)
 	default:
-		x.row.Direction, x.row.Response = store.Outbound, store.Response{} // no customer is waiting
+		x.row.Direction, x.row.Response = store.Outbound, store.ResponseWait{} // no customer is waiting
 		x.routeNewTicket(inbox)
 		x.addTicketReply(sent)
 	}
@@ -281,15 +281,15 @@ func (c ReceiveTicketMessage) recordBlocked(tx *Tx, inbox store.Inbox) store.Res
 func (x *ticketTx) addTicketReply(sent message) {
 	tx, c := x.tx, &x.row
 	tx.message = sent
-	if x.There == "" || x.connector.Assignments() != store.AssignmentsWrite {
+	if x.There == "" || x.connector.AssignmentSyncMode() != store.AssignmentsWrite {
 		tx.addOutbound(c)
 		return
 	}
-	c.Talk.Said(tx.NowMs)
+	c.Messages.RecordOutbound(tx.NowMs)
 	c.Revision = tx.Seq
 	tx.emit(store.Record{Event: store.MessageSent}, c)
 	tx.Conversations.Put(*c)
-	if c.Holder() == 0 {
+	if c.CurrentAssignee() == 0 {
 		x.requestVerification()
 	}
 }
@@ -308,12 +308,12 @@ func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 	case kept && x.AtMs <= x.link.AtMs+sameActionMs: // the customer reopened it, so the assignee must be eligible
 		x.matchReopening()
 		tx.message = sent
-		tx.markInbound(&c.Talk)
+		tx.markInbound(&c.Messages)
 		tx.route(c, inbox, store.MessageReceived)
 		return
 	case x.isOutdated() && before != TicketOpen:
 		tx.message = sent
-		tx.markInbound(&c.Talk)
+		tx.markInbound(&c.Messages)
 		tx.appendWithoutRouting(c)
 	case x.isOutdated():
 		x.deliverToTicket(inbox, sent)
@@ -337,8 +337,8 @@ func (x *ticketTx) matchReopening() {
 	}
 	apart := cmp.Or(x.AtMs, x.tx.NowMs) - x.link.ReopenedMs
 	if max(apart, -apart) <= sameActionMs && x.row.Status != store.StatusClosed {
-		if x.tx.returned = true; x.row.Response.Running() && !x.row.Response.Later { // an unanswered wait resumed with the reopening
-			x.row.Talk.ReturnedMs = x.tx.NowMs
+		if x.tx.returned = true; x.row.Response.IsRunning() && !x.row.Response.Later { // an unanswered wait resumed with the reopening
+			x.row.Messages.ReturnedMs = x.tx.NowMs
 		} else {
 			x.tx.restartResponseWait(&x.row)
 		}

@@ -23,7 +23,7 @@ import (
 // checkable from the oldest retained one.
 const baselinesRetained = 8
 
-var baselineJob = store.Chore{Kind: store.ChoreBaseline}
+var baselineJob = store.Job{Kind: store.JobBaseline}
 
 // startBaseline starts a baseline.
 func (tx *Tx) startBaseline() {
@@ -34,7 +34,7 @@ func (tx *Tx) startBaseline() {
 // startBaselineIfDue starts a baseline if one is due, and writes its first part ahead of the entry's
 // commands. Only entries with commands call it, so that an idle cluster's history can expire.
 func (tx *Tx) startBaselineIfDue() {
-	if tx.Semantics >= 7 && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
+	if tx.FeatureLevel >= 7 && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
 		tx.startBaseline()
 		tx.stepBaselineJob(baselineJob)
 	}
@@ -44,14 +44,14 @@ func (tx *Tx) startBaselineIfDue() {
 // or since the cluster was created.
 func isBaselineDue(s *store.State) bool {
 	last, lifeMs := s.Baseline, int64(s.Settings.History.Days)*store.DayMs
-	if last.EndedMs == 0 && !s.Forgotten.Any() {
-		last.EndedMs = s.Records.Kept(0).FirstMs
+	if last.EndedMs == 0 && !s.Deleted.HasAny() {
+		last.EndedMs = s.Records.RetainedSegment(0).FirstMs
 	}
 	segments := cmp.Or(s.Settings.RecordBytes, store.DefaultRecordBytes) / store.SegmentBytes / baselinesRetained
 	return lifeMs != 0 && s.NowMs-last.EndedMs >= lifeMs/baselinesRetained || newestSegment(s)-last.Segment > segments
 }
 
-func newestSegment(s *store.State) uint64 { return s.Forgotten.Segments + uint64(len(s.Records.Full)) }
+func newestSegment(s *store.State) uint64 { return s.Deleted.Segments + uint64(len(s.Records.Full)) }
 
 // A part of a baseline ends once it has partBytes. Its last item can be a team of maxTeamBytes, and
 // the sum must fit into a segment.
@@ -73,7 +73,7 @@ var baselineStages = [...]func(tx *Tx, b *store.Baseline, from uint64, room int)
 }
 
 // stepBaselineJob writes one part of the baseline, and leaves the next to a later entry.
-func (tx *Tx) stepBaselineJob(job store.Chore) (more bool) {
+func (tx *Tx) stepBaselineJob(job store.Job) (more bool) {
 	if !tx.takeStep() {
 		return false
 	}
@@ -100,7 +100,7 @@ func addGroupToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 	if !ok {
 		return 0, 0
 	}
-	tx.saveInitialRevision(store.Subject{Noun: store.NounGroup, Handle: uint64(row.Handle)}, row.Revision)
+	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceGroup, Handle: uint64(row.Handle)}, row.Revision)
 	b.Groups = append(b.Groups, row.Handle)
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*len(row.Members)
 }
@@ -110,7 +110,7 @@ func addInboxToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 	if !ok {
 		return 0, 0
 	}
-	tx.saveInitialRevision(store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, row.Revision)
+	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(row.Handle)}, row.Revision)
 	b.Inboxes = append(b.Inboxes, row.Handle)
 	return uint64(row.Handle) + 1, configurationBytes + listedBytes*(len(row.People.Access)+len(row.People.Members)+len(row.Capacity.Agents))
 }
@@ -120,7 +120,7 @@ func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 	if !ok {
 		return 0, 0
 	}
-	tx.saveInitialRevision(store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}, row.Revision)
+	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(row.Handle)}, row.Revision)
 	b.Agents = append(b.Agents, store.BaselineAgent{Agent: row.Handle, Status: row.Presence.Status, SinceMs: row.Presence.SinceMs})
 	if row.WrapUpMs != 0 {
 		b.WrappingUp = append(b.WrappingUp, row.Handle)
@@ -132,8 +132,8 @@ func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 // conversations.
 func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int) {
 	const leastItemBytes = 20
-	unclosed := store.Where{Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
-	selection := store.Select(tx.State, unclosed, store.ConversationHandle(max(from, 1)-1), false, math.MaxInt32)
+	unclosed := store.ConversationFilter{Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
+	selection := store.SelectConversations(tx.State, unclosed, store.ConversationHandle(max(from, 1)-1), false, math.MaxInt32)
 	b.Conversations = slices.Grow(b.Conversations, min(room/leastItemBytes, tx.Conversations.Len()))
 	var w store.CodeWriter
 	for size < room {
@@ -149,10 +149,10 @@ func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int
 
 func baselineOf(c *store.Conversation) store.BaselineConversation {
 	at := c.Assignment
-	item := store.BaselineConversation{Conversation: c.Handle, Inbox: c.Inbox, Team: at.Team, Routing: store.RoutingOf(c),
-		Assignee: at.Assignee, Offered: at.Offered, GaveUp: c.GaveUp, Asked: c.Asked, AgainMs: at.AgainMs}
-	if c.Escalated != nil {
-		item.Tried = c.Escalated.Tried
+	item := store.BaselineConversation{Conversation: c.Handle, Inbox: c.Inbox, Team: at.Team, Routing: store.RoutingInputsOf(c),
+		Assignee: at.Assignee, Offered: at.Offered, GaveUp: c.GaveUp, Asked: c.OfferedTo, AgainMs: at.AgainMs}
+	if c.Escalation != nil {
+		item.Tried = c.Escalation.Tried
 	}
 	return item
 }
@@ -162,13 +162,13 @@ func addTeamToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint
 	if !ok {
 		return 0, 0
 	}
-	tx.saveInitialRevision(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, team.Revision)
+	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, team.Revision)
 	item := store.BaselineTeam{Team: team.Handle, Restricted: tx.Cursors.Find(store.CursorKey{Team: team.Handle, Restriction: store.SharedRingRestriction}) != nil}
 	var members []store.Member
 	for seat := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {
-		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
+		m, _ := tx.Members.Lookup(team.Handle, store.AgentHandle(seat.Agent))
 		members = append(members, m)
-		item.Ring = append(item.Ring, store.BaselineMember{Agent: m.Agent, Weight: m.Weight, Skips: m.Skips, CouldBefore: m.CouldBefore,
+		item.Ring = append(item.Ring, store.BaselineMember{Agent: m.Agent, Weight: m.Weight, Skips: m.Skips, CouldBefore: m.WasEligible,
 			Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, LastTurn: m.LastTurn})
 	}
 	size = len(store.Encode(item))
@@ -195,7 +195,7 @@ func totalsOf(s *store.State, members []store.Member) (totals []store.BaselineTo
 	for _, m := range members {
 		total := store.BaselineTotal{Team: m.Team, Agent: m.Agent, FromMs: m.Total.FromMs, Level: m.Total.Level, MoreSkips: m.MoreSkips}
 		if CreditedTurns(s, m) > 0 {
-			for credit := range s.Credits.Of(m.Team) {
+			for credit := range s.Credits.UnspentOfTeam(m.Team) {
 				if credit.Agent == m.Agent {
 					total.Granted = append(total.Granted, credit.Granted)
 				}
@@ -223,8 +223,8 @@ func absencesOf(s *store.State, team store.Team, members []store.Member) (absenc
 }
 
 func chargedTimes(m store.Member) (times []int64) {
-	for n := range len(m.Given) / store.GivenBytes {
-		times = append(times, store.GivenAt(m.Given, n))
+	for n := range len(m.AssignmentTimes) / store.AssignmentTimeBytes {
+		times = append(times, store.AssignmentTimeAt(m.AssignmentTimes, n))
 	}
 	return times
 }
@@ -233,7 +233,7 @@ func chargedTimes(m store.Member) (times []int64) {
 // that exceeds room.
 func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, members []store.Member, room int) (size int) {
 	for i, m := range members {
-		if size += len(m.Given) / store.GivenBytes * (store.GivenBytes + 1); size > room {
+		if size += len(m.AssignmentTimes) / store.AssignmentTimeBytes * (store.AssignmentTimeBytes + 1); size > room {
 			return size
 		}
 		item.Ring[i].GivenMs = chargedTimes(m)
@@ -245,11 +245,11 @@ func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, mem
 		cursor := baselineCursorOf(team, row, members)
 		item.Cursors, size = append(item.Cursors, cursor), size+len(store.Encode(cursor))
 	}
-	for row := range s.Credits.Of(team.Handle) {
+	for row := range s.Credits.UnspentOfTeam(team.Handle) {
 		if size > room {
 			break
 		}
-		offer, open := s.Offers.OfAgent(row.Agent)
+		offer, open := s.Offers.OpenOfAgent(row.Agent)
 		credit := store.BaselineCredit{Agent: row.Agent, Seq: row.Seq, ExpiresMs: row.ExpiresMs, Refund: !row.Decision.IsZero(),
 			Offered: open && offer.Team == row.Team && offer.Credit == row.Seq, Inbox: row.Inbox, Restriction: row.Restriction}
 		item.Credits, size = append(item.Credits, credit), size+len(store.Encode(credit))

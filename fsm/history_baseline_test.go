@@ -59,9 +59,9 @@ func TestBaselineLeavesOutOversizedTeamState(t *testing.T) {
 	h := newHarnessAt(t, 6)
 	h.setUpTeam(30, store.RotationSettings{})
 	for i := range 30 {
-		m, _ := h.state.Members.Of(h.teamHandle("t"), h.agentHandle(i))
+		m, _ := h.state.Members.Lookup(h.teamHandle("t"), h.agentHandle(i))
 		for range MaxRateLimit {
-			m.Given = withAssignmentTime(m.Given, h.nowMs)
+			m.AssignmentTimes = withAssignmentTime(m.AssignmentTimes, h.nowMs)
 		}
 		h.state.Members.Put(m)
 	}

@@ -9,7 +9,7 @@ import (
 
 // numberRecord gives a record its Number.
 func (tx *Tx) numberRecord(rec *store.Record) {
-	if tx.Semantics >= store.CheckableSince {
+	if tx.FeatureLevel >= store.CheckableSince {
 		tx.Events++
 		rec.Number = tx.Events
 	}
@@ -19,7 +19,7 @@ func (tx *Tx) numberRecord(rec *store.Record) {
 // contact has none there, because their owner does not count for the account.
 func (tx *Tx) fillRecordOwner(rec *store.Record) {
 	switch {
-	case tx.Semantics < store.OwnersCheckableSince:
+	case tx.FeatureLevel < store.OwnersCheckableSince:
 	case rec.Event == store.AccountChanged:
 		account, _ := tx.Accounts.Get(rec.Account)
 		rec.Owner = account.Owner
@@ -36,8 +36,8 @@ func (tx *Tx) fillRecordOwner(rec *store.Record) {
 func (tx *Tx) fillRecordFeatureLevel(rec *store.Record) {
 	switch rec.Event {
 	case store.TeamChanged, store.RotationResorted, store.RoutingBaseline, store.ClusterUpgraded, store.OutgoingPaused:
-		if tx.Semantics >= FairShareSince {
-			rec.FeatureLevel = tx.Semantics
+		if tx.FeatureLevel >= FairShareSince {
+			rec.FeatureLevel = tx.FeatureLevel
 		}
 	default:
 	}
@@ -49,7 +49,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	if !rec.HasRouting() {
 		return
 	}
-	rec.Routing = store.RoutingOf(c)
+	rec.Routing = store.RoutingInputsOf(c)
 	if d := rec.Decision; d != nil && (rec.Event == store.OfferMade || d.Turn && d.Kind != store.DecidedOffer) {
 		rec.Routing.Paused = tx.paused
 	}
@@ -59,7 +59,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	case store.TurnRefunded:
 		if turn, _ := tx.Records.ByID(rec.Refunds); turn.Decision != nil {
 			rec.Team, rec.Routing.Refunded = turn.Team, turn.Decision.Restriction // c may be in another team by now
-			if team, _ := tx.Teams.Get(turn.Team); tx.Semantics >= 7 && team.Rate.Limits() && turn.Decision.Assignee != turn.Decision.Before {
+			if team, _ := tx.Teams.Get(turn.Team); tx.FeatureLevel >= 7 && team.Rate.HasLimits() && turn.Decision.Assignee != turn.Decision.PreviousAssignee {
 				rec.Routing.ChargedMs = turn.TimeMs
 			}
 		}
@@ -72,8 +72,8 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 // if it does not list them as skipped: all members of a ring that has no cursor, and otherwise
 // those with a planned skip.
 func withPausedMembers(s *store.State, team store.Team, c *store.Conversation, ch turnPick) turnPick {
-	if ch.Found && s.Semantics >= store.CheckableSince && (lacksCursor(s, ch.cursor) || s.Members.Skipping.Len() > 0) {
-		ch.paused = store.PausedMembers(s, store.OverrideOf(c).Over(team), c, lacksCursor(s, ch.cursor))
+	if ch.Found && s.FeatureLevel >= store.CheckableSince && (lacksCursor(s, ch.cursor) || s.Members.Skipping.Len() > 0) {
+		ch.paused = store.PausedMembers(s, store.PolicyOverrideOf(c).ApplyTo(team), c, lacksCursor(s, ch.cursor))
 	}
 	return ch
 }
@@ -83,16 +83,16 @@ const textsSince = 6
 
 // storeRecord appends a record to the event history; see Records.add. Free text goes to Texts, or
 // nowhere if the contact is already erased.
-func (tx *Tx) storeRecord(rec *store.Record) (store.Position, []byte) {
-	if tx.Semantics < textsSince || !store.HasText(rec) {
+func (tx *Tx) storeRecord(rec *store.Record) (store.RecordPosition, []byte) {
+	if tx.FeatureLevel < textsSince || !store.HasFreeText(rec) {
 		return tx.Records.Add(rec)
 	}
-	text := store.Text{Record: rec.ID, Contact: rec.Contact, Reason: rec.Reason, Tags: rec.Tags, Note: rec.Note}
+	text := store.RecordText{Record: rec.ID, Contact: rec.Contact, Reason: rec.Reason, Tags: rec.Tags, Note: rec.Note}
 	if !store.IsErased(&tx.Contacts, rec.Contact) {
 		tx.Texts.Put(text)
 	}
-	store.Text{}.PutInto(rec)
-	defer text.PutInto(rec) // rules still need the tags
+	store.RecordText{}.CopyInto(rec)
+	defer text.CopyInto(rec) // rules still need the tags
 	return tx.Records.Add(rec)
 }
 
@@ -104,15 +104,15 @@ func Redact(s *store.State, rec store.Record) store.Record {
 
 // saveRevision saves a resource's current configuration as its newest revision. emit calls it for
 // every change event, so commands must store the row before they emit.
-func (tx *Tx) saveRevision(resource store.Subject, event store.RecordID) {
-	row, ok := store.PresentRevisionWith(tx.State, resource, tx.seatBudget.listed)
+func (tx *Tx) saveRevision(resource store.ResourceRef, event store.RecordID) {
+	row, ok := store.CurrentRevisionWithSeats(tx.State, resource, tx.seatBudget.listed)
 	if !ok {
 		return
 	}
 	row.Revision, row.TimeMs, row.Actor, row.Via = tx.Seq, tx.NowMs, tx.actor, tx.via
-	if tx.Semantics >= store.CheckableSince && store.AffectsRouting(resource.Noun) {
+	if tx.FeatureLevel >= store.CheckableSince && store.AffectsRouting(resource.Kind) {
 		row.Event = event
-		if resource.Noun == store.NounTeam {
+		if resource.Kind == store.ResourceTeam {
 			if ring := tx.ringOrder(store.TeamHandle(resource.Handle)); !slices.Equal(ring, row.Seats) {
 				row.Ring = ring
 			}
@@ -124,11 +124,11 @@ func (tx *Tx) saveRevision(resource store.Subject, event store.RecordID) {
 
 // saveInitialRevision saves the initial revision of a resource that was created without a change
 // event, such as a contact created by a message. Call it before changing the resource.
-func (tx *Tx) saveInitialRevision(resource store.Subject, revision uint64) {
-	if _, kept := store.First(tx.Revisions.Of(resource)); kept || revision == 0 {
+func (tx *Tx) saveInitialRevision(resource store.ResourceRef, revision uint64) {
+	if _, kept := store.First(tx.Revisions.OfResource(resource)); kept || revision == 0 {
 		return
 	}
-	if row, ok := store.PresentRevision(tx.State, resource); ok {
+	if row, ok := store.CurrentRevision(tx.State, resource); ok {
 		row.Revision = revision
 		tx.Revisions.Put(row)
 	}
@@ -139,7 +139,7 @@ func (tx *Tx) saveInitialRevision(resource store.Subject, revision uint64) {
 func (tx *Tx) ringOrder(handle store.TeamHandle) []store.AgentHandle {
 	team, _ := tx.Teams.Get(handle)
 	ring, moved := tx.Members.Ring(handle), tx.seatBudget.moved
-	before, _ := tx.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(handle)}, tx.Seq)
+	before, _ := tx.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(handle)}, tx.Seq)
 	list := make([]store.AgentHandle, 0, team.Members+1)
 	if moved == 0 || before.Event.IsZero() || team.Rotation.Order == store.OrderLeastRecent {
 		for seat := range ring.After(rotation.Key{}) {
@@ -149,7 +149,7 @@ func (tx *Tx) ringOrder(handle store.TeamHandle) []store.AgentHandle {
 	}
 
 	list = append(list, before.RingOrder()...)
-	m, joined := tx.Members.Of(handle, moved)
+	m, joined := tx.Members.Lookup(handle, moved)
 	if !joined {
 		return slices.DeleteFunc(list, func(agent store.AgentHandle) bool { return agent == moved })
 	}

@@ -15,9 +15,9 @@ import (
 )
 
 // revisionsOf returns the numbers of the revisions of a thing, the oldest first.
-func (h *harness) revisionsOf(resource store.Subject) []uint64 {
+func (h *harness) revisionsOf(resource store.ResourceRef) []uint64 {
 	var list []uint64
-	for r := range h.state.Revisions.Of(resource) {
+	for r := range h.state.Revisions.OfResource(resource) {
 		list = append(list, r.Revision)
 	}
 	return list
@@ -28,43 +28,43 @@ func (h *harness) revisionsOf(resource store.Subject) []uint64 {
 // not tell of it, or tells of it before it has put the row, is found.
 func checkRevisions(t *testing.T, s *store.State) {
 	t.Helper()
-	newest := map[store.Subject]store.Revision{}
+	newest := map[store.ResourceRef]store.Revision{}
 	for r := range s.Revisions.All() {
-		newest[store.Subject{Noun: r.Noun, Handle: r.Handle}] = r
+		newest[store.ResourceRef{Kind: r.Kind, Handle: r.Handle}] = r
 	}
 	for a := range s.Agents.All() {
-		if _, kept := newest[store.Subject{Noun: store.NounAgent, Handle: uint64(a.Handle)}]; !kept {
+		if _, kept := newest[store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(a.Handle)}]; !kept {
 			t.Errorf("agent %s has no revision", a.ID)
 		}
 	}
 	for team := range s.Teams.All() {
-		if _, kept := newest[store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}]; !kept {
+		if _, kept := newest[store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}]; !kept {
 			t.Errorf("team %s has no revision", team.ID)
 		}
 	}
 	for inbox := range s.Inboxes.All() {
-		if _, kept := newest[store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}]; !kept {
+		if _, kept := newest[store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(inbox.Handle)}]; !kept {
 			t.Errorf("inbox %s has no revision", inbox.ID)
 		}
 	}
 	for resource, r := range newest {
-		now, _ := store.PresentRevision(s, resource)
-		if resource.Noun == store.NounAgent { // its number rises with its presence, too
+		now, _ := store.CurrentRevision(s, resource)
+		if resource.Kind == store.ResourceAgent { // its number rises with its presence, too
 			now.Row, r.Row = withoutRevision(t, now), withoutRevision(t, r)
 		}
 		if !bytes.Equal(now.Row, r.Row) || !slices.Equal(now.Seats, r.Seats) {
 			stored, _ := cbor.Diagnose([]byte(r.Row))
 			current, _ := cbor.Diagnose([]byte(now.Row))
 			t.Errorf("%s %q changed without a new revision. If the field that differs (shown by its cbor number) is not configuration, "+
-				"zero it in PresentRevisionWith in fsm/store/revision.go:\nrevision: %s, members %v\ncurrent:  %s, members %v",
-				resource.Noun, resource.Name(s), stored, r.Seats, current, now.Seats)
+				"zero it in CurrentRevisionWithSeats in fsm/store/revision.go:\nrevision: %s, members %v\ncurrent:  %s, members %v",
+				resource.Kind, resource.ID(s), stored, r.Seats, current, now.Seats)
 		}
 	}
 }
 
 func withoutRevision(t *testing.T, r store.Revision) []byte {
 	t.Helper()
-	row, err := store.RowOf[store.Agent](r)
+	row, err := store.DecodeRevisionRow[store.Agent](r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
 	agent, _ := h.state.Agents.ByID(agentID(0))
-	resource := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
+	resource := store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}
 	made := h.revisionsOf(resource)
 
 	h.mustApply(setAvailable(0), putAgent(0))
@@ -88,22 +88,22 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 	h.nowMs += 5000
 	h.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
 	var list []store.Revision
-	for r := range h.state.Revisions.Of(resource) {
+	for r := range h.state.Revisions.OfResource(resource) {
 		list = append(list, r)
 	}
 	if len(list) != 2 || list[1].Revision != h.state.Seq || list[1].TimeMs != h.nowMs || list[1].Actor != "agent:x" {
 		t.Fatalf("%+v, want a second one of item %d by agent:x", list, h.state.Seq)
 	}
 	for i, want := range []string{string(agentID(0)), "Ann"} {
-		row, err := store.RowOf[store.Agent](list[i])
+		row, err := store.DecodeRevisionRow[store.Agent](list[i])
 		if err != nil || row.Name != want || !reflect.DeepEqual(row.Presence, store.Presence{}) {
 			t.Errorf("%+v, %v: want the name %s and no presence", row, err, want)
 		}
 	}
-	if r, ok := h.state.Revisions.InForce(resource, h.state.Seq-1); !ok || r.Revision != list[0].Revision {
+	if r, ok := h.state.Revisions.CurrentAt(resource, h.state.Seq-1); !ok || r.Revision != list[0].Revision {
 		t.Errorf("%+v, %v was in force before the change", r, ok)
 	}
-	if r, ok := h.state.Revisions.InForce(resource, list[0].Revision-1); ok {
+	if r, ok := h.state.Revisions.CurrentAt(resource, list[0].Revision-1); ok {
 		t.Errorf("%+v was in force before there was anything", r)
 	}
 	checkRevisions(t, h.state)
@@ -119,7 +119,7 @@ func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
 	team, _ := h.state.Teams.ByID("t")
 	var counts []int
 	var last store.Revision
-	for r := range h.state.Revisions.Of(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}) {
+	for r := range h.state.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}) {
 		counts, last = append(counts, len(r.Seats)), r
 	}
 	seven, _ := h.state.Agents.ByID(agentID(7))
@@ -139,7 +139,7 @@ func TestOldRevisionsAreDropped(t *testing.T) {
 	}
 	for id, want := range map[store.InboxID]int{"h": 1, "i": store.MaxRevisions, "j": 1} {
 		inbox, _ := h.state.Inboxes.ByID(id)
-		resource := store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}
+		resource := store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(inbox.Handle)}
 		got := h.revisionsOf(resource)
 		if len(got) != want {
 			t.Errorf("%d revisions of %s, want %d", len(got), id, want)
@@ -147,8 +147,8 @@ func TestOldRevisionsAreDropped(t *testing.T) {
 		if id != "i" {
 			continue
 		}
-		oldest, _ := store.First(h.state.Revisions.Of(resource))
-		if row, err := store.RowOf[store.Inbox](oldest); err != nil || row.Name != "I5" {
+		oldest, _ := store.First(h.state.Revisions.OfResource(resource))
+		if row, err := store.DecodeRevisionRow[store.Inbox](oldest); err != nil || row.Name != "I5" {
 			t.Errorf("the oldest is %q, %v; want I5", row.Name, err)
 		}
 	}
@@ -162,14 +162,14 @@ func TestRevisionsOfContacts(t *testing.T) {
 	h.setUpTeam(1, store.RotationSettings{})
 	h.mustApply(ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "ann", MintedID: "c1"})
 	contact, _ := h.state.Contacts.ByID("ann")
-	resource := store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}
+	resource := store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}
 	if got := h.revisionsOf(resource); got != nil {
 		t.Fatalf("a contact that nobody has changed has revisions %v", got)
 	}
 	h.mustApply(PutContact{ID: "ann", Name: "Ann B", Addresses: []string{"+1", "+2"}})
 	var list []store.Contact
-	for r := range h.state.Revisions.Of(resource) {
-		row, err := store.RowOf[store.Contact](r)
+	for r := range h.state.Revisions.OfResource(resource) {
+		row, err := store.DecodeRevisionRow[store.Contact](r)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -184,7 +184,7 @@ func TestRevisionsOfContacts(t *testing.T) {
 	checkRevisions(t, h.state)
 
 	other := h.state.Revisions.Len()
-	h.state.Revisions.DeleteOf(resource)
+	h.state.Revisions.DeleteOfResource(resource)
 	if got := h.revisionsOf(resource); got != nil || h.state.Revisions.Len() != other-2 {
 		t.Fatalf("erased, it has revisions %v, and %d of %d are left", got, h.state.Revisions.Len(), other)
 	}
@@ -194,8 +194,8 @@ func TestRevisionsOfContacts(t *testing.T) {
 func TestRevisionsOfGroups(t *testing.T) {
 	h := newHarness(t)
 	h.state.Groups.Put(store.Group{Handle: 9, ID: "g", Name: "G", Members: []store.AgentHandle{3, 4}, Revision: 12})
-	r, ok := store.PresentRevision(h.state, store.Subject{Noun: store.NounGroup, Handle: 9})
-	row, err := store.RowOf[store.Group](r)
+	r, ok := store.CurrentRevision(h.state, store.ResourceRef{Kind: store.ResourceGroup, Handle: 9})
+	row, err := store.DecodeRevisionRow[store.Group](r)
 	if !ok || err != nil || row.Name != "G" || len(row.Members) != 2 || r.Revision != 12 {
 		t.Fatalf("%+v, %v, %v", row, ok, err)
 	}
@@ -208,8 +208,8 @@ func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
 	h.setUpTeam(1, store.RotationSettings{})
 	h.state.Revisions = store.NewRevisions()
 	agent, _ := h.state.Agents.ByID(agentID(0))
-	resource := store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}
-	if r, ok := store.PresentRevision(h.state, resource); !ok || r.Revision != agent.Revision || r.Actor != "" {
+	resource := store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}
+	if r, ok := store.CurrentRevision(h.state, resource); !ok || r.Revision != agent.Revision || r.Actor != "" {
 		t.Fatalf("%+v, %v, want what there is, by nobody known", r, ok)
 	}
 	h.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})
@@ -230,7 +230,7 @@ func TestArchivedRevisions(t *testing.T) {
 	}
 	h.mustApplyAll(append(commands, group, PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(500)}, {Group: "g"}}}))
 	team, _ := h.state.Teams.ByID("t")
-	resource := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}
+	resource := store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}
 
 	var want []store.Revision
 	dice := rand.New(rand.NewPCG(1, 1))
@@ -238,7 +238,7 @@ func TestArchivedRevisions(t *testing.T) {
 		agent := agentID([]int{0, members - 1, dice.IntN(500)}[dice.IntN(3)])
 		for _, change := range []Command{DeleteGroupMember{Group: "g", Agent: agent}, PutGroupMember{Group: "g", Agent: agent}} {
 			h.mustApply(change)
-			r, _ := h.state.Revisions.InForce(resource, h.state.Seq)
+			r, _ := h.state.Revisions.CurrentAt(resource, h.state.Seq)
 			var ring []store.AgentHandle
 			for seat := range h.state.Members.Ring(team.Handle).After(rotation.Key{}) {
 				ring = append(ring, store.AgentHandle(seat.Agent))
@@ -257,11 +257,11 @@ func TestArchivedRevisions(t *testing.T) {
 	for _, s := range []*store.State{h.state, restored} {
 		for _, r := range want {
 			rec, _ := s.Records.ByID(r.Event)
-			if got, ok := s.Revisions.MadeBy(rec); !ok || !bytes.Equal(store.Encode(got), store.Encode(r)) {
+			if got, ok := s.Revisions.ReportedBy(rec); !ok || !bytes.Equal(store.Encode(got), store.Encode(r)) {
 				t.Fatalf("revision %d has changed, or is gone", r.Revision)
 			}
 		}
-		if n := len(slices.Collect(s.Revisions.Of(resource))); n != store.MaxRevisions || *s.Revisions.Bytes != *h.state.Revisions.Bytes {
+		if n := len(slices.Collect(s.Revisions.OfResource(resource))); n != store.MaxRevisions || *s.Revisions.Bytes != *h.state.Revisions.Bytes {
 			t.Errorf("%d revisions are listed, and the archive has %d bytes", n, *s.Revisions.Bytes)
 		}
 	}
@@ -274,7 +274,7 @@ func TestArchivedRevisions(t *testing.T) {
 	for range 20 {
 		h.apply()
 	}
-	if _, kept := h.state.Revisions.InForce(resource, want[0].Revision); kept || *h.state.Revisions.Bytes != 0 {
+	if _, kept := h.state.Revisions.CurrentAt(resource, want[0].Revision); kept || *h.state.Revisions.Bytes != 0 {
 		t.Errorf("the events have expired, but the archive has %d bytes", *h.state.Revisions.Bytes)
 	}
 }

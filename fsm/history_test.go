@@ -36,7 +36,7 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 	alterations := map[string]func(s *store.State){
 		"a bit of the oldest segment": func(s *store.State) {
 			oldest := &s.Records.Full[0]
-			*oldest = store.CompressSegment(store.Segment{First: oldest.First, Data: flip(oldest.Whole(new([]byte)), store.SegmentBytes/2)})
+			*oldest = store.CompressSegment(store.Segment{First: oldest.First, Data: flip(oldest.ReadAll(new([]byte)), store.SegmentBytes/2)})
 		},
 		"a bit of the newest segment": func(s *store.State) { s.Records.Tail.Data = flip(s.Records.Tail.Data, 0) },
 		"a missing segment":           func(s *store.State) { s.Records.Full = s.Records.Full[1:] },
@@ -45,15 +45,15 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 		"an extra byte":               func(s *store.State) { s.Records.Tail.Data = append(bytes.Clone(s.Records.Tail.Data), 9) },
 		"the id of a segment":         func(s *store.State) { s.Records.Tail.First.N++ },
 		"the chain":                   func(s *store.State) { s.Chain[0]++ },
-		"the start of the chain":      func(s *store.State) { s.Forgotten.Chain[0]++ },
+		"the start of the chain":      func(s *store.State) { s.Deleted.Chain[0]++ },
 	}
 	h := newHarness(t)
 	h.setUpTeam(40, store.RotationSettings{})
 	h.state.Settings.RecordBytes = 3 * store.SegmentBytes
 	h.fillSegments(5)
 	for _, deleted := range []uint64{0, 2} {
-		if h.state.Forgotten.Segments != deleted {
-			t.Fatalf("%d segments are deleted, want %d", h.state.Forgotten.Segments, deleted)
+		if h.state.Deleted.Segments != deleted {
+			t.Fatalf("%d segments are deleted, want %d", h.state.Deleted.Segments, deleted)
 		}
 		for reader, err := range chainErrors(t, h.state) {
 			if err != nil {
@@ -70,7 +70,7 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 				}
 			}
 		}
-		h.nowMs += store.KeyLifeMs + 1
+		h.nowMs += store.KeyLifetimeMs + 1
 		h.apply()
 	}
 }
@@ -102,30 +102,30 @@ func TestChangedSince(t *testing.T) {
 func TestHappenedSince(t *testing.T) {
 	h := newHarness(t)
 	h.createMarkedContacts()
-	before := h.state.Records.Newest()
-	if store.HappenedSince(h.state, before, store.ContactErased) {
+	before := h.state.Records.NewestRecordID()
+	if store.HasEventSince(h.state, before, store.ContactErased) {
 		t.Error("nobody has been erased yet")
 	}
 	h.mustApply(EraseContact{"x"})
-	erased := h.state.Records.Newest()
+	erased := h.state.Records.NewestRecordID()
 	for rec := range h.state.Records.From(store.RecordID{}) {
 		want := false
 		for later := range h.state.Records.From(rec.ID) {
 			want = want || later.ID != rec.ID && later.Event == store.ContactErased
 		}
-		if got := store.HappenedSince(h.state, rec.ID, store.TokenRevoked, store.ContactErased); got != want {
+		if got := store.HasEventSince(h.state, rec.ID, store.TokenRevoked, store.ContactErased); got != want {
 			t.Errorf("behind %v: %v, want %v", rec.ID, got, want)
 		}
 	}
-	if store.HappenedSince(h.state, before, store.TokenRevoked) {
+	if store.HasEventSince(h.state, before, store.TokenRevoked) {
 		t.Error("no token was revoked")
 	}
 	h.fillSegments(3)
-	if !store.HappenedSince(h.state, before, store.ContactErased) || store.HappenedSince(h.state, erased, store.ContactErased) {
+	if !store.HasEventSince(h.state, before, store.ContactErased) || store.HasEventSince(h.state, erased, store.ContactErased) {
 		t.Error("segments later it is found no more, or twice")
 	}
-	store.ForgetOldest(&h.state.Records, false)
-	if !store.HappenedSince(h.state, before, store.TokenRevoked) {
+	store.DeleteOldestSegment(&h.state.Records, false)
+	if !store.HasEventSince(h.state, before, store.TokenRevoked) {
 		t.Error("what was forgotten may have told of anything")
 	}
 }
@@ -135,7 +135,7 @@ func uncompressedClone(s *store.State) *store.State {
 	plain := s.Clone()
 	plain.Records.Full = nil
 	for _, full := range s.Records.Full {
-		plain.Records.Full = append(plain.Records.Full, store.Segment{First: full.First, FirstMs: full.FirstMs, Data: full.Whole(new([]byte))})
+		plain.Records.Full = append(plain.Records.Full, store.Segment{First: full.First, FirstMs: full.FirstMs, Data: full.ReadAll(new([]byte))})
 	}
 	return plain
 }
@@ -148,7 +148,7 @@ func TestCompressedHistoryReadsBack(t *testing.T) {
 	h.setUpTeam(3, store.RotationSettings{})
 	h.mustApply(setAvailable(0), PutHistoryRetention{Days: 7})
 	written := slices.Collect(h.state.Records.From(store.RecordID{}))
-	for round := 0; h.state.Forgotten.Segments < 2; round++ {
+	for round := 0; h.state.Deleted.Segments < 2; round++ {
 		h.nowMs += store.DayMs / 16
 		items := make([]Item, 1+random.IntN(80))
 		for k := range items {
@@ -181,7 +181,7 @@ func TestCompressedHistoryReadsBack(t *testing.T) {
 func checkReaders(t *testing.T, s *store.State, written []store.Record, random *rand.Rand) {
 	t.Helper()
 	r := &s.Records
-	gone, _ := slices.BinarySearchFunc(written, s.Forgotten.Last.Next(), func(rec store.Record, id store.RecordID) int { return rec.ID.Compare(id) })
+	gone, _ := slices.BinarySearchFunc(written, s.Deleted.Last.Next(), func(rec store.Record, id store.RecordID) int { return rec.ID.Compare(id) })
 	want := written[gone:]
 	if !slices.EqualFunc(slices.Collect(r.From(store.RecordID{})), want, store.SameRow) {
 		t.Fatalf("entry %d: the history differs from the %d records written", s.Index, len(want))
@@ -201,10 +201,10 @@ func checkReaders(t *testing.T, s *store.State, written []store.Record, random *
 		i := random.IntN(len(want))
 		back := slices.Clone(want[max(i-steps, 0):i])
 		slices.Reverse(back)
-		if !startsWith(r.From(want[i].ID), want[i:min(i+steps, len(want))]) || !startsWith(r.Back(want[i].ID), back) {
+		if !startsWith(r.From(want[i].ID), want[i:min(i+steps, len(want))]) || !startsWith(r.Before(want[i].ID), back) {
 			t.Fatalf("entry %d: the records around %s differ", s.Index, want[i].ID)
 		}
-		if ms := r.TimeOf(want[i].Seq); ms != want[i].TimeMs {
+		if ms := r.TimeOfSeq(want[i].Seq); ms != want[i].TimeMs {
 			t.Fatalf("entry %d: item %d has the time %d, want %d", s.Index, want[i].Seq, ms, want[i].TimeMs)
 		}
 	}
@@ -250,7 +250,7 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 	}
 	var want []store.Record
 	for rec := range h.state.Records.From(store.RecordID{}) {
-		if rec.Decision == nil && !store.SketchedEvents[rec.Event] {
+		if rec.Decision == nil && !store.PartiallyDecodedEvents[rec.Event] {
 			continue
 		}
 		kept := store.Record{ID: rec.ID, Seq: rec.Seq, TimeMs: rec.TimeMs, Event: rec.Event, Conversation: rec.Conversation, Agent: rec.Agent, Team: rec.Team, Inbox: rec.Inbox, Actor: rec.Actor}
@@ -258,10 +258,10 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 			kept.Automatic = rec.Automatic
 		}
 		if kept.Routing.Override.Strategy = rec.Routing.Override.Strategy; rec.MessageID != "" {
-			kept.MessageID = store.SketchedMessage
+			kept.MessageID = store.PlaceholderMessageID
 		}
 		if d := rec.Decision; d != nil {
-			kept.Decision = &store.Decision{Kind: d.Kind, Assignee: d.Assignee, Before: d.Before, Turn: d.Turn, Passed: d.Passed, Cause: d.Cause,
+			kept.Decision = &store.Decision{Kind: d.Kind, Assignee: d.Assignee, PreviousAssignee: d.PreviousAssignee, Turn: d.Turn, Skipped: d.Skipped, Cause: d.Cause,
 				Trigger: d.Trigger, Notes: d.Notes}
 		}
 		want = append(want, kept)
@@ -272,13 +272,13 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 			after = want[from-1].ID
 		}
 		i := from
-		for rec := range store.Sketches(&h.state.Records, after) {
+		for rec := range store.PartialRecords(&h.state.Records, after) {
 			got := *rec
 			if d := got.Decision; d != nil {
 				one := *d
-				one.Passed, one.Notes = slices.Clone(d.Passed), store.OrNil(slices.Clone(d.Notes))
-				if got.Decision = &one; len(one.Passed) == 0 {
-					one.Passed = nil
+				one.Skipped, one.Notes = slices.Clone(d.Skipped), store.NilIfEmpty(slices.Clone(d.Notes))
+				if got.Decision = &one; len(one.Skipped) == 0 {
+					one.Skipped = nil
 				}
 			}
 			if i >= len(want) || !reflect.DeepEqual(got, want[i]) {
@@ -293,10 +293,10 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 }
 
 // searchPassedOver returns what a search finds, a page of `most` records at a time.
-func searchPassedOver(s *store.State, q store.PassedOverSearch) (list []string, pages int) {
+func searchPassedOver(s *store.State, q store.SkipSearch) (list []string, pages int) {
 	for {
 		pages++
-		q.From = q.Each(s, func(rec store.Record, p store.PassedOver) { list = append(list, fmt.Sprint(rec.ID, p.Verdict)) })
+		q.From = q.Each(s, func(rec store.Record, p store.SkippedMember) { list = append(list, fmt.Sprint(rec.ID, p.Verdict)) })
 		if q.From.IsZero() {
 			return list, pages
 		}
@@ -304,12 +304,12 @@ func searchPassedOver(s *store.State, q store.PassedOverSearch) (list []string, 
 }
 
 // searchPassedOverNaively is the naive search.
-func searchPassedOverNaively(s *store.State, q store.PassedOverSearch) (list []string) {
+func searchPassedOverNaively(s *store.State, q store.SkipSearch) (list []string) {
 	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.Decision == nil || rec.TimeMs < q.SinceMs || q.UntilMs > 0 && rec.TimeMs >= q.UntilMs {
 			continue
 		}
-		for _, p := range rec.Decision.Passed {
+		for _, p := range rec.Decision.Skipped {
 			if p.Agent == q.Agent {
 				list = append(list, fmt.Sprint(rec.ID, p.Verdict))
 			}
@@ -338,23 +338,23 @@ func TestPassedOverSearch(t *testing.T) {
 	restored := restoreSnapshot(t, snapshotBytes(t, h.state))
 	for i := range 4 {
 		row, _ := h.state.Agents.ByID(agentID(i))
-		for _, q := range []store.PassedOverSearch{
+		for _, q := range []store.SkipSearch{
 			{SinceMs: 0}, {SinceMs: moments[100]}, {SinceMs: moments[100] + 1}, {SinceMs: moments[99], UntilMs: moments[400]},
 			{SinceMs: moments[len(moments)-1]}, {SinceMs: h.nowMs + 1}, {UntilMs: moments[0]},
 		} {
 			q.Agent = row.Handle
 			want := searchPassedOverNaively(h.state, q)
-			for _, q.Most = range []int{50, 100_000} {
+			for _, q.Limit = range []int{50, 100_000} {
 				if got, _ := searchPassedOver(h.state, q); !slices.Equal(got, want) {
 					t.Errorf("%+v finds %d, not %d", q, len(got), len(want))
 				}
-				if got, pages := searchPassedOver(restored, q); !slices.Equal(got, want) || q.Most > 10_000 && pages != 1 {
+				if got, pages := searchPassedOver(restored, q); !slices.Equal(got, want) || q.Limit > 10_000 && pages != 1 {
 					t.Errorf("%+v finds %d, not %d, in %d pages after a restore", q, len(got), len(want), pages)
 				}
 			}
 		}
 	}
-	if want := searchPassedOverNaively(h.state, store.PassedOverSearch{Agent: 0}); len(want) > 0 {
+	if want := searchPassedOverNaively(h.state, store.SkipSearch{Agent: 0}); len(want) > 0 {
 		t.Errorf("nobody was passed over: %v", want)
 	}
 }
@@ -372,13 +372,13 @@ func TestPeekedRecordMatchesDecoded(t *testing.T) {
 		t.Errorf("%+v, %v", d, err)
 	}
 	for agent := range store.AgentHandle(50) {
-		if named := agent == 9 || agent == 10; p.Passes(agent) != named {
+		if named := agent == 9 || agent == 10; p.SkipsAgent(agent) != named {
 			t.Errorf("agent %d: %v", agent, !named)
 		}
 	}
 	for n := range packed {
 		short, _ := store.PeekRecord(packed[:n])
-		short.Passes(9)
+		short.SkipsAgent(9)
 	}
 	for key, field := range map[int]string{store.RecordTimeKey: "TimeMs", store.RecordDecisionKey: "Decision"} {
 		f, _ := reflect.TypeFor[store.Record]().FieldByName(field)
@@ -391,20 +391,20 @@ func TestPeekedRecordMatchesDecoded(t *testing.T) {
 // checkAssignmentEvents follows the subscription assignment.changed from one state to a later one.
 // Each event must continue from the previous assignee, and the last must match the conversation.
 func checkAssignmentEvents(t interface{ Fatalf(string, ...any) }, before, after *store.State) {
-	if before.Semantics < erasedLeadKeptSince {
+	if before.FeatureLevel < erasedLeadKeptSince {
 		return
 	}
-	filter := store.WantedEvents{Assignments: true}
+	filter := store.EventFilter{Assignments: true}
 	assignees := map[store.ConversationHandle]store.AgentHandle{}
 	for c := range before.Conversations.All() {
 		assignees[c.Handle] = c.Assignment.Assignee
 	}
-	for rec := range after.Records.From(before.Records.Newest().Next()) {
+	for rec := range after.Records.From(before.Records.NewestRecordID().Next()) {
 		if !filter.Matches(&rec) {
 			continue
 		}
-		if was := assignees[rec.Conversation]; rec.Decision.Before != was {
-			t.Fatalf("%s %s of conversation %d has the previous assignee %d, want %d: %+v", rec.ID, rec.Event, rec.Conversation, rec.Decision.Before, was, rec.Decision)
+		if was := assignees[rec.Conversation]; rec.Decision.PreviousAssignee != was {
+			t.Fatalf("%s %s of conversation %d has the previous assignee %d, want %d: %+v", rec.ID, rec.Event, rec.Conversation, rec.Decision.PreviousAssignee, was, rec.Decision)
 		}
 		assignees[rec.Conversation] = rec.Decision.Assignee
 	}
@@ -419,7 +419,7 @@ func checkAssignmentEvents(t interface{ Fatalf(string, ...any) }, before, after 
 func TestErasureKeepsTheAssigneeOfALead(t *testing.T) {
 	for level, want := range map[uint32]store.AgentID{erasedLeadKeptSince - 1: "", erasedLeadKeptSince: agentID(0)} {
 		h := newSalesHarness(t, PutTeam{})
-		h.state.Semantics = level
+		h.state.FeatureLevel = level
 		before := h.state.Clone()
 		h.openLead("lead", "p")
 		h.wantAssignee("lead", agentID(0), store.StatusOpen)

@@ -46,15 +46,15 @@ type DeleteInboxMember struct {
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c PutInboxAccess) Check() error { return checkInboxEntry(c.Inbox, c.Agent) }
+// Validate implements Command.
+func (c PutInboxAccess) Validate() error { return checkInboxEntry(c.Inbox, c.Agent) }
 
-// Check implements Command.
-func (c DeleteInboxAccess) Check() error {
-	var check store.Checker
-	check.ID("/inbox", string(c.Inbox))
-	check.ID("/agent", string(c.Agent))
-	check.OneOf("/conversations", c.Conversations, toRequeue, toKeep)
+// Validate implements Command.
+func (c DeleteInboxAccess) Validate() error {
+	var check store.Validator
+	check.CheckID("/inbox", string(c.Inbox))
+	check.CheckID("/agent", string(c.Agent))
+	check.CheckOneOf("/conversations", c.Conversations, toRequeue, toKeep)
 	return check.Err()
 }
 
@@ -66,11 +66,11 @@ func (c DeleteInboxAccess) withoutDefaults() Command {
 	return c
 }
 
-// Check implements Command.
-func (c PutInboxMember) Check() error { return checkInboxEntry(c.Inbox, c.Agent) }
+// Validate implements Command.
+func (c PutInboxMember) Validate() error { return checkInboxEntry(c.Inbox, c.Agent) }
 
-// Check implements Command.
-func (c DeleteInboxMember) Check() error { return checkInboxEntry(c.Inbox, c.Agent) }
+// Validate implements Command.
+func (c DeleteInboxMember) Validate() error { return checkInboxEntry(c.Inbox, c.Agent) }
 
 func (c PutInboxAccess) apply(tx *Tx) (store.Result, error) {
 	return tx.putInboxListEntry(c.Inbox, c.Agent, store.ListAccess)
@@ -83,7 +83,7 @@ func (c DeleteInboxAccess) apply(tx *Tx) (store.Result, error) {
 	}
 	inbox, agent, _ := tx.findInboxAndAgent(c.Inbox, c.Agent)
 	if !store.AgentHasAccess(tx.State, inbox, agent.Handle) { // the agent may still have access through a group
-		tx.startJob(store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, OfContact: store.OfContact{Inbox: inbox.Handle}, Because: store.InboxChanged})
+		tx.startJob(store.Job{Kind: store.JobRequeue, Agent: agent.Handle, Inbox: inbox.Handle, Trigger: store.InboxChanged})
 	}
 	return result, nil
 }
@@ -97,9 +97,9 @@ func (c DeleteInboxMember) apply(tx *Tx) (store.Result, error) {
 }
 
 func checkInboxEntry(inbox store.InboxID, agent store.AgentID) error {
-	var check store.Checker
-	check.ID("/inbox", string(inbox))
-	check.ID("/agent", string(agent))
+	var check store.Validator
+	check.CheckID("/inbox", string(inbox))
+	check.CheckID("/agent", string(agent))
 	return check.Err()
 }
 
@@ -108,13 +108,13 @@ func (tx *Tx) putInboxListEntry(id store.InboxID, agentID store.AgentID, list st
 	if err != nil {
 		return store.Result{}, err
 	}
-	row, result := inbox, store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(inbox.Handle)}}
+	row, result := inbox, store.Result{Subject: store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(inbox.Handle)}}
 	entries := row.People.Roster(list)
-	if !slices.Contains(*entries, store.Participant{Agent: agent.Handle}) {
+	if !slices.Contains(*entries, store.RosterEntry{Agent: agent.Handle}) {
 		if len(*entries) >= store.MaxMembers {
 			return store.Result{}, store.Reject(store.ListFull, "the %s list of inbox %q already has the maximum of %d entries; use a group instead", list, inbox.ID, len(*entries))
 		}
-		*entries = append(slices.Clip(*entries), store.Participant{Agent: agent.Handle})
+		*entries = append(slices.Clip(*entries), store.RosterEntry{Agent: agent.Handle})
 		tx.putInbox(row, inbox)
 		result.Created = true
 	}
@@ -133,9 +133,9 @@ func (tx *Tx) deleteInboxListEntry(id store.InboxID, agentID store.AgentID, list
 	}
 	row := inbox
 	entries := row.People.Roster(list)
-	at := slices.Index(*entries, store.Participant{Agent: agent.Handle})
+	at := slices.Index(*entries, store.RosterEntry{Agent: agent.Handle})
 	switch {
-	case at < 0 && store.IsListed(tx.State, inbox.Handle, list, agent.Handle):
+	case at < 0 && store.IsOnInboxList(tx.State, inbox.Handle, list, agent.Handle):
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is in the %s list of inbox %q only through a group; remove the agent from the group", agent.ID, list, inbox.ID)
 	case at < 0:
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in the %s list of inbox %q", agent.ID, list, inbox.ID)
@@ -147,7 +147,7 @@ func (tx *Tx) deleteInboxListEntry(id store.InboxID, agentID store.AgentID, list
 	*entries = slices.Delete(slices.Clone(*entries), at, at+1)
 	tx.putInbox(row, inbox)
 	team, _ := tx.Teams.Get(row.Team)
-	return store.Result{Subject: store.Subject{Noun: store.NounInbox, Handle: uint64(row.Handle)}, Warnings: tx.inboxWarnings(row, team)}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(row.Handle)}, Warnings: tx.inboxWarnings(row, team)}, nil
 }
 
 func (tx *Tx) findInboxAndAgent(inbox store.InboxID, agent store.AgentID) (store.Inbox, store.Agent, error) {
@@ -166,7 +166,7 @@ func (tx *Tx) findInboxAndAgent(inbox store.InboxID, agent store.AgentID) (store
 // have gained access to an inbox. Call it after storing the group.
 func (tx *Tx) serveQueuesAfterGroupChange(group store.Group) {
 	tx.markStaleOffers() // the group may determine who is on a shift
-	if _, named := store.First(tx.Inboxes.Naming(store.Participant{Group: group.Handle})); named {
+	if _, named := store.First(tx.Inboxes.ListingParticipant(store.RosterEntry{Group: group.Handle})); named {
 		tx.serveAllQueues()
 	}
 }

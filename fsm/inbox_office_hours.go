@@ -7,14 +7,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (a InboxAssignment) checkHours(c *store.Checker) {
+func (a InboxAssignment) checkHours(c *store.Validator) {
 	if a.Hours != "" {
-		c.ID("/assignment/hours", string(a.Hours))
+		c.CheckID("/assignment/hours", string(a.Hours))
 	}
-	c.OneOf("/assignment/outside_hours", a.OutsideHours, store.OutsideHoursNames...)
+	c.CheckOneOf("/assignment/outside_hours", a.OutsideHours, store.OutsideHoursNames...)
 }
 
-func (a InboxAssignment) checkSchedule(s *store.State, c *store.Checker) {
+func (a InboxAssignment) checkSchedule(s *store.State, c *store.Validator) {
 	if _, ok := s.Schedules.ByID(a.Hours); !ok && a.Hours != "" {
 		c.Add("/assignment/hours", "unknown_schedule", "there is no schedule %q; create it first", a.Hours)
 	}
@@ -22,17 +22,17 @@ func (a InboxAssignment) checkSchedule(s *store.State, c *store.Checker) {
 
 func (a InboxAssignment) officeHours(s *store.State) store.OfficeHours {
 	row, _ := s.Schedules.ByID(a.Hours)
-	outside, _ := store.NumberOf(store.OutsideHoursNames, a.OutsideHours)
-	return store.OfficeHours{Hours: row.Handle, Outside: store.OutsideHours(outside)}
+	outside, _ := store.EnumValue(store.OutsideHoursNames, a.OutsideHours)
+	return store.OfficeHours{Hours: row.Handle, Outside: store.OutsideHoursPolicy(outside)}
 }
 
 // outsideHoursAction returns the action for c, which is arriving in inbox now. While conversations
 // held outside office hours remain, new ones wait behind them to preserve the order of arrival.
-func (tx *Tx) outsideHoursAction(c *store.Conversation, inbox store.Inbox) store.OutsideHours {
+func (tx *Tx) outsideHoursAction(c *store.Conversation, inbox store.Inbox) store.OutsideHoursPolicy {
 	if inbox.Mode == store.ModeManual {
 		return store.OutsideAssign
 	}
-	if rules := inbox.Rules.OfficeHours; rules.Hours != 0 && !store.ScheduleOpen(tx.State, rules.Hours) {
+	if rules := inbox.Rules.OfficeHours; rules.Hours != 0 && !store.IsScheduleOpen(tx.State, rules.Hours) {
 		return rules.Outside
 	}
 	if behind, waits := oldestHeldOutsideHours(tx.State, inbox.Handle); waits && behind != c.Handle {
@@ -43,7 +43,7 @@ func (tx *Tx) outsideHoursAction(c *store.Conversation, inbox store.Inbox) store
 
 // routeHeldForSchedule routes the held conversations of all inboxes that use schedule, if it is open.
 func (tx *Tx) routeHeldForSchedule(schedule store.Schedule) {
-	if !store.ScheduleOpen(tx.State, schedule.Handle) {
+	if !store.IsScheduleOpen(tx.State, schedule.Handle) {
 		return
 	}
 	for key := range tx.Inboxes.Hours.From(store.InboxScheduleKey{Schedule: schedule.Handle}) {
@@ -58,8 +58,8 @@ func (tx *Tx) routeHeldForSchedule(schedule store.Schedule) {
 // routeHeldOutsideHours routes the conversations held outside office hours, in order of arrival, if
 // the inbox is open. trigger is recorded in the decisions. If the entry runs out of steps, a timer
 // continues.
-func (tx *Tx) routeHeldOutsideHours(inbox store.Inbox, trigger store.Event) {
-	if h := inbox.Rules.Hours; inbox.Removed || h != 0 && !store.ScheduleOpen(tx.State, h) {
+func (tx *Tx) routeHeldOutsideHours(inbox store.Inbox, trigger store.EventType) {
+	if h := inbox.Rules.Hours; inbox.Removed || h != 0 && !store.IsScheduleOpen(tx.State, h) {
 		return
 	}
 	for {
@@ -80,19 +80,19 @@ func (tx *Tx) routeHeldOutsideHours(inbox store.Inbox, trigger store.Event) {
 
 // oldestHeldOutsideHours returns the oldest conversation held for the inbox's office hours.
 func oldestHeldOutsideHours(s *store.State, inbox store.InboxHandle) (store.ConversationHandle, bool) {
-	key, ok := s.Conversations.Outside.Next(store.OfficeHoursKey{Inbox: inbox})
+	key, ok := s.Conversations.OutsideHours.Next(store.OfficeHoursKey{Inbox: inbox})
 	return key.Handle, ok && key.Inbox == inbox
 }
 
 // inboxesUsingSchedule lists the inboxes that use the schedule as office hours.
-func inboxesUsingSchedule(s *store.State, schedule store.ScheduleHandle) (list store.SentenceList) {
+func inboxesUsingSchedule(s *store.State, schedule store.ScheduleHandle) (list store.MessageList) {
 	for key := range s.Inboxes.Hours.From(store.InboxScheduleKey{Schedule: schedule}) {
 		if key.Schedule != schedule {
 			break
 		}
 		inbox, _ := s.Inboxes.Get(key.Inbox)
-		list = append(list, store.Say("the office hours of inbox %q", inbox.ID))
+		list = append(list, store.FormatMessage("the office hours of inbox %q", inbox.ID))
 	}
-	slices.SortFunc(list, func(a, b store.Sentence) int { return cmp.Compare(a.Text, b.Text) })
+	slices.SortFunc(list, func(a, b store.Message) int { return cmp.Compare(a.Text, b.Text) })
 	return list
 }

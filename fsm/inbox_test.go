@@ -14,7 +14,7 @@ func (h *harness) putGroup(id store.GroupID, members ...int) {
 	h.t.Helper()
 	row, known := h.state.Groups.ByID(id)
 	if !known {
-		row = store.Group{Handle: store.GroupHandle(h.state.MintSmall()), ID: id, Name: string(id)}
+		row = store.Group{Handle: store.GroupHandle(h.state.NewSmallHandle()), ID: id, Name: string(id)}
 	}
 	row.Members = nil
 	for _, i := range members {
@@ -98,14 +98,14 @@ func TestOwnerBacklogSpansEntries(t *testing.T) {
 	if !ownsContacts(h.state, agent.Handle) {
 		t.Error("she owns a contact")
 	}
-	if got := h.state.OpenOf(agent.Handle); got != StepsPerEntry {
+	if got := h.state.OpenCount(agent.Handle); got != StepsPerEntry {
 		t.Fatalf("one entry gave her %d, want its %d steps", got, StepsPerEntry)
 	}
 	if due, ok := h.state.NextDue(); !ok || due > h.nowMs {
 		t.Fatalf("the rest is due at %d, want now, %d", due, h.nowMs)
 	}
 	h.apply()
-	if got := h.state.OpenOf(agent.Handle); got != many {
+	if got := h.state.OpenCount(agent.Handle); got != many {
 		t.Fatalf("she has %d, want %d", got, many)
 	}
 	checkIndexes(t, h.state)
@@ -143,7 +143,7 @@ func ownsContacts(s *store.State, agent store.AgentHandle) bool {
 // putInboxWithOfficeHours puts an inbox that waits for the schedule office, which opens after ms.
 func (h *harness) putInboxWithOfficeHours(ms int64) {
 	h.t.Helper()
-	h.mustApply(officeSchedule(newHorizon(h.nowMs, 0, store.Flip{AtMs: h.nowMs + ms, On: 1})))
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 0, store.ScheduleTransition{AtMs: h.nowMs + ms, On: 1})))
 	h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office", OutsideHours: "wait"}})
 }
 
@@ -188,7 +188,7 @@ func TestShiftPresenceChangesInBatches(t *testing.T) {
 	const n = StepsPerEntry + 100
 	h := newHarness(t)
 	h.setUpTeam(n, store.RotationSettings{})
-	put := officeSchedule(newHorizon(h.nowMs, 0, store.Flip{AtMs: h.nowMs + 1000, On: 3}, store.Flip{AtMs: h.nowMs + 2000, On: 0}), "early")
+	put := officeSchedule(newHorizon(h.nowMs, 0, store.ScheduleTransition{AtMs: h.nowMs + 1000, On: 3}, store.ScheduleTransition{AtMs: h.nowMs + 2000, On: 0}), "early")
 	put.Presence = true
 	for i := range n {
 		put.Shifts[0].Agents = append(put.Shifts[0].Agents, RosterEntry{Agent: agentID(i)})
@@ -226,14 +226,14 @@ func TestScheduleQueriesForRules(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(3, store.RotationSettings{})
 	h.putGroup("g", 1)
-	put := officeSchedule(newHorizon(h.nowMs, 0, store.Flip{AtMs: h.nowMs + 1000, On: 3}), "early")
+	put := officeSchedule(newHorizon(h.nowMs, 0, store.ScheduleTransition{AtMs: h.nowMs + 1000, On: 3}), "early")
 	put.Shifts[0].Agents = []RosterEntry{{Agent: agentID(0)}, {Group: "g"}}
 	h.mustApply(put)
 	row, _ := h.state.Schedules.ByID("office")
 	ask := func() string {
-		said := []string{fmt.Sprint(store.ScheduleOpen(h.state, row.Handle))}
+		said := []string{fmt.Sprint(store.IsScheduleOpen(h.state, row.Handle))}
 		for i := range 3 {
-			said = append(said, fmt.Sprint(store.OnShift(h.state, row.Handle, h.agentHandle(i))))
+			said = append(said, fmt.Sprint(store.IsOnShift(h.state, row.Handle, h.agentHandle(i))))
 		}
 		return strings.Join(said, " ")
 	}

@@ -4,33 +4,33 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // jobHandlers maps each kind to its step function, which reports whether the entry may continue with
 // more jobs. A duplicate number does not compile.
-var jobHandlers = [...]func(*Tx, store.Chore) (more bool){
-	store.ChoreRequeue:     (*Tx).stepRequeueJob,
-	store.ChoreRehome:      (*Tx).stepRerouteJob,
-	store.ChoreReseat:      (*Tx).stepSyncMembersJob,
-	store.ChoreMerge:       (*Tx).runContactJob,
-	store.ChoreOwner:       (*Tx).runContactJob,
-	store.ChoreErase:       (*Tx).runContactJob,
-	store.ChoreLeads:       (*Tx).runContactJob,
-	store.ChoreBlocked:     (*Tx).runContactJob,
-	store.ChoreRule:        func(tx *Tx, c store.Chore) bool { tx.stepRuleJob(c); return tx.steps > 0 },
-	store.ChoreReplyTimers: func(tx *Tx, c store.Chore) bool { tx.stepReplyTimersJob(c); return tx.steps > 0 },
-	store.ChoreDisowned:    func(tx *Tx, c store.Chore) bool { tx.stepOrphanedRunsJob(c); return tx.steps > 0 },
-	store.ChoreCalls:       func(tx *Tx, c store.Chore) bool { tx.stepResumeCallsJob(c); return tx.steps > 0 },
-	store.ChoreEscalate:    func(tx *Tx, c store.Chore) bool { tx.stepEscalationJob(c); return tx.steps > 0 },
-	store.ChoreDeadlines:   (*Tx).stepDeadlineJob,
+var jobHandlers = [...]func(*Tx, store.Job) (more bool){
+	store.JobRequeue:     (*Tx).stepRequeueJob,
+	store.JobRehome:      (*Tx).stepRerouteJob,
+	store.JobSyncMembers: (*Tx).stepSyncMembersJob,
+	store.JobMerge:       (*Tx).runContactJob,
+	store.JobOwner:       (*Tx).runContactJob,
+	store.JobErase:       (*Tx).runContactJob,
+	store.JobLeads:       (*Tx).runContactJob,
+	store.JobBlocked:     (*Tx).runContactJob,
+	store.JobRule:        func(tx *Tx, c store.Job) bool { tx.stepRuleJob(c); return tx.steps > 0 },
+	store.JobReplyTimers: func(tx *Tx, c store.Job) bool { tx.stepReplyTimersJob(c); return tx.steps > 0 },
+	store.JobDisowned:    func(tx *Tx, c store.Job) bool { tx.stepOrphanedRunsJob(c); return tx.steps > 0 },
+	store.JobCalls:       func(tx *Tx, c store.Job) bool { tx.stepResumeCallsJob(c); return tx.steps > 0 },
+	store.JobEscalate:    func(tx *Tx, c store.Job) bool { tx.stepEscalationJob(c); return tx.steps > 0 },
+	store.JobDeadlines:   (*Tx).stepDeadlineJob,
 
-	store.ChoreRedistribute: (*Tx).stepRedistributeJob,
+	store.JobRedistribute: (*Tx).stepRedistributeJob,
 
-	store.ChoreEraseTexts: (*Tx).stepEraseTextsJob,
-	store.ChoreReerase:    (*Tx).stepRepeatErasureJob,
+	store.JobEraseTexts: (*Tx).stepEraseTextsJob,
+	store.JobReerase:    (*Tx).stepRepeatErasureJob,
 
-	store.ChoreBaseline: (*Tx).stepBaselineJob,
+	store.JobBaseline: (*Tx).stepBaselineJob,
 }
 
 // startJob stores the job with the current command's actor. It starts after the entry's commands.
-func (tx *Tx) startJob(c store.Chore) {
-	c.Actor, c.Via, c.BegunMs = tx.actor, tx.via, tx.NowMs
+func (tx *Tx) startJob(c store.Job) {
+	c.Actor, c.Via, c.StartedMs = tx.actor, tx.via, tx.NowMs
 	tx.Chores.Put(c)
 }
 
@@ -46,10 +46,10 @@ func (tx *Tx) runJobs() {
 }
 
 // stepRequeueJob requeues the agent's next conversation.
-func (tx *Tx) stepRequeueJob(job store.Chore) (more bool) {
+func (tx *Tx) stepRequeueJob(job store.Job) (more bool) {
 	c, found := nextUnclosedOfAgent(tx.Conversations, job.Agent, job.Resume)
 	more = tx.advanceJob(job, c, found)
-	if found && more && c.Assignment.SinceMs <= job.BegunMs && (job.Team == 0 || c.Assignment.Team == job.Team) &&
+	if found && more && c.Assignment.SinceMs <= job.StartedMs && (job.Team == 0 || c.Assignment.Team == job.Team) &&
 		(job.Inbox == 0 || c.Inbox == job.Inbox) {
 		tx.unassignForJob(job, c)
 	}
@@ -58,7 +58,7 @@ func (tx *Tx) stepRequeueJob(job store.Chore) (more bool) {
 
 // stepRerouteJob reroutes the next conversation that is queued in a removed team or by that team's
 // fallback.
-func (tx *Tx) stepRerouteJob(job store.Chore) (more bool) {
+func (tx *Tx) stepRerouteJob(job store.Job) (more bool) {
 	c, found := tx.nextToReroute(job)
 	more = tx.advanceJob(job, c, found)
 	switch {
@@ -75,7 +75,7 @@ func (tx *Tx) stepRerouteJob(job store.Chore) (more bool) {
 
 // advanceJob spends a step on next and advances the job past it. If found is false, it deletes the
 // job.
-func (tx *Tx) advanceJob(c store.Chore, next store.Conversation, found bool) (more bool) {
+func (tx *Tx) advanceJob(c store.Job, next store.Conversation, found bool) (more bool) {
 	if !found {
 		tx.Chores.Delete(c)
 		return true
@@ -89,13 +89,13 @@ func (tx *Tx) advanceJob(c store.Chore, next store.Conversation, found bool) (mo
 }
 
 // beginJobStep starts a unit of work on behalf of the job's actor.
-func (tx *Tx) beginJobStep(c store.Chore) {
+func (tx *Tx) beginJobStep(c store.Job) {
 	tx.beginTimerWork()
-	tx.actor, tx.via, tx.triggerOverride = c.Actor, c.Via, c.Because
+	tx.actor, tx.via, tx.triggerOverride = c.Actor, c.Via, c.Trigger
 }
 
 // unassignForJob takes row from its assignee on behalf of the job's actor.
-func (tx *Tx) unassignForJob(c store.Chore, row store.Conversation) {
+func (tx *Tx) unassignForJob(c store.Job, row store.Conversation) {
 	tx.beginJobStep(c)
 	tx.unassignFromRemovedAgent(&row)
 	tx.finishUnitOfWork()
@@ -103,11 +103,11 @@ func (tx *Tx) unassignForJob(c store.Chore, row store.Conversation) {
 }
 
 // nextToReroute returns the next conversation for ChoreRehome.
-func (tx *Tx) nextToReroute(c store.Chore) (store.Conversation, bool) {
+func (tx *Tx) nextToReroute(c store.Job) (store.Conversation, bool) {
 	if team, _ := tx.Teams.Get(c.Team); !team.Removed {
 		return store.Conversation{}, false // the team was restored and serves its own queue
 	}
-	if row, ok := store.First(tx.Conversations.Queue(c.Team)); ok && row.Assignment.SinceMs <= c.BegunMs {
+	if row, ok := store.First(tx.Conversations.Queue(c.Team)); ok && row.Assignment.SinceMs <= c.StartedMs {
 		return row, true // the time check prevents an endless loop if it is queued here again
 	}
 	return findInFallbackChain(tx.State, c.Team)

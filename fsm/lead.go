@@ -23,7 +23,7 @@ func (tx *Tx) newLead(id store.ConversationID, contact store.Contact, team store
 	lead := tx.newConversation(id, store.Inbox{}, contact)
 	lead.Lead, lead.KeepOpen, lead.RepliesTo = true, keepOpen, store.ReplyTarget{Team: team}
 	if keepOpen {
-		lead.Talk.SinceMs = tx.NowMs // the contact waits for a reply, so no_reply applies
+		lead.Messages.SinceMs = tx.NowMs // the contact waits for a reply, so no_reply applies
 	}
 	return lead
 }
@@ -64,13 +64,13 @@ func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, 
 	if overridesOwner(tx.State, exec) {
 		owner = 0
 	}
-	lead, had := tx.Conversations.LatestOf(contact.Handle, 0)
+	lead, had := tx.Conversations.LatestInInbox(contact.Handle, 0)
 	switch {
 	case !ok:
 		return runOtherwiseOrFail(exec, in, "the contact no longer exists")
 	case contact.Blocked:
 		return runOtherwiseOrFail(exec, in, "contact %q is blocked", contact.ID)
-	case owner != 0 && (!exec.run.OfForm || exec.run.Because != store.FormSubmitted):
+	case owner != 0 && (!exec.run.FromForm || exec.run.Trigger != store.FormSubmitted):
 		return nil
 	case had && lead.Status != store.StatusClosed:
 		setRunSubject(exec, lead)
@@ -81,7 +81,7 @@ func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, 
 		return runAssignStep(tx, exec, in)
 	case a.Nobody:
 		return nil // already unassigned
-	case owner != 0 && had && lead.OfForm && lead.Revision >= exec.run.BegunSeq:
+	case owner != 0 && had && lead.FromForm && lead.Revision >= exec.run.StartedSeq:
 		return nil // an earlier step or rule has already made this form's lead
 	}
 	return tx.openLeadByStep(a, exec, in, contact, owner)
@@ -91,12 +91,12 @@ func (tx *Tx) runAssignStepForContact(a *store.AssignStep, exec *ruleExecution, 
 func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.Instruction, contact store.Contact, owner store.AgentHandle) (err error) {
 	team, _ := tx.Teams.ByID(a.Team)
 	lead := tx.newLead(generateLeadID(tx.State), contact, team.Handle, a.KeepOpen)
-	lead.OfForm, lead.ReplacesOwner = exec.run.OfForm, a.KeepOpen && overridesOwner(tx.State, exec)
-	tx.subject, tx.triggerOverride = lead.Handle, exec.run.Because
+	lead.FromForm, lead.ReplacesOwner = exec.run.FromForm, a.KeepOpen && overridesOwner(tx.State, exec)
+	tx.subject, tx.triggerOverride = lead.Handle, exec.run.Trigger
 	switch {
 	case isActiveAgent(tx.State, owner) && !a.KeepOpen:
 		tx.assignRoutedToOwner(&lead, 0, owner, store.ConversationOpened) // in no team, so that no limit or turn is affected
-	case tx.Semantics >= leadsSince && !overridesOwner(tx.State, exec) && tx.tryOwnersForLead(&lead, team.Handle, exec.trigger.inbox, store.ConversationOpened):
+	case tx.FeatureLevel >= leadsSince && !overridesOwner(tx.State, exec) && tx.tryOwnersForLead(&lead, team.Handle, exec.trigger.inbox, store.ConversationOpened):
 	default:
 		err = tx.applyAssignStep(a, exec, in, &lead, store.ConversationOpened)
 	}
@@ -108,8 +108,8 @@ func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.
 
 // tryOwnersForLead routes an unassigned lead that is bound for team to the owner of its contact or,
 // if there is none, of its account. It reports false if the caller must continue routing.
-func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
-	if owner := ownerOf(tx.State, store.CustomerOf(tx.State, *lead)); owner != 0 {
+func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.EventType) bool {
+	if owner := ownerOf(tx.State, store.ContactOf(tx.State, *lead)); owner != 0 {
 		return tx.tryContactOwner(lead, inboxSettingsForLead(tx.State, team, form), owner, event)
 	}
 	return tx.tryAccountOwnerForLead(lead, team, form, event)
@@ -119,17 +119,17 @@ func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, 
 // before the run began, and the run was started by the lead's opening, another form or the
 // contact's qualification. Assigning c again would use a second turn.
 func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
-	again := exec.run.OfForm || exec.run.Because == store.ContactQualified || exec.run.Because == store.ConversationOpened
+	again := exec.run.FromForm || exec.run.Trigger == store.ContactQualified || exec.run.Trigger == store.ConversationOpened
 	at := c.Assignment
-	placed := c.KeepOpen && (c.Holder() != 0 || at.Offered != 0 || at.For != 0) || c.Lead && (at.Cause == store.CauseAccountOwnerAbsent || at.Cause == store.CauseOwnerWrapUp)
+	placed := c.KeepOpen && (c.CurrentAssignee() != 0 || at.Offered != 0 || at.ReservedFor != 0) || c.Lead && (at.Cause == store.CauseAccountOwnerAbsent || at.Cause == store.CauseOwnerWrapUp)
 	return again && exec.run.Waits == 0 && placed && c.Status == store.StatusOpen && uint64(c.Handle) < uint64(exec.run.Handle) // both are minted from one counter
 }
 
 // adoptLead makes c the form's lead, if it is an open lead that a form's run is about to route.
 // Otherwise the contact's conversations would follow it to the new owner.
 func (tx *Tx) adoptLead(exec *ruleExecution, c *store.Conversation) {
-	if tx.Semantics >= everyFormSince && exec.run.OfForm && store.ClosesOnAssignment(c) && c.Status == store.StatusOpen && !c.OfForm {
-		c.OfForm = true
+	if tx.FeatureLevel >= everyFormSince && exec.run.FromForm && store.ClosesOnAssignment(c) && c.Status == store.StatusOpen && !c.FromForm {
+		c.FromForm = true
 		tx.Conversations.Put(*c)
 	}
 }
@@ -157,8 +157,8 @@ type WorkLead struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c WorkLead) Check() error { return checkConversation(c.Conversation) }
+// Validate implements Command.
+func (c WorkLead) Validate() error { return checkConversation(c.Conversation) }
 
 func (c WorkLead) target(s *store.State) Target { return conversationTarget(s, c.Conversation) }
 
@@ -166,12 +166,12 @@ func (c WorkLead) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	switch {
 	case !ok:
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case !row.Lead:
 		return store.Result{}, store.Reject(store.NotWorkable, "conversation %q is not a lead; reply to it or close it instead", row.ID)
 	case row.Status == store.StatusClosed:
 		return store.Result{}, store.Reject(store.AlreadyClosed, "conversation %q is already closed (since %s)", row.ID, formatTime(row.ClosedMs))
-	case row.Holder() == 0:
+	case row.CurrentAssignee() == 0:
 		return store.Result{}, store.Reject(store.NotWorkable, "lead %q has no assignee; claim it, assign it or accept its offer first", row.ID)
 	}
 	tx.markLeadWorked(row)
@@ -181,8 +181,8 @@ func (c WorkLead) apply(tx *Tx) (store.Result, error) {
 // markLeadWorked records the first response to an assigned lead, and closes it.
 func (tx *Tx) markLeadWorked(lead store.Conversation) {
 	tx.subject = lead.Handle
-	lead.Talk.Said(tx.NowMs)
-	lead.Talk.FirstReplyMs, lead.Revision = tx.NowMs, tx.Seq
+	lead.Messages.RecordOutbound(tx.NowMs)
+	lead.Messages.FirstReplyMs, lead.Revision = tx.NowMs, tx.Seq
 	tx.emit(store.Record{Event: store.LeadWorked, Agent: lead.Assignment.Assignee}, &lead)
 	tx.Conversations.Put(lead)
 	tx.message = message{}
@@ -192,18 +192,18 @@ func (tx *Tx) markLeadWorked(lead store.Conversation) {
 // markLeadWorkedByMessage works the open lead of c's contact if the lead's assignee has just
 // written in c. A program is assumed to write for c's assignee.
 func (tx *Tx) markLeadWorkedByMessage(c *store.Conversation) {
-	if tx.Semantics < leadsSince {
+	if tx.FeatureLevel < leadsSince {
 		return
 	}
 	lead, open := openLeadOf(tx.State, c.Contact)
-	if !open || lead.Holder() == 0 {
+	if !open || lead.CurrentAssignee() == 0 {
 		return
 	}
-	writer := c.Holder()
+	writer := c.CurrentAssignee()
 	if by, known := actingAgent(tx.State, tx.actor); known {
 		writer = by.Handle
 	}
-	if writer == lead.Holder() {
+	if writer == lead.CurrentAssignee() {
 		was := tx.commandState
 		tx.resetCommandState()
 		tx.markLeadWorked(lead)
@@ -227,12 +227,12 @@ type AssignContact struct {
 	MintedID store.ConversationID `json:"-" cbor:"21,keyasint"` // id of the lead
 }
 
-// Check implements Command.
-func (c AssignContact) Check() error {
-	var check store.Checker
-	check.ID("/contact", string(c.Contact))
-	check.ID("/team", string(c.Team))
-	check.IDUpTo("/lead", string(c.MintedID), store.MaxLongIDBytes)
+// Validate implements Command.
+func (c AssignContact) Validate() error {
+	var check store.Validator
+	check.CheckID("/contact", string(c.Contact))
+	check.CheckID("/team", string(c.Team))
+	check.CheckIDUpTo("/lead", string(c.MintedID), store.MaxLongIDBytes)
 	return check.Err()
 }
 
@@ -248,10 +248,10 @@ func (c AssignContact) apply(tx *Tx) (store.Result, error) {
 	}
 	team, ok := tx.Teams.ByID(c.Team)
 	if !ok {
-		return store.Result{}, store.RejectUnknown("/team", "team", string(c.Team))
+		return store.Result{}, store.RejectUnknownReference("/team", "team", string(c.Team))
 	}
-	lead, asked := tx.Conversations.LatestOf(contact.Handle, 0)
-	switch owner, owned := tx.Agents.Shown(contact.Owner); {
+	lead, asked := tx.Conversations.LatestInInbox(contact.Handle, 0)
+	switch owner, owned := tx.Agents.GetUnlessRemoved(contact.Owner); {
 	case contact.Blocked:
 		return store.Result{}, store.Reject(store.BlockedContact, "contact %q is blocked and cannot be assigned an owner", contact.ID)
 	case owned:
@@ -268,7 +268,7 @@ func (c AssignContact) apply(tx *Tx) (store.Result, error) {
 		tx.routeToTeam(&row, team, store.ConversationOpened)
 	}
 	result := tx.conversationResult(true)
-	if row.Status != store.StatusClosed && row.Holder() == 0 {
+	if row.Status != store.StatusClosed && row.CurrentAssignee() == 0 {
 		result.Warnings = tx.inboxRotationWarnings(team, store.Inbox{})
 	}
 	return result, nil

@@ -35,23 +35,23 @@ type SubmitForm struct {
 	MintedContact store.ContactID `json:"-" cbor:"20,keyasint"`
 }
 
-// Check implements Command.
-func (c SubmitForm) Check() error {
-	var check store.Checker
-	check.ID("/inbox", string(c.Inbox))
-	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
-	check.ID("/form", c.Form)
-	check.Address("/from/address", c.From.Address)
-	check.Text("/from/name", c.From.Name, store.MaxNameRunes)
+// Validate implements Command.
+func (c SubmitForm) Validate() error {
+	var check store.Validator
+	check.CheckID("/inbox", string(c.Inbox))
+	check.CheckIDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	check.CheckID("/form", c.Form)
+	check.CheckAddress("/from/address", c.From.Address)
+	check.CheckText("/from/name", c.From.Name, store.MaxNameRunes)
 	checkFields(&check, "/fields", c.Fields)
 	if c.Language != "" {
-		check.ID("/language", c.Language)
+		check.CheckID("/language", c.Language)
 	}
 	if c.Region != "" {
-		check.ID("/region", c.Region)
+		check.CheckID("/region", c.Region)
 	}
 	store.CheckTags(&check, "/tags", c.Tags)
-	check.ID("/from", string(c.MintedContact))
+	check.CheckID("/from", string(c.MintedContact))
 	return check.Err()
 }
 
@@ -68,7 +68,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	if contact, blocked := blockedSender(tx.State, c.From); blocked {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
-	old, known := tx.Contacts.Writer(c.From)
+	old, known := tx.Contacts.BySender(c.From)
 	if known && !canOverwriteContact(tx.State, tx.caller(), old) {
 		c = c.withoutExistingValues(old)
 	}
@@ -85,7 +85,7 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 	if !known {
 		old = tx.findOrCreateContact(c.From, c.MintedContact)
 		row.Handle, row.ID, row.CreatedMs, row.Revision = old.Handle, old.ID, old.CreatedMs, old.Revision
-		row.Addresses, row.Normals = old.Addresses, old.Normals
+		row.Addresses, row.NormalizedAddresses = old.Addresses, old.NormalizedAddresses
 	}
 	if c.From.Name != "" {
 		row.Name = c.From.Name
@@ -107,11 +107,11 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 func (c SubmitForm) fireTriggers(tx *Tx, contact store.Contact, inbox store.Inbox) {
 	f := firingForContact(tx.State, contact, store.FormSubmitted)
 	f.triggerName, f.value, f.form, f.inbox = store.OnFormSubmitted, c.Form, c.Form, inbox.Handle
-	if tx.queueFiring(f); tx.Semantics >= leadsSince {
+	if tx.queueFiring(f); tx.FeatureLevel >= leadsSince {
 		for i := range tx.rules.firings {
 			tx.rules.firings[i].restrictToLead(tx.State)
 		}
-		if tx.Semantics >= everyFormSince || tx.Rules.Answer(store.OnFormSubmitted) {
+		if tx.FeatureLevel >= everyFormSince || tx.Rules.HasTrigger(store.OnFormSubmitted) {
 			tx.rules.forms = append(tx.rules.forms, formSubmission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
 		}
 	}
@@ -121,7 +121,7 @@ func (c SubmitForm) fireTriggers(tx *Tx, contact store.Contact, inbox store.Inbo
 // address into a form, so a scoped token may only overwrite a contact that nobody has saved and
 // that has written to no inbox outside the scope.
 func canOverwriteContact(s *store.State, by Caller, contact store.Contact) bool {
-	return !by.token.Scoped() || !contact.Known && seesInboxesOf(s, by, contact.Handle)
+	return !by.token.IsScoped() || !contact.Known && seesInboxesOf(s, by, contact.Handle)
 }
 
 // withoutExistingValues returns the form without the values that the contact already has.
@@ -181,9 +181,9 @@ type formSubmission struct {
 }
 
 // requireLeadForForm makes runRules check that r's form has a lead. Call it when r stops waiting.
-func (tx *Tx) requireLeadForForm(r store.Run) {
+func (tx *Tx) requireLeadForForm(r store.RuleRun) {
 	if r.DelaysLead() {
-		tx.rules.forms = append(tx.rules.forms, formSubmission{r.Contact, r.Form, r.FormInbox, r.BegunSeq})
+		tx.rules.forms = append(tx.rules.forms, formSubmission{r.Contact, r.Form, r.FormInbox, r.StartedSeq})
 	}
 }
 
@@ -194,17 +194,17 @@ func (tx *Tx) openMissingLeads() {
 	tx.rules.forms = nil
 	for _, form := range forms {
 		row, ok := tx.Contacts.Get(form.contact)
-		contact := store.SurvivorOf(tx.State, row)
+		contact := store.MergeSurvivor(tx.State, row)
 		if !ok || contact.ErasedMs != 0 || contact.Blocked || form.hasLead(tx.State, contact.Handle) {
 			continue
 		}
 		team, keepOpen := form.leadTeam(tx.State)
-		if !keepOpen && tx.Semantics < everyFormSince {
+		if !keepOpen && tx.FeatureLevel < everyFormSince {
 			continue
 		}
 		tx.resetCommandState()
 		lead := tx.newLead(generateLeadID(tx.State), contact, team, keepOpen)
-		lead.OfForm, tx.subject, tx.triggerOverride = keepOpen, lead.Handle, store.FormSubmitted
+		lead.FromForm, tx.subject, tx.triggerOverride = keepOpen, lead.Handle, store.FormSubmitted
 		if !keepOpen {
 			tx.recordSubmission(&lead)
 		} else if !tx.tryOwnersForLead(&lead, team, form.inbox, store.ConversationOpened) {
@@ -215,7 +215,7 @@ func (tx *Tx) openMissingLeads() {
 
 // recordSubmission opens and closes a lead that nobody is to work.
 func (tx *Tx) recordSubmission(lead *store.Conversation) {
-	lead.Response = store.Response{}
+	lead.Response = store.ResponseWait{}
 	tx.leaveUnassigned(lead, 0, store.CauseNoRule, store.ConversationOpened)
 	lead.Assignment = store.Assignment{Cause: store.CauseNoRule, SinceMs: tx.NowMs}
 	tx.closeLead(lead)
@@ -226,21 +226,21 @@ func isSubmissionRecord(c *store.Conversation) bool {
 	return store.ClosesOnAssignment(c) && c.Assignment.Cause == store.CauseNoRule
 }
 
-// LeadSince returns the contact's open lead, or else their newest one if the command seq or a later
+// LeadChangedSince returns the contact's open lead, or else their newest one if the command seq or a later
 // one changed it.
-func LeadSince(s *store.State, contact store.ContactHandle, seq uint64) (store.Conversation, bool) {
-	lead, had := s.Conversations.LatestOf(contact, 0)
+func LeadChangedSince(s *store.State, contact store.ContactHandle, seq uint64) (store.Conversation, bool) {
+	lead, had := s.Conversations.LatestInInbox(contact, 0)
 	return lead, had && (lead.Status != store.StatusClosed || lead.Revision >= seq)
 }
 
 // hasLead reports whether the contact has a lead for the submission, or a waiting run may open one.
 func (f formSubmission) hasLead(s *store.State, contact store.ContactHandle) bool {
-	for run := range s.Runs.About(0, contact) {
+	for run := range s.Runs.OfSubject(0, contact) {
 		if run.DelaysLead() {
 			return true
 		}
 	}
-	_, has := LeadSince(s, contact, f.seq)
+	_, has := LeadChangedSince(s, contact, f.seq)
 	return has
 }
 
@@ -248,11 +248,11 @@ func (f formSubmission) hasLead(s *store.State, contact store.ContactHandle) boo
 // rules assigns with keep_open, or 0.
 func (f formSubmission) leadTeam(s *store.State) (team store.TeamHandle, wanted bool) {
 	trigger := triggerFiring{triggerName: store.OnFormSubmitted, value: f.form, firingCause: firingCause{inbox: f.inbox}}
-	for rule := range s.Rules.On(store.OnFormSubmitted) {
+	for rule := range s.Rules.PublishedFor(store.OnFormSubmitted) {
 		if !triggerMatches(rule.Live.On, s, trigger, nil) {
 			continue
 		}
-		for _, in := range store.NewProgram(rule.Live.Steps) {
+		for _, in := range store.NewRuleProgram(rule.Live.Steps) {
 			if a := in.Step.Assign; a != nil && a.KeepOpen {
 				if row, ok := s.Teams.ByID(a.Team); ok {
 					return row.Handle, true

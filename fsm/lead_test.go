@@ -16,10 +16,10 @@ func init() {
 		"later entry of rule.put, kept open":       PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{Steps: []store.Step{{Assign: &store.AssignStep{Team: "sales", KeepOpen: true}}}}},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"conversations, open lead": store.Conversation{Handle: 9, ID: "c1", Lead: true, KeepOpen: true, OfForm: true, ReplacesOwner: true, MadeOwner: true},
-		"runs, of a form":          store.Run{Handle: 3, Rule: 4, Edition: 5, Conversation: 6, Contact: 7, At: 8, Pending: store.Pending{For: store.PendingTime}, BegunSeq: 9, Because: store.FormSubmitted, Depth: 1, By: "system:site", Form: "demo", Agent: 2, Waits: 1, OfForm: true, FormInbox: 0},
-		"runs, form inbox":         store.Run{Handle: 3, OfForm: true, FormInbox: 10},
-		"chores, redistribution":   store.Chore{Kind: store.ChoreRedistribute, Agent: 1, Succession: store.Succession{Agent: 2, Team: 3, Last: 4, Keep: true}},
+		"conversations, open lead": store.Conversation{Handle: 9, ID: "c1", Lead: true, KeepOpen: true, FromForm: true, ReplacesOwner: true, MadeOwner: true},
+		"runs, of a form":          store.RuleRun{Handle: 3, Rule: 4, Version: 5, Conversation: 6, Contact: 7, At: 8, Pending: store.RunWait{For: store.PendingTime}, StartedSeq: 9, Trigger: store.FormSubmitted, Depth: 1, By: "system:site", Form: "demo", Agent: 2, Waits: 1, FromForm: true, FormInbox: 0},
+		"runs, form inbox":         store.RuleRun{Handle: 3, FromForm: true, FormInbox: 10},
+		"chores, redistribution":   store.Job{Kind: store.JobRedistribute, Agent: 1, Redistribution: store.Redistribution{Agent: 2, Team: 3, Last: 4, Keep: true}},
 	})
 }
 
@@ -62,8 +62,8 @@ func (h *harness) wantOwner(id store.ContactID, want store.AgentID) {
 
 func (h *harness) wantAssignee(id store.ConversationID, want store.AgentID, status store.ConversationStatus) {
 	h.t.Helper()
-	if c := h.conversation(id); h.state.Agents.IDOf(c.Holder()) != want || c.Status != status {
-		h.t.Errorf("%s is %s with %q, want %s with %q", id, c.Status, h.state.Agents.IDOf(c.Holder()), status, want)
+	if c := h.conversation(id); h.state.Agents.IDOf(c.CurrentAssignee()) != want || c.Status != status {
+		h.t.Errorf("%s is %s with %q, want %s with %q", id, c.Status, h.state.Agents.IDOf(c.CurrentAssignee()), status, want)
 	}
 }
 
@@ -102,7 +102,7 @@ func TestFormLeavesConversationsAlone(t *testing.T) {
 
 func TestFormBeforeLevel8TakesTheConversation(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{})
-	h.state.Semantics = leadsSince - 1
+	h.state.FeatureLevel = leadsSince - 1
 	h.publishRule("r", store.OnFormSubmitted, assignToSalesStep(false))
 	h.mustApply(openCommand("ticket"))
 	if leads := h.submitForm(); len(leads) != 0 {
@@ -136,7 +136,7 @@ func TestOpenLeadsTakeSlotsUntilWorked(t *testing.T) {
 	if r := h.mustReject(WorkLead{"lr"}); r.Reason != store.NotWorkable {
 		t.Errorf("an unassigned lead: %v", r)
 	}
-	if !h.conversation("lp").Response.Running() {
+	if !h.conversation("lp").Response.IsRunning() {
 		t.Error("the assignment ended the wait for a response")
 	}
 	h.mustApply(WorkLead{"lp"})
@@ -189,7 +189,7 @@ func TestOwnershipFollowsAnEscalation(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newSalesHarness(t, PutTeam{Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}}})
-			h.state.Semantics = c.level
+			h.state.FeatureLevel = c.level
 			h.mustApply(append(c.before, PutInbox{ID: "web", Name: "Web", Assignment: InboxAssignment{Mode: "rotation", Team: "sales", SetOwner: "first_assignee"}},
 				OpenConversation{ID: "c", Inbox: "web", Contact: "p"})...)
 			h.mustApply(append(c.after, AddMessage{Conversation: "c", ID: "in", MintedID: "x"})...)
@@ -222,12 +222,12 @@ func TestRefundWithin30Days(t *testing.T) {
 
 func TestRefundAtLevel7IsNotRepeated(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{})
-	h.state.Semantics = longRefundsSince - 1
+	h.state.FeatureLevel = longRefundsSince - 1
 	refund := RefundDecision{Decision: h.mustApply(openCommand("c"))[0].Decision.String()}
 	h.mustApply(refund)
 	h.passSeconds(2 * 24 * 3600)
 	h.mustRejectWith(store.RefundTooLate, refund)
-	h.state.Semantics = longRefundsSince
+	h.state.FeatureLevel = longRefundsSince
 	h.mustRejectWith(store.AlreadyRefunded, refund)
 }
 
@@ -284,7 +284,7 @@ func TestEveryFormGetsALead(t *testing.T) {
 				t.Fatalf("leads: %+v", leads)
 			}
 			h.wantAssignee(leads[1].ID, "", store.StatusClosed)
-			if contact, _ := h.state.Contacts.ByID("p"); contact.Owner != 0 || store.AttributeNamed(contact.Fields, "seen") != "" {
+			if contact, _ := h.state.Contacts.ByID("p"); contact.Owner != 0 || store.AttributeValue(contact.Fields, "seen") != "" {
 				t.Errorf("the lead set an owner or triggered a rule: %+v", contact)
 			}
 			h.mustApply(AssignContact{"p", "sales", false, "later"})
@@ -295,7 +295,7 @@ func TestEveryFormGetsALead(t *testing.T) {
 
 func TestOnlyLeadFormsGetALeadAtLevel8(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{})
-	h.state.Semantics = 8
+	h.state.FeatureLevel = 8
 	h.publishRuleForProTag("demo", assignToSalesStep(false))
 	if leads := h.submitForm(); len(leads) != 0 {
 		t.Errorf("leads: %+v", leads)
@@ -309,7 +309,7 @@ func TestFormGetsALeadWhenItsRunIsCancelled(t *testing.T) {
 		h.submitForm()
 		run, _ := store.First(h.state.Runs.All())
 		h.mustApply(EndRun{run.Handle})
-		if lead, has := LeadSince(h.state, run.Contact, 0); !has || lead.Status != status || lead.Holder() != 0 {
+		if lead, has := LeadChangedSince(h.state, run.Contact, 0); !has || lead.Status != status || lead.CurrentAssignee() != 0 {
 			t.Errorf("with keep_open %t, the lead is %+v", keepOpen, lead)
 		}
 	}
@@ -374,7 +374,7 @@ func TestRecordedFormsDoNotHideAResponse(t *testing.T) {
 	for handle := store.ConversationHandle(2); handle < 100; handle++ {
 		s.Conversations.Put(store.Conversation{Handle: handle, Contact: 1, Lead: true, Status: store.StatusClosed, Assignment: store.Assignment{Cause: store.CauseNoRule}})
 	}
-	s.Conversations.Put(store.Conversation{Handle: 100, Contact: 1, Inbox: 1, Status: store.StatusClosed, Assignment: store.Assignment{Assignee: 7}, Talk: store.Talk{OutboundMs: 1}})
+	s.Conversations.Put(store.Conversation{Handle: 100, Contact: 1, Inbox: 1, Status: store.StatusClosed, Assignment: store.Assignment{Assignee: 7}, Messages: store.MessageStats{OutboundMs: 1}})
 	if !hasResponded(s, contact) {
 		t.Error("the owner's response was not found")
 	}

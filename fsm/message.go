@@ -54,45 +54,45 @@ type ReceiveMessage struct {
 	MintedID      store.ConversationID `json:"-" cbor:"21,keyasint"`
 }
 
-// Check implements Command.
-func (c ReceiveMessage) Check() error {
-	var check store.Checker
-	check.ID("/inbox", string(c.Inbox))
-	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
+// Validate implements Command.
+func (c ReceiveMessage) Validate() error {
+	var check store.Validator
+	check.CheckID("/inbox", string(c.Inbox))
+	check.CheckIDUpTo("/id", c.ID, store.MaxLongIDBytes)
 	c.checkParties(&check)
-	check.ID("/from", string(c.MintedContact))
-	check.IDUpTo("/from", string(c.MintedID), store.MaxLongIDBytes)
-	check.OneOf("/direction", c.Direction, store.DirectionNames...)
+	check.CheckID("/from", string(c.MintedContact))
+	check.CheckIDUpTo("/from", string(c.MintedID), store.MaxLongIDBytes)
+	check.CheckOneOf("/direction", c.Direction, store.DirectionNames...)
 	checkFields(&check, "/attributes", c.Attributes)
 	store.CheckTags(&check, "/tags", c.Tags)
 	c.Requires.Check(&check, "/requires")
 	checkSentAt(&check, c.SentAt)
 	c.Reply.Check(&check)
 	for _, other := range c.Also {
-		check.Address("/from/address", other.Address)
+		check.CheckAddress("/from/address", other.Address)
 	}
 	return check.Err()
 }
 
 // checkParties validates the customer: From for an inbound message, To for an outbound one.
-func (c ReceiveMessage) checkParties(check *store.Checker) {
+func (c ReceiveMessage) checkParties(check *store.Validator) {
 	switch outbound := c.Direction == store.Outbound.String(); {
 	case outbound && c.From != (store.Sender{}):
 		check.Add("/from", "unexpected", `the sender of an outbound message is the actor; specify the recipient in "to" instead`)
 	case outbound && c.To == nil:
 		check.Add("/to", "required", "the recipient of an outbound message is required")
 	case outbound:
-		check.Address("/to/address", c.To.Address)
-		check.Text("/to/name", c.To.Name, store.MaxNameRunes)
+		check.CheckAddress("/to/address", c.To.Address)
+		check.CheckText("/to/name", c.To.Name, store.MaxNameRunes)
 	case c.To != nil:
 		check.Add("/to", "unexpected", `only allowed with "direction":"outbound"; the recipient of an inbound message is the inbox`)
 	default:
-		check.Address("/from/address", c.From.Address)
-		check.Text("/from/name", c.From.Name, store.MaxNameRunes)
+		check.CheckAddress("/from/address", c.From.Address)
+		check.CheckText("/from/name", c.From.Name, store.MaxNameRunes)
 	}
 }
 
-func checkSentAt(check *store.Checker, text string) {
+func checkSentAt(check *store.Validator, text string) {
 	if _, err := parseTime(text); err != nil {
 		check.Add("/sent_at", "format", "invalid time; use RFC 3339, such as 2026-11-21T09:14:02Z")
 	}
@@ -139,13 +139,13 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 		return c.applyOutbound(tx, inbox)
 	}
 	contact := tx.findOrCreateContactByAny(c.From, c.Also, c.MintedContact)
-	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && tx.addInbound(&latest, inbox, c.Tags) {
+	if latest, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle); found && tx.addInbound(&latest, inbox, c.Tags) {
 		tx.linkAwaitedConversations(contact)
 		return tx.conversationResult(false), nil
 	}
 	row := tx.newConversation(c.MintedID, inbox, contact)
-	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
-	tx.markInbound(&row.Talk)
+	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.OrZero(), store.SortedAttributes(c.Attributes)
+	tx.markInbound(&row.Messages)
 	tx.routeNew(&row, inbox, "")
 	tx.linkAwaitedConversations(contact)
 	return tx.conversationResult(true), nil
@@ -154,7 +154,7 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 // applyOutbound applies an outbound message.
 func (c ReceiveMessage) applyOutbound(tx *Tx, inbox store.Inbox) (store.Result, error) {
 	contact := tx.findOrCreateContactByAny(*c.To, c.Also, c.MintedContact)
-	if latest, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle); found && latest.Status != store.StatusClosed {
+	if latest, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle); found && latest.Status != store.StatusClosed {
 		latest.Tags = withTags(latest, c.Tags)
 		warnings := tx.addOutbound(&latest)
 		result := tx.conversationResult(false)
@@ -162,7 +162,7 @@ func (c ReceiveMessage) applyOutbound(tx *Tx, inbox store.Inbox) (store.Result, 
 		return result, nil
 	}
 	row := tx.newConversation(c.MintedID, inbox, contact)
-	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.Value(), store.SortedAttributes(c.Attributes)
+	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.OrZero(), store.SortedAttributes(c.Attributes)
 	tx.startOutbound(&row, tx.message)
 	return tx.conversationResult(true), nil
 }
@@ -192,15 +192,15 @@ func (tx *Tx) appendWithoutRouting(c *store.Conversation) {
 
 // markInbound calls heard for the current command's message, and notes whether it is the customer's
 // first.
-func (tx *Tx) markInbound(t *store.Talk) {
+func (tx *Tx) markInbound(t *store.MessageStats) {
 	tx.isFirstInbound = t.InboundMs == 0
-	t.Heard(tx.NowMs)
+	t.RecordInbound(tx.NowMs)
 }
 
 // addInbound adds a customer's message to c. If the inbox's reopen period has passed, it leaves c
 // alone and returns false: the message needs a new conversation.
 func (tx *Tx) addInbound(c *store.Conversation, inbox store.Inbox, tags []string) bool {
-	if !TakesMessage(inbox, c, tx.NowMs) {
+	if !ConversationAcceptsMessage(inbox, c, tx.NowMs) {
 		tx.addReopenPeriodNote(c)
 		return false
 	}
@@ -212,10 +212,10 @@ func (tx *Tx) addInbound(c *store.Conversation, inbox store.Inbox, tags []string
 func (tx *Tx) deliverInbound(c *store.Conversation, inbox store.Inbox, tags []string) {
 	if c.Status == store.StatusClosed {
 		tx.restartResponseWait(c)
-	} else if c.Direction == store.Outbound && c.Talk.InboundMs == 0 {
+	} else if c.Direction == store.Outbound && c.Messages.InboundMs == 0 {
 		c.Response = newResponseWait(tx.State)
 	}
-	tx.markInbound(&c.Talk)
+	tx.markInbound(&c.Messages)
 	if c.SleepsOn {
 		c.Tags, tx.subject = withTags(*c, tags), c.Handle
 		tx.appendWithoutRouting(c)
@@ -243,10 +243,10 @@ func (tx *Tx) deliverInbound(c *store.Conversation, inbox store.Inbox, tags []st
 // is never rejected.
 func (tx *Tx) addOutbound(c *store.Conversation) store.Warnings {
 	tx.subject = c.Handle
-	if c.Assignment.State == store.StateOutbound && c.Talk.OutboundMs == 0 {
+	if c.Assignment.State == store.StateOutbound && c.Messages.OutboundMs == 0 {
 		tx.recordFirstWriter(c)
 	}
-	c.Talk.Said(tx.NowMs)
+	c.Messages.RecordOutbound(tx.NowMs)
 	c.Revision = tx.Seq
 	tx.emit(store.Record{Event: store.MessageSent}, c)
 	tx.Conversations.Put(*c)
@@ -277,7 +277,7 @@ func (tx *Tx) addAutomaticMessage(c *store.Conversation, inbound bool) {
 	}
 	tx.subject = c.Handle
 	c.Revision = tx.Seq
-	tx.emit(store.Record{Event: event, Telling: store.Telling{Automatic: true}}, c)
+	tx.emit(store.Record{Event: event, EventDetails: store.EventDetails{Automatic: true}}, c)
 	tx.Conversations.Put(*c)
 }
 
@@ -288,10 +288,10 @@ func (c ReceiveMessage) applyAutomatic(tx *Tx, inbox store.Inbox) store.Result {
 	if c.To != nil {
 		party = *c.To
 	}
-	contact, _ := tx.Contacts.Writer(party)
-	row, found := tx.Conversations.LatestOf(contact.Handle, inbox.Handle)
+	contact, _ := tx.Contacts.BySender(party)
+	row, found := tx.Conversations.LatestInInbox(contact.Handle, inbox.Handle)
 	if contact.Handle == 0 || !found {
-		return store.Result{Subject: store.Subject{Noun: store.NounContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
+		return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}, Warnings: store.WarnAutomatic}
 	}
 	tx.addAutomaticMessage(&row, c.To == nil)
 	return tx.conversationResult(false)

@@ -30,13 +30,13 @@ type AddMessage struct {
 	MintedID store.ConversationID `json:"-" cbor:"21,keyasint"`
 }
 
-// Check implements Command.
-func (c AddMessage) Check() error {
-	var check store.Checker
-	check.IDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	check.IDUpTo("/id", c.ID, store.MaxLongIDBytes)
-	check.IDUpTo("/conversation", string(c.MintedID), store.MaxLongIDBytes)
-	check.OneOf("/direction", c.Direction, store.DirectionNames...)
+// Validate implements Command.
+func (c AddMessage) Validate() error {
+	var check store.Validator
+	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
+	check.CheckIDUpTo("/id", c.ID, store.MaxLongIDBytes)
+	check.CheckIDUpTo("/conversation", string(c.MintedID), store.MaxLongIDBytes)
+	check.CheckOneOf("/direction", c.Direction, store.DirectionNames...)
 	checkSentAt(&check, c.SentAt)
 	c.Reply.Check(&check)
 	return check.Err()
@@ -51,12 +51,12 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 	row, ok := tx.Conversations.ByID(c.Conversation)
 	inbound := c.Direction != store.Outbound.String()
 	if !ok && inbound && !c.Automatic { // a deleted conversation still identifies the contact and inbox
-		row, ok = EverConversationByID(tx.State, c.Conversation)
+		row, ok = ConversationOrTombstoneByID(tx.State, c.Conversation)
 	}
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	switch {
 	case !ok:
-		return store.Result{}, NoConversation(tx.State, c.Conversation)
+		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	case row.KeepOpen && !inbound && !c.Automatic:
 		tx.message.id = c.ID
 		tx.message.sentMs, _ = parseTime(c.SentAt)
@@ -67,7 +67,7 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or send the message to another inbox", inbox.ID)
 	}
 
-	if contact := store.CustomerOf(tx.State, row); inbound && contact.Blocked {
+	if contact := store.ContactOf(tx.State, row); inbound && contact.Blocked {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
@@ -83,17 +83,17 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		return result, nil
 	}
 	if row.Status == store.StatusClosed {
-		if latest, found := tx.Conversations.LatestOf(row.Contact, row.Inbox); found && latest.Status != store.StatusClosed {
+		if latest, found := tx.Conversations.LatestInInbox(row.Contact, row.Inbox); found && latest.Status != store.StatusClosed {
 			row = latest
 		}
 	}
 	if tx.addInbound(&row, inbox, nil) {
-		tx.linkAwaitedConversations(store.CustomerOf(tx.State, row))
+		tx.linkAwaitedConversations(store.ContactOf(tx.State, row))
 		return tx.conversationResult(false), nil
 	}
-	next := tx.newConversation(c.MintedID, inbox, store.CustomerOf(tx.State, row))
-	tx.markInbound(&next.Talk)
+	next := tx.newConversation(c.MintedID, inbox, store.ContactOf(tx.State, row))
+	tx.markInbound(&next.Messages)
 	tx.routeNew(&next, inbox, "")
-	tx.linkAwaitedConversations(store.CustomerOf(tx.State, next))
+	tx.linkAwaitedConversations(store.ContactOf(tx.State, next))
 	return tx.conversationResult(true), nil
 }

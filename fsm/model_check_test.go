@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A invariantChecker follows one state through its entries and says what must hold for
+// An invariantChecker follows one state through its entries and says what must hold for
 // any state, whatever the commands were.
 type invariantChecker struct {
 	clone   *store.State // of before the entry
@@ -116,7 +116,7 @@ func (w *invariantChecker) checkRecords(t *rapid.T, s *store.State, index uint64
 		w.checkQueueOrder(t, s, rec)
 	}
 	for handle := range touched {
-		c, _ := store.EverConversation(s, handle) // a turn can be refunded after retention has deleted the conversation
+		c, _ := store.ConversationIncludingDeleted(s, handle) // a turn can be refunded after retention has deleted the conversation
 		var ids []store.RecordID
 		for at := c.Latest; at != 0; {
 			rec, ok := s.Records.At(at)
@@ -305,7 +305,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 	got := map[store.Timer]bool{}
 	for timer := range s.Timers.All() {
 		switch timer.Kind {
-		case store.TimerGiveBack, store.TimerHeld, store.TimerNotices: // see checkHoldAlerts
+		case store.TimerRequeue, store.TimerHeld, store.TimerNotices: // see checkHoldAlerts
 			continue // it goes by itself
 		}
 		got[timer] = true
@@ -346,7 +346,7 @@ func (w *invariantChecker) checkRevisions(t *rapid.T, s *store.State) {
 	}
 	for row := range s.Teams.All() {
 		old, _ := w.clone.Teams.Get(row.Handle)
-		old.Deserted, row.Deserted = false, false // nobody sets it
+		old.Unattended, row.Unattended = false, false // nobody sets it
 		judge(row.ID, old.Revision, row.Revision, reflect.DeepEqual(row, old))
 	}
 	for row := range s.Inboxes.All() {
@@ -404,7 +404,7 @@ func notificationTimersDue(s *store.State, nowMs int64) (dueMs []int64) {
 			continue
 		}
 		old := 0
-		for row := range s.Notifications.Of(timer.Agent) {
+		for row := range s.Notifications.OfAgent(timer.Agent) {
 			if row.TimeMs+NotificationLifeMs <= nowMs {
 				old++
 			}
@@ -419,4 +419,4 @@ func notificationTimersDue(s *store.State, nowMs int64) (dueMs []int64) {
 }
 
 // inLine are the causes for which something waits in the queue of a team.
-var inLine = []store.Cause{store.NoOneAvailable, store.NoMembers, store.QueueAhead, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill}
+var inLine = []store.AssignmentCause{store.NoOneAvailable, store.NoMembers, store.QueueAhead, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill}

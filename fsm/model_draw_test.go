@@ -24,7 +24,7 @@ func drawRules(t *rapid.T) modelSettings {
 		order:      drawFrom(t, store.OrderNames, "order"),
 		onReturn:   drawFrom(t, []string{"wait_turn", "wait_turn", "wait_turn", "next"}, "on return"),
 		assignTo:   drawFrom(t, []string{"available", "available", "available", "available", "not_away", "anyone"}, "assign to"),
-		per:        drawFrom(t, store.PerNames, "per"),
+		per:        drawFrom(t, store.RingScopeNames, "per"),
 		burst:      drawUpTo(t, 3, "burst"),
 		intervalMs: drawFrom(t, []int64{1000, 30_000}, "interval"),
 		alertMs:    drawFrom(t, []int64{0, 4000, 4000, 300_000}, "alert"),
@@ -94,7 +94,7 @@ func (w *modelRun) compareTeam(t *rapid.T, team *modelTeam) {
 	row, _ := w.state.Teams.ByID(store.TeamID(team.id))
 	var got, want []string
 	for seat := range w.state.Members.Ring(row.Handle).After(rotation.Key{}) {
-		m, _ := w.state.Members.Of(row.Handle, store.AgentHandle(seat.Agent))
+		m, _ := w.state.Members.Lookup(row.Handle, store.AgentHandle(seat.Agent))
 		got = append(got, fmt.Sprintln(w.agentName(m.Agent), m.Verdict, m.Position, m.Draining, m.Allowance, m.AllowanceMs))
 	}
 	for _, m := range team.ring() {

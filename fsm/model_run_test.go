@@ -78,7 +78,7 @@ type modelRun struct {
 
 func newModelRun(t *rapid.T, met map[string]int) *modelRun {
 	w := &modelRun{t: t, coverage: met, state: store.NewState(), model: &model{}, nowMs: 1_800_000_000_000, keys: map[string]storedOutcome{}, checker: newInvariantChecker()}
-	w.state.Semantics, w.state.Settings.Retention.ClosedDays = store.Semantics, MinClosedDays
+	w.state.FeatureLevel, w.state.Settings.Retention.ClosedDays = store.MaxFeatureLevel, MinClosedDays
 	begin := w.newRequest(BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, func(*model) string { return outcomeCreated })
 	entry := []modelRequest{begin}
 	for i, id := range agentPool[:4] {
@@ -130,7 +130,7 @@ func drawUpTo(t *rapid.T, limit int, label string) int {
 
 func (w *modelRun) newRequest(c Command, expect func(*model) string) modelRequest {
 	w.names++
-	key := store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(w.names)}
+	key := store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: fmt.Sprint(w.names)}
 	switch m, message := c.(ReceiveMessage); {
 	case message:
 		key = store.IdempotencyKey{Source: store.KeyMessage, Scope: string(m.Inbox), Text: m.ID}
@@ -437,7 +437,7 @@ func (w *modelRun) checkOutcome(t *rapid.T, s modelRequest, got store.Outcome) {
 	if w.model.nowMs <= s.item.NotAfterMs {
 		want = s.expect(w.model)
 		life := int64(24 * 3600 * 1000)
-		if store.KeySource(key[0]) == store.KeyMinted {
+		if store.KeySource(key[0]) == store.KeyGenerated {
 			life = 60_000
 		}
 		w.keys[key] = storedOutcome{s.request, w.model.nowMs + life, got}
@@ -532,10 +532,10 @@ func (w *modelRun) agentName(h store.AgentHandle) string {
 }
 
 func (w *modelRun) describe(rec store.Record) string {
-	c, _ := store.EverConversation(w.state, rec.Conversation)
+	c, _ := store.ConversationIncludingDeleted(w.state, rec.Conversation)
 	x := modelDecision{
 		conversation: string(c.ID), kind: rec.Decision.Kind.String(), trigger: rec.Decision.Trigger.String(),
-		before: w.agentName(rec.Decision.Before), assignee: w.agentName(rec.Decision.Assignee), cause: rec.Decision.Cause.String(),
+		before: w.agentName(rec.Decision.PreviousAssignee), assignee: w.agentName(rec.Decision.Assignee), cause: rec.Decision.Cause.String(),
 		cursor: w.agentName(rec.Decision.CursorBefore), after: w.agentName(rec.Decision.CursorAfter), turn: rec.Decision.Turn,
 		absent: slices.Contains(rec.Decision.Notes, store.AssigneeAbsent),
 	}
@@ -548,7 +548,7 @@ func (w *modelRun) describe(rec store.Record) string {
 			x.note = n.String()
 		}
 	}
-	for _, p := range rec.Decision.Passed {
+	for _, p := range rec.Decision.Skipped {
 		x.passed = append(x.passed, fmt.Sprint(w.agentName(p.Agent), " ", p.Verdict))
 	}
 	return x.String()
@@ -570,7 +570,7 @@ func (w *modelRun) countCoverage(index uint64, before []store.Cursor) {
 			w.coverage[d.Kind.String()]++
 			w.coverage[d.Cause.String()]++
 			w.coverage["on "+d.Trigger.String()]++
-			for _, p := range d.Passed {
+			for _, p := range d.Skipped {
 				w.coverage[p.Verdict.String()]++
 			}
 			turns[d.CursorAfter] = turns[d.CursorAfter] || d.Turn

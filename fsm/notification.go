@@ -78,10 +78,10 @@ type ReadNotifications struct {
 	IDs []string `json:"ids" cbor:"3,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c ReadNotifications) Check() error {
-	var check store.Checker
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c ReadNotifications) Validate() error {
+	var check store.Validator
+	check.CheckID("/agent", string(c.Agent))
 	switch {
 	case c.UpTo != "" && len(c.IDs) > 0:
 		check.Add("/ids", "unexpected", `specify either "up_to" or "ids", not both`)
@@ -100,7 +100,7 @@ func (c ReadNotifications) Check() error {
 	return check.Err()
 }
 
-func checkNotification(check *store.Checker, pointer, id string) {
+func checkNotification(check *store.Validator, pointer, id string) {
 	if _, err := store.ParseRecordID(id); err != nil {
 		check.Add(pointer, "record_id", "invalid notification id; use the form 1042.3")
 	}
@@ -113,7 +113,7 @@ func (c ReadNotifications) apply(tx *Tx) (store.Result, error) {
 	}
 	var read []store.Notification
 	if upTo, err := store.ParseRecordID(c.UpTo); err == nil {
-		for row := range tx.Notifications.Back(agent.Handle, upTo) {
+		for row := range tx.Notifications.Descend(agent.Handle, upTo) {
 			read = append(read, row)
 		}
 	}
@@ -134,7 +134,7 @@ func (c ReadNotifications) apply(tx *Tx) (store.Result, error) {
 	if _, after := tx.Notifications.Counts(agent.Handle); after != before {
 		tx.emit(store.Record{Event: store.NotificationsRead, Agent: agent.Handle}, nil)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 func (c ReadNotifications) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }
@@ -231,7 +231,7 @@ func (p NoticePreferences) optedInBits() (set uint64) {
 	return set
 }
 
-func (p ChannelPreferences) enabledChannels() (set store.Channels) {
+func (p ChannelPreferences) enabledChannels() (set store.NotificationChannels) {
 	if p.Slack {
 		set |= store.ChannelSlack
 	}
@@ -241,7 +241,7 @@ func (p ChannelPreferences) enabledChannels() (set store.Channels) {
 	return set
 }
 
-func (p ChannelPreferences) disabledChannels() (set store.Channels) {
+func (p ChannelPreferences) disabledChannels() (set store.NotificationChannels) {
 	for i, on := range []*bool{p.List, p.Stream, p.Webhook} {
 		if on != nil && !*on {
 			set |= 1 << i
@@ -265,10 +265,10 @@ func (p *ChannelPreferences) withoutDefaults() *ChannelPreferences {
 	return p
 }
 
-// Check implements Command.
-func (c PutPreferences) Check() error {
-	var check store.Checker
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c PutPreferences) Validate() error {
+	var check store.Validator
+	check.CheckID("/agent", string(c.Agent))
 	return check.Err()
 }
 
@@ -282,7 +282,7 @@ func (c PutPreferences) apply(tx *Tx) (store.Result, error) {
 		tx.Agents.Put(row)
 		tx.emit(store.Record{Event: store.PreferencesChanged, Agent: row.Handle}, nil)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c PutPreferences) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }

@@ -10,14 +10,14 @@ import (
 // addOffered adds the agent to c.Asked. If the list exceeds MaxMembers, agents who have left the
 // team are dropped.
 func addOffered(s *store.State, c *store.Conversation, agent store.AgentHandle) {
-	at, found := slices.BinarySearch(c.Asked, agent)
+	at, found := slices.BinarySearch(c.OfferedTo, agent)
 	if found {
 		return
 	}
-	c.Asked = slices.Insert(slices.Clone(c.Asked), at, agent)
-	if len(c.Asked) > store.MaxMembers {
-		c.Asked = slices.DeleteFunc(c.Asked, func(a store.AgentHandle) bool {
-			_, seated := s.Members.Of(c.Assignment.Team, a)
+	c.OfferedTo = slices.Insert(slices.Clone(c.OfferedTo), at, agent)
+	if len(c.OfferedTo) > store.MaxMembers {
+		c.OfferedTo = slices.DeleteFunc(c.OfferedTo, func(a store.AgentHandle) bool {
+			_, seated := s.Members.Lookup(c.Assignment.Team, a)
 			return !seated && a != agent
 		})
 	}
@@ -39,8 +39,8 @@ func allDeclined(turn rotation.Turn) bool {
 // scheduleNextOfferLap schedules the next lap for c, which is queued or about to be. The caller
 // stores c.
 func (tx *Tx) scheduleNextOfferLap(c *store.Conversation, team store.Team) {
-	if len(c.Asked) > 0 && c.Assignment.AgainMs == 0 {
-		c.Assignment.AgainMs = tx.NowMs + team.Rotation.Pause()
+	if len(c.OfferedTo) > 0 && c.Assignment.AgainMs == 0 {
+		c.Assignment.AgainMs = tx.NowMs + team.Rotation.LapPauseMs()
 		tx.Timers.Put(offerLapTimer(c))
 	}
 }
@@ -64,7 +64,7 @@ func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	c.Asked, c.Assignment.AgainMs, c.Revision = nil, 0, tx.Seq
+	c.OfferedTo, c.Assignment.AgainMs, c.Revision = nil, 0, tx.Seq
 	tx.Conversations.Put(c)
 	if q, _ := tx.Queues.Get(team.Handle); q.Unserved || !isHeadOfLine(tx.State, c) {
 		return // it is served with the rest of the queue, in order
@@ -72,7 +72,7 @@ func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 	o := decisionContext{trigger: store.QueueResumed, event: store.ConversationAssigned}
 	ch := tx.pickInQueueOrder(team, &c)
 	switch {
-	case ch.Found && team.Rotation.Excludes(c):
+	case ch.Found && team.Rotation.ExcludesByTag(c):
 		tx.removeFromQueue(&c, team)
 		tx.excludeFromRotation(&c, o.trigger, o.event, nil)
 	case ch.Found:
@@ -86,7 +86,7 @@ func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 
 // isHeadOfLine reports whether the queued conversation c is first in its line.
 func isHeadOfLine(s *store.State, c store.Conversation) bool {
-	head, ok := s.Conversations.Lines.Next(store.LineKey{QueueLine: store.LineOf(&c), QueueKey: store.QueueKey{Team: c.Assignment.Team}})
+	head, ok := s.Conversations.Lines.Next(store.LineKey{QueueLine: store.QueueLineOf(&c), QueueKey: store.QueueKey{Team: c.Assignment.Team}})
 	return ok && head.Handle == c.Handle
 }
 
@@ -103,7 +103,7 @@ func (tx *Tx) endOfferLaps(v vacancy) {
 	}
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(v.Agent)) {
 		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Of(handle, v.Agent)
+		m, _ := tx.Members.Lookup(handle, v.Agent)
 		if team.Rotation.OfferMs == 0 || m.Verdict == rotation.Eligible || m.Verdict == rotation.Offered {
 			continue
 		}
@@ -120,9 +120,9 @@ func (tx *Tx) endOfferLaps(v vacancy) {
 // offered to.
 func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.AgentHandle) (list []store.ConversationHandle) {
 	looks := maxLapScans
-	for head := range store.HeadsOf(s.Conversations.Declined, team.Handle) {
+	for head := range store.LineHeads(s.Conversations.Declined, team.Handle) {
 		c, _ := s.Conversations.Get(head.Handle)
-		if store.WasAsked(&c, agent) || c.Assignment.Cause == store.CauseDeclined {
+		if store.WasOffered(&c, agent) || c.Assignment.Cause == store.CauseDeclined {
 			continue
 		}
 		if looks--; looks < 0 {
@@ -141,14 +141,14 @@ func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.A
 	return list
 }
 
-func (tx *Tx) endOfferLap(team store.Team, handle store.ConversationHandle, trigger store.Event) {
+func (tx *Tx) endOfferLap(team store.Team, handle store.ConversationHandle, trigger store.EventType) {
 	c, _ := tx.Conversations.Get(handle)
 	ch := pickNext(tx.State, team, &c)
 	if c.Assignment.State != store.StateWaiting || c.Assignment.Team != team.Handle || ch.Found || !allDeclined(ch.Turn) {
 		return
 	}
 	o := decisionContext{trigger: trigger, event: store.ConversationAssigned, allDeclined: true}
-	if _, _, falls := nextFallbackStep(tx.State, c.Assignment.Progress); !falls {
+	if _, _, falls := nextFallbackStep(tx.State, c.Assignment.FallbackProgress); !falls {
 		o.cause = store.CauseDeclined
 		tx.recordQueued(&c, team, ch.Turn, o) // it stays in the queue
 		return

@@ -50,8 +50,8 @@ func TestOffersAreWithdrawnInBatches(t *testing.T) {
 		t.Fatalf("%d wait, want %d", h.queuedCount(), n)
 	}
 	for c := range h.state.Conversations.All() {
-		if c.Assignment.SinceMs != c.OpenedMs || len(c.Asked) > 0 {
-			t.Fatalf("%s waits since %d, opened at %d, asked %v", c.ID, c.Assignment.SinceMs, c.OpenedMs, c.Asked)
+		if c.Assignment.SinceMs != c.OpenedMs || len(c.OfferedTo) > 0 {
+			t.Fatalf("%s waits since %d, opened at %d, asked %v", c.ID, c.Assignment.SinceMs, c.OpenedMs, c.OfferedTo)
 		}
 	}
 }
@@ -61,12 +61,12 @@ func TestEndedOffersExpire(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
 	h.mustApply(setAvailable(0), openCommand("c"))
-	offer, open := h.state.Offers.OfAgent(h.agentHandle(0))
+	offer, open := h.state.Offers.OpenOfAgent(h.agentHandle(0))
 	if !open {
 		t.Fatal("nobody was asked")
 	}
 	h.mustApply(AcceptOffer{offer.Handle})
-	h.nowMs += store.OfferKeptMs
+	h.nowMs += store.OfferRetentionMs
 	h.apply()
 	if r := h.mustReject(AcceptOffer{offer.Handle}); r.Reason != store.OfferEnded {
 		t.Fatalf("a day later: %+v", r)
@@ -131,15 +131,15 @@ func newOfferHarness(t testing.TB, n int, rotation store.RotationSettings) *harn
 // offerOf returns the open offer of agent i.
 func (h *harness) offerOf(i int) store.Offer {
 	h.t.Helper()
-	offer, ok := h.state.Offers.OfAgent(h.agentHandle(i))
-	if !ok || offer.Because != store.WithdrawnNot {
+	offer, ok := h.state.Offers.OpenOfAgent(h.agentHandle(i))
+	if !ok || offer.WithdrawalReason != store.NotWithdrawn {
 		h.t.Fatalf("%s is not asked: %+v", agentID(i), offer)
 	}
 	return offer
 }
 
 // wantWithdrawal checks that the last entry withdrew an offer to agent 0 for a reason.
-func (h *harness) wantWithdrawal(reason store.Withdrawal) {
+func (h *harness) wantWithdrawal(reason store.WithdrawalReason) {
 	h.t.Helper()
 	for _, rec := range h.lastRecords() {
 		if rec.Event == store.OfferWithdrawn && rec.Agent == h.agentHandle(0) && rec.Reason == reason.String() {
@@ -153,7 +153,7 @@ func (h *harness) wantWithdrawal(reason store.Withdrawal) {
 // withdrawn in the very entry.
 func TestEveryOfferWithdrawalReason(t *testing.T) {
 	limited := PutAgent{ID: agentID(0), Name: string(agentID(0)), Limits: &LimitSettings{Open: uint32Ptr(1)}}
-	for reason, commands := range map[store.Withdrawal][]Command{
+	for reason, commands := range map[store.WithdrawalReason][]Command{
 		store.WithdrawnDecided:  {CloseConversation{"c"}},
 		store.WithdrawnPresence: {setAway(0)},
 		store.WithdrawnMember:   {DeleteMember{Team: "t", Agent: agentID(0)}},
@@ -194,7 +194,7 @@ func TestAgentReleaseWithdrawsOffer(t *testing.T) {
 // over, or she is taken out of it, her offer is withdrawn.
 func TestShiftEndWithdrawsOffer(t *testing.T) {
 	hours := func(h *harness, agents ...RosterEntry) PutSchedule {
-		c := officeSchedule(newHorizon(h.nowMs, 3, store.Flip{AtMs: h.nowMs + 10_000, On: 0}), "late")
+		c := officeSchedule(newHorizon(h.nowMs, 3, store.ScheduleTransition{AtMs: h.nowMs + 10_000, On: 0}), "late")
 		c.Shifts[0].Agents = agents
 		return c
 	}
@@ -211,7 +211,7 @@ func TestShiftEndWithdrawsOffer(t *testing.T) {
 			h.mustApply(openCommand("c"))
 			c := h.conversation("c")
 			row, _ := h.state.Schedules.ByID("office")
-			c.Home, c.Narrowed = c.Assignment.Team, &store.Narrowing{Team: c.Assignment.Team, Override: store.PolicyOverride{Shift: row.Handle}}
+			c.Home, c.Constraints = c.Assignment.Team, &store.RuleConstraints{Team: c.Assignment.Team, Override: store.PolicyOverride{Shift: row.Handle}}
 			h.state.Conversations.Put(c)
 			h.mustApply(setAvailable(0))
 			h.offerOf(0)
@@ -262,7 +262,7 @@ func TestNoMoreEndedOffersThanTheLimit(t *testing.T) {
 	h := newHarness(t)
 	const more = StepsPerEntry + 10
 	for i := range store.MaxEndedOffers + more {
-		h.state.Offers.Put(store.Offer{Handle: store.OfferHandle(i + 1), End: store.OfferEndDeclined, EndedMs: h.nowMs + int64(i)/1000})
+		h.state.Offers.Put(store.Offer{Handle: store.OfferHandle(i + 1), Status: store.OfferEndDeclined, EndedMs: h.nowMs + int64(i)/1000})
 	}
 	h.apply()
 	if n := h.state.Offers.Len(); n != store.MaxEndedOffers+10 {
@@ -297,7 +297,7 @@ func BenchmarkOfferLines(b *testing.B) {
 			}
 			i := 0
 			for b.Loop() {
-				offer, _ := h.state.Offers.OfAgent(h.agentHandle(i % 200))
+				offer, _ := h.state.Offers.OpenOfAgent(h.agentHandle(i % 200))
 				h.mustApply(DeclineOffer{offer.Handle, ""})
 				i++
 			}
@@ -332,7 +332,7 @@ func TestPauseAfterMissedOffers(t *testing.T) {
 		for i, letter := range c.script {
 			id := store.ConversationID(fmt.Sprint("c", i))
 			h.mustApply(openCommand(string(id)))
-			offer, _ := h.state.Offers.OpenOf(h.conversation(id).Handle)
+			offer, _ := h.state.Offers.OpenOfConversation(h.conversation(id).Handle)
 			switch letter {
 			case 'm':
 				h.nowMs += 5000
@@ -347,7 +347,7 @@ func TestPauseAfterMissedOffers(t *testing.T) {
 		}
 		agent, _ := h.state.Agents.ByID(agentID(0))
 		notices := 0
-		for n := range h.state.Notifications.Of(agent.Handle) {
+		for n := range h.state.Notifications.OfAgent(agent.Handle) {
 			if n.Kind == store.NoticePaused {
 				notices++
 			}
@@ -396,11 +396,11 @@ func init() {
 		"later entry of team.put, offers": PutTeam{ID: "sales", Name: "Sales", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(30)), OfferPauseSeconds: new(uint32(90))}},
 	})
 	maps.Copy(laterRecords, map[string]store.Record{
-		"record of an offer": {ID: store.RecordID{Index: 8, N: 3}, Actor: "agent:ann", Event: store.OfferDeclined, Conversation: 9, Agent: 3, Telling: store.Telling{Reason: "busy", Offering: store.Offering{Offer: 7}}},
+		"record of an offer": {ID: store.RecordID{Index: 8, N: 3}, Actor: "agent:ann", Event: store.OfferDeclined, Conversation: 9, Agent: 3, EventDetails: store.EventDetails{Reason: "busy", Offer: 7}},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"conversations, after a lap": store.Conversation{Handle: 1, ID: "c1", Asked: []store.AgentHandle{2}, Assignment: store.Assignment{State: store.StateWaiting, Cause: store.CauseDeclined, AgainMs: 3}},
-		"offers, to be withdrawn":    store.Offer{Handle: 1, Conversation: 2, Team: 3, Agent: 4, MadeMs: 5, DueMs: 6, Because: store.WithdrawnAccess, Made: store.RecordID{Index: 9, N: 1}},
+		"conversations, after a lap": store.Conversation{Handle: 1, ID: "c1", OfferedTo: []store.AgentHandle{2}, Assignment: store.Assignment{State: store.StateWaiting, Cause: store.CauseDeclined, AgainMs: 3}},
+		"offers, to be withdrawn":    store.Offer{Handle: 1, Conversation: 2, Team: 3, Agent: 4, MadeMs: 5, DueMs: 6, WithdrawalReason: store.WithdrawnAccess, Made: store.RecordID{Index: 9, N: 1}},
 		"teams, offers":              store.Team{Handle: 1, ID: "sales", Rotation: store.Rotation{OfferMs: 30_000, OfferPauseMs: 90_000}},
 	})
 }

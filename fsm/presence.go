@@ -41,7 +41,7 @@ func (tx *Tx) setPresence(agent store.Agent, next store.Presence, planned string
 	agent.Presence, agent.Revision = next, tx.Seq
 	agent.LatestPresence = tx.emit(store.Record{
 		Event: store.PresenceChanged, Agent: agent.Handle, Status: next.Status, Previous: agent.LatestPresence,
-		Telling: store.Telling{Reason: next.Reason, UntilMs: next.UntilMs, PlannedBy: planned},
+		EventDetails: store.EventDetails{Reason: next.Reason, UntilMs: next.UntilMs, PlannedBy: planned},
 	}, nil)
 	tx.Agents.Put(agent)
 	tx.updateTeamsAfterPresence(agent)
@@ -92,7 +92,7 @@ func (tx *Tx) presenceAwaitingHeartbeat(lease store.Lease, reason string) store.
 // endTimedPresence ends a presence that has reached its end time. An agent with a lease becomes
 // available only with a heartbeat, and an off-shift agent only with their next shift.
 func (tx *Tx) endTimedPresence(agent store.Agent) {
-	if tx.Semantics >= 3 {
+	if tx.FeatureLevel >= 3 {
 		tx.setPresence(agent, tx.presenceAfterAbsence(agent), "")
 		return
 	}
@@ -110,10 +110,10 @@ func (tx *Tx) endTimedPresence(agent store.Agent) {
 // startPlannedPresence makes the agent's scheduled presence the current one.
 func (tx *Tx) startPlannedPresence(agent store.Agent) {
 	plan := agent.Plan
-	agent.Plan = store.Plan{}
+	agent.Plan = store.PlannedPresence{}
 	next := store.Presence{Status: plan.Status, Reason: plan.Reason, By: plan.By, UntilMs: plan.UntilMs, Lease: tx.newLease(plan.LeaseMs), Deputy: plan.Deputy}
 	next.Before = tx.statusesToRestore(agent.Presence, next, true)
-	if agent.Presence.Same(next) {
+	if agent.Presence.IsEquivalent(next) {
 		agent.Revision = tx.Seq
 		tx.Agents.Put(agent)
 		return
@@ -142,9 +142,9 @@ type RenewPresence struct {
 	Agents []store.AgentID `json:"agents" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c RenewPresence) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c RenewPresence) Validate() error {
+	var check store.Validator
 	switch {
 	case len(c.Agents) == 0:
 		check.Add("/agents", "required", "at least one agent is required")
@@ -153,7 +153,7 @@ func (c RenewPresence) Check() error {
 		return check.Err()
 	}
 	for _, id := range c.Agents {
-		check.ID("/agents", string(id))
+		check.CheckID("/agents", string(id))
 	}
 	return check.Err()
 }
@@ -211,7 +211,7 @@ func (tx *Tx) isInDwellTime(team store.Team, row *store.Member, agent store.Agen
 // endDwellTime re-evaluates a member whose dwell time has ended.
 func (tx *Tx) endDwellTime(agent store.Agent, handle store.TeamHandle) {
 	team, _ := tx.Teams.Get(handle)
-	m, ok := tx.Members.Of(handle, agent.Handle)
+	m, ok := tx.Members.Lookup(handle, agent.Handle)
 	if ok && tx.updateEligibility(team, m, agent) {
 		tx.serveQueueAfterTimer(team, agent.Handle, store.PresenceChanged)
 	}

@@ -14,28 +14,28 @@ const maxFormerStatuses = 4
 // end, they are the absences that end later, soonest first, followed by the agent's open-ended
 // status. Nil means available. Setting the same status again corrects the end of the current
 // absence; a plan or a different status nests a new absence inside it.
-func (tx *Tx) statusesToRestore(was, next store.Presence, planned bool) []store.Former {
-	former := store.Former{Status: was.Status, Reason: was.Reason, UntilMs: was.UntilMs, Deputy: was.Deputy}
+func (tx *Tx) statusesToRestore(was, next store.Presence, planned bool) []store.PreviousPresence {
+	former := store.PreviousPresence{Status: was.Status, Reason: was.Reason, UntilMs: was.UntilMs, Deputy: was.Deputy}
 	switch {
-	case tx.Semantics < 3, next.UntilMs == 0, was.Status == rotation.StatusAvailable:
+	case tx.FeatureLevel < 3, next.UntilMs == 0, was.Status == rotation.StatusAvailable:
 		return nil
 	case was.UntilMs == 0:
 		if was.Lease.Awaiting {
 			former.AwaitMs = was.Lease.PeriodMs
 		}
-		return []store.Former{former}
+		return []store.PreviousPresence{former}
 	}
 	list := was.Before
 	if planned || was.Status != next.Status {
 		list = slices.Insert(slices.Clone(list), 0, former)
 	}
 	list = withoutEndedAbsences(list, next.UntilMs)
-	return store.OrNil(list[max(0, len(list)-maxFormerStatuses):])
+	return store.NilIfEmpty(list[max(0, len(list)-maxFormerStatuses):])
 }
 
 // withoutEndedAbsences returns list without the absences that have ended by ms.
-func withoutEndedAbsences(list []store.Former, ms int64) []store.Former {
-	return slices.DeleteFunc(slices.Clone(list), func(f store.Former) bool { return f.UntilMs != 0 && f.UntilMs <= ms })
+func withoutEndedAbsences(list []store.PreviousPresence, ms int64) []store.PreviousPresence {
+	return slices.DeleteFunc(slices.Clone(list), func(f store.PreviousPresence) bool { return f.UntilMs != 0 && f.UntilMs <= ms })
 }
 
 // presenceAfterAbsence returns the agent's presence after a timed absence ends: a longer absence if
@@ -46,7 +46,7 @@ func (tx *Tx) presenceAfterAbsence(agent store.Agent) store.Presence {
 	before := withoutEndedAbsences(agent.Presence.Before, tx.NowMs)
 	if len(before) > 0 && before[0].UntilMs != 0 {
 		next := before[0]
-		return store.Presence{Status: next.Status, Reason: next.Reason, By: tx.actor, UntilMs: next.UntilMs, Lease: lease, Before: store.OrNil(before[1:]), Deputy: next.Deputy}
+		return store.Presence{Status: next.Status, Reason: next.Reason, By: tx.actor, UntilMs: next.UntilMs, Lease: lease, Before: store.NilIfEmpty(before[1:]), Deputy: next.Deputy}
 	}
 	follows, on := shiftStatusAt(tx.State, agent.Handle, tx.NowMs)
 	switch {
@@ -68,15 +68,15 @@ func (tx *Tx) presenceAfterAbsence(agent store.Agent) store.Presence {
 // recordShiftDuringAbsence records a shift change during a timed absence, to take effect when the
 // absence ends.
 func (tx *Tx) recordShiftDuringAbsence(agent store.Agent, begins, on bool) {
-	before := slices.DeleteFunc(slices.Clone(agent.Presence.Before), func(f store.Former) bool { return f.UntilMs == 0 })
+	before := slices.DeleteFunc(slices.Clone(agent.Presence.Before), func(f store.PreviousPresence) bool { return f.UntilMs == 0 })
 	switch {
 	case begins:
 	case on:
 		return
 	default:
-		before = append(before, store.Former{Status: rotation.StatusUnavailable, Reason: ReasonShift})
+		before = append(before, store.PreviousPresence{Status: rotation.StatusUnavailable, Reason: ReasonShift})
 	}
-	agent.Presence.Before = store.OrNil(before)
+	agent.Presence.Before = store.NilIfEmpty(before)
 	tx.Agents.Put(agent)
 }
 
@@ -104,7 +104,7 @@ func (tx *Tx) requeuesOnMessage(c store.Conversation) bool {
 // step budget.
 func (tx *Tx) scheduleAwayRequeue(team store.Team, agent store.Agent) {
 	if team.WhenAway == store.AtOnce && isAwayForTeam(team, agent) {
-		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerGiveBack, Team: team.Handle, Agent: agent.Handle})
+		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerRequeue, Team: team.Handle, Agent: agent.Handle})
 	}
 }
 

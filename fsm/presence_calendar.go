@@ -18,23 +18,23 @@ type PutCalendar struct {
 
 	// The secret URL of the iCalendar feed, at most 4000 bytes. Its host must be listed in the
 	// nodes' `webhook_hosts` setting. Required.
-	URL     string       `json:"url" cbor:"-"`
-	Host    string       `json:"-" cbor:"3,keyasint"`
-	Address store.Sealed `json:"-" cbor:"4,keyasint"`
+	URL     string                `json:"url" cbor:"-"`
+	Host    string                `json:"-" cbor:"3,keyasint"`
+	Address store.EncryptedSecret `json:"-" cbor:"4,keyasint"`
 }
 
-// Check implements Command.
-func (c PutCalendar) Check() error {
-	var check store.Checker
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c PutCalendar) Validate() error {
+	var check store.Validator
+	check.CheckID("/agent", string(c.Agent))
 	if c.Zone == "" {
 		check.Add("/zone", "required", "the agent's time zone is required, such as Europe/Berlin")
 	}
-	check.Text("/zone", c.Zone, store.MaxIDBytes)
+	check.CheckText("/zone", c.Zone, store.MaxIDBytes)
 	if c.URL == "" && len(c.Address) == 0 {
 		check.Add("/url", "required", "the URL of an iCalendar feed is required, such as https://calendar.example.com/ana.ics")
 	}
-	if len(c.URL) > store.MaxSecretBytes || len(c.Address) > store.MaxSealedBytes || len(c.Host) > store.MaxHostBytes {
+	if len(c.URL) > store.MaxSecretBytes || len(c.Address) > store.MaxEncryptedSecretBytes || len(c.Host) > store.MaxHostBytes {
 		check.Add("/url", "too_long", "at most %d bytes are allowed", store.MaxSecretBytes)
 	}
 	return check.Err()
@@ -51,9 +51,9 @@ func (c PutCalendar) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no agent %q", c.Agent)
 	}
-	agent.Calendar = &store.Calendar{Address: c.Address, Host: c.Host, Zone: c.Zone, SetMs: tx.NowMs}
+	agent.Calendar = &store.AbsenceCalendar{Address: c.Address, Host: c.Host, Zone: c.Zone, SetMs: tx.NowMs}
 	tx.Agents.Put(agent)
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // DeleteCalendar disconnects an agent's calendar feed and ends any absence that came from it.
@@ -62,10 +62,10 @@ type DeleteCalendar struct {
 	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteCalendar) Check() error {
-	var check store.Checker
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c DeleteCalendar) Validate() error {
+	var check store.Validator
+	check.CheckID("/agent", string(c.Agent))
 	return check.Err()
 }
 
@@ -85,10 +85,10 @@ func (c DeleteCalendar) apply(tx *Tx) (store.Result, error) {
 	}
 	agent.Calendar = nil
 	tx.Agents.Put(agent)
-	if agent.Presence.OfCalendar() {
+	if agent.Presence.IsFromCalendar() {
 		tx.endTimedPresence(agent)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // NoteCalendar reports what the leader read from an agent's calendar.
@@ -105,12 +105,12 @@ type NoteCalendar struct {
 	Detail string `json:"detail" cbor:"7,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c NoteCalendar) Check() error {
-	var check store.Checker
-	check.ID("/agent", string(c.Agent))
-	check.Text("/reason", c.Reason, store.MaxIDBytes)
-	check.Text("/detail", c.Detail, store.MaxAttributeRunes)
+// Validate implements Command.
+func (c NoteCalendar) Validate() error {
+	var check store.Validator
+	check.CheckID("/agent", string(c.Agent))
+	check.CheckText("/reason", c.Reason, store.MaxIDBytes)
+	check.CheckText("/detail", c.Detail, store.MaxAttributeRunes)
 	if c.UntilMs < c.FromMs {
 		check.Add("/until_ms", "order", "must not be earlier than from_ms")
 	}
@@ -132,22 +132,22 @@ func (c NoteCalendar) apply(tx *Tx) (store.Result, error) {
 	if next.FromMs != was.FromMs || next.UntilMs != was.UntilMs {
 		tx.syncPresenceWithCalendar(agent, was)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 // syncPresenceWithCalendar sets the agent away when a calendar absence starts, and restores the
 // agent if it is deleted or ends early. A status that the agent sets meanwhile holds until the next
 // absence starts.
-func (tx *Tx) syncPresenceWithCalendar(agent store.Agent, was store.Calendar) {
+func (tx *Tx) syncPresenceWithCalendar(agent store.Agent, was store.AbsenceCalendar) {
 	now, p := agent.Calendar, agent.Presence
 	sameOne := was.FromMs < now.UntilMs && now.FromMs < was.UntilMs
 	switch {
-	case now.UntilMs > tx.NowMs && (p.OfCalendar() || !sameOne):
+	case now.UntilMs > tx.NowMs && (p.IsFromCalendar() || !sameOne):
 		next := store.Presence{Status: rotation.StatusAway, Reason: store.ReasonOutOfOffice, By: store.CalendarPrincipal, UntilMs: now.UntilMs, Lease: p.Lease}
 		next.Lease.Awaiting = false
-		next.Before = tx.statusesToRestore(p, next, !p.OfCalendar())
+		next.Before = tx.statusesToRestore(p, next, !p.IsFromCalendar())
 		tx.setPresence(agent, next, "")
-	case now.UntilMs <= tx.NowMs && p.OfCalendar():
+	case now.UntilMs <= tx.NowMs && p.IsFromCalendar():
 		tx.endTimedPresence(agent)
 	}
 }

@@ -46,22 +46,22 @@ type PutPresence struct {
 	Deputy store.AgentID `json:"deputy" cbor:"7,keyasint,omitempty" since:"3"`
 }
 
-// Check implements Command.
-func (c PutPresence) Check() error {
-	var check store.Checker
-	check.ID("/agent", string(c.Agent))
-	check.Text("/reason", c.Reason, store.MaxReasonRunes)
+// Validate implements Command.
+func (c PutPresence) Validate() error {
+	var check store.Validator
+	check.CheckID("/agent", string(c.Agent))
+	check.CheckText("/reason", c.Reason, store.MaxReasonRunes)
 	if c.Status == "" {
 		check.Add("/status", "required", "a status is required: available, away, unavailable or in_break")
 	}
-	check.OneOf("/status", c.Status, "available", "away", "unavailable", "in_break")
+	check.CheckOneOf("/status", c.Status, "available", "away", "unavailable", "in_break")
 	checkTime(&check, "/from", c.From)
 	checkTime(&check, "/until", c.Until)
 	if c.Until != "" && c.Status == "available" {
 		check.Add("/until", "unexpected", `until sets the end of an absence; to end availability at a given time, send another status with "from"`)
 	}
 	if c.Deputy != "" {
-		check.ID("/deputy", string(c.Deputy))
+		check.CheckID("/deputy", string(c.Deputy))
 	}
 	if c.Deputy != "" && c.Status == "available" {
 		check.Add("/deputy", "unexpected", "only an absent agent can have a deputy; omit the field")
@@ -72,7 +72,7 @@ func (c PutPresence) Check() error {
 	return check.Err()
 }
 
-func checkTime(c *store.Checker, pointer, s string) {
+func checkTime(c *store.Validator, pointer, s string) {
 	if ms, err := parseTime(s); err != nil || s != "" && ms <= 0 {
 		c.Add(pointer, "format", "invalid time; use RFC 3339, such as 2026-11-21T09:14:02Z")
 	}
@@ -93,16 +93,16 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 
-	result := store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}
 	status, _ := rotation.ParseStatus(c.Status)
 	leaseMs := int64(store.ValueOr(c.LeaseSeconds, 0)) * 1000
 	if fromMs > 0 {
-		tx.replacePresencePlan(agent, store.Plan{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
+		tx.replacePresencePlan(agent, store.PlannedPresence{Status: status, Reason: c.Reason, FromMs: fromMs, UntilMs: untilMs, LeaseMs: leaseMs, By: tx.actor, Deputy: deputy})
 		return result, nil
 	}
 	next := store.Presence{Status: status, Reason: c.Reason, By: tx.actor, UntilMs: untilMs, Lease: tx.newLease(leaseMs), Deputy: deputy}
 	next.Before = tx.statusesToRestore(agent.Presence, next, false)
-	if agent.Presence.Same(next) {
+	if agent.Presence.IsEquivalent(next) {
 		tx.renewLease(agent)
 		return result, nil
 	}
@@ -114,7 +114,7 @@ func (c PutPresence) apply(tx *Tx) (store.Result, error) {
 func (c PutPresence) parseTimes(nowMs int64) (fromMs, untilMs int64, err error) {
 	fromMs, _ = parseTime(c.From)
 	untilMs, _ = parseTime(c.Until)
-	var check store.Checker
+	var check store.Validator
 	checkFutureTime(&check, "/from", fromMs, nowMs, "the time is in the past; omit it to apply the change now")
 	checkFutureTime(&check, "/until", untilMs, nowMs, "the time is in the past; omit it if the end is unknown")
 	if fromMs > 0 && untilMs > 0 && untilMs <= fromMs {
@@ -125,7 +125,7 @@ func (c PutPresence) parseTimes(nowMs int64) (fromMs, untilMs int64, err error) 
 
 // checkFutureTime rejects a time that is too far in the future or, with the message in format, in the
 // past. An ms of 0 means no time was given.
-func checkFutureTime(c *store.Checker, pointer string, ms, nowMs int64, format string, args ...any) {
+func checkFutureTime(c *store.Validator, pointer string, ms, nowMs int64, format string, args ...any) {
 	switch {
 	case ms == 0:
 	case ms <= nowMs:
@@ -138,13 +138,13 @@ func checkFutureTime(c *store.Checker, pointer string, ms, nowMs int64, format s
 // parseFutureTime parses an optional end time and checks that it is in the future.
 func (tx *Tx) parseFutureTime(pointer, text string) (ms int64, err error) {
 	ms, _ = parseTime(text)
-	var check store.Checker
+	var check store.Validator
 	checkFutureTime(&check, pointer, ms, tx.NowMs, "the time is in the past; omit it if the end is unknown")
 	return ms, check.Err()
 }
 
 // replacePresencePlan replaces the agent's plan. The zero Plan cancels it.
-func (tx *Tx) replacePresencePlan(agent store.Agent, plan store.Plan) {
+func (tx *Tx) replacePresencePlan(agent store.Agent, plan store.PlannedPresence) {
 	event := store.PresencePlanned
 	if plan.FromMs == 0 {
 		event = store.PlanCancelled
@@ -156,7 +156,7 @@ func (tx *Tx) replacePresencePlan(agent store.Agent, plan store.Plan) {
 	}
 	tx.Agents.Put(agent)
 	tx.emit(store.Record{Event: event, Agent: agent.Handle, Status: plan.Status,
-		Telling: store.Telling{Reason: plan.Reason, FromMs: plan.FromMs, UntilMs: plan.UntilMs}}, nil)
+		EventDetails: store.EventDetails{Reason: plan.Reason, FromMs: plan.FromMs, UntilMs: plan.UntilMs}}, nil)
 }
 
 // DeletePlan cancels an agent's planned presence change. The current presence is unaffected.
@@ -165,10 +165,10 @@ type DeletePlan struct {
 	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeletePlan) Check() error {
-	var check store.Checker
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c DeletePlan) Validate() error {
+	var check store.Validator
+	check.CheckID("/agent", string(c.Agent))
 	return check.Err()
 }
 
@@ -180,8 +180,8 @@ func (c DeletePlan) apply(tx *Tx) (store.Result, error) {
 	case agent.Plan.FromMs == 0:
 		return store.Result{}, store.Reject(store.NotFound, "agent %q has no planned presence change", c.Agent)
 	}
-	tx.replacePresencePlan(agent, store.Plan{})
-	return store.Result{Subject: store.Subject{Noun: store.NounAgent, Handle: uint64(agent.Handle)}}, nil
+	tx.replacePresencePlan(agent, store.PlannedPresence{})
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}}, nil
 }
 
 func (c DeletePlan) target(s *store.State) Target { return agentTarget(s, c.Agent, false) }

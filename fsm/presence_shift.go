@@ -12,8 +12,8 @@ const ReasonShift = "shift"
 
 // diffShifts compares two states of a schedule. A deleted shift does not count as ended, so
 // its agents keep their presence.
-func (tx *Tx) diffShifts(was, row store.Schedule) (t store.ShiftFlip) {
-	before, after := was.Told(), row.Told()
+func (tx *Tx) diffShifts(was, row store.Schedule) (t store.ShiftChange) {
+	before, after := was.AnnouncedShiftNames(), row.AnnouncedShiftNames()
 	for i, shift := range row.Hours.Shifts {
 		begun, on := slices.Contains(before, shift.Name), slices.Contains(after, shift.Name)
 		switch {
@@ -36,13 +36,13 @@ func (tx *Tx) diffShifts(was, row store.Schedule) (t store.ShiftFlip) {
 //
 // It starts after the agent last. If the entry runs out of steps, it continues with a timer at
 // dueMs, the time of the transition, which fires before any later timer.
-func (tx *Tx) syncPresenceWithShifts(row store.Schedule, t store.ShiftFlip, last store.AgentHandle, dueMs int64) {
+func (tx *Tx) syncPresenceWithShifts(row store.Schedule, t store.ShiftChange, last store.AgentHandle, dueMs int64) {
 	if !row.Presence || row.Removed {
 		return
 	}
 	rest := store.Timer{DueMs: dueMs, Kind: store.TimerShift, Agent: last, Ref: uint64(row.Handle),
 		Resume: store.ConversationHandle(uint64(t.Began)<<32 | uint64(t.Ended))}
-	for _, handle := range row.Flipping(tx.State, t) {
+	for _, handle := range row.AgentsChangingShift(tx.State, t) {
 		if handle <= rest.Agent {
 			continue
 		}
@@ -71,14 +71,14 @@ func (tx *Tx) continueShiftSync(t store.Timer) {
 		return
 	}
 	row, _ := tx.Schedules.Get(store.ScheduleHandle(t.Ref))
-	tx.syncPresenceWithShifts(row, store.ShiftFlip{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
+	tx.syncPresenceWithShifts(row, store.ShiftChange{Began: uint32(t.Resume >> 32), Ended: uint32(t.Resume)}, t.Agent, t.DueMs)
 }
 
-func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftFlip, handle store.AgentHandle) {
+func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftChange, handle store.AgentHandle) {
 	begins := false
 	for i := range row.Hours.Shifts {
 		bit := uint32(1) << (1 + i)
-		begins = begins || row.Ahead.On&t.Began&bit != 0 && row.ToldDuty(i).Has(tx.State, handle)
+		begins = begins || row.Horizon.On&t.Began&bit != 0 && row.AnnouncedShift(i).HasAgent(tx.State, handle)
 	}
 	agent, _ := tx.Agents.Get(handle)
 	_, on := shiftStatus(tx.State, handle)
@@ -91,11 +91,11 @@ func (tx *Tx) setShiftPresence(agent store.Agent, begins, on bool) {
 	was := agent.Presence
 	begins = begins && !agent.Suspended
 	absent := was.UntilMs > tx.NowMs
-	if absent && was.Status == rotation.StatusUnavailable && tx.Semantics < 3 {
+	if absent && was.Status == rotation.StatusUnavailable && tx.FeatureLevel < 3 {
 		return
 	}
 	switch {
-	case absent && tx.Semantics >= 3:
+	case absent && tx.FeatureLevel >= 3:
 		tx.recordShiftDuringAbsence(agent, begins, on)
 	case begins && was.Status != rotation.StatusAvailable:
 		tx.setPresence(agent, tx.onDutyPresence(was.Lease), "")
@@ -121,21 +121,21 @@ func (tx *Tx) offDutyPresence(lease store.Lease) store.Presence {
 // shiftStatus reports whether an agent's presence follows any schedule, and whether the agent is on
 // one of those shifts as of the last applied transition.
 func shiftStatus(s *store.State, agent store.AgentHandle) (follows, on bool) {
-	return shiftStatusBy(s, agent, func(ahead store.Horizon) int64 { return ahead.FromMs })
+	return shiftStatusBy(s, agent, func(ahead store.ScheduleHorizon) int64 { return ahead.FromMs })
 }
 
 // shiftStatusAt is like shiftStatus at time ms, even if a transition at ms has not been applied
 // yet. ms must not be in the past.
 func shiftStatusAt(s *store.State, agent store.AgentHandle, ms int64) (follows, on bool) {
-	return shiftStatusBy(s, agent, func(store.Horizon) int64 { return ms })
+	return shiftStatusBy(s, agent, func(store.ScheduleHorizon) int64 { return ms })
 }
 
-func shiftStatusBy(s *store.State, agent store.AgentHandle, at func(store.Horizon) int64) (follows, on bool) {
-	for handle := range s.Schedules.Followed(s, agent) {
+func shiftStatusBy(s *store.State, agent store.AgentHandle, at func(store.ScheduleHorizon) int64) (follows, on bool) {
+	for handle := range s.Schedules.ControllingPresenceOf(s, agent) {
 		row, _ := s.Schedules.Get(handle)
 		follows = true
-		for shift := range row.OnShift(at(row.Ahead)) {
-			if shift.Has(s, agent) {
+		for shift := range row.ActiveShifts(at(row.Horizon)) {
+			if shift.HasAgent(s, agent) {
 				return true, true
 			}
 		}
@@ -151,22 +151,22 @@ func (tx *Tx) syncPresenceAfterShiftEdit(was, row store.Schedule) {
 	}
 	var before []store.AgentHandle
 	if was.Presence {
-		before = was.ToldRoster().Handles(tx.State, nil)
+		before = was.AnnouncedRoster().Handles(tx.State, nil)
 	}
-	tx.syncChangedDuties(before, row.ToldRoster().Handles(tx.State, nil))
+	tx.syncChangedDuties(before, row.AnnouncedRoster().Handles(tx.State, nil))
 }
 
 // syncPresenceAfterGroupEdit is like syncPresenceAfterShiftEdit for the running shifts of a group
 // that the agents in moved have joined or left. old is the group's previous row.
 func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHandle) {
-	present := func(agent store.AgentHandle) bool { _, ok := tx.Agents.Shown(agent); return ok }
-	if tx.Semantics < shiftEditsSince || !slices.ContainsFunc(moved, present) {
+	present := func(agent store.AgentHandle) bool { _, ok := tx.Agents.GetUnlessRemoved(agent); return ok }
+	if tx.FeatureLevel < shiftEditsSince || !slices.ContainsFunc(moved, present) {
 		return // a deleted agent is still in their teams, so no queue may be served yet
 	}
 	running := false
-	for _, row := range slices.Collect(tx.Schedules.FromID("")) {
-		roster := row.ToldRoster()
-		if old.Handle == 0 || !slices.Contains(roster, store.Participant{Group: old.Handle}) {
+	for _, row := range slices.Collect(tx.Schedules.AscendByID("")) {
+		roster := row.AnnouncedRoster()
+		if old.Handle == 0 || !slices.Contains(roster, store.RosterEntry{Group: old.Handle}) {
 			continue
 		}
 		if running = true; row.Presence {

@@ -46,7 +46,7 @@ func TestHeartbeatsCostNoTimers(t *testing.T) {
 	h.setUpTeam(1, store.RotationSettings{})
 	h.mustApply(leasedPresence(0, 30))
 	before, _ := h.state.Agents.ByID(agentID(0))
-	records := h.state.Records.Newest()
+	records := h.state.Records.NewestRecordID()
 	for range 100 {
 		h.nowMs += 10_000
 		h.mustApply(RenewPresence{[]store.AgentID{agentID(0)}})
@@ -55,7 +55,7 @@ func TestHeartbeatsCostNoTimers(t *testing.T) {
 	switch {
 	case h.status(0) != rotation.StatusAvailable:
 		t.Error("she was heard of all the time and is not available")
-	case h.state.Records.Newest() != records:
+	case h.state.Records.NewestRecordID() != records:
 		t.Error("a heartbeat left a record")
 	case after.Revision != before.Revision:
 		t.Error("a heartbeat changed the revision")
@@ -86,18 +86,18 @@ func TestAwayRequeueRunsInBatches(t *testing.T) {
 	}
 	entries := 0
 	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
-		before := h.state.OpenOf(agents[1].Handle)
+		before := h.state.OpenCount(agents[1].Handle)
 		h.apply()
-		if entries++; h.state.OpenOf(agents[1].Handle)-before > StepsPerEntry {
+		if entries++; h.state.OpenCount(agents[1].Handle)-before > StepsPerEntry {
 			t.Fatal("an entry did more than its steps")
 		}
 	}
-	if left := h.state.OpenOf(agents[0].Handle); left != 0 || entries < 2 {
+	if left := h.state.OpenCount(agents[0].Handle); left != 0 || entries < 2 {
 		t.Errorf("%d are left with her after %d entries", left, entries)
 	}
 	losses := 0
 	gone, _ := h.state.Agents.ByID(agentID(0))
-	for range store.LossesOf(h.state, gone) {
+	for range store.UnassignmentsOf(h.state, gone) {
 		losses++
 	}
 	if losses != n {
@@ -114,7 +114,7 @@ func TestReturningAgentKeepsRemainingConversations(t *testing.T) {
 	h.mustApply(setAvailable(1), PutPresence{Agent: agentID(0), Status: "away"}, setAvailable(0))
 	h.apply()
 	agent, _ := h.state.Agents.ByID(agentID(0))
-	if h.state.OpenOf(agent.Handle) != 1 || h.timerCount() != 0 {
+	if h.state.OpenCount(agent.Handle) != 1 || h.timerCount() != 0 {
 		t.Error("she was back before anything was given away, and lost it")
 	}
 }
@@ -126,7 +126,7 @@ func TestForgedPageTokenShowsNothing(t *testing.T) {
 	h.mustApply(setAvailable(0), setAvailable(1))
 	a, _ := h.state.Agents.ByID(agentID(0))
 	b, _ := h.state.Agents.ByID(agentID(1))
-	for _, at := range []store.Position{b.LatestPresence, a.LatestPresence + 1, 1, 1 << 60} {
+	for _, at := range []store.RecordPosition{b.LatestPresence, a.LatestPresence + 1, 1, 1 << 60} {
 		for rec := range store.PresenceHistory(h.state, a, at) {
 			t.Errorf("position %d shows %v", at, rec.ID)
 		}
@@ -159,7 +159,7 @@ func TestPlanLimits(t *testing.T) {
 func TestAbsenceAtOlderFeatureLevel(t *testing.T) {
 	for featureLevel, want := range map[uint32]rotation.Status{2: rotation.StatusAvailable, 3: rotation.StatusUnavailable} {
 		h := newHarness(t)
-		h.state.Semantics = featureLevel
+		h.state.FeatureLevel = featureLevel
 		h.setUpTeam(1, store.RotationSettings{})
 		until := time.UnixMilli(h.nowMs + 10_000).UTC().Format(time.RFC3339Nano)
 		h.mustApply(PutPresence{Agent: agentID(0), Status: "unavailable"}, PutPresence{Agent: agentID(0), Status: "away", Until: until})
@@ -173,7 +173,7 @@ func TestAbsenceAtOlderFeatureLevel(t *testing.T) {
 
 func init() {
 	samples = append(samples,
-		PutCalendar{Agent: "ann", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: store.Sealed{1, 2}},
+		PutCalendar{Agent: "ann", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: store.EncryptedSecret{1, 2}},
 		DeleteCalendar{"ann"},
 		NoteCalendar{Agent: "ann", SetMs: 3, FromMs: 4, UntilMs: 5, Unread: true, Reason: "status", Detail: "404"},
 	)
@@ -183,7 +183,7 @@ func init() {
 func TestCalendarEventSetsAgentAway(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutPresence{Agent: "ann", Status: "available"},
-		PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}})
+		PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.EncryptedSecret{1}})
 	const hour = 3600_000
 	began := h.nowMs
 	says := func(fromMs, untilMs int64) func() {
@@ -226,7 +226,7 @@ func TestCalendarEventSetsAgentAway(t *testing.T) {
 // TestCalendarIsDeletedWithAgent: whoever comes under the same id has one of her own.
 func TestCalendarIsDeletedWithAgent(t *testing.T) {
 	h := newConnectorHarness(t)
-	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed{1}},
+	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.EncryptedSecret{1}},
 		DeleteAgent{ID: "ann"}, PutAgent{ID: "ann", Name: "Another Ann"})
 	if agent, _ := h.state.Agents.ByID("ann"); agent.Calendar != nil {
 		t.Errorf("she has the calendar of who was there before: %+v", agent.Calendar)
@@ -263,10 +263,10 @@ func TestEditOfALargeRunningShift(t *testing.T) {
 
 func TestStoredShiftCoverIsUnchanged(t *testing.T) {
 	h := newHarnessAt(t, shiftEditsSince-1)
-	put := officeSchedule(store.Horizon{}, "early")
+	put := officeSchedule(store.ScheduleHorizon{}, "early")
 	put.Exceptions = []ScheduleException{{Date: "2027-02-01", From: "09:00", To: "12:00", Agents: []RosterEntry{{Agent: "ann"}}}}
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, put)
-	h.state.Semantics = shiftEditsSince
+	h.state.FeatureLevel = shiftEditsSince
 	put.Exceptions = append(put.Exceptions, put.Exceptions[0])
 	put.Exceptions[1].Date = "2027-02-08"
 	h.mustApply(put)

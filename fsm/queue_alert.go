@@ -21,7 +21,7 @@ func (tx *Tx) setQueueAlert(q *store.Queue, team store.Team, oldestMs int64) {
 // the timer was set for has left, it sets the timer for the current oldest instead.
 func (tx *Tx) emitQueueAlert(team store.Team) {
 	q, ok := tx.Queues.Get(team.Handle)
-	oldest, waiting := store.OldestIn(tx.Conversations, team.Handle)
+	oldest, waiting := store.OldestQueued(tx.Conversations, team.Handle)
 	if !ok || !waiting {
 		return
 	}
@@ -35,13 +35,13 @@ func (tx *Tx) emitQueueAlert(team store.Team) {
 	tx.Queues.Put(q)
 }
 
-// WaitingSince returns when the longest-waiting queued conversation began to wait, or false if
+// OldestQueuedSince returns when the longest-waiting queued conversation began to wait, or false if
 // all queues are empty. If attended is set, it only considers teams with a member at work,
 // however busy. It costs one search per non-empty queue.
-func WaitingSince(s *store.State, attended bool) (sinceMs int64, ok bool) {
+func OldestQueuedSince(s *store.State, attended bool) (sinceMs int64, ok bool) {
 	for q := range s.Queues.All() {
 		oldest, waits := s.Conversations.Ages.Next(store.QueueAgeKey{Team: q.Team})
-		if !waits || oldest.Team != q.Team || ok && oldest.SinceMs >= sinceMs || attended && !store.IsAttended(s, q.Team) {
+		if !waits || oldest.Team != q.Team || ok && oldest.SinceMs >= sinceMs || attended && !store.IsTeamAttended(s, q.Team) {
 			continue
 		}
 		sinceMs, ok = oldest.SinceMs, true
@@ -53,10 +53,10 @@ func WaitingSince(s *store.State, attended bool) (sinceMs int64, ok bool) {
 // empty.
 func (tx *Tx) recordServeRate(rec *store.Record) {
 	d := rec.Decision
-	if d == nil || d.Assignee == 0 || d.Former == nil || d.Former.State != store.StateWaiting || tx.Semantics < serviceLevelsSince {
+	if d == nil || d.Assignee == 0 || d.PreviousState == nil || d.PreviousState.State != store.StateWaiting || tx.FeatureLevel < serviceLevelsSince {
 		return
 	}
-	if q, ok := tx.Queues.Get(d.Former.Team); ok {
+	if q, ok := tx.Queues.Get(d.PreviousState.Team); ok {
 		q.Served = append(slices.Clip(q.Served[max(0, len(q.Served)-store.MaxServed):]), tx.NowMs)
 		tx.Queues.Put(q)
 	}
@@ -64,16 +64,16 @@ func (tx *Tx) recordServeRate(rec *store.Record) {
 
 // markTeamUnstaffed starts an episode. Call it after emitting the record of the first conversation.
 func (tx *Tx) markTeamUnstaffed(team store.Team, standIn store.AgentHandle) {
-	if !team.Deserted && store.IsAbsent(tx.State, standIn) {
-		team.Deserted = true
+	if !team.Unattended && store.IsAbsent(tx.State, standIn) {
+		team.Unattended = true
 		tx.Teams.Put(team)
 	}
 }
 
 // markTeamStaffed ends the episode. It rereads the team, because callers hold stale rows.
 func (tx *Tx) markTeamStaffed(handle store.TeamHandle) {
-	if team, _ := tx.Teams.Get(handle); team.Deserted {
-		team.Deserted = false
+	if team, _ := tx.Teams.Get(handle); team.Unattended {
+		team.Unattended = false
 		tx.Teams.Put(team)
 	}
 }

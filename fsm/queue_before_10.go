@@ -13,7 +13,7 @@ import (
 
 // serveQueueBeforeLevel10 is serveQueueForAgent. It decides at the start which lines the agent can
 // take.
-func (tx *Tx) serveQueueBeforeLevel10(team store.Team, agent store.AgentHandle, trigger store.Event) {
+func (tx *Tx) serveQueueBeforeLevel10(team store.Team, agent store.AgentHandle, trigger store.EventType) {
 	q, waiting := tx.Queues.Get(team.Handle)
 	if !waiting {
 		return
@@ -26,7 +26,7 @@ func (tx *Tx) serveQueueBeforeLevel10(team store.Team, agent store.AgentHandle, 
 		return
 	}
 	stuck, hers := map[store.QueueLine]bool{}, q.Unserved
-	for head := range store.HeadsOf(tx.Conversations.Lines, team.Handle) {
+	for head := range store.LineHeads(tx.Conversations.Lines, team.Handle) {
 		c, _ := tx.Conversations.Get(head.Handle)
 		if isEligibleFor(tx.State, team, &c, agent) {
 			hers = true
@@ -41,7 +41,7 @@ func (tx *Tx) serveQueueBeforeLevel10(team store.Team, agent store.AgentHandle, 
 
 // serveLines serves all lines except those in stuck, which have no eligible member. Taking a
 // turn never makes a member eligible, so a stuck line stays stuck.
-func (tx *Tx) serveLines(team store.Team, trigger store.Event, stuck map[store.QueueLine]bool) {
+func (tx *Tx) serveLines(team store.Team, trigger store.EventType, stuck map[store.QueueLine]bool) {
 	for {
 		c, ch, ok := tx.nextInServableLine(team, stuck)
 		if more := ok && !tx.takeStep(); !ok || more {
@@ -58,10 +58,10 @@ func (tx *Tx) serveLines(team store.Team, trigger store.Event, stuck map[store.Q
 // nextInServableLine returns the first conversation in serving order that has an eligible member,
 // and that choice.
 func (tx *Tx) nextInServableLine(team store.Team, stuck map[store.QueueLine]bool) (store.Conversation, turnPick, bool) {
-	if !tx.Members.AnyEligible(team.Handle) && !hasQueuedOverrides(tx.State, team.Handle) {
+	if !tx.Members.HasEligible(team.Handle) && !hasQueuedOverrides(tx.State, team.Handle) {
 		return store.Conversation{}, turnPick{}, false
 	}
-	heads := slices.SortedFunc(store.HeadsOf(tx.Conversations.Lines, team.Handle), func(a, b store.LineKey) int { return a.QueueKey.Compare(b.QueueKey) })
+	heads := slices.SortedFunc(store.LineHeads(tx.Conversations.Lines, team.Handle), func(a, b store.LineKey) int { return a.QueueKey.Compare(b.QueueKey) })
 	for _, head := range heads {
 		if stuck[head.QueueLine] {
 			continue
@@ -82,7 +82,7 @@ const maxFastPathScans = 32
 // conversation may be in its own line because different agents declined it. The agent gets only one
 // offer, usually from the front of the queue, so there is no need to scan all lines. It reports
 // whether it served the agent and the agent is now ineligible.
-func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trigger store.Event) bool {
+func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trigger store.EventType) bool {
 	looks := maxFastPathScans
 	for at := range tx.Conversations.Queues.From(store.QueueKey{Team: team.Handle}) {
 		if looks--; at.Team != team.Handle || looks < 0 {
@@ -93,11 +93,11 @@ func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trig
 			continue
 		}
 		ch := pickNext(tx.State, team, &c)
-		if !ch.Found || store.AgentHandle(ch.Next.Agent) != agent || team.Rotation.Excludes(c) || !tx.takeStep() {
+		if !ch.Found || store.AgentHandle(ch.Next.Agent) != agent || team.Rotation.ExcludesByTag(c) || !tx.takeStep() {
 			return false
 		}
 		tx.serveEarliest(team, c, ch, trigger)
-		m, _ := tx.Members.Of(team.Handle, agent)
+		m, _ := tx.Members.Lookup(team.Handle, agent)
 		return m.Verdict != rotation.Eligible
 	}
 	return false
@@ -106,8 +106,8 @@ func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trig
 // isServedBeforeUpToLevel9 is isServedBefore. A reserved conversation had no position, and was
 // compared by the start of its wait.
 func isServedBeforeUpToLevel9(a, b *store.Conversation) bool {
-	if a.Assignment.State == store.StateWaiting && b.Assignment.For == 0 {
-		return a.Place().Precedes(queueKeyOf(b))
+	if a.Assignment.State == store.StateWaiting && b.Assignment.ReservedFor == 0 {
+		return a.QueueKey().Precedes(queueKeyOf(b))
 	}
 	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Assignment.SinceMs, b.Assignment.SinceMs), cmp.Compare(a.Handle, b.Handle)) < 0
 }

@@ -22,20 +22,20 @@ const queueOrderSince = 10
 func queueKeyOf(c *store.Conversation) store.QueueKey {
 	arrival := store.Conversation{Handle: c.Handle, Priority: c.Priority}
 	arrival.Assignment.QueueSeq = cmp.Or(c.Assignment.QueueSeq, math.MaxUint64)
-	return arrival.Place()
+	return arrival.QueueKey()
 }
 
 // isServedBefore reports whether the queued or reserved conversation a is served before b.
 func isServedBefore(s *store.State, a, b *store.Conversation) bool {
-	if s.Semantics < queueOrderSince {
+	if s.FeatureLevel < queueOrderSince {
 		return isServedBeforeUpToLevel9(a, b)
 	}
-	return a.Place().Precedes(queueKeyOf(b))
+	return a.QueueKey().Precedes(queueKeyOf(b))
 }
 
 // queueSeqOnJoin returns the QueueSeq of a conversation that joins a queue and was not in one.
 func (tx *Tx) queueSeqOnJoin(was store.Assignment) uint64 {
-	if was.For != 0 && was.QueueSeq != 0 {
+	if was.ReservedFor != 0 && was.QueueSeq != 0 {
 		return was.QueueSeq
 	}
 	return tx.Seq
@@ -45,8 +45,8 @@ func (tx *Tx) queueSeqOnJoin(was store.Assignment) uint64 {
 // another team.
 func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandle) store.Assignment {
 	at := store.Assignment{SinceMs: tx.NowMs, Team: team, Assignee: was.Assignee, QueueSeq: tx.queueSeqOnJoin(was),
-		Progress: store.Progress{Chain: team, StepMs: tx.NowMs}}
-	if was.Queued() {
+		FallbackProgress: store.FallbackProgress{Chain: team, StepMs: tx.NowMs}}
+	if was.IsQueued() {
 		at.SinceMs, at.QueueSeq = was.SinceMs, was.QueueSeq
 	}
 	return at
@@ -54,7 +54,7 @@ func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandl
 
 // reservedAssignment completes next, which reserves c for an agent.
 func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) store.Assignment {
-	if tx.Semantics >= queueOrderSince && c.Status == store.StatusOpen {
+	if tx.FeatureLevel >= queueOrderSince && c.Status == store.StatusOpen {
 		next.QueueSeq = cmp.Or(next.QueueSeq, c.Assignment.QueueSeq, tx.Seq)
 		next.Company = companyFor(tx.State, c, next.Cause)
 	}
@@ -67,7 +67,7 @@ func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) s
 // reserved for the agent.
 
 // ordersAcrossTeams reports whether conversations are served in order across teams.
-func ordersAcrossTeams(s *store.State) bool { return s.Semantics >= 6 }
+func ordersAcrossTeams(s *store.State) bool { return s.FeatureLevel >= 6 }
 
 // hasSharedLimits reports whether an assignment in team can keep the agent from taking a conversation
 // elsewhere. If not, the order across teams does not matter.
@@ -77,7 +77,7 @@ func hasSharedLimits(s *store.State, team store.Team) bool {
 
 // serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
 // conversation that c must not overtake.
-func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, trigger store.Event) {
+func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, trigger store.EventType) {
 	for { // ends because each conversation precedes the last
 		earlier, found := tx.firstQueuedAhead(team, &c, store.AgentHandle(ch.Next.Agent))
 		if !found {
@@ -94,12 +94,12 @@ func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, 
 		tx.assignReservedInOrder(&reserved, trigger)
 		return
 	}
-	if tx.applyPendingContactJobs(c) || !team.Rotation.Excludes(c) && tx.tryAccountOwnerForQueued(team, c, trigger) ||
+	if tx.applyPendingContactJobs(c) || !team.Rotation.ExcludesByTag(c) && tx.tryAccountOwnerForQueued(team, c, trigger) ||
 		tx.swapForHeldBack(team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
 		return
 	}
 	tx.removeFromQueue(&c, team)
-	if team.Rotation.Excludes(c) { // the tag was excluded after c was queued
+	if team.Rotation.ExcludesByTag(c) { // the tag was excluded after c was queued
 		tx.excludeFromRotation(&c, trigger, store.ConversationAssigned, nil)
 		return
 	}
@@ -112,10 +112,10 @@ func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent stor
 	if !ordersAcrossTeams(tx.State) {
 		return earlier, false
 	}
-	best := c.Place()
+	best := c.QueueKey()
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent)) {
 		top, waits := tx.Conversations.Queues.Next(store.QueueKey{Team: handle})
-		if !waits || top.Team != handle || !top.Precedes(best) || handle == own.Handle && tx.Semantics < queueOrderSince {
+		if !waits || top.Team != handle || !top.Precedes(best) || handle == own.Handle && tx.FeatureLevel < queueOrderSince {
 			continue
 		}
 		team, _ := tx.Teams.Get(handle)
@@ -125,7 +125,7 @@ func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent stor
 		}
 		search.without, search.before = tx.routing, best
 		if row, ok := search.first(tx.State); ok {
-			earlier, found, best = row, true, row.Place()
+			earlier, found, best = row, true, row.QueueKey()
 		}
 	}
 	return earlier, found
@@ -142,10 +142,10 @@ func (tx *Tx) firstReservedAhead(team store.Team, c *store.Conversation, agent s
 		if !found || !isServedBefore(tx.State, &r, c) {
 			return r, false
 		}
-		if stands := r.Handle != tx.routing && !isReservationObsoleteFor(tx.State, &r, agent); stands || tx.Semantics < queueOrderSince {
+		if stands := r.Handle != tx.routing && !isReservationObsoleteFor(tx.State, &r, agent); stands || tx.FeatureLevel < queueOrderSince {
 			return r, stands
 		}
-		passed[store.ReservationClassOf(&r)] = r.Place()
+		passed[store.ReservationClassOf(&r)] = r.QueueKey()
 	}
 }
 
@@ -159,7 +159,7 @@ func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.A
 // wouldTakeFreedSlot reports whether the arriving conversation c would take a slot that the current
 // command has freed, before the queues are served. Only a policy override sees such a slot.
 func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {
-	return ordersAcrossTeams(tx.State) && store.OverrideOf(c) != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
+	return ordersAcrossTeams(tx.State) && store.PolicyOverrideOf(c) != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
 		slices.ContainsFunc(tx.vacancies, func(v vacancy) bool { return v.Agent == agent })
 }
 
@@ -169,12 +169,12 @@ func (tx *Tx) serveQueueLater(team store.TeamHandle) { tx.setUnserved(team, true
 // serveQueueAfterTimer is serveQueueForAgent after a member's dwell time, rate window or drain
 // interval has ended. It first applies the agent's timers that are also due in other teams, so that
 // the first timer to fire does not decide which team gets the agent's slots.
-func (tx *Tx) serveQueueAfterTimer(own store.Team, handle store.AgentHandle, trigger store.Event) {
+func (tx *Tx) serveQueueAfterTimer(own store.Team, handle store.AgentHandle, trigger store.EventType) {
 	agent, _ := tx.Agents.Get(handle)
 	due := func(ms int64) bool { return ms != 0 && ms <= tx.NowMs }
 	teams := []store.Team{own}
 	for _, other := range slices.Collect(tx.Members.TeamsOf(handle)) {
-		m, _ := tx.Members.Of(other, handle)
+		m, _ := tx.Members.Lookup(other, handle)
 		if other == own.Handle || !due(m.SettledMs) && !due(m.RateMs) && !due(m.AllowanceMs) {
 			continue
 		}

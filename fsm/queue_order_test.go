@@ -15,7 +15,7 @@ import (
 
 var orderSeeds = flag.Uint64("order-seeds", 40, "how many seeds TestQueueOrderHolds runs")
 
-// An queueOrderModel plays random commands, and keeps the queue order by itself from the events.
+// A queueOrderModel plays random commands, and keeps the queue order by itself from the events.
 type queueOrderModel struct {
 	*harness
 	*rand.Rand
@@ -147,10 +147,10 @@ func (m *queueOrderModel) applyAndCheck(commands ...Command) {
 	}
 	m.apply(items...)
 	for _, rec := range m.lastRecords() {
-		if d := rec.Decision; d != nil && d.Assignee != 0 && d.Assignee != d.Before && d.Kind != store.DecidedTransfer && before.Semantics >= queueOrderSince {
+		if d := rec.Decision; d != nil && d.Assignee != 0 && d.Assignee != d.PreviousAssignee && d.Kind != store.DecidedTransfer && before.FeatureLevel >= queueOrderSince {
 			m.checkAssignment(before, rec)
 		}
-		m.trackRecord(rec, before.Semantics)
+		m.trackRecord(rec, before.FeatureLevel)
 	}
 	m.checkQueues()
 }
@@ -170,12 +170,12 @@ func (m *queueOrderModel) trackRecord(rec store.Record, level uint32) {
 	for _, word := range []string{d.Kind.String(), d.Cause.String(), "on " + d.Trigger.String()} {
 		m.coverage[word]++
 	}
-	for _, skip := range d.Passed {
+	for _, skip := range d.Skipped {
 		m.coverage[skip.Verdict.String()]++
 	}
 	waits := rec.Routing.State == store.StateWaiting || rec.Routing.State == store.StateManual && rec.Routing.Status == store.StatusOpen &&
-		(len(d.Passed) > 0 || slices.Contains([]store.Cause{store.CauseOwnerAbsent, store.CauseAccountOwnerAbsent, store.CauseOwnerWrapUp}, d.Cause))
-	if level < queueOrderSince && d.Former != nil && d.Former.For != 0 {
+		(len(d.Skipped) > 0 || slices.Contains([]store.AssignmentCause{store.CauseOwnerAbsent, store.CauseAccountOwnerAbsent, store.CauseOwnerWrapUp}, d.Cause))
+	if level < queueOrderSince && d.PreviousState != nil && d.PreviousState.ReservedFor != 0 {
 		delete(m.seq, rec.Conversation)
 	}
 	if m.seq[rec.Conversation] = m.seqOf(rec); !waits {
@@ -185,7 +185,7 @@ func (m *queueOrderModel) trackRecord(rec store.Record, level uint32) {
 
 // seqOf returns the position that the conversation of a decision has, or would get.
 func (m *queueOrderModel) seqOf(rec store.Record) uint64 {
-	if d := rec.Decision; d.Trigger == store.ConversationEscalated && d.Former.State != store.StateWaiting {
+	if d := rec.Decision; d.Trigger == store.ConversationEscalated && d.PreviousState.State != store.StateWaiting {
 		return cmp.Or(rec.Routing.QueueSeq, m.began[rec.Conversation]) // a return after a close counts as the opening
 	}
 	return cmp.Or(m.seq[rec.Conversation], rec.Seq)
@@ -201,7 +201,7 @@ func (m *queueOrderModel) checkAssignment(before *store.State, rec store.Record)
 	c, _ := m.state.Conversations.Get(rec.Conversation)
 	agent, _ := m.state.Agents.Get(rec.Decision.Assignee)
 	freesLater := func(r store.Record) bool {
-		return r.Seq > rec.Seq && r.Decision != nil && r.Decision.Before == agent.Handle
+		return r.Seq > rec.Seq && r.Decision != nil && r.Decision.PreviousAssignee == agent.Handle
 	}
 	if c.Latest != c.Decided || c.Assignment.Assignee != agent.Handle || agent.WrapUpMs != 0 || slices.ContainsFunc(m.lastRecords(), freesLater) {
 		return
@@ -215,14 +215,14 @@ func (m *queueOrderModel) checkAssignment(before *store.State, rec store.Record)
 			m.t.Fatalf("event %s: %s (priority %d) went to %s as %s on %s, and overtook %s (priority %d, %s)",
 				rec.ID, c.ID, c.Priority, agent.ID, rec.Decision.Kind, rec.Decision.Trigger, w.ID, w.Priority, w.Assignment.Cause)
 		}
-		m.coverage[map[bool]string{true: "ahead of a queued one", false: "ahead of a reserved one"}[w.Assignment.For == 0]]++
+		m.coverage[map[bool]string{true: "ahead of a queued one", false: "ahead of a reserved one"}[w.Assignment.ReservedFor == 0]]++
 	}
 }
 
 // couldTake reports whether only the slot that c has keeps the agent from taking w.
 func (m *queueOrderModel) couldTake(agent store.Agent, w, c store.Conversation) bool {
-	_, member := m.state.Members.Of(w.Assignment.Team, agent.Handle)
-	wanted := w.Assignment.For == agent.Handle && !isReservationObsoleteFor(m.state, &w, agent.Handle) || w.Assignment.For == 0 && member && w.Requires.MetBy(agent)
+	_, member := m.state.Members.Lookup(w.Assignment.Team, agent.Handle)
+	wanted := w.Assignment.ReservedFor == agent.Handle && !isReservationObsoleteFor(m.state, &w, agent.Handle) || w.Assignment.ReservedFor == 0 && member && w.Requires.IsMetBy(agent)
 	return wanted && agent.Presence.Status == rotation.StatusAvailable && !m.hasRoom(agent, w, 0) && m.hasRoom(agent, w, c.Handle)
 }
 
@@ -238,13 +238,13 @@ func (m *queueOrderModel) hasRoom(agent store.Agent, w store.Conversation, witho
 	team, _ := m.state.Teams.Get(w.Assignment.Team)
 	inbox, _ := m.state.Inboxes.Get(w.Inbox)
 	below := func(n, limit uint32) bool { return limit == 0 || n < limit }
-	return below(all, agent.Limits.Open) && below(inTeam, team.Capacity.Of(agent.Handle)) && below(inInbox, inbox.Capacity.Of(agent.Handle))
+	return below(all, agent.Limits.Open) && below(inTeam, team.Capacity.LimitFor(agent.Handle)) && below(inInbox, inbox.Capacity.LimitFor(agent.Handle))
 }
 
 // checkQueues compares the lists and positions of the queues with the model's order.
 func (m *queueOrderModel) checkQueues() {
 	for team := range m.state.Teams.All() {
-		queue := slices.Collect(m.state.Conversations.QueueFrom(team.Handle, store.FirstPlace))
+		queue := slices.Collect(m.state.Conversations.QueueFrom(team.Handle, store.FirstInQueue))
 		for i := range queue {
 			if c := &queue[i]; store.QueuePosition(m.state, c) != i+1 || i > 0 && m.compare(queue[i-1], *c) > 0 {
 				m.t.Fatalf("entry %d: %s is out of order at %d, and has position %d", m.state.Index, c.ID, i+1, store.QueuePosition(m.state, c))
@@ -304,7 +304,7 @@ func TestLineSearchAgreesWithScan(t *testing.T) {
 		var got, want []store.ConversationID
 		seen := map[store.QueueLine]bool{}
 		for c := range h.state.Conversations.Queue(team.Handle) {
-			if line := store.LineOf(&c); c.Handle != without && !seen[line] && takes(&c, agent) {
+			if line := store.QueueLineOf(&c); c.Handle != without && !seen[line] && takes(&c, agent) {
 				want, seen[line] = append(want, c.ID), true
 			}
 		}

@@ -11,7 +11,7 @@ import (
 // Call it after any change that can make the agent available, free a slot or grant inbox access;
 // it costs one lookup if nothing is reserved. Each conversation uses one of the entry's steps,
 // and a timer continues if they run out.
-func (tx *Tx) serveReservations(agent store.AgentHandle, event store.Event) {
+func (tx *Tx) serveReservations(agent store.AgentHandle, event store.EventType) {
 	done := map[store.ReservationClass]store.QueueKey(nil)
 	for {
 		c, ok := tx.nextReserved(agent, done)
@@ -24,7 +24,7 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, event store.Event) {
 		case done == nil:
 			done = map[store.ReservationClass]store.QueueKey{}
 		}
-		class, key := store.ReservationClassOf(&c), c.Place()
+		class, key := store.ReservationClassOf(&c), c.QueueKey()
 		if isReservationObsoleteFor(tx.State, &c, agent) {
 			tx.rerouteReservation(&c)
 		} else if !tx.assignReservedInOrder(&c, event) {
@@ -41,8 +41,8 @@ func (tx *Tx) nextReserved(agent store.AgentHandle, done map[store.ReservationCl
 		return tx.nextReservedUpToLevel5(agent, done)
 	}
 	var next store.QueueKey
-	for at := (store.ReservedPlace{Agent: agent}); ; at.Place = store.LastInQueue {
-		head, ok := tx.Conversations.Urgent.Next(at)
+	for at := (store.ReservedQueueKey{Agent: agent}); ; at.Place = store.LastInQueue {
+		head, ok := tx.Conversations.ReservedByPriority.Next(at)
 		if !ok || head.Agent != agent {
 			return tx.Conversations.Get(next.Handle)
 		}
@@ -50,7 +50,7 @@ func (tx *Tx) nextReserved(agent store.AgentHandle, done map[store.ReservationCl
 		if last, some := done[at.Class]; some {
 			at.Place = last
 			at.Place.Handle++
-			head, ok = tx.Conversations.Urgent.Next(at)
+			head, ok = tx.Conversations.ReservedByPriority.Next(at)
 		}
 		if ok && head.Agent == agent && head.Class == at.Class && (next.Handle == 0 || head.Place.Precedes(next)) && tx.canTakeReservationClass(agent, at.Class) {
 			next = head.Place
@@ -76,7 +76,7 @@ func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store
 	}
 	if c.Assignment.Cause == store.CauseMode {
 		serving := servingInbox(s, *c)
-		_, there := s.Agents.Shown(agent)
+		_, there := s.Agents.GetUnlessRemoved(agent)
 		return !there || serving.Mode != store.ModeDefaultAssignee || serving.Rules.DefaultAssignee != agent
 	}
 	if c.Assignment.Cause == store.CauseOwnerWrapUp {
@@ -88,7 +88,7 @@ func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store
 
 // rerouteReservation routes a conversation whose reservation is obsolete.
 func (tx *Tx) rerouteReservation(c *store.Conversation) {
-	if c.Lead && tx.Semantics >= leadsSince {
+	if c.Lead && tx.FeatureLevel >= leadsSince {
 		if tx.subject = c.Handle; tx.tryOwnersForLead(c, c.Assignment.Team, c.AwaitsAccount, store.ConversationRequeued) {
 			return
 		}
@@ -98,7 +98,7 @@ func (tx *Tx) rerouteReservation(c *store.Conversation) {
 }
 
 // serveAllReservations calls serveReservations for every agent with a reservation.
-func (tx *Tx) serveAllReservations(event store.Event) {
+func (tx *Tx) serveAllReservations(event store.EventType) {
 	for agent := store.AgentHandle(0); ; {
 		next, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: agent + 1})
 		if !ok {
@@ -113,7 +113,7 @@ func (tx *Tx) serveAllReservations(event store.Event) {
 // closed.
 func nextUnclosedOfAgent(t store.Conversations, agent store.AgentHandle, from store.ConversationHandle) (store.Conversation, bool) {
 	next := store.ConversationHandle(0)
-	for _, index := range []store.Index[store.AssigneeKey, store.Conversation]{t.OpenByAssignee, t.Aside} {
+	for _, index := range []store.Index[store.AssigneeKey, store.Conversation]{t.OpenByAssignee, t.PendingOrSnoozed} {
 		key, ok := index.Next(store.AssigneeKey{Agent: agent, Handle: from})
 		if ok && key.Agent == agent && (next == 0 || key.Handle < next) {
 			next = key.Handle
@@ -155,13 +155,13 @@ func (tx *Tx) releaseObsoleteReservations(agent store.AgentHandle) {
 // releaseObsoleteAmong is releaseObsoleteReservations for the reservations that affected returns.
 // Other agents' are left alone.
 func (tx *Tx) releaseObsoleteAmong(agent store.AgentHandle, affected func() []store.ConversationHandle) {
-	if tx.Semantics < narrowReviewSince {
+	if tx.FeatureLevel < narrowReviewSince {
 		tx.releaseObsoleteReservations(agent)
 		return
 	}
 	for _, handle := range affected() {
 		switch c, _ := tx.Conversations.Get(handle); {
-		case c.Assignment.For != agent || !isReservationObsolete(tx.State, &c):
+		case c.Assignment.ReservedFor != agent || !isReservationObsolete(tx.State, &c):
 		case tx.takeStep():
 			tx.rerouteReservation(&c)
 		default:
@@ -194,7 +194,7 @@ func (tx *Tx) releaseWrapUpReservations(agent store.AgentHandle) {
 }
 
 func isReservationObsolete(s *store.State, c *store.Conversation) bool {
-	return store.IsReserved(c) && isReservationObsoleteFor(s, c, c.Assignment.For)
+	return store.IsReserved(c) && isReservationObsoleteFor(s, c, c.Assignment.ReservedFor)
 }
 
 // reservationsDependingOn returns the conversations whose reservation can depend on who owns a
@@ -203,8 +203,8 @@ func reservationsDependingOn(s *store.State, contact *store.Contact) []store.Con
 	if s.Conversations.Reserved.Len() == 0 {
 		return nil
 	}
-	derived := slices.DeleteFunc(store.MembershipsOf(s, contact, nil), func(m store.Membership) bool {
-		_, named := s.Agents.Shown(m.Saved.Owner)
+	derived := slices.DeleteFunc(store.AccountMemberships(s, contact, nil), func(m store.AccountMembership) bool {
+		_, named := s.Agents.GetUnlessRemoved(m.Saved.Owner)
 		return named
 	})
 	handles := store.ReservationsOfAccounts(s, derived)
@@ -221,8 +221,8 @@ func reservationsDependingOn(s *store.State, contact *store.Contact) []store.Con
 // scheduleReservationReview sets a timer that reroutes c if its reservation is obsolete, and then
 // assigns the agent what they can take.
 func (tx *Tx) scheduleReservationReview(c *store.Conversation) {
-	timer := store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: c.Assignment.For}
-	if tx.Semantics >= narrowReviewSince {
+	timer := store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: c.Assignment.ReservedFor}
+	if tx.FeatureLevel >= narrowReviewSince {
 		timer.Ref = uint64(c.Handle)
 	}
 	tx.Timers.Put(timer)
@@ -267,7 +267,7 @@ func (tx *Tx) reviewReservations() {
 
 // reviewReservationsOf is reviewReservations for one contact, whose owner or account may have changed.
 func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
-	if tx.Inboxes.ByCompany.Len() == 0 && tx.Semantics < narrowReviewSince || tx.Conversations.Reserved.Len() == 0 {
+	if tx.Inboxes.ByCompany.Len() == 0 && tx.FeatureLevel < narrowReviewSince || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
 	for key := range tx.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
@@ -275,7 +275,7 @@ func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
 			return
 		}
 		c, _ := tx.Conversations.Get(key.Handle)
-		if tx.refreshCompany(c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.For != 0 {
+		if tx.refreshCompany(c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.ReservedFor != 0 {
 			tx.scheduleReservationReview(&c)
 		}
 	}
@@ -285,8 +285,8 @@ func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
 // whose row old has been replaced.
 func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 	switch held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: old.Owner}); {
-	case !ok || held.Agent != old.Owner || tx.Semantics < leadsSince:
-	case tx.Semantics < narrowReviewSince:
+	case !ok || held.Agent != old.Owner || tx.FeatureLevel < leadsSince:
+	case tx.FeatureLevel < narrowReviewSince:
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: old.Owner})
 	default:
 		tx.scheduleObsoleteReviews(reservationsDependingOn(tx.State, &old))
@@ -296,25 +296,25 @@ func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 // reviewAccountReservations reviews, by timers, the reservations in the accounts that a contact
 // joins or leaves as row replaces old, because the contact's owner may own them.
 func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
-	if tx.Semantics < narrowReviewSince || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
+	if tx.FeatureLevel < narrowReviewSince || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
-	if row.Owner != old.Owner || row.Blocked != old.Blocked || store.CompanyOf(tx.State, &row) != store.CompanyOf(tx.State, &old) {
+	if row.Owner != old.Owner || row.Blocked != old.Blocked || store.ContactCompanyHashes(tx.State, &row) != store.ContactCompanyHashes(tx.State, &old) {
 		tx.scheduleObsoleteReviews(append(reservationsDependingOn(tx.State, &old), reservationsDependingOn(tx.State, &row)...))
 	}
 }
 
 // companyFor returns Assignment.Company for c, which is reserved for a cause.
-func companyFor(s *store.State, c *store.Conversation, cause store.Cause) string {
+func companyFor(s *store.State, c *store.Conversation, cause store.AssignmentCause) string {
 	if cause != store.CauseAccountOwnerAbsent && (cause != store.CauseOwnerWrapUp || s.Inboxes.ByCompany.Len() == 0) {
 		return ""
 	}
-	return store.CompanyOf(s, new(store.CustomerOf(s, *c)))
+	return store.ContactCompanyHashes(s, new(store.ContactOf(s, *c)))
 }
 
 // refreshCompany updates Assignment.Company after the contact or the company field has changed.
 func (tx *Tx) refreshCompany(c store.Conversation) {
-	if tx.Semantics < narrowReviewSince || !store.IsReserved(&c) {
+	if tx.FeatureLevel < narrowReviewSince || !store.IsReserved(&c) {
 		return
 	}
 	if company := companyFor(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {

@@ -72,7 +72,7 @@ func TestReservationsAreServedInBatches(t *testing.T) {
 func TestReservationForAgentAtLimit(t *testing.T) {
 	h := newOwnerHarness(t, 1)
 	h.mustApply(setAvailable(0), setAvailable(1), openCommand("c1"), openCommand("c2"), openCommand("c3"))
-	if at := h.conversation("c2").Assignment; at.For == 0 || at.State != store.StateManual {
+	if at := h.conversation("c2").Assignment; at.ReservedFor == 0 || at.State != store.StateManual {
 		t.Fatalf("c2 is %+v", at)
 	}
 	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1), Conversations: "none"})
@@ -95,7 +95,7 @@ func TestReservedAgain(t *testing.T) {
 	for i := range 4 {
 		h.finishBackgroundWork()
 		for c := range h.state.Conversations.All() {
-			if c.Assignment.State == store.StateManual && (c.Assignment.For != h.agentHandle(i%2) || c.Assignment.Cause != store.CauseMode) {
+			if c.Assignment.State == store.StateManual && (c.Assignment.ReservedFor != h.agentHandle(i%2) || c.Assignment.Cause != store.CauseMode) {
 				t.Fatalf("round %d: %s is %+v", i, c.ID, c.Assignment)
 			}
 		}
@@ -136,11 +136,11 @@ func TestReviewMissesNoReservation(t *testing.T) {
 			h.applyToCompletion(h.item(BeginCheckpoint{}))
 			for key := range before.Conversations.Reserved.From(store.ReservationKey{}) {
 				c := h.state.Conversations.Find(key.Handle)
-				if c.Assignment.For != key.Agent {
+				if c.Assignment.ReservedFor != key.Agent {
 					reviewed++
 				}
 				if step > 50 && isReservationObsolete(h.state, c) && !isReservationObsolete(before, before.Conversations.Find(key.Handle)) {
-					t.Fatalf("seed %d: after %T%+v, %s still waits for agent %d", seed, command, command, c.ID, c.Assignment.For)
+					t.Fatalf("seed %d: after %T%+v, %s still waits for agent %d", seed, command, command, c.ID, c.Assignment.ReservedFor)
 				}
 			}
 		}

@@ -31,7 +31,7 @@ const unfilteredHeads = 4
 // false. For any member, it may also pass heads that no member can take.
 func (q lineSearch) forEachHead(s *store.State, do func(*store.Conversation) bool) {
 	filter, read := lineFilter{lineSearch: q}, 0
-	s.Conversations.EachHead(q.team, q.without, func(head store.LineHead) bool {
+	s.Conversations.EachLineHead(q.team, q.without, func(head store.LineHead) bool {
 		if q.before.Handle != 0 && !head.Precedes(q.before) {
 			return false
 		}
@@ -81,7 +81,7 @@ func (f *lineFilter) admits(s *store.State, head *store.LineHead) bool {
 	if f.byKind == nil || head.Kind != f.kind {
 		f.kind, f.abilities = head.Kind, f.abilitiesFor(s, head.Kind)
 	}
-	return slices.ContainsFunc(f.abilities, func(a store.AbilitySet) bool { return a.MayMeet(head) })
+	return slices.ContainsFunc(f.abilities, func(a store.AbilitySet) bool { return a.MayMeetRequirement(head) })
 }
 
 func (f *lineFilter) abilitiesFor(s *store.State, kind store.LineKind) []store.AbilitySet {
@@ -89,7 +89,7 @@ func (f *lineFilter) abilitiesFor(s *store.State, kind store.LineKind) []store.A
 	if known {
 		return takers
 	}
-	sample := kind.Sample(f.team)
+	sample := kind.SampleConversation(f.team)
 	for agent := range f.agents(s) {
 		if f.canTake(sample, agent) {
 			takers = append(takers, store.AbilitySetOf(s.Agents.Find(agent)))
@@ -106,13 +106,13 @@ func (f *lineFilter) abilitiesFor(s *store.State, kind store.LineKind) []store.A
 // assigned now. It returns false if there can be nothing.
 func searchEligible(s *store.State, team store.Team, agent store.AgentHandle) (lineSearch, bool) {
 	eligible := func(agent store.AgentHandle) bool {
-		m, member := s.Members.Of(team.Handle, agent)
+		m, member := s.Members.Lookup(team.Handle, agent)
 		return member && m.Verdict == rotation.Eligible
 	}
-	if team.ByHand || !hasQueuedOverrides(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.AnyEligible(team.Handle)) {
+	if team.ByHand || !hasQueuedOverrides(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.HasEligible(team.Handle)) {
 		return lineSearch{}, false
 	}
 	return lineSearch{team: team.Handle, agent: agent, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
-		return (store.OverrideOf(c) != store.PolicyOverride{} || eligible(agent)) && isEligibleFor(s, team, c, agent)
+		return (store.PolicyOverrideOf(c) != store.PolicyOverride{} || eligible(agent)) && isEligibleFor(s, team, c, agent)
 	}}, true
 }

@@ -24,7 +24,7 @@ func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
 	for id, want := range map[store.ConversationID][]store.AgentHandle{"c2": {2, 3, 1}, "d1": {1, 2, 3}} {
 		rec, _ := h.state.Records.At(h.conversation(id).Opening)
 		var passed []store.AgentHandle
-		for _, p := range rec.Decision.Passed {
+		for _, p := range rec.Decision.Skipped {
 			passed = append(passed, p.Agent)
 		}
 		if !slices.Equal(passed, want) {
@@ -209,7 +209,7 @@ func TestWaitingSince(t *testing.T) {
 	h.setUpTeam(2, store.RotationSettings{})
 	want := func(what string, attended bool, sinceMs int64) {
 		t.Helper()
-		if got, ok := WaitingSince(h.state, attended); got != sinceMs || ok != (sinceMs != 0) {
+		if got, ok := OldestQueuedSince(h.state, attended); got != sinceMs || ok != (sinceMs != 0) {
 			t.Errorf("%s: since %d (%v), want %d", what, got, ok, sinceMs)
 		}
 	}

@@ -27,7 +27,7 @@ var (
 const routingContacts = 10
 
 func newRoutingGenerator(w *stressRun, seed uint64) routingGenerator {
-	return routingGenerator{w, rand.New(rand.NewPCG(uint64(w.state.Semantics), seed))}
+	return routingGenerator{w, rand.New(rand.NewPCG(uint64(w.state.FeatureLevel), seed))}
 }
 
 func anyOf[T any](d routingGenerator, values ...T) T { return values[d.random.IntN(len(values))] }
@@ -46,7 +46,7 @@ func (d routingGenerator) contact() store.ContactID {
 func (d routingGenerator) drawValidItem(draw func() (actor string, c Command)) Item {
 	for {
 		actor, c := draw()
-		if it := d.item(actor, c); c.Check() == nil && it.Needs() <= d.state.Semantics {
+		if it := d.item(actor, c); c.Validate() == nil && it.RequiredFeatureLevel() <= d.state.FeatureLevel {
 			return it
 		}
 	}
@@ -96,7 +96,7 @@ func (d routingGenerator) command(t *rapid.T, me store.AgentID) Command {
 				&store.Requirement{Skills: []store.SkillNeed{{Skill: "law", Level: 3, Relax: []store.RelaxStep{{AfterSeconds: 20, Level: 1}}}}}))}
 	case roll < 42:
 		agent, _ := d.state.Agents.ByID(me)
-		if offer, open := d.state.Offers.OfAgent(agent.Handle); open {
+		if offer, open := d.state.Offers.OpenOfAgent(agent.Handle); open {
 			return anyOf[Command](d, AcceptOffer{offer.Handle}, DeclineOffer{Offer: offer.Handle})
 		}
 		for c := range d.state.Conversations.All() {
@@ -136,7 +136,7 @@ func (d routingGenerator) putContact(id store.ContactID) Command {
 }
 
 func (d routingGenerator) putTeam(id store.TeamID) Command {
-	c := PutTeam{ID: id, Name: "T", SelfJoin: true, WhenAway: valueOrZero(d, anyOf(d, store.WhenAwayNames...)), WrapUpSeconds: anyOf[uint32](d, 0, 30),
+	c := PutTeam{ID: id, Name: "T", SelfJoin: true, WhenAway: valueOrZero(d, anyOf(d, store.AwayPolicyNames...)), WrapUpSeconds: anyOf[uint32](d, 0, 30),
 		Capacity: valueOrZero(d, &CapacitySettings{Open: d.drawSmallLimit()}), ServiceLevel: valueOrZero(d, &ServiceLevelSettings{WithinSeconds: 60}),
 		Rate: valueOrZero(d, anyOf(d, &RateSettings{Limit: 2, WindowSeconds: 120}, &RateSettings{Limit: 4, Period: "day"})),
 		Escalations: anyOf(d, nil, nil, []EscalationSettings{{When: "no_first_reply", AfterSeconds: 60, Do: "next"}},
@@ -154,7 +154,7 @@ func (d routingGenerator) putTeam(id store.TeamID) Command {
 
 func (d routingGenerator) putInbox(id store.InboxID, team store.TeamID) Command {
 	c := PutInbox{ID: id, Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: team, LastAssignee: valueOrZero(d, true),
-		SetOwner: valueOrZero(d, "first_assignee"), Reassign: valueOrZero(d, "supervisors"), WhenOwnerAbsent: anyOf(d, store.WhenOwnerAbsentNames...),
+		SetOwner: valueOrZero(d, "first_assignee"), Reassign: valueOrZero(d, "supervisors"), WhenOwnerAbsent: anyOf(d, store.OwnerAbsentPolicyNames...),
 		SameCompany: anyOf(d, nil, &store.SameCompany{By: "domain"})}}
 	for _, i := range d.random.Perm(len(routingAgents))[:valueOrZero(d, 3)] {
 		c.Access = append(c.Access, RosterEntry{Agent: routingAgents[i]})

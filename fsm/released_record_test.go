@@ -31,10 +31,10 @@ const (
 func TestRecordLogs(t *testing.T) {
 	newest := map[uint32]released.Release{}
 	for _, r := range released.Releases {
-		newest[uint32(r.Semantics)] = r
+		newest[uint32(r.FeatureLevel)] = r
 	}
 	var logs []recordedLog
-	for level := uint32(store.FirstSemantics); level <= uint32(len(newest)); level++ {
+	for level := uint32(store.FirstFeatureLevel); level <= uint32(len(newest)); level++ {
 		if _, err := os.Stat(recordingPath(level)); err == nil {
 			logs = append(logs, readRecording(t, level).Logs...)
 			continue
@@ -47,7 +47,7 @@ func TestRecordLogs(t *testing.T) {
 		var names []string
 		var items []Item
 		eachVariant(t, logs, func(v variant) {
-			if it := v.item(); max(v.level, it.Needs()) == level {
+			if it := v.item(); max(v.level, it.RequiredFeatureLevel()) == level {
 				names, items = append(names, v.name()), append(items, it)
 			}
 		})
@@ -92,12 +92,12 @@ func sampleLog(level uint32) recordedLog {
 		commands = append(commands, laterSamples[name])
 	}
 	for _, f := range store.ConditionFields {
-		commands = append(commands, PutCriteria{&store.Condition{Field: f.Name, Op: store.OperatorsOf[f.Type][0], Value: "1"}})
+		commands = append(commands, PutCriteria{&store.Condition{Field: f.Name, Op: store.OperatorsByType[f.Type][0], Value: "1"}})
 	}
 	entries := []Entry{{}}
 	for _, c := range commands {
-		it := NewItem(c, "system:crm", "", store.IdempotencyKey{Source: store.KeyMinted})
-		if it.Needs() == level {
+		it := NewItem(c, "system:crm", "", store.IdempotencyKey{Source: store.KeyGenerated})
+		if it.RequiredFeatureLevel() == level {
 			entries = append(entries, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}})
 		}
 	}
@@ -108,7 +108,7 @@ func sampleLog(level uint32) recordedLog {
 func randomLog(level uint32, n int, ofStorm bool) recordedLog {
 	return rapid.Custom(func(t *rapid.T) recordedLog {
 		w := &stressRun{state: store.NewState(), nowMs: 1_800_000_000_000}
-		w.state.Semantics = level
+		w.state.FeatureLevel = level
 		var entries []Entry
 		add := func(items []Item) {
 			entries = append(entries, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: w.nowMs, Items: items})
@@ -133,9 +133,9 @@ func compactLog(log recordedLog, entries []Entry) recordedLog {
 	lastMs := int64(0)
 	for _, e := range entries {
 		e.TimeMs, lastMs = e.TimeMs-lastMs, e.TimeMs
-		e.Items = slices.DeleteFunc(slices.Clone(e.Items), func(it Item) bool { return store.Must(DecodeItem(it)).Check() != nil })
+		e.Items = slices.DeleteFunc(slices.Clone(e.Items), func(it Item) bool { return store.Must(DecodeItem(it)).Validate() != nil })
 		for i := range e.Items {
-			if e.Items[i].NotAfterMs = 0; store.KeySource(e.Items[i].Key[0]) == store.KeyMinted {
+			if e.Items[i].NotAfterMs = 0; store.KeySource(e.Items[i].Key[0]) == store.KeyGenerated {
 				e.Items[i].Key = nil
 			}
 		}
@@ -168,7 +168,7 @@ func runInRelease(t *testing.T, r released.Release, logs []recordedLog, items []
 	}
 	encoded := make([][][]byte, len(logs))
 	for i, log := range logs {
-		for _, e := range log.entriesAt(uint32(r.Semantics)) {
+		for _, e := range log.entriesAt(uint32(r.FeatureLevel)) {
 			encoded[i] = append(encoded[i], EncodeEntry(e))
 		}
 	}

@@ -52,13 +52,13 @@ const snapshotInterval = 32
 // events and snapshots that the release itself produced. Only the wording of errors may differ.
 func TestReleasedLogs(t *testing.T) {
 	var logs []recordedLog
-	for level := uint32(store.FirstSemantics); level <= uint32(released.Newest().Semantics); level++ {
+	for level := uint32(store.FirstFeatureLevel); level <= uint32(released.Newest().FeatureLevel); level++ {
 		r := readRecording(t, level)
 		logs = append(logs, r.Logs...)
 		if len(r.Logs) == 0 || len(r.Digests) != len(logs) {
 			t.Fatalf("level %d has %d digests for %d logs, of which %d are its own", level, len(r.Digests), len(logs), len(r.Logs))
 		}
-		if (testing.Short() || underRace) && int(level) < released.Newest().Semantics {
+		if (testing.Short() || underRace) && int(level) < released.Newest().FeatureLevel {
 			continue
 		}
 		for i, log := range logs {
@@ -73,7 +73,7 @@ func TestReleasedLogs(t *testing.T) {
 			}
 			t.Errorf("at feature level %d, log %q differs from release %.7s in entry %d, or in a row that changed in the %d entries before it. "+
 				"Apply may behave differently only from level %d on. The entry:%s",
-				level, log.Name, r.Release, at+1, snapshotInterval, released.Newest().Semantics+1, describeItems(entries[at].Items))
+				level, log.Name, r.Release, at+1, snapshotInterval, released.Newest().FeatureLevel+1, describeItems(entries[at].Items))
 		}
 	}
 }
@@ -108,14 +108,14 @@ func (l recordedLog) entriesAt(level uint32) []Entry {
 		e := &entries[i]
 		nowMs += e.TimeMs
 		e.TimeMs, e.Items = nowMs, slices.Clone(e.Items)
-		if raise := raises[i]; raise.To > store.FirstSemantics {
+		if raise := raises[i]; raise.To > store.FirstFeatureLevel {
 			e.Items = append(e.Items, Item{Kind: kindOf(raise), Principal: "system:node", Body: store.Encode(raise)})
 		}
 		for j := range e.Items {
 			it := &e.Items[j]
 			it.NotAfterMs = nowMs + 60_000
 			if len(it.Key) == 0 {
-				it.Key = store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(i, ".", j)}.Bytes()
+				it.Key = store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(i, ".", j)}.Bytes()
 			}
 		}
 	}
@@ -146,7 +146,7 @@ func digestOf(results []entryResult) (d logDigest) {
 	for _, r := range results {
 		for _, o := range r.Outcomes {
 			if o.Rejection != nil {
-				o.Rejection = o.Rejection.Wordless()
+				o.Rejection = o.Rejection.WithoutMessages()
 			}
 			h.Write(store.Encode(o))
 		}

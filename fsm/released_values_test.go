@@ -19,10 +19,10 @@ import (
 // a value at a released feature level if and only if that release's own validation accepted it.
 // Otherwise the nodes of a cluster disagree about the command during a rolling upgrade.
 func TestReleasedValues(t *testing.T) {
-	newest := uint32(released.Newest().Semantics)
+	newest := uint32(released.Newest().FeatureLevel)
 	var logs []recordedLog
 	accepted := map[string]uint32{}
-	for level := uint32(store.FirstSemantics); level <= newest; level++ {
+	for level := uint32(store.FirstFeatureLevel); level <= newest; level++ {
 		r := readRecording(t, level)
 		logs = append(logs, r.Logs...)
 		for _, name := range r.Values {
@@ -30,10 +30,10 @@ func TestReleasedValues(t *testing.T) {
 		}
 	}
 	eachVariant(t, logs, func(v variant) {
-		if v.command.Check() != nil {
+		if v.command.Validate() != nil {
 			return
 		}
-		level := max(v.level, v.item().Needs())
+		level := max(v.level, v.item().RequiredFeatureLevel())
 		if level > newest {
 			return
 		}
@@ -92,7 +92,7 @@ func eachVariant(t *testing.T, logs []recordedLog, try func(variant)) {
 						field.Set(reflect.ValueOf(value).Convert(field.Type()))
 						return root.Interface().(Command)
 					}
-					accepts := func(text string) bool { return with(text).Check() == nil }
+					accepts := func(text string) bool { return with(text).Validate() == nil }
 					takesDomains := field.Kind() == reflect.String && accepts("no.such_word") && !accepts("nosuchword")
 					for _, value := range valuesFor(field, words, accepts) {
 						command := with(value)

@@ -32,13 +32,13 @@ type PutRetention struct {
 	Archive string `json:"archive" cbor:"2,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutRetention) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PutRetention) Validate() error {
+	var check store.Validator
 	if days := c.ClosedDays; days != 0 && (days < MinClosedDays || days > MaxClosedDays) {
 		check.Add("/closed_days", "out_of_range", "%d is out of range; it must be from %d to %d days, or null for no time limit", days, MinClosedDays, MaxClosedDays)
 	}
-	check.OneOf("/archive", c.Archive, ArchiveBackups, ArchiveNone)
+	check.CheckOneOf("/archive", c.Archive, ArchiveBackups, ArchiveNone)
 	return check.Err()
 }
 
@@ -54,8 +54,8 @@ func (c PutRetention) target(s *store.State) Target {
 func (c PutRetention) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Retention
 	if old.ClosedDays != c.ClosedDays || old.Archived != c.Archives() {
-		tx.Settings.Retention = store.Retention{ClosedDays: c.ClosedDays, Revision: tx.Seq, Archived: c.Archives()}
-		tx.Leaving = store.Leaving{Left: tx.Leaving.Left} // start the next sweep immediately
+		tx.Settings.Retention = store.ConversationRetention{ClosedDays: c.ClosedDays, Revision: tx.Seq, Archived: c.Archives()}
+		tx.RetentionProgress = store.RetentionProgress{Left: tx.RetentionProgress.Left} // start the next sweep immediately
 	}
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Retention.Revision != 0}, nil
 }
@@ -82,37 +82,37 @@ const (
 
 // deleteExpiredConversations runs the next batch of a round, if it is due.
 func (tx *Tx) deleteExpiredConversations() {
-	if due, ok := store.LeavingDue(tx.State); !ok || due > tx.NowMs {
+	if due, ok := store.ConversationRetentionDue(tx.State); !ok || due > tx.NowMs {
 		return
 	}
-	lifeMs := tx.Settings.Retention.LifeMs()
+	lifeMs := tx.Settings.Retention.LifetimeMs()
 	for range retentionBatchSize {
-		next, ok := tx.Conversations.Pulses.Next(store.ActivityKey{Ms: tx.Leaving.Ms, Handle: tx.Leaving.Handle + 1})
+		next, ok := tx.Conversations.ByActivity.Next(store.ActivityKey{Ms: tx.RetentionProgress.Ms, Handle: tx.RetentionProgress.Handle + 1})
 		ok = ok && next.Team == 0 && !next.Assigned
 		if !ok || next.Ms+lifeMs > tx.NowMs {
 			due := tx.NowMs + maxRoundMs
 			if ok {
 				due = min(due, next.Ms+lifeMs)
 			}
-			tx.Leaving = store.Leaving{NextMs: max(due, tx.NowMs+minRoundMs), Left: tx.Leaving.Left}
+			tx.RetentionProgress = store.RetentionProgress{NextMs: max(due, tx.NowMs+minRoundMs), Left: tx.RetentionProgress.Left}
 			return
 		}
-		tx.Leaving.Ms, tx.Leaving.Handle = next.Ms, next.Handle
+		tx.RetentionProgress.Ms, tx.RetentionProgress.Handle = next.Ms, next.Handle
 		if row, _ := tx.Conversations.Get(next.Handle); isDeletable(tx.State, row) {
 			tx.deleteConversation(row)
 		}
 	}
-	tx.Leaving.NextMs = tx.NowMs + retentionPauseMs
+	tx.RetentionProgress.NextMs = tx.NowMs + retentionPauseMs
 }
 
-// Leavers yields the conversations that can be deleted now, least recently active first.
-func Leavers(s *store.State) iter.Seq[store.Conversation] {
+// DeletableConversations yields the conversations that can be deleted now, least recently active first.
+func DeletableConversations(s *store.State) iter.Seq[store.Conversation] {
 	return func(yield func(store.Conversation) bool) {
 		if s.Settings.Retention.ClosedDays == 0 {
 			return
 		}
-		for at := range s.Conversations.Pulses.From(store.ActivityKey{}) {
-			if at.Team != 0 || at.Assigned || at.Ms+s.Settings.Retention.LifeMs() > s.NowMs {
+		for at := range s.Conversations.ByActivity.From(store.ActivityKey{}) {
+			if at.Team != 0 || at.Assigned || at.Ms+s.Settings.Retention.LifetimeMs() > s.NowMs {
 				return
 			}
 			if row, _ := s.Conversations.Get(at.Handle); isDeletable(s, row) && !yield(row) {
@@ -135,8 +135,8 @@ func (tx *Tx) deleteConversation(c store.Conversation) {
 	tx.unlinkConversation(c.Handle)
 	tx.saveLastAssignee(c)
 	tx.storeTombstone(c)
-	tx.Conversations.Drop(c)
-	tx.Leaving.Left++
+	tx.Conversations.Delete(c)
+	tx.RetentionProgress.Left++
 }
 
 // MaxArchived limits the conversations in one ForgetArchived, so that its entry is as fast as
@@ -158,17 +158,17 @@ type ArchivedConversation struct {
 	// The conversation's revision when it was archived.
 	Revision uint64 `json:"revision" cbor:"2,keyasint"`
 	// The position of the conversation's newest record.
-	Latest store.Position `json:"latest" cbor:"3,keyasint"`
+	Latest store.RecordPosition `json:"latest" cbor:"3,keyasint"`
 }
 
-// Archived returns the ArchivedConversation for the current version of c.
-func Archived(c store.Conversation) ArchivedConversation {
+// ArchivedVersionOf returns the ArchivedConversation for the current version of c.
+func ArchivedVersionOf(c store.Conversation) ArchivedConversation {
 	return ArchivedConversation{c.Handle, c.Revision, c.Latest}
 }
 
-// Check implements Command.
-func (c ForgetArchived) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c ForgetArchived) Validate() error {
+	var check store.Validator
 	if len(c.Conversations) > MaxArchived {
 		check.Add("/conversations", "too_many", "%d items, but at most %d are allowed", len(c.Conversations), MaxArchived)
 	}
@@ -181,8 +181,8 @@ func (c ForgetArchived) apply(tx *Tx) (store.Result, error) {
 	rule := tx.Settings.Retention
 	for _, copied := range c.Conversations {
 		row, ok := tx.Conversations.Get(copied.Conversation)
-		old := rule.ClosedDays != 0 && row.ActivityMs()+rule.LifeMs() <= tx.NowMs
-		if ok && old && copied == Archived(row) && isDeletable(tx.State, row) {
+		old := rule.ClosedDays != 0 && row.ActivityMs()+rule.LifetimeMs() <= tx.NowMs
+		if ok && old && copied == ArchivedVersionOf(row) && isDeletable(tx.State, row) {
 			tx.deleteConversation(row)
 		}
 	}
@@ -191,7 +191,7 @@ func (c ForgetArchived) apply(tx *Tx) (store.Result, error) {
 
 // storeTombstone stores a tombstone for c if any of its records are still retained.
 func (tx *Tx) storeTombstone(c store.Conversation) {
-	if c.Latest >= tx.Forgotten.Start() {
+	if c.Latest >= tx.Deleted.FirstRetained() {
 		tx.Tombstones.Put(store.Tombstone{Handle: c.Handle, ID: c.ID, Inbox: c.Inbox, Contact: c.Contact, Team: c.Assignment.Team, Assignee: c.Assignment.Assignee, Lead: c.Lead, Latest: c.Latest})
 	}
 }
@@ -201,15 +201,15 @@ func (tx *Tx) storeTombstone(c store.Conversation) {
 func (tx *Tx) expireTombstones() {
 	for {
 		oldest, ok := tx.Tombstones.Ends.Next(store.TombstoneAgeKey{})
-		if !ok || oldest.Latest >= tx.Forgotten.Start() || !tx.takeStep() {
+		if !ok || oldest.Latest >= tx.Deleted.FirstRetained() || !tx.takeStep() {
 			return
 		}
 		tx.Tombstones.Delete(oldest.Handle)
 	}
 }
 
-// EverConversationByID is like EverConversation, but looks up an id.
-func EverConversationByID(s *store.State, id store.ConversationID) (store.Conversation, bool) {
+// ConversationOrTombstoneByID is like EverConversation, but looks up an id.
+func ConversationOrTombstoneByID(s *store.State, id store.ConversationID) (store.Conversation, bool) {
 	if row, ok := s.Conversations.ByID(id); ok {
 		return row, true
 	}
@@ -217,10 +217,10 @@ func EverConversationByID(s *store.State, id store.ConversationID) (store.Conver
 	return trace.Conversation(), left
 }
 
-// NoConversation returns the rejection for a missing conversation, and says so if retention
+// ConversationNotFound returns the rejection for a missing conversation, and says so if retention
 // deleted it. Callers who may not see the conversation must be rejected earlier; see
 // rejectHiddenConversation.
-func NoConversation(s *store.State, id store.ConversationID) *store.Rejection {
+func ConversationNotFound(s *store.State, id store.ConversationID) *store.Rejection {
 	if _, left := s.Tombstones.ByID(id); left {
 		return store.Reject(store.NotFound, "conversation %q was closed and has been deleted under the retention policy", id)
 	}
@@ -239,8 +239,8 @@ func (tx *Tx) saveLastAssignee(c store.Conversation) {
 // mergeLastAssignees moves the LastAssignee rows of from to into. If both have a row for an inbox,
 // into's row wins.
 func (tx *Tx) mergeLastAssignees(from, into store.ContactHandle) {
-	for _, row := range tx.LastAssignees.Take(from) {
-		if _, own := tx.LastAssignees.Of(into, row.Inbox); !own {
+	for _, row := range tx.LastAssignees.RemoveOfContact(from) {
+		if _, own := tx.LastAssignees.Lookup(into, row.Inbox); !own {
 			row.Contact = into
 			tx.LastAssignees.Put(row)
 		}

@@ -12,9 +12,9 @@ import (
 
 func init() {
 	samples = append(samples, PutRetention{90, ArchiveNone}, ForgetArchived{[]ArchivedConversation{{1, 2, 3}}})
-	laterRows["retention"] = store.Retention{ClosedDays: 90, Revision: 3, Archived: false}
-	laterRows["retention, with copies"] = store.Retention{ClosedDays: 90, Revision: 3, Archived: true}
-	laterRows["leaving"] = store.Leaving{Ms: 1, Handle: 2, NextMs: 3, Left: 4}
+	laterRows["retention"] = store.ConversationRetention{ClosedDays: 90, Revision: 3, Archived: false}
+	laterRows["retention, with copies"] = store.ConversationRetention{ClosedDays: 90, Revision: 3, Archived: true}
+	laterRows["leaving"] = store.RetentionProgress{Ms: 1, Handle: 2, NextMs: 3, Left: 4}
 	laterRows["traces"] = store.Tombstone{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Team: 4, Assignee: 5, Lead: true, Latest: 6}
 	laterRows["last assignees"] = store.LastAssignee{Contact: 1, Inbox: 2, Agent: 3}
 }
@@ -30,8 +30,8 @@ func (h *harness) runRetentionRound() (entries int) {
 	for {
 		h.apply()
 		entries++
-		next := h.state.Leaving.NextMs
-		if h.state.Leaving.Handle == 0 {
+		next := h.state.RetentionProgress.NextMs
+		if h.state.RetentionProgress.Handle == 0 {
 			return entries
 		}
 		if due, ok := h.state.NextDue(); !ok || due > next || next != h.nowMs+retentionPauseMs {
@@ -43,7 +43,7 @@ func (h *harness) runRetentionRound() (entries int) {
 
 // conversationIDs returns what there is of some prefix.
 func (h *harness) conversationIDs(prefix string) (ids []string) {
-	for c := range h.state.Conversations.FromID(store.ConversationID(prefix)) {
+	for c := range h.state.Conversations.AscendByID(store.ConversationID(prefix)) {
 		if strings.HasPrefix(string(c.ID), prefix) {
 			ids = append(ids, string(c.ID))
 		}
@@ -58,7 +58,7 @@ func TestPutRetention(t *testing.T) {
 		"closed_days: 36501 is out of range":                         {36501, ArchiveNone},
 		"archive: \"later\"":                                         {7, "later"},
 	} {
-		if err := c.Check(); err == nil || !strings.Contains(err.Error(), fieldError) {
+		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), fieldError) {
 			t.Errorf("%+v: %v, want %s", c, err, fieldError)
 		}
 	}
@@ -69,7 +69,7 @@ func TestPutRetention(t *testing.T) {
 		t.Errorf("put twice: %+v, and it was %+v", again, put)
 	}
 	h.mustApply(PutRetention{})
-	if _, due := store.LeavingDue(h.state); due || h.state.Settings.Retention.ClosedDays != 0 {
+	if _, due := store.ConversationRetentionDue(h.state); due || h.state.Settings.Retention.ClosedDays != 0 {
 		t.Error("they are kept for ever, and an entry is due for them")
 	}
 }
@@ -97,7 +97,7 @@ func TestClosedConversationsExpire(t *testing.T) {
 	if h.runRetentionRound(); len(h.conversationIDs("old")) != many {
 		t.Fatal("some went a moment too early")
 	}
-	h.nowMs = h.state.Leaving.NextMs
+	h.nowMs = h.state.RetentionProgress.NextMs
 	h.apply()
 	if left := h.conversationIDs("old"); len(left) <= many-retentionBatchSize-1 || len(left) == many || left[len(left)-1] != fmt.Sprintf("old%04d", many-1) {
 		t.Fatalf("one entry left %d of %d", len(left), many)
@@ -106,7 +106,7 @@ func TestClosedConversationsExpire(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if entries := h.runRetentionRound(); entries < 2 || len(h.conversationIDs("old")) != 0 || len(h.conversationIDs("new")) != 2 || h.state.Leaving.Left != many {
+	if entries := h.runRetentionRound(); entries < 2 || len(h.conversationIDs("old")) != 0 || len(h.conversationIDs("new")) != 2 || h.state.RetentionProgress.Left != many {
 		t.Fatalf("%d entries left %v, and %v", entries, h.conversationIDs("old"), h.conversationIDs("new"))
 	}
 	h.conversation("open")
@@ -116,7 +116,7 @@ func TestClosedConversationsExpire(t *testing.T) {
 	}
 
 	h.state = copied // in the middle of the round: a restored node goes on there
-	if h.runRetentionRound(); len(h.conversationIDs("old")) != 0 || h.state.Leaving.Left != many {
+	if h.runRetentionRound(); len(h.conversationIDs("old")) != 0 || h.state.RetentionProgress.Left != many {
 		t.Errorf("behind the snapshot %d are left", len(h.conversationIDs("old")))
 	}
 }
@@ -145,7 +145,7 @@ func TestCustomerReturnsAfterRetentionDeletion(t *testing.T) {
 	h.nowMs += 8 * store.DayMs
 	h.runRetentionRound()
 
-	if row, ever := store.EverConversation(h.state, decided.Conversation); !ever || row.ID != "c" || row.Assignment.Assignee != had {
+	if row, ever := store.ConversationIncludingDeleted(h.state, decided.Conversation); !ever || row.ID != "c" || row.Assignment.Assignee != had {
 		t.Fatalf("what is left of it: %+v", row)
 	}
 	for _, c := range []Command{ReopenConversation{"c"}, UndoDecision{Decision: decided.ID.String()},
@@ -168,7 +168,7 @@ func TestCustomerReturnsAfterRetentionDeletion(t *testing.T) {
 	}
 	h.mustApply(PutContact{ID: "q", Name: "Q"}, MergeContacts{Contact: "q", From: "p"})
 	into, _ := h.state.Contacts.ByID("q")
-	if row, kept := h.state.LastAssignees.Of(into.Handle, h.conversation("c").Inbox); !kept || row.Agent != had || h.state.LastAssignees.Len() != 1 {
+	if row, kept := h.state.LastAssignees.Lookup(into.Handle, h.conversation("c").Inbox); !kept || row.Agent != had || h.state.LastAssignees.Len() != 1 {
 		t.Errorf("merged: %+v, %d rows", row, h.state.LastAssignees.Len())
 	}
 	if h.mustApply(EraseContact{"q"}); h.state.LastAssignees.Len() != 0 {
@@ -189,19 +189,19 @@ func TestTombstonesExpire(t *testing.T) {
 		t.Fatalf("%d traces", h.state.Tombstones.Len())
 	}
 	h.fillSegments(4)
-	h.nowMs += store.KeyLifeMs + 1
+	h.nowMs += store.KeyLifetimeMs + 1
 	h.expireKeys()
-	if h.state.Forgotten.Segments == 0 || h.state.Tombstones.Len() != 0 {
-		t.Fatalf("%d segments are forgotten, and %d traces are left", h.state.Forgotten.Segments, h.state.Tombstones.Len())
+	if h.state.Deleted.Segments == 0 || h.state.Tombstones.Len() != 0 {
+		t.Fatalf("%d segments are forgotten, and %d traces are left", h.state.Deleted.Segments, h.state.Tombstones.Len())
 	}
-	if _, ever := EverConversationByID(h.state, "c"); ever {
+	if _, ever := ConversationOrTombstoneByID(h.state, "c"); ever {
 		t.Error("it is known without a trace")
 	}
 }
 
 // deletableIDs returns what may be forgotten now, in its order.
 func deletableIDs(s *store.State) (ids []store.ConversationID) {
-	for c := range Leavers(s) {
+	for c := range DeletableConversations(s) {
 		ids = append(ids, c.ID)
 	}
 	return ids
@@ -224,18 +224,18 @@ func TestForgetArchived(t *testing.T) {
 	if kept := h.state.Settings.Retention; !kept.Archived {
 		t.Fatalf("copies are not meant when nothing is said: %+v", kept)
 	}
-	if _, due := store.LeavingDue(h.state); due {
+	if _, due := store.ConversationRetentionDue(h.state); due {
 		t.Error("an entry is due for what the leader has to copy first")
 	}
 	h.nowMs += 7*store.DayMs - 1
 	h.apply()
-	if ids := deletableIDs(h.state); !slices.Equal(ids, []store.ConversationID{"b", "a", "tagged", "noted"}) || h.state.Leaving.Left != 0 {
-		t.Fatalf("%q may leave, and %d have left", ids, h.state.Leaving.Left)
+	if ids := deletableIDs(h.state); !slices.Equal(ids, []store.ConversationID{"b", "a", "tagged", "noted"}) || h.state.RetentionProgress.Left != 0 {
+		t.Fatalf("%q may leave, and %d have left", ids, h.state.RetentionProgress.Left)
 	}
 
 	copied := func() (c ForgetArchived) {
 		for row := range h.state.Conversations.All() {
-			c.Conversations = append(c.Conversations, Archived(row))
+			c.Conversations = append(c.Conversations, ArchivedVersionOf(row))
 		}
 		return c
 	}
@@ -245,14 +245,14 @@ func TestForgetArchived(t *testing.T) {
 		t.Fatal("some were forgotten while all are to be kept for ever")
 	}
 	h.mustApply(PutRetention{ClosedDays: 7}, before, before)
-	if ids := deletableIDs(h.state); !slices.Equal(ids, []store.ConversationID{"tagged", "noted"}) || h.state.Leaving.Left != 2 || h.state.Conversations.Len() != 4 {
-		t.Fatalf("%q are left that may leave, %d have left, and %d are there", ids, h.state.Leaving.Left, h.state.Conversations.Len())
+	if ids := deletableIDs(h.state); !slices.Equal(ids, []store.ConversationID{"tagged", "noted"}) || h.state.RetentionProgress.Left != 2 || h.state.Conversations.Len() != 4 {
+		t.Fatalf("%q are left that may leave, %d have left, and %d are there", ids, h.state.RetentionProgress.Left, h.state.Conversations.Len())
 	}
 	h.mustApply(copied())
 	if ids := deletableIDs(h.state); len(ids) != 0 || h.state.Conversations.Len() != 2 {
 		t.Errorf("copied again: %q are left, and %d are there", ids, h.state.Conversations.Len())
 	}
-	if r := (ForgetArchived{make([]ArchivedConversation, MaxArchived+1)}).Check(); r == nil {
+	if r := (ForgetArchived{make([]ArchivedConversation, MaxArchived+1)}).Validate(); r == nil {
 		t.Error("an entry takes more than it has time for")
 	}
 }

@@ -22,9 +22,9 @@ type PutHistoryRetention struct {
 	Days uint32 `json:"days" cbor:"1,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutHistoryRetention) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c PutHistoryRetention) Validate() error {
+	var check store.Validator
 	if c.Days != 0 && (c.Days < MinHistoryDays || c.Days > MaxHistoryDays) {
 		check.Add("/days", "out_of_range", "%d is out of range; it must be from %d to %d days, or null for no time limit", c.Days, MinHistoryDays, MaxHistoryDays)
 	}
@@ -48,14 +48,14 @@ func (c PutHistoryRetention) apply(tx *Tx) (store.Result, error) {
 // expireOldestSegment deletes the expired records of the oldest segment, whose first record has
 // expired. A quiet cluster can take years to fill a segment, so a segment may lose only its front.
 func expireOldestSegment(r *store.Records, expired func(recordMs int64) bool) {
-	if len(r.Full) > 0 && expired(r.Kept(1).FirstMs) {
-		store.ForgetOldest(r, false)
+	if len(r.Full) > 0 && expired(r.RetainedSegment(1).FirstMs) {
+		store.DeleteOldestSegment(r, false)
 		return
 	}
 	// The records of an entry have one time. An entry that continues in the next segment has
 	// therefore not expired, and the cut falls between two entries.
-	stored, f := r.Kept(0), r.Forgotten
-	oldest := store.Segment{First: stored.First, FirstMs: stored.FirstMs, Data: stored.Whole(new([]byte))}
+	stored, f := r.RetainedSegment(0), r.Deleted
+	oldest := store.Segment{First: stored.First, FirstMs: stored.FirstMs, Data: stored.ReadAll(new([]byte))}
 	for len(oldest.Data) > 0 {
 		head, _, err := store.UnpackRecord(oldest.Data)
 		if err != nil {
@@ -74,7 +74,7 @@ func expireOldestSegment(r *store.Records, expired func(recordMs int64) bool) {
 	if len(oldest.Data) == 0 {
 		oldest, f.Segments, f.Offset = store.Segment{}, f.Segments+1, 0
 	}
-	r.Forgotten = f
+	r.Deleted = f
 	switch { // clones share the list
 	case len(r.Full) == 0:
 		r.Tail = oldest
@@ -88,7 +88,7 @@ func expireOldestSegment(r *store.Records, expired func(recordMs int64) bool) {
 // measureEntryRecords measures the records of one entry at the start of data.
 func measureEntryRecords(data []byte, index uint64) (last store.RecordID, size int) {
 	for {
-		id, n, ok := store.NextRecord(data[size:])
+		id, n, ok := store.PeekNextRecord(data[size:])
 		if !ok || id.Index != index {
 			return last, size
 		}
@@ -99,7 +99,7 @@ func measureEntryRecords(data []byte, index uint64) (last store.RecordID, size i
 // deleteExpiredRecords applies the size and age limits. It must run before the entry writes any
 // records, while the chain hash covers all existing ones.
 func (tx *Tx) deleteExpiredRecords() {
-	for range store.ForgottenAtOnce {
+	for range store.DeleteBatchSize {
 		due, early, ok := store.SurplusRecordsDue(tx.State)
 		tooLarge := ok && (early || due <= tx.NowMs)
 		expiry, expires := store.HistoryDue(tx.State)
@@ -108,13 +108,13 @@ func (tx *Tx) deleteExpiredRecords() {
 		}
 		before := tx.Records
 		if tooLarge {
-			store.ForgetOldest(&tx.Records, due > tx.NowMs)
+			store.DeleteOldestSegment(&tx.Records, due > tx.NowMs)
 		} else {
 			expireOldestSegment(&tx.Records, func(ms int64) bool { return tx.Settings.History.ExpiresMs(ms) <= tx.NowMs })
 		}
-		tx.Forgotten = tx.Records.Forgotten
-		tx.countMissedEvents(&before, tx.Forgotten.Last)
-		tx.Texts.DeleteThrough(tx.Forgotten.Last)
-		tx.Revisions.DeleteThrough(tx.Forgotten.Last)
+		tx.Deleted = tx.Records.Deleted
+		tx.countMissedEvents(&before, tx.Deleted.Last)
+		tx.Texts.DeleteThrough(tx.Deleted.Last)
+		tx.Revisions.DeleteThrough(tx.Deleted.Last)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // verifyChain recomputes the chain from what is kept.
 func verifyChain(t testing.TB, s *store.State) {
 	t.Helper()
-	link, open := s.Forgotten.Chain, uint64(0)
+	link, open := s.Deleted.Chain, uint64(0)
 	sum := sha256.New()
 	seal := func() {
 		if open != 0 {
@@ -22,7 +22,7 @@ func verifyChain(t testing.TB, s *store.State) {
 		}
 	}
 	for _, rec := range store.PackedRecords(&s.Records) {
-		if rec.ID.Compare(s.Forgotten.Last) <= 0 {
+		if rec.ID.Compare(s.Deleted.Last) <= 0 {
 			continue
 		}
 		if rec.ID.Index != open {
@@ -34,7 +34,7 @@ func verifyChain(t testing.TB, s *store.State) {
 		sum.Write(rec.Framed)
 	}
 	if seal(); link != s.Chain {
-		t.Fatalf("at entry %d: the chain is %x, what is kept behind %s gives %x", s.Index, s.Chain, s.Forgotten.Last, link)
+		t.Fatalf("at entry %d: the chain is %x, what is kept behind %s gives %x", s.Index, s.Chain, s.Deleted.Last, link)
 	}
 	if err := VerifyChain(s); err != nil {
 		t.Fatalf("at entry %d: %v", s.Index, err)
@@ -44,7 +44,7 @@ func verifyChain(t testing.TB, s *store.State) {
 // fillSegments opens conversations until so many segments have been begun.
 func (h *harness) fillSegments(segments uint64) {
 	h.t.Helper()
-	for h.state.Forgotten.Segments+uint64(store.SegmentCount(&h.state.Records)) < segments {
+	for h.state.Deleted.Segments+uint64(store.SegmentCount(&h.state.Records)) < segments {
 		h.keyCount++
 		h.mustApply(openCommands(fmt.Sprint("fill", h.keyCount, "-"), 60)...)
 	}
@@ -58,24 +58,24 @@ func TestRecordsAreBounded(t *testing.T) {
 	h.state.Settings.RecordBytes = 3 * store.SegmentBytes
 	first := h.openAndGet("first")
 	h.fillSegments(5)
-	if f := h.state.Forgotten; f.Segments != 0 {
+	if f := h.state.Deleted; f.Segments != 0 {
 		t.Fatalf("%d segments are forgotten on the day they were written", f.Segments)
 	}
 	wrote := h.nowMs
-	if due, ok := store.RecordsDue(h.state); !ok || due != wrote+store.KeyLifeMs+1 {
-		t.Errorf("records are due at %d, %v, want %d", due, ok, wrote+store.KeyLifeMs+1)
+	if due, ok := store.RecordsDue(h.state); !ok || due != wrote+store.KeyLifetimeMs+1 {
+		t.Errorf("records are due at %d, %v, want %d", due, ok, wrote+store.KeyLifetimeMs+1)
 	}
 	all := slices.Collect(h.state.Records.From(store.RecordID{}))
 	view := h.state.Clone()
 
-	h.nowMs = wrote + store.KeyLifeMs
+	h.nowMs = wrote + store.KeyLifetimeMs
 	h.apply()
-	if f := h.state.Forgotten; f.Segments != 0 {
+	if f := h.state.Deleted; f.Segments != 0 {
 		t.Fatalf("%d segments are forgotten while a key of their day may live", f.Segments)
 	}
 	h.nowMs++
 	h.apply()
-	f := h.state.Forgotten
+	f := h.state.Deleted
 	if f.Segments != 2 || f.Early != 0 || h.state.Records.Bytes() > 3*store.SegmentBytes {
 		t.Fatalf("%+v, %d bytes are left", f, h.state.Records.Bytes())
 	}
@@ -84,10 +84,10 @@ func TestRecordsAreBounded(t *testing.T) {
 	if at := slices.IndexFunc(all, func(r store.Record) bool { return r.ID == kept[0].ID }); at < 1 || all[at-1].ID != f.Last || len(all)-at != len(kept) {
 		t.Errorf("%d of %d records are kept, from %s on, number %d; the last forgotten is %s, behind %s", len(kept), len(all), kept[0].ID, at, f.Last, all[max(at, 1)-1].ID)
 	}
-	if kept[0].ID.N != 0 || h.state.Records.Oldest() != kept[0].ID || !f.Misses(store.RecordID{Index: f.Last.Index, N: f.Last.N - 1}) || f.Misses(f.Last) {
+	if kept[0].ID.N != 0 || h.state.Records.OldestRecordID() != kept[0].ID || !f.HasDeletedAfter(store.RecordID{Index: f.Last.Index, N: f.Last.N - 1}) || f.HasDeletedAfter(f.Last) {
 		t.Errorf("what is kept begins with %s, in the middle of an entry", kept[0].ID)
 	}
-	if _, ok := h.state.Records.ByID(f.Last); ok || !store.Truncated(h.state, first) || store.Truncated(view, first) {
+	if _, ok := h.state.Records.ByID(f.Last); ok || !store.IsHistoryTruncated(h.state, first) || store.IsHistoryTruncated(view, first) {
 		t.Error("what is forgotten is still found, or a view has lost it")
 	}
 	if got := slices.Collect(view.Records.From(store.RecordID{})); len(got) != len(all) {
@@ -129,17 +129,17 @@ func TestRecordsHardBound(t *testing.T) {
 			t.Fatalf("round %d: the restored state went another way", round)
 		}
 		twin = restoreSnapshot(t, data)
-		if twin.Records.Newest() != h.state.Records.Newest() {
-			t.Fatalf("the newest is %s, restored %s", h.state.Records.Newest(), twin.Records.Newest())
+		if twin.Records.NewestRecordID() != h.state.Records.NewestRecordID() {
+			t.Fatalf("the newest is %s, restored %s", h.state.Records.NewestRecordID(), twin.Records.NewestRecordID())
 		}
 		verifyChain(t, h.state)
 		for c := range twin.Conversations.All() {
-			if rec, ok := twin.Records.At(c.Opening); ok == store.Truncated(twin, c) || ok && rec.Conversation != c.Handle {
+			if rec, ok := twin.Records.At(c.Opening); ok == store.IsHistoryTruncated(twin, c) || ok && rec.Conversation != c.Handle {
 				t.Fatalf("the opening of %s is %+v, %v", c.ID, rec, ok)
 			}
 		}
 	}
-	f := h.state.Forgotten
+	f := h.state.Deleted
 	if f.Early == 0 || f.Early != f.Segments || h.state.Records.Bytes() > 3*store.SegmentBytes {
 		t.Errorf("%+v, %d bytes", f, h.state.Records.Bytes())
 	}
@@ -150,14 +150,14 @@ func TestRecordsHardBound(t *testing.T) {
 func TestRecordDeletionRunsInBatches(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(40, store.RotationSettings{})
-	h.fillSegments(2*store.ForgottenAtOnce + 4)
+	h.fillSegments(2*store.DeleteBatchSize + 4)
 	h.state.Settings.RecordBytes = 1
-	for want := uint64(store.ForgottenAtOnce); want <= 2*store.ForgottenAtOnce; want += store.ForgottenAtOnce {
+	for want := uint64(store.DeleteBatchSize); want <= 2*store.DeleteBatchSize; want += store.DeleteBatchSize {
 		if due, ok := h.state.NextDue(); !ok || due != 0 {
 			t.Fatalf("the next entry is due at %d, %v", due, ok)
 		}
 		h.apply()
-		if got := h.state.Forgotten.Segments; got != want {
+		if got := h.state.Deleted.Segments; got != want {
 			t.Fatalf("%d segments are forgotten, want %d", got, want)
 		}
 		verifyChain(t, h.state)
@@ -192,28 +192,28 @@ func init() {
 	samples = append(samples, PutHistoryRetention{90}, RequestPurge{})
 	laterRows["history retention"] = store.HistoryRetention{Days: 90, Revision: 3}
 	laterRows["purge request"] = store.PurgeRequest{Index: 1, AtMs: 2}
-	laterRows["forgotten, with an offset"] = store.Forgotten{Segments: 1, Last: store.RecordID{Index: 2, N: 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
+	laterRows["forgotten, with an offset"] = store.DeletedRecords{Segments: 1, Last: store.RecordID{Index: 2, N: 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
 }
 
 // catchUpHistory applies entries while the state asks for one.
 func (h *harness) catchUpHistory() {
 	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
-		before := h.state.Forgotten.Segments
-		if h.apply(); h.state.Forgotten.Segments > before+store.ForgottenAtOnce {
-			h.t.Fatalf("one entry deleted %d segments", h.state.Forgotten.Segments-before)
+		before := h.state.Deleted.Segments
+		if h.apply(); h.state.Deleted.Segments > before+store.DeleteBatchSize {
+			h.t.Fatalf("one entry deleted %d segments", h.state.Deleted.Segments-before)
 		}
 	}
 }
 
 func TestPutHistoryRetention(t *testing.T) {
 	for days, valid := range map[uint32]bool{0: true, 6: false, 7: true, 36500: true, 36501: false} {
-		if err := (PutHistoryRetention{days}).Check(); (err == nil) != valid {
+		if err := (PutHistoryRetention{days}).Validate(); (err == nil) != valid {
 			t.Errorf("%d days: %v", days, err)
 		}
 	}
 	h := newHarness(t)
 	h.nowMs += 1000 * store.DayMs
-	if h.apply(); h.state.Forgotten.Any() {
+	if h.apply(); h.state.Deleted.HasAny() {
 		t.Error("history expires by default")
 	}
 }
@@ -223,7 +223,7 @@ func TestPutHistoryRetention(t *testing.T) {
 func TestHistoryExpires(t *testing.T) {
 	skipIfShort(t)
 	rng := rand.New(rand.NewPCG(1, 2))
-	h := newTextHarness(t, store.Semantics)
+	h := newTextHarness(t, store.MaxFeatureLevel)
 	h.mustApply(PutHistoryRetention{7})
 	var written []store.Record
 	var emptied, trimmed int
@@ -235,22 +235,22 @@ func TestHistoryExpires(t *testing.T) {
 		twin := &harness{t: t, state: restoreSnapshot(t, snapshotBytes(t, h.state)), nowMs: h.nowMs, keyCount: h.keyCount}
 		for _, h := range []*harness{h, twin} {
 			h.catchUpHistory()
-			if h.state.Records.Oldest().IsZero() {
+			if h.state.Records.OldestRecordID().IsZero() {
 				emptied++
 				h.state = restoreSnapshot(t, snapshotBytes(t, h.state))
 			}
-			if h.state.Records.Newest() != h.state.Forgotten.Last && h.state.Records.Oldest().IsZero() {
-				t.Fatalf("an empty history ends at %s, not at %s", h.state.Records.Newest(), h.state.Forgotten.Last)
+			if h.state.Records.NewestRecordID() != h.state.Deleted.Last && h.state.Records.OldestRecordID().IsZero() {
+				t.Fatalf("an empty history ends at %s, not at %s", h.state.Records.NewestRecordID(), h.state.Deleted.Last)
 			}
 			h.writeFreeText(store.ConversationID(fmt.Sprint("c", round)), "p", "text")
 			if round%13 == 8 {
-				h.fillSegments(h.state.Forgotten.Segments + uint64(store.SegmentCount(&h.state.Records)) + 1)
+				h.fillSegments(h.state.Deleted.Segments + uint64(store.SegmentCount(&h.state.Records)) + 1)
 			}
 		}
 		if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, twin.state)) {
 			t.Fatalf("round %d: the restarted node differs", round)
 		}
-		trimmed += int(store.BoolToBit(h.state.Forgotten.Offset > 0))
+		trimmed += int(store.BoolToBit(h.state.Deleted.Offset > 0))
 		written = checkHistory(t, h.state, written)
 	}
 	if emptied == 0 || trimmed == 0 {
@@ -270,11 +270,11 @@ func checkHistory(t *testing.T, s *store.State, written []store.Record) []store.
 	}
 	texts, about := 0, 0
 	for _, rec := range kept {
-		texts += int(store.BoolToBit(store.HasText(&rec)))
+		texts += int(store.BoolToBit(store.HasFreeText(&rec)))
 		about += int(store.BoolToBit(rec.Conversation != 0))
 	}
 	for c := range s.Conversations.All() {
-		for rec := range s.History(c) {
+		for rec := range s.ConversationHistory(c) {
 			if about--; rec.Conversation != c.Handle {
 				t.Fatalf("the history of %s leads to %+v", c.ID, rec)
 			}
@@ -287,12 +287,12 @@ func checkHistory(t *testing.T, s *store.State, written []store.Record) []store.
 }
 
 func TestExpiredHistoryAtTheBoundary(t *testing.T) {
-	h := newTextHarness(t, store.Semantics)
+	h := newTextHarness(t, store.MaxFeatureLevel)
 	h.putWebhook("crm")
 	decision := h.mustApply(openCommand("c"), PutHistoryRetention{7})[0].Decision
 	expiry := h.state.Settings.History.ExpiresMs(h.nowMs)
 	h.nowMs = expiry - 1
-	if h.catchUpHistory(); h.state.Forgotten.Misses(decision) || h.state.Records.Oldest().IsZero() {
+	if h.catchUpHistory(); h.state.Deleted.HasDeletedAfter(decision) || h.state.Records.OldestRecordID().IsZero() {
 		t.Fatal("the decision expired early")
 	}
 	h.nowMs = expiry
@@ -301,10 +301,10 @@ func TestExpiredHistoryAtTheBoundary(t *testing.T) {
 	if r := h.mustReject(UndoDecision{Decision: decision.String()}); r.Reason != store.NotFound {
 		t.Errorf("undo of an expired decision: %+v", r)
 	}
-	if w := h.webhook("crm"); w.Missed == 0 || w.Position != h.state.Forgotten.Last {
-		t.Errorf("the webhook: %+v", w.WebhookCourse)
+	if w := h.webhook("crm"); w.Missed == 0 || w.Position != h.state.Deleted.Last {
+		t.Errorf("the webhook: %+v", w.WebhookProgress)
 	}
-	if !store.Truncated(h.state, h.conversation("c")) {
+	if !store.IsHistoryTruncated(h.state, h.conversation("c")) {
 		t.Error("the conversation's history does not say that it is truncated")
 	}
 	h.mustApply(AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})

@@ -21,25 +21,25 @@ const longRefundsSince = 8
 const MaxRefunds = 1000
 
 // creditFor returns the oldest credit that lets a member go first for c in the cursor's ring.
-func creditFor(s *store.State, team store.Team, c *store.Conversation, cursor store.Cursor, out []uint32) (store.Credit, bool) {
+func creditFor(s *store.State, team store.Team, c *store.Conversation, cursor store.Cursor, out []uint32) (store.TurnCredit, bool) {
 	if s.Credits.Pending.Len() == 0 {
-		return store.Credit{}, false
+		return store.TurnCredit{}, false
 	}
 	return oldestCredit(s, team, c, cursor, out)
 }
 
 // oldestCredit is the slow path of creditFor. It is separate so that the common case, with no
 // credits, allocates nothing.
-func oldestCredit(s *store.State, team store.Team, c *store.Conversation, cursor store.Cursor, out []uint32) (store.Credit, bool) {
-	for credit := range s.Credits.Of(cursor.Team) {
-		m, seated := s.Members.Of(cursor.Team, credit.Agent)
-		if seated && !slices.Contains(out, uint32(m.Agent)) && (m.Verdict == rotation.Eligible || store.OverrideOf(c) != store.PolicyOverride{}) && credit.ExpiresMs >= s.NowMs && credit.Serves(cursor) && isEligibleFor(s, team, c, credit.Agent) {
-			if s.Semantics < FairShareSince || credit.Seq == m.ReturnSeq || hasOtherEligibleMember(s, team, c, append(slices.Clip(out), uint32(m.Agent))) {
+func oldestCredit(s *store.State, team store.Team, c *store.Conversation, cursor store.Cursor, out []uint32) (store.TurnCredit, bool) {
+	for credit := range s.Credits.UnspentOfTeam(cursor.Team) {
+		m, seated := s.Members.Lookup(cursor.Team, credit.Agent)
+		if seated && !slices.Contains(out, uint32(m.Agent)) && (m.Verdict == rotation.Eligible || store.PolicyOverrideOf(c) != store.PolicyOverride{}) && credit.ExpiresMs >= s.NowMs && credit.AppliesTo(cursor) && isEligibleFor(s, team, c, credit.Agent) {
+			if s.FeatureLevel < FairShareSince || credit.Seq == m.ReturnSeq || hasOtherEligibleMember(s, team, c, append(slices.Clip(out), uint32(m.Agent))) {
 				return credit, true
 			}
 		}
 	}
-	return store.Credit{}, false
+	return store.TurnCredit{}, false
 }
 
 // hasOtherEligibleMember reports whether a member who is not in out is eligible for c. Without one,
@@ -56,22 +56,22 @@ func hasOtherEligibleMember(s *store.State, team store.Team, c *store.Conversati
 // markMissedTurns marks the absent members who would have had the turn ch, if that earns them a credit
 // on return. A ring without a moving cursor keeps an absent member's place, and so needs none.
 func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPick) {
-	if tx.Semantics < FairShareSince || team.Rotation.OnReturn != store.GoNext || len(ch.Passed) == 0 ||
+	if tx.FeatureLevel < FairShareSince || team.Rotation.OnReturn != store.GoNext || len(ch.Passed) == 0 ||
 		lacksCursor(tx.State, ch.cursor) || store.TurnMovesMember(team, ch.cursor) {
 		return
 	}
-	team = store.OverrideOf(c).Over(team)
+	team = store.PolicyOverrideOf(c).ApplyTo(team)
 	ring, from := store.RingOf(tx.State, team, ch.cursor)
 	demand, score := criteriaOf(tx.State, c), func(uint32) uint32 { return 0 }
 	if team.Rotation.Strategy.PicksLowest() {
-		score = store.ScoreBy(tx.State, team, c.Inbox)
+		score = store.ScoreFunc(tx.State, team, c.Inbox)
 	}
 	passed := ch.Passed
 	if len(passed) == rotation.PassedOverLimit {
 		passed = store.SeatsBefore(team, ring, from, ch.cursor.Slot, ch.Next)
 	}
 	for _, seat := range passed {
-		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
+		m, _ := tx.Members.Lookup(team.Handle, store.AgentHandle(seat.Agent))
 		if !isPresentVerdict(m.Verdict) && !m.MissedTurn && demand.allows(m.Agent) && score(seat.Agent) <= score(ch.Next.Agent) {
 			m.MissedTurn = true
 			tx.Members.Put(m)
@@ -87,14 +87,14 @@ func (tx *Tx) updateReturnCredit(team store.Team, before, row store.Member) stor
 	if could && !can || team.Rotation.OnReturn != store.GoNext {
 		row = tx.dropReturnCredit(row)
 	}
-	missed := row.MissedTurn || tx.Semantics < FairShareSince
-	if can && !could && missed && row.CouldBefore && row.ReturnSeq == 0 && team.Rotation.OnReturn == store.GoNext {
-		credit := store.Credit{Team: row.Team, Agent: row.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs}
+	missed := row.MissedTurn || tx.FeatureLevel < FairShareSince
+	if can && !could && missed && row.WasEligible && row.ReturnSeq == 0 && team.Rotation.OnReturn == store.GoNext {
+		credit := store.TurnCredit{Team: row.Team, Agent: row.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs}
 		tx.Credits.Put(credit)
 		tx.Timers.Put(credit.Timer())
 		row.ReturnSeq = credit.Seq
 	}
-	row.CouldBefore = row.CouldBefore || can
+	row.WasEligible = row.WasEligible || can
 	row.MissedTurn = row.MissedTurn && !can && team.Rotation.OnReturn == store.GoNext
 	return row
 }
@@ -108,7 +108,7 @@ func (tx *Tx) dropReturnCredit(row store.Member) store.Member {
 }
 
 // spendCredit uses up one turn of a credit.
-func (tx *Tx) spendCredit(credit store.Credit) {
+func (tx *Tx) spendCredit(credit store.TurnCredit) {
 	if credit.Granted > 0 {
 		if credit.Granted--; credit.Granted == 0 {
 			tx.dropCredit(credit)
@@ -122,8 +122,8 @@ func (tx *Tx) spendCredit(credit store.Credit) {
 		tx.Credits.Put(credit)
 		return
 	}
-	m, _ := tx.Members.Of(credit.Team, credit.Agent)
-	if team, _ := tx.Teams.Get(credit.Team); tx.Semantics >= FairShareSince {
+	m, _ := tx.Members.Lookup(credit.Team, credit.Agent)
+	if team, _ := tx.Teams.Get(credit.Team); tx.FeatureLevel >= FairShareSince {
 		m = withTurnCounted(tx.State, team, m) // the missed turn has already lowered it
 	}
 	tx.Members.Put(tx.dropReturnCredit(m))
@@ -136,7 +136,7 @@ func (tx *Tx) expireCredit(key store.CreditKey) {
 		return
 	}
 	tx.Credits.Delete(key)
-	if m, seated := tx.Members.Of(key.Team, key.Agent); seated && credit.Decision.IsZero() && credit.Granted == 0 {
+	if m, seated := tx.Members.Lookup(key.Team, key.Agent); seated && credit.Decision.IsZero() && credit.Granted == 0 {
 		m.ReturnSeq = 0
 		tx.Members.Put(m)
 	}
@@ -187,13 +187,13 @@ type CancelCredits struct {
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c CreditTurns) Check() error {
-	return SkipTurn{Team: c.Team, Agent: c.Agent, Reason: c.Reason, Turns: c.Turns}.Check()
+// Validate implements Command.
+func (c CreditTurns) Validate() error {
+	return SkipTurn{Team: c.Team, Agent: c.Agent, Reason: c.Reason, Turns: c.Turns}.Validate()
 }
 
-// Check implements Command.
-func (c CancelCredits) Check() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Check() }
+// Validate implements Command.
+func (c CancelCredits) Validate() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Validate() }
 
 func (c CreditTurns) apply(tx *Tx) (store.Result, error) {
 	m, err := tx.findMember(c.Team, c.Agent)
@@ -204,11 +204,11 @@ func (c CreditTurns) apply(tx *Tx) (store.Result, error) {
 	if err := rejectAtPendingTurnLimit(CreditedTurns(tx.State, m), turns); err != nil {
 		return store.Result{}, err
 	}
-	credit := store.Credit{Team: m.Team, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + GrantLifeMs, Granted: turns}
+	credit := store.TurnCredit{Team: m.Team, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + GrantLifeMs, Granted: turns}
 	tx.Credits.Put(credit)
 	tx.Timers.Put(credit.Timer())
-	tx.emit(store.Record{Event: store.TurnsCredited, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Reason: c.Reason, Turns: uint8(turns)}}, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
+	tx.emit(store.Record{Event: store.TurnsCredited, Team: m.Team, Agent: m.Agent, EventDetails: store.EventDetails{Reason: c.Reason, Turns: uint8(turns)}}, nil)
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(m.Team)}}, nil
 }
 
 func (c CancelCredits) apply(tx *Tx) (store.Result, error) {
@@ -223,8 +223,8 @@ func (c CancelCredits) apply(tx *Tx) (store.Result, error) {
 	for _, credit := range grantedCreditsOf(tx.State, m) {
 		tx.dropCredit(credit)
 	}
-	tx.emit(store.Record{Event: store.CreditCancelled, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Turns: uint8(turns)}}, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
+	tx.emit(store.Record{Event: store.CreditCancelled, Team: m.Team, Agent: m.Agent, EventDetails: store.EventDetails{Turns: uint8(turns)}}, nil)
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(m.Team)}}, nil
 }
 
 func (c CreditTurns) isAllowed(tx *Tx, by store.Agent) bool {
@@ -239,7 +239,7 @@ func (c CancelCredits) target(s *store.State) Target { return ResortRotation{c.T
 
 // rejectAtPendingTurnLimit enforces MaxPendingTurns.
 func rejectAtPendingTurnLimit(pending, more uint32) error {
-	var check store.Checker
+	var check store.Validator
 	if pending+more > MaxPendingTurns {
 		check.Add("/turns", "too_many", "%d turns are already pending, and the limit is %d; add fewer, or cancel the pending ones", pending, MaxPendingTurns)
 	}
@@ -247,7 +247,7 @@ func rejectAtPendingTurnLimit(pending, more uint32) error {
 }
 
 // grantedCreditsOf returns the member's credits that a supervisor granted and that have turns left.
-func grantedCreditsOf(s *store.State, m store.Member) (grants []store.Credit) {
+func grantedCreditsOf(s *store.State, m store.Member) (grants []store.TurnCredit) {
 	for at := range s.Credits.ByMember.From(store.MemberCreditKey{Team: m.Team, Agent: m.Agent}) {
 		if at.Team != m.Team || at.Agent != m.Agent {
 			break
@@ -267,7 +267,7 @@ func CreditedTurns(s *store.State, m store.Member) (turns uint32) {
 	return turns
 }
 
-func (tx *Tx) dropCredit(credit store.Credit) {
+func (tx *Tx) dropCredit(credit store.TurnCredit) {
 	tx.Timers.Delete(credit.Timer())
 	tx.Credits.Delete(credit.Key())
 }

@@ -25,12 +25,12 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 	case tx.isInDwellTime(team, &row, agent):
 	default:
 		came := !isPresentVerdict(m.Verdict)
-		if came && !m.Draining && team.Rotation.Drains() && hasQueuedFor(tx.State, team, m.Agent, 0) {
+		if came && !m.Draining && team.Rotation.DrainsInBatches() && hasQueuedFor(tx.State, team, m.Agent, 0) {
 			row.Draining, row.Allowance = true, team.Rotation.DrainBurst
 		}
 		tx.resetRateTimer(&row, team)
 	}
-	row.Verdict = store.VerdictOn(tx.State, team, agent, row, store.PolicyOverride{})
+	row.Verdict = store.MemberVerdict(tx.State, team, agent, row, store.PolicyOverride{})
 	row = tx.updateReturnCredit(team, m, row)
 	if isPresentVerdict(row.Verdict) && !isPresentVerdict(m.Verdict) {
 		tx.markTeamStaffed(team.Handle)
@@ -56,14 +56,14 @@ func isPresentVerdict(v rotation.Verdict) bool {
 // isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the
 // caller must have checked the agent's stored verdict.
 func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
-	if store.WasAsked(c, agent) || !criteriaOf(s, c).allowsWithCapacity(agent) {
+	if store.WasOffered(c, agent) || !criteriaOf(s, c).allowsWithCapacity(agent) {
 		return false
 	}
-	if store.OverrideOf(c) == (store.PolicyOverride{}) {
+	if store.PolicyOverrideOf(c) == (store.PolicyOverride{}) {
 		return true
 	}
-	m, seated := s.Members.Of(team.Handle, agent)
-	return seated && store.VerdictOver(s, store.OverrideOf(c).Over(team), c, m) == rotation.Eligible
+	m, seated := s.Members.Lookup(team.Handle, agent)
+	return seated && store.MemberVerdictFor(s, store.PolicyOverrideOf(c).ApplyTo(team), c, m) == rotation.Eligible
 }
 
 // conversationRing is a ring with verdicts for one specific conversation.
@@ -76,8 +76,8 @@ type conversationRing struct {
 
 // ringForConversation returns ring with verdicts for c. team must already have c's override applied.
 func ringForConversation(s *store.State, team store.Team, c *store.Conversation, d assigneeCriteria, ring rotation.Ring) rotation.Ring {
-	own := store.OverrideOf(c) != store.PolicyOverride{}
-	if !own && !d.canExclude() && len(c.Asked) == 0 {
+	own := store.PolicyOverrideOf(c) != store.PolicyOverride{}
+	if !own && !d.canExclude() && len(c.OfferedTo) == 0 {
 		return ring // the stored verdicts suffice
 	}
 	r := &conversationRing{Ring: ring, c: c, demand: d}
@@ -91,8 +91,8 @@ func ringForConversation(s *store.State, team store.Team, c *store.Conversation,
 // override.
 func overrideVerdictFunc(s *store.State, team store.Team, c *store.Conversation) func(store.AgentHandle) rotation.Verdict {
 	return func(agent store.AgentHandle) rotation.Verdict {
-		m, _ := s.Members.Of(team.Handle, agent)
-		return store.VerdictOver(s, team, c, m)
+		m, _ := s.Members.Lookup(team.Handle, agent)
+		return store.MemberVerdictFor(s, team, c, m)
 	}
 }
 
@@ -108,7 +108,7 @@ func (r *conversationRing) verdict(seat rotation.Seat) rotation.Verdict {
 	switch {
 	case verdict == rotation.Eligible && r.demand.isAtCapacity != nil && r.demand.isAtCapacity(agent):
 		return rotation.AtCapacity
-	case (verdict == rotation.Eligible || verdict == rotation.Offered) && store.WasAsked(r.c, agent):
+	case (verdict == rotation.Eligible || verdict == rotation.Offered) && store.WasOffered(r.c, agent):
 		return rotation.Declined
 	default:
 		return verdict
@@ -138,43 +138,43 @@ func (r *conversationRing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] 
 			return
 		}
 		for key := range r.Ring.Eligible(cursor) {
-			if agent := store.AgentHandle(key.Agent); r.demand.allowsWithCapacity(agent) && !store.WasAsked(r.c, agent) && !yield(key) {
+			if agent := store.AgentHandle(key.Agent); r.demand.allowsWithCapacity(agent) && !store.WasOffered(r.c, agent) && !yield(key) {
 				return
 			}
 		}
 	}
 }
 
-// A assigneeCriteria is everything that a conversation requires of its assignee. The members who
+// An assigneeCriteria is everything that a conversation requires of its assignee. The members who
 // meet a demand take turns separately: text identifies their cursor, if they have one (see
 // OwnRings).
 type assigneeCriteria struct {
 	state *store.State
 	text  string
-	needs []store.Need
+	needs []store.RequirementPart
 
 	isAtCapacity func(agent store.AgentHandle) bool // reports whether an agent is at the inbox's capacity; nil if there is no limit
 }
 
 // criteriaOf returns the demand of a conversation. All sources of demands are combined here.
 func criteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
-	serving, requires := servingInbox(s, *c), store.RequirementOf(c)
+	serving, requires := servingInbox(s, *c), store.EffectiveRequirement(c)
 	d := assigneeCriteria{state: s, isAtCapacity: atCapacityFunc(s, c, serving)}
-	if requires.IsZero() && !serving.Demands() {
+	if requires.IsZero() && !serving.RestrictsAgents() {
 		return d
 	}
-	needs := requires.Needs()
-	if serving.Demands() {
+	needs := requires.Parts()
+	if serving.RestrictsAgents() {
 		needs = append(needs, needOfInbox(s, serving))
 	}
-	store.SortNeeds(needs)
-	d.text, d.needs = store.TextOf(needs), needs
+	store.SortRequirementParts(needs)
+	d.text, d.needs = store.FormatRequirementParts(needs), needs
 	return d
 }
 
 // needOfInbox returns the need that the assignee is allowed by the inbox's lists.
-func needOfInbox(s *store.State, inbox store.Inbox) store.Need {
-	return store.Need{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
+func needOfInbox(s *store.State, inbox store.Inbox) store.RequirementPart {
+	return store.RequirementPart{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
 }
 
 // atCapacityFunc returns a function that reports whether an agent is at the capacity of c's inbox, or
@@ -187,7 +187,7 @@ func atCapacityFunc(s *store.State, c *store.Conversation, serving store.Inbox) 
 	if serving.Handle != c.Inbox {
 		inbox, _ = s.Inboxes.Get(c.Inbox)
 	}
-	if !inbox.Capacity.Limits() || ignoresCapacity(s, c.Assignment.Team) {
+	if !inbox.Capacity.HasLimits() || ignoresCapacity(s, c.Assignment.Team) {
 		return nil
 	}
 	return func(agent store.AgentHandle) bool { return atInboxLimit(s, c, agent) }
@@ -229,7 +229,7 @@ func (tx *Tx) serveAfterAttributeChange(agent store.Agent) {
 	var teams []store.Team
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Of(handle, agent.Handle)
+		m, _ := tx.Members.Lookup(handle, agent.Handle)
 		if m.Draining && !hasQueuedFor(tx.State, team, agent.Handle, 0) {
 			tx.endDrainingOf(team, agent.Handle)
 		} else if m.Verdict == rotation.Eligible {

@@ -14,16 +14,16 @@ func (tx *Tx) addToTotal(handle store.TeamHandle, d *store.Decision) {
 		return
 	}
 	team, _ := tx.Teams.Get(handle)
-	if team.Rotation.Strategy != store.FewestGiven || !team.Rotation.Totals.Counts(d) {
+	if team.Rotation.Strategy != store.FewestGiven || !team.Rotation.Totals.CountsDecision(d) {
 		return
 	}
-	m, member := tx.Members.Of(handle, d.Assignee)
+	m, member := tx.Members.Lookup(handle, d.Assignee)
 	if !member {
 		return
 	}
-	m.Total = store.ScoreboardOf(tx.State, team).Of(m)
+	m.Total = store.TeamScoreboard(tx.State, team).TotalOf(m)
 	m.Total.Count++
-	if offer, _ := tx.Offers.Get(tx.offer); !d.WentFirst() && (d.Kind != store.DecidedOffer || offer.Credit == 0) {
+	if offer, _ := tx.Offers.Get(tx.offer); !d.UsedCredit() && (d.Kind != store.DecidedOffer || offer.Credit == 0) {
 		m.Total.Level++
 	}
 	tx.Members.Put(m)
@@ -32,17 +32,17 @@ func (tx *Tx) addToTotal(handle store.TeamHandle, d *store.Decision) {
 // resetTotalsIfChanged clears the totals of a team that has just selected fewest_given, or another
 // period or time zone. Otherwise totals from earlier in the period would count again.
 func (tx *Tx) resetTotalsIfChanged(old, row store.Team) {
-	zone := func(team store.Team) string { return cmp.Or(team.Zone, &store.Zone{}).Name }
-	if tx.Semantics < FairShareSince || row.Rotation.Strategy != store.FewestGiven ||
+	zone := func(team store.Team) string { return cmp.Or(team.Zone, &store.TimeZone{}).Name }
+	if tx.FeatureLevel < FairShareSince || row.Rotation.Strategy != store.FewestGiven ||
 		old.Rotation.Strategy == store.FewestGiven && old.Rotation.Totals.Period() == row.Rotation.Totals.Period() && zone(old) == zone(row) {
 		return
 	}
 	for _, m := range tx.MembersOf(row.Handle) {
-		m.Total = store.Total{}
+		m.Total = store.MemberTotal{}
 		tx.Members.Put(m)
 	}
 	for _, former := range slices.Collect(tx.FormerMembers.OfTeam(row.Handle)) {
-		former.Member.Total = store.Total{}
+		former.Member.Total = store.MemberTotal{}
 		tx.FormerMembers.Put(former)
 	}
 }
@@ -50,7 +50,7 @@ func (tx *Tx) resetTotalsIfChanged(old, row store.Team) {
 // withTurnCounted returns m with one more turn in their level, if the team keeps totals.
 func withTurnCounted(s *store.State, team store.Team, m store.Member) store.Member {
 	if team.Rotation.Strategy == store.FewestGiven {
-		m.Total = store.ScoreboardOf(s, team).Of(m)
+		m.Total = store.TeamScoreboard(s, team).TotalOf(m)
 		m.Total.Level++
 	}
 	return m
@@ -59,8 +59,8 @@ func withTurnCounted(s *store.State, team store.Team, m store.Member) store.Memb
 // subtractFromTotal removes a refunded turn from the displayed total. The refund's credit makes up
 // for its level.
 func (tx *Tx) subtractFromTotal(rec store.Record) {
-	m, _ := tx.Members.Of(rec.Team, rec.Decision.Assignee)
-	if m.Total.Count > 0 && rec.TimeMs >= m.Total.FromMs && m.Agent != rec.Decision.Before {
+	m, _ := tx.Members.Lookup(rec.Team, rec.Decision.Assignee)
+	if m.Total.Count > 0 && rec.TimeMs >= m.Total.FromMs && m.Agent != rec.Decision.PreviousAssignee {
 		m.Total.Count--
 		tx.Members.Put(m)
 	}
@@ -106,7 +106,7 @@ func (tx *Tx) actingPeer(team store.Team) store.AgentHandle {
 }
 
 func isPeer(s *store.State, team store.Team, by store.Agent) bool {
-	return s.Semantics >= FairShareSince && by.Handle != 0 && by.Handle != store.NoAgent && by.Kind != store.Bot && by.Role == store.RoleAgent && !store.Supervises(team, by)
+	return s.FeatureLevel >= FairShareSince && by.Handle != 0 && by.Handle != store.NoAgent && by.Kind != store.Bot && by.Role == store.RoleAgent && !store.SupervisesTeam(team, by)
 }
 
 // isCalledByPeerOf reports whether the caller is a peer other than the agent.
@@ -118,21 +118,21 @@ func (tx *Tx) isCalledByPeerOf(team store.Team, agent store.AgentHandle) bool {
 // addQuotaNotes adds the notes that say how d counts for its assignee's quota and total, where the
 // kind of decision does not. The caller stores c.
 func (tx *Tx) addQuotaNotes(d *store.Decision, c *store.Conversation) {
-	if tx.Semantics < FairShareSince || tx.Teams.Limited.Len() == 0 || d.Assignee == d.Before {
+	if tx.FeatureLevel < FairShareSince || tx.Teams.Limited.Len() == 0 || d.Assignee == d.PreviousAssignee {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	evens := team.Rotation.Strategy == store.FewestGiven
 	if evens && len(c.FormerAssignees) < store.MaxMembers {
-		c.FormerAssignees = withAgent(c.FormerAssignees, d.Before)
+		c.FormerAssignees = withAgent(c.FormerAssignees, d.PreviousAssignee)
 	}
-	if _, member := tx.Members.Of(team.Handle, d.Assignee); !member {
+	if _, member := tx.Members.Lookup(team.Handle, d.Assignee); !member {
 		return
 	}
-	if evens && team.Rotation.Totals.Counts(d) && (slices.Contains(c.FormerAssignees, d.Assignee) || !d.Automatic() && tx.isCalledByPeerOf(team, d.Assignee)) {
+	if evens && team.Rotation.Totals.CountsDecision(d) && (slices.Contains(c.FormerAssignees, d.Assignee) || !d.IsAutomatic() && tx.isCalledByPeerOf(team, d.Assignee)) {
 		d.Notes = append(d.Notes, store.NotInTotal)
 	}
-	if agent, _ := tx.Agents.Get(d.Assignee); agent.Limits.BindsPeople && team.Rate.Of(d.Assignee) > 0 && tx.isClaim(d) {
+	if agent, _ := tx.Agents.Get(d.Assignee); agent.Limits.BindsManual && team.Rate.LimitFor(d.Assignee) > 0 && tx.isClaim(d) {
 		d.Notes = append(d.Notes, store.ClaimUsesQuota)
 	}
 }
@@ -157,15 +157,15 @@ func (tx *Tx) ownerChosenByAgent(row, old store.Contact) bool {
 	case row.Owner != old.Owner || old.OwnerByAgent:
 		return true
 	}
-	before := store.MembershipsOf(tx.State, &old, nil)
-	return slices.ContainsFunc(store.MembershipsOf(tx.State, &row, nil), func(m store.Membership) bool { return !slices.ContainsFunc(before, m.SameAccount) })
+	before := store.AccountMemberships(tx.State, &old, nil)
+	return slices.ContainsFunc(store.AccountMemberships(tx.State, &row, nil), func(m store.AccountMembership) bool { return !slices.ContainsFunc(before, m.SameAccount) })
 }
 
 // saveFormerMemberCounts stores what a leaving member must not lose by rejoining.
 func (tx *Tx) saveFormerMemberCounts(m store.Member) {
 	team, _ := tx.Teams.Get(m.Team)
-	m.Given = m.Charged(tx.State, team)
-	if tx.Semantics < FairShareSince || m.Given == "" && m.Total.Level == 0 && !m.Skips && !m.Draining && len(team.Weights) == 0 {
+	m.AssignmentTimes = m.RateLimitedAssignments(tx.State, team)
+	if tx.FeatureLevel < FairShareSince || m.AssignmentTimes == "" && m.Total.Level == 0 && !m.Skips && !m.Draining && len(team.Weights) == 0 {
 		return
 	}
 	former := store.FormerMember{Member: m, LeftMs: tx.NowMs, LeftSeq: tx.Seq}
@@ -176,7 +176,7 @@ func (tx *Tx) saveFormerMemberCounts(m store.Member) {
 // restoreFormerMemberCounts returns the new member m with the counts that they had when they left.
 // The caller stores the row and calls updateEligibility.
 func (tx *Tx) restoreFormerMemberCounts(team store.Team, m store.Member) store.Member {
-	former, found := tx.FormerMembers.Of(m.Team, m.Agent)
+	former, found := tx.FormerMembers.Lookup(m.Team, m.Agent)
 	if !found {
 		return m
 	}
@@ -186,11 +186,11 @@ func (tx *Tx) restoreFormerMemberCounts(team store.Team, m store.Member) store.M
 	}
 	was := former.Member
 	m.Total, m.Skips, m.MoreSkips = was.Total, was.Skips, was.MoreSkips
-	if team.Rate.Of(m.Agent) > 0 {
-		m.Given = was.Given
+	if team.Rate.LimitFor(m.Agent) > 0 {
+		m.AssignmentTimes = was.AssignmentTimes
 	}
 	q, _ := tx.Queues.Get(m.Team)
-	if was.Draining && q.SinceMs <= former.LeftMs && team.Rotation.Drains() && hasQueuedFor(tx.State, team, m.Agent, 0) {
+	if was.Draining && q.SinceMs <= former.LeftMs && team.Rotation.DrainsInBatches() && hasQueuedFor(tx.State, team, m.Agent, 0) {
 		if m.Draining, m.Allowance = true, min(was.Allowance, team.Rotation.DrainBurst); m.Allowance == 0 && was.AllowanceMs > tx.NowMs {
 			m.AllowanceMs = was.AllowanceMs
 			tx.Timers.Put(m.Timer())
@@ -205,7 +205,7 @@ func (tx *Tx) restoreFormerMemberCounts(team store.Team, m store.Member) store.M
 // taken without them. The slots of a weighted lap shift with the team's size, so their slot could come
 // twice in one lap; PutMember therefore debits one turn.
 func (tx *Tx) rejoinsMidLap(team store.Team, agent store.AgentHandle) bool {
-	former, found := tx.FormerMembers.Of(team.Handle, agent)
+	former, found := tx.FormerMembers.Lookup(team.Handle, agent)
 	if !found || len(team.Weights) == 0 || tx.actingPeer(team) != agent {
 		return false
 	}
@@ -218,9 +218,9 @@ func (tx *Tx) rejoinsMidLap(team store.Team, agent store.AgentHandle) bool {
 }
 
 func (tx *Tx) debitRejoiningMember(team store.TeamHandle, agent store.AgentHandle) {
-	if m, _ := tx.Members.Of(team, agent); m.PendingSkips() < MaxPendingTurns {
+	if m, _ := tx.Members.Lookup(team, agent); m.PendingSkips() < MaxPendingTurns {
 		m.SetSkips(m.PendingSkips() + 1)
 		tx.Members.Put(m)
-		tx.emit(store.Record{Event: store.SkipPlanned, Team: team, Agent: agent, Telling: store.Telling{Reason: "rejoined", Turns: 1}}, nil)
+		tx.emit(store.Record{Event: store.SkipPlanned, Team: team, Agent: agent, EventDetails: store.EventDetails{Reason: "rejoined", Turns: 1}}, nil)
 	}
 }

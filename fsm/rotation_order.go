@@ -12,7 +12,7 @@ import (
 // rankNumberFunc returns a function that gives the number by which an agent is ranked. Normally that
 // is their list position. When a ring switches to least recently assigned, existing members are
 // numbered from the cursor, and new members after them.
-func (tx *Tx) rankNumberFunc(team store.Team, before store.Order, old []rotation.Seat) func(store.Agent, uint32) uint32 {
+func (tx *Tx) rankNumberFunc(team store.Team, before store.RingOrder, old []rotation.Seat) func(store.Agent, uint32) uint32 {
 	if team.Rotation.Order != store.OrderLeastRecent || before == store.OrderLeastRecent {
 		return func(_ store.Agent, position uint32) uint32 { return position }
 	}
@@ -32,7 +32,7 @@ func (tx *Tx) rankNumberFunc(team store.Team, before store.Order, old []rotation
 // remapCursors moves each cursor to the new rank of its agent, or of the nearest remaining
 // predecessor in the old ring, so that the member who was next stays next. before is the order
 // of the old ring.
-func (tx *Tx) remapCursors(team store.Team, before store.Order, old []rotation.Seat) {
+func (tx *Tx) remapCursors(team store.Team, before store.RingOrder, old []rotation.Seat) {
 	was := team
 	was.Rotation.Order = before
 	for _, cursor := range slices.Collect(tx.Cursors.OfTeam(team.Handle)) {
@@ -57,7 +57,7 @@ func (tx *Tx) remapCursors(team store.Team, before store.Order, old []rotation.S
 // lastMemberAtOrBefore returns the last remaining member of ring at or before from, wrapping around.
 func lastMemberAtOrBefore(s *store.State, team store.Team, ring []rotation.Seat, from rotation.Key) (store.Member, bool) {
 	for _, seat := range slices.Backward(slices.Collect(rotation.Seats(ring).After(from))) {
-		if m, stays := s.Members.Of(team.Handle, store.AgentHandle(seat.Agent)); stays {
+		if m, stays := s.Members.Lookup(team.Handle, store.AgentHandle(seat.Agent)); stays {
 			return m, true
 		}
 	}
@@ -81,10 +81,10 @@ type ResortRotation struct {
 	Team store.TeamID `json:"team" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c ResortRotation) Check() error {
-	var check store.Checker
-	check.ID("/team", string(c.Team))
+// Validate implements Command.
+func (c ResortRotation) Validate() error {
+	var check store.Validator
+	check.CheckID("/team", string(c.Team))
 	return check.Err()
 }
 
@@ -93,14 +93,14 @@ func (c ResortRotation) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no team %q", c.Team)
 	}
-	result := store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}}
 	if team.Rotation.Order != store.OrderName {
 		return result, nil
 	}
 	old := slices.Collect(tx.Members.Ring(team.Handle).After(rotation.Key{}))
 	changed := false
 	for _, seat := range old {
-		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
+		m, _ := tx.Members.Lookup(team.Handle, store.AgentHandle(seat.Agent))
 		agent, _ := tx.Agents.Get(m.Agent)
 		if m.Rank != agent.SortKey {
 			m.Rank, changed = agent.SortKey, true
@@ -118,5 +118,5 @@ func (c ResortRotation) apply(tx *Tx) (store.Result, error) {
 
 func (c ResortRotation) target(s *store.State) Target {
 	row, ok := s.Teams.ByID(c.Team)
-	return Target{store.NounTeam.String(), string(c.Team), ok, row.Revision, false}
+	return Target{store.ResourceTeam.String(), string(c.Team), ok, row.Revision, false}
 }

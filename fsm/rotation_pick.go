@@ -15,8 +15,8 @@ import (
 type turnPick struct {
 	rotation.Turn
 	kind   store.DecisionKind
-	cursor store.Cursor // the ring's cursor before the turn
-	credit store.Credit // the credit that lets the member go first; zero for a regular turn
+	cursor store.Cursor     // the ring's cursor before the turn
+	credit store.TurnCredit // the credit that lets the member go first; zero for a regular turn
 
 	skipped []turnPick          // turns of members who are skipping
 	paused  []store.AgentHandle // see withPausedMembers
@@ -49,7 +49,7 @@ func pickNextExcept(s *store.State, team store.Team, c *store.Conversation, excl
 // pickNextSkipping is like pickNextExcept, but treats the agents in out as skipping this turn.
 func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, out []uint32) turnPick {
 	demand := criteriaOf(s, c)
-	team = store.OverrideOf(c).Over(team)
+	team = store.PolicyOverrideOf(c).ApplyTo(team)
 	ch := turnPick{kind: store.DecidedRotation, cursor: cursorFor(s, team, c, demand)}
 	if team.Rotation.Strategy == store.LeastOpen {
 		ch.kind = store.DecidedLeastOpen
@@ -61,7 +61,7 @@ func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, ex
 		out = append(slices.Clip(out), uint32(excluded))
 	}
 	if credit, ok := creditFor(s, team, c, ch.cursor, out); ok {
-		m, _ := s.Members.Of(team.Handle, credit.Agent)
+		m, _ := s.Members.Lookup(team.Handle, credit.Agent)
 		ch.credit, ch.Next, ch.Found = credit, m.Key(), true
 		return ch
 	}
@@ -78,7 +78,7 @@ func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, ex
 	case byWait:
 		ch.pickByLongestWait(s, team, c.Inbox, ring, from)
 	case team.Rotation.Strategy.PicksLowest():
-		ch.Turn = rotation.LeastOpen(ring, from, store.ScoreBy(s, team, c.Inbox))
+		ch.Turn = rotation.LeastOpen(ring, from, store.ScoreFunc(s, team, c.Inbox))
 	default:
 		ch.Turn = store.NextTurn(team, ring, from, ch.cursor.Slot)
 	}
@@ -116,12 +116,12 @@ func (tx *Tx) consumeTurn(team store.Team, ch turnPick) {
 	cursor := ch.cursor
 	cursor.Rank, cursor.Agent, cursor.Slot, cursor.UsedSeq = cbor.ByteString(ch.Next.Rank), store.AgentHandle(ch.Next.Agent), ch.Slot, tx.Seq
 	if store.TurnMovesMember(team, cursor) {
-		m, _ := tx.Members.Of(team.Handle, cursor.Agent)
+		m, _ := tx.Members.Lookup(team.Handle, cursor.Agent)
 		m.Rank = turnRank(tx.Seq, afterJoins+tx.records)
 		tx.Members.Put(m)
 		cursor.Rank = m.Rank
 	}
-	tx.Cursors.Use(cursor)
+	tx.Cursors.PutAdvanced(cursor)
 }
 
 // afterJoins exceeds every position, so a member who takes a turn ranks after members who join
@@ -154,7 +154,7 @@ func (o *waitOrder) compare(a, b turnCandidate) int {
 	if a.balance != b.balance {
 		return cmp.Compare(b.balance, a.balance)
 	}
-	return cmp.Or(o.members.FindOf(o.team, a.agent).LastTurn.Compare(o.members.FindOf(o.team, b.agent).LastTurn), cmp.Compare(a.order, b.order))
+	return cmp.Or(o.members.LookupRef(o.team, a.agent).LastTurn.Compare(o.members.LookupRef(o.team, b.agent).LastTurn), cmp.Compare(a.order, b.order))
 }
 
 // turnPicking returns the turn that picks next. It sorts only the skipped members that a turn lists.
@@ -189,7 +189,7 @@ func (o *waitOrder) turnPicking(claimants []turnCandidate, next turnCandidate) r
 // lacksCursor reports whether a turn has no stored cursor to continue from, and must be picked by
 // pickByLongestWait.
 func lacksCursor(s *store.State, cursor store.Cursor) bool {
-	return s.Semantics >= 6 && cursor.Restriction != "" && cursor.UsedSeq == 0
+	return s.FeatureLevel >= 6 && cursor.Restriction != "" && cursor.UsedSeq == 0
 }
 
 // pickByLongestWait completes ch for a restriction without a cursor. ring is the unrestricted ring
@@ -208,7 +208,7 @@ func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox sto
 	}
 	score := func(uint32) uint32 { return 0 }
 	if team.Rotation.Strategy.PicksLowest() {
-		score = store.ScoreBy(s, team, inbox)
+		score = store.ScoreFunc(s, team, inbox)
 	}
 	order, claimants := waitOrder{s.Members, team.Handle}, make([]turnCandidate, 0, team.Members)
 	var next turnCandidate
@@ -220,7 +220,7 @@ func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox sto
 		}
 		if c.verdict == rotation.Eligible {
 			if c.weight, c.score = 1, score(seat.Agent); weighted {
-				c.weight = max(s.Members.FindOf(team.Handle, c.agent).Weight, 1)
+				c.weight = max(s.Members.LookupRef(team.Handle, c.agent).Weight, 1)
 			}
 			if next.agent == 0 || c.score < next.score || c.score == next.score && order.compare(c, next) < 0 {
 				next, nextKey = c, seat.Key
@@ -285,7 +285,7 @@ func (tx *Tx) updateRingBalances(ch turnPick) {
 // not pay for this: its first restricted turn stores the team's shared ring, which switches
 // recording on.
 func (tx *Tx) recordMemberTurn(ch turnPick) {
-	if tx.Semantics < 6 {
+	if tx.FeatureLevel < 6 {
 		return
 	}
 	if at := (store.CursorKey{Team: ch.cursor.Team, Restriction: store.SharedRingRestriction}); tx.Cursors.Find(at) == nil {
@@ -294,7 +294,7 @@ func (tx *Tx) recordMemberTurn(ch turnPick) {
 		}
 		tx.Cursors.Put(store.CursorAt(tx.State, at))
 	}
-	m, _ := tx.Members.Of(ch.cursor.Team, store.AgentHandle(ch.Next.Agent))
+	m, _ := tx.Members.Lookup(ch.cursor.Team, store.AgentHandle(ch.Next.Agent))
 	m.LastTurn = store.RecordID{Index: tx.Index, N: tx.records}
 	tx.Members.Put(m)
 }

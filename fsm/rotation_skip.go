@@ -28,20 +28,20 @@ type UnskipTurn struct {
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 }
 
-// Check implements Command.
-func (c SkipTurn) Check() error {
-	var check store.Checker
-	check.ID("/team", string(c.Team))
-	check.ID("/agent", string(c.Agent))
-	check.Text("/reason", c.Reason, store.MaxReasonRunes)
+// Validate implements Command.
+func (c SkipTurn) Validate() error {
+	var check store.Validator
+	check.CheckID("/team", string(c.Team))
+	check.CheckID("/agent", string(c.Agent))
+	check.CheckText("/reason", c.Reason, store.MaxReasonRunes)
 	if n := c.Turns; n != nil && (*n < 1 || *n > MaxPendingTurns) {
 		check.Add("/turns", "out_of_range", "%d is out of range; it must be from 1 to %d", *n, MaxPendingTurns)
 	}
 	return check.Err()
 }
 
-// Check implements Command.
-func (c UnskipTurn) Check() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Check() }
+// Validate implements Command.
+func (c UnskipTurn) Validate() error { return SkipTurn{Team: c.Team, Agent: c.Agent}.Validate() }
 
 func (c SkipTurn) apply(tx *Tx) (store.Result, error) {
 	m, err := tx.findMember(c.Team, c.Agent)
@@ -55,9 +55,9 @@ func (c SkipTurn) apply(tx *Tx) (store.Result, error) {
 	if pending := max(m.PendingSkips()+more, 1); pending != m.PendingSkips() {
 		m.SetSkips(pending)
 		tx.Members.Put(m)
-		tx.emit(store.Record{Event: store.SkipPlanned, Team: m.Team, Agent: m.Agent, Telling: store.Telling{Reason: c.Reason, Turns: uint8(more)}}, nil)
+		tx.emit(store.Record{Event: store.SkipPlanned, Team: m.Team, Agent: m.Agent, EventDetails: store.EventDetails{Reason: c.Reason, Turns: uint8(more)}}, nil)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(m.Team)}}, nil
 }
 
 func (c UnskipTurn) apply(tx *Tx) (store.Result, error) {
@@ -75,7 +75,7 @@ func (c UnskipTurn) apply(tx *Tx) (store.Result, error) {
 	m.SetSkips(0)
 	tx.Members.Put(m)
 	tx.emit(notified, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(m.Team)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(m.Team)}}, nil
 }
 
 func (tx *Tx) findMember(teamID store.TeamID, agentID store.AgentID) (store.Member, error) {
@@ -83,7 +83,7 @@ func (tx *Tx) findMember(teamID store.TeamID, agentID store.AgentID) (store.Memb
 	if err != nil {
 		return store.Member{}, err
 	}
-	m, member := tx.Members.Of(team.Handle, agent.Handle)
+	m, member := tx.Members.Lookup(team.Handle, agent.Handle)
 	if !member {
 		return m, store.Reject(store.NotAMember, "agent %q is not in team %q", agent.ID, team.ID)
 	}
@@ -93,7 +93,7 @@ func (tx *Tx) findMember(teamID store.TeamID, agentID store.AgentID) (store.Memb
 // Only a supervisor of the team can skip a turn.
 func (c SkipTurn) isAllowed(tx *Tx, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(c.Team)
-	return store.Supervises(team, by)
+	return store.SupervisesTeam(team, by)
 }
 
 func (c UnskipTurn) isAllowed(tx *Tx, by store.Agent) bool {
@@ -107,10 +107,10 @@ func (c UnskipTurn) target(s *store.State) Target { return ResortRotation{c.Team
 // the first choice stands.
 func pickPastSkips(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, first turnPick) turnPick {
 	skips := func(agent uint32) bool {
-		m, _ := s.Members.Of(team.Handle, store.AgentHandle(agent))
+		m, _ := s.Members.Lookup(team.Handle, store.AgentHandle(agent))
 		return m.Skips
 	}
-	taken, skipped := store.SitOut(first, func(ch turnPick) rotation.Turn { return ch.Turn }, skips,
+	taken, skipped := store.ApplyPlannedSkips(first, func(ch turnPick) rotation.Turn { return ch.Turn }, skips,
 		func(out []uint32) turnPick { return pickNextSkipping(s, team, c, excluded, out) })
 	taken.skipped = skipped
 	return taken
@@ -125,11 +125,11 @@ func (ch turnPick) wasSkipIgnored() bool { return len(ch.skipped) > 0 && ch.skip
 // A skip in vain stays pending, except before FairShareSince.
 func (tx *Tx) consumeSkips(team store.Team, ch turnPick) {
 	inVain := ch.wasSkipIgnored()
-	if inVain && tx.Semantics >= FairShareSince {
+	if inVain && tx.FeatureLevel >= FairShareSince {
 		return
 	}
 	for _, skipped := range ch.skipped {
-		m, _ := tx.Members.Of(team.Handle, store.AgentHandle(skipped.Next.Agent))
+		m, _ := tx.Members.Lookup(team.Handle, store.AgentHandle(skipped.Next.Agent))
 		m.SetSkips(uint32(m.MoreSkips))
 		switch {
 		case inVain:

@@ -27,7 +27,7 @@ func TestNewRingStartsWithLongestWait(t *testing.T) {
 // regions. Each further member covers a random half of the regions.
 func newRegionHarness(t *testing.T, random *rand.Rand, level uint32, settings store.RotationSettings, weights ...uint32) *harness {
 	h := newHarness(t)
-	h.state.Semantics = level
+	h.state.FeatureLevel = level
 	h.setUpTeam(len(weights), settings)
 	for i := range weights {
 		agent := PutAgent{ID: agentID(i), Name: "A", SortKey: cbor.ByteString(agentID(i)), Languages: []string{"l0", "l1", "l2", "l3", "l4"}}
@@ -65,7 +65,7 @@ func TestRequirementsDoNotBiasTheRotation(t *testing.T) {
 		random, settings := rand.New(rand.NewPCG(seed, 0)), all[int(seed)%len(all)]
 		h := newRegionHarness(t, random, 6, settings, slices.Repeat([]uint32{1}, 3+int(seed)/len(all)*2)...)
 		h.openInRegions(random, 900, func(turns []int) {
-			if slices.Max(turns)-slices.Min(turns) > store.OwnRings+1 {
+			if slices.Max(turns)-slices.Min(turns) > store.MaxOwnRings+1 {
 				t.Fatalf("seed %d, %+v: the turns are %v", seed, settings, turns)
 			}
 		})
@@ -78,7 +78,7 @@ func TestRequirementsDoNotBiasWeights(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		newRegionHarness(t, random, 6, store.RotationSettings{Strategy: "weighted"}, weights...).openInRegions(random, 900, func(turns []int) {
 			for i, w := range weights {
-				if off := 9*turns[i] - int(w)*(turns[0]+turns[1]+turns[2]); max(off, -off) > 9*int(w)*(store.OwnRings+1) {
+				if off := 9*turns[i] - int(w)*(turns[0]+turns[1]+turns[2]); max(off, -off) > 9*int(w)*(store.MaxOwnRings+1) {
 					t.Fatalf("seed %d: the turns are %v", seed, turns)
 				}
 			}
@@ -106,7 +106,7 @@ func TestSkipInSharedRing(t *testing.T) {
 		turns[h.conversation(id).Assignment.Assignee]++
 	}
 	skipper, _ := h.state.Agents.ByID(agentID(1))
-	if team, _ := h.state.Teams.ByID("t"); len(slices.Collect(h.state.Cursors.OfTeam(team.Handle))) != store.OwnRings || turns[skipper.Handle] != 99 {
+	if team, _ := h.state.Teams.ByID("t"); len(slices.Collect(h.state.Cursors.OfTeam(team.Handle))) != store.MaxOwnRings || turns[skipper.Handle] != 99 {
 		t.Errorf("the turns are %v, want 99 for agent %d", turns, skipper.Handle)
 	}
 }
@@ -171,7 +171,7 @@ func TestTagLimitAppliesToSingleTags(t *testing.T) {
 // other rings are not counted.
 func TestRestrictionsOfARing(t *testing.T) {
 	h := newHarness(t)
-	h.state.Semantics = 5 // later levels drop no cursor
+	h.state.FeatureLevel = 5 // later levels drop no cursor
 	h.setUpTeam(1, store.RotationSettings{})
 	var languages, regions []string
 	for n := range 9 {
@@ -263,13 +263,13 @@ func TestSkippedTurns(t *testing.T) {
 			}
 			open(0)
 			team, _ := h.state.Teams.ByID("t")
-			without := h.state.NextTurns(team, 0, 8)
+			without := h.state.ForecastTurns(team, 0, 8)
 			skips := []store.AgentHandle{without[0], without[2]}
 			for _, handle := range skips {
 				agent, _ := h.state.Agents.Get(handle)
 				h.mustApply(SkipTurn{Team: "t", Agent: agent.ID})
 			}
-			forecast := h.state.NextTurns(team, 0, 8)
+			forecast := h.state.ForecastTurns(team, 0, 8)
 			if slices.Equal(forecast, without) || forecast[0] != without[1] {
 				t.Errorf("the forecast is %v, and %v without skips of %v", forecast, without, skips)
 			}
@@ -296,7 +296,7 @@ func newOverrideHarness(t *testing.T, asks store.PolicyOverride, before ...Comma
 	if c.Assignment.State != store.StateWaiting {
 		t.Fatalf("c1 does not wait: %+v", c.Assignment)
 	}
-	c.Home, c.Narrowed = c.Assignment.Team, &store.Narrowing{Team: c.Assignment.Team, Override: asks}
+	c.Home, c.Constraints = c.Assignment.Team, &store.RuleConstraints{Team: c.Assignment.Team, Override: asks}
 	h.state.Conversations.Put(c)
 	return h
 }
@@ -390,7 +390,7 @@ func TestPolicyOverrideSetsStrategy(t *testing.T) {
 			h.mustApply(AssignConversation{Conversation: "c0", Agent: agentID(0)})
 			team, _ := h.state.Teams.ByID("t")
 			c := h.conversation("c0")
-			c.Home, c.Narrowed = team.Handle, &store.Narrowing{Team: team.Handle, Override: store.PolicyOverride{Strategy: 1 + uint8(strategy)}}
+			c.Home, c.Constraints = team.Handle, &store.RuleConstraints{Team: team.Handle, Override: store.PolicyOverride{Strategy: 1 + uint8(strategy)}}
 			ch := pickNext(h.state, team, &c)
 			if !ch.Found || store.AgentHandle(ch.Next.Agent) != h.agentHandle(want) || ch.cursor.Agent != h.agentHandle(1) || ch.cursor.Restriction != "" {
 				t.Errorf("%s in a team of %s chose %+v", strategy, of, ch)

@@ -24,7 +24,7 @@ import (
 //
 // Outside the inbox's office hours, its outside_hours setting can make a conversation that no
 // rule assigns wait for the opening or go to the team inbox.
-func (tx *Tx) route(c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) route(c *store.Conversation, inbox store.Inbox, event store.EventType) {
 	tx.subject = c.Handle
 	if hasExplicitDestination(tx.State, *c) || !tx.deferToRules(c, inbox, event) {
 		tx.routeWithoutRules(c, inbox, event)
@@ -32,7 +32,7 @@ func (tx *Tx) route(c *store.Conversation, inbox store.Inbox, event store.Event)
 }
 
 // routeWithoutRules is route without the rules.
-func (tx *Tx) routeWithoutRules(c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) routeWithoutRules(c *store.Conversation, inbox store.Inbox, event store.EventType) {
 	switch tx.outsideHoursAction(c, inbox) {
 	case store.OutsideTeamInbox:
 		tx.leaveUnassigned(c, inbox.Team, store.CauseAfterHours, event)
@@ -44,9 +44,9 @@ func (tx *Tx) routeWithoutRules(c *store.Conversation, inbox store.Inbox, event 
 }
 
 // routeDuringOfficeHours is routeWithoutRules without the check of office hours.
-func (tx *Tx) routeDuringOfficeHours(c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) routeDuringOfficeHours(c *store.Conversation, inbox store.Inbox, event store.EventType) {
 	tx.subject = c.Handle
-	contact := store.CustomerOf(tx.State, *c)
+	contact := store.ContactOf(tx.State, *c)
 	owner := ownerOf(tx.State, contact)
 	switch {
 	case tx.tryExplicitDestination(c, event):
@@ -65,7 +65,7 @@ func (tx *Tx) routeDuringOfficeHours(c *store.Conversation, inbox store.Inbox, e
 
 // routeByInboxMode routes by the inbox's mode alone. It ignores the contact, so that a conversation
 // requeued by the contact's owner does not go straight back to them.
-func (tx *Tx) routeByInboxMode(c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) routeByInboxMode(c *store.Conversation, inbox store.Inbox, event store.EventType) {
 	tx.subject = c.Handle
 	switch inbox.Mode {
 	case store.ModeRotation:
@@ -80,7 +80,7 @@ func (tx *Tx) routeByInboxMode(c *store.Conversation, inbox store.Inbox, event s
 
 // routeToDefaultAssignee assigns c to the inbox's default assignee or their deputy, or leaves it in
 // the team inbox.
-func (tx *Tx) routeToDefaultAssignee(c *store.Conversation, inbox store.Inbox, event store.Event) {
+func (tx *Tx) routeToDefaultAssignee(c *store.Conversation, inbox store.Inbox, event store.EventType) {
 	agent := inbox.Rules.DefaultAssignee
 	direct := directAssignment{route: routeDefaultAssignee, conversation: c, team: inbox.Team, agent: agent}
 	switch {
@@ -94,24 +94,24 @@ func (tx *Tx) routeToDefaultAssignee(c *store.Conversation, inbox store.Inbox, e
 	default:
 		tx.setAssignment(c,
 			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: agent},
-			store.Decision{Kind: store.DecidedDefaultAssignee, Trigger: event, Before: c.Assignment.Assignee}, event)
+			store.Decision{Kind: store.DecidedDefaultAssignee, Trigger: event, PreviousAssignee: c.Assignment.Assignee}, event)
 	}
 }
 
 // leaveUnassigned leaves a conversation unassigned in the team inbox, to be claimed.
-func (tx *Tx) leaveUnassigned(c *store.Conversation, team store.TeamHandle, cause store.Cause, event store.Event) {
+func (tx *Tx) leaveUnassigned(c *store.Conversation, team store.TeamHandle, cause store.AssignmentCause, event store.EventType) {
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateManual, Cause: cause, SinceMs: tx.NowMs, Team: team},
-		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: cause}, event)
+		store.Decision{Kind: store.DecidedWaiting, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: cause}, event)
 }
 
 // reserveForDefaultAssignee reserves a conversation for the inbox's default assignee, who is at
 // capacity. It stays in the team inbox until they have a free slot or someone claims it.
-func (tx *Tx) reserveForDefaultAssignee(c *store.Conversation, team store.TeamHandle, agent store.AgentHandle, event store.Event) {
+func (tx *Tx) reserveForDefaultAssignee(c *store.Conversation, team store.TeamHandle, agent store.AgentHandle, event store.EventType) {
 	tx.setAssignment(c,
-		store.Assignment{State: store.StateManual, Cause: store.CauseMode, SinceMs: tx.NowMs, Team: team, For: agent},
-		store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseMode,
-			Passed: []store.PassedOver{{Agent: agent, Verdict: rotation.AtCapacity}}, Counts: []store.Count{{Verdict: rotation.AtCapacity, N: 1}}}, event)
+		store.Assignment{State: store.StateManual, Cause: store.CauseMode, SinceMs: tx.NowMs, Team: team, ReservedFor: agent},
+		store.Decision{Kind: store.DecidedWaiting, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseMode,
+			Skipped: []store.SkippedMember{{Agent: agent, Verdict: rotation.AtCapacity}}, Counts: []store.SkipCount{{Verdict: rotation.AtCapacity, N: 1}}}, event)
 }
 
 // servingInbox returns the inbox whose lists and ring apply to c: the inbox named for its
@@ -137,7 +137,7 @@ func explicitTeam(s *store.State, c store.Conversation) (store.Team, bool) {
 // hasExplicitDestination reports whether c has an explicit team or inbox that takes precedence over
 // rules. A team chosen by a rule does not count, because a rule may now choose another.
 func hasExplicitDestination(s *store.State, c store.Conversation) bool {
-	if c.Narrowed != nil && c.Narrowed.Team == c.Home {
+	if c.Constraints != nil && c.Constraints.Team == c.Home {
 		c.Home = 0
 	}
 	_, team := explicitTeam(s, c)
@@ -146,7 +146,7 @@ func hasExplicitDestination(s *store.State, c store.Conversation) bool {
 
 // tryExplicitDestination routes c to the team that it was transferred to, or to the team or inbox
 // named for its replies. It returns false if there is none.
-func (tx *Tx) tryExplicitDestination(c *store.Conversation, event store.Event) bool {
+func (tx *Tx) tryExplicitDestination(c *store.Conversation, event store.EventType) bool {
 	if team, named := explicitTeam(tx.State, *c); named {
 		tx.routeToTeam(c, team, event)
 		return true
@@ -161,7 +161,7 @@ func (tx *Tx) tryExplicitDestination(c *store.Conversation, event store.Event) b
 
 // tryLastAssignee assigns c to the assignee of the contact's last conversation in the inbox, if
 // that agent is eligible now.
-func (tx *Tx) tryLastAssignee(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func (tx *Tx) tryLastAssignee(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
 	last, ok := tx.lastAssignee(*c)
 	if !ok {
 		return false
@@ -176,7 +176,7 @@ func (tx *Tx) tryLastAssignee(c *store.Conversation, inbox store.Inbox, event st
 	}
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: last},
-		store.Decision{Kind: store.DecidedLastAssignee, Trigger: event, Before: c.Assignment.Assignee}, event)
+		store.Decision{Kind: store.DecidedLastAssignee, Trigger: event, PreviousAssignee: c.Assignment.Assignee}, event)
 	return true
 }
 
@@ -187,7 +187,7 @@ func (tx *Tx) lastAssignee(c store.Conversation) (store.AgentHandle, bool) {
 	looked := 0
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	bot := inbox.Rules.Bot // the bot hands conversations off and does not count
-	for key := range tx.Conversations.ByContact.Back(store.ContactInboxKey{Contact: c.Contact, Inbox: c.Inbox, Handle: c.Handle}) {
+	for key := range tx.Conversations.ByContact.Descend(store.ContactInboxKey{Contact: c.Contact, Inbox: c.Inbox, Handle: c.Handle}) {
 		if looked++; key.Contact != c.Contact || key.Inbox != c.Inbox || looked > enough {
 			break
 		}
@@ -195,13 +195,13 @@ func (tx *Tx) lastAssignee(c store.Conversation) (store.AgentHandle, bool) {
 			return before.Assignment.Assignee, true
 		}
 	}
-	last, ok := tx.LastAssignees.Of(c.Contact, c.Inbox) // from conversations deleted by retention
+	last, ok := tx.LastAssignees.Lookup(c.Contact, c.Inbox) // from conversations deleted by retention
 	return last.Agent, ok && last.Agent != bot
 }
 
 // holdUntilReply leaves an outbound conversation unassigned until the contact replies.
 func (tx *Tx) holdUntilReply(c *store.Conversation) {
-	tx.subject, c.Response = c.Handle, store.Response{}
+	tx.subject, c.Response = c.Handle, store.ResponseWait{}
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateOutbound, Cause: store.CauseOutbound, SinceMs: tx.NowMs, Team: cmp.Or(c.RepliesTo.Team, servingInbox(tx.State, *c).Team)},
 		store.Decision{Kind: store.DecidedWaiting, Trigger: store.ConversationOpened, Cause: store.CauseOutbound}, store.ConversationOpened)
@@ -229,7 +229,7 @@ func (tx *Tx) reopen(c *store.Conversation) {
 		next := c.Assignment
 		next.State, next.SinceMs = store.StateAssigned, tx.NowMs
 		tx.setAssignment(c, next,
-			store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, Before: next.Assignee}, store.ConversationReopened)
+			store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, PreviousAssignee: next.Assignee}, store.ConversationReopened)
 	case tx.tryReopener(c):
 	default:
 		tx.route(c, inbox, store.ConversationReopened)
@@ -243,13 +243,13 @@ func (tx *Tx) reopenWithoutRouting(c *store.Conversation) bool {
 	at := c.Assignment
 	team, _ := tx.Teams.Get(at.Team)
 	switch {
-	case at.For != 0, c.LeftToRule(), at.Cause == store.CauseOutsideHours, at.State == store.StateOutbound && (tx.message.id != "" || tx.Semantics >= 3 && c.Talk.InboundMs != 0):
+	case at.ReservedFor != 0, c.AwaitsRule(), at.Cause == store.CauseOutsideHours, at.State == store.StateOutbound && (tx.message.id != "" || tx.FeatureLevel >= 3 && c.Messages.InboundMs != 0):
 		return false
 	case at.Cause == store.CauseExcluded && team.Removed:
 		return false
 	case at.Cause == store.CauseExcluded:
 		tx.routeToTeamAt(c, store.Assignment{SinceMs: at.SinceMs, Team: at.Team, QueueSeq: at.QueueSeq,
-			Progress: store.Progress{Chain: at.Team, StepMs: tx.NowMs}}, store.ConversationReopened)
+			FallbackProgress: store.FallbackProgress{Chain: at.Team, StepMs: tx.NowMs}}, store.ConversationReopened)
 		return true
 	case at.State != store.StateHeld && at.State != store.StateManual && at.State != store.StateOutbound:
 		return false
@@ -269,7 +269,7 @@ func (tx *Tx) canKeepOnReopen(c store.Conversation) bool {
 // findOrCreateContact returns the contact with the sender's address, creating one with the id
 // generated if there is none.
 func (tx *Tx) findOrCreateContact(from store.Sender, generated store.ContactID) store.Contact {
-	if contact, ok := tx.Contacts.Writer(from); ok {
+	if contact, ok := tx.Contacts.BySender(from); ok {
 		return contact
 	}
 	return tx.createContact(from, generated)
@@ -277,9 +277,9 @@ func (tx *Tx) findOrCreateContact(from store.Sender, generated store.ContactID) 
 
 // createContact creates a contact for an unknown address.
 func (tx *Tx) createContact(from store.Sender, generated store.ContactID) store.Contact {
-	contact := store.Contact{Handle: store.ContactHandle(tx.Mint()), ID: generated, Name: from.Name, CreatedMs: tx.NowMs, Revision: tx.Seq}
-	contact.SetAddresses([]string{from.Address}, from.Normals())
-	tx.scheduleNormalization(contact.Handle, from.Normals())
+	contact := store.Contact{Handle: store.ContactHandle(tx.NewHandle()), ID: generated, Name: from.Name, CreatedMs: tx.NowMs, Revision: tx.Seq}
+	contact.SetAddresses([]string{from.Address}, from.NormalizedAddresses())
+	tx.scheduleNormalization(contact.Handle, from.NormalizedAddresses())
 	tx.Contacts.Put(contact)
 	return contact
 }
@@ -287,7 +287,7 @@ func (tx *Tx) createContact(from store.Sender, generated store.ContactID) store.
 // newConversation returns a new conversation that is not stored yet.
 func (tx *Tx) newConversation(id store.ConversationID, inbox store.Inbox, contact store.Contact) store.Conversation {
 	return store.Conversation{
-		Handle: store.ConversationHandle(tx.Mint()), ID: id, Inbox: inbox.Handle, Contact: contact.Handle,
+		Handle: store.ConversationHandle(tx.NewHandle()), ID: id, Inbox: inbox.Handle, Contact: contact.Handle,
 		OpenedMs: tx.NowMs, Response: newResponseWait(tx.State),
 	}
 }
@@ -300,25 +300,25 @@ func (tx *Tx) newConversation(id store.ConversationID, inbox store.Inbox, contac
 type evaluatedRules struct {
 	rule    store.RuleID // "": none
 	edition uint64
-	missed  []store.Missed
+	missed  []store.UnmatchedRule
 }
 
 // deferToRules leaves c to the rules if one matches the event. Otherwise it notes the evaluated
 // rules for the next decision and returns false. It costs one lookup if no rule is published.
-func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
 	if tx.Rules.Live.Len() == 0 {
 		return false
 	}
 	left := *c // c as the rules will see it
 	left.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: tx.NowMs, Team: inbox.Team}
-	about := store.Facts{State: tx.State, Conversation: &left, Contact: store.CustomerOf(tx.State, *c)}
-	var missed []store.Missed
+	about := store.ConditionContext{State: tx.State, Conversation: &left, Contact: store.ContactOf(tx.State, *c)}
+	var missed []store.UnmatchedRule
 	for _, on := range tx.triggersOf(c, event) {
 		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact}, about)
 		missed = append(missed, before...)
 		missed = missed[:min(len(missed), MaxMissed)]
 		if ok {
-			tx.evaluatedRules = evaluatedRules{rule.ID, rule.Edition, missed}
+			tx.evaluatedRules = evaluatedRules{rule.ID, rule.Version, missed}
 			tx.leaveUnassigned(c, inbox.Team, store.CauseRule, event)
 			return true
 		}
@@ -330,10 +330,10 @@ func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store
 // addRuleToDecision adds to d the rule that made it and the rules evaluated before.
 func (tx *Tx) addRuleToDecision(d *store.Decision) {
 	if exec := tx.rules.current; exec != nil {
-		d.Rule, d.RuleRevision, d.Missed = string(exec.rule.ID), exec.run.Edition, exec.missed
+		d.Rule, d.RuleRevision, d.UnmatchedRules = string(exec.rule.ID), exec.run.Version, exec.missed
 		return
 	}
-	d.Rule, d.RuleRevision, d.Missed = string(tx.evaluatedRules.rule), tx.evaluatedRules.edition, tx.evaluatedRules.missed
+	d.Rule, d.RuleRevision, d.UnmatchedRules = string(tx.evaluatedRules.rule), tx.evaluatedRules.edition, tx.evaluatedRules.missed
 	tx.evaluatedRules = evaluatedRules{}
 }
 
@@ -341,13 +341,13 @@ func (tx *Tx) addRuleToDecision(d *store.Decision) {
 // returns. That is the first decision after c was left to the rules on opening.
 func isOpeningDecision(rec store.Record, c *store.Conversation) bool {
 	d := rec.Decision
-	return d != nil && c.Opening == c.Decided && d.Former != nil && d.Former.Cause == store.CauseRule &&
-		(d.Rule != "" || slices.Contains(d.Notes, store.RuleGaveNobody))
+	return d != nil && c.Opening == c.Decided && d.PreviousState != nil && d.PreviousState.Cause == store.CauseRule &&
+		(d.Rule != "" || slices.Contains(d.Notes, store.RuleAssignedNobody))
 }
 
 // hasQueuedOverrides reports whether any conversation queued in team has an override.
 func hasQueuedOverrides(s *store.State, team store.TeamHandle) bool {
-	return s.Conversations.Overriding.Of(team) > 0
+	return s.Conversations.Overriding.Count(team) > 0
 }
 
 // hasAnyQueuedOverride reports whether any queued conversation has an override.

@@ -96,7 +96,7 @@ func (a directAssignment) failedChecks(s *store.State) agentChecks {
 	if !a.waiveOptional {
 		required |= directRoutes[a.route].optional
 	}
-	required &^= checksAddedAfter(s.Semantics, a.route)
+	required &^= checksAddedAfter(s.FeatureLevel, a.route)
 	return required & (a.failedStaticChecks(s, required) | a.failedPresenceChecks(s, required) | a.failedLimitChecks(s, required))
 }
 
@@ -104,7 +104,7 @@ func (a directAssignment) failedChecks(s *store.State) agentChecks {
 // one. If the agent passes, it serves those first and checks the limits again.
 func (a directAssignment) failedChecksInOrder(tx *Tx) agentChecks {
 	failed := a.failedChecks(tx.State)
-	if failed == 0 && yieldsToQueue(tx.Semantics, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
+	if failed == 0 && yieldsToQueue(tx.FeatureLevel, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
 		return a.failedChecks(tx.State) & checkLimits
 	}
 	return failed
@@ -119,7 +119,7 @@ func (a directAssignment) failedStaticChecks(s *store.State, required agentCheck
 			failed = checkAdminAccess
 		}
 	}
-	_, member := s.Members.Of(a.team, a.agent)
+	_, member := s.Members.Lookup(a.team, a.agent)
 	return failed | failIf(!store.InboxAllowsAgent(s, serving, a.agent), checkInboxMember) |
 		failIf(a.team != 0 && !member, checkTeamMember) |
 		failIf(store.ExcludesAgent(s, a.conversation, a.agent), checkNotExcluded) |
@@ -133,7 +133,7 @@ func (a directAssignment) failedPresenceChecks(s *store.State, required agentChe
 	if required&checkAvailable == 0 || isAvailableIn(s, a.team, a.agent) {
 		return 0
 	}
-	m, _ := s.Members.Of(a.team, a.agent)
+	m, _ := s.Members.Lookup(a.team, a.agent)
 	limit := failIf(m.Verdict == rotation.RateLimited, checkQuota) | failIf(m.Verdict == rotation.WrapUp, checkWrapUp)
 	return failIf(limit&^directRoutes[a.route].always == 0, checkAvailable)
 }
@@ -146,13 +146,13 @@ func (a directAssignment) failedLimitChecks(s *store.State, required agentChecks
 	if mayHold {
 		failed = failIf(wouldExceedLimit(s, c, store.Assignment{Team: a.team, Assignee: a.agent}), checkCapacity)
 	} else {
-		failed = failIf(store.LimitReachedBy(s, c, a.team, a.agent), checkCapacity)
+		failed = failIf(store.IsAtCapacityFor(s, c, a.team, a.agent), checkCapacity)
 	}
 	if mayHold && (c.Assignment.Assignee == a.agent || c.Assignment.Offered == a.agent) {
 		return failed
 	}
-	m, member := s.Members.Of(a.team, a.agent)
-	return failed | failIf(member && store.AtRate(s, m), checkQuota) | failIf(store.InWrapUp(s, a.agent), checkWrapUp)
+	m, member := s.Members.Lookup(a.team, a.agent)
+	return failed | failIf(member && store.IsRateLimited(s, m), checkQuota) | failIf(store.IsInWrapUp(s, a.agent), checkWrapUp)
 }
 
 func failIf(condition bool, check agentChecks) agentChecks {

@@ -213,12 +213,12 @@ func TestDirectRoutesMakeTheirChecks(t *testing.T) {
 				t.Errorf("directRoutes has %+v, but the manual says %+v", row, documented)
 			}
 			for _, strict := range []bool{false, true} {
-				if !reachesDirectly(t, store.Semantics, route, strict, 0, func(*directRouteFixture) {}) {
+				if !reachesDirectly(t, store.MaxFeatureLevel, route, strict, 0, func(*directRouteFixture) {}) {
 					t.Fatal("an agent who passes every check does not get the conversation")
 				}
 				for _, c := range directCheckCases {
 					want := c.check&(documented.always|failIf(strict, documented.optional)) == 0
-					if got := reachesDirectly(t, store.Semantics, route, strict, c.check, c.fail); got != want {
+					if got := reachesDirectly(t, store.MaxFeatureLevel, route, strict, c.check, c.fail); got != want {
 						t.Errorf("%s (%b), strict %t: assigned is %t, want %t", c.column, c.check, strict, got, want)
 					}
 				}
@@ -237,7 +237,7 @@ func TestDirectChecksOfOlderLevels(t *testing.T) {
 }
 
 func TestFallbackWithoutAccessWarnsAndIsExplained(t *testing.T) {
-	s := newDirectRouteFixture(t, store.Semantics, true)
+	s := newDirectRouteFixture(t, store.MaxFeatureLevel, true)
 	s.team.Members, s.inbox.Access = s.team.Members[:1], []RosterEntry{{Agent: "ann"}}
 	directRouteCases[routeFallback].setUp(s)
 	if outcomes := s.mustApply(s.team, s.inbox, s.team); outcomes[0].Warnings&store.WarnOnwardNobody != 0 ||
@@ -246,7 +246,7 @@ func TestFallbackWithoutAccessWarnsAndIsExplained(t *testing.T) {
 	}
 	directRouteCases[routeFallback].run(s)
 	rec, _ := store.NewestDecision(s.state, s.conversation("c"))
-	last := rec.Decision.Passed[len(rec.Decision.Passed)-1]
+	last := rec.Decision.Skipped[len(rec.Decision.Skipped)-1]
 	if got := fmt.Sprint(rec.Decision.Kind, " ", s.state.Agents.IDOf(last.Agent), " ", last.Verdict); got != "waiting z no_access" {
 		t.Errorf("the decision is %q", got)
 	}

@@ -10,7 +10,7 @@ import (
 // nextFallbackStep returns the next fallback step for p and when it is due. If the chain has been
 // shortened, that is its last step. A removed team has no steps, because their targets may be
 // gone too.
-func nextFallbackStep(s *store.State, p store.Progress) (step store.NumberedStep, dueMs int64, ok bool) {
+func nextFallbackStep(s *store.State, p store.FallbackProgress) (step store.NumberedFallbackStep, dueMs int64, ok bool) {
 	team, _ := s.Teams.Get(p.Chain)
 	steps := team.Rotation.NumberedSteps()
 	if len(steps) == 0 || team.Removed {
@@ -22,7 +22,7 @@ func nextFallbackStep(s *store.State, p store.Progress) (step store.NumberedStep
 
 // NextFallback returns a queued conversation's next fallback step, if any, and when it is due.
 func NextFallback(s *store.State, c store.Conversation) (step store.FallbackStep, dueMs int64, ok bool) {
-	next, dueMs, ok := nextFallbackStep(s, c.Assignment.Progress)
+	next, dueMs, ok := nextFallbackStep(s, c.Assignment.FallbackProgress)
 	return next.FallbackStep, dueMs, ok
 }
 
@@ -31,7 +31,7 @@ func NextFallback(s *store.State, c store.Conversation) (step store.FallbackStep
 func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionContext) {
 	for {
 		team, _ := tx.Teams.Get(c.Assignment.Team)
-		step, dueMs, ok := nextFallbackStep(tx.State, c.Assignment.Progress)
+		step, dueMs, ok := nextFallbackStep(tx.State, c.Assignment.FallbackProgress)
 		if !ok || dueMs > tx.NowMs && !o.allDeclined {
 			if o.allDeclined {
 				o.cause = store.CauseDeclined
@@ -46,7 +46,7 @@ func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionC
 		}
 		team, o.allDeclined = tx.moveToFallbackTeam(c, step), false
 		switch {
-		case team.Rotation.Excludes(*c):
+		case team.Rotation.ExcludesByTag(*c):
 			tx.excludeFromRotation(c, o.trigger, o.event, o.step)
 			return
 		case team.ByHand:
@@ -68,7 +68,7 @@ func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionC
 
 // runFinalFallbackStep runs a final step, to an agent or the team inbox, without using a turn. If
 // the step's agent may not take c, it stays queued for the first eligible member.
-func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step store.NumberedStep, turn rotation.Turn, o decisionContext) {
+func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step store.NumberedFallbackStep, turn rotation.Turn, o decisionContext) {
 	if step.To == store.FallbackAgent && failedFallbackChecks(tx.State, c, step) == 0 && tx.yieldToHeldBackForDeputy(c, step.Agent) {
 		if ch := pickNext(tx.State, team, c); !ch.Found {
 			turn = ch.Turn // the skip reasons may have changed
@@ -84,9 +84,9 @@ func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step 
 	}
 	cursor := cursorOf(tx.State, team, c)
 	d := store.Decision{
-		Kind: store.DecidedFallback, Trigger: o.trigger, Before: c.Assignment.Assignee, FallbackStep: o.step,
+		Kind: store.DecidedFallback, Trigger: o.trigger, PreviousAssignee: c.Assignment.Assignee, FallbackStep: o.step,
 		CursorBefore: cursor.Agent, CursorAfter: cursor.Agent, Restriction: cursor.Restriction,
-		Passed: skippedMembers(turn), Counts: skipCounts(turn),
+		Skipped: skippedMembers(turn), Counts: skipCounts(turn),
 	}
 	if o.allDeclined {
 		d.Cause = store.CauseDeclined
@@ -101,9 +101,9 @@ func (tx *Tx) runFinalFallbackStep(c *store.Conversation, team store.Team, step 
 }
 
 // endFallbackChain takes c out of its fallback chain because the step refuses it.
-func (tx *Tx) endFallbackChain(c *store.Conversation, step store.NumberedStep, turn *rotation.Turn) {
+func (tx *Tx) endFallbackChain(c *store.Conversation, step store.NumberedFallbackStep, turn *rotation.Turn) {
 	tx.fallbackChains = append(tx.fallbackChains, c.Assignment.Chain)
-	c.Assignment.Progress = store.Progress{StepMs: tx.NowMs}
+	c.Assignment.FallbackProgress = store.FallbackProgress{StepMs: tx.NowMs}
 	switch failed := failedFallbackChecks(tx.State, c, step); {
 	case failed&checkNotExcluded != 0:
 	case failed&checkNotSuspended != 0:
@@ -116,7 +116,7 @@ func (tx *Tx) endFallbackChain(c *store.Conversation, step store.NumberedStep, t
 }
 
 // failedFallbackChecks returns what keeps the step's agent, if it has one, from taking c.
-func failedFallbackChecks(s *store.State, c *store.Conversation, step store.NumberedStep) agentChecks {
+func failedFallbackChecks(s *store.State, c *store.Conversation, step store.NumberedFallbackStep) agentChecks {
 	if step.To != store.FallbackAgent {
 		return 0
 	}
@@ -125,21 +125,21 @@ func failedFallbackChecks(s *store.State, c *store.Conversation, step store.Numb
 
 // moveToFallbackTeam moves c to the step's team, keeping its age. After a chain's last step, the
 // new team's own chain starts.
-func (tx *Tx) moveToFallbackTeam(c *store.Conversation, step store.NumberedStep) store.Team {
+func (tx *Tx) moveToFallbackTeam(c *store.Conversation, step store.NumberedFallbackStep) store.Team {
 	home, _ := tx.Teams.Get(c.Assignment.Chain)
 	team, _ := tx.Teams.Get(step.Team)
-	p := &c.Assignment.Progress
+	p := &c.Assignment.FallbackProgress
 	p.Step, p.StepMs = p.Step+1, tx.NowMs
 	if int(p.Step) >= len(home.Rotation.NumberedSteps()) {
 		p.Chain, p.Step = team.Handle, 0
 	}
-	c.Assignment.Team, c.Asked = team.Handle, nil
+	c.Assignment.Team, c.OfferedTo = team.Handle, nil
 	return team
 }
 
 // findInFallbackChain returns a conversation that the given team's chain has queued in another team.
 func findInFallbackChain(s *store.State, chain store.TeamHandle) (store.Conversation, bool) {
-	for at := range s.Conversations.Stages.From(store.ProgressKey{Progress: store.Progress{Chain: chain}}) {
+	for at := range s.Conversations.ByFallbackProgress.From(store.FallbackProgressKey{FallbackProgress: store.FallbackProgress{Chain: chain}}) {
 		if at.Chain != chain {
 			break
 		}
@@ -152,14 +152,14 @@ func findInFallbackChain(s *store.State, chain store.TeamHandle) (store.Conversa
 
 // restartFallbackChain restarts c at the first step of its current team's chain.
 func (tx *Tx) restartFallbackChain(c *store.Conversation) {
-	c.Assignment.Progress = store.Progress{Chain: c.Assignment.Team, StepMs: tx.NowMs}
+	c.Assignment.FallbackProgress = store.FallbackProgress{Chain: c.Assignment.Team, StepMs: tx.NowMs}
 	tx.Conversations.Put(*c)
 	tx.fallbackChains = append(tx.fallbackChains, c.Assignment.Chain)
 }
 
 // runDueFallbacks runs the due steps of a team's chain: for at least one conversation, and for more
 // while the entry has steps.
-func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.Event) {
+func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.EventType) {
 	for paid := true; ; paid = false {
 		handle, dueMs, ok := nextDueFallback(tx.State, chain)
 		if !ok || dueMs > tx.NowMs || !paid && !tx.takeStep() {
@@ -174,12 +174,12 @@ func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.Event) {
 			continue // c may have been assigned meanwhile
 		}
 		turn, o := pickNext(tx.State, team, &c).Turn, decisionContext{trigger: trigger, event: store.ConversationAssigned}
-		if team.Rotation.Excludes(c) { // the exclusion was added after c was queued
+		if team.Rotation.ExcludesByTag(c) { // the exclusion was added after c was queued
 			tx.removeFromQueue(&c, team)
 			tx.excludeFromRotation(&c, trigger, store.ConversationAssigned, nil)
 			continue
 		}
-		if step, _, _ := nextFallbackStep(tx.State, c.Assignment.Progress); failedFallbackChecks(tx.State, &c, step) != 0 {
+		if step, _, _ := nextFallbackStep(tx.State, c.Assignment.FallbackProgress); failedFallbackChecks(tx.State, &c, step) != 0 {
 			o.step = &step.Number
 			tx.endFallbackChain(&c, step, &turn)
 			tx.recordQueued(&c, team, turn, o) // stay in the queue: emptying it would end members' draining
@@ -192,13 +192,13 @@ func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.Event) {
 
 // nextDueFallback returns the conversation in a team's chain that is due first.
 func nextDueFallback(s *store.State, chain store.TeamHandle) (handle store.ConversationHandle, dueMs int64, ok bool) {
-	from := store.ProgressKey{Progress: store.Progress{Chain: chain}}
+	from := store.FallbackProgressKey{FallbackProgress: store.FallbackProgress{Chain: chain}}
 	for {
-		at, found := s.Conversations.Stages.Next(from)
+		at, found := s.Conversations.ByFallbackProgress.Next(from)
 		if !found || at.Chain != chain {
 			return handle, dueMs, ok
 		}
-		if _, ms, does := nextFallbackStep(s, at.Progress); does && (!ok || ms < dueMs) {
+		if _, ms, does := nextFallbackStep(s, at.FallbackProgress); does && (!ok || ms < dueMs) {
 			handle, dueMs, ok = at.Handle, ms, true
 		}
 		from.Step = at.Step + 1

@@ -17,7 +17,7 @@ func requireChangedAtLevel6(t *testing.T, name, transcript, before, after string
 		level := uint32(5 + i)
 		t.Run(fmt.Sprint(name, " at level ", level), func(t *testing.T) {
 			s := newTranscriptRunner(t)
-			s.state.Semantics, s.replica.Semantics = level, level
+			s.state.FeatureLevel, s.replica.FeatureLevel = level, level
 			out := s.replay(transcript)
 			var got []string
 			for c := range s.state.Conversations.All() {
@@ -226,7 +226,7 @@ func TestWeightsWithOffersWarn(t *testing.T) {
 	three, seconds := uint32(3), uint32(30)
 	for level, want := range map[uint32]store.Warnings{5: 0, 6: store.WarnWeightsWithOffers} {
 		h := newHarness(t)
-		h.state.Semantics = level
+		h.state.FeatureLevel = level
 		h.mustApply(putAgent(0))
 		for _, o := range h.mustApply(PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Strategy: "weighted", OfferSeconds: &seconds}},
 			PutMember{Team: "t", Agent: agentID(0), Weight: &three}) {

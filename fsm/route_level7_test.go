@@ -52,7 +52,7 @@ func TestSimultaneousReturnSkipsFormerAssignee(t *testing.T) {
 				away(0), away(1), setAvailable(0), setAvailable(1))
 		},
 		"shift": func(h *harness) {
-			schedule := officeSchedule(newHorizon(h.nowMs, 0, store.Flip{AtMs: h.nowMs + 60_000, On: 3}), "early")
+			schedule := officeSchedule(newHorizon(h.nowMs, 0, store.ScheduleTransition{AtMs: h.nowMs + 60_000, On: 3}), "early")
 			schedule.Presence, schedule.Shifts[0].Agents = true, []RosterEntry{{Agent: agentID(0)}, {Agent: agentID(1)}}
 			h.mustApply(away(0), away(1), schedule)
 		},
@@ -213,8 +213,8 @@ func init() {
 		"cursors, shared ring":                           store.Cursor{Team: 1, Restriction: store.SharedRingRestriction, Balances: []store.Balance{{Agent: 2, Amount: -3}}},
 		"members, last turn":                             store.Member{Team: 1, Agent: 2, LastTurn: store.RecordID{Index: 3, N: 4}},
 		"conversations, gave up":                         store.Conversation{Handle: 1, ID: "c1", GaveUp: 2},
-		"chores, within limits":                          store.Chore{Kind: store.ChoreOwner, WithinLimits: true},
-		"conversations, reserved for an account's owner": store.Conversation{Handle: 1, ID: "c", Assignment: store.Assignment{QueueSeq: 2, For: 3, Company: "4 "}},
+		"chores, within limits":                          store.Job{Kind: store.JobOwner, WithinLimits: true},
+		"conversations, reserved for an account's owner": store.Conversation{Handle: 1, ID: "c", Assignment: store.Assignment{QueueSeq: 2, ReservedFor: 3, Company: "4 "}},
 		"teams, after a redistribution":                  store.Team{Handle: 1, ID: "sales", LastSuccessor: 2},
 		"conversations, former assignees":                store.Conversation{Handle: 1, ID: "c", FormerAssignees: []store.AgentHandle{2, 3}},
 		"contacts, owner chosen by an agent":             store.Contact{Handle: 1, ID: "p", Owner: 2, OwnerByAgent: true},

@@ -13,7 +13,7 @@ import (
 
 // tryContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the
 // owner. It reports false if c should be routed as if there were no owner.
-func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.Event) bool {
+func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.EventType) bool {
 	direct := directAssignment{route: routeOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner}
 	failed := direct.failedChecks(tx.State)
 	if failed&checkNotExcluded != 0 {
@@ -36,8 +36,8 @@ func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner st
 		return true
 	case access && (rule != store.OwnerReassign || tx.isBlockedOnlyByWrapUp(inbox.Team, owner)): // even OwnerKeep does not exceed the owner's capacity
 		tx.setAssignment(c,
-			store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
-			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseOwnerAbsent}, event)
+			store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, ReservedFor: owner},
+			store.Decision{Kind: store.DecidedWaiting, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseOwnerAbsent}, event)
 		return true
 	case !access:
 		tx.notes = append(tx.notes, store.OwnerNoAccess)
@@ -49,16 +49,16 @@ func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner st
 
 // absentOwnerMayTake reports whether the owner passes every check but presence.
 func (tx *Tx) absentOwnerMayTake(direct directAssignment) bool {
-	if direct.waiveOptional = true; tx.Semantics < 8 {
+	if direct.waiveOptional = true; tx.FeatureLevel < 8 {
 		return direct.failedChecks(tx.State) == 0
 	}
 	return direct.failedChecksInOrder(tx) == 0
 }
 
-func (tx *Tx) assignRoutedToOwner(c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.Event) {
+func (tx *Tx) assignRoutedToOwner(c *store.Conversation, team store.TeamHandle, owner store.AgentHandle, event store.EventType) {
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: team, Assignee: owner},
-		store.Decision{Kind: store.DecidedOwner, Trigger: event, Before: c.Assignment.Assignee}, event)
+		store.Decision{Kind: store.DecidedOwner, Trigger: event, PreviousAssignee: c.Assignment.Assignee}, event)
 }
 
 // isAvailableForTeam reports whether the agent is available for a team, by the member's verdict or,
@@ -69,26 +69,26 @@ func (tx *Tx) isAvailableForTeam(team store.TeamHandle, handle store.AgentHandle
 }
 
 func isAvailableIn(s *store.State, team store.TeamHandle, handle store.AgentHandle) bool {
-	if m, member := s.Members.Of(team, handle); member {
+	if m, member := s.Members.Lookup(team, handle); member {
 		return m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance
 	}
-	agent, ok := s.Agents.Shown(handle)
+	agent, ok := s.Agents.GetUnlessRemoved(handle)
 	return ok && !agent.Pending && !agent.Suspended && agent.Presence.Status == rotation.StatusAvailable
 }
 
 // ownerOf returns the contact's owner, or 0 if there is none or the owner was removed.
 func ownerOf(s *store.State, contact store.Contact) store.AgentHandle {
-	owner, _ := s.Agents.Shown(contact.Owner)
+	owner, _ := s.Agents.GetUnlessRemoved(contact.Owner)
 	return owner.Handle
 }
 
 // assignReserved assigns a conversation that was held for an owner or default assignee.
-func (tx *Tx) assignReserved(c *store.Conversation, owner store.AgentHandle, trigger store.Event) {
+func (tx *Tx) assignReserved(c *store.Conversation, owner store.AgentHandle, trigger store.EventType) {
 	d := store.Decision{Kind: store.DecidedOwner, Trigger: trigger}
 	switch cause := c.Assignment.Cause; {
 	case cause == store.CauseMode:
 		d.Kind = store.DecidedDefaultAssignee
-	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && store.CustomerOf(tx.State, *c).Owner != owner:
+	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && store.ContactOf(tx.State, *c).Owner != owner:
 		d = reservedAccountOwner(tx.State, c).decision(tx.State, trigger, 0)
 	}
 	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, store.ConversationAssigned)
@@ -107,11 +107,11 @@ func accountOwnerOf(s *store.State, c *store.Conversation, inbox store.Inbox) (o
 	if inbox.SameCompany == nil {
 		return owner, false
 	}
-	contact := store.CustomerOf(s, *c)
+	contact := store.ContactOf(s, *c)
 	if contact.Blocked || ownerOf(s, contact) != 0 {
 		return owner, false
 	}
-	accounts := store.MembershipsOf(s, &contact, inbox.SameCompany)
+	accounts := store.AccountMemberships(s, &contact, inbox.SameCompany)
 	for i, m := range accounts {
 		accounts[i].IgnoreAgentChoices = inbox.Rules.Reassign == store.ReassignSupervisors
 		if agent, colleague := store.AccountOwner(s, accounts[i:i+1]); agent != 0 {
@@ -122,9 +122,9 @@ func accountOwnerOf(s *store.State, c *store.Conversation, inbox store.Inbox) (o
 }
 
 // decision returns the decision that gives a conversation to o.
-func (o accountOwner) decision(s *store.State, trigger store.Event, before store.AgentHandle) store.Decision {
-	d := store.Decision{Kind: store.DecidedAccountOwner, Trigger: trigger, Before: before}
-	if s.Semantics >= store.OwnersCheckableSince {
+func (o accountOwner) decision(s *store.State, trigger store.EventType, before store.AgentHandle) store.Decision {
+	d := store.Decision{Kind: store.DecidedAccountOwner, Trigger: trigger, PreviousAssignee: before}
+	if s.FeatureLevel >= store.OwnersCheckableSince {
 		d.Account, d.Colleague = o.saved, o.colleague
 	}
 	return d
@@ -132,7 +132,7 @@ func (o accountOwner) decision(s *store.State, trigger store.Event, before store
 
 // tryAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
 // reserves it for the owner. It reports false if the caller must continue routing.
-func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
 	account, belongs := accountOwnerOf(tx.State, c, inbox)
 	owner, records := account.agent, tx.records
 	if owner == 0 {
@@ -149,8 +149,8 @@ func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event st
 	switch failed := direct.failedChecksInOrder(tx); {
 	case failed&^(checkPresence|checkLimits) != 0: // waiting would not help
 	case failed == 0:
-		if tx.Semantics >= store.OwnersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
-			own := ownerOf(tx.State, store.CustomerOf(tx.State, *c))
+		if tx.FeatureLevel >= store.OwnersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
+			own := ownerOf(tx.State, store.ContactOf(tx.State, *c))
 			return own != 0 && tx.tryContactOwner(c, inbox, own, event) || tx.tryAccountOwner(c, inbox, event)
 		}
 		tx.setAssignment(c,
@@ -162,8 +162,8 @@ func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event st
 	case rule != store.OwnerReassign || tx.isBlockedOnlyByWrapUp(inbox.Team, owner):
 		c.AwaitsAccount = inbox.Handle
 		tx.setAssignment(c,
-			store.Assignment{State: store.StateManual, Cause: store.CauseAccountOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, For: owner},
-			store.Decision{Kind: store.DecidedWaiting, Trigger: event, Before: c.Assignment.Assignee, Cause: store.CauseAccountOwnerAbsent}, event)
+			store.Assignment{State: store.StateManual, Cause: store.CauseAccountOwnerAbsent, SinceMs: tx.NowMs, Team: inbox.Team, ReservedFor: owner},
+			store.Decision{Kind: store.DecidedWaiting, Trigger: event, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseAccountOwnerAbsent}, event)
 		return true
 	}
 	tx.addNote(store.AccountOwnerSkipped)
@@ -188,7 +188,7 @@ func awaitsAccountOwner(s *store.State, c *store.Conversation, agent store.Agent
 }
 
 // addNote adds a note to the next decision once, although several rule steps may try the same route.
-func (tx *Tx) addNote(note store.Note) {
+func (tx *Tx) addNote(note store.DecisionNote) {
 	if !slices.Contains(tx.notes, note) {
 		tx.notes = append(tx.notes, note)
 	}
@@ -207,12 +207,12 @@ func inboxSettingsForLead(s *store.State, team store.TeamHandle, form store.Inbo
 // tryAccountOwnerForLead is tryAccountOwner for a lead that is bound for team. It uses the settings
 // of the form's inbox if that routes by account, and otherwise of the team's oldest inbox that
 // does.
-func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.Event) bool {
+func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.EventType) bool {
 	if tx.Inboxes.ByCompany.Len() == 0 {
 		return false
 	}
 	inbox := inboxSettingsForLead(tx.State, team, form)
-	if key, ok := tx.Inboxes.ByCompany.Next(store.CompanyInbox{Team: team}); inbox.SameCompany == nil && ok && key.Team == team {
+	if key, ok := tx.Inboxes.ByCompany.Next(store.CompanyInboxKey{Team: team}); inbox.SameCompany == nil && ok && key.Team == team {
 		inbox = inboxSettingsForLead(tx.State, team, key.Inbox)
 	}
 	return tx.tryAccountOwner(lead, inbox, event)
@@ -221,14 +221,14 @@ func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHa
 // tryAccountOwnerForQueued assigns c, which is next to be served from team's queue, to the owner
 // that its account has gained while c waited. Otherwise colleagues who wait together would be split
 // among agents. The owner must be a member who could take c now without overtaking anything.
-func (tx *Tx) tryAccountOwnerForQueued(team store.Team, c store.Conversation, trigger store.Event) bool {
+func (tx *Tx) tryAccountOwnerForQueued(team store.Team, c store.Conversation, trigger store.EventType) bool {
 	if c.AwaitsAccount == 0 {
 		return false
 	}
 	inbox, _ := tx.Inboxes.Get(c.AwaitsAccount)
 	account, _ := accountOwnerOf(tx.State, &c, inbox)
 	owner := account.agent
-	m, member := tx.Members.Of(team.Handle, owner)
+	m, member := tx.Members.Lookup(team.Handle, owner)
 	direct := directAssignment{route: routeAccountOwner, conversation: &c, team: team.Handle, agent: owner}
 	if !member || m.Verdict != rotation.Eligible || !isEligibleFor(tx.State, team, &c, owner) || direct.failedChecks(tx.State) != 0 ||
 		tx.wouldOvertake(team, c, owner) || tx.firstHeldBack(team.Handle, &c, owner) != 0 {
@@ -254,7 +254,7 @@ const maxDeputies = 8
 
 // tryDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
 // deputy, and the caller continues routing.
-func (tx *Tx) tryDeputy(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.Event) bool {
+func (tx *Tx) tryDeputy(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.EventType) bool {
 	deputy := tx.deputyOf(c, inbox, absent)
 	for deputy != 0 && tx.yieldToHeldBackSince7(inbox.Team, c, deputy) {
 		deputy = tx.deputyOf(c, inbox, absent)
@@ -266,20 +266,20 @@ func (tx *Tx) tryDeputy(c *store.Conversation, inbox store.Inbox, absent store.A
 	verdict := rotation.Judge(agent.Presence.Status, rotation.AssignToAvailable)
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: deputy},
-		store.Decision{Kind: store.DecidedDeputy, Trigger: event, Before: c.Assignment.Assignee,
-			Passed: []store.PassedOver{{Agent: absent, Verdict: verdict}}, Counts: []store.Count{{Verdict: verdict, N: 1}}}, event)
+		store.Decision{Kind: store.DecidedDeputy, Trigger: event, PreviousAssignee: c.Assignment.Assignee,
+			Skipped: []store.SkippedMember{{Agent: absent, Verdict: verdict}}, Counts: []store.SkipCount{{Verdict: verdict, N: 1}}}, event)
 	return true
 }
 
 // agentOrDeputy returns the named agent's deputy if the agent is absent and has an eligible one, or
 // else the named agent.
-func (tx *Tx) agentOrDeputy(c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.Note) {
+func (tx *Tx) agentOrDeputy(c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.DecisionNote) {
 	inbox := servingInbox(tx.State, *c)
-	if tx.Semantics >= 6 {
+	if tx.FeatureLevel >= 6 {
 		inbox.Team = c.Assignment.Team // the deputy gets c in this team, so its limits apply
 	}
 	if deputy := tx.deputyOf(c, inbox, named); deputy != 0 {
-		return deputy, []store.Note{store.DeputyInstead}
+		return deputy, []store.DecisionNote{store.DeputyInstead}
 	}
 	return named, nil
 }
@@ -287,10 +287,10 @@ func (tx *Tx) agentOrDeputy(c *store.Conversation, named store.AgentHandle) (age
 // deputyOf returns the absent agent's deputy, or 0. If the deputy cannot take c, for example
 // because of absence, capacity or access, the deputy's own deputy is tried.
 func (tx *Tx) deputyOf(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle) store.AgentHandle {
-	agent, _ := tx.Agents.Shown(absent)
+	agent, _ := tx.Agents.GetUnlessRemoved(absent)
 	asked := []store.AgentHandle{absent}
 	for at := agent.Presence.Deputy; at != 0 && !slices.Contains(asked, at) && len(asked) <= maxDeputies; {
-		deputy, there := tx.Agents.Shown(at)
+		deputy, there := tx.Agents.GetUnlessRemoved(at)
 		direct := directAssignment{route: routeDeputy, conversation: c, inbox: &inbox, team: inbox.Team, agent: at}
 		if there && direct.failedChecks(tx.State) == 0 {
 			return at
@@ -305,7 +305,7 @@ func resolveDeputy(s *store.State, agent store.AgentHandle, id store.AgentID) (s
 	if id == "" {
 		return 0, nil
 	}
-	var check store.Checker
+	var check store.Validator
 	deputy, ok := s.Agents.ByID(id)
 	switch {
 	case !ok:
@@ -313,5 +313,5 @@ func resolveDeputy(s *store.State, agent store.AgentHandle, id store.AgentID) (s
 	case deputy.Handle == agent:
 		check.Add("/deputy", "ambiguous", "an agent cannot be their own deputy; specify another agent")
 	}
-	return deputy.Handle, check.As(store.UnknownReference)
+	return deputy.Handle, check.ErrWithReason(store.UnknownReference)
 }

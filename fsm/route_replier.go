@@ -6,9 +6,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (a InboxAssignment) answeringSettings() store.Answering {
-	to, _ := store.NumberOf(store.RepliesGoTo, a.ReplyGoesTo)
-	return store.Answering{OnlyAnswers: a.AnsweringTakes != nil && !*a.AnsweringTakes, ReplyGoesTo: store.ReplyGoesTo(to)}
+func (a InboxAssignment) answeringSettings() store.ReplySettings {
+	to, _ := store.EnumValue(store.ReplyRoutingNames, a.ReplyGoesTo)
+	return store.ReplySettings{OnlyAnswers: a.AnsweringTakes != nil && !*a.AnsweringTakes, ReplyGoesTo: store.ReplyRouting(to)}
 }
 
 // assignToReplier assigns c to the agent who just replied, if c is unassigned. A snoozed
@@ -18,7 +18,7 @@ func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	by, known := actingAgent(tx.State, tx.actor)
 	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound && c.Status != store.StatusClosed && !c.Lead
-	if tx.Semantics < 3 || !known || !free || inbox.Rules.OnlyAnswers || !isAssignedByActing(tx.State, *c, by) {
+	if tx.FeatureLevel < 3 || !known || !free || inbox.Rules.OnlyAnswers || !isAssignedByActing(tx.State, *c, by) {
 		return 0
 	}
 	if failed := failedClaimChecks(tx.State, *c, by); failed&checkQuota != 0 || failed != 0 && c.Status != store.StatusSnoozed {
@@ -36,7 +36,7 @@ func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 // assignSnoozed assigns a snoozed conversation without waking it.
 func (tx *Tx) assignSnoozed(c *store.Conversation, agent store.Agent) {
 	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: agent.Handle, Individual: true},
-		store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationAssigned, Before: c.Assignment.Assignee}, store.ConversationAssigned)
+		store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationAssigned, PreviousAssignee: c.Assignment.Assignee}, store.ConversationAssigned)
 }
 
 // isAssignedByActing reports whether acting on the unassigned conversation c assigns it to by. The
@@ -54,7 +54,7 @@ func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, ag
 	if team.Handle == 0 {
 		return store.InboxAllowsAgent(s, inbox, agent)
 	}
-	_, member := s.Members.Of(team.Handle, agent)
+	_, member := s.Members.Lookup(team.Handle, agent)
 	return member
 }
 
@@ -62,14 +62,14 @@ func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, ag
 // previous assignee is unavailable.
 func (tx *Tx) tryReopener(c *store.Conversation) bool {
 	by, known := actingAgent(tx.State, tx.actor)
-	if tx.Semantics < 3 || !tx.reopens || !known || !isAssignedByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
+	if tx.FeatureLevel < 3 || !tx.reopens || !known || !isAssignedByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
 		return false
 	}
-	if tx.isReopenerBarred(*c, by.Handle) || tx.Semantics >= 6 && reopensUnassigned(tx.State, c) {
+	if tx.isReopenerBarred(*c, by.Handle) || tx.FeatureLevel >= 6 && reopensUnassigned(tx.State, c) {
 		return false
 	}
 	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: by.Handle, Individual: true}
-	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationReopened, Before: c.Assignment.Assignee, Notes: []store.Note{store.HasReopened}}, store.ConversationReopened)
+	tx.setAssignment(c, next, store.Decision{Kind: store.DecidedClaim, Trigger: store.ConversationReopened, PreviousAssignee: c.Assignment.Assignee, Notes: []store.DecisionNote{store.HasReopened}}, store.ConversationReopened)
 	return true
 }
 
@@ -80,7 +80,7 @@ func (tx *Tx) isReopenerBarred(c store.Conversation, agent store.AgentHandle) bo
 		return false
 	}
 	if rec, ok := store.NewestDecision(tx.State, c); ok && rec.Decision.Cause == store.CauseClosed {
-		c.Assignment.Assignee = rec.Decision.Before // so that unassign_on_close is no way around the setting
+		c.Assignment.Assignee = rec.Decision.PreviousAssignee // so that unassign_on_close is no way around the setting
 	}
 	return tx.isReassignmentBarred(c, agent)
 }
@@ -96,14 +96,14 @@ func reopensUnassigned(s *store.State, c *store.Conversation) bool {
 // recordFirstWriter records the actor as the first writer of an outbound conversation. The agent who
 // opened it counts until someone writes.
 func (tx *Tx) recordFirstWriter(c *store.Conversation) {
-	if by, known := actingAgent(tx.State, tx.actor); tx.Semantics >= 3 && known && !by.Removed && by.Kind != store.Bot {
+	if by, known := actingAgent(tx.State, tx.actor); tx.FeatureLevel >= 3 && known && !by.Removed && by.Kind != store.Bot {
 		c.Writer = by.Handle
 	}
 }
 
 // tryFirstWriter assigns the reply to an outbound conversation to its first writer, if the inbox is
 // set to do so and the writer is eligible. It is tried only once.
-func (tx *Tx) tryFirstWriter(c *store.Conversation, inbox store.Inbox, event store.Event) bool {
+func (tx *Tx) tryFirstWriter(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
 	writer := c.Writer
 	if writer == 0 || inbox.Rules.ReplyGoesTo != store.ReplyToWriter {
 		return false
@@ -115,6 +115,6 @@ func (tx *Tx) tryFirstWriter(c *store.Conversation, inbox store.Inbox, event sto
 		return false
 	}
 	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: writer},
-		store.Decision{Kind: store.DecidedWriter, Trigger: event, Before: c.Assignment.Assignee}, event)
+		store.Decision{Kind: store.DecidedWriter, Trigger: event, PreviousAssignee: c.Assignment.Assignee}, event)
 	return true
 }

@@ -22,7 +22,7 @@ func replyCommand(c store.ConversationID, id string) Command {
 // assigneeOf returns the id of who has a conversation, "" for nobody.
 func (h *harness) assigneeOf(id store.ConversationID) store.AgentID {
 	h.t.Helper()
-	agent, _ := h.state.Agents.Get(h.conversation(id).Holder())
+	agent, _ := h.state.Agents.Get(h.conversation(id).CurrentAssignee())
 	return agent.ID
 }
 
@@ -102,7 +102,7 @@ func TestReplyAssignsToReplier(t *testing.T) {
 		if rec, _ := h.state.Records.ByID(o.Decision); rec.Decision != nil && rec.Decision.Turn {
 			t.Errorf("%s: answering took a turn", c.name)
 		}
-		if h.conversation("c").Talk.OutboundMs == 0 {
+		if h.conversation("c").Messages.OutboundMs == 0 {
 			t.Errorf("%s: the answer was not noted", c.name)
 		}
 		h.mustApply(setAvailable(1)) // whoever comes is not given what was answered
@@ -128,7 +128,7 @@ func TestReplyKeepsSnooze(t *testing.T) {
 // assignment, and who opens again gets nothing by that.
 func TestReplyAtOlderFeatureLevel(t *testing.T) {
 	h := newHarness(t)
-	h.state.Semantics = 2
+	h.state.FeatureLevel = 2
 	h.setUpTeam(2, store.RotationSettings{})
 	h.mustApply(openCommand("c"))
 	h.applyAs(agentID(0), replyCommand("c", "m1"))
@@ -221,10 +221,10 @@ func TestLimitsApplyToManualAssignment(t *testing.T) {
 
 func init() {
 	maps.Copy(laterRows, map[string]any{
-		"conversations, asleep and written first": store.Conversation{Handle: 1, ID: "c1", SleepsOn: true, Writer: 2, Talk: store.Talk{ReplyWait: store.ReplyWait{SinceMs: 5, AskedBy: []store.AskedBy{{Clock: 6, Seconds: 7}}}}},
-		"schedules, lived":                        store.Schedule{Handle: 1, ID: "office", Lived: []store.Flip{{AtMs: 5, On: 1}}},
-		"inboxes, answering":                      store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{Answering: store.Answering{OnlyAnswers: true, ReplyGoesTo: store.ReplyToWriter}}},
-		"agents, bound":                           store.Agent{Handle: 1, ID: "chris", Limits: store.Limits{Open: 2, BindsPeople: true}},
+		"conversations, asleep and written first": store.Conversation{Handle: 1, ID: "c1", SleepsOn: true, Writer: 2, Messages: store.MessageStats{ReplyWait: store.ReplyWait{SinceMs: 5, TriggeredByClock: []store.TriggeredWait{{Clock: 6, Seconds: 7}}}}},
+		"schedules, lived":                        store.Schedule{Handle: 1, ID: "office", PastTransitions: []store.ScheduleTransition{{AtMs: 5, On: 1}}},
+		"inboxes, answering":                      store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{ReplySettings: store.ReplySettings{OnlyAnswers: true, ReplyGoesTo: store.ReplyToWriter}}},
+		"agents, bound":                           store.Agent{Handle: 1, ID: "chris", Limits: store.AgentLimits{Open: 2, BindsManual: true}},
 		"teams, working hours":                    store.Team{Handle: 1, ID: "sales", Escalations: []store.EscalationStep{{AfterMs: 5, Clock: store.ClockOfInbox}}},
 	})
 }

@@ -16,11 +16,11 @@ func sortedLevels(levels map[string]uint8) (list []store.SkillLevel) {
 	return list
 }
 
-func checkSkillLevels(c *store.Checker, levels map[string]uint8, skills []string) {
-	for _, has := range store.CapList(c, "/skill_levels", sortedLevels(levels), store.MaxAbilities) {
+func checkSkillLevels(c *store.Validator, levels map[string]uint8, skills []string) {
+	for _, has := range store.CheckListLength(c, "/skill_levels", sortedLevels(levels), store.MaxAbilities) {
 		switch pointer := store.FieldPointer("/skill_levels", has.Skill); {
 		case !slices.Contains(skills, has.Skill):
-			c.Add(pointer, "unknown_value", "%q is not in the agent's skills; add it to skills, or remove its level", store.ClipText(store.Printable(has.Skill)))
+			c.Add(pointer, "unknown_value", "%q is not in the agent's skills; add it to skills, or remove its level", store.TruncateText(store.ReplaceUnprintable(has.Skill)))
 		case has.Level < 1 || has.Level > store.MaxSkillLevel:
 			c.Add(pointer, "out_of_range", "a skill level must be from 1 to %d", store.MaxSkillLevel)
 		}
@@ -31,7 +31,7 @@ func checkSkillLevels(c *store.Checker, levels map[string]uint8, skills []string
 func nextRelaxStep(c *store.Conversation) (seconds uint32) {
 	for _, need := range store.StatedRequirement(c).Skills {
 		for _, step := range need.Relax {
-			if step.AfterSeconds > c.Relaxed.Value().Seconds && (seconds == 0 || step.AfterSeconds < seconds) {
+			if step.AfterSeconds > c.Relaxation.OrZero().Seconds && (seconds == 0 || step.AfterSeconds < seconds) {
 				seconds = step.AfterSeconds
 			}
 		}
@@ -41,8 +41,8 @@ func nextRelaxStep(c *store.Conversation) (seconds uint32) {
 
 // setRelaxed sets the wait up to which c's steps apply. The caller stores c.
 func setRelaxed(c *store.Conversation, seconds uint32) {
-	if c.Relaxed != nil {
-		c.Relaxed = &store.Relaxation{Seconds: seconds, DueMs: c.Relaxed.DueMs}
+	if c.Relaxation != nil {
+		c.Relaxation = &store.Relaxation{Seconds: seconds, DueMs: c.Relaxation.DueMs}
 	}
 }
 
@@ -50,10 +50,10 @@ func setRelaxed(c *store.Conversation, seconds uint32) {
 // became due meanwhile applies as soon as c waits again. consequences calls it for each record,
 // before the caller stores c.
 func (tx *Tx) updateRelaxTimer(c *store.Conversation) {
-	if c.Relaxed == nil && c.Assignment.State != store.StateWaiting {
+	if c.Relaxation == nil && c.Assignment.State != store.StateWaiting {
 		return
 	}
-	was := c.Relaxed.Value()
+	was := c.Relaxation.OrZero()
 	next := store.Relaxation{Seconds: was.Seconds}
 	if c.Status == store.StatusClosed {
 		next.Seconds = 0
@@ -63,8 +63,8 @@ func (tx *Tx) updateRelaxTimer(c *store.Conversation) {
 	if was.DueMs != 0 && was.DueMs != next.DueMs {
 		tx.Timers.Delete(store.Timer{DueMs: was.DueMs, Kind: store.TimerRelax, Ref: uint64(c.Handle)})
 	}
-	if c.Relaxed = nil; next != (store.Relaxation{}) {
-		c.Relaxed = new(next)
+	if c.Relaxation = nil; next != (store.Relaxation{}) {
+		c.Relaxation = new(next)
 	}
 	if next.DueMs != 0 {
 		tx.Timers.Put(store.Timer{DueMs: next.DueMs, Kind: store.TimerRelax, Ref: uint64(c.Handle)})
@@ -74,7 +74,7 @@ func (tx *Tx) updateRelaxTimer(c *store.Conversation) {
 // relaxRequirements applies a conversation's next step and serves its queue.
 func (tx *Tx) relaxRequirements(t store.Timer) {
 	c, _ := tx.Conversations.Get(store.ConversationHandle(t.Ref))
-	if c.Assignment.State != store.StateWaiting || c.Relaxed.Value().DueMs != t.DueMs {
+	if c.Assignment.State != store.StateWaiting || c.Relaxation.OrZero().DueMs != t.DueMs {
 		return
 	}
 	setRelaxed(&c, nextRelaxStep(&c))
@@ -93,7 +93,7 @@ func (tx *Tx) relaxRequirements(t store.Timer) {
 // recordStepConstraints records the step's constraints for team on c. The caller stores c.
 func recordStepConstraints(s *store.State, c *store.Conversation, step *store.AssignStep, team store.Team) {
 	policy, overrides := rotation.ParsePolicy(step.AssignTo)
-	strategy, chooses := store.NumberOf(store.StrategyNames, step.Strategy)
+	strategy, chooses := store.EnumValue(store.StrategyNames, step.Strategy)
 	override := store.PolicyOverride{FewerThan: step.FewerThan, AnyLoad: step.IgnoreLimit}
 	if overrides {
 		override.AssignTo = 1 + uint8(policy)
@@ -102,9 +102,9 @@ func recordStepConstraints(s *store.State, c *store.Conversation, step *store.As
 		override.Strategy = 1 + uint8(strategy)
 	}
 	if step.Schedule != "" {
-		override.Shift, _ = store.ScheduleNamed(s, step.Schedule)
+		override.Shift, _ = store.ScheduleHandleByID(s, step.Schedule)
 	}
 	c.Home = team.Handle
-	next := store.Narrowing{Team: team.Handle, Requires: step.Required(store.CustomerOf(s, *c)), Override: override}
-	c.Narrowed = &next
+	next := store.RuleConstraints{Team: team.Handle, Requires: step.RequirementFor(store.ContactOf(s, *c)), Override: override}
+	c.Constraints = &next
 }

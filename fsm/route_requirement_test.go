@@ -15,8 +15,8 @@ func init() {
 		"entry with agent.put, skill levels":   PutAgent{ID: "chris", Name: "Chris", Skills: []string{"tax"}, SkillLevels: map[string]uint8{"tax": 3}, Collation: 1},
 	})
 	maps.Copy(laterRows, map[string]any{
-		"conversations, relaxed": store.Conversation{Handle: 1, ID: "c1", Requires: requires, Relaxed: &store.Relaxation{Seconds: 60, DueMs: 9}},
-		"agents, skill levels":   store.Agent{Handle: 3, ID: "chris", Abilities: store.Abilities{Skills: []string{"tax"}, SkillLevels: []store.SkillLevel{{Skill: "tax", Level: 3}}}},
+		"conversations, relaxed": store.Conversation{Handle: 1, ID: "c1", Requires: requires, Relaxation: &store.Relaxation{Seconds: 60, DueMs: 9}},
+		"agents, skill levels":   store.Agent{Handle: 3, ID: "chris", Skills: []string{"tax"}, SkillLevels: []store.SkillLevel{{Skill: "tax", Level: 3}}},
 	})
 }
 

@@ -27,11 +27,11 @@ type PutRule struct {
 	store.RuleBody `cbor:"4,keyasint"`
 }
 
-// Check implements Command.
-func (c PutRule) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Name("/name", c.Name)
+// Validate implements Command.
+func (c PutRule) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckName("/name", c.Name)
 	if c.Place != nil && (*c.Place < 1 || *c.Place > MaxRulePlace) {
 		check.Add("/place", "out_of_range", "%d is out of range; use 1 to %d (rules with a lower place are evaluated first)", *c.Place, MaxRulePlace)
 	}
@@ -46,7 +46,7 @@ func (c PutRule) target(s *store.State) Target { return ruleTarget(s, c.ID, true
 
 func ruleTarget(s *store.State, id store.RuleID, creates bool) Target {
 	row, ok := s.Rules.ByID(id)
-	return Target{store.NounRule.String(), string(id), ok, row.Revision, creates}
+	return Target{store.ResourceRule.String(), string(id), ok, row.Revision, creates}
 }
 
 // Supervisors manage rules, because they are responsible for routing.
@@ -60,37 +60,37 @@ func (c PutRule) apply(tx *Tx) (store.Result, error) {
 	}
 	row := old
 	if !known {
-		gone, _ := tx.Rules.EverByID(c.ID)
-		row = store.Rule{Handle: gone.Handle, ID: c.ID, Place: nextRulePosition(tx.State)}
+		gone, _ := tx.Rules.ByIDIncludingRemoved(c.ID)
+		row = store.Rule{Handle: gone.Handle, ID: c.ID, Position: nextRulePosition(tx.State)}
 	}
 	if row.Handle == 0 {
-		row.Handle = store.RuleHandle(tx.MintSmall())
+		row.Handle = store.RuleHandle(tx.NewSmallHandle())
 	}
 	row.Name, row.Draft = c.Name, c.RuleBody
 	if c.Place != nil {
-		row.Place = *c.Place
+		row.Position = *c.Place
 	}
 	if !known || !store.SameRow(row, old) {
 		tx.storeRule(row, store.RuleChanged)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}}, nil
 }
 
 // nextRulePosition returns the place after the last rule.
 func nextRulePosition(s *store.State) uint32 {
-	for row := range s.Rules.Order.Back(store.RuleOrderKey{Place: MaxRulePlace, Handle: ^store.RuleHandle(0)}) {
-		return min(row.Place+1, MaxRulePlace)
+	for row := range s.Rules.Order.Descend(store.RuleOrderKey{Position: MaxRulePlace, Handle: ^store.RuleHandle(0)}) {
+		return min(row.Position+1, MaxRulePlace)
 	}
 	return 1
 }
 
 // storeRule stores a changed rule and emits event.
-func (tx *Tx) storeRule(row store.Rule, event store.Event) {
+func (tx *Tx) storeRule(row store.Rule, event store.EventType) {
 	row.Revision = tx.Seq
 	old, _ := tx.Rules.Get(row.Handle)
 	tx.Rules.Put(row)
 	tx.startReplyTimersJob(row, old)
-	tx.emit(store.Record{Event: event, Telling: store.Telling{Ruling: store.Ruling{Rule: row.Handle, Edition: row.Edition}}}, nil)
+	tx.emit(store.Record{Event: event, EventDetails: store.EventDetails{RuleDetails: store.RuleDetails{Rule: row.Handle, Version: row.Version}}}, nil)
 }
 
 // DeleteRule deletes a rule, published or not. Its runs end without executing further steps.
@@ -102,10 +102,10 @@ type DeleteRule struct {
 	ID store.RuleID `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteRule) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c DeleteRule) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
@@ -119,7 +119,7 @@ func (c DeleteRule) apply(tx *Tx) (store.Result, error) {
 	row.Removed = true
 	tx.storeRule(row, store.RuleRemoved)
 	tx.deleteRuleVersions(row)
-	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}}, nil
 }
 
 // Limits on rules. Each has a test.
@@ -143,9 +143,9 @@ type OrderRules struct {
 	Rules []store.RuleID `json:"rules" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c OrderRules) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c OrderRules) Validate() error {
+	var check store.Validator
 	switch {
 	case len(c.Rules) == 0:
 		check.Add("/rules", "required", "at least one rule is required; list the rules in evaluation order")
@@ -156,9 +156,9 @@ func (c OrderRules) Check() error {
 	seen := map[store.RuleID]int{}
 	for i, id := range c.Rules {
 		at := fmt.Sprintf("/rules/%d", i)
-		check.ID(at, string(id))
+		check.CheckID(at, string(id))
 		if before, twice := seen[id]; twice {
-			check.Add(at, "duplicate", "%q is already listed at index %d", store.ClipText(string(id)), before)
+			check.Add(at, "duplicate", "%q is already listed at index %d", store.TruncateText(string(id)), before)
 		}
 		seen[id] = i
 	}
@@ -168,7 +168,7 @@ func (c OrderRules) Check() error {
 func (OrderRules) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c OrderRules) apply(tx *Tx) (store.Result, error) {
-	var check store.Checker
+	var check store.Validator
 	var order []store.Rule
 	named := map[store.RuleHandle]bool{}
 	for i, id := range c.Rules {
@@ -179,7 +179,7 @@ func (c OrderRules) apply(tx *Tx) (store.Result, error) {
 		named[row.Handle] = true
 		order = append(order, row)
 	}
-	if err := check.As(store.UnknownReference); err != nil {
+	if err := check.ErrWithReason(store.UnknownReference); err != nil {
 		return store.Result{}, err
 	}
 	for row := range tx.Rules.InOrder() {
@@ -189,10 +189,10 @@ func (c OrderRules) apply(tx *Tx) (store.Result, error) {
 	}
 	moved := false
 	for i, row := range order {
-		if place := uint32(i + 1); row.Place != place {
-			row.Place, row.Revision, moved = place, tx.Seq, true
+		if place := uint32(i + 1); row.Position != place {
+			row.Position, row.Revision, moved = place, tx.Seq, true
 			tx.Rules.Put(row)
-			tx.saveRevision(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}, store.RecordID{})
+			tx.saveRevision(store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}, store.RecordID{})
 		}
 	}
 	if moved {
@@ -201,16 +201,16 @@ func (c OrderRules) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// RulesNaming returns the published rules that refer to a team, agent, inbox or schedule, in
+// RulesReferringTo returns the published rules that refer to a team, agent, inbox or schedule, in
 // evaluation order. It is safe for concurrent use on a state that is not being modified.
-func RulesNaming(s *store.State, resourceKind store.Noun, id string) (list []store.RuleID) {
+func RulesReferringTo(s *store.State, resourceKind store.ResourceKind, id string) (list []store.RuleID) {
 	for row := range s.Rules.InOrder() {
 		if row.State != store.RulePublished || row.Live == nil {
 			continue
 		}
 		names := false
-		row.Live.Refer(store.References{State: s, Compared: true, Found: func(name store.Reference) {
-			names = names || name.Noun == resourceKind.String() && name.ID == id
+		row.Live.VisitReferences(store.ReferenceVisitor{State: s, Compared: true, Found: func(name store.Reference) {
+			names = names || name.Kind == resourceKind.String() && name.ID == id
 		}})
 		if names {
 			list = append(list, row.ID)
@@ -220,8 +220,8 @@ func RulesNaming(s *store.State, resourceKind store.Noun, id string) (list []sto
 }
 
 // ruleReferenceWarnings warns if published rules still refer to a deleted resource.
-func ruleReferenceWarnings(s *store.State, resourceKind store.Noun, id string) store.Warnings {
-	if len(RulesNaming(s, resourceKind, id)) > 0 {
+func ruleReferenceWarnings(s *store.State, resourceKind store.ResourceKind, id string) store.Warnings {
+	if len(RulesReferringTo(s, resourceKind, id)) > 0 {
 		return store.WarnNamedByRules
 	}
 	return 0
@@ -229,9 +229,9 @@ func ruleReferenceWarnings(s *store.State, resourceKind store.Noun, id string) s
 
 // comparisonLevel returns the feature level that a node's operator needs with its field.
 func comparisonLevel(c *store.Condition) uint32 {
-	field, _ := store.ConditionFieldOf(c.Field)
-	if field == nil || slices.Contains(store.OperatorsOf[field.Type], c.Op) {
-		return store.FirstSemantics
+	field, _ := store.LookupConditionField(c.Field)
+	if field == nil || slices.Contains(store.OperatorsByType[field.Type], c.Op) {
+		return store.FirstFeatureLevel
 	}
 	return store.AccountsSince
 }
@@ -239,9 +239,9 @@ func comparisonLevel(c *store.Condition) uint32 {
 // ConditionFields returns a copy of the list of all condition fields, in display order.
 func ConditionFields() []store.ConditionField { return slices.Clone(store.ConditionFields) }
 
-// Accepts reports whether a comparison of a text field is true at a time if the field has the
+// ConditionMatchesText reports whether a comparison of a text field is true at a time if the field has the
 // single value text.
-func Accepts(c store.Condition, text string, nowMs int64) bool {
-	field, _ := store.ConditionFieldOf(c.Field)
-	return field != nil && c.Accepts(field, &store.Fact{Text: text}, nowMs)
+func ConditionMatchesText(c store.Condition, text string, nowMs int64) bool {
+	field, _ := store.LookupConditionField(c.Field)
+	return field != nil && c.MatchesValue(field, &store.FieldValue{Text: text}, nowMs)
 }

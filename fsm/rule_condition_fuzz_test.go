@@ -22,10 +22,10 @@ func FuzzConditionJSON(f *testing.F) {
 		if json.Unmarshal(data, &c) != nil {
 			return
 		}
-		var check store.Checker
+		var check store.Validator
 		c.Check(&check, "/when")
-		met, failed := c.Holds(about)
-		c.At(failed).Says(&about)
+		met, failed := c.Evaluate(about)
+		c.NodeAt(failed).ExplainFailure(&about)
 		var again store.Condition
 		if len(check.Fields) > 0 {
 			return
@@ -33,7 +33,7 @@ func FuzzConditionJSON(f *testing.F) {
 		if err := store.DecMode.Unmarshal(store.Encode(c), &again); err != nil {
 			t.Fatalf("what was checked cannot be read: %v", err)
 		}
-		if met2, failed2 := again.Holds(about); met2 != met || failed2 != failed {
+		if met2, failed2 := again.Evaluate(about); met2 != met || failed2 != failed {
 			t.Fatalf("%v at %q became %v at %q", met, failed, met2, failed2)
 		}
 	})
@@ -49,10 +49,10 @@ func FuzzRuleCBOR(f *testing.F) {
 		if store.DecMode.Unmarshal(data, &b) != nil {
 			return
 		}
-		var check store.Checker
+		var check store.Validator
 		b.Check(&check, "")
-		_ = b.RefuseUnknown(h.state)
-		TryRule(b, h.state, RuleTrial{})
+		_ = b.RejectUnknown(h.state)
+		DryRunRule(b, h.state, RuleTrial{})
 	})
 }
 
@@ -68,7 +68,7 @@ func TestDeepestRuleDecodes(t *testing.T) {
 		steps = []store.Step{{Branch: &store.BranchStep{If: &when, Then: steps}}}
 	}
 	body := store.RuleBody{On: store.Trigger{On: store.OnRule}, When: &when, Steps: steps}
-	var check store.Checker
+	var check store.Validator
 	if body.Check(&check, ""); len(check.Fields) > 0 {
 		t.Fatal(check.Fields)
 	}
@@ -145,16 +145,16 @@ func TestConditionsMatchNaiveEvaluation(t *testing.T) {
 		}
 		switch {
 		case len(list) == 0:
-			field, _ := store.ConditionFieldOf(names[r.IntN(len(names))])
+			field, _ := store.LookupConditionField(names[r.IntN(len(names))])
 			name := field.Name
 			if strings.HasSuffix(name, ".") {
 				name += []string{"plan", "none"}[r.IntN(2)]
 			}
-			c := store.Condition{Field: name, Op: store.OperatorsOf[field.Type][r.IntN(len(store.OperatorsOf[field.Type]))]}
-			switch store.OperatorTakes(c.Op) {
-			case store.TakesOne:
+			c := store.Condition{Field: name, Op: store.OperatorsByType[field.Type][r.IntN(len(store.OperatorsByType[field.Type]))]}
+			switch store.OperandKindOf(c.Op) {
+			case store.OperandOne:
 				c.Value = words[r.IntN(len(words))]
-			case store.TakesList:
+			case store.OperandList:
 				at := r.IntN(len(words) - 2)
 				c.Values = words[at : at+1+r.IntN(2)]
 			}
@@ -170,14 +170,14 @@ func TestConditionsMatchNaiveEvaluation(t *testing.T) {
 	held := 0
 	for range 5000 {
 		c := draw(5)
-		met, failed := c.Holds(about)
+		met, failed := c.Evaluate(about)
 		if met != evaluateNaively(c, fields) {
 			data, _ := json.Marshal(c)
 			t.Fatalf("%s: %v", data, met)
 		}
 		if met {
 			held++
-		} else if node := c.At(failed); evaluateNaively(*node, fields) || len(node.All) > 0 {
+		} else if node := c.NodeAt(failed); evaluateNaively(*node, fields) || len(node.All) > 0 {
 			t.Fatalf("%s is not what failed of %+v", failed, c)
 		}
 	}

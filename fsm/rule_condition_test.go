@@ -45,7 +45,7 @@ func newConditionHarness(t testing.TB) *harness {
 }
 
 // factsOf returns the facts about a conversation.
-func (h *harness) factsOf(id store.ConversationID) store.Facts {
+func (h *harness) factsOf(id store.ConversationID) store.ConditionContext {
 	c, _ := h.state.Conversations.ByID(id)
 	return triggerFiring{conversation: c.Handle}.facts(h.state)
 }
@@ -99,7 +99,7 @@ func TestConditionEvaluation(t *testing.T) {
 		{`{"field":"contact.shoe_size","op":"is","value":"43"}`, ""},
 		{`{"field":"contact.tags","op":"resembles","value":"vip"}`, ""},
 	} {
-		met, failed := parseCondition(t, test.condition).Holds(about)
+		met, failed := parseCondition(t, test.condition).Evaluate(about)
 		if met {
 			failed = "met"
 		}
@@ -107,10 +107,10 @@ func TestConditionEvaluation(t *testing.T) {
 			t.Errorf("%s: %q, want %q", test.condition, failed, test.failed)
 		}
 	}
-	if met, _ := (*store.Condition)(nil).Holds(store.Facts{}); !met {
+	if met, _ := (*store.Condition)(nil).Evaluate(store.ConditionContext{}); !met {
 		t.Error("no condition always holds")
 	}
-	if met, _ := parseCondition(t, `{"field":"contact.returning","op":"is","value":"true"}`).Holds(h.factsOf("w2")); !met {
+	if met, _ := parseCondition(t, `{"field":"contact.returning","op":"is","value":"true"}`).Evaluate(h.factsOf("w2")); !met {
 		t.Error("w2 is not the first conversation of p1")
 	}
 }
@@ -146,7 +146,7 @@ func TestConditionValidationErrors(t *testing.T) {
 		{`{"field":"team.eligible","of":"a b","op":"is","value":"true"}`, "/of characters"},
 		{depth, strings.Repeat("/not", store.MaxConditionDepth) + " too_deep"},
 	} {
-		var check store.Checker
+		var check store.Validator
 		parseCondition(t, test.condition).Check(&check, "")
 		var fieldErrors []string
 		for _, f := range check.Fields {
@@ -156,7 +156,7 @@ func TestConditionValidationErrors(t *testing.T) {
 			t.Errorf("%s: %q, want %q", test.condition, got, test.fieldErrors)
 		}
 	}
-	var check store.Checker
+	var check store.Validator
 	parseCondition(t, `{"field":"contact.tag","op":"has","value":"x"}`).Check(&check, "/when")
 	if detail := check.Fields[0].Detail; !strings.Contains(detail, `did you mean "contact.tags"?`) {
 		t.Errorf("no hint: %s", detail)
@@ -192,7 +192,7 @@ func TestConditionLimits(t *testing.T) {
 		}},
 	} {
 		for n, want := range map[int]int{test.limit: 0, test.limit + 1: 1} {
-			var check store.Checker
+			var check store.Validator
 			c := test.of(n)
 			if c.Check(&check, ""); len(check.Fields) != want {
 				t.Errorf("%s: %d: %v", test.name, n, check.Fields)
@@ -203,7 +203,7 @@ func TestConditionLimits(t *testing.T) {
 	for range 100_000 {
 		huge = store.Condition{Not: &[]store.Condition{huge}[0]}
 	}
-	var check store.Checker
+	var check store.Validator
 	if huge.Check(&check, ""); len(check.Fields) != 1 {
 		t.Errorf("a tree without end: %v", check.Fields)
 	}
@@ -227,7 +227,7 @@ func TestConditionFieldsAreStable(t *testing.T) {
 		if strings.HasSuffix(name, ".") {
 			name += "x"
 		}
-		if found, _ := store.ConditionFieldOf(name); found != f || f.Says == "" || f.Number == store.FieldNone {
+		if found, _ := store.LookupConditionField(name); found != f || f.Description == "" || f.Number == store.FieldNone {
 			t.Errorf("%s: it cannot be found, or says nothing", f.Name)
 		}
 	}
@@ -259,7 +259,7 @@ func BenchmarkCondition(b *testing.B) {
 		{"field":"contact.field.plan","op":"is","value":"pro"},{"field":"contact.new","op":"is","value":"true"}]}`)
 	b.ReportAllocs()
 	for b.Loop() {
-		if met, failed := c.Holds(about); !met {
+		if met, failed := c.Evaluate(about); !met {
 			b.Fatal(failed)
 		}
 	}
@@ -280,7 +280,7 @@ func TestConditionsAllocateNothing(t *testing.T) {
 		if f.Of != "" || f.Number == store.ContactNew || f.Number == store.ContactReturning {
 			limit = 16 // a search in an index or two
 		}
-		if n := testing.AllocsPerRun(100, func() { c.Met(&about) }); n > limit {
+		if n := testing.AllocsPerRun(100, func() { c.IsMet(&about) }); n > limit {
 			t.Errorf("%s: %v allocations", f.Name, n)
 		}
 	}
@@ -303,12 +303,12 @@ func TestNumberAndDateConditions(t *testing.T) {
 		{"ends_with", "-eu", "shop-eu", "shop-EU|"},
 	} {
 		when := store.Condition{Field: "contact.field.x", Op: c.op, Value: c.value}
-		if err := (PutCriteria{&when}).Check(); err != nil {
+		if err := (PutCriteria{&when}).Validate(); err != nil {
 			t.Error(err)
 		}
 		for want, texts := range map[bool]string{true: c.accepted, false: c.rejected} {
 			for text := range strings.SplitSeq(texts, "|") {
-				if Accepts(when, text, now) != want {
+				if ConditionMatchesText(when, text, now) != want {
 					t.Errorf("%q %s %s: want %t", text, c.op, c.value, want)
 				}
 			}
@@ -331,7 +331,7 @@ func TestRandomComparisons(t *testing.T) {
 	}
 	check := func(text, value string, order int, ops ...string) {
 		for i, want := range []bool{order < 0, order <= 0, order >= 0, order > 0} {
-			if Accepts(store.Condition{Field: "contact.field.x", Op: ops[i], Value: value}, text, 0) != want {
+			if ConditionMatchesText(store.Condition{Field: "contact.field.x", Op: ops[i], Value: value}, text, 0) != want {
 				t.Fatalf("%s %s %s: want %t", text, ops[i], value, want)
 			}
 		}
@@ -366,19 +366,19 @@ func TestConditionsOnAddressesAndAccounts(t *testing.T) {
 		`"contact.account_tags","op":"has","value":"key"`:                        true,
 	} {
 		when := parseCondition(t, `{"field":`+text+`}`)
-		if met, _ := when.Holds(h.factsOf("c2")); met != want || (PutCriteria{when}).Check() != nil {
-			t.Errorf("%s: got %t, %v", text, met, PutCriteria{when}.Check())
+		if met, _ := when.Evaluate(h.factsOf("c2")); met != want || (PutCriteria{when}).Validate() != nil {
+			t.Errorf("%s: got %t, %v", text, met, PutCriteria{when}.Validate())
 		}
-		if newer := !strings.HasSuffix(text, `"Gießen"`); newer != (h.item(PutCriteria{&store.Condition{Not: when}}).Needs() == 8) {
+		if newer := !strings.HasSuffix(text, `"Gießen"`); newer != (h.item(PutCriteria{&store.Condition{Not: when}}).RequiredFeatureLevel() == 8) {
 			t.Errorf("%s needs the wrong feature level", text)
 		}
 	}
-	if met, _ := parseCondition(t, `{"field":"contact.account","op":"not_set"}`).Holds(h.factsOf("c1")); !met {
+	if met, _ := parseCondition(t, `{"field":"contact.account","op":"not_set"}`).Evaluate(h.factsOf("c1")); !met {
 		t.Error("a contact without addresses has an account")
 	}
-	for field, need := range map[string]uint32{"contact.field.n": 8, "conversation.priority": store.FirstSemantics} {
+	for field, need := range map[string]uint32{"contact.field.n": 8, "conversation.priority": store.FirstFeatureLevel} {
 		rule := PutRule{ID: "r", RuleBody: store.RuleBody{Steps: []store.Step{{Branch: &store.BranchStep{If: &store.Condition{Field: field, Op: store.OpAtLeast, Value: "5"}}}}}}
-		if got := h.item(rule).Needs(); got != need {
+		if got := h.item(rule).RequiredFeatureLevel(); got != need {
 			t.Errorf("at_least on %s needs level %d, want %d", field, got, need)
 		}
 	}
@@ -401,7 +401,7 @@ func TestInvalidComparisons(t *testing.T) {
 
 func wantFieldError(t *testing.T, c Command, pointer string) {
 	t.Helper()
-	if r, _ := store.AsRejection(c.Check()); r == nil || r.Fields[0].Pointer != pointer {
-		t.Errorf("%+v: got %v, want an error at %s", c, c.Check(), pointer)
+	if r, _ := store.AsRejection(c.Validate()); r == nil || r.Fields[0].Pointer != pointer {
+		t.Errorf("%+v: got %v, want an error at %s", c, c.Validate(), pointer)
 	}
 }

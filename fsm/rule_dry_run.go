@@ -17,31 +17,31 @@ type RuleTrial struct {
 	Form         string // the form to treat as submitted
 }
 
-// TryRule reports whether the body would match if its trigger fired now. It changes nothing, and is
+// DryRunRule reports whether the body would match if its trigger fired now. It changes nothing, and is
 // safe for concurrent use on a read view.
-func TryRule(b store.RuleBody, s *store.State, q RuleTrial) store.RuleTrialResult {
+func DryRunRule(b store.RuleBody, s *store.State, q RuleTrial) store.RuleTrialResult {
 	about := q.facts(s)
 	if b.On.On == store.OnFormSubmitted {
 		return tryFormRule(b, s, q, about)
 	}
-	switch missed := b.On.MissedBy(s, about.Conversation, about.Conversation != nil); missed {
+	switch missed := b.On.UnmatchedFilter(s, about.Conversation, about.Conversation != nil); missed {
 	case "":
 	case "inbox":
-		return store.RuleTrialResult{Pointer: "/on/inbox", Says: fmt.Sprintf("the rule applies only to inbox %s; %s", b.On.Inbox, about.Found("conversation.inbox", ""))}
+		return store.RuleTrialResult{Pointer: "/on/inbox", Explanation: fmt.Sprintf("the rule applies only to inbox %s; %s", b.On.Inbox, about.DescribeField("conversation.inbox", ""))}
 	case "team":
-		return store.RuleTrialResult{Pointer: "/on/team", Says: fmt.Sprintf("the rule applies only to team %s; %s", b.On.Team, about.Found("conversation.team", ""))}
+		return store.RuleTrialResult{Pointer: "/on/team", Explanation: fmt.Sprintf("the rule applies only to team %s; %s", b.On.Team, about.DescribeField("conversation.team", ""))}
 	default:
 		if b.On.On == store.OnCustomerSilent {
-			return store.RuleTrialResult{Pointer: "/on/" + missed, Says: fmt.Sprintf("the customer has not been silent for %d seconds since a reply", b.On.ForSeconds)}
+			return store.RuleTrialResult{Pointer: "/on/" + missed, Explanation: fmt.Sprintf("the customer has not been silent for %d seconds since a reply", b.On.ForSeconds)}
 		}
-		return store.RuleTrialResult{Pointer: "/on/" + missed, Says: fmt.Sprintf("the customer has not been waiting %d seconds for a reply", b.On.ForSeconds)}
+		return store.RuleTrialResult{Pointer: "/on/" + missed, Explanation: fmt.Sprintf("the customer has not been waiting %d seconds for a reply", b.On.ForSeconds)}
 	}
-	return b.TryWhen(&about)
+	return b.EvaluateCondition(&about)
 }
 
 // tryFormRule is Try for form_submitted. A form opens no conversation, so the trial uses the contact
 // and its newest conversation, and matches the inbox filter against the form's inbox.
-func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Facts) store.RuleTrialResult {
+func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.ConditionContext) store.RuleTrialResult {
 	about := firingForContact(s, given.Contact, store.FormSubmitted).facts(s)
 	about.Form = q.Form
 	by := q.Inbox
@@ -50,12 +50,12 @@ func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Fact
 	}
 	if inbox, ok := s.Inboxes.ByID(b.On.Inbox); b.On.Inbox != "" && (!ok || inbox.Handle != by) {
 		row, _ := s.Inboxes.Get(by)
-		return store.RuleTrialResult{Pointer: "/on/inbox", Says: fmt.Sprintf("the rule applies only to inbox %s; the form's inbox would be %s", b.On.Inbox, cmp.Or(string(row.ID), "none"))}
+		return store.RuleTrialResult{Pointer: "/on/inbox", Explanation: fmt.Sprintf("the rule applies only to inbox %s; the form's inbox would be %s", b.On.Inbox, cmp.Or(string(row.ID), "none"))}
 	}
-	return b.TryWhen(&about)
+	return b.EvaluateCondition(&about)
 }
 
-func (q RuleTrial) facts(s *store.State) store.Facts {
+func (q RuleTrial) facts(s *store.State) store.ConditionContext {
 	about := triggerFiring{conversation: q.Conversation, contact: q.Contact}.facts(s)
 	about.Form = q.Form
 	if inbox, ok := s.Inboxes.Get(q.Inbox); ok && about.Conversation == nil {
@@ -67,11 +67,11 @@ func (q RuleTrial) facts(s *store.State) store.Facts {
 	return about
 }
 
-// StepPlace returns the outline number of a step, such as "2.1" for the first step nested in the
+// StepOutlineNumber returns the outline number of a step, such as "2.1" for the first step nested in the
 // second. n is the step's index in the program, as stored in runs and events. place is "" if n
 // is past the last step. kept is false if the published version is no longer stored.
-func StepPlace(s *store.State, rule store.RuleHandle, edition uint64, n uint16) (place string, kept bool) {
-	row, kept := s.Editions.Get(store.EditionKey{Rule: rule, Edition: edition})
+func StepOutlineNumber(s *store.State, rule store.RuleHandle, edition uint64, n uint16) (place string, kept bool) {
+	row, kept := s.Editions.Get(store.RuleVersionKey{Rule: rule, Version: edition})
 	if !kept {
 		return "", false
 	}
@@ -83,15 +83,15 @@ func StepPlace(s *store.State, rule store.RuleHandle, edition uint64, n uint16) 
 func outlineNumber(steps []store.Step, n int, above string, first int) string {
 	for i := range steps {
 		size, number := steps[i].Size(), above+strconv.Itoa(first+i)
-		switch then, otherwise := steps[i].Nested(); {
+		switch then, otherwise := steps[i].NestedSteps(); {
 		case n == 0:
 			return number
 		case n >= size:
 			n -= size
-		case n <= store.SizeOf(then):
+		case n <= store.CountSteps(then):
 			return outlineNumber(then, n-1, number+".", 1)
 		default:
-			return outlineNumber(otherwise, n-1-store.SizeOf(then), number+".", 1+len(then))
+			return outlineNumber(otherwise, n-1-store.CountSteps(then), number+".", 1+len(then))
 		}
 	}
 	return ""

@@ -22,14 +22,14 @@ const (
 	OutcomeEnded           = "ended"               // by a person, because its contact was erased, or because its publisher lost access
 )
 
-// An ruleExecution is the in-memory state of a run while it executes steps, until it waits or ends.
+// A ruleExecution is the in-memory state of a run while it executes steps, until it waits or ends.
 type ruleExecution struct {
-	run       store.Run
+	run       store.RuleRun
 	rule      store.Rule
-	principal string         // principal who triggered the run
-	trigger   triggerFiring  // the firing; only partly set after a wait
-	missed    []store.Missed // rules evaluated before this one; empty after a wait
-	program   store.Program
+	principal string                // principal who triggered the run
+	trigger   triggerFiring         // the firing; only partly set after a wait
+	missed    []store.UnmatchedRule // rules evaluated before this one; empty after a wait
+	program   store.RuleProgram
 
 	nextStep      int            // the next step
 	currentStep   int            // the current step
@@ -37,29 +37,29 @@ type ruleExecution struct {
 	failedStep    int            // the first step that failed; -1: none
 	failureReason string         // the outcome to report for that failure
 	outcome       string         // the run ends with this outcome
-	pending       *store.Pending // the run waits for this
+	pending       *store.RunWait // the run waits for this
 }
 
 // newExecution starts a run of the rule's current published version.
 func (tx *Tx) newExecution(rule store.Rule, f triggerFiring) *ruleExecution {
 	exec := &ruleExecution{
-		run: store.Run{
-			Handle: store.RunHandle(tx.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: f.conversation,
-			BegunSeq: cmp.Or(f.begunSeq, tx.Seq), Because: f.event, Depth: f.depth, Form: f.form, Agent: f.agent, OfForm: f.ofForm,
+		run: store.RuleRun{
+			Handle: store.RunHandle(tx.NewHandle()), Rule: rule.Handle, Version: rule.Version, Conversation: f.conversation,
+			StartedSeq: cmp.Or(f.begunSeq, tx.Seq), Trigger: f.event, Depth: f.depth, Form: f.form, Agent: f.agent, FromForm: f.ofForm,
 		},
-		rule: rule, program: store.NewProgram(rule.Live.Steps), trigger: f, failedStep: -1,
+		rule: rule, program: store.NewRuleProgram(rule.Live.Steps), trigger: f, failedStep: -1,
 	}
 	if f.ofForm {
 		exec.run.FormInbox = f.inbox
 	}
 	if f.conversation == 0 {
 		row, _ := tx.Contacts.Get(f.contact)
-		exec.run.Contact = store.SurvivorOf(tx.State, row).Handle
+		exec.run.Contact = store.MergeSurvivor(tx.State, row).Handle
 	}
 	return exec
 }
 
-// An stepAction performs a step, and must reject before it changes anything. After a Rejection, the
+// A stepAction performs a step, and must reject before it changes anything. After a Rejection, the
 // step is skipped and reported in the run's outcome.
 type stepAction func(tx *Tx, exec *ruleExecution, in store.Instruction) error
 
@@ -185,11 +185,11 @@ func (exec *ruleExecution) conversation(tx *Tx) (store.Conversation, bool) {
 // contact returns the run's current contact, or false if it was erased.
 func (exec *ruleExecution) contact(tx *Tx) (store.Contact, bool) {
 	if c, ok := exec.conversation(tx); ok {
-		contact := store.CustomerOf(tx.State, c)
+		contact := store.ContactOf(tx.State, c)
 		return contact, contact.ErasedMs == 0
 	}
 	row, ok := tx.Contacts.Get(exec.run.Contact)
-	row = store.SurvivorOf(tx.State, row)
+	row = store.MergeSurvivor(tx.State, row)
 	return row, ok && row.ErasedMs == 0
 }
 
@@ -212,32 +212,32 @@ func (exec *ruleExecution) suspend(tx *Tx) {
 	}
 	c, about := exec.conversation(tx)
 	exec.run.Pending = *exec.pending
-	exec.run.Pending.Left = about && c.LeftToRule()
+	exec.run.Pending.Left = about && c.AwaitsRule()
 	exec.run.Pending.SinceSeq = tx.Seq
 	exec.run.At, exec.run.By = uint16(exec.nextStep), exec.principal
 	tx.Runs.Put(exec.run)
 	if exec.run.Pending.DueMs > 0 {
 		tx.Timers.Put(exec.run.Timer())
 	}
-	exec.emitRunEvent(tx, store.RuleWaits, store.Telling{UntilMs: exec.run.Pending.DueMs, Ruling: store.Ruling{Step: exec.run.At}})
+	exec.emitRunEvent(tx, store.RuleWaits, store.EventDetails{UntilMs: exec.run.Pending.DueMs, RuleDetails: store.RuleDetails{Step: exec.run.At}})
 }
 
 // end records the outcome of a run. The run must not be in the Runs table.
 func (exec *ruleExecution) end(tx *Tx, outcome string) {
-	exec.emitRunEvent(tx, store.RuleRan, store.Telling{Ruling: store.Ruling{Step: uint16(exec.currentStep), Outcome: outcome}})
-	tx.deleteVersionIfUnused(exec.run.Rule, exec.run.Edition)
+	exec.emitRunEvent(tx, store.RuleRan, store.EventDetails{RuleDetails: store.RuleDetails{Step: uint16(exec.currentStep), Outcome: outcome}})
+	tx.deleteVersionIfUnused(exec.run.Rule, exec.run.Version)
 }
 
 // emitRunEvent emits an event about the run itself. Steps emit their own events.
-func (exec *ruleExecution) emitRunEvent(tx *Tx, event store.Event, telling store.Telling) {
+func (exec *ruleExecution) emitRunEvent(tx *Tx, event store.EventType, telling store.EventDetails) {
 	tx.resetCommandState()
-	telling.Rule, telling.Edition, telling.Run = exec.run.Rule, exec.run.Edition, exec.run.Handle
+	telling.Rule, telling.Version, telling.Run = exec.run.Rule, exec.run.Version, exec.run.Handle
 	if c, ok := exec.conversation(tx); ok {
-		tx.emit(store.Record{Event: event, Telling: telling}, &c)
+		tx.emit(store.Record{Event: event, EventDetails: telling}, &c)
 		tx.Conversations.Put(c)
 		return
 	}
-	tx.emit(store.Record{Event: event, Contact: exec.run.Contact, Telling: telling}, nil)
+	tx.emit(store.Record{Event: event, Contact: exec.run.Contact, EventDetails: telling}, nil)
 }
 
 // MaxRounds limits consecutive snoozes by rules. Waking can trigger a rule that snoozes again,
@@ -255,16 +255,16 @@ func (tx *Tx) trackManualDecision(rec *store.Record, c *store.Conversation) {
 	switch {
 	case rec.Decision != nil:
 		if isDecidedByPerson(tx.State, *rec) {
-			c.WilledSeq = rec.Seq
+			c.ManualSeq = rec.Seq
 		}
 		return
 	case rec.Event == store.ConversationSnoozed, rec.Event == store.ConversationIsClosed, rec.Event == store.ConversationReopened:
-		if isPerson(tx.State, rec.Actor) || tx.Semantics >= 2 && rec.Event == store.ConversationSnoozed && isExternalPrincipal(rec.Actor) {
-			c.WilledSeq = rec.Seq
+		if isPerson(tx.State, rec.Actor) || tx.FeatureLevel >= 2 && rec.Event == store.ConversationSnoozed && isExternalPrincipal(rec.Actor) {
+			c.ManualSeq = rec.Seq
 		}
 	case rec.Event == store.ConversationPrioritized:
 		if isPerson(tx.State, rec.Actor) {
-			c.RankedSeq = rec.Seq
+			c.PrioritizedSeq = rec.Seq
 		}
 	default:
 	}
@@ -289,7 +289,7 @@ func (exec *ruleExecution) isOverruled(tx *Tx) bool {
 			return true
 		}
 	}
-	return c.WilledSeq > exec.run.BegunSeq
+	return c.ManualSeq > exec.run.StartedSeq
 }
 
 // updateResultAfterRules updates a command's result after rules have run. It reports the newest
@@ -297,13 +297,13 @@ func (exec *ruleExecution) isOverruled(tx *Tx) bool {
 func (tx *Tx) updateResultAfterRules(r *store.Result) {
 	decided := tx.rules.lastDecision
 	tx.rules.lastDecision = store.RecordID{}
-	switch r.Subject.Noun {
-	case store.NounConversation:
+	switch r.Subject.Kind {
+	case store.ResourceConversation:
 		row, ok := tx.Conversations.Get(store.ConversationHandle(r.Subject.Handle))
 		if newest := tx.LastDecision(row); ok && !newest.IsZero() {
 			r.Decision = newest
 		}
-	case store.NounContact:
+	case store.ResourceContact:
 		if !decided.IsZero() {
 			r.Decision = decided
 		}

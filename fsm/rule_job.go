@@ -8,18 +8,18 @@ import (
 
 // startPresenceTriggerJob starts the job that fires presence_changed for an agent's conversations.
 func (tx *Tx) startPresenceTriggerJob(rec *store.Record) {
-	if tx.Rules.Answer(store.OnPresence) {
-		tx.startJob(store.Chore{Kind: store.ChoreRule, Agent: rec.Agent, Because: rec.Event,
-			OfRule: store.OfRule{On: store.OnPresence, Word: rec.Status.String()}})
+	if tx.Rules.HasTrigger(store.OnPresence) {
+		tx.startJob(store.Job{Kind: store.JobRule, Agent: rec.Agent, Trigger: rec.Event,
+			RuleJobParams: store.RuleJobParams{On: store.OnPresence, Word: rec.Status.String()}})
 	}
 }
 
 // startShiftEndTriggerJob starts the job that fires shift_ended for an agent's conversations. Call
 // it for each agent who was on the shift and is now on none.
 func (tx *Tx) startShiftEndTriggerJob(schedule store.ScheduleHandle, shift string, agent store.AgentHandle) {
-	if tx.Rules.Answer(store.OnShiftEnded) {
-		tx.startJob(store.Chore{Kind: store.ChoreRule, Agent: agent, Because: store.ShiftEnded,
-			OfRule: store.OfRule{On: store.OnShiftEnded, Schedule: schedule, Word: shift}})
+	if tx.Rules.HasTrigger(store.OnShiftEnded) {
+		tx.startJob(store.Job{Kind: store.JobRule, Agent: agent, Trigger: store.ShiftEnded,
+			RuleJobParams: store.RuleJobParams{On: store.OnShiftEnded, Schedule: schedule, Word: shift}})
 	}
 }
 
@@ -32,15 +32,15 @@ func (tx *Tx) startScheduleTriggerJobs(schedule store.ScheduleHandle, opens bool
 		on, waits, trigger = store.OnScheduleOpened, store.PendingOpened, store.ScheduleOpened
 	}
 	tx.startResumeRunsJob(schedule, waits, trigger)
-	for rule := range tx.Rules.On(on) {
-		if handle, ok := store.ScheduleNamed(tx.State, rule.Live.On.Schedule); !ok || handle != schedule {
+	for rule := range tx.Rules.PublishedFor(on) {
+		if handle, ok := store.ScheduleHandleByID(tx.State, rule.Live.On.Schedule); !ok || handle != schedule {
 			continue
 		}
-		of := store.OfRule{On: on, Schedule: schedule}
+		of := store.RuleJobParams{On: on, Schedule: schedule}
 		if team, ok := tx.Teams.ByID(rule.Live.On.Team); ok {
-			tx.startJob(store.Chore{Kind: store.ChoreRule, Team: team.Handle, Because: trigger, OfRule: of})
+			tx.startJob(store.Job{Kind: store.JobRule, Team: team.Handle, Trigger: trigger, RuleJobParams: of})
 		} else if inbox, ok := tx.Inboxes.ByID(rule.Live.On.Inbox); ok {
-			tx.startJob(store.Chore{Kind: store.ChoreRule, Because: trigger, OfRule: of, OfContact: store.OfContact{Inbox: inbox.Handle}})
+			tx.startJob(store.Job{Kind: store.JobRule, Trigger: trigger, RuleJobParams: of, Inbox: inbox.Handle})
 		}
 	}
 }
@@ -53,16 +53,16 @@ func (tx *Tx) resumeRunsOfDeletedSchedule(schedule store.ScheduleHandle) {
 }
 
 // startResumeRunsJob starts the job that resumes the runs waiting for a schedule, if there are any.
-func (tx *Tx) startResumeRunsJob(schedule store.ScheduleHandle, waits store.PendingFor, trigger store.Event) {
+func (tx *Tx) startResumeRunsJob(schedule store.ScheduleHandle, waits store.RunWaitKind, trigger store.EventType) {
 	if key, ok := tx.Runs.Pending.Next(store.PendingRunKey{Waits: waits, Schedule: schedule}); ok && key.Waits == waits && key.Schedule == schedule {
-		tx.startJob(store.Chore{Kind: store.ChoreRule, Because: trigger, OfRule: store.OfRule{Schedule: schedule, Waits: waits, Seq: tx.Seq}})
+		tx.startJob(store.Job{Kind: store.JobRule, Trigger: trigger, RuleJobParams: store.RuleJobParams{Schedule: schedule, Waits: waits, Seq: tx.Seq}})
 	}
 }
 
 // stepRuleJob performs one step of ChoreRule: it fires the trigger for the next open conversation, or
 // resumes the next waiting run. It then stores the job's progress, or deletes the finished job.
-func (tx *Tx) stepRuleJob(c store.Chore) {
-	next, found := c.NextOfRule(tx.State)
+func (tx *Tx) stepRuleJob(c store.Job) {
+	next, found := c.NextRuleTarget(tx.State)
 	if !found {
 		tx.Chores.Delete(c)
 		return
@@ -80,20 +80,20 @@ func (tx *Tx) stepRuleJob(c store.Chore) {
 		tx.rules.firings = append(tx.rules.firings, triggerFiring{run: store.RunHandle(next), conditionMet: true})
 	} else if row, ok := tx.Conversations.Get(store.ConversationHandle(next)); ok && shouldJobFire(tx.State, c, row) {
 		tx.queueFiring(triggerFiring{triggerName: c.On, conversation: row.Handle, contact: row.Contact, agent: c.Agent, schedule: c.Schedule, value: c.Word,
-			firingCause: firingCause{event: c.Because}})
+			firingCause: firingCause{event: c.Trigger}})
 	}
 	tx.runRules()
 }
 
 // shouldJobFire reports whether the job should fire for a conversation. An inbox's job skips
 // conversations that their team's job covers.
-func shouldJobFire(s *store.State, c store.Chore, row store.Conversation) bool {
+func shouldJobFire(s *store.State, c store.Job, row store.Conversation) bool {
 	if c.Inbox == 0 {
 		return true
 	}
 	team, _ := s.Teams.Get(row.Assignment.Team)
-	for rule := range s.Rules.On(c.On) {
-		if handle, ok := store.ScheduleNamed(s, rule.Live.On.Schedule); ok && handle == c.Schedule && rule.Live.On.Team == team.ID && team.ID != "" {
+	for rule := range s.Rules.PublishedFor(c.On) {
+		if handle, ok := store.ScheduleHandleByID(s, rule.Live.On.Schedule); ok && handle == c.Schedule && rule.Live.On.Team == team.ID && team.ID != "" {
 			return false
 		}
 	}
@@ -103,22 +103,22 @@ func shouldJobFire(s *store.State, c store.Chore, row store.Conversation) bool {
 // fireScheduleTriggers fires the triggers and resumes the runs for a schedule's transition from was
 // to row.
 func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
-	wasOpen, open := was.Ahead.On&1 == 1, row.Ahead.On&1 == 1
+	wasOpen, open := was.Horizon.On&1 == 1, row.Horizon.On&1 == 1
 	if wasOpen != open {
 		tx.startScheduleTriggerJobs(row.Handle, open)
 	}
 	tx.markStaleOffers()
 	tx.serveQueuesOnShiftStart(was, row)
-	if !tx.Rules.Answer(store.OnShiftEnded) {
+	if !tx.Rules.HasTrigger(store.OnShiftEnded) {
 		return
 	}
-	on := row.Told()
+	on := row.AnnouncedShiftNames()
 	for i, shift := range was.Hours.Shifts {
-		if was.Ahead.On>>(1+i)&1 == 0 || slices.Contains(on, shift.Name) && !tx.shiftChangedAgents(was, row, shift.Name) {
+		if was.Horizon.On>>(1+i)&1 == 0 || slices.Contains(on, shift.Name) && !tx.shiftChangedAgents(was, row, shift.Name) {
 			continue
 		}
-		for _, agent := range was.ToldDuty(i).Agents.Expand(tx.State) {
-			if !store.OnShift(tx.State, row.Handle, agent.Handle) {
+		for _, agent := range was.AnnouncedShift(i).Agents.Expand(tx.State) {
+			if !store.IsOnShift(tx.State, row.Handle, agent.Handle) {
 				tx.startShiftEndTriggerJob(row.Handle, shift.Name, agent.Handle)
 			}
 		}
@@ -129,8 +129,8 @@ func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
 // starts.
 func (tx *Tx) serveQueuesOnShiftStart(was, row store.Schedule) {
 	changes := func(s store.ShiftRow) bool { return tx.shiftChangedAgents(was, row, s.Name) }
-	edited := tx.Semantics >= shiftEditsSince && was.Revision != row.Revision // a new shift can have the bit of an old one
-	if edited && row.Ahead.On>>1 != 0 || row.Ahead.On>>1&^(was.Ahead.On>>1) != 0 || slices.ContainsFunc(row.Hours.Shifts, changes) {
+	edited := tx.FeatureLevel >= shiftEditsSince && was.Revision != row.Revision // a new shift can have the bit of an old one
+	if edited && row.Horizon.On>>1 != 0 || row.Horizon.On>>1&^(was.Horizon.On>>1) != 0 || slices.ContainsFunc(row.Hours.Shifts, changes) {
 		tx.serveQueuesWithOverrides()
 	}
 }

@@ -67,8 +67,8 @@ func TestNoReplyTimersAreSetInBatches(t *testing.T) {
 		t.Fatalf("%d timers are set, want one of each of %d who wait", n, many)
 	}
 	for c := range h.state.Conversations.All() {
-		if c.Talk.DueMs != c.Talk.SinceMs+60_000 {
-			t.Fatalf("%s is due %d ms behind its message, want when the shorter wait is over", c.ID, c.Talk.DueMs-c.Talk.SinceMs)
+		if c.Messages.DueMs != c.Messages.SinceMs+60_000 {
+			t.Fatalf("%s is due %d ms behind its message, want when the shorter wait is over", c.ID, c.Messages.DueMs-c.Messages.SinceMs)
 		}
 	}
 }
@@ -108,8 +108,8 @@ func TestRunsOfARemovedRuleEnd(t *testing.T) {
 		c := h.conversation(last)
 		c.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: h.nowMs}
 		h.state.Conversations.Put(c)
-		run := store.Run{Handle: store.RunHandle(h.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: c.Handle,
-			Pending: store.Pending{For: store.PendingTime, Left: true, DueMs: h.nowMs + 60_000}}
+		run := store.RuleRun{Handle: store.RunHandle(h.state.NewHandle()), Rule: rule.Handle, Version: rule.Version, Conversation: c.Handle,
+			Pending: store.RunWait{For: store.PendingTime, Left: true, DueMs: h.nowMs + 60_000}}
 		h.state.Runs.Put(run)
 		h.state.Timers.Put(run.Timer())
 	}
@@ -132,7 +132,7 @@ func TestRunsOfARemovedRuleEnd(t *testing.T) {
 	if h.state.Runs.Len() != 1 || h.state.Chores.Len() != 0 || h.state.Timers.Len() == 0 {
 		t.Errorf("%d runs wait and %d chores are there, want the run of the new rule alone", h.state.Runs.Len(), h.state.Chores.Len())
 	}
-	if c := h.conversation("x0"); c.LeftToRule() || c.Assignment.State != store.StateAssigned {
+	if c := h.conversation("x0"); c.AwaitsRule() || c.Assignment.State != store.StateAssigned {
 		t.Errorf("what was left to a run of the rule: %+v", c.Assignment)
 	}
 }

@@ -86,7 +86,7 @@ func TestRunsThatWaitAreBounded(t *testing.T) {
 		t.Errorf("a second run beside one that waits: %v, %d wait", got, h.state.Runs.Len())
 	}
 	for h.state.Runs.Len() < MaxRuns {
-		h.state.Runs.Put(store.Run{Handle: store.RunHandle(h.state.Mint()), Rule: rule.Handle, Edition: rule.Edition, Conversation: 1 << 40})
+		h.state.Runs.Put(store.RuleRun{Handle: store.RunHandle(h.state.NewHandle()), Rule: rule.Handle, Version: rule.Version, Conversation: 1 << 40})
 	}
 	h.mustApply(OpenConversation{ID: "d", Inbox: "i", Contact: "p"}, PutTag{"d", "x"})
 	if got := h.runOutcomes(); got[OutcomeTooManyRuns] != 1 || h.state.Runs.Len() != MaxRuns {
@@ -145,7 +145,7 @@ func TestStepsOfAnEntryAreBounded(t *testing.T) {
 func TestRuleThatTriggersItself(t *testing.T) {
 	for featureLevel, want := range map[uint32]int{3: 2, 4: 1} {
 		h := newRuleHarness(t)
-		h.state.Semantics = featureLevel
+		h.state.FeatureLevel = featureLevel
 		h.mustApply(PutPresence{Agent: "a", Status: "away"})
 		publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{
 			{AddTag: &store.TagStep{Tag: "seen"}}, {Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}},
@@ -162,7 +162,7 @@ func TestRuleThatTriggersItself(t *testing.T) {
 func TestTwoTagsBeginOneRun(t *testing.T) {
 	for featureLevel, want := range map[uint32]int{1: 2, 4: 1} {
 		h := newRuleHarness(t)
-		h.state.Semantics = featureLevel
+		h.state.FeatureLevel = featureLevel
 		h.mustApply(PutPresence{Agent: "a", Status: "away"})
 		publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "t"}}, {Wait: &store.WaitStep{Seconds: 3600}}}})
 		h.mustApply(PutContact{ID: "lead", Name: "L", Tags: []string{"x", "y"}})
@@ -225,7 +225,7 @@ func TestRuleFormLimits(t *testing.T) {
 	} {
 		var r *store.Rejection
 		got := ""
-		if errors.As(c.command.Check(), &r) {
+		if errors.As(c.command.Validate(), &r) {
 			if i := slices.IndexFunc(r.Fields, func(f store.FieldError) bool { return f.Pointer == c.pointer }); i >= 0 {
 				got = r.Fields[i].Code
 			}
@@ -242,7 +242,7 @@ func TestRuleVersionsInUseAreKept(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(ruleWithID("r"), PublishRule{"r"})
 	row, _ := h.state.Rules.ByID("r")
-	h.state.Runs.Put(store.Run{Handle: 1, Rule: row.Handle, Edition: row.Edition})
+	h.state.Runs.Put(store.RuleRun{Handle: 1, Rule: row.Handle, Version: row.Version})
 	next := ruleWithID("r")
 	next.Steps = append(next.Steps, store.Step{Reopen: &store.PlainStep{}})
 	h.mustApply(next, PublishRule{"r"})
@@ -251,13 +251,13 @@ func TestRuleVersionsInUseAreKept(t *testing.T) {
 	}
 	h.state.Runs.Delete(1)
 	tx := &Tx{State: h.state}
-	tx.deleteVersionIfUnused(row.Handle, row.Edition)
+	tx.deleteVersionIfUnused(row.Handle, row.Version)
 	now, _ := h.state.Rules.ByID("r")
-	tx.deleteVersionIfUnused(row.Handle, now.Edition)
-	if _, kept := h.state.Editions.Get(store.EditionKey{Rule: row.Handle, Edition: now.Edition}); !kept || h.state.Editions.Len() != 1 {
+	tx.deleteVersionIfUnused(row.Handle, now.Version)
+	if _, kept := h.state.Editions.Get(store.RuleVersionKey{Rule: row.Handle, Version: now.Version}); !kept || h.state.Editions.Len() != 1 {
 		t.Fatalf("%d editions are kept, want only the one in force", h.state.Editions.Len())
 	}
-	h.state.Runs.Put(store.Run{Handle: 2, Rule: row.Handle, Edition: now.Edition})
+	h.state.Runs.Put(store.RuleRun{Handle: 2, Rule: row.Handle, Version: now.Version})
 	h.mustApply(DeleteRule{"r"})
 	if h.state.Editions.Len() != 0 || h.state.Runs.Len() != 0 {
 		t.Errorf("%d editions and %d runs of a rule that was deleted", h.state.Editions.Len(), h.state.Runs.Len())
@@ -266,7 +266,7 @@ func TestRuleVersionsInUseAreKept(t *testing.T) {
 
 // runUntilRunEnds lets time pass until a run has ended, or 2,000 timers have fired, and
 // returns how often an event was told and the outcome of the run.
-func (h *harness) runUntilRunEnds(event store.Event) (notified int, outcome string) {
+func (h *harness) runUntilRunEnds(event store.EventType) (notified int, outcome string) {
 	h.t.Helper()
 	for range 2000 {
 		for _, rec := range h.lastRecords() {
@@ -301,7 +301,7 @@ func TestRuleRoundsAreLimited(t *testing.T) {
 		if notified, outcome := h.runUntilRunEnds(store.ConversationSnoozed); notified != MaxRounds || outcome != OutcomeTooManyRounds {
 			t.Fatalf("it was put aside %d times, and ended with %q; want %d times and %s", notified, outcome, MaxRounds, OutcomeTooManyRounds)
 		}
-		if now := h.conversation("c1"); now.Status != store.StatusOpen || now.LeftToRule() {
+		if now := h.conversation("c1"); now.Status != store.StatusOpen || now.AwaitsRule() {
 			t.Fatalf("%+v, want it routed the usual way", now.Assignment)
 		}
 		h.mustApply(CloseConversation{"c1"})
@@ -329,8 +329,8 @@ func TestRunsWaitingAfterScheduleTransition(t *testing.T) {
 	h.mustApply(ruleWithID("r"), PublishRule{"r"})
 	rule, _ := h.state.Rules.ByID("r")
 	wait := func(handle store.RunHandle, since uint64) {
-		h.state.Runs.Put(store.Run{Handle: handle, Rule: rule.Handle, Edition: rule.Edition,
-			Pending: store.Pending{For: store.PendingOpened, Schedule: 7, SinceSeq: since}})
+		h.state.Runs.Put(store.RuleRun{Handle: handle, Rule: rule.Handle, Version: rule.Version,
+			Pending: store.RunWait{For: store.PendingOpened, Schedule: 7, SinceSeq: since}})
 	}
 	wait(1, h.state.Seq)
 	tx := &Tx{State: h.state, steps: StepsPerEntry}

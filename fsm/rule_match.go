@@ -19,9 +19,9 @@ type triggerFiring struct {
 	conditionMet bool            // the awaited condition was met
 }
 
-// An firingCause is the cause of a firing.
+// A firingCause is the cause of a firing.
 type firingCause struct {
-	event    store.Event       // the event that caused it
+	event    store.EventType   // the event that caused it
 	depth    uint8             // number of rules in the chain that led to it
 	begunSeq uint64            // Seq at which that chain started, or 0; later decisions by people are not overridden
 	form     string            // the submitted form
@@ -36,39 +36,39 @@ const MaxMissed = 16
 
 // matchRule returns the first rule that matches a firing, and the earlier rules whose conditions
 // failed.
-func matchRule(s *store.State, f triggerFiring) (rule store.Rule, missed []store.Missed, ok bool) {
+func matchRule(s *store.State, f triggerFiring) (rule store.Rule, missed []store.UnmatchedRule, ok bool) {
 	return matchRuleWithFacts(s, f, f.facts(s))
 }
 
 // matchRuleWithFacts is matchRule for a caller that already has the facts.
-func matchRuleWithFacts(s *store.State, f triggerFiring, about store.Facts) (rule store.Rule, missed []store.Missed, ok bool) {
-	for row := range s.Rules.On(f.triggerName) {
+func matchRuleWithFacts(s *store.State, f triggerFiring, about store.ConditionContext) (rule store.Rule, missed []store.UnmatchedRule, ok bool) {
+	for row := range s.Rules.PublishedFor(f.triggerName) {
 		if !triggerMatches(row.Live.On, s, f, about.Conversation) || f.rule != 0 && f.rule != row.Handle || f.Seconds != 0 && (f.Seconds != row.Live.On.ForSeconds || f.Clock != row.Live.On.Clock(s)) {
 			continue
 		}
-		if !publisherSees(s, row.Handle, row.Edition, about.Conversation) {
+		if !publisherSees(s, row.Handle, row.Version, about.Conversation) {
 			continue
 		}
-		if row.Live.When.Met(&about) {
+		if row.Live.When.IsMet(&about) {
 			return row, missed, true
 		}
 		if len(missed) < MaxMissed {
-			missed = append(missed, store.Missed{Rule: row.Handle, Failed: string(row.Live.When.Failed(&about, nil))})
+			missed = append(missed, store.UnmatchedRule{Rule: row.Handle, Failed: string(row.Live.When.AppendFailedPointer(&about, nil))})
 		}
 	}
 	return store.Rule{}, missed, false
 }
 
-func (f triggerFiring) facts(s *store.State) store.Facts {
-	about := store.Facts{State: s, Agent: f.agent, Form: f.form}
+func (f triggerFiring) facts(s *store.State) store.ConditionContext {
+	about := store.ConditionContext{State: s, Agent: f.agent, Form: f.form}
 	if f.ofForm && f.conversation == 0 {
 		f.conversation = newestUnclosedOf(s, f.contact) // conditions may read what steps must not change
 	}
 	if c, ok := s.Conversations.Get(f.conversation); ok {
 		about.Conversation = &c
-		about.Contact = store.CustomerOf(s, c)
+		about.Contact = store.ContactOf(s, c)
 	} else if row, ok := s.Contacts.Get(f.contact); ok {
-		about.Contact = store.SurvivorOf(s, row)
+		about.Contact = store.MergeSurvivor(s, row)
 	}
 	return about
 }
@@ -94,7 +94,7 @@ func firstMissedFilter(t store.Trigger, s *store.State, f triggerFiring, c *stor
 		return "shift"
 	}
 	if t.Schedule != "" {
-		if schedule, ok := store.ScheduleNamed(s, t.Schedule); !ok || schedule != f.schedule {
+		if schedule, ok := store.ScheduleHandleByID(s, t.Schedule); !ok || schedule != f.schedule {
 			return "schedule"
 		}
 	}
@@ -108,5 +108,5 @@ func firstMissedFilter(t store.Trigger, s *store.State, f triggerFiring, c *stor
 	if t.Inbox == "" && t.Team == "" && t.ForSeconds == 0 {
 		return ""
 	}
-	return t.MissedBy(s, c, c != nil)
+	return t.UnmatchedFilter(s, c, c != nil)
 }

@@ -10,9 +10,9 @@ import (
 // updateNoReplyTimer sets the timer for the next rule with one of WaitTriggers, or stops it. It
 // must be called before storing c whenever the start of the wait or c's status changes.
 func (tx *Tx) updateNoReplyTimer(c *store.Conversation) {
-	p := &c.Talk.ReplyWait
+	p := &c.Messages.ReplyWait
 	due := int64(0)
-	if (p.SinceMs != 0 || c.Talk.OutboundMs != 0) && c.Status == store.StatusOpen {
+	if (p.SinceMs != 0 || c.Messages.OutboundMs != 0) && c.Status == store.StatusOpen {
 		if end, ok := nextReplyDeadline(tx.State, c); ok {
 			due = end.DueMs
 		}
@@ -29,23 +29,23 @@ func (tx *Tx) updateNoReplyTimer(c *store.Conversation) {
 }
 
 func noReplyTimer(c *store.Conversation) store.Timer {
-	return store.Timer{DueMs: c.Talk.DueMs, Kind: store.TimerNoReply, Ref: uint64(c.Handle)}
+	return store.Timer{DueMs: c.Messages.DueMs, Kind: store.TimerNoReply, Ref: uint64(c.Handle)}
 }
 
 // nextReplyDeadline returns the earliest deadline of a published rule that has not been triggered in
 // c's current wait.
 func nextReplyDeadline(s *store.State, c *store.Conversation) (end store.ReplyDeadline, ok bool) {
-	on, sinceMs := store.WaitOf(c)
+	on, sinceMs := store.CurrentWait(c)
 	if s.Rules.Live.Len() == 0 || sinceMs == 0 {
 		return end, false
 	}
-	p := &c.Talk.ReplyWait
-	for rule := range s.Rules.On(on) {
+	p := &c.Messages.ReplyWait
+	for rule := range s.Rules.PublishedFor(on) {
 		one := store.ReplyDeadline{Clock: rule.Live.On.Clock(s), Seconds: rule.Live.On.ForSeconds}
-		if one.Seconds <= p.AskedOn(one.Clock) {
+		if one.Seconds <= p.TriggeredOn(one.Clock) {
 			continue
 		}
-		one.DueMs = store.PassedBy(s, c, one.Clock, sinceMs, int64(one.Seconds)*1000)
+		one.DueMs = store.DeadlineOnClock(s, c, one.Clock, sinceMs, int64(one.Seconds)*1000)
 		if !ok || cmp.Or(cmp.Compare(one.DueMs, end.DueMs), cmp.Compare(one.Seconds, end.Seconds), cmp.Compare(one.Clock, end.Clock)) < 0 {
 			end, ok = one, true
 		}
@@ -60,14 +60,14 @@ func (tx *Tx) fireNoReplyTriggers(handle store.ConversationHandle) {
 	if !ok {
 		return
 	}
-	c.Talk.DueMs = 0 // the timer has fired
-	on, _ := store.WaitOf(&c)
+	c.Messages.DueMs = 0 // the timer has fired
+	on, _ := store.CurrentWait(&c)
 	for c.Status == store.StatusOpen {
 		end, more := nextReplyDeadline(tx.State, &c)
 		if !more || end.DueMs > tx.NowMs {
 			break
 		}
-		c.Talk.Ask(end)
+		c.Messages.MarkTriggered(end)
 		tx.queueFiring(triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact, ReplyDeadline: end})
 	}
 	tx.updateNoReplyTimer(&c)
@@ -80,13 +80,13 @@ func (tx *Tx) fireNoReplyTriggers(handle store.ConversationHandle) {
 // wait.
 func (tx *Tx) startReplyTimersJob(row, old store.Rule) {
 	if now := row.ReplyTimeout(); now != 0 && (now != old.ReplyTimeout() || row.Live.On.Hours != old.Live.On.Hours || row.Live.On.On != old.Live.On.On) {
-		tx.startJob(store.Chore{Kind: store.ChoreReplyTimers, Because: store.RuleIsPublished})
+		tx.startJob(store.Job{Kind: store.JobReplyTimers, Trigger: store.RuleIsPublished})
 	}
 }
 
 // stepReplyTimersJob runs one step of ChoreReplyTimers, inbox by inbox. It ends early if no no-reply
 // rule is published any longer.
-func (tx *Tx) stepReplyTimersJob(c store.Chore) {
+func (tx *Tx) stepReplyTimersJob(c store.Job) {
 	inbox, handle, found := nextAwaitingReply(tx.State, c.Inbox, c.Resume)
 	if !found {
 		tx.Chores.Delete(c)
@@ -98,19 +98,19 @@ func (tx *Tx) stepReplyTimersJob(c store.Chore) {
 	c.Inbox, c.Resume = inbox, handle+1
 	tx.Chores.Put(c)
 	row, _ := tx.Conversations.Get(handle)
-	due := row.Talk.DueMs
-	if tx.updateNoReplyTimer(&row); row.Talk.DueMs != due {
+	due := row.Messages.DueMs
+	if tx.updateNoReplyTimer(&row); row.Messages.DueMs != due {
 		tx.Conversations.Put(row)
 	}
 }
 
 // nextAwaitingReply returns the job's next open conversation and its inbox.
 func nextAwaitingReply(s *store.State, inbox store.InboxHandle, from store.ConversationHandle) (store.InboxHandle, store.ConversationHandle, bool) {
-	if !slices.ContainsFunc(store.WaitTriggers, s.Rules.Answer) {
+	if !slices.ContainsFunc(store.WaitTriggers, s.Rules.HasTrigger) {
 		return 0, 0, false
 	}
 	for ; ; from = 0 {
-		if next, ok := store.NextOpenOn(s.Conversations.ByInbox, uint32(inbox), from); ok {
+		if next, ok := store.NextOpenConversation(s.Conversations.ByInbox, uint32(inbox), from); ok {
 			return inbox, store.ConversationHandle(next), true
 		}
 		key, ok := s.Conversations.ByInbox.Next(store.PhaseKey{Owner: uint32(inbox) + 1})

@@ -37,26 +37,26 @@ type RollBackRule struct {
 }
 
 func checkRuleID(id store.RuleID) error {
-	var check store.Checker
-	check.ID("/id", string(id))
+	var check store.Validator
+	check.CheckID("/id", string(id))
 	return check.Err()
 }
 
-// Check implements Command.
-func (c PublishRule) Check() error { return checkRuleID(c.ID) }
+// Validate implements Command.
+func (c PublishRule) Validate() error { return checkRuleID(c.ID) }
 
-// Check implements Command.
-func (c PauseRule) Check() error { return checkRuleID(c.ID) }
+// Validate implements Command.
+func (c PauseRule) Validate() error { return checkRuleID(c.ID) }
 
-// Check implements Command.
-func (c ResumeRule) Check() error { return checkRuleID(c.ID) }
+// Validate implements Command.
+func (c ResumeRule) Validate() error { return checkRuleID(c.ID) }
 
-// Check implements Command.
-func (c RollBackRule) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c RollBackRule) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	if c.Revision == 0 {
-		check.Add("/revision", "required", "a revision is required; list them with GET /v1/rules/%s/revisions", store.ClipText(string(c.ID)))
+		check.Add("/revision", "required", "a revision is required; list them with GET /v1/rules/%s/revisions", store.TruncateText(string(c.ID)))
 	}
 	return check.Err()
 }
@@ -80,7 +80,7 @@ func (c PublishRule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	tx.setRulePublisher(row.Handle)
-	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c PauseRule) apply(tx *Tx) (store.Result, error) {
@@ -92,7 +92,7 @@ func (c PauseRule) apply(tx *Tx) (store.Result, error) {
 		row.State = store.RulePaused
 		tx.storeRule(row, store.RuleIsPaused)
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c ResumeRule) apply(tx *Tx) (store.Result, error) {
@@ -103,7 +103,7 @@ func (c ResumeRule) apply(tx *Tx) (store.Result, error) {
 	if err := tx.publishRule(row, *row.Live); err != nil {
 		return store.Result{}, err
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
@@ -111,13 +111,13 @@ func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, store.Reject(store.NotFound, "there is no rule %q", c.ID)
 	}
-	kept := slices.Collect(tx.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}))
+	kept := slices.Collect(tx.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}))
 	at := slices.IndexFunc(kept, func(r store.Revision) bool { return r.Revision == c.Revision })
 	if at < 0 {
 		return store.Result{}, store.Reject(store.UnknownRevision, "rule %q has no revision %d; %d revisions are retained, from %d to %d",
 			c.ID, c.Revision, len(kept), kept[0].Revision, kept[len(kept)-1].Revision)
 	}
-	then, err := store.RowOf[store.Rule](kept[at])
+	then, err := store.DecodeRevisionRow[store.Rule](kept[at])
 	if err != nil {
 		return store.Result{}, err
 	}
@@ -125,7 +125,7 @@ func (c RollBackRule) apply(tx *Tx) (store.Result, error) {
 	if err := tx.publishRule(row, then.Draft); err != nil {
 		return store.Result{}, err
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}}, nil
 }
 
 // findPublishedRule returns a rule, or a rejection if it has never been published.
@@ -143,13 +143,13 @@ func (tx *Tx) findPublishedRule(id store.RuleID) (store.Rule, error) {
 // publishRule publishes body. An unchanged body keeps its version number. A body with unknown
 // references is rejected.
 func (tx *Tx) publishRule(row store.Rule, body store.RuleBody) error {
-	if err := body.RefuseUnknown(tx.State); err != nil {
+	if err := body.RejectUnknown(tx.State); err != nil {
 		return err
 	}
-	before := row.Edition
+	before := row.Version
 	if row.Live == nil || !store.SameRow(*row.Live, body) {
-		row.Live, row.Edition = &body, tx.Seq
-		tx.Editions.Put(store.Edition{Rule: row.Handle, Edition: row.Edition, Body: body, Publisher: tx.publisherScope()})
+		row.Live, row.Version = &body, tx.Seq
+		tx.Editions.Put(store.RuleVersion{Rule: row.Handle, Version: row.Version, Body: body, Publisher: tx.publisherScope()})
 	}
 	row.State = store.RulePublished
 	if old, _ := tx.Rules.Get(row.Handle); store.SameRow(row, old) {
@@ -164,11 +164,11 @@ func (tx *Tx) publishRule(row store.Rule, body store.RuleBody) error {
 // still uses it. Call it after publishing another version and after ending a run.
 func (tx *Tx) deleteVersionIfUnused(rule store.RuleHandle, edition uint64) {
 	row, _ := tx.Rules.Get(rule)
-	if row.Edition == edition && !row.Removed {
+	if row.Version == edition && !row.Removed {
 		return
 	}
-	run, ok := tx.Runs.ByRule.Next(store.RuleRunKey{Rule: rule, Edition: edition})
-	if ok && run.Rule == rule && run.Edition == edition {
+	run, ok := tx.Runs.ByRule.Next(store.RuleRunKey{Rule: rule, Version: edition})
+	if ok && run.Rule == rule && run.Version == edition {
 		return
 	}
 	tx.Editions.Delete(rule, edition)
@@ -178,27 +178,27 @@ func (tx *Tx) deleteVersionIfUnused(rule store.RuleHandle, edition uint64) {
 // and starts the job that ends them.
 func (tx *Tx) deleteRuleVersions(rule store.Rule) {
 	for {
-		edition, ok := store.First(tx.Editions.From(store.EditionKey{Rule: rule.Handle}))
+		edition, ok := store.First(tx.Editions.From(store.RuleVersionKey{Rule: rule.Handle}))
 		if !ok || edition.Rule != rule.Handle {
 			break
 		}
-		tx.Editions.Delete(edition.Rule, edition.Edition)
+		tx.Editions.Delete(edition.Rule, edition.Version)
 	}
 	if _, waits := nextOrphanedRun(tx.State, rule.Handle); waits {
-		tx.startJob(store.Chore{Kind: store.ChoreDisowned, Because: store.RuleRemoved, OfRule: store.OfRule{Rule: rule.Handle}})
+		tx.startJob(store.Job{Kind: store.JobDisowned, Trigger: store.RuleRemoved, RuleJobParams: store.RuleJobParams{Rule: rule.Handle}})
 	}
 }
 
 // nextOrphanedRun returns a run of the rule whose published version was deleted. Runs of a
 // recreated rule have a later version and sort after it.
-func nextOrphanedRun(s *store.State, rule store.RuleHandle) (store.Run, bool) {
+func nextOrphanedRun(s *store.State, rule store.RuleHandle) (store.RuleRun, bool) {
 	run, ok := store.First(s.Runs.OfRule(rule, 0, 0))
-	return run, ok && !s.Editions.Has(rule, run.Edition)
+	return run, ok && !s.Editions.Has(rule, run.Version)
 }
 
 // stepOrphanedRunsJob performs one step of ChoreDisowned. A conversation that was left to the run is
 // routed normally.
-func (tx *Tx) stepOrphanedRunsJob(c store.Chore) {
+func (tx *Tx) stepOrphanedRunsJob(c store.Job) {
 	run, found := nextOrphanedRun(tx.State, c.Rule)
 	if !found {
 		tx.Chores.Delete(c)
@@ -225,13 +225,13 @@ func (r *scopeChecker) checkRule(body *store.RuleBody) {
 	}
 	inbox, _ := r.state.Inboxes.ByID(body.On.Inbox)
 	team, _ := r.state.Teams.ByID(body.On.Team)
-	r.recordScope(r.by.token.HasInbox(inbox) || slices.Contains(r.by.token.Teams, team.Handle))
+	r.recordScope(r.by.token.CoversInbox(inbox) || slices.Contains(r.by.token.Teams, team.Handle))
 	r.outside = r.outside || changesContact(body.Steps)
-	body.Refer(store.References{State: r.state, Compared: false, Found: func(name store.Reference) {
-		switch name.Noun {
-		case store.NounInbox.String():
+	body.VisitReferences(store.ReferenceVisitor{State: r.state, Compared: false, Found: func(name store.Reference) {
+		switch name.Kind {
+		case store.ResourceInbox.String():
 			r.checkID(store.InboxID(name.ID))
-		case store.NounTeam.String():
+		case store.ResourceTeam.String():
 			r.checkID(store.TeamID(name.ID))
 		}
 	}})
@@ -241,7 +241,7 @@ func (r *scopeChecker) checkRule(body *store.RuleBody) {
 func changesContact(steps []store.Step) bool {
 	return slices.ContainsFunc(steps, func(s store.Step) bool {
 		tag := cmp.Or(s.AddTag, s.RemoveTag)
-		then, otherwise := s.Nested()
+		then, otherwise := s.NestedSteps()
 		return s.SetField != nil || tag != nil && tag.Of == store.OfTheContact || changesContact(then) || changesContact(otherwise)
 	})
 }
@@ -249,11 +249,11 @@ func changesContact(steps []store.Step) bool {
 // draftAt returns the draft of a rule at a revision, or nil if that revision is not kept.
 func draftAt(s *store.State, id store.RuleID, revision uint64) *store.RuleBody {
 	rule, _ := s.Rules.ByID(id)
-	for kept := range s.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(rule.Handle)}) {
+	for kept := range s.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(rule.Handle)}) {
 		if kept.Revision != revision {
 			continue
 		}
-		if then, err := store.RowOf[store.Rule](kept); err == nil {
+		if then, err := store.DecodeRevisionRow[store.Rule](kept); err == nil {
 			return &then.Draft
 		}
 	}
@@ -264,7 +264,7 @@ func draftAt(s *store.State, id store.RuleID, revision uint64) *store.RuleBody {
 // are none. The scope is copied, so that the rule outlives the token.
 func (tx *Tx) publisherScope() *store.TokenScope {
 	by := tx.caller()
-	if !by.accessControlOn || by.Unlimited() {
+	if !by.accessControlOn || by.IsUnrestricted() {
 		return nil
 	}
 	publisher := &store.TokenScope{Role: store.RoleAdmin, Inboxes: by.token.Inboxes, Teams: by.token.Teams}
@@ -281,7 +281,7 @@ func (tx *Tx) publisherScope() *store.TokenScope {
 // rule has not changed. An edition without limits stays so.
 func (tx *Tx) setRulePublisher(handle store.RuleHandle) {
 	rule, _ := tx.Rules.Get(handle)
-	if edition, _ := tx.Editions.Get(store.EditionKey{Rule: handle, Edition: rule.Edition}); edition.Publisher != nil {
+	if edition, _ := tx.Editions.Get(store.RuleVersionKey{Rule: handle, Version: rule.Version}); edition.Publisher != nil {
 		edition.Publisher = tx.publisherScope()
 		tx.Editions.Put(edition)
 	}
@@ -292,7 +292,7 @@ func publisherSees(s *store.State, rule store.RuleHandle, number uint64, c *stor
 	if c == nil || !s.Settings.Access {
 		return true
 	}
-	edition, _ := s.Editions.Get(store.EditionKey{Rule: rule, Edition: number})
+	edition, _ := s.Editions.Get(store.RuleVersionKey{Rule: rule, Version: number})
 	p := edition.Publisher
 	if p == nil {
 		return true
@@ -315,5 +315,5 @@ func (tx *Tx) hasPublisherLostAccess(exec *ruleExecution) bool {
 		return false
 	}
 	c, ok := exec.conversation(tx)
-	return ok && !publisherSees(tx.State, exec.run.Rule, exec.run.Edition, &c)
+	return ok && !publisherSees(tx.State, exec.run.Rule, exec.run.Version, &c)
 }

@@ -12,8 +12,8 @@ const MaxRuns = 10_000
 // hasWaitingRun reports whether a run of the rule is waiting for the same conversation or contact.
 // Runs from before the rule was deleted do not count.
 func hasWaitingRun(s *store.State, rule store.RuleHandle, conversation store.ConversationHandle, contact store.ContactHandle) bool {
-	for run := range s.Runs.About(conversation, contact) {
-		if run.Rule == rule && s.Editions.Has(rule, run.Edition) {
+	for run := range s.Runs.OfSubject(conversation, contact) {
+		if run.Rule == rule && s.Editions.Has(rule, run.Version) {
 			return true
 		}
 	}
@@ -32,7 +32,7 @@ func (tx *Tx) resumeRun(f triggerFiring) {
 	defer tx.exitRun()
 	c, about := exec.conversation(tx)
 	if run.Pending.Left {
-		tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Because}})
+		tx.rules.deferred = append(tx.rules.deferred, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Trigger}})
 	}
 	tx.requireLeadForForm(run)
 	switch {
@@ -50,23 +50,23 @@ func (tx *Tx) resumeRun(f triggerFiring) {
 
 // loadWaitingRun removes a run from the Runs table and returns its execution, with false if its
 // rule was deleted.
-func (tx *Tx) loadWaitingRun(run store.Run) (*ruleExecution, bool) {
+func (tx *Tx) loadWaitingRun(run store.RuleRun) (*ruleExecution, bool) {
 	tx.Runs.Delete(run.Handle)
 	if run.Pending.DueMs > 0 {
 		tx.Timers.Delete(run.Timer())
 	}
 	rule, _ := tx.Rules.Get(run.Rule)
-	edition, kept := tx.Editions.Get(store.EditionKey{Rule: run.Rule, Edition: run.Edition})
+	edition, kept := tx.Editions.Get(store.RuleVersionKey{Rule: run.Rule, Version: run.Version})
 	exec := &ruleExecution{run: run, rule: rule, principal: run.By, nextStep: int(run.At), currentStep: int(run.At), failedStep: -1}
-	exec.run.Pending = store.Pending{}
-	exec.trigger.form, exec.trigger.agent, exec.trigger.ofForm, exec.trigger.inbox = run.Form, run.Agent, run.OfForm, run.FormInbox
-	exec.program = store.NewProgram(edition.Body.Steps)
+	exec.run.Pending = store.RunWait{}
+	exec.trigger.form, exec.trigger.agent, exec.trigger.ofForm, exec.trigger.inbox = run.Form, run.Agent, run.FromForm, run.FormInbox
+	exec.program = store.NewRuleProgram(edition.Body.Steps)
 	return exec, kept && !rule.Removed
 }
 
 // continueAfterWait selects the step that follows a wait. A run that waits for an assignment or a
 // webhook is still at that step, and continues with its otherwise steps unless met is true.
-func (exec *ruleExecution) continueAfterWait(waited store.PendingFor, met bool) {
+func (exec *ruleExecution) continueAfterWait(waited store.RunWaitKind, met bool) {
 	if waited != store.PendingAssignment && waited != store.PendingWebhook || exec.nextStep >= len(exec.program) {
 		return
 	}
@@ -83,7 +83,7 @@ func (tx *Tx) wakeRunsAwaitingAssignment(rec *store.Record, about *store.Convers
 	if tx.Runs.Len() == 0 {
 		return
 	}
-	if !about.LeftToRule() || about.Status != store.StatusOpen {
+	if !about.AwaitsRule() || about.Status != store.StatusOpen {
 		tx.clearDeferredFlag(about.Handle)
 	}
 	got := rec.Decision != nil && rec.Decision.Assignee != 0
@@ -91,7 +91,7 @@ func (tx *Tx) wakeRunsAwaitingAssignment(rec *store.Record, about *store.Convers
 		return
 	}
 	c := about.Handle // capturing about in the loop would make every conversation escape to the heap
-	for run := range tx.Runs.About(c, 0) {
+	for run := range tx.Runs.OfSubject(c, 0) {
 		if run.Pending.For == store.PendingAssignment {
 			tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: c, run: run.Handle, conditionMet: true})
 		}
@@ -101,8 +101,8 @@ func (tx *Tx) wakeRunsAwaitingAssignment(rec *store.Record, about *store.Convers
 // clearDeferredFlag clears Pending.Left on a conversation's runs after something else has decided
 // about it. If it is left to a rule again, those runs no longer delay its routing.
 func (tx *Tx) clearDeferredFlag(c store.ConversationHandle) {
-	var stale []store.Run
-	for run := range tx.Runs.About(c, 0) {
+	var stale []store.RuleRun
+	for run := range tx.Runs.OfSubject(c, 0) {
 		if run.Pending.Left {
 			stale = append(stale, run)
 		}
@@ -127,25 +127,25 @@ func waitsOnlyForTimer(s *store.State, handle store.RunHandle) bool {
 }
 
 // endRun ends a waiting run.
-func (tx *Tx) endRun(run store.Run, outcome string) {
+func (tx *Tx) endRun(run store.RuleRun, outcome string) {
 	actor, via, was := tx.actor, tx.via, tx.commandState
 	exec, _ := tx.loadWaitingRun(run)
 	tx.enterRun(exec)
 	exec.end(tx, outcome)
 	tx.exitRun()
 	tx.actor, tx.via, tx.commandState = actor, via, was
-	if tx.Semantics >= everyFormSince {
+	if tx.FeatureLevel >= everyFormSince {
 		tx.requireLeadForForm(run)
 	}
 	if run.Pending.Left {
-		tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Because, deferred: true}})
+		tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, firingCause: firingCause{event: run.Trigger, deferred: true}})
 	}
 }
 
 // endRunsForErasure ends the runs for a conversation, or for a contact without one, during an
 // erasure. It reports whether there were any.
 func (tx *Tx) endRunsForErasure(conversation store.ConversationHandle, contact store.ContactHandle) bool {
-	runs := slices.Collect(tx.Runs.About(conversation, contact))
+	runs := slices.Collect(tx.Runs.OfSubject(conversation, contact))
 	for _, run := range runs {
 		tx.endRun(run, OutcomeEnded)
 	}
@@ -155,7 +155,7 @@ func (tx *Tx) endRunsForErasure(conversation store.ConversationHandle, contact s
 // moveRuns moves the runs of the contact from to into after a merge. If into already has a run
 // of the same rule, from's run ends.
 func (tx *Tx) moveRuns(from, into store.ContactHandle) {
-	for _, run := range slices.Collect(tx.Runs.About(0, from)) {
+	for _, run := range slices.Collect(tx.Runs.OfSubject(0, from)) {
 		if hasWaitingRun(tx.State, run.Rule, 0, into) {
 			tx.endRun(run, OutcomeAlreadyRunning)
 			continue
@@ -167,12 +167,12 @@ func (tx *Tx) moveRuns(from, into store.ContactHandle) {
 
 // wasAssignmentUndone reports whether the assignment that a run waited for was undone by another step
 // before the run could resume.
-func wasAssignmentUndone(s *store.State, run store.Run) bool {
+func wasAssignmentUndone(s *store.State, run store.RuleRun) bool {
 	if run.Pending.For != store.PendingAssignment {
 		return false
 	}
 	c, ok := s.Conversations.Get(run.Conversation)
-	return ok && c.Status != store.StatusClosed && c.Holder() == 0
+	return ok && c.Status != store.StatusClosed && c.CurrentAssignee() == 0
 }
 
 // EndRun ends a waiting run without executing its remaining steps. A conversation that was
@@ -182,9 +182,9 @@ type EndRun struct {
 	Run store.RunHandle `json:"run" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c EndRun) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c EndRun) Validate() error {
+	var check store.Validator
 	if c.Run == 0 {
 		check.Add("/run", "required", "a run is required; list them with GET /v1/rules/{id}/runs")
 	}
@@ -197,7 +197,7 @@ func (c EndRun) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "run %d is not waiting; it has ended or never existed", c.Run)
 	}
 	tx.endRun(run, OutcomeEnded)
-	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRun, Handle: uint64(c.Run)}}, nil
 }
 
 func (EndRun) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }

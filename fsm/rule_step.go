@@ -13,7 +13,7 @@ import (
 
 // applyStepCommand applies a command. Rejections with a reason in already mean that there was
 // nothing to change, and are ignored.
-func (tx *Tx) applyStepCommand(c Command, already ...store.Reason) error {
+func (tx *Tx) applyStepCommand(c Command, already ...store.RejectionReason) error {
 	_, err := c.apply(tx)
 	var r *store.Rejection
 	if errors.As(err, &r) && slices.Contains(already, r.Reason) {
@@ -105,7 +105,7 @@ func (tx *Tx) setContactFields(contact store.Contact, fields []store.Attribute) 
 	if len(row.Fields) > store.MaxAttributes {
 		return store.Reject(store.ListFull, "contact %q has %d fields, and the limit is %d; remove some first", row.ID, len(contact.Fields), store.MaxAttributes)
 	}
-	row.Fields = store.OrNil(row.Fields)
+	row.Fields = store.NilIfEmpty(row.Fields)
 	store.SortAttributes(row.Fields)
 	tx.putContact(row, contact)
 	return nil
@@ -117,7 +117,7 @@ func runSetPriorityStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	if err != nil {
 		return err
 	}
-	if c.RankedSeq > exec.run.BegunSeq && c.Priority != s.Priority {
+	if c.PrioritizedSeq > exec.run.StartedSeq && c.Priority != s.Priority {
 		return store.Reject(store.DecidedByPerson, "a person changed the priority after the run started")
 	}
 	return tx.applyStepCommand(PutPriority{c.ID, &s.Priority})
@@ -184,7 +184,7 @@ func runAddCommentStep(tx *Tx, exec *ruleExecution, in store.Instruction) error 
 
 func runBranchStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Branch
-	met, _ := s.If.Holds(exec.firing().facts(tx.State))
+	met, _ := s.If.Evaluate(exec.firing().facts(tx.State))
 	exec.nextStep = in.Otherwise
 	if met {
 		exec.nextStep = in.Then
@@ -194,7 +194,7 @@ func runBranchStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 
 func runJumpStep(_ *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Jump
-	at, ok := exec.program.Labelled(s.To)
+	at, ok := exec.program.IndexOfLabel(s.To)
 	if !ok {
 		return store.Reject(store.NotFound, "no step has the label %q", s.To)
 	}
@@ -206,7 +206,7 @@ func runJumpStep(_ *Tx, exec *ruleExecution, in store.Instruction) error {
 func runWaitStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Wait
 	if s.Schedule == "" {
-		exec.pending = &store.Pending{For: store.PendingTime, DueMs: tx.NowMs + int64(s.Seconds)*1000}
+		exec.pending = &store.RunWait{For: store.PendingTime, DueMs: tx.NowMs + int64(s.Seconds)*1000}
 		return nil
 	}
 	handle, open, ok := scheduleStatus(tx.State, s.Schedule)
@@ -214,9 +214,9 @@ func runWaitStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	case !ok:
 		return store.Reject(store.NotFound, "there is no schedule %q", s.Schedule)
 	case closes && open:
-		exec.pending = &store.Pending{For: store.PendingClosed, Schedule: handle}
+		exec.pending = &store.RunWait{For: store.PendingClosed, Schedule: handle}
 	case !closes && !open:
-		exec.pending = &store.Pending{For: store.PendingOpened, Schedule: handle}
+		exec.pending = &store.RunWait{For: store.PendingOpened, Schedule: handle}
 	}
 	return nil
 }
@@ -226,8 +226,8 @@ const untilClosed = "closed"
 // scheduleStatus returns a schedule's handle and whether it is open now. ok is false if it does not
 // exist.
 func scheduleStatus(s *store.State, id store.ScheduleID) (handle store.ScheduleHandle, open, ok bool) {
-	handle, ok = store.ScheduleNamed(s, id)
-	return handle, ok && store.ScheduleOpen(s, handle), ok
+	handle, ok = store.ScheduleHandleByID(s, id)
+	return handle, ok && store.IsScheduleOpen(s, handle), ok
 }
 
 // runTriggerRuleStep queues the other rule. It runs after the current run ends or waits, and sees the state at
@@ -242,7 +242,7 @@ func runTriggerRuleStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 		return store.Reject(store.NotFound, "rule %q is not published, or its trigger is not rule", s.Rule)
 	}
 	f := exec.firing()
-	f.triggerName, f.rule, f.firingCause, f.Seconds = store.OnRule, rule.Handle, firingCause{event: exec.run.Because, form: f.form}, 0
+	f.triggerName, f.rule, f.firingCause, f.Seconds = store.OnRule, rule.Handle, firingCause{event: exec.run.Trigger, form: f.form}, 0
 	tx.queueFiring(f)
 	return nil
 }
@@ -282,20 +282,20 @@ func (tx *Tx) moveToInbox(c *store.Conversation, inbox store.Inbox) {
 	team, _ := tx.Teams.Get(was.Team)
 	tx.removeFromQueue(c, team)
 	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, store.ReplyTarget{}
-	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.LeftToRule()
+	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.AwaitsRule()
 	if was.Assignee != 0 {
 		stays = tx.canAssigneeKeep(routeMoved, *c, inbox.Team)
 	}
 	switch {
 	case stays:
 		was.Team = inbox.Team
-		tx.setAssignment(c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: was.Cause}, store.ConversationMoved)
+		tx.setAssignment(c, was, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, PreviousAssignee: was.Assignee, Cause: was.Cause}, store.ConversationMoved)
 	case c.Status != store.StatusOpen:
 		next := store.Assignment{SinceMs: tx.NowMs, Team: inbox.Team}
 		if c.Status == store.StatusPending {
 			next.State, next.Cause = store.StateManual, store.CausePending
 		}
-		tx.setAssignment(c, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, Before: was.Assignee, Cause: next.Cause}, store.ConversationMoved)
+		tx.setAssignment(c, next, store.Decision{Kind: store.DecidedTransfer, Trigger: store.ConversationMoved, PreviousAssignee: was.Assignee, Cause: next.Cause}, store.ConversationMoved)
 	default:
 		tx.routeWithoutRules(c, inbox, store.ConversationMoved)
 	}
@@ -313,12 +313,12 @@ func runNotifyStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 			return store.Reject(store.NotFound, "there is no agent %q", s.Agent)
 		}
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
-		if about && c.Holder() != agent.Handle && !store.MayFollowIn(tx.State, inbox, agent.Handle) {
+		if about && c.CurrentAssignee() != agent.Handle && !store.MayFollowInInbox(tx.State, inbox, agent.Handle) {
 			return store.Reject(store.NoAccess, "agent %q has no access to inbox %q", agent.ID, inbox.ID)
 		}
 		rec.Agent = agent.Handle
 	case s.Assignee:
-		if rec.Agent = c.Holder(); rec.Agent == 0 {
+		if rec.Agent = c.CurrentAssignee(); rec.Agent == 0 {
 			return store.Reject(store.NotFound, "the conversation has no assignee to notify")
 		}
 	default:
@@ -349,7 +349,7 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	contact, there := exec.contact(tx)
 	waits := tx.awaitsAssignee(c)
 	switch {
-	case !waits && (c.Holder() == 0 || c.Lead || c.Status != store.StatusOpen):
+	case !waits && (c.CurrentAssignee() == 0 || c.Lead || c.Status != store.StatusOpen):
 		return store.Reject(store.NotFound, "an assignment message needs an open, assigned conversation that is not a lead")
 	case !there || contact.Blocked:
 		return store.Reject(store.BlockedContact, "the contact is blocked or no longer exists")
@@ -358,10 +358,10 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	case waits:
 		tx.deferStepMessage(s, exec, c)
 		return nil
-	case s.Template == "" && c.Greeted == c.Holder():
+	case s.Template == "" && c.Greeted == c.CurrentAssignee():
 		return nil
 	}
-	c.Greeted = c.Holder()
+	c.Greeted = c.CurrentAssignee()
 	tx.emit(store.Record{Event: store.AssignmentMessageDue, Agent: c.Greeted}, &c)
 	tx.Conversations.Put(c)
 	return nil
@@ -370,8 +370,8 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 // templateOf returns the template of an assignment message: that of the rule step that requested
 // it, if that published version is still stored, otherwise the team's.
 func templateOf(s *store.State, rec store.Record, team store.Team) string {
-	if edition, ok := s.Editions.Get(store.EditionKey{Rule: rec.Rule, Edition: rec.Edition}); ok && rec.Rule != 0 {
-		p := store.NewProgram(edition.Body.Steps)
+	if edition, ok := s.Editions.Get(store.RuleVersionKey{Rule: rec.Rule, Version: rec.Version}); ok && rec.Rule != 0 {
+		p := store.NewRuleProgram(edition.Body.Steps)
 		if at := int(rec.Step); at < len(p) && p[at].Step.SendMessage != nil && p[at].Step.SendMessage.Template != "" {
 			return p[at].Step.SendMessage.Template
 		}

@@ -19,7 +19,7 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		return tx.runAssignStepForContact(a, exec, in)
 	}
 	tx.adoptLead(exec, &c)
-	tx.subject, tx.triggerOverride = c.Handle, exec.run.Because
+	tx.subject, tx.triggerOverride = c.Handle, exec.run.Trigger
 	switch {
 	case exec.trigger.named && !a.Nobody: // an explicit team or inbox takes precedence over rules
 		return nil
@@ -30,7 +30,7 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		return nil
 	case c.Status == store.StatusClosed, c.Status == store.StatusPending: // must be reopened or handed off first
 		return runOtherwiseOrFail(exec, in, "conversation %q is %s", c.ID, c.Status)
-	case c.LeftToRule() && !overridesOwner(tx.State, exec) && tx.tryOwnersBeforeRule(&c):
+	case c.AwaitsRule() && !overridesOwner(tx.State, exec) && tx.tryOwnersBeforeRule(&c):
 		return nil
 	case c.Assignment.Cause == store.CauseNoRule && !a.Nobody && !overridesOwner(tx.State, exec):
 		team, _ := tx.Teams.ByID(a.Team)
@@ -52,7 +52,7 @@ func runOtherwiseOrFail(exec *ruleExecution, in store.Instruction, format string
 
 // overridesOwner reports whether the run's assignments take precedence over the contact's owner.
 func overridesOwner(s *store.State, exec *ruleExecution) bool {
-	if edition, kept := s.Editions.Get(store.EditionKey{Rule: exec.run.Rule, Edition: exec.run.Edition}); kept {
+	if edition, kept := s.Editions.Get(store.RuleVersionKey{Rule: exec.run.Rule, Version: exec.run.Version}); kept {
 		return edition.Body.EvenIfOwned
 	}
 	return exec.rule.Live != nil && exec.rule.Live.EvenIfOwned
@@ -61,13 +61,13 @@ func overridesOwner(s *store.State, exec *ruleExecution) bool {
 // tryOwnersBeforeRule routes a conversation that was left to a rule to the owner of the contact or of
 // their account, as if there were no rule.
 func (tx *Tx) tryOwnersBeforeRule(c *store.Conversation) bool {
-	owner := ownerOf(tx.State, store.CustomerOf(tx.State, *c))
+	owner := ownerOf(tx.State, store.ContactOf(tx.State, *c))
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	return owner != 0 && tx.tryContactOwner(c, inbox, owner, store.ConversationAssigned) || tx.tryAccountOwner(c, inbox, store.ConversationAssigned)
 }
 
 // applyAssignStep applies the step to c, which is open, snoozed or a lead that is not stored yet.
-func (tx *Tx) applyAssignStep(a *store.AssignStep, exec *ruleExecution, in store.Instruction, c *store.Conversation, event store.Event) error {
+func (tx *Tx) applyAssignStep(a *store.AssignStep, exec *ruleExecution, in store.Instruction, c *store.Conversation, event store.EventType) error {
 	switch {
 	case a.Nobody:
 		tx.unassignAndHold(c)
@@ -85,7 +85,7 @@ func (tx *Tx) applyAssignStep(a *store.AssignStep, exec *ruleExecution, in store
 		return nil
 	default:
 		agent, kind := a.Target(tx.State, *c)
-		var notes []store.Note
+		var notes []store.DecisionNote
 		if !isAlreadyAssignedTo(*c, agent) {
 			var handle store.AgentHandle
 			handle, notes = tx.agentOrDeputy(c, agent.Handle)
@@ -102,22 +102,22 @@ func (tx *Tx) applyAssignStep(a *store.AssignStep, exec *ruleExecution, in store
 // assignStepAllowsAgent reports whether the step may assign c to the agent, who must exist, pass the
 // checks of routeRule and meet the step's condition on their load.
 func (tx *Tx) assignStepAllowsAgent(a *store.AssignStep, c store.Conversation, agent store.Agent) bool {
-	holds := c.Holder() == agent.Handle && c.Status == store.StatusOpen // c is already part of the load
-	if c.Status = store.StatusOpen; c.Narrowed != nil {
-		c.Narrowed = &store.Narrowing{Team: c.Narrowed.Team, Requires: c.Narrowed.Requires} // ignore_limits of an earlier step does not apply
+	holds := c.CurrentAssignee() == agent.Handle && c.Status == store.StatusOpen // c is already part of the load
+	if c.Status = store.StatusOpen; c.Constraints != nil {
+		c.Constraints = &store.RuleConstraints{Team: c.Constraints.Team, Requires: c.Constraints.Requires} // ignore_limits of an earlier step does not apply
 	}
 	direct := directAssignment{route: routeRule, conversation: &c, team: c.Assignment.Team, agent: agent.Handle, waiveOptional: !a.OnlyAvailable}
-	return agent.Handle != 0 && direct.failedChecks(tx.State) == 0 && (a.FewerThan == 0 || holds || tx.Conversations.Load.Of(agent.Handle) < a.FewerThan)
+	return agent.Handle != 0 && direct.failedChecks(tx.State) == 0 && (a.FewerThan == 0 || holds || tx.Conversations.Load.Count(agent.Handle) < a.FewerThan)
 }
 
 // assignWithoutTurn assigns c to the agent without a turn. If the agent already has c, it records no
 // decision.
-func (tx *Tx) assignWithoutTurn(c *store.Conversation, agent store.Agent, d store.Decision, event store.Event) {
+func (tx *Tx) assignWithoutTurn(c *store.Conversation, agent store.Agent, d store.Decision, event store.EventType) {
 	if isAlreadyAssignedTo(*c, agent) {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
-	d.Trigger, d.Before = event, c.Assignment.Assignee
+	d.Trigger, d.PreviousAssignee = event, c.Assignment.Assignee
 	tx.removeFromQueue(c, team)
 	tx.openForAssignee(c, agent)
 	tx.setAssignment(c,
@@ -134,12 +134,12 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 	recordStepConstraints(s, &c, a, team)
 	c.Assignment.Team = team.Handle
 	if a.OnlyAvailable {
-		if !c.Assignment.Queued() {
-			c.Relaxed = nil // it would start a new wait
+		if !c.Assignment.IsQueued() {
+			c.Relaxation = nil // it would start a new wait
 		}
-		return !team.Rotation.Excludes(c) && pickNext(s, team, &c).Found
+		return !team.Rotation.ExcludesByTag(c) && pickNext(s, team, &c).Found
 	}
-	c.Relaxed = &store.Relaxation{Seconds: store.MaxRelaxSeconds}
+	c.Relaxation = &store.Relaxation{Seconds: store.MaxRelaxSeconds}
 	demand := criteriaOf(s, &c)
 	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
@@ -154,10 +154,10 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 
 // assignStepToTeam sends c to team, which assigns it by rotation or queues it. A conversation that is
 // already queued keeps its age.
-func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team store.Team, event store.Event) {
+func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team store.Team, event store.EventType) {
 	was, next := c.Assignment, *c
 	recordStepConstraints(tx.State, &next, a, team)
-	if was.Queued() && was.Team == team.Handle && store.OverrideOf(c) == store.OverrideOf(&next) && store.SameRow(store.StatedRequirement(c), store.StatedRequirement(&next)) {
+	if was.IsQueued() && was.Team == team.Handle && store.PolicyOverrideOf(c) == store.PolicyOverrideOf(&next) && store.SameRow(store.StatedRequirement(c), store.StatedRequirement(&next)) {
 		tx.Conversations.Put(next) // keeps its position in the queue
 		return
 	}
@@ -174,9 +174,9 @@ func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team 
 // The run stays at this step, which determines what happens next.
 func (tx *Tx) awaitAssignment(a *store.AssignStep, exec *ruleExecution, in store.Instruction, handle store.ConversationHandle) {
 	c, _ := tx.Conversations.Get(handle)
-	if a.WithinSeconds > 0 && c.Status != store.StatusClosed && c.Holder() == 0 {
+	if a.WithinSeconds > 0 && c.Status != store.StatusClosed && c.CurrentAssignee() == 0 {
 		exec.nextStep = in.Number
-		exec.pending = &store.Pending{For: store.PendingAssignment, DueMs: tx.NowMs + int64(a.WithinSeconds)*1000}
+		exec.pending = &store.RunWait{For: store.PendingAssignment, DueMs: tx.NowMs + int64(a.WithinSeconds)*1000}
 	}
 }
 
@@ -192,7 +192,7 @@ func (tx *Tx) unassignAndHold(c *store.Conversation) {
 	tx.removeFromQueue(c, team)
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team},
-		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: before, Cause: store.CauseUnassigned},
+		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, PreviousAssignee: before, Cause: store.CauseUnassigned},
 		store.ConversationUnassigned)
 }
 
@@ -202,6 +202,6 @@ func (tx *Tx) unassignClosed(c *store.Conversation) {
 		return
 	}
 	tx.setAssignment(c, store.Assignment{Cause: store.CauseClosed, SinceMs: tx.NowMs, Team: c.Assignment.Team},
-		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, Before: c.Assignment.Assignee, Cause: store.CauseClosed},
+		store.Decision{Kind: store.DecidedUnassign, Trigger: store.ConversationUnassigned, PreviousAssignee: c.Assignment.Assignee, Cause: store.CauseClosed},
 		store.ConversationUnassigned)
 }

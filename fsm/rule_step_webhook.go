@@ -43,13 +43,13 @@ const (
 
 // beginWebhookStep starts the first attempt or a retry. The run then waits for an AnswerRun or for the
 // attempt's deadline. The caller stores the run and sets its timer.
-func (tx *Tx) beginWebhookStep(s store.WebhookStep, run *store.Run) {
-	next := store.Pending{
+func (tx *Tx) beginWebhookStep(s store.WebhookStep, run *store.RuleRun) {
+	next := store.RunWait{
 		For: store.PendingWebhook, DueMs: tx.NowMs + s.TimeoutMs() + store.WebhookGraceMs,
-		Tries: 1, Call: tx.Seq, Left: run.Pending.Left,
+		Attempts: 1, Call: tx.Seq, Left: run.Pending.Left,
 	}
 	if before := run.Pending; before.Paused {
-		next.Tries, next.Call = before.Tries+1, before.Call
+		next.Attempts, next.Call = before.Attempts+1, before.Call
 	}
 	run.Pending = next
 	tx.emitWebhookStepEvent(run, store.WebhookDue, "")
@@ -58,13 +58,13 @@ func (tx *Tx) beginWebhookStep(s store.WebhookStep, run *store.Run) {
 // failWebhookStep ends a failed attempt. If again is true, the run waits for a retry, and the caller stores
 // the run and sets its timer. Otherwise the step has failed, and outcome is the run's outcome if
 // the step has no Otherwise.
-func (tx *Tx) failWebhookStep(s store.WebhookStep, run *store.Run, reason store.WebhookFailure, status uint16) (again bool, outcome string) {
+func (tx *Tx) failWebhookStep(s store.WebhookStep, run *store.RuleRun, reason store.WebhookFailure, status uint16) (again bool, outcome string) {
 	word := string(reason)
 	if reason == store.WebhookStatus {
 		word = fmt.Sprintf("http_%d", status)
 	}
 	tx.emitWebhookStepEvent(run, store.WebhookAnswered, word)
-	tries := run.Pending.Tries
+	tries := run.Pending.Attempts
 	switch {
 	case reason == store.WebhookNotAllowed:
 		return false, OutcomeWebhookNotAllowed
@@ -78,9 +78,9 @@ func (tx *Tx) failWebhookStep(s store.WebhookStep, run *store.Run, reason store.
 }
 
 // emitWebhookStepEvent emits an event about the run's webhook step.
-func (tx *Tx) emitWebhookStepEvent(r *store.Run, event store.Event, outcome string) {
+func (tx *Tx) emitWebhookStepEvent(r *store.RuleRun, event store.EventType, outcome string) {
 	rec := store.Record{Event: event, Contact: r.Contact,
-		Telling: store.Telling{Ruling: store.Ruling{Rule: r.Rule, Edition: r.Edition, Run: r.Handle, Step: r.At, Outcome: outcome}}}
+		EventDetails: store.EventDetails{RuleDetails: store.RuleDetails{Rule: r.Rule, Version: r.Version, Run: r.Handle, Step: r.At, Outcome: outcome}}}
 	c, ok := tx.Conversations.Get(r.Conversation)
 	if !ok {
 		tx.emit(rec, nil)
@@ -92,8 +92,8 @@ func (tx *Tx) emitWebhookStepEvent(r *store.Run, event store.Event, outcome stri
 
 // saveWebhookValues copies the response values named in Save to the contact's fields. An empty value removes
 // the field. Invalid values, and new fields beyond MaxAttributes, are ignored.
-func (tx *Tx) saveWebhookValues(s store.WebhookStep, run *store.Run, values map[string]string) {
-	contact, ok := run.Customer(tx.State)
+func (tx *Tx) saveWebhookValues(s store.WebhookStep, run *store.RuleRun, values map[string]string) {
+	contact, ok := run.LookupContact(tx.State)
 	if !ok {
 		return
 	}
@@ -118,16 +118,16 @@ func (tx *Tx) saveWebhookValues(s store.WebhookStep, run *store.Run, values map[
 }
 
 func fitsField(name, value string) bool {
-	var check store.Checker
-	check.ID("", name)
+	var check store.Validator
+	check.CheckID("", name)
 	return check.Err() == nil && FitsWebhookValue(value)
 }
 
 // FitsWebhookValue reports whether a response value can be saved: it has at most
 // MaxWebhookValueRunes characters and no control characters.
 func FitsWebhookValue(value string) bool {
-	var check store.Checker
-	check.Text("", value, store.MaxWebhookValueRunes)
+	var check store.Validator
+	check.CheckText("", value, store.MaxWebhookValueRunes)
 	return check.Err() == nil
 }
 
@@ -135,7 +135,7 @@ func FitsWebhookValue(value string) bool {
 // outgoing requests are paused. It is safe for concurrent use on a read view.
 func DueWebhooks(view *store.State) iter.Seq[store.DueWebhook] {
 	return func(yield func(store.DueWebhook) bool) {
-		if view.Settings.Outgoing.Paused() {
+		if view.Settings.Outgoing.IsPaused() {
 			return
 		}
 		for key := range view.Runs.Pending.From(store.PendingRunKey{Waits: store.PendingWebhook}) {
@@ -157,11 +157,11 @@ func DueWebhooks(view *store.State) iter.Seq[store.DueWebhook] {
 // current attempt or starts the next. It returns false if the run waits for something else.
 func (tx *Tx) handleWebhookTimer(handle store.RunHandle) bool {
 	run, _ := tx.Runs.Get(handle)
-	step, ok := run.Webhook(tx.State)
+	step, ok := run.CurrentWebhookStep(tx.State)
 	switch {
 	case !ok || run.Pending.For != store.PendingWebhook:
 		return false
-	case tx.Settings.Outgoing.Paused():
+	case tx.Settings.Outgoing.IsPaused():
 		tx.holdRun(run)
 	case run.Pending.Paused:
 		tx.beginWebhookStep(step, &run)
@@ -175,7 +175,7 @@ func (tx *Tx) handleWebhookTimer(handle store.RunHandle) bool {
 
 // failWebhookAttempt fails the pending attempt. The run then waits for a retry, or continues without
 // a response.
-func (tx *Tx) failWebhookAttempt(run store.Run, step store.WebhookStep, reason store.WebhookFailure, status uint16) {
+func (tx *Tx) failWebhookAttempt(run store.RuleRun, step store.WebhookStep, reason store.WebhookFailure, status uint16) {
 	tx.Timers.Delete(run.Timer())
 	again, outcome := tx.failWebhookStep(step, &run, reason, status)
 	if !again {
@@ -188,7 +188,7 @@ func (tx *Tx) failWebhookAttempt(run store.Run, step store.WebhookStep, reason s
 
 // resumeAfterWebhook resumes a run after its webhook step. If met is false, the run continues with
 // the step's Otherwise, or ends with outcome if that is empty.
-func (tx *Tx) resumeAfterWebhook(run store.Run, met bool, outcome string) {
+func (tx *Tx) resumeAfterWebhook(run store.RuleRun, met bool, outcome string) {
 	tx.rules.firings = append(tx.rules.firings, triggerFiring{conversation: run.Conversation, value: outcome, run: run.Handle, conditionMet: met})
 }
 
@@ -213,9 +213,9 @@ type AnswerRun struct {
 	Values map[string]string `json:"values" cbor:"7,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c AnswerRun) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c AnswerRun) Validate() error {
+	var check store.Validator
 	if c.Run == 0 {
 		check.Add("/run", "required", "a run is required")
 	}
@@ -232,7 +232,7 @@ func (c AnswerRun) Check() error {
 	case c.OK && c.Failure != "":
 		check.Add("/failure", "unexpected", "a successful attempt cannot have a failure")
 	case !c.OK && !slices.Contains(WebhookFailures(), c.Failure):
-		check.Add("/failure", "unknown_value", "%q is not a known failure reason", store.ClipText(string(c.Failure)))
+		check.Add("/failure", "unknown_value", "%q is not a known failure reason", store.TruncateText(string(c.Failure)))
 	case !c.OK && len(c.Values) > 0:
 		check.Add("/values", "unexpected", "a failed attempt cannot have values")
 	}
@@ -241,8 +241,8 @@ func (c AnswerRun) Check() error {
 		return check.Err()
 	}
 	for _, v := range store.SortedAttributes(c.Values) {
-		check.Text(store.FieldPointer("/values", v.Name), v.Name, store.MaxNameRunes)
-		check.Text(store.FieldPointer("/values", v.Name), v.Value, store.MaxWebhookValueRunes)
+		check.CheckText(store.FieldPointer("/values", v.Name), v.Name, store.MaxNameRunes)
+		check.CheckText(store.FieldPointer("/values", v.Name), v.Value, store.MaxWebhookValueRunes)
 	}
 	return check.Err()
 }
@@ -252,16 +252,16 @@ func (AnswerRun) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	run, _ := tx.Runs.Get(c.Run)
-	step, ok := run.Webhook(tx.State)
+	step, ok := run.CurrentWebhookStep(tx.State)
 	switch p := run.Pending; {
-	case !ok || p.For != store.PendingWebhook || p.Paused || (store.WebhookTry{Run: run.Handle, Call: p.Call, Try: p.Tries}) != c.WebhookTry:
+	case !ok || p.For != store.PendingWebhook || p.Paused || (store.WebhookTry{Run: run.Handle, Call: p.Call, Try: p.Attempts}) != c.WebhookTry:
 		return store.Result{}, store.Reject(store.NotFound, "attempt %d of call %d of run %d is not awaiting a response; it was already answered or has timed out", c.Try, c.Call, c.Run)
 	case tx.NowMs >= p.DueMs:
 		return store.Result{}, store.Reject(store.NotFound, "the response to attempt %d of call %d of run %d arrived too late", c.Try, c.Call, c.Run)
 	}
 	if !c.OK {
 		tx.failWebhookAttempt(run, step, c.Failure, c.Status)
-		return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
+		return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRun, Handle: uint64(c.Run)}}, nil
 	}
 	tx.emitWebhookStepEvent(&run, store.WebhookAnswered, webhookAnswered)
 	rule, _ := tx.Rules.Get(run.Rule)
@@ -270,5 +270,5 @@ func (c AnswerRun) apply(tx *Tx) (store.Result, error) {
 	tx.saveWebhookValues(step, &run, c.Values)
 	tx.actor, tx.via = by, via
 	tx.resumeAfterWebhook(run, true, "")
-	return store.Result{Subject: store.Subject{Noun: store.NounRun, Handle: uint64(c.Run)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceRun, Handle: uint64(c.Run)}}, nil
 }

@@ -17,7 +17,7 @@ func fieldErrorsOf(t testing.TB, body string) string {
 	if err := json.Unmarshal([]byte(body), &b); err != nil {
 		t.Fatalf("%s: %v", body, err)
 	}
-	var check store.Checker
+	var check store.Validator
 	b.Check(&check, "")
 	var fieldErrors []string
 	for _, f := range check.Fields {
@@ -185,7 +185,7 @@ func TestRuleDryRun(t *testing.T) {
 		if err := json.Unmarshal([]byte(test.body), &b); err != nil {
 			t.Fatal(err)
 		}
-		if got := TryRule(b, h.state, test.q); got != (store.RuleTrialResult{Answers: test.pointer == "", Pointer: test.pointer, Says: test.says}) {
+		if got := DryRunRule(b, h.state, test.q); got != (store.RuleTrialResult{Matches: test.pointer == "", Pointer: test.pointer, Explanation: test.says}) {
 			t.Errorf("%s: %+v", test.body, got)
 		}
 	}
@@ -215,8 +215,8 @@ func TestRemovalsWarnOfRules(t *testing.T) {
 				h.mustApply(PauseRule{"r"})
 			}
 			remove := map[string]Command{"team": DeleteTeam{"team"}, "agent": DeleteAgent{ID: "agent"}, "inbox": DeleteInbox{"inbox"}, "schedule": DeleteSchedule{"schedule"}}
-			resourceKind := map[string]store.Noun{"team": store.NounTeam, "agent": store.NounAgent, "inbox": store.NounInbox, "schedule": store.NounSchedule}[name]
-			named := slices.Equal(RulesNaming(h.state, resourceKind, name), []store.RuleID{"r"})
+			resourceKind := map[string]store.ResourceKind{"team": store.ResourceTeam, "agent": store.ResourceAgent, "inbox": store.ResourceInbox, "schedule": store.ResourceSchedule}[name]
+			named := slices.Equal(RulesReferringTo(h.state, resourceKind, name), []store.RuleID{"r"})
 			if got := h.mustApply(remove[name])[0].Result.Warnings; got&store.WarnNamedByRules != want || named != (want != 0) {
 				t.Errorf("%s, %s: %v, named %v", name, state, got.Names(), named)
 			}
@@ -244,12 +244,12 @@ func TestReferenceDeletedBeforePublishing(t *testing.T) {
 
 // TestUnknownReferencesAreLimited: a refusal names the first of them only.
 func TestUnknownReferencesAreLimited(t *testing.T) {
-	for _, n := range []int{store.MaxUnknownTold, store.MaxUnknownTold + 1} {
+	for _, n := range []int{store.MaxUnknownReported, store.MaxUnknownReported + 1} {
 		h := newHarness(t)
 		body := ruleWithID("r")
 		body.Steps = slices.Repeat([]store.Step{{Follow: &store.FollowStep{Agent: "x"}}}, n)
 		h.mustApply(body)
-		if r := h.mustReject(PublishRule{"r"}); len(r.Fields) != store.MaxUnknownTold {
+		if r := h.mustReject(PublishRule{"r"}); len(r.Fields) != store.MaxUnknownReported {
 			t.Errorf("%d of %d are named", len(r.Fields), n)
 		}
 	}
@@ -279,7 +279,7 @@ func TestFormRuleDryRun(t *testing.T) {
 		"nothing open": {in("web", "conversation.inbox", "web"), RuleTrial{Contact: q.Handle, Inbox: web.Handle}, "/when"},
 		"of it":        {in("i", "conversation.inbox", "i"), RuleTrial{Conversation: h.conversation("c").Handle}, ""},
 	} {
-		if got := TryRule(test.body, h.state, test.q); got.Pointer != test.pointer || got.Answers != (test.pointer == "") {
+		if got := DryRunRule(test.body, h.state, test.q); got.Pointer != test.pointer || got.Matches != (test.pointer == "") {
 			t.Errorf("%s: %+v, want %q", name, got, test.pointer)
 		}
 	}
@@ -294,13 +294,13 @@ func TestStepOutlineNumber(t *testing.T) {
 		closes,
 	}
 	var places []string
-	for n := range store.SizeOf(steps) + 1 {
+	for n := range store.CountSteps(steps) + 1 {
 		places = append(places, outlineNumber(steps, n, "", 1))
 	}
 	if got, want := strings.Join(places, " "), "1 2 2.1 2.2 2.2.1 2.3 3 "; got != want {
 		t.Errorf("places are %q, want %q", got, want)
 	}
-	if place, kept := StepPlace(store.NewState(), 1, 1, 0); place != "" || kept {
+	if place, kept := StepOutlineNumber(store.NewState(), 1, 1, 0); place != "" || kept {
 		t.Errorf("of an edition that is not kept: %q, %t", place, kept)
 	}
 }
@@ -349,9 +349,9 @@ var sampleRule = store.RuleBody{
 
 // laterRows are rows of tables that came later.
 var laterRows = map[string]any{
-	"rules":    store.Rule{Handle: 1, ID: "vip", Name: "VIP", Place: 2, State: store.RulePaused, Draft: sampleRule, Edition: 3, Live: &sampleRule, Revision: 4, Removed: true},
-	"editions": store.Edition{Rule: 1, Edition: 3, Body: sampleRule},
+	"rules":    store.Rule{Handle: 1, ID: "vip", Name: "VIP", Position: 2, State: store.RulePaused, Draft: sampleRule, Version: 3, Live: &sampleRule, Revision: 4, Removed: true},
+	"editions": store.RuleVersion{Rule: 1, Version: 3, Body: sampleRule},
 	"rejections, by numbers": store.Rejection{Reason: store.Invalid, Fields: []store.FieldError{{Pointer: "/a", Code: "b"}},
-		Said: []sentence.Kept{{}, {Number: 7, Args: []sentence.Argument{{Text: "8"}, {Said: []sentence.Kept{{Number: 9}}}}}}},
-	"criteria": store.Criteria{Qualified: &store.Condition{Field: "contact.vip", Op: "is", Value: "true"}, Revision: 3},
+		Messages: []sentence.Stored{{}, {Number: 7, Args: []sentence.Argument{{Text: "8"}, {Messages: []sentence.Stored{{Number: 9}}}}}}},
+	"criteria": store.QualificationCriteria{Qualified: &store.Condition{Field: "contact.vip", Op: "is", Value: "true"}, Revision: 3},
 }

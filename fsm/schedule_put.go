@@ -34,7 +34,7 @@ type PutSchedule struct {
 	// end time in the future is not interrupted.
 	Presence bool `json:"presence" cbor:"7,keyasint,omitempty"`
 
-	Ahead store.Horizon `json:"-" cbor:"20,keyasint,omitzero"`
+	Ahead store.ScheduleHorizon `json:"-" cbor:"20,keyasint,omitzero"`
 }
 
 // WeeklyHours are opening hours on some days of the week.
@@ -110,11 +110,11 @@ func (c PutSchedule) withoutDefaults() Command {
 	return c
 }
 
-// Check implements Command.
-func (c PutSchedule) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Name("/name", c.Name)
+// Validate implements Command.
+func (c PutSchedule) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckName("/name", c.Name)
 	switch {
 	case c.Zone == "":
 		check.Add("/zone", "required", "a time zone is required, such as Europe/Berlin")
@@ -136,11 +136,11 @@ func (c PutSchedule) Check() error {
 }
 
 // Hours returns the definition as rows, without the agents, as the command would store it in s.
-// The command must have passed Check.
+// The command must have passed Validate.
 func (c PutSchedule) Hours(s *store.State) store.ScheduleHours {
-	var check store.Checker
+	var check store.Validator
 	rows := c.parseHours(&check)
-	if s.Semantics < shiftEditsSince {
+	if s.FeatureLevel < shiftEditsSince {
 		return rows
 	}
 	old, _ := s.Schedules.ByID(c.ID)
@@ -153,7 +153,7 @@ func (c PutSchedule) Hours(s *store.State) store.ScheduleHours {
 	return rows
 }
 
-func (c PutSchedule) parseHours(check *store.Checker) (rows store.ScheduleHours) {
+func (c PutSchedule) parseHours(check *store.Validator) (rows store.ScheduleHours) {
 	for i, w := range c.Weekly {
 		rows.Weekly = append(rows.Weekly, hoursRow(check, fmt.Sprintf("/weekly/%d", i), w.Days, w.From, w.To))
 	}
@@ -167,9 +167,9 @@ func (c PutSchedule) parseHours(check *store.Checker) (rows store.ScheduleHours)
 		if s.Name == "" {
 			check.Add(at+"/name", "required", "a shift name is required, such as early")
 		}
-		check.Text(at+"/name", s.Name, store.MaxShiftNameRunes)
+		check.CheckText(at+"/name", s.Name, store.MaxShiftNameRunes)
 		if names[s.Name] && s.Name != "" {
-			check.Add(at+"/name", "duplicate", "shift %q is listed twice; shift names must be unique", store.ClipText(s.Name))
+			check.Add(at+"/name", "duplicate", "shift %q is listed twice; shift names must be unique", store.TruncateText(s.Name))
 		}
 		names[s.Name] = true
 		checkRoster(check, at+"/agents", s.Agents, store.MaxShiftAgents)
@@ -177,7 +177,7 @@ func (c PutSchedule) parseHours(check *store.Checker) (rows store.ScheduleHours)
 	return rows
 }
 
-func hoursRow(c *store.Checker, pointer string, days []string, from, to string) (row store.HoursRow) {
+func hoursRow(c *store.Validator, pointer string, days []string, from, to string) (row store.HoursRow) {
 	if len(days) == 0 {
 		c.Add(pointer+"/days", "required", `at least one day is required, such as ["mon","tue"]`)
 	}
@@ -185,7 +185,7 @@ func hoursRow(c *store.Checker, pointer string, days []string, from, to string) 
 		day, at := slices.Index(store.WeekdayNames, name), fmt.Sprintf("%s/days/%d", pointer, i)
 		switch {
 		case day < 0:
-			c.Add(at, "unknown_value", "%q is not one of %s", store.ClipText(name), strings.Join(store.WeekdayNames, ", "))
+			c.Add(at, "unknown_value", "%q is not one of %s", store.TruncateText(name), strings.Join(store.WeekdayNames, ", "))
 			if i >= len(store.WeekdayNames) {
 				return row
 			}
@@ -199,7 +199,7 @@ func hoursRow(c *store.Checker, pointer string, days []string, from, to string) 
 	return row
 }
 
-func parseTimeRange(c *store.Checker, pointer, from, to string) (begin, end uint16) {
+func parseTimeRange(c *store.Validator, pointer, from, to string) (begin, end uint16) {
 	begin, ok := parseTimeOfDay(from)
 	switch {
 	case from == "":
@@ -233,21 +233,21 @@ func parseTimeOfDay(text string) (minutes uint16, ok bool) {
 }
 
 // parseRotation parses how the agents of a shift take turns.
-func (s Shift) parseRotation(c *store.Checker, pointer string) (rotate store.Rotate, first int32) {
-	c.OneOf(pointer+"/rotate", s.Rotate, store.RotateNames...)
-	n, _ := store.NumberOf(store.RotateNames, s.Rotate)
+func (s Shift) parseRotation(c *store.Validator, pointer string) (rotate store.ShiftRotation, first int32) {
+	c.CheckOneOf(pointer+"/rotate", s.Rotate, store.RotateNames...)
+	n, _ := store.EnumValue(store.RotateNames, s.Rotate)
 	if s.RotateFrom == "" {
-		return store.Rotate(n), 0
+		return store.ShiftRotation(n), 0
 	}
 	first, ok := parseDate(c, pointer+"/rotate_from", s.RotateFrom)
 	if ok && n == 0 {
 		c.Add(pointer+"/rotate_from", "unexpected", "allowed only when rotate is daily or weekly")
 	}
-	return store.Rotate(n), first
+	return store.ShiftRotation(n), first
 }
 
 // parseDate parses a date into days since 1970-01-01.
-func parseDate(c *store.Checker, pointer, text string) (days int32, ok bool) {
+func parseDate(c *store.Validator, pointer, text string) (days int32, ok bool) {
 	day, err := time.Parse(time.DateOnly, text)
 	if err != nil || day.Year() < 1970 {
 		c.Add(pointer, "date", "not a valid date; use YYYY-MM-DD, such as 2026-12-24")
@@ -257,7 +257,7 @@ func parseDate(c *store.Checker, pointer, text string) (days int32, ok bool) {
 }
 
 // checkCover validates the agents and the shift of an exception.
-func (c PutSchedule) checkCover(check *store.Checker, at string, e ScheduleException) {
+func (c PutSchedule) checkCover(check *store.Validator, at string, e ScheduleException) {
 	checkRoster(check, at+"/agents", e.Agents, store.MaxShiftAgents)
 	named := func(s Shift) bool { return s.Name == e.Shift }
 	switch {
@@ -268,11 +268,11 @@ func (c PutSchedule) checkCover(check *store.Checker, at string, e ScheduleExcep
 	case e.Shift != "" && len(e.Agents) == 0:
 		check.Add(at+"/shift", "unexpected", "allowed only with agents; list the agents who cover this shift")
 	case e.Shift != "" && !slices.ContainsFunc(c.Shifts, named):
-		check.Add(at+"/shift", "unknown_shift", "this schedule has no shift %q", store.ClipText(e.Shift))
+		check.Add(at+"/shift", "unknown_shift", "this schedule has no shift %q", store.TruncateText(e.Shift))
 	}
 }
 
-func (c PutSchedule) exceptionRows(check *store.Checker) (rows []store.ExceptionRow) {
+func (c PutSchedule) exceptionRows(check *store.Validator) (rows []store.ExceptionRow) {
 	seen := map[int32]bool{} // for each date seen, whether it is closed
 	for i, e := range c.Exceptions {
 		at := fmt.Sprintf("/exceptions/%d", i)
@@ -288,7 +288,7 @@ func (c PutSchedule) exceptionRows(check *store.Checker) (rows []store.Exception
 		case len(e.Agents) > 0 && e.From == "" && e.To == "":
 			row.Usual = true
 			rows = append(rows, row)
-			check.Text(at+"/name", e.Name, store.MaxHolidayRunes)
+			check.CheckText(at+"/name", e.Name, store.MaxHolidayRunes)
 			continue
 		case !e.Closed && e.From == "" && e.To == "":
 			check.Add(at, "required", `either "closed":true or from and to is required`)
@@ -299,8 +299,8 @@ func (c PutSchedule) exceptionRows(check *store.Checker) (rows []store.Exception
 			check.Add(at+"/date", "duplicate", "%s is already listed; a closed date can appear only once", e.Date)
 		}
 		seen[row.Date] = e.Closed
-		check.Text(at+"/name", e.Name, store.MaxHolidayRunes)
-		if check.Text(at+"/uid", e.UID, store.MaxUIDBytes); len(e.UID) > store.MaxUIDBytes {
+		check.CheckText(at+"/name", e.Name, store.MaxHolidayRunes)
+		if check.CheckText(at+"/uid", e.UID, store.MaxUIDBytes); len(e.UID) > store.MaxUIDBytes {
 			check.Add(at+"/uid", "too_long", "%d bytes, but at most %d are allowed", len(e.UID), store.MaxUIDBytes)
 		}
 		rows = append(rows, row)
@@ -312,19 +312,19 @@ func (c PutSchedule) target(s *store.State) Target { return scheduleTarget(s, c.
 
 func scheduleTarget(s *store.State, id store.ScheduleID, creates bool) Target {
 	row, ok := s.Schedules.ByID(id)
-	return Target{store.NounSchedule.String(), string(id), ok, row.Revision, creates}
+	return Target{store.ResourceSchedule.String(), string(id), ok, row.Revision, creates}
 }
 
 // withoutGenerated drops the horizon, which depends on the time of the request.
 func (c PutSchedule) withoutGenerated() Command {
-	c.Ahead = store.Horizon{}
+	c.Ahead = store.ScheduleHorizon{}
 	return c
 }
 
 func (PutSchedule) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
 func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
-	var check store.Checker
+	var check store.Validator
 	hours := c.Hours(tx.State)
 	for i, shift := range c.Shifts {
 		hours.Shifts[i].Agents = resolveRoster(tx.State, &check, fmt.Sprintf("/shifts/%d/agents", i), shift.Agents)
@@ -332,7 +332,7 @@ func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 	for i, e := range c.Exceptions {
 		hours.Exceptions[i].Agents = resolveRoster(tx.State, &check, fmt.Sprintf("/exceptions/%d/agents", i), e.Agents)
 	}
-	if err := check.As(store.UnknownReference); err != nil {
+	if err := check.ErrWithReason(store.UnknownReference); err != nil {
 		return store.Result{}, err
 	}
 	old, known := tx.Schedules.ByID(c.ID)
@@ -340,19 +340,19 @@ func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.TooManySchedules, "the limit of %d schedules has been reached; delete one first", store.MaxSchedules)
 	}
 	if !known {
-		old, _ = tx.Schedules.EverByID(c.ID)
+		old, _ = tx.Schedules.ByIDIncludingRemoved(c.ID)
 	}
 
 	tx.preserveShiftRotations(old, hours.Shifts)
 	row := old
 	row.ID, row.Name, row.Zone, row.Hours, row.Presence, row.Removed = c.ID, c.Name, c.Zone, hours, c.Presence, false
 	if row.Handle == 0 {
-		row.Handle = store.ScheduleHandle(tx.MintSmall())
+		row.Handle = store.ScheduleHandle(tx.NewSmallHandle())
 	}
 	if !store.SameRow(row, old) {
 		tx.changeSchedule(row)
 		row.Revision = tx.Seq
 		tx.storeScheduleHorizon(old, row, c.Ahead)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounSchedule, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceSchedule, Handle: uint64(row.Handle)}}, nil
 }

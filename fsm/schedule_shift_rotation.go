@@ -17,18 +17,18 @@ func (tx *Tx) shiftChangedAgents(was, row store.Schedule, name string) bool {
 		return slices.IndexFunc(r.Hours.Shifts, func(s store.ShiftRow) bool { return s.Name == name })
 	}
 	before, after := at(was), at(row)
-	if before < 0 || after < 0 || was.Ahead.On>>(1+before)&1 == 0 || row.Ahead.On>>(1+after)&1 == 0 {
+	if before < 0 || after < 0 || was.Horizon.On>>(1+before)&1 == 0 || row.Horizon.On>>(1+after)&1 == 0 {
 		return false
 	}
-	goesRound := func(s store.Stint) bool { return int(s.Shift) == after }
-	return (tx.Semantics >= shiftEditsSince || slices.ContainsFunc(row.Ahead.Stints, goesRound)) &&
-		!slices.Equal(was.ToldDuty(before).Agents, row.ToldDuty(after).Agents)
+	goesRound := func(s store.ShiftAssignment) bool { return int(s.Shift) == after }
+	return (tx.FeatureLevel >= shiftEditsSince || slices.ContainsFunc(row.Horizon.Stints, goesRound)) &&
+		!slices.Equal(was.AnnouncedShift(before).Agents, row.AnnouncedShift(after).Agents)
 }
 
 // preserveShiftRotations sets the TurnOffset of each of shifts, so that it continues its rotation
 // in was. A shift with a new name continues the one that it replaces in the list.
 func (tx *Tx) preserveShiftRotations(was store.Schedule, shifts []store.ShiftRow) {
-	if tx.Semantics < shiftEditsSince {
+	if tx.FeatureLevel < shiftEditsSince {
 		return
 	}
 	named := func(list []store.ShiftRow, name string) int {
@@ -56,7 +56,7 @@ func turnOffset(was store.Schedule, i int, shift store.ShiftRow, nowMs int64) ui
 		return old.TurnOffset
 	}
 	turn, known := was.CurrentTurn(i, nowMs)
-	if running := was.Ahead.At(nowMs)>>(1+i)&1 == 1; !known || turn < 0 && !running {
+	if running := was.Horizon.StateAt(nowMs)>>(1+i)&1 == 1; !known || turn < 0 && !running {
 		return 0
 	}
 	entry, continues := successorInRoster(shift.Agents, old.Agents, old.EntryAt(turn))

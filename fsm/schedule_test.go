@@ -12,7 +12,7 @@ import (
 
 // A transcriptHorizon lets transcripts say what a node would compute: from, until, what
 // is on, and turns such as "2026-11-21T10:00:00Z 1".
-type transcriptHorizon store.Horizon
+type transcriptHorizon store.ScheduleHorizon
 
 func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 	var text struct {
@@ -20,7 +20,7 @@ func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 		From, Until time.Time
 		On          uint32
 		Turns       []string
-		Stints      []store.Stint
+		Stints      []store.ShiftAssignment
 	}
 	if err := json.Unmarshal(data, &text); err != nil {
 		return err
@@ -32,11 +32,11 @@ func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
 		if err != nil {
 			return err
 		}
-		turn := store.Flip{AtMs: timestamp.UnixMilli()}
+		turn := store.ScheduleTransition{AtMs: timestamp.UnixMilli()}
 		if _, err := fmt.Sscan(on, &turn.On); err != nil {
 			return err
 		}
-		h.Flips = append(h.Flips, turn)
+		h.Transitions = append(h.Transitions, turn)
 	}
 	return nil
 }
@@ -50,11 +50,11 @@ func (s *transcriptRunner) describeSchedule(b *strings.Builder, rec store.Record
 	}
 }
 
-func newHorizon(fromMs int64, on uint32, turns ...store.Flip) store.Horizon {
-	return store.Horizon{Zones: "1", FromMs: fromMs, UntilMs: fromMs + 35*store.DayMs, On: on, Flips: turns}
+func newHorizon(fromMs int64, on uint32, turns ...store.ScheduleTransition) store.ScheduleHorizon {
+	return store.ScheduleHorizon{Zones: "1", FromMs: fromMs, UntilMs: fromMs + 35*store.DayMs, On: on, Transitions: turns}
 }
 
-func officeSchedule(ahead store.Horizon, shifts ...string) PutSchedule {
+func officeSchedule(ahead store.ScheduleHorizon, shifts ...string) PutSchedule {
 	c := PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: ahead}
 	for _, name := range shifts {
 		c.Shifts = append(c.Shifts, Shift{Name: name, Days: []string{"mon"}, From: "09:00", To: "17:00"})
@@ -82,11 +82,11 @@ func (h *harness) wantScheduleEvents(want ...string) {
 func TestHorizonAppliesFromCurrentTime(t *testing.T) {
 	h := newHarness(t)
 	now := h.nowMs
-	h.mustApply(officeSchedule(newHorizon(now-10, 0, store.Flip{AtMs: now - 5, On: 1}, store.Flip{AtMs: now, On: 3}, store.Flip{AtMs: now + 1000, On: 0}), "early"))
+	h.mustApply(officeSchedule(newHorizon(now-10, 0, store.ScheduleTransition{AtMs: now - 5, On: 1}, store.ScheduleTransition{AtMs: now, On: 3}, store.ScheduleTransition{AtMs: now + 1000, On: 0}), "early"))
 	h.wantScheduleEvents("schedule.changed", "schedule.opened", "shift.began early")
 	row, _ := h.state.Schedules.ByID("office")
-	if len(row.Ahead.Flips) != 1 || row.Ahead.FromMs != now {
-		t.Errorf("kept %+v", row.Ahead)
+	if len(row.Horizon.Transitions) != 1 || row.Horizon.FromMs != now {
+		t.Errorf("kept %+v", row.Horizon)
 	}
 	if due, ok := h.state.NextDue(); !ok || due != now+1000 {
 		t.Errorf("the next is due at %d", due-now)
@@ -97,7 +97,7 @@ func TestHorizonAppliesFromCurrentTime(t *testing.T) {
 func TestScheduleTransitionsAfterDowntime(t *testing.T) {
 	h := newHarness(t)
 	now := h.nowMs
-	h.mustApply(officeSchedule(newHorizon(now, 1, store.Flip{AtMs: now + 1000, On: 0}, store.Flip{AtMs: now + 2000, On: 1}), "early"))
+	h.mustApply(officeSchedule(newHorizon(now, 1, store.ScheduleTransition{AtMs: now + 1000, On: 0}, store.ScheduleTransition{AtMs: now + 2000, On: 1}), "early"))
 	h.nowMs += 10_000
 	h.apply()
 	h.wantScheduleEvents("schedule.closed", "schedule.opened")
@@ -118,18 +118,18 @@ func TestScheduleTransitionsAfterDowntime(t *testing.T) {
 func TestScheduleIsOpenBeforeTimersFire(t *testing.T) {
 	now := int64(1_800_000_000_000)
 	row := store.Schedule{Hours: store.ScheduleHours{Shifts: []store.ShiftRow{{Name: "a"}, {Name: "b"}}},
-		Ahead: newHorizon(now, 0, store.Flip{AtMs: now + 10, On: 1 | 4}, store.Flip{AtMs: now + 20, On: 2})}
+		Horizon: newHorizon(now, 0, store.ScheduleTransition{AtMs: now + 10, On: 1 | 4}, store.ScheduleTransition{AtMs: now + 20, On: 2})}
 	for _, test := range []struct {
 		after  int64
 		open   bool
 		shifts string
 	}{{0, false, ""}, {9, false, ""}, {10, true, "b"}, {19, true, "b"}, {20, false, "a"}, {1e9, false, "a"}} {
 		names := ""
-		for shift := range row.OnShift(now + test.after) {
+		for shift := range row.ActiveShifts(now + test.after) {
 			names += shift.Name
 		}
-		if row.Open(now+test.after) != test.open || names != test.shifts {
-			t.Errorf("after %d it is open: %v, with %q", test.after, row.Open(now+test.after), names)
+		if row.IsOpenAt(now+test.after) != test.open || names != test.shifts {
+			t.Errorf("after %d it is open: %v, with %q", test.after, row.IsOpenAt(now+test.after), names)
 		}
 	}
 }
@@ -155,16 +155,16 @@ func TestShiftsByName(t *testing.T) {
 func TestExtendSchedule(t *testing.T) {
 	h := newHarness(t)
 	now := h.nowMs
-	h.mustApply(officeSchedule(newHorizon(now, 0, store.Flip{AtMs: now + 1000, On: 1})))
+	h.mustApply(officeSchedule(newHorizon(now, 0, store.ScheduleTransition{AtMs: now + 1000, On: 1})))
 	row, _ := h.state.Schedules.ByID("office")
-	other := newHorizon(now, 0, store.Flip{AtMs: now + 5000, On: 1})
+	other := newHorizon(now, 0, store.ScheduleTransition{AtMs: now + 5000, On: 1})
 	if r := h.mustReject(ExtendSchedule{"office", row.Revision + 1, other}); r.Reason != store.RevisionMismatch || r.Revision != row.Revision {
 		t.Errorf("refused for %+v", r)
 	}
-	for name, bad := range map[string]store.Horizon{
-		"falling": newHorizon(now, 0, store.Flip{AtMs: now + 2, On: 1}, store.Flip{AtMs: now + 1, On: 0}),
-		"before":  newHorizon(now, 0, store.Flip{AtMs: now, On: 1}), "behind": newHorizon(now, 0, store.Flip{AtMs: now + 35*store.DayMs, On: 1}),
-		"no such shift": newHorizon(now, 2), "no such shift later": newHorizon(now, 0, store.Flip{AtMs: now + 1, On: 2}),
+	for name, bad := range map[string]store.ScheduleHorizon{
+		"falling": newHorizon(now, 0, store.ScheduleTransition{AtMs: now + 2, On: 1}, store.ScheduleTransition{AtMs: now + 1, On: 0}),
+		"before":  newHorizon(now, 0, store.ScheduleTransition{AtMs: now, On: 1}), "behind": newHorizon(now, 0, store.ScheduleTransition{AtMs: now + 35*store.DayMs, On: 1}),
+		"no such shift": newHorizon(now, 2), "no such shift later": newHorizon(now, 0, store.ScheduleTransition{AtMs: now + 1, On: 2}),
 		"far": {FromMs: now, UntilMs: now + store.MaxHorizonMs + 1}, "backwards": {FromMs: now, UntilMs: now - 1},
 	} {
 		if r := h.mustReject(ExtendSchedule{"office", row.Revision, bad}); r.Reason != store.Invalid {
@@ -172,8 +172,8 @@ func TestExtendSchedule(t *testing.T) {
 		}
 	}
 	h.mustApply(ExtendSchedule{"office", row.Revision, other})
-	if now, _ := h.state.Schedules.ByID("office"); now.Ahead.Flips[0].AtMs != h.nowMs+1000 || now.Revision != row.Revision {
-		t.Errorf("one that knows no more was taken: %+v", now.Ahead)
+	if now, _ := h.state.Schedules.ByID("office"); now.Horizon.Transitions[0].AtMs != h.nowMs+1000 || now.Revision != row.Revision {
+		t.Errorf("one that knows no more was taken: %+v", now.Horizon)
 	}
 	other.Zones = "2"
 	h.mustApply(ExtendSchedule{"office", row.Revision, other})
@@ -201,12 +201,12 @@ func TestScheduleLimits(t *testing.T) {
 		for i := range n {
 			names = append(names, fmt.Sprint(i))
 		}
-		return officeSchedule(store.Horizon{}, names...).Shifts
+		return officeSchedule(store.ScheduleHorizon{}, names...).Shifts
 	}
-	turns := func(n int) store.Horizon {
+	turns := func(n int) store.ScheduleHorizon {
 		h := newHorizon(h.nowMs, 0)
 		for i := range n {
-			h.Flips = append(h.Flips, store.Flip{AtMs: h.FromMs + 1 + int64(i), On: 1})
+			h.Transitions = append(h.Transitions, store.ScheduleTransition{AtMs: h.FromMs + 1 + int64(i), On: 1})
 		}
 		return h
 	}
@@ -222,10 +222,10 @@ func TestScheduleLimits(t *testing.T) {
 		},
 		"/shifts": func(n int) PutSchedule { return PutSchedule{Shifts: shifts(store.MaxShifts + n)} },
 		"/shifts/0/name": func(n int) PutSchedule {
-			return officeSchedule(store.Horizon{}, strings.Repeat("é", store.MaxShiftNameRunes+n))
+			return officeSchedule(store.ScheduleHorizon{}, strings.Repeat("é", store.MaxShiftNameRunes+n))
 		},
 		"/zone":    func(n int) PutSchedule { return PutSchedule{Zone: strings.Repeat("z", store.MaxZoneBytes+n)} },
-		"/weekly ": func(n int) PutSchedule { return PutSchedule{Ahead: turns(store.MaxFlips + n)} },
+		"/weekly ": func(n int) PutSchedule { return PutSchedule{Ahead: turns(store.MaxTransitions + n)} },
 	} {
 		h.mustApply(of(make(0)))
 		if r := h.mustReject(of(make(1))); r.Reason != store.Invalid || len(r.Fields) != 1 || r.Fields[0].Pointer != strings.TrimSpace(pointer) {
@@ -238,7 +238,7 @@ func TestScheduleLimits(t *testing.T) {
 	if r := h.mustReject(PutSchedule{ID: "more", Name: "N", Zone: "UTC"}); r.Reason != store.TooManySchedules {
 		t.Errorf("refused for %+v", r)
 	}
-	h.mustApply(officeSchedule(store.Horizon{}), DeleteSchedule{"7"}, PutSchedule{ID: "more", Name: "N", Zone: "UTC"})
+	h.mustApply(officeSchedule(store.ScheduleHorizon{}), DeleteSchedule{"7"}, PutSchedule{ID: "more", Name: "N", Zone: "UTC"})
 }
 
 func TestTimesOfDay(t *testing.T) {
@@ -263,7 +263,7 @@ func TestShiftRotationOnDate(t *testing.T) {
 	const weekdays, weekend = 0x1f, 0x60
 	for _, test := range []struct {
 		days        uint8
-		rotate      store.Rotate
+		rotate      store.ShiftRotation
 		first, from string
 		turns       []int // of that date and the ones behind it
 	}{
@@ -289,9 +289,9 @@ const hourMs = 3_600_000
 // scheduleWithTransitions returns a schedule that opens and closes by turns at the given times, in
 // milliseconds from now, and is open at first.
 func scheduleWithTransitions(h *harness, id store.ScheduleID, flips ...int64) PutSchedule {
-	ahead := store.Horizon{Zones: "test", FromMs: h.nowMs, UntilMs: h.nowMs + 35*store.DayMs, On: 1}
+	ahead := store.ScheduleHorizon{Zones: "test", FromMs: h.nowMs, UntilMs: h.nowMs + 35*store.DayMs, On: 1}
 	for i, at := range flips {
-		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: h.nowMs + at, On: uint32(i % 2)})
+		ahead.Transitions = append(ahead.Transitions, store.ScheduleTransition{AtMs: h.nowMs + at, On: uint32(i % 2)})
 	}
 	return PutSchedule{ID: id, Name: string(id), Zone: "UTC", Ahead: ahead,
 		Weekly: []WeeklyHours{{Days: []string{"mon"}, From: "09:00", To: formatRFC3339(h.nowMs + int64(len(flips))*60_000)[11:16]}}}
@@ -357,7 +357,7 @@ func TestChangedScheduleMovesTheClock(t *testing.T) {
 		h.advanceBy(2 * hourMs)
 		next := scheduleWithTransitions(h, "office", c.flips...)
 		if len(c.flips) > 0 {
-			next.Ahead.On, next.Ahead.Flips = 0, []store.Flip{{AtMs: h.nowMs + c.flips[1], On: 1}}
+			next.Ahead.On, next.Ahead.Transitions = 0, []store.ScheduleTransition{{AtMs: h.nowMs + c.flips[1], On: 1}}
 		}
 		next.Name = c.name
 		h.mustApply(next)
@@ -391,8 +391,8 @@ func TestInboxScheduleChangeMovesClock(t *testing.T) {
 
 // TestScheduleOpenDuration compares the time that a schedule was open with a count minute by minute.
 func TestScheduleOpenDuration(t *testing.T) {
-	lived := []store.Flip{{AtMs: 0, On: 1}, {AtMs: 10, On: 0}, {AtMs: 20, On: 1}}
-	r := store.Schedule{Lived: lived, Ahead: store.Horizon{FromMs: 25, UntilMs: 100, On: 3, Flips: []store.Flip{{AtMs: 27, On: 1}, {AtMs: 30, On: 0}, {AtMs: 50, On: 1}, {AtMs: 60, On: 2}}}}
+	lived := []store.ScheduleTransition{{AtMs: 0, On: 1}, {AtMs: 10, On: 0}, {AtMs: 20, On: 1}}
+	r := store.Schedule{PastTransitions: lived, Horizon: store.ScheduleHorizon{FromMs: 25, UntilMs: 100, On: 3, Transitions: []store.ScheduleTransition{{AtMs: 27, On: 1}, {AtMs: 30, On: 0}, {AtMs: 50, On: 1}, {AtMs: 60, On: 2}}}}
 	open := func(ms int64) bool { return ms < 10 || ms >= 20 && ms < 30 || ms >= 50 && ms < 60 || ms >= 100 }
 	for since := int64(0); since < 110; since++ {
 		for length := int64(1); length < 40; length++ {
@@ -403,12 +403,12 @@ func TestScheduleOpenDuration(t *testing.T) {
 				}
 				want++
 			}
-			if got := r.OpenFor(since, length); got != want {
+			if got := r.DeadlineInOpenHours(since, length); got != want {
 				t.Fatalf("%d from %d on: %d, want %d", length, since, got, want)
 			}
 		}
 	}
-	if got := (store.Schedule{}).OpenFor(5, 7); got != 12 {
+	if got := (store.Schedule{}).DeadlineInOpenHours(5, 7); got != 12 {
 		t.Errorf("of what nothing is known, %d, want 12", got)
 	}
 }
@@ -437,7 +437,7 @@ func TestRulesInWorkingHours(t *testing.T) {
 		}
 	}
 	h.applyAs(agentID(0), replyCommand("c", "a"))
-	if p := h.conversation("c").Talk.ReplyWait; p.AskedBy != nil || p.Asked != 0 {
+	if p := h.conversation("c").Messages.ReplyWait; p.TriggeredByClock != nil || p.TriggeredSeconds != 0 {
 		t.Errorf("an answer begins anew: %+v", p)
 	}
 }

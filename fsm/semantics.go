@@ -19,11 +19,11 @@ var (
 	conditionType = reflect.TypeFor[store.Condition]()
 )
 
-// Needs returns the feature level that must be active before the item can be written to the log.
-func (it Item) Needs() uint32 {
+// RequiredFeatureLevel returns the feature level that must be active before the item can be written to the log.
+func (it Item) RequiredFeatureLevel() uint32 {
 	at, known := searchKind(it.Kind)
 	if !known {
-		return store.Semantics + 1
+		return store.MaxFeatureLevel + 1
 	}
 	r := registrations[at]
 	if !r.hasGatedFields && r.typ != reflect.TypeFor[MakeChanges]() {
@@ -31,7 +31,7 @@ func (it Item) Needs() uint32 {
 	}
 	command, err := r.decode(it.Body)
 	if err != nil {
-		return store.Semantics + 1
+		return store.MaxFeatureLevel + 1
 	}
 	need := max(r.since, levelRequiredBy(reflect.ValueOf(command)))
 	if several, ok := command.(MakeChanges); ok {
@@ -45,18 +45,18 @@ func (it Item) Needs() uint32 {
 // error before applying it.
 func NewEntry(inForce uint32, timeMs int64, items []Item) Entry {
 	e := Entry{Format: EntryFormat, MinSemantics: inForce, TimeMs: timeMs, Items: items}
-	if inForce >= store.Semantics {
+	if inForce >= store.MaxFeatureLevel {
 		return e // no item that this binary can read needs more
 	}
 	for _, it := range items {
-		e.MinSemantics = max(e.MinSemantics, it.Needs())
+		e.MinSemantics = max(e.MinSemantics, it.RequiredFeatureLevel())
 	}
 	return e
 }
 
 // levelRequiredBy returns the highest feature level required by the fields and enum values set in v.
 func levelRequiredBy(v reflect.Value) (need uint32) {
-	need = store.FirstSemantics
+	need = store.FirstFeatureLevel
 	switch v.Kind() {
 	case reflect.String:
 		if v.Type() == remarkType {
@@ -89,7 +89,7 @@ func levelRequiredBy(v reflect.Value) (need uint32) {
 func fieldLevel(f reflect.StructField) uint32 {
 	tag := f.Tag.Get(sinceTag)
 	if tag == "" {
-		return store.FirstSemantics
+		return store.FirstFeatureLevel
 	}
 	return uint32(store.Must(strconv.ParseUint(tag, 10, 32)))
 }

@@ -20,7 +20,7 @@ import (
 var release = flag.Bool("release", false, "write down what the newest semantics brought: from then on nothing may be added to them")
 
 // laterRights came after access control.
-var laterRights = map[Right]uint32{"backups.read": 4, "backups.write": 4, "changes.make": 4, "cluster.debug": 4, "reports.read": 4,
+var laterRights = map[Permission]uint32{"backups.read": 4, "backups.write": 4, "changes.make": 4, "cluster.debug": 4, "reports.read": 4,
 	"connectors.read": 5, "connectors.write": 5, "webhooks.read": 5, "webhooks.write": 5}
 
 // laterTables are tables of the state that came as a whole.
@@ -35,7 +35,7 @@ var taggedWord = regexp.MustCompile(`/\d+ takes `)
 // beside this one that know exactly them.
 func TestFeatureLevelCatalog(t *testing.T) {
 	found := wireCatalog(t)
-	for n := uint32(store.FirstSemantics); n <= store.Semantics; n++ {
+	for n := uint32(store.FirstFeatureLevel); n <= store.MaxFeatureLevel; n++ {
 		var have []string
 		for resource, since := range found {
 			if since == n {
@@ -49,15 +49,15 @@ func TestFeatureLevelCatalog(t *testing.T) {
 			err = os.WriteFile(path, []byte(strings.Join(have, "\n")+"\n"), 0o644)
 			data = []byte(strings.Join(have, "\n"))
 		}
-		if os.IsNotExist(err) && n == store.Semantics {
+		if os.IsNotExist(err) && n == store.MaxFeatureLevel {
 			continue // still open
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 		released := strings.Split(strings.TrimSpace(string(data)), "\n")
-		next := uint32(store.Semantics)
-		if n == store.Semantics {
+		next := uint32(store.MaxFeatureLevel)
+		if n == store.MaxFeatureLevel {
 			next++
 		}
 		for _, resource := range have {
@@ -65,7 +65,7 @@ func TestFeatureLevelCatalog(t *testing.T) {
 				t.Errorf("%q is new, but feature level %d is released. Declare it as level %d: "+
 					"for a field, add a since tag; for a command, use registerCommandSince in fsm/commands.go; "+
 					"for an enum value, event, cause, note, verdict or warning, add a row to gatedEnumValues in fsm/semantics.go; "+
-					"for a table, add one to laterTables. If Semantics in fsm/store/semantics.go is lower, raise it", resource, n, next)
+					"for a table, add one to laterTables. If MaxFeatureLevel in fsm/store/feature_level.go is lower, raise it", resource, n, next)
 			}
 		}
 		for _, resource := range released {
@@ -89,22 +89,22 @@ func wireCatalog(t *testing.T) map[string]uint32 {
 		add("command "+r.name, r.since)
 		collectFields(t, r.typ, r.name, r.since, add, nil)
 	}
-	collectFields(t, reflect.TypeFor[Entry](), "entry", store.FirstSemantics, add, nil)
-	collectFields(t, reflect.TypeFor[store.SnapshotHeader](), "header", store.FirstSemantics, add, nil)
-	collectFields(t, reflect.TypeFor[store.Record](), "record", store.FirstSemantics, add, nil)
+	collectFields(t, reflect.TypeFor[Entry](), "entry", store.FirstFeatureLevel, add, nil)
+	collectFields(t, reflect.TypeFor[store.SnapshotHeader](), "header", store.FirstFeatureLevel, add, nil)
+	collectFields(t, reflect.TypeFor[store.Record](), "record", store.FirstFeatureLevel, add, nil)
 	state := reflect.TypeFor[store.State]()
 	for i := range state.NumField() {
 		if all, ok := state.Field(i).Type.MethodByName("All"); ok {
 			row := all.Type.Out(0).In(0).In(0) // iter.Seq[row]
 			// The table of tombstones was released under the name "traces".
 			name := strings.Replace(strings.ToLower(state.Field(i).Name), "tombstones", "traces", 1)
-			collectFields(t, row, "row of "+name, max(store.FirstSemantics, laterTables[name]), add, nil)
+			collectFields(t, row, "row of "+name, max(store.FirstFeatureLevel, laterTables[name]), add, nil)
 		}
 	}
 	for _, right := range permissionTable {
 		for role := range store.RoleCount {
-			if right.Of(role) {
-				add(fmt.Sprintf("right %s of %s", right.Right, role), max(2, laterRights[right.Right], gatedEnumValues["role "+role.String()])) // Apply judges by them
+			if right.IsGrantedTo(role) {
+				add(fmt.Sprintf("right %s of %s", right.Permission, role), max(2, laterRights[right.Permission], gatedEnumValues["role "+role.String()])) // Apply judges by them
 			}
 		}
 	}
@@ -115,19 +115,19 @@ func wireCatalog(t *testing.T) map[string]uint32 {
 	}
 	for list, words := range lists {
 		for _, word := range words {
-			add(list+" "+word, max(store.FirstSemantics, gatedEnumValues[list+" "+word]))
+			add(list+" "+word, max(store.FirstFeatureLevel, gatedEnumValues[list+" "+word]))
 		}
 	}
 	every := slices.Concat(samples, slices.Collect(maps.Values(laterSamples)))
 	for _, c := range every {
 		collectEnumValues(c, add)
 	}
-	for _, list := range [][]string{store.TriggerNames(), store.ConditionFieldNames(), store.GreetingNames()} {
+	for _, list := range [][]string{store.TriggerNames(), store.ConditionFieldNames(), store.GreetingPlaceholderNames()} {
 		for _, word := range list {
-			add("word of rules "+word, max(store.FirstSemantics, gatedEnumValues["word of rules "+word]))
+			add("word of rules "+word, max(store.FirstFeatureLevel, gatedEnumValues["word of rules "+word]))
 		}
 	}
-	for level := uint32(domains.FirstLevel); level <= store.Semantics; level++ {
+	for level := uint32(domains.FirstLevel); level <= store.MaxFeatureLevel; level++ {
 		add(fmt.Sprintf("domain lists of level %d: %s", level, domains.Digest(level)), level)
 	}
 	return found
@@ -179,7 +179,7 @@ func collectEnumValues(c Command, add func(string, uint32)) {
 	forEachSettableString(reflect.ValueOf(&c).Elem(), func(set func(string), field reflect.StructField) {
 		since := max(since, fieldLevel(field))
 		set("no such word")
-		r, _ := c.Check().(*store.Rejection) //nolint:errorlint // Check gives nothing else
+		r, _ := c.Validate().(*store.Rejection) //nolint:errorlint // Validate gives nothing else
 		set("")
 		if r == nil {
 			return
@@ -294,8 +294,8 @@ func checkWithinFeatureLevel(t interface {
 }, s *store.State,
 ) {
 	t.Helper()
-	if need := levelRequiredBy(reflect.ValueOf(s.Meta)); need > s.Semantics {
-		t.Fatalf("what the state knows of itself needs semantics %d, and %d are in force: %+v", need, s.Semantics, s.Meta)
+	if need := levelRequiredBy(reflect.ValueOf(s.Meta)); need > s.FeatureLevel {
+		t.Fatalf("what the state knows of itself needs semantics %d, and %d are in force: %+v", need, s.FeatureLevel, s.Meta)
 	}
 	tables := reflect.ValueOf(s).Elem()
 	for i := range tables.NumField() {
@@ -304,14 +304,14 @@ func checkWithinFeatureLevel(t interface {
 			continue
 		}
 		for row := range all.Call(nil)[0].Seq() {
-			if need := levelRequiredBy(row); need > s.Semantics {
-				t.Fatalf("a row needs semantics %d, and %d are in force: %+v", need, s.Semantics, row)
+			if need := levelRequiredBy(row); need > s.FeatureLevel {
+				t.Fatalf("a row needs semantics %d, and %d are in force: %+v", need, s.FeatureLevel, row)
 			}
 		}
 	}
 	for rec := range s.Records.From(store.RecordID{}) {
-		if need := max(levelRequiredBy(reflect.ValueOf(rec)), gatedEnumValues["event "+rec.Event.String()]); need > s.Semantics {
-			t.Fatalf("a record needs semantics %d, and %d are in force: %+v", need, s.Semantics, rec)
+		if need := max(levelRequiredBy(reflect.ValueOf(rec)), gatedEnumValues["event "+rec.Event.String()]); need > s.FeatureLevel {
+			t.Fatalf("a record needs semantics %d, and %d are in force: %+v", need, s.FeatureLevel, rec)
 		}
 	}
 }

@@ -23,7 +23,7 @@ const sentencesFile = "sentence/list.go"
 // and the list holds nothing else.
 func TestSentences(t *testing.T) {
 	source := sentencesInSource(t)
-	list := slices.Clone(sentence.List())
+	list := slices.Clone(sentence.Catalog())
 	seen := map[string]bool{}
 	for number, s := range list {
 		_, isSaid := source[s.Text]
@@ -43,18 +43,18 @@ func TestSentences(t *testing.T) {
 		switch {
 		case seen[text]:
 		case *update:
-			list = append(list, sentence.Listed{Text: text})
+			list = append(list, sentence.CatalogEntry{Text: text})
 		default:
 			t.Errorf("%s: this message has no number: %q\nIf you reworded it, change it in %s too, keeping its number. If it is new, run scripts/generate.", source[text], text, sentencesFile)
 		}
 	}
-	if *update && !slices.Equal(list, sentence.List()) {
+	if *update && !slices.Equal(list, sentence.Catalog()) {
 		writeSentences(t, list)
 	}
 }
 
 // writeSentences replaces the lines of the list.
-func writeSentences(t *testing.T, list []sentence.Listed) {
+func writeSentences(t *testing.T, list []sentence.CatalogEntry) {
 	t.Helper()
 	data, err := os.ReadFile(sentencesFile)
 	if err != nil {

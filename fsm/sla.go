@@ -33,8 +33,8 @@ func deadlineTimer(c *store.Conversation) store.Timer {
 }
 
 // newResponseWait returns the state of a wait that starts with the conversation's next record.
-func newResponseWait(s *store.State) store.Response {
-	return store.Response{Owed: s.Semantics >= serviceLevelsSince}
+func newResponseWait(s *store.State) store.ResponseWait {
+	return store.ResponseWait{Owed: s.FeatureLevel >= serviceLevelsSince}
 }
 
 // restartResponseWait starts a new wait, because the customer has written after c was closed.
@@ -42,8 +42,8 @@ func (tx *Tx) restartResponseWait(c *store.Conversation) {
 	if c.Response.Later { // it is running if a help desk reported the reopening first
 		tx.Timers.Delete(deadlineTimer(c))
 	}
-	if c.Response = newResponseWait(tx.State); tx.Semantics >= returnsSince {
-		c.Talk.ReturnedMs = tx.NowMs
+	if c.Response = newResponseWait(tx.State); tx.FeatureLevel >= returnsSince {
+		c.Messages.ReturnedMs = tx.NowMs
 	}
 }
 
@@ -54,19 +54,19 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 	if rec.Event == store.ServiceLevelMet || rec.Event == store.ServiceLevelBreached {
 		return
 	}
-	if !r.Owed && !r.Waits() {
+	if !r.Owed && !r.IsWaiting() {
 		tx.awaitLaterReply(c, rec.Event == store.ConversationReopened || rec.Event == store.ConversationHandedOff)
 		return
 	}
 	if r.Owed && c.Status != store.StatusPending && c.Status != store.StatusClosed {
-		*r = store.Response{SinceMs: tx.NowMs, Later: r.Later}
+		*r = store.ResponseWait{SinceMs: tx.NowMs, Later: r.Later}
 		tx.setDeadline(c)
-	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || rec.Event == store.ConversationPrioritized && tx.Semantics >= priorityTargetsSince {
+	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || rec.Event == store.ConversationPrioritized && tx.FeatureLevel >= priorityTargetsSince {
 		tx.setDeadline(c) // the team, inbox or priority may have changed
 	}
 	if by, answered := responder(tx.State, rec, c); answered {
 		tx.recordResponse(c, by)
-	} else if r.Waits() && (c.Status == store.StatusClosed || c.Status == store.StatusPending) {
+	} else if r.IsWaiting() && (c.Status == store.StatusClosed || c.Status == store.StatusPending) {
 		tx.pauseResponseClock(c)
 	}
 }
@@ -74,20 +74,20 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 // awaitLaterReply starts a wait if c has an unanswered message that no wait has covered, and a target
 // for later replies applies. resumed means that c has needed a person only from now on.
 func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
-	r, sinceMs := &c.Response, c.Talk.SinceMs
-	if sinceMs == 0 || c.Talk.OutboundMs == 0 || c.Talk.InboundMs < r.EndedMs || r.Owed || r.Waits() ||
+	r, sinceMs := &c.Response, c.Messages.SinceMs
+	if sinceMs == 0 || c.Messages.OutboundMs == 0 || c.Messages.InboundMs < r.EndedMs || r.Owed || r.IsWaiting() ||
 		c.Status == store.StatusPending || c.Status == store.StatusClosed {
 		return
 	}
-	if ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team).At(c.Priority).NextWithinMs == 0 {
+	if ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team).TargetFor(c.Priority).NextWithinMs == 0 {
 		return
 	}
 	if resumed {
 		sinceMs = tx.NowMs
 	} else if sinceMs < r.EndedMs { // the earlier messages belong to a wait that ended unanswered
-		sinceMs = c.Talk.InboundMs
+		sinceMs = c.Messages.InboundMs
 	}
-	*r = store.Response{SinceMs: sinceMs, Later: true}
+	*r = store.ResponseWait{SinceMs: sinceMs, Later: true}
 	tx.setDeadline(c)
 }
 
@@ -103,14 +103,14 @@ func responder(s *store.State, rec *store.Record, c *store.Conversation) (store.
 	if by, known := actingAgent(s, rec.Actor); known {
 		return by.Handle, by.Kind != store.Bot
 	}
-	return c.Holder(), c.Status != store.StatusPending
+	return c.CurrentAssignee(), c.Status != store.StatusPending
 }
 
 // recordResponse ends the wait with a response.
 func (tx *Tx) recordResponse(c *store.Conversation, by store.AgentHandle) {
 	r := &c.Response
 	if r.DueMs == 0 {
-		*r = store.Response{}
+		*r = store.ResponseWait{}
 		return
 	}
 	if tx.recordBreachIfLate(c); !r.Breached {
@@ -128,19 +128,19 @@ func (tx *Tx) pauseResponseClock(c *store.Conversation) {
 		return
 	}
 	tx.Timers.Delete(deadlineTimer(c))
-	c.Response = store.Response{Owed: true, Later: c.Response.Later}
+	c.Response = store.ResponseWait{Owed: true, Later: c.Response.Later}
 }
 
 // setDeadline computes the deadline of a wait that has not been breached, and sets its timer.
 func (tx *Tx) setDeadline(c *store.Conversation) {
 	r := &c.Response
-	if !r.Waits() || r.Breached {
+	if !r.IsWaiting() || r.Breached {
 		return
 	}
 	due := int64(0)
 	target := ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team)
-	if allowedMs := target.At(c.Priority).AllowedMs(r.Later); allowedMs != 0 {
-		due = store.PassedBy(tx.State, c, target.Clock, r.SinceMs, allowedMs)
+	if allowedMs := target.TargetFor(c.Priority).AllowedMs(r.Later); allowedMs != 0 {
+		due = store.DeadlineOnClock(tx.State, c, target.Clock, r.SinceMs, allowedMs)
 	}
 	if due == r.DueMs {
 		return
@@ -156,17 +156,17 @@ func (tx *Tx) setDeadline(c *store.Conversation) {
 // recordBreachIfLate records the breach if the deadline has passed. Commands call it too, because a
 // timer is late if its entry runs out of steps.
 func (tx *Tx) recordBreachIfLate(c *store.Conversation) {
-	if c.Response.Running() && tx.NowMs > c.Response.DueMs {
+	if c.Response.IsRunning() && tx.NowMs > c.Response.DueMs {
 		tx.Timers.Delete(deadlineTimer(c))
 		c.Response.Breached = true
-		tx.emitSideRecord(outcomeRecord(tx.State, store.ServiceLevelBreached, c.Holder(), c), c)
+		tx.emitSideRecord(outcomeRecord(tx.State, store.ServiceLevelBreached, c.CurrentAssignee(), c), c)
 	}
 }
 
 // outcomeRecord returns the record of a wait's outcome, which says which time of the target applied.
-func outcomeRecord(s *store.State, event store.Event, agent store.AgentHandle, c *store.Conversation) store.Record {
-	times := ServiceLevelOf(s, c.Inbox, c.Assignment.Team).At(c.Priority)
-	return store.Record{Event: event, Agent: agent, LaterReply: c.Response.Later, Telling: store.Telling{Priority: times.Priority}}
+func outcomeRecord(s *store.State, event store.EventType, agent store.AgentHandle, c *store.Conversation) store.Record {
+	times := ServiceLevelOf(s, c.Inbox, c.Assignment.Team).TargetFor(c.Priority)
+	return store.Record{Event: event, Agent: agent, LaterReply: c.Response.Later, EventDetails: store.EventDetails{Priority: times.Priority}}
 }
 
 // emitSideRecord emits a record that is neither the command's message nor the trigger of later
@@ -189,15 +189,15 @@ func (tx *Tx) handleDeadlineTimer(handle store.ConversationHandle) {
 }
 
 // startDeadlineJobIfChanged starts ChoreDeadlines if a change of target moves deadlines.
-func (tx *Tx) startDeadlineJobIfChanged(was, now store.ServiceLevel, trigger store.Event) {
+func (tx *Tx) startDeadlineJobIfChanged(was, now store.ServiceLevel, trigger store.EventType) {
 	if !was.SameDeadlines(now) {
-		tx.startJob(store.Chore{Kind: store.ChoreDeadlines, Because: trigger})
+		tx.startJob(store.Job{Kind: store.JobDeadlines, Trigger: trigger})
 	}
 }
 
 // stepDeadlineJob runs one step of ChoreDeadlines. Snoozed conversations catch up when they wake.
-func (tx *Tx) stepDeadlineJob(job store.Chore) (more bool) {
-	next, found := store.NextOpenOn(tx.Conversations.Marks, store.MarkPhase, job.Resume)
+func (tx *Tx) stepDeadlineJob(job store.Job) (more bool) {
+	next, found := store.NextOpenConversation(tx.Conversations.Marks, store.MarkPhase, job.Resume)
 	c, _ := tx.Conversations.Get(store.ConversationHandle(next))
 	if more = tx.advanceJob(job, c, found); !more || !found {
 		return more
@@ -246,22 +246,22 @@ type PriorityTargetSettings struct {
 // DefaultServiceLevelPercent is the percentage of a target that does not specify one.
 const DefaultServiceLevelPercent = 80
 
-func (t *ServiceLevelSettings) check(c *store.Checker) {
+func (t *ServiceLevelSettings) check(c *store.Validator) {
 	if t == nil {
 		return
 	}
 	if n := t.Percent; n != nil && (*n < 1 || *n > 100) {
 		c.Add("/service_level/percent", "out_of_range", "%d is out of range; it must be from 1 to %d", *n, 100)
 	}
-	c.Seconds("/service_level/within_seconds", &t.WithinSeconds, 1)
-	c.Seconds("/service_level/next_within_seconds", t.NextWithinSeconds, 1)
+	c.CheckSeconds("/service_level/within_seconds", &t.WithinSeconds, 1)
+	c.CheckSeconds("/service_level/next_within_seconds", t.NextWithinSeconds, 1)
 	if t.Hours != "" {
-		c.ID("/service_level/hours", t.Hours)
+		c.CheckID("/service_level/hours", t.Hours)
 	}
 	checkPriorityTargets(c, t.ByPriority)
 }
 
-func checkPriorityTargets(c *store.Checker, targets []PriorityTargetSettings) {
+func checkPriorityTargets(c *store.Validator, targets []PriorityTargetSettings) {
 	if len(targets) > store.MaxPriority {
 		c.Add("/service_level/by_priority", "too_many", "%d items, but at most %d are allowed", len(targets), store.MaxPriority)
 		return
@@ -274,17 +274,17 @@ func checkPriorityTargets(c *store.Checker, targets []PriorityTargetSettings) {
 		case slices.ContainsFunc(targets[:i], func(other PriorityTargetSettings) bool { return other.Priority == target.Priority }):
 			c.Add(at+"/priority", "duplicate", "priority %d is listed twice; remove one entry", target.Priority)
 		}
-		c.Seconds(at+"/within_seconds", &target.WithinSeconds, 1)
-		c.Seconds(at+"/next_within_seconds", target.NextWithinSeconds, 1)
+		c.CheckSeconds(at+"/within_seconds", &target.WithinSeconds, 1)
+		c.CheckSeconds(at+"/next_within_seconds", target.NextWithinSeconds, 1)
 	}
 }
 
 // checkSchedule reports an unknown schedule.
-func (t *ServiceLevelSettings) checkSchedule(s *store.State, c *store.Checker) {
+func (t *ServiceLevelSettings) checkSchedule(s *store.State, c *store.Validator) {
 	if t == nil {
 		return
 	}
-	if _, ok := store.ClockNamed(s, t.Hours); !ok {
+	if _, ok := store.ClockByName(s, t.Hours); !ok {
 		c.Add("/service_level/hours", "unknown_schedule", "there is no schedule %q; create it first", t.Hours)
 	}
 }
@@ -293,7 +293,7 @@ func (t *ServiceLevelSettings) resolve(s *store.State) store.ServiceLevel {
 	if t == nil {
 		return store.ServiceLevel{}
 	}
-	clock, _ := store.ClockNamed(s, t.Hours)
+	clock, _ := store.ClockByName(s, t.Hours)
 	level := store.ServiceLevel{Percent: uint8(store.ValueOr(t.Percent, DefaultServiceLevelPercent)), WithinMs: int64(t.WithinSeconds) * 1000, Clock: clock}
 	level.NextWithinMs = int64(store.ValueOr(t.NextWithinSeconds, 0)) * 1000
 	for _, target := range t.ByPriority {
@@ -316,20 +316,20 @@ func ServiceLevelOf(s *store.State, inbox store.InboxHandle, team store.TeamHand
 }
 
 // serviceLevelsUsingSchedule describes the targets that use a schedule.
-func serviceLevelsUsingSchedule(s *store.State, schedule store.ScheduleHandle) store.SentenceList {
+func serviceLevelsUsingSchedule(s *store.State, schedule store.ScheduleHandle) store.MessageList {
 	return serviceLevelsMatchingClock(s, func(clock store.ScheduleHandle) bool { return clock == schedule })
 }
 
 // serviceLevelsMatchingClock describes the targets that count working hours on a matching clock.
-func serviceLevelsMatchingClock(s *store.State, matches func(clock store.ScheduleHandle) bool) (list store.SentenceList) {
+func serviceLevelsMatchingClock(s *store.State, matches func(clock store.ScheduleHandle) bool) (list store.MessageList) {
 	for team := range s.Teams.All() {
 		if clock := team.ServiceLevel.Clock; clock != 0 && !team.Removed && matches(clock) {
-			list = append(list, store.Say("in the service level of team %q", team.ID))
+			list = append(list, store.FormatMessage("in the service level of team %q", team.ID))
 		}
 	}
 	for inbox := range s.Inboxes.All() {
 		if clock := inbox.ServiceLevel.Clock; clock != 0 && !inbox.Removed && matches(clock) {
-			list = append(list, store.Say("in the service level of inbox %q", inbox.ID))
+			list = append(list, store.FormatMessage("in the service level of inbox %q", inbox.ID))
 		}
 	}
 	return list

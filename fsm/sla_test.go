@@ -50,7 +50,7 @@ func TestNoResponseStateBeforeLevel7(t *testing.T) {
 	h := newHarnessAt(t, serviceLevelsSince-1)
 	h.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(1)})
 	h.mustApply(openCommand("c1"), openCommand("c2"), setAvailable(0))
-	if q, _ := h.queue(); q.Waiting != 1 || q.Served != nil || h.conversation("c2").Response != (store.Response{}) {
+	if q, _ := h.queue(); q.Waiting != 1 || q.Served != nil || h.conversation("c2").Response != (store.ResponseWait{}) {
 		t.Errorf("queue %+v, response %+v", q, h.conversation("c2").Response)
 	}
 }
@@ -113,7 +113,7 @@ func init() {
 	maps.Copy(laterRows, map[string]any{
 		"teams, targets": store.Team{Handle: 2, ID: "sales", ServiceLevel: store.ServiceLevel{Percent: 90, WithinMs: 1, NextWithinMs: 2,
 			ByPriority: []store.PriorityTarget{{Priority: 9, WithinMs: 3, NextWithinMs: 4}}}},
-		"conversations, later reply": store.Conversation{Handle: 9, ID: "c1", Response: store.Response{SinceMs: 1, Later: true}},
+		"conversations, later reply": store.Conversation{Handle: 9, ID: "c1", Response: store.ResponseWait{SinceMs: 1, Later: true}},
 	})
 }
 
@@ -180,7 +180,7 @@ func init() {
 	maps.Copy(laterRows, map[string]any{
 		"teams, service level":          store.Team{Handle: 2, ID: "sales", ServiceLevel: store.ServiceLevel{Percent: 90, WithinMs: 120_000, Clock: 3}},
 		"inboxes, service level":        store.Inbox{Handle: 4, ID: "sms", ServiceLevel: store.ServiceLevel{Percent: 80, WithinMs: 30_000, Clock: store.ClockOfInbox}},
-		"conversations, first response": store.Conversation{Handle: 9, ID: "c1", Response: store.Response{SinceMs: 1, DueMs: 2, EndedMs: 3, Breached: true, Owed: true, Quiet: true}},
+		"conversations, first response": store.Conversation{Handle: 9, ID: "c1", Response: store.ResponseWait{SinceMs: 1, DueMs: 2, EndedMs: 3, Breached: true, Owed: true, Quiet: true}},
 		"queues, served":                store.Queue{Team: 2, Waiting: 1, Served: []int64{5, 6}},
 		"report settings":               store.ReportSettings{HideAgents: true, Revision: 4},
 	})

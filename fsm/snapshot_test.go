@@ -23,7 +23,7 @@ func newFullHarness(t *testing.T) *harness {
 	h.mustApply(setAvailable(1), AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601"},
 		CloseConversation{"c1"}, ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+1", Name: "Ann"}, MintedContact: "p-m1", MintedID: "m1"})
 	_ = h.mustReject(ClaimConversation{Conversation: "c2", Agent: agentID(3)})
-	h.mustApply(officeSchedule(newHorizon(h.nowMs, 1, store.Flip{AtMs: h.nowMs + 1000, On: 3}), "early"))
+	h.mustApply(officeSchedule(newHorizon(h.nowMs, 1, store.ScheduleTransition{AtMs: h.nowMs + 1000, On: 3}), "early"))
 	s := h.state
 	for name, rows := range map[string]int{
 		"agents": s.Agents.Len(), "teams": s.Teams.Len(), "members": s.Members.Len(), "cursors": s.Cursors.Len(), "inboxes": s.Inboxes.Len(),
@@ -127,7 +127,7 @@ func TestNewerSnapshotsAreRejected(t *testing.T) {
 	}
 	for name, change := range map[string]func(*store.SnapshotHeader){
 		"format":    func(h *store.SnapshotHeader) { h.Format++ },
-		"semantics": func(h *store.SnapshotHeader) { h.Meta.Semantics++ },
+		"semantics": func(h *store.SnapshotHeader) { h.Meta.FeatureLevel++ },
 	} {
 		newer := withSnapshotHeader(t, data, change)
 		requireSnapshotRejected(t, newer, "a newer "+name)
@@ -196,21 +196,21 @@ func TestPeekID(t *testing.T) {
 	for _, n := range []uint64{0, 1, 23, 24, 255, 256, 1<<16 - 1, 1 << 16, 1<<32 - 1, 1 << 32, 1<<64 - 1} {
 		for _, rec := range []store.Record{{ID: store.RecordID{Index: n, N: uint32(n)}}, {ID: store.RecordID{Index: 1, N: uint32(n)}, Seq: n, Decision: &store.Decision{}}} {
 			packed := store.Encode(rec)
-			if id, ok := store.PeekID(packed); !ok || id != rec.ID {
+			if id, ok := store.PeekRecordID(packed); !ok || id != rec.ID {
 				t.Errorf("%v is seen as %v, %v", rec.ID, id, ok)
 			}
 			for end := range 5 {
-				if id, ok := store.PeekID(packed[:end]); ok {
+				if id, ok := store.PeekRecordID(packed[:end]); ok {
 					t.Errorf("%x is seen as %v", packed[:end], id)
 				}
 			}
 		}
 	}
-	if id, ok := store.PeekID([]byte{0xb8, 24, 1, 0xa2, 1, 5, 2, 6}); !ok || id != (store.RecordID{Index: 5, N: 6}) {
+	if id, ok := store.PeekRecordID([]byte{0xb8, 24, 1, 0xa2, 1, 5, 2, 6}); !ok || id != (store.RecordID{Index: 5, N: 6}) {
 		t.Errorf("a record of 24 fields is seen as %v, %v", id, ok)
 	}
 	for _, other := range [][]byte{{0x80, 1, 0xa2, 1, 5, 2, 5}, {0xa1, 2, 0xa2, 1, 5, 2, 5}, {0xa1, 1, 0xa3, 1, 5, 2, 5}, {0xa1, 1, 0xa2, 1, 0x25, 2, 5}} {
-		if id, ok := store.PeekID(other); ok {
+		if id, ok := store.PeekRecordID(other); ok {
 			t.Errorf("%x is seen as %v", other, id)
 		}
 	}
@@ -232,7 +232,7 @@ func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
 		return last || i%401 == 0 || i+3 > len(all)
 	}
 	for i, rec := range all {
-		if id, ok := store.PeekID(store.Encode(rec)); !ok || id != rec.ID {
+		if id, ok := store.PeekRecordID(store.Encode(rec)); !ok || id != rec.ID {
 			t.Fatalf("%s: %s is skipped as %v, %v", name, rec.ID, id, ok)
 		}
 		if !chosen(i, rec.ID) {
@@ -268,7 +268,7 @@ func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
 			t.Fatalf("%s: the opening of %s is %+v", name, c.ID, rec)
 		}
 	}
-	if _, ok := s.Records.At(store.Position(99 << store.SegmentBits)); ok {
+	if _, ok := s.Records.At(store.RecordPosition(99 << store.SegmentBits)); ok {
 		t.Fatalf("%s: there is a record in a segment that does not exist", name)
 	}
 }
@@ -371,7 +371,7 @@ func TestSnapshotOfAnOlderVersion(t *testing.T) {
 		var file bytes.Buffer
 		sum := sha256.New()
 		out := store.NewSnapshotWriter(io.MultiWriter(&file, sum))
-		out.Put(store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: s.Meta})
+		out.WriteValue(store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: s.Meta})
 		for _, name := range names {
 			store.WriteRows(&out, name, 0, slices.Values([]store.Agent(nil)))
 		}
@@ -430,7 +430,7 @@ func TestScanCountsWhatReadRestores(t *testing.T) {
 func TestRefound(t *testing.T) {
 	s := newFullHarness(t).state
 	other := s.Clone()
-	Refound(other, "another")
+	ResetAsNewCluster(other, "another")
 	if other.ClusterID != "another" || other.Leader != "" || other.Nodes.Len() != 0 {
 		t.Errorf("cluster %q led by %q with %d nodes", other.ClusterID, other.Leader, other.Nodes.Len())
 	}

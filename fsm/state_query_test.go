@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A intGenerator draws numbers below n.
+// An intGenerator draws numbers below n.
 type intGenerator func(n int) int
 
 // seededGenerator draws the same numbers in every run, for states too large to be drawn one
@@ -26,11 +26,11 @@ func seededGenerator(seed uint64) intGenerator {
 // fillConversations puts conversations that commands may not make yet, and contacts with owners.
 func fillConversations(s *store.State, n int, draw intGenerator) {
 	for range 6 {
-		h := store.ContactHandle(s.Mint())
+		h := store.ContactHandle(s.NewHandle())
 		s.Contacts.Put(store.Contact{Handle: h, ID: store.ContactID(fmt.Sprint("p", h)), Owner: store.AgentHandle(draw(3))})
 	}
 	for i := range n {
-		h := store.ConversationHandle(s.Mint())
+		h := store.ConversationHandle(s.NewHandle())
 		s.Conversations.Put(randomConversation(s, h, int64(1000+i/3*10), draw))
 		if i%4 == 0 { // it changes, and the indexes with it
 			s.Conversations.Put(randomConversation(s, h, int64(1000+i/3*10), draw))
@@ -49,7 +49,7 @@ func randomConversation(s *store.State, h store.ConversationHandle, openedMs int
 	if draw(3) == 0 {
 		c.Priority = uint8(draw(4))
 	}
-	c.Talk = store.Talk{Unread: uint32(draw(3) / 2), InboundMs: openedMs + int64(draw(500))}
+	c.Messages = store.MessageStats{Unread: uint32(draw(3) / 2), InboundMs: openedMs + int64(draw(500))}
 	for _, tag := range []string{"red", "green", "blue"} {
 		if draw(4) == 0 {
 			c.Tags = append(c.Tags, tag)
@@ -60,24 +60,38 @@ func randomConversation(s *store.State, h store.ConversationHandle, openedMs int
 }
 
 // filters are questions by one field each.
-var filters = map[string]func(w *store.Where, draw intGenerator){
-	"assignee": func(w *store.Where, draw intGenerator) { w.Assignee = drawSubset[store.AgentHandle](draw, 0, 5) },
-	"nobody":   func(w *store.Where, _ intGenerator) { w.Assignee = store.OneOf[store.AgentHandle](0) },
-	"team":     func(w *store.Where, draw intGenerator) { w.Team = drawSubset[store.TeamHandle](draw, 1, 4) },
-	"inbox":    func(w *store.Where, draw intGenerator) { w.Inbox = drawSubset[store.InboxHandle](draw, 0, 4) },
-	"contact":  func(w *store.Where, draw intGenerator) { w.Contact = drawSubset[store.ContactHandle](draw, 1, 7) },
-	"owner":    func(w *store.Where, draw intGenerator) { w.Owner = drawSubset[store.AgentHandle](draw, 0, 3) },
-	"status":   func(w *store.Where, draw intGenerator) { w.Status = drawSubset[store.ConversationStatus](draw, 0, 4) },
-	"state":    func(w *store.Where, draw intGenerator) { w.State = drawSubset[store.AssignmentState](draw, 0, 6) },
-	"tag": func(w *store.Where, draw intGenerator) {
+var filters = map[string]func(w *store.ConversationFilter, draw intGenerator){
+	"assignee": func(w *store.ConversationFilter, draw intGenerator) {
+		w.Assignee = drawSubset[store.AgentHandle](draw, 0, 5)
+	},
+	"nobody": func(w *store.ConversationFilter, _ intGenerator) { w.Assignee = store.OneOf[store.AgentHandle](0) },
+	"team": func(w *store.ConversationFilter, draw intGenerator) {
+		w.Team = drawSubset[store.TeamHandle](draw, 1, 4)
+	},
+	"inbox": func(w *store.ConversationFilter, draw intGenerator) {
+		w.Inbox = drawSubset[store.InboxHandle](draw, 0, 4)
+	},
+	"contact": func(w *store.ConversationFilter, draw intGenerator) {
+		w.Contact = drawSubset[store.ContactHandle](draw, 1, 7)
+	},
+	"owner": func(w *store.ConversationFilter, draw intGenerator) {
+		w.Owner = drawSubset[store.AgentHandle](draw, 0, 3)
+	},
+	"status": func(w *store.ConversationFilter, draw intGenerator) {
+		w.Status = drawSubset[store.ConversationStatus](draw, 0, 4)
+	},
+	"state": func(w *store.ConversationFilter, draw intGenerator) {
+		w.State = drawSubset[store.AssignmentState](draw, 0, 6)
+	},
+	"tag": func(w *store.ConversationFilter, draw intGenerator) {
 		w.Tags = append(w.Tags, store.OneOf([]string{"red", "green", "blue"}[draw(3):]...))
 	},
-	"priority": func(w *store.Where, draw intGenerator) { w.Priority = drawSubset[uint8](draw, 0, 4) },
-	"unread":   func(w *store.Where, draw intGenerator) { w.Unread = store.OneOf(uint8(draw(2))) },
-	"outbound": func(w *store.Where, draw intGenerator) { w.Outbound = store.OneOf(uint8(draw(2))) },
-	"lead":     func(w *store.Where, draw intGenerator) { w.Lead = store.OneOf(uint8(draw(2))) },
-	"from":     func(w *store.Where, draw intGenerator) { w.OpenedFromMs = int64(900 + draw(800)) },
-	"before":   func(w *store.Where, draw intGenerator) { w.OpenedBeforeMs = int64(900 + draw(800)) },
+	"priority": func(w *store.ConversationFilter, draw intGenerator) { w.Priority = drawSubset[uint8](draw, 0, 4) },
+	"unread":   func(w *store.ConversationFilter, draw intGenerator) { w.Unread = store.OneOf(uint8(draw(2))) },
+	"outbound": func(w *store.ConversationFilter, draw intGenerator) { w.Outbound = store.OneOf(uint8(draw(2))) },
+	"lead":     func(w *store.ConversationFilter, draw intGenerator) { w.Lead = store.OneOf(uint8(draw(2))) },
+	"from":     func(w *store.ConversationFilter, draw intGenerator) { w.OpenedFromMs = int64(900 + draw(800)) },
+	"before":   func(w *store.ConversationFilter, draw intGenerator) { w.OpenedBeforeMs = int64(900 + draw(800)) },
 }
 
 func drawSubset[T ~uint8 | ~uint32 | ~uint64](draw intGenerator, minimum, beyond int) store.AnyOf[T] {
@@ -90,7 +104,7 @@ func drawSubset[T ~uint8 | ~uint32 | ~uint64](draw intGenerator, minimum, beyond
 
 // filterNaively are all rows that are asked for, found the long way: by fields, without
 // anything that the lists are made of.
-func filterNaively(s *store.State, w store.Where) (list []store.Conversation) {
+func filterNaively(s *store.State, w store.ConversationFilter) (list []store.Conversation) {
 	has := func(asked bool, found bool) bool { return !asked || found }
 	for c := range s.Conversations.All() {
 		owner, _ := s.Contacts.Get(c.Contact)
@@ -98,7 +112,7 @@ func filterNaively(s *store.State, w store.Where) (list []store.Conversation) {
 			has(w.Inbox != nil, slices.Contains(w.Inbox, c.Inbox)) && has(w.Contact != nil, slices.Contains(w.Contact, c.Contact)) &&
 			has(w.Owner != nil, slices.Contains(w.Owner, owner.Owner)) && has(w.Status != nil, slices.Contains(w.Status, c.Status)) &&
 			has(w.State != nil, slices.Contains(w.State, c.Assignment.State)) && has(w.Priority != nil, slices.Contains(w.Priority, c.Priority)) &&
-			has(w.Unread != nil, w.Unread != nil && (w.Unread[0] == 1) == (c.Talk.Unread > 0)) &&
+			has(w.Unread != nil, w.Unread != nil && (w.Unread[0] == 1) == (c.Messages.Unread > 0)) &&
 			has(w.Outbound != nil, w.Outbound != nil && (w.Outbound[0] == 1) == (c.Direction == store.Outbound)) &&
 			has(w.Lead != nil, w.Lead != nil && (w.Lead[0] == 1) == c.Lead) &&
 			c.OpenedMs >= w.OpenedFromMs && has(w.OpenedBeforeMs != 0, c.OpenedMs < w.OpenedBeforeMs)
@@ -115,7 +129,7 @@ func filterNaively(s *store.State, w store.Where) (list []store.Conversation) {
 // A rowReader is what lists have in common.
 type rowReader interface {
 	Next() (store.Conversation, bool)
-	Cut() bool
+	HitStepLimit() bool
 	Steps() int
 }
 
@@ -133,7 +147,7 @@ func readAllPages(t interface{ Fatalf(string, ...any) }, limit int, begin func(l
 				break
 			}
 			row, ok := x.Next()
-			if !ok && x.Cut() {
+			if !ok && x.HitStepLimit() {
 				break
 			}
 			if !ok {
@@ -154,39 +168,39 @@ func idsOf(rows []store.Conversation, descending bool) (ids []store.Conversation
 	return ids
 }
 
-func readerByOpened(s *store.State, w store.Where, descending bool, steps int) func(rowReader) rowReader {
+func readerByOpened(s *store.State, w store.ConversationFilter, descending bool, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
 		at := store.ConversationHandle(0)
 		if descending {
 			at = math.MaxUint64
 		}
 		if last != nil {
-			at = last.(*store.Selection).At()
+			at = last.(*store.ConversationIterator).Position()
 		}
-		return store.Select(s, w, at, descending, steps)
+		return store.SelectConversations(s, w, at, descending, steps)
 	}
 }
 
-func readerByActivity(s *store.State, w store.Where, descending bool, steps int) func(rowReader) rowReader {
+func readerByActivity(s *store.State, w store.ConversationFilter, descending bool, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
-		at := store.FirstMoment
+		at := store.FirstActivityPosition
 		if descending {
-			at = store.LastMoment
+			at = store.LastActivityPosition
 		}
 		if last != nil {
-			at = last.(*store.Recent).At()
+			at = last.(*store.ActivityIterator).Position()
 		}
-		return store.SelectRecent(s, w, at, descending, steps)
+		return store.SelectByActivity(s, w, at, descending, steps)
 	}
 }
 
-func readerByUrgency(s *store.State, w store.Where, steps int) func(rowReader) rowReader {
+func readerByUrgency(s *store.State, w store.ConversationFilter, steps int) func(rowReader) rowReader {
 	return func(last rowReader) rowReader {
 		priority, at := uint8(math.MaxUint8), store.ConversationHandle(0)
 		if last != nil {
-			priority, at = last.(*store.Urgent).At()
+			priority, at = last.(*store.PriorityIterator).Position()
 		}
-		return store.SelectUrgent(s, w, priority, at, steps)
+		return store.SelectByPriority(s, w, priority, at, steps)
 	}
 }
 
@@ -200,7 +214,7 @@ func TestSelectionsMatchNaiveFilter(t *testing.T) {
 		draw := func(n int) int { return rapid.IntRange(0, n-1).Draw(r, "n") }
 		fillConversations(s, 30+draw(60), seededGenerator(uint64(rapid.Uint32().Draw(r, "seed"))))
 		for range 12 {
-			var w store.Where
+			var w store.ConversationFilter
 			for range draw(4) {
 				filters[rapid.SampledFrom(names).Draw(r, "filter")](&w, draw)
 			}
@@ -210,7 +224,7 @@ func TestSelectionsMatchNaiveFilter(t *testing.T) {
 			if got := readAllPages(r, limit, readerByOpened(s, w, descending, steps)); !slices.Equal(got, idsOf(want, descending)) {
 				r.Fatalf("%+v falling %v\ngot  %v\nwant %v", w, descending, got, idsOf(want, descending))
 			}
-			slices.SortFunc(want, func(a, b store.Conversation) int { return a.Moment().Compare(b.Moment()) })
+			slices.SortFunc(want, func(a, b store.Conversation) int { return a.ActivityPosition().Compare(b.ActivityPosition()) })
 			if got := readAllPages(r, limit, readerByActivity(s, w, descending, steps)); !slices.Equal(got, idsOf(want, descending)) {
 				r.Fatalf("%+v by activity, falling %v\ngot  %v\nwant %v", w, descending, got, idsOf(want, descending))
 			}
@@ -263,7 +277,7 @@ func TestPagesScanFewRows(t *testing.T) {
 	names := sortedNames()
 	for i, one := range names {
 		for _, other := range names[i:] {
-			var w store.Where
+			var w store.ConversationFilter
 			filters[one](&w, seededGenerator(uint64(i)))
 			filters[other](&w, seededGenerator(uint64(i)+99))
 			for order, begin := range map[string]func(rowReader) rowReader{"-opened_at": readerByOpened(s, w, true, maximum), "-activity": readerByActivity(s, w, true, maximum), "-priority": readerByUrgency(s, w, maximum)} {
@@ -278,11 +292,11 @@ func TestPagesScanFewRows(t *testing.T) {
 				if order == "-activity" {
 					bound = 3 * maximum // it may sort a few thousand
 				}
-				if order == "-priority" || n < limit && !x.Cut() {
+				if order == "-priority" || n < limit && !x.HitStepLimit() {
 					bound = maximum
 				}
-				if x.Steps() > bound+slack || n < limit && x.Cut() {
-					t.Errorf("%s and %s by %s: %d rows after %d steps, cut %v", one, other, order, n, x.Steps(), x.Cut())
+				if x.Steps() > bound+slack || n < limit && x.HitStepLimit() {
+					t.Errorf("%s and %s by %s: %d rows after %d steps, cut %v", one, other, order, n, x.Steps(), x.HitStepLimit())
 				}
 			}
 		}
@@ -295,11 +309,11 @@ func TestPagesOfDisjointFilters(t *testing.T) {
 	s := store.NewState()
 	const n, limit = 20_000, 1000
 	for i := range n {
-		c := store.Conversation{Handle: store.ConversationHandle(s.Mint()), Tags: []string{[]string{"even", "odd"}[i%2]}}
+		c := store.Conversation{Handle: store.ConversationHandle(s.NewHandle()), Tags: []string{[]string{"even", "odd"}[i%2]}}
 		c.ID = store.ConversationID(fmt.Sprint("c", c.Handle))
 		s.Conversations.Put(c)
 	}
-	w := store.Where{Tags: []store.AnyOf[string]{store.OneOf("even"), store.OneOf("odd")}}
+	w := store.ConversationFilter{Tags: []store.AnyOf[string]{store.OneOf("even"), store.OneOf("odd")}}
 	looked, count := 0, 0
 	begin := readerByOpened(s, w, false, limit)
 	if got := readAllPages(t, 10, func(last rowReader) rowReader {
@@ -319,7 +333,7 @@ func TestPagesOfDisjointFilters(t *testing.T) {
 func stateWithRareRows(n, few int, rare, common func(*store.Conversation)) *store.State {
 	s := store.NewState()
 	for i := range n {
-		c := store.Conversation{Handle: store.ConversationHandle(s.Mint()), Inbox: 1, OpenedMs: int64(1000 + i)}
+		c := store.Conversation{Handle: store.ConversationHandle(s.NewHandle()), Inbox: 1, OpenedMs: int64(1000 + i)}
 		c.Contact = store.ContactHandle(c.Handle)
 		c.ID = store.ConversationID(fmt.Sprint("c", c.Handle))
 		p := store.Contact{Handle: c.Contact, ID: store.ContactID(fmt.Sprint("p", c.Handle)), Owner: 8}
@@ -351,39 +365,39 @@ func makeQueued(c *store.Conversation) {
 // those the oldest.
 var rareRowCases = map[string]struct {
 	rare, common func(*store.Conversation)
-	where        store.Where
+	where        store.ConversationFilter
 }{
-	"open":       {makeCurrent, makeClosed, store.Where{Status: store.OneOf(store.StatusOpen)}},
-	"closed":     {makeClosed, makeCurrent, store.Where{Status: store.OneOf(store.StatusClosed)}},
-	"not open":   {makeClosed, makeCurrent, store.Where{Status: store.OneOf(store.StatusClosed, store.StatusPending, store.StatusSnoozed)}},
-	"snoozed":    {func(c *store.Conversation) { c.Status = store.StatusSnoozed }, makeCurrent, store.Where{Status: store.OneOf(store.StatusSnoozed)}},
-	"waiting":    {makeQueued, makeClosed, store.Where{State: store.OneOf(store.StateWaiting)}},
-	"assigned":   {makeCurrent, makeQueued, store.Where{State: store.OneOf(store.StateAssigned)}},
-	"nobody's":   {makeQueued, makeClosed, store.Where{Assignee: store.OneOf[store.AgentHandle](0)}},
-	"somebody's": {func(c *store.Conversation) { makeClosed(c); c.Assignment.Assignee = 2 }, makeClosed, store.Where{Assignee: store.OneOf[store.AgentHandle](2)}},
-	"team":       {func(c *store.Conversation) { makeClosed(c); c.Assignment.Team = 2 }, makeClosed, store.Where{Team: store.OneOf[store.TeamHandle](2)}},
-	"inbox":      {func(c *store.Conversation) { c.Inbox = 2 }, makeClosed, store.Where{Inbox: store.OneOf[store.InboxHandle](2)}},
-	"contact":    {makeClosed, makeClosed, store.Where{Contact: store.OneOf[store.ContactHandle](1, 2, 3, 4, 5, 6)}},
-	"owner":      {makeClosed, makeClosed, store.Where{Owner: store.OneOf[store.AgentHandle](9)}},
-	"tag":        {func(c *store.Conversation) { c.Tags = []string{"vip"} }, makeClosed, store.Where{Tags: []store.AnyOf[string]{store.OneOf("vip")}}},
-	"urgent":     {func(c *store.Conversation) { c.Priority = 9 }, makeClosed, store.Where{Priority: store.OneOf[uint8](9)}},
-	"not urgent": {func(c *store.Conversation) { c.Priority = 0 }, func(c *store.Conversation) { makeClosed(c); c.Priority = 9 }, store.Where{Priority: store.OneOf[uint8](0)}},
-	"unread":     {func(c *store.Conversation) { c.Talk.Unread = 1 }, makeClosed, store.Where{WhereMarked: store.WhereMarked{Unread: store.OneOf[uint8](1)}}},
-	"read":       {func(c *store.Conversation) { c.Talk.Unread = 0 }, func(c *store.Conversation) { c.Talk.Unread = 2 }, store.Where{WhereMarked: store.WhereMarked{Unread: store.OneOf[uint8](0)}}},
-	"outbound":   {func(c *store.Conversation) { c.Direction = store.Outbound }, makeClosed, store.Where{WhereMarked: store.WhereMarked{Outbound: store.OneOf[uint8](1)}}},
-	"inbound":    {func(c *store.Conversation) { c.Direction = store.Inbound }, func(c *store.Conversation) { c.Direction = store.Outbound }, store.Where{WhereMarked: store.WhereMarked{Outbound: store.OneOf[uint8](0)}}},
-	"leads":      {func(c *store.Conversation) { c.Lead = true }, makeClosed, store.Where{WhereMarked: store.WhereMarked{Lead: store.OneOf[uint8](1)}}},
-	"no leads":   {func(c *store.Conversation) { c.Lead = false }, func(c *store.Conversation) { c.Lead = true }, store.Where{WhereMarked: store.WhereMarked{Lead: store.OneOf[uint8](0)}}},
-	"old":        {makeClosed, makeClosed, store.Where{WhereMarked: store.WhereMarked{OpenedBeforeMs: 1006}}},
+	"open":       {makeCurrent, makeClosed, store.ConversationFilter{Status: store.OneOf(store.StatusOpen)}},
+	"closed":     {makeClosed, makeCurrent, store.ConversationFilter{Status: store.OneOf(store.StatusClosed)}},
+	"not open":   {makeClosed, makeCurrent, store.ConversationFilter{Status: store.OneOf(store.StatusClosed, store.StatusPending, store.StatusSnoozed)}},
+	"snoozed":    {func(c *store.Conversation) { c.Status = store.StatusSnoozed }, makeCurrent, store.ConversationFilter{Status: store.OneOf(store.StatusSnoozed)}},
+	"waiting":    {makeQueued, makeClosed, store.ConversationFilter{State: store.OneOf(store.StateWaiting)}},
+	"assigned":   {makeCurrent, makeQueued, store.ConversationFilter{State: store.OneOf(store.StateAssigned)}},
+	"nobody's":   {makeQueued, makeClosed, store.ConversationFilter{Assignee: store.OneOf[store.AgentHandle](0)}},
+	"somebody's": {func(c *store.Conversation) { makeClosed(c); c.Assignment.Assignee = 2 }, makeClosed, store.ConversationFilter{Assignee: store.OneOf[store.AgentHandle](2)}},
+	"team":       {func(c *store.Conversation) { makeClosed(c); c.Assignment.Team = 2 }, makeClosed, store.ConversationFilter{Team: store.OneOf[store.TeamHandle](2)}},
+	"inbox":      {func(c *store.Conversation) { c.Inbox = 2 }, makeClosed, store.ConversationFilter{Inbox: store.OneOf[store.InboxHandle](2)}},
+	"contact":    {makeClosed, makeClosed, store.ConversationFilter{Contact: store.OneOf[store.ContactHandle](1, 2, 3, 4, 5, 6)}},
+	"owner":      {makeClosed, makeClosed, store.ConversationFilter{Owner: store.OneOf[store.AgentHandle](9)}},
+	"tag":        {func(c *store.Conversation) { c.Tags = []string{"vip"} }, makeClosed, store.ConversationFilter{Tags: []store.AnyOf[string]{store.OneOf("vip")}}},
+	"urgent":     {func(c *store.Conversation) { c.Priority = 9 }, makeClosed, store.ConversationFilter{Priority: store.OneOf[uint8](9)}},
+	"not urgent": {func(c *store.Conversation) { c.Priority = 0 }, func(c *store.Conversation) { makeClosed(c); c.Priority = 9 }, store.ConversationFilter{Priority: store.OneOf[uint8](0)}},
+	"unread":     {func(c *store.Conversation) { c.Messages.Unread = 1 }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Unread: store.OneOf[uint8](1)}}},
+	"read":       {func(c *store.Conversation) { c.Messages.Unread = 0 }, func(c *store.Conversation) { c.Messages.Unread = 2 }, store.ConversationFilter{FlagFilter: store.FlagFilter{Unread: store.OneOf[uint8](0)}}},
+	"outbound":   {func(c *store.Conversation) { c.Direction = store.Outbound }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Outbound: store.OneOf[uint8](1)}}},
+	"inbound":    {func(c *store.Conversation) { c.Direction = store.Inbound }, func(c *store.Conversation) { c.Direction = store.Outbound }, store.ConversationFilter{FlagFilter: store.FlagFilter{Outbound: store.OneOf[uint8](0)}}},
+	"leads":      {func(c *store.Conversation) { c.Lead = true }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Lead: store.OneOf[uint8](1)}}},
+	"no leads":   {func(c *store.Conversation) { c.Lead = false }, func(c *store.Conversation) { c.Lead = true }, store.ConversationFilter{FlagFilter: store.FlagFilter{Lead: store.OneOf[uint8](0)}}},
+	"old":        {makeClosed, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{OpenedBeforeMs: 1006}}},
 
 	// Those of the built-in views that have more than one.
-	"unassigned": {makeQueued, makeClosed, store.Where{Assignee: store.OneOf[store.AgentHandle](0), Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateWaiting, store.StateHeld, store.StateManual)}},
+	"unassigned": {makeQueued, makeClosed, store.ConversationFilter{Assignee: store.OneOf[store.AgentHandle](0), Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateWaiting, store.StateHeld, store.StateManual)}},
 	"replies": {func(c *store.Conversation) { c.Direction, c.Assignment.State = store.Outbound, store.StateOutbound }, makeClosed,
-		store.Where{Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateOutbound)}},
-	"held": {func(c *store.Conversation) { makeQueued(c); c.Assignment.State = store.StateHeld }, makeClosed, store.Where{Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateHeld)}},
-	"following": {makeCurrent, makeCurrent, store.Where{Contact: store.OneOf[store.ContactHandle](1, 2, 3, 4, 5, 6, 7, 8, 9),
+		store.ConversationFilter{Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateOutbound)}},
+	"held": {func(c *store.Conversation) { makeQueued(c); c.Assignment.State = store.StateHeld }, makeClosed, store.ConversationFilter{Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateHeld)}},
+	"following": {makeCurrent, makeCurrent, store.ConversationFilter{Contact: store.OneOf[store.ContactHandle](1, 2, 3, 4, 5, 6, 7, 8, 9),
 		Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}},
-	"following much": {makeCurrent, makeCurrent, store.Where{Contact: contactsUpTo(300), Status: store.OneOf(store.StatusOpen), WhereMarked: store.WhereMarked{OpenedBeforeMs: 1006}}},
+	"following much": {makeCurrent, makeCurrent, store.ConversationFilter{Contact: contactsUpTo(300), Status: store.OneOf(store.StatusOpen), FlagFilter: store.FlagFilter{OpenedBeforeMs: 1006}}},
 }
 
 func contactsUpTo(n store.ContactHandle) store.AnyOf[store.ContactHandle] {
@@ -415,8 +429,8 @@ func TestRareRowsAreFoundByIndex(t *testing.T) {
 			if len(r.where.Contact) > 100 {
 				looks = 5 * len(r.where.Contact)
 			}
-			if n != len(want) || x.Cut() || x.Steps() > looks {
-				t.Errorf("%s by %s: %d of %d after %d steps, cut %v", name, order, n, len(want), x.Steps(), x.Cut())
+			if n != len(want) || x.HitStepLimit() || x.Steps() > looks {
+				t.Errorf("%s by %s: %d of %d after %d steps, cut %v", name, order, n, len(want), x.Steps(), x.HitStepLimit())
 			}
 		}
 	}
@@ -427,8 +441,8 @@ func TestRareRowsAreFoundByIndex(t *testing.T) {
 func TestLargeSelectionsUseActivityIndex(t *testing.T) {
 	s := stateWithRareRows(30_000, store.MaxCollected+500, makeQueued, makeClosed)
 	r := rareRowCases["unassigned"]
-	for _, w := range []store.Where{r.where, {State: r.where.State, Status: r.where.Status}} {
-		x, n := store.SelectRecent(s, w, store.LastMoment, true, 10_000), 0
+	for _, w := range []store.ConversationFilter{r.where, {State: r.where.State, Status: r.where.Status}} {
+		x, n := store.SelectByActivity(s, w, store.LastActivityPosition, true, 10_000), 0
 		for n < 200 {
 			if _, ok := x.Next(); !ok {
 				break
@@ -436,7 +450,7 @@ func TestLargeSelectionsUseActivityIndex(t *testing.T) {
 			n++
 		}
 		if n < 200 || x.Collected != nil {
-			t.Errorf("%d rows after %d steps, cut %v", n, x.Steps(), x.Cut())
+			t.Errorf("%d rows after %d steps, cut %v", n, x.Steps(), x.HitStepLimit())
 		}
 	}
 }

@@ -76,7 +76,7 @@ func TestSuccessorStateAppendsRecords(t *testing.T) {
 	for _, left := range []*store.State{h.state.Clone(), h.state} {
 		before := snapshotBytes(t, left)
 		next := *h
-		next.state = store.Successor(left)
+		next.state = store.WritableClone(left)
 		next.mustApply(openCommand("c1"))
 		inPlace := cap(next.state.Records.Tail.Data) < store.SegmentBytes // a copy has room for a whole segment
 		if inPlace != (left == h.state) || !bytes.Equal(snapshotBytes(t, left), before) {
@@ -96,7 +96,7 @@ func TestOldConversationsArePacked(t *testing.T) {
 	h.mustApply(openCommand("c"))
 	for _, s := range []*store.State{h.state, restoreSnapshot(t, snapshotBytes(t, h.state))} {
 		for id, want := range map[store.ConversationID]bool{"a": true, "b": false, "c": false} {
-			stored, _ := store.StoredRows(s.Conversations.Named).Get(store.NumberKeyOf(h.conversation(id).Handle))
+			stored, _ := store.StoredRows(s.Conversations.NamedTable).Get(store.NumberKeyOf(h.conversation(id).Handle))
 			if _, packed := stored.(*store.PackedRow); packed != want {
 				t.Errorf("%s is packed: %v", id, packed)
 			}
@@ -106,7 +106,7 @@ func TestOldConversationsArePacked(t *testing.T) {
 		}
 	}
 	h.mustApply(CloseConversation{"a"})
-	if open := h.state.Conversations.Load.Of(before.Assignment.Assignee); open != 1 {
+	if open := h.state.Conversations.Load.Count(before.Assignment.Assignee); open != 1 {
 		t.Errorf("the agent has %d open conversations", open)
 	}
 }
@@ -136,7 +136,7 @@ func TestOldContactsArePacked(t *testing.T) {
 		want := contact(i)
 		byHandle, _ := table.Get(want.Handle)
 		byID, _ := table.ByID(want.ID)
-		if !store.SameRow(byHandle, want) || !store.SameRow(byID, want) || !table.Addresses.Has(store.ContactAddress{Address: want.Addresses[0], Handle: want.Handle}) {
+		if !store.SameRow(byHandle, want) || !store.SameRow(byID, want) || !table.Addresses.Has(store.ContactAddressKey{Address: want.Addresses[0], Handle: want.Handle}) {
 			t.Fatalf("contact %d is %+v by handle and %+v by id", i, byHandle, byID)
 		}
 	}
@@ -166,7 +166,7 @@ func TestRecordLookupsAgree(t *testing.T) {
 		}
 	}
 	for _, out := range outcomes {
-		if got := store.Emitted(r, out.Index, out.Seq); got != emitted[out.Seq] {
+		if got := store.HasRecordOfItem(r, out.Index, out.Seq); got != emitted[out.Seq] {
 			t.Fatalf("item %d emitted a record: %v", out.Seq, got)
 		}
 	}

@@ -24,7 +24,7 @@ func (w *stressRun) drawChanges(t *rapid.T) Command {
 	var several MakeChanges
 	for range 1 + drawUpTo(t, 3, "changes") {
 		draw := drawFrom(t, []func(*rapid.T) Command{w.drawAgentCommand, w.drawConfiguration, w.drawRules, w.drawSchedule}, "change")
-		if c := draw(t); ChangesSettings(RightOf(c)) {
+		if c := draw(t); IsBatchablePermission(PermissionOf(c)) {
 			several.Changes = append(several.Changes, NewChange(NewItem(c, "", "", store.IdempotencyKey{})))
 		}
 	}
@@ -53,7 +53,7 @@ func drawAddress(t *rapid.T) string { return fmt.Sprint(secret, drawUpTo(t, 5, "
 // or from one that does not.
 func (w *stressRun) drawSender(t *rapid.T) store.Sender {
 	from := store.Sender{Address: drawAddress(t), Name: secret}
-	if w.state.Semantics >= 3 && drawUpTo(t, 3, "read") > 0 {
+	if w.state.FeatureLevel >= 3 && drawUpTo(t, 3, "read") > 0 {
 		from.Normal = from.Address
 		if drawUpTo(t, 2, "spelled") == 0 {
 			from.Address = strings.ToUpper(from.Address)
@@ -68,7 +68,7 @@ func (w *stressRun) drawConversationID(t *rapid.T) store.ConversationID {
 		ids = append(ids, left.ID)
 	}
 	n := 0
-	for c := range w.state.Conversations.Back(store.ConversationHandle(w.state.LastHandle)) {
+	for c := range w.state.Conversations.Descend(store.ConversationHandle(w.state.LastHandle)) {
 		if ids = append(ids, c.ID); n == 14 {
 			break
 		}
@@ -108,7 +108,7 @@ func (w *stressRun) newID() string { return fmt.Sprint("x", w.n) }
 func (w *stressRun) drawMessage(t *rapid.T) Command {
 	from := w.drawSender(t)
 	generated := store.ContactID(drawFrom(t, []string{"m1", "m2", w.newID()}, "minted"))
-	if _, taken := w.state.Contacts.EverByID(generated); taken {
+	if _, taken := w.state.Contacts.ByIDIncludingRemoved(generated); taken {
 		generated = store.ContactID(w.newID())
 	}
 	inbox, id := drawInboxID(t), store.ConversationID(w.newID())
@@ -180,7 +180,7 @@ func (w *stressRun) drawStatusChange(t *rapid.T) Command {
 		return PutTag{id, drawFrom(t, []string{"spam", "vip"}, "tag")}
 	case 9:
 		row, _ := w.state.Conversations.ByID(id)
-		return ForgetArchived{[]ArchivedConversation{Archived(row)}}
+		return ForgetArchived{[]ArchivedConversation{ArchivedVersionOf(row)}}
 	default:
 		return DeleteTag{id, drawFrom(t, []string{"spam", "vip"}, "tag")}
 	}
@@ -192,7 +192,7 @@ func (w *stressRun) drawContact(t *rapid.T) Command {
 	switch drawUpTo(t, 14, "contact") {
 	case 0:
 		from := w.drawSender(t)
-		return PutContact{ID: id, Name: secret, Addresses: []string{from.Address}, Normals: from.Normals(), Owner: drawFrom(t, []store.AgentID{"", agent}, "owner"),
+		return PutContact{ID: id, Name: secret, Addresses: []string{from.Address}, Normals: from.NormalizedAddresses(), Owner: drawFrom(t, []store.AgentID{"", agent}, "owner"),
 			Tags: []string{secret}, Fields: map[string]string{"f": secret}, Language: "es", Blocked: drawUpTo(t, 4, "blocked") == 0, Conversations: which}
 	case 1, 2:
 		return PutContactOwner{Contact: id, Agent: agent, Conversations: which}
@@ -227,7 +227,7 @@ func (w *stressRun) drawContact(t *rapid.T) Command {
 func (w *stressRun) drawAgentCommand(t *rapid.T) Command {
 	agent := drawAgentID(t)
 	row, _ := w.state.Agents.ByID(agent)
-	newest, some := store.First(w.state.Notifications.Back(row.Handle, store.RecordID{Index: 1 << 60, N: 0}))
+	newest, some := store.First(w.state.Notifications.Descend(row.Handle, store.RecordID{Index: 1 << 60, N: 0}))
 	switch drawUpTo(t, 9, "person") {
 	case 0, 1, 2:
 		return PutPresence{Agent: agent, Status: drawFrom(t, statusPool, "status")}
@@ -262,7 +262,7 @@ func (w *stressRun) drawConfiguration(t *rapid.T) Command {
 		return PutTeam{ID: team, Name: "T", Members: []TeamMember{{Agent: drawFrom(t, []store.AgentID{"a", "b"}, "member"), Weight: drawWeight(t)}, {Agent: "c"}},
 			Capacity: drawCapacity(t), Rate: drawRate(t), Escalations: drawEscalations(t),
 			Supervisors: []ListedAgent{{drawFrom(t, []store.AgentID{"c", "b"}, "supervisor")}}, AutoAssign: new(drawUpTo(t, 3, "auto") > 0),
-			UnassignOnClose: drawUpTo(t, 1, "on close") == 0, WhenAway: drawFrom(t, store.WhenAwayNames, "when away"),
+			UnassignOnClose: drawUpTo(t, 1, "on close") == 0, WhenAway: drawFrom(t, store.AwayPolicyNames, "when away"),
 			Greeting: drawFrom(t, []string{"", "Hello {{contact.name}}, {{agent.name}}"}, "greeting"),
 			Rotation: &store.RotationSettings{ExcludeTags: drawFrom(t, [][]string{nil, {"spam"}}, "exclude"),
 				Strategy: drawFrom(t, []string{"", "least_open", "weighted"}, "strategy"), Fallback: w.drawFallback(t),
@@ -272,9 +272,9 @@ func (w *stressRun) drawConfiguration(t *rapid.T) Command {
 	case 3, 4:
 		return PutInbox{ID: inbox, Name: "I", Assignment: InboxAssignment{Mode: drawFrom(t, []string{"manual", "rotation", "rotation", "default_assignee"}, "mode"),
 			Team: team, Agent: agent, Bot: drawFrom(t, []store.AgentID{"", "", "bot", "a"}, "bot"), LastAssignee: drawUpTo(t, 1, "last") == 0,
-			SetOwner: drawFrom(t, store.SetOwners, "set owner"), Reassign: drawFrom(t, store.ReassignNames, "reassign"),
+			SetOwner: drawFrom(t, store.SetOwnerNames, "set owner"), Reassign: drawFrom(t, store.ReassignNames, "reassign"),
 			AnsweringTakes: drawFrom(t, []*bool{nil, nil, new(false)}, "answering"), ReplyGoesTo: drawFrom(t, []string{"", "writer"}, "replies"),
-			WhenOwnerAbsent: drawFrom(t, store.WhenOwnerAbsentNames, "owner absent"), Hours: drawFrom(t, []store.ScheduleID{"", "", "s"}, "hours")}, Capacity: drawCapacity(t), Access: drawFrom(t, [][]RosterEntry{nil, nil, {{Agent: "a"}, {Agent: "c"}}}, "access")}
+			WhenOwnerAbsent: drawFrom(t, store.OwnerAbsentPolicyNames, "owner absent"), Hours: drawFrom(t, []store.ScheduleID{"", "", "s"}, "hours")}, Capacity: drawCapacity(t), Access: drawFrom(t, [][]RosterEntry{nil, nil, {{Agent: "a"}, {Agent: "c"}}}, "access")}
 	case 5:
 		return DeleteInbox{inbox}
 	case 6:

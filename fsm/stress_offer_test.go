@@ -19,7 +19,7 @@ func drawOfferSeconds(t *rapid.T) *uint32 {
 func (w *stressRun) drawOffer(t *rapid.T) Command {
 	list := []store.OfferHandle{99_999}
 	for row := range w.state.Offers.All() {
-		if row.End == store.OfferOpen {
+		if row.Status == store.OfferOpen {
 			list = append(list, row.Handle, row.Handle)
 		}
 		list = append(list, row.Handle)
@@ -36,8 +36,8 @@ func (w *stressRun) drawOffer(t *rapid.T) Command {
 // hold after every entry.
 func TestOffersUnderRandomCommands(t *testing.T) {
 	skipIfShort(t)
-	ends := map[store.OfferEnd]int{}
-	reason := map[store.Withdrawal]int{}
+	ends := map[store.OfferStatus]int{}
+	reason := map[store.WithdrawalReason]int{}
 	laps := 0
 	few := func() (list []string) { // that each reason occurs is for TestEveryOfferWithdrawalReason
 		if len(ends) < 5 || len(reason) < 3 || laps == 0 {
@@ -67,9 +67,9 @@ func TestOffersUnderRandomCommands(t *testing.T) {
 			w.apply(t, items)
 		}
 		for row := range w.state.Offers.All() {
-			ends[row.End]++
-			if row.End == store.OfferEndWithdrawn {
-				reason[row.Because]++
+			ends[row.Status]++
+			if row.Status == store.OfferEndWithdrawn {
+				reason[row.WithdrawalReason]++
 			}
 		}
 		for c := range w.state.Conversations.All() {
@@ -111,10 +111,10 @@ func checkOpenOffers(t *rapid.T, s *store.State) {
 	}
 	ofAgent, ofConversation := map[store.AgentHandle]bool{}, map[store.ConversationHandle]bool{}
 	for row := range s.Offers.All() {
-		if (row.End == store.OfferOpen) != (row.EndedMs == 0) || (row.End == store.OfferEndWithdrawn) && row.Because == store.WithdrawnNot {
+		if (row.Status == store.OfferOpen) != (row.EndedMs == 0) || (row.Status == store.OfferEndWithdrawn) && row.WithdrawalReason == store.NotWithdrawn {
 			t.Fatalf("an offer that cannot be: %+v", row)
 		}
-		if row.End != store.OfferOpen {
+		if row.Status != store.OfferOpen {
 			continue
 		}
 		c, _ := s.Conversations.Get(row.Conversation)
@@ -123,17 +123,17 @@ func checkOpenOffers(t *rapid.T, s *store.State) {
 			t.Fatalf("asked twice at once: %+v", row)
 		case c.Assignment.State != store.StateOffered || c.Assignment.Offered != row.Agent || c.Assignment.Team != row.Team || c.Status != store.StatusOpen || c.Assignment.Assignee != 0:
 			t.Fatalf("offer %+v of %s, which is %+v", row, c.ID, c.Assignment)
-		case store.WasAsked(&c, row.Agent):
-			t.Fatalf("%s is offered to %d once more in this lap: %v", c.ID, row.Agent, c.Asked)
-		case row.Because == store.WithdrawnNot && !armed[row.Timer()]:
+		case store.WasOffered(&c, row.Agent):
+			t.Fatalf("%s is offered to %d once more in this lap: %v", c.ID, row.Agent, c.OfferedTo)
+		case row.WithdrawalReason == store.NotWithdrawn && !armed[row.Timer()]:
 			t.Fatalf("nothing ends offer %+v", row)
-		case row.Because == store.WithdrawnNot && withdrawalReason(s, row) != store.WithdrawnNot:
+		case row.WithdrawalReason == store.NotWithdrawn && withdrawalReason(s, row) != store.NotWithdrawn:
 			t.Fatalf("offer %+v stands, though %s", row, withdrawalReason(s, row))
 		}
 		delete(armed, row.Timer())
 		ofAgent[row.Agent], ofConversation[row.Conversation] = true, true
 		for team := range s.Members.TeamsOf(row.Agent) {
-			if m, _ := s.Members.Of(team, row.Agent); m.Verdict == rotation.Eligible {
+			if m, _ := s.Members.Lookup(team, row.Agent); m.Verdict == rotation.Eligible {
 				t.Fatalf("agent %d is asked, and may be picked in team %d", row.Agent, team)
 			}
 		}
@@ -148,10 +148,10 @@ func checkOfferedConversations(t *rapid.T, s *store.State, offered map[store.Con
 		switch {
 		case (c.Assignment.State == store.StateOffered) != offered[c.Handle], (c.Assignment.Offered != 0) != offered[c.Handle]:
 			t.Fatalf("%s is %+v, an offer is open: %v", c.ID, c.Assignment, offered[c.Handle])
-		case !slices.IsSorted(c.Asked), len(c.Asked) > 0 && !c.Assignment.Queued():
-			t.Fatalf("%s remembers %v, and is %+v", c.ID, c.Asked, c.Assignment)
-		case (c.Assignment.AgainMs != 0) != (waits && len(c.Asked) > 0), c.Assignment.AgainMs != 0 && !armed[offerLapTimer(&c)]:
-			t.Fatalf("%s is %+v, asked %v: nobody will ever be asked again", c.ID, c.Assignment, c.Asked)
+		case !slices.IsSorted(c.OfferedTo), len(c.OfferedTo) > 0 && !c.Assignment.IsQueued():
+			t.Fatalf("%s remembers %v, and is %+v", c.ID, c.OfferedTo, c.Assignment)
+		case (c.Assignment.AgainMs != 0) != (waits && len(c.OfferedTo) > 0), c.Assignment.AgainMs != 0 && !armed[offerLapTimer(&c)]:
+			t.Fatalf("%s is %+v, asked %v: nobody will ever be asked again", c.ID, c.Assignment, c.OfferedTo)
 		}
 		delete(armed, offerLapTimer(&c))
 	}
@@ -161,7 +161,7 @@ func checkOfferedConversations(t *rapid.T, s *store.State, offered map[store.Con
 		}
 	}
 	for m := range s.Members.All() {
-		if m.Verdict == rotation.Offered && !store.HasOffer(s, m.Agent) {
+		if m.Verdict == rotation.Offered && !store.HasOpenOffer(s, m.Agent) {
 			t.Fatalf("agent %d cannot be picked in team %d for an offer that is not there", m.Agent, m.Team)
 		}
 	}

@@ -20,7 +20,7 @@ func (w *stressRun) checkRules(t *rapid.T) {
 	w.checkRuns(t, busy)
 	checkRuleTimers(t, s, busy)
 	for c := range s.Conversations.All() {
-		if c.LeftToRule() && c.Status == store.StatusOpen && !isDeferredToRun(s, c.Handle) {
+		if c.AwaitsRule() && c.Status == store.StatusOpen && !isDeferredToRun(s, c.Handle) {
 			t.Fatalf("%s is left to a rule, and none is under way that says who gets it", c.ID)
 		}
 	}
@@ -29,23 +29,23 @@ func (w *stressRun) checkRules(t *rapid.T) {
 // checkEditions: each rule in force has what it says, and nothing else is kept but
 // what runs began with.
 func checkEditions(t *rapid.T, s *store.State) {
-	wanted := map[store.EditionKey]bool{}
+	wanted := map[store.RuleVersionKey]bool{}
 	for rule := range s.Rules.InOrder() {
 		if rule.Live == nil {
 			continue
 		}
-		key := store.EditionKey{Rule: rule.Handle, Edition: rule.Edition}
+		key := store.RuleVersionKey{Rule: rule.Handle, Version: rule.Version}
 		if kept, ok := s.Editions.Get(key); !ok || !store.SameRow(kept.Body, *rule.Live) {
-			t.Fatalf("what is kept of rule %s as edition %d is not what is in force", rule.ID, rule.Edition)
+			t.Fatalf("what is kept of rule %s as edition %d is not what is in force", rule.ID, rule.Version)
 		}
 		wanted[key] = true
 	}
 	for run := range s.Runs.All() {
-		wanted[store.EditionKey{Rule: run.Rule, Edition: run.Edition}] = true
+		wanted[store.RuleVersionKey{Rule: run.Rule, Version: run.Version}] = true
 	}
 	for edition := range s.Editions.All() {
-		if !wanted[store.EditionKey{Rule: edition.Rule, Edition: edition.Edition}] {
-			t.Fatalf("edition %d of rule %d is kept, and nobody needs it", edition.Edition, edition.Rule)
+		if !wanted[store.RuleVersionKey{Rule: edition.Rule, Version: edition.Version}] {
+			t.Fatalf("edition %d of rule %d is kept, and nobody needs it", edition.Version, edition.Rule)
 		}
 	}
 }
@@ -59,27 +59,27 @@ func (w *stressRun) checkRuns(t *rapid.T, busy bool) {
 		conversation store.ConversationHandle
 		contact      store.ContactHandle
 	}
-	seen := map[about]store.Run{}
+	seen := map[about]store.RuleRun{}
 	for run := range s.Runs.All() {
 		rule, known := s.Rules.Get(run.Rule)
-		edition, kept := s.Editions.Get(store.EditionKey{Rule: run.Rule, Edition: run.Edition})
+		edition, kept := s.Editions.Get(store.RuleVersionKey{Rule: run.Rule, Version: run.Version})
 		c, talks := s.Conversations.Get(run.Conversation)
 		contact, _ := s.Contacts.Get(run.Contact)
 		subject := about{run.Rule, run.Conversation, run.Contact}
 		switch other, twice := seen[subject]; {
 		case !known || rule.Removed || !kept:
 			t.Fatalf("run %+v goes on with a rule that is gone", run)
-		case int(run.At) > len(store.NewProgram(edition.Body.Steps)):
+		case int(run.At) > len(store.NewRuleProgram(edition.Body.Steps)):
 			t.Fatalf("run %+v goes on behind the end of its rule", run)
-		case twice && (s.Semantics >= 4 || !mayRepeatBeforeLevel4(other, run)):
+		case twice && (s.FeatureLevel >= 4 || !mayRepeatBeforeLevel4(other, run)):
 			t.Fatalf("runs %d and %d of rule %s are about the same", other.Handle, run.Handle, rule.ID)
 		case (run.Conversation == 0) == (run.Contact == 0), run.Conversation != 0 && !talks:
 			t.Fatalf("run %+v is about nothing, or two things", run)
 		case run.Pending.For == store.PendingNothing:
 			t.Fatalf("run %+v waits for nothing", run)
-		case run.Pending.For == store.PendingAssignment && c.Status == store.StatusClosed, run.Pending.For == store.PendingAssignment && c.Holder() != 0:
+		case run.Pending.For == store.PendingAssignment && c.Status == store.StatusClosed, run.Pending.For == store.PendingAssignment && c.CurrentAssignee() != 0:
 			t.Fatalf("run %+v waits for what has come: %+v", run, c.Assignment)
-		case run.Pending.Left && talks && c.Status == store.StatusOpen && !c.LeftToRule() && c.Assignment.Cause == store.CauseRule:
+		case run.Pending.Left && talks && c.Status == store.StatusOpen && !c.AwaitsRule() && c.Assignment.Cause == store.CauseRule:
 			t.Fatalf("%s is left to run %d, and %s", c.ID, run.Handle, c.Assignment.State)
 		case !busy && (contact.MergedInto != 0 || contact.ErasedMs != 0):
 			t.Fatalf("run %+v is about a contact that is none any more", run)
@@ -92,9 +92,9 @@ func (w *stressRun) checkRuns(t *rapid.T, busy bool) {
 // mayRepeatBeforeLevel4 reports whether older feature levels allow a second run of a rule about
 // the conversation that the first run opened: the second is nested, or one change of a contact
 // triggered both.
-func mayRepeatBeforeLevel4(first, second store.Run) bool {
-	ofContact := second.Because == store.ContactChanged || second.Because == store.ContactQualified || second.Because == store.FormSubmitted
-	return second.Depth > 0 || ofContact && second.BegunSeq == first.BegunSeq
+func mayRepeatBeforeLevel4(first, second store.RuleRun) bool {
+	ofContact := second.Trigger == store.ContactChanged || second.Trigger == store.ContactQualified || second.Trigger == store.FormSubmitted
+	return second.Depth > 0 || ofContact && second.StartedSeq == first.StartedSeq
 }
 
 var pendingNames = []string{"nothing", "time", "a schedule to open", "a schedule to close", "an assignment", "a webhook"}
@@ -111,7 +111,7 @@ func checkRuleTimers(t *rapid.T, s *store.State, busy bool) {
 			ok = there && run.Timer() == timer
 		case store.TimerNoReply:
 			c, there := s.Conversations.Get(store.ConversationHandle(timer.Ref))
-			ok = there && noReplyTimer(&c) == timer && c.Status == store.StatusOpen && c.Talk.SinceMs != 0
+			ok = there && noReplyTimer(&c) == timer && c.Status == store.StatusOpen && c.Messages.SinceMs != 0
 		case store.TimerSchedule:
 			row, there := s.Schedules.Get(store.ScheduleHandle(timer.Ref))
 			ok = there && !row.Removed && row.Timer() == timer
@@ -125,10 +125,10 @@ func checkRuleTimers(t *rapid.T, s *store.State, busy bool) {
 		wanted[store.TimerRun] += int(store.BoolToBit(run.Pending.DueMs > 0))
 	}
 	for c := range s.Conversations.All() {
-		wanted[store.TimerNoReply] += int(store.BoolToBit(c.Talk.DueMs > 0))
+		wanted[store.TimerNoReply] += int(store.BoolToBit(c.Messages.DueMs > 0))
 	}
-	for row := range s.Schedules.FromID("") {
-		wanted[store.TimerSchedule] += int(store.BoolToBit(len(row.Ahead.Flips) > 0))
+	for row := range s.Schedules.AscendByID("") {
+		wanted[store.TimerSchedule] += int(store.BoolToBit(len(row.Horizon.Transitions) > 0))
 	}
 	for _, kind := range []store.TimerKind{store.TimerRun, store.TimerNoReply, store.TimerSchedule} {
 		if armed[kind] != wanted[kind] {
@@ -158,8 +158,8 @@ func (w *stressRun) countRuleCoverage(t *rapid.T, index uint64) {
 		}
 		if d := rec.Decision; d != nil && d.Rule != "" {
 			w.coverage["decided by a rule"]++
-			if rec.Rule != 0 && rec.Edition != d.RuleRevision {
-				t.Fatalf("decision %+v of rule %s edition %d stands in a record of edition %d", d, d.Rule, d.RuleRevision, rec.Edition)
+			if rec.Rule != 0 && rec.Version != d.RuleRevision {
+				t.Fatalf("decision %+v of rule %s edition %d stands in a record of edition %d", d, d.Rule, d.RuleRevision, rec.Version)
 			}
 		}
 	}
@@ -206,7 +206,7 @@ func (w *stressRun) drawRules(t *rapid.T) Command {
 func (w *stressRun) drawRevision(t *rapid.T, id store.RuleID) uint64 {
 	kept := []uint64{1}
 	row, _ := w.state.Rules.ByID(id)
-	for r := range w.state.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}) {
+	for r := range w.state.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}) {
 		kept = append(kept, r.Revision)
 	}
 	return drawFrom(t, kept, "revision")
@@ -227,7 +227,7 @@ func (w *stressRun) drawRuleTriggeringCommand(t *rapid.T) Command {
 	case 4:
 		return EndRun{run.Handle}
 	case 5, 6, 7:
-		answer := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.Call, 1), Try: max(run.Pending.Tries, 1)}, OK: drawUpTo(t, 1, "ok") == 0, Status: 200}
+		answer := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.Call, 1), Try: max(run.Pending.Attempts, 1)}, OK: drawUpTo(t, 1, "ok") == 0, Status: 200}
 		if answer.OK {
 			answer.Values = map[string]string{"data.f": secret}
 		} else {
@@ -248,8 +248,8 @@ func (w *stressRun) drawRuleTriggeringCommand(t *rapid.T) Command {
 }
 
 // drawRun draws a run that waits; one that waits for an answer, if there is any.
-func (w *stressRun) drawRun(t *rapid.T) store.Run {
-	runs := []store.Run{{Handle: 1 << 40}}
+func (w *stressRun) drawRun(t *rapid.T) store.RuleRun {
+	runs := []store.RuleRun{{Handle: 1 << 40}}
 	for run := range w.state.Runs.All() {
 		if run.Pending.For == store.PendingWebhook {
 			runs = append(runs, run, run, run)
@@ -274,19 +274,19 @@ func (w *stressRun) drawSchedule(t *rapid.T) Command {
 	}
 }
 
-func scheduleWithShift(id store.ScheduleID, agent store.AgentID, presence bool, ahead store.Horizon) PutSchedule {
+func scheduleWithShift(id store.ScheduleID, agent store.AgentID, presence bool, ahead store.ScheduleHorizon) PutSchedule {
 	return PutSchedule{ID: id, Name: "S", Zone: "Europe/Berlin", Weekly: []WeeklyHours{{[]string{"mon"}, "09:00", "17:00"}}, Presence: presence,
 		Shifts: []Shift{{Name: "early", Days: []string{"mon"}, From: "06:00", To: "14:00", Agents: []RosterEntry{{Agent: agent}, {Group: "g"}}}}, Ahead: ahead}
 }
 
 // drawHorizon draws moments, some so near that they come within the storm.
-func (w *stressRun) drawHorizon(t *rapid.T, shifts int) store.Horizon {
+func (w *stressRun) drawHorizon(t *rapid.T, shifts int) store.ScheduleHorizon {
 	limit := 1<<(1+min(shifts, 1)) - 1
-	h := store.Horizon{Zones: drawFrom(t, []string{"2026a", "2026b"}, "zones"), FromMs: w.nowMs - drawFrom(t, []int64{0, 0, 5000}, "late"), On: uint32(drawUpTo(t, limit, "on"))}
+	h := store.ScheduleHorizon{Zones: drawFrom(t, []string{"2026a", "2026b"}, "zones"), FromMs: w.nowMs - drawFrom(t, []int64{0, 0, 5000}, "late"), On: uint32(drawUpTo(t, limit, "on"))}
 	at := h.FromMs
 	for range drawUpTo(t, 5, "turns") {
 		at += drawFrom(t, []int64{1, 500, 60_000, 20 * 60_000, 3_600_000, 3 * store.DayMs}, "turn")
-		h.Flips = append(h.Flips, store.Flip{AtMs: at, On: uint32(drawUpTo(t, limit, "on"))})
+		h.Transitions = append(h.Transitions, store.ScheduleTransition{AtMs: at, On: uint32(drawUpTo(t, limit, "on"))})
 	}
 	h.UntilMs = at + 1000
 	return h

@@ -100,8 +100,8 @@ type stressRun struct {
 
 func newStressRun(t *rapid.T, met map[string]int) *stressRun {
 	w := &stressRun{state: store.NewState(), replica: store.NewState(), nowMs: 1_800_000_000_000, coverage: met, told: notificationModel{}}
-	w.state.Semantics = drawFrom(t, []uint32{store.FirstSemantics, store.Semantics}, "semantics")
-	w.replica.Semantics = w.state.Semantics
+	w.state.FeatureLevel = drawFrom(t, []uint32{store.FirstFeatureLevel, store.MaxFeatureLevel}, "semantics")
+	w.replica.FeatureLevel = w.state.FeatureLevel
 	w.apply(t, []Item{w.item("system:setup", BeginTerm{Node: "n1", Term: 1, ClusterID: "test"})})
 	w.apply(t, w.drawSetup(t))
 	return w
@@ -122,7 +122,7 @@ func (w *stressRun) drawSetup(t *rapid.T) (items []Item) {
 		scheduleWithShift("s", "a", false, w.drawHorizon(t, 1)), PutRetention{MinClosedDays, drawFrom(t, []string{ArchiveBackups, ArchiveNone}, "archive")},
 		PutRule{ID: "ra", Name: "R", RuleBody: w.drawBody(t)}, PutRule{ID: "rb", Name: "R", RuleBody: w.drawBody(t)}, PublishRule{"ra"}, PublishRule{"rb"},
 	} {
-		if it := w.item("system:setup", c); it.Needs() <= w.state.Semantics {
+		if it := w.item("system:setup", c); it.RequiredFeatureLevel() <= w.state.FeatureLevel {
 			items = append(items, it)
 		}
 	}
@@ -131,7 +131,7 @@ func (w *stressRun) drawSetup(t *rapid.T) (items []Item) {
 
 func (w *stressRun) item(actor string, c Command) Item {
 	w.n++
-	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(w.n)})
+	it := NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: fmt.Sprint(w.n)})
 	it.NotAfterMs = w.nowMs + 60_000
 	return it
 }
@@ -144,7 +144,7 @@ func (w *stressRun) drawEntry(t *rapid.T) (items []Item) {
 	w.nowMs += drawFrom(t, []int64{0, 0, 1, 1000, 60_000, 31 * 60_000, 3_600_000, 8 * 24 * 3_600_000, 31 * 24 * 3_600_000}, "passes")
 	for range drawUpTo(t, 6, "items") {
 		actor := drawFrom(t, []string{"agent:a", "agent:b", "agent:c", "agent:d", "agent:bot", "agent:nobody", "system:crm", "connector:wa"}, "actor")
-		if it := w.item(actor, w.draw(t)); it.Needs() <= w.state.Semantics { // nobody proposes others
+		if it := w.item(actor, w.draw(t)); it.RequiredFeatureLevel() <= w.state.FeatureLevel { // nobody proposes others
 			items = append(items, it)
 		}
 	}
@@ -235,8 +235,8 @@ func (w *stressRun) checkRows(t *rapid.T) {
 	}
 	checkAddresses(t, s)
 	for c := range s.Contacts.All() {
-		if c.End != (store.End{}) && (c.Name != "" || len(c.Addresses) > 0 || c.Owner != 0 || len(c.Tags) > 0 || len(c.Fields) > 0 || s.Followers.CountOf(c.Handle) > 0) {
-			t.Fatalf("of contact %s, which is none any more, is left %+v, %d followers", c.ID, c, s.Followers.CountOf(c.Handle))
+		if c.ContactEnd != (store.ContactEnd{}) && (c.Name != "" || len(c.Addresses) > 0 || c.Owner != 0 || len(c.Tags) > 0 || len(c.Fields) > 0 || s.Followers.CountOfContact(c.Handle) > 0) {
+			t.Fatalf("of contact %s, which is none any more, is left %+v, %d followers", c.ID, c, s.Followers.CountOfContact(c.Handle))
 		}
 	}
 }
@@ -244,7 +244,7 @@ func (w *stressRun) checkRows(t *rapid.T) {
 // hasUnchangedOwner says whether a contact has an owner who was not put since: one who was
 // removed, and is back, is an owner again of what may be waiting for one meanwhile.
 func hasUnchangedOwner(s *store.State, contact store.Contact) bool {
-	owner, owned := s.Agents.Shown(contact.Owner)
+	owner, owned := s.Agents.GetUnlessRemoved(contact.Owner)
 	return owned && owner.Revision <= contact.Revision
 }
 
@@ -286,7 +286,7 @@ func dumpDerivedState(s *store.State) string {
 		}
 		if path == ".Keys" { // which keys are in the log differs between equal states
 			ms, _ := s.Keys.FirstExpiry()
-			fmt.Fprintln(&out, path, s.Keys.Len(), ms, s.Keys.Expiring(s.NowMs, s.NowMs+store.MintedKeyLifeMs/2))
+			fmt.Fprintln(&out, path, s.Keys.Len(), ms, s.Keys.CountExpiring(s.NowMs, s.NowMs+store.GeneratedKeyLifetimeMs/2))
 			return
 		}
 		if v.Kind() != reflect.Struct || path == ".Records" || path == ".Meta" || strings.HasPrefix(v.Type().Name(), "table[") {
@@ -344,7 +344,7 @@ func firstDifference(kept, made string) string {
 func TestDerivedStateDumpIsComplete(t *testing.T) {
 	h := newFullHarness(t)
 	found := dumpDerivedState(h.state)
-	for _, part := range []string{".Conversations.waiting.Ages.keys [{", ".Conversations.Named.ids.keys [{", ".Conversations.unqueued.Aside.keys ", ".Notifications.counts.entries [", ".Followers.FollowedCounts.counts ", ".Keys ", ".Conversations.Load.counts [{"} {
+	for _, part := range []string{".Conversations.queueIndexes.Ages.keys [{", ".Conversations.NamedTable.ids.keys [{", ".Conversations.unqueuedIndexes.PendingOrSnoozed.keys ", ".Notifications.counts.entries [", ".Followers.FollowedCounts.counts ", ".Keys ", ".Conversations.Load.counts [{"} {
 		if !strings.Contains(found, part) {
 			t.Errorf("%s is not compared", part)
 		}
@@ -390,7 +390,7 @@ func (r notificationModel) markRead(s *store.State, items []Item, out []store.Ou
 		if !reads || out[i].Rejection != nil {
 			continue
 		}
-		agent, _ := s.Agents.EverByID(c.Agent)
+		agent, _ := s.Agents.ByIDIncludingRemoved(c.Agent)
 		upTo, err := store.ParseRecordID(c.UpTo)
 		for at := range r[agent.Handle] {
 			row := &r[agent.Handle][at]
@@ -406,7 +406,7 @@ func (r notificationModel) compare(t *rapid.T, s *store.State) {
 		for len(list) > 0 && list[0].TimeMs+NotificationLifeMs <= s.NowMs-notificationExpiryStepMs {
 			list = list[1:]
 		}
-		got := slices.Collect(s.Notifications.Of(agent))
+		got := slices.Collect(s.Notifications.OfAgent(agent))
 		for len(list) > len(got) && list[0].TimeMs+NotificationLifeMs <= s.NowMs { // within the hour
 			list = list[1:]
 		}

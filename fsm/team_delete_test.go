@@ -14,7 +14,7 @@ func (h *harness) putSecondTeam(agent int, rotation store.RotationSettings) {
 
 func (h *harness) agentHandle(i int) store.AgentHandle {
 	h.t.Helper()
-	a, ok := h.state.Agents.EverByID(agentID(i))
+	a, ok := h.state.Agents.ByIDIncludingRemoved(agentID(i))
 	if !ok {
 		h.t.Fatalf("there never was an agent %s", agentID(i))
 	}
@@ -23,7 +23,7 @@ func (h *harness) agentHandle(i int) store.AgentHandle {
 
 func (h *harness) teamHandle(id store.TeamID) store.TeamHandle {
 	h.t.Helper()
-	team, ok := h.state.Teams.EverByID(id)
+	team, ok := h.state.Teams.ByIDIncludingRemoved(id)
 	if !ok {
 		h.t.Fatalf("there never was a team %s", id)
 	}

@@ -26,11 +26,11 @@ type PutMember struct {
 	Weight *uint32 `json:"weight" cbor:"3,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c PutMember) Check() error {
-	var check store.Checker
-	check.ID("/team", string(c.Team))
-	check.ID("/agent", string(c.Agent))
+// Validate implements Command.
+func (c PutMember) Validate() error {
+	var check store.Validator
+	check.CheckID("/team", string(c.Team))
+	check.CheckID("/agent", string(c.Agent))
 	checkWeight(&check, "/weight", c.Weight)
 	return check.Err()
 }
@@ -40,12 +40,12 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	result := store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}}
+	result := store.Result{Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}}
 	if store.ValueOr(c.Weight, 1) > 1 {
 		result.Warnings = tx.weightWarnings(team)
 	}
-	_, member := tx.Members.Of(team.Handle, agent.Handle)
-	if member && (team.Roster == nil || team.Roster.Lists(agent.Handle)) {
+	_, member := tx.Members.Lookup(team.Handle, agent.Handle)
+	if member && (team.Roster == nil || team.Roster.ListsDirectly(agent.Handle)) {
 		tx.setMemberWeight(team, agent.Handle, c.Weight)
 		return result, nil
 	}
@@ -58,10 +58,10 @@ func (c PutMember) apply(tx *Tx) (store.Result, error) {
 		defer tx.debitRejoiningMember(team.Handle, agent.Handle) // its event follows that of the change
 	}
 	was := team
-	team.Weights = team.Weighing(agent.Handle, c.Weight)
+	team.Weights = team.WeightsWith(agent.Handle, c.Weight)
 	if team.Roster != nil {
 		// A direct entry keeps the agent in the team even if they leave its groups.
-		roster := append(slices.Clone(team.Roster), store.Participant{Agent: agent.Handle})
+		roster := append(slices.Clone(team.Roster), store.RosterEntry{Agent: agent.Handle})
 		tx.replaceTeamRoster(was, team, roster, store.ExpandRoster(tx.State, roster))
 		return result, nil
 	}
@@ -85,19 +85,19 @@ func (tx *Tx) newMember(team store.Team, agent store.AgentHandle) store.Member {
 
 // rejectMemberOverLimits rejects a new seat that would break a limit.
 func (tx *Tx) rejectMemberOverLimits(team store.Team, agent store.Agent, seated bool) error {
-	if store.AwaitsReseat(tx.State, team.Handle) {
-		seated = team.Roster.EntryOf(tx.State, agent.Handle) >= 0
+	if store.AwaitsMemberSync(tx.State, team.Handle) {
+		seated = team.Roster.EntryIndexOf(tx.State, agent.Handle) >= 0
 	}
 	if seated {
 		return nil
 	}
-	if n := store.SeatsDue(tx.State, team); n >= store.MaxMembers {
+	if n := store.SeatCountAfterSync(tx.State, team); n >= store.MaxMembers {
 		return store.Reject(store.TeamFull, "team %q already has %d members, which is the limit", team.ID, n)
 	}
-	if err := tx.rejectAtTeamLimit(team.Handle, agent, len(store.AwaitingReseat(tx.State)) > 0); err != nil {
+	if err := tx.rejectAtTeamLimit(team.Handle, agent, len(store.TeamsAwaitingMemberSync(tx.State)) > 0); err != nil {
 		return err
 	}
-	return store.RefuseMoreSeats(tx.State, 1)
+	return store.CheckSeatLimit(tx.State, 1)
 }
 
 // DeleteMember removes one member from a team. The other members' turns are unaffected.
@@ -111,12 +111,12 @@ type DeleteMember struct {
 	Conversations string `json:"conversations" cbor:"3,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c DeleteMember) Check() error {
-	var check store.Checker
-	check.ID("/team", string(c.Team))
-	check.ID("/agent", string(c.Agent))
-	check.OneOf("/conversations", c.Conversations, toRequeue, toKeep)
+// Validate implements Command.
+func (c DeleteMember) Validate() error {
+	var check store.Validator
+	check.CheckID("/team", string(c.Team))
+	check.CheckID("/agent", string(c.Agent))
+	check.CheckOneOf("/conversations", c.Conversations, toRequeue, toKeep)
 	return check.Err()
 }
 
@@ -125,7 +125,7 @@ func (c DeleteMember) apply(tx *Tx) (store.Result, error) {
 	if err != nil {
 		return store.Result{}, err
 	}
-	if _, member := tx.Members.Of(team.Handle, agent.Handle); !member {
+	if _, member := tx.Members.Lookup(team.Handle, agent.Handle); !member {
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in team %q", agent.ID, team.ID)
 	}
 	if group, through := tx.groupProvidingMember(team, agent.Handle); through {
@@ -134,22 +134,22 @@ func (c DeleteMember) apply(tx *Tx) (store.Result, error) {
 	}
 	team = tx.removeFromRoster(team, agent.Handle)
 	if c.Conversations == toRequeue {
-		tx.startJob(store.Chore{Kind: store.ChoreRequeue, Agent: agent.Handle, Team: team.Handle, Because: store.MemberRemoved})
+		tx.startJob(store.Job{Kind: store.JobRequeue, Agent: agent.Handle, Team: team.Handle, Trigger: store.MemberRemoved})
 	}
-	return store.Result{Subject: store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, Warnings: tx.teamWarnings(team)}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, Warnings: tx.teamWarnings(team)}, nil
 }
 
 // removeFromRoster removes an agent from a team. The agent must not be in any of the team's groups.
 func (tx *Tx) removeFromRoster(team store.Team, agent store.AgentHandle) store.Team {
 	was := team
-	team.Weights = team.Weighing(agent, new(uint32(1)))
+	team.Weights = team.WeightsWith(agent, new(uint32(1)))
 	if team.Roster != nil {
-		roster := team.Roster.Without(agent)
+		roster := team.Roster.WithoutAgent(agent)
 		if !tx.isOverSeatBudget() {
 			return tx.replaceTeamRoster(was, team, roster, store.ExpandRoster(tx.State, roster))
 		}
 		team.Roster = roster
-		tx.startJob(store.ReseatChore(team.Handle)) // the seat goes now; the others are ranked again later
+		tx.startJob(store.SyncMembersJob(team.Handle)) // the seat goes now; the others are ranked again later
 	}
 	tx.seatBudget.spent += store.CostOfTeam
 	return tx.removeMember(team, agent)
@@ -184,7 +184,7 @@ func (tx *Tx) changeTeam(team store.Team) {
 }
 
 // rankOf returns a member's rank in a ring of this order.
-func (tx *Tx) rankOf(order store.Order, a store.Agent, position uint32) cbor.ByteString {
+func (tx *Tx) rankOf(order store.RingOrder, a store.Agent, position uint32) cbor.ByteString {
 	switch order {
 	case store.OrderList:
 		return store.PositionRank(position)
@@ -218,14 +218,14 @@ type TeamMember struct {
 	Weight *uint32 `json:"weight" cbor:"3,keyasint,omitempty"`
 }
 
-func checkTeamMembers(c *store.Checker, list []TeamMember) {
+func checkTeamMembers(c *store.Validator, list []TeamMember) {
 	checkRoster(c, "/members", entriesOf(list), store.MaxMembers)
 	for i := range list[:min(len(list), store.MaxMembers)] {
 		checkWeight(c, fmt.Sprintf("/members/%d/weight", i), list[i].Weight)
 	}
 }
 
-func checkWeight(c *store.Checker, pointer string, n *uint32) {
+func checkWeight(c *store.Validator, pointer string, n *uint32) {
 	if n != nil && (*n < 1 || *n > rotation.MaxWeight) {
 		c.Add(pointer, "out_of_range", "%d is out of range; it must be from 1 to %d", *n, rotation.MaxWeight)
 	}
@@ -240,12 +240,12 @@ func entriesOf(list []TeamMember) []RosterEntry {
 }
 
 // weightings returns the weights other than 1, in list order. The list's references must exist.
-func weightings(s *store.State, list []TeamMember) (weights []store.Weighting) {
+func weightings(s *store.State, list []TeamMember) (weights []store.RosterWeight) {
 	for _, m := range list {
 		agent, _ := s.Agents.ByID(m.Agent)
 		group, _ := s.Groups.ByID(m.Group)
 		if w := store.ValueOr(m.Weight, 1); w > 1 {
-			weights = append(weights, store.Weighting{Participant: store.Participant{Agent: agent.Handle, Group: group.Handle}, Weight: uint8(w)})
+			weights = append(weights, store.RosterWeight{RosterEntry: store.RosterEntry{Agent: agent.Handle, Group: group.Handle}, Weight: uint8(w)})
 		}
 	}
 	return weights
@@ -257,13 +257,13 @@ func weightOf(s *store.State, team store.Team, agent store.AgentHandle) uint8 {
 	if len(team.Weights) == 0 {
 		return 0
 	}
-	own := store.Participant{Agent: agent}
+	own := store.RosterEntry{Agent: agent}
 	for _, w := range team.Weights {
-		if w.Participant == own {
+		if w.RosterEntry == own {
 			return w.Weight
 		}
 	}
-	if team.Roster.Lists(agent) { // listed directly, with the default weight
+	if team.Roster.ListsDirectly(agent) { // listed directly, with the default weight
 		return 0
 	}
 	for _, p := range team.Roster {
@@ -276,12 +276,12 @@ func weightOf(s *store.State, team store.Team, agent store.AgentHandle) uint8 {
 
 // setMemberWeight changes a member's weight without moving any cursor.
 func (tx *Tx) setMemberWeight(team store.Team, agent store.AgentHandle, weight *uint32) {
-	weights := team.Weighing(agent, weight)
+	weights := team.WeightsWith(agent, weight)
 	if slices.Equal(weights, team.Weights) {
 		return
 	}
 	team.Weights = weights
-	m, _ := tx.Members.Of(team.Handle, agent)
+	m, _ := tx.Members.Lookup(team.Handle, agent)
 	m.Weight = weightOf(tx.State, team, agent)
 	tx.Members.Put(m)
 	tx.changeTeam(team)

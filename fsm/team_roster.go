@@ -18,7 +18,7 @@ type RosterEntry struct {
 }
 
 // checkRoster validates a roster without consulting the state. Duplicate entries are errors.
-func checkRoster(c *store.Checker, pointer string, entries []RosterEntry, limit int) {
+func checkRoster(c *store.Validator, pointer string, entries []RosterEntry, limit int) {
 	if len(entries) > limit {
 		c.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(entries), limit)
 		return
@@ -32,13 +32,13 @@ func checkRoster(c *store.Checker, pointer string, entries []RosterEntry, limit 
 		case e == (RosterEntry{}):
 			c.Add(at, "required", "an agent or a group is required")
 		case e.Group != "":
-			c.ID(at+"/group", string(e.Group))
+			c.CheckID(at+"/group", string(e.Group))
 		default:
-			c.ID(at+"/agent", string(e.Agent))
+			c.CheckID(at+"/agent", string(e.Agent))
 		}
 		if seen[e] && e != (RosterEntry{}) {
 			resourceKind, id := e.kindAndID()
-			c.Add(at+"/"+resourceKind, "duplicate", "%s %q is listed twice", resourceKind, store.ClipText(id))
+			c.Add(at+"/"+resourceKind, "duplicate", "%s %q is listed twice", resourceKind, store.TruncateText(id))
 		}
 		seen[e] = true
 	}
@@ -52,7 +52,7 @@ func (e RosterEntry) kindAndID() (resourceKind, id string) {
 }
 
 // resolveRoster converts entries to a Roster, and adds unknown references to c.
-func resolveRoster(s *store.State, c *store.Checker, pointer string, entries []RosterEntry) store.Roster {
+func resolveRoster(s *store.State, c *store.Validator, pointer string, entries []RosterEntry) store.Roster {
 	var roster store.Roster
 	for i, e := range entries {
 		agent, ok := s.Agents.ByID(e.Agent)
@@ -61,7 +61,7 @@ func resolveRoster(s *store.State, c *store.Checker, pointer string, entries []R
 			resourceKind, id := e.kindAndID()
 			c.Add(fmt.Sprintf("%s/%d/%s", pointer, i, resourceKind), "unknown_"+resourceKind, "there is no %s %q; create it first", resourceKind, id)
 		}
-		roster = append(roster, store.Participant{Agent: agent.Handle, Group: group.Handle})
+		roster = append(roster, store.RosterEntry{Agent: agent.Handle, Group: group.Handle})
 	}
 	return roster
 }
@@ -72,7 +72,7 @@ type ListedAgent struct {
 	Agent store.AgentID `json:"agent" cbor:"1,keyasint"`
 }
 
-func checkAgentList(c *store.Checker, pointer string, list []ListedAgent, limit int) {
+func checkAgentList(c *store.Validator, pointer string, list []ListedAgent, limit int) {
 	entries := make([]RosterEntry, 0, len(list))
 	for _, l := range list {
 		entries = append(entries, RosterEntry{Agent: l.Agent})
@@ -80,7 +80,7 @@ func checkAgentList(c *store.Checker, pointer string, list []ListedAgent, limit 
 	checkRoster(c, pointer, entries, limit)
 }
 
-func resolveAgentList(s *store.State, c *store.Checker, pointer string, list []ListedAgent) []store.AgentHandle {
+func resolveAgentList(s *store.State, c *store.Validator, pointer string, list []ListedAgent) []store.AgentHandle {
 	var handles []store.AgentHandle
 	for i, l := range list {
 		agent, ok := s.Agents.ByID(l.Agent)
@@ -97,11 +97,11 @@ func resolveAgentList(s *store.State, c *store.Checker, pointer string, list []L
 // re-evaluates all members and serves the queue.
 func (tx *Tx) replaceTeamRoster(old, row store.Team, roster store.Roster, agents []store.Agent) store.Team {
 	row.Roster = nil
-	if roster.Grouped() {
+	if roster.HasGroup() {
 		row.Roster = roster
 	}
 	row.Members = uint32(len(agents))
-	tx.Chores.Delete(store.ReseatChore(row.Handle))
+	tx.Chores.Delete(store.SyncMembersJob(row.Handle))
 	if !tx.setMembers(row, old.Rotation.Order, agents) && store.SameRow(row, old) {
 		return row
 	}
@@ -126,7 +126,7 @@ func (tx *Tx) rejectRosterOverLimits(team store.Team, roster store.Roster, agent
 			return err
 		}
 	}
-	waiting := len(store.AwaitingReseat(tx.State)) > 0
+	waiting := len(store.TeamsAwaitingMemberSync(tx.State)) > 0
 	for _, agent := range agents {
 		if err := tx.rejectAtTeamLimit(team.Handle, agent, waiting); err != nil {
 			return err
@@ -157,11 +157,11 @@ func (tx *Tx) rejectAtTeamsPerGroupLimit(team store.TeamHandle, group store.Grou
 
 // updateEligibilityInAllTeams re-evaluates an agent in all their teams, and serves the queues of
 // the teams in which they became eligible.
-func (tx *Tx) updateEligibilityInAllTeams(agent store.Agent, trigger store.Event) {
+func (tx *Tx) updateEligibilityInAllTeams(agent store.Agent, trigger store.EventType) {
 	var returned []store.Team
 	for handle := range tx.Members.TeamsOf(agent.Handle) {
 		team, _ := tx.Teams.Get(handle)
-		m, _ := tx.Members.Of(handle, agent.Handle)
+		m, _ := tx.Members.Lookup(handle, agent.Handle)
 		if tx.updateEligibility(team, m, agent) {
 			returned = append(returned, team)
 		}
@@ -178,7 +178,7 @@ func (tx *Tx) updateEligibilityInAllTeams(agent store.Agent, trigger store.Event
 // lastPosition returns the position after the last member of a team.
 func (tx *Tx) lastPosition(team store.TeamHandle) (position uint32) {
 	for s := range tx.Members.Ring(team).After(rotation.Key{}) {
-		m, _ := tx.Members.Of(team, store.AgentHandle(s.Agent))
+		m, _ := tx.Members.Lookup(team, store.AgentHandle(s.Agent))
 		position = max(position, m.Position+1)
 	}
 	return position
@@ -193,8 +193,8 @@ func (tx *Tx) syncMembership(team store.Team, handle store.AgentHandle) (done bo
 		return false // ranked before feature level 6
 	}
 	agent, _ := tx.Agents.Get(handle)
-	entry := team.Roster.EntryOf(tx.State, handle)
-	m, seated := tx.Members.Of(team.Handle, handle)
+	entry := team.Roster.EntryIndexOf(tx.State, handle)
+	m, seated := tx.Members.Lookup(team.Handle, handle)
 	tx.seatBudget.spent += store.CostOfTeam
 	switch {
 	case seated && entry < 0:
@@ -229,7 +229,7 @@ func (tx *Tx) addMember(team store.Team, agent store.Agent, entry int) {
 // removeMember removes a seated agent's seat, and stores and returns the team.
 func (tx *Tx) removeMember(team store.Team, agent store.AgentHandle) store.Team {
 	var listing []store.AgentHandle
-	if tx.Semantics >= store.SeatBudgetSince {
+	if tx.FeatureLevel >= store.SeatBudgetSince {
 		listing = slices.DeleteFunc(slices.Clone(listedMembers(tx.State, team)), func(h store.AgentHandle) bool { return h == agent })
 	}
 	tx.deleteMemberRow(team.Handle, agent)
@@ -239,8 +239,8 @@ func (tx *Tx) removeMember(team store.Team, agent store.AgentHandle) store.Team 
 	return team
 }
 
-// Positions returns a function that gives a member's place in the team's listing, from 0.
-func Positions(s *store.State, team store.Team) func(store.Member) uint32 {
+// MemberPositions returns a function that gives a member's place in the team's listing, from 0.
+func MemberPositions(s *store.State, team store.Team) func(store.Member) uint32 {
 	if !store.HasNoPositions(s, team) {
 		return func(m store.Member) uint32 { return m.Position }
 	}
@@ -254,17 +254,17 @@ func Positions(s *store.State, team store.Team) func(store.Member) uint32 {
 // listedMembers returns the seated agents of a stored team, as listed. The caller must not modify
 // the slice.
 func listedMembers(s *store.State, team store.Team) []store.AgentHandle {
-	if r, ok := s.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, s.Seq); ok && len(r.Seats) == int(team.Members) {
+	if r, ok := s.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, s.Seq); ok && len(r.Seats) == int(team.Members) {
 		return r.Seats
 	}
-	return store.SeatsOf(s, team)
+	return store.SeatedAgents(s, team)
 }
 
 // indexInListing returns the index at which an agent with a RosterRank belongs in a listing.
 func indexInListing(s *store.State, team store.Team, listing []store.AgentHandle, newcomer store.NameKey) int {
 	at, _ := slices.BinarySearchFunc(listing, newcomer, func(handle store.AgentHandle, target store.NameKey) int {
 		agent, _ := s.Agents.Get(handle)
-		return store.NameKey{Key: store.RosterRank(max(0, team.Roster.EntryOf(s, handle)), agent), Handle: handle}.Compare(target)
+		return store.NameKey{Key: store.RosterRank(max(0, team.Roster.EntryIndexOf(s, handle)), agent), Handle: handle}.Compare(target)
 	})
 	return at
 }
@@ -287,12 +287,12 @@ type seatBudget struct {
 }
 
 func (tx *Tx) isOverSeatBudget() bool {
-	return tx.Semantics >= store.SeatBudgetSince && tx.seatBudget.spent >= store.SeatsPerEntry
+	return tx.FeatureLevel >= store.SeatBudgetSince && tx.seatBudget.spent >= store.SeatsPerEntry
 }
 
 // stepSyncMembersJob is ChoreReseat. It reads the groups as they are now, so one job covers any
 // number of changes.
-func (tx *Tx) stepSyncMembersJob(job store.Chore) (more bool) {
+func (tx *Tx) stepSyncMembersJob(job store.Job) (more bool) {
 	if tx.isOverSeatBudget() || !tx.takeStep() {
 		return false
 	}

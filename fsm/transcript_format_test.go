@@ -64,7 +64,7 @@ func (s *transcriptRunner) printNotifications(words []string) {
 		agent, _ := s.state.Agents.ByID(store.AgentID(words[1]))
 		_, unread := s.state.Notifications.Counts(agent.Handle)
 		fmt.Fprintf(&s.out, "  %d unread", unread)
-		for row := range s.state.Notifications.Of(agent.Handle) {
+		for row := range s.state.Notifications.OfAgent(agent.Handle) {
 			fmt.Fprintf(&s.out, ", %s %s%s", row.Record, row.Kind, map[bool]string{true: " (read)"}[row.Read])
 		}
 		fmt.Fprintln(&s.out)
@@ -86,7 +86,7 @@ func (s *transcriptRunner) describeRuleDecision(d *store.Decision) string {
 	if d.Rule != "" {
 		fmt.Fprintf(&b, ", rule %s", d.Rule)
 	}
-	for _, m := range d.Missed {
+	for _, m := range d.UnmatchedRules {
 		row, _ := s.state.Rules.Get(m.Rule)
 		fmt.Fprintf(&b, ", not rule %s at %q", row.ID, m.Failed)
 	}
@@ -111,12 +111,12 @@ func (s *transcriptRunner) publishRule(line string) {
 func publishRuleDirectly(s *store.State, id store.RuleID, body store.RuleBody) store.Rule {
 	row, known := s.Rules.ByID(id)
 	if !known {
-		row = store.Rule{Handle: store.RuleHandle(s.MintSmall()), ID: id, Name: string(id), Place: uint32(s.Rules.Count() + 1)}
+		row = store.Rule{Handle: store.RuleHandle(s.NewSmallHandle()), ID: id, Name: string(id), Position: uint32(s.Rules.Count() + 1)}
 	}
 	s.Seq++
-	row.Draft, row.Live, row.State, row.Edition, row.Revision = body, &body, store.RulePublished, s.Seq, s.Seq
+	row.Draft, row.Live, row.State, row.Version, row.Revision = body, &body, store.RulePublished, s.Seq, s.Seq
 	s.Rules.Put(row)
-	s.Editions.Put(store.Edition{Rule: row.Handle, Edition: row.Edition, Body: body})
+	s.Editions.Put(store.RuleVersion{Rule: row.Handle, Version: row.Version, Body: body})
 	return row
 }
 
@@ -148,7 +148,7 @@ func (s *transcriptRunner) printRuns() {
 		rule, _ := s.state.Rules.Get(run.Rule)
 		fmt.Fprintf(&s.out, "  %s at %d", rule.ID, run.At)
 		if run.Pending.For == store.PendingWebhook {
-			fmt.Fprintf(&s.out, ", run %d, call %d, try %d, paused %v", run.Handle, run.Pending.Call, run.Pending.Tries, run.Pending.Paused)
+			fmt.Fprintf(&s.out, ", run %d, call %d, try %d, paused %v", run.Handle, run.Pending.Call, run.Pending.Attempts, run.Pending.Paused)
 		}
 		if c, ok := s.state.Conversations.Get(run.Conversation); ok {
 			fmt.Fprintf(&s.out, " for %s", c.ID)
@@ -170,8 +170,8 @@ func (s *transcriptRunner) describeRule(b *strings.Builder, rec store.Record) {
 		return
 	}
 	fmt.Fprintf(b, " %s", rule.ID)
-	if rec.Edition != 0 {
-		fmt.Fprintf(b, " edition %d", rec.Edition)
+	if rec.Version != 0 {
+		fmt.Fprintf(b, " edition %d", rec.Version)
 	}
 	if rec.Outcome != "" {
 		fmt.Fprintf(b, ", %s at step %d", rec.Outcome, rec.Step)
@@ -182,7 +182,7 @@ func (s *transcriptRunner) describeRule(b *strings.Builder, rec store.Record) {
 func (s *transcriptRunner) printRules(words []string) {
 	if words[0] == "rules" {
 		for row := range s.state.Rules.InOrder() {
-			fmt.Fprintf(&s.out, "  %d %s %s\n", row.Place, row.ID, row.State)
+			fmt.Fprintf(&s.out, "  %d %s %s\n", row.Position, row.ID, row.State)
 		}
 		fmt.Fprintf(&s.out, "  editions: %d\n", s.state.Editions.Len())
 		return
@@ -196,5 +196,5 @@ func (s *transcriptRunner) printRules(words []string) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	fmt.Fprintf(&s.out, "  %s, edition %d, revision %d: %s\n", row.State, row.Edition, row.Revision, data)
+	fmt.Fprintf(&s.out, "  %s, edition %d, revision %d: %s\n", row.State, row.Version, row.Revision, data)
 }

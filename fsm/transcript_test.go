@@ -73,8 +73,8 @@ type transcriptRunner struct {
 
 func newTranscriptRunner(t *testing.T) *transcriptRunner {
 	s := &transcriptRunner{t: t, state: store.NewState(), replica: store.NewState(), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
-	s.state.Semantics, s.replica.Semantics = store.Semantics, store.Semantics
-	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: "begin"}))
+	s.state.FeatureLevel, s.replica.FeatureLevel = store.MaxFeatureLevel, store.MaxFeatureLevel
+	s.apply(NewItem(BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: "begin"}))
 	return s
 }
 
@@ -172,7 +172,7 @@ func (s *transcriptRunner) parseItem(line string) Item {
 		key = store.IdempotencyKey{Source: store.KeyMessage, Scope: string(m.Inbox), Text: m.ID}
 	}
 	if key.Text == "" {
-		key = store.IdempotencyKey{Source: store.KeyMinted, Scope: "", Text: fmt.Sprint(s.minted)}
+		key = store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: fmt.Sprint(s.minted)}
 	}
 	it := NewItem(s.fillGenerated(pointer), actor, via, key)
 	it.If = condition
@@ -364,8 +364,8 @@ func (s *transcriptRunner) describe(rec store.Record) string {
 	if d.Trigger != rec.Event {
 		fmt.Fprintf(&b, " on %s", d.Trigger)
 	}
-	if d.Before != 0 {
-		fmt.Fprintf(&b, ", was %s", s.agentName(d.Before))
+	if d.PreviousAssignee != 0 {
+		fmt.Fprintf(&b, ", was %s", s.agentName(d.PreviousAssignee))
 	}
 	if d.FallbackStep != nil && *d.FallbackStep > 0 {
 		fmt.Fprintf(&b, ", step %d", *d.FallbackStep)
@@ -375,7 +375,7 @@ func (s *transcriptRunner) describe(rec store.Record) string {
 		fmt.Fprintf(&b, ", turn %s to %s", s.agentName(d.CursorBefore), s.agentName(d.CursorAfter))
 	}
 	b.WriteString(s.describeRuleDecision(d))
-	for i, p := range d.Passed {
+	for i, p := range d.Skipped {
 		fmt.Fprintf(&b, "%s%s is %s", map[bool]string{true: "; ", false: ", "}[i == 0], s.agentName(p.Agent), p.Verdict)
 	}
 	for _, n := range d.Notes {
@@ -431,10 +431,10 @@ func (s *transcriptRunner) runQuery(words []string) {
 			fmt.Fprintf(&s.out, "  cursor %s %s%s\n", inbox.ID, s.agentName(cursor.Agent), formatRestriction(cursor.Restriction))
 		}
 		for seat := range s.state.Members.Ring(team.Handle).After(rotation.Key{}) {
-			m, _ := s.state.Members.Of(team.Handle, store.AgentHandle(seat.Agent))
-			fmt.Fprintf(&s.out, "  %s %s\n", s.agentName(m.Agent), m.Standing())
+			m, _ := s.state.Members.Lookup(team.Handle, store.AgentHandle(seat.Agent))
+			fmt.Fprintf(&s.out, "  %s %s\n", s.agentName(m.Agent), m.DisplayVerdict())
 		}
-		for credit := range s.state.Credits.Of(team.Handle) {
+		for credit := range s.state.Credits.UnspentOfTeam(team.Handle) {
 			reason := "she returned"
 			if !credit.Decision.IsZero() {
 				reason = "refund of " + credit.Decision.String()
@@ -449,7 +449,7 @@ func (s *transcriptRunner) runQuery(words []string) {
 		s.printEscalation(c)
 	case "talk":
 		c, _ := s.state.Conversations.ByID(store.ConversationID(words[1]))
-		fmt.Fprintf(&s.out, "  unread %d, in %v, out %v, first reply %v\n", c.Talk.Unread, formatTimeOfDay(c.Talk.InboundMs), formatTimeOfDay(c.Talk.OutboundMs), formatTimeOfDay(c.Talk.FirstReplyMs))
+		fmt.Fprintf(&s.out, "  unread %d, in %v, out %v, first reply %v\n", c.Messages.Unread, formatTimeOfDay(c.Messages.InboundMs), formatTimeOfDay(c.Messages.OutboundMs), formatTimeOfDay(c.Messages.FirstReplyMs))
 	case "history":
 		agent, _ := s.state.Agents.ByID(store.AgentID(words[1]))
 		for rec := range store.PresenceHistory(s.state, agent, 0) {

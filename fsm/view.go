@@ -26,22 +26,22 @@ type PutView struct {
 	UsesDeadlines bool `json:"-" cbor:"50,keyasint,omitempty" since:"7"`
 }
 
-// Check implements Command.
-func (c PutView) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Name("/name", c.Name)
+// Validate implements Command.
+func (c PutView) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckName("/name", c.Name)
 	if c.Owner != "" {
-		check.ID("/owner", string(c.Owner))
+		check.CheckID("/owner", string(c.Owner))
 	}
 	if c.Team != "" {
-		check.ID("/team", string(c.Team))
+		check.CheckID("/team", string(c.Team))
 	}
 	if c.Owner != "" && c.Team != "" {
 		check.Add("/team", "ambiguous", "a view either has an owner or is shared with a team; omit owner or team")
 	}
-	check.Text("/filter", c.Filter, MaxFilterRunes)
-	check.Text("/sort", c.Sort, store.MaxIDBytes)
+	check.CheckText("/filter", c.Filter, MaxFilterRunes)
+	check.CheckText("/sort", c.Sort, store.MaxIDBytes)
 	return check.Err()
 }
 
@@ -49,42 +49,42 @@ func (c PutView) target(s *store.State) Target { return viewTarget(s, c.ID, true
 
 func viewTarget(s *store.State, id store.ViewID, creates bool) Target {
 	row, ok := s.Views.ByID(id)
-	return Target{store.NounView.String(), string(id), ok, row.Revision, creates}
+	return Target{store.ResourceView.String(), string(id), ok, row.Revision, creates}
 }
 
 func (c PutView) isAllowed(tx *Tx, by store.Agent) bool {
 	old, known := tx.Views.ByID(c.ID)
 	owner, _ := tx.Agents.ByID(c.Owner)
 	team, _ := tx.Teams.ByID(c.Team)
-	next := store.View{Owner: owner.Handle, Team: team.Handle}
+	next := store.SavedView{Owner: owner.Handle, Team: team.Handle}
 	if c.Owner != "" && owner.Handle != by.Handle {
 		return false
 	}
-	return (!known || old.MayChange(tx.State, by)) && next.MayChange(tx.State, by)
+	return (!known || old.IsEditableBy(tx.State, by)) && next.IsEditableBy(tx.State, by)
 }
 
 func (c PutView) apply(tx *Tx) (store.Result, error) {
 	owner, hasOwner := tx.Agents.ByID(c.Owner)
 	team, hasTeam := tx.Teams.ByID(c.Team)
-	var check store.Checker
+	var check store.Validator
 	if c.Owner != "" && !hasOwner {
 		check.Add("/owner", "unknown_agent", "there is no agent %q; create it first", c.Owner)
 	}
 	if c.Team != "" && !hasTeam {
 		check.Add("/team", "unknown_team", "there is no team %q; create it first", c.Team)
 	}
-	if err := check.As(store.UnknownReference); err != nil {
+	if err := check.ErrWithReason(store.UnknownReference); err != nil {
 		return store.Result{}, err
 	}
 	old, known := tx.Views.ByID(c.ID)
-	gone := store.View{}
+	gone := store.SavedView{}
 	if !known {
-		gone, _ = tx.Views.EverByID(c.ID)
+		gone, _ = tx.Views.ByIDIncludingRemoved(c.ID)
 	}
-	row := store.View{Handle: old.Handle, ID: c.ID, Name: c.Name, Owner: owner.Handle, Team: team.Handle, Filter: c.Filter, Sort: c.Sort, Revision: old.Revision, Removed: false}
+	row := store.SavedView{Handle: old.Handle, ID: c.ID, Name: c.Name, Owner: owner.Handle, Team: team.Handle, Filter: c.Filter, Sort: c.Sort, Revision: old.Revision, Removed: false}
 	if !known || old.Owner != row.Owner || old.Team != row.Team {
 		n := 0
-		for range tx.Views.Of(row.Owner, row.Team) {
+		for range tx.Views.OfOwner(row.Owner, row.Team) {
 			n++
 		}
 		if n >= MaxViews {
@@ -93,28 +93,28 @@ func (c PutView) apply(tx *Tx) (store.Result, error) {
 	}
 
 	if row.Handle = max(old.Handle, gone.Handle); row.Handle == 0 {
-		row.Handle = store.ViewHandle(tx.MintSmall())
+		row.Handle = store.ViewHandle(tx.NewSmallHandle())
 	}
 	if row != old {
-		resource := store.Subject{Noun: store.NounView, Handle: uint64(row.Handle)}
+		resource := store.ResourceRef{Kind: store.ResourceView, Handle: uint64(row.Handle)}
 		if row.Owner != max(old.Owner, gone.Owner) {
-			tx.Revisions.DeleteOf(resource) // do not expose the previous owner's private revisions
+			tx.Revisions.DeleteOfResource(resource) // do not expose the previous owner's private revisions
 		}
 		row.Revision = tx.Seq
 		tx.Views.Put(row)
-		tx.emit(store.Record{Event: store.ViewChanged, Telling: store.Telling{OfThing: store.OfThing{View: row.Handle}}}, nil)
+		tx.emit(store.Record{Event: store.ViewChanged, EventDetails: store.EventDetails{View: row.Handle}}, nil)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounView, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceView, Handle: uint64(row.Handle)}}, nil
 }
 
-func (c PutView) describeOwner() store.Sentence {
+func (c PutView) describeOwner() store.Message {
 	switch {
 	case c.Owner != "":
-		return store.Say("owned by agent %s", c.Owner)
+		return store.FormatMessage("owned by agent %s", c.Owner)
 	case c.Team != "":
-		return store.Say("shared with team %s", c.Team)
+		return store.FormatMessage("shared with team %s", c.Team)
 	default:
-		return store.Say("shared with everyone")
+		return store.FormatMessage("shared with everyone")
 	}
 }
 
@@ -124,10 +124,10 @@ type DeleteView struct {
 	ID store.ViewID `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteView) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c DeleteView) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
@@ -135,7 +135,7 @@ func (c DeleteView) target(s *store.State) Target { return viewTarget(s, c.ID, f
 
 func (c DeleteView) isAllowed(tx *Tx, by store.Agent) bool {
 	view, known := tx.Views.ByID(c.ID)
-	return !known || view.MayChange(tx.State, by)
+	return !known || view.IsEditableBy(tx.State, by)
 }
 
 func (c DeleteView) apply(tx *Tx) (store.Result, error) {
@@ -144,7 +144,7 @@ func (c DeleteView) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "there is no view %q", c.ID)
 	}
 	tx.removeView(view)
-	return store.Result{Subject: store.Subject{Noun: store.NounView, Handle: uint64(view.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceView, Handle: uint64(view.Handle)}}, nil
 }
 
 // Limits on views.
@@ -155,8 +155,8 @@ const (
 
 // deleteAgentViews deletes the private views of a removed agent.
 func (tx *Tx) deleteAgentViews(agent store.Agent) {
-	var hers []store.View
-	for view := range tx.Views.Of(agent.Handle, 0) {
+	var hers []store.SavedView
+	for view := range tx.Views.OfOwner(agent.Handle, 0) {
 		hers = append(hers, view)
 	}
 	for _, view := range hers {
@@ -164,15 +164,15 @@ func (tx *Tx) deleteAgentViews(agent store.Agent) {
 	}
 }
 
-func (tx *Tx) removeView(view store.View) {
+func (tx *Tx) removeView(view store.SavedView) {
 	view.Removed, view.Revision = true, tx.Seq
 	tx.Views.Put(view)
-	tx.emit(store.Record{Event: store.ViewRemoved, Telling: store.Telling{OfThing: store.OfThing{View: view.Handle}}}, nil)
+	tx.emit(store.Record{Event: store.ViewRemoved, EventDetails: store.EventDetails{View: view.Handle}}, nil)
 }
 
-func viewsSharedWith(s *store.State, team store.TeamHandle) (list store.SentenceList) {
-	for view := range s.Views.Of(0, team) {
-		list = append(list, store.Say("the team of view %s", view.ID))
+func viewsSharedWith(s *store.State, team store.TeamHandle) (list store.MessageList) {
+	for view := range s.Views.OfOwner(0, team) {
+		list = append(list, store.FormatMessage("the team of view %s", view.ID))
 	}
 	return list
 }

@@ -13,7 +13,7 @@ func (tx *Tx) assigneeWarnings(row store.Conversation, agent store.Agent) (w sto
 		w |= store.WarnAssigneeAbsent
 	}
 	if team := row.Assignment.Team; team != 0 {
-		if _, member := tx.Members.Of(team, agent.Handle); !member {
+		if _, member := tx.Members.Lookup(team, agent.Handle); !member {
 			w |= store.WarnAssigneeNotMember
 		}
 	}
@@ -50,7 +50,7 @@ func (tx *Tx) teamWarnings(team store.Team) (w store.Warnings) {
 
 // weightWarnings warns if a team combines weights with offers.
 func (tx *Tx) weightWarnings(team store.Team) store.Warnings {
-	if tx.Semantics >= 6 && team.Rotation.Strategy == store.Weighted && team.Rotation.OfferMs > 0 {
+	if tx.FeatureLevel >= 6 && team.Rotation.Strategy == store.Weighted && team.Rotation.OfferMs > 0 {
 		return store.WarnWeightsWithOffers
 	}
 	return 0
@@ -143,12 +143,12 @@ func ownerWarnings(owner store.Agent) store.Warnings {
 // teamIneligibilityCause returns why no member of team could ever take c, or CauseNone. It reports
 // the furthest check in lackings at which a member failed. A team that does not assign
 // automatically requires only inbox access.
-func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversation) store.Cause {
+func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversation) store.AssignmentCause {
 	if c.Assignment.Team != team.Handle {
 		c.Assignment.Team, c.Home = team.Handle, team.Handle
 	}
 	reached := store.NoMembers
-	inbox, needs := servingInbox(s, c), store.StatedRequirement(&c).Loosest()
+	inbox, needs := servingInbox(s, c), store.StatedRequirement(&c).FullyRelaxed()
 	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
 			break
@@ -166,9 +166,9 @@ func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversatio
 
 // ineligibilityCauses lists the reasons why no member can take a conversation, in the order in
 // which they are checked.
-var ineligibilityCauses = []store.Cause{store.NoMembers, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded}
+var ineligibilityCauses = []store.AssignmentCause{store.NoMembers, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill, store.CauseAgentExcluded}
 
-func causeRank(cause store.Cause) int {
+func causeRank(cause store.AssignmentCause) int {
 	for i, c := range ineligibilityCauses {
 		if c == cause {
 			return i
@@ -179,20 +179,20 @@ func causeRank(cause store.Cause) int {
 
 // memberIneligibilityCause returns the first reason why a member can never take a conversation with
 // this inbox and requirement, or CauseNone.
-func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.Cause {
+func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.AssignmentCause {
 	agent, _ := s.Agents.Get(handle)
 	switch {
 	case team.ByHand && store.AgentHasAccess(s, inbox, handle):
 		return store.CauseNone
 	case team.ByHand, !store.InboxAllowsAgent(s, inbox, handle):
 		return store.CauseNoAccess
-	case !(store.Requirement{Language: needs.Language}).MetBy(agent):
+	case !(store.Requirement{Language: needs.Language}).IsMetBy(agent):
 		return store.CauseNoLanguage
-	case !(store.Requirement{Region: needs.Region}).MetBy(agent):
+	case !(store.Requirement{Region: needs.Region}).IsMetBy(agent):
 		return store.CauseNoRegion
-	case !(store.Requirement{Skill: needs.Skill, Skills: needs.Skills}).MetBy(agent):
+	case !(store.Requirement{Skill: needs.Skill, Skills: needs.Skills}).IsMetBy(agent):
 		return store.CauseNoSkill
-	case !needs.MetBy(agent):
+	case !needs.IsMetBy(agent):
 		return store.CauseAgentExcluded
 	default:
 		return store.CauseNone
@@ -201,11 +201,11 @@ func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox
 
 // unassignedCause returns the cause for a turn that found no one, preferring a permanent cause over
 // NoOneAvailable.
-func unassignedCause(s *store.State, team store.Team, c *store.Conversation, turn rotation.Turn) store.Cause {
+func unassignedCause(s *store.State, team store.Team, c *store.Conversation, turn rotation.Turn) store.AssignmentCause {
 	if team.Members == 0 {
 		return store.NoMembers
 	}
-	never := s.Semantics >= 3 && len(turn.Counts) > 0
+	never := s.FeatureLevel >= 3 && len(turn.Counts) > 0
 	for _, n := range turn.Counts {
 		never = never && (n.Verdict == rotation.NoAccess || n.Verdict == rotation.Requirement)
 	}
@@ -221,7 +221,7 @@ func unassignedCause(s *store.State, team store.Team, c *store.Conversation, tur
 func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Warnings {
 	c, _ := tx.Conversations.Get(handle)
 	team, inTeam := tx.Teams.Get(c.Assignment.Team)
-	if tx.Semantics < 3 || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
+	if tx.FeatureLevel < 3 || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
 		return 0
 	}
 	switch teamIneligibilityCause(tx.State, team, c) {
@@ -241,12 +241,12 @@ func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Wa
 // onwardAccessWarnings warns if a team's fallback or escalations lead to an agent without access to
 // the inbox, or to a team in which no member can take its conversations.
 func (tx *Tx) onwardAccessWarnings(team store.Team, inbox store.Inbox) store.Warnings {
-	if tx.Semantics < 3 {
+	if tx.FeatureLevel < 3 {
 		return 0
 	}
 	for _, direct := range onwardAgents(team) {
 		direct.conversation, direct.inbox = &store.Conversation{}, &inbox
-		if tx.Semantics >= directChecksSince && direct.failedChecks(tx.State)&checkAccessList != 0 {
+		if tx.FeatureLevel >= directChecksSince && direct.failedChecks(tx.State)&checkAccessList != 0 {
 			return store.WarnOnwardNobody
 		}
 	}
@@ -286,7 +286,7 @@ func (tx *Tx) allOnwardAccessWarnings(team store.Team) (w store.Warnings) {
 	if len(onwardTeams(team)) == 0 && len(onwardAgents(team)) == 0 {
 		return 0
 	}
-	for inbox := range tx.Inboxes.FromID("") {
+	for inbox := range tx.Inboxes.AscendByID("") {
 		if inbox.Team == team.Handle && inbox.Mode == store.ModeRotation {
 			w |= tx.onwardAccessWarnings(team, inbox)
 		}

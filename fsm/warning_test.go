@@ -62,7 +62,7 @@ func TestTransferToTeamWithoutEligibleMember(t *testing.T) {
 // it was.
 func TestUnassignedCauseAtOlderFeatureLevel(t *testing.T) {
 	h := newHarness(t)
-	h.state.Semantics = 2
+	h.state.FeatureLevel = 2
 	putIneligibleTeam(h, "no_access")
 	if o := h.mustApply(TransferConversation{Conversation: "c", Team: "u"})[0]; o.Warnings != 0 || h.conversation("c").Assignment.Cause != store.NoOneAvailable {
 		t.Errorf("warnings %v, cause %s", o.Warnings.Names(), h.conversation("c").Assignment.Cause)
@@ -90,11 +90,11 @@ func TestEscalationToIneligibleTarget(t *testing.T) {
 			}
 			continue
 		}
-		if h.assigneeOf("d") != agentID(0) || len(d.Escalated.Done) != 1 || d.Escalated.Done[0].Outcome.String() != reason {
-			t.Errorf("%q: %+v, done %+v", reason, d.Assignment, d.Escalated.Done)
+		if h.assigneeOf("d") != agentID(0) || len(d.Escalation.Done) != 1 || d.Escalation.Done[0].Outcome.String() != reason {
+			t.Errorf("%q: %+v, done %+v", reason, d.Assignment, d.Escalation.Done)
 		}
 		boss, _ := h.state.Agents.ByID("boss")
-		if !slices.ContainsFunc(slices.Collect(h.state.Notifications.Of(boss.Handle)), func(n store.Notification) bool { return n.Kind == store.NoticeEscalated }) {
+		if !slices.ContainsFunc(slices.Collect(h.state.Notifications.OfAgent(boss.Handle)), func(n store.Notification) bool { return n.Kind == store.NoticeEscalated }) {
 			t.Errorf("%q: nobody was told", reason)
 		}
 	}

@@ -16,12 +16,12 @@ import (
 type NewWebhookSecret struct {
 	// The signing secret: `whsec_` followed by the base64 encoding of 24 to 64 random bytes. If
 	// omitted when a secret is needed, the node generates one and returns it once.
-	Text   string       `json:"secret" cbor:"-"`
-	Given  store.Sealed `json:"-" cbor:"19,keyasint,omitempty"`
-	Minted store.Sealed `json:"-" cbor:"20,keyasint,omitempty"`
+	Text   string                `json:"secret" cbor:"-"`
+	Given  store.EncryptedSecret `json:"-" cbor:"19,keyasint,omitempty"`
+	Minted store.EncryptedSecret `json:"-" cbor:"20,keyasint,omitempty"`
 }
 
-func (n NewWebhookSecret) check(check *store.Checker) {
+func (n NewWebhookSecret) check(check *store.Validator) {
 	if n.Given != nil {
 		n.Given.Check(check, "/secret")
 	}
@@ -30,7 +30,7 @@ func (n NewWebhookSecret) check(check *store.Checker) {
 	}
 }
 
-func (n NewWebhookSecret) sealed() store.Sealed {
+func (n NewWebhookSecret) sealed() store.EncryptedSecret {
 	if n.Given != nil {
 		return n.Given
 	}
@@ -63,29 +63,29 @@ type PutWebhook struct {
 	NewWebhookSecret
 }
 
-// Check implements Command.
-func (c PutWebhook) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
-	check.Name("/name", c.Name)
+// Validate implements Command.
+func (c PutWebhook) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
+	check.CheckName("/name", c.Name)
 	store.CheckWebhookURL(&check, "/url", c.URL)
 	if len(c.Types) > int(store.EventCount) {
 		check.Add("/types", "too_many", "%d items, but at most %d are allowed", len(c.Types), int(store.EventCount))
 	} else {
 		for i, name := range c.Types {
 			at := fmt.Sprintf("/types/%d", i)
-			if !new(store.WantedEvents).AddType(name) {
-				check.Add(at, "unknown_value", "%q is not an event type; valid types are %s", store.ClipText(name), store.JoinedEvents)
+			if !new(store.EventFilter).AddType(name) {
+				check.Add(at, "unknown_value", "%q is not an event type; valid types are %s", store.TruncateText(name), store.JoinedEvents)
 			} else if slices.Contains(c.Types[:i], name) {
-				check.Add(at, "duplicate", "%q is listed twice", store.ClipText(name))
+				check.Add(at, "duplicate", "%q is listed twice", store.TruncateText(name))
 			}
 		}
 	}
 	if c.Inbox != "" {
-		check.ID("/inbox", string(c.Inbox))
+		check.CheckID("/inbox", string(c.Inbox))
 	}
 	if c.Team != "" {
-		check.ID("/team", string(c.Team))
+		check.CheckID("/team", string(c.Team))
 	}
 	c.check(&check)
 	c.checkOptions(&check)
@@ -101,7 +101,7 @@ func (c PutWebhook) target(s *store.State) Target { return webhookTarget(s, c.ID
 
 func webhookTarget(s *store.State, id store.WebhookID, creates bool) Target {
 	row, ok := s.Webhooks.ByID(id)
-	return Target{store.NounWebhook.String(), string(id), ok, row.Revision, creates}
+	return Target{store.ResourceWebhook.String(), string(id), ok, row.Revision, creates}
 }
 
 func (PutWebhook) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleAdmin }
@@ -109,7 +109,7 @@ func (PutWebhook) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == stor
 func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Webhooks.ByID(c.ID)
 	if !known {
-		gone, _ := tx.Webhooks.EverByID(c.ID)
+		gone, _ := tx.Webhooks.ByIDIncludingRemoved(c.ID)
 		old = store.Webhook{Handle: gone.Handle, ID: c.ID}
 	}
 	row, err := c.appliedTo(tx.State, old)
@@ -121,18 +121,18 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 	case err != nil:
 		return store.Result{}, err
 	case !known && len(c.sealed()) == 0:
-		var check store.Checker
+		var check store.Validator
 		check.Add("/secret", "required", "a secret is required")
 		return store.Result{}, check.Err()
-	case !known && len(tx.Webhooks.Live()) >= MaxWebhooks:
+	case !known && len(tx.Webhooks.Active()) >= MaxWebhooks:
 		return store.Result{}, store.Reject(store.TooManyWebhooks, "the limit of %d webhooks has been reached; delete one first", MaxWebhooks)
 	}
 	if row.Handle == 0 {
-		row.Handle = store.WebhookHandle(tx.MintSmall())
+		row.Handle = store.WebhookHandle(tx.NewSmallHandle())
 	}
 	switch {
 	case !known:
-		row.Position, row.Era = tx.Records.Newest(), tx.Seq
+		row.Position, row.Epoch = tx.Records.NewestRecordID(), tx.Seq
 		row.Secrets = []store.WebhookSecret{{Sealed: c.sealed(), SinceMs: tx.NowMs}}
 	case c.Given != nil:
 		tx.renewWebhookSecret(&row, c.Given, WebhookKeepMs)
@@ -143,14 +143,14 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 	if !store.SameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Webhooks.Put(row)
-		tx.emit(store.Record{Event: store.WebhookChanged, Telling: webhookEventDetails(row)}, nil)
+		tx.emit(store.Record{Event: store.WebhookChanged, EventDetails: webhookEventDetails(row)}, nil)
 	}
-	return store.Result{Created: !known, Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 // appliedTo returns old with the command applied.
 func (c PutWebhook) appliedTo(s *store.State, old store.Webhook) (store.Webhook, error) {
-	var check store.Checker
+	var check store.Validator
 	row := old
 	row.Name, row.URL = c.Name, c.URL
 	inbox, ok := s.Inboxes.ByID(c.Inbox)
@@ -161,9 +161,9 @@ func (c PutWebhook) appliedTo(s *store.State, old store.Webhook) (store.Webhook,
 	if c.Team != "" && !ok {
 		check.Add("/team", "unknown_team", "there is no team %q; create it first", c.Team)
 	}
-	row.WantedEvents = store.WantedEvents{Inbox: inbox.Handle, Team: team.Handle}
+	row.EventFilter = store.EventFilter{Inbox: inbox.Handle, Team: team.Handle}
 	for _, name := range c.Types {
-		row.AddType(name) // validated by Check
+		row.AddType(name) // validated by Validate
 	}
 	switch {
 	case !c.Off:
@@ -171,12 +171,12 @@ func (c PutWebhook) appliedTo(s *store.State, old store.Webhook) (store.Webhook,
 	case old.Off == store.WebhookIsOn:
 		row.Off = store.OffByPerson
 	}
-	return row, check.As(store.UnknownReference)
+	return row, check.ErrWithReason(store.UnknownReference)
 }
 
 // renewWebhookSecret adds a signing secret. The previous one keeps signing for keepMs. Passing the
 // current secret changes nothing.
-func (tx *Tx) renewWebhookSecret(w *store.Webhook, secret store.Sealed, keepMs int64) {
+func (tx *Tx) renewWebhookSecret(w *store.Webhook, secret store.EncryptedSecret, keepMs int64) {
 	last := w.Secrets[len(w.Secrets)-1]
 	if bytes.Equal(last.Sealed, secret) {
 		return
@@ -202,10 +202,10 @@ type ExchangeWebhookSecret struct {
 	NewWebhookSecret
 }
 
-// Check implements Command.
-func (c ExchangeWebhookSecret) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c ExchangeWebhookSecret) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	if c.KeepSeconds != nil && *c.KeepSeconds > store.MaxSeconds {
 		check.Add("/keep_seconds", "range", "%d is out of range; it must be from 0 to %d", *c.KeepSeconds, store.MaxSeconds)
 	}
@@ -234,8 +234,8 @@ func (c ExchangeWebhookSecret) apply(tx *Tx) (store.Result, error) {
 	tx.renewWebhookSecret(&row, c.sealed(), keepMs)
 	row.Revision = tx.Seq
 	tx.Webhooks.Put(row)
-	tx.emit(store.Record{Event: store.WebhookChanged, Telling: webhookEventDetails(row)}, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
+	tx.emit(store.Record{Event: store.WebhookChanged, EventDetails: webhookEventDetails(row)}, nil)
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 func webhookNotFound(id store.WebhookID) *store.Rejection {
@@ -248,10 +248,10 @@ type DeleteWebhook struct {
 	ID store.WebhookID `json:"id" cbor:"1,keyasint"`
 }
 
-// Check implements Command.
-func (c DeleteWebhook) Check() error {
-	var check store.Checker
-	check.ID("/id", string(c.ID))
+// Validate implements Command.
+func (c DeleteWebhook) Validate() error {
+	var check store.Validator
+	check.CheckID("/id", string(c.ID))
 	return check.Err()
 }
 
@@ -264,14 +264,14 @@ func (c DeleteWebhook) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, webhookNotFound(c.ID)
 	}
-	for _, d := range slices.Collect(tx.Deliveries.Of(row.Handle)) {
+	for _, d := range slices.Collect(tx.Deliveries.OfWebhook(row.Handle)) {
 		tx.Deliveries.Delete(d)
 	}
-	row.Removed, row.Secrets, row.Revision, row.WebhookCourse = true, nil, tx.Seq, store.WebhookCourse{}
+	row.Removed, row.Secrets, row.Revision, row.WebhookProgress = true, nil, tx.Seq, store.WebhookProgress{}
 	row.Format = store.WebhookFormat{}
 	tx.Webhooks.Put(row)
-	tx.emit(store.Record{Event: store.WebhookRemoved, Telling: webhookEventDetails(row)}, nil)
-	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
+	tx.emit(store.Record{Event: store.WebhookRemoved, EventDetails: webhookEventDetails(row)}, nil)
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 // Limits on webhooks. Each has a test.
@@ -283,13 +283,13 @@ const (
 	WebhookKeepMs = 24 * 3600 * 1000
 )
 
-func webhookEventDetails(w store.Webhook) store.Telling {
-	return store.Telling{OfThing: store.OfThing{Webhook: w.Handle}}
+func webhookEventDetails(w store.Webhook) store.EventDetails {
+	return store.EventDetails{Webhook: w.Handle}
 }
 
 // dropWebhookSecrets deletes a webhook's expired secrets.
 func (tx *Tx) dropWebhookSecrets(handle store.WebhookHandle) {
-	row, ok := tx.Webhooks.Shown(handle)
+	row, ok := tx.Webhooks.GetUnlessRemoved(handle)
 	if !ok {
 		return
 	}
@@ -299,7 +299,7 @@ func (tx *Tx) dropWebhookSecrets(handle store.WebhookHandle) {
 	}
 	row.Secrets, row.Revision = left, tx.Seq
 	tx.Webhooks.Put(row)
-	tx.emit(store.Record{Event: store.WebhookChanged, Telling: webhookEventDetails(row)}, nil)
+	tx.emit(store.Record{Event: store.WebhookChanged, EventDetails: webhookEventDetails(row)}, nil)
 }
 
 // Limits of a webhook's secret header.
@@ -323,8 +323,8 @@ type WebhookOptions struct {
 	HeaderName string `json:"header_name" cbor:"10,keyasint,omitempty" since:"10"`
 	// The secret value of that header, at most 512 printable ASCII characters. It is never returned.
 	// If omitted, the stored value is kept, provided that `url` and `header_name` are unchanged.
-	HeaderValue  string       `json:"header_value" cbor:"-"`
-	HeaderSealed store.Sealed `json:"-" cbor:"11,keyasint,omitempty" since:"10"`
+	HeaderValue  string                `json:"header_value" cbor:"-"`
+	HeaderSealed store.EncryptedSecret `json:"-" cbor:"11,keyasint,omitempty" since:"10"`
 }
 
 // reservedHeaders are the headers that the sender or HTTP itself sets.
@@ -333,8 +333,8 @@ var reservedHeaders = []string{
 	"trailer", "transfer-encoding", "upgrade", "user-agent", "webhook-id", "webhook-signature", "webhook-timestamp",
 }
 
-func (c PutWebhook) checkOptions(check *store.Checker) {
-	check.OneOf("/content_type", c.ContentType, store.CloudEventsJSON, store.PlainJSON)
+func (c PutWebhook) checkOptions(check *store.Validator) {
+	check.CheckOneOf("/content_type", c.ContentType, store.CloudEventsJSON, store.PlainJSON)
 	if c.IncludeDetails && !slices.Contains(c.Types, store.AssignmentChanged) {
 		check.Add("/include_details", "ambiguous", "details are sent only with assignment.changed; add that to types, or omit include_details")
 	}
@@ -363,11 +363,11 @@ func isPrintable(text string) bool {
 func (c PutWebhook) resolveFormat(tx *Tx, old store.Webhook) (store.WebhookFormat, error) {
 	f := store.WebhookFormat{PlainJSON: c.ContentType == store.PlainJSON, Details: c.IncludeDetails, HeaderName: c.HeaderName, HeaderValue: c.HeaderSealed}
 	if f.Details {
-		if r := tx.caller().Lacks("contacts.read"); r != nil {
+		if r := tx.caller().CheckPermission("contacts.read"); r != nil {
 			return f, r
 		}
 	}
-	var check store.Checker
+	var check store.Validator
 	switch {
 	case f.HeaderName == "" || f.HeaderValue != nil:
 	case old.URL == c.URL && old.Format.HeaderName == f.HeaderName:

@@ -35,7 +35,7 @@ type DeliveryReport struct {
 	Waiting []store.Delivery `json:"waiting" cbor:"6,keyasint,omitempty"`
 	DeliveryNews
 	// If set, disables the webhook for this reason.
-	Off store.WebhookOff `json:"off" cbor:"10,keyasint,omitempty"`
+	Off store.WebhookDisabledReason `json:"off" cbor:"10,keyasint,omitempty"`
 	// The result of a test delivery.
 	Test store.WebhookTest `json:"test" cbor:"11,keyasint,omitzero"`
 }
@@ -50,9 +50,9 @@ type DeliveryNews struct {
 	FailingMs int64 `json:"failing_ms" cbor:"9,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (c ReportDeliveries) Check() error {
-	var check store.Checker
+// Validate implements Command.
+func (c ReportDeliveries) Validate() error {
+	var check store.Validator
 	if len(c.Webhooks) > MaxWebhooks {
 		check.Add("/webhooks", "too_many", "%d items, but at most %d are allowed", len(c.Webhooks), MaxWebhooks)
 	}
@@ -64,7 +64,7 @@ func (c ReportDeliveries) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, nil // a late report from a former leader; the new leader resends those events
 	}
 	for _, report := range c.Webhooks {
-		if row, ok := tx.Webhooks.Shown(report.Webhook); ok {
+		if row, ok := tx.Webhooks.GetUnlessRemoved(report.Webhook); ok {
 			report.apply(tx, row)
 		}
 	}
@@ -76,7 +76,7 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 	if r.Test.Seq != 0 && r.Test.Seq == row.Test.Seq {
 		row.Test = r.Test
 	}
-	if r.Era != row.Era || r.From.Compare(row.Position) > 0 {
+	if r.Era != row.Epoch || r.From.Compare(row.Position) > 0 {
 		tx.Webhooks.Put(row)
 		return
 	}
@@ -84,7 +84,7 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 		tx.Deliveries.Delete(store.Delivery{Webhook: row.Handle, Event: event})
 	}
 	for _, d := range r.Waiting {
-		if d.Webhook = row.Handle; !tx.Forgotten.Covers(d.Event) {
+		if d.Webhook = row.Handle; !tx.Deleted.Contains(d.Event) {
 			tx.Deliveries.Put(d)
 		}
 	}
@@ -97,7 +97,7 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 	if r.Off != store.WebhookIsOn && row.Off == store.WebhookIsOn {
 		row.Off, row.Revision = r.Off, tx.Seq
 		tx.Webhooks.Put(row)
-		tx.emit(store.Record{Event: store.WebhookStopped, Telling: webhookEventDetails(row)}, nil)
+		tx.emit(store.Record{Event: store.WebhookStopped, EventDetails: webhookEventDetails(row)}, nil)
 		return
 	}
 	tx.Webhooks.Put(row)
@@ -105,7 +105,7 @@ func (r DeliveryReport) apply(tx *Tx, row store.Webhook) {
 
 // trimDeadLetters drops the oldest dead letters beyond MaxDeadLetters.
 func (tx *Tx) trimDeadLetters(webhook store.WebhookHandle) (dropped uint64) {
-	dead := slices.Collect(tx.Deliveries.Dead(webhook))
+	dead := slices.Collect(tx.Deliveries.DeadLetters(webhook))
 	for _, d := range dead[:max(0, len(dead)-MaxDeadLetters)] {
 		tx.Deliveries.Delete(d)
 		dropped++
@@ -117,9 +117,9 @@ func (tx *Tx) trimDeadLetters(webhook store.WebhookHandle) (dropped uint64) {
 // last are deleted. before is the history before the deletion.
 func (tx *Tx) countMissedEvents(before *store.Records, last store.RecordID) {
 	var behind []store.UndeliveredEvents
-	for _, row := range tx.Webhooks.Live() {
-		if oldest, waits := store.First(tx.Deliveries.Of(row.Handle)); row.Position.Compare(last) < 0 || waits && oldest.Event.Compare(last) <= 0 {
-			behind = append(behind, store.OwedTo(tx.State, row))
+	for _, row := range tx.Webhooks.Active() {
+		if oldest, waits := store.First(tx.Deliveries.OfWebhook(row.Handle)); row.Position.Compare(last) < 0 || waits && oldest.Event.Compare(last) <= 0 {
+			behind = append(behind, store.UndeliveredEventsOf(tx.State, row))
 		}
 	}
 	if len(behind) == 0 {
@@ -143,7 +143,7 @@ func (tx *Tx) countMissedEvents(before *store.Records, last store.RecordID) {
 
 // skipDeletedEvents advances a webhook past last, and schedules an event if it has missed any.
 func (tx *Tx) skipDeletedEvents(row store.Webhook, last store.RecordID, missed uint64) {
-	for _, d := range slices.Collect(tx.Deliveries.Of(row.Handle)) {
+	for _, d := range slices.Collect(tx.Deliveries.OfWebhook(row.Handle)) {
 		if d.Event.Compare(last) <= 0 {
 			tx.Deliveries.Delete(d)
 			tx.holdNextDelivery(row, d, last)
@@ -156,7 +156,7 @@ func (tx *Tx) skipDeletedEvents(row store.Webhook, last store.RecordID, missed u
 		if row.MissedMs == 0 || tx.NowMs-row.MissedMs >= missedNoticeMs {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerWebhookMissed, Ref: uint64(row.Handle)})
 		}
-		row.Missed, row.MissedMs, row.Era = row.Missed+missed, tx.NowMs, tx.Seq
+		row.Missed, row.MissedMs, row.Epoch = row.Missed+missed, tx.NowMs, tx.Seq
 	}
 	tx.Webhooks.Put(row)
 }
@@ -167,7 +167,7 @@ func (tx *Tx) holdNextDelivery(w store.Webhook, d store.Delivery, last store.Rec
 	if d.Dead || d.Conversation == 0 {
 		return
 	}
-	if next := w.LaterOf(tx.State, d.Conversation, last, w.Position); len(next) > 0 {
+	if next := w.ConversationEventsBetween(tx.State, d.Conversation, last, w.Position); len(next) > 0 {
 		tx.Deliveries.Put(store.Delivery{Webhook: w.Handle, Event: next[0].ID, Seq: next[0].Seq, Conversation: d.Conversation})
 	}
 }
@@ -177,8 +177,8 @@ func (tx *Tx) holdNextDelivery(w store.Webhook, d store.Delivery, last store.Rec
 const missedNoticeMs = 3600 * 1000
 
 func (tx *Tx) emitMissedEvents(handle store.WebhookHandle) {
-	if row, ok := tx.Webhooks.Shown(handle); ok {
-		tx.emit(store.Record{Event: store.WebhookMissed, Telling: webhookEventDetails(row)}, nil)
+	if row, ok := tx.Webhooks.GetUnlessRemoved(handle); ok {
+		tx.emit(store.Record{Event: store.WebhookMissed, EventDetails: webhookEventDetails(row)}, nil)
 	}
 }
 
@@ -195,10 +195,10 @@ const (
 
 // resumeWebhook resets the attempts of all pending deliveries, so that they are retried immediately.
 func (tx *Tx) resumeWebhook(w *store.Webhook) {
-	w.Era, w.FailingMs = tx.Seq, 0
-	for _, d := range slices.Collect(tx.Deliveries.Of(w.Handle)) {
+	w.Epoch, w.FailingMs = tx.Seq, 0
+	for _, d := range slices.Collect(tx.Deliveries.OfWebhook(w.Handle)) {
 		if !d.Dead {
-			d.Trials = store.Trials{}
+			d.DeliveryAttempts = store.DeliveryAttempts{}
 			tx.Deliveries.Put(d)
 		}
 	}
@@ -231,22 +231,22 @@ type TestWebhook struct {
 	Webhook store.WebhookID `json:"webhook" cbor:"1,keyasint"`
 }
 
-func checkDeliveries(webhook store.WebhookID, event string) (check store.Checker) {
-	check.ID("/webhook", string(webhook))
+func checkDeliveries(webhook store.WebhookID, event string) (check store.Validator) {
+	check.CheckID("/webhook", string(webhook))
 	if _, err := store.ParseRecordID(event); event != "" && err != nil {
-		check.Add("/event", "event_id", "%q is not a valid event id, such as 1042.0", store.ClipText(event))
+		check.Add("/event", "event_id", "%q is not a valid event id, such as 1042.0", store.TruncateText(event))
 	}
 	return check
 }
 
-// Check implements Command.
-func (c ResendDeliveries) Check() error {
+// Validate implements Command.
+func (c ResendDeliveries) Validate() error {
 	check := checkDeliveries(c.Webhook, c.Event)
 	return check.Err()
 }
 
-// Check implements Command.
-func (c DropDeliveries) Check() error {
+// Validate implements Command.
+func (c DropDeliveries) Validate() error {
 	check := checkDeliveries(c.Webhook, c.Event)
 	if c.Event != "" && c.Waiting {
 		check.Add("/event", "ambiguous", "specify either event or waiting, not both")
@@ -254,8 +254,8 @@ func (c DropDeliveries) Check() error {
 	return check.Err()
 }
 
-// Check implements Command.
-func (c TestWebhook) Check() error {
+// Validate implements Command.
+func (c TestWebhook) Validate() error {
 	check := checkDeliveries(c.Webhook, "")
 	return check.Err()
 }
@@ -272,9 +272,9 @@ func (tx *Tx) findFailedDeliveries(webhook store.WebhookID, event string) (row s
 		return row, nil, webhookNotFound(webhook)
 	}
 	if event == "" {
-		return row, slices.Collect(tx.Deliveries.Dead(row.Handle)), nil
+		return row, slices.Collect(tx.Deliveries.DeadLetters(row.Handle)), nil
 	}
-	id, _ := store.ParseRecordID(event) // validated by Check
+	id, _ := store.ParseRecordID(event) // validated by Validate
 	d, ok := tx.Deliveries.Get(store.DeliveryKey{Webhook: row.Handle, Event: id})
 	if !ok {
 		return row, nil, store.Reject(store.NotFound, "event %s is neither a pending nor a failed delivery of webhook %q", event, webhook)
@@ -291,15 +291,15 @@ func (c ResendDeliveries) apply(tx *Tx) (store.Result, error) {
 		if d.Dead { // later events of its conversation were not held back for it
 			d.Conversation = 0
 		}
-		d.Dead, d.Trials = false, store.Trials{}
+		d.Dead, d.DeliveryAttempts = false, store.DeliveryAttempts{}
 		tx.Deliveries.Put(d)
 	}
 	if c.Event == "" {
 		tx.resumeWebhook(&row)
 	}
-	row.Era = tx.Seq
+	row.Epoch = tx.Seq
 	tx.Webhooks.Put(row)
-	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c DropDeliveries) apply(tx *Tx) (store.Result, error) {
@@ -308,8 +308,8 @@ func (c DropDeliveries) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	if c.Waiting {
-		list = slices.Collect(tx.Deliveries.Of(row.Handle))
-		row.Position, row.FailingMs = tx.Records.Newest(), 0
+		list = slices.Collect(tx.Deliveries.OfWebhook(row.Handle))
+		row.Position, row.FailingMs = tx.Records.NewestRecordID(), 0
 	}
 	for _, d := range list {
 		if !d.Dead && !c.Waiting {
@@ -317,9 +317,9 @@ func (c DropDeliveries) apply(tx *Tx) (store.Result, error) {
 		}
 		tx.Deliveries.Delete(d)
 	}
-	row.Era = tx.Seq
+	row.Epoch = tx.Seq
 	tx.Webhooks.Put(row)
-	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 func (c TestWebhook) apply(tx *Tx) (store.Result, error) {
@@ -327,12 +327,12 @@ func (c TestWebhook) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case !ok:
 		return store.Result{}, webhookNotFound(c.Webhook)
-	case tx.Settings.Outgoing.Paused():
+	case tx.Settings.Outgoing.IsPaused():
 		return store.Result{}, store.Reject(store.CallsPaused, "outgoing requests are paused; run rondo resume first")
 	}
 	row.Test = store.WebhookTest{Seq: tx.Seq}
 	tx.Webhooks.Put(row)
-	return store.Result{Subject: store.Subject{Noun: store.NounWebhook, Handle: uint64(row.Handle)}}, nil
+	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceWebhook, Handle: uint64(row.Handle)}}, nil
 }
 
 // dropRestoredDeliveries skips the events that were undelivered when the backup was taken, at
@@ -341,13 +341,13 @@ func (tx *Tx) dropRestoredDeliveries(seq uint64) {
 	if seq == 0 {
 		return
 	}
-	for _, row := range tx.Webhooks.Live() {
-		for _, d := range slices.Collect(tx.Deliveries.Of(row.Handle)) {
+	for _, row := range tx.Webhooks.Active() {
+		for _, d := range slices.Collect(tx.Deliveries.OfWebhook(row.Handle)) {
 			if d.Seq <= seq && !d.Dead {
 				tx.Deliveries.Delete(d)
 			}
 		}
-		row.Skip, row.Era = seq, tx.Seq
+		row.Skip, row.Epoch = seq, tx.Seq
 		tx.Webhooks.Put(row)
 	}
 }

@@ -14,14 +14,14 @@ const HeldBackupsSince = 8
 // webhook step waits there.
 type PauseOutgoing struct{}
 
-// Check implements Command.
-func (PauseOutgoing) Check() error { return nil }
+// Validate implements Command.
+func (PauseOutgoing) Validate() error { return nil }
 
 func (PauseOutgoing) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PauseOutgoing) apply(tx *Tx) (store.Result, error) {
 	tx.cancelResumeCallsJob()
-	if tx.Settings.Outgoing.Paused() {
+	if tx.Settings.Outgoing.IsPaused() {
 		return store.Result{}, nil
 	}
 	tx.Settings.Outgoing.PausedMs = tx.NowMs
@@ -37,19 +37,19 @@ type ResumeOutgoing struct {
 	DropRestored bool `json:"drop_restored" cbor:"1,keyasint,omitempty"`
 }
 
-// Check implements Command.
-func (ResumeOutgoing) Check() error { return nil }
+// Validate implements Command.
+func (ResumeOutgoing) Validate() error { return nil }
 
 func (ResumeOutgoing) isAllowed(*Tx, store.Agent) bool { return false }
 
 // apply starts a job that ends the pause only after it has processed every call, so that no
 // call is made that should be dropped.
 func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
-	if held := tx.Settings.Outgoing; !held.Paused() && held.RestoredMs == 0 {
+	if held := tx.Settings.Outgoing; !held.IsPaused() && held.RestoredMs == 0 {
 		return store.Result{}, nil
 	}
 	tx.cancelResumeCallsJob()
-	job := store.Chore{Kind: store.ChoreCalls, Because: store.OutgoingResumed}
+	job := store.Job{Kind: store.JobCalls, Trigger: store.OutgoingResumed}
 	if c.DropRestored {
 		job.Seq = tx.Settings.Outgoing.Restored
 	}
@@ -60,7 +60,7 @@ func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 // cancelResumeCallsJob cancels an unfinished ChoreCalls from an earlier command.
 func (tx *Tx) cancelResumeCallsJob() {
 	for _, c := range slices.Collect(tx.Chores.All()) {
-		if c.Kind == store.ChoreCalls {
+		if c.Kind == store.JobCalls {
 			tx.Chores.Delete(c)
 		}
 	}
@@ -68,14 +68,14 @@ func (tx *Tx) cancelResumeCallsJob() {
 
 // stepResumeCallsJob runs one step of ChoreCalls: it releases or drops the webhook call of the next
 // waiting run.
-func (tx *Tx) stepResumeCallsJob(c store.Chore) {
+func (tx *Tx) stepResumeCallsJob(c store.Job) {
 	key, found := tx.Runs.Pending.Next(store.PendingRunKey{Waits: store.PendingWebhook, Run: store.RunHandle(c.Resume)})
 	if !found || key.Waits != store.PendingWebhook {
 		tx.beginTimerWork()
 		tx.actor, tx.via = c.Actor, c.Via
 		tx.Chores.Delete(c)
 		tx.dropRestoredDeliveries(c.Seq)
-		tx.Settings.Outgoing = store.Outgoing{}
+		tx.Settings.Outgoing = store.OutgoingState{}
 		tx.emit(store.Record{Event: store.OutgoingResumed}, nil)
 		tx.runRules()
 		return
@@ -88,7 +88,7 @@ func (tx *Tx) stepResumeCallsJob(c store.Chore) {
 	tx.beginTimerWork()
 	tx.actor, tx.via = c.Actor, c.Via
 	run, _ := tx.Runs.Get(key.Run)
-	step, known := run.Webhook(tx.State)
+	step, known := run.CurrentWebhookStep(tx.State)
 	switch {
 	case !known: // its rule was removed, and ChoreDisowned ends the run
 	case run.Pending.Call <= c.Seq:
@@ -104,10 +104,10 @@ func (tx *Tx) stepResumeCallsJob(c store.Chore) {
 
 // holdRun suspends a run at its webhook step until calls resume. The pending attempt is made then,
 // or the next attempt if that one had failed.
-func (tx *Tx) holdRun(r store.Run) {
+func (tx *Tx) holdRun(r store.RuleRun) {
 	if r.Pending.Paused {
 		r.Pending.Paused = false
-		r.Pending.Tries++
+		r.Pending.Attempts++
 	}
 	r.Pending.Held, r.Pending.DueMs = true, 0
 	tx.Runs.Put(r)
@@ -124,10 +124,10 @@ type HeldCalls struct {
 // maxHeldCallsCounted limits the records examined per webhook when counting its backlog.
 const maxHeldCallsCounted = 10_000
 
-// CallsHeld counts the waiting calls. It only reads view.
-func CallsHeld(view *store.State) (held HeldCalls) {
+// CountHeldCalls counts the waiting calls. It only reads view.
+func CountHeldCalls(view *store.State) (held HeldCalls) {
 	held.Exact = true
-	if !view.Settings.Outgoing.Paused() {
+	if !view.Settings.Outgoing.IsPaused() {
 		return held
 	}
 	for key := range view.Runs.Pending.From(store.PendingRunKey{Waits: store.PendingWebhook}) {
@@ -140,8 +140,8 @@ func CallsHeld(view *store.State) (held HeldCalls) {
 			held.Restored++
 		}
 	}
-	on := slices.DeleteFunc(view.Webhooks.Live(), func(w store.Webhook) bool { return w.Off != store.WebhookIsOn })
-	for _, b := range store.BacklogsOf(view, on, maxHeldCallsCounted) {
+	on := slices.DeleteFunc(view.Webhooks.Active(), func(w store.Webhook) bool { return w.Off != store.WebhookIsOn })
+	for _, b := range store.WebhookBacklogsOf(view, on, maxHeldCallsCounted) {
 		held.All += b.Waiting
 		held.Events += b.Waiting
 		held.Restored += b.Restored

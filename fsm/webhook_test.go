@@ -10,10 +10,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-var sampleDelivery = store.Delivery{Webhook: 3, Event: store.RecordID{Index: 7, N: 1}, Seq: 9, Conversation: 4, Trials: store.Trials{Tries: 2, FirstMs: 5, LastMs: 6, DueMs: 7, Failure: store.WebhookStatus, Status: 500}, Dead: true}
+var sampleDelivery = store.Delivery{Webhook: 3, Event: store.RecordID{Index: 7, N: 1}, Seq: 9, Conversation: 4, DeliveryAttempts: store.DeliveryAttempts{Attempts: 2, FirstMs: 5, LastMs: 6, DueMs: 7, Failure: store.WebhookStatus, Status: 500}, Dead: true}
 
 func init() {
-	secret := NewWebhookSecret{Given: store.Sealed("given"), Minted: store.Sealed("minted")}
+	secret := NewWebhookSecret{Given: store.EncryptedSecret("given"), Minted: store.EncryptedSecret("minted")}
 	test := store.WebhookTest{Seq: 9, AnsweredMs: 10, Failure: store.WebhookStatus, Status: 500, TookMs: 12}
 	samples = append(samples,
 		PutWebhook{"crm", "CRM", "https://crm.example.com/rondo", []string{"conversation.opened"}, "sms", "sales", true, WebhookOptions{}, secret},
@@ -26,19 +26,19 @@ func init() {
 			DeliveryNews: DeliveryNews{4, 11, 12}, Off: store.OffSinceGone, Test: test}}, 5},
 	)
 	maps.Copy(laterRows, map[string]any{
-		"webhooks": store.Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", WantedEvents: store.WantedEvents{Types: []store.Event{store.ConversationOpened}, Inbox: 1, Team: 2}, Off: store.OffByPerson,
-			Secrets: []store.WebhookSecret{{Sealed: store.Sealed("s"), SinceMs: 4, UntilMs: 5}}, Revision: 6, Removed: true,
-			WebhookCourse: store.WebhookCourse{Position: store.RecordID{Index: 7, N: 1}, Era: 8, Delivered: 9, DeliveredMs: 10, FailingMs: 11, Missed: 12, MissedMs: 13, Test: test, Skip: 14}},
+		"webhooks": store.Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", EventFilter: store.EventFilter{Types: []store.EventType{store.ConversationOpened}, Inbox: 1, Team: 2}, Off: store.OffByPerson,
+			Secrets: []store.WebhookSecret{{Sealed: store.EncryptedSecret("s"), SinceMs: 4, UntilMs: 5}}, Revision: 6, Removed: true,
+			WebhookProgress: store.WebhookProgress{Position: store.RecordID{Index: 7, N: 1}, Epoch: 8, Delivered: 9, DeliveredMs: 10, FailingMs: 11, Missed: 12, MissedMs: 13, Test: test, Skip: 14}},
 		"deliveries": sampleDelivery,
 	})
-	laterRecords["record of a webhook"] = store.Record{ID: store.RecordID{Index: 8, N: 1}, Actor: "system:webhook", Event: store.WebhookStopped, Telling: store.Telling{OfThing: store.OfThing{Webhook: 3}}}
+	laterRecords["record of a webhook"] = store.Record{ID: store.RecordID{Index: 8, N: 1}, Actor: "system:webhook", Event: store.WebhookStopped, EventDetails: store.EventDetails{Webhook: 3}}
 }
 
 // putWebhook puts a webhook that wants everything about conversations opened and closed.
 func (h *harness) putWebhook(id store.WebhookID) {
 	h.t.Helper()
 	h.mustApply(PutWebhook{ID: id, Name: "Hook", URL: "https://hooks.example.com/", Types: []string{"conversation.opened", "conversation.closed"},
-		NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("first")}})
+		NewWebhookSecret: NewWebhookSecret{Minted: store.EncryptedSecret("first")}})
 }
 
 func (h *harness) webhook(id store.WebhookID) store.Webhook {
@@ -55,7 +55,7 @@ func (h *harness) webhook(id store.WebhookID) store.Webhook {
 func TestWebhookSecrets(t *testing.T) {
 	h := newHarness(t)
 	h.putWebhook("crm")
-	put := PutWebhook{ID: "crm", Name: "Hook", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("nobody's")}}
+	put := PutWebhook{ID: "crm", Name: "Hook", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.EncryptedSecret("nobody's")}}
 	signs := func() (list []string) {
 		for _, s := range h.webhook("crm").Secrets {
 			list = append(list, string(s.Sealed))
@@ -66,12 +66,12 @@ func TestWebhookSecrets(t *testing.T) {
 	if got := signs(); !slices.Equal(got, []string{"first"}) {
 		t.Errorf("a PUT without a secret has left %v", got)
 	}
-	put.Given = store.Sealed("second")
+	put.Given = store.EncryptedSecret("second")
 	h.mustApply(put, put)
 	if got := signs(); !slices.Equal(got, []string{"first", "second"}) {
 		t.Errorf("a new secret leaves %v", got)
 	}
-	h.mustApply(ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("third")}})
+	h.mustApply(ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: NewWebhookSecret{Minted: store.EncryptedSecret("third")}})
 	if got := signs(); !slices.Equal(got, []string{"second", "third"}) {
 		t.Errorf("one more leaves %v", got)
 	}
@@ -88,7 +88,7 @@ func TestWebhookLimits(t *testing.T) {
 	for i := range MaxWebhooks {
 		h.putWebhook(store.WebhookID(fmt.Sprint("w", i)))
 	}
-	one := PutWebhook{ID: "more", Name: "More", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.Sealed("x")}}
+	one := PutWebhook{ID: "more", Name: "More", URL: "https://hooks.example.com/", NewWebhookSecret: NewWebhookSecret{Minted: store.EncryptedSecret("x")}}
 	if r := h.mustReject(one); r.Reason != store.TooManyWebhooks {
 		t.Errorf("one more: %+v", r)
 	}
@@ -116,29 +116,29 @@ func TestWebhookMissedEvents(t *testing.T) {
 	began := h.webhook("crm").Position
 	stuck := h.openAndGet("stuck")
 	opened, _ := h.state.Records.At(stuck.Opening)
-	h.mustApply(ReportDeliveries{[]DeliveryReport{{Webhook: h.webhook("crm").Handle, Era: h.webhook("crm").Era, From: began, Position: h.state.Records.Newest(),
-		Waiting: []store.Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, Trials: store.Trials{Tries: 1, Failure: store.WebhookStatus, Status: 500}}}}}, h.state.Term})
+	h.mustApply(ReportDeliveries{[]DeliveryReport{{Webhook: h.webhook("crm").Handle, Era: h.webhook("crm").Epoch, From: began, Position: h.state.Records.NewestRecordID(),
+		Waiting: []store.Delivery{{Event: opened.ID, Seq: opened.Seq, Conversation: stuck.Handle, DeliveryAttempts: store.DeliveryAttempts{Attempts: 1, Failure: store.WebhookStatus, Status: 500}}}}}, h.state.Term})
 	h.state.Settings.RecordBytes = store.SegmentBytes
 	all := h.state.Clone()
 	h.fillSegments(2)
-	for h.state.Forgotten.Segments == 0 {
+	for h.state.Deleted.Segments == 0 {
 		all = h.state.Clone()
-		h.fillSegments(h.state.Forgotten.Segments + uint64(store.SegmentCount(&h.state.Records)) + 1)
+		h.fillSegments(h.state.Deleted.Segments + uint64(store.SegmentCount(&h.state.Records)) + 1)
 	}
 	wanted := func(upTo store.RecordID) (n uint64) {
 		w := h.webhook("crm")
 		for rec := range all.Records.From(began.Next()) {
-			if rec.ID.Compare(upTo) <= 0 && w.Wants(&rec) {
+			if rec.ID.Compare(upTo) <= 0 && w.SubscribesTo(&rec) {
 				n++
 			}
 		}
 		return n
 	}
-	w, f := h.webhook("crm"), h.state.Forgotten
-	if want := wanted(f.Last); want < 2 || w.Missed != want || w.MissedMs == 0 || w.Position != f.Last || w.Era <= opened.Seq {
-		t.Errorf("%+v, want %d missed, and that it goes on behind %s", w.WebhookCourse, want, f.Last)
+	w, f := h.webhook("crm"), h.state.Deleted
+	if want := wanted(f.Last); want < 2 || w.Missed != want || w.MissedMs == 0 || w.Position != f.Last || w.Epoch <= opened.Seq {
+		t.Errorf("%+v, want %d missed, and that it goes on behind %s", w.WebhookProgress, want, f.Last)
 	}
-	if left := slices.Collect(h.state.Deliveries.Of(w.Handle)); len(left) > 0 {
+	if left := slices.Collect(h.state.Deliveries.OfWebhook(w.Handle)); len(left) > 0 {
 		t.Errorf("what is forgotten still waits: %+v", left)
 	}
 	h.apply()
@@ -153,11 +153,11 @@ func TestWebhookMissedEvents(t *testing.T) {
 	}
 	waits := uint64(0)
 	for rec := range h.state.Records.From(w.Position.Next()) {
-		if w.Wants(&rec) {
+		if w.SubscribesTo(&rec) {
 			waits++
 		}
 	}
-	if b := store.BacklogOf(h.state, w, 1_000_000); b.Waiting != int(waits) || !b.Exact {
+	if b := store.WebhookBacklogOf(h.state, w, 1_000_000); b.Waiting != int(waits) || !b.Exact {
 		t.Errorf("%+v, want %d", b, waits)
 	}
 }
@@ -167,13 +167,13 @@ func TestDeadLetterLimit(t *testing.T) {
 	h := newHarness(t)
 	h.putWebhook("crm")
 	w := h.webhook("crm")
-	report := DeliveryReport{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: w.Position}
+	report := DeliveryReport{Webhook: w.Handle, Era: w.Epoch, From: w.Position, Position: w.Position}
 	for i := range MaxDeadLetters + 3 {
 		report.Waiting = append(report.Waiting, store.Delivery{Event: store.RecordID{Index: 1, N: uint32(i)}, Dead: true})
 	}
 	h.mustApply(ReportDeliveries{[]DeliveryReport{report}, h.state.Term})
-	oldest, _ := store.First(h.state.Deliveries.Of(w.Handle))
-	if b := store.BacklogOf(h.state, h.webhook("crm"), 10); b.Dead != MaxDeadLetters || h.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{Index: 1, N: 3}) {
+	oldest, _ := store.First(h.state.Deliveries.OfWebhook(w.Handle))
+	if b := store.WebhookBacklogOf(h.state, h.webhook("crm"), 10); b.Dead != MaxDeadLetters || h.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{Index: 1, N: 3}) {
 		t.Errorf("%+v, missed %d, the oldest is %s", b, h.webhook("crm").Missed, oldest.Event)
 	}
 }
@@ -184,17 +184,17 @@ func TestDeliveryReportFromFormerLeader(t *testing.T) {
 	h := newHarness(t)
 	h.putWebhook("crm")
 	w := h.webhook("crm")
-	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Era, From: w.Position, Position: store.RecordID{Index: 99, N: 0}, Waiting: []store.Delivery{{Event: store.RecordID{Index: 98, N: 0}}},
+	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Epoch, From: w.Position, Position: store.RecordID{Index: 99, N: 0}, Waiting: []store.Delivery{{Event: store.RecordID{Index: 98, N: 0}}},
 		DeliveryNews: DeliveryNews{Delivered: 3}}}, h.state.Term}
 	h.mustApply(BeginTerm{Node: "n2", Term: h.state.Term + 1, ClusterID: h.state.ClusterID})
 	h.mustApply(late)
-	if now := h.webhook("crm"); now.WebhookCourse != w.WebhookCourse || h.state.Deliveries.Len() != 0 {
-		t.Errorf("%+v, it was %+v", now.WebhookCourse, w.WebhookCourse)
+	if now := h.webhook("crm"); now.WebhookProgress != w.WebhookProgress || h.state.Deliveries.Len() != 0 {
+		t.Errorf("%+v, it was %+v", now.WebhookProgress, w.WebhookProgress)
 	}
 	late.Term++
 	h.mustApply(late)
 	if now := h.webhook("crm"); now.Delivered != 3 || now.Position != (store.RecordID{Index: 99, N: 0}) || h.state.Deliveries.Len() != 1 {
-		t.Errorf("a report in time leaves %+v", now.WebhookCourse)
+		t.Errorf("a report in time leaves %+v", now.WebhookProgress)
 	}
 }
 
@@ -210,15 +210,15 @@ func TestWebhookBacklogs(t *testing.T) {
 	}
 	slices.Reverse(all)
 	for _, limit := range []int{1, 3, 1000} {
-		for i, b := range store.BacklogsOf(h.state, all, limit) {
-			want := store.Backlog{Exact: true}
+		for i, b := range store.WebhookBacklogsOf(h.state, all, limit) {
+			want := store.WebhookBacklog{Exact: true}
 			looked := 0
 			for rec := range h.state.Records.From(all[i].Position.Next()) {
 				if looked++; looked > limit {
 					want.Exact = false
 					break
 				}
-				if all[i].Wants(&rec) {
+				if all[i].SubscribesTo(&rec) {
 					want.Add(h.state, &rec)
 				}
 			}

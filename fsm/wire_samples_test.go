@@ -35,7 +35,7 @@ var laterSamples = map[string]Command{
 	"entry with contact.owner_delete, none": DeleteContactOwner{"p1", "none"},
 	"entry with inbox.put, office hours":    PutInbox{ID: "wa", Name: "WhatsApp", Assignment: InboxAssignment{Hours: "office", OutsideHours: "wait"}},
 	"entry with agent.presence, deputy":     PutPresence{Agent: "chris", Status: "away", Deputy: "ann"},
-	"entry with schedule.put, duty": PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: store.Horizon{Stints: []store.Stint{{AtMs: 1, Shift: 0, Turn: 2}}},
+	"entry with schedule.put, duty": PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Ahead: store.ScheduleHorizon{Stints: []store.ShiftAssignment{{AtMs: 1, Shift: 0, Turn: 2}}},
 		Exceptions: []ScheduleException{{Date: "2026-12-24", Agents: []RosterEntry{{Agent: "ann"}}, Shift: "early"}, {Date: "2026-12-25", Closed: true, UID: "x@example.com"}},
 		Shifts:     []Shift{{Name: "early", Days: []string{"mon"}, From: "06:00", To: "14:00", Rotate: "daily", RotateFrom: "2027-01-04"}}},
 	"entry with schedule.put, presence":           PutSchedule{ID: "office", Name: "Office", Zone: "UTC", Presence: true},
@@ -71,27 +71,27 @@ func init() {
 
 // laterRecords likewise.
 var laterRecords = map[string]store.Record{
-	"record with routing inputs": {ID: store.RecordID{Index: 8, N: 0}, Event: store.ConversationOpened, Conversation: 9, Number: 12, Routing: store.Routing{
+	"record with routing inputs": {ID: store.RecordID{Index: 8, N: 0}, Event: store.ConversationOpened, Conversation: 9, Number: 12, Routing: store.RoutingInputs{
 		Status: store.StatusOpen, State: store.StateAssigned, Priority: 3, QueueSeq: 4, Requires: store.Requirement{Language: "fi"},
 		Override: store.PolicyOverride{FewerThan: 5}, Desk: 6, Lead: true, Refunded: "r", Paused: []store.AgentHandle{7}}},
 	"record of a baseline": {ID: store.RecordID{Index: 8, N: 0}, Event: store.RoutingBaseline, Number: 12, Baseline: &store.Baseline{
 		First: true, Last: true, Groups: []store.GroupHandle{1}, Inboxes: []store.InboxHandle{2}, Agents: []store.BaselineAgent{{Agent: 3, Status: 1, SinceMs: 4}},
-		Conversations: []store.BaselineConversation{{Conversation: 5, Inbox: 2, Team: 6, Routing: store.Routing{Priority: 1, ChargedMs: 2},
+		Conversations: []store.BaselineConversation{{Conversation: 5, Inbox: 2, Team: 6, Routing: store.RoutingInputs{Priority: 1, ChargedMs: 2},
 			Assignee: 7, Offered: 8, GaveUp: 9, Asked: []store.AgentHandle{10}, Tried: []store.AgentHandle{11}, AgainMs: 12}},
 		Teams: []store.BaselineTeam{{Team: 6, Restricted: true,
 			Ring:    []store.BaselineMember{{Agent: 3, Weight: 2, Skips: true, Draining: true, Allowance: 1, AllowanceMs: 4, LastTurn: store.RecordID{Index: 5, N: 6}, GivenMs: []int64{7}}},
 			Cursors: []store.BaselineCursor{{Inbox: 2, Restriction: "r", Agent: 3, Before: 1, Seated: true, Slot: 1, Slots: 2, Balances: []store.Balance{{Agent: 3, Amount: -4}}}},
 			Credits: []store.BaselineCredit{{Agent: 3, Seq: 4, ExpiresMs: 5, Refund: true, Inbox: 2, Restriction: "r"}}}}}},
-	"record of a merge": {ID: store.RecordID{Index: 8, N: 0}, Actor: "agent:x", Event: store.ContactMerged, Contact: 7, Telling: store.Telling{Other: 9}},
+	"record of a merge": {ID: store.RecordID{Index: 8, N: 0}, Actor: "agent:x", Event: store.ContactMerged, Contact: 7, EventDetails: store.EventDetails{Other: 9}},
 	"record of a rule": {ID: store.RecordID{Index: 8, N: 2}, Actor: "rule:vip", Via: "system:twilio", Event: store.RuleRan, Conversation: 9,
-		Decision: &store.Decision{Kind: store.DecidedRule, Trigger: store.ConversationOpened, Assignee: 3, Rule: "vip", RuleRevision: 70, Missed: []store.Missed{{Rule: 5, Failed: "/all/1"}}},
-		Telling:  store.Telling{Ruling: store.Ruling{Rule: 4, Edition: 70, Run: 6, Step: 2, Outcome: "done", Note: "n1"}}},
-	"record of a view":  {ID: store.RecordID{Index: 8, N: 1}, Actor: "agent:ann", Event: store.ViewChanged, Telling: store.Telling{OfThing: store.OfThing{View: 3}}},
-	"record of a shift": {ID: store.RecordID{Index: 7, N: 1}, Actor: "system:timer", Event: store.ShiftBegan, Telling: store.Telling{FromMs: 1, OfSchedule: store.OfSchedule{Schedule: 3, Shift: "early"}}},
+		Decision:     &store.Decision{Kind: store.DecidedRule, Trigger: store.ConversationOpened, Assignee: 3, Rule: "vip", RuleRevision: 70, UnmatchedRules: []store.UnmatchedRule{{Rule: 5, Failed: "/all/1"}}},
+		EventDetails: store.EventDetails{RuleDetails: store.RuleDetails{Rule: 4, Version: 70, Run: 6, Step: 2, Outcome: "done", Note: "n1"}}},
+	"record of a view":  {ID: store.RecordID{Index: 8, N: 1}, Actor: "agent:ann", Event: store.ViewChanged, EventDetails: store.EventDetails{View: 3}},
+	"record of a shift": {ID: store.RecordID{Index: 7, N: 1}, Actor: "system:timer", Event: store.ShiftBegan, EventDetails: store.EventDetails{FromMs: 1, Schedule: 3, Shift: "early"}},
 	"record of a presence": {ID: store.RecordID{Index: 7, N: 1}, Actor: "system:timer", Event: store.PresenceChanged, Agent: 3, Status: rotation.StatusAway, Previous: 5,
-		Telling: store.Telling{Reason: "lunch", FromMs: 1, UntilMs: 2, PlannedBy: "agent:boss", Loss: 4}},
+		EventDetails: store.EventDetails{Reason: "lunch", FromMs: 1, UntilMs: 2, PlannedBy: "agent:boss", Loss: 4}},
 	"record with notices": {ID: store.RecordID{Index: 7, N: 2}, Actor: "system:timer", Event: store.MessageReceived, Conversation: 9,
-		Telling: store.Telling{Notices: []store.Notice{{Agent: 3, Kind: store.NoticeMessage, Channels: store.ChannelStream}, {Agent: 4, Kind: store.NoticeFollowed, Channels: store.AllChannels}}}},
+		EventDetails: store.EventDetails{Notices: []store.Notice{{Agent: 3, Kind: store.NoticeMessage, Channels: store.ChannelStream}, {Agent: 4, Kind: store.NoticeFollowed, Channels: store.AllChannels}}}},
 }
 
 func checkDecodes(t *testing.T, name, value string, want Command) {
@@ -126,6 +126,6 @@ func init() {
 		"entry with team.put, unassigned on close": PutTeam{ID: "sales", Name: "Sales", UnassignOnClose: true},
 	})
 	maps.Copy(laterRecords, map[string]store.Record{
-		"record of a priority": {ID: store.RecordID{Index: 7, N: 1}, Actor: "agent:boss", Event: store.ConversationPrioritized, Conversation: 3, Telling: store.Telling{Priority: 9}},
+		"record of a priority": {ID: store.RecordID{Index: 7, N: 1}, Actor: "agent:boss", Event: store.ConversationPrioritized, Conversation: 3, EventDetails: store.EventDetails{Priority: 9}},
 	})
 }

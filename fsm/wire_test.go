@@ -102,7 +102,7 @@ var samples = []Command{
 	SignIn{ID: "chris", Password: 7, Role: "admin", TryMarks: TryMarks{1, 2}, Minted: store.SecretHash{1}},
 	SetPassword{store.SecretHash{1}, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA", 2, store.SecretHash{2}},
 	ChangePassword{store.SecretHash{1}, 7, "$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA", TryMarks{1, 2}},
-	NoteSessions{[]store.SessionMark{1}},
+	NoteSessions{[]store.SessionID{1}},
 	InviteAgent{"chris", NewSecret{Minted: store.SecretHash{1}}},
 	SignOut{"chris"},
 }
@@ -131,7 +131,7 @@ func goldenLines() (lines [][2]string) {
 	}
 	add("entry with a precondition", hex.EncodeToString(EncodeEntry(conditionalEntry())))
 	add("entry with an amendment", hex.EncodeToString(EncodeEntry(amendingEntry())))
-	for _, key := range []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "SM1"}, {Source: store.KeyClient, Scope: "agent:mallory", Text: "key-1"}, {Source: store.KeyMinted, Scope: "", Text: "01J"}} {
+	for _, key := range []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "SM1"}, {Source: store.KeyClient, Scope: "agent:mallory", Text: "key-1"}, {Source: store.KeyGenerated, Scope: "", Text: "01J"}} {
 		hash := key.Hash()
 		add(fmt.Sprint("key of source ", key.Source), hex.EncodeToString(key.Bytes())+" "+hex.EncodeToString(hash[:]))
 	}
@@ -145,7 +145,7 @@ func goldenLines() (lines [][2]string) {
 	for _, name := range slices.Sorted(maps.Keys(rows)) {
 		add("row of "+name, hex.EncodeToString(store.Encode(rows[name])))
 	}
-	for number, s := range sentence.List() {
+	for number, s := range sentence.Catalog() {
 		add(fmt.Sprint("arguments of sentence ", number), cmp.Or(sentence.VerbsOf(s.Text), "none"))
 	}
 	enums := enumerations()
@@ -167,23 +167,23 @@ func goldenLines() (lines [][2]string) {
 // them.
 func enumerations() map[string][]string {
 	return map[string][]string{
-		"set owner": store.SetOwners,
-		"event":     store.NamesOf(store.EventWordings[:]), "decision": store.DecisionKinds, "cause": store.NamesOf(store.CauseWordings[:]), "note": store.NamesOf(store.NoteWordings[:]), "state": store.AssignmentStates, "status": store.ConversationStatuses,
-		"order": store.OrderNames, "per": store.PerNames, "fallback": store.FallbackNames, "mode": store.ModeNames, "direction": store.DirectionNames, "agent kind": store.AgentKindNames, "role": store.AgentRoleNames,
-		"notice": store.NoticeKinds, "channel": store.ChannelNames, "when away": store.WhenAwayNames, "known without owner": store.KnownWithoutOwners, "when owner absent": store.WhenOwnerAbsentNames,
+		"set owner": store.SetOwnerNames,
+		"event":     store.LabelNames(store.EventLabels[:]), "decision": store.DecisionKinds, "cause": store.LabelNames(store.CauseLabels[:]), "note": store.LabelNames(store.NoteLabels[:]), "state": store.AssignmentStates, "status": store.ConversationStatuses,
+		"order": store.OrderNames, "per": store.RingScopeNames, "fallback": store.FallbackNames, "mode": store.ModeNames, "direction": store.DirectionNames, "agent kind": store.AgentKindNames, "role": store.AgentRoleNames,
+		"notice": store.NoticeKinds, "channel": store.ChannelNames, "when away": store.AwayPolicyNames, "known without owner": store.UnownedContactPolicyNames, "when owner absent": store.OwnerAbsentPolicyNames,
 	}
 }
 
-var sampleHorizon = store.Horizon{Zones: "2025c", FromMs: 1_800_000_000_000, UntilMs: 1_803_000_000_000, On: 3, Flips: []store.Flip{{AtMs: 1_800_000_000_001, On: 1}, {AtMs: 1_800_000_000_002, On: 0}}}
+var sampleHorizon = store.ScheduleHorizon{Zones: "2025c", FromMs: 1_800_000_000_000, UntilMs: 1_803_000_000_000, On: 3, Transitions: []store.ScheduleTransition{{AtMs: 1_800_000_000_001, On: 1}, {AtMs: 1_800_000_000_002, On: 0}}}
 
 var sampleRecord = store.Record{
 	ID: store.RecordID{Index: 1042, N: 1}, Seq: 77, TimeMs: 1_800_000_000_000, Actor: "agent:mallory", Via: "asserted", Event: store.ConversationAssigned,
 	Conversation: 11, Contact: 12, Agent: 3, Team: 4, Inbox: 5, Status: rotation.StatusAway, Previous: 1<<store.SegmentBits | 99,
 	Node: "n1", MessageID: "SM1", SentMs: 1_800_000_000_001,
 	Decision: &store.Decision{
-		Kind: store.DecidedFallback, Trigger: store.MessageReceived, Assignee: 3, Before: 6, CursorBefore: 7, CursorAfter: 8, Turn: true,
-		Passed: []store.PassedOver{{Agent: 9, Verdict: rotation.Away}, {Agent: 10, Verdict: rotation.DrainAllowance}},
-		Counts: []store.Count{{Verdict: rotation.Away, N: 1}, {Verdict: rotation.DrainAllowance, N: 40}}, Notes: []store.Note{store.AssigneeAbsent},
+		Kind: store.DecidedFallback, Trigger: store.MessageReceived, Assignee: 3, PreviousAssignee: 6, CursorBefore: 7, CursorAfter: 8, Turn: true,
+		Skipped: []store.SkippedMember{{Agent: 9, Verdict: rotation.Away}, {Agent: 10, Verdict: rotation.DrainAllowance}},
+		Counts:  []store.SkipCount{{Verdict: rotation.Away, N: 1}, {Verdict: rotation.DrainAllowance, N: 40}}, Notes: []store.DecisionNote{store.AssigneeAbsent},
 		Cause: store.CauseFallback, Restriction: "area=uk", Rule: "r1", RuleRevision: 2, FallbackStep: new(uint8(1)),
 	},
 }
@@ -193,100 +193,100 @@ var sampleGroupRecord = store.Record{ID: store.RecordID{Index: 1043, N: 0}, Seq:
 // sampleRows are what snapshots are made of.
 func sampleRows() map[string]any {
 	return map[string]any{
-		"header": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, Seq: 2, NowMs: 3, Chain: [32]byte{4}, ClusterID: "cl-1", Semantics: 1,
+		"header": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, Seq: 2, NowMs: 3, Chain: [32]byte{4}, ClusterID: "cl-1", FeatureLevel: 1,
 			Collation: 1, Term: 5, Leader: "n1", LastHandle: 6, Settings: store.Settings{MaxKeys: 7}, LastSmall: 8}},
 		"header, records forgotten": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, Settings: store.Settings{RecordBytes: 2},
-			Forgotten: store.Forgotten{Segments: 3, Last: store.RecordID{Index: 4, N: 5}, Chain: [32]byte{6}, Early: 7}}},
+			Deleted: store.DeletedRecords{Segments: 3, Last: store.RecordID{Index: 4, N: 5}, Chain: [32]byte{6}, Early: 7}}},
 		"header, checkpoint": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1,
-			Checkpoint: store.Checkpoint{Index: 2, BegunMs: 3, Reports: []store.CheckpointReport{{Node: "n1", Hash: [32]byte{4}}}}}},
+			Checkpoint: store.Checkpoint{Index: 2, StartedMs: 3, Reports: []store.CheckpointReport{{Node: "n1", Hash: [32]byte{4}}}}}},
 		"table":   store.SnapshotTable{Name: "agents", Rows: 3},
 		"segment": store.SnapshotSegment{First: store.RecordID{Index: 1, N: 2}, Data: []byte{3}},
 		"agents": store.Agent{Handle: 1, ID: "chris", Name: "Chris", SortKey: "\x01", Kind: store.Shared, CreatedMs: 2, Revision: 3,
 			Presence: store.Presence{Status: rotation.StatusAway, Reason: "lunch", SinceMs: 4, By: "agent:chris"}},
-		"agents, attributes": store.Agent{Handle: 1, ID: "chris", Abilities: store.Abilities{Languages: []string{"es"}, Regions: []string{"EU"}, Skills: []string{"vip"}},
+		"agents, attributes": store.Agent{Handle: 1, ID: "chris", Languages: []string{"es"}, Regions: []string{"EU"}, Skills: []string{"vip"},
 			Email: "chris@example.com", Role: store.RoleAdmin, Pending: true, Fields: []store.Attribute{{Name: "desk", Value: "4"}}, Removed: true},
 		"teams, groups": store.Team{Handle: 1, ID: "sales", Roster: store.Roster{{Agent: 2}, {Group: 3}}, Supervisors: []store.AgentHandle{4}, SelfJoin: true, Removed: true},
-		"chores":        store.Chore{Kind: store.ChoreRehome, Agent: 1, Team: 2, Because: store.AgentRemoved, Actor: "agent:boss", Via: "asserted", BegunMs: 3, Resume: 4},
+		"chores":        store.Job{Kind: store.JobRehome, Agent: 1, Team: 2, Trigger: store.AgentRemoved, Actor: "agent:boss", Via: "asserted", StartedMs: 3, Resume: 4},
 		"groups":        store.Group{Handle: 1, ID: "uk", Name: "UK", Members: []store.AgentHandle{2}, Revision: 3, Removed: true},
 		"agents, planned": store.Agent{Handle: 1, ID: "chris", Name: "Chris", Presence: store.Presence{Status: rotation.StatusUnavailable, By: "system:timer", UntilMs: 5,
 			Lease: store.Lease{PeriodMs: 6, ExpiresMs: 7, Awaiting: true, TimerMs: 8}},
-			Plan: store.Plan{Status: rotation.StatusAway, Reason: "dentist", FromMs: 9, UntilMs: 10, LeaseMs: 11, By: "agent:boss"}, LeftMs: 12, LatestPresence: 13, LatestLoss: 14},
+			Plan: store.PlannedPresence{Status: rotation.StatusAway, Reason: "dentist", FromMs: 9, UntilMs: 10, LeaseMs: 11, By: "agent:boss"}, LeftMs: 12, LatestPresence: 13, LatestLoss: 14},
 		"agents, absent": store.Agent{Handle: 1, ID: "chris", Presence: store.Presence{Status: rotation.StatusInBreak, UntilMs: 5,
-			Before: []store.Former{{Status: rotation.StatusAway, Reason: "training", UntilMs: 6, AwaitMs: 0, Deputy: 0}, {Status: rotation.StatusUnavailable, Reason: "", UntilMs: 0, AwaitMs: 7, Deputy: 0}}}},
-		"agents, with a deputy": store.Agent{Handle: 1, ID: "chris", Presence: store.Presence{Deputy: 2, Before: []store.Former{{Deputy: 3}}}, Plan: store.Plan{FromMs: 1, Deputy: 2}},
-		"agents, with a calendar": store.Agent{Handle: 1, ID: "chris", Calendar: &store.Calendar{Address: store.Sealed{1}, Host: "calendar.example.com", Zone: "Europe/Berlin",
+			Before: []store.PreviousPresence{{Status: rotation.StatusAway, Reason: "training", UntilMs: 6, AwaitMs: 0, Deputy: 0}, {Status: rotation.StatusUnavailable, Reason: "", UntilMs: 0, AwaitMs: 7, Deputy: 0}}}},
+		"agents, with a deputy": store.Agent{Handle: 1, ID: "chris", Presence: store.Presence{Deputy: 2, Before: []store.PreviousPresence{{Deputy: 3}}}, Plan: store.PlannedPresence{FromMs: 1, Deputy: 2}},
+		"agents, with a calendar": store.Agent{Handle: 1, ID: "chris", Calendar: &store.AbsenceCalendar{Address: store.EncryptedSecret{1}, Host: "calendar.example.com", Zone: "Europe/Berlin",
 			SetMs: 2, FromMs: 3, UntilMs: 4, Reason: "status", Detail: "gone", FailedMs: 5}},
 		"teams, when away":    store.Team{Handle: 1, ID: "sales", WhenAway: store.AtOnce, DwellMs: 2},
 		"members, settling":   store.Member{Team: 1, Agent: 2, Rank: "\x01", Verdict: rotation.Settling, SettledMs: 3},
-		"timers, resumed":     store.Timer{DueMs: 1, Kind: store.TimerGiveBack, Team: 2, Agent: 3, Resume: 4},
+		"timers, resumed":     store.Timer{DueMs: 1, Kind: store.TimerRequeue, Team: 2, Agent: 3, Resume: 4},
 		"header, lease grace": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, LeaseGraceMs: 2}},
 		"teams": store.Team{Handle: 1, ID: "sales", Name: "Sales", Members: 2, Revision: 3, Rotation: store.Rotation{Order: store.OrderList, AssignTo: rotation.AssignToAnyone,
 			Per: store.PerInbox, FallbackChain: store.FallbackChain{Fallback: store.FallbackAgent, FallbackAgent: 4}, DrainBurst: 5, DrainIntervalMs: 6, AlertAfterMs: 7}},
-		"teams, by hand":           store.Team{Handle: 1, ID: "sales", HandoverRules: store.HandoverRules{ByHand: true, HeldAlertMs: 60_000}},
+		"teams, by hand":           store.Team{Handle: 1, ID: "sales", ManualHandling: store.ManualHandling{ByHand: true, HeldAlertMs: 60_000}},
 		"conversations, passed on": store.Conversation{Handle: 1, ID: "c1", Decided: 12, Home: 6},
-		"inboxes, of supervisors":  store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{Reassign: store.ReassignSupervisors}},
+		"inboxes, of supervisors":  store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{Reassign: store.ReassignSupervisors}},
 		"members":                  store.Member{Team: 1, Agent: 2, Rank: "\x01", Position: 3, Verdict: rotation.Away, JoinedMs: 4, Draining: true, Allowance: 5, AllowanceMs: 6},
 		"cursors":                  store.Cursor{Team: 1, Inbox: 2, Restriction: "area=uk", Rank: "\x01", Agent: 3, UsedSeq: 4},
 		"inboxes":                  store.Inbox{Handle: 1, ID: "sms", Name: "SMS", Channel: store.Channel{Kind: "sms", Address: "+1"}, Mode: store.ModeRotation, Team: 2, Revision: 3},
 		"inboxes, with people": store.Inbox{Handle: 1, ID: "sms", Name: "SMS", Mode: store.ModeDefaultAssignee, Team: 2, Revision: 3, Removed: true,
 			People: store.InboxPeople{Access: store.Roster{{Agent: 4}, {Group: 5}}, Members: store.Roster{{Agent: 6}}},
-			Rules:  store.InboxRules{DefaultAssignee: 7, HoldUnknown: true, KnownWithoutOwner: store.KnownToTeamInbox, WhenOwnerAbsent: store.OwnerWait, LastAssignee: true}},
+			Rules:  store.InboxRouting{DefaultAssignee: 7, HoldUnknown: true, KnownWithoutOwner: store.KnownToTeamInbox, WhenOwnerAbsent: store.OwnerWait, LastAssignee: true}},
 		"contacts":                 store.Contact{Handle: 1, ID: "p1", Name: "Ann", Addresses: []string{"+1"}, Known: true, CreatedMs: 2, Revision: 3},
-		"contacts, with traits":    store.Contact{Handle: 1, ID: "p1", Traits: store.Traits{Tags: []string{"vip"}, Fields: []store.Attribute{{Name: "shoe", Value: "44"}}, Language: "es", Region: "EU", Blocked: true}},
-		"contacts, ended":          store.Contact{Handle: 1, ID: "p1", End: store.End{MergedInto: 2, ErasedMs: 3}},
-		"chores of a contact":      store.Chore{Kind: store.ChoreOwner, Agent: 1, Because: store.ContactChanged, Resume: 4, OfContact: store.OfContact{Contact: 5, Inbox: 6}},
-		"inboxes, set owner":       store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{SetOwner: store.FirstAssigneeOwns}},
+		"contacts, with traits":    store.Contact{Handle: 1, ID: "p1", ContactTraits: store.ContactTraits{Tags: []string{"vip"}, Fields: []store.Attribute{{Name: "shoe", Value: "44"}}, Language: "es", Region: "EU", Blocked: true}},
+		"contacts, ended":          store.Contact{Handle: 1, ID: "p1", ContactEnd: store.ContactEnd{MergedInto: 2, ErasedMs: 3}},
+		"chores of a contact":      store.Job{Kind: store.JobOwner, Agent: 1, Trigger: store.ContactChanged, Resume: 4, Contact: 5, Inbox: 6},
+		"inboxes, set owner":       store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{SetOwner: store.FirstAssigneeOwns}},
 		"contacts, qualified":      store.Contact{Handle: 1, ID: "p1", Revision: 3, QualifiedMs: 5},
-		"chores of rules":          store.Chore{Kind: store.ChoreRule, Because: store.ScheduleOpened, OfRule: store.OfRule{On: "schedule_opened", Schedule: 7, Word: "early", Waits: store.PendingOpened, Seq: 0, Rule: 0}},
-		"conversations, in rounds": store.Conversation{Handle: 1, ID: "c1", Willed: store.Willed{Rounds: 38}},
-		"chores of rules, whose":   store.Chore{Kind: store.ChoreDisowned, Because: store.RuleRemoved, Actor: "agent:boss", OfRule: store.OfRule{Rule: 8}},
-		"chores of rules, since":   store.Chore{Kind: store.ChoreRule, Because: store.ScheduleOpened, OfRule: store.OfRule{Schedule: 7, Waits: store.PendingOpened, Seq: 24}},
-		"conversations, willed":    store.Conversation{Handle: 1, ID: "c1", Willed: store.Willed{WilledSeq: 36, RankedSeq: 37, Rounds: 0}},
-		"conversations, waited":    store.Conversation{Handle: 1, ID: "c1", Talk: store.Talk{ReplyWait: store.ReplyWait{SinceMs: 5, Asked: 60, DueMs: 7}}},
+		"chores of rules":          store.Job{Kind: store.JobRule, Trigger: store.ScheduleOpened, RuleJobParams: store.RuleJobParams{On: "schedule_opened", Schedule: 7, Word: "early", Waits: store.PendingOpened, Seq: 0, Rule: 0}},
+		"conversations, in rounds": store.Conversation{Handle: 1, ID: "c1", ManualDecisions: store.ManualDecisions{Rounds: 38}},
+		"chores of rules, whose":   store.Job{Kind: store.JobDisowned, Trigger: store.RuleRemoved, Actor: "agent:boss", RuleJobParams: store.RuleJobParams{Rule: 8}},
+		"chores of rules, since":   store.Job{Kind: store.JobRule, Trigger: store.ScheduleOpened, RuleJobParams: store.RuleJobParams{Schedule: 7, Waits: store.PendingOpened, Seq: 24}},
+		"conversations, willed":    store.Conversation{Handle: 1, ID: "c1", ManualDecisions: store.ManualDecisions{ManualSeq: 36, PrioritizedSeq: 37, Rounds: 0}},
+		"conversations, waited":    store.Conversation{Handle: 1, ID: "c1", Messages: store.MessageStats{ReplyWait: store.ReplyWait{SinceMs: 5, TriggeredSeconds: 60, DueMs: 7}}},
 		"contacts, owned":          store.Contact{Handle: 1, ID: "p1", Revision: 3, Owner: 4},
 		"conversations, for an owner, of a desk": store.Conversation{Handle: 1, ID: "c1", RepliesTo: store.ReplyTarget{Team: 2, Inbox: 3},
-			Assignment: store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: 5, For: 7}},
+			Assignment: store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: 5, ReservedFor: 7}},
 		"conversations": store.Conversation{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Direction: store.Outbound, Status: store.StatusClosed, Priority: 4,
 			Assignment: store.Assignment{State: store.StateWaiting, Cause: store.QueueAhead, SinceMs: 5, Team: 6, Assignee: 7, QueueSeq: 8}, OpenedMs: 9, ClosedMs: 10,
 			Attributes: []store.Attribute{{Name: "area", Value: "uk"}}, Opening: 11, Latest: 12, Revision: 13},
 		"conversations, leads":     store.Conversation{Handle: 1, ID: "c1", Contact: 3, Lead: true, Assignment: store.Assignment{State: store.StateAssigned, Assignee: 7, Individual: true}},
-		"conversations, talked in": store.Conversation{Handle: 1, ID: "c1", Status: store.StatusSnoozed, UntilMs: 5, Talk: store.Talk{Unread: 1, InboundMs: 2, OutboundMs: 3, FirstReplyMs: 4}},
+		"conversations, talked in": store.Conversation{Handle: 1, ID: "c1", Status: store.StatusSnoozed, UntilMs: 5, Messages: store.MessageStats{Unread: 1, InboundMs: 2, OutboundMs: 3, FirstReplyMs: 4}},
 		"rejections, merged":       store.Rejection{Reason: store.MergedAway, Detail: "x", Contact: "p1"},
 		"queues":                   store.Queue{Team: 1, Waiting: 2, SinceMs: 3, AlertMs: 4, Alerted: true, Unserved: true},
 		"timers":                   store.Timer{DueMs: 1, Kind: store.TimerAllowance, Team: 2, Agent: 3},
-		"keys": store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Created: true, Subject: store.Subject{Noun: store.NounConversation, Handle: 4}, Decision: store.RecordID{Index: 5, N: 6},
+		"keys": store.IdempotencyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Created: true, Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: 4}, Decision: store.RecordID{Index: 5, N: 6},
 			Rejection: &store.Rejection{Reason: store.AlreadyAssigned, Detail: "x", Fields: []store.FieldError{{Pointer: "/a", Code: "b", Detail: "c"}}, Assignee: "uk", Decision: store.RecordID{Index: 7, N: 8}, Differs: []string{"inbox"}},
 			Seq:       9, Index: 10},
-		"keys, warned": store.KeyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Subject: store.Subject{Noun: store.NounTeam, Handle: 4}, Seq: 9, Index: 10,
+		"keys, warned": store.IdempotencyRow{Hash: store.KeyHash{1}, Request: store.KeyHash{2}, ExpiresMs: 3, Subject: store.ResourceRef{Kind: store.ResourceTeam, Handle: 4}, Seq: 9, Index: 10,
 			Warnings: store.WarnFallbackAbsent | store.WarnTeamEmpty},
-		"nodes": store.Node{ID: "n1", HTTP: "h", Cluster: "c", Zone: "z", Region: "r", Version: "v", Semantics: 1, Revision: 2},
+		"nodes": store.Node{ID: "n1", HTTP: "h", Cluster: "c", Zone: "z", Region: "r", Version: "v", FeatureLevel: 1, Revision: 2},
 		"teams, rules": store.Team{Rotation: store.Rotation{Strategy: store.LeastOpen, Order: store.OrderLeastRecent, OnReturn: store.GoNext, ExcludeTags: []string{"spam"},
 			FallbackChain: store.FallbackChain{Fallback: store.FallbackTeam, FallbackTeam: 2, FallbackAfterMs: 3, Then: []store.FallbackStep{{To: store.FallbackAgent, Agent: 4, Team: 5, AfterMs: 6}}}}},
-		"members, returned": store.Member{Returns: store.Returns{CouldBefore: true, ReturnSeq: 1}},
-		"credits":           store.Credit{Team: 1, Agent: 2, Seq: 3, ExpiresMs: 4, Decision: store.RecordID{Index: 5, N: 6}, Inbox: 7, Restriction: "area=uk", Reason: "spam", Spent: true},
+		"members, returned": store.Member{ReturnState: store.ReturnState{WasEligible: true, ReturnSeq: 1}},
+		"credits":           store.TurnCredit{Team: 1, Agent: 2, Seq: 3, ExpiresMs: 4, Decision: store.RecordID{Index: 5, N: 6}, Inbox: 7, Restriction: "area=uk", Reason: "spam", Spent: true},
 		"timers, credit":    store.Timer{DueMs: 1, Kind: store.TimerCredit, Team: 2, Agent: 3, Ref: 4},
 		"conversations, tagged": store.Conversation{Tags: []string{"spam"}, Requires: store.Requirement{Language: "es", Region: "EU", Skill: "vip"},
-			Assignment: store.Assignment{Progress: store.Progress{Chain: 1, Step: 2, StepMs: 3}}},
+			Assignment: store.Assignment{FallbackProgress: store.FallbackProgress{Chain: 1, Step: 2, StepMs: 3}}},
 		"record, refund":            store.Record{Refunds: store.RecordID{Index: 1, N: 2}},
 		"agents, muted":             store.Agent{Handle: 1, ID: "chris", Muted: 2},
 		"teams, assignment message": store.Team{Handle: 1, ID: "sales", Greeting: "Hello"},
 		"conversations, greeted":    store.Conversation{Handle: 1, ID: "c1", Greeted: 2},
 		"followers":                 store.Follow{Contact: 1, Agent: 2, SinceMs: 3},
 		"notifications":             store.Notification{Agent: 1, Kind: store.NoticeAssigned, Read: true, Team: 2, Record: store.RecordID{Index: 3, N: 4}, Conversation: 5, TimeMs: 6},
-		"views":                     store.View{Handle: 1, ID: "hers", Name: "Ann's", Owner: 2, Team: 3, Filter: "assignee=ann&status=open", Sort: "-activity", Revision: 4, Removed: true},
-		"nodes, removed":            store.Node{ID: "n4", Forgotten: true, Revision: 3},
+		"views":                     store.SavedView{Handle: 1, ID: "hers", Name: "Ann's", Owner: 2, Team: 3, Filter: "assignee=ann&status=open", Sort: "-activity", Revision: 4, Removed: true},
+		"nodes, removed":            store.Node{ID: "n4", Removed: true, Revision: 3},
 
-		"conversations, snoozed": store.Conversation{Handle: 1, ID: "c1", Status: store.StatusSnoozed, UntilMs: 2, Lead: true, Talk: store.Talk{Unread: 3, InboundMs: 4, OutboundMs: 5, FirstReplyMs: 6}},
+		"conversations, snoozed": store.Conversation{Handle: 1, ID: "c1", Status: store.StatusSnoozed, UntilMs: 2, Lead: true, Messages: store.MessageStats{Unread: 3, InboundMs: 4, OutboundMs: 5, FirstReplyMs: 6}},
 		"teams, on close":        store.Team{Handle: 1, ID: "sales", UnassignOnClose: true},
-		"teams, deserted":        store.Team{Handle: 1, ID: "sales", Deserted: true},
-		"inboxes, its bot":       store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{Bot: 2}},
+		"teams, deserted":        store.Team{Handle: 1, ID: "sales", Unattended: true},
+		"inboxes, its bot":       store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{Bot: 2}},
 		"timers, snooze":         store.Timer{DueMs: 1, Kind: store.TimerWake, Ref: 2},
-		"schedules": store.Schedule{Handle: 1, ID: "office", Name: "Office", Zone: "Europe/Berlin", Revision: 2, Removed: true, Ahead: sampleHorizon, Hours: store.ScheduleHours{
+		"schedules": store.Schedule{Handle: 1, ID: "office", Name: "Office", Zone: "Europe/Berlin", Revision: 2, Removed: true, Horizon: sampleHorizon, Hours: store.ScheduleHours{
 			Weekly: []store.HoursRow{{Days: 3, From: 540, To: 1050}}, Exceptions: []store.ExceptionRow{{Date: 20811, Closed: true, From: 1, To: 2, Name: "Christmas"}}, Shifts: []store.ShiftRow{{Name: "early", Hours: store.HoursRow{Days: 1, From: 360, To: 840}, Agents: store.Roster{{Agent: 3}, {Group: 4}}}}}},
-		"inboxes, office hours":    store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRules{OfficeHours: store.OfficeHours{Hours: 2, Outside: store.OutsideWait}}},
+		"inboxes, office hours":    store.Inbox{Handle: 1, ID: "sms", Rules: store.InboxRouting{OfficeHours: store.OfficeHours{Hours: 2, Outside: store.OutsideWait}}},
 		"schedules, edited shifts": store.Schedule{Handle: 1, ID: "office", Hours: store.ScheduleHours{Exceptions: []store.ExceptionRow{{Date: 20811, CoverOnly: true}}, Shifts: []store.ShiftRow{{Name: "early", TurnOffset: 2}}}},
 		"schedules, a holiday":     store.Schedule{Handle: 1, ID: "office", Hours: store.ScheduleHours{Exceptions: []store.ExceptionRow{{Date: 20811, Closed: true, UID: "x@example.com"}}}},
-		"schedules, duty": store.Schedule{Handle: 1, ID: "office", Ahead: store.Horizon{Stints: []store.Stint{{AtMs: 1, Shift: 2, Turn: -3, Cover: 4}}}, Hours: store.ScheduleHours{
+		"schedules, duty": store.Schedule{Handle: 1, ID: "office", Horizon: store.ScheduleHorizon{Stints: []store.ShiftAssignment{{AtMs: 1, Shift: 2, Turn: -3, Cover: 4}}}, Hours: store.ScheduleHours{
 			Exceptions: []store.ExceptionRow{{Date: 20811, Agents: store.Roster{{Agent: 2}}, Shift: "early", Covers: true, Usual: true}},
 			Shifts:     []store.ShiftRow{{Name: "early", Rotate: store.RotateWeekly, FirstDate: 20811}}}},
 		"schedules, presence": store.Schedule{Handle: 1, ID: "office", Presence: true},
@@ -294,17 +294,17 @@ func sampleRows() map[string]any {
 		"timers, hours":       store.Timer{DueMs: 1, Kind: store.TimerHours, Ref: 2},
 		"timers, schedule":    store.Timer{DueMs: 1, Kind: store.TimerSchedule, Ref: 2},
 
-		"conversations, offered": store.Conversation{Handle: 1, ID: "c1", Assignment: store.Assignment{State: store.StateOffered, Offered: 4}, Asked: []store.AgentHandle{2, 3}},
-		"offers":                 store.Offer{Handle: 1, Conversation: 2, Team: 3, Agent: 4, MadeMs: 5, DueMs: 6, Credit: 7, End: store.OfferEndDeclined, EndedMs: 8, Made: store.RecordID{Index: 9, N: 1}, Because: 0},
-		"conversations, escalated": store.Conversation{Handle: 1, ID: "c1", Escalated: &store.Escalation{Team: 2, DueMs: 3,
-			Done: []store.DoneEscalation{{Team: 2, Number: 1, AtMs: 4, Step: store.EscalationStep{When: store.WhenNoReply, AfterMs: 5, Do: store.EscalateToAgent, Team: 6, Agent: 7, Priority: 8, OnlyFirst: true, Clock: 0}, Outcome: store.EscalationAtCapacity}}, Tried: []store.AgentHandle{9}, SinceMs: 10, OfferedMs: 11, Seq: 12, Given: 13, Seen: true}},
+		"conversations, offered": store.Conversation{Handle: 1, ID: "c1", Assignment: store.Assignment{State: store.StateOffered, Offered: 4}, OfferedTo: []store.AgentHandle{2, 3}},
+		"offers":                 store.Offer{Handle: 1, Conversation: 2, Team: 3, Agent: 4, MadeMs: 5, DueMs: 6, Credit: 7, Status: store.OfferEndDeclined, EndedMs: 8, Made: store.RecordID{Index: 9, N: 1}, WithdrawalReason: 0},
+		"conversations, escalated": store.Conversation{Handle: 1, ID: "c1", Escalation: &store.Escalation{Team: 2, DueMs: 3,
+			Done: []store.CompletedEscalation{{Team: 2, Number: 1, AtMs: 4, Step: store.EscalationStep{When: store.WhenNoReply, AfterMs: 5, Do: store.EscalateToAgent, Team: 6, Agent: 7, Priority: 8, OnlyFirst: true, Clock: 0}, Outcome: store.EscalationAtCapacity}}, Tried: []store.AgentHandle{9}, SinceMs: 10, OfferedMs: 11, Seq: 12, Given: 13, Seen: true}},
 		"teams, escalations":      store.Team{Handle: 1, ID: "sales", Escalations: []store.EscalationStep{{When: store.WhenNoReply, AfterMs: 5, Do: store.EscalateToAgent, Team: 6, Agent: 7, Priority: 8, OnlyFirst: true, Clock: 0}}},
-		"conversations, narrowed": store.Conversation{Handle: 1, ID: "c1", Narrowed: &store.Narrowing{Team: 4, Requires: store.Requirement{Language: "de"}, Override: store.PolicyOverride{AssignTo: 3, Strategy: 2, FewerThan: 5, AnyLoad: true, Shift: 7}}},
-		"agents, limits":          store.Agent{Handle: 1, ID: "chris", Limits: store.Limits{Open: 2}},
-		"teams, limits": store.Team{Handle: 1, ID: "sales", Capacity: store.Capacity{Open: 2, Agents: []store.AgentLimit{{Agent: 3, Open: 4}}}, Rate: store.Rate{Limit: 5, WindowMs: 6},
-			Weights: []store.Weighting{{Participant: store.Participant{Agent: 3}, Weight: 7}}},
+		"conversations, narrowed": store.Conversation{Handle: 1, ID: "c1", Constraints: &store.RuleConstraints{Team: 4, Requires: store.Requirement{Language: "de"}, Override: store.PolicyOverride{AssignTo: 3, Strategy: 2, FewerThan: 5, AnyLoad: true, Shift: 7}}},
+		"agents, limits":          store.Agent{Handle: 1, ID: "chris", Limits: store.AgentLimits{Open: 2}},
+		"teams, limits": store.Team{Handle: 1, ID: "sales", Capacity: store.Capacity{Open: 2, Agents: []store.AgentLimit{{Agent: 3, Open: 4}}}, Rate: store.RateLimit{Limit: 5, WindowMs: 6},
+			Weights: []store.RosterWeight{{RosterEntry: store.RosterEntry{Agent: 3}, Weight: 7}}},
 		"inboxes, capacity": store.Inbox{Handle: 1, ID: "sms", Capacity: store.Capacity{Open: 2}},
-		"members, limits":   store.Member{Team: 1, Agent: 2, Rated: store.Rated{Given: "\x00\x00\x00\x00\x00\x00\x00\x03", RateMs: 4}, Weight: 5},
+		"members, limits":   store.Member{Team: 1, Agent: 2, AssignmentTimes: "\x00\x00\x00\x00\x00\x00\x00\x03", RateMs: 4, Weight: 5},
 		"cursors, slot":     store.Cursor{Team: 1, Agent: 2, Slot: rotation.Slot{N: 3, Of: 4}},
 		"timers, rate":      store.Timer{DueMs: 1, Kind: store.TimerRate, Team: 2, Agent: 3},
 	}
@@ -489,7 +489,7 @@ func TestNewerEntriesAreRejected(t *testing.T) {
 	unknownKind, unknownField, featureLevel := sampleEntry(samples[1]), sampleEntry(samples[1]), sampleEntry(samples[1])
 	unknownKind.Items[0].Kind = 9999
 	unknownField.Items[0].Body = store.Encode(newerAgent{samples[1].(PutAgent), 1})
-	featureLevel.MinSemantics = store.Semantics + 1
+	featureLevel.MinSemantics = store.MaxFeatureLevel + 1
 	format := EncodeEntry(entry)
 	format[0]++
 

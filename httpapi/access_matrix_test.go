@@ -92,7 +92,7 @@ func newAccessFixture(t *testing.T) *accessFixture {
 	t.Helper()
 	c := &accessFixture{t: t, ids: map[string]string{}}
 	c.securedAPI = newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
-		m.state.Semantics, m.state.Settings.RestrictSupervisors = store.Semantics, true
+		m.state.FeatureLevel, m.state.Settings.RestrictSupervisors = store.MaxFeatureLevel, true
 		h, err := New(Options{Cluster: m, Trust: Trust{Keys: newTestKeys(t)}, WebhookAllowed: func(string) bool { return true }})
 		if err != nil {
 			t.Fatal(err)
@@ -291,7 +291,7 @@ func TestAccessMatrix(t *testing.T) {
 					if found := markersIn(request, r, by.hidden); len(found) > 0 {
 						t.Errorf("%s as %s shows %v: %d %.300s", request, by.name, found, r.status, r.body)
 					}
-					if scoped && !rt.RequiredRight().Scopable() && request == plain && r.status != http.StatusForbidden {
+					if scoped && !rt.RequiredRight().IsScopable() && request == plain && r.status != http.StatusForbidden {
 						t.Errorf("%s is cluster-wide, and %s gets %d", request, by.name, r.status)
 					}
 					if !rt.IsWrite() || r.status >= 400 {
@@ -350,7 +350,7 @@ func TestScopedSupervisor(t *testing.T) {
 	c := newAccessFixture(t)
 	clusterWide := []string{"/v1/rules/order", "/v1/criteria", "/v1/changes", "/v1/views/all", "/v1/contacts/"}
 	for _, rt := range routes {
-		if rt.Kind == rest.KindStream || rt.Kind == rest.KindBatch || !rt.RequiredRight().Scopable() {
+		if rt.Kind == rest.KindStream || rt.Kind == rest.KindBatch || !rt.RequiredRight().IsScopable() {
 			continue
 		}
 		for _, request := range c.requestsFor(rt, "a") {

@@ -72,7 +72,7 @@ func (g securedAPI) secretOf(t *testing.T, r testResponse) string {
 	t.Helper()
 	_, rest, _ := strings.Cut(r.body, `"secret":"`)
 	text, _, _ := strings.Cut(rest, `"`)
-	if !secret.Is(text) {
+	if !secret.HasValidFormat(text) {
 		t.Fatalf("no secret in %s", r.body)
 	}
 	return text
@@ -88,17 +88,17 @@ func TestEveryRouteChecksRoles(t *testing.T) {
 		if rt.Path == "/v1/access/stop" {
 			continue // it would let everybody in; TestStopAccess asks it
 		}
-		right := fsm.RowOfRight(fsm.Right(rt.Permission))
+		right := fsm.PermissionInfoOf(fsm.Permission(rt.Permission))
 		for role := range store.RoleCount {
 			requested++
 			r := g.request(role.String(), cmp.Or(nonBlockingMethod(rt), rt.Method), examplePath(rt), rt.ExampleBody)
 			rejection := r.status == http.StatusForbidden && (strings.Contains(r.body, `"detail":"this request needs the permission`) || nonBlockingMethod(rt) != "")
-			if rejection == right.Of(role) || r.status == http.StatusUnauthorized {
+			if rejection == right.IsGrantedTo(role) || r.status == http.StatusUnauthorized {
 				t.Errorf("%s %s as %s: %d %s", rt.Method, rt.Path, role, r.status, r.body)
 			}
 		}
 		r := g.request("", cmp.Or(nonBlockingMethod(rt), rt.Method), examplePath(rt), rt.ExampleBody)
-		if (r.status == http.StatusUnauthorized) == right.OfStrangers() {
+		if (r.status == http.StatusUnauthorized) == right.IsPublic() {
 			t.Errorf("%s %s as a stranger: %d %s", rt.Method, rt.Path, r.status, r.body)
 		}
 		if r.status == http.StatusUnauthorized && r.header.Get("WWW-Authenticate") == "" {
@@ -215,36 +215,36 @@ func TestPermissionsPage(t *testing.T) {
 		b.WriteString(" " + role.String() + " |")
 	}
 	b.WriteString("\n|---|---|" + strings.Repeat(":-:|", int(store.RoleCount)) + "\n")
-	for _, right := range fsm.Rights() {
-		fmt.Fprintf(&b, "| `%s` | %s |", right.Right, right.About)
+	for _, right := range fsm.Permissions() {
+		fmt.Fprintf(&b, "| `%s` | %s |", right.Permission, right.Description)
 		for role := range store.RoleCount {
-			b.WriteString(map[bool]string{true: " yes |", false: " |"}[right.Of(role)])
+			b.WriteString(map[bool]string{true: " yes |", false: " |"}[right.IsGrantedTo(role)])
 		}
 		b.WriteByte('\n')
 	}
 	var open, wide []string
-	for _, right := range fsm.Rights() {
-		if !right.Scopable() {
-			wide = append(wide, "`"+string(right.Right)+"`")
+	for _, right := range fsm.Permissions() {
+		if !right.IsScopable() {
+			wide = append(wide, "`"+string(right.Permission)+"`")
 		}
-		if right.OfStrangers() {
-			open = append(open, "`"+string(right.Right)+"`")
+		if right.IsPublic() {
+			open = append(open, "`"+string(right.Permission)+"`")
 		}
 	}
 	b.WriteString("\nA scoped token never has these cluster-wide permissions: " + strings.Join(wide, ", ") + ".\n")
 	b.WriteString("\nA caller without a token has only " + strings.Join(open, " and ") + ".\n\n## Routes\n\n| Permission | Routes |\n|---|---|\n")
-	for _, right := range fsm.Rights() {
+	for _, right := range fsm.Permissions() {
 		var list []string
 		for _, rt := range routes {
-			if rt.Permission == string(right.Right) {
+			if rt.Permission == string(right.Permission) {
 				list = append(list, "`"+rt.Method+" "+rt.Path+"`")
 			}
 		}
 		slices.Sort(list)
 		if len(list) == 0 {
-			t.Errorf("no route needs the right %s", right.Right)
+			t.Errorf("no route needs the right %s", right.Permission)
 		}
-		fmt.Fprintf(&b, "| `%s` | %s |\n", right.Right, strings.Join(list, ", "))
+		fmt.Fprintf(&b, "| `%s` | %s |\n", right.Permission, strings.Join(list, ", "))
 	}
 	const path = "manual/permissions.md"
 	if *update {

@@ -15,7 +15,7 @@ import (
 // newNormalizingCluster begins a cluster in which all nodes know normal forms.
 func newNormalizingCluster(t *testing.T) (*fakeCluster, func(method, path, body, want string)) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
 	return m, func(method, path, body, want string) {
@@ -122,7 +122,7 @@ func TestLeaderNormalizesOldAddresses(t *testing.T) {
 	if entries := normalizeAllAddresses(t, m); entries != 0 {
 		t.Fatalf("%d entries before all nodes know normal forms", entries)
 	}
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	if entries := normalizeAllAddresses(t, m); entries < 3 {
 		t.Errorf("all at once: %d entries", entries)
 	}

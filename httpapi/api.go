@@ -57,7 +57,7 @@ type Options struct {
 
 	// Rates returns this node's rate limits per token, or per client without a token. It is
 	// called for each request. Nil means no limit.
-	Rates func() ratelimit.Terms
+	Rates func() ratelimit.Rate
 
 	Access AccessOptions
 
@@ -78,11 +78,11 @@ type Options struct {
 // Trust holds a node's identity provider, encryption keys and trusted peers.
 type Trust struct {
 	OpenID     *openid.Provider // single sign-on provider; nil: SSO is off
-	Keys       *keyring.Keys    // decrypt the secrets of external systems; nil: no keys
+	Keys       *keyring.Keyring // decrypt the secrets of external systems; nil: no keys
 	Neighbours Neighbours       // peers that may share the keys; nil: none
 	Authority  Authority        // admits new nodes; nil: this node cannot
 
-	Hosts func() egress.Hosts // the hosts that handlers may call; nil: none
+	Hosts func() egress.Allowlist // the hosts that handlers may call; nil: none
 
 	// AdminHosts reports whether this node calls the public hosts that admins allow. Nil means no.
 	AdminHosts func(*store.State) bool

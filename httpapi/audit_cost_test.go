@@ -15,7 +15,7 @@ import (
 // and without Raft, which cost far more. The two take turns, and the medians count, so that
 // whatever else the machine does is the same for both.
 func BenchmarkAudit(b *testing.B) {
-	log, err := audit.Open(audit.Options{Dir: filepath.Join(b.TempDir(), "audit"), Node: "n1", Rule: func() audit.Rule { return audit.Rule{} }})
+	log, err := audit.Open(audit.Options{Dir: filepath.Join(b.TempDir(), "audit"), Node: "n1", Retention: func() audit.RetentionPolicy { return audit.RetentionPolicy{} }})
 	if err != nil {
 		b.Fatal(err)
 	}

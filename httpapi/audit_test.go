@@ -16,7 +16,7 @@ import (
 // newAuditedAPI is a cluster that controls access, and keeps an audit log.
 func newAuditedAPI(t *testing.T) securedAPI {
 	t.Helper()
-	log, err := audit.Open(audit.Options{Dir: filepath.Join(t.TempDir(), "audit"), Node: "n1", Rule: func() audit.Rule { return audit.Rule{} }})
+	log, err := audit.Open(audit.Options{Dir: filepath.Join(t.TempDir(), "audit"), Node: "n1", Retention: func() audit.RetentionPolicy { return audit.RetentionPolicy{} }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +80,7 @@ func TestAudit(t *testing.T) {
 		got := ""
 		if len(list) > before {
 			e := list[before]
-			actor, _, _ := strings.Cut(strings.Replace(e.Actor, audit.Hashed, "hash ", 1), " ")
+			actor, _, _ := strings.Cut(strings.Replace(e.Actor, audit.HashedPrefix, "hash ", 1), " ")
 			got = strings.Join([]string{e.Outcome, strconv.Itoa(e.Status), e.Code, e.Route, actor, e.Via}, " ")
 			if e.Node != "n1" || e.Address != "192.0.2.1" || e.Index == 0 || e.Method != test.method {
 				t.Errorf("%s %s: %+v", test.method, test.path, e)
@@ -104,7 +104,7 @@ func TestAuditKeys(t *testing.T) {
 	if len(list) != 2 || list[0].Key != "k1" || list[1].Key != "k1" || list[0].Replayed || !list[1].Replayed {
 		t.Fatalf("%+v", list)
 	}
-	if id := list[0].IDs["id"]; !strings.HasPrefix(id, audit.Hashed) || id != list[1].IDs["id"] {
+	if id := list[0].IDs["id"]; !strings.HasPrefix(id, audit.HashedPrefix) || id != list[1].IDs["id"] {
 		t.Errorf("the id is %q", id)
 	}
 	g.request("admin", "PUT", "/v1/agents/ben@example.com", `{"name":"Ben"}`)
@@ -172,8 +172,8 @@ func TestAuditSignIn(t *testing.T) {
 	in.mustRequest("PUT", "/v1/agents/mallory/presence", `{"status":"available"}`)
 	b.signIn("mallory", "plum jam on Sundays")
 	list := g.auditEntries(t, "")[before:]
-	if len(list) != 3 || list[0].Actor != "agent:mallory" || !strings.HasPrefix(list[0].Via, "session:") || list[0].Outcome != audit.Done ||
-		list[1].Via != list[0].Via || list[2].Code != "wrong_password" || list[2].Outcome != audit.Refused {
+	if len(list) != 3 || list[0].Actor != "agent:mallory" || !strings.HasPrefix(list[0].Via, "session:") || list[0].Outcome != audit.OutcomeDone ||
+		list[1].Via != list[0].Via || list[2].Code != "wrong_password" || list[2].Outcome != audit.OutcomeRejected {
 		t.Errorf("%+v", list)
 	}
 	if text := fmt.Sprintf("%+v", list); strings.Contains(text, "plum") || strings.Contains(text, "horse") {

@@ -485,7 +485,7 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 
 // TestBatchRates: each line counts as a call, and the batch goes as fast as the caller may.
 func TestBatchRates(t *testing.T) {
-	book := rest.NewRateLimiter(func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 1, Burst: 10} }, nil)
+	book := rest.NewRateLimiter(func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 1, Burst: 10} }, nil)
 	let := 0
 	for range 100 {
 		if book.BatchLineDelay(t.Context(), rest.Principal{}) == 0 {
@@ -495,7 +495,7 @@ func TestBatchRates(t *testing.T) {
 	if let != 10 {
 		t.Errorf("%d lines are let in at once, want 10", let)
 	}
-	h, err := New(Options{Cluster: newFakeCluster(t), Rates: func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 100, Burst: 1} }})
+	h, err := New(Options{Cluster: newFakeCluster(t), Rates: func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 100, Burst: 1} }})
 	if err != nil {
 		t.Fatal(err)
 	}

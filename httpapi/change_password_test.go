@@ -69,7 +69,7 @@ func TestChangePasswordIsAudited(t *testing.T) {
 	b.changePassword("not this one", annsNewPassword)
 	b.changePassword(annsPassword, annsNewPassword)
 	list := g.auditEntries(t, "")[before:]
-	if len(list) != 2 || list[0].Code != "wrong_password" || list[1].Outcome != audit.Done || list[1].Actor != "agent:mallory" || list[1].Route != "/v1/password/change" {
+	if len(list) != 2 || list[0].Code != "wrong_password" || list[1].Outcome != audit.OutcomeDone || list[1].Actor != "agent:mallory" || list[1].Route != "/v1/password/change" {
 		t.Errorf("%+v", list)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // to set, and raising the limit admits the same message.
 func TestClusterLimits(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	setUpInboxWithTeam(t, m)
 	h := newHandler(t, m)
 	want := func(status int, part, method, path, body string) {

@@ -77,8 +77,8 @@ func TestConnectorTestWithSamples(t *testing.T) {
 			}
 			v := p.View(0)
 			row, _ := v.Connectors.ByID(store.ConnectorID(kind))
-			if v.Conversations.Len() != 0 || v.Contacts.Len() != 0 || row.News.EventMs != 0 {
-				t.Errorf("something is left: %d conversations, %d contacts, %+v", v.Conversations.Len(), v.Contacts.Len(), row.News)
+			if v.Conversations.Len() != 0 || v.Contacts.Len() != 0 || row.Stats.EventMs != 0 {
+				t.Errorf("something is left: %d conversations, %d contacts, %+v", v.Conversations.Len(), v.Contacts.Len(), row.Stats)
 			}
 		})
 	}
@@ -133,7 +133,7 @@ func TestConnectorTestOfLinkOnlyConnector(t *testing.T) {
 func TestConnectorTestWithoutEncryptionKey(t *testing.T) {
 	p := newConnectorFixtureWithTeam(t)
 	p.putConnector(t, "telegram", "")
-	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
+	keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
 		t.Fatal(err)
 	}

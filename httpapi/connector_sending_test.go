@@ -39,7 +39,7 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 	go func() {
 		_ = smtp.NewServer(smtp.BackendFunc(func(*smtp.Conn) (smtp.Session, error) { return sessionWithoutAuth{}, nil })).Serve(listener)
 	}()
-	hosts, err := egress.ParseHosts([]string{listener.Addr().String(), tokens.Listener.Addr().String()})
+	hosts, err := egress.ParseAllowlist([]string{listener.Addr().String(), tokens.Listener.Addr().String()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 		"console":"https://rondo.example.com","auth":"refresh_token","client_id":"app","token_url":%q},
 		"secrets":{"client_secret":"hush-0123456789abcdef","refresh_token":"first-0123456789abcdef"}}`, listener.Addr(), tokens.URL))
 	a := &rest.API{Cluster: p.fakeCluster}
-	a.Keys, integrations.StateOf(a).Egress = p.keys, integrations.NewEgressClient(func() egress.Hosts { return hosts })
+	a.Keys, integrations.StateOf(a).Egress = p.keys, integrations.NewEgressClient(func() egress.Allowlist { return hosts })
 	integrations.StateOf(a).Egress.SmtpTLS = &tls.Config{RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
 	integrations.StateOf(a).Egress.SmtpTLS.RootCAs.AddCert(donor.Certificate())
 	for _, want := range []string{"first-0123456789abcdef+", "first-0123456789abcdef++"} {

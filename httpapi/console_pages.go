@@ -31,7 +31,7 @@ func serveConsole(a *rest.API, w http.ResponseWriter, r *http.Request) bool {
 		return false
 	}
 	header := w.Header()
-	header.Set("Content-Type", file.Type)
+	header.Set("Content-Type", file.ContentType)
 	header.Set("X-Content-Type-Options", "nosniff")
 	header.Set("Referrer-Policy", "no-referrer")
 	if name == "index.html" {
@@ -39,11 +39,11 @@ func serveConsole(a *rest.API, w http.ResponseWriter, r *http.Request) bool {
 		return true
 	}
 	header.Set("Cache-Control", "no-cache") // revalidate on every use
-	header.Set("ETag", `"`+file.Tag+`"`)
+	header.Set("ETag", `"`+file.ETag+`"`)
 	header.Set("Vary", "Accept-Encoding")
-	text := file.Text
+	text := file.Content
 	switch {
-	case strings.Contains(r.Header.Get("If-None-Match"), file.Tag):
+	case strings.Contains(r.Header.Get("If-None-Match"), file.ETag):
 		w.WriteHeader(http.StatusNotModified)
 		return true
 	case strings.Contains(r.Header.Get("Accept-Encoding"), "gzip"):
@@ -82,6 +82,6 @@ func serveConsolePage(a *rest.API, w http.ResponseWriter, r *http.Request, file 
 	header.Set("Vary", "Accept")
 	header.Set("X-Frame-Options", "DENY")
 	header.Set("Content-Security-Policy", strings.TrimSpace(consolePolicy+" "+others))
-	page := bytes.ReplaceAll(file.Text, []byte(`="/`), []byte(`="`+cmp.Or(rest.PathPrefix(r), ".")+"/"))
+	page := bytes.ReplaceAll(file.Content, []byte(`="/`), []byte(`="`+cmp.Or(rest.PathPrefix(r), ".")+"/"))
 	_, _ = w.Write(bytes.Replace(page, []byte("{{nodes}}"), []byte(html.EscapeString(others)), 1))
 }

@@ -30,7 +30,7 @@ func newConsoleHandler(t *testing.T) http.Handler {
 	t.Helper()
 	m := newFakeCluster(t)
 	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Version: "test", Semantics: 1},
-		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "rondo-announce-n2"}))
+		"system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "rondo-announce-n2"}))
 	h, err := New(Options{Cluster: m})
 	if err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func TestConsoleFiles(t *testing.T) {
 	for name, media := range map[string]string{"console.js": "text/javascript; charset=utf-8", "console.css": "text/css; charset=utf-8", "icon.svg": "image/svg+xml"} {
 		got := recordRequest(h, "GET", rest.ConsoleFiles+name, "Accept-Encoding", "gzip")
 		file, _ := console.Get(name)
-		if got.Code != http.StatusOK || got.Header().Get("Content-Type") != media || got.Header().Get("Content-Encoding") != "gzip" || got.Body.Len() >= len(file.Text) {
+		if got.Code != http.StatusOK || got.Header().Get("Content-Type") != media || got.Header().Get("Content-Encoding") != "gzip" || got.Body.Len() >= len(file.Content) {
 			t.Errorf("%s: %d %v", name, got.Code, got.Header())
 		}
 		if again := recordRequest(h, "GET", rest.ConsoleFiles+name, "If-None-Match", got.Header().Get("ETag")); again.Code != http.StatusNotModified {

@@ -22,7 +22,7 @@ var erasedValues = []string{"Zyxwvut", "+15550987654", "zyx@secret.example", "fr
 // addresses, tags, fields, nor the attributes, tags, notes and reasons of its conversations.
 func TestNothingOfAnErasedContactIsShown(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
 	ok := func(method, path, body string) {
@@ -117,7 +117,7 @@ func collectAllResponses(t *testing.T, h http.Handler, m *fakeCluster) string {
 			}
 		}
 	}
-	last := v.Records.Newest()
+	last := v.Records.NewestRecordID()
 	w := openStream(t, startEventServer(t, m, EventOptions{}).URL+"/v1/events?after=3.1")
 	w.readUntil(last.String())
 	w.cancel()

@@ -27,18 +27,18 @@ const deliverySecret = "right-secret"
 type connectorFixture struct {
 	*fakeCluster
 	http.Handler
-	keys *keyring.Keys
+	keys *keyring.Keyring
 }
 
 func newConnectorFixture(t *testing.T) connectorFixture {
 	t.Helper()
 	m := newFakeCluster(t)
 	m.nowMs = time.Now().UnixMilli()
-	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
+	keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := keys.Add(keyring.New()); err != nil {
+	if _, err := keys.Add(keyring.GenerateKey()); err != nil {
 		t.Fatal(err)
 	}
 	h, err := New(Options{Cluster: m, Version: "test", Trust: Trust{Keys: keys}})
@@ -69,7 +69,7 @@ var deliverySettings = map[string]string{
 func (p connectorFixture) putConnector(t *testing.T, kind, more string) {
 	t.Helper()
 	var secrets []string
-	channel, err := ingest.Channel(kind, func(name string) string {
+	channel, err := ingest.NewChannel(kind, func(name string) string {
 		if name == ingest.MappingSetting {
 			return `{"where":{"id":"/id","phone":"/from"}}`
 		}
@@ -143,8 +143,8 @@ func TestEachProviderOpensOneConversation(t *testing.T) {
 				t.Fatalf("%d conversations, want 1", n)
 			}
 			for row := range v.Conversations.All() {
-				if row.Talk.Unread != 1 && kind != "whatsapp" {
-					t.Errorf("%d messages are unread, want 1", row.Talk.Unread)
+				if row.Messages.Unread != 1 && kind != "whatsapp" {
+					t.Errorf("%d messages are unread, want 1", row.Messages.Unread)
 				}
 			}
 			bad := doRequest(p, "POST", "/v1/connectors/"+kind+"/deliveries", body, "Authorization", "Bearer wrong")
@@ -234,8 +234,8 @@ func TestNoLeader(t *testing.T) {
 	p.wantDeliveryStatus(t, "whatsapp", body, 503)
 	p.wantDeliveryStatus(t, "whatsapp", body, 200)
 	for row := range p.View(0).Conversations.All() {
-		if row.Talk.Unread != 1 {
-			t.Errorf("%d messages, want 1", row.Talk.Unread)
+		if row.Messages.Unread != 1 {
+			t.Errorf("%d messages, want 1", row.Messages.Unread)
 		}
 	}
 }
@@ -309,8 +309,8 @@ func TestHelpDeskLinksChannelConversation(t *testing.T) {
 		t.Fatalf("%d conversations, want 1", n)
 	}
 	for row := range v.Conversations.All() {
-		if row.Talk.OutboundMs == 0 || row.Talk.Unread != 0 || len(row.Attributes) != 1 || !strings.HasPrefix(row.Attributes[0].Value, "https://desk.example.com/") {
-			t.Errorf("the answer or the address is missing: %+v %v", row.Talk, row.Attributes)
+		if row.Messages.OutboundMs == 0 || row.Messages.Unread != 0 || len(row.Attributes) != 1 || !strings.HasPrefix(row.Attributes[0].Value, "https://desk.example.com/") {
+			t.Errorf("the answer or the address is missing: %+v %v", row.Messages, row.Attributes)
 		}
 	}
 }
@@ -333,7 +333,7 @@ func TestDeliveriesInAnyOrder(t *testing.T) {
 	p.wantDeliveryStatus(t, "whatsapp", deliverySample(t, "whatsapp-batch.json"), 200)
 	v, total := p.View(0), uint32(0)
 	for row := range v.Conversations.All() {
-		total += row.Talk.Unread
+		total += row.Messages.Unread
 	}
 	// The batch has two customers and an answer to a third.
 	if n := v.Conversations.Len(); n != customers+3 || total != messages+2 {

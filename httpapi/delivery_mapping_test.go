@@ -14,7 +14,7 @@ import (
 func newTicketFixture(t *testing.T) connectorFixture {
 	t.Helper()
 	p := newConnectorFixture(t)
-	p.state.Semantics = store.Semantics
+	p.state.FeatureLevel = store.MaxFeatureLevel
 	return p
 }
 
@@ -121,7 +121,7 @@ func TestMappingWithScopedToken(t *testing.T) {
 
 func TestConnectorTestReportsDeletedInbox(t *testing.T) {
 	p := newConnectorFixtureWithTeam(t)
-	p.state.Semantics = store.Semantics
+	p.state.FeatureLevel = store.MaxFeatureLevel
 	p.mustPut(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
 	p.putConnector(t, "chatwoot", "")
 	p.mapInboxes("chatwoot", "1, 2=sales")

@@ -58,9 +58,9 @@ func newFixtureWithRelayTarget(t *testing.T) (connectorFixture, *relayTarget) {
 	server := httptest.NewServer(other)
 	t.Cleanup(server.Close)
 	other.url = server.URL
-	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
+	hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(server.URL, "http://")})
 	if err == nil {
-		p.Handler, err = New(Options{Cluster: p.fakeCluster, Version: "test", WebhookAllowed: hosts.Allow, Trust: Trust{Keys: p.keys, Hosts: func() egress.Hosts { return hosts }}})
+		p.Handler, err = New(Options{Cluster: p.fakeCluster, Version: "test", WebhookAllowed: hosts.Allows, Trust: Trust{Keys: p.keys, Hosts: func() egress.Allowlist { return hosts }}})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -126,7 +126,7 @@ func TestFailingRelayMakesTheProviderRetry(t *testing.T) {
 	}
 	p.wantDeliveryStatus(t, "telegram", body, 200)
 	p.wantDeliveryStatus(t, "telegram", body, 200)
-	if rows := slices.Collect(p.View(0).Conversations.All()); len(rows) != 1 || rows[0].Talk.Unread != 1 {
+	if rows := slices.Collect(p.View(0).Conversations.All()); len(rows) != 1 || rows[0].Messages.Unread != 1 {
 		t.Errorf("after the retries there are %+v", rows)
 	}
 
@@ -183,7 +183,7 @@ func TestDeliveriesCarryTheReplyAddress(t *testing.T) {
 		{"telegram", `{"message":{"message_id":1,"text":"Hi","from":{"id":7},"chat":{"id":-9}}}`, store.ReplyAddress{To: "-9"}},
 	} {
 		p := newConnectorFixtureWithTeam(t)
-		p.state.Semantics = store.Semantics
+		p.state.FeatureLevel = store.MaxFeatureLevel
 		p.putConnector(t, c.kind, "")
 		patchConnector(t, p, c.kind, `{"settings":{"assignment_message":"on"}}`)
 		p.wantDeliveryStatus(t, c.kind, c.body, 200)

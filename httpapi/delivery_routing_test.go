@@ -61,7 +61,7 @@ func TestSignedAddress(t *testing.T) {
 // comes again.
 func TestNodeWithoutKey(t *testing.T) {
 	p := newConnectorFixture(t)
-	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
+	keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -79,13 +79,13 @@ func (p connectorFixture) customerMessageIDs(t *testing.T, kind string, bodies [
 		t.Fatal(err)
 	}
 	for _, body := range bodies {
-		events, err := channel.Read(connectors.Delivery{Method: http.MethodPost, Header: http.Header{"X-Zendesk-Webhook-Invocation-Id": {"1"}}, Body: []byte(body)})
+		events, err := channel.ParseEvents(connectors.Delivery{Method: http.MethodPost, Header: http.Header{"X-Zendesk-Webhook-Invocation-Id": {"1"}}, Body: []byte(body)})
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, e := range events {
 			if e.Kind == connectors.Message && !e.Automatic && e.ID != "" && len(e.Addresses(kind)) > 0 {
-				ids = append(ids, e.Key(kind))
+				ids = append(ids, e.DeduplicationKey(kind))
 			}
 		}
 	}

@@ -168,9 +168,9 @@ func (s *eventScenario) expandPlaceholders(line string) string {
 		parts := scenarioPlaceholder.FindStringSubmatch(placeholder)
 		switch source, field := parts[1], parts[2]; {
 		case source == "level" && field == "newest":
-			return fmt.Sprint(store.Semantics)
+			return fmt.Sprint(store.MaxFeatureLevel)
 		case source == "level" && field == "previous":
-			return fmt.Sprint(store.Semantics - 1)
+			return fmt.Sprint(store.MaxFeatureLevel - 1)
 		case source == "secret" && field == "latest":
 			return fmt.Sprintf("[%d]", s.secrets)
 		default:
@@ -213,7 +213,7 @@ func (s *eventScenario) applyCommand(line string) {
 	}
 	s.fillNodeFields(pointer)
 	command := reflect.ValueOf(pointer).Elem().Interface().(fsm.Command)
-	key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(s.machine.state.Index)}
+	key := store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(s.machine.state.Index)}
 	if out := s.machine.apply(fsm.NewItem(command, actor, via, key))[0]; out.Rejection != nil {
 		s.errorf("%s is rejected: %+v", name, *out.Rejection)
 	}
@@ -233,10 +233,10 @@ func (s *eventScenario) fillNodeFields(pointer any) {
 			s.errorf("%v", err)
 		}
 	case *fsm.PutWebhook:
-		c.Given = store.Sealed("sealed")
+		c.Given = store.EncryptedSecret("sealed")
 	case *fsm.ReportDeliveries:
 		row, _ := state.Webhooks.ByID("crm")
-		c.Term, c.Webhooks = state.Term, []fsm.DeliveryReport{{Webhook: row.Handle, Era: row.Era, Off: store.OffSinceGone}}
+		c.Term, c.Webhooks = state.Term, []fsm.DeliveryReport{{Webhook: row.Handle, Era: row.Epoch, Off: store.OffSinceGone}}
 	case *fsm.OpenConversation:
 		if c.ID == "" {
 			c.MintedID = conversation

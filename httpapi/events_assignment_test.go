@@ -17,7 +17,7 @@ import (
 func newIntegrationFixture(t *testing.T) securedAPI {
 	t.Helper()
 	g := newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
-		m.state.Semantics = store.Semantics
+		m.state.FeatureLevel = store.MaxFeatureLevel
 		h, err := New(Options{Cluster: m, Trust: Trust{Keys: newTestKeys(t), AdminHosts: func(*store.State) bool { return true }}})
 		if err != nil {
 			t.Fatal(err)
@@ -112,7 +112,7 @@ func TestTeamFilterFollowsATransferOut(t *testing.T) {
 		from, _ := events.ParsePosition(after)
 		wanted := 0
 		for rec := range v.Records.From(events.NextRecordID(from)) {
-			if row.Wants(&rec) {
+			if row.SubscribesTo(&rec) {
 				wanted++
 			}
 		}

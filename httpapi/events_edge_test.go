@@ -120,7 +120,7 @@ func expireOldestRecords(t *testing.T, m *fakeCluster) (id string) {
 	m.mu.Lock()
 	m.state.Settings.RecordBytes = 1
 	m.mu.Unlock()
-	for i := 0; m.View(0).Forgotten.Segments == 0; i++ {
+	for i := 0; m.View(0).Deleted.Segments == 0; i++ {
 		id = fmt.Sprintf("many-%d", i)
 		m.mustApply(t, openCommand(id))
 		m.mustApply(t, fsm.CloseConversation{Conversation: store.ConversationID(id)})
@@ -158,7 +158,7 @@ func TestEventsReachManyStreams(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for rec := range now.Records.From(events.NextRecordID(before.Records.Newest())) {
+		for rec := range now.Records.From(events.NextRecordID(before.Records.NewestRecordID())) {
 			if f.Accepts(rec) {
 				want[i] = append(want[i], rec.ID.String())
 			}

@@ -47,6 +47,6 @@ func TestArchivedRevisionIsServed(t *testing.T) {
 
 func atNewestLevel(t *testing.T, m *fakeCluster) http.Handler {
 	t.Helper()
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	return newHandler(t, m)
 }

@@ -27,7 +27,7 @@ import (
 // eventTimeout bounds every wait of these tests.
 const eventTimeout = time.Minute
 
-// An sseMessage is one message of a stream as a browser would take it.
+// A sseMessage is one message of a stream as a browser would take it.
 type sseMessage struct {
 	id, event, data string
 	comment         string
@@ -139,7 +139,7 @@ func (m *fakeCluster) mustApply(t testing.TB, commands ...fsm.Command) {
 	defer m.mu.Unlock()
 	var items []fsm.Item
 	for i, c := range commands {
-		items = append(items, fsm.NewItem(c, "agent:mallory", render.ViaAsserted, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(m.state.Index, i)}))
+		items = append(items, fsm.NewItem(c, "agent:mallory", render.ViaAsserted, store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(m.state.Index, i)}))
 	}
 	for _, out := range m.apply(items...) {
 		if out.Rejection != nil {
@@ -151,7 +151,7 @@ func (m *fakeCluster) mustApply(t testing.TB, commands ...fsm.Command) {
 func (m *fakeCluster) newestEventID() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.state.Records.Newest().String()
+	return m.state.Records.NewestRecordID().String()
 }
 
 // setUpInboxWithTeam is an inbox with a team of two.
@@ -259,7 +259,7 @@ func newReplicaSet(t *testing.T, random *rand.Rand) *replicaSet {
 	t.Helper()
 	f := &replicaSet{source: &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: 1}}
 	f.source.note = func(e fsm.Entry) { f.log = append(f.log, e) }
-	f.source.mustApply(t, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
+	f.source.mustApply(t, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"})
 	setUpInboxWithTeam(t, f.source)
 	for i := range 300 {
 		commands := []fsm.Command{openCommand(fmt.Sprintf("c%d", i))}

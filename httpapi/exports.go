@@ -176,17 +176,17 @@ type (
 )
 
 // CalendarAddress decrypts the URL of an agent's calendar.
-func CalendarAddress(keys *keyring.Keys, agent store.Agent) (string, error) {
+func CalendarAddress(keys *keyring.Keyring, agent store.Agent) (string, error) {
 	return integrations.CalendarAddress(keys, agent)
 }
 
 // ConnectorSecret decrypts the value of a connector's secret that is valid at nowMs.
-func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string, nowMs int64) (string, error) {
+func ConnectorSecret(keys *keyring.Keyring, connector store.Connector, name string, nowMs int64) (string, error) {
 	return integrations.ConnectorSecret(keys, connector, name, nowMs)
 }
 
 // ConnectorVault returns the store for connectors' rotated refresh tokens.
-func ConnectorVault(keys *keyring.Keys, cluster leaderloop.Proposer) *oauth.Vault {
+func ConnectorVault(keys *keyring.Keyring, cluster leaderloop.Proposer) *oauth.RefreshTokenVault {
 	return integrations.ConnectorVault(keys, cluster)
 }
 
@@ -212,6 +212,6 @@ func RenderSample(view *store.State, row store.Webhook, id string, nowMs int64) 
 }
 
 // SendingNetwork returns the network for the leader's messages and for test messages.
-func SendingNetwork(keys *keyring.Keys, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Hosts) outbound.Network {
+func SendingNetwork(keys *keyring.Keyring, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Allowlist) outbound.Transport {
 	return integrations.SendingNetwork(keys, cluster, client, hosts)
 }

@@ -24,7 +24,7 @@ type extenderFixture struct {
 func newExtenderFixture(t *testing.T) *extenderFixture {
 	m := newFakeCluster(t)
 	put := fsm.PutSchedule{ID: "office", Name: "Office", Zone: "Europe/Berlin", Weekly: []fsm.WeeklyHours{{Days: []string{"mon", "sat"}, From: "09:00", To: "17:00"}}}
-	m.apply(fsm.NewItem(put, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "put"}))
+	m.apply(fsm.NewItem(put, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "put"}))
 	return &extenderFixture{m, t, jobs.NewScheduleExtender(jobs.Options{Cluster: m})}
 }
 
@@ -44,7 +44,7 @@ func (k *extenderFixture) runUntilIdle() {
 }
 
 func (k *extenderFixture) horizonLength() time.Duration {
-	return time.Duration(k.row().Ahead.UntilMs-k.View(0).NowMs) * time.Millisecond
+	return time.Duration(k.row().Horizon.UntilMs-k.View(0).NowMs) * time.Millisecond
 }
 
 const wholeHorizon = horizon.LengthMs * time.Millisecond
@@ -53,8 +53,8 @@ func TestExtenderExtendsDaily(t *testing.T) {
 	k := newExtenderFixture(t)
 	k.runUntilIdle()
 	row := k.row()
-	if row.Ahead.Zones != hours.Version || k.horizonLength() < wholeHorizon-time.Second || len(row.Ahead.Flips) < 18 || !row.Open(k.View(0).NowMs) {
-		t.Fatalf("topped up to %v ahead, with zones %q and %d turns", k.horizonLength(), row.Ahead.Zones, len(row.Ahead.Flips))
+	if row.Horizon.Zones != hours.Version || k.horizonLength() < wholeHorizon-time.Second || len(row.Horizon.Transitions) < 18 || !row.IsOpenAt(k.View(0).NowMs) {
+		t.Fatalf("topped up to %v ahead, with zones %q and %d turns", k.horizonLength(), row.Horizon.Zones, len(row.Horizon.Transitions))
 	}
 	before := k.View(0).Index
 	k.runUntilIdle()
@@ -84,7 +84,7 @@ func TestExtenderAfterAFailover(t *testing.T) {
 		t.Fatal("what failed was not proposed again")
 	}
 	k.nowMs += (40 * 24 * time.Hour).Milliseconds()
-	k.apply(fsm.NewItem(fsm.BeginTerm{Node: "n2", Term: 2, Semantics: store.Semantics, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "term"}))
+	k.apply(fsm.NewItem(fsm.BeginTerm{Node: "n2", Term: 2, Semantics: store.MaxFeatureLevel, ClusterID: "test"}, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "term"}))
 	k.runUntilIdle()
 	if k.horizonLength() < wholeHorizon-time.Minute {
 		t.Errorf("%v ahead are known after the first look of a new leader", k.horizonLength())
@@ -99,7 +99,7 @@ func TestTwoExtendersWriteOnce(t *testing.T) {
 	first := k.row()
 	view = view.Clone()
 	jobs.NewScheduleExtender(jobs.Options{Cluster: k.fakeCluster}).ExtendDue(context.Background(), view)
-	if second := k.row(); !reflect.DeepEqual(first.Ahead, second.Ahead) {
-		t.Errorf("it was written twice: %d, then %d", first.Ahead.UntilMs, second.Ahead.UntilMs)
+	if second := k.row(); !reflect.DeepEqual(first.Horizon, second.Horizon) {
+		t.Errorf("it was written twice: %d, then %d", first.Horizon.UntilMs, second.Horizon.UntilMs)
 	}
 }

@@ -48,10 +48,10 @@ type fakeCluster struct {
 func newFakeCluster(t testing.TB) *fakeCluster {
 	t.Helper()
 	m := &fakeCluster{state: store.NewState(), changed: make(chan struct{}), nowMs: time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli()}
-	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}
-	m.apply(fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "begin"}))
+	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"}
+	m.apply(fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "begin"}))
 	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Version: "test", Semantics: 1},
-		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "announce"}))
+		"system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "announce"}))
 	return m
 }
 
@@ -70,7 +70,7 @@ func (m *fakeCluster) apply(items ...fsm.Item) []store.Outcome {
 
 func (m *fakeCluster) applyNow(items ...fsm.Item) []store.Outcome {
 	for i := range items {
-		items[i].NotAfterMs = m.nowMs + store.MintedKeyLifeMs
+		items[i].NotAfterMs = m.nowMs + store.GeneratedKeyLifetimeMs
 	}
 	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: m.nowMs, Items: items}))
 	if err != nil {
@@ -266,7 +266,7 @@ func (m *fakeCluster) Changed() <-chan struct{} {
 func (m *fakeCluster) Nodes(context.Context) ([]NodeStatus, error) { return m.nodes, nil }
 func (m *fakeCluster) Health() []Check                             { return m.checks }
 func (m *fakeCluster) Alive() error                                { return m.dead }
-func (m *fakeCluster) Upgrade() Upgrade                            { return UpgradeOf(true, store.Semantics, "", 0) }
+func (m *fakeCluster) Upgrade() Upgrade                            { return UpgradeOf(true, store.MaxFeatureLevel, "", 0) }
 
 // unavailableError is an Unavailable.
 type unavailableError struct {
@@ -289,9 +289,9 @@ func newHandler(t testing.TB, m *fakeCluster) http.Handler {
 }
 
 // newTestKeys is what secrets are encrypted with in tests.
-func newTestKeys(t testing.TB) *keyring.Keys {
+func newTestKeys(t testing.TB) *keyring.Keyring {
 	t.Helper()
-	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
+	keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))
 	if err == nil {
 		_, err = keys.Add(keyring.Prefix + strings.Repeat("a", 52)) // always the same, so that its name in the contract is
 	}

@@ -17,7 +17,7 @@ type startingNode struct{ *fakeCluster }
 func (n startingNode) reachLeader() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.age, n.state.Semantics = 0, store.Semantics
+	n.age, n.state.FeatureLevel = 0, store.MaxFeatureLevel
 }
 
 func (n startingNode) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {

@@ -12,7 +12,7 @@ import (
 // The whole history of an idle cluster expires, and every reader says so.
 func TestExpiredHistory(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
 	doRequest(h, "POST", "/v1/conversations", `{"id":"e1","inbox":"i","contact":"p"}`)
@@ -38,7 +38,7 @@ func TestExpiredHistory(t *testing.T) {
 	if reset := events.ResetTooOld(v, store.RecordID{Index: opening.ID.Index - 1}); reset == nil {
 		t.Error("a stream resumes at an expired event")
 	}
-	if reset := events.ResetTooOld(v, v.Records.Newest()); reset != nil {
+	if reset := events.ResetTooOld(v, v.Records.NewestRecordID()); reset != nil {
 		t.Errorf("a stream that has missed nothing is reset: %+v", reset)
 	}
 }

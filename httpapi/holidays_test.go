@@ -46,7 +46,7 @@ func eventText(uid, date, name string) string {
 // wrote and what other files brought stays.
 func TestHolidayReimport(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	if r := doRequest(newHandler(t, m), "PUT", "/v1/schedules/office", `{"name":"Office","zone":"UTC","exceptions":[{"date":"2027-01-02","closed":true,"name":"ours"},{"date":"2027-05-01","from":"09:00","to":"12:00"}]}`); r.status != 201 {
 		t.Fatal(r.body)
 	}

@@ -10,9 +10,9 @@ import (
 )
 
 func TestLeadTemplatesFitTheFeatureLevel(t *testing.T) {
-	for level, keepsOpen := range map[uint32]bool{7: false, store.Semantics: true} {
+	for level, keepsOpen := range map[uint32]bool{7: false, store.MaxFeatureLevel: true} {
 		m := newFakeCluster(t)
-		m.state.Semantics = level
+		m.state.FeatureLevel = level
 		h := newHandler(t, m)
 		for _, template := range []string{"form-leads?team=t&form=demo", "qualified-leads?team=t"} {
 			if r := doRequest(h, "GET", "/v1/rules/templates/"+template, ""); r.status != 200 || strings.Contains(r.body, `"keep_open":true`) != keepsOpen {
@@ -24,7 +24,7 @@ func TestLeadTemplatesFitTheFeatureLevel(t *testing.T) {
 
 func TestSpeedToLead(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
 	lead := func(contact string, keepOpen bool) string {

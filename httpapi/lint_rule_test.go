@@ -22,13 +22,13 @@ import (
 func newLintCluster(t *testing.T) *fakeCluster {
 	t.Helper()
 	m := newFakeCluster(t)
-	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty"}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "team"}))
-	m.apply(fsm.NewItem(fsm.PutAgent{ID: "ana", Name: "Ana", SortKey: cbor.ByteString(collation.Key("Ana")), Collation: collation.Version}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "agent"}))
+	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty"}, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "team"}))
+	m.apply(fsm.NewItem(fsm.PutAgent{ID: "ana", Name: "Ana", SortKey: cbor.ByteString(collation.Key("Ana")), Collation: collation.Version}, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "agent"}))
 	draft := store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{
 		{Assign: &store.AssignStep{Team: "empty"}}, {Webhook: &store.WebhookStep{URL: "https://crm.example/"}}}}
 	live := store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Assign: &store.AssignStep{Agent: "ana"}}}}
-	m.state.Rules.Put(store.Rule{Handle: 900, ID: "r", Place: 2, State: store.RulePublished, Draft: draft, Live: &live, Edition: 7, Revision: 8})
-	m.state.Rules.Put(store.Rule{Handle: 901, ID: "d", Place: 1, Draft: live, Revision: 9})
+	m.state.Rules.Put(store.Rule{Handle: 900, ID: "r", Position: 2, State: store.RulePublished, Draft: draft, Live: &live, Version: 7, Revision: 8})
+	m.state.Rules.Put(store.Rule{Handle: 901, ID: "d", Position: 1, Draft: live, Revision: 9})
 	return m
 }
 
@@ -70,7 +70,7 @@ func TestLintRoute(t *testing.T) {
 func TestLintBeforePublishing(t *testing.T) {
 	m := newLintCluster(t)
 	a := &rest.API{Cluster: m, Timeout: DefaultTimeout}
-	c := &rest.Request{Ctx: t.Context(), Route: &rest.Route{Kind: rest.KindWrite}, Key: store.IdempotencyKey{Source: store.KeyMinted, Text: "publish"}}
+	c := &rest.Request{Ctx: t.Context(), Route: &rest.Route{Kind: rest.KindWrite}, Key: store.IdempotencyKey{Source: store.KeyGenerated, Text: "publish"}}
 	var p *rest.Problem
 	if _, err := rules.LintDraft(a, c, fsm.PublishRule{ID: "r"}); !errors.As(err, &p) || p.Body.Status != http.StatusUnprocessableEntity || p.Body.Code != rules.CodeLint ||
 		len(p.Body.Errors) != 1 || *p.Body.Errors[0].Pointer != "/steps/0/assign/team" || p.Body.Errors[0].Code != string(rulelint.TeamEmpty) {
@@ -82,11 +82,11 @@ func TestLintBeforePublishing(t *testing.T) {
 	if warnings, err := rules.LintDraft(a, c, fsm.PublishRule{ID: "nothing"}); err != nil || warnings != nil {
 		t.Errorf("nothing: %+v, %v", warnings, err)
 	}
-	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty", Members: []fsm.TeamMember{{Agent: "ana"}}}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}))
+	m.apply(fsm.NewItem(fsm.PutTeam{ID: "empty", Name: "Empty", Members: []fsm.TeamMember{{Agent: "ana"}}}, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "again"}))
 	if warnings, err := rules.LintDraft(a, c, fsm.PublishRule{ID: "r"}); err != nil || len(warnings) != 1 || !strings.HasPrefix(warnings[0].Detail, "steps/1/webhook/url: ") {
 		t.Errorf("warned of %+v, %v", warnings, err)
 	}
-	known := &rest.Request{Ctx: t.Context(), Route: &rest.Route{Kind: rest.KindWrite}, Key: store.IdempotencyKey{Source: store.KeyMinted, Text: "again"}}
+	known := &rest.Request{Ctx: t.Context(), Route: &rest.Route{Kind: rest.KindWrite}, Key: store.IdempotencyKey{Source: store.KeyGenerated, Text: "again"}}
 	if warnings, err := rules.LintDraft(a, known, fsm.PublishRule{ID: "r"}); err != nil || warnings != nil {
 		t.Errorf("a known key was judged again: %+v, %v", warnings, err)
 	}

@@ -76,7 +76,7 @@ func TestLintSchedule(t *testing.T) {
 	if !slices.Equal(s.Hours, []rulelint.Span{s.Open}) {
 		t.Errorf("open %v, not always", s.Hours)
 	}
-	zone, err := hours.Load("Europe/Berlin")
+	zone, err := hours.LoadZone("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +97,7 @@ func TestLintSchedule(t *testing.T) {
 	}
 
 	row, _ := v.Schedules.ByID("office")
-	row.Ahead.UntilMs = v.NowMs + rules.LintHorizonMs - 1
+	row.Horizon.UntilMs = v.NowMs + rules.LintHorizonMs - 1
 	if s := rules.LintSchedule(v, row); s.Open != (rulelint.Span{}) || len(s.Hours) != 0 || len(s.Shifts[0].Hours) != 0 {
 		t.Errorf("of what is not known it is told %+v", s)
 	}

@@ -75,7 +75,7 @@ func TestGroupedCounts(t *testing.T) {
 
 func TestListsByDeadline(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
 	send := func(method, path, body string) {

@@ -29,7 +29,7 @@ func exampleAPI(tempDir string) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	keys, err := keyring.Read(filepath.Join(dir, "secrets.key"))
+	keys, err := keyring.Load(filepath.Join(dir, "secrets.key"))
 	if err != nil {
 		return nil, err
 	}
@@ -38,10 +38,10 @@ func exampleAPI(tempDir string) (http.Handler, error) {
 	}
 	c := &exampleCluster{exampleViewer{store.NewState()}, time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC).UnixMilli(), nil}
 	item := func(key string, command fsm.Command) fsm.Item {
-		return fsm.NewItem(command, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: key})
+		return fsm.NewItem(command, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: key})
 	}
 	for _, it := range []fsm.Item{
-		item("begin", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}),
+		item("begin", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"}),
 		item("announce", fsm.AnnounceNode{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Version: "test", Semantics: 1}),
 	} {
 		if _, err := c.apply(it); err != nil {
@@ -69,7 +69,7 @@ func (c *exampleCluster) apply(items ...fsm.Item) ([]store.Outcome, error) {
 		c.nowMs += 10
 	}
 	for i := range items {
-		items[i].NotAfterMs = c.nowMs + store.MintedKeyLifeMs
+		items[i].NotAfterMs = c.nowMs + store.GeneratedKeyLifetimeMs
 	}
 	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: c.nowMs, Items: items}))
 	if err != nil {
@@ -108,7 +108,7 @@ func (*exampleCluster) Changed() <-chan struct{}                      { return n
 func (*exampleCluster) Age() time.Duration                            { return 0 }
 func (*exampleCluster) Health() []Check                               { return nil }
 func (*exampleCluster) Alive() error                                  { return nil }
-func (*exampleCluster) Upgrade() Upgrade                              { return UpgradeOf(true, store.Semantics, "", 0) }
+func (*exampleCluster) Upgrade() Upgrade                              { return UpgradeOf(true, store.MaxFeatureLevel, "", 0) }
 
 type exampleViewer struct{ state *store.State }
 

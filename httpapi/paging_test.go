@@ -52,7 +52,7 @@ func applyCommands(m *fakeCluster, n int, command func(int) fsm.Command) {
 	for done := 0; done < n; {
 		var items []fsm.Item
 		for range min(n-done, fsm.MaxEntryItems) {
-			items = append(items, fsm.NewItem(command(done), "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprintf("%d-%d", m.state.Index, done)}))
+			items = append(items, fsm.NewItem(command(done), "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprintf("%d-%d", m.state.Index, done)}))
 			done++
 		}
 		m.apply(items...)
@@ -173,7 +173,7 @@ func BenchmarkApply(b *testing.B) {
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
 		m.apply(fsm.NewItem(fsm.OpenConversation{ID: store.ConversationID(fmt.Sprintf("c%d", i)), Inbox: "i", Contact: "p", Direction: "inbound"},
-			"system:anonymous", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(i)}))
+			"system:anonymous", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(i)}))
 		m.View(0)
 	}
 }

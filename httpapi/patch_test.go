@@ -36,7 +36,7 @@ func (r *concurrentWriter) Propose(ctx context.Context, it fsm.Item) (store.Outc
 		r.fakeCluster.mu.Lock()
 		row, _ := r.fakeCluster.state.Agents.ByID("a")
 		r.fakeCluster.apply(fsm.NewItem(fsm.PutAgent{ID: "a", Name: row.Name, SortKey: row.SortKey, Collation: r.fakeCluster.state.Collation, Email: fmt.Sprint("a@", r.made)},
-			"system:rival", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("rival-", r.made)}))
+			"system:rival", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("rival-", r.made)}))
 		r.fakeCluster.mu.Unlock()
 	}
 	r.mu.Unlock()

@@ -57,7 +57,7 @@ func newPeerNetwork(t *testing.T) *peerNetwork {
 	t.Helper()
 	s := &peerNetwork{nodes: map[store.NodeID]*peerNode{}, down: map[store.NodeID]bool{}}
 	for _, id := range []store.NodeID{"n1", "n2", "n3"} {
-		keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
+		keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -144,7 +144,7 @@ func TestEncryptionKeysAreMerged(t *testing.T) {
 func TestDeliveriesAreForwardedToAKeyHolder(t *testing.T) {
 	t.Parallel()
 	s := newPeerNetwork(t)
-	if _, err := s.nodes["n2"].Keys.Add(keyring.New()); err != nil {
+	if _, err := s.nodes["n2"].Keys.Add(keyring.GenerateKey()); err != nil {
 		t.Fatal(err)
 	}
 	body := strings.Repeat("m", 100_000)

@@ -12,8 +12,8 @@ import (
 // says so; names that cannot be meant are refused with the field.
 func TestPreferredRegions(t *testing.T) {
 	m := newFakeCluster(t)
-	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Region: "eu", Version: "test", Semantics: store.Semantics},
-		"system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "announce n2"}))
+	m.apply(fsm.NewItem(fsm.AnnounceNode{ID: "n2", HTTP: "127.0.0.1:4610", Cluster: "127.0.0.1:4611", Region: "eu", Version: "test", Semantics: store.MaxFeatureLevel},
+		"system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "announce n2"}))
 	h := newHandler(t, m)
 	for _, c := range []struct {
 		method, body string

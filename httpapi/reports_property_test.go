@@ -141,7 +141,7 @@ func playStep(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
 		doRequest(h, "PUT", "/v1/agents/"+agent+"/presence", `{"status":"`+one("available", "available", "away")+`"}`)
 	default:
 		for offer := range m.state.Offers.All() {
-			if current, open := m.state.Offers.OpenOf(offer.Conversation); open && current.Handle == offer.Handle {
+			if current, open := m.state.Offers.OpenOfConversation(offer.Conversation); open && current.Handle == offer.Handle {
 				doRequest(h, "POST", fmt.Sprint("/v1/offers/", render.ViewOffer(m.state, offer).ID, "/accept"), "")
 			}
 		}
@@ -153,7 +153,7 @@ func playStep(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
 
 func compareWithRecount(t *testing.T, h http.Handler, m *fakeCluster, fromMs int64, counted recountHours, exercised map[string]bool) {
 	t.Helper()
-	zone, _ := hours.Load("Asia/Kolkata")
+	zone, _ := hours.LoadZone("Asia/Kolkata")
 	path := fmt.Sprintf("/v1/reports/waiting?zone=Asia/Kolkata&within_seconds=%d&compare=previous&hours=%s&from=%s",
 		recountWithinMs/1000, counted.report, time.UnixMilli(fromMs).UTC().Format(time.RFC3339))
 	current := getReport[map[string]any](t, h, path)

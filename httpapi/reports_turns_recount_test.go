@@ -57,7 +57,7 @@ func (r *teamMutator) playStep(i int) {
 
 func (r *teamMutator) change(team string) {
 	strategy := []string{"weighted", "round_robin", "least_open"}[r.random.IntN(3)]
-	next := teamSettings{r.m.state.Records.Newest(), map[string]float64{}, strategy == "weighted"}
+	next := teamSettings{r.m.state.Records.NewestRecordID(), map[string]float64{}, strategy == "weighted"}
 	var members []string
 	absent := r.random.IntN(5)
 	for i, agent := range []string{"a", "b", "c"} {
@@ -116,7 +116,7 @@ func (c turnRecount) end() map[string]float64 {
 	for _, agent := range []string{"a", "b", "c"} {
 		difference := c.figures[agent+"/turns"] - c.figures[agent+"/fair_share"]
 		c.figures[agent+"/difference"], c.figures[agent+"/taken_over"] = difference, difference
-		for _, reason := range store.PassedOverReasons() {
+		for _, reason := range store.SkipReasonNames() {
 			c.figures[agent+"/taken_over"] += c.figures[agent+"/lost_"+reason]
 		}
 	}
@@ -136,7 +136,7 @@ func (r *teamMutator) recount(fromMs int64, exercised map[string]bool) map[strin
 		case rec.Event == store.OfferDeclined || rec.Event == store.OfferTimedOut:
 			c.skip(team, string(s.Agents.IDOf(rec.Agent)), "declined")
 		case d != nil && (d.Turn || rec.Event == store.OfferMade):
-			for _, passed := range d.Passed {
+			for _, passed := range d.Skipped {
 				c.skip(team, string(s.Agents.IDOf(passed.Agent)), passed.Verdict.String())
 			}
 			if refunded[rec.ID] {

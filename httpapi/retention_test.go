@@ -35,7 +35,7 @@ func TestRetention(t *testing.T) {
 // two ways out; what is repeated is not judged anew.
 func TestRetentionNeedsBackups(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
 	node := func(id string, replica bool, every int64) NodeStatus {
 		return NodeStatus{ID: id, Reachable: true, NodeCondition: NodeCondition{NodePlace: NodePlace{ReadReplica: replica}, NodeProcess: NodeProcess{}.WithBackups(every, 0, "", "")}}

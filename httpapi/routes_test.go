@@ -24,11 +24,11 @@ func TestRouteTable(t *testing.T) {
 		if !permission.MatchString(rt.Permission) {
 			t.Errorf("%s: the permission %q is not of the form noun.verb", name, rt.Permission)
 		}
-		if right := fsm.RowOfRight(fsm.Right(rt.Permission)); right.About == "" {
+		if right := fsm.PermissionInfoOf(fsm.Permission(rt.Permission)); right.Description == "" {
 			t.Errorf("%s: nobody has the right %s; give it a row in package fsm, right.go", name, rt.Permission)
 		}
-		if command, ok := commandOf(rt); ok && string(fsm.RightOf(command)) != rt.Permission {
-			t.Errorf("%s needs %s, and its command %T needs %s", name, rt.Permission, command, fsm.RightOf(command))
+		if command, ok := commandOf(rt); ok && string(fsm.PermissionOf(command)) != rt.Permission {
+			t.Errorf("%s needs %s, and its command %T needs %s", name, rt.Permission, command, fsm.PermissionOf(command))
 		}
 		if seen[name] {
 			t.Errorf("%s stands twice in the table", name)

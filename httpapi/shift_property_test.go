@@ -34,7 +34,7 @@ type shiftFixture struct {
 }
 
 func newShiftFixture(t *testing.T, zone, start string) *shiftFixture {
-	p := &shiftFixture{fakeCluster: newClusterAtLatestLevel(t), t: t, zone: store.Must(hours.Load(zone)), put: fsm.PutSchedule{ID: "s", Name: "S", Zone: zone, Presence: true}}
+	p := &shiftFixture{fakeCluster: newClusterAtLatestLevel(t), t: t, zone: store.Must(hours.LoadZone(zone)), put: fsm.PutSchedule{ID: "s", Name: "S", Zone: zone, Presence: true}}
 	p.h = newHandler(t, p.fakeCluster)
 	p.advanceTime(store.Must(time.Parse(time.RFC3339, start)).Sub(p.Now()))
 	p.request("PUT", "/v1/teams/care", `{"name":"Care"}`, nil)
@@ -105,7 +105,7 @@ func (p *shiftFixture) check(after string) {
 	row, _ := v.Schedules.ByID("s")
 	for _, id := range p.agents {
 		agent, _ := v.Agents.ByID(id)
-		if want := slices.Contains(on, id); want != (agent.Presence.Status == rotation.StatusAvailable) || want != store.OnShift(v, row.Handle, agent.Handle) {
+		if want := slices.Contains(on, id); want != (agent.Presence.Status == rotation.StatusAvailable) || want != store.IsOnShift(v, row.Handle, agent.Handle) {
 			p.t.Fatalf("after %s at %v: %s is %v, and %v are on shift\n%+v", after, p.Now().In(p.zone), id, agent.Presence.Status, on, row.Hours)
 		}
 	}
@@ -312,7 +312,7 @@ func TestExtraDaysAndGaps(t *testing.T) {
 		saved := p.request("PUT", "/v1/schedules/s", `{"name":"S","zone":"UTC","weekly":[{`+weekdays+`}],"shifts":[{"name":"day",`+weekdays+`,"agents":[{"agent":"a0"}]}],"exceptions":[`+exceptions+`]}`, nil)
 		saturday := time.Date(2027, 1, 9, 11, 0, 0, 0, time.UTC)
 		got := fmt.Sprint(p.dutyAt(saturday)["day"])
-		if row, _ := p.View(0).Schedules.ByID("s"); row.Open(saturday.UnixMilli()) {
+		if row, _ := p.View(0).Schedules.ByID("s"); row.IsOpenAt(saturday.UnixMilli()) {
 			got = "open " + got
 		}
 		if strings.Contains(saved, "nobody on shift, first on 2027-01-09 at 10:00") {

@@ -74,7 +74,7 @@ func (b *browser) invite(g securedAPI, id string) string {
 	r := g.mustRequest(b.t, "admin", "POST", "/v1/agents/"+id+"/invite", "")
 	_, rest, _ := strings.Cut(r.body, rest.PasswordPage+"#")
 	link, _, _ := strings.Cut(rest, `"`)
-	if !secret.Is(link) {
+	if !secret.HasValidFormat(link) {
 		b.t.Fatalf("no link in %s", r.body)
 	}
 	return link
@@ -141,7 +141,7 @@ func TestSessionAsToken(t *testing.T) {
 	r := b.mustRequest("POST", "/v1/sign-in", `{"name":"ann","password":"`+annsPassword+`"}`)
 	_, remainder, _ := strings.Cut(r.body, `"secret":"`)
 	text, _, _ := strings.Cut(remainder, `"`)
-	if r.header.Get("Set-Cookie") != "" || !secret.Is(text) {
+	if r.header.Get("Set-Cookie") != "" || !secret.HasValidFormat(text) {
 		t.Fatalf("%v %s", r.header, r.body)
 	}
 	bearer := []string{rest.SecretHeader, "Bearer " + text}
@@ -280,7 +280,7 @@ func TestSessionEnds(t *testing.T) {
 				lasted[b.cookie] = at + 6*time.Hour
 			}
 		}
-		g.apply(rest.NewNodeItem(fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(secret.Hash(busy.cookie))}}, rest.NodePrincipal))
+		g.apply(rest.NewNodeItem(fsm.NoteSessions{Marks: []store.SessionID{store.SessionIDOf(secret.Hash(busy.cookie))}}, rest.NodePrincipal))
 		g.advanceTime(6 * time.Hour)
 	}
 	if lasted[idle.cookie] != 12*time.Hour || lasted[busy.cookie] != 7*24*time.Hour {

@@ -13,7 +13,7 @@ import (
 
 func TestSimulationCoversWhatTheCallerSees(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
 	doRequest(h, "PUT", "/v1/inboxes/private", `{"name":"Private","access":[{"agent":"a"}],"assignment":{"mode":"rotation","team":"t"}}`)

@@ -15,7 +15,7 @@ import (
 // newClusterAtLatestLevel returns a machine at the highest feature level.
 func newClusterAtLatestLevel(t *testing.T) *fakeCluster {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	return m
 }
 

@@ -25,7 +25,7 @@ import (
 
 type claimSet = map[string]any
 
-// An ssoFixture is a cluster with the admin sam and the agent eve, and an issuer that sends the
+// A ssoFixture is a cluster with the admin sam and the agent eve, and an issuer that sends the
 // claims that a test gives it.
 type ssoFixture struct {
 	t        *testing.T
@@ -46,7 +46,7 @@ func newSSOFixture(t *testing.T) *ssoFixture {
 		t.Fatal(err)
 	}
 	l := &ssoFixture{t: t, cluster: newFakeCluster(t), key: key}
-	l.cluster.state.Semantics = store.Semantics
+	l.cluster.state.FeatureLevel = store.MaxFeatureLevel
 	l.useNewIssuer()
 	l.send("PUT", "/v1/agents/sam", `{"name":"Sam","email":"sam@example.com","role":"admin"}`)
 	l.send("PUT", "/v1/agents/eve", `{"name":"Eve","email":"eve@example.com"}`)
@@ -176,7 +176,7 @@ func TestSSOClaims(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newSSOFixture(t)
-			l.provider.RoleClaim, l.provider.Roles, l.provider.Creates = c.roleClaim, map[string]string{"leads": "supervisor"}, true
+			l.provider.RoleClaim, l.provider.Roles, l.provider.CreatesAgents = c.roleClaim, map[string]string{"leads": "supervisor"}, true
 			got := l.signIn(c.token, c.userinfo)
 			if sam, _ := l.cluster.state.Agents.ByID("sam"); got != c.want || sam.Role.String() != c.samsRole {
 				t.Errorf("got %s and sam is %s, want %s and %s", got, sam.Role, c.want, c.samsRole)
@@ -234,7 +234,7 @@ func TestSSOIdentityLink(t *testing.T) {
 // and nothing is linked.
 func TestSSODuringUpgrade(t *testing.T) {
 	l := newSSOFixture(t)
-	l.cluster.state.Semantics = 5
+	l.cluster.state.FeatureLevel = 5
 	l.provider.RelinkBefore = time.UnixMilli(1)
 	l.wantSignIn("level 5", nil, "sam")
 	l.wantSignIn("level 5, another subject", claimSet{"sub": "2"}, "sam")
@@ -242,7 +242,7 @@ func TestSSODuringUpgrade(t *testing.T) {
 	if n := l.cluster.state.Credentials.Len(); n != 0 {
 		t.Errorf("%d links were written at feature level 5", n)
 	}
-	l.cluster.state.Semantics = 6
+	l.cluster.state.FeatureLevel = 6
 	l.wantSignIn("level 6", nil, "sam")
 	l.wantSignIn("level 6, another subject", claimSet{"sub": "2"}, "problem=linked")
 }
@@ -253,14 +253,14 @@ func TestSSOMalformedRoleClaim(t *testing.T) {
 	for _, claim := range []any{false, 7, claimSet{"a": 1}, []any{claimSet{"name": "it"}}} {
 		l.wantSignIn(fmt.Sprint(claim), claimSet{"groups": claim}, "problem=failed")
 	}
-	if sam, _ := l.cluster.state.Agents.WithEmail("sam@example.com"); sam.Role != store.RoleAdmin {
+	if sam, _ := l.cluster.state.Agents.ByEmail("sam@example.com"); sam.Role != store.RoleAdmin {
 		t.Errorf("sam is now %s", sam.Role)
 	}
 }
 
 func TestSSOAmbiguousEmailCreatesNoAgent(t *testing.T) {
 	l := newSSOFixture(t)
-	l.provider.Creates = true
+	l.provider.CreatesAgents = true
 	l.send("PUT", "/v1/agents/sam2", `{"name":"Sam","email":"SAM@example.com"}`)
 	l.wantSignIn("two agents have the address", nil, "problem=unknown")
 }

@@ -143,7 +143,7 @@ func TestSSOSignIn(t *testing.T) {
 // TestSSOCreatesAgents: if the settings say so, who is no agent becomes one, but nobody
 // whom an admin has removed.
 func TestSSOCreatesAgents(t *testing.T) {
-	server, _, browser := startSSOServer(t, func(s *openid.Settings) { s.Creates = true })
+	server, _, browser := startSSOServer(t, func(s *openid.Settings) { s.CreatesAgents = true })
 	ann := browser()
 	if at := ann.signIn(server.URL, "test-user2"); at.Path != rest.ConsolePage {
 		t.Fatalf("she ends up at %s", at)

@@ -51,7 +51,7 @@ func TestSuspendedAgentCannotUseSingleSignOn(t *testing.T) {
 
 func TestSuspendedAgentDoesNotWork(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	h := newHandler(t, m)
 	const week = `"days":["mon","tue","wed","thu","fri","sat","sun"],"from":"00:00","to":"24:00"`
 	for _, step := range []struct{ method, path, body, want string }{
@@ -72,7 +72,7 @@ func TestSuspendedAgentDoesNotWork(t *testing.T) {
 
 func TestNotSuspendedNeedsNoUpgrade(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.Semantics = teams.SuspensionFeatureLevel - 1
+	m.state.FeatureLevel = teams.SuspensionFeatureLevel - 1
 	for _, suspended := range []bool{false, true} {
 		put := fsm.PutAgent{ID: "ana", Name: "Ana", Suspended: &suspended}
 		if err := teams.AgentResource.Prepare(&rest.API{Cluster: m}, &put); err != nil || (put.Suspended != nil) != suspended {

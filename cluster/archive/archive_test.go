@@ -21,9 +21,9 @@ func stateWithContacts(t *testing.T, contacts int) *store.State {
 	s.ClusterID = "cluster"
 	for i := range contacts {
 		id := fmt.Sprintf("p%d", i)
-		it := fsm.NewItem(fsm.PutContact{ID: store.ContactID(id), Name: strings.Repeat("N", i%90)}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: id})
+		it := fsm.NewItem(fsm.PutContact{ID: store.ContactID(id), Name: strings.Repeat("N", i%90)}, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: id})
 		it.NotAfterMs = 1 << 40
-		outcomes, err := fsm.Apply(s, uint64(i+1), fsm.Entry{MinSemantics: store.Semantics, TimeMs: int64(i), Items: []fsm.Item{it}})
+		outcomes, err := fsm.Apply(s, uint64(i+1), fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: int64(i), Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
 			t.Fatal(err, outcomes)
 		}
@@ -131,7 +131,7 @@ func TestNewerFormatErrorSaysWhatToDo(t *testing.T) {
 	for name, h := range map[string]Header{
 		"format":       {Format: Format + 1},
 		"state format": {Format: Format, StateFormat: store.SnapshotFormat + 1},
-		"semantics":    {Format: Format, Semantics: store.Semantics + 1},
+		"semantics":    {Format: Format, FeatureLevel: store.MaxFeatureLevel + 1},
 	} {
 		if err := h.checkRestorable(); !errors.Is(err, ErrNewer) || !strings.Contains(err.Error(), "a newer version wrote the snapshot: upgrade this binary") {
 			t.Errorf("%s: %v", name, err)

@@ -37,7 +37,7 @@ type Header struct {
 	Term          uint64   `cbor:"4,keyasint"` // of the last term.begin it holds
 	Seq           uint64   `cbor:"5,keyasint"`
 	TimeMs        int64    `cbor:"6,keyasint"` // the cluster's time at Index; Unix
-	Semantics     uint32   `cbor:"7,keyasint"` // feature level
+	FeatureLevel  uint32   `cbor:"7,keyasint"` // feature level
 	Chain         [32]byte `cbor:"8,keyasint"` // hash chain of all events up to Index
 	StateFormat   uint32   `cbor:"9,keyasint"` // fsm.SnapshotFormat of the writer
 	Conversations uint64   `cbor:"10,keyasint"`
@@ -47,7 +47,7 @@ type Header struct {
 func HeaderOf(s *store.State) Header {
 	return Header{
 		Format: Format, ClusterID: s.ClusterID, Index: s.Index, Term: s.Term, Seq: s.Seq, TimeMs: s.NowMs,
-		Semantics: s.Semantics, Chain: s.Chain, StateFormat: store.SnapshotFormat, Conversations: uint64(s.Conversations.Len()),
+		FeatureLevel: s.FeatureLevel, Chain: s.Chain, StateFormat: store.SnapshotFormat, Conversations: uint64(s.Conversations.Len()),
 	}
 }
 
@@ -70,8 +70,8 @@ func (h Header) checkRestorable() error {
 		return fmt.Errorf("its format is %d, and this binary supports %d: %w", h.Format, Format, ErrNewer)
 	case h.StateFormat > store.SnapshotFormat:
 		return fmt.Errorf("its state has format %d, and this binary supports %d: %w", h.StateFormat, store.SnapshotFormat, ErrNewer)
-	case h.Semantics > store.Semantics:
-		return fmt.Errorf("it requires feature level %d, and this binary supports %d: %w", h.Semantics, store.Semantics, ErrNewer)
+	case h.FeatureLevel > store.MaxFeatureLevel:
+		return fmt.Errorf("it requires feature level %d, and this binary supports %d: %w", h.FeatureLevel, store.MaxFeatureLevel, ErrNewer)
 	case h.Format == 0:
 		return fmt.Errorf("its header has no format: %w", ErrDamaged)
 	}

@@ -32,7 +32,7 @@ func Read(r io.Reader) (*store.State, error) {
 	defer z.Close()
 	enqueue, finish := startWorker()
 	defer finish()
-	s, err := store.ReadSnapshotAside(z, enqueue, finish)
+	s, err := store.ReadSnapshotConcurrently(z, enqueue, finish)
 	if err != nil {
 		return nil, preferStreamError(body, err)
 	}
@@ -49,7 +49,7 @@ func Read(r io.Reader) (*store.State, error) {
 // startWorker starts a worker goroutine. aside queues a function to run on it, in order, and finish
 // waits for all of them.
 func startWorker() (enqueue func(func()), finish func()) {
-	given, done := make(chan func(), store.MaxAside), make(chan struct{})
+	given, done := make(chan func(), store.MaxConcurrentBuilds), make(chan struct{})
 	go func() {
 		defer close(done)
 		for do := range given {
@@ -82,7 +82,7 @@ func Check(r io.Reader) (Header, []store.TableSize, error) {
 	}
 	if h.Format == 0 {
 		h = Header{ClusterID: meta.ClusterID, Index: meta.Index, Term: meta.Term, Seq: meta.Seq,
-			TimeMs: meta.NowMs, Semantics: meta.Semantics, Chain: meta.Chain}
+			TimeMs: meta.NowMs, FeatureLevel: meta.FeatureLevel, Chain: meta.Chain}
 	}
 	return h, sizes, h.checkMatches(meta)
 }

@@ -36,12 +36,12 @@ func conversationsName(at time.Time, s *store.State, encrypted bool) string {
 	return name
 }
 
-// KeepConversations writes an archive file of conversations from s to every destination, calling
+// ArchiveConversations writes an archive file of conversations from s to every destination, calling
 // write once for each. After an error the conversations must not be deleted.
-func (k *Keeper) KeepConversations(ctx context.Context, s *store.State, write func(io.Writer) error) error {
+func (k *Scheduler) ArchiveConversations(ctx context.Context, s *store.State, write func(io.Writer) error) error {
 	plan := k.plan.Load()
-	err := ErrNoPlaces
-	if len(plan.Places) > 0 {
+	err := ErrNoDestinations
+	if len(plan.Destinations) > 0 {
 		err = k.pausedError()
 	}
 	if err == nil {
@@ -63,7 +63,7 @@ func (p *Plan) archiveConversations(ctx context.Context, s *store.State, write f
 			f.discard(ctx)
 		}
 	}()
-	for _, destination := range p.Places {
+	for _, destination := range p.Destinations {
 		f := newFileWriter(destination, name, nil)
 		files = append(files, f)
 		if err := f.write(ctx, false, func(w io.Writer) error { return compressAndEncrypt(w, p.Recipients, write) }); err != nil {
@@ -102,15 +102,15 @@ func compressAndEncrypt(w io.Writer, to []age.Recipient, write func(io.Writer) e
 	return nil
 }
 
-// Unkept returns why conversation retention is blocked: archiving failed recently on this node,
+// ArchiveError returns why conversation retention is blocked: archiving failed recently on this node,
 // or would fail if it were the leader.
-func Unkept(k *Keeper) error {
+func ArchiveError(k *Scheduler) error {
 	s := k.cluster.Latest()
-	if self, _ := s.Nodes.Known(store.NodeID(k.node)); self.ReadReplica || !s.Settings.Retention.Archived {
+	if self, _ := s.Nodes.Announced(store.NodeID(k.node)); self.ReadReplica || !s.Settings.Retention.Archived {
 		return nil // the node is never the leader, or archiving is off
 	}
-	if len(k.plan.Load().Places) == 0 {
-		return ErrNoPlaces
+	if len(k.plan.Load().Destinations) == 0 {
+		return ErrNoDestinations
 	}
 	k.board.Lock()
 	defer k.board.Unlock()

@@ -14,24 +14,24 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// A Copy is an archived conversation.
-type Copy struct {
-	File  string // the archive file
-	Place *Place
-	JSON  []byte // the conversation at the time of archiving
+// An ArchivedConversation is an archived conversation.
+type ArchivedConversation struct {
+	File        string // the archive file
+	Destination *Destination
+	JSON        []byte // the conversation at the time of archiving
 }
 
 // FindConversation returns the archived conversations with an id, oldest first; ids can be
 // reused. If a conversation is in several files, the newest file wins. On error, the list covers
 // the files that could be read.
-func FindConversation(ctx context.Context, destinations []*Place, id, identityFile string) ([]Copy, error) {
+func FindConversation(ctx context.Context, destinations []*Destination, id, identityFile string) ([]ArchivedConversation, error) {
 	have, errs := conversationFiles(ctx, destinations)
 	name, err := json.Marshal(id)
 	if err != nil {
 		return nil, fmt.Errorf("look for %q: %w", id, err)
 	}
 	prefix := fmt.Appendf(nil, `{"id":%s,`, name)
-	var list []Copy
+	var list []ArchivedConversation
 	for _, f := range have {
 		var failed error
 		for _, destination := range f.destinations {
@@ -57,21 +57,21 @@ const maxReportedErrors = 5
 
 // mergeNewerCopies adds the copies from a newer file. Copies with the same opening time are the same
 // conversation.
-func mergeNewerCopies(list, newer []Copy) []Copy {
+func mergeNewerCopies(list, newer []ArchivedConversation) []ArchivedConversation {
 	for _, c := range newer {
-		at := slices.IndexFunc(list, func(old Copy) bool { return openedAt(old) == openedAt(c) })
+		at := slices.IndexFunc(list, func(old ArchivedConversation) bool { return openedAt(old) == openedAt(c) })
 		if at < 0 {
 			list = append(list, c)
 			continue
 		}
 		list[at] = c
 	}
-	slices.SortStableFunc(list, func(a, b Copy) int { return strings.Compare(openedAt(a), openedAt(b)) })
+	slices.SortStableFunc(list, func(a, b ArchivedConversation) int { return strings.Compare(openedAt(a), openedAt(b)) })
 	return list
 }
 
 // openedAt returns the conversation's opening time, or "".
-func openedAt(c Copy) string {
+func openedAt(c ArchivedConversation) string {
 	var row struct {
 		OpenedAt string `json:"opened_at"`
 	}
@@ -82,11 +82,11 @@ func openedAt(c Copy) string {
 // A locatedFile is a file and the destinations that have it.
 type locatedFile struct {
 	name         string
-	destinations []*Place
+	destinations []*Destination
 }
 
 // conversationFiles lists the files with conversations, the oldest first.
-func conversationFiles(ctx context.Context, destinations []*Place) (list []locatedFile, errs []error) {
+func conversationFiles(ctx context.Context, destinations []*Destination) (list []locatedFile, errs []error) {
 	for _, p := range destinations {
 		files, err := p.files.list(ctx)
 		if err != nil {
@@ -108,7 +108,7 @@ func conversationFiles(ctx context.Context, destinations []*Place) (list []locat
 }
 
 // searchFile returns the lines of a file that start with begins.
-func (p *Place) searchFile(ctx context.Context, name, identityFile string, prefix []byte) (found []Copy, err error) {
+func (p *Destination) searchFile(ctx context.Context, name, identityFile string, prefix []byte) (found []ArchivedConversation, err error) {
 	body, err := p.read(ctx, name, identityFile)
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (p *Place) searchFile(ctx context.Context, name, identityFile string, prefi
 			return found, fmt.Errorf("read %s in %s: %w", name, p, err)
 		}
 		if bytes.HasPrefix(line, prefix) {
-			found = append(found, Copy{name, p, bytes.TrimSpace(line)})
+			found = append(found, ArchivedConversation{name, p, bytes.TrimSpace(line)})
 		}
 	}
 }

@@ -40,26 +40,26 @@ func newRetentionFixture(t *testing.T) *stateFixture {
 // it is encrypted or not; and no part of the backups takes such a file for one.
 func TestArchiveConversations(t *testing.T) {
 	key, to := newIdentityFile(t)
-	forEachDestination(t, func(t *testing.T, p *Place) {
-		h, plan := newRetentionFixture(t), Plan{Places: []*Place{p}, Keep: Rule{Last: 1}}
+	forEachDestination(t, func(t *testing.T, p *Destination) {
+		h, plan := newRetentionFixture(t), Plan{Destinations: []*Destination{p}, Keep: RetentionPolicy{Last: 1}}
 		k := newTestScheduler(t, h)
-		k.Follow(plan)
+		k.SetPlan(plan)
 		keep := func(texts ...string) {
 			t.Helper()
 			h.Index++
-			if err := k.KeepConversations(t.Context(), h.State, conversationWriter(texts...)); err != nil {
+			if err := k.ArchiveConversations(t.Context(), h.State, conversationWriter(texts...)); err != nil {
 				t.Fatal(err)
 			}
 		}
 		keep("c1 2025-01-01 old", "c10 2025-01-01 other")
 		keep("c1 2025-01-01 new", "c1 2025-03-01 another")
 		plan.Recipients = append(plan.Recipients, to)
-		k.Follow(plan)
+		k.SetPlan(plan)
 		keep("c2 2025-01-01 sealed")
 
 		find := func(id, identity, want string) error {
 			t.Helper()
-			found, err := FindConversation(t.Context(), plan.Places, id, identity)
+			found, err := FindConversation(t.Context(), plan.Destinations, id, identity)
 			var is []string
 			for _, c := range found {
 				_, after, _ := strings.Cut(string(c.JSON), `"status":"`)
@@ -108,37 +108,37 @@ func TestArchiveConversationsFails(t *testing.T) {
 	k := newTestScheduler(t, h)
 	says := func(what, want string) {
 		t.Helper()
-		if err := Unkept(k); err == nil != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if err := ArchiveError(k); err == nil != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", what, err, want)
 		}
 	}
 	says("before it leads, without a place", "backup.to")
-	if err := k.KeepConversations(t.Context(), h.State, conversationWriter()); !errors.Is(err, ErrNoPlaces) {
+	if err := k.ArchiveConversations(t.Context(), h.State, conversationWriter()); !errors.Is(err, ErrNoDestinations) {
 		t.Errorf("without a place: %v", err)
 	}
-	k.Follow(newTestPlan(t, good, later))
+	k.SetPlan(newTestPlan(t, good, later))
 	for range 2 {
-		if err := k.KeepConversations(t.Context(), h.State, conversationWriter("c1 2025-01-01 closed")); err == nil || !strings.Contains(err.Error(), later) {
+		if err := k.ArchiveConversations(t.Context(), h.State, conversationWriter("c1 2025-01-01 closed")); err == nil || !strings.Contains(err.Error(), later) {
 			t.Errorf("without its folder: %v", err)
 		}
 	}
 	says("a place fails", "create the directory")
-	if left := listFileNames(t, k.plan.Load().Places[0]); len(left) != 0 {
+	if left := listFileNames(t, k.plan.Load().Destinations[0]); len(left) != 0 {
 		t.Errorf("the other place has %q", left)
 	}
 	if err := os.Mkdir(later, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := k.KeepConversations(t.Context(), h.State, conversationWriter("c1 2025-01-01 closed")); err != nil {
+	if err := k.ArchiveConversations(t.Context(), h.State, conversationWriter("c1 2025-01-01 closed")); err != nil {
 		t.Error(err)
 	}
 	says("all is well", "")
-	for _, p := range k.plan.Load().Places {
+	for _, p := range k.plan.Load().Destinations {
 		if has := listFileNames(t, p); len(has) != 2 {
 			t.Errorf("%s has %q", p, has)
 		}
 	}
-	k.Follow(Plan{})
+	k.SetPlan(Plan{})
 	h.apply(fsm.PutRetention{ClosedDays: 7, Archive: fsm.ArchiveNone})
 	says("no copy is wanted", "")
 }

@@ -14,8 +14,8 @@ import (
 // ErrNotFound means that the destination has no such file.
 var ErrNotFound = errors.New("there is no such backup")
 
-// A Place is a backup destination. It is safe for concurrent use.
-type Place struct {
+// A Destination is a backup destination. It is safe for concurrent use.
+type Destination struct {
 	location string
 	files    objectStore
 }
@@ -72,26 +72,26 @@ const bucketScheme = "s3://"
 
 // Open returns the destination where, either /a/folder or s3://bucket/prefix. It does no I/O, so
 // problems with the destination appear at first use.
-func Open(location string, o Options) (*Place, error) {
+func Open(location string, o Options) (*Destination, error) {
 	if rest, ok := strings.CutPrefix(location, bucketScheme); ok {
 		b, err := openBucket(rest, o.S3)
 		if err != nil {
 			return nil, err
 		}
-		return &Place{location, b}, nil
+		return &Destination{location, b}, nil
 	}
 	if !filepath.IsAbs(location) {
 		return nil, fmt.Errorf("backup.to: %q is not a backup destination: use an absolute path or s3://bucket/prefix", location)
 	}
-	return &Place{filepath.Clean(location), directoryStore(filepath.Clean(location))}, nil
+	return &Destination{filepath.Clean(location), directoryStore(filepath.Clean(location))}, nil
 }
 
 // String returns the place as it is written in the settings. It holds no secret.
-func (p *Place) String() string { return p.location }
+func (p *Destination) String() string { return p.location }
 
 // List returns the backups, oldest first. It omits incomplete files, and lists a complete upload
 // that was not read back as unverified.
-func (p *Place) List(ctx context.Context) ([]Entry, error) {
+func (p *Destination) List(ctx context.Context) ([]Entry, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
@@ -119,12 +119,12 @@ func parseEntries(files []objectInfo) []Entry {
 // A LocatedEntry is a backup and its destination.
 type LocatedEntry struct {
 	Entry
-	Place *Place
+	Destination *Destination
 }
 
 // ListAll returns the backups of several destinations, oldest first. On error, the list covers
 // the destinations that could be read.
-func ListAll(ctx context.Context, destinations []*Place) ([]LocatedEntry, error) {
+func ListAll(ctx context.Context, destinations []*Destination) ([]LocatedEntry, error) {
 	var all []LocatedEntry
 	var errs []error
 	for _, p := range destinations {
@@ -140,7 +140,7 @@ func ListAll(ctx context.Context, destinations []*Place) ([]LocatedEntry, error)
 
 // Read opens a backup as a stream for package archive. An encrypted backup is decrypted with the
 // age identity in identityFile, which may otherwise be "". The caller closes the reader.
-func (p *Place) Read(ctx context.Context, name, identityFile string) (io.ReadCloser, error) {
+func (p *Destination) Read(ctx context.Context, name, identityFile string) (io.ReadCloser, error) {
 	if _, ok := parseEntry(objectInfo{name: name}); !ok {
 		return nil, fmt.Errorf("%q is not a backup name: see rondo backup list", name)
 	}
@@ -148,7 +148,7 @@ func (p *Place) Read(ctx context.Context, name, identityFile string) (io.ReadClo
 }
 
 // read is like Read, for any file.
-func (p *Place) read(ctx context.Context, name, identityFile string) (io.ReadCloser, error) {
+func (p *Destination) read(ctx context.Context, name, identityFile string) (io.ReadCloser, error) {
 	body, err := p.files.open(ctx, name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s in %s: %w", name, p, err)

@@ -13,10 +13,10 @@ import (
 
 // A Plan sets the destinations, interval and retention of backups.
 type Plan struct {
-	Places     []*Place
-	Every      time.Duration // divides a day; counted from midnight UTC
-	Keep       Rule
-	Recipients []age.Recipient // empty disables encryption
+	Destinations []*Destination
+	Every        time.Duration // divides a day; counted from midnight UTC
+	Keep         RetentionPolicy
+	Recipients   []age.Recipient // empty disables encryption
 }
 
 // ParseRecipients reads the public keys that backups are encrypted to: age1... as age-keygen
@@ -46,5 +46,5 @@ func (p *Plan) nextBackupDue(list []Entry, cluster string, now time.Time) (time.
 	return slot.Add(p.Every).Sub(now), !made
 }
 
-// ErrNoPlaces means that no destination is configured.
-var ErrNoPlaces = errors.New("backups are not configured: set backup.to on every node")
+// ErrNoDestinations means that no destination is configured.
+var ErrNoDestinations = errors.New("backups are not configured: set backup.to on every node")

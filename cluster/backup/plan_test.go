@@ -23,7 +23,7 @@ func TestRecipients(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := newTestPlan(t, t.TempDir()).Places[0]
+		p := newTestPlan(t, t.TempDir()).Destinations[0]
 		e, err := p.Write(t.Context(), newPendingBackup(t, 5, to...))
 		if err != nil || !e.Encrypted {
 			t.Fatalf("wrote %+v, %v", e, err)

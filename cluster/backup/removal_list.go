@@ -50,15 +50,15 @@ type RevokedSecrets struct {
 	Revision   uint64    `json:"revision,omitempty"` // of a token that was revoked
 }
 
-// ReadRemoved returns the union of all nodes' removal lists. If there are none, the result is
+// ReadRemovals returns the union of all nodes' removal lists. If there are none, the result is
 // empty and UpToDate is zero.
-func ReadRemoved(ctx context.Context, p *Place) (RemovalList, error) {
+func ReadRemovals(ctx context.Context, p *Destination) (RemovalList, error) {
 	lists, err := p.readRemovalLists(ctx)
 	return mergeRemovals(slices.Collect(maps.Values(lists))...), err
 }
 
 // readRemovalLists returns the lists by the names of their files.
-func (p *Place) readRemovalLists(ctx context.Context) (map[string]RemovalList, error) {
+func (p *Destination) readRemovalLists(ctx context.Context) (map[string]RemovalList, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
@@ -88,7 +88,7 @@ func (p *Place) readRemovalLists(ctx context.Context) (map[string]RemovalList, e
 }
 
 // writeRemovalList replaces the list of one node.
-func (p *Place) writeRemovalList(ctx context.Context, name string, list RemovalList) error {
+func (p *Destination) writeRemovalList(ctx context.Context, name string, list RemovalList) error {
 	text, err := json.MarshalIndent(list, "", " ")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)

@@ -12,7 +12,7 @@ import (
 )
 
 // removalEvents are the events that can make the removal list stale.
-var removalEvents = []store.Event{store.ContactErased, store.TokenRevoked, store.TokenChanged, store.SecretExpired}
+var removalEvents = []store.EventType{store.ContactErased, store.TokenRevoked, store.TokenChanged, store.SecretExpired}
 
 // clockSkewMargin is the allowance for clock skew: the leader timestamps changes, but another node
 // may have named the backup.
@@ -20,7 +20,7 @@ const clockSkewMargin = time.Minute
 
 // UpdateRemovals updates node's removal list from s and returns the backups. It depends only on the
 // state, so it also covers changes made while the destination was unavailable.
-func (p *Place) UpdateRemovals(ctx context.Context, s *store.State, node string) ([]Entry, error) {
+func (p *Destination) UpdateRemovals(ctx context.Context, s *store.State, node string) ([]Entry, error) {
 	backups, err := p.List(ctx)
 	if err != nil {
 		return nil, err
@@ -45,7 +45,7 @@ func (p *Place) UpdateRemovals(ctx context.Context, s *store.State, node string)
 	}
 	for name := range lists {
 		id := strings.TrimSuffix(strings.TrimPrefix(name, removalsPrefix), removalsSuffix)
-		if _, member := s.Nodes.Known(store.NodeID(id)); member || name == own {
+		if _, member := s.Nodes.Announced(store.NodeID(id)); member || name == own {
 			continue
 		}
 		if err := p.files.remove(ctx, name); err != nil { // its content is now in this node's list
@@ -71,7 +71,7 @@ func (r RemovalList) stillNeeded(since time.Time) RemovalList {
 // erasedContactsSince lists the contacts erased since the given time, including contacts merged into them,
 // which older backups still contain.
 func erasedContactsSince(s *store.State, since time.Time) (r RemovalList) {
-	for row := range fsm.EndedContacts(s.Contacts) {
+	for row := range fsm.MergedOrErasedContacts(s.Contacts) {
 		end := row
 		for end.MergedInto != 0 {
 			end, _ = s.Contacts.Get(end.MergedInto)

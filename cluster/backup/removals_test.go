@@ -19,17 +19,17 @@ type stateFixture struct {
 
 func newStateFixture(t *testing.T, at time.Time) *stateFixture {
 	s := store.NewState()
-	s.ClusterID, s.NowMs, s.Semantics = "0b5c9d1e-77aa", at.UnixMilli(), store.Semantics
+	s.ClusterID, s.NowMs, s.FeatureLevel = "0b5c9d1e-77aa", at.UnixMilli(), store.MaxFeatureLevel
 	return &stateFixture{s, t}
 }
 
 func (h *stateFixture) apply(commands ...fsm.Command) {
 	h.t.Helper()
 	for _, c := range commands {
-		key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(h.Index)}
+		key := store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(h.Index)}
 		it := fsm.NewItem(c, "system:test", "", key)
 		it.NotAfterMs = h.NowMs + 10_000
-		outcomes, err := fsm.Apply(h.State, h.Index+1, fsm.Entry{MinSemantics: store.Semantics, TimeMs: h.NowMs + 1000, Items: []fsm.Item{it}})
+		outcomes, err := fsm.Apply(h.State, h.Index+1, fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: h.NowMs + 1000, Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
 			h.t.Fatalf("%T: %v, %+v", c, err, outcomes)
 		}
@@ -57,7 +57,7 @@ func TestUpdateRemovals(t *testing.T) {
 	h := newStateFixture(t, time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC))
 	keep := uint32(3600)
 	secret := func(letter string) fsm.NewSecret { return fsm.NewSecret{SHA256: strings.Repeat(letter, 64)} }
-	h.apply(fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Version: "1", Semantics: store.Semantics},
+	h.apply(fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Version: "1", Semantics: store.MaxFeatureLevel},
 		fsm.PutContact{ID: "ann", Name: "Ann"}, fsm.PutContact{ID: "ann2", Name: "Ann"}, fsm.PutContact{ID: "bob", Name: "Bob"},
 		fsm.PutToken{ID: "crm", Name: "CRM", Role: "admin", NewSecret: secret("a")}, fsm.PutToken{ID: "old", Name: "Old", Role: "admin", NewSecret: secret("b")})
 	note := func(node, want string) RemovalList {
@@ -65,7 +65,7 @@ func TestUpdateRemovals(t *testing.T) {
 		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
 			t.Fatal(err)
 		}
-		r, err := ReadRemoved(t.Context(), p)
+		r, err := ReadRemovals(t.Context(), p)
 		if err != nil || r.text() != want {
 			t.Fatalf("%s noted %q, %v; want %q", node, r.text(), err, want)
 		}
@@ -117,7 +117,7 @@ func (h *stateFixture) now() time.Time { return time.UnixMilli(h.NowMs).UTC() }
 // TestErasedTwice: after a restore, a caller can use the id of an erased contact again. If that
 // contact is erased too, restoring a backup from between the erasures must not bring it back.
 func TestErasedTwice(t *testing.T) {
-	p := newTestPlan(t, t.TempDir()).Places[0]
+	p := newTestPlan(t, t.TempDir()).Destinations[0]
 	began := time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC)
 	for round, node := range []string{"n1", "n2"} {
 		h := newStateFixture(t, began.Add(time.Duration(round)*time.Hour)) // a state from before the contact existed
@@ -130,7 +130,7 @@ func TestErasedTwice(t *testing.T) {
 		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
 			t.Fatal(err)
 		}
-		list, err := ReadRemoved(t.Context(), p)
+		list, err := ReadRemovals(t.Context(), p)
 		if got := list.Since(timeOf(backup.NowMs)).text(); err != nil || got != "crm-7" {
 			t.Errorf("after erasure %d, a restore would erase %q, %v; want crm-7", round+1, got, err)
 		}

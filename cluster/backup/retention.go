@@ -11,15 +11,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Rule is a retention policy. It keeps the newest Last backups, and the last backup of each of
+// A RetentionPolicy is a retention policy. It keeps the newest Last backups, and the last backup of each of
 // the newest Hourly hours, Daily days and Weekly weeks that have any. Days are in UTC and weeks
 // start on Monday. A backup is kept if any part selects it.
-type Rule struct{ Last, Hourly, Daily, Weekly int }
+type RetentionPolicy struct{ Last, Hourly, Daily, Weekly int }
 
 // SelectExpired returns the backups to delete from list, which is sorted oldest first. Backups of another
 // cluster, such as those from before a restore, are deleted only once this cluster's backups
 // satisfy the whole rule, and only if they are older than all of those.
-func (r Rule) SelectExpired(list []Entry, cluster string) (drop []Entry) {
+func (r RetentionPolicy) SelectExpired(list []Entry, cluster string) (drop []Entry) {
 	cluster = shortCluster(cluster)
 	var own []Entry
 	for _, e := range list {
@@ -44,7 +44,7 @@ func (r Rule) SelectExpired(list []Entry, cluster string) (drop []Entry) {
 
 // selectKept selects among one cluster's backups. full reports whether every part of the rule is
 // satisfied.
-func (r Rule) selectKept(own []Entry) (keep map[string]bool, full bool) {
+func (r RetentionPolicy) selectKept(own []Entry) (keep map[string]bool, full bool) {
 	keep, full = map[string]bool{}, true
 	for _, part := range []struct {
 		want   int
@@ -94,7 +94,7 @@ func oldestKept(list []Entry, keep map[string]bool) time.Time {
 const abandonedAfter = 2 * day
 
 // Prune deletes the backups that rule does not keep, and the remains of interrupted backups.
-func (p *Place) Prune(ctx context.Context, s *store.State, rule Rule) ([]Entry, error) {
+func (p *Destination) Prune(ctx context.Context, s *store.State, rule RetentionPolicy) ([]Entry, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)

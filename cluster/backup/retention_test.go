@@ -26,19 +26,19 @@ func TestRetentionPolicy(t *testing.T) {
 	usual := []string{"12-05 00", "12-06 00", "12-07 00", "12-13 00", "12-20 18", "12-21 00", "12-21 12", "12-22 00", "12-22 12", "12-23 00", "12-23 06"}
 	for _, c := range []struct {
 		about string
-		rule  Rule
+		rule  RetentionPolicy
 		list  []Entry
 		keeps []string
 	}{
-		{"the newest", Rule{Last: 2}, entriesAt("a", usual...), []string{"a 12-23 00", "a 12-23 06"}},
-		{"the last of each day", Rule{Daily: 3}, entriesAt("a", usual...), []string{"a 12-21 12", "a 12-22 12", "a 12-23 06"}},
-		{"the last of each week, which ends on Sunday", Rule{Weekly: 4}, entriesAt("a", usual...), []string{"a 12-06 00", "a 12-13 00", "a 12-20 18", "a 12-23 06"}},
-		{"what any part wants", Rule{Last: 3, Daily: 2, Weekly: 2}, entriesAt("a", usual...), []string{"a 12-20 18", "a 12-22 12", "a 12-23 00", "a 12-23 06"}},
-		{"days without a backup do not count, so an outage drops nothing", Rule{Daily: 2}, entriesAt("a", "01-02 00", "12-23 00"), []string{"a 01-02 00", "a 12-23 00"}},
-		{"fewer than it wants", Rule{Last: 9, Daily: 9, Weekly: 9}, entriesAt("a", usual...), nil},
-		{"none", Rule{Last: 1}, nil, nil},
-		{"another cluster's, while this one's are few", Rule{Last: 2}, slices.Concat(entriesAt("b", "12-01 00", "12-02 00"), entriesAt("a", "12-03 00")), nil},
-		{"another cluster's older ones, once this one's are enough", Rule{Last: 2},
+		{"the newest", RetentionPolicy{Last: 2}, entriesAt("a", usual...), []string{"a 12-23 00", "a 12-23 06"}},
+		{"the last of each day", RetentionPolicy{Daily: 3}, entriesAt("a", usual...), []string{"a 12-21 12", "a 12-22 12", "a 12-23 06"}},
+		{"the last of each week, which ends on Sunday", RetentionPolicy{Weekly: 4}, entriesAt("a", usual...), []string{"a 12-06 00", "a 12-13 00", "a 12-20 18", "a 12-23 06"}},
+		{"what any part wants", RetentionPolicy{Last: 3, Daily: 2, Weekly: 2}, entriesAt("a", usual...), []string{"a 12-20 18", "a 12-22 12", "a 12-23 00", "a 12-23 06"}},
+		{"days without a backup do not count, so an outage drops nothing", RetentionPolicy{Daily: 2}, entriesAt("a", "01-02 00", "12-23 00"), []string{"a 01-02 00", "a 12-23 00"}},
+		{"fewer than it wants", RetentionPolicy{Last: 9, Daily: 9, Weekly: 9}, entriesAt("a", usual...), nil},
+		{"none", RetentionPolicy{Last: 1}, nil, nil},
+		{"another cluster's, while this one's are few", RetentionPolicy{Last: 2}, slices.Concat(entriesAt("b", "12-01 00", "12-02 00"), entriesAt("a", "12-03 00")), nil},
+		{"another cluster's older ones, once this one's are enough", RetentionPolicy{Last: 2},
 			slices.Concat(entriesAt("b", "12-01 00"), entriesAt("a", "12-03 00", "12-04 00"), entriesAt("b", "12-05 00")), []string{"a 12-03 00", "a 12-04 00", "b 12-05 00"}},
 	} {
 		dropped := map[string]bool{}
@@ -67,7 +67,7 @@ func TestRetentionNeverDropsTheNewest(t *testing.T) {
 	for hours := range 24 * 80 {
 		at := time.Date(2026, 9, 1, hours, 0, 0, 0, time.UTC)
 		list = append(list, Entry{Name: fmt.Sprint(at), Time: at, Cluster: "a", Verified: true})
-		rule := Rule{Last: 1 + hours%3, Daily: hours % 5, Weekly: hours % 4}
+		rule := RetentionPolicy{Last: 1 + hours%3, Daily: hours % 5, Weekly: hours % 4}
 		dropped := rule.SelectExpired(list, "a")
 		if slices.ContainsFunc(dropped, func(e Entry) bool { return e.Time.Equal(at) }) {
 			t.Fatalf("%+v drops the newest, %v", rule, at)
@@ -84,14 +84,14 @@ func TestUnverifiedBackupsDoNotCountForRetention(t *testing.T) {
 	for i, name := range []string{"old unverified", "old good", "good", "unverified", "newest good"} {
 		list = append(list, Entry{Name: name, Cluster: "a", Time: time.Unix(int64(i), 0), Verified: name[len(name)-4:] == "good"})
 	}
-	if drop := (Rule{Last: 2}).SelectExpired(list, "a"); len(drop) != 2 || drop[0] != list[0] || drop[1] != list[1] {
+	if drop := (RetentionPolicy{Last: 2}).SelectExpired(list, "a"); len(drop) != 2 || drop[0] != list[0] || drop[1] != list[1] {
 		t.Errorf("it drops %+v, want the two old ones", drop)
 	}
 }
 
 // TestFrequentBackups applies the rule after each of three days' backups, five minutes apart.
 func TestFrequentBackups(t *testing.T) {
-	rule, now := Rule{Last: 8, Hourly: 24, Daily: 14}, time.Date(2026, 12, 21, 0, 0, 0, 0, time.UTC)
+	rule, now := RetentionPolicy{Last: 8, Hourly: 24, Daily: 14}, time.Date(2026, 12, 21, 0, 0, 0, 0, time.UTC)
 	var list []Entry
 	for end := now.Add(3 * day); now.Before(end); now = now.Add(5 * time.Minute) {
 		list = append(list, Entry{Name: now.Format("02 15:04"), Time: now, Cluster: "a", Verified: true})

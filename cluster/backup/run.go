@@ -20,15 +20,15 @@ type Run struct {
 
 // A DestinationProgress is the progress of a run in one destination.
 type DestinationProgress struct {
-	Place *Place
-	Step  Phase // "" before the start and after success
-	Bytes int64
-	Good  bool
-	Err   error
+	Destination *Destination
+	Step        Phase // "" before the start and after success
+	Bytes       int64
+	Good        bool
+	Err         error
 }
 
 // prepareBackup prepares a backup of the current state.
-func (k *Keeper) prepareBackup(ctx context.Context, plan *Plan, to []*Place) (*Run, error) {
+func (k *Scheduler) prepareBackup(ctx context.Context, plan *Plan, to []*Destination) (*Run, error) {
 	at := time.Now().UTC().Truncate(time.Second) // before the state is taken
 	s, err := k.cluster.Read(ctx)
 	if err != nil {
@@ -42,9 +42,9 @@ func (k *Keeper) prepareBackup(ctx context.Context, plan *Plan, to []*Place) (*R
 }
 
 // prepareVerification prepares the verification of a backup.
-func (k *Keeper) prepareVerification(ctx context.Context, plan *Plan, name string) (*Run, error) {
-	var have []*Place
-	for _, p := range plan.Places {
+func (k *Scheduler) prepareVerification(ctx context.Context, plan *Plan, name string) (*Run, error) {
+	var have []*Destination
+	for _, p := range plan.Destinations {
 		list, err := p.List(ctx)
 		if err != nil {
 			return nil, err
@@ -59,16 +59,16 @@ func (k *Keeper) prepareVerification(ctx context.Context, plan *Plan, name strin
 	return k.board.addRun(&Run{Name: name, Verifies: true, Began: time.Now().UTC(), Parts: newProgressList(have)}), nil
 }
 
-func newProgressList(destinations []*Place) []DestinationProgress {
+func newProgressList(destinations []*Destination) []DestinationProgress {
 	parts := make([]DestinationProgress, 0, len(destinations))
 	for _, p := range destinations {
-		parts = append(parts, DestinationProgress{Place: p})
+		parts = append(parts, DestinationProgress{Destination: p})
 	}
 	return parts
 }
 
 // execute executes the run for each destination in turn. A failure does not stop the others.
-func (r *Run) execute(ctx context.Context, k *Keeper) error {
+func (r *Run) execute(ctx context.Context, k *Scheduler) error {
 	var errs []error
 	for i := range r.Parts {
 		tell := func(change func(*DestinationProgress)) {
@@ -76,7 +76,7 @@ func (r *Run) execute(ctx context.Context, k *Keeper) error {
 			defer k.board.Unlock()
 			change(&r.Parts[i])
 		}
-		destination := r.Parts[i].Place
+		destination := r.Parts[i].Destination
 		onProgress := func(step Phase, bytes int64) { tell(func(p *DestinationProgress) { p.Step, p.Bytes = step, bytes }) }
 		var err error
 		if r.Verifies {
@@ -96,7 +96,7 @@ func (r *Run) execute(ctx context.Context, k *Keeper) error {
 }
 
 // backUpAndPrune takes a backup and then applies the retention policy.
-func (k *Keeper) backUpAndPrune(ctx context.Context, p *Place, d PendingBackup, onProgress func(Phase, int64)) error {
+func (k *Scheduler) backUpAndPrune(ctx context.Context, p *Destination, d PendingBackup, onProgress func(Phase, int64)) error {
 	d.OnProgress = onProgress
 	began := time.Now()
 	e, err := p.Write(ctx, d)

@@ -21,7 +21,7 @@ const (
 	putTimeout            = 2 * time.Minute  // for small files
 )
 
-// A Cluster is a Keeper's view of its node. It must be safe for concurrent use.
+// A Cluster is a Scheduler's view of its node. It must be safe for concurrent use.
 type Cluster interface {
 	// Read returns a state with everything that was acknowledged before the call.
 	Read(ctx context.Context) (*store.State, error)
@@ -33,20 +33,20 @@ type Cluster interface {
 	Held() string
 }
 
-// ErrHeld means that the node must not write to the destinations; see Cluster.Held.
-var ErrHeld = errors.New("backups are on hold")
+// ErrPaused means that the node must not write to the destinations; see Cluster.Held.
+var ErrPaused = errors.New("backups are on hold")
 
-// pausedError returns an ErrHeld with the reason, or nil.
-func (k *Keeper) pausedError() error {
+// pausedError returns an ErrPaused with the reason, or nil.
+func (k *Scheduler) pausedError() error {
 	if why := k.cluster.Held(); why != "" {
-		return fmt.Errorf("%w: %s", ErrHeld, why)
+		return fmt.Errorf("%w: %s", ErrPaused, why)
 	}
 	return nil
 }
 
-// A Keeper takes a node's backups, tracks the status of the destinations, and maintains the
+// A Scheduler takes a node's backups, tracks the status of the destinations, and maintains the
 // removal lists. It is safe for concurrent use.
-type Keeper struct {
+type Scheduler struct {
 	node    string
 	cluster Cluster
 	log     hclog.Logger
@@ -57,15 +57,15 @@ type Keeper struct {
 	board statusBoard
 }
 
-// NewKeeper returns a Keeper for the named node. It starts no goroutines; see Look and Watch.
-func NewKeeper(node string, c Cluster, p Plan, log hclog.Logger) *Keeper {
-	k := &Keeper{node: node, cluster: c, log: log, changed: make(chan struct{}, 1), slot: make(chan struct{}, 1), board: statusBoard{statuses: map[string]*DestinationStatus{}}}
+// NewScheduler returns a Scheduler for the named node. It starts no goroutines; see TakeDueBackups and Watch.
+func NewScheduler(node string, c Cluster, p Plan, log hclog.Logger) *Scheduler {
+	k := &Scheduler{node: node, cluster: c, log: log, changed: make(chan struct{}, 1), slot: make(chan struct{}, 1), board: statusBoard{statuses: map[string]*DestinationStatus{}}}
 	k.plan.Store(&p)
 	return k
 }
 
-// Follow replaces the plan.
-func (k *Keeper) Follow(p Plan) {
+// SetPlan replaces the plan.
+func (k *Scheduler) SetPlan(p Plan) {
 	k.plan.Store(&p)
 	select {
 	case k.changed <- struct{}{}:
@@ -74,13 +74,13 @@ func (k *Keeper) Follow(p Plan) {
 }
 
 // Changed signals that the plan was replaced.
-func (k *Keeper) Changed() <-chan struct{} { return k.changed }
+func (k *Scheduler) Changed() <-chan struct{} { return k.changed }
 
-// Look takes the backups that are due and returns the time until the next one. The leader calls
+// TakeDueBackups takes the backups that are due and returns the time until the next one. The leader calls
 // it.
-func (k *Keeper) Look(ctx context.Context) time.Duration {
+func (k *Scheduler) TakeDueBackups(ctx context.Context) time.Duration {
 	plan := k.plan.Load()
-	if len(plan.Places) == 0 {
+	if len(plan.Destinations) == 0 {
 		return statusRefreshInterval // Changed interrupts the wait
 	}
 	if k.pausedError() != nil {
@@ -89,8 +89,8 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	k.slot <- struct{}{}
 	defer func() { <-k.slot }()
 	rest := plan.Every
-	var due []*Place
-	for _, p := range plan.Places {
+	var due []*Destination
+	for _, p := range plan.Destinations {
 		list, err := p.listWithTimeout(ctx)
 		if err != nil {
 			k.recordFailure(p, err)
@@ -118,7 +118,7 @@ func (k *Keeper) Look(ctx context.Context) time.Duration {
 	return rest
 }
 
-func (p *Place) listWithTimeout(ctx context.Context) ([]Entry, error) {
+func (p *Destination) listWithTimeout(ctx context.Context) ([]Entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, putTimeout)
 	defer cancel()
 	return p.List(ctx)
@@ -127,26 +127,26 @@ func (p *Place) listWithTimeout(ctx context.Context) ([]Entry, error) {
 // ErrBusy means that a backup or verification is in progress.
 var ErrBusy = errors.New("a backup or verification is in progress on this node; try again when it has finished")
 
-// Begin starts a backup to all destinations and returns once its name is known. The backup runs
+// StartBackup starts a backup to all destinations and returns once its name is known. The backup runs
 // under ctx, which may outlive requestCtx.
-func (k *Keeper) Begin(ctx, requestCtx context.Context) (Run, error) {
+func (k *Scheduler) StartBackup(ctx, requestCtx context.Context) (Run, error) {
 	plan := k.plan.Load()
-	if len(plan.Places) == 0 {
-		return Run{}, ErrNoPlaces
+	if len(plan.Destinations) == 0 {
+		return Run{}, ErrNoDestinations
 	}
-	return k.startRun(ctx, func() (*Run, error) { return k.prepareBackup(requestCtx, plan, plan.Places) })
+	return k.startRun(ctx, func() (*Run, error) { return k.prepareBackup(requestCtx, plan, plan.Destinations) })
 }
 
-// BeginVerify starts verifying a backup in all destinations that have it.
-func (k *Keeper) BeginVerify(ctx, requestCtx context.Context, name string) (Run, error) {
+// StartVerify starts verifying a backup in all destinations that have it.
+func (k *Scheduler) StartVerify(ctx, requestCtx context.Context, name string) (Run, error) {
 	plan := k.plan.Load()
-	if len(plan.Places) == 0 {
-		return Run{}, ErrNoPlaces
+	if len(plan.Destinations) == 0 {
+		return Run{}, ErrNoDestinations
 	}
 	return k.startRun(ctx, func() (*Run, error) { return k.prepareVerification(requestCtx, plan, name) })
 }
 
-func (k *Keeper) startRun(ctx context.Context, prepare func() (*Run, error)) (Run, error) {
+func (k *Scheduler) startRun(ctx context.Context, prepare func() (*Run, error)) (Run, error) {
 	select {
 	case k.slot <- struct{}{}:
 	default:
@@ -164,5 +164,5 @@ func (k *Keeper) startRun(ctx context.Context, prepare func() (*Run, error)) (Ru
 	return k.board.cloneRun(run), nil
 }
 
-// RunOf returns the newest run of a backup on this node.
-func (k *Keeper) RunOf(name string) (Run, bool) { return k.board.latestRun(name) }
+// LatestRun returns the newest run of a backup on this node.
+func (k *Scheduler) LatestRun(name string) (Run, bool) { return k.board.latestRun(name) }

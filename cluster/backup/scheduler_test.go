@@ -19,20 +19,20 @@ func (h *stateFixture) Read(context.Context) (*store.State, error) { return h.Cl
 func (h *stateFixture) Held() string                               { return "" }
 func (h *stateFixture) Latest() *store.State                       { return h.Clone() }
 
-func newTestScheduler(t *testing.T, c Cluster, folders ...string) *Keeper {
+func newTestScheduler(t *testing.T, c Cluster, folders ...string) *Scheduler {
 	t.Helper()
-	return NewKeeper("n1", c, newTestPlan(t, folders...), hclog.NewNullLogger())
+	return NewScheduler("n1", c, newTestPlan(t, folders...), hclog.NewNullLogger())
 }
 
 func newTestPlan(t *testing.T, folders ...string) Plan {
 	t.Helper()
-	p := Plan{Every: 24 * time.Hour, Keep: Rule{Last: 2}}
+	p := Plan{Every: 24 * time.Hour, Keep: RetentionPolicy{Last: 2}}
 	for _, dir := range folders {
 		destination, err := Open(dir, Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.Places = append(p.Places, destination)
+		p.Destinations = append(p.Destinations, destination)
 	}
 	return p
 }
@@ -80,10 +80,10 @@ func TestTakeDueBackups(t *testing.T) {
 	h := newStateFixture(t, time.Now())
 	good, missing := t.TempDir(), filepath.Join(t.TempDir(), "later")
 	k := newTestScheduler(t, h, missing, good)
-	if rest := k.Look(t.Context()); rest != retryAfter {
+	if rest := k.TakeDueBackups(t.Context()); rest != retryAfter {
 		t.Errorf("it rests for %v after a failure, want %v", rest, retryAfter)
 	}
-	statuses, _ := k.Standings()
+	statuses, _ := k.Statuses()
 	if s := statuses[0]; s.Failures != 1 || !strings.Contains(s.Problem, "create the directory") || !s.Newest.Time.IsZero() {
 		t.Errorf("where there is no folder: %+v", s)
 	}
@@ -93,14 +93,14 @@ func TestTakeDueBackups(t *testing.T) {
 	if err := os.Mkdir(missing, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if rest := k.Look(t.Context()); rest <= retryAfter && time.Until(time.Now().Truncate(day).Add(day)) > retryAfter {
+	if rest := k.TakeDueBackups(t.Context()); rest <= retryAfter && time.Until(time.Now().Truncate(day).Add(day)) > retryAfter {
 		t.Errorf("it rests for %v when all is well", rest)
 	}
-	if statuses, _ = k.Standings(); statuses[0].Problem != "" || !statuses[0].Newest.Verified {
+	if statuses, _ = k.Statuses(); statuses[0].Problem != "" || !statuses[0].Newest.Verified {
 		t.Errorf("once there is a folder: %+v", statuses[0])
 	}
-	k.Look(t.Context())
-	for _, p := range k.plan.Load().Places {
+	k.TakeDueBackups(t.Context())
+	for _, p := range k.plan.Load().Destinations {
 		if list, err := p.List(t.Context()); err != nil || len(list) != 1 {
 			t.Errorf("%s has %v, %v; want one", p, list, err)
 		}
@@ -111,25 +111,25 @@ func TestTakeDueBackups(t *testing.T) {
 func TestStartBackup(t *testing.T) {
 	h := newStateFixture(t, time.Now())
 	k := newTestScheduler(t, h)
-	if _, err := k.Begin(t.Context(), t.Context()); !errors.Is(err, ErrNoPlaces) {
+	if _, err := k.StartBackup(t.Context(), t.Context()); !errors.Is(err, ErrNoDestinations) {
 		t.Errorf("without places: %v", err)
 	}
-	k.Follow(newTestPlan(t, t.TempDir()))
+	k.SetPlan(newTestPlan(t, t.TempDir()))
 	k.slot <- struct{}{}
-	if _, err := k.Begin(t.Context(), t.Context()); !errors.Is(err, ErrBusy) {
+	if _, err := k.StartBackup(t.Context(), t.Context()); !errors.Is(err, ErrBusy) {
 		t.Errorf("while another one is made: %v", err)
 	}
 	<-k.slot
-	run, err := k.Begin(t.Context(), t.Context())
+	run, err := k.StartBackup(t.Context(), t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	k.slot <- struct{}{} // until it is done
 	<-k.slot
-	if told, ok := k.RunOf(run.Name); !ok || told.Ended.IsZero() || !told.Parts[0].Good || told.Parts[0].Bytes == 0 {
+	if told, ok := k.LatestRun(run.Name); !ok || told.Ended.IsZero() || !told.Parts[0].Good || told.Parts[0].Bytes == 0 {
 		t.Errorf("it says %+v", told)
 	}
-	if _, err := k.BeginVerify(t.Context(), t.Context(), "rondo-x"); !errors.Is(err, ErrNotFound) {
+	if _, err := k.StartVerify(t.Context(), t.Context(), "rondo-x"); !errors.Is(err, ErrNotFound) {
 		t.Errorf("a name that is not there: %v", err)
 	}
 }

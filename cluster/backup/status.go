@@ -11,12 +11,12 @@ import (
 
 // A DestinationStatus is this node's status of one destination.
 type DestinationStatus struct {
-	Place    *Place
-	Newest   Entry     // the last verified backup; zero if none is known
-	Looked   time.Time // when the place was last read; zero: never
-	Failures uint64    // failed backups on this node
-	Problem  string    // error of the last backup attempt, or ""
-	Unnoted  string    // why the removal list may be stale, or ""
+	Destination        *Destination
+	Newest             Entry     // the last verified backup; zero if none is known
+	CheckedAt          time.Time // when the place was last read; zero: never
+	Failures           uint64    // failed backups on this node
+	Problem            string    // error of the last backup attempt, or ""
+	RemovalListProblem string    // why the removal list may be stale, or ""
 
 	noted  store.RecordID // the removal list is complete up to this event
 	rested time.Time      // earliest time of the next check
@@ -25,22 +25,22 @@ type DestinationStatus struct {
 
 // IsOverdue reports whether a backup was missed and the following one is due.
 func (s DestinationStatus) IsOverdue(every time.Duration, now time.Time) bool {
-	return !s.Looked.IsZero() && now.Sub(s.Newest.Time) > 2*every
+	return !s.CheckedAt.IsZero() && now.Sub(s.Newest.Time) > 2*every
 }
 
-// Standings returns the status of each destination and the backup interval.
-func (k *Keeper) Standings() ([]DestinationStatus, time.Duration) {
+// Statuses returns the status of each destination and the backup interval.
+func (k *Scheduler) Statuses() ([]DestinationStatus, time.Duration) {
 	plan := k.plan.Load()
 	k.board.Lock()
 	defer k.board.Unlock()
-	list := make([]DestinationStatus, 0, len(plan.Places))
-	for _, p := range plan.Places {
+	list := make([]DestinationStatus, 0, len(plan.Destinations))
+	for _, p := range plan.Destinations {
 		list = append(list, *k.board.statusOf(p))
 	}
 	return list, plan.Every
 }
 
-func (k *Keeper) recordFailure(p *Place, err error) {
+func (k *Scheduler) recordFailure(p *Destination, err error) {
 	k.log.Error("backup failed", "place", p, "error", err)
 	k.board.Lock()
 	defer k.board.Unlock()
@@ -50,11 +50,11 @@ func (k *Keeper) recordFailure(p *Place, err error) {
 
 // Watch maintains the removal lists and reads each destination's last verified backup, until ctx
 // ends. Every node runs it, because a directory may be local to the node.
-func (k *Keeper) Watch(ctx context.Context) {
+func (k *Scheduler) Watch(ctx context.Context) {
 	ticker := time.NewTicker(statusPollInterval)
 	defer ticker.Stop()
 	for {
-		for _, p := range k.plan.Load().Places {
+		for _, p := range k.plan.Load().Destinations {
 			if k.pausedError() == nil && k.board.isRefreshDue(p, k.cluster) {
 				k.refreshDestination(ctx, p)
 			}
@@ -68,7 +68,7 @@ func (k *Keeper) Watch(ctx context.Context) {
 }
 
 // refreshDestination checks a destination and updates its removal list.
-func (k *Keeper) refreshDestination(ctx context.Context, p *Place) {
+func (k *Scheduler) refreshDestination(ctx context.Context, p *Destination) {
 	began, s := time.Now(), k.cluster.Latest()
 	if s.ClusterID == "" {
 		return // the node has not joined yet
@@ -83,15 +83,15 @@ func (k *Keeper) refreshDestination(ctx context.Context, p *Place) {
 	defer k.board.Unlock()
 	at := k.board.statusOf(p)
 	if err != nil {
-		if at.Unnoted != err.Error() {
+		if at.RemovalListProblem != err.Error() {
 			k.log.Warn("failed to update the list of erasures and revocations stored with the backups", "place", p, "error", err)
 		}
-		at.Unnoted, at.rested, at.next = err.Error(), time.Now().Add(statusRetryInterval), time.Now().Add(statusRetryInterval)
+		at.RemovalListProblem, at.rested, at.next = err.Error(), time.Now().Add(statusRetryInterval), time.Now().Add(statusRetryInterval)
 		return
 	}
 	rest := statusPauseFactor * time.Since(began)
-	at.Looked, at.Unnoted, at.noted = time.Now(), "", s.Records.Newest()
-	at.rested, at.next = at.Looked.Add(rest), at.Looked.Add(max(rest, statusRefreshInterval))
+	at.CheckedAt, at.RemovalListProblem, at.noted = time.Now(), "", s.Records.NewestRecordID()
+	at.rested, at.next = at.CheckedAt.Add(rest), at.CheckedAt.Add(max(rest, statusRefreshInterval))
 	for _, e := range list {
 		if e.Verified && e.Cluster == shortCluster(s.ClusterID) {
 			at.Newest = e
@@ -102,7 +102,7 @@ func (k *Keeper) refreshDestination(ctx context.Context, p *Place) {
 // maxRetainedRuns is the number of recent runs kept for status queries.
 const maxRetainedRuns = 20
 
-// A statusBoard holds a Keeper's status of destinations and runs.
+// A statusBoard holds a Scheduler's status of destinations and runs.
 type statusBoard struct {
 	sync.Mutex
 	statuses    map[string]*DestinationStatus // by place
@@ -111,31 +111,31 @@ type statusBoard struct {
 }
 
 // statusOf returns the status of a destination. The caller holds the lock.
-func (b *statusBoard) statusOf(p *Place) *DestinationStatus {
+func (b *statusBoard) statusOf(p *Destination) *DestinationStatus {
 	s := b.statuses[p.String()]
 	if s == nil {
 		s = &DestinationStatus{}
 		b.statuses[p.String()] = s
 	}
-	s.Place = p
+	s.Destination = p
 	return s
 }
 
-func (b *statusBoard) recordSuccess(p *Place, e Entry) {
+func (b *statusBoard) recordSuccess(p *Destination, e Entry) {
 	b.Lock()
 	defer b.Unlock()
 	s := b.statusOf(p)
-	s.Newest, s.Looked, s.Problem = e, time.Now(), ""
+	s.Newest, s.CheckedAt, s.Problem = e, time.Now(), ""
 }
 
 // isRefreshDue reports whether p should be checked, because its removal list may be stale or the last
 // check is old.
-func (b *statusBoard) isRefreshDue(p *Place, c Cluster) bool {
+func (b *statusBoard) isRefreshDue(p *Destination, c Cluster) bool {
 	b.Lock()
 	at := *b.statusOf(p)
 	b.Unlock()
 	now := time.Now()
-	return !now.Before(at.next) || !now.Before(at.rested) && store.HappenedSince(c.Latest(), at.noted, removalEvents...)
+	return !now.Before(at.next) || !now.Before(at.rested) && store.HasEventSince(c.Latest(), at.noted, removalEvents...)
 }
 
 func (b *statusBoard) addRun(r *Run) *Run {

@@ -60,7 +60,7 @@ func testS3Options(t *testing.T) S3 {
 }
 
 // newTestBucket returns a place of the test's own on the server.
-func newTestBucket(t *testing.T) *Place {
+func newTestBucket(t *testing.T) *Destination {
 	t.Helper()
 	p, err := Open(bucketScheme+serverBucket+"/"+strings.ReplaceAll(t.Name(), "/", "-")+"/", Options{S3: testS3Options(t)})
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 
 // bucketBehindProxy returns the test's place on the server, reached through a proxy. The proxy forwards
 // every request for which intercept returns false.
-func bucketBehindProxy(t *testing.T, intercept func(http.ResponseWriter, *http.Request) bool) *Place {
+func bucketBehindProxy(t *testing.T, intercept func(http.ResponseWriter, *http.Request) bool) *Destination {
 	t.Helper()
 	o := testS3Options(t)
 	target, err := url.Parse(o.Endpoint)
@@ -56,7 +56,7 @@ func writerOf(data []byte) func(io.Writer) error {
 	}
 }
 
-func incompleteUploads(t *testing.T, p *Place) (keys []string) {
+func incompleteUploads(t *testing.T, p *Destination) (keys []string) {
 	t.Helper()
 	b := p.files.(*bucketStore)
 	for u := range b.client.ListIncompleteUploads(t.Context(), b.name, b.prefix, true) {
@@ -146,7 +146,7 @@ func TestIncompleteUploads(t *testing.T) {
 		}
 		return true
 	})
-	if _, err := p.Prune(t.Context(), newPendingBackup(t, 1).State, Rule{Last: 1}); err != nil || len(aborted) != 1 || <-aborted != "rondo-old" {
+	if _, err := p.Prune(t.Context(), newPendingBackup(t, 1).State, RetentionPolicy{Last: 1}); err != nil || len(aborted) != 1 || <-aborted != "rondo-old" {
 		t.Errorf("got %v; want rondo-old aborted, and nothing else", err)
 	}
 }
@@ -169,7 +169,7 @@ func TestVersionedBucket(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (&Place{"liar", corruptingStore{b}}).Write(t.Context(), newPendingBackup(t, 6)); err == nil {
+	if _, err := (&Destination{"liar", corruptingStore{b}}).Write(t.Context(), newPendingBackup(t, 6)); err == nil {
 		t.Error("a damaged object passed")
 	}
 	var versions []string
@@ -191,7 +191,7 @@ func TestSameBackupTwice(t *testing.T) {
 	first, second := newTestBucket(t), newTestBucket(t)
 	d := newPendingBackup(t, 5, to)
 	uploaded := false
-	overtaken := &Place{"overtaken", createHookStore{first.files, func() {
+	overtaken := &Destination{"overtaken", createHookStore{first.files, func() {
 		uploaded = second.files.create(t.Context(), d.Name(), func(w io.Writer) error { return writeArchive(w, d) }) == nil
 	}}}
 	if _, err := overtaken.Write(t.Context(), d); err == nil || !uploaded || len(listFileNames(t, first)) != 1 {
@@ -203,7 +203,7 @@ func TestSameBackupTwice(t *testing.T) {
 	if _, err := second.Write(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
-	if e, err := (&Place{"liar", corruptingStore{first.files}}).Write(t.Context(), d); err != nil || !e.Verified || e.Bytes == 0 {
+	if e, err := (&Destination{"liar", corruptingStore{first.files}}).Write(t.Context(), d); err != nil || !e.Verified || e.Bytes == 0 {
 		t.Errorf("the backup that is there gives %+v, %v", e, err)
 	}
 	if err := first.Verify(t.Context(), d.Name(), key, nil); err != nil {

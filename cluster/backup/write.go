@@ -48,7 +48,7 @@ func (d PendingBackup) Name() string {
 // Write puts a backup into the place, reads it back and verifies it, and then writes its
 // checksum file. Invariant: a backup has both its name and a checksum file only if the stored
 // bytes were verified. All releases count only such a backup as good.
-func (p *Place) Write(ctx context.Context, d PendingBackup) (Entry, error) {
+func (p *Destination) Write(ctx context.Context, d PendingBackup) (Entry, error) {
 	f := newFileWriter(p, d.Name(), d.OnProgress)
 	err := f.write(ctx, len(d.Recipients) == 0, func(w io.Writer) error { return writeArchive(w, d) })
 	switch {
@@ -72,14 +72,14 @@ func (p *Place) Write(ctx context.Context, d PendingBackup) (Entry, error) {
 
 // A fileWriter is a file being written to a destination.
 type fileWriter struct {
-	destination   *Place
+	destination   *Destination
 	name, partial string // the same in a store that cannot rename
 	onProgress    func(Phase, int64)
 	started       bool // there may be something to clean up
 	fileDigest
 }
 
-func newFileWriter(p *Place, name string, onProgress func(Phase, int64)) *fileWriter {
+func newFileWriter(p *Destination, name string, onProgress func(Phase, int64)) *fileWriter {
 	partial := stagingName(p.files, name, "."+rand.Text()[:8]+partialSuffix) // two nodes may write the same one
 	return &fileWriter{destination: p, name: name, partial: partial, onProgress: onProgress}
 }
@@ -176,7 +176,7 @@ type fileDigest struct {
 }
 
 // readBack reads a whole file and, if plain is set, verifies the snapshot in it.
-func (p *Place) readBack(ctx context.Context, name string, plain bool, onProgress func(Phase, int64)) (fileDigest, error) {
+func (p *Destination) readBack(ctx context.Context, name string, plain bool, onProgress func(Phase, int64)) (fileDigest, error) {
 	body, err := p.files.open(ctx, name)
 	if err != nil {
 		return fileDigest{}, err
@@ -197,7 +197,7 @@ func (p *Place) readBack(ctx context.Context, name string, plain bool, onProgres
 
 // Verify checks a backup against its checksum. It also verifies the snapshot if the backup is
 // unencrypted or identityFile is given.
-func (p *Place) Verify(ctx context.Context, name, identityFile string, onProgress func(Phase, int64)) error {
+func (p *Destination) Verify(ctx context.Context, name, identityFile string, onProgress func(Phase, int64)) error {
 	e, ok := parseEntry(objectInfo{name: name})
 	if !ok {
 		return fmt.Errorf("%q is not a backup name: see rondo backup list", name)
@@ -219,7 +219,7 @@ func (p *Place) Verify(ctx context.Context, name, identityFile string, onProgres
 	return nil
 }
 
-func (p *Place) verifyDecrypted(ctx context.Context, name, identityFile string) error {
+func (p *Destination) verifyDecrypted(ctx context.Context, name, identityFile string) error {
 	body, err := p.Read(ctx, name, identityFile)
 	if err != nil {
 		return err
@@ -229,7 +229,7 @@ func (p *Place) verifyDecrypted(ctx context.Context, name, identityFile string) 
 }
 
 // readChecksum returns the checksum beside a backup; "" if there is none.
-func (p *Place) readChecksum(ctx context.Context, name string) (string, error) {
+func (p *Destination) readChecksum(ctx context.Context, name string) (string, error) {
 	text, err := p.readAll(ctx, name+checksumSuffix)
 	if errors.Is(err, ErrNotFound) {
 		return "", nil
@@ -239,7 +239,7 @@ func (p *Place) readChecksum(ctx context.Context, name string) (string, error) {
 }
 
 // readAll returns a small file.
-func (p *Place) readAll(ctx context.Context, name string) ([]byte, error) {
+func (p *Destination) readAll(ctx context.Context, name string) ([]byte, error) {
 	body, err := p.files.open(ctx, name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s in %s: %w", name, p, err)

@@ -17,7 +17,7 @@ import (
 )
 
 // forEachDestination are where each test of writing goes: a folder, and a bucket if there is a server.
-func forEachDestination(t *testing.T, run func(*testing.T, *Place)) {
+func forEachDestination(t *testing.T, run func(*testing.T, *Destination)) {
 	t.Run("folder", func(t *testing.T) {
 		p, err := Open(t.TempDir(), Options{})
 		if err != nil {
@@ -37,7 +37,7 @@ func newPendingBackup(t *testing.T, index uint64, to ...age.Recipient) PendingBa
 	return PendingBackup{State: s, At: time.Date(2026, 12, 23, 3, 0, int(index), 0, time.UTC), Recipients: to}
 }
 
-func listFileNames(t *testing.T, p *Place) (names []string) {
+func listFileNames(t *testing.T, p *Destination) (names []string) {
 	t.Helper()
 	files, err := p.files.list(t.Context())
 	if err != nil {
@@ -50,7 +50,7 @@ func listFileNames(t *testing.T, p *Place) (names []string) {
 }
 
 // corruptFile puts something else under a name, as a bad disk would.
-func corruptFile(t *testing.T, p *Place, name string, change func([]byte) []byte) {
+func corruptFile(t *testing.T, p *Destination, name string, change func([]byte) []byte) {
 	t.Helper()
 	body, err := p.readAll(t.Context(), name)
 	if err != nil {
@@ -69,7 +69,7 @@ func corruptFile(t *testing.T, p *Place, name string, change func([]byte) []byte
 // damage is found.
 func TestWriteAndVerify(t *testing.T) {
 	key, to := newIdentityFile(t)
-	forEachDestination(t, func(t *testing.T, p *Place) {
+	forEachDestination(t, func(t *testing.T, p *Destination) {
 		var steps []Phase
 		plain := newPendingBackup(t, 5)
 		plain.OnProgress = func(s Phase, _ int64) { steps = append(steps, s) }
@@ -102,7 +102,7 @@ func TestWriteAndVerify(t *testing.T) {
 // TestInterruptedWrite leaves nothing.
 func TestInterruptedWrite(t *testing.T) {
 	stopped := errors.New("the node stops")
-	forEachDestination(t, func(t *testing.T, p *Place) {
+	forEachDestination(t, func(t *testing.T, p *Destination) {
 		for _, when := range []Phase{Writing, ReadingBack} {
 			ctx, cancel := context.WithCancelCause(t.Context())
 			d := newPendingBackup(t, 5)
@@ -139,8 +139,8 @@ func (l corruptingStore) create(ctx context.Context, name string, write func(io.
 // TestReadBackDetectsCorruption: a place that keeps something else is found out before the backup counts.
 func TestReadBackDetectsCorruption(t *testing.T) {
 	_, to := newIdentityFile(t)
-	forEachDestination(t, func(t *testing.T, honest *Place) {
-		p := &Place{"liar", corruptingStore{honest.files}}
+	forEachDestination(t, func(t *testing.T, honest *Destination) {
+		p := &Destination{"liar", corruptingStore{honest.files}}
 		if r, ok := honest.files.(renamer); ok {
 			p.files = struct {
 				objectStore
@@ -178,7 +178,7 @@ func TestPrune(t *testing.T) {
 		}
 	}
 	writeFile(t, filepath.Join(dir, "rondo-z.snapshot.abc"+partialSuffix), nil) // is being written
-	dropped, err := p.Prune(t.Context(), last.State, Rule{Last: 2})
+	dropped, err := p.Prune(t.Context(), last.State, RetentionPolicy{Last: 2})
 	if err != nil || len(dropped) != 2 {
 		t.Errorf("dropped %v, %v", dropped, err)
 	}

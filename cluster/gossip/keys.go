@@ -26,9 +26,9 @@ func (k Keys) all() [][]byte {
 	return append([][]byte{k.Secret}, k.Accept...)
 }
 
-// CanFollow reports whether a node that started with the keys started can switch to k without a
+// CanSwitchFrom reports whether a node that started with the keys started can switch to k without a
 // restart.
-func (k Keys) CanFollow(started Keys) bool {
+func (k Keys) CanSwitchFrom(started Keys) bool {
 	return (len(k.Secret) == 0) == (len(started.Secret) == 0) && (len(k.all()) > 0 || len(started.all()) == 0) && k.Optional == started.Optional
 }
 
@@ -82,10 +82,10 @@ func (k Keys) syncKeyring(ring *memberlist.Keyring) error {
 	return nil
 }
 
-// SetKeys switches to new keys. If CanFollow is false, it returns ErrRestart and changes
+// SetKeys switches to new keys. If CanSwitchFrom is false, it returns ErrRestart and changes
 // nothing.
 func (g *Gossip) SetKeys(k Keys) error {
-	if !k.CanFollow(g.options.Keys) {
+	if !k.CanSwitchFrom(g.options.Keys) {
 		return ErrRestart
 	}
 	if err := k.validate(); err != nil {

@@ -11,9 +11,9 @@ import (
 // dialTimeout is how long a member may take to accept a connection.
 const dialTimeout = 3 * time.Second
 
-// Answering returns the members whose cluster ports still accept connections. It contacts no
+// ReachableMembers returns the members whose cluster ports still accept connections. It contacts no
 // other address.
-func Answering(ctx context.Context, members []Member) (alive []Member) {
+func ReachableMembers(ctx context.Context, members []Member) (alive []Member) {
 	answers := make([]bool, len(members))
 	var asked sync.WaitGroup
 	for i, m := range members {

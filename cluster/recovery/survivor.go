@@ -59,7 +59,7 @@ func Read(dir string) (s *Survivor, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s = &Survivor{NodeID: id, State: store.NewState(), Doubt: disk.Doubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
+	s = &Survivor{NodeID: id, State: store.NewState(), Doubt: disk.TailDoubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
 	if err := errors.Join(s.read(disk), disk.Close(), storage.ChownToDirectoryOwner(dir)); err != nil {
 		return nil, err
 	}

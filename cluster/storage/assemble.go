@@ -44,8 +44,8 @@ func assembleDisk(m backingStores, ident *diskIdentity, o Options) (*Disk, error
 		return nil, err
 	}
 	stores, guard := decorateStoresWithWAL(Stores{m.raw.Logs, stable, snapshots}, wal, o)
-	o.Progress.Step("comparing the log with the newest snapshot")
-	defer o.Progress.Step("")
+	o.Progress.SetStep("comparing the log with the newest snapshot")
+	defer o.Progress.SetStep("")
 	intact, newest, err := snapshots.verifyAtStartup()
 	if err == nil { // bypass the guard, which starts a timer for every entry
 		err = checkLog(newChecksummedLog(m.raw.Logs, wal), intact, newest)

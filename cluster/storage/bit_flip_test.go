@@ -129,7 +129,7 @@ func readRecoveredState(dir string) (r recoveredState, err error) {
 	if err := errors.Join(errTerm, errVoteTerm, errVote, errList, errFirst, errLast); err != nil {
 		return r, fmt.Errorf("it opened, and then: %s", err.Error())
 	}
-	r = recoveredState{promises: fmt.Sprintf("%q %q %d %d %x", d.NodeID(), d.ClusterID(), term, voteTerm, vote), log: logModel{}, doubt: d.Doubt() != ""}
+	r = recoveredState{promises: fmt.Sprintf("%q %q %d %d %x", d.NodeID(), d.ClusterID(), term, voteTerm, vote), log: logModel{}, doubt: d.TailDoubt() != ""}
 	for _, listed := range list {
 		meta, source, err := d.Snapshots().Open(listed.ID)
 		if err != nil {

@@ -144,8 +144,8 @@ func openLocked(dir string, o Options, walBytes int64, lock *dirLock) (*Disk, er
 	if err := os.MkdirAll(group, dirMode); err != nil {
 		return nil, fmt.Errorf("make group directory: %w", err)
 	}
-	o.Progress.Step("opening the log, raft.db")
-	defer o.Progress.Step("")
+	o.Progress.SetStep("opening the log, raft.db")
+	defer o.Progress.SetStep("")
 	store, err := openBolt(filepath.Join(group, "raft.db"))
 	if err != nil {
 		return nil, err

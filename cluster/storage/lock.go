@@ -39,10 +39,10 @@ func lockDir(dir string) (*dirLock, error) {
 	return &dirLock{file: f}, nil
 }
 
-// Holder returns the lock file of data directory dir and the id of the process that holds it, as
+// LockHolder returns the lock file of data directory dir and the id of the process that holds it, as
 // seen in that process's own namespace. The file is "" if the directory is certainly not in use,
 // and the id is 0 if it is unknown. The probe takes the lock for a moment if it is free.
-func Holder(dir string) (file string, pid int) {
+func LockHolder(dir string) (file string, pid int) {
 	file = filepath.Join(dir, lockFile)
 	f, err := os.Open(file)
 	if errors.Is(err, os.ErrNotExist) {

@@ -16,7 +16,7 @@ type dirLock struct{}
 
 func lockDir(string) (*dirLock, error) { return &dirLock{}, nil }
 
-// Holder returns the lock file of data directory dir and 0, because its holder is unknown.
-func Holder(dir string) (file string, pid int) { return filepath.Join(dir, lockFile), 0 }
+// LockHolder returns the lock file of data directory dir and 0, because its holder is unknown.
+func LockHolder(dir string) (file string, pid int) { return filepath.Join(dir, lockFile), 0 }
 
 func (*dirLock) release() error { return nil }

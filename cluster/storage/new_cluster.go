@@ -14,8 +14,8 @@ import (
 // ErrNotEmpty means that the directory for a new cluster is not empty.
 var ErrNotEmpty = errors.New("data directory is not empty")
 
-// A Foundation is the initial state of a new cluster's first node.
-type Foundation struct {
+// A ClusterSeed is the initial state of a new cluster's first node.
+type ClusterSeed struct {
 	NodeID    string
 	ClusterID string
 	Address   string // advertised address of its cluster port
@@ -25,17 +25,17 @@ type Foundation struct {
 	// Write writes the snapshot. An error rolls back the operation.
 	Write func(io.Writer) error
 
-	// CheckUnchanged is an optional precondition that Replace checks after locking the directory. An
+	// CheckUnchanged is an optional precondition that ReplaceDirectory checks after locking the directory. An
 	// error leaves the directory unchanged.
 	CheckUnchanged func() error
 }
 
-// Found initialises dir, which must be empty or absent, as the data directory of a single-voter
+// InitDirectory initialises dir, which must be empty or absent, as the data directory of a single-voter
 // cluster that starts from a snapshot. Call it offline, from one process.
 //
 // A crash leaves a directory without a node-id, which Open rejects. Found returns ErrLocked for
 // the directory of a running node, ErrNotEmpty, or a disk error.
-func Found(dir string, f Foundation) error {
+func InitDirectory(dir string, f ClusterSeed) error {
 	if err := f.validate(); err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func checkEmpty(dir string) error {
 	return fmt.Errorf("%w: %s contains %s; use an empty directory, or move its contents away first", ErrNotEmpty, dir, found[0])
 }
 
-// removePartialInit removes the files of a failed Found from a previously empty directory.
+// removePartialInit removes the files of a failed InitDirectory from a previously empty directory.
 func removePartialInit(dir string) error {
 	var errs []error
 	for _, name := range []string{"groups", clusterIDFile, nodeIDFile, lockFile} {
@@ -93,7 +93,7 @@ func removePartialInit(dir string) error {
 }
 
 // initDirectory writes the node id last, because that file makes the directory valid.
-func (f Foundation) initDirectory(dir string) error {
+func (f ClusterSeed) initDirectory(dir string) error {
 	group := groupDir(dir)
 	if err := os.MkdirAll(group, dirMode); err != nil {
 		return fmt.Errorf("make group directory: %w", err)
@@ -117,7 +117,7 @@ func (f Foundation) initDirectory(dir string) error {
 }
 
 // writeInitialState writes the term, the ids and the snapshot.
-func (f Foundation) writeInitialState(group string, bolt raft.StableStore) error {
+func (f ClusterSeed) writeInitialState(group string, bolt raft.StableStore) error {
 	stable, _, err := openStable(bolt)
 	if err != nil {
 		return err

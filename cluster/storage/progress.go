@@ -52,24 +52,24 @@ func NewProgress(logger hclog.Logger) *Progress {
 	return &Progress{logger: logger}
 }
 
-// Step sets the current step; "" clears it.
-func (p *Progress) Step(what string) {
+// SetStep sets the current step; "" clears it.
+func (p *Progress) SetStep(what string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.step = what
 }
 
-// Expect sets the size of the next snapshot from the leader.
-func (p *Progress) Expect(bytes int64) {
+// ExpectSnapshot sets the size of the next snapshot from the leader.
+func (p *Progress) ExpectSnapshot(bytes int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.expected = bytes
 }
 
-// Now describes the current step and all snapshot operations, with bytes, rate and estimated
+// Describe describes the current step and all snapshot operations, with bytes, rate and estimated
 // time left. text is "" if there are none. replacing reports whether a snapshot is about to
 // replace this node's state, which is therefore stale.
-func (p *Progress) Now() (text string, replacing bool) {
+func (p *Progress) Describe() (text string, replacing bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var parts []string

@@ -24,13 +24,13 @@ func TestProgress(t *testing.T) {
 		defer d.Close()
 		wantText := func(want string, replacing bool) {
 			t.Helper()
-			if got, now := p.Now(); got != want || now != replacing {
+			if got, now := p.Describe(); got != want || now != replacing {
 				t.Errorf("it says %q (replacing %v), want %q (%v)", got, now, want, replacing)
 			}
 		}
 		const mib = 1 << 20
 		wantText("", false)
-		p.Expect(8 * mib)
+		p.ExpectSnapshot(8 * mib)
 		sink, err := d.Snapshots().Create(raft.SnapshotVersionMax, 5, 3, raft.Configuration{}, 1, nil)
 		must(t, err)
 		for range 4 {

@@ -103,7 +103,7 @@ func TestPurgeWipesEveryFile(t *testing.T) {
 	}
 	again := openTestDisk(t, copyAsIfKilled(t, dir), "n1")
 	wantLogContinuesSnapshots(t, again, last)
-	if reason := again.Doubt(); reason != "" {
+	if reason := again.TailDoubt(); reason != "" {
 		t.Errorf("the wiped journal is doubted: %s", reason)
 	}
 }

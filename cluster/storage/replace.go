@@ -17,20 +17,20 @@ const (
 	keptPrefix  = "old-"
 )
 
-// ErrInterrupted means that a Replace of the data directory was interrupted.
+// ErrInterrupted means that a ReplaceDirectory of the data directory was interrupted.
 var ErrInterrupted = errors.New("the creation of a new cluster was interrupted")
 
 // movedEntries lists the parts of a data directory that belong to one cluster. The node id is moved out
 // first and moved in last, because Open rejects the directory without it.
 var movedEntries = []string{nodeIDFile, clusterIDFile, "groups"}
 
-// Replace is like Found, but dir may already hold a node's state. That state is moved to the
+// ReplaceDirectory is like InitDirectory, but dir may already hold a node's state. That state is moved to the
 // subdirectory kept ("" if there was none), which is never deleted automatically.
 //
-// All moves stay within dir, which may be a mount point with an unwritable parent. Call Replace
+// All moves stay within dir, which may be a mount point with an unwritable parent. Call ReplaceDirectory
 // offline, from one process. After a crash, Open rejects the directory and FinishReplace
 // completes the operation.
-func Replace(dir string, f Foundation) (kept string, err error) {
+func ReplaceDirectory(dir string, f ClusterSeed) (kept string, err error) {
 	if err := f.validate(); err != nil {
 		return "", err
 	}
@@ -61,9 +61,9 @@ func Replace(dir string, f Foundation) (kept string, err error) {
 	return kept, installStagedState(dir, kept)
 }
 
-// SetAside empties dir for a new node by moving its contents to the subdirectory kept, which is
+// MoveContentsAside empties dir for a new node by moving its contents to the subdirectory kept, which is
 // never deleted automatically. It fails if a node is running there.
-func SetAside(dir string) (kept string, err error) {
+func MoveContentsAside(dir string) (kept string, err error) {
 	lock, err := lockDir(dir)
 	if err != nil {
 		return "", err
@@ -89,7 +89,7 @@ func SetAside(dir string) (kept string, err error) {
 	return kept, errors.Join(syncDir(filepath.Join(dir, kept)), syncDir(dir))
 }
 
-func (f Foundation) validate() error {
+func (f ClusterSeed) validate() error {
 	if f.Index == 0 || f.Term == 0 {
 		return fmt.Errorf("create a cluster at index %d of term %d: the snapshot is empty", f.Index, f.Term)
 	}
@@ -97,7 +97,7 @@ func (f Foundation) validate() error {
 }
 
 // stage writes the complete new state to the staging directory.
-func (f Foundation) stage(founding, kept string) error {
+func (f ClusterSeed) stage(founding, kept string) error {
 	if err := os.Mkdir(founding, dirMode); err != nil {
 		return fmt.Errorf("create the directory for the new cluster: %w", err)
 	}
@@ -109,7 +109,7 @@ func (f Foundation) stage(founding, kept string) error {
 	return f.initDirectory(founding)
 }
 
-// FinishReplace completes a Replace that was interrupted after the new state was staged. It
+// FinishReplace completes a ReplaceDirectory that was interrupted after the new state was staged. It
 // returns the directory of the old state, and whether there was anything to complete.
 func FinishReplace(dir string) (kept string, finished bool, err error) {
 	if !isReplaceInterrupted(dir) {

@@ -13,11 +13,11 @@ import (
 func TestInterruptedReplaceIsFinished(t *testing.T) {
 	for cut := range 6 {
 		dir := t.TempDir()
-		f := Foundation{NodeID: "n1", ClusterID: "old", Address: "127.0.0.1:1", Index: 1, Term: 1, Write: func(w io.Writer) error {
+		f := ClusterSeed{NodeID: "n1", ClusterID: "old", Address: "127.0.0.1:1", Index: 1, Term: 1, Write: func(w io.Writer) error {
 			_, err := io.WriteString(w, "state")
 			return err
 		}}
-		if err := Found(dir, f); err != nil {
+		if err := InitDirectory(dir, f); err != nil {
 			t.Fatal(err)
 		}
 		f.ClusterID = "new"

@@ -28,8 +28,8 @@ type Reserve struct {
 
 const reserveFile = "reserve"
 
-// Held reports whether the reserve file exists.
-func (r *Reserve) Held() bool {
+// IsAllocated reports whether the reserve file exists.
+func (r *Reserve) IsAllocated() bool {
 	info, err := os.Stat(r.path)
 	return err == nil && uint64(info.Size()) >= r.bytes
 }
@@ -39,7 +39,7 @@ func (r *Reserve) Bytes() uint64 { return r.bytes }
 
 // Allocate allocates the reserve's blocks, on any file system. On error it leaves nothing behind.
 func (r *Reserve) Allocate() error {
-	if r.bytes == 0 || r.Held() {
+	if r.bytes == 0 || r.IsAllocated() {
 		return nil
 	}
 	f, err := os.OpenFile(r.path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, fileMode)

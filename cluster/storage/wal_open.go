@@ -16,7 +16,7 @@ func openWAL(bolt raft.LogStore, files walStorage, size int64, doubt *tailDoubt,
 	if err != nil {
 		return nil, err
 	}
-	if reason := doubt.Doubt(); reason != "" {
+	if reason := doubt.TailDoubt(); reason != "" {
 		logger.Warn("the write-ahead log (journal) may have lost acknowledged entries: if there are other voters, this node withholds its vote until they confirm its log", "reason", reason)
 	}
 	if entries > 0 {

@@ -36,9 +36,9 @@ func openTailDoubt(f metadataFiles) *tailDoubt {
 	return d
 }
 
-// Doubt returns why this node may have lost acknowledged entries at the end of its log, or ""
+// TailDoubt returns why this node may have lost acknowledged entries at the end of its log, or ""
 // if there is no reason to think so. It is cheap and may be called from any goroutine.
-func (d *tailDoubt) Doubt() string {
+func (d *tailDoubt) TailDoubt() string {
 	reason, _ := d.reason.Load().(string)
 	return reason
 }
@@ -47,7 +47,7 @@ func (d *tailDoubt) Doubt() string {
 func (d *tailDoubt) ClearTailDoubt() error {
 	d.busy <- struct{}{}
 	defer func() { <-d.busy }()
-	if d.Doubt() == "" {
+	if d.TailDoubt() == "" {
 		return nil
 	}
 	if err := d.files.WriteFile(doubtFile, noDoubt); err != nil {

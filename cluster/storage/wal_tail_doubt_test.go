@@ -74,8 +74,8 @@ func TestDamagedWALTailRaisesDoubt(t *testing.T) {
 					d := openMem(t, mem)
 					last, err := d.Logs().LastIndex()
 					must(t, err)
-					if (d.Doubt() != "") != (damage != nil) || damage == nil && last != want || last < want-1 {
-						t.Errorf("seed %d: doubt is %q, and the log ends at %d of %d", seed, d.Doubt(), last, want)
+					if (d.TailDoubt() != "") != (damage != nil) || damage == nil && last != want || last < want-1 {
+						t.Errorf("seed %d: doubt is %q, and the log ends at %d of %d", seed, d.TailDoubt(), last, want)
 					}
 				})
 			}
@@ -96,8 +96,8 @@ func TestTailDoubtLastsUntilCleared(t *testing.T) {
 		var log bytes.Buffer
 		d, err := Open(dir, Options{NodeID: "n1", Logger: hclog.New(&hclog.LoggerOptions{Output: &log, Level: hclog.Warn})})
 		must(t, err)
-		if (d.Doubt() != "") != want || strings.Contains(log.String(), "journal") != want {
-			t.Errorf("start %d: doubt is %q, and the log says %q", restart, d.Doubt(), log.String())
+		if (d.TailDoubt() != "") != want || strings.Contains(log.String(), "journal") != want {
+			t.Errorf("start %d: doubt is %q, and the log says %q", restart, d.TailDoubt(), log.String())
 		}
 		if restart == 1 {
 			must(t, errors.Join(d.ClearTailDoubt(), d.ClearTailDoubt()))
@@ -115,7 +115,7 @@ func TestTailDoubtIsRecordedBeforeReplay(t *testing.T) {
 		if _, err := replayWAL(mem.Logs(), mem, func(string) error { return errBroken }); !errors.Is(err, errBroken) {
 			t.Fatalf("replay returned %v", err)
 		}
-		if !bytes.Equal(evidence, mem.Image.WAL) || openMem(t, mem).Doubt() == "" {
+		if !bytes.Equal(evidence, mem.Image.WAL) || openMem(t, mem).TailDoubt() == "" {
 			t.Error("the next start has no doubt")
 		}
 	})
@@ -145,8 +145,8 @@ func TestWALOfAnOlderRelease(t *testing.T) {
 			mem.Image.WAL[walPageBytes+c.flip] ^= 1
 		}
 		d := openMem(t, mem)
-		if got := formatLog(t, d.Logs()); got != c.want || (d.Doubt() != "") != (c.flip > 0) {
-			t.Errorf("%s: the log is %q, and doubt is %q", name, got, d.Doubt())
+		if got := formatLog(t, d.Logs()); got != c.want || (d.TailDoubt() != "") != (c.flip > 0) {
+			t.Errorf("%s: the log is %q, and doubt is %q", name, got, d.TailDoubt())
 		}
 	}
 }

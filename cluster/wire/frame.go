@@ -32,8 +32,8 @@ const (
 	// Members asks the leader for a change of membership.
 	Members Kind = 8
 
-	// Question is a request between the API layers of two nodes.
-	Question Kind = 9
+	// PeerRequest is a request between the API layers of two nodes.
+	PeerRequest Kind = 9
 )
 
 // Error codes that this package returns. Handlers define their own.

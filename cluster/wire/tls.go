@@ -45,14 +45,14 @@ func (t *TLS) config() *tls.Config {
 		SessionTicketsDisabled: true, // the trusted CAs may have changed since the ticket was issued
 		InsecureSkipVerify:     true, // VerifyConnection verifies
 		VerifyConnection: func(s tls.ConnectionState) error {
-			return VerifyNode(s.PeerCertificates, roots)
+			return VerifyNodeCertificate(s.PeerCertificates, roots)
 		},
 	}
 }
 
-// VerifyNode verifies a certificate chain for use by a node. A client-only certificate is
+// VerifyNodeCertificate verifies a certificate chain for use by a node. A client-only certificate is
 // rejected.
-func VerifyNode(chain []*x509.Certificate, roots *x509.CertPool) error {
+func VerifyNodeCertificate(chain []*x509.Certificate, roots *x509.CertPool) error {
 	if len(chain) == 0 || roots == nil {
 		return errors.New("no certificate, or no CA to verify it with")
 	}
@@ -71,8 +71,8 @@ func VerifyNode(chain []*x509.Certificate, roots *x509.CertPool) error {
 // it, a removed node could return under a name such as localhost.
 const OneNode = "Rondo node"
 
-// Names reports whether the certificate names nodeID.
-func Names(c *x509.Certificate, nodeID string) bool {
+// CertificateNamesNode reports whether the certificate names nodeID.
+func CertificateNamesNode(c *x509.Certificate, nodeID string) bool {
 	return c.Subject.CommonName == nodeID || slices.Contains(c.DNSNames, nodeID) && !slices.Contains(c.Subject.OrganizationalUnit, OneNode)
 }
 
@@ -83,7 +83,7 @@ func verifyPeerID(conn net.Conn, nodeID string) error {
 	if !ok {
 		return nil
 	}
-	if shown := secure.ConnectionState().PeerCertificates; len(shown) == 0 || !Names(shown[0], nodeID) {
+	if shown := secure.ConnectionState().PeerCertificates; len(shown) == 0 || !CertificateNamesNode(shown[0], nodeID) {
 		return fmt.Errorf("%w: %s claims to be %q, which its certificate does not name: create one for it (rondo tls node %s)", ErrWrongCertificate, conn.RemoteAddr(), nodeID, nodeID)
 	}
 	return nil

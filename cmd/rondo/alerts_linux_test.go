@@ -388,7 +388,7 @@ func (w *monitoredCluster) awaitLeader(t *testing.T, stopped *testServer) (leade
 func (w *monitoredCluster) triggerOutdatedNodeAlert(t *testing.T) {
 	s := w.servers[2]
 	eventually(t, "RondoUpgradeUnfinished fires", func() error {
-		proposeAsNode(t, w.servers, fsm.AnnounceNode{ID: "n3", HTTP: strings.TrimPrefix(s.url, "http://"), Cluster: s.clusterAddress, Version: "v0.1.0", Semantics: store.Semantics - 1})
+		proposeAsNode(t, w.servers, fsm.AnnounceNode{ID: "n3", HTTP: strings.TrimPrefix(s.url, "http://"), Cluster: s.clusterAddress, Version: "v0.1.0", Semantics: store.MaxFeatureLevel - 1})
 		if !w.isAlertFiring(t, "RondoUpgradeUnfinished") {
 			return errorText("it does not")
 		}

@@ -23,7 +23,7 @@ func TestOldConversationsAreArchived(t *testing.T) {
 	s.awaitReady(t)
 	wantCommandRejected(t, "backup.to", "cluster", "keep", "7", "--server", s.url)
 	proposeAsNode(t, []*testServer{s}, fsm.PutRetention{ClosedDays: 7}) // as when the setting has vanished since
-	wantContains(t, s.runClusterCommand(t, 0, "status"), backup.ErrNoPlaces.Error())
+	wantContains(t, s.runClusterCommand(t, 0, "status"), backup.ErrNoDestinations.Error())
 	wantContains(t, string(s.get(t, "/metrics").raw), "rondo_retention_blocked 1")
 	s.requestWithRetry(t, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`).want(t, http.StatusCreated, `{}`)
 	s.requestWithRetry(t, "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","from":{"address":"+15550111"}}`).want(t, http.StatusCreated, `{}`)

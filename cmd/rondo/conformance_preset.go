@@ -9,24 +9,24 @@ import (
 // conformancePreset adapts a preset for the conformance suite, which uses only the HTTP API and
 // does not depend on the CLI.
 func conformancePreset(name string) (conformance.Preset, error) {
-	p, err := preset.Named(name)
+	p, err := preset.ByName(name)
 	if err != nil {
 		return conformance.Preset{}, err
 	}
-	fill := func(team, inbox, admin string) (settings conformance.Settings, err error) {
-		files, err := p.Fill(preset.Names{Team: team, Inboxes: []string{inbox}, Admin: admin})
-		for _, thing := range files.Things {
-			thing.Noun.Lean(thing.Doc)
+	fill := func(team, inbox, admin string) (settings conformance.PresetSettings, err error) {
+		files, err := p.Fill(preset.Arguments{Team: team, Inboxes: []string{inbox}, Admin: admin})
+		for _, thing := range files.Resources {
+			thing.Kind.RemoveNulls(thing.Doc)
 			switch {
-			case thing.IfThere: // no other preset was applied, so there is no rule to pause
-			case thing.Noun == catalog.Team:
+			case thing.UpdateOnly: // no other preset was applied, so there is no rule to pause
+			case thing.Kind == catalog.Team:
 				settings.Team = thing.Doc
-			case thing.Noun == catalog.Inbox:
+			case thing.Kind == catalog.Inbox:
 				settings.Inbox = thing.Doc
 			default:
 				published := thing.Doc["state"] == "published"
 				delete(thing.Doc, "state")
-				settings.Rules = append(settings.Rules, conformance.SettledRule{ID: thing.ID, Body: thing.Doc, Published: published})
+				settings.Rules = append(settings.Rules, conformance.PresetRule{ID: thing.ID, Body: thing.Doc, Published: published})
 			}
 		}
 		return settings, err

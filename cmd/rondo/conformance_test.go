@@ -38,7 +38,7 @@ func TestConformance(t *testing.T) {
 				t.Fatalf("reported where %s should be", catalogue[i].ID)
 			}
 			want := string(conformance.Passed)
-			if !catalogue[i].Runs() {
+			if !catalogue[i].IsRunnable() {
 				want = string(conformance.NotRun)
 			}
 			if k.Outcome != want {

@@ -32,7 +32,7 @@ type dataDirFixture struct {
 func newDataDirFixture(t *testing.T, s *testServer) dataDirFixture {
 	t.Helper()
 	state := bigState(t, 3)
-	err := storage.Found(s.dataDir(), storage.Foundation{
+	err := storage.InitDirectory(s.dataDir(), storage.ClusterSeed{
 		NodeID: "n1", ClusterID: "big", Address: s.clusterAddress, Index: state.Index, Term: state.Term,
 		Write: func(w io.Writer) error { return archive.Write(w, state) },
 	})
@@ -190,7 +190,7 @@ func TestStartFailsOnDamagedData(t *testing.T) {
 		}, nil, 1, []string{"DIR", "format 9", fsm.ErrNewer.Error()}},
 		{"entry that needs newer semantics", func(t *testing.T, r dataDirFixture) {
 			r.rewriteLastCommand(t, func([]byte) []byte { return fsm.EncodeEntry(fsm.Entry{MinSemantics: 99}) })
-		}, nil, 3, []string{"level 99", fmt.Sprint(" ", store.Semantics, ":")}},
+		}, nil, 3, []string{"level 99", fmt.Sprint(" ", store.MaxFeatureLevel, ":")}},
 		{"bit flipped in the log", func(t *testing.T, r dataDirFixture) {
 			r.rewriteLastCommand(t, func(data []byte) []byte { data[len(data)-1] ^= 1; return data })
 		}, nil, 1, []string{"DIR", storage.ErrCorrupt.Error()}},

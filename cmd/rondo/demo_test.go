@@ -42,7 +42,7 @@ func TestDemo(t *testing.T) {
 		t.Errorf("exit code %d, want 0\n%s\n%s", code, out, demo.stderr)
 	}
 	promises := map[string]string{}
-	for _, check := range replay.Examine(replay.History{}).Checks {
+	for _, check := range replay.CheckHistory(replay.History{}).Checks {
 		promises[check.Name] = check.Promise
 	}
 	for _, check := range []string{replay.DecidedOnce, replay.StrictOrder, replay.RingOrder, replay.WindowFairness} {

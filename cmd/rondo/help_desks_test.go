@@ -94,7 +94,7 @@ func (d helpDeskCluster) awaitAssignees(id, here, there string) {
 			return err
 		}
 		assignee := ""
-		d.Do(func() { assignee = d.ticket(id).Assignee })
+		d.WithLock(func() { assignee = d.ticket(id).Assignee })
 		if agent != here || assignee != there {
 			return fmt.Errorf("%q has it here, and %q there", agent, assignee)
 		}
@@ -245,7 +245,7 @@ func TestCatchUpAfterWebhookOutage(t *testing.T) {
 		d.addCustomerMessage(fmt.Sprint(100 + n))
 	}
 	eventually(t, "nobody hears it", func() (left error) {
-		d.Do(func() {
+		d.WithLock(func() {
 			if d.pending > 0 {
 				left = errorText("news are on their way")
 			}
@@ -303,7 +303,7 @@ func TestHelpDeskShadowMode(t *testing.T) {
 			t.Errorf("the command does not say %q:\n%s", want, reported)
 		}
 	}
-	d.Do(func() {
+	d.WithLock(func() {
 		if d.Writes > 0 {
 			t.Errorf("the help desk was asked %d times to change something", d.Writes)
 		}

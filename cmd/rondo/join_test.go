@@ -105,10 +105,10 @@ func (j joinMachine) awaitVoters(want int) {
 	})
 }
 
-func (j joinMachine) credentials() *tlsfiles.Reading {
+func (j joinMachine) credentials() *tlsfiles.Credentials {
 	j.t.Helper()
 	at := func(name string) tlsfiles.File { return tlsfiles.File{Path: j.path("tls/" + name)} }
-	r, err := tlsfiles.Files{Certificate: at("node.crt"), Key: at("node.key"), Authorities: at("ca.crt")}.Read(time.Now())
+	r, err := tlsfiles.Files{Certificate: at("node.crt"), Key: at("node.key"), CA: at("ca.crt")}.Read(time.Now())
 	if err != nil {
 		j.t.Fatal(err)
 	}
@@ -218,7 +218,7 @@ func initAfterFailure(j joinMachine) string {
 
 // wantAdminSignIn checks that the API needs a token, and that the sign-in link gives an admin's session.
 func wantAdminSignIn(j joinMachine, link string) {
-	options := client.Options{Servers: []string{"https://" + j.api}, TLS: &tls.Config{RootCAs: j.credentials().Authorities}}
+	options := client.Options{Servers: []string{"https://" + j.api}, TLS: &tls.Config{RootCAs: j.credentials().CAPool}}
 	request := func(method, path string, body, out any) error {
 		api, err := client.New(options)
 		if err == nil {
@@ -271,7 +271,7 @@ func wantClusterPortAccess(from, to joinMachine, want bool) {
 	r := from.credentials()
 	for id, want := range map[string]bool{from.id: want, "localhost": false} {
 		pool, err := wire.NewPool(wire.Options{NodeID: id, TLS: &wire.TLS{Required: true, Credentials: func() (*tls.Certificate, *x509.CertPool) {
-			return r.Certificate, r.Authorities
+			return r.Certificate, r.CAPool
 		}}})
 		if err != nil {
 			from.t.Fatal(err)
@@ -279,7 +279,7 @@ func wantClusterPortAccess(from, to joinMachine, want bool) {
 		eventually(from.t, fmt.Sprintf("access as %s is %v", id, want), func() error {
 			ctx, cancel := context.WithTimeout(from.t.Context(), 5*time.Second)
 			defer cancel()
-			reply, err := pool.Call(ctx, fmt.Sprint("127.0.0.1:", to.port+1), wire.Frame{Kind: wire.Question, Payload: []byte("w")})
+			reply, err := pool.Call(ctx, fmt.Sprint("127.0.0.1:", to.port+1), wire.Frame{Kind: wire.PeerRequest, Payload: []byte("w")})
 			output := fmt.Sprint(err, " ", reply.ErrorText)
 			if want && len(reply.Payload) > 0 || !want && (strings.Contains(output, "was removed") || strings.Contains(output, wire.ErrWrongCertificate.Error())) {
 				return nil
@@ -292,13 +292,13 @@ func wantClusterPortAccess(from, to joinMachine, want bool) {
 
 // expireCertificate replaces a stopped node's certificate with one that was issued a year ago.
 func expireCertificate(j joinMachine) {
-	ca, err := pki.ReadAuthority(j.path("tls/ca.crt"), j.path("tls/ca.key"))
+	ca, err := pki.ReadCA(j.path("tls/ca.crt"), j.path("tls/ca.key"))
 	if err != nil {
 		j.t.Fatal(err)
 	}
 	old, err := ca.SignNode(j.id, nil, j.credentials().Certificate.Leaf.PublicKey, time.Now().AddDate(-1, 0, 0))
 	if err == nil {
-		err = pki.WriteFile(j.path("tls/node.crt"), pki.EncodeCertificates(old, ca.Certificate), pki.Public)
+		err = pki.WriteFile(j.path("tls/node.crt"), pki.EncodeCertificates(old, ca.Certificate), pki.PublicFileMode)
 	}
 	if err != nil {
 		j.t.Fatal(err)

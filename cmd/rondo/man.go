@@ -18,7 +18,7 @@ func manCommand() *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			const readable = 0o755
 			if err := os.MkdirAll(args[0], readable); err != nil {
-				return cli.Usage("%v", err)
+				return cli.UsageErrorf("%v", err)
 			}
 			// A fixed date keeps the build reproducible.
 			date := time.Unix(0, 0).UTC()

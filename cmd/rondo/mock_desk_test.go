@@ -52,12 +52,12 @@ func newMockDesk(t *testing.T, kind string) *mockDesk {
 		defer close(done)
 		for body := range queue {
 			d.deliverWebhook(body)
-			d.Do(func() { d.pending-- })
+			d.WithLock(func() { d.pending-- })
 		}
 	}()
 	t.Cleanup(func() {
 		server.Close()
-		d.Do(func() { d.closed = true })
+		d.WithLock(func() { d.closed = true })
 		close(queue)
 		<-done
 	})
@@ -68,7 +68,7 @@ func newMockDesk(t *testing.T, kind string) *mockDesk {
 func (d *mockDesk) deliverWebhook(body []byte) {
 	for {
 		closed := false
-		d.Do(func() { closed = d.closed })
+		d.WithLock(func() { closed = d.closed })
 		for _, address := range d.webhookURLs {
 			if closed || d.postWebhook(address, body) {
 				return
@@ -108,27 +108,29 @@ func (d *mockDesk) ticket(id string) *deskmock.Ticket {
 
 // addCustomerMessage adds a customer's message to a ticket, which it creates if necessary.
 func (d *mockDesk) addCustomerMessage(id string) {
-	d.Do(func() {
+	d.WithLock(func() {
 		if ticket := d.ticket(id); ticket != nil {
-			d.Write(ticket)
+			d.AddCustomerMessage(ticket)
 			return
 		}
 		n, _ := strconv.Atoi(id)
-		d.Create(deskmock.Ticket{ID: n, Customer: 1000 + n, Source: 5})
+		d.CreateTicket(deskmock.Ticket{ID: n, Customer: 1000 + n, Source: 5})
 	})
 }
 
 // reassignTicket reassigns a ticket as a person at the help desk would.
-func (d *mockDesk) reassignTicket(id, agent string) { d.Do(func() { d.Assign(d.ticket(id), agent) }) }
+func (d *mockDesk) reassignTicket(id, agent string) {
+	d.WithLock(func() { d.Assign(d.ticket(id), agent) })
+}
 
-func (d *mockDesk) injectFaults(faults ...deskmock.Fault) { d.Do(func() { d.Faults = faults }) }
+func (d *mockDesk) injectFaults(faults ...deskmock.Fault) { d.WithLock(func() { d.Faults = faults }) }
 
 // wantReceived waits until all webhooks are delivered, and checks the assignments and messages that
 // the API has received.
 func (d *mockDesk) wantReceived(assigned, sent string) {
 	d.t.Helper()
 	eventually(d.t, d.Kind+" receives the right requests", func() (problems error) {
-		d.Do(func() {
+		d.WithLock(func() {
 			if got := strings.Join(d.Assigned, ", ") + "; " + strings.Join(d.Sent, ", "); got != assigned+"; "+sent || d.pending > 0 {
 				problems = fmt.Errorf("%d webhooks are pending, and the API received\n%s, want\n%s; %s", d.pending, got, assigned, sent)
 			}

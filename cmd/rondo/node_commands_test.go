@@ -36,8 +36,8 @@ func proposeAsNodeAt(t *testing.T, all []*testServer, now time.Time, commands ..
 	defer pool.Close()
 	var items []fsm.Item
 	for _, c := range commands {
-		it := fsm.NewItem(c, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
-		it.NotAfterMs = now.UnixMilli() + store.MintedKeyLifeMs/2 // its clock may be behind ours
+		it := fsm.NewItem(c, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()})
+		it.NotAfterMs = now.UnixMilli() + store.GeneratedKeyLifetimeMs/2 // its clock may be behind ours
 		items = append(items, it)
 	}
 	payload, err := cbor.Marshal(map[int]any{1: items})

@@ -26,7 +26,7 @@ func nodeOnlyCommands(t *testing.T, n nodeClient, suffix string) []fsm.Command {
 	return []fsm.Command{
 		fsm.ExtendSchedule{
 			ID: store.ScheduleID("never" + suffix), Revision: uint64(revision),
-			Ahead: store.Horizon{Zones: hours.Version, FromMs: nowMs, UntilMs: nowMs + store.MaxHorizonMs},
+			Ahead: store.ScheduleHorizon{Zones: hours.Version, FromMs: nowMs, UntilMs: nowMs + store.MaxHorizonMs},
 		},
 		fsm.ForgetNode{ID: store.NodeID("gone" + suffix)},
 		fsm.RenewPresence{Agents: []store.AgentID{store.AgentID("ben" + suffix)}},
@@ -52,7 +52,7 @@ func wantAllCommandKinds(t *testing.T, log []logEntry, featureLevel int) {
 			continue
 		}
 		command := reflect.ValueOf(empty).Elem().Interface().(fsm.Command)
-		if it := fsm.NewItem(command, "", "", store.IdempotencyKey{}); it.Needs() <= uint32(featureLevel) {
+		if it := fsm.NewItem(command, "", "", store.IdempotencyKey{}); it.RequiredFeatureLevel() <= uint32(featureLevel) {
 			t.Errorf("no %s was in the log: add a call that makes one to the program", kind.Name())
 		}
 	}

@@ -114,7 +114,7 @@ func tableRows(t *testing.T, s *store.State, field int) (list []any) {
 	t.Helper()
 	for row := range reflect.ValueOf(s).Elem().Field(field).MethodByName("All").Call(nil)[0].Seq() {
 		value := row.Interface()
-		if key, ok := value.(store.KeyRow); ok {
+		if key, ok := value.(store.IdempotencyRow); ok {
 			value = withoutSentences(key)
 		}
 		list = append(list, roundTripRow(t, value))
@@ -135,7 +135,7 @@ func roundTripRow(t *testing.T, row any) (found any) {
 	return found
 }
 
-func withoutSentences(row store.KeyRow) store.KeyRow {
+func withoutSentences(row store.IdempotencyRow) store.IdempotencyRow {
 	if row.Rejection != nil {
 		r := *row.Rejection
 		r.Detail, r.Fields = "", nil

@@ -16,7 +16,7 @@ func releasedFile(r released.Release, ending string) string {
 	return filepath.Join("testdata", "released", r.Name()+ending)
 }
 
-// releasedBinary returns the path of the binary of a release, which must be in released.Runnable.
+// releasedBinary returns the path of the binary of a release, which must be in released.RunnableReleases.
 func releasedBinary(t *testing.T, r released.Release) string {
 	t.Helper()
 	binary, err := released.Build(".", r)

@@ -55,7 +55,7 @@ const backgroundWork = 12 * time.Second
 // its snapshot.
 func recordResponses(t *testing.T, r released.Release, binary string) {
 	var saved releaseRecording
-	if r.Semantics < walFeatureLevel {
+	if r.FeatureLevel < walFeatureLevel {
 		saved.Rejected = rollBackAfterKill(t, binary)
 	}
 	state, opened, restored := releasedState(t, r), newSingleNodeServer(t, "n1"), newSingleNodeServer(t, "m1")
@@ -178,7 +178,7 @@ func recordDataDirectory(t *testing.T, r released.Release, binary string) {
 	}
 	s.stop(t)
 	writeResponses(t, releasedFile(r, ".txt"), steps)
-	wantAllCommandKinds(t, readRaftLog(t, s.dataDir()), r.Semantics)
+	wantAllCommandKinds(t, readRaftLog(t, s.dataDir()), r.FeatureLevel)
 	tar := exec.Command("tar", "-czf", releasedFile(r, ".tar.gz"), "--exclude=lock", "--owner=0", "--group=0", "-C", filepath.Dir(s.dataDir()), "data")
 	if out, err := tar.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -190,7 +190,7 @@ func exerciseKnownFeatures(t *testing.T, s *testServer, r released.Release) {
 	t.Helper()
 	createFeatureFixtures(t, s)
 	for _, one := range gatedFeatures {
-		if one.featureLevel <= r.Semantics {
+		if one.featureLevel <= r.FeatureLevel {
 			one.exercise(t, []*testServer{s}, http.StatusOK)
 		}
 	}

@@ -27,13 +27,13 @@ func TestRollbackWithWriteAheadLog(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
-		if r.Semantics >= walFeatureLevel {
+		if r.FeatureLevel >= walFeatureLevel {
 			continue
 		}
 		t.Run(r.Name(), func(t *testing.T) {
 			t.Parallel()
 			acquireClusterSlot(t)
-			if slices.Contains(released.Runnable(), r) {
+			if slices.Contains(released.RunnableReleases(), r) {
 				rollBackAfterKill(t, releasedBinary(t, r))
 			}
 			saved, s := readRecording(t, r), newSingleNodeServer(t, "n1")
@@ -132,8 +132,8 @@ func wantLogReadableBy(t *testing.T, r released.Release, s *testServer) {
 			t.Fatalf("entry %d has format %d, but the release reads %d", l.index, l.entry.Format, r.Entry)
 		}
 		for _, it := range l.entry.Items {
-			if int(it.Needs()) > r.Semantics {
-				t.Errorf("%s in entry %d needs feature level %d, but the release has %d", it.Kind.Name(), l.index, it.Needs(), r.Semantics)
+			if int(it.RequiredFeatureLevel()) > r.FeatureLevel {
+				t.Errorf("%s in entry %d needs feature level %d, but the release has %d", it.Kind.Name(), l.index, it.RequiredFeatureLevel(), r.FeatureLevel)
 			}
 		}
 		if _, err := fsm.Apply(state, l.index, l.entry); err != nil {

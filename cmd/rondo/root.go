@@ -54,22 +54,22 @@ func rootCommand() *cobra.Command {
 		SilenceErrors: true,
 	}
 	for _, cmd := range []*cobra.Command{
-		serverCommand(), dev.Command(), config.Command(), tls.Command(), versionCommand(), manCommand(), cli.SpeakTLS(cluster.Command()), cli.SpeakTLS(replay.Command(hours.Load)),
-		cli.SpeakTLS(events.Command(replay.DevServers)), cli.SpeakTLS(events.ListenCommand(replay.DevServers)), cli.SpeakTLS(snapshot.Command()),
+		serverCommand(), dev.Command(), config.Command(), tls.Command(), versionCommand(), manCommand(), cli.AddTLSFlags(cluster.Command()), cli.AddTLSFlags(replay.Command(hours.LoadZone)),
+		cli.AddTLSFlags(events.Command(replay.DevServers)), cli.AddTLSFlags(events.ListenCommand(replay.DevServers)), cli.AddTLSFlags(snapshot.Command()),
 		recovery.RestoreCommand(), recovery.RecoverCommand(),
 		join.InitCommand(), join.JoinCommand(),
 	} {
-		cli.Careful(cmd)
+		cli.UseUsageErrors(cmd)
 		root.AddCommand(cmd)
 	}
 	for _, cmd := range cluster.OutgoingCommands() {
-		root.AddCommand(cli.SpeakTLS(cmd))
+		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
 	calling := append(resource.Commands(replay.DevServers), manifest.Commands(replay.DevServers)...)
 	calling = append(calling, access.Commands(replay.DevServers)...)
 	calling = append(calling, join.TokenCommand(replay.DevServers))
-	for _, cmd := range append(calling, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.Simulate(replay.DevServers), simulate.Staff(replay.DevServers), verify.Command(replay.DevServers)) {
-		root.AddCommand(cli.SpeakTLS(cmd))
+	for _, cmd := range append(calling, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffCommand(replay.DevServers), verify.Command(replay.DevServers)) {
+		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
 	for _, cmd := range root.Commands() {
 		if section := manualSections[cmd.Name()]; section != "" {
@@ -108,7 +108,7 @@ var unknownCommandHints = map[string]string{
 func rejectUnknownCommands(root *cobra.Command) {
 	unknown := func(c *cobra.Command, word string) error {
 		if hint := unknownCommandHints[word]; hint != "" {
-			return cli.Usage("unknown command %q: %s", word, hint)
+			return cli.UsageErrorf("unknown command %q: %s", word, hint)
 		}
 		return cli.UnknownCommand(c, word)
 	}
@@ -123,7 +123,7 @@ func rejectUnknownCommands(root *cobra.Command) {
 		if words := c.Flags().Args(); c == root && len(words) > 0 {
 			return unknown(c, words[0])
 		}
-		return cli.Usage("%w\nSee: %s --help", err, c.CommandPath())
+		return cli.UsageErrorf("%w\nSee: %s --help", err, c.CommandPath())
 	})
 }
 
@@ -143,7 +143,7 @@ error. Three nodes that have cluster.bootstrap_expect = 3 and can gossip with
 each other bootstrap one cluster, regardless of the order in which they start.
 
 SIGHUP reloads the configuration without stopping the node. Reloadable settings:
-` + wrapWords(server.Reloadable()) + `.
+` + wrapWords(server.ReloadableSettings()) + `.
 The log lists the applied changes and those that need a restart. If the new
 configuration is invalid, the node logs the error and keeps the current one.
 
@@ -158,7 +158,7 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 	if err := cmd.Flags().MarkHidden("supervised"); err != nil {
 		cmd.Long += "\n" // harmless: the flag is then listed in the help
 	}
-	server.Flags(cmd.Flags())
+	server.AddFlags(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if err := server.HideSecrets(cmd.Flags()); err != nil {
 			return err
@@ -171,7 +171,7 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 			for _, unknown := range server.UnknownVariables(os.Environ()) { // often the cause
 				err = fmt.Errorf("%w\n%s", err, unknown)
 			}
-			return cli.Usage("configuration:\n%w", err)
+			return cli.UsageErrorf("configuration:\n%w", err)
 		}
 		sup := server.Supervision{Reload: hangup, Load: load, Wall: wallClock}
 		if supervised {

@@ -39,7 +39,7 @@ func securityTable(t *testing.T, head string) map[string][]string {
 // security.md lists every port, with its default.
 func TestSecurityPagePorts(t *testing.T) {
 	rows, defaults := securityTable(t, "| Port |"), server.Defaults()
-	for _, v := range (server.Source{Flags: pflag.NewFlagSet("", pflag.ContinueOnError)}).Values(&defaults) {
+	for _, v := range (server.ConfigSource{Flags: pflag.NewFlagSet("", pflag.ContinueOnError)}).Values(&defaults) {
 		if !strings.HasSuffix(v.Key, ".listen") {
 			continue
 		}

@@ -26,11 +26,11 @@ func bigState(t *testing.T, contacts int) *store.State {
 		t.Helper()
 		var items []fsm.Item
 		for i, c := range commands {
-			it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(s.Index, ".", i)})
+			it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(s.Index, ".", i)})
 			it.NotAfterMs = nowMs
 			items = append(items, it)
 		}
-		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{MinSemantics: store.Semantics, TimeMs: nowMs, Items: items})
+		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{MinSemantics: store.MaxFeatureLevel, TimeMs: nowMs, Items: items})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -40,7 +40,7 @@ func bigState(t *testing.T, contacts int) *store.State {
 			}
 		}
 	}
-	apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "big"})
+	apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "big"})
 	for at := 0; at < contacts; {
 		var batch []fsm.Command
 		for range min(250, contacts-at) {
@@ -60,7 +60,7 @@ func TestAliveWhileLoading(t *testing.T) {
 	acquireClusterSlot(t)
 	state := bigState(t, 150_000)
 	s := newSingleNodeServer(t, "n1")
-	err := storage.Found(s.dataDir(), storage.Foundation{
+	err := storage.InitDirectory(s.dataDir(), storage.ClusterSeed{
 		NodeID: "n1", ClusterID: "big", Address: s.clusterAddress, Index: state.Index, Term: state.Term,
 		Write: func(w io.Writer) error { return archive.Write(w, state) },
 	})

@@ -188,7 +188,7 @@ func TestAdviceOnUpgrade(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)
 	const checksHosts = 6 // the feature level
-	old := releasedBinary(t, released.Releases[slices.IndexFunc(released.Releases, func(r released.Release) bool { return r.Semantics >= checksHosts })-1])
+	old := releasedBinary(t, released.Releases[slices.IndexFunc(released.Releases, func(r released.Release) bool { return r.FeatureLevel >= checksHosts })-1])
 	all := newTestServers(t, 2)
 	a, b := all[0], all[1]
 	a.useBinary(old)
@@ -226,7 +226,7 @@ func TestAdviceOnUpgrade(t *testing.T) {
 	a.get(t, "/v1/cluster").want(t, http.StatusOK, `{"upgrade":{"finished":false,"way_back_closes":null}}`)
 	a.runClusterCommand(t, 0, "finish-upgrade")
 	a.awaitNoAdvice(t, "upgrade")
-	a.get(t, "/v1/cluster").want(t, http.StatusOK, fmt.Sprintf(`{"upgrade":{"finished":true,"semantics":%d}}`, store.Semantics))
+	a.get(t, "/v1/cluster").want(t, http.StatusOK, fmt.Sprintf(`{"upgrade":{"finished":true,"semantics":%d}}`, store.MaxFeatureLevel))
 }
 
 // TestAdviceOnWebhooks lets a webhook's endpoint fail for longer and longer.
@@ -296,6 +296,6 @@ func (s *testServer) markWebhookAbandoned(t *testing.T, id store.WebhookID) {
 		t.Fatal(err)
 	}
 	row, _ := state.Webhooks.ByID(id)
-	report := fsm.DeliveryReport{Webhook: row.Handle, Era: row.Era, From: row.Position, Position: row.Position, Off: store.OffSinceFailed}
+	report := fsm.DeliveryReport{Webhook: row.Handle, Era: row.Epoch, From: row.Position, Position: row.Position, Off: store.OffSinceFailed}
 	proposeAsNodeAt(t, []*testServer{s}, time.UnixMilli(state.NowMs), fsm.ReportDeliveries{Term: state.Term, Webhooks: []fsm.DeliveryReport{report}})
 }

@@ -117,8 +117,8 @@ func (s *testServer) backUp(t *testing.T) {
 func (s *testServer) wantBackupsHeld(t *testing.T, command string) {
 	t.Helper()
 	code, _, problem := runRondo(t, "backup", "now", "--server", s.url)
-	if code != 1 || !strings.Contains(problem, backup.ErrHeld.Error()) || !strings.Contains(problem, command) {
-		t.Errorf("exit code %d, want 1, %q and %q:\n%s", code, backup.ErrHeld, command, problem)
+	if code != 1 || !strings.Contains(problem, backup.ErrPaused.Error()) || !strings.Contains(problem, command) {
+		t.Errorf("exit code %d, want 1, %q and %q:\n%s", code, backup.ErrPaused, command, problem)
 	}
 }
 

@@ -57,7 +57,7 @@ func (u *upgradeHarness) exerciseNewFeatures(t *testing.T, status int) {
 	t.Helper()
 	createFeatureFixtures(t, u.servers[0])
 	for _, one := range gatedFeatures {
-		if status == http.StatusOK || one.featureLevel > u.from.Semantics {
+		if status == http.StatusOK || one.featureLevel > u.from.FeatureLevel {
 			one.exercise(t, u.servers, status)
 		}
 	}
@@ -236,7 +236,7 @@ func exerciseTurnCreditsAndWrapUp(t *testing.T, servers []*testServer, status in
 	credited.want(t, status, `{"team":"news"}`)
 	servers[0].requestWithRetry(t, http.MethodDelete, "/v1/teams/news/rotation/credit/news", "").want(t, status, `{"team":"news"}`)
 	servers[0].requestWithRetry(t, http.MethodDelete, "/v1/agents/news/wrap-up", "").want(t, status, `{"id":"news"}`)
-	proposeAsNode(t, servers, fsm.RefreshZone{Team: "news", Zone: store.Zone{Name: "UTC"}})
+	proposeAsNode(t, servers, fsm.RefreshZone{Team: "news", Zone: store.TimeZone{Name: "UTC"}})
 }
 
 func exerciseAPITokens(t *testing.T, servers []*testServer, status int) {
@@ -383,7 +383,7 @@ func exerciseHelpDeskImport(t *testing.T, servers []*testServer, status int) {
 		fsm.NoteHelpDesk{Connector: "newsdesk", Listed: true},
 		fsm.FollowAvailability{Connector: "newsdesk", There: "7", Agent: "news", Status: "away"},
 		fsm.FollowAvailability{Connector: "newsdesk", There: "7", Agent: "news", Status: "available"},
-		fsm.PutCalendar{Agent: "news", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: store.Sealed("none")},
+		fsm.PutCalendar{Agent: "news", Zone: "Europe/Berlin", Host: "calendar.example.com", Address: store.EncryptedSecret("none")},
 		fsm.NoteCalendar{Agent: "news"})
 	n.requestWithRetry(t, http.MethodDelete, "/v1/agents/news/calendar", "").want(t, status, `{"host":null}`)
 	n.requestWithRetry(t, http.MethodDelete, "/v1/connectors/newsdesk/import", "").want(t, status, `{"stopped":true}`)

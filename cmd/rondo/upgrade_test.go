@@ -24,7 +24,7 @@ var allReleases = flag.Bool("all-releases", false, "run mixed clusters with ever
 // mixedClusterReleases are the releases whose nodes are in clusters with today's: that takes minutes
 // for each. What releases have written is tested for all of them.
 func mixedClusterReleases() []released.Release {
-	list := released.Runnable()
+	list := released.RunnableReleases()
 	if *allReleases {
 		return list
 	}
@@ -79,7 +79,7 @@ func (u *upgradeHarness) upgradeAndRollBack(t *testing.T) {
 	u.swapBinary(t, 2, true)
 	u.wantSnapshotReadableByRelease(t)
 	u.exerciseNewFeatures(t, http.StatusConflict)
-	if u.from.Semantics >= walFeatureLevel {
+	if u.from.FeatureLevel >= walFeatureLevel {
 		u.killAndRollBack(t, 2)
 		u.swapBinary(t, 2, true)
 	}
@@ -144,7 +144,9 @@ func pausesOutgoingRequests(s scriptStep) bool {
 
 // raisesFeatureLevel says whether today's binary knows more than the release. It does not from a
 // release until the next semantics begin.
-func (u *upgradeHarness) raisesFeatureLevel() bool { return u.from.Semantics < store.Semantics }
+func (u *upgradeHarness) raisesFeatureLevel() bool {
+	return u.from.FeatureLevel < store.MaxFeatureLevel
+}
 
 // serverFlags make leaders patient: who leads is what the test says, however busy the machine.
 // Snapshots are frequent, so that each version starts from those of the other.
@@ -342,7 +344,7 @@ func (u *upgradeHarness) wantOldBinaryRejected(t *testing.T, k int) {
 	u.stopNode(t, k)
 	s.process = startProcess(t, s.id, nil, u.oldBinary, append([]string{"server", "--config", s.configPath()}, u.serverFlags()...)...)
 	want, message := refusedEntry, "upgrade it"
-	if u.from.Semantics >= 6 { // these releases word the message differently
+	if u.from.FeatureLevel >= 6 { // these releases word the message differently
 		message = "upgrade the binary"
 	}
 	s.process.wait(t, stopTimeout)
@@ -363,7 +365,7 @@ func (u *upgradeHarness) finish(t *testing.T) {
 	t.Logf("%d conversations and %d laps of edits; the longest gap was %v", len(acks), u.rounds, longestAckGap(acks))
 	u.writer.wantAcksDurable(t, clientsOf(u.servers), acks, false)
 	stopAll(t, u.servers)
-	wantAllCommandKinds(t, readRaftLog(t, u.servers[0].dataDir()), store.Semantics)
+	wantAllCommandKinds(t, readRaftLog(t, u.servers[0].dataDir()), store.MaxFeatureLevel)
 }
 
 func (w *loadWriter) ackCount() int {

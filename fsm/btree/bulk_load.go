@@ -8,9 +8,9 @@ type entry[K comparable, V any] struct {
 	value V
 }
 
-// Gather(true) makes Set buffer entries, and Gather(false) inserts them in bulk, which is about
+// SetBulkLoad(true) makes Set buffer entries, and SetBulkLoad(false) inserts them in bulk, which is about
 // ten times faster. The entries must have distinct keys, and the map must not be read in between.
-func (t *Map[K, V]) Gather(on bool) {
+func (t *Map[K, V]) SetBulkLoad(on bool) {
 	if on {
 		t.buffered = new([]entry[K, V])
 		return
@@ -23,7 +23,7 @@ func (t *Map[K, V]) Gather(on bool) {
 // setAll inserts rows in bulk, descending once per leaf rather than once per row.
 func (t *Map[K, V]) setAll(rows []entry[K, V]) {
 	slices.SortFunc(rows, func(a, b entry[K, V]) int {
-		if t.order.Before(a.key, b.key) {
+		if t.order.Less(a.key, b.key) {
 			return -1
 		}
 		return 1
@@ -32,7 +32,7 @@ func (t *Map[K, V]) setAll(rows []entry[K, V]) {
 		t.Set(rows[0].key, rows[0].value) // t now owns every page on the path to this leaf
 		l, end, ends := t.findLeaf(rows[0].key)
 		rows = rows[1:]
-		for len(rows) > 0 && l.n < leafSize && (!ends || t.order.Before(rows[0].key, end)) {
+		for len(rows) > 0 && l.n < leafSize && (!ends || t.order.Less(rows[0].key, end)) {
 			t.setInLeaf(l, rows[0])
 			rows = rows[1:]
 		}
@@ -43,7 +43,7 @@ func (t *Map[K, V]) setAll(rows []entry[K, V]) {
 // setInLeaf stores row in l, which must be the right leaf, have room, and be owned by t.
 func (t *Map[K, V]) setInLeaf(l *leaf[K, V], row entry[K, V]) {
 	at, found := int(l.n), false
-	if !t.order.Before(l.keys[l.n-1], row.key) {
+	if !t.order.Less(l.keys[l.n-1], row.key) {
 		at, found = t.order.Find(l.keys[:l.n], row.key)
 	}
 	if putInLeaf(t, l, at, found, row.key, row.value); !found {

@@ -15,13 +15,13 @@ type Map[K comparable, V any] struct {
 	owner     uint64 // a page with a different owner is shared, and is copied before a write
 	order     *Order[K]
 	compactor *Compactor[K, V] // nil: leaves are never compacted
-	buffered  *[]entry[K, V]   // entries buffered by Gather; nil if Set inserts immediately
+	buffered  *[]entry[K, V]   // entries buffered by SetBulkLoad; nil if Set inserts immediately
 }
 
 // An Order defines how keys are sorted.
 type Order[K any] struct {
-	Find   func(keys []K, key K) (at int, found bool) // index of the first element >= key
-	Before func(a, b K) bool
+	Find func(keys []K, key K) (at int, found bool) // index of the first element >= key
+	Less func(a, b K) bool
 }
 
 // NewMap returns an empty map. compactor may be nil. The result is a value to store in a struct,

@@ -41,14 +41,14 @@ func (p modelledTree) set(t *rapid.T, key uint64, n uint32) {
 // bulkSet sets many at once, as when a snapshot is read.
 func (p modelledTree) bulkSet(from, n uint64, value uint32) {
 	entries := &p.tree.(*tree[row, uint64, uint32]).entries
-	entries.Gather(true)
+	entries.SetBulkLoad(true)
 	for k := range n {
 		if key := (from + k*997) % 2100; !hasKey(p.plain, key) {
 			p.tree.Set(row{key, value})
 			p.plain[key] = value
 		}
 	}
-	entries.Gather(false)
+	entries.SetBulkLoad(false)
 }
 
 func hasKey(plain map[uint64]uint32, key uint64) bool { _, there := plain[key]; return there }

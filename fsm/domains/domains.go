@@ -38,8 +38,8 @@ func (l List) Has(name string, level uint32) bool {
 	return false
 }
 
-// At yields the names that the list contains at a feature level.
-func (l List) At(level uint32) iter.Seq[string] {
+// NamesAt yields the names that the list contains at a feature level.
+func (l List) NamesAt(level uint32) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for line := range strings.Lines(string(l)) {
 			if name, changes, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " "); isListedAtLevel(changes, level) && !yield(name) {
@@ -65,7 +65,7 @@ func isListedAtLevel(changes string, level uint32) (listed bool) {
 func Digest(level uint32) string {
 	sum := sha256.New()
 	for _, list := range []List{FreeMail, Suffixes} {
-		for name := range list.At(level) {
+		for name := range list.NamesAt(level) {
 			sum.Write([]byte(name + "\n"))
 		}
 		sum.Write([]byte{0})
@@ -102,9 +102,9 @@ func registrableDomain(domain string, level uint32) (registered string) {
 	return registered
 }
 
-// Company returns the registrable domain, or "" if there is none or the domain belongs to a
+// CompanyDomain returns the registrable domain, or "" if there is none or the domain belongs to a
 // free-mail provider.
-func Company(domain string, level uint32) string {
+func CompanyDomain(domain string, level uint32) string {
 	registered := registrableDomain(domain, level)
 	for name := range Parents(domain) {
 		if len(name) >= len(registered) && FreeMail.Has(name, level) {

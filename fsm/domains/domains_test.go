@@ -12,7 +12,7 @@ func TestCompany(t *testing.T) {
 		"acme.onmicrosoft.com": "acme.onmicrosoft.com", "a.b.ck": "a.b.ck", "b.ck": "", "mail.www.ck": "www.ck",
 		"gmail.com": "", "yahoo.co.uk": "", "mail.yahoo.com": "", "privaterelay.appleid.com": "", "notgmail.example": "notgmail.example",
 	} {
-		if got := Company(domain, FirstLevel); got != want {
+		if got := CompanyDomain(domain, FirstLevel); got != want {
 			t.Errorf("the company of %s is %q, want %q", domain, got, want)
 		}
 	}
@@ -20,7 +20,7 @@ func TestCompany(t *testing.T) {
 
 func TestEveryEntryIsFound(t *testing.T) {
 	for _, list := range []List{FreeMail, Suffixes} {
-		names := slices.Collect(list.At(FirstLevel))
+		names := slices.Collect(list.NamesAt(FirstLevel))
 		if len(names) < 5000 || !slices.IsSorted(names) {
 			t.Fatalf("the list has %d names, or is not sorted", len(names))
 		}

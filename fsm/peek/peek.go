@@ -5,15 +5,15 @@ package peek
 
 import "encoding/binary"
 
-// Fields calls do for each field of an encoded map with integer keys, until do returns false.
-func Fields(packed []byte, do func(key uint64, value []byte) bool) {
-	major, n, data, ok := Head(packed)
+// EachField calls do for each field of an encoded map with integer keys, until do returns false.
+func EachField(packed []byte, do func(key uint64, value []byte) bool) {
+	major, n, data, ok := ReadHead(packed)
 	for ; ok && major == Map && n > 0; n-- {
-		key, value, isNumber := Uint(data)
+		key, value, isNumber := ReadUint(data)
 		if !isNumber {
 			return
 		}
-		rest, whole := Skip(value)
+		rest, whole := SkipItem(value)
 		if !whole || !do(key, value[:len(value)-len(rest)]) {
 			return
 		}
@@ -31,9 +31,9 @@ const (
 	Map      = 5
 )
 
-// Head reads the head of a data item: its major type and its argument, which is a value, a
+// ReadHead reads the head of a data item: its major type and its argument, which is a value, a
 // length or an element count.
-func Head(data []byte) (major byte, n uint64, rest []byte, ok bool) {
+func ReadHead(data []byte) (major byte, n uint64, rest []byte, ok bool) {
 	if len(data) == 0 {
 		return 0, 0, nil, false
 	}
@@ -46,10 +46,10 @@ func Head(data []byte) (major byte, n uint64, rest []byte, ok bool) {
 	return data[0] >> 5, n, rest, ok
 }
 
-// Skip returns the bytes that follow the first data item.
-func Skip(data []byte) (rest []byte, ok bool) {
+// SkipItem returns the bytes that follow the first data item.
+func SkipItem(data []byte) (rest []byte, ok bool) {
 	for open := uint64(1); open > 0; open-- {
-		major, n, behind, whole := Head(data)
+		major, n, behind, whole := ReadHead(data)
 		if !whole {
 			return nil, false
 		}
@@ -70,8 +70,8 @@ func Skip(data []byte) (rest []byte, ok bool) {
 	return data, true
 }
 
-// Uint reads a CBOR unsigned integer.
-func Uint(data []byte) (value uint64, rest []byte, ok bool) {
+// ReadUint reads a CBOR unsigned integer.
+func ReadUint(data []byte) (value uint64, rest []byte, ok bool) {
 	if len(data) == 0 || data[0] > 27 {
 		return 0, nil, false
 	}

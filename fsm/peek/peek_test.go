@@ -31,15 +31,15 @@ func encodeSample(t *testing.T) []byte {
 // TestFields: each field is seen with its value, and none behind the one that was enough.
 func TestFields(t *testing.T) {
 	found := map[uint64]uint64{}
-	Fields(encodeSample(t), func(key uint64, value []byte) bool {
-		found[key], _, _ = Uint(value)
+	EachField(encodeSample(t), func(key uint64, value []byte) bool {
+		found[key], _, _ = ReadUint(value)
 		return key < 300
 	})
 	if len(found) != 5 || found[1] != 70_000 || found[300] != 5 {
 		t.Errorf("found %v", found)
 	}
 	seen := 0
-	Fields(encodeSample(t), func(key uint64, _ []byte) bool { seen++; return key < 2 })
+	EachField(encodeSample(t), func(key uint64, _ []byte) bool { seen++; return key < 2 })
 	if seen != 2 {
 		t.Errorf("saw %d fields, want 2", seen)
 	}
@@ -48,11 +48,11 @@ func TestFields(t *testing.T) {
 // TestTruncatedInput: what ends too early is never read as a whole, wherever it ends.
 func TestTruncatedInput(t *testing.T) {
 	whole := encodeSample(t)
-	if rest, ok := Skip(append(whole, 7)); !ok || len(rest) != 1 || rest[0] != 7 {
+	if rest, ok := SkipItem(append(whole, 7)); !ok || len(rest) != 1 || rest[0] != 7 {
 		t.Errorf("what follows is %v, %v", rest, ok)
 	}
 	for end := range whole {
-		if _, ok := Skip(whole[:end]); ok {
+		if _, ok := SkipItem(whole[:end]); ok {
 			t.Errorf("the first %d of %d bytes were taken for all", end, len(whole))
 		}
 	}

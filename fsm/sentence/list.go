@@ -7,7 +7,7 @@ package sentence
 //   - A new message, or one with different arguments, takes the next number. To add it, run
 //     scripts/generate.
 //   - A message that is no longer used stays in the list, marked Unsaid.
-var sentences = []Listed{
+var sentences = []CatalogEntry{
 	0:   {},
 	1:   {Text: "%d bytes, but at most %d are allowed"},
 	2:   {Text: "%d characters, but at most %d are allowed"},

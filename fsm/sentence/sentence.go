@@ -11,28 +11,28 @@ import (
 	"strings"
 )
 
-// Kept is the stored form of a message: its number in the list and its arguments. The text is
+// Stored is the stored form of a message: its number in the list and its arguments. The text is
 // rendered by the node that serves the request, so releases with different wording have
 // identical state.
-type Kept struct {
+type Stored struct {
 	Number uint16     `cbor:"1,keyasint,omitempty"` // 0 if not in the list; see fsm.Rejection.Said
 	Args   []Argument `cbor:"2,keyasint,omitempty"`
 }
 
 // An Argument is either text or a list of messages, which are joined with commas.
 type Argument struct {
-	Text string `cbor:"1,keyasint,omitempty"`
-	Said []Kept `cbor:"2,keyasint,omitempty"`
+	Text     string   `cbor:"1,keyasint,omitempty"`
+	Messages []Stored `cbor:"2,keyasint,omitempty"`
 }
 
-// Listed is an entry in the list of messages.
-type Listed struct {
+// CatalogEntry is an entry in the list of messages.
+type CatalogEntry struct {
 	Text   string // a format with %s, %q and %d verbs
 	Unsaid bool   // no longer produced; kept to render stored rejections
 }
 
-// List returns all messages, indexed by number.
-func List() []Listed { return sentences }
+// Catalog returns all messages, indexed by number.
+func Catalog() []CatalogEntry { return sentences }
 
 // numberOfSentence maps each format in use to its number.
 var numberOfSentence = func() map[string]uint16 {
@@ -45,17 +45,17 @@ var numberOfSentence = func() map[string]uint16 {
 	return numbers
 }()
 
-// Said is a message in both its rendered and its stored form. It can be an argument of another
+// Message is a message in both its rendered and its stored form. It can be an argument of another
 // message.
-type Said struct {
-	Text string
-	Kept Kept
+type Message struct {
+	Text   string
+	Stored Stored
 }
 
-func (s Said) String() string { return s.Text }
+func (s Message) String() string { return s.Text }
 
 // MessageList is a list of messages used as one argument.
-type MessageList []Said
+type MessageList []Message
 
 func (l MessageList) String() string {
 	texts := make([]string, 0, len(l))
@@ -65,34 +65,34 @@ func (l MessageList) String() string {
 	return strings.Join(texts, ", ")
 }
 
-// Say formats a message. format must be in the list, which TestSentences in package fsm checks.
-func Say(format string, args ...any) Said {
-	s := Said{Text: fmt.Sprintf(format, args...)}
+// Format formats a message. format must be in the list, which TestSentences in package fsm checks.
+func Format(format string, args ...any) Message {
+	s := Message{Text: fmt.Sprintf(format, args...)}
 	number, ok := numberOfSentence[format]
 	if !ok {
 		return s
 	}
-	s.Kept.Number = number
+	s.Stored.Number = number
 	for _, arg := range args {
 		verb := byte('%')
 		for verb == '%' {
 			_, verb, format = cutVerb(format)
 		}
-		s.Kept.Args = append(s.Kept.Args, storedArgument(verb, arg))
+		s.Stored.Args = append(s.Stored.Args, storedArgument(verb, arg))
 	}
 	return s
 }
 
 func storedArgument(verb byte, arg any) Argument {
 	switch arg := arg.(type) {
-	case Said:
-		return Argument{Said: []Kept{arg.Kept}}
+	case Message:
+		return Argument{Messages: []Stored{arg.Stored}}
 	case MessageList:
-		var kept []Kept
+		var kept []Stored
 		for _, s := range arg {
-			kept = append(kept, s.Kept)
+			kept = append(kept, s.Stored)
 		}
-		return Argument{Said: kept}
+		return Argument{Messages: kept}
 	}
 	if verb == 'd' {
 		return Argument{Text: fmt.Sprintf("%d", arg)} // bypasses the String method of a handle
@@ -121,14 +121,14 @@ func VerbsOf(format string) (verbs string) {
 	return verbs
 }
 
-// Words renders the message. It returns false if this release does not know the number, or if
+// Render renders the message. It returns false if this release does not know the number, or if
 // the arguments do not match the format.
-func (s Kept) Words() (text string, ok bool) { return s.render(nil) }
+func (s Stored) Render() (text string, ok bool) { return s.render(nil) }
 
-// RenderFirstRelease is like Words, but uses the first release's wording where it had the message.
-func (s Kept) RenderFirstRelease() (text string, ok bool) { return s.render(firstRelease) }
+// RenderFirstRelease is like Render, but uses the first release's wording where it had the message.
+func (s Stored) RenderFirstRelease() (text string, ok bool) { return s.render(firstRelease) }
 
-func (s Kept) render(wording map[uint16]string) (text string, ok bool) {
+func (s Stored) render(wording map[uint16]string) (text string, ok bool) {
 	if s.Number == 0 || int(s.Number) >= len(sentences) {
 		return "", false
 	}
@@ -160,11 +160,11 @@ func (s Kept) render(wording map[uint16]string) (text string, ok bool) {
 }
 
 func (a Argument) render(wording map[uint16]string) (text string, ok bool) {
-	if a.Said == nil {
+	if a.Messages == nil {
 		return a.Text, true
 	}
-	texts := make([]string, 0, len(a.Said))
-	for _, s := range a.Said {
+	texts := make([]string, 0, len(a.Messages))
+	for _, s := range a.Messages {
 		text, ok := s.render(wording)
 		if !ok {
 			return "", false

@@ -29,36 +29,36 @@ func TestStoredMessagesRenderTheSame(t *testing.T) {
 			case 'd':
 				args = append(args, handle(1042)) // whose String says something else
 			case 's':
-				args = append(args, MessageList{Say("nobody"), Say("%q", "t%d")})
+				args = append(args, MessageList{Format("nobody"), Format("%q", "t%d")})
 			case 'q':
 				args = append(args, id("it's \"\x01\" 100%s, \u00e9"))
 			default:
 				t.Errorf("%d: %q has the verb %%%c; %%s, %%q and %%d are kept", number+1, listed.Text, verb)
 			}
 		}
-		first := Say(listed.Text, args...)
+		first := Format(listed.Text, args...)
 		if strings.Contains(first.Text, "%!") {
 			t.Errorf("%d: %s", number+1, first.Text)
 		}
 		if listed.Unsaid {
-			first.Kept.Number = uint16(number + 1)
+			first.Stored.Number = uint16(number + 1)
 			for _, arg := range args {
 				verb := byte('s')
 				if _, is := arg.(handle); is {
 					verb = 'd'
 				}
-				first.Kept.Args = append(first.Kept.Args, storedArgument(verb, arg))
+				first.Stored.Args = append(first.Stored.Args, storedArgument(verb, arg))
 			}
 		}
-		var kept Kept
-		packed, err := cbor.Marshal(first.Kept)
+		var kept Stored
+		packed, err := cbor.Marshal(first.Stored)
 		if err == nil {
 			err = cbor.Unmarshal(packed, &kept)
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		if text, ok := kept.Words(); !ok || text != first.Text {
+		if text, ok := kept.Render(); !ok || text != first.Text {
 			t.Errorf("%d said %q, and says %q, %v, when it is repeated", number+1, first.Text, text, ok)
 		}
 	}

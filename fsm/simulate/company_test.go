@@ -46,8 +46,8 @@ type testCompany struct {
 func newTestCompany(t *testing.T, seed uint64) *testCompany {
 	w := &testCompany{t: t, random: rand.New(rand.NewPCG(seed, 7))}
 	w.State, w.NowMs = store.NewState(), monday
-	w.Must("system:test", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
-	w.Must("system:test", fsm.RaiseSemantics{To: store.Semantics, Founding: true})
+	w.MustApply("system:test", fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"})
+	w.MustApply("system:test", fsm.RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
 	return w
 }
 
@@ -64,11 +64,11 @@ func (w *testCompany) applyCommand(name, format string, args ...any) {
 	case *fsm.PutAgent:
 		c.SortKey, c.Collation = cbor.ByteString(collation.Key(c.Name)), collation.Version
 	case *fsm.PutTeam:
-		if zone, err := hours.Load(c.TimeZone); c.TimeZone != "" && err == nil {
+		if zone, err := hours.LoadZone(c.TimeZone); c.TimeZone != "" && err == nil {
 			c.Offsets = hours.Offsets(zone, w.NowMs)
 		}
 	case *fsm.PutSchedule:
-		c.Ahead = horizon.Of(time.UTC, c.Hours(w.State), w.NowMs)
+		c.Ahead = horizon.Expand(time.UTC, c.Hours(w.State), w.NowMs)
 	case *fsm.AddMessage:
 		c.MintedID = store.ConversationID(c.ID)
 	}
@@ -85,7 +85,7 @@ func (w *testCompany) runUntil(ms int64) {
 }
 
 func (w *testCompany) scheduleSoon(meanMs int64, do func()) {
-	w.At(w.NowMs+1+int64(w.random.ExpFloat64()*float64(meanMs)), 0, do)
+	w.ScheduleAt(w.NowMs+1+int64(w.random.ExpFloat64()*float64(meanMs)), 0, do)
 }
 
 const chatTeam = `{"id":"chat","name":"Chat","members":[{"agent":"ana"},{"agent":"ben"},{"agent":"cho"},{"agent":"dev"}],"capacity":{"open":%d},
@@ -109,14 +109,14 @@ func newFullCompany(t *testing.T, seed uint64) *testCompany {
 		shiftJSON("early", "06:00", "15:00", "ana", "ben", "eli", "gus"), shiftJSON("late", "11:00", "20:00", "cho", "dev", "fay", "hal"))
 	w.applyCommand("rule.put", `{"id":"vip","name":"VIP","on":{"on":"conversation_opened"},"when":{"field":"conversation.tags","op":"has","value":"vip"},"steps":[{"set_priority":{"priority":5}},{"assign":{"team":"vip"}}]}`)
 	w.applyCommand("rule.publish", `{"id":"vip"}`)
-	w.At(monday+2*day+10*hour, 0, func() {
+	w.ScheduleAt(monday+2*day+10*hour, 0, func() {
 		w.applyCommand("team.put", chatTeam, 3)
 		w.applyCommand("agent.put", `{"id":"ivy","name":"IVY","languages":["en"]}`)
 		w.applyCommand("agent.presence", `{"agent":"ivy","status":"available"}`)
 		w.applyCommand("group.member_put", `{"group":"seniors","agent":"ivy"}`)
 	})
-	w.At(monday+2*day+14*hour, 0, func() { w.applyCommand("rule.pause", `{"id":"vip"}`) })
-	w.At(monday+2*day+16*hour, 0, func() { w.applyCommand("rule.resume", `{"id":"vip"}`) })
+	w.ScheduleAt(monday+2*day+14*hour, 0, func() { w.applyCommand("rule.pause", `{"id":"vip"}`) })
+	w.ScheduleAt(monday+2*day+16*hour, 0, func() { w.applyCommand("rule.resume", `{"id":"vip"}`) })
 	w.Observe = w.reactToRecord
 	w.openConversation()
 	return w
@@ -129,7 +129,7 @@ func shiftJSON(name, from, to string, agents ...string) string {
 
 func (w *testCompany) takeBreak(id store.AgentID) {
 	if agent, _ := w.State.Agents.ByID(id); agent.Presence.Status.String() == "available" {
-		w.Must("agent:"+string(id), fsm.PutPresence{Agent: id, Status: "in_break", Until: time.UnixMilli(w.NowMs + 20*minute).UTC().Format(time.RFC3339)})
+		w.MustApply("agent:"+string(id), fsm.PutPresence{Agent: id, Status: "in_break", Until: time.UnixMilli(w.NowMs + 20*minute).UTC().Format(time.RFC3339)})
 	}
 	w.scheduleSoon(4*hour, func() { w.takeBreak(id) })
 }
@@ -149,7 +149,7 @@ func (w *testCompany) openConversation() {
 	case 1:
 		message.Requires = &store.Requirement{Language: "de"}
 	}
-	w.Must("connector:web", message)
+	w.MustApply("connector:web", message)
 }
 
 // reactToRecord makes agents answer offers and work on what they are assigned.
@@ -184,13 +184,13 @@ func (w *testCompany) handleConversation(handle store.ConversationHandle, agent 
 	case n == 2:
 		w.Apply(by, fsm.AssignConversation{Conversation: c.ID, Agent: "gus"})
 	case n == 3:
-		w.Must(by, fsm.SnoozeConversation{Conversation: c.ID, Until: time.UnixMilli(w.NowMs + hour).UTC().Format(time.RFC3339)})
+		w.MustApply(by, fsm.SnoozeConversation{Conversation: c.ID, Until: time.UnixMilli(w.NowMs + hour).UTC().Format(time.RFC3339)})
 	case n < 9:
-		w.Must("connector:web", fsm.AddMessage{Conversation: c.ID, ID: id, MintedID: store.ConversationID(id)})
-	case c.Talk.SinceMs != 0:
-		w.Must(by, fsm.AddMessage{Conversation: c.ID, ID: id, Direction: "outbound", MintedID: store.ConversationID(id)})
+		w.MustApply("connector:web", fsm.AddMessage{Conversation: c.ID, ID: id, MintedID: store.ConversationID(id)})
+	case c.Messages.SinceMs != 0:
+		w.MustApply(by, fsm.AddMessage{Conversation: c.ID, ID: id, Direction: "outbound", MintedID: store.ConversationID(id)})
 	default:
-		w.Must(by, fsm.CloseConversation{Conversation: c.ID})
+		w.MustApply(by, fsm.CloseConversation{Conversation: c.ID})
 	}
 	w.scheduleSoon(5*minute, func() { w.handleConversation(handle, agent) })
 }

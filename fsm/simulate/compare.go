@@ -13,19 +13,19 @@ import (
 
 const maxExamples = 20
 
-// A Question is what to compare.
-type Question struct {
+// A CompareOptions is what to compare.
+type CompareOptions struct {
 	Draft     *Draft // nil: only the unchanged run
-	Translate Translate
+	Translate RevisionTranslator
 	Model     Model
 	WithinMs  int64
 	Team      store.TeamID // only conversations that this team gets in any column; "": all
-	// Sees reports whether a conversation may be counted; nil: all may.
-	Sees func(store.ConversationID) bool
+	// CanSee reports whether a conversation may be counted; nil: all may.
+	CanSee func(store.ConversationID) bool
 }
 
 // Compare replays the history unchanged and with the draft.
-func (h *History) Compare(ctx context.Context, q Question, progress Pace) (*Comparison, error) {
+func (h *History) Compare(ctx context.Context, q CompareOptions, progress ProgressFunc) (*Comparison, error) {
 	if q.Draft != nil {
 		if err := q.Draft.check(h.Current); err != nil {
 			return nil, err
@@ -35,7 +35,7 @@ func (h *History) Compare(ctx context.Context, q Question, progress Pace) (*Comp
 		return nil, errorf("fixed_closing", "unsupported", "a call cannot end before it is answered; omit this setting")
 	}
 	q.Model.PatienceMs = cmp.Or(q.Model.PatienceMs, h.behavior.abandonAfterMs)
-	unchanged, drafted, err := h.replayBoth(ctx, q, nil, progress.Part(0, 0.7))
+	unchanged, drafted, err := h.replayBoth(ctx, q, nil, progress.Subrange(0, 0.7))
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (h *History) Compare(ctx context.Context, q Question, progress Pace) (*Comp
 		if unchanged.counts.displaced > 0 {
 			unchanged = nil
 		}
-		if unchanged, drafted, err = h.replayBoth(ctx, q, unchanged, progress.Part(0.7, 1)); err != nil {
+		if unchanged, drafted, err = h.replayBoth(ctx, q, unchanged, progress.Subrange(0.7, 1)); err != nil {
 			return nil, err
 		}
 		c.addAlternative(m.columns(unchanged, drafted))
@@ -64,18 +64,18 @@ func (h *History) Compare(ctx context.Context, q Question, progress Pace) (*Comp
 }
 
 // replayBoth plays the draft, and the unchanged configuration unless its result is known.
-func (h *History) replayBoth(ctx context.Context, q Question, known *replayResult, progress Pace) (unchanged, drafted *replayResult, err error) {
+func (h *History) replayBoth(ctx context.Context, q CompareOptions, known *replayResult, progress ProgressFunc) (unchanged, drafted *replayResult, err error) {
 	half := 0.5
 	if q.Draft == nil {
 		half = 1
 	}
 	if unchanged = known; known != nil {
 		half = 0
-	} else if unchanged, err = h.runReplay(ctx, q.Model, q.Translate, nil, progress.Part(0, half)); err != nil {
+	} else if unchanged, err = h.runReplay(ctx, q.Model, q.Translate, nil, progress.Subrange(0, half)); err != nil {
 		return nil, nil, err
 	}
 	if q.Draft != nil {
-		drafted, err = h.runReplay(ctx, q.Model, q.Translate, q.Draft, progress.Part(half, 1))
+		drafted, err = h.runReplay(ctx, q.Model, q.Translate, q.Draft, progress.Subrange(half, 1))
 	}
 	return unchanged, drafted, err
 }
@@ -124,18 +124,18 @@ func compareFigures(before, after Figures) string {
 // A figureCalculator computes figures over the tracks that a question is about.
 type figureCalculator struct {
 	history  *History
-	question Question
+	question CompareOptions
 	visible  []int // indexes of tracks
 	counted  []int // those that arrived in the period
 	actual   *replayResult
 }
 
-func (h *History) newCalculator(q Question, runs ...*replayResult) figureCalculator {
+func (h *History) newCalculator(q CompareOptions, runs ...*replayResult) figureCalculator {
 	m := figureCalculator{history: h, question: q, actual: &replayResult{}}
 	for i, t := range h.tracks {
 		m.actual.outcomes = append(m.actual.outcomes, t.actual)
 		inTeam := q.Team == "" || t.actual.team == q.Team || slices.ContainsFunc(runs, func(r *replayResult) bool { return r != nil && r.outcomes[i].team == q.Team })
-		if !inTeam || q.Sees != nil && !q.Sees(t.id) {
+		if !inTeam || q.CanSee != nil && !q.CanSee(t.id) {
 			continue
 		}
 		if m.visible = append(m.visible, i); t.actual.arrivedMs >= h.FromMs {
@@ -169,7 +169,7 @@ func (m figureCalculator) figures(r *replayResult) Figures {
 	f := Figures{Conversations: len(m.counted), Distribution: make([]int, len(distributionMs)+2)}
 	var waits []int64
 	var totalMs int64
-	within, levels := 0, map[store.Event]int{}
+	within, levels := 0, map[store.EventType]int{}
 	for _, i := range m.counted {
 		o := &r.outcomes[i]
 		levels[store.ServiceLevelMet] += o.laterMet
@@ -227,7 +227,7 @@ func (m figureCalculator) agentShares(unchanged, drafted *replayResult) []AgentS
 		}
 	}
 	for _, id := range sortedKeys(counts) {
-		agent, _ := store.EverAgent(names, id)
+		agent, _ := store.AgentIncludingRemoved(names, id)
 		list = append(list, AgentShare{id, agent.Name, counts[id][0], counts[id][1], counts[id][2]})
 	}
 	return list
@@ -265,7 +265,7 @@ func (m figureCalculator) firstAssignment(o *outcome) (f Fate) {
 	return f
 }
 
-func listAssumptions(h *History, q Question, n deviationCounts) []Assumption {
+func listAssumptions(h *History, q CompareOptions, n deviationCounts) []Assumption {
 	list := []Assumption{
 		{"times", 0, "Customers arrive, and agents come and go, when they really did."},
 		{"work", 0, "Accepting, replying and closing take as long after the assignment as they really did, regardless of the assignee and their workload."},
@@ -292,7 +292,7 @@ func listAssumptions(h *History, q Question, n deviationCounts) []Assumption {
 	if h.behavior.tickets {
 		list = append(list, Assumption{"working_day", 0, "The log has no presence. An agent counts as available from their first to their last event of each day."})
 	}
-	if q.Sees != nil { // the counts are those of the whole cluster
+	if q.CanSee != nil { // the counts are those of the whole cluster
 		return list
 	}
 	count("borrowed", n.borrowed, "Conversations that nobody really handled, and that take as long as the one before them")

@@ -58,7 +58,7 @@ func TestDrafts(t *testing.T) {
 	}
 	w := newFullCompany(t, 1)
 	w.runUntil(monday + 3*day)
-	digest := fsm.Digest(w.State)
+	digest := fsm.StateDigest(w.State)
 	try := func(more string, changes ...string) *simulate.Comparison {
 		t.Helper()
 		c := runComparison(t, httpapi.Offline{State: w.State}, `{"since":"47h","changes":[%s]%s}`, strings.Join(changes, ","), more)
@@ -103,7 +103,7 @@ func TestDrafts(t *testing.T) {
 	if share(c, "hal").Draft < c.Columns.Draft.Conversations/2 || assumptionValue(c, "unknown_webhooks") == 0 {
 		t.Errorf("a rule with a webhook: %+v, %v", share(c, "hal"), c.Assumptions)
 	}
-	if fsm.Digest(w.State) != digest {
+	if fsm.StateDigest(w.State) != digest {
 		t.Error("the simulations changed the state")
 	}
 
@@ -130,10 +130,10 @@ func newSingleAgentCompany(t *testing.T, calls int64) *testCompany {
 	w.applyCommand("inbox.put", `{"id":"desk","name":"Desk","assignment":{"mode":"rotation","team":"desk"}}`)
 	w.applyCommand("contact.put", `{"id":"customer"}`)
 	for i := range calls {
-		w.At(monday+i*5*minute, 1, func() { w.applyCommand("conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer"}`, i) })
-		w.At(monday+(i+2)*5*minute, 0, func() { w.applyCommand("conversation.close", `{"conversation":"c%d"}`, i) })
+		w.ScheduleAt(monday+i*5*minute, 1, func() { w.applyCommand("conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer"}`, i) })
+		w.ScheduleAt(monday+(i+2)*5*minute, 0, func() { w.applyCommand("conversation.close", `{"conversation":"c%d"}`, i) })
 	}
-	w.At(monday+day, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"away"}`) })
+	w.ScheduleAt(monday+day, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"away"}`) })
 	w.runUntil(monday + day)
 	return w
 }
@@ -214,9 +214,9 @@ func TestInvalidHistorySources(t *testing.T) {
 	w := newSingleAgentCompany(t, 12)
 	other := w.State.Clone()
 	other.ClusterID = "other"
-	for want, source := range map[string]simulate.Source{"more than 20 events": {MaxRecords: 20}, "different clusters": {Backup: other}, "not the older one": {Backup: w.State}} {
+	for want, source := range map[string]simulate.HistorySource{"more than 20 events": {MaxRecords: 20}, "different clusters": {Backup: other}, "not the older one": {Backup: w.State}} {
 		source.State, source.ToMs = w.State, w.NowMs
-		if _, err := simulate.Recorded(source, nil); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := simulate.ReadHistory(source, nil); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}

@@ -11,44 +11,44 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Translate returns the command that gives a resource the configuration of a revision. The API
+// A RevisionTranslator returns the command that gives a resource the configuration of a revision. The API
 // provides it from its views, so a new field needs no code here.
-type Translate func(store.Revision) (fsm.Command, error)
+type RevisionTranslator func(store.Revision) (fsm.Command, error)
 
-// ChangedBy returns the resource that a record reports as changed, if it affects routing.
-func ChangedBy(rec *store.Record) (store.Subject, bool) {
+// ChangedResource returns the resource that a record reports as changed, if it affects routing.
+func ChangedResource(rec *store.Record) (store.ResourceRef, bool) {
 	switch rec.Event {
 	case store.AgentChanged, store.AgentRemoved:
-		return store.Subject{Noun: store.NounAgent, Handle: uint64(rec.Agent)}, rec.Conversation == 0
+		return store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(rec.Agent)}, rec.Conversation == 0
 	case store.GroupChanged, store.GroupRemoved:
-		return store.Subject{Noun: store.NounGroup, Handle: uint64(rec.Group)}, rec.Conversation == 0
+		return store.ResourceRef{Kind: store.ResourceGroup, Handle: uint64(rec.Group)}, rec.Conversation == 0
 	case store.TeamChanged, store.TeamRemoved:
-		return store.Subject{Noun: store.NounTeam, Handle: uint64(rec.Team)}, rec.Conversation == 0
+		return store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(rec.Team)}, rec.Conversation == 0
 	case store.InboxChanged:
-		return store.Subject{Noun: store.NounInbox, Handle: uint64(rec.Inbox)}, rec.Conversation == 0
+		return store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(rec.Inbox)}, rec.Conversation == 0
 	case store.AccountChanged, store.AccountRemoved:
-		return store.Subject{Noun: store.NounAccount, Handle: uint64(rec.Account)}, true
+		return store.ResourceRef{Kind: store.ResourceAccount, Handle: uint64(rec.Account)}, true
 	case store.ScheduleChanged, store.ScheduleRemoved:
-		return store.Subject{Noun: store.NounSchedule, Handle: uint64(rec.Schedule)}, true
+		return store.ResourceRef{Kind: store.ResourceSchedule, Handle: uint64(rec.Schedule)}, true
 	case store.RuleChanged, store.RuleRemoved, store.RuleIsPublished, store.RuleIsPaused:
-		return store.Subject{Noun: store.NounRule, Handle: uint64(rec.Rule)}, true
+		return store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(rec.Rule)}, true
 	default:
-		return store.Subject{}, false
+		return store.ResourceRef{}, false
 	}
 }
 
 // revisionAt returns the revision of a resource that was in force after seq. With orOldest, a resource
 // that has none gets its oldest one.
-func revisionAt(s *store.State, resource store.Subject, seq uint64, orOldest bool) (store.Revision, bool) {
-	if r, ok := s.Revisions.InForce(resource, seq); ok {
+func revisionAt(s *store.State, resource store.ResourceRef, seq uint64, orOldest bool) (store.Revision, bool) {
+	if r, ok := s.Revisions.CurrentAt(resource, seq); ok {
 		return r, true
 	}
-	kept := slices.Collect(s.Revisions.Of(resource))
+	kept := slices.Collect(s.Revisions.OfResource(resource))
 	if len(kept) == 0 {
-		return store.PresentRevision(s, resource)
+		return store.CurrentRevision(s, resource)
 	}
 	// Only rules, accounts and contacts lose revisions while their events are retained.
-	return kept[0], orOldest || (resource.Noun == store.NounRule || resource.Noun == store.NounAccount) && len(kept) == store.MaxRevisions
+	return kept[0], orOldest || (resource.Kind == store.ResourceRule || resource.Kind == store.ResourceAccount) && len(kept) == store.MaxRevisions
 }
 
 // A resource is what all configuration rows have in common.
@@ -59,27 +59,27 @@ type resource struct {
 }
 
 func resourceOf(r store.Revision) resource {
-	switch r.Noun {
-	case store.NounAgent:
-		row, _ := store.RowOf[store.Agent](r)
+	switch r.Kind {
+	case store.ResourceAgent:
+		row, _ := store.DecodeRevisionRow[store.Agent](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteAgent{ID: row.ID}}
-	case store.NounGroup:
-		row, _ := store.RowOf[store.Group](r)
+	case store.ResourceGroup:
+		row, _ := store.DecodeRevisionRow[store.Group](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteGroup{ID: row.ID}}
-	case store.NounTeam:
-		row, _ := store.RowOf[store.Team](r)
+	case store.ResourceTeam:
+		row, _ := store.DecodeRevisionRow[store.Team](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteTeam{ID: row.ID}}
-	case store.NounInbox:
-		row, _ := store.RowOf[store.Inbox](r)
+	case store.ResourceInbox:
+		row, _ := store.DecodeRevisionRow[store.Inbox](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteInbox{Inbox: row.ID}}
-	case store.NounAccount:
-		row, _ := store.RowOf[store.Account](r)
+	case store.ResourceAccount:
+		row, _ := store.DecodeRevisionRow[store.Account](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteAccount{ID: row.ID}}
-	case store.NounSchedule:
-		row, _ := store.RowOf[store.Schedule](r)
+	case store.ResourceSchedule:
+		row, _ := store.DecodeRevisionRow[store.Schedule](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteSchedule{ID: row.ID}}
 	default:
-		row, _ := store.RowOf[store.Rule](r)
+		row, _ := store.DecodeRevisionRow[store.Rule](r)
 		return resource{string(row.ID), row.Removed, fsm.DeleteRule{ID: row.ID}}
 	}
 }
@@ -88,12 +88,12 @@ func resourceOf(r store.Revision) resource {
 func (read *historyReader) configurationInput(rec *store.Record) func(*replay) {
 	now := read.now
 	var revisions []store.Revision
-	if resource, changed := ChangedBy(rec); changed {
+	if resource, changed := ChangedResource(rec); changed {
 		r, _ := revisionAt(now, resource, rec.Seq, true)
 		revisions = append(revisions, r)
 	} else if rec.Event == store.RulesOrdered {
 		for rule := range now.Rules.All() {
-			if r, ok := now.Revisions.InForce(store.Subject{Noun: store.NounRule, Handle: uint64(rule.Handle)}, rec.Seq); ok && r.Revision == rec.Seq {
+			if r, ok := now.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(rule.Handle)}, rec.Seq); ok && r.Revision == rec.Seq {
 				revisions = append(revisions, r)
 			}
 		}
@@ -121,7 +121,7 @@ func (read *historyReader) configurationInput(rec *store.Record) func(*replay) {
 func (r *replay) commandForRevision(revision store.Revision) fsm.Command {
 	c, err := r.translate(revision)
 	if err != nil {
-		r.Fail(fmt.Errorf("replay revision %d of a %s: %w", revision.Revision, revision.Noun, err))
+		r.Fail(fmt.Errorf("replay revision %d of a %s: %w", revision.Revision, revision.Kind, err))
 	}
 	return c
 }
@@ -134,7 +134,7 @@ func (r *replay) applyRevision(revision store.Revision) *store.Rejection {
 		if rejection := r.Apply(system, of.remove).Rejection; rejection != nil && rejection.Reason != store.NotFound {
 			return rejection
 		}
-	case revision.Noun == store.NounRule:
+	case revision.Kind == store.ResourceRule:
 		commands = ruleCommands(revision)
 	default:
 		commands = append(commands, r.commandForRevision(revision))
@@ -155,8 +155,8 @@ func (r *replay) applyRevision(revision store.Revision) *store.Rejection {
 }
 
 func ruleCommands(revision store.Revision) []fsm.Command {
-	rule, _ := store.RowOf[store.Rule](revision)
-	commands := []fsm.Command{fsm.PutRule{ID: rule.ID, Name: rule.Name, Place: &rule.Place, RuleBody: *cmp.Or(rule.Live, &rule.Draft)}}
+	rule, _ := store.DecodeRevisionRow[store.Rule](revision)
+	commands := []fsm.Command{fsm.PutRule{ID: rule.ID, Name: rule.Name, Place: &rule.Position, RuleBody: *cmp.Or(rule.Live, &rule.Draft)}}
 	if rule.Live != nil {
 		commands = append(commands, fsm.PublishRule{ID: rule.ID})
 	}
@@ -168,21 +168,21 @@ func ruleCommands(revision store.Revision) []fsm.Command {
 
 // horizonAt expands a schedule's hours from nowMs on. With an unknown zone the schedule stays closed,
 // as it does in a cluster.
-func horizonAt(zoneName string, h store.ScheduleHours, nowMs int64) store.Horizon {
-	zone, err := hours.Load(zoneName)
+func horizonAt(zoneName string, h store.ScheduleHours, nowMs int64) store.ScheduleHorizon {
+	zone, err := hours.LoadZone(zoneName)
 	if err != nil {
-		return store.Horizon{}
+		return store.ScheduleHorizon{}
 	}
-	return horizon.Of(zone, h, nowMs)
+	return horizon.Expand(zone, h, nowMs)
 }
 
 // extendSchedules does the leader's job, often enough for the shortest horizon.
 func (r *replay) extendSchedules() {
 	const everyMs = 5 * dayMs
-	for _, row := range slices.Collect(r.State.Schedules.FromID("")) {
-		if row.Ahead.UntilMs < r.NowMs+2*everyMs {
+	for _, row := range slices.Collect(r.State.Schedules.AscendByID("")) {
+		if row.Horizon.UntilMs < r.NowMs+2*everyMs {
 			r.tryApply(system, fsm.ExtendSchedule{ID: row.ID, Revision: row.Revision, Ahead: horizonAt(row.Zone, row.Hours, r.NowMs)})
 		}
 	}
-	r.At(r.NowMs+everyMs, 0, r.extendSchedules)
+	r.ScheduleAt(r.NowMs+everyMs, 0, r.extendSchedules)
 }

@@ -11,12 +11,12 @@ import (
 // becomes an anonymous one, because its conversations still took up agents' time.
 func contactAt(now *store.State, handle store.ContactHandle, seq uint64) store.Contact {
 	row, _ := now.Contacts.Get(handle)
-	resource := store.Subject{Noun: store.NounContact, Handle: uint64(handle)}
-	if _, revised := now.Revisions.InForce(resource, now.Seq); revised && row.Revision > seq {
+	resource := store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(handle)}
+	if _, revised := now.Revisions.CurrentAt(resource, now.Seq); revised && row.Revision > seq {
 		r, _ := revisionAt(now, resource, seq, true)
-		if then, err := store.RowOf[store.Contact](r); err == nil {
+		if then, err := store.DecodeRevisionRow[store.Contact](r); err == nil {
 			if slices.Equal(then.Addresses, row.Addresses) {
-				then.Normals = row.Normals
+				then.NormalizedAddresses = row.NormalizedAddresses
 			}
 			row = then
 		}
@@ -27,9 +27,9 @@ func contactAt(now *store.State, handle store.ContactHandle, seq uint64) store.C
 	if store.IsErased(&now.Contacts, handle) {
 		row = store.Contact{Handle: handle, ID: row.ID, CreatedMs: row.CreatedMs}
 	}
-	row.End = store.End{}
+	row.ContactEnd = store.ContactEnd{}
 	if len(row.Addresses) == 0 {
-		row.Addresses, row.Normals = []string{"contact:" + string(row.ID)}, nil
+		row.Addresses, row.NormalizedAddresses = []string{"contact:" + string(row.ID)}, nil
 	}
 	return row
 }
@@ -91,12 +91,12 @@ func (r *historyReader) contactInput(rec store.Record) func(*replay) {
 			}
 			return
 		}
-		revision, _ := revisionAt(now, store.Subject{Noun: store.NounContact, Handle: uint64(rec.Contact)}, rec.Seq, true)
+		revision, _ := revisionAt(now, store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(rec.Contact)}, rec.Seq, true)
 		put, ok := run.commandForRevision(revision).(fsm.PutContact)
 		if !ok {
 			return
 		}
-		if put.Normals, put.Conversations = after.Normals, moves; exists && before.Owner == after.Owner {
+		if put.Normals, put.Conversations = after.NormalizedAddresses, moves; exists && before.Owner == after.Owner {
 			put.Owner = run.State.Agents.IDOf(simulated.Owner) // the router may have chosen another
 		}
 		if len(put.Normals) == 0 {
@@ -125,8 +125,8 @@ func (r *historyReader) formInput(rec store.Record, before, after store.Contact)
 	form := fsm.SubmitForm{Inbox: r.now.Inboxes.IDOf(rec.Inbox), Form: "form", Fields: fieldMap(after.Fields),
 		Language: after.Language, Region: after.Region, Tags: after.Tags, MintedContact: after.ID}
 	for _, other := range r.group {
-		revision, _ := revisionAt(r.now, store.Subject{Noun: store.NounRule, Handle: uint64(other.Rule)}, rec.Seq, true)
-		if rule, err := store.RowOf[store.Rule](revision); other.Rule != 0 && err == nil && rule.Live != nil && rule.Live.On.Form != "" {
+		revision, _ := revisionAt(r.now, store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(other.Rule)}, rec.Seq, true)
+		if rule, err := store.DecodeRevisionRow[store.Rule](revision); other.Rule != 0 && err == nil && rule.Live != nil && rule.Live.On.Form != "" {
 			form.Form = rule.Live.On.Form
 			break
 		}

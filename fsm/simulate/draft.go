@@ -11,22 +11,22 @@ import (
 
 // A Draft is a change of configuration that applies throughout a simulation.
 type Draft struct {
-	State   *store.State    // History.Current with the draft applied
-	Changed []store.Subject // in State, in the order of the changes
+	State   *store.State        // History.Current with the draft applied
+	Changed []store.ResourceRef // in State, in the order of the changes
 	// Translate adds the draft's changes to a recorded revision, whose other fields keep their history.
-	Translate Translate
+	Translate RevisionTranslator
 	// Like gives new agents the presence of existing ones.
 	Like map[store.AgentID]store.AgentID
 }
 
 // replaces reports whether the draft overrides a recorded revision entirely.
 func (d *Draft) replaces(r store.Revision) bool {
-	resource := store.Subject{Noun: r.Noun, Handle: r.Handle}
+	resource := store.ResourceRef{Kind: r.Kind, Handle: r.Handle}
 	if d == nil || !slices.Contains(d.Changed, resource) {
 		return false
 	}
-	drafted, _ := store.PresentRevision(d.State, resource)
-	return r.Noun == store.NounRule || resourceOf(drafted).removed || resourceOf(r).removed
+	drafted, _ := store.CurrentRevision(d.State, resource)
+	return r.Kind == store.ResourceRule || resourceOf(drafted).removed || resourceOf(r).removed
 }
 
 // applyDraft changes the configuration at the start of the period. If the draft refers to resources
@@ -36,14 +36,14 @@ func (r *replay) applyDraft(d *Draft) {
 	r.draft, r.translate = d, d.Translate
 	var wanted []store.Revision
 	for _, resource := range d.Changed {
-		revision, _ := store.PresentRevision(d.State, resource)
+		revision, _ := store.CurrentRevision(d.State, resource)
 		if then, ok := r.history.revisionAtStart(resource); ok && !d.replaces(then) {
 			revision = then
 		}
 		wanted = append(wanted, revision)
 	}
 	wanted, rejection := r.applyRevisions(wanted)
-	for _, kinds := range [][]store.Noun{{store.NounAgent, store.NounGroup}, {store.NounSchedule, store.NounTeam, store.NounInbox}} {
+	for _, kinds := range [][]store.ResourceKind{{store.ResourceAgent, store.ResourceGroup}, {store.ResourceSchedule, store.ResourceTeam, store.ResourceInbox}} {
 		if len(wanted) > 0 {
 			_, _ = r.applyRevisions(missingResources(r.State, d.State, kinds)) // only a rejection of wanted matters
 			wanted, rejection = r.applyRevisions(wanted)
@@ -75,25 +75,25 @@ func (r *replay) applyRevisions(wanted []store.Revision) (left []store.Revision,
 }
 
 // revisionAtStart returns a resource's configuration at the start of the period.
-func (h *History) revisionAtStart(resource store.Subject) (store.Revision, bool) {
-	r, ok := store.PresentRevision(h.Current, resource)
-	if _, kept := h.Current.Revisions.InForce(resource, r.Revision); !ok || !kept {
+func (h *History) revisionAtStart(resource store.ResourceRef) (store.Revision, bool) {
+	r, ok := store.CurrentRevision(h.Current, resource)
+	if _, kept := h.Current.Revisions.CurrentAt(resource, r.Revision); !ok || !kept {
 		return r, ok
 	}
-	for r, ok = h.Current.Revisions.InForce(resource, h.Current.Seq); ok && r.TimeMs >= h.FromMs; {
-		r, ok = h.Current.Revisions.InForce(resource, r.Revision-1)
+	for r, ok = h.Current.Revisions.CurrentAt(resource, h.Current.Seq); ok && r.TimeMs >= h.FromMs; {
+		r, ok = h.Current.Revisions.CurrentAt(resource, r.Revision-1)
 	}
 	return r, ok
 }
 
 // missingResources returns the resources of all that s does not have.
-func missingResources(s, all *store.State, kinds []store.Noun) (list []store.Revision) {
+func missingResources(s, all *store.State, kinds []store.ResourceKind) (list []store.Revision) {
 	have := map[string]bool{}
 	for _, r := range currentRevisions(s) {
-		have[r.Noun.String()+" "+resourceOf(r).id] = !resourceOf(r).removed
+		have[r.Kind.String()+" "+resourceOf(r).id] = !resourceOf(r).removed
 	}
 	for _, r := range currentRevisions(all) {
-		if of := resourceOf(r); slices.Contains(kinds, r.Noun) && !of.removed && !have[r.Noun.String()+" "+of.id] {
+		if of := resourceOf(r); slices.Contains(kinds, r.Kind) && !of.removed && !have[r.Kind.String()+" "+of.id] {
 			list = append(list, r)
 		}
 	}
@@ -103,8 +103,8 @@ func missingResources(s, all *store.State, kinds []store.Noun) (list []store.Rev
 // currentRevisions returns the present configuration of s, including removed resources.
 func currentRevisions(s *store.State) (list []store.Revision) {
 	for handle := range uint64(s.LastSmall) {
-		for _, noun := range []store.Noun{store.NounAgent, store.NounGroup, store.NounSchedule, store.NounTeam, store.NounInbox, store.NounRule, store.NounAccount} {
-			if r, ok := store.PresentRevision(s, store.Subject{Noun: noun, Handle: handle + 1}); ok {
+		for _, noun := range []store.ResourceKind{store.ResourceAgent, store.ResourceGroup, store.ResourceSchedule, store.ResourceTeam, store.ResourceInbox, store.ResourceRule, store.ResourceAccount} {
+			if r, ok := store.CurrentRevision(s, store.ResourceRef{Kind: noun, Handle: handle + 1}); ok {
 				list = append(list, r)
 			}
 		}
@@ -116,7 +116,7 @@ func currentRevisions(s *store.State) (list []store.Revision) {
 func rescheduledAgents(before, after *store.State) map[store.AgentID]bool {
 	was, is := shiftsByAgent(before), shiftsByAgent(after)
 	changed := map[store.AgentID]bool{}
-	for agent := range after.Agents.FromID("") {
+	for agent := range after.Agents.AscendByID("") {
 		if was[agent.ID] != is[agent.ID] && is[agent.ID] != "" {
 			changed[agent.ID] = true
 		}
@@ -127,7 +127,7 @@ func rescheduledAgents(before, after *store.State) map[store.AgentID]bool {
 // shiftsByAgent describes the shifts that each agent's presence follows.
 func shiftsByAgent(s *store.State) map[store.AgentID]string {
 	shifts := map[store.AgentID]string{}
-	for row := range s.Schedules.FromID("") {
+	for row := range s.Schedules.AscendByID("") {
 		for _, shift := range row.Hours.Shifts {
 			for _, agent := range shift.Agents.Expand(s) {
 				if row.Presence {
@@ -143,8 +143,8 @@ func shiftsByAgent(s *store.State) map[store.AgentID]string {
 // control presence.
 func agentsOnShift(s *store.State, ms int64, presence bool) map[store.AgentID]bool {
 	agents := map[store.AgentID]bool{}
-	for row := range s.Schedules.FromID("") {
-		for shift := range row.OnShift(ms) {
+	for row := range s.Schedules.AscendByID("") {
+		for shift := range row.ActiveShifts(ms) {
 			for _, agent := range shift.Agents.Expand(s) {
 				agents[agent.ID] = agents[agent.ID] || row.Presence || !presence
 			}
@@ -164,7 +164,7 @@ func (d *Draft) check(current *store.State) error {
 		}
 	}
 	shifts := shiftsByAgent(d.State)
-	for agent := range d.State.Agents.FromID("") {
+	for agent := range d.State.Agents.AscendByID("") {
 		if _, exists := current.Agents.ByID(agent.ID); !exists && d.Like[agent.ID] == "" && shifts[agent.ID] == "" {
 			return errorf("like", "required", "the new agent %q has no recorded presence; put the agent on a shift that controls presence, "+
 				"or name an agent who works the same hours (--like %s=AGENT)", agent.ID, agent.ID)

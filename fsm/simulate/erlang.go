@@ -2,8 +2,8 @@ package simulate
 
 import "math"
 
-// A Queue is a textbook queue: Poisson arrivals, exponential handling and patience, first come, first served.
-type Queue struct {
+// An ErlangQueue is a textbook queue: Poisson arrivals, exponential handling and patience, first come, first served.
+type ErlangQueue struct {
 	PerSecond       float64 // arrivals
 	HandlingSeconds float64 // mean
 	PatienceSeconds float64 // mean; 0: nobody gives up
@@ -18,9 +18,9 @@ func erlangB(servers int, load float64) float64 {
 	return b
 }
 
-// Served returns the share of arrivals that are served within a time, and the share that give up. It uses
+// ServiceShares returns the share of arrivals that are served within a time, and the share that give up. It uses
 // Erlang C or, with patience, Erlang A.
-func (q Queue) Served(servers int, withinSeconds float64) (inTime, abandoned float64) {
+func (q ErlangQueue) ServiceShares(servers int, withinSeconds float64) (inTime, abandoned float64) {
 	load, n := q.PerSecond*q.HandlingSeconds, float64(servers)
 	b := erlangB(servers, load)
 	switch {
@@ -38,7 +38,7 @@ func (q Queue) Served(servers int, withinSeconds float64) (inTime, abandoned flo
 // erlangA integrates the density of the offered wait, which is proportional to
 // exp(arrivals × patience × (1 − exp(−x / patience)) − rate × x). rate is that of all servers together, and b
 // is Erlang B.
-func (q Queue) erlangA(rate, b, withinSeconds float64) (inTime, abandoned float64) {
+func (q ErlangQueue) erlangA(rate, b, withinSeconds float64) (inTime, abandoned float64) {
 	exponent := func(x float64) float64 {
 		return -q.PerSecond*q.PatienceSeconds*math.Expm1(-x/q.PatienceSeconds) - rate*x
 	}
@@ -69,14 +69,14 @@ func (q Queue) erlangA(rate, b, withinSeconds float64) (inTime, abandoned float6
 
 // minAgentsFor returns the fewest agents, each with the given number of slots, who serve a share of arrivals
 // within a time. share must be below 1.
-func (q Queue) minAgentsFor(slots int, share, withinSeconds float64) int {
+func (q ErlangQueue) minAgentsFor(slots int, share, withinSeconds float64) int {
 	if q.PerSecond == 0 {
 		return 0
 	}
 	// No more than the servers' capacity can be served at all.
 	agents := max(int(share*q.PerSecond*q.HandlingSeconds)/slots, 1)
 	for {
-		if inTime, _ := q.Served(agents*slots, withinSeconds); inTime >= share {
+		if inTime, _ := q.ServiceShares(agents*slots, withinSeconds); inTime >= share {
 			return agents
 		}
 		agents++

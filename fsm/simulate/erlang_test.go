@@ -13,19 +13,19 @@ var calls = flag.Int("calls", 6000, "calls per queue that are compared with Erla
 
 func TestErlangFormulas(t *testing.T) {
 	// Ten erlangs on 13 servers wait with the probability 0.2853, by Erlang C.
-	monday := Queue{PerSecond: 120.0 / 3600, HandlingSeconds: 300}
-	if atOnce, _ := monday.Served(13, 0); math.Abs(1-atOnce-0.2853) > 1e-4 || monday.minAgentsFor(1, 0.8, 120) != 13 || monday.minAgentsFor(3, 0.8, 120) != 5 {
+	monday := ErlangQueue{PerSecond: 120.0 / 3600, HandlingSeconds: 300}
+	if atOnce, _ := monday.ServiceShares(13, 0); math.Abs(1-atOnce-0.2853) > 1e-4 || monday.minAgentsFor(1, 0.8, 120) != 13 || monday.minAgentsFor(3, 0.8, 120) != 5 {
 		t.Errorf("%.4f wait, %d agents", 1-atOnce, monday.minAgentsFor(1, 0.8, 120))
 	}
 	// With patience equal to the handling time, the number in the system is Poisson. For one erlang on
 	// one server, 1/e of the customers give up, and 1/e are served at once.
-	if atOnce, abandoned := (Queue{1, 1, 1}).Served(1, 0); math.Abs(abandoned-1/math.E) > 1e-3 || math.Abs(atOnce-1/math.E) > 1e-3 {
+	if atOnce, abandoned := (ErlangQueue{1, 1, 1}).ServiceShares(1, 0); math.Abs(abandoned-1/math.E) > 1e-3 || math.Abs(atOnce-1/math.E) > 1e-3 {
 		t.Errorf("%.4f at once, %.4f give up", atOnce, abandoned)
 	}
 	patient := monday
 	patient.PatienceSeconds = 1e7
-	a, _ := patient.Served(13, 120)
-	if c, _ := monday.Served(13, 120); math.Abs(a-c) > 1e-3 {
+	a, _ := patient.ServiceShares(13, 120)
+	if c, _ := monday.ServiceShares(13, 120); math.Abs(a-c) > 1e-3 {
 		t.Errorf("Erlang A with endless patience gives %.4f, and Erlang C %.4f", a, c)
 	}
 }
@@ -53,8 +53,8 @@ func TestRouterMatchesQueueingTheory(t *testing.T) {
 	}
 	for _, c := range []struct {
 		agents int
-		queue  Queue
-	}{{3, Queue{1.0 / 150, 300, 0}}, {13, Queue{1.0 / 30, 300, 0}}, {10, Queue{1.0 / 30, 300, 300}}} {
+		queue  ErlangQueue
+	}{{3, ErlangQueue{1.0 / 150, 300, 0}}, {13, ErlangQueue{1.0 / 30, 300, 0}}, {10, ErlangQueue{1.0 / 30, 300, 300}}} {
 		random, atMs := rand.New(rand.NewPCG(1, uint64(c.agents))), int64(deskEpochMs)
 		draw := func(meanSeconds float64) int64 { return int64(math.Ceil(random.ExpFloat64() * meanSeconds * secondMs)) }
 		callers := make([]syntheticArrival, *calls)
@@ -83,7 +83,7 @@ func TestRouterMatchesQueueingTheory(t *testing.T) {
 				t.Fatalf("%d agents: call %d waited %d ms, want %d", c.agents, i, waits[i], want)
 			}
 		}
-		wantInTime, wantGaveUp := c.queue.Served(c.agents, 120)
+		wantInTime, wantGaveUp := c.queue.ServiceShares(c.agents, 120)
 		for i, want := range []float64{wantInTime, wantGaveUp} {
 			got, half := confidenceInterval([][]float64{inTime, gaveUp}[i])
 			t.Logf("%d agents, %s: %.1f ± %.1f%%, formula %.1f%%", c.agents, []string{"in time", "gave up"}[i], 100*got, 100*half, 100*want)
@@ -98,9 +98,9 @@ func TestConfirmationShowsTheUncertainty(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates an hour 300 times")
 	}
-	p := &staffingPlan{StaffingQuestion: StaffingQuestion{Goal: Goal{80, 120}, WorkMs: 5 * minuteMs}, slots: 1}
+	p := &staffingPlan{StaffingOptions: StaffingOptions{Goal: Goal{80, 120}, WorkMs: 5 * minuteMs}, slots: 1}
 	p.arrivals[10] = []int{20}
-	c, err := p.confirmBySimulation(context.Background(), 10, 3, Pace(nil).Part(0, 1))
+	c, err := p.confirmBySimulation(context.Background(), 10, 3, ProgressFunc(nil).Subrange(0, 1))
 	if err != nil {
 		t.Fatal(err)
 	}

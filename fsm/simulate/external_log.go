@@ -18,16 +18,16 @@ import (
 // LogTeam is the id of the team and of the inbox that a log is played in.
 const LogTeam = "support"
 
-// A Log is the history of another product: one queue, with agents and cases.
-type Log struct {
+// An ExternalLog is the history of another product: one queue, with agents and cases.
+type ExternalLog struct {
 	Agents []LogAgent
-	Cases  []Case // in order of arrival
+	Cases  []LoggedCase // in order of arrival
 	// Calls means that an agent has one case at a time, which starts with its assignment, and that presence
 	// is inferred from the gaps between calls. Otherwise a case lasts from its arrival to its closing.
 	Calls bool
 }
 
-// A LogAgent is an agent of a Log.
+// A LogAgent is an agent of a ExternalLog.
 type LogAgent struct {
 	ID, Name string
 	Present  []Span // ignored for calls
@@ -36,8 +36,8 @@ type LogAgent struct {
 // A Span is a period from one instant to another.
 type Span struct{ FromMs, ToMs int64 }
 
-// A Case is a ticket or a call.
-type Case struct {
+// A LoggedCase is a ticket or a call.
+type LoggedCase struct {
 	ID         string
 	Priority   uint8
 	Attributes map[string]string
@@ -57,7 +57,7 @@ const (
 
 // History returns the log as the history of a team that uses round robin. For calls, an agent counts as
 // absent during gaps of more than gapMs.
-func (l *Log) History(gapMs int64) (*History, error) {
+func (l *ExternalLog) History(gapMs int64) (*History, error) {
 	if err := tooFewConversationsError(len(l.Cases)); err != nil {
 		return nil, err
 	}
@@ -96,25 +96,25 @@ func (l *Log) History(gapMs int64) (*History, error) {
 // newSingleTeamState returns a state with one team and one inbox. A capacity of 0 means no limit.
 func newSingleTeamState(agents []LogAgent, capacity uint32, strategy string, nowMs int64) (*store.State, error) {
 	t := &timeline.Timeline{State: store.NewState(), NowMs: nowMs}
-	t.Must(system, fsm.BeginTerm{Node: "simulation", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "simulation"})
-	t.Must(system, fsm.RaiseSemantics{To: store.Semantics, Founding: true})
+	t.MustApply(system, fsm.BeginTerm{Node: "simulation", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "simulation"})
+	t.MustApply(system, fsm.RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
 	team := fsm.PutTeam{ID: LogTeam, Name: "Support", Rotation: &store.RotationSettings{Strategy: strategy, DrainBurst: new(uint32(0))}}
 	if capacity > 0 {
 		team.Capacity = &fsm.CapacitySettings{Open: &capacity}
 	}
 	for _, a := range agents {
-		t.Must(system, fsm.PutAgent{ID: store.AgentID(a.ID), Name: a.Name, SortKey: cbor.ByteString(collation.Key(a.Name)), Collation: collation.Version})
+		t.MustApply(system, fsm.PutAgent{ID: store.AgentID(a.ID), Name: a.Name, SortKey: cbor.ByteString(collation.Key(a.Name)), Collation: collation.Version})
 		team.Members = append(team.Members, fsm.TeamMember{Agent: store.AgentID(a.ID)})
 	}
-	t.Must(system, team)
-	t.Must(system, fsm.PutInbox{ID: LogTeam, Name: "Support", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: LogTeam}})
+	t.MustApply(system, team)
+	t.MustApply(system, fsm.PutInbox{ID: LogTeam, Name: "Support", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: LogTeam}})
 	if err := t.Err(); err != nil {
 		return nil, fmt.Errorf("set up the team: %w", err)
 	}
 	return t.State, nil
 }
 
-func (l *Log) trackOfCase(i int, c Case) *conversationTrack {
+func (l *ExternalLog) trackOfCase(i int, c LoggedCase) *conversationTrack {
 	t := &conversationTrack{id: store.ConversationID(c.ID), actual: outcome{arrivedMs: c.ArrivedMs, closedMs: c.ClosedMs, team: LogTeam}}
 	t.opening = &globalInput{c.ArrivedMs, orderArrival + i, func(r *replay) {
 		contact := fmt.Sprint("customer-", i)
@@ -137,7 +137,7 @@ func (l *Log) trackOfCase(i int, c Case) *conversationTrack {
 }
 
 // agentsWithPresence returns the agents with their presence.
-func (l *Log) agentsWithPresence(gapMs int64) []LogAgent {
+func (l *ExternalLog) agentsWithPresence(gapMs int64) []LogAgent {
 	if !l.Calls {
 		return l.Agents
 	}
@@ -163,14 +163,14 @@ func (l *Log) agentsWithPresence(gapMs int64) []LogAgent {
 }
 
 // Between returns the log of the cases that arrived from fromMs until before toMs.
-func (l *Log) Between(fromMs, toMs int64) *Log {
-	part := &Log{Calls: l.Calls, Agents: slices.Clone(l.Agents)}
-	part.Cases = slices.DeleteFunc(slices.Clone(l.Cases), func(c Case) bool { return c.ArrivedMs < fromMs || c.ArrivedMs >= toMs })
+func (l *ExternalLog) Between(fromMs, toMs int64) *ExternalLog {
+	part := &ExternalLog{Calls: l.Calls, Agents: slices.Clone(l.Agents)}
+	part.Cases = slices.DeleteFunc(slices.Clone(l.Cases), func(c LoggedCase) bool { return c.ArrivedMs < fromMs || c.ArrivedMs >= toMs })
 	return part
 }
 
-// A Fit is the pair of assumptions that reproduces a call log best.
-type Fit struct {
+// A ModelFit is the pair of assumptions that reproduces a call log best.
+type ModelFit struct {
 	WrapUpMs, GapMs int64
 	// Error is the mean difference per day between the real and the simulated share of calls that were
 	// answered in time, in points.
@@ -186,14 +186,14 @@ var (
 // maxFitCalls limits the calls of a Fit, which plays them once per pair of candidates.
 const maxFitCalls = 10_000
 
-// Fit tries each pair of candidates on the first week of a call log, up to maxFitCalls. The rest of the
+// FitModel tries each pair of candidates on the first week of a call log, up to maxFitCalls. The rest of the
 // log is not looked at, so it can test the result.
-func (l *Log) Fit(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64, progress Pace) (Fit, error) {
+func (l *ExternalLog) FitModel(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64, progress ProgressFunc) (ModelFit, error) {
 	if err := tooFewConversationsError(len(l.Cases)); err != nil {
-		return Fit{}, err
+		return ModelFit{}, err
 	}
 	firstDay := l.Cases[0].ArrivedMs / dayMs * dayMs
-	week, best := l.Between(firstDay, firstDay+7*dayMs), Fit{Error: math.Inf(1)}
+	week, best := l.Between(firstDay, firstDay+7*dayMs), ModelFit{Error: math.Inf(1)}
 	week.Cases = week.Cases[:min(len(week.Cases), maxFitCalls)]
 	patienceMs := week.PatienceMs()
 	tried, pairs := 0.0, float64(len(wrapUpsMs)*len(gapsMs))
@@ -203,11 +203,11 @@ func (l *Log) Fit(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64
 			return best, err
 		}
 		for _, wrapUpMs := range wrapUpsMs {
-			r, err := h.runReplay(ctx, Model{WrapUpMs: wrapUpMs, PatienceMs: patienceMs}, nil, nil, progress.Part(tried/pairs, (tried+1)/pairs))
+			r, err := h.runReplay(ctx, Model{WrapUpMs: wrapUpMs, PatienceMs: patienceMs}, nil, nil, progress.Subrange(tried/pairs, (tried+1)/pairs))
 			if err != nil {
 				return best, err
 			}
-			if fit := (Fit{wrapUpMs, gapMs, dailyError(h, r, withinMs)}); fit.Error < best.Error {
+			if fit := (ModelFit{wrapUpMs, gapMs, dailyError(h, r, withinMs)}); fit.Error < best.Error {
 				best = fit
 			}
 			tried++
@@ -237,7 +237,7 @@ func dailyError(h *History, r *replayResult, withinMs int64) float64 {
 }
 
 // PatienceMs returns the mean patience of the log's customers, or NoPatienceLimit.
-func (l *Log) PatienceMs() int64 {
+func (l *ExternalLog) PatienceMs() int64 {
 	var outcomes []*outcome
 	for i, c := range l.Cases {
 		outcomes = append(outcomes, &l.trackOfCase(i, c).actual)

@@ -148,7 +148,7 @@ func (t *assignmentHistory) recordAssignee(to store.AgentID, nowMs int64) bool {
 type offerResponse struct {
 	delayMs int64
 	order   int
-	end     store.OfferEnd // open or withdrawn: the agent would have taken longer than delayMs
+	end     store.OfferStatus // open or withdrawn: the agent would have taken longer than delayMs
 }
 
 type webhookCall struct {

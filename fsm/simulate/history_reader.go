@@ -11,12 +11,12 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A Pace is called regularly during long work, with the share that is done, from 0 to 1. It may
+// A ProgressFunc is called regularly during long work, with the share that is done, from 0 to 1. It may
 // block to save CPU. An error cancels the work.
-type Pace func(done float64) error
+type ProgressFunc func(done float64) error
 
-// Part returns the progress function of the work from one share of p to another.
-func (p Pace) Part(from, to float64) Pace {
+// Subrange returns the progress function of the work from one share of p to another.
+func (p ProgressFunc) Subrange(from, to float64) ProgressFunc {
 	return func(done float64) error {
 		if p == nil {
 			return nil
@@ -25,17 +25,17 @@ func (p Pace) Part(from, to float64) Pace {
 	}
 }
 
-// recordsPerProgress is the number of records between two calls of a Pace.
+// recordsPerProgress is the number of records between two calls of a ProgressFunc.
 const recordsPerProgress = 1024
 
-// A Source selects a period of a cluster's history.
-type Source struct {
+// A HistorySource selects a period of a cluster's history.
+type HistorySource struct {
 	State        *store.State // private to the caller, because it is cloned
 	Backup       *store.State // an older state of the same cluster to start from; nil: rebuild it
 	FromMs, ToMs int64
 	// MaxRecords limits the events in the period; 0: no limit.
 	MaxRecords int
-	Translate  Translate
+	Translate  RevisionTranslator
 }
 
 // A historyReader turns records into a History.
@@ -65,19 +65,19 @@ type trackInProgress struct {
 	offerMs int64 // when its open offer was made
 }
 
-// Recorded reads a period of a cluster's history.
-func Recorded(src Source, progress Pace) (*History, error) {
+// ReadHistory reads a period of a cluster's history.
+func ReadHistory(src HistorySource, progress ProgressFunc) (*History, error) {
 	s := src.State
 	h := &History{Current: s, FromMs: src.FromMs, ToMs: min(src.ToMs, s.NowMs), origin: StartHistory, calls: map[webhookCall][]webhookResponse{},
 		responses: map[store.AgentID][]int64{}}
-	first, err := h.findFirstRecord(src, progress.Part(0, 0.3))
+	first, err := h.findFirstRecord(src, progress.Subrange(0, 0.3))
 	if err != nil {
 		return nil, err
 	}
 	r := &historyReader{History: h, now: s, open: map[store.ConversationHandle]*trackInProgress{}, contacts: map[store.ContactHandle]bool{},
 		asked: map[store.RunHandle]int64{}, absences: map[store.AgentHandle]int64{},
 		presences: map[store.AgentHandle]*fsm.PutPresence{}, deputies: map[store.AgentHandle]store.AgentHandle{}, effects: map[store.RecordID]bool{}}
-	if err := r.read(first, src.MaxRecords, progress.Part(0.3, 0.8)); err != nil {
+	if err := r.read(first, src.MaxRecords, progress.Subrange(0.3, 0.8)); err != nil {
 		return nil, err
 	}
 	if err := h.checkEnoughConversations(); err != nil {
@@ -88,12 +88,12 @@ func Recorded(src Source, progress Pace) (*History, error) {
 		h.start = disableSideEffects(src.Backup.Clone())
 		return h, nil
 	}
-	h.start, err = rewindState(s, first, r, src.Translate, progress.Part(0.8, 1))
+	h.start, err = rewindState(s, first, r, src.Translate, progress.Subrange(0.8, 1))
 	return h, err
 }
 
 // findFirstRecord returns the first record to replay, and narrows the period to the history that exists.
-func (h *History) findFirstRecord(src Source, progress Pace) (first store.Record, err error) {
+func (h *History) findFirstRecord(src HistorySource, progress ProgressFunc) (first store.Record, err error) {
 	var from store.RecordID
 	s := src.State
 	if b := src.Backup; b != nil {
@@ -102,7 +102,7 @@ func (h *History) findFirstRecord(src Source, progress Pace) (first store.Record
 			return first, errorf("start", "other_cluster", "the two backups are from different clusters; use two backups of one cluster")
 		case b.Index >= s.Index:
 			return first, errorf("start", "order", "the backup to start from is not the older one; swap the two")
-		case s.Forgotten.Last.Index > b.Index:
+		case s.Deleted.Last.Index > b.Index:
 			return first, errorf("start", "too_little_history", "retention has deleted events that follow the older backup; start from a later backup")
 		}
 		h.origin, h.FromMs, from = StartBackup, max(h.FromMs, b.NowMs), store.RecordID{Index: b.Index + 1}
@@ -118,7 +118,7 @@ func (h *History) findFirstRecord(src Source, progress Pace) (first store.Record
 	return first, tooFewConversationsError(0)
 }
 
-func (r *historyReader) read(first store.Record, limit int, progress Pace) error {
+func (r *historyReader) read(first store.Record, limit int, progress ProgressFunc) error {
 	n := 0
 	for rec := range r.now.Records.From(first.ID) {
 		if rec.TimeMs > r.ToMs {
@@ -212,14 +212,14 @@ func (r *historyReader) readConversation(rec *store.Record) {
 	c.actual.applyRecord(r.now, rec)
 }
 
-var offerEnds = map[store.Event]store.OfferEnd{
+var offerEnds = map[store.EventType]store.OfferStatus{
 	store.OfferAccepted: store.OfferEndAccepted, store.OfferDeclined: store.OfferEndDeclined,
 	store.OfferTimedOut: store.OfferEndTimedOut, store.OfferWithdrawn: store.OfferEndWithdrawn,
 }
 
 // newTrack begins the track of a conversation at its first record in the period.
 func (r *historyReader) newTrack(rec *store.Record) *trackInProgress {
-	row, _ := store.EverConversation(r.now, rec.Conversation)
+	row, _ := store.ConversationIncludingDeleted(r.now, rec.Conversation)
 	c := &trackInProgress{conversationTrack: &conversationTrack{id: row.ID, erased: store.IsErased(&r.now.Contacts, rec.Contact)}}
 	if c.id == "" {
 		c.id = store.ConversationID("deleted-" + rec.ID.String())
@@ -244,14 +244,14 @@ func (r *historyReader) newTrack(rec *store.Record) *trackInProgress {
 const carriedOver = 1 << 20
 
 // assigneeAt returns a conversation's assignee after the record at p. next is the record that follows.
-func assigneeAt(s *store.State, p store.Position, next *store.Record, row store.Conversation) store.AgentHandle {
+func assigneeAt(s *store.State, p store.RecordPosition, next *store.Record, row store.Conversation) store.AgentHandle {
 	for rec, ok := s.Records.At(p); ok; rec, ok = s.Records.At(rec.Previous) {
 		if rec.Decision != nil {
 			return rec.Decision.Assignee
 		}
 	}
 	if next.Decision != nil { // retention has deleted the decision
-		return next.Decision.Before
+		return next.Decision.PreviousAssignee
 	}
 	return row.Assignment.Assignee
 }
@@ -280,10 +280,10 @@ func (r *historyReader) readPresence(rec *store.Record) {
 // readDeputy completes an absence with its deputy. Only the decisions that went to a deputy name them.
 func (r *historyReader) readDeputy(rec *store.Record) {
 	d := rec.Decision
-	if d.Kind != store.DecidedDeputy || len(d.Passed) == 0 {
+	if d.Kind != store.DecidedDeputy || len(d.Skipped) == 0 {
 		return
 	}
-	absent := d.Passed[0].Agent
+	absent := d.Skipped[0].Agent
 	put, deputy := r.presences[absent], r.now.Agents.IDOf(d.Assignee)
 	if put == nil {
 		r.deputies[absent] = cmp.Or(r.deputies[absent], d.Assignee)

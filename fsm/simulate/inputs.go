@@ -49,8 +49,8 @@ func openingInput(now *store.State, rec store.Record, row store.Conversation, id
 func (r *replay) openByMessage(actor string, open fsm.OpenConversation, customer store.Contact) {
 	s := r.State
 	inbox, _ := s.Inboxes.ByID(open.Inbox)
-	latest, found := s.Conversations.LatestOf(customer.Handle, inbox.Handle)
-	if !found || !fsm.TakesMessage(inbox, &latest, r.NowMs) {
+	latest, found := s.Conversations.LatestInInbox(customer.Handle, inbox.Handle)
+	if !found || !fsm.ConversationAcceptsMessage(inbox, &latest, r.NowMs) {
 		r.apply(actor, fsm.ReceiveMessage{Inbox: open.Inbox, ID: r.newMessageID(), From: senderOf(customer), Tags: open.Tags, Requires: open.Requires,
 			Attributes: open.Attributes, MintedContact: customer.ID, MintedID: open.ID})
 		return
@@ -64,8 +64,8 @@ func (r *replay) openByMessage(actor string, open fsm.OpenConversation, customer
 
 func senderOf(c store.Contact) store.Sender {
 	from := store.Sender{Address: c.Addresses[0], Normal: c.Addresses[0]}
-	if len(c.Normals) > 0 {
-		from.Normal = c.Normals[0]
+	if len(c.NormalizedAddresses) > 0 {
+		from.Normal = c.NormalizedAddresses[0]
 	}
 	return from
 }
@@ -182,7 +182,7 @@ func decisionCommand(now *store.State, rec *store.Record) (command func(*replay,
 	case rec.Event == store.ConversationTransferred && team == "":
 		return func(_ *replay, c store.Conversation) fsm.Command { return fsm.RemoveFromTeam{Conversation: c.ID} }, true
 	case rec.Event == store.ConversationTransferred:
-		reassign := d.Assignee == 0 || d.Assignee != d.Before
+		reassign := d.Assignee == 0 || d.Assignee != d.PreviousAssignee
 		return func(_ *replay, c store.Conversation) fsm.Command {
 			return fsm.TransferConversation{Conversation: c.ID, Team: team, Reassign: reassign}
 		}, true
@@ -217,7 +217,7 @@ func assignCommand(kind store.DecisionKind, agent store.AgentID, team store.Team
 
 // newestDecision returns the id of a conversation's newest decision, or of the newest that used a turn.
 func newestDecision(s *store.State, c store.Conversation, turn bool) string {
-	for rec := range s.History(c) {
+	for rec := range s.ConversationHistory(c) {
 		if rec.Decision != nil && (rec.Decision.Turn || !turn) {
 			return rec.ID.String()
 		}
@@ -251,7 +251,7 @@ func (r *historyReader) generalInput(rec *store.Record, first bool) func(*replay
 	case store.RotationResorted:
 		return send(fsm.ResortRotation{Team: team})
 	case store.ClusterUpgraded:
-		return send(fsm.RaiseSemantics{To: now.Semantics})
+		return send(fsm.RaiseSemantics{To: now.FeatureLevel})
 	case store.AgentReleased:
 		return send(fsm.ReleaseAgent{Agent: agent, To: requeueMode(now, rec, store.AgentReleased)})
 	case store.FormSubmitted, store.ContactChanged, store.ContactMerged, store.ContactQualified:
@@ -265,12 +265,12 @@ func (r *historyReader) generalInput(rec *store.Record, first bool) func(*replay
 }
 
 // requeueMode returns what a request did with an agent's conversations: requeue or keep.
-func requeueMode(now *store.State, request *store.Record, trigger store.Event) string {
+func requeueMode(now *store.State, request *store.Record, trigger store.EventType) string {
 	for rec := range now.Records.From(request.ID) {
 		if rec.ID.Index != request.ID.Index {
 			break
 		}
-		if rec.Event == trigger && rec.Conversation != 0 || rec.Decision != nil && rec.Decision.Trigger == trigger && rec.Decision.Before != 0 {
+		if rec.Event == trigger && rec.Conversation != 0 || rec.Decision != nil && rec.Decision.Trigger == trigger && rec.Decision.PreviousAssignee != 0 {
 			return "requeue"
 		}
 	}

@@ -10,7 +10,7 @@ type outcome struct {
 	agent      store.AgentID
 	team       store.TeamID // of the first assignment, or else the latest
 	fellBack   bool
-	level      store.Event // ServiceLevelMet or ServiceLevelBreached, for its first reply
+	level      store.EventType // ServiceLevelMet or ServiceLevelBreached, for its first reply
 	decisions  []decision
 
 	laterMet, laterBreached int // targets for later replies

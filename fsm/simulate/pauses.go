@@ -30,7 +30,7 @@ func (r *replay) scheduleResume(id store.AgentID) {
 	if next == len(times) {
 		return
 	}
-	r.At(times[next], 0, func() {
+	r.ScheduleAt(times[next], 0, func() {
 		if agent, _ := r.State.Agents.ByID(id); agent.Presence.Reason == store.ReasonMissedOffers {
 			r.tryApply(system, fsm.PutPresence{Agent: id, Status: rotation.StatusAvailable.String()})
 		}

@@ -131,12 +131,12 @@ func (r *replay) newPlayerRegistry() playerRegistry {
 			c.leads[t.leadOf] = append(c.leads[t.leadOf], p)
 		case t.opening != nil:
 			c.byID[t.id] = p
-			r.At(t.opening.atMs, t.opening.order, func() { t.opening.play(r) })
+			r.ScheduleAt(t.opening.atMs, t.opening.order, func() { t.opening.play(r) })
 		case exists:
 			c.byHandle[row.Handle], p.tenure.holder = p, r.State.Agents.IDOf(row.Assignment.Assignee)
 			p.tenure.restart(r.NowMs)
 			p.start(row.Handle)
-			if offer, open := r.State.Offers.OpenOf(row.Handle); open {
+			if offer, open := r.State.Offers.OpenOfConversation(row.Handle); open {
 				p.respondToOffer(offer.Handle)
 			}
 		}
@@ -170,7 +170,7 @@ func (p *trackPlayer) start(handle store.ConversationHandle) {
 	r := p.run
 	p.handle = handle
 	for _, s := range p.track.early {
-		r.At(s.atMs, s.order, func() {
+		r.ScheduleAt(s.atMs, s.order, func() {
 			if p.outcome.closedMs == 0 && (s.kind != stepClose || p.tenure.holder == "" || p.track.actual.assignedMs != 0 || len(p.track.steps) > 0) {
 				p.perform(s)
 			}
@@ -178,7 +178,7 @@ func (p *trackPlayer) start(handle store.ConversationHandle) {
 	}
 	for i, s := range p.track.steps {
 		if s.kind == stepClose && r.model.FixedClosing {
-			r.At(s.atMs, s.order, func() {
+			r.ScheduleAt(s.atMs, s.order, func() {
 				if rest := p.track.steps[i:]; len(rest) <= len(p.steps) {
 					p.steps = rest
 					p.performNextStep()
@@ -188,7 +188,7 @@ func (p *trackPlayer) start(handle store.ConversationHandle) {
 	}
 	if wait, served := p.track.actual.waitMs(); served && r.model.PatienceMs > 0 {
 		more := rand.New(rand.NewPCG(p.seed, 1)).ExpFloat64() * float64(r.model.PatienceMs)
-		r.At(p.track.actual.arrivedMs+wait+1+int64(more), 0, func() {
+		r.ScheduleAt(p.track.actual.arrivedMs+wait+1+int64(more), 0, func() {
 			if p.outcome.assignedMs == 0 {
 				p.steps = nil
 				p.perform(trackStep{kind: stepClose, actor: system, command: closeCommand})
@@ -227,9 +227,9 @@ func (p *trackPlayer) borrowHandling() {
 	r.counts.borrowed++
 	if i := slices.IndexFunc(spare.steps, func(s trackStep) bool { return s.kind == stepReply }); i >= 0 && spare.steps[i].atMs < spare.actual.closedMs {
 		reply := trackStep{kind: stepReply, actor: system, byHolder: true, command: spare.steps[i].command}
-		r.At(r.NowMs+spare.steps[i].atMs-spare.actual.assignedMs, 0, func() { p.perform(reply) })
+		r.ScheduleAt(r.NowMs+spare.steps[i].atMs-spare.actual.assignedMs, 0, func() { p.perform(reply) })
 	}
-	r.At(r.NowMs+spare.actual.closedMs-spare.actual.assignedMs+r.model.WrapUpMs, 0, func() {
+	r.ScheduleAt(r.NowMs+spare.actual.closedMs-spare.actual.assignedMs+r.model.WrapUpMs, 0, func() {
 		p.perform(trackStep{kind: stepClose, actor: system, command: closeCommand})
 	})
 }
@@ -257,7 +257,7 @@ func (p *trackPlayer) scheduleNextStep() {
 	if s.work && s.kind == stepClose {
 		dueMs += r.model.WrapUpMs
 	}
-	r.At(dueMs, s.order, func() {
+	r.ScheduleAt(dueMs, s.order, func() {
 		if p.plan == plan && len(p.steps) > 0 {
 			p.performNextStep()
 		}
@@ -321,8 +321,8 @@ func (p *trackPlayer) respondToOffer(handle store.OfferHandle) {
 		a.delayMs = max(a.delayMs+1, r.history.behavior.acceptMs)
 	default:
 	}
-	r.At(r.NowMs+a.delayMs, a.order, func() {
-		if offer, ok := r.State.Offers.Get(handle); ok && offer.EndAt(r.NowMs) == store.OfferOpen {
+	r.ScheduleAt(r.NowMs+a.delayMs, a.order, func() {
+		if offer, ok := r.State.Offers.Get(handle); ok && offer.StatusAt(r.NowMs) == store.OfferOpen {
 			r.apply(agentActor(r.State.Agents.IDOf(offer.Agent)), response)
 		}
 	})

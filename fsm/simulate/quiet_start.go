@@ -10,10 +10,10 @@ import (
 
 // findQuietStart returns where to begin a replay that is measured from fromMs: the entry in the day before
 // with the least work in flight, because queues, offers and timers cannot be rebuilt exactly.
-func findQuietStart(s *store.State, fromMs int64, progress Pace) (store.RecordID, error) {
+func findQuietStart(s *store.State, fromMs int64, progress ProgressFunc) (store.RecordID, error) {
 	var scan store.RecordID
 	n := 0
-	for rec := range s.Records.Back(store.RecordID{}) {
+	for rec := range s.Records.Before(store.RecordID{}) {
 		if n++; n%recordsPerProgress == 0 {
 			if err := progress(float64(s.NowMs-rec.TimeMs) / float64(s.NowMs-fromMs+2*dayMs)); err != nil {
 				return scan, err
@@ -46,12 +46,12 @@ func findQuietStart(s *store.State, fromMs int64, progress Pace) (store.RecordID
 type inFlightSet map[inFlightKey]bool
 
 type inFlightKey struct {
-	what   store.Event
+	what   store.EventType
 	handle uint64
 }
 
 func (f inFlightSet) applyRecord(rec *store.Record) {
-	set := func(what store.Event, handle uint64, on bool) {
+	set := func(what store.EventType, handle uint64, on bool) {
 		if on {
 			f[inFlightKey{what, handle}] = true
 		} else {

@@ -34,7 +34,7 @@ func (r *historyReader) redistributionCommand(request *store.Record) fsm.Redistr
 		if rec.Actor != request.Actor {
 			continue
 		}
-		if d := rec.Decision; d != nil && d.Before == departing && !isManualDecision(d.Kind) {
+		if d := rec.Decision; d != nil && d.PreviousAssignee == departing && !isManualDecision(d.Kind) {
 			c.Conversations = "requeue"
 		} else if was, is := ownersBeforeAndAfter(now, &rec); was == departing && is != departing && is != 0 {
 			successor = cmp.Or(successor, is)
@@ -56,8 +56,8 @@ func ownersBeforeAndAfter(now *store.State, rec *store.Record) (was, is store.Ag
 		return contactAt(now, rec.Contact, rec.Seq-1).Owner, contactAt(now, rec.Contact, rec.Seq).Owner
 	case store.AccountChanged:
 		ownerAt := func(seq uint64) store.AgentHandle {
-			r, _ := revisionAt(now, store.Subject{Noun: store.NounAccount, Handle: uint64(rec.Account)}, seq, true)
-			row, _ := store.RowOf[store.Account](r)
+			r, _ := revisionAt(now, store.ResourceRef{Kind: store.ResourceAccount, Handle: uint64(rec.Account)}, seq, true)
+			row, _ := store.DecodeRevisionRow[store.Account](r)
 			return row.Owner
 		}
 		return ownerAt(rec.Seq - 1), ownerAt(rec.Seq)

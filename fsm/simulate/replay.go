@@ -18,7 +18,7 @@ type replay struct {
 	history     *History
 	model       Model
 	draft       *Draft // nil until it applies
-	translate   Translate
+	translate   RevisionTranslator
 	rescheduled map[store.AgentID]bool // agents whose shifts the draft changes
 	players     playerRegistry
 	calls       map[webhookCall]int // answers used
@@ -41,17 +41,17 @@ type replayResult struct {
 }
 
 // runReplay replays the history. draft may be nil.
-func (h *History) runReplay(ctx context.Context, model Model, translate Translate, draft *Draft, progress Pace) (*replayResult, error) {
+func (h *History) runReplay(ctx context.Context, model Model, translate RevisionTranslator, draft *Draft, progress ProgressFunc) (*replayResult, error) {
 	s := h.start.Clone()
 	r := &replay{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs, Ticks: h.ticks}, history: h, model: model, translate: translate, calls: map[webhookCall]int{}}
 	r.Observe = r.observe
 	r.players = r.newPlayerRegistry()
-	r.At(s.NowMs, 0, r.extendSchedules)
+	r.ScheduleAt(s.NowMs, 0, r.extendSchedules)
 	if draft != nil {
-		r.At(h.FromMs, 0, func() { r.applyDraft(draft) })
+		r.ScheduleAt(h.FromMs, 0, func() { r.applyDraft(draft) })
 	}
 	for _, in := range h.inputs {
-		r.At(in.atMs, in.order, func() { in.play(r) })
+		r.ScheduleAt(in.atMs, in.order, func() { in.play(r) })
 	}
 	// The slices are short enough that no progress call is far from the next.
 	const conversationsPerSlice = 8
@@ -127,7 +127,7 @@ func (r *replay) observe(rec *store.Record) {
 func (r *replay) copyPresence(model store.AgentID, status rotation.Status) {
 	for _, id := range sortedKeys(r.draft.Like) {
 		if r.draft.Like[id] == model && id != model {
-			r.At(r.NowMs, 0, func() { r.tryApply(system, fsm.PutPresence{Agent: id, Status: status.String()}) })
+			r.ScheduleAt(r.NowMs, 0, func() { r.tryApply(system, fsm.PutPresence{Agent: id, Status: status.String()}) })
 		}
 	}
 }
@@ -145,7 +145,7 @@ func (r *replay) respondToWebhook(rec *store.Record) {
 	if r.calls[call]++; a.silent {
 		return
 	}
-	r.At(r.NowMs+a.delayMs, a.order, func() {
+	r.ScheduleAt(r.NowMs+a.delayMs, a.order, func() {
 		if contact, ok := r.State.Contacts.ByID(call.contact); ok && a.fields != nil {
 			contact.Fields = a.fields
 			r.State.Contacts.Put(contact)

@@ -16,7 +16,7 @@ import (
 // systems.
 func disableSideEffects(s *store.State) *store.State {
 	empty := store.NewState()
-	s.Settings.Access, s.Settings.Outgoing, s.Settings.Retention, s.Settings.History = false, store.Outgoing{}, store.Retention{}, store.HistoryRetention{}
+	s.Settings.Access, s.Settings.Outgoing, s.Settings.Retention, s.Settings.History = false, store.OutgoingState{}, store.ConversationRetention{}, store.HistoryRetention{}
 	s.Keys, s.Webhooks, s.Deliveries, s.Links, s.Mirrors, s.Awaited = empty.Keys, empty.Webhooks, empty.Deliveries, empty.Links, empty.Mirrors, empty.Awaited
 	return s
 }
@@ -28,40 +28,40 @@ type rewinder struct {
 
 	now       *store.State
 	first     store.Record // the first record that has not happened yet
-	translate Translate
+	translate RevisionTranslator
 	deputies  map[store.AgentHandle]store.AgentHandle
 	queued    []store.Conversation
 	unclosed  []store.ConversationHandle
 }
 
 // rewindState returns the state before first. period lists what the replay refers to.
-func rewindState(now *store.State, first store.Record, period *historyReader, translate Translate, progress Pace) (*store.State, error) {
+func rewindState(now *store.State, first store.Record, period *historyReader, translate RevisionTranslator, progress ProgressFunc) (*store.State, error) {
 	s, empty := disableSideEffects(now.Clone()), store.NewState()
 	s.Members, s.Cursors, s.Credits, s.Queues, s.Offers, s.Runs = empty.Members, empty.Cursors, empty.Credits, empty.Queues, empty.Offers, empty.Runs
 	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
 	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
-	s.NowMs, s.Leaving = first.TimeMs-1, store.Leaving{}
+	s.NowMs, s.RetentionProgress = first.TimeMs-1, store.RetentionProgress{}
 	w := &rewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
 	var teams, rules []store.Revision
 	for _, present := range currentRevisions(now) {
-		r, existed := revisionAt(now, store.Subject{Noun: present.Noun, Handle: present.Handle}, first.Seq-1, false)
+		r, existed := revisionAt(now, store.ResourceRef{Kind: present.Kind, Handle: present.Handle}, first.Seq-1, false)
 		switch err := w.putResource(r, existed); {
 		case err != nil:
 			return nil, fmt.Errorf("rebuild the configuration: %w", err)
 		case !existed || resourceOf(r).removed:
-		case r.Noun == store.NounTeam:
+		case r.Kind == store.ResourceTeam:
 			teams = append(teams, r)
-		case r.Noun == store.NounRule:
+		case r.Kind == store.ResourceRule:
 			rules = append(rules, r)
 		}
 	}
-	if err := w.putConversations(period, progress.Part(0, 0.3)); err != nil {
+	if err := w.putConversations(period, progress.Subrange(0, 0.3)); err != nil {
 		return nil, err
 	}
-	if err := w.putContacts(period, progress.Part(0.3, 0.5)); err != nil {
+	if err := w.putContacts(period, progress.Subrange(0.3, 0.5)); err != nil {
 		return nil, err
 	}
-	if err := w.restoreTeams(teams, progress.Part(0.5, 1)); err != nil {
+	if err := w.restoreTeams(teams, progress.Subrange(0.5, 1)); err != nil {
 		return nil, err
 	}
 	slices.SortFunc(w.queued, func(a, b store.Conversation) int { return cmp.Compare(a.Assignment.QueueSeq, b.Assignment.QueueSeq) })
@@ -69,9 +69,9 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 		w.Apply(system, fsm.RequeueConversation{Conversation: c.ID})
 	}
 	for _, r := range rules { // last, so that rebuilding triggers none
-		rule, _ := store.RowOf[store.Rule](r)
+		rule, _ := store.DecodeRevisionRow[store.Rule](r)
 		if s.Rules.Put(rule); rule.Live != nil && !hasRuleVersion(s, rule) {
-			s.Editions.Put(store.Edition{Rule: rule.Handle, Edition: rule.Edition, Body: *rule.Live})
+			s.Editions.Put(store.RuleVersion{Rule: rule.Handle, Version: rule.Version, Body: *rule.Live})
 		}
 	}
 	w.setReplyTimers()
@@ -80,7 +80,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 
 func hasRuleVersion(s *store.State, rule store.Rule) bool {
 	for e := range s.Editions.All() {
-		if e.Rule == rule.Handle && e.Edition == rule.Edition {
+		if e.Rule == rule.Handle && e.Version == rule.Version {
 			return true
 		}
 	}
@@ -91,20 +91,20 @@ func hasRuleVersion(s *store.State, rule store.Rule) bool {
 // that it gets its real handle when it is created.
 func (w *rewinder) putResource(r store.Revision, existed bool) error {
 	s := w.State
-	switch r.Noun {
-	case store.NounAgent:
+	switch r.Kind {
+	case store.ResourceAgent:
 		return withDecodedRow(r, func(row store.Agent) {
 			row.Removed, row.Calendar = row.Removed || !existed, nil
 			s.Agents.Put(w.withPresence(row))
 		})
-	case store.NounGroup:
+	case store.ResourceGroup:
 		return withDecodedRow(r, func(row store.Group) {
 			if !existed {
 				row = store.Group{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Groups.Put(row)
 		})
-	case store.NounTeam:
+	case store.ResourceTeam:
 		return withDecodedRow(r, func(row store.Team) {
 			if !existed {
 				row = store.Team{Handle: row.Handle, ID: row.ID, Removed: true}
@@ -112,21 +112,21 @@ func (w *rewinder) putResource(r store.Revision, existed bool) error {
 			row.Members = 0
 			s.Teams.Put(row)
 		})
-	case store.NounInbox:
+	case store.ResourceInbox:
 		return withDecodedRow(r, func(row store.Inbox) {
 			if !existed {
 				row = store.Inbox{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Inboxes.Put(row)
 		})
-	case store.NounAccount:
+	case store.ResourceAccount:
 		return withDecodedRow(r, func(row store.Account) {
 			if !existed {
 				row = store.Account{Handle: row.Handle, ID: row.ID, Removed: true}
 			}
 			s.Accounts.Put(row)
 		})
-	case store.NounSchedule:
+	case store.ResourceSchedule:
 		return withDecodedRow(r, func(row store.Schedule) { w.putSchedule(row, existed) })
 	default:
 		return withDecodedRow(r, func(row store.Rule) { s.Rules.Put(store.Rule{Handle: row.Handle, ID: row.ID, Removed: true}) })
@@ -134,7 +134,7 @@ func (w *rewinder) putResource(r store.Revision, existed bool) error {
 }
 
 func withDecodedRow[R any](r store.Revision, use func(R)) error {
-	row, err := store.RowOf[R](r)
+	row, err := store.DecodeRevisionRow[R](r)
 	if err == nil {
 		use(row)
 	}
@@ -147,12 +147,12 @@ func (w *rewinder) putSchedule(row store.Schedule, existed bool) {
 		return
 	}
 	today, _ := w.now.Schedules.Get(row.Handle)
-	row.Lived = slices.DeleteFunc(slices.Clone(today.Lived), func(f store.Flip) bool { return f.AtMs > w.NowMs })
+	row.PastTransitions = slices.DeleteFunc(slices.Clone(today.PastTransitions), func(f store.ScheduleTransition) bool { return f.AtMs > w.NowMs })
 	// A transition that the first record reports was due a little before it.
-	row.Ahead = horizonAt(row.Zone, row.Hours, w.NowMs-secondMs)
+	row.Horizon = horizonAt(row.Zone, row.Hours, w.NowMs-secondMs)
 	w.State.Schedules.Put(row)
-	if len(row.Ahead.Flips) > 0 {
-		w.State.Timers.Put(store.Timer{DueMs: row.Ahead.Flips[0].AtMs, Kind: store.TimerSchedule, Ref: uint64(row.Handle)})
+	if len(row.Horizon.Transitions) > 0 {
+		w.State.Timers.Put(store.Timer{DueMs: row.Horizon.Transitions[0].AtMs, Kind: store.TimerSchedule, Ref: uint64(row.Handle)})
 	}
 }
 
@@ -186,7 +186,7 @@ func (w *rewinder) withPresence(row store.Agent) store.Agent {
 
 // putConversations copies the conversations that were open, and the earlier ones of the period's
 // contacts, which decide who their last assignee is.
-func (w *rewinder) putConversations(period *historyReader, progress Pace) error {
+func (w *rewinder) putConversations(period *historyReader, progress ProgressFunc) error {
 	wanted := map[store.ConversationHandle]bool{}
 	for handle := range period.open {
 		wanted[handle] = true
@@ -225,10 +225,10 @@ func (w *rewinder) putConversation(c store.Conversation) {
 	if _, copied := s.Contacts.Get(c.Contact); !copied {
 		s.Contacts.Put(contactAt(w.now, c.Contact, w.first.Seq-1))
 	}
-	c.Response, c.Talk.DueMs, c.Asked, c.Relaxed = store.Response{}, 0, nil, nil
-	if c.Escalated != nil {
-		c.Escalated = new(*c.Escalated)
-		c.Escalated.DueMs = 0 // seating the team sets the timer
+	c.Response, c.Messages.DueMs, c.OfferedTo, c.Relaxation = store.ResponseWait{}, 0, nil, nil
+	if c.Escalation != nil {
+		c.Escalation = new(*c.Escalation)
+		c.Escalation.DueMs = 0 // seating the team sets the timer
 	}
 	if at.State == store.StateWaiting || at.State == store.StateOffered {
 		w.queued = append(w.queued, c)
@@ -249,7 +249,7 @@ func (w *rewinder) putConversation(c store.Conversation) {
 func conversationBefore(now *store.State, c store.Conversation, id store.RecordID) (store.Conversation, bool) {
 	var later *store.Record
 	var earlier []store.Record
-	for rec := range now.History(c) {
+	for rec := range now.ConversationHistory(c) {
 		switch {
 		case rec.ID.Compare(id) >= 0:
 			later, c.Latest = &rec, rec.Previous
@@ -263,13 +263,13 @@ func conversationBefore(now *store.State, c store.Conversation, id store.RecordI
 	if later == nil {
 		return c, true
 	}
-	c.Talk, c.Escalated, c.GaveUp, c.Willed, c.Decided, c.ClosedMs = store.Talk{}, nil, 0, store.Willed{}, 0, 0
-	c.Status, c.Home, c.Narrowed, c.MadeOwner = store.StatusOpen, 0, nil, false
+	c.Messages, c.Escalation, c.GaveUp, c.ManualDecisions, c.Decided, c.ClosedMs = store.MessageStats{}, nil, 0, store.ManualDecisions{}, 0, 0
+	c.Status, c.Home, c.Constraints, c.MadeOwner = store.StatusOpen, 0, nil, false
 	c.Assignment = store.Assignment{State: store.StateAssigned, SinceMs: c.OpenedMs, Team: later.Team, Assignee: assigneeAt(now, 0, later, c)}
 	for i, rec := range slices.Backward(earlier) {
 		applyRecordTo(&c, &rec)
 		if d := rec.Decision; d != nil {
-			if d.Assignee != d.Before {
+			if d.Assignee != d.PreviousAssignee {
 				c.MadeOwner = d.Assignee != 0 && contactAt(now, rec.Contact, rec.Seq).Owner == d.Assignee && contactAt(now, rec.Contact, rec.Seq-1).Owner != d.Assignee
 			}
 			if c.Decided = c.Latest; i > 0 {
@@ -300,8 +300,8 @@ func applyRecordTo(c *store.Conversation, rec *store.Record) {
 	if d := rec.Decision; d != nil {
 		c.Assignment = store.Assignment{Cause: d.Cause, SinceMs: rec.TimeMs, Team: rec.Team, Assignee: d.Assignee,
 			Individual: d.Kind == store.DecidedClaim || d.Kind == store.DecidedManual}
-		if d.Rule != "" && (d.Turn || rec.Routing.State == store.StateWaiting || rec.Event == store.OfferMade) && !slices.Contains(d.Notes, store.RuleGaveNobody) {
-			c.Home, c.Narrowed = rec.Team, &store.Narrowing{Team: rec.Team, Requires: rec.Routing.Requires, Override: rec.Routing.Override}
+		if d.Rule != "" && (d.Turn || rec.Routing.State == store.StateWaiting || rec.Event == store.OfferMade) && !slices.Contains(d.Notes, store.RuleAssignedNobody) {
+			c.Home, c.Constraints = rec.Team, &store.RuleConstraints{Team: rec.Team, Requires: rec.Routing.Requires, Override: rec.Routing.Override}
 		}
 	}
 	if rec.Event == store.ConversationTransferred || rec.Decision != nil && rec.Decision.Kind == store.DecidedTransfer {
@@ -310,13 +310,13 @@ func applyRecordTo(c *store.Conversation, rec *store.Record) {
 	if r := rec.Routing; rec.HasRouting() {
 		c.Status, c.Priority, c.Assignment.State, c.Assignment.QueueSeq = r.Status, r.Priority, r.State, r.QueueSeq
 	}
-	talk := &c.Talk
+	talk := &c.Messages
 	switch {
 	case rec.Event == store.ConversationIsClosed:
 		c.ClosedMs = rec.TimeMs
 	case rec.Event == store.ConversationSnoozed:
 		if c.UntilMs = rec.UntilMs; !isFromRequest(rec) && talk.SinceMs == 0 && talk.OutboundMs != 0 {
-			talk.Asked = uint32((rec.TimeMs - talk.OutboundMs) / secondMs) // a customer_silent rule fires once per reply
+			talk.TriggeredSeconds = uint32((rec.TimeMs - talk.OutboundMs) / secondMs) // a customer_silent rule fires once per reply
 		}
 	case rec.Event == store.ConversationRead:
 		talk.Unread = 0
@@ -324,10 +324,10 @@ func applyRecordTo(c *store.Conversation, rec *store.Record) {
 		talk.SinceMs = rec.TimeMs
 	case rec.Automatic || rec.MessageID == "":
 	case rec.Event == store.MessageSent:
-		talk.Asked = 0
+		talk.TriggeredSeconds = 0
 		talk.Unread, talk.SinceMs, talk.OutboundMs, talk.FirstReplyMs = 0, 0, rec.TimeMs, cmp.Or(talk.FirstReplyMs, rec.TimeMs)
 	case rec.Event == store.MessageReceived, rec.Event == store.ConversationOpened, rec.Event == store.ConversationReopened:
-		talk.Asked = 0
+		talk.TriggeredSeconds = 0
 		talk.Unread, talk.SinceMs, talk.InboundMs = talk.Unread+1, cmp.Or(talk.SinceMs, rec.TimeMs), rec.TimeMs
 	}
 }

@@ -4,7 +4,7 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // putContacts copies the period's contacts, and all that had an owner: those decide who owns an account,
 // and how a redistribution shares the others.
-func (w *rewinder) putContacts(period *historyReader, progress Pace) error {
+func (w *rewinder) putContacts(period *historyReader, progress ProgressFunc) error {
 	n, total := 0, w.now.Contacts.Len()
 	for today := range w.now.Contacts.All() {
 		if n++; n%recordsPerProgress == 0 {
@@ -32,7 +32,7 @@ func (w *rewinder) setReplyTimers() {
 	}
 	for _, handle := range w.unclosed {
 		c, _ := s.Conversations.Get(handle)
-		talk := &c.Talk
+		talk := &c.Messages
 		sinceMs := talk.SinceMs
 		if sinceMs == 0 && talk.OutboundMs != 0 {
 			sinceMs = max(talk.OutboundMs, c.Assignment.SinceMs)
@@ -40,9 +40,9 @@ func (w *rewinder) setReplyTimers() {
 		if !watched || sinceMs == 0 {
 			continue
 		}
-		talk.Asked, talk.AskedBy, talk.DueMs = max(talk.Asked, uint32(max(w.NowMs-sinceMs, 0)/secondMs)), nil, w.NowMs
-		for schedule := range s.Schedules.FromID("") {
-			talk.AskedBy = append(talk.AskedBy, store.AskedBy{Clock: schedule.Handle, Seconds: talk.Asked})
+		talk.TriggeredSeconds, talk.TriggeredByClock, talk.DueMs = max(talk.TriggeredSeconds, uint32(max(w.NowMs-sinceMs, 0)/secondMs)), nil, w.NowMs
+		for schedule := range s.Schedules.AscendByID("") {
+			talk.TriggeredByClock = append(talk.TriggeredByClock, store.TriggeredWait{Clock: schedule.Handle, Seconds: talk.TriggeredSeconds})
 		}
 		s.Conversations.Put(c)
 		s.Timers.Put(store.Timer{DueMs: w.NowMs, Kind: store.TimerNoReply, Ref: uint64(handle)})

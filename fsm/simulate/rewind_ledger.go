@@ -29,14 +29,14 @@ type ledgerEntry struct {
 	seatKey
 
 	timeMs, chargedMs int64
-	event             store.Event
+	event             store.EventType
 	turns             uint8
-	credit            *store.Credit // that the record granted
+	credit            *store.TurnCredit // that the record granted
 
-	passed           []store.PassedOver // and those known to have been ineligible
-	turn             bool               // the rotation chose the agent
-	first            store.Note         // why the agent went first, if they did
-	charged, counted bool               // towards the rate limit, and the total
+	passed           []store.SkippedMember // and those known to have been ineligible
+	turn             bool                  // the rotation chose the agent
+	first            store.DecisionNote    // why the agent went first, if they did
+	charged, counted bool                  // towards the rate limit, and the total
 }
 
 type teamLedger struct {
@@ -49,24 +49,24 @@ type teamLedger struct {
 
 type memberAccount struct {
 	givenMs []int64
-	total   store.Total
+	total   store.MemberTotal
 	skips   uint32
-	credits []store.Credit // unspent, oldest first
+	credits []store.TurnCredit // unspent, oldest first
 }
 
 func (w *rewinder) newTurnLedger() *turnLedger {
 	l := &turnLedger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, accounts: map[seatKey]*memberAccount{}}
-	l.beforeFairShare = w.now.Semantics < fsm.FairShareSince
-	for team := range w.State.Teams.FromID("") {
+	l.beforeFairShare = w.now.FeatureLevel < fsm.FairShareSince
+	for team := range w.State.Teams.AscendByID("") {
 		t := &teamLedger{Team: team, rateFromMs: w.NowMs + 2, totalFromMs: w.NowMs + 2}
-		if limits := func(row store.Team) bool { return row.Rate.Limits() }; limits(team) {
+		if limits := func(row store.Team) bool { return row.Rate.HasLimits() }; limits(team) {
 			if t.rateFromMs = w.NowMs - team.Rate.WindowMs + 1; team.Rate.Period != 0 {
-				t.rateFromMs, _ = team.Zone.Span(team.Rate.Period, w.NowMs)
+				t.rateFromMs, _ = team.Zone.PeriodBounds(team.Rate.Period, w.NowMs)
 			}
 			t.rateFromMs = w.conditionHeldSince(team, t.rateFromMs, limits)
 		}
 		if evens := func(row store.Team) bool { return row.Rotation.Strategy == store.FewestGiven }; evens(team) {
-			t.totalFromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), w.NowMs)
+			t.totalFromMs, _ = team.Zone.PeriodBounds(team.Rotation.Totals.Period(), w.NowMs)
 			t.totalFromMs = w.conditionHeldSince(team, t.totalFromMs, evens)
 		}
 		l.teams[team.Handle], l.fromMs = t, min(l.fromMs, t.rateFromMs, t.totalFromMs)
@@ -76,9 +76,9 @@ func (w *rewinder) newTurnLedger() *turnLedger {
 
 // conditionHeldSince returns since when a condition has held for a team's configuration, but not before fromMs.
 func (w *rewinder) conditionHeldSince(team store.Team, fromMs int64, holds func(store.Team) bool) int64 {
-	resource, sinceMs := store.Subject{Noun: store.NounTeam, Handle: uint64(team.Handle)}, w.NowMs
-	for r, ok := w.now.Revisions.InForce(resource, w.first.Seq-1); ok && sinceMs > fromMs; r, ok = w.now.Revisions.InForce(resource, r.Revision-1) {
-		if row, err := store.RowOf[store.Team](r); err == nil && !holds(row) {
+	resource, sinceMs := store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, w.NowMs
+	for r, ok := w.now.Revisions.CurrentAt(resource, w.first.Seq-1); ok && sinceMs > fromMs; r, ok = w.now.Revisions.CurrentAt(resource, r.Revision-1) {
+		if row, err := store.DecodeRevisionRow[store.Team](r); err == nil && !holds(row) {
 			return sinceMs
 		}
 		sinceMs = r.TimeMs
@@ -111,8 +111,8 @@ func (l *turnLedger) collectRecord(w *rewinder, rec *store.Record) {
 }
 
 // creditOf returns the credit that a record granted, or nil.
-func creditOf(team store.Team, rec *store.Record) *store.Credit {
-	c := store.Credit{Team: rec.Team, Agent: rec.Agent, Seq: rec.Seq}
+func creditOf(team store.Team, rec *store.Record) *store.TurnCredit {
+	c := store.TurnCredit{Team: rec.Team, Agent: rec.Agent, Seq: rec.Seq}
 	switch rec.Event {
 	case store.TurnsCredited:
 		c.Granted, c.ExpiresMs = uint32(rec.Turns), rec.TimeMs+fsm.GrantLifeMs
@@ -128,26 +128,26 @@ func creditOf(team store.Team, rec *store.Record) *store.Credit {
 }
 
 // ledgerEntryOf returns the entry for an assignment or an offer.
-func ledgerEntryOf(totals store.Totals, rec *store.Record) ledgerEntry {
+func ledgerEntryOf(totals store.TotalsSettings, rec *store.Record) ledgerEntry {
 	d := rec.Decision
 	e := ledgerEntry{seatKey: seatKey{rec.Team, cmp.Or(d.Assignee, rec.Agent)}, timeMs: rec.TimeMs}
 	if e.turn = rec.Event == store.OfferMade || d.Turn && d.Kind != store.DecidedOffer; e.turn {
-		e.passed = slices.Clip(d.Passed)
-		for _, agent := range append(slices.Clip(rec.Routing.Paused), d.Before) {
+		e.passed = slices.Clip(d.Skipped)
+		for _, agent := range append(slices.Clip(rec.Routing.Paused), d.PreviousAssignee) {
 			if agent != 0 {
-				e.passed = append(e.passed, store.PassedOver{Agent: agent, Verdict: rotation.Excluded})
+				e.passed = append(e.passed, store.SkippedMember{Agent: agent, Verdict: rotation.Excluded})
 			}
 		}
 	}
-	for _, note := range []store.Note{store.WentFirstRefunded, store.WentFirstCredited, store.WentFirstReturned} {
+	for _, note := range []store.DecisionNote{store.WentFirstRefunded, store.WentFirstCredited, store.WentFirstReturned} {
 		if slices.Contains(d.Notes, note) {
 			e.first = note
 		}
 	}
-	if d.Assignee == 0 || d.Assignee == d.Before {
+	if d.Assignee == 0 || d.Assignee == d.PreviousAssignee {
 		return e
 	}
-	e.charged, e.counted = d.UsesQuota(), totals.Counts(d)
+	e.charged, e.counted = d.UsesQuota(), totals.CountsDecision(d)
 	return e
 }
 
@@ -162,7 +162,7 @@ func (l *turnLedger) accountOf(seat seatKey) *memberAccount {
 func (l *turnLedger) applyEntries() {
 	for _, e := range slices.Backward(l.entries) {
 		m := l.accountOf(e.seatKey)
-		m.credits = slices.DeleteFunc(m.credits, func(c store.Credit) bool {
+		m.credits = slices.DeleteFunc(m.credits, func(c store.TurnCredit) bool {
 			return c.ExpiresMs < e.timeMs || e.event == store.CreditCancelled && c.Granted > 0
 		})
 		if e.credit != nil {
@@ -247,8 +247,8 @@ func (t *teamLedger) raiseLevel(m *memberAccount, atMs int64) {
 }
 
 // spendCredit uses one turn of the oldest credit of the kind that a note names.
-func (m *memberAccount) spendCredit(first store.Note) {
-	m.spendCreditAt(slices.IndexFunc(m.credits, func(c store.Credit) bool {
+func (m *memberAccount) spendCredit(first store.DecisionNote) {
+	m.spendCreditAt(slices.IndexFunc(m.credits, func(c store.TurnCredit) bool {
 		return first == store.WentFirstCredited && c.Granted > 0 || first == store.WentFirstRefunded && c.Granted == 0
 	}))
 }
@@ -270,7 +270,7 @@ func (l *turnLedger) restoreLimits(m *store.Member) {
 	for _, ms := range past.givenMs {
 		given = binary.BigEndian.AppendUint64(given, uint64(ms))
 	}
-	m.Given, m.Skips, m.MoreSkips = cbor.ByteString(given), past.skips > 0, uint8(max(past.skips, 1)-1)
+	m.AssignmentTimes, m.Skips, m.MoreSkips = cbor.ByteString(given), past.skips > 0, uint8(max(past.skips, 1)-1)
 }
 
 // restoreTotalsAndCredits gives a team's members their totals and credits.
@@ -279,7 +279,7 @@ func (l *turnLedger) restoreTotalsAndCredits(w *rewinder, team store.Team) {
 	for _, m := range s.MembersOf(team.Handle) {
 		past := l.accountOf(seatKey{m.Team, m.Agent})
 		if m.Total = past.total; m.Total.Level > 0 {
-			m.Total.FromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), w.NowMs)
+			m.Total.FromMs, _ = team.Zone.PeriodBounds(team.Rotation.Totals.Period(), w.NowMs)
 			s.Members.Put(m)
 		}
 		for _, c := range past.credits {

@@ -33,7 +33,7 @@ type pastTurns struct {
 }
 
 // restoreTeams gives the teams their members and the state of their rotations.
-func (w *rewinder) restoreTeams(teams []store.Revision, progress Pace) error {
+func (w *rewinder) restoreTeams(teams []store.Revision, progress ProgressFunc) error {
 	past, err := w.turnsBefore(progress)
 	if err != nil {
 		return err
@@ -49,7 +49,7 @@ func (w *rewinder) restoreTeams(teams []store.Revision, progress Pace) error {
 			team, _ := w.State.Teams.Get(handle)
 			team.Removed = true
 			w.State.Teams.Put(team)
-			w.Must(system, put)
+			w.MustApply(system, put)
 		}
 		create()
 		team, _ := w.State.Teams.Get(handle)
@@ -64,7 +64,7 @@ func (w *rewinder) restoreTeams(teams []store.Revision, progress Pace) error {
 // ringOf returns the ring in which a record took a regular turn.
 func ringOf(s *store.State, rec *store.Record) (ringKey, bool) {
 	d := rec.Decision
-	if d == nil || rec.Event != store.OfferMade && (!d.Turn || d.Kind == store.DecidedOffer) || d.WentFirst() {
+	if d == nil || rec.Event != store.OfferMade && (!d.Turn || d.Kind == store.DecidedOffer) || d.UsedCredit() {
 		return ringKey{}, false
 	}
 	key := ringKey{team: rec.Team, restriction: d.Restriction}
@@ -74,10 +74,10 @@ func ringOf(s *store.State, rec *store.Record) (ringKey, bool) {
 	return key, true
 }
 
-func (w *rewinder) turnsBefore(progress Pace) (pastTurns, error) {
+func (w *rewinder) turnsBefore(progress ProgressFunc) (pastTurns, error) {
 	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}, w.newTurnLedger()}
 	n := 0
-	for rec := range w.now.Records.Back(w.first.ID) {
+	for rec := range w.now.Records.Before(w.first.ID) {
 		if n++; n > lookBack && rec.TimeMs < past.ledger.fromMs {
 			break
 		}
@@ -129,8 +129,8 @@ func (p pastTurns) restoreMembers(w *rewinder, team store.Team, r store.Revision
 		seat := seatKey{m.Team, m.Agent}
 		m.Rank, m.LastTurn = ranks[i], p.lastTurn[seat].ID
 		p.ledger.restoreLimits(&m)
-		m.CouldBefore = m.CouldBefore || !m.LastTurn.IsZero()
-		if still, ok := w.now.Members.Of(m.Team, m.Agent); ok && still.JoinedMs <= w.NowMs {
+		m.WasEligible = m.WasEligible || !m.LastTurn.IsZero()
+		if still, ok := w.now.Members.Lookup(m.Team, m.Agent); ok && still.JoinedMs <= w.NowMs {
 			if m.JoinedMs = still.JoinedMs; team.Rotation.Order == store.OrderName && today.Rotation.Order == store.OrderName {
 				m.Rank = still.Rank // a rename does not move a member
 			}
@@ -150,7 +150,7 @@ func (p pastTurns) restoreCursors(w *rewinder, team store.Team) {
 		if ring.team != team.Handle || cursor.Agent == 0 {
 			continue
 		}
-		m, seated := w.State.Members.Of(team.Handle, cursor.Agent)
+		m, seated := w.State.Members.Lookup(team.Handle, cursor.Agent)
 		switch agent, _ := w.State.Agents.Get(cursor.Agent); {
 		case seated:
 			cursor.Rank = m.Rank
@@ -196,7 +196,7 @@ func (w *rewinder) inferSlot(ring ringKey, cursor store.Cursor, weight uint32) (
 			if turn.Next.Agent != uint32(d.CursorAfter) {
 				break
 			}
-			if same += 2; slices.EqualFunc(turn.Passed, d.Passed, func(a rotation.Seat, b store.PassedOver) bool { return a.Agent == uint32(b.Agent) }) {
+			if same += 2; slices.EqualFunc(turn.Passed, d.Skipped, func(a rotation.Seat, b store.SkippedMember) bool { return a.Agent == uint32(b.Agent) }) {
 				same++
 			}
 			at, slot = turn.Next, turn.Slot
@@ -212,7 +212,7 @@ func (w *rewinder) inferSlot(ring ringKey, cursor store.Cursor, weight uint32) (
 func seatsWithVerdicts(seats rotation.Seats, d *store.Decision) rotation.Seats {
 	for i := range seats {
 		seats[i].Verdict = rotation.Eligible
-		for _, passed := range d.Passed {
+		for _, passed := range d.Skipped {
 			if uint32(passed.Agent) == seats[i].Agent {
 				seats[i].Verdict = passed.Verdict
 			}

@@ -33,20 +33,20 @@ func addSales(w *testCompany) {
 	w.applyCommand("rule.put", `{"id":"silent","name":"Silent","on":{"on":"customer_silent","team":"care","for_seconds":300},"steps":[{"snooze":{"seconds":7200}}]}`)
 	w.applyCommand("rule.publish", `{"id":"demo"}`)
 	w.applyCommand("rule.publish", `{"id":"silent"}`)
-	w.At(monday+2*day+9*hour, 0, func() { w.applyCommand("account.put", `{"id":"second","domains":["firm3.com"],"owner":"oli"}`) })
-	w.At(monday+2*day+11*hour, 0, func() { w.applyCommand("agent.redistribute", `{"agent":"max","to_team":"care"}`) })
-	w.At(monday+2*day+15*hour, 0, func() { w.applyCommand("team.put", salesTeam, 11) })
-	w.At(monday+3*day+10*hour, 0, func() {
+	w.ScheduleAt(monday+2*day+9*hour, 0, func() { w.applyCommand("account.put", `{"id":"second","domains":["firm3.com"],"owner":"oli"}`) })
+	w.ScheduleAt(monday+2*day+11*hour, 0, func() { w.applyCommand("agent.redistribute", `{"agent":"max","to_team":"care"}`) })
+	w.ScheduleAt(monday+2*day+15*hour, 0, func() { w.applyCommand("team.put", salesTeam, 11) })
+	w.ScheduleAt(monday+3*day+10*hour, 0, func() {
 		w.applyCommand("agent.redistribute", `{"agent":"ida","to_agent":"jon","conversations":"keep"}`)
 	})
-	w.At(monday+3*day+14*hour, 0, func() { w.applyCommand("agent.delete", `{"id":"oli","to_agent":"ned"}`) })
+	w.ScheduleAt(monday+3*day+14*hour, 0, func() { w.applyCommand("agent.delete", `{"id":"oli","to_agent":"ned"}`) })
 	w.scheduleRepeatedly(9*minute, w.sendProspect)
 	w.scheduleRepeatedly(5*hour, w.correctTurns)
 	w.scheduleRepeatedly(3*hour, w.leaveToDeputy)
 	w.scheduleRepeatedly(10*minute, func() { w.Apply("system:test", fsm.EndWrapUp{Agent: w.randomAgent(carers)}) })
 	w.scheduleRepeatedly(6*hour, func() {
 		if contact, ok := w.State.Contacts.ByID(w.prospectID()); ok {
-			w.Must("system:crm", fsm.PutContactOwner{Contact: contact.ID, Agent: "pia"})
+			w.MustApply("system:crm", fsm.PutContactOwner{Contact: contact.ID, Agent: "pia"})
 		}
 	})
 }
@@ -75,14 +75,14 @@ func (w *testCompany) sendProspect() {
 	message := fsm.ReceiveMessage{Inbox: "web", ID: id, From: from, MintedContact: contact, MintedID: store.ConversationID(id)}
 	switch n := w.random.IntN(10); {
 	case n < 5:
-		w.Must("connector:site", fsm.SubmitForm{Inbox: "site", ID: id, Form: "demo", From: from, Fields: map[string]string{"plan": fmt.Sprint(n)}, MintedContact: contact})
+		w.MustApply("connector:site", fsm.SubmitForm{Inbox: "site", ID: id, Form: "demo", From: from, Fields: map[string]string{"plan": fmt.Sprint(n)}, MintedContact: contact})
 		return
 	case n == 9: // no rule assigns its lead
-		w.Must("connector:site", fsm.SubmitForm{Inbox: "web", ID: id, Form: "newsletter", From: from, MintedContact: contact})
+		w.MustApply("connector:site", fsm.SubmitForm{Inbox: "web", ID: id, Form: "newsletter", From: from, MintedContact: contact})
 	case n < 7:
 		message.Requires = &store.Requirement{Skills: []store.SkillNeed{{Skill: "billing", Level: 9, Relax: []store.RelaxStep{{AfterSeconds: 60, Level: 7}, {AfterSeconds: 300}}}}}
 	}
-	w.Must("connector:web", message)
+	w.MustApply("connector:web", message)
 }
 
 func (w *testCompany) correctTurns() {
@@ -100,15 +100,15 @@ func (w *testCompany) leaveToDeputy() {
 func (w *testCompany) workLead(c store.Conversation, by string, n int) {
 	switch {
 	case n < 5:
-		w.Must(by, fsm.CloseConversation{Conversation: c.ID})
-		for rec := range w.State.History(c) {
+		w.MustApply(by, fsm.CloseConversation{Conversation: c.ID})
+		for rec := range w.State.ConversationHistory(c) {
 			if rec.Decision != nil && rec.Decision.Turn {
 				w.Apply("system:test", fsm.RefundDecision{Decision: rec.ID.String(), Reason: "spam"})
 				break
 			}
 		}
 	case n < 22:
-		w.Must(by, fsm.WorkLead{Conversation: c.ID})
+		w.MustApply(by, fsm.WorkLead{Conversation: c.ID})
 	}
 }
 

@@ -30,10 +30,10 @@ func newHourlyCompany(t *testing.T, team string, each func(after func(minutes in
 	w.applyCommand("contact.put", `{"id":"customer"}`)
 	for i := range int64(12) {
 		each(func(minutes int64, name, format string) {
-			w.At(monday+i*hour+minutes*minute, 0, func() { w.applyCommand(name, format, i) })
+			w.ScheduleAt(monday+i*hour+minutes*minute, 0, func() { w.applyCommand(name, format, i) })
 		})
 	}
-	w.At(monday+day, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"away"}`) })
+	w.ScheduleAt(monday+day, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"away"}`) })
 	w.runUntil(monday + day)
 	return w
 }
@@ -62,15 +62,15 @@ func newMissedCallsCompany(t *testing.T, limit int) *testCompany {
 	w.applyCommand("contact.put", `{"id":"customer"}`)
 	w.Observe = func(rec *store.Record) {
 		if offer := rec.Offer; rec.Event == store.OfferMade && w.NowMs >= monday+4*hour {
-			w.At(w.NowMs+10*second, 0, func() { w.Must("agent:ana", fsm.AcceptOffer{Offer: offer}) })
+			w.ScheduleAt(w.NowMs+10*second, 0, func() { w.MustApply("agent:ana", fsm.AcceptOffer{Offer: offer}) })
 		}
 	}
 	for i := range int64(12) {
-		w.At(monday+i*hour, 0, func() { w.applyCommand("conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer"}`, i) })
-		w.At(monday+i*hour+20*minute, 0, func() { w.applyCommand("conversation.close", `{"conversation":"c%d"}`, i) })
-		w.At(monday+i*hour+30*minute, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"available"}`) })
+		w.ScheduleAt(monday+i*hour, 0, func() { w.applyCommand("conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer"}`, i) })
+		w.ScheduleAt(monday+i*hour+20*minute, 0, func() { w.applyCommand("conversation.close", `{"conversation":"c%d"}`, i) })
+		w.ScheduleAt(monday+i*hour+30*minute, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"available"}`) })
 	}
-	w.At(monday+day, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"away"}`) })
+	w.ScheduleAt(monday+day, 0, func() { w.applyCommand("agent.presence", `{"agent":"ana","status":"away"}`) })
 	w.runUntil(monday + day)
 	return w
 }

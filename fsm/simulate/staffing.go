@@ -69,11 +69,11 @@ type Demand struct {
 }
 
 // RecordedDemand reads a team's demand from a cluster's history. counts selects the conversations.
-func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(store.InboxHandle) bool, progress Pace) (*Demand, error) {
+func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(store.InboxHandle) bool, progress ProgressFunc) (*Demand, error) {
 	d := &Demand{state: s, team: team, fromMs: s.NowMs, toMs: s.NowMs, present: map[store.AgentID][]Span{}}
 	records := map[store.ConversationHandle][]store.Record{} // newest first, until the opening is found
 	n := 0
-	for rec := range s.Records.Back(store.RecordID{}) {
+	for rec := range s.Records.Before(store.RecordID{}) {
 		if rec.TimeMs < fromMs {
 			d.fromMs = fromMs
 			break
@@ -128,8 +128,8 @@ func (h *History) Demand() *Demand {
 	return d
 }
 
-// A StaffingQuestion is the goal, and the assumptions that override the history.
-type StaffingQuestion struct {
+// A StaffingOptions is the goal, and the assumptions that override the history.
+type StaffingOptions struct {
 	Goal   Goal
 	Zone   *time.Location
 	Model  Model
@@ -139,16 +139,16 @@ type StaffingQuestion struct {
 
 // A staffingPlan is a demand under the assumptions of a question.
 type staffingPlan struct {
-	StaffingQuestion
+	StaffingOptions
 
 	handlingMs []int64 // samples; nil: exponential, with the mean WorkMs
 	slots      int
-	queue      Queue
+	queue      ErlangQueue
 	arrivals   [hoursPerWeek][]int // the count in each week
 }
 
-// Staff estimates the agents needed in each hour, and confirms one hour by simulation.
-func (d *Demand) Staff(ctx context.Context, q StaffingQuestion, progress Pace) (*Staffing, error) {
+// EstimateStaffing estimates the agents needed in each hour, and confirms one hour by simulation.
+func (d *Demand) EstimateStaffing(ctx context.Context, q StaffingOptions, progress ProgressFunc) (*Staffing, error) {
 	p, err := d.newPlan(q)
 	if err != nil {
 		return nil, err
@@ -163,30 +163,30 @@ func (d *Demand) Staff(ctx context.Context, q StaffingQuestion, progress Pace) (
 		queue.PerSecond = mean(counts) / 3600
 		s.Hours = append(s.Hours, StaffingHour{Day: Weekdays[hour/24], Hour: hour % 24, Weeks: len(counts), Arrivals: roundToTenths(mean(counts)),
 			Needed: queue.minAgentsFor(p.slots, float64(q.Goal.Percent)/100, float64(q.Goal.WithinSeconds))})
-		if err := progress.Part(0, 0.02)(float64(hour) / hoursPerWeek); err != nil {
+		if err := progress.Subrange(0, 0.02)(float64(hour) / hoursPerWeek); err != nil {
 			return nil, err
 		}
 	}
 	d.addCoverage(s.Hours, q.Zone)
 	if q.At != nil {
-		s.Check, err = p.confirmBySimulation(ctx, *q.At, s.Hours[*q.At].Needed, progress.Part(0.02, 1))
+		s.Check, err = p.confirmBySimulation(ctx, *q.At, s.Hours[*q.At].Needed, progress.Subrange(0.02, 1))
 	}
 	return s, err
 }
 
-func (d *Demand) newPlan(q StaffingQuestion) (*staffingPlan, error) {
+func (d *Demand) newPlan(q StaffingOptions) (*staffingPlan, error) {
 	if len(d.outcomes) < MinConversations {
 		return nil, errorf("team", "too_little_history", "there is too little history: team %q had %d conversations, and at least %d are needed; try again later",
 			d.team.ID, len(d.outcomes), MinConversations)
 	}
-	p := &staffingPlan{StaffingQuestion: q, slots: 1}
+	p := &staffingPlan{StaffingOptions: q, slots: 1}
 	if q.WorkMs == 0 {
 		if err := d.measureHandling(p); err != nil {
 			return nil, err
 		}
 	}
 	p.Model.PatienceMs = cmp.Or(q.Model.PatienceMs, fitPatience(d.outcomes))
-	p.queue = Queue{HandlingSeconds: max((cmp.Or(float64(q.WorkMs), mean(p.handlingMs))+float64(q.Model.WrapUpMs))/secondMs, 1), PatienceSeconds: float64(max(p.Model.PatienceMs, 0)) / secondMs}
+	p.queue = ErlangQueue{HandlingSeconds: max((cmp.Or(float64(q.WorkMs), mean(p.handlingMs))+float64(q.Model.WrapUpMs))/secondMs, 1), PatienceSeconds: float64(max(p.Model.PatienceMs, 0)) / secondMs}
 	arrived := map[int64]int{}
 	for _, o := range d.outcomes {
 		arrived[hourStart(o.arrivedMs, q.Zone)]++
@@ -224,7 +224,7 @@ func (d *Demand) medianCapacity() int {
 	var limits []int64
 	for _, m := range d.state.MembersOf(d.team.Handle) {
 		agent, _ := d.state.Agents.Get(m.Agent)
-		_, inTeam := fsm.SeatLoad(d.state, d.team.Handle, m.Agent)
+		_, inTeam := fsm.MemberLoad(d.state, d.team.Handle, m.Agent)
 		limits = append(limits, int64(min(cmp.Or(inTeam, math.MaxUint32), cmp.Or(agent.Limits.Open, math.MaxUint32))))
 	}
 	slices.Sort(limits)

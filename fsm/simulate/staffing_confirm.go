@@ -40,7 +40,7 @@ type syntheticArrival struct{ atMs, handlingMs, abandonAfterMs int64 }
 
 // confirmBySimulation simulates an hour with the estimated number of agents, and with one fewer and one more. All
 // numbers get the same customers, so that chance does not hide their difference.
-func (p *staffingPlan) confirmBySimulation(ctx context.Context, hour, estimate int, progress Pace) (*Confirmation, error) {
+func (p *staffingPlan) confirmBySimulation(ctx context.Context, hour, estimate int, progress ProgressFunc) (*Confirmation, error) {
 	c := &Confirmation{Day: Weekdays[hour/24], Hour: hour % 24}
 	expected := 0.0
 	for before := range warmUpHours + 1 {
@@ -92,9 +92,9 @@ func newStaffedState(n, slots int) (*store.State, error) {
 	}
 	t := &timeline.Timeline{State: s, NowMs: s.NowMs}
 	for _, a := range agents {
-		t.Must(system, fsm.PutPresence{Agent: store.AgentID(a.ID), Status: "available"})
+		t.MustApply(system, fsm.PutPresence{Agent: store.AgentID(a.ID), Status: "available"})
 	}
-	t.Must(system, fsm.PutContact{ID: "customer"})
+	t.MustApply(system, fsm.PutContact{ID: "customer"})
 	return s, t.Err()
 }
 
@@ -152,17 +152,17 @@ func simulateWaits(ctx context.Context, desk *store.State, callers []syntheticAr
 			id := desk.Conversations.IDOf(rec.Conversation)
 			i := index[id]
 			waits[i] = rec.TimeMs - callers[i].atMs
-			t.At(rec.TimeMs+callers[i].handlingMs, 0, func() { t.Must(system, fsm.CloseConversation{Conversation: id}) })
+			t.ScheduleAt(rec.TimeMs+callers[i].handlingMs, 0, func() { t.MustApply(system, fsm.CloseConversation{Conversation: id}) })
 		}
 	}
 	for i, c := range callers {
 		id := store.ConversationID(fmt.Sprint("call-", i))
 		waits[i], index[id] = -1, i
-		t.At(c.atMs, 1, func() { t.Must(system, fsm.OpenConversation{ID: id, Inbox: LogTeam, Contact: "customer"}) })
+		t.ScheduleAt(c.atMs, 1, func() { t.MustApply(system, fsm.OpenConversation{ID: id, Inbox: LogTeam, Contact: "customer"}) })
 		if c.abandonAfterMs > 0 {
-			t.At(c.atMs+c.abandonAfterMs, 1, func() {
+			t.ScheduleAt(c.atMs+c.abandonAfterMs, 1, func() {
 				if waits[i] < 0 {
-					t.Must(system, fsm.CloseConversation{Conversation: id})
+					t.MustApply(system, fsm.CloseConversation{Conversation: id})
 				}
 			})
 		}

@@ -41,7 +41,7 @@ type Account struct {
 
 // Accounts is the table of saved accounts.
 type Accounts struct {
-	Named[AccountID, AccountHandle, Account]
+	NamedTable[AccountID, AccountHandle, Account]
 	aliases Index[accountAlias, Account]
 	owners  Index[handlePair, Account] // owner and account
 }
@@ -61,7 +61,7 @@ func newAccounts() Accounts {
 }
 
 func (t Accounts) clone() Accounts {
-	return Accounts{cloneNamedTable(t.Named), cloneIndex(t.aliases), cloneIndex(t.owners)}
+	return Accounts{cloneNamedTable(t.NamedTable), cloneIndex(t.aliases), cloneIndex(t.owners)}
 }
 
 // Put stores row under its handle.
@@ -138,8 +138,8 @@ const (
 	byBoth   = "both"
 )
 
-// A Membership is the account that a contact belongs to in one way.
-type Membership struct {
+// An AccountMembership is the account that a contact belongs to in one way.
+type AccountMembership struct {
 	By    string  // ByDomain or ByField
 	Key   string  // the saved account's id, or else the company's domain or folded name; "": no account
 	Saved Account // zero if the account has no row
@@ -147,42 +147,42 @@ type Membership struct {
 	IgnoreAgentChoices bool // AccountOwner ignores contacts with OwnerByAgent
 }
 
-func (a Account) membership(by string) Membership {
-	return Membership{By: by, Key: string(a.ID), Saved: a}
+func (a Account) membership(by string) AccountMembership {
+	return AccountMembership{By: by, Key: string(a.ID), Saved: a}
 }
 
 // contactMembership returns the contact's account by one way. Domains in except form no account.
-func (s *State) contactMembership(contact *Contact, by string, except []string) Membership {
+func (s *State) contactMembership(contact *Contact, by string, except []string) AccountMembership {
 	if by == ByField {
-		return s.membershipByCompanyName(normalizeCompanyName(AttributeNamed(contact.Fields, s.Settings.Accounts.CompanyField())))
+		return s.membershipByCompanyName(normalizeCompanyName(AttributeValue(contact.Fields, s.Settings.Accounts.CompanyField())))
 	}
 	for i := range contact.Addresses {
-		if domain := emailDomain(contact.Normal(i)); domain != "" && ListedParent(except, domain) == "" {
-			if m := MembershipAt(s, domain); m.Key != "" {
+		if domain := emailDomain(contact.NormalizedAddress(i)); domain != "" && FindParentDomain(except, domain) == "" {
+			if m := MembershipByDomain(s, domain); m.Key != "" {
 				return m
 			}
 		}
 	}
-	return Membership{}
+	return AccountMembership{}
 }
 
 // membershipByCompanyName returns the account of a folded company name.
-func (s *State) membershipByCompanyName(name string) Membership {
+func (s *State) membershipByCompanyName(name string) AccountMembership {
 	if saved, ok := s.Accounts.ByAlias("=" + name); ok && name != "" {
 		return saved.membership(ByField)
 	}
-	if s.Semantics >= 9 && isPlaceholderCompany(name) {
+	if s.FeatureLevel >= 9 && isPlaceholderCompany(name) {
 		name = ""
 	}
-	return Membership{By: ByField, Key: name}
+	return AccountMembership{By: ByField, Key: name}
 }
 
-// MembershipAt returns the account of an email domain. The most specific saved domain wins.
-func MembershipAt(s *State, domain string) Membership {
-	if ListedParent(s.Settings.Accounts.Free, domain) != "" {
-		return Membership{}
+// MembershipByDomain returns the account of an email domain. The most specific saved domain wins.
+func MembershipByDomain(s *State, domain string) AccountMembership {
+	if FindParentDomain(s.Settings.Accounts.Free, domain) != "" {
+		return AccountMembership{}
 	}
-	company := cmp.Or(ListedParent(s.Settings.Accounts.Business, domain), domains.Company(domain, s.Semantics))
+	company := cmp.Or(FindParentDomain(s.Settings.Accounts.Business, domain), domains.CompanyDomain(domain, s.FeatureLevel))
 	for name := range domains.Parents(domain) {
 		if company == "" || len(name) < len(company) {
 			break
@@ -191,11 +191,11 @@ func MembershipAt(s *State, domain string) Membership {
 			return saved.membership(ByDomain)
 		}
 	}
-	return Membership{By: ByDomain, Key: company}
+	return AccountMembership{By: ByDomain, Key: company}
 }
 
-// ListedParent returns the most specific entry of list that is domain or above it, or "".
-func ListedParent(list []string, domain string) string {
+// FindParentDomain returns the most specific entry of list that is domain or above it, or "".
+func FindParentDomain(list []string, domain string) string {
 	for name := range domains.Parents(domain) {
 		if slices.Contains(list, name) {
 			return name
@@ -204,9 +204,9 @@ func ListedParent(list []string, domain string) string {
 	return ""
 }
 
-// MembershipsOf returns the contact's accounts under an inbox's setting, or by both ways if how is
+// AccountMemberships returns the contact's accounts under an inbox's setting, or by both ways if how is
 // nil. Saved accounts come first, and then the field before the domain.
-func MembershipsOf(s *State, contact *Contact, how *SameCompany) (list []Membership) {
+func AccountMemberships(s *State, contact *Contact, how *SameCompany) (list []AccountMembership) {
 	if how == nil {
 		how = &SameCompany{By: byBoth}
 	}
@@ -226,9 +226,9 @@ func MembershipsOf(s *State, contact *Contact, how *SameCompany) (list []Members
 
 // AccountOwner returns the owner of the first of the accounts that has one, or 0. colleague is the
 // contact from whom the owner is derived, or 0 if a saved account names the owner.
-func AccountOwner(s *State, accounts []Membership) (owner AgentHandle, colleague ContactHandle) {
+func AccountOwner(s *State, accounts []AccountMembership) (owner AgentHandle, colleague ContactHandle) {
 	for _, m := range accounts {
-		if agent, ok := s.Agents.Shown(m.Saved.Owner); ok {
+		if agent, ok := s.Agents.GetUnlessRemoved(m.Saved.Owner); ok {
 			return agent.Handle, 0
 		}
 		if first := s.longestOwnedContact(m); first.contact != 0 {
@@ -245,19 +245,19 @@ const (
 )
 
 // CheckDomains requires domains in the form in which addresses are compared.
-func CheckDomains(check *Checker, pointer string, list []string, limit int) {
-	for i, domain := range CapList(check, pointer, list, limit) {
+func CheckDomains(check *Validator, pointer string, list []string, limit int) {
+	for i, domain := range CheckListLength(check, pointer, list, limit) {
 		switch at := pointer + "/" + strconv.Itoa(i); {
 		case len(domain) > MaxAddressBytes:
 			check.Add(at, "too_long", "%d bytes, but at most %d are allowed", len(domain), MaxAddressBytes)
-		case !IsDomain(domain) || Printable(domain) != domain:
-			check.Add(at, "domain", "%q is not an email domain; use the part after the @, such as example.com", ClipText(Printable(domain)))
+		case !IsDomain(domain) || ReplaceUnprintable(domain) != domain:
+			check.Add(at, "domain", "%q is not an email domain; use the part after the @, such as example.com", TruncateText(ReplaceUnprintable(domain)))
 		case casefold.Text(domain) != domain:
-			check.Add(at, "domain", "write the domain in lower case, as %q", ClipText(casefold.Text(domain)))
+			check.Add(at, "domain", "write the domain in lower case, as %q", TruncateText(casefold.Text(domain)))
 		case strings.Contains("."+domain, ".xn--"):
 			check.Add(at, "domain", "write an international domain with its own letters, not in the xn-- form")
 		case slices.Contains(list[:i], domain):
-			check.Add(at, "duplicate", "%q is listed twice", ClipText(domain))
+			check.Add(at, "duplicate", "%q is listed twice", TruncateText(domain))
 		}
 	}
 }
@@ -289,33 +289,33 @@ type SameCompany struct {
 }
 
 // Check adds the validation errors of the value to the checker.
-func (c *SameCompany) Check(check *Checker) {
+func (c *SameCompany) Check(check *Validator) {
 	if c != nil {
-		check.OneOf("/assignment/same_company/by", c.By, ByDomain, ByField, byBoth)
+		check.CheckOneOf("/assignment/same_company/by", c.By, ByDomain, ByField, byBoth)
 		CheckDomains(check, "/assignment/same_company/except", c.Except, MaxListedDomains)
 	}
 }
 
-// Stored returns the setting with its default filled in.
-func (c *SameCompany) Stored() *SameCompany {
+// WithDefaults returns the setting with its default filled in.
+func (c *SameCompany) WithDefaults() *SameCompany {
 	if c == nil {
 		return nil
 	}
-	return &SameCompany{cmp.Or(c.By, ByDomain), OrNil(c.Except)}
+	return &SameCompany{cmp.Or(c.By, ByDomain), NilIfEmpty(c.Except)}
 }
 
-// A CompanyInbox is a key in the index of inboxes that route by account.
-type CompanyInbox struct {
+// A CompanyInboxKey is a key in the index of inboxes that route by account.
+type CompanyInboxKey struct {
 	Team  TeamHandle
 	Inbox InboxHandle
 }
 
 var companyInboxKeys = newNumberPacking(
-	func(k CompanyInbox) NumberKey { return NumberKey{uint64(k.Team), uint64(k.Inbox), 0} },
-	func(n NumberKey) CompanyInbox { return CompanyInbox{TeamHandle(n.a), InboxHandle(n.b)} })
+	func(k CompanyInboxKey) NumberKey { return NumberKey{uint64(k.Team), uint64(k.Inbox), 0} },
+	func(n NumberKey) CompanyInboxKey { return CompanyInboxKey{TeamHandle(n.a), InboxHandle(n.b)} })
 
-func newCompanyInboxIndex() Index[CompanyInbox, Inbox] {
-	return newIndex(companyInboxKeys, func(i *Inbox) (CompanyInbox, bool) {
-		return CompanyInbox{i.Team, i.Handle}, i.SameCompany != nil && !i.Removed
+func newCompanyInboxIndex() Index[CompanyInboxKey, Inbox] {
+	return newIndex(companyInboxKeys, func(i *Inbox) (CompanyInboxKey, bool) {
+		return CompanyInboxKey{i.Team, i.Handle}, i.SameCompany != nil && !i.Removed
 	})
 }

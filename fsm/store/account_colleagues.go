@@ -48,7 +48,7 @@ func (c *Contact) colleagueKeys() (keys []colleagueKey) {
 		keys = append(keys, colleagueKey{companyHash(field, value), c.Owner, c.OwnedSeq, c.Handle})
 	}
 	for i := range c.Addresses {
-		for name := range domains.Parents(emailDomain(c.Normal(i))) {
+		for name := range domains.Parents(emailDomain(c.NormalizedAddress(i))) {
 			add("", name)
 		}
 	}
@@ -59,7 +59,7 @@ func (c *Contact) colleagueKeys() (keys []colleagueKey) {
 }
 
 // companyHashes returns the hashes under which the account's contacts are indexed.
-func (s *State) companyHashes(m Membership) (traits []uint32) {
+func (s *State) companyHashes(m AccountMembership) (traits []uint32) {
 	field := s.Settings.Accounts.CompanyField()
 	switch {
 	case m.Saved.Handle == 0 && m.By == ByField:
@@ -75,7 +75,7 @@ func (s *State) companyHashes(m Membership) (traits []uint32) {
 
 // longestOwnedContact returns the account's contact that has had an owner for longest, ignoring removed
 // owners, or the zero value. It costs a few lookups for each distinct owner.
-func (s *State) longestOwnedContact(m Membership) (first colleagueKey) {
+func (s *State) longestOwnedContact(m AccountMembership) (first colleagueKey) {
 	for _, trait := range s.companyHashes(m) {
 		for from := (colleagueKey{companyHash: trait}); ; {
 			key, ok := s.Contacts.colleagues.Next(from)
@@ -83,7 +83,7 @@ func (s *State) longestOwnedContact(m Membership) (first colleagueKey) {
 				break
 			}
 			from.owner = key.owner + 1
-			if _, exists := s.Agents.Shown(key.owner); exists {
+			if _, exists := s.Agents.GetUnlessRemoved(key.owner); exists {
 				first = s.longerOwnedContact(m, key, first)
 			}
 		}
@@ -93,7 +93,7 @@ func (s *State) longestOwnedContact(m Membership) (first colleagueKey) {
 
 // longerOwnedContact returns the first contact of the account with the trait and owner of from, unless best
 // has had an owner for longer.
-func (s *State) longerOwnedContact(m Membership, from, best colleagueKey) colleagueKey {
+func (s *State) longerOwnedContact(m AccountMembership, from, best colleagueKey) colleagueKey {
 	looked := 0
 	for key := range s.Contacts.colleagues.From(from) {
 		if looked++; key.companyHash != from.companyHash || key.owner != from.owner || looked > maxUnrelatedContacts ||
@@ -101,7 +101,7 @@ func (s *State) longerOwnedContact(m Membership, from, best colleagueKey) collea
 			break
 		}
 		row, _ := s.Contacts.Get(key.contact)
-		if !row.Blocked && !(m.IgnoreAgentChoices && row.OwnerByAgent) && slices.ContainsFunc(MembershipsOf(s, &row, nil), m.SameAccount) {
+		if !row.Blocked && !(m.IgnoreAgentChoices && row.OwnerByAgent) && slices.ContainsFunc(AccountMemberships(s, &row, nil), m.SameAccount) {
 			return key
 		}
 	}
@@ -109,6 +109,6 @@ func (s *State) longerOwnedContact(m Membership, from, best colleagueKey) collea
 }
 
 // SameAccount reports whether both are memberships of one account.
-func (m Membership) SameAccount(other Membership) bool {
+func (m AccountMembership) SameAccount(other AccountMembership) bool {
 	return m.Saved.Handle == other.Saved.Handle && (m.Saved.Handle != 0 || m.By == other.By && m.Key == other.Key)
 }

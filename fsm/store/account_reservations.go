@@ -30,18 +30,18 @@ func (c *Conversation) companyKeys() (keys []companyKey) {
 	return keys
 }
 
-// CompanyOf returns Assignment.Company for a contact: the traits of their domains and company field, in
+// ContactCompanyHashes returns Assignment.Company for a contact: the traits of their domains and company field, in
 // hexadecimal.
 // Invariant: it includes one of the traits of every account that the contact can belong to.
-func CompanyOf(s *State, contact *Contact) string {
+func ContactCompanyHashes(s *State, contact *Contact) string {
 	var traits []byte
 	for i := range contact.Addresses {
-		for name := range domains.Parents(emailDomain(contact.Normal(i))) {
+		for name := range domains.Parents(emailDomain(contact.NormalizedAddress(i))) {
 			traits = fmt.Appendf(traits, "%x ", companyHash("", name))
 		}
 	}
 	field := s.Settings.Accounts.CompanyField()
-	if name := normalizeCompanyName(AttributeNamed(contact.Fields, field)); name != "" {
+	if name := normalizeCompanyName(AttributeValue(contact.Fields, field)); name != "" {
 		traits = fmt.Appendf(traits, "%x ", companyHash(field, name))
 	}
 	return string(traits)
@@ -49,7 +49,7 @@ func CompanyOf(s *State, contact *Contact) string {
 
 // ReservationsOfAccounts returns, in handle order, the reserved conversations whose contacts may
 // belong to one of the accounts.
-func ReservationsOfAccounts(s *State, accounts []Membership) (handles []ConversationHandle) {
+func ReservationsOfAccounts(s *State, accounts []AccountMembership) (handles []ConversationHandle) {
 	var traits []uint32
 	for _, m := range accounts {
 		traits = append(traits, s.companyHashes(m)...)
@@ -68,10 +68,10 @@ func ReservationsOfAccounts(s *State, accounts []Membership) (handles []Conversa
 }
 
 // AccountsNamedBy returns the accounts that the domains, ids and names of the rows stand for now.
-func AccountsNamedBy(s *State, rows ...Account) (accounts []Membership) {
+func AccountsNamedBy(s *State, rows ...Account) (accounts []AccountMembership) {
 	for _, row := range rows {
 		for _, domain := range row.Domains {
-			accounts = append(accounts, MembershipAt(s, domain))
+			accounts = append(accounts, MembershipByDomain(s, domain))
 		}
 		for _, name := range []string{string(row.ID), row.Name} {
 			accounts = append(accounts, s.membershipByCompanyName(normalizeCompanyName(name)))

@@ -20,7 +20,12 @@ type Agent struct {
 	CreatedMs int64           `cbor:"7,keyasint"`
 	Revision  uint64          `cbor:"8,keyasint"` // Seq of the last change
 
-	Abilities // 10 to 12
+	// What a conversation can require, in the order given.
+	Languages []string `cbor:"10,keyasint,omitempty"`
+	Regions   []string `cbor:"11,keyasint,omitempty"`
+	Skills    []string `cbor:"12,keyasint,omitempty"`
+
+	SkillLevels []SkillLevel `cbor:"100,keyasint,omitempty" since:"8"` // sorted by skill // 10 to 12
 
 	Email   string      `cbor:"13,keyasint,omitempty"`
 	Role    Role        `cbor:"14,keyasint,omitempty"`
@@ -28,40 +33,29 @@ type Agent struct {
 	Fields  []Attribute `cbor:"16,keyasint,omitempty"` // custom fields, sorted by name
 	Removed bool        `cbor:"17,keyasint,omitempty"` // the row is kept so that records can refer to it
 
-	Plan   Plan  `cbor:"20,keyasint,omitzero"`
-	LeftMs int64 `cbor:"21,keyasint,omitempty"` // when the agent last stopped being available
+	Plan   PlannedPresence `cbor:"20,keyasint,omitzero"`
+	LeftMs int64           `cbor:"21,keyasint,omitempty"` // when the agent last stopped being available
 
 	// The newest presence record, and the newest record that took a conversation from the agent.
 	// Each record links to the previous one.
-	LatestPresence Position `cbor:"22,keyasint,omitempty"`
-	LatestLoss     Position `cbor:"23,keyasint,omitempty"`
+	LatestPresence RecordPosition `cbor:"22,keyasint,omitempty"`
+	LatestLoss     RecordPosition `cbor:"23,keyasint,omitempty"`
 
-	Muted   uint64 `cbor:"24,keyasint,omitempty"`           // muted notifications; see ChannelsFor
-	OptedIn uint64 `cbor:"85,keyasint,omitempty" since:"7"` // notifications by Slack and e-mail; see ChannelsFor
-	Limits  Limits `cbor:"25,keyasint,omitzero"`
+	Muted   uint64      `cbor:"24,keyasint,omitempty"`           // muted notifications; see ChannelsFor
+	OptedIn uint64      `cbor:"85,keyasint,omitempty" since:"7"` // notifications by Slack and e-mail; see ChannelsFor
+	Limits  AgentLimits `cbor:"25,keyasint,omitzero"`
 
 	WrapUpMs int64 `cbor:"110,keyasint,omitempty" since:"8"` // when wrap-up time ends; 0: not in wrap-up
 
-	Calendar *Calendar `cbor:"26,keyasint,omitempty" since:"5"` // nil: none; copy on write
+	Calendar *AbsenceCalendar `cbor:"26,keyasint,omitempty" since:"5"` // nil: none; copy on write
 
 	MissedOffers uint32 `cbor:"181,keyasint,omitempty" since:"10"` // in a row; see offer_missed.go
 	Suspended    bool   `cbor:"182,keyasint,omitempty" since:"10"` // see agent_suspend.go
 }
 
-// Abilities are the agent attributes that a conversation can require, in the order given.
-type Abilities struct {
-	// What a conversation can require, in the order given.
-	Languages []string `cbor:"10,keyasint,omitempty"`
-	Regions   []string `cbor:"11,keyasint,omitempty"`
-	Skills    []string `cbor:"12,keyasint,omitempty"`
-
-	SkillLevels []SkillLevel `cbor:"100,keyasint,omitempty" since:"8"` // sorted by skill
-
-}
-
 // Agents is the table of agents.
 type Agents struct {
-	Named[AgentID, AgentHandle, Agent]
+	NamedTable[AgentID, AgentHandle, Agent]
 	names       Index[NameKey, Agent]
 	supervisors Index[AgentHandle, Agent] // supervisors and admins
 	limited     Index[AgentHandle, Agent] // agents with their own limits, or in wrap-up
@@ -72,12 +66,12 @@ func newAgents() Agents {
 		newSoftDeleteTable(func(a *Agent) (AgentID, AgentHandle) { return a.ID, a.Handle }, func(a *Agent) bool { return a.Removed }),
 		newIndex(nameKeys, func(a *Agent) (NameKey, bool) { return NameKey{a.SortKey, a.Handle}, !a.Removed }),
 		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Role >= RoleSupervisor && !a.Removed }),
-		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Limits != Limits{} || a.WrapUpMs != 0 }),
+		newIndex(numberKeys[AgentHandle](), func(a *Agent) (AgentHandle, bool) { return a.Handle, a.Limits != AgentLimits{} || a.WrapUpMs != 0 }),
 	}
 }
 
 func (t Agents) clone() Agents {
-	return Agents{cloneNamedTable(t.Named), cloneIndex(t.names), cloneIndex(t.supervisors), cloneIndex(t.limited)}
+	return Agents{cloneNamedTable(t.NamedTable), cloneIndex(t.names), cloneIndex(t.supervisors), cloneIndex(t.limited)}
 }
 
 // Put stores row under its handle.
@@ -88,13 +82,13 @@ func (t Agents) Put(row Agent) {
 	t.limited.reindex(old, &row)
 }
 
-// WithEmail returns the agent with the given e-mail address. It reports false if several agents
+// ByEmail returns the agent with the given e-mail address. It reports false if several agents
 // share the address.
-func (t Agents) WithEmail(address string) (found Agent, ok bool) {
+func (t Agents) ByEmail(address string) (found Agent, ok bool) {
 	if address == "" {
 		return found, false
 	}
-	for row := range t.FromID("") {
+	for row := range t.AscendByID("") {
 		if !SameEmail(row.Email, address) {
 			continue
 		}
@@ -153,7 +147,7 @@ func (t Agents) ByName(key string, handle AgentHandle, descending bool) iter.Seq
 			t.names.DescendAll()(each)
 		case descending && handle > 0:
 			at.Handle--
-			t.names.Back(at)(each)
+			t.names.Descend(at)(each)
 		case !descending:
 			at.Handle++
 			t.names.From(at)(each)
@@ -161,8 +155,8 @@ func (t Agents) ByName(key string, handle AgentHandle, descending bool) iter.Seq
 	}
 }
 
-// Email checks only the syntax of an address, not whether it is deliverable.
-func (c *Checker) Email(pointer, s string) {
+// CheckEmail checks only the syntax of an address, not whether it is deliverable.
+func (c *Validator) CheckEmail(pointer, s string) {
 	if s == "" {
 		return
 	}
@@ -173,12 +167,12 @@ func (c *Checker) Email(pointer, s string) {
 	case local == "" || domain == "" || strings.ContainsAny(domain, "@") || strings.ContainsAny(s, " \t<>,;\""):
 		c.Add(pointer, "email", "invalid e-mail address; use the form ann@example.com")
 	default:
-		c.Text(pointer, s, MaxEmailBytes)
+		c.CheckText(pointer, s, MaxEmailBytes)
 	}
 }
 
-// Abilities validates a list of abilities.
-func (c *Checker) Abilities(pointer string, list []string) {
+// CheckAbilities validates a list of abilities.
+func (c *Validator) CheckAbilities(pointer string, list []string) {
 	if len(list) > MaxAbilities {
 		c.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(list), MaxAbilities)
 		return
@@ -186,33 +180,33 @@ func (c *Checker) Abilities(pointer string, list []string) {
 	seen := make(map[string]bool, len(list))
 	for i, value := range list {
 		at := fmt.Sprintf("%s/%d", pointer, i)
-		if c.ID(at, value); seen[value] {
-			c.Add(at, "duplicate", "%q is listed twice", ClipText(value))
+		if c.CheckID(at, value); seen[value] {
+			c.Add(at, "duplicate", "%q is listed twice", TruncateText(value))
 		}
 		seen[value] = true
 	}
 }
 
-// OrNil returns nil for an empty list, which is how a snapshot restores it.
-func OrNil[T any](list []T) []T {
+// NilIfEmpty returns nil for an empty list, which is how a snapshot restores it.
+func NilIfEmpty[T any](list []T) []T {
 	if len(list) == 0 {
 		return nil
 	}
 	return list
 }
 
-// A Succession is the state of ChoreRedistribute.
-type Succession struct {
+// A Redistribution is the state of JobRedistribute.
+type Redistribution struct {
 	Agent AgentHandle `cbor:"1,keyasint,omitempty" since:"8"` // the only successor, unless Team is set
 	Team  TeamHandle  `cbor:"2,keyasint,omitempty" since:"8"`
 	Last  AgentHandle `cbor:"3,keyasint,omitempty" since:"8"` // the member who got the previous contact
 	Keep  bool        `cbor:"4,keyasint,omitempty" since:"8"` // conversations stay assigned
 }
 
-// Next returns the agent who gets leaver's next contact, or 0 if no one can.
-func (to Succession) Next(s *State, departing AgentHandle) AgentHandle {
+// NextSuccessor returns the agent who gets leaver's next contact, or 0 if no one can.
+func (to Redistribution) NextSuccessor(s *State, departing AgentHandle) AgentHandle {
 	succeeds := func(handle AgentHandle) bool {
-		agent, ok := s.Agents.Shown(handle)
+		agent, ok := s.Agents.GetUnlessRemoved(handle)
 		return ok && handle != departing && agent.Kind != Bot && !agent.Pending && !agent.Suspended
 	}
 	if succeeds(to.Agent) {
@@ -231,17 +225,17 @@ func (to Succession) Next(s *State, departing AgentHandle) AgentHandle {
 	return 0
 }
 
-// OfAccount returns the member of the successors' team who owns the contact's account, or 0. Where
+// AccountSuccessor returns the member of the successors' team who owns the contact's account, or 0. Where
 // inboxes route by account, colleagues stay together.
-func (to Succession) OfAccount(s *State, contact *Contact, departing AgentHandle) AgentHandle {
+func (to Redistribution) AccountSuccessor(s *State, contact *Contact, departing AgentHandle) AgentHandle {
 	if s.Inboxes.ByCompany.Len() == 0 {
 		return 0
 	}
-	owner, _ := AccountOwner(s, MembershipsOf(s, contact, nil))
-	if _, member := s.Members.Of(to.Team, owner); !member {
+	owner, _ := AccountOwner(s, AccountMemberships(s, contact, nil))
+	if _, member := s.Members.Lookup(to.Team, owner); !member {
 		return 0
 	}
-	return Succession{Agent: owner}.Next(s, departing)
+	return Redistribution{Agent: owner}.NextSuccessor(s, departing)
 }
 
 // maxIdentityBytes bounds an issuer and a subject. OpenID Connect allows 255 bytes for a
@@ -260,23 +254,23 @@ type Identity struct {
 }
 
 // Check adds the validation errors of the value to the checker.
-func (id Identity) Check(check *Checker) {
+func (id Identity) Check(check *Validator) {
 	if (id.Issuer == "") != (id.Subject == "") {
 		check.Add("/identity", "required", "both an issuer and a subject are required")
 	}
-	check.Text("/identity/issuer", id.Issuer, maxIdentityBytes)
-	check.Text("/identity/subject", id.Subject, maxIdentityBytes)
+	check.CheckText("/identity/issuer", id.Issuer, maxIdentityBytes)
+	check.CheckText("/identity/subject", id.Subject, maxIdentityBytes)
 }
 
-// Linked reports whether the credential has a link that still counts. Once relinkBeforeMs has
+// HasValidIdentityLink reports whether the credential has a link that still counts. Once relinkBeforeMs has
 // come, links made before it do not: that is how operators move to another provider.
-func (c Credential) Linked(s *State, relinkBeforeMs int64) bool {
+func (c Credential) HasValidIdentityLink(s *State, relinkBeforeMs int64) bool {
 	expired := c.LinkedMs < relinkBeforeMs && relinkBeforeMs <= s.NowMs
 	return c.Identity != Identity{} && !expired
 }
 
-// WithIdentity returns the credential that holds id, even if its link no longer counts.
-func (t Credentials) WithIdentity(id Identity) (Credential, bool) {
+// ByIdentity returns the credential that holds id, even if its link no longer counts.
+func (t Credentials) ByIdentity(id Identity) (Credential, bool) {
 	for row := range t.All() {
 		if row.Identity == id && id != (Identity{}) {
 			return row, true

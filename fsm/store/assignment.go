@@ -9,18 +9,18 @@ import (
 // refuseMove decides for every command whether a conversation may be reassigned, so that all
 // ways of taking or assigning one follow the same rules.
 
-// A Reassign determines who may take a conversation from its assignee and choose the new one.
-type Reassign uint8
+// A ReassignPolicy determines who may take a conversation from its assignee and choose the new one.
+type ReassignPolicy uint8
 
 const (
-	ReassignAnyone      Reassign = iota // anyone who works on conversations
-	ReassignSupervisors                 // others may only claim unassigned conversations and requeue their own
+	ReassignAnyone      ReassignPolicy = iota // anyone who works on conversations
+	ReassignSupervisors                       // others may only claim unassigned conversations and requeue their own
 )
 
 // ReassignNames holds the values of the setting that says who may reassign.
 var ReassignNames = []string{"anyone", "supervisors"}
 
-func (r Reassign) String() string { return enumName(ReassignNames, int(r)) }
+func (r ReassignPolicy) String() string { return enumName(ReassignNames, int(r)) }
 
 // NewestDecision returns the record of the conversation's latest decision, if it is still
 // retained.
@@ -55,31 +55,31 @@ type Sender struct {
 // previousAssignee returns the assignee before d or, if the conversation was left to the rules in
 // between, before that.
 func (s *State) previousAssignee(d *Decision, c *Conversation) AgentHandle {
-	if d.Before != 0 || d.Former == nil || d.Former.State != StateManual || d.Former.Cause != CauseRule {
-		return d.Before
+	if d.PreviousAssignee != 0 || d.PreviousState == nil || d.PreviousState.State != StateManual || d.PreviousState.Cause != CauseRule {
+		return d.PreviousAssignee
 	}
 	if leaving, ok := s.Records.At(c.Decided); ok && leaving.Decision != nil {
-		return leaving.Decision.Before
+		return leaving.Decision.PreviousAssignee
 	}
 	return 0
 }
 
-// A FormerState is a conversation's state before a decision, kept for undo. The previous
+// A PreviousAssignment is a conversation's state before a decision, kept for undo. The previous
 // assignee is in Decision.Before.
-type FormerState struct {
-	State      AssignmentState    `cbor:"1,keyasint,omitempty"`
-	Cause      Cause              `cbor:"2,keyasint,omitempty"`
-	SinceMs    int64              `cbor:"3,keyasint,omitempty"`
-	Team       TeamHandle         `cbor:"4,keyasint,omitempty"`
-	QueueSeq   uint64             `cbor:"5,keyasint,omitempty"`
-	For        AgentHandle        `cbor:"6,keyasint,omitempty"`
-	Individual bool               `cbor:"7,keyasint,omitempty"`
-	Status     ConversationStatus `cbor:"8,keyasint,omitempty"`
-	Home       TeamHandle         `cbor:"9,keyasint,omitempty"`
+type PreviousAssignment struct {
+	State       AssignmentState    `cbor:"1,keyasint,omitempty"`
+	Cause       AssignmentCause    `cbor:"2,keyasint,omitempty"`
+	SinceMs     int64              `cbor:"3,keyasint,omitempty"`
+	Team        TeamHandle         `cbor:"4,keyasint,omitempty"`
+	QueueSeq    uint64             `cbor:"5,keyasint,omitempty"`
+	ReservedFor AgentHandle        `cbor:"6,keyasint,omitempty"`
+	Individual  bool               `cbor:"7,keyasint,omitempty"`
+	Status      ConversationStatus `cbor:"8,keyasint,omitempty"`
+	Home        TeamHandle         `cbor:"9,keyasint,omitempty"`
 }
 
-// FormerStateOf returns the stored state of c, whose change is not stored yet, or nil if c is new.
-func FormerStateOf(s *State, c *Conversation) *FormerState {
+// PreviousAssignmentOf returns the stored state of c, whose change is not stored yet, or nil if c is new.
+func PreviousAssignmentOf(s *State, c *Conversation) *PreviousAssignment {
 	old, known := s.Conversations.Get(c.Handle)
 	if !known {
 		return nil
@@ -88,7 +88,7 @@ func FormerStateOf(s *State, c *Conversation) *FormerState {
 	if at.State == StateOffered {
 		at.State = StateWaiting // an undo does not restore an offer
 	}
-	return &FormerState{at.State, at.Cause, at.SinceMs, at.Team, at.QueueSeq, at.For, at.Individual, old.Status, old.Home}
+	return &PreviousAssignment{at.State, at.Cause, at.SinceMs, at.Team, at.QueueSeq, at.ReservedFor, at.Individual, old.Status, old.Home}
 }
 
 // A PolicyOverride replaces parts of a team's rotation policy for one conversation. The zero
@@ -110,8 +110,8 @@ func (a PolicyOverride) canonicalText() string {
 	return fmt.Sprintf("\x01%d,%d,%d,%t,%d", a.AssignTo, a.Strategy, a.FewerThan, a.AnyLoad, a.Shift)
 }
 
-// Over returns team with the override applied.
-func (a PolicyOverride) Over(team Team) Team {
+// ApplyTo returns team with the override applied.
+func (a PolicyOverride) ApplyTo(team Team) Team {
 	if a.AssignTo > 0 {
 		team.Rotation.AssignTo = rotation.Policy(a.AssignTo - 1)
 	}

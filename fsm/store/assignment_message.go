@@ -37,8 +37,8 @@ var greetingPlaceholders = []struct {
 	{"conversation.id", func(g TemplateRows) string { return string(g.Conversation.ID) }},
 }
 
-// GreetingField returns the function that fills the named template placeholder, or nil.
-func GreetingField(name string) func(TemplateRows) string {
+// GreetingPlaceholder returns the function that fills the named template placeholder, or nil.
+func GreetingPlaceholder(name string) func(TemplateRows) string {
 	for _, f := range greetingPlaceholders {
 		if f.name == name {
 			return f.of
@@ -47,9 +47,9 @@ func GreetingField(name string) func(TemplateRows) string {
 	return nil
 }
 
-// NextField splits template at its first placeholder. whole is false if the placeholder is not
+// CutPlaceholder splits template at its first placeholder. whole is false if the placeholder is not
 // closed.
-func NextField(template string) (before, name, otherwise, after string, found, whole bool) {
+func CutPlaceholder(template string) (before, name, otherwise, after string, found, whole bool) {
 	before, rest, found := strings.Cut(template, "{{")
 	if !found {
 		return before, "", "", "", false, true
@@ -60,27 +60,27 @@ func NextField(template string) (before, name, otherwise, after string, found, w
 }
 
 // CheckGreeting validates a template's length and placeholders.
-func CheckGreeting(c *Checker, pointer, template string) {
+func CheckGreeting(c *Validator, pointer, template string) {
 	if !utf8.ValidString(template) || utf8.RuneCountInString(template) > MaxGreetingRunes {
-		c.Text(pointer, template, MaxGreetingRunes)
+		c.CheckText(pointer, template, MaxGreetingRunes)
 		return
 	}
-	c.Text(pointer, strings.ReplaceAll(template, "\n", " "), MaxGreetingRunes)
+	c.CheckText(pointer, strings.ReplaceAll(template, "\n", " "), MaxGreetingRunes)
 	for rest, more := template, true; more; {
-		_, name, _, after, found, whole := NextField(rest)
+		_, name, _, after, found, whole := CutPlaceholder(rest)
 		switch {
 		case !found:
 		case !whole:
 			c.Add(pointer, "unclosed_field", "a placeholder opens with {{ but is not closed; use the form {{agent.name}}")
-		case GreetingField(name) == nil:
-			c.Add(pointer, "unknown_field", "unknown placeholder %q; valid placeholders are %s", ClipText(name), strings.Join(GreetingNames(), ", "))
+		case GreetingPlaceholder(name) == nil:
+			c.Add(pointer, "unknown_field", "unknown placeholder %q; valid placeholders are %s", TruncateText(name), strings.Join(GreetingPlaceholderNames(), ", "))
 		}
 		rest, more = after, found && whole
 	}
 }
 
-// GreetingNames returns the names of the template placeholders.
-func GreetingNames() []string {
+// GreetingPlaceholderNames returns the names of the template placeholders.
+func GreetingPlaceholderNames() []string {
 	var names []string
 	for _, f := range greetingPlaceholders {
 		names = append(names, f.name)
@@ -93,26 +93,26 @@ func GreetingNames() []string {
 // so the run continues and a long queue does not count towards MaxRuns.
 type DeferredMessage struct {
 	Rule    RuleHandle `cbor:"1,keyasint"`
-	Edition uint64     `cbor:"2,keyasint"`
+	Version uint64     `cbor:"2,keyasint"`
 	Run     RunHandle  `cbor:"3,keyasint"`
 	Step    uint16     `cbor:"4,keyasint,omitempty"`
 }
 
-// Ruling returns the step whose template to send. If the rule was published again while the
+// RuleStep returns the step whose template to send. If the rule was published again while the
 // conversation waited, that is the first message step of the current version. It reports false
 // if the rule was deleted or no longer has a message.
-func (d DeferredMessage) Ruling(s *State) (Ruling, bool) {
+func (d DeferredMessage) RuleStep(s *State) (RuleDetails, bool) {
 	rule, ok := s.Rules.Get(d.Rule)
 	if !ok || rule.Removed || rule.Live == nil {
-		return Ruling{}, false
+		return RuleDetails{}, false
 	}
-	if rule.Edition == d.Edition {
-		return Ruling{Rule: d.Rule, Edition: d.Edition, Run: d.Run, Step: d.Step}, true
+	if rule.Version == d.Version {
+		return RuleDetails{Rule: d.Rule, Version: d.Version, Run: d.Run, Step: d.Step}, true
 	}
-	for _, in := range NewProgram(rule.Live.Steps) {
+	for _, in := range NewRuleProgram(rule.Live.Steps) {
 		if in.Step.SendMessage != nil && in.Step.SendMessage.Template != "" {
-			return Ruling{Rule: d.Rule, Edition: rule.Edition, Run: d.Run, Step: uint16(in.Number)}, true
+			return RuleDetails{Rule: d.Rule, Version: rule.Version, Run: d.Run, Step: uint16(in.Number)}, true
 		}
 	}
-	return Ruling{}, false
+	return RuleDetails{}, false
 }

@@ -25,7 +25,7 @@ type BaselineAbsence struct {
 	Team   TeamHandle
 	LeftMs int64 // 0: still a member
 	Member BaselineMember
-	Total  Total
+	Total  MemberTotal
 	Skips  uint32
 }
 
@@ -54,7 +54,7 @@ type BaselineConversation struct {
 	Conversation              ConversationHandle
 	Inbox                     InboxHandle
 	Team                      TeamHandle
-	Routing                   Routing
+	Routing                   RoutingInputs
 	Assignee, Offered, GaveUp AgentHandle
 	Asked, Tried              []AgentHandle
 	AgainMs                   int64
@@ -95,7 +95,7 @@ type BaselineCursor struct {
 	Balances    []Balance
 }
 
-// A BaselineCredit is an unspent credit; see Credit.
+// A BaselineCredit is an unspent credit; see TurnCredit.
 type BaselineCredit struct {
 	_               struct{} `cbor:",toarray"`
 	Agent           AgentHandle

@@ -18,10 +18,10 @@ import (
 // Agent and team limits are part of the member's stored verdict. An inbox limit depends on the
 // conversation, so it filters the ring as a demand does, but has no cursor of its own.
 
-// Limits is an agent's overall capacity. 0 means no limit.
-type Limits struct {
+// AgentLimits is an agent's overall capacity. 0 means no limit.
+type AgentLimits struct {
 	Open        uint32 `cbor:"1,keyasint,omitempty"`
-	BindsPeople bool   `cbor:"2,keyasint,omitempty" since:"3"` // the agent cannot claim beyond any limit that applies to them
+	BindsManual bool   `cbor:"2,keyasint,omitempty" since:"3"` // the agent cannot claim beyond any limit that applies to them
 }
 
 // A Capacity limits the open conversations per agent in one team or inbox.
@@ -37,8 +37,8 @@ type AgentLimit struct {
 	Open  uint32
 }
 
-// Of returns the agent's limit, or 0 for no limit.
-func (c Capacity) Of(agent AgentHandle) uint32 {
+// LimitFor returns the agent's limit, or 0 for no limit.
+func (c Capacity) LimitFor(agent AgentHandle) uint32 {
 	at, own := slices.BinarySearchFunc(c.Agents, agent, func(l AgentLimit, agent AgentHandle) int { return cmp.Compare(l.Agent, agent) })
 	if own {
 		return c.Agents[at].Open
@@ -46,17 +46,17 @@ func (c Capacity) Of(agent AgentHandle) uint32 {
 	return c.Open
 }
 
-// Limits reports whether any limit is set.
-func (c Capacity) Limits() bool { return c.Open > 0 || len(c.Agents) > 0 }
+// HasLimits reports whether any limit is set.
+func (c Capacity) HasLimits() bool { return c.Open > 0 || len(c.Agents) > 0 }
 
 // Equal reports whether both values are the same.
 func (c Capacity) Equal(other Capacity) bool {
 	return c.Open == other.Open && slices.Equal(c.Agents, other.Agents)
 }
 
-// Without returns the capacity without the agent's own limit.
-func (c Capacity) Without(agent AgentHandle) Capacity {
-	c.Agents = OrNil(slices.DeleteFunc(slices.Clone(c.Agents), func(l AgentLimit) bool { return l.Agent == agent }))
+// WithoutAgent returns the capacity without the agent's own limit.
+func (c Capacity) WithoutAgent(agent AgentHandle) Capacity {
+	c.Agents = NilIfEmpty(slices.DeleteFunc(slices.Clone(c.Agents), func(l AgentLimit) bool { return l.Agent == agent }))
 	return c
 }
 
@@ -66,22 +66,22 @@ func HasNoLimits(s *State) bool {
 	return s.Agents.limited.Len() == 0 && s.Teams.Limited.Len() == 0 && s.Inboxes.Limited.Len() == 0
 }
 
-// LimitOn returns the limit on a share, or 0 for no limit. It reads no row if no row of that
+// CapacityLimit returns the limit on a share, or 0 for no limit. It reads no row if no row of that
 // kind has a limit.
-func LimitOn(s *State, at LoadKey) uint32 {
+func CapacityLimit(s *State, at LoadKey) uint32 {
 	switch {
 	case at.Inbox != 0:
 		if s.Inboxes.Limited.Len() == 0 {
 			return 0
 		}
 		inbox, _ := s.Inboxes.Get(at.Inbox)
-		return inbox.Capacity.Of(at.Agent)
+		return inbox.Capacity.LimitFor(at.Agent)
 	case at.Team != 0:
 		if s.Teams.Limited.Len() == 0 {
 			return 0
 		}
 		team, _ := s.Teams.Get(at.Team)
-		return team.Capacity.Of(at.Agent)
+		return team.Capacity.LimitFor(at.Agent)
 	case s.Agents.limited.Len() == 0:
 		return 0
 	default:
@@ -92,7 +92,7 @@ func LimitOn(s *State, at LoadKey) uint32 {
 
 // IsLimitReached reports whether the load under the key has reached its limit.
 func IsLimitReached(s *State, at LoadKey) bool {
-	limit := LimitOn(s, at)
+	limit := CapacityLimit(s, at)
 	return limit > 0 && LoadOf(s, at) >= limit
 }
 
@@ -103,17 +103,17 @@ func (s *State) isAtCapacity(team Team, agent AgentHandle) bool {
 		team.Handle != 0 && IsLimitReached(s, LoadKey{Agent: agent, Team: team.Handle}))
 }
 
-// AtRate reports whether the rate limit prevents another assignment to a member. The stored
+// IsRateLimited reports whether the rate limit prevents another assignment to a member. The stored
 // verdict is not enough, because it may name another reason, such as being away.
-func AtRate(s *State, m Member) bool {
+func IsRateLimited(s *State, m Member) bool {
 	team, _ := s.Teams.Get(m.Team)
-	return m.Verdict == rotation.RateLimited || s.offerReachesRateLimit(m) || s.Semantics >= 6 && m.HasRateLimit(s, team)
+	return m.Verdict == rotation.RateLimited || s.offerReachesRateLimit(m) || s.FeatureLevel >= 6 && m.HasReachedRateLimit(s, team)
 }
 
-// LimitReachedBy reports whether the agent has no free slot for c in a team.
-func LimitReachedBy(s *State, c *Conversation, handle TeamHandle, agent AgentHandle) bool {
+// IsAtCapacityFor reports whether the agent has no free slot for c in a team.
+func IsAtCapacityFor(s *State, c *Conversation, handle TeamHandle, agent AgentHandle) bool {
 	team, _ := s.Teams.Get(handle)
-	team = OverrideOf(c).Over(team)
+	team = PolicyOverrideOf(c).ApplyTo(team)
 	return s.isAtCapacity(team, agent) ||
 		c.Inbox != 0 && !team.Rotation.IgnoreCapacity && IsLimitReached(s, LoadKey{Agent: agent, Inbox: c.Inbox})
 }
@@ -133,8 +133,8 @@ type LoadKey struct {
 	Inbox InboxHandle
 }
 
-// ShareOf returns the key that c counts towards, or the zero key if it does not count.
-func ShareOf(c *Conversation) LoadKey {
+// LoadKeyOf returns the key that c counts towards, or the zero key if it does not count.
+func LoadKeyOf(c *Conversation) LoadKey {
 	if c == nil || c.Status != StatusOpen || ClosesOnAssignment(c) {
 		return LoadKey{}
 	}
@@ -148,11 +148,11 @@ func ShareOf(c *Conversation) LoadKey {
 // A handlePair is an agent and a team, or an agent and an inbox.
 type handlePair uint64
 
-// InTeam returns the tally key of the agent's load in the team.
-func (s LoadKey) InTeam() handlePair { return handlePair(s.Agent)<<32 | handlePair(s.Team) }
+// TeamKey returns the tally key of the agent's load in the team.
+func (s LoadKey) TeamKey() handlePair { return handlePair(s.Agent)<<32 | handlePair(s.Team) }
 
-// InInbox returns the tally key of the agent's load in the inbox.
-func (s LoadKey) InInbox() handlePair { return handlePair(s.Agent)<<32 | handlePair(s.Inbox) }
+// InboxKey returns the tally key of the agent's load in the inbox.
+func (s LoadKey) InboxKey() handlePair { return handlePair(s.Agent)<<32 | handlePair(s.Inbox) }
 
 // loadCounters counts agents' open conversations by team and by inbox, and tracks changes.
 type loadCounters struct {
@@ -177,12 +177,12 @@ type LoadChange struct {
 func newLoadCounters() loadCounters {
 	return loadCounters{
 		newCounter(func(c *Conversation) (handlePair, bool) {
-			s := ShareOf(c)
-			return s.InTeam(), s.Agent != 0 && s.Team != 0
+			s := LoadKeyOf(c)
+			return s.TeamKey(), s.Agent != 0 && s.Team != 0
 		}),
 		newCounter(func(c *Conversation) (handlePair, bool) {
-			s := ShareOf(c)
-			return s.InInbox(), s.Agent != 0
+			s := LoadKeyOf(c)
+			return s.InboxKey(), s.Agent != 0
 		}),
 		&loadChangeLog{},
 	}
@@ -195,7 +195,7 @@ func (s loadCounters) clone() loadCounters {
 func (s loadCounters) reindex(old, row *Conversation) {
 	s.team.reindex(old, row)
 	s.inbox.reindex(old, row)
-	lost, won := ShareOf(old), ShareOf(row)
+	lost, won := LoadKeyOf(old), LoadKeyOf(row)
 	if lost == won || !s.Changes.recording {
 		return
 	}
@@ -207,81 +207,85 @@ func (s loadCounters) reindex(old, row *Conversation) {
 	}
 }
 
-// Note starts recording changes, and stop ends it. Apply calls both.
-func (s loadCounters) Note() { s.Changes.recording, s.Changes.List = true, s.Changes.List[:0] }
-func (s loadCounters) Stop() { s.Changes.recording, s.Changes.List = false, s.Changes.List[:0] }
+// StartRecording starts recording changes, and stop ends it. Apply calls both.
+func (s loadCounters) StartRecording() {
+	s.Changes.recording, s.Changes.List = true, s.Changes.List[:0]
+}
+func (s loadCounters) StopRecording() {
+	s.Changes.recording, s.Changes.List = false, s.Changes.List[:0]
+}
 
 // LoadOf returns the agent's open conversations in the share's inbox or team, or overall if it
 // has neither.
 func LoadOf(s *State, at LoadKey) uint32 {
 	switch {
 	case at.Inbox != 0:
-		return s.Conversations.Shares.inbox.Of(at.InInbox())
+		return s.Conversations.LoadCounters.inbox.Count(at.InboxKey())
 	case at.Team != 0:
-		return s.Conversations.Shares.team.Of(at.InTeam())
+		return s.Conversations.LoadCounters.team.Count(at.TeamKey())
 	default:
-		return s.Conversations.Load.Of(at.Agent)
+		return s.Conversations.Load.Count(at.Agent)
 	}
 }
 
-// A Rate limits the automatic assignments to each member of a team, within a sliding window or, as
+// A RateLimit limits the automatic assignments to each member of a team, within a sliding window or, as
 // a quota, per calendar period. The zero value means no limit.
-type Rate struct {
-	Limit    uint32       `cbor:"1,keyasint,omitempty"` // default for all members; 0: no limit
-	WindowMs int64        `cbor:"2,keyasint,omitempty"`
-	Period   Period       `cbor:"110,keyasint,omitempty" since:"8"` // replaces WindowMs
-	Agents   []AgentLimit `cbor:"111,keyasint,omitempty" since:"8"` // overrides of Limit, as in Capacity
+type RateLimit struct {
+	Limit    uint32         `cbor:"1,keyasint,omitempty"` // default for all members; 0: no limit
+	WindowMs int64          `cbor:"2,keyasint,omitempty"`
+	Period   CalendarPeriod `cbor:"110,keyasint,omitempty" since:"8"` // replaces WindowMs
+	Agents   []AgentLimit   `cbor:"111,keyasint,omitempty" since:"8"` // overrides of Limit, as in Capacity
 }
 
-// Of returns the agent's limit, or 0 for no limit.
-func (r Rate) Of(agent AgentHandle) uint32 {
+// LimitFor returns the agent's limit, or 0 for no limit.
+func (r RateLimit) LimitFor(agent AgentHandle) uint32 {
 	if len(r.Agents) == 0 {
 		return r.Limit
 	}
-	return Capacity{r.Limit, r.Agents}.Of(agent)
+	return Capacity{r.Limit, r.Agents}.LimitFor(agent)
 }
 
-// Limits reports whether any member has a limit.
-func (r Rate) Limits() bool { return r.Limit > 0 || len(r.Agents) > 0 }
+// HasLimits reports whether any member has a limit.
+func (r RateLimit) HasLimits() bool { return r.Limit > 0 || len(r.Agents) > 0 }
 
-// Charged returns the times of m's assignments that count towards the team's rate limit now.
-func (m Member) Charged(s *State, team Team) AssignmentTimes {
+// RateLimitedAssignments returns the times of m's assignments that count towards the team's rate limit now.
+func (m Member) RateLimitedAssignments(s *State, team Team) AssignmentTimes {
 	if team.Rate.Period == 0 {
-		return assignmentTimesAfter(m.Given, s.NowMs-team.Rate.WindowMs)
+		return assignmentTimesAfter(m.AssignmentTimes, s.NowMs-team.Rate.WindowMs)
 	}
-	fromMs, _ := team.Zone.Span(team.Rate.Period, s.NowMs)
-	return assignmentTimesAfter(m.Given, fromMs-1)
+	fromMs, _ := team.Zone.PeriodBounds(team.Rate.Period, s.NowMs)
+	return assignmentTimesAfter(m.AssignmentTimes, fromMs-1)
 }
 
-// RateUsed returns how many of m's assignments count towards the team's rate limit now.
-func RateUsed(s *State, team Team, m Member) uint32 {
-	return uint32(len(m.Charged(s, team)) / GivenBytes)
+// RateLimitUsage returns how many of m's assignments count towards the team's rate limit now.
+func RateLimitUsage(s *State, team Team, m Member) uint32 {
+	return uint32(len(m.RateLimitedAssignments(s, team)) / AssignmentTimeBytes)
 }
 
 // AssignmentTimes holds the times of a member's automatic assignments within the rate window, 8 bytes
 // each, oldest first. It is a string so that rows are comparable.
 type AssignmentTimes = cbor.ByteString
 
-// GivenBytes is the size of one time in AssignmentTimes.
-const GivenBytes = 8
+// AssignmentTimeBytes is the size of one time in AssignmentTimes.
+const AssignmentTimeBytes = 8
 
-// GivenAt returns the i-th time of g.
-func GivenAt(g AssignmentTimes, i int) (ms int64) {
-	return int64(binary.BigEndian.Uint64([]byte(g[i*GivenBytes : (i+1)*GivenBytes])))
+// AssignmentTimeAt returns the i-th time of g.
+func AssignmentTimeAt(g AssignmentTimes, i int) (ms int64) {
+	return int64(binary.BigEndian.Uint64([]byte(g[i*AssignmentTimeBytes : (i+1)*AssignmentTimeBytes])))
 }
 
 // assignmentTimesAfter returns the times after ms.
 func assignmentTimesAfter(g AssignmentTimes, ms int64) AssignmentTimes {
-	for len(g) > 0 && GivenAt(g, 0) <= ms {
-		g = g[GivenBytes:]
+	for len(g) > 0 && AssignmentTimeAt(g, 0) <= ms {
+		g = g[AssignmentTimeBytes:]
 	}
 	return g
 }
 
-// HasRateLimit reports whether the member has reached the team's rate limit.
-func (m Member) HasRateLimit(s *State, team Team) bool {
-	limit := team.Rate.Of(m.Agent)
-	return limit > 0 && RateUsed(s, team, m) >= limit
+// HasReachedRateLimit reports whether the member has reached the team's rate limit.
+func (m Member) HasReachedRateLimit(s *State, team Team) bool {
+	limit := team.Rate.LimitFor(m.Agent)
+	return limit > 0 && RateLimitUsage(s, team, m) >= limit
 }
 
 // RateTimer returns the timer at which the member's rate limit is evaluated again.
@@ -290,11 +294,13 @@ func (m Member) RateTimer() Timer {
 }
 
 // UsesQuota reports whether a decision that gives a conversation a new assignee counts towards their rate limit.
-func (d Decision) UsesQuota() bool { return d.Automatic() || slices.Contains(d.Notes, ClaimUsesQuota) }
+func (d Decision) UsesQuota() bool {
+	return d.IsAutomatic() || slices.Contains(d.Notes, ClaimUsesQuota)
+}
 
-// Automatic reports whether a decision counts as an automatic assignment. Assignments to a bot,
+// IsAutomatic reports whether a decision counts as an automatic assignment. Assignments to a bot,
 // and those caused by changing a contact's owner, do not.
-func (d Decision) Automatic() bool {
+func (d Decision) IsAutomatic() bool {
 	switch d.Kind {
 	case DecidedRotation, DecidedLeastOpen, DecidedLastAssignee, DecidedDefaultAssignee, DecidedRule, DecidedFallback, DecidedOffer, DecidedEscalation, DecidedWriter, DecidedDeputy,
 		DecidedAccountOwner:

@@ -1,17 +1,17 @@
 package store
 
-// A Cause explains a conversation's assignment state.
-type Cause uint8
+// An AssignmentCause explains a conversation's assignment state.
+type AssignmentCause uint8
 
 const (
-	CauseNone       Cause = iota
-	NoOneAvailable        // no member of the ring is eligible
-	NoMembers             // the team has no members
-	QueueAhead            // other conversations are ahead in the queue
-	CauseMode             // the inbox uses manual assignment
-	CauseFallback         // the team's fallback is team_inbox
-	CauseOutbound         // outbound, and the customer has not replied yet
-	CauseUnassigned       // a person unassigned it
+	CauseNone       AssignmentCause = iota
+	NoOneAvailable                  // no member of the ring is eligible
+	NoMembers                       // the team has no members
+	QueueAhead                      // other conversations are ahead in the queue
+	CauseMode                       // the inbox uses manual assignment
+	CauseFallback                   // the team's fallback is team_inbox
+	CauseOutbound                   // outbound, and the customer has not replied yet
+	CauseUnassigned                 // a person unassigned it
 
 	CauseUnknownSender     // the inbox does not assign unknown senders
 	CauseKnownWithoutOwner // the inbox does not assign known contacts without an owner
@@ -45,8 +45,8 @@ const (
 	causeCount
 )
 
-// CauseWordings holds the API name and the sentence of each Cause.
-var CauseWordings = [causeCount]EnumLabel{
+// CauseLabels holds the API name and the sentence of each Cause.
+var CauseLabels = [causeCount]EnumLabel{
 	CauseNone:              {},
 	NoOneAvailable:         {"no_one_available", "Queued: no one in {team} was available."},
 	NoMembers:              {"no_members", "Queued: {team} has no members."},
@@ -79,17 +79,17 @@ var CauseWordings = [causeCount]EnumLabel{
 	CauseAgentSuspended:     {"agent_suspended", "Waiting to be claimed: the default assignee of {inbox} is suspended."},
 }
 
-func (c Cause) String() string { return labelName(CauseWordings[:], int(c)) }
+func (c AssignmentCause) String() string { return labelName(CauseLabels[:], int(c)) }
 
-// Sentence returns the timeline text for c. See Event.Sentence.
-func (c Cause) Sentence() (string, bool) { return labelSentence(CauseWordings[:], int(c)) }
+// Sentence returns the timeline text for c. See EventType.Sentence.
+func (c AssignmentCause) Sentence() (string, bool) { return labelSentence(CauseLabels[:], int(c)) }
 
-// A Note adds an explanation to a decision.
-type Note uint8
+// A DecisionNote adds an explanation to a decision.
+type DecisionNote uint8
 
 const (
-	NoteNone       Note = iota
-	AssigneeAbsent      // the assignee is not available
+	NoteNone       DecisionNote = iota
+	AssigneeAbsent              // the assignee is not available
 
 	OwnerAbsent        // the contact's owner was skipped as not available
 	OwnerNoAccess      // the contact's owner has no access to the inbox
@@ -101,9 +101,9 @@ const (
 
 	BotAbsent // the inbox's bot was skipped as not available
 
-	RuleGaveNobody // a rule assigned no one, so normal routing applied
+	RuleAssignedNobody // a rule assigned no one, so normal routing applied
 
-	SkipInVain // the assignee was to skip this turn, but no one else was eligible
+	SkipHadNoEffect // the assignee was to skip this turn, but no one else was eligible
 
 	HasAnswered  // the assignee took it by replying
 	HasReopened  // the assignee took it by reopening it
@@ -129,8 +129,8 @@ const (
 	noteCount
 )
 
-// NoteWordings holds the API name and the sentence of each Note.
-var NoteWordings = [noteCount]EnumLabel{
+// NoteLabels holds the API name and the sentence of each Note.
+var NoteLabels = [noteCount]EnumLabel{
 	NoteNone:            {},
 	AssigneeAbsent:      {"assignee_absent", "{Assignee} was assigned despite being unavailable."},
 	OwnerAbsent:         {"owner_absent", "The contact's owner was skipped: not available."},
@@ -140,8 +140,8 @@ var NoteWordings = [noteCount]EnumLabel{
 	WentFirstReturned:   {"returned", "An agent who returns to {team} goes first once; the rotation order is unchanged."},
 	OverCapacity:        {"over_capacity", "{Assignee} was assigned despite being at capacity."},
 	BotAbsent:           {"bot_absent", "The bot of {inbox} was skipped: not available."},
-	RuleGaveNobody:      {"rule_gave_nobody", "The matching rule assigned no one, so normal routing applied."},
-	SkipInVain:          {"skip_in_vain", "{Assignee} was due to skip this turn, but no one else was eligible."},
+	RuleAssignedNobody:  {"rule_gave_nobody", "The matching rule assigned no one, so normal routing applied."},
+	SkipHadNoEffect:     {"skip_in_vain", "{Assignee} was due to skip this turn, but no one else was eligible."},
 	HasAnswered:         {"answered", "{Assignee} replied to the customer while the conversation was unassigned."},
 	HasReopened:         {"reopened_it", "{Assignee} reopened the conversation, and the previous assignee was unavailable."},
 	WriterAbsent:        {"writer_absent", "The agent who sent the first message was skipped: not eligible."},
@@ -159,7 +159,7 @@ var NoteWordings = [noteCount]EnumLabel{
 	NotReopened:         {"not_reopened", "The contact's previous conversation was not reopened, because the reopen period of {inbox} had passed."},
 }
 
-func (n Note) String() string { return labelName(NoteWordings[:], int(n)) }
+func (n DecisionNote) String() string { return labelName(NoteLabels[:], int(n)) }
 
-// Sentence returns the timeline text for n. See Event.Sentence.
-func (n Note) Sentence() (string, bool) { return labelSentence(NoteWordings[:], int(n)) }
+// Sentence returns the timeline text for n. See EventType.Sentence.
+func (n DecisionNote) Sentence() (string, bool) { return labelSentence(NoteLabels[:], int(n)) }

@@ -2,15 +2,15 @@ package store
 
 import "sort"
 
-// TimeOf returns when item seq was applied. If the item has no retained record, it returns the
+// TimeOfSeq returns when item seq was applied. If the item has no retained record, it returns the
 // time of the next item that has one.
-func (r *Records) TimeOf(seq uint64) (ms int64) {
+func (r *Records) TimeOfSeq(seq uint64) (ms int64) {
 	var buffer []byte
 	next := sort.Search(SegmentCount(r), func(i int) bool {
-		oldest, _, err := UnpackRecord(r.Kept(uint64(i)).readBlock(0, &buffer))
+		oldest, _, err := UnpackRecord(r.RetainedSegment(uint64(i)).readBlock(0, &buffer))
 		return err != nil || oldest.Seq > seq
 	})
-	for _, rec := range unpackRecordsBefore(RecordID{}, r.Kept(uint64(max(next, 1)-1)).Whole(&buffer)) {
+	for _, rec := range unpackRecordsBefore(RecordID{}, r.RetainedSegment(uint64(max(next, 1)-1)).ReadAll(&buffer)) {
 		if ms = rec.TimeMs; rec.Seq >= seq {
 			break
 		}
@@ -24,7 +24,7 @@ func (r *Records) TimeOf(seq uint64) (ms int64) {
 func (r *Records) ChangedSince(revision, index uint64) bool {
 	oldest, ok := First(r.From(RecordID{}))
 	if !ok {
-		return r.Forgotten.Last.Index > index
+		return r.Deleted.Last.Index > index
 	}
 	if oldest.ID.Index > index+1 {
 		return true

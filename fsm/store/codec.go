@@ -49,20 +49,20 @@ func NewerVersionError(what string, err error) error {
 // Encode returns v as CBOR. It cannot fail, because it is only given this package's types, which
 // have no channels, functions or cycles.
 func Encode(v any) []byte {
-	if c, is := v.(CodeWritten); is {
-		if text, whole := c.AppendCBOR(make([]byte, 0, UsualBytes)); whole {
+	if c, is := v.(CBORAppender); is {
+		if text, whole := c.AppendCBOR(make([]byte, 0, TypicalEncodedBytes)); whole {
 			return text
 		}
 	}
 	return Must(EncMode.Marshal(v))
 }
 
-const UsualBytes = 256 // initial buffer size; most values are shorter
+const TypicalEncodedBytes = 256 // initial buffer size; most values are shorter
 
 // decodeFirst decodes the first value in data into v, which must point to a zero value, and
 // returns the remaining bytes.
 func decodeFirst(data []byte, v any) (rest []byte, err error) {
-	if c, is := v.(CodeRead); is {
+	if c, is := v.(CBORParser); is {
 		if rest, ok := c.ParseCBOR(data); ok {
 			return rest, nil
 		}

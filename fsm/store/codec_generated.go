@@ -86,126 +86,126 @@ func writeRecord(w *CodeWriter, v *Record) {
 		w.Field(19)
 		writeRecordID(w, &v.Refunds)
 	}
-	if v.Telling.Reason != "" {
+	if v.EventDetails.Reason != "" {
 		fields++
 		w.Field(20)
-		WriteText(w, &v.Telling.Reason)
+		WriteText(w, &v.EventDetails.Reason)
 	}
-	if v.Telling.FromMs != 0 {
+	if v.EventDetails.FromMs != 0 {
 		fields++
 		w.Field(21)
-		WriteSigned(w, &v.Telling.FromMs)
+		WriteSigned(w, &v.EventDetails.FromMs)
 	}
-	if v.Telling.UntilMs != 0 {
+	if v.EventDetails.UntilMs != 0 {
 		fields++
 		w.Field(22)
-		WriteSigned(w, &v.Telling.UntilMs)
+		WriteSigned(w, &v.EventDetails.UntilMs)
 	}
-	if v.Telling.PlannedBy != "" {
+	if v.EventDetails.PlannedBy != "" {
 		fields++
 		w.Field(23)
-		WriteText(w, &v.Telling.PlannedBy)
+		WriteText(w, &v.EventDetails.PlannedBy)
 	}
-	if v.Telling.Loss != 0 {
+	if v.EventDetails.Loss != 0 {
 		fields++
 		w.Field(24)
-		WriteNumber(w, &v.Telling.Loss)
+		WriteNumber(w, &v.EventDetails.Loss)
 	}
-	if len(v.Telling.Tags) > 0 {
+	if len(v.EventDetails.Tags) > 0 {
 		fields++
 		w.Field(25)
-		WriteLength(w, v.Telling.Tags)
-		for i := range v.Telling.Tags {
-			WriteText(w, &v.Telling.Tags[i])
+		WriteLength(w, v.EventDetails.Tags)
+		for i := range v.EventDetails.Tags {
+			WriteText(w, &v.EventDetails.Tags[i])
 		}
 	}
-	if len(v.Telling.Notices) > 0 {
+	if len(v.EventDetails.Notices) > 0 {
 		fields++
 		w.Field(26)
-		WriteLength(w, v.Telling.Notices)
-		for i := range v.Telling.Notices {
-			writeNotice(w, &v.Telling.Notices[i])
+		WriteLength(w, v.EventDetails.Notices)
+		for i := range v.EventDetails.Notices {
+			writeNotice(w, &v.EventDetails.Notices[i])
 		}
 	}
-	if v.Telling.Other != 0 {
+	if v.EventDetails.Other != 0 {
 		fields++
 		w.Field(27)
-		WriteNumber(w, &v.Telling.Other)
+		WriteNumber(w, &v.EventDetails.Other)
 	}
-	if v.Telling.Priority != 0 {
+	if v.EventDetails.Priority != 0 {
 		fields++
 		w.Field(28)
-		WriteNumber(w, &v.Telling.Priority)
+		WriteNumber(w, &v.EventDetails.Priority)
 	}
-	if !v.Telling.Undoes.IsZero() {
+	if !v.EventDetails.Undoes.IsZero() {
 		fields++
 		w.Field(29)
-		writeRecordID(w, &v.Telling.Undoes)
+		writeRecordID(w, &v.EventDetails.Undoes)
 	}
-	if v.Telling.OfThing.View != 0 {
+	if v.EventDetails.View != 0 {
 		fields++
 		w.Field(30)
-		WriteNumber(w, &v.Telling.OfThing.View)
+		WriteNumber(w, &v.EventDetails.View)
 	}
-	if v.Telling.OfSchedule.Schedule != 0 {
+	if v.EventDetails.Schedule != 0 {
 		fields++
 		w.Field(32)
-		WriteNumber(w, &v.Telling.OfSchedule.Schedule)
+		WriteNumber(w, &v.EventDetails.Schedule)
 	}
-	if v.Telling.OfSchedule.Shift != "" {
+	if v.EventDetails.Shift != "" {
 		fields++
 		w.Field(33)
-		WriteText(w, &v.Telling.OfSchedule.Shift)
+		WriteText(w, &v.EventDetails.Shift)
 	}
-	if v.Telling.Ruling.Rule != 0 {
+	if v.EventDetails.RuleDetails.Rule != 0 {
 		fields++
 		w.Field(34)
-		WriteNumber(w, &v.Telling.Ruling.Rule)
+		WriteNumber(w, &v.EventDetails.RuleDetails.Rule)
 	}
-	if v.Telling.Ruling.Edition != 0 {
+	if v.EventDetails.RuleDetails.Version != 0 {
 		fields++
 		w.Field(35)
-		WriteNumber(w, &v.Telling.Ruling.Edition)
+		WriteNumber(w, &v.EventDetails.RuleDetails.Version)
 	}
-	if v.Telling.Ruling.Run != 0 {
+	if v.EventDetails.RuleDetails.Run != 0 {
 		fields++
 		w.Field(36)
-		WriteNumber(w, &v.Telling.Ruling.Run)
+		WriteNumber(w, &v.EventDetails.RuleDetails.Run)
 	}
-	if v.Telling.Ruling.Step != 0 {
+	if v.EventDetails.RuleDetails.Step != 0 {
 		fields++
 		w.Field(37)
-		WriteNumber(w, &v.Telling.Ruling.Step)
+		WriteNumber(w, &v.EventDetails.RuleDetails.Step)
 	}
-	if v.Telling.Ruling.Outcome != "" {
+	if v.EventDetails.RuleDetails.Outcome != "" {
 		fields++
 		w.Field(38)
-		WriteText(w, &v.Telling.Ruling.Outcome)
+		WriteText(w, &v.EventDetails.RuleDetails.Outcome)
 	}
-	if v.Telling.Ruling.Note != "" {
+	if v.EventDetails.RuleDetails.Note != "" {
 		fields++
 		w.Field(39)
-		WriteText(w, &v.Telling.Ruling.Note)
+		WriteText(w, &v.EventDetails.RuleDetails.Note)
 	}
-	if v.Telling.Offering.Offer != 0 {
+	if v.EventDetails.Offer != 0 {
 		fields++
 		w.Field(40)
-		WriteNumber(w, &v.Telling.Offering.Offer)
+		WriteNumber(w, &v.EventDetails.Offer)
 	}
-	if v.Telling.Escalation != 0 {
+	if v.EventDetails.Escalation != 0 {
 		fields++
 		w.Field(41)
-		WriteNumber(w, &v.Telling.Escalation)
+		WriteNumber(w, &v.EventDetails.Escalation)
 	}
-	if v.Telling.OfThing.Token != 0 {
+	if v.EventDetails.Token != 0 {
 		fields++
 		w.Field(42)
-		WriteNumber(w, &v.Telling.OfThing.Token)
+		WriteNumber(w, &v.EventDetails.Token)
 	}
-	if v.Telling.Automatic {
+	if v.EventDetails.Automatic {
 		fields++
 		w.Field(43)
-		WriteBool(w, &v.Telling.Automatic)
+		WriteBool(w, &v.EventDetails.Automatic)
 	}
 	if v.Baseline != nil {
 		fields++
@@ -214,15 +214,15 @@ func writeRecord(w *CodeWriter, v *Record) {
 			writeBaseline(w, &(*v.Baseline))
 		}
 	}
-	if v.Telling.OfThing.Connector != 0 {
+	if v.EventDetails.Connector != 0 {
 		fields++
 		w.Field(46)
-		WriteNumber(w, &v.Telling.OfThing.Connector)
+		WriteNumber(w, &v.EventDetails.Connector)
 	}
-	if v.Telling.OfThing.Webhook != 0 {
+	if v.EventDetails.Webhook != 0 {
 		fields++
 		w.Field(47)
-		WriteNumber(w, &v.Telling.OfThing.Webhook)
+		WriteNumber(w, &v.EventDetails.Webhook)
 	}
 	if v.Number != 0 {
 		fields++
@@ -232,22 +232,22 @@ func writeRecord(w *CodeWriter, v *Record) {
 	if v.Routing.Status != 0 || v.Routing.State != 0 || v.Routing.Priority != 0 || v.Routing.QueueSeq != 0 || !v.Routing.Requires.IsZero() || v.Routing.Override.AssignTo != 0 || v.Routing.Override.Strategy != 0 || v.Routing.Override.FewerThan != 0 || v.Routing.Override.AnyLoad || v.Routing.Override.Shift != 0 || v.Routing.Desk != 0 || v.Routing.Lead || v.Routing.Refunded != "" || v.Routing.Paused != nil || v.Routing.ChargedMs != 0 || v.Routing.KeepOpen {
 		fields++
 		w.Field(49)
-		writeRouting(w, &v.Routing)
+		writeRoutingInputs(w, &v.Routing)
 	}
-	if v.Telling.OfThing.Account != 0 {
+	if v.EventDetails.Account != 0 {
 		fields++
 		w.Field(100)
-		WriteNumber(w, &v.Telling.OfThing.Account)
+		WriteNumber(w, &v.EventDetails.Account)
 	}
-	if v.Telling.Turns != 0 {
+	if v.EventDetails.Turns != 0 {
 		fields++
 		w.Field(110)
-		WriteNumber(w, &v.Telling.Turns)
+		WriteNumber(w, &v.EventDetails.Turns)
 	}
-	if v.Telling.Returned {
+	if v.EventDetails.Returned {
 		fields++
 		w.Field(155)
-		WriteBool(w, &v.Telling.Returned)
+		WriteBool(w, &v.EventDetails.Returned)
 	}
 	if v.Owner != 0 {
 		fields++
@@ -311,75 +311,75 @@ func readRecord(r *CodeReader, v *Record) {
 		case 19:
 			readRecordID(r, &v.Refunds)
 		case 20:
-			ReadText(r, &v.Telling.Reason)
+			ReadText(r, &v.EventDetails.Reason)
 		case 21:
-			ReadSigned(r, &v.Telling.FromMs)
+			ReadSigned(r, &v.EventDetails.FromMs)
 		case 22:
-			ReadSigned(r, &v.Telling.UntilMs)
+			ReadSigned(r, &v.EventDetails.UntilMs)
 		case 23:
-			ReadText(r, &v.Telling.PlannedBy)
+			ReadText(r, &v.EventDetails.PlannedBy)
 		case 24:
-			ReadNumber(r, &v.Telling.Loss)
+			ReadNumber(r, &v.EventDetails.Loss)
 		case 25:
-			ReadLength(r, &v.Telling.Tags)
-			for i := range v.Telling.Tags {
-				ReadText(r, &v.Telling.Tags[i])
+			ReadLength(r, &v.EventDetails.Tags)
+			for i := range v.EventDetails.Tags {
+				ReadText(r, &v.EventDetails.Tags[i])
 			}
 		case 26:
-			ReadLength(r, &v.Telling.Notices)
-			for i := range v.Telling.Notices {
-				readNotice(r, &v.Telling.Notices[i])
+			ReadLength(r, &v.EventDetails.Notices)
+			for i := range v.EventDetails.Notices {
+				readNotice(r, &v.EventDetails.Notices[i])
 			}
 		case 27:
-			ReadNumber(r, &v.Telling.Other)
+			ReadNumber(r, &v.EventDetails.Other)
 		case 28:
-			ReadNumber(r, &v.Telling.Priority)
+			ReadNumber(r, &v.EventDetails.Priority)
 		case 29:
-			readRecordID(r, &v.Telling.Undoes)
+			readRecordID(r, &v.EventDetails.Undoes)
 		case 30:
-			ReadNumber(r, &v.Telling.OfThing.View)
+			ReadNumber(r, &v.EventDetails.View)
 		case 32:
-			ReadNumber(r, &v.Telling.OfSchedule.Schedule)
+			ReadNumber(r, &v.EventDetails.Schedule)
 		case 33:
-			ReadText(r, &v.Telling.OfSchedule.Shift)
+			ReadText(r, &v.EventDetails.Shift)
 		case 34:
-			ReadNumber(r, &v.Telling.Ruling.Rule)
+			ReadNumber(r, &v.EventDetails.RuleDetails.Rule)
 		case 35:
-			ReadNumber(r, &v.Telling.Ruling.Edition)
+			ReadNumber(r, &v.EventDetails.RuleDetails.Version)
 		case 36:
-			ReadNumber(r, &v.Telling.Ruling.Run)
+			ReadNumber(r, &v.EventDetails.RuleDetails.Run)
 		case 37:
-			ReadNumber(r, &v.Telling.Ruling.Step)
+			ReadNumber(r, &v.EventDetails.RuleDetails.Step)
 		case 38:
-			ReadText(r, &v.Telling.Ruling.Outcome)
+			ReadText(r, &v.EventDetails.RuleDetails.Outcome)
 		case 39:
-			ReadText(r, &v.Telling.Ruling.Note)
+			ReadText(r, &v.EventDetails.RuleDetails.Note)
 		case 40:
-			ReadNumber(r, &v.Telling.Offering.Offer)
+			ReadNumber(r, &v.EventDetails.Offer)
 		case 41:
-			ReadNumber(r, &v.Telling.Escalation)
+			ReadNumber(r, &v.EventDetails.Escalation)
 		case 42:
-			ReadNumber(r, &v.Telling.OfThing.Token)
+			ReadNumber(r, &v.EventDetails.Token)
 		case 43:
-			ReadBool(r, &v.Telling.Automatic)
+			ReadBool(r, &v.EventDetails.Automatic)
 		case 45:
 			if ReadPointer(r, &v.Baseline) {
 				readBaseline(r, &(*v.Baseline))
 			}
 		case 46:
-			ReadNumber(r, &v.Telling.OfThing.Connector)
+			ReadNumber(r, &v.EventDetails.Connector)
 		case 47:
-			ReadNumber(r, &v.Telling.OfThing.Webhook)
+			ReadNumber(r, &v.EventDetails.Webhook)
 		case 48:
 			ReadNumber(r, &v.Number)
 		case 49:
-			readRouting(r, &v.Routing)
+			readRoutingInputs(r, &v.Routing)
 		case 100:
-			ReadNumber(r, &v.Telling.OfThing.Account)
+			ReadNumber(r, &v.EventDetails.Account)
 		case 110:
-			ReadNumber(r, &v.Telling.Turns)
+			ReadNumber(r, &v.EventDetails.Turns)
 		case 155:
-			ReadBool(r, &v.Telling.Returned)
+			ReadBool(r, &v.EventDetails.Returned)
 		case 162:
 			ReadNumber(r, &v.Owner)
 		case 170:
@@ -425,10 +425,10 @@ func writeDecision(w *CodeWriter, v *Decision) {
 		w.Field(3)
 		WriteNumber(w, &v.Assignee)
 	}
-	if v.Before != 0 {
+	if v.PreviousAssignee != 0 {
 		fields++
 		w.Field(4)
-		WriteNumber(w, &v.Before)
+		WriteNumber(w, &v.PreviousAssignee)
 	}
 	if v.CursorBefore != 0 {
 		fields++
@@ -445,12 +445,12 @@ func writeDecision(w *CodeWriter, v *Decision) {
 		w.Field(7)
 		WriteBool(w, &v.Turn)
 	}
-	if len(v.Passed) > 0 {
+	if len(v.Skipped) > 0 {
 		fields++
 		w.Field(8)
-		WriteLength(w, v.Passed)
-		for i := range v.Passed {
-			writePassedOver(w, &v.Passed[i])
+		WriteLength(w, v.Skipped)
+		for i := range v.Skipped {
+			writeSkippedMember(w, &v.Skipped[i])
 		}
 	}
 	if len(v.Counts) > 0 {
@@ -458,7 +458,7 @@ func writeDecision(w *CodeWriter, v *Decision) {
 		w.Field(9)
 		WriteLength(w, v.Counts)
 		for i := range v.Counts {
-			writeCount(w, &v.Counts[i])
+			writeSkipCount(w, &v.Counts[i])
 		}
 	}
 	if len(v.Notes) > 0 {
@@ -493,19 +493,19 @@ func writeDecision(w *CodeWriter, v *Decision) {
 			WriteNumber(w, &(*v.FallbackStep))
 		}
 	}
-	if v.Former != nil {
+	if v.PreviousState != nil {
 		fields++
 		w.Field(20)
-		if WriteNull(w, v.Former == nil) {
-			writeFormerState(w, &(*v.Former))
+		if WriteNull(w, v.PreviousState == nil) {
+			writePreviousAssignment(w, &(*v.PreviousState))
 		}
 	}
-	if len(v.Missed) > 0 {
+	if len(v.UnmatchedRules) > 0 {
 		fields++
 		w.Field(22)
-		WriteLength(w, v.Missed)
-		for i := range v.Missed {
-			writeMissed(w, &v.Missed[i])
+		WriteLength(w, v.UnmatchedRules)
+		for i := range v.UnmatchedRules {
+			writeUnmatchedRule(w, &v.UnmatchedRules[i])
 		}
 	}
 	if v.Account != 0 {
@@ -531,7 +531,7 @@ func readDecision(r *CodeReader, v *Decision) {
 		case 3:
 			ReadNumber(r, &v.Assignee)
 		case 4:
-			ReadNumber(r, &v.Before)
+			ReadNumber(r, &v.PreviousAssignee)
 		case 5:
 			ReadNumber(r, &v.CursorBefore)
 		case 6:
@@ -539,14 +539,14 @@ func readDecision(r *CodeReader, v *Decision) {
 		case 7:
 			ReadBool(r, &v.Turn)
 		case 8:
-			ReadLength(r, &v.Passed)
-			for i := range v.Passed {
-				readPassedOver(r, &v.Passed[i])
+			ReadLength(r, &v.Skipped)
+			for i := range v.Skipped {
+				readSkippedMember(r, &v.Skipped[i])
 			}
 		case 9:
 			ReadLength(r, &v.Counts)
 			for i := range v.Counts {
-				readCount(r, &v.Counts[i])
+				readSkipCount(r, &v.Counts[i])
 			}
 		case 10:
 			ReadBytes(r, &v.Notes)
@@ -563,13 +563,13 @@ func readDecision(r *CodeReader, v *Decision) {
 				ReadNumber(r, &(*v.FallbackStep))
 			}
 		case 20:
-			if ReadPointer(r, &v.Former) {
-				readFormerState(r, &(*v.Former))
+			if ReadPointer(r, &v.PreviousState) {
+				readPreviousAssignment(r, &(*v.PreviousState))
 			}
 		case 22:
-			ReadLength(r, &v.Missed)
-			for i := range v.Missed {
-				readMissed(r, &v.Missed[i])
+			ReadLength(r, &v.UnmatchedRules)
+			for i := range v.UnmatchedRules {
+				readUnmatchedRule(r, &v.UnmatchedRules[i])
 			}
 		case 160:
 			ReadNumber(r, &v.Account)
@@ -581,31 +581,31 @@ func readDecision(r *CodeReader, v *Decision) {
 	}
 }
 
-func writePassedOver(w *CodeWriter, v *PassedOver) {
+func writeSkippedMember(w *CodeWriter, v *SkippedMember) {
 	w.Array(2)
 	WriteNumber(w, &v.Agent)
 	WriteNumber(w, &v.Verdict)
 }
 
-func readPassedOver(r *CodeReader, v *PassedOver) {
+func readSkippedMember(r *CodeReader, v *SkippedMember) {
 	r.Array(2)
 	ReadNumber(r, &v.Agent)
 	ReadNumber(r, &v.Verdict)
 }
 
-func writeCount(w *CodeWriter, v *Count) {
+func writeSkipCount(w *CodeWriter, v *SkipCount) {
 	w.Array(2)
 	WriteNumber(w, &v.Verdict)
 	WriteNumber(w, &v.N)
 }
 
-func readCount(r *CodeReader, v *Count) {
+func readSkipCount(r *CodeReader, v *SkipCount) {
 	r.Array(2)
 	ReadNumber(r, &v.Verdict)
 	ReadNumber(r, &v.N)
 }
 
-func writeFormerState(w *CodeWriter, v *FormerState) {
+func writePreviousAssignment(w *CodeWriter, v *PreviousAssignment) {
 	at, fields := w.Begin(), 0
 	if v.State != 0 {
 		fields++
@@ -632,10 +632,10 @@ func writeFormerState(w *CodeWriter, v *FormerState) {
 		w.Field(5)
 		WriteNumber(w, &v.QueueSeq)
 	}
-	if v.For != 0 {
+	if v.ReservedFor != 0 {
 		fields++
 		w.Field(6)
-		WriteNumber(w, &v.For)
+		WriteNumber(w, &v.ReservedFor)
 	}
 	if v.Individual {
 		fields++
@@ -655,7 +655,7 @@ func writeFormerState(w *CodeWriter, v *FormerState) {
 	w.End(at, fields)
 }
 
-func readFormerState(r *CodeReader, v *FormerState) {
+func readPreviousAssignment(r *CodeReader, v *PreviousAssignment) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
@@ -669,7 +669,7 @@ func readFormerState(r *CodeReader, v *FormerState) {
 		case 5:
 			ReadNumber(r, &v.QueueSeq)
 		case 6:
-			ReadNumber(r, &v.For)
+			ReadNumber(r, &v.ReservedFor)
 		case 7:
 			ReadBool(r, &v.Individual)
 		case 8:
@@ -682,13 +682,13 @@ func readFormerState(r *CodeReader, v *FormerState) {
 	}
 }
 
-func writeMissed(w *CodeWriter, v *Missed) {
+func writeUnmatchedRule(w *CodeWriter, v *UnmatchedRule) {
 	w.Array(2)
 	WriteNumber(w, &v.Rule)
 	WriteText(w, &v.Failed)
 }
 
-func readMissed(r *CodeReader, v *Missed) {
+func readUnmatchedRule(r *CodeReader, v *UnmatchedRule) {
 	r.Array(2)
 	ReadNumber(r, &v.Rule)
 	ReadText(r, &v.Failed)
@@ -859,7 +859,7 @@ func writeBaselineConversation(w *CodeWriter, v *BaselineConversation) {
 	WriteNumber(w, &v.Conversation)
 	WriteNumber(w, &v.Inbox)
 	WriteNumber(w, &v.Team)
-	writeRouting(w, &v.Routing)
+	writeRoutingInputs(w, &v.Routing)
 	WriteNumber(w, &v.Assignee)
 	WriteNumber(w, &v.Offered)
 	WriteNumber(w, &v.GaveUp)
@@ -879,7 +879,7 @@ func readBaselineConversation(r *CodeReader, v *BaselineConversation) {
 	ReadNumber(r, &v.Conversation)
 	ReadNumber(r, &v.Inbox)
 	ReadNumber(r, &v.Team)
-	readRouting(r, &v.Routing)
+	readRoutingInputs(r, &v.Routing)
 	ReadNumber(r, &v.Assignee)
 	ReadNumber(r, &v.Offered)
 	ReadNumber(r, &v.GaveUp)
@@ -894,7 +894,7 @@ func readBaselineConversation(r *CodeReader, v *BaselineConversation) {
 	ReadSigned(r, &v.AgainMs)
 }
 
-func writeRouting(w *CodeWriter, v *Routing) {
+func writeRoutingInputs(w *CodeWriter, v *RoutingInputs) {
 	at, fields := w.Begin(), 0
 	if v.Status != 0 {
 		fields++
@@ -962,7 +962,7 @@ func writeRouting(w *CodeWriter, v *Routing) {
 	w.End(at, fields)
 }
 
-func readRouting(r *CodeReader, v *Routing) {
+func readRoutingInputs(r *CodeReader, v *RoutingInputs) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
@@ -1336,7 +1336,7 @@ func writeBaselineAbsence(w *CodeWriter, v *BaselineAbsence) {
 	WriteNumber(w, &v.Team)
 	WriteSigned(w, &v.LeftMs)
 	writeBaselineMember(w, &v.Member)
-	writeTotal(w, &v.Total)
+	writeMemberTotal(w, &v.Total)
 	WriteNumber(w, &v.Skips)
 }
 
@@ -1345,11 +1345,11 @@ func readBaselineAbsence(r *CodeReader, v *BaselineAbsence) {
 	ReadNumber(r, &v.Team)
 	ReadSigned(r, &v.LeftMs)
 	readBaselineMember(r, &v.Member)
-	readTotal(r, &v.Total)
+	readMemberTotal(r, &v.Total)
 	ReadNumber(r, &v.Skips)
 }
 
-func writeTotal(w *CodeWriter, v *Total) {
+func writeMemberTotal(w *CodeWriter, v *MemberTotal) {
 	at, fields := w.Begin(), 1
 	w.Field(1)
 	WriteSigned(w, &v.FromMs)
@@ -1366,7 +1366,7 @@ func writeTotal(w *CodeWriter, v *Total) {
 	w.End(at, fields)
 }
 
-func readTotal(r *CodeReader, v *Total) {
+func readMemberTotal(r *CodeReader, v *MemberTotal) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
@@ -1455,10 +1455,10 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(17)
 		writeReplyTarget(w, &v.RepliesTo)
 	}
-	if v.Talk.Unread != 0 || v.Talk.InboundMs != 0 || v.Talk.OutboundMs != 0 || v.Talk.FirstReplyMs != 0 || v.Talk.ReplyWait.SinceMs != 0 || v.Talk.ReplyWait.Asked != 0 || v.Talk.ReplyWait.DueMs != 0 || v.Talk.ReplyWait.AskedBy != nil || v.Talk.ReturnedMs != 0 {
+	if v.Messages.Unread != 0 || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
 		fields++
 		w.Field(18)
-		writeTalk(w, &v.Talk)
+		writeMessageStats(w, &v.Messages)
 	}
 	if v.UntilMs != 0 {
 		fields++
@@ -1485,42 +1485,42 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(26)
 		WriteNumber(w, &v.Greeted)
 	}
-	if v.Narrowed != nil {
+	if v.Constraints != nil {
 		fields++
 		w.Field(29)
-		if WriteNull(w, v.Narrowed == nil) {
-			writeNarrowing(w, &(*v.Narrowed))
+		if WriteNull(w, v.Constraints == nil) {
+			writeRuleConstraints(w, &(*v.Constraints))
 		}
 	}
-	if len(v.Asked) > 0 {
+	if len(v.OfferedTo) > 0 {
 		fields++
 		w.Field(33)
-		WriteLength(w, v.Asked)
-		for i := range v.Asked {
-			WriteNumber(w, &v.Asked[i])
+		WriteLength(w, v.OfferedTo)
+		for i := range v.OfferedTo {
+			WriteNumber(w, &v.OfferedTo[i])
 		}
 	}
-	if v.Escalated != nil {
+	if v.Escalation != nil {
 		fields++
 		w.Field(34)
-		if WriteNull(w, v.Escalated == nil) {
-			writeEscalation(w, &(*v.Escalated))
+		if WriteNull(w, v.Escalation == nil) {
+			writeEscalation(w, &(*v.Escalation))
 		}
 	}
-	if v.Willed.WilledSeq != 0 {
+	if v.ManualDecisions.ManualSeq != 0 {
 		fields++
 		w.Field(36)
-		WriteNumber(w, &v.Willed.WilledSeq)
+		WriteNumber(w, &v.ManualDecisions.ManualSeq)
 	}
-	if v.Willed.RankedSeq != 0 {
+	if v.ManualDecisions.PrioritizedSeq != 0 {
 		fields++
 		w.Field(37)
-		WriteNumber(w, &v.Willed.RankedSeq)
+		WriteNumber(w, &v.ManualDecisions.PrioritizedSeq)
 	}
-	if v.Willed.Rounds != 0 {
+	if v.ManualDecisions.Rounds != 0 {
 		fields++
 		w.Field(38)
-		WriteNumber(w, &v.Willed.Rounds)
+		WriteNumber(w, &v.ManualDecisions.Rounds)
 	}
 	if v.Writer != 0 {
 		fields++
@@ -1540,7 +1540,7 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 	if v.Response.SinceMs != 0 || v.Response.DueMs != 0 || v.Response.EndedMs != 0 || v.Response.Breached || v.Response.Owed || v.Response.Quiet || v.Response.Later {
 		fields++
 		w.Field(55)
-		writeResponse(w, &v.Response)
+		writeResponseWait(w, &v.Response)
 	}
 	if v.Deferred != nil {
 		fields++
@@ -1554,10 +1554,10 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(90)
 		WriteBool(w, &v.KeepOpen)
 	}
-	if v.OfForm {
+	if v.FromForm {
 		fields++
 		w.Field(91)
-		WriteBool(w, &v.OfForm)
+		WriteBool(w, &v.FromForm)
 	}
 	if v.ReplacesOwner {
 		fields++
@@ -1569,11 +1569,11 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 		w.Field(93)
 		WriteBool(w, &v.MadeOwner)
 	}
-	if v.Relaxed != nil {
+	if v.Relaxation != nil {
 		fields++
 		w.Field(100)
-		if WriteNull(w, v.Relaxed == nil) {
-			writeRelaxation(w, &(*v.Relaxed))
+		if WriteNull(w, v.Relaxation == nil) {
+			writeRelaxation(w, &(*v.Relaxation))
 		}
 	}
 	if v.AwaitsAccount != 0 {
@@ -1636,7 +1636,7 @@ func readConversation(r *CodeReader, v *Conversation) {
 		case 17:
 			readReplyTarget(r, &v.RepliesTo)
 		case 18:
-			readTalk(r, &v.Talk)
+			readMessageStats(r, &v.Messages)
 		case 19:
 			ReadSigned(r, &v.UntilMs)
 		case 20:
@@ -1648,24 +1648,24 @@ func readConversation(r *CodeReader, v *Conversation) {
 		case 26:
 			ReadNumber(r, &v.Greeted)
 		case 29:
-			if ReadPointer(r, &v.Narrowed) {
-				readNarrowing(r, &(*v.Narrowed))
+			if ReadPointer(r, &v.Constraints) {
+				readRuleConstraints(r, &(*v.Constraints))
 			}
 		case 33:
-			ReadLength(r, &v.Asked)
-			for i := range v.Asked {
-				ReadNumber(r, &v.Asked[i])
+			ReadLength(r, &v.OfferedTo)
+			for i := range v.OfferedTo {
+				ReadNumber(r, &v.OfferedTo[i])
 			}
 		case 34:
-			if ReadPointer(r, &v.Escalated) {
-				readEscalation(r, &(*v.Escalated))
+			if ReadPointer(r, &v.Escalation) {
+				readEscalation(r, &(*v.Escalation))
 			}
 		case 36:
-			ReadNumber(r, &v.Willed.WilledSeq)
+			ReadNumber(r, &v.ManualDecisions.ManualSeq)
 		case 37:
-			ReadNumber(r, &v.Willed.RankedSeq)
+			ReadNumber(r, &v.ManualDecisions.PrioritizedSeq)
 		case 38:
-			ReadNumber(r, &v.Willed.Rounds)
+			ReadNumber(r, &v.ManualDecisions.Rounds)
 		case 50:
 			ReadNumber(r, &v.Writer)
 		case 51:
@@ -1673,7 +1673,7 @@ func readConversation(r *CodeReader, v *Conversation) {
 		case 52:
 			ReadNumber(r, &v.GaveUp)
 		case 55:
-			readResponse(r, &v.Response)
+			readResponseWait(r, &v.Response)
 		case 65:
 			if ReadPointer(r, &v.Deferred) {
 				readDeferredMessage(r, &(*v.Deferred))
@@ -1681,14 +1681,14 @@ func readConversation(r *CodeReader, v *Conversation) {
 		case 90:
 			ReadBool(r, &v.KeepOpen)
 		case 91:
-			ReadBool(r, &v.OfForm)
+			ReadBool(r, &v.FromForm)
 		case 92:
 			ReadBool(r, &v.ReplacesOwner)
 		case 93:
 			ReadBool(r, &v.MadeOwner)
 		case 100:
-			if ReadPointer(r, &v.Relaxed) {
-				readRelaxation(r, &(*v.Relaxed))
+			if ReadPointer(r, &v.Relaxation) {
+				readRelaxation(r, &(*v.Relaxation))
 			}
 		case 101:
 			ReadNumber(r, &v.AwaitsAccount)
@@ -1729,25 +1729,25 @@ func writeAssignment(w *CodeWriter, v *Assignment) {
 		w.Field(6)
 		WriteNumber(w, &v.QueueSeq)
 	}
-	if v.For != 0 {
+	if v.ReservedFor != 0 {
 		fields++
 		w.Field(17)
-		WriteNumber(w, &v.For)
+		WriteNumber(w, &v.ReservedFor)
 	}
-	if v.Progress.Chain != 0 {
+	if v.FallbackProgress.Chain != 0 {
 		fields++
 		w.Field(20)
-		WriteNumber(w, &v.Progress.Chain)
+		WriteNumber(w, &v.FallbackProgress.Chain)
 	}
-	if v.Progress.Step != 0 {
+	if v.FallbackProgress.Step != 0 {
 		fields++
 		w.Field(21)
-		WriteNumber(w, &v.Progress.Step)
+		WriteNumber(w, &v.FallbackProgress.Step)
 	}
-	if v.Progress.StepMs != 0 {
+	if v.FallbackProgress.StepMs != 0 {
 		fields++
 		w.Field(22)
-		WriteSigned(w, &v.Progress.StepMs)
+		WriteSigned(w, &v.FallbackProgress.StepMs)
 	}
 	if v.Individual {
 		fields++
@@ -1788,13 +1788,13 @@ func readAssignment(r *CodeReader, v *Assignment) {
 		case 6:
 			ReadNumber(r, &v.QueueSeq)
 		case 17:
-			ReadNumber(r, &v.For)
+			ReadNumber(r, &v.ReservedFor)
 		case 20:
-			ReadNumber(r, &v.Progress.Chain)
+			ReadNumber(r, &v.FallbackProgress.Chain)
 		case 21:
-			ReadNumber(r, &v.Progress.Step)
+			ReadNumber(r, &v.FallbackProgress.Step)
 		case 22:
-			ReadSigned(r, &v.Progress.StepMs)
+			ReadSigned(r, &v.FallbackProgress.StepMs)
 		case 23:
 			ReadBool(r, &v.Individual)
 		case 32:
@@ -1859,7 +1859,7 @@ func readReplyTarget(r *CodeReader, v *ReplyTarget) {
 	}
 }
 
-func writeTalk(w *CodeWriter, v *Talk) {
+func writeMessageStats(w *CodeWriter, v *MessageStats) {
 	at, fields := w.Begin(), 0
 	if v.Unread != 0 {
 		fields++
@@ -1886,22 +1886,22 @@ func writeTalk(w *CodeWriter, v *Talk) {
 		w.Field(5)
 		WriteSigned(w, &v.ReplyWait.SinceMs)
 	}
-	if v.ReplyWait.Asked != 0 {
+	if v.ReplyWait.TriggeredSeconds != 0 {
 		fields++
 		w.Field(6)
-		WriteNumber(w, &v.ReplyWait.Asked)
+		WriteNumber(w, &v.ReplyWait.TriggeredSeconds)
 	}
 	if v.ReplyWait.DueMs != 0 {
 		fields++
 		w.Field(7)
 		WriteSigned(w, &v.ReplyWait.DueMs)
 	}
-	if len(v.ReplyWait.AskedBy) > 0 {
+	if len(v.ReplyWait.TriggeredByClock) > 0 {
 		fields++
 		w.Field(8)
-		WriteLength(w, v.ReplyWait.AskedBy)
-		for i := range v.ReplyWait.AskedBy {
-			writeAskedBy(w, &v.ReplyWait.AskedBy[i])
+		WriteLength(w, v.ReplyWait.TriggeredByClock)
+		for i := range v.ReplyWait.TriggeredByClock {
+			writeTriggeredWait(w, &v.ReplyWait.TriggeredByClock[i])
 		}
 	}
 	if v.ReturnedMs != 0 {
@@ -1912,7 +1912,7 @@ func writeTalk(w *CodeWriter, v *Talk) {
 	w.End(at, fields)
 }
 
-func readTalk(r *CodeReader, v *Talk) {
+func readMessageStats(r *CodeReader, v *MessageStats) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
@@ -1926,13 +1926,13 @@ func readTalk(r *CodeReader, v *Talk) {
 		case 5:
 			ReadSigned(r, &v.ReplyWait.SinceMs)
 		case 6:
-			ReadNumber(r, &v.ReplyWait.Asked)
+			ReadNumber(r, &v.ReplyWait.TriggeredSeconds)
 		case 7:
 			ReadSigned(r, &v.ReplyWait.DueMs)
 		case 8:
-			ReadLength(r, &v.ReplyWait.AskedBy)
-			for i := range v.ReplyWait.AskedBy {
-				readAskedBy(r, &v.ReplyWait.AskedBy[i])
+			ReadLength(r, &v.ReplyWait.TriggeredByClock)
+			for i := range v.ReplyWait.TriggeredByClock {
+				readTriggeredWait(r, &v.ReplyWait.TriggeredByClock[i])
 			}
 		case 155:
 			ReadSigned(r, &v.ReturnedMs)
@@ -1942,19 +1942,19 @@ func readTalk(r *CodeReader, v *Talk) {
 	}
 }
 
-func writeAskedBy(w *CodeWriter, v *AskedBy) {
+func writeTriggeredWait(w *CodeWriter, v *TriggeredWait) {
 	w.Array(2)
 	WriteNumber(w, &v.Clock)
 	WriteNumber(w, &v.Seconds)
 }
 
-func readAskedBy(r *CodeReader, v *AskedBy) {
+func readTriggeredWait(r *CodeReader, v *TriggeredWait) {
 	r.Array(2)
 	ReadNumber(r, &v.Clock)
 	ReadNumber(r, &v.Seconds)
 }
 
-func writeNarrowing(w *CodeWriter, v *Narrowing) {
+func writeRuleConstraints(w *CodeWriter, v *RuleConstraints) {
 	at, fields := w.Begin(), 0
 	if v.Team != 0 {
 		fields++
@@ -1974,7 +1974,7 @@ func writeNarrowing(w *CodeWriter, v *Narrowing) {
 	w.End(at, fields)
 }
 
-func readNarrowing(r *CodeReader, v *Narrowing) {
+func readRuleConstraints(r *CodeReader, v *RuleConstraints) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
@@ -2003,7 +2003,7 @@ func writeEscalation(w *CodeWriter, v *Escalation) {
 		w.Field(3)
 		WriteLength(w, v.Done)
 		for i := range v.Done {
-			writeDoneEscalation(w, &v.Done[i])
+			writeCompletedEscalation(w, &v.Done[i])
 		}
 	}
 	if len(v.Tried) > 0 {
@@ -2052,7 +2052,7 @@ func readEscalation(r *CodeReader, v *Escalation) {
 		case 3:
 			ReadLength(r, &v.Done)
 			for i := range v.Done {
-				readDoneEscalation(r, &v.Done[i])
+				readCompletedEscalation(r, &v.Done[i])
 			}
 		case 4:
 			ReadLength(r, &v.Tried)
@@ -2075,7 +2075,7 @@ func readEscalation(r *CodeReader, v *Escalation) {
 	}
 }
 
-func writeDoneEscalation(w *CodeWriter, v *DoneEscalation) {
+func writeCompletedEscalation(w *CodeWriter, v *CompletedEscalation) {
 	at, fields := w.Begin(), 4
 	w.Field(1)
 	WriteNumber(w, &v.Team)
@@ -2093,7 +2093,7 @@ func writeDoneEscalation(w *CodeWriter, v *DoneEscalation) {
 	w.End(at, fields)
 }
 
-func readDoneEscalation(r *CodeReader, v *DoneEscalation) {
+func readCompletedEscalation(r *CodeReader, v *CompletedEscalation) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
@@ -2173,7 +2173,7 @@ func readEscalationStep(r *CodeReader, v *EscalationStep) {
 	}
 }
 
-func writeResponse(w *CodeWriter, v *Response) {
+func writeResponseWait(w *CodeWriter, v *ResponseWait) {
 	at, fields := w.Begin(), 0
 	if v.SinceMs != 0 {
 		fields++
@@ -2213,7 +2213,7 @@ func writeResponse(w *CodeWriter, v *Response) {
 	w.End(at, fields)
 }
 
-func readResponse(r *CodeReader, v *Response) {
+func readResponseWait(r *CodeReader, v *ResponseWait) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
@@ -2241,7 +2241,7 @@ func writeDeferredMessage(w *CodeWriter, v *DeferredMessage) {
 	w.Field(1)
 	WriteNumber(w, &v.Rule)
 	w.Field(2)
-	WriteNumber(w, &v.Edition)
+	WriteNumber(w, &v.Version)
 	w.Field(3)
 	WriteNumber(w, &v.Run)
 	if v.Step != 0 {
@@ -2258,7 +2258,7 @@ func readDeferredMessage(r *CodeReader, v *DeferredMessage) {
 		case 1:
 			ReadNumber(r, &v.Rule)
 		case 2:
-			ReadNumber(r, &v.Edition)
+			ReadNumber(r, &v.Version)
 		case 3:
 			ReadNumber(r, &v.Run)
 		case 4:
@@ -2311,7 +2311,7 @@ func (v *Conversation) ParseCBOR(data []byte) (rest []byte, ok bool) {
 	return r.Data[r.Offset:], r.OK
 }
 
-func writeKeyRow(w *CodeWriter, v *KeyRow) {
+func writeIdempotencyRow(w *CodeWriter, v *IdempotencyRow) {
 	at, fields := w.Begin(), 6
 	w.Field(1)
 	WriteBytes(w, v.Hash[:])
@@ -2325,7 +2325,7 @@ func writeKeyRow(w *CodeWriter, v *KeyRow) {
 		WriteBool(w, &v.Created)
 	}
 	w.Field(5)
-	writeSubject(w, &v.Subject)
+	writeResourceRef(w, &v.Subject)
 	if !v.Decision.IsZero() {
 		fields++
 		w.Field(6)
@@ -2345,7 +2345,7 @@ func writeKeyRow(w *CodeWriter, v *KeyRow) {
 	w.End(at, fields)
 }
 
-func readKeyRow(r *CodeReader, v *KeyRow) {
+func readIdempotencyRow(r *CodeReader, v *IdempotencyRow) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
@@ -2357,7 +2357,7 @@ func readKeyRow(r *CodeReader, v *KeyRow) {
 		case 4:
 			ReadBool(r, &v.Created)
 		case 5:
-			readSubject(r, &v.Subject)
+			readResourceRef(r, &v.Subject)
 		case 6:
 			readRecordID(r, &v.Decision)
 		case 8:
@@ -2372,20 +2372,20 @@ func readKeyRow(r *CodeReader, v *KeyRow) {
 	}
 }
 
-func writeSubject(w *CodeWriter, v *Subject) {
+func writeResourceRef(w *CodeWriter, v *ResourceRef) {
 	at, fields := w.Begin(), 2
 	w.Field(1)
-	WriteNumber(w, &v.Noun)
+	WriteNumber(w, &v.Kind)
 	w.Field(2)
 	WriteNumber(w, &v.Handle)
 	w.End(at, fields)
 }
 
-func readSubject(r *CodeReader, v *Subject) {
+func readResourceRef(r *CodeReader, v *ResourceRef) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:
-			ReadNumber(r, &v.Noun)
+			ReadNumber(r, &v.Kind)
 		case 2:
 			ReadNumber(r, &v.Handle)
 		default:
@@ -2394,16 +2394,16 @@ func readSubject(r *CodeReader, v *Subject) {
 	}
 }
 
-func (v *KeyRow) AppendCBOR(to []byte) (text []byte, whole bool) {
+func (v *IdempotencyRow) AppendCBOR(to []byte) (text []byte, whole bool) {
 	w := CodeWriter{Bytes: to}
-	writeKeyRow(&w, v)
+	writeIdempotencyRow(&w, v)
 	return w.Bytes, !w.Unsupported
 }
 
-func (v *KeyRow) ParseCBOR(data []byte) (rest []byte, ok bool) {
+func (v *IdempotencyRow) ParseCBOR(data []byte) (rest []byte, ok bool) {
 	r := CodeReader{Data: data, OK: true}
-	if readKeyRow(&r, v); !r.OK {
-		*v = KeyRow{}
+	if readIdempotencyRow(&r, v); !r.OK {
+		*v = IdempotencyRow{}
 	}
 	return r.Data[r.Offset:], r.OK
 }
@@ -2432,58 +2432,58 @@ func writeContact(w *CodeWriter, v *Contact) {
 		w.Field(10)
 		WriteNumber(w, &v.Owner)
 	}
-	if len(v.Traits.Tags) > 0 {
+	if len(v.ContactTraits.Tags) > 0 {
 		fields++
 		w.Field(11)
-		WriteLength(w, v.Traits.Tags)
-		for i := range v.Traits.Tags {
-			WriteText(w, &v.Traits.Tags[i])
+		WriteLength(w, v.ContactTraits.Tags)
+		for i := range v.ContactTraits.Tags {
+			WriteText(w, &v.ContactTraits.Tags[i])
 		}
 	}
-	if len(v.Traits.Fields) > 0 {
+	if len(v.ContactTraits.Fields) > 0 {
 		fields++
 		w.Field(12)
-		WriteLength(w, v.Traits.Fields)
-		for i := range v.Traits.Fields {
-			writeAttribute(w, &v.Traits.Fields[i])
+		WriteLength(w, v.ContactTraits.Fields)
+		for i := range v.ContactTraits.Fields {
+			writeAttribute(w, &v.ContactTraits.Fields[i])
 		}
 	}
-	if v.Traits.Language != "" {
+	if v.ContactTraits.Language != "" {
 		fields++
 		w.Field(13)
-		WriteText(w, &v.Traits.Language)
+		WriteText(w, &v.ContactTraits.Language)
 	}
-	if v.Traits.Region != "" {
+	if v.ContactTraits.Region != "" {
 		fields++
 		w.Field(14)
-		WriteText(w, &v.Traits.Region)
+		WriteText(w, &v.ContactTraits.Region)
 	}
-	if v.Traits.Blocked {
+	if v.ContactTraits.Blocked {
 		fields++
 		w.Field(15)
-		WriteBool(w, &v.Traits.Blocked)
+		WriteBool(w, &v.ContactTraits.Blocked)
 	}
-	if v.End.MergedInto != 0 {
+	if v.ContactEnd.MergedInto != 0 {
 		fields++
 		w.Field(16)
-		WriteNumber(w, &v.End.MergedInto)
+		WriteNumber(w, &v.ContactEnd.MergedInto)
 	}
-	if v.End.ErasedMs != 0 {
+	if v.ContactEnd.ErasedMs != 0 {
 		fields++
 		w.Field(17)
-		WriteSigned(w, &v.End.ErasedMs)
+		WriteSigned(w, &v.ContactEnd.ErasedMs)
 	}
 	if v.QualifiedMs != 0 {
 		fields++
 		w.Field(18)
 		WriteSigned(w, &v.QualifiedMs)
 	}
-	if len(v.Normals) > 0 {
+	if len(v.NormalizedAddresses) > 0 {
 		fields++
 		w.Field(19)
-		WriteLength(w, v.Normals)
-		for i := range v.Normals {
-			WriteText(w, &v.Normals[i])
+		WriteLength(w, v.NormalizedAddresses)
+		for i := range v.NormalizedAddresses {
+			WriteText(w, &v.NormalizedAddresses[i])
 		}
 	}
 	if v.OwnedSeq != 0 {
@@ -2522,31 +2522,31 @@ func readContact(r *CodeReader, v *Contact) {
 		case 10:
 			ReadNumber(r, &v.Owner)
 		case 11:
-			ReadLength(r, &v.Traits.Tags)
-			for i := range v.Traits.Tags {
-				ReadText(r, &v.Traits.Tags[i])
+			ReadLength(r, &v.ContactTraits.Tags)
+			for i := range v.ContactTraits.Tags {
+				ReadText(r, &v.ContactTraits.Tags[i])
 			}
 		case 12:
-			ReadLength(r, &v.Traits.Fields)
-			for i := range v.Traits.Fields {
-				readAttribute(r, &v.Traits.Fields[i])
+			ReadLength(r, &v.ContactTraits.Fields)
+			for i := range v.ContactTraits.Fields {
+				readAttribute(r, &v.ContactTraits.Fields[i])
 			}
 		case 13:
-			ReadText(r, &v.Traits.Language)
+			ReadText(r, &v.ContactTraits.Language)
 		case 14:
-			ReadText(r, &v.Traits.Region)
+			ReadText(r, &v.ContactTraits.Region)
 		case 15:
-			ReadBool(r, &v.Traits.Blocked)
+			ReadBool(r, &v.ContactTraits.Blocked)
 		case 16:
-			ReadNumber(r, &v.End.MergedInto)
+			ReadNumber(r, &v.ContactEnd.MergedInto)
 		case 17:
-			ReadSigned(r, &v.End.ErasedMs)
+			ReadSigned(r, &v.ContactEnd.ErasedMs)
 		case 18:
 			ReadSigned(r, &v.QualifiedMs)
 		case 19:
-			ReadLength(r, &v.Normals)
-			for i := range v.Normals {
-				ReadText(r, &v.Normals[i])
+			ReadLength(r, &v.NormalizedAddresses)
+			for i := range v.NormalizedAddresses {
+				ReadText(r, &v.NormalizedAddresses[i])
 			}
 		case 100:
 			ReadNumber(r, &v.OwnedSeq)

@@ -26,10 +26,10 @@ const (
 
 // Interfaces that the generated code implements.
 type (
-	CodeWritten interface {
+	CBORAppender interface {
 		AppendCBOR(to []byte) (text []byte, whole bool) // if !whole, use the library
 	}
-	CodeRead interface {
+	CBORParser interface {
 		ParseCBOR(data []byte) (rest []byte, ok bool) // the receiver must be zero, and stays zero if !ok
 	}
 )
@@ -179,7 +179,7 @@ func (r *CodeReader) readHead(major byte) uint64 {
 }
 
 func (r *CodeReader) readLongHead(want byte) uint64 {
-	major, n, rest, whole := peek.Head(r.Data[r.Offset:])
+	major, n, rest, whole := peek.ReadHead(r.Data[r.Offset:])
 	r.OK = r.OK && whole && major == want
 	r.Offset = len(r.Data) - len(rest)
 	return n
@@ -330,7 +330,7 @@ func skipPlainValue(r *CodeReader, nesting int) {
 	if r.consumeByte(cborFalse) || r.consumeByte(codedTrue) || r.consumeByte(cborNull) {
 		return
 	}
-	major, n, rest, whole := peek.Head(r.Data[r.Offset:])
+	major, n, rest, whole := peek.ReadHead(r.Data[r.Offset:])
 	r.Offset = len(r.Data) - len(rest)
 	r.OK = r.OK && whole && major <= peek.Map
 	switch major {

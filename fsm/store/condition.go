@@ -40,9 +40,9 @@ type Condition struct {
 	AnyCase bool `json:"any_case,omitempty" cbor:"100,keyasint,omitempty" since:"8"`
 }
 
-// Facts are the subjects that a condition is evaluated against. Any comparison with a field of a
+// ConditionContext are the subjects that a condition is evaluated against. Any comparison with a field of a
 // missing subject is false, whatever the operator.
-type Facts struct {
+type ConditionContext struct {
 	State        *State
 	Conversation *Conversation // nil: none
 	Contact      Contact
@@ -50,37 +50,37 @@ type Facts struct {
 	Form         string
 }
 
-// Holds reports whether the condition is met and, if not, returns the JSON pointer of the first
+// Evaluate reports whether the condition is met and, if not, returns the JSON pointer of the first
 // failing node, such as /all/1. A nil condition always holds. A failing "any" or "not" is itself
 // the failing node.
-func (c *Condition) Holds(f Facts) (met bool, failed string) {
-	if c.Met(&f) {
+func (c *Condition) Evaluate(f ConditionContext) (met bool, failed string) {
+	if c.IsMet(&f) {
 		return true, ""
 	}
-	return false, string(c.Failed(&f, nil))
+	return false, string(c.AppendFailedPointer(&f, nil))
 }
 
-// Met is like holds, without the pointer. It allocates only in index searches.
-func (c *Condition) Met(f *Facts) bool {
+// IsMet is like holds, without the pointer. It allocates only in index searches.
+func (c *Condition) IsMet(f *ConditionContext) bool {
 	switch {
 	case c == nil:
 		return true
 	case len(c.All) > 0:
 		for i := range c.All {
-			if !c.All[i].Met(f) {
+			if !c.All[i].IsMet(f) {
 				return false
 			}
 		}
 		return true
 	case len(c.Any) > 0:
 		for i := range c.Any {
-			if c.Any[i].Met(f) {
+			if c.Any[i].IsMet(f) {
 				return true
 			}
 		}
 		return false
 	case c.Not != nil:
-		return !c.Not.Met(f)
+		return !c.Not.IsMet(f)
 	default:
 		return c.evaluateComparison(f)
 	}
@@ -88,21 +88,21 @@ func (c *Condition) Met(f *Facts) bool {
 
 // evaluateComparison evaluates a leaf node. A field or operator that this binary does not know was
 // validated by a newer version, and evaluates to false.
-func (c *Condition) evaluateComparison(f *Facts) bool {
-	field, name := ConditionFieldOf(c.Field)
+func (c *Condition) evaluateComparison(f *ConditionContext) bool {
+	field, name := LookupConditionField(c.Field)
 	if field == nil {
 		return false
 	}
 	found := f.fieldValue(field.Number, name, c.Of)
-	return found.exists && c.Accepts(field, &found, f.State.NowMs)
+	return found.exists && c.MatchesValue(field, &found, f.State.NowMs)
 }
 
-// Failed appends the JSON pointer of the first failing node under c, which must not be met.
-func (c *Condition) Failed(f *Facts, pointer []byte) []byte {
+// AppendFailedPointer appends the JSON pointer of the first failing node under c, which must not be met.
+func (c *Condition) AppendFailedPointer(f *ConditionContext, pointer []byte) []byte {
 	for i := range c.All {
-		if !c.All[i].Met(f) {
+		if !c.All[i].IsMet(f) {
 			pointer = append(pointer, "/all/"...)
-			return c.All[i].Failed(f, strconv.AppendInt(pointer, int64(i), 10))
+			return c.All[i].AppendFailedPointer(f, strconv.AppendInt(pointer, int64(i), 10))
 		}
 	}
 	return pointer

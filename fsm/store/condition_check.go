@@ -10,7 +10,7 @@ import (
 
 // Check validates the condition without the state, and reports each error at its node's JSON
 // pointer. References are checked by refer.
-func (c *Condition) Check(check *Checker, pointer string) {
+func (c *Condition) Check(check *Validator, pointer string) {
 	if c != nil {
 		walk := conditionValidator{check: check, root: pointer}
 		walk.checkNode(c, pointer, 1)
@@ -19,7 +19,7 @@ func (c *Condition) Check(check *Checker, pointer string) {
 
 // A conditionValidator is one traversal of a tree of unchecked size.
 type conditionValidator struct {
-	check     *Checker
+	check     *Validator
 	root      string
 	nodes     int
 	overLimit bool // the node limit has been reported
@@ -95,14 +95,14 @@ func (w *conditionValidator) checkSingleKind(c *Condition, pointer string) bool 
 }
 
 // checkComparison validates a leaf node.
-func (c *Condition) checkComparison(check *Checker, pointer string) {
-	field, own := ConditionFieldOf(c.Field)
+func (c *Condition) checkComparison(check *Validator, pointer string) {
+	field, own := LookupConditionField(c.Field)
 	if field == nil {
-		check.Add(pointer+"/field", "unknown_field", "unknown field %q; %s", ClipText(c.Field), suggestionHint(c.Field, ConditionFieldNames()))
+		check.Add(pointer+"/field", "unknown_field", "unknown field %q; %s", TruncateText(c.Field), suggestionHint(c.Field, ConditionFieldNames()))
 		return
 	}
 	if strings.HasSuffix(field.Name, ".") {
-		check.ID(pointer+"/field", own)
+		check.CheckID(pointer+"/field", own)
 	}
 	field.checkSubject(check, pointer+"/of", c.Of)
 	if !field.checkOperator(check, pointer+"/op", c.Op) {
@@ -110,31 +110,31 @@ func (c *Condition) checkComparison(check *Checker, pointer string) {
 	}
 	field.checkAnyCase(check, pointer+"/any_case", c)
 	one, list := pointer+"/value", pointer+"/values"
-	takes := OperatorTakes(c.Op)
+	takes := OperandKindOf(c.Op)
 	switch {
 	case takes == operandNone && c.Value != "":
 		check.Add(one, "unexpected", `operator %q takes no value; omit "value"`, c.Op)
-	case takes != TakesOne && c.Value != "":
+	case takes != OperandOne && c.Value != "":
 		check.Add(one, "unexpected", `operator %q takes a list; use "values"`, c.Op)
-	case takes == TakesOne && c.Value == "":
+	case takes == OperandOne && c.Value == "":
 		check.Add(one, "required", "a value to compare with is required%s", field.valueHint())
-	case takes == TakesOne:
+	case takes == OperandOne:
 		field.checkValue(check, one, c.Op, c.Value)
 	}
 	switch {
 	case takes == operandNone && c.Values != nil:
 		check.Add(list, "unexpected", `operator %q takes no values; omit "values"`, c.Op)
-	case takes == TakesOne && c.Values != nil:
+	case takes == OperandOne && c.Values != nil:
 		check.Add(list, "unexpected", `operator %q takes a single value; use "value"`, c.Op)
-	case takes == TakesList && len(c.Values) == 0:
+	case takes == OperandList && len(c.Values) == 0:
 		check.Add(list, "required", "a list of values to compare with is required")
-	case takes == TakesList && len(c.Values) > MaxConditionValues:
+	case takes == OperandList && len(c.Values) > MaxConditionValues:
 		check.Add(list, "too_many", "%d items, but at most %d are allowed", len(c.Values), MaxConditionValues)
-	case takes == TakesList:
+	case takes == OperandList:
 		for i, value := range c.Values {
 			at := list + "/" + strconv.Itoa(i)
 			if field.checkValue(check, at, c.Op, value); slices.Contains(c.Values[:i], value) {
-				check.Add(at, "duplicate", "%q is listed twice", ClipText(value))
+				check.Add(at, "duplicate", "%q is listed twice", TruncateText(value))
 			}
 		}
 	}
@@ -153,18 +153,18 @@ func ConditionFieldNames() []string {
 	return names
 }
 
-func (f *ConditionField) checkSubject(check *Checker, pointer, of string) {
+func (f *ConditionField) checkSubject(check *Validator, pointer, of string) {
 	switch {
 	case f.Of == "" && of != "":
 		check.Add(pointer, "unexpected", `%s always refers to the subject of the rule; omit "of"`, f.Name)
-	case f.OfNeed && of == "":
+	case f.SubjectRequired && of == "":
 		check.Add(pointer, "required", "specify the id of the %s that %s refers to", f.Of, f.Name)
 	case of != "":
-		check.ID(pointer, of)
+		check.CheckID(pointer, of)
 	}
 }
 
-func (f *ConditionField) checkOperator(check *Checker, pointer, op string) bool {
+func (f *ConditionField) checkOperator(check *Validator, pointer, op string) bool {
 	allowed := f.Operators()
 	switch {
 	case op == "":
@@ -174,24 +174,24 @@ func (f *ConditionField) checkOperator(check *Checker, pointer, op string) bool 
 	case slices.ContainsFunc(ConditionFields, func(other ConditionField) bool { return slices.Contains(other.Operators(), op) }):
 		check.Add(pointer, "operator", "%s is a %s field and does not support %q; use one of %s", f.Name, f.Type.description(), op, strings.Join(allowed, ", "))
 	default:
-		check.Add(pointer, "unknown_value", "unknown operator %q; %s", ClipText(op), suggestionHint(op, allowed))
+		check.Add(pointer, "unknown_value", "unknown operator %q; %s", TruncateText(op), suggestionHint(op, allowed))
 	}
 	return false
 }
 
-func (f *ConditionField) checkAnyCase(check *Checker, pointer string, c *Condition) {
+func (f *ConditionField) checkAnyCase(check *Validator, pointer string, c *Condition) {
 	if c.AnyCase && (!f.MayIgnoreCase() || slices.Contains(numberOperators, c.Op) || slices.Contains(dateOperators, c.Op)) {
 		check.Add(pointer, "unexpected", `case does not matter for %s with operator %q; omit "any_case"`, f.Name, c.Op)
 	}
 }
 
 // checkOrderedValue validates the number or date that a custom field or attribute is compared with.
-func checkOrderedValue(check *Checker, pointer, op, value string) {
+func checkOrderedValue(check *Validator, pointer, op, value string) {
 	if _, ok := parseDecimal(value); !ok && slices.Contains(numberOperators, op) {
-		check.Add(pointer, "type", `operator %q needs a number such as "500" or "19.99", not %q; for dates, use before or after`, op, ClipText(Printable(value)))
+		check.Add(pointer, "type", `operator %q needs a number such as "500" or "19.99", not %q; for dates, use before or after`, op, TruncateText(ReplaceUnprintable(value)))
 	}
 	if _, ok := parseDateValue(value, 0); !ok && slices.Contains(dateOperators, op) {
-		check.Add(pointer, "type", `operator %q needs a date such as "2026-12-31", "2026-12-31T09:30:00Z", "today+30d" or "now-2h", not %q`, op, ClipText(Printable(value)))
+		check.Add(pointer, "type", `operator %q needs a date such as "2026-12-31", "2026-12-31T09:30:00Z", "today+30d" or "now-2h", not %q`, op, TruncateText(ReplaceUnprintable(value)))
 	}
 }
 
@@ -199,7 +199,7 @@ func (t FieldType) description() string {
 	switch t {
 	case FieldSet:
 		return "list"
-	case FieldYesNo:
+	case FieldBool:
 		return "yes or no"
 	default:
 		return string(t)
@@ -207,61 +207,61 @@ func (t FieldType) description() string {
 }
 
 // valueHint returns a hint about valid values, to append to a validation error.
-func (f *ConditionField) valueHint() Sentence {
+func (f *ConditionField) valueHint() Message {
 	switch {
-	case f.Type == FieldYesNo:
-		return Say(`: "true" or "false"`)
+	case f.Type == FieldBool:
+		return FormatMessage(`: "true" or "false"`)
 	case f.Type == FieldNumber:
-		return Say(`: a whole number, such as "5"`)
+		return FormatMessage(`: a whole number, such as "5"`)
 	case f.Values != nil:
-		return Say(": one of %s", strings.Join(f.Values, ", "))
+		return FormatMessage(": one of %s", strings.Join(f.Values, ", "))
 	default:
-		return Say(`; to test for an empty value, use "set" or "not_set"`)
+		return FormatMessage(`; to test for an empty value, use "set" or "not_set"`)
 	}
 }
 
 // checkValue rejects a value that the field can never have.
-func (f *ConditionField) checkValue(check *Checker, pointer, op, value string) {
+func (f *ConditionField) checkValue(check *Validator, pointer, op, value string) {
 	part := op == OpStartsWith || op == OpEndsWith || op == OpContains
 	switch {
 	case value == "":
 		check.Add(pointer, "required", "the value is empty%s", f.valueHint())
 	case f.Type == FieldNumber:
 		f.checkNumber(check, pointer, value)
-	case f.Type == FieldYesNo:
+	case f.Type == FieldBool:
 		if value != formatBool(true) && value != formatBool(false) {
-			check.Add(pointer, "type", `%s must be "true" or "false", not %q`, f.Name, ClipText(value))
+			check.Add(pointer, "type", `%s must be "true" or "false", not %q`, f.Name, TruncateText(value))
 		}
 	case f.Values != nil && !part:
 		if !slices.Contains(f.Values, value) {
-			check.Add(pointer, "unknown_value", "%s cannot be %q; %s", f.Name, ClipText(value), suggestionHint(value, f.Values))
+			check.Add(pointer, "unknown_value", "%s cannot be %q; %s", f.Name, TruncateText(value), suggestionHint(value, f.Values))
 		}
 	case len(value) > MaxConditionBytes:
 		check.Add(pointer, "too_long", "%d bytes, but at most %d are allowed", len(value), MaxConditionBytes)
 	case f.valueFormat == formDomain && (strings.ContainsAny(value, "@ *") || !part && !IsDomain(value)):
-		check.Add(pointer, "impossible", "%q is not an email domain; use the part after the @, such as example.com", ClipText(Printable(value)))
+		check.Add(pointer, "impossible", "%q is not an email domain; use the part after the @, such as example.com", TruncateText(ReplaceUnprintable(value)))
 	case f.valueFormat == formFree || f.valueFormat == formDomain:
-		check.Text(pointer, value, MaxConditionBytes)
+		check.CheckText(pointer, value, MaxConditionBytes)
 		checkOrderedValue(check, pointer, op, value)
 	case f.valueFormat == formCountry && strings.Contains(value, "-"):
-		check.Add(pointer, "impossible", `a country is the part of a region before the "-", such as US; to compare with %q, use contact.region`, ClipText(value))
+		check.Add(pointer, "impossible", `a country is the part of a region before the "-", such as US; to compare with %q, use contact.region`, TruncateText(value))
 	default:
-		check.ID(pointer, value)
+		check.CheckID(pointer, value)
 	}
 }
 
-func (f *ConditionField) checkNumber(check *Checker, pointer, value string) {
+func (f *ConditionField) checkNumber(check *Validator, pointer, value string) {
 	number, err := strconv.ParseUint(value, 10, 53)
 	switch {
 	case err != nil || strconv.FormatUint(number, 10) != value:
-		check.Add(pointer, "type", "%s must be a whole number, not %q", f.Name, ClipText(Printable(value)))
+		check.Add(pointer, "type", "%s must be a whole number, not %q", f.Name, TruncateText(ReplaceUnprintable(value)))
 	case f.Max > 0 && number > f.Max:
 		check.Add(pointer, "out_of_range", "%s must be from 0 to %d, not %s", f.Name, f.Max, value)
 	}
 }
 
-// Printable replaces control characters and invalid UTF-8 in s, for use in a message.
-func Printable(s string) string {
+// ReplaceUnprintable replaces control characters and invalid UTF-8 in s, for use in a message.
+func ReplaceUnprintable(s string) string {
 	if utf8.ValidString(s) && strings.IndexFunc(s, unicode.IsControl) < 0 {
 		return s
 	}
@@ -274,7 +274,7 @@ func Printable(s string) string {
 }
 
 // visitReferences passes to refs every resource that the condition reads or compares with.
-func (c *Condition) visitReferences(refs References, pointer string) {
+func (c *Condition) visitReferences(refs ReferenceVisitor, pointer string) {
 	switch {
 	case c == nil:
 	case c.Field != "":
@@ -290,8 +290,8 @@ func (c *Condition) visitReferences(refs References, pointer string) {
 	}
 }
 
-func (c *Condition) visitComparisonReferences(refs References, pointer string) {
-	field, _ := ConditionFieldOf(c.Field)
+func (c *Condition) visitComparisonReferences(refs ReferenceVisitor, pointer string) {
+	field, _ := LookupConditionField(c.Field)
 	if field == nil {
 		return
 	}

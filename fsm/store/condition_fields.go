@@ -59,7 +59,7 @@ const (
 	FieldText   FieldType = "text"
 	FieldSet    FieldType = "set" // a set of strings
 	FieldNumber FieldType = "number"
-	FieldYesNo  FieldType = "yes_no"
+	FieldBool   FieldType = "yes_no"
 )
 
 // A fieldFormat is the required format of a field's values.
@@ -76,17 +76,17 @@ const (
 // A ConditionField describes a field that a condition can test. Names and their meanings never
 // change.
 type ConditionField struct {
-	Name   string    // a name ending in a dot is a prefix for custom names
-	Type   FieldType // determines the operators
-	Of     string    // what "of" names: team, agent or schedule; "": not allowed
-	OfNeed bool      // "of" is required
-	Values []string  // allowed values; nil: any
-	Max    uint64    // largest allowed number; 0: no limit
-	Says   string    // one-sentence description
+	Name            string    // a name ending in a dot is a prefix for custom names
+	Type            FieldType // determines the operators
+	Of              string    // what "of" names: team, agent or schedule; "": not allowed
+	SubjectRequired bool      // "of" is required
+	Values          []string  // allowed values; nil: any
+	Max             uint64    // largest allowed number; 0: no limit
+	Description     string    // one-sentence description
 
 	Number       fieldNumber
 	valueFormat  fieldFormat
-	resourceKind Noun // the kind of resource that a value is the id of
+	resourceKind ResourceKind // the kind of resource that a value is the id of
 }
 
 const (
@@ -101,60 +101,60 @@ var ConditionFields = []ConditionField{
 	newBoolField(contactKnown, "contact.known", "Whether the contact was saved explicitly, rather than created by a first message."),
 	newBoolField(ContactNew, "contact.new", "Whether this is the contact's first conversation."),
 	newBoolField(ContactReturning, "contact.returning", "Whether the contact has an earlier conversation."),
-	{Name: "contact.owner", Type: FieldText, Number: contactOwnerField, resourceKind: NounAgent, Says: "The id of the agent who owns the contact."},
-	{Name: "contact.tags", Type: FieldSet, Number: contactTagsField, Says: "The tags of the contact."},
+	{Name: "contact.owner", Type: FieldText, Number: contactOwnerField, resourceKind: ResourceAgent, Description: "The id of the agent who owns the contact."},
+	{Name: "contact.tags", Type: FieldSet, Number: contactTagsField, Description: "The tags of the contact."},
 	newBoolField(contactVIP, "contact.vip", `Whether the contact has the tag "vip".`),
 	newBoolField(contactQualifiedField, "contact.qualified", "Whether the contact is qualified."),
-	{Name: "contact.language", Type: FieldText, Number: contactLanguage, Says: "The contact's language, as entered."},
-	{Name: "contact.region", Type: FieldText, Number: contactRegion, Says: "The contact's region, as entered."},
-	{Name: "contact.country", Type: FieldText, Number: contactCountry, valueFormat: formCountry, Says: `The part of the contact's region before the first "-".`},
-	{Name: "contact.address", Type: FieldText, Number: contactAddressField, valueFormat: formFree, Says: "Any of the contact's addresses, in normal form, such as kim@example.com or +15550100."},
-	{Name: "contact.domain", Type: FieldText, Number: contactDomain, valueFormat: formDomain, Says: "The part after the @ in any of the contact's email addresses."},
-	{Name: "contact.account", Type: FieldText, Number: contactAccount, valueFormat: formFree, Says: "The contact's account: the id of a saved account, or else the company's domain or name."},
-	{Name: "contact.account_owner", Type: FieldText, Number: contactAccountOwner, resourceKind: NounAgent, Says: "The id of the agent who owns the contact's account."},
-	{Name: "contact.account_tags", Type: FieldSet, Number: contactAccountTags, Says: "The tags of the contact's saved account."},
-	{Name: fieldPrefix, Type: FieldText, Number: contactFieldNamed, valueFormat: formFree, Says: "A custom field of the contact, by name."},
+	{Name: "contact.language", Type: FieldText, Number: contactLanguage, Description: "The contact's language, as entered."},
+	{Name: "contact.region", Type: FieldText, Number: contactRegion, Description: "The contact's region, as entered."},
+	{Name: "contact.country", Type: FieldText, Number: contactCountry, valueFormat: formCountry, Description: `The part of the contact's region before the first "-".`},
+	{Name: "contact.address", Type: FieldText, Number: contactAddressField, valueFormat: formFree, Description: "Any of the contact's addresses, in normal form, such as kim@example.com or +15550100."},
+	{Name: "contact.domain", Type: FieldText, Number: contactDomain, valueFormat: formDomain, Description: "The part after the @ in any of the contact's email addresses."},
+	{Name: "contact.account", Type: FieldText, Number: contactAccount, valueFormat: formFree, Description: "The contact's account: the id of a saved account, or else the company's domain or name."},
+	{Name: "contact.account_owner", Type: FieldText, Number: contactAccountOwner, resourceKind: ResourceAgent, Description: "The id of the agent who owns the contact's account."},
+	{Name: "contact.account_tags", Type: FieldSet, Number: contactAccountTags, Description: "The tags of the contact's saved account."},
+	{Name: fieldPrefix, Type: FieldText, Number: contactFieldNamed, valueFormat: formFree, Description: "A custom field of the contact, by name."},
 
-	{Name: "conversation.inbox", Type: FieldText, Number: conversationInbox, resourceKind: NounInbox, Says: "The id of the conversation's inbox."},
-	{Name: "conversation.channel", Type: FieldText, Number: conversationChannel, Says: "The channel kind of the conversation's inbox."},
-	{Name: "conversation.direction", Type: FieldText, Number: conversationDirection, Values: DirectionNames, Says: "Whether the conversation is inbound or outbound."},
-	{Name: "conversation.priority", Type: FieldNumber, Number: conversationPriority, Max: MaxPriority, Says: "The priority of the conversation; 0 is normal."},
-	{Name: "conversation.tags", Type: FieldSet, Number: conversationTagsField, Says: "The tags of the conversation."},
-	{Name: "conversation.age_seconds", Type: FieldNumber, Number: conversationAge, Max: maxConditionTime, Says: "Seconds since the conversation was opened."},
-	{Name: "conversation.status", Type: FieldText, Number: conversationStatusField, Values: ConversationStatuses, Says: "The status of the conversation."},
+	{Name: "conversation.inbox", Type: FieldText, Number: conversationInbox, resourceKind: ResourceInbox, Description: "The id of the conversation's inbox."},
+	{Name: "conversation.channel", Type: FieldText, Number: conversationChannel, Description: "The channel kind of the conversation's inbox."},
+	{Name: "conversation.direction", Type: FieldText, Number: conversationDirection, Values: DirectionNames, Description: "Whether the conversation is inbound or outbound."},
+	{Name: "conversation.priority", Type: FieldNumber, Number: conversationPriority, Max: MaxPriority, Description: "The priority of the conversation; 0 is normal."},
+	{Name: "conversation.tags", Type: FieldSet, Number: conversationTagsField, Description: "The tags of the conversation."},
+	{Name: "conversation.age_seconds", Type: FieldNumber, Number: conversationAge, Max: maxConditionTime, Description: "Seconds since the conversation was opened."},
+	{Name: "conversation.status", Type: FieldText, Number: conversationStatusField, Values: ConversationStatuses, Description: "The status of the conversation."},
 	{Name: "conversation.state", Type: FieldText, Number: conversationState,
-		Values: AssignmentStates[StateAssigned : StateOutbound+1], Says: "The assignment state of the conversation."},
-	{Name: "conversation.team", Type: FieldText, Number: conversationTeam, resourceKind: NounTeam, Says: "The id of the conversation's team."},
-	{Name: "conversation.assignee", Type: FieldText, Number: conversationAssignee, resourceKind: NounAgent, Says: "The id of the conversation's assignee."},
-	{Name: "conversation.unread", Type: FieldNumber, Number: conversationUnread, Says: "The number of customer messages that no one has read or replied to."},
-	{Name: attributePrefix, Type: FieldText, Number: conversationAttribute, valueFormat: formFree, Says: "A custom attribute of the conversation, by name."},
-	{Name: "conversation.source", Type: FieldText, Number: conversationSource, valueFormat: formFree, Says: "The source attribute: where the customer came from."},
-	{Name: "conversation.ad", Type: FieldText, Number: conversationAd, valueFormat: formFree, Says: "The ad attribute: the advertisement that brought the customer."},
-	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, valueFormat: formFree, Says: "The landing_page attribute: the page where the customer started."},
+		Values: AssignmentStates[StateAssigned : StateOutbound+1], Description: "The assignment state of the conversation."},
+	{Name: "conversation.team", Type: FieldText, Number: conversationTeam, resourceKind: ResourceTeam, Description: "The id of the conversation's team."},
+	{Name: "conversation.assignee", Type: FieldText, Number: conversationAssignee, resourceKind: ResourceAgent, Description: "The id of the conversation's assignee."},
+	{Name: "conversation.unread", Type: FieldNumber, Number: conversationUnread, Description: "The number of customer messages that no one has read or replied to."},
+	{Name: attributePrefix, Type: FieldText, Number: conversationAttribute, valueFormat: formFree, Description: "A custom attribute of the conversation, by name."},
+	{Name: "conversation.source", Type: FieldText, Number: conversationSource, valueFormat: formFree, Description: "The source attribute: where the customer came from."},
+	{Name: "conversation.ad", Type: FieldText, Number: conversationAd, valueFormat: formFree, Description: "The ad attribute: the advertisement that brought the customer."},
+	{Name: "conversation.landing_page", Type: FieldText, Number: conversationLandingPage, valueFormat: formFree, Description: "The landing_page attribute: the page where the customer started."},
 
-	newTeamField(FieldYesNo, teamEligible, "team.eligible", "Whether any member of the team is eligible for a turn now."),
+	newTeamField(FieldBool, teamEligible, "team.eligible", "Whether any member of the team is eligible for a turn now."),
 	newTeamField(FieldNumber, teamQueueLength, "team.queue_length", "The number of conversations in the team's queue."),
 	newTeamField(FieldNumber, teamLongestWait, "team.longest_wait_seconds", "Seconds that the oldest conversation in the team's queue has waited; 0 if the queue is empty."),
-	{Name: "agent.status", Type: FieldText, Of: "agent", Number: agentStatus, Values: presenceStatuses, Says: "The agent's presence status."},
-	{Name: "agent.open", Type: FieldNumber, Of: "agent", Number: agentOpen, Says: "The number of open conversations that the agent has."},
-	{Name: "schedule.open", Type: FieldYesNo, Of: "schedule", OfNeed: true, Number: scheduleOpenField, Says: "Whether the schedule is open now."},
-	{Name: "schedule.shift", Type: FieldSet, Of: "schedule", OfNeed: true, Number: scheduleShift, valueFormat: formFree, Says: "The schedule's shifts that are active now."},
-	{Name: "form", Type: FieldText, Number: formField, Says: "The form that was submitted, in a rule on form_submitted."},
+	{Name: "agent.status", Type: FieldText, Of: "agent", Number: agentStatus, Values: presenceStatuses, Description: "The agent's presence status."},
+	{Name: "agent.open", Type: FieldNumber, Of: "agent", Number: agentOpen, Description: "The number of open conversations that the agent has."},
+	{Name: "schedule.open", Type: FieldBool, Of: "schedule", SubjectRequired: true, Number: scheduleOpenField, Description: "Whether the schedule is open now."},
+	{Name: "schedule.shift", Type: FieldSet, Of: "schedule", SubjectRequired: true, Number: scheduleShift, valueFormat: formFree, Description: "The schedule's shifts that are active now."},
+	{Name: "form", Type: FieldText, Number: formField, Description: "The form that was submitted, in a rule on form_submitted."},
 }
 
 var presenceStatuses = []string{"available", "away", "unavailable", "in_break"}
 
 func newBoolField(number fieldNumber, name, description string) ConditionField {
-	return ConditionField{Name: name, Type: FieldYesNo, Number: number, Says: description}
+	return ConditionField{Name: name, Type: FieldBool, Number: number, Description: description}
 }
 
 func newTeamField(is FieldType, number fieldNumber, name, description string) ConditionField {
-	return ConditionField{Name: name, Type: is, Of: "team", Number: number, Says: description}
+	return ConditionField{Name: name, Type: is, Of: "team", Number: number, Description: description}
 }
 
 // Operators returns the operators that the field supports.
 func (f ConditionField) Operators() []string {
-	switch list := OperatorsOf[f.Type]; {
+	switch list := OperatorsByType[f.Type]; {
 	case strings.HasSuffix(f.Name, "."):
 		return slices.Concat(list, []string{OpEndsWith}, numberOperators, dateOperators)
 	case f.Type == FieldText && f.MayIgnoreCase():
@@ -166,12 +166,12 @@ func (f ConditionField) Operators() []string {
 
 // MayIgnoreCase reports whether the field supports AnyCase. Ids and fixed values have one spelling.
 func (f ConditionField) MayIgnoreCase() bool {
-	return (f.Type == FieldText || f.Type == FieldSet) && f.Values == nil && f.resourceKind == NounNone
+	return (f.Type == FieldText || f.Type == FieldSet) && f.Values == nil && f.resourceKind == ResourceNone
 }
 
-// Several reports whether a text field can have several values, which are compared without regard
+// IsMultiValued reports whether a text field can have several values, which are compared without regard
 // to case. is_not and not_in must then hold for all of them, and any other operator for one.
-func (f ConditionField) Several() bool {
+func (f ConditionField) IsMultiValued() bool {
 	return f.Number >= contactAddressField && f.Number <= contactAccount
 }
 
@@ -183,9 +183,9 @@ var conditionFieldsByName = func() map[string]*ConditionField {
 	return byName
 }()
 
-// ConditionFieldOf returns the field with the given name, or nil. For a custom field or
+// LookupConditionField returns the field with the given name, or nil. For a custom field or
 // attribute, own is the name after the prefix.
-func ConditionFieldOf(name string) (field *ConditionField, own string) {
+func LookupConditionField(name string) (field *ConditionField, own string) {
 	for _, prefix := range [...]string{fieldPrefix, attributePrefix} {
 		if strings.HasPrefix(name, prefix) {
 			return conditionFieldsByName[prefix], name[len(prefix):]

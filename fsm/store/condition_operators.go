@@ -42,37 +42,37 @@ var (
 	dateOperators   = []string{OpBefore, OpAfter, OpOnOrBefore, OpOnOrAfter}
 )
 
-// OperatorsOf lists the operators of the first feature level. For all, see ConditionField.Operators.
-var OperatorsOf = map[FieldType][]string{
+// OperatorsByType lists the operators of the first feature level. For all, see ConditionField.Operators.
+var OperatorsByType = map[FieldType][]string{
 	FieldText:   {OpIs, OpIsNot, OpIn, OpNotIn, OpStartsWith, OpContains, OpSet, OpNotSet},
 	FieldSet:    {OpHas, OpHasNot, OpHasAny, OpHasAll, OpSet, OpNotSet},
 	FieldNumber: {OpIs, OpAtLeast, OpAtMost, OpMoreThan, OpLessThan},
-	FieldYesNo:  {OpIs},
+	FieldBool:   {OpIs},
 }
 
 // operandKind is the operand that an operator needs: none, one value or a list.
 type operandKind uint8
 
 const (
-	TakesOne operandKind = iota
+	OperandOne operandKind = iota
 	operandNone
-	TakesList
+	OperandList
 )
 
-// OperatorTakes returns the kind of operand that the operator needs.
-func OperatorTakes(op string) operandKind {
+// OperandKindOf returns the kind of operand that the operator needs.
+func OperandKindOf(op string) operandKind {
 	switch op {
 	case OpSet, OpNotSet:
 		return operandNone
 	case OpIn, OpNotIn, OpHasAny, OpHasAll:
-		return TakesList
+		return OperandList
 	default:
-		return TakesOne
+		return OperandOne
 	}
 }
 
-// A Fact is the current value of a field. The field's type determines which member is used.
-type Fact struct {
+// A FieldValue is the current value of a field. The field's type determines which member is used.
+type FieldValue struct {
 	exists bool // the field's subject exists
 	yes    bool
 	number uint64
@@ -80,14 +80,14 @@ type Fact struct {
 	set    []string // also the values of a text field that can have several
 }
 
-// Accepts compares a fact with the node's operator and value.
-func (c *Condition) Accepts(field *ConditionField, found *Fact, nowMs int64) bool {
-	if c.AnyCase || field.Several() {
+// MatchesValue compares a fact with the node's operator and value.
+func (c *Condition) MatchesValue(field *ConditionField, found *FieldValue, nowMs int64) bool {
+	if c.AnyCase || field.IsMultiValued() {
 		c = &Condition{Op: c.Op, Value: casefold.Text(c.Value), Values: foldAll(c.Values)}
-		found = &Fact{Text: casefold.Text(found.Text), set: foldAll(found.set)}
+		found = &FieldValue{Text: casefold.Text(found.Text), set: foldAll(found.set)}
 	}
 	switch {
-	case field.Several() && len(found.set) > 0:
+	case field.IsMultiValued() && len(found.set) > 0:
 		if c.Op == OpIsNot || c.Op == OpNotIn {
 			return !slices.ContainsFunc(found.set, func(text string) bool { return !c.matchesText(text, nowMs) })
 		}
@@ -100,7 +100,7 @@ func (c *Condition) Accepts(field *ConditionField, found *Fact, nowMs int64) boo
 		wanted, err := strconv.ParseUint(c.Value, 10, 64)
 		return err == nil && matchesOrdering(c.Op, cmp.Compare(found.number, wanted))
 	default:
-		return field.Type == FieldYesNo && c.Op == OpIs && c.Value == formatBool(found.yes)
+		return field.Type == FieldBool && c.Op == OpIs && c.Value == formatBool(found.yes)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 // a scan.
 //
 // It uses a switch instead of a table of functions to avoid allocations.
-func (f *Facts) fieldValue(field fieldNumber, name, of string) Fact {
+func (f *ConditionContext) fieldValue(field fieldNumber, name, of string) FieldValue {
 	switch {
 	case field < contactAddressField:
 		return f.contactField(field, name)
@@ -24,11 +24,11 @@ func (f *Facts) fieldValue(field fieldNumber, name, of string) Fact {
 	case field < formField:
 		return f.scheduleField(field, of)
 	default:
-		return Fact{exists: f.Form != "", Text: f.Form}
+		return FieldValue{exists: f.Form != "", Text: f.Form}
 	}
 }
 
-func (f *Facts) contactField(field fieldNumber, name string) (found Fact) {
+func (f *ConditionContext) contactField(field fieldNumber, name string) (found FieldValue) {
 	c := &f.Contact
 	found.exists = c.Handle != 0
 	switch field {
@@ -53,7 +53,7 @@ func (f *Facts) contactField(field fieldNumber, name string) (found Fact) {
 	case contactVIP:
 		found.yes = slices.Contains(c.Tags, vipTag)
 	case contactFieldNamed:
-		found.Text = AttributeNamed(c.Fields, name)
+		found.Text = AttributeValue(c.Fields, name)
 	default:
 		found.exists = false
 	}
@@ -61,23 +61,23 @@ func (f *Facts) contactField(field fieldNumber, name string) (found Fact) {
 }
 
 // companyField returns a field that follows from the contact's addresses or company field.
-func (f *Facts) companyField(field fieldNumber) (found Fact) {
+func (f *ConditionContext) companyField(field fieldNumber) (found FieldValue) {
 	c := f.Contact
 	found.exists = c.Handle != 0
 	switch field {
 	case contactAddressField, contactDomain:
 		for i := range c.Addresses {
 			if field == contactAddressField {
-				found.set = append(found.set, c.Normal(i))
-			} else if domain := emailDomain(c.Normal(i)); domain != "" {
+				found.set = append(found.set, c.NormalizedAddress(i))
+			} else if domain := emailDomain(c.NormalizedAddress(i)); domain != "" {
 				found.set = append(found.set, domain)
 			}
 		}
 	case contactAccountOwner:
-		owner, _ := AccountOwner(f.State, MembershipsOf(f.State, &c, nil))
+		owner, _ := AccountOwner(f.State, AccountMemberships(f.State, &c, nil))
 		found.Text = f.State.agentIDOf(owner)
 	default:
-		for _, m := range MembershipsOf(f.State, &c, nil) {
+		for _, m := range AccountMemberships(f.State, &c, nil) {
 			if field == contactAccount {
 				found.set = append(found.set, m.Key)
 			} else {
@@ -88,7 +88,7 @@ func (f *Facts) companyField(field fieldNumber) (found Fact) {
 	return found
 }
 
-func (f *Facts) conversationField(field fieldNumber, name string) (found Fact) {
+func (f *ConditionContext) conversationField(field fieldNumber, name string) (found FieldValue) {
 	c := f.Conversation
 	if c == nil {
 		return found
@@ -118,15 +118,15 @@ func (f *Facts) conversationField(field fieldNumber, name string) (found Fact) {
 	case conversationAssignee:
 		found.Text = f.State.agentIDOf(c.Assignment.Assignee)
 	case conversationUnread:
-		found.number = uint64(c.Talk.Unread)
+		found.number = uint64(c.Messages.Unread)
 	case conversationAttribute:
-		found.Text = AttributeNamed(c.Attributes, name)
+		found.Text = AttributeValue(c.Attributes, name)
 	case conversationSource:
-		found.Text = AttributeNamed(c.Attributes, "source")
+		found.Text = AttributeValue(c.Attributes, "source")
 	case conversationAd:
-		found.Text = AttributeNamed(c.Attributes, "ad")
+		found.Text = AttributeValue(c.Attributes, "ad")
 	case conversationLandingPage:
-		found.Text = AttributeNamed(c.Attributes, "landing_page")
+		found.Text = AttributeValue(c.Attributes, "landing_page")
 	default:
 		found.exists = false
 	}
@@ -134,10 +134,10 @@ func (f *Facts) conversationField(field fieldNumber, name string) (found Fact) {
 }
 
 // teamField returns a field of the team named by of, or else of the conversation's team.
-func (f *Facts) teamField(field fieldNumber, of string) (found Fact) {
+func (f *ConditionContext) teamField(field fieldNumber, of string) (found FieldValue) {
 	team, ok := f.State.Teams.ByID(TeamID(of))
 	if of == "" && f.Conversation != nil {
-		team, ok = f.State.Teams.Shown(f.Conversation.Assignment.Team)
+		team, ok = f.State.Teams.GetUnlessRemoved(f.Conversation.Assignment.Team)
 	}
 	if !ok {
 		return found
@@ -145,12 +145,12 @@ func (f *Facts) teamField(field fieldNumber, of string) (found Fact) {
 	found.exists = true
 	switch field {
 	case teamEligible:
-		found.yes = !team.ByHand && f.State.Members.AnyEligible(team.Handle)
+		found.yes = !team.ByHand && f.State.Members.HasEligible(team.Handle)
 	case teamQueueLength:
 		queue, _ := f.State.Queues.Get(team.Handle)
 		found.number = uint64(queue.Waiting)
 	case teamLongestWait:
-		if oldest, waits := OldestIn(f.State.Conversations, team.Handle); waits {
+		if oldest, waits := OldestQueued(f.State.Conversations, team.Handle); waits {
 			found.number = f.State.secondsSince(oldest.Assignment.SinceMs)
 		}
 	default:
@@ -161,14 +161,14 @@ func (f *Facts) teamField(field fieldNumber, of string) (found Fact) {
 
 // agentField returns a field of the agent named by of, or else of the agent whose presence changed,
 // or else of the assignee.
-func (f *Facts) agentField(field fieldNumber, of string) (found Fact) {
+func (f *ConditionContext) agentField(field fieldNumber, of string) (found FieldValue) {
 	agent, ok := f.State.Agents.ByID(AgentID(of))
 	switch {
 	case of != "":
 	case f.Agent != 0:
-		agent, ok = f.State.Agents.Shown(f.Agent)
+		agent, ok = f.State.Agents.GetUnlessRemoved(f.Agent)
 	case f.Conversation != nil:
-		agent, ok = f.State.Agents.Shown(f.Conversation.Assignment.Assignee)
+		agent, ok = f.State.Agents.GetUnlessRemoved(f.Conversation.Assignment.Assignee)
 	}
 	if !ok {
 		return found
@@ -178,21 +178,21 @@ func (f *Facts) agentField(field fieldNumber, of string) (found Fact) {
 	case agentStatus:
 		found.Text = agent.Presence.Status.String()
 	case agentOpen:
-		found.number = uint64(f.State.Conversations.Load.Of(agent.Handle))
+		found.number = uint64(f.State.Conversations.Load.Count(agent.Handle))
 	default:
 		found.exists = false
 	}
 	return found
 }
 
-func (f *Facts) scheduleField(field fieldNumber, of string) (found Fact) {
-	schedule, ok := ScheduleNamed(f.State, ScheduleID(of))
+func (f *ConditionContext) scheduleField(field fieldNumber, of string) (found FieldValue) {
+	schedule, ok := ScheduleHandleByID(f.State, ScheduleID(of))
 	if !ok {
 		return found
 	}
 	found.exists = true
 	if field == scheduleOpenField {
-		found.yes = ScheduleOpen(f.State, schedule)
+		found.yes = IsScheduleOpen(f.State, schedule)
 	} else {
 		found.set = f.State.activeShiftNames(schedule)
 	}
@@ -202,7 +202,7 @@ func (f *Facts) scheduleField(field fieldNumber, of string) (found Fact) {
 // isReturningContact reports whether the contact has a conversation older than the current one, excluding
 // leads. It makes one lookup per inbox that the contact has written to since, so usually just
 // one.
-func (f *Facts) isReturningContact() bool {
+func (f *ConditionContext) isReturningContact() bool {
 	index := f.State.Conversations.ByContact
 	from := ContactInboxKey{Contact: f.Contact.Handle, Inbox: 1} // leads have inbox 0
 	for {
@@ -224,12 +224,12 @@ func (s *State) agentIDOf(handle AgentHandle) string {
 	if handle == 0 {
 		return ""
 	}
-	row, _ := s.Agents.Shown(handle)
+	row, _ := s.Agents.GetUnlessRemoved(handle)
 	return string(row.ID)
 }
 
-// AttributeNamed returns the value of the named attribute, or "".
-func AttributeNamed(list []Attribute, name string) string {
+// AttributeValue returns the value of the named attribute, or "".
+func AttributeValue(list []Attribute, name string) string {
 	for i := range list {
 		if list[i].Name == name {
 			return list[i].Value

@@ -13,12 +13,12 @@ type (
 
 // Limits of connectors.
 const (
-	MaxConnectors         = 200
-	MaxConnectorSettings  = 32
-	MaxConnectorSecrets   = 8    // distinct names; each has at most two values
-	MaxSecretBytes        = 4000 // per secret
-	MaxSettingRunes       = 8000 // per setting; a whole mapping is one setting
-	ConnectorSecretKeptMs = 24 * 3600 * 1000
+	MaxConnectors              = 200
+	MaxConnectorSettings       = 32
+	MaxConnectorSecrets        = 8    // distinct names; each has at most two values
+	MaxSecretBytes             = 4000 // per secret
+	MaxSettingRunes            = 8000 // per setting; a whole mapping is one setting
+	ConnectorSecretRetentionMs = 24 * 3600 * 1000
 )
 
 // A Connector is an account at a messaging provider that delivers customer messages to the
@@ -35,51 +35,51 @@ type Connector struct {
 	Mapped   []InboxHandle     `cbor:"70,keyasint,omitempty" since:"7"`
 	Settings []Attribute       `cbor:"7,keyasint,omitempty"` // sorted by name
 	Secrets  []ConnectorSecret `cbor:"8,keyasint,omitempty"` // sorted by name, then oldest first
-	News     ConnectorNews     `cbor:"9,keyasint,omitzero"`
+	Stats    ConnectorStats    `cbor:"9,keyasint,omitzero"`
 	Revision uint64            `cbor:"10,keyasint"`
 	Removed  bool              `cbor:"11,keyasint,omitempty"` // the row is kept so that records can refer to it
 }
 
 // A ConnectorSecret is a signing secret or API credential of the provider.
 type ConnectorSecret struct {
-	Name    string `cbor:"1,keyasint"`
-	Sealed  Sealed `cbor:"2,keyasint"`
-	SinceMs int64  `cbor:"3,keyasint"`
-	UntilMs int64  `cbor:"4,keyasint,omitempty"` // expiry of a replaced value; 0 for the current value
+	Name    string          `cbor:"1,keyasint"`
+	Sealed  EncryptedSecret `cbor:"2,keyasint"`
+	SinceMs int64           `cbor:"3,keyasint"`
+	UntilMs int64           `cbor:"4,keyasint,omitempty"` // expiry of a replaced value; 0 for the current value
 }
 
-// ConnectorNews holds a connector's incoming delivery statistics. Nodes report them
+// ConnectorStats holds a connector's incoming delivery statistics. Nodes report them
 // periodically, not per delivery.
-type ConnectorNews struct {
-	EventMs   int64  `cbor:"1,keyasint,omitempty"` // last accepted delivery; 0: never
-	Refused   uint64 `cbor:"2,keyasint,omitempty"` // deliveries rejected since the connector was created
-	RefusedMs int64  `cbor:"3,keyasint,omitempty"` // last rejected delivery; 0: never
-	Reason    string `cbor:"4,keyasint,omitempty"` // error code of the last rejection
-	Detail    string `cbor:"5,keyasint,omitempty"` // error message of the last rejection
+type ConnectorStats struct {
+	EventMs    int64  `cbor:"1,keyasint,omitempty"` // last accepted delivery; 0: never
+	Rejected   uint64 `cbor:"2,keyasint,omitempty"` // deliveries rejected since the connector was created
+	RejectedMs int64  `cbor:"3,keyasint,omitempty"` // last rejected delivery; 0: never
+	Reason     string `cbor:"4,keyasint,omitempty"` // error code of the last rejection
+	Detail     string `cbor:"5,keyasint,omitempty"` // error message of the last rejection
 }
 
 // Connectors is the table of connectors.
 type Connectors struct {
-	Named[ConnectorID, ConnectorHandle, Connector]
+	NamedTable[ConnectorID, ConnectorHandle, Connector]
 }
 
 func newConnectors() Connectors {
 	return Connectors{newSoftDeleteTable(func(c *Connector) (ConnectorID, ConnectorHandle) { return c.ID, c.Handle }, func(c *Connector) bool { return c.Removed })}
 }
 
-func (t Connectors) clone() Connectors { return Connectors{cloneNamedTable(t.Named)} }
+func (t Connectors) clone() Connectors { return Connectors{cloneNamedTable(t.NamedTable)} }
 
 // Put stores row under its handle.
 func (t Connectors) Put(row Connector) { t.put(row.Handle, &row) }
 
-// Listed yields the connectors that are not removed, in the order of their ids.
-func (t Connectors) Listed() iter.Seq[Connector] { return t.FromID("") }
+// Active yields the connectors that are not removed, in the order of their ids.
+func (t Connectors) Active() iter.Seq[Connector] { return t.AscendByID("") }
 
 // Setting returns the value of a setting, or "".
-func (c Connector) Setting(name string) string { return AttributeNamed(c.Settings, name) }
+func (c Connector) Setting(name string) string { return AttributeValue(c.Settings, name) }
 
 // SecretsAt returns the values of the named secret that are valid at nowMs, newest first.
-func (c Connector) SecretsAt(name string, nowMs int64) (list []Sealed) {
+func (c Connector) SecretsAt(name string, nowMs int64) (list []EncryptedSecret) {
 	for _, s := range slices.Backward(c.Secrets) {
 		if s.Name == name && (s.UntilMs == 0 || s.UntilMs > nowMs) {
 			list = append(list, s.Sealed)
@@ -90,7 +90,7 @@ func (c Connector) SecretsAt(name string, nowMs int64) (list []Sealed) {
 
 // WithSecret returns the secrets with name set to value. The previous value stays valid for a
 // day. An empty value removes the secret.
-func (c Connector) WithSecret(name string, value Sealed, nowMs int64) []ConnectorSecret {
+func (c Connector) WithSecret(name string, value EncryptedSecret, nowMs int64) []ConnectorSecret {
 	current := c.SecretsAt(name, nowMs)
 	if len(current) > 0 && slices.Equal(current[0], value) {
 		return c.Secrets
@@ -106,57 +106,57 @@ func (c Connector) WithSecret(name string, value Sealed, nowMs int64) []Connecto
 	}
 	for _, s := range c.Secrets {
 		if s.Name == name && s.UntilMs == 0 {
-			s.UntilMs = nowMs + ConnectorSecretKeptMs
+			s.UntilMs = nowMs + ConnectorSecretRetentionMs
 			list = append(list, s)
 		}
 	}
 	return append(list, ConnectorSecret{Name: name, Sealed: value, SinceMs: nowMs})
 }
 
-// Live returns the number of connectors that are not removed.
-func (t Connectors) Live() (n int) {
-	for range t.Listed() {
+// CountActive returns the number of connectors that are not removed.
+func (t Connectors) CountActive() (n int) {
+	for range t.Active() {
 		n++
 	}
 	return n
 }
 
-// MaxSealedBytes limits the size of an encrypted secret.
-const MaxSealedBytes = 4 << 10
+// MaxEncryptedSecretBytes limits the size of an encrypted secret.
+const MaxEncryptedSecretBytes = 4 << 10
 
-// Sealed is an encrypted secret that is shared with another system. Rondo needs its plaintext,
+// EncryptedSecret is an encrypted secret that is shared with another system. Rondo needs its plaintext,
 // so it cannot be stored as a hash. A node encrypts it before proposing it, so Apply, the log,
 // snapshots and backups see only ciphertext. See package sealing.
-type Sealed []byte
+type EncryptedSecret []byte
 
 // Check validates a required secret.
-func (s Sealed) Check(check *Checker, pointer string) {
+func (s EncryptedSecret) Check(check *Validator, pointer string) {
 	switch {
 	case len(s) == 0:
 		check.Add(pointer, "required", "a secret is required")
-	case len(s) > MaxSealedBytes:
-		check.Add(pointer, "too_long", "the secret is too long: it is %d bytes when encrypted, and the limit is %d", len(s), MaxSealedBytes)
+	case len(s) > MaxEncryptedSecretBytes:
+		check.Add(pointer, "too_long", "the secret is too long: it is %d bytes when encrypted, and the limit is %d", len(s), MaxEncryptedSecretBytes)
 	}
 }
 
-// A Link maps a provider's conversation to a conversation in the cluster.
-type Link struct {
+// A ConversationLink maps a provider's conversation to a conversation in the cluster.
+type ConversationLink struct {
 	Connector    ConnectorHandle    `cbor:"1,keyasint"`
 	Remote       string             `cbor:"2,keyasint"` // conversation id at the provider
 	Conversation ConversationHandle `cbor:"3,keyasint"`
 	Seq          uint64             `cbor:"4,keyasint"` // of the command that made it
 
-	Status string   `cbor:"70,keyasint,omitempty" since:"7"` // the ticket status that was last followed; see TicketAt
-	AtMs   int64    `cbor:"71,keyasint,omitempty" since:"7"` // the help desk's time of that status
-	Kept   Position `cbor:"72,keyasint,omitempty" since:"7"` // the decision that reopened it for an ineligible assignee
+	Status string         `cbor:"70,keyasint,omitempty" since:"7"` // the ticket status that was last followed; see TicketAt
+	AtMs   int64          `cbor:"71,keyasint,omitempty" since:"7"` // the help desk's time of that status
+	Kept   RecordPosition `cbor:"72,keyasint,omitempty" since:"7"` // the decision that reopened it for an ineligible assignee
 
 	ReopenedMs int64 `cbor:"155,keyasint,omitempty" since:"8"` // the help desk's time of a reopening that no message has followed yet
 }
 
-// Links is the table of links, indexed in both directions.
-type Links struct {
-	Table[RemoteKey, Link]
-	ofConversation Index[conversationLinkKey, Link]
+// ConversationLinks is the table of links, indexed in both directions.
+type ConversationLinks struct {
+	Table[RemoteKey, ConversationLink]
+	ofConversation Index[conversationLinkKey, ConversationLink]
 }
 
 // A RemoteKey identifies a provider's conversation.
@@ -170,31 +170,39 @@ type conversationLinkKey struct {
 	RemoteKey
 }
 
-func newConversationLinks() Links {
-	return Links{
-		newTable[Link](remoteKeys),
-		newIndex(conversationLinkKeys, func(l *Link) (conversationLinkKey, bool) { return conversationLinkKey{l.Conversation, l.key()}, true }),
+func newConversationLinks() ConversationLinks {
+	return ConversationLinks{
+		newTable[ConversationLink](remoteKeys),
+		newIndex(conversationLinkKeys, func(l *ConversationLink) (conversationLinkKey, bool) {
+			return conversationLinkKey{l.Conversation, l.key()}, true
+		}),
 	}
 }
 
-func (t Links) clone() Links { return Links{cloneTable(t.Table), cloneIndex(t.ofConversation)} }
+func (t ConversationLinks) clone() ConversationLinks {
+	return ConversationLinks{cloneTable(t.Table), cloneIndex(t.ofConversation)}
+}
 
-func (l Link) key() RemoteKey { return RemoteKey{l.Connector, l.Remote} }
+func (l ConversationLink) key() RemoteKey { return RemoteKey{l.Connector, l.Remote} }
 
 // Put stores row under its connector and remote id.
-func (t Links) Put(row Link) { t.ofConversation.reindex(t.set(row.key(), &row), &row) }
+func (t ConversationLinks) Put(row ConversationLink) {
+	t.ofConversation.reindex(t.set(row.key(), &row), &row)
+}
 
 // Delete removes a row and its index entries.
-func (t Links) Delete(row Link) { t.ofConversation.reindex(t.Remove(row.key()), nil) }
+func (t ConversationLinks) Delete(row ConversationLink) {
+	t.ofConversation.reindex(t.Remove(row.key()), nil)
+}
 
-// At returns the link for a provider's conversation id.
-func (t Links) At(connector ConnectorHandle, remote string) (Link, bool) {
+// ByRemoteID returns the link for a provider's conversation id.
+func (t ConversationLinks) ByRemoteID(connector ConnectorHandle, remote string) (ConversationLink, bool) {
 	return t.Get(RemoteKey{connector, remote})
 }
 
-// By yields a connector's links.
-func (t Links) By(connector ConnectorHandle) iter.Seq[Link] {
-	return func(yield func(Link) bool) {
+// OfConnector yields a connector's links.
+func (t ConversationLinks) OfConnector(connector ConnectorHandle) iter.Seq[ConversationLink] {
+	return func(yield func(ConversationLink) bool) {
 		for row := range t.From(RemoteKey{Connector: connector}) {
 			if row.Connector != connector || !yield(row) {
 				return
@@ -203,9 +211,9 @@ func (t Links) By(connector ConnectorHandle) iter.Seq[Link] {
 	}
 }
 
-// Of yields the links of a conversation.
-func (t Links) Of(conversation ConversationHandle) iter.Seq[Link] {
-	return func(yield func(Link) bool) {
+// OfConversation yields the links of a conversation.
+func (t ConversationLinks) OfConversation(conversation ConversationHandle) iter.Seq[ConversationLink] {
+	return func(yield func(ConversationLink) bool) {
 		for key := range t.ofConversation.From(conversationLinkKey{conversation: conversation}) {
 			if key.conversation != conversation {
 				return
@@ -246,15 +254,15 @@ func (t PollCursors) clone() PollCursors { return PollCursors{cloneTable(t.Table
 // Put stores row under its connector and stream.
 func (t PollCursors) Put(row PollCursor) { t.set(RemoteKey{row.Connector, row.Stream}, &row) }
 
-// At returns the cursor of a stream. Its Version is 0 if the stream has none yet.
-func (t PollCursors) At(connector ConnectorHandle, stream string) PollCursor {
+// ByStream returns the cursor of a stream. Its Version is 0 if the stream has none yet.
+func (t PollCursors) ByStream(connector ConnectorHandle, stream string) PollCursor {
 	row, _ := t.Get(RemoteKey{connector, stream})
 	row.Connector, row.Stream = connector, stream
 	return row
 }
 
-// Of yields a connector's cursors in the order of their streams.
-func (t PollCursors) Of(connector ConnectorHandle) iter.Seq[PollCursor] {
+// OfConnector yields a connector's cursors in the order of their streams.
+func (t PollCursors) OfConnector(connector ConnectorHandle) iter.Seq[PollCursor] {
 	return func(yield func(PollCursor) bool) {
 		for row := range t.From(RemoteKey{Connector: connector}) {
 			if row.Connector != connector || !yield(row) {

@@ -18,28 +18,28 @@ type Contact struct {
 	Revision  uint64        `cbor:"7,keyasint"`            // Seq of the last change
 	Owner     AgentHandle   `cbor:"10,keyasint,omitempty"` // receives the contact's conversations; 0: none
 
-	Traits // 11 to 15
-	End    // 16 and 17
+	ContactTraits // 11 to 15
+	ContactEnd    // 16 and 17
 
 	QualifiedMs int64 `cbor:"18,keyasint,omitempty"` // when it was first qualified; 0: not yet
 
-	// Normals holds the normal form of each address, or is nil if all addresses are already in
+	// NormalizedAddresses holds the normal form of each address, or is nil if all addresses are already in
 	// normal form. See contact_address.go.
-	Normals []string `cbor:"19,keyasint,omitempty" since:"3"`
+	NormalizedAddresses []string `cbor:"19,keyasint,omitempty" since:"3"`
 
 	OwnedSeq uint64 `cbor:"100,keyasint,omitempty" since:"8"` // Seq since which it has had an owner; see ownedSeqOf
 
 	OwnerByAgent bool `cbor:"170,keyasint,omitempty" since:"10"` // an agent who is not a supervisor chose the owner
 }
 
-// An End records that a contact was merged or erased.
-type End struct {
+// A ContactEnd records that a contact was merged or erased.
+type ContactEnd struct {
 	MergedInto ContactHandle `cbor:"16,keyasint,omitempty"` // the surviving contact
 	ErasedMs   int64         `cbor:"17,keyasint,omitempty"` // when its personal data was erased
 }
 
-// Traits are a contact's attributes other than name and addresses.
-type Traits struct {
+// ContactTraits are a contact's attributes other than name and addresses.
+type ContactTraits struct {
 	Tags     []string    `cbor:"11,keyasint,omitempty"` // sorted
 	Fields   []Attribute `cbor:"12,keyasint,omitempty"` // sorted by name
 	Language string      `cbor:"13,keyasint,omitempty"`
@@ -49,13 +49,13 @@ type Traits struct {
 
 // Contacts is the table of contacts.
 type Contacts struct {
-	Named[ContactID, ContactHandle, Contact]
-	Addresses Index[ContactAddress, Contact]
-	Doubled   Index[ContactAddress, Contact] // normal forms shared by several contacts
-	Owners    Index[OwnerKey, Contact]
-	Aspects   Index[ContactPropertyKey, Contact] // see contact_list.go
-	Merged    Index[MergedContactKey, Contact]
-	Ended     Index[ContactHandle, Contact] // merged or erased
+	NamedTable[ContactID, ContactHandle, Contact]
+	Addresses          Index[ContactAddressKey, Contact]
+	DuplicateAddresses Index[ContactAddressKey, Contact] // normal forms shared by several contacts
+	Owners             Index[OwnerKey, Contact]
+	Properties         Index[ContactPropertyKey, Contact] // see contact_list.go
+	Merged             Index[MergedContactKey, Contact]
+	Ended              Index[ContactHandle, Contact] // merged or erased
 
 	colleagues Index[colleagueKey, Contact] // see account_colleagues.go
 }
@@ -81,13 +81,13 @@ func NewContacts() Contacts {
 		newIndex(mergedKeys, func(c *Contact) (MergedContactKey, bool) {
 			return MergedContactKey{c.MergedInto, c.Handle}, c.MergedInto != 0
 		}),
-		newIndex(numberKeys[ContactHandle](), func(c *Contact) (ContactHandle, bool) { return c.Handle, c.End != End{} }),
+		newIndex(numberKeys[ContactHandle](), func(c *Contact) (ContactHandle, bool) { return c.Handle, c.ContactEnd != ContactEnd{} }),
 		newMultiKeyIndex[Contact](colleagueKeys), // maintained by Put
 	}
 }
 
 func (t Contacts) clone() Contacts {
-	return Contacts{cloneNamedTable(t.Named), cloneIndex(t.Addresses), cloneIndex(t.Doubled), cloneIndex(t.Owners), cloneIndex(t.Aspects), cloneIndex(t.Merged),
+	return Contacts{cloneNamedTable(t.NamedTable), cloneIndex(t.Addresses), cloneIndex(t.DuplicateAddresses), cloneIndex(t.Owners), cloneIndex(t.Properties), cloneIndex(t.Merged),
 		cloneIndex(t.Ended), cloneIndex(t.colleagues)}
 }
 
@@ -101,24 +101,24 @@ func (t Contacts) Put(row Contact) {
 	t.reindexAddresses(old, &row)
 	reindexAll(t.colleagues, old.colleagueKeys(), row.colleagueKeys())
 	if old == nil {
-		packOldRows(t.Named, row.Handle, func(*Contact) bool { return true })
+		packOldRows(t.NamedTable, row.Handle, func(*Contact) bool { return true })
 	}
 }
 
 // Equal reports whether both values are the same.
 func (c Contact) Equal(other Contact) bool {
 	return c.Handle == other.Handle && c.Name == other.Name && c.Known == other.Known && c.Owner == other.Owner &&
-		slices.Equal(c.Addresses, other.Addresses) && c.Traits.equal(other.Traits)
+		slices.Equal(c.Addresses, other.Addresses) && c.ContactTraits.equal(other.ContactTraits)
 }
 
-func (t Traits) equal(other Traits) bool {
+func (t ContactTraits) equal(other ContactTraits) bool {
 	return slices.Equal(t.Tags, other.Tags) && slices.Equal(t.Fields, other.Fields) &&
 		t.Language == other.Language && t.Region == other.Region && t.Blocked == other.Blocked
 }
 
-// SurvivorOf follows merges from row to the surviving contact. It stops after 16, so the result
+// MergeSurvivor follows merges from row to the surviving contact. It stops after 16, so the result
 // may itself have been merged.
-func SurvivorOf(s *State, row Contact) Contact {
+func MergeSurvivor(s *State, row Contact) Contact {
 	const enough = 16
 	for range enough {
 		next, ok := s.Contacts.Get(row.MergedInto)
@@ -130,16 +130,16 @@ func SurvivorOf(s *State, row Contact) Contact {
 	return row
 }
 
-// CustomerOf returns c's contact. If a merge has not reached c yet, it returns the surviving
+// ContactOf returns c's contact. If a merge has not reached c yet, it returns the surviving
 // contact.
-func CustomerOf(s *State, c Conversation) Contact {
+func ContactOf(s *State, c Conversation) Contact {
 	row, _ := s.Contacts.Get(c.Contact)
-	return SurvivorOf(s, row)
+	return MergeSurvivor(s, row)
 }
 
-// With returns c with the data of from added. owner is c's owner, or 0 if there is none or the
+// MergedWith returns c with the data of from added. owner is c's owner, or 0 if there is none or the
 // owner was removed.
-func (c Contact) With(from Contact, owner AgentHandle) Contact {
+func (c Contact) MergedWith(from Contact, owner AgentHandle) Contact {
 	c.Name = cmp.Or(c.Name, from.Name)
 	c.AddAddresses(from)
 	c.Known = c.Known || from.Known
@@ -164,37 +164,37 @@ func (c Contact) With(from Contact, owner AgentHandle) Contact {
 func ClosesOnAssignment(c *Conversation) bool { return c.Lead && !c.KeepOpen }
 
 // DelaysLead reports whether r is a form's own run, which may still open the form's lead.
-func (r Run) DelaysLead() bool { return r.FormInbox != 0 && r.Contact != 0 }
+func (r RuleRun) DelaysLead() bool { return r.FormInbox != 0 && r.Contact != 0 }
 
-// A SetOwner determines whether a conversation's assignee becomes the contact's owner.
-type SetOwner uint8
+// A SetOwnerPolicy determines whether a conversation's assignee becomes the contact's owner.
+type SetOwnerPolicy uint8
 
 const (
-	NeverSetOwner     SetOwner = iota
-	FirstAssigneeOwns          // the assignee becomes the owner if the contact has none
+	NeverSetOwner     SetOwnerPolicy = iota
+	FirstAssigneeOwns                // the assignee becomes the owner if the contact has none
 )
 
-// SetOwners holds the values of the setting that says when a contact gets an owner.
-var SetOwners = []string{"never", "first_assignee"}
+// SetOwnerNames holds the values of the setting that says when a contact gets an owner.
+var SetOwnerNames = []string{"never", "first_assignee"}
 
-func (o SetOwner) String() string { return enumName(SetOwners, int(o)) }
+func (o SetOwnerPolicy) String() string { return enumName(SetOwnerNames, int(o)) }
 
 // MaxTags limits the tags of a conversation, and the tags that a rotation excludes.
 const MaxTags = 32
 
-// Excludes reports whether c has a tag that the rotation excludes.
-func (r Rotation) Excludes(c Conversation) bool {
+// ExcludesByTag reports whether c has a tag that the rotation excludes.
+func (r Rotation) ExcludesByTag(c Conversation) bool {
 	return slices.ContainsFunc(c.Tags, func(tag string) bool { return slices.Contains(r.ExcludeTags, tag) })
 }
 
 // CheckTags validates a list of tags.
-func CheckTags(check *Checker, pointer string, tags []string) {
+func CheckTags(check *Validator, pointer string, tags []string) {
 	if len(tags) > MaxTags {
 		check.Add(pointer, "too_many", "%d items, but at most %d are allowed", len(tags), MaxTags)
 		return
 	}
 	for i, tag := range tags {
-		check.ID(fmt.Sprintf("%s/%d", pointer, i), tag)
+		check.CheckID(fmt.Sprintf("%s/%d", pointer, i), tag)
 	}
 }
 

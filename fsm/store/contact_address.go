@@ -11,29 +11,29 @@ import (
 // normal form, because the normalisation tables change between versions. Contacts are looked up
 // by normal form and displayed with the original spelling.
 
-// A ContactAddress is a key in the address index.
-type ContactAddress struct {
+// A ContactAddressKey is a key in the address index.
+type ContactAddressKey struct {
 	Address string // the normal form or, if written is set, a spelling that differs from it
 	Handle  ContactHandle
 	Written bool
 }
 
-// MaxSharing limits how many contacts with the same normal form are examined. Such duplicates
+// MaxContactsPerAddress limits how many contacts with the same normal form are examined. Such duplicates
 // predate normalisation and have not been merged.
-const MaxSharing = 64
+const MaxContactsPerAddress = 64
 
-// Normal returns the normal form of address i, or the address itself if none is known.
-func (c Contact) Normal(i int) string {
-	if i < len(c.Normals) {
-		return c.Normals[i]
+// NormalizedAddress returns the normal form of address i, or the address itself if none is known.
+func (c Contact) NormalizedAddress(i int) string {
+	if i < len(c.NormalizedAddresses) {
+		return c.NormalizedAddresses[i]
 	}
 	return c.Addresses[i]
 }
 
-// HasNormal reports whether one of the contact's addresses has the given normal form.
-func (c Contact) HasNormal(normal string) bool {
+// HasNormalizedAddress reports whether one of the contact's addresses has the given normal form.
+func (c Contact) HasNormalizedAddress(normal string) bool {
 	for i := range c.Addresses {
-		if c.Normal(i) == normal {
+		if c.NormalizedAddress(i) == normal {
 			return true
 		}
 	}
@@ -44,7 +44,7 @@ func (c Contact) HasNormal(normal string) bool {
 // leader computes them later.
 func (c *Contact) SetAddresses(addresses, normals []string) {
 	was := *c
-	c.Addresses, c.Normals = slices.Clone(addresses), nil
+	c.Addresses, c.NormalizedAddresses = slices.Clone(addresses), nil
 	forms := make([]string, len(addresses))
 	for i, address := range addresses {
 		forms[i] = address
@@ -54,17 +54,17 @@ func (c *Contact) SetAddresses(addresses, normals []string) {
 		// Keep the normal form of an existing address: it was computed with more context, such
 		// as the inbox's phone region. The leader recomputes it when needed.
 		if at := slices.Index(was.Addresses, address); at >= 0 {
-			forms[i] = was.Normal(at)
+			forms[i] = was.NormalizedAddress(at)
 		}
 	}
-	c.ReadAs(forms)
+	c.SetNormalizedAddresses(forms)
 }
 
-// ReadAs sets the normal form of each address.
-func (c *Contact) ReadAs(normals []string) {
-	c.Normals = nil
+// SetNormalizedAddresses sets the normal form of each address.
+func (c *Contact) SetNormalizedAddresses(normals []string) {
+	c.NormalizedAddresses = nil
 	if !slices.Equal(normals, c.Addresses) {
-		c.Normals = slices.Clone(normals)
+		c.NormalizedAddresses = slices.Clone(normals)
 	}
 }
 
@@ -72,26 +72,26 @@ func (c *Contact) ReadAs(normals []string) {
 func (c *Contact) AddAddresses(from Contact) {
 	addresses, normals := slices.Clone(c.Addresses), make([]string, 0, len(c.Addresses)+len(from.Addresses))
 	for i := range c.Addresses {
-		normals = append(normals, c.Normal(i))
+		normals = append(normals, c.NormalizedAddress(i))
 	}
 	for i, address := range from.Addresses {
-		if !slices.Contains(normals, from.Normal(i)) {
-			addresses, normals = append(addresses, address), append(normals, from.Normal(i))
+		if !slices.Contains(normals, from.NormalizedAddress(i)) {
+			addresses, normals = append(addresses, address), append(normals, from.NormalizedAddress(i))
 		}
 	}
 	c.SetAddresses(addresses, normals)
 }
 
 // AddressKeys returns the contact's keys in the address index.
-func (c *Contact) AddressKeys() (keys []ContactAddress) {
+func (c *Contact) AddressKeys() (keys []ContactAddressKey) {
 	if c == nil {
 		return nil
 	}
 	for i, address := range c.Addresses {
-		normal := c.Normal(i)
-		keys = append(keys, ContactAddress{Address: normal, Handle: c.Handle})
+		normal := c.NormalizedAddress(i)
+		keys = append(keys, ContactAddressKey{Address: normal, Handle: c.Handle})
 		if normal != address {
-			keys = append(keys, ContactAddress{Address: address, Handle: c.Handle, Written: true})
+			keys = append(keys, ContactAddressKey{Address: address, Handle: c.Handle, Written: true})
 		}
 	}
 	return keys
@@ -99,7 +99,7 @@ func (c *Contact) AddressKeys() (keys []ContactAddress) {
 
 // reindexAddresses updates the address indexes after old was replaced by row.
 func (t Contacts) reindexAddresses(old, row *Contact) {
-	if old != nil && slices.Equal(old.Addresses, row.Addresses) && slices.Equal(old.Normals, row.Normals) {
+	if old != nil && slices.Equal(old.Addresses, row.Addresses) && slices.Equal(old.NormalizedAddresses, row.NormalizedAddresses) {
 		return
 	}
 	before, after := old.AddressKeys(), row.AddressKeys()
@@ -118,32 +118,32 @@ func (t Contacts) reindexAddresses(old, row *Contact) {
 }
 
 // updateDuplicateIndex updates the index of duplicates after a contact gained or lost key.
-func (t Contacts) updateDuplicateIndex(key ContactAddress) {
+func (t Contacts) updateDuplicateIndex(key ContactAddressKey) {
 	if key.Written {
 		return
 	}
-	form := ContactAddress{Address: key.Address}
+	form := ContactAddressKey{Address: key.Address}
 	shared := 0
 	t.eachWithAddressKey(form, func(ContactHandle) bool { shared++; return shared < 2 })
 	if shared > 1 {
-		t.Doubled.Add(form)
+		t.DuplicateAddresses.Add(form)
 		return
 	}
-	if t.Doubled.Len() > 0 {
-		t.Doubled.Remove(form)
+	if t.DuplicateAddresses.Len() > 0 {
+		t.DuplicateAddresses.Remove(form)
 	}
 }
 
-// Sharing yields the contacts that have key, oldest first.
-func (t Contacts) Sharing(key ContactAddress) iter.Seq[Contact] {
+// WithAddressKey yields the contacts that have key, oldest first.
+func (t Contacts) WithAddressKey(key ContactAddressKey) iter.Seq[Contact] {
 	return func(yield func(Contact) bool) {
 		t.eachWithAddressKey(key, func(handle ContactHandle) bool { return yield(*t.Find(handle)) })
 	}
 }
 
 // eachWithAddressKey is sharing for the path of every message: it neither allocates nor copies rows.
-func (t Contacts) eachWithAddressKey(key ContactAddress, do func(ContactHandle) bool) {
-	for range MaxSharing {
+func (t Contacts) eachWithAddressKey(key ContactAddressKey, do func(ContactHandle) bool) {
+	for range MaxContactsPerAddress {
 		next, ok := t.Addresses.Next(key)
 		if !ok || next.Address != key.Address || next.Written != key.Written || !do(next.Handle) {
 			return
@@ -152,10 +152,10 @@ func (t Contacts) eachWithAddressKey(key ContactAddress, do func(ContactHandle) 
 	}
 }
 
-// Writer returns the contact that has the sender's address. Among unmerged duplicates it prefers
+// BySender returns the contact that has the sender's address. Among unmerged duplicates it prefers
 // a blocked contact, then one with the exact spelling, then a known contact, then the oldest.
-func (t Contacts) Writer(from Sender) (Contact, bool) {
-	keys := []ContactAddress{
+func (t Contacts) BySender(from Sender) (Contact, bool) {
+	keys := []ContactAddressKey{
 		{Address: cmp.Or(from.Normal, from.Address)},
 		{Address: from.Address}, // a contact that has not been normalised yet
 		{Address: from.Address, Written: true},
@@ -173,7 +173,7 @@ func (t Contacts) Writer(from Sender) (Contact, bool) {
 	return Contact{}, false
 }
 
-func (t Contacts) bestSenderMatch(key ContactAddress, written string) (best Contact, found bool) {
+func (t Contacts) bestSenderMatch(key ContactAddressKey, written string) (best Contact, found bool) {
 	rank := func(c Contact) int {
 		switch {
 		case c.Blocked:
@@ -195,8 +195,8 @@ func (t Contacts) bestSenderMatch(key ContactAddress, written string) (best Cont
 	return best, found
 }
 
-// Normals returns the sender's normal form as a one-element list, or nil.
-func (s Sender) Normals() []string {
+// NormalizedAddresses returns the sender's normal form as a one-element list, or nil.
+func (s Sender) NormalizedAddresses() []string {
 	if s.Normal == "" {
 		return nil
 	}
@@ -205,33 +205,33 @@ func (s Sender) Normals() []string {
 
 // ByAddress returns the contact with the given address, as entered or in normal form.
 func (t Contacts) ByAddress(address string) (Contact, bool) {
-	return t.Writer(Sender{Address: address})
+	return t.BySender(Sender{Address: address})
 }
 
-// A Double is a set of duplicate contacts that share a normalised address.
-type Double struct {
+// A DuplicateContacts is a set of duplicate contacts that share a normalised address.
+type DuplicateContacts struct {
 	Address  string
 	Contacts []Contact // oldest first; at most 64
 }
 
-// Doubles yields the duplicate contacts in address order, starting after the given address.
-func (t Contacts) Doubles(after string) iter.Seq[Double] {
-	return func(yield func(Double) bool) {
-		for key := range t.Doubled.From(ContactAddress{Address: after}) {
+// Duplicates yields the duplicate contacts in address order, starting after the given address.
+func (t Contacts) Duplicates(after string) iter.Seq[DuplicateContacts] {
+	return func(yield func(DuplicateContacts) bool) {
+		for key := range t.DuplicateAddresses.From(ContactAddressKey{Address: after}) {
 			if key.Address == after {
 				continue
 			}
-			if !yield(Double{key.Address, slices.Collect(t.Sharing(key))}) {
+			if !yield(DuplicateContacts{key.Address, slices.Collect(t.WithAddressKey(key))}) {
 				return
 			}
 		}
 	}
 }
 
-// An AddressPass tracks the leader's progress in normalising the addresses of all contacts. The
+// An AddressNormalization tracks the leader's progress in normalising the addresses of all contacts. The
 // pass restarts when the cluster's phone region or the normalisation rules change. A new leader
 // continues where the previous one stopped.
-type AddressPass struct {
+type AddressNormalization struct {
 	Rules  uint32        `cbor:"1,keyasint,omitempty" since:"3"` // version of the normalisation rules; 0: no pass yet
 	Region string        `cbor:"2,keyasint,omitempty" since:"3"` // phone region of this pass
 	Before string        `cbor:"3,keyasint,omitempty" since:"3"` // phone region that was used for the remaining contacts

@@ -18,9 +18,9 @@ func startsWithYear(number string) bool {
 	return strings.IndexAny(number, phoneSeparators) == len("2026") && (number[:2] == "19" || number[:2] == "20")
 }
 
-// IsAddress reports whether an id is an email address or a phone number. Plain digits, which
+// IsEmailOrPhone reports whether an id is an email address or a phone number. Plain digits, which
 // providers use as ids, count only if they are one of addresses, with or without the country code.
-func IsAddress(id string, addresses []string) bool {
+func IsEmailOrPhone(id string, addresses []string) bool {
 	if local, domain, _ := strings.Cut(id, "@"); local != "" && strings.Contains(domain, ".") {
 		return true
 	}

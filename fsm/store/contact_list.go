@@ -31,7 +31,7 @@ const (
 // propertyKeys yields the contact's index keys. A merged or erased contact has none.
 func (c *Contact) propertyKeys() iter.Seq[ContactPropertyKey] {
 	return func(yield func(ContactPropertyKey) bool) {
-		if c == nil || c.End != (End{}) {
+		if c == nil || c.ContactEnd != (ContactEnd{}) {
 			return
 		}
 		for _, tag := range c.Tags {
@@ -62,20 +62,20 @@ func (c *Contact) propertyKeys() iter.Seq[ContactPropertyKey] {
 }
 
 func (t Contacts) reindexProperties(old, row *Contact) {
-	if old != nil && old.End == row.End && old.Known == row.Known && old.Name == row.Name && old.Traits.equal(row.Traits) &&
-		slices.Equal(old.Addresses, row.Addresses) && slices.Equal(old.Normals, row.Normals) {
+	if old != nil && old.ContactEnd == row.ContactEnd && old.Known == row.Known && old.Name == row.Name && old.ContactTraits.equal(row.ContactTraits) &&
+		slices.Equal(old.Addresses, row.Addresses) && slices.Equal(old.NormalizedAddresses, row.NormalizedAddresses) {
 		return
 	}
 	for key := range old.propertyKeys() {
-		t.Aspects.Remove(key)
+		t.Properties.Remove(key)
 	}
 	for key := range row.propertyKeys() {
-		t.Aspects.Add(key)
+		t.Properties.Add(key)
 	}
 }
 
-// A ContactsWhere is a filter on contacts. Zero-valued fields do not filter.
-type ContactsWhere struct {
+// A ContactFilter is a filter on contacts. Zero-valued fields do not filter.
+type ContactFilter struct {
 	Owner            AgentHandle
 	Tag              string
 	Language, Region string
@@ -83,7 +83,7 @@ type ContactsWhere struct {
 }
 
 // Matches reports whether c passes the filter.
-func (w ContactsWhere) Matches(c Contact) bool {
+func (w ContactFilter) Matches(c Contact) bool {
 	return (w.Owner == 0 || c.Owner == w.Owner) && (w.Language == "" || c.Language == w.Language) &&
 		(w.Region == "" || c.Region == w.Region) && (w.Known == nil || c.Known == *w.Known) &&
 		(w.Blocked == nil || c.Blocked == *w.Blocked) && (w.Tag == "" || slices.Contains(c.Tags, w.Tag)) && c.MergedInto == 0
@@ -93,12 +93,12 @@ func (w ContactsWhere) Matches(c Contact) bool {
 // if descending is set.
 type contactPostingList func(handle ContactHandle, descending bool) (ContactHandle, bool)
 
-// Walk yields candidates for w in creation order, or newest first if descending is set, starting
+// Candidates yields candidates for w in creation order, or newest first if descending is set, starting
 // after the given handle. To start at the beginning, pass 0, or math.MaxUint64 if descending. It
 // leapfrogs through the indexes of w's filters and yields every contact it lands on, matching or
 // not, so that the caller can limit the work. The caller must check each with
-// ContactsWhere.Matches.
-func (t Contacts) Walk(w ContactsWhere, after ContactHandle, descending bool) iter.Seq[Contact] {
+// ContactFilter.Matches.
+func (t Contacts) Candidates(w ContactFilter, after ContactHandle, descending bool) iter.Seq[Contact] {
 	lists := t.postingLists(w)
 	return func(yield func(Contact) bool) {
 		for at := after; ; {
@@ -126,11 +126,11 @@ func adjacentContactHandle(at ContactHandle, descending bool) ContactHandle {
 	return at + 1
 }
 
-func (t Contacts) postingLists(w ContactsWhere) []contactPostingList {
+func (t Contacts) postingLists(w ContactFilter) []contactPostingList {
 	var lists []contactPostingList
 	along := func(kind propertyKind, value string) {
 		lists = append(lists, func(h ContactHandle, descending bool) (ContactHandle, bool) {
-			k, ok := nearestKey(t.Aspects, ContactPropertyKey{kind, value, h}, descending)
+			k, ok := nearestKey(t.Properties, ContactPropertyKey{kind, value, h}, descending)
 			return k.Handle, ok && k.kind == kind && k.value == value
 		})
 	}
@@ -159,7 +159,7 @@ func (t Contacts) postingLists(w ContactsWhere) []contactPostingList {
 		lists = append(lists, func(h ContactHandle, descending bool) (ContactHandle, bool) {
 			seq := t.From(h)
 			if descending {
-				seq = t.Back(h)
+				seq = t.Descend(h)
 			}
 			row, ok := First(seq)
 			return row.Handle, ok
@@ -170,7 +170,7 @@ func (t Contacts) postingLists(w ContactsWhere) []contactPostingList {
 
 func nearestKey[K comparable](x Index[K, Contact], key K, descending bool) (K, bool) {
 	if descending {
-		return First(x.Back(key))
+		return First(x.Descend(key))
 	}
 	return x.Next(key)
 }
@@ -199,7 +199,7 @@ func (c *Contact) searchWords() iter.Seq[string] {
 			return
 		}
 		for i := range c.Addresses {
-			if folded := fold.Text(c.Normal(i)); folded != c.Normal(i) && !yield(truncateSearchWord(folded)) {
+			if folded := fold.Text(c.NormalizedAddress(i)); folded != c.NormalizedAddress(i) && !yield(truncateSearchWord(folded)) {
 				return
 			}
 		}
@@ -208,13 +208,13 @@ func (c *Contact) searchWords() iter.Seq[string] {
 
 func truncateSearchWord(word string) string { return word[:min(len(word), maxSearchedLetter)] }
 
-// Beginning yields candidates that have a word or id starting with word, which must be folded,
+// SearchByPrefix yields candidates that have a word or id starting with word, which must be folded,
 // or an address starting with one of addresses. It may yield a contact more than once, and may
 // yield false matches because only the first 32 bytes of a word are indexed.
-func (t Contacts) Beginning(word string, addresses []string) iter.Seq[ContactHandle] {
+func (t Contacts) SearchByPrefix(word string, addresses []string) iter.Seq[ContactHandle] {
 	word = truncateSearchWord(word)
 	return func(yield func(ContactHandle) bool) {
-		for key := range t.Aspects.From(ContactPropertyKey{kind: propertyWord, value: word}) {
+		for key := range t.Properties.From(ContactPropertyKey{kind: propertyWord, value: word}) {
 			if key.kind != propertyWord || !strings.HasPrefix(key.value, word) {
 				break
 			}
@@ -222,7 +222,7 @@ func (t Contacts) Beginning(word string, addresses []string) iter.Seq[ContactHan
 				return
 			}
 		}
-		for row := range t.FromID(ContactID(word)) {
+		for row := range t.AscendByID(ContactID(word)) {
 			if !strings.HasPrefix(string(row.ID), word) {
 				break
 			}
@@ -232,7 +232,7 @@ func (t Contacts) Beginning(word string, addresses []string) iter.Seq[ContactHan
 		}
 		for _, address := range addresses {
 			for _, written := range []bool{false, true} {
-				for key := range t.Addresses.From(ContactAddress{Address: address, Written: written}) {
+				for key := range t.Addresses.From(ContactAddressKey{Address: address, Written: written}) {
 					if key.Written != written || !strings.HasPrefix(key.Address, address) {
 						break
 					}

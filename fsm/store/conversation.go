@@ -21,29 +21,29 @@ type Conversation struct {
 	OpenedMs      int64              `cbor:"9,keyasint"`
 	ClosedMs      int64              `cbor:"10,keyasint,omitempty"`
 	Attributes    []Attribute        `cbor:"11,keyasint,omitempty"` // sorted by name
-	Opening       Position           `cbor:"12,keyasint"`           // record that opened it
-	Latest        Position           `cbor:"13,keyasint"`           // newest record; each links to the previous one
+	Opening       RecordPosition     `cbor:"12,keyasint"`           // record that opened it
+	Latest        RecordPosition     `cbor:"13,keyasint"`           // newest record; each links to the previous one
 	Revision      uint64             `cbor:"14,keyasint"`           // Seq of the last change
 	Tags          []string           `cbor:"15,keyasint,omitempty"` // sorted
 	Requires      Requirement        `cbor:"16,keyasint,omitzero"`
 	RepliesTo     ReplyTarget        `cbor:"17,keyasint,omitzero"` // if outbound: where the reply is routed
-	Talk          Talk               `cbor:"18,keyasint,omitzero"`
+	Messages      MessageStats       `cbor:"18,keyasint,omitzero"`
 	UntilMs       int64              `cbor:"19,keyasint,omitempty"`           // if snoozed: when it wakes
 	Lead          bool               `cbor:"20,keyasint,omitempty"`           // a request for an owner of the contact; has no messages
 	KeepOpen      bool               `cbor:"90,keyasint,omitempty" since:"8"` // of a lead: it stays open until it is worked; see lead.go
-	OfForm        bool               `cbor:"91,keyasint,omitempty" since:"8"` // of a lead: a form caused or routed it
+	FromForm      bool               `cbor:"91,keyasint,omitempty" since:"8"` // of a lead: a form caused or routed it
 	ReplacesOwner bool               `cbor:"92,keyasint,omitempty" since:"8"` // of an open lead: its first assignee replaces the contact's owner
 	GaveUp        AgentHandle        `cbor:"52,keyasint,omitempty" since:"6"` // agent it was taken from, picked only if no one else is eligible
-	Decided       Position           `cbor:"24,keyasint,omitempty"`           // newest record with a decision; 0 in rows that predate the field
+	Decided       RecordPosition     `cbor:"24,keyasint,omitempty"`           // newest record with a decision; 0 in rows that predate the field
 	Home          TeamHandle         `cbor:"25,keyasint,omitempty"`           // team that it was transferred to, and is requeued to
 	Greeted       AgentHandle        `cbor:"26,keyasint,omitempty"`           // last assignee announced to the customer
-	Narrowed      *Narrowing         `cbor:"29,keyasint,omitempty"`           // a rule's constraints on the assignee; copy on write
-	Asked         []AgentHandle      `cbor:"33,keyasint,omitempty"`           // agents who did not accept it in this lap, sorted; copy on write
-	Escalated     *Escalation        `cbor:"34,keyasint,omitempty"`           // nil unless its team has escalations; copy on write
+	Constraints   *RuleConstraints   `cbor:"29,keyasint,omitempty"`           // a rule's constraints on the assignee; copy on write
+	OfferedTo     []AgentHandle      `cbor:"33,keyasint,omitempty"`           // agents who did not accept it in this lap, sorted; copy on write
+	Escalation    *Escalation        `cbor:"34,keyasint,omitempty"`           // nil unless its team has escalations; copy on write
 
 	Deferred *DeferredMessage `cbor:"65,keyasint,omitempty" since:"7"` // a rule's assignment message, until there is an assignee
 
-	Willed // 36 and 37; see rule_overruled.go
+	ManualDecisions // 36 and 37; see rule_overruled.go
 
 	SleepsOn bool `cbor:"51,keyasint,omitempty" since:"3"` // if snoozed: customer messages do not wake it
 
@@ -51,16 +51,16 @@ type Conversation struct {
 
 	Writer AgentHandle `cbor:"50,keyasint,omitempty" since:"3"` // first writer of an outbound conversation, until it is assigned
 
-	Response Response `cbor:"55,keyasint,omitzero" since:"7"` // see sla.go
+	Response ResponseWait `cbor:"55,keyasint,omitzero" since:"7"` // see sla.go
 
-	Relaxed       *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
+	Relaxation    *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
 	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see accountFirst
 
 	FormerAssignees []AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: who has had it, sorted; copy on write
 }
 
-// A Talk holds metadata about a conversation's messages, never their text.
-type Talk struct {
+// A MessageStats holds metadata about a conversation's messages, never their text.
+type MessageStats struct {
 	Unread       uint32 `cbor:"1,keyasint,omitempty"` // customer messages since the last read or reply
 	InboundMs    int64  `cbor:"2,keyasint,omitempty"` // last message from the customer
 	OutboundMs   int64  `cbor:"3,keyasint,omitempty"` // last message to the customer
@@ -73,15 +73,15 @@ type Talk struct {
 
 // An Assignment is a conversation's assignment state and when that began.
 type Assignment struct {
-	State    AssignmentState `cbor:"1,keyasint"`
-	Cause    Cause           `cbor:"2,keyasint,omitempty"`
-	SinceMs  int64           `cbor:"3,keyasint"`
-	Team     TeamHandle      `cbor:"4,keyasint,omitempty"`
-	Assignee AgentHandle     `cbor:"5,keyasint,omitempty"`
-	QueueSeq uint64          `cbor:"6,keyasint,omitempty"`  // queue position, while queued, reserved or excluded
-	For      AgentHandle     `cbor:"17,keyasint,omitempty"` // the owner that it is held for
-	Offered  AgentHandle     `cbor:"32,keyasint,omitempty"` // recipient of the open offer
-	AgainMs  int64           `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
+	State       AssignmentState `cbor:"1,keyasint"`
+	Cause       AssignmentCause `cbor:"2,keyasint,omitempty"`
+	SinceMs     int64           `cbor:"3,keyasint"`
+	Team        TeamHandle      `cbor:"4,keyasint,omitempty"`
+	Assignee    AgentHandle     `cbor:"5,keyasint,omitempty"`
+	QueueSeq    uint64          `cbor:"6,keyasint,omitempty"`  // queue position, while queued, reserved or excluded
+	ReservedFor AgentHandle     `cbor:"17,keyasint,omitempty"` // the owner that it is held for
+	Offered     AgentHandle     `cbor:"32,keyasint,omitempty"` // recipient of the open offer
+	AgainMs     int64           `cbor:"33,keyasint,omitempty"` // while waiting: when the next lap of offers starts
 
 	// Individual is set if a person assigned or unassigned this specific conversation. A change
 	// of the contact's owner then leaves it alone.
@@ -91,12 +91,12 @@ type Assignment struct {
 	// agent who may own it, so that a change to an account finds the reservations that it affects.
 	Company string `cbor:"140,keyasint,omitempty" since:"10"`
 
-	Progress // 20 to 22: while waiting
+	FallbackProgress // 20 to 22: while waiting
 }
 
-// Queued reports whether the conversation has a position in its team's queue, either waiting or
+// IsQueued reports whether the conversation has a position in its team's queue, either waiting or
 // offered.
-func (a Assignment) Queued() bool { return a.State == StateWaiting || a.State == StateOffered }
+func (a Assignment) IsQueued() bool { return a.State == StateWaiting || a.State == StateOffered }
 
 // A ReplyTarget is where the reply to an outbound conversation goes: a team or an inbox,
 // never both.
@@ -114,7 +114,7 @@ type Attribute struct {
 
 // Conversations is the table of conversations.
 type Conversations struct {
-	Named[ConversationID, ConversationHandle, Conversation]
+	NamedTable[ConversationID, ConversationHandle, Conversation]
 	queueIndexes                                       // queued conversations, in three orders
 	contactIndexes                                     // by contact
 	ListIndexes                                        // see phase.go
@@ -124,7 +124,7 @@ type Conversations struct {
 	ByTeam          Index[PhaseKey, Conversation]
 	ByInbox         Index[PhaseKey, Conversation]
 	unqueuedIndexes // pending, snoozed, or held for an owner
-	Shares          loadCounters
+	LoadCounters    loadCounters
 	backlog         backlogIndexes
 }
 
@@ -142,8 +142,8 @@ func (p QueueKey) Compare(other QueueKey) int {
 		cmp.Compare(p.seq, other.seq), cmp.Compare(p.Handle, other.Handle))
 }
 
-// Place returns the position in queue order of a conversation that has a QueueSeq.
-func (c Conversation) Place() QueueKey {
+// QueueKey returns the position in queue order of a conversation that has a QueueSeq.
+func (c Conversation) QueueKey() QueueKey {
 	return QueueKey{c.Assignment.Team, math.MaxUint8 - c.Priority, c.Assignment.QueueSeq, c.Handle}
 }
 
@@ -170,7 +170,7 @@ func newConversations() Conversations {
 		newContactIndexes(),
 		newListIndexes(),
 		newCounter(func(c *Conversation) (AgentHandle, bool) {
-			agent := ShareOf(c).Agent
+			agent := LoadKeyOf(c).Agent
 			return agent, agent != 0
 		}),
 		newIndex(phaseKeys, func(c *Conversation) (PhaseKey, bool) {
@@ -193,8 +193,8 @@ func newConversations() Conversations {
 }
 
 func (t Conversations) clone() Conversations {
-	return Conversations{cloneNamedTable(t.Named), t.queueIndexes.clone(), t.contactIndexes.clone(), t.ListIndexes.clone(), cloneCounter(t.Load), cloneIndex(t.ByAssignee), cloneIndex(t.OpenByAssignee),
-		cloneIndex(t.ByTeam), cloneIndex(t.ByInbox), t.unqueuedIndexes.clone(), t.Shares.clone(), t.backlog.clone()}
+	return Conversations{cloneNamedTable(t.NamedTable), t.queueIndexes.clone(), t.contactIndexes.clone(), t.ListIndexes.clone(), cloneCounter(t.Load), cloneIndex(t.ByAssignee), cloneIndex(t.OpenByAssignee),
+		cloneIndex(t.ByTeam), cloneIndex(t.ByInbox), t.unqueuedIndexes.clone(), t.LoadCounters.clone(), t.backlog.clone()}
 }
 
 // Put stores row under its handle.
@@ -202,17 +202,17 @@ func (t Conversations) Put(row Conversation) {
 	old := t.put(row.Handle, &row)
 	t.reindex(old, &row)
 	if old == nil {
-		packOldRows(t.Named, row.Handle, isAssigned)
+		packOldRows(t.NamedTable, row.Handle, isAssigned)
 	}
 }
 
 // restoreRows loads snapshot rows, which arrive in handle order. It bulk-loads the indexes that
 // have a key for nearly every row.
 func (t Conversations) restoreRows(rows []encodedRow[Conversation], newest ConversationHandle) {
-	restoreRows(t.Named, rows, func(c *Conversation) ConversationHandle { return c.Handle })
+	restoreRows(t.NamedTable, rows, func(c *Conversation) ConversationHandle { return c.Handle })
 	t.packRestoredRows(rows, newest)
 	common := []interface{ setBulkLoad(on bool) }{
-		t.ByContact, t.Marks, t.Pulses, t.ByAssignee, t.ByTeam, t.ByInbox,
+		t.ByContact, t.Marks, t.ByActivity, t.ByAssignee, t.ByTeam, t.ByInbox,
 	}
 	for _, index := range common {
 		index.setBulkLoad(true)
@@ -225,9 +225,9 @@ func (t Conversations) restoreRows(rows []encodedRow[Conversation], newest Conve
 	}
 }
 
-// Drop deletes a conversation.
-func (t Conversations) Drop(row Conversation) {
-	t.reindex(t.Named.drop(row.Handle), nil)
+// Delete deletes a conversation.
+func (t Conversations) Delete(row Conversation) {
+	t.reindex(t.NamedTable.drop(row.Handle), nil)
 }
 
 // reindex updates the indexes after old was replaced by row. Either may be nil.
@@ -241,15 +241,15 @@ func (t Conversations) reindex(old, row *Conversation) {
 	t.ByTeam.reindex(old, row)
 	t.ByInbox.reindex(old, row)
 	t.unqueuedIndexes.reindex(old, row)
-	t.Shares.reindex(old, row)
+	t.LoadCounters.reindex(old, row)
 	t.backlog.reindex(old, row)
 }
 
-// LatestOf returns the conversation that a new message from the contact in the inbox belongs to:
+// LatestInInbox returns the conversation that a new message from the contact in the inbox belongs to:
 // the newest that is not closed, or else the newest.
-func (t Conversations) LatestOf(contact ContactHandle, inbox InboxHandle) (Conversation, bool) {
+func (t Conversations) LatestInInbox(contact ContactHandle, inbox InboxHandle) (Conversation, bool) {
 	for _, index := range []Index[ContactInboxKey, Conversation]{t.Live, t.ByContact} {
-		key, ok := First(index.Back(ContactInboxKey{contact, inbox, math.MaxUint64}))
+		key, ok := First(index.Descend(ContactInboxKey{contact, inbox, math.MaxUint64}))
 		if ok && key.Contact == contact && key.Inbox == inbox {
 			return t.Get(key.Handle)
 		}
@@ -294,7 +294,7 @@ func (s *State) LastDecision(row Conversation) RecordID {
 // FieldPointer returns the JSON pointer of a named field below pointer.
 func FieldPointer(pointer, name string) string {
 	if len(name) > MaxIDBytes {
-		name = ClipText(name)
+		name = TruncateText(name)
 	}
 	return pointer + "/" + strings.ReplaceAll(strings.ReplaceAll(name, "~", "~0"), "/", "~1") // RFC 6901
 }
@@ -325,8 +325,8 @@ type QueueAgeKey struct {
 	handle  ConversationHandle
 }
 
-// OldestIn returns the conversation that has waited longest in the team's queue.
-func OldestIn(t Conversations, team TeamHandle) (Conversation, bool) {
+// OldestQueued returns the conversation that has waited longest in the team's queue.
+func OldestQueued(t Conversations, team TeamHandle) (Conversation, bool) {
 	key, ok := t.Ages.Next(QueueAgeKey{Team: team})
 	if !ok || key.Team != team {
 		return Conversation{}, false
@@ -339,14 +339,14 @@ func (c *Conversation) WakeTimer() Timer {
 	return Timer{DueMs: c.UntilMs, Kind: TimerWake, Ref: uint64(c.Handle)}
 }
 
-// An ImportFate is the outcome of importing a conversation.
-type ImportFate uint8
+// An ImportOutcome is the outcome of importing a conversation.
+type ImportOutcome uint8
 
 // Import outcomes.
 const (
-	ImportOpens   ImportFate = iota // new to the cluster
-	ImportGives                     // exists, and goes to its help desk assignee
-	ImportKeeps                     // exists, and is unchanged
-	ImportLeaves                    // unassigned at the help desk: skipped until the customer writes
-	ImportRefuses                   // the customer is blocked
+	ImportOpens   ImportOutcome = iota // new to the cluster
+	ImportAssigns                      // exists, and goes to its help desk assignee
+	ImportKeeps                        // exists, and is unchanged
+	ImportLeaves                       // unassigned at the help desk: skipped until the customer writes
+	ImportRejects                      // the customer is blocked
 )

@@ -10,7 +10,7 @@ import (
 // or outbound message, its last assignment change and its closing. Read marks, tags and
 // priorities do not count.
 func (c *Conversation) ActivityMs() int64 {
-	return max(c.OpenedMs, c.Talk.InboundMs, c.Talk.OutboundMs, c.Assignment.SinceMs, c.ClosedMs)
+	return max(c.OpenedMs, c.Messages.InboundMs, c.Messages.OutboundMs, c.Assignment.SinceMs, c.ClosedMs)
 }
 
 // An ActivityKey is a key in the index of last activity. Every conversation has a global key. One
@@ -47,13 +47,13 @@ func (c *Conversation) appendActivityKeys(to []ActivityKey) []ActivityKey {
 // MaxCollected is the largest number of conversations that a list by activity sorts in memory.
 const MaxCollected = 2000
 
-// A Recent iterates over matching conversations by last activity, ascending or descending. It is
+// An ActivityIterator iterates over matching conversations by last activity, ascending or descending. It is
 // single-use and not safe for concurrent use.
-type Recent struct {
+type ActivityIterator struct {
 	state      *State
-	where      Where
+	where      ConversationFilter
 	descending bool
-	at         Moment
+	at         ActivityPosition
 	Collected  []Conversation // nil: scan the activity index
 	sources    []activityRange
 	maxSteps   int
@@ -62,27 +62,27 @@ type Recent struct {
 	rows       conversationDecoder
 }
 
-// A Moment is a position in the order of last activity.
-type Moment struct {
+// An ActivityPosition is a position in the order of last activity.
+type ActivityPosition struct {
 	Ms     int64
 	Handle ConversationHandle
 }
 
 // Compare orders positions by time, then by handle.
-func (m Moment) Compare(other Moment) int {
+func (m ActivityPosition) Compare(other ActivityPosition) int {
 	return cmp.Or(cmp.Compare(m.Ms, other.Ms), cmp.Compare(m.Handle, other.Handle))
 }
 
-// FirstMoment sorts before every other Moment, and LastMoment after.
+// FirstActivityPosition sorts before every other ActivityPosition, and LastActivityPosition after.
 var (
-	FirstMoment = Moment{math.MinInt64, 0}
-	LastMoment  = Moment{math.MaxInt64, math.MaxUint64}
+	FirstActivityPosition = ActivityPosition{math.MinInt64, 0}
+	LastActivityPosition  = ActivityPosition{math.MaxInt64, math.MaxUint64}
 )
 
-// SelectRecent returns the conversations that match w, starting after the given position. As with
+// SelectByActivity returns the conversations that match w, starting after the given position. As with
 // Select, most limits the number of steps.
-func SelectRecent(s *State, w Where, after Moment, descending bool, limit int) *Recent {
-	x := &Recent{state: s, where: w, descending: descending, at: after, maxSteps: limit}
+func SelectByActivity(s *State, w ConversationFilter, after ActivityPosition, descending bool, limit int) *ActivityIterator {
+	x := &ActivityIterator{state: s, where: w, descending: descending, at: after, maxSteps: limit}
 	if x.collectMatches() {
 		return x
 	}
@@ -92,7 +92,7 @@ func SelectRecent(s *State, w Where, after Moment, descending bool, limit int) *
 }
 
 // indexRanges returns index ranges that together cover every match.
-func (x *Recent) indexRanges() (sources []activityRange) {
+func (x *ActivityIterator) indexRanges() (sources []activityRange) {
 	free, had := x.where.acceptsUnclosed(false), x.where.acceptsUnclosed(true)
 	switch w := &x.where; {
 	case w.acceptsClosed() || had && (w.Team == nil || len(w.Team) > wideUnion/2 || w.Team.Has(0)):
@@ -112,9 +112,9 @@ func (x *Recent) indexRanges() (sources []activityRange) {
 }
 
 // collectMatches reads and sorts all matches. It reports false if there are too many.
-func (x *Recent) collectMatches() bool {
+func (x *ActivityIterator) collectMatches() bool {
 	start := ConversationHandle(0)
-	all := Select(x.state, x.where, start, false, x.maxSteps)
+	all := SelectConversations(x.state, x.where, start, false, x.maxSteps)
 	if !all.canUseIndex() {
 		return false
 	}
@@ -126,24 +126,26 @@ func (x *Recent) collectMatches() bool {
 		}
 		list = append(list, row)
 	}
-	if x.steps = all.steps; all.Cut() {
+	if x.steps = all.steps; all.HitStepLimit() {
 		return false
 	}
 	slices.SortFunc(list, func(a, b Conversation) int {
 		if x.descending {
 			a, b = b, a
 		}
-		return a.Moment().Compare(b.Moment())
+		return a.ActivityPosition().Compare(b.ActivityPosition())
 	})
 	x.Collected = list
 	return true
 }
 
-// Moment returns the conversation's position in lists that are sorted by activity.
-func (c *Conversation) Moment() Moment { return Moment{c.ActivityMs(), c.Handle} }
+// ActivityPosition returns the conversation's position in lists that are sorted by activity.
+func (c *Conversation) ActivityPosition() ActivityPosition {
+	return ActivityPosition{c.ActivityMs(), c.Handle}
+}
 
 // Next returns the next conversation, or false at the end or when the step limit is reached.
-func (x *Recent) Next() (Conversation, bool) {
+func (x *ActivityIterator) Next() (Conversation, bool) {
 	for x.Collected != nil {
 		if len(x.Collected) == 0 {
 			x.done = true
@@ -151,8 +153,8 @@ func (x *Recent) Next() (Conversation, bool) {
 		}
 		row := x.Collected[0]
 		x.Collected = x.Collected[1:]
-		if x.isAfter(row.Moment(), x.at) {
-			x.at = row.Moment()
+		if x.isAfter(row.ActivityPosition(), x.at) {
+			x.at = row.ActivityPosition()
 			return row, true
 		}
 	}
@@ -164,14 +166,14 @@ func (x *Recent) Next() (Conversation, bool) {
 		}
 		x.at = at
 		x.steps++
-		if row := x.rows.find(x.state.Conversations, at.Handle); row != nil && x.where.Keeps(x.state, row) {
+		if row := x.rows.find(x.state.Conversations, at.Handle); row != nil && x.where.Matches(x.state, row) {
 			return *row, true
 		}
 	}
 	return Conversation{}, false
 }
 
-func (x *Recent) isAfter(a, b Moment) bool {
+func (x *ActivityIterator) isAfter(a, b ActivityPosition) bool {
 	if x.descending {
 		return a.Compare(b) < 0
 	}
@@ -183,13 +185,13 @@ func (x *Recent) isAfter(a, b Moment) bool {
 type activityRange struct {
 	team     TeamHandle
 	assigned bool
-	head     Moment
+	head     ActivityPosition
 	known    bool
 	ended    bool
 }
 
 // nextPosition returns the first key after the current position, across all sources.
-func (x *Recent) nextPosition() (best Moment, found bool) {
+func (x *ActivityIterator) nextPosition() (best ActivityPosition, found bool) {
 	for i := range x.sources {
 		source := &x.sources[i]
 		if !source.ended && (!source.known || !x.isAfter(source.head, x.at)) {
@@ -203,58 +205,60 @@ func (x *Recent) nextPosition() (best Moment, found bool) {
 	return best, found
 }
 
-func (x *Recent) advance(source *activityRange) {
-	index := x.state.Conversations.Pulses
+func (x *ActivityIterator) advance(source *activityRange) {
+	index := x.state.Conversations.ByActivity
 	from := ActivityKey{source.team, source.assigned, x.at.Ms, x.at.Handle}
 	keys := index.From(from)
 	if x.descending {
-		keys = index.Back(from)
+		keys = index.Descend(from)
 	}
 	source.known, source.ended = true, true
 	for key := range keys {
 		if key == from {
 			continue // skip the current position
 		}
-		source.head = Moment{key.Ms, key.Handle}
+		source.head = ActivityPosition{key.Ms, key.Handle}
 		source.ended = key.Team != source.team || key.Assigned != source.assigned
 		return
 	}
 }
 
-// Cut reports whether the step limit was reached. A new list can continue after At.
-func (x *Recent) Cut() bool { return !x.done && x.Collected == nil && x.steps >= x.maxSteps }
+// HitStepLimit reports whether the step limit was reached. A new list can continue after At.
+func (x *ActivityIterator) HitStepLimit() bool {
+	return !x.done && x.Collected == nil && x.steps >= x.maxSteps
+}
 
-// At returns the position after which the list continues.
-func (x *Recent) At() Moment { return x.at }
+// Position returns the position after which the list continues.
+func (x *ActivityIterator) Position() ActivityPosition { return x.at }
 
 // Steps returns the number of index lookups and row reads so far.
-func (x *Recent) Steps() int { return x.steps }
+func (x *ActivityIterator) Steps() int { return x.steps }
 
-// Urgent iterates over conversations by priority, highest first, and then by age.
-type Urgent struct {
+// PriorityIterator iterates over conversations by priority, highest first, and then by age.
+type PriorityIterator struct {
 	state    *State
-	where    Where
+	where    ConversationFilter
 	priority uint8
-	rest     *Selection
+	rest     *ConversationIterator
 	maxSteps int
 	steps    int // used by earlier selections
 	done     bool
 }
 
-// SelectUrgent returns the conversations that match w, highest priority first and then oldest
+// SelectByPriority returns the conversations that match w, highest priority first and then oldest
 // first, starting after the given priority and handle. To start at the beginning, pass
 // math.MaxUint8 and 0. most limits the number of steps.
-func SelectUrgent(s *State, w Where, priority uint8, after ConversationHandle, limit int) *Urgent {
-	x := &Urgent{state: s, where: w, maxSteps: limit}
+func SelectByPriority(s *State, w ConversationFilter, priority uint8, after ConversationHandle, limit int) *PriorityIterator {
+	x := &PriorityIterator{state: s, where: w, maxSteps: limit}
 	x.selectPriority(priority, after)
 	return x
 }
 
 // selectPriority selects the conversations with the given priority, or with the next lower priority in
 // use.
-func (x *Urgent) selectPriority(priority uint8, after ConversationHandle) {
+func (x *PriorityIterator) selectPriority(priority uint8, after ConversationHandle) {
 	x.steps++
-	key, ok := First(x.state.Conversations.Marks.Back(PhaseKey{markFlags, conversationPhase(maxFlagsAtPriority(priority)), math.MaxUint64}))
+	key, ok := First(x.state.Conversations.Marks.Descend(PhaseKey{markFlags, conversationPhase(maxFlagsAtPriority(priority)), math.MaxUint64}))
 	found := uint8(0)
 	if ok && key.Owner == markFlags {
 		found = conversationFlags(key.Phase).priority()
@@ -263,19 +267,19 @@ func (x *Urgent) selectPriority(priority uint8, after ConversationHandle) {
 		after = 0
 	}
 	w := x.where
-	w.Priority = w.Priority.And(OneOf(found))
+	w.Priority = w.Priority.Intersect(OneOf(found))
 	x.priority = found
-	x.rest = Select(x.state, w, after, false, max(x.maxSteps-x.steps, 1))
+	x.rest = SelectConversations(x.state, w, after, false, max(x.maxSteps-x.steps, 1))
 }
 
 // Next returns the next conversation, or false at the end or when the step limit is reached.
-func (x *Urgent) Next() (Conversation, bool) {
+func (x *PriorityIterator) Next() (Conversation, bool) {
 	for {
 		row, ok := x.rest.Next()
 		switch {
 		case ok:
 			return row, true
-		case x.rest.Cut():
+		case x.rest.HitStepLimit():
 			return row, false
 		case x.priority == 0:
 			x.done = true
@@ -286,11 +290,13 @@ func (x *Urgent) Next() (Conversation, bool) {
 	}
 }
 
-// Cut reports whether the step limit was reached. A new list can continue after At.
-func (x *Urgent) Cut() bool { return !x.done && x.rest.Cut() }
+// HitStepLimit reports whether the step limit was reached. A new list can continue after At.
+func (x *PriorityIterator) HitStepLimit() bool { return !x.done && x.rest.HitStepLimit() }
 
-// At returns the position after which the list continues.
-func (x *Urgent) At() (priority uint8, handle ConversationHandle) { return x.priority, x.rest.at }
+// Position returns the position after which the list continues.
+func (x *PriorityIterator) Position() (priority uint8, handle ConversationHandle) {
+	return x.priority, x.rest.at
+}
 
 // Steps returns the number of index lookups and row reads so far.
-func (x *Urgent) Steps() int { return x.steps + x.rest.steps }
+func (x *PriorityIterator) Steps() int { return x.steps + x.rest.steps }

@@ -25,8 +25,8 @@ func (a AnyOf[T]) Has(v T) bool {
 	return ok
 }
 
-// And returns the intersection of two filters.
-func (a AnyOf[T]) And(b AnyOf[T]) AnyOf[T] {
+// Intersect returns the intersection of two filters.
+func (a AnyOf[T]) Intersect(b AnyOf[T]) AnyOf[T] {
 	switch {
 	case a == nil:
 		return b
@@ -36,9 +36,9 @@ func (a AnyOf[T]) And(b AnyOf[T]) AnyOf[T] {
 	return slices.DeleteFunc(append(make(AnyOf[T], 0, len(a)), a...), func(v T) bool { return !b.Has(v) })
 }
 
-// A Where is a conversation filter. All its fields must match, and the zero Where matches
+// A ConversationFilter is a conversation filter. All its fields must match, and the zero ConversationFilter matches
 // everything.
-type Where struct {
+type ConversationFilter struct {
 	Assignee AnyOf[AgentHandle] // 0: unassigned
 	Team     AnyOf[TeamHandle]
 	Inbox    AnyOf[InboxHandle]   // 0: no inbox, as for a lead
@@ -48,11 +48,11 @@ type Where struct {
 	State    AnyOf[AssignmentState]
 	Tags     []AnyOf[string] // each element must match one of the tags
 	Priority AnyOf[uint8]
-	WhereMarked
+	FlagFilter
 }
 
-// WhereMarked holds the flag and time filters of a Where.
-type WhereMarked struct {
+// FlagFilter holds the flag and time filters of a ConversationFilter.
+type FlagFilter struct {
 	Unread   AnyOf[uint8]         // 1: has unread messages
 	Outbound AnyOf[uint8]         // 1: started by the company
 	Lead     AnyOf[uint8]         // 1: a lead, which has no messages
@@ -76,11 +76,11 @@ const (
 	DeadlineMet                               // the customer was answered in time
 )
 
-func (r Response) deadlineState() DeadlineState {
+func (r ResponseWait) deadlineState() DeadlineState {
 	switch {
-	case r.Running():
+	case r.IsRunning():
 		return DeadlineDue
-	case r.Overdue():
+	case r.IsOverdue():
 		return DeadlineBreached
 	case r.Breached:
 		return DeadlineMissed
@@ -90,20 +90,20 @@ func (r Response) deadlineState() DeadlineState {
 	return 0
 }
 
-// And returns the intersection of two filters.
-func (w Where) And(other Where) Where {
-	return Where{
-		Assignee: w.Assignee.And(other.Assignee), Team: w.Team.And(other.Team), Inbox: w.Inbox.And(other.Inbox),
-		Contact: w.Contact.And(other.Contact), Owner: w.Owner.And(other.Owner), Status: w.Status.And(other.Status),
-		State: w.State.And(other.State), Tags: slices.Concat(w.Tags, other.Tags), Priority: w.Priority.And(other.Priority),
-		WhereMarked: w.WhereMarked.intersect(other.WhereMarked),
+// Intersect returns the intersection of two filters.
+func (w ConversationFilter) Intersect(other ConversationFilter) ConversationFilter {
+	return ConversationFilter{
+		Assignee: w.Assignee.Intersect(other.Assignee), Team: w.Team.Intersect(other.Team), Inbox: w.Inbox.Intersect(other.Inbox),
+		Contact: w.Contact.Intersect(other.Contact), Owner: w.Owner.Intersect(other.Owner), Status: w.Status.Intersect(other.Status),
+		State: w.State.Intersect(other.State), Tags: slices.Concat(w.Tags, other.Tags), Priority: w.Priority.Intersect(other.Priority),
+		FlagFilter: w.FlagFilter.intersect(other.FlagFilter),
 	}
 }
 
-func (w WhereMarked) intersect(other WhereMarked) WhereMarked {
-	both := WhereMarked{
-		Unread: w.Unread.And(other.Unread), Outbound: w.Outbound.And(other.Outbound), Lead: w.Lead.And(other.Lead),
-		Deadline: w.Deadline.And(other.Deadline), Replied: w.Replied.And(other.Replied), ReturnedFromMs: max(w.ReturnedFromMs, other.ReturnedFromMs),
+func (w FlagFilter) intersect(other FlagFilter) FlagFilter {
+	both := FlagFilter{
+		Unread: w.Unread.Intersect(other.Unread), Outbound: w.Outbound.Intersect(other.Outbound), Lead: w.Lead.Intersect(other.Lead),
+		Deadline: w.Deadline.Intersect(other.Deadline), Replied: w.Replied.Intersect(other.Replied), ReturnedFromMs: max(w.ReturnedFromMs, other.ReturnedFromMs),
 		OpenedFromMs: max(w.OpenedFromMs, other.OpenedFromMs), OpenedBeforeMs: w.OpenedBeforeMs,
 	}
 	if both.OpenedBeforeMs == 0 || other.OpenedBeforeMs != 0 && other.OpenedBeforeMs < both.OpenedBeforeMs {
@@ -112,15 +112,15 @@ func (w WhereMarked) intersect(other WhereMarked) WhereMarked {
 	return both
 }
 
-// Keeps reports whether c matches the filter.
-func (w *Where) Keeps(s *State, c *Conversation) bool {
+// Matches reports whether c matches the filter.
+func (w *ConversationFilter) Matches(s *State, c *Conversation) bool {
 	return w.acceptsPhase(c.phase()) && w.Assignee.Has(c.Assignment.Assignee) && w.Team.Has(c.Assignment.Team) && w.Inbox.Has(c.Inbox) &&
-		w.Contact.Has(c.Contact) && w.matchesOwner(s, c.Contact) && w.matchesTags(c) && w.Priority.Has(c.Priority) && w.WhereMarked.matchesFlags(c)
+		w.Contact.Has(c.Contact) && w.matchesOwner(s, c.Contact) && w.matchesTags(c) && w.Priority.Has(c.Priority) && w.FlagFilter.matchesFlags(c)
 }
 
-func (w *WhereMarked) matchesFlags(c *Conversation) bool {
-	return w.Unread.Has(BoolToBit(c.Talk.Unread > 0)) && w.Outbound.Has(BoolToBit(c.Direction == Outbound)) && w.Lead.Has(BoolToBit(c.Lead)) &&
-		w.Replied.Has(BoolToBit(c.Talk.FirstReplyMs != 0)) && c.Talk.ReturnedMs >= w.ReturnedFromMs &&
+func (w *FlagFilter) matchesFlags(c *Conversation) bool {
+	return w.Unread.Has(BoolToBit(c.Messages.Unread > 0)) && w.Outbound.Has(BoolToBit(c.Direction == Outbound)) && w.Lead.Has(BoolToBit(c.Lead)) &&
+		w.Replied.Has(BoolToBit(c.Messages.FirstReplyMs != 0)) && c.Messages.ReturnedMs >= w.ReturnedFromMs &&
 		w.Deadline.Has(c.Response.deadlineState()) && c.OpenedMs >= w.OpenedFromMs && (w.OpenedBeforeMs == 0 || c.OpenedMs < w.OpenedBeforeMs)
 }
 
@@ -132,7 +132,7 @@ func BoolToBit(yes bool) uint8 {
 	return 0
 }
 
-func (w *Where) matchesOwner(s *State, contact ContactHandle) bool {
+func (w *ConversationFilter) matchesOwner(s *State, contact ContactHandle) bool {
 	if w.Owner == nil {
 		return true
 	}
@@ -140,7 +140,7 @@ func (w *Where) matchesOwner(s *State, contact ContactHandle) bool {
 	return w.Owner.Has(row.Owner)
 }
 
-func (w *Where) matchesTags(c *Conversation) bool {
+func (w *ConversationFilter) matchesTags(c *Conversation) bool {
 	for _, wanted := range w.Tags {
 		if !slices.ContainsFunc(c.Tags, wanted.Has) {
 			return false
@@ -151,12 +151,12 @@ func (w *Where) matchesTags(c *Conversation) bool {
 
 // acceptsPhase reports whether a conversation in phase p can match the status, state and assignee
 // filters.
-func (w *Where) acceptsPhase(p conversationPhase) bool {
+func (w *ConversationFilter) acceptsPhase(p conversationPhase) bool {
 	return w.acceptsAssigned(p.isAssigned()) && w.Status.Has(p.status()) && w.State.Has(p.state())
 }
 
 // acceptsAssigned reports whether an assigned, or an unassigned, conversation can match.
-func (w *Where) acceptsAssigned(assigned bool) bool {
+func (w *ConversationFilter) acceptsAssigned(assigned bool) bool {
 	switch n := len(w.Assignee); {
 	case w.Assignee == nil:
 		return true
@@ -170,11 +170,11 @@ func (w *Where) acceptsAssigned(assigned bool) bool {
 }
 
 // acceptsClosed reports whether a closed conversation can match.
-func (w *Where) acceptsClosed() bool { return w.Status.Has(StatusClosed) }
+func (w *ConversationFilter) acceptsClosed() bool { return w.Status.Has(StatusClosed) }
 
 // acceptsUnclosed reports whether an assigned, or an unassigned, conversation that is not closed can
 // match. Such a conversation has an assignee only in StateAssigned.
-func (w *Where) acceptsUnclosed(assigned bool) bool {
+func (w *ConversationFilter) acceptsUnclosed(assigned bool) bool {
 	for _, status := range []ConversationStatus{StatusOpen, StatusPending, StatusSnoozed} {
 		for state := range StateOffered + 1 {
 			c := Conversation{Status: status, Assignment: Assignment{State: state, Assignee: AgentHandle(BoolToBit(assigned))}}
@@ -187,16 +187,16 @@ func (w *Where) acceptsUnclosed(assigned bool) bool {
 }
 
 // filtersByPhase reports whether any filter depends on the phase.
-func (w *Where) filtersByPhase() bool {
+func (w *ConversationFilter) filtersByPhase() bool {
 	return w.Status != nil || w.State != nil || w.Assignee != nil
 }
 
 // acceptsFlags reports whether a conversation with traits t can match.
-func (w *Where) acceptsFlags(t conversationFlags) bool {
-	return w.Priority.Has(t.priority()) && w.Unread.Has(t.Has(flagUnread)) && w.Outbound.Has(t.Has(flagOutbound)) && w.Lead.Has(t.Has(flagLead))
+func (w *ConversationFilter) acceptsFlags(t conversationFlags) bool {
+	return w.Priority.Has(t.priority()) && w.Unread.Has(t.Bit(flagUnread)) && w.Outbound.Has(t.Bit(flagOutbound)) && w.Lead.Has(t.Bit(flagLead))
 }
 
 // filtersByFlags reports whether any filter depends on the traits.
-func (w *Where) filtersByFlags() bool {
+func (w *ConversationFilter) filtersByFlags() bool {
 	return w.Priority != nil || w.Unread != nil || w.Outbound != nil || w.Lead != nil
 }

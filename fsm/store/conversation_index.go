@@ -23,7 +23,7 @@ func (c *Conversation) phase() conversationPhase {
 	return p
 }
 
-func (p conversationPhase) Closed() bool               { return p&phaseClosed != 0 }
+func (p conversationPhase) IsClosed() bool             { return p&phaseClosed != 0 }
 func (p conversationPhase) isAssigned() bool           { return p&phaseAssigned != 0 }
 func (p conversationPhase) status() ConversationStatus { return ConversationStatus(p >> 5 & 3) }
 func (p conversationPhase) state() AssignmentState     { return AssignmentState(p >> 1 & 15) }
@@ -61,7 +61,7 @@ const (
 
 func (c *Conversation) flags() conversationFlags {
 	t := conversationFlags(c.Priority) << flagBits
-	if c.Talk.Unread > 0 {
+	if c.Messages.Unread > 0 {
 		t |= flagUnread
 	}
 	if c.Direction == Outbound {
@@ -73,7 +73,7 @@ func (c *Conversation) flags() conversationFlags {
 	return t
 }
 
-func (t conversationFlags) Has(one conversationFlags) uint8 { return BoolToBit(t&one != 0) }
+func (t conversationFlags) Bit(one conversationFlags) uint8 { return BoolToBit(t&one != 0) }
 func (t conversationFlags) priority() uint8                 { return uint8(t >> flagBits) }
 func maxFlagsAtPriority(priority uint8) conversationFlags { // the highest traits value with at most this priority
 	return conversationFlags(min(priority, MaxPriority)+1)<<flagBits - 1
@@ -94,9 +94,9 @@ func (c *Conversation) appendTagKeys(to []tagKey) []tagKey {
 
 // ListIndexes holds the indexes that only list queries use. A row can have several keys in each.
 type ListIndexes struct {
-	Marks  Index[PhaseKey, Conversation]
-	byTag  Index[tagKey, Conversation]
-	Pulses Index[ActivityKey, Conversation]
+	Marks      Index[PhaseKey, Conversation]
+	byTag      Index[tagKey, Conversation]
+	ByActivity Index[ActivityKey, Conversation]
 }
 
 func newListIndexes() ListIndexes {
@@ -104,7 +104,7 @@ func newListIndexes() ListIndexes {
 }
 
 func (r ListIndexes) clone() ListIndexes {
-	return ListIndexes{cloneIndex(r.Marks), cloneIndex(r.byTag), cloneIndex(r.Pulses)}
+	return ListIndexes{cloneIndex(r.Marks), cloneIndex(r.byTag), cloneIndex(r.ByActivity)}
 }
 
 // reindex updates the indexes after old was replaced by row. The fixed arrays avoid allocations.
@@ -125,7 +125,7 @@ func (r ListIndexes) reindex(old, row *Conversation) {
 	}
 	reindexAll(r.Marks, had, has)
 	reindexAll(r.byTag, tagged, tags)
-	reindexAll(r.Pulses, beat, beats)
+	reindexAll(r.ByActivity, beat, beats)
 }
 
 // contactIndexes holds the indexes of conversations by contact and inbox.
@@ -166,10 +166,10 @@ func (t Conversations) InboxesOf(contact ContactHandle) iter.Seq[InboxHandle] {
 
 // unqueuedIndexes holds the indexes of conversations that are waiting for something outside any queue.
 type unqueuedIndexes struct {
-	Aside    Index[AssigneeKey, Conversation]    // pending or snoozed, by assignee
-	Reserved Index[ReservationKey, Conversation] // open and reserved for an agent
-	Urgent   Index[ReservedPlace, Conversation]  // like Reserved, in queue order
-	Outside  Index[OfficeHoursKey, Conversation] // open and waiting for the inbox's office hours
+	PendingOrSnoozed   Index[AssigneeKey, Conversation]      // pending or snoozed, by assignee
+	Reserved           Index[ReservationKey, Conversation]   // open and reserved for an agent
+	ReservedByPriority Index[ReservedQueueKey, Conversation] // like Reserved, in queue order
+	OutsideHours       Index[OfficeHoursKey, Conversation]   // open and waiting for the inbox's office hours
 
 	byCompany Index[companyKey, Conversation] // reserved, by each trait in Assignment.Company
 }
@@ -177,13 +177,13 @@ type unqueuedIndexes struct {
 func newUnqueuedIndexes() unqueuedIndexes {
 	return unqueuedIndexes{
 		newIndex(assigneeKeys, func(c *Conversation) (AssigneeKey, bool) {
-			return AssigneeKey{c.Assignment.Assignee, c.Handle}, c.Assignment.Assignee != 0 && c.Aside()
+			return AssigneeKey{c.Assignment.Assignee, c.Handle}, c.Assignment.Assignee != 0 && c.IsPendingOrSnoozed()
 		}),
 		newIndex(reservationKeys, func(c *Conversation) (ReservationKey, bool) {
-			return ReservationKey{c.Assignment.For, ReservationClassOf(c), c.Handle}, IsReserved(c)
+			return ReservationKey{c.Assignment.ReservedFor, ReservationClassOf(c), c.Handle}, IsReserved(c)
 		}),
-		newIndex(reservedQueueKeys, func(c *Conversation) (ReservedPlace, bool) {
-			return ReservedPlace{c.Assignment.For, ReservationClassOf(c), c.Place()}, IsReserved(c)
+		newIndex(reservedQueueKeys, func(c *Conversation) (ReservedQueueKey, bool) {
+			return ReservedQueueKey{c.Assignment.ReservedFor, ReservationClassOf(c), c.QueueKey()}, IsReserved(c)
 		}),
 		newOfficeHoursIndex(),
 		newMultiKeyIndex[Conversation](companyKeys),
@@ -191,20 +191,22 @@ func newUnqueuedIndexes() unqueuedIndexes {
 }
 
 func (l unqueuedIndexes) clone() unqueuedIndexes {
-	return unqueuedIndexes{cloneIndex(l.Aside), cloneIndex(l.Reserved), cloneIndex(l.Urgent), cloneIndex(l.Outside), cloneIndex(l.byCompany)}
+	return unqueuedIndexes{cloneIndex(l.PendingOrSnoozed), cloneIndex(l.Reserved), cloneIndex(l.ReservedByPriority), cloneIndex(l.OutsideHours), cloneIndex(l.byCompany)}
 }
 
 func (l unqueuedIndexes) reindex(old, row *Conversation) {
-	l.Aside.reindex(old, row)
+	l.PendingOrSnoozed.reindex(old, row)
 	l.Reserved.reindex(old, row)
-	l.Urgent.reindex(old, row)
-	l.Outside.reindex(old, row)
+	l.ReservedByPriority.reindex(old, row)
+	l.OutsideHours.reindex(old, row)
 	reindexAll(l.byCompany, old.companyKeys(), row.companyKeys())
 }
 
-// Aside reports whether c is pending or snoozed. Such a conversation does not count towards
+// IsPendingOrSnoozed reports whether c is pending or snoozed. Such a conversation does not count towards
 // anyone's load.
-func (c *Conversation) Aside() bool { return c.Status == StatusPending || c.Status == StatusSnoozed }
+func (c *Conversation) IsPendingOrSnoozed() bool {
+	return c.Status == StatusPending || c.Status == StatusSnoozed
+}
 
 // A conversation can be reserved for one agent: the owner of the contact or account, who is absent or at
 // capacity, or the inbox's default assignee, who is at capacity. It stays in the team inbox,
@@ -222,7 +224,7 @@ type ReservationKey struct {
 type ReservationClass struct {
 	Team  TeamHandle
 	Inbox InboxHandle
-	Cause Cause
+	Cause AssignmentCause
 }
 
 // ReservationClassOf returns the class that a reservation of c belongs to.
@@ -230,12 +232,12 @@ func ReservationClassOf(c *Conversation) ReservationClass {
 	return ReservationClass{c.Assignment.Team, c.Inbox, c.Assignment.Cause}
 }
 
-// A ReservedPlace is the position of a reserved conversation in its class.
-type ReservedPlace struct {
+// A ReservedQueueKey is the position of a reserved conversation in its class.
+type ReservedQueueKey struct {
 	Agent AgentHandle
 	Class ReservationClass
 	Place QueueKey
 }
 
 // IsReserved reports whether c is open and waits for one agent.
-func IsReserved(c *Conversation) bool { return c.Assignment.For != 0 && c.Status == StatusOpen }
+func IsReserved(c *Conversation) bool { return c.Assignment.ReservedFor != 0 && c.Status == StatusOpen }

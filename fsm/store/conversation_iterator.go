@@ -18,11 +18,11 @@ const (
 	MaxMergedInboxes  = 256
 )
 
-// A Selection iterates over the conversations that match a filter, in ascending or descending
+// A ConversationIterator iterates over the conversations that match a filter, in ascending or descending
 // opening order. It is single-use and not safe for concurrent use.
-type Selection struct {
+type ConversationIterator struct {
 	state      *State
-	where      Where
+	where      ConversationFilter
 	unions     []*postingUnion // narrowest first; every match is in all of them
 	descending bool
 	at         ConversationHandle // all matches up to this handle have been returned
@@ -36,11 +36,11 @@ type Selection struct {
 // maxContactInboxLists limits the posting lists used for a contact filter.
 const maxContactInboxLists = 2 * MaxMergedContacts
 
-// Select returns the conversations that match w, starting after the given handle. To start at
+// SelectConversations returns the conversations that match w, starting after the given handle. To start at
 // the beginning, pass 0, or math.MaxUint64 if descending. After planning, the selection makes about
 // most index lookups and row reads, but always enough to make progress.
-func Select(s *State, w Where, after ConversationHandle, descending bool, limit int) *Selection {
-	x := &Selection{state: s, where: w, descending: descending, at: after}
+func SelectConversations(s *State, w ConversationFilter, after ConversationHandle, descending bool, limit int) *ConversationIterator {
+	x := &ConversationIterator{state: s, where: w, descending: descending, at: after}
 	x.setHandleBounds()
 	x.unions = x.planUnions()
 	ahead := 1 // minimum steps needed to make progress
@@ -52,7 +52,7 @@ func Select(s *State, w Where, after ConversationHandle, descending bool, limit 
 }
 
 // Next returns the next match, or false at the end or when the step budget is spent.
-func (x *Selection) Next() (Conversation, bool) {
+func (x *ConversationIterator) Next() (Conversation, bool) {
 	for !x.done {
 		at, found, ended := nextInIntersection(x.unions, x.at, x.descending, &x.steps, x.maxSteps)
 		x.at = at
@@ -64,26 +64,26 @@ func (x *Selection) Next() (Conversation, bool) {
 			break
 		}
 		x.steps++
-		if row := x.rows.find(x.state.Conversations, at); row != nil && x.where.Keeps(x.state, row) {
+		if row := x.rows.find(x.state.Conversations, at); row != nil && x.where.Matches(x.state, row) {
 			return *row, true
 		}
 	}
 	return Conversation{}, false
 }
 
-// Cut reports whether the step budget ran out. If so, there may be more matches after At.
-func (x *Selection) Cut() bool { return !x.done && x.steps >= x.maxSteps }
+// HitStepLimit reports whether the step budget ran out. If so, there may be more matches after At.
+func (x *ConversationIterator) HitStepLimit() bool { return !x.done && x.steps >= x.maxSteps }
 
-// At returns the handle after which to continue.
-func (x *Selection) At() ConversationHandle { return x.at }
+// Position returns the handle after which to continue.
+func (x *ConversationIterator) Position() ConversationHandle { return x.at }
 
 // Steps returns the number of index lookups and row reads so far.
-func (x *Selection) Steps() int { return x.steps }
+func (x *ConversationIterator) Steps() int { return x.steps }
 
 // setHandleBounds converts the opening time filters to a range of handles. Handles increase with opening
 // time, so a binary search replaces an index.
-func (x *Selection) setHandleBounds() {
-	w := x.where.WhereMarked
+func (x *ConversationIterator) setHandleBounds() {
+	w := x.where.FlagFilter
 	low, high := ConversationHandle(0), ConversationHandle(0)
 	if w.OpenedFromMs > 0 {
 		low = x.firstOpenedAt(w.OpenedFromMs)
@@ -105,7 +105,7 @@ func (x *Selection) setHandleBounds() {
 
 // firstOpenedAt returns a handle, at least 1, that separates the conversations opened before ms
 // from those opened at or after it.
-func (x *Selection) firstOpenedAt(ms int64) ConversationHandle {
+func (x *ConversationIterator) firstOpenedAt(ms int64) ConversationHandle {
 	low, high := ConversationHandle(1), ConversationHandle(x.state.LastHandle)+1
 	for low < high {
 		x.steps++
@@ -122,7 +122,7 @@ func (x *Selection) firstOpenedAt(ms int64) ConversationHandle {
 
 // planUnions chooses the unions to intersect. Every candidate is also checked against the whole
 // filter, so leaving out a union affects only the cost.
-func (x *Selection) planUnions() []*postingUnion {
+func (x *ConversationIterator) planUnions() []*postingUnion {
 	t, w := x.state.Conversations, &x.where
 	var unions []*postingUnion
 	add := func(lists []postingList) { unions = append(unions, newPostingUnion(lists...)) }
@@ -164,14 +164,14 @@ func (x *Selection) planUnions() []*postingUnion {
 }
 
 // canUseIndex reports whether any filter can avoid a full scan.
-func (x *Selection) canUseIndex() bool {
+func (x *ConversationIterator) canUseIndex() bool {
 	w := &x.where
 	return w.Team != nil || w.Inbox != nil || w.Contact != nil || w.Owner != nil || w.Tags != nil ||
 		w.filtersByPhase() || w.filtersByFlags() || w.OpenedFromMs+w.OpenedBeforeMs != 0
 }
 
 // assigneePostings returns the posting lists of the agents' conversations. Agent 0 means unassigned.
-func (x *Selection) assigneePostings(agents AnyOf[AgentHandle]) []postingList {
+func (x *ConversationIterator) assigneePostings(agents AnyOf[AgentHandle]) []postingList {
 	var lists []postingList
 	if agents.Has(0) {
 		agents = agents[1:]
@@ -182,7 +182,7 @@ func (x *Selection) assigneePostings(agents AnyOf[AgentHandle]) []postingList {
 
 // phasePostingsByOwner returns one posting list for each owner and each accepted phase that has
 // conversations.
-func phasePostingsByOwner[H ~uint32](x *Selection, index Index[PhaseKey, Conversation], owners []H, accepts func(conversationPhase) bool) []postingList {
+func phasePostingsByOwner[H ~uint32](x *ConversationIterator, index Index[PhaseKey, Conversation], owners []H, accepts func(conversationPhase) bool) []postingList {
 	var lists []postingList
 	for _, owner := range owners {
 		for from := (PhaseKey{Owner: uint32(owner)}); ; {
@@ -213,7 +213,7 @@ func (t Conversations) tagPostings(tags []string) (lists []postingList) {
 
 // contactFilterPostings returns the posting lists for the contact or owner filter. few is false if
 // there is no such filter or it needs too many lists.
-func (x *Selection) contactFilterPostings() (lists []postingList, few bool) {
+func (x *ConversationIterator) contactFilterPostings() (lists []postingList, few bool) {
 	contacts, few := x.filteredContacts()
 	if few {
 		lists = x.contactInboxPostings(contacts)
@@ -224,7 +224,7 @@ func (x *Selection) contactFilterPostings() (lists []postingList, few bool) {
 
 // filteredContacts returns the contacts that the filter names, or those of the owners that it names. few
 // is false if there is no such filter or there are more than MaxMergedContacts.
-func (x *Selection) filteredContacts() (list AnyOf[ContactHandle], few bool) {
+func (x *ConversationIterator) filteredContacts() (list AnyOf[ContactHandle], few bool) {
 	w := &x.where
 	list = w.Contact
 	if w.Owner != nil && !w.Owner.Has(0) && (list == nil || len(list) > MaxMergedContacts) {
@@ -244,7 +244,7 @@ func (x *Selection) filteredContacts() (list AnyOf[ContactHandle], few bool) {
 
 // contactInboxPostings returns one posting list for each contact and each inbox that the contact has written
 // to.
-func (x *Selection) contactInboxPostings(contacts []ContactHandle) (lists []postingList) {
+func (x *ConversationIterator) contactInboxPostings(contacts []ContactHandle) (lists []postingList) {
 	index := x.state.Conversations.ByContact
 	if w := &x.where; w.Status != nil && !w.Status.Has(StatusClosed) {
 		index = x.state.Conversations.Live

@@ -18,7 +18,7 @@ func indexPostings[K comparable](x Index[K, Conversation], key func(Conversation
 		var ok bool
 		switch {
 		case descending && after > 0:
-			k, ok = First(x.Back(key(after - 1)))
+			k, ok = First(x.Descend(key(after - 1)))
 		case !descending && after < math.MaxUint64:
 			k, ok = x.Next(key(after + 1))
 		}

@@ -11,18 +11,18 @@ type Tombstone struct {
 	Team     TeamHandle         `cbor:"5,keyasint,omitempty"`
 	Assignee AgentHandle        `cbor:"6,keyasint,omitempty"`
 	Lead     bool               `cbor:"7,keyasint,omitempty"`
-	Latest   Position           `cbor:"8,keyasint"` // the conversation's newest record
+	Latest   RecordPosition     `cbor:"8,keyasint"` // the conversation's newest record
 }
 
 // Tombstones is the table of tombstones.
 type Tombstones struct {
-	Named[ConversationID, ConversationHandle, Tombstone]
+	NamedTable[ConversationID, ConversationHandle, Tombstone]
 	Ends Index[TombstoneAgeKey, Tombstone]
 }
 
 // A TombstoneAgeKey is an index key that orders tombstones by their newest record.
 type TombstoneAgeKey struct {
-	Latest Position
+	Latest RecordPosition
 	Handle ConversationHandle
 }
 
@@ -34,7 +34,7 @@ func newTombstones() Tombstones {
 }
 
 func (t Tombstones) clone() Tombstones {
-	return Tombstones{cloneNamedTable(t.Named), cloneIndex(t.Ends)}
+	return Tombstones{cloneNamedTable(t.NamedTable), cloneIndex(t.Ends)}
 }
 
 // Put stores row under its handle.
@@ -51,9 +51,9 @@ func (t Tombstone) Conversation() Conversation {
 		Assignment: Assignment{Team: t.Team, Assignee: t.Assignee}}
 }
 
-// EverConversation returns a conversation or, if retention has deleted it, the fields that its
+// ConversationIncludingDeleted returns a conversation or, if retention has deleted it, the fields that its
 // tombstone preserves.
-func EverConversation(s *State, handle ConversationHandle) (Conversation, bool) {
+func ConversationIncludingDeleted(s *State, handle ConversationHandle) (Conversation, bool) {
 	if row, ok := s.Conversations.Get(handle); ok {
 		return row, true
 	}
@@ -61,20 +61,20 @@ func EverConversation(s *State, handle ConversationHandle) (Conversation, bool) 
 	return trace.Conversation(), left
 }
 
-// Leaving is the progress of a retention round.
-type Leaving struct {
+// RetentionProgress is the progress of a retention round.
+type RetentionProgress struct {
 	Ms     int64              `cbor:"1,keyasint,omitempty" since:"5"` // last activity of the last conversation examined
 	Handle ConversationHandle `cbor:"2,keyasint,omitempty" since:"5"` // 0: the round has not started
 	NextMs int64              `cbor:"3,keyasint,omitempty" since:"5"` // when the round continues or the next one starts
 	Left   uint64             `cbor:"4,keyasint,omitempty" since:"5"` // conversations deleted since the cluster was created
 }
 
-// LeavingDue returns the conversation retention deadline for NextDue.
-func LeavingDue(s *State) (ms int64, ok bool) {
+// ConversationRetentionDue returns the conversation retention deadline for NextDue.
+func ConversationRetentionDue(s *State) (ms int64, ok bool) {
 	r := s.Settings.Retention
-	return s.Leaving.NextMs, r.ClosedDays != 0 && !r.Archived
+	return s.RetentionProgress.NextMs, r.ClosedDays != 0 && !r.Archived
 }
 
-// LifeMs returns how long a closed conversation is kept after its last activity, or 0 if it is
+// LifetimeMs returns how long a closed conversation is kept after its last activity, or 0 if it is
 // kept forever.
-func (r Retention) LifeMs() int64 { return int64(r.ClosedDays) * DayMs }
+func (r ConversationRetention) LifetimeMs() int64 { return int64(r.ClosedDays) * DayMs }

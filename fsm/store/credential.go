@@ -8,22 +8,22 @@ import (
 	"strings"
 )
 
-// LinkLifeMs is how long an invitation link is valid. MaxPlacesKnown is how many of an agent's
+// InvitationLifetimeMs is how long an invitation link is valid. MaxKnownOrigins is how many of an agent's
 // sign-in addresses are remembered; these are exempt from throttling caused by other people's
 // attempts.
 const (
-	LinkLifeMs     = 3 * 24 * 3600 * 1000
-	MaxPlacesKnown = 8
+	InvitationLifetimeMs = 3 * 24 * 3600 * 1000
+	MaxKnownOrigins      = 8
 )
 
 // A Credential holds what an agent signs in with.
 type Credential struct {
-	Agent       AgentHandle `cbor:"1,keyasint"`
-	Password    string      `cbor:"2,keyasint,omitempty"` // hash as a PHC string; "": no password yet
-	Revision    uint64      `cbor:"3,keyasint,omitempty"` // Seq of the item that set the password
-	Link        SecretHash  `cbor:"4,keyasint,omitzero"`  // hash of the latest invitation; zero: none, or used
-	LinkUntilMs int64       `cbor:"5,keyasint,omitempty"`
-	Places      []TryMark   `cbor:"6,keyasint,omitempty"` // addresses of past sign-ins, newest last
+	Agent        AgentHandle `cbor:"1,keyasint"`
+	Password     string      `cbor:"2,keyasint,omitempty"` // hash as a PHC string; "": no password yet
+	Revision     uint64      `cbor:"3,keyasint,omitempty"` // Seq of the item that set the password
+	Link         SecretHash  `cbor:"4,keyasint,omitzero"`  // hash of the latest invitation; zero: none, or used
+	LinkUntilMs  int64       `cbor:"5,keyasint,omitempty"`
+	KnownOrigins []SignInKey `cbor:"6,keyasint,omitempty"` // addresses of past sign-ins, newest last
 
 	Identity Identity `cbor:"7,keyasint,omitzero" since:"6"` // the linked company account; zero: none
 	LinkedMs int64    `cbor:"8,keyasint,omitempty" since:"6"`
@@ -60,16 +60,16 @@ func (t Credentials) Put(row Credential) { t.Links.reindex(t.set(row.Agent, &row
 // Delete removes a row and its index entries.
 func (t Credentials) Delete(agent AgentHandle) { t.Links.reindex(t.Remove(agent), nil) }
 
-// Knows reports whether the agent has signed in from place before.
-func (c Credential) Knows(place TryMark) bool { return slices.Contains(c.Places, place) }
+// KnowsOrigin reports whether the agent has signed in from place before.
+func (c Credential) KnowsOrigin(place SignInKey) bool { return slices.Contains(c.KnownOrigins, place) }
 
-// Came returns c with a sign-in from place recorded.
-func (c Credential) Came(place TryMark) Credential {
-	if place == 0 || c.Knows(place) {
+// WithSignInFrom returns c with a sign-in from place recorded.
+func (c Credential) WithSignInFrom(place SignInKey) Credential {
+	if place == 0 || c.KnowsOrigin(place) {
 		return c
 	}
-	c.Places = append(slices.Clone(c.Places), place)
-	c.Places = c.Places[max(0, len(c.Places)-MaxPlacesKnown):]
+	c.KnownOrigins = append(slices.Clone(c.KnownOrigins), place)
+	c.KnownOrigins = c.KnownOrigins[max(0, len(c.KnownOrigins)-MaxKnownOrigins):]
 	return c
 }
 
@@ -82,9 +82,9 @@ const (
 	MarkHexadecimal = 16                   // hexadecimal digits in a mark
 )
 
-// A SessionMark is the first 64 bits of the hash of a session's secret. It identifies the
+// A SessionID is the first 64 bits of the hash of a session's secret. It identifies the
 // session in records and timers, and cannot be used to authenticate.
-type SessionMark uint64
+type SessionID uint64
 
 // A Session authenticates a signed-in agent. Its row is deleted when it ends.
 type Session struct {
@@ -94,49 +94,49 @@ type Session struct {
 	UsedMs  int64       `cbor:"4,keyasint"` // approximate time of last use
 }
 
-// MarkOf returns the mark of the session with this secret.
-func MarkOf(secret SecretHash) SessionMark { return SessionMark(binary.BigEndian.Uint64(secret[:8])) }
+// SessionIDOf returns the mark of the session with this secret.
+func SessionIDOf(secret SecretHash) SessionID { return SessionID(binary.BigEndian.Uint64(secret[:8])) }
 
-// EndMs returns when a session ends if it is not used again.
-func (s Session) EndMs() int64 { return min(s.UsedMs+SessionIdleMs, s.SinceMs+SessionMaxMs) }
+// ExpiresMs returns when a session ends if it is not used again.
+func (s Session) ExpiresMs() int64 { return min(s.UsedMs+SessionIdleMs, s.SinceMs+SessionMaxMs) }
 
 // asToken returns a token with the session's authority, which is that of its agent.
 func (s Session) asToken() Token { return Token{TokenScope: TokenScope{Agent: s.Agent}} }
 
 // Sessions is the table of sessions.
 type Sessions struct {
-	Table[SessionMark, Session]
+	Table[SessionID, Session]
 	agents Index[agentSessionKey, Session]
 }
 
 type agentSessionKey struct {
 	agent AgentHandle
-	mark  SessionMark
+	mark  SessionID
 }
 
 func newSessions() Sessions {
 	return Sessions{
-		newTable[Session](numberKeys[SessionMark]().keyPacking),
-		newIndex(sessionKeys, func(s *Session) (agentSessionKey, bool) { return agentSessionKey{s.Agent, MarkOf(s.Hash)}, true }),
+		newTable[Session](numberKeys[SessionID]().keyPacking),
+		newIndex(sessionKeys, func(s *Session) (agentSessionKey, bool) { return agentSessionKey{s.Agent, SessionIDOf(s.Hash)}, true }),
 	}
 }
 
 func (t Sessions) clone() Sessions { return Sessions{cloneTable(t.Table), cloneIndex(t.agents)} }
 
 // Put stores row under the hash of its secret.
-func (t Sessions) Put(row Session) { t.agents.reindex(t.set(MarkOf(row.Hash), &row), &row) }
+func (t Sessions) Put(row Session) { t.agents.reindex(t.set(SessionIDOf(row.Hash), &row), &row) }
 
 // Delete removes a row and its index entries.
-func (t Sessions) Delete(mark SessionMark) { t.agents.reindex(t.Remove(mark), nil) }
+func (t Sessions) Delete(mark SessionID) { t.agents.reindex(t.Remove(mark), nil) }
 
 // BySecret returns the session that a secret belongs to.
 func (t Sessions) BySecret(hash SecretHash) (Session, bool) {
-	row, ok := t.Get(MarkOf(hash))
+	row, ok := t.Get(SessionIDOf(hash))
 	return row, ok && row.Hash == hash
 }
 
-// Of yields the sessions of an agent.
-func (t Sessions) Of(agent AgentHandle) iter.Seq[Session] {
+// OfAgent yields the sessions of an agent.
+func (t Sessions) OfAgent(agent AgentHandle) iter.Seq[Session] {
 	return func(yield func(Session) bool) {
 		for key := range t.agents.From(agentSessionKey{agent: agent}) {
 			if key.agent != agent {
@@ -156,44 +156,48 @@ func (s *State) sessionByVia(via string) (Session, bool) {
 	if !ok || err != nil {
 		return Session{}, false
 	}
-	return s.Sessions.Get(SessionMark(mark))
+	return s.Sessions.Get(SessionID(mark))
 }
 
 // Sign-in attempts are throttled by name and by client address. There is no lockout: the longest
 // delay is short, and attempts from elsewhere do not delay an agent at an address from which
 // they have signed in before.
 
-// A TryMark is a 64-bit hash of a name or address, so the state stores neither in plain text.
-type TryMark uint64
+// A SignInKey is a 64-bit hash of a name or address, so the state stores neither in plain text.
+type SignInKey uint64
 
-// A Try counts the failed sign-in attempts for one mark.
-type Try struct {
-	Mark   TryMark `cbor:"1,keyasint"`
-	Count  uint32  `cbor:"2,keyasint"`
-	LastMs int64   `cbor:"3,keyasint"`
+// A SignInFailure counts the failed sign-in attempts for one mark.
+type SignInFailure struct {
+	Mark   SignInKey `cbor:"1,keyasint"`
+	Count  uint32    `cbor:"2,keyasint"`
+	LastMs int64     `cbor:"3,keyasint"`
 }
 
-// Tries is the table of failed sign-in attempts.
-type Tries struct{ Table[TryMark, Try] }
+// SignInFailures is the table of failed sign-in attempts.
+type SignInFailures struct {
+	Table[SignInKey, SignInFailure]
+}
 
-func newSignInFailures() Tries { return Tries{newTable[Try](numberKeys[TryMark]().keyPacking)} }
+func newSignInFailures() SignInFailures {
+	return SignInFailures{newTable[SignInFailure](numberKeys[SignInKey]().keyPacking)}
+}
 
-func (t Tries) clone() Tries { return Tries{cloneTable(t.Table)} }
+func (t SignInFailures) clone() SignInFailures { return SignInFailures{cloneTable(t.Table)} }
 
 // Put stores row under its mark.
-func (t Tries) Put(row Try) { t.set(row.Mark, &row) }
+func (t SignInFailures) Put(row SignInFailure) { t.set(row.Mark, &row) }
 
 // A JoinToken lets a limited number of new machines obtain a node certificate.
 type JoinToken struct {
-	ID        string     `cbor:"1,keyasint"`
-	Hash      SecretHash `cbor:"2,keyasint"`
-	ExpiresMs int64      `cbor:"3,keyasint"`
-	Uses      uint32     `cbor:"4,keyasint"` // the most nodes that can use it
-	UsedBy    []Joiner   `cbor:"5,keyasint,omitempty"`
+	ID        string       `cbor:"1,keyasint"`
+	Hash      SecretHash   `cbor:"2,keyasint"`
+	ExpiresMs int64        `cbor:"3,keyasint"`
+	Uses      uint32       `cbor:"4,keyasint"` // the most nodes that can use it
+	UsedBy    []JoinedNode `cbor:"5,keyasint,omitempty"`
 }
 
-// A Joiner is a machine that has used a join token.
-type Joiner struct {
+// A JoinedNode is a machine that has used a join token.
+type JoinedNode struct {
 	Node NodeID   `cbor:"1,keyasint"`
 	Key  [32]byte `cbor:"2,keyasint"` // SHA-256 of its public key
 }

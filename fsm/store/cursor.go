@@ -11,7 +11,7 @@ import (
 
 // MaxRestrictions limits the restricted cursors per ring up to feature level 5. Beyond it, the
 // least recently used cursor is dropped, and that restriction starts from the top of the ring if
-// it recurs. For later levels, see OwnRings.
+// it recurs. For later levels, see MaxOwnRings.
 const MaxRestrictions = 64
 
 // A Cursor records who took the last turn in a ring. Each restriction has its own cursor, and
@@ -65,8 +65,8 @@ func (t Cursors) OfTeam(team TeamHandle) iter.Seq[Cursor] {
 	}
 }
 
-// Use stores a cursor that has just advanced, and enforces MaxRestrictions.
-func (t Cursors) Use(row Cursor) {
+// PutAdvanced stores a cursor that has just advanced, and enforces MaxRestrictions.
+func (t Cursors) PutAdvanced(row Cursor) {
 	if row.Restriction != "" && t.Find(row.tableKey()) == nil {
 		t.evictIfFull(row.Team, row.Inbox)
 	}
@@ -94,7 +94,7 @@ func (t Cursors) evictIfFull(team TeamHandle, inbox InboxHandle) {
 
 // Every cursor can leave one member a turn ahead of another, so a cursor for each restriction
 // would make the imbalance grow with the number of restrictions. From feature level 6, only the
-// first OwnRings restrictions get a cursor, which starts with the member who has waited longest.
+// first MaxOwnRings restrictions get a cursor, which starts with the member who has waited longest.
 //
 // The other restrictions use the shared ring, which has balances instead of a cursor (the carpool
 // algorithm of Fagin and Williams). In each turn, every candidate earns their fraction of the
@@ -103,8 +103,8 @@ func (t Cursors) evictIfFull(team TeamHandle, inbox InboxHandle) {
 // Invariant: two members of equal weight who were always candidates together have earned the same,
 // so their turns in the shared ring differ by at most one.
 const (
-	// OwnRings is the number of restrictions that get their own cursor, per team or per inbox.
-	OwnRings = 7
+	// MaxOwnRings is the number of restrictions that get their own cursor, per team or per inbox.
+	MaxOwnRings = 7
 
 	// SharedRingRestriction is the Restriction of the row that stores the balances. No demand has this text.
 	SharedRingRestriction = "*"
@@ -133,14 +133,14 @@ func FindBalance(balances []Balance, agent AgentHandle) (at int, found bool) {
 func (t Cursors) HasRoom(row Cursor) bool {
 	n := 0
 	for other := range t.From(CursorKey{Team: row.Team, Inbox: row.Inbox}) {
-		if other.Team != row.Team || other.Inbox != row.Inbox || n == OwnRings {
+		if other.Team != row.Team || other.Inbox != row.Inbox || n == MaxOwnRings {
 			break
 		}
 		if other.Restriction != "" && other.Restriction != SharedRingRestriction {
 			n++
 		}
 	}
-	return n < OwnRings
+	return n < MaxOwnRings
 }
 
 // NextTurn returns the next turn for the strategies that ignore load.
@@ -243,9 +243,9 @@ func (m Member) PendingSkips() uint32 {
 // SetSkips sets how many turns the member skips.
 func (m *Member) SetSkips(n uint32) { m.Skips, m.MoreSkips = n > 0, uint8(max(n, 1)-1) }
 
-// SitOut implements passSkips for any type that holds a turn. without computes the next turn
-// with the given agents left out. SitOut also returns the skipped turns.
-func SitOut[T any](first T, turn func(T) rotation.Turn, skips func(agent uint32) bool, without func(out []uint32) T) (taken T, passed []T) {
+// ApplyPlannedSkips implements passSkips for any type that holds a turn. without computes the next turn
+// with the given agents left out. ApplyPlannedSkips also returns the skipped turns.
+func ApplyPlannedSkips[T any](first T, turn func(T) rotation.Turn, skips func(agent uint32) bool, without func(out []uint32) T) (taken T, passed []T) {
 	var out []uint32
 	for at := first; turn(at).Found; at = without(out) {
 		agent := turn(at).Next.Agent

@@ -32,8 +32,8 @@ func labelSentence(rows []EnumLabel, i int) (string, bool) {
 	return "", false
 }
 
-// NamesOf returns the API name of each row.
-func NamesOf(rows []EnumLabel) []string {
+// LabelNames returns the API name of each row.
+func LabelNames(rows []EnumLabel) []string {
 	names := make([]string, len(rows))
 	for i, r := range rows {
 		names[i] = r.Name
@@ -41,9 +41,9 @@ func NamesOf(rows []EnumLabel) []string {
 	return names
 }
 
-// NumberOf returns the number of name. For an unknown or empty name it returns false and 0, the
+// EnumValue returns the number of name. For an unknown or empty name it returns false and 0, the
 // default of every enumeration.
-func NumberOf(names []string, name string) (int, bool) {
+func EnumValue(names []string, name string) (int, bool) {
 	for i, n := range names {
 		if n == name {
 			return i, true
@@ -87,12 +87,12 @@ var (
 
 func (r Role) String() string { return enumName(RoleNames, int(r)) }
 
-// An Order is the sort order of a ring.
-type Order uint8
+// A RingOrder is the sort order of a ring.
+type RingOrder uint8
 
 const (
-	OrderName Order = iota // by collation key
-	OrderList              // as listed
+	OrderName RingOrder = iota // by collation key
+	OrderList                  // as listed
 
 	// OrderLeastRecent puts the member who has waited longest for a turn first. A per-inbox or
 	// restricted ring instead cycles in order of agent creation, with its own cursor.
@@ -102,7 +102,7 @@ const (
 // OrderNames holds the API names of the values, indexed by their stored numbers.
 var OrderNames = []string{"name", "list", "least_recently_assigned"}
 
-func (o Order) String() string { return enumName(OrderNames, int(o)) }
+func (o RingOrder) String() string { return enumName(OrderNames, int(o)) }
 
 // A Strategy determines which eligible member of a ring is picked.
 type Strategy uint8
@@ -119,36 +119,36 @@ var StrategyNames = []string{"round_robin", "least_open", "weighted", "fewest_gi
 
 func (s Strategy) String() string { return enumName(StrategyNames, int(s)) }
 
-// An OnReturn determines what happens when a member becomes available again.
-type OnReturn uint8
+// A ReturnPolicy determines what happens when a member becomes available again.
+type ReturnPolicy uint8
 
 const (
-	WaitTurn OnReturn = iota // the member waits for their normal turn
-	GoNext                   // the member goes first, once
+	WaitTurn ReturnPolicy = iota // the member waits for their normal turn
+	GoNext                       // the member goes first, once
 )
 
 var returnPolicyNames = []string{"wait_turn", "next"}
 
-func (r OnReturn) String() string { return enumName(returnPolicyNames, int(r)) }
+func (r ReturnPolicy) String() string { return enumName(returnPolicyNames, int(r)) }
 
-// A Per selects whether there is one ring per team or per inbox.
-type Per uint8
+// A RingScope selects whether there is one ring per team or per inbox.
+type RingScope uint8
 
 const (
-	PerTeam Per = iota
+	PerTeam RingScope = iota
 	PerInbox
 )
 
-// PerNames holds the API names of the values, indexed by their stored numbers.
-var PerNames = []string{"team", "inbox"}
+// RingScopeNames holds the API names of the values, indexed by their stored numbers.
+var RingScopeNames = []string{"team", "inbox"}
 
-func (p Per) String() string { return enumName(PerNames, int(p)) }
+func (p RingScope) String() string { return enumName(RingScopeNames, int(p)) }
 
-// A FallbackTo is the action of a fallback step, taken when no member is eligible.
-type FallbackTo uint8
+// A FallbackAction is the action of a fallback step, taken when no member is eligible.
+type FallbackAction uint8
 
 const (
-	FallbackWait FallbackTo = iota
+	FallbackWait FallbackAction = iota
 	FallbackTeamInbox
 	FallbackAgent
 	FallbackTeam
@@ -162,13 +162,13 @@ var FallbackNames = []string{
 	FallbackTeam:      "team",
 }
 
-func (f FallbackTo) String() string { return enumName(FallbackNames, int(f)) }
+func (f FallbackAction) String() string { return enumName(FallbackNames, int(f)) }
 
-// A Mode is an inbox's assignment mode.
-type Mode uint8
+// An AssignmentMode is an inbox's assignment mode.
+type AssignmentMode uint8
 
 const (
-	ModeManual Mode = iota // agents claim conversations
+	ModeManual AssignmentMode = iota // agents claim conversations
 	ModeRotation
 	ModeDefaultAssignee // everything goes to one agent
 )
@@ -176,35 +176,35 @@ const (
 // ModeNames holds the API names of the values, indexed by their stored numbers.
 var ModeNames = []string{"manual", "rotation", "default_assignee"}
 
-func (m Mode) String() string { return enumName(ModeNames, int(m)) }
+func (m AssignmentMode) String() string { return enumName(ModeNames, int(m)) }
 
-// A KnownWithoutOwner determines how a known contact without an owner is routed.
-type KnownWithoutOwner uint8
+// A UnownedContactPolicy determines how a known contact without an owner is routed.
+type UnownedContactPolicy uint8
 
 const (
-	KnownToRotation KnownWithoutOwner = iota
+	KnownToRotation UnownedContactPolicy = iota
 	KnownToTeamInbox
 )
 
-// KnownWithoutOwners holds the API names of the values, indexed by their stored numbers.
-var KnownWithoutOwners = []string{"rotation", "team_inbox"}
+// UnownedContactPolicyNames holds the API names of the values, indexed by their stored numbers.
+var UnownedContactPolicyNames = []string{"rotation", "team_inbox"}
 
-func (k KnownWithoutOwner) String() string { return enumName(KnownWithoutOwners, int(k)) }
+func (k UnownedContactPolicy) String() string { return enumName(UnownedContactPolicyNames, int(k)) }
 
-// A WhenOwnerAbsent determines who receives a conversation while the contact's owner is absent.
+// An OwnerAbsentPolicy determines who receives a conversation while the contact's owner is absent.
 // Ownership never changes.
-type WhenOwnerAbsent uint8
+type OwnerAbsentPolicy uint8
 
 const (
-	OwnerReassign WhenOwnerAbsent = iota // route as if there were no owner
-	OwnerKeep                            // assign to the owner anyway
-	OwnerWait                            // hold for the owner's return, unless claimed first
+	OwnerReassign OwnerAbsentPolicy = iota // route as if there were no owner
+	OwnerKeep                              // assign to the owner anyway
+	OwnerWait                              // hold for the owner's return, unless claimed first
 )
 
-// WhenOwnerAbsentNames holds the API names of the values, indexed by their stored numbers.
-var WhenOwnerAbsentNames = []string{"reassign", "keep", "wait"}
+// OwnerAbsentPolicyNames holds the API names of the values, indexed by their stored numbers.
+var OwnerAbsentPolicyNames = []string{"reassign", "keep", "wait"}
 
-func (w WhenOwnerAbsent) String() string { return enumName(WhenOwnerAbsentNames, int(w)) }
+func (w OwnerAbsentPolicy) String() string { return enumName(OwnerAbsentPolicyNames, int(w)) }
 
 // A Direction says whether the customer (Inbound) or the company (Outbound) wrote first.
 type Direction uint8
@@ -241,7 +241,7 @@ func (s ConversationStatus) String() string { return enumName(ConversationStatus
 
 // ParseConversationStatus is the inverse of String.
 func ParseConversationStatus(name string) (ConversationStatus, bool) {
-	i, ok := NumberOf(ConversationStatuses, name)
+	i, ok := EnumValue(ConversationStatuses, name)
 	return ConversationStatus(i), ok
 }
 
@@ -273,7 +273,7 @@ func (s AssignmentState) String() string { return enumName(AssignmentStates, int
 
 // ParseAssignmentState is the inverse of String.
 func ParseAssignmentState(name string) (AssignmentState, bool) {
-	i, ok := NumberOf(AssignmentStates, name)
+	i, ok := EnumValue(AssignmentStates, name)
 	return AssignmentState(i), ok && i > 0
 }
 

@@ -4,25 +4,25 @@ package store
 // too long. Conversations on hold or waiting to be claimed are not escalated. Steps are
 // independent, and steps due at the same time run in list order.
 type EscalationStep struct {
-	When      EscalationWhen `cbor:"1,keyasint"`
-	AfterMs   int64          `cbor:"2,keyasint"` // measured from the start of the When condition
-	Do        EscalationDo   `cbor:"3,keyasint"`
-	Team      TeamHandle     `cbor:"4,keyasint,omitempty"` // for EscalateToTeam
-	Agent     AgentHandle    `cbor:"5,keyasint,omitempty"` // for EscalateToAgent
-	Priority  uint8          `cbor:"6,keyasint,omitempty"` // for EscalatePriority
-	OnlyFirst bool           `cbor:"7,keyasint,omitempty"` // only for the first assignment since it was opened
+	When      EscalationTrigger `cbor:"1,keyasint"`
+	AfterMs   int64             `cbor:"2,keyasint"` // measured from the start of the When condition
+	Do        EscalationAction  `cbor:"3,keyasint"`
+	Team      TeamHandle        `cbor:"4,keyasint,omitempty"` // for EscalateToTeam
+	Agent     AgentHandle       `cbor:"5,keyasint,omitempty"` // for EscalateToAgent
+	Priority  uint8             `cbor:"6,keyasint,omitempty"` // for EscalatePriority
+	OnlyFirst bool              `cbor:"7,keyasint,omitempty"` // only for the first assignment since it was opened
 
 	Clock ScheduleHandle `cbor:"8,keyasint,omitempty" since:"3"` // only count time while this schedule is open; see working_hours.go
 }
 
-// An EscalationWhen is the condition that an escalation step times.
-type EscalationWhen uint8
+// An EscalationTrigger is the condition that an escalation step times.
+type EscalationTrigger uint8
 
 const (
-	WhenWaiting      EscalationWhen = iota // queued
-	WhenNoAcceptance                       // the offer is not accepted, or the assignee has neither read nor replied
-	WhenNoFirstReply                       // assigned, and the customer has never had a reply
-	WhenNoReply                            // assigned, and the customer is waiting for a reply
+	WhenWaiting      EscalationTrigger = iota // queued
+	WhenNoAcceptance                          // the offer is not accepted, or the assignee has neither read nor replied
+	WhenNoFirstReply                          // assigned, and the customer has never had a reply
+	WhenNoReply                               // assigned, and the customer is waiting for a reply
 )
 
 // EscalationTriggerNames holds the API names of the values, indexed by their stored numbers.
@@ -33,17 +33,17 @@ var EscalationTriggerNames = []string{
 	WhenNoReply:      "no_reply",
 }
 
-func (w EscalationWhen) String() string { return enumName(EscalationTriggerNames, int(w)) }
+func (w EscalationTrigger) String() string { return enumName(EscalationTriggerNames, int(w)) }
 
-// An EscalationDo is the action of an escalation step.
-type EscalationDo uint8
+// An EscalationAction is the action of an escalation step.
+type EscalationAction uint8
 
 const (
-	EscalateNext        EscalationDo = iota // assign to the next in turn who has not been tried
-	EscalateToTeam                          // move to another team's queue, keeping its age
-	EscalateSupervisors                     // notify the supervisors only
-	EscalatePriority                        // raise the priority, never lower it
-	EscalateToAgent                         // assign to one agent, like a fallback
+	EscalateNext        EscalationAction = iota // assign to the next in turn who has not been tried
+	EscalateToTeam                              // move to another team's queue, keeping its age
+	EscalateSupervisors                         // notify the supervisors only
+	EscalatePriority                            // raise the priority, never lower it
+	EscalateToAgent                             // assign to one agent, like a fallback
 )
 
 // EscalationActionNames holds the API names of the values, indexed by their stored numbers.
@@ -55,7 +55,7 @@ var EscalationActionNames = []string{
 	EscalateToAgent:     "agent",
 }
 
-func (d EscalationDo) String() string { return enumName(EscalationActionNames, int(d)) }
+func (d EscalationAction) String() string { return enumName(EscalationActionNames, int(d)) }
 
 // An EscalationOutcome is the result of an escalation step.
 type EscalationOutcome uint8
@@ -94,10 +94,10 @@ func (o EscalationOutcome) String() string { return enumName(escalationOutcomes,
 // An Escalation is a conversation's progress through its team's escalation steps. Each step runs
 // once per episode. An episode ends with a reply, a close or a manual decision.
 type Escalation struct {
-	Team  TeamHandle       `cbor:"1,keyasint"`
-	DueMs int64            `cbor:"2,keyasint,omitempty"` // of the timer; 0: none is set
-	Done  []DoneEscalation `cbor:"3,keyasint,omitempty"` // in this episode, across all teams; copy on write
-	Tried []AgentHandle    `cbor:"4,keyasint,omitempty"` // agents who did not respond in this lap, sorted; copy on write
+	Team  TeamHandle            `cbor:"1,keyasint"`
+	DueMs int64                 `cbor:"2,keyasint,omitempty"` // of the timer; 0: none is set
+	Done  []CompletedEscalation `cbor:"3,keyasint,omitempty"` // in this episode, across all teams; copy on write
+	Tried []AgentHandle         `cbor:"4,keyasint,omitempty"` // agents who did not respond in this lap, sorted; copy on write
 
 	// SinceMs is when the team received the conversation, or the time of the last manual
 	// decision or reply. Earlier time does not count. OfferedMs is the time of the episode's
@@ -109,8 +109,8 @@ type Escalation struct {
 	Seen      bool   `cbor:"9,keyasint,omitempty"` // the assignee has accepted, read or replied
 }
 
-// A DoneEscalation records an escalation step that has run.
-type DoneEscalation struct {
+// A CompletedEscalation records an escalation step that has run.
+type CompletedEscalation struct {
 	Team    TeamHandle        `cbor:"1,keyasint"`
 	Number  uint8             `cbor:"2,keyasint"` // 1-based position in the team's list at the time
 	AtMs    int64             `cbor:"3,keyasint"`
@@ -118,9 +118,9 @@ type DoneEscalation struct {
 	Outcome EscalationOutcome `cbor:"5,keyasint,omitempty"`
 }
 
-// Escalates reports whether the team has escalation steps. It returns immediately if no team has
+// HasEscalations reports whether the team has escalation steps. It returns immediately if no team has
 // any.
-func (t Teams) Escalates(team TeamHandle) bool {
+func (t Teams) HasEscalations(team TeamHandle) bool {
 	if t.Escalating.Len() == 0 || team == 0 {
 		return false
 	}
@@ -128,9 +128,9 @@ func (t Teams) Escalates(team TeamHandle) bool {
 	return ok && key == team
 }
 
-// Since returns when the step's condition began, and whether it currently holds.
-func (f EscalationStep) Since(c *Conversation) (sinceMs int64, counts bool) {
-	e, at := c.Escalated, &c.Assignment
+// ConditionSince returns when the step's condition began, and whether it currently holds.
+func (f EscalationStep) ConditionSince(c *Conversation) (sinceMs int64, counts bool) {
+	e, at := c.Escalation, &c.Assignment
 	assigned := at.State == StateAssigned && !ClosesOnAssignment(c) && !(f.OnlyFirst && e.Given > 1)
 	sinceMs = max(at.SinceMs, e.SinceMs)
 	switch f.When {
@@ -142,22 +142,22 @@ func (f EscalationStep) Since(c *Conversation) (sinceMs int64, counts bool) {
 		}
 		return sinceMs, assigned && !e.Seen
 	case WhenNoFirstReply:
-		return sinceMs, assigned && !c.Talk.Answered()
+		return sinceMs, assigned && !c.Messages.HasReply()
 	case WhenNoReply:
-		return max(sinceMs, c.Talk.SinceMs), assigned && c.Talk.SinceMs != 0
+		return max(sinceMs, c.Messages.SinceMs), assigned && c.Messages.SinceMs != 0
 	}
 	return 0, false
 }
 
-// Answered reports whether the customer has ever had a reply.
-func (t *Talk) Answered() bool {
+// HasReply reports whether the customer has ever had a reply.
+func (t *MessageStats) HasReply() bool {
 	return t.FirstReplyMs != 0 || t.InboundMs == 0 && t.OutboundMs != 0
 }
 
-// TurnOf reports whether the step has yet to run, and returns the time to count from. A step
+// PendingSince reports whether the step has yet to run, and returns the time to count from. A step
 // listed several times runs that many times, and each repetition counts from the previous one so
 // that it does not run immediately.
-func (e *Escalation) TurnOf(team Team, step int, sinceMs int64) (int64, bool) {
+func (e *Escalation) PendingSince(team Team, step int, sinceMs int64) (int64, bool) {
 	earlier := 0 // identical steps earlier in the list
 	for _, one := range team.Escalations[:step] {
 		if one == team.Escalations[step] {
@@ -180,7 +180,7 @@ func (e *Escalation) TurnOf(team Team, step int, sinceMs int64) (int64, bool) {
 // because no one at its destination could ever take the conversation.
 func (n *noticeBuilder) notifyEscalation() {
 	team, _ := n.state.Teams.Get(n.rec.Team)
-	outcome, _ := NumberOf(escalationOutcomes, n.rec.Outcome)
+	outcome, _ := EnumValue(escalationOutcomes, n.rec.Outcome)
 	i := int(n.rec.Escalation) - 1
 	if i >= 0 && i < len(team.Escalations) && (team.Escalations[i].Do == EscalateSupervisors || EscalationOutcome(outcome) >= EscalationNoMembers) {
 		inbox, _ := n.state.Inboxes.Get(n.rec.Inbox)

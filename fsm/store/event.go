@@ -2,11 +2,11 @@ package store
 
 import "strings"
 
-// An Event is the type of a record. It also identifies the trigger of a decision.
-type Event uint8
+// An EventType is the type of a record. It also identifies the trigger of a decision.
+type EventType uint8
 
 const (
-	EventNone Event = iota
+	EventNone EventType = iota
 	TermBegun
 	NodeAnnounced
 	AgentChanged
@@ -134,8 +134,8 @@ const (
 	EventCount
 )
 
-// EventWordings holds the API name and the sentence of each Event.
-var EventWordings = [EventCount]EnumLabel{
+// EventLabels holds the API name and the sentence of each Event.
+var EventLabels = [EventCount]EnumLabel{
 	EventNone:               {},
 	TermBegun:               {"term.begun", "A new leader was elected."},
 	NodeAnnounced:           {"node.announced", "A node announced itself."},
@@ -250,14 +250,14 @@ var EventWordings = [EventCount]EnumLabel{
 	AccountRemoved:          {"account.removed", "{Actor} removed an account."},
 }
 
-func (e Event) String() string { return labelName(EventWordings[:], int(e)) }
+func (e EventType) String() string { return labelName(EventLabels[:], int(e)) }
 
 // Sentence returns the timeline text for e, with placeholders in braces that package
 // fsm/query/explain fills in. It reports false for a value from a newer version.
-func (e Event) Sentence() (string, bool) { return labelSentence(EventWordings[:], int(e)) }
+func (e EventType) Sentence() (string, bool) { return labelSentence(EventLabels[:], int(e)) }
 
 // JoinedEvents lists all event types, for error messages.
 var JoinedEvents = AssignmentChanged + ", " + strings.Join(EventNames(), ", ")
 
 // EventNames returns the names of all events that a record may have.
-func EventNames() []string { return NamesOf(EventWordings[:])[1:] }
+func EventNames() []string { return LabelNames(EventLabels[:])[1:] }

@@ -11,11 +11,11 @@ const AssignmentChanged = "assignment.changed"
 // Invariant: an assignee changes only with such a record, and its Decision.Before is the assignee
 // of the conversation's previous one.
 func (rec *Record) ChangesAssignee() bool {
-	return rec.Decision != nil && rec.Decision.Assignee != rec.Decision.Before
+	return rec.Decision != nil && rec.Decision.Assignee != rec.Decision.PreviousAssignee
 }
 
 // Matches reports whether rec passes the filter.
-func (w *WantedEvents) Matches(rec *Record) bool {
+func (w *EventFilter) Matches(rec *Record) bool {
 	return (len(w.Types) == 0 && !w.Assignments || slices.Contains(w.Types, rec.Event) || w.Assignments && rec.ChangesAssignee()) &&
 		(w.Inbox == 0 || rec.Inbox == w.Inbox) &&
 		(w.Team == 0 || rec.Team == w.Team || w.leavesTeam(rec))
@@ -24,26 +24,26 @@ func (w *WantedEvents) Matches(rec *Record) bool {
 // leavesTeam reports whether rec changes the assignee of a conversation that was in the filter's
 // team until then. Without it, the subscriber would keep the previous assignee. Such a record is
 // about another team, so it is withheld from a filter that a token scoped to teams has set.
-func (w *WantedEvents) leavesTeam(rec *Record) bool {
-	return w.Assignments && !w.WithinTeam && rec.ChangesAssignee() && rec.Decision.Former != nil && rec.Decision.Former.Team == w.Team
+func (w *EventFilter) leavesTeam(rec *Record) bool {
+	return w.Assignments && !w.WithinTeam && rec.ChangesAssignee() && rec.Decision.PreviousState != nil && rec.Decision.PreviousState.Team == w.Team
 }
 
 // AddType adds the event type with an API name to the filter, and reports whether there is one.
-func (w *WantedEvents) AddType(name string) bool {
+func (w *EventFilter) AddType(name string) bool {
 	if name == AssignmentChanged {
 		w.Assignments = true
 		return true
 	}
-	at := slices.IndexFunc(EventWordings[1:], func(w EnumLabel) bool { return w.Name == name })
+	at := slices.IndexFunc(EventLabels[1:], func(w EnumLabel) bool { return w.Name == name })
 	if at >= 0 {
-		w.Types = append(w.Types, Event(at+1))
+		w.Types = append(w.Types, EventType(at+1))
 		slices.Sort(w.Types)
 	}
 	return at >= 0
 }
 
 // TypeNames returns the API names of the filter's types. It never returns nil.
-func (w *WantedEvents) TypeNames() []string {
+func (w *EventFilter) TypeNames() []string {
 	names := []string{}
 	if w.Assignments {
 		names = append(names, AssignmentChanged)

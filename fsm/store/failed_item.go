@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// FailedItemLevel is the feature level that stores failed items and rotated secrets.
-	FailedItemLevel = 10
+	// FailedItemFeatureLevel is the feature level that stores failed items and rotated secrets.
+	FailedItemFeatureLevel = 10
 
 	// MaxFailedItems limits the failed items of one connector.
 	MaxFailedItems = 500
@@ -30,7 +30,7 @@ type ItemID string
 func NewItemID(kind, subject string) ItemID { return ItemID(kind + ":" + subject) }
 
 // MessageItemID returns the id of the assignment message for a record.
-func MessageItemID(message Position) ItemID {
+func MessageItemID(message RecordPosition) ItemID {
 	return NewItemID(ItemMessage, strconv.FormatUint(uint64(message), 10))
 }
 
@@ -56,8 +56,8 @@ type FailedItem struct {
 	RetrySeq     uint64             `cbor:"10,keyasint,omitempty"` // Seq of an operator's latest request to retry it
 }
 
-// IsShown reports whether the operator sees the item.
-func (i FailedItem) IsShown() bool { return i.Reason != "" && !i.Dismissed }
+// IsVisible reports whether the operator sees the item.
+func (i FailedItem) IsVisible() bool { return i.Reason != "" && !i.Dismissed }
 
 // FailedItems is the table of failed items, by connector and id.
 type FailedItems struct {
@@ -74,15 +74,15 @@ func (t FailedItems) Put(row FailedItem) { t.set(RemoteKey{row.Connector, string
 // Delete removes a row, if it exists.
 func (t FailedItems) Delete(row FailedItem) { t.Remove(RemoteKey{row.Connector, string(row.ID)}) }
 
-// At returns an item. Its Connector and ID are set even if it is not found.
-func (t FailedItems) At(connector ConnectorHandle, id ItemID) (FailedItem, bool) {
+// ByID returns an item. Its Connector and ID are set even if it is not found.
+func (t FailedItems) ByID(connector ConnectorHandle, id ItemID) (FailedItem, bool) {
 	row, found := t.Get(RemoteKey{connector, string(id)})
 	row.Connector, row.ID = connector, id
 	return row, found
 }
 
-// Of yields a connector's items in the order of their ids.
-func (t FailedItems) Of(connector ConnectorHandle) iter.Seq[FailedItem] {
+// OfConnector yields a connector's items in the order of their ids.
+func (t FailedItems) OfConnector(connector ConnectorHandle) iter.Seq[FailedItem] {
 	return func(yield func(FailedItem) bool) {
 		for row := range t.From(RemoteKey{Connector: connector}) {
 			if row.Connector != connector || !yield(row) {
@@ -92,10 +92,10 @@ func (t FailedItems) Of(connector ConnectorHandle) iter.Seq[FailedItem] {
 	}
 }
 
-// CountShown returns the number of a connector's items that the operator sees.
-func (t FailedItems) CountShown(connector ConnectorHandle) (n int) {
-	for row := range t.Of(connector) {
-		if row.IsShown() {
+// CountVisible returns the number of a connector's items that the operator sees.
+func (t FailedItems) CountVisible(connector ConnectorHandle) (n int) {
+	for row := range t.OfConnector(connector) {
+		if row.IsVisible() {
 			n++
 		}
 	}

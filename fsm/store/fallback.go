@@ -2,17 +2,17 @@ package store
 
 import "strings"
 
-// A Progress is a queued conversation's position in a fallback chain. The chain is that of the
+// A FallbackProgress is a queued conversation's position in a fallback chain. The chain is that of the
 // team where it was first queued, until the chain's last step moves it to another team.
-type Progress struct {
+type FallbackProgress struct {
 	Chain  TeamHandle `cbor:"20,keyasint,omitempty"`
 	Step   uint8      `cbor:"21,keyasint,omitempty"` // index of the next step in FallbackChain.steps
 	StepMs int64      `cbor:"22,keyasint,omitempty"` // when the previous step ran
 }
 
-// A ProgressKey is a key in the index of queued conversations by Progress.
-type ProgressKey struct {
-	Progress
+// A FallbackProgressKey is a key in the index of queued conversations by FallbackProgress.
+type FallbackProgressKey struct {
+	FallbackProgress
 	Handle ConversationHandle
 }
 
@@ -47,7 +47,7 @@ func (f *FallbackSettings) eachStep(visit func(pointer string, f *FallbackSettin
 	}
 }
 
-func (f *FallbackSettings) check(c *Checker) {
+func (f *FallbackSettings) check(c *Validator) {
 	steps := 0
 	f.eachStep(func(pointer string, f *FallbackSettings) {
 		if steps++; steps > MaxFallbackSteps {
@@ -56,17 +56,17 @@ func (f *FallbackSettings) check(c *Checker) {
 			}
 			return
 		}
-		c.OneOf(pointer+"/to", f.To, FallbackNames...)
-		c.Seconds(pointer+"/after_seconds", f.AfterSeconds, 0)
+		c.CheckOneOf(pointer+"/to", f.To, FallbackNames...)
+		c.CheckSeconds(pointer+"/after_seconds", f.AfterSeconds, 0)
 		switch {
 		case f.To == FallbackAgent.String():
-			c.ID(pointer+"/agent", string(f.Agent))
+			c.CheckID(pointer+"/agent", string(f.Agent))
 		case f.Agent != "":
 			c.Add(pointer+"/agent", "unexpected", `only allowed with "to":"agent"`)
 		}
 		switch {
 		case f.To == FallbackTeam.String():
-			c.ID(pointer+"/team", string(f.Team))
+			c.CheckID(pointer+"/team", string(f.Team))
 		case f.Team != "":
 			c.Add(pointer+"/team", "unexpected", `only allowed with "to":"team"`)
 		}
@@ -76,9 +76,9 @@ func (f *FallbackSettings) check(c *Checker) {
 	})
 }
 
-// Refer reports unknown agents and teams. A reference to the team itself, which may not exist
-// yet, is left to RefuseCycle.
-func (f *FallbackSettings) Refer(s *State, team TeamID, c *Checker) {
+// CheckReferences reports unknown agents and teams. A reference to the team itself, which may not exist
+// yet, is left to RejectCycle.
+func (f *FallbackSettings) CheckReferences(s *State, team TeamID, c *Validator) {
 	f.eachStep(func(pointer string, f *FallbackSettings) {
 		if _, ok := s.Agents.ByID(f.Agent); !ok && f.Agent != "" {
 			c.Add(pointer+"/agent", "unknown_agent", "there is no agent %q; create it first", f.Agent)
@@ -89,9 +89,9 @@ func (f *FallbackSettings) Refer(s *State, team TeamID, c *Checker) {
 	})
 }
 
-// RefuseCycle rejects a chain that could return a conversation to a team it has left. The
+// RejectCycle rejects a chain that could return a conversation to a team it has left. The
 // rejection shows the cycle.
-func (f *FallbackSettings) RefuseCycle(s *State, team TeamID) error {
+func (f *FallbackSettings) RejectCycle(s *State, team TeamID) error {
 	home, _ := s.Teams.ByID(team)
 	clean := map[TeamHandle]bool{} // teams already searched
 	var search func(at TeamHandle) []string
@@ -128,7 +128,7 @@ func (f *FallbackSettings) RefuseCycle(s *State, team TeamID) error {
 			return
 		}
 		found = Reject(FallbackCycle, "the fallbacks would form a cycle: %s; choose another team", strings.Join(append([]string{string(team)}, path...), " -> "))
-		found.Fields, found.Said = []FieldError{{pointer + "/team", string(FallbackCycle), found.Detail}}, append(found.Said, found.Said...)
+		found.Fields, found.Messages = []FieldError{{pointer + "/team", string(FallbackCycle), found.Detail}}, append(found.Messages, found.Messages...)
 	})
 	if found == nil {
 		return nil
@@ -140,10 +140,10 @@ func (f *FallbackSettings) RefuseCycle(s *State, team TeamID) error {
 func (f *FallbackSettings) resolve(s *State) FallbackChain {
 	var list []FallbackStep
 	f.eachStep(func(_ string, f *FallbackSettings) {
-		to, _ := NumberOf(FallbackNames, f.To)
+		to, _ := EnumValue(FallbackNames, f.To)
 		agent, _ := s.Agents.ByID(f.Agent)
 		team, _ := s.Teams.ByID(f.Team)
-		list = append(list, FallbackStep{FallbackTo(to), agent.Handle, team.Handle, int64(ValueOr(f.AfterSeconds, 0)) * 1000})
+		list = append(list, FallbackStep{FallbackAction(to), agent.Handle, team.Handle, int64(ValueOr(f.AfterSeconds, 0)) * 1000})
 	})
 	if list == nil {
 		return FallbackChain{}
@@ -157,7 +157,7 @@ func (f *FallbackSettings) resolve(s *State) FallbackChain {
 
 // A FallbackChain is the sequence of steps taken when no member is eligible.
 type FallbackChain struct {
-	Fallback        FallbackTo     `cbor:"5,keyasint"`
+	Fallback        FallbackAction `cbor:"5,keyasint"`
 	FallbackAgent   AgentHandle    `cbor:"6,keyasint,omitempty"` // for FallbackAgent
 	FallbackTeam    TeamHandle     `cbor:"20,keyasint,omitempty"`
 	FallbackAfterMs int64          `cbor:"21,keyasint,omitempty"`
@@ -166,10 +166,10 @@ type FallbackChain struct {
 
 // A FallbackStep is one step of a chain.
 type FallbackStep struct {
-	To      FallbackTo  `cbor:"1,keyasint"`
-	Agent   AgentHandle `cbor:"2,keyasint,omitempty"`
-	Team    TeamHandle  `cbor:"3,keyasint,omitempty"`
-	AfterMs int64       `cbor:"4,keyasint,omitempty"` // since the previous step
+	To      FallbackAction `cbor:"1,keyasint"`
+	Agent   AgentHandle    `cbor:"2,keyasint,omitempty"`
+	Team    TeamHandle     `cbor:"3,keyasint,omitempty"`
+	AfterMs int64          `cbor:"4,keyasint,omitempty"` // since the previous step
 }
 
 // Steps returns the chain's steps as configured, in order.
@@ -177,16 +177,16 @@ func (c FallbackChain) Steps() []FallbackStep {
 	return append([]FallbackStep{{c.Fallback, c.FallbackAgent, c.FallbackTeam, c.FallbackAfterMs}}, c.Then...)
 }
 
-// A NumberedStep is a step other than a wait, with its position in the chain.
-type NumberedStep struct {
+// A NumberedFallbackStep is a step other than a wait, with its position in the chain.
+type NumberedFallbackStep struct {
 	FallbackStep
 	Number uint8
 }
 
 // NumberedSteps returns the chain's actions. Each wait is added to the delay of the following step, and
 // trailing waits are dropped.
-func (c FallbackChain) NumberedSteps() []NumberedStep {
-	var list []NumberedStep
+func (c FallbackChain) NumberedSteps() []NumberedFallbackStep {
+	var list []NumberedFallbackStep
 	waitMs := int64(0)
 	for i, step := range c.Steps() {
 		waitMs += step.AfterMs
@@ -194,7 +194,7 @@ func (c FallbackChain) NumberedSteps() []NumberedStep {
 			continue
 		}
 		step.AfterMs, waitMs = waitMs, 0
-		list = append(list, NumberedStep{step, uint8(i)})
+		list = append(list, NumberedFallbackStep{step, uint8(i)})
 	}
 	return list
 }

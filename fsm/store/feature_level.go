@@ -14,21 +14,21 @@ package store
 //   - An enum value or event type: add a row to laterWords in package fsm. A field of a command
 //     that takes the value needs the tag enum:"NAME".
 //   - A command: use commandSince.
-//   - Emitting an event, or a change of behaviour: check `tx.Semantics >= N`.
+//   - Emitting an event, or a change of behaviour: check `tx.FeatureLevel >= N`.
 const (
-	// FirstSemantics is the feature level of the first release, and of every state until an
+	// FirstFeatureLevel is the feature level of the first release, and of every state until an
 	// entry raises it.
-	FirstSemantics = 1
+	FirstFeatureLevel = 1
 
-	// Semantics is the highest feature level that this binary supports. A node stops before
+	// MaxFeatureLevel is the highest feature level that this binary supports. A node stops before
 	// applying an entry that needs a higher one.
-	Semantics = 10
+	MaxFeatureLevel = 10
 )
 
-// Behind returns the nodes whose announced release does not support the feature level.
-func (t Nodes) Behind(featureLevel uint32) (behind []Node) {
+// BelowFeatureLevel returns the nodes whose announced release does not support the feature level.
+func (t Nodes) BelowFeatureLevel(featureLevel uint32) (behind []Node) {
 	for row := range t.All() {
-		if !row.Forgotten && row.Semantics < featureLevel {
+		if !row.Removed && row.FeatureLevel < featureLevel {
 			behind = append(behind, row)
 		}
 	}

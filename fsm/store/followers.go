@@ -7,8 +7,8 @@ const (
 	MaxFollowers = 100    // per contact
 	MaxFollowing = 10_000 // contacts per agent
 
-	// UnfollowedAtOnce is how many of a removed agent's follows one step deletes.
-	UnfollowedAtOnce = 64
+	// UnfollowBatchSize is how many of a removed agent's follows one step deletes.
+	UnfollowBatchSize = 64
 )
 
 // A Follow subscribes an agent to a contact's messages, whoever the assignee is. It belongs to
@@ -63,13 +63,13 @@ func (t Followers) Delete(contact ContactHandle, agent AgentHandle) {
 	t.FollowedCounts.reindex(old, nil)
 }
 
-// Following returns the agent's follow of the contact.
-func (t Followers) Following(contact ContactHandle, agent AgentHandle) (Follow, bool) {
+// Lookup returns the agent's follow of the contact.
+func (t Followers) Lookup(contact ContactHandle, agent AgentHandle) (Follow, bool) {
 	return t.Get(followKey{contact, agent})
 }
 
-// Of yields a contact's followers in order of agent creation.
-func (t Followers) Of(contact ContactHandle) iter.Seq[AgentHandle] {
+// OfContact yields a contact's followers in order of agent creation.
+func (t Followers) OfContact(contact ContactHandle) iter.Seq[AgentHandle] {
 	return func(yield func(AgentHandle) bool) {
 		row := nextRow[NumberKey](t.Table, followKey{contact, 0})
 		for row != nil && row.Contact == contact && yield(row.Agent) {
@@ -78,8 +78,8 @@ func (t Followers) Of(contact ContactHandle) iter.Seq[AgentHandle] {
 	}
 }
 
-// OfFrom yields a contact's follows, starting at the given agent handle.
-func (t Followers) OfFrom(contact ContactHandle, agent AgentHandle) iter.Seq[Follow] {
+// OfContactFrom yields a contact's follows, starting at the given agent handle.
+func (t Followers) OfContactFrom(contact ContactHandle, agent AgentHandle) iter.Seq[Follow] {
 	return func(yield func(Follow) bool) {
 		row := nextRow[NumberKey](t.Table, followKey{contact, agent})
 		for row != nil && row.Contact == contact && yield(*row) {
@@ -103,7 +103,7 @@ func (t Followers) FollowedBy(agent AgentHandle, contact ContactHandle) iter.Seq
 // followedByDescending is like FollowedBy, in descending order.
 func (t Followers) followedByDescending(agent AgentHandle, contact ContactHandle) iter.Seq[ContactHandle] {
 	return func(yield func(ContactHandle) bool) {
-		for key := range t.ofAgent.Back(agentFollowKey{agent, contact}) {
+		for key := range t.ofAgent.Descend(agentFollowKey{agent, contact}) {
 			if key.agent != agent || !yield(key.contact) {
 				return
 			}
@@ -111,9 +111,9 @@ func (t Followers) followedByDescending(agent AgentHandle, contact ContactHandle
 	}
 }
 
-// CountOf returns the number of a contact's followers.
-func (t Followers) CountOf(contact ContactHandle) (n int) {
-	for range t.Of(contact) {
+// CountOfContact returns the number of a contact's followers.
+func (t Followers) CountOfContact(contact ContactHandle) (n int) {
+	for range t.OfContact(contact) {
 		n++
 	}
 	return n

@@ -7,11 +7,11 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// NextTurns predicts who would receive the next n unrestricted conversations in the team's ring
+// ForecastTurns predicts who would receive the next n unrestricted conversations in the team's ring
 // for inbox, assuming that no presence changes and nothing is closed. It returns nil if no
 // member is eligible. If the team uses offers, each member gets one offer. It does not change s,
 // and is safe for concurrent use on a clone.
-func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
+func (s *State) ForecastTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 	at := CursorKey{Team: team.Handle}
 	if team.Rotation.Per == PerInbox {
 		at.Inbox = inbox
@@ -19,7 +19,7 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 	cursor := CursorAt(s, at)
 	skips := map[uint32]uint32{} // the skips still to come
 	for agent := range s.Members.skippingIn(team.Handle) {
-		m, _ := s.Members.Of(team.Handle, agent)
+		m, _ := s.Members.Lookup(team.Handle, agent)
 		skips[uint32(agent)] = m.PendingSkips()
 	}
 	list := s.firstByCredit(team, cursor, n, skips)
@@ -29,7 +29,7 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 	for i := 0; i < len(list) && !evens; i++ {
 		load[uint32(list[i])]++
 	}
-	has := ScoreBy(s, team, inbox)
+	has := ScoreFunc(s, team, inbox)
 	open := func(agent uint32) uint32 { return has(agent) + load[agent] }
 	ring, key := RingOf(s, team, cursor)
 	slot := cursor.Slot
@@ -74,14 +74,14 @@ func (s *State) NextTurns(team Team, inbox InboxHandle, n int) []AgentHandle {
 
 // firstByCredit returns up to n members who go first because they have a credit.
 func (s *State) firstByCredit(team Team, cursor Cursor, n int, skips map[uint32]uint32) (list []AgentHandle) {
-	for credit := range s.Credits.Of(team.Handle) {
-		m, seated := s.Members.Of(team.Handle, credit.Agent)
-		if len(list) == n || !seated || m.Verdict != rotation.Eligible || credit.ExpiresMs < s.NowMs || !credit.Serves(cursor) {
+	for credit := range s.Credits.UnspentOfTeam(team.Handle) {
+		m, seated := s.Members.Lookup(team.Handle, credit.Agent)
+		if len(list) == n || !seated || m.Verdict != rotation.Eligible || credit.ExpiresMs < s.NowMs || !credit.AppliesTo(cursor) {
 			continue
 		}
-		skipped := min(skips[uint32(credit.Agent)], credit.Turns())
+		skipped := min(skips[uint32(credit.Agent)], credit.RemainingTurns())
 		skips[uint32(credit.Agent)] -= skipped
-		for range min(int(credit.Turns()-skipped), n-len(list)) {
+		for range min(int(credit.RemainingTurns()-skipped), n-len(list)) {
 			list = append(list, credit.Agent)
 		}
 	}
@@ -91,7 +91,7 @@ func (s *State) firstByCredit(team Team, cursor Cursor, n int, skips map[uint32]
 // turnWithSkips is passSkips for a forecast. It returns the members who skipped the turn, and
 // uses up one skip of each.
 func turnWithSkips(skips map[uint32]uint32, ring rotation.Ring, next func(rotation.Ring) rotation.Turn) (turn rotation.Turn, out []uint32) {
-	turn, passed := SitOut(next(ring), func(t rotation.Turn) rotation.Turn { return t }, func(agent uint32) bool { return skips[agent] > 0 },
+	turn, passed := ApplyPlannedSkips(next(ring), func(t rotation.Turn) rotation.Turn { return t }, func(agent uint32) bool { return skips[agent] > 0 },
 		func(out []uint32) rotation.Turn { return next(SkippingRing{Ring: ring, Out: out}) })
 	for _, p := range passed {
 		skips[p.Next.Agent]--
@@ -117,16 +117,16 @@ func closestName(name string, names []string) string {
 	}
 	best, bestDistance := "", max(2, len(name)/4)+1
 	for _, known := range names {
-		if d := LettersApart(strings.ToLower(name), known); d < bestDistance && d < len(known) {
+		if d := EditDistance(strings.ToLower(name), known); d < bestDistance && d < len(known) {
 			best, bestDistance = known, d
 		}
 	}
 	return best
 }
 
-// LettersApart returns the Levenshtein distance between a and b, in bytes. It takes
+// EditDistance returns the Levenshtein distance between a and b, in bytes. It takes
 // O(len(a)*len(b)) time.
-func LettersApart(a, b string) int {
+func EditDistance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j
@@ -147,18 +147,18 @@ func LettersApart(a, b string) int {
 }
 
 // suggestionHint returns a hint for an unknown name: the likely intended name, or else all valid names.
-func suggestionHint(name string, names []string) Sentence {
+func suggestionHint(name string, names []string) Message {
 	if near := closestName(name, names); near != "" {
-		return Say("did you mean %q?", near)
+		return FormatMessage("did you mean %q?", near)
 	}
-	return Say("valid values are %s", strings.Join(names, ", "))
+	return FormatMessage("valid values are %s", strings.Join(names, ", "))
 }
 
 // addUnknownNameError reports that name is not one of names, with a suggestion if one is close.
-func addUnknownNameError(c *Checker, pointer, name string, names []string) {
+func addUnknownNameError(c *Validator, pointer, name string, names []string) {
 	if near := closestName(name, names); near != "" {
-		c.Add(pointer, "unknown_value", "did you mean %q? %q is not one of %s", near, ClipText(name), strings.Join(names, ", "))
+		c.Add(pointer, "unknown_value", "did you mean %q? %q is not one of %s", near, TruncateText(name), strings.Join(names, ", "))
 		return
 	}
-	c.Add(pointer, "unknown_value", "%q is not one of %s", ClipText(name), strings.Join(names, ", "))
+	c.Add(pointer, "unknown_value", "%q is not one of %s", TruncateText(name), strings.Join(names, ", "))
 }

@@ -38,8 +38,8 @@ func (t FormerMembers) Put(row FormerMember) {
 // Delete removes the agent's row for the team.
 func (t FormerMembers) Delete(team TeamHandle, agent AgentHandle) { t.Remove(MemberKey{team, agent}) }
 
-// Of returns the agent's row for the team.
-func (t FormerMembers) Of(team TeamHandle, agent AgentHandle) (FormerMember, bool) {
+// Lookup returns the agent's row for the team.
+func (t FormerMembers) Lookup(team TeamHandle, agent AgentHandle) (FormerMember, bool) {
 	return t.Get(MemberKey{team, agent})
 }
 

@@ -18,7 +18,7 @@ type Group struct {
 
 // Groups is the table of groups.
 type Groups struct {
-	Named[GroupID, GroupHandle, Group]
+	NamedTable[GroupID, GroupHandle, Group]
 	ofAgent Index[agentGroupKey, Group]
 }
 
@@ -34,7 +34,7 @@ func newGroups() Groups {
 	}
 }
 
-func (t Groups) clone() Groups { return Groups{cloneNamedTable(t.Named), cloneIndex(t.ofAgent)} }
+func (t Groups) clone() Groups { return Groups{cloneNamedTable(t.NamedTable), cloneIndex(t.ofAgent)} }
 
 // Put stores row under its handle.
 func (t Groups) Put(row Group) {
@@ -43,10 +43,10 @@ func (t Groups) Put(row Group) {
 	if old != nil {
 		before = old.Members
 	}
-	for _, agent := range MissingFrom(row.Members, before) {
+	for _, agent := range AgentsMissingFrom(row.Members, before) {
 		t.ofAgent.Remove(agentGroupKey{agent, row.Handle})
 	}
-	for _, agent := range MissingFrom(before, row.Members) {
+	for _, agent := range AgentsMissingFrom(before, row.Members) {
 		t.ofAgent.Add(agentGroupKey{agent, row.Handle})
 	}
 }
@@ -65,8 +65,8 @@ func (t Groups) OfAgent(agent AgentHandle) iter.Seq[GroupHandle] {
 // Has reports whether the agent is in the group.
 func (g Group) Has(agent AgentHandle) bool { return slices.Contains(g.Members, agent) }
 
-// Without returns the group without an agent.
-func (g Group) Without(agent AgentHandle) Group {
+// WithoutAgent returns the group without an agent.
+func (g Group) WithoutAgent(agent AgentHandle) Group {
 	g.Members = slices.DeleteFunc(slices.Clone(g.Members), func(h AgentHandle) bool { return h == agent })
 	if len(g.Members) == 0 {
 		g.Members = nil

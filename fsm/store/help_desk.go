@@ -7,13 +7,13 @@ import (
 
 // A HelpDesk holds what the leader has learned from the API of a connector's provider.
 type HelpDesk struct {
-	Connector ConnectorHandle `cbor:"1,keyasint"`
-	Agents    []DeskAgent     `cbor:"2,keyasint,omitempty"` // copy on write
-	HeardMs   int64           `cbor:"3,keyasint,omitempty"` // when Agents was last fetched
+	Connector       ConnectorHandle `cbor:"1,keyasint"`
+	Agents          []DeskAgent     `cbor:"2,keyasint,omitempty"` // copy on write
+	AgentsFetchedMs int64           `cbor:"3,keyasint,omitempty"` // when Agents was last fetched
 
-	// CaughtMs is the time up to which messages that the webhook may have missed have been
+	// CaughtUpMs is the time up to which messages that the webhook may have missed have been
 	// fetched.
-	CaughtMs int64 `cbor:"4,keyasint,omitempty"`
+	CaughtUpMs int64 `cbor:"4,keyasint,omitempty"`
 
 	Reason   string `cbor:"5,keyasint,omitempty"` // error code if the API cannot be called, or ""
 	Detail   string `cbor:"6,keyasint,omitempty"`
@@ -51,8 +51,8 @@ func (t HelpDesks) Put(row HelpDesk) { t.set(row.Connector, &row) }
 // Delete removes a help desk's row, if it exists.
 func (t HelpDesks) Delete(connector ConnectorHandle) { t.Remove(connector) }
 
-// Named returns the help desk agent with the given id.
-func (d HelpDesk) Named(id string) (DeskAgent, bool) {
+// AgentByID returns the help desk agent with the given id.
+func (d HelpDesk) AgentByID(id string) (DeskAgent, bool) {
 	for _, a := range d.Agents {
 		if a.ID == id {
 			return a, true
@@ -74,13 +74,13 @@ func (d HelpDesk) CounterpartOf(agent Agent) (DeskAgent, bool) {
 // A DeskImport is the running or latest import of a help desk's open conversations. The leader
 // reads them page by page, and a new leader resumes at Page.
 type DeskImport struct {
-	Run      uint64 `cbor:"1,keyasint"`           // Seq of the command that started it
-	Preview  bool   `cbor:"2,keyasint,omitempty"` // a dry run that only counts
-	ShareOut bool   `cbor:"3,keyasint,omitempty"` // route conversations that are unassigned at the help desk
-	BeganMs  int64  `cbor:"4,keyasint"`
-	EndedMs  int64  `cbor:"5,keyasint,omitempty"` // 0: still running
-	Stopped  bool   `cbor:"6,keyasint,omitempty"` // stopped early
-	Page     string `cbor:"7,keyasint,omitempty"` // the help desk's page token; "": the first page
+	Run        uint64 `cbor:"1,keyasint"`           // Seq of the command that started it
+	Preview    bool   `cbor:"2,keyasint,omitempty"` // a dry run that only counts
+	Distribute bool   `cbor:"3,keyasint,omitempty"` // route conversations that are unassigned at the help desk
+	StartedMs  int64  `cbor:"4,keyasint"`
+	EndedMs    int64  `cbor:"5,keyasint,omitempty"` // 0: still running
+	Stopped    bool   `cbor:"6,keyasint,omitempty"` // stopped early
+	Page       string `cbor:"7,keyasint,omitempty"` // the help desk's page token; "": the first page
 
 	Counts ImportCounts `cbor:"8,keyasint,omitzero"`
 	Shares []DeskShare  `cbor:"9,keyasint,omitempty"`  // sorted by agent; copy on write
@@ -89,7 +89,7 @@ type DeskImport struct {
 	NewAgents []string `cbor:"155,keyasint,omitempty" since:"8"` // see ImportDesk
 }
 
-// ImportCounts counts conversations by ImportFate.
+// ImportCounts counts conversations by ImportOutcome.
 type ImportCounts struct {
 	// Conversations that were new to the cluster.
 	Opened uint32 `json:"opened" cbor:"1,keyasint,omitempty"`
@@ -103,18 +103,18 @@ type ImportCounts struct {
 	Refused uint32 `json:"refused" cbor:"5,keyasint,omitempty"`
 }
 
-// Count adds one conversation with the given outcome.
-func (c *ImportCounts) Count(fate ImportFate) {
+// Increment adds one conversation with the given outcome.
+func (c *ImportCounts) Increment(fate ImportOutcome) {
 	switch fate {
 	case ImportOpens:
 		c.Opened++
-	case ImportGives:
+	case ImportAssigns:
 		c.Given++
 	case ImportKeeps:
 		c.Kept++
 	case ImportLeaves:
 		c.Left++
-	case ImportRefuses:
+	case ImportRejects:
 		c.Refused++
 	}
 }
@@ -131,39 +131,39 @@ type DeskShare struct {
 	Conversations uint32 `json:"conversations" cbor:"2,keyasint"`
 }
 
-// Importing reports whether an import is running.
-func (d HelpDesk) Importing() bool { return d.Import != nil && d.Import.EndedMs == 0 }
+// IsImporting reports whether an import is running.
+func (d HelpDesk) IsImporting() bool { return d.Import != nil && d.Import.EndedMs == 0 }
 
-// A Mirror is the sync state of a conversation that also exists at a help desk: the assignee on
+// A DeskSync is the sync state of a conversation that also exists at a help desk: the assignee on
 // each side when they were last in sync. The leader reads the help desk and reconciles the two
 // (package httpapi/connectors/desksync). Because it compares state instead of queueing updates,
 // only the latest assignment matters and a new leader can resume at any point.
-type Mirror struct {
-	Conversation ConversationHandle `cbor:"1,keyasint"`
-	Connector    ConnectorHandle    `cbor:"2,keyasint"`
-	Remote       string             `cbor:"3,keyasint"`           // conversation id at the help desk
-	Looked       bool               `cbor:"4,keyasint,omitempty"` // There and Agent are known
-	There        string             `cbor:"5,keyasint,omitempty"` // help desk id of the assignee; "": unassigned
-	Agent        AgentHandle        `cbor:"6,keyasint,omitempty"` // the cluster's assignee at that time; 0: unassigned
-	Tried        string             `cbor:"7,keyasint,omitempty"` // possible help desk assignee, after a write whose response was lost
+type DeskSync struct {
+	Conversation   ConversationHandle `cbor:"1,keyasint"`
+	Connector      ConnectorHandle    `cbor:"2,keyasint"`
+	Remote         string             `cbor:"3,keyasint"`           // conversation id at the help desk
+	Looked         bool               `cbor:"4,keyasint,omitempty"` // There and Agent are known
+	RemoteAssignee string             `cbor:"5,keyasint,omitempty"` // help desk id of the assignee; "": unassigned
+	Agent          AgentHandle        `cbor:"6,keyasint,omitempty"` // the cluster's assignee at that time; 0: unassigned
+	Tried          string             `cbor:"7,keyasint,omitempty"` // possible help desk assignee, after a write whose response was lost
 
-	DueMs int64  `cbor:"8,keyasint,omitempty"` // when the leader should sync; 0: nothing has changed
-	Asked uint64 `cbor:"9,keyasint,omitempty"` // Seq of the latest sync request
-	Tries uint8  `cbor:"10,keyasint,omitempty"`
+	DueMs    int64  `cbor:"8,keyasint,omitempty"` // when the leader should sync; 0: nothing has changed
+	Asked    uint64 `cbor:"9,keyasint,omitempty"` // Seq of the latest sync request
+	Attempts uint8  `cbor:"10,keyasint,omitempty"`
 
 	Reason string `cbor:"11,keyasint,omitempty"` // error code if out of sync; "": in sync, or a sync is due
 	Detail string `cbor:"12,keyasint,omitempty"`
 
 	// Delivery of the assignment message. Sending is a message that the leader has started to send,
 	// with an unknown result. Invariant: a message is sent at most once.
-	Message   Position `cbor:"13,keyasint,omitempty"` // the assignment.message_due record to send
-	MessageMs int64    `cbor:"14,keyasint,omitempty"` // when it became due
-	Sending   Position `cbor:"15,keyasint,omitempty"`
-	Sent      string   `cbor:"16,keyasint,omitempty"` // help desk id of the last message sent
+	Message   RecordPosition `cbor:"13,keyasint,omitempty"` // the assignment.message_due record to send
+	MessageMs int64          `cbor:"14,keyasint,omitempty"` // when it became due
+	Sending   RecordPosition `cbor:"15,keyasint,omitempty"`
+	Sent      string         `cbor:"16,keyasint,omitempty"` // help desk id of the last message sent
 	// The first assignee on each side, for comparison.
-	First      AgentHandle `cbor:"17,keyasint,omitempty"` // first assignee or offer recipient in the cluster
-	FirstAt    Position    `cbor:"18,keyasint,omitempty"` // record of that decision
-	FirstThere string      `cbor:"19,keyasint,omitempty"` // help desk id of the first assignee there
+	First               AgentHandle    `cbor:"17,keyasint,omitempty"` // first assignee or offer recipient in the cluster
+	FirstAt             RecordPosition `cbor:"18,keyasint,omitempty"` // record of that decision
+	FirstRemoteAssignee string         `cbor:"19,keyasint,omitempty"` // help desk id of the first assignee there
 }
 
 // Connector settings for syncing assignments with a help desk. Without AssignmentsSetting,
@@ -179,20 +179,20 @@ const (
 )
 
 const (
-	MaxMirrorTries       = 14 // the last retries are an hour apart
+	MaxDeskSyncAttempts  = 14 // the last retries are an hour apart
 	deskSyncFirstRetryMs = 5_000
-	MirrorMaxMs          = 3600_000 // the longest wait between two attempts to sync
+	DeskSyncMaxRetryMs   = 3600_000 // the longest wait between two attempts to sync
 )
 
-// Mirrors is the table of sync states.
-type Mirrors struct {
-	Table[MirrorKey, Mirror]
-	due         Index[deskSyncDueKey, Mirror]
-	ofConnector Index[connectorConversationKey, Mirror]
+// DeskSyncs is the table of sync states.
+type DeskSyncs struct {
+	Table[DeskSyncKey, DeskSync]
+	due         Index[deskSyncDueKey, DeskSync]
+	ofConnector Index[connectorConversationKey, DeskSync]
 }
 
-// A MirrorKey identifies a sync state.
-type MirrorKey struct {
+// A DeskSyncKey identifies a sync state.
+type DeskSyncKey struct {
 	Conversation ConversationHandle
 	Connector    ConnectorHandle
 }
@@ -208,40 +208,40 @@ type connectorConversationKey struct {
 	conversation ConversationHandle
 }
 
-func newDeskSyncs() Mirrors {
-	return Mirrors{
-		newTable[Mirror](deskSyncKeys),
-		newIndex(deskSyncDueKeys, func(m *Mirror) (deskSyncDueKey, bool) {
+func newDeskSyncs() DeskSyncs {
+	return DeskSyncs{
+		newTable[DeskSync](deskSyncKeys),
+		newIndex(deskSyncDueKeys, func(m *DeskSync) (deskSyncDueKey, bool) {
 			return deskSyncDueKey{m.Connector, m.DueMs, m.Conversation}, m.DueMs != 0
 		}),
-		newIndex(connectorConversationKeys, func(m *Mirror) (connectorConversationKey, bool) {
+		newIndex(connectorConversationKeys, func(m *DeskSync) (connectorConversationKey, bool) {
 			return connectorConversationKey{m.Connector, m.Conversation}, true
 		}),
 	}
 }
 
-func (t Mirrors) clone() Mirrors {
-	return Mirrors{cloneTable(t.Table), cloneIndex(t.due), cloneIndex(t.ofConnector)}
+func (t DeskSyncs) clone() DeskSyncs {
+	return DeskSyncs{cloneTable(t.Table), cloneIndex(t.due), cloneIndex(t.ofConnector)}
 }
 
 // Key returns the row's key in its table.
-func (m Mirror) Key() MirrorKey { return MirrorKey{m.Conversation, m.Connector} }
+func (m DeskSync) Key() DeskSyncKey { return DeskSyncKey{m.Conversation, m.Connector} }
 
 // Put stores row under its conversation and connector.
-func (t Mirrors) Put(row Mirror) { t.reindex(t.set(row.Key(), &row), &row) }
+func (t DeskSyncs) Put(row DeskSync) { t.reindex(t.set(row.Key(), &row), &row) }
 
 // Delete removes a row and its index entries.
-func (t Mirrors) Delete(key MirrorKey) { t.reindex(t.Remove(key), nil) }
+func (t DeskSyncs) Delete(key DeskSyncKey) { t.reindex(t.Remove(key), nil) }
 
-func (t Mirrors) reindex(old, row *Mirror) {
+func (t DeskSyncs) reindex(old, row *DeskSync) {
 	t.due.reindex(old, row)
 	t.ofConnector.reindex(old, row)
 }
 
-// Of yields a conversation's sync states.
-func (t Mirrors) Of(conversation ConversationHandle) iter.Seq[Mirror] {
-	return func(yield func(Mirror) bool) {
-		for row := range t.From(MirrorKey{Conversation: conversation}) {
+// OfConversation yields a conversation's sync states.
+func (t DeskSyncs) OfConversation(conversation ConversationHandle) iter.Seq[DeskSync] {
+	return func(yield func(DeskSync) bool) {
+		for row := range t.From(DeskSyncKey{Conversation: conversation}) {
 			if row.Conversation != conversation || !yield(row) {
 				return
 			}
@@ -249,46 +249,46 @@ func (t Mirrors) Of(conversation ConversationHandle) iter.Seq[Mirror] {
 	}
 }
 
-// NewestOf yields a connector's sync states, newest conversation first.
-func (t Mirrors) NewestOf(connector ConnectorHandle) iter.Seq[Mirror] {
-	return func(yield func(Mirror) bool) {
-		for key := range t.ofConnector.Back(connectorConversationKey{connector, math.MaxUint64}) {
+// NewestOfConnector yields a connector's sync states, newest conversation first.
+func (t DeskSyncs) NewestOfConnector(connector ConnectorHandle) iter.Seq[DeskSync] {
+	return func(yield func(DeskSync) bool) {
+		for key := range t.ofConnector.Descend(connectorConversationKey{connector, math.MaxUint64}) {
 			if key.connector != connector {
 				return
 			}
-			if row, _ := t.Get(MirrorKey{key.conversation, connector}); !yield(row) {
+			if row, _ := t.Get(DeskSyncKey{key.conversation, connector}); !yield(row) {
 				return
 			}
 		}
 	}
 }
 
-// MirrorAt returns the sync state for a help desk's conversation id.
-func MirrorAt(s *State, connector ConnectorHandle, remote string) (Mirror, bool) {
-	link, _ := s.Links.At(connector, remote)
-	return s.Mirrors.Get(MirrorKey{link.Conversation, connector})
+// DeskSyncByRemoteID returns the sync state for a help desk's conversation id.
+func DeskSyncByRemoteID(s *State, connector ConnectorHandle, remote string) (DeskSync, bool) {
+	link, _ := s.Links.ByRemoteID(connector, remote)
+	return s.Mirrors.Get(DeskSyncKey{link.Conversation, connector})
 }
 
-// DueMirrors yields the connector's syncs that are due by nowMs, oldest first. It yields nothing
+// DueDeskSyncs yields the connector's syncs that are due by nowMs, oldest first. It yields nothing
 // while outgoing requests are paused.
-func DueMirrors(s *State, connector ConnectorHandle, nowMs int64) iter.Seq[Mirror] {
-	return func(yield func(Mirror) bool) {
-		if s.Settings.Outgoing.Paused() {
+func DueDeskSyncs(s *State, connector ConnectorHandle, nowMs int64) iter.Seq[DeskSync] {
+	return func(yield func(DeskSync) bool) {
+		if s.Settings.Outgoing.IsPaused() {
 			return
 		}
 		for key := range s.Mirrors.due.From(deskSyncDueKey{connector: connector}) {
 			if key.connector != connector || key.ms > nowMs {
 				return
 			}
-			if row, _ := s.Mirrors.Get(MirrorKey{key.conversation, connector}); !yield(row) {
+			if row, _ := s.Mirrors.Get(DeskSyncKey{key.conversation, connector}); !yield(row) {
 				return
 			}
 		}
 	}
 }
 
-// Assignments returns the connector's sync mode, or "" if sync is off.
-func (c Connector) Assignments() string {
+// AssignmentSyncMode returns the connector's sync mode, or "" if sync is off.
+func (c Connector) AssignmentSyncMode() string {
 	if c.Removed {
 		return ""
 	}
@@ -299,7 +299,7 @@ func (c Connector) Assignments() string {
 // message still to be sent.
 const LinkGraceMs = 60_000
 
-// BackOffMs returns the retry delay after the given number of failures.
-func BackOffMs(tries uint8) int64 {
-	return min(int64(deskSyncFirstRetryMs)<<min(max(tries, 1)-1, 20), MirrorMaxMs)
+// RetryBackoffMs returns the retry delay after the given number of failures.
+func RetryBackoffMs(tries uint8) int64 {
+	return min(int64(deskSyncFirstRetryMs)<<min(max(tries, 1)-1, 20), DeskSyncMaxRetryMs)
 }

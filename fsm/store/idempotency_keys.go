@@ -7,16 +7,16 @@ import (
 	"math"
 )
 
-// Keys is the table of idempotency keys. Nearly all keys are in the log. The others are in an
+// IdempotencyKeys is the table of idempotency keys. Nearly all keys are in the log. The others are in an
 // ordinary table: those with a rejection or several results, and those that expire before a key
 // that is already in the log.
 //
 // Invariant: a key is in exactly one of the two, and no result depends on which. A node that
 // restored a snapshot divides the keys differently from a node that applied every entry.
-type Keys struct {
+type IdempotencyKeys struct {
 	Log    *idempotencyKeyLog
-	others Table[KeyHash, KeyRow]
-	Expiry Index[KeyExpiry, KeyRow] // of others
+	others Table[KeyHash, IdempotencyRow]
+	Expiry Index[KeyExpiry, IdempotencyRow] // of others
 }
 
 // A KeyExpiry is a key in the index of idempotency keys by expiry.
@@ -25,21 +25,23 @@ type KeyExpiry struct {
 	Hash KeyHash
 }
 
-func newIdempotencyKeys() Keys {
-	return Keys{
+func newIdempotencyKeys() IdempotencyKeys {
+	return IdempotencyKeys{
 		newIdempotencyKeyLog(),
-		newTable[KeyRow](hashKeys.keyPacking),
-		newIndex(expiryKeys, func(k *KeyRow) (KeyExpiry, bool) { return KeyExpiry{k.ExpiresMs, k.Hash}, true }),
+		newTable[IdempotencyRow](hashKeys.keyPacking),
+		newIndex(expiryKeys, func(k *IdempotencyRow) (KeyExpiry, bool) { return KeyExpiry{k.ExpiresMs, k.Hash}, true }),
 	}
 }
 
-func (t Keys) clone() Keys { return Keys{t.Log.clone(), cloneTable(t.others), cloneIndex(t.Expiry)} }
+func (t IdempotencyKeys) clone() IdempotencyKeys {
+	return IdempotencyKeys{t.Log.clone(), cloneTable(t.others), cloneIndex(t.Expiry)}
+}
 
 // Len returns the number of keys, including expired ones that are not deleted yet.
-func (t Keys) Len() int { return t.Log.index.Len() + t.others.Len() }
+func (t IdempotencyKeys) Len() int { return t.Log.index.Len() + t.others.Len() }
 
 // Get returns the row of a key.
-func (t Keys) Get(hash KeyHash) (KeyRow, bool) {
+func (t IdempotencyKeys) Get(hash KeyHash) (IdempotencyRow, bool) {
 	if r, ok := t.Log.find(hash); ok {
 		return t.Log.slot(r).Row(), true
 	}
@@ -47,18 +49,20 @@ func (t Keys) Get(hash KeyHash) (KeyRow, bool) {
 }
 
 // Put stores row under its hash.
-func (t Keys) Put(row KeyRow) {
+func (t IdempotencyKeys) Put(row IdempotencyRow) {
 	t.Delete(row.Hash)
 	if !t.Log.add(&row) {
-		t.PutOther(row)
+		t.PutOutsideLog(row)
 	}
 }
 
-// PutOther stores a row outside the key log.
-func (t Keys) PutOther(row KeyRow) { t.Expiry.reindex(t.others.set(row.Hash, &row), &row) }
+// PutOutsideLog stores a row outside the key log.
+func (t IdempotencyKeys) PutOutsideLog(row IdempotencyRow) {
+	t.Expiry.reindex(t.others.set(row.Hash, &row), &row)
+}
 
 // Delete removes a key.
-func (t Keys) Delete(hash KeyHash) {
+func (t IdempotencyKeys) Delete(hash KeyHash) {
 	if r, ok := t.Log.find(hash); ok {
 		t.Log.Remove(r)
 		return
@@ -67,20 +71,20 @@ func (t Keys) Delete(hash KeyHash) {
 }
 
 // All yields the rows in hash order.
-func (t Keys) All() iter.Seq[KeyRow] {
-	return func(yield func(KeyRow) bool) {
-		for row := range t.Written() {
-			if !yield(*row.(*KeyRow)) {
+func (t IdempotencyKeys) All() iter.Seq[IdempotencyRow] {
+	return func(yield func(IdempotencyRow) bool) {
+		for row := range t.SnapshotRows() {
+			if !yield(*row.(*IdempotencyRow)) {
 				return
 			}
 		}
 	}
 }
 
-// Written yields each row as a *KeyRow, in hash order. A row is valid until the next is yielded.
-func (t Keys) Written() iter.Seq[any] {
+// SnapshotRows yields each row as a *IdempotencyRow, in hash order. A row is valid until the next is yielded.
+func (t IdempotencyKeys) SnapshotRows() iter.Seq[any] {
 	return func(yield func(any) bool) {
-		row, more := new(KeyRow), true
+		row, more := new(IdempotencyRow), true
 		other := nextRow[NumberKey](t.others, KeyHash{})
 		t.Log.scan(func(slot *keySlot) bool {
 			if other != nil && bytes.Compare(other.Hash[:], slot.hash[:]) < 0 {
@@ -98,11 +102,11 @@ func (t Keys) Written() iter.Seq[any] {
 
 // yieldOthersBetween yields the rows of others, starting at from and stopping before end, if there is
 // one. It returns the row that it stopped at, and false if yield did.
-func (t Keys) yieldOthersBetween(from KeyHash, end *KeyHash, yield func(any) bool) (next *KeyRow, more bool) {
+func (t IdempotencyKeys) yieldOthersBetween(from KeyHash, end *KeyHash, yield func(any) bool) (next *IdempotencyRow, more bool) {
 	more = true
-	others := t.others.(*table[KeyHash, KeyRow, NumberKey])
+	others := t.others.(*table[KeyHash, IdempotencyRow, NumberKey])
 	others.rows.Ascend(others.pack(from), true, func(_ NumberKey, stored any) bool {
-		row := stored.(*KeyRow)
+		row := stored.(*IdempotencyRow)
 		if end != nil && bytes.Compare(row.Hash[:], end[:]) > 0 {
 			next = row
 			return false
@@ -113,10 +117,10 @@ func (t Keys) yieldOthersBetween(from KeyHash, end *KeyHash, yield func(any) boo
 	return next, more
 }
 
-// Expiring counts the keys that expire after fromMs and no later than toMs. fromMs must not be
+// CountExpiring counts the keys that expire after fromMs and no later than toMs. fromMs must not be
 // in the past, where the log can still hold slots of keys that were used again.
-func (t Keys) Expiring(fromMs, toMs int64) int {
-	n := t.Log.After(toMs) - t.Log.After(fromMs)
+func (t IdempotencyKeys) CountExpiring(fromMs, toMs int64) int {
+	n := t.Log.FirstExpiringAfter(toMs) - t.Log.FirstExpiringAfter(fromMs)
 	t.Expiry.Each(KeyExpiry{Ms: fromMs + 1}, func(e KeyExpiry) bool {
 		if e.Ms <= toMs {
 			n++
@@ -127,7 +131,7 @@ func (t Keys) Expiring(fromMs, toMs int64) int {
 }
 
 // FirstExpiry returns the earliest expiry time of any key.
-func (t Keys) FirstExpiry() (ms int64, ok bool) {
+func (t IdempotencyKeys) FirstExpiry() (ms int64, ok bool) {
 	other, ok := t.Expiry.Next(KeyExpiry{})
 	if slot := t.Log.Oldest(); slot != nil && (!ok || slot.ExpiresMs < other.Ms) {
 		return slot.ExpiresMs, true
@@ -137,12 +141,12 @@ func (t Keys) FirstExpiry() (ms int64, ok bool) {
 
 // readKeys reads the table from a snapshot, where the rows are in hash order.
 func (in *snapshotReader) readKeys(s *State) {
-	t, fromMs := s.Keys, s.NowMs-KeyLifeMs
-	readRows(in, "keys", func(row KeyRow) {
+	t, fromMs := s.Keys, s.NowMs-KeyLifetimeMs
+	readRows(in, "keys", func(row IdempotencyRow) {
 		if slot, fits := slotFromRow(&row); fits && row.ExpiresMs >= fromMs && row.ExpiresMs-fromMs <= math.MaxUint32 {
 			t.Log.push(slot)
 		} else {
-			t.PutOther(row)
+			t.PutOutsideLog(row)
 		}
 	})
 	in.runAsync(func() { t.Log.sortAndIndexKeys(fromMs) })
@@ -153,16 +157,16 @@ type KeySource uint8
 
 // Key sources. Keys with different sources or scopes never collide.
 const (
-	KeyMessage KeySource = 1 // a message id; scope: the inbox
-	KeyClient  KeySource = 2 // an Idempotency-Key; scope: the principal
-	KeyMinted  KeySource = 3 // generated by a node for one request; no scope
+	KeyMessage   KeySource = 1 // a message id; scope: the inbox
+	KeyClient    KeySource = 2 // an Idempotency-Key; scope: the principal
+	KeyGenerated KeySource = 3 // generated by a node for one request; no scope
 )
 
 // Lifetimes of idempotency keys, in replicated time. Records are kept at least as long as the
 // longest.
 const (
-	KeyLifeMs       = 24 * 3600 * 1000
-	MintedKeyLifeMs = 60 * 1000
+	KeyLifetimeMs          = 24 * 3600 * 1000
+	GeneratedKeyLifetimeMs = 60 * 1000
 
 	// DefaultMaxKeys is the default of Settings.MaxKeys.
 	DefaultMaxKeys = 10_000_000
@@ -198,26 +202,26 @@ func HashOf(b []byte) KeyHash {
 	return KeyHash(sum[:16])
 }
 
-// A KeyRow stores an item's outcome under its idempotency key.
-type KeyRow struct {
-	Hash      KeyHash    `cbor:"1,keyasint"`
-	Request   KeyHash    `cbor:"2,keyasint"` // hash of kind, body or Amendment, and precondition; see requestHash
-	ExpiresMs int64      `cbor:"3,keyasint"`
-	Created   bool       `cbor:"4,keyasint,omitempty"`
-	Subject   Subject    `cbor:"5,keyasint"`
-	Decision  RecordID   `cbor:"6,keyasint,omitzero"`
-	Rejection *Rejection `cbor:"7,keyasint,omitempty"`
-	Seq       uint64     `cbor:"8,keyasint"` // of the item
-	Index     uint64     `cbor:"9,keyasint"` // of its entry
-	Warnings  Warnings   `cbor:"10,keyasint,omitempty"`
-	Each      []Result   `cbor:"11,keyasint,omitempty" since:"4"`
+// An IdempotencyRow stores an item's outcome under its idempotency key.
+type IdempotencyRow struct {
+	Hash      KeyHash     `cbor:"1,keyasint"`
+	Request   KeyHash     `cbor:"2,keyasint"` // hash of kind, body or Amendment, and precondition; see requestHash
+	ExpiresMs int64       `cbor:"3,keyasint"`
+	Created   bool        `cbor:"4,keyasint,omitempty"`
+	Subject   ResourceRef `cbor:"5,keyasint"`
+	Decision  RecordID    `cbor:"6,keyasint,omitzero"`
+	Rejection *Rejection  `cbor:"7,keyasint,omitempty"`
+	Seq       uint64      `cbor:"8,keyasint"` // of the item
+	Index     uint64      `cbor:"9,keyasint"` // of its entry
+	Warnings  Warnings    `cbor:"10,keyasint,omitempty"`
+	Each      []Result    `cbor:"11,keyasint,omitempty" since:"4"`
 }
 
 // Outcome returns the stored outcome, marked as replayed.
-func (k KeyRow) Outcome() Outcome {
+func (k IdempotencyRow) Outcome() Outcome {
 	return Outcome{
 		Seq: k.Seq, Index: k.Index, Replayed: true,
 		Result:    Result{Created: k.Created, Subject: k.Subject, Decision: k.Decision, Warnings: k.Warnings, Each: k.Each},
-		Rejection: k.Rejection.Told(),
+		Rejection: k.Rejection.ForClient(),
 	}
 }

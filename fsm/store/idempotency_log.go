@@ -41,14 +41,14 @@ const ChunkSlots = 1024
 
 type keyChunk [ChunkSlots]keySlot
 
-// A keySlot is a KeyRow without the parts that need pointers. It fills one cache line.
+// A keySlot is a IdempotencyRow without the parts that need pointers. It fills one cache line.
 type keySlot struct {
 	hash, request      KeyHash
 	ExpiresMs          int64
 	warnings           Warnings
 	decision           uint16 // 1 + the decision's number within its entry; 0: no decision
 	seq, index, handle uint40
-	kind               Noun
+	kind               ResourceKind
 	created            bool
 }
 
@@ -62,8 +62,8 @@ func toUint40(n uint64) uint40 {
 func (n uint40) value() uint64 { return uint64(binary.LittleEndian.Uint32(n[:])) | uint64(n[4])<<32 }
 
 // slotFromRow converts a row, and reports whether a slot can hold all of it.
-func slotFromRow(k *KeyRow) (keySlot, bool) {
-	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Warnings, 0, toUint40(k.Seq), toUint40(k.Index), toUint40(k.Subject.Handle), k.Subject.Noun, k.Created}
+func slotFromRow(k *IdempotencyRow) (keySlot, bool) {
+	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Warnings, 0, toUint40(k.Seq), toUint40(k.Index), toUint40(k.Subject.Handle), k.Subject.Kind, k.Created}
 	if !k.Decision.IsZero() {
 		slot.decision = uint16(k.Decision.N + 1)
 	}
@@ -77,8 +77,8 @@ func (s *keySlot) decisionID() RecordID {
 	return RecordID{s.index.value(), uint32(s.decision - 1)}
 }
 
-func (s *keySlot) Row() KeyRow {
-	return KeyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.ExpiresMs, Created: s.created, Subject: Subject{s.kind, s.handle.value()},
+func (s *keySlot) Row() IdempotencyRow {
+	return IdempotencyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.ExpiresMs, Created: s.created, Subject: ResourceRef{s.kind, s.handle.value()},
 		Decision: s.decisionID(), Seq: s.seq.value(), Index: s.index.value(), Warnings: s.warnings}
 }
 
@@ -91,7 +91,7 @@ func newSlotRef(hash KeyHash, number uint32) slotRef {
 
 func (r slotRef) prefix() uint32 { return highHalf[uint32](uint64(r)) }
 
-var slotRefOrder = &btree.Order[slotRef]{Find: findSlotRef, Before: func(a, b slotRef) bool { return a < b }}
+var slotRefOrder = &btree.Order[slotRef]{Find: findSlotRef, Less: func(a, b slotRef) bool { return a < b }}
 
 // findSlotRef counts the smaller keys, for the reason given at searchNumberKeys.
 func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
@@ -123,12 +123,12 @@ func (l *idempotencyKeyLog) slotAt(offset int) *keySlot {
 }
 
 func (l *idempotencyKeyLog) slot(r slotRef) *keySlot { return l.slotAt(int(uint32(r) - l.Base)) }
-func (l *idempotencyKeyLog) Ref(offset int) slotRef {
+func (l *idempotencyKeyLog) RefAt(offset int) slotRef {
 	return newSlotRef(l.slotAt(offset).hash, l.Base+uint32(offset))
 }
 
-// After returns the offset of the first slot that expires after ms.
-func (l *idempotencyKeyLog) After(ms int64) int {
+// FirstExpiringAfter returns the offset of the first slot that expires after ms.
+func (l *idempotencyKeyLog) FirstExpiringAfter(ms int64) int {
 	return l.Skip + sort.Search(l.endOffset()-l.Skip, func(i int) bool { return l.slotAt(l.Skip+i).ExpiresMs > ms })
 }
 
@@ -155,13 +155,13 @@ func (l *idempotencyKeyLog) find(hash KeyHash) (slotRef, bool) {
 
 // add stores a row whose hash is not in the log. It reports false if the row does not fit a
 // slot, or expires before the newest one.
-func (l *idempotencyKeyLog) add(row *KeyRow) bool {
+func (l *idempotencyKeyLog) add(row *IdempotencyRow) bool {
 	slot, fits := slotFromRow(row)
 	if !fits || l.index.Len() > 0 && row.ExpiresMs < l.slotAt(l.endOffset()-1).ExpiresMs {
 		return false
 	}
 	l.push(slot)
-	l.index.Set(l.Ref(l.endOffset()-1), struct{}{})
+	l.index.Set(l.RefAt(l.endOffset()-1), struct{}{})
 	return true
 }
 
@@ -181,7 +181,7 @@ func (l *idempotencyKeyLog) push(slot keySlot) {
 func (l *idempotencyKeyLog) Remove(r slotRef) {
 	l.index.Delete(r)
 	for l.Skip < l.endOffset() {
-		if _, live := l.index.Get(l.Ref(l.Skip)); live {
+		if _, live := l.index.Get(l.RefAt(l.Skip)); live {
 			break
 		}
 		l.Skip++

@@ -29,35 +29,35 @@ type (
 	ScheduleHandle     uint32
 )
 
-// A Noun is a type of resource. The numbers are stored in key rows and never change.
-type Noun uint8
+// A ResourceKind is a type of resource. The numbers are stored in key rows and never change.
+type ResourceKind uint8
 
 // The resource types of a Subject.
 const (
-	NounNone Noun = iota
-	NounAgent
-	NounTeam
-	NounInbox
-	NounContact
-	NounConversation
-	NounNode
-	NounGroup
-	NounView
-	NounSchedule
-	NounRule
-	NounRun
+	ResourceNone ResourceKind = iota
+	ResourceAgent
+	ResourceTeam
+	ResourceInbox
+	ResourceContact
+	ResourceConversation
+	ResourceNode
+	ResourceGroup
+	ResourceView
+	ResourceSchedule
+	ResourceRule
+	ResourceRun
 	ResourceOffer
-	NounToken
-	NounConnector
-	NounWebhook
-	NounAccount
+	ResourceToken
+	ResourceConnector
+	ResourceWebhook
+	ResourceAccount
 )
 
-// A Subject is the resource that a command acted on. It is stored so that a repeated request can
+// A ResourceRef is the resource that a command acted on. It is stored so that a repeated request can
 // return the resource's current state.
-type Subject struct {
-	Noun   Noun   `cbor:"1,keyasint"`
-	Handle uint64 `cbor:"2,keyasint"`
+type ResourceRef struct {
+	Kind   ResourceKind `cbor:"1,keyasint"`
+	Handle uint64       `cbor:"2,keyasint"`
 }
 
 // A RecordID identifies a record by the Raft index of its entry and its number within that

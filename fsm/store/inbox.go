@@ -7,17 +7,17 @@ import (
 
 // An Inbox is a channel address together with its assignment settings.
 type Inbox struct {
-	Handle   InboxHandle `cbor:"1,keyasint"`
-	ID       InboxID     `cbor:"2,keyasint"`
-	Name     string      `cbor:"3,keyasint"`
-	Channel  Channel     `cbor:"4,keyasint"`
-	Mode     Mode        `cbor:"5,keyasint"`
-	Team     TeamHandle  `cbor:"6,keyasint,omitempty"` // 0: none
-	Revision uint64      `cbor:"7,keyasint"`           // Seq of the last change
-	People   InboxPeople `cbor:"10,keyasint,omitzero"`
-	Rules    InboxRules  `cbor:"11,keyasint,omitzero"`
-	Removed  bool        `cbor:"12,keyasint,omitempty"` // the row is kept so that records can refer to it
-	Capacity Capacity    `cbor:"24,keyasint,omitzero"`
+	Handle   InboxHandle    `cbor:"1,keyasint"`
+	ID       InboxID        `cbor:"2,keyasint"`
+	Name     string         `cbor:"3,keyasint"`
+	Channel  Channel        `cbor:"4,keyasint"`
+	Mode     AssignmentMode `cbor:"5,keyasint"`
+	Team     TeamHandle     `cbor:"6,keyasint,omitempty"` // 0: none
+	Revision uint64         `cbor:"7,keyasint"`           // Seq of the last change
+	People   InboxPeople    `cbor:"10,keyasint,omitzero"`
+	Rules    InboxRouting   `cbor:"11,keyasint,omitzero"`
+	Removed  bool           `cbor:"12,keyasint,omitempty"` // the row is kept so that records can refer to it
+	Capacity Capacity       `cbor:"24,keyasint,omitzero"`
 
 	PhoneRegion string `cbor:"41,keyasint,omitempty" since:"3"` // country of numbers without a country code; "": the cluster's
 
@@ -47,18 +47,18 @@ func (p InboxPeople) Equal(other InboxPeople) bool {
 	return slices.Equal(p.Access, other.Access) && slices.Equal(p.Members, other.Members)
 }
 
-// InboxRules are an inbox's routing settings other than its mode and team.
-type InboxRules struct {
-	DefaultAssignee   AgentHandle       `cbor:"1,keyasint,omitempty"` // only in ModeDefaultAssignee
-	HoldUnknown       bool              `cbor:"2,keyasint,omitempty"` // assign_unknown is off
-	KnownWithoutOwner KnownWithoutOwner `cbor:"3,keyasint,omitempty"`
-	WhenOwnerAbsent   WhenOwnerAbsent   `cbor:"4,keyasint,omitempty"`
-	LastAssignee      bool              `cbor:"5,keyasint,omitempty"` // prefer the contact's last assignee
-	SetOwner          SetOwner          `cbor:"20,keyasint,omitempty"`
-	Reassign          Reassign          `cbor:"23,keyasint,omitempty"`
+// InboxRouting are an inbox's routing settings other than its mode and team.
+type InboxRouting struct {
+	DefaultAssignee   AgentHandle          `cbor:"1,keyasint,omitempty"` // only in ModeDefaultAssignee
+	HoldUnknown       bool                 `cbor:"2,keyasint,omitempty"` // assign_unknown is off
+	KnownWithoutOwner UnownedContactPolicy `cbor:"3,keyasint,omitempty"`
+	WhenOwnerAbsent   OwnerAbsentPolicy    `cbor:"4,keyasint,omitempty"`
+	LastAssignee      bool                 `cbor:"5,keyasint,omitempty"` // prefer the contact's last assignee
+	SetOwner          SetOwnerPolicy       `cbor:"20,keyasint,omitempty"`
+	Reassign          ReassignPolicy       `cbor:"23,keyasint,omitempty"`
 
-	OfficeHours // 28 and 29
-	Answering   // 30 and 31
+	OfficeHours   // 28 and 29
+	ReplySettings // 30 and 31
 
 	Bot AgentHandle `cbor:"21,keyasint,omitempty"` // receives new conversations before any person
 
@@ -67,13 +67,13 @@ type InboxRules struct {
 
 // Inboxes is the table of inboxes. A removed inbox can only be found by handle.
 type Inboxes struct {
-	Named[InboxID, InboxHandle, Inbox]
+	NamedTable[InboxID, InboxHandle, Inbox]
 	channels Index[inboxChannelKey, Inbox]
 	listed   Index[InboxListKey, Inbox]
 	Hours    Index[InboxScheduleKey, Inbox]
 	Limited  Index[InboxHandle, Inbox] // with a capacity
 
-	ByCompany Index[CompanyInbox, Inbox]
+	ByCompany Index[CompanyInboxKey, Inbox]
 }
 
 type inboxChannelKey struct {
@@ -106,13 +106,13 @@ func newInboxes() Inboxes {
 			}),
 		newMultiKeyIndex[Inbox](inboxListKeys), // maintained by Put
 		newInboxScheduleIndex(),
-		newIndex(numberKeys[InboxHandle](), func(i *Inbox) (InboxHandle, bool) { return i.Handle, i.Capacity.Limits() }),
+		newIndex(numberKeys[InboxHandle](), func(i *Inbox) (InboxHandle, bool) { return i.Handle, i.Capacity.HasLimits() }),
 		newCompanyInboxIndex(),
 	}
 }
 
 func (t Inboxes) clone() Inboxes {
-	return Inboxes{cloneNamedTable(t.Named), cloneIndex(t.channels), cloneIndex(t.listed), cloneIndex(t.Hours), cloneIndex(t.Limited), cloneIndex(t.ByCompany)}
+	return Inboxes{cloneNamedTable(t.NamedTable), cloneIndex(t.channels), cloneIndex(t.listed), cloneIndex(t.Hours), cloneIndex(t.Limited), cloneIndex(t.ByCompany)}
 }
 
 // Put stores row under its handle.
@@ -156,18 +156,22 @@ func (i *Inbox) listKeys() iter.Seq[InboxListKey] {
 
 // ByID returns the inbox with the given id, unless it was removed.
 func (t Inboxes) ByID(id InboxID) (Inbox, bool) {
-	row, ok := t.Named.ByID(id)
+	row, ok := t.NamedTable.ByID(id)
 	if !ok || row.Removed {
 		return Inbox{}, false
 	}
 	return row, true
 }
 
-// FromID yields the inboxes that are not removed, in id order, starting at id.
-func (t Inboxes) FromID(id InboxID) iter.Seq[Inbox] { return skipRemovedInboxes(t.Named.FromID(id)) }
+// AscendByID yields the inboxes that are not removed, in id order, starting at id.
+func (t Inboxes) AscendByID(id InboxID) iter.Seq[Inbox] {
+	return skipRemovedInboxes(t.NamedTable.AscendByID(id))
+}
 
-// BackID is like FromID in descending order, starting before id, or at the end if id is "".
-func (t Inboxes) BackID(id InboxID) iter.Seq[Inbox] { return skipRemovedInboxes(t.Named.BackID(id)) }
+// DescendByID is like AscendByID in descending order, starting before id, or at the end if id is "".
+func (t Inboxes) DescendByID(id InboxID) iter.Seq[Inbox] {
+	return skipRemovedInboxes(t.NamedTable.DescendByID(id))
+}
 
 func skipRemovedInboxes(rows iter.Seq[Inbox]) iter.Seq[Inbox] {
 	return func(yield func(Inbox) bool) {
@@ -188,14 +192,14 @@ func (t Inboxes) ByChannel(c Channel) (Inbox, bool) {
 	return t.Get(key.handle)
 }
 
-// Has reports whether an inbox's list contains the entry.
-func (t Inboxes) Has(key InboxListKey) bool {
+// HasListEntry reports whether an inbox's list contains the entry.
+func (t Inboxes) HasListEntry(key InboxListKey) bool {
 	ok := t.listed.Has(key)
 	return ok
 }
 
-// Naming yields each inbox whose access or member list contains p, once.
-func (t Inboxes) Naming(p Participant) iter.Seq[InboxHandle] {
+// ListingParticipant yields each inbox whose access or member list contains p, once.
+func (t Inboxes) ListingParticipant(p RosterEntry) iter.Seq[InboxHandle] {
 	return func(yield func(InboxHandle) bool) {
 		last := InboxHandle(0)
 		for key := range t.listed.From(InboxListKey{Agent: p.Agent, group: p.Group}) {
@@ -232,34 +236,34 @@ func (i Inbox) Equal(other Inbox) bool {
 		i.ServiceLevel.Percent == other.ServiceLevel.Percent && i.ServiceLevel.SameDeadlines(other.ServiceLevel)
 }
 
-// RejectUnknown returns the rejection for a reference to a resource that does not exist.
-func RejectUnknown(pointer, kind, id string) *Rejection {
-	var check Checker
+// RejectUnknownReference returns the rejection for a reference to a resource that does not exist.
+func RejectUnknownReference(pointer, kind, id string) *Rejection {
+	var check Validator
 	check.Add(pointer, "unknown_"+kind, "there is no %s %q; create it first", kind, id)
-	r, _ := AsRejection(check.As(UnknownReference))
+	r, _ := AsRejection(check.ErrWithReason(UnknownReference))
 	return r
 }
 
-// OutsideHours determines what happens to conversations that arrive while an inbox's schedule is
+// OutsideHoursPolicy determines what happens to conversations that arrive while an inbox's schedule is
 // closed.
-type OutsideHours uint8
+type OutsideHoursPolicy uint8
 
 // Actions outside office hours.
 const (
-	OutsideAssign    OutsideHours = iota // assign as usual
-	OutsideTeamInbox                     // leave to be claimed
-	OutsideWait                          // hold until the schedule opens
+	OutsideAssign    OutsideHoursPolicy = iota // assign as usual
+	OutsideTeamInbox                           // leave to be claimed
+	OutsideWait                                // hold until the schedule opens
 )
 
 // OutsideHoursNames holds the API names of the values, indexed by their stored numbers.
 var OutsideHoursNames = []string{"assign", "team_inbox", "wait"}
 
-func (o OutsideHours) String() string { return enumName(OutsideHoursNames, int(o)) }
+func (o OutsideHoursPolicy) String() string { return enumName(OutsideHoursNames, int(o)) }
 
 // OfficeHours are an inbox's schedule and its action outside that schedule.
 type OfficeHours struct {
-	Hours   ScheduleHandle `cbor:"28,keyasint,omitempty"` // 0: always open
-	Outside OutsideHours   `cbor:"29,keyasint,omitempty"`
+	Hours   ScheduleHandle     `cbor:"28,keyasint,omitempty"` // 0: always open
+	Outside OutsideHoursPolicy `cbor:"29,keyasint,omitempty"`
 }
 
 // An OfficeHoursKey is a key in the index of conversations held for office hours.

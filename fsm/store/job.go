@@ -2,114 +2,108 @@ package store
 
 import "slices"
 
-// A Chore is a background job: work that one command causes for more conversations than one
+// A Job is a background job: work that one command causes for more conversations than one
 // entry can process. Each conversation takes one step, and later entries continue where the last
 // one stopped. Every step has the original command's actor.
-type Chore struct {
-	Kind    ChoreKind          `cbor:"1,keyasint"`
-	Agent   AgentHandle        `cbor:"2,keyasint,omitempty"` // for ChoreRequeue
-	Team    TeamHandle         `cbor:"3,keyasint,omitempty"` // for ChoreRequeue: only this team; 0: all
-	Because Event              `cbor:"4,keyasint"`           // the trigger of its decisions
-	Actor   string             `cbor:"5,keyasint"`
-	Via     string             `cbor:"6,keyasint,omitempty"`
-	BegunMs int64              `cbor:"7,keyasint"`           // later assignments are left alone
-	Resume  ConversationHandle `cbor:"8,keyasint,omitempty"` // first conversation not yet processed
+type Job struct {
+	Kind      JobKind            `cbor:"1,keyasint"`
+	Agent     AgentHandle        `cbor:"2,keyasint,omitempty"` // for JobRequeue
+	Team      TeamHandle         `cbor:"3,keyasint,omitempty"` // for JobRequeue: only this team; 0: all
+	Trigger   EventType          `cbor:"4,keyasint"`           // the trigger of its decisions
+	Actor     string             `cbor:"5,keyasint"`
+	Via       string             `cbor:"6,keyasint,omitempty"`
+	StartedMs int64              `cbor:"7,keyasint"`           // later assignments are left alone
+	Resume    ConversationHandle `cbor:"8,keyasint,omitempty"` // first conversation not yet processed
 
-	OfContact // 9 and 10; see contact_chore.go
-	OfRule    // 20 to 25; see rule_chore.go
+	// The contact whose conversations the job processes, and the inbox where it resumes.
+	Contact       ContactHandle `cbor:"9,keyasint,omitempty"`
+	Inbox         InboxHandle   `cbor:"10,keyasint,omitempty"` // 9 and 10; see contact_chore.go
+	RuleJobParams               // 20 to 25; see rule_chore.go
 
-	WithinLimits bool `cbor:"30,keyasint,omitempty" since:"6"` // for ChoreOwner: no request chose the owner, so capacity applies
+	WithinLimits bool `cbor:"30,keyasint,omitempty" since:"6"` // for JobOwner: no request chose the owner, so capacity applies
 
-	Succession Succession `cbor:"90,keyasint,omitzero" since:"8"` // for ChoreRedistribute
+	Redistribution Redistribution `cbor:"90,keyasint,omitzero" since:"8"` // for JobRedistribute
 }
 
-// A ChoreKind identifies what a job does. The numbers are stored in snapshots.
-type ChoreKind uint8
+// A JobKind identifies what a job does. The numbers are stored in snapshots.
+type JobKind uint8
 
 // Jobs run in the order of their kinds, so a contact's conversations are merged before they go
 // to its owner. A new kind needs an unused number and a row in the table of job kinds.
 const (
-	ChoreRequeue     ChoreKind = 1  // requeue an agent's conversations
-	ChoreRehome      ChoreKind = 2  // reroute conversations queued in a removed team or by its fallback
-	ChoreReseat      ChoreKind = 9  // update a team's members from its groups
-	ChoreMerge       ChoreKind = 10 // move a merged contact's conversations to the surviving contact
-	ChoreOwner       ChoreKind = 11 // assign a contact's conversations to its owner
-	ChoreErase       ChoreKind = 12 // remove personal data from a contact's conversations
-	ChoreLeads       ChoreKind = 13 // close the leads of a contact that has an owner
-	ChoreBlocked     ChoreKind = 14 // close the conversations of a blocked contact that wait for an agent
-	ChoreRule        ChoreKind = 20 // run rules for all affected subjects, or resume runs that waited for a schedule
-	ChoreReplyTimers ChoreKind = 21 // set timers for customers who were waiting when a no-reply rule was published
-	ChoreDisowned    ChoreKind = 22 // end the runs of a removed rule
-	ChoreCalls       ChoreKind = 30 // resume or drop paused outgoing requests
-	ChoreEscalate    ChoreKind = 45 // set timers for a team's changed escalations
-	ChoreDeadlines   ChoreKind = 70 // move the deadlines of waiting customers after a target or its schedule has changed
+	JobRequeue     JobKind = 1  // requeue an agent's conversations
+	JobRehome      JobKind = 2  // reroute conversations queued in a removed team or by its fallback
+	JobSyncMembers JobKind = 9  // update a team's members from its groups
+	JobMerge       JobKind = 10 // move a merged contact's conversations to the surviving contact
+	JobOwner       JobKind = 11 // assign a contact's conversations to its owner
+	JobErase       JobKind = 12 // remove personal data from a contact's conversations
+	JobLeads       JobKind = 13 // close the leads of a contact that has an owner
+	JobBlocked     JobKind = 14 // close the conversations of a blocked contact that wait for an agent
+	JobRule        JobKind = 20 // run rules for all affected subjects, or resume runs that waited for a schedule
+	JobReplyTimers JobKind = 21 // set timers for customers who were waiting when a no-reply rule was published
+	JobDisowned    JobKind = 22 // end the runs of a removed rule
+	JobCalls       JobKind = 30 // resume or drop paused outgoing requests
+	JobEscalate    JobKind = 45 // set timers for a team's changed escalations
+	JobDeadlines   JobKind = 70 // move the deadlines of waiting customers after a target or its schedule has changed
 
-	ChoreRedistribute ChoreKind = 71 // pass an agent's contacts and conversations on to colleagues
+	JobRedistribute JobKind = 71 // pass an agent's contacts and conversations on to colleagues
 
-	ChoreEraseTexts ChoreKind = 48 // the free text about an erased contact is deleted
-	ChoreReerase    ChoreKind = 49 // erasures of earlier feature levels are repeated
+	JobEraseTexts JobKind = 48 // the free text about an erased contact is deleted
+	JobReerase    JobKind = 49 // erasures of earlier feature levels are repeated
 
-	ChoreBaseline ChoreKind = 60 // copy the state of routing into the event history
+	JobBaseline JobKind = 60 // copy the state of routing into the event history
 )
 
-// Chores is the table of chores. There is at most one per kind, agent, team and contact;
+// Jobs is the table of chores. There is at most one per kind, agent, team and contact;
 // starting the same job again restarts it.
-type Chores struct{ Table[ChoreKey, Chore] }
+type Jobs struct{ Table[JobKey, Job] }
 
-// A ChoreKey identifies a job, and defines the order in which jobs run.
-type ChoreKey struct {
-	Kind  ChoreKind
+// A JobKey identifies a job, and defines the order in which jobs run.
+type JobKey struct {
+	Kind  JobKind
 	Agent AgentHandle
 	team  TeamHandle
 
 	Contact ContactHandle
-	inbox   InboxHandle // for ChoreRule and ChoreRequeue, which have no contact
-	rule    OfRule
+	inbox   InboxHandle // for JobRule and JobRequeue, which have no contact
+	rule    RuleJobParams
 }
 
 // Key returns the row's key in its table.
-func (c Chore) Key() ChoreKey {
-	k := ChoreKey{Kind: c.Kind, Agent: c.Agent, team: c.Team, Contact: c.Contact, rule: c.OfRule}
-	if c.Kind == ChoreRule || c.Kind == ChoreRequeue {
+func (c Job) Key() JobKey {
+	k := JobKey{Kind: c.Kind, Agent: c.Agent, team: c.Team, Contact: c.Contact, rule: c.RuleJobParams}
+	if c.Kind == JobRule || c.Kind == JobRequeue {
 		k.inbox = c.Inbox
 	}
 	return k
 }
 
-func newJobs() Chores { return Chores{newTable[Chore](jobKeys)} }
+func newJobs() Jobs { return Jobs{newTable[Job](jobKeys)} }
 
-func (t Chores) clone() Chores { return Chores{cloneTable(t.Table)} }
+func (t Jobs) clone() Jobs { return Jobs{cloneTable(t.Table)} }
 
 // Put stores row under its kind, agent, team and contact.
-func (t Chores) Put(row Chore) { t.set(row.Key(), &row) }
+func (t Jobs) Put(row Job) { t.set(row.Key(), &row) }
 
 // Delete ends a chore.
-func (t Chores) Delete(row Chore) { t.Remove(row.Key()) }
+func (t Jobs) Delete(row Job) { t.Remove(row.Key()) }
 
-// An OfContact identifies the contact whose conversations a job processes, and the inbox where
-// it resumes. See Chore.Resume.
-type OfContact struct {
-	// The contact whose conversations the job processes, and the inbox where it resumes.
-	Contact ContactHandle `cbor:"9,keyasint,omitempty"`
-	Inbox   InboxHandle   `cbor:"10,keyasint,omitempty"`
-}
-
-// NextOfContact returns the job's next conversation. A merge removes conversations from the
+// NextContactConversation returns the job's next conversation. A merge removes conversations from the
 // contact, so it always takes the first, and it takes unclosed ones first because they may
 // receive messages.
-func (c Chore) NextOfContact(s *State) (Conversation, bool) {
+func (c Job) NextContactConversation(s *State) (Conversation, bool) {
 	index, from := s.Conversations.ByContact, ContactInboxKey{c.Contact, c.Inbox, c.Resume}
-	if c.Kind == ChoreMerge {
+	if c.Kind == JobMerge {
 		from = ContactInboxKey{Contact: c.Contact}
 		if key, ok := s.Conversations.Live.Next(from); ok && key.Contact == c.Contact {
 			return s.Conversations.Get(key.Handle)
 		}
 	}
-	if c.Kind == ChoreOwner || c.Kind == ChoreLeads || c.Kind == ChoreBlocked {
+	if c.Kind == JobOwner || c.Kind == JobLeads || c.Kind == JobBlocked {
 		index = s.Conversations.Live
 	}
 	key, ok := index.Next(from)
-	if !ok || key.Contact != c.Contact || c.Kind == ChoreLeads && key.Inbox != 0 {
+	if !ok || key.Contact != c.Contact || c.Kind == JobLeads && key.Inbox != 0 {
 		return Conversation{}, false
 	}
 	return s.Conversations.Get(key.Handle)
@@ -123,18 +117,18 @@ func (r Rule) ReplyTimeout() uint32 {
 	return r.Live.On.ForSeconds
 }
 
-// OfRule holds the parameters of a background job for rules.
-type OfRule struct {
+// RuleJobParams holds the parameters of a background job for rules.
+type RuleJobParams struct {
 	On       string         `cbor:"20,keyasint,omitempty"` // the trigger; "": resume the runs that wait for Schedule
 	Schedule ScheduleHandle `cbor:"21,keyasint,omitempty"`
 	Word     string         `cbor:"22,keyasint,omitempty"` // the status or the shift name
-	Waits    PendingFor     `cbor:"23,keyasint,omitempty"` // when resuming runs: the transition that occurred
+	Waits    RunWaitKind    `cbor:"23,keyasint,omitempty"` // when resuming runs: the transition that occurred
 	Seq      uint64         `cbor:"24,keyasint,omitempty"` // when resuming runs: Seq of the transition; runs that began waiting later are not resumed
-	Rule     RuleHandle     `cbor:"25,keyasint,omitempty"` // for ChoreDisowned: the deleted rule
+	Rule     RuleHandle     `cbor:"25,keyasint,omitempty"` // for JobDisowned: the deleted rule
 }
 
-// NextOfRule returns the handle of the next conversation or run for the job.
-func (c Chore) NextOfRule(s *State) (uint64, bool) {
+// NextRuleTarget returns the handle of the next conversation or run for the job.
+func (c Job) NextRuleTarget(s *State) (uint64, bool) {
 	switch {
 	case c.On == "":
 		key, ok := s.Runs.Pending.Next(PendingRunKey{c.Waits, c.Schedule, RunHandle(c.Resume)})
@@ -143,19 +137,19 @@ func (c Chore) NextOfRule(s *State) (uint64, bool) {
 		key, ok := s.Conversations.OpenByAssignee.Next(AssigneeKey{c.Agent, c.Resume})
 		return uint64(key.Handle), ok && key.Agent == c.Agent
 	case c.Team != 0:
-		return NextOpenOn(s.Conversations.ByTeam, uint32(c.Team), c.Resume)
+		return NextOpenConversation(s.Conversations.ByTeam, uint32(c.Team), c.Resume)
 	default:
-		return NextOpenOn(s.Conversations.ByInbox, uint32(c.Inbox), c.Resume)
+		return NextOpenConversation(s.Conversations.ByInbox, uint32(c.Inbox), c.Resume)
 	}
 }
 
-// NextOpenOn returns the lowest handle >= from among an owner's open conversations. It checks
+// NextOpenConversation returns the lowest handle >= from among an owner's open conversations. It checks
 // each phase, since there are few.
-func NextOpenOn(phaseIndex Index[PhaseKey, Conversation], owner uint32, from ConversationHandle) (uint64, bool) {
+func NextOpenConversation(phaseIndex Index[PhaseKey, Conversation], owner uint32, from ConversationHandle) (uint64, bool) {
 	next, found := ConversationHandle(0), false
 	for p := conversationPhase(0); ; {
 		key, ok := phaseIndex.Next(PhaseKey{owner, p, from})
-		if !ok || key.Owner != owner || key.Phase.Closed() {
+		if !ok || key.Owner != owner || key.Phase.IsClosed() {
 			return uint64(next), found
 		}
 		if key.Phase == p {
@@ -169,8 +163,8 @@ func NextOpenOn(phaseIndex Index[PhaseKey, Conversation], owner uint32, from Con
 	}
 }
 
-// MissingFrom returns the agents that are not in list.
-func MissingFrom(list, agents []AgentHandle) (missing []AgentHandle) {
+// AgentsMissingFrom returns the agents that are not in list.
+func AgentsMissingFrom(list, agents []AgentHandle) (missing []AgentHandle) {
 	sorted := slices.Sorted(slices.Values(list))
 	for _, agent := range agents {
 		if _, found := slices.BinarySearch(sorted, agent); !found {

@@ -34,8 +34,8 @@ type TextKey struct {
 }
 
 var (
-	numbersOrder = &btree.Order[NumberKey]{Find: searchNumberKeys, Before: NumberKey.less}
-	textsOrder   = &btree.Order[TextKey]{Find: searchTextKeys, Before: TextKey.less}
+	numbersOrder = &btree.Order[NumberKey]{Find: searchNumberKeys, Less: NumberKey.less}
+	textsOrder   = &btree.Order[TextKey]{Find: searchTextKeys, Less: TextKey.less}
 )
 
 func newNumberPacking[K any](pack func(K) NumberKey, unpack func(NumberKey) K) indexPacking[K, NumberKey] {

@@ -28,7 +28,7 @@ func testKeySearch[K comparable](order *btree.Order[K], key *rapid.Generator[K])
 		var page []K
 		for range rapid.IntRange(20, 60).Draw(t, "keys") {
 			sought, want := key.Draw(t, "key"), 0
-			for want < len(page) && order.Before(page[want], sought) {
+			for want < len(page) && order.Less(page[want], sought) {
 				want++
 			}
 			at, found := order.Find(page, sought)

@@ -69,18 +69,18 @@ var (
 			return NumberKey{packPair(uint32(r.Agent), uint32(r.Team)), packPair(uint32(r.Inbox), uint32(r.Cause)), uint64(r.Handle)}
 		},
 		func(n NumberKey) ReservationKey {
-			at := ReservationClass{lowHalf[TeamHandle](n.a), highHalf[InboxHandle](n.b), lowHalf[Cause](n.b)}
+			at := ReservationClass{lowHalf[TeamHandle](n.a), highHalf[InboxHandle](n.b), lowHalf[AssignmentCause](n.b)}
 			return ReservationKey{highHalf[AgentHandle](n.a), at, ConversationHandle(n.c)}
 		})
 	reservedQueueKeys = newTextPacking(
-		func(r ReservedPlace) TextKey {
+		func(r ReservedQueueKey) TextKey {
 			text := binary.BigEndian.AppendUint32(make([]byte, 0, 16), uint32(r.Class.Inbox))
 			text = binary.BigEndian.AppendUint64(append(text, byte(r.Class.Cause), r.Place.urgency), r.Place.seq)
 			return TextKey{packPair(uint32(r.Agent), uint32(r.Class.Team)), string(text), uint64(r.Place.Handle)}
 		},
-		func(t TextKey) ReservedPlace {
-			class := ReservationClass{lowHalf[TeamHandle](t.head), InboxHandle(unpackUint32(t.text)), Cause(t.text[4])}
-			return ReservedPlace{highHalf[AgentHandle](t.head), class, QueueKey{class.Team, t.text[5], unpackUint64(t.text[6:]), ConversationHandle(t.tail)}}
+		func(t TextKey) ReservedQueueKey {
+			class := ReservationClass{lowHalf[TeamHandle](t.head), InboxHandle(unpackUint32(t.text)), AssignmentCause(t.text[4])}
+			return ReservedQueueKey{highHalf[AgentHandle](t.head), class, QueueKey{class.Team, t.text[5], unpackUint64(t.text[6:]), ConversationHandle(t.tail)}}
 		})
 )
 
@@ -108,11 +108,11 @@ var (
 			}
 		})
 	fallbackProgressKeys = newNumberPacking(
-		func(s ProgressKey) NumberKey {
+		func(s FallbackProgressKey) NumberKey {
 			return NumberKey{packPair(uint32(s.Chain), uint32(s.Step)), packMs(s.StepMs), uint64(s.Handle)}
 		},
-		func(n NumberKey) ProgressKey {
-			return ProgressKey{Progress{highHalf[TeamHandle](n.a), lowHalf[uint8](n.a), unpackMs(n.b)}, ConversationHandle(n.c)}
+		func(n NumberKey) FallbackProgressKey {
+			return FallbackProgressKey{FallbackProgress{highHalf[TeamHandle](n.a), lowHalf[uint8](n.a), unpackMs(n.b)}, ConversationHandle(n.c)}
 		})
 	queueAgeKeys = newNumberPacking(
 		func(a QueueAgeKey) NumberKey { return NumberKey{uint64(a.Team), packMs(a.SinceMs), uint64(a.handle)} },
@@ -121,7 +121,9 @@ var (
 		})
 	tombstoneAgeKeys = newNumberPacking(
 		func(e TombstoneAgeKey) NumberKey { return NumberKey{uint64(e.Latest), uint64(e.Handle), 0} },
-		func(n NumberKey) TombstoneAgeKey { return TombstoneAgeKey{Position(n.a), ConversationHandle(n.b)} })
+		func(n NumberKey) TombstoneAgeKey {
+			return TombstoneAgeKey{RecordPosition(n.a), ConversationHandle(n.b)}
+		})
 	offerKeys = newNumberPacking(
 		func(o OfferKey) NumberKey { return NumberKey{o.Owner, uint64(o.Offer), 0} },
 		func(n NumberKey) OfferKey { return OfferKey{n.a, OfferHandle(n.b)} })
@@ -143,11 +145,11 @@ var (
 			return contactTextKey{ContactHandle(n.a), RecordID{n.b, uint32(n.c)}}
 		})
 	addressKeys = newTextPacking(
-		func(c ContactAddress) TextKey {
+		func(c ContactAddressKey) TextKey {
 			return TextKey{kindAndPrefix(BoolToBit(c.Written), c.Address), c.Address, uint64(c.Handle)}
 		},
-		func(t TextKey) ContactAddress {
-			return ContactAddress{t.text, ContactHandle(t.tail), kindFromHead(t.head) == 1}
+		func(t TextKey) ContactAddressKey {
+			return ContactAddressKey{t.text, ContactHandle(t.tail), kindFromHead(t.head) == 1}
 		})
 	propertyKeys = newTextPacking(
 		func(a ContactPropertyKey) TextKey {
@@ -179,7 +181,7 @@ var deliveryKeys = keyPacking[DeliveryKey, NumberKey]{numbersOrder,
 var (
 	sessionKeys = newNumberPacking(
 		func(s agentSessionKey) NumberKey { return NumberKey{uint64(s.agent), uint64(s.mark), 0} },
-		func(n NumberKey) agentSessionKey { return agentSessionKey{AgentHandle(n.a), SessionMark(n.b)} })
+		func(n NumberKey) agentSessionKey { return agentSessionKey{AgentHandle(n.a), SessionID(n.b)} })
 	invitationKeys = newTextPacking(
 		func(l InvitationKey) TextKey { return TextKey{0, string(l.Hash[:]), uint64(l.Agent)} },
 		func(t TextKey) InvitationKey { return InvitationKey{SecretHash([]byte(t.text)), AgentHandle(t.tail)} })
@@ -266,14 +268,14 @@ var (
 // Rule and run keys.
 var (
 	ruleOrderKeys = newTextPacking(
-		func(p RuleOrderKey) TextKey { return TextKey{0, p.on, packPair(p.Place, uint32(p.Handle))} },
+		func(p RuleOrderKey) TextKey { return TextKey{0, p.on, packPair(p.Position, uint32(p.Handle))} },
 		func(t TextKey) RuleOrderKey {
 			return RuleOrderKey{t.text, highHalf[uint32](t.tail), lowHalf[RuleHandle](t.tail)}
 		})
-	ruleVersionKeys = keyPacking[EditionKey, NumberKey]{numbersOrder,
-		func(k EditionKey) NumberKey { return NumberKey{uint64(k.Rule), k.Edition, 0} }}
+	ruleVersionKeys = keyPacking[RuleVersionKey, NumberKey]{numbersOrder,
+		func(k RuleVersionKey) NumberKey { return NumberKey{uint64(k.Rule), k.Version, 0} }}
 	ruleRunKeys = newNumberPacking(
-		func(r RuleRunKey) NumberKey { return NumberKey{uint64(r.Rule), r.Edition, uint64(r.run)} },
+		func(r RuleRunKey) NumberKey { return NumberKey{uint64(r.Rule), r.Version, uint64(r.run)} },
 		func(n NumberKey) RuleRunKey { return RuleRunKey{RuleHandle(n.a), n.b, RunHandle(n.c)} })
 	subjectRunKeys = newNumberPacking(
 		func(r SubjectRunKey) NumberKey {
@@ -285,7 +287,7 @@ var (
 	pendingRunKeys = newNumberPacking(
 		func(r PendingRunKey) NumberKey { return NumberKey{uint64(r.Waits), uint64(r.Schedule), uint64(r.Run)} },
 		func(n NumberKey) PendingRunKey {
-			return PendingRunKey{PendingFor(n.a), ScheduleHandle(n.b), RunHandle(n.c)}
+			return PendingRunKey{RunWaitKind(n.a), ScheduleHandle(n.b), RunHandle(n.c)}
 		})
 )
 
@@ -304,8 +306,8 @@ var (
 
 // Help desk sync keys.
 var (
-	deskSyncKeys = keyPacking[MirrorKey, NumberKey]{numbersOrder,
-		func(k MirrorKey) NumberKey { return NumberKey{uint64(k.Conversation), uint64(k.Connector), 0} }}
+	deskSyncKeys = keyPacking[DeskSyncKey, NumberKey]{numbersOrder,
+		func(k DeskSyncKey) NumberKey { return NumberKey{uint64(k.Conversation), uint64(k.Connector), 0} }}
 	deskSyncDueKeys = newNumberPacking(
 		func(d deskSyncDueKey) NumberKey {
 			return NumberKey{uint64(d.connector), packMs(d.ms), uint64(d.conversation)}
@@ -350,8 +352,8 @@ var (
 	teamTimerKeys = newNumberPacking(
 		func(t teamTimerKey) NumberKey { return NumberKey{uint64(t.team), packMs(t.dueMs), 0} },
 		func(n NumberKey) teamTimerKey { return teamTimerKey{TeamHandle(n.a), unpackMs(n.b)} })
-	jobKeys = keyPacking[ChoreKey, TextKey]{textsOrder, // the rule's Seq is not part of the key
-		func(k ChoreKey) TextKey {
+	jobKeys = keyPacking[JobKey, TextKey]{textsOrder, // the rule's Seq is not part of the key
+		func(k JobKey) TextKey {
 			text := binary.BigEndian.AppendUint32(make([]byte, 0, 64), uint32(k.team))
 			text = binary.BigEndian.AppendUint64(text, uint64(k.Contact))
 			text = binary.BigEndian.AppendUint32(text, uint32(k.inbox))

@@ -120,8 +120,8 @@ func randomizeFields(random *rand.Rand, v reflect.Value) {
 func pickRandom[T any](random *rand.Rand, values ...T) T { return values[random.IntN(len(values))] }
 
 // listReservedQueueKeys lists keys in index order. The index stores the team once, as that of the class.
-func listReservedQueueKeys(keys []ReservedPlace) (listed []ReservedPlace) {
-	x, original := newMultiKeyIndex[struct{}](reservedQueueKeys), map[ReservedPlace]ReservedPlace{}
+func listReservedQueueKeys(keys []ReservedQueueKey) (listed []ReservedQueueKey) {
+	x, original := newMultiKeyIndex[struct{}](reservedQueueKeys), map[ReservedQueueKey]ReservedQueueKey{}
 	for _, key := range keys {
 		stored := key
 		stored.Place.Team = key.Class.Team
@@ -173,7 +173,9 @@ var keyOrders = slices.Concat(
 
 var accountOrders = []keyOrder{
 	indexKeyOrder(idKeys[string, AccountHandle](), compareIDKeys[string, AccountHandle]),
-	indexKeyOrder(companyInboxKeys, func(a, b CompanyInbox) int { return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox)) }),
+	indexKeyOrder(companyInboxKeys, func(a, b CompanyInboxKey) int {
+		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox))
+	}),
 	indexKeyOrder(colleagueKeys, func(a, b colleagueKey) int {
 		return cmp.Or(cmp.Compare(a.companyHash, b.companyHash), cmp.Compare(a.owner, b.owner), cmp.Compare(a.ownedSeq, b.ownedSeq), cmp.Compare(a.contact, b.contact))
 	}),
@@ -190,14 +192,14 @@ var retentionOrders = []keyOrder{
 }
 
 // entryOrders are those of what lets people and programs in.
-var entryOrders = slices.Concat(namedOrder[TokenID, TokenHandle](), namedOrder[ConnectorID, ConnectorHandle](), namedOrder[WebhookID, WebhookHandle](), numberOrder[SessionMark](), numberOrder[TryMark](), []keyOrder{
+var entryOrders = slices.Concat(namedOrder[TokenID, TokenHandle](), namedOrder[ConnectorID, ConnectorHandle](), namedOrder[WebhookID, WebhookHandle](), numberOrder[SessionID](), numberOrder[SignInKey](), []keyOrder{
 	tableKeyOrder(remoteKeys, func(a, b RemoteKey) int {
 		return cmp.Or(cmp.Compare(a.Connector, b.Connector), cmp.Compare(a.Remote, b.Remote))
 	}),
 	indexKeyOrder(conversationLinkKeys, func(a, b conversationLinkKey) int {
 		return cmp.Or(cmp.Compare(a.conversation, b.conversation), cmp.Compare(a.Remote, b.Remote), cmp.Compare(a.Connector, b.Connector))
 	}),
-	tableKeyOrder(deskSyncKeys, func(a, b MirrorKey) int {
+	tableKeyOrder(deskSyncKeys, func(a, b DeskSyncKey) int {
 		return cmp.Or(cmp.Compare(a.Conversation, b.Conversation), cmp.Compare(a.Connector, b.Connector))
 	}),
 	indexKeyOrder(deskSyncDueKeys, func(a, b deskSyncDueKey) int {
@@ -242,7 +244,7 @@ var conversationOrders = []keyOrder{
 	indexKeyOrder(companyKeys, func(a, b companyKey) int {
 		return cmp.Or(cmp.Compare(a.companyHash, b.companyHash), cmp.Compare(a.handle, b.handle))
 	}),
-	newKeyOrder(listReservedQueueKeys, func(a, b ReservedPlace) int {
+	newKeyOrder(listReservedQueueKeys, func(a, b ReservedQueueKey) int {
 		b.Place.Team = a.Place.Team
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Class.Team, b.Class.Team), cmp.Compare(a.Class.Inbox, b.Class.Inbox),
 			cmp.Compare(a.Class.Cause, b.Class.Cause), compareQueueKeys(a.Place, b.Place))
@@ -251,7 +253,7 @@ var conversationOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.desk, b.desk),
 			strings.Compare(a.requires, b.requires), compareQueueKeys(a.QueueKey, b.QueueKey))
 	}),
-	indexKeyOrder(fallbackProgressKeys, func(a, b ProgressKey) int {
+	indexKeyOrder(fallbackProgressKeys, func(a, b FallbackProgressKey) int {
 		return cmp.Or(cmp.Compare(a.Chain, b.Chain), cmp.Compare(a.Step, b.Step), cmp.Compare(a.StepMs, b.StepMs), cmp.Compare(a.Handle, b.Handle))
 	}),
 	indexKeyOrder(unassignedAgeKeys, func(a, b unassignedAgeKey) int {
@@ -274,7 +276,7 @@ var contactOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.contact, b.contact), a.record.Compare(b.record))
 	}),
 	tableKeyOrder(recordKeys, RecordID.Compare),
-	indexKeyOrder(addressKeys, func(a, b ContactAddress) int {
+	indexKeyOrder(addressKeys, func(a, b ContactAddressKey) int {
 		return cmp.Or(cmp.Compare(BoolToBit(a.Written), BoolToBit(b.Written)), cmp.Compare(a.Address, b.Address), cmp.Compare(a.Handle, b.Handle))
 	}),
 	indexKeyOrder(propertyKeys, func(a, b ContactPropertyKey) int {
@@ -330,11 +332,11 @@ var settingOrders = []keyOrder{
 	tableKeyOrder(deliveryKeys, func(a, b DeliveryKey) int {
 		return cmp.Or(cmp.Compare(a.Webhook, b.Webhook), a.Event.Compare(b.Event))
 	}),
-	tableKeyOrder(ruleVersionKeys, func(a, b EditionKey) int {
-		return cmp.Or(cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Edition, b.Edition))
+	tableKeyOrder(ruleVersionKeys, func(a, b RuleVersionKey) int {
+		return cmp.Or(cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Version, b.Version))
 	}),
 	indexKeyOrder(ruleRunKeys, func(a, b RuleRunKey) int {
-		return cmp.Or(cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Edition, b.Edition), cmp.Compare(a.run, b.run))
+		return cmp.Or(cmp.Compare(a.Rule, b.Rule), cmp.Compare(a.Version, b.Version), cmp.Compare(a.run, b.run))
 	}),
 	indexKeyOrder(subjectRunKeys, func(a, b SubjectRunKey) int {
 		return cmp.Or(cmp.Compare(a.Conversation, b.Conversation), cmp.Compare(a.contact, b.contact), cmp.Compare(a.run, b.run))
@@ -363,7 +365,7 @@ var innerOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.DueMs, b.DueMs), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Ref, b.Ref))
 	}),
 	indexKeyOrder(teamTimerKeys, func(a, b teamTimerKey) int { return cmp.Or(cmp.Compare(a.team, b.team), cmp.Compare(a.dueMs, b.dueMs)) }),
-	tableKeyOrder(jobKeys, func(a, b ChoreKey) int {
+	tableKeyOrder(jobKeys, func(a, b JobKey) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.team, b.team),
 			cmp.Compare(a.Contact, b.Contact), cmp.Compare(a.inbox, b.inbox),
 			cmp.Compare(a.rule.On, b.rule.On), cmp.Compare(a.rule.Schedule, b.rule.Schedule),
@@ -422,7 +424,7 @@ func keyTypeOf(typ reflect.Type) reflect.Type {
 		field, _ := typ.FieldByName(name)
 		return field.Type.In(0)
 	}
-	if name, ok := map[string]string{"counter": "Of", "Map": "Get"}[generic]; ok {
+	if name, ok := map[string]string{"counter": "Count", "Map": "Get"}[generic]; ok {
 		method, _ := reflect.PointerTo(typ).MethodByName(name)
 		return method.Type.In(1)
 	}

@@ -40,20 +40,20 @@ func (t LastAssignees) All() iter.Seq[LastAssignee] {
 
 // Put stores row, replacing any row for the same contact and inbox.
 func (t LastAssignees) Put(row LastAssignee) {
-	if old, ok := t.Of(row.Contact, row.Inbox); ok {
+	if old, ok := t.Lookup(row.Contact, row.Inbox); ok {
 		t.rows.Delete(old)
 	}
 	t.rows.Set(row)
 }
 
-// Of returns the row of a contact in an inbox.
-func (t LastAssignees) Of(contact ContactHandle, inbox InboxHandle) (LastAssignee, bool) {
+// Lookup returns the row of a contact in an inbox.
+func (t LastAssignees) Lookup(contact ContactHandle, inbox InboxHandle) (LastAssignee, bool) {
 	row, ok := t.rows.Next(LastAssignee{Contact: contact, Inbox: inbox})
 	return row, ok && row.Contact == contact && row.Inbox == inbox
 }
 
-// Take removes and returns a contact's rows.
-func (t LastAssignees) Take(contact ContactHandle) (list []LastAssignee) {
+// RemoveOfContact removes and returns a contact's rows.
+func (t LastAssignees) RemoveOfContact(contact ContactHandle) (list []LastAssignee) {
 	t.rows.Ascend(LastAssignee{Contact: contact}, func(row LastAssignee) bool {
 		if row.Contact != contact {
 			return false

@@ -25,33 +25,28 @@ type Member struct {
 	Allowance   uint32 `cbor:"8,keyasint,omitempty"`
 	AllowanceMs int64  `cbor:"9,keyasint,omitempty"` // when the timer refills it; 0: no timer
 
-	SettledMs int64 `cbor:"15,keyasint,omitempty"` // end of the dwell time; 0: not settling
-	Returns         // 20, 21
-	Rated           // 30, 31
+	SettledMs   int64 `cbor:"15,keyasint,omitempty"` // end of the dwell time; 0: not settling
+	ReturnState       // 20, 21
+	// For the team's rate limit.
+	AssignmentTimes cbor.ByteString `cbor:"30,keyasint,omitempty"`
+	RateMs          int64           `cbor:"31,keyasint,omitempty"` // when the rate limit lifts; 0: not limited           // 30, 31
 
 	Weight uint8 `cbor:"32,keyasint,omitempty"` // turns per lap in a weighted rotation; 0 means 1
 
 	Skips     bool  `cbor:"33,keyasint,omitempty" since:"2"`  // skips the next turn
 	MoreSkips uint8 `cbor:"110,keyasint,omitempty" since:"8"` // turns to skip after that one
 
-	Total Total `cbor:"111,keyasint,omitzero" since:"8"` // see totals.go
+	Total MemberTotal `cbor:"111,keyasint,omitzero" since:"8"` // see totals.go
 
 	LastTurn RecordID `cbor:"34,keyasint,omitzero" since:"6"` // orders members by how long they have waited; see noteTurn
 }
 
-// Returns is the member state for teams whose on_return is next.
-type Returns struct {
-	CouldBefore bool   `cbor:"20,keyasint,omitempty"` // has been eligible before; the first time is not a return
+// ReturnState is the member state for teams whose on_return is next.
+type ReturnState struct {
+	WasEligible bool   `cbor:"20,keyasint,omitempty"` // has been eligible before; the first time is not a return
 	ReturnSeq   uint64 `cbor:"21,keyasint,omitempty"` // Seq of the return Credit; 0: none
 
 	MissedTurn bool `cbor:"170,keyasint,omitempty" since:"10"` // a turn passed them during this absence
-}
-
-// Rated is the member state for the team's rate limit.
-type Rated struct {
-	// For the team's rate limit.
-	Given  cbor.ByteString `cbor:"30,keyasint,omitempty"`
-	RateMs int64           `cbor:"31,keyasint,omitempty"` // when the rate limit lifts; 0: not limited
 }
 
 // Key returns the member's position in the ring.
@@ -155,13 +150,13 @@ func (t Members) reindex(old, row *Member) {
 	t.Skipping.reindex(old, row)
 }
 
-// Of returns the agent's membership of the team.
-func (t Members) Of(team TeamHandle, agent AgentHandle) (Member, bool) {
+// Lookup returns the agent's membership of the team.
+func (t Members) Lookup(team TeamHandle, agent AgentHandle) (Member, bool) {
 	return t.Get(MemberKey{team, agent})
 }
 
-// FindOf is like Of, but copies nothing. It returns nil if the agent is not a member.
-func (t Members) FindOf(team TeamHandle, agent AgentHandle) *Member {
+// LookupRef is like Of, but copies nothing. It returns nil if the agent is not a member.
+func (t Members) LookupRef(team TeamHandle, agent AgentHandle) *Member {
 	return t.Find(MemberKey{team, agent})
 }
 
@@ -198,8 +193,8 @@ func (t Members) skippingIn(team TeamHandle) iter.Seq[AgentHandle] {
 	}
 }
 
-// AnyEligible reports whether the team has an eligible member.
-func (t Members) AnyEligible(team TeamHandle) bool {
+// HasEligible reports whether the team has an eligible member.
+func (t Members) HasEligible(team TeamHandle) bool {
 	s, ok := t.Eligible.Next(EligibleKey{Team: team})
 	return ok && s.Team == team
 }
@@ -272,13 +267,13 @@ func (r teamRing) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 //
 // Package rotation adds busier, for the least_open strategy. For fewest_given it becomes ahead.
 //
-// Most reasons do not depend on the conversation. VerdictOn computes them and rejudge stores the
+// Most reasons do not depend on the conversation. MemberVerdict computes them and rejudge stores the
 // verdict with the member, so that a turn does not have to evaluate every member. The type
 // judged computes the other reasons when a turn is taken, and all reasons for a conversation
 // with a policy override.
 
-// VerdictOn returns a member's verdict under the team's policy and override.
-func VerdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverride) rotation.Verdict {
+// MemberVerdict returns a member's verdict under the team's policy and override.
+func MemberVerdict(s *State, team Team, agent Agent, m Member, override PolicyOverride) rotation.Verdict {
 	presence := rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo)
 	switch {
 	case agent.Suspended:
@@ -287,17 +282,17 @@ func VerdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverri
 		return rotation.NotOnboarded
 	case presence != rotation.Eligible:
 		return presence
-	case agent.Removed && s.Semantics >= 9: // queues are served while the agent is being removed from teams
+	case agent.Removed && s.FeatureLevel >= 9: // queues are served while the agent is being removed from teams
 		return rotation.Unavailable
-	case override.Shift != 0 && !OnShift(s, override.Shift, m.Agent):
+	case override.Shift != 0 && !IsOnShift(s, override.Shift, m.Agent):
 		return rotation.OffShift
 	case m.SettledMs != 0 && team.Rotation.AssignTo != rotation.AssignToAnyone:
 		return rotation.Settling
-	case HasOffer(s, m.Agent):
+	case HasOpenOffer(s, m.Agent):
 		return rotation.Offered
 	case s.isAtCapacity(team, m.Agent), override.FewerThan > 0 && LoadOf(s, LoadKey{Agent: m.Agent}) >= override.FewerThan:
 		return rotation.AtCapacity
-	case m.HasRateLimit(s, team):
+	case m.HasReachedRateLimit(s, team):
 		return rotation.RateLimited
 	case agent.WrapUpMs != 0:
 		return rotation.WrapUp
@@ -308,18 +303,18 @@ func VerdictOn(s *State, team Team, agent Agent, m Member, override PolicyOverri
 	}
 }
 
-// Standing returns the verdict to display: an eligible member with a planned skip is shown as
+// DisplayVerdict returns the verdict to display: an eligible member with a planned skip is shown as
 // skipping.
-func (m Member) Standing() rotation.Verdict {
+func (m Member) DisplayVerdict() rotation.Verdict {
 	if m.Skips && m.Verdict == rotation.Eligible {
 		return rotation.Skipping
 	}
 	return m.Verdict
 }
 
-// VerdictOver is VerdictOn for a conversation with a policy override. team must already have the
+// MemberVerdictFor is MemberVerdict for a conversation with a policy override. team must already have the
 // override applied.
-func VerdictOver(s *State, team Team, c *Conversation, m Member) rotation.Verdict {
+func MemberVerdictFor(s *State, team Team, c *Conversation, m Member) rotation.Verdict {
 	agent, _ := s.Agents.Get(m.Agent)
-	return VerdictOn(s, team, agent, m, OverrideOf(c))
+	return MemberVerdict(s, team, agent, m, PolicyOverrideOf(c))
 }

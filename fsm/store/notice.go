@@ -12,7 +12,7 @@ type Notice struct {
 	_        struct{} `cbor:",toarray"`
 	Agent    AgentHandle
 	Kind     NoticeKind
-	Channels Channels
+	Channels NotificationChannels
 }
 
 // A NoticeKind is the reason for a notification. The numbers are stored in records and
@@ -60,23 +60,23 @@ func (k NoticeKind) String() string { return enumName(NoticeKinds, int(k)) }
 
 // ParseNoticeKind is the inverse of String.
 func ParseNoticeKind(name string) (NoticeKind, bool) {
-	i, ok := NumberOf(NoticeKinds, name)
+	i, ok := EnumValue(NoticeKinds, name)
 	return NoticeKind(i), ok && i > 0
 }
 
 // NoticeKindNames returns the names of all kinds.
 func NoticeKindNames() []string { return slices.Clone(NoticeKinds[1:]) }
 
-// Channels is a set of notification channels.
-type Channels uint8
+// NotificationChannels is a set of notification channels.
+type NotificationChannels uint8
 
 // Notification channels.
 const (
-	ChannelList    Channels = 1 << iota // the agent's notification list
-	ChannelStream                       // GET /v1/events?notify=
-	ChannelWebhook                      // pushed by an external sender
-	ChannelSlack                        // a direct message from the Slack connector
-	ChannelEmail                        // an e-mail from the SMTP connector
+	ChannelList    NotificationChannels = 1 << iota // the agent's notification list
+	ChannelStream                                   // GET /v1/events?notify=
+	ChannelWebhook                                  // pushed by an external sender
+	ChannelSlack                                    // a direct message from the Slack connector
+	ChannelEmail                                    // an e-mail from the SMTP connector
 
 	AllChannels   = ChannelList | ChannelStream | ChannelWebhook // on unless muted
 	ChannelsWidth = 3                                            // bits of AllChannels
@@ -89,7 +89,7 @@ const (
 var ChannelNames = []string{"list", "stream", "webhook", "slack", "email"}
 
 // Names returns the names of the channels in a set.
-func (c Channels) Names() []string {
+func (c NotificationChannels) Names() []string {
 	names := []string{}
 	for i, name := range ChannelNames {
 		if c&(1<<i) != 0 {
@@ -100,9 +100,9 @@ func (c Channels) Names() []string {
 }
 
 // ChannelsFor returns the channels on which an agent wants notices of a kind.
-func (a Agent) ChannelsFor(kind NoticeKind) Channels {
-	chosen := Channels(a.OptedIn>>OptInShift(kind)<<ChannelsWidth) & optInChannels
-	return AllChannels&^Channels(a.Muted>>MutedShift(kind)) | chosen
+func (a Agent) ChannelsFor(kind NoticeKind) NotificationChannels {
+	chosen := NotificationChannels(a.OptedIn>>OptInShift(kind)<<ChannelsWidth) & optInChannels
+	return AllChannels&^NotificationChannels(a.Muted>>MutedShift(kind)) | chosen
 }
 
 // OptInShift returns the bit offset of a notice kind in the opt-in preferences.
@@ -135,7 +135,7 @@ func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
 	case OfferMade:
 		n.add(rec.Agent, NoticeOffered)
 	case PresenceChanged:
-		if s.Semantics >= 10 && rec.PausesAgent() {
+		if s.FeatureLevel >= 10 && rec.PausesAgent() {
 			n.add(rec.Agent, NoticePaused)
 		}
 	}
@@ -147,7 +147,7 @@ func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
 	n.notifyUnattendedTeam(about)
 	n.notifyManualWork(about)
 	if wrote {
-		n.add(about.Holder(), NoticeMessage)
+		n.add(about.CurrentAssignee(), NoticeMessage)
 		n.notifyFollowers(about)
 	}
 	return n.list
@@ -167,8 +167,8 @@ func (rec *Record) isCustomerMessage(about *Conversation) bool {
 	}
 }
 
-// Holder returns c's assignee if c is in StateAssigned, or else 0.
-func (c Conversation) Holder() AgentHandle {
+// CurrentAssignee returns c's assignee if c is in StateAssigned, or else 0.
+func (c Conversation) CurrentAssignee() AgentHandle {
 	if c.Assignment.State != StateAssigned {
 		return 0
 	}
@@ -185,7 +185,7 @@ type noticeBuilder struct {
 // noticeSource holds the fields of a Record that notices depend on. A pointer to the record would move
 // every emitted record to the heap.
 type noticeSource struct {
-	Event        Event
+	Event        EventType
 	Actor        string
 	Conversation ConversationHandle
 	Agent        AgentHandle
@@ -204,7 +204,7 @@ func (n *noticeBuilder) notifyAssignees(about *Conversation, customerWrote bool)
 	}
 	again := n.rec.Event == ConversationReopened && !customerWrote
 	switch before := n.state.previousAssignee(d, about); {
-	case d.Assignee != before || d.Assignee != d.Before:
+	case d.Assignee != before || d.Assignee != d.PreviousAssignee:
 		n.add(d.Assignee, NoticeAssigned)
 		if d.Assignee != 0 {
 			n.add(before, NoticeReassigned)
@@ -241,16 +241,16 @@ func (n *noticeBuilder) notifyFollowers(about *Conversation) {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)
-	for agent := range n.state.Followers.Of(CustomerOf(n.state, *about).Handle) {
-		if MayFollowIn(n.state, inbox, agent) {
+	for agent := range n.state.Followers.OfContact(ContactOf(n.state, *about).Handle) {
+		if MayFollowInInbox(n.state, inbox, agent) {
 			n.add(agent, NoticeFollowed)
 		}
 	}
 }
 
-// MayFollowIn reports whether the agent may be notified of other agents' conversations in the
+// MayFollowInInbox reports whether the agent may be notified of other agents' conversations in the
 // inbox: the agent has access or is an admin.
-func MayFollowIn(s *State, inbox Inbox, agent AgentHandle) bool {
+func MayFollowInInbox(s *State, inbox Inbox, agent AgentHandle) bool {
 	if AgentHasAccess(s, inbox, agent) {
 		return true
 	}
@@ -265,7 +265,7 @@ func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, in
 	team, _ := n.state.Teams.Get(handle)
 	found := false
 	for _, agent := range team.Supervisors {
-		if row, _ := n.state.Agents.Get(agent); !row.Suspended && (inbox == nil || MayFollowIn(n.state, *inbox, agent)) {
+		if row, _ := n.state.Agents.Get(agent); !row.Suspended && (inbox == nil || MayFollowInInbox(n.state, *inbox, agent)) {
 			n.add(agent, kind)
 			found = true
 		}
@@ -278,7 +278,7 @@ func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, in
 		if asked++; asked > MaxSupervisorsNotified {
 			return
 		}
-		if inbox == nil || MayFollowIn(n.state, *inbox, agent) {
+		if inbox == nil || MayFollowInInbox(n.state, *inbox, agent) {
 			n.add(agent, kind)
 		}
 	}
@@ -292,9 +292,9 @@ const MaxNotifiedOfWork = 100
 // allows them to take it. If there is no team and the inbox lists no one, no one is notified.
 func (n *noticeBuilder) notifyManualWork(about *Conversation) {
 	at, d := about.Assignment, n.rec.Decision
-	came := d != nil && at.State == StateManual && at.For == 0 &&
+	came := d != nil && at.State == StateManual && at.ReservedFor == 0 &&
 		(at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule || at.Cause == CauseAgentSuspended)
-	if n.state.Semantics < 3 || !came || about.Status != StatusOpen || ClosesOnAssignment(about) {
+	if n.state.FeatureLevel < 3 || !came || about.Status != StatusOpen || ClosesOnAssignment(about) {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)

@@ -105,8 +105,8 @@ func (t Notifications) Counts(agent AgentHandle) (kept, unread int) {
 	return int(n.kept), int(n.unread)
 }
 
-// Of yields the notifications of an agent, the oldest first.
-func (t Notifications) Of(agent AgentHandle) iter.Seq[Notification] {
+// OfAgent yields the notifications of an agent, the oldest first.
+func (t Notifications) OfAgent(agent AgentHandle) iter.Seq[Notification] {
 	return func(yield func(Notification) bool) {
 		t.rows.Ascend(Notification{Agent: agent}, func(row Notification) bool { return row.Agent == agent && yield(row) })
 	}
@@ -118,8 +118,8 @@ func (t Notifications) Oldest(agent AgentHandle) (Notification, bool) {
 	return row, ok && row.Agent == agent
 }
 
-// Back yields an agent's notifications newest first, starting at the last whose id is <= id.
-func (t Notifications) Back(agent AgentHandle, id RecordID) iter.Seq[Notification] {
+// Descend yields an agent's notifications newest first, starting at the last whose id is <= id.
+func (t Notifications) Descend(agent AgentHandle, id RecordID) iter.Seq[Notification] {
 	return func(yield func(Notification) bool) {
 		t.rows.Descend(Notification{Agent: agent, Record: id}, func(row Notification) bool { return row.Agent == agent && yield(row) })
 	}
@@ -142,7 +142,7 @@ const (
 
 // NotifierChannel returns the notification channel that a kind of connector serves, or 0 if the
 // kind is not a notifier.
-func NotifierChannel(kind string) Channels {
+func NotifierChannel(kind string) NotificationChannels {
 	switch kind {
 	case SlackKind:
 		return ChannelSlack
@@ -154,17 +154,17 @@ func NotifierChannel(kind string) Channels {
 }
 
 // NotifierChannels returns the channels for which a notifier exists.
-func NotifierChannels(s *State) (set Channels) {
-	for c := range s.Connectors.Listed() {
+func NotifierChannels(s *State) (set NotificationChannels) {
+	for c := range s.Connectors.Active() {
 		set |= NotifierChannel(c.Kind)
 	}
 	return set
 }
 
-// StillCurrent reports whether a notice is still worth sending at nowMs. It is not if the agent
+// IsNoticeCurrent reports whether a notice is still worth sending at nowMs. It is not if the agent
 // has read it, has turned the channel off or has lost access, if the conversation was closed, or
 // if the offer, assignment or pause that it announces has ended.
-func StillCurrent(s *State, rec Record, n Notice, channel Channels, nowMs int64) bool {
+func IsNoticeCurrent(s *State, rec Record, n Notice, channel NotificationChannels, nowMs int64) bool {
 	agent, _ := s.Agents.Get(n.Agent)
 	listed, _ := s.Notifications.Get(n.Agent, rec.ID)
 	if agent.Removed || agent.Suspended || listed.Read || agent.ChannelsFor(n.Kind)&channel == 0 {
@@ -176,24 +176,24 @@ func StillCurrent(s *State, rec Record, n Notice, channel Channels, nowMs int64)
 	c, ok := s.Conversations.Get(rec.Conversation)
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	switch {
-	case !ok || c.Status == StatusClosed || CustomerOf(s, c).ErasedMs != 0:
+	case !ok || c.Status == StatusClosed || ContactOf(s, c).ErasedMs != 0:
 		return false
 	case n.Kind == NoticeOffered:
 		offer, ok := s.Offers.Get(rec.Offer)
-		return ok && offer.End == OfferOpen && offer.Because == WithdrawnNot && offer.DueMs > nowMs
+		return ok && offer.Status == OfferOpen && offer.WithdrawalReason == NotWithdrawn && offer.DueMs > nowMs
 	case n.Kind == NoticeAssigned || n.Kind == NoticeMessage:
-		return c.Holder() == n.Agent
-	case (n.Kind == NoticeWork || n.Kind == NoticeHeld) && c.Holder() != 0:
+		return c.CurrentAssignee() == n.Agent
+	case (n.Kind == NoticeWork || n.Kind == NoticeHeld) && c.CurrentAssignee() != 0:
 		return false
 	default:
-		return c.Holder() == n.Agent || MayFollowIn(s, inbox, n.Agent)
+		return c.CurrentAssignee() == n.Agent || MayFollowInInbox(s, inbox, n.Agent)
 	}
 }
 
 // CustomerName returns the name of a conversation's contact or, failing that, an address. It
 // returns "" if the contact has neither.
 func CustomerName(s *State, c Conversation) string {
-	contact := CustomerOf(s, c)
+	contact := ContactOf(s, c)
 	if contact.Name == "" && len(contact.Addresses) > 0 {
 		return contact.Addresses[0]
 	}

@@ -12,32 +12,32 @@ import (
 // expires, or it is withdrawn. The row is then kept for a while, so that a late response can be
 // told the outcome.
 type Offer struct {
-	Handle       OfferHandle        `cbor:"1,keyasint"`
-	Conversation ConversationHandle `cbor:"2,keyasint"`
-	Team         TeamHandle         `cbor:"3,keyasint"`
-	Agent        AgentHandle        `cbor:"4,keyasint"`
-	MadeMs       int64              `cbor:"5,keyasint"`
-	DueMs        int64              `cbor:"6,keyasint"`           // when it expires
-	Credit       uint64             `cbor:"7,keyasint,omitempty"` // Seq of the credit that let the agent go first; 0: a normal turn
-	End          OfferEnd           `cbor:"8,keyasint,omitempty"`
-	EndedMs      int64              `cbor:"9,keyasint,omitempty"`
-	Made         RecordID           `cbor:"10,keyasint"`           // the decision that made it, with the skipped members
-	Because      Withdrawal         `cbor:"11,keyasint,omitempty"` // reason for withdrawal; on an open offer, a pending withdrawal
+	Handle           OfferHandle        `cbor:"1,keyasint"`
+	Conversation     ConversationHandle `cbor:"2,keyasint"`
+	Team             TeamHandle         `cbor:"3,keyasint"`
+	Agent            AgentHandle        `cbor:"4,keyasint"`
+	MadeMs           int64              `cbor:"5,keyasint"`
+	DueMs            int64              `cbor:"6,keyasint"`           // when it expires
+	Credit           uint64             `cbor:"7,keyasint,omitempty"` // Seq of the credit that let the agent go first; 0: a normal turn
+	Status           OfferStatus        `cbor:"8,keyasint,omitempty"`
+	EndedMs          int64              `cbor:"9,keyasint,omitempty"`
+	Made             RecordID           `cbor:"10,keyasint"`           // the decision that made it, with the skipped members
+	WithdrawalReason WithdrawalReason   `cbor:"11,keyasint,omitempty"` // reason for withdrawal; on an open offer, a pending withdrawal
 }
 
-// An OfferEnd is the status of an offer.
-type OfferEnd uint8
+// An OfferStatus is the status of an offer.
+type OfferStatus uint8
 
 const (
-	OfferOpen OfferEnd = iota
+	OfferOpen OfferStatus = iota
 	OfferEndAccepted
 	OfferEndDeclined
 	OfferEndTimedOut
 	OfferEndWithdrawn
 )
 
-// OfferEnds holds the API names of the values, indexed by their stored numbers.
-var OfferEnds = []string{
+// OfferStatusNames holds the API names of the values, indexed by their stored numbers.
+var OfferStatusNames = []string{
 	OfferOpen:         "open",
 	OfferEndAccepted:  "accepted",
 	OfferEndDeclined:  "declined",
@@ -45,7 +45,7 @@ var OfferEnds = []string{
 	OfferEndWithdrawn: "withdrawn",
 }
 
-func (e OfferEnd) String() string { return enumName(OfferEnds, int(e)) }
+func (e OfferStatus) String() string { return enumName(OfferStatusNames, int(e)) }
 
 // Offers is the table of offers. Invariant: each agent and each conversation has at most one
 // open offer.
@@ -68,12 +68,14 @@ type OfferKey struct {
 func newOffers() Offers {
 	return Offers{
 		newTable[Offer](numberKeys[OfferHandle]().keyPacking),
-		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Agent), o.Handle}, o.End == OfferOpen }),
-		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Team), o.Handle}, o.End == OfferOpen }),
+		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Agent), o.Handle}, o.Status == OfferOpen }),
+		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Team), o.Handle}, o.Status == OfferOpen }),
 		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.Conversation), o.Handle}, true }),
-		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.EndedMs), o.Handle}, o.End != OfferOpen }),
-		newIndex(numberKeys[OfferHandle](), func(o *Offer) (OfferHandle, bool) { return o.Handle, o.End == OfferOpen && o.Because != WithdrawnNot }),
-		newIndex(numberKeys[OfferHandle](), func(o *Offer) (OfferHandle, bool) { return o.Handle, o.End == OfferOpen }),
+		newIndex(offerKeys, func(o *Offer) (OfferKey, bool) { return OfferKey{uint64(o.EndedMs), o.Handle}, o.Status != OfferOpen }),
+		newIndex(numberKeys[OfferHandle](), func(o *Offer) (OfferHandle, bool) {
+			return o.Handle, o.Status == OfferOpen && o.WithdrawalReason != NotWithdrawn
+		}),
+		newIndex(numberKeys[OfferHandle](), func(o *Offer) (OfferHandle, bool) { return o.Handle, o.Status == OfferOpen }),
 	}
 }
 
@@ -96,8 +98,8 @@ func (t Offers) reindex(old, row *Offer) {
 	t.open.reindex(old, row)
 }
 
-// OfAgent returns the open offer of an agent.
-func (t Offers) OfAgent(agent AgentHandle) (Offer, bool) {
+// OpenOfAgent returns the open offer of an agent.
+func (t Offers) OpenOfAgent(agent AgentHandle) (Offer, bool) {
 	at, ok := t.OpenByAgent.Next(OfferKey{Owner: uint64(agent)})
 	if !ok || at.Owner != uint64(agent) {
 		return Offer{}, false
@@ -105,18 +107,18 @@ func (t Offers) OfAgent(agent AgentHandle) (Offer, bool) {
 	return t.Get(at.Offer)
 }
 
-// OpenOf returns the open offer of a conversation.
-func (t Offers) OpenOf(conversation ConversationHandle) (Offer, bool) {
-	at, ok := First(t.ByConversation.Back(OfferKey{uint64(conversation), ^OfferHandle(0)}))
+// OpenOfConversation returns the open offer of a conversation.
+func (t Offers) OpenOfConversation(conversation ConversationHandle) (Offer, bool) {
+	at, ok := First(t.ByConversation.Descend(OfferKey{uint64(conversation), ^OfferHandle(0)}))
 	if !ok || at.Owner != uint64(conversation) {
 		return Offer{}, false
 	}
 	row, _ := t.Get(at.Offer)
-	return row, row.End == OfferOpen
+	return row, row.Status == OfferOpen
 }
 
 // EndsOffer reports whether e ends an open offer.
-func (e Event) EndsOffer() bool { return e >= OfferAccepted && e <= OfferWithdrawn }
+func (e EventType) EndsOffer() bool { return e >= OfferAccepted && e <= OfferWithdrawn }
 
 // Limits of offers.
 const (
@@ -127,11 +129,11 @@ const (
 )
 
 // checkOffers validates the offer timeout and the pause between laps.
-func checkOffers(c *Checker, r *RotationSettings) {
+func checkOffers(c *Validator, r *RotationSettings) {
 	if n := ValueOr(r.OfferSeconds, 0); n != 0 && (n < MinOfferSeconds || n > MaxOfferSeconds) {
 		c.Add("/rotation/offer_seconds", "out_of_range", "%d is out of range; it must be from %d to %d, or 0 to assign without an offer", n, MinOfferSeconds, MaxOfferSeconds)
 	}
-	c.Seconds("/rotation/offer_pause_seconds", r.OfferPauseSeconds, 1)
+	c.CheckSeconds("/rotation/offer_pause_seconds", r.OfferPauseSeconds, 1)
 	if r.PauseAfterMissed > MaxMissedOffers {
 		c.Add("/rotation/pause_after_missed", "out_of_range", "%d is out of range; it must be from %d to %d", r.PauseAfterMissed, 0, MaxMissedOffers)
 	}
@@ -147,21 +149,21 @@ func (r *RotationSettings) offerPauseMs() int64 {
 	return int64(n) * 1000
 }
 
-// Pause returns the pause between laps of offers, in milliseconds.
-func (r Rotation) Pause() int64 {
+// LapPauseMs returns the pause between laps of offers, in milliseconds.
+func (r Rotation) LapPauseMs() int64 {
 	if r.OfferPauseMs == 0 {
 		return DefaultOfferPauseSeconds * 1000
 	}
 	return r.OfferPauseMs
 }
 
-// EndAt returns the offer's status at nowMs, even if the expiry or withdrawal has not been
+// StatusAt returns the offer's status at nowMs, even if the expiry or withdrawal has not been
 // applied yet.
-func (o Offer) EndAt(nowMs int64) OfferEnd {
+func (o Offer) StatusAt(nowMs int64) OfferStatus {
 	switch {
-	case o.End != OfferOpen:
-		return o.End
-	case o.Because != WithdrawnNot:
+	case o.Status != OfferOpen:
+		return o.Status
+	case o.WithdrawalReason != NotWithdrawn:
 		return OfferEndWithdrawn
 	case nowMs >= o.DueMs:
 		return OfferEndTimedOut
@@ -173,15 +175,15 @@ func (o Offer) EndAt(nowMs int64) OfferEnd {
 // An ended offer is kept for a while to answer late responses. After that, only the
 // conversation's event history shows it.
 const (
-	OfferKeptMs    = 24 * 3600 * 1000 // after it ends
-	MaxEndedOffers = 100_000          // beyond this, the oldest are deleted
+	OfferRetentionMs = 24 * 3600 * 1000 // after it ends
+	MaxEndedOffers   = 100_000          // beyond this, the oldest are deleted
 )
 
 // offerCleanupDue returns when an entry is needed to delete an expired offer. It adds a delay, because
 // an idle cluster need not be exact.
 func (s *State) offerCleanupDue() (ms int64, ok bool) {
 	oldest, ok := s.Offers.Ended.Next(OfferKey{})
-	return int64(oldest.Owner) + OfferKeptMs + MintedKeyLifeMs, ok
+	return int64(oldest.Owner) + OfferRetentionMs + GeneratedKeyLifetimeMs, ok
 }
 
 // A lap offers a conversation to each eligible member once. An agent who does not accept is
@@ -189,9 +191,9 @@ func (s *State) offerCleanupDue() (ms int64, ok bool) {
 // applies immediately. If the conversation is still queued, a new lap starts after the team's
 // pause, so that a sole agent who declines does not block it forever.
 
-// WasAsked reports whether c was offered to the agent in this lap.
-func WasAsked(c *Conversation, agent AgentHandle) bool {
-	_, found := slices.BinarySearch(c.Asked, agent)
+// WasOffered reports whether c was offered to the agent in this lap.
+func WasOffered(c *Conversation, agent AgentHandle) bool {
+	_, found := slices.BinarySearch(c.OfferedTo, agent)
 	return found
 }
 
@@ -216,13 +218,13 @@ func encodeOfferedAgents(list []AgentHandle) string {
 // member, but the turn counts only on acceptance. An agent with an open offer is ineligible in
 // all teams, and the offer counts as one of their open conversations.
 
-// HasOffer reports whether the agent has an open offer. It returns immediately if there are no
+// HasOpenOffer reports whether the agent has an open offer. It returns immediately if there are no
 // open offers.
-func HasOffer(s *State, agent AgentHandle) bool {
+func HasOpenOffer(s *State, agent AgentHandle) bool {
 	if s.Offers.OpenByAgent.Len() == 0 {
 		return false
 	}
-	_, open := s.Offers.OfAgent(agent)
+	_, open := s.Offers.OpenOfAgent(agent)
 	return open
 }
 
@@ -232,9 +234,9 @@ func (s *State) offerReachesRateLimit(m Member) bool {
 	if m.Verdict != rotation.Offered {
 		return false
 	}
-	offer, _ := s.Offers.OfAgent(m.Agent)
+	offer, _ := s.Offers.OpenOfAgent(m.Agent)
 	team, _ := s.Teams.Get(m.Team)
-	n, limit := RateUsed(s, team, m), team.Rate.Of(m.Agent)
+	n, limit := RateLimitUsage(s, team, m), team.Rate.LimitFor(m.Agent)
 	return limit > 0 && (n >= limit || offer.Team == m.Team && n+1 >= limit)
 }
 
@@ -273,25 +275,25 @@ func (t Offers) rowsOf(handles iter.Seq[OfferHandle]) iter.Seq[Offer] {
 	}
 }
 
-// OffersWhere is a filter on open offers. Zero-valued fields do not filter.
-type OffersWhere struct {
+// OfferFilter is a filter on open offers. Zero-valued fields do not filter.
+type OfferFilter struct {
 	Agent        AgentHandle
 	Team         TeamHandle
 	Conversation ConversationHandle
 }
 
-func (w OffersWhere) matches(o Offer) bool {
+func (w OfferFilter) matches(o Offer) bool {
 	return (w.Agent == 0 || o.Agent == w.Agent) && (w.Team == 0 || o.Team == w.Team) && (w.Conversation == 0 || o.Conversation == w.Conversation)
 }
 
-// OpenWhere yields the open offers that match w in order of creation, starting at from. It
+// OpenMatching yields the open offers that match w in order of creation, starting at from. It
 // examines few others, because an agent or a conversation has at most one.
-func (t Offers) OpenWhere(w OffersWhere, from OfferHandle) iter.Seq[Offer] {
+func (t Offers) OpenMatching(w OfferFilter, from OfferHandle) iter.Seq[Offer] {
 	switch {
 	case w.Agent != 0:
-		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OfAgent(w.Agent) })
+		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OpenOfAgent(w.Agent) })
 	case w.Conversation != 0:
-		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OpenOf(w.Conversation) })
+		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OpenOfConversation(w.Conversation) })
 	case w.Team != 0:
 		return t.openOfTeam(w.Team, from)
 	default:
@@ -300,7 +302,7 @@ func (t Offers) OpenWhere(w OffersWhere, from OfferHandle) iter.Seq[Offer] {
 }
 
 // yieldIfMatches yields the offer that find returns, if it matches.
-func (w OffersWhere) yieldIfMatches(from OfferHandle, find func() (Offer, bool)) iter.Seq[Offer] {
+func (w OfferFilter) yieldIfMatches(from OfferHandle, find func() (Offer, bool)) iter.Seq[Offer] {
 	return func(yield func(Offer) bool) {
 		if row, ok := find(); ok && row.Handle >= from && w.matches(row) {
 			yield(row)
@@ -316,22 +318,22 @@ func (w OffersWhere) yieldIfMatches(from OfferHandle, find func() (Offer, bool))
 // prevents acceptance. rearm withdraws marked offers at the end of the command. If there are
 // many, each costs a step and later entries finish the rest.
 
-// A Withdrawal is the reason that an offer was withdrawn.
-type Withdrawal uint8
+// A WithdrawalReason is the reason that an offer was withdrawn.
+type WithdrawalReason uint8
 
 const (
-	WithdrawnNot      Withdrawal = iota
-	WithdrawnDecided             // a person or rule made another decision about the conversation
-	WithdrawnPresence            // the team's policy no longer admits the agent's status
-	WithdrawnMember              // the agent left the team
-	WithdrawnAccess              // the inbox no longer allows the agent
-	WithdrawnLimits              // it would exceed the agent's capacity
-	WithdrawnSkills              // the agent no longer meets the conversation's requirements
-	WithdrawnShift               // the agent is no longer on the shift that a rule requires
+	NotWithdrawn      WithdrawalReason = iota
+	WithdrawnDecided                   // a person or rule made another decision about the conversation
+	WithdrawnPresence                  // the team's policy no longer admits the agent's status
+	WithdrawnMember                    // the agent left the team
+	WithdrawnAccess                    // the inbox no longer allows the agent
+	WithdrawnLimits                    // it would exceed the agent's capacity
+	WithdrawnSkills                    // the agent no longer meets the conversation's requirements
+	WithdrawnShift                     // the agent is no longer on the shift that a rule requires
 )
 
 var withdrawalNames = []string{
-	WithdrawnNot:      "",
+	NotWithdrawn:      "",
 	WithdrawnDecided:  "decided",
 	WithdrawnPresence: "presence",
 	WithdrawnMember:   "member",
@@ -341,4 +343,4 @@ var withdrawalNames = []string{
 	WithdrawnShift:    "shift",
 }
 
-func (w Withdrawal) String() string { return enumName(withdrawalNames, int(w)) }
+func (w WithdrawalReason) String() string { return enumName(withdrawalNames, int(w)) }

@@ -14,19 +14,19 @@ type Outcome struct {
 	Rejection *Rejection `cbor:"7,keyasint,omitempty"` // why the item was rejected, or nil
 }
 
-// Retryable reports whether the item was rejected with a transient error before its command was
+// IsRetryable reports whether the item was rejected with a transient error before its command was
 // evaluated, so that the client can retry it.
-func (o Outcome) Retryable() bool {
+func (o Outcome) IsRetryable() bool {
 	return o.Rejection != nil && (o.Rejection.Reason == Expired || o.Rejection.Reason == TooManyKeys)
 }
 
 // A Result describes the effect of an accepted command.
 type Result struct {
-	Created  bool     `cbor:"1,keyasint,omitempty"` // the subject is new: 201 rather than 200
-	Subject  Subject  `cbor:"2,keyasint"`           // the resource that the command acted on
-	Decision RecordID `cbor:"3,keyasint,omitzero"`  // the decision it led to, if any
-	Warnings Warnings `cbor:"8,keyasint,omitempty"` // keys 4 to 7 belong to Outcome
-	Each     []Result `cbor:"9,keyasint,omitempty"` // for MakeChanges: the result of each change
+	Created  bool        `cbor:"1,keyasint,omitempty"` // the subject is new: 201 rather than 200
+	Subject  ResourceRef `cbor:"2,keyasint"`           // the resource that the command acted on
+	Decision RecordID    `cbor:"3,keyasint,omitzero"`  // the decision it led to, if any
+	Warnings Warnings    `cbor:"8,keyasint,omitempty"` // keys 4 to 7 belong to Outcome
+	Each     []Result    `cbor:"9,keyasint,omitempty"` // for MakeChanges: the result of each change
 }
 
 // ErrCorrupt means that an entry's bytes differ from those that were written.
@@ -129,77 +129,77 @@ func (w Warnings) Names() (names []string) {
 	return names
 }
 
-// An Operation is the stored outcome of an item, looked up by idempotency key.
-type Operation struct {
+// A StoredOutcome is the stored outcome of an item, looked up by idempotency key.
+type StoredOutcome struct {
 	Outcome
 	AtMs      int64 // when it was applied
 	ExpiresMs int64 // when the key expires
 }
 
-// Operation returns the outcome of the item with key k, if the key is still valid at nowMs, the
+// StoredOutcome returns the outcome of the item with key k, if the key is still valid at nowMs, the
 // state's time. False means that this state has not seen the item or that the key has expired.
 // An item in flight may still be applied later.
-func (t Keys) Operation(k IdempotencyKey, nowMs int64) (Operation, bool) {
+func (t IdempotencyKeys) StoredOutcome(k IdempotencyKey, nowMs int64) (StoredOutcome, bool) {
 	row, ok := t.Get(k.Hash())
 	if !ok || row.ExpiresMs < nowMs {
-		return Operation{}, false
+		return StoredOutcome{}, false
 	}
-	return Operation{
+	return StoredOutcome{
 		Outcome: row.Outcome(),
-		AtMs:    row.ExpiresMs - k.Source.LifeMs(), ExpiresMs: row.ExpiresMs,
+		AtMs:    row.ExpiresMs - k.Source.LifetimeMs(), ExpiresMs: row.ExpiresMs,
 	}, true
 }
 
-// LifeMs returns how long a key is kept: a day, so that clients can retry much later, or for a
+// LifetimeMs returns how long a key is kept: a day, so that clients can retry much later, or for a
 // generated key only as long as its item can still arrive.
-func (s KeySource) LifeMs() int64 {
-	if s == KeyMinted {
-		return MintedKeyLifeMs
+func (s KeySource) LifetimeMs() int64 {
+	if s == KeyGenerated {
+		return GeneratedKeyLifetimeMs
 	}
-	return KeyLifeMs
+	return KeyLifetimeMs
 }
 
-// Name returns the subject's id, or "" if it is not in s.
-func (j Subject) Name(s *State) string {
-	switch h := j.Handle; j.Noun {
-	case NounAgent:
+// ID returns the subject's id, or "" if it is not in s.
+func (j ResourceRef) ID(s *State) string {
+	switch h := j.Handle; j.Kind {
+	case ResourceAgent:
 		row, _ := s.Agents.Get(AgentHandle(h))
 		return string(row.ID)
-	case NounTeam:
+	case ResourceTeam:
 		row, _ := s.Teams.Get(TeamHandle(h))
 		return string(row.ID)
-	case NounInbox:
+	case ResourceInbox:
 		row, _ := s.Inboxes.Get(InboxHandle(h))
 		return string(row.ID)
-	case NounContact:
+	case ResourceContact:
 		row, _ := s.Contacts.Get(ContactHandle(h))
 		return string(row.ID)
-	case NounConversation:
+	case ResourceConversation:
 		row, _ := s.Conversations.Get(ConversationHandle(h))
 		return string(row.ID)
-	case NounGroup:
+	case ResourceGroup:
 		row, _ := s.Groups.Get(GroupHandle(h))
 		return string(row.ID)
-	case NounRule:
+	case ResourceRule:
 		row, _ := s.Rules.Get(RuleHandle(h))
 		return string(row.ID)
-	case NounRun:
+	case ResourceRun:
 		return RunHandle(h).String()
-	case NounAccount:
+	case ResourceAccount:
 		return string(s.Accounts.IDOf(AccountHandle(h)))
-	case NounView:
+	case ResourceView:
 		row, _ := s.Views.Get(ViewHandle(h))
 		return string(row.ID)
-	case NounSchedule:
+	case ResourceSchedule:
 		row, _ := s.Schedules.Get(ScheduleHandle(h))
 		return string(row.ID)
-	case NounToken:
+	case ResourceToken:
 		row, _ := s.Tokens.Get(TokenHandle(h))
 		return string(row.ID)
-	case NounConnector:
+	case ResourceConnector:
 		row, _ := s.Connectors.Get(ConnectorHandle(h))
 		return string(row.ID)
-	case NounWebhook:
+	case ResourceWebhook:
 		row, _ := s.Webhooks.Get(WebhookHandle(h))
 		return string(row.ID)
 	default:
@@ -208,23 +208,23 @@ func (j Subject) Name(s *State) string {
 }
 
 var resourceKindNames = []string{
-	NounNone:         "",
-	NounAgent:        "agent",
-	NounTeam:         "team",
-	NounInbox:        "inbox",
-	NounContact:      "contact",
-	NounConversation: "conversation",
-	NounNode:         "node",
-	NounGroup:        "group",
-	NounView:         "view",
-	NounSchedule:     "schedule",
-	NounRule:         "rule",
-	NounRun:          "run",
-	ResourceOffer:    "offer",
-	NounToken:        "token",
-	NounConnector:    "connector",
-	NounWebhook:      "webhook",
-	NounAccount:      "account",
+	ResourceNone:         "",
+	ResourceAgent:        "agent",
+	ResourceTeam:         "team",
+	ResourceInbox:        "inbox",
+	ResourceContact:      "contact",
+	ResourceConversation: "conversation",
+	ResourceNode:         "node",
+	ResourceGroup:        "group",
+	ResourceView:         "view",
+	ResourceSchedule:     "schedule",
+	ResourceRule:         "rule",
+	ResourceRun:          "run",
+	ResourceOffer:        "offer",
+	ResourceToken:        "token",
+	ResourceConnector:    "connector",
+	ResourceWebhook:      "webhook",
+	ResourceAccount:      "account",
 }
 
-func (n Noun) String() string { return enumName(resourceKindNames, int(n)) }
+func (n ResourceKind) String() string { return enumName(resourceKindNames, int(n)) }

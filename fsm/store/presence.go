@@ -11,14 +11,14 @@ import (
 // A Presence is an agent's current status, as set by a request, a timer or a shift. It applies
 // in all of the agent's teams.
 type Presence struct {
-	Status  rotation.Status `cbor:"1,keyasint"`
-	Reason  string          `cbor:"2,keyasint,omitempty"`
-	SinceMs int64           `cbor:"3,keyasint"`
-	By      string          `cbor:"4,keyasint"`           // principal
-	UntilMs int64           `cbor:"5,keyasint,omitempty"` // when the presence ends; 0: not until it is changed
-	Lease   Lease           `cbor:"6,keyasint,omitzero"`
-	Before  []Former        `cbor:"7,keyasint,omitempty" since:"3"` // with UntilMs: the presence to return to; empty: available
-	Deputy  AgentHandle     `cbor:"8,keyasint,omitempty" since:"3"` // receives the agent's direct assignments meanwhile
+	Status  rotation.Status    `cbor:"1,keyasint"`
+	Reason  string             `cbor:"2,keyasint,omitempty"`
+	SinceMs int64              `cbor:"3,keyasint"`
+	By      string             `cbor:"4,keyasint"`           // principal
+	UntilMs int64              `cbor:"5,keyasint,omitempty"` // when the presence ends; 0: not until it is changed
+	Lease   Lease              `cbor:"6,keyasint,omitzero"`
+	Before  []PreviousPresence `cbor:"7,keyasint,omitempty" since:"3"` // with UntilMs: the presence to return to; empty: available
+	Deputy  AgentHandle        `cbor:"8,keyasint,omitempty" since:"3"` // receives the agent's direct assignments meanwhile
 }
 
 // ReasonMissedOffers is the reason of an agent who was paused for letting offers expire.
@@ -42,8 +42,8 @@ type Lease struct {
 	TimerMs int64 `cbor:"4,keyasint,omitempty"`
 }
 
-// A Plan is a presence scheduled to start later. An agent has at most one.
-type Plan struct {
+// A PlannedPresence is a presence scheduled to start later. An agent has at most one.
+type PlannedPresence struct {
 	Status  rotation.Status `cbor:"1,keyasint"`
 	Reason  string          `cbor:"2,keyasint,omitempty"`
 	FromMs  int64           `cbor:"3,keyasint"` // 0: there is no plan
@@ -53,8 +53,8 @@ type Plan struct {
 	Deputy  AgentHandle     `cbor:"7,keyasint,omitempty" since:"3"`
 }
 
-// Same reports whether changing p to next would make no visible difference.
-func (p Presence) Same(next Presence) bool {
+// IsEquivalent reports whether changing p to next would make no visible difference.
+func (p Presence) IsEquivalent(next Presence) bool {
 	return p.Status == next.Status && p.Reason == next.Reason && p.UntilMs == next.UntilMs && p.Deputy == next.Deputy &&
 		p.Lease.PeriodMs == next.Lease.PeriodMs && p.Lease.Awaiting == next.Lease.Awaiting
 }
@@ -80,19 +80,21 @@ type DeskAvailability struct {
 	Status string `cbor:"2,keyasint"` // available, away or unavailable
 }
 
-// Said returns an agent's last known status in the help desk, or "".
-func (d HelpDesk) Said(agent string) string {
-	if at, found := slices.BinarySearchFunc(d.Availabilities, agent, ByAgentThere); found {
+// LastKnownStatus returns an agent's last known status in the help desk, or "".
+func (d HelpDesk) LastKnownStatus(agent string) string {
+	if at, found := slices.BinarySearchFunc(d.Availabilities, agent, CompareDeskAgentID); found {
 		return d.Availabilities[at].Status
 	}
 	return ""
 }
 
-// ByAgentThere compares an availability with the help desk's id of an agent, for binary search.
-func ByAgentThere(one DeskAvailability, agent string) int { return strings.Compare(one.Agent, agent) }
+// CompareDeskAgentID compares an availability with the help desk's id of an agent, for binary search.
+func CompareDeskAgentID(one DeskAvailability, agent string) int {
+	return strings.Compare(one.Agent, agent)
+}
 
-// A Former is a status that an agent returns to when a timed absence ends.
-type Former struct {
+// A PreviousPresence is a status that an agent returns to when a timed absence ends.
+type PreviousPresence struct {
 	Status  rotation.Status `cbor:"1,keyasint,omitempty"`
 	Reason  string          `cbor:"2,keyasint,omitempty"`
 	UntilMs int64           `cbor:"3,keyasint,omitempty"` // end of this status, if it is itself a timed absence
@@ -106,7 +108,7 @@ type Former struct {
 // PresenceHistory yields the agent's presence records, newest first, starting at position at
 // (the Previous of a later record), or at the newest if at is 0. It ends at the oldest retained
 // record. It yields nothing if at is not one of the agent's presence records.
-func PresenceHistory(s *State, agent Agent, at Position) iter.Seq[Record] {
+func PresenceHistory(s *State, agent Agent, at RecordPosition) iter.Seq[Record] {
 	if at == 0 {
 		at = agent.LatestPresence
 	}
@@ -121,8 +123,8 @@ func PresenceHistory(s *State, agent Agent, at Position) iter.Seq[Record] {
 	}
 }
 
-// LossesOf yields the records that took a conversation away from the agent, newest first.
-func LossesOf(s *State, agent Agent) iter.Seq[Record] {
+// UnassignmentsOf yields the records that took a conversation away from the agent, newest first.
+func UnassignmentsOf(s *State, agent Agent) iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		for at := agent.LatestLoss; at != 0; {
 			rec, ok := s.Records.At(at)
@@ -148,24 +150,24 @@ func OpenConversationsOf(s *State, agent AgentHandle) iter.Seq[Conversation] {
 	}
 }
 
-// A RingPlace is a member's position in one ring of a team.
-type RingPlace struct {
+// A RingPosition is a member's position in one ring of a team.
+type RingPosition struct {
 	Inbox    InboxHandle // 0 unless the team has a ring for each inbox
 	Ahead    int         // eligible members ahead of this member
 	Eligible int         // all eligible members
 }
 
-// RingPlacesOf returns the agent's position in each ring of the team, using the cursors for
+// RingPositionsOf returns the agent's position in each ring of the team, using the cursors for
 // unrestricted conversations. If the team has a ring per inbox, only rings that have been used
 // are returned. It examines at most budget members and returns the remaining budget in left; a
 // negative value means that rings were omitted.
-func RingPlacesOf(s *State, team Team, agent AgentHandle, budget int) (list []RingPlace, left int) {
+func RingPositionsOf(s *State, team Team, agent AgentHandle, budget int) (list []RingPosition, left int) {
 	left = budget
 	add := func(cursor Cursor) bool {
 		if left -= int(team.Members); left < 0 {
 			return false
 		}
-		place := RingPlace{Inbox: cursor.Inbox}
+		place := RingPosition{Inbox: cursor.Inbox}
 		found := false
 		for seat := range s.Members.Ring(team.Handle).After(cursor.Key()) {
 			found = found || seat.Agent == uint32(agent)
@@ -197,8 +199,8 @@ func (a Agent) WrapUpTimer() Timer {
 	return Timer{DueMs: a.WrapUpMs, Kind: TimerWrapUp, Agent: a.Handle}
 }
 
-// InWrapUp reports whether the agent is in wrap-up.
-func InWrapUp(s *State, handle AgentHandle) bool {
+// IsInWrapUp reports whether the agent is in wrap-up.
+func IsInWrapUp(s *State, handle AgentHandle) bool {
 	if s.Agents.limited.Len() == 0 {
 		return false
 	}
@@ -206,42 +208,42 @@ func InWrapUp(s *State, handle AgentHandle) bool {
 	return agent.WrapUpMs != 0
 }
 
-// WhenAway is a team's policy for the open conversations of a member who becomes away or
+// AwayPolicy is a team's policy for the open conversations of a member who becomes away or
 // unavailable. It does not apply to breaks, or to statuses that the team's assign_to accepts.
-type WhenAway uint8
+type AwayPolicy uint8
 
 const (
-	KeepWhenAway  WhenAway = iota // the member keeps them
-	AtNextMessage                 // each is requeued when its customer next writes
-	AtOnce                        // all are requeued immediately
+	KeepWhenAway  AwayPolicy = iota // the member keeps them
+	AtNextMessage                   // each is requeued when its customer next writes
+	AtOnce                          // all are requeued immediately
 )
 
-// WhenAwayNames holds the API names of the values, indexed by their stored numbers.
-var WhenAwayNames = []string{"keep", "next_message", "at_once"}
+// AwayPolicyNames holds the API names of the values, indexed by their stored numbers.
+var AwayPolicyNames = []string{"keep", "next_message", "at_once"}
 
-func (w WhenAway) String() string { return enumName(WhenAwayNames, int(w)) }
+func (w AwayPolicy) String() string { return enumName(AwayPolicyNames, int(w)) }
 
 // SettledTimer returns the timer that is due at the member's SettledMs.
 func (m Member) SettledTimer() Timer {
 	return Timer{DueMs: m.SettledMs, Kind: TimerSettled, Team: m.Team, Agent: m.Agent}
 }
 
-// A ShiftFlip holds the shifts that start and end at one instant, with bits as in Horizon.On. A
+// A ShiftChange holds the shifts that start and end at one instant, with bits as in ScheduleHorizon.On. A
 // shift in both sets is changing agents.
-type ShiftFlip struct{ Began, Ended uint32 }
+type ShiftChange struct{ Began, Ended uint32 }
 
-// Flipping returns the agents of the shifts in t, sorted by handle. It leaves out shifts that
+// AgentsChangingShift returns the agents of the shifts in t, sorted by handle. It leaves out shifts that
 // have changed state again since.
-func (r Schedule) Flipping(s *State, t ShiftFlip) []AgentHandle {
+func (r Schedule) AgentsChangingShift(s *State, t ShiftChange) []AgentHandle {
 	var agents []AgentHandle
 	for i := range r.Hours.Shifts {
 		bit := uint32(1) << (1 + i)
-		if on := r.Ahead.On&bit != 0; on && t.Began&bit == 0 || !on && t.Ended&bit == 0 {
+		if on := r.Horizon.On&bit != 0; on && t.Began&bit == 0 || !on && t.Ended&bit == 0 {
 			continue
 		}
-		roster := r.ToldDuty(i).Agents
+		roster := r.AnnouncedShift(i).Agents
 		if t.Began&t.Ended&bit != 0 {
-			roster = slices.Concat(roster, r.earlierShiftAt(i, r.Ahead.FromMs, 1).Agents)
+			roster = slices.Concat(roster, r.earlierShiftAt(i, r.Horizon.FromMs, 1).Agents)
 		}
 		for _, agent := range ExpandRoster(s, roster) {
 			agents = append(agents, agent.Handle)
@@ -287,9 +289,9 @@ func (r *Schedule) rosterKeys() iter.Seq[scheduleRosterKey] {
 	}
 }
 
-// Followed yields the schedules that control an agent's presence, possibly with duplicates.
-func (t Schedules) Followed(s *State, agent AgentHandle) iter.Seq[ScheduleHandle] {
-	naming := func(p Participant, yield func(ScheduleHandle) bool) bool {
+// ControllingPresenceOf yields the schedules that control an agent's presence, possibly with duplicates.
+func (t Schedules) ControllingPresenceOf(s *State, agent AgentHandle) iter.Seq[ScheduleHandle] {
+	naming := func(p RosterEntry, yield func(ScheduleHandle) bool) bool {
 		for key := range t.following.From(scheduleRosterKey{agent: p.Agent, group: p.Group}) {
 			if key.agent != p.Agent || key.group != p.Group {
 				break
@@ -301,11 +303,11 @@ func (t Schedules) Followed(s *State, agent AgentHandle) iter.Seq[ScheduleHandle
 		return true
 	}
 	return func(yield func(ScheduleHandle) bool) {
-		if !naming(Participant{Agent: agent}, yield) {
+		if !naming(RosterEntry{Agent: agent}, yield) {
 			return
 		}
 		for group := range s.Groups.OfAgent(agent) {
-			if !naming(Participant{Group: group}, yield) {
+			if !naming(RosterEntry{Group: group}, yield) {
 				return
 			}
 		}

@@ -50,44 +50,44 @@ func (t Queues) Delete(team TeamHandle) { t.Unserved.reindex(t.Remove(team), nil
 
 // queueIndexes holds the indexes of queued conversations.
 type queueIndexes struct {
-	Queues     Index[QueueKey, Conversation]    // by team, in serving order
-	Lines      Index[LineKey, Conversation]     // by team and line
-	Declined   Index[LineKey, Conversation]     // like Lines, but only those that were offered in this lap
-	heads      Index[LineHead, Conversation]    // the first of each line, by team, in serving order
-	Stages     Index[ProgressKey, Conversation] // by fallback chain
-	Ages       Index[QueueAgeKey, Conversation] // by team, oldest first
-	Overriding Counter[TeamHandle, Conversation]
+	Queues             Index[QueueKey, Conversation]            // by team, in serving order
+	Lines              Index[LineKey, Conversation]             // by team and line
+	Declined           Index[LineKey, Conversation]             // like Lines, but only those that were offered in this lap
+	heads              Index[LineHead, Conversation]            // the first of each line, by team, in serving order
+	ByFallbackProgress Index[FallbackProgressKey, Conversation] // by fallback chain
+	Ages               Index[QueueAgeKey, Conversation]         // by team, oldest first
+	Overriding         Counter[TeamHandle, Conversation]
 }
 
 func newQueueIndexes() queueIndexes {
 	return queueIndexes{
 		newIndex(queueKeys,
-			func(c *Conversation) (QueueKey, bool) { return c.Place(), c.Assignment.State == StateWaiting }),
+			func(c *Conversation) (QueueKey, bool) { return c.QueueKey(), c.Assignment.State == StateWaiting }),
 		newMultiKeyIndex[Conversation](lineKeys), // these three are maintained by reindexLines
 		newMultiKeyIndex[Conversation](lineKeys),
 		&index[LineHead, NumberKey, LineSummary, Conversation]{keys: btree.NewMap[NumberKey, LineSummary](numbersOrder, nil),
 			split: func(h LineHead) (NumberKey, LineSummary) { return queueKeys.pack(h.QueueKey), h.LineSummary },
 			join:  func(n NumberKey, s LineSummary) LineHead { return LineHead{queueKeys.unpack(n), s} }},
-		newIndex(fallbackProgressKeys, func(c *Conversation) (ProgressKey, bool) {
-			return ProgressKey{c.Assignment.Progress, c.Handle}, c.Assignment.State == StateWaiting
+		newIndex(fallbackProgressKeys, func(c *Conversation) (FallbackProgressKey, bool) {
+			return FallbackProgressKey{c.Assignment.FallbackProgress, c.Handle}, c.Assignment.State == StateWaiting
 		}),
 		newIndex(queueAgeKeys, func(c *Conversation) (QueueAgeKey, bool) {
 			return QueueAgeKey{c.Assignment.Team, c.Assignment.SinceMs, c.Handle}, c.Assignment.State == StateWaiting
 		}),
 		newCounter(func(c *Conversation) (TeamHandle, bool) {
-			return c.Assignment.Team, c.Assignment.State == StateWaiting && OverrideOf(c) != PolicyOverride{}
+			return c.Assignment.Team, c.Assignment.State == StateWaiting && PolicyOverrideOf(c) != PolicyOverride{}
 		}),
 	}
 }
 
 func (w queueIndexes) clone() queueIndexes {
-	return queueIndexes{cloneIndex(w.Queues), cloneIndex(w.Lines), cloneIndex(w.Declined), cloneIndex(w.heads), cloneIndex(w.Stages), cloneIndex(w.Ages), cloneCounter(w.Overriding)}
+	return queueIndexes{cloneIndex(w.Queues), cloneIndex(w.Lines), cloneIndex(w.Declined), cloneIndex(w.heads), cloneIndex(w.ByFallbackProgress), cloneIndex(w.Ages), cloneCounter(w.Overriding)}
 }
 
 func (w queueIndexes) reindex(old, row *Conversation) {
 	w.Queues.reindex(old, row)
 	w.reindexLines(old, row)
-	w.Stages.reindex(old, row)
+	w.ByFallbackProgress.reindex(old, row)
 	w.Ages.reindex(old, row)
 	w.Overriding.reindex(old, row)
 }
@@ -119,7 +119,7 @@ func QueuePosition(s *State, c *Conversation) int {
 	if c.Assignment.State != StateWaiting {
 		return 0
 	}
-	block, own := c.queueBlock(), c.Place()
+	block, own := c.queueBlock(), c.QueueKey()
 	position := int(s.Conversations.backlog.blocks.sum(block>>32<<32, block))
 	start := QueueKey{Team: own.Team, urgency: own.urgency, seq: uint64(block) % (1 << blockNumberBits) << blockSeqBits}
 	s.Conversations.Queues.Each(start, func(at QueueKey) bool {
@@ -146,7 +146,7 @@ func EstimatedWaitMs(s *State, team TeamHandle, position int) (int64, bool) {
 	}
 	old, _ := slices.BinarySearch(served, fromMs)
 	n := int64(len(served) - old)
-	if n < MinServed || served[len(served)-1] == fromMs || !IsAttended(s, team) {
+	if n < MinServed || served[len(served)-1] == fromMs || !IsTeamAttended(s, team) {
 		return 0, false
 	}
 	// The period ends at the latest assignment, so that reads a moment apart agree.
@@ -175,7 +175,7 @@ func (n *noticeBuilder) notifyUnattendedTeam(about *Conversation) {
 		return
 	}
 	team, _ := n.state.Teams.Get(n.rec.Team)
-	if team.Deserted {
+	if team.Unattended {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)
@@ -192,8 +192,8 @@ func IsAbsent(s *State, handle AgentHandle) bool {
 // notified.
 const DefaultHeldAlertSeconds = 1800
 
-// HandoverRules are a team's settings for manually handled conversations.
-type HandoverRules struct {
+// ManualHandling are a team's settings for manually handled conversations.
+type ManualHandling struct {
 	// ByHand is set if auto_assign is off, so the team's conversations wait to be claimed.
 	ByHand bool `cbor:"18,keyasint,omitempty"`
 
@@ -203,7 +203,7 @@ type HandoverRules struct {
 }
 
 // HeldAlertSeconds returns the delay of the held alert, or 0 if it is off.
-func (r HandoverRules) HeldAlertSeconds() int64 {
+func (r ManualHandling) HeldAlertSeconds() int64 {
 	switch {
 	case r.HeldAlertMs < 0:
 		return 0
@@ -218,9 +218,9 @@ func (r HandoverRules) HeldAlertSeconds() int64 {
 type backlogIndexes struct {
 	unassigned    Counter[teamInboxKey, Conversation]
 	unassignedAge Index[unassignedAgeKey, Conversation]
-	running       Counter[teamInboxKey, Conversation] // see Response.Running
-	overdue       Counter[teamInboxKey, Conversation] // see Response.Overdue
-	open          Counter[teamInboxKey, Conversation] // see ShareOf
+	running       Counter[teamInboxKey, Conversation] // see ResponseWait.IsRunning
+	overdue       Counter[teamInboxKey, Conversation] // see ResponseWait.IsOverdue
+	open          Counter[teamInboxKey, Conversation] // see LoadKeyOf
 	blocks        Counter[queueBlock, Conversation]
 }
 
@@ -258,9 +258,9 @@ func newBacklogIndexes() backlogIndexes {
 		newIndex(unassignedAgeKeys, func(c *Conversation) (unassignedAgeKey, bool) {
 			return unassignedAgeKey{c.teamInboxKey(), c.Assignment.SinceMs, c.Handle}, AwaitsAgent(c)
 		}),
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.Response.Running() }),
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.Response.Overdue() }),
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), ShareOf(c).Agent != 0 }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.Response.IsRunning() }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.Response.IsOverdue() }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), LoadKeyOf(c).Agent != 0 }),
 		newCounter(func(c *Conversation) (queueBlock, bool) { return c.queueBlock(), c.Assignment.State == StateWaiting }),
 	}
 }
@@ -297,7 +297,7 @@ func CustomerBacklogs(s *State) iter.Seq[CustomerBacklog] {
 	return func(yield func(CustomerBacklog) bool) {
 		for _, at := range OneOf(slices.Concat(b.unassigned.Keys(), b.running.Keys(), b.overdue.Keys(), b.open.Keys())...) {
 			one := CustomerBacklog{Team: highHalf[TeamHandle](uint64(at)), Inbox: lowHalf[InboxHandle](uint64(at)),
-				Unassigned: int(b.unassigned.Of(at)), Running: int(b.running.Of(at)), Overdue: int(b.overdue.Of(at)), Open: int(b.open.Of(at))}
+				Unassigned: int(b.unassigned.Count(at)), Running: int(b.running.Count(at)), Overdue: int(b.overdue.Count(at)), Open: int(b.open.Count(at))}
 			if oldest, ok := b.unassignedAge.Next(unassignedAgeKey{at, math.MinInt64, 0}); ok && oldest.source == at {
 				one.SinceMs = oldest.sinceMs
 			}

@@ -17,9 +17,9 @@ type QueueLine struct {
 	requires string      // canonical form of the requirement, the policy override and the agents already offered it
 }
 
-// LineOf returns the line of its team's queue that c waits in.
-func LineOf(c *Conversation) QueueLine {
-	return QueueLine{c.Inbox, c.RepliesTo.Inbox, RequirementOf(c).canonicalText() + OverrideOf(c).canonicalText() + encodeOfferedAgents(c.Asked)}
+// QueueLineOf returns the line of its team's queue that c waits in.
+func QueueLineOf(c *Conversation) QueueLine {
+	return QueueLine{c.Inbox, c.RepliesTo.Inbox, EffectiveRequirement(c).canonicalText() + PolicyOverrideOf(c).canonicalText() + encodeOfferedAgents(c.OfferedTo)}
 }
 
 // A LineKey is a position in a line.
@@ -33,12 +33,12 @@ func (c *Conversation) lineKey() (LineKey, bool) {
 	if c == nil || c.Assignment.State != StateWaiting {
 		return LineKey{}, false
 	}
-	return LineKey{LineOf(c), c.Place()}, true
+	return LineKey{QueueLineOf(c), c.QueueKey()}, true
 }
 
-// HeadsOf yields the first conversation of each of a team's lines in index, in the order of the
+// LineHeads yields the first conversation of each of a team's lines in index, in the order of the
 // lines. It costs one lookup per line.
-func HeadsOf(index Index[LineKey, Conversation], team TeamHandle) iter.Seq[LineKey] {
+func LineHeads(index Index[LineKey, Conversation], team TeamHandle) iter.Seq[LineKey] {
 	return func(yield func(LineKey) bool) {
 		for from := (LineKey{QueueKey: QueueKey{Team: team}}); ; {
 			head, ok := index.Next(from)
@@ -69,10 +69,10 @@ type LineKind struct {
 	override    PolicyOverride
 }
 
-// Sample returns a conversation of this kind in a team that requires nothing. An agent who cannot
+// SampleConversation returns a conversation of this kind in a team that requires nothing. An agent who cannot
 // take it cannot take any other of the kind.
-func (k LineKind) Sample(team TeamHandle) *Conversation {
-	return &Conversation{Inbox: k.inbox, RepliesTo: ReplyTarget{Inbox: k.desk}, Assignment: Assignment{Team: team}, Narrowed: &Narrowing{Override: k.override}}
+func (k LineKind) SampleConversation(team TeamHandle) *Conversation {
+	return &Conversation{Inbox: k.inbox, RepliesTo: ReplyTarget{Inbox: k.desk}, Assignment: Assignment{Team: team}, Constraints: &RuleConstraints{Override: k.override}}
 }
 
 // An abilityHash is the hash of a language, region or skill, with a level in the low bits.
@@ -85,8 +85,8 @@ func hashAbility(name string, level uint8) abilityHash {
 }
 
 func (c *Conversation) lineSummary() LineSummary {
-	summary, n := LineSummary{Kind: LineKind{c.Inbox, c.RepliesTo.Inbox, OverrideOf(c)}}, 0
-	for _, need := range RequirementOf(c).Needs() {
+	summary, n := LineSummary{Kind: LineKind{c.Inbox, c.RepliesTo.Inbox, PolicyOverrideOf(c)}}, 0
+	for _, need := range EffectiveRequirement(c).Parts() {
 		if need.Name != "not" && n < len(summary.needs) {
 			name, digits, _ := strings.Cut(need.Value, ">=")
 			level, _ := strconv.ParseUint(cmp.Or(digits, "1"), 10, 8)
@@ -115,9 +115,9 @@ func AbilitySetOf(agent *Agent) AbilitySet {
 	return list
 }
 
-// MayMeet reports whether the agent may meet the requirement of a line. Invariant: it is true if
+// MayMeetRequirement reports whether the agent may meet the requirement of a line. Invariant: it is true if
 // they do. It is seldom true otherwise.
-func (a AbilitySet) MayMeet(head *LineHead) bool {
+func (a AbilitySet) MayMeetRequirement(head *LineHead) bool {
 	for _, need := range head.needs {
 		if need == 0 {
 			break
@@ -151,7 +151,7 @@ func (w queueIndexes) reindexLines(old, row *Conversation) {
 			w.heads.Remove(LineHead{QueueKey: first})
 			w.heads.Add(LineHead{after.QueueKey, row.lineSummary()})
 		}
-		if w.Lines.Add(after); len(row.Asked) > 0 {
+		if w.Lines.Add(after); len(row.OfferedTo) > 0 {
 			w.Declined.Add(after)
 		}
 	}
@@ -166,9 +166,9 @@ func (w queueIndexes) nextInLine(from LineKey) (QueueKey, bool) {
 	return next.QueueKey, true
 }
 
-// EachHead calls do with the head of each of a team's lines in queue order, as if the conversation
+// EachLineHead calls do with the head of each of a team's lines in queue order, as if the conversation
 // without were not queued, until do returns false.
-func (t Conversations) EachHead(team TeamHandle, without ConversationHandle, do func(LineHead) bool) {
+func (t Conversations) EachLineHead(team TeamHandle, without ConversationHandle, do func(LineHead) bool) {
 	var successor LineHead // of without, until its position is reached
 	more := true
 	t.heads.Each(LineHead{QueueKey: QueueKey{Team: team}}, func(head LineHead) bool {

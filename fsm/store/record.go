@@ -16,7 +16,7 @@ type Record struct {
 	TimeMs       int64              `cbor:"3,keyasint"`
 	Actor        string             `cbor:"4,keyasint"`           // principal of the item, or "system:timer"
 	Via          string             `cbor:"5,keyasint,omitempty"` // as in Item
-	Event        Event              `cbor:"6,keyasint"`
+	Event        EventType          `cbor:"6,keyasint"`
 	Conversation ConversationHandle `cbor:"7,keyasint,omitempty"`
 	Contact      ContactHandle      `cbor:"8,keyasint,omitempty"`
 	Agent        AgentHandle        `cbor:"9,keyasint,omitempty"` // the subject of agent events
@@ -24,16 +24,16 @@ type Record struct {
 	Inbox        InboxHandle        `cbor:"11,keyasint,omitempty"`
 	Status       rotation.Status    `cbor:"12,keyasint,omitempty"` // for agent.presence_changed
 	Decision     *Decision          `cbor:"13,keyasint,omitempty"`
-	Previous     Position           `cbor:"14,keyasint,omitempty"` // previous record of the conversation, or of the agent's presence
+	Previous     RecordPosition     `cbor:"14,keyasint,omitempty"` // previous record of the conversation, or of the agent's presence
 	Node         NodeID             `cbor:"15,keyasint,omitempty"`
 	MessageID    string             `cbor:"16,keyasint,omitempty"`
 	SentMs       int64              `cbor:"17,keyasint,omitempty"` // as reported by the channel; never used in decisions
 	Group        GroupHandle        `cbor:"18,keyasint,omitempty"`
 	Refunds      RecordID           `cbor:"19,keyasint,omitzero"` // for turn.refunded: the decision that used the turn
-	Telling
+	EventDetails
 
-	Number  uint64  `cbor:"48,keyasint,omitempty" since:"6"` // counts records without gaps, from 1
-	Routing Routing `cbor:"49,keyasint,omitzero" since:"6"`  // see HasRouting
+	Number  uint64        `cbor:"48,keyasint,omitempty" since:"6"` // counts records without gaps, from 1
+	Routing RoutingInputs `cbor:"49,keyasint,omitzero" since:"6"`  // see HasRouting
 
 	Baseline *Baseline `cbor:"45,keyasint,omitempty" since:"7"` // for routing.baseline
 
@@ -44,20 +44,26 @@ type Record struct {
 	LaterReply bool `cbor:"184,keyasint,omitempty" since:"10"` // for a service level's outcome: see Response.Later
 }
 
-// A Telling holds the event-specific fields of a Record.
-type Telling struct {
-	Reason    string   `cbor:"20,keyasint,omitempty"` // the reason for a decision or an absence, or the text of a note
-	FromMs    int64    `cbor:"21,keyasint,omitempty"` // for agent.presence_planned
-	UntilMs   int64    `cbor:"22,keyasint,omitempty"`
-	PlannedBy string   `cbor:"23,keyasint,omitempty"` // principal who scheduled the presence
-	Loss      Position `cbor:"24,keyasint,omitempty"` // previous record that took a conversation from the same agent
-	Tags      []string `cbor:"25,keyasint,omitempty"` // for conversation.opened, tagged and untagged
-	Notices   []Notice `cbor:"26,keyasint,omitempty"` // the agents to notify
-	Priority  uint8    `cbor:"28,keyasint,omitempty"` // the new priority, or that of the service level entry that applied
-	Undoes    RecordID `cbor:"29,keyasint,omitzero"`  // for decision.undone: the undone decision
-	OfThing
+// An EventDetails holds the event-specific fields of a Record.
+type EventDetails struct {
+	Reason    string         `cbor:"20,keyasint,omitempty"` // the reason for a decision or an absence, or the text of a note
+	FromMs    int64          `cbor:"21,keyasint,omitempty"` // for agent.presence_planned
+	UntilMs   int64          `cbor:"22,keyasint,omitempty"`
+	PlannedBy string         `cbor:"23,keyasint,omitempty"` // principal who scheduled the presence
+	Loss      RecordPosition `cbor:"24,keyasint,omitempty"` // previous record that took a conversation from the same agent
+	Tags      []string       `cbor:"25,keyasint,omitempty"` // for conversation.opened, tagged and untagged
+	Notices   []Notice       `cbor:"26,keyasint,omitempty"` // the agents to notify
+	Priority  uint8          `cbor:"28,keyasint,omitempty"` // the new priority, or that of the service level entry that applied
+	Undoes    RecordID       `cbor:"29,keyasint,omitzero"`  // for decision.undone: the undone decision
+	// The subject of an event about one of these resources.
+	View  ViewHandle  `cbor:"30,keyasint,omitempty"`
+	Token TokenHandle `cbor:"42,keyasint,omitempty" since:"2"`
 
-	Ruling
+	Connector ConnectorHandle `cbor:"46,keyasint,omitempty" since:"5"`
+	Webhook   WebhookHandle   `cbor:"47,keyasint,omitempty" since:"5"`
+	Account   AccountHandle   `cbor:"100,keyasint,omitempty" since:"8"`
+
+	RuleDetails
 
 	Escalation uint8 `cbor:"41,keyasint,omitempty"` // for conversation.escalated: position of the step in the team's list, from 1
 
@@ -67,39 +73,18 @@ type Telling struct {
 	Turns uint8 `cbor:"110,keyasint,omitempty" since:"8"` // the turns that were skipped, credited or cancelled; 0: one skip that does not add up
 
 	Other ContactHandle `cbor:"27,keyasint,omitempty"` // for contact.merged: the contact that was merged away
-	OfSchedule
-	Offering
-}
-
-// OfThing identifies the subject of an event about a view, token, connector, webhook or account.
-type OfThing struct {
-	// The subject of an event about one of these resources.
-	View  ViewHandle  `cbor:"30,keyasint,omitempty"`
-	Token TokenHandle `cbor:"42,keyasint,omitempty" since:"2"`
-
-	Connector ConnectorHandle `cbor:"46,keyasint,omitempty" since:"5"`
-	Webhook   WebhookHandle   `cbor:"47,keyasint,omitempty" since:"5"`
-	Account   AccountHandle   `cbor:"100,keyasint,omitempty" since:"8"`
-}
-
-// Offering holds the fields of offer events. Record.Agent is the offer's recipient.
-type Offering struct {
+	// In schedule events, FromMs is when the transition was due.
+	Schedule ScheduleHandle `cbor:"32,keyasint,omitempty"`
+	Shift    string         `cbor:"33,keyasint,omitempty"` // for shift.began and shift.ended: the shift's name
 	// In offer events, Record.Agent is the recipient.
 	Offer OfferHandle `cbor:"40,keyasint,omitempty"` // also set on the assignment that follows acceptance
 }
 
-// OfSchedule holds the fields of schedule events. Telling.FromMs is when the transition was due.
-type OfSchedule struct {
-	// In schedule events, FromMs is when the transition was due.
-	Schedule ScheduleHandle `cbor:"32,keyasint,omitempty"`
-	Shift    string         `cbor:"33,keyasint,omitempty"` // for shift.began and shift.ended: the shift's name
-}
-
-// Ruling holds the fields of events about rules and runs. On a conversation event, it identifies
+// RuleDetails holds the fields of events about rules and runs. On a conversation event, it identifies
 // the rule that caused the event.
-type Ruling struct {
+type RuleDetails struct {
 	Rule    RuleHandle `cbor:"34,keyasint,omitempty"`
-	Edition uint64     `cbor:"35,keyasint,omitempty"`
+	Version uint64     `cbor:"35,keyasint,omitempty"`
 	Run     RunHandle  `cbor:"36,keyasint,omitempty"`
 	Step    uint16     `cbor:"37,keyasint,omitempty"` // the step at which the run resumes or ended
 	Outcome string     `cbor:"38,keyasint,omitempty"` // for rule.ran: how the run ended; for conversation.escalated: the result
@@ -108,23 +93,23 @@ type Ruling struct {
 
 // A Decision records who was assigned a conversation, if anyone, and why.
 type Decision struct {
-	Kind         DecisionKind `cbor:"1,keyasint"`
-	Trigger      Event        `cbor:"2,keyasint"`
-	Assignee     AgentHandle  `cbor:"3,keyasint,omitempty"` // 0: nobody
-	Before       AgentHandle  `cbor:"4,keyasint,omitempty"` // the previous assignee
-	CursorBefore AgentHandle  `cbor:"5,keyasint,omitempty"`
-	CursorAfter  AgentHandle  `cbor:"6,keyasint,omitempty"`
-	Turn         bool         `cbor:"7,keyasint,omitempty"` // a turn was consumed
-	Passed       []PassedOver `cbor:"8,keyasint,omitempty"` // the first 32 skipped members
-	Counts       []Count      `cbor:"9,keyasint,omitempty"` // all skipped members, by reason
-	Notes        []Note       `cbor:"10,keyasint,omitempty"`
-	Cause        Cause        `cbor:"11,keyasint,omitempty"` // why no one was assigned
-	Restriction  string       `cbor:"12,keyasint,omitempty"`
-	Rule         string       `cbor:"13,keyasint,omitempty"` // id of the rule that decided
-	RuleRevision uint64       `cbor:"14,keyasint,omitempty"` // the rule's published version
-	FallbackStep *uint8       `cbor:"15,keyasint,omitempty"` // the fallback step that applied
-	Former       *FormerState `cbor:"20,keyasint,omitempty"` // the conversation's previous state; nil if it is new
-	Missed       []Missed     `cbor:"22,keyasint,omitempty"` // rules that were evaluated first and did not match
+	Kind             DecisionKind        `cbor:"1,keyasint"`
+	Trigger          EventType           `cbor:"2,keyasint"`
+	Assignee         AgentHandle         `cbor:"3,keyasint,omitempty"` // 0: nobody
+	PreviousAssignee AgentHandle         `cbor:"4,keyasint,omitempty"` // the previous assignee
+	CursorBefore     AgentHandle         `cbor:"5,keyasint,omitempty"`
+	CursorAfter      AgentHandle         `cbor:"6,keyasint,omitempty"`
+	Turn             bool                `cbor:"7,keyasint,omitempty"` // a turn was consumed
+	Skipped          []SkippedMember     `cbor:"8,keyasint,omitempty"` // the first 32 skipped members
+	Counts           []SkipCount         `cbor:"9,keyasint,omitempty"` // all skipped members, by reason
+	Notes            []DecisionNote      `cbor:"10,keyasint,omitempty"`
+	Cause            AssignmentCause     `cbor:"11,keyasint,omitempty"` // why no one was assigned
+	Restriction      string              `cbor:"12,keyasint,omitempty"`
+	Rule             string              `cbor:"13,keyasint,omitempty"` // id of the rule that decided
+	RuleRevision     uint64              `cbor:"14,keyasint,omitempty"` // the rule's published version
+	FallbackStep     *uint8              `cbor:"15,keyasint,omitempty"` // the fallback step that applied
+	PreviousState    *PreviousAssignment `cbor:"20,keyasint,omitempty"` // the conversation's previous state; nil if it is new
+	UnmatchedRules   []UnmatchedRule     `cbor:"22,keyasint,omitempty"` // rules that were evaluated first and did not match
 
 	// For DecidedAccountOwner: the saved account, if there is one, and the contact from whom the
 	// owner is derived, unless the account names the owner.
@@ -132,15 +117,15 @@ type Decision struct {
 	Colleague ContactHandle `cbor:"161,keyasint,omitempty" since:"9"`
 }
 
-// A PassedOver is a skipped member and the skip reason.
-type PassedOver struct {
+// A SkippedMember is a skipped member and the skip reason.
+type SkippedMember struct {
 	_       struct{} `cbor:",toarray"`
 	Agent   AgentHandle
 	Verdict rotation.Verdict
 }
 
-// A Count is the number of members skipped for one reason.
-type Count struct {
+// A SkipCount is the number of members skipped for one reason.
+type SkipCount struct {
 	_       struct{} `cbor:",toarray"`
 	Verdict rotation.Verdict
 	N       uint32
@@ -153,8 +138,8 @@ const CheckableSince = 6
 // OwnersCheckableSince is the feature level from which it also shows who owns an account.
 const OwnersCheckableSince = 9
 
-// Routing holds the inputs of routing that a conversation had after an event.
-type Routing struct {
+// RoutingInputs holds the inputs of routing that a conversation had after an event.
+type RoutingInputs struct {
 	Status   ConversationStatus `cbor:"1,keyasint,omitempty" since:"6"`
 	State    AssignmentState    `cbor:"2,keyasint,omitempty" since:"6"`
 	Priority uint8              `cbor:"3,keyasint,omitempty" since:"6"`
@@ -183,22 +168,22 @@ func (rec *Record) HasRouting() bool {
 	}
 }
 
-// RoutingOf returns the routing state of c that a record stores.
-func RoutingOf(c *Conversation) Routing {
-	return Routing{
+// RoutingInputsOf returns the routing state of c that a record stores.
+func RoutingInputsOf(c *Conversation) RoutingInputs {
+	return RoutingInputs{
 		Status: c.Status, State: c.Assignment.State, Priority: c.Priority, QueueSeq: c.Assignment.QueueSeq,
-		Requires: RequirementOf(c), Override: OverrideOf(c), Desk: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
+		Requires: EffectiveRequirement(c), Override: PolicyOverrideOf(c), Desk: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
 	}
 }
 
 // PausedMembers returns the team's members that a record lists as paused for c.
 func PausedMembers(s *State, team Team, c *Conversation, everyone bool) []AgentHandle {
 	var members []AgentHandle
-	stored := OverrideOf(c) == PolicyOverride{} // the turn goes by the stored verdicts
+	stored := PolicyOverrideOf(c) == PolicyOverride{} // the turn goes by the stored verdicts
 	if everyone {
 		for seat := range s.Members.Ring(team.Handle).After(rotation.Key{}) {
 			agent := AgentHandle(seat.Agent)
-			if WasAsked(c, agent) || (!stored || seat.Verdict != rotation.Eligible) &&
+			if WasOffered(c, agent) || (!stored || seat.Verdict != rotation.Eligible) &&
 				rotation.Judge(s.Agents.Find(agent).Presence.Status, team.Rotation.AssignTo) == rotation.Eligible {
 				members = append(members, agent) // the others are not worth reading
 			}
@@ -206,12 +191,12 @@ func PausedMembers(s *State, team Team, c *Conversation, everyone bool) []AgentH
 	} else {
 		members = slices.Collect(s.Members.skippingIn(team.Handle))
 	}
-	return OrNil(slices.DeleteFunc(members, func(agent AgentHandle) bool {
-		m, _ := s.Members.Of(team.Handle, agent)
-		if WasAsked(c, agent) || stored && m.Verdict == rotation.Eligible {
-			return !WasAsked(c, agent)
+	return NilIfEmpty(slices.DeleteFunc(members, func(agent AgentHandle) bool {
+		m, _ := s.Members.Lookup(team.Handle, agent)
+		if WasOffered(c, agent) || stored && m.Verdict == rotation.Eligible {
+			return !WasOffered(c, agent)
 		}
-		switch VerdictOver(s, team, c, m) {
+		switch MemberVerdictFor(s, team, c, m) {
 		case rotation.DrainAllowance, rotation.Settling, rotation.OffShift, rotation.RateLimited:
 			return false
 		case rotation.Eligible: // a stored verdict is only updated at the end of the command
@@ -224,7 +209,7 @@ func PausedMembers(s *State, team Team, c *Conversation, everyone bool) []AgentH
 
 // Names returns the API names of the override's strategy and policy, or "" for the team's own.
 func (a PolicyOverride) Names() (strategy, assignTo string) {
-	replaced := a.Over(Team{}).Rotation
+	replaced := a.ApplyTo(Team{}).Rotation
 	if a.Strategy > 0 {
 		strategy = replaced.Strategy.String()
 	}

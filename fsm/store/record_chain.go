@@ -26,12 +26,12 @@ type chainVerifier struct {
 
 // NewChainVerifier returns a verifier that recomputes the hash chain from the retained records.
 func NewChainVerifier(m Meta) *chainVerifier {
-	return &chainVerifier{want: m.Chain, deleted: m.Forgotten.Last, link: m.Forgotten.Chain}
+	return &chainVerifier{want: m.Chain, deleted: m.Deleted.Last, link: m.Deleted.Chain}
 }
 
 func (v *chainVerifier) Add(s SnapshotSegment) {
 	for data := s.Data; len(data) > 0 && v.err == nil; {
-		id, size, ok := NextRecord(data)
+		id, size, ok := PeekNextRecord(data)
 		if !ok || id.Compare(v.last) <= 0 || len(data) == len(s.Data) && id != s.First {
 			v.err = fmt.Errorf("%w: the record after %s is unreadable or out of order", ErrChain, v.last)
 			return
@@ -61,14 +61,14 @@ func (v *chainVerifier) Finish() error {
 	return v.err
 }
 
-// NextRecord returns the id of the record at the start of data, and its size including the
+// PeekNextRecord returns the id of the record at the start of data, and its size including the
 // length prefix.
-func NextRecord(data []byte) (id RecordID, size int, ok bool) {
+func PeekNextRecord(data []byte) (id RecordID, size int, ok bool) {
 	frame, ok := firstFrame(data)
 	if !ok {
 		return id, 0, false
 	}
-	if id, ok = PeekID(stripLengthPrefix(frame)); ok {
+	if id, ok = PeekRecordID(stripLengthPrefix(frame)); ok {
 		return id, len(frame), true
 	}
 	record, _, err := UnpackRecord(frame) // not in the deterministic encoding

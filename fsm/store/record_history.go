@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm/peek"
 )
 
-// A Position is the location of a record: a segment number and an offset. 0 means none.
-type Position uint64
+// A RecordPosition is the location of a record: a segment number and an offset. 0 means none.
+type RecordPosition uint64
 
 const (
 	SegmentBits = 18 // the base-2 logarithm of SegmentBytes
@@ -20,15 +20,15 @@ const (
 )
 
 // segment returns the number of the segment that holds the record.
-func (p Position) segment() uint64 { return uint64(p >> SegmentBits) }
+func (p RecordPosition) segment() uint64 { return uint64(p >> SegmentBits) }
 
 // Records is the event history: append-only segments of encoded records. Clones share the bytes,
 // but a clone sees only the records that existed when it was made.
 type Records struct {
-	Full      []Segment
-	Tail      Segment   // the segment being appended to
-	NewestID  RecordID  // derived
-	Forgotten Forgotten // as in Meta
+	Full     []Segment
+	Tail     Segment        // the segment being appended to
+	NewestID RecordID       // derived
+	Deleted  DeletedRecords // as in Meta
 
 	// recent holds where the newest entries begin, oldest first. A response reads the records of
 	// its entry, and would otherwise search the tail from its start. It is only a cache.
@@ -41,7 +41,7 @@ type Records struct {
 	borrowed bool
 
 	// Tables of the same state; see complete.
-	Texts    *Texts
+	Texts    *RecordTexts
 	contacts *Contacts
 	archived *int // Revisions.bytes
 }
@@ -49,36 +49,36 @@ type Records struct {
 // An entryStart is the position of the first record of the entry at index.
 type entryStart struct {
 	index uint64
-	at    Position
+	at    RecordPosition
 }
 
 func newRecords() Records { return Records{} }
 
 func (r *Records) clone() Records {
-	return Records{Full: slices.Clip(r.Full), Tail: r.Tail, NewestID: r.NewestID, Forgotten: r.Forgotten, recent: r.recent, borrowed: true}
+	return Records{Full: slices.Clip(r.Full), Tail: r.Tail, NewestID: r.NewestID, Deleted: r.Deleted, recent: r.recent, borrowed: true}
 }
 
 // Bytes returns the size of the event history, including its free text and archived revisions.
 func (r *Records) Bytes() int {
-	return len(r.Full)*SegmentBytes + r.tailOffset() - int(r.Forgotten.Offset) + *r.Texts.Bytes + *r.archived
+	return len(r.Full)*SegmentBytes + r.tailOffset() - int(r.Deleted.Offset) + *r.Texts.Bytes + *r.archived
 }
 
 // tailOffset returns the offset of the next record in the tail.
 func (r *Records) tailOffset() int {
 	if len(r.Full) == 0 {
-		return int(r.Forgotten.Offset) + len(r.Tail.Data)
+		return int(r.Deleted.Offset) + len(r.Tail.Data)
 	}
 	return len(r.Tail.Data)
 }
 
-// Newest returns the id of the newest record, even if it has expired, or the zero id.
-func (r *Records) Newest() RecordID { return r.NewestID }
+// NewestRecordID returns the id of the newest record, even if it has expired, or the zero id.
+func (r *Records) NewestRecordID() RecordID { return r.NewestID }
 
 // Add appends a record, and returns its position and its length-prefixed encoding.
-func (r *Records) Add(rec *Record) (Position, []byte) {
+func (r *Records) Add(rec *Record) (RecordPosition, []byte) {
 	const room = binary.MaxVarintLen32 // for the length prefix
 	if r.buffer == nil {
-		r.buffer = make([]byte, room, 4*UsualBytes)
+		r.buffer = make([]byte, room, 4*TypicalEncodedBytes)
 	}
 	framed, whole := rec.AppendCBOR(r.buffer)
 	if !whole {
@@ -101,8 +101,8 @@ func (r *Records) Add(rec *Record) (Position, []byte) {
 	}
 	r.Tail.Data = append(r.Tail.Data, framed...)
 	r.NewestID = rec.ID
-	number := r.Forgotten.Segments + uint64(len(r.Full)) + 1
-	at := Position(number<<SegmentBits | uint64(offset))
+	number := r.Deleted.Segments + uint64(len(r.Full)) + 1
+	at := RecordPosition(number<<SegmentBits | uint64(offset))
 	if rec.ID.N == 0 {
 		copy(r.recent[:], r.recent[1:])
 		r.recent[len(r.recent)-1] = entryStart{rec.ID.Index, at}
@@ -110,9 +110,9 @@ func (r *Records) Add(rec *Record) (Position, []byte) {
 	return at, r.Tail.Data[len(r.Tail.Data)-len(framed):]
 }
 
-// Kept returns the ith retained segment, from 0, or an empty segment if i is out of range.
+// RetainedSegment returns the ith retained segment, from 0, or an empty segment if i is out of range.
 // Clones share it, so it must not be modified.
-func (r *Records) Kept(i uint64) *Segment {
+func (r *Records) RetainedSegment(i uint64) *Segment {
 	switch {
 	case i < uint64(len(r.Full)):
 		return &r.Full[i]
@@ -124,28 +124,28 @@ func (r *Records) Kept(i uint64) *Segment {
 }
 
 // At returns the record at p, or false if retention has deleted it.
-func (r *Records) At(p Position) (Record, bool) {
+func (r *Records) At(p RecordPosition) (Record, bool) {
 	number := p.segment()
-	if p < r.Forgotten.Start() {
+	if p < r.Deleted.FirstRetained() {
 		return Record{}, false
 	}
 	offset := int(p & (SegmentBytes - 1))
-	if number == r.Forgotten.Segments+1 {
-		offset -= int(r.Forgotten.Offset)
+	if number == r.Deleted.Segments+1 {
+		offset -= int(r.Deleted.Offset)
 	}
-	data := r.Kept(number - r.Forgotten.Segments - 1).readFrom(offset)
+	data := r.RetainedSegment(number - r.Deleted.Segments - 1).readFrom(offset)
 	if len(data) == 0 {
 		return Record{}, false
 	}
 	rec, _, err := UnpackRecord(data)
 	CompleteRecord(r, &rec)
-	return rec, err == nil && rec.ID.Compare(r.Forgotten.Last) > 0
+	return rec, err == nil && rec.ID.Compare(r.Deleted.Last) > 0
 }
 
 // ByID returns the record with the given id.
 func (r *Records) ByID(id RecordID) (rec Record, ok bool) {
 	r.eachFrame(id, func(frame []byte) bool {
-		if found, _, _ := NextRecord(frame); found == id {
+		if found, _, _ := PeekNextRecord(frame); found == id {
 			var err error
 			rec, _, err = UnpackRecord(frame)
 			CompleteRecord(r, &rec)
@@ -170,13 +170,13 @@ func (r *Records) From(id RecordID) iter.Seq[Record] {
 	}
 }
 
-// Emitted reports whether item seq of the entry at index has a retained record. It decodes none.
-func Emitted(r *Records, index, seq uint64) bool {
+// HasRecordOfItem reports whether item seq of the entry at index has a retained record. It decodes none.
+func HasRecordOfItem(r *Records, index, seq uint64) bool {
 	const seqKey = 2
 	var found uint64
 	r.eachFrame(RecordID{Index: index}, func(frame []byte) bool {
-		peek.Fields(stripLengthPrefix(frame), func(key uint64, value []byte) bool {
-			found, _, _ = peek.Uint(value)
+		peek.EachField(stripLengthPrefix(frame), func(key uint64, value []byte) bool {
+			found, _, _ = peek.ReadUint(value)
 			return key < seqKey
 		})
 		return found < seq
@@ -187,8 +187,8 @@ func Emitted(r *Records, index, seq uint64) bool {
 // eachFrame calls do with each retained record from id on, until do returns false. A frame is an
 // encoded record with its length prefix, and is valid only during the call. do must not add records.
 func (r *Records) eachFrame(id RecordID, do func(frame []byte) bool) {
-	if id.Compare(r.Forgotten.Last) <= 0 {
-		id = RecordID{Index: r.Forgotten.Last.Index + 1}
+	if id.Compare(r.Deleted.Last) <= 0 {
+		id = RecordID{Index: r.Deleted.Last.Index + 1}
 	}
 	if len(r.Tail.Data) > 0 && r.Tail.First.Compare(id) <= 0 {
 		eachFrameIn(skipRecordsBefore(id, r.tailFrom(id.Index)), do)
@@ -197,7 +197,7 @@ func (r *Records) eachFrame(id RecordID, do func(frame []byte) bool) {
 	start := sort.Search(len(r.Full), func(i int) bool { return r.Full[i].First.Compare(id) > 0 })
 	var buffer []byte
 	for i := max(start-1, 0); i <= len(r.Full); i++ {
-		s := r.Kept(uint64(i))
+		s := r.RetainedSegment(uint64(i))
 		for k := s.blockOf(id); k < s.blockCount(); k++ {
 			if !eachFrameIn(skipRecordsBefore(id, s.readBlock(k, &buffer)), do) {
 				return
@@ -235,9 +235,9 @@ func stripLengthPrefix(frame []byte) []byte {
 
 // tailFrom returns the tail without a part that is known to precede the entry at index.
 func (r *Records) tailFrom(index uint64) []byte {
-	end := Position((r.Forgotten.Segments+uint64(len(r.Full))+1)<<SegmentBits + uint64(r.tailOffset()))
+	end := RecordPosition((r.Deleted.Segments+uint64(len(r.Full))+1)<<SegmentBits + uint64(r.tailOffset()))
 	for _, e := range slices.Backward(r.recent[:]) {
-		if e.index <= index && e.at != 0 && end-e.at <= Position(len(r.Tail.Data)) {
+		if e.index <= index && e.at != 0 && end-e.at <= RecordPosition(len(r.Tail.Data)) {
 			return r.Tail.Data[len(r.Tail.Data)-int(end-e.at):]
 		}
 	}
@@ -247,7 +247,7 @@ func (r *Records) tailFrom(index uint64) []byte {
 // skipRecordsBefore drops the leading records of data that precede id, without decoding them.
 func skipRecordsBefore(id RecordID, data []byte) []byte {
 	for {
-		found, size, ok := NextRecord(data)
+		found, size, ok := PeekNextRecord(data)
 		if !ok || found.Compare(id) >= 0 {
 			return data
 		}
@@ -255,19 +255,19 @@ func skipRecordsBefore(id RecordID, data []byte) []byte {
 	}
 }
 
-// PeekID reads the id of an encoded record. Deterministic CBOR puts it first, under key 1, as
+// PeekRecordID reads the id of an encoded record. Deterministic CBOR puts it first, under key 1, as
 // the map {1: index, 2: number}.
-func PeekID(packed []byte) (id RecordID, ok bool) {
+func PeekRecordID(packed []byte) (id RecordID, ok bool) {
 	const idStart = "\x01\xa2\x01" // key 1, a map of two, key 1
-	major, _, fields, ok := peek.Head(packed)
+	major, _, fields, ok := peek.ReadHead(packed)
 	if !ok || major != peek.Map || len(fields) < len(idStart) || string(fields[:len(idStart)]) != idStart {
 		return id, false
 	}
-	index, rest, ok := peek.Uint(fields[len(idStart):])
+	index, rest, ok := peek.ReadUint(fields[len(idStart):])
 	if !ok || len(rest) == 0 || rest[0] != 2 {
 		return id, false
 	}
-	n, _, ok := peek.Uint(rest[1:])
+	n, _, ok := peek.ReadUint(rest[1:])
 	return RecordID{index, uint32(n)}, ok
 }
 
@@ -297,8 +297,8 @@ func AllSegments(r *Records) iter.Seq[SnapshotSegment] {
 	return func(yield func(SnapshotSegment) bool) {
 		var buffer []byte
 		for i := range SegmentCount(r) {
-			s := r.Kept(uint64(i))
-			if !yield(SnapshotSegment{s.First, s.Whole(&buffer)}) {
+			s := r.RetainedSegment(uint64(i))
+			if !yield(SnapshotSegment{s.First, s.ReadAll(&buffer)}) {
 				return
 			}
 		}
@@ -319,20 +319,20 @@ func (r *Records) putSegment(s SnapshotSegment) {
 func lastRecordID(data []byte) (last RecordID) {
 	eachFrameIn(data, func(frame []byte) bool {
 		if data = data[len(frame):]; len(data) == 0 {
-			last, _ = PeekID(stripLengthPrefix(frame))
+			last, _ = PeekRecordID(stripLengthPrefix(frame))
 		}
 		return true
 	})
 	return last
 }
 
-// Back yields the records before id, newest first. The zero id starts at the newest record. It
+// Before yields the records before id, newest first. The zero id starts at the newest record. It
 // decodes one block of records at a time.
-func (r *Records) Back(id RecordID) iter.Seq[Record] {
+func (r *Records) Before(id RecordID) iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		var buffer []byte
 		for i := len(r.Full); i >= 0; i-- {
-			s := r.Kept(uint64(i))
+			s := r.RetainedSegment(uint64(i))
 			last := s.blockCount() - 1
 			if !id.IsZero() {
 				if s.First.Compare(id) >= 0 {
@@ -344,7 +344,7 @@ func (r *Records) Back(id RecordID) iter.Seq[Record] {
 				list := unpackRecordsBefore(id, s.readBlock(k, &buffer))
 				for n := len(list) - 1; n >= 0; n-- {
 					CompleteRecord(r, &list[n])
-					if list[n].ID.Compare(r.Forgotten.Last) <= 0 || !yield(list[n]) {
+					if list[n].ID.Compare(r.Deleted.Last) <= 0 || !yield(list[n]) {
 						return
 					}
 				}

@@ -7,10 +7,10 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// Sketches yields partial records after id for reports: decisions, and the events in PartiallyDecodedEvents.
+// PartialRecords yields partial records after id for reports: decisions, and the events in PartiallyDecodedEvents.
 // Only the fields that reports use are set, which is ten times faster than full decoding. Each
 // record is valid until the next one is yielded.
-func Sketches(r *Records, id RecordID) iter.Seq[*Record] {
+func PartialRecords(r *Records, id RecordID) iter.Seq[*Record] {
 	return func(yield func(*Record) bool) {
 		var s partialDecoder
 		r.eachFrame(id, func(frame []byte) bool {
@@ -60,11 +60,11 @@ const (
 	cborTrue = 0xf5
 )
 
-// SketchedMessage replaces every message id in a partial record, which saves copying the id.
-const SketchedMessage = "message"
+// PlaceholderMessageID replaces every message id in a partial record, which saves copying the id.
+const PlaceholderMessageID = "message"
 
-// SketchedEvents marks the events that reports count even without a decision.
-var SketchedEvents = [EventCount]bool{
+// PartiallyDecodedEvents marks the events that reports count even without a decision.
+var PartiallyDecodedEvents = [EventCount]bool{
 	ConversationOpened: true, ConversationIsClosed: true, ConversationReopened: true, MessageSent: true,
 	OfferDeclined: true, OfferTimedOut: true, OfferWithdrawn: true, TurnRefunded: true, MessageReceived: true,
 	ServiceLevelMet: true, ServiceLevelBreached: true, LeadWorked: true,
@@ -74,7 +74,7 @@ var SketchedEvents = [EventCount]bool{
 
 // decodeRecord partially decodes a record, and reports whether reports count it.
 func (s *partialDecoder) decodeRecord(packed []byte) bool {
-	id, ok := PeekID(packed)
+	id, ok := PeekRecordID(packed)
 	if !ok {
 		return false
 	}
@@ -83,9 +83,9 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 		*rec = Record{}
 	}
 	rec.ID, rec.Event, rec.Conversation, rec.Agent, rec.Team, rec.Inbox = id, EventNone, 0, 0, 0, 0
-	rec.Decision, rec.Automatic, rec.Actor, rec.MessageID, rec.Routing, s.actor = nil, false, "", "", Routing{}, nil
+	rec.Decision, rec.Automatic, rec.Actor, rec.MessageID, rec.Routing, s.actor = nil, false, "", "", RoutingInputs{}, nil
 	rec.Returned = false
-	peek.Fields(packed, func(key uint64, value []byte) bool {
+	peek.EachField(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case recordSeqKey:
 			rec.Seq = decodeUint[uint64](value)
@@ -96,7 +96,7 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 		case RecordTimeKey:
 			rec.TimeMs = decodeUint[int64](value)
 		case recordEventKey:
-			rec.Event = decodeUint[Event](value)
+			rec.Event = decodeUint[EventType](value)
 		case recordConversationKey:
 			rec.Conversation = decodeUint[ConversationHandle](value)
 		case recordAgentKey:
@@ -110,16 +110,16 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 		case recordAutomaticKey:
 			rec.Automatic = value[0] == cborTrue
 		case recordMessageKey:
-			rec.MessageID = SketchedMessage
+			rec.MessageID = PlaceholderMessageID
 		case recordRoutingKey:
 			s.decodeRouting(value)
 		}
-		return key < RecordDecisionKey || rec.Decision != nil || rec.Event < EventCount && SketchedEvents[rec.Event]
+		return key < RecordDecisionKey || rec.Decision != nil || rec.Event < EventCount && PartiallyDecodedEvents[rec.Event]
 	})
 	if rec.Event == TurnRefunded {
 		return Decode(packed, rec) == nil // refunds are rare
 	}
-	if rec.Decision == nil && (rec.Event >= EventCount || !SketchedEvents[rec.Event]) {
+	if rec.Decision == nil && (rec.Event >= EventCount || !PartiallyDecodedEvents[rec.Event]) {
 		return false
 	}
 	rec.Actor = s.intern(s.actor)
@@ -127,43 +127,43 @@ func (s *partialDecoder) decodeRecord(packed []byte) bool {
 }
 
 func decodeUint[N ~uint8 | ~uint32 | ~uint64 | ~int64](value []byte) N {
-	n, _, _ := peek.Uint(value)
+	n, _, _ := peek.ReadUint(value)
 	return N(n)
 }
 
 // decodeDecision partially decodes a decision. It sets Counts only if there is a restriction.
 func (s *partialDecoder) decodeDecision(packed []byte) *Decision {
 	d := &s.decision
-	*d = Decision{Passed: d.Passed[:0], Counts: d.Counts[:0], Notes: d.Notes[:0]}
+	*d = Decision{Skipped: d.Skipped[:0], Counts: d.Counts[:0], Notes: d.Notes[:0]}
 	var counts []byte
-	peek.Fields(packed, func(key uint64, value []byte) bool {
+	peek.EachField(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case decisionKindKey:
 			d.Kind = decodeUint[DecisionKind](value)
 		case decisionTriggerKey:
-			d.Trigger = decodeUint[Event](value)
+			d.Trigger = decodeUint[EventType](value)
 		case decisionNotesKey: // a byte string
-			if _, n, notes, ok := peek.Head(value); ok && n <= uint64(len(notes)) {
+			if _, n, notes, ok := peek.ReadHead(value); ok && n <= uint64(len(notes)) {
 				for _, note := range notes[:n] {
-					d.Notes = append(d.Notes, Note(note))
+					d.Notes = append(d.Notes, DecisionNote(note))
 				}
 			}
 		case decisionAssigneeKey:
 			d.Assignee = decodeUint[AgentHandle](value)
 		case decisionBeforeKey:
-			d.Before = decodeUint[AgentHandle](value)
+			d.PreviousAssignee = decodeUint[AgentHandle](value)
 		case decisionTurnKey:
 			d.Turn = value[0] == cborTrue
 		case decisionSkippedKey:
-			d.Passed = appendSkipped(d.Passed, value)
+			d.Skipped = appendSkipped(d.Skipped, value)
 		case decisionCauseKey:
-			d.Cause = decodeUint[Cause](value)
+			d.Cause = decodeUint[AssignmentCause](value)
 		case decisionCountsKey:
 			counts = value
 		case decisionDemandKey:
 			d.Restriction = s.intern(value)
 			eachPair(counts, func(verdict, n uint64) {
-				d.Counts = append(d.Counts, Count{Verdict: rotation.Verdict(verdict), N: uint32(n)})
+				d.Counts = append(d.Counts, SkipCount{Verdict: rotation.Verdict(verdict), N: uint32(n)})
 			})
 		}
 		return key < decisionDemandKey
@@ -173,7 +173,7 @@ func (s *partialDecoder) decodeDecision(packed []byte) *Decision {
 
 // intern decodes a text.
 func (s *partialDecoder) intern(value []byte) string {
-	_, n, raw, ok := peek.Head(value)
+	_, n, raw, ok := peek.ReadHead(value)
 	if !ok || n > uint64(len(raw)) {
 		return ""
 	}
@@ -190,9 +190,9 @@ func (s *partialDecoder) intern(value []byte) string {
 
 // decodeRouting reads a rule's strategy, and whether a lead is kept open, from the routing inputs.
 func (s *partialDecoder) decodeRouting(packed []byte) {
-	peek.Fields(packed, func(key uint64, value []byte) bool {
+	peek.EachField(packed, func(key uint64, value []byte) bool {
 		if key == routingOverrideKey {
-			peek.Fields(value, func(key uint64, value []byte) bool {
+			peek.EachField(value, func(key uint64, value []byte) bool {
 				if key == overrideStrategyKey {
 					s.rec.Routing.Override.Strategy = decodeUint[uint8](value)
 				}
@@ -207,23 +207,23 @@ func (s *partialDecoder) decodeRouting(packed []byte) {
 }
 
 // appendSkipped decodes a list of skipped members, encoded as (agent, verdict) pairs.
-func appendSkipped(into []PassedOver, list []byte) []PassedOver {
+func appendSkipped(into []SkippedMember, list []byte) []SkippedMember {
 	eachPair(list, func(agent, verdict uint64) {
-		into = append(into, PassedOver{Agent: AgentHandle(agent), Verdict: rotation.Verdict(verdict)})
+		into = append(into, SkippedMember{Agent: AgentHandle(agent), Verdict: rotation.Verdict(verdict)})
 	})
 	return into
 }
 
 // eachPair decodes a list of pairs of integers.
 func eachPair(list []byte, use func(a, b uint64)) {
-	_, n, rest, ok := peek.Head(list)
+	_, n, rest, ok := peek.ReadHead(list)
 	for ; ok && n > 0; n-- {
 		var a, b uint64
-		if _, _, rest, ok = peek.Head(rest); ok {
-			a, rest, ok = peek.Uint(rest)
+		if _, _, rest, ok = peek.ReadHead(rest); ok {
+			a, rest, ok = peek.ReadUint(rest)
 		}
 		if ok {
-			b, rest, ok = peek.Uint(rest)
+			b, rest, ok = peek.ReadUint(rest)
 		}
 		if ok {
 			use(a, b)

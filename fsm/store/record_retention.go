@@ -21,14 +21,14 @@ import (
 // every snapshot. At about 200 bytes per uncompressed decision, this is room for five million.
 const DefaultRecordBytes = 1 << 30
 
-// ForgottenAtOnce limits the segments deleted per entry. Each must be hashed, which takes up to
+// DeleteBatchSize limits the segments deleted per entry. Each must be hashed, which takes up to
 // a millisecond.
-const ForgottenAtOnce = 4
+const DeleteBatchSize = 4
 
-// Forgotten describes the deleted prefix of the event history.
+// DeletedRecords describes the deleted prefix of the event history.
 //
 // Invariant: the retained records start at an entry boundary.
-type Forgotten struct {
+type DeletedRecords struct {
 	Segments uint64   `cbor:"1,keyasint"`           // segments deleted; numbering continues after them
 	Last     RecordID `cbor:"2,keyasint"`           // newest deleted record
 	Chain    [32]byte `cbor:"3,keyasint"`           // chain hash after Last's entry, from which the rest is verified
@@ -37,23 +37,25 @@ type Forgotten struct {
 	Offset uint32 `cbor:"5,keyasint,omitempty" since:"6"` // bytes that have expired at the front of the oldest segment
 }
 
-// Any reports whether any record has been deleted.
-func (f Forgotten) Any() bool { return !f.Last.IsZero() }
+// HasAny reports whether any record has been deleted.
+func (f DeletedRecords) HasAny() bool { return !f.Last.IsZero() }
 
-// Start returns the position of the first byte that is kept.
-func (f Forgotten) Start() Position { return Position((f.Segments+1)<<SegmentBits | uint64(f.Offset)) }
+// FirstRetained returns the position of the first byte that is kept.
+func (f DeletedRecords) FirstRetained() RecordPosition {
+	return RecordPosition((f.Segments+1)<<SegmentBits | uint64(f.Offset))
+}
 
-// Misses reports whether any record after id has been deleted.
-func (f Forgotten) Misses(id RecordID) bool { return id.Compare(f.Last) < 0 }
+// HasDeletedAfter reports whether any record after id has been deleted.
+func (f DeletedRecords) HasDeletedAfter(id RecordID) bool { return id.Compare(f.Last) < 0 }
 
-// Oldest returns the id of the oldest retained record, or the zero id.
-func (r *Records) Oldest() RecordID {
+// OldestRecordID returns the id of the oldest retained record, or the zero id.
+func (r *Records) OldestRecordID() RecordID {
 	rec, _ := First(r.From(RecordID{}))
 	return rec.ID
 }
 
-// Truncated reports whether the start of a conversation's history has been deleted.
-func Truncated(s *State, row Conversation) bool {
+// IsHistoryTruncated reports whether the start of a conversation's history has been deleted.
+func IsHistoryTruncated(s *State, row Conversation) bool {
 	rec, ok := s.Records.At(row.Opening)
 	for ok && rec.Previous != 0 { // earlier records exist if a rule held the conversation first
 		rec, ok = s.Records.At(rec.Previous)
@@ -71,7 +73,7 @@ func SurplusRecordsDue(s *State) (dueMs int64, early, ok bool) {
 		return 0, false, false
 	}
 	// No record in a segment is newer than the first record of the next.
-	return s.Records.Kept(1).FirstMs + KeyLifeMs + 1, size/2 > limit, true
+	return s.Records.RetainedSegment(1).FirstMs + KeyLifetimeMs + 1, size/2 > limit, true
 }
 
 // RecordsDue returns when the size limit next requires a deletion. See NextDue.
@@ -83,10 +85,10 @@ func RecordsDue(s *State) (ms int64, ok bool) {
 	return due, ok
 }
 
-// ForgetOldest deletes the oldest segment. If its last entry continues in the next segment,
+// DeleteOldestSegment deletes the oldest segment. If its last entry continues in the next segment,
 // those records are hidden too, because a partial entry cannot be verified.
-func ForgetOldest(r *Records, early bool) {
-	f := r.Forgotten
+func DeleteOldestSegment(r *Records, early bool) {
+	f := r.Deleted
 	var link hash.Hash
 	seal := func() {
 		if link != nil {
@@ -95,7 +97,7 @@ func ForgetOldest(r *Records, early bool) {
 	}
 	open := f.Last.Index
 	for place, rec := range PackedRecords(r) {
-		if rec.ID.Compare(r.Forgotten.Last) <= 0 {
+		if rec.ID.Compare(r.Deleted.Last) <= 0 {
 			continue
 		}
 		if rec.ID.Index != open {
@@ -114,7 +116,7 @@ func ForgetOldest(r *Records, early bool) {
 	if early {
 		f.Early++
 	}
-	r.Forgotten = f
+	r.Deleted = f
 	r.Full = append(make([]Segment, 0, len(r.Full)), r.Full[1:]...) // reslicing would keep the deleted segment in memory
 }
 
@@ -130,10 +132,10 @@ func PackedRecords(r *Records) iter.Seq2[int, packedRecord] {
 	return func(yield func(int, packedRecord) bool) {
 		var buffer []byte
 		for i := range SegmentCount(r) {
-			s := r.Kept(uint64(i))
+			s := r.RetainedSegment(uint64(i))
 			for k := range s.blockCount() {
 				if !eachFrameIn(s.readBlock(k, &buffer), func(frame []byte) bool {
-					id, ok := PeekID(stripLengthPrefix(frame))
+					id, ok := PeekRecordID(stripLengthPrefix(frame))
 					return ok && yield(i, packedRecord{id, frame})
 				}) {
 					return

@@ -41,7 +41,7 @@ func CompressSegment(s Segment) Segment {
 	var buffer []byte
 	for offset := 0; offset < len(s.Data); {
 		rest := s.Data[offset:]
-		first, _, _ := NextRecord(rest)
+		first, _, _ := PeekNextRecord(rest)
 		size := blockSize(rest)
 		blocks = append(blocks, compressedBlock{first, uint32(offset), uint32(len(all))})
 		buffer = s2.Encode(buffer[:cap(buffer)], rest[:size])
@@ -82,8 +82,8 @@ func (s *Segment) readBlock(k int, buffer *[]byte) []byte {
 	return *buffer
 }
 
-// Whole returns all records. It decompresses them into *buffer, which it grows as needed.
-func (s *Segment) Whole(buffer *[]byte) []byte {
+// ReadAll returns all records. It decompresses them into *buffer, which it grows as needed.
+func (s *Segment) ReadAll(buffer *[]byte) []byte {
 	if s.Blocks == nil {
 		return s.Data
 	}

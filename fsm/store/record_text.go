@@ -1,9 +1,9 @@
 package store
 
-// A Text is the free text of a record about a conversation. It may describe the customer, so it
+// A RecordText is the free text of a record about a conversation. It may describe the customer, so it
 // is stored beside the record, where an erasure can delete it without breaking the hash chain.
 // Readers never see the difference: Records puts the text back into each record that it returns.
-type Text struct {
+type RecordText struct {
 	Record  RecordID      `cbor:"1,keyasint"`
 	Contact ContactHandle `cbor:"2,keyasint"` // as in the record; a merge does not change it
 	Reason  string        `cbor:"3,keyasint,omitempty"`
@@ -15,7 +15,7 @@ type Text struct {
 const textRowBytes = 32
 
 // Size returns the bytes that the text counts for, or 0 if t is nil.
-func (t *Text) Size() int {
+func (t *RecordText) Size() int {
 	if t == nil {
 		return 0
 	}
@@ -26,10 +26,10 @@ func (t *Text) Size() int {
 	return size
 }
 
-// Texts is the table of free text. Invariant: the record of every row is still retained.
-type Texts struct {
-	Table[RecordID, Text]
-	ofContact Index[contactTextKey, Text]
+// RecordTexts is the table of free text. Invariant: the record of every row is still retained.
+type RecordTexts struct {
+	Table[RecordID, RecordText]
+	ofContact Index[contactTextKey, RecordText]
 	Bytes     *int // derived; counts towards Settings.RecordBytes
 }
 
@@ -38,37 +38,37 @@ type contactTextKey struct {
 	record  RecordID
 }
 
-func newRecordTexts() Texts {
-	return Texts{
-		newTable[Text](recordKeys),
-		newIndex(contactTextKeys, func(t *Text) (contactTextKey, bool) { return contactTextKey{t.Contact, t.Record}, true }),
+func newRecordTexts() RecordTexts {
+	return RecordTexts{
+		newTable[RecordText](recordKeys),
+		newIndex(contactTextKeys, func(t *RecordText) (contactTextKey, bool) { return contactTextKey{t.Contact, t.Record}, true }),
 		new(int),
 	}
 }
 
-func (t Texts) clone() Texts {
-	return Texts{cloneTable(t.Table), cloneIndex(t.ofContact), new(*t.Bytes)}
+func (t RecordTexts) clone() RecordTexts {
+	return RecordTexts{cloneTable(t.Table), cloneIndex(t.ofContact), new(*t.Bytes)}
 }
 
 // Put stores row under the id of its record.
-func (t Texts) Put(row Text) { t.reindex(t.set(row.Record, &row), &row) }
+func (t RecordTexts) Put(row RecordText) { t.reindex(t.set(row.Record, &row), &row) }
 
-func (t Texts) delete(id RecordID) { t.reindex(t.Remove(id), nil) }
+func (t RecordTexts) delete(id RecordID) { t.reindex(t.Remove(id), nil) }
 
-func (t Texts) reindex(old, row *Text) {
+func (t RecordTexts) reindex(old, row *RecordText) {
 	t.ofContact.reindex(old, row)
 	*t.Bytes += row.Size() - old.Size()
 }
 
 // DeleteThrough deletes the texts of the records up to and including last.
-func (t Texts) DeleteThrough(last RecordID) {
+func (t RecordTexts) DeleteThrough(last RecordID) {
 	for row, ok := First(t.All()); ok && row.Record.Compare(last) <= 0; row, ok = First(t.All()) {
 		t.delete(row.Record)
 	}
 }
 
-// DeleteOf deletes up to limit texts of a contact, and reports whether there were any.
-func (t Texts) DeleteOf(contact ContactHandle, limit int) (found bool) {
+// DeleteOfContact deletes up to limit texts of a contact, and reports whether there were any.
+func (t RecordTexts) DeleteOfContact(contact ContactHandle, limit int) (found bool) {
 	for range limit {
 		key, ok := t.ofContact.Next(contactTextKey{contact: contact})
 		if !ok || key.contact != contact {
@@ -80,14 +80,14 @@ func (t Texts) DeleteOf(contact ContactHandle, limit int) (found bool) {
 	return found
 }
 
-// HasText reports whether a record carries free text about a conversation. The reason of a
+// HasFreeText reports whether a record carries free text about a conversation. The reason of a
 // withdrawn offer is one of Rondo's own words.
-func HasText(rec *Record) bool {
+func HasFreeText(rec *Record) bool {
 	return rec.Conversation != 0 && rec.Event != OfferWithdrawn && (rec.Reason != "" || rec.Note != "" || len(rec.Tags) > 0)
 }
 
-// PutInto copies the free text into rec.
-func (t Text) PutInto(rec *Record) { rec.Reason, rec.Tags, rec.Note = t.Reason, t.Tags, t.Note }
+// CopyInto copies the free text into rec.
+func (t RecordText) CopyInto(rec *Record) { rec.Reason, rec.Tags, rec.Note = t.Reason, t.Tags, t.Note }
 
 // CompleteRecord prepares a stored record for a reader: it adds the text, and hides all text about an
 // erased contact. That includes text which earlier feature levels wrote into the record itself.
@@ -98,10 +98,10 @@ func CompleteRecord(r *Records, rec *Record) {
 		return
 	}
 	if text := r.Texts.Find(rec.ID); text != nil {
-		text.PutInto(rec)
+		text.CopyInto(rec)
 	}
-	if HasText(rec) && IsErased(r.contacts, rec.Contact) {
-		Text{}.PutInto(rec)
+	if HasFreeText(rec) && IsErased(r.contacts, rec.Contact) {
+		RecordText{}.CopyInto(rec)
 	}
 }
 

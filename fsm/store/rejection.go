@@ -12,93 +12,93 @@ import (
 	"github.com/rondohq/rondo/fsm/sentence"
 )
 
-// A Reason is the machine-readable cause of a rejection: the `code` of the problem response.
+// A RejectionReason is the machine-readable cause of a rejection: the `code` of the problem response.
 // Reasons are part of the API and are never renamed.
-type Reason string
+type RejectionReason string
 
 // The reasons, grouped by the HTTP status that httpapi returns.
 const (
-	Invalid Reason = "invalid" // 400; see Rejection.Fields
+	Invalid RejectionReason = "invalid" // 400; see Rejection.Fields
 
-	NotSignedIn Reason = "not_signed_in" // 401
+	NotSignedIn RejectionReason = "not_signed_in" // 401
 
-	NotPermitted Reason = "not_permitted" // 403
-	NoAccess     Reason = "no_access"     // 403
+	NotPermitted RejectionReason = "not_permitted" // 403
+	NoAccess     RejectionReason = "no_access"     // 403
 
-	NotFound   Reason = "not_found" // 404
-	MergedAway Reason = "merged"    // 404 for a merged contact; see Rejection.Contact
+	NotFound   RejectionReason = "not_found" // 404
+	MergedAway RejectionReason = "merged"    // 404 for a merged contact; see Rejection.Contact
 
-	AlreadyAssigned    Reason = "already_assigned" // 409 for this group
-	AssigneeChanged    Reason = "assignee_changed"
-	IDTaken            Reason = "id_taken"
-	AddressTaken       Reason = "address_taken"
-	ConversationClosed Reason = "conversation_closed"
-	AlreadyClosed      Reason = "already_closed"
-	AlreadyOpen        Reason = "already_open"
-	AlreadyWaiting     Reason = "already_waiting"
-	NoRotation         Reason = "no_rotation"
-	NodeRemoved        Reason = "node_removed"
-	ThroughGroup       Reason = "through_group"
-	InUse              Reason = "in_use"
-	InboxRemoved       Reason = "inbox_removed"
-	LastEntry          Reason = "last_entry"
-	NoTurn             Reason = "no_turn"
-	AlreadyRefunded    Reason = "already_refunded"
-	RefundTooLate      Reason = "refund_too_late"
-	NotAMember         Reason = "not_a_member"
-	AlreadyOwned       Reason = "already_owned"
-	ErasedContact      Reason = "contact_erased"
-	BlockedContact     Reason = "contact_blocked"
-	NotForLeads        Reason = "not_for_leads"
-	NotWorkable        Reason = "not_workable"
-	Outdated           Reason = "outdated" // for an Amendment; no idempotency key is stored
-	InAnotherTeam      Reason = "team_changed"
-	DecisionChanged    Reason = "decision_changed"
-	DecidedByPerson    Reason = "decided_by_person"
-	Superseded         Reason = "superseded"
-	UndoTooLate        Reason = "undo_too_late"
-	NothingToUndo      Reason = "nothing_to_undo"
+	AlreadyAssigned    RejectionReason = "already_assigned" // 409 for this group
+	AssigneeChanged    RejectionReason = "assignee_changed"
+	IDTaken            RejectionReason = "id_taken"
+	AddressTaken       RejectionReason = "address_taken"
+	ConversationClosed RejectionReason = "conversation_closed"
+	AlreadyClosed      RejectionReason = "already_closed"
+	AlreadyOpen        RejectionReason = "already_open"
+	AlreadyWaiting     RejectionReason = "already_waiting"
+	NoRotation         RejectionReason = "no_rotation"
+	NodeRemoved        RejectionReason = "node_removed"
+	ThroughGroup       RejectionReason = "through_group"
+	InUse              RejectionReason = "in_use"
+	InboxRemoved       RejectionReason = "inbox_removed"
+	LastEntry          RejectionReason = "last_entry"
+	NoTurn             RejectionReason = "no_turn"
+	AlreadyRefunded    RejectionReason = "already_refunded"
+	RefundTooLate      RejectionReason = "refund_too_late"
+	NotAMember         RejectionReason = "not_a_member"
+	AlreadyOwned       RejectionReason = "already_owned"
+	ErasedContact      RejectionReason = "contact_erased"
+	BlockedContact     RejectionReason = "contact_blocked"
+	NotForLeads        RejectionReason = "not_for_leads"
+	NotWorkable        RejectionReason = "not_workable"
+	Outdated           RejectionReason = "outdated" // for an Amendment; no idempotency key is stored
+	InAnotherTeam      RejectionReason = "team_changed"
+	DecisionChanged    RejectionReason = "decision_changed"
+	DecidedByPerson    RejectionReason = "decided_by_person"
+	Superseded         RejectionReason = "superseded"
+	UndoTooLate        RejectionReason = "undo_too_late"
+	NothingToUndo      RejectionReason = "nothing_to_undo"
 
-	ConversationPending Reason = "conversation_pending" // 409 for this group too
-	NotPending          Reason = "not_pending"
-	NotPublished        Reason = "not_published"
-	OfferEnded          Reason = "offer_ended"
-	AlreadyStarted      Reason = "access_started"
-	NotStarted          Reason = "access_not_started"
-	LinkUsed            Reason = "link_used"
-	UpgradeUnfinished   Reason = "upgrade_unfinished" // some node does not support the feature level yet
-	AtCapacity          Reason = "at_capacity"        // the agent's limits also apply to claims
-	CallsPaused         Reason = "calls_paused"
-	StillWaiting        Reason = "still_waiting"
+	ConversationPending RejectionReason = "conversation_pending" // 409 for this group too
+	NotPending          RejectionReason = "not_pending"
+	NotPublished        RejectionReason = "not_published"
+	OfferEnded          RejectionReason = "offer_ended"
+	AlreadyStarted      RejectionReason = "access_started"
+	NotStarted          RejectionReason = "access_not_started"
+	LinkUsed            RejectionReason = "link_used"
+	UpgradeUnfinished   RejectionReason = "upgrade_unfinished" // some node does not support the feature level yet
+	AtCapacity          RejectionReason = "at_capacity"        // the agent's limits also apply to claims
+	CallsPaused         RejectionReason = "calls_paused"
+	StillWaiting        RejectionReason = "still_waiting"
 
-	RevisionMismatch Reason = "revision_mismatch" // 412
+	RevisionMismatch RejectionReason = "revision_mismatch" // 412
 
-	UnknownReference Reason = "unknown_reference" // 422 for this group; see Rejection.Fields
-	KeyReused        Reason = "idempotency_key_reused"
-	CollationVersion Reason = "collation_version"
-	TooManyTeams     Reason = "too_many_teams"
-	TeamFull         Reason = "team_full"
-	TooManyGroups    Reason = "too_many_groups"
-	ListFull         Reason = "list_full"
-	FallbackCycle    Reason = "fallback_cycle"
-	TooManyTags      Reason = "too_many_tags"
-	TooManyRefunds   Reason = "too_many_refunds"
-	TooManyFollowers Reason = "too_many_followers"
-	TooManyViews     Reason = "too_many_views"
-	TooManySchedules Reason = "too_many_schedules"
-	TooManyRules     Reason = "too_many_rules"
-	TooManyTokens    Reason = "too_many_tokens"
-	TooManyWebhooks  Reason = "too_many_webhooks"
-	UnknownRevision  Reason = "unknown_revision"
+	UnknownReference RejectionReason = "unknown_reference" // 422 for this group; see Rejection.Fields
+	KeyReused        RejectionReason = "idempotency_key_reused"
+	CollationVersion RejectionReason = "collation_version"
+	TooManyTeams     RejectionReason = "too_many_teams"
+	TeamFull         RejectionReason = "team_full"
+	TooManyGroups    RejectionReason = "too_many_groups"
+	ListFull         RejectionReason = "list_full"
+	FallbackCycle    RejectionReason = "fallback_cycle"
+	TooManyTags      RejectionReason = "too_many_tags"
+	TooManyRefunds   RejectionReason = "too_many_refunds"
+	TooManyFollowers RejectionReason = "too_many_followers"
+	TooManyViews     RejectionReason = "too_many_views"
+	TooManySchedules RejectionReason = "too_many_schedules"
+	TooManyRules     RejectionReason = "too_many_rules"
+	TooManyTokens    RejectionReason = "too_many_tokens"
+	TooManyWebhooks  RejectionReason = "too_many_webhooks"
+	UnknownRevision  RejectionReason = "unknown_revision"
 
-	TooManyConnectors Reason = "too_many_connectors"
-	LimitReached      Reason = "limit_reached"
+	TooManyConnectors RejectionReason = "too_many_connectors"
+	LimitReached      RejectionReason = "limit_reached"
 
-	TooManyKeys  Reason = "too_many_keys"  // 429
-	TooManyTries Reason = "too_many_tries" // 429
+	TooManyKeys     RejectionReason = "too_many_keys"  // 429
+	TooManyAttempts RejectionReason = "too_many_tries" // 429
 
-	Expired      Reason = "expired" // 503, rejected
-	OtherCluster Reason = "other_cluster"
+	Expired      RejectionReason = "expired" // 503, rejected
+	OtherCluster RejectionReason = "other_cluster"
 )
 
 // A FieldError is a validation error in one field of a request.
@@ -115,9 +115,9 @@ type FieldError struct {
 // deterministic, and is stored with the idempotency key. It outlives the rows that it mentions,
 // so it names them by id and never holds personal data.
 type Rejection struct {
-	Reason Reason       `cbor:"1,keyasint"`
-	Detail string       `cbor:"2,keyasint"`
-	Fields []FieldError `cbor:"3,keyasint,omitempty"`
+	Reason RejectionReason `cbor:"1,keyasint"`
+	Detail string          `cbor:"2,keyasint"`
+	Fields []FieldError    `cbor:"3,keyasint,omitempty"`
 
 	Assignee AgentID  `cbor:"4,keyasint,omitempty"` // already_assigned, assignee_changed: the current assignee
 	Decision RecordID `cbor:"5,keyasint,omitzero"`  // the decision that produced the current state
@@ -128,10 +128,10 @@ type Rejection struct {
 
 	Contact ContactID `cbor:"10,keyasint,omitempty"` // merged: the surviving contact
 
-	// Said is the stored form of Detail, followed by that of each field's Detail. An Outcome
+	// Messages is the stored form of Detail, followed by that of each field's Detail. An Outcome
 	// carries the text, and an idempotency key row carries Said. If the first element has no
 	// number, Detail is the field errors joined together.
-	Said []sentence.Kept `cbor:"11,keyasint,omitempty" since:"2"`
+	Messages []sentence.Stored `cbor:"11,keyasint,omitempty" since:"2"`
 
 	Change uint8 `cbor:"12,keyasint,omitempty" since:"4"` // for MakeChanges: the rejected change, from 1
 }
@@ -139,20 +139,20 @@ type Rejection struct {
 func (r *Rejection) Error() string { return r.Detail }
 
 // Reject returns a rejection with a numbered message; see package sentence.
-func Reject(reason Reason, format string, args ...any) *Rejection {
-	s := Say(format, args...)
-	return &Rejection{Reason: reason, Detail: s.Text, Said: []sentence.Kept{s.Kept}}
+func Reject(reason RejectionReason, format string, args ...any) *Rejection {
+	s := FormatMessage(format, args...)
+	return &Rejection{Reason: reason, Detail: s.Text, Messages: []sentence.Stored{s.Stored}}
 }
 
 // said is a message that can be an argument of another message.
 type (
-	Sentence     = sentence.Said
-	SentenceList = sentence.MessageList
+	Message     = sentence.Message
+	MessageList = sentence.MessageList
 )
 
-// Say formats a message. format must be listed in package sentence, which TestSentences
+// FormatMessage formats a message. format must be listed in package sentence, which TestSentences
 // checks.
-func Say(format string, args ...any) Sentence { return sentence.Say(format, args...) }
+func FormatMessage(format string, args ...any) Message { return sentence.Format(format, args...) }
 
 // AsRejection returns the Rejection in err. Any other error is a bug in a command: it occurs on
 // every node, and is returned so that they stop.
@@ -185,30 +185,30 @@ const (
 	MaxSortKeyBytes   = 2048
 )
 
-// A Checker collects validation errors, so that a client gets all of them in one response.
-type Checker struct {
+// A Validator collects validation errors, so that a client gets all of them in one response.
+type Validator struct {
 	Fields   []FieldError
-	messages []sentence.Kept // stored form of each field's Detail
+	messages []sentence.Stored // stored form of each field's Detail
 }
 
 // Add records a validation error of the field at pointer.
-func (c *Checker) Add(pointer, code, format string, args ...any) {
+func (c *Validator) Add(pointer, code, format string, args ...any) {
 	const enough = 50 // validation errors per response
 	if len(c.Fields) < enough {
-		s := Say(format, args...)
+		s := FormatMessage(format, args...)
 		c.Fields = append(c.Fields, FieldError{pointer, code, s.Text})
-		c.messages = append(c.messages, s.Kept)
+		c.messages = append(c.messages, s.Stored)
 	}
 }
 
 // Err returns a Rejection that lists the collected errors, or nil if there are none.
-func (c *Checker) Err() error { return c.As(Invalid) }
+func (c *Validator) Err() error { return c.ErrWithReason(Invalid) }
 
-func (c *Checker) As(reason Reason) error {
+func (c *Validator) ErrWithReason(reason RejectionReason) error {
 	if len(c.Fields) == 0 {
 		return nil
 	}
-	return &Rejection{Reason: reason, Detail: joinFieldErrors(c.Fields), Fields: c.Fields, Said: append([]sentence.Kept{{}}, c.messages...)}
+	return &Rejection{Reason: reason, Detail: joinFieldErrors(c.Fields), Fields: c.Fields, Messages: append([]sentence.Stored{{}}, c.messages...)}
 }
 
 // joinFieldErrors combines field errors into one message.
@@ -220,11 +220,11 @@ func joinFieldErrors(fields []FieldError) string {
 	return strings.Join(parts, "; ")
 }
 
-// ID validates an id.
-func (c *Checker) ID(pointer, id string) { c.IDUpTo(pointer, id, MaxIDBytes) }
+// CheckID validates an id.
+func (c *Validator) CheckID(pointer, id string) { c.CheckIDUpTo(pointer, id, MaxIDBytes) }
 
-// IDUpTo validates an id of at most limit bytes.
-func (c *Checker) IDUpTo(pointer, id string, limit int) {
+// CheckIDUpTo validates an id of at most limit bytes.
+func (c *Validator) CheckIDUpTo(pointer, id string, limit int) {
 	switch {
 	case id == "":
 		c.Add(pointer, "required", "an id is required")
@@ -240,9 +240,9 @@ func IsIDRune(r rune) bool {
 	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("._:@+-", r)
 }
 
-// Text validates free text. Control characters are rejected because they are invisible in logs
+// CheckText validates free text. Control characters are rejected because they are invisible in logs
 // and terminals.
-func (c *Checker) Text(pointer, s string, limit int) {
+func (c *Validator) CheckText(pointer, s string, limit int) {
 	switch {
 	case !utf8.ValidString(s):
 		c.Add(pointer, "encoding", "not valid UTF-8")
@@ -253,29 +253,29 @@ func (c *Checker) Text(pointer, s string, limit int) {
 	}
 }
 
-// Name validates a display name.
-func (c *Checker) Name(pointer, s string) {
+// CheckName validates a display name.
+func (c *Validator) CheckName(pointer, s string) {
 	if s == "" {
 		c.Add(pointer, "required", "a name is required")
 		return
 	}
-	c.Text(pointer, s, MaxNameRunes)
+	c.CheckText(pointer, s, MaxNameRunes)
 }
 
-// Address validates a contact's address.
-func (c *Checker) Address(pointer, s string) {
+// CheckAddress validates a contact's address.
+func (c *Validator) CheckAddress(pointer, s string) {
 	switch {
 	case s == "":
 		c.Add(pointer, "required", "an address is required, such as +15550111")
 	case len(s) > MaxAddressBytes:
 		c.Add(pointer, "too_long", "%d bytes, but at most %d are allowed", len(s), MaxAddressBytes)
 	default:
-		c.Text(pointer, s, MaxAddressBytes)
+		c.CheckText(pointer, s, MaxAddressBytes)
 	}
 }
 
-// OneOf validates an enum value. "" is accepted and means the default.
-func (c *Checker) OneOf(pointer, s string, allowed ...string) {
+// CheckOneOf validates an enum value. "" is accepted and means the default.
+func (c *Validator) CheckOneOf(pointer, s string, allowed ...string) {
 	if s == "" {
 		return
 	}
@@ -284,11 +284,11 @@ func (c *Checker) OneOf(pointer, s string, allowed ...string) {
 			return
 		}
 	}
-	c.Add(pointer, "unknown_value", "%q is not one of %s", ClipText(s), strings.Join(allowed, ", "))
+	c.Add(pointer, "unknown_value", "%q is not one of %s", TruncateText(s), strings.Join(allowed, ", "))
 }
 
-// ClipText shortens a user's text for use in a message.
-func ClipText(s string) string {
+// TruncateText shortens a user's text for use in a message.
+func TruncateText(s string) string {
 	const enough = 40
 	if len(s) <= enough {
 		return s
@@ -296,46 +296,46 @@ func ClipText(s string) string {
 	return strings.ToValidUTF8(s[:enough], "") + "..."
 }
 
-// KeptBy returns r in the form stored in an idempotency key row. Feature level 1 stores the
+// StoredFormAt returns r in the form stored in an idempotency key row. Feature level 1 stores the
 // text, as the first release does; later levels store message numbers.
-func (r *Rejection) KeptBy(featureLevel uint32) *Rejection {
+func (r *Rejection) StoredFormAt(featureLevel uint32) *Rejection {
 	if r == nil || featureLevel < 2 {
-		return r.Told()
+		return r.ForClient()
 	}
-	kept := r.Wordless()
-	kept.Said = r.Said
+	kept := r.WithoutMessages()
+	kept.Messages = r.Messages
 	return kept
 }
 
-// WordedFor returns r in the wording of a feature level. Level 1 stores the text, so it must be
+// WithWordingOf returns r in the wording of a feature level. Level 1 stores the text, so it must be
 // the first release's.
-func (r *Rejection) WordedFor(featureLevel uint32) *Rejection {
-	if r == nil || featureLevel >= 2 || len(r.Said) == 0 {
+func (r *Rejection) WithWordingOf(featureLevel uint32) *Rejection {
+	if r == nil || featureLevel >= 2 || len(r.Messages) == 0 {
 		return r
 	}
-	return r.withWording(sentence.Kept.RenderFirstRelease)
+	return r.withWording(sentence.Stored.RenderFirstRelease)
 }
 
-// Told returns r in the form sent to clients, rendering the text if only message numbers were
+// ForClient returns r in the form sent to clients, rendering the text if only message numbers were
 // stored.
-func (r *Rejection) Told() *Rejection {
+func (r *Rejection) ForClient() *Rejection {
 	if r == nil {
 		return nil
 	}
 	announced := *r
 	if announced.Detail == "" {
-		announced = *r.withWording(sentence.Kept.Words)
+		announced = *r.withWording(sentence.Stored.Render)
 	}
-	announced.Said = nil
+	announced.Messages = nil
 	return &announced
 }
 
 // withWording returns a copy of r with its messages in the given wording. A message that the wording
 // lacks keeps its text. If it has none, only a newer release knows it, and its error code is used.
-func (r *Rejection) withWording(wording func(sentence.Kept) (string, bool)) *Rejection {
+func (r *Rejection) withWording(wording func(sentence.Stored) (string, bool)) *Rejection {
 	words := func(i int, text, code string) string {
-		if i < len(r.Said) {
-			if worded, ok := wording(r.Said[i]); ok {
+		if i < len(r.Messages) {
+			if worded, ok := wording(r.Messages[i]); ok {
 				return worded
 			}
 		}
@@ -346,7 +346,7 @@ func (r *Rejection) withWording(wording func(sentence.Kept) (string, bool)) *Rej
 	for i, field := range r.Fields {
 		out.Fields[i].Detail = words(i+1, field.Detail, field.Code)
 	}
-	if len(r.Fields) > 0 && len(r.Said) > 0 && r.Said[0].Number == 0 {
+	if len(r.Fields) > 0 && len(r.Messages) > 0 && r.Messages[0].Number == 0 {
 		out.Detail = joinFieldErrors(out.Fields)
 	} else {
 		out.Detail = words(0, r.Detail, string(r.Reason))
@@ -354,10 +354,10 @@ func (r *Rejection) withWording(wording func(sentence.Kept) (string, bool)) *Rej
 	return &out
 }
 
-// Wordless returns a copy of r without the messages, whose wording can differ between releases.
-func (r *Rejection) Wordless() *Rejection {
+// WithoutMessages returns a copy of r without the messages, whose wording can differ between releases.
+func (r *Rejection) WithoutMessages() *Rejection {
 	plain := *r
-	plain.Detail, plain.Said, plain.Fields = "", nil, slices.Clone(r.Fields)
+	plain.Detail, plain.Messages, plain.Fields = "", nil, slices.Clone(r.Fields)
 	for i := range plain.Fields {
 		plain.Fields[i].Detail = ""
 	}

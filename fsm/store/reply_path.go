@@ -16,13 +16,13 @@ type ReplyAddress struct {
 }
 
 // Check adds the validation errors of the value to the checker.
-func (a *ReplyAddress) Check(check *Checker) {
+func (a *ReplyAddress) Check(check *Validator) {
 	if a == nil {
 		return
 	}
-	check.ID("/from", string(a.Connector))
-	check.Text("/from", a.From, MaxAddressBytes)
-	check.Text("/from", a.To, MaxAddressBytes)
+	check.CheckID("/from", string(a.Connector))
+	check.CheckText("/from", a.From, MaxAddressBytes)
+	check.CheckText("/from", a.To, MaxAddressBytes)
 }
 
 // A ReplyPath is the channel on which a conversation's customer last wrote, and the assignment
@@ -35,8 +35,8 @@ type ReplyPath struct {
 	Connector    ConnectorHandle    `cbor:"2,keyasint"`
 	Address      ReplyAddress       `cbor:"3,keyasint"`
 	WroteMs      int64              `cbor:"4,keyasint"`           // the customer's last message, which opens the provider's reply window
-	Due          Position           `cbor:"5,keyasint,omitempty"` // the assignment.message_due record to send
-	Claimed      Position           `cbor:"6,keyasint,omitempty"` // the last record that was claimed
+	Due          RecordPosition     `cbor:"5,keyasint,omitempty"` // the assignment.message_due record to send
+	Claimed      RecordPosition     `cbor:"6,keyasint,omitempty"` // the last record that was claimed
 }
 
 // ReplyPaths is the table of reply paths, by conversation.
@@ -64,8 +64,8 @@ func (t ReplyPaths) Delete(conversation ConversationHandle) {
 	t.due.reindex(t.Remove(conversation), nil)
 }
 
-// DueAt yields the paths of a connector that have a message to send, oldest conversation first.
-func (t ReplyPaths) DueAt(connector ConnectorHandle) iter.Seq[ReplyPath] {
+// DueOfConnector yields the paths of a connector that have a message to send, oldest conversation first.
+func (t ReplyPaths) DueOfConnector(connector ConnectorHandle) iter.Seq[ReplyPath] {
 	return func(yield func(ReplyPath) bool) {
 		for key := range t.due.From(connectorConversationKey{connector: connector}) {
 			if row, _ := t.Get(key.conversation); key.connector != connector || !yield(row) {
@@ -80,5 +80,5 @@ func (c Connector) SendsReplies() bool { return !c.Removed && c.Setting(MessageS
 
 // SendsThroughDesk reports whether the connector is a help desk that sends assignment messages.
 func (c Connector) SendsThroughDesk() bool {
-	return c.Assignments() == AssignmentsWrite && c.Setting(MessageSetting) != MessageOff
+	return c.AssignmentSyncMode() == AssignmentsWrite && c.Setting(MessageSetting) != MessageOff
 }

@@ -60,30 +60,30 @@ func (r Requirement) IsZero() bool {
 }
 
 // Check validates the requirement at a JSON pointer.
-func (r *Requirement) Check(c *Checker, at string) {
+func (r *Requirement) Check(c *Validator, at string) {
 	if r == nil {
 		return
 	}
-	for _, need := range (Requirement{Language: r.Language, Region: r.Region, Skill: r.Skill}).Needs() {
-		c.ID(at+"/"+need.Name, need.Value)
+	for _, need := range (Requirement{Language: r.Language, Region: r.Region, Skill: r.Skill}).Parts() {
+		c.CheckID(at+"/"+need.Name, need.Value)
 	}
-	for i, need := range CapList(c, at+"/skills", r.Skills, MaxRequiredSkills) {
+	for i, need := range CheckListLength(c, at+"/skills", r.Skills, MaxRequiredSkills) {
 		pointer := at + "/skills/" + strconv.Itoa(i)
 		need.check(c, pointer)
 		if need.Skill != "" && need.Skill == r.Skill || slices.ContainsFunc(r.Skills[:i], func(other SkillNeed) bool { return other.Skill == need.Skill }) {
-			c.Add(pointer+"/skill", "duplicate", "%q is listed twice", ClipText(need.Skill))
+			c.Add(pointer+"/skill", "duplicate", "%q is listed twice", TruncateText(need.Skill))
 		}
 	}
-	for i, id := range CapList(c, at+"/not", r.Not, MaxExcluded) {
+	for i, id := range CheckListLength(c, at+"/not", r.Not, MaxExcluded) {
 		pointer := at + "/not/" + strconv.Itoa(i)
-		if c.ID(pointer, string(id)); slices.Contains(r.Not[:i], id) {
-			c.Add(pointer, "duplicate", "%q is listed twice", ClipText(string(id)))
+		if c.CheckID(pointer, string(id)); slices.Contains(r.Not[:i], id) {
+			c.Add(pointer, "duplicate", "%q is listed twice", TruncateText(string(id)))
 		}
 	}
 }
 
-// CapList returns list, or reports it and returns nil if it has more than limit items.
-func CapList[T any](c *Checker, pointer string, list []T, limit int) []T {
+// CheckListLength returns list, or reports it and returns nil if it has more than limit items.
+func CheckListLength[T any](c *Validator, pointer string, list []T, limit int) []T {
 	if CheckLimit(c, pointer, len(list), limit) {
 		return nil
 	}
@@ -92,13 +92,13 @@ func CapList[T any](c *Checker, pointer string, list []T, limit int) []T {
 
 // check enforces the invariant that each step only admits more agents, so relaxing never withdraws
 // an offer or makes a conversation wait longer.
-func (n SkillNeed) check(c *Checker, at string) {
-	c.ID(at+"/skill", n.Skill)
+func (n SkillNeed) check(c *Validator, at string) {
+	c.CheckID(at+"/skill", n.Skill)
 	if n.Level > MaxSkillLevel {
 		c.Add(at+"/level", "out_of_range", "a skill level must be from 1 to %d", MaxSkillLevel)
 	}
 	before := RelaxStep{Level: max(n.Level, 1)}
-	for i, step := range CapList(c, at+"/relax", n.Relax, MaxRelaxSteps) {
+	for i, step := range CheckListLength(c, at+"/relax", n.Relax, MaxRelaxSteps) {
 		pointer := at + "/relax/" + strconv.Itoa(i)
 		if step.AfterSeconds <= before.AfterSeconds || step.AfterSeconds > MaxRelaxSeconds {
 			c.Add(pointer+"/after_seconds", "out_of_range", "must be more than %d and at most %d; each step counts from the start of the wait", before.AfterSeconds, MaxRelaxSeconds)
@@ -110,35 +110,35 @@ func (n SkillNeed) check(c *Checker, at string) {
 	}
 }
 
-// RefuseUnknown rejects excluding an agent who never existed, which is most likely a typing error.
-func (r *Requirement) RefuseUnknown(s *State) error {
-	for i, id := range r.Value().Not {
-		if _, ever := s.Agents.EverByID(id); !ever {
-			return RejectUnknown("/requires/not/"+strconv.Itoa(i), "agent", string(id))
+// RejectUnknown rejects excluding an agent who never existed, which is most likely a typing error.
+func (r *Requirement) RejectUnknown(s *State) error {
+	for i, id := range r.OrZero().Not {
+		if _, ever := s.Agents.ByIDIncludingRemoved(id); !ever {
+			return RejectUnknownReference("/requires/not/"+strconv.Itoa(i), "agent", string(id))
 		}
 	}
 	return nil
 }
 
-// Value returns *r, or the zero value if r is nil.
-func (r *Requirement) Value() Requirement {
+// OrZero returns *r, or the zero value if r is nil.
+func (r *Requirement) OrZero() Requirement {
 	if r == nil {
 		return Requirement{}
 	}
-	return Requirement{r.Language, r.Region, r.Skill, OrNil(r.Skills), OrNil(r.Not)}
+	return Requirement{r.Language, r.Region, r.Skill, NilIfEmpty(r.Skills), NilIfEmpty(r.Not)}
 }
 
-// A Need is one part of a demand.
-type Need struct {
+// A RequirementPart is one part of a demand.
+type RequirementPart struct {
 	Name, Value string
 	Verdict     rotation.Verdict // for an agent who does not meet it
 	Met         func(*Agent) bool
 }
 
-// Needs returns the parts of a requirement, sorted by name and value. It ignores relaxation steps.
-func (r Requirement) Needs() (list []Need) {
+// Parts returns the parts of a requirement, sorted by name and value. It ignores relaxation steps.
+func (r Requirement) Parts() (list []RequirementPart) {
 	add := func(name, value string, met func(*Agent) bool) {
-		list = append(list, Need{name, value, rotation.Requirement, met})
+		list = append(list, RequirementPart{name, value, rotation.Requirement, met})
 	}
 	among := func(name, value string, has func(*Agent) []string) {
 		if value != "" {
@@ -154,13 +154,15 @@ func (r Requirement) Needs() (list []Need) {
 	for _, id := range r.Not {
 		add("not", string(id), func(a *Agent) bool { return a.ID != id })
 	}
-	SortNeeds(list)
+	SortRequirementParts(list)
 	return list
 }
 
-// SortNeeds sorts list by name, then by value.
-func SortNeeds(list []Need) {
-	slices.SortFunc(list, func(a, b Need) int { return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.Value, b.Value)) })
+// SortRequirementParts sorts list by name, then by value.
+func SortRequirementParts(list []RequirementPart) {
+	slices.SortFunc(list, func(a, b RequirementPart) int {
+		return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.Value, b.Value))
+	})
 }
 
 // String returns the skill and its level as in a restriction, such as billing>=3. Level 1 is
@@ -172,9 +174,9 @@ func (n SkillNeed) String() string {
 	return n.Skill + ">=" + strconv.Itoa(int(n.Level))
 }
 
-// MetBy reports whether agent meets every part of the requirement.
-func (r Requirement) MetBy(agent Agent) bool {
-	for _, need := range r.Needs() {
+// IsMetBy reports whether agent meets every part of the requirement.
+func (r Requirement) IsMetBy(agent Agent) bool {
+	for _, need := range r.Parts() {
 		if !need.Met(&agent) {
 			return false
 		}
@@ -187,11 +189,11 @@ func (r Requirement) canonicalText() string {
 	if r.IsZero() {
 		return ""
 	}
-	return TextOf(r.Needs())
+	return FormatRequirementParts(r.Parts())
 }
 
-// TextOf returns the canonical text of a sorted list of needs.
-func TextOf(needs []Need) string {
+// FormatRequirementParts returns the canonical text of a sorted list of needs.
+func FormatRequirementParts(needs []RequirementPart) string {
 	parts := make([]string, 0, len(needs))
 	for _, a := range needs {
 		parts = append(parts, a.Name+"="+a.Value)
@@ -202,7 +204,7 @@ func TextOf(needs []Need) string {
 // ExcludesAgent reports whether c must not be assigned to the agent automatically. Unlike other
 // requirements, this also binds the routes that name an agent.
 func ExcludesAgent(s *State, c *Conversation, agent AgentHandle) bool {
-	if len(c.Requires.Not) == 0 && c.Narrowed == nil {
+	if len(c.Requires.Not) == 0 && c.Constraints == nil {
 		return false
 	}
 	return slices.Contains(StatedRequirement(c).Not, s.Agents.IDOf(agent))
@@ -238,8 +240,8 @@ type Relaxation struct {
 	DueMs   int64  `cbor:"2,keyasint,omitempty"` // of the timer; 0: none is set
 }
 
-// Value returns *r, or the zero value if r is nil.
-func (r *Relaxation) Value() Relaxation {
+// OrZero returns *r, or the zero value if r is nil.
+func (r *Relaxation) OrZero() Relaxation {
 	if r == nil {
 		return Relaxation{}
 	}
@@ -264,5 +266,5 @@ func (r Requirement) relaxedAfter(seconds uint32) Requirement {
 	return r
 }
 
-// Loosest returns the requirement that applies after all steps.
-func (r Requirement) Loosest() Requirement { return r.relaxedAfter(math.MaxUint32) }
+// FullyRelaxed returns the requirement that applies after all steps.
+func (r Requirement) FullyRelaxed() Requirement { return r.relaxedAfter(math.MaxUint32) }

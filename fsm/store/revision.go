@@ -16,14 +16,14 @@ const MaxRevisions = 50
 // A Revision is one version of a resource's configuration, with who changed it and when. Runtime
 // state, such as an agent's presence, is left out.
 type Revision struct {
-	Noun     Noun   `cbor:"1,keyasint"`
-	Handle   uint64 `cbor:"2,keyasint"`
-	Revision uint64 `cbor:"3,keyasint"`           // Seq of the change, as in the row
-	TimeMs   int64  `cbor:"4,keyasint,omitempty"` // time of the change; 0 if it predates revisions or a message created the row
-	Actor    string `cbor:"5,keyasint,omitempty"` // "" if TimeMs is 0
-	Via      string `cbor:"6,keyasint,omitempty"` // as in Item
+	Kind     ResourceKind `cbor:"1,keyasint"`
+	Handle   uint64       `cbor:"2,keyasint"`
+	Revision uint64       `cbor:"3,keyasint"`           // Seq of the change, as in the row
+	TimeMs   int64        `cbor:"4,keyasint,omitempty"` // time of the change; 0 if it predates revisions or a message created the row
+	Actor    string       `cbor:"5,keyasint,omitempty"` // "" if TimeMs is 0
+	Via      string       `cbor:"6,keyasint,omitempty"` // as in Item
 
-	Row   cbor.RawMessage `cbor:"7,keyasint"`           // see RowOf
+	Row   cbor.RawMessage `cbor:"7,keyasint"`           // see DecodeRevisionRow
 	Seats []AgentHandle   `cbor:"8,keyasint,omitempty"` // for a team: its members, in list order
 
 	Ring  []AgentHandle `cbor:"9,keyasint,omitempty" since:"6"` // see RingOrder; empty if equal to Seats
@@ -42,7 +42,7 @@ type Revisions struct {
 }
 
 type revisionKey struct {
-	kind     Noun
+	kind     ResourceKind
 	handle   uint64
 	revision uint64
 }
@@ -52,7 +52,7 @@ type revisionExpiry struct {
 	key   revisionKey
 }
 
-func (r Revision) key() revisionKey { return revisionKey{r.Noun, r.Handle, r.Revision} }
+func (r Revision) key() revisionKey { return revisionKey{r.Kind, r.Handle, r.Revision} }
 
 // NewRevisions returns an empty table.
 func NewRevisions() Revisions {
@@ -66,9 +66,9 @@ func (t Revisions) clone() Revisions {
 // Put stores row, and archives or drops the resource's revision that is then beyond MaxRevisions.
 func (t Revisions) Put(row Revision) {
 	t.restore(row)
-	switch of := t.newest(Subject{row.Noun, row.Handle}); {
+	switch of := t.newest(ResourceRef{row.Kind, row.Handle}); {
 	case len(of) <= MaxRevisions:
-	case !row.Event.IsZero() && AffectsRouting(row.Noun):
+	case !row.Event.IsZero() && AffectsRouting(row.Kind):
 		t.archive(of[0], of[1], row.Event)
 	default:
 		t.Remove(of[0].key())
@@ -84,12 +84,14 @@ func (t Revisions) restore(row Revision) {
 	}
 }
 
-// Of yields the revisions of a resource that are not archived, oldest first.
-func (t Revisions) Of(resource Subject) iter.Seq[Revision] { return slices.Values(t.newest(resource)) }
+// OfResource yields the revisions of a resource that are not archived, oldest first.
+func (t Revisions) OfResource(resource ResourceRef) iter.Seq[Revision] {
+	return slices.Values(t.newest(resource))
+}
 
-func (t Revisions) newest(resource Subject) (list []Revision) {
-	for row := range t.Back(revisionKey{resource.Noun, resource.Handle, math.MaxUint64}) {
-		if row.Noun != resource.Noun || row.Handle != resource.Handle || row.isArchived() {
+func (t Revisions) newest(resource ResourceRef) (list []Revision) {
+	for row := range t.Descend(revisionKey{resource.Kind, resource.Handle, math.MaxUint64}) {
+		if row.Kind != resource.Kind || row.Handle != resource.Handle || row.isArchived() {
 			break
 		}
 		list = append(list, row)
@@ -98,130 +100,130 @@ func (t Revisions) newest(resource Subject) (list []Revision) {
 	return list
 }
 
-// InForce returns the revision of a resource that was current at seq, if it is still kept.
-func (t Revisions) InForce(resource Subject, seq uint64) (Revision, bool) {
+// CurrentAt returns the revision of a resource that was current at seq, if it is still kept.
+func (t Revisions) CurrentAt(resource ResourceRef, seq uint64) (Revision, bool) {
 	row, ok := t.storedAt(resource, seq)
 	return t.expandRevision(row), ok
 }
 
-// storedAt is like InForce, but returns an archived revision as it is stored.
-func (t Revisions) storedAt(resource Subject, seq uint64) (Revision, bool) {
-	if row, ok := First(t.Back(revisionKey{resource.Noun, resource.Handle, seq})); ok && row.Noun == resource.Noun && row.Handle == resource.Handle {
+// storedAt is like CurrentAt, but returns an archived revision as it is stored.
+func (t Revisions) storedAt(resource ResourceRef, seq uint64) (Revision, bool) {
+	if row, ok := First(t.Descend(revisionKey{resource.Kind, resource.Handle, seq})); ok && row.Kind == resource.Kind && row.Handle == resource.Handle {
 		return row, true
 	}
 	return Revision{}, false
 }
 
-// MadeBy returns the revision that a change event reports. There is none if the event predates
+// ReportedBy returns the revision that a change event reports. There is none if the event predates
 // feature level 6, or if the same command changed the resource again.
-func (t Revisions) MadeBy(rec Record) (Revision, bool) {
-	resource, changed := rec.Revised()
+func (t Revisions) ReportedBy(rec Record) (Revision, bool) {
+	resource, changed := rec.ChangedResource()
 	if !changed {
 		return Revision{}, false
 	}
-	row, _ := t.InForce(resource, rec.Seq)
+	row, _ := t.CurrentAt(resource, rec.Seq)
 	return row, row.Event == rec.ID
 }
 
 // IsFirst reports whether r created its resource. It is reliable while r.Event is retained,
 // because the predecessor is retained at least as long.
 func (t Revisions) IsFirst(r Revision) bool {
-	_, earlier := t.storedAt(Subject{r.Noun, r.Handle}, r.Revision-1)
+	_, earlier := t.storedAt(ResourceRef{r.Kind, r.Handle}, r.Revision-1)
 	return !earlier
 }
 
-// DeleteOf deletes all revisions of a resource whose revisions are never archived.
-func (t Revisions) DeleteOf(resource Subject) {
+// DeleteOfResource deletes all revisions of a resource whose revisions are never archived.
+func (t Revisions) DeleteOfResource(resource ResourceRef) {
 	for _, row := range t.newest(resource) {
 		t.Remove(row.key())
 	}
 }
 
-// RowOf decodes the row in a revision. V must be the row type of the revision's Noun.
-func RowOf[V any](r Revision) (V, error) {
+// DecodeRevisionRow decodes the row in a revision. V must be the row type of the revision's Noun.
+func DecodeRevisionRow[V any](r Revision) (V, error) {
 	var row V
 	if err := DecMode.Unmarshal(r.Row, &row); err != nil {
-		return row, NewerVersionError(fmt.Sprintf("revision %d of a %s", r.Revision, r.Noun), err)
+		return row, NewerVersionError(fmt.Sprintf("revision %d of a %s", r.Revision, r.Kind), err)
 	}
 	return row, nil
 }
 
-// Revised returns the resource whose configuration the record reports as changed, if any.
-func (rec Record) Revised() (Subject, bool) {
+// ChangedResource returns the resource whose configuration the record reports as changed, if any.
+func (rec Record) ChangedResource() (ResourceRef, bool) {
 	switch rec.Event {
 	case AgentChanged, AgentRemoved:
-		return Subject{NounAgent, uint64(rec.Agent)}, true
+		return ResourceRef{ResourceAgent, uint64(rec.Agent)}, true
 	case GroupChanged, GroupRemoved:
-		return Subject{NounGroup, uint64(rec.Group)}, true
+		return ResourceRef{ResourceGroup, uint64(rec.Group)}, true
 	case TeamChanged, TeamRemoved, RotationResorted:
-		return Subject{NounTeam, uint64(rec.Team)}, true
+		return ResourceRef{ResourceTeam, uint64(rec.Team)}, true
 	case InboxChanged:
-		return Subject{NounInbox, uint64(rec.Inbox)}, true
+		return ResourceRef{ResourceInbox, uint64(rec.Inbox)}, true
 	case AccountChanged, AccountRemoved:
-		return Subject{NounAccount, uint64(rec.Account)}, true
+		return ResourceRef{ResourceAccount, uint64(rec.Account)}, true
 	case ViewChanged, ViewRemoved:
-		return Subject{NounView, uint64(rec.View)}, true
+		return ResourceRef{ResourceView, uint64(rec.View)}, true
 	case RuleChanged, RuleRemoved, RuleIsPublished, RuleIsPaused:
-		return Subject{NounRule, uint64(rec.Rule)}, true
+		return ResourceRef{ResourceRule, uint64(rec.Rule)}, true
 	case ConnectorChanged, ConnectorRemoved:
-		return Subject{NounConnector, uint64(rec.Connector)}, true
+		return ResourceRef{ResourceConnector, uint64(rec.Connector)}, true
 	case ContactChanged, ContactMerged, ContactQualified:
-		return Subject{NounContact, uint64(rec.Contact)}, true
+		return ResourceRef{ResourceContact, uint64(rec.Contact)}, true
 	case ScheduleChanged, ScheduleRemoved:
-		return Subject{NounSchedule, uint64(rec.Schedule)}, true
+		return ResourceRef{ResourceSchedule, uint64(rec.Schedule)}, true
 	default:
-		return Subject{}, false
+		return ResourceRef{}, false
 	}
 }
 
-// PresentRevision returns a resource's current configuration as a revision without an author or
+// CurrentRevision returns a resource's current configuration as a revision without an author or
 // time. It stands in for the history of a resource that has no stored revisions.
-func PresentRevision(s *State, resource Subject) (Revision, bool) {
-	return PresentRevisionWith(s, resource, nil)
+func CurrentRevision(s *State, resource ResourceRef) (Revision, bool) {
+	return CurrentRevisionWithSeats(s, resource, nil)
 }
 
-// PresentRevisionWith takes the listing of a team's seats, or nil to compute it.
-func PresentRevisionWith(s *State, resource Subject, listing []AgentHandle) (Revision, bool) {
-	kept := Revision{Noun: resource.Noun, Handle: resource.Handle}
-	switch resource.Noun {
-	case NounAgent:
+// CurrentRevisionWithSeats takes the listing of a team's seats, or nil to compute it.
+func CurrentRevisionWithSeats(s *State, resource ResourceRef, listing []AgentHandle) (Revision, bool) {
+	kept := Revision{Kind: resource.Kind, Handle: resource.Handle}
+	switch resource.Kind {
+	case ResourceAgent:
 		row, ok := s.Agents.Get(AgentHandle(resource.Handle))
-		row.Presence, row.Plan, row.LeftMs, row.WrapUpMs = Presence{}, Plan{}, 0, 0 // presence has its own history
+		row.Presence, row.Plan, row.LeftMs, row.WrapUpMs = Presence{}, PlannedPresence{}, 0, 0 // presence has its own history
 		row.LatestPresence, row.LatestLoss, row.Muted, row.OptedIn, row.MissedOffers = 0, 0, 0, 0, 0
 		return kept.withRow(row, row.Revision), ok
-	case NounGroup:
+	case ResourceGroup:
 		row, ok := s.Groups.Get(GroupHandle(resource.Handle))
 		return kept.withRow(row, row.Revision), ok
-	case NounTeam:
+	case ResourceTeam:
 		row, ok := s.Teams.Get(TeamHandle(resource.Handle))
-		row.Deserted, row.LastSuccessor = false, 0 // runtime state
+		row.Unattended, row.LastSuccessor = false, 0 // runtime state
 		if kept.Seats = listing; listing == nil {
-			kept.Seats = SeatsOf(s, row)
+			kept.Seats = SeatedAgents(s, row)
 		}
 		return kept.withRow(row, row.Revision), ok
-	case NounInbox:
+	case ResourceInbox:
 		row, ok := s.Inboxes.Get(InboxHandle(resource.Handle))
 		return kept.withRow(row, row.Revision), ok
-	case NounAccount:
+	case ResourceAccount:
 		row, ok := s.Accounts.Get(AccountHandle(resource.Handle))
 		return kept.withRow(row, row.Revision), ok
-	case NounView:
+	case ResourceView:
 		row, ok := s.Views.Get(ViewHandle(resource.Handle))
 		return kept.withRow(row, row.Revision), ok
-	case NounRule:
+	case ResourceRule:
 		row, ok := s.Rules.Get(RuleHandle(resource.Handle))
 		return kept.withRow(row, row.Revision), ok
-	case NounConnector:
+	case ResourceConnector:
 		row, ok := s.Connectors.Get(ConnectorHandle(resource.Handle))
-		row.Secrets, row.News = nil, ConnectorNews{} // secrets must not outlive their validity
+		row.Secrets, row.Stats = nil, ConnectorStats{} // secrets must not outlive their validity
 		return kept.withRow(row, row.Revision), ok
-	case NounContact:
+	case ResourceContact:
 		row, ok := s.Contacts.Get(ContactHandle(resource.Handle))
-		row.Normals = nil // derived
+		row.NormalizedAddresses = nil // derived
 		return kept.withRow(row, row.Revision), ok
-	case NounSchedule:
+	case ResourceSchedule:
 		row, ok := s.Schedules.Get(ScheduleHandle(resource.Handle))
-		row.Ahead, row.Lived = Horizon{}, nil // runtime state
+		row.Horizon, row.PastTransitions = ScheduleHorizon{}, nil // runtime state
 		return kept.withRow(row, row.Revision), ok
 	default:
 		return kept, false
@@ -242,16 +244,16 @@ func (r Revision) RingOrder() []AgentHandle {
 	return r.Ring
 }
 
-// WeightsThen returns the weights of a team's members as of a revision. Members who are missing
+// WeightsAtRevision returns the weights of a team's members as of a revision. Members who are missing
 // from the map have weight 1.
-func WeightsThen(s *State, team Team, at Revision) map[AgentHandle]uint32 {
+func WeightsAtRevision(s *State, team Team, at Revision) map[AgentHandle]uint32 {
 	weights := map[AgentHandle]uint32{}
 	if len(team.Weights) == 0 {
 		return weights
 	}
 	for _, p := range slices.Backward(team.Roster) { // the first group that lists an agent wins
-		kept, _ := s.Revisions.InForce(Subject{NounGroup, uint64(p.Group)}, at.Revision)
-		if group, err := RowOf[Group](kept); p.Group != 0 && err == nil {
+		kept, _ := s.Revisions.CurrentAt(ResourceRef{ResourceGroup, uint64(p.Group)}, at.Revision)
+		if group, err := DecodeRevisionRow[Group](kept); p.Group != 0 && err == nil {
 			weight := team.WeightOf(p)
 			for _, agent := range group.Members {
 				weights[agent] = weight

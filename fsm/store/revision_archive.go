@@ -59,13 +59,13 @@ func (r *Revision) archivedBytes() int {
 }
 
 // AffectsRouting reports whether decisions depend on the revisions of a kind of resource.
-func AffectsRouting(kind Noun) bool {
-	return slices.Contains([]Noun{NounAgent, NounGroup, NounTeam, NounInbox, NounRule, NounSchedule}, kind)
+func AffectsRouting(kind ResourceKind) bool {
+	return slices.Contains([]ResourceKind{ResourceAgent, ResourceGroup, ResourceTeam, ResourceInbox, ResourceRule, ResourceSchedule}, kind)
 }
 
 // archive archives old, whose successor is next, until the given event is deleted.
 func (t Revisions) archive(old, next Revision, until RecordID) {
-	before, _ := t.storedAt(Subject{old.Noun, old.Handle}, old.Revision-1)
+	before, _ := t.storedAt(ResourceRef{old.Kind, old.Handle}, old.Revision-1)
 	old.Archived = ArchiveInfo{Until: until, Depth: (before.Archived.Depth + 1) % maxSplices}
 	if old.Archived.Depth != 0 {
 		old.Middle, old.Archived.Row = trimSharedEnds([]byte(old.Row), next.Row)
@@ -79,7 +79,7 @@ func (t Revisions) archive(old, next Revision, until RecordID) {
 // expandRevision returns a stored revision with everything that it shares with its successors.
 func (t Revisions) expandRevision(r Revision) Revision {
 	if at := r.Archived; at.Depth != 0 {
-		next, _ := First(t.From(revisionKey{r.Noun, r.Handle, r.Revision + 1}))
+		next, _ := First(t.From(revisionKey{r.Kind, r.Handle, r.Revision + 1}))
 		next = t.expandRevision(next)
 		r.Row = restoreSharedEnds(r.Middle, next.Row, at.Row)
 		r.Seats, r.Ring = restoreSharedEnds(r.Seats, next.Seats, at.Seats), restoreSharedEnds(r.Ring, next.Ring, at.Ring)

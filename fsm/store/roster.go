@@ -9,10 +9,10 @@ import (
 
 // A Roster is a list of agents and groups, as configured. Groups are expanded on use, so a
 // roster follows later changes to them.
-type Roster []Participant
+type Roster []RosterEntry
 
-// A Participant is an agent or a group, never both.
-type Participant struct {
+// A RosterEntry is an agent or a group, never both.
+type RosterEntry struct {
 	_     struct{} `cbor:",toarray"`
 	Agent AgentHandle
 	Group GroupHandle
@@ -26,7 +26,7 @@ func ExpandRoster(s *State, roster Roster) []Agent {
 	for _, p := range roster {
 		unseen := slices.DeleteFunc(slices.Clone(p.agents(s, nil)), func(h AgentHandle) bool { return seen[h] })
 		for _, handle := range s.sortAgentsByName(unseen) {
-			if agent, ok := s.Agents.Shown(handle); ok {
+			if agent, ok := s.Agents.GetUnlessRemoved(handle); ok {
 				seen[handle] = true
 				list = append(list, agent)
 			}
@@ -50,7 +50,7 @@ func (r Roster) Handles(s *State, changed *Group) (list []AgentHandle) {
 
 // agents returns the agents that a participant stands for. If changed is not nil, it replaces
 // the stored row of its group.
-func (p Participant) agents(s *State, changed *Group) []AgentHandle {
+func (p RosterEntry) agents(s *State, changed *Group) []AgentHandle {
 	switch {
 	case p.Group == 0:
 		return []AgentHandle{p.Agent}
@@ -61,12 +61,12 @@ func (p Participant) agents(s *State, changed *Group) []AgentHandle {
 	return group.Members
 }
 
-// Entries maps each agent of a roster to the index of the first entry that includes them. For
-// changed, see Participant.agents.
-func (r Roster) Entries(s *State, changed *Group) map[AgentHandle]int {
+// EntryIndexes maps each agent of a roster to the index of the first entry that includes them. For
+// changed, see RosterEntry.agents.
+func (r Roster) EntryIndexes(s *State, changed *Group) map[AgentHandle]int {
 	entries := map[AgentHandle]int{}
 	for i, p := range slices.Backward(r) {
-		if _, shown := s.Agents.Shown(p.Agent); shown || p.Group != 0 { // groups hold no removed agents
+		if _, shown := s.Agents.GetUnlessRemoved(p.Agent); shown || p.Group != 0 { // groups hold no removed agents
 			for _, agent := range p.agents(s, changed) {
 				entries[agent] = i
 			}
@@ -75,17 +75,17 @@ func (r Roster) Entries(s *State, changed *Group) map[AgentHandle]int {
 	return entries
 }
 
-// EntryOf returns the index of the first entry that includes an agent, or -1.
-func (r Roster) EntryOf(s *State, agent AgentHandle) int {
+// EntryIndexOf returns the index of the first entry that includes an agent, or -1.
+func (r Roster) EntryIndexOf(s *State, agent AgentHandle) int {
 	groups := slices.Collect(s.Groups.OfAgent(agent))
-	return slices.IndexFunc(r, func(p Participant) bool {
+	return slices.IndexFunc(r, func(p RosterEntry) bool {
 		_, through := slices.BinarySearch(groups, p.Group)
 		return through || p.Agent == agent
 	})
 }
 
-// AtMost is an upper bound of the number of agents in a roster once a group has changed.
-func (r Roster) AtMost(s *State, changed Group) (n int) {
+// MaxAgents is an upper bound of the number of agents in a roster once a group has changed.
+func (r Roster) MaxAgents(s *State, changed Group) (n int) {
 	for _, p := range r {
 		n += len(p.agents(s, &changed))
 	}
@@ -107,24 +107,26 @@ func (s *State) sortAgentsByName(agents []AgentHandle) []AgentHandle {
 	return sorted
 }
 
-// Grouped reports whether the roster includes a group.
-func (r Roster) Grouped() bool {
-	return slices.ContainsFunc(r, func(p Participant) bool { return p.Group != 0 })
+// HasGroup reports whether the roster includes a group.
+func (r Roster) HasGroup() bool {
+	return slices.ContainsFunc(r, func(p RosterEntry) bool { return p.Group != 0 })
 }
 
-// Lists reports whether the roster names agent directly, rather than through a group.
-func (r Roster) Lists(agent AgentHandle) bool { return slices.Contains(r, Participant{Agent: agent}) }
+// ListsDirectly reports whether the roster names agent directly, rather than through a group.
+func (r Roster) ListsDirectly(agent AgentHandle) bool {
+	return slices.Contains(r, RosterEntry{Agent: agent})
+}
 
-// Without returns a copy of the roster without the direct entry for agent.
-func (r Roster) Without(agent AgentHandle) Roster {
-	return slices.DeleteFunc(slices.Clone(r), func(p Participant) bool { return p == Participant{Agent: agent} })
+// WithoutAgent returns a copy of the roster without the direct entry for agent.
+func (r Roster) WithoutAgent(agent AgentHandle) Roster {
+	return slices.DeleteFunc(slices.Clone(r), func(p RosterEntry) bool { return p == RosterEntry{Agent: agent} })
 }
 
 // A group can be in many large teams, so one change of it can touch hundreds of thousands of
 // seats. From feature level 6 an entry reseats teams only until its budget is spent, and
-// leaves a ChoreReseat for each remaining team.
+// leaves a JobSyncMembers for each remaining team.
 //
-// Invariant: a team's seats are those of its expanded roster, unless it has a ChoreReseat.
+// Invariant: a team's seats are those of its expanded roster, unless it has a JobSyncMembers.
 
 const (
 	SeatBudgetSince = 6 // the feature level from which teams can be reseated in the background
@@ -141,21 +143,21 @@ const (
 	MaxSeatsOfChanges = 20_000
 )
 
-// ReseatChore returns the job that brings a team's members up to date with its groups.
-func ReseatChore(team TeamHandle) Chore {
-	return Chore{Kind: ChoreReseat, Team: team, Because: GroupChanged}
+// SyncMembersJob returns the job that brings a team's members up to date with its groups.
+func SyncMembersJob(team TeamHandle) Job {
+	return Job{Kind: JobSyncMembers, Team: team, Trigger: GroupChanged}
 }
 
-// AwaitsReseat reports whether the team has a pending ReseatChore.
-func AwaitsReseat(s *State, team TeamHandle) bool {
-	_, ok := s.Chores.Get(ReseatChore(team).Key())
+// AwaitsMemberSync reports whether the team has a pending SyncMembersJob.
+func AwaitsMemberSync(s *State, team TeamHandle) bool {
+	_, ok := s.Chores.Get(SyncMembersJob(team).Key())
 	return ok
 }
 
-// AwaitingReseat returns the teams that have a ChoreReseat.
-func AwaitingReseat(s *State) (teams []TeamHandle) {
-	for c := range s.Chores.From(ChoreKey{Kind: ChoreReseat}) {
-		if c.Kind != ChoreReseat {
+// TeamsAwaitingMemberSync returns the teams that have a JobSyncMembers.
+func TeamsAwaitingMemberSync(s *State) (teams []TeamHandle) {
+	for c := range s.Chores.From(JobKey{Kind: JobSyncMembers}) {
+		if c.Kind != JobSyncMembers {
 			break
 		}
 		teams = append(teams, c.Team)
@@ -170,11 +172,11 @@ func AwaitingReseat(s *State) (teams []TeamHandle) {
 
 // HasNoPositions reports whether Member.Position is meaningless in a team.
 func HasNoPositions(s *State, team Team) bool {
-	return s.Semantics >= SeatBudgetSince && team.Roster != nil
+	return s.FeatureLevel >= SeatBudgetSince && team.Roster != nil
 }
 
-// SeatsOf computes the listing of a team from its seats.
-func SeatsOf(s *State, team Team) []AgentHandle {
+// SeatedAgents computes the listing of a team from its seats.
+func SeatedAgents(s *State, team Team) []AgentHandle {
 	seats := s.MembersOf(team.Handle)
 	list := make([]AgentHandle, 0, len(seats))
 	if !HasNoPositions(s, team) {
@@ -184,7 +186,7 @@ func SeatsOf(s *State, team Team) []AgentHandle {
 		}
 		return list
 	}
-	entries, ranks := team.Roster.Entries(s, nil), make(map[AgentHandle]NameKey, len(seats))
+	entries, ranks := team.Roster.EntryIndexes(s, nil), make(map[AgentHandle]NameKey, len(seats))
 	for _, m := range seats {
 		agent, _ := s.Agents.Get(m.Agent)
 		list, ranks[m.Agent] = append(list, m.Agent), NameKey{RosterRank(entries[m.Agent], agent), m.Agent}

@@ -10,27 +10,27 @@ import (
 // A Rotation is the stored form of a team's rotation settings.
 type Rotation struct {
 	Strategy        Strategy        `cbor:"1,keyasint"`
-	Order           Order           `cbor:"2,keyasint"`
+	Order           RingOrder       `cbor:"2,keyasint"`
 	AssignTo        rotation.Policy `cbor:"3,keyasint"`
-	Per             Per             `cbor:"4,keyasint"`
+	Per             RingScope       `cbor:"4,keyasint"`
 	FallbackChain                   // CBOR keys 5, 6 and 20 to 22
 	DrainBurst      uint32          `cbor:"7,keyasint"` // 0: no limit
 	DrainIntervalMs int64           `cbor:"8,keyasint"`
 	AlertAfterMs    int64           `cbor:"9,keyasint"` // 0: never
-	OnReturn        OnReturn        `cbor:"23,keyasint,omitempty"`
+	OnReturn        ReturnPolicy    `cbor:"23,keyasint,omitempty"`
 	ExcludeTags     []string        `cbor:"24,keyasint,omitempty"` // sorted
-	LeastOpenBy     LeastOpenBy     `cbor:"31,keyasint,omitempty"`
+	LeastOpenBy     LeastOpenScope  `cbor:"31,keyasint,omitempty"`
 	IgnoreCapacity  bool            `cbor:"30,keyasint,omitempty"` // ignore limits on open conversations
 	OfferMs         int64           `cbor:"32,keyasint,omitempty"` // how long an offer stays open; 0: assign directly
 	OfferPauseMs    int64           `cbor:"33,keyasint,omitempty"` // delay before a new round of offers; 0: the default
 
-	Totals Totals `cbor:"110,keyasint,omitzero" since:"8"`
+	Totals TotalsSettings `cbor:"110,keyasint,omitzero" since:"8"`
 
 	PauseAfterMissed uint32 `cbor:"181,keyasint,omitempty" since:"10"` // expired offers in a row; 0: never
 }
 
-// Drains reports whether returning agents take queued conversations in batches.
-func (r Rotation) Drains() bool { return r.DrainBurst > 0 }
+// DrainsInBatches reports whether returning agents take queued conversations in batches.
+func (r Rotation) DrainsInBatches() bool { return r.DrainBurst > 0 }
 
 // The defaults of RotationSettings.
 const (
@@ -102,32 +102,32 @@ type RotationSettings struct {
 }
 
 // Check adds the validation errors of the value to the checker.
-func (r *RotationSettings) Check(c *Checker) {
+func (r *RotationSettings) Check(c *Validator) {
 	if r == nil {
 		return
 	}
-	c.OneOf("/rotation/strategy", r.Strategy, StrategyNames...)
-	c.OneOf("/rotation/order", r.Order, OrderNames...)
-	c.OneOf("/rotation/least_open_by", r.LeastOpenBy, LeastOpenByNames...)
+	c.CheckOneOf("/rotation/strategy", r.Strategy, StrategyNames...)
+	c.CheckOneOf("/rotation/order", r.Order, OrderNames...)
+	c.CheckOneOf("/rotation/least_open_by", r.LeastOpenBy, LeastOpenByNames...)
 	if r.Strategy == Weighted.String() && r.Order == OrderLeastRecent.String() {
 		c.Add("/rotation/order", "ambiguous", "the weighted strategy cannot be combined with this order; use the order name or list, or the strategy round_robin")
 	}
-	c.OneOf("/rotation/assign_to", r.AssignTo, "available", "not_away", "anyone")
-	c.OneOf("/rotation/per", r.Per, PerNames...)
-	c.Seconds("/rotation/drain_interval_seconds", r.DrainIntervalSeconds, 1)
-	c.Seconds("/rotation/alert_after_seconds", r.AlertAfterSeconds, 0)
+	c.CheckOneOf("/rotation/assign_to", r.AssignTo, "available", "not_away", "anyone")
+	c.CheckOneOf("/rotation/per", r.Per, RingScopeNames...)
+	c.CheckSeconds("/rotation/drain_interval_seconds", r.DrainIntervalSeconds, 1)
+	c.CheckSeconds("/rotation/alert_after_seconds", r.AlertAfterSeconds, 0)
 	if r.DrainBurst != nil && *r.DrainBurst > MaxMembers {
 		c.Add("/rotation/drain_burst", "too_large", "%d is too large; the maximum is %d, and 0 means no limit", *r.DrainBurst, MaxMembers)
 	}
 	checkOffers(c, r)
 	r.checkTotals(c)
-	c.OneOf("/rotation/on_return", r.OnReturn, returnPolicyNames...)
+	c.CheckOneOf("/rotation/on_return", r.OnReturn, returnPolicyNames...)
 	CheckTags(c, "/rotation/exclude_tags", r.ExcludeTags)
 	r.Fallback.check(c)
 }
 
-// Seconds validates an optional duration between least and MaxSeconds.
-func (c *Checker) Seconds(pointer string, n *uint32, minimum uint32) {
+// CheckSeconds validates an optional duration between least and MaxSeconds.
+func (c *Validator) CheckSeconds(pointer string, n *uint32, minimum uint32) {
 	if n != nil && (*n < minimum || *n > MaxSeconds) {
 		c.Add(pointer, "out_of_range", "%d is out of range; it must be from %d to %d", *n, minimum, MaxSeconds)
 	}
@@ -139,24 +139,24 @@ func (r *RotationSettings) Resolve(s *State) Rotation {
 	if r == nil {
 		r = &RotationSettings{}
 	}
-	strategy, _ := NumberOf(StrategyNames, r.Strategy)
-	order, _ := NumberOf(OrderNames, r.Order)
-	per, _ := NumberOf(PerNames, r.Per)
+	strategy, _ := EnumValue(StrategyNames, r.Strategy)
+	order, _ := EnumValue(OrderNames, r.Order)
+	per, _ := EnumValue(RingScopeNames, r.Per)
 	policy, _ := rotation.ParsePolicy(r.AssignTo)
-	by, _ := NumberOf(LeastOpenByNames, r.LeastOpenBy)
-	onReturn, _ := NumberOf(returnPolicyNames, r.OnReturn)
+	by, _ := EnumValue(LeastOpenByNames, r.LeastOpenBy)
+	onReturn, _ := EnumValue(returnPolicyNames, r.OnReturn)
 	return Rotation{
 		Strategy:        Strategy(strategy),
-		Order:           Order(order),
+		Order:           RingOrder(order),
 		AssignTo:        policy,
-		Per:             Per(per),
+		Per:             RingScope(per),
 		FallbackChain:   r.Fallback.resolve(s),
 		DrainBurst:      ValueOr(r.DrainBurst, DefaultDrainBurst),
 		DrainIntervalMs: int64(ValueOr(r.DrainIntervalSeconds, DefaultDrainIntervalSeconds)) * 1000,
 		AlertAfterMs:    int64(ValueOr(r.AlertAfterSeconds, DefaultAlertAfterSeconds)) * 1000,
-		OnReturn:        OnReturn(onReturn),
+		OnReturn:        ReturnPolicy(onReturn),
 		ExcludeTags:     SortedTags(r.ExcludeTags),
-		LeastOpenBy:     LeastOpenBy(by),
+		LeastOpenBy:     LeastOpenScope(by),
 		IgnoreCapacity:  r.RespectCapacity != nil && !*r.RespectCapacity,
 		OfferMs:         int64(ValueOr(r.OfferSeconds, 0)) * 1000,
 		OfferPauseMs:    r.offerPauseMs(),
@@ -174,26 +174,26 @@ func ValueOr(p *uint32, otherwise uint32) uint32 {
 	return *p
 }
 
-// A LeastOpenBy selects which of an agent's open conversations the least_open strategy counts.
-type LeastOpenBy uint8
+// A LeastOpenScope selects which of an agent's open conversations the least_open strategy counts.
+type LeastOpenScope uint8
 
 const (
-	LeastOpenOverall LeastOpenBy = iota // all of them
-	LeastOpenByTeam                     // those in the team
-	LeastOpenByInbox                    // those in the conversation's inbox
+	LeastOpenOverall LeastOpenScope = iota // all of them
+	LeastOpenByTeam                        // those in the team
+	LeastOpenByInbox                       // those in the conversation's inbox
 )
 
 // LeastOpenByNames holds the API names of the values, indexed by their stored numbers.
 var LeastOpenByNames = []string{"overall", "team", "inbox"}
 
-func (b LeastOpenBy) String() string { return enumName(LeastOpenByNames, int(b)) }
+func (b LeastOpenScope) String() string { return enumName(LeastOpenByNames, int(b)) }
 
-// PicksLowest reports whether the strategy picks the member with the lowest score; see ScoreBy.
+// PicksLowest reports whether the strategy picks the member with the lowest score; see ScoreFunc.
 func (s Strategy) PicksLowest() bool { return s == LeastOpen || s == FewestGiven }
 
-// ScoreBy returns a function that gives an agent's level under fewest_given, and otherwise their
+// ScoreFunc returns a function that gives an agent's level under fewest_given, and otherwise their
 // open conversations as the team's LeastOpenBy specifies.
-func ScoreBy(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32 {
+func ScoreFunc(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32 {
 	if team.Rotation.Strategy == FewestGiven {
 		return s.levelFunc(team)
 	}
@@ -214,43 +214,43 @@ func ScoreBy(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32 {
 // The following declarations convert the options of a rule's "assign to a team" step into constraints on the
 // team's rotation. It is the only rule code that uses PolicyOverride.
 
-// A Narrowing holds a rule's constraints on the assignee, in addition to the conversation's own
+// A RuleConstraints holds a rule's constraints on the assignee, in addition to the conversation's own
 // requirements. It applies only while the conversation's home is the team that the rule chose,
 // so a transfer to another team lifts it.
-type Narrowing struct {
+type RuleConstraints struct {
 	Team     TeamHandle     `cbor:"1,keyasint,omitempty"`
 	Requires Requirement    `cbor:"2,keyasint,omitzero"`
 	Override PolicyOverride `cbor:"3,keyasint,omitzero"`
 }
 
-// ruleConstraints returns the Narrowing that currently applies to c.
-func (c *Conversation) ruleConstraints() Narrowing {
-	if c.Narrowed == nil || c.Narrowed.Team != c.Home {
-		return Narrowing{}
+// ruleConstraints returns the RuleConstraints that currently applies to c.
+func (c *Conversation) ruleConstraints() RuleConstraints {
+	if c.Constraints == nil || c.Constraints.Team != c.Home {
+		return RuleConstraints{}
 	}
-	return *c.Narrowed
+	return *c.Constraints
 }
 
-// OverrideOf returns the policy override that currently applies to c.
-func OverrideOf(c *Conversation) PolicyOverride {
-	if c.Narrowed == nil {
+// PolicyOverrideOf returns the policy override that currently applies to c.
+func PolicyOverrideOf(c *Conversation) PolicyOverride {
+	if c.Constraints == nil {
 		return PolicyOverride{}
 	}
 	return c.ruleConstraints().Override
 }
 
-// RequirementOf returns what c requires of its assignee now, after any relaxation.
-func RequirementOf(c *Conversation) Requirement {
-	if c.Narrowed == nil && len(c.Requires.Skills) == 0 {
+// EffectiveRequirement returns what c requires of its assignee now, after any relaxation.
+func EffectiveRequirement(c *Conversation) Requirement {
+	if c.Constraints == nil && len(c.Requires.Skills) == 0 {
 		return c.Requires
 	}
-	return StatedRequirement(c).relaxedAfter(c.Relaxed.Value().Seconds)
+	return StatedRequirement(c).relaxedAfter(c.Relaxation.OrZero().Seconds)
 }
 
 // StatedRequirement combines the requirements of c and of a rule. Where both set one, the rule's
 // wins, except that the agents whom either excludes are excluded.
 func StatedRequirement(c *Conversation) Requirement {
-	if c.Narrowed == nil {
+	if c.Constraints == nil {
 		return c.Requires
 	}
 	r := c.ruleConstraints().Requires
@@ -272,10 +272,10 @@ const (
 	matchRegion   = "region"
 )
 
-// Required returns the step's requirements for a contact. A property that the contact lacks is
+// RequirementFor returns the step's requirements for a contact. A property that the contact lacks is
 // not required.
-func (a *AssignStep) Required(contact Contact) Requirement {
-	r := a.Requires.Value()
+func (a *AssignStep) RequirementFor(contact Contact) Requirement {
+	r := a.Requires.OrZero()
 	for _, match := range a.Match {
 		switch match {
 		case matchLanguage:
@@ -287,34 +287,34 @@ func (a *AssignStep) Required(contact Contact) Requirement {
 	return r
 }
 
-// A Weighting is the number of turns per lap of an agent, or of each member of a group. Only the
+// A RosterWeight is the number of turns per lap of an agent, or of each member of a group. Only the
 // weighted strategy uses it.
-type Weighting struct {
+type RosterWeight struct {
 	_ struct{} `cbor:",toarray"`
-	Participant
+	RosterEntry
 	Weight uint8
 }
 
 // WeightOf returns the configured weight of a roster entry.
-func (t Team) WeightOf(p Participant) uint32 {
+func (t Team) WeightOf(p RosterEntry) uint32 {
 	for _, w := range t.Weights {
-		if w.Participant == p {
+		if w.RosterEntry == p {
 			return uint32(w.Weight)
 		}
 	}
 	return 1
 }
 
-// Weighing returns the team's weights with the agent's set to weight. A nil weight changes
+// WeightsWith returns the team's weights with the agent's set to weight. A nil weight changes
 // nothing.
-func (t Team) Weighing(agent AgentHandle, weight *uint32) []Weighting {
-	own := Participant{Agent: agent}
+func (t Team) WeightsWith(agent AgentHandle, weight *uint32) []RosterWeight {
+	own := RosterEntry{Agent: agent}
 	if weight == nil || t.WeightOf(own) == *weight {
 		return t.Weights
 	}
-	weights := slices.DeleteFunc(slices.Clone(t.Weights), func(w Weighting) bool { return w.Participant == own })
+	weights := slices.DeleteFunc(slices.Clone(t.Weights), func(w RosterWeight) bool { return w.RosterEntry == own })
 	if *weight > 1 {
-		weights = append(weights, Weighting{Participant: own, Weight: uint8(*weight)})
+		weights = append(weights, RosterWeight{RosterEntry: own, Weight: uint8(*weight)})
 	}
-	return OrNil(weights)
+	return NilIfEmpty(weights)
 }

@@ -23,10 +23,10 @@ type Rule struct {
 	Handle   RuleHandle `cbor:"1,keyasint"`
 	ID       RuleID     `cbor:"2,keyasint"`
 	Name     string     `cbor:"3,keyasint"`
-	Place    uint32     `cbor:"4,keyasint"` // evaluation order, lowest first
+	Position uint32     `cbor:"4,keyasint"` // evaluation order, lowest first
 	State    RuleState  `cbor:"5,keyasint,omitempty"`
 	Draft    RuleBody   `cbor:"6,keyasint"`
-	Edition  uint64     `cbor:"7,keyasint,omitempty"` // published version: the Seq at which it was published; 0: never published
+	Version  uint64     `cbor:"7,keyasint,omitempty"` // published version: the Seq at which it was published; 0: never published
 	Live     *RuleBody  `cbor:"8,keyasint,omitempty"` // the published body, kept while paused; never modified in place
 	Revision uint64     `cbor:"9,keyasint"`           // Seq of the last change
 	Removed  bool       `cbor:"10,keyasint,omitempty"`
@@ -48,37 +48,37 @@ func (r RuleState) String() string { return enumName(RuleStateNames, int(r)) }
 
 // Rules is the table of rules.
 type Rules struct {
-	Named[RuleID, RuleHandle, Rule]
+	NamedTable[RuleID, RuleHandle, Rule]
 	Order Index[RuleOrderKey, Rule] // all rules that are not removed
 	Live  Index[RuleOrderKey, Rule] // published rules, by trigger
 }
 
 // A RuleOrderKey is a key in the indexes of rules by their order of evaluation.
 type RuleOrderKey struct {
-	on     string // the trigger; set only in Rules.live
-	Place  uint32
-	Handle RuleHandle
+	on       string // the trigger; set only in Rules.live
+	Position uint32
+	Handle   RuleHandle
 }
 
 func (p RuleOrderKey) compare(other RuleOrderKey) int {
-	return cmp.Or(strings.Compare(p.on, other.on), cmp.Compare(p.Place, other.Place), cmp.Compare(p.Handle, other.Handle))
+	return cmp.Or(strings.Compare(p.on, other.on), cmp.Compare(p.Position, other.Position), cmp.Compare(p.Handle, other.Handle))
 }
 
 func newRules() Rules {
 	return Rules{
 		newSoftDeleteTable(func(r *Rule) (RuleID, RuleHandle) { return r.ID, r.Handle }, func(r *Rule) bool { return r.Removed }),
-		newIndex(ruleOrderKeys, func(r *Rule) (RuleOrderKey, bool) { return RuleOrderKey{"", r.Place, r.Handle}, !r.Removed }),
+		newIndex(ruleOrderKeys, func(r *Rule) (RuleOrderKey, bool) { return RuleOrderKey{"", r.Position, r.Handle}, !r.Removed }),
 		newIndex(ruleOrderKeys, func(r *Rule) (RuleOrderKey, bool) {
 			if r.Removed || r.State != RulePublished || r.Live == nil {
 				return RuleOrderKey{}, false
 			}
-			return RuleOrderKey{r.Live.On.On, r.Place, r.Handle}, true
+			return RuleOrderKey{r.Live.On.On, r.Position, r.Handle}, true
 		}),
 	}
 }
 
 func (t Rules) clone() Rules {
-	return Rules{cloneNamedTable(t.Named), cloneIndex(t.Order), cloneIndex(t.Live)}
+	return Rules{cloneNamedTable(t.NamedTable), cloneIndex(t.Order), cloneIndex(t.Live)}
 }
 
 // Put stores row under its handle.
@@ -94,8 +94,8 @@ func (t Rules) Count() int { return t.Order.Len() }
 // InOrder yields all rules in evaluation order.
 func (t Rules) InOrder() iter.Seq[Rule] { return t.inIndexOrder(t.Order, "") }
 
-// On yields the published rules for a trigger, in evaluation order.
-func (t Rules) On(trigger string) iter.Seq[Rule] { return t.inIndexOrder(t.Live, trigger) }
+// PublishedFor yields the published rules for a trigger, in evaluation order.
+func (t Rules) PublishedFor(trigger string) iter.Seq[Rule] { return t.inIndexOrder(t.Live, trigger) }
 
 func (t Rules) inIndexOrder(index Index[RuleOrderKey, Rule], on string) iter.Seq[Rule] {
 	return func(yield func(Rule) bool) {
@@ -110,44 +110,48 @@ func (t Rules) inIndexOrder(index Index[RuleOrderKey, Rule], on string) iter.Seq
 	}
 }
 
-// An Edition is a published version of a rule. It is kept while it is the current version or a
+// A RuleVersion is a published version of a rule. It is kept while it is the current version or a
 // run still uses it.
-type Edition struct {
+type RuleVersion struct {
 	Rule    RuleHandle `cbor:"1,keyasint"`
-	Edition uint64     `cbor:"2,keyasint"`
+	Version uint64     `cbor:"2,keyasint"`
 	Body    RuleBody   `cbor:"3,keyasint"`
 
 	// Publisher limits the conversations that the version runs on; nil: no limit. See reach_rules.go.
 	Publisher *TokenScope `cbor:"4,keyasint,omitempty" since:"6"`
 }
 
-// An EditionKey identifies a published version of a rule.
-type EditionKey struct {
+// A RuleVersionKey identifies a published version of a rule.
+type RuleVersionKey struct {
 	Rule    RuleHandle
-	Edition uint64
+	Version uint64
 }
 
-// Editions is the table of published versions.
-type Editions struct{ Table[EditionKey, Edition] }
+// RuleVersions is the table of published versions.
+type RuleVersions struct {
+	Table[RuleVersionKey, RuleVersion]
+}
 
-func newRuleVersions() Editions { return Editions{newTable[Edition](ruleVersionKeys)} }
+func newRuleVersions() RuleVersions { return RuleVersions{newTable[RuleVersion](ruleVersionKeys)} }
 
-func (t Editions) clone() Editions { return Editions{cloneTable(t.Table)} }
+func (t RuleVersions) clone() RuleVersions { return RuleVersions{cloneTable(t.Table)} }
 
 // Put stores row under its rule and number.
-func (t Editions) Put(row Edition) { t.set(EditionKey{row.Rule, row.Edition}, &row) }
+func (t RuleVersions) Put(row RuleVersion) { t.set(RuleVersionKey{row.Rule, row.Version}, &row) }
 
 // Delete removes a published version.
-func (t Editions) Delete(rule RuleHandle, edition uint64) { t.Remove(EditionKey{rule, edition}) }
+func (t RuleVersions) Delete(rule RuleHandle, edition uint64) {
+	t.Remove(RuleVersionKey{rule, edition})
+}
 
 // Has reports whether a published version is still stored.
-func (t Editions) Has(rule RuleHandle, edition uint64) bool {
-	_, ok := t.Get(EditionKey{rule, edition})
+func (t RuleVersions) Has(rule RuleHandle, edition uint64) bool {
+	_, ok := t.Get(RuleVersionKey{rule, edition})
 	return ok
 }
 
-// Answer reports whether any published rule has the trigger.
-func (t Rules) Answer(trigger string) bool {
+// HasTrigger reports whether any published rule has the trigger.
+func (t Rules) HasTrigger(trigger string) bool {
 	if t.Live.Len() == 0 {
 		return false
 	}
@@ -155,32 +159,32 @@ func (t Rules) Answer(trigger string) bool {
 	return ok && key.on == trigger
 }
 
-// LeftToRule reports whether c is waiting for a rule to assign it.
-func (c *Conversation) LeftToRule() bool {
+// AwaitsRule reports whether c is waiting for a rule to assign it.
+func (c *Conversation) AwaitsRule() bool {
 	return c.Assignment.State == StateManual && c.Assignment.Cause == CauseRule
 }
 
-// A Missed is a published rule that was evaluated and did not match.
-type Missed struct {
+// A UnmatchedRule is a published rule that was evaluated and did not match.
+type UnmatchedRule struct {
 	_      struct{} `cbor:",toarray"`
 	Rule   RuleHandle
 	Failed string // JSON pointer of the first condition that failed
 }
 
-// Willed records when people last decided about a conversation, so that running rules do not
+// ManualDecisions records when people last decided about a conversation, so that running rules do not
 // override them. The newest decision is not enough: a run can wait for days, and other decisions
 // may follow the person's.
-type Willed struct {
-	WilledSeq uint64 `cbor:"36,keyasint,omitempty"` // Seq of a person's last change to the assignment or status
-	RankedSeq uint64 `cbor:"37,keyasint,omitempty"` // Seq of a person's last change to the priority
-	Rounds    uint8  `cbor:"38,keyasint,omitempty"` // consecutive snoozes by rules with no other activity
+type ManualDecisions struct {
+	ManualSeq      uint64 `cbor:"36,keyasint,omitempty"` // Seq of a person's last change to the assignment or status
+	PrioritizedSeq uint64 `cbor:"37,keyasint,omitempty"` // Seq of a person's last change to the priority
+	Rounds         uint8  `cbor:"38,keyasint,omitempty"` // consecutive snoozes by rules with no other activity
 }
 
-// Behind yields the rules that come after the given place and handle in evaluation order.
-func (t Rules) Behind(place uint32, handle RuleHandle) iter.Seq[Rule] {
+// After yields the rules that come after the given place and handle in evaluation order.
+func (t Rules) After(place uint32, handle RuleHandle) iter.Seq[Rule] {
 	return func(yield func(Rule) bool) {
 		for row := range t.InOrder() {
-			if (RuleOrderKey{"", row.Place, row.Handle}).compare(RuleOrderKey{"", place, handle}) > 0 && !yield(row) {
+			if (RuleOrderKey{"", row.Position, row.Handle}).compare(RuleOrderKey{"", place, handle}) > 0 && !yield(row) {
 				return
 			}
 		}
@@ -225,7 +229,7 @@ func TriggerNames() []string {
 }
 
 // check validates a trigger without consulting the state.
-func (t Trigger) check(check *Checker, pointer string) {
+func (t Trigger) check(check *Validator, pointer string) {
 	at := slices.IndexFunc(triggerKinds, func(k triggerKind) bool { return k.on == t.On })
 	switch {
 	case t.On == "":
@@ -250,7 +254,7 @@ func (t Trigger) check(check *Checker, pointer string) {
 			check.Add(pointer+"/"+member.name, "required", "the trigger %s requires the id of a %s", t.On, member.name)
 		}
 		if member.set && member.isID {
-			check.ID(pointer+"/"+member.name, member.id)
+			check.CheckID(pointer+"/"+member.name, member.id)
 		}
 	}
 	if t.Status != "" && !slices.Contains(presenceStatuses, t.Status) {
@@ -282,8 +286,8 @@ func (t Trigger) filters() []triggerFilter {
 	}
 }
 
-// MissedBy is the part of missed that checks the conversation. ok is false if there is none.
-func (t Trigger) MissedBy(s *State, c *Conversation, ok bool) string {
+// UnmatchedFilter is the part of missed that checks the conversation. ok is false if there is none.
+func (t Trigger) UnmatchedFilter(s *State, c *Conversation, ok bool) string {
 	switch {
 	case t.Inbox != "" && !(ok && t.matchesInbox(s, c)):
 		return "inbox"
@@ -312,6 +316,6 @@ func (t Trigger) matchesTeam(s *State, c *Conversation) bool {
 // hasWaitedLongEnough reports whether the customer has waited for a reply, or been silent, for at least
 // ForSeconds.
 func (t Trigger) hasWaitedLongEnough(s *State, c *Conversation) bool {
-	on, since := WaitOf(c)
-	return since != 0 && on == t.On && PassedBy(s, c, t.Clock(s), since, int64(t.ForSeconds)*1000) <= s.NowMs
+	on, since := CurrentWait(c)
+	return since != 0 && on == t.On && DeadlineOnClock(s, c, t.Clock(s), since, int64(t.ForSeconds)*1000) <= s.NowMs
 }

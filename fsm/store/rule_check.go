@@ -16,9 +16,9 @@ const (
 	MaxResponseFieldBytes = 128 // length of a response field's name
 )
 
-// Check validates a rule without consulting the state; RefuseUnknown checks its references. A
+// Check validates a rule without consulting the state; RejectUnknown checks its references. A
 // rule without steps is valid: it only stops later rules from matching.
-func (b RuleBody) Check(check *Checker, pointer string) {
+func (b RuleBody) Check(check *Validator, pointer string) {
 	b.On.check(check, pointer+"/on")
 	b.When.Check(check, pointer+"/when")
 	walk := stepValidator{check: check, root: pointer + "/steps", labels: map[string]string{}}
@@ -28,7 +28,7 @@ func (b RuleBody) Check(check *Checker, pointer string) {
 
 // A stepValidator validates a tree of steps, whose size and depth are not yet known to be bounded.
 type stepValidator struct {
-	check     *Checker
+	check     *Validator
 	root      string
 	count     int
 	overLimit bool              // the step limit has been reported
@@ -57,9 +57,9 @@ func (w *stepValidator) checkSteps(steps []Step, pointer string, depth int) {
 
 func (w *stepValidator) checkStep(s *Step, pointer string, depth int) {
 	if s.Label != "" {
-		w.check.ID(pointer+"/label", s.Label)
+		w.check.CheckID(pointer+"/label", s.Label)
 		if other, taken := w.labels[s.Label]; taken {
-			w.check.Add(pointer+"/label", "duplicate", "the step at %s already has the label %q; labels must be unique", other, ClipText(s.Label))
+			w.check.Add(pointer+"/label", "duplicate", "the step at %s already has the label %q; labels must be unique", other, TruncateText(s.Label))
 		} else {
 			w.labels[s.Label] = pointer
 		}
@@ -89,9 +89,9 @@ func (w *stepValidator) checkJumps() {
 		switch _, exists := w.labels[jump.to]; {
 		case exists:
 		case len(names) == 0:
-			w.check.Add(jump.pointer, "unknown_label", `no step has a label; add "label":%q to the step to jump to`, ClipText(jump.to))
+			w.check.Add(jump.pointer, "unknown_label", `no step has a label; add "label":%q to the step to jump to`, TruncateText(jump.to))
 		default:
-			w.check.Add(jump.pointer, "unknown_label", "no step has the label %q; %s", ClipText(jump.to), suggestionHint(jump.to, names))
+			w.check.Add(jump.pointer, "unknown_label", "no step has the label %q; %s", TruncateText(jump.to), suggestionHint(jump.to, names))
 		}
 	}
 }

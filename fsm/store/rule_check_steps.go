@@ -40,7 +40,7 @@ func (w *stepValidator) rejectIfInapplicable(is, set bool, pointer, format strin
 
 func (w *stepValidator) checkOptionalID(pointer, id string) {
 	if id != "" {
-		w.check.ID(pointer, id)
+		w.check.CheckID(pointer, id)
 	}
 }
 
@@ -93,8 +93,8 @@ func (a *AssignTeam) checkStep(w *stepValidator, at string, isTeam bool) {
 	} {
 		w.rejectIfInapplicable(isTeam, member.set, at+"/"+member.name, "allowed only when assigning to a team; omit it")
 	}
-	w.check.OneOf(at+"/strategy", a.Strategy, stepStrategies...)
-	w.check.OneOf(at+"/assign_to", a.AssignTo, assignTos...)
+	w.check.CheckOneOf(at+"/strategy", a.Strategy, stepStrategies...)
+	w.check.CheckOneOf(at+"/assign_to", a.AssignTo, assignTos...)
 	w.checkOptionalID(at+"/on_shift", string(a.Schedule))
 	a.Requires.Check(w.check, at+"/requires")
 	if len(a.Match) > 2 {
@@ -105,23 +105,23 @@ func (a *AssignTeam) checkStep(w *stepValidator, at string, isTeam bool) {
 		pointer := at + "/match/" + strconv.Itoa(i)
 		switch {
 		case name != "language" && name != "region":
-			w.check.Add(pointer, "unknown_value", "%q is not one of language, region", ClipText(name))
+			w.check.Add(pointer, "unknown_value", "%q is not one of language, region", TruncateText(name))
 		case slices.Contains(a.Match[:i], name):
 			w.check.Add(pointer, "duplicate", "%q is listed twice", name)
-		case name == "language" && a.Requires.Value().Language != "", name == "region" && a.Requires.Value().Region != "":
+		case name == "language" && a.Requires.OrZero().Language != "", name == "region" && a.Requires.OrZero().Region != "":
 			w.check.Add(pointer, "ambiguous", "requires already sets the %s; use either requires or match for it", name)
 		}
 	}
 }
 
 func (t *TagStep) checkStep(w *stepValidator, at string, _ int) {
-	w.check.ID(at+"/tag", t.Tag)
-	w.check.OneOf(at+"/of", t.Of, ofTheConversation, OfTheContact)
+	w.check.CheckID(at+"/tag", t.Tag)
+	w.check.CheckOneOf(at+"/of", t.Of, ofTheConversation, OfTheContact)
 }
 
 func (f *FieldStep) checkStep(w *stepValidator, at string, _ int) {
-	w.check.ID(at+"/field", f.Field)
-	w.check.Text(at+"/value", f.Value, MaxAttributeRunes)
+	w.check.CheckID(at+"/field", f.Field)
+	w.check.CheckText(at+"/value", f.Value, MaxAttributeRunes)
 }
 
 func (p *PriorityStep) checkStep(w *stepValidator, at string, _ int) {
@@ -141,7 +141,7 @@ func (m *MessageStep) checkStep(w *stepValidator, at string, _ int) {
 }
 
 func (c *CommentStep) checkStep(w *stepValidator, at string, _ int) {
-	w.check.IDUpTo(at+"/note", c.Note, MaxLongIDBytes)
+	w.check.CheckIDUpTo(at+"/note", c.Note, MaxLongIDBytes)
 }
 
 func (n *NotifyStep) checkStep(w *stepValidator, at string, _ int) {
@@ -151,7 +151,7 @@ func (n *NotifyStep) checkStep(w *stepValidator, at string, _ int) {
 }
 
 func (f *FollowStep) checkStep(w *stepValidator, at string, _ int) {
-	w.check.ID(at+"/agent", string(f.Agent))
+	w.check.CheckID(at+"/agent", string(f.Agent))
 }
 
 func (*PlainStep) checkStep(*stepValidator, string, int) {}
@@ -177,7 +177,7 @@ func (s *WaitStep) checkStep(w *stepValidator, at string, _ int) {
 	w.checkSeconds(at+"/seconds", s.Seconds, 0, MaxSeconds)
 	w.checkOptionalID(at+"/schedule", string(s.Schedule))
 	w.rejectIfInapplicable(s.Schedule != "", s.Until != "", at+"/until", "allowed only when waiting for a schedule; omit it")
-	w.check.OneOf(at+"/until", s.Until, "opened", "closed")
+	w.check.CheckOneOf(at+"/until", s.Until, "opened", "closed")
 }
 
 func (j *JumpStep) checkStep(w *stepValidator, at string, _ int) {
@@ -189,7 +189,7 @@ func (j *JumpStep) checkStep(w *stepValidator, at string, _ int) {
 }
 
 func (r *RuleStep) checkStep(w *stepValidator, at string, _ int) {
-	w.check.ID(at+"/rule", string(r.Rule))
+	w.check.CheckID(at+"/rule", string(r.Rule))
 }
 
 func (h *WebhookStep) checkStep(w *stepValidator, at string, depth int) {
@@ -205,11 +205,11 @@ func (h *WebhookStep) checkStep(w *stepValidator, at string, depth int) {
 	} else {
 		for _, saved := range SortedAttributes(h.Save) {
 			pointer := FieldPointer(at+"/save", saved.Name)
-			w.check.ID(pointer, saved.Name)
+			w.check.CheckID(pointer, saved.Name)
 			if saved.Value == "" {
 				w.check.Add(pointer, "required", "the name of the response field to save is required")
 			}
-			w.check.Text(pointer, saved.Value, MaxResponseFieldBytes)
+			w.check.CheckText(pointer, saved.Value, MaxResponseFieldBytes)
 		}
 	}
 	w.checkSteps(h.Otherwise, at+"/otherwise", depth+1)
@@ -217,7 +217,7 @@ func (h *WebhookStep) checkStep(w *stepValidator, at string, depth int) {
 
 // CheckWebhookURL validates a URL without net/url, whose rules can change between Go versions.
 // Nodes of different releases must reach the same result.
-func CheckWebhookURL(check *Checker, pointer, url string) {
+func CheckWebhookURL(check *Validator, pointer, url string) {
 	rest, secure := strings.CutPrefix(url, "https://")
 	plain := false
 	if !secure {

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// A Program is a rule's steps flattened in pre-order. A step's number is its index. Waiting runs
+// A RuleProgram is a rule's steps flattened in pre-order. A step's number is its index. Waiting runs
 // store that number, so it must depend only on the rule's body.
-type Program []Instruction
+type RuleProgram []Instruction
 
 // An Instruction is a step with its successors. An index equal to the program's length ends the
 // run.
@@ -19,29 +19,29 @@ type Instruction struct {
 	Otherwise int // first step of else or otherwise, or next if it is empty
 }
 
-// NewProgram flattens steps, which must have passed validation so that their depth is bounded.
-func NewProgram(steps []Step) Program {
-	p := make(Program, SizeOf(steps))
+// NewRuleProgram flattens steps, which must have passed validation so that their depth is bounded.
+func NewRuleProgram(steps []Step) RuleProgram {
+	p := make(RuleProgram, CountSteps(steps))
 	p.layOutSteps(steps, 0, len(p))
 	return p
 }
 
 // layOutSteps writes steps starting at index at. The last of them continues at after.
-func (p Program) layOutSteps(steps []Step, at, after int) {
+func (p RuleProgram) layOutSteps(steps []Step, at, after int) {
 	for i := range steps {
 		s := &steps[i]
 		next := at + s.Size()
 		if i == len(steps)-1 {
 			next = after
 		}
-		then, otherwise := s.Nested()
+		then, otherwise := s.NestedSteps()
 		in := Instruction{Step: s, Number: at, Next: next, Then: next, Otherwise: next}
 		if len(then) > 0 {
 			in.Then = at + 1
 			p.layOutSteps(then, in.Then, next)
 		}
 		if len(otherwise) > 0 {
-			in.Otherwise = at + 1 + SizeOf(then)
+			in.Otherwise = at + 1 + CountSteps(then)
 			p.layOutSteps(otherwise, in.Otherwise, next)
 		}
 		p[at] = in
@@ -49,8 +49,8 @@ func (p Program) layOutSteps(steps []Step, at, after int) {
 	}
 }
 
-// Labelled returns the index of the step with the label.
-func (p Program) Labelled(label string) (int, bool) {
+// IndexOfLabel returns the index of the step with the label.
+func (p RuleProgram) IndexOfLabel(label string) (int, bool) {
 	for i, in := range p {
 		if in.Step.Label == label && label != "" {
 			return i, true
@@ -59,8 +59,8 @@ func (p Program) Labelled(label string) (int, bool) {
 	return 0, false
 }
 
-// Nested returns a step's nested lists of steps.
-func (s *Step) Nested() (then, otherwise []Step) {
+// NestedSteps returns a step's nested lists of steps.
+func (s *Step) NestedSteps() (then, otherwise []Step) {
 	switch {
 	case s.Branch != nil:
 		return s.Branch.Then, s.Branch.Else
@@ -75,12 +75,12 @@ func (s *Step) Nested() (then, otherwise []Step) {
 
 // Size returns the number of steps in s, including s itself.
 func (s *Step) Size() int {
-	then, otherwise := s.Nested()
-	return 1 + SizeOf(then) + SizeOf(otherwise)
+	then, otherwise := s.NestedSteps()
+	return 1 + CountSteps(then) + CountSteps(otherwise)
 }
 
-// SizeOf returns the number of steps, including nested ones.
-func SizeOf(steps []Step) (n int) {
+// CountSteps returns the number of steps, including nested ones.
+func CountSteps(steps []Step) (n int) {
 	for i := range steps {
 		n += steps[i].Size()
 	}
@@ -89,10 +89,10 @@ func SizeOf(steps []Step) (n int) {
 
 // Target returns the agent that the step names, or the zero Agent.
 func (a *AssignStep) Target(s *State, c Conversation) (Agent, DecisionKind) {
-	contact := CustomerOf(s, c)
+	contact := ContactOf(s, c)
 	switch {
 	case a.Owner:
-		agent, _ := s.Agents.Shown(contact.Owner)
+		agent, _ := s.Agents.GetUnlessRemoved(contact.Owner)
 		return agent, DecidedOwner
 	case a.Field != "":
 		for _, field := range contact.Fields {
@@ -174,13 +174,13 @@ func (s WebhookStep) TimeoutMs() int64 {
 	return int64(s.TimeoutSeconds) * 1000
 }
 
-// Customer returns the run's contact, or false if it was erased.
-func (r Run) Customer(s *State) (Contact, bool) {
+// LookupContact returns the run's contact, or false if it was erased.
+func (r RuleRun) LookupContact(s *State) (Contact, bool) {
 	contact, _ := s.Contacts.Get(r.Contact)
 	if c, ok := s.Conversations.Get(r.Conversation); ok {
-		contact = CustomerOf(s, c)
+		contact = ContactOf(s, c)
 	}
-	contact = SurvivorOf(s, contact)
+	contact = MergeSurvivor(s, contact)
 	return contact, contact.Handle != 0 && contact.ErasedMs == 0
 }
 
@@ -194,36 +194,36 @@ type DueWebhook struct {
 	URL          string
 	Members      []string // the response fields to extract, sorted
 	Timeout      time.Duration
-	BegunMs      int64
+	StartedMs    int64
 	EndMs        int64 // deadline for reporting the result
 }
 
 // DueWebhook returns the request of the webhook step that the run waits at, if any.
-func (r Run) DueWebhook(view *State) (DueWebhook, bool) {
-	step, ok := r.Webhook(view)
+func (r RuleRun) DueWebhook(view *State) (DueWebhook, bool) {
+	step, ok := r.CurrentWebhookStep(view)
 	if !ok {
 		return DueWebhook{}, false
 	}
 	rule, _ := view.Rules.Get(r.Rule)
 	c, _ := view.Conversations.Get(r.Conversation)
-	contact, _ := r.Customer(view)
+	contact, _ := r.LookupContact(view)
 	members := make([]string, 0, len(step.Save))
 	for _, wanted := range SortedAttributes(step.Save) {
 		members = append(members, wanted.Value)
 	}
 	slices.Sort(members)
 	return DueWebhook{
-		WebhookTry: WebhookTry{r.Handle, r.Pending.Call, r.Pending.Tries},
+		WebhookTry: WebhookTry{r.Handle, r.Pending.Call, r.Pending.Attempts},
 		Rule:       rule.ID, Conversation: c.ID, Contact: contact.ID, URL: step.URL, Members: slices.Compact(members),
-		Timeout: time.Duration(step.TimeoutMs()) * time.Millisecond,
-		BegunMs: r.Pending.DueMs - step.TimeoutMs() - WebhookGraceMs, EndMs: r.Pending.DueMs,
+		Timeout:   time.Duration(step.TimeoutMs()) * time.Millisecond,
+		StartedMs: r.Pending.DueMs - step.TimeoutMs() - WebhookGraceMs, EndMs: r.Pending.DueMs,
 	}, true
 }
 
-// Webhook returns the run's current step, if that is a webhook step.
-func (r Run) Webhook(s *State) (WebhookStep, bool) {
-	edition, _ := s.Editions.Get(EditionKey{r.Rule, r.Edition})
-	steps := NewProgram(edition.Body.Steps)
+// CurrentWebhookStep returns the run's current step, if that is a webhook step.
+func (r RuleRun) CurrentWebhookStep(s *State) (WebhookStep, bool) {
+	edition, _ := s.Editions.Get(RuleVersionKey{r.Rule, r.Version})
+	steps := NewRuleProgram(edition.Body.Steps)
 	if int(r.At) >= len(steps) || steps[r.At].Step.Webhook == nil {
 		return WebhookStep{}, false
 	}

@@ -2,8 +2,8 @@ package store
 
 import "strconv"
 
-// References walks the ids that a rule refers to.
-type References struct {
+// ReferenceVisitor walks the ids that a rule refers to.
+type ReferenceVisitor struct {
 	State    *State
 	Compared bool // include ids that conditions compare against
 	Found    func(name Reference)
@@ -12,97 +12,97 @@ type References struct {
 // A Reference is one id in a rule.
 type Reference struct {
 	pointer  string
-	Noun, ID string
+	Kind, ID string
 	exists   bool // the resource exists
 }
 
-func (r References) visit(pointer, kind, id string, exists bool) {
+func (r ReferenceVisitor) visit(pointer, kind, id string, exists bool) {
 	if id != "" {
 		r.Found(Reference{pointer, kind, id, exists})
 	}
 }
 
-func (r References) visitAgent(pointer string, id AgentID) {
+func (r ReferenceVisitor) visitAgent(pointer string, id AgentID) {
 	_, ok := r.State.Agents.ByID(id)
 	r.visit(pointer, "agent", string(id), ok)
 }
 
-func (r References) visitTeam(pointer string, id TeamID) {
+func (r ReferenceVisitor) visitTeam(pointer string, id TeamID) {
 	_, ok := r.State.Teams.ByID(id)
 	r.visit(pointer, "team", string(id), ok)
 }
 
-func (r References) visitInbox(pointer string, id InboxID) {
+func (r ReferenceVisitor) visitInbox(pointer string, id InboxID) {
 	_, ok := r.State.Inboxes.ByID(id)
 	r.visit(pointer, "inbox", string(id), ok)
 }
 
-func (r References) visitSchedule(pointer string, id ScheduleID) {
+func (r ReferenceVisitor) visitSchedule(pointer string, id ScheduleID) {
 	if id == "" {
 		return
 	}
-	_, ok := ScheduleNamed(r.State, id)
+	_, ok := ScheduleHandleByID(r.State, id)
 	r.visit(pointer, "schedule", string(id), ok)
 }
 
-func (r References) visitRule(pointer string, id RuleID) {
+func (r ReferenceVisitor) visitRule(pointer string, id RuleID) {
 	_, ok := r.State.Rules.ByID(id)
 	r.visit(pointer, "rule", string(id), ok)
 }
 
-func (r References) visitResource(kind Noun, pointer, id string) {
+func (r ReferenceVisitor) visitResource(kind ResourceKind, pointer, id string) {
 	switch kind {
-	case NounAgent:
+	case ResourceAgent:
 		r.visitAgent(pointer, AgentID(id))
-	case NounTeam:
+	case ResourceTeam:
 		r.visitTeam(pointer, TeamID(id))
-	case NounInbox:
+	case ResourceInbox:
 		r.visitInbox(pointer, InboxID(id))
 	default: // the value is not an id
 	}
 }
 
-// MaxUnknownTold limits the unknown references listed in a rejection.
-const MaxUnknownTold = 20
+// MaxUnknownReported limits the unknown references listed in a rejection.
+const MaxUnknownReported = 20
 
-// RefuseUnknown rejects publishing a body that refers to a missing resource. It covers lint's
+// RejectUnknown rejects publishing a body that refers to a missing resource. It covers lint's
 // errors but not its warnings, and catches resources deleted since lint ran. A resource deleted
 // after publishing causes the step to be skipped at run time.
-func (b *RuleBody) RefuseUnknown(s *State) error {
-	var check Checker
-	b.Refer(References{s, false, func(name Reference) {
-		if !name.exists && len(check.Fields) < MaxUnknownTold {
-			check.Add(name.pointer, "unknown_"+name.Noun, "there is no %s %q; create it first", name.Noun, ClipText(name.ID))
+func (b *RuleBody) RejectUnknown(s *State) error {
+	var check Validator
+	b.VisitReferences(ReferenceVisitor{s, false, func(name Reference) {
+		if !name.exists && len(check.Fields) < MaxUnknownReported {
+			check.Add(name.pointer, "unknown_"+name.Kind, "there is no %s %q; create it first", name.Kind, TruncateText(name.ID))
 		}
 	}})
-	return check.As(UnknownReference)
+	return check.ErrWithReason(UnknownReference)
 }
 
-// Refer reports each reference in the body, which must have passed check.
-func (b *RuleBody) Refer(refs References) {
+// VisitReferences reports each reference in the body, which must have passed check.
+func (b *RuleBody) VisitReferences(refs ReferenceVisitor) {
 	refs.visitInbox("/on/inbox", b.On.Inbox)
 	refs.visitTeam("/on/team", b.On.Team)
 	refs.visitSchedule("/on/schedule", b.On.Schedule)
-	if _, ok := ClockNamed(refs.State, b.On.Hours); !ok || b.On.Hours != "" && b.On.Hours != HoursAlways && b.On.Hours != HoursInbox {
+	if _, ok := ClockByName(refs.State, b.On.Hours); !ok || b.On.Hours != "" && b.On.Hours != HoursAlways && b.On.Hours != HoursInbox {
 		refs.visit("/on/hours", "schedule", b.On.Hours, ok)
 	}
 	b.When.visitReferences(refs, "/when")
 	refs.visitSteps("/steps", b.Steps)
 }
 
-func (r References) visitSteps(pointer string, steps []Step) {
+func (r ReferenceVisitor) visitSteps(pointer string, steps []Step) {
 	for i := range steps {
 		r.visitStep(pointer+"/"+strconv.Itoa(i), &steps[i])
 	}
 }
 
-func (r References) visitStep(pointer string, s *Step) {
+func (r ReferenceVisitor) visitStep(pointer string, s *Step) {
 	if a := s.Assign; a != nil {
 		at := pointer + "/assign"
 		r.visitAgent(at+"/agent", a.Agent)
 		r.visitTeam(at+"/team", a.Team)
 		r.visitSchedule(at+"/on_shift", a.Schedule)
-		for i, id := range a.Requires.Value().Not {
+		for i, id := range a.Requires.OrZero().Not {
 			r.visitAgent(at+"/requires/not/"+strconv.Itoa(i), id)
 		}
 		r.visitSteps(at+"/otherwise", a.Otherwise)

@@ -5,35 +5,35 @@ import (
 	"strconv"
 )
 
-// A Run is a rule execution that is waiting. A run that never waits finishes within one entry
+// A RuleRun is a rule execution that is waiting. A run that never waits finishes within one entry
 // and is not stored.
-type Run struct {
+type RuleRun struct {
 	Handle       RunHandle          `cbor:"1,keyasint"`
 	Rule         RuleHandle         `cbor:"2,keyasint"`
-	Edition      uint64             `cbor:"3,keyasint"` // the published version that the run uses throughout
+	Version      uint64             `cbor:"3,keyasint"` // the published version that the run uses throughout
 	Conversation ConversationHandle `cbor:"4,keyasint,omitempty"`
 	Contact      ContactHandle      `cbor:"5,keyasint,omitempty"`
 	At           uint16             `cbor:"6,keyasint"` // the step at which it resumes; see program
-	Pending      Pending            `cbor:"7,keyasint,omitzero"`
-	BegunSeq     uint64             `cbor:"8,keyasint"`           // Seq at the start; later decisions by people are not overridden
-	Because      Event              `cbor:"9,keyasint,omitempty"` // the event that triggered it
+	Pending      RunWait            `cbor:"7,keyasint,omitzero"`
+	StartedSeq   uint64             `cbor:"8,keyasint"`           // Seq at the start; later decisions by people are not overridden
+	Trigger      EventType          `cbor:"9,keyasint,omitempty"` // the event that triggered it
 	Depth        uint8              `cbor:"10,keyasint,omitempty"`
 	By           string             `cbor:"11,keyasint,omitempty"` // principal who triggered it
 	Form         string             `cbor:"12,keyasint,omitempty"` // the submitted form
 	Agent        AgentHandle        `cbor:"13,keyasint,omitempty"` // the agent whose presence or shift triggered it
 	Waits        uint16             `cbor:"14,keyasint,omitempty"` // number of waits so far
 
-	OfForm bool `cbor:"90,keyasint,omitempty" since:"8"` // a form set it off, directly or through other rules
+	FromForm bool `cbor:"90,keyasint,omitempty" since:"8"` // a form set it off, directly or through other rules
 
 	FormInbox InboxHandle `cbor:"94,keyasint,omitempty" since:"8"` // the inbox of the submitted form
 }
 
-// Pending describes what a run is waiting for.
-type Pending struct {
-	For      PendingFor     `cbor:"1,keyasint"`
+// RunWait describes what a run is waiting for.
+type RunWait struct {
+	For      RunWaitKind    `cbor:"1,keyasint"`
 	DueMs    int64          `cbor:"2,keyasint,omitempty"` // the deadline; 0: none
 	Schedule ScheduleHandle `cbor:"3,keyasint,omitempty"`
-	Tries    uint8          `cbor:"4,keyasint,omitempty"` // webhook: attempts started
+	Attempts uint8          `cbor:"4,keyasint,omitempty"` // webhook: attempts started
 	Left     bool           `cbor:"5,keyasint,omitempty"` // the conversation is still left to this run
 	Paused   bool           `cbor:"6,keyasint,omitempty"` // webhook: backing off before the next attempt
 	Call     uint64         `cbor:"7,keyasint,omitempty"` // webhook: Seq of the first attempt
@@ -42,30 +42,30 @@ type Pending struct {
 	Held bool `cbor:"9,keyasint,omitempty" since:"4"` // webhook: held until outgoing requests resume; see outgoing.go
 }
 
-// PendingFor is the kind of event that ends a wait.
-type PendingFor uint8
+// RunWaitKind is the kind of event that ends a wait.
+type RunWaitKind uint8
 
 const (
-	PendingNothing    PendingFor = iota
-	PendingTime                  // DueMs
-	PendingOpened                // a schedule opens
-	PendingClosed                // a schedule closes
-	PendingAssignment            // the conversation is assigned, or DueMs
-	PendingWebhook               // a response arrives, or DueMs
+	PendingNothing    RunWaitKind = iota
+	PendingTime                   // DueMs
+	PendingOpened                 // a schedule opens
+	PendingClosed                 // a schedule closes
+	PendingAssignment             // the conversation is assigned, or DueMs
+	PendingWebhook                // a response arrives, or DueMs
 )
 
-// Runs is the table of runs.
-type Runs struct {
-	Table[RunHandle, Run]
-	ByRule         Index[RuleRunKey, Run]
-	ByConversation Index[SubjectRunKey, Run]
-	Pending        Index[PendingRunKey, Run]
+// RuleRuns is the table of runs.
+type RuleRuns struct {
+	Table[RunHandle, RuleRun]
+	ByRule         Index[RuleRunKey, RuleRun]
+	ByConversation Index[SubjectRunKey, RuleRun]
+	Pending        Index[PendingRunKey, RuleRun]
 }
 
 // A RuleRunKey is a key in the index of runs by rule.
 type RuleRunKey struct {
 	Rule    RuleHandle
-	Edition uint64
+	Version uint64
 	run     RunHandle
 }
 
@@ -78,28 +78,30 @@ type SubjectRunKey struct {
 
 // A PendingRunKey is a key in the index of runs by what they wait for.
 type PendingRunKey struct {
-	Waits    PendingFor
+	Waits    RunWaitKind
 	Schedule ScheduleHandle
 	Run      RunHandle
 }
 
-func newRuleRuns() Runs {
-	return Runs{
-		newTable[Run](numberKeys[RunHandle]().keyPacking),
-		newIndex(ruleRunKeys, func(r *Run) (RuleRunKey, bool) { return RuleRunKey{r.Rule, r.Edition, r.Handle}, true }),
-		newIndex(subjectRunKeys, func(r *Run) (SubjectRunKey, bool) { return SubjectRunKey{r.Conversation, r.Contact, r.Handle}, true }),
-		newIndex(pendingRunKeys, func(r *Run) (PendingRunKey, bool) {
+func newRuleRuns() RuleRuns {
+	return RuleRuns{
+		newTable[RuleRun](numberKeys[RunHandle]().keyPacking),
+		newIndex(ruleRunKeys, func(r *RuleRun) (RuleRunKey, bool) { return RuleRunKey{r.Rule, r.Version, r.Handle}, true }),
+		newIndex(subjectRunKeys, func(r *RuleRun) (SubjectRunKey, bool) {
+			return SubjectRunKey{r.Conversation, r.Contact, r.Handle}, true
+		}),
+		newIndex(pendingRunKeys, func(r *RuleRun) (PendingRunKey, bool) {
 			return PendingRunKey{r.Pending.For, r.Pending.Schedule, r.Handle}, true
 		}),
 	}
 }
 
-func (t Runs) clone() Runs {
-	return Runs{cloneTable(t.Table), cloneIndex(t.ByRule), cloneIndex(t.ByConversation), cloneIndex(t.Pending)}
+func (t RuleRuns) clone() RuleRuns {
+	return RuleRuns{cloneTable(t.Table), cloneIndex(t.ByRule), cloneIndex(t.ByConversation), cloneIndex(t.Pending)}
 }
 
 // Put stores row under its handle.
-func (t Runs) Put(row Run) {
+func (t RuleRuns) Put(row RuleRun) {
 	old := t.set(row.Handle, &row)
 	t.ByRule.reindex(old, &row)
 	t.ByConversation.reindex(old, &row)
@@ -107,7 +109,7 @@ func (t Runs) Put(row Run) {
 }
 
 // Delete removes a run.
-func (t Runs) Delete(handle RunHandle) {
+func (t RuleRuns) Delete(handle RunHandle) {
 	old := t.Remove(handle)
 	t.ByRule.reindex(old, nil)
 	t.ByConversation.reindex(old, nil)
@@ -115,13 +117,13 @@ func (t Runs) Delete(handle RunHandle) {
 }
 
 // Timer returns the timer at which the run's wait ends.
-func (r Run) Timer() Timer {
+func (r RuleRun) Timer() Timer {
 	return Timer{DueMs: r.Pending.DueMs, Kind: TimerRun, Ref: uint64(r.Handle)}
 }
 
-// About yields the runs for a conversation, or for a contact without one, oldest first.
-func (t Runs) About(conversation ConversationHandle, contact ContactHandle) iter.Seq[Run] {
-	return func(yield func(Run) bool) {
+// OfSubject yields the runs for a conversation, or for a contact without one, oldest first.
+func (t RuleRuns) OfSubject(conversation ConversationHandle, contact ContactHandle) iter.Seq[RuleRun] {
+	return func(yield func(RuleRun) bool) {
 		for key := range t.ByConversation.From(SubjectRunKey{conversation, contact, 0}) {
 			if key.Conversation != conversation || key.contact != contact {
 				return
@@ -134,8 +136,8 @@ func (t Runs) About(conversation ConversationHandle, contact ContactHandle) iter
 }
 
 // OfRule yields a rule's runs by published version and age, starting after the given run.
-func (t Runs) OfRule(rule RuleHandle, edition uint64, after RunHandle) iter.Seq[Run] {
-	return func(yield func(Run) bool) {
+func (t RuleRuns) OfRule(rule RuleHandle, edition uint64, after RunHandle) iter.Seq[RuleRun] {
+	return func(yield func(RuleRun) bool) {
 		for key := range t.ByRule.From(RuleRunKey{rule, edition, after + 1}) {
 			if key.Rule != rule {
 				return
@@ -167,4 +169,4 @@ var runWaitNames = []string{
 }
 
 // String returns the API name, which must never change.
-func (p PendingFor) String() string { return enumName(runWaitNames, int(p)) }
+func (p RunWaitKind) String() string { return enumName(runWaitNames, int(p)) }

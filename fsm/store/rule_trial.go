@@ -8,22 +8,22 @@ import (
 
 // A RuleTrialResult reports whether a rule would match if its trigger fired now.
 type RuleTrialResult struct {
-	Answers bool
-	Pointer string // JSON pointer of the first filter or condition that failed, such as /on/inbox or /when/all/1
-	Says    string // why it failed; may include the contact's data
+	Matches     bool
+	Pointer     string // JSON pointer of the first filter or condition that failed, such as /on/inbox or /when/all/1
+	Explanation string // why it failed; may include the contact's data
 }
 
-// TryWhen evaluates the body's condition for a trial.
-func (b RuleBody) TryWhen(about *Facts) RuleTrialResult {
-	if b.When.Met(about) {
-		return RuleTrialResult{Answers: true}
+// EvaluateCondition evaluates the body's condition for a trial.
+func (b RuleBody) EvaluateCondition(about *ConditionContext) RuleTrialResult {
+	if b.When.IsMet(about) {
+		return RuleTrialResult{Matches: true}
 	}
-	pointer := string(b.When.Failed(about, nil))
-	return RuleTrialResult{Pointer: "/when" + pointer, Says: b.When.At(pointer).Says(about)}
+	pointer := string(b.When.AppendFailedPointer(about, nil))
+	return RuleTrialResult{Pointer: "/when" + pointer, Explanation: b.When.NodeAt(pointer).ExplainFailure(about)}
 }
 
-// At returns the node at a pointer that Condition.failed returned.
-func (c *Condition) At(pointer string) *Condition {
+// NodeAt returns the node at a pointer that Condition.failed returned.
+func (c *Condition) NodeAt(pointer string) *Condition {
 	for rest, found := strings.CutPrefix(pointer, "/all/"); found; rest, found = strings.CutPrefix(rest, "/all/") {
 		number, after, more := strings.Cut(rest, "/")
 		i, err := strconv.Atoi(number)
@@ -37,29 +37,29 @@ func (c *Condition) At(pointer string) *Condition {
 	return c
 }
 
-// Says explains why a condition is not met.
-func (c *Condition) Says(f *Facts) string {
+// ExplainFailure explains why a condition is not met.
+func (c *Condition) ExplainFailure(f *ConditionContext) string {
 	switch {
 	case len(c.Any) > 0:
 		reasons := make([]string, 0, len(c.Any))
 		for i := range c.Any {
 			node := &c.Any[i]
-			reasons = append(reasons, node.At(string(node.Failed(f, nil))).Says(f))
+			reasons = append(reasons, node.NodeAt(string(node.AppendFailedPointer(f, nil))).ExplainFailure(f))
 		}
 		return "none of the conditions is met: " + strings.Join(reasons, "; ")
 	case c.Not != nil:
 		return "the negated condition is met: " + c.Not.explainMatch(f)
 	case c.Field != "":
-		return fmt.Sprintf("%s (condition: %s)", f.Found(c.Field, c.Of), c.describeComparison())
+		return fmt.Sprintf("%s (condition: %s)", f.DescribeField(c.Field, c.Of), c.describeComparison())
 	default:
 		return "the condition is met"
 	}
 }
 
 // explainMatch explains why a condition is met.
-func (c *Condition) explainMatch(f *Facts) string {
+func (c *Condition) explainMatch(f *ConditionContext) string {
 	if c.Field != "" {
-		return f.Found(c.Field, c.Of)
+		return f.DescribeField(c.Field, c.Of)
 	}
 	return "its nested conditions are met as a whole"
 }
@@ -70,19 +70,19 @@ func (c *Condition) describeComparison() string {
 	if c.AnyCase {
 		op += ", in any case,"
 	}
-	switch OperatorTakes(c.Op) {
+	switch OperandKindOf(c.Op) {
 	case operandNone:
 		return op
-	case TakesList:
+	case OperandList:
 		return op + " " + strings.Join(c.Values, ", ")
 	default:
 		return op + " " + c.Value
 	}
 }
 
-// Found describes the actual value of a condition field.
-func (f *Facts) Found(name, of string) string {
-	field, own := ConditionFieldOf(name)
+// DescribeField describes the actual value of a condition field.
+func (f *ConditionContext) DescribeField(name, of string) string {
+	field, own := LookupConditionField(name)
 	if field == nil {
 		return name + " is not a known field"
 	}
@@ -93,9 +93,9 @@ func (f *Facts) Found(name, of string) string {
 	switch {
 	case !fact.exists:
 		return name + " refers to something that does not exist"
-	case field.Type == FieldYesNo && fact.yes:
+	case field.Type == FieldBool && fact.yes:
 		return name + " is true"
-	case field.Type == FieldYesNo:
+	case field.Type == FieldBool:
 		return name + " is false"
 	case field.Type == FieldNumber:
 		return name + " is " + strconv.FormatUint(fact.number, 10)

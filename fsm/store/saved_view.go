@@ -8,9 +8,9 @@ type (
 	ViewHandle uint32
 )
 
-// A View is a saved conversation filter. The state stores the filter as text. The proposing node
+// A SavedView is a saved conversation filter. The state stores the filter as text. The proposing node
 // validates it, so parsing need not be identical across nodes.
-type View struct {
+type SavedView struct {
 	Handle   ViewHandle  `cbor:"1,keyasint"`
 	ID       ViewID      `cbor:"2,keyasint"`
 	Name     string      `cbor:"3,keyasint"`
@@ -22,10 +22,10 @@ type View struct {
 	Removed  bool        `cbor:"9,keyasint,omitempty"` // the row stays, so that records can name it
 }
 
-// Views is the table of views.
-type Views struct {
-	Named[ViewID, ViewHandle, View]
-	byOwner Index[viewOwnerKey, View]
+// SavedViews is the table of views.
+type SavedViews struct {
+	NamedTable[ViewID, ViewHandle, SavedView]
+	byOwner Index[viewOwnerKey, SavedView]
 }
 
 // A viewOwnerKey is an index key that groups views by owner or team.
@@ -35,22 +35,24 @@ type viewOwnerKey struct {
 	handle ViewHandle
 }
 
-func newSavedViews() Views {
-	return Views{
-		newSoftDeleteTable(func(v *View) (ViewID, ViewHandle) { return v.ID, v.Handle }, func(v *View) bool { return v.Removed }),
-		newIndex(viewOwnerKeys, func(v *View) (viewOwnerKey, bool) { return viewOwnerKey{v.Owner, v.Team, v.Handle}, !v.Removed }),
+func newSavedViews() SavedViews {
+	return SavedViews{
+		newSoftDeleteTable(func(v *SavedView) (ViewID, ViewHandle) { return v.ID, v.Handle }, func(v *SavedView) bool { return v.Removed }),
+		newIndex(viewOwnerKeys, func(v *SavedView) (viewOwnerKey, bool) { return viewOwnerKey{v.Owner, v.Team, v.Handle}, !v.Removed }),
 	}
 }
 
-func (t Views) clone() Views { return Views{cloneNamedTable(t.Named), cloneIndex(t.byOwner)} }
+func (t SavedViews) clone() SavedViews {
+	return SavedViews{cloneNamedTable(t.NamedTable), cloneIndex(t.byOwner)}
+}
 
 // Put stores row under its handle.
-func (t Views) Put(row View) { t.byOwner.reindex(t.put(row.Handle, &row), &row) }
+func (t SavedViews) Put(row SavedView) { t.byOwner.reindex(t.put(row.Handle, &row), &row) }
 
-// Of yields an owner's private views. If owner is 0, it yields the views shared with team or, if
+// OfOwner yields an owner's private views. If owner is 0, it yields the views shared with team or, if
 // that is 0 too, with everyone.
-func (t Views) Of(owner AgentHandle, team TeamHandle) iter.Seq[View] {
-	return func(yield func(View) bool) {
+func (t SavedViews) OfOwner(owner AgentHandle, team TeamHandle) iter.Seq[SavedView] {
+	return func(yield func(SavedView) bool) {
 		for key := range t.byOwner.From(viewOwnerKey{owner: owner, team: team}) {
 			if key.owner != owner || key.team != team {
 				return
@@ -62,24 +64,24 @@ func (t Views) Of(owner AgentHandle, team TeamHandle) iter.Seq[View] {
 	}
 }
 
-// MayUse reports whether an agent can use a view: their own, one shared with everyone, or one
+// IsUsableBy reports whether an agent can use a view: their own, one shared with everyone, or one
 // shared with a team that they belong to or supervise. Admins can use every view, so that they
 // can clean up.
-func (v View) MayUse(s *State, by Agent) bool {
+func (v SavedView) IsUsableBy(s *State, by Agent) bool {
 	if by.Role == RoleAdmin || v.Owner != 0 || v.Team == 0 {
 		return by.Role == RoleAdmin || v.Owner == 0 || v.Owner == by.Handle
 	}
 	team, _ := s.Teams.Get(v.Team)
-	_, member := s.Members.Of(v.Team, by.Handle)
-	return member || Supervises(team, by)
+	_, member := s.Members.Lookup(v.Team, by.Handle)
+	return member || SupervisesTeam(team, by)
 }
 
-// MayChange reports whether an agent can save or delete a view: their own or, as a supervisor, a
+// IsEditableBy reports whether an agent can save or delete a view: their own or, as a supervisor, a
 // shared one.
-func (v View) MayChange(s *State, by Agent) bool {
+func (v SavedView) IsEditableBy(s *State, by Agent) bool {
 	if v.Owner != 0 {
 		return v.Owner == by.Handle
 	}
 	team, _ := s.Teams.Get(v.Team)
-	return Supervises(team, by)
+	return SupervisesTeam(team, by)
 }

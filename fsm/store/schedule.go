@@ -17,7 +17,7 @@ const (
 	MaxHolidayRunes   = 60
 	MaxUIDBytes       = 128 // of a calendar event
 	MaxZoneBytes      = 64
-	MaxFlips          = 2000 // precomputed transitions per schedule
+	MaxTransitions    = 2000 // precomputed transitions per schedule
 	MaxStints         = 2500 // precomputed shift assignments, including a few past days
 
 	// MaxHorizonMs limits how far ahead transitions are precomputed: 35 days, plus one for clock
@@ -28,25 +28,25 @@ const (
 )
 
 // A Schedule defines opening hours and shifts. The state machine never evaluates time zones: a
-// node expands the definition into instants, which are replicated through the log as a Horizon.
+// node expands the definition into instants, which are replicated through the log as a ScheduleHorizon.
 type Schedule struct {
-	Handle   ScheduleHandle `cbor:"1,keyasint"`
-	ID       ScheduleID     `cbor:"2,keyasint"`
-	Name     string         `cbor:"3,keyasint"`
-	Zone     string         `cbor:"4,keyasint"` // IANA time zone
-	Hours    ScheduleHours  `cbor:"5,keyasint"`
-	Revision uint64         `cbor:"6,keyasint"`           // Seq of the last change, not counting transitions and horizon extensions
-	Removed  bool           `cbor:"7,keyasint,omitempty"` // the row stays, so that records can name it
-	Ahead    Horizon        `cbor:"8,keyasint,omitzero"`
-	Presence bool           `cbor:"9,keyasint,omitempty"`            // agents' presence follows their shifts
-	Lived    []Flip         `cbor:"40,keyasint,omitempty" since:"3"` // openings and closings before Ahead; never modified in place
+	Handle          ScheduleHandle       `cbor:"1,keyasint"`
+	ID              ScheduleID           `cbor:"2,keyasint"`
+	Name            string               `cbor:"3,keyasint"`
+	Zone            string               `cbor:"4,keyasint"` // IANA time zone
+	Hours           ScheduleHours        `cbor:"5,keyasint"`
+	Revision        uint64               `cbor:"6,keyasint"`           // Seq of the last change, not counting transitions and horizon extensions
+	Removed         bool                 `cbor:"7,keyasint,omitempty"` // the row stays, so that records can name it
+	Horizon         ScheduleHorizon      `cbor:"8,keyasint,omitzero"`
+	Presence        bool                 `cbor:"9,keyasint,omitempty"`            // agents' presence follows their shifts
+	PastTransitions []ScheduleTransition `cbor:"40,keyasint,omitempty" since:"3"` // openings and closings before Ahead; never modified in place
 }
 
 // ScheduleHours is a schedule's definition, in the order in which it was written.
 type ScheduleHours struct {
 	Weekly     []HoursRow     `cbor:"1,keyasint,omitempty"`
 	Exceptions []ExceptionRow `cbor:"2,keyasint,omitempty"`
-	Shifts     []ShiftRow     `cbor:"3,keyasint,omitempty"` // shift i is bit 1+i of Horizon.On
+	Shifts     []ShiftRow     `cbor:"3,keyasint,omitempty"` // shift i is bit 1+i of ScheduleHorizon.On
 }
 
 // CoveringException returns the 1-based index of the exception whose agents cover a shift, or 0 if there
@@ -62,8 +62,8 @@ func (h ScheduleHours) CoveringException(shift, date, by int) int {
 	return cmp.Or(1+slices.IndexFunc(h.Exceptions, named), 1+slices.IndexFunc(h.Exceptions, allDay))
 }
 
-// Changes reports whether a shift's agents vary, because it rotates or an exception covers it.
-func (h ScheduleHours) Changes(shift int) bool {
+// HasVaryingAgents reports whether a shift's agents vary, because it rotates or an exception covers it.
+func (h ScheduleHours) HasVaryingAgents(shift int) bool {
 	name := h.Shifts[shift].Name
 	return h.Shifts[shift].Rotate != RotateNone ||
 		slices.ContainsFunc(h.Exceptions, func(e ExceptionRow) bool { return e.Covers && (e.Shift == "" || e.Shift == name) })
@@ -101,64 +101,64 @@ type ShiftRow struct {
 	Hours  HoursRow `cbor:"2,keyasint"`
 	Agents Roster   `cbor:"3,keyasint,omitempty"` // see expand
 
-	Rotate    Rotate `cbor:"4,keyasint,omitempty" since:"3"` // how the agents take turns, in list order
-	FirstDate int32  `cbor:"5,keyasint,omitempty" since:"3"` // start of the first agent's turn, in days since 1970-01-01; 0: FirstMonday
+	Rotate    ShiftRotation `cbor:"4,keyasint,omitempty" since:"3"` // how the agents take turns, in list order
+	FirstDate int32         `cbor:"5,keyasint,omitempty" since:"3"` // start of the first agent's turn, in days since 1970-01-01; 0: FirstMonday
 
 	// TurnOffset is added to turn numbers, so that the agent on duty stays when the list changes.
 	TurnOffset uint16 `cbor:"6,keyasint,omitempty" since:"10"`
 }
 
-// A Horizon is a schedule's state at FromMs and its precomputed transitions until UntilMs. The
+// A ScheduleHorizon is a schedule's state at FromMs and its precomputed transitions until UntilMs. The
 // zero value is closed.
-type Horizon struct {
-	Zones   string `cbor:"1,keyasint"` // version of the time zone database used
-	FromMs  int64  `cbor:"2,keyasint"`
-	UntilMs int64  `cbor:"3,keyasint"`           // end of the computed range, exclusive
-	On      uint32 `cbor:"4,keyasint,omitempty"` // state at FromMs: bit 0 is open, bit 1+i is shift i
-	Flips   []Flip `cbor:"5,keyasint,omitempty"` // after FromMs and before UntilMs, in order
+type ScheduleHorizon struct {
+	Zones       string               `cbor:"1,keyasint"` // version of the time zone database used
+	FromMs      int64                `cbor:"2,keyasint"`
+	UntilMs     int64                `cbor:"3,keyasint"`           // end of the computed range, exclusive
+	On          uint32               `cbor:"4,keyasint,omitempty"` // state at FromMs: bit 0 is open, bit 1+i is shift i
+	Transitions []ScheduleTransition `cbor:"5,keyasint,omitempty"` // after FromMs and before UntilMs, in order
 
 	// Stints covers the shifts whose agents vary. It is sorted, and starts a few days before
 	// FromMs.
-	Stints []Stint `cbor:"6,keyasint,omitempty" since:"3"`
+	Stints []ShiftAssignment `cbor:"6,keyasint,omitempty" since:"3"`
 }
 
-// A Flip is a transition of a schedule: its time and the new state.
-type Flip struct {
+// A ScheduleTransition is a transition of a schedule: its time and the new state.
+type ScheduleTransition struct {
 	_    struct{} `cbor:",toarray"`
 	AtMs int64
 	On   uint32
 }
 
-// At returns the state at ms, which must not precede FromMs. The result does not depend on which
+// StateAt returns the state at ms, which must not precede FromMs. The result does not depend on which
 // timers have fired.
-func (h Horizon) At(ms int64) (on uint32) {
-	behind, _ := slices.BinarySearchFunc(h.Flips, ms+1, func(t Flip, ms int64) int { return cmp.Compare(t.AtMs, ms) })
+func (h ScheduleHorizon) StateAt(ms int64) (on uint32) {
+	behind, _ := slices.BinarySearchFunc(h.Transitions, ms+1, func(t ScheduleTransition, ms int64) int { return cmp.Compare(t.AtMs, ms) })
 	if behind == 0 {
 		return h.On
 	}
-	return h.Flips[behind-1].On
+	return h.Transitions[behind-1].On
 }
 
 // From returns the part of the horizon from ms onwards.
-func (h Horizon) From(ms int64) Horizon {
-	on := h.At(ms)
-	for len(h.Flips) > 0 && h.Flips[0].AtMs <= ms {
-		h.Flips = h.Flips[1:]
+func (h ScheduleHorizon) From(ms int64) ScheduleHorizon {
+	on := h.StateAt(ms)
+	for len(h.Transitions) > 0 && h.Transitions[0].AtMs <= ms {
+		h.Transitions = h.Transitions[1:]
 	}
-	if len(h.Flips) == 0 {
-		h.Flips = nil
+	if len(h.Transitions) == 0 {
+		h.Transitions = nil
 	}
 	h.FromMs, h.On = max(h.FromMs, ms), on
 	return h
 }
 
-// Open reports whether the schedule is open at ms, which must not be in the past.
-func (r Schedule) Open(ms int64) bool { return r.Ahead.At(ms)&1 == 1 }
+// IsOpenAt reports whether the schedule is open at ms, which must not be in the past.
+func (r Schedule) IsOpenAt(ms int64) bool { return r.Horizon.StateAt(ms)&1 == 1 }
 
-// OnShift yields the shifts that are active at ms, in list order, each with its agents on duty.
+// ActiveShifts yields the shifts that are active at ms, in list order, each with its agents on duty.
 // ms must not be in the past.
-func (r Schedule) OnShift(ms int64) iter.Seq[ShiftRow] {
-	on := r.Ahead.At(ms)
+func (r Schedule) ActiveShifts(ms int64) iter.Seq[ShiftRow] {
+	on := r.Horizon.StateAt(ms)
 	return func(yield func(ShiftRow) bool) {
 		for i := range r.Hours.Shifts {
 			if on>>(1+i)&1 == 1 && !yield(r.shiftAt(i, ms)) {
@@ -170,7 +170,7 @@ func (r Schedule) OnShift(ms int64) iter.Seq[ShiftRow] {
 
 // Schedules is the table of schedules.
 type Schedules struct {
-	Named[ScheduleID, ScheduleHandle, Schedule]
+	NamedTable[ScheduleID, ScheduleHandle, Schedule]
 	present   Index[ScheduleHandle, Schedule]
 	following Index[scheduleRosterKey, Schedule]
 }
@@ -184,7 +184,7 @@ func newSchedules() Schedules {
 }
 
 func (t Schedules) clone() Schedules {
-	return Schedules{cloneNamedTable(t.Named), cloneIndex(t.present), cloneIndex(t.following)}
+	return Schedules{cloneNamedTable(t.NamedTable), cloneIndex(t.present), cloneIndex(t.following)}
 }
 
 // Put stores row under its handle.
@@ -207,24 +207,24 @@ func (t Schedules) Count() int { return t.present.Len() }
 // Timer returns the schedule's next timer.
 func (r Schedule) Timer() Timer {
 	at := Timer{Kind: TimerSchedule, Ref: uint64(r.Handle)}
-	if len(r.Ahead.Flips) > 0 {
-		at.DueMs = r.Ahead.Flips[0].AtMs
+	if len(r.Horizon.Transitions) > 0 {
+		at.DueMs = r.Horizon.Transitions[0].AtMs
 	}
 	return at
 }
 
-// Told returns the names of the active shifts as of the last applied transition.
-func (r Schedule) Told() (names []string) {
+// AnnouncedShiftNames returns the names of the active shifts as of the last applied transition.
+func (r Schedule) AnnouncedShiftNames() (names []string) {
 	for i, shift := range r.Hours.Shifts {
-		if r.Ahead.On>>(1+i)&1 == 1 {
+		if r.Horizon.On>>(1+i)&1 == 1 {
 			names = append(names, shift.Name)
 		}
 	}
 	return names
 }
 
-// ScheduleNamed returns the handle of the schedule with the given id.
-func ScheduleNamed(s *State, id ScheduleID) (ScheduleHandle, bool) {
+// ScheduleHandleByID returns the handle of the schedule with the given id.
+func ScheduleHandleByID(s *State, id ScheduleID) (ScheduleHandle, bool) {
 	row, ok := s.Schedules.ByID(id)
 	return row.Handle, ok
 }
@@ -235,44 +235,44 @@ func (s *State) activeShiftNames(h ScheduleHandle) (names []string) {
 	if !ok || row.Removed {
 		return nil
 	}
-	for shift := range row.OnShift(s.NowMs) {
+	for shift := range row.ActiveShifts(s.NowMs) {
 		names = append(names, shift.Name)
 	}
 	slices.Sort(names)
 	return names
 }
 
-// ScheduleOpen reports whether a schedule is open now. A removed or unknown schedule is closed.
-func ScheduleOpen(s *State, h ScheduleHandle) bool {
+// IsScheduleOpen reports whether a schedule is open now. A removed or unknown schedule is closed.
+func IsScheduleOpen(s *State, h ScheduleHandle) bool {
 	row, ok := s.Schedules.Get(h)
-	return ok && !row.Removed && row.Open(s.NowMs)
+	return ok && !row.Removed && row.IsOpenAt(s.NowMs)
 }
 
-// OnShift reports whether an agent is on an active shift of a schedule, directly or through a
+// IsOnShift reports whether an agent is on an active shift of a schedule, directly or through a
 // group.
-func OnShift(s *State, h ScheduleHandle, agent AgentHandle) bool {
+func IsOnShift(s *State, h ScheduleHandle, agent AgentHandle) bool {
 	row, ok := s.Schedules.Get(h)
 	if !ok || row.Removed {
 		return false
 	}
-	for shift := range row.OnShift(s.NowMs) {
-		if shift.Has(s, agent) {
+	for shift := range row.ActiveShifts(s.NowMs) {
+		if shift.HasAgent(s, agent) {
 			return true
 		}
 	}
 	return false
 }
 
-// Has reports whether the shift includes an agent, directly or through a group.
-func (r ShiftRow) Has(s *State, agent AgentHandle) bool {
-	if r.Agents.Lists(agent) {
+// HasAgent reports whether the shift includes an agent, directly or through a group.
+func (r ShiftRow) HasAgent(s *State, agent AgentHandle) bool {
+	if r.Agents.ListsDirectly(agent) {
 		return true
 	}
-	if !r.Agents.Grouped() {
+	if !r.Agents.HasGroup() {
 		return false
 	}
 	for group := range s.Groups.OfAgent(agent) {
-		if slices.Contains(r.Agents, Participant{Group: group}) {
+		if slices.Contains(r.Agents, RosterEntry{Group: group}) {
 			return true
 		}
 	}
@@ -280,7 +280,7 @@ func (r ShiftRow) Has(s *State, agent AgentHandle) bool {
 }
 
 // CheckLimit reports whether n exceeds limit, and records a validation error if so.
-func CheckLimit(c *Checker, pointer string, n, limit int) (beyond bool) {
+func CheckLimit(c *Validator, pointer string, n, limit int) (beyond bool) {
 	if n > limit {
 		c.Add(pointer, "too_many", "%d items, but at most %d are allowed", n, limit)
 	}
@@ -302,14 +302,14 @@ func (h HoursRow) Weekdays() []string {
 }
 
 // Check validates a horizon computed by a node.
-func (h Horizon) Check(c *Checker, shifts int) {
-	if len(h.Flips) > MaxFlips {
-		c.Add("/weekly", "too_many", "the schedule and its shifts start or end %d times in the coming weeks; the limit is %d", len(h.Flips), MaxFlips)
+func (h ScheduleHorizon) Check(c *Validator, shifts int) {
+	if len(h.Transitions) > MaxTransitions {
+		c.Add("/weekly", "too_many", "the schedule and its shifts start or end %d times in the coming weeks; the limit is %d", len(h.Transitions), MaxTransitions)
 		return
 	}
 	valid := h.FromMs >= 0 && h.UntilMs >= h.FromMs && h.UntilMs-h.FromMs <= MaxHorizonMs && len(h.Zones) <= MaxZoneBytes && h.On>>(1+shifts) == 0
 	last := h.FromMs
-	for _, t := range h.Flips {
+	for _, t := range h.Transitions {
 		valid = valid && t.AtMs > last && t.AtMs < h.UntilMs && t.On>>(1+shifts) == 0
 		last = t.AtMs
 	}
@@ -323,15 +323,15 @@ func (h Horizon) Check(c *Checker, shifts int) {
 	}
 }
 
-// A Calendar is an agent's out-of-office feed. The leader polls it, and each event becomes a
+// An AbsenceCalendar is an agent's out-of-office feed. The leader polls it, and each event becomes a
 // timed absence, as if the agent had set it.
-type Calendar struct {
-	Address Sealed `cbor:"1,keyasint"` // secret URL of the feed, encrypted
-	Host    string `cbor:"2,keyasint"` // host of the URL, for display
-	Zone    string `cbor:"3,keyasint"` // the agent's time zone
-	SetMs   int64  `cbor:"4,keyasint"`
-	FromMs  int64  `cbor:"5,keyasint,omitempty"` // start of the current absence; 0: none
-	UntilMs int64  `cbor:"6,keyasint,omitempty"`
+type AbsenceCalendar struct {
+	Address EncryptedSecret `cbor:"1,keyasint"` // secret URL of the feed, encrypted
+	Host    string          `cbor:"2,keyasint"` // host of the URL, for display
+	Zone    string          `cbor:"3,keyasint"` // the agent's time zone
+	SetMs   int64           `cbor:"4,keyasint"`
+	FromMs  int64           `cbor:"5,keyasint,omitempty"` // start of the current absence; 0: none
+	UntilMs int64           `cbor:"6,keyasint,omitempty"`
 
 	Reason   string `cbor:"7,keyasint,omitempty"` // error code if the feed cannot be read, or ""
 	Detail   string `cbor:"8,keyasint,omitempty"`
@@ -346,5 +346,5 @@ const (
 	MaxHostBytes      = 260             // limits the length of a host name with its port
 )
 
-// OfCalendar reports whether p is an absence that came from a calendar.
-func (p Presence) OfCalendar() bool { return p.By == CalendarPrincipal && p.UntilMs != 0 }
+// IsFromCalendar reports whether p is an absence that came from a calendar.
+func (p Presence) IsFromCalendar() bool { return p.By == CalendarPrincipal && p.UntilMs != 0 }

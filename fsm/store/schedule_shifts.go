@@ -7,24 +7,24 @@ import (
 	"sort"
 )
 
-// Rotate selects how the agents of a shift alternate.
-type Rotate uint8
+// ShiftRotation selects how the agents of a shift alternate.
+type ShiftRotation uint8
 
 // Shift rotation modes.
 const (
-	RotateNone   Rotate = iota // all agents work every shift
-	RotateDaily                // one after another, each for one day of the shift
-	RotateWeekly               // one after another, each for one week
+	RotateNone   ShiftRotation = iota // all agents work every shift
+	RotateDaily                       // one after another, each for one day of the shift
+	RotateWeekly                      // one after another, each for one week
 )
 
 // RotateNames holds the intervals at which a shift's agents rotate.
 var RotateNames = []string{"none", "daily", "weekly"}
 
-func (r Rotate) String() string { return enumName(RotateNames, int(r)) }
+func (r ShiftRotation) String() string { return enumName(RotateNames, int(r)) }
 
-// A Stint says who works a shift from AtMs on, for shifts whose agents vary. The node that
+// A ShiftAssignment says who works a shift from AtMs on, for shifts whose agents vary. The node that
 // extends the schedule computes the dates, because this package has no time zone data.
-type Stint struct {
+type ShiftAssignment struct {
 	_     struct{} `cbor:",toarray"`
 	AtMs  int64
 	Shift uint8
@@ -68,10 +68,10 @@ func (r ShiftRow) EntryAt(turn int32) int {
 // CurrentTurn returns the turn of shift i at ms or, if the shift is not running, its next turn. It
 // returns false if the horizon has none.
 func (r Schedule) CurrentTurn(i int, ms int64) (turn int32, ok bool) {
-	ahead := r.Ahead.From(ms)
+	ahead := r.Horizon.From(ms)
 	stints := ahead.Stints
 	turn = ExtraTurn
-	for _, f := range slices.Concat([]Flip{{AtMs: ahead.FromMs, On: ahead.On}}, ahead.Flips) {
+	for _, f := range slices.Concat([]ScheduleTransition{{AtMs: ahead.FromMs, On: ahead.On}}, ahead.Transitions) {
 		for ; len(stints) > 0 && stints[0].AtMs <= f.AtMs; stints = stints[1:] {
 			if int(stints[0].Shift) == i {
 				turn = stints[0].Turn
@@ -84,9 +84,9 @@ func (r Schedule) CurrentTurn(i int, ms int64) (turn int32, ok bool) {
 	return 0, false
 }
 
-// ToldRoster returns the entries on duty in all active shifts, as of the last applied transition.
-func (r Schedule) ToldRoster() (all Roster) {
-	for shift := range r.OnShift(r.Ahead.FromMs) {
+// AnnouncedRoster returns the entries on duty in all active shifts, as of the last applied transition.
+func (r Schedule) AnnouncedRoster() (all Roster) {
+	for shift := range r.ActiveShifts(r.Horizon.FromMs) {
 		all = append(all, shift.Agents...)
 	}
 	return all
@@ -98,7 +98,7 @@ func (r Schedule) shiftAt(i int, ms int64) ShiftRow { return r.earlierShiftAt(i,
 // earlierShiftAt is like shiftAt, but goes back the given number of shift assignments.
 func (r Schedule) earlierShiftAt(i int, ms int64, back int) ShiftRow {
 	shift := r.Hours.Shifts[i]
-	for _, s := range slices.Backward(r.Ahead.Stints) {
+	for _, s := range slices.Backward(r.Horizon.Stints) {
 		if int(s.Shift) != i || s.AtMs > ms {
 			continue
 		}
@@ -119,8 +119,8 @@ func (r Schedule) earlierShiftAt(i int, ms int64, back int) ShiftRow {
 	return shift
 }
 
-// ToldDuty is shiftAt as of the schedule's last announced change.
-func (r Schedule) ToldDuty(i int) ShiftRow { return r.shiftAt(i, r.Ahead.FromMs) }
+// AnnouncedShift is shiftAt as of the schedule's last announced change.
+func (r Schedule) AnnouncedShift(i int) ShiftRow { return r.shiftAt(i, r.Horizon.FromMs) }
 
 // ClockOfInbox is the clock that follows the schedule of the conversation's inbox. Clock 0 never
 // stops, and any other clock is a schedule's handle.
@@ -132,20 +132,20 @@ const (
 	HoursInbox  = "inbox"
 )
 
-// ClockNamed returns the clock with an API name, or false if there is no such schedule.
-func ClockNamed(s *State, name string) (ScheduleHandle, bool) {
+// ClockByName returns the clock with an API name, or false if there is no such schedule.
+func ClockByName(s *State, name string) (ScheduleHandle, bool) {
 	switch name {
 	case "", HoursAlways:
 		return 0, true
 	case HoursInbox:
 		return ClockOfInbox, true
 	default:
-		return ScheduleNamed(s, ScheduleID(name))
+		return ScheduleHandleByID(s, ScheduleID(name))
 	}
 }
 
-// PassedBy returns when lengthMs will have elapsed on a clock since sinceMs.
-func PassedBy(s *State, c *Conversation, clock ScheduleHandle, sinceMs, lengthMs int64) (dueMs int64) {
+// DeadlineOnClock returns when lengthMs will have elapsed on a clock since sinceMs.
+func DeadlineOnClock(s *State, c *Conversation, clock ScheduleHandle, sinceMs, lengthMs int64) (dueMs int64) {
 	if clock == ClockOfInbox {
 		inbox, _ := s.Inboxes.Get(c.Inbox)
 		clock = inbox.Rules.Hours
@@ -154,21 +154,21 @@ func PassedBy(s *State, c *Conversation, clock ScheduleHandle, sinceMs, lengthMs
 		return sinceMs + lengthMs
 	}
 	row, _ := s.Schedules.Get(clock)
-	return row.OpenFor(sinceMs, lengthMs)
+	return row.DeadlineInOpenHours(sinceMs, lengthMs)
 }
 
-// OpenFor returns when the schedule will have been open for lengthMs since sinceMs. Time beyond
+// DeadlineInOpenHours returns when the schedule will have been open for lengthMs since sinceMs. Time beyond
 // the horizon counts as open, so the result can be early, and is then recomputed, but never
 // late.
-func (r Schedule) OpenFor(sinceMs, lengthMs int64) (dueMs int64) {
-	begin := sort.Search(len(r.Lived), func(i int) bool { return r.Lived[i].AtMs > sinceMs })
-	flips := r.Lived[begin:]
-	if r.Ahead.UntilMs > 0 {
-		flips = slices.Concat(flips, []Flip{{AtMs: r.Ahead.FromMs, On: r.Ahead.On}}, r.Ahead.Flips, []Flip{{AtMs: r.Ahead.UntilMs, On: 1}})
+func (r Schedule) DeadlineInOpenHours(sinceMs, lengthMs int64) (dueMs int64) {
+	begin := sort.Search(len(r.PastTransitions), func(i int) bool { return r.PastTransitions[i].AtMs > sinceMs })
+	flips := r.PastTransitions[begin:]
+	if r.Horizon.UntilMs > 0 {
+		flips = slices.Concat(flips, []ScheduleTransition{{AtMs: r.Horizon.FromMs, On: r.Horizon.On}}, r.Horizon.Transitions, []ScheduleTransition{{AtMs: r.Horizon.UntilMs, On: 1}})
 	}
 	open := len(flips) == 0 || flips[0].On&1 == 1
 	if begin > 0 {
-		open = r.Lived[begin-1].On&1 == 1
+		open = r.PastTransitions[begin-1].On&1 == 1
 	}
 	atMs, leftMs := sinceMs, lengthMs
 	for _, f := range flips {
@@ -187,24 +187,24 @@ func (r Schedule) OpenFor(sinceMs, lengthMs int64) (dueMs int64) {
 	return atMs + leftMs
 }
 
-// OpenTransitions returns the schedule's past and future openings and closings, in order. As in OpenFor,
+// OpenTransitions returns the schedule's past and future openings and closings, in order. As in DeadlineInOpenHours,
 // earlier times have the state of the first, and time beyond the horizon counts as open.
-func (r Schedule) OpenTransitions() []Flip {
-	if r.Ahead.UntilMs == 0 {
-		return r.Lived
+func (r Schedule) OpenTransitions() []ScheduleTransition {
+	if r.Horizon.UntilMs == 0 {
+		return r.PastTransitions
 	}
-	return slices.Concat(r.Lived, []Flip{{AtMs: r.Ahead.FromMs, On: r.Ahead.On}}, r.Ahead.Flips, []Flip{{AtMs: r.Ahead.UntilMs, On: 1}})
+	return slices.Concat(r.PastTransitions, []ScheduleTransition{{AtMs: r.Horizon.FromMs, On: r.Horizon.On}}, r.Horizon.Transitions, []ScheduleTransition{{AtMs: r.Horizon.UntilMs, On: 1}})
 }
 
-// Opening returns the schedule's state at fromMs, followed by its openings and closings up to
+// OpenTransitionsFrom returns the schedule's state at fromMs, followed by its openings and closings up to
 // the end of the shorter horizon of r and other.
-func (r Schedule) Opening(fromMs int64, other Schedule) (list []Flip) {
-	now := r.Ahead.At(fromMs) & 1
-	list = append(list, Flip{On: now})
-	for _, f := range r.Ahead.Flips {
-		if f.AtMs > fromMs && f.AtMs < min(r.Ahead.UntilMs, other.Ahead.UntilMs) && f.On&1 != now {
+func (r Schedule) OpenTransitionsFrom(fromMs int64, other Schedule) (list []ScheduleTransition) {
+	now := r.Horizon.StateAt(fromMs) & 1
+	list = append(list, ScheduleTransition{On: now})
+	for _, f := range r.Horizon.Transitions {
+		if f.AtMs > fromMs && f.AtMs < min(r.Horizon.UntilMs, other.Horizon.UntilMs) && f.On&1 != now {
 			now = f.On & 1
-			list = append(list, Flip{AtMs: f.AtMs, On: now})
+			list = append(list, ScheduleTransition{AtMs: f.AtMs, On: now})
 		}
 	}
 	return list
@@ -213,6 +213,6 @@ func (r Schedule) Opening(fromMs int64, other Schedule) (list []Flip) {
 // Clock returns the clock that measures ForSeconds. If the schedule was deleted, all time
 // counts.
 func (t Trigger) Clock(s *State) ScheduleHandle {
-	clock, _ := ClockNamed(s, t.Hours)
+	clock, _ := ClockByName(s, t.Hours)
 	return clock
 }

@@ -12,28 +12,28 @@ type PurgeRequest struct {
 	AtMs  int64  `cbor:"2,keyasint,omitempty" since:"6"`
 }
 
-// Criteria define when a contact is qualified.
-type Criteria struct {
+// QualificationCriteria define when a contact is qualified.
+type QualificationCriteria struct {
 	Qualified *Condition `cbor:"1,keyasint,omitempty"` // on contact fields; nil: manual qualification only; copy on write
 	Revision  uint64     `cbor:"2,keyasint,omitempty"` // Seq of the last change; 0: never
 }
 
-// Numbering determines how telephone numbers without a country code are interpreted.
-type Numbering struct {
+// PhoneNumbering determines how telephone numbers without a country code are interpreted.
+type PhoneNumbering struct {
 	Region   string `cbor:"1,keyasint,omitempty" since:"3"` // ISO 3166 country code; "": such numbers are left as written
 	Revision uint64 `cbor:"2,keyasint,omitempty" since:"3"` // Seq of the last change; 0: never
 }
 
-// Outgoing records whether calls to other systems are paused. A cluster restored from a backup
+// OutgoingState records whether calls to other systems are paused. A cluster restored from a backup
 // starts paused, because the original cluster may already have made the pending calls.
-type Outgoing struct {
+type OutgoingState struct {
 	PausedMs   int64  `cbor:"1,keyasint,omitempty" since:"4"` // when the pause began; 0: not paused
 	RestoredMs int64  `cbor:"2,keyasint,omitempty" since:"4"` // time of the restored backup; 0: not restored
 	Restored   uint64 `cbor:"3,keyasint,omitempty" since:"4"` // Seq of the restored backup
 }
 
-// Paused reports whether outgoing requests are paused. Check it before calling another system.
-func (o Outgoing) Paused() bool { return o.PausedMs != 0 }
+// IsPaused reports whether outgoing requests are paused. Check it before calling another system.
+func (o OutgoingState) IsPaused() bool { return o.PausedMs != 0 }
 
 // PreferredRegions lists the regions in which the leader should run.
 type PreferredRegions struct {
@@ -67,8 +67,8 @@ type ReportSettings struct {
 	Revision   uint64 `cbor:"2,keyasint,omitempty"` // Seq of the last change; 0: never
 }
 
-// Retention is the retention policy of closed conversations.
-type Retention struct {
+// ConversationRetention is the retention policy of closed conversations.
+type ConversationRetention struct {
 	ClosedDays uint32 `cbor:"1,keyasint,omitempty" since:"5"` // days after the last activity; 0: forever
 	Revision   uint64 `cbor:"2,keyasint,omitempty" since:"5"` // Seq of the last change; 0: never
 	Archived   bool   `cbor:"3,keyasint,omitempty" since:"5"` // archive at the backup destinations before deleting
@@ -90,7 +90,7 @@ func (h HistoryRetention) ExpiresMs(recordMs int64) int64 {
 
 // HistoryDue returns the history retention deadline for NextDue.
 func HistoryDue(s *State) (ms int64, ok bool) {
-	oldest := s.Records.Kept(0)
+	oldest := s.Records.RetainedSegment(0)
 	return s.Settings.History.ExpiresMs(oldest.FirstMs), s.Settings.History.Days != 0 && oldest.blockCount() > 0
 }
 
@@ -98,9 +98,9 @@ func HistoryDue(s *State) (ms int64, ok bool) {
 // and reports the hash. A node that disagrees with the majority has diverged, through a memory
 // error, a disk error or a bug, and package cluster stops it.
 type Checkpoint struct {
-	Index   uint64             `cbor:"1,keyasint"`
-	BegunMs int64              `cbor:"2,keyasint"`
-	Reports []CheckpointReport `cbor:"3,keyasint,omitempty"` // sorted by node; copy on write
+	Index     uint64             `cbor:"1,keyasint"`
+	StartedMs int64              `cbor:"2,keyasint"`
+	Reports   []CheckpointReport `cbor:"3,keyasint,omitempty"` // sorted by node; copy on write
 }
 
 // A CheckpointReport is the hash of one node; see Digest.

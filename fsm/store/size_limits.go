@@ -17,7 +17,7 @@ const (
 
 // rejectIfTableFull rejects a new row in a table that is at its limit. stored includes removed rows.
 func rejectIfTableFull[V any](s *State, plural string, limit, stored int, rows iter.Seq[V], removed func(V) bool) error {
-	if s.Semantics < SizeLimitsSince || stored < limit {
+	if s.FeatureLevel < SizeLimitsSince || stored < limit {
 		return nil
 	}
 	n := 0
@@ -32,48 +32,48 @@ func rejectIfTableFull[V any](s *State, plural string, limit, stored int, rows i
 	return Reject(LimitReached, "the cluster has %d %s, and the limit is %d; remove some that are no longer needed", n, plural, limit)
 }
 
-// RefuseMoreAgents returns a rejection if the cluster has MaxAgents agents.
-func RefuseMoreAgents(s *State) error {
+// CheckAgentLimit returns a rejection if the cluster has MaxAgents agents.
+func CheckAgentLimit(s *State) error {
 	return rejectIfTableFull(s, "agents", MaxAgents, s.Agents.Len(), s.Agents.All(), func(a Agent) bool { return a.Removed })
 }
 
-// RefuseAnotherTeam returns a rejection if the cluster has MaxTeams teams.
-func RefuseAnotherTeam(s *State) error {
+// CheckTeamLimit returns a rejection if the cluster has MaxTeams teams.
+func CheckTeamLimit(s *State) error {
 	return rejectIfTableFull(s, "teams", MaxTeams, s.Teams.Len(), s.Teams.All(), func(t Team) bool { return t.Removed })
 }
 
-// RefuseMoreInboxes returns a rejection if the cluster has MaxInboxes inboxes.
-func RefuseMoreInboxes(s *State) error {
+// CheckInboxLimit returns a rejection if the cluster has MaxInboxes inboxes.
+func CheckInboxLimit(s *State) error {
 	return rejectIfTableFull(s, "inboxes", MaxInboxes, s.Inboxes.Len(), s.Inboxes.All(), func(i Inbox) bool { return i.Removed })
 }
 
-// RefuseAnotherGroup returns a rejection if the cluster has MaxGroups groups.
-func RefuseAnotherGroup(s *State) error {
+// CheckGroupLimit returns a rejection if the cluster has MaxGroups groups.
+func CheckGroupLimit(s *State) error {
 	return rejectIfTableFull(s, "groups", MaxGroups, s.Groups.Len(), s.Groups.All(), func(g Group) bool { return g.Removed })
 }
 
-// SeatsFit is a cheap test that more seats certainly stay within MaxSeats.
-func SeatsFit(s *State, more int) bool {
-	return s.Members.Len()+len(AwaitingReseat(s))*MaxMembers+more <= MaxSeats
+// HasRoomForSeats is a cheap test that more seats certainly stay within MaxSeats.
+func HasRoomForSeats(s *State, more int) bool {
+	return s.Members.Len()+len(TeamsAwaitingMemberSync(s))*MaxMembers+more <= MaxSeats
 }
 
-// SeatsDue returns how many seats a team has once it is reseated.
-func SeatsDue(s *State, team Team) int {
-	if AwaitsReseat(s, team.Handle) {
-		return len(team.Roster.Entries(s, nil))
+// SeatCountAfterSync returns how many seats a team has once it is reseated.
+func SeatCountAfterSync(s *State, team Team) int {
+	if AwaitsMemberSync(s, team.Handle) {
+		return len(team.Roster.EntryIndexes(s, nil))
 	}
 	return int(team.Members)
 }
 
-// RefuseMoreSeats rejects growth beyond MaxSeats. Seats that jobs have yet to add count.
-func RefuseMoreSeats(s *State, more int) error {
-	if s.Semantics < SizeLimitsSince || more <= 0 || SeatsFit(s, more) {
+// CheckSeatLimit rejects growth beyond MaxSeats. Seats that jobs have yet to add count.
+func CheckSeatLimit(s *State, more int) error {
+	if s.FeatureLevel < SizeLimitsSince || more <= 0 || HasRoomForSeats(s, more) {
 		return nil
 	}
 	total := s.Members.Len() + more
-	for _, handle := range AwaitingReseat(s) {
+	for _, handle := range TeamsAwaitingMemberSync(s) {
 		team, _ := s.Teams.Get(handle)
-		total += SeatsDue(s, team) - int(team.Members)
+		total += SeatCountAfterSync(s, team) - int(team.Members)
 	}
 	if total <= MaxSeats {
 		return nil

@@ -6,22 +6,22 @@ import (
 	"github.com/rondohq/rondo/fsm/peek"
 )
 
-// A PassedOverSearch finds the decisions that list an agent as skipped.
-type PassedOverSearch struct {
+// A SkipSearch finds the decisions that list an agent as skipped.
+type SkipSearch struct {
 	Agent   AgentHandle
 	SinceMs int64    // start of the time range, inclusive
 	UntilMs int64    // end of the time range, exclusive; 0: none
 	From    RecordID // record at which to resume; zero: start at SinceMs
-	Most    int      // maximum number of records to scan
+	Limit   int      // maximum number of records to scan
 }
 
 // Each calls found for each decision that skipped the agent, oldest first. It returns the id at
 // which to resume, or the zero id if the search is complete. Only matches are decoded: scanning
 // 100,000 records takes 20 ms, or 200 ms if all of them match.
-func (q PassedOverSearch) Each(s *State, found func(rec Record, passed PassedOver)) (next RecordID) {
+func (q SkipSearch) Each(s *State, found func(rec Record, passed SkippedMember)) (next RecordID) {
 	r := &s.Records
 	looked := 0
-	from := r.Kept(uint64(q.startSegment(r))).First
+	from := r.RetainedSegment(uint64(q.startSegment(r))).First
 	if from.Compare(q.From) < 0 {
 		from = q.From
 	}
@@ -32,18 +32,18 @@ func (q PassedOverSearch) Each(s *State, found func(rec Record, passed PassedOve
 			return true
 		case q.UntilMs > 0 && p.TimeMs >= q.UntilMs:
 			return false
-		case looked == q.Most:
+		case looked == q.Limit:
 			next = p.ID
 			return false
 		}
 		looked++
-		if !p.Passes(q.Agent) {
+		if !p.SkipsAgent(q.Agent) {
 			return true
 		}
 		if rec, _, err := UnpackRecord(frame); err == nil && rec.Decision != nil {
 			CompleteRecord(r, &rec)
-			if at := slices.IndexFunc(rec.Decision.Passed, func(p PassedOver) bool { return p.Agent == q.Agent }); at >= 0 {
-				found(rec, rec.Decision.Passed[at])
+			if at := slices.IndexFunc(rec.Decision.Skipped, func(p SkippedMember) bool { return p.Agent == q.Agent }); at >= 0 {
+				found(rec, rec.Decision.Skipped[at])
 			}
 		}
 		return true
@@ -53,8 +53,8 @@ func (q PassedOverSearch) Each(s *State, found func(rec Record, passed PassedOve
 
 // startSegment returns the index of the segment to start in: the last one that begins before the
 // search range, because it may hold the first match.
-func (q PassedOverSearch) startSegment(r *Records) int {
-	i, _ := slices.BinarySearchFunc(r.Full, q, func(s Segment, q PassedOverSearch) int {
+func (q SkipSearch) startSegment(r *Records) int {
+	i, _ := slices.BinarySearchFunc(r.Full, q, func(s Segment, q SkipSearch) int {
 		if s.FirstMs >= q.SinceMs && s.First.Compare(q.From) >= 0 {
 			return 1
 		}
@@ -80,13 +80,13 @@ const (
 // PeekRecord reads a record's id, time and decision. It relies on deterministic CBOR sorting
 // small keys in ascending order.
 func PeekRecord(packed []byte) (p peekedRecord, ok bool) {
-	if p.ID, ok = PeekID(packed); !ok {
+	if p.ID, ok = PeekRecordID(packed); !ok {
 		return p, false
 	}
-	peek.Fields(packed, func(key uint64, value []byte) bool {
+	peek.EachField(packed, func(key uint64, value []byte) bool {
 		switch key {
 		case RecordTimeKey:
-			ms, _, known := peek.Uint(value)
+			ms, _, known := peek.ReadUint(value)
 			p.TimeMs, ok = int64(ms), known
 		case RecordDecisionKey:
 			p.Decision = value
@@ -96,21 +96,21 @@ func PeekRecord(packed []byte) (p peekedRecord, ok bool) {
 	return p, ok
 }
 
-// Passes reports whether the decision lists agent as skipped.
-func (p peekedRecord) Passes(agent AgentHandle) (named bool) {
-	peek.Fields(p.Decision, func(key uint64, list []byte) bool {
+// SkipsAgent reports whether the decision lists agent as skipped.
+func (p peekedRecord) SkipsAgent(agent AgentHandle) (named bool) {
+	peek.EachField(p.Decision, func(key uint64, list []byte) bool {
 		if key != decisionSkippedKey {
 			return key < decisionSkippedKey
 		}
-		_, n, rest, ok := peek.Head(list)
+		_, n, rest, ok := peek.ReadHead(list)
 		for ; ok && n > 0; n-- {
-			if _, _, rest, ok = peek.Head(rest); !ok { // head of the (agent, verdict) pair
+			if _, _, rest, ok = peek.ReadHead(rest); !ok { // head of the (agent, verdict) pair
 				return false
 			}
-			handle, _, isNumber := peek.Uint(rest)
+			handle, _, isNumber := peek.ReadUint(rest)
 			named = named || isNumber && AgentHandle(handle) == agent
 			for range 2 {
-				if rest, ok = peek.Skip(rest); !ok {
+				if rest, ok = peek.SkipItem(rest); !ok {
 					return false
 				}
 			}

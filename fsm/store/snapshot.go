@@ -50,7 +50,7 @@ func (s *State) WriteSnapshot(w io.Writer) error {
 	buffered := bufio.NewWriterSize(io.MultiWriter(w, sum), 64<<10)
 	out := NewSnapshotWriter(buffered)
 
-	WriteTables(&out, s, s.Keys.Written())
+	WriteTables(&out, s, s.Keys.SnapshotRows())
 	WriteRows(&out, "records", SegmentCount(&s.Records), AllSegments(&s.Records))
 
 	if out.Err == nil {
@@ -67,7 +67,7 @@ func (s *State) WriteSnapshot(w io.Writer) error {
 
 // WriteTables writes everything except the records, taking the idempotency key rows from keys.
 func WriteTables(out *snapshotWriter, s *State, keys iter.Seq[any]) {
-	out.Put(SnapshotHeader{SnapshotMagic, SnapshotFormat, s.Meta})
+	out.WriteValue(SnapshotHeader{SnapshotMagic, SnapshotFormat, s.Meta})
 	WriteRows(out, "agents", s.Agents.Len(), s.Agents.All())
 	WriteRows(out, "groups", s.Groups.Len(), s.Groups.All())
 	WriteRows(out, "teams", s.Teams.Len(), s.Teams.All())
@@ -75,8 +75,8 @@ func WriteTables(out *snapshotWriter, s *State, keys iter.Seq[any]) {
 	WriteRows(out, "cursors", s.Cursors.Len(), s.Cursors.All())
 	WriteRows(out, "credits", s.Credits.Len(), s.Credits.All())
 	WriteRows(out, "inboxes", s.Inboxes.Len(), s.Inboxes.All())
-	WriteRows(out, "contacts", s.Contacts.Len(), encodedRows(StoredRows(s.Contacts.Named)))
-	WriteRows(out, "conversations", s.Conversations.Len(), encodedRows(StoredRows(s.Conversations.Named)))
+	WriteRows(out, "contacts", s.Contacts.Len(), encodedRows(StoredRows(s.Contacts.NamedTable)))
+	WriteRows(out, "conversations", s.Conversations.Len(), encodedRows(StoredRows(s.Conversations.NamedTable)))
 	WriteRows(out, "queues", s.Queues.Len(), s.Queues.All())
 	WriteRows(out, "timers", s.Timers.Len(), s.Timers.All())
 	WriteRows(out, "chores", s.Chores.Len(), s.Chores.All())
@@ -168,7 +168,7 @@ func NewSnapshotWriter(to io.Writer) snapshotWriter {
 	return snapshotWriter{to: to, encoder: EncMode.NewEncoder(to)}
 }
 
-func (w *snapshotWriter) Put(v any) {
+func (w *snapshotWriter) WriteValue(v any) {
 	if w.Err != nil {
 		return
 	}
@@ -176,7 +176,7 @@ func (w *snapshotWriter) Put(v any) {
 	case PackedRow:
 		_, w.Err = io.WriteString(w.to, string(row))
 		return
-	case CodeWritten:
+	case CBORAppender:
 		if text, whole := row.AppendCBOR(w.text[:0]); whole {
 			w.text = text
 			_, w.Err = w.to.Write(text)
@@ -188,26 +188,26 @@ func (w *snapshotWriter) Put(v any) {
 
 // WriteRows writes a table to a snapshot.
 func WriteRows[V any](w *snapshotWriter, name string, n int, rows iter.Seq[V]) {
-	w.Put(SnapshotTable{name, uint64(n)})
+	w.WriteValue(SnapshotTable{name, uint64(n)})
 	for row := range rows {
-		w.Put(row)
+		w.WriteValue(row)
 	}
 }
 
 // ReadSnapshot reads a snapshot into a new state, and verifies its checksum and hash chain. It
 // never returns a partial state.
 func ReadSnapshot(r io.Reader) (*State, error) {
-	return ReadSnapshotAside(r, func(build func()) { build() }, func() {})
+	return ReadSnapshotConcurrently(r, func(build func()) { build() }, func() {})
 }
 
-// MaxAside is the maximum number of functions that may be queued in ReadSnapshotAside's aside.
-const MaxAside = 16
+// MaxConcurrentBuilds is the maximum number of functions that may be queued in ReadSnapshotConcurrently's aside.
+const MaxConcurrentBuilds = 16
 
-// ReadSnapshotAside is like ReadSnapshot, but lets the caller build the tables concurrently with
+// ReadSnapshotConcurrently is like ReadSnapshot, but lets the caller build the tables concurrently with
 // decoding, which takes about as long. It passes the work of inserting rows and verifying the
 // hash chain to aside. aside must run the functions in order on one goroutine, with at most
-// MaxAside queued. wait must block until all of them have run.
-func ReadSnapshotAside(r io.Reader, runAsync func(build func()), wait func()) (*State, error) {
+// MaxConcurrentBuilds queued. wait must block until all of them have run.
+func ReadSnapshotConcurrently(r io.Reader, runAsync func(build func()), wait func()) (*State, error) {
 	in := newSnapshotReader(r)
 	in.runAsync = runAsync
 	header, err := in.readHeader()
@@ -216,7 +216,7 @@ func ReadSnapshotAside(r io.Reader, runAsync func(build func()), wait func()) (*
 	}
 	s := NewState()
 	s.Meta = header.Meta
-	s.Records.Forgotten, s.Records.NewestID = s.Forgotten, s.Forgotten.Last
+	s.Records.Deleted, s.Records.NewestID = s.Deleted, s.Deleted.Last
 	readRows(in, "agents", s.Agents.Put)
 	readRows(in, "groups", s.Groups.Put)
 	readRows(in, "teams", s.Teams.Put)

@@ -80,8 +80,8 @@ func (in *snapshotReader) readHeader() (SnapshotHeader, error) {
 		return header, fmt.Errorf("not a rondo snapshot: %w", ErrSnapshot)
 	case header.Format > SnapshotFormat:
 		return header, fmt.Errorf("the snapshot has format %d, but this binary supports up to %d; upgrade the binary: %w", header.Format, SnapshotFormat, ErrSnapshot)
-	case header.Meta.Semantics > Semantics:
-		return header, fmt.Errorf("the snapshot needs feature level %d, but this binary supports up to %d; upgrade the binary: %w", header.Meta.Semantics, Semantics, ErrSnapshot)
+	case header.Meta.FeatureLevel > MaxFeatureLevel:
+		return header, fmt.Errorf("the snapshot needs feature level %d, but this binary supports up to %d; upgrade the binary: %w", header.Meta.FeatureLevel, MaxFeatureLevel, ErrSnapshot)
 	}
 	return header, nil
 }
@@ -111,7 +111,7 @@ func (in *snapshotReader) verify(chain *chainVerifier) error {
 	return nil
 }
 
-// rowsPerBuild is the number of rows inserted per batch; see ReadSnapshotAside.
+// rowsPerBuild is the number of rows inserted per batch; see ReadSnapshotConcurrently.
 const rowsPerBuild = 2048
 
 // readRows reads a table. A table missing from the snapshot stays empty. An unknown table causes
@@ -147,8 +147,8 @@ func readRowBatches[R any](in *snapshotReader, name string, get func(*R), put fu
 	}
 	in.ahead = nil
 	// put copies the rows that it keeps, so batches can be reused. One batch may be running and
-	// MaxAside queued while the next is filled.
-	var used [MaxAside + 2][]R
+	// MaxConcurrentBuilds queued while the next is filled.
+	var used [MaxConcurrentBuilds + 2][]R
 	for left, part := t.Rows, 0; left > 0; part++ {
 		rows := used[part%len(used)]
 		if rows == nil {

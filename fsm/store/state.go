@@ -22,42 +22,42 @@ type State struct {
 	Members       Members
 	FormerMembers FormerMembers
 	Cursors       Cursors
-	Credits       Credits
+	Credits       TurnCredits
 	Inboxes       Inboxes
 	Contacts      Contacts
 	Accounts      Accounts
 	Conversations Conversations
 	Queues        Queues
 	Timers        Timers
-	Chores        Chores
-	Keys          Keys
+	Chores        Jobs
+	Keys          IdempotencyKeys
 	Nodes         Nodes
 	Revisions     Revisions
 	Followers     Followers
 	Notifications Notifications
-	Views         Views
+	Views         SavedViews
 	Schedules     Schedules
 	Rules         Rules
-	Editions      Editions
-	Runs          Runs
+	Editions      RuleVersions
+	Runs          RuleRuns
 	Offers        Offers
 	Tokens        Tokens
 	Sessions      Sessions
 	Credentials   Credentials
-	Tries         Tries
+	Tries         SignInFailures
 	Connectors    Connectors
-	Links         Links
+	Links         ConversationLinks
 	Awaited       AwaitedTickets
 	Webhooks      Webhooks
 	Deliveries    Deliveries
-	Mirrors       Mirrors
+	Mirrors       DeskSyncs
 	HelpDesks     HelpDesks
 	PollCursors   PollCursors
 	FailedItems   FailedItems
 	Tombstones    Tombstones
 	ReplyPaths    ReplyPaths
 	LastAssignees LastAssignees
-	Texts         Texts
+	Texts         RecordTexts
 	Records       Records
 }
 
@@ -71,28 +71,28 @@ type Meta struct {
 	// records leave it as it was, so it can be recomputed from the records alone.
 	Chain [32]byte `cbor:"4,keyasint"`
 
-	ClusterID  string   `cbor:"5,keyasint"`
-	Semantics  uint32   `cbor:"6,keyasint"` // the active feature level; see feature_level.go
-	Collation  uint32   `cbor:"7,keyasint"` // version of the sort keys in use
-	Term       uint64   `cbor:"8,keyasint"` // Raft term of the last term.begin
-	Leader     NodeID   `cbor:"9,keyasint"` // leader of that term
-	LastHandle uint64   `cbor:"10,keyasint"`
-	Settings   Settings `cbor:"11,keyasint"`
+	ClusterID    string   `cbor:"5,keyasint"`
+	FeatureLevel uint32   `cbor:"6,keyasint"` // the active feature level; see feature_level.go
+	Collation    uint32   `cbor:"7,keyasint"` // version of the sort keys in use
+	Term         uint64   `cbor:"8,keyasint"` // Raft term of the last term.begin
+	Leader       NodeID   `cbor:"9,keyasint"` // leader of that term
+	LastHandle   uint64   `cbor:"10,keyasint"`
+	Settings     Settings `cbor:"11,keyasint"`
 
 	// LastSmall is the last handle given to a configuration resource, such as an agent, team or
 	// inbox. These handles have 32 bits, which conversations and contacts would exhaust within
 	// months on a busy cluster.
 	LastSmall uint32 `cbor:"12,keyasint"`
 
-	Forgotten Forgotten `cbor:"13,keyasint,omitzero"` // the deleted prefix of the event history
+	Deleted DeletedRecords `cbor:"13,keyasint,omitzero"` // the deleted prefix of the event history
 
 	Checkpoint Checkpoint `cbor:"14,keyasint,omitzero"` // the newest
 
 	LeaseGraceMs int64 `cbor:"15,keyasint,omitempty"` // start of the current term; every lease runs at least one period from then
 
-	AddressPass AddressPass `cbor:"20,keyasint,omitzero" since:"3"`
+	AddressNormalization AddressNormalization `cbor:"20,keyasint,omitzero" since:"3"`
 
-	Leaving Leaving `cbor:"21,keyasint,omitzero" since:"5"` // progress of conversation retention
+	RetentionProgress RetentionProgress `cbor:"21,keyasint,omitzero" since:"5"` // progress of conversation retention
 
 	Purge PurgeRequest `cbor:"24,keyasint,omitzero" since:"6"` // the newest
 
@@ -114,21 +114,21 @@ type Settings struct {
 
 	LimitsRevision uint64 `cbor:"140,keyasint,omitempty" since:"8"` // Seq of the last change of these two limits; 0: never
 
-	Criteria Criteria `cbor:"15,keyasint,omitzero"`
+	Criteria QualificationCriteria `cbor:"15,keyasint,omitzero"`
 
 	Access bool `cbor:"16,keyasint,omitempty" since:"2"` // access control is on
 
-	Numbering Numbering `cbor:"17,keyasint,omitzero" since:"3"`
+	Numbering PhoneNumbering `cbor:"17,keyasint,omitzero" since:"3"`
 
 	Accounts AccountSettings `cbor:"100,keyasint,omitzero" since:"8"`
 
-	Outgoing Outgoing `cbor:"30,keyasint,omitzero" since:"4"`
+	Outgoing OutgoingState `cbor:"30,keyasint,omitzero" since:"4"`
 
 	Regions PreferredRegions `cbor:"31,keyasint,omitzero" since:"5"`
 
 	RestrictAgents bool `cbor:"150,keyasint,omitempty" since:"10"` // see fsm.rejectPeerAction
 
-	Retention Retention `cbor:"32,keyasint,omitzero" since:"5"`
+	Retention ConversationRetention `cbor:"32,keyasint,omitzero" since:"5"`
 
 	Reports ReportSettings `cbor:"55,keyasint,omitzero" since:"7"`
 
@@ -141,7 +141,7 @@ type Settings struct {
 // NewState returns the state before the first entry.
 func NewState() *State {
 	return (&State{
-		Meta:          Meta{Semantics: FirstSemantics, Settings: Settings{MaxKeys: DefaultMaxKeys}},
+		Meta:          Meta{FeatureLevel: FirstFeatureLevel, Settings: Settings{MaxKeys: DefaultMaxKeys}},
 		Agents:        newAgents(),
 		Groups:        newGroups(),
 		Teams:         newTeams(),
@@ -199,9 +199,9 @@ func (s *State) linkRecords() *State {
 // Apply, but concurrent readers of s are unaffected. The copy is safe for concurrent reads.
 func (s *State) Clone() *State { return copyState(s, s, false) }
 
-// ViewOf is a cheaper Clone for readers: the result shares each table that has not changed with
+// ReadView is a cheaper Clone for readers: the result shares each table that has not changed with
 // last, an earlier view. It must never be modified or cloned. last may be nil.
-func ViewOf(s, last *State) *State {
+func ReadView(s, last *State) *State {
 	if last == nil {
 		return s.Clone()
 	}
@@ -226,64 +226,64 @@ func copyState(s, last *State, share bool) *State {
 		Members:       cloneOrShare(share, s.Members, last.Members, Members.clone),
 		FormerMembers: cloneOrShare(share, s.FormerMembers, last.FormerMembers, FormerMembers.clone),
 		Cursors:       cloneOrShare(share, s.Cursors, last.Cursors, Cursors.clone),
-		Credits:       cloneOrShare(share, s.Credits, last.Credits, Credits.clone),
+		Credits:       cloneOrShare(share, s.Credits, last.Credits, TurnCredits.clone),
 		Inboxes:       cloneOrShare(share, s.Inboxes, last.Inboxes, Inboxes.clone),
 		Contacts:      cloneOrShare(share, s.Contacts, last.Contacts, Contacts.clone),
 		Accounts:      cloneOrShare(share, s.Accounts, last.Accounts, Accounts.clone),
 		Conversations: cloneOrShare(share, s.Conversations, last.Conversations, Conversations.clone),
 		Queues:        cloneOrShare(share, s.Queues, last.Queues, Queues.clone),
 		Timers:        cloneOrShare(share, s.Timers, last.Timers, Timers.clone),
-		Chores:        cloneOrShare(share, s.Chores, last.Chores, Chores.clone),
+		Chores:        cloneOrShare(share, s.Chores, last.Chores, Jobs.clone),
 		Keys:          s.Keys.clone(),
 		Nodes:         cloneOrShare(share, s.Nodes, last.Nodes, Nodes.clone),
 		Revisions:     s.Revisions.clone(),
 		Followers:     cloneOrShare(share, s.Followers, last.Followers, Followers.clone),
 		Notifications: s.Notifications.clone(),
-		Views:         cloneOrShare(share, s.Views, last.Views, Views.clone),
+		Views:         cloneOrShare(share, s.Views, last.Views, SavedViews.clone),
 		Schedules:     cloneOrShare(share, s.Schedules, last.Schedules, Schedules.clone),
 		Rules:         cloneOrShare(share, s.Rules, last.Rules, Rules.clone),
-		Editions:      cloneOrShare(share, s.Editions, last.Editions, Editions.clone),
-		Runs:          cloneOrShare(share, s.Runs, last.Runs, Runs.clone),
+		Editions:      cloneOrShare(share, s.Editions, last.Editions, RuleVersions.clone),
+		Runs:          cloneOrShare(share, s.Runs, last.Runs, RuleRuns.clone),
 		Offers:        cloneOrShare(share, s.Offers, last.Offers, Offers.clone),
 		Tokens:        cloneOrShare(share, s.Tokens, last.Tokens, Tokens.clone),
 		Sessions:      cloneOrShare(share, s.Sessions, last.Sessions, Sessions.clone),
 		Credentials:   cloneOrShare(share, s.Credentials, last.Credentials, Credentials.clone),
-		Tries:         cloneOrShare(share, s.Tries, last.Tries, Tries.clone),
+		Tries:         cloneOrShare(share, s.Tries, last.Tries, SignInFailures.clone),
 		Connectors:    cloneOrShare(share, s.Connectors, last.Connectors, Connectors.clone),
-		Links:         cloneOrShare(share, s.Links, last.Links, Links.clone),
+		Links:         cloneOrShare(share, s.Links, last.Links, ConversationLinks.clone),
 		Awaited:       cloneOrShare(share, s.Awaited, last.Awaited, AwaitedTickets.clone),
 		Webhooks:      cloneOrShare(share, s.Webhooks, last.Webhooks, Webhooks.clone),
 		Deliveries:    cloneOrShare(share, s.Deliveries, last.Deliveries, Deliveries.clone),
-		Mirrors:       cloneOrShare(share, s.Mirrors, last.Mirrors, Mirrors.clone),
+		Mirrors:       cloneOrShare(share, s.Mirrors, last.Mirrors, DeskSyncs.clone),
 		HelpDesks:     cloneOrShare(share, s.HelpDesks, last.HelpDesks, HelpDesks.clone),
 		PollCursors:   cloneOrShare(share, s.PollCursors, last.PollCursors, PollCursors.clone),
 		FailedItems:   cloneOrShare(share, s.FailedItems, last.FailedItems, FailedItems.clone),
 		Tombstones:    cloneOrShare(share, s.Tombstones, last.Tombstones, Tombstones.clone),
 		ReplyPaths:    cloneOrShare(share, s.ReplyPaths, last.ReplyPaths, ReplyPaths.clone),
 		LastAssignees: s.LastAssignees.clone(),
-		Texts:         cloneOrShare(share, s.Texts, last.Texts, Texts.clone),
+		Texts:         cloneOrShare(share, s.Texts, last.Texts, RecordTexts.clone),
 		Records:       s.Records.clone(),
 	}).linkRecords()
 }
 
-// Successor returns a clone that replaces s as the writable state. s must only be read from then
+// WritableClone returns a clone that replaces s as the writable state. s must only be read from then
 // on. Unlike a plain clone, the successor can append records and idempotency keys without first
 // copying the newest ones.
-func Successor(s *State) *State {
+func WritableClone(s *State) *State {
 	next := s.Clone()
 	next.Records.borrowed = s.Records.borrowed
 	next.Keys.Log.Full, next.Keys.Log.tail = s.Keys.Log.Full, s.Keys.Log.tail
 	return next
 }
 
-// Mint returns a new handle for a conversation, contact or other high-volume row.
-func (s *State) Mint() uint64 {
+// NewHandle returns a new handle for a conversation, contact or other high-volume row.
+func (s *State) NewHandle() uint64 {
 	s.LastHandle++
 	return s.LastHandle
 }
 
-// MintSmall returns a new 32-bit handle for a configuration resource.
-func (s *State) MintSmall() uint32 {
+// NewSmallHandle returns a new 32-bit handle for a configuration resource.
+func (s *State) NewSmallHandle() uint32 {
 	s.LastSmall++
 	return s.LastSmall
 }

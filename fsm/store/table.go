@@ -24,8 +24,8 @@ type Table[K, V any] interface {
 	// From yields the rows in ascending key order, starting at key (inclusive).
 	From(key K) iter.Seq[V]
 
-	// Back yields the rows in descending key order, starting at key (inclusive).
-	Back(key K) iter.Seq[V]
+	// Descend yields the rows in descending key order, starting at key (inclusive).
+	Descend(key K) iter.Seq[V]
 
 	// Find returns the row under key, or nil.
 	Find(key K) *V
@@ -106,7 +106,7 @@ func (t *table[K, V, P]) From(key K) iter.Seq[V] {
 	}
 }
 
-func (t *table[K, V, P]) Back(key K) iter.Seq[V] {
+func (t *table[K, V, P]) Descend(key K) iter.Seq[V] {
 	return func(yield func(V) bool) {
 		t.rows.Descend(t.pack(key), true, func(_ P, stored any) bool { return yield(*storedRow[V](stored)) })
 	}

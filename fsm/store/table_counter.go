@@ -5,8 +5,8 @@ import "github.com/rondohq/rondo/fsm/btree"
 // A Counter counts a table's rows by a key that a pure function derives from each row. Like an
 // Index, it is derived and never stored.
 type Counter[K numeric, V any] interface {
-	// Of returns how many rows have the key.
-	Of(key K) uint32
+	// Count returns how many rows have the key.
+	Count(key K) uint32
 
 	// Len returns the number of distinct keys.
 	Len() int
@@ -35,7 +35,7 @@ func cloneCounter[K numeric, V any](t Counter[K, V]) Counter[K, V] {
 	return &counter[K, V]{source.counts.Copy(), source.of}
 }
 
-func (t *counter[K, V]) Of(key K) uint32 {
+func (t *counter[K, V]) Count(key K) uint32 {
 	n, _ := t.counts.Get(NumberKeyOf(key))
 	return uint32(n)
 }
@@ -71,13 +71,13 @@ func (t *counter[K, V]) reindex(old, row *V) {
 		return
 	}
 	if had {
-		if n := t.Of(before) - 1; n > 0 {
+		if n := t.Count(before) - 1; n > 0 {
 			t.counts.Set(NumberKeyOf(before), uint64(n))
 		} else {
 			t.counts.Delete(NumberKeyOf(before))
 		}
 	}
 	if has {
-		t.counts.Set(NumberKeyOf(after), uint64(t.Of(after)+1))
+		t.counts.Set(NumberKeyOf(after), uint64(t.Count(after)+1))
 	}
 }

@@ -21,8 +21,8 @@ type Index[K comparable, V any] interface {
 	// From yields the keys in ascending order, starting at the first that is >= key.
 	From(key K) iter.Seq[K]
 
-	// Back yields the keys in descending order, starting at the last that is <= key.
-	Back(key K) iter.Seq[K]
+	// Descend yields the keys in descending order, starting at the last that is <= key.
+	Descend(key K) iter.Seq[K]
 
 	// DescendAll yields all keys in descending order.
 	DescendAll() iter.Seq[K]
@@ -76,7 +76,7 @@ func (x *index[K, P, W, V]) From(key K) iter.Seq[K] {
 	return func(yield func(K) bool) { x.Each(key, yield) }
 }
 
-func (x *index[K, P, W, V]) Back(key K) iter.Seq[K] {
+func (x *index[K, P, W, V]) Descend(key K) iter.Seq[K] {
 	return func(yield func(K) bool) {
 		from, _ := x.split(key)
 		x.keys.Descend(from, true, func(packed P, value W) bool { return yield(x.join(packed, value)) })
@@ -104,7 +104,7 @@ func (x *index[K, P, W, V]) DescendAll() iter.Seq[K] {
 }
 
 func (x *index[K, P, W, V]) Add(key K)           { x.keys.Set(x.split(key)) }
-func (x *index[K, P, W, V]) setBulkLoad(on bool) { x.keys.Gather(on) }
+func (x *index[K, P, W, V]) setBulkLoad(on bool) { x.keys.SetBulkLoad(on) }
 
 func (x *index[K, P, W, V]) Remove(key K) {
 	packed, _ := x.split(key)

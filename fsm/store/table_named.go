@@ -2,17 +2,17 @@ package store
 
 import "iter"
 
-// A Named table holds rows that clients identify by id and the state by handle. Invariant: a row
+// A NamedTable table holds rows that clients identify by id and the state by handle. Invariant: a row
 // is not deleted while a record refers to its handle, except that a conversation leaves a
 // tombstone instead.
-type Named[ID ~string, H numeric, V any] interface {
+type NamedTable[ID ~string, H numeric, V any] interface {
 	// The methods of Table are repeated, because every importer would compile an embedded generic
 	// interface again.
 	Len() int
 	Get(handle H) (row V, ok bool)
 	All() iter.Seq[V]
 	From(handle H) iter.Seq[V]
-	Back(handle H) iter.Seq[V]
+	Descend(handle H) iter.Seq[V]
 	Find(handle H) *V
 	version() any
 
@@ -23,18 +23,18 @@ type Named[ID ~string, H numeric, V any] interface {
 	// decodes a packed one.
 	IDOf(handle H) ID
 
-	// FromID yields the rows in id order, starting at the first id that is >= id.
-	FromID(id ID) iter.Seq[V]
+	// AscendByID yields the rows in id order, starting at the first id that is >= id.
+	AscendByID(id ID) iter.Seq[V]
 
-	// BackID yields the rows in descending id order, starting before id, or at the end if id is
+	// DescendByID yields the rows in descending id order, starting before id, or at the end if id is
 	// "".
-	BackID(id ID) iter.Seq[V]
+	DescendByID(id ID) iter.Seq[V]
 
-	// Shown returns the row under a handle, unless it was removed.
-	Shown(handle H) (row V, ok bool)
+	// GetUnlessRemoved returns the row under a handle, unless it was removed.
+	GetUnlessRemoved(handle H) (row V, ok bool)
 
-	// EverByID is like ByID, but also returns removed rows.
-	EverByID(id ID) (row V, ok bool)
+	// ByIDIncludingRemoved is like ByID, but also returns removed rows.
+	ByIDIncludingRemoved(id ID) (row V, ok bool)
 
 	// put stores row and returns the one it replaced, or nil.
 	put(handle H, row *V) (old *V)
@@ -55,18 +55,18 @@ type idKey[ID ~string, H numeric] struct {
 }
 
 // newNamedTable returns a table whose rows are never marked as removed.
-func newNamedTable[ID ~string, H numeric, V any](of func(*V) (ID, H)) Named[ID, H, V] {
+func newNamedTable[ID ~string, H numeric, V any](of func(*V) (ID, H)) NamedTable[ID, H, V] {
 	return newSoftDeleteTable(of, func(*V) bool { return false })
 }
 
 // newSoftDeleteTable returns a table in which gone identifies removed rows. They keep their handles,
 // for old records and in case the id is created again.
-func newSoftDeleteTable[ID ~string, H numeric, V any](of func(*V) (ID, H), isRemoved func(*V) bool) Named[ID, H, V] {
+func newSoftDeleteTable[ID ~string, H numeric, V any](of func(*V) (ID, H), isRemoved func(*V) bool) NamedTable[ID, H, V] {
 	return addIDIndex(newTable[V](numberKeys[H]().keyPacking), of, isRemoved)
 }
 
 // addIDIndex adds an id index to an empty table.
-func addIDIndex[ID ~string, H numeric, V any](rows Table[H, V], of func(*V) (ID, H), isRemoved func(*V) bool) Named[ID, H, V] {
+func addIDIndex[ID ~string, H numeric, V any](rows Table[H, V], of func(*V) (ID, H), isRemoved func(*V) bool) NamedTable[ID, H, V] {
 	ids := newIndex(idKeys[ID, H](), func(row *V) (idKey[ID, H], bool) {
 		id, handle := of(row)
 		return idKey[ID, H]{id, handle}, true
@@ -74,7 +74,7 @@ func addIDIndex[ID ~string, H numeric, V any](rows Table[H, V], of func(*V) (ID,
 	return &namedTable[ID, H, V]{*rows.(*table[H, V, NumberKey]), *ids.(*index[idKey[ID, H], TextKey, struct{}, V]), isRemoved}
 }
 
-func cloneNamedTable[ID ~string, H numeric, V any](t Named[ID, H, V]) Named[ID, H, V] {
+func cloneNamedTable[ID ~string, H numeric, V any](t NamedTable[ID, H, V]) NamedTable[ID, H, V] {
 	source := t.(*namedTable[ID, H, V])
 	clone := *source
 	clone.rows, clone.ids.keys = source.rows.Copy(), source.ids.keys.Copy()
@@ -95,7 +95,7 @@ func (t *namedTable[ID, H, V]) drop(handle H) *V {
 
 func (t *namedTable[ID, H, V]) ByID(id ID) (row V, ok bool) {
 	if key, found := t.ids.Next(idKey[ID, H]{id: id}); found && key.id == id {
-		return t.Shown(key.handle)
+		return t.GetUnlessRemoved(key.handle)
 	}
 	return row, false
 }
@@ -112,37 +112,37 @@ func (t *namedTable[ID, H, V]) IDOf(handle H) ID {
 	return key.id
 }
 
-func (t *namedTable[ID, H, V]) EverByID(id ID) (row V, ok bool) {
+func (t *namedTable[ID, H, V]) ByIDIncludingRemoved(id ID) (row V, ok bool) {
 	if key, found := t.ids.Next(idKey[ID, H]{id: id}); found && key.id == id {
 		return t.Get(key.handle)
 	}
 	return row, false
 }
 
-func (t *namedTable[ID, H, V]) Shown(handle H) (row V, ok bool) {
+func (t *namedTable[ID, H, V]) GetUnlessRemoved(handle H) (row V, ok bool) {
 	if found := t.Find(handle); found != nil && !t.isRemoved(found) {
 		return *found, true
 	}
 	return row, false
 }
 
-func (t *namedTable[ID, H, V]) FromID(id ID) iter.Seq[V] {
+func (t *namedTable[ID, H, V]) AscendByID(id ID) iter.Seq[V] {
 	return t.rowsForKeys(t.ids.From(idKey[ID, H]{id: id}))
 }
 
-func (t *namedTable[ID, H, V]) BackID(id ID) iter.Seq[V] {
+func (t *namedTable[ID, H, V]) DescendByID(id ID) iter.Seq[V] {
 	if id == "" {
 		return t.rowsForKeys(t.ids.DescendAll())
 	}
 	// A handle is never 0, so this key sorts before the key of id itself.
-	return t.rowsForKeys(t.ids.Back(idKey[ID, H]{id: id}))
+	return t.rowsForKeys(t.ids.Descend(idKey[ID, H]{id: id}))
 }
 
 // rowsForKeys yields the rows for keys, skipping removed rows.
 func (t *namedTable[ID, H, V]) rowsForKeys(keys iter.Seq[idKey[ID, H]]) iter.Seq[V] {
 	return func(yield func(V) bool) {
 		for key := range keys {
-			if row, ok := t.Shown(key.handle); ok && !yield(row) {
+			if row, ok := t.GetUnlessRemoved(key.handle); ok && !yield(row) {
 				return
 			}
 		}

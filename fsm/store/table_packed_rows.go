@@ -25,7 +25,7 @@ func newPackedTable[V any, H numeric](shouldPack func(*V) bool) Table[H, V] {
 }
 
 // StoredRows returns the map behind a named table.
-func StoredRows[ID ~string, H numeric, V any](t Named[ID, H, V]) *btree.Map[NumberKey, any] {
+func StoredRows[ID ~string, H numeric, V any](t NamedTable[ID, H, V]) *btree.Map[NumberKey, any] {
 	return &t.(*namedTable[ID, H, V]).rows
 }
 
@@ -37,9 +37,9 @@ type encodedRow[V any] struct {
 
 // restoreRows inserts rows that are new to a packed table. A packed row keeps its encoding and any
 // other row is copied, so the caller can reuse the slice.
-func restoreRows[ID ~string, H numeric, V any](into Named[ID, H, V], rows []encodedRow[V], key func(*V) H) {
+func restoreRows[ID ~string, H numeric, V any](into NamedTable[ID, H, V], rows []encodedRow[V], key func(*V) H) {
 	t := into.(*namedTable[ID, H, V])
-	t.rows.Gather(true)
+	t.rows.SetBulkLoad(true)
 	t.ids.setBulkLoad(true)
 	for i := range rows {
 		r := &rows[i]
@@ -50,13 +50,13 @@ func restoreRows[ID ~string, H numeric, V any](into Named[ID, H, V], rows []enco
 		}
 		t.ids.reindex(nil, &r.row)
 	}
-	t.rows.Gather(false)
+	t.rows.SetBulkLoad(false)
 	t.ids.setBulkLoad(false)
 }
 
 // nearestConversation returns the first handle >= handle or, if descending, the last one <= handle.
 func (t Conversations) nearestConversation(handle ConversationHandle, descending bool) (ConversationHandle, bool) {
-	rows, from := StoredRows(t.Named), NumberKeyOf(handle)
+	rows, from := StoredRows(t.NamedTable), NumberKeyOf(handle)
 	if !descending {
 		key, _, ok := rows.Next(from)
 		return ConversationHandle(key.a), ok
@@ -92,7 +92,7 @@ func isAssigned(c *Conversation) bool { return c.Assignment.Assignee != 0 }
 
 // packOldRows packs the rows that became old when newest was added, if rests reports true for them.
 // It looks at a few, because other tables take handles too.
-func packOldRows[ID ~string, H numeric, V any](t Named[ID, H, V], newest H, shouldPack func(*V) bool) {
+func packOldRows[ID ~string, H numeric, V any](t NamedTable[ID, H, V], newest H, shouldPack func(*V) bool) {
 	if newest <= RecentHandles {
 		return
 	}
@@ -115,14 +115,14 @@ func packOldRows[ID ~string, H numeric, V any](t Named[ID, H, V], newest H, shou
 
 // packRestoredRows is packOldRows for rows that were just read from a snapshot.
 func (t Conversations) packRestoredRows(restored []encodedRow[Conversation], newest ConversationHandle) {
-	rows := StoredRows(t.Named)
-	rows.Gather(true)
+	rows := StoredRows(t.NamedTable)
+	rows.SetBulkLoad(true)
 	for i := range restored {
 		if r := &restored[i]; r.row.Status != StatusClosed && r.row.isOldEnoughToPack(newest) {
 			rows.Set(NumberKeyOf(r.row.Handle), new(r.encoded))
 		}
 	}
-	rows.Gather(false)
+	rows.SetBulkLoad(false)
 }
 
 // A conversationDecoder decodes conversations one at a time, reusing its memory.
@@ -133,7 +133,7 @@ type conversationDecoder struct {
 
 // find returns a conversation, or nil. The result is valid until the next call.
 func (u *conversationDecoder) find(t Conversations, handle ConversationHandle) *Conversation {
-	stored, _ := StoredRows(t.Named).Get(NumberKeyOf(handle))
+	stored, _ := StoredRows(t.NamedTable).Get(NumberKeyOf(handle))
 	packed, ok := stored.(*PackedRow)
 	if !ok {
 		return storedRow[Conversation](stored)

@@ -20,30 +20,30 @@ type Team struct {
 	Supervisors []AgentHandle `cbor:"11,keyasint,omitempty"` // in list order; never modified in place
 	SelfJoin    bool          `cbor:"12,keyasint,omitempty"` // agents may join and leave by themselves
 	Removed     bool          `cbor:"13,keyasint,omitempty"` // the row stays, so that records can name it
-	WhenAway    WhenAway      `cbor:"15,keyasint,omitempty"`
+	WhenAway    AwayPolicy    `cbor:"15,keyasint,omitempty"`
 	DwellMs     int64         `cbor:"16,keyasint,omitempty"` // how long a member must be available before becoming eligible
 	Greeting    string        `cbor:"19,keyasint,omitempty"` // template of the assignment message; "": none
 
-	HandoverRules // CBOR keys 18 and 25
+	ManualHandling // CBOR keys 18 and 25
 
 	UnassignOnClose bool             `cbor:"17,keyasint,omitempty"` // a closed conversation loses its assignee
 	Capacity        Capacity         `cbor:"20,keyasint,omitzero"`
-	Rate            Rate             `cbor:"21,keyasint,omitzero"`
-	Weights         []Weighting      `cbor:"22,keyasint,omitempty"` // weights other than 1; never modified in place
+	Rate            RateLimit        `cbor:"21,keyasint,omitzero"`
+	Weights         []RosterWeight   `cbor:"22,keyasint,omitempty"` // weights other than 1; never modified in place
 	Escalations     []EscalationStep `cbor:"30,keyasint,omitempty"` // never modified in place
 	ServiceLevel    ServiceLevel     `cbor:"55,keyasint,omitzero" since:"7"`
 
-	Zone     *Zone `cbor:"110,keyasint,omitempty" since:"8"` // of quotas and totals; never modified in place
-	WrapUpMs int64 `cbor:"111,keyasint,omitempty" since:"8"`
+	Zone     *TimeZone `cbor:"110,keyasint,omitempty" since:"8"` // of quotas and totals; never modified in place
+	WrapUpMs int64     `cbor:"111,keyasint,omitempty" since:"8"`
 
-	Deserted bool `cbor:"26,keyasint,omitempty"` // the fallback agent is absent too, and supervisors have been notified
+	Unattended bool `cbor:"26,keyasint,omitempty"` // the fallback agent is absent too, and supervisors have been notified
 
 	LastSuccessor AgentHandle `cbor:"140,keyasint,omitempty" since:"10"` // the member who last got a leaver's contact or account
 }
 
 // Teams is the table of teams.
 type Teams struct {
-	Named[TeamID, TeamHandle, Team]
+	NamedTable[TeamID, TeamHandle, Team]
 	ofGroup Index[groupTeamKey, Team]
 	Limited Index[TeamHandle, Team] // with a capacity, a rate or totals to keep
 
@@ -61,14 +61,14 @@ func newTeams() Teams {
 		newSoftDeleteTable(func(t *Team) (TeamID, TeamHandle) { return t.ID, t.Handle }, func(t *Team) bool { return t.Removed }),
 		newMultiKeyIndex[Team](groupTeamKeys), // maintained by Put
 		newIndex(numberKeys[TeamHandle](), func(t *Team) (TeamHandle, bool) {
-			return t.Handle, t.Capacity.Limits() || t.Rate.Limits() || t.Rotation.Strategy == FewestGiven
+			return t.Handle, t.Capacity.HasLimits() || t.Rate.HasLimits() || t.Rotation.Strategy == FewestGiven
 		}),
 		newIndex(numberKeys[TeamHandle](), func(t *Team) (TeamHandle, bool) { return t.Handle, len(t.Escalations) > 0 && !t.Removed }),
 	}
 }
 
 func (t Teams) clone() Teams {
-	return Teams{cloneNamedTable(t.Named), cloneIndex(t.ofGroup), cloneIndex(t.Limited), cloneIndex(t.Escalating)}
+	return Teams{cloneNamedTable(t.NamedTable), cloneIndex(t.ofGroup), cloneIndex(t.Limited), cloneIndex(t.Escalating)}
 }
 
 // Put stores row under its handle.

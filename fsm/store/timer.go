@@ -15,7 +15,7 @@ const (
 	TimerPlan       TimerKind = 21  // a scheduled presence starts
 	TimerUntil      TimerKind = 22  // a presence ends
 	TimerLease      TimerKind = 23  // a lease may have expired
-	TimerGiveBack   TimerKind = 24  // requeue the next conversation of an absent agent
+	TimerRequeue    TimerKind = 24  // requeue the next conversation of an absent agent
 	TimerFallback   TimerKind = 30  // the next step of a team's fallback chain is due
 	TimerCredit     TimerKind = 31  // a credit expires
 	TimerOwner      TimerKind = 40  // reroute the obsolete reservation Ref, or all of an agent's, and assign the others
@@ -57,7 +57,7 @@ type Timer struct {
 	Team  TeamHandle  `cbor:"3,keyasint"`
 	Agent AgentHandle `cbor:"4,keyasint,omitempty"`
 
-	// Resume is where TimerGiveBack and TimerUnfollow continue, and the ShiftFlip of TimerShift.
+	// Resume is where TimerRequeue and TimerUnfollow continue, and the ShiftChange of TimerShift.
 	// It is not part of the timer's key.
 	Resume ConversationHandle `cbor:"5,keyasint,omitempty"`
 
@@ -122,7 +122,7 @@ func (s *State) NextDue() (ms int64, ok bool) {
 	// Regular entries delete expired idempotency keys. Only an idle cluster needs an extra
 	// entry, and that is not urgent.
 	if oldest, found := s.Keys.FirstExpiry(); found {
-		if due := oldest + MintedKeyLifeMs; !ok || due < ms {
+		if due := oldest + GeneratedKeyLifetimeMs; !ok || due < ms {
 			ms, ok = due, true
 		}
 	}
@@ -135,7 +135,7 @@ func (s *State) NextDue() (ms int64, ok bool) {
 	if due, found := HistoryDue(s); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
-	if due, found := LeavingDue(s); found && (!ok || due < ms) {
+	if due, found := ConversationRetentionDue(s); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
 	return ms, ok

@@ -13,9 +13,9 @@ type (
 
 // Limits on tokens.
 const (
-	MaxTokens       = 1000
-	MaxTokenPlaces  = 100 // inboxes, and teams, in one token's scope
-	MaxTokenSecrets = 2   // valid secrets per token during a rotation
+	MaxTokens          = 1000
+	MaxTokenScopeItems = 100 // inboxes, and teams, in one token's scope
+	MaxTokenSecrets    = 2   // valid secrets per token during a rotation
 )
 
 // A SecretHash is the SHA-256 of a secret. Secrets have 256 random bits, so a fast hash is
@@ -54,7 +54,7 @@ type TokenSecret struct {
 
 // Tokens is the table of tokens.
 type Tokens struct {
-	Named[TokenID, TokenHandle, Token]
+	NamedTable[TokenID, TokenHandle, Token]
 	secrets Index[tokenSecretKey, Token]
 }
 
@@ -70,7 +70,7 @@ func newTokens() Tokens {
 	}
 }
 
-func (t Tokens) clone() Tokens { return Tokens{cloneNamedTable(t.Named), cloneIndex(t.secrets)} }
+func (t Tokens) clone() Tokens { return Tokens{cloneNamedTable(t.NamedTable), cloneIndex(t.secrets)} }
 
 // Put stores row under its handle.
 func (t Tokens) Put(row Token) {
@@ -92,21 +92,21 @@ func (t *Token) secretKeys() (keys []tokenSecretKey) {
 // timer deletes them.
 func (t Tokens) BySecret(hash SecretHash) (row Token, ok bool) {
 	if key, found := t.secrets.Next(tokenSecretKey{hash: hash}); found && key.hash == hash {
-		return t.Shown(key.handle)
+		return t.GetUnlessRemoved(key.handle)
 	}
 	return row, false
 }
 
-// Live returns the number of tokens that are not revoked.
-func (t Tokens) Live() (n int) {
-	for range t.FromID("") {
+// CountActive returns the number of tokens that are not revoked.
+func (t Tokens) CountActive() (n int) {
+	for range t.AscendByID("") {
 		n++
 	}
 	return n
 }
 
-// Listed yields the tokens that are not revoked, in the order of their ids.
-func (t Tokens) Listed() iter.Seq[Token] { return t.FromID("") }
+// Active yields the tokens that are not revoked, in the order of their ids.
+func (t Tokens) Active() iter.Seq[Token] { return t.AscendByID("") }
 
 // viaToken is the prefix of the Via of requests made with a token. The token's id follows it.
 const viaToken = "token:"
@@ -114,9 +114,9 @@ const viaToken = "token:"
 // ViaToken returns the Via of requests made with a token.
 func ViaToken(id TokenID) string { return viaToken + string(id) }
 
-// TokenVia returns the token that via names, if it is still valid. For a session, it returns an
+// TokenByVia returns the token that via names, if it is still valid. For a session, it returns an
 // equivalent token that acts as the agent.
-func TokenVia(s *State, via string) (Token, bool) {
+func TokenByVia(s *State, via string) (Token, bool) {
 	if session, ok := s.sessionByVia(via); ok {
 		return session.asToken(), true
 	}
@@ -128,8 +128,8 @@ func TokenVia(s *State, via string) (Token, bool) {
 	return row, ok && len(row.Secrets) > 0
 }
 
-// RoleOf returns a token's effective role: its agent's current role, or else its own.
-func RoleOf(s *State, t Token) Role {
+// EffectiveRole returns a token's effective role: its agent's current role, or else its own.
+func EffectiveRole(s *State, t Token) Role {
 	if t.Agent == 0 {
 		return t.Role
 	}
@@ -137,13 +137,13 @@ func RoleOf(s *State, t Token) Role {
 	return agent.Role
 }
 
-// EndOf returns when a secret expires, or 0 if it never does.
-func (t Token) EndOf(s TokenSecret) int64 {
+// SecretExpiresMs returns when a secret expires, or 0 if it never does.
+func (t Token) SecretExpiresMs(s TokenSecret) int64 {
 	if s.UntilMs == 0 || t.ExpiresMs != 0 && t.ExpiresMs < s.UntilMs {
 		return t.ExpiresMs
 	}
 	return s.UntilMs
 }
 
-// OfToken returns the details of a record about the token.
-func OfToken(token Token) Telling { return Telling{OfThing: OfThing{Token: token.Handle}} }
+// TokenEventDetails returns the details of a record about the token.
+func TokenEventDetails(token Token) EventDetails { return EventDetails{Token: token.Handle} }

@@ -21,22 +21,22 @@ const (
 	MaxCatchUp     = 1000
 )
 
-// Totals holds the settings of the fewest_given strategy. The zero value is the default.
-type Totals struct {
-	Per          Period `cbor:"1,keyasint,omitempty"` // 0: a month
-	IgnoreManual bool   `cbor:"2,keyasint,omitempty"`
-	IgnoreOwned  bool   `cbor:"3,keyasint,omitempty"`
-	CatchUp      uint16 `cbor:"4,keyasint,omitempty"` // 0: DefaultCatchUp
+// TotalsSettings holds the settings of the fewest_given strategy. The zero value is the default.
+type TotalsSettings struct {
+	Per          CalendarPeriod `cbor:"1,keyasint,omitempty"` // 0: a month
+	IgnoreManual bool           `cbor:"2,keyasint,omitempty"`
+	IgnoreOwned  bool           `cbor:"3,keyasint,omitempty"`
+	CatchUp      uint16         `cbor:"4,keyasint,omitempty"` // 0: DefaultCatchUp
 }
 
 // Period returns the period over which totals are evened out.
-func (t Totals) Period() Period { return cmp.Or(t.Per, PeriodMonth) }
+func (t TotalsSettings) Period() CalendarPeriod { return cmp.Or(t.Per, PeriodMonth) }
 
 // MaxCatchUp returns how many turns a member can be owed.
-func (t Totals) MaxCatchUp() uint32 { return uint32(cmp.Or(t.CatchUp, DefaultCatchUp)) }
+func (t TotalsSettings) MaxCatchUp() uint32 { return uint32(cmp.Or(t.CatchUp, DefaultCatchUp)) }
 
-// Counts reports whether a decision that gives a conversation a new assignee adds to their total.
-func (t Totals) Counts(d *Decision) bool {
+// CountsDecision reports whether a decision that gives a conversation a new assignee adds to their total.
+func (t TotalsSettings) CountsDecision(d *Decision) bool {
 	if slices.Contains(d.Notes, NotInTotal) {
 		return false
 	}
@@ -46,19 +46,19 @@ func (t Totals) Counts(d *Decision) bool {
 	case DecidedManual, DecidedClaim, DecidedTransfer:
 		return !t.IgnoreManual
 	default:
-		return d.Automatic()
+		return d.IsAutomatic()
 	}
 }
 
-func (r *RotationSettings) checkTotals(c *Checker) {
-	c.OneOf("/rotation/period", r.Period, PeriodNames[1:]...)
+func (r *RotationSettings) checkTotals(c *Validator) {
+	c.CheckOneOf("/rotation/period", r.Period, PeriodNames[1:]...)
 	if n := r.MaxCatchUp; n != nil && (*n < 1 || *n > MaxCatchUp) {
 		c.Add("/rotation/max_catch_up", "out_of_range", "%d is out of range; it must be from 1 to %d", *n, MaxCatchUp)
 	}
 }
 
-// Plain returns the settings without the fields of fewest_given that hold their defaults.
-func (r *RotationSettings) Plain() *RotationSettings {
+// WithoutDefaultTotals returns the settings without the fields of fewest_given that hold their defaults.
+func (r *RotationSettings) WithoutDefaultTotals() *RotationSettings {
 	if r == nil {
 		return nil
 	}
@@ -78,13 +78,13 @@ func (r *RotationSettings) Plain() *RotationSettings {
 	return &p
 }
 
-func (r *RotationSettings) totals() Totals {
-	p := r.Plain()
-	return Totals{PeriodNamed(p.Period), p.CountManual != nil, p.CountOwned != nil, uint16(ValueOr(p.MaxCatchUp, 0))}
+func (r *RotationSettings) totals() TotalsSettings {
+	p := r.WithoutDefaultTotals()
+	return TotalsSettings{ParsePeriod(p.Period), p.CountManual != nil, p.CountOwned != nil, uint16(ValueOr(p.MaxCatchUp, 0))}
 }
 
-// A Total is a member's count for the period that starts at FromMs. It is void in any other period.
-type Total struct {
+// A MemberTotal is a member's count for the period that starts at FromMs. It is void in any other period.
+type MemberTotal struct {
 	FromMs int64  `cbor:"1,keyasint"`
 	Count  uint32 `cbor:"2,keyasint,omitempty"` // assignments that count, less refunds; for display
 	Level  uint32 `cbor:"3,keyasint,omitempty"` // before the catch-up limit is applied
@@ -96,9 +96,9 @@ type scoreboard struct {
 	floor  uint32 // the lowest level that the catch-up limit allows
 }
 
-// ScoreboardOf returns the totals of the team's members in the current period.
-func ScoreboardOf(s *State, team Team) (b scoreboard) {
-	b.fromMs, _ = team.Zone.Span(team.Rotation.Totals.Period(), s.NowMs)
+// TeamScoreboard returns the totals of the team's members in the current period.
+func TeamScoreboard(s *State, team Team) (b scoreboard) {
+	b.fromMs, _ = team.Zone.PeriodBounds(team.Rotation.Totals.Period(), s.NowMs)
 	limit := team.Rotation.Totals.MaxCatchUp()
 	for m := range s.Members.From(MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
@@ -111,9 +111,9 @@ func ScoreboardOf(s *State, team Team) (b scoreboard) {
 	return b
 }
 
-func (b scoreboard) Of(m Member) Total {
+func (b scoreboard) TotalOf(m Member) MemberTotal {
 	if m.Total.FromMs != b.fromMs {
-		m.Total = Total{FromMs: b.fromMs}
+		m.Total = MemberTotal{FromMs: b.fromMs}
 	}
 	m.Total.Level = max(m.Total.Level, b.floor)
 	return m.Total
@@ -121,10 +121,10 @@ func (b scoreboard) Of(m Member) Total {
 
 // levelFunc returns a function that gives a member's level.
 func (s *State) levelFunc(team Team) func(agent uint32) uint32 {
-	board, handle := ScoreboardOf(s, team), team.Handle
+	board, handle := TeamScoreboard(s, team), team.Handle
 	return func(agent uint32) uint32 {
-		m, _ := s.Members.Of(handle, AgentHandle(agent))
-		return board.Of(m).Level
+		m, _ := s.Members.Lookup(handle, AgentHandle(agent))
+		return board.TotalOf(m).Level
 	}
 }
 
@@ -134,73 +134,73 @@ func PeriodTotal(s *State, team Team, m Member) (uint32, bool) {
 	if team.Rotation.Strategy != FewestGiven {
 		return 0, false
 	}
-	fromMs, _ := team.Zone.Span(team.Rotation.Totals.Period(), s.NowMs)
-	return scoreboard{fromMs: fromMs}.Of(m).Count, true
+	fromMs, _ := team.Zone.PeriodBounds(team.Rotation.Totals.Period(), s.NowMs)
+	return scoreboard{fromMs: fromMs}.TotalOf(m).Count, true
 }
 
-// WentFirst reports whether the turn was taken on a credit, out of ring order.
-func (d *Decision) WentFirst() bool {
-	return slices.ContainsFunc(d.Notes, func(n Note) bool {
+// UsedCredit reports whether the turn was taken on a credit, out of ring order.
+func (d *Decision) UsedCredit() bool {
+	return slices.ContainsFunc(d.Notes, func(n DecisionNote) bool {
 		return n == WentFirstRefunded || n == WentFirstReturned || n == WentFirstCredited
 	})
 }
 
-// A Period is a calendar day, week or month. The zero value means none.
-type Period uint8
+// A CalendarPeriod is a calendar day, week or month. The zero value means none.
+type CalendarPeriod uint8
 
 const (
-	PeriodDay  Period = iota + 1
-	PeriodWeek        // from Monday
+	PeriodDay  CalendarPeriod = iota + 1
+	PeriodWeek                // from Monday
 	PeriodMonth
 )
 
 // PeriodNames holds the API names of the values, indexed by their stored numbers.
 var PeriodNames = []string{"", "day", "week", "month"}
 
-func (p Period) String() string { return enumName(PeriodNames, int(p)) }
+func (p CalendarPeriod) String() string { return enumName(PeriodNames, int(p)) }
 
-// PeriodNamed returns the period with the given API name, or the zero Period.
-func PeriodNamed(name string) Period {
-	n, _ := NumberOf(PeriodNames, name)
-	return Period(n)
+// ParsePeriod returns the period with the given API name, or the zero Period.
+func ParsePeriod(name string) CalendarPeriod {
+	n, _ := EnumValue(PeriodNames, name)
+	return CalendarPeriod(n)
 }
 
-// A Zone is a team's time zone. Apply never reads time zone data: the node that receives the
+// A TimeZone is a team's time zone. Apply never reads time zone data: the node that receives the
 // request lists the zone's UTC offsets for the coming decades, and the leader keeps them current with
 // RefreshZone. A nil Zone is UTC.
-type Zone struct {
-	Name    string   `cbor:"1,keyasint"`
-	Offsets []Offset `cbor:"2,keyasint,omitempty"` // in order; the first also applies before its FromMs
+type TimeZone struct {
+	Name    string       `cbor:"1,keyasint"`
+	Offsets []ZoneOffset `cbor:"2,keyasint,omitempty"` // in order; the first also applies before its FromMs
 }
 
-// An Offset is the difference between local time and UTC from an instant on.
-type Offset struct {
+// A ZoneOffset is the difference between local time and UTC from an instant on.
+type ZoneOffset struct {
 	_       struct{} `cbor:",toarray"`
 	FromMs  int64
 	Seconds int32
 }
 
-var utc = []Offset{{}}
+var utc = []ZoneOffset{{}}
 
 // offsetsFrom returns the offsets from the one in force at ms on.
-func (z *Zone) offsetsFrom(ms int64) []Offset {
+func (z *TimeZone) offsetsFrom(ms int64) []ZoneOffset {
 	if z == nil || len(z.Offsets) == 0 {
 		return utc
 	}
-	later, _ := slices.BinarySearchFunc(z.Offsets, ms+1, func(o Offset, ms int64) int { return cmp.Compare(o.FromMs, ms) })
+	later, _ := slices.BinarySearchFunc(z.Offsets, ms+1, func(o ZoneOffset, ms int64) int { return cmp.Compare(o.FromMs, ms) })
 	return z.Offsets[max(later-1, 0):]
 }
 
-// Between returns the offsets that apply from fromMs until untilMs. The first starts at fromMs.
-func (z *Zone) Between(fromMs, untilMs int64) []Offset {
+// OffsetsBetween returns the offsets that apply from fromMs until untilMs. The first starts at fromMs.
+func (z *TimeZone) OffsetsBetween(fromMs, untilMs int64) []ZoneOffset {
 	list := slices.Clone(z.offsetsFrom(fromMs))
 	list[0].FromMs = fromMs
-	return slices.DeleteFunc(list, func(o Offset) bool { return o.FromMs >= untilMs })
+	return slices.DeleteFunc(list, func(o ZoneOffset) bool { return o.FromMs >= untilMs })
 }
 
 // wallToUnixMs returns the first instant at which the local clock shows wall or later. A midnight that
 // daylight saving skips thus takes effect at the jump, and a repeated one at its first occurrence.
-func (z *Zone) wallToUnixMs(wall time.Time) int64 {
+func (z *TimeZone) wallToUnixMs(wall time.Time) int64 {
 	offsets, fromMs := z.offsetsFrom(wall.UnixMilli()-DayMs), int64(math.MinInt64)
 	for {
 		ms := max(wall.UnixMilli()-int64(offsets[0].Seconds)*1000, fromMs)
@@ -211,8 +211,8 @@ func (z *Zone) wallToUnixMs(wall time.Time) int64 {
 	}
 }
 
-// Span returns the start and the exclusive end of the period that contains ms.
-func (z *Zone) Span(p Period, ms int64) (fromMs, untilMs int64) {
+// PeriodBounds returns the start and the exclusive end of the period that contains ms.
+func (z *TimeZone) PeriodBounds(p CalendarPeriod, ms int64) (fromMs, untilMs int64) {
 	wall := time.UnixMilli(ms + int64(z.offsetsFrom(ms)[0].Seconds)*1000).UTC()
 	year, month, day := wall.Date()
 	months, days := 0, 1

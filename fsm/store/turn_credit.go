@@ -5,14 +5,14 @@ import (
 	"iter"
 )
 
-// A Credit lets a member go first, once, for the next conversation they are eligible for. It
+// A TurnCredit lets a member go first, once, for the next conversation they are eligible for. It
 // comes from a refunded turn, from returning to a team whose on_return is next, or from a
 // supervisor, who can grant several turns in one credit. The oldest credit is used first. The
 // cursor does not move, so no one else's turn changes.
 //
 // A refund applies only in the ring where the turn was taken, which keeps that ring fair. It is
 // kept until it expires, even if spent, so that no turn is refunded twice.
-type Credit struct {
+type TurnCredit struct {
 	Team        TeamHandle  `cbor:"1,keyasint"`
 	Agent       AgentHandle `cbor:"2,keyasint"`
 	Seq         uint64      `cbor:"3,keyasint"` // when it was earned
@@ -27,24 +27,24 @@ type Credit struct {
 }
 
 // Key returns the row's key in its table.
-func (c Credit) Key() CreditKey { return CreditKey{c.Team, c.Seq, c.Agent} }
+func (c TurnCredit) Key() CreditKey { return CreditKey{c.Team, c.Seq, c.Agent} }
 
 // Timer returns the timer at which the credit expires.
-func (c Credit) Timer() Timer {
+func (c TurnCredit) Timer() Timer {
 	return Timer{DueMs: c.ExpiresMs, Kind: TimerCredit, Team: c.Team, Agent: c.Agent, Ref: c.Seq}
 }
 
-// Serves reports whether the credit applies in the cursor's ring.
-func (c Credit) Serves(cursor Cursor) bool {
+// AppliesTo reports whether the credit applies in the cursor's ring.
+func (c TurnCredit) AppliesTo(cursor Cursor) bool {
 	return c.Decision.IsZero() || c.Inbox == cursor.Inbox && c.Restriction == cursor.Restriction
 }
 
-// Credits is the table of credits.
-type Credits struct {
-	Table[CreditKey, Credit]
-	Pending    Index[CreditKey, Credit]
-	ByMember   Index[MemberCreditKey, Credit] // unspent credits
-	ofDecision Index[refundKey, Credit]
+// TurnCredits is the table of credits.
+type TurnCredits struct {
+	Table[CreditKey, TurnCredit]
+	Pending    Index[CreditKey, TurnCredit]
+	ByMember   Index[MemberCreditKey, TurnCredit] // unspent credits
+	ofDecision Index[refundKey, TurnCredit]
 }
 
 // A CreditKey identifies a credit.
@@ -66,35 +66,35 @@ type refundKey struct {
 	by       CreditKey
 }
 
-func newTurnCredits() Credits {
-	return Credits{
-		newTable[Credit](creditKeys.keyPacking),
-		newIndex(creditKeys, func(c *Credit) (CreditKey, bool) { return c.Key(), !c.Spent }),
-		newIndex(memberCreditKeys, func(c *Credit) (MemberCreditKey, bool) { return MemberCreditKey{c.Team, c.Agent, c.Seq}, !c.Spent }),
+func newTurnCredits() TurnCredits {
+	return TurnCredits{
+		newTable[TurnCredit](creditKeys.keyPacking),
+		newIndex(creditKeys, func(c *TurnCredit) (CreditKey, bool) { return c.Key(), !c.Spent }),
+		newIndex(memberCreditKeys, func(c *TurnCredit) (MemberCreditKey, bool) { return MemberCreditKey{c.Team, c.Agent, c.Seq}, !c.Spent }),
 		newIndex(refundKeys,
-			func(c *Credit) (refundKey, bool) { return refundKey{c.Decision, c.Key()}, !c.Decision.IsZero() }),
+			func(c *TurnCredit) (refundKey, bool) { return refundKey{c.Decision, c.Key()}, !c.Decision.IsZero() }),
 	}
 }
 
-func (t Credits) clone() Credits {
-	return Credits{cloneTable(t.Table), cloneIndex(t.Pending), cloneIndex(t.ByMember), cloneIndex(t.ofDecision)}
+func (t TurnCredits) clone() TurnCredits {
+	return TurnCredits{cloneTable(t.Table), cloneIndex(t.Pending), cloneIndex(t.ByMember), cloneIndex(t.ofDecision)}
 }
 
 // Put stores row.
-func (t Credits) Put(row Credit) { t.reindex(t.set(row.Key(), &row), &row) }
+func (t TurnCredits) Put(row TurnCredit) { t.reindex(t.set(row.Key(), &row), &row) }
 
 // Delete removes a credit.
-func (t Credits) Delete(key CreditKey) { t.reindex(t.Remove(key), nil) }
+func (t TurnCredits) Delete(key CreditKey) { t.reindex(t.Remove(key), nil) }
 
-func (t Credits) reindex(old, row *Credit) {
+func (t TurnCredits) reindex(old, row *TurnCredit) {
 	t.Pending.reindex(old, row)
 	t.ByMember.reindex(old, row)
 	t.ofDecision.reindex(old, row)
 }
 
-// Of yields a team's unspent credits, oldest first.
-func (t Credits) Of(team TeamHandle) iter.Seq[Credit] {
-	return func(yield func(Credit) bool) {
+// UnspentOfTeam yields a team's unspent credits, oldest first.
+func (t TurnCredits) UnspentOfTeam(team TeamHandle) iter.Seq[TurnCredit] {
+	return func(yield func(TurnCredit) bool) {
 		for key := range t.Pending.From(CreditKey{Team: team}) {
 			if key.Team != team {
 				return
@@ -106,12 +106,12 @@ func (t Credits) Of(team TeamHandle) iter.Seq[Credit] {
 	}
 }
 
-// Refunded reports whether the decision's turn was refunded. The result is only reliable within
+// IsRefunded reports whether the decision's turn was refunded. The result is only reliable within
 // the refund period.
-func (t Credits) Refunded(decision RecordID) bool {
+func (t TurnCredits) IsRefunded(decision RecordID) bool {
 	found, ok := t.ofDecision.Next(refundKey{decision: decision})
 	return ok && found.decision == decision
 }
 
-// Turns returns how many times the credit still lets its member go first.
-func (c Credit) Turns() uint32 { return cmp.Or(c.Granted, 1) }
+// RemainingTurns returns how many times the credit still lets its member go first.
+func (c TurnCredit) RemainingTurns() uint32 { return cmp.Or(c.Granted, 1) }

@@ -20,22 +20,22 @@ type Webhook struct {
 	ID     WebhookID     `cbor:"2,keyasint"`
 	Name   string        `cbor:"3,keyasint"`
 	URL    string        `cbor:"4,keyasint"`
-	WantedEvents
-	Off      WebhookOff      `cbor:"8,keyasint,omitempty"` // why the webhook is disabled; 0: enabled
-	Secrets  []WebhookSecret `cbor:"9,keyasint"`           // newest last
-	Revision uint64          `cbor:"10,keyasint"`
-	Removed  bool            `cbor:"11,keyasint,omitempty"` // the row stays, so that records can name it
-	WebhookCourse
+	EventFilter
+	Off      WebhookDisabledReason `cbor:"8,keyasint,omitempty"` // why the webhook is disabled; 0: enabled
+	Secrets  []WebhookSecret       `cbor:"9,keyasint"`           // newest last
+	Revision uint64                `cbor:"10,keyasint"`
+	Removed  bool                  `cbor:"11,keyasint,omitempty"` // the row stays, so that records can name it
+	WebhookProgress
 
 	Format WebhookFormat `cbor:"29,keyasint,omitzero" since:"10"`
 }
 
 // A WebhookFormat holds the options that shape a webhook's requests.
 type WebhookFormat struct {
-	PlainJSON   bool   `cbor:"1,keyasint,omitempty" since:"10"` // the content type is application/json
-	Details     bool   `cbor:"2,keyasint,omitempty" since:"10"` // assignments include names and addresses
-	HeaderName  string `cbor:"3,keyasint,omitempty" since:"10"` // of the secret header; "": none
-	HeaderValue Sealed `cbor:"4,keyasint,omitempty" since:"10"`
+	PlainJSON   bool            `cbor:"1,keyasint,omitempty" since:"10"` // the content type is application/json
+	Details     bool            `cbor:"2,keyasint,omitempty" since:"10"` // assignments include names and addresses
+	HeaderName  string          `cbor:"3,keyasint,omitempty" since:"10"` // of the secret header; "": none
+	HeaderValue EncryptedSecret `cbor:"4,keyasint,omitempty" since:"10"`
 }
 
 // The content types of a webhook's requests.
@@ -52,9 +52,9 @@ func (f WebhookFormat) ContentType() string {
 	return CloudEventsJSON
 }
 
-// WantedEvents is a webhook's event filter. It works like the filters of GET /v1/events.
-type WantedEvents struct {
-	Types []Event     `cbor:"5,keyasint,omitempty"` // sorted; empty: all, unless Assignments is set
+// EventFilter is a webhook's event filter. It works like the filters of GET /v1/events.
+type EventFilter struct {
+	Types []EventType `cbor:"5,keyasint,omitempty"` // sorted; empty: all, unless Assignments is set
 	Inbox InboxHandle `cbor:"6,keyasint,omitempty"` // 0: no filter
 	Team  TeamHandle  `cbor:"7,keyasint,omitempty"`
 
@@ -64,19 +64,19 @@ type WantedEvents struct {
 
 // A WebhookSecret signs deliveries. During a rotation, two secrets sign each one.
 type WebhookSecret struct {
-	Sealed  Sealed `cbor:"1,keyasint"`
-	SinceMs int64  `cbor:"2,keyasint"`
-	UntilMs int64  `cbor:"3,keyasint,omitempty"` // expiry of a replaced secret; 0: never
+	Sealed  EncryptedSecret `cbor:"1,keyasint"`
+	SinceMs int64           `cbor:"2,keyasint"`
+	UntilMs int64           `cbor:"3,keyasint,omitempty"` // expiry of a replaced secret; 0: never
 }
 
-// A WebhookCourse is a webhook's delivery progress. The leader reports it periodically with
+// A WebhookProgress is a webhook's delivery progress. The leader reports it periodically with
 // ReportDeliveries, so a new leader resends the events delivered since the last report.
-type WebhookCourse struct {
+type WebhookProgress struct {
 	// Invariant: every matching event up to Position has been delivered, has a row in
 	// Deliveries, or follows such a row in its conversation.
 	Position RecordID `cbor:"20,keyasint,omitzero"`
 
-	Era         uint64      `cbor:"21,keyasint"`           // Seq of the last reset of the progress; reports from an earlier era are ignored
+	Epoch       uint64      `cbor:"21,keyasint"`           // Seq of the last reset of the progress; reports from an earlier era are ignored
 	Delivered   uint64      `cbor:"22,keyasint,omitempty"` // number of events delivered
 	DeliveredMs int64       `cbor:"23,keyasint,omitempty"` // time of the last delivery; 0: none yet
 	FailingMs   int64       `cbor:"24,keyasint,omitempty"` // when deliveries started failing; 0: not failing
@@ -95,46 +95,46 @@ type WebhookTest struct {
 	TookMs     uint32         `cbor:"5,keyasint,omitempty"`
 }
 
-// WebhookOff is the reason why a webhook is disabled.
-type WebhookOff uint8
+// WebhookDisabledReason is the reason why a webhook is disabled.
+type WebhookDisabledReason uint8
 
 // The reasons.
 const (
-	WebhookIsOn    WebhookOff = iota
-	OffByPerson               // disabled manually
-	OffSinceGone              // the endpoint responded with 410
-	OffSinceFailed            // deliveries failed for about three days
+	WebhookIsOn    WebhookDisabledReason = iota
+	OffByPerson                          // disabled manually
+	OffSinceGone                         // the endpoint responded with 410
+	OffSinceFailed                       // deliveries failed for about three days
 	webhookOffCount
 )
 
 var webhookDisabledNames = []string{"", "by_hand", "gone", "failing"}
 
-func (o WebhookOff) String() string { return enumName(webhookDisabledNames, int(o)) }
+func (o WebhookDisabledReason) String() string { return enumName(webhookDisabledNames, int(o)) }
 
 // Webhooks is the table of webhooks.
 type Webhooks struct {
-	Named[WebhookID, WebhookHandle, Webhook]
+	NamedTable[WebhookID, WebhookHandle, Webhook]
 }
 
 func newWebhooks() Webhooks {
 	return Webhooks{newSoftDeleteTable(func(w *Webhook) (WebhookID, WebhookHandle) { return w.ID, w.Handle }, func(w *Webhook) bool { return w.Removed })}
 }
 
-func (t Webhooks) clone() Webhooks { return Webhooks{cloneNamedTable(t.Named)} }
+func (t Webhooks) clone() Webhooks { return Webhooks{cloneNamedTable(t.NamedTable)} }
 
 // Put stores row under its handle.
 func (t Webhooks) Put(row Webhook) { t.put(row.Handle, &row) }
 
-// Live returns the webhooks that are not removed.
-func (t Webhooks) Live() []Webhook { return slices.Collect(t.FromID("")) }
+// Active returns the webhooks that are not removed.
+func (t Webhooks) Active() []Webhook { return slices.Collect(t.AscendByID("")) }
 
-// Wants reports whether an event matches the webhook's filter.
-func (w *Webhook) Wants(rec *Record) bool {
+// SubscribesTo reports whether an event matches the webhook's filter.
+func (w *Webhook) SubscribesTo(rec *Record) bool {
 	return rec.Seq > w.Skip && w.Matches(rec)
 }
 
-// Covers reports whether the record with this id has been deleted.
-func (f Forgotten) Covers(id RecordID) bool { return id.Compare(f.Last) <= 0 }
+// Contains reports whether the record with this id has been deleted.
+func (f DeletedRecords) Contains(id RecordID) bool { return id.Compare(f.Last) <= 0 }
 
 // A Delivery is an event that a webhook has not accepted yet: in flight, awaiting a retry, or a
 // dead letter. Delivered events have no row.
@@ -146,18 +146,18 @@ type Delivery struct {
 	// Conversation is the conversation whose later events wait for this one, or 0.
 	Conversation ConversationHandle `cbor:"4,keyasint,omitempty"`
 
-	Trials
+	DeliveryAttempts
 	Dead bool `cbor:"11,keyasint,omitempty"` // retries are exhausted
 }
 
-// Trials records the failed attempts to deliver an event.
-type Trials struct {
-	Tries   uint8          `cbor:"5,keyasint,omitempty"` // failed attempts
-	FirstMs int64          `cbor:"6,keyasint,omitempty"` // first attempt
-	LastMs  int64          `cbor:"7,keyasint,omitempty"` // last failed attempt
-	DueMs   int64          `cbor:"8,keyasint,omitempty"` // next attempt
-	Failure WebhookFailure `cbor:"9,keyasint,omitempty"`
-	Status  uint16         `cbor:"10,keyasint,omitempty"`
+// DeliveryAttempts records the failed attempts to deliver an event.
+type DeliveryAttempts struct {
+	Attempts uint8          `cbor:"5,keyasint,omitempty"` // failed attempts
+	FirstMs  int64          `cbor:"6,keyasint,omitempty"` // first attempt
+	LastMs   int64          `cbor:"7,keyasint,omitempty"` // last failed attempt
+	DueMs    int64          `cbor:"8,keyasint,omitempty"` // next attempt
+	Failure  WebhookFailure `cbor:"9,keyasint,omitempty"`
+	Status   uint16         `cbor:"10,keyasint,omitempty"`
 }
 
 // Deliveries is the table of deliveries.
@@ -181,13 +181,13 @@ func (t Deliveries) Put(row Delivery) { t.set(row.key(), &row) }
 // Delete removes a delivery.
 func (t Deliveries) Delete(row Delivery) { t.Remove(row.key()) }
 
-// Of yields a webhook's deliveries, oldest event first.
-func (t Deliveries) Of(webhook WebhookHandle) iter.Seq[Delivery] {
-	return t.Behind(webhook, RecordID{})
+// OfWebhook yields a webhook's deliveries, oldest event first.
+func (t Deliveries) OfWebhook(webhook WebhookHandle) iter.Seq[Delivery] {
+	return t.After(webhook, RecordID{})
 }
 
-// Behind is like Of, but starts after the given event.
-func (t Deliveries) Behind(webhook WebhookHandle, event RecordID) iter.Seq[Delivery] {
+// After is like Of, but starts after the given event.
+func (t Deliveries) After(webhook WebhookHandle, event RecordID) iter.Seq[Delivery] {
 	return func(yield func(Delivery) bool) {
 		for row := range t.From(DeliveryKey{webhook, event}) {
 			if row.Webhook != webhook || row.Event != event && !yield(row) {
@@ -197,12 +197,12 @@ func (t Deliveries) Behind(webhook WebhookHandle, event RecordID) iter.Seq[Deliv
 	}
 }
 
-// LaterOf returns the conversation's events that the webhook subscribes to, with ids in the
+// ConversationEventsBetween returns the conversation's events that the webhook subscribes to, with ids in the
 // range (after, upTo], oldest first.
-func (w Webhook) LaterOf(s *State, conversation ConversationHandle, after, upTo RecordID) (list []Record) {
-	c, _ := EverConversation(s, conversation)
+func (w Webhook) ConversationEventsBetween(s *State, conversation ConversationHandle, after, upTo RecordID) (list []Record) {
+	c, _ := ConversationIncludingDeleted(s, conversation)
 	for rec, ok := s.Records.At(c.Latest); ok && rec.ID.Compare(after) > 0; rec, ok = s.Records.At(rec.Previous) {
-		if rec.ID.Compare(upTo) <= 0 && w.Wants(&rec) {
+		if rec.ID.Compare(upTo) <= 0 && w.SubscribesTo(&rec) {
 			list = append(list, rec)
 		}
 	}
@@ -220,10 +220,10 @@ type UndeliveredEvents struct {
 	behind  map[ConversationHandle]RecordID // per conversation, the event that blocks later ones
 }
 
-// OwedTo returns the events that the webhook has yet to deliver.
-func OwedTo(s *State, w Webhook) UndeliveredEvents {
+// UndeliveredEventsOf returns the events that the webhook has yet to deliver.
+func UndeliveredEventsOf(s *State, w Webhook) UndeliveredEvents {
 	o := UndeliveredEvents{w, map[RecordID]bool{}, map[ConversationHandle]RecordID{}}
-	for d := range s.Deliveries.Of(w.Handle) {
+	for d := range s.Deliveries.OfWebhook(w.Handle) {
 		o.single[d.Event] = true
 		if !d.Dead && d.Conversation != 0 {
 			o.behind[d.Conversation] = d.Event
@@ -238,13 +238,13 @@ func (o UndeliveredEvents) Has(rec Record) bool {
 		return true
 	}
 	first, held := o.behind[rec.Conversation]
-	return (rec.ID.Compare(o.Webhook.Position) > 0 || held && rec.ID.Compare(first) > 0) && o.Webhook.Wants(&rec)
+	return (rec.ID.Compare(o.Webhook.Position) > 0 || held && rec.ID.Compare(first) > 0) && o.Webhook.SubscribesTo(&rec)
 }
 
-// Dead yields a webhook's dead letters.
-func (t Deliveries) Dead(webhook WebhookHandle) iter.Seq[Delivery] {
+// DeadLetters yields a webhook's dead letters.
+func (t Deliveries) DeadLetters(webhook WebhookHandle) iter.Seq[Delivery] {
 	return func(yield func(Delivery) bool) {
-		for d := range t.Of(webhook) {
+		for d := range t.OfWebhook(webhook) {
 			if d.Dead && !yield(d) {
 				return
 			}
@@ -252,8 +252,8 @@ func (t Deliveries) Dead(webhook WebhookHandle) iter.Seq[Delivery] {
 	}
 }
 
-// A Backlog summarises a webhook's undelivered events.
-type Backlog struct {
+// A WebhookBacklog summarises a webhook's undelivered events.
+type WebhookBacklog struct {
 	Waiting  int   // undelivered events among those examined
 	Exact    bool  // all events were examined
 	Restored int   // of Waiting, those that a restored cluster may drop
@@ -261,15 +261,15 @@ type Backlog struct {
 	OldestMs int64 // time of the oldest waiting event; 0: none
 }
 
-// BacklogOf returns a webhook's backlog, examining at most the given number of records after its
+// WebhookBacklogOf returns a webhook's backlog, examining at most the given number of records after its
 // position. It only reads view.
-func BacklogOf(view *State, w Webhook, limit int) Backlog {
-	return BacklogsOf(view, []Webhook{w}, limit)[0]
+func WebhookBacklogOf(view *State, w Webhook, limit int) WebhookBacklog {
+	return WebhookBacklogsOf(view, []Webhook{w}, limit)[0]
 }
 
-// BacklogsOf is like BacklogOf for several webhooks, and reads each record only once.
-func BacklogsOf(view *State, webhooks []Webhook, limit int) []Backlog {
-	list := make([]Backlog, len(webhooks))
+// WebhookBacklogsOf is like WebhookBacklogOf for several webhooks, and reads each record only once.
+func WebhookBacklogsOf(view *State, webhooks []Webhook, limit int) []WebhookBacklog {
+	list := make([]WebhookBacklog, len(webhooks))
 	for i := range webhooks {
 		list[i] = view.inFlightBacklog(&webhooks[i])
 	}
@@ -293,7 +293,7 @@ func BacklogsOf(view *State, webhooks []Webhook, limit int) []Backlog {
 				}
 				looked[i]++
 				counting = true
-				if webhooks[i].Wants(&rec) {
+				if webhooks[i].SubscribesTo(&rec) {
 					list[i].Add(view, &rec)
 				}
 			}
@@ -307,9 +307,9 @@ func BacklogsOf(view *State, webhooks []Webhook, limit int) []Backlog {
 }
 
 // inFlightBacklog counts the webhook's Delivery rows and the events that they block.
-func (view *State) inFlightBacklog(w *Webhook) Backlog {
-	b := Backlog{Exact: true}
-	for d := range view.Deliveries.Of(w.Handle) {
+func (view *State) inFlightBacklog(w *Webhook) WebhookBacklog {
+	b := WebhookBacklog{Exact: true}
+	for d := range view.Deliveries.OfWebhook(w.Handle) {
 		if d.Dead {
 			b.Dead++
 			continue
@@ -318,7 +318,7 @@ func (view *State) inFlightBacklog(w *Webhook) Backlog {
 			b.Add(view, &rec)
 		}
 		if d.Conversation != 0 {
-			for _, rec := range w.LaterOf(view, d.Conversation, d.Event, w.Position) {
+			for _, rec := range w.ConversationEventsBetween(view, d.Conversation, d.Event, w.Position) {
 				b.Add(view, &rec)
 			}
 		}
@@ -327,7 +327,7 @@ func (view *State) inFlightBacklog(w *Webhook) Backlog {
 }
 
 // Add counts an undelivered record.
-func (b *Backlog) Add(view *State, rec *Record) {
+func (b *WebhookBacklog) Add(view *State, rec *Record) {
 	b.Waiting++
 	if rec.Seq <= view.Settings.Outgoing.Restored {
 		b.Restored++

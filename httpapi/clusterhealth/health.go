@@ -12,13 +12,13 @@ import (
 
 // A Node is the status of one node.
 type Node struct {
-	ID       string
-	Voter    bool
-	Leads    bool
-	Answers  bool
-	Healthy  bool
-	Reason   string // why the node is unhealthy
-	DiskFull bool
+	ID        string
+	Voter     bool
+	IsLeader  bool
+	Reachable bool
+	Healthy   bool
+	Reason    string // why the node is unhealthy
+	DiskFull  bool
 	CheckResults
 
 	Region      string // "" if not configured
@@ -36,8 +36,8 @@ type CheckResults struct {
 	RejectsWork bool
 }
 
-// Fails records a check that the node fails.
-func (n *CheckResults) Fails(check, detail string) {
+// RecordFailedCheck records a check that the node fails.
+func (n *CheckResults) RecordFailedCheck(check, detail string) {
 	switch check {
 	case "log":
 		n.InDoubt = true
@@ -51,14 +51,14 @@ func (n *CheckResults) Fails(check, detail string) {
 
 // The states of a cluster.
 const (
-	Well            = "well"       // there is a leader, all nodes are healthy, and none reports a problem
+	StateHealthy    = "well"       // there is a leader, all nodes are healthy, and none reports a problem
 	StateImpaired   = "impaired"   // there is a leader, but a node is unhealthy or reports a problem
 	StateLeaderless = "leaderless" // there is a quorum but no leader; an election takes less than a second
 	StateStopped    = "stopped"    // there is no quorum, so writes fail
 )
 
 // States lists all cluster states.
-var States = []string{Well, StateImpaired, StateLeaderless, StateStopped}
+var States = []string{StateHealthy, StateImpaired, StateLeaderless, StateStopped}
 
 // The effects of losing a node, by failure or by removal.
 const (
@@ -68,14 +68,14 @@ const (
 	EffectQuorumLost = "standstill" // the quorum is lost until a node returns
 
 	EffectSpare    = "spare"    // the remaining nodes tolerate another failure
-	NoSpare        = "no_spare" // the remaining nodes tolerate no failure
+	EffectNoSpare  = "no_spare" // the remaining nodes tolerate no failure
 	EffectRejected = "refused"  // the removal is rejected: too few healthy voters would remain
 )
 
-// Losses and Removals list the possible results of IfLost and IfRemoved.
+// LossEffects and RemovalEffects list the possible results of EffectOfLoss and EffectOfRemoval.
 var (
-	Losses   = []string{EffectNone, EffectContinues, EffectNewLeader, EffectQuorumLost}
-	Removals = []string{EffectNone, EffectSpare, NoSpare, EffectRejected}
+	LossEffects    = []string{EffectNone, EffectContinues, EffectNewLeader, EffectQuorumLost}
+	RemovalEffects = []string{EffectNone, EffectSpare, EffectNoSpare, EffectRejected}
 )
 
 // The recommended actions.
@@ -87,8 +87,8 @@ const (
 	ActionResolve       = "resolve"    // the cluster has a problem; see the Detail
 )
 
-// Deeds lists all recommended actions.
-var Deeds = []string{ActionStartNode, ActionRepairNode, ActionFreeDiskSpace, ActionAddNodes, ActionResolve}
+// ActionKinds lists all recommended actions.
+var ActionKinds = []string{ActionStartNode, ActionRepairNode, ActionFreeDiskSpace, ActionAddNodes, ActionResolve}
 
 // otherClusterReason is the Reason that package cluster gives for a member whose address now belongs to
 // another cluster.
@@ -96,16 +96,16 @@ const otherClusterReason = "a node of another cluster responds at its address"
 
 // An Action is a recommended action. Node is "" if the action concerns the whole cluster.
 // Detail is set only for ActionResolve.
-type Action struct{ Do, Node, Detail string }
+type Action struct{ Kind, Node, Detail string }
 
 // A Health is the overall health of a cluster.
 type Health struct {
-	State   string
-	Voters  int
-	Healthy int  // healthy voters; without a leader, reachable voters
-	MayFail int  // further failures tolerated before the quorum is lost
-	Accepts bool // whether new work is accepted
-	ToDo    []Action
+	State            string
+	Voters           int
+	Healthy          int  // healthy voters; without a leader, reachable voters
+	FailureTolerance int  // further failures tolerated before the quorum is lost
+	AcceptsWork      bool // whether new work is accepted
+	Actions          []Action
 }
 
 func quorum(voters int) int { return voters/2 + 1 }
@@ -129,41 +129,41 @@ func hasLeader(nodes []Node) bool {
 	for _, n := range nodes {
 		if n.Voter {
 			voters++
-			if n.Answers {
+			if n.Reachable {
 				answering++
 			}
 		}
 	}
-	return answering >= quorum(voters) && slices.ContainsFunc(nodes, func(n Node) bool { return n.Leads && n.Answers })
+	return answering >= quorum(voters) && slices.ContainsFunc(nodes, func(n Node) bool { return n.IsLeader && n.Reachable })
 }
 
 // countsForQuorum reports whether n counts towards the quorum. Without a leader no node is healthy, so
 // reachable nodes count instead.
 func (n Node) countsForQuorum(all []Node) bool {
-	waits := n.InDoubt && slices.ContainsFunc(all, func(other Node) bool { return other.Voter && !other.Answers })
-	return n.Healthy || !hasLeader(all) && n.Answers && !waits && !n.CannotVote
+	waits := n.InDoubt && slices.ContainsFunc(all, func(other Node) bool { return other.Voter && !other.Reachable })
+	return n.Healthy || !hasLeader(all) && n.Reachable && !waits && !n.CannotVote
 }
 
-// Of computes the health of a cluster.
-func Of(nodes []Node) Health {
+// Assess computes the health of a cluster.
+func Assess(nodes []Node) Health {
 	o := Health{}
 	o.Voters, o.Healthy = countVoters(nodes)
-	o.MayFail = max(0, o.Healthy-quorum(o.Voters))
+	o.FailureTolerance = max(0, o.Healthy-quorum(o.Voters))
 	led := hasLeader(nodes)
-	o.ToDo = recommendActions(nodes)
+	o.Actions = recommendActions(nodes)
 	switch {
 	case o.Healthy < quorum(o.Voters):
 		o.State = StateStopped
 	case !led:
 		o.State = StateLeaderless
-	case len(o.ToDo) > 0:
+	case len(o.Actions) > 0:
 		o.State = StateImpaired
 	default:
-		o.State = Well
+		o.State = StateHealthy
 	}
-	o.Accepts = (o.State == Well || o.State == StateImpaired) && !rejectsWork(nodes)
-	if o.State == Well && o.MayFail == 0 {
-		o.ToDo = append(o.ToDo, Action{Do: ActionAddNodes})
+	o.AcceptsWork = (o.State == StateHealthy || o.State == StateImpaired) && !rejectsWork(nodes)
+	if o.State == StateHealthy && o.FailureTolerance == 0 {
+		o.Actions = append(o.Actions, Action{Kind: ActionAddNodes})
 	}
 	return o
 }
@@ -172,19 +172,19 @@ func Of(nodes []Node) Health {
 func recommendActions(nodes []Node) (list []Action) {
 	for _, n := range nodes {
 		switch {
-		case !n.Healthy && !n.Answers:
-			list = append(list, Action{Do: ActionStartNode, Node: n.ID})
+		case !n.Healthy && !n.Reachable:
+			list = append(list, Action{Kind: ActionStartNode, Node: n.ID})
 		case !n.Healthy && (hasLeader(nodes) || !n.Voter && n.CannotVote || len(nodes) == 1 && !n.Voter):
-			list = append(list, Action{Do: ActionRepairNode, Node: n.ID})
+			list = append(list, Action{Kind: ActionRepairNode, Node: n.ID})
 		case n.CannotVote: // its Reason advises a removal, which needs a leader
-			list = append(list, Action{Do: ActionResolve, Detail: "node " + n.ID + " has lost its data or its membership, and cannot vote"})
+			list = append(list, Action{Kind: ActionResolve, Detail: "node " + n.ID + " has lost its data or its membership, and cannot vote"})
 		case n.DiskFull:
-			list = append(list, Action{Do: ActionFreeDiskSpace, Node: n.ID})
+			list = append(list, Action{Kind: ActionFreeDiskSpace, Node: n.ID})
 		}
 	}
 	for _, n := range nodes {
 		for _, problem := range n.Problems {
-			if d := (Action{Do: ActionResolve, Detail: problem}); !slices.Contains(list, d) {
+			if d := (Action{Kind: ActionResolve, Detail: problem}); !slices.Contains(list, d) {
 				list = append(list, d)
 			}
 		}
@@ -197,7 +197,7 @@ func recommendActions(nodes []Node) (list []Action) {
 func rejectsWork(nodes []Node) bool {
 	voters, full, capacity := 0, 0, 0
 	for _, n := range nodes {
-		if n.RejectsWork || n.Leads && n.DiskFull {
+		if n.RejectsWork || n.IsLeader && n.DiskFull {
 			return true
 		}
 		if !n.Voter {
@@ -205,15 +205,15 @@ func rejectsWork(nodes []Node) bool {
 		}
 		if voters++; n.DiskFull {
 			full++
-		} else if n.Answers {
+		} else if n.Reachable {
 			capacity++
 		}
 	}
 	return full > 0 && capacity < quorum(voters)
 }
 
-// IfLost returns the effect of node id failing now.
-func IfLost(nodes []Node, id string) string {
+// EffectOfLoss returns the effect of node id failing now.
+func EffectOfLoss(nodes []Node, id string) string {
 	i := slices.IndexFunc(nodes, func(n Node) bool { return n.ID == id })
 	voters, healthy := countVoters(nodes)
 	switch {
@@ -221,15 +221,15 @@ func IfLost(nodes []Node, id string) string {
 		return EffectNone
 	case healthy-1 < quorum(voters):
 		return EffectQuorumLost
-	case nodes[i].Leads:
+	case nodes[i].IsLeader:
 		return EffectNewLeader
 	}
 	return EffectContinues
 }
 
-// IfRemoved predicts the effect of removing node id permanently. Package cluster enforces the
+// EffectOfRemoval predicts the effect of removing node id permanently. Package cluster enforces the
 // actual rule.
-func IfRemoved(nodes []Node, id string) string {
+func EffectOfRemoval(nodes []Node, id string) string {
 	i := slices.IndexFunc(nodes, func(n Node) bool { return n.ID == id })
 	if i < 0 || !nodes[i].Voter {
 		return EffectNone
@@ -243,16 +243,16 @@ func IfRemoved(nodes []Node, id string) string {
 	case voters == 0 || healthy < quorum(voters):
 		return EffectRejected
 	case healthy == quorum(voters):
-		return NoSpare
+		return EffectNoSpare
 	}
 	return EffectSpare
 }
 
-// Says summarises the health and the recommended actions in a few sentences.
-func (o Health) Says(nodes []Node) string {
+// Summary summarises the health and the recommended actions in a few sentences.
+func (o Health) Summary(nodes []Node) string {
 	text := map[string]string{
-		Well:            healthyText(len(nodes)) + " " + toleranceText(o.MayFail),
-		StateImpaired:   "The cluster is degraded but accepts writes. " + toleranceText(o.MayFail),
+		StateHealthy:    healthyText(len(nodes)) + " " + toleranceText(o.FailureTolerance),
+		StateImpaired:   "The cluster is degraded but accepts writes. " + toleranceText(o.FailureTolerance),
 		StateLeaderless: "There is no leader. An election takes less than a second; check again. If this lasts, see /manual/runbook#no-leader-or-quorum-lost.",
 		StateStopped:    fmt.Sprintf("The cluster has no quorum: %d of %d voters are available, and %d are needed. Nothing is decided until it has one.", o.Healthy, o.Voters, quorum(o.Voters)),
 	}[o.State]
@@ -261,16 +261,16 @@ func (o Health) Says(nodes []Node) string {
 		return "This node takes no part in the cluster, so it cannot tell whether the others are healthy. To find out, run rondo cluster status on another node."
 	case o.Voters == 0:
 		text = "This node is waiting for a cluster (/manual/runbook#waiting-for-a-cluster)."
-	case o.State == StateImpaired && !o.Accepts:
-		text = "The cluster rejects new work. " + toleranceText(o.MayFail)
+	case o.State == StateImpaired && !o.AcceptsWork:
+		text = "The cluster rejects new work. " + toleranceText(o.FailureTolerance)
 	}
-	for _, d := range o.ToDo {
-		text += " " + d.Says(nodes)
+	for _, d := range o.Actions {
+		text += " " + d.Describe(nodes)
 	}
 	if o.State == StateStopped && !hasLeader(nodes) && o.Voters > 0 {
 		text += " Without a quorum no node can be removed. If machines or their data are permanently lost, use rondo recover (/manual/backup-and-restore#recover-from-quorum-loss)."
 	}
-	if votes := voterDistribution(nodes).advice(); votes != "" && (o.State == Well || o.State == StateImpaired) {
+	if votes := voterDistribution(nodes).advice(); votes != "" && (o.State == StateHealthy || o.State == StateImpaired) {
 		text += " " + votes
 	}
 	return text
@@ -280,7 +280,7 @@ func (o Health) Says(nodes []Node) string {
 // the copy a healthy cluster looks lost, and advice to recover it would cause split brain.
 func isIsolated(nodes []Node) bool {
 	return slices.ContainsFunc(nodes, func(n Node) bool { return n.CannotVote }) &&
-		!slices.ContainsFunc(nodes, func(n Node) bool { return n.Answers && !n.CannotVote })
+		!slices.ContainsFunc(nodes, func(n Node) bool { return n.Reachable && !n.CannotVote })
 }
 
 func healthyText(nodes int) string {
@@ -312,9 +312,9 @@ func toleranceText(n int) string {
 	return strings.ToUpper(word[:1]) + word[1:] + " node failures can be tolerated."
 }
 
-// Says describes the action in a sentence or two.
-func (d Action) Says(nodes []Node) string {
-	switch d.Do {
+// Describe describes the action in a sentence or two.
+func (d Action) Describe(nodes []Node) string {
+	switch d.Kind {
 	case ActionStartNode:
 		if !hasLeader(nodes) && slices.ContainsFunc(nodes, func(n Node) bool { return n.ID == d.Node && n.Reason == otherClusterReason }) {
 			return "A node of another cluster responds at the address of " + d.Node + ". If the cluster was recovered or restored there, " +

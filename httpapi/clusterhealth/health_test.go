@@ -11,14 +11,14 @@ import (
 // and is not well, and . follows without a vote.
 func parseNodes(spec string) (list []Node) {
 	for i, c := range spec {
-		n := Node{ID: fmt.Sprint("n", i+1), Voter: c != '.', Answers: c != '-', Healthy: c == '+' || c == '.'}
+		n := Node{ID: fmt.Sprint("n", i+1), Voter: c != '.', Reachable: c != '-', Healthy: c == '+' || c == '.'}
 		if c == '~' {
 			n.Reason = "its clock is off"
 		}
 		list = append(list, n)
 	}
 	if i := slices.IndexFunc(list, func(n Node) bool { return n.Healthy }); i >= 0 {
-		list[i].Leads = true
+		list[i].IsLeader = true
 	}
 	return list
 }
@@ -31,22 +31,22 @@ func TestStateAndFailureTolerance(t *testing.T) {
 		lost         string // of the first node
 		removed      string
 	}{
-		{"+++", Well, 1, "All three nodes are healthy. One node failure can be tolerated.", EffectNewLeader, NoSpare},
-		{"+++++", Well, 2, "All five nodes are healthy. Two node failures can be tolerated.", EffectNewLeader, EffectSpare},
-		{"+++.", Well, 1, "All four nodes are healthy. One node failure can be tolerated.", EffectNewLeader, NoSpare},
-		{"+", Well, 0, "The only node is healthy. No node failure can be tolerated. Add nodes: a cluster of three tolerates one failure.", EffectQuorumLost, EffectRejected},
-		{"++", Well, 0, "Both nodes are healthy. No node failure can be tolerated. Add nodes: a cluster of three tolerates one failure.", EffectQuorumLost, NoSpare},
+		{"+++", StateHealthy, 1, "All three nodes are healthy. One node failure can be tolerated.", EffectNewLeader, EffectNoSpare},
+		{"+++++", StateHealthy, 2, "All five nodes are healthy. Two node failures can be tolerated.", EffectNewLeader, EffectSpare},
+		{"+++.", StateHealthy, 1, "All four nodes are healthy. One node failure can be tolerated.", EffectNewLeader, EffectNoSpare},
+		{"+", StateHealthy, 0, "The only node is healthy. No node failure can be tolerated. Add nodes: a cluster of three tolerates one failure.", EffectQuorumLost, EffectRejected},
+		{"++", StateHealthy, 0, "Both nodes are healthy. No node failure can be tolerated. Add nodes: a cluster of three tolerates one failure.", EffectQuorumLost, EffectNoSpare},
 		{"++-", StateImpaired, 0, "The cluster is degraded but accepts writes. No node failure can be tolerated. Start n3 again; if its machine is lost, remove it and add another node.", EffectQuorumLost, EffectRejected},
-		{"-++", StateImpaired, 0, "Start n1 again", EffectNone, NoSpare},
-		{"+++~+", StateImpaired, 1, "n4: its clock is off.", EffectNewLeader, NoSpare},
+		{"-++", StateImpaired, 0, "Start n1 again", EffectNone, EffectNoSpare},
+		{"+++~+", StateImpaired, 1, "n4: its clock is off.", EffectNewLeader, EffectNoSpare},
 		{"+--", StateStopped, 0, "The cluster has no quorum: 1 of 3 voters are available, and 2 are needed. Nothing is decided until it has one. Start n2 again. Start n3 again. Without a quorum no node can be removed", EffectQuorumLost, EffectRejected},
 	} {
 		list := parseNodes(test.nodes)
-		o := Of(list)
-		if text := o.Says(list); o.State != test.state || o.MayFail != test.mayFail || !strings.Contains(text, test.wantText) {
+		o := Assess(list)
+		if text := o.Summary(list); o.State != test.state || o.FailureTolerance != test.mayFail || !strings.Contains(text, test.wantText) {
 			t.Errorf("%s: %+v says %q", test.nodes, o, text)
 		}
-		if lost, removed := IfLost(list, "n1"), IfRemoved(list, "n1"); lost != test.lost || removed != test.removed {
+		if lost, removed := EffectOfLoss(list, "n1"), EffectOfRemoval(list, "n1"); lost != test.lost || removed != test.removed {
 			t.Errorf("%s without n1: %s, and removed %s", test.nodes, lost, removed)
 		}
 	}
@@ -55,10 +55,10 @@ func TestStateAndFailureTolerance(t *testing.T) {
 func TestLeaderlessCluster(t *testing.T) {
 	for spec, state := range map[string]string{"~~~": StateLeaderless, "~~-": StateLeaderless, "~--": StateStopped} {
 		list := parseNodes(spec)
-		if o := Of(list); o.State != state || slices.ContainsFunc(o.ToDo, func(d Action) bool { return d.Do != ActionStartNode }) {
+		if o := Assess(list); o.State != state || slices.ContainsFunc(o.Actions, func(d Action) bool { return d.Kind != ActionStartNode }) {
 			t.Errorf("%s: %+v", spec, o)
 		}
-		if lost := IfLost(list, "n1"); lost == EffectNone {
+		if lost := EffectOfLoss(list, "n1"); lost == EffectNone {
 			t.Errorf("%s: n1 counts for nothing", spec)
 		}
 	}
@@ -67,7 +67,7 @@ func TestLeaderlessCluster(t *testing.T) {
 func TestFullDisk(t *testing.T) {
 	list := parseNodes("+++")
 	list[1].DiskFull = true
-	if text := Of(list).Says(list); !strings.HasSuffix(text, "The disk of n2 is nearly full: free up space.") {
+	if text := Assess(list).Summary(list); !strings.HasSuffix(text, "The disk of n2 is nearly full: free up space.") {
 		t.Error(text)
 	}
 }
@@ -77,8 +77,8 @@ func TestNodeInDoubt(t *testing.T) {
 	for spec, state := range map[string]string{"~~~": StateLeaderless, "~~-": StateStopped} {
 		list := parseNodes(spec)
 		list[0].InDoubt = true
-		o := Of(list)
-		if text := o.Says(list); o.State != state || strings.Contains(text, "remove it") || strings.Contains(text, "rondo recover") != (state == StateStopped) {
+		o := Assess(list)
+		if text := o.Summary(list); o.State != state || strings.Contains(text, "remove it") || strings.Contains(text, "rondo recover") != (state == StateStopped) {
 			t.Errorf("%s: %s: %s", spec, o.State, text)
 		}
 	}
@@ -95,17 +95,20 @@ func TestProblemsImpairTheCluster(t *testing.T) {
 		"one full disk":      {"+++", func(n []Node) { n[1].DiskFull = true }, StateImpaired, true, "accepts writes"},
 		"two full disks":     {"+++", func(n []Node) { n[1].DiskFull, n[2].DiskFull = true, true }, StateImpaired, false, "rejects new work"},
 		"one full, one down": {"++-", func(n []Node) { n[1].DiskFull = true }, StateImpaired, false, "rejects new work"},
-		"the key limit":      {"+++", func(n []Node) { n[0].Fails("keys", "no keys") }, StateImpaired, false, "rejects new work. One node failure can be tolerated. No keys."},
-		"a due promotion":    {"++.", func(n []Node) { n[0].Fails("voters", "waiting for n3") }, StateImpaired, true, "Waiting for n3."},
-		"a copy, seen twice": {"+++", func(n []Node) { n[0].Fails("identity", "a copy"); n[1].Fails("identity", "a copy") }, StateImpaired, true, "tolerated. A copy."},
-		"an emptied voter":   {"~~", func(n []Node) { n[1].Fails("membership", "") }, StateStopped, false, "n2 has lost its data or its membership, and cannot vote. Without a quorum"},
-		"too few may vote":   {"+..", func([]Node) {}, Well, true, "set cluster.max_voters"},
+		"the key limit":      {"+++", func(n []Node) { n[0].RecordFailedCheck("keys", "no keys") }, StateImpaired, false, "rejects new work. One node failure can be tolerated. No keys."},
+		"a due promotion":    {"++.", func(n []Node) { n[0].RecordFailedCheck("voters", "waiting for n3") }, StateImpaired, true, "Waiting for n3."},
+		"a copy, seen twice": {"+++", func(n []Node) {
+			n[0].RecordFailedCheck("identity", "a copy")
+			n[1].RecordFailedCheck("identity", "a copy")
+		}, StateImpaired, true, "tolerated. A copy."},
+		"an emptied voter":   {"~~", func(n []Node) { n[1].RecordFailedCheck("membership", "") }, StateStopped, false, "n2 has lost its data or its membership, and cannot vote. Without a quorum"},
+		"too few may vote":   {"+..", func([]Node) {}, StateHealthy, true, "set cluster.max_voters"},
 		"waiting for a peer": {"~", func(n []Node) { n[0].Voter, n[0].Reason = false, "1 of 3 visible" }, StateStopped, false, "waiting-for-a-cluster). n1: 1 of 3 visible."},
 	} {
 		list := parseNodes(test.nodes)
 		test.change(list)
-		o := Of(list)
-		if text := o.Says(list); o.State != test.state || o.Accepts != test.accepts || !strings.Contains(text, test.wantText) || strings.Count(text, "A copy") > 1 {
+		o := Assess(list)
+		if text := o.Summary(list); o.State != test.state || o.AcceptsWork != test.accepts || !strings.Contains(text, test.wantText) || strings.Count(text, "A copy") > 1 {
 			t.Errorf("%s: %+v says %q", name, o, text)
 		}
 	}
@@ -114,8 +117,8 @@ func TestProblemsImpairTheCluster(t *testing.T) {
 // A copy is rejected by the members, and must not take that for a lost quorum.
 func TestCopyDoesNotAdviseRecovery(t *testing.T) {
 	list := parseNodes("--~")
-	list[2].Fails("membership", "this node is a copy")
-	if text := Of(list).Says(list); strings.Contains(text, "recover") || strings.Contains(text, "Start") || !strings.Contains(text, "on another node") {
+	list[2].RecordFailedCheck("membership", "this node is a copy")
+	if text := Assess(list).Summary(list); strings.Contains(text, "recover") || strings.Contains(text, "Start") || !strings.Contains(text, "on another node") {
 		t.Error(text)
 	}
 }
@@ -128,7 +131,7 @@ func TestAdviceWording(t *testing.T) {
 	}{
 		{"~", func(n []Node) { n[0].Voter = false }, "This node is waiting for a cluster"},
 		{"~~~", func([]Node) {}, "An election takes less than a second; check again. If this lasts, see /manual/runbook#no-leader-or-quorum-lost."},
-		{"--~", func(n []Node) { n[2].Fails("membership", "") }, "To find out, run rondo cluster status on another node."},
+		{"--~", func(n []Node) { n[2].RecordFailedCheck("membership", "") }, "To find out, run rondo cluster status on another node."},
 		{"+", func(n []Node) { n[0].DiskFull = true }, "The cluster rejects new work."},
 		{"+..", func([]Node) {}, "set cluster.max_voters to 3 or more on every node, and restart them."},
 		{"~--", func([]Node) {}, "If machines or their data are permanently lost, use rondo recover"},
@@ -136,7 +139,7 @@ func TestAdviceWording(t *testing.T) {
 	} {
 		list := parseNodes(test.nodes)
 		test.change(list)
-		if text := Of(list).Says(list); !strings.Contains(text, test.wantText) {
+		if text := Assess(list).Summary(list); !strings.Contains(text, test.wantText) {
 			t.Errorf("%s: got %q, want %q in it", test.nodes, text, test.wantText)
 		}
 	}

@@ -10,18 +10,18 @@ import (
 // is safe for concurrent use. Receive calls the methods in the order listed.
 type Channel interface {
 	// Secrets lists the secrets needed to verify deliveries.
-	Secrets() []Setting
+	Secrets() []SecretSetting
 
 	// Handshake responds to the provider's verification handshake. greeted is false for any other
-	// request. An invalid handshake returns a *Refusal.
+	// request. An invalid handshake returns a *Rejection.
 	Handshake(Delivery, Secrets) (response Response, isHandshake bool, err error)
 
-	// Verify checks the raw request against the secrets and returns a *Refusal if none matches.
+	// Verify checks the raw request against the secrets and returns a *Rejection if none matches.
 	Verify(Delivery, Secrets) error
 
-	// Read returns the events of a verified delivery, in order. Receipts, edits and reactions
-	// are dropped. It returns a *Refusal if the body cannot be parsed.
-	Read(Delivery) ([]Event, error)
+	// ParseEvents returns the events of a verified delivery, in order. Receipts, edits and reactions
+	// are dropped. It returns a *Rejection if the body cannot be parsed.
+	ParseEvents(Delivery) ([]Event, error)
 
 	// Acknowledgement returns the response that the provider expects once the events are committed.
 	Acknowledgement() Response
@@ -29,13 +29,13 @@ type Channel interface {
 
 // A Delivery is one incoming webhook request, unmodified.
 type Delivery struct {
-	Method  string
-	Address string      // the public URL configured at the provider, before any proxy rewrote it
-	Others  []string    // other candidate URLs, if Address is not configured
-	Query   string      // raw query string
-	Header  http.Header // with canonical names
-	Body    []byte
-	At      time.Time // time of receipt
+	Method         string
+	Address        string      // the public URL configured at the provider, before any proxy rewrote it
+	OtherAddresses []string    // other candidate URLs, if Address is not configured
+	Query          string      // raw query string
+	Header         http.Header // with canonical names
+	Body           []byte
+	At             time.Time // time of receipt
 }
 
 // url returns the URL that the provider requested: Address with the received query and no
@@ -56,8 +56,8 @@ type Response struct {
 	Body string
 }
 
-// A Setting is a secret that a channel needs.
-type Setting struct {
+// A SecretSetting is a secret that a channel needs.
+type SecretSetting struct {
 	Name  string // such as app_secret
 	Where string // what the secret is and where to find it; completes "enter ..."
 }
@@ -68,7 +68,7 @@ type Secrets map[string][]string
 
 // valuesOf returns the values of a setting. Empty values are dropped, because anyone could sign with
 // them.
-func (s Secrets) valuesOf(setting Setting) (values []string) {
+func (s Secrets) valuesOf(setting SecretSetting) (values []string) {
 	for _, value := range s[setting.Name] {
 		if value != "" {
 			values = append(values, value)

@@ -166,7 +166,7 @@ func TestSamplePayloadsParse(t *testing.T) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(samples)) {
 		t.Run(name, func(t *testing.T) {
-			events, err := channelOf(name).Read(Delivery{Method: http.MethodPost, Body: readSample(t, name)})
+			events, err := channelOf(name).ParseEvents(Delivery{Method: http.MethodPost, Body: readSample(t, name)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -231,7 +231,7 @@ func TestPayloadVariantsParse(t *testing.T) {
 // wantEvents fails unless a body tells exactly some events.
 func wantEvents(t *testing.T, channel Channel, body string, want ...string) {
 	t.Helper()
-	events, err := channel.Read(Delivery{Body: []byte(body)})
+	events, err := channel.ParseEvents(Delivery{Body: []byte(body)})
 	if err != nil {
 		t.Errorf("%s: %v", body, err)
 		return
@@ -253,13 +253,13 @@ func wantValidMessage(t *testing.T, e Event) {
 	}
 	for _, address := range e.Addresses("desk") {
 		command := fsm.ReceiveMessage{
-			Inbox: "support", ID: e.Key("desk"), Direction: "inbound", From: store.Sender{Address: address, Name: e.Customer.Name},
+			Inbox: "support", ID: e.DeduplicationKey("desk"), Direction: "inbound", From: store.Sender{Address: address, Name: e.Customer.Name},
 			Automatic: e.Automatic, MintedContact: "p1", MintedID: "c1",
 		}
 		if !e.At.IsZero() {
 			command.SentAt = e.At.Format(time.RFC3339)
 		}
-		if err := command.Check(); err != nil {
+		if err := command.Validate(); err != nil {
 			t.Errorf("%s does not fit the cluster: %v", formatEvent(e), err)
 		}
 	}

@@ -17,12 +17,12 @@ type Chatwoot struct {
 }
 
 var (
-	chatwootSecret = Setting{"webhook_secret", "the webhook secret, shown in Chatwoot under Settings > Integrations > Webhooks"}
-	chatwootToken  = Setting{urlTokenName, "a long random token, and append it as ?token= to the webhook URL in Chatwoot; needed only for servers and macros that do not sign requests"}
+	chatwootSecret = SecretSetting{"webhook_secret", "the webhook secret, shown in Chatwoot under Settings > Integrations > Webhooks"}
+	chatwootToken  = SecretSetting{urlTokenName, "a long random token, and append it as ?token= to the webhook URL in Chatwoot; needed only for servers and macros that do not sign requests"}
 )
 
 // Secrets implements Channel. Either secret is sufficient.
-func (Chatwoot) Secrets() []Setting { return []Setting{chatwootSecret, chatwootToken} }
+func (Chatwoot) Secrets() []SecretSetting { return []SecretSetting{chatwootSecret, chatwootToken} }
 
 // Verify implements Channel. A signed request must have a valid signature. An unsigned one must
 // carry the token, if a token is set.
@@ -121,8 +121,8 @@ var chatwootIgnoredEvents = []looseString{
 	"contact_created", "contact_updated", "inbox_created", "inbox_updated",
 }
 
-// Read implements Channel.
-func (c Chatwoot) Read(d Delivery) ([]Event, error) {
+// ParseEvents implements Channel.
+func (c Chatwoot) ParseEvents(d Delivery) ([]Event, error) {
 	var body chatwootBody
 	unknownEvents, err := decodeLoose(d.Body, &body)
 	if err != nil {

@@ -14,7 +14,7 @@
 //   - All of Event.Addresses belong to one person. A later delivery may omit the phone number.
 //   - Messages and assignments that Rondo makes through a provider come back as AgentReply or
 //     AssignmentChanged events.
-//   - Respond to a *Refusal with 401 or 400, or with 503 for NotSetUp so that the provider
+//   - Respond to a *Rejection with 401 or 400, or with 503 for NotConfigured so that the provider
 //     retries. Respond to everything else with 200, including Unknown events.
 //   - Event.Type comes from the provider, so bound its cardinality when counting.
 //   - The caller limits the body size.

@@ -14,16 +14,16 @@ type Email struct {
 	Own []string // the company's addresses; mail from them is a reply, and their lists are not newsletters
 }
 
-var emailToken = Setting{urlTokenName, "a long random token, which the mail server must send as Authorization: Bearer TOKEN"}
+var emailToken = SecretSetting{urlTokenName, "a long random token, which the mail server must send as Authorization: Bearer TOKEN"}
 
 // Secrets implements Channel.
-func (Email) Secrets() []Setting { return []Setting{emailToken} }
+func (Email) Secrets() []SecretSetting { return []SecretSetting{emailToken} }
 
 // Verify implements Channel. It authenticates the mail server, not the author.
 func (Email) Verify(d Delivery, secrets Secrets) error { return verifyToken(d, secrets, emailToken) }
 
-// Read implements Channel. The email's body is only hashed.
-func (c Email) Read(d Delivery) ([]Event, error) {
+// ParseEvents implements Channel. The email's body is only hashed.
+func (c Email) ParseEvents(d Delivery) ([]Event, error) {
 	head, body := parseMailHeader(d.Body)
 	if head.first("From") == "" && head.first("Message-Id") == "" {
 		return nil, reject(Unreadable, "the body is not an email: post the raw message with its headers, not wrapped in a form or JSON")

@@ -114,7 +114,7 @@ func sanitizeEvents(events []Event) []Event {
 		if missing := e.missingField(); missing != "" {
 			e = unknownEvent(string(e.Kind) + " without " + missing)
 		}
-		e.Type = fsm.Fitting(e.Type, maxTypeRunes)
+		e.Type = fsm.SanitizeText(e.Type, maxTypeRunes)
 		events[i] = e
 	}
 	return events
@@ -144,7 +144,7 @@ func (e Event) missingField() string {
 
 // sanitize drops invalid addresses.
 func (p *Person) sanitize() {
-	p.Name = fsm.Fitting(p.Name, store.MaxNameRunes)
+	p.Name = fsm.SanitizeText(p.Name, store.MaxNameRunes)
 	if !isValidAddress(p.Email) {
 		p.Email = ""
 	}

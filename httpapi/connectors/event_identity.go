@@ -10,9 +10,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Key returns the event's deduplication key, which is a valid message id (fsm.ReceiveMessage).
+// DeduplicationKey returns the event's deduplication key, which is a valid message id (fsm.ReceiveMessage).
 // It includes the connector's id, because two servers may use the same account number.
-func (e Event) Key(connector string) string {
+func (e Event) DeduplicationKey(connector string) string {
 	return connector + ":" + hashParts(string(e.Kind), e.Channel, e.Account, e.Conversation.ID, e.ID)
 }
 

@@ -19,11 +19,11 @@ func TestKeysAreDistinct(t *testing.T) {
 	} {
 		e := others[name]
 		change(&e)
-		if e.Key("bot") == base.Key("bot") {
+		if e.DeduplicationKey("bot") == base.DeduplicationKey("bot") {
 			t.Errorf("%s has the same key", name)
 		}
 	}
-	if base.Key("bot") == base.Key("bot2") {
+	if base.DeduplicationKey("bot") == base.DeduplicationKey("bot2") {
 		t.Error("two bots have the same key")
 	}
 }
@@ -48,7 +48,7 @@ func TestCustomerAddresses(t *testing.T) {
 			t.Errorf("%+v is known by %q, not %q", c.event.Customer, got, c.want)
 		}
 		for _, own := range got {
-			if form := address.OfChannel(c.event.Channel, "DE").Form(own); form != own {
+			if form := address.ForChannel(c.event.Channel, "DE").Normalize(own); form != own {
 				t.Errorf("%q is read as %q", own, form)
 			}
 		}

@@ -35,7 +35,7 @@ func FuzzReceive(f *testing.F) {
 				d := Delivery{Method: method, Address: query, Query: query, Header: header, Body: body, At: noon}
 				_, _ = Receive(channel, d, secrets) // it must not panic
 			}
-			events, err := channel.Read(Delivery{Query: query, Header: header, Body: body})
+			events, err := channel.ParseEvents(Delivery{Query: query, Header: header, Body: body})
 			if err != nil {
 				continue
 			}

@@ -64,12 +64,12 @@ type GenericTypes struct {
 }
 
 var (
-	genericSecret = Setting{"signing_secret", "the provider's signing secret"}
-	genericToken  = Setting{urlTokenName, "a long random token, and append it as ?token= to the webhook URL at the provider"}
+	genericSecret = SecretSetting{"signing_secret", "the provider's signing secret"}
+	genericToken  = SecretSetting{urlTokenName, "a long random token, and append it as ?token= to the webhook URL at the provider"}
 )
 
-// Check validates the mapping and returns a *Refusal that names the first invalid field, or nil.
-func (g Generic) Check() error {
+// Validate validates the mapping and returns a *Rejection that names the first invalid field, or nil.
+func (g Generic) Validate() error {
 	w := g.Where
 	for _, field := range []struct{ name, pointer string }{
 		{"list", g.List}, {"types.pointer", g.Types.Pointer},
@@ -77,35 +77,35 @@ func (g Generic) Check() error {
 		{"where.email", w.Email}, {"where.phone", w.Phone}, {"where.conversation", w.Conversation}, {"where.url", w.URL},
 	} {
 		if field.pointer != "" && field.pointer[0] != '/' {
-			return reject(NotSetUp, "%s: a JSON pointer must start with /, such as /message/id", field.name)
+			return reject(NotConfigured, "%s: a JSON pointer must start with /, such as /message/id", field.name)
 		}
 	}
 	switch {
 	case w.ID == "":
-		return reject(NotSetUp, "where.id: a pointer to the message id is required, such as /message/id; it is used to detect duplicate deliveries")
+		return reject(NotConfigured, "where.id: a pointer to the message id is required, such as /message/id; it is used to detect duplicate deliveries")
 	case w.CustomerID == "" && w.Email == "" && w.Phone == "":
-		return reject(NotSetUp, "where.customer_id: a pointer to the sender is required, here or in where.email or where.phone")
+		return reject(NotConfigured, "where.customer_id: a pointer to the sender is required, here or in where.email or where.phone")
 	case !slices.Contains([]string{"", "sha256", "sha1"}, g.Signature.Algorithm):
-		return reject(NotSetUp, "signature.algorithm: choose sha256 or sha1")
+		return reject(NotConfigured, "signature.algorithm: choose sha256 or sha1")
 	case !slices.Contains([]string{"", "hex", "base64"}, g.Signature.Encoding):
-		return reject(NotSetUp, "signature.encoding: choose hex or base64")
+		return reject(NotConfigured, "signature.encoding: choose hex or base64")
 	case g.Types.Pointer != "" && len(g.Types.Messages)+len(g.Types.Replies) == 0:
-		return reject(NotSetUp, "types.messages: list the values at %s that mean a customer message", g.Types.Pointer)
+		return reject(NotConfigured, "types.messages: list the values at %s that mean a customer message", g.Types.Pointer)
 	}
 	return nil
 }
 
 // Secrets implements Channel.
-func (g Generic) Secrets() []Setting {
+func (g Generic) Secrets() []SecretSetting {
 	if g.Signature.Header == "" {
-		return []Setting{genericToken}
+		return []SecretSetting{genericToken}
 	}
-	return []Setting{genericSecret}
+	return []SecretSetting{genericSecret}
 }
 
 // Verify implements Channel.
 func (g Generic) Verify(d Delivery, secrets Secrets) error {
-	if err := g.Check(); err != nil {
+	if err := g.Validate(); err != nil {
 		return err
 	}
 	if g.Signature.Header == "" {
@@ -134,8 +134,8 @@ func (g Generic) sign(secret, signed string) string {
 	return g.Signature.Prefix + encodeHex(sum)
 }
 
-// Read implements Channel.
-func (g Generic) Read(d Delivery) ([]Event, error) {
+// ParseEvents implements Channel.
+func (g Generic) ParseEvents(d Delivery) ([]Event, error) {
 	var body any
 	decoder := json.NewDecoder(bytes.NewReader(d.Body))
 	decoder.UseNumber() // ids exceed float64 precision

@@ -7,7 +7,7 @@ import (
 
 func TestGenericMappingValidation(t *testing.T) {
 	valid := Generic{Where: GenericPointers{ID: "/id", Email: "/from"}}
-	if err := valid.Check(); err != nil {
+	if err := valid.Validate(); err != nil {
 		t.Error(err)
 	}
 	for named, change := range map[string]func(*Generic){
@@ -21,8 +21,8 @@ func TestGenericMappingValidation(t *testing.T) {
 	} {
 		invalid := valid
 		change(&invalid)
-		wantRejection(t, invalid.Check(), NotSetUp, named)
-		wantRejection(t, invalid.Verify(Delivery{}, Secrets{"token": {"right-secret"}}), NotSetUp, named)
+		wantRejection(t, invalid.Validate(), NotConfigured, named)
+		wantRejection(t, invalid.Verify(Delivery{}, Secrets{"token": {"right-secret"}}), NotConfigured, named)
 	}
 }
 
@@ -52,7 +52,7 @@ func TestGenericParsesOtherProviders(t *testing.T) {
 			[]string{"message generic 4912661846655238145 from 01+x== 'Ann'"}},
 		{viber, `{"event": "SECRET TEXT"}`, []string{"unknown a type of several words"}},
 	} {
-		if err := c.channel.Check(); err != nil {
+		if err := c.channel.Validate(); err != nil {
 			t.Error(err)
 		}
 		wantEvents(t, c.channel, c.body, c.want...)

@@ -73,12 +73,12 @@ func TestTicketStatuses(t *testing.T) {
 		{"chatwoot", chatwoot(`{"assignee":{"id":7},"assignee_type":"Captain::Assistant"}`), fsm.TicketPending},
 		{"intercom", `{"topic":"conversation.deleted","id":"n","data":{"item":{"type":"conversation","conversation_id":"5"}}}`, fsm.TicketDeleted},
 	} {
-		events, err := channels[c.channel].Read(Delivery{Body: []byte(c.body)})
+		events, err := channels[c.channel].ParseEvents(Delivery{Body: []byte(c.body)})
 		if err != nil || len(events) != 1 || events[0].Kind != StatusChanged || events[0].Status != c.want || events[0].RemoteID() != "5" {
 			t.Errorf("%s: %+v, %v; want %s", c.body, events, err, c.want)
 		}
 	}
-	events, _ := Chatwoot{}.Read(Delivery{Body: []byte(`{"event":"message_created","id":1,"message_type":"outgoing","sender":{"id":1,"type":"captain_assistant"}}`)})
+	events, _ := Chatwoot{}.ParseEvents(Delivery{Body: []byte(`{"event":"message_created","id":1,"message_type":"outgoing","sender":{"id":1,"type":"captain_assistant"}}`)})
 	if len(events) != 1 || !events[0].Automatic {
 		t.Errorf("a reply of Chatwoot's AI: %+v", events)
 	}

@@ -13,10 +13,10 @@ type Intercom struct {
 	Site string // base URL, such as https://app.intercom.com; if empty, conversations have a URL only if Intercom sends one
 }
 
-var intercomSecret = Setting{"client_secret", "the Client secret, shown in Intercom's Developer Hub under your app's Basic information"}
+var intercomSecret = SecretSetting{"client_secret", "the Client secret, shown in Intercom's Developer Hub under your app's Basic information"}
 
 // Secrets implements Channel.
-func (Intercom) Secrets() []Setting { return []Setting{intercomSecret} }
+func (Intercom) Secrets() []SecretSetting { return []SecretSetting{intercomSecret} }
 
 // Handshake implements Channel. Intercom validates an endpoint with an unsigned HEAD request.
 func (Intercom) Handshake(d Delivery, _ Secrets) (Response, bool, error) {
@@ -99,8 +99,8 @@ var intercomStatuses = map[string]string{
 	"conversation.admin.snoozed": "snoozed", "conversation.admin.unsnoozed": "open", "conversation.deleted": "deleted",
 }
 
-// Read implements Channel.
-func (c Intercom) Read(d Delivery) ([]Event, error) {
+// ParseEvents implements Channel.
+func (c Intercom) ParseEvents(d Delivery) ([]Event, error) {
 	var body intercomBody
 	unknownEvents, err := decodeLoose(d.Body, &body)
 	if err != nil || slices.Contains(intercomIgnoredTopics, string(body.Topic)) {

@@ -69,7 +69,7 @@ func TestMailAuthorClassification(t *testing.T) {
 func TestReusedMessageIDs(t *testing.T) {
 	ids := map[string]bool{}
 	for _, text := range []string{"one", "two", "one"} {
-		events, err := Email{}.Read(Delivery{Body: []byte("From: ann@example.com\nMessage-ID: <same@example.com>\n\n" + text)})
+		events, err := Email{}.ParseEvents(Delivery{Body: []byte("From: ann@example.com\nMessage-ID: <same@example.com>\n\n" + text)})
 		if err != nil || len(events) != 1 {
 			t.Fatal(events, err)
 		}
@@ -103,7 +103,7 @@ func TestBouncesAreRecognised(t *testing.T) {
 
 func TestSubaddressIsTheSourceOfACopy(t *testing.T) {
 	const raw = "Delivered-To: rondo-copy@localhost\nFrom: kim@example.com\nTo: Support+billing@acme.example\n\nHello\n"
-	events, err := Email{Own: []string{"support@acme.example"}}.Read(Delivery{Body: []byte(raw)})
+	events, err := Email{Own: []string{"support@acme.example"}}.ParseEvents(Delivery{Body: []byte(raw)})
 	if err != nil || !strings.EqualFold(events[0].Inbox, "support+billing@acme.example") {
 		t.Errorf("%+v, %v", events, err)
 	}

@@ -17,7 +17,7 @@ type Mailbox struct {
 }
 
 // Secrets implements Channel.
-func (Mailbox) Secrets() []Setting { return nil }
+func (Mailbox) Secrets() []SecretSetting { return nil }
 
 // Verify implements Channel.
 func (Mailbox) Verify(Delivery, Secrets) error {

@@ -14,15 +14,15 @@ import (
 type Meta struct{}
 
 var (
-	metaSecret = Setting{"app_secret", "the App Secret, shown in the Meta app dashboard under App settings > Basic"}
-	metaToken  = Setting{"verify_token", "any string, and enter the same string as Verify token in Meta's webhook settings"}
+	metaSecret = SecretSetting{"app_secret", "the App Secret, shown in the Meta app dashboard under App settings > Basic"}
+	metaToken  = SecretSetting{"verify_token", "any string, and enter the same string as Verify token in Meta's webhook settings"}
 
 	// An app that uses Instagram's own login signs those deliveries with a second secret.
-	instagramSecret = Setting{"instagram_secret", "the Instagram app secret, shown in the Meta app dashboard under Instagram > API setup with Instagram login"}
+	instagramSecret = SecretSetting{"instagram_secret", "the Instagram app secret, shown in the Meta app dashboard under Instagram > API setup with Instagram login"}
 )
 
 // Secrets implements Channel.
-func (Meta) Secrets() []Setting { return []Setting{metaSecret, metaToken, instagramSecret} }
+func (Meta) Secrets() []SecretSetting { return []SecretSetting{metaSecret, metaToken, instagramSecret} }
 
 // Handshake implements Channel. Meta sends the verify token when the callback URL is saved.
 func (Meta) Handshake(d Delivery, secrets Secrets) (Response, bool, error) {
@@ -49,8 +49,8 @@ func (Meta) Verify(d Delivery, secrets Secrets) error {
 	})
 }
 
-// Read implements Channel.
-func (Meta) Read(d Delivery) ([]Event, error) {
+// ParseEvents implements Channel.
+func (Meta) ParseEvents(d Delivery) ([]Event, error) {
 	var body struct {
 		Object looseString `json:"object"`
 		Entry  []metaEntry `json:"entry"`

@@ -12,7 +12,7 @@ type ReceiveResult struct {
 	Events   []Event
 }
 
-// Receive verifies and parses a delivery. Any error is a *Refusal.
+// Receive verifies and parses a delivery. Any error is a *Rejection.
 func Receive(channel Channel, d Delivery, secrets Secrets) (ReceiveResult, error) {
 	response, isHandshake, err := channel.Handshake(d, secrets)
 	if err != nil || isHandshake {
@@ -24,19 +24,19 @@ func Receive(channel Channel, d Delivery, secrets Secrets) (ReceiveResult, error
 	if err := channel.Verify(d, secrets); err != nil {
 		return ReceiveResult{}, err
 	}
-	events, err := channel.Read(d)
+	events, err := channel.ParseEvents(d)
 	if err != nil {
 		return ReceiveResult{}, err
 	}
 	return ReceiveResult{channel.Acknowledgement(), sanitizeEvents(events)}, nil
 }
 
-// Fetched parses a missed delivery that was retrieved through the provider's API and so needs no
-// verification. Any error is a *Refusal.
-func Fetched(channel Channel, body []byte, at time.Time) ([]Event, error) {
-	events, err := channel.Read(Delivery{Body: body, At: at})
+// ParseFetched parses a missed delivery that was retrieved through the provider's API and so needs no
+// verification. Any error is a *Rejection.
+func ParseFetched(channel Channel, body []byte, at time.Time) ([]Event, error) {
+	events, err := channel.ParseEvents(Delivery{Body: body, At: at})
 	if err != nil {
-		return nil, err //nolint:wrapcheck // a Refusal says all
+		return nil, err //nolint:wrapcheck // a Rejection says all
 	}
 	return sanitizeEvents(events), nil
 }

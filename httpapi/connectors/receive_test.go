@@ -27,7 +27,7 @@ func TestHandshake(t *testing.T) {
 	_, err = greet("hub.mode=subscribe&hub.verify_token=another&hub.challenge=1", metaSecrets)
 	wantRejection(t, err, WrongSignature, "verify_token")
 	_, err = greet("hub.mode=subscribe&hub.verify_token=&hub.challenge=1", Secrets{"verify_token": {""}})
-	wantRejection(t, err, NotSetUp, "verify_token")
+	wantRejection(t, err, NotConfigured, "verify_token")
 	_, err = greet("", metaSecrets)
 	wantRejection(t, err, Unreadable, "callback URL")
 	_, err = greet("%zz", metaSecrets)
@@ -65,7 +65,7 @@ func TestRedeliveryHasTheSameKeys(t *testing.T) {
 		}
 		for _, e := range received.Events {
 			if e.Kind != Unknown {
-				keys[e.Key("meta")]++
+				keys[e.DeduplicationKey("meta")]++
 			}
 		}
 	}
@@ -82,7 +82,7 @@ func TestRedeliveryHasTheSameKeys(t *testing.T) {
 func TestUnparsableBodies(t *testing.T) {
 	for name, channel := range channels {
 		for _, body := range []string{"", "null", "[]", "{}", `"a word"`, "{", `{"entry":{}}`, `[[[]]]`} {
-			events, err := channel.Read(Delivery{Body: []byte(body)})
+			events, err := channel.ParseEvents(Delivery{Body: []byte(body)})
 			if err != nil {
 				wantRejection(t, err, Unreadable, "")
 			}

@@ -2,28 +2,28 @@ package connectors
 
 import "fmt"
 
-// A Reason is the machine-readable reason why a delivery was rejected.
-type Reason string
+// A RejectionReason is the machine-readable reason why a delivery was rejected.
+type RejectionReason string
 
 const (
-	NotSetUp       Reason = "not_set_up"      // a setting is missing or invalid, so nothing can be verified
-	WrongMethod    Reason = "wrong_method"    // the method is not POST
-	NotSigned      Reason = "not_signed"      // the signature or token is missing
-	WrongSignature Reason = "wrong_signature" // the signature or token does not match
-	StaleTimestamp Reason = "late"            // the signature is too old, or a clock is wrong
-	Unreadable     Reason = "unreadable"      // the request is authentic, but not in the provider's documented format
+	NotConfigured  RejectionReason = "not_set_up"      // a setting is missing or invalid, so nothing can be verified
+	WrongMethod    RejectionReason = "wrong_method"    // the method is not POST
+	NotSigned      RejectionReason = "not_signed"      // the signature or token is missing
+	WrongSignature RejectionReason = "wrong_signature" // the signature or token does not match
+	StaleTimestamp RejectionReason = "late"            // the signature is too old, or a clock is wrong
+	Unreadable     RejectionReason = "unreadable"      // the request is authentic, but not in the provider's documented format
 )
 
-// A Refusal is the error for a rejected delivery. Its text names the setting and the fix.
+// A Rejection is the error for a rejected delivery. Its text names the setting and the fix.
 //
 // Invariant: the text contains no secret and nothing from the request body.
-type Refusal struct {
-	Reason Reason
+type Rejection struct {
+	Reason RejectionReason
 	Detail string
 }
 
-func (r *Refusal) Error() string { return r.Detail }
+func (r *Rejection) Error() string { return r.Detail }
 
-func reject(reason Reason, format string, args ...any) *Refusal {
-	return &Refusal{reason, fmt.Sprintf(format, args...)}
+func reject(reason RejectionReason, format string, args ...any) *Rejection {
+	return &Rejection{reason, fmt.Sprintf(format, args...)}
 }

@@ -10,21 +10,21 @@ import (
 // secret because such URLs often contain a token.
 const RelaySecret = "relay_url"
 
-// Authentic reports whether a delivery or handshake comes from the provider, even if Rondo
+// IsAuthentic reports whether a delivery or handshake comes from the provider, even if Rondo
 // cannot parse it.
-func Authentic(channel Channel, d Delivery, secrets Secrets) bool {
+func IsAuthentic(channel Channel, d Delivery, secrets Secrets) bool {
 	if _, isHandshake, err := channel.Handshake(d, secrets); isHandshake || err != nil {
 		return err == nil
 	}
 	return d.Method == http.MethodPost && channel.Verify(d, secrets) == nil
 }
 
-// Relayed returns an authentic delivery as the provider would have sent it to target. The body
+// PrepareRelay returns an authentic delivery as the provider would have sent it to target. The body
 // and the signature headers are unchanged, except for Twilio's signature, which covers the URL.
-func Relayed(channel Channel, d Delivery, secrets Secrets, target string) Delivery {
-	target, login := CutLogin(target)
+func PrepareRelay(channel Channel, d Delivery, secrets Secrets, target string) Delivery {
+	target, login := CutCredentials(target)
 	out := d
-	out.Address, out.Others, out.Query, out.Header = relayedURL(target, d.Query), nil, "", EndToEnd(d.Header)
+	out.Address, out.OtherAddresses, out.Query, out.Header = relayedURL(target, d.Query), nil, "", EndToEndHeaders(d.Header)
 	if login != "" {
 		out.Header.Set("Authorization", login)
 	}
@@ -44,9 +44,9 @@ func Relayed(channel Channel, d Delivery, secrets Secrets, target string) Delive
 	return out
 }
 
-// CutLogin returns a relay URL without its user name and password, as Twilio signs it, and the
+// CutCredentials returns a relay URL without its user name and password, as Twilio signs it, and the
 // Authorization header for them, or "".
-func CutLogin(target string) (address, authorization string) {
+func CutCredentials(target string) (address, authorization string) {
 	u, err := url.Parse(target)
 	if err != nil || u.User == nil {
 		return target, ""
@@ -82,8 +82,8 @@ var hopHeaders = []string{
 	"Upgrade", "Expect", "Content-Length", "Host", "Forwarded", "X-Original-Url", "X-Real-Ip",
 }
 
-// EndToEnd returns a copy of header without the fields that a relay must not pass on.
-func EndToEnd(header http.Header) http.Header {
+// EndToEndHeaders returns a copy of header without the fields that a relay must not pass on.
+func EndToEndHeaders(header http.Header) http.Header {
 	kept := http.Header{}
 	for name, values := range header {
 		if !strings.HasPrefix(name, "X-Forwarded-") {

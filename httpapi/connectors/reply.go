@@ -39,7 +39,7 @@ func (e Event) ReplyAddress(c store.Connector) *store.ReplyAddress {
 		a.From, a.To = e.Account, customer
 	}
 	clean := func(address string) bool {
-		return address == "" || isValidAddress(address) && fsm.Fitting(address, store.MaxAddressBytes) == address
+		return address == "" || isValidAddress(address) && fsm.SanitizeText(address, store.MaxAddressBytes) == address
 	}
 	if a.To == "" || !clean(a.To) || !clean(a.From) {
 		return nil

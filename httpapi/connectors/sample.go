@@ -15,9 +15,9 @@ const (
 	sampleEmail = "sample@customer.example"
 )
 
-// Sample returns an unsigned delivery in the provider's format, with a message from an unknown
+// SampleDelivery returns an unsigned delivery in the provider's format, with a message from an unknown
 // customer. Use Sign to sign it.
-func Sample(channel Channel, address string, at time.Time) Delivery {
+func SampleDelivery(channel Channel, address string, at time.Time) Delivery {
 	d := Delivery{Method: http.MethodPost, Address: address, Header: http.Header{}, At: at}
 	one := newSampleValues(at)
 	switch c := channel.(type) {

@@ -9,7 +9,7 @@ import (
 // Sign signs a delivery as the provider would, for dry runs and tests. It uses the newest
 // secret. If none is set, Receive reports that.
 func Sign(channel Channel, d *Delivery, secrets Secrets) {
-	key := func(s Setting) string {
+	key := func(s SecretSetting) string {
 		if values := secrets.valuesOf(s); len(values) > 0 {
 			return values[0]
 		}

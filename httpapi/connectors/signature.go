@@ -14,13 +14,13 @@ import (
 // maxSignatureAge is the tolerance for signed timestamps, in either direction.
 const maxSignatureAge = 5 * time.Minute
 
-// verifySecret returns a *Refusal unless presented, found at location, matches the value expected
+// verifySecret returns a *Rejection unless presented, found at location, matches the value expected
 // for one of the secrets. It tries every secret and compares in constant time, to prevent timing
 // attacks.
-func verifySecret(secrets Secrets, setting Setting, location, presented string, expect func(secret string) []string) error {
+func verifySecret(secrets Secrets, setting SecretSetting, location, presented string, expect func(secret string) []string) error {
 	values := secrets.valuesOf(setting)
 	if len(values) == 0 {
-		return reject(NotSetUp, "%s is not set: enter %s", setting.Name, setting.Where)
+		return reject(NotConfigured, "%s is not set: enter %s", setting.Name, setting.Where)
 	}
 	if presented == "" {
 		return reject(NotSigned, "%s is missing: the request is not from the provider, or a reverse proxy removes it", location)
@@ -38,7 +38,7 @@ func verifySecret(secrets Secrets, setting Setting, location, presented string, 
 }
 
 // verifyHeader is verifySecret for a header with one expected value per secret.
-func verifyHeader(d Delivery, secrets Secrets, setting Setting, header string, expect func(secret string) string) error {
+func verifyHeader(d Delivery, secrets Secrets, setting SecretSetting, header string, expect func(secret string) string) error {
 	return verifySecret(secrets, setting, "the header "+header, d.Header.Get(header), func(secret string) []string {
 		return []string{expect(secret)}
 	})
@@ -59,7 +59,7 @@ func computeHMAC(algorithm func() hash.Hash, secret string, parts ...string) []b
 func encodeHex(sum []byte) string    { return hex.EncodeToString(sum) }
 func encodeBase64(sum []byte) string { return base64.StdEncoding.EncodeToString(sum) }
 
-// verifyTimestamp returns a *Refusal if the timestamp in the named header is outside
+// verifyTimestamp returns a *Rejection if the timestamp in the named header is outside
 // maxSignatureAge. The header must be covered by the signature.
 func verifyTimestamp(header http.Header, name string, now time.Time) error {
 	signed := parseTimestamp(looseString(header.Get(name)))
@@ -75,9 +75,9 @@ func verifyTimestamp(header http.Header, name string, now time.Time) error {
 // urlTokenName names the secret of providers that send a token instead of a signature.
 const urlTokenName = "token"
 
-// verifyToken returns a *Refusal unless the delivery carries the token as ?token=, as a Bearer
+// verifyToken returns a *Rejection unless the delivery carries the token as ?token=, as a Bearer
 // token or as the Basic password.
-func verifyToken(d Delivery, secrets Secrets, setting Setting) error {
+func verifyToken(d Delivery, secrets Secrets, setting SecretSetting) error {
 	return verifySecret(secrets, setting, "the token (in the Authorization header or as ?token= in the URL)", presentedToken(d), verbatimSecret)
 }
 

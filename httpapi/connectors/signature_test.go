@@ -106,8 +106,8 @@ func TestSignatures(t *testing.T) {
 				}
 			}
 			wantRejection(t, p.channel.Verify(p.delivery(), Secrets{p.setting: {"wrong-secret"}}), WrongSignature, p.setting)
-			wantRejection(t, p.channel.Verify(p.delivery(), Secrets{p.setting: {""}}), NotSetUp, "")
-			wantRejection(t, p.channel.Verify(p.delivery(), nil), NotSetUp, "")
+			wantRejection(t, p.channel.Verify(p.delivery(), Secrets{p.setting: {""}}), NotConfigured, "")
+			wantRejection(t, p.channel.Verify(p.delivery(), nil), NotConfigured, "")
 
 			bare := p
 			bare.headers, bare.query = nil, strings.ReplaceAll(p.query, "token=", "other=")
@@ -164,9 +164,9 @@ func TestChatwootAcceptsSignatureOrToken(t *testing.T) {
 
 // wantRejection fails unless an error is a refusal for a reason, names something, and tells neither
 // secrets nor texts.
-func wantRejection(t *testing.T, err error, reason Reason, named string) {
+func wantRejection(t *testing.T, err error, reason RejectionReason, named string) {
 	t.Helper()
-	var refusal *Refusal
+	var refusal *Rejection
 	if !errors.As(err, &refusal) {
 		t.Errorf("it is not refused, but: %v", err)
 		return

@@ -13,10 +13,10 @@ const telegram = "telegram"
 // needs its own connector.
 type Telegram struct{ noHandshake }
 
-var telegramToken = Setting{"secret_token", "a token of 1 to 256 letters, digits, _ and -, which you also pass to Telegram's setWebhook as secret_token"}
+var telegramToken = SecretSetting{"secret_token", "a token of 1 to 256 letters, digits, _ and -, which you also pass to Telegram's setWebhook as secret_token"}
 
 // Secrets implements Channel.
-func (Telegram) Secrets() []Setting { return []Setting{telegramToken} }
+func (Telegram) Secrets() []SecretSetting { return []SecretSetting{telegramToken} }
 
 // Verify implements Channel. Telegram sends the token instead of a signature.
 func (Telegram) Verify(d Delivery, secrets Secrets) error {
@@ -60,8 +60,8 @@ var telegramContent = []string{
 	"checklist", "contact", "dice", "game", "poll", "venue", "location", "rich_message",
 }
 
-// Read implements Channel. An update has one field besides its id.
-func (Telegram) Read(d Delivery) ([]Event, error) {
+// ParseEvents implements Channel. An update has one field besides its id.
+func (Telegram) ParseEvents(d Delivery) ([]Event, error) {
 	var update map[string]json.RawMessage
 	events, err := decodeLoose(d.Body, &update)
 	if err != nil {

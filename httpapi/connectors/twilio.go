@@ -19,16 +19,16 @@ import (
 type Twilio struct{ noHandshake }
 
 var (
-	twilioToken     = Setting{"auth_token", "the Auth Token, shown in the Twilio Console under Account Info"}
-	twilioSharedKey = Setting{"shared_key", "the secret of the SharedKey with which a Webhook Rule signs, which Twilio shows once when you create the key"}
+	twilioToken     = SecretSetting{"auth_token", "the Auth Token, shown in the Twilio Console under Account Info"}
+	twilioSharedKey = SecretSetting{"shared_key", "the secret of the SharedKey with which a Webhook Rule signs, which Twilio shows once when you create the key"}
 )
 
 // Secrets implements Channel.
-func (Twilio) Secrets() []Setting { return []Setting{twilioToken, twilioSharedKey} }
+func (Twilio) Secrets() []SecretSetting { return []SecretSetting{twilioToken, twilioSharedKey} }
 
 // twilioSigningMethod returns the secret and the hash that a request is signed with. Twilio names the
 // algorithm in a header if it has used a shared key. algorithm is nil if it is unknown.
-func twilioSigningMethod(header http.Header) (secret Setting, algorithm func() hash.Hash) {
+func twilioSigningMethod(header http.Header) (secret SecretSetting, algorithm func() hash.Hash) {
 	settings := header.Get("X-Twilio-Webhooks-Signature-Settings")
 	if settings == "" {
 		return twilioToken, sha1.New
@@ -66,7 +66,7 @@ func (Twilio) Verify(d Delivery, secrets Secrets) error {
 		}
 		return possible
 	})
-	var refusal *Refusal
+	var refusal *Rejection
 	if errors.As(err, &refusal) && refusal.Reason == WrongSignature {
 		return reject(WrongSignature, "%s; if it is correct, check the URL, which is also signed: this request arrived as %s, so enter exactly that "+
 			"at Twilio or, if a proxy rewrites it, set the connector's address to the URL entered at Twilio", refusal.Detail, d.Address)
@@ -93,7 +93,7 @@ func twilioSignedFields(body []byte) (string, error) {
 
 // twilioSignedURLs returns the URLs that Twilio may have signed.
 func twilioSignedURLs(d Delivery) (list []string) {
-	for _, address := range append([]string{d.Address}, d.Others...) {
+	for _, address := range append([]string{d.Address}, d.OtherAddresses...) {
 		d.Address = address
 		list = append(list, twilioURLVariants(d)...)
 	}
@@ -129,8 +129,8 @@ func twilioURLVariants(d Delivery) []string {
 // twilioSchemes lists the address prefixes of channels other than SMS.
 var twilioSchemes = []string{whatsApp, "messenger", "rcs"}
 
-// Read implements Channel. Twilio sends no timestamp.
-func (Twilio) Read(d Delivery) ([]Event, error) {
+// ParseEvents implements Channel. Twilio sends no timestamp.
+func (Twilio) ParseEvents(d Delivery) ([]Event, error) {
 	form, err := url.ParseQuery(string(d.Body))
 	if err != nil {
 		return nil, reject(Unreadable, "the body is not a form")

@@ -13,10 +13,10 @@ type Zendesk struct {
 	Site string // such as https://example.zendesk.com; if empty, conversations have no URL
 }
 
-var zendeskSecret = Setting{"signing_secret", "the webhook's signing secret, shown in the Zendesk Admin Center under Apps and integrations > Webhooks"}
+var zendeskSecret = SecretSetting{"signing_secret", "the webhook's signing secret, shown in the Zendesk Admin Center under Apps and integrations > Webhooks"}
 
 // Secrets implements Channel.
-func (Zendesk) Secrets() []Setting { return []Setting{zendeskSecret} }
+func (Zendesk) Secrets() []SecretSetting { return []SecretSetting{zendeskSecret} }
 
 // Verify implements Channel. The timestamp is signed, but Zendesk does not document whether a
 // retry has a new one. Its age is therefore not checked, and replays are detected by Event.Key.
@@ -77,8 +77,8 @@ var zendeskIgnoredEvents = []string{
 	"ticket.attachment_linked_to_comment", "ticket.next_sla_breach_changed",
 }
 
-// Read implements Channel.
-func (z Zendesk) Read(d Delivery) ([]Event, error) {
+// ParseEvents implements Channel.
+func (z Zendesk) ParseEvents(d Delivery) ([]Event, error) {
 	var body zendeskBody
 	unknownEvents, err := decodeLoose(d.Body, &body)
 	if err != nil {

@@ -21,10 +21,10 @@ var distFS embed.FS
 
 // A File is a static file of the console. Callers must not modify it.
 type File struct {
-	Type string // media type
-	Tag  string // content hash, for the ETag
-	Text []byte
-	Gzip []byte // Text, compressed
+	ContentType string // media type
+	ETag        string // content hash, for the ETag
+	Content     []byte
+	Gzip        []byte // Text, compressed
 }
 
 // contentTypes maps file extensions to media types.

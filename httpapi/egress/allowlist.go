@@ -13,9 +13,9 @@ import (
 // MaxHosts is the maximum length of the allowlist.
 const MaxHosts = 200
 
-// Hosts is an allowlist of hosts. The zero value allows none. It is immutable and safe for
+// Allowlist is an allowlist of hosts. The zero value allows none. It is immutable and safe for
 // concurrent use.
-type Hosts struct {
+type Allowlist struct {
 	exact     map[string]bool // host:port
 	wildcards []wildcard
 
@@ -25,11 +25,11 @@ type Hosts struct {
 
 type wildcard struct{ suffix, port string } // ".example.com"
 
-// ParseHosts parses an allowlist. An entry is "hooks.example.com" (port 443 for https, 80 for
+// ParseAllowlist parses an allowlist. An entry is "hooks.example.com" (port 443 for https, 80 for
 // http), "10.0.0.7:8080", "[fd00::7]:8080", or "*.example.com" for all subdomains. Hosts matched
 // by a wildcard must not resolve to private addresses. An error names the entry and the fix.
-func ParseHosts(list []string) (Hosts, error) {
-	h := Hosts{exact: map[string]bool{}}
+func ParseAllowlist(list []string) (Allowlist, error) {
+	h := Allowlist{exact: map[string]bool{}}
 	if len(list) > MaxHosts {
 		return h, fmt.Errorf("%d hosts are listed, at most %d are allowed; use *.example.com for all hosts of a domain", len(list), MaxHosts)
 	}
@@ -42,7 +42,7 @@ func ParseHosts(list []string) (Hosts, error) {
 	return h, errors.Join(errs...)
 }
 
-func (h *Hosts) add(entry string) error {
+func (h *Allowlist) add(entry string) error {
 	host, port, err := splitEntry(entry)
 	if err != nil {
 		return err
@@ -104,16 +104,16 @@ func isHostname(s string) bool {
 	return len(s) <= 253
 }
 
-// Allow reports whether url may be called.
-func (h Hosts) Allow(url string) bool {
+// Allows reports whether url may be called.
+func (h Allowlist) Allows(url string) bool {
 	_, err := h.target(url)
 	return err == nil
 }
 
 // Target returns the host:port of url, or an error if url is not allowed.
-func (h Hosts) Target(url string) (string, error) { return h.target(url) }
+func (h Allowlist) Target(url string) (string, error) { return h.target(url) }
 
-func (h Hosts) target(raw string) (string, error) {
+func (h Allowlist) target(raw string) (string, error) {
 	u, err := url.Parse(raw)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return "", errors.New("not an http or https URL")
@@ -132,11 +132,11 @@ func (h Hosts) target(raw string) (string, error) {
 	return hostPort, nil
 }
 
-func (h Hosts) listsExactly(hostPort string) bool {
+func (h Allowlist) listsExactly(hostPort string) bool {
 	return h.exact[hostPort] || h.matchesWildcard(hostPort) || h.public != nil && h.public.hosts().listsExactly(hostPort)
 }
 
-func (h Hosts) matchesWildcard(hostPort string) bool {
+func (h Allowlist) matchesWildcard(hostPort string) bool {
 	host, port, err := net.SplitHostPort(hostPort)
 	if _, isAddress := netip.ParseAddr(host); err != nil || isAddress == nil {
 		return false
@@ -158,7 +158,7 @@ var errPrivate = errors.New("the host resolves to a private network address; add
 // metadata), multicast and unspecified addresses must be listed literally.
 //
 // Invariant: it ignores h.public, so a host from that list is dialled only at a public address.
-func (h Hosts) checkResolvedAddress(hostPort string, ip netip.Addr) error {
+func (h Allowlist) checkResolvedAddress(hostPort string, ip netip.Addr) error {
 	host, _, err := net.SplitHostPort(hostPort)
 	if err != nil {
 		return fmt.Errorf("dial %s: %w", hostPort, err)

@@ -40,14 +40,14 @@ func TestAllowlistMatching(t *testing.T) {
 			t.Errorf("%s: %v, want allowed %v", url, err, want)
 		}
 	}
-	if _, err := (Hosts{}).target("https://hooks.example.com/"); err == nil {
+	if _, err := (Allowlist{}).target("https://hooks.example.com/"); err == nil {
 		t.Error("nobody is listed, and somebody is called")
 	}
 }
 
 func TestInvalidEntriesAreRejected(t *testing.T) {
 	for _, bad := range []string{"", "https://a.example.com", "a.example.com/x", "a:0", "a:70000", "a:b", "*", "*.com", "*.", "a..b", "*.*.example.com", "a b", "-a.com", "10.0.0.0/8"} {
-		if _, err := ParseHosts([]string{bad}); err == nil {
+		if _, err := ParseAllowlist([]string{bad}); err == nil {
 			t.Errorf("%q is taken for a host", bad)
 		}
 	}
@@ -55,10 +55,10 @@ func TestInvalidEntriesAreRejected(t *testing.T) {
 	for i := range MaxHosts + 1 {
 		many = append(many, "h"+strconv.Itoa(i)+".example.com")
 	}
-	if _, err := ParseHosts(many); err == nil {
+	if _, err := ParseAllowlist(many); err == nil {
 		t.Error("too many hosts are taken")
 	}
-	if _, err := ParseHosts(many[1:]); err != nil {
+	if _, err := ParseAllowlist(many[1:]); err != nil {
 		t.Error(err)
 	}
 }
@@ -97,9 +97,9 @@ func TestDNSRebindingIsBlocked(t *testing.T) {
 	}
 }
 
-func mustParseAllowlist(t *testing.T, list ...string) Hosts {
+func mustParseAllowlist(t *testing.T, list ...string) Allowlist {
 	t.Helper()
-	h, err := ParseHosts(list)
+	h, err := ParseAllowlist(list)
 	if err != nil {
 		t.Fatal(err)
 	}

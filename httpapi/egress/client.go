@@ -16,14 +16,14 @@ import (
 // NewClient returns a client for requests outside the cluster. It checks each request against
 // the current result of hosts, follows no redirects and ignores proxies. roots is nil except in
 // tests.
-func NewClient(hosts func() Hosts, roots *tls.Config) *http.Client {
+func NewClient(hosts func() Allowlist, roots *tls.Config) *http.Client {
 	client := newClient(hosts, roots)
 	client.Transport = allowlistTransport{hosts, client.Transport}
 	return client
 }
 
 type allowlistTransport struct {
-	hosts func() Hosts
+	hosts func() Allowlist
 	next  http.RoundTripper
 }
 
@@ -44,9 +44,9 @@ func (g allowlistTransport) CloseIdleConnections() {
 
 var errNotAllowed = errors.New("not_allowed")
 
-// NotAllowed reports whether a request failed because its host is not listed or resolves to a
+// IsNotAllowed reports whether a request failed because its host is not listed or resolves to a
 // forbidden address.
-func NotAllowed(err error) bool { return errors.Is(err, errNotAllowed) || errors.Is(err, errPrivate) }
+func IsNotAllowed(err error) bool { return errors.Is(err, errNotAllowed) || errors.Is(err, errPrivate) }
 
 const (
 	dialTimeout    = 10 * time.Second
@@ -57,7 +57,7 @@ const (
 )
 
 // newClient returns a client that checks hosts when it dials.
-func newClient(hosts func() Hosts, roots *tls.Config) *http.Client {
+func newClient(hosts func() Allowlist, roots *tls.Config) *http.Client {
 	return &http.Client{
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
@@ -78,7 +78,7 @@ func newClient(hosts func() Hosts, roots *tls.Config) *http.Client {
 }
 
 // dial connects to at, a URL's host:port, if its resolved address is allowed.
-func (h Hosts) dial(ctx context.Context, network, hostPort string) (net.Conn, error) {
+func (h Allowlist) dial(ctx context.Context, network, hostPort string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(hostPort)
 	if err != nil {
 		return nil, fmt.Errorf("dial %s: %w", hostPort, err)
@@ -106,7 +106,7 @@ func WithoutURL(err error) error {
 
 // DialTCP connects to a host:port for a protocol other than HTTP, under the same rules as a
 // client from NewClient.
-func (h Hosts) DialTCP(ctx context.Context, hostPort string) (net.Conn, error) {
+func (h Allowlist) DialTCP(ctx context.Context, hostPort string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(hostPort)
 	if err != nil || !h.listsExactly(net.JoinHostPort(canonicalHost(host), port)) {
 		return nil, fmt.Errorf("%w: %s is not listed in this node's webhook_hosts", errNotAllowed, hostPort)

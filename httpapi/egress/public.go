@@ -12,7 +12,7 @@ import (
 // WithPublic returns h, extended by the entries that list returns at each check. These come from
 // admins and not from the node's operator, so they are called only at public addresses. list must
 // be safe for concurrent use, and must not modify a slice that it has returned.
-func (h Hosts) WithPublic(list func() []string) Hosts {
+func (h Allowlist) WithPublic(list func() []string) Allowlist {
 	h.public = &publicList{list: list}
 	return h
 }
@@ -20,13 +20,13 @@ func (h Hosts) WithPublic(list func() []string) Hosts {
 // endsInNumber matches hosts such as 127.1 and 0x7f.0.0.1, which some resolvers read as addresses.
 var endsInNumber = regexp.MustCompile(`(^|\.)([0-9]+|0x[0-9a-f]*)$`)
 
-// CheckPublic returns why an admin cannot allow an entry, or nil. It judges only the text. What a
+// ValidatePublicEntry returns why an admin cannot allow an entry, or nil. It judges only the text. What a
 // name resolves to is checked at each connection.
-func CheckPublic(entry string) error {
-	if _, err := ParseHosts([]string{entry}); err != nil {
+func ValidatePublicEntry(entry string) error {
+	if _, err := ParseAllowlist([]string{entry}); err != nil {
 		return err
 	}
-	host, _, _ := splitEntry(entry) // ParseHosts has checked it
+	host, _, _ := splitEntry(entry) // ParseAllowlist has checked it
 	ip, err := netip.ParseAddr(host)
 	if err != nil && endsInNumber.MatchString(host) {
 		return errors.New(entry + " is neither a host name nor an IP address in its usual form; write an IPv4 address as four decimal numbers")
@@ -45,15 +45,15 @@ type publicList struct {
 
 type parsedList struct {
 	entries []string
-	hosts   Hosts
+	hosts   Allowlist
 }
 
-func (p *publicList) hosts() Hosts {
+func (p *publicList) hosts() Allowlist {
 	entries := p.list()
 	if last := p.parsed.Load(); last != nil && slices.Equal(last.entries, entries) {
 		return last.hosts
 	}
-	hosts, _ := ParseHosts(entries) // an invalid entry allows nothing
+	hosts, _ := ParseAllowlist(entries) // an invalid entry allows nothing
 	p.parsed.Store(&parsedList{entries, hosts})
 	return hosts
 }

@@ -20,13 +20,13 @@ func TestValidatePublicEntry(t *testing.T) {
 		"localhost": false, "a.localhost:80": false, "intranet": false, "127.0.0.1:9000": false, "10.0.0.7": false, "169.254.169.254": false,
 		"[::1]:80": false, "::ffff:10.0.0.7": false, "0.0.0.0": false, "*.com": false, "https://crm.example.com": false, "": false,
 	} {
-		if err := CheckPublic(entry); (err == nil) != want {
+		if err := ValidatePublicEntry(entry); (err == nil) != want {
 			t.Errorf("%q: %v", entry, err)
 		}
 	}
 }
 
-// The check is made without connecting. It holds even for entries that CheckPublic would reject.
+// The check is made without connecting. It holds even for entries that ValidatePublicEntry would reject.
 func TestPublicHostsHavePublicAddresses(t *testing.T) {
 	for ip, want := range map[string]bool{
 		"93.184.216.34": true, "2606:2800:220:1::1": true,
@@ -81,9 +81,9 @@ func TestPublicHostThatResolvesToLoopback(t *testing.T) {
 	defer server.Close()
 	_, port, _ := net.SplitHostPort(server.Listener.Addr().String())
 	entry := "crm.example.test:" + port
-	get := func(h Hosts) error {
+	get := func(h Allowlist) error {
 		h.resolver = loopbackResolver()
-		client := NewClient(func() Hosts { return h }, nil)
+		client := NewClient(func() Allowlist { return h }, nil)
 		defer client.CloseIdleConnections()
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+entry, nil)
 		response, err := client.Do(request)
@@ -94,10 +94,10 @@ func TestPublicHostThatResolvesToLoopback(t *testing.T) {
 	}
 	list := []string{entry}
 	byAdmin := mustParseAllowlist(t).WithPublic(func() []string { return list })
-	if err := get(byAdmin); !byAdmin.Allow("http://"+entry) || !NotAllowed(err) || requests.Load() != 0 {
+	if err := get(byAdmin); !byAdmin.Allows("http://"+entry) || !IsNotAllowed(err) || requests.Load() != 0 {
 		t.Errorf("allowed by an admin: %v, %d requests", err, requests.Load())
 	}
-	if list = nil; byAdmin.Allow("http://" + entry) {
+	if list = nil; byAdmin.Allows("http://" + entry) {
 		t.Error("a removed host is still allowed")
 	}
 	if err := get(mustParseAllowlist(t, entry)); err != nil || requests.Load() != 1 {

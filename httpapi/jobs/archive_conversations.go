@@ -48,7 +48,7 @@ type StoreArchive func(ctx context.Context, v *store.State, write func(io.Writer
 // uses the Cluster, Logger and Timeout of o, and returns when ctx ends. Each node runs it once,
 // in its own goroutine.
 func ArchiveConversations(ctx context.Context, o Options, node leaderloop.Node, keep StoreArchive) {
-	leaderloop.Do(ctx, node, leaderloop.Duty{Look: NewArchiver(o, keep).RunOnce})
+	leaderloop.Run(ctx, node, leaderloop.Job{RunPass: NewArchiver(o, keep).RunOnce})
 }
 
 // An archiver is not safe for concurrent use.
@@ -100,11 +100,11 @@ func ConversationsToArchive(v *store.State) (list []fsm.ArchivedConversation) {
 		return nil
 	}
 	waitsMs := int64(0)
-	for row := range fsm.Leavers(v) {
+	for row := range fsm.DeletableConversations(v) {
 		if len(list) == 0 {
-			waitsMs = v.NowMs - row.ActivityMs() - v.Settings.Retention.LifeMs()
+			waitsMs = v.NowMs - row.ActivityMs() - v.Settings.Retention.LifetimeMs()
 		}
-		if list = append(list, fsm.Archived(row)); len(list) == maxConversationsPerArchive {
+		if list = append(list, fsm.ArchivedVersionOf(row)); len(list) == maxConversationsPerArchive {
 			return list
 		}
 	}
@@ -158,8 +158,8 @@ type omittedField struct{}
 
 // ViewArchived renders a conversation and its decisions for the archive.
 func ViewArchived(v *store.State, row store.Conversation) archivedView {
-	view := archivedView{ConversationView: render.ViewConversation(v, row), Decisions: []render.DecisionView{}, Truncated: store.Truncated(v, row)}
-	for rec := range v.History(row) {
+	view := archivedView{ConversationView: render.ViewConversation(v, row), Decisions: []render.DecisionView{}, Truncated: store.IsHistoryTruncated(v, row)}
+	for rec := range v.ConversationHistory(row) {
 		if rec.Decision == nil {
 			continue
 		}

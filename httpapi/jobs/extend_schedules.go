@@ -33,7 +33,7 @@ const (
 // newer time zone data. Failed proposals are retried. It uses the Cluster, Logger and Timeout of
 // o, and returns when ctx ends. Each node runs it once, in its own goroutine.
 func KeepSchedules(ctx context.Context, o Options, node leaderloop.Node) {
-	leaderloop.Do(ctx, node, leaderloop.Duty{Look: NewScheduleExtender(o).RunOnce})
+	leaderloop.Run(ctx, node, leaderloop.Job{RunPass: NewScheduleExtender(o).RunOnce})
 }
 
 // A ScheduleExtender extends schedule horizons.
@@ -66,11 +66,11 @@ func (k *ScheduleExtender) RunOnce(ctx context.Context) (rest time.Duration) {
 
 // ExtendDue proposes the extensions due in v, and reports whether all were accepted.
 func (k *ScheduleExtender) ExtendDue(ctx context.Context, v *store.State) bool {
-	for row := range v.Schedules.FromID("") {
+	for row := range v.Schedules.AscendByID("") {
 		if !needsExtension(row, v.NowMs) {
 			continue
 		}
-		zone, err := hours.Load(row.Zone)
+		zone, err := hours.LoadZone(row.Zone)
 		if err != nil {
 			if k.stuck[row.ID] != row.Revision {
 				k.stuck[row.ID] = row.Revision
@@ -78,7 +78,7 @@ func (k *ScheduleExtender) ExtendDue(ctx context.Context, v *store.State) bool {
 			}
 			continue
 		}
-		if err := k.extend(ctx, fsm.ExtendSchedule{ID: row.ID, Revision: row.Revision, Ahead: horizon.Of(zone, row.Hours, v.NowMs)}); err != nil {
+		if err := k.extend(ctx, fsm.ExtendSchedule{ID: row.ID, Revision: row.Revision, Ahead: horizon.Expand(zone, row.Hours, v.NowMs)}); err != nil {
 			k.log.Debug("schedule is not extended yet", "schedule", row.ID, "error", err)
 			return false
 		}
@@ -96,14 +96,14 @@ func (k *ScheduleExtender) ExtendDue(ctx context.Context, v *store.State) bool {
 // fsm.MaxFlips is due only after half its transitions have passed, or it would always be due. A
 // node with older time zone data avoids overwriting a horizon computed with newer data.
 func needsExtension(row store.Schedule, nowMs int64) bool {
-	ahead := row.Ahead
+	ahead := row.Horizon
 	switch {
 	case ahead.Zones < hours.Version:
 		return true
 	case ahead.Zones > hours.Version && ahead.UntilMs > nowMs+horizon.LengthMs/2:
 		return false
 	default:
-		return ahead.UntilMs < nowMs+horizon.LengthMs-extendAfterMs && len(ahead.Flips) <= store.MaxFlips/2
+		return ahead.UntilMs < nowMs+horizon.LengthMs-extendAfterMs && len(ahead.Transitions) <= store.MaxTransitions/2
 	}
 }
 
@@ -114,7 +114,7 @@ func (k *ScheduleExtender) extend(ctx context.Context, command fsm.Command) erro
 	}
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, rest.OperatorKey{}, true), k.timeout)
 	defer cancel()
-	item := fsm.NewItem(command, extenderActor, "", store.IdempotencyKey{Source: store.KeyMinted, Text: rest.GeneratedKeyPrefix + key.String()})
+	item := fsm.NewItem(command, extenderActor, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: rest.GeneratedKeyPrefix + key.String()})
 	out, _, err := k.cluster.Propose(ctx, item)
 	if err != nil {
 		return fmt.Errorf("propose schedule extension: %w", err)

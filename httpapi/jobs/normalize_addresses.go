@@ -28,7 +28,7 @@ const (
 // stored in the state, so the next leader resumes. It uses the Cluster, Logger and Timeout of o,
 // and returns when ctx ends. Each node runs it once, in its own goroutine.
 func KeepAddresses(ctx context.Context, o Options, node leaderloop.Node) {
-	leaderloop.Do(ctx, node, leaderloop.Duty{Look: NewAddressNormalizer(o).RunOnce})
+	leaderloop.Run(ctx, node, leaderloop.Job{RunPass: NewAddressNormalizer(o).RunOnce})
 }
 
 // An addressNormalizer normalises contact addresses.
@@ -78,21 +78,21 @@ func (r *addressNormalizer) RunOnce(ctx context.Context) (remainder time.Duratio
 
 // currentAddressPass returns the current or next pass, and whether it is due. A pass started by a
 // newer version is left to that version.
-func currentAddressPass(v *store.State) (pass store.AddressPass, due bool) {
-	pass = v.AddressPass
+func currentAddressPass(v *store.State) (pass store.AddressNormalization, due bool) {
+	pass = v.AddressNormalization
 	region := v.Settings.Numbering.Region
 	switch {
-	case v.Semantics < rest.NormalFormsFeatureLevel || pass.Rules > address.Version:
+	case v.FeatureLevel < rest.NormalFormsFeatureLevel || pass.Rules > address.Version:
 		return pass, false
 	case pass.Rules == 0 || pass.Done && (pass.Rules < address.Version || pass.Region != region):
-		return store.AddressPass{Rules: address.Version, Region: region, Before: pass.Region}, true
+		return store.AddressNormalization{Rules: address.Version, Region: region, Before: pass.Region}, true
 	default:
 		return pass, !pass.Done
 	}
 }
 
 // normalizeBatch normalises addresses until the deadline, or until the command is full.
-func normalizeBatch(v *store.State, pass store.AddressPass, until time.Time) fsm.ReadAddresses {
+func normalizeBatch(v *store.State, pass store.AddressNormalization, until time.Time) fsm.ReadAddresses {
 	command := fsm.ReadAddresses{Rules: pass.Rules, Region: pass.Region, From: pass.Next, Next: pass.Next, Done: true}
 	rowsRead, bytes := 0, 0
 	for row := range v.Contacts.From(pass.Next) {
@@ -115,13 +115,13 @@ func normalizeBatch(v *store.State, pass store.AddressPass, until time.Time) fsm
 }
 
 // normalizeContact returns the normal forms of a contact's addresses, and whether any has changed.
-func normalizeContact(v *store.State, row store.Contact, pass store.AddressPass) (read fsm.ContactReadings, other bool) {
+func normalizeContact(v *store.State, row store.Contact, pass store.AddressNormalization) (read fsm.ContactReadings, other bool) {
 	read = fsm.ContactReadings{Contact: row.Handle, Revision: row.Revision}
 	for i, written := range row.Addresses {
-		known := row.Normal(i)
-		form := address.Again(written, known, address.Reading{Region: pass.Before}, address.Reading{Region: pass.Region})
+		known := row.NormalizedAddress(i)
+		form := address.Renormalize(written, known, address.Normalizer{Region: pass.Before}, address.Normalizer{Region: pass.Region})
 		if form != known && !row.Known {
-			form = address.Again(written, known, address.Reading{Region: pass.Before}, contactAddressRules(v, row, pass))
+			form = address.Renormalize(written, known, address.Normalizer{Region: pass.Before}, contactAddressRules(v, row, pass))
 		}
 		read.Normals = append(read.Normals, form)
 		other = other || form != known
@@ -131,11 +131,11 @@ func normalizeContact(v *store.State, row store.Contact, pass store.AddressPass)
 
 // contactAddressRules returns the parsing rules for a contact created by a message. They depend
 // on its inbox, because digits may be a channel id.
-func contactAddressRules(v *store.State, row store.Contact, pass store.AddressPass) address.Reading {
+func contactAddressRules(v *store.State, row store.Contact, pass store.AddressNormalization) address.Normalizer {
 	for handle := range v.Conversations.InboxesOf(row.Handle) {
 		if inbox, there := v.Inboxes.Get(handle); there {
 			return rest.AddressRules(inbox, pass.Region)
 		}
 	}
-	return address.Reading{Region: pass.Region}
+	return address.Normalizer{Region: pass.Region}
 }

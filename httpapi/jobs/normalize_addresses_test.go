@@ -17,7 +17,7 @@ func TestNormalizerStopsAtItsDeadline(t *testing.T) {
 	for i := range 1000 {
 		s.Contacts.Put(store.Contact{Handle: store.ContactHandle(i + 1), ID: store.ContactID(fmt.Sprint("c", i)), Addresses: []string{"+15550111"}})
 	}
-	if command := normalizeBatch(s, store.AddressPass{Rules: 1}, time.Time{}); command.Done || command.Next == 0 || command.Next > 100 {
+	if command := normalizeBatch(s, store.AddressNormalization{Rules: 1}, time.Time{}); command.Done || command.Next == 0 || command.Next > 100 {
 		t.Errorf("with no time it came to %d, done: %t", command.Next, command.Done)
 	}
 }
@@ -26,17 +26,17 @@ func TestNormalizerStopsAtItsDeadline(t *testing.T) {
 func BenchmarkMillionContacts(b *testing.B) {
 	const many = 1_000_000
 	s := store.NewState()
-	s.Semantics = store.Semantics
+	s.FeatureLevel = store.MaxFeatureLevel
 	for i := range many {
 		s.Contacts.Put(store.Contact{
 			Handle: store.ContactHandle(i + 1), ID: store.ContactID(fmt.Sprint("c", i)), Name: fmt.Sprintf("Ann%d Example%d", i%5000, i),
-			Addresses: []string{fmt.Sprintf("+49151%08d", i), fmt.Sprintf("Ann%d@Example.com", i)}, Normals: []string{fmt.Sprintf("+49151%08d", i), fmt.Sprintf("ann%d@example.com", i)},
+			Addresses: []string{fmt.Sprintf("+49151%08d", i), fmt.Sprintf("Ann%d@Example.com", i)}, NormalizedAddresses: []string{fmt.Sprintf("+49151%08d", i), fmt.Sprintf("ann%d@example.com", i)},
 		})
 	}
 	b.Run("sender", func(b *testing.B) {
 		for i := 0; b.Loop(); i++ {
 			written := fmt.Sprintf("ANN%d@example.com", i*7919%many)
-			if _, found := s.Contacts.Writer(store.Sender{Address: written, Normal: address.Reading{}.Form(written)}); !found {
+			if _, found := s.Contacts.BySender(store.Sender{Address: written, Normal: address.Normalizer{}.Normalize(written)}); !found {
 				b.Fatal(written)
 			}
 		}
@@ -45,7 +45,7 @@ func BenchmarkMillionContacts(b *testing.B) {
 		b.Run("search "+name, func(b *testing.B) {
 			for b.Loop() {
 				sought := contacts.ParseContactSearch(s, text)
-				rows := s.Contacts.Walk(store.ContactsWhere{}, 0, false)
+				rows := s.Contacts.Candidates(store.ContactFilter{}, 0, false)
 				if found, few := sought.Candidates(s); few {
 					rows = contacts.CandidateContacts(s, found, 0, false)
 				}
@@ -61,7 +61,7 @@ func BenchmarkMillionContacts(b *testing.B) {
 	}
 	b.Run("entry of the reader", func(b *testing.B) {
 		for b.Loop() {
-			normalizeBatch(s, store.AddressPass{Rules: 1, Next: 5000}, time.Now().Add(normalizeTimeSlice))
+			normalizeBatch(s, store.AddressNormalization{Rules: 1, Next: 5000}, time.Now().Add(normalizeTimeSlice))
 		}
 	})
 }

@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	// commitTimeout is the total time that Tell spends on a proposal, and attemptTimeout the time per
+	// commitTimeout is the total time that Commit spends on a proposal, and attemptTimeout the time per
 	// attempt.
 	commitTimeout  = 15 * time.Second
 	attemptTimeout = 5 * time.Second
 	retryDelay     = 250 * time.Millisecond
 )
 
-// A Cluster is the part of a node that a Duty uses. It must be safe for concurrent use.
+// A Cluster is the part of a node that a Job uses. It must be safe for concurrent use.
 type Cluster interface {
 	Node
 	Proposer
@@ -34,9 +34,9 @@ type Proposer interface {
 	Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error)
 }
 
-// Tell commits an item, retrying under the same idempotency key while the outcome is unknown. It
+// Commit commits an item, retrying under the same idempotency key while the outcome is unknown. It
 // returns context.Canceled if ctx ends.
-func Tell(ctx context.Context, cluster Proposer, it fsm.Item) (*store.Rejection, error) {
+func Commit(ctx context.Context, cluster Proposer, it fsm.Item) (*store.Rejection, error) {
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	for {

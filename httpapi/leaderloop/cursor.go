@@ -37,7 +37,7 @@ type Cursor struct {
 
 // OpenCursor returns the cursor of a stream. Its Position is "" if the stream was never polled.
 func OpenCursor(cluster Cluster, connector store.Connector, stream string) *Cursor {
-	return &Cursor{cluster.Latest().PollCursors.At(connector.Handle, stream), cluster, connector}
+	return &Cursor{cluster.Latest().PollCursors.ByStream(connector.Handle, stream), cluster, connector}
 }
 
 // Advance stores position and clears any recorded failure.
@@ -52,18 +52,18 @@ func (c *Cursor) RecordFailure(ctx context.Context, reason, detail string) error
 
 // Put stores a position together with a failure. An empty reason means success.
 func (c *Cursor) Put(ctx context.Context, position, reason, detail string) error {
-	detail = fsm.Fitting(detail, store.MaxAttributeRunes)
+	detail = fsm.SanitizeText(detail, store.MaxAttributeRunes)
 	if position == c.Position && reason == c.Reason && detail == c.Detail {
 		return nil
 	}
-	if c.cluster.Latest().Semantics < CursorLevel {
+	if c.cluster.Latest().FeatureLevel < CursorLevel {
 		return ErrNoCursors
 	}
 	command := fsm.PutPollCursor{
 		Connector: c.connector.ID, Revision: c.connector.Revision, Stream: c.Stream, Version: c.Version,
 		Position: position, Reason: reason, Detail: detail,
 	}
-	rejection, err := Tell(ctx, c.cluster, fsm.NewItem(command, "system:poll", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+	rejection, err := Commit(ctx, c.cluster, fsm.NewItem(command, "system:poll", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}))
 	switch {
 	case err != nil:
 		return err
@@ -74,7 +74,7 @@ func (c *Cursor) Put(ctx context.Context, position, reason, detail string) error
 		return errors.New(rejection.Detail)
 	}
 	// A deposed leader's proposal is forwarded, so its own state may lag or be further ahead.
-	stored := c.cluster.Latest().PollCursors.At(c.connector.Handle, c.Stream)
+	stored := c.cluster.Latest().PollCursors.ByStream(c.connector.Handle, c.Stream)
 	if stored.Position != position || stored.Reason != reason || stored.Detail != detail {
 		return ErrCursorMoved
 	}

@@ -1,5 +1,5 @@
 // Package leaderloop runs the leader's background tasks outside the state machine, such as
-// calling webhooks and extending schedules. All of them share one loop, Do, and one definition
+// calling webhooks and extending schedules. All of them share one loop, Run, and one definition
 // of leadership, Node.Leads.
 //
 // The package keeps no state: a new leader finds the pending work in the replicated state. A task
@@ -18,7 +18,7 @@ const (
 	timeout         = time.Second
 )
 
-// A Node is the part of a node that Do uses.
+// A Node is the part of a node that Run uses.
 type Node interface {
 	// Leads reports whether this node is the leader and has applied all entries of earlier
 	// terms. It is called often and must be cheap.
@@ -28,21 +28,21 @@ type Node interface {
 	Changed() <-chan struct{}
 }
 
-// A Duty is a task that the leader runs.
+// A Job is a task that the leader runs.
 //
 // Invariant: its proposals must stay correct even if two nodes briefly both act as leader.
-type Duty struct {
-	// Look performs the work that is due and returns how long to sleep. 0 means until the state
+type Job struct {
+	// RunPass performs the work that is due and returns how long to sleep. 0 means until the state
 	// changes.
-	Look func(context.Context) (delay time.Duration)
+	RunPass func(context.Context) (delay time.Duration)
 
 	// Wake interrupts the sleep. It may be nil.
 	Wake <-chan struct{}
 }
 
-// Do runs job whenever the node is the leader, until ctx ends. On gaining leadership it runs
+// Run runs job whenever the node is the leader, until ctx ends. On gaining leadership it runs
 // immediately, ignoring any sleep from an earlier term.
-func Do(ctx context.Context, node Node, job Duty) {
+func Run(ctx context.Context, node Node, job Job) {
 	var until time.Time // end of the current sleep
 	for ctx.Err() == nil {
 		changed := node.Changed()
@@ -52,7 +52,7 @@ func Do(ctx context.Context, node Node, job Duty) {
 		case time.Now().Before(until):
 			changed = nil
 		default:
-			if delay := job.Look(ctx); delay > 0 {
+			if delay := job.RunPass(ctx); delay > 0 {
 				until, changed = time.Now().Add(delay), nil
 			}
 		}

@@ -23,7 +23,7 @@ func TestJobRunsOnlyOnLeader(t *testing.T) {
 		began := time.Now()
 		var looks []int // seconds since then
 		n := &fakeNode{}
-		go Do(ctx, n, Duty{Look: func(context.Context) time.Duration {
+		go Run(ctx, n, Job{RunPass: func(context.Context) time.Duration {
 			looks = append(looks, int(time.Since(began).Round(time.Second)/time.Second))
 			return time.Minute
 		}})
@@ -50,7 +50,7 @@ func TestJobRunsOnChangeAndWake(t *testing.T) {
 		wake := make(chan struct{}, 1)
 		looks, n := 0, &fakeNode{}
 		n.leads.Store(true)
-		go Do(ctx, n, Duty{Wake: wake, Look: func(context.Context) time.Duration {
+		go Run(ctx, n, Job{Wake: wake, RunPass: func(context.Context) time.Duration {
 			looks++
 			return 0
 		}})

@@ -41,7 +41,7 @@ type limitedListener struct {
 	once                 sync.Once
 
 	counts  connCounts
-	gate    *fairqueue.Gate
+	gate    *fairqueue.Queue
 	proxies TrustedProxies
 }
 
@@ -212,7 +212,7 @@ func (c *limitedConn) Read(p []byte) (int, error) {
 	if c.readDelay > 0 && n > 0 {
 		c.waitOutReadDelay()
 	}
-	if n > 0 && c.listener.gate.Enter(c.client, nil) {
+	if n > 0 && c.listener.gate.Acquire(c.client, nil) {
 		c.holdsTurn.Store(true)
 	}
 	return n, err
@@ -227,7 +227,7 @@ func (c *limitedConn) Write(p []byte) (int, error) {
 // Judged implements httpapi.Connection: it ends the turn.
 func (c *limitedConn) Judged() {
 	if c.holdsTurn.Swap(false) {
-		c.listener.gate.Leave(c.client)
+		c.listener.gate.Release(c.client)
 	}
 }
 

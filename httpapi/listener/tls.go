@@ -24,7 +24,7 @@ type tlsListener struct {
 	net.Listener
 	source     CertificateSource
 	allowPlain bool // also serve plain HTTP
-	gate       *fairqueue.Gate
+	gate       *fairqueue.Queue
 	logger     hclog.Logger
 	config     atomic.Pointer[cachedTLSConfig]
 }
@@ -37,7 +37,7 @@ type cachedTLSConfig struct {
 }
 
 // newTLSListener wraps l with TLS, or returns l unchanged if there is no certificate.
-func newTLSListener(l net.Listener, source CertificateSource, allowPlain bool, gate *fairqueue.Gate, logger hclog.Logger) net.Listener {
+func newTLSListener(l net.Listener, source CertificateSource, allowPlain bool, gate *fairqueue.Queue, logger hclog.Logger) net.Listener {
 	if source == nil {
 		return l
 	}
@@ -135,7 +135,7 @@ func (c *httpsConn) sniffAndHandshake() error {
 type sniffedConn struct {
 	net.Conn
 	peeked        []byte
-	gate          *fairqueue.Gate
+	gate          *fairqueue.Queue
 	client        string
 	holdsTurn     atomic.Bool
 	protocolKnown atomic.Bool
@@ -149,7 +149,7 @@ func (b *sniffedConn) Read(p []byte) (int, error) {
 	}
 	b.releaseTurn()
 	n, err := b.Conn.Read(p)
-	if n > 0 && !b.protocolKnown.Load() && b.gate.Enter(b.client, nil) {
+	if n > 0 && !b.protocolKnown.Load() && b.gate.Acquire(b.client, nil) {
 		b.holdsTurn.Store(true)
 	}
 	return n, err
@@ -172,7 +172,7 @@ func (b *sniffedConn) peek() (byte, error) {
 // releaseTurn ends the client's turn.
 func (b *sniffedConn) releaseTurn() {
 	if b.holdsTurn.Swap(false) {
-		b.gate.Leave(b.client)
+		b.gate.Release(b.client)
 	}
 }
 

@@ -167,11 +167,11 @@ func TestHandshakesTakeTurns(t *testing.T) {
 			go func() { _, _ = conn.Read(make([]byte, 1)) }()
 		}
 	}()
-	gate.Enter("another", nil)
+	gate.Acquire("another", nil)
 	waiting := dial(t, listener.Addr().String())
 	shaken := make(chan error, 1)
 	go func() { shaken <- tls.Client(waiting, clientTLSConfig(roots)).Handshake() }()
-	for started := time.Now(); gate.Within() < 2; runtime.Gosched() { // it has come, and waits
+	for started := time.Now(); gate.Len() < 2; runtime.Gosched() { // it has come, and waits
 		if time.Since(started) > testTimeout {
 			t.Fatal("the handshake asks for no turn")
 		}
@@ -181,11 +181,11 @@ func TestHandshakesTakeTurns(t *testing.T) {
 		t.Fatalf("it did not wait: %v", err)
 	default:
 	}
-	gate.Leave("another")
+	gate.Release("another")
 	if err := <-shaken; err != nil {
 		t.Fatal(err)
 	}
-	for started := time.Now(); gate.Within() > 0; runtime.Gosched() {
+	for started := time.Now(); gate.Len() > 0; runtime.Gosched() {
 		if time.Since(started) > testTimeout {
 			t.Fatal("a turn was not given back")
 		}

@@ -32,7 +32,7 @@ type requestPayload struct {
 
 // attempt makes one attempt and returns the command that records its result. The error never
 // includes the response body.
-func (c *Caller) attempt(ctx context.Context, due store.DueWebhook) (fsm.AnswerRun, error) {
+func (c *Dispatcher) attempt(ctx context.Context, due store.DueWebhook) (fsm.AnswerRun, error) {
 	result := fsm.AnswerRun{WebhookTry: due.WebhookTry}
 	status, values, err := c.post(ctx, due)
 	result.Status = status
@@ -44,7 +44,7 @@ func (c *Caller) attempt(ctx context.Context, due store.DueWebhook) (fsm.AnswerR
 	return result, nil
 }
 
-func (c *Caller) post(ctx context.Context, due store.DueWebhook) (status uint16, values map[string]string, err error) {
+func (c *Dispatcher) post(ctx context.Context, due store.DueWebhook) (status uint16, values map[string]string, err error) {
 	if _, err := c.settings.Load().hosts.Target(due.URL); err != nil {
 		return 0, nil, newAttemptError(store.WebhookNotAllowed, err)
 	}
@@ -61,8 +61,8 @@ func (c *Caller) post(ctx context.Context, due store.DueWebhook) (status uint16,
 	return uint16(response.StatusCode), values, err //nolint:gosec // net/http reads three digits
 }
 
-func (c *Caller) newRequest(ctx context.Context, due store.DueWebhook) (*http.Request, error) {
-	b := requestPayload{Rule: due.Rule, Run: strconv.FormatUint(uint64(due.Run), 10), Try: due.Try, At: time.UnixMilli(due.BegunMs).UTC().Format("2006-01-02T15:04:05.000Z")}
+func (c *Dispatcher) newRequest(ctx context.Context, due store.DueWebhook) (*http.Request, error) {
+	b := requestPayload{Rule: due.Rule, Run: strconv.FormatUint(uint64(due.Run), 10), Try: due.Try, At: time.UnixMilli(due.StartedMs).UTC().Format("2006-01-02T15:04:05.000Z")}
 	if due.Conversation != "" {
 		b.Conversation = &due.Conversation
 	}
@@ -91,7 +91,7 @@ func classifyError(err error) store.WebhookFailure {
 	switch {
 	case errors.As(err, &f):
 		return f.reason
-	case egress.NotAllowed(err):
+	case egress.IsNotAllowed(err):
 		return store.WebhookNotAllowed
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
 		return store.WebhookTimedOut

@@ -19,7 +19,7 @@ func TestTraceIsPropagated(t *testing.T) {
 		d.addDueWebhook(1, store.WebhookStep{URL: at})
 		d.updateState(func(s *store.State) {
 			run, _ := s.Runs.Get(1)
-			run.BegunSeq = 42
+			run.StartedSeq = 42
 			s.Runs.Put(run)
 		})
 		stop := startDispatcher(t, Options{Cluster: d, Hosts: hosts, CauseOf: func(seq uint64) Cause {

@@ -27,11 +27,11 @@ const (
 	principal = "system:webhook"
 )
 
-// Options configures a Caller. Cluster is required.
+// Options configures a Dispatcher. Cluster is required.
 type Options struct {
 	Cluster  leaderloop.Cluster
-	Hosts    egress.Hosts // the hosts that may be called
-	Secret   Secret       // the signing secret
+	Hosts    egress.Allowlist // the hosts that may be called
+	Secret   Secret           // the signing secret
 	Registry *prometheus.Registry
 	Logger   hclog.Logger
 
@@ -43,8 +43,8 @@ type Options struct {
 	TLS *tls.Config
 }
 
-// A Caller calls due webhooks while its node is the leader. Call Run only once.
-type Caller struct {
+// A Dispatcher calls due webhooks while its node is the leader. Call Run only once.
+type Dispatcher struct {
 	cluster  leaderloop.Cluster
 	settings atomic.Pointer[reloadableSettings]
 	client   *http.Client
@@ -61,36 +61,36 @@ type Caller struct {
 
 // reloadableSettings holds the reloadable settings.
 type reloadableSettings struct {
-	hosts  egress.Hosts
+	hosts  egress.Allowlist
 	secret Secret
 }
 
-// SetTerms replaces the allowed hosts and the signing secret for subsequent requests. It is safe
+// Reconfigure replaces the allowed hosts and the signing secret for subsequent requests. It is safe
 // for concurrent use.
-func (c *Caller) SetTerms(hosts egress.Hosts, secret Secret) {
+func (c *Dispatcher) Reconfigure(hosts egress.Allowlist, secret Secret) {
 	c.settings.Store(&reloadableSettings{hosts, secret})
 }
 
 // Hosts returns the allowed hosts. It is safe for concurrent use.
-func (c *Caller) Hosts() egress.Hosts { return c.settings.Load().hosts }
+func (c *Dispatcher) Hosts() egress.Allowlist { return c.settings.Load().hosts }
 
-// Allow reports whether url may be called. It is safe for concurrent use.
-func (c *Caller) Allow(url string) bool { return c.settings.Load().hosts.Allow(url) }
+// Allows reports whether url may be called. It is safe for concurrent use.
+func (c *Dispatcher) Allows(url string) bool { return c.settings.Load().hosts.Allows(url) }
 
-// New returns a Caller. It fails if its metrics are already registered.
-func New(o Options) (*Caller, error) {
+// New returns a Dispatcher. It fails if its metrics are already registered.
+func New(o Options) (*Dispatcher, error) {
 	if o.Logger == nil {
 		o.Logger = hclog.NewNullLogger()
 	}
 	if o.CauseOf == nil {
 		o.CauseOf = func(uint64) Cause { return Cause{} }
 	}
-	c := &Caller{
+	c := &Dispatcher{
 		cluster: o.Cluster, logger: o.Logger, causeOf: o.CauseOf,
 		requestEnded: make(chan struct{}, 1), inFlight: map[store.WebhookTry]string{},
 	}
-	c.SetTerms(o.Hosts, o.Secret)
-	c.client = egress.NewClient(func() egress.Hosts { return c.settings.Load().hosts }, o.TLS)
+	c.Reconfigure(o.Hosts, o.Secret)
+	c.client = egress.NewClient(func() egress.Allowlist { return c.settings.Load().hosts }, o.TLS)
 	var err error
 	c.metrics, err = newAttemptMetrics(o.Registry, func() float64 {
 		c.mu.Lock()
@@ -102,14 +102,14 @@ func New(o Options) (*Caller, error) {
 
 // Run calls due webhooks until ctx ends, then waits for requests in flight. Interrupted requests
 // are not recorded, so the next leader repeats them.
-func (c *Caller) Run(ctx context.Context) {
+func (c *Dispatcher) Run(ctx context.Context) {
 	defer c.client.CloseIdleConnections()
 	defer c.requests.Wait()
-	leaderloop.Do(ctx, c.cluster, leaderloop.Duty{Look: c.startDueRequests, Wake: c.requestEnded})
+	leaderloop.Run(ctx, c.cluster, leaderloop.Job{RunPass: c.startDueRequests, Wake: c.requestEnded})
 }
 
 // startDueRequests starts as many requests as the limits allow.
-func (c *Caller) startDueRequests(ctx context.Context) (delay time.Duration) {
+func (c *Dispatcher) startDueRequests(ctx context.Context) (delay time.Duration) {
 	if c.freeSlots() <= 0 {
 		return 0
 	}
@@ -121,7 +121,7 @@ func (c *Caller) startDueRequests(ctx context.Context) (delay time.Duration) {
 		}
 		run, _ := view.Runs.Get(due.Run)
 		c.requests.Go(func() {
-			c.attemptAndCommit(ctx, due, c.causeOf(run.BegunSeq), left)
+			c.attemptAndCommit(ctx, due, c.causeOf(run.StartedSeq), left)
 			c.clearInFlight(due.WebhookTry)
 		})
 		if c.freeSlots() <= 0 {
@@ -131,14 +131,14 @@ func (c *Caller) startDueRequests(ctx context.Context) (delay time.Duration) {
 	return 0
 }
 
-func (c *Caller) freeSlots() int {
+func (c *Dispatcher) freeSlots() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return MaxRequests - len(c.inFlight)
 }
 
 // markInFlight marks an attempt as in flight, unless it already is or its host is at the limit.
-func (c *Caller) markInFlight(due store.DueWebhook) bool {
+func (c *Dispatcher) markInFlight(due store.DueWebhook) bool {
 	at, err := c.settings.Load().hosts.Target(due.URL)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -158,7 +158,7 @@ func (c *Caller) markInFlight(due store.DueWebhook) bool {
 	return true
 }
 
-func (c *Caller) clearInFlight(try store.WebhookTry) {
+func (c *Dispatcher) clearInFlight(try store.WebhookTry) {
 	c.mu.Lock()
 	delete(c.inFlight, try)
 	c.mu.Unlock()
@@ -169,7 +169,7 @@ func (c *Caller) clearInFlight(try store.WebhookTry) {
 }
 
 // attemptAndCommit makes an attempt and commits its result.
-func (c *Caller) attemptAndCommit(ctx context.Context, due store.DueWebhook, cause Cause, left time.Duration) {
+func (c *Dispatcher) attemptAndCommit(ctx context.Context, due store.DueWebhook, cause Cause, left time.Duration) {
 	began := time.Now()
 	requestCtx, cancel := context.WithTimeout(ctx, left)
 	result, err := c.attempt(withCause(requestCtx, cause), due)
@@ -181,12 +181,12 @@ func (c *Caller) attemptAndCommit(ctx context.Context, due store.DueWebhook, cau
 	if err != nil {
 		c.logger.With(cause.logFields()...).Warn("a webhook failed", "rule", due.Rule, "run", due.Run, "try", due.Try, "reason", string(result.Failure), "error", err)
 	}
-	c.commitResult(ctx, fsm.NewItem(result, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+	c.commitResult(ctx, fsm.NewItem(result, principal, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}))
 }
 
 // commitResult commits a result.
-func (c *Caller) commitResult(ctx context.Context, it fsm.Item) {
-	rejection, err := leaderloop.Tell(ctx, c.cluster, it)
+func (c *Dispatcher) commitResult(ctx context.Context, it fsm.Item) {
+	rejection, err := leaderloop.Commit(ctx, c.cluster, it)
 	switch {
 	case rejection != nil:
 		c.logger.Debug("no run is waiting for this webhook response any more", "reason", string(rejection.Reason), "detail", rejection.Detail)

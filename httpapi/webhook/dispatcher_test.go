@@ -40,7 +40,7 @@ func newFixture() *fixture {
 	s.NowMs = 1_795_305_600_000
 	s.Contacts.Put(store.Contact{Handle: 7, ID: "p1"})
 	s.Conversations.Put(store.Conversation{Handle: 9, ID: "c1", Contact: 7})
-	s.Rules.Put(store.Rule{Handle: 3, ID: "vip", Edition: 1})
+	s.Rules.Put(store.Rule{Handle: 3, ID: "vip", Version: 1})
 	return &fixture{state: s, changed: make(chan struct{}), leads: true, results: make(chan fsm.AnswerRun, 1000)}
 }
 
@@ -51,9 +51,9 @@ func (d *fixture) addDueWebhook(run store.RunHandle, step store.WebhookStep) {
 		timeout = store.DefaultWebhookSeconds
 	}
 	d.updateState(func(s *store.State) {
-		s.Editions.Put(store.Edition{Rule: 3, Edition: uint64(run), Body: store.RuleBody{Steps: []store.Step{{Webhook: &step}}}})
-		s.Runs.Put(store.Run{Handle: run, Rule: 3, Edition: uint64(run), Conversation: 9,
-			Pending: store.Pending{For: store.PendingWebhook, DueMs: s.NowMs + timeout*1000 + store.WebhookGraceMs, Tries: 1, Call: 70}})
+		s.Editions.Put(store.RuleVersion{Rule: 3, Version: uint64(run), Body: store.RuleBody{Steps: []store.Step{{Webhook: &step}}}})
+		s.Runs.Put(store.RuleRun{Handle: run, Rule: 3, Version: uint64(run), Conversation: 9,
+			Pending: store.RunWait{For: store.PendingWebhook, DueMs: s.NowMs + timeout*1000 + store.WebhookGraceMs, Attempts: 1, Call: 70}})
 	})
 }
 
@@ -89,7 +89,7 @@ func (d *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64
 		return store.Outcome{}, 0, err
 	}
 	result, ok := command.(fsm.AnswerRun)
-	if err := command.Check(); err != nil || !ok {
+	if err := command.Validate(); err != nil || !ok {
 		return store.Outcome{}, 0, errors.Join(err, errors.New("not a good answer"))
 	}
 	d.mu.Lock()
@@ -142,9 +142,9 @@ func startDispatcher(t *testing.T, o Options) (stop func()) {
 	return stop
 }
 
-func mustParseAllowlist(t *testing.T, list ...string) egress.Hosts {
+func mustParseAllowlist(t *testing.T, list ...string) egress.Allowlist {
 	t.Helper()
-	h, err := egress.ParseHosts(list)
+	h, err := egress.ParseAllowlist(list)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +152,7 @@ func mustParseAllowlist(t *testing.T, list ...string) egress.Hosts {
 }
 
 // startAllowedServer returns a server and the list that allows it.
-func startAllowedServer(t *testing.T, handler http.HandlerFunc) (string, egress.Hosts) {
+func startAllowedServer(t *testing.T, handler http.HandlerFunc) (string, egress.Allowlist) {
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)

@@ -19,7 +19,7 @@
 // step can save string, number and boolean members of a JSON response; other members are
 // ignored.
 //
-// The package calls only allowed hosts (egress.Hosts), verifies certificates, and uses neither
+// The package calls only allowed hosts (egress.Allowlist), verifies certificates, and uses neither
 // redirects nor proxies. MaxRequests, MaxRequestsPerHost and MaxResponseBytes limit the requests. An
 // attempt that gets no slot before its deadline fails.
 //

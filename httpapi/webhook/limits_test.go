@@ -159,7 +159,7 @@ func TestRetryKeepsTheWebhookID(t *testing.T) {
 		t.Errorf("first try: %+v", got)
 	}
 	d.updateState(func(s *store.State) {
-		s.Runs.Put(store.Run{Handle: 5, Rule: 3, Edition: 5, Conversation: 9, Pending: store.Pending{For: store.PendingWebhook, DueMs: s.NowMs + 65_000, Tries: 2, Call: 70}})
+		s.Runs.Put(store.RuleRun{Handle: 5, Rule: 3, Version: 5, Conversation: 9, Pending: store.RunWait{For: store.PendingWebhook, DueMs: s.NowMs + 65_000, Attempts: 2, Call: 70}})
 	})
 	if got := d.nextResult(t); !got.OK || got.Try != 2 {
 		t.Errorf("second try: %+v", got)
@@ -179,12 +179,12 @@ func TestReconfigureAppliesToNextRequest(t *testing.T) {
 	}
 	due := store.DueWebhook{URL: at, WebhookTry: store.WebhookTry{Run: 1, Call: 1, Try: 1}}
 	for _, k := range []struct {
-		hosts egress.Hosts
+		hosts egress.Allowlist
 		ok    bool
-	}{{egress.Hosts{}, false}, {hosts, true}, {egress.Hosts{}, false}} {
-		c.SetTerms(k.hosts, Secret{})
-		if _, err := c.attempt(t.Context(), due); (err == nil) != k.ok || c.Allow(at) != k.ok {
-			t.Errorf("with %v: called with error %v, allowed %v; want %v", k.hosts, err, c.Allow(at), k.ok)
+	}{{egress.Allowlist{}, false}, {hosts, true}, {egress.Allowlist{}, false}} {
+		c.Reconfigure(k.hosts, Secret{})
+		if _, err := c.attempt(t.Context(), due); (err == nil) != k.ok || c.Allows(at) != k.ok {
+			t.Errorf("with %v: called with error %v, allowed %v; want %v", k.hosts, err, c.Allows(at), k.ok)
 		}
 	}
 }

@@ -55,9 +55,9 @@ func (m Message) Request(ctx context.Context) (*http.Request, error) {
 // FailureReason classifies the error of a failed request.
 func FailureReason(err error) store.WebhookFailure { return classifyError(err) }
 
-// TestTimeout is the timeout for a test delivery.
-const TestTimeout = 5 * time.Second
+// TestDeliveryTimeout is the timeout for a test delivery.
+const TestDeliveryTimeout = 5 * time.Second
 
-// TestID returns the webhook-id of the test delivery requested by the command with the given
+// TestDeliveryID returns the webhook-id of the test delivery requested by the command with the given
 // Seq.
-func TestID(seq uint64) string { return "test-" + strconv.FormatUint(seq, 10) }
+func TestDeliveryID(seq uint64) string { return "test-" + strconv.FormatUint(seq, 10) }

@@ -16,7 +16,7 @@ func TestAnyResponseYieldsAValidCommand(t *testing.T) {
 		t.Fatal(err)
 	}
 	result := fsm.AnswerRun{WebhookTry: store.WebhookTry{Run: 1, Call: 1, Try: 1}, OK: true, Status: 200, Values: values}
-	if err := result.Check(); err != nil {
+	if err := result.Validate(); err != nil {
 		t.Error(err)
 	}
 	if _, taken := values["lines"]; taken || values["plan"] != "gold" {

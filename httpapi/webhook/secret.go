@@ -43,11 +43,11 @@ func NewSecret() string {
 	return secretPrefix + base64.StdEncoding.EncodeToString(random)
 }
 
-// Place returns the keyring scope to which a webhook's secrets are bound.
-func Place(id store.WebhookID) string { return "webhook/" + string(id) }
+// SecretScope returns the keyring scope to which a webhook's secrets are bound.
+func SecretScope(id store.WebhookID) string { return "webhook/" + string(id) }
 
-// HeaderPlace returns the keyring scope to which the value of a webhook's secret header is bound.
-func HeaderPlace(id store.WebhookID) string { return Place(id) + "/header" }
+// HeaderScope returns the keyring scope to which the value of a webhook's secret header is bound.
+func HeaderScope(id store.WebhookID) string { return SecretScope(id) + "/header" }
 
 // sign returns the webhook-signature value, or "" for the zero Secret.
 func (s Secret) sign(id, timestamp string, body []byte) string {

@@ -40,10 +40,10 @@ func benchReports(ctx context.Context, arguments []string) error {
 		name string
 		do   func(s *store.State) int
 	}{
-		{"the first report, which reads the event history", func(s *store.State) int { return ledger.Turns(s, all).Turns }},
-		{"turns", func(s *store.State) int { return ledger.Turns(s, all).Turns }},
+		{"the first report, which reads the event history", func(s *store.State) int { return ledger.TurnReport(s, all).Turns }},
+		{"turns", func(s *store.State) int { return ledger.TurnReport(s, all).Turns }},
 		{"waiting times", func(s *store.State) int {
-			return ledger.Waiting(s, report.Question{Period: all, Zone: time.UTC, NowMs: s.NowMs, PerAgent: true}).All.Came
+			return ledger.WaitReport(s, report.WaitQuery{Period: all, Zone: time.UTC, NowMs: s.NowMs, PerAgent: true}).All.Arrived
 		}},
 	} {
 		if quiet, err = f.slowestApply(nil); err != nil {

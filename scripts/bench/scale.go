@@ -74,7 +74,7 @@ func measureState(ctx context.Context, out io.Writer, n, open int, path string) 
 	bare := liveHeapBytes() - before
 	fmt.Fprintf(out, "memory, keys expired\t%s\t%.0f bytes a conversation, so %.0f a key\n", formatMiB(bare), float64(bare)/float64(all), float64(full-bare)/float64(keys))
 	ledger := new(report.Ledger)
-	ledger.Turns(f.state, report.Period{}) // reads the whole history
+	ledger.TurnReport(f.state, report.Period{}) // reads the whole history
 	reports := liveHeapBytes() - before - bare
 	fmt.Fprintf(out, "memory of the report index\t%s\t%.0f bytes a conversation\n", formatMiB(reports), float64(reports)/float64(all))
 	runtime.KeepAlive(ledger)

@@ -25,7 +25,7 @@ const (
 	progressInterval = 30 * time.Second
 
 	// oneDay is slightly shorter than the lifetime of an idempotency key, so that none expires.
-	oneDay = (store.KeyLifeMs - 3600_000) * time.Millisecond
+	oneDay = (store.KeyLifetimeMs - 3600_000) * time.Millisecond
 )
 
 // A stateBuilder applies entries directly to a state, without a log or a cluster.
@@ -93,7 +93,7 @@ func openCommand(i int, contact store.ContactID) fsm.Command {
 }
 
 func (f *stateBuilder) createTeam(agents int) error {
-	if err := f.apply(fsm.BeginTerm{Node: "scale", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "scale"}); err != nil {
+	if err := f.apply(fsm.BeginTerm{Node: "scale", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "scale"}); err != nil {
 		return err
 	}
 	team := fsm.PutTeam{ID: "bench", Name: "Bench"}
@@ -117,14 +117,14 @@ func (f *stateBuilder) apply(commands ...fsm.Command) error {
 	for _, c := range commands {
 		key := store.IdempotencyKey{Source: store.KeyClient, Scope: "system:bench", Text: fmt.Sprintf("scale-%012d", f.next)}
 		if _, closes := c.(fsm.CloseConversation); closes {
-			key = store.IdempotencyKey{Source: store.KeyMinted, Text: key.Text}
+			key = store.IdempotencyKey{Source: store.KeyGenerated, Text: key.Text}
 		}
 		it := fsm.NewItem(c, "system:bench", "", key)
-		it.NotAfterMs = f.nowMs + store.MintedKeyLifeMs
+		it.NotAfterMs = f.nowMs + store.GeneratedKeyLifetimeMs
 		items = append(items, it)
 		f.next++
 	}
-	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: store.Semantics, TimeMs: f.nowMs, Items: items})
+	outcomes, err := fsm.Apply(f.state, f.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: store.MaxFeatureLevel, TimeMs: f.nowMs, Items: items})
 	if err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func (f *stateBuilder) apply(commands ...fsm.Command) error {
 
 // expireIdempotencyKeys advances time by a day, ticking until the idempotency keys have expired.
 func (f *stateBuilder) expireIdempotencyKeys() error {
-	f.nowMs += store.KeyLifeMs + 1
+	f.nowMs += store.KeyLifetimeMs + 1
 	for f.state.Keys.Len() > 0 {
 		before := f.state.Keys.Len()
 		if err := f.apply(); err != nil {

@@ -101,7 +101,7 @@ func refreshList(old domains.List, names []string, level uint32) domains.List {
 	}
 	all := maps.Clone(wanted)
 	for at := uint32(domains.FirstLevel); at < level; at++ {
-		for name := range old.At(at) {
+		for name := range old.NamesAt(at) {
 			all[name] = true
 		}
 	}

@@ -15,7 +15,7 @@ func TestRefreshKeepsEarlierLevels(t *testing.T) {
 		list = refreshList(refreshList(list, []string{"draft.com"}, level), names, level)
 	}
 	for i, names := range versions {
-		if got := slices.Collect(list.At(uint32(domains.FirstLevel + i))); !slices.Equal(got, names) {
+		if got := slices.Collect(list.NamesAt(uint32(domains.FirstLevel + i))); !slices.Equal(got, names) {
 			t.Errorf("level %d has %v, want %v", domains.FirstLevel+i, got, names)
 		}
 	}

@@ -16,14 +16,14 @@ import (
 // how to fetch it.
 var ErrNoHistory = errors.New("the release's sources are not available")
 
-// ErrNotRunnable means that a release is not one of Runnable.
+// ErrNotRunnable means that a release is not one of RunnableReleases.
 var ErrNotRunnable = errors.New("tests do not build this release")
 
-// Build returns the path of the binary of a release, which must be one of Runnable. The first call
+// Build returns the path of the binary of a release, which must be one of RunnableReleases. The first call
 // builds it, which takes a minute or two, and caches it. Concurrent calls, also from other
 // processes, wait for a single build. clone is any directory in a full clone.
 func Build(clone string, r Release) (string, error) {
-	if !slices.Contains(Runnable(), r) {
+	if !slices.Contains(RunnableReleases(), r) {
 		return "", fmt.Errorf("%s: %w: use one of released.Runnable, or the recordings in cmd/rondo/testdata/released", r.Name(), ErrNotRunnable)
 	}
 	return buildCached(clone, r)

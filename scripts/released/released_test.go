@@ -29,7 +29,7 @@ func TestConcurrentBuildsShareOneBinary(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
 	}
-	for _, r := range Runnable() {
+	for _, r := range RunnableReleases() {
 		t.Run(r.Name(), func(t *testing.T) {
 			const callers = 3
 			var (
@@ -68,7 +68,7 @@ func TestConcurrentBuildsShareOneBinary(t *testing.T) {
 }
 
 func TestOnlyThreeReleasesAreBuilt(t *testing.T) {
-	runnable := Runnable()
+	runnable := RunnableReleases()
 	if len(runnable) != 3 || runnable[0] != Releases[0] || runnable[2] != Newest() {
 		t.Fatalf("the runnable releases are %v, want the first, one between and the newest", runnable)
 	}
@@ -100,7 +100,7 @@ func TestReleasesMatchTheirSources(t *testing.T) {
 			{"fsm", "EntryFormat", r.Entry},
 			{"fsm", "SnapshotFormat", r.State},
 			{"cluster/archive", "Format", r.Archive},
-			{"fsm", "Semantics", r.Semantics},
+			{"fsm", "Semantics", r.FeatureLevel},
 		} {
 			found, err := git(".", "grep", "-hE", `^(const|	) *`+c.name+` += [0-9]+$`, r.Commit, "--", ":/"+c.dir)
 			if want := fmt.Sprintf("%s = %d", c.name, c.value); err != nil || !strings.HasSuffix(found, want) {
@@ -145,7 +145,7 @@ func TestVersionsPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, r := range Releases {
-		row := fmt.Sprintf(`(?m)^\| 0\.%d\.0 \| .%s. \| %d \| \w+ \| %d \|`, i+1, r.Name(), r.State, r.Semantics)
+		row := fmt.Sprintf(`(?m)^\| 0\.%d\.0 \| .%s. \| %d \| \w+ \| %d \|`, i+1, r.Name(), r.State, r.FeatureLevel)
 		if !regexp.MustCompile(row).Match(page) {
 			t.Errorf("versions.md has no row that matches %s", row)
 		}

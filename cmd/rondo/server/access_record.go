@@ -123,5 +123,5 @@ func (r *accessRecord) write(list httpapi.Monitors) error {
 	for hash, id := range list {
 		text = fmt.Appendf(text, "%x %s\n", hash[:], id)
 	}
-	return pki.WriteFile(r.path, text, pki.Private)
+	return pki.WriteFile(r.path, text, pki.PrivateFileMode)
 }

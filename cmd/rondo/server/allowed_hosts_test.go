@@ -54,7 +54,7 @@ func TestInvalidProxiesAreRejected(t *testing.T) {
 	} {
 		c := validConfig()
 		c.HTTP.TrustedProxies = []string{"10.0.0.1", value}
-		if err := c.Check(); err == nil || !strings.Contains(err.Error(), "http.trusted_proxies: ") || !strings.Contains(err.Error(), fix) {
+		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), "http.trusted_proxies: ") || !strings.Contains(err.Error(), fix) {
 			t.Errorf("%q: %v, want %q", value, err, fix)
 		}
 	}

@@ -43,13 +43,13 @@ func (a AuditConfig) check(dataDir string) (errs []error) {
 func openAudit(reload *reloader, group *cluster.Group, registry *prometheus.Registry, logger hclog.Logger) (*audit.Log, error) {
 	log, err := audit.Open(audit.Options{
 		Dir: auditDir(reload.initial.DataDir), Node: reload.initial.NodeID, Logger: logger, Registry: registry,
-		HasRoom: func() bool { return !cluster.Cramped(group) },
-		Rule: func() audit.Rule {
+		HasDiskSpace: func() bool { return !cluster.IsLogSpaceLow(group) },
+		Retention: func() audit.RetentionPolicy {
 			now := reload.current.Load().Audit
-			if !cluster.ClockTrusted(group) {
+			if !cluster.IsClockTrusted(group) {
 				now.KeepDays = 0 // a wrong clock must not expire the log
 			}
-			return audit.Rule{Days: now.KeepDays, ArchiveDir: now.ArchiveDir}
+			return audit.RetentionPolicy{Days: now.KeepDays, ArchiveDir: now.ArchiveDir}
 		},
 	})
 	if err != nil {

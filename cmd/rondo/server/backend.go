@@ -60,7 +60,7 @@ func (b *backend) Read(ctx context.Context, stale bool, minIndex uint64) (*store
 func withRequestPriority(ctx context.Context) context.Context {
 	ctx = cluster.WithClient(ctx, httpapi.ClientOf(ctx))
 	if mark := httpapi.MarkOf(ctx); mark != (httpapi.Mark{}) {
-		ctx = cluster.WithMark(ctx, cluster.Mark(mark))
+		ctx = cluster.WithRequestTrace(ctx, cluster.RequestTrace(mark))
 	}
 	if httpapi.IsOperator(ctx) {
 		return cluster.WithOperator(ctx)
@@ -71,11 +71,11 @@ func withRequestPriority(ctx context.Context) context.Context {
 // Upgrade implements httpapi.Cluster.
 func (b *backend) Upgrade() httpapi.Upgrade {
 	u := b.group.Upgrade()
-	return httpapi.UpgradeOf(u.Next == u.Semantics && u.Behind == "", u.Semantics, u.Behind, u.ClosesMs)
+	return httpapi.UpgradeOf(u.Next == u.FeatureLevel && u.Behind == "", u.FeatureLevel, u.Behind, u.ClosesMs)
 }
 
 // Applied implements httpapi.Cluster.
-func (b *backend) Applied() uint64 { return cluster.Applied(b.group) }
+func (b *backend) Applied() uint64 { return cluster.AppliedIndex(b.group) }
 
 // Await implements httpapi.Cluster.
 func (b *backend) Await(ctx context.Context, index uint64) error {
@@ -83,7 +83,7 @@ func (b *backend) Await(ctx context.Context, index uint64) error {
 }
 
 // Age implements httpapi.Cluster.
-func (b *backend) Age() time.Duration { return cluster.Age(b.group) }
+func (b *backend) Age() time.Duration { return cluster.Staleness(b.group) }
 
 // notReadyError rejects a stale read on a node that has not caught up since it started. Such a read
 // could go back in time, and an empty response would look like an empty cluster.
@@ -109,7 +109,7 @@ func (b *backend) View(index uint64) *store.State {
 func (b *backend) Borrow(index uint64) (*store.State, func()) { return cluster.Borrow(b.group, index) }
 
 // Copy implements httpapi.Cluster.
-func (b *backend) Copy() *store.State { return cluster.Copy(b.group) }
+func (b *backend) Copy() *store.State { return cluster.CloneState(b.group) }
 
 // Changed implements httpapi.Cluster.
 func (b *backend) Changed() <-chan struct{} { return b.group.Changed() }
@@ -133,7 +133,7 @@ func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 				DiskRoom:    httpapi.DiskRoom{Full: n.DiskFull, Free: n.DiskFree, Total: n.DiskTotal, SyncUs: n.SyncUs},
 				NodeProcess: httpapi.ProcessOf(n.StartedMs,
 					httpapi.NoteSnapshot(n.Snapshot.AtMs, n.Snapshot.Index, n.Snapshot.Bytes), failingChecks(n.Failing)).
-					WithBackups(n.Backups.EverySeconds, n.Backups.AtMs, n.Backups.Problem, n.Backups.Unkept),
+					WithBackups(n.Backups.EverySeconds, n.Backups.AtMs, n.Backups.Problem, n.Backups.RetentionBlocked),
 			},
 		})
 		list[len(list)-1].OpenGossip, list[len(list)-1].SharedSettings = n.OpenGossip, n.SharedSettings
@@ -145,11 +145,11 @@ func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 
 func replicationPace(n cluster.NodeStatus) httpapi.NodePace {
 	pace := httpapi.NodePace{
-		LagBytes: n.Pace.Lag.Bytes, LagMs: n.Pace.Lag.Age.Milliseconds(),
-		BytesPerSecond: n.Pace.PerSecond, CaughtUpInMs: n.Pace.Left().Milliseconds(),
+		LagBytes: n.Replication.Lag.Bytes, LagMs: n.Replication.Lag.Age.Milliseconds(),
+		BytesPerSecond: n.Replication.PerSecond, CaughtUpInMs: n.Replication.TimeToCatchUp().Milliseconds(),
 	}
-	if n.Pace.Does != "" {
-		pace.Pace = &n.Pace.Does
+	if n.Replication.State != "" {
+		pace.Pace = &n.Replication.State
 	}
 	return pace
 }

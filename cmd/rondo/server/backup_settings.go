@@ -15,7 +15,7 @@ type BackupConfig struct {
 	To           []string `toml:"to"` // see backup.Open; empty disables backups
 	EveryHours   int      `toml:"every_hours"`
 	EveryMinutes int      `toml:"every_minutes"` // overrides EveryHours unless 0
-	KeepLast     int      `toml:"keep_last"`     // see backup.Rule
+	KeepLast     int      `toml:"keep_last"`     // see backup.RetentionPolicy
 	KeepHourly   int      `toml:"keep_hourly"`
 	KeepDaily    int      `toml:"keep_daily"`
 	KeepWeekly   int      `toml:"keep_weekly"`
@@ -65,9 +65,9 @@ func (b BackupConfig) Options() backup.Options {
 		AccessKey: b.AccessKey, SecretKey: b.SecretKey, CredentialsFile: b.CredentialsFile, Role: b.Role, RoleEndpoint: b.RoleEndpoint}}
 }
 
-// Places opens all backup destinations. Each error starts with the name of the invalid setting.
-func (b BackupConfig) Places() ([]*backup.Place, error) {
-	places := make([]*backup.Place, 0, len(b.To))
+// OpenDestinations opens all backup destinations. Each error starts with the name of the invalid setting.
+func (b BackupConfig) OpenDestinations() ([]*backup.Destination, error) {
+	places := make([]*backup.Destination, 0, len(b.To))
 	for _, where := range b.To {
 		p, err := backup.Open(where, b.Options())
 		if err != nil {
@@ -79,7 +79,7 @@ func (b BackupConfig) Places() ([]*backup.Place, error) {
 }
 
 func (b BackupConfig) plan() (backup.Plan, error) {
-	places, err := b.Places()
+	places, err := b.OpenDestinations()
 	if err != nil {
 		return backup.Plan{}, err
 	}
@@ -87,8 +87,8 @@ func (b BackupConfig) plan() (backup.Plan, error) {
 	if err != nil {
 		return backup.Plan{}, fmt.Errorf("backup.recipients: %w", err)
 	}
-	plan := backup.Plan{Places: places, Every: time.Duration(b.EveryHours) * time.Hour, Recipients: recipients,
-		Keep: backup.Rule{Last: b.KeepLast, Daily: b.KeepDaily, Weekly: b.KeepWeekly}}
+	plan := backup.Plan{Destinations: places, Every: time.Duration(b.EveryHours) * time.Hour, Recipients: recipients,
+		Keep: backup.RetentionPolicy{Last: b.KeepLast, Daily: b.KeepDaily, Weekly: b.KeepWeekly}}
 	if b.EveryMinutes > 0 {
 		plan.Every, plan.Keep.Hourly = time.Duration(b.EveryMinutes)*time.Minute, b.KeepHourly
 	}

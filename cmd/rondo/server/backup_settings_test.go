@@ -49,7 +49,7 @@ func TestBackupSettings(t *testing.T) {
 	} {
 		config := validConfig()
 		c.change(&config.Backup)
-		switch err := config.Check(); {
+		switch err := config.Validate(); {
 		case c.want == "" && err != nil:
 			t.Errorf("%+v: %v", config.Backup, err)
 		case c.want != "" && (err == nil || !strings.HasPrefix(err.Error(), c.want)):
@@ -62,11 +62,11 @@ func TestBackupSettings(t *testing.T) {
 // longer interval it would keep 24 more backups than keep_last asks for.
 func TestBackupInterval(t *testing.T) {
 	b := defaultBackups
-	if plan, err := b.plan(); err != nil || plan.Every != 6*time.Hour || plan.Keep != (backup.Rule{Last: 8, Daily: 14, Weekly: 8}) {
+	if plan, err := b.plan(); err != nil || plan.Every != 6*time.Hour || plan.Keep != (backup.RetentionPolicy{Last: 8, Daily: 14, Weekly: 8}) {
 		t.Errorf("by default: %+v, %v", plan, err)
 	}
 	b.EveryMinutes = 5
-	if plan, err := b.plan(); err != nil || plan.Every != 5*time.Minute || plan.Keep != (backup.Rule{Last: 8, Hourly: 24, Daily: 14, Weekly: 8}) {
+	if plan, err := b.plan(); err != nil || plan.Every != 5*time.Minute || plan.Keep != (backup.RetentionPolicy{Last: 8, Hourly: 24, Daily: 14, Weekly: 8}) {
 		t.Errorf("every five minutes: %+v, %v", plan, err)
 	}
 }

@@ -20,8 +20,8 @@ import (
 // backupAdapter implements httpapi.Backups. A node takes scheduled backups while it is the leader, and
 // on-demand backups at any time.
 type backupAdapter struct {
-	keeper       *backup.Keeper
-	destinations func() ([]*backup.Place, error)
+	keeper       *backup.Scheduler
+	destinations func() ([]*backup.Destination, error)
 	stopping     context.Context // ends when the node stops
 }
 
@@ -44,9 +44,9 @@ func (s backupCluster) Held() string {
 	switch {
 	case s.group.Latest().Settings.Outgoing.RestoredMs != 0:
 		return "this cluster was restored from a backup; if it is not a rehearsal, run: rondo resume"
-	case !cluster.Current(s.group):
+	case !cluster.IsCurrent(s.group):
 		return "this node has not caught up with the cluster, or is not a member"
-	case !cluster.ClockTrusted(s.group):
+	case !cluster.IsClockTrusted(s.group):
 		return "this node's clock is far ahead of cluster time; see rondo cluster status"
 	}
 	return ""
@@ -58,12 +58,12 @@ func setUpBackups(r *reloader, b *backend, registry *prometheus.Registry, logger
 	if err != nil {
 		return err
 	}
-	keeper := backup.NewKeeper(r.initial.NodeID, backupCluster{b}, plan, logger)
+	keeper := backup.NewScheduler(r.initial.NodeID, backupCluster{b}, plan, logger)
 	if err := registry.Register(&backupCollector{keeper}); err != nil {
 		return fmt.Errorf("register backup metrics: %w", err)
 	}
-	cluster.ShowBackups(b.group, func() cluster.BackupNote { return backupStatusNote(keeper, backupCluster{b}.Held()) })
-	r.backups = &backupAdapter{keeper: keeper, destinations: func() ([]*backup.Place, error) { return r.current.Load().Backup.Places() }, stopping: context.Background()}
+	cluster.SetBackupStatusSource(b.group, func() cluster.BackupStatus { return backupStatusNote(keeper, backupCluster{b}.Held()) })
+	r.backups = &backupAdapter{keeper: keeper, destinations: func() ([]*backup.Destination, error) { return r.current.Load().Backup.OpenDestinations() }, stopping: context.Background()}
 	return nil
 }
 
@@ -71,7 +71,7 @@ func setUpBackups(r *reloader, b *backend, registry *prometheus.Registry, logger
 // every node, until stopping ends. It must be called before the API serves backup requests.
 func (b *backupAdapter) start(stopping context.Context, leader leaderloop.Node) {
 	b.stopping = stopping
-	go leaderloop.Do(b.stopping, leader, leaderloop.Duty{Look: b.keeper.Look, Wake: b.keeper.Changed()})
+	go leaderloop.Run(b.stopping, leader, leaderloop.Job{RunPass: b.keeper.TakeDueBackups, Wake: b.keeper.Changed()})
 	go b.keeper.Watch(b.stopping)
 }
 
@@ -79,7 +79,7 @@ func (b *backupAdapter) start(stopping context.Context, leader leaderloop.Node) 
 func (b *backupAdapter) applyConfig(c BackupConfig) error {
 	plan, err := c.plan()
 	if err == nil {
-		b.keeper.Follow(plan)
+		b.keeper.SetPlan(plan)
 	}
 	return err
 }
@@ -91,7 +91,7 @@ func (b *backupAdapter) List(ctx context.Context) ([]httpapi.Backup, error) {
 		return nil, backupAPIError(err)
 	}
 	if len(places) == 0 {
-		return nil, backupAPIError(backup.ErrNoPlaces)
+		return nil, backupAPIError(backup.ErrNoDestinations)
 	}
 	found, err := backup.ListAll(ctx, places)
 	if err != nil {
@@ -99,7 +99,7 @@ func (b *backupAdapter) List(ctx context.Context) ([]httpapi.Backup, error) {
 	}
 	list := make([]httpapi.Backup, 0, len(found))
 	for _, f := range found {
-		one := httpapi.NewBackup(f.Name, f.Place.String(), f.Time)
+		one := httpapi.NewBackup(f.Name, f.Destination.String(), f.Time)
 		one.Cluster, one.Index, one.Bytes, one.Encrypted, one.Verified = f.Cluster, f.Index, f.Bytes, f.Encrypted, f.Verified
 		list = append(list, one)
 	}
@@ -108,19 +108,19 @@ func (b *backupAdapter) List(ctx context.Context) ([]httpapi.Backup, error) {
 
 // Make implements httpapi.Backups.
 func (b *backupAdapter) Make(ctx context.Context) (httpapi.BackupRun, error) {
-	run, err := b.keeper.Begin(b.stopping, ctx)
+	run, err := b.keeper.StartBackup(b.stopping, ctx)
 	return backupRunView(run), backupAPIError(err)
 }
 
 // Verify implements httpapi.Backups.
 func (b *backupAdapter) Verify(ctx context.Context, name string) (httpapi.BackupRun, error) {
-	run, err := b.keeper.BeginVerify(b.stopping, ctx, name)
+	run, err := b.keeper.StartVerify(b.stopping, ctx, name)
 	return backupRunView(run), backupAPIError(err)
 }
 
 // Run implements httpapi.Backups.
 func (b *backupAdapter) Run(name string) (httpapi.BackupRun, bool) {
-	run, ok := b.keeper.RunOf(name)
+	run, ok := b.keeper.LatestRun(name)
 	return backupRunView(run), ok
 }
 
@@ -131,7 +131,7 @@ func backupRunView(r backup.Run) httpapi.BackupRun {
 		view.State = httpapi.BackupDone
 	}
 	for _, p := range r.Parts {
-		part := httpapi.BackupPart{Place: p.Place.String(), State: string(p.Step), Bytes: p.Bytes}
+		part := httpapi.BackupPart{Place: p.Destination.String(), State: string(p.Step), Bytes: p.Bytes}
 		switch {
 		case p.Good:
 			part.State = httpapi.BackupDone
@@ -156,9 +156,9 @@ func backupAPIError(err error) error {
 	switch {
 	case err == nil, errors.As(err, &unavailable):
 		return err
-	case errors.Is(err, backup.ErrNoPlaces):
+	case errors.Is(err, backup.ErrNoDestinations):
 		code = "no_backups"
-	case errors.Is(err, backup.ErrHeld):
+	case errors.Is(err, backup.ErrPaused):
 		code = "backups_held"
 	case errors.Is(err, backup.ErrBusy):
 		code = "backup_busy"
@@ -170,7 +170,7 @@ func backupAPIError(err error) error {
 
 // backupCollector collects the backup metrics. Without destinations it exports only
 // rondo_retention_blocked and rondo_backup_interval_seconds.
-type backupCollector struct{ *backup.Keeper }
+type backupCollector struct{ *backup.Scheduler }
 
 var (
 	backupSuccess = prometheus.NewDesc("rondo_backup_last_success_timestamp_seconds",
@@ -193,18 +193,18 @@ func (f *backupCollector) Describe(to chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (f *backupCollector) Collect(to chan<- prometheus.Metric) {
 	blocked := 0.0
-	if backup.Unkept(f.Keeper) != nil {
+	if backup.ArchiveError(f.Scheduler) != nil {
 		blocked = 1
 	}
 	to <- prometheus.MustNewConstMetric(backupUnkept, prometheus.GaugeValue, blocked)
-	standings, every := f.Standings()
+	standings, every := f.Statuses()
 	if len(standings) == 0 {
 		every = 0
 	}
 	to <- prometheus.MustNewConstMetric(backupInterval, prometheus.GaugeValue, every.Seconds())
 	for _, s := range standings {
-		place := s.Place.String()
-		if !s.Looked.IsZero() { // unknown until the destination has been listed
+		place := s.Destination.String()
+		if !s.CheckedAt.IsZero() { // unknown until the destination has been listed
 			at := max(0, s.Newest.Time.Unix())
 			to <- prometheus.MustNewConstMetric(backupSuccess, prometheus.GaugeValue, float64(at), place)
 			to <- prometheus.MustNewConstMetric(backupBytes, prometheus.GaugeValue, float64(s.Newest.Bytes), place)
@@ -214,24 +214,24 @@ func (f *backupCollector) Collect(to chan<- prometheus.Metric) {
 }
 
 // backupStatusNote returns the backup status that this node reports to other nodes.
-func backupStatusNote(k *backup.Keeper, held string) cluster.BackupNote {
-	var note cluster.BackupNote
-	if err := backup.Unkept(k); err != nil {
-		note.Unkept = err.Error()
+func backupStatusNote(k *backup.Scheduler, held string) cluster.BackupStatus {
+	var note cluster.BackupStatus
+	if err := backup.ArchiveError(k); err != nil {
+		note.RetentionBlocked = err.Error()
 	}
-	standings, every := k.Standings()
+	standings, every := k.Statuses()
 	if len(standings) == 0 {
 		return note
 	}
 	note.EverySeconds = int64(every / time.Second)
 	if held != "" {
-		note.Problem = fmt.Sprintf("%s: %s", backup.ErrHeld, held)
+		note.Problem = fmt.Sprintf("%s: %s", backup.ErrPaused, held)
 	}
 	for i, s := range standings {
 		if at := max(0, s.Newest.Time.UnixMilli()); i == 0 || at < note.AtMs {
 			note.AtMs = at
 		}
-		note.Problem = cmp.Or(note.Problem, s.Problem, s.Unnoted)
+		note.Problem = cmp.Or(note.Problem, s.Problem, s.RemovalListProblem)
 	}
 	return note
 }

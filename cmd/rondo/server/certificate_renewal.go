@@ -37,7 +37,7 @@ func (c *Config) renewedChainIfDue(now time.Time) ([]byte, error) {
 	if t.CAKey == "" || t.CA == "" || t.Cert == "" || !t.isEnabled() {
 		return nil, nil
 	}
-	ca, err := pki.ReadAuthority(t.CA, t.CAKey)
+	ca, err := pki.ReadCA(t.CA, t.CAKey)
 	if err != nil {
 		return nil, fmt.Errorf("cluster.tls_ca_key: %w; specify the private key of a CA in cluster.tls_ca", err)
 	}
@@ -53,7 +53,7 @@ func (c *Config) renewedChainIfDue(now time.Time) ([]byte, error) {
 	if id == autoNodeID {
 		id = old.Subject.CommonName
 	}
-	if !wire.Names(old, id) { // a new id needs a join token
+	if !wire.CertificateNamesNode(old, id) { // a new id needs a join token
 		return nil, fmt.Errorf("cluster.tls_cert: %s is the certificate of %q, but this node is %q; to give the machine a new id, run rondo join --replace", t.Cert, old.Subject.CommonName, id)
 	}
 	fresh, err := ca.RenewIfDue(old, id, c.certificateHosts(), now)
@@ -91,7 +91,7 @@ func (c *Config) renewCertificateIfDue(now time.Time) error {
 	if chain == nil {
 		return err
 	}
-	return pki.WriteFile(c.Cluster.Cert, chain, pki.Public)
+	return pki.WriteFile(c.Cluster.Cert, chain, pki.PublicFileMode)
 }
 
 // prepareIdentity gives a starting node a valid certificate, if it renews its own, and resolves its id.
@@ -124,12 +124,12 @@ func runCertificateRenewal(ctx context.Context, c *Config, standing func() error
 	}
 }
 
-// StillRemoved returns the removed nodes of s that a cluster restored or recovered from s must keep
+// RemovedNodesToExclude returns the removed nodes of s that a cluster restored or recovered from s must keep
 // out: their certificates stay valid, and rondo join chooses new ids. In a manual setup there are
 // none, because its operator may reuse ids after a recovery.
-func StillRemoved(c Config, s *store.State) (removed []store.Node) {
+func RemovedNodesToExclude(c Config, s *store.State) (removed []store.Node) {
 	for row := range s.Nodes.All() {
-		if row.Forgotten && c.Cluster.CAKey != "" && string(row.ID) != c.NodeID {
+		if row.Removed && c.Cluster.CAKey != "" && string(row.ID) != c.NodeID {
 			removed = append(removed, row)
 		}
 	}
@@ -154,11 +154,11 @@ func newJoinAuthority(r *reloader, node *cluster.Node) httpapi.Authority {
 // Pin implements httpapi.Authority.
 func (a joinAuthority) Pin() (string, error) {
 	t := a.config.initial.Cluster
-	ca, err := pki.ReadAuthority(t.CA, t.CAKey)
+	ca, err := pki.ReadCA(t.CA, t.CAKey)
 	if err != nil {
 		return "", err
 	}
-	return pki.Pin(ca.Certificate), nil
+	return pki.PublicKeyPin(ca.Certificate), nil
 }
 
 // Clock implements httpapi.Authority.
@@ -169,11 +169,11 @@ func (a joinAuthority) Admit(request *x509.CertificateRequest) (httpapi.JoinCred
 	started, now := &a.config.initial, a.config.current.Load()
 	bundle, errBundle := os.ReadFile(started.Cluster.CA)
 	key, errKey := os.ReadFile(started.Cluster.CAKey)
-	ca, err := pki.ParseAuthority(bundle, key)
+	ca, err := pki.ParseCA(bundle, key)
 	if err := errors.Join(errBundle, errKey, err); err != nil {
 		return httpapi.JoinCredentials{}, fmt.Errorf("read the CA: %w", err)
 	}
-	made, err := ca.SignRequest(request, time.Now())
+	made, err := ca.SignCSR(request, time.Now())
 	if err != nil {
 		return httpapi.JoinCredentials{}, err
 	}

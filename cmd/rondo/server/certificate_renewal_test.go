@@ -28,7 +28,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func writePEM(path string, text []byte) { must(0, pki.WriteFile(path, text, pki.Private)) }
+func writePEM(path string, text []byte) { must(0, pki.WriteFile(path, text, pki.PrivateFileMode)) }
 
 // selfRenewingNodeConfig returns the configuration of a node whose certificate was issued at the given time.
 func selfRenewingNodeConfig(t *testing.T, issued time.Time) *Config {
@@ -37,7 +37,7 @@ func selfRenewingNodeConfig(t *testing.T, issued time.Time) *Config {
 	at := func(name string) string { return filepath.Join(dir, name) }
 	c.NodeID, c.DataDir, c.HTTP.Cert, c.HTTP.Key = "n1", at("data"), at("node.crt"), at("node.key")
 	c.Cluster.ClusterTLS = ClusterTLS{TLS: tlsRequired, Cert: at("node.crt"), Key: at("node.key"), CA: at("ca.crt"), CAKey: at("ca.key")}
-	ca, key := must(pki.NewAuthority(time.Now().Add(-500*oneDay))), must(pki.NewKey())
+	ca, key := must(pki.NewCA(time.Now().Add(-500*oneDay))), must(pki.NewKey())
 	writePEM(c.Cluster.CA, pki.EncodeCertificates(ca.Certificate))
 	writePEM(c.Cluster.CAKey, must(pki.EncodeKey(ca.Key)))
 	writePEM(c.Cluster.Key, must(pki.EncodeKey(key)))
@@ -71,7 +71,7 @@ func TestRenewalAtStart(t *testing.T) {
 		"a new address":             {0, func(c *Config) { c.HTTP.Advertise = "10.0.0.9:4600" }, true},
 		"a new host name":           {0, func(c *Config) { c.HTTP.AllowedHosts = []string{"rondo.example.com:443", "[fd00::1]"} }, true},
 		"a new CA": {0, func(c *Config) {
-			next := must(pki.NewAuthority(time.Now()))
+			next := must(pki.NewCA(time.Now()))
 			writePEM(c.Cluster.CA, append(must(os.ReadFile(c.Cluster.CA)), pki.EncodeCertificates(next.Certificate)...))
 			writePEM(c.Cluster.CAKey, must(pki.EncodeKey(next.Key)))
 		}, true},
@@ -82,7 +82,7 @@ func TestRenewalAtStart(t *testing.T) {
 				tc.change(c)
 			}
 			before := string(must(os.ReadFile(c.Cluster.Cert)))
-			if err := errors.Join(c.Check(), c.prepareIdentity()); err != nil {
+			if err := errors.Join(c.Validate(), c.prepareIdentity()); err != nil {
 				t.Fatal(err)
 			}
 			if renewed := string(must(os.ReadFile(c.Cluster.Cert))) != before; renewed != tc.due {
@@ -94,7 +94,7 @@ func TestRenewalAtStart(t *testing.T) {
 					t.Error(err)
 				}
 			}
-			if again, err := c.renewedChainIfDue(time.Now()); again != nil || err != nil || wire.Names(leaf, "localhost") {
+			if again, err := c.renewedChainIfDue(time.Now()); again != nil || err != nil || wire.CertificateNamesNode(leaf, "localhost") {
 				t.Errorf("the certificate is still due, or is valid for another node id (%v)", err)
 			}
 		})
@@ -111,7 +111,7 @@ func TestRenewalConfigErrors(t *testing.T) {
 	} {
 		c := selfRenewingNodeConfig(t, time.Now().Add(-100*oneDay))
 		change(c)
-		if err := c.Check(); err == nil || !strings.Contains(err.Error(), want) {
+		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
@@ -125,7 +125,7 @@ func TestRenewalWhileRunning(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
 			runCertificateRenewal(ctx, c, func() error { return standing }, hclog.NewNullLogger())
 			cancel()
-			if left := time.Until(requireValidCertificate(t, c).NotAfter); (left > 89*oneDay) != (standing == nil) || left < ExpiryNotice {
+			if left := time.Until(requireValidCertificate(t, c).NotAfter); (left > 89*oneDay) != (standing == nil) || left < ExpiryWarningPeriod {
 				t.Errorf("with the standing %v, the certificate is valid for %s", standing, left)
 			}
 		}

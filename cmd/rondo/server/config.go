@@ -155,13 +155,13 @@ func (c *Config) LoadFile(path string) error {
 	if err != nil {
 		return fmt.Errorf("read configuration: %w", err)
 	}
-	text, err := textfile.Settings(data)
+	text, err := textfile.DecodeConfig(data)
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	read := *c
 	err = read.decodeTOML(path, text)
-	if plain := textfile.Unbroken(text); err != nil && !bytes.Equal(plain, text) {
+	if plain := textfile.ReplaceNonBreakingSpaces(text); err != nil && !bytes.Equal(plain, text) {
 		if again := *c; again.decodeTOML(path, plain) == nil {
 			*c = again
 			return nil
@@ -206,7 +206,7 @@ func suggestSetting(key string) string {
 		return "; this setting belongs in the section " + strings.Join(homes, " or ")
 	}
 	for _, s := range settings {
-		if cli.Near(key, s.key) {
+		if cli.IsLikelyTypo(key, s.key) {
 			return "; did you mean " + s.key + "?"
 		}
 	}
@@ -235,8 +235,8 @@ func describeDecodeError(invalid *toml.DecodeError) string {
 	return message
 }
 
-// Check validates c and returns all errors, each with its key and the fix.
-func (c *Config) Check() error {
+// Validate validates c and returns all errors, each with its key and the fix.
+func (c *Config) Validate() error {
 	var errs []error
 	add := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if c.NodeID == "" {

@@ -21,7 +21,7 @@ func splitErrors(err error) []error {
 	return []error{err}
 }
 
-// addErrorLocations adds to each error from Check the source of the value: a line of the file, or the
+// addErrorLocations adds to each error from Validate the source of the value: a line of the file, or the
 // variable or flag that overrides it. A key that is not set has no source.
 func addErrorLocations(err error, file string, environ []string, flags *pflag.FlagSet) error {
 	if err == nil {
@@ -67,12 +67,12 @@ func keyLineNumbers(file string) map[string]int {
 	if err != nil {
 		return nil
 	}
-	if data, err = textfile.Settings(data); err != nil {
+	if data, err = textfile.DecodeConfig(data); err != nil {
 		return nil
 	}
 	lines := map[string]int{}
 	var p unstable.Parser
-	p.Reset(textfile.Unbroken(data))
+	p.Reset(textfile.ReplaceNonBreakingSpaces(data))
 	table := ""
 	for p.NextExpression() {
 		e := p.Expression()

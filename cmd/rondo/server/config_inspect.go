@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// A Source lists the configuration inputs in increasing precedence: a file ("" for none),
+// A ConfigSource lists the configuration inputs in increasing precedence: a file ("" for none),
 // environment variables and flags.
-type Source struct {
+type ConfigSource struct {
 	File    string
 	Environ []string
 	Flags   *pflag.FlagSet
@@ -17,7 +17,7 @@ type Source struct {
 
 // Inspect validates the configuration as startup would, without starting anything. The Config is
 // nil if it cannot be parsed.
-func (s Source) Inspect() (*Config, []error) {
+func (s ConfigSource) Inspect() (*Config, []error) {
 	c, err := s.read()
 	if err != nil {
 		return nil, splitErrors(err)
@@ -27,7 +27,7 @@ func (s Source) Inspect() (*Config, []error) {
 			return &c, []error{err}
 		}
 	}
-	err = addErrorLocations(c.Check(), s.File, s.Environ, s.Flags)
+	err = addErrorLocations(c.Validate(), s.File, s.Environ, s.Flags)
 	if err == nil { // the remaining checks need valid settings
 		err = addErrorLocations(c.checkFiles(), s.File, s.Environ, s.Flags)
 	}
@@ -37,22 +37,22 @@ func (s Source) Inspect() (*Config, []error) {
 	return &c, nil
 }
 
-// PlaceOf returns where a setting was set: FILE:LINE, a variable or a flag. It returns "" for a
+// LocationOf returns where a setting was set: FILE:LINE, a variable or a flag. It returns "" for a
 // default.
-func (s Source) PlaceOf(key string) string {
+func (s ConfigSource) LocationOf(key string) string {
 	return settingLocation(key, s.File, keyLineNumbers(s.File), s.Environ, s.Flags)
 }
 
-// A Value is a setting, its value in environment variable syntax, and its source.
-type Value struct{ Key, Text, Place string }
+// A SettingValue is a setting, its value in environment variable syntax, and its source.
+type SettingValue struct{ Key, Text, Location string }
 
 const redactedValue = "***"
 
 // Values lists all settings with their sources. Secrets are redacted.
-func (s Source) Values(c *Config) []Value {
-	list := make([]Value, 0, len(settings))
+func (s ConfigSource) Values(c *Config) []SettingValue {
+	list := make([]SettingValue, 0, len(settings))
 	for _, one := range settings {
-		list = append(list, Value{one.key, one.displayValue(c), s.PlaceOf(one.key)})
+		list = append(list, SettingValue{one.key, one.displayValue(c), s.LocationOf(one.key)})
 	}
 	return list
 }
@@ -66,8 +66,8 @@ func (one setting) displayValue(c *Config) string {
 	return text
 }
 
-// Secrets lists the settings that contain a secret or the path of one.
-func Secrets() (secrets []string) {
+// SecretSettings lists the settings that contain a secret or the path of one.
+func SecretSettings() (secrets []string) {
 	for _, s := range settings {
 		if isSecret(s.key) {
 			secrets = append(secrets, s.key)

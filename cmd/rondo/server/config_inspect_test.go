@@ -31,7 +31,7 @@ func TestAddressesConflict(t *testing.T) {
 
 // TestSecretSettingsAreRedacted: whoever adds a setting that holds a secret sees here whether it is hidden.
 func TestSecretSettingsAreRedacted(t *testing.T) {
-	if got, want := Secrets(), []string{"gossip.secret_key", "gossip.accept_keys", "webhook_secret", "backup.s3_secret_key"}; !slices.Equal(got, want) {
+	if got, want := SecretSettings(), []string{"gossip.secret_key", "gossip.accept_keys", "webhook_secret", "backup.s3_secret_key"}; !slices.Equal(got, want) {
 		t.Errorf("hidden are %q, want %q", got, want)
 	}
 	if isSecret("sign_in.client_secret_file") || !isSecret("sign_in.client_secret") {

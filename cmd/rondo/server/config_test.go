@@ -139,7 +139,7 @@ func writeConfigFile(t *testing.T, text string) string {
 func flagSet(t *testing.T, args ...string) *pflag.FlagSet {
 	t.Helper()
 	f := pflag.NewFlagSet("server", pflag.ContinueOnError)
-	Flags(f)
+	AddFlags(f)
 	if err := f.Parse(args); err != nil {
 		t.Fatal(err)
 	}
@@ -187,7 +187,7 @@ func TestPrecedence(t *testing.T) {
 				{"", environ, []string{flag}, values[2]},
 				{"", nil, []string{flag}, values[2]},
 			} {
-				got, _ := Load(c.file, c.environ, flagSet(t, c.args...)) // alone it does not pass Check
+				got, _ := Load(c.file, c.environ, flagSet(t, c.args...)) // alone it does not pass Validate
 				if want := configWith(t, s, c.want); !reflect.DeepEqual(got, want) {
 					t.Errorf("file %v, variable %v, flag %v: %+v\nwant %+v", c.file != "", c.environ != nil, c.args != nil, got, want)
 				}
@@ -299,7 +299,7 @@ func validConfig() Config {
 
 func TestConfigValidation(t *testing.T) {
 	c := validConfig()
-	if err := c.Check(); err != nil {
+	if err := c.Validate(); err != nil {
 		t.Fatalf("a complete configuration does not pass: %v", err)
 	}
 	for _, k := range []struct {
@@ -366,7 +366,7 @@ func TestConfigValidation(t *testing.T) {
 	} {
 		c := validConfig()
 		k.change(&c)
-		err := c.Check()
+		err := c.Validate()
 		switch {
 		case k.want == "" && err != nil:
 			t.Errorf("%+v does not pass: %v", c, err)
@@ -379,7 +379,7 @@ func TestConfigValidation(t *testing.T) {
 // All that is wrong is said at once.
 func TestCheckReportsAllErrors(t *testing.T) {
 	c := Config{}
-	err := c.Check()
+	err := c.Validate()
 	for _, want := range []string{"node_id", "data_dir", "log_level", "http.listen", "cluster.listen", "raft.lease_ms", "raft.commit_ms"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v\nwant one that names %s", err, want)

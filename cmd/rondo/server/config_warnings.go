@@ -15,8 +15,8 @@ import (
 // A Warning is about a setting that is probably a mistake, but that a release has started with.
 type Warning struct{ Key, Detail string }
 
-// Warnings returns what the node logs at startup, and rondo config check shows.
-func Warnings(c *Config) (list []Warning) {
+// ConfigWarnings returns what the node logs at startup, and rondo config check shows.
+func ConfigWarnings(c *Config) (list []Warning) {
 	for _, a := range append(c.addresses(), c.voterAddresses()...) {
 		if !a.listens && !hasValidPort(a.value) {
 			list = append(list, Warning{a.key, fmt.Sprintf("is %q, which cannot be reached: %v", a.value, errInvalidPort)})

@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/listener"
 )
 
-// ExpiryNotice is how long before a certificate expires the node starts to warn.
-const ExpiryNotice = 30 * 24 * time.Hour
+// ExpiryWarningPeriod is how long before a certificate expires the node starts to warn.
+const ExpiryWarningPeriod = 30 * 24 * time.Hour
 
 // portCertificates holds the TLS certificates of a node's ports. A source is nil if its port has no
 // TLS.
@@ -50,8 +50,8 @@ func (e portCertificates) clusterTLS() *wire.TLS {
 		return nil
 	}
 	return &wire.TLS{Required: e.config.Cluster.TLS == tlsRequired, Credentials: func() (*tls.Certificate, *x509.CertPool) {
-		r := e.cluster.Now()
-		return r.Certificate, r.Authorities
+		r := e.cluster.Current()
+		return r.Certificate, r.CAPool
 	}}
 }
 
@@ -61,8 +61,8 @@ func (e portCertificates) httpSource() listener.CertificateSource {
 		return nil
 	}
 	return func() (*tls.Certificate, *x509.CertPool) {
-		loaded := e.http.Now()
-		return loaded.Certificate, loaded.Authorities
+		loaded := e.http.Current()
+		return loaded.Certificate, loaded.CAPool
 	}
 }
 
@@ -81,7 +81,7 @@ func (e portCertificates) sourcesByPort() map[string]*tlsfiles.Source {
 // reloadChangedFiles reloads changed files now instead of at the next connection.
 func (e portCertificates) reloadChangedFiles() {
 	for _, source := range e.sourcesByPort() {
-		source.Now()
+		source.Current()
 	}
 }
 
@@ -132,8 +132,8 @@ func expiryWarning(port string, expires, now time.Time) string {
 	switch left := expires.Sub(now); {
 	case left <= 0:
 		return fmt.Sprintf("%s.tls_cert expired on %s: connections fail until you renew it", port, expires.UTC().Format(time.DateOnly))
-	case left <= ExpiryNotice:
-		return fmt.Sprintf("%s.tls_cert expires in %s, on %s: renew it before then", port, cli.Count(int(left/(24*time.Hour)), "day"), expires.UTC().Format(time.DateOnly))
+	case left <= ExpiryWarningPeriod:
+		return fmt.Sprintf("%s.tls_cert expires in %s, on %s: renew it before then", port, cli.FormatCount(int(left/(24*time.Hour)), "day"), expires.UTC().Format(time.DateOnly))
 	}
 	return ""
 }

@@ -29,8 +29,8 @@ var networkFileSystems = map[int64]string{
 	unix.V9FS_MAGIC:       "a shared host directory (9p)",
 }
 
-// FleetingVolume describes the file system of dir if it is ephemeral, and returns "" otherwise.
-func FleetingVolume(dir string) string { return ephemeralFileSystems[fileSystemType(dir)] }
+// EphemeralVolumeKind describes the file system of dir if it is ephemeral, and returns "" otherwise.
+func EphemeralVolumeKind(dir string) string { return ephemeralFileSystems[fileSystemType(dir)] }
 
 func networkVolumeKind(dir string) string { return networkFileSystems[fileSystemType(dir)] }
 
@@ -42,8 +42,8 @@ func fileSystemType(dir string) int64 {
 	return int64(uint32(s.Type)) //nolint:gosec // 32 bits count, and it has another type on some processors
 }
 
-// OpenFiles returns the open file limit.
-func OpenFiles() (limit uint64, known bool) {
+// OpenFileLimit returns the open file limit.
+func OpenFileLimit() (limit uint64, known bool) {
 	var l unix.Rlimit
 	err := unix.Getrlimit(unix.RLIMIT_NOFILE, &l)
 	return l.Max, err == nil // Go raises the soft limit to Max at startup

@@ -32,9 +32,9 @@ const (
 // openFilesOverhead is the number of descriptors reserved for storage and cluster connections.
 const openFilesOverhead = 256
 
-// FilesNeeded returns the open file limit that a node needs. It allows for 25% overflow
+// RequiredOpenFiles returns the open file limit that a node needs. It allows for 25% overflow
 // connections and another 25% that are about to be closed.
-func FilesNeeded(c *Config) uint64 {
+func RequiredOpenFiles(c *Config) uint64 {
 	return uint64(c.HTTP.MaxConnections + c.HTTP.MaxConnections/2 + openFilesOverhead)
 }
 
@@ -80,8 +80,8 @@ func (h *hostWarnings) runChecks(ctx context.Context, c *Config, group *cluster.
 		h.logger.Warn("disk sync is slow, which delays every write: put data_dir on a dedicated SSD", "sync_ms", sync.Milliseconds(), "most_ms", slowSyncThreshold.Milliseconds(), "data_dir", c.DataDir)
 		h.add(fmt.Sprintf("slow disk (%d ms)", sync.Milliseconds()))
 	}
-	if limit, known := OpenFiles(); known && isFileLimitTooLow(FilesNeeded(c), limit) {
-		h.logger.Warn("open file limit is too low for http.max_connections: raise it (LimitNOFILE, ulimit -n) or lower the setting", "limit", limit, "needed", FilesNeeded(c))
+	if limit, known := OpenFileLimit(); known && isFileLimitTooLow(RequiredOpenFiles(c), limit) {
+		h.logger.Warn("open file limit is too low for http.max_connections: raise it (LimitNOFILE, ulimit -n) or lower the setting", "limit", limit, "needed", RequiredOpenFiles(c))
 		h.add(fmt.Sprintf("low open file limit (%d)", limit))
 	}
 	if isClockUnsynchronised() {
@@ -92,7 +92,7 @@ func (h *hostWarnings) runChecks(ctx context.Context, c *Config, group *cluster.
 		h.logger.Warn("data_dir is on a network file system, whose failure would stop this node: use a local disk", "data_dir", c.DataDir, "kind", kind)
 		h.add("data on " + kind)
 	}
-	if kind := FleetingVolume(c.DataDir); kind != "" && !trial {
+	if kind := EphemeralVolumeKind(c.DataDir); kind != "" && !trial {
 		h.logger.Warn("data_dir is on ephemeral storage and will not survive a restart: use a persistent disk", "data_dir", c.DataDir, "kind", kind)
 		h.add("data on " + kind)
 	}

@@ -13,7 +13,7 @@ import (
 func TestHostWarningThresholds(t *testing.T) {
 	c := Defaults()
 	c.HTTP.MaxConnections = 4096
-	if need := FilesNeeded(&c); need != 6400 {
+	if need := RequiredOpenFiles(&c); need != 6400 {
 		t.Errorf("4096 connections need %d files, want 6400", need)
 	}
 	const mib = 1 << 20

@@ -28,13 +28,13 @@ import (
 // WebhookConfig configures outgoing requests. Use the same values on all nodes, because any node can
 // become the leader, which sends the requests.
 type WebhookConfig struct {
-	WebhookHosts  []string `toml:"webhook_hosts"`  // see egress.ParseHosts; empty allows no host
+	WebhookHosts  []string `toml:"webhook_hosts"`  // see egress.ParseAllowlist; empty allows no host
 	AdminHosts    string   `toml:"admin_hosts"`    // see allowsAdminHosts
 	WebhookSecret string   `toml:"webhook_secret"` // whsec_ and base64; "": requests are not signed
 }
 
 func (w WebhookConfig) check() (errs []error) {
-	if _, err := egress.ParseHosts(w.WebhookHosts); err != nil {
+	if _, err := egress.ParseAllowlist(w.WebhookHosts); err != nil {
 		errs = append(errs, fmt.Errorf("webhook_hosts: %w", err))
 	}
 	if _, err := webhook.ParseSecret(w.WebhookSecret); err != nil {
@@ -47,8 +47,8 @@ func (w WebhookConfig) check() (errs []error) {
 }
 
 // parse returns the allowlist, which follows the cluster's list of public hosts, and the signing secret.
-func (w WebhookConfig) parse(group *cluster.Group) (hosts egress.Hosts, secret webhook.Secret, err error) {
-	if hosts, err = egress.ParseHosts(w.WebhookHosts); err != nil {
+func (w WebhookConfig) parse(group *cluster.Group) (hosts egress.Allowlist, secret webhook.Secret, err error) {
+	if hosts, err = egress.ParseAllowlist(w.WebhookHosts); err != nil {
 		return hosts, secret, fmt.Errorf("webhook_hosts: %w", err)
 	}
 	if secret, err = webhook.ParseSecret(w.WebhookSecret); err != nil {
@@ -73,36 +73,36 @@ var _ leaderloop.Cluster = leaderAdapter{}
 // Leads implements leaderloop.Node. A node that has applied the first entry of its own term has
 // applied all earlier entries.
 func (o leaderAdapter) Leads() bool {
-	return cluster.FiguresOf(o.Group).Leads && o.Latest().Leader == o.self
+	return cluster.FiguresOf(o.Group).IsLeader && o.Latest().Leader == o.self
 }
 
 // integrations runs the outgoing integrations: webhook steps of rules, webhook events and help desk
 // sync.
 type integrations struct {
-	caller    *webhook.Caller
+	caller    *webhook.Dispatcher
 	sender    *deliver.Sender
-	helpDesks *desksync.Keeper
-	calendars *calendar.Keeper
-	mailboxes *mailbox.Keeper
+	helpDesks *desksync.Syncer
+	calendars *calendar.Syncer
+	mailboxes *mailbox.Supervisor
 	outbound  *outbound.Sender
 	done      chan struct{}
 }
 
-func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) (*integrations, error) {
+func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keyring, registry *prometheus.Registry, logger hclog.Logger) (*integrations, error) {
 	hosts, secret, err := c.parse(group)
 	if err != nil {
 		return nil, err
 	}
-	cluster.ShowSharedSettings(group, c.fingerprints())
+	cluster.SetSharedSettings(group, c.fingerprints())
 	caller, err := webhook.New(webhook.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Hosts: hosts, Secret: secret, Registry: registry, Logger: logger.Named("webhook"),
-		CauseOf: func(seq uint64) webhook.Cause { return webhook.Cause(cluster.MarkOf(group, seq)) },
+		CauseOf: func(seq uint64) webhook.Cause { return webhook.Cause(cluster.RequestTraceOf(group, seq)) },
 	})
 	if err != nil {
 		return nil, fmt.Errorf("prepare webhooks: %w", err)
 	}
 	sender, err := deliver.New(deliver.Options{
-		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(caller.Hosts, nil), Hosts: caller.Hosts, Open: keys.Open,
+		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(caller.Hosts, nil), Hosts: caller.Hosts, DecryptSecret: keys.Open,
 		Render: httpapi.RenderEvent, RenderAssignment: httpapi.RenderAssignment, Sample: httpapi.RenderSample, Registry: registry, Logger: logger.Named("webhook"),
 	})
 	if err != nil {
@@ -119,8 +119,8 @@ func (h *integrations) applyConfig(w WebhookConfig, group *cluster.Group) error 
 	if err != nil {
 		return err
 	}
-	cluster.ShowSharedSettings(group, w.fingerprints())
-	h.caller.SetTerms(hosts, secret)
+	cluster.SetSharedSettings(group, w.fingerprints())
+	h.caller.Reconfigure(hosts, secret)
 	h.helpDesks.SetHosts(hosts)
 	return nil
 }
@@ -148,21 +148,21 @@ func (h *integrations) stopAndWait(stop func()) {
 }
 
 // newCalendarSync returns the job that syncs agents' calendars while this node is the leader.
-func newCalendarSync(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *calendar.Keeper {
+func newCalendarSync(c Config, hosts func() egress.Allowlist, group *cluster.Group, keys *keyring.Keyring, logger hclog.Logger) *calendar.Syncer {
 	return calendar.New(calendar.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(hosts, nil), Logger: logger.Named("calendars"),
-		Open: func(agent store.Agent) (string, error) { return httpapi.CalendarAddress(keys, agent) },
+		DecryptURL: func(agent store.Agent) (string, error) { return httpapi.CalendarAddress(keys, agent) },
 	})
 }
 
 // newHelpDeskSync returns the job that syncs help desks while this node is the leader.
-func newHelpDeskSync(c Config, hosts egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *desksync.Keeper {
+func newHelpDeskSync(c Config, hosts egress.Allowlist, group *cluster.Group, keys *keyring.Keyring, logger hclog.Logger) *desksync.Syncer {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	missed := httpapi.Missed(&backend{group: group})
 	return desksync.New(desksync.Options{
 		Cluster: at, Hosts: hosts, Logger: logger.Named("help-desks"),
-		Read: httpapi.ReadAddresses,
-		Open: func(connector store.Connector, name string) (string, error) {
+		Normalize: httpapi.ReadAddresses,
+		DecryptSecret: func(connector store.Connector, name string) (string, error) {
 			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 		Receive: missed,
@@ -170,12 +170,12 @@ func newHelpDeskSync(c Config, hosts egress.Hosts, group *cluster.Group, keys *k
 }
 
 // newMailboxPoller returns the job that polls mailboxes while this node is the leader.
-func newMailboxPoller(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Keeper {
+func newMailboxPoller(c Config, hosts func() egress.Allowlist, group *cluster.Group, keys *keyring.Keyring, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Supervisor {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	keeper := mailbox.New(mailbox.Options{
 		Cluster: at, Hosts: hosts, Vault: httpapi.ConnectorVault(keys, at), Logger: logger.Named("mailboxes"),
-		Taker: ingest.Taker{Cluster: &backend{group: group}, Read: httpapi.ReadAddresses},
-		Open: func(connector store.Connector, name string) (string, error) {
+		Ingester: ingest.Ingester{Cluster: &backend{group: group}, Normalize: httpapi.ReadAddresses},
+		DecryptSecret: func(connector store.Connector, name string) (string, error) {
 			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 	})
@@ -185,7 +185,7 @@ func newMailboxPoller(c Config, hosts func() egress.Hosts, group *cluster.Group,
 
 // newOutboundSender returns the job that sends assignment messages and notifications while this node
 // is the leader.
-func newOutboundSender(c Config, hosts func() egress.Hosts, group *cluster.Group, keys *keyring.Keys, logger hclog.Logger) *outbound.Sender {
+func newOutboundSender(c Config, hosts func() egress.Allowlist, group *cluster.Group, keys *keyring.Keyring, logger hclog.Logger) *outbound.Sender {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
-	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Network: httpapi.SendingNetwork(keys, at, egress.NewClient(hosts, nil), hosts)})
+	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Transport: httpapi.SendingNetwork(keys, at, egress.NewClient(hosts, nil), hosts)})
 }

@@ -66,7 +66,7 @@ func (o *membershipAdapter) AcceptTime(ctx context.Context) error {
 }
 
 func membershipAPIError(err error) error {
-	var no *cluster.Refusal
+	var no *cluster.MembershipError
 	if errors.As(err, &no) {
 		return &httpapi.MemberRefusal{Code: no.Code(), Detail: no.Error()}
 	}
@@ -96,10 +96,10 @@ const (
 	finishManually  = "by_hand"
 )
 
-// downgradeWindow returns the length of the downgrade window, or cluster.ByHand.
+// downgradeWindow returns the length of the downgrade window, or cluster.ManualUpgradeFinish.
 func (c *ClusterConfig) downgradeWindow() time.Duration {
 	if c.FinishUpgrade == finishManually {
-		return cluster.ByHand
+		return cluster.ManualUpgradeFinish
 	}
 	return 0
 }

@@ -46,9 +46,9 @@ func (f *conversationCollector) Collect(ch chan<- prometheus.Metric) {
 
 // countNewEvents counts the events since the previous call. The first call counts none.
 func (f *conversationCollector) countNewEvents(v *store.State) {
-	newest := v.Records.Newest()
+	newest := v.Records.NewestRecordID()
 	if f.started && newest != f.after {
-		for rec := range store.Sketches(&v.Records, f.after) {
+		for rec := range store.PartialRecords(&v.Records, f.after) {
 			f.countEvent(rec)
 		}
 	}
@@ -59,7 +59,7 @@ func (f *conversationCollector) countEvent(rec *store.Record) {
 	if rec.Event == store.ConversationOpened {
 		f.opened++
 	}
-	if d := rec.Decision; d != nil && d.Assignee != 0 && d.Assignee != d.Before {
+	if d := rec.Decision; d != nil && d.Assignee != 0 && d.Assignee != d.PreviousAssignee {
 		f.assigned++
 	}
 }

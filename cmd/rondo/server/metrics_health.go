@@ -68,10 +68,10 @@ func (f *healthCollector) Collect(ch chan<- prometheus.Metric) {
 		gauge(diskNeeded, float64(g.DiskNeeded))
 	}
 	gauge(checkpointAge, f.timeSinceCheckpoint(v, g.NowMs).Seconds())
-	gauge(upgradeWaits, boolToFloat(g.Upgrade.Behind != "" || g.Upgrade.Next > g.Upgrade.Semantics))
+	gauge(upgradeWaits, boolToFloat(g.Upgrade.Behind != "" || g.Upgrade.Next > g.Upgrade.FeatureLevel))
 	for d, attended := range map[*prometheus.Desc]bool{longestWait: false, longestWaitFor: true} {
 		waited := 0.0
-		if sinceMs, waits := fsm.WaitingSince(v, attended); waits {
+		if sinceMs, waits := fsm.OldestQueuedSince(v, attended); waits {
 			waited = max(0, float64(g.NowMs-sinceMs)/1000)
 		}
 		gauge(d, waited)
@@ -79,15 +79,15 @@ func (f *healthCollector) Collect(ch chan<- prometheus.Metric) {
 }
 
 // collectMemberGauges exports the leader's view of the nodes.
-func collectMemberGauges(g cluster.Prospects, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
+func collectMemberGauges(g cluster.EarlyWarningMetrics, gauge func(d *prometheus.Desc, value float64, labels ...string)) {
 	if len(g.Members) == 0 {
 		return
 	}
-	more, voters := g.MayFail()
+	more, voters := g.FailureTolerance()
 	gauge(failureTolerance, float64(more))
 	gauge(voterCount, float64(voters))
 	for _, m := range g.Members {
-		if m.Answers {
+		if m.Responds {
 			gauge(followerLag, float64(m.Behind), m.ID)
 			gauge(followerBytes, float64(m.Lag.Bytes), m.ID)
 			gauge(followerAge, m.Lag.Age.Seconds(), m.ID)
@@ -102,12 +102,12 @@ func collectMemberGauges(g cluster.Prospects, gauge func(d *prometheus.Desc, val
 // none. It returns 0 if there is nothing new to compare or the nodes run different versions.
 func (f *healthCollector) timeSinceCheckpoint(v *store.State, nowMs int64) time.Duration {
 	switch {
-	case !fsm.Comparable(v) || v.Records.Newest().Index <= v.Checkpoint.Index:
+	case !fsm.DigestsAreComparable(v) || v.Records.NewestRecordID().Index <= v.Checkpoint.Index:
 		return 0
 	case v.Checkpoint.Index == 0:
 		return time.Since(f.started)
 	default:
-		return max(0, time.Duration(nowMs-v.Checkpoint.BegunMs)*time.Millisecond)
+		return max(0, time.Duration(nowMs-v.Checkpoint.StartedMs)*time.Millisecond)
 	}
 }
 

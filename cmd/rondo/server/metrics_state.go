@@ -63,7 +63,7 @@ func (f *stateCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge(committedIndex, float64(g.Committed))
 	gauge(lastLogIndex, float64(g.LastLog))
 	leads := 0.0
-	if g.Leads {
+	if g.IsLeader {
 		leads = 1
 	}
 	gauge(isLeader, leads)
@@ -87,7 +87,7 @@ func (f *stateCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge(heapLive, float64(liveHeap()))
 	gauge(timers, float64(v.Timers.Len()))
 	paused := 0.0
-	if v.Settings.Outgoing.Paused() {
+	if v.Settings.Outgoing.IsPaused() {
 		paused = 1
 	}
 	gauge(outgoingPaused, paused)

@@ -19,8 +19,8 @@ func stateWithExtraQueues(t *testing.T, more int) *store.State {
 	apply := func(c fsm.Command) {
 		t.Helper()
 		nowMs++
-		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(nowMs)})
-		it.NotAfterMs = nowMs + store.MintedKeyLifeMs
+		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(nowMs)})
+		it.NotAfterMs = nowMs + store.GeneratedKeyLifetimeMs
 		entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: nowMs, Items: []fsm.Item{it}}))
 		if err != nil {
 			t.Fatal(err)
@@ -30,7 +30,7 @@ func stateWithExtraQueues(t *testing.T, more int) *store.State {
 			t.Fatalf("%T: %v %v", c, err, outcomes)
 		}
 	}
-	apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"})
+	apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"})
 	apply(fsm.PutContact{ID: "ann", Name: "Ann"})
 	for i := range maxTeamSeries + more {
 		team := store.TeamID(fmt.Sprintf("t%03d", i))

@@ -74,7 +74,7 @@ func (o OIDCConfig) parseRoles() (map[string]string, error) {
 		if at < 1 {
 			return nil, fmt.Errorf("%q is not of the form VALUE=ROLE, such as desk-leads=supervisor", pair)
 		}
-		if invalid := openid.CheckRole(pair[at+1:]); invalid != "" {
+		if invalid := openid.ValidateRole(pair[at+1:]); invalid != "" {
 			return nil, errors.New(invalid)
 		}
 		roles[pair[:at]] = pair[at+1:]
@@ -107,5 +107,5 @@ func (o OIDCConfig) newProvider() (*openid.Provider, error) {
 		return nil, err
 	}
 	return openid.New(openid.Settings{Issuer: o.Issuer, ClientID: o.ClientID, ClientSecret: strings.TrimSpace(string(secret)), RedirectURL: o.RedirectURL,
-		Scopes: strings.Fields(strings.Join(o.Scopes, " ")), RelinkBefore: relinkBefore, RoleClaim: o.RoleClaim, Roles: roles, Creates: o.CreateAgents}), nil
+		Scopes: strings.Fields(strings.Join(o.Scopes, " ")), RelinkBefore: relinkBefore, RoleClaim: o.RoleClaim, Roles: roles, CreatesAgents: o.CreateAgents}), nil
 }

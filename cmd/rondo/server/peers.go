@@ -21,13 +21,13 @@ type secretsKeyring struct{ httpapi.Trust }
 
 func loadSecretsKeyring(c Config) (t secretsKeyring, err error) {
 	var errKeys error
-	t.Keys, errKeys = keyring.Read(filepath.Join(c.DataDir, secretsKeyFile))
+	t.Keys, errKeys = keyring.Load(filepath.Join(c.DataDir, secretsKeyFile))
 	t.OpenID, err = c.OIDC.newProvider()
 	return t, errors.Join(err, errKeys)
 }
 
 // withPeers adds the other nodes as peers.
-func (t secretsKeyring) withPeers(node *cluster.Node, config *reloader, hosts func() egress.Hosts) httpapi.Trust {
+func (t secretsKeyring) withPeers(node *cluster.Node, config *reloader, hosts func() egress.Allowlist) httpapi.Trust {
 	t.Hosts, t.Authority = hosts, newJoinAuthority(config, node)
 	t.AdminHosts = func(v *store.State) bool { return config.current.Load().allowsAdminHosts(v) }
 	t.Neighbours = peerAdapter{node.Group(), store.NodeID(config.initial.NodeID)}
@@ -50,10 +50,10 @@ func (n peerAdapter) Others() []store.NodeID { return cluster.OtherNodes(n.group
 
 // Ask implements httpapi.Neighbours.
 func (n peerAdapter) Ask(ctx context.Context, node store.NodeID, request []byte) ([]byte, error) {
-	return cluster.Ask(ctx, n.group, node, request)
+	return cluster.SendPeerRequest(ctx, n.group, node, request)
 }
 
 // Answer implements httpapi.Neighbours.
 func (n peerAdapter) Answer(by func(ctx context.Context, request []byte) ([]byte, error)) {
-	cluster.AnswerQuestions(n.group, by)
+	cluster.HandlePeerRequests(n.group, by)
 }

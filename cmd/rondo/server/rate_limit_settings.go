@@ -29,7 +29,7 @@ func (r RateLimitConfig) check() (errs []error) {
 }
 
 // rateLimit returns the current rate limit.
-func (r *reloader) rateLimit() ratelimit.Terms {
+func (r *reloader) rateLimit() ratelimit.Rate {
 	now := r.current.Load().HTTP
-	return ratelimit.Terms{PerSecond: now.CallsPerSecond, Burst: now.CallsBurst}
+	return ratelimit.Rate{PerSecond: now.CallsPerSecond, Burst: now.CallsBurst}
 }

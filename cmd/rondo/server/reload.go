@@ -26,8 +26,8 @@ var reloadable = []string{
 	"backup.every_minutes", "backup.keep_hourly", "backup.s3_role", "backup.s3_role_endpoint",
 }
 
-// Reloadable lists the settings that SIGHUP reloads, for the command's help.
-func Reloadable() []string { return slices.Clone(reloadable) }
+// ReloadableSettings lists the settings that SIGHUP reloads, for the command's help.
+func ReloadableSettings() []string { return slices.Clone(reloadable) }
 
 // A reloader holds the configuration of a running node.
 type reloader struct {
@@ -87,13 +87,13 @@ func (r *reloader) applyConfig(c Config, group *cluster.Group, outgoing *integra
 		return err
 	}
 	r.certificates.reloadChangedFiles()
-	if keys := c.Gossip.keys(); keys.CanFollow(r.initial.Gossip.keys()) {
+	if keys := c.Gossip.keys(); keys.CanSwitchFrom(r.initial.Gossip.keys()) {
 		if err := r.setGossipKeys(keys); err != nil {
 			return err
 		}
 	}
 	r.logger.SetLevel(hclog.LevelFromString(c.LogLevel))
-	cluster.Retune(group, c.Raft.snapshotPolicy(), c.Disk.spacePolicy())
+	cluster.SetPolicies(group, c.Raft.snapshotPolicy(), c.Disk.spacePolicy())
 	changed, waiting := r.changedSettings(&c)
 	r.current.Store(&c)
 	if len(waiting) > 0 {
@@ -110,7 +110,7 @@ func (r *reloader) applyConfig(c Config, group *cluster.Group, outgoing *integra
 // changedSettings returns the settings that changed since the last reload, and those that differ from
 // startup but need a restart.
 func (r *reloader) changedSettings(c *Config) (changed, waiting []string) {
-	rekeyed := c.Gossip.keys().CanFollow(r.initial.Gossip.keys())
+	rekeyed := c.Gossip.keys().CanSwitchFrom(r.initial.Gossip.keys())
 	for _, s := range settings {
 		switch {
 		case !slices.Contains(reloadable, s.key), !rekeyed && strings.HasPrefix(s.key, "gossip."):

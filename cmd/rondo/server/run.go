@@ -52,7 +52,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 		return err
 	}
 	logger, lines := newLogger(&c, log)
-	for _, w := range Warnings(&c) { // before a bootstrap fills the data directory
+	for _, w := range ConfigWarnings(&c) { // before a bootstrap fills the data directory
 		logger.Warn("check this setting", "detail", w.Key+" "+w.Detail)
 	}
 	registry, metricsHandler, err := newMetricsRegistry()
@@ -88,7 +88,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
 		Copies: httpapi.Copies{WriteSnapshot: archive.Write, Backups: reload.backups}, Access: accessOptions(c, access, logger), Trust: trusted.withPeers(node, reload, outgoing.caller.Hosts), Audit: auditLog,
-		Events: reload.eventOptions(stopping), Rates: reload.rateLimit, WebhookAllowed: outgoing.caller.Allow, Presets: preset.Source{}, Insight: diagnostics{reload, lines},
+		Events: reload.eventOptions(stopping), Rates: reload.rateLimit, WebhookAllowed: outgoing.caller.Allows, Presets: preset.Source{}, Insight: diagnostics{reload, lines},
 	})
 	if err != nil {
 		return errors.Join(fmt.Errorf("build the API: %w", err), port.Close(), node.Close())
@@ -143,7 +143,7 @@ func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integra
 	leader := leaderAdapter{b.group, store.NodeID(reload.initial.NodeID)}
 	go jobs.KeepSchedules(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
 	go jobs.KeepAddresses(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
-	go jobs.ArchiveConversations(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.KeepConversations)
+	go jobs.ArchiveConversations(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.ArchiveConversations)
 	go recordSharedSettings(stopping, leader, reload)
 	outgoing.start(stopping)
 	reload.backups.start(stopping, leader)
@@ -212,7 +212,7 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 			AnnounceNode: fsm.AnnounceNode{
 				ID: store.NodeID(c.NodeID), HTTP: or(c.HTTP.Advertise, c.HTTP.Listen),
 				Cluster: or(c.Cluster.Advertise, c.Cluster.Listen),
-				Zone:    c.Zone, Region: c.Region, Version: version, Semantics: cluster.Semantics,
+				Zone:    c.Zone, Region: c.Region, Version: version, Semantics: cluster.FeatureLevel,
 				ReadReplica: c.ReadReplica,
 			},
 			PID: os.Getpid(), Collation: collation.Version, OpenGossip: c.Gossip.isUnprotected(),
@@ -224,7 +224,7 @@ func nodeOptions(c Config, version string, logger hclog.Logger) cluster.NodeOpti
 		Members:   c.Cluster.membershipPolicy(),
 		Timing:    c.Raft.timing(),
 		Logger:    logger,
-		Upkeep:    cluster.Upkeep{WayBack: c.Cluster.downgradeWindow(), Snapshots: c.Raft.snapshotPolicy(), Space: c.Disk.spacePolicy(), MaxLeap: time.Duration(c.Cluster.MaxLeapDays) * 24 * time.Hour},
+		Upkeep:    cluster.MaintenanceOptions{DowngradeWindow: c.Cluster.downgradeWindow(), Snapshots: c.Raft.snapshotPolicy(), Space: c.Disk.spacePolicy(), MaxLeap: time.Duration(c.Cluster.MaxLeapDays) * 24 * time.Hour},
 	}
 	for _, v := range c.Cluster.InitialVoters {
 		o.Bootstrap.InitialVoters = append(o.Bootstrap.InitialVoters, cluster.Voter{ID: v.ID, Address: v.Address})

@@ -166,9 +166,9 @@ func (s setting) envName() string {
 	return "RONDO_" + strings.ToUpper(strings.ReplaceAll(s.key, ".", "_"))
 }
 
-// Flags adds a flag for every setting. Defaults appear only in the help text, because a flag that
+// AddFlags adds a flag for every setting. Defaults appear only in the help text, because a flag that
 // is not given must not override the file or the environment.
-func Flags(f *pflag.FlagSet) {
+func AddFlags(f *pflag.FlagSet) {
 	defaults := Defaults()
 	for _, s := range settings {
 		usage := fmt.Sprintf("%s (%s)", s.usage, s.envName())
@@ -186,15 +186,15 @@ func Flags(f *pflag.FlagSet) {
 // Load builds and validates a node's configuration from, in increasing precedence, the defaults,
 // the file (if any), the environment and the flags.
 func Load(file string, environ []string, flags *pflag.FlagSet) (Config, error) {
-	c, err := Source{file, environ, flags}.read()
+	c, err := ConfigSource{file, environ, flags}.read()
 	if err != nil {
 		return c, err
 	}
-	return c, addErrorLocations(c.Check(), file, environ, flags)
+	return c, addErrorLocations(c.Validate(), file, environ, flags)
 }
 
 // read returns the configuration without validating it.
-func (s Source) read() (Config, error) {
+func (s ConfigSource) read() (Config, error) {
 	c := Defaults()
 	if s.File != "" {
 		if err := c.LoadFile(s.File); err != nil {
@@ -221,9 +221,9 @@ func (s Source) read() (Config, error) {
 	return c, errors.Join(errs...)
 }
 
-// LoadStopped is Load for offline commands that work on a stopped node's data directory. It also
+// LoadOffline is Load for offline commands that work on a stopped node's data directory. It also
 // resolves node_id = "auto".
-func LoadStopped(file string, environ []string, flags *pflag.FlagSet) (Config, error) {
+func LoadOffline(file string, environ []string, flags *pflag.FlagSet) (Config, error) {
 	c, err := Load(file, environ, flags)
 	if err != nil {
 		return c, err

@@ -61,14 +61,14 @@ func (w WebhookConfig) fingerprints() map[string]string {
 
 // recordSharedSettings keeps the leader's settings in the state, and so in backups, until ctx ends.
 func recordSharedSettings(ctx context.Context, leader leaderAdapter, config *reloader) {
-	leaderloop.Do(ctx, leader, leaderloop.Duty{Look: func(ctx context.Context) time.Duration {
+	leaderloop.Run(ctx, leader, leaderloop.Job{RunPass: func(ctx context.Context) time.Duration {
 		v, own := leader.Latest(), config.current.Load().canonicalSettings()
-		if v.Semantics < adminHostsSince {
+		if v.FeatureLevel < adminHostsSince {
 			return settingsRecordInterval
 		}
 		if !reflect.DeepEqual(v.Settings.Egress.Leader, own) {
-			item := fsm.NewItem(fsm.NoteNodeSettings{Settings: own}, "system:"+string(leader.self), "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
-			if _, err := leaderloop.Tell(ctx, leader, item); err != nil {
+			item := fsm.NewItem(fsm.NoteNodeSettings{Settings: own}, "system:"+string(leader.self), "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()})
+			if _, err := leaderloop.Commit(ctx, leader, item); err != nil {
 				config.logger.Debug("could not record the shared settings; retrying", "error", err)
 			}
 		}

@@ -22,7 +22,7 @@ func newStartupHandler(dataDir string, progress *storage.Progress, metrics http.
 		return &startupHandler{starting: httpapi.Starting(nil, nil)}
 	}
 	checks := func() []httpapi.Check {
-		text, _ := progress.Now()
+		text, _ := progress.Describe()
 		if text == "" {
 			text = "opening the node"
 		}

@@ -48,7 +48,7 @@ func (t HTTPTLS) files() tlsfiles.Files {
 	return tlsfiles.Files{
 		Certificate: tlsfiles.File{Setting: "http.tls_cert", Path: t.Cert},
 		Key:         tlsfiles.File{Setting: "http.tls_key", Path: t.Key},
-		Authorities: tlsfiles.File{Setting: "http.tls_client_ca", Path: t.ClientCA},
+		CA:          tlsfiles.File{Setting: "http.tls_client_ca", Path: t.ClientCA},
 	}
 }
 
@@ -58,7 +58,7 @@ func (t ClusterTLS) files() tlsfiles.Files {
 	return tlsfiles.Files{
 		Certificate: tlsfiles.File{Setting: "cluster.tls_cert", Path: t.Cert},
 		Key:         tlsfiles.File{Setting: "cluster.tls_key", Path: t.Key},
-		Authorities: tlsfiles.File{Setting: "cluster.tls_ca", Path: t.CA},
+		CA:          tlsfiles.File{Setting: "cluster.tls_ca", Path: t.CA},
 	}
 }
 
@@ -114,13 +114,13 @@ func (c *Config) checkTLS() (errs []error) {
 
 // certificateValidator returns a check that other nodes would accept the certificate: it must name nodeID and
 // chain to the CA.
-func (t ClusterTLS) certificateValidator(nodeID string) func(*tlsfiles.Reading) error {
-	return func(r *tlsfiles.Reading) error {
+func (t ClusterTLS) certificateValidator(nodeID string) func(*tlsfiles.Credentials) error {
+	return func(r *tlsfiles.Credentials) error {
 		leaf, chain := r.Certificate.Leaf, r.Chain()
-		if !wire.Names(leaf, nodeID) {
+		if !wire.CertificateNamesNode(leaf, nodeID) {
 			return fmt.Errorf("cluster.tls_cert: %s is the certificate of %q, but this node is %q; use this node's certificate (create one with rondo tls node %s)", t.Cert, leaf.Subject.CommonName, nodeID, nodeID)
 		}
-		if err := wire.VerifyNode(chain, r.Authorities); err != nil {
+		if err := wire.VerifyNodeCertificate(chain, r.CAPool); err != nil {
 			return fmt.Errorf("cluster.tls_cert: %s is not trusted by the CAs in cluster.tls_ca, %s (%w); have one of them sign it, or add its CA to that file", t.Cert, t.CA, err)
 		}
 		return nil

@@ -52,7 +52,7 @@ func closestName(name string, candidates []string) (best string) {
 		if c == name {
 			return c
 		}
-		if cli.Near(name, c) && (best == "" || gap(c) < gap(best)) {
+		if cli.IsLikelyTypo(name, c) && (best == "" || gap(c) < gap(best)) {
 			best = c
 		}
 	}

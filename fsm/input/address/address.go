@@ -5,7 +5,7 @@
 // package. The receiving node normalises an address and puts the result in the command. Normal
 // forms are only for comparison; users see the address as written.
 //
-// Start with Reading.Form. phone.go handles phone numbers.
+// Start with Normalizer.Form. phone.go handles phone numbers.
 package address
 
 import (
@@ -26,8 +26,8 @@ const Version = 1
 // written.
 const maxBytes = 200
 
-// A Reading is the context for interpreting phone numbers without a country code.
-type Reading struct {
+// A Normalizer is the context for interpreting phone numbers without a country code.
+type Normalizer struct {
 	// Region is the default country, such as DE. If it is empty, national numbers are left as
 	// written.
 	Region string
@@ -36,26 +36,26 @@ type Reading struct {
 	International bool
 }
 
-// Again renormalises an address whose current form is known, after the default Reading changed
+// Renormalize renormalises an address whose current form is known, after the default Normalizer changed
 // from before to now. An address that was normalised in a more specific context, such as an
 // inbox in another country, keeps its form.
-func Again(written, known string, before, now Reading) string {
-	alone := Reading{}.Form(written)
+func Renormalize(written, known string, before, now Normalizer) string {
+	alone := Normalizer{}.Normalize(written)
 	if says := strings.HasPrefix(alone, "+") || strings.Contains(alone, "@"); says {
 		return alone
 	}
-	if known != written && known != alone && known != before.Form(written) {
+	if known != written && known != alone && known != before.Normalize(written) {
 		return known
 	}
-	return now.Form(written)
+	return now.Normalize(written)
 }
 
 // whatsAppUser matches the id of a WhatsApp user whose phone number is hidden.
 var whatsAppUser = regexp.MustCompile(`^[A-Z]{2}\.(ENT\.)?[A-Za-z0-9]{1,128}$`)
 
-// Form returns the normal form of an address. It is idempotent. Text that is neither an email
+// Normalize returns the normal form of an address. It is idempotent. Text that is neither an email
 // address nor a possible phone number only loses its invisible characters.
-func (r Reading) Form(written string) string {
+func (r Normalizer) Normalize(written string) string {
 	if !utf8.ValidString(written) {
 		return written
 	}
@@ -72,7 +72,7 @@ func (r Reading) Form(written string) string {
 
 // normalizeAddress normalises an email address, a phone number or a WhatsApp user id. It returns "" for
 // anything else.
-func (r Reading) normalizeAddress(text string) string {
+func (r Normalizer) normalizeAddress(text string) string {
 	scheme, rest, schemed := strings.Cut(text, ":")
 	if !schemed {
 		return r.normalizeBare(text)
@@ -94,7 +94,7 @@ func (r Reading) normalizeAddress(text string) string {
 	}
 }
 
-func (r Reading) normalizeBare(text string) string {
+func (r Normalizer) normalizeBare(text string) string {
 	if !strings.Contains(text, "@") {
 		return r.normalizePhone(text)
 	}

@@ -12,9 +12,9 @@ import (
 // TestNormalize: when a line must change, since the library knows numbers otherwise, Version
 // must rise: contacts have the older forms.
 func TestNormalize(t *testing.T) {
-	nowhere, germany, whatsApp := Reading{}, Reading{Region: "DE"}, Reading{International: true}
+	nowhere, germany, whatsApp := Normalizer{}, Normalizer{Region: "DE"}, Normalizer{International: true}
 	for _, c := range []struct {
-		reading       Reading
+		reading       Normalizer
 		written, form string
 	}{
 		{nowhere, "ann.smith@example.com", "ann.smith@example.com"},
@@ -50,8 +50,8 @@ func TestNormalize(t *testing.T) {
 		{germany, "0151 23456789", "+4915123456789"},
 		{germany, "4915123456789", "+4915123456789"},
 		{germany, "+1 555 012 0111", "+15550120111"},
-		{Reading{Region: "US"}, "(555) 012-0111", "+15550120111"},
-		{Reading{Region: "US"}, "011 49 151 23456789", "+4915123456789"},
+		{Normalizer{Region: "US"}, "(555) 012-0111", "+15550120111"},
+		{Normalizer{Region: "US"}, "011 49 151 23456789", "+4915123456789"},
 		{nowhere, "4915123456789", "4915123456789"},
 		{whatsApp, "4915123456789", "+4915123456789"},
 
@@ -71,10 +71,10 @@ func TestNormalize(t *testing.T) {
 		{nowhere, "\u200b", "\u200b"},
 		{nowhere, "\xff", "\xff"},
 	} {
-		if form := c.reading.Form(c.written); form != c.form {
+		if form := c.reading.Normalize(c.written); form != c.form {
 			t.Errorf("%+v: %q has the form %q, want %q", c.reading, c.written, form, c.form)
 		}
-		if again := c.reading.Form(c.form); again != c.form {
+		if again := c.reading.Normalize(c.form); again != c.form {
 			t.Errorf("%+v: the form %q has the form %q", c.reading, c.form, again)
 		}
 	}
@@ -84,7 +84,7 @@ func TestNormalize(t *testing.T) {
 // digits in a telephone number.
 func TestDigitsAreIDsOnNonPhoneChannels(t *testing.T) {
 	for kind, form := range map[string]string{"": "+4930123456789", "SMS": "+4930123456789", "telegram": "030123456789", "email": "030123456789"} {
-		if got := OfChannel(kind, "DE").Form("030123456789"); got != form {
+		if got := ForChannel(kind, "DE").Normalize("030123456789"); got != form {
 			t.Errorf("on %q: %q, want %q", kind, got, form)
 		}
 	}
@@ -129,7 +129,7 @@ func TestRenormalize(t *testing.T) {
 		{"06 12 34 56 78", "+33612345678", "DE", "AT", "+33612345678"}, // it came to an inbox in France
 		{"DHL", "DHL", "DE", "AT", "DHL"},
 	} {
-		if form := Again(c.written, c.known, Reading{Region: c.before}, Reading{Region: c.now}); form != c.form {
+		if form := Renormalize(c.written, c.known, Normalizer{Region: c.before}, Normalizer{Region: c.now}); form != c.form {
 			t.Errorf("%+v: %q", c, form)
 		}
 	}
@@ -139,7 +139,7 @@ func TestNormalizedPrefixes(t *testing.T) {
 	for text, want := range map[string]string{
 		"+49 (151) 2": "[+491512]", "0049 151": "[+49151]", "0151 23": "[+015123 +4915123]", "4915": "[+4915 +494915]", "12": "[]", "ann": "[]", "": "[]",
 	} {
-		if got := fmt.Sprint(Reading{Region: "DE"}.Beginnings(text)); got != want {
+		if got := fmt.Sprint(Normalizer{Region: "DE"}.NormalizedPrefixes(text)); got != want {
 			t.Errorf("%q: %s, want %s", text, got, want)
 		}
 	}
@@ -147,7 +147,7 @@ func TestNormalizedPrefixes(t *testing.T) {
 
 func TestKnownRegion(t *testing.T) {
 	for region, known := range map[string]bool{"DE": true, "US": true, "GB": true, "UK": false, "de": false, "": false, "ZZ": false, "001": false} {
-		if KnownRegion(region) != known {
+		if IsKnownRegion(region) != known {
 			t.Errorf("%q: %t", region, !known)
 		}
 	}
@@ -159,9 +159,9 @@ func FuzzForm(f *testing.F) {
 		f.Add(text, "DE", true)
 	}
 	f.Fuzz(func(t *testing.T, text, region string, international bool) {
-		r := Reading{region, international}
-		form := r.Form(text)
-		if again := r.Form(form); again != form {
+		r := Normalizer{region, international}
+		form := r.Normalize(text)
+		if again := r.Normalize(form); again != form {
 			t.Errorf("%q has the form %q, and that has %q", text, form, again)
 		}
 		if utf8.ValidString(text) != utf8.ValidString(form) || text != "" && form == "" {
@@ -174,7 +174,7 @@ func BenchmarkForm(b *testing.B) {
 	for name, text := range map[string]string{"plain": "+4915123456789", "spelled": "+49 (0)151 234-56789", "mail": "Ann.Smith@example.com"} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				Reading{Region: "DE"}.Form(text)
+				Normalizer{Region: "DE"}.Normalize(text)
 			}
 		})
 	}

@@ -22,7 +22,7 @@ const (
 )
 
 // normalizePhone returns a possible phone number in E.164 format, or "".
-func (r Reading) normalizePhone(text string) string {
+func (r Normalizer) normalizePhone(text string) string {
 	digits, plus := phoneDigits(text)
 	if digits == "" {
 		return ""
@@ -51,7 +51,7 @@ func (r Reading) normalizePhone(text string) string {
 
 // normalizeNational normalises a number without a leading plus. The digits may still start with the
 // region's own country code.
-func (r Reading) normalizeNational(digits string) string {
+func (r Normalizer) normalizeNational(digits string) string {
 	if form := formatIfPossible("+"+digits, ""); form != "" {
 		abroad, err := phonenumbers.Parse(form, "")
 		if err == nil && phonenumbers.IsValidNumberForRegion(abroad, r.Region) {
@@ -92,7 +92,7 @@ func asciiDigit(r rune) byte {
 }
 
 // formatIfPossible returns a possible number in E.164 format, or "". A number that would change if
-// parsed again is rejected, to keep Form idempotent.
+// parsed again is rejected, to keep Normalize idempotent.
 func formatIfPossible(text, region string) string {
 	form := parsePhone(text, region)
 	if form != text && form != parsePhone(form, "") {
@@ -109,27 +109,27 @@ func parsePhone(text, region string) string {
 	return phonenumbers.Format(number, phonenumbers.E164)
 }
 
-// KnownRegion reports whether an ISO 3166 country code, such as DE, has a numbering plan.
-func KnownRegion(region string) bool {
+// IsKnownRegion reports whether an ISO 3166 country code, such as DE, has a numbering plan.
+func IsKnownRegion(region string) bool {
 	return phonenumbers.GetCountryCodeForRegion(region) != 0
 }
 
 // phoneChannels are the channel kinds that identify people by phone number.
 var phoneChannels = []string{"", "sms", "mms", "rcs", "imessage", "whatsapp", "signal", "viber", "phone", "voice", "call"}
 
-// OfChannel returns the Reading for a channel kind, given the cluster's region. On channels
+// ForChannel returns the Normalizer for a channel kind, given the cluster's region. On channels
 // without phone numbers, digits are opaque ids.
-func OfChannel(kind, region string) Reading {
+func ForChannel(kind, region string) Normalizer {
 	kind = strings.ToLower(kind)
 	if !slices.Contains(phoneChannels, kind) {
 		region = ""
 	}
-	return Reading{Region: region, International: kind == "whatsapp"}
+	return Normalizer{Region: region, International: kind == "whatsapp"}
 }
 
-// Beginnings returns the normal-form prefixes that a partly typed number may have. In Germany,
+// NormalizedPrefixes returns the normal-form prefixes that a partly typed number may have. In Germany,
 // 0151 23 gives +4915123.
-func (r Reading) Beginnings(text string) []string {
+func (r Normalizer) NormalizedPrefixes(text string) []string {
 	const least = 3
 	digits, plus := phoneDigits(norm.NFKC.String(stripInvisible(text)))
 	if len(digits) < least {

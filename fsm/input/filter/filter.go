@@ -65,8 +65,8 @@ var fields = []string{Assignee, Follower, Team, Inbox, Contact, Owner, Source, S
 // Fields returns all field names in canonical order.
 func Fields() []string { return slices.Clone(fields) }
 
-// Values returns the allowed values of an enum field, or nil for any other field.
-func Values(field string) []string { return slices.Clone(enumerations[field]) }
+// AllowedValues returns the allowed values of an enum field, or nil for any other field.
+func AllowedValues(field string) []string { return slices.Clone(enumerations[field]) }
 
 // A Filter maps fields to values. The zero Filter matches everything.
 type Filter map[string][]string
@@ -103,11 +103,11 @@ func Parse(text string) (Filter, error) {
 		}
 		given[name] = values[name][0]
 	}
-	return Of(given)
+	return FromFields(given)
 }
 
-// Of builds a filter from fields with comma-separated values. Any error is a FieldError.
-func Of(given map[string]string) (Filter, error) {
+// FromFields builds a filter from fields with comma-separated values. Any error is a FieldError.
+func FromFields(given map[string]string) (Filter, error) {
 	f := Filter{}
 	for _, name := range slices.Sorted(keys(given)) {
 		if !slices.Contains(fields, name) {
@@ -153,7 +153,7 @@ func validateValue(field, value string) (code, detail string) {
 			return "unknown_value", fmt.Sprintf("%q is not a number from 0 to 9", truncate(value))
 		}
 	case OpenedAfter, OpenedBefore, ReturnedAfter:
-		if _, err := Time(value, time.Time{}); err != nil {
+		if _, err := ParseTime(value, time.Time{}); err != nil {
 			return "format", err.Error()
 		}
 	default:
@@ -164,8 +164,8 @@ func validateValue(field, value string) (code, detail string) {
 	return "", ""
 }
 
-// Time parses an RFC 3339 time, or an age relative to now such as 30s, 5m, 2h or 7d.
-func Time(value string, now time.Time) (time.Time, error) {
+// ParseTime parses an RFC 3339 time, or an age relative to now such as 30s, 5m, 2h or 7d.
+func ParseTime(value string, now time.Time) (time.Time, error) {
 	if at, err := time.Parse(time.RFC3339, value); err == nil {
 		return at, nil
 	}

@@ -73,7 +73,7 @@ func TestParseRelativeTimes(t *testing.T) {
 		"30s": now.Add(-30 * time.Second), "5m": now.Add(-5 * time.Minute), "2h": now.Add(-2 * time.Hour), "7d": now.AddDate(0, 0, -7),
 		"2026-01-02T03:04:05+01:00": time.Date(2026, 1, 2, 2, 4, 5, 0, time.UTC),
 	} {
-		if got, err := Time(value, now); err != nil || !got.Equal(want) {
+		if got, err := ParseTime(value, now); err != nil || !got.Equal(want) {
 			t.Errorf("%s: %v, %v", value, got, err)
 		}
 	}

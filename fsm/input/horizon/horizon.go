@@ -16,34 +16,34 @@ import (
 // LengthMs is how far ahead a schedule's transitions are precomputed.
 const LengthMs = 35 * 24 * 3600 * 1000
 
-// Of expands the hours starting at fromMs. With more than fsm.MaxFlips transitions the
+// Expand expands the hours starting at fromMs. With more than fsm.MaxFlips transitions the
 // horizon is shortened, but never below ten days.
-func Of(zone *time.Location, h store.ScheduleHours, fromMs int64) store.Horizon {
-	ahead := store.Horizon{Zones: hours.Version, FromMs: fromMs, UntilMs: fromMs + LengthMs}
+func Expand(zone *time.Location, h store.ScheduleHours, fromMs int64) store.ScheduleHorizon {
+	ahead := store.ScheduleHorizon{Zones: hours.Version, FromMs: fromMs, UntilMs: fromMs + LengthMs}
 	on, turns := toHoursPlan(h).Expand(zone, ahead.FromMs, ahead.UntilMs)
 	ahead.On = on
-	if len(turns) > store.MaxFlips {
-		ahead.UntilMs, turns = turns[store.MaxFlips].AtMs, turns[:store.MaxFlips]
+	if len(turns) > store.MaxTransitions {
+		ahead.UntilMs, turns = turns[store.MaxTransitions].AtMs, turns[:store.MaxTransitions]
 	}
 	for _, t := range turns {
-		ahead.Flips = append(ahead.Flips, store.Flip{AtMs: t.AtMs, On: t.On})
+		ahead.Transitions = append(ahead.Transitions, store.ScheduleTransition{AtMs: t.AtMs, On: t.On})
 	}
 	return withStints(ahead, zone, h)
 }
 
 // withStints adds the staffing of shifts whose agents vary, and a transition wherever only the
 // agents change.
-func withStints(ahead store.Horizon, zone *time.Location, h store.ScheduleHours) store.Horizon {
+func withStints(ahead store.ScheduleHorizon, zone *time.Location, h store.ScheduleHours) store.ScheduleHorizon {
 	changes := make([]bool, len(h.Shifts))
 	for i := range h.Shifts {
-		changes[i] = h.Changes(i)
+		changes[i] = h.HasVaryingAgents(i)
 	}
 	if !slices.Contains(changes, true) {
 		return ahead
 	}
 	own, covers := hourOverrideIndexes(h), coverIndexes(h)
-	last := map[uint8]store.Stint{}
-	for _, s := range toHoursPlan(h).Stints(zone, ahead.FromMs, ahead.UntilMs) {
+	last := map[uint8]store.ShiftAssignment{}
+	for _, s := range toHoursPlan(h).ShiftAssignments(zone, ahead.FromMs, ahead.UntilMs) {
 		if !changes[s.Shift] {
 			continue
 		}
@@ -51,7 +51,7 @@ func withStints(ahead store.Horizon, zone *time.Location, h store.ScheduleHours)
 		if s.Exception >= 0 {
 			by = own[s.Exception]
 		}
-		next := store.Stint{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoveringException(s.Shift, s.Date, by))}
+		next := store.ShiftAssignment{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoveringException(s.Shift, s.Date, by))}
 		if s.Extra {
 			next.Turn = store.ExtraTurn
 		}
@@ -72,21 +72,21 @@ func withStints(ahead store.Horizon, zone *time.Location, h store.ScheduleHours)
 }
 
 // withHandovers adds transitions at which only the agents change.
-func withHandovers(ahead store.Horizon) store.Horizon {
-	flips := ahead.Flips
+func withHandovers(ahead store.ScheduleHorizon) store.ScheduleHorizon {
+	flips := ahead.Transitions
 	for _, s := range ahead.Stints {
 		if s.AtMs > ahead.FromMs {
-			flips = append(flips, store.Flip{AtMs: s.AtMs, On: ahead.At(s.AtMs)})
+			flips = append(flips, store.ScheduleTransition{AtMs: s.AtMs, On: ahead.StateAt(s.AtMs)})
 		}
 	}
-	flips = slices.DeleteFunc(flips, func(f store.Flip) bool { return f.AtMs >= ahead.UntilMs })
-	slices.SortFunc(flips, func(a, b store.Flip) int { return cmp.Compare(a.AtMs, b.AtMs) })
-	flips = slices.CompactFunc(flips, func(a, b store.Flip) bool { return a.AtMs == b.AtMs })
-	if len(flips) > store.MaxFlips {
-		ahead.UntilMs, flips = flips[store.MaxFlips].AtMs, flips[:store.MaxFlips]
-		ahead.Stints = slices.DeleteFunc(ahead.Stints, func(s store.Stint) bool { return s.AtMs >= ahead.UntilMs })
+	flips = slices.DeleteFunc(flips, func(f store.ScheduleTransition) bool { return f.AtMs >= ahead.UntilMs })
+	slices.SortFunc(flips, func(a, b store.ScheduleTransition) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	flips = slices.CompactFunc(flips, func(a, b store.ScheduleTransition) bool { return a.AtMs == b.AtMs })
+	if len(flips) > store.MaxTransitions {
+		ahead.UntilMs, flips = flips[store.MaxTransitions].AtMs, flips[:store.MaxTransitions]
+		ahead.Stints = slices.DeleteFunc(ahead.Stints, func(s store.ShiftAssignment) bool { return s.AtMs >= ahead.UntilMs })
 	}
-	ahead.Flips = flips
+	ahead.Transitions = flips
 	return ahead
 }
 

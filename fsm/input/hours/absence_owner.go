@@ -7,8 +7,8 @@ import (
 	"unicode"
 )
 
-// An Owner is the agent whose calendar is read.
-type Owner struct {
+// A CalendarOwner is the agent whose calendar is read.
+type CalendarOwner struct {
 	Name, Email string
 	Colleagues  []string // the names of the other agents
 }
@@ -21,7 +21,7 @@ var remarkStart = regexp.MustCompile(` [-–—] |[:(,]`)
 
 // isAbsenceOf reports whether the event is an absence of owner. Calendars also hold the absences of
 // colleagues, as invitations or from a leave planner, and meetings about absences.
-func (e *calendarEvent) isAbsenceOf(owner Owner) bool {
+func (e *calendarEvent) isAbsenceOf(owner CalendarOwner) bool {
 	name, words := splitWords(owner.Name), splitWords(e.name)
 	subject, titled := parseAbsenceTitle(words)
 	if titled && len(name) > 0 && containsAll(subject, name) && containsAll(name, subject) {
@@ -43,7 +43,7 @@ func (e *calendarEvent) isAbsenceOf(owner Owner) bool {
 
 // namesOnlyColleague reports whether words have a colleague's name or first name, and not the owner's.
 // A first name that they share stands for the owner, unless the rest of the colleague's name follows.
-func (o Owner) namesOnlyColleague(words []string) bool {
+func (o CalendarOwner) namesOnlyColleague(words []string) bool {
 	own := splitWords(o.Name)
 	if len(own) > 0 && containsAll(words, own) {
 		return false
@@ -65,7 +65,7 @@ func parseAbsenceTitle(words []string) (subject []string, titled bool) {
 }
 
 // otherOrganizer returns the words of the organizer's name, if the organizer is known not to be owner.
-func (e *calendarEvent) otherOrganizer(owner Owner) (organizer []string, invited bool) {
+func (e *calendarEvent) otherOrganizer(owner CalendarOwner) (organizer []string, invited bool) {
 	address := strings.TrimPrefix(strings.ToLower(strings.TrimSpace(e.organizer.value)), "mailto:")
 	organizer = splitWords(e.organizer.param("CN"))
 	if address == "" || strings.EqualFold(address, owner.Email) {

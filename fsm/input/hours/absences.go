@@ -19,7 +19,7 @@ type Absence struct{ From, To time.Time }
 // ReadAbsences returns the out-of-office periods of owner in an iCalendar file (RFC 5545) between after
 // and before, in order. All-day events and floating times use zone. A *LineError means that
 // nothing was read; any other error names an event that was skipped.
-func ReadAbsences(file string, owner Owner, zone *time.Location, after, before time.Time) (list []Absence, err error) {
+func ReadAbsences(file string, owner CalendarOwner, zone *time.Location, after, before time.Time) (list []Absence, err error) {
 	lines, err := unfoldLines(file)
 	if err != nil {
 		return nil, err

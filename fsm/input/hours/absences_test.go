@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-var ana = Owner{"Ana Ruiz", "ana@example.com", []string{"Ben Roth", "Ana Roth", "Ana", ""}}
+var ana = CalendarOwner{"Ana Ruiz", "ana@example.com", []string{"Ben Roth", "Ana Roth", "Ana", ""}}
 
 // TestAbsences are those that calendar programs write, as people in the zone of the agent read
 // them.
 func TestAbsences(t *testing.T) {
-	berlin, err := Load("Europe/Berlin")
+	berlin, err := LoadZone("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestZonesOfCalendars(t *testing.T) {
 		}
 	}
 	for name, iana := range windowsZones {
-		if _, err := Load(iana); err != nil {
+		if _, err := LoadZone(iana); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -81,8 +81,8 @@ func subtractPeriod(list []wallPeriod, gap wallPeriod) (rest []wallPeriod) {
 	return slices.DeleteFunc(rest, func(s wallPeriod) bool { return s.from >= s.to })
 }
 
-// A Stint is an occurrence of a shift, or a part of one that has the same cover throughout.
-type Stint struct {
+// A ShiftAssignment is an occurrence of a shift, or a part of one that has the same cover throughout.
+type ShiftAssignment struct {
 	AtMs      int64 // start time
 	Shift     int   // index into Plan.Shifts
 	Extra     bool  // outside the shift's usual hours, so there is no Date or Exception
@@ -97,9 +97,9 @@ type interval struct {
 	date, by     int
 }
 
-// Stints returns the shift assignments in order, from some days before fromMs until untilMs. Where covers
+// ShiftAssignments returns the shift assignments in order, from some days before fromMs until untilMs. Where covers
 // overlap, the last one applies.
-func (p Plan) Stints(zone *time.Location, fromMs, untilMs int64) (list []Stint) {
+func (p Plan) ShiftAssignments(zone *time.Location, fromMs, untilMs int64) (list []ShiftAssignment) {
 	const daysBefore = 15 // far enough back to find the previous occurrence of a weekly shift
 	first, last, exceptions := DateOf(zone, fromMs)-daysBefore, DateOf(zone, untilMs)+1, p.exceptionsByDate()
 	covered := p.coveredPeriods(exceptions, first, last)
@@ -117,13 +117,13 @@ func (p Plan) Stints(zone *time.Location, fromMs, untilMs int64) (list []Stint) 
 		}
 		list = append(list, shiftAssignmentsOf(i, usual, covers)...)
 	}
-	list = slices.DeleteFunc(list, func(s Stint) bool { return s.AtMs >= untilMs })
-	slices.SortStableFunc(list, func(a, b Stint) int { return cmp.Compare(a.AtMs, b.AtMs) })
+	list = slices.DeleteFunc(list, func(s ShiftAssignment) bool { return s.AtMs >= untilMs })
+	slices.SortStableFunc(list, func(a, b ShiftAssignment) int { return cmp.Compare(a.AtMs, b.AtMs) })
 	return list
 }
 
 // shiftAssignmentsOf returns a shift assignment for each start and end of an interval after which the shift is active.
-func shiftAssignmentsOf(shift int, usual, covers []interval) (list []Stint) {
+func shiftAssignmentsOf(shift int, usual, covers []interval) (list []ShiftAssignment) {
 	var times []int64
 	for _, v := range slices.Concat(usual, covers) {
 		times = append(times, v.fromMs, v.toMs)
@@ -132,7 +132,7 @@ func shiftAssignmentsOf(shift int, usual, covers []interval) (list []Stint) {
 	for _, ms := range slices.Compact(times) {
 		occurrence, runs := lastIntervalAt(usual, ms)
 		if cover, covered := lastIntervalAt(covers, ms); runs || covered {
-			list = append(list, Stint{ms, shift, !runs, occurrence.date, occurrence.by, cover.by})
+			list = append(list, ShiftAssignment{ms, shift, !runs, occurrence.date, occurrence.by, cover.by})
 		}
 	}
 	return list

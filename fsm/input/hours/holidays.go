@@ -19,8 +19,8 @@ const (
 	MaxRuleTime = 5 * time.Second
 )
 
-// A Wish selects the events to import from a calendar file.
-type Wish struct {
+// A HolidayOptions selects the events to import from a calendar file.
+type HolidayOptions struct {
 	Zone        *time.Location // the schedule's time zone, to which UTC times are converted
 	First, Last int            // dates, in days since 1970-01-01
 	Only        []string       // include only events containing one of these words; empty includes all
@@ -34,8 +34,8 @@ type Holiday struct {
 	UID  string // UID of the event
 }
 
-// A Skipped explains why an event, or one of its days, was not imported.
-type Skipped struct {
+// A SkippedEvent explains why an event, or one of its days, was not imported.
+type SkippedEvent struct {
 	Line   int // first line of the event, counted from 1
 	Date   int // days since 1970-01-01; 0 if unknown
 	Name   string
@@ -44,9 +44,9 @@ type Skipped struct {
 
 // Holidays is the result of reading a calendar file.
 type Holidays struct {
-	Days    []Holiday // sorted, one per date
-	Skipped []Skipped // in file order
-	UIDs    []string  // of all events, sorted
+	Days    []Holiday      // sorted, one per date
+	Skipped []SkippedEvent // in file order
+	UIDs    []string       // of all events, sorted
 }
 
 // A LineError reports a problem at a line of a calendar file.
@@ -61,7 +61,7 @@ func (e *LineError) Error() string { return fmt.Sprintf("line %d: %s", e.Line, e
 // ReadHolidays reads the all-day events of an iCalendar file (RFC 5545), applying recurrences,
 // moves and cancellations. Timed events and endless daily or weekly recurrences are listed as
 // skipped. Any error is a *LineError and means that nothing was read.
-func ReadHolidays(file string, opts Wish) (found Holidays, err error) {
+func ReadHolidays(file string, opts HolidayOptions) (found Holidays, err error) {
 	lines, err := unfoldLines(file)
 	if err != nil {
 		return found, err
@@ -124,8 +124,8 @@ func latestEventVersions(events []calendarEvent, zone *time.Location) []*calenda
 }
 
 // holidays returns the selected days of an event and the skipped ones.
-func (e *calendarEvent) holidays(opts Wish, r *recurrenceExpander) (days []Holiday, skipped []Skipped) {
-	skip := func(date int, reason string) []Skipped { return []Skipped{{e.line, date, e.name, reason}} }
+func (e *calendarEvent) holidays(opts HolidayOptions, r *recurrenceExpander) (days []Holiday, skipped []SkippedEvent) {
+	skip := func(date int, reason string) []SkippedEvent { return []SkippedEvent{{e.line, date, e.name, reason}} }
 	starts, n, err := e.occurrenceDates(opts, r)
 	begins := e.startDate(opts.Zone)
 	switch once := !e.isRecurring(); {

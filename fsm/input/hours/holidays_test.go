@@ -32,8 +32,8 @@ func buildCalendar(events ...string) string {
 	return b.String() + "END:VCALENDAR\r\n"
 }
 
-func holidayOptionsIn(t *testing.T, zone string) hours.Wish {
-	return hours.Wish{Zone: load(t, zone), First: parseDay("2026-12-01"), Last: parseDay("2028-12-31")}
+func holidayOptionsIn(t *testing.T, zone string) hours.HolidayOptions {
+	return hours.HolidayOptions{Zone: load(t, zone), First: parseDay("2026-12-01"), Last: parseDay("2028-12-31")}
 }
 
 // formatHolidays writes what was found in one line each.
@@ -150,7 +150,7 @@ func TestRepairFoldedUTF8(t *testing.T) {
 	for _, text := range []string{"Drei Könige", "元日 und mehr", "🎄x", "ö", "K\xf6nige"} {
 		for cut := 0; cut <= len(text); cut++ {
 			for _, fold := range []string{"\r\n ", "\n\t"} {
-				got := string(hours.WholeLetters([]byte(text[:cut] + fold + text[cut:] + "\r\nEND")))
+				got := string(hours.RepairFoldedUTF8([]byte(text[:cut] + fold + text[cut:] + "\r\nEND")))
 				if strings.Replace(got, fold, "", 1) != text+"\r\nEND" || !strings.HasPrefix(text, "K\xf6") && strings.ToValidUTF8(got, "?") != got {
 					t.Errorf("%q, cut at %d: %q", text, cut, got)
 				}
@@ -171,7 +171,7 @@ func TestBadCalendars(t *testing.T) {
 		strings.Repeat("BEGIN:VCALENDAR\n", 9): "nested",
 		"BEGIN:VCALENDAR\n" + strings.Repeat(event, hours.MaxEvents+1) + "END:VCALENDAR": "split it",
 	} {
-		_, err := hours.ReadHolidays(file, hours.Wish{Zone: time.UTC, Last: parseDay("2100-01-01")})
+		_, err := hours.ReadHolidays(file, hours.HolidayOptions{Zone: time.UTC, Last: parseDay("2100-01-01")})
 		var line *hours.LineError
 		if !errors.As(err, &line) || !strings.Contains(err.Error(), says) {
 			t.Errorf("%.40q: %v does not say %q", file, err, says)
@@ -203,7 +203,7 @@ func FuzzHolidays(f *testing.F) {
 	f.Add("BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:20200101\nRRULE:FREQ=YEARLY;INTERVAL=0;COUNT=-1\nEND:VEVENT\nEND:VCALENDAR")
 	first, last := parseDay("2026-01-01"), parseDay("2030-12-31")
 	f.Fuzz(func(t *testing.T, file string) {
-		found, err := hours.ReadHolidays(string(hours.WholeLetters([]byte(file))), hours.Wish{Zone: time.UTC, First: first, Last: last})
+		found, err := hours.ReadHolidays(string(hours.RepairFoldedUTF8([]byte(file))), hours.HolidayOptions{Zone: time.UTC, First: first, Last: last})
 		if err != nil && len(found.Days) > 0 {
 			t.Error("days beside an error")
 		}

@@ -52,9 +52,9 @@ type Plan struct {
 	Covers     []Cover
 }
 
-// A Flip is a change of state at an instant. Bit 0 of the new state means open, and bit 1+i
+// A Transition is a change of state at an instant. Bit 0 of the new state means open, and bit 1+i
 // means that shift i is active.
-type Flip struct {
+type Transition struct {
 	AtMs int64
 	On   uint32
 }
@@ -68,7 +68,7 @@ type Flip struct {
 //
 // Invariant: if one window ends at the time of day at which another starts, they neither overlap
 // nor leave a gap.
-func (p Plan) Expand(zone *time.Location, fromMs, untilMs int64) (on uint32, turns []Flip) {
+func (p Plan) Expand(zone *time.Location, fromMs, untilMs int64) (on uint32, turns []Transition) {
 	edges := p.edges(zone, fromMs, untilMs)
 	slices.SortFunc(edges, func(a, b edge) int { return cmp.Compare(a.atMs, b.atMs) })
 	var open [1 + MaxShifts]int
@@ -88,7 +88,7 @@ func (p Plan) Expand(zone *time.Location, fromMs, untilMs int64) (on uint32, tur
 		case e.atMs >= untilMs:
 			return on, turns
 		case len(turns) == 0 && now != on, len(turns) > 0 && now != turns[len(turns)-1].On:
-			turns = append(turns, Flip{e.atMs, now})
+			turns = append(turns, Transition{e.atMs, now})
 		}
 	}
 	return on, turns

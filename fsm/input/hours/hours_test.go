@@ -19,7 +19,7 @@ const minute = int64(60_000)
 
 // A dumb oracle looks at every minute by itself: what the clocks have shown at
 // most until then is within a window, or not.
-func expandByMinute(t interface{ Fatal(args ...any) }, p hours.Plan, zone *time.Location, fromMs, untilMs int64) (on uint32, turns []hours.Flip) {
+func expandByMinute(t interface{ Fatal(args ...any) }, p hours.Plan, zone *time.Location, fromMs, untilMs int64) (on uint32, turns []hours.Transition) {
 	shown, last := -1<<62, uint32(0)
 	for at := fromMs - 4*24*60*minute; at < untilMs; at += minute {
 		_, offset := time.UnixMilli(at).In(zone).Zone()
@@ -32,7 +32,7 @@ func expandByMinute(t interface{ Fatal(args ...any) }, p hours.Plan, zone *time.
 		case at <= fromMs:
 			on = now
 		case now != last:
-			turns = append(turns, hours.Flip{AtMs: at, On: now})
+			turns = append(turns, hours.Transition{AtMs: at, On: now})
 		}
 		last = now
 	}
@@ -76,7 +76,7 @@ func expectedState(p hours.Plan, shown int) (on uint32) {
 }
 
 func load(t interface{ Fatal(args ...any) }, name string) *time.Location {
-	zone, err := hours.Load(name)
+	zone, err := hours.LoadZone(name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,7 +142,7 @@ func TestSkippedDay(t *testing.T) {
 	from, until := parseUnixMs(t, "2011-12-29T12:00:00Z"), parseUnixMs(t, "2012-01-01T00:00:00Z")
 	plan := hours.Plan{Weekly: []hours.Window{{Days: 1 << 4, From: parseHourMinute("09:00"), To: parseHourMinute("17:00")}, {Days: 1 << 3, From: parseHourMinute("22:00"), To: parseHourMinute("06:00")}}}
 	_, turns := plan.Expand(zone, from, until)
-	want := fmt.Sprint([]hours.Flip{{AtMs: parseUnixMs(t, "2011-12-30T08:00:00Z"), On: 1}, {AtMs: parseUnixMs(t, "2011-12-30T10:00:00Z"), On: 0}})
+	want := fmt.Sprint([]hours.Transition{{AtMs: parseUnixMs(t, "2011-12-30T08:00:00Z"), On: 1}, {AtMs: parseUnixMs(t, "2011-12-30T10:00:00Z"), On: 0}})
 	if fmt.Sprint(turns) != want {
 		t.Errorf("got %v, want %s", turns, want)
 	}
@@ -226,7 +226,7 @@ func TestZoneNames(t *testing.T) {
 		"Local": "such as", "": "such as", "../UTC": "UTC",
 		"GMT+1": "Etc/GMT-1?", "UTC-05:00": "Etc/GMT+5?", "+2": "Etc/GMT-2?", "GMT+15": "Etc/GMT", "Europe/": "such as", strings.Repeat("x", 10_000): "such as",
 	} {
-		_, err := hours.Load(name)
+		_, err := hours.LoadZone(name)
 		var unknown *hours.UnknownZoneError
 		switch {
 		case maybe == "" && err != nil:

@@ -26,9 +26,9 @@ func (l contentLine) param(name string) string {
 	return ""
 }
 
-// WholeLetters repairs lines folded inside a UTF-8 sequence. Applications that fold by byte
+// RepairFoldedUTF8 repairs lines folded inside a UTF-8 sequence. Applications that fold by byte
 // count produce such files, which are not valid UTF-8.
-func WholeLetters(file []byte) []byte {
+func RepairFoldedUTF8(file []byte) []byte {
 	var whole []byte
 	for at := 0; at < len(file); at++ {
 		whole = append(whole, file[at])

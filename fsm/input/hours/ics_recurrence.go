@@ -17,7 +17,7 @@ func (e *calendarEvent) isRecurring() bool {
 
 // occurrenceDates returns the start dates of the occurrences that overlap the wanted range, and their
 // length in days.
-func (e *calendarEvent) occurrenceDates(opts Wish, r *recurrenceExpander) (starts []int, n int, err error) {
+func (e *calendarEvent) occurrenceDates(opts HolidayOptions, r *recurrenceExpander) (starts []int, n int, err error) {
 	first, n, err := e.daySpan(opts.Zone)
 	if err != nil {
 		return nil, 0, err
@@ -78,7 +78,7 @@ type recurrenceExpander struct {
 
 // expandDates returns the dates that rule produces on or after from. The event starts on the date
 // first, given by the line begin.
-func (r *recurrenceExpander) expandDates(rule string, begin contentLine, first, from int, opts Wish) ([]int, error) {
+func (r *recurrenceExpander) expandDates(rule string, begin contentLine, first, from int, opts HolidayOptions) ([]int, error) {
 	key := fmt.Sprint(rule, " ", first, " ", from, " ", begin.params, " ", strings.HasSuffix(begin.value, "Z"), strings.Contains(begin.value, "T"))
 	if list, ok := r.known[key]; ok {
 		return list, nil

@@ -89,7 +89,7 @@ func (z *fileZones) load(name string) (*time.Location, error) {
 }
 
 func (z *fileZones) find(name string) (*time.Location, error) {
-	if zone, err := Load(name); err == nil {
+	if zone, err := LoadZone(name); err == nil {
 		return zone, nil
 	}
 	failure := fmt.Errorf("in the unknown time zone %q; export the calendar with its time zones", truncateName(name))
@@ -101,7 +101,7 @@ func (z *fileZones) find(name string) (*time.Location, error) {
 		failure = fmt.Errorf("in the time zone %q, whose VTIMEZONE %w", truncateName(name), err)
 	}
 	if iana, known := windowsZones[name]; known {
-		return Load(iana)
+		return LoadZone(iana)
 	}
 	return nil, failure
 }

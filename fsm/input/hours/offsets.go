@@ -13,11 +13,11 @@ const offsetYears = 40
 
 // Offsets lists a zone's UTC offsets for fsm.Zone. The list starts in the year before nowMs, so it
 // covers the current week, and it is the same all year, so saving a team again changes nothing.
-func Offsets(zone *time.Location, nowMs int64) (list []store.Offset) {
+func Offsets(zone *time.Location, nowMs int64) (list []store.ZoneOffset) {
 	at := time.Date(time.UnixMilli(nowMs).UTC().Year()-1, time.December, 1, 0, 0, 0, 0, time.UTC).In(zone)
 	for end := at.AddDate(offsetYears, 0, 0); at.Before(end) && len(list) < fsm.MaxOffsets; {
 		if _, seconds := at.Zone(); len(list) == 0 || list[len(list)-1].Seconds != int32(seconds) {
-			list = append(list, store.Offset{FromMs: at.UnixMilli(), Seconds: int32(seconds)})
+			list = append(list, store.ZoneOffset{FromMs: at.UnixMilli(), Seconds: int32(seconds)})
 		}
 		_, next := at.ZoneBounds()
 		switch {
@@ -36,20 +36,20 @@ func Offsets(zone *time.Location, nowMs int64) (list []store.Offset) {
 // from this binary's time zone data.
 func ZoneRefreshes(s *store.State) (due []fsm.RefreshZone) {
 	untilMs := time.UnixMilli(s.NowMs).AddDate(10, 0, 0).UnixMilli()
-	fresh := map[string]*store.Zone{}
-	for team := range s.Teams.FromID("") {
+	fresh := map[string]*store.TimeZone{}
+	for team := range s.Teams.AscendByID("") {
 		if team.Zone == nil {
 			continue
 		}
 		name := team.Zone.Name
 		if fresh[name] == nil {
-			zone, err := Load(name)
+			zone, err := LoadZone(name)
 			if err != nil {
 				continue // a newer release knows it
 			}
-			fresh[name] = &store.Zone{Name: name, Offsets: Offsets(zone, s.NowMs)}
+			fresh[name] = &store.TimeZone{Name: name, Offsets: Offsets(zone, s.NowMs)}
 		}
-		if !slices.Equal(team.Zone.Between(s.NowMs, untilMs), fresh[name].Between(s.NowMs, untilMs)) {
+		if !slices.Equal(team.Zone.OffsetsBetween(s.NowMs, untilMs), fresh[name].OffsetsBetween(s.NowMs, untilMs)) {
 			due = append(due, fsm.RefreshZone{Team: team.ID, Zone: *fresh[name]})
 		}
 	}

@@ -71,9 +71,9 @@ func fixedZone(name string) string {
 	return "Etc/GMT" + sign + strconv.Itoa(hours)
 }
 
-// Load returns the time zone with the given IANA name. It is safe for concurrent use. Any error
+// LoadZone returns the time zone with the given IANA name. It is safe for concurrent use. Any error
 // is an *UnknownZoneError, unless the binary is corrupt.
-func Load(name string) (*time.Location, error) {
+func LoadZone(name string) (*time.Location, error) {
 	if zone, ok := loaded.Load(name); ok {
 		return zone.(*time.Location), nil //nolint:forcetypeassert // nothing else is stored
 	}
@@ -132,7 +132,7 @@ func suggestZones(files *zip.Reader, name string) []string {
 			continue
 		}
 		city := normalizeZoneName(f.Name[strings.LastIndexByte(f.Name, '/')+1:])
-		off := store.LettersApart(asked, city)
+		off := store.EditDistance(asked, city)
 		if len(asked) >= 4 && strings.Contains(city, asked) {
 			off = min(off, 1)
 		}

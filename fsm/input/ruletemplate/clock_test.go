@@ -31,7 +31,7 @@ func newTemplateFixture(t *testing.T, name string, values map[string]string) *fi
 		fsm.PutSchedule{ID: "office", Name: "Office", Zone: "Europe/Berlin", Weekly: []fsm.WeeklyHours{{Days: days, From: "09:00", To: "17:00"}},
 			Shifts: []fsm.Shift{{Name: "early", Days: days, From: "06:00", To: "14:00", Agents: roster("ana")},
 				{Name: "late", Days: days, From: "14:00", To: "22:00", Agents: roster("ben")}},
-			Ahead: store.Horizon{Zones: "test", FromMs: second, UntilMs: 1_000_000 * second, On: 0b010, Flips: []store.Flip{{AtMs: 11 * second, On: 0b101}}}},
+			Ahead: store.ScheduleHorizon{Zones: "test", FromMs: second, UntilMs: 1_000_000 * second, On: 0b010, Transitions: []store.ScheduleTransition{{AtMs: 11 * second, On: 0b101}}}},
 		fsm.PutRule{ID: "new", Name: name, RuleBody: filled.RuleBody}, fsm.PublishRule{ID: "new"})
 	return d
 }
@@ -40,7 +40,7 @@ func (d *fixture) applyCommands(commands ...fsm.Command) {
 	d.t.Helper()
 	for _, c := range commands {
 		d.n++
-		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("do", d.n)})
+		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("do", d.n)})
 		it.NotAfterMs = d.nowMs + 60*second
 		d.apply(it)
 	}

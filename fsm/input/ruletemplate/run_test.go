@@ -11,7 +11,7 @@ import (
 // mustApply applies one command that must be accepted.
 func mustApply(t *testing.T, s *store.State, n int, c fsm.Command) store.Result {
 	t.Helper()
-	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("run", n)})
+	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("run", n)})
 	it.NotAfterMs = 60_000
 	outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: 1000, Items: []fsm.Item{it}})
 	if err != nil || outcomes[0].Rejection != nil {
@@ -26,7 +26,7 @@ func TestTemplatesRun(t *testing.T) {
 	for _, name := range []string{"round-robin", "round-robin-online", "least-open", "by-language", "language-teams", "by-region", "by-source",
 		"vip", "new-and-returning", "dedicated-agent", "agent-from-field"} {
 		for _, inbox := range []string{"", "wa"} {
-			template, _, err := Named(name)
+			template, _, err := ByName(name)
 			if err != nil {
 				t.Fatal(err)
 			}

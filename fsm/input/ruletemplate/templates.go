@@ -96,8 +96,8 @@ func parse(text string) (all []Template, err error) {
 	}
 }
 
-// Named returns the template with the given name and whether it exists.
-func Named(name string) (t Template, ok bool, err error) {
+// ByName returns the template with the given name and whether it exists.
+func ByName(name string) (t Template, ok bool, err error) {
 	all, err := All()
 	if err != nil {
 		return t, false, err
@@ -109,8 +109,8 @@ func Named(name string) (t Template, ok bool, err error) {
 	return all[i], true, nil
 }
 
-// Parameters returns the distinct parameter names of all templates, sorted.
-func Parameters() (names []string, err error) {
+// ParameterNames returns the distinct parameter names of all templates, sorted.
+func ParameterNames() (names []string, err error) {
 	all, err := All()
 	for _, t := range all {
 		for _, p := range t.Parameters {

@@ -31,14 +31,14 @@ var fitting = map[string]string{
 func newState(t *testing.T) *store.State {
 	s := store.NewState()
 	for i, c := range []fsm.Command{
-		fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"},
+		fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, ClusterID: "test"},
 		fsm.PutAgent{ID: "ana", Name: "Ana", Languages: []string{"de"}, Regions: []string{"US-TX"}},
 		fsm.PutAgent{ID: "ben", Name: "Ben", Languages: []string{"fr"}},
 		fsm.PutTeam{ID: "sales", Name: "Sales", Members: teamMembers("ana", "ben")},
 		fsm.PutTeam{ID: "vip", Name: "VIP", Members: teamMembers("ana")},
 		fsm.PutInbox{ID: "wa", Name: "WhatsApp", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
 	} {
-		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(i)})
+		it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(i)})
 		it.NotAfterMs = 60_000
 		outcomes, err := fsm.Apply(s, s.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: 1000, Items: []fsm.Item{it}})
 		if err != nil || outcomes[0].Rejection != nil {
@@ -49,12 +49,12 @@ func newState(t *testing.T) *store.State {
 }
 
 // alwaysOnShiftEnvironment is a schedule on which ana is on shift at all times.
-func alwaysOnShiftEnvironment(s *store.State) rulelint.World {
+func alwaysOnShiftEnvironment(s *store.State) rulelint.Environment {
 	ana, _ := s.Agents.ByID("ana")
 	all := rulelint.Span{FromMs: 1000, ToMs: time.Hour.Milliseconds()}
 	row := rulelint.Schedule{Zone: time.UTC, Name: "UTC", Open: all, Hours: []rulelint.Span{all},
 		Shifts: []rulelint.Shift{{Name: "day", Agents: []store.AgentHandle{ana.Handle}, Hours: []rulelint.Span{all}}}}
-	return rulelint.World{Schedule: func(id store.ScheduleID) (rulelint.Schedule, bool) { return row, id == "office" }}
+	return rulelint.Environment{Schedule: func(id store.ScheduleID) (rulelint.Schedule, bool) { return row, id == "office" }}
 }
 
 // Every template gives a rule without faults where its set-up fits, with and without
@@ -91,10 +91,10 @@ func TestTemplatesPassLint(t *testing.T) {
 			if err != nil || len(fieldErrors) > 0 {
 				t.Fatalf("%s: %v, %+v", template.Name, err, fieldErrors)
 			}
-			if found := rulelint.Rule(s, "new", filled.RuleBody, alwaysOnShiftEnvironment(s)); len(found) > 0 {
+			if found := rulelint.CheckRule(s, "new", filled.RuleBody, alwaysOnShiftEnvironment(s)); len(found) > 0 {
 				t.Errorf("%s: %+v", template.Name, found)
 			}
-			if err := (fsm.PutRule{ID: "new", Name: template.Title, RuleBody: filled.RuleBody}).Check(); err != nil {
+			if err := (fsm.PutRule{ID: "new", Name: template.Title, RuleBody: filled.RuleBody}).Validate(); err != nil {
 				t.Errorf("%s is refused: %v", template.Name, err)
 			}
 			text, _ := json.Marshal(filled.Document)
@@ -121,7 +121,7 @@ func namesTemplateTeam(template Template, filled FilledRule) bool {
 
 func fill(t *testing.T, name string, values map[string]string) (FilledRule, []FieldError) {
 	t.Helper()
-	template, ok, err := Named(name)
+	template, ok, err := ByName(name)
 	if err != nil || !ok {
 		t.Fatalf("%s: %v, %v", name, ok, err)
 	}
@@ -196,10 +196,10 @@ func TestParse(t *testing.T) {
 			t.Errorf("read %q", text)
 		}
 	}
-	if _, ok, err := Named("nothing"); ok || err != nil {
+	if _, ok, err := ByName("nothing"); ok || err != nil {
 		t.Errorf("nothing: %v, %v", ok, err)
 	}
-	if names, err := Parameters(); err != nil || !slices.Contains(names, "team") || len(slices.Compact(slices.Clone(names))) != len(names) {
+	if names, err := ParameterNames(); err != nil || !slices.Contains(names, "team") || len(slices.Compact(slices.Clone(names))) != len(names) {
 		t.Errorf("parameters: %v, %v", names, err)
 	}
 }

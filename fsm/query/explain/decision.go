@@ -37,11 +37,11 @@ func newExplainer(state *store.State, rec store.Record) explainer {
 // teamAtSeq returns a team as it was configured when item seq was applied.
 func teamAtSeq(state *store.State, h store.TeamHandle, seq uint64) store.Team {
 	now, _ := state.Teams.Get(h)
-	kept, ok := state.Revisions.InForce(store.Subject{Noun: store.NounTeam, Handle: uint64(h)}, seq)
+	kept, ok := state.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(h)}, seq)
 	if !ok {
 		return now
 	}
-	then, err := store.RowOf[store.Team](kept)
+	then, err := store.DecodeRevisionRow[store.Team](kept)
 	if err != nil {
 		return now // encoded by a newer version
 	}
@@ -56,7 +56,7 @@ func (s explainer) fullExplanation() string {
 		how = kindText{text: "Decided by " + humanizeValue(kind) + ": the assignee is {assignee}."}
 	}
 	var text []string
-	opening, asked := "", Ruled(s.state, s.decision)
+	opening, asked := "", RuleMatches(s.state, s.decision)
 	if how.describe != nil {
 		how.text = how.describe(s)
 	}
@@ -82,7 +82,7 @@ func (s explainer) fullExplanation() string {
 		text = append(text, said)
 	}
 	said := slices.ContainsFunc(text, func(t string) bool { return strings.Contains(t, "{before}") })
-	if before := s.decision.Before; before != 0 && before != s.decision.Assignee && !said {
+	if before := s.decision.PreviousAssignee; before != 0 && before != s.decision.Assignee && !said {
 		text = append(text, "The previous assignee was {before}.")
 	}
 	parts := slices.DeleteFunc([]string{opening, asked, s.expandTemplate(strings.Join(text, " "))}, func(t string) bool { return t == "" })

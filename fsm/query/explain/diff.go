@@ -132,17 +132,17 @@ func formatElements(list []any) []string {
 	return texts
 }
 
-// Changes describes a revision: when it was made, by whom, and what changed.
-func Changes(state *store.State, r store.Revision, changes []Change) string {
+// DescribeRevision describes a revision: when it was made, by whom, and what changed.
+func DescribeRevision(state *store.State, r store.Revision, changes []Change) string {
 	head := "Time and author unknown. "
 	if r.TimeMs != 0 {
-		head = fmt.Sprintf("%s, by %s. ", formatTimestamp(r.TimeMs), Actor(state, r.Actor, false))
+		head = fmt.Sprintf("%s, by %s. ", formatTimestamp(r.TimeMs), ActorName(state, r.Actor, false))
 	}
-	return head + Differences(changes)
+	return head + DescribeChanges(changes)
 }
 
-// Differences describes changes in one sentence.
-func Differences(changes []Change) string {
+// DescribeChanges describes changes in one sentence.
+func DescribeChanges(changes []Change) string {
 	if len(changes) == 0 {
 		return "No changes."
 	}

@@ -9,11 +9,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Moment returns the timeline entry of a record about a conversation, without its time.
+// TimelineEntry returns the timeline entry of a record about a conversation, without its time.
 // Names are the current ones in state.
 //
 // Invariant: the entry is a single line, whatever a name, note or reason contains.
-func Moment(state *store.State, rec store.Record) string {
+func TimelineEntry(state *store.State, rec store.Record) string {
 	return strings.Join(strings.Fields(newExplainer(state, rec).eventEntry()), " ")
 }
 
@@ -83,7 +83,7 @@ var eventTexts = map[string]func(explainer) string{
 // ruleStepName names the record's step by its position in the rule, or by its index among all steps
 // if that published version is no longer retained. end is true past the last step.
 func (s explainer) ruleStepName() (name string, end bool) {
-	place, kept := fsm.StepPlace(s.state, s.rec.Rule, s.rec.Edition, s.rec.Step)
+	place, kept := fsm.StepOutlineNumber(s.state, s.rec.Rule, s.rec.Version, s.rec.Step)
 	switch {
 	case !kept:
 		return fmt.Sprintf("step %d overall", s.rec.Step+1), false

@@ -12,10 +12,10 @@ import (
 // writeAllEntries writes the timeline of a conversation.
 func (d *fixture) writeAllEntries(id string) {
 	row, _ := d.state.Conversations.ByID(store.ConversationID(id))
-	history := slices.Collect(d.state.History(row))
+	history := slices.Collect(d.state.ConversationHistory(row))
 	slices.Reverse(history)
 	for _, rec := range history {
-		fmt.Fprintf(&d.out, "%s  %s\n", Time(rec.TimeMs), Moment(d.state, rec))
+		fmt.Fprintf(&d.out, "%s  %s\n", FormatTime(rec.TimeMs), TimelineEntry(d.state, rec))
 	}
 }
 

@@ -1,6 +1,6 @@
 // Package explain renders events and decisions as English text. Moment returns the one-line
 // timeline entry of an event. Decision and Preview return the full explanation of a decision.
-// Changes and Differences describe revisions.
+// Changes and DescribeChanges describe revisions.
 //
 // The package makes no decisions and reads no clock: the same state and record always give the
 // same text. The wording may change in any release, so programs should read the fields of a
@@ -28,8 +28,8 @@ const (
 
 func toTime(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 
-// Time formats the timestamp that precedes a timeline entry.
-func Time(ms int64) string { return formatTimestamp(ms) }
+// FormatTime formats the timestamp that precedes a timeline entry.
+func FormatTime(ms int64) string { return formatTimestamp(ms) }
 
 // formatTimestamp formats a full date and time.
 func formatTimestamp(ms int64) string { return toTime(ms).Format(dayLayout+" "+timeLayout) + " UTC" }
@@ -69,9 +69,9 @@ func agentName(v *store.State, h store.AgentHandle) string {
 	return isolateBidi(row.Name)
 }
 
-// Actor returns the display name of a principal. If begins is true, the result is capitalised to
+// ActorName returns the display name of a principal. If begins is true, the result is capitalised to
 // start a sentence; an agent's name is never altered.
-func Actor(v *store.State, principal string, begins bool) string {
+func ActorName(v *store.State, principal string, begins bool) string {
 	kind, name, _ := strings.Cut(principal, ":")
 	said := kind + " " + name
 	switch {

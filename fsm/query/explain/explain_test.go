@@ -42,8 +42,8 @@ func (d *fixture) applyAndExplain(actor string, commands ...fsm.Command) {
 	var items []fsm.Item
 	for _, c := range commands {
 		d.keys++
-		it := fsm.NewItem(c, actor, "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(d.keys)})
-		it.NotAfterMs = d.nowMs + store.MintedKeyLifeMs
+		it := fsm.NewItem(c, actor, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(d.keys)})
+		it.NotAfterMs = d.nowMs + store.GeneratedKeyLifetimeMs
 		items = append(items, it)
 	}
 	outcomes, err := fsm.Apply(d.state, d.state.Index+1, fsm.Entry{MinSemantics: 1, TimeMs: d.nowMs, Items: items})
@@ -200,14 +200,14 @@ func TestEveryEnumValueHasText(t *testing.T) {
 	}
 	sentence := func(s string, _ bool) string { return s }
 	seen := map[string]bool{}
-	eachEnumValue(store.Event.String, func(e store.Event, w string) {
+	eachEnumValue(store.EventType.String, func(e store.EventType, w string) {
 		missing("fsm/store/event.go", w, sentence(e.Sentence()))
 		seen[w] = true
 	})
-	eachEnumValue(store.Cause.String, func(c store.Cause, w string) { missing("fsm/store/cause.go", w, sentence(c.Sentence())) })
-	eachEnumValue(store.Note.String, func(n store.Note, w string) { missing("fsm/store/cause.go", w, sentence(n.Sentence())) })
+	eachEnumValue(store.AssignmentCause.String, func(c store.AssignmentCause, w string) { missing("fsm/store/cause.go", w, sentence(c.Sentence())) })
+	eachEnumValue(store.DecisionNote.String, func(n store.DecisionNote, w string) { missing("fsm/store/cause.go", w, sentence(n.Sentence())) })
 	eachEnumValue(rotation.Verdict.String, func(v rotation.Verdict, w string) { missing("rotation/verdict.go", w, v.Phrase()) })
-	eachEnumValue(store.Order.String, func(_ store.Order, w string) { missing("sentences.go", w, orders[w]) })
+	eachEnumValue(store.RingOrder.String, func(_ store.RingOrder, w string) { missing("sentences.go", w, orders[w]) })
 	eachEnumValue(store.DecisionKind.String, func(_ store.DecisionKind, w string) {
 		if _, known := kinds[w]; !known {
 			t.Errorf("there is nothing to say of %q: add a sentence in sentences.go", w)
@@ -234,13 +234,15 @@ func TestNoPlaceholderIsLeftUnfilled(t *testing.T) {
 		}
 	}
 	eachEnumValue(store.DecisionKind.String, func(k store.DecisionKind, _ string) {
-		eachEnumValue(store.Event.String, func(e store.Event, _ string) { whole(store.Decision{Kind: k, Trigger: e}) })
-		eachEnumValue(store.Cause.String, func(c store.Cause, _ string) { whole(store.Decision{Kind: k, Cause: c, FallbackStep: new(uint8)}) })
+		eachEnumValue(store.EventType.String, func(e store.EventType, _ string) { whole(store.Decision{Kind: k, Trigger: e}) })
+		eachEnumValue(store.AssignmentCause.String, func(c store.AssignmentCause, _ string) {
+			whole(store.Decision{Kind: k, Cause: c, FallbackStep: new(uint8)})
+		})
 		eachEnumValue(rotation.Verdict.String, func(v rotation.Verdict, _ string) {
-			whole(store.Decision{Kind: k, Counts: []store.Count{{Verdict: v, N: 2}}})
+			whole(store.Decision{Kind: k, Counts: []store.SkipCount{{Verdict: v, N: 2}}})
 		})
 	})
-	whole(store.Decision{Kind: 200, Trigger: 200, Cause: 200, Notes: []store.Note{200}, Counts: []store.Count{{Verdict: 200, N: 1}}})
+	whole(store.Decision{Kind: 200, Trigger: 200, Cause: 200, Notes: []store.DecisionNote{200}, Counts: []store.SkipCount{{Verdict: 200, N: 1}}})
 	ann, _ := d.state.Agents.ByID("ann")
 	text := Decision(d.state, store.Record{Decision: &store.Decision{Kind: store.DecidedOwner, Assignee: ann.Handle}})
 	if !strings.Contains(text, "{team}") {

@@ -74,7 +74,7 @@ func (s explainer) isFreedByOtherOffer() bool {
 func describeOfferEnd(s explainer) string {
 	who, behalf := agentName(s.state, s.rec.Agent), ""
 	if row, _ := s.state.Agents.Get(s.rec.Agent); s.rec.Actor != "agent:"+string(row.ID) {
-		behalf = Actor(s.state, s.rec.Actor, false) + " on behalf of "
+		behalf = ActorName(s.state, s.rec.Actor, false) + " on behalf of "
 	}
 	switch s.rec.Event {
 	case store.OfferAccepted:
@@ -104,7 +104,7 @@ func (s explainer) describePauseAfterOffer() string {
 }
 
 // withdrawals describes each reason for withdrawing an offer.
-var withdrawals = map[store.Withdrawal]string{
+var withdrawals = map[store.WithdrawalReason]string{
 	store.WithdrawnPresence: "no longer available",
 	store.WithdrawnMember:   "no longer a team member",
 	store.WithdrawnAccess:   "no longer has access to the inbox",
@@ -143,7 +143,7 @@ func (s explainer) startsNewOfferRound() bool {
 		return false
 	}
 	before, ok := s.previousDecision()
-	return ok && before.Decision.Cause == store.CauseDeclined && before.TimeMs+s.team.Rotation.Pause() <= s.rec.TimeMs
+	return ok && before.Decision.Cause == store.CauseDeclined && before.TimeMs+s.team.Rotation.LapPauseMs() <= s.rec.TimeMs
 }
 
 // describeNextOfferRound gives the time of the next round of offers, while the conversation is waiting for

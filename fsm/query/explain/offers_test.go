@@ -78,7 +78,7 @@ func TestExpiredOfferBelongsToItsConversation(t *testing.T) {
 func (d *fixture) openOffer(conversation store.ConversationID) store.OfferHandle {
 	d.t.Helper()
 	row, _ := d.state.Conversations.ByID(conversation)
-	offer, open := d.state.Offers.OpenOf(row.Handle)
+	offer, open := d.state.Offers.OpenOfConversation(row.Handle)
 	if !open {
 		d.t.Fatalf("%s is not offered", conversation)
 	}
@@ -89,7 +89,7 @@ func (d *fixture) openOffer(conversation store.ConversationID) store.OfferHandle
 func (d *fixture) writeTimeline(conversation store.ConversationID) {
 	for rec := range d.state.Records.From(store.RecordID{}) {
 		if row, _ := d.state.Conversations.Get(rec.Conversation); row.ID == conversation {
-			fmt.Fprintln(&d.out, Moment(d.state, rec))
+			fmt.Fprintln(&d.out, TimelineEntry(d.state, rec))
 		}
 	}
 }

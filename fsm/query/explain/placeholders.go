@@ -19,11 +19,11 @@ var placeholders = map[string]func(explainer) string{
 	"{Inbox}":        func(s explainer) string { return capitalize(inboxName(s)) },
 	"{team}":         teamName,
 	"{Team}":         func(s explainer) string { return capitalize(teamName(s)) },
-	"{actor}":        func(s explainer) string { return Actor(s.state, s.rec.Actor, false) },
-	"{Actor}":        func(s explainer) string { return Actor(s.state, s.rec.Actor, true) },
+	"{actor}":        func(s explainer) string { return ActorName(s.state, s.rec.Actor, false) },
+	"{Actor}":        func(s explainer) string { return ActorName(s.state, s.rec.Actor, true) },
 	"{assignee}":     assigneeName,
 	"{Assignee}":     func(s explainer) string { return capitalizeNobody(assigneeName(s)) },
-	"{before}":       func(s explainer) string { return agentName(s.state, s.decision.Before) },
+	"{before}":       func(s explainer) string { return agentName(s.state, s.decision.PreviousAssignee) },
 
 	"{opener}": describeOpening, "{again}": describeReopening, "{asked}": claimActorText,
 	"{order}": describeRingOrder, "{ring}": describeRing,
@@ -46,7 +46,7 @@ func conversationName(s explainer) string {
 	if s.preview {
 		return "the conversation"
 	}
-	row, ok := store.EverConversation(s.state, s.rec.Conversation)
+	row, ok := store.ConversationIncludingDeleted(s.state, s.rec.Conversation)
 	if !ok {
 		return "a conversation"
 	}
@@ -81,7 +81,7 @@ func describeOpening(s explainer) string {
 	case s.rec.MessageID != "":
 		return "with a message"
 	default:
-		return "by " + Actor(s.state, s.rec.Actor, false)
+		return "by " + ActorName(s.state, s.rec.Actor, false)
 	}
 }
 
@@ -93,7 +93,7 @@ func describeReopening(s explainer) string {
 	case s.rec.Actor == "system:timer":
 		return "when its snooze ended"
 	}
-	return "by " + Actor(s.state, s.rec.Actor, false)
+	return "by " + ActorName(s.state, s.rec.Actor, false)
 }
 
 // claimActorText names the actor of a claim made on another agent's behalf.
@@ -102,11 +102,11 @@ func claimActorText(s explainer) string {
 	if s.rec.Actor == "agent:"+string(row.ID) {
 		return ""
 	}
-	return " (requested by " + Actor(s.state, s.rec.Actor, false) + ")"
+	return " (requested by " + ActorName(s.state, s.rec.Actor, false) + ")"
 }
 
 // queued is the set of causes that put a conversation in a queue.
-var queued = map[store.Cause]bool{store.NoOneAvailable: true, store.NoMembers: true, store.QueueAhead: true, store.CauseDeclined: true,
+var queued = map[store.AssignmentCause]bool{store.NoOneAvailable: true, store.NoMembers: true, store.QueueAhead: true, store.CauseDeclined: true,
 	store.CauseNoAccess: true, store.CauseNoLanguage: true, store.CauseNoRegion: true, store.CauseNoSkill: true, store.CauseAgentExcluded: true}
 
 func describeRingOrder(s explainer) string {
@@ -147,7 +147,7 @@ func describeQueuePosition(s explainer) string {
 		return ""
 	}
 	number := 0
-	for c := range s.state.Conversations.QueueFrom(row.Assignment.Team, store.FirstPlace) {
+	for c := range s.state.Conversations.QueueFrom(row.Assignment.Team, store.FirstInQueue) {
 		if number++; c.Handle == row.Handle {
 			break
 		}
@@ -164,7 +164,7 @@ func describeQueuePosition(s explainer) string {
 }
 
 func (s explainer) isLatestDecision(row store.Conversation) bool {
-	for rec := range s.state.History(row) {
+	for rec := range s.state.ConversationHistory(row) {
 		if rec.Decision != nil {
 			return rec.ID == s.rec.ID
 		}

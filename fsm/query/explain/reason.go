@@ -29,7 +29,7 @@ var reasons = map[store.DecisionKind]string{
 }
 
 // unassignments holds why an event leaves a conversation without an assignee.
-var unassignments = map[store.Event]string{
+var unassignments = map[store.EventType]string{
 	store.ConversationUnassigned:  "by {actor}",
 	store.ConversationIsClosed:    "because the conversation was closed",
 	store.ConversationRequeued:    "because the conversation was requeued",
@@ -43,16 +43,16 @@ var unassignments = map[store.Event]string{
 	store.OfferMade:               "because the conversation was offered to an agent",
 }
 
-// Reason explains a change of assignee in one sentence. Unlike Decision, it uses ids and no names,
+// AssignmentReason explains a change of assignee in one sentence. Unlike Decision, it uses ids and no names,
 // so it holds no personal data and never changes.
-func Reason(state *store.State, rec store.Record) string {
+func AssignmentReason(state *store.State, rec store.Record) string {
 	d := rec.Decision
 	text := "Assigned to {assignee} " + cmp.Or(reasons[d.Kind], "by "+humanizeValue(d.Kind.String()))
 	if d.Assignee == 0 {
 		text = "Unassigned from {before} " + cmp.Or(unassignments[rec.Event], "because the conversation is routed again")
 	}
 	return strings.NewReplacer(
-		"{assignee}", string(state.Agents.IDOf(d.Assignee)), "{before}", string(state.Agents.IDOf(d.Before)), "{actor}", rec.Actor,
+		"{assignee}", string(state.Agents.IDOf(d.Assignee)), "{before}", string(state.Agents.IDOf(d.PreviousAssignee)), "{actor}", rec.Actor,
 		"{team}", resourceLabel("team", string(state.Teams.IDOf(rec.Team))), "{rule}", resourceLabel("rule", d.Rule),
 	).Replace(text) + "."
 }

@@ -13,10 +13,10 @@ import (
 // rulePrincipal is the prefix of a rule's principal.
 const rulePrincipal = "rule:"
 
-// Ruled describes which rule matched and which did not. It returns "" if no rule was evaluated.
-func Ruled(v *store.State, d *store.Decision) string {
+// RuleMatches describes which rule matched and which did not. It returns "" if no rule was evaluated.
+func RuleMatches(v *store.State, d *store.Decision) string {
 	var missed []string
-	for _, m := range d.Missed {
+	for _, m := range d.UnmatchedRules {
 		row, _ := v.Rules.Get(m.Rule)
 		missed = append(missed, ruleName(v, row.ID)+" failed at "+describeConditionNode(m.Failed))
 	}
@@ -61,7 +61,7 @@ func (s explainer) withTriggerActor() explainer {
 	if strings.HasPrefix(s.rec.Actor, rulePrincipal) {
 		s.rec.Actor = s.rec.Via
 	}
-	if was := s.decision.Former; was == nil || was.Cause != store.CauseRule {
+	if was := s.decision.PreviousState; was == nil || was.Cause != store.CauseRule {
 		return s
 	}
 	const near = 64 // how many of the conversation's records to search
@@ -83,6 +83,6 @@ func (s explainer) withTriggerActor() explainer {
 // continuesEarlierEntry reports whether an earlier timeline entry already showed the trigger and the rules,
 // when the conversation was passed to a rule.
 func (s explainer) continuesEarlierEntry() bool {
-	was := s.decision.Former
+	was := s.decision.PreviousState
 	return was != nil && was.Cause == store.CauseRule && s.decision.Trigger != s.rec.Event
 }

@@ -78,7 +78,7 @@ func explainTurnCases(d *fixture, boss string, present func(string, ...string)) 
 	d.applyAndExplain(boss, putTeam("old", "Old", store.RotationSettings{Order: "least_recently_assigned"}, "cleo", "bob"), putInbox("old", "Old", "old"))
 	d.applyAndExplain(boss, openCommand("e2", "old"))
 	row, _ := d.state.Conversations.ByID("e2")
-	for rec := range d.state.History(row) { // its only one
+	for rec := range d.state.ConversationHistory(row) { // its only one
 		d.applyAndExplain(boss, fsm.RefundDecision{Decision: rec.ID.String(), Reason: "spam"})
 		break
 	}

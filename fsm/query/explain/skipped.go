@@ -19,9 +19,9 @@ func describeSkipped(s explainer) string {
 // listSkipped lists the skipped agents with their skip reasons and returns how many there are.
 // Agents that the record does not name are counted by reason.
 func (s explainer) listSkipped() (who string, n uint32) {
-	var rest []store.Count // counts by reason, in the record's order
+	var rest []store.SkipCount // counts by reason, in the record's order
 	for _, c := range s.decision.Counts {
-		if at := slices.IndexFunc(rest, func(r store.Count) bool { return r.Verdict == c.Verdict }); at >= 0 {
+		if at := slices.IndexFunc(rest, func(r store.SkipCount) bool { return r.Verdict == c.Verdict }); at >= 0 {
 			rest[at].N += c.N
 		} else {
 			rest = append(rest, c)
@@ -29,9 +29,9 @@ func (s explainer) listSkipped() (who string, n uint32) {
 		n += c.N
 	}
 	var parts []string
-	for _, p := range s.decision.Passed {
+	for _, p := range s.decision.Skipped {
 		parts = append(parts, fmt.Sprintf("%s (%s)", agentName(s.state, p.Agent), s.skipReason(p)))
-		if at := slices.IndexFunc(rest, func(r store.Count) bool { return r.Verdict == p.Verdict && r.N > 0 }); at >= 0 {
+		if at := slices.IndexFunc(rest, func(r store.SkipCount) bool { return r.Verdict == p.Verdict && r.N > 0 }); at >= 0 {
 			rest[at].N--
 		}
 	}
@@ -46,12 +46,12 @@ func (s explainer) listSkipped() (who string, n uint32) {
 	if more > 0 {
 		parts = append(parts, fmt.Sprintf("%d more (%s)", more, joinWithAnd(counts)))
 	}
-	return joinWithAnd(parts), max(n, uint32(len(s.decision.Passed)))
+	return joinWithAnd(parts), max(n, uint32(len(s.decision.Skipped)))
 }
 
 // skipReason returns the skip reason. For a status that has not changed since, it adds when that
 // status began.
-func (s explainer) skipReason(p store.PassedOver) string {
+func (s explainer) skipReason(p store.SkippedMember) string {
 	word, said := p.Verdict.String(), p.Verdict.Phrase()
 	row, ok := s.state.Agents.Get(p.Agent)
 	if lacks := s.describeUnmetRequirements(row); word == "requirement" && lacks != "" {

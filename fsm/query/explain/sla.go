@@ -15,7 +15,7 @@ func describeServiceLevel(s explainer) string {
 		said = strings.TrimSuffix(said, ".") + " for later replies."
 	}
 	said = s.expandTemplate(said)
-	if times := s.recordedServiceLevel().At(s.rec.Priority); times.Priority != 0 {
+	if times := s.recordedServiceLevel().TargetFor(s.rec.Priority); times.Priority != 0 {
 		said += fmt.Sprintf(" From priority %d, the target is %s.", times.Priority, formatDuration(times.AllowedMs(s.rec.LaterReply)))
 	}
 	return said
@@ -24,8 +24,8 @@ func describeServiceLevel(s explainer) string {
 // recordedServiceLevel returns the target of the record's inbox or team, as it was at the time.
 func (s explainer) recordedServiceLevel() store.ServiceLevel {
 	inbox, _ := s.state.Inboxes.Get(s.rec.Inbox)
-	if kept, ok := s.state.Revisions.InForce(store.Subject{Noun: store.NounInbox, Handle: uint64(s.rec.Inbox)}, s.rec.Seq); ok {
-		if then, err := store.RowOf[store.Inbox](kept); err == nil {
+	if kept, ok := s.state.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(s.rec.Inbox)}, s.rec.Seq); ok {
+		if then, err := store.DecodeRevisionRow[store.Inbox](kept); err == nil {
 			inbox = then
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 func TestTimelineNamesTheTargetThatApplied(t *testing.T) {
 	d := newFixture(t)
-	d.state.Semantics = store.Semantics
+	d.state.FeatureLevel = store.MaxFeatureLevel
 	d.applyAndExplain("system:anonymous", fsm.PutContact{ID: "ben", Name: "Ben"}, fsm.PutInbox{ID: "mail", Name: "Mail", ServiceLevel: &fsm.ServiceLevelSettings{
 		WithinSeconds: 3600, ByPriority: []fsm.PriorityTargetSettings{{Priority: 5, WithinSeconds: 600, NextWithinSeconds: new(uint32(1200))}}}})
 	d.applyAndExplain("system:anonymous", fsm.OpenConversation{ID: "c", Inbox: "mail", Contact: "ben", Priority: 7},
@@ -20,7 +20,7 @@ func TestTimelineNamesTheTargetThatApplied(t *testing.T) {
 	d.applyAndExplain("system:anonymous", fsm.PutInbox{ID: "mail", Name: "Mail"})
 	var got []string
 	for rec := range d.state.Records.From(store.RecordID{}) {
-		if _, said, found := strings.Cut(Moment(d.state, rec), "answered within the service level "); found {
+		if _, said, found := strings.Cut(TimelineEntry(d.state, rec), "answered within the service level "); found {
 			got = append(got, said)
 		}
 	}

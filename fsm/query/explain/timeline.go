@@ -32,7 +32,7 @@ func (s explainer) byActorSuffix() string {
 	if s.rec.Actor == "" || strings.HasPrefix(s.rec.Actor, "system:") {
 		return ""
 	}
-	return " by " + Actor(s.state, s.rec.Actor, false)
+	return " by " + ActorName(s.state, s.rec.Actor, false)
 }
 
 // briefTrigger describes the trigger, unless the outcome or the previous entry shows it.
@@ -55,7 +55,7 @@ func (s explainer) briefTrigger() string {
 }
 
 // briefEvent describes an event that concerns the conversation itself.
-func (s explainer) briefEvent(event store.Event) (string, bool) {
+func (s explainer) briefEvent(event store.EventType) (string, bool) {
 	switch {
 	case event == store.ConversationOpened && s.isLead():
 		return "Lead created" + s.byActorSuffix() + ".", true
@@ -102,10 +102,10 @@ func (s explainer) briefOutcome() string {
 	case "requeue":
 		return "Requeued in " + teamName(s) + s.byActorSuffix()
 	case "unassign":
-		if d.Before == 0 {
+		if d.PreviousAssignee == 0 {
 			return "Left unassigned" + s.byActorSuffix()
 		}
-		return "Unassigned from " + agentName(s.state, d.Before) + s.byActorSuffix()
+		return "Unassigned from " + agentName(s.state, d.PreviousAssignee) + s.byActorSuffix()
 	case "undo":
 		return "Last decision undone" + s.byActorSuffix() + ". " + s.briefState()
 	}
@@ -124,7 +124,7 @@ func (s explainer) briefOutcome() string {
 
 // describeAssigneeChange names the new assignee, and the previous one if there was another.
 func (s explainer) describeAssigneeChange() string {
-	if before := s.decision.Before; before != 0 && before != s.decision.Assignee {
+	if before := s.decision.PreviousAssignee; before != 0 && before != s.decision.Assignee {
 		return "Reassigned from " + agentName(s.state, before) + " to " + assigneeName(s)
 	}
 	return "Assigned to " + assigneeName(s)
@@ -133,7 +133,7 @@ func (s explainer) describeAssigneeChange() string {
 // briefState names the assignee after the decision, or the reason why there is none.
 func (s explainer) briefState() string {
 	d := s.decision
-	if d.Assignee != 0 && d.Assignee == d.Before {
+	if d.Assignee != 0 && d.Assignee == d.PreviousAssignee {
 		return "Still assigned to " + assigneeName(s)
 	}
 	if d.Assignee != 0 {
@@ -194,7 +194,7 @@ func (s explainer) briefSkipped() string {
 	if total == 0 {
 		return ""
 	}
-	shown := s.decision.Passed[:min(maxListed, len(s.decision.Passed))]
+	shown := s.decision.Skipped[:min(maxListed, len(s.decision.Skipped))]
 	if len(shown) == 0 {
 		return "Skipped " + pluralize(int64(total), "agent") + "."
 	}
@@ -210,7 +210,7 @@ func (s explainer) briefSkipped() string {
 }
 
 // briefReason is the skip reason, which tells exclusions and quotas from the others of their verdict.
-func (s explainer) briefReason(p store.PassedOver) string {
+func (s explainer) briefReason(p store.SkippedMember) string {
 	switch word := p.Verdict.String(); {
 	case word == "requirement" && slices.Contains(s.recordedRequirements(), requirementPart{"not", string(s.state.Agents.IDOf(p.Agent))}):
 		return "excluded"
@@ -223,7 +223,7 @@ func (s explainer) briefReason(p store.PassedOver) string {
 
 // briefUnmatchedRules names the rules that were evaluated and did not match.
 func (s explainer) briefUnmatchedRules() string {
-	missed := s.decision.Missed
+	missed := s.decision.UnmatchedRules
 	if len(missed) == 0 || s.continuesEarlierEntry() {
 		return ""
 	}

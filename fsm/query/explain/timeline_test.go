@@ -16,29 +16,29 @@ const maxEntry = 180
 // it for every event about a conversation, in every test.
 func (d *fixture) checkEntry(rec store.Record) {
 	d.t.Helper()
-	text := Moment(d.state, rec)
+	text := TimelineEntry(d.state, rec)
 	if n := utf8.RuneCountInString(text); n > maxEntry || strings.ContainsAny(text, "\r\n") || !strings.HasSuffix(text, ".") {
 		d.t.Errorf("want one line of at most %d characters that ends in a full stop, got %d: %q", maxEntry, n, text)
 	}
-	row, _ := store.EverConversation(d.state, rec.Conversation)
+	row, _ := store.ConversationIncludingDeleted(d.state, rec.Conversation)
 	fmt.Fprintf(&d.timeline, "%s  %s\n", row.ID, text)
 }
 
 // TestTimelineCoversEveryValue checks that every cause, note, kind and event has a
 // timeline text, and that a line break in a reason does not split the entry.
 func TestTimelineCoversEveryValue(t *testing.T) {
-	eachEnumValue(store.Cause.String, func(c store.Cause, word string) {
+	eachEnumValue(store.AssignmentCause.String, func(c store.AssignmentCause, word string) {
 		if briefCauses[c] == "" {
 			t.Errorf("cause %q has no timeline text: add it to briefCauses in timeline_texts.go", word)
 		}
 	})
-	eachEnumValue(store.Note.String, func(n store.Note, word string) {
+	eachEnumValue(store.DecisionNote.String, func(n store.DecisionNote, word string) {
 		if word != "" && briefNotes[n] == "" {
 			t.Errorf("note %q has no timeline text: add it to briefNotes in timeline_texts.go", word)
 		}
 	})
 	d := newFixture(t)
-	eachEnumValue(store.Event.String, func(e store.Event, word string) {
+	eachEnumValue(store.EventType.String, func(e store.EventType, word string) {
 		if word == "" {
 			return
 		}

@@ -3,7 +3,7 @@ package explain
 import "github.com/rondohq/rondo/fsm/store"
 
 // briefEvents holds the timeline text of events that need only an actor.
-var briefEvents = map[store.Event]string{
+var briefEvents = map[store.EventType]string{
 	store.ConversationIsClosed:  "Closed",
 	store.ConversationRequeued:  "Requeued",
 	store.ConversationHandedOff: "Handed off",
@@ -33,7 +33,7 @@ var briefKinds = map[string]string{
 }
 
 // briefCauses holds the timeline text for each reason why a conversation has no assignee.
-var briefCauses = map[store.Cause]string{
+var briefCauses = map[store.AssignmentCause]string{
 	store.CauseNone:              "Unassigned",
 	store.NoOneAvailable:         "Queued in {team}: no agent available",
 	store.NoMembers:              "Queued in {team}: no members",
@@ -67,7 +67,7 @@ var briefCauses = map[store.Cause]string{
 }
 
 // briefNotes holds the timeline text of each note on a decision.
-var briefNotes = map[store.Note]string{
+var briefNotes = map[store.DecisionNote]string{
 	store.AssigneeAbsent:      "Assignee not available.",
 	store.OwnerAbsent:         "Owner not available.",
 	store.OwnerNoAccess:       "Owner has no access to the inbox.",
@@ -78,8 +78,8 @@ var briefNotes = map[store.Note]string{
 	store.WentFirstReturned:   "Went first on returning.",
 	store.OverCapacity:        "Assignee over capacity.",
 	store.BotAbsent:           "Bot not available.",
-	store.RuleGaveNobody:      "The rule assigned no one.",
-	store.SkipInVain:          "Planned skip ignored: no other agent available.",
+	store.RuleAssignedNobody:  "The rule assigned no one.",
+	store.SkipHadNoEffect:     "Planned skip ignored: no other agent available.",
 	store.HasAnswered:         "Assigned on replying.",
 	store.HasReopened:         "Previous assignee not available.",
 	store.WriterAbsent:        "Original sender not eligible.",

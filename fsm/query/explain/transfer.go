@@ -28,7 +28,7 @@ func explainTransfer(s explainer) string {
 
 // isLead reports whether the record is about a lead, which has no inbox.
 func (s explainer) isLead() bool {
-	row, _ := store.EverConversation(s.state, s.rec.Conversation)
+	row, _ := store.ConversationIncludingDeleted(s.state, s.rec.Conversation)
 	return row.Lead && s.rec.Inbox == 0
 }
 
@@ -58,7 +58,7 @@ func (s explainer) triggerTemplate() string {
 		return "A new round of offers started for {conversation}."
 	case changed && s.decision.Kind == store.DecidedOwner:
 		return "{Actor} made {assignee} the owner of the contact."
-	case changed && s.decision.Before != 0 && s.decision.Kind != store.DecidedOwner:
+	case changed && s.decision.PreviousAssignee != 0 && s.decision.Kind != store.DecidedOwner:
 		return "{Actor} changed the contact, which {had} no longer owns."
 	}
 	said, known := s.decision.Trigger.Sentence()
@@ -77,7 +77,7 @@ func explainOwnerAssignment(s explainer) string {
 }
 
 func explainUnassignment(s explainer) string {
-	if s.decision.Before == 0 {
+	if s.decision.PreviousAssignee == 0 {
 		return "{Actor} left {conversation} unassigned. {cause}"
 	}
 	return "{Actor} unassigned {conversation} from {before}. {cause}"

@@ -75,7 +75,7 @@ func TestHandoversInWords(t *testing.T) {
 // undo takes the newest decision back.
 func (d *fixture) undo(actor string) {
 	id := store.RecordID{}
-	for rec := range d.state.Records.Back(store.RecordID{}) {
+	for rec := range d.state.Records.Before(store.RecordID{}) {
 		if rec.Decision != nil {
 			id = rec.ID
 			break

@@ -47,21 +47,21 @@ func describePresenceChange(s explainer) string {
 		if s.rec.Actor == "system:timer" {
 			return "An agent's dwell time ended."
 		}
-		return Actor(s.state, s.rec.Actor, true) + " changed an agent's status."
+		return ActorName(s.state, s.rec.Actor, true) + " changed an agent's status."
 	}
 	who := agentName(s.state, rec.Agent)
 	what, known := presenceTexts[rec.Status.String()]
 	if !known {
 		what = "became " + humanizeValue(rec.Status.String())
 	}
-	by := Actor(s.state, s.rec.Actor, false)
+	by := ActorName(s.state, s.rec.Actor, false)
 	switch {
 	case rec.PausesAgent():
 		return who + " was paused after missing offers."
 	case by == who:
 		return who + " " + what + "."
 	case rec.PlannedBy != "":
-		return who + " " + what + " (planned by " + Actor(s.state, rec.PlannedBy, false) + ")."
+		return who + " " + what + " (planned by " + ActorName(s.state, rec.PlannedBy, false) + ")."
 	case s.rec.Actor == "system:timer":
 		return who + " " + what + " (automatic)."
 	default:
@@ -71,8 +71,8 @@ func describePresenceChange(s explainer) string {
 
 // previousAssigneeName names the previous assignee, if there is one.
 func previousAssigneeName(s explainer) string {
-	if s.decision.Before != 0 {
-		return agentName(s.state, s.decision.Before)
+	if s.decision.PreviousAssignee != 0 {
+		return agentName(s.state, s.decision.PreviousAssignee)
 	}
 	return "an agent"
 }
@@ -80,7 +80,7 @@ func previousAssigneeName(s explainer) string {
 // lastHandledName names what the last assignee handled: this conversation, if it was reopened, or else
 // the contact.
 func lastHandledName(s explainer) string {
-	if s.decision.Trigger == store.ConversationReopened && s.decision.Before == s.decision.Assignee {
+	if s.decision.Trigger == store.ConversationReopened && s.decision.PreviousAssignee == s.decision.Assignee {
 		return "it"
 	}
 	return "this contact"
@@ -89,8 +89,8 @@ func lastHandledName(s explainer) string {
 // awaitedOwnerName names the owner that the conversation is waiting for, while it still waits.
 func awaitedOwnerName(s explainer) string {
 	row, ok := s.state.Conversations.Get(s.rec.Conversation)
-	if ok && row.Assignment.For != 0 && s.isLatestDecision(row) {
-		return agentName(s.state, row.Assignment.For)
+	if ok && row.Assignment.ReservedFor != 0 && s.isLatestDecision(row) {
+		return agentName(s.state, row.Assignment.ReservedFor)
 	}
 	return "the owner"
 }
@@ -128,7 +128,7 @@ func (s explainer) describePreviousState(named bool) string {
 	switch {
 	case ok && named && queued[earlier.Decision.Cause]:
 		return "It had been queued in {earlier} since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
-	case named && s.decision.Before != 0:
+	case named && s.decision.PreviousAssignee != 0:
 		return "It had been assigned to {before}."
 	case named:
 		return "It had been unassigned."
@@ -140,7 +140,7 @@ func (s explainer) describePreviousState(named bool) string {
 		return "{Conversation} in {inbox} had been waiting for the account's owner since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
 	case ok && earlier.Decision.Cause == store.CauseOwnerWrapUp:
 		return "{Conversation} in {inbox} had been waiting for the owner to finish wrap-up since " + formatRelativeTo(earlier.TimeMs, s.rec.TimeMs) + "."
-	case s.decision.Before != 0:
+	case s.decision.PreviousAssignee != 0:
 		return "{Conversation} in {inbox} had been assigned to {before}."
 	default:
 		return "{Conversation} in {inbox} was unassigned."

@@ -90,7 +90,7 @@ func describeRequirements(s explainer) string {
 func (s explainer) describeUnmetRequirements(agent store.Agent) string {
 	var parts []string
 	for _, d := range s.recordedRequirements() {
-		if _, lacks, requires, known := d.texts(s); known && !requires.MetBy(agent) {
+		if _, lacks, requires, known := d.texts(s); known && !requires.IsMetBy(agent) {
 			parts = append(parts, lacks)
 		}
 	}
@@ -116,7 +116,7 @@ func describeLastTurn(s explainer) string {
 }
 
 // usedCredit reports whether the agent went first on a credit, out of ring order.
-func (s explainer) usedCredit() bool { return s.decision.WentFirst() }
+func (s explainer) usedCredit() bool { return s.decision.UsedCredit() }
 
 // kindFewestGiven is a turn of that strategy, whose decision has the kind rotation.
 const kindFewestGiven = "fewest_given"

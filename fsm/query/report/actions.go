@@ -10,7 +10,7 @@ import (
 // An Action is something that an agent does themself, and that can change their share of the work.
 type Action uint8
 
-// The actions, in the order of ActionWordings.
+// The actions, in the order of ActionLabels.
 const (
 	ActionClaimed Action = iota
 	ActionCreated
@@ -23,8 +23,8 @@ const (
 	actionCount
 )
 
-// ActionWordings holds the API name of each Action, and the phrase that its count follows.
-var ActionWordings = [actionCount]struct{ Name, Phrase string }{
+// ActionLabels holds the API name of each Action, and the phrase that its count follows.
+var ActionLabels = [actionCount]struct{ Name, Phrase string }{
 	ActionClaimed:       {"claimed", "claimed"},
 	ActionCreated:       {"created", "created"},
 	ActionReassigned:    {"reassigned", "reassigned"},
@@ -37,7 +37,7 @@ var ActionWordings = [actionCount]struct{ Name, Phrase string }{
 
 // ActionNames returns the API names of the actions.
 func ActionNames() (names []string) {
-	for _, w := range ActionWordings {
+	for _, w := range ActionLabels {
 		names = append(names, w.Name)
 	}
 	return names
@@ -71,7 +71,7 @@ func (l *actionLog) addRecord(s *store.State, rec *store.Record) {
 		l.recent, l.earlier, l.recentMs = map[store.ConversationHandle]agentAction{}, l.recent, rec.TimeMs
 	}
 	if id, isAgent := strings.CutPrefix(rec.Actor, "agent:"); isAgent {
-		agent, _ := store.EverAgent(s, store.AgentID(id))
+		agent, _ := store.AgentIncludingRemoved(s, store.AgentID(id))
 		one.agent = agent.Handle
 	}
 	if rec.Event == store.OfferDeclined || rec.Event == store.OfferTimedOut {
@@ -83,7 +83,7 @@ func (l *actionLog) addRecord(s *store.State, rec *store.Record) {
 		}
 		l.list = appendOne(l.list, one)
 	}
-	if d != nil && d.Assignee != 0 && d.Assignee != d.Before && d.Automatic() && (rec.Inbox != 0 || rec.Routing.KeepOpen) {
+	if d != nil && d.Assignee != 0 && d.Assignee != d.PreviousAssignee && d.IsAutomatic() && (rec.Inbox != 0 || rec.Routing.KeepOpen) {
 		l.recent[rec.Conversation] = agentAction{ms: rec.TimeMs, agent: d.Assignee}
 	}
 }
@@ -111,19 +111,19 @@ func (l *actionLog) actionOf(rec *store.Record, agent store.AgentHandle) (Action
 		return ActionReopened, d == nil || d.Assignee != agent
 	case d == nil:
 		return ActionReassigned, rec.Event == store.ConversationRequeued || rec.Event == store.ConversationTransferred
-	case d.Assignee == d.Before && d.Assignee != 0, d.Trigger.EndsOffer():
+	case d.Assignee == d.PreviousAssignee && d.Assignee != 0, d.Trigger.EndsOffer():
 		return 0, false
 	case rec.Event == store.ConversationAssigned && d.Assignee == agent:
-		return ActionClaimed, !d.Automatic()
+		return ActionClaimed, !d.IsAutomatic()
 	case rec.Event == store.ConversationAssigned:
-		return ActionReassigned, d.Assignee != 0 && !d.Automatic()
+		return ActionReassigned, d.Assignee != 0 && !d.IsAutomatic()
 	default:
 		return ActionReassigned, rec.Event == store.ConversationRequeued || rec.Event == store.ConversationTransferred || rec.Event == store.ConversationUnassigned
 	}
 }
 
 // addActions counts the period's actions of the agents who are in the report.
-func (s *Shares) addActions(list []agentAction, period Period) {
+func (s *TurnReport) addActions(list []agentAction, period Period) {
 	for _, one := range list {
 		if share := s.agentTurns(one.agent); share != nil && period.FromMs <= one.ms && one.ms < period.ToMs && period.Counts(one.inbox, one.team) {
 			share.Actions[one.action]++
@@ -132,10 +132,10 @@ func (s *Shares) addActions(list []agentAction, period Period) {
 }
 
 // addMembershipChanges counts the revisions of a team in which an agent changed their own seat.
-func (s *Shares) addMembershipChanges(state *store.State, rings []store.RingRevision, period Period) {
+func (s *TurnReport) addMembershipChanges(state *store.State, rings []store.RingRevision, period Period) {
 	for i := 1; i < len(rings); i++ {
 		id, isAgent := strings.CutPrefix(rings[i].Actor, "agent:")
-		agent, _ := store.EverAgent(state, store.AgentID(id))
+		agent, _ := store.AgentIncludingRemoved(state, store.AgentID(id))
 		share := s.agentTurns(agent.Handle)
 		if !isAgent || share == nil || rings[i].SinceMs < period.FromMs || rings[i].SinceMs >= period.ToMs {
 			continue

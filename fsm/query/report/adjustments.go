@@ -20,7 +20,7 @@ type Adjustment struct {
 // AdjustmentKinds lists the values of Adjustment.Kind.
 var AdjustmentKinds = []string{"credit", "skip", "credit_cancelled", "skip_cancelled"}
 
-var adjustmentEvents = map[store.Event]struct {
+var adjustmentEvents = map[store.EventType]struct {
 	kind string
 	sign int
 }{

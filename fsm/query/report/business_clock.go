@@ -66,18 +66,18 @@ func (c *businessClock) openingsOf(handle store.InboxHandle) (list openings) {
 
 // assumedOpenings applies a schedule's current hours to the time from sinceMs until its recorded
 // openings start, which is at its creation at the earliest.
-func assumedOpenings(schedule store.Schedule, sinceMs int64) (list []store.Flip) {
+func assumedOpenings(schedule store.Schedule, sinceMs int64) (list []store.ScheduleTransition) {
 	recorded := schedule.OpenTransitions()
-	zone, err := hours.Load(schedule.Zone)
+	zone, err := hours.LoadZone(schedule.Zone)
 	if err != nil || len(recorded) == 0 {
 		return nil
 	}
 	for sinceMs < recorded[0].AtMs {
-		past := horizon.Of(zone, schedule.Hours, sinceMs)
-		list = append(append(list, store.Flip{AtMs: sinceMs, On: past.On}), past.Flips...)
+		past := horizon.Expand(zone, schedule.Hours, sinceMs)
+		list = append(append(list, store.ScheduleTransition{AtMs: sinceMs, On: past.On}), past.Transitions...)
 		sinceMs = past.UntilMs
 	}
-	return slices.DeleteFunc(list, func(f store.Flip) bool { return f.AtMs >= recorded[0].AtMs })
+	return slices.DeleteFunc(list, func(f store.ScheduleTransition) bool { return f.AtMs >= recorded[0].AtMs })
 }
 
 // openMsUntil returns the open time between the first change and ms. Earlier times have the state of

@@ -84,7 +84,7 @@ type laterReplyWait struct {
 	abandoned bool // closed without a reply
 }
 
-// An slaOutcome records that a service level target was met or breached, or that a customer left.
+// A slaOutcome records that a service level target was met or breached, or that a customer left.
 type slaOutcome struct {
 	ms        int64
 	inboxTeam // whose target applied

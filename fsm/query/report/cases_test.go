@@ -32,7 +32,7 @@ func TestReturnThatTheHelpDeskReportsFirstIsANewCase(t *testing.T) {
 	got := casesOf(
 		store.Record{Seq: 1, Event: store.ConversationOpened, MessageID: "a", Decision: assigned}, store.Record{Seq: 2, Event: store.MessageSent, MessageID: "b"},
 		store.Record{Seq: 3, Event: store.ConversationIsClosed}, store.Record{Seq: 7, Event: store.ConversationReopened, Decision: assigned},
-		store.Record{Seq: 8, Event: store.MessageReceived, MessageID: "c", Decision: assigned, Telling: store.Telling{Returned: true}}, store.Record{Seq: 9, Event: store.MessageSent, MessageID: "d"})
+		store.Record{Seq: 8, Event: store.MessageReceived, MessageID: "c", Decision: assigned, EventDetails: store.EventDetails{Returned: true}}, store.Record{Seq: 9, Event: store.MessageSent, MessageID: "d"})
 	if len(got) != 2 || got[0].resolved != (interval{1000, 3000}) || !got[1].returning || got[1].replied.interval != (interval{8000, 9000}) {
 		t.Errorf("%+v", got)
 	}

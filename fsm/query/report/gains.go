@@ -10,7 +10,7 @@ import (
 // A GainCause is a reason for turns above the fair share, or below it, other than being skipped.
 type GainCause uint8
 
-// The causes, in the order of GainWordings.
+// The causes, in the order of GainLabels.
 const (
 	GainReturned GainCause = iota
 	GainCredited
@@ -23,8 +23,8 @@ const (
 	gainCount
 )
 
-// GainWordings holds the API name of each GainCause, and its phrases for a gain and for a loss.
-var GainWordings = [gainCount]struct{ Name, More, Fewer string }{
+// GainLabels holds the API name of each GainCause, and its phrases for a gain and for a loss.
+var GainLabels = [gainCount]struct{ Name, More, Fewer string }{
 	GainReturned:        {"returned", "by going first on return", "because others went first on return"},
 	GainCredited:        {"credited", "on credited turns", "because others had credited turns"},
 	GainRefunded:        {"refunded", "from refunds", "from refunds"},
@@ -37,7 +37,7 @@ var GainWordings = [gainCount]struct{ Name, More, Fewer string }{
 
 // GainNames returns the API names of the causes.
 func GainNames() (names []string) {
-	for _, w := range GainWordings {
+	for _, w := range GainLabels {
 		names = append(names, w.Name)
 	}
 	return names
@@ -48,7 +48,7 @@ type outOfOrderCounts [GainOthersSkipped]int
 
 // creditGainCause returns the cause for which a decision went first, plus 1, or 0 if it did not.
 func creditGainCause(d *store.Decision) uint8 {
-	for cause, note := range [...]store.Note{GainReturned: store.WentFirstReturned, GainCredited: store.WentFirstCredited, GainRefunded: store.WentFirstRefunded} {
+	for cause, note := range [...]store.DecisionNote{GainReturned: store.WentFirstReturned, GainCredited: store.WentFirstCredited, GainRefunded: store.WentFirstRefunded} {
 		if d != nil && slices.Contains(d.Notes, note) {
 			return uint8(cause + 1)
 		}

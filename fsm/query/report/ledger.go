@@ -34,7 +34,7 @@ type ringVisit struct {
 	ms    int64
 	team  store.TeamHandle
 	inbox store.InboxHandle
-	store.Slot
+	store.RingVisit
 	strategy  uint8 // a rule's strategy; see fsm.PolicyOverride
 	refunded  bool  // the turn was taken and later refunded
 	withdrawn bool  // the agent's offer was withdrawn; the ring did not reach them
@@ -58,7 +58,7 @@ func (l *Ledger) Follow(ctx context.Context, view func() *store.State) {
 
 // catchUp reads the records of s that the ledger has not seen.
 func (l *Ledger) catchUp(s *store.State) {
-	newest := s.Records.Newest()
+	newest := s.Records.NewestRecordID()
 	l.mu.RLock()
 	done := newest.Compare(l.read) <= 0 && s.Index <= l.index
 	l.mu.RUnlock()
@@ -70,16 +70,16 @@ func (l *Ledger) catchUp(s *store.State) {
 	if s.Index < l.index {
 		return // another goroutine has caught up
 	}
-	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Forgotten.Misses(l.read) && l.read != s.Forgotten.Last {
+	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Deleted.HasDeletedAfter(l.read) && l.read != s.Deleted.Last {
 		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = store.RecordID{}, nil, caseLog{}, nil, nil, nil // the cluster was restored from a snapshot
 		l.actions = actionLog{}
 	}
 	staff := newAgentDirectory(s)
-	for rec := range store.Sketches(&s.Records, l.read) {
+	for rec := range store.PartialRecords(&s.Records, l.read) {
 		l.addRecord(s, rec, staff)
 	}
 	l.read, l.index = newest, s.Index
-	l.dropBefore(KeptSince(s))
+	l.dropBefore(RetainedSince(s))
 }
 
 // dropBefore drops entries that retention has deleted, once they are the majority.
@@ -111,12 +111,12 @@ func (l *Ledger) addRecord(s *store.State, rec *store.Record, staff agentDirecto
 	} else if d := rec.Decision; d != nil && d.Kind == store.DecidedOffer {
 		first = l.wentFirst[d.Assignee]
 	}
-	for at := range rec.Slots {
+	for at := range rec.RingVisits {
 		l.slots = appendOne(l.slots, ringVisit{rec.TimeMs, rec.Team, rec.Inbox, at, rec.Routing.Override.Strategy, false, false, first})
 	}
 	l.actions.addRecord(s, rec)
 	if rec.Event == store.OfferWithdrawn {
-		l.slots = appendOne(l.slots, ringVisit{ms: rec.TimeMs, team: rec.Team, inbox: rec.Inbox, Slot: store.Slot{PassedOver: store.PassedOver{Agent: rec.Agent}}, withdrawn: true})
+		l.slots = appendOne(l.slots, ringVisit{ms: rec.TimeMs, team: rec.Team, inbox: rec.Inbox, RingVisit: store.RingVisit{SkippedMember: store.SkippedMember{Agent: rec.Agent}}, withdrawn: true})
 		return
 	}
 	if d := rec.Decision; d != nil && d.Kind == store.DecidedAccountOwner {
@@ -144,7 +144,7 @@ func (l *Ledger) addRecord(s *store.State, rec *store.Record, staff agentDirecto
 func (l *Ledger) markRefunded(s *store.State, refund *store.Record) {
 	rec, _ := s.Records.ByID(refund.Refunds)
 	for i := l.firstVisitFrom(rec.TimeMs); i < len(l.slots) && l.slots[i].ms == rec.TimeMs; i++ {
-		if at := &l.slots[i]; at.Took && !at.refunded && at.Agent == refund.Agent && at.team == rec.Team {
+		if at := &l.slots[i]; at.TookTurn && !at.refunded && at.Agent == refund.Agent && at.team == rec.Team {
 			at.refunded = true
 			return
 		}
@@ -191,10 +191,10 @@ func (p Period) withBounds(fromMs, toMs int64) Period {
 	return p
 }
 
-// KeptSince returns the time from which the event history is complete, or 0 if nothing has been
+// RetainedSince returns the time from which the event history is complete, or 0 if nothing has been
 // deleted.
-func KeptSince(s *store.State) int64 {
-	if !s.Forgotten.Any() {
+func RetainedSince(s *store.State) int64 {
+	if !s.Deleted.HasAny() {
 		return 0
 	}
 	for oldest := range s.Records.From(store.RecordID{}) {
@@ -205,6 +205,6 @@ func KeptSince(s *store.State) int64 {
 
 // clipToRetained clips p to the retained history.
 func (p Period) clipToRetained(s *store.State) Period {
-	p.FromMs = max(p.FromMs, KeptSince(s))
+	p.FromMs = max(p.FromMs, RetainedSince(s))
 	return p
 }

@@ -16,44 +16,44 @@ const (
 	BelowTarget = "below_target" // the period's service level is below the target
 )
 
-// Troubles lists the reasons, most serious first.
-var Troubles = []string{Unstaffed, Overdue, LongWait, BelowTarget}
+// ProblemNames lists the reasons, most serious first.
+var ProblemNames = []string{Unstaffed, Overdue, LongWait, BelowTarget}
 
-// Live holds the current figures of a team, or of all teams.
-type Live struct {
+// LiveStats holds the current figures of a team, or of all teams.
+type LiveStats struct {
 	Waiting            int   // open conversations that need an assignee
 	SinceMs            int64 // when the oldest of them began to wait
 	Due, Overdue       int   // unanswered conversations before and after their deadline
 	Members, Available int
 	Open               int // conversations that are assigned or offered
-	Level              Level
+	Level              ServiceLevelStats
 }
 
 // A TeamLiveStats is one team's row in the overview.
 type TeamLiveStats struct {
 	Team store.Team // zero for conversations without a team
-	Live
+	LiveStats
 
 	// The slots of the available members and how many of them are in use. Both are 0 if one of
 	// these members has no limit.
 	Capacity, Used int
 
-	Trouble []string
+	Problems []string
 }
 
 // An Overview is the current state of all teams.
 type Overview struct {
-	All     Live            // counts each agent once
+	All     LiveStats       // counts each agent once
 	Teams   []TeamLiveStats // teams in trouble first, then by longest wait and name
-	Inboxes map[store.InboxHandle]Level
+	Inboxes map[store.InboxHandle]ServiceLevelStats
 }
 
 // Overview returns the state of the given teams at nowMs, with the service levels of the period.
 // It visits no conversations.
 func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], period Period, nowMs int64) Overview {
 	levels := l.serviceLevels(s, period)
-	o := Overview{All: Live{Level: levels.All}, Inboxes: levels.Inboxes}
-	backlogs := map[store.TeamHandle]Live{}
+	o := Overview{All: LiveStats{Level: levels.All}, Inboxes: levels.Inboxes}
+	backlogs := map[store.TeamHandle]LiveStats{}
 	for b := range store.CustomerBacklogs(s) {
 		if period.Counts(b.Inbox, b.Team) {
 			backlogs[b.Team] = backlogs[b.Team].withBacklog(b)
@@ -62,10 +62,10 @@ func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], p
 	}
 	counted := map[store.AgentHandle]bool{}
 	add := func(team store.Team) {
-		row := TeamLiveStats{Team: team, Live: backlogs[team.Handle]}
+		row := TeamLiveStats{Team: team, LiveStats: backlogs[team.Handle]}
 		row.Level = levels.Teams[team.Handle]
 		row.countMembers(s, &o.All, counted)
-		row.Trouble = row.findProblems(nowMs)
+		row.Problems = row.findProblems(nowMs)
 		o.Teams = append(o.Teams, row)
 	}
 	for team := range s.Teams.All() {
@@ -73,7 +73,7 @@ func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], p
 			add(team)
 		}
 	}
-	if _, busy := backlogs[0]; busy || levels.Teams[0] != (Level{}) {
+	if _, busy := backlogs[0]; busy || levels.Teams[0] != (ServiceLevelStats{}) {
 		add(store.Team{})
 	}
 	slices.SortFunc(o.Teams, func(a, b TeamLiveStats) int {
@@ -83,7 +83,7 @@ func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], p
 	return o
 }
 
-func (l Live) withBacklog(b store.CustomerBacklog) Live {
+func (l LiveStats) withBacklog(b store.CustomerBacklog) LiveStats {
 	l.Waiting, l.Due, l.Overdue, l.Open = l.Waiting+b.Unassigned, l.Due+b.Running, l.Overdue+b.Overdue, l.Open+b.Open
 	if l.SinceMs == 0 || b.SinceMs != 0 && b.SinceMs < l.SinceMs {
 		l.SinceMs = b.SinceMs
@@ -92,13 +92,13 @@ func (l Live) withBacklog(b store.CustomerBacklog) Live {
 }
 
 // countMembers counts the team's members and their slots, and adds to all those not counted yet.
-func (t *TeamLiveStats) countMembers(s *store.State, all *Live, counted map[store.AgentHandle]bool) {
+func (t *TeamLiveStats) countMembers(s *store.State, all *LiveStats, counted map[store.AgentHandle]bool) {
 	limited := true
 	for _, m := range s.MembersOf(t.Team.Handle) {
 		agent, _ := s.Agents.Get(m.Agent)
 		available := 0
 		if agent.Presence.Status.String() == "available" && !agent.Suspended {
-			open, limit := fsm.SeatLoad(s, t.Team.Handle, m.Agent)
+			open, limit := fsm.MemberLoad(s, t.Team.Handle, m.Agent)
 			available, limited = 1, limited && limit > 0
 			t.Capacity, t.Used = t.Capacity+int(limit), t.Used+int(min(open, limit))
 		}
@@ -123,13 +123,13 @@ func (t *TeamLiveStats) findProblems(nowMs int64) []string {
 		LongWait:    t.Waiting > 0 && alertMs > 0 && nowMs-t.SinceMs >= alertMs,
 		BelowTarget: percent < target,
 	}
-	return slices.DeleteFunc(slices.Clone(Troubles), func(reason string) bool { return !has[reason] })
+	return slices.DeleteFunc(slices.Clone(ProblemNames), func(reason string) bool { return !has[reason] })
 }
 
 // severity is lowest for the most serious trouble.
 func (t *TeamLiveStats) severity() int {
-	if len(t.Trouble) == 0 {
-		return len(Troubles)
+	if len(t.Problems) == 0 {
+		return len(ProblemNames)
 	}
-	return slices.Index(Troubles, t.Trouble[0])
+	return slices.Index(ProblemNames, t.Problems[0])
 }

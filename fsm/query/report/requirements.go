@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Demand counts the decisions that required the same language, region and skills.
-type Demand struct {
+// A RequirementStats counts the decisions that required the same language, region and skills.
+type RequirementStats struct {
 	Requirement string // as in a restriction, without its inbox and exclusions
 	Turns       int    // including refunded ones
 	Queued      int    // how often a conversation had to wait
@@ -18,9 +18,9 @@ type Demand struct {
 
 // Requirements summarises routing by language, region and skills.
 type Requirements struct {
-	Demands     []Demand // most often queued first
-	Relaxations int      // steps of relaxation
-	Relaxed     int      // conversations with at least one step
+	Demands     []RequirementStats // most often queued first
+	Relaxations int                // steps of relaxation
+	Relaxed     int                // conversations with at least one step
 }
 
 // A requirementEntry entry is a decision with a requirement, or a step of relaxation.
@@ -60,7 +60,7 @@ func (l *Ledger) addRequirementEntry(rec *store.Record) {
 
 // sumRequirements sums the entries of a period.
 func sumRequirements(entries []requirementEntry, period Period) (all Requirements) {
-	rows, relaxed := map[string]*Demand{}, map[store.ConversationHandle]bool{}
+	rows, relaxed := map[string]*RequirementStats{}, map[store.ConversationHandle]bool{}
 	requirements := map[string]string{} // by restriction
 	for _, entry := range sliceInPeriod(entries, period) {
 		if !period.Counts(entry.inbox, entry.team) {
@@ -75,7 +75,7 @@ func sumRequirements(entries []requirementEntry, period Period) (all Requirement
 		if !known {
 			requirement = requirementOfRestriction(entry.restriction)
 			requirements[entry.restriction] = requirement
-			rows[requirement] = cmp.Or(rows[requirement], &Demand{Requirement: requirement})
+			rows[requirement] = cmp.Or(rows[requirement], &RequirementStats{Requirement: requirement})
 		}
 		row := rows[requirement]
 		if row.Skipped += int(entry.skipped); entry.took {
@@ -87,7 +87,7 @@ func sumRequirements(entries []requirementEntry, period Period) (all Requirement
 	for _, row := range rows {
 		all.Demands = append(all.Demands, *row)
 	}
-	slices.SortFunc(all.Demands, func(a, b Demand) int {
+	slices.SortFunc(all.Demands, func(a, b RequirementStats) int {
 		return cmp.Or(cmp.Compare(b.Queued, a.Queued), cmp.Compare(b.Turns, a.Turns), cmp.Compare(a.Requirement, b.Requirement))
 	})
 	all.Relaxed = len(relaxed)

@@ -19,20 +19,20 @@ func BenchmarkYear(b *testing.B) {
 		after := func(seconds int) interval { return interval{ms, ms + 1 + int64(seconds)*1000} }
 		l.cases.list = append(l.cases.list, supportCase{handle: store.ConversationHandle(i + 1), arrivedMs: ms, inbox: from.inbox, now: from, assignee: agent,
 			waited: after(i * 7919 % 3600), replied: replyWait{after(i * 104729 % 86400), agent, ms}, resolved: after(i * 7919 % 86400)})
-		l.slots = append(l.slots, ringVisit{ms: ms, team: store.TeamHandle(i%5 + 1), inbox: 1, Slot: store.Slot{PassedOver: store.PassedOver{Agent: store.AgentHandle(i%100 + 1)}, Took: true}})
+		l.slots = append(l.slots, ringVisit{ms: ms, team: store.TeamHandle(i%5 + 1), inbox: 1, RingVisit: store.RingVisit{SkippedMember: store.SkippedMember{Agent: store.AgentHandle(i%100 + 1)}, TookTurn: true}})
 	}
 	all := Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
 	b.Run("turns", func(b *testing.B) {
 		for b.Loop() {
-			if got := l.Turns(s, all); got.Turns != many {
+			if got := l.TurnReport(s, all); got.Turns != many {
 				b.Fatal(got.Turns)
 			}
 		}
 	})
 	b.Run("waiting", func(b *testing.B) {
 		for b.Loop() {
-			if got := l.Waiting(s, Question{Period: all, Zone: time.UTC, PerAgent: true}); got.All.Came != many {
-				b.Fatal(got.All.Came)
+			if got := l.WaitReport(s, WaitQuery{Period: all, Zone: time.UTC, PerAgent: true}); got.All.Arrived != many {
+				b.Fatal(got.All.Arrived)
 			}
 		}
 	})

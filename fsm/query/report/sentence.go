@@ -9,7 +9,7 @@ import (
 
 // Sentence explains why an agent had more or fewer turns than their fair share, and lists the agent's
 // own actions. The numbers are rounded to whole turns so that they add up.
-func (s Share) Sentence() string {
+func (s AgentTurns) Sentence() string {
 	parts := slices.Clone(s.Gains[:])
 	for _, lost := range s.Lost {
 		parts = append(parts, -lost.Turns)
@@ -21,15 +21,15 @@ func (s Share) Sentence() string {
 		case i >= len(s.Gains):
 			skips = append(skips, fmt.Sprintf("%d %s", -n, s.Lost[i-len(s.Gains)].Phrase))
 		case n > 0:
-			causes = append(causes, fmt.Sprintf("%d more %s", n, GainWordings[i].More))
+			causes = append(causes, fmt.Sprintf("%d more %s", n, GainLabels[i].More))
 		default:
-			causes = append(causes, fmt.Sprintf("%d fewer %s", -n, GainWordings[i].Fewer))
+			causes = append(causes, fmt.Sprintf("%d fewer %s", -n, GainLabels[i].Fewer))
 		}
 	}
 	var actions []string
 	for action, n := range s.Actions {
 		if n > 0 {
-			actions = append(actions, fmt.Sprintf("%s (%d)", ActionWordings[action].Phrase, n))
+			actions = append(actions, fmt.Sprintf("%s (%d)", ActionLabels[action].Phrase, n))
 		}
 	}
 	text := "matches the fair share"

@@ -7,15 +7,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Level counts the waits that met or breached their service level target.
-type Level struct {
+// A ServiceLevelStats counts the waits that met or breached their service level target.
+type ServiceLevelStats struct {
 	Met, Breached int
 	Abandoned     int // the customer left before the deadline
 
 	targeted, targetSum int // the waits whose inbox or team still has a target, and the sum of its percentages
 }
 
-func (l *Level) add(o slaOutcome, targetPercent int) {
+func (l *ServiceLevelStats) add(o slaOutcome, targetPercent int) {
 	switch {
 	case o.met:
 		l.Met++
@@ -32,12 +32,14 @@ func (l *Level) add(o slaOutcome, targetPercent int) {
 
 // Percent returns the share of waits that met their target, rounded down to a tenth so that a
 // missed target never appears to be reached. It returns false if there were no waits.
-func (l Level) Percent() (float64, bool) {
+func (l ServiceLevelStats) Percent() (float64, bool) {
 	return ratioInTenths(100*l.Met, l.Met+l.Breached+l.Abandoned)
 }
 
 // TargetPercent returns the mean of the current targets of the waits, or false if none has one.
-func (l Level) TargetPercent() (float64, bool) { return ratioInTenths(l.targetSum, l.targeted) }
+func (l ServiceLevelStats) TargetPercent() (float64, bool) {
+	return ratioInTenths(l.targetSum, l.targeted)
+}
 
 func ratioInTenths(sum, n int) (float64, bool) {
 	if n == 0 {
@@ -54,7 +56,7 @@ type targetCache struct {
 }
 
 type revisionKey struct {
-	owner    store.Subject
+	owner    store.ResourceRef
 	revision uint64
 }
 
@@ -64,23 +66,23 @@ func newTargetCache(s *store.State) targetCache {
 
 // hadTargetAt reports whether an inbox or team had a target at the command seq.
 func (t targetCache) hadTargetAt(from inboxTeam, seq uint64) bool {
-	return t.hadTarget(store.Subject{Noun: store.NounInbox, Handle: uint64(from.inbox)}, seq) ||
-		t.hadTarget(store.Subject{Noun: store.NounTeam, Handle: uint64(from.team)}, seq)
+	return t.hadTarget(store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(from.inbox)}, seq) ||
+		t.hadTarget(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(from.team)}, seq)
 }
 
-func (t targetCache) hadTarget(owner store.Subject, seq uint64) bool {
-	revision, ok := t.state.Revisions.InForce(owner, seq)
+func (t targetCache) hadTarget(owner store.ResourceRef, seq uint64) bool {
+	revision, ok := t.state.Revisions.CurrentAt(owner, seq)
 	if !ok {
 		return false
 	}
 	key := revisionKey{owner, revision.Revision}
 	had, known := t.had[key]
 	if !known {
-		if owner.Noun == store.NounTeam {
-			team, _ := store.RowOf[store.Team](revision) // a row that cannot be read has no target
+		if owner.Kind == store.ResourceTeam {
+			team, _ := store.DecodeRevisionRow[store.Team](revision) // a row that cannot be read has no target
 			had = team.ServiceLevel.WithinMs != 0
 		} else {
-			inbox, _ := store.RowOf[store.Inbox](revision)
+			inbox, _ := store.DecodeRevisionRow[store.Inbox](revision)
 			had = inbox.ServiceLevel.WithinMs != 0
 		}
 		t.had[key] = had
@@ -118,9 +120,9 @@ func (t targetCache) percentFor(from inboxTeam) int {
 
 // ServiceLevels holds the service levels of a period.
 type ServiceLevels struct {
-	All     Level
-	Teams   map[store.TeamHandle]Level  // handle 0 means no team
-	Inboxes map[store.InboxHandle]Level // handle 0 means leads
+	All     ServiceLevelStats
+	Teams   map[store.TeamHandle]ServiceLevelStats  // handle 0 means no team
+	Inboxes map[store.InboxHandle]ServiceLevelStats // handle 0 means leads
 }
 
 // serviceLevels returns the same service levels as Waiting, at a fraction of its cost.
@@ -129,7 +131,7 @@ func (l *Ledger) serviceLevels(s *store.State, period Period) ServiceLevels {
 	period = period.clipToRetained(s)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	levels := ServiceLevels{Teams: map[store.TeamHandle]Level{}, Inboxes: map[store.InboxHandle]Level{}}
+	levels := ServiceLevels{Teams: map[store.TeamHandle]ServiceLevelStats{}, Inboxes: map[store.InboxHandle]ServiceLevelStats{}}
 	current := newTargetCache(s)
 	for o, c := range l.cases.outcomesOf(period, current) {
 		row := c.attributedTo(o.ms)

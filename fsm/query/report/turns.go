@@ -9,15 +9,15 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A Share is one agent's turns in a period. Fair, Lost and Gained are in hundredths of a turn.
+// An AgentTurns is one agent's turns in a period. Fair, Lost and Gained are in hundredths of a turn.
 //
 // Invariant: 100 * Turns = Fair - sum of Lost + Gained.
-type Share struct {
+type AgentTurns struct {
 	Agent  store.AgentHandle
 	Turns  int
-	Fair   int    // the agent's weighted share of the turns taken while they were a member
-	Lost   []Loss // turns lost by being skipped, largest first
-	Gained int    // the rest of the difference; Gains divides it by cause
+	Fair   int         // the agent's weighted share of the turns taken while they were a member
+	Lost   []LostTurns // turns lost by being skipped, largest first
+	Gained int         // the rest of the difference; Gains divides it by cause
 	Gains  [gainCount]int
 
 	Actions [actionCount]int
@@ -25,18 +25,18 @@ type Share struct {
 	AsAccountOwner int // assignments as the owner of an account, which use no turn
 }
 
-// A Loss is the turns lost to one skip reason.
-type Loss struct {
+// A LostTurns is the turns lost to one skip reason.
+type LostTurns struct {
 	Reason string // the skip reason, such as in_break
 	Phrase string // the reason as display text
 	Times  int    // how often the agent was skipped for it
 	Turns  int    // hundredths of a turn
 }
 
-// Shares is the turn report of a period.
-type Shares struct {
+// TurnReport is the turn report of a period.
+type TurnReport struct {
 	Turns  int
-	Agents []Share // agents who took a turn, were members or got work as an account's owner, in handle order
+	Agents []AgentTurns // agents who took a turn, were members or got work as an account's owner, in handle order
 
 	ToAccountOwners int // the sum of AsAccountOwner
 
@@ -48,13 +48,13 @@ type Shares struct {
 	MembersSinceMs int64
 }
 
-// Turns counts the turns of a period and compares them with each agent's fair share.
+// TurnReport counts the turns of a period and compares them with each agent's fair share.
 //
 // Every turn credits each member of the ring with an equal fraction or, if the turn was weighted,
 // one proportional to their weight. When the rotation reaches a member, they either take a turn
 // or lose their accumulated credit to the skip reason, and the credit resets. The totals
 // therefore add up under any strategy.
-func (l *Ledger) Turns(s *store.State, period Period) Shares {
+func (l *Ledger) TurnReport(s *store.State, period Period) TurnReport {
 	l.catchUp(s)
 	period = period.clipToRetained(s)
 	l.mu.RLock()
@@ -90,8 +90,8 @@ func (l *Ledger) Turns(s *store.State, period Period) Shares {
 }
 
 // agentTurns returns the agent's share, or nil.
-func (s *Shares) agentTurns(agent store.AgentHandle) *Share {
-	if i, listed := slices.BinarySearchFunc(s.Agents, agent, func(share Share, agent store.AgentHandle) int { return cmp.Compare(share.Agent, agent) }); listed {
+func (s *TurnReport) agentTurns(agent store.AgentHandle) *AgentTurns {
+	if i, listed := slices.BinarySearchFunc(s.Agents, agent, func(share AgentTurns, agent store.AgentHandle) int { return cmp.Compare(share.Agent, agent) }); listed {
 		return &s.Agents[i]
 	}
 	return nil
@@ -139,7 +139,7 @@ type memberAccount struct {
 }
 
 type loss struct {
-	store.PassedOver
+	store.SkippedMember
 	times int
 	turns float64
 }
@@ -205,14 +205,14 @@ func (l *teamTurns) addVisit(at ringVisit) {
 		l.members++
 	}
 	l.makesUp = l.makesUp || at.Verdict == rotation.Busier || at.Verdict == rotation.Ahead || len(l.rings) > 0 && l.rings[0].ByWait
-	if at.Took {
+	if at.TookTurn {
 		if l.turns++; at.first != 0 {
 			m.first[at.first-1]++
 		}
 		if len(l.rings) > 0 && l.rings[0].PerInbox {
 			l.cursors[at.inbox] = true
 		}
-		if len(l.rings) > 0 && l.rings[0].Weighted(at.strategy) {
+		if len(l.rings) > 0 && l.rings[0].UsesWeights(at.strategy) {
 			l.due.weighted += 1 / l.weight
 		} else {
 			l.due.even += 1 / l.members
@@ -220,20 +220,20 @@ func (l *teamTurns) addVisit(at ringVisit) {
 	}
 	m.accrueFairShare(l.due)
 	m.fair += m.open
-	if m.last = nil; at.Took {
+	if m.last = nil; at.TookTurn {
 		m.taken++
 	} else {
-		m.last = m.lossOf(at.PassedOver)
+		m.last = m.lossOf(at.SkippedMember)
 		m.last.times++
 		m.last.turns += m.open
 	}
 	m.open = 0
 }
 
-func (m *memberAccount) lossOf(p store.PassedOver) *loss {
+func (m *memberAccount) lossOf(p store.SkippedMember) *loss {
 	reason := p.Verdict.String()
 	if m.lost[reason] == nil {
-		m.lost[reason] = &loss{PassedOver: p}
+		m.lost[reason] = &loss{SkippedMember: p}
 	}
 	return m.lost[reason]
 }
@@ -250,8 +250,8 @@ func (m *memberAccount) closeAccount(now turnsDue) {
 }
 
 // buildReport sums each agent's accounts across teams.
-func (t *turnCounter) buildReport() Shares {
-	result := Shares{MembersSinceMs: t.membersSinceMs}
+func (t *turnCounter) buildReport() TurnReport {
+	result := TurnReport{MembersSinceMs: t.membersSinceMs}
 	all := map[store.AgentHandle]*memberAccount{}
 	for _, l := range t.teams {
 		result.Turns += l.turns
@@ -271,7 +271,7 @@ func (t *turnCounter) buildReport() Shares {
 				sum.gains[cause] += turns
 			}
 			for _, lost := range m.lost {
-				into := sum.lossOf(lost.PassedOver)
+				into := sum.lossOf(lost.SkippedMember)
 				into.times += lost.times
 				into.turns += lost.turns
 			}
@@ -282,16 +282,16 @@ func (t *turnCounter) buildReport() Shares {
 			result.Agents = append(result.Agents, m.toAgentTurns(agent))
 		}
 	}
-	slices.SortFunc(result.Agents, func(a, b Share) int { return cmp.Compare(a.Agent, b.Agent) })
+	slices.SortFunc(result.Agents, func(a, b AgentTurns) int { return cmp.Compare(a.Agent, b.Agent) })
 	return result
 }
 
-func (m *memberAccount) toAgentTurns(agent store.AgentHandle) Share {
-	share := Share{Agent: agent, Turns: m.taken, Fair: toHundredths(m.fair)}
+func (m *memberAccount) toAgentTurns(agent store.AgentHandle) AgentTurns {
+	share := AgentTurns{Agent: agent, Turns: m.taken, Fair: toHundredths(m.fair)}
 	share.Gained = 100*share.Turns - share.Fair
 	for reason, lost := range m.lost {
 		turns := toHundredths(lost.turns)
-		share.Lost = append(share.Lost, Loss{reason, lost.Verdict.Phrase(), lost.times, turns})
+		share.Lost = append(share.Lost, LostTurns{reason, lost.Verdict.Phrase(), lost.times, turns})
 		share.Gained += turns
 	}
 	share.Gains[GainIncompleteRound] = share.Gained // it takes the rounding error
@@ -301,7 +301,9 @@ func (m *memberAccount) toAgentTurns(agent store.AgentHandle) Share {
 			share.Gains[GainIncompleteRound] -= share.Gains[cause]
 		}
 	}
-	slices.SortFunc(share.Lost, func(a, b Loss) int { return cmp.Or(cmp.Compare(b.Turns, a.Turns), cmp.Compare(a.Reason, b.Reason)) })
+	slices.SortFunc(share.Lost, func(a, b LostTurns) int {
+		return cmp.Or(cmp.Compare(b.Turns, a.Turns), cmp.Compare(a.Reason, b.Reason))
+	})
 	return share
 }
 

@@ -13,7 +13,7 @@ import (
 // A waitAggregator sums waits by team, inbox, agent, hour of the week and day. Groups are indexes into
 // one list.
 type waitAggregator struct {
-	Question
+	WaitQuery
 	clock   businessClock
 	targets targetCache
 	groups  []Figures
@@ -27,7 +27,7 @@ type waitAggregator struct {
 
 	groupSets []groupSet
 	samples   [spanCount][]uint64 // seconds in the high bits, the number of a place in the low bits
-	waiting   []Waiting
+	waiting   []WaitingConversation
 }
 
 // A groupSet lists the groups that a wait counts for. noGroup ends the list early.
@@ -53,13 +53,13 @@ const (
 	spanCount
 )
 
-func (f *Figures) span(which int) *Span {
-	return [spanCount]*Span{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead, &f.Abandoned}[which]
+func (f *Figures) span(which int) *DurationStats {
+	return [spanCount]*DurationStats{&f.Waited, &f.Replied, &f.RepliedLater, &f.Resolved, &f.ToLead, &f.Abandoned}[which]
 }
 
-func newWaitAggregator(s *store.State, q Question) *waitAggregator {
+func newWaitAggregator(s *store.State, q WaitQuery) *waitAggregator {
 	return &waitAggregator{
-		Question: q, clock: businessClock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newTargetCache(s),
+		WaitQuery: q, clock: businessClock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newTargetCache(s),
 		groups: make([]Figures, hoursAt+weekHours),
 		teams:  map[store.TeamHandle]uint32{}, inboxes: map[store.InboxHandle]uint32{}, agents: map[store.AgentHandle]uint32{},
 		quarter: -1, days: map[time.Time]uint32{},
@@ -184,7 +184,7 @@ func (m *waitAggregator) addCase(s *store.State, c *supportCase) {
 	if waiting != nil {
 		wait, waits = interval{fromMs: max(c.waited.fromMs, c.assigneeMs)}, true
 		if m.Counts(c.now.inbox, c.now.team) {
-			m.waiting = append(m.waiting, Waiting{c.handle, waiting.Assignment.SinceMs})
+			m.waiting = append(m.waiting, WaitingConversation{c.handle, waiting.Assignment.SinceMs})
 		}
 	}
 	if waits && len(c.left) > 0 {
@@ -206,7 +206,7 @@ func (m *waitAggregator) addCase(s *store.State, c *supportCase) {
 // addReplyAndClose adds the first reply and the close of a case that needed a person.
 func (m *waitAggregator) addReplyAndClose(at uint32, c *supportCase) {
 	if own, ok := m.groupSetOfAgent(cmp.Or(c.replied.by, c.assignee)); ok {
-		m.eachGroup(own, func(f *Figures) { f.Came++ })
+		m.eachGroup(own, func(f *Figures) { f.Arrived++ })
 	}
 	if c.replied.hasEnded() || !c.isClosed() {
 		m.addReplySample(replied, at, c, c.replied)
@@ -226,7 +226,7 @@ func (m *waitAggregator) addReplyAndClose(at uint32, c *supportCase) {
 
 // countCase adds a case to the counts that are not part of a span.
 func (f *Figures) countCase(c *supportCase, aside bool) {
-	f.Came++
+	f.Arrived++
 	if c.isLead() {
 		f.Leads++
 	}
@@ -293,7 +293,7 @@ func sortedBySeconds(samples []uint64) []uint64 {
 }
 
 // recordRank records the group's nth smallest time and returns the next rank needed.
-func (s *Span) recordRank(n, seconds int) (next int) {
+func (s *DurationStats) recordRank(n, seconds int) (next int) {
 	size := s.Count + s.Ongoing
 	for _, figure := range []struct {
 		rank int
@@ -309,11 +309,11 @@ func (s *Span) recordRank(n, seconds int) (next int) {
 	return 0
 }
 
-func (m *waitAggregator) buildReport() Times {
+func (m *waitAggregator) buildReport() WaitReport {
 	for which := range spanCount {
 		m.computePercentiles(which)
 	}
-	t := Times{All: m.groups[allGroup]}
+	t := WaitReport{All: m.groups[allGroup]}
 	for _, team := range slices.Sorted(maps.Keys(m.teams)) {
 		t.Teams = append(t.Teams, TeamTimes{team, m.groups[m.teams[team]]})
 	}
@@ -331,7 +331,7 @@ func (m *waitAggregator) buildReport() Times {
 	for _, noon := range slices.SortedFunc(maps.Keys(m.days), time.Time.Compare) {
 		t.Days = append(t.Days, DayTimes{noon, m.groups[m.days[noon]]})
 	}
-	slices.SortStableFunc(m.waiting, func(a, b Waiting) int { return cmp.Compare(a.SinceMs, b.SinceMs) })
+	slices.SortStableFunc(m.waiting, func(a, b WaitingConversation) int { return cmp.Compare(a.SinceMs, b.SinceMs) })
 	t.Waiting = m.waiting[:min(len(m.waiting), mostWaiting)]
 	return t
 }

@@ -6,41 +6,41 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Span summarises durations in seconds. Sum and the percentiles include the ongoing ones, with
+// A DurationStats summarises durations in seconds. Sum and the percentiles include the ongoing ones, with
 // their length so far.
-type Span struct {
+type DurationStats struct {
 	Count, Ongoing       int
-	Within               int // completed within Question.WithinMs
+	Within               int // completed within WaitQuery.WithinMs
 	Sum                  int64
 	Median, P95, Longest int
 }
 
-// Volume counts cases. Leads and Returning are parts of Came.
-type Volume struct{ Came, Leads, Returning int }
+// Volume counts cases. Leads and Returning are parts of Arrived.
+type Volume struct{ Arrived, Leads, Returning int }
 
 // Figures summarises cases. Later replies count when the customer wrote, and everything else when
 // the case began.
 //
-// Invariant: Came = Waited.Count + Waited.Ongoing + Unassigned + Pending = Replied.Count +
+// Invariant: Arrived = Waited.Count + Waited.Ongoing + Unassigned + Pending = Replied.Count +
 // Replied.Ongoing + Silent + Pending, except for an agent. A transferred case is in the Waited of
 // every team that it waited in, so the first sum does not hold for those teams.
 type Figures struct {
 	Volume
 
-	Waited       Span // time to first assignment
-	Unassigned   int  // closed without being assigned
-	Abandoned    Span // the waits of those of Unassigned whose customer left
-	Replied      Span // time to first reply
-	Silent       int  // closed without a reply
-	Pending      int  // with a bot, not handed off yet, or snoozed, and never assigned to a person
-	RepliedLater Span
-	Resolved     Span
-	ToLead       Span // Replied, for leads only
-	Level        Level
+	Waited       DurationStats // time to first assignment
+	Unassigned   int           // closed without being assigned
+	Abandoned    DurationStats // the waits of those of Unassigned whose customer left
+	Replied      DurationStats // time to first reply
+	Silent       int           // closed without a reply
+	Pending      int           // with a bot, not handed off yet, or snoozed, and never assigned to a person
+	RepliedLater DurationStats
+	Resolved     DurationStats
+	ToLead       DurationStats // Replied, for leads only
+	Level        ServiceLevelStats
 }
 
-// Times is the waiting-time report of a period.
-type Times struct {
+// WaitReport is the waiting-time report of a period.
+type WaitReport struct {
 	All     Figures
 	Teams   []TeamTimes  // in handle order; handle 0 means no team
 	Inboxes []InboxTimes // in handle order
@@ -48,7 +48,7 @@ type Times struct {
 	Hours   []HourTimes  // by hour of arrival, starting on Monday; empty hours are omitted
 	Days    []DayTimes   // by day of arrival; empty days are omitted
 
-	Waiting []Waiting // conversations waiting now, longest first
+	Waiting []WaitingConversation // conversations waiting now, longest first
 }
 
 // TeamTimes holds the figures of a team; see supportCase.attributedTo.
@@ -63,7 +63,7 @@ type InboxTimes struct {
 	Figures
 }
 
-// AgentTimes holds the figures of one agent: Came, the replies, Resolved and Level.
+// AgentTimes holds the figures of one agent: Arrived, the replies, Resolved and Level.
 type AgentTimes struct {
 	Agent store.AgentHandle
 	Figures
@@ -82,8 +82,8 @@ type DayTimes struct {
 	Figures
 }
 
-// A Waiting is a conversation that needs an assignee.
-type Waiting struct {
+// A WaitingConversation is a conversation that needs an assignee.
+type WaitingConversation struct {
 	Conversation store.ConversationHandle
 	SinceMs      int64
 }
@@ -91,8 +91,8 @@ type Waiting struct {
 // mostWaiting is the maximum length of Times.Waiting.
 const mostWaiting = 20
 
-// A Question selects the cases of a waiting-time report, and how they are measured.
-type Question struct {
+// A WaitQuery selects the cases of a waiting-time report, and how they are measured.
+type WaitQuery struct {
 	Period
 	Zone     *time.Location       // for hours and days
 	NowMs    int64                // the end of ongoing waits
@@ -101,10 +101,10 @@ type Question struct {
 	PerAgent bool
 }
 
-// Waiting computes the waiting-time report.
-func (l *Ledger) Waiting(s *store.State, q Question) Times {
+// WaitReport computes the waiting-time report.
+func (l *Ledger) WaitReport(s *store.State, q WaitQuery) WaitReport {
 	l.catchUp(s)
-	keptMs := KeptSince(s)
+	keptMs := RetainedSince(s)
 	q.Period = q.clipToRetained(s)
 	m := newWaitAggregator(s, q)
 	l.mu.RLock()

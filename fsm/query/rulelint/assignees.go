@@ -63,7 +63,7 @@ func (j assigneeChecker) checkWeightsWithOffers(pointer string, step store.Assig
 // idleInboxes returns a team's inboxes if none of them is in rotation mode. A team without
 // inboxes is normal: only rules assign to it.
 func (j assigneeChecker) idleInboxes(team store.Team) (ids []string) {
-	for inbox := range j.state.Inboxes.FromID("") {
+	for inbox := range j.state.Inboxes.AscendByID("") {
 		switch {
 		case inbox.Team != team.Handle:
 		case inbox.Mode == store.ModeRotation:
@@ -129,7 +129,7 @@ func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, 
 	}
 	var barred []string // by their member lists alone; an access list is meant to keep teams out
 	inboxes, served := 0, false
-	for other := range j.state.Inboxes.FromID("") {
+	for other := range j.state.Inboxes.AscendByID("") {
 		inboxes++
 		if j.anybodyMayTake(at, step, other, team) {
 			served = true
@@ -176,7 +176,7 @@ func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox s
 		return false
 	}
 	required := requiredAt(at, step)
-	if !required.MetBy(agent) {
+	if !required.IsMetBy(agent) {
 		return false
 	}
 	return (!slices.Contains(step.Match, "language") || required.Language != "" || len(agent.Languages) > 0) &&
@@ -187,7 +187,7 @@ func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox s
 // attributes whose value is known there.
 func requiredAt(at stepLocation, step store.AssignStep) (r store.Requirement) {
 	if step.Requires != nil {
-		r = step.Requires.Loosest()
+		r = step.Requires.FullyRelaxed()
 	}
 	if value, ok := at.givenValue(fieldLanguage); ok && r.Language == "" && slices.Contains(step.Match, "language") {
 		r.Language = value
@@ -264,7 +264,7 @@ func (j assigneeChecker) checkInboxAccess(severity Severity, at stepLocation, po
 		return
 	}
 	var closed []string
-	for inbox := range j.state.Inboxes.FromID("") {
+	for inbox := range j.state.Inboxes.AscendByID("") {
 		if !store.HasInboxAccess(j.state, inbox, agent) {
 			closed = append(closed, string(inbox.ID))
 		}

@@ -34,7 +34,7 @@ func textField(c *store.Condition) (store.ConditionField, bool) {
 
 func isMultiValued(c *store.Condition) bool {
 	field, _ := textField(c)
-	return field.Several()
+	return field.IsMultiValued()
 }
 
 // A bound is the side from which an ordering operator limits a number or a date.
@@ -72,7 +72,7 @@ func boundsOf(x, y *store.Condition) (bx, by bound, ok bool) {
 }
 
 func valueMatcher(c *store.Condition) func(string) bool {
-	return func(text string) bool { return fsm.Accepts(*c, text, 0) }
+	return func(text string) bool { return fsm.ConditionMatchesText(*c, text, 0) }
 }
 
 func isNegated(c *store.Condition) bool { return c.Op == store.OpIsNot || c.Op == store.OpNotIn }

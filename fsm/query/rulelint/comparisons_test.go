@@ -49,7 +49,7 @@ func TestEvaluatedComparisonsAreSound(t *testing.T) {
 	var all []*store.Condition
 	for _, op := range []string{"is", "is~", "is_not", "is_not~", "starts_with", "ends_with~", "at_least", "more_than", "at_most", "less_than", "before", "after", "on_or_before", "on_or_after"} {
 		for _, value := range texts[1:] {
-			if c := parseComparison("contact.field.x", op+" "+value); (fsm.PutCriteria{Qualified: c}).Check() == nil {
+			if c := parseComparison("contact.field.x", op+" "+value); (fsm.PutCriteria{Qualified: c}).Validate() == nil {
 				all = append(all, c)
 			}
 		}

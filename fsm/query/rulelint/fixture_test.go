@@ -15,7 +15,7 @@ import (
 type fixture struct {
 	t      *testing.T
 	state  *store.State
-	env    World
+	env    Environment
 	minted int
 }
 
@@ -27,7 +27,7 @@ var start = time.Date(2026, 11, 21, 9, 0, 0, 0, time.UTC) // a Saturday
 // it, rotation to sales).
 func newFixture(t *testing.T) *fixture {
 	l := &fixture{t: t, state: store.NewState()}
-	l.apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"})
+	l.apply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, ClusterID: "test"})
 	off := false
 	for _, c := range []fsm.Command{
 		fsm.PutAgent{ID: "ana", Name: "Ana", Languages: []string{"de"}, Skills: []string{"support"}},
@@ -57,7 +57,7 @@ func rosterEntries(ids ...store.AgentID) (list []fsm.RosterEntry) {
 func (l *fixture) apply(c fsm.Command) {
 	l.t.Helper()
 	l.minted++
-	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(l.minted)})
+	it := fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(l.minted)})
 	now := start.UnixMilli()
 	it.NotAfterMs = now + 60_000
 	outcomes, err := fsm.Apply(l.state, l.state.Index+1, fsm.Entry{Format: fsm.EntryFormat, MinSemantics: 1, TimeMs: now, Items: []fsm.Item{it}})
@@ -79,7 +79,7 @@ func parseBody(t *testing.T, text string) (b store.RuleBody) {
 // publish puts a rule in force behind all others, as publishing does.
 func (l *fixture) publish(id store.RuleID, text string) {
 	b := parseBody(l.t, text)
-	l.put(id, store.Rule{State: store.RulePublished, Draft: b, Live: &b, Edition: 1})
+	l.put(id, store.Rule{State: store.RulePublished, Draft: b, Live: &b, Version: 1})
 }
 
 func (l *fixture) draft(id store.RuleID, text string) {
@@ -88,13 +88,13 @@ func (l *fixture) draft(id store.RuleID, text string) {
 
 func (l *fixture) put(id store.RuleID, row store.Rule) {
 	l.minted++
-	row.ID, row.Name, row.Handle, row.Place = id, strings.ToUpper(string(id)), store.RuleHandle(l.minted), uint32(l.minted)
+	row.ID, row.Name, row.Handle, row.Position = id, strings.ToUpper(string(id)), store.RuleHandle(l.minted), uint32(l.minted)
 	l.state.Rules.Put(row)
 }
 
 // lintFindings returns what is found about a rule, each as "severity code pointer".
 func (l *fixture) lintFindings(id store.RuleID, text string) (list []string) {
-	for _, f := range Rule(l.state, id, parseBody(l.t, text), l.env) {
+	for _, f := range CheckRule(l.state, id, parseBody(l.t, text), l.env) {
 		list = append(list, strings.TrimSpace(fmt.Sprintf("%s %s %s", f.Severity, f.Code, f.Pointer)))
 	}
 	return list

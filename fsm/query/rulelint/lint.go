@@ -1,7 +1,7 @@
 // Package rulelint finds problems in a well-formed rule: references to things that do not exist,
 // teams that can never assign, unreachable rules and steps, and loops.
 //
-// The result depends only on the state, the rule and the node's configuration (World). The
+// The result depends only on the state, the rule and the node's configuration (Environment). The
 // package changes nothing, does no I/O and reads only the state's clock. It reports an error
 // only when the state makes the problem certain. Package fsm validates the rule's structure
 // first.
@@ -42,8 +42,8 @@ type Finding struct {
 	Detail   string       `json:"detail"`
 }
 
-// A World supplies the node-local information that the checks need.
-type World struct {
+// An Environment supplies the node-local information that the checks need.
+type Environment struct {
 	// Schedule returns a schedule's hours for the coming weeks. If it is nil, every schedule is
 	// unknown.
 	Schedule func(store.ScheduleID) (Schedule, bool)
@@ -59,7 +59,7 @@ type World struct {
 // A linter collects the findings for one rule.
 type linter struct {
 	state    *store.State
-	env      World
+	env      Environment
 	id       store.RuleID
 	handle   store.RuleHandle // 0 if the rule is not in the state yet
 	position uint32
@@ -67,13 +67,13 @@ type linter struct {
 	found    []Finding
 }
 
-// Rule returns the findings for body as if it were published under id, at the rule's current
+// CheckRule returns the findings for body as if it were published under id, at the rule's current
 // position or, for a new rule, last. body must be well-formed. Rule is safe for concurrent use
 // on an immutable state.
-func Rule(s *store.State, id store.RuleID, body store.RuleBody, env World) []Finding {
+func CheckRule(s *store.State, id store.RuleID, body store.RuleBody, env Environment) []Finding {
 	j := &linter{state: s, env: env, id: id, position: math.MaxUint32, body: body}
 	if row, ok := s.Rules.ByID(id); ok && !row.Removed {
-		j.handle, j.position = row.Handle, row.Place
+		j.handle, j.position = row.Handle, row.Position
 	}
 	for _, ask := range []func(*linter){
 		checkReferences, checkTimeZones, checkTargetTeams, checkNamedAgents, checkFallbackCycles, checkRuleCycles, checkControlFlow, checkConditions, checkFreeMailDomains, checkShadowedRules, checkSnoozes, checkSelfTriggering, checkWebhookURLs, checkAssignmentMessages, checkEvenIfOwned, checkShiftCoverage,
@@ -91,8 +91,8 @@ func severityRank(s Severity) int {
 	return 1
 }
 
-// Errors counts the findings that block publishing.
-func Errors(found []Finding) (n int) {
+// CountErrors counts the findings that block publishing.
+func CountErrors(found []Finding) (n int) {
 	for _, f := range found {
 		if f.Severity == Error {
 			n++

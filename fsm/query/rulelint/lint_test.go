@@ -190,8 +190,8 @@ func TestMinorRuleMistakes(t *testing.T) {
 func TestFindings(t *testing.T) {
 	l := newFixture(t)
 	steps := strings.Repeat(`{"follow":{"agent":"ben"}},`, MaxFindings+10)
-	found := Rule(l.state, "new", parseBody(t, onOpenedRule(steps+assignStepJSON("no"))), World{})
-	if len(found) != MaxFindings || found[0].Code != UnknownTeam || found[1].Code != AgentNoAccess || Errors(found) != 1 {
+	found := CheckRule(l.state, "new", parseBody(t, onOpenedRule(steps+assignStepJSON("no"))), Environment{})
+	if len(found) != MaxFindings || found[0].Code != UnknownTeam || found[1].Code != AgentNoAccess || CountErrors(found) != 1 {
 		t.Errorf("%d findings: %+v", len(found), found[:2])
 	}
 	advice := regexp.MustCompile(`: [a-z].*`)

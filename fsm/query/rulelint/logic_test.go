@@ -210,7 +210,7 @@ func TestShadowedRules(t *testing.T) {
 
 	// A rule that stands before others hides them.
 	row, _ := l.state.Rules.ByID("vip")
-	row.ID, row.Handle, row.Place = "new", 9000, 0
+	row.ID, row.Handle, row.Position = "new", 9000, 0
 	l.state.Rules.Put(row)
 	l.wantFindings(rule(opens, ""), "warning hides_rule /on", "warning hides_rule /on")
 	l.wantFindings(rule(opens, "contact.vip is true"), "warning hides_rule /on")

@@ -36,12 +36,12 @@ func checkAssignmentMessages(j *linter) {
 // conversations sends on behalf of the other connectors of its inbox.
 func (j *linter) sendObstacles(only store.InboxID) (obstacles []string, sends bool) {
 	covered := map[store.InboxHandle]bool{}
-	for c := range j.state.Connectors.Listed() {
+	for c := range j.state.Connectors.Active() {
 		for _, inbox := range inboxesOf(c) {
 			covered[inbox] = covered[inbox] || c.Links && j.env.CannotSend(c) == ""
 		}
 	}
-	for c := range j.state.Connectors.Listed() {
+	for c := range j.state.Connectors.Active() {
 		why, named := j.env.CannotSend(c), false
 		for _, handle := range inboxesOf(c) {
 			switch inbox, ok := j.state.Inboxes.Get(handle); {

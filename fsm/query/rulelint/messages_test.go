@@ -10,13 +10,13 @@ import (
 
 func TestMessagesThatNoConnectorSends(t *testing.T) {
 	l := newFixture(t)
-	env := World{CannotSend: func(c store.Connector) string { return c.Setting("obstacle") }}
+	env := Environment{CannotSend: func(c store.Connector) string { return c.Setting("obstacle") }}
 	want := func(inbox, detail string) {
 		t.Helper()
 		rule := parseBody(t, onOpenedRule(`{"send_assignment_message":{"template":"Hello"}}`))
 		rule.On.Inbox = store.InboxID(inbox)
 		got := ""
-		for _, f := range Rule(l.state, "new", rule, env) {
+		for _, f := range CheckRule(l.state, "new", rule, env) {
 			if f.Code == MessageNotSent && f.Severity == Warning && f.Pointer == "/steps/0/send_assignment_message" {
 				got = f.Detail
 			}

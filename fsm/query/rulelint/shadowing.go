@@ -17,7 +17,7 @@ func checkShadowedRules(j *linter) {
 		if body == nil || other.ID == j.id {
 			continue
 		}
-		before := j.handle == 0 || cmp.Or(cmp.Compare(other.Place, j.position), cmp.Compare(other.Handle, j.handle)) < 0
+		before := j.handle == 0 || cmp.Or(cmp.Compare(other.Position, j.position), cmp.Compare(other.Handle, j.handle)) < 0
 		switch {
 		case before && shadows(*body, j.body):
 			j.addWarning(RuleNeverReached, "/on", "rule %q comes first and matches everything that this rule would: move this rule above it, or narrow its condition", other.ID)

@@ -123,7 +123,7 @@ func (j assigneeChecker) coveredPeriods(at stepLocation, step store.AssignStep, 
 	inbox := j.inboxAt(at)
 	for _, shift := range row.Shifts {
 		if slices.ContainsFunc(shift.Agents, func(agent store.AgentHandle) bool {
-			_, member := j.state.Members.Of(team.Handle, agent)
+			_, member := j.state.Members.Lookup(team.Handle, agent)
 			return member && j.mayTake(at, step, inbox, agent)
 		}) {
 			list = append(list, shift.Hours...)

@@ -56,7 +56,7 @@ const byShift = `{"assign":{"team":"sales","on_shift":"office"}}`
 // findingDetail returns the sentence of the one finding that is wanted.
 func (l *fixture) findingDetail(code Code, text string) string {
 	l.t.Helper()
-	found := Rule(l.state, "vip", parseBody(l.t, text), l.env)
+	found := CheckRule(l.state, "vip", parseBody(l.t, text), l.env)
 	if len(found) != 1 || found[0].Code != code {
 		l.t.Fatalf("found %+v, not one %s", found, code)
 	}

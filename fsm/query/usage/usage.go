@@ -62,7 +62,7 @@ func ratePerHour(since func(ms int64) int, nowMs int64) int64 {
 // keyLimitWarning adds new keys at the current rate and subtracts the stored keys as they expire, so a daily
 // peak that repeats yesterday's causes no warning.
 func keyLimitWarning(s *store.State) (Warning, bool) {
-	rate := ratePerHour(func(ms int64) int { return s.Keys.Expiring(ms+store.KeyLifeMs, s.NowMs+store.KeyLifeMs) }, s.NowMs)
+	rate := ratePerHour(func(ms int64) int { return s.Keys.CountExpiring(ms+store.KeyLifetimeMs, s.NowMs+store.KeyLifetimeMs) }, s.NowMs)
 	used, limit := int64(s.Keys.Len()), int64(s.Settings.MaxKeys)
 	w := Warning{Limit: Keys, Used: uint64(used), Max: uint64(limit),
 		Suggested: min(roundUp(max(2*limit, used+used/4, 30*rate)), fsm.MaxKeyLimit)}
@@ -71,7 +71,7 @@ func keyLimitWarning(s *store.State) (Warning, bool) {
 	}
 	for ms := int64(0); ms < horizonMs; ms += quarterMs {
 		// Generated keys expire within a minute, but others replace them.
-		growth := rate/4 - int64(s.Keys.Expiring(s.NowMs+max(ms, store.MintedKeyLifeMs), s.NowMs+ms+quarterMs))
+		growth := rate/4 - int64(s.Keys.CountExpiring(s.NowMs+max(ms, store.GeneratedKeyLifetimeMs), s.NowMs+ms+quarterMs))
 		if used+growth >= limit {
 			w.In = roundUpToMinutes(ms + quarterMs*(limit-used)/growth)
 			return w, true
@@ -100,7 +100,7 @@ func historyLimitWarning(s *store.State) (Warning, bool) {
 		return min((size-used)*60/max(rate, 1), horizonMs) * 60_000
 	}
 	inMs := until(limit)
-	switch full := inMs == 0 && s.Forgotten.Any(); {
+	switch full := inMs == 0 && s.Deleted.HasAny(); {
 	case keptMs+inMs < dayMs || 24*rate > 2*limit && inMs == 0: // the last 24 hours may take twice the limit
 		if inMs = until(2 * limit); keptMs+inMs > dayMs && 24*rate <= 2*limit {
 			inMs = max(dayMs-keptMs, 0) // deletion starts when the oldest events are a day old
@@ -128,8 +128,8 @@ func roundUp(n int64) uint64 {
 	return uint64((n + unit - 1) / unit * unit)
 }
 
-// Says describes the warning, and the command that raises the limit.
-func (w Warning) Says() string {
+// Message describes the warning, and the command that raises the limit.
+func (w Warning) Message() string {
 	when := "within a minute"
 	switch {
 	case w.In >= 2*time.Hour:

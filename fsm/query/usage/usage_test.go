@@ -19,7 +19,7 @@ type fixture struct {
 
 func newFixture(t *testing.T) *fixture {
 	w := &fixture{t: t, State: store.NewState()}
-	w.Semantics, w.NowMs = store.Semantics, 1_800_000_000_000
+	w.FeatureLevel, w.NowMs = store.MaxFeatureLevel, 1_800_000_000_000
 	return w
 }
 
@@ -45,7 +45,7 @@ func (w *fixture) apply(afterMs int64, commands ...fsm.Command) {
 		items[i] = fsm.NewItem(command, "system:"+strings.Repeat("x", w.padding), "", key)
 		items[i].NotAfterMs = nowMs
 	}
-	if _, err := fsm.Apply(w.State, w.Index+1, fsm.NewEntry(w.Semantics, nowMs, items)); err != nil {
+	if _, err := fsm.Apply(w.State, w.Index+1, fsm.NewEntry(w.FeatureLevel, nowMs, items)); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -53,7 +53,7 @@ func (w *fixture) apply(afterMs int64, commands ...fsm.Command) {
 func (w *fixture) wantWarning(limit string, minimum, maximum time.Duration, says string) {
 	w.t.Helper()
 	list := Warnings(w.State)
-	if len(list) != 1 || list[0].Limit != limit || list[0].In < minimum || list[0].In > maximum || !strings.Contains(list[0].Says(), says) {
+	if len(list) != 1 || list[0].Limit != limit || list[0].In < minimum || list[0].In > maximum || !strings.Contains(list[0].Message(), says) {
 		w.t.Fatalf("got %+v, want %s in %s to %s, saying %q", list, limit, minimum, maximum, says)
 	}
 }
@@ -61,7 +61,7 @@ func (w *fixture) wantWarning(limit string, minimum, maximum time.Duration, says
 func (w *fixture) wantNoWarning() {
 	w.t.Helper()
 	if list := Warnings(w.State); len(list) > 0 {
-		w.t.Fatal(list[0].Says())
+		w.t.Fatal(list[0].Message())
 	}
 }
 
@@ -98,7 +98,7 @@ func TestHistoryForecast(t *testing.T) {
 	w.wantWarning(History, 0, 0, "is deleting")
 	w.Settings.History.Days = 0
 
-	for w.Forgotten.Early == 0 {
+	for w.Deleted.Early == 0 {
 		w.writeFor(time.Hour, 12, padding)
 		w.wantWarning(History, 0, Horizon, "--history-mib")
 	}
@@ -127,12 +127,12 @@ func TestHistoryForecastCountsNotes(t *testing.T) {
 		t.Errorf("%d bytes in 100 minutes, at %d a minute", got, perMinute)
 	}
 	for range 90 {
-		if notes(200, strings.Repeat("字", 1990)); w.Forgotten.Early > 0 {
+		if notes(200, strings.Repeat("字", 1990)); w.Deleted.Early > 0 {
 			w.wantWarning(History, 0, Horizon, "--history-mib")
 		}
 	}
-	if w.Forgotten.Early < 3 {
-		t.Fatalf("only %d segments were deleted early", w.Forgotten.Early)
+	if w.Deleted.Early < 3 {
+		t.Fatalf("only %d segments were deleted early", w.Deleted.Early)
 	}
 	w.Settings.RecordBytes = Warnings(w.State)[0].Suggested << 20
 	w.wantNoWarning()

@@ -33,9 +33,9 @@ type Timeline struct {
 	err     error // the first failure; it ends the run
 }
 
-// At schedules do for ms, or for now if that has passed. Actions of one instant run by ascending
+// ScheduleAt schedules do for ms, or for now if that has passed. Actions of one instant run by ascending
 // order, and then as they were scheduled.
-func (t *Timeline) At(ms int64, order int, do func()) {
+func (t *Timeline) ScheduleAt(ms int64, order int, do func()) {
 	t.added++
 	heap.Push(&t.planned, action{max(ms, t.NowMs), order, t.added, do})
 }
@@ -85,7 +85,7 @@ func (t *Timeline) nextTick() (ms int64, ok bool) {
 // Apply applies a command now, and returns its outcome.
 func (t *Timeline) Apply(actor string, c fsm.Command) store.Outcome {
 	// Generated keys expire within a minute, so they never fill the table.
-	item := fsm.NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyMinted, Text: strconv.FormatUint(t.State.Index, 10)})
+	item := fsm.NewItem(c, actor, "asserted", store.IdempotencyKey{Source: store.KeyGenerated, Text: strconv.FormatUint(t.State.Index, 10)})
 	item.NotAfterMs = t.NowMs
 	if outcomes := t.applyEntry(item); len(outcomes) > 0 {
 		return outcomes[0]
@@ -93,8 +93,8 @@ func (t *Timeline) Apply(actor string, c fsm.Command) store.Outcome {
 	return store.Outcome{}
 }
 
-// Must is like Apply, but a rejection ends the run.
-func (t *Timeline) Must(actor string, c fsm.Command) {
+// MustApply is like Apply, but a rejection ends the run.
+func (t *Timeline) MustApply(actor string, c fsm.Command) {
 	if r := t.Apply(actor, c).Rejection; r != nil {
 		t.Fail(fmt.Errorf("%T: %w", c, r))
 	}
@@ -108,12 +108,12 @@ func (t *Timeline) applyEntry(items ...fsm.Item) []store.Outcome {
 		return nil
 	}
 	s := t.State
-	outcomes, err := fsm.Apply(s, s.Index+1, fsm.NewEntry(s.Semantics, t.NowMs, items))
+	outcomes, err := fsm.Apply(s, s.Index+1, fsm.NewEntry(s.FeatureLevel, t.NowMs, items))
 	if err != nil {
 		t.Fail(fmt.Errorf("apply an entry: %w", err))
 		return nil
 	}
-	if t.Observe != nil && s.Records.Newest().Index == s.Index {
+	if t.Observe != nil && s.Records.NewestRecordID().Index == s.Index {
 		for rec := range s.Records.From(store.RecordID{Index: s.Index}) {
 			t.Observe(&rec)
 		}

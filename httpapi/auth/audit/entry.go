@@ -10,13 +10,13 @@ import (
 
 // The outcomes of a request.
 const (
-	Done    = "done"
-	Refused = "refused"
-	Failed  = "failed"
+	OutcomeDone     = "done"
+	OutcomeRejected = "refused"
+	OutcomeFailed   = "failed"
 )
 
 // Outcomes lists all outcomes.
-var Outcomes = []string{Done, Refused, Failed}
+var Outcomes = []string{OutcomeDone, OutcomeRejected, OutcomeFailed}
 
 // An Entry is one line of the audit log: a request, its caller and its outcome.
 type Entry struct {
@@ -54,18 +54,18 @@ const timeLayout = "2006-01-02T15:04:05.000000Z"
 // FormatTime formats t like Entry.Time.
 func FormatTime(t time.Time) string { return t.UTC().Format(timeLayout) }
 
-// Hashed is the prefix of an id that Conceal replaced.
-const Hashed = "hash:"
+// HashedPrefix is the prefix of an id that RedactID replaced.
+const HashedPrefix = "hash:"
 
-// Conceal returns id unchanged, or a short hash if it could be a personal address or a secret.
+// RedactID returns id unchanged, or a short hash if it could be a personal address or a secret.
 // salt prevents correlating hashes across clusters.
-func Conceal(salt, id string) string {
+func RedactID(salt, id string) string {
 	if !isSensitive(id) {
 		return id
 	}
 	const shown = 6 // bytes; enough to distinguish the ids of one cluster
 	sum := sha256.Sum256([]byte(salt + " " + id))
-	return Hashed + hex.EncodeToString(sum[:shown])
+	return HashedPrefix + hex.EncodeToString(sum[:shown])
 }
 
 var (

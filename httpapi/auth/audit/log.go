@@ -20,12 +20,12 @@ const (
 
 // Options configures Open. Dir, Node and Rule are required.
 type Options struct {
-	Dir      string               // created if missing
-	Node     string               // this node's id
-	Rule     func() Rule          // called at each retention check
-	HasRoom  func() bool          // reports whether the volume has space; by default, writes are attempted until one fails
-	Logger   hclog.Logger         // default: none
-	Registry *prometheus.Registry // default: no metrics
+	Dir          string                 // created if missing
+	Node         string                 // this node's id
+	Retention    func() RetentionPolicy // called at each retention check
+	HasDiskSpace func() bool            // reports whether the volume has space; by default, writes are attempted until one fails
+	Logger       hclog.Logger           // default: none
+	Registry     *prometheus.Registry   // default: no metrics
 }
 
 // A Log is a node's audit log. It is safe for concurrent use.
@@ -67,8 +67,8 @@ func Open(o Options) (*Log, error) {
 	if o.Logger == nil {
 		o.Logger = hclog.NewNullLogger()
 	}
-	if o.HasRoom == nil {
-		o.HasRoom = func() bool { return true }
+	if o.HasDiskSpace == nil {
+		o.HasDiskSpace = func() bool { return true }
 	}
 	l := &Log{options: o, metrics: newLogMetrics(), wake: make(chan struct{}, 1), flushes: make(chan chan struct{}), stopping: make(chan struct{})}
 	if o.Registry != nil {

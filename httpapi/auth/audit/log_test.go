@@ -20,7 +20,7 @@ import (
 
 func openTestLog(t testing.TB, dir string, change ...func(*Options)) *Log {
 	t.Helper()
-	o := Options{Dir: dir, Node: "n1", Rule: func() Rule { return Rule{} }}
+	o := Options{Dir: dir, Node: "n1", Retention: func() RetentionPolicy { return RetentionPolicy{} }}
 	for _, f := range change {
 		f(&o)
 	}
@@ -59,7 +59,7 @@ func searchKeys(t *testing.T, l *Log, q Query) (keys []string) {
 
 // entryWithKey is an entry that can be told from others.
 func entryWithKey(format string, args ...any) Entry {
-	return Entry{Outcome: Done, Status: 200, Request: Request{Method: "PUT", Route: "/v1/agents/{id}", Key: fmt.Sprintf(format, args...)}, Caller: Caller{Actor: "agent:ana"}}
+	return Entry{Outcome: OutcomeDone, Status: 200, Request: Request{Method: "PUT", Route: "/v1/agents/{id}", Key: fmt.Sprintf(format, args...)}, Caller: Caller{Actor: "agent:ana"}}
 }
 
 // TestConcurrentWritesAreStoredInOrder: what many hand over at once is all there, in the order of
@@ -107,7 +107,7 @@ func TestConcurrentWritesAreStoredInOrder(t *testing.T) {
 func TestSegmentRotationAndRepair(t *testing.T) {
 	dir := t.TempDir()
 	noon := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
-	w := &segmentWriter{options: Options{Dir: dir, Node: "n1", HasRoom: func() bool { return true }, Logger: hclog.NewNullLogger()}, metrics: newLogMetrics()}
+	w := &segmentWriter{options: Options{Dir: dir, Node: "n1", HasDiskSpace: func() bool { return true }, Logger: hclog.NewNullLogger()}, metrics: newLogMetrics()}
 	write := func(at time.Time, key string) {
 		w.add(&queuedEntry{at, entryWithKey("%s", key)})
 		w.flush()
@@ -158,7 +158,7 @@ func TestSearchFiltersAndResumes(t *testing.T) {
 		for i := range each {
 			e := entryWithKey("%d-%d", day, i)
 			if i%1000 == 7 {
-				e.Actor, e.Outcome = "agent:ben", Refused
+				e.Actor, e.Outcome = "agent:ben", OutcomeRejected
 			}
 			w.add(&queuedEntry{began.AddDate(0, 0, day).Add(time.Duration(i) * time.Second), e})
 		}
@@ -177,24 +177,24 @@ func TestSearchFiltersAndResumes(t *testing.T) {
 	if got := searchKeys(t, l, Query{Since: began.Add(20 * time.Hour)}); len(got) != each || got[0] != "1-0" {
 		t.Errorf("from the evening on: %d", len(got))
 	}
-	if got := searchKeys(t, l, Query{Actors: []string{"agent:ana.old", "agent:ben"}, Outcome: Refused, Since: began.Add(time.Hour / 2)}); !slices.Equal(got, []string{"0-2007", "1-7", "1-1007", "1-2007"}) {
+	if got := searchKeys(t, l, Query{Actors: []string{"agent:ana.old", "agent:ben"}, Outcome: OutcomeRejected, Since: began.Add(time.Hour / 2)}); !slices.Equal(got, []string{"0-2007", "1-7", "1-1007", "1-2007"}) {
 		t.Errorf("of ben: %v", got)
 	}
 	if got := searchKeys(t, l, Query{Actors: []string{"agent:be"}}); got != nil {
 		t.Errorf("of nobody: %v", got)
 	}
-	var last Found
+	var last SearchResult
 	for f, err := range l.Search(t.Context(), Query{}) {
 		if last = f; err != nil || bytes.Contains(last.Line, []byte(`"0-1500"`)) {
 			break
 		}
 	}
-	if got := searchKeys(t, l, Query{Behind: last.Behind}); len(got) != 2*each-1501 || got[0] != "0-1501" {
+	if got := searchKeys(t, l, Query{After: last.After}); len(got) != 2*each-1501 || got[0] != "0-1501" {
 		t.Errorf("behind 0-1500: %d", len(got))
 	}
-	for _, offset := range []int64{last.Behind.Offset - 1, 1 << 40, -5} {
-		for _, err := range l.Search(t.Context(), Query{Behind: Position{last.Behind.File, offset}}) {
-			if err != ErrPosition { //nolint:errorlint // it is this very one
+	for _, offset := range []int64{last.After.Offset - 1, 1 << 40, -5} {
+		for _, err := range l.Search(t.Context(), Query{After: Position{last.After.File, offset}}) {
+			if err != ErrInvalidPosition { //nolint:errorlint // it is this very one
 				t.Errorf("behind %d: %v", offset, err)
 			}
 		}
@@ -213,7 +213,7 @@ func TestLostLinesAreCountedAndLogged(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	l := openTestLog(t, dir, func(o *Options) {
 		o.Logger, o.Registry = hclog.New(&hclog.LoggerOptions{Output: &said}), registry
-		o.HasRoom = func() bool { return !full.Load() }
+		o.HasDiskSpace = func() bool { return !full.Load() }
 	})
 	for range 5 {
 		l.Write(entryWithKey("lost"))
@@ -248,7 +248,7 @@ func TestWriteDoesNotBlockOnStalledDisk(t *testing.T) {
 	stuck, moves := make(chan struct{}), make(chan struct{})
 	var once sync.Once
 	l := openTestLog(t, t.TempDir(), func(o *Options) {
-		o.HasRoom = func() bool {
+		o.HasDiskSpace = func() bool {
 			once.Do(func() { close(stuck) })
 			<-moves
 			return true

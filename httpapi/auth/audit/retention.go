@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// A Rule is the retention policy of the audit log.
-type Rule struct {
+// A RetentionPolicy is the retention policy of the audit log.
+type RetentionPolicy struct {
 	Days       int    // days to keep a file after its date; 0 keeps it forever
 	ArchiveDir string // if set, files are copied here before deletion
 }
@@ -44,7 +44,7 @@ func (k retentionJob) run() {
 
 // deleteExpired deletes expired files. A file that cannot be archived is kept.
 func (k retentionJob) deleteExpired(now time.Time) error {
-	rule := k.options.Rule()
+	rule := k.options.Retention()
 	if rule.Days <= 0 {
 		return nil
 	}

@@ -37,7 +37,7 @@ func TestRetentionArchivesAndDeletesOldFiles(t *testing.T) {
 		for _, name := range names {
 			writeFile(t, filepath.Join(dir, name), name)
 		}
-		rule := Rule{Days: test.days}
+		rule := RetentionPolicy{Days: test.days}
 		if test.archive {
 			rule.ArchiveDir = archive
 		}
@@ -48,7 +48,7 @@ func TestRetentionArchivesAndDeletesOldFiles(t *testing.T) {
 			}
 			writeFile(t, filepath.Join(archive, name), text)
 		}
-		err := retentionJob{Options{Dir: dir, Node: "n1", Rule: func() Rule { return rule }, Logger: hclog.NewNullLogger()}, nil}.deleteExpired(now)
+		err := retentionJob{Options{Dir: dir, Node: "n1", Retention: func() RetentionPolicy { return rule }, Logger: hclog.NewNullLogger()}, nil}.deleteExpired(now)
 		if test.says == "" && err != nil || test.says != "" && (err == nil || !strings.Contains(err.Error(), test.says)) {
 			t.Errorf("%s: %v, want %q", test.name, err, test.says)
 		}

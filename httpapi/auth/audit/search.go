@@ -21,7 +21,7 @@ type Query struct {
 	Since, Until time.Time // inclusive and exclusive
 	Actors       []string  // matches any of these
 	Outcome      string
-	Behind       Position // where a previous search ended
+	After        Position // where a previous search ended
 }
 
 // A Position is a boundary between two lines.
@@ -30,28 +30,28 @@ type Position struct {
 	Offset int64
 }
 
-// A Found is a search result.
-type Found struct {
-	Line   []byte // includes the newline; valid until the next result; nil reports progress without a match
-	Behind Position
+// A SearchResult is a search result.
+type SearchResult struct {
+	Line  []byte // includes the newline; valid until the next result; nil reports progress without a match
+	After Position
 }
 
 // progressIntervalBytes is how many bytes are scanned without a match before progress is reported.
 const progressIntervalBytes = 64 << 20
 
-// ErrPosition means that Query.Behind is not the start of a line.
-var ErrPosition = errors.New("the position is not the start of a line")
+// ErrInvalidPosition means that Query.Behind is not the start of a line.
+var ErrInvalidPosition = errors.New("the position is not the start of a line")
 
 // Search yields the matching lines in the order they were written.
-func (l *Log) Search(ctx context.Context, q Query) iter.Seq2[Found, error] {
-	return func(yield func(Found, error) bool) {
+func (l *Log) Search(ctx context.Context, q Query) iter.Seq2[SearchResult, error] {
+	return func(yield func(SearchResult, error) bool) {
 		l.Flush()
 		list, err := listSegments(l.options.Dir)
 		if err != nil {
-			yield(Found{}, err)
+			yield(SearchResult{}, err)
 			return
 		}
-		from, behind := parseSegment(q.Behind.File)
+		from, behind := parseSegment(q.After.File)
 		for _, s := range list {
 			offset := int64(0)
 			switch {
@@ -60,10 +60,10 @@ func (l *Log) Search(ctx context.Context, q Query) iter.Seq2[Found, error] {
 			case !q.Until.IsZero() && s.day > q.Until.UTC().Format(dayLayout):
 				return
 			case behind && s == from:
-				offset = q.Behind.Offset
+				offset = q.After.Offset
 			}
 			if proceed, err := searchFile(ctx, l.options.Dir, q, s, offset, yield); err != nil {
-				yield(Found{}, err)
+				yield(SearchResult{}, err)
 				return
 			} else if !proceed {
 				return
@@ -73,7 +73,7 @@ func (l *Log) Search(ctx context.Context, q Query) iter.Seq2[Found, error] {
 }
 
 // searchFile searches one file. goOn reports whether to continue with the next.
-func searchFile(ctx context.Context, dir string, q Query, s segment, offset int64, yield func(Found, error) bool) (proceed bool, err error) {
+func searchFile(ctx context.Context, dir string, q Query, s segment, offset int64, yield func(SearchResult, error) bool) (proceed bool, err error) {
 	file, err := os.Open(filepath.Join(dir, s.name()))
 	if errors.Is(err, fs.ErrNotExist) {
 		return true, nil // just deleted by retention
@@ -87,7 +87,7 @@ func searchFile(ctx context.Context, dir string, q Query, s segment, offset int6
 		return false, fmt.Errorf("read the audit log: %w", err)
 	}
 	if !isLineStart(file, offset) {
-		return false, ErrPosition
+		return false, ErrInvalidPosition
 	}
 	wants := q.matcher()
 	if !q.Since.IsZero() {
@@ -111,7 +111,7 @@ func searchFile(ctx context.Context, dir string, q Query, s segment, offset int6
 			return true, nil
 		}
 		offset += int64(len(line))
-		found := Found{Behind: Position{s.name(), offset}}
+		found := SearchResult{After: Position{s.name(), offset}}
 		switch {
 		case lineTimestamp(line) == "": // not written by this package
 			continue

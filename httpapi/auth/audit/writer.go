@@ -84,7 +84,7 @@ func (w *segmentWriter) flush() {
 }
 
 func (w *segmentWriter) writeBuffer() error {
-	if !w.options.HasRoom() {
+	if !w.options.HasDiskSpace() {
 		return errDiskFull
 	}
 	if !w.current.isIntact(w.options.Dir) {

@@ -2,7 +2,7 @@
 // desk's API token or a webhook's signing secret. The state, the Raft log, snapshots and backups
 // hold only ciphertext. The encryption key is in a separate file on each node.
 //
-//	keys, err := keyring.Read(path)
+//	keys, err := keyring.Load(path)
 //	sealed, err := keys.Seal("webhook/erp", "whsec_...") // stored in the state
 //	secret, err := keys.Open("webhook/erp", sealed)
 //

@@ -12,8 +12,8 @@ import (
 // if the cluster network is not encrypted.
 type ExchangeKey struct{ identity *age.X25519Identity }
 
-// NewTraveller generates a key pair.
-func NewTraveller() (ExchangeKey, error) {
+// NewExchangeKey generates a key pair.
+func NewExchangeKey() (ExchangeKey, error) {
 	identity, err := age.GenerateX25519Identity()
 	if err != nil {
 		return ExchangeKey{}, fmt.Errorf("generate a key pair for the key exchange: %w", err)
@@ -21,11 +21,11 @@ func NewTraveller() (ExchangeKey, error) {
 	return ExchangeKey{identity}, nil
 }
 
-// Address returns the public key, which the other node passes to Pack.
-func (t ExchangeKey) Address() string { return t.identity.Recipient().String() }
+// PublicKey returns the public key, which the other node passes to ExportFor.
+func (t ExchangeKey) PublicKey() string { return t.identity.Recipient().String() }
 
-// Pack encrypts this node's keys for the ExchangeKey with the given public key.
-func (k *Keys) Pack(publicKey string) ([]byte, error) {
+// ExportFor encrypts this node's keys for the ExchangeKey with the given public key.
+func (k *Keyring) ExportFor(publicKey string) ([]byte, error) {
 	to, err := age.ParseX25519Recipient(publicKey)
 	if err != nil {
 		return nil, fmt.Errorf("send keys to another node: %w", err)
@@ -42,8 +42,8 @@ func (k *Keys) Pack(publicKey string) ([]byte, error) {
 	return packed.Bytes(), nil
 }
 
-// Unpack decrypts packed, adds its keys to the key file, and reports whether any was new.
-func (k *Keys) Unpack(t ExchangeKey, packed []byte) (added bool, err error) {
+// Import decrypts packed, adds its keys to the key file, and reports whether any was new.
+func (k *Keyring) Import(t ExchangeKey, packed []byte) (added bool, err error) {
 	r, err := age.Decrypt(bytes.NewReader(packed), t.identity)
 	if err != nil {
 		return false, fmt.Errorf("receive keys from another node: %w", err)

@@ -39,19 +39,19 @@ func (k key) id() ID {
 
 var keyEncoding = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567").WithPadding(base32.NoPadding)
 
-// Keys is a node's key file and its contents. It is safe for concurrent use. The zero value has
+// Keyring is a node's key file and its contents. It is safe for concurrent use. The zero value has
 // no keys and no file.
-type Keys struct {
+type Keyring struct {
 	path string
 
 	mu   sync.RWMutex
 	keys []key // in order
 }
 
-// Read loads a key file. A missing file gives an empty set. It is an error if other users can
+// Load loads a key file. A missing file gives an empty set. It is an error if other users can
 // access the file.
-func Read(path string) (*Keys, error) {
-	k := &Keys{path: path}
+func Load(path string) (*Keyring, error) {
+	k := &Keyring{path: path}
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return k, nil
@@ -102,13 +102,13 @@ func sortKeys(keys []key) ([]key, error) {
 	return keys, nil
 }
 
-func (k *Keys) all() []key {
+func (k *Keyring) all() []key {
 	k.mu.RLock()
 	defer k.mu.RUnlock()
 	return k.keys
 }
 
-func (k *Keys) byID(id ID) (key, bool) {
+func (k *Keyring) byID(id ID) (key, bool) {
 	for _, one := range k.all() {
 		if one.id() == id {
 			return one, true
@@ -118,7 +118,7 @@ func (k *Keys) byID(id ID) (key, bool) {
 }
 
 // IDs returns the ids of the node's keys.
-func (k *Keys) IDs() (ids []ID) {
+func (k *Keyring) IDs() (ids []ID) {
 	for _, one := range k.all() {
 		ids = append(ids, one.id())
 	}
@@ -126,7 +126,7 @@ func (k *Keys) IDs() (ids []ID) {
 }
 
 // Text returns the keys in key file format.
-func (k *Keys) Text() string {
+func (k *Keyring) Text() string {
 	var text strings.Builder
 	for _, one := range k.all() {
 		text.WriteString(Prefix + keyEncoding.EncodeToString(one[:]) + "\n")
@@ -134,15 +134,15 @@ func (k *Keys) Text() string {
 	return text.String()
 }
 
-// New generates a key in key file format.
-func New() string {
+// GenerateKey generates a key in key file format.
+func GenerateKey() string {
 	var made key
 	_, _ = rand.Read(made[:]) // it never fails
 	return Prefix + keyEncoding.EncodeToString(made[:]) + "\n"
 }
 
 // Add merges the keys in text into the key file and reports whether any was new.
-func (k *Keys) Add(text string) (added bool, err error) {
+func (k *Keyring) Add(text string) (added bool, err error) {
 	others, err := parseKeys(text)
 	if err != nil {
 		return false, err
@@ -154,7 +154,7 @@ func (k *Keys) Add(text string) (added bool, err error) {
 		return false, err
 	}
 	if k.path != "" {
-		if err := writeFileAtomically(k.path, (&Keys{keys: keys}).Text()); err != nil {
+		if err := writeFileAtomically(k.path, (&Keyring{keys: keys}).Text()); err != nil {
 			return false, fmt.Errorf("save the encryption key file: %w", err)
 		}
 	}

@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-func newKeyringWith(t *testing.T, texts ...string) *Keys {
+func newKeyringWith(t *testing.T, texts ...string) *Keyring {
 	t.Helper()
-	k, err := Read(filepath.Join(t.TempDir(), "secrets.key"))
+	k, err := Load(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +25,7 @@ func newKeyringWith(t *testing.T, texts ...string) *Keys {
 
 func TestSealOpenRoundTrip(t *testing.T) {
 	t.Parallel()
-	k := newKeyringWith(t, New())
+	k := newKeyringWith(t, GenerateKey())
 	for _, secret := range []string{"", "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", strings.Repeat("ä", 1000)} {
 		sealed, err := k.Seal("webhook/erp", secret)
 		if err != nil {
@@ -50,7 +50,7 @@ func TestSealOpenRoundTrip(t *testing.T) {
 
 func TestSecretsAreBoundToTheirScope(t *testing.T) {
 	t.Parallel()
-	k := newKeyringWith(t, New())
+	k := newKeyringWith(t, GenerateKey())
 	sealed, err := k.Seal("connector/wa/app_secret", "s3cret")
 	if err != nil {
 		t.Fatal(err)
@@ -74,7 +74,7 @@ func TestSecretsAreBoundToTheirScope(t *testing.T) {
 // and seal alike.
 func TestKeyringsConverge(t *testing.T) {
 	t.Parallel()
-	one, two := newKeyringWith(t, New()), newKeyringWith(t, New())
+	one, two := newKeyringWith(t, GenerateKey()), newKeyringWith(t, GenerateKey())
 	early, err := one.Seal("a", "x")
 	if err != nil {
 		t.Fatal(err)
@@ -82,7 +82,7 @@ func TestKeyringsConverge(t *testing.T) {
 	if _, err := two.Open("a", early); !errors.Is(err, ErrNoKey) {
 		t.Errorf("opened without its key: %v, want ErrNoKey", err)
 	}
-	for _, add := range []struct{ to, from *Keys }{{two, one}, {one, two}} {
+	for _, add := range []struct{ to, from *Keyring }{{two, one}, {one, two}} {
 		if added, err := add.to.Add(add.from.Text()); err != nil || !added {
 			t.Fatalf("add: %v, %v", added, err)
 		}
@@ -98,7 +98,7 @@ func TestKeyringsConverge(t *testing.T) {
 	if added, err := one.Add(two.Text()); added || err != nil {
 		t.Errorf("known keys were added: %v, %v", added, err)
 	}
-	if again, err := Read(one.path); err != nil || again.Text() != one.Text() {
+	if again, err := Load(one.path); err != nil || again.Text() != one.Text() {
 		t.Errorf("the file holds %v (%v), want the keys of the node", again, err)
 	}
 }
@@ -114,16 +114,16 @@ func TestKeyFileParsing(t *testing.T) {
 		mode os.FileMode
 		want string
 	}{
-		"open to others": {New(), 0o644, "chmod 600"},
+		"open to others": {GenerateKey(), 0o644, "chmod 600"},
 		"no key":         {"# a remark\n\nsecret\n", 0o600, "line 3 is not a key"},
-		"cut":            {New()[:30], 0o600, "line 1 is not a key"},
+		"cut":            {GenerateKey()[:30], 0o600, "line 1 is not a key"},
 		"too many":       {generateKeys(MaxKeys + 1), 0o600, "at most 16"},
 	} {
 		path := filepath.Join(t.TempDir(), "secrets.key")
 		if err := os.WriteFile(path, []byte(file.text), file.mode); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := Read(path); err == nil || !strings.Contains(err.Error(), file.want) {
+		if _, err := Load(path); err == nil || !strings.Contains(err.Error(), file.want) {
 			t.Errorf("%s: %v, want %q", name, err, file.want)
 		}
 	}
@@ -131,30 +131,30 @@ func TestKeyFileParsing(t *testing.T) {
 
 func generateKeys(n int) (text string) {
 	for range n {
-		text += New()
+		text += GenerateKey()
 	}
 	return text
 }
 
 func TestKeyExchange(t *testing.T) {
 	t.Parallel()
-	from, to := newKeyringWith(t, New()), newKeyringWith(t)
-	box, err := NewTraveller()
+	from, to := newKeyringWith(t, GenerateKey()), newKeyringWith(t)
+	box, err := NewExchangeKey()
 	if err != nil {
 		t.Fatal(err)
 	}
-	packed, err := from.Pack(box.Address())
+	packed, err := from.ExportFor(box.PublicKey())
 	if err != nil || bytes.Contains(packed, []byte(Prefix)) {
 		t.Fatalf("packed (%v), and readable: %v", err, bytes.Contains(packed, []byte(Prefix)))
 	}
-	other, err := NewTraveller()
+	other, err := NewExchangeKey()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := to.Unpack(other, packed); err == nil {
+	if _, err := to.Import(other, packed); err == nil {
 		t.Error("somebody else could open the box")
 	}
-	if added, err := to.Unpack(box, packed); err != nil || !added || to.Text() != from.Text() {
+	if added, err := to.Import(box, packed); err != nil || !added || to.Text() != from.Text() {
 		t.Errorf("unpack: %v, %v; got the keys: %v", added, err, to.Text() == from.Text())
 	}
 }

@@ -27,7 +27,7 @@ var (
 )
 
 // Seal encrypts a secret and binds it to a scope, such as webhook/erp.
-func (k *Keys) Seal(scope, text string) (store.Sealed, error) {
+func (k *Keyring) Seal(scope, text string) (store.EncryptedSecret, error) {
 	keys := k.all()
 	if len(keys) == 0 {
 		return nil, ErrNoKey
@@ -45,7 +45,7 @@ func (k *Keys) Seal(scope, text string) (store.Sealed, error) {
 }
 
 // Open decrypts a secret that was sealed for scope.
-func (k *Keys) Open(scope string, sealed store.Sealed) (string, error) {
+func (k *Keyring) Open(scope string, sealed store.EncryptedSecret) (string, error) {
 	if len(sealed) < headerBytes+chacha20poly1305.NonceSizeX+chacha20poly1305.Overhead || sealed[0] != version {
 		return "", ErrDamaged
 	}

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/oauth2"
 )
 
-// A Person is an account that the issuer has authenticated.
-type Person struct {
+// An Identity is an account that the issuer has authenticated.
+type Identity struct {
 	Subject string
 	Email   string // verified
 	Name    string
@@ -62,34 +62,34 @@ func (c claims) isWithheld(path string) bool {
 }
 
 // fetchIdentity reads the claims of the ID token, and asks the userinfo endpoint for any that it lacks.
-func (p *Provider) fetchIdentity(ctx context.Context, issuer *oidc.Provider, token *oauth2.Token, id *oidc.IDToken) (Person, error) {
+func (p *Provider) fetchIdentity(ctx context.Context, issuer *oidc.Provider, token *oauth2.Token, id *oidc.IDToken) (Identity, error) {
 	var fromToken, fromInfo claims
 	if err := id.Claims(&fromToken); err != nil {
-		return Person{}, fmt.Errorf("read the ID token: %w", err)
+		return Identity{}, fmt.Errorf("read the ID token: %w", err)
 	}
 	if id.Subject == "" {
-		return Person{}, errNoSubject
+		return Identity{}, errNoSubject
 	}
 	_, _, hasEmail := fromToken.email()
 	lacksRole := p.RoleClaim != "" && fromToken.lookup(p.RoleClaim) == nil
 	if (!hasEmail || lacksRole) && issuer.UserInfoEndpoint() != "" {
 		info, err := issuer.UserInfo(ctx, oauth2.StaticTokenSource(token))
 		if err != nil {
-			return Person{}, fmt.Errorf("%w: request userinfo: %w", ErrAway, err)
+			return Identity{}, fmt.Errorf("%w: request userinfo: %w", ErrIssuerUnavailable, err)
 		}
 		if info.Subject != id.Subject {
-			return Person{}, fmt.Errorf("userinfo is about subject %q, and the ID token about %q", info.Subject, id.Subject)
+			return Identity{}, fmt.Errorf("userinfo is about subject %q, and the ID token about %q", info.Subject, id.Subject)
 		}
 		if err := info.Claims(&fromInfo); err != nil {
-			return Person{}, fmt.Errorf("read userinfo: %w", err)
+			return Identity{}, fmt.Errorf("read userinfo: %w", err)
 		}
 	}
 	return p.identityFromClaims(id.Subject, fromToken, fromInfo)
 }
 
 // identityFromClaims takes each fact from the first source that has it.
-func (p *Provider) identityFromClaims(subject string, sources ...claims) (Person, error) {
-	person := Person{Subject: subject}
+func (p *Provider) identityFromClaims(subject string, sources ...claims) (Identity, error) {
+	person := Identity{Subject: subject}
 	var roles any
 	var verified, withheld bool
 	for _, c := range sources {
@@ -106,14 +106,14 @@ func (p *Provider) identityFromClaims(subject string, sources ...claims) (Person
 	}
 	switch {
 	case !verified:
-		return Person{}, ErrUnverified
+		return Identity{}, ErrEmailUnverified
 	case p.RoleClaim == "":
 		return person, nil
 	case roles == nil && withheld:
-		return Person{}, fmt.Errorf("%w: subject %q has too many values for the claim %q; have the issuer send only the groups assigned to this application, or use app roles", ErrOverage, subject, p.RoleClaim)
+		return Identity{}, fmt.Errorf("%w: subject %q has too many values for the claim %q; have the issuer send only the groups assigned to this application, or use app roles", ErrOverage, subject, p.RoleClaim)
 	}
 	if !isStringOrStrings(roles) {
-		return Person{}, fmt.Errorf("the claim %q of subject %q is neither a string nor a list of strings; check oidc.role_claim", p.RoleClaim, subject)
+		return Identity{}, fmt.Errorf("the claim %q of subject %q is neither a string nor a list of strings; check oidc.role_claim", p.RoleClaim, subject)
 	}
 	person.Role, person.RoleMissing = p.highestRole(roles), roles == nil
 	return person, nil
@@ -148,8 +148,8 @@ func (p *Provider) highestRole(claim any) string {
 	return roleRanks[rank]
 }
 
-// CheckRole returns a validation message for a configured role, or "" if it is valid.
-func CheckRole(role string) string {
+// ValidateRole returns a validation message for a configured role, or "" if it is valid.
+func ValidateRole(role string) string {
 	if slices.Contains(roleRanks, role) {
 		return ""
 	}

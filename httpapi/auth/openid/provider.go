@@ -34,9 +34,9 @@ type Settings struct {
 	// allows none.
 	RelinkBefore time.Time
 
-	RoleClaim string            // if empty, signing in does not change an agent's role
-	Roles     map[string]string // maps claim values to roles
-	Creates   bool              // create an agent on first sign-in
+	RoleClaim     string            // if empty, signing in does not change an agent's role
+	Roles         map[string]string // maps claim values to roles
+	CreatesAgents bool              // create an agent on first sign-in
 }
 
 // CallbackPath is the path to which the issuer redirects the browser.
@@ -47,11 +47,11 @@ const timeout = 8 * time.Second
 
 // Reasons why a sign-in fails.
 var (
-	ErrAway       = errors.New("the issuer is not responding")
-	ErrStranger   = errors.New("the sign-in did not start in this browser, or has expired")
-	ErrUnverified = errors.New("the issuer provided no verified email address")
-	ErrOverage    = errors.New("the issuer omitted the role claim")
-	errNoSubject  = errors.New("the ID token has no subject (sub)")
+	ErrIssuerUnavailable = errors.New("the issuer is not responding")
+	ErrStateMismatch     = errors.New("the sign-in did not start in this browser, or has expired")
+	ErrEmailUnverified   = errors.New("the issuer provided no verified email address")
+	ErrOverage           = errors.New("the issuer omitted the role claim")
+	errNoSubject         = errors.New("the ID token has no subject (sub)")
 )
 
 // A Provider is a client for one issuer. It is safe for concurrent use.
@@ -79,7 +79,7 @@ func (p *Provider) discover(ctx context.Context) (*oidc.Provider, error) {
 	}
 	found, err := oidc.NewProvider(ctx, p.Issuer)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrAway, err)
+		return nil, fmt.Errorf("%w: %w", ErrIssuerUnavailable, err)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -103,8 +103,8 @@ func deriveFromSecret(secret, purpose string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
-// Begin returns the authorization URL for the browser that holds secret.
-func (p *Provider) Begin(ctx context.Context, secret string) (string, error) {
+// BeginLogin returns the authorization URL for the browser that holds secret.
+func (p *Provider) BeginLogin(ctx context.Context, secret string) (string, error) {
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, p.client), timeout)
 	defer cancel()
 	issuer, err := p.discover(ctx)
@@ -115,33 +115,33 @@ func (p *Provider) Begin(ctx context.Context, secret string) (string, error) {
 	return config.AuthCodeURL(deriveFromSecret(secret, "state"), oidc.Nonce(deriveFromSecret(secret, "nonce")), oauth2.S256ChallengeOption(deriveFromSecret(secret, "verifier"))), nil
 }
 
-// End verifies state, exchanges code and returns the authenticated person.
-func (p *Provider) End(ctx context.Context, secret, state, code string) (Person, error) {
+// FinishLogin verifies state, exchanges code and returns the authenticated person.
+func (p *Provider) FinishLogin(ctx context.Context, secret, state, code string) (Identity, error) {
 	if secret == "" || code == "" || subtle.ConstantTimeCompare([]byte(state), []byte(deriveFromSecret(secret, "state"))) != 1 {
-		return Person{}, ErrStranger
+		return Identity{}, ErrStateMismatch
 	}
 	ctx, cancel := context.WithTimeout(oidc.ClientContext(ctx, p.client), timeout)
 	defer cancel()
 	issuer, err := p.discover(ctx)
 	if err != nil {
-		return Person{}, err
+		return Identity{}, err
 	}
 	config := p.oauthConfig(issuer)
 	token, err := config.Exchange(ctx, code, oauth2.VerifierOption(deriveFromSecret(secret, "verifier")))
 	var refused *oauth2.RetrieveError
 	switch {
 	case errors.As(err, &refused) && refused.Response.StatusCode < http.StatusInternalServerError:
-		return Person{}, fmt.Errorf("the issuer rejects the code: %s %s", refused.Response.Status, refused.ErrorCode)
+		return Identity{}, fmt.Errorf("the issuer rejects the code: %s %s", refused.Response.Status, refused.ErrorCode)
 	case err != nil:
-		return Person{}, fmt.Errorf("%w: exchange the code: %w", ErrAway, err)
+		return Identity{}, fmt.Errorf("%w: exchange the code: %w", ErrIssuerUnavailable, err)
 	}
 	text, _ := token.Extra("id_token").(string)
 	id, err := issuer.Verifier(&oidc.Config{ClientID: p.ClientID}).Verify(ctx, text)
 	if err != nil {
-		return Person{}, fmt.Errorf("verify the ID token: %w", err)
+		return Identity{}, fmt.Errorf("verify the ID token: %w", err)
 	}
 	if subtle.ConstantTimeCompare([]byte(id.Nonce), []byte(deriveFromSecret(secret, "nonce"))) != 1 {
-		return Person{}, ErrStranger
+		return Identity{}, ErrStateMismatch
 	}
 	return p.fetchIdentity(ctx, issuer, token, id)
 }

@@ -77,8 +77,8 @@ func (k *Hasher) acquireSlot(ctx context.Context) (release func(), err error) {
 	}
 }
 
-// Fault returns a validation message for a new password, or "" if it is acceptable.
-func Fault(text string) string {
+// Validate returns a validation message for a new password, or "" if it is acceptable.
+func Validate(text string) string {
 	switch n := utf8.RuneCountInString(norm.NFKC.String(text)); {
 	case len(text) > MaxBytes:
 		return fmt.Sprintf("at most %d bytes are allowed", MaxBytes)

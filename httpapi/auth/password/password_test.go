@@ -36,7 +36,7 @@ func TestValidate(t *testing.T) {
 		"": false, strings.Repeat("\u00e9", MinRunes-1): false, strings.Repeat("\u00e9", MinRunes): true,
 		strings.Repeat("a", MaxBytes): true, strings.Repeat("a", MaxBytes+1): false,
 	} {
-		if got := Fault(text); (got == "") != fine {
+		if got := Validate(text); (got == "") != fine {
 			t.Errorf("%d bytes: %q", len(text), got)
 		}
 	}

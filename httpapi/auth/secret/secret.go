@@ -27,8 +27,8 @@ func New() string {
 	return Prefix + encoding.EncodeToString(random)
 }
 
-// Is reports whether text has the format of a secret.
-func Is(text string) bool { return secretPattern.MatchString(text) }
+// HasValidFormat reports whether text has the format of a secret.
+func HasValidFormat(text string) bool { return secretPattern.MatchString(text) }
 
 var secretPattern = regexp.MustCompile(`^` + Prefix + `[a-z2-7]{52}$`)
 

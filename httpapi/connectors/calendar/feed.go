@@ -43,16 +43,16 @@ func (f *feed) absenceAt(now time.Time) (fromMs, untilMs int64) {
 }
 
 // fetch reloads the feed. On failure, the previous events are kept.
-func (f *feed) fetch(ctx context.Context, k *Keeper) {
+func (f *feed) fetch(ctx context.Context, s *Syncer) {
 	now := time.Now()
 	f.nextFetch = now.Add(FetchInterval)
 	f.reason, f.detail = "", ""
-	address, err := k.Open(f.agent)
+	address, err := s.DecryptURL(f.agent)
 	if err != nil {
 		f.reason, f.detail = "no_secret_key", "this node cannot decrypt the calendar URL; install the encryption key with rondo connector key"
 		return
 	}
-	body, err := downloadFeed(ctx, k.Client, address)
+	body, err := downloadFeed(ctx, s.Client, address)
 	var refused *fetchError
 	switch {
 	case ctx.Err() != nil:
@@ -62,14 +62,14 @@ func (f *feed) fetch(ctx context.Context, k *Keeper) {
 		f.reason, f.detail = refused.reason, refused.detail
 		return
 	}
-	zone, err := hours.Load(f.agent.Calendar.Zone)
+	zone, err := hours.LoadZone(f.agent.Calendar.Zone)
 	if err != nil {
 		f.reason, f.detail = "zone", "this node does not know the time zone"
 		return
 	}
-	list, err := hours.ReadAbsences(string(hours.WholeLetters(body)), calendarOwner(k.Cluster.Latest(), f.agent), zone, now.Add(-lookBehind), now.Add(lookAhead))
+	list, err := hours.ReadAbsences(string(hours.RepairFoldedUTF8(body)), calendarOwner(s.Cluster.Latest(), f.agent), zone, now.Add(-lookBehind), now.Add(lookAhead))
 	if err != nil {
-		f.reason, f.detail = "unreadable", fsm.Fitting(err.Error(), maxDetailLength)
+		f.reason, f.detail = "unreadable", fsm.SanitizeText(err.Error(), maxDetailLength)
 	}
 	var nothing *hours.LineError
 	if !errors.As(err, &nothing) {
@@ -79,9 +79,9 @@ func (f *feed) fetch(ctx context.Context, k *Keeper) {
 
 // calendarOwner describes agent and their colleagues. Shared accounts and bots have names such as
 // "Support", and are never absent.
-func calendarOwner(view *store.State, agent store.Agent) hours.Owner {
-	owner := hours.Owner{Name: agent.Name, Email: agent.Email}
-	for other := range view.Agents.FromID("") {
+func calendarOwner(view *store.State, agent store.Agent) hours.CalendarOwner {
+	owner := hours.CalendarOwner{Name: agent.Name, Email: agent.Email}
+	for other := range view.Agents.AscendByID("") {
 		if other.Handle != agent.Handle && other.Kind == store.Person {
 			owner.Colleagues = append(owner.Colleagues, other.Name)
 		}
@@ -105,7 +105,7 @@ func downloadFeed(ctx context.Context, client *http.Client, address string) ([]b
 	request.Header.Set("User-Agent", "rondo-calendar/1")
 	response, err := client.Do(request)
 	switch {
-	case egress.NotAllowed(err):
+	case egress.IsNotAllowed(err):
 		return nil, &fetchError{"not_allowed", "add the host to webhook_hosts on every node"}
 	case err != nil:
 		return nil, &fetchError{"connection", "the server is unreachable or timed out"}

@@ -24,52 +24,52 @@ const (
 	checkInterval = 10 * time.Second
 )
 
-// Options configures a Keeper. All fields but Logger and CheckInterval are required.
+// Options configures a Syncer. All fields but Logger and CheckInterval are required.
 type Options struct {
 	Cluster leaderloop.Cluster
 	Client  *http.Client // enforces the allowed hosts
 	Logger  hclog.Logger
 
-	// Open decrypts an agent's calendar URL.
-	Open func(agent store.Agent) (string, error)
+	// DecryptURL decrypts an agent's calendar URL.
+	DecryptURL func(agent store.Agent) (string, error)
 
 	CheckInterval time.Duration // how often to check whether an absence has started; 0 means 10 s
 }
 
-// A Keeper follows calendars while its node is the leader. Call Run only once.
-type Keeper struct {
+// A Syncer follows calendars while its node is the leader. Call Run only once.
+type Syncer struct {
 	Options
 	feeds map[store.AgentHandle]*feed
 }
 
-// New returns a Keeper.
-func New(o Options) *Keeper {
+// New returns a Syncer.
+func New(o Options) *Syncer {
 	if o.Logger == nil {
 		o.Logger = hclog.NewNullLogger()
 	}
 	if o.CheckInterval == 0 {
 		o.CheckInterval = checkInterval
 	}
-	return &Keeper{o, map[store.AgentHandle]*feed{}}
+	return &Syncer{o, map[store.AgentHandle]*feed{}}
 }
 
 // Run follows calendars until ctx ends.
-func (k *Keeper) Run(ctx context.Context) {
-	defer k.Client.CloseIdleConnections()
-	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.runPass})
+func (s *Syncer) Run(ctx context.Context) {
+	defer s.Client.CloseIdleConnections()
+	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.runPass})
 }
 
-func (k *Keeper) runPass(ctx context.Context) (rest time.Duration) {
-	view := k.Cluster.Latest()
-	if view.Settings.Outgoing.Paused() {
-		return k.CheckInterval
+func (s *Syncer) runPass(ctx context.Context) (rest time.Duration) {
+	view := s.Cluster.Latest()
+	if view.Settings.Outgoing.IsPaused() {
+		return s.CheckInterval
 	}
 	listed := map[store.AgentHandle]*feed{}
-	for agent := range view.Agents.FromID("") {
+	for agent := range view.Agents.AscendByID("") {
 		if agent.Calendar == nil {
 			continue
 		}
-		f := k.feeds[agent.Handle]
+		f := s.feeds[agent.Handle]
 		// Two changes within a millisecond have the same SetMs.
 		if f == nil || f.setMs != agent.Calendar.SetMs || !slices.Equal(f.agent.Calendar.Address, agent.Calendar.Address) {
 			f = &feed{setMs: agent.Calendar.SetMs}
@@ -77,25 +77,25 @@ func (k *Keeper) runPass(ctx context.Context) (rest time.Duration) {
 		f.agent = agent
 		listed[agent.Handle] = f
 	}
-	k.feeds = listed
-	k.fetchDue(ctx)
-	for _, f := range k.feeds {
-		k.commitAbsence(ctx, f)
+	s.feeds = listed
+	s.fetchDue(ctx)
+	for _, f := range s.feeds {
+		s.commitAbsence(ctx, f)
 	}
-	return k.CheckInterval
+	return s.CheckInterval
 }
 
 // fetchDue fetches the feeds that are due.
-func (k *Keeper) fetchDue(ctx context.Context) {
+func (s *Syncer) fetchDue(ctx context.Context) {
 	var all sync.WaitGroup
 	room := make(chan struct{}, MaxFetches)
-	for _, f := range k.feeds {
+	for _, f := range s.feeds {
 		if time.Now().Before(f.nextFetch) {
 			continue
 		}
 		room <- struct{}{}
 		all.Go(func() {
-			f.fetch(ctx, k)
+			f.fetch(ctx, s)
 			<-room
 		})
 	}
@@ -103,7 +103,7 @@ func (k *Keeper) fetchDue(ctx context.Context) {
 }
 
 // commitAbsence commits the calendar's current absence, if the state differs.
-func (k *Keeper) commitAbsence(ctx context.Context, f *feed) {
+func (s *Syncer) commitAbsence(ctx context.Context, f *feed) {
 	known := f.agent.Calendar
 	note := fsm.NoteCalendar{Agent: f.agent.ID, SetMs: f.setMs, Unread: f.lastFetch.IsZero(), Reason: f.reason, Detail: f.detail}
 	if note.Unread {
@@ -114,8 +114,8 @@ func (k *Keeper) commitAbsence(ctx context.Context, f *feed) {
 	if ctx.Err() != nil || note.FromMs == known.FromMs && note.UntilMs == known.UntilMs && note.Reason == known.Reason && note.Detail == known.Detail {
 		return
 	}
-	item := fsm.NewItem(note, store.CalendarPrincipal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
-	if _, err := leaderloop.Tell(ctx, k.Cluster, item); err != nil {
-		k.Logger.Debug("could not commit a calendar update; will retry", "agent", f.agent.ID, "error", err)
+	item := fsm.NewItem(note, store.CalendarPrincipal, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()})
+	if _, err := leaderloop.Commit(ctx, s.Cluster, item); err != nil {
+		s.Logger.Debug("could not commit a calendar update; will retry", "agent", f.agent.ID, "error", err)
 	}
 }

@@ -59,20 +59,20 @@ func TestAgentIsAwayDuringCalendarAbsence(t *testing.T) {
 				now.Add(-time.Hour).Format("20060102T150405Z"), now.Add(time.Hour).Format("20060102T150405Z"))
 		}))
 		defer server.Close()
-		hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
+		hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(server.URL, "http://")})
 		if err != nil {
 			t.Fatal(err)
 		}
 		c := &testCluster{onenode.New(), t}
 		c.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"}, fsm.PutPresence{Agent: "ana", Status: "available"})
 		set := func(address string) {
-			c.mustApply(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed(address)})
+			c.mustApply(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.EncryptedSecret(address)})
 		}
 		set(server.URL + "/private-123.ics")
-		client := egress.NewClient(func() egress.Hosts { return hosts }, nil)
+		client := egress.NewClient(func() egress.Allowlist { return hosts }, nil)
 		client.Transport = pipehttp.Transport{Servers: []*httptest.Server{server}, Next: client.Transport}
 		keeper := New(Options{Cluster: c, Client: client, CheckInterval: 20 * time.Millisecond,
-			Open: func(agent store.Agent) (string, error) { return string(agent.Calendar.Address), nil }})
+			DecryptURL: func(agent store.Agent) (string, error) { return string(agent.Calendar.Address), nil }})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { keeper.Run(ctx); close(done) }()
@@ -98,12 +98,12 @@ func TestCalendarReplacedWithinAMillisecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, opened := &testCluster{onenode.New(), t}, ""
 		c.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutAgent{ID: "ana", Name: "Ana"})
-		keeper := New(Options{Cluster: c, Open: func(agent store.Agent) (string, error) {
+		keeper := New(Options{Cluster: c, DecryptURL: func(agent store.Agent) (string, error) {
 			opened = string(agent.Calendar.Address)
 			return "", errors.New("no key")
 		}})
 		for _, address := range []string{"first", "second"} {
-			c.mustApply(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.Sealed(address)})
+			c.mustApply(fsm.PutCalendar{Agent: "ana", Zone: "UTC", Host: "calendar.example.com", Address: store.EncryptedSecret(address)})
 			if keeper.runPass(t.Context()); opened != address {
 				t.Errorf("the keeper read the %s calendar, want the %s", opened, address)
 			}

@@ -50,30 +50,30 @@ type account struct {
 
 // accountFor returns a connector's account. A changed connector is retried immediately. One whose
 // secrets could not be decrypted is reopened after its backoff, in case the key has arrived.
-func (k *Keeper) accountFor(connector store.Connector) *account {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	known := k.accounts[connector.Handle]
+func (s *Syncer) accountFor(connector store.Connector) *account {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	known := s.accounts[connector.Handle]
 	same := known != nil && known.connector.Revision == connector.Revision
 	if same && (!known.sealed || known.isBackingOff()) {
 		return known
 	}
-	a := &account{connector: connector, items: retry.NewTracker(k.Cluster, connector)}
+	a := &account{connector: connector, items: retry.NewTracker(s.Cluster, connector)}
 	if same {
 		a.failures = known.failures
 	}
 	secret := func(name string) string {
-		text, err := k.Open(connector, name)
+		text, err := s.DecryptSecret(connector, name)
 		a.err = errors.Join(a.err, err)
 		return text
 	}
 	from := helpdesk.Account{Kind: connector.Kind, Setting: connector.Setting, Secret: secret}
-	desk, err := from.Desk(k.client)
+	desk, err := from.Desk(s.client)
 	if a.sealed = a.err != nil; !a.sealed { // do not report an undecryptable secret as missing
 		a.desk, a.err = desk, err
-		a.archive = from.Archive(k.client)
+		a.archive = from.Archive(s.client)
 	}
-	k.accounts[connector.Handle] = a
+	s.accounts[connector.Handle] = a
 	return a
 }
 
@@ -117,19 +117,19 @@ func (a *account) resetBackoff() {
 
 // recordDeskFailure backs off from a help desk and records the reason. Rate limiting is not recorded as
 // a failure.
-func (k *Keeper) recordDeskFailure(ctx context.Context, a *account, reason, detail string, after time.Duration) {
+func (s *Syncer) recordDeskFailure(ctx context.Context, a *account, reason, detail string, after time.Duration) {
 	a.backOff(after)
 	if reason == string(provider.RateLimited) {
-		k.Logger.Debug("help desk rate limit reached; backing off", "connector", a.connector.ID, "after", after)
+		s.Logger.Debug("help desk rate limit reached; backing off", "connector", a.connector.ID, "after", after)
 		return
 	}
 	a.mu.Lock()
 	a.agentsListedAt = time.Time{} // the next listing tests whether it has recovered
 	a.mu.Unlock()
-	known, _ := k.Cluster.Latest().HelpDesks.Get(a.connector.Handle)
+	known, _ := s.Cluster.Latest().HelpDesks.Get(a.connector.Handle)
 	if known.Reason == reason && known.Detail == detail {
 		return
 	}
-	k.Logger.Warn("help desk request failed", "connector", a.connector.ID, "reason", reason, "detail", detail)
-	_, _ = k.propose(ctx, fsm.NoteHelpDesk{Connector: a.connector.ID, Reason: reason, Detail: detail}, principal)
+	s.Logger.Warn("help desk request failed", "connector", a.connector.ID, "reason", reason, "detail", detail)
+	_, _ = s.propose(ctx, fsm.NoteHelpDesk{Connector: a.connector.ID, Reason: reason, Detail: detail}, principal)
 }

@@ -11,19 +11,19 @@ import (
 func TestAccountIsReopenedOnlyForItsKey(t *testing.T) {
 	t.Parallel()
 	var keyErr error
-	k := New(Options{Open: func(store.Connector, string) (string, error) { return "tok", keyErr }})
+	s := New(Options{DecryptSecret: func(store.Connector, string) (string, error) { return "tok", keyErr }})
 	twilio := store.Connector{Handle: 1, Kind: "twilio", Revision: 1, Settings: []store.Attribute{{Name: "account", Value: "AC1"}, {Name: "numbers", Value: "+15550100"}}}
-	k.accountFor(twilio).scheduleFetch(fetchInterval)
-	if k.accountFor(twilio).isFetchDue() {
+	s.accountFor(twilio).scheduleFetch(fetchInterval)
+	if s.accountFor(twilio).isFetchDue() {
 		t.Error("a provider that is not a help desk is polled again at once")
 	}
 
 	twilio.Revision, keyErr = 2, errors.New("no key")
-	if k.accountFor(twilio).isFetchDue() {
+	if s.accountFor(twilio).isFetchDue() {
 		t.Error("the provider is polled without its secret")
 	}
 	keyErr = nil
-	if !k.accountFor(twilio).isFetchDue() {
+	if !s.accountFor(twilio).isFetchDue() {
 		t.Error("the provider is not polled after the key has arrived")
 	}
 }

@@ -15,57 +15,57 @@ import (
 
 // listAgents refreshes the list of a help desk's agents. As the first request, it also tests
 // connectivity.
-func (k *Keeper) listAgents(ctx context.Context, a *account) {
+func (s *Syncer) listAgents(ctx context.Context, a *account) {
 	if a.err != nil {
-		k.recordDeskFailure(ctx, a, "set_up", a.err.Error(), 0)
+		s.recordDeskFailure(ctx, a, "set_up", a.err.Error(), 0)
 		return
 	}
 	listed, err := a.desk.Agents(ctx)
 	var f *provider.Failure
 	if errors.As(err, &f) && f.Scope != provider.ScopeMethod {
-		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
+		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return
 	}
 	list := make([]store.DeskAgent, 0, len(listed))
 	for _, t := range listed[:min(len(listed), fsm.MaxDeskAgents)] {
-		list = append(list, store.DeskAgent{ID: t.ID, Name: fsm.Fitting(t.Name, store.MaxNameRunes), Email: fsm.Fitting(t.Email, store.MaxAddressBytes/4)})
+		list = append(list, store.DeskAgent{ID: t.ID, Name: fsm.SanitizeText(t.Name, store.MaxNameRunes), Email: fsm.SanitizeText(t.Email, store.MaxAddressBytes/4)})
 	}
 	slices.SortFunc(list, func(a, b store.DeskAgent) int { return strings.Compare(a.ID, b.ID) })
-	known, _ := k.Cluster.Latest().HelpDesks.Get(a.connector.Handle)
-	if known.HeardMs == 0 || known.Reason != "" || !slices.Equal(known.Agents, list) {
-		if _, done := k.propose(ctx, fsm.NoteHelpDesk{Connector: a.connector.ID, Listed: true, Agents: list}, principal); !done {
+	known, _ := s.Cluster.Latest().HelpDesks.Get(a.connector.Handle)
+	if known.AgentsFetchedMs == 0 || known.Reason != "" || !slices.Equal(known.Agents, list) {
+		if _, done := s.propose(ctx, fsm.NoteHelpDesk{Connector: a.connector.ID, Listed: true, Agents: list}, principal); !done {
 			return // retried on the next pass
 		}
 	}
 	a.recordRequestResult(ctx, statusesItem, f)
-	k.syncAvailabilities(ctx, a, listed)
+	s.syncAvailabilities(ctx, a, listed)
 	a.resetBackoff()
-	a.learnZendeskAccountID(k.Cluster.Latest())
+	a.learnZendeskAccountID(s.Cluster.Latest())
 	a.mu.Lock()
 	adopted, recovered := a.adopted, a.agentsListedAt.IsZero()
 	a.agentsListedAt, a.adopted = time.Now(), true
 	a.mu.Unlock()
-	a.queueFailed(k.Cluster.Latest(), recovered)
+	a.queueFailed(s.Cluster.Latest(), recovered)
 	if !adopted {
-		k.queueUnsynced(ctx, a)
+		s.queueUnsynced(ctx, a)
 	}
 }
 
 // queueUnsynced queues the open conversations that were linked before the connector had API access, or
 // that compare mode has left with different assignees.
-func (k *Keeper) queueUnsynced(ctx context.Context, a *account) {
-	view := k.Cluster.Latest()
-	for link := range view.Links.By(a.connector.Handle) {
+func (s *Syncer) queueUnsynced(ctx context.Context, a *account) {
+	view := s.Cluster.Latest()
+	for link := range view.Links.OfConnector(a.connector.Handle) {
 		row, _ := view.Conversations.Get(link.Conversation)
-		m, known := store.MirrorAt(view, link.Connector, link.Remote)
+		m, known := store.DeskSyncByRemoteID(view, link.Connector, link.Remote)
 		if row.Status == store.StatusClosed || known && !hasUnexplainedMismatch(view, a.connector, m, row) {
 			continue
 		}
 		look := fsm.LookAtDesk{Connector: a.connector.ID, Remote: link.Remote}
-		if known && m.There == "" {
+		if known && m.RemoteAssignee == "" {
 			look.Assignee = triedUnassign // the command ignores the assignee that it already knows
 		}
-		rejection, done := k.propose(ctx, look, principal)
+		rejection, done := s.propose(ctx, look, principal)
 		if !done && rejection == nil {
 			return // no leader; the next event for each conversation queues it
 		}
@@ -74,36 +74,36 @@ func (k *Keeper) queueUnsynced(ctx context.Context, a *account) {
 
 // hasUnexplainedMismatch reports whether a connector that writes assignments has a conversation
 // whose assignee is not the ticket's, with no sync due and no failure to explain it.
-func hasUnexplainedMismatch(view *store.State, c store.Connector, m store.Mirror, row store.Conversation) bool {
-	if view.Semantics < fsm.TicketLevel || c.Assignments() != store.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
+func hasUnexplainedMismatch(view *store.State, c store.Connector, m store.DeskSync, row store.Conversation) bool {
+	if view.FeatureLevel < fsm.TicketLevel || c.AssignmentSyncMode() != store.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
 		return false
 	}
 	desk, _ := view.HelpDesks.Get(c.Handle)
 	if row.Assignment.State != store.StateAssigned {
-		return m.There != "" && row.Assignment.State != store.StateHeld
+		return m.RemoteAssignee != "" && row.Assignment.State != store.StateHeld
 	}
 	agent, _ := view.Agents.Get(row.Assignment.Assignee)
 	wanted, hasAccount := desk.CounterpartOf(agent)
-	return hasAccount && wanted.ID != m.There
+	return hasAccount && wanted.ID != m.RemoteAssignee
 }
 
 // syncAvailabilities applies agents' status changes at a help desk, in case the webhook was
 // lost. Chatwoot is excluded, because it marks an agent offline as soon as they close the
 // window.
-func (k *Keeper) syncAvailabilities(ctx context.Context, a *account, listed []helpdesk.Agent) {
+func (s *Syncer) syncAvailabilities(ctx context.Context, a *account, listed []helpdesk.Agent) {
 	if a.connector.Kind == "chatwoot" {
 		return
 	}
-	view := k.Cluster.Latest()
+	view := s.Cluster.Latest()
 	desk, _ := view.HelpDesks.Get(a.connector.Handle)
 	for _, atDesk := range listed {
-		before := desk.Said(atDesk.ID)
+		before := desk.LastKnownStatus(atDesk.ID)
 		loggedOut := a.connector.Kind == "intercom" && before == helpdesk.Unavailable && atDesk.Availability == helpdesk.Available // Intercom's list does not show who is signed in
-		agent, known := view.Agents.WithEmail(atDesk.Email)
+		agent, known := view.Agents.ByEmail(atDesk.Email)
 		if !known || atDesk.Availability == "" || atDesk.Availability == before || loggedOut {
 			continue
 		}
-		_, _ = k.propose(ctx, fsm.FollowAvailability{ // if rejected, retried with the next listing
+		_, _ = s.propose(ctx, fsm.FollowAvailability{ // if rejected, retried with the next listing
 			Connector: a.connector.ID, There: atDesk.ID, Agent: agent.ID, Status: atDesk.Availability, Found: true,
 		}, "connector:"+string(a.connector.ID))
 	}

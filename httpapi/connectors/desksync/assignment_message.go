@@ -12,7 +12,7 @@ import (
 )
 
 // isMessageExpired reports whether a conversation's assignment message is too old to be sent.
-func isMessageExpired(m store.Mirror) bool {
+func isMessageExpired(m store.DeskSync) bool {
 	return m.Message != 0 && time.Since(time.UnixMilli(m.MessageMs)) > retry.MessageTTL
 }
 
@@ -25,8 +25,8 @@ func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.N
 	case v.Reason == MessageUnsure && note.Reason == "" && note.Agent == v.agent.ID && v.Agent == v.agent.Handle:
 		note.Reason, note.Detail = v.Reason, v.Detail // a further sync does not resolve the uncertainty
 	}
-	stale := isMessageExpired(v.Mirror)
-	if v.Message == 0 || !stale && (v.connector.Assignments() != store.AssignmentsWrite || note.Agent != v.agent.ID) {
+	stale := isMessageExpired(v.DeskSync)
+	if v.Message == 0 || !stale && (v.connector.AssignmentSyncMode() != store.AssignmentsWrite || note.Agent != v.agent.ID) {
 		return nil // the new assignee gets a new message
 	}
 	claim := fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, NotedMessage: fsm.NotedMessage{Sends: v.Message}}
@@ -61,7 +61,7 @@ func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.N
 }
 
 // abandonUnsureMessage abandons a message that may have been sent.
-func (v conversationSync) abandonUnsureMessage(ctx context.Context, note *fsm.NoteMirror, message store.Position, reason string) {
+func (v conversationSync) abandonUnsureMessage(ctx context.Context, note *fsm.NoteMirror, message store.RecordPosition, reason string) {
 	note.Over = message
 	f := retry.UnsureMessage(reason)
 	note.Reason, note.Detail = MessageUnsure, f.Detail

@@ -94,7 +94,7 @@ func (s *simulation) replaceLeader() {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	syncer := New(Options{Cluster: killableNode{s.Cluster}, Transport: s.desk, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
+	syncer := New(Options{Cluster: killableNode{s.Cluster}, Transport: s.desk, DecryptSecret: func(store.Connector, string) (string, error) { return "tok", nil }})
 	go func() { syncer.Run(ctx); close(done) }()
 	s.stop = func() { cancel(); <-done }
 }
@@ -109,7 +109,7 @@ func pickRandom[T any](s *simulation, of ...T) T { return of[s.random.IntN(len(o
 func (s *simulation) conversation(ticket *deskmock.Ticket) (row store.Conversation, account string, own bool) {
 	view := s.Latest()
 	connector, _ := view.Connectors.ByID("desk")
-	_, row, own = fsm.TicketAt(view, connector.Handle, fmt.Sprint(ticket.ID))
+	_, row, own = fsm.FindTicket(view, connector.Handle, fmt.Sprint(ticket.ID))
 	if agent, _ := view.Agents.Get(row.Assignment.Assignee); row.Assignment.State == store.StateAssigned {
 		account = accounts[agent.ID]
 	}
@@ -120,7 +120,7 @@ func (s *simulation) conversation(ticket *deskmock.Ticket) (row store.Conversati
 // a repeat.
 func (s *simulation) deliverRandomWebhook() {
 	var body []byte
-	s.desk.Do(func() {
+	s.desk.WithLock(func() {
 		if len(s.desk.webhooks) == 0 {
 			return
 		}
@@ -141,9 +141,9 @@ func (s *simulation) deliverRandomWebhook() {
 func (s *simulation) receiveWebhook(body []byte) {
 	connector, _ := s.Latest().Connectors.ByID("desk")
 	channel, _ := ingest.ChannelOf(connector)
-	events, err := connectors.Fetched(channel, body, time.Now())
+	events, err := connectors.ParseFetched(channel, body, time.Now())
 	if err == nil {
-		err = ingest.Taker{Cluster: s, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }}.Take(context.Background(), connector, events)
+		err = ingest.Ingester{Cluster: s, Normalize: func(_ *store.State, c fsm.Command) fsm.Command { return c }}.Ingest(context.Background(), connector, events)
 	}
 	if err != nil || len(events) == 0 || events[0].Kind == connectors.Unknown {
 		s.t.Errorf("%s: %+v, %v", body, events, err)
@@ -181,7 +181,7 @@ func (s *simulation) performRandomAction() {
 		}
 		d.Assign(ticket, agent)
 	case action < 7:
-		d.Write(ticket)
+		d.AddCustomerMessage(ticket)
 	case action < 11 && zendesk:
 		d.SetStatus(ticket, pickRandom(s, "open", "open", "pending", "hold", "solved", "solved", "deleted"))
 	case action < 11 && d.Kind == "intercom":
@@ -284,29 +284,29 @@ func TestConvergence(t *testing.T) {
 
 func (s *simulation) run() {
 	for round := 0; round < 5 && !s.t.Failed(); round++ {
-		s.desk.Do(func() { s.desk.flaky = true })
+		s.desk.WithLock(func() { s.desk.flaky = true })
 		for range 50 {
 			switch step := s.random.IntN(25); {
 			case step == 0:
 				s.replaceLeader()
 			case step < 10:
-				s.desk.Do(s.performRandomAction)
+				s.desk.WithLock(s.performRandomAction)
 			default:
 				s.deliverRandomWebhook()
 			}
 			time.Sleep(pickRandom[time.Duration](s, 10, 100, 100, 700, 3000) * time.Millisecond) //tidy:sleep virtual time
 		}
-		s.desk.Do(func() { s.desk.flaky = false })
+		s.desk.WithLock(func() { s.desk.flaky = false })
 		for range 40 {
 			s.deliverRandomWebhook()
 		}
 		time.Sleep(3 * reconcileInterval) //tidy:sleep virtual time
-		s.desk.Do(s.wantConverged)
+		s.desk.WithLock(s.wantConverged)
 	}
 	index, requests := s.Latest().Index, 0
-	s.desk.Do(func() { s.desk.Requests = 0 })
+	s.desk.WithLock(func() { s.desk.Requests = 0 })
 	time.Sleep(2 * reconcileInterval) //tidy:sleep virtual time
-	s.desk.Do(func() { requests = s.desk.Requests })
+	s.desk.WithLock(func() { requests = s.desk.Requests })
 	if entries := s.Latest().Index - index; entries != 0 || requests > 2*(MaxAudited+4) {
 		s.t.Errorf("while idle: %d log entries and %d requests", entries, requests)
 	}

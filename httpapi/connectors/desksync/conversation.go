@@ -24,9 +24,9 @@ const (
 
 // A conversationSync syncs one conversation.
 type conversationSync struct {
-	*Keeper
+	*Syncer
 	*account
-	store.Mirror
+	store.DeskSync
 	view         *store.State
 	conversation store.Conversation
 	agent        store.Agent // the assignee in Rondo; zero if unassigned
@@ -35,8 +35,8 @@ type conversationSync struct {
 
 // syncConversation syncs a conversation and sends the assignment message if one is due. With again
 // set, it retries a failure although no sync is due.
-func (k *Keeper) syncConversation(ctx context.Context, a *account, m store.Mirror, again bool) {
-	v := conversationSync{Keeper: k, account: a, Mirror: m}
+func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskSync, again bool) {
+	v := conversationSync{Syncer: s, account: a, DeskSync: m}
 	item := retry.Item{ID: ticketItem(m.Remote)}
 	if !v.load() {
 		a.items.RecordSuccess(ctx, item.ID)
@@ -48,7 +48,7 @@ func (k *Keeper) syncConversation(ctx context.Context, a *account, m store.Mirro
 	item.Conversation = v.conversation.ID
 	note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: v.conversation.ID, Asked: v.Asked}
 	err := v.syncAssignee(ctx, &note)
-	if err == nil && note.Looked || isMessageExpired(v.Mirror) {
+	if err == nil && note.Looked || isMessageExpired(v.DeskSync) {
 		err = cmp.Or(err, v.sendAssignmentMessage(ctx, &note))
 	}
 	if ctx.Err() != nil {
@@ -56,21 +56,21 @@ func (k *Keeper) syncConversation(ctx context.Context, a *account, m store.Mirro
 	}
 	f, failed := errors.AsType[*provider.Failure](err)
 	if f.AffectsConnector() {
-		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
+		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		if !f.Uncertain && note.NotedMessage == (fsm.NotedMessage{}) {
 			return // remains due
 		}
 	}
 	if failed {
-		note.Reason, note.Detail, note.Again = string(f.Reason), f.Error(), v.DueMs != 0 && v.Tries < maxQuickRetries
+		note.Reason, note.Detail, note.Again = string(f.Reason), f.Error(), v.DueMs != 0 && v.Attempts < maxQuickRetries
 		a.items.RecordFailure(ctx, item, asRetryable(f), time.Now())
 	} else {
 		a.resetBackoff()
 		a.items.RecordSuccess(ctx, item.ID)
 	}
-	note.Detail = fsm.Fitting(note.Detail, store.MaxAttributeRunes)
+	note.Detail = fsm.SanitizeText(note.Detail, store.MaxAttributeRunes)
 	if unchanged := (fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, Asked: v.Asked, Reason: v.Reason, Detail: v.Detail}); v.DueMs != 0 || note != unchanged {
-		_, _ = k.propose(ctx, note, principal)
+		_, _ = s.propose(ctx, note, principal)
 	}
 }
 
@@ -78,11 +78,11 @@ func (k *Keeper) syncConversation(ctx context.Context, a *account, m store.Mirro
 // to that conversation.
 func (v *conversationSync) load() bool {
 	view := v.Cluster.Latest()
-	m, linked := store.MirrorAt(view, v.Connector, v.Remote)
+	m, linked := store.DeskSyncByRemoteID(view, v.Connector, v.Remote)
 	if !linked || m.Conversation != v.Conversation || m.Remote != v.Remote {
 		return false
 	}
-	v.view, v.Mirror, v.agent = view, m, store.Agent{}
+	v.view, v.DeskSync, v.agent = view, m, store.Agent{}
 	v.conversation, _ = view.Conversations.Get(m.Conversation)
 	v.team, _ = view.HelpDesks.Get(m.Connector)
 	if v.conversation.Assignment.State == store.StateAssigned {
@@ -102,13 +102,13 @@ func (v conversationSync) assigneeDeskAccount() (wanted store.DeskAgent, hasAcco
 
 // agentFor returns the agent who has the help desk account there.
 func (v conversationSync) agentFor(atDesk string) (store.Agent, bool) {
-	colleague, _ := v.team.Named(atDesk)
-	return v.view.Agents.WithEmail(colleague.Email)
+	colleague, _ := v.team.AgentByID(atDesk)
+	return v.view.Agents.ByEmail(colleague.Email)
 }
 
 // syncAssignee reads the ticket and updates one side if they differ. It stores the result in note.
 func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirror) error {
-	read, tickets := v.desk.Conversation, v.view.Semantics >= fsm.TicketLevel
+	read, tickets := v.desk.Conversation, v.view.FeatureLevel >= fsm.TicketLevel
 	if tickets {
 		read = v.fetchTicket
 	}
@@ -122,7 +122,7 @@ func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirro
 	_, known := v.agentFor(atDesk)
 	equal := func() { note.Looked, note.There, note.Agent = true, atDesk, v.agent.ID }
 	switch {
-	case v.connector.Assignments() == store.AssignmentsCompare, hasAccount && atDesk == wanted.ID:
+	case v.connector.AssignmentSyncMode() == store.AssignmentsCompare, hasAccount && atDesk == wanted.ID:
 		equal()
 		return nil
 	case tickets && v.deskAssigneeWins(atDesk, false):
@@ -160,11 +160,11 @@ func (v conversationSync) wasChangedAtDesk(atDesk string) bool {
 	if !v.Looked {
 		return v.agent.Handle == 0 && atDesk != ""
 	}
-	return atDesk != v.There && cmp.Or(atDesk, triedUnassign) != v.Tried
+	return atDesk != v.RemoteAssignee && cmp.Or(atDesk, triedUnassign) != v.Tried
 }
 
 func (v conversationSync) describeUnknownAssignee(atDesk string) string {
-	colleague, _ := v.team.Named(atDesk)
+	colleague, _ := v.team.AgentByID(atDesk)
 	return fmt.Sprintf("help desk agent %s matches no Rondo agent with the email address %s", atDesk, cmp.Or(colleague.Email, "(none)"))
 }
 

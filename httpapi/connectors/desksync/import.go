@@ -20,49 +20,49 @@ const importActor = "system:import"
 // importPage imports one page of a help desk's open conversations, or only counts them in a dry
 // run. An unfinished page is read again by the current leader, and conversations already
 // imported are left unchanged.
-func (k *Keeper) importPage(ctx context.Context, a *account) {
+func (s *Syncer) importPage(ctx context.Context, a *account) {
 	if a.isAgentListDue() {
-		if k.listAgents(ctx, a); a.isAgentListDue() { // agents must be matched first
+		if s.listAgents(ctx, a); a.isAgentListDue() { // agents must be matched first
 			return
 		}
 	}
-	view := k.Cluster.Latest()
+	view := s.Cluster.Latest()
 	team, _ := view.HelpDesks.Get(a.connector.Handle)
-	if !team.Importing() {
+	if !team.IsImporting() {
 		return
 	}
 	list, next, err := a.desk.ListOpen(ctx, team.Import.Page)
 	if err != nil {
-		k.handlePageFailure(ctx, a, team.Import, err)
+		s.handlePageFailure(ctx, a, team.Import, err)
 		return
 	}
 	a.resetBackoff()
-	page := pageImport{Keeper: k, connector: a.connector, desk: team, countByAssignee: map[string]uint32{},
+	page := pageImport{Syncer: s, connector: a.connector, desk: team, countByAssignee: map[string]uint32{},
 		note: fsm.NoteImport{Connector: a.connector.ID, Run: team.Import.Run, Page: team.Import.Page, Next: next}}
 	for _, atDesk := range list {
 		if !page.importConversation(ctx, atDesk, a.eventFor(atDesk)) {
 			return
 		}
 	}
-	_, _ = k.propose(ctx, page.progressCommand(), importActor) // an unrecorded page is read again
+	_, _ = s.propose(ctx, page.progressCommand(), importActor) // an unrecorded page is read again
 }
 
 // handlePageFailure schedules a retry of the page, unless the help desk no longer recognises it.
-func (k *Keeper) handlePageFailure(ctx context.Context, a *account, deskImport *store.DeskImport, err error) {
+func (s *Syncer) handlePageFailure(ctx context.Context, a *account, deskImport *store.DeskImport, err error) {
 	var f *provider.Failure
 	switch {
 	case ctx.Err() != nil || !errors.As(err, &f):
 	case deskImport.Page != "" && f.IsPersistent() && (f.Reason == provider.NotFound || f.Reason == provider.Rejected):
-		detail := fsm.Fitting("the help desk no longer recognises the next page; restart the import: "+f.Error(), store.MaxAttributeRunes)
-		_, _ = k.propose(ctx, fsm.StopImport{Connector: a.connector.ID, Detail: detail}, importActor)
+		detail := fsm.SanitizeText("the help desk no longer recognises the next page; restart the import: "+f.Error(), store.MaxAttributeRunes)
+		_, _ = s.propose(ctx, fsm.StopImport{Connector: a.connector.ID, Detail: detail}, importActor)
 	default:
-		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
+		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 	}
 }
 
 // A pageImport tracks the import of one page.
 type pageImport struct {
-	*Keeper
+	*Syncer
 	connector       store.Connector
 	desk            store.HelpDesk
 	note            fsm.NoteImport
@@ -72,23 +72,23 @@ type pageImport struct {
 // importConversation imports one conversation. done is false if the outcome is unknown.
 func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Conversation, e connectors.Event) (done bool) {
 	view := p.Cluster.Latest()
-	if ingest.Excluded(view, p.connector, e) {
+	if ingest.IsExcluded(view, p.connector, e) {
 		return true
 	}
 	p.countByAssignee[atDesk.Assignee]++
-	command, known := ingest.ImportCommand(view, p.Read, p.connector, e)
+	command, known := ingest.ImportCommand(view, p.Normalize, p.connector, e)
 	if !known {
 		p.countRejection("the help desk does not identify the customer of conversation " + atDesk.ID)
 		return true
 	}
-	colleague, _ := p.desk.Named(atDesk.Assignee)
-	agent, _ := view.Agents.WithEmail(colleague.Email)
-	command.Agent, command.ShareOut = agent.ID, p.desk.Import.ShareOut && e.Ticket.Status != fsm.TicketPending && e.Ticket.Status != fsm.TicketSnoozed
-	outcome, _ := command.Fate(view)
+	colleague, _ := p.desk.AgentByID(atDesk.Assignee)
+	agent, _ := view.Agents.ByEmail(colleague.Email)
+	command.Agent, command.ShareOut = agent.ID, p.desk.Import.Distribute && e.Ticket.Status != fsm.TicketPending && e.Ticket.Status != fsm.TicketSnoozed
+	outcome, _ := command.PlannedOutcome(view)
 	if slices.Contains(p.desk.Import.NewAgents, atDesk.Assignee) {
-		outcome = command.FateWithNewAgent(view)
+		outcome = command.PlannedOutcomeWithNewAgent(view)
 	}
-	if !p.desk.Import.Preview && outcome != store.ImportLeaves && outcome != store.ImportRefuses {
+	if !p.desk.Import.Preview && outcome != store.ImportLeaves && outcome != store.ImportRejects {
 		rejection, done := p.propose(ctx, command, importActor)
 		switch {
 		case rejection != nil:
@@ -97,17 +97,17 @@ func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Con
 		case !done:
 			return false
 		}
-		if e.Ticket.Status == fsm.TicketSnoozed && view.Semantics >= fsm.TicketLevel { // if this is lost, reconciliation snoozes it
-			_, _ = p.propose(ctx, fsm.FollowTicket{Ticket: ingest.TicketFromListing(view, p.Read, p.connector, e), Read: true}, importActor)
+		if e.Ticket.Status == fsm.TicketSnoozed && view.FeatureLevel >= fsm.TicketLevel { // if this is lost, reconciliation snoozes it
+			_, _ = p.propose(ctx, fsm.FollowTicket{Ticket: ingest.TicketFromListing(view, p.Normalize, p.connector, e), Read: true}, importActor)
 		}
 	}
-	p.note.Counts.Count(outcome)
+	p.note.Counts.Increment(outcome)
 	return true
 }
 
 func (p *pageImport) countRejection(reason string) {
-	p.note.Counts.Count(store.ImportRefuses)
-	p.note.Detail = fsm.Fitting(reason, store.MaxAttributeRunes)
+	p.note.Counts.Increment(store.ImportRejects)
+	p.note.Detail = fsm.SanitizeText(reason, store.MaxAttributeRunes)
 }
 
 func (p *pageImport) progressCommand() fsm.NoteImport {

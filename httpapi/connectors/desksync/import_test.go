@@ -22,7 +22,7 @@ import (
 func newDeskWithOpenTickets() *deskmock.Desk {
 	desk := deskmock.New("chatwoot")
 	for n := 1; n <= 60; n++ {
-		desk.Create(deskmock.Ticket{Customer: 1000 + n, Source: 5, Assignee: []string{"", "7", "9"}[n%3]}).Created = time.Now().Add(-time.Hour)
+		desk.CreateTicket(deskmock.Ticket{Customer: 1000 + n, Source: 5, Assignee: []string{"", "7", "9"}[n%3]}).Created = time.Now().Add(-time.Hour)
 	}
 	return desk
 }
@@ -38,14 +38,14 @@ func newImportFixture(t *testing.T, desk *deskmock.Desk) (c *testCluster, run fu
 		fsm.PutTeam{ID: "sales", Name: "Sales", Greeting: "{{agent.name}} is here"},
 		fsm.PutInbox{ID: "site", Name: "Site", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "sales"}},
 		fsm.PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "site", Settings: map[string]string{"site": server.URL, "account": "3", "assignments": store.AssignmentsWrite}})
-	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
+	hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(server.URL, "http://")})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return c, func() func() {
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
-		syncer := New(Options{Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
+		syncer := New(Options{Cluster: c, Hosts: hosts, Transport: server.Client().Transport, DecryptSecret: func(store.Connector, string) (string, error) { return "tok", nil }})
 		go func() { syncer.Run(ctx); close(done) }()
 		return func() { cancel(); <-done }
 	}
@@ -83,7 +83,7 @@ func TestImportDryRunAndFailover(t *testing.T) {
 		c.mustApply(fsm.ImportDesk{Connector: "cw"})
 		c.waitForImport("under way", func(i store.DeskImport) bool { return !i.Preview && (i.Page != "" || hasImportEnded(i)) })
 		stop()
-		desk.Do(func() { desk.Faults = []deskmock.Fault{{Status: http.StatusServiceUnavailable, RetryAfter: "1"}} })
+		desk.WithLock(func() { desk.Faults = []deskmock.Fault{{Status: http.StatusServiceUnavailable, RetryAfter: "1"}} })
 		defer run()()
 		done := c.waitForImport("done", func(i store.DeskImport) bool { return !i.Preview && hasImportEnded(i) })
 		chris := 0
@@ -105,7 +105,7 @@ func TestImportDryRunAndFailover(t *testing.T) {
 		if got := c.waitForImport("done with Eve", func(i store.DeskImport) bool { return !i.Preview && hasImportEnded(i) }); got.Counts != predicted.Counts || got.Counts.Given != 20 {
 			t.Errorf("with a new agent the dry run counted %+v, and the import %+v", predicted.Counts, got.Counts)
 		}
-		desk.Do(func() {
+		desk.WithLock(func() {
 			if desk.Writes != 0 {
 				t.Errorf("the import wrote to the help desk %d times", desk.Writes)
 			}

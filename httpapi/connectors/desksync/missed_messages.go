@@ -37,24 +37,24 @@ const (
 // CaughtUpMs returns the time up to which a connector's missed messages have been fetched, or 0.
 func CaughtUpMs(view *store.State, connector store.ConnectorHandle) int64 {
 	desk, _ := view.HelpDesks.Get(connector)
-	ms, _ := strconv.ParseInt(view.PollCursors.At(connector, missedStream).Position, 10, 64) // 0 without a cursor
-	return max(ms, desk.CaughtMs)
+	ms, _ := strconv.ParseInt(view.PollCursors.ByStream(connector, missedStream).Position, 10, 64) // 0 without a cursor
+	return max(ms, desk.CaughtUpMs)
 }
 
 // fetchMissed fetches messages whose webhook was lost. It resumes from the position stored in
 // the state: a polling cursor or, for a help desk and below leaderloop.CursorLevel,
 // fsm.HelpDesk.CaughtMs.
-func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
-	began, view := time.Now(), k.Cluster.Latest()
-	cursor := leaderloop.OpenCursor(k.Cluster, a.connector, missedStream)
+func (s *Syncer) fetchMissed(ctx context.Context, a *account) {
+	began, view := time.Now(), s.Cluster.Latest()
+	cursor := leaderloop.OpenCursor(s.Cluster, a.connector, missedStream)
 	connector, _ := view.Connectors.Get(a.connector.Handle)
 	caughtMs, found := CaughtUpMs(view, connector.Handle), false
 	receive := func(body []byte) error {
 		found = true
-		return k.Receive(ctx, a.connector, body)
+		return s.Receive(ctx, a.connector, body)
 	}
 	waiting, err := a.fetchSkipped(ctx, view, receive)
-	if sinceMs := cmp.Or(caughtMs, connector.News.EventMs); err == nil && sinceMs != 0 { // at 0, the webhook never worked, so nothing was missed
+	if sinceMs := cmp.Or(caughtMs, connector.Stats.EventMs); err == nil && sinceMs != 0 { // at 0, the webhook never worked, so nothing was missed
 		since := time.UnixMilli(sinceMs).Add(-fetchOverlap)
 		err = a.archive.FetchMissed(ctx, since, receive)
 		if skipped, some := errors.AsType[helpdesk.SkippedError](err); some {
@@ -63,7 +63,7 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 	}
 	f, failed := errors.AsType[*provider.Failure](err)
 	if failed && (a.desk == nil || f.AffectsConnector()) {
-		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
+		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return
 	}
 	if a.recordRequestResult(ctx, missedItem, f); failed { // assignments continue, and the same period is fetched again
@@ -71,18 +71,18 @@ func (k *Keeper) fetchMissed(ctx context.Context, a *account) {
 		return
 	}
 	note := fsm.NoteHelpDesk{Connector: a.connector.ID}
-	if a.desk != nil || view.Semantics < leaderloop.CursorLevel {
+	if a.desk != nil || view.FeatureLevel < leaderloop.CursorLevel {
 		note.CaughtMs = began.UnixMilli()
 	} else if err == nil && (found || began.Sub(time.UnixMilli(caughtMs)) > idleAdvance) {
 		err = cursor.Advance(ctx, strconv.FormatInt(began.UnixMilli(), 10))
 	}
 	if err != nil {
-		k.Logger.Debug("fetching missed messages failed; will retry", "connector", a.connector.ID, "error", err)
+		s.Logger.Debug("fetching missed messages failed; will retry", "connector", a.connector.ID, "error", err)
 		a.scheduleFetch(fetchPause)
 		return
 	}
 	if desk, _ := view.HelpDesks.Get(connector.Handle); note.CaughtMs != 0 || desk.Reason != "" { // a note also clears the failure
-		if _, done := k.propose(ctx, note, principal); !done {
+		if _, done := s.propose(ctx, note, principal); !done {
 			a.scheduleFetch(fetchPause)
 			return
 		}
@@ -112,7 +112,7 @@ func (a *account) storeSkipped(ctx context.Context, skipped helpdesk.SkippedErro
 func (a *account) fetchSkipped(ctx context.Context, view *store.State, receive func([]byte) error) (waiting map[string]bool, err error) {
 	archive, byTicket := a.archive.(helpdesk.TicketArchive)
 	waiting = map[string]bool{}
-	for row := range view.FailedItems.Of(a.connector.Handle) {
+	for row := range view.FailedItems.OfConnector(a.connector.Handle) {
 		suffix, skipped := strings.CutPrefix(string(row.ID), string(missedItem)+"/")
 		if !skipped || !byTicket {
 			continue

@@ -29,7 +29,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 		}
 		server := pipehttp.NewServer(&twilio)
 		t.Cleanup(server.Close)
-		hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
+		hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(server.URL, "http://")})
 		c := onenode.New()
 		if err == nil {
 			err = c.Apply("agent:boss", fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"}, fsm.PutInbox{ID: "sms", Name: "SMS"},
@@ -41,18 +41,18 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 		connector, _ := c.Latest().Connectors.ByID("sms")
 		pollAsNewLeader := func(wantRequests, wantReceived int32, wantEntries uint64) {
 			t.Helper()
-			k := New(Options{
-				Cluster: c, Hosts: hosts, Transport: server.Client().Transport, Open: func(store.Connector, string) (string, error) { return "tok", nil },
+			s := New(Options{
+				Cluster: c, Hosts: hosts, Transport: server.Client().Transport, DecryptSecret: func(store.Connector, string) (string, error) { return "tok", nil },
 				Receive: func(context.Context, store.Connector, []byte) error { received.Add(1); return nil },
 			})
 			before := c.Latest().Index
-			k.fetchMissed(t.Context(), k.accountFor(connector))
+			s.fetchMissed(t.Context(), s.accountFor(connector))
 			if made, got, entries := twilio.Requests.Swap(0), received.Swap(0), c.Latest().Index-before; made != wantRequests || got != wantReceived || entries != wantEntries {
 				t.Errorf("%d requests, %d messages and %d log entries; want %d, %d and %d", made, got, entries, wantRequests, wantReceived, wantEntries)
 			}
 		}
 		pollAsNewLeader(0, 0, 1)
-		if c.Latest().PollCursors.At(connector.Handle, missedStream).Position == "" {
+		if c.Latest().PollCursors.ByStream(connector.Handle, missedStream).Position == "" {
 			t.Fatal("the first poll stored no cursor")
 		}
 		pollAsNewLeader(1, 0, 0)
@@ -69,13 +69,13 @@ func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 		advanceClock(time.Hour)
 		connector, _ := c.Latest().Connectors.ByID("cw")
 		c.mustApply(fsm.NoteHelpDesk{Connector: "cw", CaughtMs: time.Now().UnixMilli()})
-		desk.Do(func() {
-			desk.Write(desk.ticket)
+		desk.WithLock(func() {
+			desk.AddCustomerMessage(desk.ticket)
 			desk.ticket.Forbidden = true
 		})
 		messages := 0
-		k := New(Options{
-			Cluster: c, Transport: handlerTransport{desk}, Open: func(store.Connector, string) (string, error) { return deskmock.Token, nil },
+		s := New(Options{
+			Cluster: c, Transport: handlerTransport{desk}, DecryptSecret: func(store.Connector, string) (string, error) { return deskmock.Token, nil },
 			Receive: func(_ context.Context, _ store.Connector, body []byte) error {
 				messages += strings.Count(string(body), "message_created")
 				return nil
@@ -83,7 +83,7 @@ func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 		})
 		fetch := func() {
 			advanceClock(fetchInterval)
-			k.fetchMissed(t.Context(), k.accountFor(connector))
+			s.fetchMissed(t.Context(), s.accountFor(connector))
 		}
 		for range retry.ShowAfterAttempts + 1 {
 			fetch()
@@ -91,7 +91,7 @@ func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 		if got := c.failedItems(); len(got) != 1 || CaughtUpMs(c.Latest(), connector.Handle) != time.Now().UnixMilli() || messages != 0 {
 			t.Fatalf("the position must move on past one stored ticket; the failed items are %q after %d messages", got, messages)
 		}
-		desk.Do(func() { desk.ticket.Forbidden = false })
+		desk.WithLock(func() { desk.ticket.Forbidden = false })
 		if fetch(); len(c.failedItems()) != 0 || messages != 1 {
 			t.Errorf("after the fix, %d messages were fetched, and the failed items are %q", messages, c.failedItems())
 		}

@@ -44,9 +44,9 @@ func (c ticketCursor) String() string { return fmt.Sprintf("%d %d", c.began, c.n
 // deleted ticket as changed.
 //
 // Invariant: if both sides agree and no ticket has changed, it writes no log entry.
-func (k *Keeper) reconcile(ctx context.Context, a *account) {
+func (s *Syncer) reconcile(ctx context.Context, a *account) {
 	defer a.scheduleReconcile(reconcileInterval)
-	stored := leaderloop.OpenCursor(k.Cluster, a.connector, reconcileStream)
+	stored := leaderloop.OpenCursor(s.Cluster, a.connector, reconcileStream)
 	var cursor ticketCursor
 	if _, err := fmt.Sscan(stored.Position, &cursor.began, &cursor.newest); err != nil {
 		now := time.Now().Unix()
@@ -54,7 +54,7 @@ func (k *Keeper) reconcile(ctx context.Context, a *account) {
 		return
 	}
 	changed, err := a.desk.ListChanged(ctx, time.Unix(cursor.newest, 0).Add(-reconcileOverlap))
-	if k.shouldStopAfter(ctx, a, err) {
+	if s.shouldStopAfter(ctx, a, err) {
 		return
 	}
 	f, _ := errors.AsType[*provider.Failure](err)
@@ -62,31 +62,31 @@ func (k *Keeper) reconcile(ctx context.Context, a *account) {
 	slices.SortStableFunc(changed, func(a, b helpdesk.Conversation) int { return a.At.Compare(b.At) }) // missed tickets take turns in order
 	declined, complete := map[string]time.Time{}, true
 	for _, atDesk := range changed {
-		complete = k.reconcileTicket(ctx, a, atDesk, cursor.began, declined) && complete
-		if ctx.Err() != nil || a.isBackingOff() || !k.Cluster.Leads() {
+		complete = s.reconcileTicket(ctx, a, atDesk, cursor.began, declined) && complete
+		if ctx.Err() != nil || a.isBackingOff() || !s.Cluster.Leads() {
 			return
 		}
 		cursor.newest = max(cursor.newest, min(atDesk.Updated.Unix(), time.Now().Unix()))
 	}
 	a.declined = declined
 	if !complete || stored.Advance(ctx, cursor.String()) == nil {
-		k.auditOpenTickets(ctx, a)
-		k.reopenListed(ctx, a)
+		s.auditOpenTickets(ctx, a)
+		s.reopenListed(ctx, a)
 	}
 }
 
 // reopenListed syncs the tickets that Rondo takes for closed although the help desk lists them as
 // unresolved. No change announces those. It continues where the last reconciliation stopped.
-func (k *Keeper) reopenListed(ctx context.Context, a *account) {
+func (s *Syncer) reopenListed(ctx context.Context, a *account) {
 	for range maxOpenPages {
 		list, next, err := a.desk.ListOpen(ctx, a.openPage)
-		if a.openPage = next; k.shouldStopAfter(ctx, a, err) {
+		if a.openPage = next; s.shouldStopAfter(ctx, a, err) {
 			return
 		}
-		view := k.Cluster.Latest()
+		view := s.Cluster.Latest()
 		for _, atDesk := range list {
-			if link, _, own := fsm.TicketAt(view, a.connector.Handle, atDesk.ID); own && link.Status == fsm.TicketClosed {
-				k.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{})
+			if link, _, own := fsm.FindTicket(view, a.connector.Handle, atDesk.ID); own && link.Status == fsm.TicketClosed {
+				s.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{})
 			}
 		}
 		if next == "" {
@@ -96,27 +96,27 @@ func (k *Keeper) reopenListed(ctx context.Context, a *account) {
 }
 
 // shouldStopAfter reports whether err makes further requests to the help desk pointless.
-func (k *Keeper) shouldStopAfter(ctx context.Context, a *account, err error) bool {
+func (s *Syncer) shouldStopAfter(ctx context.Context, a *account, err error) bool {
 	f, failed := errors.AsType[*provider.Failure](err)
 	switch {
 	case !failed || ctx.Err() != nil:
 	case f.AffectsConnector():
-		k.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
+		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
 		return true
 	case a.shouldWarn():
-		k.Logger.Warn("help desk request failed", "connector", a.connector.ID, "reason", f.Reason, "detail", "reconciliation: "+f.Error())
+		s.Logger.Warn("help desk request failed", "connector", a.connector.ID, "reason", f.Reason, "detail", "reconciliation: "+f.Error())
 	}
 	return ctx.Err() != nil
 }
 
 // auditOpenTickets reads the next MaxAudited tickets whose conversations are not closed.
-func (k *Keeper) auditOpenTickets(ctx context.Context, a *account) {
-	view, read := k.Cluster.Latest(), 0
-	for link := range view.Links.By(a.connector.Handle) {
+func (s *Syncer) auditOpenTickets(ctx context.Context, a *account) {
+	view, read := s.Cluster.Latest(), 0
+	for link := range view.Links.OfConnector(a.connector.Handle) {
 		if link.Remote <= a.lastAudited {
 			continue
 		}
-		_, row, own := fsm.TicketAt(view, link.Connector, link.Remote)
+		_, row, own := fsm.FindTicket(view, link.Connector, link.Remote)
 		if row.Status == store.StatusClosed || !own && (link.Status == fsm.TicketClosed || a.connector.Links) {
 			continue
 		}
@@ -124,7 +124,7 @@ func (k *Keeper) auditOpenTickets(ctx context.Context, a *account) {
 			return
 		}
 		atDesk, err := a.fetchTicket(ctx, link.Remote)
-		if k.shouldStopAfter(ctx, a, err) || err == nil && !k.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{}) {
+		if s.shouldStopAfter(ctx, a, err) || err == nil && !s.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{}) {
 			return
 		}
 		a.lastAudited = link.Remote
@@ -135,16 +135,16 @@ func (k *Keeper) auditOpenTickets(ctx context.Context, a *account) {
 // reconcileTicket repairs one ticket if the state disagrees with it. declined collects the tickets that
 // were given no conversation, such as a blocked customer's, so that each version of them is
 // proposed once. done is false if the ticket must be listed again.
-func (k *Keeper) reconcileTicket(ctx context.Context, a *account, atDesk helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
-	view := k.Cluster.Latest()
-	ticket := ingest.TicketFromListing(view, k.Read, a.connector, a.eventFor(atDesk))
-	link, row, own := fsm.TicketAt(view, a.connector.Handle, ticket.Remote)
+func (s *Syncer) reconcileTicket(ctx context.Context, a *account, atDesk helpdesk.Conversation, began int64, declined map[string]time.Time) (done bool) {
+	view := s.Cluster.Latest()
+	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(atDesk))
+	link, row, own := fsm.FindTicket(view, a.connector.Handle, ticket.Remote)
 	if own {
 		if !hasDrifted(view, link, row, ticket, atDesk.Assignee) {
 			return true
 		}
 		ticket.Status, ticket.Attributes, ticket.Customer = "", nil, nil // a list may lag, so this only asks for a sync
-		rejection, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket}, a.actor())
+		rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket}, a.actor())
 		return done || rejection != nil
 	}
 	if a.connector.Links || !lacksConversation(view, ticket, a.connector, atDesk.At.Unix() >= began) {
@@ -156,18 +156,18 @@ func (k *Keeper) reconcileTicket(ctx context.Context, a *account, atDesk helpdes
 	}
 	current, err := a.fetchTicket(ctx, atDesk.ID)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
-		return !k.shouldStopAfter(ctx, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(atDesk.ID)}, asRetryable(f), time.Now())
+		return !s.shouldStopAfter(ctx, a, err) && a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(atDesk.ID)}, asRetryable(f), time.Now())
 	}
 	declined[atDesk.ID] = atDesk.Updated
-	ticket = ingest.TicketFromListing(view, k.Read, a.connector, a.eventFor(current))
-	rejection, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
+	ticket = ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(current))
+	rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
 	return done || rejection != nil
 }
 
 // hasDrifted reports whether a ticket has changed since its conversation followed it, or whether
 // its unknown assignee has become an agent since.
-func hasDrifted(view *store.State, link store.Link, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
-	m, _ := store.MirrorAt(view, link.Connector, link.Remote)
+func hasDrifted(view *store.State, link store.ConversationLink, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
+	m, _ := store.DeskSyncByRemoteID(view, link.Connector, link.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
 	switch {
 	case ticket.Status == "":
@@ -177,7 +177,7 @@ func hasDrifted(view *store.State, link store.Link, row store.Conversation, tick
 	case ticket.Status == fsm.TicketClosed || m.DueMs != 0:
 		return false
 	default:
-		return moved || m.There != assignee || ticket.Agent != "" && m.Agent == 0 && row.Status != store.StatusClosed
+		return moved || m.RemoteAssignee != assignee || ticket.Agent != "" && m.Agent == 0 && row.Status != store.StatusClosed
 	}
 }
 
@@ -186,10 +186,10 @@ func hasDrifted(view *store.State, link store.Link, row store.Conversation, tick
 // after its contact was erased.
 func lacksConversation(view *store.State, ticket fsm.Ticket, c store.Connector, recent bool) bool {
 	closed := ticket.Status == fsm.TicketClosed
-	if link, shared := view.Links.At(c.Handle, ticket.Remote); shared {
+	if link, shared := view.Links.ByRemoteID(c.Handle, ticket.Remote); shared {
 		return !closed || link.Status != fsm.TicketClosed
 	}
-	if first, had := fsm.EverConversationByID(view, ticket.FirstID); had {
+	if first, had := fsm.ConversationOrTombstoneByID(view, ticket.FirstID); had {
 		return closed && first.Status != store.StatusClosed
 	}
 	return recent && !closed && len(ticket.Customer) > 0

@@ -12,7 +12,7 @@ func TestForbiddenTicketDoesNotStallReconciliation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(t, "zendesk", 0)
 		var next *deskmock.Ticket
-		s.desk.Do(func() {
+		s.desk.WithLock(func() {
 			s.desk.create(70, 1, "").Forbidden = true
 			next = s.desk.create(71, 1, "")
 		})

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// maxQuickRetries is how often a ticket is retried with the backoff in its store.Mirror, which
+	// maxQuickRetries is how often a ticket is retried with the backoff in its store.DeskSync, which
 	// takes five minutes. queueFailed retries it from then on.
 	maxQuickRetries = 6
 
@@ -52,7 +52,7 @@ func (a *account) recordRequestResult(ctx context.Context, id store.ItemID, f *p
 }
 
 // needsRetry reports whether a conversation is out of sync for a reason that may have ended.
-func needsRetry(view *store.State, m store.Mirror) bool {
+func needsRetry(view *store.State, m store.DeskSync) bool {
 	if slices.Contains([]string{"", NoMatchingAgent, MessageUnsure, Dismissed}, m.Reason) {
 		return false
 	}
@@ -70,12 +70,12 @@ func needsRetry(view *store.State, m store.Mirror) bool {
 // connector has changed or the help desk has recovered.
 func (a *account) queueFailed(view *store.State, all bool) {
 	var remotes []string
-	for m := range view.Mirrors.NewestOf(a.connector.Handle) {
+	for m := range view.Mirrors.NewestOfConnector(a.connector.Handle) {
 		if needsRetry(view, m) {
 			remotes = append(remotes, m.Remote)
 		}
 	}
-	for row := range view.FailedItems.Of(a.connector.Handle) {
+	for row := range view.FailedItems.OfConnector(a.connector.Handle) {
 		if kind, remote := row.ID.Split(); kind == store.ItemTicket {
 			remotes = append(remotes, remote)
 		}
@@ -113,15 +113,15 @@ func (a *account) queueRequested(view *store.State) {
 }
 
 // startRetries starts as many queued retries and dismissals as the limits allow.
-func (k *Keeper) startRetries(ctx context.Context, a *account, view *store.State) {
+func (s *Syncer) startRetries(ctx context.Context, a *account, view *store.State) {
 	start := func(remote string) bool {
 		at := taskKey{connector: a.connector.Handle, item: ticketItem(remote)}
-		if m, linked := store.MirrorAt(view, at.connector, remote); linked {
+		if m, linked := store.DeskSyncByRemoteID(view, at.connector, remote); linked {
 			at = taskKey{connector: at.connector, conversation: m.Conversation}
 		}
-		return k.startTask(at, func() { k.retryTicket(ctx, a, remote) })
+		return s.startTask(at, func() { s.retryTicket(ctx, a, remote) })
 	}
-	for row := range view.FailedItems.Of(a.connector.Handle) {
+	for row := range view.FailedItems.OfConnector(a.connector.Handle) {
 		if kind, remote := row.ID.Split(); kind == store.ItemTicket && row.Dismissed {
 			start(remote)
 		}
@@ -141,40 +141,40 @@ func (k *Keeper) startRetries(ctx context.Context, a *account, view *store.State
 }
 
 // retryTicket tries a failed ticket again, unless it has been dismissed.
-func (k *Keeper) retryTicket(ctx context.Context, a *account, remote string) {
-	view, id := k.Cluster.Latest(), ticketItem(remote)
-	row, _ := view.FailedItems.At(a.connector.Handle, id)
-	m, linked := store.MirrorAt(view, a.connector.Handle, remote)
+func (s *Syncer) retryTicket(ctx context.Context, a *account, remote string) {
+	view, id := s.Cluster.Latest(), ticketItem(remote)
+	row, _ := view.FailedItems.ByID(a.connector.Handle, id)
+	m, linked := store.DeskSyncByRemoteID(view, a.connector.Handle, remote)
 	switch {
 	case linked && !row.Dismissed:
-		k.syncConversation(ctx, a, m, true)
+		s.syncConversation(ctx, a, m, true)
 		return
 	case linked:
 		conversation, _ := view.Conversations.Get(m.Conversation)
 		note := fsm.NoteMirror{Connector: a.connector.ID, Conversation: conversation.ID, Asked: m.Asked, Reason: Dismissed, Detail: row.Detail}
-		if rejection, done := k.propose(ctx, note, principal); !done && rejection == nil {
+		if rejection, done := s.propose(ctx, note, principal); !done && rejection == nil {
 			return
 		}
-	case !row.Dismissed && !k.openConversationForTicket(ctx, a, remote):
+	case !row.Dismissed && !s.openConversationForTicket(ctx, a, remote):
 		return
 	}
 	a.items.RecordSuccess(ctx, id)
 }
 
 // openConversationForTicket opens a conversation for a ticket that reconciliation could not read.
-func (k *Keeper) openConversationForTicket(ctx context.Context, a *account, remote string) (done bool) {
+func (s *Syncer) openConversationForTicket(ctx context.Context, a *account, remote string) (done bool) {
 	atDesk, err := a.fetchTicket(ctx, remote)
 	if f, failed := errors.AsType[*provider.Failure](err); failed {
-		if !k.shouldStopAfter(ctx, a, err) {
+		if !s.shouldStopAfter(ctx, a, err) {
 			a.items.RecordFailure(ctx, retry.Item{ID: ticketItem(remote)}, asRetryable(f), time.Now())
 		}
 		return false
 	}
-	view := k.Cluster.Latest()
-	ticket := ingest.TicketFromListing(view, k.Read, a.connector, a.eventFor(atDesk))
+	view := s.Cluster.Latest()
+	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(atDesk))
 	if a.connector.Links || !lacksConversation(view, ticket, a.connector, true) {
 		return true
 	}
-	rejection, done := k.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
+	rejection, done := s.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true}, a.actor())
 	return done || rejection != nil
 }

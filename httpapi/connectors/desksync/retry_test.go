@@ -32,13 +32,13 @@ func withForbiddenTicket(t *testing.T) (*testCluster, *chatwootFixture) {
 	t.Helper()
 	c, desk := newConnectedFixture(t, store.AssignmentsWrite)
 	c.waitUntilSynced()
-	desk.Do(func() { desk.ticket.Forbidden = true })
+	desk.WithLock(func() { desk.ticket.Forbidden = true })
 	c.mustApply(assignCommand("chris"))
 	advanceClock(retry.MessageTTL + 2*agentListInterval)
 	if got := c.failedItems(); len(got) != 2 || !strings.HasSuffix(got[0], " expired") || got[1] != "ticket:51 forbidden" {
 		t.Fatalf("the failed items are %q, want the expired message and the ticket", got)
 	}
-	desk.Do(func() { desk.ticket.Forbidden = false })
+	desk.WithLock(func() { desk.ticket.Forbidden = false })
 	return c, desk
 }
 
@@ -109,14 +109,14 @@ func TestWronglyClosedConversationIsReopened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
 		advanceClock(time.Minute)
-		desk.Do(func() { desk.ticket.Status, desk.ticket.Updated = deskmock.Deleted, time.Now().Add(-time.Hour) })
+		desk.WithLock(func() { desk.ticket.Status, desk.ticket.Updated = deskmock.Deleted, time.Now().Add(-time.Hour) })
 		c.mustApply(assignCommand("chris"))
 		for _, want := range []store.ConversationStatus{store.StatusClosed, store.StatusOpen} {
 			advanceClock(reconcileInterval + time.Minute)
 			if row, _ := c.Latest().Conversations.ByID("c1"); row.Status != want {
 				t.Fatalf("the conversation is %s, want %s", row.Status, want)
 			}
-			desk.Do(func() { desk.ticket.Status = "open" })
+			desk.WithLock(func() { desk.ticket.Status = "open" })
 		}
 		wantAssignees(t, c, desk, "chris", "7", 1)
 	})
@@ -147,11 +147,11 @@ func TestAssignmentsContinueWithoutAgentStatuses(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSimulation(t, "zendesk", 1)
 			var ticket *deskmock.Ticket
-			s.desk.Do(func() { s.desk.statusesFail, ticket = status, s.desk.create(70, 1, "") })
+			s.desk.WithLock(func() { s.desk.statusesFail, ticket = status, s.desk.create(70, 1, "") })
 			s.replaceLeader()
 			s.receiveWebhook(s.desk.webhooks[0])
 			advanceClock(10 * time.Second)
-			s.desk.Do(func() {
+			s.desk.WithLock(func() {
 				if ticket.Assignee == "" {
 					t.Errorf("after status %d, the ticket is not assigned", status)
 				}

@@ -29,7 +29,7 @@ func newSimulatedDesk(kind string, seed uint64) *simulatedDesk {
 }
 
 func (d *simulatedDesk) create(customer, source int, assignee string) *deskmock.Ticket {
-	return d.Create(deskmock.Ticket{Customer: customer, Source: source, Assignee: assignee})
+	return d.CreateTicket(deskmock.Ticket{Customer: customer, Source: source, Assignee: assignee})
 }
 
 // RoundTrip implements http.RoundTripper. Only Zendesk has a conditional update. Elsewhere no client
@@ -38,7 +38,7 @@ func (d *simulatedDesk) RoundTrip(r *http.Request) (*http.Response, error) {
 	var latency time.Duration
 	var status int
 	var lost bool
-	d.Do(func() {
+	d.WithLock(func() {
 		latency = time.Duration(d.random.IntN(400)) * time.Millisecond
 		fault := d.random.IntN(20)
 		if lost = d.flaky && fault == 1; d.flaky && fault == 0 {

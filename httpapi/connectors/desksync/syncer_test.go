@@ -41,9 +41,11 @@ type chatwootFixture struct {
 }
 
 // assign changes the assignee without a webhook.
-func (s *chatwootFixture) assign(agent string) { s.Do(func() { s.ticket.Assignee = agent }) }
+func (s *chatwootFixture) assign(agent string) { s.WithLock(func() { s.ticket.Assignee = agent }) }
 
-func (s *chatwootFixture) injectFaults(faults ...deskmock.Fault) { s.Do(func() { s.Faults = faults }) }
+func (s *chatwootFixture) injectFaults(faults ...deskmock.Fault) {
+	s.WithLock(func() { s.Faults = faults })
+}
 
 var lostWrite = deskmock.Fault{Method: http.MethodPost, Lost: true}
 
@@ -52,7 +54,7 @@ var lostWrite = deskmock.Fault{Method: http.MethodPost, Lost: true}
 func newConnectedFixture(t *testing.T, assignments string) (*testCluster, *chatwootFixture) {
 	t.Helper()
 	desk := &chatwootFixture{Desk: deskmock.New("chatwoot")}
-	desk.ticket = desk.Create(deskmock.Ticket{ID: 51, Customer: 70, Source: 5})
+	desk.ticket = desk.CreateTicket(deskmock.Ticket{ID: 51, Customer: 70, Source: 5})
 	server := pipehttp.NewServer(desk)
 	t.Cleanup(server.Close)
 	desk.transport = server.Client().Transport
@@ -66,31 +68,31 @@ func newConnectedFixture(t *testing.T, assignments string) (*testCluster, *chatw
 		fsm.OpenConversation{ID: "c1", Inbox: "site", From: &store.Sender{Address: "+15550111", Name: "Ann"}, MintedContact: "p1"},
 		fsm.LinkConversation{Connector: "cw", Remote: "51", Conversation: "c1"},
 	)
-	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
+	hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(server.URL, "http://")})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
-	syncer := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(store.Connector, string) (string, error) { return "tok", nil }})
+	syncer := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, DecryptSecret: func(store.Connector, string) (string, error) { return "tok", nil }})
 	go func() { syncer.Run(ctx); close(done) }()
 	t.Cleanup(func() { cancel(); <-done })
 	return c, desk
 }
 
 // waitForSyncResult waits until nothing is due or something has failed, and returns how the two stand.
-func (c *testCluster) waitForSyncResult() store.Mirror {
+func (c *testCluster) waitForSyncResult() store.DeskSync {
 	c.t.Helper()
-	return c.waitForMirror(func(m store.Mirror) bool { return m.DueMs == 0 || m.Reason != "" })
+	return c.waitForMirror(func(m store.DeskSync) bool { return m.DueMs == 0 || m.Reason != "" })
 }
 
 // waitUntilSynced waits until nothing is due.
-func (c *testCluster) waitUntilSynced() store.Mirror {
+func (c *testCluster) waitUntilSynced() store.DeskSync {
 	c.t.Helper()
-	return c.waitForMirror(func(m store.Mirror) bool { return m.DueMs == 0 })
+	return c.waitForMirror(func(m store.DeskSync) bool { return m.DueMs == 0 })
 }
 
-func (c *testCluster) waitForMirror(done func(store.Mirror) bool) store.Mirror {
+func (c *testCluster) waitForMirror(done func(store.DeskSync) bool) store.DeskSync {
 	c.t.Helper()
 	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		view := c.Latest()
@@ -101,7 +103,7 @@ func (c *testCluster) waitForMirror(done func(store.Mirror) bool) store.Mirror {
 		}
 	}
 	c.t.Fatal("it was not made equal in time")
-	return store.Mirror{}
+	return store.DeskSync{}
 }
 
 func (c *testCluster) assignee() store.AgentID {
@@ -122,7 +124,7 @@ var errWrong = errors.New("wrong")
 func wantAssignees(t *testing.T, c *testCluster, desk *chatwootFixture, inRondo store.AgentID, atDesk string, writes int) {
 	t.Helper()
 	m := c.waitForSyncResult()
-	desk.Do(func() {
+	desk.WithLock(func() {
 		if c.assignee() != inRondo || desk.ticket.Assignee != atDesk || len(desk.Assigned) != writes {
 			t.Errorf("%v: %q has it here and %q there after %d changes; want %q, %q and %d; %+v", errWrong, c.assignee(), desk.ticket.Assignee, len(desk.Assigned), inRondo, atDesk, writes, m)
 		}
@@ -140,7 +142,7 @@ func TestAssignmentsAreWritten(t *testing.T) {
 		wantAssignees(t, c, desk, "dana", "8", 2)
 		c.mustApply(fsm.UnassignConversation{Conversation: "c1"})
 		wantAssignees(t, c, desk, "", "", 3)
-		desk.Do(func() {
+		desk.WithLock(func() {
 			if got := strings.Join(desk.Sent, "; "); got != "51: Chris is here; 51: Dana is here" {
 				t.Errorf("the customer was told %q", got)
 			}
@@ -258,7 +260,7 @@ func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 			}
 		}
 		wantAssignees(t, c, desk, "dana", "8", 2)
-		desk.Do(func() {
+		desk.WithLock(func() {
 			if got := strings.Join(desk.Sent, "; "); got != "51: Chris is here; 51: Dana is here" {
 				t.Errorf("the customer was told %q", got)
 			}
@@ -312,8 +314,8 @@ func TestCompareModeChangesNothing(t *testing.T) {
 		desk.assign("8")
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "8", 0)
-		if m := c.waitForSyncResult(); m.There != "8" || len(desk.Sent) > 0 {
-			t.Errorf("it found %q there, and sent %v", m.There, desk.Sent)
+		if m := c.waitForSyncResult(); m.RemoteAssignee != "8" || len(desk.Sent) > 0 {
+			t.Errorf("it found %q there, and sent %v", m.RemoteAssignee, desk.Sent)
 		}
 	})
 }
@@ -328,7 +330,7 @@ func TestNoRequestsWhilePaused(t *testing.T) {
 		c.mustApply(fsm.PauseOutgoing{}, assignCommand("dana"))
 		time.Sleep(time.Minute) //tidy:sleep virtual time
 		synctest.Wait()
-		desk.Do(func() {
+		desk.WithLock(func() {
 			if len(desk.Assigned) != 1 {
 				t.Errorf("it was called though calls are paused: %v", desk.Assigned)
 			}
@@ -345,25 +347,25 @@ func TestMissedMessagesAreFetched(t *testing.T) {
 		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
 		c.waitForSyncResult()
 		c.mustApply(fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: "cw", Event: true}}})
-		desk.Do(func() {
+		desk.WithLock(func() {
 			desk.ticket.Messages = []deskmock.Message{{ID: 76, At: time.Now().Add(-time.Hour)}, {ID: 77, At: time.Now()}}
 		})
 		got := make(chan string, 9)
 		view := c.Latest()
-		hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(c.settings()["site"], "http://")})
+		hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(c.settings()["site"], "http://")})
 		if err != nil {
 			t.Fatal(err)
 		}
-		k := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, Open: func(store.Connector, string) (string, error) { return "tok", nil },
+		s := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, DecryptSecret: func(store.Connector, string) (string, error) { return "tok", nil },
 			Receive: func(_ context.Context, _ store.Connector, body []byte) error { got <- string(body); return nil }})
 		connector, _ := view.Connectors.ByID("cw")
-		k.fetchMissed(t.Context(), k.accountFor(connector))
+		s.fetchMissed(t.Context(), s.accountFor(connector))
 		if body := <-got; !strings.Contains(body, `"id":"77"`) || len(got) != 1 || !strings.Contains(<-got, "conversation_updated") {
 			t.Errorf("it brought %s and %d more, want message 77 and who has the conversation", body, len(got))
 		}
 		row, _ := c.Latest().HelpDesks.Get(connector.Handle)
-		if row.CaughtMs == 0 || k.accountFor(connector).isFetchDue() {
-			t.Errorf("the state says that all is there until %d", row.CaughtMs)
+		if row.CaughtUpMs == 0 || s.accountFor(connector).isFetchDue() {
+			t.Errorf("the state says that all is there until %d", row.CaughtUpMs)
 		}
 	})
 }
@@ -379,7 +381,7 @@ func TestMessageOfOverruledAssignment(t *testing.T) {
 		c.mustApply(assignCommand("chris"))
 		c.waitUntilSynced()
 		wantAssignees(t, c, desk, "", "9", 0)
-		desk.Do(func() {
+		desk.WithLock(func() {
 			if len(desk.Sent) != 0 {
 				t.Errorf("the customer received %q", desk.Sent)
 			}

@@ -33,7 +33,7 @@ func (a *account) learnZendeskAccountID(view *store.State) {
 	if searched || a.connector.Kind != "zendesk" {
 		return
 	}
-	for link := range view.Links.By(a.connector.Handle) {
+	for link := range view.Links.OfConnector(a.connector.Handle) {
 		row, _ := view.Conversations.Get(link.Conversation)
 		contact, _ := view.Contacts.Get(row.Contact)
 		for _, address := range contact.Addresses {
@@ -76,8 +76,8 @@ func isTicketGone(err error) bool {
 // applyTicketChanges applies what has changed at the help desk, in one command. It reports whether the
 // sync may go on to write to the ticket. If not, note is complete.
 func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.NoteMirror, atDesk helpdesk.Conversation) (proceed bool) {
-	link, _, _ := fsm.TicketAt(v.view, v.Connector, v.Remote)
-	ticket := ingest.TicketFromListing(v.view, v.Read, v.connector, v.eventFor(atDesk))
+	link, _, _ := fsm.FindTicket(v.view, v.Connector, v.Remote)
+	ticket := ingest.TicketFromListing(v.view, v.Normalize, v.connector, v.eventFor(atDesk))
 	if ticket.Status == "" {
 		ticket.Status = link.Status
 	}
@@ -96,7 +96,7 @@ func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.Not
 			return false
 		}
 	}
-	if v.connector.Assignments() == store.AssignmentsCompare {
+	if v.connector.AssignmentSyncMode() == store.AssignmentsCompare {
 		return atDesk.Status != fsm.TicketDeleted
 	}
 	return !closed && (v.conversation.Status != store.StatusClosed || v.agent.Handle != 0)
@@ -107,7 +107,7 @@ func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.Not
 func (v conversationSync) deskAssigneeWins(atDesk string, closed bool) bool {
 	wanted, hasAccount := v.assigneeDeskAccount()
 	switch {
-	case v.connector.Assignments() != store.AssignmentsWrite, hasAccount && atDesk == wanted.ID:
+	case v.connector.AssignmentSyncMode() != store.AssignmentsWrite, hasAccount && atDesk == wanted.ID:
 		return false
 	case closed && v.conversation.Status == store.StatusClosed:
 		return false // a reassignment is followed when the ticket is reopened
@@ -115,7 +115,7 @@ func (v conversationSync) deskAssigneeWins(atDesk string, closed bool) bool {
 		return atDesk != ""
 	case v.wasChangedAtDesk(atDesk):
 		return true
-	case atDesk == "" || atDesk != v.There || !hasAccount:
+	case atDesk == "" || atDesk != v.RemoteAssignee || !hasAccount:
 		return false
 	}
 	if last, _ := v.view.Agents.Get(v.Agent); last.Removed && v.Reason != NoDeskAccount {

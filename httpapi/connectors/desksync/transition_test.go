@@ -16,13 +16,13 @@ import (
 func TestContactFromEarlierRelease(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(t, "zendesk", 0)
-		s.desk.Do(func() { s.desk.create(70, 1, "") })
+		s.desk.WithLock(func() { s.desk.create(70, 1, "") })
 		s.mustApply(fsm.FollowTicket{Read: true, Ticket: fsm.Ticket{
 			Connector: "desk", Remote: "1", Inbox: "site", Status: fsm.TicketOpen, Customer: []store.Sender{{Address: "desk:1:70"}},
 			FirstID: "first", MintedID: "minted", MintedContact: "kim",
 		}})
 		s.replaceLeader()
-		s.desk.Do(func() { s.desk.create(70, 1, "") })
+		s.desk.WithLock(func() { s.desk.create(70, 1, "") })
 		time.Sleep(2 * reconcileInterval) //tidy:sleep virtual time
 		if view := s.Latest(); view.Conversations.Len() != 2 || view.Contacts.Len() != 1 {
 			t.Errorf("%d conversations of %d contacts, want 2 of 1", view.Conversations.Len(), view.Contacts.Len())
@@ -60,7 +60,7 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 			s := newSimulation(t, kind, 0)
 			s.mustApply(simulatedConnector(kind, store.AssignmentsCompare))
 			assignees := []string{"8", "7", "", "9"} // the rotation starts with 7
-			s.desk.Do(func() {
+			s.desk.WithLock(func() {
 				for _, assignee := range assignees {
 					s.round[s.desk.create(70, 1, assignee).ID] = &roundChoices{allowed: listUnlessEmpty(assignee)}
 				}
@@ -68,7 +68,7 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 			time.Sleep(2 * reconcileInterval) //tidy:sleep virtual time
 			s.mustApply(simulatedConnector(kind, store.AssignmentsWrite))
 			time.Sleep(time.Minute) //tidy:sleep virtual time
-			s.desk.Do(s.wantConverged)
+			s.desk.WithLock(s.wantConverged)
 			time.Sleep(reconcileInterval) //tidy:sleep virtual time
 			index := s.Latest().Index
 			s.replaceLeader()
@@ -83,7 +83,7 @@ func TestSwitchFromCompareToWrite(t *testing.T) {
 // deliverAllWebhooks delivers the pending webhooks in order, and waits for the sync.
 func (s *simulation) deliverAllWebhooks() {
 	var bodies [][]byte
-	s.desk.Do(func() { bodies, s.desk.webhooks = s.desk.webhooks, nil })
+	s.desk.WithLock(func() { bodies, s.desk.webhooks = s.desk.webhooks, nil })
 	for _, body := range bodies {
 		s.receiveWebhook(body)
 	}
@@ -95,12 +95,12 @@ func (s *simulation) deliverAllWebhooks() {
 func TestTicketOfDeletedAgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(t, "zendesk", 0)
-		s.desk.Do(func() { s.desk.create(70, 1, "") })
+		s.desk.WithLock(func() { s.desk.create(70, 1, "") })
 		s.deliverAllWebhooks()
 		s.mustApply(fsm.DeleteAgent{ID: "chris"})
 		s.mustApply(fsm.PutPresence{Agent: "dana", Status: "available"}) // any entry continues the requeue
 		s.deliverAllWebhooks()
-		s.desk.Do(func() {
+		s.desk.WithLock(func() {
 			if _, account, _ := s.conversation(s.desk.Ticket(1)); account != "8" || !slices.Equal(s.desk.Assigned, []string{"1 to 7", "1 to 8"}) {
 				t.Errorf("%q has the conversation after the assignments %q", account, s.desk.Assigned)
 			}
@@ -113,13 +113,13 @@ func TestConnectorAddedAgain(t *testing.T) {
 	for _, kind := range []string{"zendesk", "chatwoot", "intercom"} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSimulation(t, kind, 0)
-			s.desk.Do(func() { s.desk.create(70, 1, "") })
+			s.desk.WithLock(func() { s.desk.create(70, 1, "") })
 			s.deliverAllWebhooks()
 			s.mustApply(fsm.DeleteConnector{ID: "desk"})
 			s.mustApply(simulatedConnector(kind, store.AssignmentsWrite))
-			s.desk.Do(func() { s.desk.Write(s.desk.Ticket(1)) })
+			s.desk.WithLock(func() { s.desk.AddCustomerMessage(s.desk.Ticket(1)) })
 			s.deliverAllWebhooks()
-			s.desk.Do(func() {
+			s.desk.WithLock(func() {
 				if _, account, own := s.conversation(s.desk.Ticket(1)); !own || account != "7" || s.Latest().Conversations.Len() != 1 {
 					t.Errorf("%s: %d conversations; the ticket's is linked: %v, with %q", kind, s.Latest().Conversations.Len(), own, account)
 				}

@@ -45,7 +45,7 @@ func (d deskProvider) addItem(n int, bad bool) {
 	var webhook []byte
 	d.w.withLock(func() {
 		d.OnWebhook = func(body []byte) { webhook = body }
-		d.Create(deskmock.Ticket{ID: n, Customer: 1000 + n, Source: 1, Forbidden: bad})
+		d.CreateTicket(deskmock.Ticket{ID: n, Customer: 1000 + n, Source: 1, Forbidden: bad})
 		d.OnWebhook = nil
 	})
 	if c, _ := d.w.Latest().Connectors.ByID("it"); n%4 != 0 {
@@ -57,11 +57,11 @@ func (d deskProvider) addItem(n int, bad bool) {
 
 func (w *testCluster) receive(ctx context.Context, c store.Connector, body []byte) error {
 	channel, _ := ingest.ChannelOf(c)
-	events, err := connectors.Fetched(channel, body, time.Now())
+	events, err := connectors.ParseFetched(channel, body, time.Now())
 	if err != nil {
 		return err
 	}
-	return w.ingester().Take(ctx, c, events)
+	return w.ingester().Ingest(ctx, c, events)
 }
 
 func (d deskProvider) repairBadItem() {
@@ -80,7 +80,7 @@ func (d deskProvider) timesDone(n int) (greetings int) {
 				greetings++
 			}
 		}
-		if row := conversationOf(d.w.Latest(), n); d.Ticket(n).Assignee != "7" || row.Holder() == 0 || row.Status != store.StatusOpen {
+		if row := conversationOf(d.w.Latest(), n); d.Ticket(n).Assignee != "7" || row.CurrentAssignee() == 0 || row.Status != store.StatusOpen {
 			greetings = -1
 		}
 	})

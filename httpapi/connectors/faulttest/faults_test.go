@@ -169,10 +169,10 @@ func (w *testCluster) isUnsure(n int) bool {
 // isListedAsFailed reports whether the bad item is listed, and is the only one that is still being
 // retried.
 func (w *testCluster) isListedAsFailed(bad int) bool {
-	retried := w.countItems(func(i store.FailedItem) bool { return !i.Final && i.IsShown() })
+	retried := w.countItems(func(i store.FailedItem) bool { return !i.Final && i.IsVisible() })
 	if w.kind == fsm.Microsoft365Kind { // it is assigned without its header; after a 403, at once and without a report
 		denied := fmt.Sprint(" 403: GET /v1.0/users/support@acme.example/messages/m", bad)
-		return retried == 0 && (w.countItems(store.FailedItem.IsShown) > 0 || slices.ContainsFunc(w.trace, func(line string) bool { return strings.HasSuffix(line, denied) }))
+		return retried == 0 && (w.countItems(store.FailedItem.IsVisible) > 0 || slices.ContainsFunc(w.trace, func(line string) bool { return strings.HasSuffix(line, denied) }))
 	}
 	retried -= w.countItems(func(i store.FailedItem) bool { // Chatwoot lists the ticket's missed messages separately
 		return strings.HasPrefix(string(i.ID), fmt.Sprint("request:missed_messages/", bad, "/"))
@@ -189,7 +189,7 @@ func customerAddress(n int) string { return fmt.Sprintf("c%d@customer.example", 
 // conversationOf returns the conversation of an item, or the zero value.
 func conversationOf(view *store.State, n int) store.Conversation {
 	c, _ := view.Connectors.ByID("it")
-	if _, row, own := fsm.TicketAt(view, c.Handle, strconv.Itoa(n)); own {
+	if _, row, own := fsm.FindTicket(view, c.Handle, strconv.Itoa(n)); own {
 		return row
 	}
 	row, _ := view.Conversations.ByID(store.ConversationID(fmt.Sprint("c", n)))
@@ -205,7 +205,7 @@ func newTestCluster(t *testing.T, kind string) (*testCluster, mockProvider) {
 	s := providers[kind](w)
 	put := fsm.PutConnector{ID: "it", Name: "It", Kind: kind, Settings: s.settings()}
 	for _, name := range []string{"access_token", "auth_token", "bot_token"} {
-		put.Sealed = append(put.Sealed, fsm.NamedSealed{Name: name, Sealed: store.Sealed{1}})
+		put.Sealed = append(put.Sealed, fsm.NamedSealed{Name: name, Sealed: store.EncryptedSecret{1}})
 	}
 	if store.NotifierChannel(kind) == 0 {
 		put.Inbox = "support"
@@ -228,8 +228,8 @@ func (w *testCluster) mustApply(commands ...fsm.Command) {
 	}
 }
 
-func (w *testCluster) ingester() ingest.Taker {
-	return ingest.Taker{Cluster: killableLeader{w.Cluster}, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }}
+func (w *testCluster) ingester() ingest.Ingester {
+	return ingest.Ingester{Cluster: killableLeader{w.Cluster}, Normalize: func(_ *store.State, c fsm.Command) fsm.Command { return c }}
 }
 
 // replaceLeader kills the leader and starts one that knows only the replicated state.
@@ -237,16 +237,16 @@ func (w *testCluster) replaceLeader() {
 	w.stop()
 	w.term++
 	w.mustApply(fsm.BeginTerm{Node: "n1", Term: w.term, ClusterID: "test"})
-	cluster, hosts := killableLeader{w.Cluster}, func() egress.Hosts { return w.hosts }
+	cluster, hosts := killableLeader{w.Cluster}, func() egress.Allowlist { return w.hosts }
 	open := func(store.Connector, string) (string, error) { return deskmock.Token, nil }
-	run := outbound.New(outbound.Options{Cluster: cluster, Network: outbound.Network{Client: &http.Client{Transport: w.faultyNetwork}, Hosts: hosts, Open: open, Dial: w.dial}}).Run
+	run := outbound.New(outbound.Options{Cluster: cluster, Transport: outbound.Transport{Client: &http.Client{Transport: w.faultyNetwork}, Hosts: hosts, DecryptSecret: open, Dial: w.dial}}).Run
 	switch {
-	case mailbox.Polled(w.kind):
+	case mailbox.IsPolled(w.kind):
 		run = mailbox.New(mailbox.Options{
-			Cluster: cluster, Taker: w.ingester(), Hosts: hosts, Logger: hclog.NewNullLogger(), Open: open, TLS: w.tls, Transport: w.faultyNetwork, Dial: w.dial,
+			Cluster: cluster, Ingester: w.ingester(), Hosts: hosts, Logger: hclog.NewNullLogger(), DecryptSecret: open, TLS: w.tls, Transport: w.faultyNetwork, Dial: w.dial,
 		}).Run
 	case w.kind != "twilio" && helpdesk.Requirements(w.kind) != nil:
-		run = desksync.New(desksync.Options{Cluster: cluster, Transport: w.faultyNetwork, Open: open, Receive: w.receive}).Run
+		run = desksync.New(desksync.Options{Cluster: cluster, Transport: w.faultyNetwork, DecryptSecret: open, Receive: w.receive}).Run
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})

@@ -51,7 +51,7 @@ var faults = []fault{
 
 // A faultyNetwork connects the leader to one mock provider, and injects faults.
 type faultyNetwork struct {
-	hosts egress.Hosts
+	hosts egress.Allowlist
 	tls   *tls.Config // of both ends
 
 	serve    func(*http.Request) (status int, body string) // called with mu held
@@ -68,7 +68,7 @@ type faultyNetwork struct {
 
 func newFaultyNetwork(t *testing.T) *faultyNetwork {
 	t.Helper()
-	hosts, err := egress.ParseHosts([]string{"mail.example:993"})
+	hosts, err := egress.ParseAllowlist([]string{"mail.example:993"})
 	public, private, _ := ed25519.GenerateKey(nil)
 	template := &x509.Certificate{DNSNames: []string{"mail.example"}, NotAfter: time.Now().AddDate(1, 0, 0)}
 	der, errCreate := x509.CreateCertificate(rand.Reader, template, template, public, private)

@@ -22,11 +22,11 @@ func newTestAPI(t *testing.T, table provider.ErrorTable, handler http.Handler) *
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(server.URL, "http://")})
+	hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(server.URL, "http://")})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return NewAPI(egress.NewClient(func() egress.Hosts { return hosts }, nil), server.URL, table)
+	return NewAPI(egress.NewClient(func() egress.Allowlist { return hosts }, nil), server.URL, table)
 }
 
 // writeJSON answers with JSON.
@@ -113,12 +113,12 @@ func TestUnlistedHostsAreNotContacted(t *testing.T) {
 		t.Errorf("a next page elsewhere: %v", &f)
 	}
 	gone := httptest.NewServer(nil)
-	hosts, err := egress.ParseHosts([]string{strings.TrimPrefix(gone.URL, "http://")})
+	hosts, err := egress.ParseAllowlist([]string{strings.TrimPrefix(gone.URL, "http://")})
 	gone.Close()
 	if err != nil {
 		t.Fatal(err)
 	}
-	dead := NewAPI(egress.NewClient(func() egress.Hosts { return hosts }, nil), gone.URL, provider.Zendesk)
+	dead := NewAPI(egress.NewClient(func() egress.Allowlist { return hosts }, nil), gone.URL, provider.Zendesk)
 	if f := failureOf(t, Zendesk{API: dead}.Assign(t.Context(), Conversation{ID: "1"}, "2")); f.Reason != provider.Connection || f.Uncertain {
 		t.Errorf("nobody listens: %v, want connection, and that surely nothing happened", &f)
 	}

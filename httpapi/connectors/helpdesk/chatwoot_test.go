@@ -19,13 +19,13 @@ const chatwootNow = 1_795_305_600
 func busyChatwoot() *deskmock.Desk {
 	mock := deskmock.New("chatwoot")
 	for n := 1; n <= 60; n++ {
-		ticket := mock.Create(deskmock.Ticket{Customer: 1000 + n, Source: 5, Assignee: "7"})
+		ticket := mock.CreateTicket(deskmock.Ticket{Customer: 1000 + n, Source: 5, Assignee: "7"})
 		ticket.Updated, ticket.Messages = time.Unix(int64(chatwootNow-(60-n)), 0), nil
 		for m := 1; m <= 50; m++ {
 			ticket.Messages = append(ticket.Messages, deskmock.Message{ID: n*100 + m, Text: "SECRET", At: ticket.Updated.Add(time.Duration(m-50) * time.Second)})
 		}
 	}
-	mock.Create(deskmock.Ticket{Customer: 1, Source: 5, Status: "snoozed"}).Updated = time.Unix(chatwootNow-9999, 0)
+	mock.CreateTicket(deskmock.Ticket{Customer: 1, Source: 5, Status: "snoozed"}).Updated = time.Unix(chatwootNow-9999, 0)
 	return mock
 }
 
@@ -60,7 +60,7 @@ func TestChatwootClient(t *testing.T) {
 func wantSent(t *testing.T, desk Desk, mock *deskmock.Desk, ticket int) {
 	t.Helper()
 	id, err := desk.SendMessage(t.Context(), strconv.Itoa(ticket), "Chris is here")
-	mock.Do(func() {
+	mock.WithLock(func() {
 		messages := mock.Ticket(ticket).Messages
 		if last := messages[len(messages)-1]; err != nil || id != strconv.Itoa(last.ID) || last.Text != "Chris is here" || len(mock.Sent) != 1 {
 			t.Errorf("Send returned %q, %v; the help desk sent %q as %d", id, err, mock.Sent, last.ID)
@@ -141,7 +141,7 @@ func TestChatwootActivityWhilePaging(t *testing.T) {
 	mock := busyChatwoot()
 	desk := Chatwoot{Account: "3", Token: deskmock.Token, API: newTestAPI(t, provider.Chatwoot, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.FormValue("page") == "2" {
-			mock.Do(func() { mock.Ticket(20).Updated = time.Unix(chatwootNow+1, 0) })
+			mock.WithLock(func() { mock.Ticket(20).Updated = time.Unix(chatwootNow+1, 0) })
 		}
 		mock.ServeHTTP(w, r)
 	}))}

@@ -15,10 +15,10 @@ func TestIntercomClient(t *testing.T) {
 	mock.Agents = mock.Agents[:2]
 	mock.Agents[0].Away = true
 	for range intercomPageSize {
-		mock.Create(deskmock.Ticket{Customer: 70, Assignee: "7"})
+		mock.CreateTicket(deskmock.Ticket{Customer: 70, Assignee: "7"})
 	}
-	mock.Create(deskmock.Ticket{Customer: 71, Status: "closed"})
-	outbound := mock.Create(deskmock.Ticket{Customer: 72})
+	mock.CreateTicket(deskmock.Ticket{Customer: 71, Status: "closed"})
+	outbound := mock.CreateTicket(deskmock.Ticket{Customer: 72})
 	outbound.Messages[0].Agent, outbound.Updated = "7", time.Unix(1, 0)
 	desk := Intercom{API: newTestAPI(t, provider.Intercom, mock), Token: deskmock.Token}
 
@@ -37,7 +37,7 @@ func TestIntercomClient(t *testing.T) {
 		}
 	}
 	wantSent(t, desk, mock, 51)
-	mock.Do(func() {
+	mock.WithLock(func() {
 		if mock.Requests != 9 {
 			t.Errorf("%d requests; want 9, with only one for the token's owner", mock.Requests)
 		}
@@ -62,11 +62,11 @@ func TestIntercomKeepsTheTeam(t *testing.T) {
 		"restoring fails": {{Method: http.MethodPost}, {Method: http.MethodPost, Status: http.StatusBadGateway}},
 	} {
 		mock := deskmock.New("intercom")
-		ticket := mock.Create(deskmock.Ticket{Customer: 70, Source: 34, Assignee: "7"})
+		ticket := mock.CreateTicket(deskmock.Ticket{Customer: 70, Source: 34, Assignee: "7"})
 		mock.Faults = faults
 		desk := Intercom{API: newTestAPI(t, provider.Intercom, mock), Token: deskmock.Token, KeepTeam: true}
 		err := desk.Assign(t.Context(), Conversation{ID: "1", Placement: Placement{Team: "34"}}, "")
-		mock.Do(func() {
+		mock.WithLock(func() {
 			if ticket.Source != 34 || ticket.Assignee != "" || (err != nil) != (name == "lost response") {
 				t.Errorf("%s: the ticket is %v after %d writes, %v", name, ticket, mock.Writes, err)
 			}

@@ -15,9 +15,9 @@ import (
 func TestZendeskClient(t *testing.T) {
 	mock := deskmock.New("zendesk")
 	mock.Agents[0].ID, mock.Agents[1].Suspended, mock.Agents[2].Away = "9007199254740993", true, true // a float64 cannot hold that id
-	mock.Create(deskmock.Ticket{Customer: 70}).Updated = time.Unix(1, 0)
-	mock.Create(deskmock.Ticket{Customer: 70, Assignee: "9"})
-	mock.Create(deskmock.Ticket{Customer: 71, Status: "solved"})
+	mock.CreateTicket(deskmock.Ticket{Customer: 70}).Updated = time.Unix(1, 0)
+	mock.CreateTicket(deskmock.Ticket{Customer: 70, Assignee: "9"})
+	mock.CreateTicket(deskmock.Ticket{Customer: 71, Status: "solved"})
 	desk := Zendesk{API: newTestAPI(t, provider.Zendesk, mock), Email: "it@example.com", Token: deskmock.Token}
 	agents, err := desk.Agents(t.Context())
 	want := []Agent{{"9007199254740993", "Chris", "chris@example.com", Available}, {"9", "Eve", "eve@example.com", Away}}
@@ -30,7 +30,7 @@ func TestZendeskClient(t *testing.T) {
 	}
 	wantSent(t, desk, mock, 1)
 
-	mock.Do(func() { mock.Faults = []deskmock.Fault{{Status: http.StatusForbidden}} })
+	mock.WithLock(func() { mock.Faults = []deskmock.Fault{{Status: http.StatusForbidden}} })
 	if agents, err := desk.Agents(t.Context()); failureOf(t, err).Scope != provider.ScopeMethod || len(agents) != 2 || agents[1] != (Agent{"9", "Eve", "eve@example.com", ""}) {
 		t.Errorf("without access to statuses, agents are %v, %v", agents, err)
 	}
@@ -40,12 +40,12 @@ func TestZendeskClient(t *testing.T) {
 // and never after a reassignment.
 func TestZendeskStaleUpdates(t *testing.T) {
 	mock := deskmock.New("zendesk")
-	ticket, others := mock.Create(deskmock.Ticket{Customer: 70}), 0
+	ticket, others := mock.CreateTicket(deskmock.Ticket{Customer: 70}), 0
 	desk := Zendesk{Email: "it@example.com", Token: deskmock.Token, API: newTestAPI(t, provider.Zendesk, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		mock.Do(func() {
+		mock.WithLock(func() {
 			if r.Method == http.MethodPut && others > 0 {
 				others--
-				mock.Write(ticket)
+				mock.AddCustomerMessage(ticket)
 			}
 		})
 		mock.ServeHTTP(w, r)
@@ -55,9 +55,9 @@ func TestZendeskStaleUpdates(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		mock.Do(func() { mock.Writes = 0; meanwhile() })
+		mock.WithLock(func() { mock.Writes = 0; meanwhile() })
 		err = desk.Assign(t.Context(), seen, agent)
-		mock.Do(func() { writes = mock.Writes })
+		mock.WithLock(func() { writes = mock.Writes })
 		return writes, err
 	}
 	if writes, err := assign("9007199254740993", func() { others = 2 }); err != nil || writes != 3 || assigneeOf(t, desk, "1") != "9007199254740993" {

@@ -12,13 +12,13 @@ import (
 
 // recordAgentReply records an agent's reply. If the customer has no open conversation, it opens an
 // outbound one.
-func (t Taker) recordAgentReply(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) recordAgentReply(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	actor := actorFor(v, c, e.Agent)
 	row, known := t.findConversation(v, c, e)
 	if known {
 		_, after, err := t.propose(ctx, c, e, actor, fsm.AddMessage{
-			Conversation: row.ID, ID: e.Key(string(c.ID)), Direction: "outbound", SentAt: sentAt(e), Automatic: e.Automatic, MintedID: store.ConversationID(uuid.NewString()),
+			Conversation: row.ID, ID: e.DeduplicationKey(string(c.ID)), Direction: "outbound", SentAt: sentAt(e), Automatic: e.Automatic, MintedID: store.ConversationID(uuid.NewString()),
 		})
 		if err != nil {
 			return err
@@ -31,7 +31,7 @@ func (t Taker) recordAgentReply(ctx context.Context, c store.Connector, e connec
 	}
 	inbox, _ := v.Inboxes.Get(c.Inbox)
 	_, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveMessage{
-		Inbox: inbox.ID, ID: e.Key(string(c.ID)), Direction: "outbound", To: &to[0], Also: to[1:], SentAt: sentAt(e), Attributes: commandAttributes(v, c, e),
+		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), Direction: "outbound", To: &to[0], Also: to[1:], SentAt: sentAt(e), Attributes: commandAttributes(v, c, e),
 		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	})
 	return err

@@ -21,12 +21,12 @@ const (
 
 // ChannelOf returns the channel that parses a connector's deliveries.
 func ChannelOf(c store.Connector) (connectors.Channel, error) {
-	return Channel(c.Kind, c.Setting)
+	return NewChannel(c.Kind, c.Setting)
 }
 
-// Channel returns the channel for a kind of connector. Its error is suitable for the person
+// NewChannel returns the channel for a kind of connector. Its error is suitable for the person
 // setting up the connector.
-func Channel(kind string, setting func(name string) string) (connectors.Channel, error) {
+func NewChannel(kind string, setting func(name string) string) (connectors.Channel, error) {
 	site := setting(SiteSetting)
 	switch kind {
 	case "whatsapp":
@@ -72,7 +72,7 @@ func parseGenericMapping(mapping string) (connectors.Channel, error) {
 	if err := decoder.Decode(&g); err != nil {
 		return nil, fmt.Errorf("the mapping cannot be parsed: %w", err)
 	}
-	if err := g.Check(); err != nil {
+	if err := g.Validate(); err != nil {
 		return nil, fmt.Errorf("the mapping is incomplete: %w", err)
 	}
 	return g, nil

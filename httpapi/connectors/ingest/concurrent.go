@@ -14,9 +14,9 @@ import (
 // outage a provider may send a thousand messages in one request and time out within seconds.
 const maxConcurrentCustomers = 32
 
-// TakeMany is t.Take for large batches. It processes customers concurrently and keeps each
+// IngestConcurrently is t.Take for large batches. It processes customers concurrently and keeps each
 // customer's messages in order. The cluster of t must be safe for concurrent use.
-func TakeMany(ctx context.Context, t Taker, c store.Connector, events []connectors.Event) error {
+func IngestConcurrently(ctx context.Context, t Ingester, c store.Connector, events []connectors.Event) error {
 	customers := groupByCustomer(events)
 	failures := make([]error, len(customers))
 	places := make(chan struct{}, maxConcurrentCustomers)
@@ -25,7 +25,7 @@ func TakeMany(ctx context.Context, t Taker, c store.Connector, events []connecto
 		places <- struct{}{}
 		work.Go(func() {
 			defer func() { <-places }()
-			failures[i] = t.Take(ctx, c, own)
+			failures[i] = t.Ingest(ctx, c, own)
 		})
 	}
 	work.Wait()

@@ -13,12 +13,12 @@ import (
 // applyAssignment handles a reassignment below fsm.TicketLevel. Events may be late, out of order or
 // echoes of Rondo's own writes, so if the connector has API access, the leader reads the assignee
 // from the help desk instead. Otherwise the event is applied as is.
-func (t Taker) applyAssignment(ctx context.Context, c store.Connector, e connectors.Event) error {
-	if c.Assignments() == "" {
+func (t Ingester) applyAssignment(ctx context.Context, c store.Connector, e connectors.Event) error {
+	if c.AssignmentSyncMode() == "" {
 		return t.applyReportedAssignee(ctx, c, e)
 	}
-	known, looked := store.MirrorAt(t.View(0), c.Handle, e.RemoteID())
-	if e.RemoteID() == "" || looked && known.Looked && known.There == e.Assignee.ID {
+	known, looked := store.DeskSyncByRemoteID(t.View(0), c.Handle, e.RemoteID())
+	if e.RemoteID() == "" || looked && known.Looked && known.RemoteAssignee == e.Assignee.ID {
 		return nil
 	}
 	_, _, err := t.propose(ctx, c, e, connectorActor(c), fsm.LookAtDesk{Connector: c.ID, Remote: e.RemoteID(), Assignee: e.Assignee.ID})
@@ -27,14 +27,14 @@ func (t Taker) applyAssignment(ctx context.Context, c store.Connector, e connect
 
 // applyReportedAssignee assigns the conversation to the agent that an assignment event names, if
 // the connector cannot ask the help desk.
-func (t Taker) applyReportedAssignee(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) applyReportedAssignee(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
-	_, row, own := fsm.TicketAt(v, c.Handle, e.RemoteID())
-	follows := own || row.Handle != 0 && v.Semantics < fsm.TicketLevel
-	if e.Kind != connectors.AssignmentChanged || c.Assignments() != "" || !follows || row.Status == store.StatusClosed || e.Ticket.Status == fsm.TicketPending {
+	_, row, own := fsm.FindTicket(v, c.Handle, e.RemoteID())
+	follows := own || row.Handle != 0 && v.FeatureLevel < fsm.TicketLevel
+	if e.Kind != connectors.AssignmentChanged || c.AssignmentSyncMode() != "" || !follows || row.Status == store.StatusClosed || e.Ticket.Status == fsm.TicketPending {
 		return nil
 	}
-	next, known := v.Agents.WithEmail(e.Assignee.Email)
+	next, known := v.Agents.ByEmail(e.Assignee.Email)
 	nobody := e.Assignee == (connectors.Person{})
 	if !known && !nobody || next.Handle == row.Assignment.Assignee {
 		return nil
@@ -53,8 +53,8 @@ const ownMessageTimeout = 2 * time.Second
 
 // isOwnMessage reports whether e is Rondo's own assignment message, which does not count as an agent's
 // reply.
-func (t Taker) isOwnMessage(ctx context.Context, c store.Connector, e connectors.Event) bool {
-	if e.RemoteID() == "" || c.Assignments() == "" {
+func (t Ingester) isOwnMessage(ctx context.Context, c store.Connector, e connectors.Event) bool {
+	if e.RemoteID() == "" || c.AssignmentSyncMode() == "" {
 		return false
 	}
 	const pause = 50 * time.Millisecond
@@ -62,7 +62,7 @@ func (t Taker) isOwnMessage(ctx context.Context, c store.Connector, e connectors
 	defer again.Stop()
 	defer late.Stop()
 	for {
-		known, _ := store.MirrorAt(t.View(0), c.Handle, e.RemoteID())
+		known, _ := store.DeskSyncByRemoteID(t.View(0), c.Handle, e.RemoteID())
 		if known.Sending == 0 || known.Sent == e.ID {
 			return known.Sent != "" && known.Sent == e.ID
 		}
@@ -77,7 +77,7 @@ func (t Taker) isOwnMessage(ctx context.Context, c store.Connector, e connectors
 }
 
 // applyStatus closes a conversation that was closed at the help desk, below fsm.TicketLevel.
-func (t Taker) applyStatus(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) applyStatus(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	row, found := linkedConversation(v, c, e)
 	if !found || e.Status != fsm.TicketClosed && e.Status != fsm.TicketDeleted || row.Status == store.StatusClosed {
@@ -89,7 +89,7 @@ func (t Taker) applyStatus(ctx context.Context, c store.Connector, e connectors.
 
 // applyAvailability applies an agent's status change at the help desk. A status set in Rondo takes
 // precedence (fsm.FollowAvailability). Zendesk's availability for phone calls is ignored.
-func (t Taker) applyAvailability(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) applyAvailability(ctx context.Context, c store.Connector, e connectors.Event) error {
 	const calls = "talk"
 	v := t.View(0)
 	agent, known := agentOf(v, c, e.Agent)

@@ -12,8 +12,8 @@ import (
 // IsRecorded reports whether the event history since the given time contains the event's message.
 // Unlike an idempotency key, this still works after a day, so a poller can safely read a message
 // again after a long outage.
-func IsRecorded(t Taker, c store.Connector, e connectors.Event, since time.Time) bool {
-	v, key := t.View(0), e.Key(string(c.ID))
+func IsRecorded(t Ingester, c store.Connector, e connectors.Event, since time.Time) bool {
+	v, key := t.View(0), e.DeduplicationKey(string(c.ID))
 	var rows []store.Conversation
 	if row, linked := linkedConversation(v, c, e); linked {
 		rows = append(rows, row)
@@ -42,7 +42,7 @@ func IsRecorded(t Taker, c store.Connector, e connectors.Event, since time.Time)
 // it finds those of erased contacts and deleted conversations, at the cost of reading all events.
 func RecordedKeys(v *store.State, c store.Connector, since time.Time) map[string]bool {
 	keys, prefix := map[string]bool{}, string(c.ID)+":"
-	for rec := range v.Records.Back(store.RecordID{}) {
+	for rec := range v.Records.Before(store.RecordID{}) {
 		if rec.TimeMs < since.UnixMilli() {
 			break
 		}

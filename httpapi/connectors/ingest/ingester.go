@@ -14,26 +14,26 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// A Cluster is the part of a node that a Taker uses. httpapi.Cluster implements it.
+// A Cluster is the part of a node that a Ingester uses. httpapi.Cluster implements it.
 type Cluster interface {
 	Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint64, error)
 	View(index uint64) *store.State
 }
 
-// A Taker applies provider events to the cluster. It is safe for concurrent use.
-type Taker struct {
+// An Ingester applies provider events to the cluster. It is safe for concurrent use.
+type Ingester struct {
 	Cluster
 
-	// Read adds the normal forms of a command's addresses.
-	Read func(*store.State, fsm.Command) fsm.Command
+	// Normalize adds the normal forms of a command's addresses.
+	Normalize func(*store.State, fsm.Command) fsm.Command
 }
 
-// ErrLater means that the cluster cannot accept an event now and the provider should retry.
-var ErrLater = errors.New("the cluster cannot accept the event now")
+// ErrRetryLater means that the cluster cannot accept an event now and the provider should retry.
+var ErrRetryLater = errors.New("the cluster cannot accept the event now")
 
-// Take applies events in order and returns once all are committed. An event that does not apply,
+// Ingest applies events in order and returns once all are committed. An event that does not apply,
 // such as a reply in an unknown conversation, is not an error.
-func (t Taker) Take(ctx context.Context, c store.Connector, events []connectors.Event) error {
+func (t Ingester) Ingest(ctx context.Context, c store.Connector, events []connectors.Event) error {
 	for _, e := range events {
 		if err := t.ingestEvent(ctx, c, t.withThreadBranch(c, e)); err != nil {
 			return err
@@ -42,7 +42,7 @@ func (t Taker) Take(ctx context.Context, c store.Connector, events []connectors.
 	return nil
 }
 
-func (t Taker) ingestEvent(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) ingestEvent(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if v := t.View(0); e.Kind != connectors.Unknown && e.Kind != connectors.AvailabilityChanged {
 		if isTicket(v, c, e) {
 			return t.ingestTicketEvent(ctx, c, e)
@@ -74,13 +74,13 @@ func (t Taker) ingestEvent(ctx context.Context, c store.Connector, e connectors.
 
 // propose submits command on behalf of actor, under the event's idempotency key. A duplicate
 // succeeds whatever its first outcome was. The returned state includes the outcome.
-func (t Taker) propose(ctx context.Context, c store.Connector, e connectors.Event, actor string, command fsm.Command) (store.Outcome, *store.State, error) {
-	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID), Text: e.Key(string(c.ID))}
+func (t Ingester) propose(ctx context.Context, c store.Connector, e connectors.Event, actor string, command fsm.Command) (store.Outcome, *store.State, error) {
+	key := store.IdempotencyKey{Source: store.KeyMessage, Scope: "connector/" + string(c.ID), Text: e.DeduplicationKey(string(c.ID))}
 	return t.proposeAs(ctx, actor, key, withReplyAddress(t.View(0), c, e, command))
 }
 
-func (t Taker) proposeAs(ctx context.Context, actor string, key store.IdempotencyKey, command fsm.Command) (store.Outcome, *store.State, error) {
-	out, index, err := t.Propose(ctx, fsm.NewItem(t.Read(t.View(0), command), actor, "", key))
+func (t Ingester) proposeAs(ctx context.Context, actor string, key store.IdempotencyKey, command fsm.Command) (store.Outcome, *store.State, error) {
+	out, index, err := t.Propose(ctx, fsm.NewItem(t.Normalize(t.View(0), command), actor, "", key))
 	if err != nil {
 		return out, nil, fmt.Errorf("propose the provider's event: %w", err)
 	}
@@ -90,7 +90,7 @@ func (t Taker) proposeAs(ctx context.Context, actor string, key store.Idempotenc
 	}
 	switch out.Rejection.Reason {
 	case store.Expired, store.TooManyKeys, store.OtherCluster, store.Outdated:
-		return out, view, fmt.Errorf("%w: %s", ErrLater, out.Rejection.Detail)
+		return out, view, fmt.Errorf("%w: %s", ErrRetryLater, out.Rejection.Detail)
 	default:
 		return out, view, nil
 	}
@@ -127,5 +127,5 @@ func sentAt(e connectors.Event) string {
 }
 
 func newIdempotencyKey() store.IdempotencyKey {
-	return store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}
+	return store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}
 }

@@ -13,7 +13,7 @@ func linkedConversation(v *store.State, c store.Connector, e connectors.Event) (
 	if e.Conversation.ID == "" {
 		return store.Conversation{}, false
 	}
-	link, ok := v.Links.At(c.Handle, e.RemoteID())
+	link, ok := v.Links.ByRemoteID(c.Handle, e.RemoteID())
 	if !ok {
 		return store.Conversation{}, false
 	}
@@ -22,7 +22,7 @@ func linkedConversation(v *store.State, c store.Connector, e connectors.Event) (
 
 // findConversation returns the event's conversation: the linked one or, if that is closed or
 // missing, an open conversation of the customer, preferably in the connector's inbox.
-func (t Taker) findConversation(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
+func (t Ingester) findConversation(v *store.State, c store.Connector, e connectors.Event) (store.Conversation, bool) {
 	row, linked := linkedConversation(v, c, e)
 	if linked && row.Status != store.StatusClosed {
 		return row, true
@@ -34,16 +34,16 @@ func (t Taker) findConversation(v *store.State, c store.Connector, e connectors.
 	if !known {
 		return row, linked
 	}
-	if open, found := v.Conversations.OpenOf(contact.Handle, c.Inbox); found {
+	if open, found := v.Conversations.NewestUnclosed(contact.Handle, c.Inbox); found {
 		return open, true
 	}
 	return row, linked
 }
 
 // findContact returns the contact that has one of the event's addresses.
-func (t Taker) findContact(v *store.State, c store.Connector, e connectors.Event) (store.Contact, bool) {
+func (t Ingester) findContact(v *store.State, c store.Connector, e connectors.Event) (store.Contact, bool) {
 	for _, sender := range t.normalizedAddresses(v, c, e) {
-		if contact, found := v.Contacts.Writer(sender); found {
+		if contact, found := v.Contacts.BySender(sender); found {
 			return contact, true
 		}
 	}
@@ -51,22 +51,22 @@ func (t Taker) findContact(v *store.State, c store.Connector, e connectors.Event
 }
 
 // normalizedAddresses returns the customer's addresses with their normal forms.
-func (t Taker) normalizedAddresses(v *store.State, c store.Connector, e connectors.Event) []store.Sender {
+func (t Ingester) normalizedAddresses(v *store.State, c store.Connector, e connectors.Event) []store.Sender {
 	list := senderAddresses(c, e)
 	if len(list) == 0 {
 		return nil
 	}
 	inbox, _ := v.Inboxes.Get(c.Inbox)
-	m, _ := t.Read(v, fsm.ReceiveMessage{Inbox: inbox.ID, From: list[0], Also: list[1:]}).(fsm.ReceiveMessage)
+	m, _ := t.Normalize(v, fsm.ReceiveMessage{Inbox: inbox.ID, From: list[0], Also: list[1:]}).(fsm.ReceiveMessage)
 	return append([]store.Sender{m.From}, m.Also...)
 }
 
 // linkConversation records the provider's id for a conversation, unless it is already linked.
-func (t Taker) linkConversation(ctx context.Context, v *store.State, c store.Connector, e connectors.Event, row store.Conversation) error {
+func (t Ingester) linkConversation(ctx context.Context, v *store.State, c store.Connector, e connectors.Event, row store.Conversation) error {
 	if e.Conversation.ID == "" && e.Conversation.URL == "" || row.Handle == 0 {
 		return nil
 	}
-	known, _ := v.Links.At(c.Handle, e.RemoteID())
+	known, _ := v.Links.ByRemoteID(c.Handle, e.RemoteID())
 	if contact, _ := v.Contacts.Get(row.Contact); known.Conversation == row.Handle || contact.ErasedMs != 0 {
 		return nil // for an erased contact this is a repeated delivery
 	}
@@ -76,7 +76,7 @@ func (t Taker) linkConversation(ctx context.Context, v *store.State, c store.Con
 
 // linkOpenOrNext links a help desk conversation to the customer's open conversation or, if the
 // channel's message has not arrived yet, to the one it will open.
-func (t Taker) linkOpenOrNext(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) linkOpenOrNext(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if e.Conversation == (connectors.Conversation{}) {
 		return nil
 	}

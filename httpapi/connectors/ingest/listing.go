@@ -23,7 +23,7 @@ func EventFromListing(c store.Connector, listed helpdesk.Conversation) connector
 // TicketFromListing returns what a listed conversation says about its ticket. read has the same role as
 // Taker.Read.
 func TicketFromListing(v *store.State, normalize func(*store.State, fsm.Command) fsm.Command, c store.Connector, e connectors.Event) fsm.Ticket {
-	ticket, _ := Taker{Read: normalize}.ticketOf(v, c, e)
+	ticket, _ := Ingester{Normalize: normalize}.ticketOf(v, c, e)
 	if ticket.Status == fsm.TicketDeleted {
 		ticket.Status = fsm.TicketClosed
 	}
@@ -34,7 +34,7 @@ func TicketFromListing(v *store.State, normalize func(*store.State, fsm.Command)
 // does not identify the customer.
 func ImportCommand(v *store.State, normalize func(*store.State, fsm.Command) fsm.Command, c store.Connector, e connectors.Event) (command fsm.ImportConversation, ok bool) {
 	c, _ = withMappedInbox(v, c, e)
-	from := Taker{Read: normalize}.normalizedAddresses(v, c, e)
+	from := Ingester{Normalize: normalize}.normalizedAddresses(v, c, e)
 	if len(from) == 0 {
 		return command, false
 	}
@@ -42,7 +42,7 @@ func ImportCommand(v *store.State, normalize func(*store.State, fsm.Command) fsm
 		Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, From: from[0], Also: from[1:], There: e.Ticket.Assignee.ID,
 		Attributes: commandAttributes(v, c, e), MintedContact: store.ContactID(uuid.NewString()), MintedID: firstConversationID(c, e.RemoteID()),
 	}
-	if _, taken := fsm.EverConversationByID(v, command.MintedID); taken || v.Semantics < fsm.TicketLevel {
+	if _, taken := fsm.ConversationOrTombstoneByID(v, command.MintedID); taken || v.FeatureLevel < fsm.TicketLevel {
 		command.MintedID = store.ConversationID(uuid.NewString())
 	}
 	if inbox, _ := v.Inboxes.Get(c.Inbox); len(c.Mapped) > 0 {

@@ -30,8 +30,8 @@ func withMappedInbox(v *store.State, c store.Connector, e connectors.Event) (map
 	return c, included
 }
 
-// Excluded reports whether the connector's mapping makes it ignore e.
-func Excluded(v *store.State, c store.Connector, e connectors.Event) bool {
+// IsExcluded reports whether the connector's mapping makes it ignore e.
+func IsExcluded(v *store.State, c store.Connector, e connectors.Event) bool {
 	_, included := withMappedInbox(v, c, e)
 	return !included
 }
@@ -46,7 +46,7 @@ func attributesOf(c store.Connector, e connectors.Event) map[string]string {
 // commandAttributes is attributesOf for a command, which can carry attributes only from
 // fsm.TicketLevel.
 func commandAttributes(v *store.State, c store.Connector, e connectors.Event) map[string]string {
-	if attributes := attributesOf(c, e); len(attributes) > 0 && v.Semantics >= fsm.TicketLevel {
+	if attributes := attributesOf(c, e); len(attributes) > 0 && v.FeatureLevel >= fsm.TicketLevel {
 		return attributes
 	}
 	return nil

@@ -12,19 +12,19 @@ import (
 )
 
 // recordCustomerMessage adds a customer's message to their conversation, or opens one.
-func (t Taker) recordCustomerMessage(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	inbox, _ := v.Inboxes.Get(c.Inbox)
 	if inbox.Removed || inbox.Handle == 0 { // a rejection would be replayed for a day
-		return fmt.Errorf("%w: inbox %q was removed; recreate it, or give the connector another inbox", ErrLater, inbox.ID)
+		return fmt.Errorf("%w: inbox %q was removed; recreate it, or give the connector another inbox", ErrRetryLater, inbox.ID)
 	}
 	from := senderAddresses(c, e)
 	var command fsm.Command = fsm.ReceiveMessage{
-		Inbox: inbox.ID, ID: e.Key(string(c.ID)), From: from[0], Also: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: commandAttributes(v, c, e),
+		Inbox: inbox.ID, ID: e.DeduplicationKey(string(c.ID)), From: from[0], Also: from[1:], SentAt: sentAt(e), Automatic: e.Automatic, Attributes: commandAttributes(v, c, e),
 		MintedContact: store.ContactID(uuid.NewString()), MintedID: store.ConversationID(uuid.NewString()),
 	}
 	if row, known := linkedConversation(v, c, e); known && row.Inbox == c.Inbox {
-		command = fsm.AddMessage{Conversation: row.ID, ID: e.Key(string(c.ID)), SentAt: sentAt(e), Automatic: e.Automatic, MintedID: store.ConversationID(uuid.NewString())}
+		command = fsm.AddMessage{Conversation: row.ID, ID: e.DeduplicationKey(string(c.ID)), SentAt: sentAt(e), Automatic: e.Automatic, MintedID: store.ConversationID(uuid.NewString())}
 	}
 	out, after, err := t.propose(ctx, c, e, connectorActor(c), command)
 	if err != nil {
@@ -34,9 +34,9 @@ func (t Taker) recordCustomerMessage(ctx context.Context, c store.Connector, e c
 		if r.Reason == store.KeyReused {
 			return nil // already received before the link existed
 		}
-		return fmt.Errorf("%w: %s", ErrLater, r.Detail)
+		return fmt.Errorf("%w: %s", ErrRetryLater, r.Detail)
 	}
-	if out.Subject.Noun != store.NounConversation {
+	if out.Subject.Kind != store.ResourceConversation {
 		return nil // the sender is blocked
 	}
 	row, _ := after.Conversations.Get(store.ConversationHandle(out.Subject.Handle))
@@ -50,7 +50,7 @@ const replyLevel = 7
 // assignment messages. It travels in the same command, so the message that the assignment causes
 // cannot become due without it.
 func withReplyAddress(v *store.State, c store.Connector, e connectors.Event, command fsm.Command) fsm.Command {
-	if e.Kind != connectors.Message || e.Automatic || !c.SendsReplies() || v.Semantics < replyLevel {
+	if e.Kind != connectors.Message || e.Automatic || !c.SendsReplies() || v.FeatureLevel < replyLevel {
 		return command
 	}
 	switch m := command.(type) {

@@ -10,7 +10,7 @@ import (
 // withThreadBranch gives an email its own branch of the thread, unless the thread's customer is one of
 // its senders or recipients. Otherwise all replies to one mailing would join the conversation of
 // the first customer who replied.
-func (t Taker) withThreadBranch(c store.Connector, e connectors.Event) connectors.Event {
+func (t Ingester) withThreadBranch(c store.Connector, e connectors.Event) connectors.Event {
 	if len(e.Parties) == 0 {
 		return e
 	}

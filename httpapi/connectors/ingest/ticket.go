@@ -17,7 +17,7 @@ import (
 // isTicket reports whether e is about a help desk ticket that the state machine follows. The
 // messages of a link-only connector belong to the channel's conversation instead.
 func isTicket(v *store.State, c store.Connector, e connectors.Event) bool {
-	if v.Semantics < fsm.TicketLevel || e.RemoteID() == "" || c.Kind != "chatwoot" && c.Kind != "intercom" && c.Kind != "zendesk" {
+	if v.FeatureLevel < fsm.TicketLevel || e.RemoteID() == "" || c.Kind != "chatwoot" && c.Kind != "intercom" && c.Kind != "zendesk" {
 		return false
 	}
 	return !c.Links || e.Kind == connectors.StatusChanged || e.Kind == connectors.AssignmentChanged
@@ -31,7 +31,7 @@ func firstConversationID(c store.Connector, remote string) store.ConversationID 
 
 // ticketOf returns what e says about its ticket. A ticket outside the connector's mapping counts
 // as closed, so that its conversation, if it has one, frees its agent.
-func (t Taker) ticketOf(v *store.State, c store.Connector, e connectors.Event) (ticket fsm.Ticket, included bool) {
+func (t Ingester) ticketOf(v *store.State, c store.Connector, e connectors.Event) (ticket fsm.Ticket, included bool) {
 	c, included = withMappedInbox(v, c, e)
 	ticket = fsm.Ticket{
 		Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, Status: e.Ticket.Status,
@@ -58,7 +58,7 @@ func (t Taker) ticketOf(v *store.State, c store.Connector, e connectors.Event) (
 	}
 	// Without write access, routing cannot overrule anyone, so an unknown assignee is ignored.
 	agent, known := agentOf(v, c, e.Ticket.Assignee)
-	if mode := c.Assignments(); mode == store.AssignmentsWrite || mode == "" && known {
+	if mode := c.AssignmentSyncMode(); mode == store.AssignmentsWrite || mode == "" && known {
 		ticket.There, ticket.Agent = e.Ticket.Assignee.ID, agent.ID
 	}
 	return ticket, true
@@ -67,7 +67,7 @@ func (t Taker) ticketOf(v *store.State, c store.Connector, e connectors.Event) (
 // linksToSibling reports whether the ticket's conversation has the URL of another ticket. One
 // that was shared below fsm.TicketLevel has the oldest ticket's URL, but follows the newest.
 func linksToSibling(v *store.State, c store.Connector, ticket fsm.Ticket) bool {
-	_, row, own := fsm.TicketAt(v, c.Handle, ticket.Remote)
+	_, row, own := fsm.FindTicket(v, c.Handle, ticket.Remote)
 	base, known := strings.CutSuffix(ticket.URL, "/"+ticket.Remote)
 	return own && known && slices.ContainsFunc(row.Attributes, func(a store.Attribute) bool {
 		return a.Name == fsm.URLAttribute && a.Value != ticket.URL && strings.HasPrefix(a.Value, base+"/")
@@ -76,9 +76,9 @@ func linksToSibling(v *store.State, c store.Connector, ticket fsm.Ticket) bool {
 
 // restoreLink restores the link to a ticket's unresolved conversation after its connector was removed
 // and added again. The customer must match, because the new connector may be for another account.
-func (t Taker) restoreLink(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) restoreLink(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
-	if _, linked := v.Links.At(c.Handle, e.RemoteID()); linked {
+	if _, linked := v.Links.ByRemoteID(c.Handle, e.RemoteID()); linked {
 		return nil
 	}
 	row, found := v.Conversations.ByID(firstConversationID(c, e.RemoteID()))
@@ -92,24 +92,24 @@ func (t Taker) restoreLink(ctx context.Context, c store.Connector, e connectors.
 }
 
 // ingestTicketEvent applies an event to its ticket's conversation.
-func (t Taker) ingestTicketEvent(ctx context.Context, c store.Connector, e connectors.Event) error {
+func (t Ingester) ingestTicketEvent(ctx context.Context, c store.Connector, e connectors.Event) error {
 	if err := t.restoreLink(ctx, c, e); err != nil {
 		return err
 	}
 	v := t.View(0)
 	ticket, included := t.ticketOf(v, c, e)
-	link, _, own := fsm.TicketAt(v, c.Handle, ticket.Remote)
+	link, _, own := fsm.FindTicket(v, c.Handle, ticket.Remote)
 	switch {
 	case !included && (!own || link.Status == fsm.TicketClosed):
 		return nil
-	case !included && c.Assignments() != "":
+	case !included && c.AssignmentSyncMode() != "":
 		ticket.Status = "" // only the API can say that the ticket has left for good
 	case included && (e.Kind == connectors.Message || e.Kind == connectors.AgentReply):
 		return t.ingestTicketMessage(ctx, c, e, ticket)
 	case included && !changesState(v, c, e, ticket):
 		return t.applyReportedAssignee(ctx, c, e)
 	}
-	if own && c.Assignments() != "" {
+	if own && c.AssignmentSyncMode() != "" {
 		ticket.Attributes = nil // likewise for a move to another inbox
 	}
 	keyed := e
@@ -125,7 +125,7 @@ func (t Taker) ingestTicketEvent(ctx context.Context, c store.Connector, e conne
 // writes are not, and neither are changes to tickets that predate the connector, unless they
 // reopen the ticket or may have moved it into the connector's mapping.
 func changesState(v *store.State, c store.Connector, e connectors.Event, ticket fsm.Ticket) bool {
-	link, row, own := fsm.TicketAt(v, c.Handle, ticket.Remote)
+	link, row, own := fsm.FindTicket(v, c.Handle, ticket.Remote)
 	changesStatus := e.Kind == connectors.StatusChanged
 	switch {
 	case link.Conversation == 0 && (ticket.Status == fsm.TicketClosed || ticket.Status == fsm.TicketDeleted):
@@ -136,27 +136,27 @@ func changesState(v *store.State, c store.Connector, e connectors.Event, ticket 
 	case !own || changesStatus:
 		return true
 	}
-	m, _ := store.MirrorAt(v, c.Handle, ticket.Remote)
+	m, _ := store.DeskSyncByRemoteID(v, c.Handle, ticket.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
-	reassigned := c.Assignments() != "" && (!m.Looked || m.There != e.Assignee.ID || m.DueMs != 0)
+	reassigned := c.AssignmentSyncMode() != "" && (!m.Looked || m.RemoteAssignee != e.Assignee.ID || m.DueMs != 0)
 	return moved || reassigned || ticket.Status != "" && ticket.Status != link.Status
 }
 
-func (t Taker) ingestTicketMessage(ctx context.Context, c store.Connector, e connectors.Event, ticket fsm.Ticket) error {
+func (t Ingester) ingestTicketMessage(ctx context.Context, c store.Connector, e connectors.Event, ticket fsm.Ticket) error {
 	v, actor, outbound := t.View(0), connectorActor(c), e.Kind == connectors.AgentReply
-	link, _ := v.Links.At(c.Handle, ticket.Remote)
+	link, _ := v.Links.ByRemoteID(c.Handle, ticket.Remote)
 	switch {
 	case ticket.Inbox == "" && !outbound: // a rejection would be replayed for a day
-		return fmt.Errorf("%w: the connector's inbox was removed; recreate it, or give the connector another inbox", ErrLater)
+		return fmt.Errorf("%w: the connector's inbox was removed; recreate it, or give the connector another inbox", ErrRetryLater)
 	case outbound:
 		actor, e.Automatic = actorFor(v, c, e.Agent), e.Automatic || t.isOwnMessage(ctx, c, e)
 	}
 	if link.Conversation == 0 && (e.Automatic || len(ticket.Customer) == 0) {
 		return nil
 	}
-	out, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveTicketMessage{Ticket: ticket, ID: e.Key(string(c.ID)), Outbound: outbound, Automatic: e.Automatic})
+	out, _, err := t.propose(ctx, c, e, actor, fsm.ReceiveTicketMessage{Ticket: ticket, ID: e.DeduplicationKey(string(c.ID)), Outbound: outbound, Automatic: e.Automatic})
 	if r := out.Rejection; err == nil && r != nil && r.Reason != store.KeyReused {
-		return fmt.Errorf("%w: %s", ErrLater, r.Detail)
+		return fmt.Errorf("%w: %s", ErrRetryLater, r.Detail)
 	}
 	return err
 }
@@ -165,6 +165,6 @@ func (t Taker) ingestTicketMessage(ctx context.Context, c store.Connector, e con
 // which the help desk's agent list resolves.
 func agentOf(v *store.State, c store.Connector, p connectors.Person) (store.Agent, bool) {
 	desk, _ := v.HelpDesks.Get(c.Handle)
-	listed, _ := desk.Named(p.ID)
-	return v.Agents.WithEmail(cmp.Or(p.Email, listed.Email))
+	listed, _ := desk.AgentByID(p.ID)
+	return v.Agents.ByEmail(cmp.Or(p.Email, listed.Email))
 }

@@ -28,11 +28,11 @@ const (
 	requestTimeout = time.Minute
 )
 
-// Polled reports whether a kind of connector reads a mailbox.
-func Polled(kind string) bool { return kind == fsm.IMAPKind || kind == fsm.Microsoft365Kind }
+// IsPolled reports whether a kind of connector reads a mailbox.
+func IsPolled(kind string) bool { return kind == fsm.IMAPKind || kind == fsm.Microsoft365Kind }
 
-// Required returns the settings and secrets without which a mailbox cannot be read.
-func Required(kind string, setting func(name string) string) (settings, secrets []string) {
+// RequiredValues returns the settings and secrets without which a mailbox cannot be read.
+func RequiredValues(kind string, setting func(name string) string) (settings, secrets []string) {
 	if kind == fsm.Microsoft365Kind {
 		return []string{"mailbox", "tenant", "client_id"}, []string{"client_secret"}
 	}
@@ -118,8 +118,8 @@ func pollInterval(c store.Connector) time.Duration {
 }
 
 // newSource returns the source for a connector, without connecting to it.
-func (k *Keeper) newSource(c store.Connector) (mailSource, error) {
-	settings, names := Required(c.Kind, c.Setting)
+func (sup *Supervisor) newSource(c store.Connector) (mailSource, error) {
+	settings, names := RequiredValues(c.Kind, c.Setting)
 	for _, name := range settings {
 		if c.Setting(name) == "" {
 			return nil, newPollError(reasonNotConfigured, "the setting %s is missing; enter it", name)
@@ -127,7 +127,7 @@ func (k *Keeper) newSource(c store.Connector) (mailSource, error) {
 	}
 	secrets := map[string]string{}
 	for _, name := range names {
-		text, err := k.Open(c, name)
+		text, err := sup.DecryptSecret(c, name)
 		switch {
 		case err != nil:
 			return nil, newPollError(reasonNoSecretKey, "the leader cannot decrypt the secret %s; run rondo connector key", name)
@@ -137,7 +137,7 @@ func (k *Keeper) newSource(c store.Connector) (mailSource, error) {
 		secrets[name] = text
 	}
 	if c.Kind == fsm.Microsoft365Kind {
-		return newGraphSource(k.client, c, secrets), nil
+		return newGraphSource(sup.client, c, secrets), nil
 	}
-	return newIMAPSource(k, c, secrets)
+	return newIMAPSource(sup, c, secrets)
 }

@@ -47,11 +47,11 @@ type pollError struct {
 }
 
 func newPollError(reason, format string, args ...any) *pollError {
-	return &pollError{reason: reason, message: fsm.Fitting(fmt.Sprintf(format, args...), store.MaxAttributeRunes)}
+	return &pollError{reason: reason, message: fsm.SanitizeText(fmt.Sprintf(format, args...), store.MaxAttributeRunes)}
 }
 
 func (f *pollError) withCause(cause string) *pollError {
-	f.cause = fsm.Fitting(cause, maxCauseRunes)
+	f.cause = fsm.SanitizeText(cause, maxCauseRunes)
 	return f
 }
 
@@ -83,7 +83,7 @@ func (f *pollError) backoff(failures int) time.Duration {
 
 // unreachableError describes a failed connection to host.
 func unreachableError(host string, err error) *pollError {
-	if egress.NotAllowed(err) {
+	if egress.IsNotAllowed(err) {
 		return newPollError(reasonNotAllowed, "%s is not an allowed host; add it to webhook_hosts on every node", host)
 	}
 	cause := egress.WithoutURL(err).Error()

@@ -12,7 +12,7 @@ import (
 func TestUnlistedHostSaysWhatToDo(t *testing.T) {
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
-	response, err := egress.NewClient(func() egress.Hosts { return egress.Hosts{} }, nil).Get(server.URL)
+	response, err := egress.NewClient(func() egress.Allowlist { return egress.Allowlist{} }, nil).Get(server.URL)
 	if err == nil {
 		_ = response.Body.Close()
 		t.Fatal("an unlisted host was called")

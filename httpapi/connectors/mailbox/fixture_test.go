@@ -24,11 +24,11 @@ const support = "support@acme.example"
 // A fixture is a one-node cluster with the mailbox connector "mail".
 type fixture struct {
 	t          *testing.T
-	supervisor *Keeper
+	supervisor *Supervisor
 	poller     *poller
 	put        fsm.PutConnector
 	secrets    map[string]string
-	hosts      egress.Hosts
+	hosts      egress.Allowlist
 
 	mu      sync.Mutex
 	state   *store.State
@@ -39,11 +39,11 @@ type fixture struct {
 
 func newFixture(t *testing.T, kind string, settings, secrets map[string]string, roots *tls.Config) *fixture {
 	f := &fixture{t: t, state: store.NewState(), entries: -1, secrets: secrets, put: fsm.PutConnector{ID: "mail", Name: "Mail", Kind: kind, Inbox: "mail", Settings: settings}}
-	f.state.Semantics = store.Semantics
+	f.state.FeatureLevel = store.MaxFeatureLevel
 	f.supervisor = New(Options{
-		Cluster: f, Logger: hclog.NewNullLogger(), TLS: roots, Hosts: func() egress.Hosts { return f.hosts },
-		Taker: ingest.Taker{Cluster: f, Read: func(_ *store.State, c fsm.Command) fsm.Command { return c }},
-		Open:  func(_ store.Connector, name string) (string, error) { return f.secrets[name], nil },
+		Cluster: f, Logger: hclog.NewNullLogger(), TLS: roots, Hosts: func() egress.Allowlist { return f.hosts },
+		Ingester:      ingest.Ingester{Cluster: f, Normalize: func(_ *store.State, c fsm.Command) fsm.Command { return c }},
+		DecryptSecret: func(_ store.Connector, name string) (string, error) { return f.secrets[name], nil },
 	})
 	f.mustApply(fsm.PutInbox{ID: "mail", Name: "Mail"}, fsm.PutAgent{ID: "ana", Name: "Ana", Email: "ana@acme.example"}, f.put)
 	f.failOver()
@@ -81,7 +81,7 @@ func (f *fixture) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64
 func (f *fixture) mustApply(commands ...fsm.Command) {
 	f.t.Helper()
 	for _, c := range commands {
-		out, _, err := f.Propose(f.t.Context(), fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(f.Latest().Index)}))
+		out, _, err := f.Propose(f.t.Context(), fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(f.Latest().Index)}))
 		if err != nil || out.Rejection != nil {
 			f.t.Fatalf("%+v: %v, %v", c, err, out.Rejection)
 		}

@@ -150,7 +150,7 @@ func addressList(recipients ...graphRecipient) string {
 
 // writeField unfolds the value, so that it cannot add a field.
 func writeField(header *bytes.Buffer, name, value string) {
-	fmt.Fprintf(header, "%s: %s\r\n", name, fsm.Fitting(value, maxHeaderBytes))
+	fmt.Fprintf(header, "%s: %s\r\n", name, fsm.SanitizeText(value, maxHeaderBytes))
 }
 
 // markers lists the fields that have no property in Graph. They identify automatic mail.

@@ -105,7 +105,7 @@ func TestScanDoesNotRestoreAnErasedContact(t *testing.T) {
 		advanceClock(72 * time.Hour)
 		clear(g.states)
 		f.poll()
-		if v = f.Latest(); v.Conversations.Len() != 1 || strings.Contains(v.PollCursors.At(f.connector().Handle, cursorStream).Position, "kim") {
+		if v = f.Latest(); v.Conversations.Len() != 1 || strings.Contains(v.PollCursors.ByStream(f.connector().Handle, cursorStream).Position, "kim") {
 			t.Errorf("%d conversations, or the cursor names the contact", v.Conversations.Len())
 		}
 	})

@@ -49,12 +49,12 @@ func testIMAPWithoutMessageID(t *testing.T, d *dovecot) {
 func testIMAPFormerIDs(t *testing.T, d *dovecot) {
 	for _, reset := range []bool{false, true} {
 		m := newMigrationFixture(t, d, fmt.Sprint("former", reset))
-		m.state.Semantics = stableIDLevel - 1
+		m.state.FeatureLevel = stableIDLevel - 1
 		appendMail(t, m.client, "Support", mailWithoutID("kim", m.hoursAgo(48)), m.hoursAgo(47))
 		appendMail(t, m.client, "Support", mailWithoutID("lou", m.hoursAgo(24)), m.hoursAgo(23))
 		m.poll()
 
-		m.state.Semantics = stableIDLevel
+		m.state.FeatureLevel = stableIDLevel
 		m.recreateFolder()
 		kim, lou := m.hoursAgo(47), m.hoursAgo(23)
 		if reset {

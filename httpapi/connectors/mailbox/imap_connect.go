@@ -20,7 +20,7 @@ const StartTLS = "starttls"
 
 // An imapSource reads a mailbox over IMAP. It never sends credentials without TLS.
 type imapSource struct {
-	supervisor *Keeper
+	supervisor *Supervisor
 	server     string // host:port
 	startTLS   bool
 	username   string
@@ -32,13 +32,13 @@ type imapSource struct {
 	sent   string             // the sent folder, once found on this connection
 }
 
-func newIMAPSource(k *Keeper, c store.Connector, secrets map[string]string) (mailSource, error) {
-	s := &imapSource{supervisor: k, server: c.Setting("server"), startTLS: c.Setting("tls") == StartTLS, username: c.Setting("username"), password: secrets["password"]}
+func newIMAPSource(sup *Supervisor, c store.Connector, secrets map[string]string) (mailSource, error) {
+	s := &imapSource{supervisor: sup, server: c.Setting("server"), startTLS: c.Setting("tls") == StartTLS, username: c.Setting("username"), password: secrets["password"]}
 	if _, _, err := net.SplitHostPort(s.server); err != nil {
 		s.server = net.JoinHostPort(s.server, map[bool]string{false: "993", true: "143"}[s.startTLS])
 	}
 	var err error
-	if s.tokens, err = (oauth.MailAccount{Connector: c, DecryptSecret: k.Open, Vault: k.Vault}).Tokens(k.client, secrets); err != nil {
+	if s.tokens, err = (oauth.MailAccount{Connector: c, DecryptSecret: sup.DecryptSecret, Vault: sup.Vault}).Tokens(sup.client, secrets); err != nil {
 		return nil, newPollError(reasonNotConfigured, "%v", err)
 	}
 	return s, nil
@@ -54,7 +54,7 @@ func hostOf(address string) string {
 
 // connect signs in unless the connection is open. A rejected access token is renewed once.
 func (s *imapSource) connect(ctx context.Context) error {
-	if !s.supervisor.Hosts().Allow("https://" + s.server) { // also ends a connection that is open
+	if !s.supervisor.Hosts().Allows("https://" + s.server) { // also ends a connection that is open
 		return newPollError(reasonNotAllowed, "%s is not an allowed host; add it, with the port, to webhook_hosts on every node", s.server)
 	}
 	for attempt := 1; s.client == nil; attempt++ {

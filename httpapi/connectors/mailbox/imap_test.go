@@ -34,7 +34,7 @@ func TestDovecot(t *testing.T) {
 func newIMAPFixture(t *testing.T, d *dovecot, username string) *fixture {
 	f := newFixture(t, fsm.IMAPKind, map[string]string{"server": d.secure, "username": username, "own": support}, map[string]string{"password": "hush"}, d.roots)
 	var err error
-	f.hosts, err = egress.ParseHosts([]string{d.secure, d.plain, hostOf(d.provider.URL)})
+	f.hosts, err = egress.ParseAllowlist([]string{d.secure, d.plain, hostOf(d.provider.URL)})
 	must(t, err)
 	return f
 }
@@ -137,7 +137,7 @@ func testIMAPFailures(t *testing.T, d *dovecot) {
 	f.wantFailure(reasonConnection, "TLS certificate")
 	f.supervisor.TLS = d.roots
 	f.poll()
-	f.hosts = egress.Hosts{}
+	f.hosts = egress.Allowlist{}
 	f.wantFailure(reasonNotAllowed, d.plain)
 }
 

@@ -24,7 +24,7 @@ type migrationFixture struct {
 func newMigrationFixture(t *testing.T, d *dovecot, username string) migrationFixture {
 	m := migrationFixture{newIMAPFixture(t, d, username), d.signIn(t, username), time.Now()}
 	m.state, m.ahead = store.NewState(), -241*time.Hour // the history must reach back to the start
-	m.state.Semantics = store.Semantics
+	m.state.FeatureLevel = store.MaxFeatureLevel
 	m.mustApply(fsm.PutInbox{ID: "mail", Name: "Mail"})
 	m.ahead = 0
 	must(t, m.client.Create("Support", nil).Wait())

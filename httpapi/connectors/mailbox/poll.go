@@ -23,7 +23,7 @@ const commitTimeout = 15 * time.Second
 
 // A poller polls one revision of a connector.
 type poller struct {
-	*Keeper
+	*Supervisor
 	connector  store.Connector
 	configured time.Time // when the revision was made
 	channel    connectors.Mailbox
@@ -37,9 +37,9 @@ type poller struct {
 	version uint64
 }
 
-func (k *Keeper) newPoller(v *store.State, c store.Connector) *poller {
-	revision, _ := v.Revisions.InForce(store.Subject{Noun: store.NounConnector, Handle: uint64(c.Handle)}, c.Revision)
-	return &poller{Keeper: k, connector: c, configured: time.UnixMilli(revision.TimeMs), channel: ingest.MailboxOf(c.Setting), items: retry.NewTracker(k.Cluster, c)}
+func (sup *Supervisor) newPoller(v *store.State, c store.Connector) *poller {
+	revision, _ := v.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceConnector, Handle: uint64(c.Handle)}, c.Revision)
+	return &poller{Supervisor: sup, connector: c, configured: time.UnixMilli(revision.TimeMs), channel: ingest.MailboxOf(c.Setting), items: retry.NewTracker(sup.Cluster, c)}
 }
 
 // run polls until ctx ends or the node loses leadership.
@@ -108,7 +108,7 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 	}
 	began, stored := time.Now(), parsePosition(cursor.Position)
 	at := stored.resume(p.connector, p.configured, began)
-	if p.channel.StableIDs = p.Cluster.Latest().Semantics >= stableIDLevel; p.channel.StableIDs {
+	if p.channel.StableIDs = p.Cluster.Latest().FeatureLevel >= stableIDLevel; p.channel.StableIDs {
 		at.Stable = cmp.Or(at.Stable, began.Unix())
 	}
 	if p.fresh != nil && p.version == cursor.Version {
@@ -261,7 +261,7 @@ func (p *poller) isInHistory(e connectors.Event, it mailItem) bool {
 	if e.At.Before(since) {
 		since = e.At
 	}
-	return e.Kind != connectors.Unknown && ingest.IsRecorded(p.Taker, p.connector, e, since.Add(-24*time.Hour))
+	return e.Kind != connectors.Unknown && ingest.IsRecorded(p.Ingester, p.connector, e, since.Add(-24*time.Hour))
 }
 
 // movedBackPredicate returns a test for old mail that may have been read before, and was moved back
@@ -274,14 +274,14 @@ func (p *poller) movedBackPredicate(at mailboxPosition) func(connectors.Event, m
 			return false
 		}
 		v, since := p.Cluster.Latest(), it.arrived.Add(-maxClockSkew)
-		first, found := v.Records.ByID(v.Records.Oldest())
+		first, found := v.Records.ByID(v.Records.OldestRecordID())
 		if kept := time.UnixMilli(first.TimeMs); !found || kept.Unix() > at.Start && since.Before(kept) {
 			return true
 		}
 		if keys == nil {
 			keys = ingest.RecordedKeys(v, p.connector, since)
 		}
-		return keys[e.Key(string(p.connector.ID))]
+		return keys[e.DeduplicationKey(string(p.connector.ID))]
 	}
 }
 
@@ -291,15 +291,15 @@ func (p *poller) ingestEvent(ctx context.Context, e connectors.Event) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
-	return p.Taker.Take(ctx, p.connector, []connectors.Event{e}) //nolint:wrapcheck // poll words it
+	return p.Ingester.Ingest(ctx, p.connector, []connectors.Event{e}) //nolint:wrapcheck // poll words it
 }
 
 // recordActivity updates the time of the connector's latest message, at most once a minute.
 func (p *poller) recordActivity(ctx context.Context) {
-	if c, _ := p.Cluster.Latest().Connectors.Get(p.connector.Handle); time.Since(time.UnixMilli(c.News.EventMs)) < time.Minute {
+	if c, _ := p.Cluster.Latest().Connectors.Get(p.connector.Handle); time.Since(time.UnixMilli(c.Stats.EventMs)) < time.Minute {
 		return
 	}
 	note := fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: p.connector.ID, Event: true}}}
-	key := store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}
-	_, _ = leaderloop.Tell(ctx, p.Cluster, fsm.NewItem(note, "system:poll", "", key)) // only a statistic
+	key := store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}
+	_, _ = leaderloop.Commit(ctx, p.Cluster, fsm.NewItem(note, "system:poll", "", key)) // only a statistic
 }

@@ -223,7 +223,7 @@ type Status struct {
 
 // StatusOf returns the status of a connector that reads a mailbox.
 func StatusOf(v *store.State, c store.Connector) Status {
-	cursor := v.PollCursors.At(c.Handle, cursorStream)
+	cursor := v.PollCursors.ByStream(c.Handle, cursorStream)
 	p := parsePosition(cursor.Position)
 	s := Status{State: Healthy, Folders: []string{}}
 	for _, f := range foldersOf(c) {
@@ -232,7 +232,7 @@ func StatusOf(v *store.State, c store.Connector) Status {
 		}
 	}
 	switch {
-	case v.Settings.Outgoing.Paused():
+	case v.Settings.Outgoing.IsPaused():
 		s.State = Paused
 	case p.Revision != c.Revision:
 		s.State = Starting

@@ -18,18 +18,18 @@ import (
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
-// Options configures a Keeper. All fields before Vault are required.
+// Options configures a Supervisor. All fields before Vault are required.
 type Options struct {
-	Cluster leaderloop.Cluster
-	Taker   ingest.Taker
-	Hosts   func() egress.Hosts // the hosts that may be called
-	Logger  hclog.Logger
+	Cluster  leaderloop.Cluster
+	Ingester ingest.Ingester
+	Hosts    func() egress.Allowlist // the hosts that may be called
+	Logger   hclog.Logger
 
-	// Open decrypts a connector's secret. It returns "" if the secret is not set.
-	Open func(connector store.Connector, name string) (string, error)
+	// DecryptSecret decrypts a connector's secret. It returns "" if the secret is not set.
+	DecryptSecret func(connector store.Connector, name string) (string, error)
 
 	// Vault stores rotated refresh tokens.
-	Vault *oauth.Vault
+	Vault *oauth.RefreshTokenVault
 
 	// TLS is for tests. If it is nil, the system's root certificates are used.
 	TLS *tls.Config
@@ -39,8 +39,8 @@ type Options struct {
 	Dial      func(ctx context.Context, address string) (net.Conn, error)
 }
 
-// A Keeper polls mailboxes while its node is the leader. Call Run only once.
-type Keeper struct {
+// A Supervisor polls mailboxes while its node is the leader. Call Run only once.
+type Supervisor struct {
 	Options
 	client  *http.Client
 	tasks   sync.WaitGroup
@@ -55,49 +55,49 @@ type pollTask struct {
 	stop     context.CancelFunc
 }
 
-// New returns a Keeper.
-func New(o Options) *Keeper {
-	k := &Keeper{Options: o, client: egress.NewClient(o.Hosts, o.TLS), running: map[store.ConnectorHandle]pollTask{}}
+// New returns a Supervisor.
+func New(o Options) *Supervisor {
+	sup := &Supervisor{Options: o, client: egress.NewClient(o.Hosts, o.TLS), running: map[store.ConnectorHandle]pollTask{}}
 	if o.Transport != nil {
-		k.client.Transport = o.Transport
+		sup.client.Transport = o.Transport
 	}
 	if o.Dial == nil {
-		k.Dial = func(ctx context.Context, address string) (net.Conn, error) { return o.Hosts().DialTCP(ctx, address) }
+		sup.Dial = func(ctx context.Context, address string) (net.Conn, error) { return o.Hosts().DialTCP(ctx, address) }
 	}
-	return k
+	return sup
 }
 
 // Run polls until ctx ends, then waits for the polls in flight.
-func (k *Keeper) Run(ctx context.Context) {
-	defer k.client.CloseIdleConnections()
-	defer k.tasks.Wait()
-	leaderloop.Do(ctx, k.Cluster, leaderloop.Duty{Look: k.syncTasks})
+func (sup *Supervisor) Run(ctx context.Context) {
+	defer sup.client.CloseIdleConnections()
+	defer sup.tasks.Wait()
+	leaderloop.Run(ctx, sup.Cluster, leaderloop.Job{RunPass: sup.syncTasks})
 }
 
 // syncTasks keeps one task running for each mailbox. It is polled immediately after a change or
 // a request to retry.
-func (k *Keeper) syncTasks(ctx context.Context) time.Duration {
-	v := k.Cluster.Latest()
-	paused := v.Settings.Outgoing.Paused()
-	for handle, t := range k.running {
+func (sup *Supervisor) syncTasks(ctx context.Context) time.Duration {
+	v := sup.Cluster.Latest()
+	paused := v.Settings.Outgoing.IsPaused()
+	for handle, t := range sup.running {
 		if c, _ := v.Connectors.Get(handle); paused || c.Revision != t.revision || latestRetrySeq(v, handle) > t.retrySeq {
 			t.stop()
 		}
 		select {
 		case <-t.done:
-			delete(k.running, handle)
+			delete(sup.running, handle)
 		default:
 		}
 	}
-	for c := range v.Connectors.Listed() {
-		if _, running := k.running[c.Handle]; running || paused || !Polled(c.Kind) {
+	for c := range v.Connectors.Active() {
+		if _, running := sup.running[c.Handle]; running || paused || !IsPolled(c.Kind) {
 			continue
 		}
 		taskCtx, stop := context.WithCancel(ctx)
-		k.running[c.Handle] = pollTask{c.Revision, latestRetrySeq(v, c.Handle), taskCtx.Done(), stop}
-		k.tasks.Go(func() {
+		sup.running[c.Handle] = pollTask{c.Revision, latestRetrySeq(v, c.Handle), taskCtx.Done(), stop}
+		sup.tasks.Go(func() {
 			defer stop()
-			k.newPoller(v, c).run(taskCtx)
+			sup.newPoller(v, c).run(taskCtx)
 		})
 	}
 	return 0
@@ -106,13 +106,13 @@ func (k *Keeper) syncTasks(ctx context.Context) time.Duration {
 var failingMetric = prometheus.NewDesc("rondo_mailbox_failing", "Whether the latest poll of a connector's mailbox failed.", []string{"connector"}, nil)
 
 // Describe implements prometheus.Collector.
-func (k *Keeper) Describe(to chan<- *prometheus.Desc) { to <- failingMetric }
+func (sup *Supervisor) Describe(to chan<- *prometheus.Desc) { to <- failingMetric }
 
 // Collect implements prometheus.Collector. Every node reports the replicated status.
-func (k *Keeper) Collect(to chan<- prometheus.Metric) {
-	v := k.Cluster.Latest()
-	for c := range v.Connectors.Listed() {
-		if !Polled(c.Kind) {
+func (sup *Supervisor) Collect(to chan<- prometheus.Metric) {
+	v := sup.Cluster.Latest()
+	for c := range v.Connectors.Active() {
+		if !IsPolled(c.Kind) {
 			continue
 		}
 		failing := 0.0

@@ -29,7 +29,7 @@ func emailItem(f folder, mark folderBookmark, uid uint32) store.ItemID {
 
 // skippedEmails returns the emails that earlier polls have skipped.
 func (p *poller) skippedEmails() (rows []store.FailedItem) {
-	for row := range p.Cluster.Latest().FailedItems.Of(p.connector.Handle) {
+	for row := range p.Cluster.Latest().FailedItems.OfConnector(p.connector.Handle) {
 		if kind, _ := row.ID.Split(); kind == store.ItemEmail && !row.Final {
 			rows = append(rows, row)
 		}
@@ -108,7 +108,7 @@ func (p *poller) completeOrSkip(ctx context.Context, it *mailItem) error {
 
 // latestRetrySeq returns the Seq of the latest request to retry a connector's failed items.
 func latestRetrySeq(v *store.State, connector store.ConnectorHandle) (seq uint64) {
-	for row := range v.FailedItems.Of(connector) {
+	for row := range v.FailedItems.OfConnector(connector) {
 		seq = max(seq, row.RetrySeq)
 	}
 	return seq

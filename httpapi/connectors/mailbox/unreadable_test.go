@@ -38,11 +38,11 @@ func (*brokenFolder) close() {}
 
 func TestUnreadableEmailIsSkippedOnlyOnceItIsStored(t *testing.T) {
 	f, server := newFixture(t, fsm.IMAPKind, map[string]string{"sent_folder": SentOff}, nil, nil), &brokenFolder{}
-	f.poller.source, f.state.Semantics = server, store.FailedItemLevel-1
+	f.poller.source, f.state.FeatureLevel = server, store.FailedItemFeatureLevel-1
 	for range retry.ShowAfterAttempts + 1 {
 		f.wantFailure(reasonServerError, "the email with UID 1 in INBOX cannot be read")
 	}
-	f.state.Semantics = store.Semantics
+	f.state.FeatureLevel = store.MaxFeatureLevel
 	f.poll()
 	f.wantIdle()
 	if items := slices.Collect(f.Latest().FailedItems.All()); len(items) != 1 || !strings.Contains(items[0].Detail, "it is corrupt") || server.fetches != retry.ShowAfterAttempts+2 {

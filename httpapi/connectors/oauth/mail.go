@@ -58,13 +58,13 @@ func XOAUTH2(username, token string) []byte {
 type MailAccount struct {
 	Connector     store.Connector
 	DecryptSecret func(connector store.Connector, name string) (string, error) // decrypts a secret
-	Vault         *Vault                                                       // nil: rotated refresh tokens stay in memory
+	Vault         *RefreshTokenVault                                           // nil: rotated refresh tokens stay in memory
 }
 
-// A Vault stores rotated refresh tokens in the cluster.
-type Vault struct {
+// A RefreshTokenVault stores rotated refresh tokens in the cluster.
+type RefreshTokenVault struct {
 	Cluster leaderloop.Proposer
-	Seal    func(connector store.ConnectorID, name, text string) (store.Sealed, error)
+	Seal    func(connector store.ConnectorID, name, text string) (store.EncryptedSecret, error)
 }
 
 // MailTokens issues a mail account's access tokens.
@@ -110,7 +110,7 @@ func (a MailAccount) Tokens(client *http.Client, secrets map[string]string) (Mai
 // A storedToken is the TokenStore for a connector's secret.
 type storedToken struct {
 	MailAccount
-	loaded store.Sealed
+	loaded store.EncryptedSecret
 }
 
 var errNotStored = errors.New("the cluster cannot store the refresh token")
@@ -133,7 +133,7 @@ func (s *storedToken) Load() (string, error) {
 
 // Save implements TokenStore.
 func (s *storedToken) Save(ctx context.Context, token string) error {
-	if s.Vault == nil || s.Vault.Cluster.Latest().Semantics < store.FailedItemLevel {
+	if s.Vault == nil || s.Vault.Cluster.Latest().FeatureLevel < store.FailedItemFeatureLevel {
 		return errNotStored
 	}
 	sealed, err := s.Vault.Seal(s.Connector.ID, refreshSecret, token)
@@ -141,10 +141,10 @@ func (s *storedToken) Save(ctx context.Context, token string) error {
 		return fmt.Errorf("encrypt the refresh token: %w", err)
 	}
 	command := fsm.RotateConnectorSecret{Connector: s.Connector.ID, Name: refreshSecret, Old: s.loaded, New: sealed}
-	if command.Check() != nil {
+	if command.Validate() != nil {
 		return errNotStored
 	}
-	rejection, err := leaderloop.Tell(ctx, s.Vault.Cluster, fsm.NewItem(command, "system:connector", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+	rejection, err := leaderloop.Commit(ctx, s.Vault.Cluster, fsm.NewItem(command, "system:connector", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}))
 	if err != nil || rejection != nil {
 		return errNotStored
 	}

@@ -41,7 +41,7 @@ func newSource(client *http.Client, fetch func(context.Context) (*oauth2.Token, 
 }
 
 // Token returns a valid access token. If the token endpoint responds with an error status, the
-// error is an *Error. Other errors wrap the HTTP client's, so egress.NotAllowed applies to them.
+// error is an *Error. Other errors wrap the HTTP client's, so egress.IsNotAllowed applies to them.
 func (s *TokenSource) Token(ctx context.Context) (string, error) {
 	select {
 	case s.busy <- struct{}{}:

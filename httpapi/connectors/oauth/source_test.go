@@ -140,8 +140,8 @@ func TestServiceAccount(t *testing.T) {
 		}
 	}
 
-	s, _ = NewServiceAccountSource(egress.NewClient(func() egress.Hosts { return egress.Hosts{} }, nil), string(key), "")
-	if _, err := s.Token(t.Context()); !egress.NotAllowed(err) {
+	s, _ = NewServiceAccountSource(egress.NewClient(func() egress.Allowlist { return egress.Allowlist{} }, nil), string(key), "")
+	if _, err := s.Token(t.Context()); !egress.IsNotAllowed(err) {
 		t.Errorf("unlisted token host: %v", err)
 	}
 	if _, err := NewServiceAccountSource(e.client(), `{"client_email":"a@example.com","private_key":"x"}`, ""); err == nil {

@@ -25,7 +25,7 @@ const (
 // A notificationBacklog holds the notifications that a notifier has read from the event history and
 // not yet sent.
 type notificationBacklog struct {
-	channel    store.Channels
+	channel    store.NotificationChannels
 	read       store.RecordID // the last record that was read
 	unsaved    int            // records read since the position was stored
 	changed    bool           // notifications were added or removed since then
@@ -59,7 +59,7 @@ func loadBacklog(view *store.State, c store.Connector, stored string, now time.T
 	b := &notificationBacklog{channel: store.NotifierChannel(c.Kind), recipients: map[store.AgentHandle]*recipientQueue{}}
 	var p backlogPosition
 	if json.Unmarshal([]byte(stored), &p) != nil {
-		for rec := range view.Records.Back(store.RecordID{}) {
+		for rec := range view.Records.Before(store.RecordID{}) {
 			if rec.Seq <= c.Revision || isExpired(&rec, now) {
 				b.read = rec.ID
 				break
@@ -118,7 +118,7 @@ func (b *notificationBacklog) catchUp(view *store.State) {
 			b.add(rec, func(store.AgentHandle) bool { return true })
 		}
 	}
-	b.read = view.Records.Newest()
+	b.read = view.Records.NewestRecordID()
 }
 
 func (b *notificationBacklog) add(rec store.Record, wanted func(store.AgentHandle) bool) {
@@ -142,7 +142,7 @@ func (b *notificationBacklog) add(rec store.Record, wanted func(store.AgentHandl
 
 // hasNotifications reports whether a round has anything to read or to send.
 func (o *connectorState) hasNotifications(view *store.State, now time.Time) bool {
-	return o.backlog == nil || o.backlog.read != view.Records.Newest() || len(o.dueAgents(view, now)) > 0
+	return o.backlog == nil || o.backlog.read != view.Records.NewestRecordID() || len(o.dueAgents(view, now)) > 0
 }
 
 // dueAgents returns the agents whose next message may be sent, longest waiting first.

@@ -30,7 +30,7 @@ type replyChannel struct {
 
 	// windowed reports whether free text is allowed only for a day after the customer wrote.
 	windowed func(store.ReplyAddress) bool
-	send     func(context.Context, Network, reply) *provider.Failure
+	send     func(context.Context, Transport, reply) *provider.Failure
 }
 
 // A reply is one text to one customer.
@@ -51,10 +51,10 @@ func apiBaseURL(c store.Connector, defaultURL string) string {
 	return strings.TrimRight(cmp.Or(c.Setting(APISetting), defaultURL), "/")
 }
 
-// CannotSend returns why a connector cannot send assignment messages and how to fix that, or ""
+// WhyCannotSend returns why a connector cannot send assignment messages and how to fix that, or ""
 // if it can. The text continues a sentence that names the connector. allowed reports whether the
 // node may call a URL.
-func CannotSend(c store.Connector, nowMs int64, allowed func(url string) bool) string {
+func WhyCannotSend(c store.Connector, nowMs int64, allowed func(url string) bool) string {
 	ch, isChannel := channels[c.Kind]
 	switch {
 	case c.SendsThroughDesk():
@@ -100,7 +100,7 @@ func encodeJSON(v map[string]any) string {
 	return string(raw)
 }
 
-func sendWhatsApp(ctx context.Context, n Network, r reply) *provider.Failure {
+func sendWhatsApp(ctx context.Context, n Transport, r reply) *provider.Failure {
 	body := map[string]any{"messaging_product": "whatsapp", "recipient_type": "individual", "type": "text", "text": map[string]any{"body": r.text, "preview_url": false}}
 	if strings.HasPrefix(r.To, "+") {
 		body["to"] = r.To
@@ -115,7 +115,7 @@ func isTwilioChat(a store.ReplyAddress) bool {
 	return strings.HasPrefix(a.To, "whatsapp:") || strings.HasPrefix(a.To, "messenger:")
 }
 
-func sendTwilio(ctx context.Context, n Network, r reply) *provider.Failure {
+func sendTwilio(ctx context.Context, n Transport, r reply) *provider.Failure {
 	login := "Basic " + base64.StdEncoding.EncodeToString([]byte(r.account+":"+r.secret))
 	form := url.Values{"From": {r.From}, "To": {r.To}, "Body": {r.text}, "ValidityPeriod": {fmt.Sprint(int(retry.MessageTTL.Seconds()))}}
 	_, f := n.sendRequest(ctx, providerRequest{http.MethodPost, r.api + "/2010-04-01/Accounts/" + url.PathEscape(r.account) + "/Messages.json", login, formType, form.Encode()}, provider.Twilio)
@@ -123,7 +123,7 @@ func sendTwilio(ctx context.Context, n Network, r reply) *provider.Failure {
 }
 
 // sendTelegram sets no parse_mode, so that names stay text.
-func sendTelegram(ctx context.Context, n Network, r reply) *provider.Failure {
+func sendTelegram(ctx context.Context, n Transport, r reply) *provider.Failure {
 	body := map[string]any{"chat_id": r.To, "text": r.text, "link_preview_options": map[string]any{"is_disabled": true}}
 	if r.From != "" {
 		body["business_connection_id"] = r.From

@@ -25,7 +25,7 @@ type fixture struct {
 	*onenode.Cluster
 	t       *testing.T
 	api     string
-	network Network
+	network Transport
 	sender  *Sender
 	ahead   time.Duration
 
@@ -46,12 +46,12 @@ func newFixture(t *testing.T, otherHosts ...string) *fixture {
 		f.respond(w, got)
 	}))
 	t.Cleanup(server.Close)
-	hosts, err := egress.ParseHosts(append(otherHosts, strings.TrimPrefix(server.URL, "http://")))
+	hosts, err := egress.ParseAllowlist(append(otherHosts, strings.TrimPrefix(server.URL, "http://")))
 	if err != nil {
 		t.Fatal(err)
 	}
-	allowed := func() egress.Hosts { return hosts }
-	f.api, f.network = server.URL, Network{Client: egress.NewClient(allowed, nil), Hosts: allowed, Open: func(store.Connector, string) (string, error) { return "secret", nil }}
+	allowed := func() egress.Allowlist { return hosts }
+	f.api, f.network = server.URL, Transport{Client: egress.NewClient(allowed, nil), Hosts: allowed, DecryptSecret: func(store.Connector, string) (string, error) { return "secret", nil }}
 	f.respondWith(http.StatusOK, `{}`)
 	f.replaceLeader()
 	f.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, ClusterID: "test"},
@@ -64,7 +64,7 @@ func newFixture(t *testing.T, otherHosts ...string) *fixture {
 
 // replaceLeader replaces the Sender with one that knows only the replicated state.
 func (f *fixture) replaceLeader() {
-	f.sender = New(Options{Cluster: f.Cluster, Network: f.network, Now: func() time.Time { return time.Now().Add(f.ahead) }})
+	f.sender = New(Options{Cluster: f.Cluster, Transport: f.network, Now: func() time.Time { return time.Now().Add(f.ahead) }})
 }
 
 func (f *fixture) mustApply(commands ...fsm.Command) {
@@ -112,7 +112,7 @@ func (f *fixture) receiveMessage(id, name string, reply *store.ReplyAddress) {
 func (f *fixture) storedStatus() store.PollCursor {
 	view := f.Latest()
 	c, _ := view.Connectors.ByID("out")
-	return view.PollCursors.At(c.Handle, StatusStream)
+	return view.PollCursors.ByStream(c.Handle, StatusStream)
 }
 
 // wantItems expects the stored items, each as "ID REASON" or "ID REASON final". A message's id is

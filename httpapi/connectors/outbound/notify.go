@@ -20,11 +20,11 @@ type notifier interface {
 	minInterval() time.Duration
 }
 
-func (n Network) newNotifier(c store.Connector, now func() time.Time) notifier {
+func (n Transport) newNotifier(c store.Connector, now func() time.Time) notifier {
 	if c.Kind == store.SlackKind {
-		return &slackNotifier{Network: n, connector: c, now: now, limits: retry.NewTracker(nil, c)}
+		return &slackNotifier{Transport: n, connector: c, now: now, limits: retry.NewTracker(nil, c)}
 	}
-	return &smtpNotifier{Network: n, connector: c}
+	return &smtpNotifier{Transport: n, connector: c}
 }
 
 // sendDigest sends a digest, unless the agent has no address.
@@ -36,7 +36,7 @@ func sendDigest(ctx context.Context, via notifier, to store.Agent, d digest) *pr
 }
 
 // SendTest sends a test message from a notifier to an agent, whatever the agent's preferences.
-func (n Network) SendTest(ctx context.Context, c store.Connector, to store.Agent) *provider.Failure {
+func (n Transport) SendTest(ctx context.Context, c store.Connector, to store.Agent) *provider.Failure {
 	return sendDigest(ctx, n.newNotifier(c, time.Now), to, testDigest(c))
 }
 
@@ -51,9 +51,9 @@ func (s *Sender) sendNotifications(ctx context.Context, o *connectorState) {
 	}
 	b := o.backlog
 	b.catchUp(view)
-	for row := range view.FailedItems.Of(o.connector.Handle) {
+	for row := range view.FailedItems.OfConnector(o.connector.Handle) {
 		_, id := row.ID.Split()
-		agent, _ := view.Agents.EverByID(store.AgentID(id))
+		agent, _ := view.Agents.ByIDIncludingRemoved(store.AgentID(id))
 		if r := b.recipients[agent.Handle]; !row.Final && (r == nil || len(r.waiting) == 0) {
 			o.items.RecordSuccess(ctx, row.ID) // its notifications have left the event history
 		}
@@ -70,14 +70,14 @@ func (s *Sender) sendNotifications(ctx context.Context, o *connectorState) {
 // notifyAgent sends an agent's waiting notifications as one message.
 func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle store.AgentHandle) (tried bool, f *provider.Failure) {
 	view, now, r := s.Cluster.Latest(), s.Now(), o.backlog.recipients[handle]
-	if !s.Cluster.Leads() || view.Term != o.term || view.Settings.Outgoing.Paused() {
+	if !s.Cluster.Leads() || view.Term != o.term || view.Settings.Outgoing.IsPaused() {
 		return false, nil
 	}
 	agent, _ := view.Agents.Get(handle)
 	item := retry.Item{ID: notificationItem(view, handle)}
 	dismissed, expired := o.isDismissed(view, item.ID), false
 	r.waiting = slices.DeleteFunc(r.waiting, func(n notification) bool {
-		wanted := !dismissed && store.StillCurrent(view, *n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
+		wanted := !dismissed && store.IsNoticeCurrent(view, *n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
 		expired = expired || wanted && isExpired(n.rec, now)
 		return !wanted || isExpired(n.rec, now)
 	})

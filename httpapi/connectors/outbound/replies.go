@@ -19,7 +19,7 @@ const replyWindow = 24*time.Hour - time.Minute
 
 // dueReplies returns the messages that are not backing off, or have been dismissed.
 func (o *connectorState) dueReplies(view *store.State, now time.Time, limit int) (due []store.ReplyPath) {
-	for path := range view.ReplyPaths.DueAt(o.connector.Handle) {
+	for path := range view.ReplyPaths.DueOfConnector(o.connector.Handle) {
 		if !o.isReady(view, store.MessageItemID(path.Due), now) || o.items.IsHeld(path.Address.To, now) {
 			continue
 		}
@@ -33,7 +33,7 @@ func (o *connectorState) dueReplies(view *store.State, now time.Time, limit int)
 // obsoleteItems returns the stored messages that are no longer due: a newer one has replaced them, or
 // an earlier leader has not stored their result. It must not be called during a round.
 func (o *connectorState) obsoleteItems(view *store.State, now time.Time) (rows []store.FailedItem) {
-	for row := range view.FailedItems.Of(o.connector.Handle) {
+	for row := range view.FailedItems.OfConnector(o.connector.Handle) {
 		if kind, _ := row.ID.Split(); kind != store.ItemMessage || row.Final || row.Sending && now.Sub(o.elected) <= requestTimeout {
 			continue
 		}
@@ -62,18 +62,18 @@ func (s *Sender) sendDueReplies(ctx context.Context, o *connectorState) {
 func (s *Sender) sendReply(ctx context.Context, o *connectorState, handle store.ConversationHandle) (tried bool, f *provider.Failure) {
 	view, c := s.Cluster.Latest(), o.connector
 	path, _ := view.ReplyPaths.Get(handle)
-	if path.Due == 0 || path.Connector != c.Handle || view.Settings.Outgoing.Paused() {
+	if path.Due == 0 || path.Connector != c.Handle || view.Settings.Outgoing.IsPaused() {
 		return false, nil
 	}
 	conversation, _ := view.Conversations.Get(handle)
 	item := retry.Item{ID: store.MessageItemID(path.Due), Conversation: conversation.ID}
 	claim := func(do string) bool {
 		command := fsm.ClaimReply{Conversation: conversation.ID, Message: path.Due, Do: do}
-		rejection, err := leaderloop.Tell(ctx, s.Cluster, fsm.NewItem(command, "system:outbound", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+		rejection, err := leaderloop.Commit(ctx, s.Cluster, fsm.NewItem(command, "system:outbound", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}))
 		return err == nil && rejection == nil
 	}
 	ch, known := channels[c.Kind]
-	text, dueMs, current := fsm.DueReply(view, path)
+	text, dueMs, current := fsm.PendingReplyText(view, path)
 	if !known || !current || text == "" || o.isDismissed(view, item.ID) {
 		claim(fsm.DropReply) // the next round deletes its row
 		return false, nil
@@ -83,7 +83,7 @@ func (s *Sender) sendReply(ctx context.Context, o *connectorState, handle store.
 		return claim(fsm.DropReply), f
 	}
 	secret, f := s.requiredSecret(c, ch.secret)
-	if reason := CannotSend(c, view.NowMs, func(string) bool { return true }); f == nil && reason != "" {
+	if reason := WhyCannotSend(c, view.NowMs, func(string) bool { return true }); f == nil && reason != "" {
 		f = provider.Misconfigured("the connector " + reason)
 	}
 	if f != nil {
@@ -92,7 +92,7 @@ func (s *Sender) sendReply(ctx context.Context, o *connectorState, handle store.
 	if !claim("") {
 		return false, nil
 	}
-	f = ch.send(ctx, s.Network, reply{path.Address, truncateUTF16(text, ch.maxUnits), apiBaseURL(c, ch.api), c.Setting("account"), secret})
+	f = ch.send(ctx, s.Transport, reply{path.Address, truncateUTF16(text, ch.maxUnits), apiBaseURL(c, ch.api), c.Setting("account"), secret})
 	switch {
 	case f == nil || f.Reason == provider.OptedOut:
 		o.items.RecordSuccess(ctx, item.ID)

@@ -18,7 +18,7 @@ func newChannelFixture(t *testing.T, kind, from, to string) *fixture {
 	t.Helper()
 	f := newFixture(t)
 	f.mustApply(fsm.PutConnector{
-		ID: "out", Name: "Out", Kind: kind, Inbox: "support", Sealed: []fsm.NamedSealed{{Name: channels[kind].secret, Sealed: store.Sealed{1}}},
+		ID: "out", Name: "Out", Kind: kind, Inbox: "support", Sealed: []fsm.NamedSealed{{Name: channels[kind].secret, Sealed: store.EncryptedSecret{1}}},
 		Settings: map[string]string{APISetting: f.api, "account": "AC1", store.MessageSetting: store.MessageOn},
 	})
 	f.respondWithSuccess(kind)
@@ -115,7 +115,7 @@ func TestLeaderFailsWhileSending(t *testing.T) {
 	t.Parallel()
 	f := newChannelFixture(t, "twilio", "+15550100", "+15550111")
 	f.setHandler(func(http.ResponseWriter, recordedRequest) {
-		successor := New(Options{Cluster: f.Cluster, Network: f.network})
+		successor := New(Options{Cluster: f.Cluster, Transport: f.network})
 		if successor.startDueRounds(t.Context()); successor.states[f.outboundConnector().Handle].busy {
 			t.Error("a second leader finds the message due while the first is sending it")
 		}
@@ -223,7 +223,7 @@ func TestCannotSendNamesTheFix(t *testing.T) {
 		"setting account":       {Kind: "twilio", Settings: []store.Attribute{on}, Secrets: token("auth_token")},
 		"graph.facebook.com in": {Kind: "whatsapp", Settings: []store.Attribute{on}, Secrets: token("access_token")},
 	} {
-		got := CannotSend(c, 0, func(url string) bool { return strings.Contains(url, "telegram") })
+		got := WhyCannotSend(c, 0, func(url string) bool { return strings.Contains(url, "telegram") })
 		if !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%+v: %q, want %q", c, got, want)
 		}

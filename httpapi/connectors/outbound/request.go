@@ -31,7 +31,7 @@ type providerRequest struct {
 
 // sendRequest makes the request and returns the response's body. A success must be JSON, because a
 // proxy's page can have status 200.
-func (n Network) sendRequest(ctx context.Context, c providerRequest, table provider.ErrorTable) ([]byte, *provider.Failure) {
+func (n Transport) sendRequest(ctx context.Context, c providerRequest, table provider.ErrorTable) ([]byte, *provider.Failure) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, c.method, c.url, strings.NewReader(c.body))
@@ -58,8 +58,8 @@ func (n Network) sendRequest(ctx context.Context, c providerRequest, table provi
 }
 
 // requiredSecret returns a secret that must be set.
-func (n Network) requiredSecret(c store.Connector, name string) (string, *provider.Failure) {
-	switch text, err := n.Open(c, name); {
+func (n Transport) requiredSecret(c store.Connector, name string) (string, *provider.Failure) {
+	switch text, err := n.DecryptSecret(c, name); {
 	case err != nil:
 		return "", provider.Misconfigured("cannot decrypt " + name + "; run rondo connector key")
 	case text == "":

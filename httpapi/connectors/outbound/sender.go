@@ -31,26 +31,26 @@ const (
 	maxPerRound           = 64
 )
 
-// A Network reaches the providers.
-type Network struct {
+// A Transport reaches the providers.
+type Transport struct {
 	Client *http.Client // from egress.NewClient
-	Hosts  func() egress.Hosts
+	Hosts  func() egress.Allowlist
 	TLS    *tls.Config // for SMTP in tests; nil: the system's root certificates
 
-	// Open decrypts a connector's secret. It returns "" if the secret is not set.
-	Open func(connector store.Connector, name string) (string, error)
+	// DecryptSecret decrypts a connector's secret. It returns "" if the secret is not set.
+	DecryptSecret func(connector store.Connector, name string) (string, error)
 
 	// Vault stores rotated refresh tokens. It may be nil.
-	Vault *oauth.Vault
+	Vault *oauth.RefreshTokenVault
 
 	// Dial is for tests. If it is set, it replaces the network for SMTP.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 }
 
-// Options configures a Sender. Cluster and Network are required.
+// Options configures a Sender. Cluster and Transport are required.
 type Options struct {
 	Cluster leaderloop.Cluster
-	Network
+	Transport
 	Logger hclog.Logger
 	Now    func() time.Time // default: time.Now
 }
@@ -96,13 +96,13 @@ func New(o Options) *Sender {
 func (s *Sender) Run(ctx context.Context) {
 	defer s.Client.CloseIdleConnections()
 	defer s.rounds.Wait()
-	leaderloop.Do(ctx, s.Cluster, leaderloop.Duty{Look: s.startDueRounds, Wake: s.wake})
+	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.startDueRounds, Wake: s.wake})
 }
 
 // startDueRounds starts a round for each connector that has work and is not backing off.
 func (s *Sender) startDueRounds(ctx context.Context) (rest time.Duration) {
 	view := s.Cluster.Latest()
-	if view.Settings.Outgoing.Paused() {
+	if view.Settings.Outgoing.IsPaused() {
 		return 0
 	}
 	s.mu.Lock()
@@ -111,7 +111,7 @@ func (s *Sender) startDueRounds(ctx context.Context) (rest time.Duration) {
 		c, _ := view.Connectors.Get(h)
 		return c.Removed && !o.busy
 	})
-	for c := range view.Connectors.Listed() {
+	for c := range view.Connectors.Active() {
 		notifies := store.NotifierChannel(c.Kind) != 0
 		if !notifies && !c.SendsReplies() {
 			continue
@@ -151,7 +151,7 @@ func (o *connectorState) isReady(view *store.State, id store.ItemID, now time.Ti
 }
 
 func (o *connectorState) isDismissed(view *store.State, id store.ItemID) bool {
-	row, _ := view.FailedItems.At(o.connector.Handle, id)
+	row, _ := view.FailedItems.ByID(o.connector.Handle, id)
 	return row.Dismissed
 }
 

@@ -21,7 +21,7 @@ const slackAPI = "https://slack.com/api"
 
 // slackNotifier sends direct messages through Slack's Web API.
 type slackNotifier struct {
-	Network
+	Transport
 	connector store.Connector
 	now       func() time.Time
 	limits    *retry.Tracker // Slack limits each method separately

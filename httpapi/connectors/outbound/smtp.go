@@ -47,7 +47,7 @@ const (
 //
 // Invariant: a password or token is sent only over TLS with a verified certificate.
 type smtpNotifier struct {
-	Network
+	Transport
 	connector store.Connector
 
 	mu     sync.Mutex
@@ -134,7 +134,7 @@ func smtpFailure(err error, step string) *provider.Failure {
 	if !replied {
 		return provider.Unreachable(err)
 	}
-	return provider.SMTP.ClassifyCode(reply.Code, step, fsm.Fitting(sanitizeName(reply.Msg), store.MaxNameRunes))
+	return provider.SMTP.ClassifyCode(reply.Code, step, fsm.SanitizeText(sanitizeName(reply.Msg), store.MaxNameRunes))
 }
 
 // composeMail renders a digest as plain text. Auto-Submitted keeps out-of-office replies away,

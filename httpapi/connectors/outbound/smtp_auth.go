@@ -73,7 +73,7 @@ func (m *smtpNotifier) openTokens() (tokens oauth.MailTokens, f *provider.Failur
 			return tokens, f
 		}
 	}
-	tokens, err := oauth.MailAccount{Connector: m.connector, DecryptSecret: m.Open, Vault: m.Vault}.Tokens(m.Client, secrets)
+	tokens, err := oauth.MailAccount{Connector: m.connector, DecryptSecret: m.DecryptSecret, Vault: m.Vault}.Tokens(m.Client, secrets)
 	switch {
 	case err != nil:
 		return tokens, provider.Misconfigured(err.Error())

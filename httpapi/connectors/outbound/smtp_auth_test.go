@@ -43,10 +43,12 @@ func newOAuthFixture(t *testing.T, auth string) (*fixture, *mailServer) {
 		settings[s.Name] = s.Value
 	}
 	f.mustApply(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: settings, Sealed: []fsm.NamedSealed{
-		{Name: "client_secret", Sealed: store.Sealed("hush")}, {Name: "refresh_token", Sealed: store.Sealed("r0")},
+		{Name: "client_secret", Sealed: store.EncryptedSecret("hush")}, {Name: "refresh_token", Sealed: store.EncryptedSecret("r0")},
 	}})
-	f.network.Open = func(c store.Connector, name string) (string, error) { return string(c.SecretsAt(name, 0)[0]), nil }
-	f.network.Vault = &oauth.Vault{Cluster: f.Cluster, Seal: func(_ store.ConnectorID, _, text string) (store.Sealed, error) { return store.Sealed(text), nil }}
+	f.network.DecryptSecret = func(c store.Connector, name string) (string, error) { return string(c.SecretsAt(name, 0)[0]), nil }
+	f.network.Vault = &oauth.RefreshTokenVault{Cluster: f.Cluster, Seal: func(_ store.ConnectorID, _, text string) (store.EncryptedSecret, error) {
+		return store.EncryptedSecret(text), nil
+	}}
 	f.replaceLeader()
 	return f, server
 }

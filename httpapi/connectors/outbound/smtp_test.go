@@ -176,14 +176,14 @@ func TestPasswordIsSentOnlyOverVerifiedTLS(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		server, client string
-		change         func(*Network)
+		change         func(*Transport)
 		want           string
 	}{
-		{NoTLS, StartTLS, func(*Network) {}, "does not offer STARTTLS"},
-		{NoTLS, NoTLS, func(*Network) {}, "never sent without TLS"},
-		{StartTLS, StartTLS, func(n *Network) { n.TLS.RootCAs = x509.NewCertPool() }, "not trusted"},
-		{ImplicitTLS, ImplicitTLS, func(n *Network) { n.TLS.RootCAs = x509.NewCertPool() }, "not trusted"},
-		{StartTLS, StartTLS, func(n *Network) { n.Hosts = newFixture(t).network.Hosts }, "webhook_hosts"},
+		{NoTLS, StartTLS, func(*Transport) {}, "does not offer STARTTLS"},
+		{NoTLS, NoTLS, func(*Transport) {}, "never sent without TLS"},
+		{StartTLS, StartTLS, func(n *Transport) { n.TLS.RootCAs = x509.NewCertPool() }, "not trusted"},
+		{ImplicitTLS, ImplicitTLS, func(n *Transport) { n.TLS.RootCAs = x509.NewCertPool() }, "not trusted"},
+		{StartTLS, StartTLS, func(n *Transport) { n.Hosts = newFixture(t).network.Hosts }, "webhook_hosts"},
 	} {
 		f, server := newMailFixture(t, c.server, sasl.Plain, map[string]string{SecuritySetting: c.client})
 		c.change(&f.network)

@@ -104,7 +104,7 @@ func Unreachable(err error) *Failure {
 	var dialling *net.OpError
 	var timeout net.Error
 	switch {
-	case egress.NotAllowed(err):
+	case egress.IsNotAllowed(err):
 		f.Reason, f.Recovery, f.Detail = NotAllowed, NeedsOperator, "add the host to webhook_hosts on every node"
 	case errors.As(err, &certificate):
 		f.Detail = "the server's TLS certificate is not trusted or is for another host"

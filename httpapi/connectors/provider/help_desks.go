@@ -52,7 +52,7 @@ func parseDeskError(body []byte) errorResponse {
 			}
 		}
 	}
-	return errorResponse{fromProvider: message != "", code: firstStringAt(members, 0, "code", "error", "errors"), message: fsm.Fitting(message, store.MaxNameRunes)}
+	return errorResponse{fromProvider: message != "", code: firstStringAt(members, 0, "code", "error", "errors"), message: fsm.SanitizeText(message, store.MaxNameRunes)}
 }
 
 // firstStringAt returns the first string that is reached through members with the given names.

@@ -17,7 +17,7 @@ func (Collector) Describe(to chan<- *prometheus.Desc) { to <- itemsMetric }
 // Collect implements prometheus.Collector.
 func (latest Collector) Collect(to chan<- prometheus.Metric) {
 	v := latest()
-	for c := range v.Connectors.Listed() {
-		to <- prometheus.MustNewConstMetric(itemsMetric, prometheus.GaugeValue, float64(v.FailedItems.CountShown(c.Handle)), string(c.ID))
+	for c := range v.Connectors.Active() {
+		to <- prometheus.MustNewConstMetric(itemsMetric, prometheus.GaugeValue, float64(v.FailedItems.CountVisible(c.Handle)), string(c.ID))
 	}
 }

@@ -118,7 +118,7 @@ func (t *Tracker) TakeRetryRequests(view *store.State) (ids []store.ItemID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	taken := t.retrySeq
-	for row := range view.FailedItems.Of(t.connector.Handle) {
+	for row := range view.FailedItems.OfConnector(t.connector.Handle) {
 		if row.RetrySeq > taken && !row.Final {
 			t.retrySeq, ids = max(t.retrySeq, row.RetrySeq), append(ids, row.ID)
 			t.items[row.ID] = attemptState{failed: t.items[row.ID].failed}
@@ -129,7 +129,7 @@ func (t *Tracker) TakeRetryRequests(view *store.State) (ids []store.ItemID) {
 
 // RecordFailure records a failed attempt. The item is stored after ShowAfterAttempts failures, or
 // at once if it is periodic or waiting will not help it. stored is false before that, below
-// store.FailedItemLevel, and if the connector has store.MaxFailedItems.
+// store.FailedItemFeatureLevel, and if the connector has store.MaxFailedItems.
 func (t *Tracker) RecordFailure(ctx context.Context, item Item, f *provider.Failure, now time.Time) (stored bool) {
 	final := f.Recovery == provider.Final
 	t.mu.Lock()
@@ -139,14 +139,14 @@ func (t *Tracker) RecordFailure(ctx context.Context, item Item, f *provider.Fail
 	}
 	t.mu.Unlock()
 
-	note := fsm.NoteFailedItem{Item: item.ID, Conversation: item.Conversation, Reason: string(f.Reason), Detail: fsm.Fitting(f.Error(), store.MaxAttributeRunes), Final: final}
-	row, _ := t.cluster.Latest().FailedItems.At(t.connector.Handle, item.ID)
+	note := fsm.NoteFailedItem{Item: item.ID, Conversation: item.Conversation, Reason: string(f.Reason), Detail: fsm.SanitizeText(f.Error(), store.MaxAttributeRunes), Final: final}
+	row, _ := t.cluster.Latest().FailedItems.ByID(t.connector.Handle, item.ID)
 	if row.Reason == "" && previousFailures+1 < ShowAfterAttempts && (!f.IsPersistent() && !item.Periodic || f.AffectsConnector()) {
 		return false
 	}
 	if row.Reason != note.Reason || row.Detail != note.Detail || row.Final != final || row.Sending {
 		t.commitItem(ctx, note)
-		row, _ = t.cluster.Latest().FailedItems.At(t.connector.Handle, item.ID)
+		row, _ = t.cluster.Latest().FailedItems.ByID(t.connector.Handle, item.ID)
 	}
 	return row.Reason != ""
 }
@@ -156,14 +156,14 @@ func (t *Tracker) RecordSuccess(ctx context.Context, id store.ItemID) {
 	t.mu.Lock()
 	delete(t.items, id)
 	t.mu.Unlock()
-	if _, stored := t.cluster.Latest().FailedItems.At(t.connector.Handle, id); stored {
+	if _, stored := t.cluster.Latest().FailedItems.ByID(t.connector.Handle, id); stored {
 		t.commitItem(ctx, fsm.NoteFailedItem{Item: id})
 	}
 }
 
 // commitItem ignores errors, because the item's next attempt stores its own result.
 func (t *Tracker) commitItem(ctx context.Context, note fsm.NoteFailedItem) {
-	if note.Connector = t.connector.ID; t.cluster.Latest().Semantics >= store.FailedItemLevel {
-		_, _ = leaderloop.Tell(ctx, t.cluster, fsm.NewItem(note, "system:connector", "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()}))
+	if note.Connector = t.connector.ID; t.cluster.Latest().FeatureLevel >= store.FailedItemFeatureLevel {
+		_, _ = leaderloop.Commit(ctx, t.cluster, fsm.NewItem(note, "system:connector", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}))
 	}
 }

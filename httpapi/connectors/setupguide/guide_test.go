@@ -15,7 +15,7 @@ import (
 // has every secret that deliveries are verified by.
 func TestEveryKindHasGuide(t *testing.T) {
 	for _, kind := range fsm.ConnectorKinds() {
-		guide, known := To(kind)
+		guide, known := ForKind(kind)
 		if !known || guide.Provider == "" || len(guide.Steps) == 0 {
 			t.Errorf("%s: %+v", kind, guide)
 		}
@@ -27,7 +27,7 @@ func TestEveryKindHasGuide(t *testing.T) {
 		if store.NotifierChannel(kind) != 0 {
 			continue // it receives no deliveries
 		}
-		channel, err := ingest.Channel(kind, func(string) string { return `{"where":{"id":"/id","phone":"/from"}}` })
+		channel, err := ingest.NewChannel(kind, func(string) string { return `{"where":{"id":"/id","phone":"/from"}}` })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +36,7 @@ func TestEveryKindHasGuide(t *testing.T) {
 				t.Errorf("%s: the secret %s is missing", kind, s.Name)
 			}
 		}
-		entered := mailbox.Polled(kind) // a mailbox has no webhook URL
+		entered := mailbox.IsPolled(kind) // a mailbox has no webhook URL
 		for _, step := range guide.StepsWith("https://rondo.example.com/in", map[string]string{"verify_token": "v", "secret_token": "s", "token": "t"}) {
 			entered = entered || strings.Contains(step.Enter, "https://rondo.example.com/in")
 			if strings.ContainsAny(step.Enter, "{}") {
@@ -52,21 +52,21 @@ func TestEveryKindHasGuide(t *testing.T) {
 // TestGenericGuideFollowsMapping: with a signature a secret is asked for, without one a token is
 // made, which goes into the address.
 func TestGenericGuideFollowsMapping(t *testing.T) {
-	guide, _ := To("generic")
+	guide, _ := ForKind("generic")
 	uses := func(mapping string) (secret, token Requirement) {
-		g := guide.For(map[string]string{"mapping": mapping})
+		g := guide.WithSettings(map[string]string{"mapping": mapping})
 		s, _ := g.Value("signing_secret", true)
 		k, _ := g.Value("token", true)
-		return s.Use, k.Use
+		return s.Requirement, k.Requirement
 	}
 	mapping, _ := guide.Value(ingest.MappingSetting, false)
 	if _, example, _ := strings.Cut(mapping.Where, "such as "); mapping.validate(example) != "" {
 		t.Errorf("the example %s is refused: %s", example, mapping.validate(example))
 	}
-	if secret, token := uses(`{"signature":{"header":"X"},"where":{"id":"/id","phone":"/from"}}`); secret != Needed || token != Optional {
+	if secret, token := uses(`{"signature":{"header":"X"},"where":{"id":"/id","phone":"/from"}}`); secret != Required || token != Optional {
 		t.Errorf("signed: %v, %v", secret, token)
 	}
-	if secret, token := uses(`{"where":{"id":"/id","phone":"/from"}}`); secret != Optional || token != Made {
+	if secret, token := uses(`{"where":{"id":"/id","phone":"/from"}}`); secret != Optional || token != Generated {
 		t.Errorf("not signed: %v, %v", secret, token)
 	}
 	if steps := guide.StepsWith("https://x.example/in", map[string]string{"token": "t"}); steps[0].Enter != "https://x.example/in?token=t" {
@@ -75,8 +75,8 @@ func TestGenericGuideFollowsMapping(t *testing.T) {
 }
 
 func TestStepsNameSuppliedSecrets(t *testing.T) {
-	telegram, _ := To("telegram")
-	chatwoot, _ := To("chatwoot")
+	telegram, _ := ForKind("telegram")
+	chatwoot, _ := ForKind("chatwoot")
 	unsigned, _ := chatwoot.Unsigned()
 	for want, guide := range map[string]Guide{"secret_token=YOUR_SECRET_TOKEN": telegram, "/in?token=YOUR_TOKEN": unsigned, "/in": chatwoot} {
 		if steps := guide.StepsWith("https://x.example/in", nil); !slices.ContainsFunc(steps, func(s Step) bool { return strings.HasSuffix(s.Enter, want) }) {

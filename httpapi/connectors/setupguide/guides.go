@@ -14,8 +14,8 @@ var guides = []Guide{
 	{
 		Kind: "whatsapp", Provider: "Meta",
 		Values: []Value{
-			signingSecret(connectors.Meta{}, "app_secret", Needed),
-			signingSecret(connectors.Meta{}, "verify_token", Made),
+			signingSecret(connectors.Meta{}, "app_secret", Required),
+			signingSecret(connectors.Meta{}, "verify_token", Generated),
 			signingSecret(connectors.Meta{}, "instagram_secret", Optional),
 			relay, replies, whatsAppToken, apiValues,
 		},
@@ -31,7 +31,7 @@ var guides = []Guide{
 	{
 		Kind: "twilio", Provider: "Twilio",
 		Values: []Value{
-			signingSecret(connectors.Twilio{}, "auth_token", Needed), signingSecret(connectors.Twilio{}, "shared_key", Optional),
+			signingSecret(connectors.Twilio{}, "auth_token", Required), signingSecret(connectors.Twilio{}, "shared_key", Optional),
 			apiValue("twilio", "account"), apiValue("twilio", "numbers"), apiValues, relay, replies,
 		},
 		Steps: []Step{
@@ -43,7 +43,7 @@ var guides = []Guide{
 	{
 		Kind: "chatwoot", Provider: "Chatwoot",
 		Values: slices.Concat([]Value{
-			signingSecret(connectors.Chatwoot{}, "webhook_secret", Shown),
+			signingSecret(connectors.Chatwoot{}, "webhook_secret", ShownByProvider),
 			signingSecret(connectors.Chatwoot{}, tokenName, Optional),
 			apiValue("chatwoot", "site"), apiValue("chatwoot", "account"), apiValue("chatwoot", "api_token"),
 		}, deskValues),
@@ -55,7 +55,7 @@ var guides = []Guide{
 	{
 		Kind: "intercom", Provider: "Intercom",
 		Values: slices.Concat([]Value{
-			signingSecret(connectors.Intercom{}, "client_secret", Needed),
+			signingSecret(connectors.Intercom{}, "client_secret", Required),
 			apiValue("intercom", "api_token"), apiValues,
 			{Name: ingest.SiteSetting, Where: "the URL at which agents open Intercom, such as https://app.intercom.com", validate: validateSite},
 		}, deskValues),
@@ -69,7 +69,7 @@ var guides = []Guide{
 	{
 		Kind: "zendesk", Provider: "Zendesk",
 		Values: slices.Concat([]Value{
-			signingSecret(connectors.Zendesk{}, "signing_secret", Shown),
+			signingSecret(connectors.Zendesk{}, "signing_secret", ShownByProvider),
 			apiValue("zendesk", "site"),
 			apiValue("zendesk", "client_id"), apiValue("zendesk", "client_secret"),
 			{Name: "api_email", Where: "the email address of the API token's owner; leave it empty for an OAuth token"},
@@ -83,8 +83,8 @@ var guides = []Guide{
 	{
 		Kind: "email", Provider: "your mail server",
 		Values: []Value{
-			signingSecret(connectors.Email{}, tokenName, Made),
-			{Name: ingest.OwnSetting, Where: "your company's email addresses, separated by commas; mail from them counts as a reply", Use: Needed, validate: validateEmails},
+			signingSecret(connectors.Email{}, tokenName, Generated),
+			{Name: ingest.OwnSetting, Where: "your company's email addresses, separated by commas; mail from them counts as a reply", Requirement: Required, validate: validateEmails},
 		},
 		Steps: []Step{
 			{"Configure your mail server to POST each raw email to", "{address}"},
@@ -94,7 +94,7 @@ var guides = []Guide{
 	imapGuide, microsoft365Guide,
 	{
 		Kind: "telegram", Provider: "Telegram",
-		Values: []Value{signingSecret(connectors.Telegram{}, "secret_token", Made), relay, replies, telegramToken, apiValues},
+		Values: []Value{signingSecret(connectors.Telegram{}, "secret_token", Generated), relay, replies, telegramToken, apiValues},
 		Steps: []Step{
 			{oneWebhook, ""},
 			{"Register the webhook with Telegram, with TOKEN set to the bot token from BotFather", `curl "https://api.telegram.org/bot$TOKEN/setWebhook" -d url={address} -d secret_token={secret_token}`},
@@ -103,7 +103,7 @@ var guides = []Guide{
 	{
 		Kind: genericKind, Provider: "the provider",
 		Values: []Value{
-			{Name: ingest.MappingSetting, Where: `a JSON mapping from message fields to JSON pointers into the provider's payload, such as {"where":{"id":"/id","email":"/customer/email"}}`, Use: Needed, validate: validateMapping},
+			{Name: ingest.MappingSetting, Where: `a JSON mapping from message fields to JSON pointers into the provider's payload, such as {"where":{"id":"/id","email":"/customer/email"}}`, Requirement: Required, validate: validateMapping},
 			signingSecret(connectors.Generic{Signature: connectors.GenericSignature{Header: "X"}}, "signing_secret", Optional),
 			signingSecret(connectors.Generic{}, tokenName, Optional),
 			relay,
@@ -154,10 +154,10 @@ var deskValues = []Value{
 func signingSecret(channel connectors.Channel, name string, requirement Requirement) Value {
 	for _, s := range channel.Secrets() {
 		if s.Name == name {
-			return Value{Name: name, Where: s.Where, Secret: true, Use: requirement, validate: secretValidators[name]}
+			return Value{Name: name, Where: s.Where, Secret: true, Requirement: requirement, validate: secretValidators[name]}
 		}
 	}
-	return Value{Name: name, Secret: true, Use: requirement}
+	return Value{Name: name, Secret: true, Requirement: requirement}
 }
 
 // apiValue returns a value needed to call the provider's API.

@@ -54,19 +54,19 @@ var mailboxValues = []Value{
 
 // forMailbox marks the values that the chosen way of signing in needs.
 func (g Guide) forMailbox(settings map[string]string) Guide {
-	names, secrets := mailbox.Required(g.Kind, func(name string) string { return settings[name] })
+	names, secrets := mailbox.RequiredValues(g.Kind, func(name string) string { return settings[name] })
 	g.Values = slices.Clone(g.Values)
 	for i, v := range g.Values {
-		g.Values[i].Use = Optional
+		g.Values[i].Requirement = Optional
 		if slices.Contains(names, v.Name) || slices.Contains(secrets, v.Name) {
-			g.Values[i].Use = Needed
+			g.Values[i].Requirement = Required
 		}
 	}
 	return g
 }
 
 func validateIMAPServer(text string) string {
-	if _, err := egress.ParseHosts([]string{text}); err != nil || strings.Contains(text, "*") {
+	if _, err := egress.ParseAllowlist([]string{text}); err != nil || strings.Contains(text, "*") {
 		return "enter a host name and optionally a port, such as imap.example.com:993, without imaps://"
 	}
 	return ""

@@ -22,14 +22,14 @@ var (
 	whatsAppToken = Value{Name: "access_token", Secret: true, Where: "a system user's access token with the permission whatsapp_business_messaging, from Meta Business settings"}
 	telegramToken = Value{Name: "bot_token", Secret: true, Where: "the bot token from BotFather"}
 
-	console  = Value{Name: outbound.ConsoleSetting, Use: Needed, Where: "the URL at which agents open the console, such as https://rondo.example.com", validate: validateConsoleURL}
+	console  = Value{Name: outbound.ConsoleSetting, Requirement: Required, Where: "the URL at which agents open the console, such as https://rondo.example.com", validate: validateConsoleURL}
 	language = Value{Name: outbound.LanguageSetting, Where: "the language of the notifications: en (the default) or de", validate: validateOneOf("en", "de")}
 )
 
 var slackGuide = Guide{
 	Kind: store.SlackKind, Provider: "Slack",
 	Values: []Value{
-		{Name: outbound.SlackToken, Secret: true, Use: Needed, Where: "the Bot User OAuth Token, shown at api.slack.com/apps under your app's OAuth & Permissions"},
+		{Name: outbound.SlackToken, Secret: true, Requirement: Required, Where: "the Bot User OAuth Token, shown at api.slack.com/apps under your app's OAuth & Permissions"},
 		console, language, apiValues,
 	},
 	Steps: []Step{
@@ -41,8 +41,8 @@ var slackGuide = Guide{
 var smtpGuide = Guide{
 	Kind: store.SMTPKind, Provider: "your mail server",
 	Values: []Value{
-		{Name: outbound.ServerSetting, Use: Needed, Where: "the SMTP server's host and port, such as smtp.example.com:587", validate: validateSMTPServer},
-		{Name: outbound.FromSetting, Use: Needed, Where: "the sender, such as Rondo <rondo@example.com>", validate: validateSender},
+		{Name: outbound.ServerSetting, Requirement: Required, Where: "the SMTP server's host and port, such as smtp.example.com:587", validate: validateSMTPServer},
+		{Name: outbound.FromSetting, Requirement: Required, Where: "the sender, such as Rondo <rondo@example.com>", validate: validateSender},
 		{Name: outbound.SecuritySetting, Where: "starttls (the default), tls, or none for a local relay without authentication", validate: validateOneOf(outbound.StartTLS, outbound.ImplicitTLS, outbound.NoTLS)},
 		{Name: outbound.UserSetting, Where: "the user name for SMTP authentication"},
 		{Name: outbound.PasswordSecret, Secret: true, Where: "the password for SMTP authentication"},
@@ -68,14 +68,14 @@ func (g Guide) forSMTP(auth string) Guide {
 	g.Values = slices.Clone(g.Values)
 	for i, v := range g.Values {
 		if v.Name == outbound.UserSetting || slices.Contains(settings, v.Name) || slices.Contains(secrets, v.Name) {
-			g.Values[i].Use = Needed
+			g.Values[i].Requirement = Required
 		}
 	}
 	return g
 }
 
 func validateRelayURL(text string) string {
-	if address, _ := connectors.CutLogin(text); parseWebURL(address) == nil {
+	if address, _ := connectors.CutCredentials(text); parseWebURL(address) == nil {
 		return "enter a URL such as https://desk.example.com/webhooks/whatsapp"
 	}
 	return ""

@@ -50,7 +50,7 @@ func validateEmails(text string) string {
 }
 
 func validateMapping(text string) string {
-	_, err := ingest.Channel(genericKind, func(string) string { return text })
+	_, err := ingest.NewChannel(genericKind, func(string) string { return text })
 	if err != nil {
 		return err.Error()
 	}

@@ -21,18 +21,18 @@ var accessRoutes = []rest.Route{
 		Description: "Turns on access control and creates the first admin token. From then on, requests without credentials are " +
 			"accepted only at `/livez`, `/readyz` and `/servez`. Send this request from a node's own machine, or authenticate with " +
 			"the owner key in the node's data directory. " + secretText,
-		Rejections: []store.Reason{store.AlreadyStarted, store.IDTaken, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.AlreadyStarted, store.IDTaken, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/access/stop", Permission: "access.write", Action: rest.CommandAction[fsm.StopAccess](renderAccess), RouteDoc: rest.RouteDoc{
 		ID: "stopAccess", Summary: "Turn off access control",
 		Description: "Anyone who can reach a node has full access again. Existing tokens are kept.",
-		Rejections:  []store.Reason{store.NotStarted, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotStarted, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/access/settings", Permission: "access.write", Action: rest.CommandAction[fsm.PutAccessSettings](renderAccess), RouteDoc: rest.RouteDoc{
 		ID: "putAccessSettings", Summary: "Update access settings", Tag: "access",
 		Description: "Sets whether inbox access lists apply to supervisors and to the rules that they publish. It is on in a new cluster, and off in one that was upgraded from a release without the setting. " +
 			"`restrict_agents` limits agents to their own conversations, and is off by default.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/access/settings", ExampleBody: `{"restrict_supervisors":true}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/self", Permission: "self.read", Action: rest.ReadAction[selfView](getSelf), RouteDoc: rest.RouteDoc{
@@ -114,7 +114,7 @@ func getSelf(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	view := selfView{Actor: c.Principal.Name, Controlled: v.Settings.Access, Rights: []string{}, Semantics: v.Semantics}
+	view := selfView{Actor: c.Principal.Name, Controlled: v.Settings.Access, Rights: []string{}, Semantics: v.FeatureLevel}
 	if id, isAgent := strings.CutPrefix(view.Actor, "agent:"); isAgent {
 		agent, _ := v.Agents.ByID(store.AgentID(id))
 		view.Name = render.OrNull(agent.Name)
@@ -124,11 +124,11 @@ func getSelf(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	if c.Principal.Token != nil {
 		view.Token = render.OrNull(c.Principal.Token.ID)
-		view.Role = render.OrNull(store.RoleOf(v, *c.Principal.Token).String())
+		view.Role = render.OrNull(store.EffectiveRole(v, *c.Principal.Token).String())
 	}
-	for _, right := range fsm.Rights() {
-		if right.OfStrangers() || c.Principal.Authorize(v, &rest.Route{Permission: string(right.Right)}) == nil {
-			view.Rights = append(view.Rights, string(right.Right))
+	for _, right := range fsm.Permissions() {
+		if right.IsPublic() || c.Principal.Authorize(v, &rest.Route{Permission: string(right.Permission)}) == nil {
+			view.Rights = append(view.Rights, string(right.Permission))
 		}
 	}
 	return rest.OKResponse(v, view)

@@ -51,11 +51,11 @@ func parseAuditQuery(a *rest.API, c *rest.Request) (q audit.Query, l rest.ListQu
 		if err != nil {
 			return q, l, rest.InvalidPageTokenProblem()
 		}
-		q.Behind = audit.Position{File: l.After[0], Offset: offset}
+		q.After = audit.Position{File: l.After[0], Offset: offset}
 	}
 	for name, at := range map[string]*time.Time{"since": &q.Since, "until": &q.Until} {
 		if text, given := c.Query[name]; given {
-			if *at, err = filter.Time(text, time.Now()); err != nil {
+			if *at, err = filter.ParseTime(text, time.Now()); err != nil {
 				return q, l, rest.ValidationProblem(strictjson.QueryError(name, "format", err.Error()))
 			}
 		}
@@ -68,7 +68,7 @@ func parseAuditQuery(a *rest.API, c *rest.Request) (q audit.Query, l rest.ListQu
 		if !slices.Contains([]string{"agent", "system", "connector"}, kind) || !rest.IsValidAgentID(id) {
 			return q, l, rest.ValidationProblem(strictjson.QueryError("actor", "format", "must be agent:ID, system:NAME or connector:NAME"))
 		}
-		q.Actors = []string{actor, kind + ":" + audit.Conceal(a.Auth.View().ClusterID, id)}
+		q.Actors = []string{actor, kind + ":" + audit.RedactID(a.Auth.View().ClusterID, id)}
 	}
 	return q, l, nil
 }
@@ -88,15 +88,15 @@ func getAudit(a *rest.API, c *rest.Request) (rest.Response, error) {
 	token := func(p audit.Position) *string {
 		return render.OrNull(l.Token(p.File, strconv.FormatInt(p.Offset, 10)).String())
 	}
-	last := q.Behind
+	last := q.After
 	for found, err := range a.Auditor.Log.Search(c.Ctx, q) {
 		switch {
-		case errors.Is(err, audit.ErrPosition):
+		case errors.Is(err, audit.ErrInvalidPosition):
 			return rest.Response{}, rest.InvalidPageTokenProblem()
 		case err != nil:
 			return rest.Response{}, fmt.Errorf("search the audit log: %w", err)
 		case found.Line == nil: // reached the scan limit for one page
-			list.NextPageToken = token(found.Behind)
+			list.NextPageToken = token(found.After)
 		case len(list.Items) == l.Limit:
 			list.NextPageToken = token(last)
 		}
@@ -104,7 +104,7 @@ func getAudit(a *rest.API, c *rest.Request) (rest.Response, error) {
 			break
 		}
 		list.Items = append(list.Items, json.RawMessage(bytes.Clone(found.Line)))
-		last = found.Behind
+		last = found.After
 	}
 	return rest.Response{Status: http.StatusOK, Body: list}, nil
 }

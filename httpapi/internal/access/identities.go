@@ -18,7 +18,7 @@ var identityRoutes = []rest.Route{
 		ID: "unlinkIdentity", Summary: "Unlink an agent's SSO account", Tag: "access",
 		Description: "Use this if the account was recreated. It ends the agent's sessions. The next account that signs in with the " +
 			"agent's verified email address is linked.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/agents/mallory/identity",
 	}},
 }

@@ -34,8 +34,8 @@ func changePassword(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, rest.ForbiddenProblem("only a signed-in person can change their password; sign in at /sign-in or with POST /v1/sign-in")
 	case body.Current == "" || len(body.Current) > password.MaxBytes:
 		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/current_password", "required", "enter your current password"))
-	case password.Fault(body.Password) != "":
-		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/password", "password", password.Fault(body.Password)))
+	case password.Validate(body.Password) != "":
+		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/password", "password", password.Validate(body.Password)))
 	case !c.Principal.IsTrusted():
 		return rest.Response{}, httpsRequiredProblem()
 	}
@@ -48,7 +48,7 @@ func changePassword(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if row.Password == "" {
 		return rest.Response{}, rest.ForbiddenProblem("you have no password to change; use your company account, or ask an admin for an invitation link")
 	}
-	marks := fsm.MarksOf(v, string(agent.ID), agent.Handle, c.Principal.Address)
+	marks := fsm.SignInAttemptKeys(v, string(agent.ID), agent.Handle, c.Principal.Address)
 	switch right, err := verifyPassword(c.Ctx, a, v, marks, row.Password, body.Current); {
 	case err != nil:
 		return rest.Response{}, err

@@ -26,17 +26,17 @@ var signInRoutes = []rest.Route{
 		ID: "signIn", Summary: "Sign in with a password", Tag: "access",
 		Description: cookieText + "A session expires after 12 hours of inactivity, or 7 days at most. An unknown name and a wrong password get " +
 			"the same error, and repeated failures are rate limited.",
-		Rejections: []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindSignIn, Method: "POST", Path: "/v1/password", Permission: "sessions.begin", Action: rest.BodyAction[passwordBody, sessionView](setPassword), RouteDoc: rest.RouteDoc{
 		ID: "setPassword", Summary: "Set a password from an invitation", Tag: "access",
 		Description: "Sets the agent's password, ends all their sessions and starts a new one. " + cookieText,
-		Rejections:  []store.Reason{store.LinkUsed, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.LinkUsed, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindSignIn, Method: "POST", Path: "/v1/password/change", Permission: "sessions.end", Action: rest.BodyAction[passwordChangeBody, passwordChangedView](changePassword), RouteDoc: rest.RouteDoc{
 		ID: "changePassword", Summary: "Change your own password", Tag: "access",
 		Description: "Needs a session, not a token, and the current password. Ends your other sessions and voids an open invitation; this session continues. Wrong passwords count towards the same limits as at sign-in.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindSignIn, Method: "POST", Path: "/v1/sign-out", Permission: "sessions.begin", Action: rest.BodyAction[rest.EmptyBody, signedOutView](signOut), RouteDoc: rest.RouteDoc{
 		ID: "signOut", Summary: "Sign out on all devices", Tag: "access",
@@ -47,13 +47,13 @@ var signInRoutes = []rest.Route{
 		ID: "inviteAgent", Summary: "Invite an agent to set a password",
 		Description: "Returns the path of a page, including a secret. Send the link to the agent. It works once, expires after " +
 			"three days and invalidates any earlier link. An existing password stays valid until the agent sets a new one.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/agents/mallory/invite", ExampleBody: `{"secret_sha256":"9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/agents/{id}/sessions", Permission: "sessions.end", Action: rest.CommandAction[fsm.SignOut](teams.AgentResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "signOutAgent", Summary: "Sign an agent out on all devices",
 		Description: "Agents can end their own sessions, and admins can end anyone's.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -113,7 +113,7 @@ func signIn(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, fmt.Errorf("look up agent: %w", err)
 	}
 	agent := findAgentByIDOrEmail(v, body.Name)
-	marks := fsm.MarksOf(v, body.Name, agent.Handle, c.Principal.Address)
+	marks := fsm.SignInAttemptKeys(v, body.Name, agent.Handle, c.Principal.Address)
 	row, _ := v.Credentials.Get(agent.Handle)
 	switch right, err := verifyPassword(c.Ctx, a, v, marks, row.Password, body.Password); {
 	case err != nil:
@@ -154,7 +154,7 @@ func findAgentByIDOrEmail(v *store.State, name string) (found store.Agent) {
 	if row, ok := v.Agents.ByID(store.AgentID(name)); ok {
 		return row
 	}
-	found, _ = v.Agents.WithEmail(name)
+	found, _ = v.Agents.ByEmail(name)
 	return found
 }
 
@@ -163,10 +163,10 @@ func setPassword(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if !secret.Is(body.Secret) {
+	if !secret.HasValidFormat(body.Secret) {
 		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/secret", "link", "the invitation link is incomplete; open it again, including everything after #"))
 	}
-	if invalid := password.Fault(body.Password); invalid != "" {
+	if invalid := password.Validate(body.Password); invalid != "" {
 		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/password", "password", invalid))
 	}
 	if !c.Principal.IsTrusted() {
@@ -178,7 +178,7 @@ func setPassword(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	link, made := secret.Hash(body.Secret), secret.New()
 	var hash string
-	row, good := fsm.ByLink(v, link)
+	row, good := fsm.CredentialByInvitation(v, link)
 	if good { // skip hashing for an invalid link
 		hash, err = a.Auth.Passwords.Hash(c.Ctx, body.Password)
 	}
@@ -188,10 +188,10 @@ func setPassword(a *rest.API, c *rest.Request) (rest.Response, error) {
 	case err != nil:
 		return rest.Response{}, fmt.Errorf("hash password: %w", err)
 	case !good:
-		return rest.Response{}, rest.RejectionProblem(fsm.LinkIsUsed(), store.IdempotencyKey{})
+		return rest.Response{}, rest.RejectionProblem(fsm.InvitationUsedRejection(), store.IdempotencyKey{})
 	}
 	agent, _ := v.Agents.Get(row.Agent)
-	command := fsm.SetPassword{Link: link, Password: hash, Address: fsm.MarksOf(v, "", 0, c.Principal.Address).Address, Minted: secret.Hash(made)}
+	command := fsm.SetPassword{Link: link, Password: hash, Address: fsm.SignInAttemptKeys(v, "", 0, c.Principal.Address).Address, Minted: secret.Hash(made)}
 	return startSession(a, c, command, agent, made, body.Cookie)
 }
 
@@ -258,7 +258,7 @@ func httpsRequiredProblem() *rest.Problem {
 
 func signInThrottledProblem(pauseMs int64) *rest.Problem {
 	wait := (time.Duration(pauseMs)*time.Millisecond + time.Second - 1).Truncate(time.Second)
-	p := rest.NewProblem(http.StatusTooManyRequests, string(store.TooManyTries), rest.Rejections[store.TooManyTries].Title, fmt.Sprintf("too many failed sign-in attempts; try again in %s", wait))
+	p := rest.NewProblem(http.StatusTooManyRequests, string(store.TooManyAttempts), rest.Rejections[store.TooManyAttempts].Title, fmt.Sprintf("too many failed sign-in attempts; try again in %s", wait))
 	p.RetryAfter = wait
 	p.Body.RetryInfo = &rest.RetryInfo{Outcome: rest.OutcomeRejected}
 	return p

@@ -76,7 +76,7 @@ func startSSO(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return redirectWithProblem(ssoNeedsHTTPS), nil
 	}
 	kept := secret.New()
-	address, err := a.Auth.SSO.Begin(c.Ctx, kept)
+	address, err := a.Auth.SSO.BeginLogin(c.Ctx, kept)
 	if err != nil {
 		a.Log.Warn("single sign-on is unavailable", "request", rest.RequestID(c.HTTPRequest), "error", err)
 		return redirectWithProblem(SSOUnreachable), nil
@@ -95,11 +95,11 @@ func finishSSO(a *rest.API, c *rest.Request) (rest.Response, error) {
 		// Most often a scope that the issuer does not know. Trying again would not help.
 		return ssoFailureResponse(a, c, fmt.Errorf("the issuer rejected the request (%q): check oidc.scopes and the client's registration", strictjson.TruncateInput(code))), nil
 	}
-	person, err := a.Auth.SSO.End(c.Ctx, c.Principal.SSOState, c.Query["state"], c.Query["code"])
+	person, err := a.Auth.SSO.FinishLogin(c.Ctx, c.Principal.SSOState, c.Query["state"], c.Query["code"])
 	switch {
-	case errors.Is(err, openid.ErrStranger):
+	case errors.Is(err, openid.ErrStateMismatch):
 		return redirectWithProblem(SSOTryAgain), nil
-	case errors.Is(err, openid.ErrUnverified):
+	case errors.Is(err, openid.ErrEmailUnverified):
 		return redirectWithProblem(ssoUnverified), nil
 	case err != nil:
 		return ssoFailureResponse(a, c, err), nil
@@ -130,7 +130,7 @@ func ssoFailureResponse(a *rest.API, c *rest.Request, err error) rest.Response {
 	a.Log.Warn("single sign-on failed", "request", rest.RequestID(c.HTTPRequest), "error", err)
 	var rejected *rest.Problem
 	switch {
-	case errors.Is(err, openid.ErrAway):
+	case errors.Is(err, openid.ErrIssuerUnavailable):
 		return redirectWithProblem(SSOUnreachable)
 	case errors.Is(err, openid.ErrOverage):
 		return redirectWithProblem(ssoGroupOverage)
@@ -150,13 +150,13 @@ const identityFeatureLevel = 6
 // ssoSignInCommand returns the command that signs a person in: as the agent linked to the account, or
 // else as the agent with the verified address. Apply rejects it if that agent is linked to
 // another account.
-func ssoSignInCommand(a *rest.API, c *rest.Request, person openid.Person) (fsm.SignIn, error) {
+func ssoSignInCommand(a *rest.API, c *rest.Request, person openid.Identity) (fsm.SignIn, error) {
 	company, command := a.Auth.SSO, fsm.SignIn{Role: person.Role}
 	v, err := a.Cluster.Read(c.Ctx, false, 0)
 	if err != nil {
 		return command, fmt.Errorf("look up the agent: %w", err)
 	}
-	if v.Semantics >= identityFeatureLevel {
+	if v.FeatureLevel >= identityFeatureLevel {
 		command.Identity = store.Identity{Issuer: company.Issuer, Subject: person.Subject}
 		if !company.RelinkBefore.IsZero() {
 			command.RelinkBeforeMs = company.RelinkBefore.UnixMilli()
@@ -164,7 +164,7 @@ func ssoSignInCommand(a *rest.API, c *rest.Request, person openid.Person) (fsm.S
 	}
 	agent, known := fsm.LinkedAgent(v, command.Identity, command.RelinkBeforeMs)
 	if !known {
-		agent, known = v.Agents.WithEmail(person.Email)
+		agent, known = v.Agents.ByEmail(person.Email)
 	}
 	command.ID = agent.ID
 	switch {
@@ -183,14 +183,14 @@ func ssoSignInCommand(a *rest.API, c *rest.Request, person openid.Person) (fsm.S
 
 // createSSOAgent creates an agent for a person if the settings allow it. An agent who was removed
 // is not created again.
-func createSSOAgent(a *rest.API, c *rest.Request, v *store.State, person openid.Person) (store.AgentID, error) {
+func createSSOAgent(a *rest.API, c *rest.Request, v *store.State, person openid.Identity) (store.AgentID, error) {
 	id := strings.ToLower(person.Email)
-	for other := range v.Agents.FromID("") {
+	for other := range v.Agents.AscendByID("") {
 		if store.SameEmail(other.Email, person.Email) {
 			return "", errNoAgent // several agents have the address
 		}
 	}
-	if _, ever := store.EverAgent(v, store.AgentID(id)); ever || !a.Auth.SSO.Creates || !rest.IsValidAgentID(id) || !store.SameEmail(id, person.Email) {
+	if _, ever := store.AgentIncludingRemoved(v, store.AgentID(id)); ever || !a.Auth.SSO.CreatesAgents || !rest.IsValidAgentID(id) || !store.SameEmail(id, person.Email) {
 		return "", errNoAgent
 	}
 	command := fsm.PutAgent{ID: store.AgentID(id), Name: person.Name, Email: person.Email, Role: person.Role}

@@ -8,7 +8,7 @@ import (
 )
 
 var tokenResource = rest.Resource[store.TokenID, store.TokenHandle, store.Token, tokenView, fsm.PutToken]{
-	Kind: store.NounToken,
+	Kind: store.ResourceToken,
 	Rows: func(v *store.State) rest.ResourceTable[store.TokenID, store.TokenHandle, store.Token] {
 		return v.Tokens
 	},
@@ -24,13 +24,13 @@ var tokenRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/tokens/{id}", Permission: "access.write", Action: rest.BodyAction[fsm.PutToken, tokenView](putToken), RouteDoc: rest.RouteDoc{
 		ID: "putToken", Summary: "Create or replace a token", Statuses: rest.OKOrCreated,
 		Description: "A token gives a program the permissions of its role, within its inboxes and teams. " + secretText + " Replacing an existing token keeps its secret.",
-		Rejections:  []store.Reason{store.UnknownReference, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/tokens/gateway", ExampleBody: `{"name":"WhatsApp gateway","role":"connector","secret_sha256":"9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/tokens/{id}", Permission: "access.write", Action: tokenResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchToken", Summary: "Update a token",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.UnknownReference, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/tokens/gateway", ExampleBody: `{"name":"The gateway"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/tokens/{id}", Permission: "access.read", Action: tokenResource.GetAction(), RouteDoc: rest.RouteDoc{
@@ -46,13 +46,13 @@ var tokenRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/tokens/{id}/exchange", Permission: "access.write", Action: rest.BodyAction[fsm.ExchangeToken, tokenView](rotateToken), RouteDoc: rest.RouteDoc{
 		ID: "exchangeToken", Summary: "Rotate a token's secret",
 		Description: "The old secret stays valid for one day, or for `keep_seconds`, so that you can switch a running program to the new one. " + secretText,
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/tokens/gateway/exchange", ExampleBody: `{"secret_sha256":"2c26b46b68ffc68ff99b453c1d30413413422d706483bfa0f98a5e886266e7ae"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/tokens/{id}", Permission: "access.write", Action: rest.CommandAction[fsm.DeleteToken](tokenResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "revokeToken", Summary: "Revoke a token",
 		Description: "The token stops working within a second on every node that is in contact with the leader. A partitioned node accepts it for at most one minute.",
-		Rejections:  []store.Reason{store.LastEntry, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.LastEntry, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 

@@ -85,7 +85,7 @@ func (p *changeSetPart) Propose(a *rest.API, c *rest.Request, command fsm.Comman
 	if p.done != nil {
 		return *p.done, nil
 	}
-	if !fsm.ChangesSettings(fsm.RightOf(command)) {
+	if !fsm.IsBatchablePermission(fsm.PermissionOf(command)) {
 		return rest.Applied{}, notAllowedInChangeSet(c.Route)
 	}
 	item, err := c.WithPrecondition(fsm.NewItem(a.NormalizeCommandAddresses(command), "", "", store.IdempotencyKey{}), command)
@@ -165,7 +165,7 @@ func (s changeSet) attempt(a *rest.API, c *rest.Request) (rest.Response, error) 
 	if err != nil {
 		return rest.Response{}, err
 	}
-	_, known := v.Keys.Operation(c.Key, v.NowMs)
+	_, known := v.Keys.StoredOutcome(c.Key, v.NowMs)
 	calls, scratch := make([]*rest.Request, len(s.Changes)), a.Cluster.Copy()
 	var command fsm.MakeChanges
 	for i, one := range s.Changes {

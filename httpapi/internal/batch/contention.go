@@ -30,7 +30,7 @@ type contentionDetector struct {
 
 // othersActive reports whether other clients were active recently.
 func (c *contentionDetector) othersActive(a *rest.API) bool {
-	if a.Lanes.Regular.Within() > 1 {
+	if a.Lanes.Regular.Len() > 1 {
 		c.seen = time.Now()
 	}
 	return time.Since(c.seen) < contentionWindow

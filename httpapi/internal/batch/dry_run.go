@@ -82,7 +82,7 @@ func (c *dryRunCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, 
 	if c.writes++; c.writes > maxDryRunWrites {
 		return store.Outcome{}, 0, rest.TooLargeProblem(fmt.Sprintf("a dry run is limited to %d writes; split the input", maxDryRunWrites))
 	}
-	outcomes, err := fsm.Rehearse(c.state, it)
+	outcomes, err := fsm.DryRun(c.state, it)
 	if err != nil {
 		return store.Outcome{}, 0, fmt.Errorf("dry-run command: %w", err)
 	}

@@ -12,7 +12,7 @@ import (
 
 func TestDryRunWriteLimit(t *testing.T) {
 	c := &dryRunCluster{state: store.NewState(), writes: maxDryRunWrites - 1}
-	item := fsm.NewItem(fsm.DeleteAgent{ID: "ann"}, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "k"})
+	item := fsm.NewItem(fsm.DeleteAgent{ID: "ann"}, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "k"})
 	if _, _, err := c.Propose(t.Context(), item); err != nil {
 		t.Fatalf("the last write within the limit: %v", err)
 	}

@@ -137,7 +137,7 @@ func getPreset(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	view.Changes = []plannedChange{}
 	for _, subject := range subjects {
-		if v.Semantics < ruletemplate.KeepOpenSince {
+		if v.FeatureLevel < ruletemplate.KeepOpenSince {
 			ruletemplate.WithoutKeepOpen(subject.Doc)
 		}
 		view.Changes = append(view.Changes, subject.changes(v)...)

@@ -288,7 +288,7 @@ func (t *batchSequence) proposeAll(ctx context.Context, a *rest.API) (failed err
 		var u rest.Unavailable
 		if err != nil && (!errors.As(err, &u) || u.Code() != rest.CodeTooLarge) {
 			failed = err
-		} else if failed == nil && out.Retryable() {
+		} else if failed == nil && out.IsRetryable() {
 			failed = out.Rejection
 		}
 		t.contention.recordOutcome(out)

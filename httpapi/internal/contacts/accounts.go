@@ -14,7 +14,7 @@ import (
 
 // AccountResource provides the standard routes of accounts.
 var AccountResource = rest.Resource[store.AccountID, store.AccountHandle, store.Account, accountView, fsm.PutAccount]{
-	Kind: store.NounAccount,
+	Kind: store.ResourceAccount,
 	Rows: func(v *store.State) rest.ResourceTable[store.AccountID, store.AccountHandle, store.Account] {
 		return v.Accounts
 	},
@@ -28,13 +28,13 @@ var accountRoutes = slices.Concat([]rest.Route{
 		ID: "putAccount", Summary: "Create or replace an account", Statuses: rest.OKOrCreated,
 		Description: "Contacts form accounts by themselves, by email domain or company field. Save an account to give it a fixed " +
 			"owner, several domains or tags. Only supervisors and admins can.",
-		Rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/accounts/acme", ExampleBody: `{"name":"Acme","domains":["acme.example"],"owner":"mallory"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/accounts/{id}", Permission: "contacts.write", Action: AccountResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchAccount", Summary: "Update an account",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
 		ExamplePath: "/v1/accounts/acme", ExampleBody: `{"tags":["enterprise"]}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/accounts/{id}", Permission: "contacts.read", Action: AccountResource.GetAction(), RouteDoc: rest.RouteDoc{
@@ -53,12 +53,12 @@ var accountRoutes = slices.Concat([]rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/accounts/{id}", Permission: "contacts.write", Action: rest.CommandAction[fsm.DeleteAccount](AccountResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteAccount", Summary: "Delete an account",
 		Description: "Deletes the name, domains, owner, tags and revisions. The contacts and their owners are not affected.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/contacts/{id}/account", Permission: "contacts.read", Action: rest.ReadAction[contactAccountView](getContactAccount), RouteDoc: rest.RouteDoc{
 		ID: "getContactAccount", Summary: "Get a contact's account",
 		Description: "Returns the account and its owner as an inbox with `same_company.by` set to `both` finds them.",
-		Rejections:  []store.Reason{store.MergedAway},
+		Rejections:  []store.RejectionReason{store.MergedAway},
 		ExamplePath: "/v1/contacts/ben/account",
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/account-settings", Permission: "inboxes.read", Action: rest.ReadAction[accountSettingsView](getAccountSettings), RouteDoc: rest.RouteDoc{
@@ -68,7 +68,7 @@ var accountRoutes = slices.Concat([]rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/account-settings", Permission: "inboxes.write", Action: rest.CommandAction[fsm.PutAccountSettings](renderAccountSettings), RouteDoc: rest.RouteDoc{
 		ID: "putAccountSettings", Summary: "Set the account settings", Tag: "accounts", Statuses: rest.OKOrCreated,
 		Description: "Names the company field, and extends or overrides the built-in list of free-mail domains.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/account-settings", ExampleBody: `{"free_domains":["mail.example"]}`,
 	}},
 }, AccountResource.Revisable().Routes("acme"))
@@ -124,7 +124,7 @@ func getContactAccount(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if !ok {
 		return rest.Response{}, ContactNotFound(v, c.Path["id"])
 	}
-	all := store.MembershipsOf(v, &row, nil)
+	all := store.AccountMemberships(v, &row, nil)
 	if len(all) == 0 {
 		return rest.OKResponse(v, contactAccountView{})
 	}

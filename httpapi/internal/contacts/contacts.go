@@ -10,7 +10,7 @@ import (
 
 // ContactResource provides the standard routes of contacts.
 var ContactResource = rest.Resource[store.ContactID, store.ContactHandle, store.Contact, render.ContactView, fsm.PutContact]{
-	Kind: store.NounContact,
+	Kind: store.ResourceContact,
 	Rows: func(v *store.State) rest.ResourceTable[store.ContactID, store.ContactHandle, store.Contact] {
 		return v.Contacts
 	},
@@ -24,19 +24,19 @@ var contactRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/contacts/{id}", Permission: "contacts.write", Query: []string{"conversations"}, Action: ContactResource.PutAction(), RouteDoc: rest.RouteDoc{
 		ID: "putContact", Summary: "Create or replace a contact", Statuses: rest.OKOrCreated,
 		Description: "If the owner changes, the contact's open conversations move to the new owner, unless `conversations` is `none`.",
-		Rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/contacts/ben", ExampleBody: `{"name":"Ben","addresses":["+15550112"]}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/contacts/{id}", Permission: "contacts.write", Query: []string{"conversations"}, Action: ContactResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchContact", Summary: "Update a contact",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.AddressTaken, store.Outdated},
+		Rejections:  []store.RejectionReason{store.AddressTaken, store.Outdated},
 		ExamplePath: "/v1/contacts/ben", ExampleBody: `{"name":"Benjamin"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/contacts/{id}", Permission: "contacts.read", Action: rest.ReadAction[render.ContactView](getContact), RouteDoc: rest.RouteDoc{
 		ID: "getContact", Summary: "Get a contact",
 		Description: endedText + " ",
-		Rejections:  []store.Reason{store.MergedAway},
+		Rejections:  []store.RejectionReason{store.MergedAway},
 		ExamplePath: "/v1/contacts/ben",
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/contacts", Permission: "contacts.read", Query: rest.ListParameters("address", "owner", "follower", "tag", "known", "blocked", "language", "region", "q"), Action: rest.ListAction[render.ContactView](listContacts), RouteDoc: rest.RouteDoc{
@@ -57,60 +57,60 @@ var contactRoutes = append([]rest.Route{
 		Description: "The contact's future conversations go to the owner without using a turn. Unless `conversations` is `none`, so " +
 			"do its open, pending and snoozed conversations, except those that a person assigned or unassigned " +
 			"individually. If there are many, this finishes shortly after the response.",
-		Rejections:  []store.Reason{store.UnknownReference, store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/contacts/ben/owner", ExampleBody: `{"agent":"mallory"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/contacts/{id}/owner", Permission: "contacts.write", Query: []string{"conversations"}, Action: rest.CommandAction[fsm.DeleteContactOwner](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteContactOwner", Summary: "Remove a contact's owner",
 		Description: "Unless `conversations` is `none`, requeues the contact's conversations that the owner holds, except those assigned to the owner individually.",
-		Rejections:  []store.Reason{store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/contacts/ben/owner",
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/contacts/{id}/tags/{tag}", Permission: "contacts.write", Action: rest.CommandAction[fsm.PutContactTag](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "putContactTag", Summary: "Tag a contact", Statuses: rest.OKOrCreated,
 		Description: "A contact can have up to 32 tags.",
-		Rejections:  []store.Reason{store.TooManyTags, store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.TooManyTags, store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/contacts/ben/tags/vip",
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/contacts/{id}/tags/{tag}", Permission: "contacts.write", Action: rest.CommandAction[fsm.DeleteContactTag](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteContactTag", Summary: "Remove a tag from a contact",
-		Rejections: []store.Reason{store.MergedAway, store.ErasedContact},
+		Rejections: []store.RejectionReason{store.MergedAway, store.ErasedContact},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/contacts/{id}/assign", Permission: "contacts.write", Action: rest.BodyAction[fsm.AssignContact, leadView](assignContact), RouteDoc: rest.RouteDoc{
 		ID: "assignContact", Summary: "Assign an owner by rotation", Statuses: []int{201},
 		Description: "Creates a lead, which uses a team's rotation to find an owner for a contact that has no conversation. The " +
 			"lead waits in the team's queue if necessary. The agent who gets it becomes the owner, and the lead is closed, " +
 			"or stays open until it is worked if `keep_open` is set.",
-		Rejections: []store.Reason{store.UnknownReference, store.AlreadyOwned, store.AlreadyWaiting, store.BlockedContact, store.MergedAway, store.ErasedContact},
+		Rejections: []store.RejectionReason{store.UnknownReference, store.AlreadyOwned, store.AlreadyWaiting, store.BlockedContact, store.MergedAway, store.ErasedContact},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/contacts/{id}/qualify", Permission: "contacts.write", Action: rest.CommandAction[fsm.QualifyContact](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "qualifyContact", Summary: "Qualify a contact",
 		Description: "Marks the contact as qualified regardless of the criteria, for example after a bot has screened it, and runs " +
 			"the rules triggered by `contact_qualified`. Repeating the request has no effect.",
-		Rejections:  []store.Reason{store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/contacts/ben/qualify",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/contacts/{id}/merge", Permission: "contacts.erase", Action: rest.CommandAction[fsm.MergeContacts](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "mergeContacts", Summary: "Merge two contacts",
 		Description: "Moves the addresses, tags, fields, followers and conversations of `from` to this contact. This contact's " +
 			"name, fields, language, region and owner take precedence. If either contact is blocked, the result is blocked. " + endedText + " Existing decisions and events keep the old id.",
-		Rejections: []store.Reason{store.NotPermitted, store.ListFull, store.TooManyTags, store.MergedAway, store.ErasedContact},
+		Rejections: []store.RejectionReason{store.NotPermitted, store.ListFull, store.TooManyTags, store.MergedAway, store.ErasedContact},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/contacts/{id}/erase", Permission: "contacts.erase", Action: rest.CommandAction[fsm.EraseContact](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "eraseContact", Summary: "Erase a contact permanently",
 		Description: "Deletes the name, addresses, tags, fields, language, region, owner, followers and revisions of the contact, and the attributes, tags, notes and reasons of its conversations. Ids stay, so choose ids that do not identify a person. No response shows the data afterwards, and it leaves every node's disk within `raft.purge_days` (7 by default), or after `POST /v1/cluster/purge`. Text that was written before feature level 6 is hidden, and stays stored until the event history expires. Backups and copies of events are not changed.",
-		Rejections:  []store.Reason{store.NotPermitted, store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.MergedAway, store.ErasedContact},
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/contacts/{id}/followers/{agent}", Permission: "contacts.follow", Action: rest.CommandAction[fsm.FollowContact](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "followContact", Summary: "Follow a contact", Statuses: rest.OKOrCreated,
 		Description: "A follower is notified when the contact writes to an inbox that the follower can access, regardless of the " +
 			"assignee. A contact can have up to 100 followers, and an agent can follow up to 10,000 contacts.",
-		Rejections:  []store.Reason{store.TooManyFollowers, store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.TooManyFollowers, store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/contacts/ben/followers/mallory",
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/contacts/{id}/followers/{agent}", Permission: "contacts.follow", Action: rest.CommandAction[fsm.UnfollowContact](ContactResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "unfollowContact", Summary: "Unfollow a contact",
-		Rejections: []store.Reason{store.MergedAway, store.ErasedContact},
+		Rejections: []store.RejectionReason{store.MergedAway, store.ErasedContact},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/contacts/{id}/followers", Permission: "contacts.read", Action: rest.ListAction[followerView](listFollowers), RouteDoc: rest.RouteDoc{
 		ID: "listFollowers", Summary: "List a contact's followers",
@@ -155,11 +155,11 @@ func assignContact(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // ContactNotFound returns the problem for a contact that does not exist or was merged.
 func ContactNotFound(v *store.State, id string) error {
-	row, ever := v.Contacts.EverByID(store.ContactID(id))
+	row, ever := v.Contacts.ByIDIncludingRemoved(store.ContactID(id))
 	if !ever {
 		return rest.NotFoundError(v, "contact", id)
 	}
-	p := rest.RejectionProblem(fsm.MergedRefusal(v, row), store.IdempotencyKey{})
+	p := rest.RejectionProblem(fsm.MergedContactRejection(v, row), store.IdempotencyKey{})
 	p.Index = v.Index
 	return p
 }
@@ -193,7 +193,7 @@ func listFollowers(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, ContactNotFound(v, c.Path["id"])
 	}
 	list := render.ListView{Items: []any{}}
-	for f := range v.Followers.OfFrom(row.Handle, 0) {
+	for f := range v.Followers.OfContactFrom(row.Handle, 0) {
 		list.Items = append(list.Items, followerView{render.AgentIDOrNull(v, f.Agent), render.FormatTimestamp(f.SinceMs)})
 	}
 	return rest.OKResponse(v, list)

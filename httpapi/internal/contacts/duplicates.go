@@ -39,10 +39,10 @@ func listDuplicates(a *rest.API, c *rest.Request) (rest.Response, error) {
 			return rest.Response{}, rest.InvalidPageTokenProblem()
 		}
 	}
-	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Double]{
-		Rows:  v.Contacts.Doubles(after),
-		Token: func(d store.Double) rest.PageToken { return l.Token(url.PathEscape(d.Address)) },
-		View: func(d store.Double) (any, int) {
+	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.DuplicateContacts]{
+		Rows:  v.Contacts.Duplicates(after),
+		Token: func(d store.DuplicateContacts) rest.PageToken { return l.Token(url.PathEscape(d.Address)) },
+		View: func(d store.DuplicateContacts) (any, int) {
 			view := duplicateView{Address: d.Address, Keep: string(bestMergeTarget(d.Contacts).ID)}
 			for _, row := range d.Contacts {
 				view.Contacts = append(view.Contacts, render.ViewContact(v, row))

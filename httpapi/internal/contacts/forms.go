@@ -78,7 +78,7 @@ func SubmitForm(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, rest.MissingSubjectError(d.Subject)
 	}
 	view := FormSubmissionView{Contact: render.ViewContact(d.State, row), Blocked: conversations.IsContactBlocked(d)}
-	if lead, has := fsm.LeadSince(d.State, row.Handle, d.Seq); has && !view.Blocked {
+	if lead, has := fsm.LeadChangedSince(d.State, row.Handle, d.Seq); has && !view.Blocked {
 		view.Lead = &lead.ID
 	}
 	var more []render.WarningView

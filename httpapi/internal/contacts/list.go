@@ -19,7 +19,7 @@ import (
 
 // A contactFilter adds the conditions that the contact indexes do not cover.
 type contactFilter struct {
-	store.ContactsWhere
+	store.ContactFilter
 	unownedIn *store.State // if set, only contacts that have no owner, or one who is deleted in this state
 	followed  store.AnyOf[store.ContactHandle]
 }
@@ -56,12 +56,12 @@ func parseContactFilter(v *store.State, q rest.QueryParams) (w contactFilter, fi
 		}
 		return text
 	}
-	w.ContactsWhere = store.ContactsWhere{Known: flag("known"), Blocked: flag("blocked"), Tag: word("tag"), Language: word("language"), Region: word("region")}
+	w.ContactFilter = store.ContactFilter{Known: flag("known"), Blocked: flag("blocked"), Tag: word("tag"), Language: word("language"), Region: word("region")}
 	if len(fieldErrors) > 0 {
 		return w, filtered, rest.ValidationProblem(fieldErrors...)
 	}
 	if id, given := q["owner"]; given {
-		switch row, ok := store.EverAgent(v, store.AgentID(id)); {
+		switch row, ok := store.AgentIncludingRemoved(v, store.AgentID(id)); {
 		case id == filter.None && (!ok || row.Removed):
 			w.unownedIn = v
 		case !ok:
@@ -123,7 +123,7 @@ func listContacts(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if after != nil {
 		start = store.ContactHandle(after[0])
 	}
-	sought, rows := ParseContactSearch(v, q), v.Contacts.Walk(where.ContactsWhere, start, l.Descending)
+	sought, rows := ParseContactSearch(v, q), v.Contacts.Candidates(where.ContactFilter, start, l.Descending)
 	if where.followed != nil {
 		rows = CandidateContacts(v, where.followed, start, l.Descending)
 	} else if searched {
@@ -150,7 +150,7 @@ type contactSearch struct {
 // ParseContactSearch parses the text of a contact search.
 func ParseContactSearch(v *store.State, text string) contactSearch {
 	how := rest.InboxAddressRules(v, "")
-	s := contactSearch{fold.Text(strings.TrimSpace(text)), append([]string{how.Form(text)}, how.Beginnings(text)...)}
+	s := contactSearch{fold.Text(strings.TrimSpace(text)), append([]string{how.Normalize(text)}, how.NormalizedPrefixes(text)...)}
 	if s.text != s.addresses[0] {
 		s.addresses = append(s.addresses, s.text)
 	}
@@ -168,7 +168,7 @@ func (s contactSearch) Matches(row store.Contact) bool {
 		return true
 	}
 	for i, written := range row.Addresses {
-		normal := row.Normal(i)
+		normal := row.NormalizedAddress(i)
 		if strings.HasPrefix(fold.Text(written), s.text) || strings.HasPrefix(fold.Text(normal), s.text) ||
 			slices.ContainsFunc(s.addresses, func(begin string) bool { return strings.HasPrefix(normal, begin) }) {
 			return true
@@ -182,7 +182,7 @@ func (s contactSearch) Matches(row store.Contact) bool {
 func (s contactSearch) Candidates(v *store.State) (found []store.ContactHandle, few bool) {
 	word, _, _ := strings.Cut(s.text, " ")
 	rowsRead := 0
-	for handle := range v.Contacts.Beginning(word, s.addresses) {
+	for handle := range v.Contacts.SearchByPrefix(word, s.addresses) {
 		if rowsRead++; rowsRead > maxSearchCandidates {
 			return nil, false
 		}

@@ -15,7 +15,7 @@ var criteriaRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/criteria", Permission: "rules.write", Action: rest.CommandAction[fsm.PutCriteria](renderCriteria), RouteDoc: rest.RouteDoc{
 		ID: "putCriteria", Summary: "Set the qualification criteria", Tag: "rules", Statuses: rest.OKOrCreated,
 		Description: "The criteria apply from now on. A contact that already meets them is qualified the next time it changes.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/criteria", ExampleBody: `{"qualified":{"field":"contact.tags","op":"has","value":"lead"}}`,
 	}},
 }
@@ -52,7 +52,7 @@ var numberingRoutes = []rest.Route{
 		Description: "Sets the country for phone numbers without a country code. An inbox can override it with its own " +
 			"`phone_region`. The leader normalises existing contacts again in the background, which takes a while for " +
 			"millions of contacts.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/numbering", ExampleBody: `{"phone_region":"DE"}`,
 	}},
 }

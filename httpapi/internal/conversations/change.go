@@ -35,13 +35,13 @@ type ReceivedMessageView struct {
 // ViewConversationChange renders the conversation and the decision that a command produced, and
 // returns the decision's record.
 func ViewConversationChange(d rest.Applied) (ConversationChangeView, store.Record, error) {
-	if d.Subject.Noun == store.NounContact { // blocked contact or automatic message
+	if d.Subject.Kind == store.ResourceContact { // blocked contact or automatic message
 		return ConversationChangeView{Warnings: render.ViewWarnings(d.Warnings)}, store.Record{}, nil
 	}
 	row, ok := d.State.Conversations.Get(store.ConversationHandle(d.Subject.Handle))
 	if !ok {
-		if left, ever := store.EverConversation(d.State, store.ConversationHandle(d.Subject.Handle)); ever {
-			return ConversationChangeView{}, store.Record{}, rest.RejectionProblem(fsm.NoConversation(d.State, left.ID), store.IdempotencyKey{}) // replayed after the conversation was deleted
+		if left, ever := store.ConversationIncludingDeleted(d.State, store.ConversationHandle(d.Subject.Handle)); ever {
+			return ConversationChangeView{}, store.Record{}, rest.RejectionProblem(fsm.ConversationNotFound(d.State, left.ID), store.IdempotencyKey{}) // replayed after the conversation was deleted
 		}
 		return ConversationChangeView{}, store.Record{}, rest.MissingSubjectError(d.Subject)
 	}
@@ -51,7 +51,7 @@ func ViewConversationChange(d rest.Applied) (ConversationChangeView, store.Recor
 		action.Warnings = render.ViewWarnings(d.Warnings)
 		return action, store.Record{}, nil
 	}
-	if !d.State.Forgotten.Last.IsZero() && d.Decision.Compare(d.State.Forgotten.Last) <= 0 {
+	if !d.State.Deleted.Last.IsZero() && d.Decision.Compare(d.State.Deleted.Last) <= 0 {
 		action.Warnings = render.ViewWarnings(d.Warnings, render.WarningView{Code: "decision_forgotten",
 			Detail: fmt.Sprintf("decision %s was made but is no longer retained", d.Decision)})
 		return action, store.Record{}, nil

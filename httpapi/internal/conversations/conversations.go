@@ -21,13 +21,13 @@ var conversationRoutes = []rest.Route{
 		Description: "Opens a conversation and immediately assigns it to the agent whose turn it is. The decision in the response " +
 			"explains why. If no agent is eligible, the conversation is queued or goes to the team's fallback. The id " +
 			"`count` is reserved.",
-		Rejections:  []store.Reason{store.UnknownReference, store.IDTaken, store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.IDTaken, store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/conversations", ExampleBody: `{"id":"c1","inbox":"sms","contact":"ben","attributes":{"campaign":"autumn"}}`,
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/close", Permission: "conversations.close", Action: rest.CommandAction[fsm.CloseConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "closeConversation", Summary: "Close a conversation",
 		Description: "The assignee is kept in case the conversation is reopened.",
-		Rejections:  []store.Reason{store.AlreadyClosed},
+		Rejections:  []store.RejectionReason{store.AlreadyClosed},
 		ExamplePath: "/v1/conversations/c1/close",
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/conversations/count", Permission: "conversations.read", Query: append(conversationParameters(), "up_to", "group_by"), Action: rest.ReadAction[countView](countConversations), RouteDoc: rest.RouteDoc{
@@ -48,54 +48,54 @@ var conversationRoutes = []rest.Route{
 		ID: "claimConversation", Summary: "Claim a conversation",
 		Description: "Assigns an unassigned conversation. If several agents claim it at once, exactly one succeeds, and the others " +
 			"get an error that names the assignee. `agent` defaults to the agent in the `Rondo-Actor` header.",
-		Rejections: []store.Reason{store.UnknownReference, store.AtCapacity, store.AlreadyAssigned, store.ConversationClosed, store.NoAccess, store.NotPermitted, store.DecisionChanged, store.ConversationPending},
+		Rejections: []store.RejectionReason{store.UnknownReference, store.AtCapacity, store.AlreadyAssigned, store.ConversationClosed, store.NoAccess, store.NotPermitted, store.DecisionChanged, store.ConversationPending},
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/assignee", Permission: "conversations.assign", Action: rest.CommandAction[fsm.AssignConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "assignConversation", Summary: "Assign a conversation",
 		Description: "Manually assigns the conversation to an agent, replacing the current assignee. No turn is used. " + preconditionText,
-		Rejections:  []store.Reason{store.UnknownReference, store.AtCapacity, store.AssigneeChanged, store.ConversationClosed, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.AtCapacity, store.AssigneeChanged, store.ConversationClosed, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess},
 		ExamplePath: "/v1/conversations/c1/assignee", ExampleBody: `{"agent":"mallory"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/conversations/{id}/assignee", Permission: "conversations.assign", Query: []string{"if_assignee", "if_decision"}, Action: rest.CommandAction[fsm.UnassignConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "unassignConversation", Summary: "Unassign a conversation",
 		Description: "The conversation is held: it stays unassigned until it is claimed, assigned or requeued. " + preconditionText,
-		Rejections:  []store.Reason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed},
+		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed},
 		ExamplePath: "/v1/conversations/c1/assignee",
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/team", Permission: "conversations.assign", Action: rest.CommandAction[fsm.TransferConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "transferConversation", Summary: "Transfer a conversation to a team",
 		Description: "The assignee keeps the conversation if they are a member of that team, unless `reassign` is set. Otherwise the team's rotation assigns " +
 			"or queues it; without `auto_assign`, it waits for manual assignment. Later requeues go to this team. " + preconditionText,
-		Rejections:  []store.Reason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam, store.UnknownReference},
+		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam, store.UnknownReference},
 		ExamplePath: "/v1/conversations/c1/team", ExampleBody: `{"team":"sales","reason":"billing"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/conversations/{id}/team", Permission: "conversations.assign", Query: []string{"if_team", "if_decision"}, Action: rest.CommandAction[fsm.RemoveFromTeam](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "removeConversationFromTeam", Summary: "Remove a conversation from its team",
 		Description: "An assigned conversation keeps its assignee. A queued one is left for manual assignment until it is requeued, when its inbox routes it again. " + preconditionText,
-		Rejections:  []store.Reason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam},
+		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.InAnotherTeam},
 		ExamplePath: "/v1/conversations/c1/team",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/requeue", Permission: "conversations.assign", Action: rest.CommandAction[fsm.RequeueConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "requeueConversation", Summary: "Requeue a conversation",
 		Description: "Returns the conversation to the rotation of the team it was transferred to, or else routes it by its inbox's settings. " + preconditionText,
-		Rejections:  []store.Reason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.AlreadyWaiting, store.NoRotation, store.ConversationPending},
+		Rejections:  []store.RejectionReason{store.AssigneeChanged, store.DecisionChanged, store.DecidedByPerson, store.NotPermitted, store.NoAccess, store.ConversationClosed, store.AlreadyWaiting, store.NoRotation, store.ConversationPending},
 		ExamplePath: "/v1/conversations/c1/requeue",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/worked", Permission: "conversations.close", Action: rest.CommandAction[fsm.WorkLead](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "workLead", Summary: "Mark a lead as worked",
 		Description: "Records the first response to an assigned lead that was opened with `keep_open`, and closes the lead. To discard a " +
 			"lead without a response, close it instead.",
-		Rejections: []store.Reason{store.NotWorkable, store.AlreadyClosed, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.NotWorkable, store.AlreadyClosed, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/reopen", Permission: "conversations.close", Action: rest.CommandAction[fsm.ReopenConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "reopenConversation", Summary: "Reopen a conversation",
-		Rejections:  []store.Reason{store.AlreadyOpen, store.InboxRemoved, store.NotForLeads},
+		Rejections:  []store.RejectionReason{store.AlreadyOpen, store.InboxRemoved, store.NotForLeads},
 		ExamplePath: "/v1/conversations/c1/reopen",
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/tags/{tag}", Permission: "conversations.tag", Action: rest.CommandAction[fsm.PutTag](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "putTag", Summary: "Tag a conversation", Statuses: rest.OKOrCreated,
 		Description: "If the conversation is queued and its team's rotation excludes the tag, it leaves the queue and must be claimed.",
-		Rejections:  []store.Reason{store.TooManyTags},
+		Rejections:  []store.RejectionReason{store.TooManyTags},
 		ExamplePath: "/v1/conversations/c1/tags/vip",
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/conversations/{id}/tags/{tag}", Permission: "conversations.tag", Action: rest.CommandAction[fsm.DeleteTag](renderConversation), RouteDoc: rest.RouteDoc{
@@ -106,19 +106,19 @@ var conversationRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/handoff", Permission: "conversations.assign", Action: rest.CommandAction[fsm.HandOffConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "handOffConversation", Summary: "Hand off a conversation from a bot",
 		Description: "Sent by or for the bot that holds a pending conversation. The conversation is routed as a new one would be without the bot, and uses a turn now.",
-		Rejections:  []store.Reason{store.NotPending, store.ConversationClosed},
+		Rejections:  []store.RejectionReason{store.NotPending, store.ConversationClosed},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/snooze", Permission: "conversations.close", Action: rest.CommandAction[fsm.SnoozeConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "snoozeConversation", Summary: "Snooze a conversation",
 		Description: "The conversation reopens at `until`, or earlier if the customer writes, unless `wake_on_message` is false. " +
 			"The assignee keeps it unless they are absent at that time. A snoozed conversation does not count as open.",
-		Rejections:  []store.Reason{store.ConversationClosed, store.ConversationPending, store.NotForLeads},
+		Rejections:  []store.RejectionReason{store.ConversationClosed, store.ConversationPending, store.NotForLeads},
 		ExamplePath: "/v1/conversations/c1/snooze", ExampleBody: `{"until":"2026-11-28T09:00:00Z"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/priority", Permission: "conversations.assign", Action: rest.CommandAction[fsm.PutPriority](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "putPriority", Summary: "Set a conversation's priority",
 		Description: "A team's queue is served highest priority first, then oldest first.",
-		Rejections:  []store.Reason{store.ConversationClosed},
+		Rejections:  []store.RejectionReason{store.ConversationClosed},
 		ExamplePath: "/v1/conversations/c1/priority", ExampleBody: `{"priority":5}`,
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/read", Permission: "conversations.note", Action: rest.CommandAction[fsm.ReadConversation](renderConversation), RouteDoc: rest.RouteDoc{
@@ -131,7 +131,7 @@ var conversationRoutes = []rest.Route{
 		Description: "Records an inbound message from the customer or an outbound message from the actor. An inbound message to a " +
 			"conversation that was closed long ago opens a new one. Messages are deduplicated by id within the " +
 			"conversation, so `Idempotency-Key` is rejected.",
-		Rejections:  []store.Reason{store.InboxRemoved, store.NotForLeads, store.NotWorkable, store.AlreadyClosed},
+		Rejections:  []store.RejectionReason{store.InboxRemoved, store.NotForLeads, store.NotWorkable, store.AlreadyClosed},
 		ExamplePath: "/v1/conversations/c1/messages", ExampleBody: `{"id":"SM82","direction":"outbound","sent_at":"2026-11-21T09:10:00Z"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/conversations/{id}/notes", Permission: "conversations.note", Action: rest.CommandAction[fsm.NoteConversation](renderConversation), RouteDoc: rest.RouteDoc{
@@ -166,7 +166,7 @@ var conversationRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/conversations/{id}/followers/{agent}", Permission: "contacts.follow", Action: rest.CommandAction[fsm.FollowConversation](renderConversation), RouteDoc: rest.RouteDoc{
 		ID: "followConversation", Summary: "Follow a conversation's contact", Statuses: rest.OKOrCreated,
 		Description: "Follows the contact, and therefore all its current and future conversations.",
-		Rejections:  []store.Reason{store.TooManyFollowers},
+		Rejections:  []store.RejectionReason{store.TooManyFollowers},
 		ExamplePath: "/v1/conversations/c1/followers/mallory",
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/conversations/{id}/followers/{agent}", Permission: "contacts.follow", Action: rest.CommandAction[fsm.UnfollowConversation](renderConversation), RouteDoc: rest.RouteDoc{
@@ -308,7 +308,7 @@ func proposeMessage(a *rest.API, c *rest.Request, command fsm.Command, warn func
 // inbox. The usual cause is a channel that delivers to two inboxes.
 func warnOfDuplicateMessage(d rest.Applied, m fsm.ReceiveMessage) []render.WarningView {
 	row, ok := d.State.Conversations.Get(store.ConversationHandle(d.Subject.Handle))
-	if !ok || d.Subject.Noun != store.NounConversation {
+	if !ok || d.Subject.Kind != store.ResourceConversation {
 		return nil
 	}
 	for handle := range d.State.Conversations.InboxesOf(row.Contact) {
@@ -317,7 +317,7 @@ func warnOfDuplicateMessage(d rest.Applied, m fsm.ReceiveMessage) []render.Warni
 			continue
 		}
 		key := store.IdempotencyKey{Source: store.KeyMessage, Scope: string(inbox.ID), Text: m.ID}
-		if op, known := d.State.Keys.Operation(key, d.State.NowMs); known && op.Seq < d.Seq {
+		if op, known := d.State.Keys.StoredOutcome(key, d.State.NowMs); known && op.Seq < d.Seq {
 			return []render.WarningView{{Code: "message_in_other_inbox", Detail: fmt.Sprintf("message %q already arrived in inbox %q, so the contact also has a conversation there; check whether one channel delivers to both inboxes", strictjson.TruncateInput(m.ID), inbox.ID)}}
 		}
 	}

@@ -65,7 +65,7 @@ func countConversationList(c *rest.Request, v *store.State, list ConversationLis
 	if err != nil {
 		return countView{}, err
 	}
-	rows := store.Select(v, where, 0, false, StepsPerCount*max(int(upTo), maxCounted))
+	rows := store.SelectConversations(v, where, 0, false, StepsPerCount*max(int(upTo), maxCounted))
 	count, groups := countView{}, map[string]int{}
 	row, more := rows.Next()
 	for ; more && count.Count < int(upTo); row, more = rows.Next() {
@@ -73,7 +73,7 @@ func countConversationList(c *rest.Request, v *store.State, list ConversationLis
 			groups[countGroupID(v, by, &row)]++
 		}
 	}
-	count.Exact = !more && !rows.Cut()
+	count.Exact = !more && !rows.HitStepLimit()
 	if grouped {
 		count.Groups = viewGroupCounts(groups, by != filter.Assignee)
 	}

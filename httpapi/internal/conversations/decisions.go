@@ -21,7 +21,7 @@ var decisionRoutes = []rest.Route{
 			"The previous assignee gets the conversation back. A conversation that was queued returns to the queue at its " +
 			"original age. It is held instead if the queue would immediately assign it to the same agent, or if it was " +
 			"unassigned before. Any turn that was used is refunded.",
-		Rejections: []store.Reason{store.NotPermitted, store.Superseded, store.UndoTooLate, store.NothingToUndo, store.ConversationClosed, store.TooManyRefunds},
+		Rejections: []store.RejectionReason{store.NotPermitted, store.Superseded, store.UndoTooLate, store.NothingToUndo, store.ConversationClosed, store.TooManyRefunds},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/decisions", Permission: "decisions.read", Query: rest.ListParameters("conversation", "team", "agent", "explain"), Action: rest.ListAction[render.DecisionView](listDecisions), RouteDoc: rest.RouteDoc{
 		ID: "listDecisions", Summary: "List decisions",
@@ -41,7 +41,7 @@ var decisionRoutes = []rest.Route{
 		Description: "Use this for spam and mistakes. The agent who used the turn goes first, once, at the next assignment they are " +
 			"eligible for within 30 days. The conversation and other agents' turns do not change. A decision can be " +
 			"refunded once, within 30 days, if the event history still has it. `conversation` is null if retention has deleted it.",
-		Rejections: []store.Reason{store.NoTurn, store.AlreadyRefunded, store.RefundTooLate, store.NotAMember, store.TooManyRefunds},
+		Rejections: []store.RejectionReason{store.NoTurn, store.AlreadyRefunded, store.RefundTooLate, store.NotAMember, store.TooManyRefunds},
 	}},
 }
 
@@ -116,9 +116,9 @@ func decisionsPage(c *rest.Request, v *store.State, l rest.ListQuery, f decision
 			return rest.Response{}, rest.InvalidPageTokenProblem()
 		}
 	}
-	list := decisionList{Truncated: v.Forgotten.Any()}
+	list := decisionList{Truncated: v.Deleted.HasAny()}
 	if f.conversation != nil {
-		list.Truncated = store.Truncated(v, *f.conversation)
+		list.Truncated = store.IsHistoryTruncated(v, *f.conversation)
 	}
 	list.ListView = rest.BuildPage(l.Limit, rest.PageSource[store.Record]{
 		Rows:  f.walk(v, at, l.Descending),
@@ -148,7 +148,7 @@ func (f decisionFilter) walk(v *store.State, at store.RecordID, descending bool)
 	case f.conversation != nil:
 		return HistoryFrom(v, *f.conversation, start)
 	case descending:
-		return v.Records.Back(at)
+		return v.Records.Before(at)
 	default:
 		return v.Records.From(start)
 	}
@@ -158,7 +158,7 @@ func (f decisionFilter) walk(v *store.State, at store.RecordID, descending bool)
 // index, so newer records are skipped one by one.
 func historyBefore(v *store.State, of store.Conversation, at store.RecordID) iter.Seq[store.Record] {
 	return func(yield func(store.Record) bool) {
-		for rec := range v.History(of) {
+		for rec := range v.ConversationHistory(of) {
 			if (at.IsZero() || rec.ID.Compare(at) < 0) && !yield(rec) {
 				return
 			}
@@ -171,7 +171,7 @@ func historyBefore(v *store.State, of store.Conversation, at store.RecordID) ite
 // filters it.
 func HistoryFrom(v *store.State, of store.Conversation, start store.RecordID) iter.Seq[store.Record] {
 	var list []store.Record
-	for rec := range v.History(of) {
+	for rec := range v.ConversationHistory(of) {
 		if rec.ID.Compare(start) < 0 {
 			break
 		}
@@ -195,9 +195,9 @@ func getDecision(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	rec, ok := v.Records.ByID(id)
-	if !ok && id.Compare(v.Forgotten.Last) <= 0 {
+	if !ok && id.Compare(v.Deleted.Last) <= 0 {
 		kept := "no event history is currently retained"
-		if oldest := v.Records.Oldest(); !oldest.IsZero() {
+		if oldest := v.Records.OldestRecordID(); !oldest.IsZero() {
 			kept = "the retained event history starts at " + oldest.String()
 		}
 		p := rest.NewProblem(http.StatusNotFound, "forgotten", "No longer retained",

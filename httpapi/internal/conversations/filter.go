@@ -15,21 +15,21 @@ import (
 
 // ResolveFilters resolves a list's filters and narrows them to what the caller may see. An agent
 // sees the inboxes they can access and, if they ask only for those, their own conversations.
-func ResolveFilters(c *rest.Request, v *store.State, list ConversationList) (store.Where, error) {
+func ResolveFilters(c *rest.Request, v *store.State, list ConversationList) (store.ConversationFilter, error) {
 	r, err := newFilterResolver(c, v)
 	if err != nil {
-		return store.Where{}, err
+		return store.ConversationFilter{}, err
 	}
-	where := store.Where{}
+	where := store.ConversationFilter{}
 	for i, f := range list.Filters {
 		r.lenient = list.saved && i == len(list.Filters)-1
 		one, err := r.where(f)
 		if err != nil {
 			return where, err
 		}
-		where = where.And(one)
+		where = where.Intersect(one)
 	}
-	return c.Principal.Caller(v).Narrow(v, where), nil
+	return c.Principal.Caller(v).RestrictQuery(v, where), nil
 }
 
 // A filterResolver converts the ids in a filter to handles.
@@ -55,7 +55,7 @@ func actingAgent(c *rest.Request, v *store.State) store.Agent {
 	return fsm.NewCaller(v, c.Principal.Name, nil).Agent
 }
 
-func (r *filterResolver) where(f filter.Filter) (w store.Where, err error) {
+func (r *filterResolver) where(f filter.Filter) (w store.ConversationFilter, err error) {
 	for _, field := range filter.Fields() {
 		values, given := f[field]
 		if !given {
@@ -69,7 +69,7 @@ func (r *filterResolver) where(f filter.Filter) (w store.Where, err error) {
 }
 
 // addField adds one filter field to w.
-func (r *filterResolver) addField(w *store.Where, field string, values []string) (err error) {
+func (r *filterResolver) addField(w *store.ConversationFilter, field string, values []string) (err error) {
 	v := r.v
 	switch field {
 	case filter.Assignee:
@@ -89,16 +89,16 @@ func (r *filterResolver) addField(w *store.Where, field string, values []string)
 			row, ok := v.Inboxes.ByID(store.InboxID(id))
 			return row.Handle, ok
 		})
-		w.Inbox = w.Inbox.And(inboxes)
+		w.Inbox = w.Inbox.Intersect(inboxes)
 	case filter.Contact:
 		var contacts store.AnyOf[store.ContactHandle]
 		contacts, err = resolveHandles(r, field, "contact", values, func(id string) (store.ContactHandle, bool) {
 			row, ok := v.Contacts.ByID(store.ContactID(id))
 			return row.Handle, ok
 		})
-		w.Contact = w.Contact.And(contacts)
+		w.Contact = w.Contact.Intersect(contacts)
 	case filter.Source:
-		w.Inbox = w.Inbox.And(inboxesOfKind(v, values))
+		w.Inbox = w.Inbox.Intersect(inboxesOfKind(v, values))
 	case filter.Tag:
 		w.Tags = append(w.Tags, store.OneOf(values...))
 	case filter.OpenedAfter, filter.OpenedBefore, filter.ReturnedAfter:
@@ -111,7 +111,7 @@ func (r *filterResolver) addField(w *store.Where, field string, values []string)
 
 // addPlainFilter adds a field with enum or numeric values, which the filter parser has already
 // validated.
-func addPlainFilter(w *store.Where, field string, values []string) {
+func addPlainFilter(w *store.ConversationFilter, field string, values []string) {
 	yes := func(word string) store.AnyOf[uint8] {
 		var list []uint8
 		for _, value := range values {
@@ -170,13 +170,13 @@ func (r *filterResolver) agents(field string, values []string, nobody bool) (sto
 		case filter.None:
 			return 0, true
 		}
-		row, ok := store.EverAgent(r.v, store.AgentID(id)) // a deleted agent can still have conversations
+		row, ok := store.AgentIncludingRemoved(r.v, store.AgentID(id)) // a deleted agent can still have conversations
 		return row.Handle, ok
 	})
 }
 
 // addFollowed restricts w to the contacts that the given agents follow.
-func (r *filterResolver) addFollowed(w *store.Where, values []string) error {
+func (r *filterResolver) addFollowed(w *store.ConversationFilter, values []string) error {
 	agents, err := r.agents(filter.Follower, values, false)
 	if err != nil {
 		return err
@@ -185,13 +185,13 @@ func (r *filterResolver) addFollowed(w *store.Where, values []string) error {
 	for _, agent := range agents {
 		contacts = slices.AppendSeq(contacts, r.v.Followers.FollowedBy(agent, 0))
 	}
-	w.Contact = w.Contact.And(store.OneOf(contacts...))
+	w.Contact = w.Contact.Intersect(store.OneOf(contacts...))
 	return nil
 }
 
 // addAgeBound adds a bound on a time. Relative ages use the state's clock.
-func (r *filterResolver) addAgeBound(w *store.Where, field, value string) error {
-	at, err := filter.Time(value, time.UnixMilli(r.v.NowMs))
+func (r *filterResolver) addAgeBound(w *store.ConversationFilter, field, value string) error {
+	at, err := filter.ParseTime(value, time.UnixMilli(r.v.NowMs))
 	if err != nil {
 		return rest.ValidationProblem(strictjson.QueryError(field, "format", err.Error()))
 	}

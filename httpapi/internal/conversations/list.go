@@ -25,7 +25,7 @@ func parseFilter(c *rest.Request) (filter.Filter, error) {
 			given[name] = text
 		}
 	}
-	f, err := filter.Of(given)
+	f, err := filter.FromFields(given)
 	if err != nil {
 		return nil, InvalidFilterError(err)
 	}
@@ -85,14 +85,14 @@ func listByIDPrefix(c *rest.Request, v *store.State, q string, list Conversation
 		from = store.ConversationID(l.After[0] + "\x00") // the smallest id after it
 	}
 	called := func(yield func(store.Conversation) bool) {
-		for row := range v.Conversations.FromID(from) {
+		for row := range v.Conversations.AscendByID(from) {
 			if !strings.HasPrefix(string(row.ID), q) || !yield(row) {
 				return
 			}
 		}
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Conversation]{
-		Rows: called, Keep: func(row store.Conversation) bool { return where.Keeps(v, &row) },
+		Rows: called, Keep: func(row store.Conversation) bool { return where.Matches(v, &row) },
 		Token: func(row store.Conversation) rest.PageToken { return l.Token(string(row.ID)) },
 		View:  func(row store.Conversation) (any, int) { return render.ViewConversation(v, row), 0 },
 	}))
@@ -125,7 +125,7 @@ func listConversationPage(c *rest.Request, v *store.State, list ConversationList
 	}
 	if sort == rest.SortQueue {
 		return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Conversation]{
-			Rows: queueRows(v, where.Team, after), Keep: func(row store.Conversation) bool { return where.Keeps(v, &row) },
+			Rows: queueRows(v, where.Team, after), Keep: func(row store.Conversation) bool { return where.Matches(v, &row) },
 			Token: func(row store.Conversation) rest.PageToken {
 				return l.NumericToken(uint64(row.Priority), row.Assignment.QueueSeq, uint64(row.Handle))
 			},
@@ -146,12 +146,12 @@ func listConversationPage(c *rest.Request, v *store.State, list ConversationList
 // A conversationReader is a conversation cursor from package fsm.
 type conversationReader interface {
 	Next() (store.Conversation, bool)
-	Cut() bool
+	HitStepLimit() bool
 }
 
 // newConversationReader returns a cursor in the given order that starts after a position, and a
 // function that returns the cursor's position.
-func newConversationReader(v *store.State, w store.Where, sort string, after []uint64) (conversationReader, func() []uint64) {
+func newConversationReader(v *store.State, w store.ConversationFilter, sort string, after []uint64) (conversationReader, func() []uint64) {
 	descending := sort != "" && sort[0] == '-'
 	steps := rest.MaxScanned
 	if w.Deadline != nil || w.Replied != nil || w.ReturnedFromMs != 0 {
@@ -159,23 +159,23 @@ func newConversationReader(v *store.State, w store.Where, sort string, after []u
 	}
 	switch sort {
 	case rest.SortActivity, "-" + rest.SortActivity:
-		at := store.FirstMoment
+		at := store.FirstActivityPosition
 		if descending {
-			at = store.LastMoment
+			at = store.LastActivityPosition
 		}
 		if after != nil {
-			at = store.Moment{Ms: int64(after[0]), Handle: store.ConversationHandle(after[1])}
+			at = store.ActivityPosition{Ms: int64(after[0]), Handle: store.ConversationHandle(after[1])}
 		}
-		rows := store.SelectRecent(v, w, at, descending, steps)
-		return rows, func() []uint64 { return []uint64{uint64(rows.At().Ms), uint64(rows.At().Handle)} }
+		rows := store.SelectByActivity(v, w, at, descending, steps)
+		return rows, func() []uint64 { return []uint64{uint64(rows.Position().Ms), uint64(rows.Position().Handle)} }
 	case "-" + rest.SortPriority:
 		priority, at := uint8(math.MaxUint8), store.ConversationHandle(0)
 		if after != nil {
 			priority, at = uint8(min(after[0], math.MaxUint8)), store.ConversationHandle(after[1])
 		}
-		rows := store.SelectUrgent(v, w, priority, at, steps)
+		rows := store.SelectByPriority(v, w, priority, at, steps)
 		return rows, func() []uint64 {
-			priority, handle := rows.At()
+			priority, handle := rows.Position()
 			return []uint64{uint64(priority), uint64(handle)}
 		}
 	default:
@@ -186,8 +186,8 @@ func newConversationReader(v *store.State, w store.Where, sort string, after []u
 		if after != nil {
 			at = store.ConversationHandle(after[0])
 		}
-		rows := store.Select(v, w, at, descending, steps)
-		return rows, func() []uint64 { return []uint64{uint64(rows.At())} }
+		rows := store.SelectConversations(v, w, at, descending, steps)
+		return rows, func() []uint64 { return []uint64{uint64(rows.Position())} }
 	}
 }
 
@@ -203,7 +203,7 @@ func readConversationPage(v *store.State, l rest.ListQuery, rows conversationRea
 	for {
 		row, ok := rows.Next()
 		switch {
-		case !ok && rows.Cut():
+		case !ok && rows.HitStepLimit():
 			if list.Count < l.Limit {
 				at = place()
 			}
@@ -225,9 +225,9 @@ func queueRows(v *store.State, teams store.AnyOf[store.TeamHandle], after []uint
 	if len(teams) == 0 {
 		return func(func(store.Conversation) bool) {}
 	}
-	from := store.FirstPlace
+	from := store.FirstInQueue
 	if after != nil {
-		from = store.QueuePlace{Priority: uint8(after[0]), QueueSeq: after[1], Handle: store.ConversationHandle(after[2]) + 1}
+		from = store.QueueCursor{Priority: uint8(after[0]), QueueSeq: after[1], Handle: store.ConversationHandle(after[2]) + 1}
 	}
 	return v.Conversations.QueueFrom(teams[0], from)
 }

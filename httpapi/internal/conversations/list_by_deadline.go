@@ -32,35 +32,35 @@ func (p deadlinePosition) compare(other deadlinePosition) int {
 type deadlineReader struct {
 	v       *store.State
 	waiting []deadlinePosition // sorted; all after at
-	others  *store.Selection
+	others  *store.ConversationIterator
 	at      deadlinePosition
 }
 
-func selectByDeadline(v *store.State, w store.Where, after []uint64) (*deadlineReader, error) {
+func selectByDeadline(v *store.State, w store.ConversationFilter, after []uint64) (*deadlineReader, error) {
 	r := &deadlineReader{v: v}
 	if after != nil {
 		r.at = deadlinePosition{after[0], store.ConversationHandle(after[1])}
 	}
 	others := w
-	others.Deadline = w.Deadline.And(store.OneOf(0, store.DeadlineMissed, store.DeadlineMet))
+	others.Deadline = w.Deadline.Intersect(store.OneOf(0, store.DeadlineMissed, store.DeadlineMet))
 	if len(others.Deadline) == 0 {
 		others.Assignee = store.OneOf[store.AgentHandle]() // also matches nothing, but needs no scan
 	}
 	if r.at.dueMs == noDeadline {
-		r.others = store.Select(v, others, r.at.handle, false, maxDeadlineSteps)
+		r.others = store.SelectConversations(v, others, r.at.handle, false, maxDeadlineSteps)
 		return r, nil
 	}
-	r.others = store.Select(v, others, 0, false, maxDeadlineSteps)
+	r.others = store.SelectConversations(v, others, 0, false, maxDeadlineSteps)
 
-	w.Deadline = w.Deadline.And(store.OneOf(store.DeadlineDue, store.DeadlineBreached))
-	w.Status = w.Status.And(store.OneOf(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
-	rows := store.Select(v, w, 0, false, maxDeadlineSteps)
+	w.Deadline = w.Deadline.Intersect(store.OneOf(store.DeadlineDue, store.DeadlineBreached))
+	w.Status = w.Status.Intersect(store.OneOf(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
+	rows := store.SelectConversations(v, w, 0, false, maxDeadlineSteps)
 	for row, ok := rows.Next(); ok; row, ok = rows.Next() {
 		if at := (deadlinePosition{uint64(row.Response.DueMs), row.Handle}); at.compare(r.at) > 0 {
 			r.waiting = append(r.waiting, at)
 		}
 	}
-	if rows.Cut() {
+	if rows.HitStepLimit() {
 		return nil, rest.ValidationProblem(strictjson.QueryError("sort", "too_many", "too many open conversations match to sort them by deadline; add a filter such as team or inbox"))
 	}
 	slices.SortFunc(r.waiting, deadlinePosition.compare)
@@ -74,11 +74,11 @@ func (r *deadlineReader) Next() (store.Conversation, bool) {
 		return r.v.Conversations.Get(r.at.handle)
 	}
 	row, ok := r.others.Next()
-	r.at = deadlinePosition{noDeadline, r.others.At()}
+	r.at = deadlinePosition{noDeadline, r.others.Position()}
 	return row, ok
 }
 
-// Cut implements conversationReader.
-func (r *deadlineReader) Cut() bool { return r.others.Cut() }
+// HitStepLimit implements conversationReader.
+func (r *deadlineReader) HitStepLimit() bool { return r.others.HitStepLimit() }
 
 func (r *deadlineReader) position() []uint64 { return []uint64{r.at.dueMs, uint64(r.at.handle)} }

@@ -17,13 +17,13 @@ var offerRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/offers/{id}/accept", Permission: "conversations.claim", Action: rest.BodyAction[fsm.AcceptOffer, offerAnswerView](acceptOffer), RouteDoc: rest.RouteDoc{
 		ID: "acceptOffer", Summary: "Accept an offer",
 		Description: "Assigns the conversation to the agent and uses their turn. The agent can accept, or a supervisor of the team or an admin can accept for them. " + lateText,
-		Rejections:  []store.Reason{store.OfferEnded, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.OfferEnded, store.NotPermitted},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/offers/{id}/decline", Permission: "conversations.claim", Action: rest.BodyAction[fsm.DeclineOffer, offerAnswerView](declineOffer), RouteDoc: rest.RouteDoc{
 		ID: "declineOffer", Summary: "Decline an offer",
 		Description: "The conversation keeps its age and is immediately offered to the next agent who has not had an offer for it. " +
 			"The declining agent gets no second offer until all others have had one. After that, the team's fallback applies. " + lateText,
-		Rejections: []store.Reason{store.OfferEnded, store.NotPermitted},
+		Rejections: []store.RejectionReason{store.OfferEnded, store.NotPermitted},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/offers/{id}", Permission: "conversations.read", Action: rest.ReadAction[render.OfferView](getOffer), RouteDoc: rest.RouteDoc{
 		ID: "getOffer", Summary: "Get an offer",
@@ -101,7 +101,7 @@ func listOffers(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Offer]{
-		Rows:  v.Offers.OpenWhere(where, from),
+		Rows:  v.Offers.OpenMatching(where, from),
 		Keep:  func(row store.Offer) bool { return canSeeOffer(c, v, row) },
 		Token: func(row store.Offer) rest.PageToken { return l.NumericToken(uint64(row.Handle)) },
 		View:  func(row store.Offer) (any, int) { return render.ViewOffer(v, row), 0 },
@@ -109,7 +109,7 @@ func listOffers(a *rest.API, c *rest.Request) (rest.Response, error) {
 }
 
 // parseOfferFilter parses the list's filters.
-func parseOfferFilter(c *rest.Request, v *store.State) (where store.OffersWhere, err error) {
+func parseOfferFilter(c *rest.Request, v *store.State) (where store.OfferFilter, err error) {
 	if id, given := c.Query["agent"]; given {
 		row, ok := v.Agents.ByID(store.AgentID(id))
 		if where.Agent = row.Handle; !ok {

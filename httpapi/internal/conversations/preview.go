@@ -133,9 +133,9 @@ func viewStartedRuns(v *store.State) []ruleRunView {
 		rule, _ := v.Rules.Get(rec.Rule)
 		switch rec.Event {
 		case store.RuleRan:
-			runs = append(runs, ruleRunView{render.OrNull(rule.ID), rec.Edition, rec.Outcome})
+			runs = append(runs, ruleRunView{render.OrNull(rule.ID), rec.Version, rec.Outcome})
 		case store.RuleWaits:
-			runs = append(runs, ruleRunView{render.OrNull(rule.ID), rec.Edition, "waits"})
+			runs = append(runs, ruleRunView{render.OrNull(rule.ID), rec.Version, "waits"})
 		default:
 		}
 	}
@@ -146,7 +146,7 @@ func viewStartedRuns(v *store.State) []ruleRunView {
 func previewContact(v *store.State, command fsm.OpenConversation) store.Contact {
 	contact, known := v.Contacts.ByID(command.Contact)
 	if command.From != nil {
-		contact, known = v.Contacts.Writer(*command.From)
+		contact, known = v.Contacts.BySender(*command.From)
 	}
 	if !known {
 		return store.Contact{}
@@ -158,13 +158,13 @@ func previewContact(v *store.State, command fsm.OpenConversation) store.Contact 
 // conversation, because a preview always opens a new one.
 func existingConversationHint(v *store.State, by fsm.Caller, to store.InboxID, contact store.Contact) string {
 	inbox, _ := v.Inboxes.ByID(to)
-	latest, found := v.Conversations.LatestOf(contact.Handle, inbox.Handle)
+	latest, found := v.Conversations.LatestInInbox(contact.Handle, inbox.Handle)
 	switch {
 	case !found || !by.SeesConversation(v, latest):
 		return ""
 	case latest.Status == store.StatusOpen, latest.Status == store.StatusPending:
 		return fmt.Sprintf("A message from contact %s would not open a new conversation. It would be added to conversation %s.", contact.ID, latest.ID)
-	case fsm.TakesMessage(inbox, &latest, v.NowMs):
+	case fsm.ConversationAcceptsMessage(inbox, &latest, v.NowMs):
 		return fmt.Sprintf("A message from contact %s would not open a new conversation. It would reopen conversation %s.", contact.ID, latest.ID)
 	default:
 		return ""

@@ -17,10 +17,12 @@ import (
 // A view is a named conversation filter. Built-in views have no row. An agent's private view is
 // visible only to that agent and to admins.
 
-var savedViewResource = rest.Resource[store.ViewID, store.ViewHandle, store.View, savedViewView, fsm.PutView]{
-	Kind:         store.NounView,
-	Rows:         func(v *store.State) rest.ResourceTable[store.ViewID, store.ViewHandle, store.View] { return v.Views },
-	Key:          func(row store.View) (store.ViewID, store.ViewHandle) { return row.ID, row.Handle },
+var savedViewResource = rest.Resource[store.ViewID, store.ViewHandle, store.SavedView, savedViewView, fsm.PutView]{
+	Kind: store.ResourceView,
+	Rows: func(v *store.State) rest.ResourceTable[store.ViewID, store.ViewHandle, store.SavedView] {
+		return v.Views
+	},
+	Key:          func(row store.SavedView) (store.ViewID, store.ViewHandle) { return row.ID, row.Handle },
 	View:         viewSavedView,
 	CommandInput: rest.NewCommandInput(validateView),
 	Computed:     []string{"built_in"},
@@ -37,13 +39,13 @@ var viewRoutes = append([]rest.Route{
 		ID: "putView", Summary: "Create or replace a view", Statuses: rest.OKOrCreated,
 		Description: "A view is a named filter for one agent, a team or everyone. Agents manage their own views, and supervisors " +
 			"manage shared ones. `mine`, `team`, `unassigned`, `outbound`, `following`, `waiting`, `held` and `all` are built in.",
-		Rejections:  []store.Reason{store.UnknownReference, store.TooManyViews, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManyViews, store.NotPermitted},
 		ExamplePath: "/v1/views/seniors", ExampleBody: `{"name":"The seniors","filter":"assignee=mallory&status=open","sort":"-activity"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/views/{id}", Permission: "views.write", Action: savedViewResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchView", Summary: "Update a view",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.UnknownReference, store.TooManyViews, store.Outdated, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManyViews, store.Outdated, store.NotPermitted},
 		ExamplePath: "/v1/views/seniors", ExampleBody: `{"name":"Seniors"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/views/{id}", Permission: "views.read", Action: rest.ReadAction[savedViewView](getView), RouteDoc: rest.RouteDoc{
@@ -53,7 +55,7 @@ var viewRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/views/{id}", Permission: "views.write", Action: rest.CommandAction[fsm.DeleteView](savedViewResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteView", Summary: "Delete a view",
 		Description: "The view's conversations are not affected. Returns the deleted view.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/views", Permission: "views.read", Query: rest.ListParameters(), Action: savedViewResource.ListAction(), RouteDoc: rest.RouteDoc{
 		ID: "listViews", Summary: "List saved views",
@@ -101,7 +103,7 @@ type savedViewView struct {
 
 func (v savedViewView) RevisionNumber() uint64 { return v.Revision }
 
-func viewSavedView(v *store.State, row store.View) savedViewView {
+func viewSavedView(v *store.State, row store.SavedView) savedViewView {
 	return savedViewView{ID: row.ID, Name: row.Name, Owner: render.AgentIDOrNull(v, row.Owner), Team: render.TeamIDOrNull(v, row.Team),
 		Filter: row.Filter, Sort: render.OrNull(row.Sort), Revision: row.Revision}
 }
@@ -129,9 +131,9 @@ func validateView(c *rest.Request, p *fsm.PutView) {
 }
 
 // canUseView reports whether the caller may use a view.
-func canUseView(c *rest.Request, v *store.State, row store.View) bool {
+func canUseView(c *rest.Request, v *store.State, row store.SavedView) bool {
 	actor := c.Principal.Caller(v).Agent
-	return actor.Handle == 0 || !actor.Removed && row.MayUse(v, actor)
+	return actor.Handle == 0 || !actor.Removed && row.IsUsableBy(v, actor)
 }
 
 // findView returns a built-in or saved view, if the caller may use it.

@@ -79,8 +79,8 @@ func wantsPlainText(c *rest.Request) (bool, error) {
 }
 
 func viewTimeline(v *store.State, row store.Conversation) TimelineView {
-	timeline := TimelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: store.Truncated(v, row)}
-	for rec := range v.History(row) {
+	timeline := TimelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: store.IsHistoryTruncated(v, row)}
+	for rec := range v.ConversationHistory(row) {
 		if len(timeline.Moments) == maxTimelineEntries {
 			timeline.Truncated = true
 			break
@@ -94,13 +94,13 @@ func viewTimeline(v *store.State, row store.Conversation) TimelineView {
 func viewTimelineEntry(v *store.State, rec store.Record) timelineEntryView {
 	m := timelineEntryView{
 		ID: rec.ID.String(), At: render.FormatTimestamp(rec.TimeMs), atMs: rec.TimeMs, Event: rec.Event.String(), Actor: rec.Actor,
-		Sentence: explain.Moment(v, rec), Outcome: render.OrNull(rec.Outcome),
+		Sentence: explain.TimelineEntry(v, rec), Outcome: render.OrNull(rec.Outcome),
 	}
 	if rec.Event == store.ConversationNoted {
 		m.Note = render.OrNull(cmp.Or(rec.Reason, rec.Note))
 	}
 	if rule, ok := v.Rules.Get(rec.Rule); ok {
-		m.Rule, m.Edition = render.OrNull(rule.ID), &rec.Edition
+		m.Rule, m.Edition = render.OrNull(rule.ID), &rec.Version
 	}
 	if rec.Decision != nil {
 		decision := render.ViewDecision(v, rec)
@@ -117,7 +117,7 @@ func (s TimelineView) plainText() string {
 		b.WriteString("Older entries are omitted.\n")
 	}
 	for _, m := range s.Moments {
-		fmt.Fprintf(&b, "%s  %s\n", explain.Time(m.atMs), m.Sentence)
+		fmt.Fprintf(&b, "%s  %s\n", explain.FormatTime(m.atMs), m.Sentence)
 	}
 	return b.String()
 }

@@ -104,7 +104,7 @@ func (f *EventFeed) Join(agent store.AgentHandle) *streamGroup {
 	if f.streams == 1 {
 		ctx, cancel := context.WithCancel(context.Background())
 		v := f.Cluster.View(0)
-		f.newest, f.groups, f.stop = &EventBatch{view: v, after: v.Records.Newest(), last: v.Records.Newest()}, nil, cancel
+		f.newest, f.groups, f.stop = &EventBatch{view: v, after: v.Records.NewestRecordID(), last: v.Records.NewestRecordID()}, nil, cancel
 		f.screens = map[store.AgentHandle]int{}
 		go f.run(ctx)
 	}
@@ -166,7 +166,7 @@ func (f *EventFeed) publishNewEvents(ctx context.Context, v *store.State) bool {
 	if ctx.Err() != nil || before == nil {
 		return false
 	}
-	newest := v.Records.Newest()
+	newest := v.Records.NewestRecordID()
 	if newest.Compare(before.last) <= 0 {
 		return true
 	}

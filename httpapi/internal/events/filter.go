@@ -22,7 +22,7 @@ var eventParameters = []string{"after", "types", "team", "inbox", "conversation"
 
 // An eventFilter selects the events a client wants. Zero fields match everything.
 type eventFilter struct {
-	store.WantedEvents
+	store.EventFilter
 	details      bool // assignments include names and addresses
 	conversation store.ConversationHandle
 	agent        store.AgentHandle
@@ -51,7 +51,7 @@ func ParseEventFilter(v *store.State, p rest.Principal, q rest.QueryParams) (f e
 		}
 	}
 	if id, given := q["conversation"]; given {
-		row, ok := fsm.EverConversationByID(v, store.ConversationID(id))
+		row, ok := fsm.ConversationOrTombstoneByID(v, store.ConversationID(id))
 		if f.conversation = row.Handle; !ok || p.Token != nil && !p.Caller(v).SeesConversation(v, row) {
 			return f, rest.UnknownFilterError(v, "conversation", "conversation", id)
 		}
@@ -105,7 +105,7 @@ func parseIncludeDetails(v *store.State, p rest.Principal, q rest.QueryParams, a
 	case !assignments:
 		return false, rest.ValidationProblem(strictjson.QueryError("include_details", "ambiguous", "details are sent only with assignment.changed; add that to types, or omit include_details"))
 	}
-	if r := p.Caller(v).Lacks("contacts.read"); r != nil {
+	if r := p.Caller(v).CheckPermission("contacts.read"); r != nil {
 		return false, rest.RejectionProblem(r, store.IdempotencyKey{})
 	}
 	return true, nil
@@ -120,7 +120,7 @@ func (f *eventFilter) Accepts(rec store.Record) bool {
 			return n.Agent == f.notify && n.Channels&store.ChannelStream != 0
 		})) &&
 		(f.agent == 0 || rec.Agent == f.agent ||
-			rec.Decision != nil && (rec.Decision.Assignee == f.agent || rec.Decision.Before == f.agent))
+			rec.Decision != nil && (rec.Decision.Assignee == f.agent || rec.Decision.PreviousAssignee == f.agent))
 }
 
 // followedAgent returns the agent that every matching record names, or 0.
@@ -132,7 +132,7 @@ func agentsInRecord(rec store.Record) iter.Seq[store.AgentHandle] {
 		if !yield(rec.Agent) {
 			return
 		}
-		if rec.Decision != nil && (!yield(rec.Decision.Assignee) || !yield(rec.Decision.Before)) {
+		if rec.Decision != nil && (!yield(rec.Decision.Assignee) || !yield(rec.Decision.PreviousAssignee)) {
 			return
 		}
 		for _, n := range rec.Notices {
@@ -204,19 +204,19 @@ const resetAdvice = "reload your data (GET /v1/conversations, /v1/agents, ...); 
 
 // ResetTooOld returns nil if all events after position are retained.
 func ResetTooOld(v *store.State, position store.RecordID) *streamReset {
-	if position.IsZero() || !v.Forgotten.Misses(position) {
+	if position.IsZero() || !v.Deleted.HasDeletedAfter(position) {
 		return nil
 	}
-	oldest := v.Records.Oldest()
+	oldest := v.Records.OldestRecordID()
 	gone := "events before " + oldest.String() + " are no longer retained: " + resetAdvice + "with that event"
 	if oldest.IsZero() {
 		gone = "all events so far have expired: " + resetAdvice + "with new events"
 	}
-	return &streamReset{v.Forgotten.Last, ResetView{"too_old", formatPosition(position), render.OrNull(oldest.String()), gone}}
+	return &streamReset{v.Deleted.Last, ResetView{"too_old", formatPosition(position), render.OrNull(oldest.String()), gone}}
 }
 
 // resetUnknown returns the reset for an id that this cluster cannot have issued.
 func resetUnknown(v *store.State, requested store.RecordID) *streamReset {
-	return &streamReset{v.Records.Newest(), ResetView{"unknown", formatPosition(requested), render.OrNull(v.Records.Oldest().String()),
+	return &streamReset{v.Records.NewestRecordID(), ResetView{"unknown", formatPosition(requested), render.OrNull(v.Records.OldestRecordID().String()),
 		"this cluster has never reached " + formatPosition(requested) + " (is it another cluster, or was it restored from a snapshot?): " + resetAdvice + "with new events"}}
 }

@@ -24,7 +24,7 @@ var eventRoutes = []rest.Route{
 			"events are sent, in the same order and with the same ids on every node. The stream starts now by default. To " +
 			"resume after an event, on any node, send `after` or the `Last-Event-ID` header. Filters can be combined. " +
 			"Heartbeats are sent as comments. A `reset` event means that events were permanently missed, so reload your data.",
-		Rejections: []store.Reason{store.UnknownReference, store.NotPermitted},
+		Rejections: []store.RejectionReason{store.UnknownReference, store.NotPermitted},
 		Parameters: map[string]rest.ParameterDoc{
 			"agent":           {Description: "Only events about this agent, or about conversations assigned to or taken from them.", Schema: ""},
 			"inbox":           {Description: "Only events of this inbox.", Schema: ""},
@@ -187,10 +187,10 @@ func (e *eventServer) begin(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 	s := &eventStream{events: e, route: rt, by: by, filter: filter, position: after}
 	switch {
 	case !given:
-		s.position = v.Records.Newest()
+		s.position = v.Records.NewestRecordID()
 	case after.Index > v.Index:
 		s.lost = resetUnknown(v, after)
-		s.position = v.Records.Newest()
+		s.position = v.Records.NewestRecordID()
 	}
 	s.writer = newEventWriter(w, r, v.Index, e.options.Timeout)
 	return s, nil
@@ -384,7 +384,7 @@ func (s *eventStream) encodeAssignment(to streamViewer, e *feedEvent) encodedEve
 	if render.CanSeeEveryEvent(to.by) {
 		shown.Data.EventVerification = render.ViewEventVerification(e.view, e.record)
 	}
-	if shown.AsAssignment(e.view, e.record, s.filter.Types); s.filter.details && to.by.Lacks("contacts.read") == nil {
+	if shown.AsAssignment(e.view, e.record, s.filter.Types); s.filter.details && to.by.CheckPermission("contacts.read") == nil {
 		shown.Data.Assignment.AssignmentDetails = render.ViewAssignmentDetails(s.events.api.Cluster.View(0), e.record) // the stream's views can predate an erasure
 	}
 	return newEncodedEvent(shown)

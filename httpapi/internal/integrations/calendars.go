@@ -26,7 +26,7 @@ var calendarRoutes = []rest.Route{
 		Description: "Subscribes to an iCalendar feed, as published by Google, Outlook and others. During an out-of-office event, " +
 			"the agent is `away` until the event ends. A presence that the agent sets during the event takes precedence. " +
 			"The leader polls the feed every 15 minutes.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/agents/mallory/calendar", ExampleBody: `{"url":"https://calendar.example.com/private-1f3a/basic.ics","zone":"Europe/Berlin"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/agents/{id}/calendar", Permission: "agents.read", Action: rest.ReadAction[calendarView](getCalendar), RouteDoc: rest.RouteDoc{
@@ -37,7 +37,7 @@ var calendarRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/agents/{id}/calendar", Permission: "agents.presence", Action: rest.CommandAction[fsm.DeleteCalendar](renderCalendar), RouteDoc: rest.RouteDoc{
 		ID: "deleteCalendar", Summary: "Delete an agent's calendar", Tag: "agents",
 		Description: "Also ends any absence that came from the calendar.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/agents/mallory/calendar",
 	}},
 }
@@ -83,7 +83,7 @@ func putCalendar(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	if command.Check() == nil { // validation errors are reported on proposal
+	if command.Validate() == nil { // validation errors are reported on proposal
 		if command, err = encryptCalendarURL(a, command); err != nil {
 			return rest.Response{}, err
 		}
@@ -93,7 +93,7 @@ func putCalendar(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // encryptCalendarURL validates and encrypts the calendar URL.
 func encryptCalendarURL(a *rest.API, c fsm.PutCalendar) (fsm.PutCalendar, error) {
-	if _, err := hours.Load(c.Zone); err != nil {
+	if _, err := hours.LoadZone(c.Zone); err != nil {
 		return c, rest.ValidationProblem(strictjson.BodyError("/zone", "zone", err.Error()))
 	}
 	if rest, is := strings.CutPrefix(c.URL, "webcal://"); is {
@@ -120,7 +120,7 @@ func encryptCalendarURL(a *rest.API, c fsm.PutCalendar) (fsm.PutCalendar, error)
 func calendarSecretContext(agent store.AgentID) string { return "agent/" + string(agent) + "/calendar" }
 
 // CalendarAddress decrypts the URL of an agent's calendar.
-func CalendarAddress(keys *keyring.Keys, agent store.Agent) (string, error) {
+func CalendarAddress(keys *keyring.Keyring, agent store.Agent) (string, error) {
 	text, err := keys.Open(calendarSecretContext(agent.ID), agent.Calendar.Address)
 	if err != nil {
 		return "", fmt.Errorf("decrypt calendar URL of agent %s: %w", agent.ID, err)

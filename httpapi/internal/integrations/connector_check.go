@@ -120,7 +120,7 @@ func (t ConnectorTest) addProblem(code, name, format string, args ...any) {
 func (t ConnectorTest) run(address, sample string) error {
 	channel, err := ingest.ChannelOf(t.Connector)
 	if err != nil {
-		t.addProblem(string(connectors.NotSetUp), ingest.MappingSetting, "%s: %v", ingest.MappingSetting, err)
+		t.addProblem(string(connectors.NotConfigured), ingest.MappingSetting, "%s: %v", ingest.MappingSetting, err)
 		t.View.Explanation = "Deliveries cannot be parsed until the mapping is fixed."
 		return nil
 	}
@@ -128,7 +128,7 @@ func (t ConnectorTest) run(address, sample string) error {
 		return testMailbox(t, polled, sample)
 	}
 	secrets := t.secrets(channel)
-	d := connectors.Sample(channel, address, time.Now())
+	d := connectors.SampleDelivery(channel, address, time.Now())
 	if sample != "" {
 		d.Body = []byte(sample)
 	} else {
@@ -136,7 +136,7 @@ func (t ConnectorTest) run(address, sample string) error {
 	}
 	connectors.Sign(channel, &d, secrets)
 	received, err := connectors.Receive(channel, d, secrets)
-	var no *connectors.Refusal
+	var no *connectors.Rejection
 	if errors.As(err, &no) {
 		t.addProblem(string(no.Reason), "", "%s", no.Detail)
 		t.View.Explanation = "The delivery would be rejected."
@@ -160,7 +160,7 @@ func checkMapping(t ConnectorTest, v *store.State) {
 	own, _ := v.Inboxes.Get(t.Connector.Inbox)
 	for _, id := range mapping.Inboxes(own.ID) {
 		if _, exists := v.Inboxes.ByID(id); !exists {
-			t.addProblem(string(connectors.NotSetUp), connectors.InboxMapSetting,
+			t.addProblem(string(connectors.NotConfigured), connectors.InboxMapSetting,
 				"inbox %s was deleted, so its messages are rejected; create it again, or change %s", id, connectors.InboxMapSetting)
 		}
 	}
@@ -195,20 +195,22 @@ func (t ConnectorTest) secrets(channel connectors.Channel) connectors.Secrets {
 	} else if err != nil {
 		t.addProblem(codeNoKey, "", "cannot decrypt the secrets: %v", err)
 	}
-	guide, _ := setupguide.To(t.Connector.Kind)
-	set := func(s connectors.Setting) bool { return len(t.Connector.SecretsAt(s.Name, time.Now().UnixMilli())) > 0 }
+	guide, _ := setupguide.ForKind(t.Connector.Kind)
+	set := func(s connectors.SecretSetting) bool {
+		return len(t.Connector.SecretsAt(s.Name, time.Now().UnixMilli())) > 0
+	}
 	some := slices.ContainsFunc(channel.Secrets(), set)
 	secrets := connectors.Secrets{}
 	for _, s := range channel.Secrets() {
 		value, _ := guide.Value(s.Name, true)
-		optional := value.Use == setupguide.Optional && (some || len(channel.Secrets()) > 1)
+		optional := value.Requirement == setupguide.Optional && (some || len(channel.Secrets()) > 1)
 		switch {
 		case len(known[s.Name]) > 0:
 			secrets[s.Name] = known[s.Name]
 		case set(s):
 			secrets[s.Name] = []string{secret.New()}
 		case optional:
-		case some && value.Use == setupguide.Shown: // another secret authenticates the delivery
+		case some && value.Requirement == setupguide.ShownByProvider: // another secret authenticates the delivery
 		default:
 			t.addProblem(codeNoSecret, s.Name, "%s is not set: enter %s", s.Name, s.Where)
 			secrets[s.Name] = []string{secret.New()}
@@ -227,7 +229,7 @@ func (t ConnectorTest) applyEvents(events []connectors.Event) error {
 	r := &connectorTestCluster{trial: t, scratch: scratch, known: t.Cluster.View(0)}
 	taker := newIngester(t.API)
 	taker.Cluster = r
-	if err := taker.Take(t.Request.Ctx, t.Connector, events); err != nil {
+	if err := taker.Ingest(t.Request.Ctx, t.Connector, events); err != nil {
 		t.addProblem("not_committed", "", "%v", err)
 	}
 	if t.View.Explanation == "" {
@@ -238,7 +240,7 @@ func (t ConnectorTest) applyEvents(events []connectors.Event) error {
 
 func (t ConnectorTest) explainNothingOpened(v *store.State, events []connectors.Event) string {
 	switch {
-	case len(events) > 0 && events[0].Kind != connectors.Unknown && ingest.Excluded(v, t.Connector, events[0]):
+	case len(events) > 0 && events[0].Kind != connectors.Unknown && ingest.IsExcluded(v, t.Connector, events[0]):
 		return "The delivery would be ignored, because the connector's setting only_inboxes does not include its source."
 	case t.Connector.Links:
 		return "No conversation would be opened. This connector only links help desk conversations to those opened by another connector."
@@ -261,7 +263,7 @@ func (r *connectorTestCluster) View(uint64) *store.State { return r.scratch }
 
 // Propose implements ingest.Cluster.
 func (r *connectorTestCluster) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
-	outcomes, err := fsm.Rehearse(r.scratch, it)
+	outcomes, err := fsm.DryRun(r.scratch, it)
 	if err != nil {
 		return store.Outcome{}, 0, fmt.Errorf("dry-run provider event: %w", err)
 	}
@@ -283,7 +285,7 @@ func (r *connectorTestCluster) recordOutcome(out store.Outcome) error {
 	case out.Replayed:
 		view.Explanation = "This message was already received. A duplicate changes nothing."
 		return nil
-	case out.Subject.Noun != store.NounConversation:
+	case out.Subject.Kind != store.ResourceConversation:
 		return nil
 	}
 	d := rest.Applied{Outcome: out, State: r.scratch}

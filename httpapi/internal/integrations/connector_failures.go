@@ -21,13 +21,13 @@ var failedItemRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/connectors/{id}/retry", Permission: "connectors.write", Action: rest.CommandAction[fsm.RetryFailedItems](renderFailedItems), RouteDoc: rest.RouteDoc{
 		ID: "retryFailedItems", Summary: "Retry failed items", Tag: "connectors",
 		Description: "Ends the backoff of one item or of all that are not final. Returns immediately; an item leaves the list when it succeeds.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/connectors/whatsapp/retry",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/connectors/{id}/dismiss", Permission: "connectors.write", Action: rest.CommandAction[fsm.DismissFailedItems](renderFailedItems), RouteDoc: rest.RouteDoc{
 		ID: "dismissFailedItems", Summary: "Dismiss failed items", Tag: "connectors",
 		Description: "Removes one item or all from the list, and abandons their work. A dismissed ticket is synced again when it next changes.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/connectors/whatsapp/dismiss",
 	}},
 }
@@ -64,10 +64,10 @@ func renderFailedItems(d rest.Applied) (failedItemsView, error) {
 
 func viewFailedItems(v *store.State, connector store.Connector) failedItemsView {
 	view := failedItemsView{Connector: connector.ID, Items: []failedItemView{}}
-	rows := slices.Collect(v.FailedItems.Of(connector.Handle))
+	rows := slices.Collect(v.FailedItems.OfConnector(connector.Handle))
 	slices.SortStableFunc(rows, func(a, b store.FailedItem) int { return cmp.Compare(b.SinceMs, a.SinceMs) })
 	for _, row := range rows {
-		if row.IsShown() {
+		if row.IsVisible() {
 			kind, _ := row.ID.Split()
 			conversation, _ := v.Conversations.Get(row.Conversation)
 			view.Items = append(view.Items, failedItemView{row.ID, kind, render.OrNull(string(conversation.ID)), row.Reason, row.Detail, render.FormatTimestamp(row.SinceMs), row.Final})

@@ -20,7 +20,7 @@ type pollingView struct {
 }
 
 func viewPolling(v *store.State, c store.Connector) *pollingView {
-	if !mailbox.Polled(c.Kind) || c.Removed {
+	if !mailbox.IsPolled(c.Kind) || c.Removed {
 		return nil
 	}
 	s := mailbox.StatusOf(v, c)
@@ -31,11 +31,11 @@ func viewPolling(v *store.State, c store.Connector) *pollingView {
 // mail server, because only the leader's connection matters.
 func testMailbox(t ConnectorTest, channel connectors.Mailbox, sample string) error {
 	now := time.Now()
-	guide, _ := setupguide.To(t.Connector.Kind)
-	settings, secrets := mailbox.Required(t.Connector.Kind, t.Connector.Setting)
+	guide, _ := setupguide.ForKind(t.Connector.Kind)
+	settings, secrets := mailbox.RequiredValues(t.Connector.Kind, t.Connector.Setting)
 	for _, name := range settings {
 		if value, _ := guide.Value(name, false); t.Connector.Setting(name) == "" {
-			t.addProblem(string(connectors.NotSetUp), name, "%s is not set: enter %s", name, value.Where)
+			t.addProblem(string(connectors.NotConfigured), name, "%s is not set: enter %s", name, value.Where)
 		}
 	}
 	for _, name := range secrets {
@@ -54,7 +54,7 @@ func testMailbox(t ConnectorTest, channel connectors.Mailbox, sample string) err
 	}
 	header := []byte(sample)
 	if sample == "" {
-		header = connectors.Sample(channel.Email, "", now).Body
+		header = connectors.SampleDelivery(channel.Email, "", now).Body
 	}
 	e := channel.Event(connectors.Mail{Header: header, Received: now})
 	if e.Kind == connectors.Unknown {

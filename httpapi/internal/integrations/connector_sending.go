@@ -20,23 +20,23 @@ import (
 // An egressClient makes the requests that a handler waits for: relayed deliveries and test
 // messages.
 type egressClient struct {
-	hosts   func() egress.Hosts
+	hosts   func() egress.Allowlist
 	client  *http.Client
 	SmtpTLS *tls.Config // for tests; nil: the system's root certificates
 }
 
 // NewEgressClient returns a client that may call only the given hosts. Nil allows none.
-func NewEgressClient(hosts func() egress.Hosts) egressClient {
+func NewEgressClient(hosts func() egress.Allowlist) egressClient {
 	if hosts == nil {
-		hosts = func() egress.Hosts { return egress.Hosts{} }
+		hosts = func() egress.Allowlist { return egress.Allowlist{} }
 	}
 	return egressClient{hosts: hosts, client: egress.NewClient(hosts, nil)}
 }
 
 // SendingNetwork returns the network for the leader's messages and for test messages. Both must
 // store a rotated refresh token, because the provider may revoke the one that they used.
-func SendingNetwork(keys *keyring.Keys, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Hosts) outbound.Network {
-	return outbound.Network{Client: client, Hosts: hosts, Vault: ConnectorVault(keys, cluster), Open: func(c store.Connector, name string) (string, error) {
+func SendingNetwork(keys *keyring.Keyring, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Allowlist) outbound.Transport {
+	return outbound.Transport{Client: client, Hosts: hosts, Vault: ConnectorVault(keys, cluster), DecryptSecret: func(c store.Connector, name string) (string, error) {
 		return ConnectorSecret(keys, c, name, cluster.Latest().NowMs)
 	}}
 }
@@ -55,7 +55,7 @@ type sendFailureView struct {
 }
 
 func viewSendFailure(v *store.State, c store.Connector) *sendFailureView {
-	status := v.PollCursors.At(c.Handle, outbound.StatusStream)
+	status := v.PollCursors.ByStream(c.Handle, outbound.StatusStream)
 	if status.Reason == "" || !c.SendsReplies() && store.NotifierChannel(c.Kind) == 0 {
 		return nil
 	}
@@ -68,7 +68,7 @@ func checkSending(t ConnectorTest) {
 	if why := whyRelayFails(t.API, t.Connector); why != "" {
 		t.addProblem(CodeRelayFailed, "relay_url", "%s", why)
 	}
-	if why := outbound.CannotSend(t.Connector, time.Now().UnixMilli(), StateOf(t.API).Egress.hosts().Allow); why != "" && t.Connector.SendsReplies() {
+	if why := outbound.WhyCannotSend(t.Connector, time.Now().UnixMilli(), StateOf(t.API).Egress.hosts().Allows); why != "" && t.Connector.SendsReplies() {
 		t.addProblem("not_set_up", store.MessageSetting, "to send assignment messages, the connector %s", why)
 	}
 }
@@ -80,17 +80,17 @@ func CheckNotifier(t ConnectorTest, v *store.State, to store.AgentID) error {
 		return rest.ValidationProblem(strictjson.BodyError("/agent", "unknown_reference", fmt.Sprintf("there is no agent %q", strictjson.TruncateInput(string(to)))))
 	}
 	nowMs := time.Now().UnixMilli()
-	guide, _ := setupguide.To(t.Connector.Kind)
-	for _, value := range guide.For(map[string]string{outbound.AuthSetting: t.Connector.Setting(outbound.AuthSetting)}).Values {
+	guide, _ := setupguide.ForKind(t.Connector.Kind)
+	for _, value := range guide.WithSettings(map[string]string{outbound.AuthSetting: t.Connector.Setting(outbound.AuthSetting)}).Values {
 		switch {
-		case value.Use != setupguide.Needed:
+		case value.Requirement != setupguide.Required:
 		case value.Secret && len(t.Connector.SecretsAt(value.Name, nowMs)) == 0:
 			t.addProblem(codeNoSecret, value.Name, "%s is not set: enter %s", value.Name, value.Where)
 		case !value.Secret && t.Connector.Setting(value.Name) == "":
 			t.addProblem("not_set_up", value.Name, "%s is not set: enter %s", value.Name, value.Where)
 		}
 	}
-	if v.Settings.Outgoing.Paused() {
+	if v.Settings.Outgoing.IsPaused() {
 		t.addProblem("paused", "", "outgoing requests are paused; run rondo resume")
 	}
 	t.View.Explanation = "No test message was sent."

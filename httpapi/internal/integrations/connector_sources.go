@@ -55,7 +55,7 @@ func getSources(a *rest.API, c *rest.Request) (rest.Response, error) {
 	mapping, _ := connectors.ParseInboxMap(connector.Kind, connector.Setting(connectors.InboxMapSetting)) // checked when it was set
 	own, _ := v.Inboxes.Get(connector.Inbox)
 	for _, s := range sources {
-		item := sourceView{Source: fsm.Fitting(s.Kind+":"+s.ID, store.MaxNameRunes), Name: fsm.Fitting(s.Name, store.MaxNameRunes)}
+		item := sourceView{Source: fsm.SanitizeText(s.Kind+":"+s.ID, store.MaxNameRunes), Name: fsm.SanitizeText(s.Name, store.MaxNameRunes)}
 		if inbox, taken := mapping.InboxOf(s.Kind, s.ID); taken {
 			item.Inbox = render.OrNull(string(cmp.Or(inbox, own.ID)))
 		}
@@ -65,7 +65,7 @@ func getSources(a *rest.API, c *rest.Request) (rest.Response, error) {
 }
 
 func fetchSources(ctx context.Context, a *rest.API, v *store.State, connector store.Connector) (list []helpdesk.Source, reason string, err error) {
-	if v.Settings.Outgoing.Paused() {
+	if v.Settings.Outgoing.IsPaused() {
 		return nil, "paused", errors.New("outgoing requests are paused; resume them first")
 	}
 	secrets := map[string]string{}
@@ -84,5 +84,5 @@ func fetchSources(ctx context.Context, a *rest.API, v *store.State, connector st
 	if errors.Is(err, helpdesk.ErrNoSources) {
 		return nil, "unsupported", err //nolint:wrapcheck // worded for the user
 	}
-	return list, string(connectors.NotSetUp), err //nolint:wrapcheck // likewise
+	return list, string(connectors.NotConfigured), err //nolint:wrapcheck // likewise
 }

@@ -23,7 +23,7 @@ import (
 // A connector is an account at a messaging provider. Its secrets are write-only.
 
 var connectorResource = rest.Resource[store.ConnectorID, store.ConnectorHandle, store.Connector, connectorView, fsm.PutConnector]{
-	Kind: store.NounConnector,
+	Kind: store.ResourceConnector,
 	Rows: func(v *store.State) rest.ResourceTable[store.ConnectorID, store.ConnectorHandle, store.Connector] {
 		return v.Connectors
 	},
@@ -41,13 +41,13 @@ var connectorRoutes = append([]rest.Route{
 		ID: "putConnector", Summary: "Create or replace a connector", Statuses: rest.OKOrCreated,
 		Description: "Routes messages from a provider to an inbox. At the provider, set the webhook URL to " +
 			"`/v1/connectors/{id}/deliveries`. `secrets` are write-only, and omitted secrets are kept.",
-		Rejections:  []store.Reason{store.UnknownReference, store.ListFull, store.TooManyConnectors, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.ListFull, store.TooManyConnectors, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/connectors/whatsapp", ExampleBody: `{"name":"WhatsApp","kind":"whatsapp","inbox":"sms"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/connectors/{id}", Permission: "connectors.write", Action: withWebhookURLs(connectorResource.PatchAction()), RouteDoc: rest.RouteDoc{
 		ID: "patchConnector", Summary: "Update a connector",
 		Description: rest.PatchText + " When you change a secret, the old value stays valid for one day so that you can update the provider. An empty string deletes a secret.",
-		Rejections:  []store.Reason{store.UnknownReference, store.ListFull, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.ListFull, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/connectors/whatsapp", ExampleBody: `{"name":"WhatsApp, sales"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}", Permission: "connectors.read", Action: withWebhookURLs(connectorResource.GetAction()), RouteDoc: rest.RouteDoc{
@@ -63,7 +63,7 @@ var connectorRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/connectors/{id}", Permission: "connectors.write", Action: withWebhookURLs(rest.CommandAction[fsm.DeleteConnector](connectorResource.RenderChanged)), RouteDoc: rest.RouteDoc{
 		ID: "deleteConnector", Summary: "Delete a connector",
 		Description: "Further deliveries from the provider are rejected. Existing conversations are kept. Returns the deleted connector.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }, slices.Concat(connectorTestRoutes, failedItemRoutes, connectorResource.Revisable().Routes("whatsapp"))...)
 
@@ -115,7 +115,7 @@ func (v connectorView) RevisionNumber() uint64 { return v.Revision }
 func viewConnector(v *store.State, row store.Connector) connectorView {
 	view := connectorView{
 		ID: row.ID, Name: row.Name, Kind: row.Kind, Inbox: render.InboxIDOrNull(v, row.Inbox), Opens: !row.Links, Settings: map[string]string{}, Set: []setSecretView{},
-		LastAt: render.FormatTimestamp(row.News.EventMs), Refusals: connectorRejectionsView{row.News.Refused, render.FormatTimestamp(row.News.RefusedMs), render.OrNull(row.News.Reason), render.OrNull(row.News.Detail)}, SendFailure: viewSendFailure(v, row), FailedItems: v.FailedItems.CountShown(row.Handle),
+		LastAt: render.FormatTimestamp(row.Stats.EventMs), Refusals: connectorRejectionsView{row.Stats.Rejected, render.FormatTimestamp(row.Stats.RejectedMs), render.OrNull(row.Stats.Reason), render.OrNull(row.Stats.Detail)}, SendFailure: viewSendFailure(v, row), FailedItems: v.FailedItems.CountVisible(row.Handle),
 		Address: connectorWebhookPath(row.ID), AddressFrom: AddressFromNode,
 		Revision: row.Revision,
 	}
@@ -133,7 +133,7 @@ func viewConnector(v *store.State, row store.Connector) connectorView {
 // Missing ones are reported only by a test, because some providers reveal a secret only after
 // they have the webhook URL.
 func validateConnectorValues(c *rest.Request, p *fsm.PutConnector) {
-	guide, known := setupguide.To(p.Kind)
+	guide, known := setupguide.ForKind(p.Kind)
 	if !known {
 		return // the command's Check rejects the kind
 	}
@@ -142,7 +142,7 @@ func validateConnectorValues(c *rest.Request, p *fsm.PutConnector) {
 		_ = json.Compact(&line, mapping)
 		p.Settings[ingest.MappingSetting] = line.String()
 	}
-	for _, f := range guide.Check(p.Settings, p.Secrets) {
+	for _, f := range guide.Validate(p.Settings, p.Secrets) {
 		code, at := "format", "/settings/"
 		if f.Unknown {
 			code = "unknown_field"
@@ -150,7 +150,7 @@ func validateConnectorValues(c *rest.Request, p *fsm.PutConnector) {
 		if f.Secret {
 			at = "/secrets/"
 		}
-		c.FieldErrors = append(c.FieldErrors, strictjson.BodyError(at+strings.NewReplacer("~", "~0", "/", "~1").Replace(strictjson.TruncateInput(f.Name)), code, f.Says))
+		c.FieldErrors = append(c.FieldErrors, strictjson.BodyError(at+strings.NewReplacer("~", "~0", "/", "~1").Replace(strictjson.TruncateInput(f.Name)), code, f.Message))
 	}
 }
 

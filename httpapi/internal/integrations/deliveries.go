@@ -89,7 +89,7 @@ func serveDelivery(a *rest.API, w http.ResponseWriter, r *http.Request) (status 
 			StateOf(a).metrics.countDelivery(connector, "busy")
 		} else {
 			StateOf(a).metrics.countDelivery(connector, rejection.reason)
-			StateOf(a).activity.record(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: rejection.reason, Detail: fsm.Fitting(rejection.detail, store.MaxAttributeRunes)})
+			StateOf(a).activity.record(a, fsm.ConnectorNote{ID: connector.ID, Refused: 1, Reason: rejection.reason, Detail: fsm.SanitizeText(rejection.detail, store.MaxAttributeRunes)})
 		}
 	}
 	if response != nil {
@@ -206,20 +206,20 @@ func readDelivery(w http.ResponseWriter, r *http.Request, c store.Connector, lim
 func processDelivery(a *rest.API, r *http.Request, c store.Connector, body []byte) (*providerResponse, *deliveryRejection) {
 	channel, err := ingest.ChannelOf(c)
 	if err != nil {
-		return nil, &deliveryRejection{http.StatusServiceUnavailable, string(connectors.NotSetUp), "the connector is not set up: " + err.Error()}
+		return nil, &deliveryRejection{http.StatusServiceUnavailable, string(connectors.NotConfigured), "the connector is not set up: " + err.Error()}
 	}
 	secrets, err := decryptSecrets(a, c, channel.Secrets())
 	if err != nil {
 		return nil, &deliveryRejection{http.StatusServiceUnavailable, rest.CodeNoSecretKey, "cannot decrypt the secrets: " + err.Error()}
 	}
 	address, others := DeliveryAddress(a, c, r)
-	d := connectors.Delivery{Method: r.Method, Address: address, Others: others, Query: r.URL.RawQuery, Header: r.Header, Body: body, At: time.Now()}
+	d := connectors.Delivery{Method: r.Method, Address: address, OtherAddresses: others, Query: r.URL.RawQuery, Header: r.Header, Body: body, At: time.Now()}
 	relayed, rejection := relayDelivery(r.Context(), a, c, channel, d, secrets)
 	if rejection != nil {
 		return relayed, rejection
 	}
 	received, err := connectors.Receive(channel, d, secrets)
-	var no *connectors.Refusal
+	var no *connectors.Rejection
 	if errors.As(err, &no) {
 		return relayed, &deliveryRejection{rejectionStatus(no.Reason), string(no.Reason), no.Detail}
 	}
@@ -248,24 +248,24 @@ func commitEvents(a *rest.API, r *http.Request, c store.Connector, events []conn
 	leave, err := a.Lanes.Enter(ctx, deliveryRoute)
 	if err == nil {
 		defer leave()
-		err = ingest.TakeMany(ctx, newIngester(a), c, events)
+		err = ingest.IngestConcurrently(ctx, newIngester(a), c, events)
 	}
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, ingest.ErrLater):
+	case errors.Is(err, ingest.ErrRetryLater):
 		return &deliveryRejection{http.StatusServiceUnavailable, "not_committed", err.Error()}
 	default:
 		return &deliveryRejection{http.StatusServiceUnavailable, "not_committed", "the cluster cannot accept the delivery now; send it again"}
 	}
 }
 
-func newIngester(a *rest.API) ingest.Taker {
-	return ingest.Taker{Cluster: a.Cluster, Read: rest.WithNormalForms}
+func newIngester(a *rest.API) ingest.Ingester {
+	return ingest.Ingester{Cluster: a.Cluster, Normalize: rest.WithNormalForms}
 }
 
 // decryptSecrets decrypts the currently valid secret values.
-func decryptSecrets(a *rest.API, c store.Connector, settings []connectors.Setting) (connectors.Secrets, error) {
+func decryptSecrets(a *rest.API, c store.Connector, settings []connectors.SecretSetting) (connectors.Secrets, error) {
 	secrets, now := connectors.Secrets{}, time.Now().UnixMilli()
 	for _, s := range settings {
 		for _, sealed := range c.SecretsAt(s.Name, now) {
@@ -279,9 +279,9 @@ func decryptSecrets(a *rest.API, c store.Connector, settings []connectors.Settin
 	return secrets, nil
 }
 
-func rejectionStatus(reason connectors.Reason) int {
+func rejectionStatus(reason connectors.RejectionReason) int {
 	switch reason {
-	case connectors.NotSetUp:
+	case connectors.NotConfigured:
 		return http.StatusServiceUnavailable
 	case connectors.WrongMethod, connectors.Unreadable:
 		return http.StatusBadRequest

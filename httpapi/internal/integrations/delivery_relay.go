@@ -62,7 +62,7 @@ func relayDelivery(ctx context.Context, a *rest.API, c store.Connector, channel 
 	switch {
 	case err != nil:
 		return nil, &deliveryRejection{http.StatusServiceUnavailable, rest.CodeNoSecretKey, "cannot decrypt the secrets: " + err.Error()}
-	case target == "" || !connectors.Authentic(channel, d, secrets):
+	case target == "" || !connectors.IsAuthentic(channel, d, secrets):
 		return nil, nil
 	}
 	via := "1.1 rondo-" + a.Auth.View().ClusterID + "-" + string(c.ID) + " (Rondo)"
@@ -75,7 +75,7 @@ func relayDelivery(ctx context.Context, a *rest.API, c store.Connector, channel 
 	default:
 		return nil, retryableRejection(rest.TooBusyProblem(rest.MaxRelays, "relayed deliveries"))
 	}
-	d = connectors.Relayed(channel, d, secrets, target)
+	d = connectors.PrepareRelay(channel, d, secrets, target)
 	d.Header.Add("Via", via)
 	response, why := postRelayed(ctx, StateOf(a).Egress.client, d)
 	switch {
@@ -99,7 +99,7 @@ func postRelayed(ctx context.Context, client *http.Client, d connectors.Delivery
 	}
 	request.Header = d.Header
 	response, err := client.Do(request)
-	if egress.NotAllowed(err) {
+	if egress.IsNotAllowed(err) {
 		return nil, "add the host of relay_url to webhook_hosts on every node"
 	} else if err != nil {
 		return nil, fmt.Sprintf("the system at relay_url is unreachable, or did not respond within %v", relayTimeout)
@@ -113,7 +113,7 @@ func postRelayed(ctx context.Context, client *http.Client, d connectors.Delivery
 		// The status stands: rejecting a delivery that the other system accepted would repeat it.
 		return &providerResponse{status: response.StatusCode}, ""
 	}
-	return &providerResponse{response.StatusCode, connectors.EndToEnd(response.Header), string(body)}, ""
+	return &providerResponse{response.StatusCode, connectors.EndToEndHeaders(response.Header), string(body)}, ""
 }
 
 // whyRelayFails returns what keeps a connector's relay from working on this node, or "".
@@ -122,7 +122,7 @@ func whyRelayFails(a *rest.API, c store.Connector) string {
 	if err != nil || target == "" {
 		return ""
 	}
-	target, _ = connectors.CutLogin(target)
+	target, _ = connectors.CutCredentials(target)
 	if _, err := StateOf(a).Egress.hosts().Target(target); err != nil {
 		return "deliveries cannot be relayed: " + err.Error()
 	}

@@ -57,7 +57,7 @@ type differenceView struct {
 type assigneePair struct {
 	here  store.Agent
 	there store.DeskAgent
-	why   store.Position
+	why   store.RecordPosition
 }
 
 func (s assigneePair) isSame() bool {
@@ -72,9 +72,9 @@ func getComparison(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	view := comparisonView{Connector: connector.ID, Calls: cmp.Or(connector.Assignments(), "off"), Items: []differenceView{}}
+	view := comparisonView{Connector: connector.ID, Calls: cmp.Or(connector.AssignmentSyncMode(), "off"), Items: []differenceView{}}
 	found, turns := assigneePairLookup(v, connector), map[string]*comparedTurnsView{}
-	for m := range v.Mirrors.NewestOf(connector.Handle) {
+	for m := range v.Mirrors.NewestOfConnector(connector.Handle) {
 		if view.Compared+view.Unknown == maxCompared {
 			break
 		}
@@ -97,18 +97,18 @@ func getComparison(a *rest.API, c *rest.Request) (rest.Response, error) {
 }
 
 // assigneePairLookup returns a function that looks up both assignees of a conversation.
-func assigneePairLookup(v *store.State, connector store.Connector) func(store.Mirror) assigneePair {
+func assigneePairLookup(v *store.State, connector store.Connector) func(store.DeskSync) assigneePair {
 	desk, _ := v.HelpDesks.Get(connector.Handle)
 	there := map[string]store.DeskAgent{}
 	for _, one := range desk.Agents {
 		there[one.ID] = one
 	}
-	return func(m store.Mirror) (s assigneePair) {
+	return func(m store.DeskSync) (s assigneePair) {
 		row, _ := v.Conversations.Get(m.Conversation)
-		agent, account := row.Assignment.Assignee, m.There
+		agent, account := row.Assignment.Assignee, m.RemoteAssignee
 		s.why = row.Decided
-		if connector.Assignments() == store.AssignmentsCompare {
-			agent, account, s.why = m.First, m.FirstThere, cmp.Or(m.FirstAt, row.Decided)
+		if connector.AssignmentSyncMode() == store.AssignmentsCompare {
+			agent, account, s.why = m.First, m.FirstRemoteAssignee, cmp.Or(m.FirstAt, row.Decided)
 		}
 		s.here, _ = v.Agents.Get(agent)
 		var known bool
@@ -154,7 +154,7 @@ func sortedTurns(turns map[string]*comparedTurnsView) []comparedTurnsView {
 	return list
 }
 
-func viewDifference(v *store.State, m store.Mirror, s assigneePair) differenceView {
+func viewDifference(v *store.State, m store.DeskSync, s assigneePair) differenceView {
 	row, _ := v.Conversations.Get(m.Conversation)
 	view := differenceView{
 		Conversation: row.ID, Remote: m.Remote, Here: render.OrNull(string(s.here.ID)), There: render.OrNull(s.account()),

@@ -18,7 +18,7 @@ var importRoutes = []rest.Route{
 		Description: "Imports the help desk's open conversations with their assignees, who are matched by email address. Nothing is " +
 			"written to the help desk, no customer is notified, and no turn is used. Returns immediately; use GET to " +
 			"follow the progress. A repeated import adds new conversations and leaves the rest unchanged.",
-		Rejections: []store.Reason{store.CallsPaused, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.CallsPaused, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/import", Permission: "connectors.read", Action: rest.ReadAction[importView](getImport), RouteDoc: rest.RouteDoc{
 		ID: "getHelpDeskImport", Summary: "Get help desk import progress", Tag: "connectors",
@@ -28,7 +28,7 @@ var importRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/connectors/{id}/import", Permission: "connectors.write", Action: rest.CommandAction[fsm.StopImport](renderImport), RouteDoc: rest.RouteDoc{
 		ID: "stopHelpDeskImport", Summary: "Stop a help desk import", Tag: "connectors",
 		Description: "Conversations that were already imported are kept. The next import adds the rest.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -86,19 +86,19 @@ func viewImport(v *store.State, connector store.Connector) importView {
 		return view
 	}
 	i := desk.Import
-	view.Running, view.DryRun, view.ShareOut, view.Stopped = desk.Importing(), i.Preview, i.ShareOut, i.Stopped
-	view.BeganMs, view.EndedMs, view.Detail = render.FormatTimestamp(i.BeganMs), render.FormatTimestamp(i.EndedMs), render.OrNull(i.Detail)
+	view.Running, view.DryRun, view.ShareOut, view.Stopped = desk.IsImporting(), i.Preview, i.Distribute, i.Stopped
+	view.BeganMs, view.EndedMs, view.Detail = render.FormatTimestamp(i.StartedMs), render.FormatTimestamp(i.EndedMs), render.OrNull(i.Detail)
 	view.Counts = importCounts(i.Counts)
 	if view.Running {
 		view.Failure = render.OrNull(desk.Detail)
 	}
 	here := map[string]store.AgentID{}
-	for agent := range v.Agents.FromID("") {
+	for agent := range v.Agents.AscendByID("") {
 		here[strings.ToLower(agent.Email)] = agent.ID
 	}
 	delete(here, "")
 	for _, s := range i.Shares {
-		there, _ := desk.Named(s.Agent)
+		there, _ := desk.AgentByID(s.Agent)
 		share := importShare{ID: render.OrNull(s.Agent), Name: render.OrNull(there.Name), Email: render.OrNull(there.Email), Conversations: s.Conversations}
 		if agent, known := here[strings.ToLower(there.Email)]; known {
 			share.Agent = &agent

@@ -83,10 +83,10 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	desk, _ := v.HelpDesks.Get(connector.Handle)
 	view := helpDeskView{
-		Connector: connector.ID, Calls: "off", Reason: render.OrNull(desk.Reason), Detail: render.OrNull(desk.Detail), FailedAt: render.FormatTimestamp(desk.FailedMs), ListedAt: render.FormatTimestamp(desk.HeardMs), CaughtAt: render.FormatTimestamp(desksync.CaughtUpMs(v, connector.Handle)),
+		Connector: connector.ID, Calls: "off", Reason: render.OrNull(desk.Reason), Detail: render.OrNull(desk.Detail), FailedAt: render.FormatTimestamp(desk.FailedMs), ListedAt: render.FormatTimestamp(desk.AgentsFetchedMs), CaughtAt: render.FormatTimestamp(desksync.CaughtUpMs(v, connector.Handle)),
 		Matched: []matchedAgentView{}, OnlyThere: []deskAgentView{}, OnlyHere: []store.AgentID{},
 	}
-	if does := connector.Assignments(); does != "" {
+	if does := connector.AssignmentSyncMode(); does != "" {
 		view.Calls = does
 	}
 	there := map[string]store.DeskAgent{}
@@ -95,7 +95,7 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	delete(there, "")
 	here := map[string]bool{}
-	for agent := range v.Agents.FromID("") {
+	for agent := range v.Agents.AscendByID("") {
 		email := strings.ToLower(agent.Email)
 		if one, both := there[email]; both {
 			here[email] = true
@@ -114,7 +114,7 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // ConnectorSecret decrypts the value of a connector's secret that is valid at nowMs. It returns
 // "" if there is none.
-func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string, nowMs int64) (string, error) {
+func ConnectorSecret(keys *keyring.Keyring, connector store.Connector, name string, nowMs int64) (string, error) {
 	list := connector.SecretsAt(name, nowMs)
 	if len(list) == 0 {
 		return "", nil
@@ -127,8 +127,8 @@ func ConnectorSecret(keys *keyring.Keys, connector store.Connector, name string,
 }
 
 // ConnectorVault returns the store for connectors' rotated refresh tokens.
-func ConnectorVault(keys *keyring.Keys, cluster leaderloop.Proposer) *oauth.Vault {
-	return &oauth.Vault{Cluster: cluster, Seal: func(id store.ConnectorID, name, text string) (store.Sealed, error) {
+func ConnectorVault(keys *keyring.Keyring, cluster leaderloop.Proposer) *oauth.RefreshTokenVault {
+	return &oauth.RefreshTokenVault{Cluster: cluster, Seal: func(id store.ConnectorID, name, text string) (store.EncryptedSecret, error) {
 		return keys.Seal(connectorSecretContext(id, name), text)
 	}}
 }
@@ -136,16 +136,16 @@ func ConnectorVault(keys *keyring.Keys, cluster leaderloop.Proposer) *oauth.Vaul
 // Missed returns a function that applies a missed delivery, fetched from the provider's API, in
 // the same way as one that arrived.
 func Missed(cluster ingest.Cluster) func(context.Context, store.Connector, []byte) error {
-	taker := ingest.Taker{Cluster: cluster, Read: rest.WithNormalForms}
+	taker := ingest.Ingester{Cluster: cluster, Normalize: rest.WithNormalForms}
 	return func(ctx context.Context, c store.Connector, body []byte) error {
 		channel, err := ingest.ChannelOf(c)
 		if err != nil {
 			return fmt.Errorf("parse missed delivery of connector %s: %w", c.ID, err)
 		}
-		events, err := connectors.Fetched(channel, body, time.Now())
+		events, err := connectors.ParseFetched(channel, body, time.Now())
 		if err != nil {
 			return fmt.Errorf("parse missed delivery of connector %s: %w", c.ID, err)
 		}
-		return taker.Take(ctx, c, events) //nolint:wrapcheck // it says what it could not do
+		return taker.Ingest(ctx, c, events) //nolint:wrapcheck // it says what it could not do
 	}
 }

@@ -19,7 +19,7 @@ func StateOf(a *rest.API) *nodeState { return rest.StateOf[nodeState](a) }
 
 // SetUp must be called once, before a serves requests. hosts returns the hosts that
 // handlers may call. hosts and registry may be nil.
-func SetUp(a *rest.API, hosts func() egress.Hosts, registry *prometheus.Registry) error {
+func SetUp(a *rest.API, hosts func() egress.Allowlist, registry *prometheus.Registry) error {
 	s := StateOf(a)
 	s.Egress = NewEgressClient(hosts)
 	if registry == nil {

@@ -70,7 +70,7 @@ func deliveryState(d store.Delivery) string {
 func viewDelivery(v *store.State, d store.Delivery) deliveryView {
 	rec, _ := v.Records.ByID(d.Event)
 	view := deliveryView{Event: d.Event.String(), Type: rec.Event.String(), At: render.FormatTimestamp(rec.TimeMs), Conversation: render.ConversationIDOrNull(v, rec.Conversation),
-		State: deliveryState(d), Tries: d.Tries, FirstTriedAt: render.FormatTimestamp(d.FirstMs), LastTriedAt: render.FormatTimestamp(d.LastMs), failureView: viewFailure(d.Failure, d.Status)}
+		State: deliveryState(d), Tries: d.Attempts, FirstTriedAt: render.FormatTimestamp(d.FirstMs), LastTriedAt: render.FormatTimestamp(d.LastMs), failureView: viewFailure(d.Failure, d.Status)}
 	if view.State == deliveryRetrying {
 		view.NextTryAt = render.FormatTimestamp(d.DueMs)
 	}
@@ -91,11 +91,11 @@ func listDeliveries(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, rest.NotFoundError(v, "webhook", c.Path["id"])
 	}
 	return rest.ListByNumberPair(v, l, rest.PageSource[store.Delivery]{
-		Rows: v.Deliveries.Of(row.Handle), Keep: func(d store.Delivery) bool { return !given || deliveryState(d) == state },
+		Rows: v.Deliveries.OfWebhook(row.Handle), Keep: func(d store.Delivery) bool { return !given || deliveryState(d) == state },
 		View: func(d store.Delivery) (any, int) { return viewDelivery(v, d), 1 },
 	}, func(d store.Delivery) (uint64, uint64) { return d.Event.Index, uint64(d.Event.N) },
 		func(index, n uint64) iter.Seq[store.Delivery] {
-			return v.Deliveries.Behind(row.Handle, store.RecordID{Index: index, N: uint32(n)}) //nolint:gosec // from a token of ours
+			return v.Deliveries.After(row.Handle, store.RecordID{Index: index, N: uint32(n)}) //nolint:gosec // from a token of ours
 		})
 }
 
@@ -127,12 +127,12 @@ func testWebhook(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if row, ok := d.State.Webhooks.Get(store.WebhookHandle(d.Subject.Handle)); ok && row.Test.Seq == d.Seq { //nolint:gosec // it was one
 		test = row.Test
 	}
-	return d.Response(webhookTestView{ID: webhook.TestID(d.Seq), Taken: test.AnsweredMs != 0 && test.Failure == "", At: render.FormatTimestamp(test.AnsweredMs), TookMs: test.TookMs,
+	return d.Response(webhookTestView{ID: webhook.TestDeliveryID(d.Seq), Taken: test.AnsweredMs != 0 && test.Failure == "", At: render.FormatTimestamp(test.AnsweredMs), TookMs: test.TookMs,
 		failureView: viewFailure(test.Failure, test.Status)}), nil
 }
 
 // testTimeout is how long a request waits for the result of a test event.
-const testTimeout = webhook.TestTimeout + 2*time.Second
+const testTimeout = webhook.TestDeliveryTimeout + 2*time.Second
 
 // AwaitWebhookTest returns a view in which the test has finished or was superseded. On timeout it
 // returns the newest view.

@@ -20,7 +20,7 @@ import (
 // undelivered events. The leader does the sending.
 
 var webhookResource = rest.Resource[store.WebhookID, store.WebhookHandle, store.Webhook, webhookView, fsm.PutWebhook]{
-	Kind: store.NounWebhook,
+	Kind: store.ResourceWebhook,
 	Rows: func(v *store.State) rest.ResourceTable[store.WebhookID, store.WebhookHandle, store.Webhook] {
 		return v.Webhooks
 	},
@@ -39,13 +39,13 @@ var webhookRoutes = []rest.Route{
 		ID: "putWebhook", Summary: "Create or replace a webhook", Statuses: rest.OKOrCreated,
 		Description: "Sends future events, as in `GET /v1/events`, to another system with one POST per event. " + webhookSecretText + " Replacing an existing webhook keeps its delivery position and its secret. If you send a new secret, both " +
 			"sign for one day. A host that the nodes may not call is rejected, unless the webhook is `off`.",
-		Rejections:  []store.Reason{store.UnknownReference, store.TooManyWebhooks, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManyWebhooks, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/webhooks/crm", ExampleBody: `{"name":"The CRM","url":"https://hooks.example.com/rondo","types":["assignment.changed","conversation.closed"],"inbox":"sms","secret":"whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/webhooks/{id}", Permission: "webhooks.write", Action: withHostWarnings(webhookResource.PatchAction()), RouteDoc: rest.RouteDoc{
 		ID: "patchWebhook", Summary: "Update a webhook",
 		Description: rest.PatchText + " Use `off` to disable or enable the webhook.",
-		Rejections:  []store.Reason{store.UnknownReference, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.Outdated, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/webhooks/crm", ExampleBody: `{"off":false}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/webhooks/{id}", Permission: "webhooks.read", Action: withHostWarnings(webhookResource.GetAction()), RouteDoc: rest.RouteDoc{
@@ -61,18 +61,18 @@ var webhookRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/webhooks/{id}", Permission: "webhooks.write", Action: rest.CommandAction[fsm.DeleteWebhook](webhookResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteWebhook", Summary: "Delete a webhook",
 		Description: "Pending events are not sent. Returns the deleted webhook.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/webhooks/{id}/exchange", Permission: "webhooks.write", Action: rest.BodyAction[fsm.ExchangeWebhookSecret, webhookView](rotateWebhookSecret), RouteDoc: rest.RouteDoc{
 		ID: "exchangeWebhookSecret", Summary: "Rotate a webhook's secret",
 		Description: "Requests are also signed with the old secret for one day, or for `keep_seconds`. " + webhookSecretText,
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/webhooks/crm/exchange", ExampleBody: `{"secret":"whsec_C2FVsBQIhrscChlQIMV+b5sSYspob7oD"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/webhooks/{id}/test", Permission: "webhooks.write", Action: rest.BodyAction[fsm.TestWebhook, webhookTestView](testWebhook), RouteDoc: rest.RouteDoc{
 		ID: "testWebhook", Summary: "Send a test event",
 		Description: "Sends a signed `webhook.test` event, even if the webhook is off, and returns the result.",
-		Rejections:  []store.Reason{store.CallsPaused, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.CallsPaused, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/webhooks/{id}/deliveries", Permission: "webhooks.read", Query: rest.ListParameters("state"), Action: rest.ListAction[deliveryView](listDeliveries), RouteDoc: rest.RouteDoc{
 		ID: "listDeliveries", Summary: "List a webhook's undelivered events",
@@ -86,13 +86,13 @@ var webhookRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/webhooks/{id}/resend", Permission: "webhooks.write", Action: rest.CommandAction[fsm.ResendDeliveries](webhookResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "resendDeliveries", Summary: "Resend failed deliveries",
 		Description: "Resends one event or all events that were given up. Deliveries awaiting a retry are also attempted now.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/webhooks/crm/resend",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/webhooks/{id}/drop", Permission: "webhooks.write", Action: rest.CommandAction[fsm.DropDeliveries](webhookResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "dropDeliveries", Summary: "Drop failed deliveries",
 		Description: "Drops one event or all events that were given up. With `waiting`, also drops all pending events, so that the webhook continues with new ones.",
-		Rejections:  []store.Reason{store.StillWaiting, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.StillWaiting, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/webhooks/crm/drop", ExampleBody: `{"waiting":true}`,
 	}},
 }
@@ -148,10 +148,10 @@ func viewWebhook(v *store.State, row store.Webhook) webhookView {
 	if row.Removed {
 		return view
 	}
-	if missesAssignments(row.WantedEvents) {
+	if missesAssignments(row.EventFilter) {
 		view.Warnings = append(view.Warnings, render.WarningView{Code: "misses_assignments", Detail: missesAssignmentsText})
 	}
-	waits := store.BacklogOf(v, row, maxCountedDeliveries)
+	waits := store.WebhookBacklogOf(v, row, maxCountedDeliveries)
 	view.Deliveries = webhookProgressView{row.Delivered, render.FormatTimestamp(row.DeliveredMs), waits.Waiting, waits.Exact, render.FormatTimestamp(waits.OldestMs), waits.Dead,
 		render.FormatTimestamp(row.FailingMs), row.Missed, render.FormatTimestamp(row.MissedMs)}
 	return view
@@ -162,7 +162,7 @@ const missesAssignmentsText = "conversation.assigned misses immediate assignment
 
 // missesAssignments reports whether a filter was probably meant to select every assignment, and
 // does not.
-func missesAssignments(w store.WantedEvents) bool {
+func missesAssignments(w store.EventFilter) bool {
 	return !w.Assignments && slices.Contains(w.Types, store.ConversationAssigned) && !slices.Contains(w.Types, store.ConversationOpened)
 }
 
@@ -172,7 +172,7 @@ func suggestTypes(c *rest.Request, put *fsm.PutWebhook) {
 		return // the command's check reports the length
 	}
 	for i, name := range put.Types {
-		if !new(store.WantedEvents).AddType(name) {
+		if !new(store.EventFilter).AddType(name) {
 			c.AddFieldError(store.FieldError{Pointer: fmt.Sprintf("/types/%d", i), Code: "unknown_value", Detail: events.DescribeUnknownType(name)})
 		}
 	}
@@ -190,7 +190,7 @@ func encryptWebhookHeader(ctx context.Context, a *rest.API, c *fsm.PutWebhook) (
 	if c.HeaderValue == "" {
 		return nil
 	}
-	if c.HeaderSealed, err = a.EncryptSecret(ctx, webhook.HeaderPlace(c.ID), c.HeaderValue); err != nil {
+	if c.HeaderSealed, err = a.EncryptSecret(ctx, webhook.HeaderScope(c.ID), c.HeaderValue); err != nil {
 		return fmt.Errorf("encrypt the secret header: %w", err)
 	}
 	c.HeaderValue = ""
@@ -202,12 +202,12 @@ func encryptWebhookHeader(ctx context.Context, a *rest.API, c *fsm.PutWebhook) (
 func encryptWebhookSecret(ctx context.Context, a *rest.API, id store.WebhookID, n *fsm.NewWebhookSecret) (made string, err error) {
 	if n.Text == "" {
 		made = webhook.NewSecret()
-		n.Minted, err = a.EncryptSecret(ctx, webhook.Place(id), made)
+		n.Minted, err = a.EncryptSecret(ctx, webhook.SecretScope(id), made)
 	} else {
 		if _, err := webhook.ParseSecret(n.Text); err != nil {
 			return "", rest.ValidationProblem(strictjson.BodyError("/secret", "whsec", err.Error()))
 		}
-		n.Given, err = a.EncryptSecret(ctx, webhook.Place(id), n.Text)
+		n.Given, err = a.EncryptSecret(ctx, webhook.SecretScope(id), n.Text)
 		n.Text = ""
 	}
 	if err != nil {
@@ -220,7 +220,7 @@ func encryptWebhookSecret(ctx context.Context, a *rest.API, id store.WebhookID, 
 // current URL, and any URL for a disabled webhook, so that a webhook can be created before the
 // nodes are configured.
 func validateWebhookURL(a *rest.API, c fsm.PutWebhook) error {
-	if c.Off || c.Check() != nil || operator.AllowsHost(a, c.URL) {
+	if c.Off || c.Validate() != nil || operator.AllowsHost(a, c.URL) {
 		return nil // other validation errors are reported on proposal
 	}
 	if row, ok := a.Cluster.View(0).Webhooks.ByID(c.ID); ok && row.Off == store.WebhookIsOn && row.URL == c.URL {

@@ -298,7 +298,7 @@ func (g *generator) pageSchema(row reflect.Type) *yaml.Node {
 func statusText(status int) string { return strconv.Itoa(status) }
 
 // errorCodesByStatus groups a route's error codes by HTTP status.
-func errorCodesByStatus(rt *rest.Route, list []store.Reason) map[int][]string {
+func errorCodesByStatus(rt *rest.Route, list []store.RejectionReason) map[int][]string {
 	by := map[int][]string{}
 	for _, r := range list {
 		status := rest.Rejections[r].Status

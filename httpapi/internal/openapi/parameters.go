@@ -79,7 +79,7 @@ func (g *generator) parameter(rt *rest.Route, in, name, key string) *yaml.Node {
 		setKey(schema, "enum", words)
 	}
 	n := yamlMap("name", name, "in", in, "description", p.Description, "schema", schema)
-	if words := filter.Values(name); in == "query" && words != nil && p.Schema == "" { // a filter parameter that the route does not override
+	if words := filter.AllowedValues(name); in == "query" && words != nil && p.Schema == "" { // a filter parameter that the route does not override
 		setKey(n, "style", "form")
 		setKey(n, "explode", false)
 		setKey(n, "schema", yamlMap("type", "array", "minItems", 1, "items", yamlMap("type", "string", "enum", words)))

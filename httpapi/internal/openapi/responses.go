@@ -282,7 +282,7 @@ var otherTitles = map[string]string{
 func (g *generator) errorResponse(status int, codes []string) *yaml.Node {
 	lines := make([]string, 0, len(codes))
 	for _, code := range codes {
-		title := cmp.Or(rest.Rejections[store.Reason(code)].Title, operator.MembershipTitles[code], otherTitles[code])
+		title := cmp.Or(rest.Rejections[store.RejectionReason(code)].Title, operator.MembershipTitles[code], otherTitles[code])
 		if title == "" {
 			g.errorf("the error code %s has no title; add it to the table in httpapi/internal/rest/rejections.go", code)
 		}
@@ -303,7 +303,7 @@ func problemNode(about string, codes []string, carried ...string) *yaml.Node {
 
 // sharedResponses returns the error responses that do not depend on the route.
 func (g *generator) sharedResponses() *yaml.Node {
-	busy := []string{rest.CodeRateLimited, rest.CodeTooBusy, string(store.TooManyKeys), string(store.TooManyTries)}
+	busy := []string{rest.CodeRateLimited, rest.CodeTooBusy, string(store.TooManyKeys), string(store.TooManyAttempts)}
 	down := []string{string(store.Expired), string(store.OtherCluster), rest.CodeIndexNotReached}
 	for code := range rest.UnavailableTitles {
 		if code != rest.CodeTooBusy && code != rest.CodeTooLarge {

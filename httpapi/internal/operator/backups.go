@@ -23,7 +23,7 @@ var backupRoutes = []rest.Route{
 		Description: "Starts a backup on the responding node and returns immediately. The backup contains every write acknowledged " +
 			"before the request, and goes to every destination in that node's configuration. Get the backup by name to " +
 			"follow its progress.",
-		Rejections: []store.Reason{"no_backups", "backup_busy", "backups_held"}, ExamplePath: "/v1/backups", Statuses: []int{http.StatusAccepted},
+		Rejections: []store.RejectionReason{"no_backups", "backup_busy", "backups_held"}, ExamplePath: "/v1/backups", Statuses: []int{http.StatusAccepted},
 	}},
 	{Kind: rest.KindOperator, Method: "GET", Path: "/v1/backups/{name}", Permission: "backups.read", Action: rest.ReadAction[BackupRun](getBackupRun), RouteDoc: rest.RouteDoc{
 		ID: "getBackupRun", Summary: "Get backup progress", Tag: "cluster",
@@ -34,7 +34,7 @@ var backupRoutes = []rest.Route{
 		ID: "verifyBackup", Summary: "Verify a backup", Tag: "cluster",
 		Description: "Starts reading the backup back from every destination that has it, and returns immediately. For an encrypted " +
 			"backup only the checksum is compared, because the node does not have the decryption key.",
-		Rejections: []store.Reason{"no_backups", "backup_busy", "place_failed"}, Statuses: []int{http.StatusAccepted},
+		Rejections: []store.RejectionReason{"no_backups", "backup_busy", "place_failed"}, Statuses: []int{http.StatusAccepted},
 		ExamplePath: "/v1/backups/rondo-20261223T030000Z-4f2a91c3-123456.snapshot/verify",
 	}},
 }

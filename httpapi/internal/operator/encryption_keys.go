@@ -54,12 +54,12 @@ func listKeyHolders(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // hasEncryptedSecrets reports whether any connector or webhook has an encrypted secret.
 func hasEncryptedSecrets(v *store.State) bool {
-	for c := range v.Connectors.Listed() {
+	for c := range v.Connectors.Active() {
 		if len(c.Secrets) > 0 {
 			return true
 		}
 	}
-	for w := range v.Webhooks.FromID("") {
+	for w := range v.Webhooks.AscendByID("") {
 		if len(w.Secrets) > 0 {
 			return true
 		}

@@ -49,12 +49,12 @@ func getHealth(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	o := clusterhealth.Of(known)
+	o := clusterhealth.Assess(known)
 	v := a.Cluster.View(0)
-	view := healthView{State: o.State, Says: o.Says(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.MayFail, ToDo: []operatorActionView{}, Nodes: nodes,
-		Accepts: o.Accepts, Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v), Limits: limitWarnings(v)}
-	for _, d := range o.ToDo {
-		view.ToDo = append(view.ToDo, operatorActionView{d.Do, render.OrNull(d.Node), d.Says(known)})
+	view := healthView{State: o.State, Says: o.Summary(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.FailureTolerance, ToDo: []operatorActionView{}, Nodes: nodes,
+		Accepts: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v), Limits: limitWarnings(v)}
+	for _, d := range o.Actions {
+		view.ToDo = append(view.ToDo, operatorActionView{d.Kind, render.OrNull(d.Node), d.Describe(known)})
 	}
 	return rest.Response{Status: http.StatusOK, Body: view}, nil
 }
@@ -68,18 +68,18 @@ func nodesWithLossImpact(a *rest.API, c *rest.Request) ([]rest.NodeStatus, []clu
 	known := make([]clusterhealth.Node, 0, len(nodes))
 	for _, n := range nodes {
 		known = append(known, clusterhealth.Node{
-			ID: n.ID, Voter: n.Role == "voter", Leads: n.Leader, Answers: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.Full,
+			ID: n.ID, Voter: n.Role == "voter", IsLeader: n.Leader, Reachable: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.Full,
 			Region: n.Region, ReadReplica: n.ReadReplica,
 		})
 		for _, c := range n.Failing {
-			known[len(known)-1].Fails(c.Name, c.Detail)
+			known[len(known)-1].RecordFailedCheck(c.Name, c.Detail)
 		}
 	}
 	for i := range nodes {
 		if nodes[i].Failing == nil {
 			nodes[i].Failing = []rest.NodeCheck{}
 		}
-		nodes[i].IfLost, nodes[i].IfRemoved = clusterhealth.IfLost(known, nodes[i].ID), clusterhealth.IfRemoved(known, nodes[i].ID)
+		nodes[i].IfLost, nodes[i].IfRemoved = clusterhealth.EffectOfLoss(known, nodes[i].ID), clusterhealth.EffectOfRemoval(known, nodes[i].ID)
 	}
 	return nodes, known, nil
 }
@@ -105,7 +105,7 @@ type webhookTroubleView struct {
 // troubledWebhooks returns the webhooks that need attention, sorted by id.
 func troubledWebhooks(v *store.State) []webhookTroubleView {
 	list := []webhookTroubleView{}
-	for row := range v.Webhooks.FromID("") {
+	for row := range v.Webhooks.AscendByID("") {
 		switch {
 		case row.Off == store.OffByPerson:
 		case row.Off != store.WebhookIsOn:

@@ -17,13 +17,13 @@ func TestTroubledWebhooks(t *testing.T) {
 	v.NowMs = now
 	for i, row := range []store.Webhook{
 		{ID: "a-well"},
-		{ID: "b-gone", Off: store.OffSinceGone, WebhookCourse: store.WebhookCourse{FailingMs: now - 1000}},
-		{ID: "c-failing", Off: store.OffSinceFailed, WebhookCourse: store.WebhookCourse{FailingMs: now - 1000}},
-		{ID: "d-by-hand", Off: store.OffByPerson, WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs, MissedMs: now}},
-		{ID: "e-late", WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs}},
-		{ID: "f-just-now", WebhookCourse: store.WebhookCourse{FailingMs: now - lateMs + 1}},
-		{ID: "g-missed", WebhookCourse: store.WebhookCourse{Missed: 3, MissedMs: now - missedMs + 1}},
-		{ID: "h-missed-long-ago", WebhookCourse: store.WebhookCourse{Missed: 3, MissedMs: now - missedMs}},
+		{ID: "b-gone", Off: store.OffSinceGone, WebhookProgress: store.WebhookProgress{FailingMs: now - 1000}},
+		{ID: "c-failing", Off: store.OffSinceFailed, WebhookProgress: store.WebhookProgress{FailingMs: now - 1000}},
+		{ID: "d-by-hand", Off: store.OffByPerson, WebhookProgress: store.WebhookProgress{FailingMs: now - lateMs, MissedMs: now}},
+		{ID: "e-late", WebhookProgress: store.WebhookProgress{FailingMs: now - lateMs}},
+		{ID: "f-just-now", WebhookProgress: store.WebhookProgress{FailingMs: now - lateMs + 1}},
+		{ID: "g-missed", WebhookProgress: store.WebhookProgress{Missed: 3, MissedMs: now - missedMs + 1}},
+		{ID: "h-missed-long-ago", WebhookProgress: store.WebhookProgress{Missed: 3, MissedMs: now - missedMs}},
 	} {
 		row.Handle = store.WebhookHandle(i + 1)
 		v.Webhooks.Put(row)

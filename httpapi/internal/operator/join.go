@@ -23,7 +23,7 @@ var joinRoutes = []rest.Route{
 		Description: "A join token lets new machines become nodes with `rondo join`, and so gives access to all data. `token` is returned only once. " +
 			"The cluster must have been created with `rondo init`, or have `cluster.tls_ca_key` set; otherwise the response is 409 `no_authority`. " +
 			"While cluster time waits for `rondo cluster accept-time`, the response is 409 `time_behind`.",
-		Rejections: []store.Reason{store.IDTaken, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.IDTaken, store.TooManyTokens, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/cluster/join-tokens", Permission: "access.read", Action: rest.ListAction[joinTokenView](listJoinTokens), RouteDoc: rest.RouteDoc{
 		ID: "listJoinTokens", Summary: "List join tokens", Tag: "cluster",
@@ -33,13 +33,13 @@ var joinRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/cluster/join-tokens/{id}", Permission: "access.write", Action: rest.BodyAction[fsm.RevokeJoinToken, revokedJoinTokenView](revokeJoinToken), RouteDoc: rest.RouteDoc{
 		ID: "revokeJoinToken", Summary: "Revoke a join token", Tag: "cluster",
 		Description: "The token stops working at once. Nodes that have joined with it are not affected.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindSignIn, Method: "POST", Path: "/v1/cluster/join", Permission: "sessions.begin", Action: rest.BodyAction[joinBody, JoinCredentials](joinCluster), RouteDoc: rest.RouteDoc{
 		ID: "joinCluster", Summary: "Obtain a new node's credentials", Tag: "cluster",
 		Description: "Used by `rondo join`. Spends one use of a join token and signs the new node's certificate. A repeat with the same " +
 			"node id and key spends nothing. HTTPS is required.",
-		Rejections: []store.Reason{store.IDTaken, store.NodeRemoved, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.IDTaken, store.NodeRemoved, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -187,7 +187,7 @@ func joinCluster(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	request := parseCSR(body.CSR)
 	switch {
-	case !secret.Is(body.Secret):
+	case !secret.HasValidFormat(body.Secret):
 		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/secret", "format", "send the part of the join token before the dot"))
 	case request == nil:
 		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/csr", "format", "send a signed certificate signing request in PEM format, with the node id as its common name and valid host names"))
@@ -228,7 +228,7 @@ func joinRejection(command fsm.UseJoinToken, v *store.State, now time.Time) *sto
 			command.Hash = store.SecretHash{} // rejected like any other expired token
 		}
 	}
-	return command.Refusal(v)
+	return command.Rejection(v)
 }
 
 // parseCSR returns nil unless text is a well-formed request, signed with the key in it.

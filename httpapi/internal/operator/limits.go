@@ -18,7 +18,7 @@ var limitRoutes = []rest.Route{
 		ID: "putClusterLimits", Summary: "Set the limits on idempotency keys and event history", Tag: "cluster", Statuses: rest.OKOrCreated,
 		Description: "A limit that is omitted or 0 returns to its default. Every node holds the keys and the history in memory. Lowering `history_mib` below the " +
 			"current size deletes the oldest events, which cannot be undone. Lowering `idempotency_keys` deletes no key.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/limits", ExampleBody: `{"idempotency_keys":30000000,"history_mib":4096}`,
 	}},
 }
@@ -57,7 +57,7 @@ func viewClusterLimits(v *store.State) clusterLimitsView {
 func limitWarnings(v *store.State) []limitWarningView {
 	list := []limitWarningView{}
 	for _, w := range usage.Warnings(v) {
-		list = append(list, limitWarningView{w.Limit, w.Used, w.Max, int64(w.In / time.Second), w.Suggested, w.Says()})
+		list = append(list, limitWarningView{w.Limit, w.Used, w.Max, int64(w.In / time.Second), w.Suggested, w.Message()})
 	}
 	return list
 }

@@ -75,13 +75,13 @@ func getOperation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if resourceKind, id := rest.MessageKeyScope(key); key.Source == store.KeyMessage && resourceKind != "conversation" {
 		view.Inbox = &id
 	}
-	op, known := v.Keys.Operation(key, v.NowMs)
+	op, known := v.Keys.StoredOutcome(key, v.NowMs)
 	switch by := c.Principal.Caller(v); {
 	case !canSeeKey(v, by, key):
 		return rest.Response{}, unknownOperationProblem(v, key)
 	case known:
 		if !canSeeSubject(v, by, op.Subject) {
-			op.Subject = store.Subject{}
+			op.Subject = store.ResourceRef{}
 		}
 		if rec, kept := v.Records.ByID(op.Decision); kept && !by.SeesRecord(v, rec) {
 			op.Decision = store.RecordID{}
@@ -99,12 +99,12 @@ func getOperation(a *rest.API, c *rest.Request) (rest.Response, error) {
 // canSeeKey reports whether the caller may look up a key. A message id belongs to an inbox or a
 // conversation, not to its sender, so the caller must see that inbox or conversation.
 func canSeeKey(v *store.State, by fsm.Caller, key store.IdempotencyKey) bool {
-	if key.Source != store.KeyMessage || by.Unlimited() {
+	if key.Source != store.KeyMessage || by.IsUnrestricted() {
 		return true
 	}
 	place, id := rest.MessageKeyScope(key)
 	if place == "conversation" {
-		row, _ := fsm.EverConversationByID(v, store.ConversationID(id))
+		row, _ := fsm.ConversationOrTombstoneByID(v, store.ConversationID(id))
 		return by.SeesConversation(v, row)
 	}
 	inbox, _ := v.Inboxes.ByID(store.InboxID(id))
@@ -112,12 +112,12 @@ func canSeeKey(v *store.State, by fsm.Caller, key store.IdempotencyKey) bool {
 }
 
 // canSeeSubject reports whether the caller may learn what an operation was about.
-func canSeeSubject(v *store.State, by fsm.Caller, subject store.Subject) bool {
-	switch subject.Noun {
-	case store.NounConversation:
-		row, _ := store.EverConversation(v, store.ConversationHandle(subject.Handle))
+func canSeeSubject(v *store.State, by fsm.Caller, subject store.ResourceRef) bool {
+	switch subject.Kind {
+	case store.ResourceConversation:
+		row, _ := store.ConversationIncludingDeleted(v, store.ConversationHandle(subject.Handle))
 		return by.SeesConversation(v, row)
-	case store.NounContact:
+	case store.ResourceContact:
 		return by.SeesContact(v, store.ContactHandle(subject.Handle))
 	default:
 		return true
@@ -151,14 +151,14 @@ func parseOperationKey(c *rest.Request) (store.IdempotencyKey, error) {
 	case isMessage:
 		return store.IdempotencyKey{Source: store.KeyMessage, Scope: inbox, Text: text}, nil
 	case strings.HasPrefix(text, rest.GeneratedKeyPrefix):
-		return store.IdempotencyKey{Source: store.KeyMinted, Text: text}, nil
+		return store.IdempotencyKey{Source: store.KeyGenerated, Text: text}, nil
 	default:
 		return store.IdempotencyKey{Source: store.KeyClient, Scope: c.Principal.Name, Text: text}, nil
 	}
 }
 
 // complete fills in the stored outcome.
-func (o *operationView) complete(v *store.State, op store.Operation, key store.IdempotencyKey) {
+func (o *operationView) complete(v *store.State, op store.StoredOutcome, key store.IdempotencyKey) {
 	o.At, o.ExpiresAt, o.Index = render.FormatTimestamp(op.AtMs), render.FormatTimestamp(op.ExpiresMs), &op.Index
 	o.Decision = render.OrNull(op.Decision.String())
 	if op.Rejection != nil {
@@ -168,8 +168,8 @@ func (o *operationView) complete(v *store.State, op store.Operation, key store.I
 	}
 	status := rest.SuccessStatus(op.Outcome)
 	o.Outcome, o.Status = rest.OutcomeCommitted, &status
-	if id := op.Subject.Name(v); id != "" {
-		resourceKind := op.Subject.Noun.String()
+	if id := op.Subject.ID(v); id != "" {
+		resourceKind := op.Subject.Kind.String()
 		o.Subject = &subjectView{resourceKind, id, "/v1/" + rest.ResourcePlurals[resourceKind] + "/" + url.PathEscape(id)}
 	}
 }
@@ -189,7 +189,7 @@ func unknownOperationProblem(v *store.State, key store.IdempotencyKey) *rest.Pro
 			break
 		}
 		detail = fmt.Sprintf("no message %q was found in %s %q, but it may still arrive; send it again", strictjson.TruncateInput(key.Text), place, strictjson.TruncateInput(scope))
-	case store.KeyMinted:
+	case store.KeyGenerated:
 		detail += fmt.Sprintf("; a generated key is valid for only %s, so check the resource itself if the request is older", rest.MaxGeneratedKeyAge)
 	default:
 		detail += "; keys are scoped to the actor, so send the same " + rest.ActorHeader + " header as the original request"

@@ -13,14 +13,14 @@ var outgoingRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/cluster/pause", Permission: "cluster.write", Action: rest.CommandAction[fsm.PauseOutgoing](renderOutgoing), RouteDoc: rest.RouteDoc{
 		ID: "pauseOutgoing", Summary: "Pause outgoing requests",
 		Description: "Pauses requests to other systems. Rules keep running, and wait at webhook steps. Requests already in flight complete. " + repeatText,
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/pause",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/cluster/resume", Permission: "cluster.write", Action: rest.CommandAction[fsm.ResumeOutgoing](renderOutgoing), RouteDoc: rest.RouteDoc{
 		ID: "resumeOutgoing", Summary: "Resume outgoing requests",
 		Description: "Resumes requests to other systems. A cluster restored from a backup starts paused, because the original " +
 			"cluster may already have sent the pending requests. `GET /v1/cluster/health` shows what is pending. " + repeatText,
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/resume", ExampleBody: `{"drop_restored":true}`,
 	}},
 }
@@ -37,8 +37,8 @@ type outgoingView struct {
 }
 
 func viewOutgoing(v *store.State) outgoingView {
-	o, held := v.Settings.Outgoing, fsm.CallsHeld(v)
-	return outgoingView{o.Paused(), render.FormatTimestamp(o.PausedMs), render.FormatTimestamp(o.RestoredMs), held.All, held.Exact, held.Events, held.Restored}
+	o, held := v.Settings.Outgoing, fsm.CountHeldCalls(v)
+	return outgoingView{o.IsPaused(), render.FormatTimestamp(o.PausedMs), render.FormatTimestamp(o.RestoredMs), held.All, held.Exact, held.Events, held.Restored}
 }
 
 func renderOutgoing(d rest.Applied) (outgoingView, error) { return viewOutgoing(d.State), nil }

@@ -17,7 +17,7 @@ var regionRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/cluster/regions", Permission: "cluster.write", Action: rest.CommandAction[fsm.PreferRegions](renderRegions), RouteDoc: rest.RouteDoc{
 		ID: "putRegions", Summary: "Set the preferred leader regions", Tag: "cluster", Statuses: rest.OKOrCreated,
 		Description: "Leadership moves to the most preferred region that has a voter that has been healthy for a while. The response warns about regions without nodes.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/regions", ExampleBody: `{"preferred":["eu","us"]}`,
 	}},
 }
@@ -35,7 +35,7 @@ func (v regionsView) RevisionNumber() uint64 { return v.Revision }
 func viewRegions(v *store.State) regionsView {
 	stand := map[string]bool{}
 	for node := range v.Nodes.All() {
-		stand[node.Region] = stand[node.Region] || !node.Forgotten
+		stand[node.Region] = stand[node.Region] || !node.Removed
 	}
 	view := regionsView{Preferred: preferredRegions(v), Revision: v.Settings.Regions.Revision}
 	for _, name := range view.Preferred {

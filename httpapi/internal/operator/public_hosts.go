@@ -22,7 +22,7 @@ var publicHostRoutes = []rest.Route{
 		ID: "putHosts", Summary: "Set the allowed public hosts", Tag: "cluster", Statuses: rest.OKOrCreated,
 		Description: "Webhooks, rules and connectors can call these hosts from every node, but only at public addresses. The audit log names " +
 			"the hosts that were added or removed. An upgraded cluster rejects new hosts until the nodes' `admin_hosts` setting is `on`.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/hosts", ExampleBody: `{"allowed":["crm.example.com"]}`,
 	}},
 }
@@ -68,7 +68,7 @@ func putPublicHosts(a *rest.API, c *rest.Request) (rest.Response, error) {
 			continue
 		}
 		pointer := fmt.Sprintf("/allowed/%d", i)
-		if err := egress.CheckPublic(host); err != nil {
+		if err := egress.ValidatePublicEntry(host); err != nil {
 			return rest.Response{}, rest.ValidationProblem(strictjson.BodyError(pointer, "not_public", err.Error()))
 		}
 		if !usesAdminHosts(a, v) {
@@ -93,13 +93,13 @@ func AllowsHost(a *rest.API, target string) bool {
 		return true
 	}
 	v := a.Cluster.View(0)
-	return usesAdminHosts(a, v) && egress.Hosts{}.WithPublic(func() []string { return v.Settings.Egress.Hosts }).Allow(target)
+	return usesAdminHosts(a, v) && egress.Allowlist{}.WithPublic(func() []string { return v.Settings.Egress.Hosts }).Allows(target)
 }
 
 // WhyNotAllowed names the shortest way to allow a URL's host.
 func WhyNotAllowed(a *rest.API, target string) string {
 	u, err := url.Parse(target)
-	if err != nil || egress.CheckPublic(u.Host) != nil || !usesAdminHosts(a, a.Cluster.View(0)) {
+	if err != nil || egress.ValidatePublicEntry(u.Host) != nil || !usesAdminHosts(a, a.Cluster.View(0)) {
 		return HostNotAllowed
 	}
 	return "the host is not allowed yet; an admin can allow it for the whole cluster in the console or with rondo cluster hosts --allow " + u.Host +

@@ -19,7 +19,7 @@ var retentionRoutes = []rest.Route{
 		Description: "Closed conversations with no activity for longer than this period are deleted, oldest first. By default each " +
 			"is first archived to the backup destinations. Deletion cannot be undone. Events keep the conversation's id, " +
 			"and an inbox that uses `last_assignee` still routes the customer's next message to the same agent.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/retention", ExampleBody: `{"closed_days":365}`,
 	}},
 }
@@ -42,7 +42,7 @@ const maxDue = 10_000
 
 func viewRetention(v *store.State) retentionView {
 	r := v.Settings.Retention
-	view := retentionView{Revision: r.Revision, Forgotten: v.Leaving.Left}
+	view := retentionView{Revision: r.Revision, Forgotten: v.RetentionProgress.Left}
 	if r.ClosedDays == 0 {
 		return view
 	}
@@ -50,7 +50,7 @@ func viewRetention(v *store.State) retentionView {
 	if r.Archived {
 		view.Archive = render.OrNull(fsm.ArchiveBackups)
 	}
-	for range fsm.Leavers(v) {
+	for range fsm.DeletableConversations(v) {
 		if view.Due++; view.Due == maxDue {
 			break
 		}
@@ -98,7 +98,7 @@ func requireBackupsOnVoters(a *rest.API, c *rest.Request) error {
 		return err
 	}
 	v := a.Cluster.View(0)
-	if _, repeated := v.Keys.Operation(c.Key, v.NowMs); repeated || v.Semantics < retentionFeatureLevel {
+	if _, repeated := v.Keys.StoredOutcome(c.Key, v.NowMs); repeated || v.FeatureLevel < retentionFeatureLevel {
 		return nil
 	}
 	nodes, err := a.Cluster.Nodes(c.Ctx)
@@ -129,7 +129,7 @@ var historyRetentionRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/cluster/history-retention", Permission: "cluster.write", Action: rest.CommandAction[fsm.PutHistoryRetention](renderHistoryRetention), RouteDoc: rest.RouteDoc{
 		ID: "putHistoryRetention", Summary: "Set the retention period of the event history", Tag: "cluster", Statuses: rest.OKOrCreated,
 		Description: "Events, decisions and presence history are deleted within an hour of reaching this age. That cannot be undone. Reports cover only the history that is kept.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/history-retention", ExampleBody: `{"days":365}`,
 	}},
 }
@@ -145,7 +145,7 @@ func (v historyRetentionView) RevisionNumber() uint64 { return v.Revision }
 
 func viewHistoryRetention(v *store.State) historyRetentionView {
 	h := v.Settings.History
-	oldest, _ := v.Records.ByID(v.Records.Oldest())
+	oldest, _ := v.Records.ByID(v.Records.OldestRecordID())
 	view := historyRetentionView{OldestAt: render.FormatTimestamp(oldest.TimeMs), Revision: h.Revision}
 	if h.Days != 0 {
 		view.Days = &h.Days
@@ -169,7 +169,7 @@ var purgeRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/cluster/purge", Permission: "cluster.write", Action: rest.CommandAction[fsm.RequestPurge](renderPurge), RouteDoc: rest.RouteDoc{
 		ID: "purgeDisks", Summary: "Purge deleted data from disk", Tag: "cluster",
 		Description: "Each node takes two snapshots, deletes the older snapshots and the log before them, and overwrites the freed space in its files. A node that is down does so when it returns. The response does not wait: a node has finished when its `purged.index` in `GET /v1/cluster/nodes` has reached `index`. Without a request, nodes purge within `raft.purge_days`.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/cluster/purge",
 	}},
 }

@@ -61,7 +61,7 @@ func viewFields(list []store.Attribute) map[string]string {
 // followerIDs returns the ids of a contact's followers.
 func followerIDs(v *store.State, contact store.ContactHandle) []string {
 	names := []string{}
-	for agent := range v.Followers.Of(contact) {
+	for agent := range v.Followers.OfContact(contact) {
 		if name := AgentIDOrNull(v, agent); name != nil {
 			names = append(names, *name)
 		}

@@ -61,8 +61,8 @@ func viewConversationActivity(row store.Conversation) conversationActivity {
 	if row.Lead {
 		kind = KindLead
 	}
-	return conversationActivity{Kind: kind, KeepOpen: row.KeepOpen, Individual: row.Assignment.Individual, SnoozedUntil: FormatTimestamp(row.UntilMs), WakeOnMessage: !row.SleepsOn, Unread: row.Talk.Unread, LastInboundAt: FormatTimestamp(row.Talk.InboundMs),
-		LastOutboundAt: FormatTimestamp(row.Talk.OutboundMs), FirstReplyAt: FormatTimestamp(row.Talk.FirstReplyMs)}
+	return conversationActivity{Kind: kind, KeepOpen: row.KeepOpen, Individual: row.Assignment.Individual, SnoozedUntil: FormatTimestamp(row.UntilMs), WakeOnMessage: !row.SleepsOn, Unread: row.Messages.Unread, LastInboundAt: FormatTimestamp(row.Messages.InboundMs),
+		LastOutboundAt: FormatTimestamp(row.Messages.OutboundMs), FirstReplyAt: FormatTimestamp(row.Messages.FirstReplyMs)}
 }
 
 // An assignmentView is a conversation's assignment state and the reason for it.
@@ -90,13 +90,13 @@ func ViewConversation(v *store.State, row store.Conversation) ConversationView {
 		Team: TeamIDOrNull(v, row.Assignment.Team), Assignee: AgentIDOrNull(v, row.Assignment.Assignee),
 		OpenedAt: FormatTimestamp(row.OpenedMs), ClosedAt: FormatTimestamp(row.ClosedMs),
 		RepliesTo: viewReplyTarget(v, row), Escalated: viewEscalated(v, row),
-		Attributes: attributes, Priority: row.Priority, Tags: OrEmpty(row.Tags), Requires: viewRequirement(row.Requires, row.Relaxed), Followers: followerIDs(v, row.Contact),
+		Attributes: attributes, Priority: row.Priority, Tags: OrEmpty(row.Tags), Requires: viewRequirement(row.Requires, row.Relaxation), Followers: followerIDs(v, row.Contact),
 		conversationActivity: viewConversationActivity(row),
 		conversationWait:     ViewConversationWait(v, &row),
 		Revision:             row.Revision,
 		Assignment: assignmentView{
 			OrNull(row.Assignment.State.String()), OrNull(row.Assignment.Cause.String()), FormatTimestamp(row.Assignment.SinceMs),
-			viewOpenOffer(v, row), existingAgentIDs(v, row.Asked),
+			viewOpenOffer(v, row), existingAgentIDs(v, row.OfferedTo),
 		},
 	}
 }

@@ -49,7 +49,7 @@ type unmatchedRuleView struct {
 	Failed string `json:"failed"`
 }
 
-func viewUnmatchedRules(v *store.State, missed []store.Missed) []unmatchedRuleView {
+func viewUnmatchedRules(v *store.State, missed []store.UnmatchedRule) []unmatchedRuleView {
 	list := make([]unmatchedRuleView, 0, len(missed))
 	for _, m := range missed {
 		row, _ := v.Rules.Get(m.Rule)
@@ -73,10 +73,10 @@ func ViewDecision(v *store.State, rec store.Record) DecisionView {
 		Event:        rec.Event.String(), Trigger: d.Trigger.String(), Kind: d.Kind.String(), Reason: OrNull(d.Cause.String()),
 		Said: OrNull(rec.Reason), Undoes: OrNull(rec.Undoes.String()), Offer: OrNull(rec.Offer.String()),
 		Rule: OrNull(d.Rule), Team: TeamIDOrNull(v, rec.Team), Inbox: InboxIDOrNull(v, rec.Inbox), Restriction: OrNull(d.Restriction),
-		RulesMissed: viewUnmatchedRules(v, d.Missed),
-		Assignee:    AgentIDOrNull(v, d.Assignee), PreviousAssignee: AgentIDOrNull(v, d.Before),
+		RulesMissed: viewUnmatchedRules(v, d.UnmatchedRules),
+		Assignee:    AgentIDOrNull(v, d.Assignee), PreviousAssignee: AgentIDOrNull(v, d.PreviousAssignee),
 		CursorBefore: AgentIDOrNull(v, d.CursorBefore), CursorAfter: AgentIDOrNull(v, d.CursorAfter), ConsumedTurn: d.Turn,
-		PassedOver:       make([]skippedAgentView, 0, len(d.Passed)),
+		PassedOver:       make([]skippedAgentView, 0, len(d.Skipped)),
 		PassedOverCounts: make(map[string]uint32, len(d.Counts)),
 		FallbackStep:     d.FallbackStep,
 		Notes:            make([]string, 0, len(d.Notes)),
@@ -87,7 +87,7 @@ func ViewDecision(v *store.State, rec store.Record) DecisionView {
 	if d.RuleRevision != 0 {
 		view.RuleRevision = &d.RuleRevision
 	}
-	for _, p := range d.Passed {
+	for _, p := range d.Skipped {
 		view.PassedOver = append(view.PassedOver, skippedAgentView{AgentIDOrNull(v, p.Agent), p.Verdict.String()})
 	}
 	for _, c := range d.Counts {

@@ -85,11 +85,11 @@ func viewEscalations(v *store.State, steps []store.EscalationStep) []escalationV
 
 // viewEscalated returns nil if no step has run and none is due.
 func viewEscalated(v *store.State, row store.Conversation) *escalatedView {
-	if row.Escalated == nil {
+	if row.Escalation == nil {
 		return nil
 	}
 	view := escalatedView{Done: []doneEscalationView{}}
-	for _, done := range row.Escalated.Done {
+	for _, done := range row.Escalation.Done {
 		view.Done = append(view.Done, doneEscalationView{Team: TeamIDOrNull(v, done.Team), Step: done.Number,
 			When: done.Step.When.String(), Do: done.Step.Do.String(), At: FormatTimestamp(done.AtMs), Outcome: done.Outcome.String()})
 	}

@@ -31,11 +31,11 @@ type AssignmentDetails struct {
 // AsAssignment turns the event of a record that changes the assignee into the one that subscribers
 // of assignment.changed receive. A subscriber who also lists the record's own type keeps that type,
 // so adding assignment.changed to a subscription takes nothing away from it.
-func (e *EventView) AsAssignment(v *store.State, rec store.Record, listed []store.Event) {
+func (e *EventView) AsAssignment(v *store.State, rec store.Record, listed []store.EventType) {
 	d := e.Data.Decision
 	e.Data.Assignment = &eventAssignment{
 		Conversation: e.Data.Conversation, Contact: e.Data.Contact, Inbox: e.Data.Inbox, Team: e.Data.Team,
-		Assignee: d.Assignee, PreviousAssignee: d.PreviousAssignee, Reason: explain.Reason(v, rec), Event: e.Type,
+		Assignee: d.Assignee, PreviousAssignee: d.PreviousAssignee, Reason: explain.AssignmentReason(v, rec), Event: e.Type,
 	}
 	if !slices.Contains(listed, rec.Event) {
 		e.Type = store.AssignmentChanged
@@ -45,7 +45,7 @@ func (e *EventView) AsAssignment(v *store.State, rec store.Record, listed []stor
 // ViewAssignmentDetails reads the current rows and not the record, so an erased contact has no
 // details even in an event from before the erasure.
 func ViewAssignmentDetails(v *store.State, rec store.Record) AssignmentDetails {
-	agent, _ := v.Agents.Shown(rec.Decision.Assignee)
+	agent, _ := v.Agents.GetUnlessRemoved(rec.Decision.Assignee)
 	contact, _ := v.Contacts.Get(rec.Contact)
 	for contact.MergedInto != 0 {
 		contact, _ = v.Contacts.Get(contact.MergedInto)

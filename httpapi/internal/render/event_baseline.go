@@ -119,8 +119,8 @@ func viewBaseline(v *store.State, rec store.Record) *baselineView {
 	if b == nil {
 		return nil
 	}
-	resource := func(resourceKind store.Noun, handle uint32, id string) baselineResource {
-		r, _ := v.Revisions.InForce(store.Subject{Noun: resourceKind, Handle: uint64(handle)}, rec.Seq)
+	resource := func(resourceKind store.ResourceKind, handle uint32, id string) baselineResource {
+		r, _ := v.Revisions.CurrentAt(store.ResourceRef{Kind: resourceKind, Handle: uint64(handle)}, rec.Seq)
 		return baselineResource{id, viewRevisionConfiguration(v, r)}
 	}
 	shown := &baselineView{First: b.First, Last: b.Last, WrappingUp: agentIDs(v, b.WrappingUp)}
@@ -131,13 +131,13 @@ func viewBaseline(v *store.State, rec store.Record) *baselineView {
 		shown.Absences = append(shown.Absences, baselineAbsence{v.Teams.IDOf(a.Team), viewBaselineMember(v, a.Member), a.LeftMs, a.Total.FromMs, a.Total.Level, a.Skips})
 	}
 	for _, group := range b.Groups {
-		shown.Groups = append(shown.Groups, resource(store.NounGroup, uint32(group), string(v.Groups.IDOf(group))))
+		shown.Groups = append(shown.Groups, resource(store.ResourceGroup, uint32(group), string(v.Groups.IDOf(group))))
 	}
 	for _, inbox := range b.Inboxes {
-		shown.Inboxes = append(shown.Inboxes, resource(store.NounInbox, uint32(inbox), string(v.Inboxes.IDOf(inbox))))
+		shown.Inboxes = append(shown.Inboxes, resource(store.ResourceInbox, uint32(inbox), string(v.Inboxes.IDOf(inbox))))
 	}
 	for _, a := range b.Agents {
-		shown.Agents = append(shown.Agents, baselineAgent{resource(store.NounAgent, uint32(a.Agent), string(v.Agents.IDOf(a.Agent))), a.Status.String(), a.SinceMs})
+		shown.Agents = append(shown.Agents, baselineAgent{resource(store.ResourceAgent, uint32(a.Agent), string(v.Agents.IDOf(a.Agent))), a.Status.String(), a.SinceMs})
 	}
 	for _, c := range b.Conversations {
 		shown.Conversations = append(shown.Conversations, baselineConversation{
@@ -145,7 +145,7 @@ func viewBaseline(v *store.State, rec store.Record) *baselineView {
 			v.Agents.IDOf(c.Assignee), v.Agents.IDOf(c.Offered), v.Agents.IDOf(c.GaveUp), agentIDs(v, c.Asked), agentIDs(v, c.Tried), c.AgainMs})
 	}
 	for _, t := range b.Teams {
-		shown.Teams = append(shown.Teams, viewBaselineTeam(v, t, resource(store.NounTeam, uint32(t.Team), string(v.Teams.IDOf(t.Team)))))
+		shown.Teams = append(shown.Teams, viewBaselineTeam(v, t, resource(store.ResourceTeam, uint32(t.Team), string(v.Teams.IDOf(t.Team)))))
 	}
 	return shown
 }

@@ -51,7 +51,7 @@ func viewEventRouting(v *store.State, rec store.Record) (shown eventRouting) {
 	return viewRouting(v, rec.Routing)
 }
 
-func viewRouting(v *store.State, r store.Routing) (shown eventRouting) {
+func viewRouting(v *store.State, r store.RoutingInputs) (shown eventRouting) {
 	shown.Routing = &routingView{
 		Status: r.Status.String(), State: r.State.String(), Priority: r.Priority, QueuedAt: r.QueueSeq,
 		Lead: r.Lead, KeepOpen: r.KeepOpen, ReplyInbox: InboxIDOrNull(v, r.Desk), Refunded: r.Refunded, Paused: agentIDs(v, r.Paused), ChargedMs: r.ChargedMs,
@@ -108,8 +108,8 @@ func ViewEventVerification(v *store.State, rec store.Record) EventVerification {
 
 // CanSeeEveryEvent reports whether no event, and no configuration in one, is hidden from the caller.
 func CanSeeEveryEvent(by fsm.Caller) bool {
-	lacks := func(right fsm.Right) bool { return by.Lacks(right) != nil }
-	return by.Unlimited() || by.Agent.Handle == 0 && !slices.ContainsFunc([]fsm.Right{
+	lacks := func(right fsm.Permission) bool { return by.CheckPermission(right) != nil }
+	return by.IsUnrestricted() || by.Agent.Handle == 0 && !slices.ContainsFunc([]fsm.Permission{
 		"access.read", "agents.read", "cluster.read", "connectors.read", "contacts.read", "conversations.read",
 		"groups.read", "inboxes.read", "teams.read", "webhooks.read",
 	}, lacks)
@@ -170,7 +170,7 @@ type groupRouting struct {
 
 // viewConfiguration renders the revision that rec reports, so records need no copy of it.
 func viewConfiguration(v *store.State, rec store.Record) *eventConfiguration {
-	r, ok := v.Revisions.MadeBy(rec)
+	r, ok := v.Revisions.ReportedBy(rec)
 	if !ok {
 		return nil
 	}
@@ -182,22 +182,22 @@ func viewConfiguration(v *store.State, rec store.Record) *eventConfiguration {
 }
 
 func viewRevisionConfiguration(v *store.State, r store.Revision) *eventConfiguration {
-	switch r.Noun {
-	case store.NounTeam:
+	switch r.Kind {
+	case store.ResourceTeam:
 		return decodeConfiguration(r, func(row store.Team) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Team: viewTeamRouting(v, row, r)}
 		})
-	case store.NounAgent:
+	case store.ResourceAgent:
 		return decodeConfiguration(r, func(row store.Agent) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Agent: &agentRouting{
 				!row.Pending, OrEmpty(row.Languages), OrEmpty(row.Regions), OrEmpty(row.Skills), viewLimits(row.Limits), viewSkillLevels(row), row.Suspended}}
 		})
-	case store.NounInbox:
+	case store.ResourceInbox:
 		return decodeConfiguration(r, func(row store.Inbox) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Inbox: &inboxRouting{row.Mode.String(), TeamIDOrNull(v, row.Team),
 				ViewRoster(v, row.People.Access), ViewRoster(v, row.People.Members), viewCapacity(v, row.Capacity)}}
 		})
-	case store.NounGroup:
+	case store.ResourceGroup:
 		return decodeConfiguration(r, func(row store.Group) eventConfiguration {
 			return eventConfiguration{Removed: row.Removed, Group: &groupRouting{agentIDs(v, row.Members)}}
 		})
@@ -207,7 +207,7 @@ func viewRevisionConfiguration(v *store.State, r store.Revision) *eventConfigura
 }
 
 func decodeConfiguration[V any](r store.Revision, view func(V) eventConfiguration) *eventConfiguration {
-	row, err := store.RowOf[V](r)
+	row, err := store.DecodeRevisionRow[V](r)
 	if err != nil {
 		return nil // written by a newer release
 	}
@@ -215,7 +215,7 @@ func decodeConfiguration[V any](r store.Revision, view func(V) eventConfiguratio
 }
 
 func viewTeamRouting(v *store.State, row store.Team, r store.Revision) *teamRouting {
-	team, weights := ViewTeamWithMembers(v, row, nil), store.WeightsThen(v, row, r)
+	team, weights := ViewTeamWithMembers(v, row, nil), store.WeightsAtRevision(v, row, r)
 	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, nil}
 	if row.Zone != nil {
 		for _, o := range row.Zone.Offsets {

@@ -26,7 +26,9 @@ type rateView struct {
 	Agents        map[string]uint32 `json:"agents,omitempty"` // Overrides of `limit`, by agent id. Omitted if there are none.
 }
 
-func viewLimits(l store.Limits) limitsView { return limitsView{limitOrNull(l.Open), l.BindsPeople} }
+func viewLimits(l store.AgentLimits) limitsView {
+	return limitsView{limitOrNull(l.Open), l.BindsManual}
+}
 
 func viewCapacity(v *store.State, c store.Capacity) capacityView {
 	view := capacityView{Open: limitOrNull(c.Open), Agents: map[string]uint32{}}

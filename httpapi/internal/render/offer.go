@@ -31,7 +31,7 @@ type OfferView struct {
 // secondsLeft rounds up, so that 0 always means too late.
 func secondsLeft(v *store.State, row store.Offer) int64 {
 	const msPerSecond = 1000
-	if row.EndAt(v.NowMs) != store.OfferOpen {
+	if row.StatusAt(v.NowMs) != store.OfferOpen {
 		return 0
 	}
 	return (max(row.DueMs-v.NowMs, 0) + msPerSecond - 1) / msPerSecond
@@ -46,7 +46,7 @@ func ViewOffer(v *store.State, row store.Offer) OfferView {
 	view := OfferView{
 		offerTerms:   viewOfferTerms(v, row),
 		Conversation: ConversationIDOrNull(v, row.Conversation), Team: TeamIDOrNull(v, row.Team),
-		Decision: row.Made.String(), State: row.EndAt(v.NowMs).String(), EndedAt: FormatTimestamp(row.EndedMs),
+		Decision: row.Made.String(), State: row.StatusAt(v.NowMs).String(), EndedAt: FormatTimestamp(row.EndedMs),
 	}
 	if rec, ok := findOfferEnd(v, row); ok {
 		view.By, view.Reason = OrNull(rec.Actor), OrNull(rec.Reason)
@@ -61,11 +61,11 @@ const maxOfferRecordsScanned = 1000
 // findOfferEnd returns the record that ended an offer.
 func findOfferEnd(v *store.State, row store.Offer) (store.Record, bool) {
 	conversation, ok := v.Conversations.Get(row.Conversation)
-	if !ok || row.End == store.OfferOpen {
+	if !ok || row.Status == store.OfferOpen {
 		return store.Record{}, false
 	}
 	looks := maxOfferRecordsScanned
-	for rec := range v.History(conversation) {
+	for rec := range v.ConversationHistory(conversation) {
 		if looks--; looks < 0 || rec.ID.Compare(row.Made) <= 0 {
 			break
 		}
@@ -81,7 +81,7 @@ func viewOpenOffer(v *store.State, row store.Conversation) *offerTerms {
 	if row.Assignment.State != store.StateOffered {
 		return nil
 	}
-	offer, ok := v.Offers.OpenOf(row.Handle)
+	offer, ok := v.Offers.OpenOfConversation(row.Handle)
 	if !ok {
 		return nil
 	}

@@ -23,7 +23,7 @@ type Redaction struct {
 type redactor interface{ Redact(*Redaction) }
 
 // CanReadContacts reports whether the caller may see contacts' data.
-func (r *Redaction) CanReadContacts() bool { return r.By.Lacks("contacts.read") == nil }
+func (r *Redaction) CanReadContacts() bool { return r.By.CheckPermission("contacts.read") == nil }
 
 // RedactValue redacts a settable value, and reports whether it may be shown at all.
 //
@@ -118,7 +118,7 @@ func (r *Redaction) canSeeConversation(id string) bool {
 	if r.AllConversations || r.Preview && id == PlaceholderID {
 		return true
 	}
-	row, known := fsm.EverConversationByID(r.View, store.ConversationID(id))
+	row, known := fsm.ConversationOrTombstoneByID(r.View, store.ConversationID(id))
 	return !known || r.By.SeesConversation(r.View, row)
 }
 
@@ -158,9 +158,9 @@ func newRedactionPlan(t reflect.Type) *redactionPlan {
 	}
 	for _, f := range encodedFields(t) {
 		switch topic := fieldResourceKind(f); {
-		case topic == store.NounConversation:
+		case topic == store.ResourceConversation:
 			plan.conversation = f.Index
-		case topic == store.NounContact:
+		case topic == store.ResourceContact:
 			plan.contact = f.Index
 		case isSensitive(f.Type, map[reflect.Type]bool{}):
 			plan.inner = append(plan.inner, f.Index)
@@ -183,7 +183,7 @@ func isSensitive(t reflect.Type, seen map[reflect.Type]bool) bool {
 		return isSensitive(t.Key(), seen) || isSensitive(t.Elem(), seen)
 	case reflect.Struct:
 		return reflect.PointerTo(t).Implements(reflect.TypeFor[redactor]()) || slices.ContainsFunc(encodedFields(t), func(f reflect.StructField) bool {
-			return fieldResourceKind(f) != store.NounNone || isSensitive(f.Type, seen)
+			return fieldResourceKind(f) != store.ResourceNone || isSensitive(f.Type, seen)
 		})
 	default:
 		return t.Kind() == reflect.Interface || t == reflect.TypeFor[store.ConversationID]()
@@ -198,15 +198,15 @@ func encodedFields(t reflect.Type) []reflect.StructField {
 }
 
 // fieldResourceKind returns the kind of resource whose id a field holds, if that says what its object is about.
-func fieldResourceKind(f reflect.StructField) store.Noun {
+func fieldResourceKind(f reflect.StructField) store.ResourceKind {
 	name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 	text := f.Type.Kind() == reflect.String || f.Type.Kind() == reflect.Pointer && f.Type.Elem().Kind() == reflect.String
 	switch {
 	case text && (name == "conversation" || name == "id" && f.Type == reflect.TypeFor[store.ConversationID]()):
-		return store.NounConversation
+		return store.ResourceConversation
 	case text && name == "contact":
-		return store.NounContact
+		return store.ResourceContact
 	default:
-		return store.NounNone
+		return store.ResourceNone
 	}
 }

@@ -48,9 +48,9 @@ func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) 
 	for cursor := range v.Cursors.OfTeam(row.Handle) {
 		view.Cursors = append(view.Cursors, cursorView{InboxIDOrNull(v, cursor.Inbox), OrNull(cursor.Restriction), AgentIDOrNull(v, cursor.Agent)})
 	}
-	for credit := range v.Credits.Of(row.Handle) {
+	for credit := range v.Credits.UnspentOfTeam(row.Handle) {
 		shown := creditView{
-			Agent: AgentIDOrNull(v, credit.Agent), Reason: CreditReturned, Turns: credit.Turns(), Decision: OrNull(credit.Decision.String()),
+			Agent: AgentIDOrNull(v, credit.Agent), Reason: CreditReturned, Turns: credit.RemainingTurns(), Decision: OrNull(credit.Decision.String()),
 			Inbox: InboxIDOrNull(v, credit.Inbox), Restriction: OrNull(credit.Restriction), ExpiresAt: FormatTimestamp(credit.ExpiresMs),
 		}
 		if !credit.Decision.IsZero() {
@@ -61,7 +61,7 @@ func viewRotationTurns(v *store.State, row store.Team, inbox store.InboxHandle) 
 		view.Credits = append(view.Credits, shown)
 	}
 	if inbox != 0 || row.Rotation.Per == store.PerTeam {
-		for _, h := range v.NextTurns(row, inbox, upcomingTurns) {
+		for _, h := range v.ForecastTurns(row, inbox, upcomingTurns) {
 			view.Next = append(view.Next, AgentIDOrNull(v, h))
 		}
 	}
@@ -115,8 +115,8 @@ type rateUsage struct {
 
 func viewMemberBalance(v *store.State, team store.Team, m store.Member) memberBalance {
 	view := memberBalance{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
-	if limit := team.Rate.Of(m.Agent); limit > 0 {
-		view.Rate = &rateUsage{store.RateUsed(v, team, m), limit, FormatTimestamp(m.RateMs)}
+	if limit := team.Rate.LimitFor(m.Agent); limit > 0 {
+		view.Rate = &rateUsage{store.RateLimitUsage(v, team, m), limit, FormatTimestamp(m.RateMs)}
 	}
 	if total, kept := store.PeriodTotal(v, team, m); kept {
 		view.Total = &total
@@ -139,7 +139,7 @@ func ViewRotation(v *store.State, row store.Team, inbox store.InboxHandle) Rotat
 		rotationTurns: viewRotationTurns(v, row, inbox), Members: []MemberView{}, Waiting: viewQueue(v, row.Handle),
 	}
 	var before store.Agent
-	position := fsm.Positions(v, row)
+	position := fsm.MemberPositions(v, row)
 	for _, m := range v.MembersOf(row.Handle) {
 		agent, _ := v.Agents.Get(m.Agent)
 		view.OrderStale = view.OrderStale || row.Rotation.Order == store.OrderName && before.SortKey > agent.SortKey
@@ -152,13 +152,13 @@ func ViewRotation(v *store.State, row store.Team, inbox store.InboxHandle) Rotat
 // ViewMember renders a member's state in a team's rotation.
 func ViewMember(v *store.State, team store.Team, agent store.Agent, m store.Member, position uint32) MemberView {
 	view := MemberView{
-		Agent: OrNull(agent.ID), Eligible: m.Eligible(), Position: position,
+		Agent: OrNull(agent.ID), Eligible: m.IsEligible(), Position: position,
 		Draining: m.Draining, NextAllowanceAt: FormatTimestamp(m.AllowanceMs), memberBalance: viewMemberBalance(v, team, m),
 	}
-	open, limit := fsm.SeatLoad(v, m.Team, m.Agent)
+	open, limit := fsm.MemberLoad(v, m.Team, m.Agent)
 	view.Open, view.Capacity = open, limitOrNull(limit)
 	if !view.Eligible {
-		view.Reason = OrNull(m.Standing().String())
+		view.Reason = OrNull(m.DisplayVerdict().String())
 	}
 	if m.Draining {
 		view.Allowance = &m.Allowance
@@ -172,7 +172,7 @@ func viewQueue(v *store.State, team store.TeamHandle) queueView {
 		return queueView{}
 	}
 	view := queueView{Count: queue.Waiting, Alerted: queue.Alerted}
-	if c, waits := store.OldestIn(v.Conversations, team); waits {
+	if c, waits := store.OldestQueued(v.Conversations, team); waits {
 		view.OldestSince = FormatTimestamp(c.Assignment.SinceMs)
 	}
 	return view

@@ -121,7 +121,7 @@ type teamMemberView struct {
 
 // ViewTeam renders a team.
 func ViewTeam(v *store.State, row store.Team) TeamView {
-	now, _ := store.PresentRevision(v, store.Subject{Noun: store.NounTeam, Handle: uint64(row.Handle)})
+	now, _ := store.CurrentRevision(v, store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(row.Handle)})
 	return ViewTeamWithMembers(v, row, now.Seats)
 }
 
@@ -131,7 +131,7 @@ func ViewTeamWithMembers(v *store.State, row store.Team, seats []store.AgentHand
 	var roster store.Roster
 	for _, agent := range seats {
 		names = append(names, AgentIDOrNull(v, agent))
-		roster = append(roster, store.Participant{Agent: agent})
+		roster = append(roster, store.RosterEntry{Agent: agent})
 	}
 	if row.Roster != nil {
 		roster = row.Roster
@@ -154,7 +154,7 @@ func viewRotationConfig(v *store.State, r store.Rotation) rotationConfig {
 		LeastOpenBy: r.LeastOpenBy.String(), RespectCapacity: !r.IgnoreCapacity,
 		OnReturn: r.OnReturn.String(), ExcludeTags: OrEmpty(r.ExcludeTags), Fallback: viewFallback(v, r.Steps()),
 		DrainBurst: r.DrainBurst, DrainIntervalSeconds: r.DrainIntervalMs / msPerSecond, AlertAfterSeconds: r.AlertAfterMs / msPerSecond,
-		OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.Pause() / msPerSecond, PauseAfterMissed: r.PauseAfterMissed,
+		OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.LapPauseMs() / msPerSecond, PauseAfterMissed: r.PauseAfterMissed,
 		Period: r.Totals.Period().String(), CountManual: !r.Totals.IgnoreManual, CountOwned: !r.Totals.IgnoreOwned, MaxCatchUp: r.Totals.MaxCatchUp(),
 	}
 }
@@ -173,7 +173,7 @@ func viewFallback(v *store.State, steps []store.FallbackStep) fallbackView {
 
 func viewTeamLimits(v *store.State, row store.Team) teamLimits {
 	view := teamLimits{Capacity: viewCapacity(v, row.Capacity), WrapUpSeconds: row.WrapUpMs / 1000}
-	if r := row.Rate; r.Limits() {
+	if r := row.Rate; r.HasLimits() {
 		view.Rate = &rateView{r.Limit, r.WindowMs / 1000, r.Period.String(), viewCapacity(v, store.Capacity{Agents: r.Agents}).Agents}
 	}
 	if row.Zone != nil {

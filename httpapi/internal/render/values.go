@@ -66,7 +66,7 @@ func ConversationIDOrNull(v *store.State, h store.ConversationHandle) *string {
 	if id := v.Conversations.IDOf(h); id != "" {
 		return OrNull(id)
 	}
-	row, _ := store.EverConversation(v, h)
+	row, _ := store.ConversationIncludingDeleted(v, h)
 	return OrNull(row.ID)
 }
 

@@ -61,13 +61,13 @@ func getOverviewReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // computeOverview computes the overview for the report and the metrics. It also returns today's
 // service level of each inbox.
-func computeOverview(a *rest.API, r reportRequest) (overviewReport, map[store.InboxHandle]report.Level) {
+func computeOverview(a *rest.API, r reportRequest) (overviewReport, map[store.InboxHandle]report.ServiceLevelStats) {
 	year, month, day := time.UnixMilli(r.nowMs).In(r.zone).Date()
 	r.about.FromMs, r.about.ToMs = time.Date(year, month, day, 0, 0, 0, 0, r.zone).UnixMilli(), math.MaxInt64
 	o := stateOf(a).ledger.Overview(r.view, r.teams, r.about, r.nowMs)
 	view := overviewReport{render.FormatTimestamp(r.nowMs), render.FormatTimestamp(r.about.FromMs), r.zone.String(), viewLiveFigures(o.All, r.nowMs), []teamOverview{}}
 	for _, t := range o.Teams {
-		row := teamOverview{Team: render.OrNull(t.Team.ID), Name: t.Team.Name, liveFigures: viewLiveFigures(t.Live, r.nowMs), Trouble: t.Trouble}
+		row := teamOverview{Team: render.OrNull(t.Team.ID), Name: t.Team.Name, liveFigures: viewLiveFigures(t.LiveStats, r.nowMs), Trouble: t.Problems}
 		if t.Capacity > 0 {
 			row.LoadPercent = new(100 * t.Used / t.Capacity)
 		}
@@ -79,7 +79,7 @@ func computeOverview(a *rest.API, r reportRequest) (overviewReport, map[store.In
 	return view, o.Inboxes
 }
 
-func viewLiveFigures(l report.Live, nowMs int64) liveFigures {
+func viewLiveFigures(l report.LiveStats, nowMs int64) liveFigures {
 	view := liveFigures{l.Waiting, render.FormatTimestamp(l.SinceMs), 0, l.Due, l.Overdue, l.Members, l.Available, l.Open, viewServiceLevelStats(l.Level)}
 	if l.Waiting > 0 {
 		view.LongestWait = (nowMs - l.SinceMs) / 1000

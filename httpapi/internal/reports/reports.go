@@ -93,7 +93,7 @@ func parseReportRequest(a *rest.API, c *rest.Request) (r reportRequest, err erro
 			requested[name] = text
 		}
 	}
-	f, err := filter.Of(requested)
+	f, err := filter.FromFields(requested)
 	if err != nil {
 		return r, conversations.InvalidFilterError(err)
 	}
@@ -133,14 +133,14 @@ func (r *reportRequest) parsePeriod(c *rest.Request) (err error) {
 }
 
 func (r reportRequest) periodOf(fromMs, toMs int64) reportPeriod {
-	kept := report.KeptSince(r.view)
+	kept := report.RetainedSince(r.view)
 	return reportPeriod{render.FormatTimestamp(max(fromMs, 0)), render.FormatTimestamp(toMs), r.zone.String(), render.FormatTimestamp(kept), kept > 0 && fromMs < kept}
 }
 
 // reportZone returns the requested time zone, or else the default.
-func reportZone(c *rest.Request, v *store.State, where store.Where) (*time.Location, error) {
+func reportZone(c *rest.Request, v *store.State, where store.ConversationFilter) (*time.Location, error) {
 	if name, given := c.Query["zone"]; given {
-		zone, err := hours.Load(name)
+		zone, err := hours.LoadZone(name)
 		if err != nil {
 			return nil, rest.ValidationProblem(strictjson.QueryError("zone", "unknown_zone", err.Error()))
 		}
@@ -151,7 +151,7 @@ func reportZone(c *rest.Request, v *store.State, where store.Where) (*time.Locat
 
 // defaultZone returns the zone that the matching inboxes share, or else UTC. An inbox without office
 // hours has the zone of its team.
-func defaultZone(v *store.State, where store.Where) *time.Location {
+func defaultZone(v *store.State, where store.ConversationFilter) *time.Location {
 	name := ""
 	for inbox := range v.Inboxes.All() {
 		schedule, _ := v.Schedules.Get(inbox.Rules.Hours)
@@ -166,7 +166,7 @@ func defaultZone(v *store.State, where store.Where) *time.Location {
 			return time.UTC
 		}
 	}
-	if zone, err := hours.Load(name); name != "" && err == nil {
+	if zone, err := hours.LoadZone(name); name != "" && err == nil {
 		return zone
 	}
 	return time.UTC
@@ -182,7 +182,7 @@ func dayOrTime(q rest.QueryParams, name string, now time.Time, later int) (int64
 	if day, err := time.ParseInLocation(time.DateOnly, text, now.Location()); err == nil {
 		return max(day.AddDate(0, 0, later).UnixMilli(), 1), nil
 	}
-	at, err := filter.Time(text, now)
+	at, err := filter.ParseTime(text, now)
 	if err != nil {
 		return 0, rest.ValidationProblem(strictjson.QueryError(name, "format", fmt.Sprintf("%q is not a date (2026-11-21), a timestamp (2026-11-21T09:00:00Z) or an age (2h, 7d)", strictjson.TruncateInput(text))))
 	}
@@ -217,7 +217,7 @@ var reportSettingsRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/reports/settings", Permission: "cluster.write", Action: rest.CommandAction[fsm.PutReportSettings](renderReportSettings), RouteDoc: rest.RouteDoc{
 		ID: "putReportSettings", Summary: "Set the report settings", Statuses: rest.OKOrCreated,
 		Description: "With `per_agent` off, no report lists figures for individual agents, for any role. The event history is unchanged.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/reports/settings", ExampleBody: `{"per_agent":true}`,
 	}},
 }

@@ -28,10 +28,10 @@ type replayable struct {
 	command func(body []byte) (fsm.Command, error)
 }
 
-var replayables = map[store.Noun]replayable{
-	store.NounAgent: newReplayable(&teams.AgentResource), store.NounGroup: newReplayable(&teams.GroupResource), store.NounTeam: newReplayable(&teams.TeamResource),
-	store.NounInbox: newReplayable(&teams.InboxResource), store.NounSchedule: newReplayable(&teams.ScheduleResource), store.NounContact: newReplayable(&contacts.ContactResource),
-	store.NounAccount: newReplayable(&contacts.AccountResource),
+var replayables = map[store.ResourceKind]replayable{
+	store.ResourceAgent: newReplayable(&teams.AgentResource), store.ResourceGroup: newReplayable(&teams.GroupResource), store.ResourceTeam: newReplayable(&teams.TeamResource),
+	store.ResourceInbox: newReplayable(&teams.InboxResource), store.ResourceSchedule: newReplayable(&teams.ScheduleResource), store.ResourceContact: newReplayable(&contacts.ContactResource),
+	store.ResourceAccount: newReplayable(&contacts.AccountResource),
 }
 
 func newReplayable[ID ~string, H ~uint32 | ~uint64, R any, V rest.Versioned, P fsm.Command](n *rest.Resource[ID, H, R, V, P]) replayable {
@@ -59,14 +59,14 @@ func newReplayable[ID ~string, H ~uint32 | ~uint64, R any, V rest.Versioned, P f
 }
 
 // revisionTranslator converts the revisions of v, with a merge patch for some resources.
-func revisionTranslator(v *store.State, patches map[store.Subject]map[string]any) simulate.Translate {
+func revisionTranslator(v *store.State, patches map[store.ResourceRef]map[string]any) simulate.RevisionTranslator {
 	return func(r store.Revision) (fsm.Command, error) {
-		n := replayables[r.Noun]
+		n := replayables[r.Kind]
 		body, err := n.body(v, r)
 		if err != nil {
 			return nil, err
 		}
-		command, err := n.command(render.MarshalView(strictjson.ApplyMergePatch(body, patches[store.Subject{Noun: r.Noun, Handle: r.Handle}])))
+		command, err := n.command(render.MarshalView(strictjson.ApplyMergePatch(body, patches[store.ResourceRef{Kind: r.Kind, Handle: r.Handle}])))
 		if put, isTeam := command.(fsm.PutTeam); isTeam && put.TimeZone != "" {
 			return withOffsets(put, r, v.NowMs)
 		}
@@ -77,7 +77,7 @@ func revisionTranslator(v *store.State, patches map[store.Subject]map[string]any
 // withOffsets adds the UTC offsets, which no view shows. Those of the revision come first, because
 // the cluster decided by them, whatever this binary's time zone data says.
 func withOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command, error) {
-	if row, err := store.RowOf[store.Team](r); err == nil && row.Zone != nil && row.Zone.Name == put.TimeZone {
+	if row, err := store.DecodeRevisionRow[store.Team](r); err == nil && row.Zone != nil && row.Zone.Name == put.TimeZone {
 		put.Offsets = row.Zone.Offsets
 		return put, nil
 	}
@@ -114,9 +114,9 @@ func buildDraft(a *rest.API, c *rest.Request, current *store.State, changes []ba
 			return nil, batch.ErrorInChange(i, err)
 		}
 	}
-	patches := map[store.Subject]map[string]any{}
+	patches := map[store.ResourceRef]map[string]any{}
 	for rec := range d.State.Records.From(store.RecordID{Index: current.Index + 1}) {
-		subject, changed := simulate.ChangedBy(&rec)
+		subject, changed := simulate.ChangedResource(&rec)
 		if !changed || slices.Contains(d.Changed, subject) {
 			continue
 		}
@@ -132,13 +132,13 @@ func buildDraft(a *rest.API, c *rest.Request, current *store.State, changes []ba
 
 // configurationPatch returns the merge patch from a resource's configuration in one state to that
 // in another.
-func configurationPatch(before, after *store.State, subject store.Subject) (map[string]any, error) {
-	n, hasFields := replayables[subject.Noun]
-	old, existed := store.PresentRevision(before, subject)
+func configurationPatch(before, after *store.State, subject store.ResourceRef) (map[string]any, error) {
+	n, hasFields := replayables[subject.Kind]
+	old, existed := store.CurrentRevision(before, subject)
 	if !hasFields || !existed {
 		return nil, nil
 	}
-	drafted, _ := store.PresentRevision(after, subject)
+	drafted, _ := store.CurrentRevision(after, subject)
 	was, err := n.body(before, old)
 	if err != nil {
 		return nil, err

@@ -50,7 +50,7 @@ type simulationJob struct {
 }
 
 // A jobFunc computes a job's result.
-type jobFunc func(context.Context, simulate.Pace) (any, error)
+type jobFunc func(context.Context, simulate.ProgressFunc) (any, error)
 
 // A jobProgress is the status of a long computation.
 type jobProgress struct {

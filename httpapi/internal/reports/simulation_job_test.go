@@ -21,7 +21,7 @@ func TestOneBoundedJobAtATime(t *testing.T) {
 			c := &rest.Request{Ctx: t.Context(), Route: &simulationRoutes[0], Principal: rest.Principal{Name: caller}, Body: []byte(body)}
 			progress, _, err := stateOf(a).jobs.poll(a, c, func() (jobFunc, error) {
 				started++
-				return func(_ context.Context, pace simulate.Pace) (any, error) {
+				return func(_ context.Context, pace simulate.ProgressFunc) (any, error) {
 					for worked = 0; ; worked += jobPoll {
 						time.Sleep(jobPoll) //tidy:sleep virtual time
 						if err := pace(0.5); err != nil {

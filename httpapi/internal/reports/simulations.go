@@ -120,7 +120,7 @@ func (d *durationParser) model(p peopleSettings) simulate.Model {
 }
 
 func (d *durationParser) instant(name, text string, nowMs int64) int64 {
-	at, err := filter.Time(text, time.UnixMilli(nowMs))
+	at, err := filter.ParseTime(text, time.UnixMilli(nowMs))
 	if err != nil {
 		d.faults = append(d.faults, strictjson.BodyError("/"+name, "syntax", err.Error()))
 	}
@@ -149,7 +149,7 @@ func postSimulation(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if comparison != nil { // a contact may have been erased meanwhile
 		comparison = new(*comparison)
 		comparison.Differences.Examples = slices.DeleteFunc(slices.Clone(comparison.Differences.Examples), func(d simulate.Difference) bool {
-			row, _ := fsm.EverConversationByID(v, d.Conversation)
+			row, _ := fsm.ConversationOrTombstoneByID(v, d.Conversation)
 			return store.IsErased(&v.Contacts, row.Contact)
 		})
 	}
@@ -163,9 +163,9 @@ func prepareSimulation(a *rest.API, c *rest.Request, requested simulationRequest
 	}
 	var d durationParser
 	nowMs, translate := rest.CurrentMs(a.Cluster, v), revisionTranslator(v, nil)
-	source := simulate.Source{State: v, Translate: translate, MaxRecords: maxJobRecords,
+	source := simulate.HistorySource{State: v, Translate: translate, MaxRecords: maxJobRecords,
 		FromMs: d.instant("since", cmp.Or(requested.Since, "7d"), nowMs), ToMs: d.instant("until", cmp.Or(requested.Until, "0s"), nowMs)}
-	q := simulate.Question{Translate: translate, Model: d.model(requested.peopleSettings), WithinMs: d.ms("within_seconds", requested.WithinSeconds, 120), Team: requested.Team}
+	q := simulate.CompareOptions{Translate: translate, Model: d.model(requested.peopleSettings), WithinMs: d.ms("within_seconds", requested.WithinSeconds, 120), Team: requested.Team}
 	q.Model.FixedClosing = requested.FixedClosing
 	switch {
 	case len(d.faults) > 0:
@@ -187,19 +187,19 @@ func prepareSimulation(a *rest.API, c *rest.Request, requested simulationRequest
 	if _, known := drafted.Teams.ByID(requested.Team); requested.Team != "" && !known {
 		return nil, rest.ValidationProblem(strictjson.BodyError("/team", "unknown_team", fmt.Sprintf("there is no team %q", strictjson.TruncateInput(string(requested.Team)))))
 	}
-	if by := c.Principal.Caller(v); !by.Unlimited() {
-		q.Sees = func(id store.ConversationID) bool {
-			row, known := fsm.EverConversationByID(v, id)
+	if by := c.Principal.Caller(v); !by.IsUnrestricted() {
+		q.CanSee = func(id store.ConversationID) bool {
+			row, known := fsm.ConversationOrTombstoneByID(v, id)
 			return known && by.SeesConversation(v, row)
 		}
 	}
-	return func(ctx context.Context, pace simulate.Pace) (any, error) {
+	return func(ctx context.Context, pace simulate.ProgressFunc) (any, error) {
 		const reading = 0.15 // of the work
-		h, err := stateOf(a).jobs.offline.history(source, pace.Part(0, reading))
+		h, err := stateOf(a).jobs.offline.history(source, pace.Subrange(0, reading))
 		if err != nil {
 			return nil, err
 		}
-		return h.Compare(ctx, q, pace.Part(reading, 1))
+		return h.Compare(ctx, q, pace.Subrange(reading, 1))
 	}, nil
 }
 
@@ -222,39 +222,39 @@ func prepareStaffing(a *rest.API, c *rest.Request, requested staffingRequest) (j
 		return nil, err
 	}
 	team, known := v.Teams.ByID(requested.Team)
-	where := c.Principal.Caller(v).Narrow(v, store.Where{})
+	where := c.Principal.Caller(v).RestrictQuery(v, store.ConversationFilter{})
 	if !known || !where.Team.Has(team.Handle) {
 		return nil, rest.ValidationProblem(strictjson.BodyError("/team", "unknown_team", fmt.Sprintf("there is no team %q that you can see", strictjson.TruncateInput(string(requested.Team)))))
 	}
-	q, err := requested.toQuestion(defaultZone(v, store.Where{Team: store.OneOf(team.Handle)}))
+	q, err := requested.toQuestion(defaultZone(v, store.ConversationFilter{Team: store.OneOf(team.Handle)}))
 	if err != nil {
 		return nil, err
 	}
 	q.Model.WrapUpMs = cmp.Or(q.Model.WrapUpMs, team.WrapUpMs)
-	return func(ctx context.Context, pace simulate.Pace) (any, error) {
+	return func(ctx context.Context, pace simulate.ProgressFunc) (any, error) {
 		reading := 0.9 // of the work
 		if q.At != nil {
 			reading = 0.1
 		}
-		demand, err := stateOf(a).jobs.offline.demand(v, team, where.Inbox.Has, pace.Part(0, reading))
+		demand, err := stateOf(a).jobs.offline.demand(v, team, where.Inbox.Has, pace.Subrange(0, reading))
 		if err != nil {
 			return nil, err
 		}
-		return demand.Staff(ctx, q, pace.Part(reading, 1))
+		return demand.EstimateStaffing(ctx, q, pace.Subrange(reading, 1))
 	}, nil
 }
 
-func (r staffingRequest) toQuestion(zone *time.Location) (simulate.StaffingQuestion, error) {
+func (r staffingRequest) toQuestion(zone *time.Location) (simulate.StaffingOptions, error) {
 	var d durationParser
 	percent := *cmp.Or(r.Percent, new(uint32(80)))
-	q := simulate.StaffingQuestion{Zone: zone, Model: d.model(r.peopleSettings), WorkMs: d.ms("work_seconds", &r.WorkSeconds, 0),
+	q := simulate.StaffingOptions{Zone: zone, Model: d.model(r.peopleSettings), WorkMs: d.ms("work_seconds", &r.WorkSeconds, 0),
 		Goal: simulate.Goal{Percent: int(min(percent, math.MaxInt8)), WithinSeconds: d.ms("within_seconds", r.WithinSeconds, 120) / 1000}}
 	if percent < 1 || percent > 99 {
 		d.faults = append(d.faults, strictjson.BodyError("/percent", "out_of_range", fmt.Sprintf("%d is out of range; it must be from 1 to 99", percent)))
 	}
 	if r.Zone != "" {
 		var err error
-		if q.Zone, err = hours.Load(r.Zone); err != nil {
+		if q.Zone, err = hours.LoadZone(r.Zone); err != nil {
 			d.faults = append(d.faults, strictjson.BodyError("/zone", "unknown_zone", err.Error()))
 		}
 	}

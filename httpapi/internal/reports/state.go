@@ -43,18 +43,18 @@ type OfflineHistory struct {
 }
 
 // history returns the history to simulate. o is nil on a node.
-func (o *OfflineHistory) history(source simulate.Source, pace simulate.Pace) (*simulate.History, error) {
+func (o *OfflineHistory) history(source simulate.HistorySource, pace simulate.ProgressFunc) (*simulate.History, error) {
 	if o != nil {
 		if o.Log != nil {
 			return o.Log, nil
 		}
 		source.Backup, source.MaxRecords = o.Backup, 0
 	}
-	return simulate.Recorded(source, pace)
+	return simulate.ReadHistory(source, pace)
 }
 
 // demand returns a team's demand. o is nil on a node.
-func (o *OfflineHistory) demand(v *store.State, team store.Team, counts func(store.InboxHandle) bool, pace simulate.Pace) (*simulate.Demand, error) {
+func (o *OfflineHistory) demand(v *store.State, team store.Team, counts func(store.InboxHandle) bool, pace simulate.ProgressFunc) (*simulate.Demand, error) {
 	if o != nil && o.Log != nil {
 		return o.Log.Demand(), nil
 	}

@@ -96,7 +96,7 @@ func getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	shares := stateOf(a).ledger.Turns(r.view, r.about)
+	shares := stateOf(a).ledger.TurnReport(r.view, r.about)
 	view := TurnsReport{r.shown, render.FormatTimestamp(shares.MembersSinceMs), !r.view.Settings.Reports.HideAgents, shares.Turns, []AgentTurns{}, shares.ToAccountOwners, []turnAdjustment{},
 		[]requirementTurns{}, shares.Requirements.Relaxations, shares.Requirements.Relaxed}
 	for _, row := range shares.Requirements.Demands {
@@ -119,7 +119,7 @@ func getTurnsReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return reportResponse(c, r.view, "turns", view)
 }
 
-func viewAgentTurns(v *store.State, share report.Share) AgentTurns {
+func viewAgentTurns(v *store.State, share report.AgentTurns) AgentTurns {
 	agent, _ := v.Agents.Get(share.Agent)
 	view := AgentTurns{
 		Agent: string(agent.ID), Name: agent.Name, Turns: share.Turns, FairShare: hundredthsToTurns(share.Fair), Difference: hundredthsToTurns(100*share.Turns - share.Fair),
@@ -128,12 +128,12 @@ func viewAgentTurns(v *store.State, share report.Share) AgentTurns {
 	}
 	for cause, turns := range share.Gains {
 		if turns != 0 {
-			view.Gains = append(view.Gains, gainedTurns{report.GainWordings[cause].Name, hundredthsToTurns(turns)})
+			view.Gains = append(view.Gains, gainedTurns{report.GainLabels[cause].Name, hundredthsToTurns(turns)})
 		}
 	}
 	for action, times := range share.Actions {
 		if times > 0 {
-			view.Actions = append(view.Actions, agentAction{report.ActionWordings[action].Name, times})
+			view.Actions = append(view.Actions, agentAction{report.ActionLabels[action].Name, times})
 		}
 	}
 	if share.AsAccountOwner > 0 {
@@ -149,7 +149,7 @@ func hundredthsToTurns(hundredths int) float64 { return float64(hundredths) / 10
 
 // table has a column for every skip reason, so that tables for different periods line up.
 func (r TurnsReport) table() report.Table {
-	reasons := store.PassedOverReasons()
+	reasons := store.SkipReasonNames()
 	t := report.Table{Columns: []string{"agent", "name", "turns", "fair_share", "difference", "taken_over"}}
 	for _, reason := range reasons {
 		t.Columns = append(t.Columns, "lost_"+reason)

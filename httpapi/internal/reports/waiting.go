@@ -148,7 +148,7 @@ func getWaitingReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	show := waitingRenderer{r.view, q.WithinMs > 0}
-	times := stateOf(a).ledger.Waiting(r.view, q)
+	times := stateOf(a).ledger.WaitReport(r.view, q)
 	view := waitingReport{reportPeriod: r.shown, PerAgent: q.PerAgent, waitingGroups: show.groups(times), Hours: []HourWaiting{}, WaitingNow: []waitingNowView{}}
 	for _, t := range times.Hours {
 		view.Hours = append(view.Hours, HourWaiting{weekdayName(t.Day), t.Hour, show.figures(t.Figures)})
@@ -160,21 +160,21 @@ func getWaitingReport(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	if compare {
 		q.Period = q.Previous(r.nowMs, r.zone)
-		view.Previous = &previousWaiting{r.periodOf(q.FromMs, q.ToMs), show.groups(stateOf(a).ledger.Waiting(r.view, q))}
+		view.Previous = &previousWaiting{r.periodOf(q.FromMs, q.ToMs), show.groups(stateOf(a).ledger.WaitReport(r.view, q))}
 	}
 	return reportResponse(c, r.view, "waiting", view)
 }
 
 // parseWaitingQuery parses the parameters that only the waiting time report has.
-func (r reportRequest) parseWaitingQuery(c *rest.Request) (q report.Question, compare bool, err error) {
-	q = report.Question{Period: r.about, Zone: r.zone, NowMs: r.nowMs, PerAgent: !r.view.Settings.Reports.HideAgents}
+func (r reportRequest) parseWaitingQuery(c *rest.Request) (q report.WaitQuery, compare bool, err error) {
+	q = report.WaitQuery{Period: r.about, Zone: r.zone, NowMs: r.nowMs, PerAgent: !r.view.Settings.Reports.HideAgents}
 	within, err := c.Query.Number("within_seconds", 1, store.MaxSeconds, 0)
 	if err != nil {
 		return q, false, err
 	}
 	q.WithinMs = int64(within) * 1000
 	var known bool
-	if q.Clock, known = store.ClockNamed(r.view, c.Query["hours"]); !known {
+	if q.Clock, known = store.ClockByName(r.view, c.Query["hours"]); !known {
 		return q, false, rest.ValidationProblem(strictjson.QueryError("hours", "unknown_schedule", fmt.Sprintf("there is no schedule %q; use always, inbox or a schedule's id", strictjson.TruncateInput(c.Query["hours"]))))
 	}
 	with, compare := c.Query["compare"]
@@ -193,7 +193,7 @@ type waitingRenderer struct {
 	within bool // within_seconds was given
 }
 
-func (w waitingRenderer) groups(times report.Times) waitingGroups {
+func (w waitingRenderer) groups(times report.WaitReport) waitingGroups {
 	view := waitingGroups{w.figures(times.All), []teamWaiting{}, []inboxWaiting{}, []agentWaiting{}, []dayWaiting{}}
 	for _, t := range times.Teams {
 		view.Teams = append(view.Teams, teamWaiting{render.TeamIDOrNull(w.v, t.Team), w.figures(t.Figures)})
@@ -204,7 +204,7 @@ func (w waitingRenderer) groups(times report.Times) waitingGroups {
 	}
 	for _, t := range times.Agents {
 		agent, _ := w.v.Agents.Get(t.Agent)
-		view.Agents = append(view.Agents, agentWaiting{string(agent.ID), agent.Name, t.Came, w.replies(t.Figures)})
+		view.Agents = append(view.Agents, agentWaiting{string(agent.ID), agent.Name, t.Arrived, w.replies(t.Figures)})
 	}
 	slices.SortFunc(view.Agents, func(a, b agentWaiting) int { return strings.Compare(a.Agent, b.Agent) })
 	for _, t := range times.Days {
@@ -217,14 +217,14 @@ func (w waitingRenderer) groups(times report.Times) waitingGroups {
 func weekdayName(day time.Weekday) string { return strings.ToLower(day.String()[:3]) }
 
 func (w waitingRenderer) figures(f report.Figures) WaitingFigures {
-	return WaitingFigures{f.Came, f.Leads, f.Returning, w.durationStats(f.Waited), f.Waited.Ongoing, f.Unassigned, f.Replied.Ongoing, f.Silent, f.Pending, w.durationStats(f.Abandoned), w.replies(f)}
+	return WaitingFigures{f.Arrived, f.Leads, f.Returning, w.durationStats(f.Waited), f.Waited.Ongoing, f.Unassigned, f.Replied.Ongoing, f.Silent, f.Pending, w.durationStats(f.Abandoned), w.replies(f)}
 }
 
 func (w waitingRenderer) replies(f report.Figures) replyFigures {
 	return replyFigures{w.durationStats(f.Replied), w.durationStats(f.RepliedLater), w.durationStats(f.Resolved), w.durationStats(f.ToLead), viewServiceLevelStats(f.Level)}
 }
 
-func (w waitingRenderer) durationStats(s report.Span) durationStats {
+func (w waitingRenderer) durationStats(s report.DurationStats) durationStats {
 	view := durationStats{Count: s.Count, Ongoing: s.Ongoing}
 	if w.within {
 		view.Within = &s.Within
@@ -235,7 +235,7 @@ func (w waitingRenderer) durationStats(s report.Span) durationStats {
 	return view
 }
 
-func viewServiceLevelStats(l report.Level) serviceLevelStats {
+func viewServiceLevelStats(l report.ServiceLevelStats) serviceLevelStats {
 	view := serviceLevelStats{Met: l.Met, Breached: l.Breached, Abandoned: l.Abandoned}
 	if percent, known := l.Percent(); known {
 		view.Percent = &percent

@@ -20,18 +20,18 @@ const NormalFormsFeatureLevel = 3
 
 // InboxAddressRules returns the address parsing rules of an inbox. If there is no such inbox, it
 // returns the cluster's default, which applies to contacts created through the API.
-func InboxAddressRules(v *store.State, id store.InboxID) address.Reading {
+func InboxAddressRules(v *store.State, id store.InboxID) address.Normalizer {
 	region := v.Settings.Numbering.Region
 	inbox, there := v.Inboxes.ByID(id)
 	if !there {
-		return address.Reading{Region: region}
+		return address.Normalizer{Region: region}
 	}
 	return AddressRules(inbox, region)
 }
 
 // AddressRules is like InboxAddressRules, given the inbox and the cluster's default region.
-func AddressRules(inbox store.Inbox, region string) address.Reading {
-	how := address.OfChannel(inbox.Channel.Kind, region)
+func AddressRules(inbox store.Inbox, region string) address.Normalizer {
+	how := address.ForChannel(inbox.Channel.Kind, region)
 	how.Region = cmp.Or(inbox.PhoneRegion, how.Region)
 	return how
 }
@@ -39,10 +39,12 @@ func AddressRules(inbox store.Inbox, region string) address.Reading {
 // WithNormalForms adds the normal forms of its addresses to command, if the feature level
 // allows.
 func WithNormalForms(v *store.State, command fsm.Command) fsm.Command {
-	if v.Semantics < NormalFormsFeatureLevel {
+	if v.FeatureLevel < NormalFormsFeatureLevel {
 		return command
 	}
-	return fsm.NormalForms(command, func(inbox store.InboxID, written string) string { return InboxAddressRules(v, inbox).Form(written) })
+	return fsm.WithNormalizedAddresses(command, func(inbox store.InboxID, written string) string {
+		return InboxAddressRules(v, inbox).Normalize(written)
+	})
 }
 
 // NormalizeCommandAddresses applies WithNormalForms to a command before it is proposed.
@@ -60,23 +62,23 @@ func (a *API) NormalizeCommandAddresses(command fsm.Command) fsm.Command {
 // FindContactByAddress returns the contact that has the address in any format. A string of digits
 // is also tried as a channel id.
 func FindContactByAddress(v *store.State, written string) (store.Contact, bool) {
-	from := store.Sender{Address: written, Normal: InboxAddressRules(v, "").Form(written)}
-	if row, found := v.Contacts.Writer(from); found {
+	from := store.Sender{Address: written, Normal: InboxAddressRules(v, "").Normalize(written)}
+	if row, found := v.Contacts.BySender(from); found {
 		return row, true
 	}
-	return v.Contacts.Writer(store.Sender{Address: written, Normal: address.Reading{}.Form(written)})
+	return v.Contacts.BySender(store.Sender{Address: written, Normal: address.Normalizer{}.Normalize(written)})
 }
 
 // ValidatePhoneRegion returns a validation error if this node has no numbering plan for region.
 func ValidatePhoneRegion(region string) error {
-	if region == "" || address.KnownRegion(region) {
+	if region == "" || address.IsKnownRegion(region) {
 		return nil
 	}
 	hint := "; use a two-letter ISO 3166 code, such as DE"
 	switch upper := strings.ToUpper(region); {
 	case upper == "UK":
 		hint = "; the United Kingdom is GB"
-	case address.KnownRegion(upper):
+	case address.IsKnownRegion(upper):
 		hint = fmt.Sprintf("; did you mean %s?", upper)
 	}
 	return ValidationProblem(strictjson.BodyError("/phone_region", "country", fmt.Sprintf("%q is not a country code with a known numbering plan%s", strictjson.TruncateInput(region), hint)))

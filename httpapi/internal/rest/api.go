@@ -54,14 +54,14 @@ type Config struct {
 
 	Access AccessOptions
 	OpenID *openid.Provider
-	Rates  func() ratelimit.Terms
+	Rates  func() ratelimit.Rate
 	Audit  AuditLog
 
 	Registry       *prometheus.Registry
 	MetricsHandler http.Handler
 
 	Neighbours     Neighbours
-	Keys           *keyring.Keys
+	Keys           *keyring.Keyring
 	WebhookAllowed func(url string) bool
 	AdminHosts     func(*store.State) bool
 }
@@ -77,7 +77,7 @@ func NewAPI(o Config) (*API, error) {
 	a.Auth.SSO = o.OpenID
 	if o.Registry != nil {
 		var err error
-		if a.Metrics, err = newMetrics(o.Registry, func() float64 { return float64(a.Lanes.Regular.Within()) }); err != nil {
+		if a.Metrics, err = newMetrics(o.Registry, func() float64 { return float64(a.Lanes.Regular.Len()) }); err != nil {
 			return nil, err
 		}
 	}

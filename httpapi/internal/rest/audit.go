@@ -24,7 +24,7 @@ type AuditLog interface {
 	Write(audit.Entry)
 
 	// Search returns matching entries, including those just passed to Write.
-	Search(context.Context, audit.Query) iter.Seq2[audit.Found, error]
+	Search(context.Context, audit.Query) iter.Seq2[audit.SearchResult, error]
 }
 
 // An Auditor decides which requests go into the audit log.
@@ -78,8 +78,8 @@ func (u *Auditor) Record(header http.Header, r *http.Request, c *Request, got Re
 		e.Index, _ = strconv.ParseUint(header.Get("Rondo-Index"), 10, 64)
 		e.Index = cmp.Or(e.Index, v.Index) // HTML pages have no index
 	}
-	if e.Key = c.Key.Text; c.Key.Source != store.KeyMinted {
-		e.Key = audit.Conceal(v.ClusterID, e.Key)
+	if e.Key = c.Key.Text; c.Key.Source != store.KeyGenerated {
+		e.Key = audit.RedactID(v.ClusterID, e.Key)
 	}
 	vars := c.Path
 	if vars == nil { // rejected before the path was parsed
@@ -89,7 +89,7 @@ func (u *Auditor) Record(header http.Header, r *http.Request, c *Request, got Re
 	u.Log.Write(e)
 }
 
-// concealPathVariables applies audit.Conceal to path variables. It returns vars itself if none
+// concealPathVariables applies audit.RedactID to path variables. It returns vars itself if none
 // changes.
 func concealPathVariables(salt string, vars map[string]string) map[string]string {
 	if len(vars) == 0 {
@@ -97,7 +97,7 @@ func concealPathVariables(salt string, vars map[string]string) map[string]string
 	}
 	shown := vars
 	for name, id := range vars {
-		if concealed := audit.Conceal(salt, id); concealed != id {
+		if concealed := audit.RedactID(salt, id); concealed != id {
 			shown = maps.Clone(shown)
 			shown[name] = concealed
 		}
@@ -108,23 +108,23 @@ func concealPathVariables(salt string, vars map[string]string) map[string]string
 func (c *Request) auditOutcome(got Response) string {
 	switch {
 	case c.Route.Path == openid.CallbackPath && !hasSignedIn(c.Principal): // a failed SSO sign-in is also a redirect
-		return audit.Refused
+		return audit.OutcomeRejected
 	case got.Status < http.StatusBadRequest:
-		return audit.Done
+		return audit.OutcomeDone
 	case got.Status < http.StatusInternalServerError, got.Outcome == OutcomeRejected:
-		return audit.Refused
+		return audit.OutcomeRejected
 	}
-	return audit.Failed
+	return audit.OutcomeFailed
 }
 
 // auditActor returns the actor name to record. Known agents appear verbatim, even if the id is
-// an email address. Other names are chosen by the caller, so they pass through audit.Conceal.
+// an email address. Other names are chosen by the caller, so they pass through audit.RedactID.
 func auditActor(v *store.State, name string) string {
 	kind, id, _ := strings.Cut(cmp.Or(name, render.AnonymousActor), ":")
-	if _, known := store.EverAgent(v, store.AgentID(id)); kind == "agent" && known {
+	if _, known := store.AgentIncludingRemoved(v, store.AgentID(id)); kind == "agent" && known {
 		return name
 	}
-	return kind + ":" + audit.Conceal(v.ClusterID, id)
+	return kind + ":" + audit.RedactID(v.ClusterID, id)
 }
 
 // fullAddress returns the address a request came from. Behind a proxy only the client key is

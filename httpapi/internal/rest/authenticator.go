@@ -65,8 +65,8 @@ func MonitorsOf(v *store.State) Monitors {
 		return nil
 	}
 	list := Monitors{}
-	for token := range v.Tokens.Listed() {
-		if fsm.PermittedRight(v, "", token, "cluster.read") == nil && fsm.PermittedRight(v, "", token, "metrics.read") == nil {
+	for token := range v.Tokens.Active() {
+		if fsm.CheckPermission(v, "", token, "cluster.read") == nil && fsm.CheckPermission(v, "", token, "metrics.read") == nil {
 			for _, s := range token.Secrets {
 				list[s.Hash] = token.ID
 			}
@@ -164,7 +164,7 @@ func (d *Authenticator) recordUse(v *store.State, p Principal) {
 	usedMs, often := p.Token.UsedMs, tokenUseInterval
 	var note fsm.Command = fsm.NoteTokens{IDs: []store.TokenID{p.Token.ID}}
 	if p.Session != nil {
-		usedMs, often, note = p.Session.UsedMs, sessionUseInterval, fsm.NoteSessions{Marks: []store.SessionMark{store.MarkOf(p.Hash)}}
+		usedMs, often, note = p.Session.UsedMs, sessionUseInterval, fsm.NoteSessions{Marks: []store.SessionID{store.SessionIDOf(p.Hash)}}
 	}
 	if v.NowMs-usedMs < often.Milliseconds() {
 		return
@@ -191,7 +191,7 @@ const NodePrincipal = "system:node"
 // NewNodeItem wraps a command that originates on this node in an item with a generated idempotency
 // key.
 func NewNodeItem(c fsm.Command, principal string) fsm.Item {
-	return fsm.NewItem(c, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: GeneratedKeyPrefix + uuid.NewString()})
+	return fsm.NewItem(c, principal, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: GeneratedKeyPrefix + uuid.NewString()})
 }
 
 // recordAnonymousClient records a caller without a token, so that an admin can see who access control

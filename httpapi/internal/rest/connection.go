@@ -132,7 +132,7 @@ func (v ConnectionInfo) NewSessionCookie(text string) *http.Cookie {
 
 // secretInCookie returns the secret in the session cookie, or "".
 func secretInCookie(r *http.Request) string {
-	if c, err := r.Cookie(SessionCookie); err == nil && secret.Is(c.Value) {
+	if c, err := r.Cookie(SessionCookie); err == nil && secret.HasValidFormat(c.Value) {
 		return c.Value
 	}
 	return ""

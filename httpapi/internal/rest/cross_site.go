@@ -34,7 +34,7 @@ func rejectCrossSite(r *http.Request, hosts Hosts, proven bool) error {
 // and a page can add one only where a proxy's CORS policy allows it.
 func hasBearerToken(r *http.Request) bool {
 	scheme, text, _ := strings.Cut(r.Header.Get(SecretHeader), " ")
-	return strings.EqualFold(scheme, "Bearer") && secret.Is(strings.TrimSpace(text))
+	return strings.EqualFold(scheme, "Bearer") && secret.HasValidFormat(strings.TrimSpace(text))
 }
 
 // isProxiedPage recognizes the console behind a proxy that rewrites Host. Over plain HTTP

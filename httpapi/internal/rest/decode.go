@@ -91,7 +91,7 @@ func (c *Request) decodeInto(s *strictjson.Shape, command any, fill func()) erro
 		}
 		fill()
 		var r *store.Rejection
-		if err := command.(fsm.Command).Check(); errors.As(err, &r) {
+		if err := command.(fsm.Command).Validate(); errors.As(err, &r) {
 			for _, f := range r.Fields {
 				c.AddFieldError(f)
 			}

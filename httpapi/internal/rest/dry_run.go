@@ -25,9 +25,9 @@ func (a *API) CopyStateForDryRun() (copied *store.State, leave func(), err error
 
 // ApplyDryRun applies a command to scratch as the next entry, without advancing time.
 func ApplyDryRun(scratch *store.State, c *Request, command fsm.Command) (Applied, error) {
-	item := fsm.NewItem(command, c.Principal.Name, c.Principal.Via, store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("rehearsal ", scratch.Index)})
+	item := fsm.NewItem(command, c.Principal.Name, c.Principal.Via, store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("rehearsal ", scratch.Index)})
 	item.If = c.Precondition
-	outcomes, err := fsm.Rehearse(scratch, item)
+	outcomes, err := fsm.DryRun(scratch, item)
 	if err != nil {
 		return Applied{}, fmt.Errorf("dry-run command: %w", err)
 	}

@@ -35,13 +35,13 @@ const peerTimeout = 2 * time.Second
 
 // EncryptSecret encrypts an external system's secret. The cluster's first secret triggers key
 // generation.
-func (n *Peers) EncryptSecret(ctx context.Context, place, text string) (store.Sealed, error) {
+func (n *Peers) EncryptSecret(ctx context.Context, place, text string) (store.EncryptedSecret, error) {
 	sealed, err := n.Keys.Seal(place, text)
 	if !errors.Is(err, keyring.ErrNoKey) {
 		return sealed, err
 	}
 	if n.dryRun { // nothing decrypts a secret in a dry run, so any unique bytes will do
-		return store.Sealed(keyring.New()), nil
+		return store.EncryptedSecret(keyring.GenerateKey()), nil
 	}
 	if err := n.DistributeKeys(ctx); err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func (n *Peers) DistributeKeys(ctx context.Context) error {
 		_ = n.fetchKeys(ctx, node) // unreachable nodes show up in the list of holders
 	})
 	if len(n.Keys.IDs()) == 0 {
-		if _, err := n.Keys.Add(keyring.New()); err != nil {
+		if _, err := n.Keys.Add(keyring.GenerateKey()); err != nil {
 			return err
 		}
 	}
@@ -68,15 +68,15 @@ func (n *Peers) DistributeKeys(ctx context.Context) error {
 
 // fetchKeys copies another node's encryption keys.
 func (n *Peers) fetchKeys(ctx context.Context, from store.NodeID) error {
-	box, err := keyring.NewTraveller()
+	box, err := keyring.NewExchangeKey()
 	if err != nil {
 		return err
 	}
-	packed, err := n.Ask(ctx, from, append([]byte{peerExportKeys}, box.Address()...))
+	packed, err := n.Ask(ctx, from, append([]byte{peerExportKeys}, box.PublicKey()...))
 	if err != nil {
 		return err
 	}
-	_, err = n.Keys.Unpack(box, packed)
+	_, err = n.Keys.Import(box, packed)
 	return err
 }
 

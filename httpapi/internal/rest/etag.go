@@ -116,7 +116,7 @@ func (a *API) resolvePreconditions(c *Request, command fsm.Command) (demands []f
 		return nil, fmt.Errorf("read the revision: %w", err)
 	}
 	now := fsm.TargetOf(v, about)
-	if _, known := v.Keys.Operation(c.Key, v.NowMs); !known && now.Exists && slices.Contains(c.ifNoneMatch, now.Revision) {
+	if _, known := v.Keys.StoredOutcome(c.Key, v.NowMs); !known && now.Exists && slices.Contains(c.ifNoneMatch, now.Revision) {
 		return nil, RejectionProblem(&store.Rejection{
 			Reason: store.RevisionMismatch, Revision: now.Revision, Detail: fmt.Sprintf("%s %q has revision %d, which matches If-None-Match", now.Noun, now.ID, now.Revision),
 		}, c.Key)

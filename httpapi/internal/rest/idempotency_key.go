@@ -45,7 +45,7 @@ func ParseIdempotencyKey(values []string, p Principal, now time.Time) (store.Ide
 		if err != nil {
 			return store.IdempotencyKey{}, fmt.Errorf("generate idempotency key: %w", err)
 		}
-		return store.IdempotencyKey{Source: store.KeyMinted, Text: GeneratedKeyPrefix + id.String()}, nil
+		return store.IdempotencyKey{Source: store.KeyGenerated, Text: GeneratedKeyPrefix + id.String()}, nil
 	case len(values) > 1 || !IsValidKey(values[0]):
 		return store.IdempotencyKey{}, ValidationProblem(strictjson.HeaderError(IdempotencyKeyHeader, "format",
 			fmt.Sprintf("must be one key of 1 to %d visible ASCII characters, such as a UUID", MaxKeyBytes)))
@@ -70,7 +70,7 @@ func parseGeneratedKey(text, rest string, now time.Time) (store.IdempotencyKey, 
 		return store.IdempotencyKey{}, NewProblem(http.StatusUnprocessableEntity, "key_expired", "Idempotency key expired",
 			fmt.Sprintf("a generated idempotency key is valid for only %s; check whether the request was applied, and if not, resend it with your own key", MaxGeneratedKeyAge))
 	}
-	return store.IdempotencyKey{Source: store.KeyMinted, Text: text}, nil
+	return store.IdempotencyKey{Source: store.KeyGenerated, Text: text}, nil
 }
 
 // IsValidKey reports whether s is a well-formed idempotency key.

@@ -20,7 +20,7 @@ func TestIdempotencyKeys(t *testing.T) {
 		return requestIdempotencyKey(r, p, now)
 	}
 	generated, err := read()
-	if err != nil || generated.Source != store.KeyMinted || generated.Scope != "" {
+	if err != nil || generated.Source != store.KeyGenerated || generated.Scope != "" {
 		t.Fatalf("%+v %v", generated, err)
 	}
 	if again, err := read(generated.Text); err != nil || again != generated {

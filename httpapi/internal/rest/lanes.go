@@ -17,14 +17,14 @@ import (
 
 // lanes holds a node's concurrency limits. Each request in flight holds one slot.
 type lanes struct {
-	Regular    *fairqueue.Gate
-	operators  *fairqueue.Gate
-	waiting    chan struct{}   // long polls, which hold no other slot
-	heartbeats *fairqueue.Gate // heartbeats, so that overload does not make agents look offline
-	large      chan struct{}   // large bodies being read, which hold no other slot
-	retries    *retryScheduler // schedules retries for the usual lane
-	Huge       chan struct{}   // the large bodies that exceed integrations.MaxDeliveryBytes
-	Relays     chan struct{}   // deliveries that wait for another system, and hold no other slot
+	Regular    *fairqueue.Queue
+	operators  *fairqueue.Queue
+	waiting    chan struct{}    // long polls, which hold no other slot
+	heartbeats *fairqueue.Queue // heartbeats, so that overload does not make agents look offline
+	large      chan struct{}    // large bodies being read, which hold no other slot
+	retries    *retryScheduler  // schedules retries for the usual lane
+	Huge       chan struct{}    // the large bodies that exceed integrations.MaxDeliveryBytes
+	Relays     chan struct{}    // deliveries that wait for another system, and hold no other slot
 }
 
 // Limits of the lanes.
@@ -49,7 +49,7 @@ const (
 )
 
 func newLanes(o Config) lanes {
-	lane := func(limit int) *fairqueue.Gate {
+	lane := func(limit int) *fairqueue.Queue {
 		return fairqueue.New(max(limit/laneConcurrencyDivisor, 1), limit, o.Timeout)
 	}
 	return lanes{
@@ -60,7 +60,7 @@ func newLanes(o Config) lanes {
 
 // laneFor returns a route's lane. Probes have none, because they never block and overload must not
 // fail a liveness check.
-func (l lanes) laneFor(rt *Route) *fairqueue.Gate {
+func (l lanes) laneFor(rt *Route) *fairqueue.Queue {
 	switch rt.Kind {
 	case KindProbe:
 		return nil
@@ -91,15 +91,15 @@ func (l lanes) Precheck(ctx context.Context, rt *Route) error {
 	if IsSpare(ctx) && !isModest(ctx) {
 		return TooManyConnectionsProblem()
 	}
-	if lane.Full(ClientOf(ctx)) {
+	if lane.IsFull(ClientOf(ctx)) {
 		return l.fullProblem(lane)
 	}
 	return nil
 }
 
 // fullProblem returns the problem for a full lane.
-func (l lanes) fullProblem(lane *fairqueue.Gate) *Problem {
-	p := TooBusyProblem(lane.Most(), "requests")
+func (l lanes) fullProblem(lane *fairqueue.Queue) *Problem {
+	p := TooBusyProblem(lane.Limit(), "requests")
 	if lane == l.Regular {
 		p.RetryAfter = l.retries.nextRetryDelay(time.Now())
 	}
@@ -124,13 +124,13 @@ func (l lanes) Enter(ctx context.Context, rt *Route) (leave func(), err error) {
 	if lane == nil {
 		return func() {}, nil
 	}
-	if !lane.Enter(client, ctx.Done()) {
+	if !lane.Acquire(client, ctx.Done()) {
 		return nil, l.fullProblem(lane)
 	}
 	if lane == l.Regular {
 		l.retries.recordAdmission(time.Now())
 	}
-	return func() { lane.Leave(client) }, nil
+	return func() { lane.Release(client) }, nil
 }
 
 // TooBusyProblem returns the problem for a reached concurrency limit.

@@ -51,7 +51,7 @@ func (a *API) OtherNodeOrigins(r *http.Request) []string {
 	v := a.Auth.View()
 	for node := range v.Nodes.All() {
 		host, port := splitNodeAddress(node.HTTP)
-		if node.Forgotten || port == "" || host == here && port == ownPort || v.Settings.Access && host != here {
+		if node.Removed || port == "" || host == here && port == ownPort || v.Settings.Access && host != here {
 			continue
 		}
 		name, _, _ := net.SplitHostPort(node.HTTP) // splitNodeAddress has already validated it
@@ -108,7 +108,7 @@ func isNodePage(v *store.State, r *http.Request, origin string) bool {
 	}
 	host, port := splitNodeAddress(address)
 	for node := range v.Nodes.All() {
-		if nodeHost, nodePort := splitNodeAddress(node.HTTP); !node.Forgotten && port != "" && host == nodeHost && port == nodePort {
+		if nodeHost, nodePort := splitNodeAddress(node.HTTP); !node.Removed && port != "" && host == nodeHost && port == nodePort {
 			return true
 		}
 	}

@@ -25,7 +25,7 @@ const MaxAttempts = 5
 
 // A Patchable is a kind of resource that supports PATCH.
 type Patchable struct {
-	Kind  store.Noun
+	Kind  store.ResourceKind
 	Shape *strictjson.Shape // shape of the PUT body
 
 	view  func(v *store.State, id string) (Versioned, bool)
@@ -79,7 +79,7 @@ func (n Patchable) attempt(a *API, c *Request, requested map[string]any, canonic
 	if err != nil {
 		return Response{}, err
 	}
-	if _, known := v.Keys.Operation(c.Key, v.NowMs); known {
+	if _, known := v.Keys.StoredOutcome(c.Key, v.NowMs); known {
 		c.Amends = fsm.AmendmentOf(id, canonical, 0)
 		return n.again(a, c)
 	}

@@ -36,9 +36,9 @@ const (
 // Peers is this node's side of the protocol between APIs.
 type Peers struct {
 	Neighbours
-	Keys    *keyring.Keys // decrypt the secrets of external systems
-	Handler http.Handler  // all routes
-	dryRun  bool          // in a dry run, which must not generate a key
+	Keys    *keyring.Keyring // decrypt the secrets of external systems
+	Handler http.Handler     // all routes
+	dryRun  bool             // in a dry run, which must not generate a key
 }
 
 // handlePeerRequest handles a request from another node.
@@ -55,7 +55,7 @@ func (n *Peers) handlePeerRequest(ctx context.Context, question []byte) ([]byte,
 		}
 		return ids, nil
 	case peerExportKeys:
-		return n.Keys.Pack(string(rest))
+		return n.Keys.ExportFor(string(rest))
 	case peerFetchKeys:
 		return nil, n.fetchKeys(ctx, store.NodeID(rest))
 	case peerServeHTTP:
@@ -77,12 +77,12 @@ func (noPeers) Ask(context.Context, store.NodeID, []byte) ([]byte, error) {
 func (noPeers) Answer(func(context.Context, []byte) ([]byte, error)) {}
 
 // NewPeers returns peers that serve no requests until startServing is called.
-func NewPeers(others Neighbours, keys *keyring.Keys) Peers {
+func NewPeers(others Neighbours, keys *keyring.Keyring) Peers {
 	if others == nil {
 		others = noPeers{}
 	}
 	if keys == nil {
-		keys = new(keyring.Keys)
+		keys = new(keyring.Keyring)
 	}
 	return Peers{Neighbours: others, Keys: keys}
 }

@@ -59,7 +59,7 @@ func (a *API) Authenticate(r *http.Request, rt *Route) (Principal, error) {
 		if stated != "" {
 			p.Name, p.Via = stated, render.ViaAsserted
 		}
-		open := rt.RequiredRight().OfStrangers()
+		open := rt.RequiredRight().IsPublic()
 		if !controlled {
 			if a.Auth.NearbyOnly && !p.Local && !open {
 				return p, ForbiddenProblem("access control is off, so this node accepts only requests from its own machine; run rondo access start there, then send a token")
@@ -156,7 +156,7 @@ func (p *Principal) lookUpSecret(v *store.State) bool {
 	session, ok := v.Sessions.BySecret(p.Hash)
 	if ok {
 		p.Session, p.Via = &session, fsm.ViaSession(p.Hash)
-		token, _ := store.TokenVia(v, p.Via)
+		token, _ := store.TokenByVia(v, p.Via)
 		p.Token = &token
 	}
 	return ok
@@ -172,7 +172,7 @@ func (a *API) sessionPrincipal(r *http.Request, v *store.State, p Principal, coo
 		}
 		var err error
 		if v, err = a.Auth.ConfirmedState(FreshnessCheckTimeout); !p.lookUpSecret(v) {
-			if err != nil && a.Auth.IsAccessControlled() && !rt.RequiredRight().OfStrangers() {
+			if err != nil && a.Auth.IsAccessControlled() && !rt.RequiredRight().IsPublic() {
 				return p, true, unconfirmedSecretProblem()
 			}
 			return p, false, nil
@@ -188,10 +188,10 @@ func (p Principal) Authorize(v *store.State, rt *Route) error {
 	switch right := rt.RequiredRight(); {
 	case !v.Settings.Access || p.Via == fsm.ViaOwner:
 	case p.Token != nil:
-		if r := fsm.PermittedRight(v, p.Name, *p.Token, right.Right); r != nil {
+		if r := fsm.CheckPermission(v, p.Name, *p.Token, right.Permission); r != nil {
 			return RejectionProblem(r, store.IdempotencyKey{})
 		}
-	case !right.OfStrangers():
+	case !right.IsPublic():
 		return unauthorizedProblem("access control has started; send the request again with a token")
 	}
 	return nil
@@ -254,7 +254,7 @@ func parseBearerSecret(r *http.Request, controlled bool) (string, error) {
 	}
 	scheme, text, _ := strings.Cut(values[0], " ")
 	text = strings.TrimSpace(text)
-	if len(values) == 1 && strings.EqualFold(scheme, "Bearer") && secret.Is(text) {
+	if len(values) == 1 && strings.EqualFold(scheme, "Bearer") && secret.HasValidFormat(text) {
 		return text, nil
 	}
 	if controlled || strings.HasPrefix(text, secret.Prefix) {

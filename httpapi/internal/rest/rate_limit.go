@@ -26,22 +26,22 @@ const (
 // invalidTokenLimit limits invalid tokens per address, because checking whether a token is new
 // costs a clone of the state. Known tokens are still accepted, so one client cannot lock out others
 // at the same address.
-var invalidTokenLimit = ratelimit.Terms{PerSecond: 1, Burst: 10}
+var invalidTokenLimit = ratelimit.Rate{PerSecond: 1, Burst: 10}
 
 // rateLimiter holds a node's rate limiters.
 type rateLimiter struct {
-	terms         func() ratelimit.Terms
-	requests      *ratelimit.Book // by token or address
-	invalidTokens *ratelimit.Book // by address
+	terms         func() ratelimit.Rate
+	requests      *ratelimit.Limiter // by token or address
+	invalidTokens *ratelimit.Limiter // by address
 	metrics       *metrics
 }
 
 // NewRateLimiter returns a node's rate limiter. terms and m may be nil.
-func NewRateLimiter(terms func() ratelimit.Terms, m *metrics) *rateLimiter {
+func NewRateLimiter(terms func() ratelimit.Rate, m *metrics) *rateLimiter {
 	if terms == nil {
-		terms = func() ratelimit.Terms { return ratelimit.Terms{} }
+		terms = func() ratelimit.Rate { return ratelimit.Rate{} }
 	}
-	return &rateLimiter{terms, ratelimit.NewBook(maxCallers), ratelimit.NewBook(maxCallers), m}
+	return &rateLimiter{terms, ratelimit.New(maxCallers), ratelimit.New(maxCallers), m}
 }
 
 // AdmitCaller authenticates, authorizes and rate limits a request.
@@ -50,7 +50,7 @@ func (a *API) AdmitCaller(r *http.Request, rt *Route) (Principal, error) {
 	if foreign := rejectCrossSite(r, a.Auth.Hosts, err == nil && by.IsAuthenticated()); foreign != nil {
 		err = foreign
 	}
-	if err != nil && fsm.RowOfRight(fsm.Right(rt.Permission)).OfStrangers() && (rt.Kind == KindProbe || isUnauthorized(err)) {
+	if err != nil && fsm.PermissionInfoOf(fsm.Permission(rt.Permission)).IsPublic() && (rt.Kind == KindProbe || isUnauthorized(err)) {
 		// An expired token must not fail a liveness probe, and a client that is signing in may
 		// still send its old secret.
 		return Principal{Name: render.AnonymousActor, Via: render.ViaAsserted, ConnectionInfo: NewConnectionInfo(r)}, nil
@@ -68,7 +68,7 @@ func (a *API) AdmitCaller(r *http.Request, rt *Route) (Principal, error) {
 func (l *rateLimiter) Admit(ctx context.Context, by Principal) error {
 	who, whose := rateLimitKey(ctx, by)
 	terms := l.terms()
-	wait := l.requests.Come(who, terms)
+	wait := l.requests.Reserve(who, terms)
 	if wait == 0 {
 		return nil
 	}
@@ -88,13 +88,13 @@ func rateLimitKey(ctx context.Context, by Principal) (who, whose string) {
 // the time to wait.
 func (l *rateLimiter) BatchLineDelay(ctx context.Context, by Principal) time.Duration {
 	who, _ := rateLimitKey(ctx, by)
-	return l.requests.Come(who, l.terms())
+	return l.requests.Reserve(who, l.terms())
 }
 
 // RecordInvalidToken records an invalid token from address, and returns a problem if there were too
 // many.
 func (l *rateLimiter) RecordInvalidToken(address string) error {
-	wait := l.invalidTokens.Come(address, invalidTokenLimit)
+	wait := l.invalidTokens.Reserve(address, invalidTokenLimit)
 	if wait == 0 {
 		return nil
 	}

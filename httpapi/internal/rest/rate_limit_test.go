@@ -9,7 +9,7 @@ import (
 
 // TestRateLimiterTracksBoundedCallers: no more callers are remembered than is said.
 func TestRateLimiterTracksBoundedCallers(t *testing.T) {
-	l := NewRateLimiter(func() ratelimit.Terms { return ratelimit.Terms{PerSecond: 1, Burst: 1000} }, nil)
+	l := NewRateLimiter(func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 1, Burst: 1000} }, nil)
 	for i := range maxCallers + 500 {
 		address := fmt.Sprint(i)
 		if err := l.Admit(WithClient(t.Context(), address), Principal{}); err != nil {

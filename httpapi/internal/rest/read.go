@@ -231,11 +231,11 @@ func (c *Request) waitOutsideLane(wait func() error) error {
 		return TooBusyProblem(cap(c.Lanes.waiting), "waiting requests")
 	}
 	lane, client := c.Lanes.laneFor(c.Route), ClientOf(c.Ctx)
-	lane.Leave(client)
+	lane.Release(client)
 	defer func() {
 		<-c.Lanes.waiting
 		// The slot is needed only briefly, so take it back without queueing.
-		lane.Return(client)
+		lane.Reacquire(client)
 	}()
 	return wait()
 }

@@ -20,7 +20,7 @@ type rejectionInfo struct {
 }
 
 // Rejections maps every reason of package fsm; a test fails if one is missing.
-var Rejections = map[store.Reason]rejectionInfo{
+var Rejections = map[store.RejectionReason]rejectionInfo{
 	store.Invalid: {http.StatusBadRequest, "Invalid request", 0},
 
 	store.NotSignedIn: {http.StatusUnauthorized, "Not signed in", 0},
@@ -101,7 +101,7 @@ var Rejections = map[store.Reason]rejectionInfo{
 	store.LimitReached:      {http.StatusUnprocessableEntity, "Limit reached", 0},
 	store.TooManySchedules:  {http.StatusUnprocessableEntity, "Too many schedules", 0},
 
-	store.TooManyTries: {http.StatusTooManyRequests, "Too many failed sign-in attempts", 30 * time.Second},
+	store.TooManyAttempts: {http.StatusTooManyRequests, "Too many failed sign-in attempts", 30 * time.Second},
 
 	store.TooManyKeys: {http.StatusTooManyRequests, "Idempotency key limit reached", time.Minute},
 

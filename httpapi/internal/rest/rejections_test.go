@@ -14,17 +14,17 @@ import (
 // TestEveryReasonHasAStatus reads the reasons from the source of package fsm, so
 // that a new one cannot be forgotten here.
 func TestEveryReasonHasAStatus(t *testing.T) {
-	file, err := parser.ParseFile(token.NewFileSet(), "../../../fsm/store/refusal.go", nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), "../../../fsm/store/rejection.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	found := map[store.Reason]bool{}
+	found := map[store.RejectionReason]bool{}
 	ast.Inspect(file, func(n ast.Node) bool {
 		spec, ok := n.(*ast.ValueSpec)
 		if !ok {
 			return true
 		}
-		if typ, ok := spec.Type.(*ast.Ident); !ok || typ.Name != "Reason" {
+		if typ, ok := spec.Type.(*ast.Ident); !ok || typ.Name != "RejectionReason" {
 			return true
 		}
 		for _, value := range spec.Values {
@@ -32,7 +32,7 @@ func TestEveryReasonHasAStatus(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			found[store.Reason(text)] = true
+			found[store.RejectionReason(text)] = true
 		}
 		return true
 	})

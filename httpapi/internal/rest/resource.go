@@ -13,7 +13,7 @@ import (
 // A Resource describes a configurable resource, and provides its GET, list, PUT, PATCH and revision
 // routes. R is the row type, V the view type, and P the command that creates or replaces it.
 type Resource[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P fsm.Command] struct {
-	Kind store.Noun
+	Kind store.ResourceKind
 	Rows func(*store.State) ResourceTable[ID, H, R]
 	Key  func(R) (ID, H)
 	View func(*store.State, R) V
@@ -32,8 +32,8 @@ type Resource[ID ~string, H ~uint32 | ~uint64, R any, V Versioned, P fsm.Command
 type ResourceTable[ID, H, R any] interface {
 	ByID(id ID) (R, bool)
 	Get(handle H) (R, bool)
-	FromID(id ID) iter.Seq[R]
-	BackID(id ID) iter.Seq[R]
+	AscendByID(id ID) iter.Seq[R]
+	DescendByID(id ID) iter.Seq[R]
 }
 
 // Find returns the row with the given id, if the caller may see it.
@@ -75,12 +75,12 @@ func (n *Resource[ID, H, R, V, P]) ListWhere(c *Request, v *store.State, l ListQ
 		after = ID(l.After[0])
 	}
 	table := n.Rows(v)
-	rows := table.BackID(after)
+	rows := table.DescendByID(after)
 	if !l.Descending {
 		if after != "" {
 			after += "\x00" // the smallest id after it
 		}
-		rows = table.FromID(after)
+		rows = table.AscendByID(after)
 	}
 	return OKResponse(v, BuildPage(l.Limit, PageSource[R]{
 		Rows: rows,
@@ -203,7 +203,7 @@ func (n *Resource[ID, H, R, V, P]) Revisable() revisable {
 			return uint64(handle), ok
 		},
 		View: func(v *store.State, r store.Revision) (any, error) {
-			row, err := store.RowOf[R](r)
+			row, err := store.DecodeRevisionRow[R](r)
 			if err != nil {
 				return nil, fmt.Errorf("render revision: %w", err)
 			}

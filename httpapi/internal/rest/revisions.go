@@ -54,7 +54,7 @@ type ChangeView struct {
 
 // A revisable is a kind of resource that has revisions.
 type revisable struct {
-	kind store.Noun
+	kind store.ResourceKind
 	find func(c *Request, v *store.State, id string) (handle uint64, ok bool)
 	View func(v *store.State, r store.Revision) (any, error)
 	drop []string // computed fields to omit
@@ -69,7 +69,7 @@ func (n revisable) Routes(example string) []Route {
 		a = "an " + name
 	}
 	path, may := "/v1/"+all+"/{id}/revisions", all+".read"
-	if n.kind == store.NounAccount {
+	if n.kind == store.ResourceAccount {
 		may = "contacts.read" // accounts have no permissions of their own
 	}
 	return []Route{
@@ -124,19 +124,19 @@ func (n revisable) revisionsFromPath(a *API, c *Request) (*store.State, []store.
 	if !ok {
 		return nil, nil, NotFoundError(v, n.kind.String(), c.Path["id"])
 	}
-	subject := store.Subject{Noun: n.kind, Handle: handle}
+	subject := store.ResourceRef{Kind: n.kind, Handle: handle}
 	var list []store.Revision
-	for r := range v.Revisions.Of(subject) {
+	for r := range v.Revisions.OfResource(subject) {
 		list = append(list, r)
 	}
 	if len(list) == 0 {
-		now, _ := store.PresentRevision(v, subject)
+		now, _ := store.CurrentRevision(v, subject)
 		list = append(list, now)
 	}
 	number, _ := strconv.ParseUint(c.Path["revision"], 10, 64) // choose reports a bad number
 	against, _ := strconv.ParseUint(c.Query["against"], 10, 64)
 	for _, seq := range []uint64{number, max(number, 1) - 1, against} { // these may be archived
-		r, kept := v.Revisions.InForce(subject, seq)
+		r, kept := v.Revisions.CurrentAt(subject, seq)
 		at, listed := slices.BinarySearchFunc(list, r.Revision, func(r store.Revision, n uint64) int { return cmp.Compare(r.Revision, n) })
 		if kept && !listed {
 			list = slices.Insert(list, at, r)
@@ -225,7 +225,7 @@ func (n revisable) getDiff(a *API, c *Request) (Response, error) {
 	}
 	view := DiffView{Revision: all[at].Revision, Against: all[against].Revision, Changes: []ChangeView{}}
 	compare := explain.Compare
-	if n.kind == store.NounRule {
+	if n.kind == store.ResourceRule {
 		compare = explain.CompareDeep
 	}
 	changes := compare(map[string]any(before), map[string]any(after))
@@ -233,7 +233,7 @@ func (n revisable) getDiff(a *API, c *Request) (Response, error) {
 		view.Changes = append(view.Changes, ChangeView(change))
 	}
 	if explained {
-		view.Explanation = explain.Changes(v, all[at], changes)
+		view.Explanation = explain.DescribeRevision(v, all[at], changes)
 	}
 	return OKResponse(v, view)
 }

@@ -43,7 +43,9 @@ func (rt *Route) IsWrite() bool {
 }
 
 // RequiredRight returns the route's permission. No one has an unknown or missing permission.
-func (rt *Route) RequiredRight() fsm.RightRow { return fsm.RowOfRight(fsm.Right(rt.Permission)) }
+func (rt *Route) RequiredRight() fsm.PermissionInfo {
+	return fsm.PermissionInfoOf(fsm.Permission(rt.Permission))
+}
 
 // RouterPattern returns the router pattern for a path. A key may contain any visible character,
 // including a slash.
@@ -67,7 +69,7 @@ type RouteDoc struct {
 
 	Tag        string                  // "": derived from the path
 	Statuses   []int                   // success statuses; nil: 200
-	Rejections []store.Reason          // in addition to those of the route's kind
+	Rejections []store.RejectionReason // in addition to those of the route's kind
 	Parameters map[string]ParameterDoc // overrides of the shared parameter descriptions
 
 	// ExamplePath and sent are the path and optional body of the example. The generator executes it and

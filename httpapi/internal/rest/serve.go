@@ -54,7 +54,7 @@ type Preconditions struct {
 }
 
 func (c Preconditions) isConditional() bool {
-	return c.Precondition.Demand != fsm.AsksNothing || len(c.ifNoneMatch) > 0
+	return c.Precondition.Demand != fsm.NoPrecondition || len(c.ifNoneMatch) > 0
 }
 
 // A Response is a handler's response.
@@ -324,7 +324,7 @@ func (a *API) RunAndRedact(c *Request) (Response, error) {
 		v = a.Auth.View()
 	}
 	by := c.Principal.Caller(v)
-	if by.Unlimited() {
+	if by.IsUnrestricted() {
 		return got, nil
 	}
 	// Without access control any caller may change any conversation, and sees the result.

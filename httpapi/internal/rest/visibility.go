@@ -23,11 +23,11 @@ func (c *Request) FindVisibleConversation(v *store.State, id string) (store.Conv
 // ConversationNotFound is like NotFoundError, but tells a caller who could see the conversation that it
 // was deleted by retention.
 func (c *Request) ConversationNotFound(v *store.State, id string) error {
-	row, ever := fsm.EverConversationByID(v, store.ConversationID(id))
+	row, ever := fsm.ConversationOrTombstoneByID(v, store.ConversationID(id))
 	if !ever || !c.CanSeeConversation(v, row) {
 		return NotFoundError(v, "conversation", id)
 	}
-	p := RejectionProblem(fsm.NoConversation(v, row.ID), store.IdempotencyKey{})
+	p := RejectionProblem(fsm.ConversationNotFound(v, row.ID), store.IdempotencyKey{})
 	p.Index = v.Index
 	return p
 }

@@ -129,25 +129,25 @@ func (d Applied) ResponseWithStatus(status int, body any) Response {
 // causedNoEvent reports whether the history proves that a command emitted no event. The most
 // frequent writes create something or make a decision, and need no lookup.
 func causedNoEvent(v *store.State, out store.Outcome) bool {
-	if out.Created || out.Decision != (store.RecordID{}) || len(out.Each) > 0 || out.Replayed && v.Records.Oldest().Index > out.Index {
+	if out.Created || out.Decision != (store.RecordID{}) || len(out.Each) > 0 || out.Replayed && v.Records.OldestRecordID().Index > out.Index {
 		return false
 	}
-	return !store.Emitted(&v.Records, out.Index, out.Seq)
+	return !store.HasRecordOfItem(&v.Records, out.Index, out.Seq)
 }
 
 // MissingSubjectError reports a command's subject that is missing from the view, which is a bug.
-func MissingSubjectError(s store.Subject) error {
-	return fmt.Errorf("command subject (noun %d, handle %d) is missing from the view", s.Noun, s.Handle)
+func MissingSubjectError(s store.ResourceRef) error {
+	return fmt.Errorf("command subject (noun %d, handle %d) is missing from the view", s.Kind, s.Handle)
 }
 
 // warnOfRuleReferences returns the warning that published rules refer to a deleted resource, with the
 // ids of the rules that still do. A replay may find other rules, or none, in which case the
 // generic warning is used.
-func warnOfRuleReferences(d Applied, resourceKind store.Noun, id string) []render.WarningView {
+func warnOfRuleReferences(d Applied, resourceKind store.ResourceKind, id string) []render.WarningView {
 	if d.Warnings&store.WarnNamedByRules == 0 {
 		return nil
 	}
-	rules := fsm.RulesNaming(d.State, resourceKind, id)
+	rules := fsm.RulesReferringTo(d.State, resourceKind, id)
 	if len(rules) == 0 {
 		return nil
 	}

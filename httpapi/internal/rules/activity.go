@@ -59,7 +59,7 @@ type ruleRunCount struct {
 func (r *ruleActivity) countUpTo(v *store.State) ruleActivityView {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	newest := v.Records.Newest()
+	newest := v.Records.NewestRecordID()
 	if r.ran == nil || newest.Index > r.next.Index+maxActivityEntries {
 		r.ran, r.sinceMs = map[store.RuleHandle]ruleRunCount{}, 0
 		r.next = store.RecordID{Index: newest.Index - min(newest.Index, maxActivityEntries)}

@@ -48,8 +48,8 @@ func listRuleFields(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	view := ruleFieldsView{Items: []ruleFieldView{}}
 	for _, f := range fsm.ConditionFields() {
-		shown := ruleFieldView{Name: f.Name, Type: f.Type, Of: render.OrNull(f.Of), OfRequired: f.OfNeed,
-			Operators: f.Operators(), AnyCase: f.MayIgnoreCase() && !f.Several(), Values: append([]string{}, f.Values...), About: f.Says}
+		shown := ruleFieldView{Name: f.Name, Type: f.Type, Of: render.OrNull(f.Of), OfRequired: f.SubjectRequired,
+			Operators: f.Operators(), AnyCase: f.MayIgnoreCase() && !f.IsMultiValued(), Values: append([]string{}, f.Values...), About: f.Description}
 		if f.Max > 0 {
 			shown.Max = &f.Max
 		}
@@ -106,16 +106,16 @@ func testRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	view := ruleTestView{Rule: rule.ID, State: rule.State.String(), Index: v.Index, Draft: viewRuleMatch(rule.Draft, fsm.TryRule(rule.Draft, v, question))}
+	view := ruleTestView{Rule: rule.ID, State: rule.State.String(), Index: v.Index, Draft: viewRuleMatch(rule.Draft, fsm.DryRunRule(rule.Draft, v, question))}
 	if rule.Live != nil {
-		live := viewRuleMatch(*rule.Live, fsm.TryRule(*rule.Live, v, question))
+		live := viewRuleMatch(*rule.Live, fsm.DryRunRule(*rule.Live, v, question))
 		view.Live = &live
 	}
 	return rest.Response{Status: http.StatusOK, Body: view, Index: v.Index}, nil
 }
 
 func viewRuleMatch(b store.RuleBody, r store.RuleTrialResult) ruleMatchView {
-	return ruleMatchView{On: b.On.On, Answers: r.Answers, Pointer: render.OrNull(r.Pointer), Because: render.OrNull(r.Says)}
+	return ruleMatchView{On: b.On.On, Answers: r.Matches, Pointer: render.OrNull(r.Pointer), Because: render.OrNull(r.Explanation)}
 }
 
 // resolve resolves the ids in the test. Anything that the caller may not see is not found.
@@ -137,7 +137,7 @@ func (t ruleTestBody) resolve(c *rest.Request, v *store.State) (q fsm.RuleTrial,
 	if t.Contact == "" {
 		return q, rest.ValidationProblem(strictjson.BodyError("/contact", "required", "is required with inbox"))
 	}
-	if r := c.Principal.Caller(v).Lacks("contacts.read"); r != nil {
+	if r := c.Principal.Caller(v).CheckPermission("contacts.read"); r != nil {
 		return q, rest.RejectionProblem(r, store.IdempotencyKey{})
 	}
 	contact, ok := v.Contacts.ByID(t.Contact)

@@ -44,9 +44,9 @@ func viewFindings(found []rulelint.Finding) []findingView {
 }
 
 // lintEnvironment returns the inputs that lint needs in addition to the state.
-func lintEnvironment(a *rest.API, v *store.State) rulelint.World {
-	return rulelint.World{Schedule: LintScheduleLookup(v), WebhookAllowed: a.WebhookAllowed, CannotSend: func(c store.Connector) string {
-		return outbound.CannotSend(c, v.NowMs, a.WebhookAllowed)
+func lintEnvironment(a *rest.API, v *store.State) rulelint.Environment {
+	return rulelint.Environment{Schedule: LintScheduleLookup(v), WebhookAllowed: a.WebhookAllowed, CannotSend: func(c store.Connector) string {
+		return outbound.WhyCannotSend(c, v.NowMs, a.WebhookAllowed)
 	}}
 }
 
@@ -82,8 +82,8 @@ func lintRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		p.Index = v.Index
 		return rest.Response{}, p
 	}
-	found := rulelint.Rule(v, row.ID, *body, lintEnvironment(a, v))
-	return rest.OKResponse(v, LintView{row.ID, of, row.Revision, rulelint.Errors(found) == 0, viewFindings(found)})
+	found := rulelint.CheckRule(v, row.ID, *body, lintEnvironment(a, v))
+	return rest.OKResponse(v, LintView{row.ID, of, row.Revision, rulelint.CountErrors(found) == 0, viewFindings(found)})
 }
 
 // LintDraft lints a rule's draft before publishing. Errors reject the request, and warnings go
@@ -104,11 +104,11 @@ func lintRevision(a *rest.API, c *rest.Request, command fsm.RollBackRule) ([]ren
 		return nil, err
 	}
 	row, _ := v.Rules.ByID(command.ID)
-	for kept := range v.Revisions.Of(store.Subject{Noun: store.NounRule, Handle: uint64(row.Handle)}) {
+	for kept := range v.Revisions.OfResource(store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}) {
 		if kept.Revision != command.Revision {
 			continue
 		}
-		was, err := store.RowOf[store.Rule](kept)
+		was, err := store.DecodeRevisionRow[store.Rule](kept)
 		if err != nil {
 			return nil, err
 		}
@@ -122,7 +122,7 @@ func lintRuleBody(a *rest.API, c *rest.Request, id store.RuleID, of func(store.R
 	if err != nil {
 		return nil, err
 	}
-	if _, known := v.Keys.Operation(c.Key, v.NowMs); known {
+	if _, known := v.Keys.StoredOutcome(c.Key, v.NowMs); known {
 		return nil, nil
 	}
 	row, ok := v.Rules.ByID(id)
@@ -130,7 +130,7 @@ func lintRuleBody(a *rest.API, c *rest.Request, id store.RuleID, of func(store.R
 	if !ok || body == nil {
 		return nil, nil
 	}
-	return findingsToWarnings(v, rulelint.Rule(v, id, *body, lintEnvironment(a, v)))
+	return findingsToWarnings(v, rulelint.CheckRule(v, id, *body, lintEnvironment(a, v)))
 }
 
 // findingsToWarnings converts findings to a problem or to warnings.
@@ -178,15 +178,15 @@ func LintScheduleLookup(v *store.State) func(store.ScheduleID) (rulelint.Schedul
 // LintSchedule converts a schedule to the form that lint reads.
 func LintSchedule(v *store.State, row store.Schedule) rulelint.Schedule {
 	s := rulelint.Schedule{Name: row.Zone, Open: rulelint.Span{FromMs: v.NowMs, ToMs: v.NowMs + LintHorizonMs}}
-	if zone, err := hours.Load(row.Zone); err == nil { // an unknown zone becomes a finding
+	if zone, err := hours.LoadZone(row.Zone); err == nil { // an unknown zone becomes a finding
 		s.Zone = zone
 	}
-	if row.Ahead.FromMs > s.Open.FromMs || row.Ahead.UntilMs < s.Open.ToMs {
+	if row.Horizon.FromMs > s.Open.FromMs || row.Horizon.UntilMs < s.Open.ToMs {
 		s.Open = rulelint.Span{}
 	}
-	s.Hours = horizonSpans(row.Ahead, 0, s.Open)
+	s.Hours = horizonSpans(row.Horizon, 0, s.Open)
 	for i, shift := range row.Hours.Shifts {
-		on := rulelint.Shift{Name: shift.Name, Hours: horizonSpans(row.Ahead, 1+i, s.Open)}
+		on := rulelint.Shift{Name: shift.Name, Hours: horizonSpans(row.Horizon, 1+i, s.Open)}
 		for _, agent := range shift.Agents.Expand(v) {
 			on.Agents = append(on.Agents, agent.Handle)
 		}
@@ -197,8 +197,8 @@ func LintSchedule(v *store.State, row store.Schedule) rulelint.Schedule {
 
 // horizonSpans returns the spans in which a bit of the horizon is set. window must lie within the
 // horizon.
-func horizonSpans(ahead store.Horizon, bit int, window rulelint.Span) (list []rulelint.Span) {
-	fromMs, on := window.FromMs, ahead.At(window.FromMs)
+func horizonSpans(ahead store.ScheduleHorizon, bit int, window rulelint.Span) (list []rulelint.Span) {
+	fromMs, on := window.FromMs, ahead.StateAt(window.FromMs)
 	until := func(ms int64) {
 		if on>>bit&1 == 0 || fromMs >= ms {
 			return
@@ -209,7 +209,7 @@ func horizonSpans(ahead store.Horizon, bit int, window rulelint.Span) (list []ru
 		}
 		list = append(list, rulelint.Span{FromMs: fromMs, ToMs: ms})
 	}
-	for _, turn := range ahead.Flips {
+	for _, turn := range ahead.Transitions {
 		if turn.AtMs <= window.FromMs || turn.AtMs >= window.ToMs {
 			continue
 		}

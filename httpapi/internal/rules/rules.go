@@ -19,7 +19,7 @@ import (
 // A rule starts as a draft and has no effect until it is published.
 
 var ruleResource = rest.Resource[store.RuleID, store.RuleHandle, store.Rule, ruleView, fsm.PutRule]{
-	Kind:         store.NounRule,
+	Kind:         store.ResourceRule,
 	Rows:         func(v *store.State) rest.ResourceTable[store.RuleID, store.RuleHandle, store.Rule] { return v.Rules },
 	Key:          func(row store.Rule) (store.RuleID, store.RuleHandle) { return row.ID, row.Handle },
 	View:         viewRule,
@@ -63,7 +63,7 @@ var ruleRoutes = append([]rest.Route{
 		ID: "orderRules", Summary: "Set the rule order",
 		Description: "Moves the listed rules to the front, in the given order. The other rules follow in their current order. " +
 			"Places are renumbered from 1. The change takes effect immediately.",
-		Rejections:  []store.Reason{store.UnknownReference, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.NotPermitted},
 		ExamplePath: "/v1/rules/order", ExampleBody: `{"rules":["vip"]}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/rules/{id}", Permission: "rules.write", Action: ruleResource.PutAction(), RouteDoc: rest.RouteDoc{
@@ -72,13 +72,13 @@ var ruleRoutes = append([]rest.Route{
 			"order of `place`, and the first match for a trigger runs. This request saves a draft: the published version " +
 			"stays in effect until you publish again. Only `name` and `place` take effect immediately. The ids `order`, " +
 			"`templates` and `fields` are reserved.",
-		Rejections:  []store.Reason{store.TooManyRules, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.TooManyRules, store.NotPermitted},
 		ExamplePath: "/v1/rules/vip", ExampleBody: `{"name":"VIP","on":{"on":"conversation_opened"},"when":{"field":"contact.tags","op":"has","value":"vip"},"steps":[{"assign":{"agent":"mallory"}}]}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/rules/{id}", Permission: "rules.write", Action: ruleResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchRule", Summary: "Update a rule's draft",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.Outdated, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.Outdated, store.NotPermitted},
 		ExamplePath: "/v1/rules/vip", ExampleBody: `{"name":"VIPs"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/rules/{id}", Permission: "rules.read", Action: ruleResource.GetAction(), RouteDoc: rest.RouteDoc{
@@ -88,7 +88,7 @@ var ruleRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/rules/{id}", Permission: "rules.write", Action: rest.CommandAction[fsm.DeleteRule](ruleResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteRule", Summary: "Delete a rule",
 		Description: "Deletes the rule, whether or not it is published, and ends its runs. Rules that trigger it skip that step.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/rules", Permission: "rules.read", Query: rest.ListParameters("state", "on"), Action: rest.ListAction[ruleView](listRules), RouteDoc: rest.RouteDoc{
 		ID: "listRules", Summary: "List rules",
@@ -103,26 +103,26 @@ var ruleRoutes = append([]rest.Route{
 		ID: "publishRule", Summary: "Publish a rule",
 		Description: "Atomically makes the draft the published version. Runs in progress finish on the version they started with. " +
 			"To publish exactly what you reviewed, call `GET /v1/rules/{id}/diff` and send its revision as `If-Match`.",
-		Rejections:  []store.Reason{store.UnknownReference, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.NotPermitted},
 		ExamplePath: "/v1/rules/vip/publish",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/rules/{id}/pause", Permission: "rules.write", Action: rest.CommandAction[fsm.PauseRule](ruleResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "pauseRule", Summary: "Pause a rule",
 		Description: "The rule starts no new runs. Runs in progress continue.",
-		Rejections:  []store.Reason{store.NotPublished, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPublished, store.NotPermitted},
 		ExamplePath: "/v1/rules/vip/pause",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/rules/{id}/resume", Permission: "rules.write", Action: lintedAction(LintPublished), RouteDoc: rest.RouteDoc{
 		ID: "resumeRule", Summary: "Resume a rule",
 		Description: "Reactivates the version that was published when the rule was paused, regardless of later changes to the draft.",
-		Rejections:  []store.Reason{store.UnknownReference, store.NotPublished, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.NotPublished, store.NotPermitted},
 		ExamplePath: "/v1/rules/vip/resume",
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/rules/{id}/rollback", Permission: "rules.write", Action: lintedAction(lintRevision), RouteDoc: rest.RouteDoc{
 		ID: "rollBackRule", Summary: "Roll back a rule",
 		Description: "Atomically restores a revision as both the draft and the published version. `name` and `place` do not change. " +
 			"`GET /v1/rules/{id}/revisions` lists the retained revisions.",
-		Rejections: []store.Reason{store.UnknownReference, store.UnknownRevision, store.NotPermitted},
+		Rejections: []store.RejectionReason{store.UnknownReference, store.UnknownRevision, store.NotPermitted},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/rules/{id}/diff", Permission: "rules.read", Query: []string{"explain"}, Action: rest.ReadAction[rest.DiffView](diffRule), RouteDoc: rest.RouteDoc{
 		ID: "diffRule", Summary: "Compare a rule's draft with its published version",
@@ -164,10 +164,10 @@ type ruleBodyView struct {
 func (v ruleView) RevisionNumber() uint64 { return v.Revision }
 
 func viewRule(_ *store.State, row store.Rule) ruleView {
-	view := ruleView{ID: row.ID, Name: row.Name, Place: row.Place, State: row.State.String(), ruleBodyView: viewRuleBody(row.Draft), Revision: row.Revision}
+	view := ruleView{ID: row.ID, Name: row.Name, Place: row.Position, State: row.State.String(), ruleBodyView: viewRuleBody(row.Draft), Revision: row.Revision}
 	if row.Live != nil {
 		live := viewRuleBody(*row.Live)
-		view.Live, view.Edition = &live, &row.Edition
+		view.Live, view.Edition = &live, &row.Version
 	}
 	view.Changed = view.Live == nil || string(render.MarshalView(view.ruleBodyView)) != string(render.MarshalView(view.Live))
 	return view
@@ -229,9 +229,9 @@ func listRules(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return ruleResource.ListWhere(c, v, l, keep)
 	}
 	return rest.ListByNumberPair(v, l, rest.PageSource[store.Rule]{Rows: v.Rules.InOrder(), Keep: keep, View: ruleResource.ItemRenderer(v)},
-		func(row store.Rule) (uint64, uint64) { return uint64(row.Place), uint64(row.Handle) },
+		func(row store.Rule) (uint64, uint64) { return uint64(row.Position), uint64(row.Handle) },
 		func(place, handle uint64) iter.Seq[store.Rule] {
-			return v.Rules.Behind(uint32(min(place, fsm.MaxRulePlace)), store.RuleHandle(handle)) //nolint:gosec // a token of ours; any number is a place in the order
+			return v.Rules.After(uint32(min(place, fsm.MaxRulePlace)), store.RuleHandle(handle)) //nolint:gosec // a token of ours; any number is a place in the order
 		})
 }
 
@@ -267,9 +267,9 @@ func diffRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	view := rest.DiffView{Revision: row.Revision, Against: row.Edition, Changes: viewChanges(changes)}
+	view := rest.DiffView{Revision: row.Revision, Against: row.Version, Changes: viewChanges(changes)}
 	if explained {
-		view.Explanation = explain.Differences(changes)
+		view.Explanation = explain.DescribeChanges(changes)
 	}
 	return rest.OKResponse(v, view)
 }

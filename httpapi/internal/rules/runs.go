@@ -21,7 +21,7 @@ var runRoutes = []rest.Route{
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/runs/{id}", Permission: "rules.write", Action: rest.BodyAction[fsm.EndRun, runEndView](deleteRun), RouteDoc: rest.RouteDoc{
 		ID: "endRun", Summary: "End a rule run", Tag: "rules",
 		Description: "The remaining steps do not run. A conversation that was left to the run is routed by its inbox's settings.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 	}},
 }
 
@@ -48,7 +48,7 @@ type runView struct {
 	Left         bool             `json:"left"`          // Whether the conversation's assignment is left to this run. Anyone can claim it meanwhile.
 }
 
-func viewRun(v *store.State, row store.Run) runView {
+func viewRun(v *store.State, row store.RuleRun) runView {
 	contact := row.Contact
 	if c, ok := v.Conversations.Get(row.Conversation); ok {
 		contact = c.Contact
@@ -56,22 +56,22 @@ func viewRun(v *store.State, row store.Run) runView {
 	customer, _ := v.Contacts.Get(contact)
 	schedule, _ := v.Schedules.Get(row.Pending.Schedule)
 	view := runView{
-		ID: row.Handle.String(), Rule: render.RuleIDOrNull(v, row.Rule), Edition: row.Edition,
-		Conversation: render.ConversationIDOrNull(v, row.Conversation), Contact: render.OrNull(customer.ID), Because: render.OrNull(row.Because.String()), Actor: render.OrNull(row.By),
+		ID: row.Handle.String(), Rule: render.RuleIDOrNull(v, row.Rule), Edition: row.Version,
+		Conversation: render.ConversationIDOrNull(v, row.Conversation), Contact: render.OrNull(customer.ID), Because: render.OrNull(row.Trigger.String()), Actor: render.OrNull(row.By),
 		For: row.Pending.For.String(), Until: render.FormatTimestamp(row.Pending.DueMs), Schedule: render.OrNull(schedule.ID),
 		Step: row.At, Left: row.Pending.Left,
 	}
-	if place, _ := fsm.StepPlace(v, row.Rule, row.Edition, row.At); place != "" {
+	if place, _ := fsm.StepOutlineNumber(v, row.Rule, row.Version, row.At); place != "" {
 		view.Place = &place
 	}
 	if row.Pending.For == store.PendingWebhook {
-		view.Tries = &row.Pending.Tries
+		view.Tries = &row.Pending.Attempts
 	}
 	return view
 }
 
 // canSeeRun reports whether the caller may see the run's conversation, if it has one.
-func canSeeRun(c *rest.Request, v *store.State, row store.Run) bool {
+func canSeeRun(c *rest.Request, v *store.State, row store.RuleRun) bool {
 	conversation, ok := v.Conversations.Get(row.Conversation)
 	return !ok || c.CanSeeConversation(v, conversation)
 }
@@ -105,11 +105,11 @@ func listRuns(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if !ok {
 		return rest.Response{}, rest.NotFoundError(v, "rule", c.Path["id"])
 	}
-	return rest.ListByNumberPair(v, l, rest.PageSource[store.Run]{
-		Rows: v.Runs.OfRule(rule.Handle, 0, 0), Keep: func(row store.Run) bool { return canSeeRun(c, v, row) },
-		View: func(row store.Run) (any, int) { return viewRun(v, row), 0 },
-	}, func(row store.Run) (uint64, uint64) { return row.Edition, uint64(row.Handle) },
-		func(edition, handle uint64) iter.Seq[store.Run] {
+	return rest.ListByNumberPair(v, l, rest.PageSource[store.RuleRun]{
+		Rows: v.Runs.OfRule(rule.Handle, 0, 0), Keep: func(row store.RuleRun) bool { return canSeeRun(c, v, row) },
+		View: func(row store.RuleRun) (any, int) { return viewRun(v, row), 0 },
+	}, func(row store.RuleRun) (uint64, uint64) { return row.Version, uint64(row.Handle) },
+		func(edition, handle uint64) iter.Seq[store.RuleRun] {
 			return v.Runs.OfRule(rule.Handle, edition, store.RunHandle(handle))
 		})
 }

@@ -51,7 +51,7 @@ func viewTemplate(t ruletemplate.Template) templateView {
 // templateParameters returns the parameters of all templates. Each template validates its own
 // when it is filled in. If a template file is unreadable, the result is nil and a test fails.
 func templateParameters() []string {
-	names, err := ruletemplate.Parameters()
+	names, err := ruletemplate.ParameterNames()
 	if err != nil {
 		return nil
 	}
@@ -97,7 +97,7 @@ func getTemplate(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	t, ok, err := ruletemplate.Named(c.Path["name"])
+	t, ok, err := ruletemplate.ByName(c.Path["name"])
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -124,10 +124,10 @@ func getTemplate(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 		return rest.Response{}, rest.ValidationProblem(list[:min(len(list), strictjson.MaxFieldErrors)]...)
 	}
-	if v.Semantics < ruletemplate.KeepOpenSince {
+	if v.FeatureLevel < ruletemplate.KeepOpenSince {
 		ruletemplate.WithoutKeepOpen(filled.Document)
 	}
 	view.Rule = filled.Document
-	view.Findings = viewFindings(rulelint.Rule(v, store.RuleID(""), filled.RuleBody, lintEnvironment(a, v)))
+	view.Findings = viewFindings(rulelint.CheckRule(v, store.RuleID(""), filled.RuleBody, lintEnvironment(a, v)))
 	return rest.OKResponse(v, view)
 }

@@ -46,13 +46,13 @@ func lintUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	found := rulelint.Rule(v, written.ID, written.RuleBody, lintEnvironment(a, v))
+	found := rulelint.CheckRule(v, written.ID, written.RuleBody, lintEnvironment(a, v))
 	row, _ := v.Rules.ByID(written.ID)
 	changes, err := changesFromLive(viewRule(v, row).Live, viewRuleBody(written.RuleBody))
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return rest.Response{Status: http.StatusOK, Body: unsavedLintView{rulelint.Errors(found) == 0, viewFindings(found), viewChanges(changes)}, Index: v.Index}, nil
+	return rest.Response{Status: http.StatusOK, Body: unsavedLintView{rulelint.CountErrors(found) == 0, viewFindings(found), viewChanges(changes)}, Index: v.Index}, nil
 }
 
 func decodeUnsavedRule(a *rest.API, c *rest.Request) (written fsm.PutRule, v *store.State, err error) {
@@ -88,10 +88,10 @@ func testUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	view := UnsavedRuleTestView{Index: v.Index, Items: []testedConversationView{}}
-	rows := store.Select(v, where, math.MaxUint64, true, rest.MaxScanned)
+	rows := store.SelectConversations(v, where, math.MaxUint64, true, rest.MaxScanned)
 	for row, ok := rows.Next(); ok && len(view.Items) < MaxTestedConversations; row, ok = rows.Next() {
 		question := fsm.RuleTrial{Conversation: row.Handle, Form: written.On.Form}
-		tried := testedConversationView{row.ID, viewRuleMatch(written.RuleBody, fsm.TryRule(written.RuleBody, v, question)), []string{}}
+		tried := testedConversationView{row.ID, viewRuleMatch(written.RuleBody, fsm.DryRunRule(written.RuleBody, v, question)), []string{}}
 		if tried.Answers {
 			way := stepTracer{state: v, question: question, on: written.On.On, taken: []string{}}
 			way.follow(written.Steps, "/steps")
@@ -123,7 +123,7 @@ func (w *stepTracer) follow(steps []store.Step, pointer string) bool {
 			continue
 		}
 		next, way := step.Branch.Else, "/branch/else"
-		if fsm.TryRule((store.RuleBody{On: store.Trigger{On: w.on}, When: step.Branch.If}), w.state, w.question).Answers {
+		if fsm.DryRunRule((store.RuleBody{On: store.Trigger{On: w.on}, When: step.Branch.If}), w.state, w.question).Matches {
 			next, way = step.Branch.Then, "/branch/then"
 		}
 		if !w.follow(next, at+way) {

@@ -126,7 +126,7 @@ func ClosestName(name string, candidates []string) string {
 		return ""
 	}
 	for _, known := range candidates {
-		if d := store.LettersApart(strings.ToLower(name), known); d < bestDistance && d < len(known) {
+		if d := store.EditDistance(strings.ToLower(name), known); d < bestDistance && d < len(known) {
 			best, bestDistance = known, d
 		}
 	}

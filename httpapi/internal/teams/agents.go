@@ -21,7 +21,7 @@ import (
 
 // AgentResource provides the standard routes of agents.
 var AgentResource = rest.Resource[store.AgentID, store.AgentHandle, store.Agent, render.AgentView, fsm.PutAgent]{
-	Kind: store.NounAgent,
+	Kind: store.ResourceAgent,
 	Rows: func(v *store.State) rest.ResourceTable[store.AgentID, store.AgentHandle, store.Agent] {
 		return v.Agents
 	},
@@ -39,7 +39,7 @@ var agentRoutes = append([]rest.Route{
 		Description: "Sets whether the agent takes conversations, in all their teams at once. The agent or someone acting for them " +
 			"can set it; the `Rondo-Actor` header records who did. When an agent becomes available again, no one else's " +
 			"turn changes, and the agent receives queued conversations in batches.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory/presence", ExampleBody: `{"status":"available"}`,
 	}},
 	{Kind: rest.KindHeartbeat, Method: "POST", Path: "/v1/agents/{id}/heartbeat", Permission: "agents.presence", Action: rest.BodyAction[rest.EmptyBody, heartbeatView](postHeartbeat), RouteDoc: rest.RouteDoc{
@@ -47,18 +47,18 @@ var agentRoutes = append([]rest.Route{
 		Description: "Renews the agent's presence lease. Send it to any node, at the interval given in the response. If the agent " +
 			"became unavailable because the lease expired, the heartbeat makes them available again; otherwise it changes " +
 			"nothing. Agents can send their own heartbeats. Supervisors, admins, systems and connectors can send them for any agent.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory/heartbeat",
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/agents/{id}/presence/plan", Permission: "agents.presence", Action: rest.CommandAction[fsm.DeletePlan](AgentResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deletePresencePlan", Summary: "Cancel a planned presence change",
 		Description: "The agent's current presence does not change.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/agents/{id}/wrap-up", Permission: "agents.presence", Action: rest.CommandAction[fsm.EndWrapUp](AgentResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "endWrapUp", Summary: "End an agent's wrap-up time",
 		Description: "The agent can be assigned conversations again immediately. Nothing changes if the agent is not in wrap-up.",
-		Rejections:  []store.Reason{store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/agents/mallory/wrap-up",
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/agents/{id}/presence/history", Permission: "agents.read", Query: []string{"limit", "page_token"}, Action: rest.ListAction[render.PresenceSpan](listPresence), RouteDoc: rest.RouteDoc{
@@ -88,13 +88,13 @@ var agentRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/agents/{id}", Permission: "agents.write", Action: AgentResource.PutAction(), RouteDoc: rest.RouteDoc{
 		ID: "putAgent", Summary: "Create or replace an agent", Statuses: rest.OKOrCreated,
 		Description: "A new agent is unavailable until their presence is set. A suspended agent stays suspended unless you send `suspended: false`.",
-		Rejections:  []store.Reason{store.CollationVersion, store.LimitReached, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.CollationVersion, store.LimitReached, store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory", ExampleBody: `{"name":"Mallory P"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/agents/{id}", Permission: "agents.write", Action: AgentResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchAgent", Summary: "Update an agent",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.CollationVersion, store.Outdated, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.CollationVersion, store.Outdated, store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory", ExampleBody: `{"skills":["vip"],"fields":{"desk":"4"}}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/agents/{id}", Permission: "agents.read", Action: rest.ReadAction[render.AgentView](getAgent), RouteDoc: rest.RouteDoc{
@@ -111,7 +111,7 @@ var agentRoutes = append([]rest.Route{
 		ID: "deleteAgent", Summary: "Delete an agent",
 		Description: "Removes the agent from all teams, groups and lists. Their open conversations are requeued or stay assigned to " +
 			"them. Their contacts are redistributed if you set `to_agent` or `to_team`. If there are many, this finishes shortly after the response. " + removedText,
-		Rejections: []store.Reason{store.InUse, store.UnknownReference, store.NotPermitted},
+		Rejections: []store.RejectionReason{store.InUse, store.UnknownReference, store.NotPermitted},
 		Parameters: map[string]rest.ParameterDoc{
 			"to_agent": {Description: "The agent who gets the contacts, and their conversations as far as limits allow.", Schema: ""},
 			"to_team":  {Description: "The team whose members share the contacts, and their conversations as far as limits allow.", Schema: ""},
@@ -121,14 +121,14 @@ var agentRoutes = append([]rest.Route{
 		ID: "releaseAgent", Summary: "Release an agent",
 		Description: "Makes the agent unavailable, for example on a sick day, and either requeues their open conversations or " +
 			"leaves them assigned. If there are many, this finishes shortly after the response.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory/release", ExampleBody: `{"to":"requeue","reason":"sick"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/agents/{id}/notifications", Permission: "notifications.read", Query: []string{"unread", "kind", "limit", "page_token"}, Action: rest.ListAction[NotificationView](listNotifications), RouteDoc: rest.RouteDoc{
 		ID: "listNotifications", Summary: "List an agent's notifications", Tag: "notifications",
 		Description: "Returns notifications, newest first. `unread` is the total number of unread notifications. The newest 500 are " +
 			"retained for 30 days. A notification has the id of its event, so you can deduplicate it against the event stream. " + ownAgentText,
-		Rejections: []store.Reason{store.NotPermitted},
+		Rejections: []store.RejectionReason{store.NotPermitted},
 		Parameters: map[string]rest.ParameterDoc{
 			"kind":       {Description: "Only notifications of this kind.", Schema: rest.EnumSchema(store.NoticeKindNames())},
 			"page_token": {Description: "The `next_page_token` of the previous page. Keep the filters the same.", Schema: ""},
@@ -139,19 +139,19 @@ var agentRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/agents/{id}/notifications/read", Permission: "notifications.write", Action: rest.CommandAction[fsm.ReadNotifications](renderUnreadCount), RouteDoc: rest.RouteDoc{
 		ID: "readNotifications", Summary: "Mark notifications as read", Tag: "notifications",
 		Description: "Marks the listed notifications as read, or all up to a given one. Notifications that are no longer retained are ignored. " + ownAgentText,
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory/notifications/read", ExampleBody: `{"up_to":"1042.3"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/agents/{id}/preferences", Permission: "notifications.read", Action: rest.ReadAction[preferencesView](getPreferences), RouteDoc: rest.RouteDoc{
 		ID: "getPreferences", Summary: "Get notification preferences", Tag: "notifications",
 		Description: ownAgentText,
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory/preferences",
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/agents/{id}/preferences", Permission: "notifications.write", Action: rest.CommandAction[fsm.PutPreferences](renderPreferences), RouteDoc: rest.RouteDoc{
 		ID: "putPreferences", Summary: "Set notification preferences", Tag: "notifications",
 		Description: "Omitted settings default to on, except `slack` and `email`. A notification that is off on every channel is not created. " + ownAgentText,
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/agents/mallory/preferences", ExampleBody: `{"notifications":{"message_received":{"webhook":false}}}`,
 	}},
 }, AgentResource.Revisable().Routes("mallory")...)
@@ -172,7 +172,7 @@ const SuspensionFeatureLevel = 10
 // is at a feature level that rejects the field.
 func omitNotSuspended(a *rest.API, put *fsm.PutAgent) error {
 	v := a.Cluster.View(0)
-	if row, _ := v.Agents.ByID(put.ID); v.Semantics < SuspensionFeatureLevel && !row.Suspended && put.Suspended != nil && !*put.Suspended {
+	if row, _ := v.Agents.ByID(put.ID); v.FeatureLevel < SuspensionFeatureLevel && !row.Suspended && put.Suspended != nil && !*put.Suspended {
 		put.Suspended = nil
 	}
 	return nil
@@ -278,9 +278,9 @@ func getAgent(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if row, ok := AgentResource.Find(c, v, id); ok {
 		return rest.OKResponse(v, render.ViewAgent(v, row))
 	}
-	err = rest.NotFoundError(v, store.NounAgent.String(), id)
+	err = rest.NotFoundError(v, store.ResourceAgent.String(), id)
 	var p *rest.Problem
-	if row, _ := store.EverAgent(v, store.AgentID(id)); row.Removed && errors.As(err, &p) {
+	if row, _ := store.AgentIncludingRemoved(v, store.AgentID(id)); row.Removed && errors.As(err, &p) {
 		p.Body.Errors = []strictjson.FieldError{strictjson.QueryError("id", "deleted", "the agent was deleted; PUT with this id restores them")}
 	}
 	return rest.Response{}, err

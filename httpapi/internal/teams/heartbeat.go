@@ -16,7 +16,7 @@ var heartbeatRoutes = []rest.Route{
 	{Kind: rest.KindHeartbeat, Method: "POST", Path: "/v1/heartbeats", Permission: "agents.presence", Action: rest.BodyAction[heartbeatsBody, heartbeatsView](postHeartbeats), RouteDoc: rest.RouteDoc{
 		ID: "heartbeats", Summary: "Send heartbeats for many agents", Tag: "agents",
 		Description: "For gateways that hold agents' connections. Accepts up to 1,000 agents per request. Unknown agents are returned with a null `presence`.",
-		Rejections:  []store.Reason{store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.NotPermitted},
 		ExamplePath: "/v1/heartbeats", ExampleBody: `{"agents":["mallory"]}`,
 	}},
 }
@@ -133,14 +133,14 @@ func recordHeartbeats(a *rest.API, c *rest.Request, ids []store.AgentID) (*store
 // rejecting, it checks again with a fresh read, in case the local state is out of date.
 func authorizeHeartbeats(a *rest.API, c *rest.Request, v *store.State, ids []store.AgentID) error {
 	command := fsm.RenewPresence{Agents: ids}
-	if fsm.Permitted(v, c.Principal.Name, c.Principal.Via, command) == nil {
+	if fsm.CheckAuthorized(v, c.Principal.Name, c.Principal.Via, command) == nil {
 		return nil
 	}
 	v, err := a.ReadState(c)
 	if err != nil {
 		return err
 	}
-	if r := fsm.Permitted(v, c.Principal.Name, c.Principal.Via, command); r != nil {
+	if r := fsm.CheckAuthorized(v, c.Principal.Name, c.Principal.Via, command); r != nil {
 		p := rest.RejectionProblem(r, c.Key)
 		p.Index = v.Index
 		return p

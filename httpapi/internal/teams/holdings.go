@@ -22,7 +22,7 @@ var holdingsRoutes = []rest.Route{
 		Description: "Gives the agent's accounts and contacts to a colleague or shares them among a team. Each conversation then goes to its " +
 			"contact's owner, or is requeued if the owner is unavailable or at a limit. It also works after the agent was deleted. " +
 			"If there is much to move, this finishes after the response; see `redistributing` in `GET /v1/agents/{id}/holdings`.",
-		Rejections: []store.Reason{store.UnknownReference, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.UnknownReference, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 }
 
@@ -54,13 +54,13 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	agent, ok := store.EverAgent(v, store.AgentID(c.Path["id"]))
+	agent, ok := store.AgentIncludingRemoved(v, store.AgentID(c.Path["id"]))
 	if !ok {
-		return rest.Response{}, rest.NotFoundError(v, store.NounAgent.String(), c.Path["id"])
+		return rest.Response{}, rest.NotFoundError(v, store.ResourceAgent.String(), c.Path["id"])
 	}
 	by := c.Principal.Caller(v)
-	view := holdingsView{Agent: agent.ID, Deleted: agent.Removed, Redistributing: fsm.Redistributing(v, agent.Handle), References: referencesTo(v, by, agent)}
-	for range fsm.ContactsOf(v, agent.Handle) {
+	view := holdingsView{Agent: agent.ID, Deleted: agent.Removed, Redistributing: fsm.IsRedistributing(v, agent.Handle), References: referencesTo(v, by, agent)}
+	for range fsm.ContactsOwnedBy(v, agent.Handle) {
 		if view.Contacts++; view.Contacts == conversations.MaxUpTo {
 			break
 		}
@@ -70,8 +70,8 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 			break
 		}
 	}
-	unclosed := store.Where{Assignee: store.OneOf(agent.Handle), Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
-	rows := store.Select(v, by.Narrow(v, unclosed), 0, false, conversations.StepsPerCount*conversations.MaxUpTo)
+	unclosed := store.ConversationFilter{Assignee: store.OneOf(agent.Handle), Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
+	rows := store.SelectConversations(v, by.RestrictQuery(v, unclosed), 0, false, conversations.StepsPerCount*conversations.MaxUpTo)
 	row, more := rows.Next()
 	for ; more && view.Conversations+view.Leads < conversations.MaxUpTo; row, more = rows.Next() {
 		if row.Lead {
@@ -80,7 +80,7 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 			view.Conversations++
 		}
 	}
-	view.Exact = max(view.Contacts, view.Accounts) < conversations.MaxUpTo && !more && !rows.Cut()
+	view.Exact = max(view.Contacts, view.Accounts) < conversations.MaxUpTo && !more && !rows.HitStepLimit()
 	return rest.OKResponse(v, view)
 }
 
@@ -92,23 +92,23 @@ func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceV
 			list = append(list, referenceView{kind, id, blocks})
 		}
 	}
-	for _, rule := range fsm.RulesNaming(v, store.NounAgent, string(agent.ID)) {
-		add(by.Lacks("rules.read") == nil, "rule", string(rule), false)
+	for _, rule := range fsm.RulesReferringTo(v, store.ResourceAgent, string(agent.ID)) {
+		add(by.CheckPermission("rules.read") == nil, "rule", string(rule), false)
 	}
-	for team := range v.Teams.FromID("") {
+	for team := range v.Teams.AscendByID("") {
 		add(slices.ContainsFunc(team.Rotation.Steps(), func(f store.FallbackStep) bool { return f.Agent == handle }), "team_fallback", string(team.ID), true)
 		add(slices.ContainsFunc(team.Escalations, func(e store.EscalationStep) bool { return e.Agent == handle }), "team_escalation", string(team.ID), true)
 		add(slices.Contains(team.Supervisors, handle), "team_supervisor", string(team.ID), false)
 	}
-	for inbox := range v.Inboxes.FromID("") {
+	for inbox := range v.Inboxes.AscendByID("") {
 		add(inbox.Mode == store.ModeDefaultAssignee && inbox.Rules.DefaultAssignee == handle, "inbox_default_assignee", string(inbox.ID), true)
 		add(inbox.Rules.Bot == handle, "inbox_bot", string(inbox.ID), true)
 	}
-	for other := range v.Agents.FromID("") {
+	for other := range v.Agents.AscendByID("") {
 		add(other.Presence.Deputy == handle || other.Plan.Deputy == handle, "agent_deputy", string(other.ID), false)
 	}
-	for token := range v.Tokens.Listed() {
-		add(token.Agent == handle && by.Lacks("access.read") == nil, "token", string(token.ID), false)
+	for token := range v.Tokens.Active() {
+		add(token.Agent == handle && by.CheckPermission("access.read") == nil, "token", string(token.ID), false)
 	}
 	return list
 }
@@ -117,7 +117,7 @@ func referencesTo(v *store.State, by fsm.Caller, agent store.Agent) []referenceV
 func renderDeletedAgent(d rest.Applied) (render.AgentView, error) {
 	view, err := AgentResource.RenderChanged(d)
 	handle := store.AgentHandle(d.Subject.Handle)
-	if fsm.OwnsContacts(d.State, handle) && !fsm.Redistributing(d.State, handle) {
+	if fsm.OwnsContacts(d.State, handle) && !fsm.IsRedistributing(d.State, handle) {
 		view.Warnings = append(view.Warnings, render.WarningView{Code: "owns_contacts", Detail: "the deleted agent still owns contacts, which are routed as if they had no owner; " +
 			"list them with GET /v1/contacts?owner=" + string(view.ID) + ", and pass them on with POST /v1/agents/" + string(view.ID) + "/redistribute"})
 	}

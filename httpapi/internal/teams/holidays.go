@@ -86,16 +86,16 @@ func applyHolidays(a *rest.API, c *rest.Request, body holidaysBody) (rest.Respon
 	if err != nil {
 		return rest.Response{}, err
 	}
-	zone, err := hours.Load(row.Zone)
+	zone, err := hours.LoadZone(row.Zone)
 	if err != nil {
 		return rest.Response{}, fmt.Errorf("import holidays: %w", err)
 	}
 	today := hours.DateOf(zone, v.NowMs)
-	found, err := hours.ReadHolidays(body.ICS, hours.Wish{Zone: zone, First: today, Last: today + holidayDays, Only: body.Only, Except: body.Except})
+	found, err := hours.ReadHolidays(body.ICS, hours.HolidayOptions{Zone: zone, First: today, Last: today + holidayDays, Only: body.Only, Except: body.Except})
 	if err != nil {
 		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/ics", "malformed", err.Error()))
 	}
-	if v.Semantics < uidsFeatureLevel {
+	if v.FeatureLevel < uidsFeatureLevel {
 		found.UIDs = nil // older nodes cannot read them
 		for i := range found.Days {
 			found.Days[i].UID = ""

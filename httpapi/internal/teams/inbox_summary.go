@@ -94,7 +94,7 @@ func getSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	by := c.Principal.Caller(v)
 	view := summaryView{Agent: row.ID, Since: render.FormatTimestamp(sinceMs), Now: render.FormatTimestamp(v.NowMs), Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, row)}
-	if offer, ok := v.Offers.OfAgent(row.Handle); ok {
+	if offer, ok := v.Offers.OpenOfAgent(row.Handle); ok {
 		shown := render.ViewOffer(v, offer)
 		view.Offer = &shown
 	}
@@ -118,7 +118,7 @@ func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs
 			yours.Items = append(yours.Items, row.ID)
 		}
 		heard, lastMs := newMessagesView{Conversation: row.ID}, int64(0)
-		for rec := range v.History(row) {
+		for rec := range v.ConversationHistory(row) {
 			if looks--; looks < 0 || rec.TimeMs < sinceMs {
 				break
 			}
@@ -147,7 +147,7 @@ func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, since
 	taken := reassignedSummary{Items: []reassignedView{}}
 	seen := map[store.ConversationHandle]bool{}
 	looks := 0
-	for rec := range store.LossesOf(v, agent) {
+	for rec := range store.UnassignmentsOf(v, agent) {
 		if rec.TimeMs < sinceMs {
 			break
 		}
@@ -155,7 +155,7 @@ func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, since
 			taken.Cut = true
 			break
 		}
-		row, ok := store.EverConversation(v, rec.Conversation)
+		row, ok := store.ConversationIncludingDeleted(v, rec.Conversation)
 		if !ok || !by.SeesConversation(v, row) || seen[row.Handle] || row.Assignment.Assignee == agent.Handle || rec.Actor == "agent:"+string(agent.ID) {
 			continue
 		}
@@ -175,19 +175,19 @@ func summarizeRings(v *store.State, agent store.Agent) ringsSummary {
 	budget := maxSummarySeats
 	for handle := range v.Members.TeamsOf(agent.Handle) {
 		team, _ := v.Teams.Get(handle)
-		seat, _ := v.Members.Of(handle, agent.Handle)
-		var places []store.RingPlace
-		places, budget = store.RingPlacesOf(v, team, agent.Handle, budget)
+		seat, _ := v.Members.Lookup(handle, agent.Handle)
+		var places []store.RingPosition
+		places, budget = store.RingPositionsOf(v, team, agent.Handle, budget)
 		for _, p := range places {
 			if len(rings.Items) == maxSummaryItems {
 				rings.Cut = true
 				return rings
 			}
 			view := ringPositionView{Team: team.ID, Inbox: render.InboxIDOrNull(v, p.Inbox), Eligible: p.Eligible}
-			if seat.Eligible() {
+			if seat.IsEligible() {
 				view.Ahead = &p.Ahead
 			} else {
-				view.Reason = render.OrNull(seat.Standing().String())
+				view.Reason = render.OrNull(seat.DisplayVerdict().String())
 			}
 			rings.Items = append(rings.Items, view)
 		}

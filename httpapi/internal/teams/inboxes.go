@@ -14,7 +14,7 @@ import (
 
 // InboxResource provides the standard routes of inboxes.
 var InboxResource = rest.Resource[store.InboxID, store.InboxHandle, store.Inbox, render.InboxView, fsm.PutInbox]{
-	Kind: store.NounInbox,
+	Kind: store.ResourceInbox,
 	Rows: func(v *store.State) rest.ResourceTable[store.InboxID, store.InboxHandle, store.Inbox] {
 		return v.Inboxes
 	},
@@ -41,13 +41,13 @@ var inboxRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/inboxes/{id}", Permission: "inboxes.write", Action: InboxResource.PutAction(), RouteDoc: rest.RouteDoc{
 		ID: "putInbox", Summary: "Create or replace an inbox", Statuses: rest.OKOrCreated,
 		Description: "An inbox has exactly one assignment mode. Setting a mode clears the settings of the others, with a warning.",
-		Rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.LimitReached, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.LimitReached, store.NotPermitted},
 		ExamplePath: "/v1/inboxes/sms", ExampleBody: `{"name":"SMS","channel":{"kind":"sms","address":"+15550100"},"assignment":{"mode":"rotation","team":"sales"}}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/inboxes/{id}", Permission: "inboxes.write", Action: InboxResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchInbox", Summary: "Update an inbox",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.AddressTaken, store.Outdated, store.NotPermitted},
 		ExamplePath: "/v1/inboxes/sms", ExampleBody: `{"name":"Text messages"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/inboxes/{id}", Permission: "inboxes.read", Action: InboxResource.GetAction(), RouteDoc: rest.RouteDoc{
@@ -60,7 +60,7 @@ var inboxRoutes = append([]rest.Route{
 			"Nothing is changed, and the result holds only for the current state. The contact can be an existing one or a " +
 			"new sender. Resources that do not exist yet have the id `preview`. If a message from the contact would go to " +
 			"an existing conversation, the response has the warning `would_append`.",
-		Rejections:  []store.Reason{store.UnknownReference, store.BlockedContact, store.MergedAway, store.ErasedContact},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.BlockedContact, store.MergedAway, store.ErasedContact},
 		ExamplePath: "/v1/inboxes/sms/preview", ExampleBody: `{"from":{"address":"+15550119"}}`,
 	}},
 	{Kind: rest.KindMessage, Method: "POST", Path: "/v1/inboxes/{id}/forms", Permission: "messages.receive", Action: rest.BodyAction[fsm.SubmitForm, contacts.FormSubmissionView](contacts.SubmitForm), RouteDoc: rest.RouteDoc{
@@ -69,7 +69,7 @@ var inboxRoutes = append([]rest.Route{
 			"the contact's `known` flag do not change. The contact gets a lead, and rules triggered by " +
 			"`form_submitted` decide who is assigned. As with messages, the id is the idempotency key. To look up the " +
 			"outcome, use `GET /v1/operations/{key}?form_inbox=`.",
-		Rejections:  []store.Reason{store.ListFull, store.TooManyTags},
+		Rejections:  []store.RejectionReason{store.ListFull, store.TooManyTags},
 		ExamplePath: "/v1/inboxes/sms/forms", ExampleBody: `{"id":"f1","form":"landing-1","from":{"address":"+15550177","name":"Dee"},"fields":{"plan":"gold"},"language":"es"}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/inboxes", Permission: "inboxes.read", Query: rest.ListParameters("channel", "address", "team"), Action: rest.ListAction[render.InboxView](listInboxes), RouteDoc: rest.RouteDoc{
@@ -85,30 +85,30 @@ var inboxRoutes = append([]rest.Route{
 		ID: "deleteInbox", Summary: "Delete an inbox",
 		Description: "Fails while the inbox has open conversations. Its channel address is released, and its closed conversations " +
 			"are kept. Creating an inbox with the same id restores it.",
-		Rejections: []store.Reason{store.InUse, store.NotPermitted},
+		Rejections: []store.RejectionReason{store.InUse, store.NotPermitted},
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/inboxes/{id}/access/{agent}", Permission: "inboxes.write", Action: rest.CommandAction[fsm.PutInboxAccess](InboxResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "putInboxAccess", Summary: "Give an agent access to an inbox", Statuses: rest.OKOrCreated,
 		Description: "Adds one agent without replacing the list, so concurrent edits do not overwrite each other. Queued " +
 			"conversations may be assigned to the agent immediately.",
-		Rejections:  []store.Reason{store.ListFull, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.ListFull, store.NotPermitted},
 		ExamplePath: "/v1/inboxes/sms/access/mallory",
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/inboxes/{id}/access/{agent}", Permission: "inboxes.write", Query: []string{"conversations"}, Action: rest.CommandAction[fsm.DeleteInboxAccess](InboxResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteInboxAccess", Summary: "Revoke an agent's access to an inbox",
 		Description: "The rotation no longer picks the agent for this inbox. Their conversations in it stay assigned (`keep`) or " +
 			"are requeued (`requeue`). You cannot remove the last entry, because an empty list gives everyone access.",
-		Rejections: []store.Reason{store.LastEntry, store.NotPermitted},
+		Rejections: []store.RejectionReason{store.LastEntry, store.NotPermitted},
 	}},
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/inboxes/{id}/members/{agent}", Permission: "inboxes.write", Action: rest.CommandAction[fsm.PutInboxMember](InboxResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "putInboxMember", Summary: "Add an agent to an inbox's rotation", Statuses: rest.OKOrCreated,
-		Rejections:  []store.Reason{store.ListFull, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.ListFull, store.NotPermitted},
 		ExamplePath: "/v1/inboxes/sms/members/mallory",
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/inboxes/{id}/members/{agent}", Permission: "inboxes.write", Action: rest.CommandAction[fsm.DeleteInboxMember](InboxResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteInboxMember", Summary: "Remove an agent from an inbox's rotation",
 		Description: "You cannot remove the last entry, because an empty list means everyone with access.",
-		Rejections:  []store.Reason{store.LastEntry, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.LastEntry, store.NotPermitted},
 	}},
 }, InboxResource.Revisable().Routes("sms")...)
 

@@ -175,7 +175,7 @@ func (r *leaseRenewer) renew(ctx context.Context, agents []store.AgentID, by res
 		r.log.Warn("cannot renew presence leases", "error", err)
 		return 0
 	}
-	item := fsm.NewItem(fsm.RenewPresence{Agents: agents}, by.Name, by.Via, store.IdempotencyKey{Source: store.KeyMinted, Text: rest.GeneratedKeyPrefix + key.String()})
+	item := fsm.NewItem(fsm.RenewPresence{Agents: agents}, by.Name, by.Via, store.IdempotencyKey{Source: store.KeyGenerated, Text: rest.GeneratedKeyPrefix + key.String()})
 	out, index, err := r.cluster.Propose(ctx, item)
 	if err == nil && out.Rejection != nil {
 		err = out.Rejection

@@ -37,7 +37,7 @@ type notificationList struct {
 
 // AuthorizeAgentAccess returns a problem if p may not see the agent's notifications.
 func AuthorizeAgentAccess(v *store.State, p rest.Principal, agent store.Agent) error {
-	if r := fsm.PermittedNotifications(v, p.Caller(v), agent); r != nil {
+	if r := fsm.CheckNotificationAccess(v, p.Caller(v), agent); r != nil {
 		p := rest.RejectionProblem(r, store.IdempotencyKey{})
 		p.Index = v.Index
 		return p
@@ -80,7 +80,7 @@ func listNotifications(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	_, unread := v.Notifications.Counts(agent.Handle)
-	rows := v.Notifications.Back(agent.Handle, from)
+	rows := v.Notifications.Descend(agent.Handle, from)
 	if after != nil {
 		rows = skipPageBoundary(rows, func(row store.Notification) bool { return row.Record == from })
 	}
@@ -129,7 +129,7 @@ func parseNotificationFilter(c *rest.Request) (keep func(store.Notification) boo
 // read, but does not name the conversation.
 func viewNotification(v *store.State, by fsm.Caller, row store.Notification) NotificationView {
 	view := NotificationView{ID: row.Record.String(), Kind: row.Kind.String(), At: render.FormatTimestamp(row.TimeMs), Read: row.Read, Team: render.TeamIDOrNull(v, row.Team)}
-	if c, ok := store.EverConversation(v, row.Conversation); ok && by.SeesConversation(v, c) {
+	if c, ok := store.ConversationIncludingDeleted(v, row.Conversation); ok && by.SeesConversation(v, c) {
 		contact, _ := v.Contacts.Get(c.Contact)
 		view.Conversation, view.Contact, view.Inbox = render.OrNull(c.ID), render.OrNull(contact.ID), render.InboxIDOrNull(v, c.Inbox)
 	}

@@ -47,13 +47,13 @@ func listPresence(a *rest.API, c *rest.Request) (rest.Response, error) {
 	list := presenceList{}
 	if after == nil {
 		list.ListView = rest.BuildPage(l.Limit, presenceRows(v, l, row, 0, 0, &list.Truncated))
-	} else if at := store.Position(after[0]); at != 0 {
+	} else if at := store.RecordPosition(after[0]); at != 0 {
 		list.ListView = rest.BuildPage(l.Limit, presenceRows(v, l, row, at, int64(after[1]), &list.Truncated))
 	}
 	return rest.OKResponse(v, list)
 }
 
-func presenceRows(v *store.State, l rest.ListQuery, of store.Agent, at store.Position, toMs int64, truncated *bool) rest.PageSource[render.PastPresence] {
+func presenceRows(v *store.State, l rest.ListQuery, of store.Agent, at store.RecordPosition, toMs int64, truncated *bool) rest.PageSource[render.PastPresence] {
 	return rest.PageSource[render.PastPresence]{
 		Rows: presencePeriods(v, of, at, toMs, truncated),
 		Token: func(p render.PastPresence) rest.PageToken {
@@ -65,7 +65,7 @@ func presenceRows(v *store.State, l rest.ListQuery, of store.Agent, at store.Pos
 
 // presencePeriods yields an agent's presence periods, newest first, starting with the record at,
 // whose period ended at toMs.
-func presencePeriods(v *store.State, of store.Agent, at store.Position, toMs int64, truncated *bool) iter.Seq[render.PastPresence] {
+func presencePeriods(v *store.State, of store.Agent, at store.RecordPosition, toMs int64, truncated *bool) iter.Seq[render.PastPresence] {
 	return func(yield func(render.PastPresence) bool) {
 		next := of.LatestPresence
 		if at != 0 {

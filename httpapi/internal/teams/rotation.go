@@ -31,11 +31,11 @@ func getMember(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if !ok {
 		return rest.Response{}, rest.NotFoundError(v, "agent", c.Path["agent"])
 	}
-	m, ok := v.Members.Of(row.Handle, agent.Handle)
+	m, ok := v.Members.Lookup(row.Handle, agent.Handle)
 	if !ok {
 		return rest.Response{}, rest.NotFoundError(v, "member", c.Path["agent"])
 	}
-	return rest.OKResponse(v, memberWithRevision{render.ViewMember(v, row, agent, m, fsm.Positions(v, row)(m)), row.Revision})
+	return rest.OKResponse(v, memberWithRevision{render.ViewMember(v, row, agent, m, fsm.MemberPositions(v, row)(m)), row.Revision})
 }
 
 var rotationsRoutes = []rest.Route{
@@ -57,12 +57,12 @@ func listRotations(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if l.After != nil {
 		after = store.TeamID(l.After[0])
 	}
-	rows := v.Teams.BackID(after)
+	rows := v.Teams.DescendByID(after)
 	if !l.Descending {
 		if after != "" {
 			after += "\x00" // the smallest id after it
 		}
-		rows = v.Teams.FromID(after)
+		rows = v.Teams.AscendByID(after)
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Team]{
 		Rows:  rows,

@@ -51,14 +51,14 @@ type transitionView struct {
 // scheduleCovering returns row with a horizon that covers ms. It keeps the stored horizon if that
 // does.
 func scheduleCovering(row store.Schedule, ms int64) (store.Schedule, error) {
-	if row.Ahead.FromMs <= ms && ms < row.Ahead.UntilMs {
+	if row.Horizon.FromMs <= ms && ms < row.Horizon.UntilMs {
 		return row, nil
 	}
-	zone, err := hours.Load(row.Zone)
+	zone, err := hours.LoadZone(row.Zone)
 	if err != nil {
 		return row, fmt.Errorf("evaluate schedule: %w", err)
 	}
-	row.Ahead = horizon.Of(zone, row.Hours, ms)
+	row.Horizon = horizon.Expand(zone, row.Hours, ms)
 	return row, nil
 }
 
@@ -83,7 +83,7 @@ func getScheduleState(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	for shift := range people.OnShift(requested) {
+	for shift := range people.ActiveShifts(requested) {
 		view.Shifts = append(view.Shifts, viewOnShift(v, shift.Name, shift.Agents))
 	}
 	for _, t := range turns[:min(maxTransitions, len(turns))] {
@@ -93,12 +93,12 @@ func getScheduleState(a *rest.API, c *rest.Request) (rest.Response, error) {
 				shown.Shifts = append(shown.Shifts, shift.Name)
 			}
 		}
-		if t.AtMs >= people.Ahead.UntilMs {
+		if t.AtMs >= people.Horizon.UntilMs {
 			if people, err = scheduleCovering(row, t.AtMs); err != nil {
 				return rest.Response{}, err
 			}
 		}
-		for shift := range people.OnShift(t.AtMs) {
+		for shift := range people.ActiveShifts(t.AtMs) {
 			shown.People = append(shown.People, viewOnShift(v, shift.Name, shift.Agents))
 		}
 		view.Transitions = append(view.Transitions, shown)
@@ -125,33 +125,33 @@ func parseAtParameter(c *rest.Request) (ms int64, err error) {
 // transitionsFrom returns the state at ms and the next transitions. It uses the stored horizon as far
 // as that reaches, because the cluster acts on it, and computes the rest from the current
 // definition.
-func transitionsFrom(row store.Schedule, ms int64) (on uint32, turns []store.Flip, err error) {
-	zone, err := hours.Load(row.Zone)
+func transitionsFrom(row store.Schedule, ms int64) (on uint32, turns []store.ScheduleTransition, err error) {
+	zone, err := hours.LoadZone(row.Zone)
 	if err != nil {
 		return 0, nil, fmt.Errorf("evaluate schedule: %w", err)
 	}
 	from := ms
 	var last uint32
-	if row.Ahead.FromMs <= ms && ms < row.Ahead.UntilMs {
-		on, from = row.Ahead.At(ms), row.Ahead.UntilMs
-		for _, t := range row.Ahead.Flips {
+	if row.Horizon.FromMs <= ms && ms < row.Horizon.UntilMs {
+		on, from = row.Horizon.StateAt(ms), row.Horizon.UntilMs
+		for _, t := range row.Horizon.Transitions {
 			if t.AtMs > ms {
 				turns = append(turns, t)
 			}
 		}
-		last = row.Ahead.At(from)
+		last = row.Horizon.StateAt(from)
 	} else {
-		on = horizon.Of(zone, row.Hours, ms).On
+		on = horizon.Expand(zone, row.Hours, ms).On
 		last = on
 	}
 	for until := from; len(turns) < maxTransitions && until < ms+lookAheadMs; from = until {
-		ahead := horizon.Of(zone, row.Hours, from)
+		ahead := horizon.Expand(zone, row.Hours, from)
 		until = ahead.UntilMs
 		if ahead.On != last { // a transition exactly at the boundary
-			turns = append(turns, store.Flip{AtMs: from, On: ahead.On})
+			turns = append(turns, store.ScheduleTransition{AtMs: from, On: ahead.On})
 		}
-		turns = append(turns, ahead.Flips...)
-		last = ahead.At(until)
+		turns = append(turns, ahead.Transitions...)
+		last = ahead.StateAt(until)
 	}
 	return on, turns, nil
 }

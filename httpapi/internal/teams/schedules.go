@@ -20,7 +20,7 @@ import (
 
 // ScheduleResource provides the standard routes of schedules.
 var ScheduleResource = rest.Resource[store.ScheduleID, store.ScheduleHandle, store.Schedule, scheduleView, fsm.PutSchedule]{
-	Kind: store.NounSchedule,
+	Kind: store.ResourceSchedule,
 	Rows: func(v *store.State) rest.ResourceTable[store.ScheduleID, store.ScheduleHandle, store.Schedule] {
 		return v.Schedules
 	},
@@ -42,19 +42,19 @@ var scheduleRoutes = append([]rest.Route{
 			"the local clock shows that time or later. So at a daylight saving change, a time in the skipped hour takes " +
 			"effect at the jump, and a repeated time means its first occurrence. The next 35 days are precomputed with the " +
 			"responding node's time zone data.",
-		Rejections:  []store.Reason{store.UnknownReference, store.TooManySchedules, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManySchedules, store.NotPermitted},
 		ExamplePath: "/v1/schedules/office", ExampleBody: `{"name":"Office","zone":"Europe/Berlin","weekly":[{"days":["mon","tue","wed","thu","fri"],"from":"09:00","to":"17:30"}],"exceptions":[{"date":"2026-12-24","from":"09:00","to":"12:00"},{"date":"2026-12-25","closed":true,"name":"Christmas"}],"shifts":[{"name":"early","days":["mon"],"from":"06:00","to":"14:00","agents":[{"agent":"mallory"}]}]}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/schedules/{id}", Permission: "schedules.write", Action: ScheduleResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchSchedule", Summary: "Update a schedule",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.UnknownReference, store.Outdated, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.Outdated, store.NotPermitted},
 		ExamplePath: "/v1/schedules/office", ExampleBody: `{"name":"The office"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/schedules/{id}", Permission: "schedules.write", Action: rest.CommandAction[fsm.DeleteSchedule](ScheduleResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteSchedule", Summary: "Delete a schedule",
 		Description: "Fails while another resource uses the schedule. " + removedText,
-		Rejections:  []store.Reason{store.InUse, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.InUse, store.NotPermitted},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/schedules/{id}", Permission: "schedules.read", Action: ScheduleResource.GetAction(), RouteDoc: rest.RouteDoc{
 		ID: "getSchedule", Summary: "Get a schedule",
@@ -77,7 +77,7 @@ var scheduleRoutes = append([]rest.Route{
 			"from today. Recurring, moved and cancelled events are handled as in a calendar application. Dates with their " +
 			"own hours are not changed. Importing a file again replaces the dates that its events, matched by UID, closed " +
 			"before. Timed events, and events that repeat daily or weekly without end, are listed as skipped.",
-		Rejections:  []store.Reason{store.Outdated, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.Outdated, store.NotPermitted},
 		ExamplePath: "/v1/schedules/office/holidays", ExampleBody: "{\"ics\":\"BEGIN:VCALENDAR\\nBEGIN:VEVENT\\nDTSTART;VALUE=DATE:20270101\\nSUMMARY:New Year\\nEND:VEVENT\\nEND:VCALENDAR\\n\"}",
 	}},
 }, ScheduleResource.Revisable().Routes("office")...)
@@ -86,7 +86,7 @@ func (v scheduleView) RowsRead() int { return len(v.Weekly) + len(v.Exceptions) 
 
 // LoadTimeZone loads a time zone named by a client.
 func LoadTimeZone(pointer, name string) (*time.Location, error) {
-	zone, err := hours.Load(name)
+	zone, err := hours.LoadZone(name)
 	var unknown *hours.UnknownZoneError
 	if errors.As(err, &unknown) {
 		return nil, rest.ValidationProblem(strictjson.BodyError(pointer, "unknown_zone", unknown.Error()))
@@ -108,13 +108,13 @@ func AddScheduleHorizon(a *rest.API, put *fsm.PutSchedule) error {
 		return err
 	}
 	v := a.Cluster.View(0)
-	put.Ahead = horizon.Of(zone, put.Hours(v), v.NowMs)
+	put.Ahead = horizon.Expand(zone, put.Hours(v), v.NowMs)
 	return nil
 }
 
 // warnOfGaps warns if a schedule with shifts is open with nobody on shift within its horizon.
 func warnOfGaps(v *store.State, row store.Schedule) []render.WarningView {
-	zone, err := hours.Load(row.Zone)
+	zone, err := hours.LoadZone(row.Zone)
 	if err != nil || len(row.Hours.Shifts) == 0 {
 		return nil
 	}
@@ -122,13 +122,13 @@ func warnOfGaps(v *store.State, row store.Schedule) []render.WarningView {
 		agent, ok := v.Agents.Get(handle)
 		return ok && !agent.Suspended
 	}
-	staffed := func(p store.Participant) bool {
+	staffed := func(p store.RosterEntry) bool {
 		group, _ := v.Groups.Get(p.Group)
 		return works(p.Agent) || slices.ContainsFunc(group.Members, works)
 	}
-	for _, f := range slices.Concat([]store.Flip{{AtMs: row.Ahead.FromMs, On: row.Ahead.On}}, row.Ahead.Flips) {
+	for _, f := range slices.Concat([]store.ScheduleTransition{{AtMs: row.Horizon.FromMs, On: row.Horizon.On}}, row.Horizon.Transitions) {
 		gap := f.On&1 == 1
-		for shift := range row.OnShift(f.AtMs) {
+		for shift := range row.ActiveShifts(f.AtMs) {
 			if gap = gap && !slices.ContainsFunc(shift.Agents, staffed); !gap {
 				break
 			}
@@ -213,7 +213,7 @@ func viewSchedule(v *store.State, row store.Schedule) scheduleView {
 	view := scheduleView{
 		ID: row.ID, Name: row.Name, Zone: row.Zone, Presence: row.Presence, Revision: row.Revision,
 		Weekly: []hoursView{}, Exceptions: []ExceptionView{}, Shifts: []shiftView{},
-		Open: row.Open(v.NowMs), OnShift: []string{}, KnownUntil: render.FormatTimestamp(row.Ahead.UntilMs), Zones: render.OrNull(row.Ahead.Zones),
+		Open: row.IsOpenAt(v.NowMs), OnShift: []string{}, KnownUntil: render.FormatTimestamp(row.Horizon.UntilMs), Zones: render.OrNull(row.Horizon.Zones),
 	}
 	for _, w := range row.Hours.Weekly {
 		view.Weekly = append(view.Weekly, viewHours(w))
@@ -237,7 +237,7 @@ func viewSchedule(v *store.State, row store.Schedule) scheduleView {
 		}
 		view.Shifts = append(view.Shifts, shown)
 	}
-	for shift := range row.OnShift(v.NowMs) {
+	for shift := range row.ActiveShifts(v.NowMs) {
 		view.OnShift = append(view.OnShift, shift.Name)
 	}
 	return view

@@ -63,10 +63,10 @@ func getSkipSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	view := skipSummaryView{Agent: row.ID, Since: render.FormatTimestamp(search.SinceMs), Until: render.FormatTimestamp(search.UntilMs), Items: []skipDecisionView{},
 		skipCounts: skipCounts{ByReason: map[string]int{}, ByTeam: map[string]int{}}}
 	var last []skipDecisionView // ring buffer
-	next := search.Each(v, func(rec store.Record, p store.PassedOver) {
+	next := search.Each(v, func(rec store.Record, p store.SkippedMember) {
 		team := render.TeamIDOrNull(v, rec.Team)
 		view.count(rec, p, team)
-		conversation, _ := store.EverConversation(v, rec.Conversation)
+		conversation, _ := store.ConversationIncludingDeleted(v, rec.Conversation)
 		shown := skipDecisionView{rec.ID.String(), render.FormatTimestamp(rec.TimeMs), p.Verdict.String(), render.OrNull(conversation.ID), team,
 			render.InboxIDOrNull(v, rec.Inbox), render.AgentIDOrNull(v, rec.Decision.Assignee)}
 		if at := (view.Total - 1) % MaxSkipItems; at < len(last) {
@@ -86,7 +86,7 @@ func getSkipSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return rest.OKResponse(v, view)
 }
 
-func (t *skipCounts) count(rec store.Record, p store.PassedOver, team *string) {
+func (t *skipCounts) count(rec store.Record, p store.SkippedMember, team *string) {
 	t.Total++
 	t.ByReason[p.Verdict.String()]++
 	if team != nil {
@@ -101,8 +101,8 @@ func (t *skipCounts) count(rec store.Record, p store.PassedOver, team *string) {
 const SkipPageMark = "passed"
 
 // parseSkipSearch parses the search parameters.
-func parseSkipSearch(c *rest.Request) (store.PassedOverSearch, error) {
-	search := store.PassedOverSearch{Most: maxSkipRecordsScanned}
+func parseSkipSearch(c *rest.Request) (store.SkipSearch, error) {
+	search := store.SkipSearch{Limit: maxSkipRecordsScanned}
 	var err error
 	if search.SinceMs, err = c.Query.Timestamp("since"); err != nil {
 		return search, err
@@ -122,7 +122,7 @@ func parseSkipSearch(c *rest.Request) (store.PassedOverSearch, error) {
 
 // mayHaveExpiredSince reports whether records at or after ms may have expired.
 func mayHaveExpiredSince(v *store.State, ms int64) bool {
-	if !v.Forgotten.Any() {
+	if !v.Deleted.HasAny() {
 		return false
 	}
 	for oldest := range v.Records.From(store.RecordID{}) {

@@ -10,7 +10,7 @@ import (
 
 // TeamResource provides the standard routes of teams.
 var TeamResource = rest.Resource[store.TeamID, store.TeamHandle, store.Team, render.TeamView, fsm.PutTeam]{
-	Kind:         store.NounTeam,
+	Kind:         store.ResourceTeam,
 	Rows:         func(v *store.State) rest.ResourceTable[store.TeamID, store.TeamHandle, store.Team] { return v.Teams },
 	Key:          func(row store.Team) (store.TeamID, store.TeamHandle) { return row.ID, row.Handle },
 	View:         render.ViewTeam,
@@ -28,13 +28,13 @@ var teamRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/teams/{id}", Permission: "teams.write", Action: TeamResource.PutAction(), RouteDoc: rest.RouteDoc{
 		ID: "putTeam", Summary: "Create or replace a team", Statuses: rest.OKOrCreated,
 		Description: "However the member list changes, existing members keep their position in the ring, and new members wait for their turn.",
-		Rejections:  []store.Reason{store.UnknownReference, store.TooManyTeams, store.FallbackCycle, store.LimitReached, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManyTeams, store.FallbackCycle, store.LimitReached, store.NotPermitted},
 		ExamplePath: "/v1/teams/sales", ExampleBody: `{"name":"Sales","members":[{"agent":"mallory"}],"rotation":{"fallback":{"to":"wait"}}}`,
 	}},
 	{Kind: rest.KindWrite, Method: "PATCH", Path: "/v1/teams/{id}", Permission: "teams.write", Action: TeamResource.PatchAction(), RouteDoc: rest.RouteDoc{
 		ID: "patchTeam", Summary: "Update a team",
 		Description: rest.PatchText,
-		Rejections:  []store.Reason{store.UnknownReference, store.TooManyTeams, store.Outdated, store.LimitReached, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.UnknownReference, store.TooManyTeams, store.Outdated, store.LimitReached, store.NotPermitted},
 		ExamplePath: "/v1/teams/sales", ExampleBody: `{"rotation":{"alert_after_seconds":600}}`,
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/teams/{id}", Permission: "teams.read", Action: TeamResource.GetAction(), RouteDoc: rest.RouteDoc{
@@ -64,23 +64,23 @@ var teamRoutes = append([]rest.Route{
 		ID: "skipTurn", Summary: "Skip a member's next turns",
 		Description: "The member's next turn, or as many as `turns`, goes to the following agent. Until then, the rotation shows them as `skipping`. A " +
 			"skip stays pending while they are away. If no one else is eligible, they get the conversation anyway.",
-		Rejections:  []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/teams/sales/rotation/skip", ExampleBody: `{"agent":"mallory","reason":"a long call"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/teams/{id}/rotation/skip/{agent}", Permission: "teams.write", Action: rest.CommandAction[fsm.UnskipTurn](renderRotation), RouteDoc: rest.RouteDoc{
 		ID: "unskipTurn", Summary: "Cancel a member's pending skips",
-		Rejections: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindWrite, Method: "POST", Path: "/v1/teams/{id}/rotation/credit", Permission: "teams.write", Action: rest.CommandAction[fsm.CreditTurns](renderRotation), RouteDoc: rest.RouteDoc{
 		ID: "creditTurns", Summary: "Credit extra turns to a member",
 		Description: "The member goes first for that many conversations that they are eligible for, within 31 days. Limits and quotas " +
 			"still apply. The turns report lists the credit with its reason.",
-		Rejections:  []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections:  []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 		ExamplePath: "/v1/teams/sales/rotation/credit", ExampleBody: `{"agent":"mallory","turns":2,"reason":"two no-shows"}`,
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/teams/{id}/rotation/credit/{agent}", Permission: "teams.write", Action: rest.CommandAction[fsm.CancelCredits](renderRotation), RouteDoc: rest.RouteDoc{
 		ID: "cancelCredits", Summary: "Cancel a member's credited turns",
-		Rejections: []store.Reason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
+		Rejections: []store.RejectionReason{store.NotAMember, store.NotPermitted, store.UpgradeUnfinished},
 	}},
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/teams/{id}/members/{agent}", Permission: "teams.read", Action: rest.ReadAction[render.MemberView](getMember), RouteDoc: rest.RouteDoc{
 		ID: "getMember", Summary: "Get a team member",
@@ -89,18 +89,18 @@ var teamRoutes = append([]rest.Route{
 	{Kind: rest.KindWrite, Method: "PUT", Path: "/v1/teams/{id}/members/{agent}", Permission: "teams.write", Action: rest.CommandAction[fsm.PutMember](TeamResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "putMember", Summary: "Add a member to a team", Statuses: rest.OKOrCreated,
 		Description: "Adds one member without replacing the list, so concurrent edits do not overwrite each other. In a ring ordered by list, the member goes last.",
-		Rejections:  []store.Reason{store.TeamFull, store.TooManyTeams, store.LimitReached, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.TeamFull, store.TooManyTeams, store.LimitReached, store.NotPermitted},
 		ExamplePath: "/v1/teams/sales/members/mallory",
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/teams/{id}/members/{agent}", Permission: "teams.write", Query: []string{"conversations"}, Action: rest.CommandAction[fsm.DeleteMember](TeamResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteMember", Summary: "Remove a member from a team",
 		Description: "By default the agent keeps their conversations. Other members' turns do not change.",
-		Rejections:  []store.Reason{store.ThroughGroup, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.ThroughGroup, store.NotPermitted},
 	}},
 	{Kind: rest.KindWrite, Method: "DELETE", Path: "/v1/teams/{id}", Permission: "teams.write", Action: rest.CommandAction[fsm.DeleteTeam](TeamResource.RenderChanged), RouteDoc: rest.RouteDoc{
 		ID: "deleteTeam", Summary: "Delete a team",
 		Description: "Fails while anything routes to the team. Its queued conversations are routed again by their inboxes, and assigned conversations keep their assignee. " + removedText,
-		Rejections:  []store.Reason{store.InUse, store.NotPermitted},
+		Rejections:  []store.RejectionReason{store.InUse, store.NotPermitted},
 	}},
 }, TeamResource.Revisable().Routes("sales")...)
 

@@ -28,7 +28,7 @@ type Cluster struct {
 // New returns an empty cluster.
 func New() *Cluster {
 	c := &Cluster{state: store.NewState(), changed: make(chan struct{})}
-	c.state.Semantics = store.Semantics
+	c.state.FeatureLevel = store.MaxFeatureLevel
 	return c
 }
 
@@ -69,7 +69,7 @@ func (c *Cluster) Apply(actor string, commands ...fsm.Command) error {
 	for _, command := range commands {
 		c.mu.Lock()
 		c.keysGenerated++
-		key := store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("do", c.keysGenerated)}
+		key := store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("do", c.keysGenerated)}
 		c.mu.Unlock()
 		out, _, err := c.Propose(context.Background(), fsm.NewItem(command, actor, "", key))
 		if err != nil {

@@ -18,10 +18,10 @@ const (
 	aloneAfter = 10 * time.Second
 )
 
-// A Gate admits a limited number of requests at once. The rest wait in one queue per client, and
+// A Queue admits a limited number of requests at once. The rest wait in one queue per client, and
 // the queues are served round robin. When the waiting room is full, the client with the most
-// requests loses one to make room for a client with fewer. A Gate is safe for concurrent use.
-type Gate struct {
+// requests loses one to make room for a client with fewer. A Queue is safe for concurrent use.
+type Queue struct {
 	slots       int
 	maxRequests int
 	timeout     time.Duration
@@ -45,22 +45,22 @@ type waiter struct {
 	unrejectable bool      // cannot be rejected
 }
 
-// New returns a Gate that admits slots requests at once and holds at most limit requests,
+// New returns a Queue that admits slots requests at once and holds at most limit requests,
 // admitted plus waiting. timeout limits the wait; 0 means no limit.
-func New(slots, limit int, timeout time.Duration) *Gate {
-	return &Gate{slots: slots, maxRequests: limit, timeout: timeout, free: slots, clients: map[string]*client{}}
+func New(slots, limit int, timeout time.Duration) *Queue {
+	return &Queue{slots: slots, maxRequests: limit, timeout: timeout, free: slots, clients: map[string]*client{}}
 }
 
-// Enter acquires a slot for a client. It returns false if there is no room, the wait times out
-// or gone is closed. After true, the caller must call Leave.
-func (g *Gate) Enter(name string, canceled <-chan struct{}) bool {
-	w, ok := g.enqueue(name, false)
+// Acquire acquires a slot for a client. It returns false if there is no room, the wait times out
+// or gone is closed. After true, the caller must call Release.
+func (q *Queue) Acquire(name string, canceled <-chan struct{}) bool {
+	w, ok := q.enqueue(name, false)
 	if w == nil {
 		return ok
 	}
 	var late <-chan time.Time
-	if g.timeout > 0 {
-		timer := time.NewTimer(g.timeout)
+	if q.timeout > 0 {
+		timer := time.NewTimer(q.timeout)
 		defer timer.Stop()
 		late = timer.C
 	}
@@ -70,71 +70,71 @@ func (g *Gate) Enter(name string, canceled <-chan struct{}) bool {
 	case <-canceled:
 	case <-late:
 	}
-	g.cancelWaiter(name, w)
+	q.cancelWaiter(name, w)
 	return false
 }
 
-// Return reacquires a slot for a request that released one temporarily. It waits its turn but is
+// Reacquire reacquires a slot for a request that released one temporarily. It waits its turn but is
 // never rejected.
-func (g *Gate) Return(name string) {
-	if w, _ := g.enqueue(name, true); w != nil {
+func (q *Queue) Reacquire(name string) {
+	if w, _ := q.enqueue(name, true); w != nil {
 		<-w.verdict
 	}
 }
 
-// Leave releases a client's slot.
-func (g *Gate) Leave(name string) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.release(name)
+// Release releases a client's slot.
+func (q *Queue) Release(name string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.release(name)
 }
 
-// Full reports whether Enter would reject this client now.
-func (g *Gate) Full(name string) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.total >= g.maxRequests && findClientToEvict(g.waitingClients, g.clients[name]) == nil
+// IsFull reports whether Acquire would reject this client now.
+func (q *Queue) IsFull(name string) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.total >= q.maxRequests && findClientToEvict(q.waitingClients, q.clients[name]) == nil
 }
 
-// Within returns the number of admitted and waiting requests.
-func (g *Gate) Within() int {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.total
+// Len returns the number of admitted and waiting requests.
+func (q *Queue) Len() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.total
 }
 
-// Most returns the limit on admitted and waiting requests.
-func (g *Gate) Most() int { return g.maxRequests }
+// Limit returns the limit on admitted and waiting requests.
+func (q *Queue) Limit() int { return q.maxRequests }
 
 // enqueue returns a waiter if the request must wait. Otherwise in reports whether it was admitted.
-func (g *Gate) enqueue(name string, unrejectable bool) (w *waiter, in bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	c := g.clients[name]
-	if g.total >= g.maxRequests && !unrejectable {
-		other := findClientToEvict(g.waitingClients, c)
+func (q *Queue) enqueue(name string, unrejectable bool) (w *waiter, in bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	c := q.clients[name]
+	if q.total >= q.maxRequests && !unrejectable {
+		other := findClientToEvict(q.waitingClients, c)
 		if other == nil {
 			return nil, false
 		}
-		g.rejectLastWaiter(other)
+		q.rejectLastWaiter(other)
 	}
 	if c == nil {
 		c = &client{}
-		g.clients[name] = c
+		q.clients[name] = c
 	}
 	c.total++
-	g.total++
-	if len(g.clients) > 1 {
-		g.lastShared = time.Now()
+	q.total++
+	if len(q.clients) > 1 {
+		q.lastShared = time.Now()
 	}
-	if g.free > 0 && len(c.waiting) == 0 && c.admitted < g.slotsPerClient() {
+	if q.free > 0 && len(c.waiting) == 0 && c.admitted < q.slotsPerClient() {
 		c.admitted++
-		g.free--
+		q.free--
 		return nil, true
 	}
 	w = &waiter{make(chan bool, 1), unrejectable}
 	if c.waiting = append(c.waiting, w); len(c.waiting) == 1 {
-		g.waitingClients = append(g.waitingClients, c)
+		q.waitingClients = append(q.waitingClients, c)
 	}
 	return w, false
 }
@@ -155,77 +155,77 @@ func findClientToEvict(waiting []*client, c *client) (found *client) {
 }
 
 // rejectLastWaiter rejects the last waiter of c.
-func (g *Gate) rejectLastWaiter(c *client) {
+func (q *Queue) rejectLastWaiter(c *client) {
 	last := len(c.waiting) - 1
 	c.waiting[last].verdict <- false
-	g.removeWaiter(c, last)
+	q.removeWaiter(c, last)
 	c.total-- // never reaches 0, because c had the most requests
-	g.total--
+	q.total--
 }
 
 // removeWaiter removes a waiter from its queue.
-func (g *Gate) removeWaiter(c *client, i int) {
+func (q *Queue) removeWaiter(c *client, i int) {
 	if c.waiting = slices.Delete(c.waiting, i, i+1); len(c.waiting) == 0 {
-		at := slices.Index(g.waitingClients, c)
-		g.waitingClients = slices.Delete(g.waitingClients, at, at+1)
+		at := slices.Index(q.waitingClients, c)
+		q.waitingClients = slices.Delete(q.waitingClients, at, at+1)
 	}
 }
 
 // cancelWaiter removes a waiter that gave up. If it was admitted at the same moment, its slot is
 // released.
-func (g *Gate) cancelWaiter(name string, w *waiter) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if c := g.clients[name]; c != nil {
+func (q *Queue) cancelWaiter(name string, w *waiter) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if c := q.clients[name]; c != nil {
 		if i := slices.Index(c.waiting, w); i >= 0 {
-			g.removeWaiter(c, i)
-			g.decrementTotal(name)
+			q.removeWaiter(c, i)
+			q.decrementTotal(name)
 			return
 		}
 	}
 	if <-w.verdict {
-		g.release(name)
+		q.release(name)
 	}
 }
 
 // release releases a slot and admits waiters.
-func (g *Gate) release(name string) {
-	g.clients[name].admitted--
-	g.decrementTotal(name)
-	g.free++
-	share := g.slotsPerClient()
-	for g.free > 0 && g.admitNext(share) {
-		g.free--
+func (q *Queue) release(name string) {
+	q.clients[name].admitted--
+	q.decrementTotal(name)
+	q.free++
+	share := q.slotsPerClient()
+	for q.free > 0 && q.admitNext(share) {
+		q.free--
 	}
 }
 
 // slotsPerClient returns how many slots one client may hold now.
-func (g *Gate) slotsPerClient() int {
-	if time.Since(g.lastShared) < aloneAfter {
-		return max(g.slots/shareDivisor, 1)
+func (q *Queue) slotsPerClient() int {
+	if time.Since(q.lastShared) < aloneAfter {
+		return max(q.slots/shareDivisor, 1)
 	}
-	return g.slots
+	return q.slots
 }
 
-func (g *Gate) decrementTotal(name string) {
-	c := g.clients[name]
+func (q *Queue) decrementTotal(name string) {
+	c := q.clients[name]
 	if c.total--; c.total == 0 {
-		delete(g.clients, name)
+		delete(q.clients, name)
 	}
-	g.total--
+	q.total--
 }
 
 // admitNext admits the first waiter of the next eligible client, and moves that client to the back.
-func (g *Gate) admitNext(share int) bool {
-	i := slices.IndexFunc(g.waitingClients, func(c *client) bool { return c.admitted < share })
+func (q *Queue) admitNext(share int) bool {
+	i := slices.IndexFunc(q.waitingClients, func(c *client) bool { return c.admitted < share })
 	if i < 0 {
 		return false
 	}
-	c := g.waitingClients[i]
-	g.waitingClients = slices.Delete(g.waitingClients, i, i+1)
+	c := q.waitingClients[i]
+	q.waitingClients = slices.Delete(q.waitingClients, i, i+1)
 	c.waiting[0].verdict <- true
 	if c.waiting = c.waiting[1:]; len(c.waiting) > 0 {
-		g.waitingClients = append(g.waitingClients, c)
+		q.waitingClients = append(q.waitingClients, c)
 	}
 	c.admitted++
 	return true

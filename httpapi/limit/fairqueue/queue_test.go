@@ -11,7 +11,7 @@ import (
 
 // A queueHarness sends requests to a queue, and records which are admitted and which are rejected.
 type queueHarness struct {
-	queue    *Gate
+	queue    *Queue
 	canceled chan struct{}
 	waiting  sync.WaitGroup
 
@@ -28,7 +28,7 @@ func newQueueHarness(slots, limit int, timeout time.Duration) *queueHarness {
 func (c *queueHarness) acquire(names ...string) {
 	for _, name := range names {
 		c.waiting.Go(func() {
-			entered := c.queue.Enter(name, c.canceled)
+			entered := c.queue.Acquire(name, c.canceled)
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if entered {
@@ -52,15 +52,15 @@ func (c *queueHarness) releaseAll() {
 		}
 		name := c.admitted[left]
 		c.mu.Unlock()
-		c.queue.Leave(name)
+		c.queue.Release(name)
 	}
 }
 
 func (c *queueHarness) wantEmpty(t *testing.T) {
 	t.Helper()
 	c.waiting.Wait()
-	if g := c.queue; g.total != 0 || len(g.clients) != 0 || len(g.waitingClients) != 0 {
-		t.Errorf("%d are within, %d clients, %d turns", g.total, len(g.clients), len(g.waitingClients))
+	if q := c.queue; q.total != 0 || len(q.clients) != 0 || len(q.waitingClients) != 0 {
+		t.Errorf("%d are within, %d clients, %d turns", q.total, len(q.clients), len(q.waitingClients))
 	}
 }
 
@@ -101,22 +101,22 @@ func TestSoleClientMayUseAllSlots(t *testing.T) {
 			t.Fatalf("%d came in, want 8", len(c.admitted))
 		}
 		for range 7 {
-			c.queue.Leave("flood")
+			c.queue.Release("flood")
 			synctest.Wait()
 		}
 		// One of the flood is left, one more of it comes in, and b.
 		if want := append(slices.Repeat([]string{"flood"}, 8), "b", "flood"); !slices.Equal(c.admitted, want) {
 			t.Errorf("came in: %q, want %q", c.admitted, want)
 		}
-		c.queue.Leave("b")
+		c.queue.Release("b")
 		time.Sleep(aloneAfter) //tidy:sleep virtual time
-		c.queue.Leave("flood")
+		c.queue.Release("flood")
 		synctest.Wait()
 		if len(c.admitted) != 10+7 {
 			t.Errorf("alone again, and %d came in, want 17", len(c.admitted))
 		}
 		for len(c.queue.clients) > 0 {
-			c.queue.Leave("flood")
+			c.queue.Release("flood")
 			synctest.Wait()
 		}
 		c.wantEmpty(t)
@@ -129,8 +129,8 @@ func TestFullQueueEvictsLargestClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newQueueHarness(2, 10, 0)
 		c.acquire(slices.Repeat([]string{"flood"}, 10)...)
-		if len(c.rejected) != 0 || !c.queue.Full("flood") || c.queue.Full("b") {
-			t.Fatalf("turned away %q; full for the flood: %v, for others: %v", c.rejected, c.queue.Full("flood"), c.queue.Full("b"))
+		if len(c.rejected) != 0 || !c.queue.IsFull("flood") || c.queue.IsFull("b") {
+			t.Fatalf("turned away %q; full for the flood: %v, for others: %v", c.rejected, c.queue.IsFull("flood"), c.queue.IsFull("b"))
 		}
 		c.acquire("flood", "b", "b", "c", "b", "b", "b")
 		// Five of the flood are left, and of b four: another b would be no fairer.
@@ -155,8 +155,8 @@ func TestCancelledWait(t *testing.T) {
 		c.acquire("b")
 		close(c.canceled)
 		synctest.Wait()
-		if len(c.rejected) != 3 || c.queue.Within() != 1 {
-			t.Errorf("turned away: %q, and %d are within", c.rejected, c.queue.Within())
+		if len(c.rejected) != 3 || c.queue.Len() != 1 {
+			t.Errorf("turned away: %q, and %d are within", c.rejected, c.queue.Len())
 		}
 		c.releaseAll()
 		c.wantEmpty(t)
@@ -169,23 +169,23 @@ func TestReacquireIsNeverRejected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newQueueHarness(1, 2, 0)
 		c.acquire("a")
-		c.queue.Leave("a")
+		c.queue.Release("a")
 		c.acquire("b", "b")
 		c.waiting.Go(func() {
-			c.queue.Return("a")
-			c.queue.Leave("a")
+			c.queue.Reacquire("a")
+			c.queue.Release("a")
 		})
 		synctest.Wait()
 		c.acquire("c")
 		if want := []string{"b"}; !slices.Equal(c.rejected, want) {
 			t.Errorf("turned away: %q, want %q", c.rejected, want)
 		}
-		c.queue.Leave("b")
+		c.queue.Release("b")
 		synctest.Wait()
 		if want := []string{"a", "b", "c"}; !slices.Equal(c.admitted, want) {
 			t.Errorf("came in: %q, want %q", c.admitted, want)
 		}
-		c.queue.Leave("c")
+		c.queue.Release("c")
 		c.wantEmpty(t)
 	})
 }

@@ -12,25 +12,25 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// Terms is the rate limit for each caller. A PerSecond of 0 means unlimited.
-type Terms struct {
+// Rate is the rate limit for each caller. A PerSecond of 0 means unlimited.
+type Rate struct {
 	PerSecond int
 	Burst     int // 0 means PerSecond
 }
 
-func (t Terms) burst() int {
+func (t Rate) burst() int {
 	if t.Burst == 0 {
 		return t.PerSecond
 	}
 	return t.Burst
 }
 
-// A Book tracks the request rates of callers. It is safe for concurrent use.
-type Book struct {
+// A Limiter tracks the request rates of callers. It is safe for concurrent use.
+type Limiter struct {
 	maxCallers int
 
 	mu      sync.Mutex
-	rate    Terms
+	rate    Rate
 	callers map[string]*list.Element
 	order   *list.List // of *caller, most recent first
 }
@@ -41,28 +41,28 @@ type callerState struct {
 	last    time.Time
 }
 
-// NewBook returns a Book that tracks up to maxCallers callers. Beyond that, the least recently seen
+// New returns a Limiter that tracks up to maxCallers callers. Beyond that, the least recently seen
 // caller is evicted and its limit resets.
-func NewBook(maxCallers int) *Book {
-	return &Book{maxCallers: maxCallers, callers: map[string]*list.Element{}, order: list.New()}
+func New(maxCallers int) *Limiter {
+	return &Limiter{maxCallers: maxCallers, callers: map[string]*list.Element{}, order: list.New()}
 }
 
-// Come counts a request and returns 0 if it is allowed. Otherwise it returns how long to wait,
+// Reserve counts a request and returns 0 if it is allowed. Otherwise it returns how long to wait,
 // and the request is not counted. Changing t resets all callers.
-func (b *Book) Come(name string, t Terms) (wait time.Duration) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if t != b.rate {
-		b.rate = t
-		clear(b.callers)
-		b.order.Init()
+func (l *Limiter) Reserve(name string, t Rate) (wait time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if t != l.rate {
+		l.rate = t
+		clear(l.callers)
+		l.order.Init()
 	}
 	if t.PerSecond <= 0 {
 		return 0
 	}
 	now := time.Now()
-	b.evictIdle(now)
-	limiter := b.findOrAdd(name, now).limiter
+	l.evictIdle(now)
+	limiter := l.findOrAdd(name, now).limiter
 	if limiter.AllowN(now, 1) {
 		return 0
 	}
@@ -71,36 +71,36 @@ func (b *Book) Come(name string, t Terms) (wait time.Duration) {
 }
 
 // Len returns the number of tracked callers.
-func (b *Book) Len() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.callers)
+func (l *Limiter) Len() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.callers)
 }
 
-func (b *Book) findOrAdd(name string, now time.Time) *callerState {
-	if e, known := b.callers[name]; known {
-		b.order.MoveToFront(e)
+func (l *Limiter) findOrAdd(name string, now time.Time) *callerState {
+	if e, known := l.callers[name]; known {
+		l.order.MoveToFront(e)
 		c := e.Value.(*callerState)
 		c.last = now
 		return c
 	}
-	if len(b.callers) >= b.maxCallers {
-		b.evict(b.order.Back())
+	if len(l.callers) >= l.maxCallers {
+		l.evict(l.order.Back())
 	}
-	c := &callerState{name, rate.NewLimiter(rate.Limit(b.rate.PerSecond), b.rate.burst()), now}
-	b.callers[name] = b.order.PushFront(c)
+	c := &callerState{name, rate.NewLimiter(rate.Limit(l.rate.PerSecond), l.rate.burst()), now}
+	l.callers[name] = l.order.PushFront(c)
 	return c
 }
 
 // evictIdle evicts callers whose burst has fully refilled.
-func (b *Book) evictIdle(now time.Time) {
-	idle := time.Duration(b.rate.burst()) * time.Second / time.Duration(b.rate.PerSecond)
-	for e := b.order.Back(); e != nil && now.Sub(e.Value.(*callerState).last) > idle; e = b.order.Back() {
-		b.evict(e)
+func (l *Limiter) evictIdle(now time.Time) {
+	idle := time.Duration(l.rate.burst()) * time.Second / time.Duration(l.rate.PerSecond)
+	for e := l.order.Back(); e != nil && now.Sub(e.Value.(*callerState).last) > idle; e = l.order.Back() {
+		l.evict(e)
 	}
 }
 
-func (b *Book) evict(e *list.Element) {
-	delete(b.callers, e.Value.(*callerState).name)
-	b.order.Remove(e)
+func (l *Limiter) evict(e *list.Element) {
+	delete(l.callers, e.Value.(*callerState).name)
+	l.order.Remove(e)
 }

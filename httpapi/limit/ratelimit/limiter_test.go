@@ -8,9 +8,9 @@ import (
 )
 
 // countAllowed returns how many of n times a caller may come now.
-func countAllowed(b *Book, name string, t Terms, n int) (allowed int) {
+func countAllowed(l *Limiter, name string, t Rate, n int) (allowed int) {
 	for range n {
-		if b.Come(name, t) == 0 {
+		if l.Reserve(name, t) == 0 {
 			allowed++
 		}
 	}
@@ -20,25 +20,25 @@ func countAllowed(b *Book, name string, t Terms, n int) (allowed int) {
 // TestBurstIsLimitedPerCaller: who comes too often waits, and nobody else does.
 func TestBurstIsLimitedPerCaller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, terms := NewBook(10), Terms{PerSecond: 5, Burst: 20}
-		if got := countAllowed(b, "flood", terms, 1000); got != 20 {
+		l, terms := New(10), Rate{PerSecond: 5, Burst: 20}
+		if got := countAllowed(l, "flood", terms, 1000); got != 20 {
 			t.Errorf("of a burst %d are let in, want 20", got)
 		}
-		wait := b.Come("flood", terms)
+		wait := l.Reserve("flood", terms)
 		if wait < 199*time.Millisecond || wait > 200*time.Millisecond {
 			t.Errorf("at five a second the next one waits %v", wait)
 		}
 		for range 10 {
-			if got := countAllowed(b, "polite", terms, 4); got != 4 {
+			if got := countAllowed(l, "polite", terms, 4); got != 4 {
 				t.Errorf("the polite one is let in %d times of 4", got)
 			}
 			time.Sleep(time.Second) //tidy:sleep virtual time
 		}
-		if got := countAllowed(b, "flood", terms, 1000); got != 20 {
+		if got := countAllowed(l, "flood", terms, 1000); got != 20 {
 			t.Errorf("after a rest %d are let in, want 20", got)
 		}
 		time.Sleep(wait) //tidy:sleep virtual time
-		if got := countAllowed(b, "flood", terms, 2); got != 1 {
+		if got := countAllowed(l, "flood", terms, 2); got != 1 {
 			t.Errorf("who waits as long as he is told is let in %d times of 2, want 1", got)
 		}
 	})
@@ -48,17 +48,17 @@ func TestBurstIsLimitedPerCaller(t *testing.T) {
 // and new terms count at once.
 func TestRateDefaultsAndChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := NewBook(10)
+		l := New(10)
 		for _, k := range []struct {
-			terms Terms
+			terms Rate
 			want  int
-		}{{Terms{}, 100}, {Terms{PerSecond: 7}, 7}, {Terms{PerSecond: 7, Burst: 3}, 3}, {Terms{PerSecond: 8, Burst: 3}, 3}, {Terms{Burst: 3}, 100}} {
-			if got := countAllowed(b, "a", k.terms, 100); got != k.want {
+		}{{Rate{}, 100}, {Rate{PerSecond: 7}, 7}, {Rate{PerSecond: 7, Burst: 3}, 3}, {Rate{PerSecond: 8, Burst: 3}, 3}, {Rate{Burst: 3}, 100}} {
+			if got := countAllowed(l, "a", k.terms, 100); got != k.want {
 				t.Errorf("%+v lets in %d, want %d", k.terms, got, k.want)
 			}
 		}
-		if b.Len() != 0 {
-			t.Errorf("without a limit %d callers are remembered", b.Len())
+		if l.Len() != 0 {
+			t.Errorf("without a limit %d callers are remembered", l.Len())
 		}
 	})
 }
@@ -66,20 +66,20 @@ func TestRateDefaultsAndChanges(t *testing.T) {
 // TestCallersAreEvicted: no more callers are remembered than was said, and idle ones are forgotten.
 func TestCallersAreEvicted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, terms := NewBook(100), Terms{PerSecond: 1, Burst: 10}
-		countAllowed(b, "busy", terms, 10)
+		l, terms := New(100), Rate{PerSecond: 1, Burst: 10}
+		countAllowed(l, "busy", terms, 10)
 		for i := range 1000 {
-			b.Come(fmt.Sprint(i), terms)
-			if b.Come("busy", terms) == 0 {
+			l.Reserve(fmt.Sprint(i), terms)
+			if l.Reserve("busy", terms) == 0 {
 				t.Fatalf("who comes all the time was forgotten after %d others", i)
 			}
 		}
-		if b.Len() != 100 {
-			t.Errorf("%d callers are remembered, want 100", b.Len())
+		if l.Len() != 100 {
+			t.Errorf("%d callers are remembered, want 100", l.Len())
 		}
 		time.Sleep(11 * time.Second) //tidy:sleep virtual time
-		if b.Come("new", terms); b.Len() != 1 {
-			t.Errorf("%d callers are remembered, want the new one alone", b.Len())
+		if l.Reserve("new", terms); l.Len() != 1 {
+			t.Errorf("%d callers are remembered, want the new one alone", l.Len())
 		}
 	})
 }

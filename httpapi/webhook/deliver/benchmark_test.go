@@ -17,7 +17,7 @@ func BenchmarkUnsubscribedRecord(b *testing.B) {
 			d := newFixture(b)
 			for i := range webhooks {
 				d.mustApply(fsm.PutWebhook{ID: store.WebhookID(fmt.Sprint("w", i)), Name: "W", URL: "https://hooks.example.com/", Types: []string{"rule.ran"},
-					NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed(firstSecret)}})
+					NewWebhookSecret: fsm.NewWebhookSecret{Given: store.EncryptedSecret(firstSecret)}})
 			}
 			s, err := New(d.options())
 			if err != nil {
@@ -43,7 +43,7 @@ func BenchmarkUnsubscribedRecord(b *testing.B) {
 
 // isCaughtUp says whether all records were looked at for all webhooks.
 func (s *Sender) isCaughtUp() bool {
-	newest := s.Cluster.Latest().Records.Newest()
+	newest := s.Cluster.Latest().Records.NewestRecordID()
 	for _, c := range s.states {
 		if c.head != newest {
 			return false

@@ -48,7 +48,7 @@ func TestEventsOfAConversationStayInOrder(t *testing.T) {
 		d.waitUntil("the rest follows", r.hasAccepted("bad", "opened", "taggeda", "taggedb"))
 		d.waitUntilReported("nothing waits", func() bool {
 			w := d.webhook("crm")
-			return w.Delivered == 6 && store.BacklogOf(d.Latest(), w, 100).Waiting == 0
+			return w.Delivered == 6 && store.WebhookBacklogOf(d.Latest(), w, 100).Waiting == 0
 		})
 	})
 }
@@ -86,12 +86,12 @@ func TestRetrySchedule(t *testing.T) {
 		d.waitUntil("others get through", r.hasAccepted("other", "opened"))
 		for i, wait := range retrySchedule {
 			letter := func() store.Delivery {
-				for row := range d.Latest().Deliveries.Of(d.webhook("crm").Handle) {
+				for row := range d.Latest().Deliveries.OfWebhook(d.webhook("crm").Handle) {
 					return row
 				}
 				return store.Delivery{}
 			}
-			d.waitUntilReported("the state knows of the try", func() bool { return int(letter().Tries) == i+1 })
+			d.waitUntilReported("the state knows of the try", func() bool { return int(letter().Attempts) == i+1 })
 			if got := letter(); got.Failure != store.WebhookStatus || got.Status != http.StatusBadRequest || time.Duration(got.DueMs-got.LastMs)*time.Millisecond != wait {
 				t.Errorf("after try %d: %+v, want the next after %s", i+1, got, wait)
 			}
@@ -99,7 +99,7 @@ func TestRetrySchedule(t *testing.T) {
 			d.waitUntil("the next try", func() bool { return tries() == i+2 })
 		}
 		d.waitUntil("what comes later is sent", r.hasAccepted("bad", "taggedlater"))
-		dead := func() int { return store.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead }
+		dead := func() int { return store.WebhookBacklogOf(d.Latest(), d.webhook("crm"), 100).Dead }
 		d.waitUntilReported("it is given up", func() bool { return dead() == 1 })
 		if d.webhook("crm").Off != store.WebhookIsOn {
 			t.Error("the webhook is off, and others got through")
@@ -133,7 +133,7 @@ func TestWebhookIsDisabledAfterLongOutage(t *testing.T) {
 		}
 		d.openConversations(want...)
 		d.waitUntil("it is tried", func() bool { return r.attemptCount() >= fsm.MaxDeliveries })
-		under := func() int { return len(slices.Collect(d.Latest().Deliveries.Of(d.webhook("crm").Handle))) }
+		under := func() int { return len(slices.Collect(d.Latest().Deliveries.OfWebhook(d.webhook("crm").Handle))) }
 		d.waitUntilReported("the state knows", func() bool { return under() == fsm.MaxDeliveries })
 		hours := 0
 		for ; hours < 300 && d.webhook("crm").Off == store.WebhookIsOn; hours++ {
@@ -149,7 +149,7 @@ func TestWebhookIsDisabledAfterLongOutage(t *testing.T) {
 		if rec := d.newestRecord("webhook.stopped"); rec.Webhook != d.webhook("crm").Handle {
 			t.Errorf("disabling the webhook caused no notification: %+v", rec)
 		}
-		if b := store.BacklogOf(d.Latest(), d.webhook("crm"), 1000); b.Waiting != many || b.Dead != 0 {
+		if b := store.WebhookBacklogOf(d.Latest(), d.webhook("crm"), 1000); b.Waiting != many || b.Dead != 0 {
 			t.Errorf("%+v wait, want %d", b, many)
 		}
 		up.Store(true)
@@ -183,8 +183,8 @@ func TestRecoveryRetriesFailedEventsAtOnce(t *testing.T) {
 		d.openConversations("a", "b", "c")
 		allFailed := func(times int) func() bool {
 			return func() bool {
-				rows := slices.Collect(d.Latest().Deliveries.Of(d.webhook("crm").Handle))
-				return len(rows) == 3 && !slices.ContainsFunc(rows, func(row store.Delivery) bool { return int(row.Tries) != times })
+				rows := slices.Collect(d.Latest().Deliveries.OfWebhook(d.webhook("crm").Handle))
+				return len(rows) == 3 && !slices.ContainsFunc(rows, func(row store.Delivery) bool { return int(row.Attempts) != times })
 			}
 		}
 		for i, wait := range retrySchedule[:4] {
@@ -214,8 +214,8 @@ func TestSuccessfulTestEndsOutage(t *testing.T) {
 		d.openConversations("a")
 		for i := range 2 {
 			d.waitUntilReported("the attempt fails", func() bool {
-				rows := slices.Collect(d.Latest().Deliveries.Of(d.webhook("crm").Handle))
-				return len(rows) == 1 && int(rows[0].Tries) == i+1
+				rows := slices.Collect(d.Latest().Deliveries.OfWebhook(d.webhook("crm").Handle))
+				return len(rows) == 1 && int(rows[0].Attempts) == i+1
 			})
 			d.advanceClock(retrySchedule[0])
 		}
@@ -249,7 +249,7 @@ func TestGoneRedirectAndUnlistedHost(t *testing.T) {
 		d.openConversations("a")
 		d.waitUntil("410 switches off", func() bool { return d.webhook("gone").Off == store.OffSinceGone })
 		failure := func(id string) (reason store.WebhookFailure) {
-			for row := range d.Latest().Deliveries.Of(d.webhook(id).Handle) {
+			for row := range d.Latest().Deliveries.OfWebhook(d.webhook(id).Handle) {
 				reason = row.Failure
 			}
 			return reason
@@ -269,7 +269,7 @@ func TestBothSecretsSignDuringRotation(t *testing.T) {
 		r := newReceiver(t, nil)
 		d := newFixture(t)
 		d.putWebhook("crm", r.URL)
-		d.mustApply(fsm.ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed(secondSecret)}})
+		d.mustApply(fsm.ExchangeWebhookSecret{ID: "crm", NewWebhookSecret: fsm.NewWebhookSecret{Given: store.EncryptedSecret(secondSecret)}})
 		d.startSender(r)
 		d.openConversations("a")
 		d.waitUntil("it is sent", r.hasAccepted("a", "opened"))
@@ -368,7 +368,7 @@ func TestNewLeaderResumesDelivery(t *testing.T) {
 				}
 			}
 			stop() // in the middle
-			d.mustApply(fsm.BeginTerm{Node: "n1", Term: uint64(round) + 2, Semantics: store.Semantics, ClusterID: "test"})
+			d.mustApply(fsm.BeginTerm{Node: "n1", Term: uint64(round) + 2, Semantics: store.MaxFeatureLevel, ClusterID: "test"})
 		}
 		d.startSender(r)
 		for _, id := range ids {
@@ -377,7 +377,7 @@ func TestNewLeaderResumesDelivery(t *testing.T) {
 				return len(got) >= 2 && got[0] == "opened" && got[len(got)-1] == "taggedx"
 			})
 		}
-		d.waitUntilReported("the state knows", func() bool { return store.BacklogOf(d.Latest(), d.webhook("crm"), 1000).Waiting == 0 })
+		d.waitUntilReported("the state knows", func() bool { return store.WebhookBacklogOf(d.Latest(), d.webhook("crm"), 1000).Waiting == 0 })
 		if d.reports > 60 {
 			t.Errorf("%d entries for 200 events", d.reports)
 		}
@@ -398,7 +398,7 @@ func TestNothingIsSentWhilePaused(t *testing.T) {
 			t.Fatal(err)
 		}
 		d.state = backup
-		d.mustApply(fsm.BeginTerm{Node: "n1", Term: 2, Semantics: store.Semantics, ClusterID: "another"})
+		d.mustApply(fsm.BeginTerm{Node: "n1", Term: 2, Semantics: store.MaxFeatureLevel, ClusterID: "another"})
 		d.startSender(r)
 		d.openConversations("after")
 		d.advanceClock(time.Minute)
@@ -406,7 +406,7 @@ func TestNothingIsSentWhilePaused(t *testing.T) {
 		if n := r.attemptCount(); n != 0 {
 			t.Errorf("%d calls while they are paused", n)
 		}
-		if held := fsm.CallsHeld(d.Latest()); held != (fsm.HeldCalls{All: 2, Restored: 1, Events: 2, Exact: true}) {
+		if held := fsm.CountHeldCalls(d.Latest()); held != (fsm.HeldCalls{All: 2, Restored: 1, Events: 2, Exact: true}) {
 			t.Errorf("%+v wait", held)
 		}
 		d.mustApply(fsm.ResumeOutgoing{DropRestored: true})
@@ -453,13 +453,13 @@ func TestRetryAfter(t *testing.T) {
 		d.openConversations("a")
 		d.waitUntil("it is tried", func() bool { return r.attemptCount() == 1 })
 		waits := func() store.Delivery {
-			for row := range d.Latest().Deliveries.Of(d.webhook("crm").Handle) {
+			for row := range d.Latest().Deliveries.OfWebhook(d.webhook("crm").Handle) {
 				return row
 			}
 			return store.Delivery{}
 		}
 		d.waitUntilReported("the state knows", func() bool { return waits().Status == http.StatusTooManyRequests })
-		if w := waits(); w.DueMs-w.LastMs != 120_000 || w.Tries != 0 {
+		if w := waits(); w.DueMs-w.LastMs != 120_000 || w.Attempts != 0 {
 			t.Errorf("%+v, want the next try after two minutes, and that this one does not count", w)
 		}
 		busy.Store(false)
@@ -503,6 +503,6 @@ func TestEventBlockingTooManyIsDeadLettered(t *testing.T) {
 		}
 		d.tagConversation("bad", "b")
 		d.waitUntil("the others are sent", func() bool { return len(r.acceptedIn("bad")) == MaxFollowing+1 })
-		d.waitUntilReported("it is given up", func() bool { return store.BacklogOf(d.Latest(), d.webhook("crm"), 100).Dead == 1 })
+		d.waitUntilReported("it is given up", func() bool { return store.WebhookBacklogOf(d.Latest(), d.webhook("crm"), 100).Dead == 1 })
 	})
 }

@@ -52,7 +52,7 @@ func (w *eventCache) eventsAfter(view *store.State, id store.RecordID) iter.Seq[
 	}
 	return func(yield func(*cachedEvent) bool) {
 		for _, e := range w.events[w.indexOf(id.Next()):] {
-			if e.ID.Compare(view.Records.Newest()) > 0 || !yield(e) {
+			if e.ID.Compare(view.Records.NewestRecordID()) > 0 || !yield(e) {
 				return // view is older than the cache
 			}
 		}
@@ -90,7 +90,7 @@ func (w *eventCache) add(rec store.Record) *cachedEvent {
 
 // byID returns an event if view still retains it.
 func (w *eventCache) byID(view *store.State, id store.RecordID) (*cachedEvent, bool) {
-	if i := w.indexOf(id); i < len(w.events) && w.events[i].ID == id && id.Compare(view.Forgotten.Last) > 0 {
+	if i := w.indexOf(id); i < len(w.events) && w.events[i].ID == id && id.Compare(view.Deleted.Last) > 0 {
 		return w.events[i], true
 	}
 	rec, ok := view.Records.ByID(id)

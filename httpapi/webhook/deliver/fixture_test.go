@@ -42,7 +42,7 @@ type fixture struct {
 
 func newFixture(t testing.TB) *fixture {
 	d := &fixture{t: t, state: store.NewState(), nowMs: 1_800_000_000_000, changed: make(chan struct{})}
-	d.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, ClusterID: "test"})
+	d.mustApply(fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, ClusterID: "test"})
 	d.mustApply(fsm.PutInbox{ID: "sms", Name: "SMS"}, fsm.PutContact{ID: "p", Name: "P"})
 	return d
 }
@@ -54,7 +54,7 @@ func (d *fixture) mustApply(commands ...fsm.Command) {
 	for _, c := range commands {
 		d.mu.Lock()
 		d.n++
-		items = append(items, fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint("test", d.n)}))
+		items = append(items, fsm.NewItem(c, "system:test", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint("test", d.n)}))
 		d.mu.Unlock()
 	}
 	for i, out := range d.apply(items...) {
@@ -68,7 +68,7 @@ func (d *fixture) apply(items ...fsm.Item) []store.Outcome {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for i := range items {
-		items[i].NotAfterMs = d.nowMs + store.MintedKeyLifeMs
+		items[i].NotAfterMs = d.nowMs + store.GeneratedKeyLifetimeMs
 	}
 	entry, err := fsm.DecodeEntry(fsm.EncodeEntry(fsm.Entry{MinSemantics: 1, TimeMs: d.nowMs, Items: items}))
 	if err != nil {
@@ -122,7 +122,7 @@ func (d *fixture) advanceClock(by time.Duration) {
 func (d *fixture) putWebhook(id, url string) {
 	d.t.Helper()
 	d.mustApply(fsm.PutWebhook{ID: store.WebhookID(id), Name: id, URL: url, Types: []string{"conversation.opened", "conversation.closed", "conversation.tagged"},
-		NewWebhookSecret: fsm.NewWebhookSecret{Given: store.Sealed(firstSecret)}})
+		NewWebhookSecret: fsm.NewWebhookSecret{Given: store.EncryptedSecret(firstSecret)}})
 }
 
 func (d *fixture) webhook(id string) store.Webhook {
@@ -189,7 +189,7 @@ func (s *Sender) hasUnreportedProgress() bool {
 // options are those of a sender that may call the given receivers.
 func (d *fixture) options(allowed ...*receiver) Options {
 	hosts := allowlistFor(d.t, allowed...)
-	list := func() egress.Hosts { return hosts }
+	list := func() egress.Allowlist { return hosts }
 	client := egress.NewClient(list, nil)
 	transport := pipehttp.Transport{Next: client.Transport}
 	for _, r := range allowed {
@@ -198,8 +198,8 @@ func (d *fixture) options(allowed ...*receiver) Options {
 	client.Transport = transport
 	return Options{
 		Cluster: d, Client: client, Hosts: list, Now: d.now,
-		Open:   func(_ string, sealed store.Sealed) (string, error) { return string(sealed), nil },
-		Render: render,
+		DecryptSecret: func(_ string, sealed store.EncryptedSecret) (string, error) { return string(sealed), nil },
+		Render:        render,
 		Sample: func(_ *store.State, row store.Webhook, id string, _ int64) []byte {
 			return []byte(id + " for " + string(row.ID))
 		},
@@ -311,13 +311,13 @@ func (r *receiver) hasAccepted(conversation string, want ...string) func() bool 
 	return func() bool { return slices.Equal(r.acceptedIn(conversation), want) }
 }
 
-func allowlistFor(t testing.TB, list ...*receiver) egress.Hosts {
+func allowlistFor(t testing.TB, list ...*receiver) egress.Allowlist {
 	t.Helper()
 	var names []string
 	for _, r := range list {
 		names = append(names, strings.TrimPrefix(r.URL, "http://"))
 	}
-	hosts, err := egress.ParseHosts(names)
+	hosts, err := egress.ParseAllowlist(names)
 	if err != nil {
 		t.Fatal(err)
 	}

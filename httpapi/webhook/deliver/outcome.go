@@ -77,13 +77,13 @@ func (c *webhookState) recordFailure(l *activeDelivery, got attemptResult, nowMs
 		c.retryAfterMs = max(c.retryAfterMs, l.DueMs)
 	case l.probing:
 		l.probing, l.DueMs = false, max(l.dueAgain, nowMs+retrySchedule[0].Milliseconds())
-	case int(l.Tries) < len(retrySchedule):
-		l.DueMs = nowMs + retrySchedule[l.Tries].Milliseconds()
-		l.Tries++
+	case int(l.Attempts) < len(retrySchedule):
+		l.DueMs = nowMs + retrySchedule[l.Attempts].Milliseconds()
+		l.Attempts++
 	case c.deliveredMs < l.FirstMs:
 		c.off = store.OffSinceFailed
 	default:
-		l.Tries++
+		l.Attempts++
 		c.moveToDeadLetters(l)
 	}
 }

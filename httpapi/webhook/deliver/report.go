@@ -58,9 +58,9 @@ func (s *Sender) commitProgress(ctx context.Context) {
 		return
 	}
 	slices.SortFunc(command.Webhooks, func(a, b fsm.DeliveryReport) int { return int(a.Webhook) - int(b.Webhook) })
-	it := fsm.NewItem(command, principal, "", store.IdempotencyKey{Source: store.KeyMinted, Text: uuid.NewString()})
+	it := fsm.NewItem(command, principal, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()})
 	s.requests.Go(func() {
-		rejection, err := leaderloop.Tell(ctx, s.Cluster, it)
+		rejection, err := leaderloop.Commit(ctx, s.Cluster, it)
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		for _, c := range of {

@@ -96,8 +96,8 @@ func logFailure(log hclog.Logger, row store.Webhook, c *webhookState, event stor
 
 // sendTestEvent sends a requested test delivery.
 func (s *Sender) sendTestEvent(ctx context.Context, view *store.State, to destination, seq uint64) {
-	id := webhook.TestID(seq)
-	got := s.post(ctx, view, to, id, s.Sample(view, to.row, id, s.nowMs(view)), webhook.TestTimeout)
+	id := webhook.TestDeliveryID(seq)
+	got := s.post(ctx, view, to, id, s.Sample(view, to.row, id, s.nowMs(view)), webhook.TestDeliveryTimeout)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.finishRequest(to.requestKey)
@@ -148,7 +148,7 @@ func classifyError(err error) (reason store.WebhookFailure, after time.Duration)
 func (s *Sender) sendRequest(ctx context.Context, view *store.State, row store.Webhook, id string, body []byte) (status uint16, err error) {
 	message := webhook.Message{URL: row.URL, ID: id, ContentType: row.Format.ContentType(), Body: body}
 	if name := row.Format.HeaderName; name != "" {
-		value, err := s.Open(webhook.HeaderPlace(row.ID), row.Format.HeaderValue)
+		value, err := s.DecryptSecret(webhook.HeaderScope(row.ID), row.Format.HeaderValue)
 		if err != nil {
 			return 0, fmt.Errorf("read the secret header: %w", err)
 		}
@@ -158,7 +158,7 @@ func (s *Sender) sendRequest(ctx context.Context, view *store.State, row store.W
 		if sealed.UntilMs != 0 && sealed.UntilMs <= s.nowMs(view) {
 			continue
 		}
-		text, err := s.Open(webhook.Place(row.ID), sealed.Sealed)
+		text, err := s.DecryptSecret(webhook.SecretScope(row.ID), sealed.Sealed)
 		if err != nil {
 			return 0, fmt.Errorf("read the signing secret: %w", err)
 		}

@@ -25,14 +25,14 @@ const (
 // timeout is how long a receiver has to respond.
 const timeout = 15 * time.Second
 
-// Options configures a Sender. Cluster, Client, Hosts, Open and the renderers are required.
+// Options configures a Sender. Cluster, Client, Hosts, DecryptSecret and the renderers are required.
 type Options struct {
 	Cluster leaderloop.Cluster
 	Client  *http.Client // from egress.NewClient
-	Hosts   func() egress.Hosts
+	Hosts   func() egress.Allowlist
 
-	// Open decrypts a secret that was sealed for scope.
-	Open func(scope string, sealed store.Sealed) (string, error)
+	// DecryptSecret decrypts a secret that was sealed for scope.
+	DecryptSecret func(scope string, sealed store.EncryptedSecret) (string, error)
 
 	// Render encodes an event for clients. view includes the record.
 	Render func(view *store.State, rec store.Record) []byte
@@ -91,7 +91,7 @@ func New(o Options) (*Sender, error) {
 func (s *Sender) Run(ctx context.Context) {
 	defer s.Client.CloseIdleConnections()
 	defer s.requests.Wait()
-	leaderloop.Do(ctx, s.Cluster, leaderloop.Duty{Look: s.runPass, Wake: s.wake})
+	leaderloop.Run(ctx, s.Cluster, leaderloop.Job{RunPass: s.runPass, Wake: s.wake})
 }
 
 // runPass starts as many requests as the limits allow and reports progress.
@@ -102,11 +102,11 @@ func (s *Sender) runPass(ctx context.Context) (delay time.Duration) {
 	if view.Term != s.term {
 		s.term, s.states, s.cache = view.Term, map[store.WebhookHandle]*webhookState{}, eventCache{} // another node may have led meanwhile
 	}
-	if view.Settings.Outgoing.Paused() {
+	if view.Settings.Outgoing.IsPaused() {
 		return 0
 	}
 	there := map[store.WebhookHandle]bool{}
-	for row := range view.Webhooks.FromID("") {
+	for row := range view.Webhooks.AscendByID("") {
 		there[row.Handle] = true
 		s.processWebhook(ctx, view, row)
 	}
@@ -118,7 +118,7 @@ func (s *Sender) runPass(ctx context.Context) (delay time.Duration) {
 // processWebhook services one webhook.
 func (s *Sender) processWebhook(ctx context.Context, view *store.State, row store.Webhook) {
 	c := s.states[row.Handle]
-	if c == nil || c.era != row.Era {
+	if c == nil || c.era != row.Epoch {
 		c = newWebhookState(view, row, s.nowMs(view))
 		s.states[row.Handle] = c
 	}
@@ -151,7 +151,7 @@ func (s *Sender) startDueRequests(ctx context.Context, view *store.State, row st
 			continue
 		}
 		what, ok := s.cache.byID(view, next.Event)
-		if !ok && next.Event.Compare(view.Records.Newest()) > 0 {
+		if !ok && next.Event.Compare(view.Records.NewestRecordID()) > 0 {
 			return // a later view will include the event
 		}
 		if !ok { // the state has already counted it as missed
@@ -215,8 +215,8 @@ func (s *Sender) measureBacklog() (waiting int, oldestMs int64) {
 		return 0, 0
 	}
 	view := s.Cluster.Latest()
-	wanted := slices.DeleteFunc(slices.Collect(view.Webhooks.FromID("")), func(row store.Webhook) bool { return row.Off == store.OffByPerson })
-	for _, b := range store.BacklogsOf(view, wanted, maxMeasuredBacklog) {
+	wanted := slices.DeleteFunc(slices.Collect(view.Webhooks.AscendByID("")), func(row store.Webhook) bool { return row.Off == store.OffByPerson })
+	for _, b := range store.WebhookBacklogsOf(view, wanted, maxMeasuredBacklog) {
 		waiting += b.Waiting
 		if b.OldestMs != 0 && (oldestMs == 0 || b.OldestMs < oldestMs) {
 			oldestMs = b.OldestMs

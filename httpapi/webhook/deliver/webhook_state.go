@@ -57,8 +57,8 @@ type webhookState struct {
 	// The webhook's health.
 	failingMs      int64 // start of the current outage; 0 if healthy
 	deliveredMs    int64
-	retryAfterMs   int64            // no request before this time (Retry-After)
-	off            store.WebhookOff // why the webhook is disabled
+	retryAfterMs   int64                       // no request before this time (Retry-After)
+	off            store.WebhookDisabledReason // why the webhook is disabled
 	tested         store.WebhookTest
 	statusReported bool // off and tested are committed, or about to be
 }
@@ -80,11 +80,11 @@ type queuedEvent struct {
 // newWebhookState resumes from the position stored in the state.
 func newWebhookState(view *store.State, row store.Webhook, nowMs int64) *webhookState {
 	c := &webhookState{
-		webhook: row.Handle, era: row.Era, head: row.Position, deliveries: map[store.RecordID]*activeDelivery{}, byConversation: map[store.ConversationHandle]*activeDelivery{},
+		webhook: row.Handle, era: row.Epoch, head: row.Position, deliveries: map[store.RecordID]*activeDelivery{}, byConversation: map[store.ConversationHandle]*activeDelivery{},
 		failingMs: row.FailingMs, deliveredMs: row.DeliveredMs,
 		unreportedProgress: newUnreportedProgress(row.Position, nowMs),
 	}
-	for d := range view.Deliveries.Of(row.Handle) {
+	for d := range view.Deliveries.OfWebhook(row.Handle) {
 		if d.Dead {
 			continue
 		}
@@ -93,7 +93,7 @@ func newWebhookState(view *store.State, row store.Webhook, nowMs int64) *webhook
 		c.known[d.Event] = true
 		if d.Conversation != 0 {
 			c.byConversation[d.Conversation] = l
-			for _, rec := range row.LaterOf(view, d.Conversation, d.Event, row.Position) {
+			for _, rec := range row.ConversationEventsBetween(view, d.Conversation, d.Event, row.Position) {
 				l.following = append(l.following, queuedEvent{rec.ID, rec.Seq})
 			}
 		}
@@ -129,7 +129,7 @@ func (c *webhookState) scanForNextEvent(read *eventCache, view *store.State, row
 		}
 		c.head = rec.ID
 		c.scanned++
-		if !row.Wants(&rec.Record) {
+		if !row.SubscribesTo(&rec.Record) {
 			continue
 		}
 		if ahead := c.byConversation[rec.Conversation]; ahead != nil && rec.Conversation != 0 {

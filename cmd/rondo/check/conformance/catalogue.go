@@ -41,8 +41,8 @@ type Case struct {
 	steps   []step
 }
 
-// Runs reports whether the case has steps to run.
-func (c *Case) Runs() bool { return len(c.steps) > 0 }
+// IsRunnable reports whether the case has steps to run.
+func (c *Case) IsRunnable() bool { return len(c.steps) > 0 }
 
 // A step is one parsed line of a case.
 type step struct {

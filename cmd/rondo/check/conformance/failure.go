@@ -54,7 +54,7 @@ func newFailure(ctx context.Context, w *caseState, c *Case, s step, err error) *
 	defer cancel()
 	older := max(0, len(w.caseConversations.ids)-maxDecisionsShown)
 	if older > 0 {
-		f.Decisions = append(f.Decisions, fmt.Sprintf("(and %s)", cli.Count(older, "older conversation")))
+		f.Decisions = append(f.Decisions, fmt.Sprintf("(and %s)", cli.FormatCount(older, "older conversation")))
 	}
 	for i, id := range w.caseConversations.ids[older:] {
 		list, err := w.decisionsOf(ctx, id)

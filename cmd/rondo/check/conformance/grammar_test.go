@@ -27,7 +27,7 @@ func TestCatalogueIsComplete(t *testing.T) {
 		if want := fmt.Sprint("K", i+1); c.ID != want && i < catalogueSize {
 			t.Fatalf("%s stands where %s should", c.ID, want)
 		}
-		if c.Runs() {
+		if c.IsRunnable() {
 			runs = append(runs, c.ID)
 		} else if c.Reason == "" {
 			t.Errorf("%s has no steps and no reason", c.ID)

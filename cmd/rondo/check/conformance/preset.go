@@ -16,18 +16,18 @@ type Preset struct {
 	NeedsAdmin bool     // Fill requires an admin agent
 
 	// Fill returns the settings for the given ids. The caller owns the returned bodies.
-	Fill func(team, inbox, admin string) (Settings, error)
+	Fill func(team, inbox, admin string) (PresetSettings, error)
 }
 
-// Settings are the PUT bodies for a team, an inbox that assigns to it by rotation, and their
+// PresetSettings are the PUT bodies for a team, an inbox that assigns to it by rotation, and their
 // rules.
-type Settings struct {
+type PresetSettings struct {
 	Team, Inbox map[string]any
-	Rules       []SettledRule
+	Rules       []PresetRule
 }
 
-// A SettledRule is a rule of a preset.
-type SettledRule struct {
+// A PresetRule is a rule of a preset.
+type PresetRule struct {
 	ID        string
 	Body      map[string]any
 	Published bool // false for a draft

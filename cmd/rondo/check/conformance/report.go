@@ -16,7 +16,7 @@ func (r Result) formatLine() string {
 	var b strings.Builder
 	if r.Outcome == NotRun {
 		why := r.Case.verdictWithReason()
-		if r.Case.Runs() {
+		if r.Case.IsRunnable() {
 			why = "interrupted"
 		}
 		fmt.Fprintf(&b, "%-5s -           - %s (%s)\n", r.Case.ID, r.Case.Title, why)

@@ -44,7 +44,7 @@ func validateEvidence(t *testing.T, cases map[string]*Case, entry string) string
 		return ""
 	}
 	if caseName.MatchString(entry) {
-		if c := cases[entry]; c == nil || !c.Runs() {
+		if c := cases[entry]; c == nil || !c.IsRunnable() {
 			return "there is no case " + entry + " that runs"
 		}
 		return ""

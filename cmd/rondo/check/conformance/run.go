@@ -123,7 +123,7 @@ func waitForCluster(ctx context.Context, c *clusterClient, limit time.Duration) 
 // runCase runs one case and cleans up after it.
 func (o *Options) runCase(ctx context.Context, c *clusterClient, k *Case, run string) Result {
 	r := Result{Case: k, Outcome: NotRun}
-	if !k.Runs() || ctx.Err() != nil {
+	if !k.IsRunnable() || ctx.Err() != nil {
 		return r
 	}
 	if o.OnStart != nil {

@@ -19,7 +19,7 @@ const NoActivity = "none"
 // activity, ignoring case.
 func (f Format) canonicalActivity(activity string) string {
 	for _, ours := range []string{f.Closed, f.Taken} {
-		if strings.EqualFold(activity, ours) || sheet.Plain(activity) == sheet.Plain(ours) && sheet.Plain(ours) != "" {
+		if strings.EqualFold(activity, ours) || sheet.NormalizeName(activity) == sheet.NormalizeName(ours) && sheet.NormalizeName(ours) != "" {
 			return ours
 		}
 	}
@@ -41,7 +41,7 @@ func (l *Log) CheckActivities(asked Format) (message string, err error) {
 	case closed == NoActivity:
 		message = "no closing activity"
 	default:
-		return "", cli.Usage("no case is closed by %q: set --closed-activity to the activity that closes a case (or %s); the log has: %s", closed, NoActivity, formatActivities(events))
+		return "", cli.UsageErrorf("no case is closed by %q: set --closed-activity to the activity that closes a case (or %s); the log has: %s", closed, NoActivity, formatActivities(events))
 	}
 	switch {
 	case events[taken] > 0:
@@ -49,7 +49,7 @@ func (l *Log) CheckActivities(asked Format) (message string, err error) {
 	case taken == NoActivity:
 		return message + ", no taking activity", nil
 	case asked.Taken != "":
-		return "", cli.Usage("no case is taken by %q: set --taken-activity to the activity that takes a case (or %s); the log has: %s", taken, NoActivity, formatActivities(events))
+		return "", cli.UsageErrorf("no case is taken by %q: set --taken-activity to the activity that takes a case (or %s); the log has: %s", taken, NoActivity, formatActivities(events))
 	default:
 		return message + fmt.Sprintf("; no case is taken by %q, so the original assignments are unknown: set --taken-activity; the log has: %s", taken, formatActivities(events)), nil
 	}

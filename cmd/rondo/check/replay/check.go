@@ -81,8 +81,8 @@ func (f *Findings) OK() bool {
 	return !slices.ContainsFunc(f.Checks, func(c *Check) bool { return !c.OK })
 }
 
-// Examine checks a history. It is a pure function and sends no requests.
-func Examine(h History) *Findings {
+// CheckHistory checks a history. It is a pure function and sends no requests.
+func CheckHistory(h History) *Findings {
 	f := &Findings{Assigned: map[string]int{}, FairShare: map[string]float64{}, Waiting: []string{}, ClosedWaiting: []string{}}
 	ring := newCheck(RingOrder, "ring order obeyed at every step")
 	rotationEvents := checkEvents(Timeline{History: h, Strategy: RoundRobin}, f, ring)

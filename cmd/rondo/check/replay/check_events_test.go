@@ -12,7 +12,7 @@ import (
 // TestMissingEventsAreNotCheckable: without complete events the replay passes, says what it could not check, and
 // reports the same figures.
 func TestMissingEventsAreNotCheckable(t *testing.T) {
-	want := Examine(sampleHistory().history())
+	want := CheckHistory(sampleHistory().history())
 	each := func(change func(*verify.Data)) func(*History) {
 		return func(h *History) {
 			for _, e := range h.Events {
@@ -29,7 +29,7 @@ func TestMissingEventsAreNotCheckable(t *testing.T) {
 	} {
 		h := sampleHistory().history()
 		hide(&h)
-		f := Examine(h)
+		f := CheckHistory(h)
 		if !f.OK() || fmt.Sprint(f.Assigned, f.FairShare) != fmt.Sprint(want.Assigned, want.FairShare) {
 			t.Errorf("%s: turns %v, fair shares %v\n%s", reason, f.Assigned, f.FairShare, formatFindings(f))
 		}
@@ -39,7 +39,7 @@ func TestMissingEventsAreNotCheckable(t *testing.T) {
 			}
 		}
 		h.Tickets[0].Final = nil
-		if Examine(h).OK() {
+		if CheckHistory(h).OK() {
 			t.Errorf("%s: a lost ticket passes", reason)
 		}
 	}

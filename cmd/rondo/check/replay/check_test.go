@@ -46,7 +46,7 @@ func TestGoodHistoriesPass(t *testing.T) {
 				open = append(open, ticket)
 			}
 		}
-		f := Examine(s.history())
+		f := CheckHistory(s.history())
 		if !f.OK() {
 			t.Fatal(formatFindings(f))
 		}
@@ -94,7 +94,7 @@ func sampleHistory() *historyBuilder {
 }
 
 func TestSampleHistoryPasses(t *testing.T) {
-	f := Examine(sampleHistory().history())
+	f := CheckHistory(sampleHistory().history())
 	if !f.OK() {
 		t.Fatal(formatFindings(f))
 	}
@@ -197,7 +197,7 @@ func TestEveryCheckCanFail(t *testing.T) {
 			h := s.history()
 			test.corrupt(&h)
 			h.Events = numberEvents(s.events(h.Decisions))
-			f := Examine(h)
+			f := CheckHistory(h)
 			for _, c := range f.Checks {
 				if c.Name == test.check && !c.OK && strings.Contains(fmt.Sprint(c.First), test.says) {
 					return

@@ -77,7 +77,7 @@ func Command(zoneNamed func(string) (*time.Location, error)) *cobra.Command {
 	f.StringVarP(&o.OutputFormat, "format", "o", FormatText, "report format: text or json")
 	f.IntVar(&o.Compare.Capacity, "capacity", 0, "maximum open conversations per agent; compares strategies by customer waiting time")
 	f.StringArrayVar(&o.Compare.Strategies, "strategy", nil, "strategy to compare: round_robin, least_open, weighted or all (default with --capacity); repeatable")
-	LogFlags(f, &o.Log)
+	AddLogFlags(f, &o.Log)
 	var zone string
 	f.StringVar(&zone, "zone", "", "time zone for day boundaries, such as America/New_York (default: the zone of the log's timestamps, or UTC)")
 	f.StringArrayVar(&attributes, "attribute-column", nil, "column to store as an attribute; repeatable (default: seriousness, customer and product, if present)")
@@ -86,11 +86,11 @@ func Command(zoneNamed func(string) (*time.Location, error)) *cobra.Command {
 		if zone != "" {
 			var err error
 			if o.Log.Zone, err = zoneNamed(zone); err != nil {
-				return cli.Usage("--zone: %w", err)
+				return cli.UsageErrorf("--zone: %w", err)
 			}
 		}
 		if d := o.Log.Dates; d != "" && d != DayFirst && d != MonthFirst {
-			return cli.Usage("--dates is %q: use %s or %s", d, DayFirst, MonthFirst)
+			return cli.UsageErrorf("--dates is %q: use %s or %s", d, DayFirst, MonthFirst)
 		}
 		if !f.Changed("server") {
 			o.Servers = cli.Addresses(nil, DevServers)
@@ -99,18 +99,18 @@ func Command(zoneNamed func(string) (*time.Location, error)) *cobra.Command {
 			o.Log.Attributes = attributes
 		}
 		if f.Changed("capacity") && o.Compare.Capacity == 0 {
-			return cli.Usage("--capacity 0 would assign nothing: use 1 to %d", CapacityMax)
+			return cli.UsageErrorf("--capacity 0 would assign nothing: use 1 to %d", CapacityMax)
 		}
 		if o.Compare.isEnabled() && !f.Changed("parallel") {
 			o.Parallel = 0
 		}
-		return Run(cmd.Context(), o, cli.Escaping(cmd.OutOrStdout()), cmd.ErrOrStderr())
+		return Run(cmd.Context(), o, cli.NewEscapingWriter(cmd.OutOrStdout()), cmd.ErrOrStderr())
 	}
 	return cmd
 }
 
-// LogFlags adds the flags that describe the log's format. Unset values are detected.
-func LogFlags(f *pflag.FlagSet, log *Format) {
+// AddLogFlags adds the flags that describe the log's format. Unset values are detected.
+func AddLogFlags(f *pflag.FlagSet, log *Format) {
 	d := DefaultFormat()
 	for _, flag := range []struct {
 		to                  *string

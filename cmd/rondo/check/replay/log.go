@@ -64,7 +64,7 @@ func (f Format) columns() ([]sheet.Column, error) {
 		return nil, fmt.Errorf("%d attribute columns were requested, the limit is %d", len(f.Attributes), AttributesMax)
 	}
 	d := DefaultFormat()
-	list := []sheet.Column{{Name: d.Case, Known: caseNames}, {Name: d.Activity, Known: activityNames}, {Name: d.Resource, Known: resourceNames}, {Name: d.Time, Known: timeNames}}
+	list := []sheet.Column{{Name: d.Case, Aliases: caseNames}, {Name: d.Activity, Aliases: activityNames}, {Name: d.Resource, Aliases: resourceNames}, {Name: d.Time, Aliases: timeNames}}
 	for i, asked := range []struct{ name, flag string }{{f.Case, "--case-column"}, {f.Activity, "--activity-column"}, {f.Resource, "--resource-column"}, {f.Time, "--time-column"}} {
 		if asked.name != "" {
 			list[i] = sheet.Column{Name: asked.name}
@@ -152,7 +152,7 @@ func readLog(r io.Reader, format Format) (*Log, error) {
 		return nil, err
 	}
 	f := p.log.Format
-	p.log.Found = fmt.Sprintf("%s; columns %q, %q, %q, %q; %s", rows.Found(), f.Case, f.Activity, f.Resource, f.Time, p.timestamps.describeFormat())
+	p.log.Found = fmt.Sprintf("%s; columns %q, %q, %q, %q; %s", rows.DetectedFormat(), f.Case, f.Activity, f.Resource, f.Time, p.timestamps.describeFormat())
 	slices.SortStableFunc(p.log.Events, func(a, b Event) int { return a.At.Compare(b.At) })
 	return p.log, nil
 }
@@ -169,9 +169,9 @@ type logParser struct {
 }
 
 func newLogParser(rows *sheet.Reader, format Format, columns []sheet.Column) *logParser {
-	p := &logParser{at: rows.At, timestamps: timestampParser{layout: format.TimeLayout, dates: format.Dates}, names: map[string]string{}, activities: map[string]string{}, first: map[string]time.Time{}}
+	p := &logParser{at: rows.ColumnIndexes, timestamps: timestampParser{layout: format.TimeLayout, dates: format.Dates}, names: map[string]string{}, activities: map[string]string{}, first: map[string]time.Time{}}
 	for i, name := range []*string{&format.Case, &format.Activity, &format.Resource, &format.Time} {
-		*name = rows.Header[rows.At[i]]
+		*name = rows.Header[rows.ColumnIndexes[i]]
 	}
 	d := DefaultFormat()
 	if format.Closed == "" {

@@ -160,7 +160,7 @@ func checkPlanOnModel(t *testing.T, plan *Plan) {
 	for i := range s.h.Tickets {
 		s.h.Tickets[i].Closed = at[s.h.Tickets[i].ID]
 	}
-	f := Examine(s.history())
+	f := CheckHistory(s.history())
 	if !f.OK() {
 		t.Fatal(formatFindings(f))
 	}

@@ -65,7 +65,7 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	}
 	c, err := credentials.New(client.Options{Servers: o.Servers, Actor: o.Actor, Timeout: attemptTimeout})
 	if err != nil {
-		return cli.Usage("connect to the cluster: %w", err)
+		return cli.UsageErrorf("connect to the cluster: %w", err)
 	}
 	defer c.Close()
 
@@ -90,7 +90,7 @@ func Run(ctx context.Context, o Options, stdout, stderr io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("fetch the decisions: %w", err)
 	}
-	findings := Examine(history)
+	findings := CheckHistory(history)
 	if err := newReport(log, p, duration, findings).write(stdout, o.OutputFormat); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
@@ -137,23 +137,23 @@ func loadLogAndPlan(o Options) (*Log, *Plan, error) {
 	if o.Path != SamplePath {
 		opened, err := os.Open(o.Path)
 		if err != nil {
-			return nil, nil, cli.Usage("open the event log: %w", err)
+			return nil, nil, cli.UsageErrorf("open the event log: %w", err)
 		}
 		defer opened.Close()
 		file = opened
 	}
 	log, err := ReadLog(file, o.Log)
 	if err != nil {
-		return nil, nil, cli.Usage("%s: %w", o.Path, err)
+		return nil, nil, cli.UsageErrorf("%s: %w", o.Path, err)
 	}
 	activities, err := log.CheckActivities(o.Log)
 	if err != nil {
-		return nil, nil, cli.Usage("%s: %w", o.Path, err)
+		return nil, nil, cli.UsageErrorf("%s: %w", o.Path, err)
 	}
 	log.Found += "\n" + activities
 	plan, err := NewPlan(log, o.Prefix)
 	if err != nil {
-		return nil, nil, cli.Usage("plan the replay of %s: %w", o.Path, err)
+		return nil, nil, cli.UsageErrorf("plan the replay of %s: %w", o.Path, err)
 	}
 	return log, plan, nil
 }

@@ -103,9 +103,9 @@ func writeIDs(b *strings.Builder, what string, ids []string) {
 	b.WriteByte('\n')
 }
 
-// formatCount is cli.Count with commas in large numbers.
+// formatCount is cli.FormatCount with commas in large numbers.
 func formatCount(n int, noun string, plural ...string) string {
-	return formatThousands(int64(n)) + " " + cli.Noun(n, noun, plural...)
+	return formatThousands(int64(n)) + " " + cli.Pluralize(n, noun, plural...)
 }
 
 func formatThousands(n int64) string {

@@ -125,7 +125,7 @@ func TestPromiseWording(t *testing.T) {
 		DecidedOnce: "every ticket decided exactly once", StrictOrder: "strictly increasing order",
 		RingOrder: "ring order obeyed at every step", WindowFairness: "windowed fairness",
 	}
-	for _, check := range Examine(History{}).Checks {
+	for _, check := range CheckHistory(History{}).Checks {
 		if strings.HasPrefix(check.Promise, want[check.Name]) {
 			delete(want, check.Name)
 		}

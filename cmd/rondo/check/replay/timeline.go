@@ -57,7 +57,7 @@ func (c *Timeline) decisionsWithSteps() []decisionWithStep {
 	return list
 }
 
-// CheckTimeline checks a Timeline. Like Examine, it is a pure function.
+// CheckTimeline checks a Timeline. Like CheckHistory, it is a pure function.
 func CheckTimeline(c Timeline) *Findings {
 	f := &Findings{Assigned: map[string]int{}, FairShare: map[string]float64{}, Waiting: []string{}, ClosedWaiting: []string{}}
 	turns, queue := newCheck(TurnOrder, "turns follow the strategy"), newCheck(QueueKept, "queue in order, no idle capacity")

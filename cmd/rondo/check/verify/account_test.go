@@ -27,7 +27,7 @@ func clusterWithAccountOwners(t *testing.T, level uint32) *testCluster {
 }
 
 func TestWrongAccountOwnersAreReported(t *testing.T) {
-	c := clusterWithAccountOwners(t, store.Semantics)
+	c := clusterWithAccountOwners(t, store.MaxFeatureLevel)
 	if r := verifyEvents(c.events()); !r.OK || r.Checked != 3 {
 		t.Fatalf("the story itself fails:\n%s", r)
 	}
@@ -66,7 +66,7 @@ func TestAccountOwnersWithoutTheirHistory(t *testing.T) {
 	if r := verifyEvents(clusterWithAccountOwners(t, 8).events()); !r.OK || r.NotCheckable != 3 || r.Because[0].Code != string(accountOwner) {
 		t.Errorf("at feature level 8: %s", r)
 	}
-	h := history(clusterWithAccountOwners(t, store.Semantics).events())
+	h := history(clusterWithAccountOwners(t, store.MaxFeatureLevel).events())
 	h = h[len(h)-3:]
 	if r := verifyEvents(h); !r.OK || r.Check(CheckTurns).Checked != 1 {
 		t.Errorf("only the second decision for a colleague is checkable: %s", r)

@@ -18,7 +18,7 @@ import (
 // reports the memory that the verifier holds afterwards. It counts the CPU time of Read, because the
 // benchmark spends most of its time making the events.
 func BenchmarkVerify(b *testing.B) {
-	c := newTestCluster(b, store.Semantics)
+	c := newTestCluster(b, store.MaxFeatureLevel)
 	c.mustApply(fsm.PutContact{ID: "p", Name: "P"})
 	teams := []string{"round_robin", "least_open", "weighted"}
 	for _, strategy := range teams {
@@ -41,7 +41,7 @@ func BenchmarkVerify(b *testing.B) {
 			opened++
 		}
 		lines := c.eventLinesFrom(next)
-		next = c.state.Records.Newest().Next()
+		next = c.state.Records.NewestRecordID().Next()
 		spent -= cpuTime(b)
 		if err := Read(b.Context(), bytes.NewReader(lines), v.Add); err != nil {
 			b.Fatal(err)

@@ -42,11 +42,11 @@ func (c *testCluster) apply(commands ...fsm.Command) []store.Outcome {
 		if by, ok := command.(agentCommand); ok {
 			command, actor = by.Command, "agent:"+string(by.agent)
 		}
-		item := fsm.NewItem(command, actor, "", store.IdempotencyKey{Source: store.KeyMinted, Text: fmt.Sprint(c.keys)})
+		item := fsm.NewItem(command, actor, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: fmt.Sprint(c.keys)})
 		item.NotAfterMs = c.nowMs
 		items = append(items, item)
 	}
-	outcomes, err := fsm.Apply(c.state, c.state.Index+1, fsm.NewEntry(c.state.Semantics, c.nowMs, items))
+	outcomes, err := fsm.Apply(c.state, c.state.Index+1, fsm.NewEntry(c.state.FeatureLevel, c.nowMs, items))
 	if err != nil {
 		c.t.Fatal(err)
 	}

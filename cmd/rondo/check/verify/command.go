@@ -43,14 +43,14 @@ func Command(defaults []string) *cobra.Command {
   rondo verify /var/lib/rondo-events    # the output of rondo events copy
   rondo verify --strict -o json`,
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.Flags().BoolVar(&strict, "strict", false, "also fail if any decision is not checkable, or if there is none")
 	cmd.RunE = func(cmd *cobra.Command, paths []string) error {
-		if o.Output != cli.FormTable && o.Output != cli.FormJSON {
-			return cli.Usage("--output is %q: use table or json", o.Output)
+		if o.Output != cli.FormatTable && o.Output != cli.FormatJSON {
+			return cli.UsageErrorf("--output is %q: use table or json", o.Output)
 		}
 		if len(paths) > 0 && cmd.Flags().Changed("server") {
-			return cli.Usage("both --server and %q were given; verify either a cluster or files", paths[0])
+			return cli.UsageErrorf("both --server and %q were given; verify either a cluster or files", paths[0])
 		}
 		v := New()
 		add := withProgress(cmd.ErrOrStderr(), v)
@@ -68,7 +68,7 @@ func Command(defaults []string) *cobra.Command {
 		}
 		return printReport(o.Printer(cmd), v.Report(len(paths) == 0), strict)
 	}
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -106,11 +106,11 @@ func readPaths(cmd *cobra.Command, paths []string, add func(*Event)) error {
 			err = ReadPath(cmd.Context(), path, counted)
 		}
 		if err != nil {
-			return cli.Usage("%w", err)
+			return cli.UsageErrorf("%w", err)
 		}
 	}
 	if events == 0 {
-		return cli.Usage("the input has no events; write some with: rondo events copy --to DIRECTORY")
+		return cli.UsageErrorf("the input has no events; write some with: rondo events copy --to DIRECTORY")
 	}
 	return nil
 }
@@ -123,7 +123,7 @@ func withProgress(out io.Writer, v *Verifier) func(*Event) {
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressInterval)
 			fmt.Fprintf(out, "verify: %d events, up to %s (%s), %s\n", v.report.Events, e.ID,
-				e.Time.UTC().Format(time.DateTime), cli.Count(v.report.Violations, "violation"))
+				e.Time.UTC().Format(time.DateTime), cli.FormatCount(v.report.Violations, "violation"))
 		}
 	}
 }
@@ -134,7 +134,7 @@ func printReport(out *cli.Printer, r *Report, strict bool) error {
 	if err != nil {
 		return fmt.Errorf("encode the report: %w", err)
 	}
-	done, err := out.Raw(raw)
+	done, err := out.PrintIfStructured(raw)
 	if !done {
 		err = out.Text(r.String())
 	}
@@ -142,7 +142,7 @@ func printReport(out *cli.Printer, r *Report, strict bool) error {
 	case err != nil:
 		return err
 	case !r.OK:
-		return fmt.Errorf("found %s; the first is event %s", cli.Count(r.Violations, "violation"), r.First.Event)
+		return fmt.Errorf("found %s; the first is event %s", cli.FormatCount(r.Violations, "violation"), r.First.Event)
 	case strict && r.NotCheckable > 0:
 		return errors.New("some decisions are not checkable, and --strict is set")
 	case strict && r.Checked == 0:

@@ -38,7 +38,7 @@ func gzipped(text string) string {
 }
 
 func TestVerifyEventFiles(t *testing.T) {
-	all := string(clusterWithValidHistory(t, store.Semantics).eventLines())
+	all := string(clusterWithValidHistory(t, store.MaxFeatureLevel).eventLines())
 	lines := strings.SplitAfter(all, "\n")
 	early, late := strings.Join(lines[:15], ""), strings.Join(lines[15:], "")
 	const reset = `{"id":"9.0","type":"reset","data":{"reason":"too_old"}}` + "\n"
@@ -84,8 +84,8 @@ func TestVerifyEventFiles(t *testing.T) {
 // TestVerifyLiveCluster: the command stops at the newest decision although the stream stays open, and gives up
 // on a stream that does not get there.
 func TestVerifyLiveCluster(t *testing.T) {
-	events := clusterWithValidHistory(t, store.Semantics).events()
-	for newest, want := range map[string]int{history(events).openedEvent("rr8").ID: cli.ExitDone, "9999.0": cli.ExitUnanswered} {
+	events := clusterWithValidHistory(t, store.MaxFeatureLevel).events()
+	for newest, want := range map[string]int{history(events).openedEvent("rr8").ID: cli.ExitOK, "9999.0": cli.ExitTimeout} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/v1/decisions" {
 				fmt.Fprintf(w, `{"items":[{"id":%q}]}`, newest)
@@ -98,7 +98,7 @@ func TestVerifyLiveCluster(t *testing.T) {
 			_ = http.NewResponseController(w).Flush()
 			<-r.Context().Done()
 		}))
-		timeout := map[int]string{cli.ExitDone: "1m", cli.ExitUnanswered: "200ms"}[want]
+		timeout := map[int]string{cli.ExitOK: "1m", cli.ExitTimeout: "200ms"}[want]
 		if out, exit := runVerifyCommand(t, "--server", node.URL, "--timeout", timeout, "--strict"); exit != want {
 			t.Errorf("exit %d, want %d:\n%s", exit, want, out)
 		}

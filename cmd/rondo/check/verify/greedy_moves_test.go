@@ -189,7 +189,7 @@ func TestGreedyMovesCoverTheAgentRole(t *testing.T) {
 		if !known || sent[kind.Name()] {
 			continue
 		}
-		if command := reflect.ValueOf(pointer).Elem().Interface().(fsm.Command); fsm.RowOfRight(fsm.RightOf(command)).Of(store.RoleAgent) {
+		if command := reflect.ValueOf(pointer).Elem().Interface().(fsm.Command); fsm.PermissionInfoOf(fsm.PermissionOf(command)).IsGrantedTo(store.RoleAgent) {
 			t.Errorf("agents can send %s; add it to a move in greedyMoves", kind.Name())
 		}
 	}

@@ -21,7 +21,7 @@ import (
 var (
 	firstGame = flag.Uint64("game", 0, "the first seed of TestGreedyAgent")
 	games     = flag.Uint64("games", 2000, "how many seeds TestGreedyAgent runs")
-	gameLevel = flag.Uint("game-level", store.Semantics, "the feature level at which TestGreedyAgent plays")
+	gameLevel = flag.Uint("game-level", store.MaxFeatureLevel, "the feature level at which TestGreedyAgent plays")
 )
 
 const greedy store.AgentID = "ben"
@@ -90,17 +90,17 @@ func (g *greedyScenario) oneIn(n int) bool { return g.IntN(n) == 0 }
 
 // usePreset takes the team's and the inbox's settings from p, and returns the commands for its rules.
 func (g *greedyScenario) usePreset(p preset.Preset) (rules []fsm.Command) {
-	filled, err := p.Fill(preset.Names{Team: "t", Inboxes: []string{"i"}, Admin: "boss"})
+	filled, err := p.Fill(preset.Arguments{Team: "t", Inboxes: []string{"i"}, Admin: "boss"})
 	if err != nil {
 		g.t.Fatal(err)
 	}
-	for _, resource := range filled.Things {
+	for _, resource := range filled.Resources {
 		rule := fsm.PutRule{ID: store.RuleID(resource.ID)}
-		into := map[*catalog.Noun]any{catalog.Team: &g.team, catalog.Inbox: &g.inbox, catalog.Rule: &rule}[resource.Noun]
+		into := map[*catalog.Resource]any{catalog.Team: &g.team, catalog.Inbox: &g.inbox, catalog.Rule: &rule}[resource.Kind]
 		if err := json.Unmarshal(store.Must(json.Marshal(resource.Doc)), into); err != nil {
 			g.t.Fatal(err)
 		}
-		if resource.Noun == catalog.Rule && !resource.IfThere {
+		if resource.Kind == catalog.Rule && !resource.UpdateOnly {
 			rules = append(rules, rule, fsm.PublishRule{ID: rule.ID})
 		}
 	}
@@ -169,7 +169,7 @@ func (g *greedyScenario) acceptAllOffers() {
 
 func (g *greedyScenario) offerOf(id store.AgentID) (store.Offer, bool) {
 	agent, _ := g.state.Agents.ByID(id)
-	return g.state.Offers.OfAgent(agent.Handle)
+	return g.state.Offers.OpenOfAgent(agent.Handle)
 }
 
 func (g *greedyScenario) acceptOffers(agents ...store.AgentID) {
@@ -191,7 +191,7 @@ func (g *greedyScenario) turnsByAgent() map[store.AgentID]int {
 			continue
 		}
 		id := g.state.Agents.IDOf(d.Assignee)
-		if d.Automatic() && d.Assignee != d.Before && (id != greedy || !had[rec.Conversation]) {
+		if d.IsAutomatic() && d.Assignee != d.PreviousAssignee && (id != greedy || !had[rec.Conversation]) {
 			turns[id]++
 		}
 		had[rec.Conversation] = had[rec.Conversation] || id == greedy
@@ -260,12 +260,12 @@ func TestGreedyAgent(t *testing.T) {
 	}
 }
 
-func (g *greedyScenario) reportedShare() report.Share {
+func (g *greedyScenario) reportedShare() report.AgentTurns {
 	all := report.Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
-	for _, share := range new(report.Ledger).Turns(g.state, all).Agents {
+	for _, share := range new(report.Ledger).TurnReport(g.state, all).Agents {
 		if g.state.Agents.IDOf(share.Agent) == greedy {
 			return share
 		}
 	}
-	return report.Share{}
+	return report.AgentTurns{}
 }

@@ -68,7 +68,7 @@ func (seen featureCounts) count(s *store.State, rec store.Record) {
 		seen[note.String()]++
 	}
 	team, _ := s.Teams.Get(rec.Team)
-	for _, skip := range d.Passed {
+	for _, skip := range d.Skipped {
 		if seen[skip.Verdict.String()]++; skip.Verdict.String() == "rate_limited" && team.Rate.Period != 0 {
 			seen["quota reached"]++
 		}
@@ -106,15 +106,15 @@ func (l *randomWorkload) auditTimers(c store.Conversation) {
 	if repliedMs, silent := l.watch.replied[c.Handle]; silent && l.nowMs-max(repliedMs, at.SinceMs) >= silenceMs {
 		l.fail("%s is still open, although its customer is silent", c.ID)
 	}
-	if owner, _ := l.state.Agents.Get(at.For); at.Cause == store.CauseOwnerWrapUp && owner.WrapUpMs <= l.nowMs {
+	if owner, _ := l.state.Agents.Get(at.ReservedFor); at.Cause == store.CauseOwnerWrapUp && owner.WrapUpMs <= l.nowMs {
 		l.fail("%s waits for a wrap-up time that has ended", c.ID)
 	}
-	if at.State != store.StateWaiting || c.Narrowed != nil {
+	if at.State != store.StateWaiting || c.Constraints != nil {
 		return
 	}
 	var relaxed uint32
-	if c.Relaxed != nil {
-		relaxed = c.Relaxed.Seconds
+	if c.Relaxation != nil {
+		relaxed = c.Relaxation.Seconds
 	}
 	for _, need := range c.Requires.Skills {
 		for _, step := range need.Relax {
@@ -163,7 +163,7 @@ func (l *randomWorkload) probeForm(seen featureCounts) {
 // probeRequeue: ownership that came with an open lead follows the lead.
 func (l *randomWorkload) probeRequeue(seen featureCounts) {
 	contact, _ := l.state.Contacts.ByID(l.contactWithOpenLead())
-	lead, _ := l.state.Conversations.LatestOf(contact.Handle, 0)
+	lead, _ := l.state.Conversations.LatestInInbox(contact.Handle, 0)
 	if !lead.MadeOwner || lead.Assignment.Assignee != contact.Owner || !l.accepts(fsm.RequeueConversation{Conversation: lead.ID}) {
 		return
 	}
@@ -204,17 +204,17 @@ func (l *randomWorkload) debitTurns(featureCounts) {
 func (l *randomWorkload) probeAgentDeletion(seen featureCounts) {
 	leaver, _ := l.state.Agents.ByID(l.randomAgent())
 	team, _ := l.state.Teams.ByID(l.randomTeam())
-	owned := slices.Collect(fsm.ContactsOf(l.state, leaver.Handle))
+	owned := slices.Collect(fsm.ContactsOwnedBy(l.state, leaver.Handle))
 	if !l.accepts(fsm.DeleteAgent{ID: cmp.Or(leaver.ID, "nobody"), ToTeam: team.ID}) || team.ID == "" {
 		return
 	}
-	for fsm.Redistributing(l.state, leaver.Handle) {
+	for fsm.IsRedistributing(l.state, leaver.Handle) {
 		l.apply()
 	}
 	for _, handle := range owned {
 		contact, _ := l.state.Contacts.Get(handle)
-		lead, _ := l.state.Conversations.LatestOf(handle, 0)
-		if _, member := l.state.Members.Of(team.Handle, contact.Owner); contact.Owner == leaver.Handle || !member && !lead.KeepOpen {
+		lead, _ := l.state.Conversations.LatestInInbox(handle, 0)
+		if _, member := l.state.Members.Lookup(team.Handle, contact.Owner); contact.Owner == leaver.Handle || !member && !lead.KeepOpen {
 			l.fail("%s did not go to a successor of %s", contact.ID, leaver.ID)
 		}
 		seen["redistributed contact"]++

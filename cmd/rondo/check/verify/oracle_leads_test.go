@@ -30,7 +30,7 @@ func TestOracleWithLeads(t *testing.T) {
 func (l *randomWorkload) leadCommands() []fsm.Command {
 	l.auditLeads()
 	contact, _ := l.state.Contacts.ByID(l.contactWithOpenLead())
-	lead, _ := l.state.Conversations.LatestOf(contact.Handle, 0)
+	lead, _ := l.state.Conversations.LatestInInbox(contact.Handle, 0)
 	_, routesForms := l.state.Rules.ByID("form")
 	switch roll := l.IntN(100); {
 	case !routesForms || roll < 3:

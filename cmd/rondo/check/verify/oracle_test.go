@@ -151,11 +151,11 @@ func (l *randomWorkload) auditDecision(rec store.Record, earlier []store.Record)
 	takes := d.Kind == store.DecidedClaim || d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged
 	contact, _ := l.state.Contacts.Get(rec.Contact)
 	switch {
-	case l.state.Semantics >= 7 && (d.Turn || rec.Event == store.OfferMade) && contact.Blocked && contact.Revision < rec.Seq:
+	case l.state.FeatureLevel >= 7 && (d.Turn || rec.Event == store.OfferMade) && contact.Blocked && contact.Revision < rec.Seq:
 		return "the conversation of a blocked contact used a turn"
-	case byAgent && takes && inbox.Rules.Reassign == store.ReassignSupervisors && d.Before != 0 && d.Before != actor.Handle:
+	case byAgent && takes && inbox.Rules.Reassign == store.ReassignSupervisors && d.PreviousAssignee != 0 && d.PreviousAssignee != actor.Handle:
 		return "an agent took a colleague's conversation in an inbox where only supervisors may"
-	case slices.Contains(d.Notes, store.HasReopened) && team.UnassignOnClose && inbox.Mode == store.ModeManual && d.Former.Home == 0:
+	case slices.Contains(d.Notes, store.HasReopened) && team.UnassignOnClose && inbox.Mode == store.ModeManual && d.PreviousState.Home == 0:
 		return "reopening claimed a conversation although the team unassigns on close"
 	case d.Kind == store.DecidedOwner && d.Trigger == store.ContactChanged && isWastedTurn(rec, earlier):
 		return "it used a turn from the queue after its contact got an owner, and then moved to the owner"
@@ -173,7 +173,7 @@ func isWastedTurn(rec store.Record, earlier []store.Record) bool {
 		}
 		if d := before.Decision; before.Conversation == rec.Conversation && d != nil {
 			served = d.Turn && d.Kind != store.DecidedOffer && before.Event == store.ConversationAssigned && d.Rule == "" &&
-				d.Former.State == store.StateWaiting && d.FallbackStep == nil
+				d.PreviousState.State == store.StateWaiting && d.FallbackStep == nil
 		}
 	}
 	return false

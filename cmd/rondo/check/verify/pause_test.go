@@ -9,7 +9,7 @@ import (
 )
 
 func TestWrongPausesAreReported(t *testing.T) {
-	c := newTestCluster(t, store.Semantics)
+	c := newTestCluster(t, store.MaxFeatureLevel)
 	c.mustApply(fsm.PutContact{ID: "p", Name: "P"})
 	c.createStaffedTeam(fsm.PutTeam{ID: "calls", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(5)), PauseAfterMissed: 2}}, "ana")
 	for _, id := range []store.ConversationID{"calls1", "calls2"} {
@@ -27,7 +27,7 @@ func TestWrongPausesAreReported(t *testing.T) {
 }
 
 func TestHistoryThatEndsBeforeThePause(t *testing.T) {
-	c := newTestCluster(t, store.Semantics)
+	c := newTestCluster(t, store.MaxFeatureLevel)
 	c.mustApply(fsm.PutContact{ID: "p", Name: "P"})
 	c.createStaffedTeam(fsm.PutTeam{ID: "calls", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(5)), PauseAfterMissed: 1}}, "ana")
 	c.openConversations(0, "calls1")

@@ -64,7 +64,7 @@ func clusterWithValidHistory(t testing.TB, level uint32) *testCluster {
 	c.createStaffedTeam(fsm.PutTeam{ID: "offer", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(60))}}, "jon", "kim")
 	c.openConversations(0, "offer1")
 	jon, _ := c.state.Agents.ByID("jon")
-	offer, _ := c.state.Offers.OfAgent(jon.Handle)
+	offer, _ := c.state.Offers.OpenOfAgent(jon.Handle)
 	c.mustApply(fsm.AcceptOffer{Offer: offer.Handle})
 	c.openConversations(0, "rr6", "rr7", "rr8")
 	return c
@@ -72,7 +72,7 @@ func clusterWithValidHistory(t testing.TB, level uint32) *testCluster {
 
 // clusterWithTotals adds a team that evens out totals, which needs feature level 8.
 func clusterWithTotals(t *testing.T) *testCluster {
-	c := clusterWithValidHistory(t, store.Semantics)
+	c := clusterWithValidHistory(t, store.MaxFeatureLevel)
 	c.createStaffedTeam(fsm.PutTeam{ID: "even", Rotation: &store.RotationSettings{Strategy: "fewest_given"}}, "lea", "max")
 	c.openConversations(0, "even1", "even2")
 	c.mustApply(fsm.AssignConversation{Conversation: "even2", Agent: "lea"})

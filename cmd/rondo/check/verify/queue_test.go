@@ -51,7 +51,7 @@ func TestOvertakingByReservedConversationIsFound(t *testing.T) {
 func TestOracleAcrossUpgrade(t *testing.T) {
 	for seed := range *seeds / 4 {
 		l := newRandomWorkloadAtLevel(t, seed, 9).run(oracleEntries / 2)
-		l.mustApply(fsm.RaiseSemantics{To: store.Semantics})
+		l.mustApply(fsm.RaiseSemantics{To: store.MaxFeatureLevel})
 		if r := verifyEvents(l.run(oracleEntries / 2).events()); !r.OK || l.violation != "" {
 			t.Errorf("seed %d: %v %s", seed, r.First, l.violation)
 		}

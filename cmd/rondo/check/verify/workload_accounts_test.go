@@ -69,22 +69,22 @@ func (l *randomWorkload) accountCommands() []fsm.Command {
 func (l *randomWorkload) auditAccount() string {
 	s := l.state
 	contact, _ := s.Contacts.ByID(l.randomContact())
-	for _, account := range store.MembershipsOf(s, &contact, nil) {
+	for _, account := range store.AccountMemberships(s, &contact, nil) {
 		present := func(handle store.AgentHandle) bool {
 			agent, ok := s.Agents.Get(handle)
 			return ok && !agent.Removed
 		}
-		same := func(m store.Membership) bool { return m.Key == account.Key }
+		same := func(m store.AccountMembership) bool { return m.Key == account.Key }
 		var first store.Contact
 		for row := range s.Contacts.All() {
-			if present(row.Owner) && !row.Blocked && (first.Handle == 0 || row.OwnedSeq < first.OwnedSeq) && slices.ContainsFunc(store.MembershipsOf(s, &row, nil), same) {
+			if present(row.Owner) && !row.Blocked && (first.Handle == 0 || row.OwnedSeq < first.OwnedSeq) && slices.ContainsFunc(store.AccountMemberships(s, &row, nil), same) {
 				first = row
 			}
 		}
 		if !present(account.Saved.Owner) {
 			account.Saved.Owner = 0
 		}
-		if got, _ := store.AccountOwner(s, []store.Membership{account}); got != cmp.Or(account.Saved.Owner, first.Owner) {
+		if got, _ := store.AccountOwner(s, []store.AccountMembership{account}); got != cmp.Or(account.Saved.Owner, first.Owner) {
 			return fmt.Sprintf("entry %d: account %s has owner %d, but a scan finds %d", s.Index, account.Key, got, first.Owner)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // daylight saving time at midnight.
 func (l *randomWorkload) addPeriods(t *fsm.PutTeam) {
 	if t.TimeZone = oneOf(l, "", "Europe/Berlin", "Asia/Kathmandu", "America/Havana", "America/Santiago"); t.TimeZone != "" {
-		zone, err := hours.Load(t.TimeZone)
+		zone, err := hours.LoadZone(t.TimeZone)
 		if err != nil {
 			l.t.Fatal(err)
 		}
@@ -31,7 +31,7 @@ func (l *randomWorkload) addPeriods(t *fsm.PutTeam) {
 // a team's period.
 func (l *randomWorkload) periodCommands() []fsm.Command {
 	if team, ok := l.state.Teams.ByID(l.randomTeam()); ok && l.IntN(60) == 0 {
-		_, untilMs := team.Zone.Span(oneOf(l, store.PeriodDay, store.PeriodDay, store.PeriodWeek, store.PeriodMonth), l.nowMs)
+		_, untilMs := team.Zone.PeriodBounds(oneOf(l, store.PeriodDay, store.PeriodDay, store.PeriodWeek, store.PeriodMonth), l.nowMs)
 		l.nowMs = max(l.nowMs, untilMs-oneOf[int64](l, 0, 1, 5000))
 	}
 	if l.IntN(10) > 0 {

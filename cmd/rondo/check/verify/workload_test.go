@@ -39,7 +39,7 @@ const (
 )
 
 func newRandomWorkload(t testing.TB, seed uint64) *randomWorkload {
-	return newRandomWorkloadAtLevel(t, seed, store.Semantics)
+	return newRandomWorkloadAtLevel(t, seed, store.MaxFeatureLevel)
 }
 
 func newRandomWorkloadAtLevel(t testing.TB, seed uint64, level uint32) *randomWorkload {
@@ -107,8 +107,8 @@ func (l *randomWorkload) newConversationID() store.ConversationID {
 func (l *randomWorkload) randomConversation() store.ConversationID {
 	if l.IntN(2) == 0 {
 		agent, _ := l.state.Agents.ByID(l.randomAgent())
-		open := store.Where{Assignee: store.AnyOf[store.AgentHandle]{agent.Handle}, Status: store.AnyOf[store.ConversationStatus]{store.StatusOpen}}
-		if c, found := store.Select(l.state, open, 0, false, 1000).Next(); found {
+		open := store.ConversationFilter{Assignee: store.AnyOf[store.AgentHandle]{agent.Handle}, Status: store.AnyOf[store.ConversationStatus]{store.StatusOpen}}
+		if c, found := store.SelectConversations(l.state, open, 0, false, 1000).Next(); found {
 			return c.ID
 		}
 	}
@@ -120,7 +120,7 @@ func (l *randomWorkload) contactWithOpenLead() (id store.ContactID) {
 	for range loadContacts {
 		id = l.randomContact()
 		contact, _ := l.state.Contacts.ByID(id)
-		if lead, ok := l.state.Conversations.LatestOf(contact.Handle, 0); ok && lead.Status == store.StatusOpen {
+		if lead, ok := l.state.Conversations.LatestInInbox(contact.Handle, 0); ok && lead.Status == store.StatusOpen {
 			break
 		}
 	}
@@ -287,7 +287,7 @@ func (l *randomWorkload) randomCommand() fsm.Command {
 		return fsm.PutPresence{Agent: l.randomAgent(), Status: status}
 	case roll < 70:
 		agent, _ := l.state.Agents.ByID(l.randomAgent())
-		if offer, open := l.state.Offers.OfAgent(agent.Handle); open {
+		if offer, open := l.state.Offers.OpenOfAgent(agent.Handle); open {
 			return oneOf[fsm.Command](l, fsm.AcceptOffer{Offer: offer.Handle}, fsm.AcceptOffer{Offer: offer.Handle}, fsm.DeclineOffer{Offer: offer.Handle})
 		}
 		return l.randomCommand()
@@ -306,7 +306,7 @@ func (l *randomWorkload) randomIntervention() fsm.Command {
 	decision, _ := l.state.Records.At(c.Decided)
 	return oneOf[fsm.Command](l,
 		fsm.RequeueConversation{Conversation: id}, fsm.RequeueConversation{Conversation: id},
-		fsm.TransferConversation{Conversation: id, Team: l.randomTeam(), Reassign: l.state.Semantics >= 7 && l.opened%2 == 0}, fsm.UnassignConversation{Conversation: id},
+		fsm.TransferConversation{Conversation: id, Team: l.randomTeam(), Reassign: l.state.FeatureLevel >= 7 && l.opened%2 == 0}, fsm.UnassignConversation{Conversation: id},
 		fsm.AssignConversation{Conversation: id, Agent: l.randomAgent()}, fsm.ClaimConversation{Conversation: id, Agent: l.randomAgent()},
 		fsm.RefundDecision{Decision: decision.ID.String()}, fsm.RefundDecision{Decision: decision.ID.String()}, fsm.UndoDecision{Decision: decision.ID.String()},
 		fsm.ReopenConversation{Conversation: id}, agentCommand{fsm.ReopenConversation{Conversation: id}, l.randomAgent()}, fsm.PutPriority{Conversation: id, Priority: new(uint8(l.IntN(10)))},

@@ -50,11 +50,11 @@ func Commands(defaults []string) []*cobra.Command {
 		Use: "access", Short: "Enable, disable and inspect access control", Long: accessHelp + "\n\n" + cli.ExitHelp,
 		Example: "  rondo access status\n  rondo access start\n  rondo access start --data-dir /var/lib/rondo",
 	}
-	o.Attach(access)
+	o.AddFlags(access)
 	access.AddCommand(c.statusCommand(), c.startCommand(), c.stopCommand(), c.setCommand())
 	list := []*cobra.Command{access, loginCommand(defaults), logoutCommand(defaults)}
 	for _, cmd := range list {
-		cli.Strict(cmd)
+		cli.UseClientExitCodes(cmd)
 	}
 	return list
 }
@@ -70,12 +70,12 @@ func (c command) statusCommand() *cobra.Command {
 		Use: "status", Short: "Show whether access control is enabled, and which clients use no token", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			p := c.options.Printer(cmd)
-			return c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+			return c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 				var raw []byte
 				if _, err := api.Do(ctx, http.MethodGet, "/v1/access", nil, &raw); err != nil {
 					return err
 				}
-				if done, err := p.Raw(raw); done {
+				if done, err := p.PrintIfStructured(raw); done {
 					return err
 				}
 				doc, err := cli.DecodeDoc(raw)
@@ -114,7 +114,7 @@ func listAnonymousClients(ctx context.Context, o *cli.Options, api *client.Clien
 		case err != nil:
 			p.Warning(fmt.Sprintf("cannot list the clients of %s at %s: %v", n.ID, n.URL, err), "incomplete")
 		}
-		n.Call.Close()
+		n.Client.Close()
 		all = append(all, clients...)
 	}
 	return deduplicateClients(all), nil
@@ -123,10 +123,10 @@ func listAnonymousClients(ctx context.Context, o *cli.Options, api *client.Clien
 // fetchAnonymousClients queries one node. If the node rejects another node's owner key, it retries without
 // credentials.
 func fetchAnonymousClients(ctx context.Context, n cli.Node) ([]anonymousClient, error) {
-	ctx, cancel := context.WithTimeout(ctx, cli.Lonely)
+	ctx, cancel := context.WithTimeout(ctx, cli.ConnectTimeout)
 	defer cancel()
 	var clients struct{ Strangers []anonymousClient }
-	_, err := n.Call.Do(ctx, http.MethodGet, "/v1/access", nil, &clients)
+	_, err := n.Client.Do(ctx, http.MethodGet, "/v1/access", nil, &clients)
 	if client.CodeOf(err) != "not_signed_in" {
 		return clients.Strangers, err
 	}
@@ -180,7 +180,7 @@ func (c command) startCommand() *cobra.Command {
 		}
 		p := c.options.Printer(cmd)
 		newSecret := secret.New()
-		return c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			var now struct{ Controlled bool }
 			if _, err := api.Do(ctx, http.MethodGet, "/v1/access", nil, &now); err != nil {
 				return err
@@ -223,7 +223,7 @@ func (c command) stopCommand() *cobra.Command {
 		if err := useOwnerKey(dataDir); err != nil {
 			return err
 		}
-		return c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			if _, err := api.Do(ctx, http.MethodPost, "/v1/access/stop", nil, nil); err != nil {
 				return err
 			}
@@ -240,7 +240,7 @@ func useOwnerKey(dataDir string) error {
 	}
 	path := filepath.Join(dataDir, OwnerKeyFile)
 	if _, err := os.Stat(path); err != nil {
-		return cli.Usage("--data-dir: %w; specify the data directory of a running node, and run the command as the node's user", err)
+		return cli.UsageErrorf("--data-dir: %w; specify the data directory of a running node, and run the command as the node's user", err)
 	}
 	if err := errors.Join(os.Unsetenv(credentials.TokenEnv), os.Setenv(credentials.TokenFileEnv, path)); err != nil {
 		return fmt.Errorf("use the owner key: %w", err)
@@ -263,7 +263,7 @@ in a file that only you can read. Without a terminal, the token is read from
 standard input. With --as, sign in with an agent's password instead.`,
 		Example: "  rondo login --server https://rondo.example:4600\n  rondo login --as ana\n  rondo login < token.txt",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	as := cmd.Flags().String("as", "", "agent id or email address, to sign in with a password")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if cmd.Flags().Changed("as") {
@@ -275,15 +275,15 @@ standard input. With --as, sign in with an agent's password instead.`,
 		}
 		text = strings.TrimSpace(text)
 		if text == "" {
-			return cli.Usage("no token entered: get one from rondo token create (or rondo access start for the first), or use --as to sign in with a password")
+			return cli.UsageErrorf("no token entered: get one from rondo token create (or rondo access start for the first), or use --as to sign in with a password")
 		}
-		if !secret.Is(text) {
-			return cli.Usage("invalid token: a token is %s followed by 52 letters and digits", secret.Prefix)
+		if !secret.HasValidFormat(text) {
+			return cli.UsageErrorf("invalid token: a token is %s followed by 52 letters and digits", secret.Prefix)
 		}
 		if err := os.Setenv(credentials.TokenEnv, text); err != nil {
 			return fmt.Errorf("use the token: %w", err)
 		}
-		return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			var self struct{ Actor, Role string }
 			if _, err := api.Do(ctx, http.MethodGet, "/v1/self", nil, &self); err != nil {
 				return err
@@ -323,7 +323,7 @@ func logoutCommand(defaults []string) *cobra.Command {
 		Long: "Remove the credentials saved by rondo login. If you signed in with a password,\nyour session ends on every " +
 			"device. A token remains valid; to invalidate it, use\nrondo token revoke.",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		api, err := o.Client()
 		if err != nil {

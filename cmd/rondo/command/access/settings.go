@@ -28,15 +28,15 @@ func (c command) setCommand() *cobra.Command {
 			}
 		}
 		if len(settings) == 0 {
-			return cli.Usage("nothing to set: specify --restrict-supervisors or --restrict-agents, with =false to turn it off")
+			return cli.UsageErrorf("nothing to set: specify --restrict-supervisors or --restrict-agents, with =false to turn it off")
 		}
 		p := c.options.Printer(cmd)
-		return c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			var raw []byte
 			if _, err := api.Do(ctx, http.MethodPut, "/v1/access/settings", settings, &raw); err != nil {
 				return err
 			}
-			if done, err := p.Raw(raw); done {
+			if done, err := p.PrintIfStructured(raw); done {
 				return err
 			}
 			doc, err := cli.DecodeDoc(raw)

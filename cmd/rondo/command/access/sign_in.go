@@ -18,9 +18,9 @@ func signIn(cmd *cobra.Command, o *cli.Options, name string) error {
 		return err
 	}
 	if text == "" {
-		return cli.Usage("a password is required: type it at the prompt or pass it on standard input")
+		return cli.UsageErrorf("a password is required: type it at the prompt or pass it on standard input")
 	}
-	return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+	return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 		var session struct{ Agent, Secret string }
 		if _, err := api.Do(ctx, http.MethodPost, "/v1/sign-in", map[string]string{"name": name, "password": text}, &session); err != nil {
 			return err

@@ -43,7 +43,7 @@ func Command(defaults []string) *cobra.Command {
   rondo audit --by agent:ana --since 2026-12-01T00:00:00Z -o json
   rondo audit --follow`,
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	o.SetDefaultTimeout(cmd, 10*time.Minute)
 	f := cmd.Flags()
 	f.BoolVarP(&goOn, "follow", "f", false, "stream new entries until Ctrl-C")
@@ -55,11 +55,11 @@ func Command(defaults []string) *cobra.Command {
 		filters[flag] = f.String(flag, "", usage)
 	}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if o.Output != cli.FormTable && o.Output != cli.FormJSON {
-			return cli.Usage("--output is %q: use table or json", o.Output)
+		if o.Output != cli.FormatTable && o.Output != cli.FormatJSON {
+			return cli.UsageErrorf("--output is %q: use table or json", o.Output)
 		}
 		if goOn && *filters["until"] != "" {
-			return cli.Usage("--until cannot be used with --follow")
+			return cli.UsageErrorf("--until cannot be used with --follow")
 		}
 		query := url.Values{}
 		for flag, parameter := range map[string]string{"since": "since", "until": "until", "by": "actor", "outcome": "outcome"} {
@@ -77,7 +77,7 @@ func Command(defaults []string) *cobra.Command {
 		if goOn {
 			return followEntries(cmd.Context(), o, query, show, func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) })
 		}
-		return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			nodes, err := o.Nodes(ctx, api)
 			if err != nil {
 				return err
@@ -85,8 +85,8 @@ func Command(defaults []string) *cobra.Command {
 			return mergeByTime(ctx, newNodeIterators(nodes, query), show)
 		})
 	}
-	cli.VisitsNodes(cmd, o, "auditor")
-	cli.Strict(cmd)
+	cli.UseTemporaryToken(cmd, o, "auditor")
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -105,7 +105,7 @@ type auditEntry struct {
 // entryPrinter returns a function that prints an entry in p's output format.
 func entryPrinter(p *cli.Printer) func(json.RawMessage) error {
 	return func(raw json.RawMessage) error {
-		if p.Form == cli.FormJSON {
+		if p.Format == cli.FormatJSON {
 			return p.Text(string(raw) + "\n")
 		}
 		var l auditEntry
@@ -202,7 +202,7 @@ func followEntries(ctx context.Context, o *cli.Options, query url.Values, show f
 func addNewSources(have, now []*nodeIterator) []*nodeIterator {
 	for _, s := range now {
 		if slices.ContainsFunc(have, func(o *nodeIterator) bool { return o.node.ID == s.node.ID && o.node.URL == s.node.URL }) {
-			s.node.Call.Close()
+			s.node.Client.Close()
 			continue
 		}
 		have = append(have, s)

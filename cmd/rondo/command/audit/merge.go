@@ -52,7 +52,7 @@ func (s *nodeIterator) fetchPageIfEmpty(ctx context.Context) {
 			Next  string `json:"next_page_token"`
 		}
 		ctx, cancel := context.WithTimeout(ctx, pageTimeout)
-		_, s.err = s.node.Call.Do(ctx, http.MethodGet, "/v1/audit?"+query.Encode(), nil, &page)
+		_, s.err = s.node.Client.Do(ctx, http.MethodGet, "/v1/audit?"+query.Encode(), nil, &page)
 		cancel()
 		s.lines, s.next, s.started = page.Items, page.Next, true
 	}

@@ -45,7 +45,7 @@ func fakeNode(t *testing.T, id string, down *atomic.Bool, seconds ...int) *nodeI
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	return newNodeIterators([]cli.Node{{ID: id, URL: s.URL, Call: c}}, map[string][]string{"since": {"2026-12-22T00:00:01Z"}})[0]
+	return newNodeIterators([]cli.Node{{ID: id, URL: s.URL, Client: c}}, map[string][]string{"since": {"2026-12-22T00:00:01Z"}})[0]
 }
 
 // TestMergeByTime: lines of all nodes come by time, each once also when it goes on, and a node

@@ -35,9 +35,9 @@ func Command(defaults []string) *cobra.Command {
   rondo backup list --config /etc/rondo/n1.toml            # works without a running node
   rondo backup verify rondo-20261223T030000Z-4f2a91c3-123456.snapshot`,
 	}
-	c.options.Attach(cmd)
+	c.options.AddFlags(cmd)
 	cmd.AddCommand(c.backupNowCommand(), c.listCommand(), c.verifyCommand(), c.findCommand())
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -69,7 +69,7 @@ verify the contents too, use --config with --identity.`,
 		case c.config != "":
 			return c.verifyWithoutNode(cmd, args[0], identity)
 		case identity != "":
-			return cli.Usage("--identity requires --config: the decryption key is never sent to a node")
+			return cli.UsageErrorf("--identity requires --config: the decryption key is never sent to a node")
 		}
 		return c.runJob(cmd, backupPath(args[0])+"/verify")
 	}

@@ -28,7 +28,7 @@ No running node is needed. Every archive file is read, which can take minutes.`,
 	cmd.Flags().StringVar(&identity, "identity", "", "age identity file for encrypted archives")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if c.config == "" {
-			return cli.Usage("--config is required: specify a node's configuration file, which lists the backup locations")
+			return cli.UsageErrorf("--config is required: specify a node's configuration file, which lists the backup locations")
 		}
 		locations, err := c.openLocations()
 		if err != nil {
@@ -44,30 +44,30 @@ No running node is needed. Every archive file is read, which can take minutes.`,
 }
 
 // showArchivedConversations prints archived conversations as JSON, unless YAML or file names were requested.
-func showArchivedConversations(p *cli.Printer, found []backup.Copy) error {
+func showArchivedConversations(p *cli.Printer, found []backup.ArchivedConversation) error {
 	if len(found) == 0 {
 		return nil
 	}
 	list := make([]json.RawMessage, 0, len(found))
 	for _, one := range found {
-		if list = append(list, one.JSON); p.Form == cli.FormName {
+		if list = append(list, one.JSON); p.Format == cli.FormatName {
 			if err := p.Line("%s", one.File); err != nil {
 				return err
 			}
 			continue
 		}
-		fmt.Fprintf(p.Err, "%s: %s\n", one.Place, one.File)
+		fmt.Fprintf(p.Err, "%s: %s\n", one.Destination, one.File)
 	}
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		return nil
 	}
 	raw, err := json.Marshal(list)
 	if err != nil {
 		return fmt.Errorf("encode the conversations: %w", err)
 	}
-	if p.Form == cli.FormTable {
-		p.Form = cli.FormJSON
+	if p.Format == cli.FormatTable {
+		p.Format = cli.FormatJSON
 	}
-	_, err = p.Raw(raw)
+	_, err = p.PrintIfStructured(raw)
 	return err
 }

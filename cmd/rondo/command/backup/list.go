@@ -48,7 +48,7 @@ when it was created.`,
 			}
 			return err
 		}
-		return c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			var raw []byte
 			if _, err := api.Do(ctx, http.MethodGet, "/v1/backups", nil, &raw); err != nil {
 				return err
@@ -60,14 +60,14 @@ when it was created.`,
 }
 
 func showBackups(p *cli.Printer, raw []byte) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	var list struct{ Items []backupRow }
 	if err := json.Unmarshal(raw, &list); err != nil {
 		return fmt.Errorf("read the list of backups: %w", err)
 	}
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		for _, b := range list.Items {
 			if err := p.Line("%s", b.Name); err != nil {
 				return err
@@ -94,14 +94,14 @@ func yesNoCell(is bool) cli.Cell {
 }
 
 // openLocations opens the backup locations in the node's configuration.
-func (c *command) openLocations() ([]*backup.Place, error) {
+func (c *command) openLocations() ([]*backup.Destination, error) {
 	config, err := server.Load(c.config, os.Environ(), pflag.NewFlagSet("", pflag.ContinueOnError))
 	if err != nil {
-		return nil, cli.Usage("configuration:\n%w", err)
+		return nil, cli.UsageErrorf("configuration:\n%w", err)
 	}
-	locations, err := config.Backup.Places()
+	locations, err := config.Backup.OpenDestinations()
 	if err == nil && len(locations) == 0 {
-		err = fmt.Errorf("%s: %w", c.config, backup.ErrNoPlaces)
+		err = fmt.Errorf("%s: %w", c.config, backup.ErrNoDestinations)
 	}
 	return locations, err
 }
@@ -118,7 +118,7 @@ func (c *command) listWithoutNode(ctx context.Context) ([]byte, error) {
 		Items []backupRow `json:"items"`
 	}{[]backupRow{}}
 	for _, f := range found {
-		list.Items = append(list.Items, backupRow{f.Name, f.Place.String(), f.Time, f.Cluster, f.Index, f.Bytes, f.Encrypted, f.Verified})
+		list.Items = append(list.Items, backupRow{f.Name, f.Destination.String(), f.Time, f.Cluster, f.Index, f.Bytes, f.Encrypted, f.Verified})
 	}
 	raw, err := json.Marshal(list)
 	return raw, errors.Join(err, failed)
@@ -137,14 +137,14 @@ func (c *command) verifyWithoutNode(cmd *cobra.Command, name, identity string) e
 			continue
 		}
 		seen = true
-		if err := f.Place.Verify(cmd.Context(), name, identity, nil); err != nil {
+		if err := f.Destination.Verify(cmd.Context(), name, identity, nil); err != nil {
 			return err
 		}
 		how := "checksums and snapshot verified"
 		if f.Encrypted && identity == "" {
 			how = "checksum verified; use --identity to verify the contents"
 		}
-		fmt.Fprintf(p.Err, "%s: %s\n", f.Place, how)
+		fmt.Fprintf(p.Err, "%s: %s\n", f.Destination, how)
 	}
 	if failed != nil {
 		return failed
@@ -156,7 +156,7 @@ func (c *command) verifyWithoutNode(cmd *cobra.Command, name, identity string) e
 }
 
 // formatLocations formats backup locations as a comma-separated list.
-func formatLocations(locations []*backup.Place) string {
+func formatLocations(locations []*backup.Destination) string {
 	text := ""
 	for i, p := range locations {
 		if i > 0 {

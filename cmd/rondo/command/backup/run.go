@@ -40,7 +40,7 @@ func backupPath(name string) string { return "/v1/backups/" + url.PathEscape(nam
 func (c *command) runJob(cmd *cobra.Command, path string) error {
 	var begun jobStatus
 	var server string
-	err := c.options.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+	err := c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 		meta, err := api.Do(ctx, http.MethodPost, path, nil, &begun)
 		server = meta.Server
 		return err
@@ -53,7 +53,7 @@ func (c *command) runJob(cmd *cobra.Command, path string) error {
 	if err != nil {
 		return fmt.Errorf("%w; %s may still be in progress: check with rondo backup list", err, begun.Name)
 	}
-	done, err := p.Raw(raw)
+	done, err := p.PrintIfStructured(raw)
 	if err == nil && !done {
 		err = ended.show(p)
 	}

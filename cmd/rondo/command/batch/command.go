@@ -45,11 +45,11 @@ func Command(defaults []string) *cobra.Command {
 		Use: "batch FILE", Short: "Send many write requests from a file", Long: commandHelp + "\n\n" + cli.ExitHelp, Args: cobra.ExactArgs(1),
 		Example: "  rondo batch changes.ndjson\n  my-crm --changes | rondo batch - -o json",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.Flags().StringVar(&o.Key, "key", "", "idempotency key of an interrupted run of the same file, to resume it")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if o.Output != cli.FormTable && o.Output != cli.FormJSON {
-			return cli.Usage("--output is %q: use table or json", o.Output)
+		if o.Output != cli.FormatTable && o.Output != cli.FormatJSON {
+			return cli.UsageErrorf("--output is %q: use table or json", o.Output)
 		}
 		c, err := o.Client()
 		if err != nil {
@@ -91,7 +91,7 @@ func (f *batchFile) yieldWrites(yield func(client.Write) bool) {
 		number++
 		requests, err := parseRequests(lines.Bytes())
 		if err != nil {
-			f.err = cli.Usage("%s: line %d: %w; earlier lines were sent", f.path, number, err)
+			f.err = cli.UsageErrorf("%s: line %d: %w; earlier lines were sent", f.path, number, err)
 			return
 		}
 		for _, r := range requests {
@@ -106,7 +106,7 @@ func (f *batchFile) yieldWrites(yield func(client.Write) bool) {
 		}
 	}
 	if err := lines.Err(); err != nil {
-		f.err = cli.Usage("%s: line %d: %w; earlier lines were sent", f.path, number+1, err)
+		f.err = cli.UsageErrorf("%s: line %d: %w; earlier lines were sent", f.path, number+1, err)
 	}
 }
 
@@ -125,7 +125,7 @@ func (f *batchFile) send(ctx context.Context, c *client.Client, o *cli.Options, 
 			silent.Key = o.Key // the key for resuming the whole file
 		}
 		if err != nil {
-			return fmt.Errorf("the batch stopped after %s; resume it with --key %s: %w", cli.Count(done, "line"), o.Key, err)
+			return fmt.Errorf("the batch stopped after %s; resume it with --key %s: %w", cli.FormatCount(done, "line"), o.Key, err)
 		}
 		f.pending.Add(-1)
 		late.Reset(o.Timeout)
@@ -140,12 +140,12 @@ func (f *batchFile) send(ctx context.Context, c *client.Client, o *cli.Options, 
 		}
 		if now := time.Now(); now.After(next) {
 			next = now.Add(progressInterval)
-			fmt.Fprintf(out.Err, "batch: %s so far, %d rejected\n", cli.Count(done, "line"), rejected)
+			fmt.Fprintf(out.Err, "batch: %s so far, %d rejected\n", cli.FormatCount(done, "line"), rejected)
 		}
 	}
-	fmt.Fprintf(out.Err, "batch: %s: %d succeeded, %d rejected\n", cli.Count(done, "line"), done-rejected, rejected)
+	fmt.Fprintf(out.Err, "batch: %s: %d succeeded, %d rejected\n", cli.FormatCount(done, "line"), done-rejected, rejected)
 	if f.err == nil && rejected > 0 {
-		return fmt.Errorf("%d of %s %w", rejected, cli.Count(done, "line"), errRejected)
+		return fmt.Errorf("%d of %s %w", rejected, cli.FormatCount(done, "line"), errRejected)
 	}
 	return f.err
 }
@@ -164,7 +164,7 @@ func (f *batchFile) startIdleTimer(cancel context.CancelCauseFunc, timeout time.
 }
 
 func showResult(out *cli.Printer, result client.Result, rejection error) error {
-	if out.Form == cli.FormJSON {
+	if out.Format == cli.FormatJSON {
 		text, err := json.Marshal(result)
 		if err != nil {
 			return fmt.Errorf("encode the response to line %d: %w", result.Line, err)
@@ -174,5 +174,5 @@ func showResult(out *cli.Printer, result client.Result, rejection error) error {
 	if rejection == nil {
 		return nil
 	}
-	return out.Text(fmt.Sprintf("line %d: %s: %s\n", result.Line, out.Paint(cli.Red, "rejected"), cli.Printable(rejection.Error()))) //nolint:wrapcheck // likewise
+	return out.Text(fmt.Sprintf("line %d: %s: %s\n", result.Line, out.Colourize(cli.Red, "rejected"), cli.Printable(rejection.Error()))) //nolint:wrapcheck // likewise
 }

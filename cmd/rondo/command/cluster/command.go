@@ -52,7 +52,7 @@ func Command() *cobra.Command {
 	return cmd
 }
 
-func newOptions() *options { return &options{canPrompt: cli.OnKeyboard} }
+func newOptions() *options { return &options{canPrompt: cli.IsInteractive} }
 
 // addRequestFlags adds the flags that all commands share.
 func (o *options) addRequestFlags(f *pflag.FlagSet) {
@@ -114,7 +114,7 @@ Like remove, the command warns if no further failure can be tolerated, and asks 
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if len(o.serverAddresses()) != 1 {
-				return cli.Usage("pass exactly one --server: the node that should leave")
+				return cli.UsageErrorf("pass exactly one --server: the node that should leave")
 			}
 			if err := o.confirmRemoval(cmd, "", yes); err != nil {
 				return err
@@ -176,8 +176,8 @@ func (o *options) sendAndPrint(cmd *cobra.Command, method, path string, body any
 
 // printResponse prints a response unchanged, or as YAML.
 func (o *options) printResponse(out io.Writer, response []byte) error {
-	if o.format == cli.FormYAML {
-		_, err := (&cli.Printer{Out: out, Form: cli.FormYAML}).Raw(response)
+	if o.format == cli.FormatYAML {
+		_, err := (&cli.Printer{Out: out, Format: cli.FormatYAML}).PrintIfStructured(response)
 		return err
 	}
 	_, err := out.Write(response)
@@ -185,10 +185,10 @@ func (o *options) printResponse(out io.Writer, response []byte) error {
 }
 
 func (o *options) withClient(ctx context.Context, f func(context.Context, *client.Client) error) error {
-	if !slices.Contains([]string{formatText, formatJSON, cli.FormYAML}, o.format) {
-		return cli.Usage("--output is %q: use text, json or yaml", o.format)
+	if !slices.Contains([]string{formatText, formatJSON, cli.FormatYAML}, o.format) {
+		return cli.UsageErrorf("--output is %q: use text, json or yaml", o.format)
 	}
-	lonely := cli.Lonely
+	lonely := cli.ConnectTimeout
 	if o.timeout != defaultTimeout {
 		lonely = o.timeout // honour an explicit --timeout
 	}
@@ -199,7 +199,7 @@ func (o *options) withClient(ctx context.Context, f func(context.Context, *clien
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
-	defer cli.Reassure(os.Stderr, "no response yet from", o.serverAddresses(), o.timeout)()
+	defer cli.StartProgressNotice(os.Stderr, "no response yet from", o.serverAddresses(), o.timeout)()
 	return f(ctx, c)
 }
 

@@ -38,8 +38,8 @@ func (h *clusterHealth) fetch(ctx context.Context, c *client.Client) error {
 func (h *clusterHealth) computeIfMissing(nodes []nodeStatus) {
 	if h.State == "" {
 		known := toHealthNodes(nodes)
-		o := clusterhealth.Of(known)
-		h.State, h.Says, h.MayFail = o.State, o.Says(known), uint(o.MayFail)
+		o := clusterhealth.Assess(known)
+		h.State, h.Says, h.MayFail = o.State, o.Summary(known), uint(o.FailureTolerance)
 	}
 }
 
@@ -47,11 +47,11 @@ func toHealthNodes(nodes []nodeStatus) []clusterhealth.Node {
 	known := make([]clusterhealth.Node, 0, len(nodes))
 	for _, n := range nodes {
 		known = append(known, clusterhealth.Node{
-			ID: n.ID, Voter: n.Role == "voter", Leads: n.Leader, Answers: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.DiskFull,
+			ID: n.ID, Voter: n.Role == "voter", IsLeader: n.Leader, Reachable: n.Reachable, Healthy: n.Healthy, Reason: n.Reason, DiskFull: n.DiskFull,
 			Region: n.Region, ReadReplica: n.ReadReplica,
 		})
 		for _, c := range n.Failing {
-			known[len(known)-1].Fails(c.Name, c.Detail)
+			known[len(known)-1].RecordFailedCheck(c.Name, c.Detail)
 		}
 	}
 	return known
@@ -64,7 +64,7 @@ func (h *clusterHealth) checkHealthy(nodes []nodeStatus, mayFail uint) error {
 	problems := unequalSettings(nodes)
 	leads := false
 	for _, n := range toHealthNodes(nodes) {
-		leads = leads || n.Leads
+		leads = leads || n.IsLeader
 		if !n.Healthy {
 			problems = append(problems, n.ID+": "+n.Reason)
 		}
@@ -81,8 +81,8 @@ func (h *clusterHealth) checkHealthy(nodes []nodeStatus, mayFail uint) error {
 	case !leads:
 		problems = append(problems, "no leader")
 	case h.MayFail < mayFail:
-		problems = append(problems, fmt.Sprintf("it tolerates %s, and --may-fail requires %d", cli.Count(int(h.MayFail), "node failure"), mayFail))
-	case len(problems) == 0 && h.State == clusterhealth.Well:
+		problems = append(problems, fmt.Sprintf("it tolerates %s, and --may-fail requires %d", cli.FormatCount(int(h.MayFail), "node failure"), mayFail))
+	case len(problems) == 0 && h.State == clusterhealth.StateHealthy:
 		return nil
 	case len(problems) == 0:
 		problems = append(problems, h.Says)

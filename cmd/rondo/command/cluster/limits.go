@@ -49,7 +49,7 @@ A limit that you do not name keeps its value.`,
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch given := cmd.Flags().Changed; {
 		case given("idempotency-keys") && requests.Keys == 0, given("history-mib") && requests.HistoryMiB == 0:
-			return cli.Usage("a limit cannot be 0 or switched off; pass a positive number")
+			return cli.UsageErrorf("a limit cannot be 0 or switched off; pass a positive number")
 		case requests == limitValues{}:
 			return requestAndPrintSetting[limitsInUse](o, cmd, http.MethodGet, limitsPath, nil)
 		}

@@ -37,7 +37,7 @@ func (o outgoingStatus) pauseWarning() string {
 		queued = "at least " + queued
 	}
 	if o.Events > 0 {
-		queued += fmt.Sprintf(", including %s", cli.Count(o.Events, "webhook event"))
+		queued += fmt.Sprintf(", including %s", cli.FormatCount(o.Events, "webhook event"))
 	}
 	message := fmt.Sprintf("Outgoing requests have been paused since %s, and %s.", o.Since, queued)
 	if o.Restored > 0 {
@@ -133,7 +133,7 @@ func askSendOrDrop(cmd *cobra.Command, queued outgoingStatus, drop *bool) error 
 	question := "Send them now? [y/N] "
 	switch {
 	case *drop:
-		question = fmt.Sprintf("Drop %s from before the backup, and send the others now? [y/N] ", cli.Count(queued.Restored, "request"))
+		question = fmt.Sprintf("Drop %s from before the backup, and send the others now? [y/N] ", cli.FormatCount(queued.Restored, "request"))
 	case queued.Restored > 0:
 		question = "Send all, or drop those from before the backup? [all/drop/N] "
 	case queued.Waiting == 0:

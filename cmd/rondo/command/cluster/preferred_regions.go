@@ -31,7 +31,7 @@ Without an argument, the command shows the preferred regions.`,
 	cmd.Flags().BoolVar(&none, "none", false, "allow the leader to be in any region")
 	cmd.RunE = func(cmd *cobra.Command, regions []string) error {
 		if none && len(regions) > 0 {
-			return cli.Usage("pass either regions or --none")
+			return cli.UsageErrorf("pass either regions or --none")
 		}
 		if !none && len(regions) == 0 {
 			return o.requestAndPrintRegions(cmd, http.MethodGet, nil)

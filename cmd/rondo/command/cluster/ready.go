@@ -34,10 +34,10 @@ Use it as a container health check. For the whole cluster, use rondo cluster sta
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			addresses := o.serverAddresses()
 			if len(addresses) != 1 {
-				return cli.Usage("pass exactly one --server: the node to check")
+				return cli.UsageErrorf("pass exactly one --server: the node to check")
 			}
 			if !slices.Contains([]string{"readyz", "servez", "livez"}, which) {
-				return cli.Usage("--probe is %q: use readyz, servez or livez", which)
+				return cli.UsageErrorf("--probe is %q: use readyz, servez or livez", which)
 			}
 			response, err := probeNode(cmd.Context(), addresses[0], which)
 			if response != "" {
@@ -60,7 +60,7 @@ func probeNode(ctx context.Context, address, which string) (string, error) {
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimRight(address, "/")+"/"+which+"?verbose", nil)
 	if err != nil {
-		return "", cli.Usage("--server: %v", err)
+		return "", cli.UsageErrorf("--server: %v", err)
 	}
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {

@@ -58,17 +58,17 @@ Without an argument, the command shows the current policy and its progress.`,
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case forever && len(args)+len(archive) > 0:
-			return cli.Usage("pass either a number of days or --forever")
+			return cli.UsageErrorf("pass either a number of days or --forever")
 		case forever:
 			return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodPut, retentionPath, retentionPolicy{})
 		case len(args) == 0 && archive != "":
-			return cli.Usage("--archive requires a number of days")
+			return cli.UsageErrorf("--archive requires a number of days")
 		case len(args) == 0:
 			return requestAndPrintSetting[retentionStatus](o, cmd, http.MethodGet, retentionPath, nil)
 		}
 		days, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil || days == 0 {
-			return cli.Usage("%q is not a number of days; use --forever to keep conversations indefinitely", args[0])
+			return cli.UsageErrorf("%q is not a number of days; use --forever to keep conversations indefinitely", args[0])
 		}
 		n, policy := uint32(days), retentionPolicy{}
 		if policy.ClosedDays = &n; archive != "" {
@@ -105,7 +105,7 @@ func (r retentionStatus) text() string {
 	if r.ClosedDays == nil {
 		return "Closed conversations are kept indefinitely."
 	}
-	message := fmt.Sprintf("Closed conversations are deleted %s after their last activity. ", cli.Count(int(*r.ClosedDays), "day"))
+	message := fmt.Sprintf("Closed conversations are deleted %s after their last activity. ", cli.FormatCount(int(*r.ClosedDays), "day"))
 	if r.Archive != nil && *r.Archive == archiveNone {
 		message += "They are not archived."
 	} else {
@@ -148,7 +148,7 @@ command shows the current period.`,
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		switch {
 		case forever && len(args) > 0:
-			return cli.Usage("pass either a number of days or --forever")
+			return cli.UsageErrorf("pass either a number of days or --forever")
 		case forever:
 			return requestAndPrintSetting[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, historyRetention{})
 		case len(args) == 0:
@@ -156,7 +156,7 @@ command shows the current period.`,
 		}
 		days, err := strconv.ParseUint(args[0], 10, 32)
 		if err != nil || days == 0 {
-			return cli.Usage("%q is not a number of days; use --forever to remove the period", args[0])
+			return cli.UsageErrorf("%q is not a number of days; use --forever to remove the period", args[0])
 		}
 		return requestAndPrintSetting[historyRetention](o, cmd, http.MethodPut, historyRetentionPath, historyRetention{Days: new(uint32(days))})
 	}
@@ -166,7 +166,7 @@ command shows the current period.`,
 func (h historyRetention) text() string {
 	message := "The event history has no retention period: only its size limit applies."
 	if h.Days != nil {
-		message = fmt.Sprintf("Events, decisions and presence history are deleted after %s.", cli.Count(int(*h.Days), "day"))
+		message = fmt.Sprintf("Events, decisions and presence history are deleted after %s.", cli.FormatCount(int(*h.Days), "day"))
 	}
 	if h.OldestAt != "" {
 		message += fmt.Sprintf("\nThe oldest event is from %s.", h.OldestAt)

@@ -66,10 +66,10 @@ func (o *options) statusCommand() *cobra.Command {
 	cmd.Flags().DurationVar(&wait, "wait", 0, "with --check: how long to wait for the cluster to become healthy")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if wait != 0 && !check {
-			return cli.Usage("--wait requires --check")
+			return cli.UsageErrorf("--wait requires --check")
 		}
 		if cmd.Flags().Changed("may-fail") && !check {
-			return cli.Usage("--may-fail requires --check")
+			return cli.UsageErrorf("--may-fail requires --check")
 		}
 		ctx, cancel := context.WithTimeout(cmd.Context(), wait)
 		defer cancel()

@@ -10,7 +10,7 @@ import (
 // A nodeConfig is the input to the checks: a configuration, its source and the current time.
 type nodeConfig struct {
 	*server.Config
-	source server.Source
+	source server.ConfigSource
 	now    time.Time
 }
 
@@ -65,7 +65,7 @@ var errorChecks = []configCheck{
 
 // checkConfig returns the errors and warnings of a configuration, each with its location. more are
 // further obstacles.
-func checkConfig(s server.Source, now time.Time, more ...configCheck) (failures, warnings []string) {
+func checkConfig(s server.ConfigSource, now time.Time, more ...configCheck) (failures, warnings []string) {
 	c, errs := s.Inspect()
 	failures = errorMessages(errs)
 	if c == nil {
@@ -82,7 +82,7 @@ func (n nodeConfig) runChecks(checks []configCheck) (list []string) {
 	for _, a := range checks {
 		for _, h := range a.run(n) {
 			message := fmt.Sprintf(a.message, append([]any{h.key}, h.args...)...)
-			if place := n.source.PlaceOf(h.key); place != "" {
+			if place := n.source.LocationOf(h.key); place != "" {
 				message = place + ": " + message
 			}
 			list = append(list, message)

@@ -38,15 +38,15 @@ func checkUnwritableDataDir(n nodeConfig) []finding {
 }
 
 func checkVolatileDataDir(n nodeConfig) []finding {
-	if kind := server.FleetingVolume(n.DataDir); kind != "" {
+	if kind := server.EphemeralVolumeKind(n.DataDir); kind != "" {
 		return newFinding("data_dir", n.DataDir, kind)
 	}
 	return nil
 }
 
 func checkOpenFileLimit(n nodeConfig) []finding {
-	limit, known := server.OpenFiles()
-	need := server.FilesNeeded(n.Config)
+	limit, known := server.OpenFileLimit()
+	need := server.RequiredOpenFiles(n.Config)
 	if !known || need <= limit {
 		return nil
 	}

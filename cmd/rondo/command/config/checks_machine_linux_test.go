@@ -30,7 +30,7 @@ func TestVolatileDataDirWarning(t *testing.T) {
 // TestOpenFileLimitWarning lowers the limit of this process for good, and leaves enough for other tests.
 func TestOpenFileLimitWarning(t *testing.T) {
 	const enough = 50_000
-	if limit, _ := server.OpenFiles(); limit > enough {
+	if limit, _ := server.OpenFileLimit(); limit > enough {
 		if err := unix.Setrlimit(unix.RLIMIT_NOFILE, &unix.Rlimit{Cur: enough, Max: enough}); err != nil {
 			t.Fatal(err)
 		}

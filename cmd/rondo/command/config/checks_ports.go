@@ -57,7 +57,7 @@ func isAddressInUse(network, address string) bool {
 // nodeMayHoldPort reports whether a node runs in dataDir and may be the one that holds a port. Only
 // Linux's /proc can rule that out, and only for a process of this user and PID namespace.
 func nodeMayHoldPort(dataDir, network string, port int) bool {
-	lock, pid := storage.Holder(dataDir)
+	lock, pid := storage.LockHolder(dataDir)
 	if lock == "" {
 		return false
 	}

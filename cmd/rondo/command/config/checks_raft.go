@@ -29,7 +29,7 @@ func checkBootstrapQuorum(n nodeConfig) []finding {
 }
 
 func checkStartupWarnings(n nodeConfig) (findings []finding) {
-	for _, w := range server.Warnings(n.Config) {
+	for _, w := range server.ConfigWarnings(n.Config) {
 		findings = append(findings, finding{w.Key, []any{w.Detail}})
 	}
 	return findings

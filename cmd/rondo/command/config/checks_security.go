@@ -52,7 +52,7 @@ func checkNeedlessInsecureListen(n nodeConfig) []finding {
 	without := *n.Config
 	without.InsecureListen = false
 	exposed := isExposed(n.HTTP.Listen) || isExposed(n.Cluster.Listen) || isExposed(n.Gossip.Listen)
-	if !n.InsecureListen || !exposed || without.Check() != nil {
+	if !n.InsecureListen || !exposed || without.Validate() != nil {
 		return nil
 	}
 	return newFinding("insecure_listen")
@@ -77,8 +77,8 @@ func checkWorldReadableSecrets(n nodeConfig) (findings []finding) {
 	if !isWorldReadable(n.source.File) {
 		return nil
 	}
-	for _, key := range server.Secrets() {
-		if strings.HasPrefix(n.source.PlaceOf(key), n.source.File+":") {
+	for _, key := range server.SecretSettings() {
+		if strings.HasPrefix(n.source.LocationOf(key), n.source.File+":") {
 			findings = append(findings, finding{key, []any{n.source.File}})
 		}
 	}
@@ -127,7 +127,7 @@ func (n nodeConfig) renewsCertificate(f tlsfiles.Files) bool {
 
 func checkCertificateExpiry(n nodeConfig) (findings []finding) {
 	for _, f := range n.certificates() {
-		if r, err := f.Read(n.now); err == nil && !n.renewsCertificate(f) && r.Certificate.Leaf.NotAfter.Sub(n.now) < server.ExpiryNotice {
+		if r, err := f.Read(n.now); err == nil && !n.renewsCertificate(f) && r.Certificate.Leaf.NotAfter.Sub(n.now) < server.ExpiryWarningPeriod {
 			findings = append(findings, finding{f.Certificate.Setting, []any{r.Certificate.Leaf.NotAfter.UTC().Format(time.DateOnly)}})
 		}
 	}

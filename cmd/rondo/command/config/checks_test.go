@@ -42,7 +42,7 @@ func (s configFixture) path(name string) string { return filepath.Join(s.dir, na
 
 // writeConfig is the configuration with these lines behind node_id and data_dir, in which DIR
 // stands for the directory.
-func (s configFixture) writeConfig(t *testing.T, text string, environ ...string) server.Source {
+func (s configFixture) writeConfig(t *testing.T, text string, environ ...string) server.ConfigSource {
 	t.Helper()
 	text = fmt.Sprintf("node_id = 'n1'\ndata_dir = %q\n%s", s.path("data"), strings.ReplaceAll(text, "DIR", s.dir))
 	path := s.path("rondo.toml")
@@ -50,8 +50,8 @@ func (s configFixture) writeConfig(t *testing.T, text string, environ ...string)
 		t.Fatal(err)
 	}
 	flags := pflag.NewFlagSet("server", pflag.ContinueOnError)
-	server.Flags(flags)
-	return server.Source{File: path, Environ: environ, Flags: flags}
+	server.AddFlags(flags)
+	return server.ConfigSource{File: path, Environ: environ, Flags: flags}
 }
 
 const (
@@ -67,7 +67,7 @@ var linuxOnlyChecks = []string{"data_dir_closed", "data_dir_fleeting", "few_file
 // Each advice is given where it belongs, with its line, and alone.
 func TestWarningChecks(t *testing.T) {
 	s := newConfigFixture(t)
-	if kind := server.FleetingVolume(s.dir); kind != "" {
+	if kind := server.EphemeralVolumeKind(s.dir); kind != "" {
 		t.Fatalf("%s is on %s: set TMPDIR to a directory on a disk, or each case has one finding more", s.dir, kind)
 	}
 	cases := map[string]struct {
@@ -150,7 +150,7 @@ func TestStartupErrorsAreNotWarnings(t *testing.T) {
 			t.Errorf("wrong are %q\nwant %s", failures, want)
 		}
 	}
-	if failures, _ := checkConfig(server.Source{File: s.path("none"), Flags: pflag.NewFlagSet("", 0)}, time.Now()); len(failures) != 1 || !strings.Contains(failures[0], "no such file") {
+	if failures, _ := checkConfig(server.ConfigSource{File: s.path("none"), Flags: pflag.NewFlagSet("", 0)}, time.Now()); len(failures) != 1 || !strings.Contains(failures[0], "no such file") {
 		t.Errorf("of a file that is not there it says %q", failures)
 	}
 }

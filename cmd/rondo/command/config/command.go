@@ -40,13 +40,13 @@ func Command() *cobra.Command {
 
 // addServerFlags adds the server's flags to cmd, hidden to keep the help short, and returns a
 // constructor for the configuration source.
-func addServerFlags(cmd *cobra.Command) func(file string) server.Source {
+func addServerFlags(cmd *cobra.Command) func(file string) server.ConfigSource {
 	flags := pflag.NewFlagSet("server", pflag.ContinueOnError)
-	server.Flags(flags)
+	server.AddFlags(flags)
 	flags.VisitAll(func(f *pflag.Flag) { f.Hidden = true })
 	cmd.Flags().AddFlagSet(flags)
-	return func(file string) server.Source {
-		return server.Source{File: file, Environ: os.Environ(), Flags: cmd.Flags()}
+	return func(file string) server.ConfigSource {
+		return server.ConfigSource{File: file, Environ: os.Environ(), Flags: cmd.Flags()}
 	}
 }
 
@@ -75,7 +75,7 @@ func checkCommand() *cobra.Command {
 		}
 		switch {
 		case len(failures) > 0:
-			return cli.Usage("a node cannot start with %s (errors: %d, warnings: %d)", args[0], len(failures), len(warnings))
+			return cli.UsageErrorf("a node cannot start with %s (errors: %d, warnings: %d)", args[0], len(failures), len(warnings))
 		case strict && len(warnings) > 0:
 			return fmt.Errorf("a node can start with %s (errors: 0, warnings: %d)", args[0], len(warnings))
 		}
@@ -95,12 +95,12 @@ func showCommand() *cobra.Command {
 		s := source(args[0])
 		c, failures := s.Inspect()
 		if c == nil {
-			return cli.Usage("%s", strings.Join(errorMessages(failures), "\n"))
+			return cli.UsageErrorf("%s", strings.Join(errorMessages(failures), "\n"))
 		}
 		var rows [][]cli.Cell
 		for _, v := range s.Values(c) {
-			place := cli.Cell{Text: v.Place}
-			if v.Place == "" {
+			place := cli.Cell{Text: v.Location}
+			if v.Location == "" {
 				place.Text = "default"
 			}
 			rows = append(rows, []cli.Cell{{Text: v.Key}, {Text: v.Text}, place})

@@ -95,8 +95,8 @@ func addCommand(o *cli.Options) *cobra.Command {
 // parseArgs parses and validates the command line.
 func (a *addOperation) parseArgs(address string) (err error) {
 	var known bool
-	if a.guide, known = setupguide.To(a.Kind); !known {
-		return cli.Usage("unknown connector kind %q: use %s", a.Kind, strings.Join(fsm.ConnectorKinds(), ", "))
+	if a.guide, known = setupguide.ForKind(a.Kind); !known {
+		return cli.UsageErrorf("unknown connector kind %q: use %s", a.Kind, strings.Join(fsm.ConnectorKinds(), ", "))
 	}
 	if a.Settings, err = a.readSettings(); err != nil {
 		return err
@@ -109,10 +109,10 @@ func (a *addOperation) parseArgs(address string) (err error) {
 	}
 	if a.unsigned {
 		if a.guide, known = a.guide.Unsigned(); !known {
-			return cli.Usage("--unsigned is not supported: %s signs its requests, and the signature is required", a.guide.Provider)
+			return cli.UsageErrorf("--unsigned is not supported: %s signs its requests, and the signature is required", a.guide.Provider)
 		}
 	}
-	return firstUsageError(a.guide.Check(a.Settings, a.Secrets))
+	return firstUsageError(a.guide.Validate(a.Settings, a.Secrets))
 }
 
 // firstUsageError returns the first validation error as a usage error.
@@ -124,7 +124,7 @@ func firstUsageError(fieldErrors []setupguide.FieldError) error {
 	if fieldErrors[0].Secret {
 		flag = "--secret"
 	}
-	return cli.Usage("%s %s: %s", flag, fieldErrors[0].Name, fieldErrors[0].Says)
+	return cli.UsageErrorf("%s %s: %s", flag, fieldErrors[0].Name, fieldErrors[0].Message)
 }
 
 // deliveryURL expands a base URL to the connector's delivery URL. A URL that has a path is
@@ -149,13 +149,13 @@ func (a *addOperation) run() error {
 		return err
 	}
 	p := a.o.Printer(a.cmd)
-	if p.Form != cli.FormTable {
+	if p.Format != cli.FormatTable {
 		return a.showWithGeneratedSecrets(p, response)
 	}
 	if a.sendsNotifications() {
 		return a.printNotifierSteps(p)
 	}
-	if mailbox.Polled(a.Kind) {
+	if mailbox.IsPolled(a.Kind) {
 		return a.printMailboxSteps(p)
 	}
 	if err := a.printSetupSteps(p, response); err != nil {
@@ -173,10 +173,10 @@ func (a *addOperation) run() error {
 // checkIDAndInbox checks that the id is free and resolves the inbox, before the user types any secret.
 func (a *addOperation) checkIDAndInbox() error {
 	var inboxes struct{ Items []struct{ ID string } }
-	err := a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	err := a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		var problem *client.Problem
 		if _, err := c.Do(ctx, http.MethodGet, a.path(), nil, nil); err == nil {
-			return cli.Usage("connector %s already exists: change it with rondo connector set %s, or add another with --id NAME", a.id, a.id)
+			return cli.UsageErrorf("connector %s already exists: change it with rondo connector set %s, or add another with --id NAME", a.id, a.id)
 		} else if !errors.As(err, &problem) || problem.Status != http.StatusNotFound {
 			return err
 		}
@@ -199,12 +199,12 @@ func (a *addOperation) checkIDAndInbox() error {
 	}
 	switch {
 	case len(names) == 0:
-		return cli.Usage("no inbox exists yet; create one with: rondo inbox create support --mode rotation --team TEAM")
+		return cli.UsageErrorf("no inbox exists yet; create one with: rondo inbox create support --mode rotation --team TEAM")
 	case len(names) == 1:
 		a.Inbox = names[0]
 		return nil
 	case !canPrompt():
-		return cli.Usage("--inbox is required: use one of %s", strings.Join(names, ", "))
+		return cli.UsageErrorf("--inbox is required: use one of %s", strings.Join(names, ", "))
 	}
 	a.Inbox, err = promptLine(a.cmd, "Inbox for incoming messages ("+strings.Join(names, ", ")+"): ")
 	return err
@@ -214,7 +214,7 @@ func (a *addOperation) checkIDAndInbox() error {
 func (a *addOperation) fillMissingValues() error {
 	for i := 0; i < len(a.guide.Values); i++ {
 		if i > 0 {
-			a.guide = a.guide.For(a.Settings) // earlier values can determine which others are required
+			a.guide = a.guide.WithSettings(a.Settings) // earlier values can determine which others are required
 		}
 		v := a.guide.Values[i]
 		values := a.Settings
@@ -223,10 +223,10 @@ func (a *addOperation) fillMissingValues() error {
 		}
 		switch {
 		case values[v.Name] != "":
-		case v.Use == setupguide.Made:
+		case v.Requirement == setupguide.Generated:
 			values[v.Name] = rand.Text()
 			a.generated[v.Name] = values[v.Name]
-		case v.Use == setupguide.Needed:
+		case v.Requirement == setupguide.Required:
 			text, err := a.promptUntilValid(v)
 			if err != nil {
 				return err
@@ -241,9 +241,9 @@ func (a *addOperation) fillMissingValues() error {
 func (a *addOperation) promptUntilValid(v setupguide.Value) (string, error) {
 	if !canPrompt() {
 		if v.Secret {
-			return "", cli.Usage("--secret %s=FILE is required: enter %s", v.Name, v.Where)
+			return "", cli.UsageErrorf("--secret %s=FILE is required: enter %s", v.Name, v.Where)
 		}
-		return "", cli.Usage("--setting %s=VALUE is required: enter %s", v.Name, v.Where)
+		return "", cli.UsageErrorf("--setting %s=VALUE is required: enter %s", v.Name, v.Where)
 	}
 	for {
 		text, err := promptForValue(a.cmd, v)
@@ -252,7 +252,7 @@ func (a *addOperation) promptUntilValid(v setupguide.Value) (string, error) {
 		}
 		message := "a value is required; press Ctrl-C to cancel without creating the connector"
 		if text != "" {
-			if message = v.Wrong(text); message == "" {
+			if message = v.Validate(text); message == "" {
 				return text, nil
 			}
 		}
@@ -270,7 +270,7 @@ func promptForValue(cmd *cobra.Command, v setupguide.Value) (string, error) {
 
 func (a *addOperation) putConnector() (response cli.Doc, err error) {
 	var raw []byte
-	err = a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	err = a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodPut, a.path(), a.connectorSpec, &raw, client.IfMatch(0))
 		return err
 	})
@@ -283,7 +283,7 @@ func (a *addOperation) putConnector() (response cli.Doc, err error) {
 // showWithGeneratedSecrets prints the response in a machine-readable format, adding the generated secrets, which
 // cannot be retrieved later.
 func (a *addOperation) showWithGeneratedSecrets(p *cli.Printer, response cli.Doc) error {
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		return p.Line("%s", a.id)
 	}
 	generated := cli.Doc{}

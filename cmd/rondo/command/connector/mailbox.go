@@ -26,7 +26,7 @@ func awaitMailboxPoll(ctx context.Context, o *cli.Options, path string) (folders
 				Folders []string
 			}
 		}
-		err := o.Call(ctx, func(ctx context.Context, c *client.Client) error {
+		err := o.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodGet, path, nil, &view)
 			return err
 		})

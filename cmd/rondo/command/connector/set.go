@@ -39,7 +39,7 @@ func setCommand(o *cli.Options) *cobra.Command {
 	f.StringVar(&address, "address", "", "public URL of the cluster, such as https://rondo.example.com")
 	f.BoolVar(&opens, "opens", true, "if false, only link conversations that another connector has opened")
 	g.addFlags(cmd)
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		body := cli.Doc{}
 		for flag, value := range map[string]any{"name": name, "inbox": inbox, "opens": opens} {
@@ -75,7 +75,7 @@ func setCommand(o *cli.Options) *cobra.Command {
 			return replaceFromFile(cmd, o, args[0], file, body)
 		}
 		if len(body) == 0 {
-			return cli.Usage("nothing to set: specify at least one field flag; see: %s --help", cmd.CommandPath())
+			return cli.UsageErrorf("nothing to set: specify at least one field flag; see: %s --help", cmd.CommandPath())
 		}
 		return sendAndPrint(cmd, o, http.MethodPatch, args[0], body)
 	}
@@ -99,22 +99,22 @@ func (f *valueFlags) settingsPatch() (cli.Doc, error) {
 func replaceFromFile(cmd *cobra.Command, o *cli.Options, id, file string, flags cli.Doc) error {
 	text, err := readInput(cmd, file)
 	if err != nil {
-		return cli.Usage("--file: %w", err)
+		return cli.UsageErrorf("--file: %w", err)
 	}
-	documents, err := cli.Documents(file, []byte(text))
+	documents, err := cli.ParseDocuments(file, []byte(text))
 	if err != nil {
 		return err
 	}
 	if len(documents) != 1 {
-		return cli.Usage("%s contains %d documents; expected one", file, len(documents))
+		return cli.UsageErrorf("%s contains %d documents; expected one", file, len(documents))
 	}
-	value, err := cli.ValueOf(documents[0])
+	value, err := cli.YAMLToValue(documents[0])
 	if err != nil {
-		return cli.Usage("read %s: %w", file, err)
+		return cli.UsageErrorf("read %s: %w", file, err)
 	}
 	doc, ok := value.(cli.Doc)
 	if !ok {
-		return cli.Usage("%s does not contain an object", file)
+		return cli.UsageErrorf("%s does not contain an object", file)
 	}
 	applyOverrides(doc, flags)
 	return sendAndPrint(cmd, o, http.MethodPut, id, doc)
@@ -140,21 +140,21 @@ func applyOverrides(doc, flags cli.Doc) {
 
 func sendAndPrint(cmd *cobra.Command, o *cli.Options, method, id string, body cli.Doc) error {
 	var raw []byte
-	err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
-		meta, err := c.Do(ctx, method, connectorSpec{id: id}.path(), body, &raw, o.Keyed()...)
+	err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		meta, err := c.Do(ctx, method, connectorSpec{id: id}.path(), body, &raw, o.IdempotencyOptions()...)
 		if err != nil || !o.Wait {
 			return err
 		}
-		return cli.EveryNode(ctx, c, meta.Index)
+		return cli.WaitForAllNodes(ctx, c, meta.Index)
 	})
 	if err != nil {
 		return err
 	}
 	p := o.Printer(cmd)
-	if done, err := p.Raw(raw); done || err != nil {
+	if done, err := p.PrintIfStructured(raw); done || err != nil {
 		return err
 	}
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		return p.Line("%s", id)
 	}
 	if err := p.Line("connector %s updated", id); err != nil || body["secrets"] == nil {

@@ -18,13 +18,13 @@ func showDoc(p *cli.Printer, doc cli.Doc) error {
 	if err != nil {
 		return fmt.Errorf("encode the response: %w", err)
 	}
-	_, err = p.Raw(raw)
+	_, err = p.PrintIfStructured(raw)
 	return err
 }
 
 // printSetupSteps prints the setup steps for the provider.
 func (a *addOperation) printSetupSteps(p *cli.Printer, response cli.Doc) error {
-	address := cli.Text(response["address"])
+	address := cli.FormatValue(response["address"])
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s delivers messages to inbox %s\n\nAt %s:\n", a.id, a.Inbox, a.guide.Provider)
 	writeSteps(&b, a.guide.StepsWith(address, a.generated))
@@ -64,7 +64,7 @@ func writeSteps(b *strings.Builder, steps []setupguide.Step) {
 // promptForRevealedSecrets prompts for secrets that the provider reveals only after it has the URL.
 func (a *addOperation) promptForRevealedSecrets(p *cli.Printer) error {
 	for _, v := range a.guide.Values {
-		if v.Use != setupguide.Shown || a.Secrets[v.Name] != "" {
+		if v.Requirement != setupguide.ShownByProvider || a.Secrets[v.Name] != "" {
 			continue
 		}
 		later := fmt.Sprintf("rondo connector set %s --secret %s", a.id, v.Name)
@@ -92,7 +92,7 @@ func (a *addOperation) promptForRevealedSecrets(p *cli.Printer) error {
 // because the connector has been created.
 func (a *addOperation) testAndPrintNextSteps(p *cli.Printer) error {
 	var t testResult
-	if err := a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	if err := a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodPost, a.path()+"/test", cli.Doc{}, &t)
 		return err
 	}); err != nil {

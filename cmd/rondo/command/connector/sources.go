@@ -21,7 +21,7 @@ func (a *addOperation) chooseSources(p *cli.Printer) error {
 	var sources struct {
 		Items []struct{ Source, Name string }
 	}
-	err := a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	err := a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, a.path()+"/sources", nil, &sources)
 		return err
 	})
@@ -43,7 +43,7 @@ func (a *addOperation) chooseSources(p *cli.Printer) error {
 		if err != nil || text == "" {
 			return err
 		}
-		if prompt = setting.Wrong(text); prompt == "" {
+		if prompt = setting.Validate(text); prompt == "" {
 			return a.patchConnector(cli.Doc{"settings": map[string]string{setting.Name: text}})
 		}
 		prompt = "  " + prompt + "\n"
@@ -51,7 +51,7 @@ func (a *addOperation) chooseSources(p *cli.Printer) error {
 }
 
 func (a *addOperation) patchConnector(body cli.Doc) error {
-	return a.o.Call(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	return a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodPatch, a.path(), body, nil)
 		return err
 	})

@@ -55,7 +55,7 @@ For a slack or smtp connector, --agent sends a real test message to that agent.`
 		if sample != "" {
 			text, err := readInput(cmd, sample)
 			if err != nil {
-				return cli.Usage("--file: %w", err)
+				return cli.UsageErrorf("--file: %w", err)
 			}
 			body["sample"] = text
 		}
@@ -63,7 +63,7 @@ For a slack or smtp connector, --agent sends a real test message to that agent.`
 			return err
 		}
 		var raw []byte
-		if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		if err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodPost, connectorSpec{id: args[0]}.path()+"/test", body, &raw)
 			return err
 		}); err != nil {
@@ -79,7 +79,7 @@ func showTestResult(p *cli.Printer, raw []byte) error {
 	if err := json.Unmarshal(raw, &t); err != nil {
 		return fmt.Errorf("decode the response: %w", err)
 	}
-	done, err := p.Raw(raw)
+	done, err := p.PrintIfStructured(raw)
 	if !done {
 		err = p.Text(t.describeAssignment())
 	}

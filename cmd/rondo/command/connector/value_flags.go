@@ -23,12 +23,12 @@ func (f *valueFlags) readSettings() (map[string]string, error) {
 	for _, pair := range f.settings {
 		name, value, ok := strings.Cut(pair, "=")
 		if !ok || name == "" {
-			return nil, cli.Usage("--setting is %q: use NAME=VALUE", pair)
+			return nil, cli.UsageErrorf("--setting is %q: use NAME=VALUE", pair)
 		}
 		if file, inFile := strings.CutPrefix(value, "@"); inFile {
-			text, err := cli.ValueIn(file)
+			text, err := cli.ReadValueFile(file)
 			if err != nil {
-				return nil, cli.Usage("--setting %s: %w", name, err)
+				return nil, cli.UsageErrorf("--setting %s: %w", name, err)
 			}
 			value = strings.TrimSpace(text)
 		}
@@ -52,10 +52,10 @@ func (f *valueFlags) readSecrets(cmd *cobra.Command) (map[string]string, error) 
 		case source == "-":
 			value, err = cli.ReadValue(cmd.InOrStdin())
 		case source != "":
-			value, err = cli.SecretFrom(source)
+			value, err = cli.ReadSecret(source)
 		}
 		if err != nil {
-			return nil, cli.Usage("--secret %s: %w", name, err)
+			return nil, cli.UsageErrorf("--secret %s: %w", name, err)
 		}
 		values[name] = strings.TrimSpace(value)
 	}
@@ -67,5 +67,5 @@ func readInput(cmd *cobra.Command, file string) (string, error) {
 	if file == "-" {
 		return cli.ReadValue(cmd.InOrStdin())
 	}
-	return cli.ValueIn(file)
+	return cli.ReadValueFile(file)
 }

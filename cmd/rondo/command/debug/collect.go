@@ -85,11 +85,11 @@ func collectBundle(ctx context.Context, o *cli.Options, seconds int, progress io
 		fmt.Fprintf(progress, "cannot list the cluster's nodes, so only the specified servers are queried: %v\n", err)
 		b.addFailure("cannot list the cluster's nodes: %v", err)
 	}
-	visitor, err := cli.NewVisitor(o.Addresses())
+	visitor, err := cli.NewNodeFetcher(o.Addresses())
 	if err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(progress, "collecting from %s; this takes %s\n", cli.Count(len(nodes), "node"), cli.Count(seconds, "second"))
+	fmt.Fprintf(progress, "collecting from %s; this takes %s\n", cli.FormatCount(len(nodes), "node"), cli.FormatCount(seconds, "second"))
 	for _, p := range clusterEndpoints {
 		for i, n := range nodes {
 			if status, data, err := visitor.Get(ctx, n.url+p.path); err == nil && status == http.StatusOK {
@@ -115,7 +115,7 @@ func collectBundle(ctx context.Context, o *cli.Options, seconds int, progress io
 }
 
 // collectFromNode fetches one node's pages and returns the number of files added.
-func (b *bundle) collectFromNode(ctx context.Context, visitor cli.Visitor, n nodeAddress) (added int) {
+func (b *bundle) collectFromNode(ctx context.Context, visitor cli.NodeFetcher, n nodeAddress) (added int) {
 	for _, p := range b.endpoints {
 		status, data, err := visitor.Get(ctx, n.url+p.path)
 		switch {
@@ -134,10 +134,10 @@ func (b *bundle) collectFromNode(ctx context.Context, visitor cli.Visitor, n nod
 
 // listNodeAddresses returns the cluster's nodes, or the configured servers if the nodes cannot be listed.
 func listNodeAddresses(ctx context.Context, o *cli.Options) (list []nodeAddress, err error) {
-	err = o.Call(ctx, func(ctx context.Context, api *client.Client) error {
+	err = o.WithClient(ctx, func(ctx context.Context, api *client.Client) error {
 		nodes, err := o.Nodes(ctx, api)
 		for _, n := range nodes {
-			n.Call.Close()
+			n.Client.Close()
 			list = append(list, nodeAddress{n.ID, n.URL})
 		}
 		return err

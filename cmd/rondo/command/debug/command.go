@@ -41,16 +41,16 @@ func Command(defaults []string) *cobra.Command {
 		Long:    debugHelp + "\n\n" + cli.ExitHelp,
 		Example: "  rondo debug\n  rondo debug --file /tmp/debug.tar.gz --seconds 20",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	o.SetDefaultTimeout(cmd, 2*time.Minute)
 	cmd.Flags().StringVar(&path, "file", "", "output file, or - for standard output (default: rondo-debug-DATE-TIME.tar.gz in the current directory)")
 	cmd.Flags().IntVar(&seconds, "seconds", 5, "duration of the CPU profile in seconds, 1 to 30")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if seconds < 1 || seconds > 30 {
-			return cli.Usage("--seconds is %d: use 1 to 30", seconds)
+			return cli.UsageErrorf("--seconds is %d: use 1 to 30", seconds)
 		}
-		if o.Output != cli.FormTable {
-			return cli.Usage("--output is not supported: use --file to choose the output file")
+		if o.Output != cli.FormatTable {
+			return cli.UsageErrorf("--output is not supported: use --file to choose the output file")
 		}
 		now := time.Now().UTC()
 		if path == "" {
@@ -77,8 +77,8 @@ func Command(defaults []string) *cobra.Command {
 		}
 		return nil
 	}
-	cli.VisitsNodes(cmd, o, "operator")
-	cli.Strict(cmd)
+	cli.UseTemporaryToken(cmd, o, "operator")
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 

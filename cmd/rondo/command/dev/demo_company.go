@@ -27,8 +27,8 @@ func bootstrapDemoCompany(ctx context.Context, o Options, first *childProcess, o
 	if err != nil {
 		return err
 	}
-	fsm.Refound(s, uuid.NewString())
-	return storage.Found(dir, storage.Foundation{
+	fsm.ResetAsNewCluster(s, uuid.NewString())
+	return storage.InitDirectory(dir, storage.ClusterSeed{
 		NodeID: first.name, ClusterID: s.ClusterID, Address: o.address(0, 1), Index: s.Index, Term: s.Term,
 		Write: func(w io.Writer) error { return archive.Write(w, s) },
 	})

@@ -94,7 +94,7 @@ func (c *devCluster) printWelcome(nodes []nodeStatus, took time.Duration) {
 	if c.options.Data != "" {
 		kept = "kept"
 	}
-	fmt.Fprintf(c.out, "rondo dev: %s after %v, data and logs in %s (%s)\n\n", cli.Count(len(nodes), "node"), took.Round(10*time.Millisecond), c.dir, kept)
+	fmt.Fprintf(c.out, "rondo dev: %s after %v, data and logs in %s (%s)\n\n", cli.FormatCount(len(nodes), "node"), took.Round(10*time.Millisecond), c.dir, kept)
 	w := tabwriter.NewWriter(c.out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(w, "  node\thttp\tcluster\tgossip\tpid\t")
 	for k, child := range c.children {

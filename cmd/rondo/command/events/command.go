@@ -105,10 +105,10 @@ const serverUsage = "HTTP address of a node; repeat for each node (" + cli.Serve
 // printEvents writes a line for each event.
 func (w *streamFlags) printEvents(cmd *cobra.Command) error {
 	if w.format != "text" && w.format != "json" {
-		return cli.Usage("--output is %q: use text or json", w.format)
+		return cli.UsageErrorf("--output is %q: use text or json", w.format)
 	}
 	if w.after != "" && !positionPattern.MatchString(w.after) {
-		return cli.Usage("--after is %q: use the id of the last event you received, such as 1042.0, or 0 for all retained events", w.after)
+		return cli.UsageErrorf("--after is %q: use the id of the last event you received, such as 1042.0, or 0 for all retained events", w.after)
 	}
 	c, err := connect(cmd, w.servers, w.defaults)
 	if err != nil {
@@ -123,7 +123,7 @@ func (w *streamFlags) printEvents(cmd *cobra.Command) error {
 		if err != nil {
 			return err
 		}
-		if err := writeEvent(cli.Escaping(cmd.OutOrStdout()), w.format, event); err != nil {
+		if err := writeEvent(cli.NewEscapingWriter(cmd.OutOrStdout()), w.format, event); err != nil {
 			return fmt.Errorf("write an event: %w", err)
 		}
 		if shown++; shown == w.limit {
@@ -140,7 +140,7 @@ func connect(cmd *cobra.Command, servers, defaults []string) (*client.Client, er
 	}
 	c, err := credentials.New(client.Options{Servers: servers})
 	if err != nil {
-		return nil, cli.Usage("%w", err)
+		return nil, cli.UsageErrorf("%w", err)
 	}
 	return c, nil
 }

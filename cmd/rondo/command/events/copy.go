@@ -37,14 +37,14 @@ func copyCommand(defaults []string) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		target, err := parseCopyTarget(to, table, gzip)
 		if err != nil {
-			return cli.Usage("--to: %w", err)
+			return cli.UsageErrorf("--to: %w", err)
 		}
 		c, err := connect(cmd, servers, defaults)
 		if err != nil {
 			return err
 		}
 		defer c.Close()
-		copier := eventcopy.Copier{Client: c, Target: target, Types: types, Log: cmd.ErrOrStderr(), Trouble: reportReconnects(cmd)}
+		copier := eventcopy.Copier{Client: c, Target: target, Types: types, Log: cmd.ErrOrStderr(), OnError: reportReconnects(cmd)}
 		return copier.Run(cmd.Context())
 	}
 	return cmd

@@ -56,23 +56,23 @@ func (l *listenFlags) messageTemplate() (m webhook.Message, ready string, err er
 		return m, "Listening for events.", nil
 	}
 	if u, err := url.Parse(l.target); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return m, "", cli.Usage("--forward-to is %q: use a URL such as http://localhost:3000/rondo", l.target)
+		return m, "", cli.UsageErrorf("--forward-to is %q: use a URL such as http://localhost:3000/rondo", l.target)
 	}
 	text := webhook.NewSecret()
 	ready = "Forwarding events to " + l.target + ". The signing secret is " + text
 	if l.secretFrom != "" {
-		text, err = cli.SecretFrom(l.secretFrom)
+		text, err = cli.ReadSecret(l.secretFrom)
 		ready = "Forwarding events to " + l.target + "."
 	}
 	secret, errSecret := webhook.ParseSecret(text)
 	if err := cmp.Or(err, errSecret); err != nil {
-		return m, "", cli.Usage("--secret-from: %w", err)
+		return m, "", cli.UsageErrorf("--secret-from: %w", err)
 	}
 	m = webhook.Message{URL: l.target, ContentType: "application/json", Secrets: []webhook.Secret{secret}, Header: http.Header{}}
 	for _, header := range l.headers {
 		name, value, ok := strings.Cut(header, ":")
 		if !ok {
-			return m, "", cli.Usage(`--header has no colon: use "Name: value"`)
+			return m, "", cli.UsageErrorf(`--header has no colon: use "Name: value"`)
 		}
 		m.Header.Add(name, strings.TrimSpace(value))
 	}
@@ -90,7 +90,7 @@ func (l *listenFlags) run(cmd *cobra.Command) error {
 	}
 	defer c.Close()
 	// The position is fixed first, so that no event after the ready line is missed.
-	ctx, cancel := context.WithTimeout(cmd.Context(), cli.Lonely)
+	ctx, cancel := context.WithTimeout(cmd.Context(), cli.ConnectTimeout)
 	defer cancel()
 	meta, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, nil)
 	if err != nil {
@@ -109,7 +109,7 @@ func (l *listenFlags) run(cmd *cobra.Command) error {
 		if message.ID, message.Body = event.ID, event.JSON; l.target != "" && event.Gap == nil {
 			line += " [" + forwardEvent(cmd.Context(), message) + "]"
 		}
-		if _, err := fmt.Fprintln(cli.Escaping(cmd.OutOrStdout()), line); err != nil {
+		if _, err := fmt.Fprintln(cli.NewEscapingWriter(cmd.OutOrStdout()), line); err != nil {
 			return fmt.Errorf("write an event: %w", err)
 		}
 		if shown++; shown == l.limit {

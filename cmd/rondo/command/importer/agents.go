@@ -33,21 +33,21 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 	local, _, _ := strings.Cut(wanted.Email, "@")
 	id := cmp.Or(r.cells["id"], t.byEmail[addressKey(wanted.Email)], slugify(local), slugify(wanted.Name))
 	if id == "" {
-		return rowResult{}, cli.Usage("the row has no id, and none can be derived from its email address or name: add an id")
+		return rowResult{}, cli.UsageErrorf("the row has no id, and none can be derived from its email address or name: add an id")
 	}
 	existing, err := fetchPerson(ctx, to.Client, catalog.Agent.Path(), id)
 	if err != nil {
 		return rowResult{ID: id}, err
 	}
 	if existing.deleted && r.cells["id"] == "" {
-		return rowResult{ID: id}, cli.Usage("the row would restore the deleted agent %s: put that id in the id column if it is the same person, or else give the row an id of its own", id)
+		return rowResult{ID: id}, cli.UsageErrorf("the row would restore the deleted agent %s: put that id in the id column if it is the same person, or else give the row an id of its own", id)
 	}
 	if earlier := t.ledger.get(id); existing.ID != "" && !isSameAgent(existing, wanted, r.cells["id"] != "", earlier.line > 0 && earlier.row != r.contentKey()) {
-		return rowResult{ID: id}, cli.Usage("the row would overwrite agent %s%s, who seems to be another person: give the row an id of its own, or change that agent with rondo agent set",
+		return rowResult{ID: id}, cli.UsageErrorf("the row would overwrite agent %s%s, who seems to be another person: give the row an id of its own, or change that agent with rondo agent set",
 			existing, earlier.describeRow())
 	}
 	setCustomFields(doc, r, existing, "")
-	a, err := putPerson(ctx, to, manifest.Resource{Noun: catalog.Agent, ID: id, Doc: doc}, wanted.Name)
+	a, err := putPerson(ctx, to, manifest.Resource{Kind: catalog.Agent, ID: id, Doc: doc}, wanted.Name)
 	if err == nil {
 		t.ledger.record(id, ledgerEntry{line: r.line, row: r.contentKey()})
 		if key := addressKey(wanted.Email); key != "" && t.byEmail[key] == "" {

@@ -108,7 +108,7 @@ var roundedNumber = regexp.MustCompile(`^\+?[0-9]([.,][0-9]+)?[eE]\+?[0-9]+$`)
 // numbers round to the same text.
 func checkAddress(column, text string) error {
 	if roundedNumber.MatchString(text) {
-		return cli.Usage("%s is %q: the spreadsheet has rounded the number; format the column as text, and save it again", column, text)
+		return cli.UsageErrorf("%s is %q: the spreadsheet has rounded the number; format the column as text, and save it again", column, text)
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func parseAddresses(r row) ([]string, error) {
 			case isPlaceholder(column, address), slices.Contains(all, address):
 			case strings.HasPrefix(strings.ToLower(address), "/o="): // Outlook's internal name of an Exchange mailbox
 			case column == "email" && !strings.Contains(address, "@"):
-				return nil, cli.Usage("email is %q: use the form ann@example.com, or empty the cell", address)
+				return nil, cli.UsageErrorf("email is %q: use the form ann@example.com, or empty the cell", address)
 			default:
 				all = append(all, address)
 			}

@@ -12,7 +12,7 @@ import (
 )
 
 func optionalColumn(name string, known ...string) sheet.Column {
-	return sheet.Column{Name: name, Known: known, Optional: true}
+	return sheet.Column{Name: name, Aliases: known, Optional: true}
 }
 
 // The columns of each kind of import. The alternative names are those used by other products.
@@ -49,7 +49,7 @@ var (
 	}
 )
 
-// repeatedHeaders matches the further headers, in the form of sheet.Plain, of columns that exports have
+// repeatedHeaders matches the further headers, in the form of sheet.NormalizeName, of columns that exports have
 // several of. Faxes, assistants and company switchboards do not identify a person.
 var repeatedHeaders = map[string]*regexp.Regexp{
 	"email": regexp.MustCompile(`^(email\d*(address|value)?\d*|(work|home|personal|other|secondary)email|additionalemailaddresses)$`),
@@ -96,7 +96,7 @@ func newColumnLayout(columns []sheet.Column, maps []string) (*columnLayout, erro
 		}
 		l.mapped[name] = slices.DeleteFunc(append(l.mapped[name], header), func(h string) bool { return h == "" })
 		if len(l.mapped[name]) > 1 && !allowsMultipleHeaders(name) {
-			return nil, cli.Usage("--map names two headers for %s: only addresses, tags and the company can have several", name)
+			return nil, cli.UsageErrorf("--map names two headers for %s: only addresses, tags and the company can have several", name)
 		}
 	}
 	for _, c := range columns {
@@ -107,8 +107,8 @@ func newColumnLayout(columns []sheet.Column, maps []string) (*columnLayout, erro
 			}
 			continue
 		}
-		if known := slices.DeleteFunc(append([]string{name}, c.Known...), l.isMapped); len(known) > 0 {
-			c.Name, c.Known = known[0], known[1:]
+		if known := slices.DeleteFunc(append([]string{name}, c.Aliases...), l.isMapped); len(known) > 0 {
+			c.Name, c.Aliases = known[0], known[1:]
 			l.columns, l.names = append(l.columns, c), append(l.names, name)
 		}
 	}
@@ -120,12 +120,12 @@ func parseMapFlag(pair string, columns []sheet.Column, fields bool) (name, heade
 	if left, right, ok := strings.Cut(pair, "="); ok {
 		if field, custom := strings.CutPrefix(left, fieldPrefix); custom && fields {
 			if field == "" || notInID.MatchString(field) {
-				return "", "", cli.Usage("--map is %q: a field's name has letters, digits and hyphens, as in field.annual-revenue=Revenue", pair)
+				return "", "", cli.UsageErrorf("--map is %q: a field's name has letters, digits and hyphens, as in field.annual-revenue=Revenue", pair)
 			}
 			return left, strings.TrimSpace(right), nil
 		}
 		for _, sides := range [][2]string{{left, right}, {right, left}} {
-			if at := slices.IndexFunc(columns, func(c sheet.Column) bool { return sheet.Plain(c.Name) == sheet.Plain(sides[0]) }); at >= 0 {
+			if at := slices.IndexFunc(columns, func(c sheet.Column) bool { return sheet.NormalizeName(c.Name) == sheet.NormalizeName(sides[0]) }); at >= 0 {
 				return columns[at].Name, strings.TrimSpace(sides[1]), nil
 			}
 		}
@@ -133,7 +133,7 @@ func parseMapFlag(pair string, columns []sheet.Column, fields bool) (name, heade
 	if fields {
 		columns = append(slices.Clip(columns), optionalColumn(fieldPrefix+"NAME"))
 	}
-	return "", "", cli.Usage("--map is %q: use COLUMN=HEADER, where COLUMN is one of %s", pair, columnNames(columns))
+	return "", "", cli.UsageErrorf("--map is %q: use COLUMN=HEADER, where COLUMN is one of %s", pair, columnNames(columns))
 }
 
 func columnNames(columns []sheet.Column) string {
@@ -147,7 +147,7 @@ func columnNames(columns []sheet.Column) string {
 // isMapped reports whether --map has given the header to a column.
 func (l *columnLayout) isMapped(header string) bool {
 	for _, headers := range l.mapped {
-		if slices.ContainsFunc(headers, func(h string) bool { return sheet.Plain(h) == sheet.Plain(header) }) {
+		if slices.ContainsFunc(headers, func(h string) bool { return sheet.NormalizeName(h) == sheet.NormalizeName(header) }) {
 			return true
 		}
 	}
@@ -162,11 +162,11 @@ func (l *columnLayout) locateColumns(table *sheet.Reader) (string, error) {
 	take := func(name string, at int) {
 		l.cellIndexes[name], taken[at] = append(l.cellIndexes[name], at), true
 		read = append(read, fmt.Sprintf("%q as %s", table.Header[at], name))
-		if stem, ok := strings.CutSuffix(sheet.Plain(table.Header[at]), "value"); ok && at > 0 && strings.HasPrefix(sheet.Plain(table.Header[at-1]), stem) {
+		if stem, ok := strings.CutSuffix(sheet.NormalizeName(table.Header[at]), "value"); ok && at > 0 && strings.HasPrefix(sheet.NormalizeName(table.Header[at-1]), stem) {
 			l.labels[at] = at - 1
 		}
 	}
-	for i, at := range table.At {
+	for i, at := range table.ColumnIndexes {
 		if at >= 0 {
 			take(l.names[i], at)
 		}
@@ -194,12 +194,12 @@ func (l *columnLayout) locateColumns(table *sheet.Reader) (string, error) {
 // isRepeatedHeader reports whether header is a further instance of column i. An agent has only one email
 // address.
 func (l *columnLayout) isRepeatedHeader(i int, header string) bool {
-	name, plain := l.names[i], sheet.Plain(header)
+	name, plain := l.names[i], sheet.NormalizeName(header)
 	if l.ofAgents || !allowsMultipleHeaders(name) {
 		return false
 	}
 	// An address column beside a sender's email address or phone number is a postal one.
-	known := slices.ContainsFunc(l.columns[i].Known, func(known string) bool { return sheet.Plain(known) == plain && known != "address" })
+	known := slices.ContainsFunc(l.columns[i].Aliases, func(known string) bool { return sheet.NormalizeName(known) == plain && known != "address" })
 	return known || repeatedHeaders[name] != nil && repeatedHeaders[name].MatchString(plain)
 }
 
@@ -216,7 +216,7 @@ func (l *columnLayout) extractRow(from sheet.Row) row {
 			if strings.HasSuffix(name, "id") {
 				text = floatID.ReplaceAllString(text, "$1")
 			}
-			if name == "from" && sheet.Plain(l.header[at]) == "associatedcontact" {
+			if name == "from" && sheet.NormalizeName(l.header[at]) == "associatedcontact" {
 				text = firstWithEmail(text)
 			}
 			if name == "from" && text != "" {

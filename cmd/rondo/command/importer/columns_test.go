@@ -25,7 +25,7 @@ line 3: 42 skipped: status is closed
 		t.Errorf("%spriority %d, tags %v", out, ticket.Priority, ticket.Tags)
 	}
 	var got []string
-	for c := range n.Copy().Contacts.FromID("") {
+	for c := range n.Copy().Contacts.AscendByID("") {
 		if got = append(got, fmt.Sprint(c.Name, c.Addresses, len(c.Fields))); slices.Contains(c.Addresses, string(c.ID)) {
 			t.Errorf("the address %s is an id", c.ID)
 		}

@@ -56,7 +56,7 @@ func Command(defaults []string) *cobra.Command {
 		Use: "import", Short: "Import agents, contacts and open conversations from CSV or Excel files", Long: commandHelp + "\n\n" + cli.ExitHelp,
 		Example: "  rondo import agents people.csv --dry-run\n  rondo import agents people.csv\n  rondo import contacts customers.xlsx --map phone=Telefon\n  rondo import conversations open.csv --inbox sms",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	var s importSource
 	var inbox string
 	var statusFlags []string
@@ -73,7 +73,7 @@ func Command(defaults []string) *cobra.Command {
 		importSubcommand(o, &s, "contacts", "Create or update contacts", contactsHelp, func(r *nameIndex) (rowImporter, error) { return &contactImporter{index: r, dry: s.dry}, nil }),
 		conversations,
 	)
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -87,7 +87,7 @@ func importSubcommand(o *cli.Options, s *importSource, kind, short, long string,
 			file := *s
 			file.path, file.timeout, file.Prefer = args[0], o.Timeout, kind
 			var t rowImporter
-			err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+			err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 				who, err := fetchNameIndex(ctx, c)
 				if err == nil {
 					t, err = newImporter(who)

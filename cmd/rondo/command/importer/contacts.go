@@ -58,7 +58,7 @@ func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row)
 	case existing.by != "" && existing.compareNames(wanted) == similar && len(wanted.nameWords()) < len(existing.nameWords()):
 		delete(doc, "name") // keep the fuller name
 	}
-	thing := manifest.Resource{Noun: catalog.Contact, ID: cmp.Or(existing.ID, wanted.ID), Doc: doc}
+	thing := manifest.Resource{Kind: catalog.Contact, ID: cmp.Or(existing.ID, wanted.ID), Doc: doc}
 	if thing.ID == "" {
 		id, err := uuid.NewV7() // the id must not contain personal data, because it survives erasure
 		if err != nil {
@@ -85,7 +85,7 @@ func (t *contactImporter) parseRow(r row) (doc cli.Doc, wanted person, note stri
 		return nil, wanted, "", err
 	}
 	if wanted.ID == "" && len(wanted.Addresses) == 0 {
-		return nil, wanted, "", cli.Usage("the row needs an id or an address to identify the contact")
+		return nil, wanted, "", cli.UsageErrorf("the row needs an id or an address to identify the contact")
 	}
 	if doc, err = rowToDoc(catalog.Contact, r); err != nil {
 		return nil, wanted, "", err
@@ -126,13 +126,13 @@ func (t *contactImporter) identifyContact(ctx context.Context, c *client.Client,
 	otherRecord := earlier.record != "" && r.cells["record id"] != "" && earlier.record != r.cells["record id"]
 	switch {
 	case len(found) > 1:
-		return existing, cli.Usage("the row would merge two contacts, %s and %s, who has %s: remove that address from the row, or use rondo contact merge",
+		return existing, cli.UsageErrorf("the row would merge two contacts, %s and %s, who has %s: remove that address from the row, or use rondo contact merge",
 			t.describe(existing.person), t.describe(last.person), last.by)
 	case existing.by == "" && !isSameContactByID(existing.person, wanted, r.cells["id"] == "", earlier.line > 0):
-		return existing, cli.Usage("the row would overwrite contact %s, who seems to be another person: give the row an id of its own, or change that contact with rondo contact set",
+		return existing, cli.UsageErrorf("the row would overwrite contact %s, who seems to be another person: give the row an id of its own, or change that contact with rondo contact set",
 			t.describe(existing.person))
 	case existing.by != "" && (r.cells["id"] != "" || otherRecord || !isSameContactByAddress(existing.person, wanted, earlier.line > 0)):
-		return existing, cli.Usage("%s belongs to contact %s, and the row would overwrite them: remove that address from the row, or put that contact's id in the id column if it is the same person",
+		return existing, cli.UsageErrorf("%s belongs to contact %s, and the row would overwrite them: remove that address from the row, or put that contact's id in the id column if it is the same person",
 			existing.by, t.describe(existing.person))
 	}
 	return existing, nil

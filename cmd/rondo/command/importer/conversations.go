@@ -54,7 +54,7 @@ func (o *conversationImporter) orderingKeys(r row) (bool, []string) {
 func conversationID(r row) string {
 	id := strings.TrimPrefix(r.cells["id"], "#")
 	own := slices.Contains(person{Addresses: r.senders}.addressKeys(false), addressKey(id))
-	if store.IsAddress(id, r.senders) && (own || !strings.Contains(id, "@")) {
+	if store.IsEmailOrPhone(id, r.senders) && (own || !strings.Contains(id, "@")) {
 		return ""
 	}
 	return id
@@ -78,7 +78,7 @@ func firstWithEmail(cell string) string {
 // address instead. Exports have the ids of their own product, and Freshdesk's are addresses.
 func findContactID(ctx context.Context, c *client.Client, r row) (string, error) {
 	id := r.cells["contact id"]
-	if id == "" || r.cells["from"] == "" && !store.IsAddress(id, nil) {
+	if id == "" || r.cells["from"] == "" && !store.IsEmailOrPhone(id, nil) {
 		return id, nil
 	}
 	if notInID.MatchString(id) {
@@ -94,14 +94,14 @@ func findContactID(ctx context.Context, c *client.Client, r row) (string, error)
 // parseSender returns the customer of a row that names no known contact.
 func parseSender(r row) (person, error) {
 	from, name := decimalZero.ReplaceAllString(r.cells["from"], "$1"), r.cells["name"]
-	if id := r.cells["contact id"]; from == "" && store.IsAddress(id, nil) {
+	if id := r.cells["contact id"]; from == "" && store.IsEmailOrPhone(id, nil) {
 		from = id
 	}
 	if found := namedAddress.FindStringSubmatch(from); found != nil {
 		from, name = found[2], cmp.Or(name, found[1])
 	}
 	if from == "" {
-		return person{}, cli.Usage("the row has no customer address (from) and no contact id: add one, or name its column with --map")
+		return person{}, cli.UsageErrorf("the row has no customer address (from) and no contact id: add one, or name its column with --map")
 	}
 	return person{Name: collapseWhitespace(name), Addresses: []string{from}}, checkAddress("from", from)
 }
@@ -159,7 +159,7 @@ func (o *conversationImporter) checkSender(ctx context.Context, c *client.Client
 	if _, err := c.Do(ctx, http.MethodGet, "/v1/conversations/"+url.PathEscape(id), nil, nil); err == nil && earlier.line == 0 {
 		return nil // an earlier run imported the row, and the contact was renamed since
 	}
-	return cli.Usage("%s belongs to the contact %q%s, who seems to be another person: use the customer's own address, or empty the name if it is the same person",
+	return cli.UsageErrorf("%s belongs to the contact %q%s, who seems to be another person: use the customer's own address, or empty the name if it is the same person",
 		address, existing.Name, earlier.describeRow())
 }
 
@@ -168,10 +168,10 @@ func (o *conversationImporter) planConversation(r row, contact string) (conversa
 	inbox, err := o.inbox, error(nil)
 	if named := r.cells["inbox"]; named != "" {
 		if inbox, err = o.index.resolveInbox("inbox", named); err != nil {
-			err = cli.Usage("%w, or ignore the column with --map inbox= and use --inbox", err)
+			err = cli.UsageErrorf("%w, or ignore the column with --map inbox= and use --inbox", err)
 		}
 	} else if inbox == "" {
-		err = cli.Usage("inbox is empty: fill in the column or use --inbox")
+		err = cli.UsageErrorf("inbox is empty: fill in the column or use --inbox")
 	}
 	if err != nil {
 		return p, err

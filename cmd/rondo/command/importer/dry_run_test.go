@@ -103,7 +103,7 @@ func TestImportDryRunPredictsTheRealRun(t *testing.T) {
 
 func requireNobodyMerged(t *testing.T, n *testNode) {
 	t.Helper()
-	for contact := range n.Copy().Contacts.FromID("") {
+	for contact := range n.Copy().Contacts.AscendByID("") {
 		for _, address := range contact.Addresses {
 			if local, _, isEmail := strings.Cut(address, "@"); isEmail && !strings.EqualFold(local, contact.Name) {
 				t.Fatalf("%s has the address %s", contact.Name, address)

@@ -23,7 +23,7 @@ func TestExportsOfOtherProducts(t *testing.T) {
 		}
 	}
 	var got []string
-	for c := range n.Copy().Contacts.FromID("") {
+	for c := range n.Copy().Contacts.AscendByID("") {
 		got = append(got, fmt.Sprintln(c.Name, c.Addresses, c.Tags, c.Owner != 0))
 	}
 	slices.Sort(got)
@@ -58,7 +58,7 @@ line 6: 25 rejected: the row has no customer address`
 		t.Errorf("%spriority %d", out, ticket.Priority)
 	}
 	var got []string
-	for c := range n.Copy().Contacts.FromID("") {
+	for c := range n.Copy().Contacts.AscendByID("") {
 		got = append(got, fmt.Sprint(c.Name, c.Addresses))
 	}
 	if slices.Sort(got); !slices.Equal(got, []string{"Hana Berg[hana@example.com]", "Ida (Sales) Falk[ida@example.com]", "[joe@example.com]"}) {

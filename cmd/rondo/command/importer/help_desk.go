@@ -46,7 +46,7 @@ func DeskCommand(o *cli.Options, complete cobra.CompletionFunc) *cobra.Command {
 	cmd.Flags().BoolVar(&d.shareOut, "share-out", false, "also import unassigned conversations and route them now")
 	cmd.Flags().BoolVar(&d.agents, "create-agents", false, "first create agents who exist only in the help desk, as rondo import agents does")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := o.Check(); err != nil {
+		if err := o.Validate(); err != nil {
 			return err
 		}
 		c, err := o.Client()
@@ -113,7 +113,7 @@ func (d helpDeskImport) startAndAwait(ctx context.Context, c *client.Client, out
 			return raw, nil
 		}
 		reporter.report(state)
-		if cli.Pause(ctx, pollInterval); ctx.Err() != nil {
+		if cli.Sleep(ctx, pollInterval); ctx.Err() != nil {
 			return nil, d.stop(context.WithoutCancel(ctx), c)
 		}
 		if err := d.sendRequest(ctx, c, http.MethodGet, at, nil, &raw); err != nil && ctx.Err() == nil {

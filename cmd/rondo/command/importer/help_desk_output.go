@@ -51,14 +51,14 @@ func (p *progressReporter) report(state helpDeskImportStatus) {
 	}
 	if now := time.Now(); now.After(p.next) {
 		p.next = now.Add(progressInterval)
-		fmt.Fprintf(p.out.Err, "import: %s so far\n", cli.Count(int(state.Found), "conversation"))
+		fmt.Fprintf(p.out.Err, "import: %s so far\n", cli.FormatCount(int(state.Found), "conversation"))
 	}
 }
 
 // showHelpDeskImport prints the conversations per agent, the unmatched users and a summary. pending
 // has the agents whom a dry run would create.
 func showHelpDeskImport(p *cli.Printer, raw []byte, pending map[string]string) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
 	state, err := decodeImportStatus(raw)
@@ -82,7 +82,7 @@ func showHelpDeskImport(p *cli.Printer, raw []byte, pending map[string]string) e
 		}
 		rows = append(rows, []cli.Cell{here, {Text: there}, {Text: fmt.Sprint(s.Conversations)}})
 	}
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		return nil
 	}
 	if err := p.Table([]string{"AGENT", "HELP DESK USER", "CONVERSATIONS"}, rows); err != nil {

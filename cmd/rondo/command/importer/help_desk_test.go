@@ -31,7 +31,7 @@ func TestConnectorImportCreatesAgents(t *testing.T) {
 		t.Errorf("dry run:\n%sreal run:\n%s", predicted, notes)
 	}
 	var got []string
-	for agent := range n.Copy().Agents.FromID("") {
+	for agent := range n.Copy().Agents.AscendByID("") {
 		got = append(got, fmt.Sprintf("%s %s", agent.ID, agent.Email))
 	}
 	if want := []string{"alex alex@de.example.com", "ana ", "jorg jm@example.org"}; !slices.Equal(got, want) {

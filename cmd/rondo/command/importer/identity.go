@@ -71,7 +71,7 @@ func (p person) addressKeys(onlyEmail bool) (keys []string) {
 // country. Different phone numbers rarely share one, because it is their last digits.
 func addressKey(written string) string {
 	const lastDigits = 6
-	format := address.Reading{}.Form(written)
+	format := address.Normalizer{}.Normalize(written)
 	digits := strings.Map(func(r rune) rune {
 		if r < '0' || r > '9' {
 			return -1

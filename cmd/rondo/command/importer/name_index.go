@@ -31,7 +31,7 @@ func fetchNameIndex(ctx context.Context, c *client.Client) (*nameIndex, error) {
 	}
 	r.companyField = accounts.Field
 	for _, of := range []struct {
-		noun  *catalog.Noun
+		noun  *catalog.Resource
 		names map[string][]string
 	}{{catalog.Agent, r.agents}, {catalog.Inbox, r.inboxes}} {
 		all, err := manifest.ListAll(ctx, c, of.noun)
@@ -92,10 +92,10 @@ func resolveUniqueName(names map[string][]string, column, kind, name string) (st
 	}
 	switch len(ids) {
 	case 0:
-		return "", cli.Usage("%s is %q, but no such %s exists: see rondo %s list", column, name, kind, kind)
+		return "", cli.UsageErrorf("%s is %q, but no such %s exists: see rondo %s list", column, name, kind, kind)
 	case 1:
 		return ids[0], nil
 	default:
-		return "", cli.Usage("%s is %q, which matches %s: use the id", column, name, strings.Join(ids, " or "))
+		return "", cli.UsageErrorf("%s is %q, which matches %s: use the id", column, name, strings.Join(ids, " or "))
 	}
 }

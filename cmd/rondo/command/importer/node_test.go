@@ -27,7 +27,7 @@ type testNode struct {
 
 	t     *testing.T
 	url   string
-	keys  *keyring.Keys
+	keys  *keyring.Keyring
 	api   http.Handler
 	notes strings.Builder // the standard error of all commands
 	mu    sync.Mutex
@@ -37,14 +37,14 @@ type testNode struct {
 func startNode(t *testing.T) *testNode {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
-	keys, err := keyring.Read(filepath.Join(t.TempDir(), "secrets.key"))
+	keys, err := keyring.Load(filepath.Join(t.TempDir(), "secrets.key"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	n := &testNode{t: t, keys: keys, state: store.NewState()}
 	n.state.NowMs = time.Now().UnixMilli()
-	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "test"}
-	if out, _, err := n.Propose(t.Context(), fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyMinted, Text: "begin"})); err != nil || out.Rejection != nil {
+	begin := fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "test"}
+	if out, _, err := n.Propose(t.Context(), fsm.NewItem(begin, "system:node", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: "begin"})); err != nil || out.Rejection != nil {
 		t.Fatal(out.Rejection, err)
 	}
 	handler, err := httpapi.New(httpapi.Options{Cluster: n, Trust: httpapi.Trust{Keys: keys}, WebhookAllowed: func(string) bool { return true }})
@@ -60,7 +60,7 @@ func startNode(t *testing.T) *testNode {
 func (n *testNode) Propose(_ context.Context, it fsm.Item) (store.Outcome, uint64, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	outcomes, err := fsm.Rehearse(n.state, it)
+	outcomes, err := fsm.DryRun(n.state, it)
 	if err != nil {
 		return store.Outcome{}, 0, err
 	}
@@ -104,7 +104,7 @@ func (n *testNode) run(stdin string, args ...string) (string, error) {
 	root.AddCommand(append(manifest.Commands([]string{n.url}), Command([]string{n.url}))...)
 	options := cli.New([]string{n.url})
 	connector := &cobra.Command{Use: "connector"}
-	options.Attach(connector)
+	options.AddFlags(connector)
 	connector.AddCommand(DeskCommand(options, nil))
 	root.AddCommand(connector)
 	var out strings.Builder

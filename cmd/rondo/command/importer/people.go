@@ -12,10 +12,10 @@ import (
 // putPerson creates or updates an agent or a contact. Like `rondo apply`, it sends only the differences.
 func putPerson(ctx context.Context, to importTarget, thing manifest.Resource, name string) (rowResult, error) {
 	a := rowResult{ID: thing.ID}
-	if fieldErrors := thing.Noun.Check(thing.Doc); len(fieldErrors) > 0 {
-		return a, cli.Usage("%s %s", cli.Dotted(fieldErrors[0].Pointer), fieldErrors[0].Says)
+	if fieldErrors := thing.Kind.Check(thing.Doc); len(fieldErrors) > 0 {
+		return a, cli.UsageErrorf("%s %s", cli.DottedPath(fieldErrors[0].Pointer), fieldErrors[0].Message)
 	}
-	plan, err := manifest.BuildPlan(ctx, to.Client, manifest.Files{Things: []manifest.Resource{thing}}, false)
+	plan, err := manifest.BuildPlan(ctx, to.Client, manifest.Files{Resources: []manifest.Resource{thing}}, false)
 	switch {
 	case err != nil:
 		return a, err
@@ -24,7 +24,7 @@ func putPerson(ctx context.Context, to importTarget, thing manifest.Resource, na
 	case plan.Steps[0].Operation == manifest.Change:
 		var fields []string
 		for _, f := range plan.Steps[0].Fields {
-			fields = append(fields, cli.Dotted(f.Pointer))
+			fields = append(fields, cli.DottedPath(f.Pointer))
 		}
 		a.Outcome, a.Detail = changed, strings.Join(fields, ", ")
 	default:
@@ -37,7 +37,7 @@ func putPerson(ctx context.Context, to importTarget, thing manifest.Resource, na
 }
 
 // rowToDoc converts a row to a PUT body. Empty cells, addresses and tags are left to the caller.
-func rowToDoc(n *catalog.Noun, r row) (cli.Doc, error) {
+func rowToDoc(n *catalog.Resource, r row) (cli.Doc, error) {
 	doc := cli.Doc{}
 	if name := r.name(); name != "" {
 		doc["name"] = name
@@ -56,13 +56,13 @@ func rowToDoc(n *catalog.Noun, r row) (cli.Doc, error) {
 		case catalog.Number:
 			value, err := f.Parse(normaliseInteger(cell))
 			if err != nil {
-				return nil, cli.Usage("%s is %q: use a non-negative integer without separators", column, cell)
+				return nil, cli.UsageErrorf("%s is %q: use a non-negative integer without separators", column, cell)
 			}
 			cli.Set(doc, f.Pointer, value)
 		default:
 			value, err := f.Parse(strings.ToLower(cell))
 			if err != nil {
-				return nil, cli.Usage("%s", strings.Replace(err.Error(), "--"+f.Flag, column, 1))
+				return nil, cli.UsageErrorf("%s", strings.Replace(err.Error(), "--"+f.Flag, column, 1))
 			}
 			cli.Set(doc, f.Pointer, value)
 		}

@@ -75,7 +75,7 @@ func (r row) joinNameParts() {
 func (r row) moveAddressIDs() {
 	for _, column := range []string{"id", "record id"} {
 		addresses, _ := parseAddresses(r) // take rejects the row
-		if id := r.cells[column]; store.IsAddress(id, addresses) {
+		if id := r.cells[column]; store.IsEmailOrPhone(id, addresses) {
 			if delete(r.cells, column); !slices.Contains(person{Addresses: addresses}.addressKeys(false), addressKey(id)) {
 				r.cells["addresses"] = strings.TrimSpace(r.cells["addresses"] + "\n" + id)
 			}
@@ -113,7 +113,7 @@ func (r row) validate() error {
 	for _, name := range slices.Sorted(maps.Keys(r.cells)) {
 		for cell := range strings.SplitSeq(r.cells[name], "\n") {
 			if formulaError.MatchString(cell) {
-				return cli.Usage("%s is %q, which is a spreadsheet formula error", name, cell)
+				return cli.UsageErrorf("%s is %q, which is a spreadsheet formula error", name, cell)
 			}
 			if strings.HasSuffix(name, "id") && strings.Contains(cell, "+") && roundedNumber.MatchString(cell) { // 1e5 may be a real id
 				return checkAddress(name, cell)

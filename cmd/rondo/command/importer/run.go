@@ -93,13 +93,13 @@ func (s importSource) run(cmd *cobra.Command, c *client.Client, out *cli.Printer
 	}
 	table, err := s.Open(in, columns.columns)
 	if err != nil {
-		return cli.Usage("%s: %w", s.path, err)
+		return cli.UsageErrorf("%s: %w", s.path, err)
 	}
 	read, err := columns.locateColumns(table)
 	if err != nil {
-		return cli.Usage("%s: %w", s.path, err)
+		return cli.UsageErrorf("%s: %w", s.path, err)
 	}
-	fmt.Fprintf(out.Err, "import: %s; columns %s\n", table.Found(), read)
+	fmt.Fprintf(out.Err, "import: %s; columns %s\n", table.DetectedFormat(), read)
 
 	ctx, stop := context.WithCancelCause(cmd.Context())
 	defer stop(nil)
@@ -149,10 +149,10 @@ func (s importSource) dispatchRows(ctx context.Context, table *sheet.Reader, col
 			return nil
 		}
 		if err != nil && s.dry {
-			return cli.Usage("%s: %w; the real run would import the earlier rows", s.path, err)
+			return cli.UsageErrorf("%s: %w; the real run would import the earlier rows", s.path, err)
 		}
 		if err != nil {
-			return cli.Usage("%s: %w; earlier rows were imported", s.path, err)
+			return cli.UsageErrorf("%s: %w; earlier rows were imported", s.path, err)
 		}
 		r := columns.extractRow(from)
 		position = position.next()
@@ -247,7 +247,7 @@ func (s importSource) printResults(out *cli.Printer, order <-chan rowJob, in *co
 		}
 		rows++
 		counts[a.Outcome]++
-		if out.Form == cli.FormTable || out.Form == cli.FormName {
+		if out.Format == cli.FormatTable || out.Format == cli.FormatName {
 			if written == nil {
 				written = s.printResult(out, a)
 			}
@@ -256,13 +256,13 @@ func (s importSource) printResults(out *cli.Printer, order <-chan rowJob, in *co
 		}
 		if now := time.Now(); now.After(next) && !showsLiveProgress(out) {
 			next = now.Add(progressInterval)
-			fmt.Fprintf(out.Err, "import: %s so far%s, %d rejected\n", cli.Count(rows, "row"), in.percent(), counts[rejected])
+			fmt.Fprintf(out.Err, "import: %s so far%s, %d rejected\n", cli.FormatCount(rows, "row"), in.percent(), counts[rejected])
 		}
 	}
-	if out.Form != cli.FormTable && out.Form != cli.FormName && written == nil {
+	if out.Format != cli.FormatTable && out.Format != cli.FormatName && written == nil {
 		raw, err := json.Marshal(map[string]any{"dry_run": s.dry, "items": responses})
 		if err == nil {
-			_, err = out.Raw(raw)
+			_, err = out.PrintIfStructured(raw)
 		}
 		written = err
 	}
@@ -271,9 +271,9 @@ func (s importSource) printResults(out *cli.Printer, order <-chan rowJob, in *co
 		would = "would be "
 	}
 	fmt.Fprintf(out.Err, "import: %s: %d %screated, %d changed, %d unchanged, %d skipped, %d rejected\n",
-		cli.Count(rows, "row"), counts[created], would, counts[changed], counts[unchanged], counts[skipped], counts[rejected])
+		cli.FormatCount(rows, "row"), counts[created], would, counts[changed], counts[unchanged], counts[skipped], counts[rejected])
 	if written == nil && counts[rejected] > 0 {
-		return fmt.Errorf("%d of %s %w", counts[rejected], cli.Count(rows, "row"), errRejected)
+		return fmt.Errorf("%d of %s %w", counts[rejected], cli.FormatCount(rows, "row"), errRejected)
 	}
 	return written
 }
@@ -308,7 +308,7 @@ func showsLiveProgress(out *cli.Printer) bool {
 }
 
 func (s importSource) printResult(out *cli.Printer, a rowResult) error {
-	if out.Form == cli.FormName {
+	if out.Format == cli.FormatName {
 		if a.Outcome == rejected {
 			return nil
 		}
@@ -322,7 +322,7 @@ func (s importSource) printResult(out *cli.Printer, a rowResult) error {
 	if s.dry && (a.Outcome == created || a.Outcome == changed) {
 		message += "would be "
 	}
-	message = cli.Printable(message) + out.Paint(colour, cmp.Or(outcomeLabels[a.Outcome], a.Outcome))
+	message = cli.Printable(message) + out.Colourize(colour, cmp.Or(outcomeLabels[a.Outcome], a.Outcome))
 	if a.Detail != "" {
 		message += ": " + cli.Printable(a.Detail)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/sheet"
 )
 
-// The status values of other products, in the form of sheet.Plain.
+// The status values of other products, in the form of sheet.NormalizeName.
 var (
 	openStatuses = []string{
 		"open", "opened", "new", "reopened", "active", "assigned", "unassigned", "inprogress", "escalated", "pending", "hold", "onhold", "snoozed",
@@ -27,7 +27,9 @@ var (
 type statusMap map[string]bool
 
 // statusKey keeps a status that has only symbols, such as a tick.
-func statusKey(status string) string { return cmp.Or(sheet.Plain(status), strings.TrimSpace(status)) }
+func statusKey(status string) string {
+	return cmp.Or(sheet.NormalizeName(status), strings.TrimSpace(status))
+}
 
 // parseStatusFlags returns the built-in statuses and those of the --status flags.
 func parseStatusFlags(flags []string) (statusMap, error) {
@@ -38,7 +40,7 @@ func parseStatusFlags(flags []string) (statusMap, error) {
 	for _, pair := range flags {
 		status, meaning, _ := strings.Cut(pair, "=")
 		if statusKey(status) == "" || meaning != "open" && meaning != "closed" {
-			return nil, cli.Usage("--status is %q: use STATUS=open or STATUS=closed", pair)
+			return nil, cli.UsageErrorf("--status is %q: use STATUS=open or STATUS=closed", pair)
 		}
 		known[statusKey(status)] = meaning == "open"
 	}
@@ -50,7 +52,7 @@ func parseStatusFlags(flags []string) (statusMap, error) {
 func (s statusMap) isOpen(cell string) (bool, error) {
 	open, known := s[statusKey(cell)]
 	if cell != "" && !known {
-		return false, cli.Usage("status is %q, which is not known: use --status %q or --status %q", cell, cell+"=open", cell+"=closed")
+		return false, cli.UsageErrorf("status is %q, which is not known: use --status %q or --status %q", cell, cell+"=open", cell+"=closed")
 	}
 	return open || cell == "", nil
 }
@@ -69,7 +71,7 @@ func parsePriority(cell string) (any, error) {
 	}
 	value, err := catalog.Field{Kind: catalog.Number, Flag: "priority"}.Parse(number)
 	if err != nil {
-		return nil, cli.Usage("priority is %q: use 0 to 9, low, normal, medium, high or urgent", cell)
+		return nil, cli.UsageErrorf("priority is %q: use 0 to 9, low, normal, medium, high or urgent", cell)
 	}
 	return value, nil
 }

@@ -103,7 +103,7 @@ func TestTokenIsNotSentToAnotherCluster(t *testing.T) {
 func TestJoinErrorWording(t *testing.T) {
 	for _, test := range []struct{ got, want string }{
 		{sameCAError("n3").Error(), "node n3 of another cluster with the same CA"},
-		{fsm.UseJoinToken{}.Refusal(store.NewState()).Detail, "the join token has expired, was revoked or belongs to another cluster; create a new one on a node: rondo join-token create"},
+		{fsm.UseJoinToken{}.Rejection(store.NewState()).Detail, "the join token has expired, was revoked or belongs to another cluster; create a new one on a node: rondo join-token create"},
 	} {
 		if !strings.Contains(test.got, test.want) {
 			t.Errorf("got %q, want %q in it", test.got, test.want)

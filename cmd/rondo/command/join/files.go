@@ -82,7 +82,7 @@ func (l *fileLayout) chownToNodeUser(f *os.File) error {
 // writeConfig writes a file that holds the gossip key. The node can read it, but not change it.
 func (l *fileLayout) writeConfig(path string, text []byte) error {
 	if l.owner == nil {
-		return pki.WriteFile(path, text, pki.Private)
+		return pki.WriteFile(path, text, pki.PrivateFileMode)
 	}
 	return pki.WriteFile(path, text, 0o640, func(f *os.File) error { return f.Chown(0, l.owner.gid) })
 }
@@ -90,7 +90,7 @@ func (l *fileLayout) writeConfig(path string, text []byte) error {
 // moveOldDataAside moves away the data and keys of a previous node, which must have stopped.
 func (l *fileLayout) moveOldDataAside() error {
 	if id, _ := storage.NodeIDOf(l.dataDir); id != "" { // checkUnused has reported any error
-		kept, err := storage.SetAside(l.dataDir)
+		kept, err := storage.MoveContentsAside(l.dataDir)
 		if err != nil {
 			return err
 		}
@@ -122,10 +122,10 @@ func (m *localMachine) writeNodeFiles(key crypto.Signer, c httpapi.JoinCredentia
 		return err
 	}
 	return errors.Join(
-		pki.WriteFile(m.tlsPath(caFile), []byte(c.CA), pki.Public, m.chownToNodeUser),
-		pki.WriteFile(m.tlsPath(caKeyFile), []byte(c.CAKey), pki.Private, m.chownToNodeUser),
-		pki.WriteFile(m.tlsPath(nodeFile), []byte(c.Certificate), pki.Public, m.chownToNodeUser),
-		pki.WriteFile(m.tlsPath(nodeKeyFile), private, pki.Private, m.chownToNodeUser),
+		pki.WriteFile(m.tlsPath(caFile), []byte(c.CA), pki.PublicFileMode, m.chownToNodeUser),
+		pki.WriteFile(m.tlsPath(caKeyFile), []byte(c.CAKey), pki.PrivateFileMode, m.chownToNodeUser),
+		pki.WriteFile(m.tlsPath(nodeFile), []byte(c.Certificate), pki.PublicFileMode, m.chownToNodeUser),
+		pki.WriteFile(m.tlsPath(nodeKeyFile), private, pki.PrivateFileMode, m.chownToNodeUser),
 	)
 }
 
@@ -153,8 +153,8 @@ type tomlTable = map[string]any
 func (m *localMachine) mergedConfig(c httpapi.JoinCredentials) ([]byte, error) {
 	file := tomlTable{}
 	if old, err := os.ReadFile(m.config); err == nil {
-		if old, err = textfile.Settings(old); err == nil && toml.Unmarshal(old, &file) != nil {
-			err = toml.Unmarshal(textfile.Unbroken(old), &file)
+		if old, err = textfile.DecodeConfig(old); err == nil && toml.Unmarshal(old, &file) != nil {
+			err = toml.Unmarshal(textfile.ReplaceNonBreakingSpaces(old), &file)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", m.config, err)

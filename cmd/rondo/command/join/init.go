@@ -94,11 +94,11 @@ func InitCommand() *cobra.Command {
 func (o *initOptions) validate() error {
 	switch {
 	case (o.caCert == "") != (o.caKey == ""):
-		return cli.Usage("--ca-cert and --ca-key must be specified together; to keep the CA's key off the nodes, see /manual/security#manual-setup")
+		return cli.UsageErrorf("--ca-cert and --ca-key must be specified together; to keep the CA's key off the nodes, see /manual/security#manual-setup")
 	case !idPattern.MatchString(o.admin):
-		return cli.Usage("--admin is %q: use an id such as ana, of at most 64 letters, digits and . _ : @ + -", o.admin)
+		return cli.UsageErrorf("--admin is %q: use an id such as ana, of at most 64 letters, digits and . _ : @ + -", o.admin)
 	case o.output != "text" && o.output != "json":
-		return cli.Usage("--output is %q: use text or json", o.output)
+		return cli.UsageErrorf("--output is %q: use text or json", o.output)
 	}
 	return o.tokenLimits.validate()
 }
@@ -135,12 +135,12 @@ func (o *initOptions) createCluster(ctx context.Context) (initResult, error) {
 }
 
 // createCredentials creates what the first node would otherwise get from a join.
-func (o *initOptions) createCredentials() (own pki.Pair, c httpapi.JoinCredentials, err error) {
+func (o *initOptions) createCredentials() (own pki.KeyPair, c httpapi.JoinCredentials, err error) {
 	now := time.Now()
-	ca, err := pki.NewAuthority(now)
+	ca, err := pki.NewCA(now)
 	if o.caCert != "" {
-		if ca, err = pki.ReadAuthority(o.caCert, o.caKey); err != nil {
-			return own, c, cli.Usage("--ca-cert and --ca-key: %w", err)
+		if ca, err = pki.ReadCA(o.caCert, o.caKey); err != nil {
+			return own, c, cli.UsageErrorf("--ca-cert and --ca-key: %w", err)
 		}
 	}
 	var errKey error
@@ -232,6 +232,6 @@ Open this link to set the password of the first admin, %s. It works once, for th
 
 Browsers and clients must trust the CA certificate, %s.
 Next, set up backups and monitoring; see /manual/install on any node.
-`, cli.Count(o.uses, "machine"), r.expires, r.JoinCommand, o.admin, r.SignInLink, r.CA)
+`, cli.FormatCount(o.uses, "machine"), r.expires, r.JoinCommand, o.admin, r.SignInLink, r.CA)
 	return err
 }

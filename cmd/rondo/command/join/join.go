@@ -55,7 +55,7 @@ type joinOptions struct {
 
 // JoinCommand returns `rondo join`.
 func JoinCommand() *cobra.Command {
-	o := joinOptions{https: tlsfiles.Files{Authorities: tlsfiles.File{Setting: "--tls-ca"}, Certificate: tlsfiles.File{Setting: "--tls-cert"}, Key: tlsfiles.File{Setting: "--tls-key"}}}
+	o := joinOptions{https: tlsfiles.Files{CA: tlsfiles.File{Setting: "--tls-ca"}, Certificate: tlsfiles.File{Setting: "--tls-cert"}, Key: tlsfiles.File{Setting: "--tls-key"}}}
 	cmd := &cobra.Command{
 		Use: "join ADDRESS", Short: "Add this machine to a cluster", Long: joinHelp, Args: cobra.ExactArgs(1),
 		Example: "  sudo rondo join 10.0.0.1:4600 --token TOKEN\n  sudo rondo join 10.0.0.1:4600 --token-file token.txt --node-id n4",
@@ -64,7 +64,7 @@ func JoinCommand() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&o.token, "token", "", "the join token ("+tokenEnv+")")
 	f.StringVar(&o.tokenFile, "token-file", "", "file that contains the join token, which keeps it out of the process list")
-	f.StringVar(&o.https.Authorities.Path, "tls-ca", "", "PEM file of the CA of the API's certificate, if that is not the cluster's CA")
+	f.StringVar(&o.https.CA.Path, "tls-ca", "", "PEM file of the CA of the API's certificate, if that is not the cluster's CA")
 	f.StringVar(&o.https.Certificate.Path, "tls-cert", "", "client certificate, if the API requires mTLS")
 	f.StringVar(&o.https.Key.Path, "tls-key", "", "private key for --tls-cert")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -101,20 +101,20 @@ func (o *joinOptions) readServer(address string) error {
 		o.server = net.JoinHostPort(strings.Trim(o.server, "[]"), "4600")
 	}
 	if host, _, _ := net.SplitHostPort(o.server); strings.Contains(o.server, "/") || net.ParseIP(host) == nil && !hostPattern.MatchString(host) || strings.HasPrefix(host, "rondo_") {
-		return cli.Usage("the first argument must be the HTTPS address of a node, such as 10.0.0.1:4600; pass the join token with --token")
+		return cli.UsageErrorf("the first argument must be the HTTPS address of a node, such as 10.0.0.1:4600; pass the join token with --token")
 	}
 	return nil
 }
 
 func (o *joinOptions) readToken() (err error) {
 	if o.tokenFile != "" {
-		if o.token, err = cli.SecretFrom(o.tokenFile); err != nil {
-			return cli.Usage("--token-file: %w", err)
+		if o.token, err = cli.ReadSecret(o.tokenFile); err != nil {
+			return cli.UsageErrorf("--token-file: %w", err)
 		}
 	}
 	text := strings.TrimSpace(cmp.Or(o.token, os.Getenv(tokenEnv)))
 	if !tokenPattern.MatchString(text) {
-		return cli.Usage("--token is missing or incomplete: copy the whole command that rondo init or rondo join-token create printed")
+		return cli.UsageErrorf("--token is missing or incomplete: copy the whole command that rondo init or rondo join-token create printed")
 	}
 	o.secret, o.pin, _ = strings.Cut(text, ".")
 	return nil
@@ -164,12 +164,12 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 func (o *joinOptions) isInOtherCluster(ctx context.Context) bool {
 	c := o.previousConfig.Cluster
 	id, _ := storage.ClusterIDOf(o.previousConfig.DataDir) // the node reports an unreadable directory
-	own, err := tlsfiles.Files{Certificate: tlsfiles.File{Path: c.Cert}, Key: tlsfiles.File{Path: c.Key}, Authorities: tlsfiles.File{Path: c.CA}}.Read(time.Now())
+	own, err := tlsfiles.Files{Certificate: tlsfiles.File{Path: c.Cert}, Key: tlsfiles.File{Path: c.Key}, CA: tlsfiles.File{Path: c.CA}}.Read(time.Now())
 	if id == "" || err != nil {
 		return false
 	}
 	pool, err := wire.NewPool(wire.Options{NodeID: o.previousConfig.NodeID, ClusterID: func() string { return id }, TLS: &wire.TLS{
-		Required: true, Credentials: func() (*tls.Certificate, *x509.CertPool) { return own.Certificate, own.Authorities },
+		Required: true, Credentials: func() (*tls.Certificate, *x509.CertPool) { return own.Certificate, own.CAPool },
 	}})
 	if err != nil {
 		return false
@@ -192,7 +192,7 @@ func sameCAError(nodeID string) error {
 // findPinnedCA returns the CA in bundle that the token names, or nil.
 func (o *joinOptions) findPinnedCA(bundle []byte) *x509.Certificate {
 	list, _ := pki.ParseCertificates(bundle) // nothing is pinned in an invalid bundle
-	if at := slices.IndexFunc(list, func(c *x509.Certificate) bool { return pki.Pin(c) == o.pin }); at >= 0 {
+	if at := slices.IndexFunc(list, func(c *x509.Certificate) bool { return pki.PublicKeyPin(c) == o.pin }); at >= 0 {
 		return list[at]
 	}
 	return nil
@@ -203,10 +203,10 @@ func (o *joinOptions) findPinnedCA(bundle []byte) *x509.Certificate {
 func (o *joinOptions) verifiedTLSConfig(ctx context.Context) (*tls.Config, error) {
 	given, err := o.https.Read(time.Now())
 	if err != nil {
-		return nil, cli.Usage("%w", err)
+		return nil, cli.UsageErrorf("%w", err)
 	}
-	trust := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: given.Authorities}
-	if given.Authorities == nil {
+	trust := &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: given.CAPool}
+	if given.CAPool == nil {
 		trust.InsecureSkipVerify, trust.VerifyConnection = true, o.verifyServer // the CA is known only by its pin
 	}
 	if given.Certificate != nil {
@@ -257,7 +257,7 @@ func (o *joinOptions) loadOrCreateKey() (crypto.Signer, error) {
 	if err := errors.Join(err, o.makeDirs()); err != nil {
 		return nil, err
 	}
-	return key, pki.WriteFile(o.tlsPath(joinKeyFile), text, pki.Private)
+	return key, pki.WriteFile(o.tlsPath(joinKeyFile), text, pki.PrivateFileMode)
 }
 
 // requestCredentials has the cluster sign the node's certificate. The id of a removed node cannot be used again,
@@ -271,7 +271,7 @@ func (o *joinOptions) requestCredentials(ctx context.Context, trust *tls.Config,
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	request := func() error {
-		csr, err := pki.NewRequest(o.id, []string{o.address}, key)
+		csr, err := pki.NewCSR(o.id, []string{o.address}, key)
 		if err == nil {
 			_, err = api.Do(ctx, http.MethodPost, "/v1/cluster/join", map[string]string{"secret": o.secret, "csr": csr}, &c)
 		}

@@ -84,20 +84,20 @@ var (
 func (m *localMachine) resolveFlags(cmd *cobra.Command) (err error) {
 	m.progress = cmd.ErrOrStderr()
 	if m.config, err = filepath.Abs(cmp.Or(m.config, os.Getenv(credentials.NodeConfigEnv), credentials.PackagedConfig)); err != nil {
-		return cli.Usage("--config: %w", err)
+		return cli.UsageErrorf("--config: %w", err)
 	}
 	if m.isPackageInstall() && os.Geteuid() != 0 {
-		return cli.Usage("writing %s requires root: use sudo, or choose another file with --config", m.config)
+		return cli.UsageErrorf("writing %s requires root: use sudo, or choose another file with --config", m.config)
 	}
 	if err := m.previousConfig.LoadFile(m.config); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return cli.Usage("configuration:\n%w", err)
+		return cli.UsageErrorf("configuration:\n%w", err)
 	}
 	usual := filepath.Join(filepath.Dir(m.config), "data")
 	if m.isPackageInstall() {
 		usual, m.owner = packageDataDir, serviceUser()
 	}
 	if m.dataDir, err = filepath.Abs(cmp.Or(m.dataDir, m.previousConfig.DataDir, usual)); err != nil {
-		return cli.Usage("--data-dir: %w", err)
+		return cli.UsageErrorf("--data-dir: %w", err)
 	}
 	if m.id == "" {
 		name, _ := os.Hostname() // the check below asks for the flag
@@ -109,19 +109,19 @@ func (m *localMachine) resolveFlags(cmd *cobra.Command) (err error) {
 func (m *localMachine) checkFlags() error {
 	switch ip, err := netip.ParseAddr(m.address); {
 	case m.address != "" && (err != nil || ip.IsUnspecified() || ip.Zone() != ""):
-		return cli.Usage("--address is %q: use an IP address of this machine, such as 10.0.0.1; give host names with --host", m.address)
+		return cli.UsageErrorf("--address is %q: use an IP address of this machine, such as 10.0.0.1; give host names with --host", m.address)
 	case !idPattern.MatchString(m.id) || m.id == "auto":
-		return cli.Usage("--node-id is %q: use a name such as n1, of at most 64 letters, digits and . _ : @ + -", m.id)
+		return cli.UsageErrorf("--node-id is %q: use a name such as n1, of at most 64 letters, digits and . _ : @ + -", m.id)
 	case m.port < 1 || m.port > 65533:
-		return cli.Usage("--port is %d: use 1 to 65533", m.port)
+		return cli.UsageErrorf("--port is %d: use 1 to 65533", m.port)
 	case m.timeout <= 0:
-		return cli.Usage("--timeout is %s: use a duration such as 5m", m.timeout)
+		return cli.UsageErrorf("--timeout is %s: use a duration such as 5m", m.timeout)
 	}
 	for i, host := range m.hosts {
 		if ip := net.ParseIP(host); ip != nil && strings.Contains(host, ":") {
 			m.hosts[i] = "[" + host + "]" // the form of http.allowed_hosts
 		} else if !hostPattern.MatchString(host) {
-			return cli.Usage("--host is %q: use a name such as rondo.example.com or an IP address, without a scheme, port or wildcard", host)
+			return cli.UsageErrorf("--host is %q: use a name such as rondo.example.com or an IP address, without a scheme, port or wildcard", host)
 		}
 	}
 	return nil
@@ -185,7 +185,7 @@ func (m *localMachine) checkUnused(ctx context.Context) error {
 func (m *localMachine) checkPorts(free bool) error {
 	l, err := net.Listen("tcp", net.JoinHostPort(m.address, "0"))
 	if err != nil {
-		return cli.Usage("--address is %s, which is not an address of this machine: use one that ip address lists, and give a public address with --host", m.address)
+		return cli.UsageErrorf("--address is %s, which is not an address of this machine: use one that ip address lists, and give a public address with --host", m.address)
 	}
 	err = l.Close()
 	for offset := 0; free && offset < 3 && err == nil; offset++ {
@@ -215,11 +215,11 @@ func soleReachableAddress(all []net.Addr) (string, error) {
 	}
 	switch len(v4) {
 	case 0:
-		return "", cli.Usage("this machine has no network address: connect it, or use --address 127.0.0.1 for a cluster on this machine alone")
+		return "", cli.UsageErrorf("this machine has no network address: connect it, or use --address 127.0.0.1 for a cluster on this machine alone")
 	case 1:
 		return v4[0], nil
 	}
-	return "", cli.Usage("this machine has several addresses (%s): choose the one that the other nodes use with --address", strings.Join(v4, ", "))
+	return "", cli.UsageErrorf("this machine has several addresses (%s): choose the one that the other nodes use with --address", strings.Join(v4, ", "))
 }
 
 func (l *fileLayout) logf(format string, args ...any) { fmt.Fprintf(l.progress, format+"\n", args...) }

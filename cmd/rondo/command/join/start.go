@@ -120,7 +120,7 @@ func (r *nodeRunner) allowDataDir(ctx context.Context) error {
 		return fmt.Errorf("let the service write to %s: %w", r.dataDir, err)
 	}
 	text := "[Service]\nReadWritePaths=" + strconv.Quote(strings.ReplaceAll(r.dataDir, "%", "%%")) + "\n"
-	if err := pki.WriteFile(systemdDropIn, []byte(text), pki.Public); err != nil {
+	if err := pki.WriteFile(systemdDropIn, []byte(text), pki.PublicFileMode); err != nil {
 		return err
 	}
 	return systemctl(ctx, "daemon-reload")
@@ -150,7 +150,7 @@ func isListening(address string) bool {
 // startInBackground starts a node that outlives this command.
 func (r *nodeRunner) startInBackground(command string) (failed func() error, err error) {
 	path := filepath.Join(filepath.Dir(r.config), "rondo.log")
-	log, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, pki.Private)
+	log, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, pki.PrivateFileMode)
 	if err != nil {
 		return nil, fmt.Errorf("open the node's log: %w", err)
 	}
@@ -208,19 +208,19 @@ func (p process) exitedCheck(log func() []byte) func() error {
 
 // awaitReady waits for the local node, and returns a client that uses its owner key.
 func awaitReady(ctx context.Context, c server.Config, failed func() error) (*client.Client, error) {
-	trust, err := tlsfiles.Files{Authorities: tlsfiles.File{Setting: "cluster.tls_ca", Path: c.Cluster.CA}}.Read(time.Now())
+	trust, err := tlsfiles.Files{CA: tlsfiles.File{Setting: "cluster.tls_ca", Path: c.Cluster.CA}}.Read(time.Now())
 	if err != nil {
 		return nil, err
 	}
 	options := client.Options{
-		Servers: []string{"https://" + c.HTTP.Listen}, TLS: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: trust.Authorities},
+		Servers: []string{"https://" + c.HTTP.Listen}, TLS: &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: trust.CAPool},
 		TokenFor: func(string) string {
-			key, _ := cli.ValueIn(filepath.Join(c.DataDir, access.OwnerKeyFile)) // missing until the node has started
+			key, _ := cli.ReadValueFile(filepath.Join(c.DataDir, access.OwnerKeyFile)) // missing until the node has started
 			return strings.TrimSpace(key)
 		},
 	}
 	why := "it does not respond"
-	for ; ctx.Err() == nil; cli.Pause(ctx, readyPollInterval) {
+	for ; ctx.Err() == nil; cli.Sleep(ctx, readyPollInterval) {
 		ready, checks, err := probeReadiness(ctx, options)
 		switch {
 		case ready:

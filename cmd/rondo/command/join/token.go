@@ -43,9 +43,9 @@ func (t *tokenLimits) addTokenFlags(cmd *cobra.Command, uses int) {
 func (t tokenLimits) validate() error {
 	switch {
 	case t.uses < 1 || t.uses > fsm.MaxJoinUses:
-		return cli.Usage("--uses is %d: use 1 to %d", t.uses, fsm.MaxJoinUses)
+		return cli.UsageErrorf("--uses is %d: use 1 to %d", t.uses, fsm.MaxJoinUses)
 	case t.ttl < time.Second || t.ttl > fsm.MaxJoinSeconds*time.Second:
-		return cli.Usage("--ttl is %s: use 1s to %dh", t.ttl, fsm.MaxJoinSeconds/3600)
+		return cli.UsageErrorf("--ttl is %s: use 1s to %dh", t.ttl, fsm.MaxJoinSeconds/3600)
 	}
 	return nil
 }
@@ -81,9 +81,9 @@ func TokenCommand(defaults []string) *cobra.Command {
 		Use: "join-token", Short: "Create, list and revoke the tokens for rondo join", Long: tokenHelp + "\n\n" + cli.ExitHelp,
 		Example: "  sudo rondo join-token create --uses 2 --ttl 30m\n  sudo rondo join-token list\n  sudo rondo join-token revoke init",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.AddCommand(createTokenCommand(o), listTokensCommand(o), revokeTokenCommand(o))
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -96,7 +96,7 @@ func createTokenCommand(o *cli.Options) *cobra.Command {
 			return err
 		}
 		id := append(args, strings.ToLower(rand.Text()[:8]))[0]
-		return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			address, err := fetchNodeAddress(ctx, api)
 			if err != nil {
 				return err
@@ -107,10 +107,10 @@ func createTokenCommand(o *cli.Options) *cobra.Command {
 			}
 			raw, _ := json.Marshal(token) // it has only strings and numbers
 			p := o.Printer(cmd)
-			if done, err := p.Raw(raw); done {
+			if done, err := p.PrintIfStructured(raw); done {
 				return err
 			}
-			fmt.Fprintf(p.Err, "Join token %s works for %s, until %s. Run this on each:\n", id, cli.Count(t.uses, "machine"), token.ExpiresAt)
+			fmt.Fprintf(p.Err, "Join token %s works for %s, until %s. Run this on each:\n", id, cli.FormatCount(t.uses, "machine"), token.ExpiresAt)
 			return p.Text(token.JoinCommand + "\n")
 		})
 	}
@@ -139,13 +139,13 @@ func listTokensCommand(o *cli.Options) *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List join tokens, without their secrets", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+			return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 				var raw []byte
 				if _, err := api.Do(ctx, http.MethodGet, tokensPath, nil, &raw); err != nil {
 					return err
 				}
 				p := o.Printer(cmd)
-				if done, err := p.Raw(raw); done {
+				if done, err := p.PrintIfStructured(raw); done {
 					return err
 				}
 				var list struct{ Items []joinToken }
@@ -177,15 +177,15 @@ func revokeTokenCommand(o *cli.Options) *cobra.Command {
 		Use: "revoke ID", Short: "Revoke a join token; nodes that have joined with it stay", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if strings.HasPrefix(args[0], secret.Prefix) { // a URL is logged
-				return cli.Usage("give the token's id, not the token itself: rondo join-token list shows the ids")
+				return cli.UsageErrorf("give the token's id, not the token itself: rondo join-token list shows the ids")
 			}
-			return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+			return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 				var raw []byte
 				if _, err := api.Do(ctx, http.MethodDelete, tokensPath+"/"+url.PathEscape(args[0]), nil, &raw); err != nil {
 					return err
 				}
 				p := o.Printer(cmd)
-				if done, err := p.Raw(raw); done {
+				if done, err := p.PrintIfStructured(raw); done {
 					return err
 				}
 				return p.Line("join token %s is revoked", args[0])

@@ -58,7 +58,7 @@ func Command(o *cli.Options) *cobra.Command {
 		if from != "" {
 			keys, err := os.ReadFile(from)
 			if err != nil {
-				return cli.Usage("--from: %s", err)
+				return cli.UsageErrorf("--from: %s", err)
 			}
 			body["keys"] = string(keys)
 		}
@@ -70,7 +70,7 @@ func Command(o *cli.Options) *cobra.Command {
 func requestKeyStatus(cmd *cobra.Command, o *cli.Options, method string, body map[string]string) error {
 	var raw []byte
 	var nodes struct{ Items []nodeKeyStatus }
-	err := o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+	err := o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 		var sent any
 		if body != nil {
 			sent = body
@@ -82,7 +82,7 @@ func requestKeyStatus(cmd *cobra.Command, o *cli.Options, method string, body ma
 		return err
 	}
 	p := o.Printer(cmd)
-	if done, err := p.Raw(raw); done || err != nil {
+	if done, err := p.PrintIfStructured(raw); done || err != nil {
 		return err
 	}
 	if err := json.Unmarshal(raw, &nodes); err != nil {

@@ -98,7 +98,7 @@ func (p *Plan) stepFailedError(i int, err error) error {
 	var problem *client.Problem
 	if errors.As(err, &problem) && step.resource.body != nil {
 		for k, field := range problem.Errors {
-			problem.Rename(k, step.resource.fieldLocation(field.Pointer)+" "+cli.Dotted(field.Pointer))
+			problem.Rename(k, step.resource.fieldLocation(field.Pointer)+" "+cli.DottedPath(field.Pointer))
 		}
 	}
 	if errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {

@@ -62,7 +62,7 @@ const applyExample = `  rondo export > desk.yaml
 // timeout is the default of --timeout, long enough for thousands of resources.
 const timeout = 5 * time.Minute
 
-// A ApplyOptions holds the options for applying a plan.
+// An ApplyOptions holds the options for applying a plan.
 type ApplyOptions struct {
 	DryRun        bool
 	Prune         bool
@@ -82,7 +82,7 @@ func applyCommand(defaults []string) *cobra.Command {
 		Use: "apply -f FILE", Short: "Apply configuration from YAML files",
 		Long: applyHelp + "\n\n" + cli.ExitHelp, Example: applyExample, Args: cobra.NoArgs,
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	o.SetDefaultTimeout(cmd, timeout)
 	f := cmd.Flags()
 	f.StringArrayVarP(&names, "file", "f", nil, "YAML file, or - for standard input (repeatable)")
@@ -93,9 +93,9 @@ func applyCommand(defaults []string) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		switch {
 		case len(names) == 0:
-			return cli.Usage("specify a file with -f")
+			return cli.UsageErrorf("specify a file with -f")
 		case mode.Conversations != "requeue" && mode.Conversations != "keep":
-			return cli.Usage("--conversations is %q: use requeue or keep", mode.Conversations)
+			return cli.UsageErrorf("--conversations is %q: use requeue or keep", mode.Conversations)
 		}
 		files, err := Read(cmd.InOrStdin(), names)
 		if err != nil {
@@ -103,7 +103,7 @@ func applyCommand(defaults []string) *cobra.Command {
 		}
 		return Run(cmd, o, files, mode)
 	}
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -116,7 +116,7 @@ func (m *ApplyOptions) AddFlags(cmd *cobra.Command) {
 // finds changes returns cli.ErrChanges.
 func Run(cmd *cobra.Command, o *cli.Options, files Files, mode ApplyOptions) error {
 	out := o.Printer(cmd)
-	return o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	return o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		plan, err := BuildPlan(ctx, c, files, mode.Prune)
 		if err != nil {
 			return err
@@ -131,7 +131,7 @@ func Run(cmd *cobra.Command, o *cli.Options, files Files, mode ApplyOptions) err
 func applyAndPrint(ctx context.Context, c *client.Client, o *cli.Options, out *cli.Printer, plan *Plan, mode ApplyOptions) error {
 	var written error
 	var warned warnings
-	asText := slices.Contains([]string{cli.FormTable, cli.FormName}, out.Form)
+	asText := slices.Contains([]string{cli.FormatTable, cli.FormatName}, out.Format)
 	index, err := plan.Apply(ctx, c, mode.Conversations, func(step Step, response cli.Doc) {
 		if asText && written == nil {
 			written = step.show(out, operationMarks[step.Operation].past)
@@ -153,5 +153,5 @@ func applyAndPrint(ctx context.Context, c *client.Client, o *cli.Options, out *c
 	if err != nil || !o.Wait || index == 0 {
 		return err
 	}
-	return cli.EveryNode(ctx, c, index)
+	return cli.WaitForAllNodes(ctx, c, index)
 }

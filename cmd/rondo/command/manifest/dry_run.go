@@ -47,7 +47,7 @@ func (p *Plan) sendDryRun(ctx context.Context, dry *client.Client, out *cli.Prin
 	if err == nil {
 		return nil
 	}
-	if out.Form == cli.FormTable || out.Form == cli.FormName {
+	if out.Format == cli.FormatTable || out.Format == cli.FormatName {
 		for _, step := range p.Steps[:applied] {
 			err = errors.Join(err, step.show(out, "would be "+operationMarks[step.Operation].past))
 		}

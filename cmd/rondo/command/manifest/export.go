@@ -40,7 +40,7 @@ func exportCommand(defaults []string) *cobra.Command {
 		Use: "export", Short: "Export the configuration as a file for rondo apply", Long: exportHelp + "\n\n" + cli.ExitHelp, Args: cobra.NoArgs,
 		Example: "  rondo export > desk.yaml\n  rondo export --nouns teams,inboxes --match 'sales-*'",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	o.SetDefaultTimeout(cmd, timeout)
 	if f := cmd.PersistentFlags().Lookup("output"); f != nil {
 		f.Hidden = true // the output is always YAML
@@ -49,18 +49,18 @@ func exportCommand(defaults []string) *cobra.Command {
 	cmd.Flags().StringVar(&match, "match", match, "only ids that match this pattern, with * and ?")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if _, err := path.Match(match, ""); err != nil {
-			return cli.Usage("--match is %q: %w", match, err)
+			return cli.UsageErrorf("--match is %q: %w", match, err)
 		}
-		var kinds []*catalog.Noun
+		var kinds []*catalog.Resource
 		for _, word := range strings.Split(words, ",") {
 			n := kindOfSection(word)
 			if n == nil {
-				return cli.Usage("--nouns contains %q: use %s", word, catalog.Sections())
+				return cli.UsageErrorf("--nouns contains %q: use %s", word, catalog.ManifestSections())
 			}
 			kinds = append(kinds, n)
 		}
 		out := o.Printer(cmd)
-		return o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		return o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			wanted := ExportSelection{Kinds: kinds, Match: match, Named: cmd.Flags().Changed("nouns")}
 			file, err := Export(ctx, c, wanted, func(note string) { fmt.Fprintln(out.Err, note) })
 			if err != nil {
@@ -69,13 +69,13 @@ func exportCommand(defaults []string) *cobra.Command {
 			return out.Text(string(file))
 		})
 	}
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
 // ExportSelection selects what to export.
 type ExportSelection struct {
-	Kinds []*catalog.Noun
+	Kinds []*catalog.Resource
 	Match string // id pattern, as in path.Match
 	Named bool   // Kinds were given explicitly, so a missing permission is an error
 }
@@ -102,32 +102,32 @@ func Export(ctx context.Context, c *client.Client, wanted ExportSelection, note 
 		if !wanted.Named && (unset || n == catalog.Account && len(views) == 0) {
 			continue // never changed, and earlier releases would reject the section
 		}
-		if n.Single != "" {
+		if n.SingletonField != "" {
 			if only := fieldsToYAML(n, views[0]); len(only.Content) > 0 {
-				root.Content = append(root.Content, cli.Scalar(n.Plural), only)
+				root.Content = append(root.Content, cli.YAMLScalar(n.Plural), only)
 			}
 			continue
 		}
 		section := &yaml.Node{Kind: yaml.MappingNode}
 		for _, view := range views {
-			fits, err := path.Match(wanted.Match, cli.Text(view["id"]))
+			fits, err := path.Match(wanted.Match, cli.FormatValue(view["id"]))
 			if err != nil {
 				return nil, fmt.Errorf("match ids: %w", err)
 			}
 			if !fits || n == catalog.Contact && view["known"] == false || isPersonalView(n, view) {
 				continue
 			}
-			section.Content = append(section.Content, cli.Scalar(view["id"]), fieldsToYAML(n, withSecretSources(n, stateToCompare(Resource{Noun: n, Doc: view}, view))))
+			section.Content = append(section.Content, cli.YAMLScalar(view["id"]), fieldsToYAML(n, withSecretSources(n, stateToCompare(Resource{Kind: n, Doc: view}, view))))
 		}
-		root.Content = append(root.Content, cli.Scalar(n.Plural), section)
+		root.Content = append(root.Content, cli.YAMLScalar(n.Plural), section)
 	}
 	addSecretsNote(root)
 	return cli.EncodeYAML(root)
 }
 
 // listOrGetSingleton returns all resources of a kind, or the single one if the kind is a singleton.
-func listOrGetSingleton(ctx context.Context, c *client.Client, n *catalog.Noun) ([]cli.Doc, error) {
-	if n.Single == "" {
+func listOrGetSingleton(ctx context.Context, c *client.Client, n *catalog.Resource) ([]cli.Doc, error) {
+	if n.SingletonField == "" {
 		return ListAll(ctx, c, n)
 	}
 	var raw []byte
@@ -139,11 +139,11 @@ func listOrGetSingleton(ctx context.Context, c *client.Client, n *catalog.Noun) 
 }
 
 // fieldsToYAML encodes a resource's non-empty fields in the order of n.Fields.
-func fieldsToYAML(n *catalog.Noun, view cli.Doc) *yaml.Node {
+func fieldsToYAML(n *catalog.Resource, view cli.Doc) *yaml.Node {
 	node := &yaml.Node{Kind: yaml.MappingNode}
 	for _, f := range n.Fields {
-		value, ok := cli.Get(n.Writable(view), f.Pointer)
-		if f.Apart {
+		value, ok := cli.Get(n.WritableFields(view), f.Pointer)
+		if f.SeparateRequest {
 			value, ok = cli.Get(view, f.Pointer)
 		}
 		if ok && !isEmpty(value) {
@@ -168,7 +168,7 @@ func isEmpty(value any) bool {
 // setAtPath stores value at path in a mapping, creating nested mappings as needed.
 func setAtPath(node *yaml.Node, path []string, value *yaml.Node) {
 	if len(path) == 1 {
-		node.Content = append(node.Content, cli.Scalar(path[0]), value)
+		node.Content = append(node.Content, cli.YAMLScalar(path[0]), value)
 		return
 	}
 	for i := 0; i+1 < len(node.Content); i += 2 {
@@ -178,7 +178,7 @@ func setAtPath(node *yaml.Node, path []string, value *yaml.Node) {
 		}
 	}
 	below := &yaml.Node{Kind: yaml.MappingNode}
-	node.Content = append(node.Content, cli.Scalar(path[0]), below)
+	node.Content = append(node.Content, cli.YAMLScalar(path[0]), below)
 	setAtPath(below, path[1:], value)
 }
 
@@ -200,16 +200,16 @@ func valueToYAML(value any) *yaml.Node {
 		node := &yaml.Node{Kind: yaml.MappingNode, Style: yaml.FlowStyle}
 		for _, name := range chainOrder {
 			if below, ok := v[name]; ok {
-				node.Content = append(node.Content, cli.Scalar(name), valueToYAML(below))
+				node.Content = append(node.Content, cli.YAMLScalar(name), valueToYAML(below))
 			}
 		}
-		for _, name := range catalog.Names(v) {
+		for _, name := range catalog.SortedFieldNames(v) {
 			if !slices.Contains(chainOrder, name) {
-				node.Content = append(node.Content, cli.Scalar(name), valueToYAML(v[name]))
+				node.Content = append(node.Content, cli.YAMLScalar(name), valueToYAML(v[name]))
 			}
 		}
 		return node
 	default:
-		return cli.Scalar(v)
+		return cli.YAMLScalar(v)
 	}
 }

@@ -62,7 +62,7 @@ func TestApplyChangesOnlyWhatIsNamed(t *testing.T) {
 		t.Errorf("%v\n%s\nwant\n%s", err, out, want)
 	}
 	sales := f.resources["/v1/teams/sales"]
-	if cli.Text(sales["members"]) != "ana, group:night" || cli.Text(sales["rotation"]) != "fallback=after_seconds=60 team=backup then=agent=ana to=agent to=team per=inbox" {
+	if cli.FormatValue(sales["members"]) != "ana, group:night" || cli.FormatValue(sales["rotation"]) != "fallback=after_seconds=60 team=backup then=agent=ana to=agent to=team per=inbox" {
 		t.Errorf("became %v", sales)
 	}
 }
@@ -117,13 +117,13 @@ func TestPartialFailureReportsProgress(t *testing.T) {
 	if err == nil || len(f.writes) != 4 || !strings.Contains(out, "+ group night created") {
 		t.Fatalf("%v %v\n%s", err, f.writes, out)
 	}
-	message := cli.Explain(err)
+	message := cli.ErrorWithHint(err)
 	for _, want := range []string{"3 of 7 applied. Failed: create team backup (-:10): Refused: so it is", "Not applied: create team sales, create inbox sms, create contact p1.", "Fix the problem and run"} {
 		if !strings.Contains(message, want) {
 			t.Errorf("says %q, without %q", message, want)
 		}
 	}
-	if code, _ := cli.ExitCode(err); code != cli.ExitRefused {
+	if code, _ := cli.ExitCode(err); code != cli.ExitRejected {
 		t.Errorf("code %d", code)
 	}
 	delete(f.rejections, "/v1/teams/backup")

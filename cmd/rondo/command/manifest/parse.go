@@ -21,13 +21,13 @@ const (
 
 // A Resource is the desired state of one resource.
 type Resource struct {
-	Noun  *catalog.Noun
+	Kind  *catalog.Resource
 	ID    string
 	Doc   cli.Doc // PUT body; omitted fields are left unchanged
 	Where string  // file and line, for messages
 
-	IfThere bool // update it if it exists, but never create it
-	New     bool // its id was just generated, so it cannot exist
+	UpdateOnly bool // update it if it exists, but never create it
+	New        bool // its id was just generated, so it cannot exist
 
 	file string
 	body *yaml.Node // its YAML node; nil if it is not from a file
@@ -35,21 +35,21 @@ type Resource struct {
 
 // Files is the combined content of several files.
 type Files struct {
-	Things []Resource
-	Kinds  map[*catalog.Noun]bool // kinds that have a section, even an empty one
+	Resources []Resource
+	Kinds     map[*catalog.Resource]bool // kinds that have a section, even an empty one
 }
 
 // Read parses files (- is standard input), each with one or more YAML documents. Validation
 // errors are returned in one usage error, with file and line.
 func Read(in io.Reader, names []string) (Files, error) {
-	all := parser{Files: Files{Kinds: map[*catalog.Noun]bool{}}, seen: map[string]string{}}
+	all := parser{Files: Files{Kinds: map[*catalog.Resource]bool{}}, seen: map[string]string{}}
 	for _, name := range names {
 		if err := all.readFile(in, name); err != nil {
 			return Files{}, err
 		}
 	}
 	if len(all.problems) > 0 {
-		return Files{}, cli.Usage("%s", strings.Join(all.problems, "\n"))
+		return Files{}, cli.UsageErrorf("%s", strings.Join(all.problems, "\n"))
 	}
 	return all.Files, nil
 }
@@ -80,9 +80,9 @@ func (p *parser) readFile(in io.Reader, name string) error {
 		return fmt.Errorf("read %s: %w", name, err)
 	}
 	if len(data) > maxFileBytes {
-		return cli.Usage("%s is larger than %d bytes", name, maxFileBytes)
+		return cli.UsageErrorf("%s is larger than %d bytes", name, maxFileBytes)
 	}
-	documents, err := cli.Documents(name, data)
+	documents, err := cli.ParseDocuments(name, data)
 	for _, node := range documents {
 		p.parseDocument(name, node)
 	}
@@ -98,7 +98,7 @@ func (p *parser) parseDocument(file string, node *yaml.Node) {
 	}
 	if node.Kind != yaml.MappingNode {
 		if node.ShortTag() != "!!null" {
-			p.addError(nodeLocation(file, node), "the file must start with a section name and a colon; valid sections: %s", catalog.Sections())
+			p.addError(nodeLocation(file, node), "the file must start with a section name and a colon; valid sections: %s", catalog.ManifestSections())
 		}
 		return
 	}
@@ -107,9 +107,9 @@ func (p *parser) parseDocument(file string, node *yaml.Node) {
 		n := kindOfSection(key.Value)
 		switch {
 		case n == nil:
-			p.addError(nodeLocation(file, key), "unknown section %q; valid sections: %s", key.Value, catalog.Sections())
-		case n.Single != "":
-			p.parseResource(file, n, n.Single, key, section)
+			p.addError(nodeLocation(file, key), "unknown section %q; valid sections: %s", key.Value, catalog.ManifestSections())
+		case n.SingletonField != "":
+			p.parseResource(file, n, n.SingletonField, key, section)
 		case section.Kind == yaml.MappingNode:
 			p.Kinds[n] = true
 			p.parseSection(file, n, section)
@@ -121,8 +121,8 @@ func (p *parser) parseDocument(file string, node *yaml.Node) {
 	}
 }
 
-func kindOfSection(word string) *catalog.Noun {
-	for _, n := range catalog.Files {
+func kindOfSection(word string) *catalog.Resource {
+	for _, n := range catalog.ManifestResources {
 		if n.Plural == word {
 			return n
 		}
@@ -130,22 +130,22 @@ func kindOfSection(word string) *catalog.Noun {
 	return nil
 }
 
-func (p *parser) parseSection(file string, n *catalog.Noun, section *yaml.Node) {
+func (p *parser) parseSection(file string, n *catalog.Resource, section *yaml.Node) {
 	for i := 0; i+1 < len(section.Content); i += 2 {
 		p.parseResource(file, n, section.Content[i].Value, section.Content[i], section.Content[i+1])
 	}
 }
 
 // parseResource parses one resource. key is the YAML node of its id.
-func (p *parser) parseResource(file string, n *catalog.Noun, id string, key, body *yaml.Node) {
+func (p *parser) parseResource(file string, n *catalog.Resource, id string, key, body *yaml.Node) {
 	where := nodeLocation(file, key)
-	name := Resource{Noun: n, ID: id}.label()
+	name := Resource{Kind: n, ID: id}.label()
 	if before, twice := p.seen[name]; twice {
 		p.addError(where, "%s is already defined at %s", name, before)
 		return
 	}
 	p.seen[name] = where
-	v, err := cli.ValueOf(body)
+	v, err := cli.YAMLToValue(body)
 	if err != nil {
 		p.addError(file, "%v", err)
 		return
@@ -156,12 +156,12 @@ func (p *parser) parseResource(file string, n *catalog.Noun, id string, key, bod
 		return
 	}
 	for _, s := range n.Check(doc) {
-		p.addError(file+":"+strconv.Itoa(lineOf(body, s.Pointer)), "%s: %s: %s", name, cli.Dotted(s.Pointer), s.Says)
+		p.addError(file+":"+strconv.Itoa(lineOf(body, s.Pointer)), "%s: %s: %s", name, cli.DottedPath(s.Pointer), s.Message)
 	}
 	if n == catalog.Connector {
 		compactMapping(doc)
 	}
-	p.Things = append(p.Things, Resource{Noun: n, ID: id, Doc: doc, Where: where, file: file, body: body})
+	p.Resources = append(p.Resources, Resource{Kind: n, ID: id, Doc: doc, Where: where, file: file, body: body})
 }
 
 // lineOf returns the line of the node at pointer, or of its nearest parent.

@@ -60,8 +60,8 @@ type Plan struct {
 // also deletes resources that are in no file. BuildPlan changes nothing.
 func BuildPlan(ctx context.Context, c *client.Client, files Files, prune bool) (*Plan, error) {
 	plan := &Plan{Steps: []Step{}, Notes: []string{}}
-	for _, n := range catalog.Files {
-		resources, err := inDependencyOrder(n, files.Things)
+	for _, n := range catalog.ManifestResources {
+		resources, err := inDependencyOrder(n, files.Resources)
 		if err != nil {
 			return nil, err
 		}
@@ -72,12 +72,12 @@ func BuildPlan(ctx context.Context, c *client.Client, files Files, prune bool) (
 		}
 	}
 	if len(plan.problems) > 0 {
-		return nil, cli.Usage("%s", strings.Join(plan.problems, "\n"))
+		return nil, cli.UsageErrorf("%s", strings.Join(plan.problems, "\n"))
 	}
 	if !prune {
 		return plan, nil
 	}
-	for _, n := range slices.Backward(catalog.Files) {
+	for _, n := range slices.Backward(catalog.ManifestResources) {
 		if err := plan.planDeletions(ctx, c, n, files); err != nil {
 			return nil, fmt.Errorf("find %s to prune: %w", n.Plural, err)
 		}
@@ -86,11 +86,11 @@ func BuildPlan(ctx context.Context, c *client.Client, files Files, prune bool) (
 }
 
 // inDependencyOrder returns the resources of a kind, placing each team after its fallback teams.
-func inDependencyOrder(n *catalog.Noun, all []Resource) ([]Resource, error) {
+func inDependencyOrder(n *catalog.Resource, all []Resource) ([]Resource, error) {
 	byID := map[string]Resource{}
 	var ids []string
 	for _, t := range all {
-		if t.Noun == n {
+		if t.Kind == n {
 			byID[t.ID] = t
 			ids = append(ids, t.ID)
 		}
@@ -104,7 +104,7 @@ func inDependencyOrder(n *catalog.Noun, all []Resource) ([]Resource, error) {
 		case !ok || state[id] == 2:
 			return nil
 		case state[id] == 1:
-			return cli.Usage("%s: team fallbacks form a cycle: %s", resource.Where, strings.Join(append(path, id), " > "))
+			return cli.UsageErrorf("%s: team fallbacks form a cycle: %s", resource.Where, strings.Join(append(path, id), " > "))
 		}
 		state[id] = 1
 		fallback, _ := cli.Get(resource.Doc, "/rotation/fallback")
@@ -143,7 +143,7 @@ func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Reso
 	_, err := c.Do(ctx, http.MethodGet, resource.path(), nil, &raw)
 	var problem *client.Problem
 	if errors.As(err, &problem) && problem.Status == http.StatusNotFound && problem.Code != "no_route" {
-		if resource.IfThere {
+		if resource.UpdateOnly {
 			return nil
 		}
 		return p.planCreate(resource)
@@ -156,24 +156,24 @@ func (p *Plan) planResource(ctx context.Context, c *client.Client, resource Reso
 		return err
 	}
 	view = stateToCompare(resource, view)
-	step := Step{Operation: Change, Noun: resource.Noun.Name, ID: resource.ID, resource: resource, body: resource.Noun.Writable(view), revision: catalog.RevisionOf(view)}
-	for _, f := range resource.Noun.Fields {
+	step := Step{Operation: Change, Noun: resource.Kind.Name, ID: resource.ID, resource: resource, body: resource.Kind.WritableFields(view), revision: catalog.RevisionOf(view)}
+	for _, f := range resource.Kind.Fields {
 		want, named := cli.Get(resource.Doc, f.Pointer)
 		have, _ := cli.Get(view, f.Pointer)
-		if f.Apart {
-			step.planRuleState(f, cli.Text(have), want)
+		if f.SeparateRequest {
+			step.planRuleState(f, cli.FormatValue(have), want)
 			continue
 		}
-		if named && !f.Same(have, want) {
+		if named && !f.Equal(have, want) {
 			step.Fields = append(step.Fields, diffField(f, have, want)...)
 			cli.Set(step.body, f.Pointer, want)
 		}
 	}
-	catalog.Displace(step.body, resource.Doc)
-	resource.Noun.Lean(step.body)
+	catalog.ClearConflictingRateFields(step.body, resource.Doc)
+	resource.Kind.RemoveNulls(step.body)
 	p.addMissingSecrets(&step, view)
 	if len(step.Fields) == 0 {
-		if !resource.IfThere {
+		if !resource.UpdateOnly {
 			p.Unchanged++
 		}
 		return nil
@@ -186,18 +186,18 @@ func formatFieldValue(f catalog.Field, want any) string {
 	if want == nil && f.Default != nil {
 		want = f.Default
 	}
-	return f.Show(want)
+	return f.Format(want)
 }
 
 // planCreate plans a new resource. Default values are not sent, so a file can include settings that
 // an older cluster does not support.
 func (p *Plan) planCreate(resource Resource) error {
 	wanted := catalog.Merge(cli.Doc{"name": resource.ID}, resource.Doc)
-	step := Step{Operation: Create, Noun: resource.Noun.Name, ID: resource.ID, resource: resource, body: cli.Doc{}, Fields: []FieldChange{}}
-	for _, f := range resource.Noun.Fields {
-		if value, ok := cli.Get(wanted, f.Pointer); f.Apart {
+	step := Step{Operation: Create, Noun: resource.Kind.Name, ID: resource.ID, resource: resource, body: cli.Doc{}, Fields: []FieldChange{}}
+	for _, f := range resource.Kind.Fields {
+		if value, ok := cli.Get(wanted, f.Pointer); f.SeparateRequest {
 			step.planRuleState(f, "", value)
-		} else if ok && !f.Same(value, nil) {
+		} else if ok && !f.Equal(value, nil) {
 			cli.Set(step.body, f.Pointer, value)
 			step.Fields = append(step.Fields, newFieldChanges(f, value)...)
 		}
@@ -210,28 +210,28 @@ func (p *Plan) planCreate(resource Resource) error {
 // label names the resource in messages. A singleton's id is left out, because it is only the
 // name of one of its fields.
 func (r Resource) label() string {
-	if r.Noun.Single != "" {
-		return r.Noun.Name
+	if r.Kind.SingletonField != "" {
+		return r.Kind.Name
 	}
-	return r.Noun.Name + " " + r.ID
+	return r.Kind.Name + " " + r.ID
 }
 
 func (r Resource) path() string {
-	if r.Noun.Single != "" {
-		return r.Noun.Path()
+	if r.Kind.SingletonField != "" {
+		return r.Kind.Path()
 	}
-	return r.Noun.Path() + "/" + url.PathEscape(r.ID)
+	return r.Kind.Path() + "/" + url.PathEscape(r.ID)
 }
 
 // isPersonalView reports whether the resource is a private view, which is neither exported nor pruned.
-func isPersonalView(n *catalog.Noun, view cli.Doc) bool {
+func isPersonalView(n *catalog.Resource, view cli.Doc) bool {
 	return n == catalog.View && view["owner"] != nil
 }
 
 // planDeletions plans the deletion of resources that are in no file, if their kind has a section.
 // Contacts are never pruned, because most are created by messages.
-func (p *Plan) planDeletions(ctx context.Context, c *client.Client, n *catalog.Noun, files Files) error {
-	if !files.Kinds[n] || n.Single != "" {
+func (p *Plan) planDeletions(ctx context.Context, c *client.Client, n *catalog.Resource, files Files) error {
+	if !files.Kinds[n] || n.SingletonField != "" {
 		return nil
 	}
 	if n == catalog.Contact {
@@ -243,7 +243,7 @@ func (p *Plan) planDeletions(ctx context.Context, c *client.Client, n *catalog.N
 		return err
 	}
 	unlisted := slices.DeleteFunc(slices.Clone(views), func(view cli.Doc) bool {
-		return slices.ContainsFunc(files.Things, func(t Resource) bool { return t.Noun == n && t.ID == view["id"] }) || isPersonalView(n, view)
+		return slices.ContainsFunc(files.Resources, func(t Resource) bool { return t.Kind == n && t.ID == view["id"] }) || isPersonalView(n, view)
 	})
 	if n == catalog.Agent && len(unlisted) > 0 {
 		if unlisted, err = p.safelyPrunableAgents(ctx, c, unlisted, hasAdmin(files, views)); err != nil {
@@ -251,9 +251,9 @@ func (p *Plan) planDeletions(ctx context.Context, c *client.Client, n *catalog.N
 		}
 	}
 	for _, view := range unlisted {
-		id := cli.Text(view["id"])
+		id := cli.FormatValue(view["id"])
 		p.Steps = append(p.Steps, Step{Operation: Delete, Noun: n.Name, ID: id, Fields: []FieldChange{},
-			resource: Resource{Noun: n, ID: id}, revision: catalog.RevisionOf(view)})
+			resource: Resource{Kind: n, ID: id}, revision: catalog.RevisionOf(view)})
 	}
 	return nil
 }
@@ -265,10 +265,10 @@ func (p *Plan) safelyPrunableAgents(ctx context.Context, c *client.Client, agent
 	if _, err := c.Do(ctx, http.MethodGet, "/v1/self", nil, &self); err != nil && client.CodeOf(err) != "no_route" {
 		return nil, err
 	}
-	isCaller := func(view cli.Doc) bool { return "agent:"+cli.Text(view["id"]) == self.Actor }
+	isCaller := func(view cli.Doc) bool { return "agent:"+cli.FormatValue(view["id"]) == self.Actor }
 	adminRemains = adminRemains || slices.ContainsFunc(agents, func(view cli.Doc) bool { return isCaller(view) && view["role"] == "admin" })
 	return slices.DeleteFunc(agents, func(view cli.Doc) bool {
-		switch id := cli.Text(view["id"]); {
+		switch id := cli.FormatValue(view["id"]); {
 		case isCaller(view):
 			p.Notes = append(p.Notes, "agent "+id+" is not pruned, because you are acting as that agent")
 		case view["role"] == "admin" && !adminRemains:
@@ -282,18 +282,18 @@ func (p *Plan) safelyPrunableAgents(ctx context.Context, c *client.Client, agent
 
 // hasAdmin reports whether one of the agents in files is an admin once they are applied.
 func hasAdmin(files Files, existing []cli.Doc) bool {
-	return slices.ContainsFunc(files.Things, func(t Resource) bool {
+	return slices.ContainsFunc(files.Resources, func(t Resource) bool {
 		role, named := t.Doc["role"]
 		if at := slices.IndexFunc(existing, func(view cli.Doc) bool { return view["id"] == t.ID }); !named && at >= 0 {
 			role = existing[at]["role"]
 		}
-		return t.Noun == catalog.Agent && role == "admin"
+		return t.Kind == catalog.Agent && role == "admin"
 	})
 }
 
 // ListAll returns all resources of a kind, in id order. Concurrent writes may or may not be
 // included.
-func ListAll(ctx context.Context, c *client.Client, n *catalog.Noun) ([]cli.Doc, error) {
+func ListAll(ctx context.Context, c *client.Client, n *catalog.Resource) ([]cli.Doc, error) {
 	var all []cli.Doc
 	query := url.Values{"limit": {"200"}}
 	for {

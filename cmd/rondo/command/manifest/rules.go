@@ -21,7 +21,7 @@ const (
 // should stay so, this is the published version rather than the draft. Otherwise it is view.
 func stateToCompare(resource Resource, view cli.Doc) cli.Doc {
 	live, published := view["live"].(cli.Doc)
-	if resource.Noun != catalog.Rule || !published || resource.Doc["state"] != statePublished || view["state"] != statePublished {
+	if resource.Kind != catalog.Rule || !published || resource.Doc["state"] != statePublished || view["state"] != statePublished {
 		return view
 	}
 	view = maps.Clone(view)
@@ -36,7 +36,7 @@ func (s *Step) planRuleState(f catalog.Field, have string, want any) {
 	switch {
 	case f.Pointer == catalog.InitialPresence && s.Operation == Create && want == "available":
 		then = followUpAvailable
-	case s.resource.Noun != catalog.Rule:
+	case s.resource.Kind != catalog.Rule:
 		return // see addMissingSecrets
 	case want == statePublished && (have != statePublished || len(s.Fields) > 0):
 		then = "publish"
@@ -47,7 +47,7 @@ func (s *Step) planRuleState(f catalog.Field, have string, want any) {
 	}
 	s.followUpAction = then
 	if have != want {
-		s.Fields = append(s.Fields, FieldChange{f.Pointer, have, f.Show(want)})
+		s.Fields = append(s.Fields, FieldChange{f.Pointer, have, f.Format(want)})
 	}
 }
 

@@ -126,9 +126,9 @@ func TestUpdateOnlyDoesNotCreate(t *testing.T) {
 		t.Fatal(err)
 	}
 	pause := func(id string) Resource {
-		return Resource{Noun: catalog.Rule, ID: id, Doc: cli.Doc{"state": statePaused}, IfThere: true}
+		return Resource{Kind: catalog.Rule, ID: id, Doc: cli.Doc{"state": statePaused}, UpdateOnly: true}
 	}
-	plan, err := BuildPlan(t.Context(), c, Files{Things: []Resource{pause("none"), pause("night"), pause("vip")}}, false)
+	plan, err := BuildPlan(t.Context(), c, Files{Resources: []Resource{pause("none"), pause("night"), pause("vip")}}, false)
 	if err != nil || len(plan.Steps) != 1 || plan.Steps[0].ID != "vip" || plan.Steps[0].followUpAction != "pause" || plan.Unchanged != 0 {
 		t.Errorf("%v, %+v", err, plan)
 	}

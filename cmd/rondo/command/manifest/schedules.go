@@ -10,7 +10,7 @@ import (
 // diffField formats the change to a field. Lists of hours are compared item by item, so that
 // one changed day is easy to find.
 func diffField(f catalog.Field, have, want any) []FieldChange {
-	before, after := f.Parts(have), f.Parts(want)
+	before, after := f.HoursItems(have), f.HoursItems(want)
 	if before == nil && after == nil {
 		return []FieldChange{{f.Pointer, formatFieldValue(f, have), formatFieldValue(f, want)}}
 	}
@@ -18,21 +18,21 @@ func diffField(f catalog.Field, have, want any) []FieldChange {
 	gone, come := subtractParts(before, after), subtractParts(after, before)
 	for _, part := range gone {
 		becomes := "-"
-		i := slices.IndexFunc(come, func(p catalog.Part) bool { return p.Name == part.Name && p.Name != "" })
+		i := slices.IndexFunc(come, func(p catalog.HoursItem) bool { return p.Name == part.Name && p.Name != "" })
 		if i >= 0 {
-			becomes = come[i].Says
+			becomes = come[i].Text
 			come = slices.Delete(come, i, i+1)
 		}
-		list = append(list, FieldChange{itemPointer(f, part), part.Says, becomes})
+		list = append(list, FieldChange{itemPointer(f, part), part.Text, becomes})
 	}
 	for _, part := range come {
-		list = append(list, FieldChange{itemPointer(f, part), "-", part.Says})
+		list = append(list, FieldChange{itemPointer(f, part), "-", part.Text})
 	}
 	return list
 }
 
 // subtractParts returns the multiset difference of list and other.
-func subtractParts(list, other []catalog.Part) (rest []catalog.Part) {
+func subtractParts(list, other []catalog.HoursItem) (rest []catalog.HoursItem) {
 	other = slices.Clone(other)
 	for _, part := range list {
 		if i := slices.Index(other, part); i >= 0 {
@@ -46,19 +46,19 @@ func subtractParts(list, other []catalog.Part) (rest []catalog.Part) {
 
 // newFieldChanges formats a field of a new resource.
 func newFieldChanges(f catalog.Field, value any) []FieldChange {
-	parts := f.Parts(value)
+	parts := f.HoursItems(value)
 	if parts == nil {
-		return []FieldChange{{f.Pointer, "", f.Show(value)}}
+		return []FieldChange{{f.Pointer, "", f.Format(value)}}
 	}
 	list := make([]FieldChange, 0, len(parts))
 	for _, part := range parts {
-		list = append(list, FieldChange{itemPointer(f, part), "", part.Says})
+		list = append(list, FieldChange{itemPointer(f, part), "", part.Text})
 	}
 	return list
 }
 
 // itemPointer returns a pointer that identifies a list item by its date or name.
-func itemPointer(f catalog.Field, part catalog.Part) string {
+func itemPointer(f catalog.Field, part catalog.HoursItem) string {
 	if part.Name == "" {
 		return f.Pointer
 	}

@@ -36,15 +36,15 @@ func secretSources(doc cli.Doc) map[string]any {
 
 // withSecretSources adds an environment variable source to a connector or webhook for each secret that
 // it has.
-func withSecretSources(n *catalog.Noun, view cli.Doc) cli.Doc {
-	id := cli.Text(view["id"])
+func withSecretSources(n *catalog.Resource, view cli.Doc) cli.Doc {
+	id := cli.FormatValue(view["id"])
 	switch n {
 	case catalog.Connector:
 		from := cli.Doc{}
 		set, _ := view["secrets_set"].([]any)
 		for _, one := range set {
 			name, _ := cli.Get(one, "/name")
-			from[cli.Text(name)] = "env:" + envVarName("connector", id, cli.Text(name))
+			from[cli.FormatValue(name)] = "env:" + envVarName("connector", id, cli.FormatValue(name))
 		}
 		return catalog.Merge(view, cli.Doc{catalog.ConnectorSecrets: from})
 	case catalog.Webhook:
@@ -69,17 +69,17 @@ func envVarName(words ...string) string {
 // addMissingSecrets adds the secrets that the cluster lacks to a step. view is the existing resource,
 // or nil.
 func (p *Plan) addMissingSecrets(s *Step, view cli.Doc) {
-	has := secretSources(withSecretSources(s.resource.Noun, view))
+	has := secretSources(withSecretSources(s.resource.Kind, view))
 	if slices.ContainsFunc(s.Fields, func(f FieldChange) bool { return f.Pointer == "/url" || f.Pointer == "/header_name" }) {
 		delete(has, catalog.WebhookHeaderValue) // the cluster keeps it only for the same URL and header
 	}
 	sources := secretSources(s.resource.Doc)
-	for _, at := range catalog.Names(sources) {
+	for _, at := range catalog.SortedFieldNames(sources) {
 		if _, stored := has[at]; stored && view != nil {
 			continue
 		}
 		source, _ := sources[at].(string)
-		value, err := cli.SecretFrom(source)
+		value, err := cli.ReadSecret(source)
 		if err != nil {
 			p.addFieldError(s.resource, at, err.Error())
 			continue
@@ -90,7 +90,7 @@ func (p *Plan) addMissingSecrets(s *Step, view cli.Doc) {
 	if view != nil || len(sources) > 0 {
 		return
 	}
-	switch s.resource.Noun {
+	switch s.resource.Kind {
 	case catalog.Connector:
 		p.Notes = append(p.Notes, "connector "+s.ID+" has no secret yet: rondo connector test "+s.ID+" shows what is missing")
 	case catalog.Webhook:

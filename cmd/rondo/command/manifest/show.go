@@ -21,25 +21,25 @@ var operationMarks = map[Operation]struct {
 // show writes a step and its fields.
 func (s Step) show(p *cli.Printer, verb string) error {
 	mark := operationMarks[s.Operation]
-	text := p.Paint(mark.colour, mark.sign+" "+s.resource.label()+" "+verb) + "\n"
+	text := p.Colourize(mark.colour, mark.sign+" "+s.resource.label()+" "+verb) + "\n"
 	for _, f := range s.Fields {
 		if s.Operation == Create {
-			text += fmt.Sprintf("    %s: %s\n", cli.Dotted(f.Pointer), cli.Printable(f.After))
+			text += fmt.Sprintf("    %s: %s\n", cli.DottedPath(f.Pointer), cli.Printable(f.After))
 			continue
 		}
-		text += p.Change(f.Pointer, f.Before, f.After)
+		text += p.FormatChange(f.Pointer, f.Before, f.After)
 	}
 	return p.Text(text)
 }
 
 // Show prints the plan.
 func (p *Plan) Show(out *cli.Printer) error {
-	if out.Form != cli.FormTable && out.Form != cli.FormName {
+	if out.Format != cli.FormatTable && out.Format != cli.FormatName {
 		raw, err := json.Marshal(p)
 		if err != nil {
 			return fmt.Errorf("encode the plan: %w", err)
 		}
-		_, err = out.Raw(raw)
+		_, err = out.PrintIfStructured(raw)
 		return err
 	}
 	for _, step := range p.Steps {

@@ -17,9 +17,9 @@ import (
 // A checked command can validate itself. Connectors, webhooks and retention are applied last, so
 // they are validated locally first to avoid failing after the rest of a file has been applied.
 
-type validator interface{ Check() error }
+type validator interface{ Validate() error }
 
-var validators = map[*catalog.Noun]func() validator{
+var validators = map[*catalog.Resource]func() validator{
 	catalog.Connector: func() validator { return new(fsm.PutConnector) },
 	catalog.Webhook:   func() validator { return new(fsm.PutWebhook) },
 	catalog.History:   func() validator { return new(fsm.PutHistoryRetention) },
@@ -30,7 +30,7 @@ var validators = map[*catalog.Noun]func() validator{
 
 // validateStep records the validation errors that the cluster would return for a step.
 func (p *Plan) validateStep(s Step) error {
-	command, hasValidator := validators[s.resource.Noun]
+	command, hasValidator := validators[s.resource.Kind]
 	if !hasValidator {
 		return nil
 	}
@@ -43,7 +43,7 @@ func (p *Plan) validateStep(s Step) error {
 		return fmt.Errorf("validate the fields: %w", err)
 	}
 	var no *store.Rejection
-	if errors.As(put.Check(), &no) {
+	if errors.As(put.Validate(), &no) {
 		for _, f := range no.Fields {
 			p.addFieldError(s.resource, f.Pointer, f.Detail)
 		}
@@ -51,18 +51,18 @@ func (p *Plan) validateStep(s Step) error {
 	}
 	switch c := put.(type) {
 	case *fsm.PutConnector:
-		guide, _ := setupguide.To(c.Kind)
-		for _, f := range guide.Check(c.Settings, c.Secrets) {
+		guide, _ := setupguide.ForKind(c.Kind)
+		for _, f := range guide.Validate(c.Settings, c.Secrets) {
 			at := "/settings/"
 			if f.Secret {
 				at = catalog.ConnectorSecrets + "/"
 			}
-			p.addFieldError(s.resource, at+f.Name, f.Says)
+			p.addFieldError(s.resource, at+f.Name, f.Message)
 		}
 	case *fsm.PutLimits:
 		// The API reads 0 as the default. A user who means "no limit" would lower the limit instead.
 		for _, f := range catalog.Limits.Fields {
-			if value, _ := cli.Get(s.resource.Doc, f.Pointer); cli.Text(value) == "0" {
+			if value, _ := cli.Get(s.resource.Doc, f.Pointer); cli.FormatValue(value) == "0" {
 				p.addFieldError(s.resource, f.Pointer, "a limit cannot be 0 or switched off: use a positive number, or null for the default")
 			}
 		}
@@ -88,7 +88,7 @@ func compactMapping(connector cli.Doc) {
 // addFieldError records a validation error for a field of resource.
 func (p *Plan) addFieldError(resource Resource, pointer, message string) {
 	if len(p.problems) < maxErrors {
-		p.problems = append(p.problems, fmt.Sprintf("%s: %s: %s: %s", resource.fieldLocation(pointer), resource.label(), cli.Dotted(pointer), message))
+		p.problems = append(p.problems, fmt.Sprintf("%s: %s: %s: %s", resource.fieldLocation(pointer), resource.label(), cli.DottedPath(pointer), message))
 	}
 }
 

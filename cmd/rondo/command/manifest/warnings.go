@@ -20,7 +20,7 @@ func (w *warnings) add(step Step, response cli.Doc) {
 	list, _ := response["warnings"].([]any)
 	for _, item := range list {
 		doc, _ := item.(cli.Doc)
-		code, detail, resource := cli.Text(doc["code"]), cli.Text(doc["detail"]), step.resource.label()
+		code, detail, resource := cli.FormatValue(doc["code"]), cli.FormatValue(doc["detail"]), step.resource.label()
 		at := slices.IndexFunc(*w, func(other resourceWarning) bool { return other.code == code && other.detail == detail })
 		if at < 0 {
 			*w = append(*w, resourceWarning{code, detail, []string{resource}})

@@ -14,11 +14,11 @@ func TestWarningsAreDeduplicated(t *testing.T) {
 		return cli.Doc{"warnings": []any{cli.Doc{"code": code, "detail": detail}}}
 	}
 	var w warnings
-	w.add(Step{resource: Resource{Noun: catalog.Team, ID: "sales"}}, response("team_empty", "it has no members"))
-	w.add(Step{resource: Resource{Noun: catalog.Team, ID: "care"}}, response("team_empty", "it has no members"))
-	w.add(Step{resource: Resource{Noun: catalog.Team, ID: "care"}}, response("team_empty", "it has no members"))
-	w.add(Step{resource: Resource{Noun: catalog.Inbox, ID: "sms"}}, response("owner_absent", "she is away"))
-	w.add(Step{resource: Resource{Noun: catalog.Inbox, ID: "web"}}, cli.Doc{})
+	w.add(Step{resource: Resource{Kind: catalog.Team, ID: "sales"}}, response("team_empty", "it has no members"))
+	w.add(Step{resource: Resource{Kind: catalog.Team, ID: "care"}}, response("team_empty", "it has no members"))
+	w.add(Step{resource: Resource{Kind: catalog.Team, ID: "care"}}, response("team_empty", "it has no members"))
+	w.add(Step{resource: Resource{Kind: catalog.Inbox, ID: "sms"}}, response("owner_absent", "she is away"))
+	w.add(Step{resource: Resource{Kind: catalog.Inbox, ID: "web"}}, cli.Doc{})
 	var told bytes.Buffer
 	w.print(&cli.Printer{Err: &told})
 	const want = "warning: team sales, team care: it has no members (team_empty)\nwarning: inbox sms: she is away (owner_absent)\n"

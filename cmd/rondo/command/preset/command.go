@@ -30,9 +30,9 @@ const examples = `  rondo preset list
 func Command(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	cmd := &cobra.Command{Use: "preset", Short: "Configure a team to behave like another product", Long: help + "\n\n" + cli.ExitHelp, Example: examples}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.AddCommand(listCommand(o), showCommand(o), applyCommand(o))
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -50,7 +50,7 @@ func completePresetNames(*cobra.Command, []string, string) ([]cobra.Completion, 
 
 func listCommand(o *cli.Options) *cobra.Command {
 	return &cobra.Command{Use: "list", Short: "List presets", Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error {
-		if err := o.Check(); err != nil {
+		if err := o.Validate(); err != nil {
 			return err
 		}
 		all, err := All()
@@ -62,12 +62,12 @@ func listCommand(o *cli.Options) *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("encode the presets: %w", err)
 		}
-		if done, err := out.Raw(raw); done {
+		if done, err := out.PrintIfStructured(raw); done {
 			return err
 		}
 		var rows [][]cli.Cell
 		for _, p := range all {
-			if out.Form == cli.FormName {
+			if out.Format == cli.FormatName {
 				if err := out.Line("%s", p.Name); err != nil {
 					return err
 				}
@@ -75,7 +75,7 @@ func listCommand(o *cli.Options) *cobra.Command {
 			}
 			rows = append(rows, []cli.Cell{{Text: p.Name, Colour: cli.Bold}, {Text: p.Title}, {Text: strings.Join(p.CaseIDs(), " ")}})
 		}
-		if out.Form == cli.FormName {
+		if out.Format == cli.FormatName {
 			return nil
 		}
 		return out.Table([]string{"NAME", "DESCRIPTION", "CASES"}, rows)
@@ -98,10 +98,10 @@ func showCommand(o *cli.Options) *cobra.Command {
 	return &cobra.Command{
 		Use: "show NAME", Short: "Show a preset's description, settings and conformance cases", Args: cobra.ExactArgs(1), ValidArgsFunction: completePresetNames,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := o.Check(); err != nil {
+			if err := o.Validate(); err != nil {
 				return err
 			}
-			p, err := Named(args[0])
+			p, err := ByName(args[0])
 			if err != nil {
 				return err
 			}
@@ -110,10 +110,10 @@ func showCommand(o *cli.Options) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if done, err := out.Raw(settings); done {
+			if done, err := out.PrintIfStructured(settings); done {
 				return err
 			}
-			text := out.Paint(cli.Bold, p.Title) + "\n\n" + p.Description + p.describeParametersAndRules() + "\nSettings (in the format of rondo apply):\n\n"
+			text := out.Colourize(cli.Bold, p.Title) + "\n\n" + p.Description + p.describeParametersAndRules() + "\nSettings (in the format of rondo apply):\n\n"
 			for line := range strings.SplitSeq(strings.TrimSpace(p.Settings()), "\n") {
 				text += "  " + line + "\n"
 			}
@@ -131,10 +131,10 @@ func (p Preset) asJSON() ([]byte, error) {
 	doc := cli.Doc{"name": p.Name, "title": p.Title, "description": p.Description, "sources": p.Sources, "cases": p.Cases,
 		"parameters": slices.Concat([]Parameter{}, p.Parameters), "rules": slices.Concat([]RuleSpec{}, p.Rules)}
 	var err error
-	if doc["teams"], err = cli.ValueOf(&p.Teams); err != nil {
+	if doc["teams"], err = cli.YAMLToValue(&p.Teams); err != nil {
 		return nil, fmt.Errorf("read preset %s: %w", p.Name, err)
 	}
-	if doc["inboxes"], err = cli.ValueOf(&p.Inboxes); err != nil {
+	if doc["inboxes"], err = cli.YAMLToValue(&p.Inboxes); err != nil {
 		return nil, fmt.Errorf("read preset %s: %w", p.Name, err)
 	}
 	raw, err := json.Marshal(doc)
@@ -145,7 +145,7 @@ func (p Preset) asJSON() ([]byte, error) {
 }
 
 func applyCommand(o *cli.Options) *cobra.Command {
-	var names Names
+	var names Arguments
 	var sets []string
 	var mode manifest.ApplyOptions
 	cmd := &cobra.Command{
@@ -164,16 +164,16 @@ func applyCommand(o *cli.Options) *cobra.Command {
 	f.BoolVar(&o.Wait, "wait", false, "wait until every node has applied the change")
 	mode.AddFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		p, err := Named(args[0])
+		p, err := ByName(args[0])
 		switch {
 		case err != nil:
 			return err
 		case names.Team == "":
-			return cli.Usage("--team is required")
+			return cli.UsageErrorf("--team is required")
 		case p.NeedsAdmin() && names.Admin == "":
-			return cli.Usage("preset %s needs a fallback agent: specify one with --admin", p.Name)
+			return cli.UsageErrorf("preset %s needs a fallback agent: specify one with --admin", p.Name)
 		case !p.NeedsAdmin() && names.Admin != "":
-			return cli.Usage("preset %s has no fallback agent: remove --admin", p.Name)
+			return cli.UsageErrorf("preset %s has no fallback agent: remove --admin", p.Name)
 		}
 		if names.Set, err = parseSetFlags(sets); err != nil {
 			return err

@@ -13,11 +13,11 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// NeedsAdmin reports whether the preset needs a fallback agent (Names.Admin).
+// NeedsAdmin reports whether the preset needs a fallback agent (Arguments.Admin).
 func (p Preset) NeedsAdmin() bool { return strings.Contains(p.Settings(), adminPlaceholder) }
 
-// Names holds the values of a preset's placeholders and parameters.
-type Names struct {
+// Arguments holds the values of a preset's placeholders and parameters.
+type Arguments struct {
 	Team    string
 	Inboxes []string
 	Members string            // "" leaves the team's members unchanged
@@ -28,18 +28,18 @@ type Names struct {
 // Fill substitutes names into the preset and returns the resources for package manifest. Rules
 // that any preset would create for the same names, but that this one does not need, are paused
 // if they exist. Invalid input yields a usage error that names the parameter.
-func (p Preset) Fill(names Names) (manifest.Files, error) {
-	filled := manifest.Files{Kinds: map[*catalog.Noun]bool{}}
+func (p Preset) Fill(names Arguments) (manifest.Files, error) {
+	filled := manifest.Files{Kinds: map[*catalog.Resource]bool{}}
 	names, err := p.applyParameterDefaults(names)
 	if err != nil {
 		return filled, err
 	}
 	for _, section := range []struct {
-		noun *catalog.Noun
+		noun *catalog.Resource
 		node yaml.Node
 		ids  []string
 	}{{catalog.Team, p.Teams, []string{names.Team}}, {catalog.Inbox, p.Inboxes, names.Inboxes}} {
-		v, err := cli.ValueOf(&section.node)
+		v, err := cli.YAMLToValue(&section.node)
 		if err != nil {
 			return filled, fmt.Errorf("read preset %s: %w", p.Name, err)
 		}
@@ -50,7 +50,7 @@ func (p Preset) Fill(names Names) (manifest.Files, error) {
 				if err != nil {
 					return filled, err
 				}
-				filled.Things = append(filled.Things, manifest.Resource{Noun: section.noun, ID: id, Doc: doc, Where: "preset " + p.Name})
+				filled.Resources = append(filled.Resources, manifest.Resource{Kind: section.noun, ID: id, Doc: doc, Where: "preset " + p.Name})
 			}
 		}
 	}
@@ -62,15 +62,15 @@ func (p Preset) Fill(names Names) (manifest.Files, error) {
 	if err != nil {
 		return filled, err
 	}
-	filled.Things = append(filled.Things, rest...)
+	filled.Resources = append(filled.Resources, rest...)
 	for _, rule := range wanted {
-		filled.Things = append(filled.Things, manifest.Resource{Noun: catalog.Rule, ID: rule.ID, Doc: rule.doc, Where: "preset " + p.Name})
+		filled.Resources = append(filled.Resources, manifest.Resource{Kind: catalog.Rule, ID: rule.ID, Doc: rule.doc, Where: "preset " + p.Name})
 	}
 	return filled, nil
 }
 
 // applyParameterDefaults validates names.Set and adds the defaults of the parameters that are not set.
-func (p Preset) applyParameterDefaults(names Names) (Names, error) {
+func (p Preset) applyParameterDefaults(names Arguments) (Arguments, error) {
 	settled := map[string]string{}
 	var known []string
 	for _, parameter := range p.Parameters {
@@ -88,9 +88,9 @@ func (p Preset) applyParameterDefaults(names Names) (Names, error) {
 		case slices.Contains(known, name):
 			settled[name] = value
 		case len(known) == 0:
-			return names, cli.Usage("preset %s has no parameters: remove --set", p.Name)
+			return names, cli.UsageErrorf("preset %s has no parameters: remove --set", p.Name)
 		default:
-			return names, cli.Usage("preset %s has no parameter %q; valid parameters: %s", p.Name, name, strings.Join(known, ", "))
+			return names, cli.UsageErrorf("preset %s has no parameter %q; valid parameters: %s", p.Name, name, strings.Join(known, ", "))
 		}
 	}
 	names.Set = settled
@@ -98,7 +98,7 @@ func (p Preset) applyParameterDefaults(names Names) (Names, error) {
 }
 
 // substituteDocument substitutes the placeholders in the settings of one resource.
-func (n Names) substituteDocument(kind *catalog.Noun, pattern any) (cli.Doc, error) {
+func (n Arguments) substituteDocument(kind *catalog.Resource, pattern any) (cli.Doc, error) {
 	v, err := n.substitute(kind, "", pattern)
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func (n Names) substituteDocument(kind *catalog.Noun, pattern any) (cli.Doc, err
 		return nil, fmt.Errorf("the settings of a %s must be an object", kind.Name)
 	}
 	for _, fieldErr := range kind.Check(doc) {
-		return nil, cli.Usage("%s of the %s: %s", cli.Dotted(fieldErr.Pointer), kind.Name, fieldErr.Says)
+		return nil, cli.UsageErrorf("%s of the %s: %s", cli.DottedPath(fieldErr.Pointer), kind.Name, fieldErr.Message)
 	}
 	return doc, nil
 }
@@ -118,7 +118,7 @@ type omittedField struct{}
 
 // substitute returns a copy of v with its placeholders substituted. A value that contains a parameter
 // is parsed like the flag of the field at pointer.
-func (n Names) substitute(kind *catalog.Noun, pointer string, v any) (any, error) {
+func (n Arguments) substitute(kind *catalog.Resource, pointer string, v any) (any, error) {
 	switch v := v.(type) {
 	case cli.Doc:
 		doc := cli.Doc{}
@@ -158,7 +158,7 @@ func (n Names) substitute(kind *catalog.Noun, pointer string, v any) (any, error
 
 // substituteWords substitutes the parameters in a multi-word setting. An empty parameter that is a whole
 // word makes the setting empty. An empty parameter after a colon removes only that word.
-func (n Names) substituteWords(pattern string) (string, error) {
+func (n Arguments) substituteWords(pattern string) (string, error) {
 	var filled []string
 	for word := range strings.FieldsSeq(pattern) {
 		before, name, is := strings.Cut(word, "$")
@@ -167,7 +167,7 @@ func (n Names) substituteWords(pattern string) (string, error) {
 		case !is:
 			filled = append(filled, word)
 		case strings.ContainsFunc(value, func(r rune) bool { return r == ',' || unicode.IsSpace(r) }):
-			return "", cli.Usage("--set %s is %q: use a single word without spaces or commas", name, value)
+			return "", cli.UsageErrorf("--set %s is %q: use a single word without spaces or commas", name, value)
 		case value != "":
 			filled = append(filled, before+value)
 		case before == "":
@@ -178,7 +178,7 @@ func (n Names) substituteWords(pattern string) (string, error) {
 }
 
 // resolvePlaceholder returns the value of a placeholder or parameter, or word itself if it is neither.
-func (n Names) resolvePlaceholder(word string) string {
+func (n Arguments) resolvePlaceholder(word string) string {
 	switch word {
 	case teamPlaceholder:
 		return n.Team
@@ -191,13 +191,13 @@ func (n Names) resolvePlaceholder(word string) string {
 	return word
 }
 
-func (n Names) memberList() any {
+func (n Arguments) memberList() any {
 	if n.Members == "" {
 		return omittedField{}
 	}
 	members := []any{}
 	for word := range strings.SplitSeq(n.Members, ",") {
-		members = append(members, catalog.Entry(strings.TrimSpace(word)))
+		members = append(members, catalog.ParseMember(strings.TrimSpace(word)))
 	}
 	return members
 }

@@ -17,18 +17,18 @@ import (
 // own template shows whether it would, and needs no permission beyond reading rules. If the request
 // fails, applying the preset reports why.
 func dropUnsupportedFields(ctx context.Context, o *cli.Options, files manifest.Files) {
-	if !slices.ContainsFunc(files.Things, func(t manifest.Resource) bool { return t.Noun == catalog.Rule && t.Doc["steps"] != nil }) {
+	if !slices.ContainsFunc(files.Resources, func(t manifest.Resource) bool { return t.Kind == catalog.Rule && t.Doc["steps"] != nil }) {
 		return
 	}
 	var template []byte
-	err := o.Call(ctx, func(ctx context.Context, c *client.Client) error {
+	err := o.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, "/v1/rules/templates/qualified-leads?team=any", nil, &template)
 		return err
 	})
 	if err != nil || bytes.Contains(template, []byte(`"keep_open"`)) {
 		return
 	}
-	for _, resource := range files.Things {
+	for _, resource := range files.Resources {
 		ruletemplate.WithoutKeepOpen(resource.Doc)
 	}
 }

@@ -13,10 +13,10 @@ func parseSetFlags(sets []string) (map[string]string, error) {
 	for _, text := range sets {
 		name, value, ok := strings.Cut(text, "=")
 		if _, twice := values[name]; twice {
-			return nil, cli.Usage("--set specifies %q twice", name)
+			return nil, cli.UsageErrorf("--set specifies %q twice", name)
 		}
 		if !ok || name == "" {
-			return nil, cli.Usage("--set is %q: use NAME=VALUE, such as max_open=5", text)
+			return nil, cli.UsageErrorf("--set is %q: use NAME=VALUE, such as max_open=5", text)
 		}
 		values[name] = value
 	}
@@ -47,11 +47,11 @@ func (p Preset) describeParametersAndRules() string {
 
 // printPublishedRules lists the published rules in table output.
 func printPublishedRules(out *cli.Printer, rules []Rule) error {
-	if out.Form != cli.FormTable {
+	if out.Format != cli.FormatTable {
 		return nil
 	}
 	for _, rule := range rules {
-		if err := out.Line("Published rule %s: %s", out.Paint(cli.Bold, rule.ID), rule.Sentence); err != nil {
+		if err := out.Line("Published rule %s: %s", out.Colourize(cli.Bold, rule.ID), rule.Sentence); err != nil {
 			return err
 		}
 	}

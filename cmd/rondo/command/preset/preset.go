@@ -61,9 +61,9 @@ func All() ([]Preset, error) {
 	return all, nil
 }
 
-// Named returns the preset with the given name. If there is none, the error lists the available
+// ByName returns the preset with the given name. If there is none, the error lists the available
 // presets.
-func Named(name string) (Preset, error) {
+func ByName(name string) (Preset, error) {
 	all, err := All()
 	if err != nil {
 		return Preset{}, err
@@ -75,7 +75,7 @@ func Named(name string) (Preset, error) {
 		}
 		names = append(names, p.Name)
 	}
-	return Preset{}, cli.Usage("unknown preset %q; available presets: %s", name, strings.Join(names, ", "))
+	return Preset{}, cli.UsageErrorf("unknown preset %q; available presets: %s", name, strings.Join(names, ", "))
 }
 
 // A Parameter is a value that users can override. Settings and rules refer to it as $name, and

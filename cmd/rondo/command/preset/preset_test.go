@@ -37,14 +37,14 @@ func TestPresetsAreValid(t *testing.T) {
 	var names []string
 	for _, p := range all {
 		names = append(names, p.Name)
-		files, err := p.Fill(Names{Team: "t", Inboxes: []string{"i", "j"}, Members: "a, group:g", Admin: "boss", Set: sampleParameters[p.Name]})
-		resources := slices.DeleteFunc(files.Things, func(resource manifest.Resource) bool { return resource.IfThere })
+		files, err := p.Fill(Arguments{Team: "t", Inboxes: []string{"i", "j"}, Members: "a, group:g", Admin: "boss", Set: sampleParameters[p.Name]})
+		resources := slices.DeleteFunc(files.Resources, func(resource manifest.Resource) bool { return resource.UpdateOnly })
 		if err != nil || len(resources) != 3+countRules(p, 2) {
 			t.Fatalf("%s: %v, %d things", p.Name, err, len(resources))
 		}
 		for _, resource := range resources {
-			for _, fieldErr := range resource.Noun.Check(resource.Doc) {
-				t.Errorf("%s: %s %s: %v", p.Name, resource.Noun.Name, resource.ID, fieldErr)
+			for _, fieldErr := range resource.Kind.Check(resource.Doc) {
+				t.Errorf("%s: %s %s: %v", p.Name, resource.Kind.Name, resource.ID, fieldErr)
 			}
 			raw, _ := json.Marshal(resource.Doc)
 			for _, word := range []string{teamPlaceholder, inboxPlaceholder, membersPlaceholder, adminPlaceholder} {
@@ -108,20 +108,20 @@ func TestPresetsSetTheSameFields(t *testing.T) {
 	}
 	var want []string
 	for _, p := range all {
-		files, err := p.Fill(Names{Team: "t", Inboxes: []string{"i"}, Members: "a", Admin: "boss"})
+		files, err := p.Fill(Arguments{Team: "t", Inboxes: []string{"i"}, Members: "a", Admin: "boss"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, resource := range files.Things {
-			if resource.Noun == catalog.Rule {
+		for _, resource := range files.Resources {
+			if resource.Kind == catalog.Rule {
 				continue // others are paused
 			}
 			for field, value := range resource.Doc {
-				got = append(got, resource.Noun.Name+" "+field)
+				got = append(got, resource.Kind.Name+" "+field)
 				if settings, ok := value.(cli.Doc); ok {
 					for setting := range settings {
-						got = append(got, resource.Noun.Name+" "+field+"."+setting)
+						got = append(got, resource.Kind.Name+" "+field+"."+setting)
 					}
 				}
 			}
@@ -138,19 +138,19 @@ func TestPresetsSetTheSameFields(t *testing.T) {
 
 // Without --members a team keeps those it has: nothing is said of them.
 func TestMembersAreOmittedWithoutFlag(t *testing.T) {
-	p, err := Named("saleshiker")
+	p, err := ByName("saleshiker")
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := p.Fill(Names{Team: "t", Admin: "boss"})
+	files, err := p.Fill(Arguments{Team: "t", Admin: "boss"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := cli.Doc{"when_away": "keep", "unassign_on_close": false, "assignment_message": nil, "escalations": []any{}, "capacity": cli.Doc{"open": nil}, "rate": cli.Doc{"limit": nil, "window_seconds": nil, "period": nil, "agents": nil},
 		"rotation": cli.Doc{"strategy": "round_robin", "least_open_by": "overall", "order": "list", "per": "inbox", "assign_to": "available",
 			"on_return": "wait_turn", "offer_seconds": json.Number("0"), "offer_pause_seconds": json.Number("60"), "fallback": cli.Doc{"to": "agent", "agent": "boss"}}}
-	if diff := cmp.Diff(want, files.Things[0].Doc); diff != "" || files.Things[1].Noun != catalog.Rule {
-		t.Errorf("%+v, %s", files.Things, diff)
+	if diff := cmp.Diff(want, files.Resources[0].Doc); diff != "" || files.Resources[1].Kind != catalog.Rule {
+		t.Errorf("%+v, %s", files.Resources, diff)
 	}
 }
 

@@ -29,7 +29,7 @@ type Rule struct {
 
 // RulesOf returns the rules that the preset creates for names. Parameters that are not set take
 // their defaults. Invalid input yields a usage error that names the parameter.
-func (p Preset) RulesOf(names Names) ([]Rule, error) {
+func (p Preset) RulesOf(names Arguments) ([]Rule, error) {
 	names, err := p.applyParameterDefaults(names)
 	if err != nil {
 		return nil, err
@@ -46,13 +46,13 @@ func (p Preset) RulesOf(names Names) ([]Rule, error) {
 }
 
 // buildRules returns one rule per inbox, or a single rule for the team.
-func (r RuleSpec) buildRules(names Names) (rules []Rule, err error) {
-	template, ok, err := ruletemplate.Named(names.resolvePlaceholder(r.Template))
+func (r RuleSpec) buildRules(names Arguments) (rules []Rule, err error) {
+	template, ok, err := ruletemplate.ByName(names.resolvePlaceholder(r.Template))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read the templates: %w", err)
 	case !ok:
-		return nil, cli.Usage("--set %s is %q: unknown template; see rondo rule template list", strings.TrimPrefix(r.Template, "$"), names.resolvePlaceholder(r.Template))
+		return nil, cli.UsageErrorf("--set %s is %q: unknown template; see rondo rule template list", strings.TrimPrefix(r.Template, "$"), names.resolvePlaceholder(r.Template))
 	}
 	for _, named := range r.ruleIDs(names) {
 		values := map[string]string{}
@@ -73,7 +73,7 @@ func (r RuleSpec) buildRules(names Names) (rules []Rule, err error) {
 			return nil, err
 		}
 		if len(named.id) > store.MaxIDBytes {
-			return nil, cli.Usage("rule id %s would have %d characters, but the limit is %d: use shorter team and inbox ids", named.id, len(named.id), store.MaxIDBytes)
+			return nil, cli.UsageErrorf("rule id %s would have %d characters, but the limit is %d: use shorter team and inbox ids", named.id, len(named.id), store.MaxIDBytes)
 		}
 		doc["state"] = statePublished
 		rules = append(rules, Rule{ID: named.id, Sentence: template.Sentence, doc: doc})
@@ -98,7 +98,7 @@ func (r RuleSpec) instantiate(template ruletemplate.Template, values map[string]
 	}
 	for _, fieldErr := range fieldErrors {
 		name := strings.TrimPrefix(r.Set[fieldErr.Parameter], "$")
-		return nil, cli.Usage("--set %s, for the template %s: %s", name, template.Name, fieldErr.Detail)
+		return nil, cli.UsageErrorf("--set %s, for the template %s: %s", name, template.Name, fieldErr.Detail)
 	}
 	raw, err := json.Marshal(filled.Document)
 	if err != nil {
@@ -111,7 +111,7 @@ func (r RuleSpec) instantiate(template ruletemplate.Template, values map[string]
 type ruleName struct{ id, inbox string }
 
 // ruleIDs returns the rule's id, or one id per inbox.
-func (r RuleSpec) ruleIDs(names Names) (list []ruleName) {
+func (r RuleSpec) ruleIDs(names Arguments) (list []ruleName) {
 	if rest, ofInbox := strings.CutPrefix(r.ID, inboxPlaceholder); ofInbox {
 		for _, inbox := range names.Inboxes {
 			list = append(list, ruleName{inbox + rest, inbox})
@@ -123,7 +123,7 @@ func (r RuleSpec) ruleIDs(names Names) (list []ruleName) {
 
 // pauseOtherPresetRules returns changes that pause every rule that any preset would create for names, except
 // those in wanted. This keeps an earlier preset's rules from staying active.
-func pauseOtherPresetRules(names Names, wanted []Rule) (resources []manifest.Resource, err error) {
+func pauseOtherPresetRules(names Arguments, wanted []Rule) (resources []manifest.Resource, err error) {
 	all, err := All()
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func pauseOtherPresetRules(names Names, wanted []Rule) (resources []manifest.Res
 		for _, spec := range p.Rules {
 			for _, named := range spec.ruleIDs(names) {
 				if !slices.ContainsFunc(wanted, func(r Rule) bool { return r.ID == named.id }) {
-					resources = append(resources, manifest.Resource{Noun: catalog.Rule, ID: named.id, Doc: cli.Doc{"state": statePaused}, Where: "preset " + p.Name, IfThere: true})
+					resources = append(resources, manifest.Resource{Kind: catalog.Rule, ID: named.id, Doc: cli.Doc{"state": statePaused}, Where: "preset " + p.Name, UpdateOnly: true})
 				}
 			}
 		}

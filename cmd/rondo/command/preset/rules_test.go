@@ -35,7 +35,7 @@ func TestApplyPublishesRules(t *testing.T) {
 // Prompt transfer is a step of the team, and none unless it is wanted. It counts working
 // hours unless other hours are said.
 func TestPromptTransfer(t *testing.T) {
-	p, err := Named("respond-io")
+	p, err := ByName("respond-io")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,11 +58,11 @@ func TestPromptTransfer(t *testing.T) {
 		{map[string]string{"transfer_seconds": "300", "hours": "night"}, step("night")},
 		{map[string]string{"transfer_seconds": "300", "hours": ""}, step(nil)},
 	} {
-		files, err := p.Fill(Names{Team: "t", Set: c.set})
+		files, err := p.Fill(Arguments{Team: "t", Set: c.set})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := files.Things[0].Doc["escalations"]; !reflect.DeepEqual(got, any(c.want)) {
+		if got := files.Resources[0].Doc["escalations"]; !reflect.DeepEqual(got, any(c.want)) {
 			t.Errorf("%v gives %v, want %v", c.set, got, c.want)
 		}
 	}
@@ -71,19 +71,19 @@ func TestPromptTransfer(t *testing.T) {
 // What a parameter that is nothing would need is left out, and paused where another
 // preset, or this one with other parameters, has made it.
 func TestRulesWithEmptyParametersAreOmitted(t *testing.T) {
-	p, err := Named("crm")
+	p, err := ByName("crm")
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := p.Fill(Names{Team: "t", Inboxes: []string{"i"}, Set: map[string]string{"tag": "hot"}})
+	files, err := p.Fill(Arguments{Team: "t", Inboxes: []string{"i"}, Set: map[string]string{"tag": "hot"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var wanted, paused []string
-	for _, resource := range files.Things {
+	for _, resource := range files.Resources {
 		switch {
-		case resource.Noun != catalog.Rule:
-		case resource.IfThere && resource.Doc["state"] == "paused":
+		case resource.Kind != catalog.Rule:
+		case resource.UpdateOnly && resource.Doc["state"] == "paused":
 			paused = append(paused, resource.ID)
 		default:
 			wanted = append(wanted, resource.ID)
@@ -97,8 +97,8 @@ func TestRulesWithEmptyParametersAreOmitted(t *testing.T) {
 			t.Errorf("%s is not among %v", id, paused)
 		}
 	}
-	last := slices.IndexFunc(files.Things, func(resource manifest.Resource) bool { return resource.ID == "i-tag" })
-	if last != len(files.Things)-1 {
+	last := slices.IndexFunc(files.Resources, func(resource manifest.Resource) bool { return resource.ID == "i-tag" })
+	if last != len(files.Resources)-1 {
 		t.Error("what is wanted is published before the others are paused")
 	}
 }
@@ -119,12 +119,12 @@ func TestRuleIDsAreUnique(t *testing.T) {
 			ids = append(ids, spec.ID)
 		}
 	}
-	p, err := Named("respond-io")
+	p, err := ByName("respond-io")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, assignment := range []string{"round-robin", "least-open", "round-robin-online"} {
-		rules, err := p.RulesOf(Names{Team: "t", Inboxes: []string{"i"}, Set: map[string]string{"assignment": assignment}})
+		rules, err := p.RulesOf(Arguments{Team: "t", Inboxes: []string{"i"}, Set: map[string]string{"assignment": assignment}})
 		if err != nil || len(rules) != 1 {
 			t.Errorf("%s: %v, %+v", assignment, err, rules)
 		}

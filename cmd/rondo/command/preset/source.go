@@ -30,31 +30,31 @@ func (Source) All() ([]httpapi.Preset, error) {
 
 // Things implements httpapi.Presets.
 func (Source) Things(name string, of httpapi.PresetNames) ([]httpapi.PresetThing, error) {
-	p, err := Named(name)
+	p, err := ByName(name)
 	if err != nil {
 		return nil, err
 	}
 	if p.NeedsAdmin() && of.Admin == "" {
-		return nil, cli.Usage("this preset needs a fallback agent: specify admin")
+		return nil, cli.UsageErrorf("this preset needs a fallback agent: specify admin")
 	}
 	set, err := parseSetFlags(of.Set)
 	if err != nil {
 		return nil, err
 	}
-	files, err := p.Fill(Names{Team: of.Team, Inboxes: of.Inboxes, Members: of.Members, Admin: of.Admin, Set: set})
+	files, err := p.Fill(Arguments{Team: of.Team, Inboxes: of.Inboxes, Members: of.Members, Admin: of.Admin, Set: set})
 	if err != nil {
 		return nil, err
 	}
-	resources := make([]httpapi.PresetThing, 0, len(files.Things))
-	for _, wanted := range files.Things {
-		resource := httpapi.PresetThing{Noun: wanted.Noun.Name, ID: wanted.ID, Doc: wanted.Doc}
+	resources := make([]httpapi.PresetThing, 0, len(files.Resources))
+	for _, wanted := range files.Resources {
+		resource := httpapi.PresetThing{Noun: wanted.Kind.Name, ID: wanted.ID, Doc: wanted.Doc}
 		if rate, _ := resource.Doc["rate"].(cli.Doc); rate != nil && rate["limit"] == nil {
 			resource.Doc["rate"] = nil // a rate limit without a limit is invalid
 		}
-		if wanted.Noun == catalog.Rule {
+		if wanted.Kind == catalog.Rule {
 			delete(resource.Doc, "state")
 		}
-		if wanted.IfThere {
+		if wanted.UpdateOnly {
 			resource.Doc = nil
 		}
 		resources = append(resources, resource)

@@ -20,7 +20,7 @@ func printMissedEvents(out io.Writer, s *recovery.Survivor, after uint64) error 
 			fmt.Fprintln(table, "TIME\tEVENT\tCONVERSATION\tCONTACT\tAGENT")
 		}
 		missed++
-		conversation, _ := store.EverConversation(s.State, r.Conversation)
+		conversation, _ := store.ConversationIncludingDeleted(s.State, r.Conversation)
 		contact, _ := s.State.Contacts.Get(r.Contact)
 		of := r.Agent
 		if r.Decision != nil {
@@ -38,7 +38,7 @@ func printMissedEvents(out io.Writer, s *recovery.Survivor, after uint64) error 
 	case missed == 0:
 		fmt.Fprintf(out, "Nothing is missing: this node has no events after entry %d.\n", after)
 	default:
-		fmt.Fprintf(out, "\n%s after entry %d. The running cluster does not have these events, so follow up with these customers.\n", cli.Count(missed, "event"), after)
+		fmt.Fprintf(out, "\n%s after entry %d. The running cluster does not have these events, so follow up with these customers.\n", cli.FormatCount(missed, "event"), after)
 	}
 	return nil
 }

@@ -50,7 +50,7 @@ type recoverOptions struct {
 
 // RecoverCommand returns `rondo recover`.
 func RecoverCommand() *cobra.Command {
-	o := recoverOptions{canPrompt: cli.OnKeyboard}
+	o := recoverOptions{canPrompt: cli.IsInteractive}
 	cmd := &cobra.Command{
 		Use:   "recover",
 		Short: "Create a new cluster from a surviving node after losing quorum",
@@ -69,12 +69,12 @@ func RecoverCommand() *cobra.Command {
 	f.Uint64Var(&o.missed, "missed", 0, "list this node's events after the given entry, the last entry of the recovered node")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if o.yes && !o.othersAreOff {
-			return cli.Usage("--yes requires --old-nodes-are-off: only you can confirm that the old nodes are shut down")
+			return cli.UsageErrorf("--yes requires --old-nodes-are-off: only you can confirm that the old nodes are shut down")
 		}
 		o.config = resolveConfigPath(o.config)
-		config, err := server.LoadStopped(o.config, os.Environ(), cmd.Flags())
+		config, err := server.LoadOffline(o.config, os.Environ(), cmd.Flags())
 		if err != nil {
-			return cli.Usage("configuration:\n%w", err)
+			return cli.UsageErrorf("configuration:\n%w", err)
 		}
 		return o.recover(cmd.Context(), config, cmd.InOrStdin(), cmd.OutOrStdout())
 	}
@@ -97,7 +97,7 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	if r.err != nil || o.inspectOnly {
 		return r.err
 	}
-	if alive := recovery.Answering(ctx, s.Others); len(alive) > 0 {
+	if alive := recovery.ReachableMembers(ctx, s.Others); len(alive) > 0 {
 		return nodesStillReachableError(alive)
 	}
 	if err := o.confirmOldNodesOff(in, out, s); err != nil {
@@ -108,12 +108,12 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 		return fmt.Errorf("generate a cluster id: %w", err)
 	}
 	old, address := s.State.ClusterID, cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
-	kept, err := s.Found(id.String(), address, server.StillRemoved(c, s.State)...)
+	kept, err := s.CreateCluster(id.String(), address, server.RemovedNodesToExclude(c, s.State)...)
 	if err != nil {
 		return fmt.Errorf("recover in %s: %w; nothing was changed", c.DataDir, err)
 	}
 	r.printf("\n")
-	r.printRow("recovered", "%s", cli.Count(s.State.Conversations.Len(), "conversation"))
+	r.printRow("recovered", "%s", cli.FormatCount(s.State.Conversations.Len(), "conversation"))
 	r.printNewCluster(c, id.String(), old, address, kept)
 	r.printNextSteps(c, o.config, false)
 	if len(s.Others) > 0 {
@@ -128,7 +128,7 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 func (r *reportWriter) printSurvivor(s *recovery.Survivor) {
 	r.printRow("node", "%s of cluster %s", s.NodeID, s.State.ClusterID)
 	r.printRow("last entry", "%d of term %d, at %s (%s ago)", s.Last, s.Term, formatTimestamp(s.State.NowMs), formatAge(s.State.NowMs))
-	r.printRow("contains", "%s", cli.Count(s.State.Conversations.Len(), "conversation"))
+	r.printRow("contains", "%s", cli.FormatCount(s.State.Conversations.Len(), "conversation"))
 	r.printRow("may be lost", "later entries that only the other nodes had; usually none, or the last few writes")
 	if s.Quarantine != nil {
 		r.printRow("warning", "%v", s.Quarantine)

@@ -20,7 +20,7 @@ import (
 // stand out.
 func addServerFlags(cmd *cobra.Command) *pflag.FlagSet {
 	f := cmd.Flags()
-	server.Flags(f)
+	server.AddFlags(f)
 	f.VisitAll(func(flag *pflag.Flag) { flag.Hidden = true })
 	return f
 }
@@ -104,7 +104,7 @@ func describeQueuedRequests(requests int) string {
 	if requests == 0 {
 		return "none is pending; new ones are held"
 	}
-	return cli.Count(requests, "request") + " and all new ones are held"
+	return cli.FormatCount(requests, "request") + " and all new ones are held"
 }
 
 func formatTimestamp(ms int64) string {
@@ -123,5 +123,5 @@ func formatAge(ms int64) string {
 		}
 		return fmt.Sprintf("%d h %d min", hours, minutes)
 	}
-	return cli.Count(int(age.Hours()/24), "day")
+	return cli.FormatCount(int(age.Hours()/24), "day")
 }

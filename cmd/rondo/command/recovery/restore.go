@@ -66,14 +66,14 @@ func RestoreCommand() *cobra.Command {
 	f.BoolVar(&o.replace, "replace", false, "replace the existing state in the data directory, keeping a copy of it")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.config = resolveConfigPath(o.config)
-		config, err := server.LoadStopped(o.config, os.Environ(), cmd.Flags())
+		config, err := server.LoadOffline(o.config, os.Environ(), cmd.Flags())
 		if err != nil && !o.list {
-			return cli.Usage("configuration:\n%w", err)
+			return cli.UsageErrorf("configuration:\n%w", err)
 		}
 		if len(args) > 0 {
 			o.from = args[0]
 		}
-		if cli.OnKeyboard() {
+		if cli.IsInteractive() {
 			o.input = cmd.InOrStdin()
 		}
 		if err := o.open(config); err != nil {
@@ -107,7 +107,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		return fmt.Errorf("generate a cluster id: %w", err)
 	}
 	old, from, conversations := s.ClusterID, s.NowMs, s.Conversations.Len()
-	barred := server.StillRemoved(c, s)
+	barred := server.RemovedNodesToExclude(c, s)
 	changed, err := fsm.Restore(s, id.String(), removed.list, time.Now().UnixMilli())
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		s.Nodes.Put(row)
 	}
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
-	kept, err := storage.Replace(c.DataDir, storage.Foundation{
+	kept, err := storage.ReplaceDirectory(c.DataDir, storage.ClusterSeed{
 		NodeID: c.NodeID, ClusterID: s.ClusterID, Address: address, Index: s.Index, Term: s.Term,
 		Write: func(w io.Writer) error { return archive.Write(w, s) },
 	})
@@ -124,7 +124,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		return fmt.Errorf("restore into %s: %w", c.DataDir, err)
 	}
 	r := reportWriter{out: out}
-	r.printRow("restored", "%s, as of %s (%s ago)", cli.Count(conversations, "conversation"), formatTimestamp(from), formatAge(from))
+	r.printRow("restored", "%s, as of %s (%s ago)", cli.FormatCount(conversations, "conversation"), formatTimestamp(from), formatAge(from))
 	r.printRow("from", "%s", loaded.name)
 	r.printRow("removed", "%s", removed.describe(changed))
 	r.printRow("paused", "outgoing requests: %s until rondo resume", describeQueuedRequests(changed.Calls))

@@ -52,7 +52,7 @@ func describeClusters(list []backup.Entry, clusters []string) string {
 	for _, cluster := range clusters {
 		own := slices.DeleteFunc(slices.Clone(list), func(e backup.Entry) bool { return e.Cluster != cluster })
 		first, last := own[0], own[len(own)-1]
-		fmt.Fprintf(&b, "  %s  %s from %s to %s, up to entry %d\n", cluster, cli.Count(len(own), "backup"),
+		fmt.Fprintf(&b, "  %s  %s from %s to %s, up to entry %d\n", cluster, cli.FormatCount(len(own), "backup"),
 			formatTimestamp(first.Time.UnixMilli()), formatTimestamp(last.Time.UnixMilli()), last.Index)
 	}
 	return b.String()

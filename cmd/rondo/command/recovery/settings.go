@@ -46,7 +46,7 @@ func prependSettings(path string, settings []byte) error {
 	}
 	text, err := os.ReadFile(path)
 	if err == nil {
-		text, err = textfile.Settings(text)
+		text, err = textfile.DecodeConfig(text)
 	}
 	if err != nil {
 		return err

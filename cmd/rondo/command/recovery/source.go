@@ -29,7 +29,7 @@ type backupSource struct {
 
 	input io.Reader // the operator's input; nil without a terminal
 
-	location *backup.Place // nil if from is a file outside a backup location
+	location *backup.Destination // nil if from is a file outside a backup location
 }
 
 // A loadedBackup is a backup that was read.
@@ -76,12 +76,12 @@ func (s *backupSource) openFile(path string, c server.Config) error {
 
 // openConfigured selects the first configured location that has backups.
 func (s *backupSource) openConfigured(c server.Config) error {
-	places, err := c.Backup.Places()
+	places, err := c.Backup.OpenDestinations()
 	if err != nil {
 		return err
 	}
 	if len(places) == 0 {
-		return cli.Usage("specify a snapshot file, a backup directory or s3://bucket/prefix (backup.to is not set in the configuration)")
+		return cli.UsageErrorf("specify a snapshot file, a backup directory or s3://bucket/prefix (backup.to is not set in the configuration)")
 	}
 	var failures []error
 	for _, place := range places {
@@ -148,7 +148,7 @@ func readBackup(name string, body io.ReadCloser) (loadedBackup, error) {
 // printBackups lists the backups.
 func (s *backupSource) printBackups(ctx context.Context, out io.Writer) error {
 	if s.location == nil {
-		return cli.Usage("--list needs a backup location, but %s is a single file: use rondo snapshot inspect", s.from)
+		return cli.UsageErrorf("--list needs a backup location, but %s is a single file: use rondo snapshot inspect", s.from)
 	}
 	list, err := s.location.List(ctx)
 	if err != nil {
@@ -178,7 +178,7 @@ func (o *restoreOptions) readRemovals(ctx context.Context, loaded loadedBackup) 
 	if o.location == nil || o.withoutRemovals {
 		return removals{}, nil
 	}
-	list, err := backup.ReadRemoved(ctx, o.location)
+	list, err := backup.ReadRemovals(ctx, o.location)
 	if err == nil && list.UpToDate.IsZero() {
 		err = fmt.Errorf("%s has no list of erased contacts and revoked tokens", o.location)
 	}
@@ -202,5 +202,5 @@ func (r removals) describe(changed fsm.Restoration) string {
 	if !r.known {
 		return "nothing: there is no list of later erasures and revocations. Reapply them manually before you allow access"
 	}
-	return fmt.Sprintf("%s erased and %s revoked after the backup, up to %s", cli.Count(changed.Contacts, "contact"), cli.Count(changed.Tokens, "token"), formatTimestamp(r.upTo.UnixMilli()))
+	return fmt.Sprintf("%s erased and %s revoked after the backup, up to %s", cli.FormatCount(changed.Contacts, "contact"), cli.FormatCount(changed.Tokens, "token"), formatTimestamp(r.upTo.UnixMilli()))
 }

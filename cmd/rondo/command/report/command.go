@@ -54,7 +54,7 @@ today. Teams in trouble come first.`
 func Command(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	cmd := &cobra.Command{Use: "report", Short: "Report on fairness and waiting times", Long: reportHelp + "\n\n" + cli.ExitHelp, Example: reportExamples}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.PersistentFlags().Lookup("output").Usage = "output format: table, json, yaml or csv"
 	by := ""
 	waiting := reportSubcommand(o, "waiting", func(p *cli.Printer, raw []byte) error { return showWaiting(p, raw, by) }, periodFlags, waitingFlags)
@@ -66,7 +66,7 @@ func Command(defaults []string) *cobra.Command {
 	overview := reportSubcommand(o, "overview", showOverview)
 	overview.Short, overview.Long, overview.Example = "Show the current state of every team", overviewHelp, overviewExamples
 	cmd.AddCommand(overview, settingsCommand(o), turns, waiting)
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -108,12 +108,12 @@ func reportSubcommand(o *cli.Options, name string, show func(*cli.Printer, []byt
 		switch {
 		case table:
 			query.Set("format", formatCSV)
-			o.Output = cli.FormTable
-		case o.Output == cli.FormName:
-			return cli.Usage("--output is %q: use table, json, yaml or csv", o.Output)
+			o.Output = cli.FormatTable
+		case o.Output == cli.FormatName:
+			return cli.UsageErrorf("--output is %q: use table, json, yaml or csv", o.Output)
 		}
 		var raw []byte
-		if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		if err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodGet, "/v1/reports/"+name+"?"+query.Encode(), nil, &raw)
 			return err
 		}); err != nil {
@@ -123,7 +123,7 @@ func reportSubcommand(o *cli.Options, name string, show func(*cli.Printer, []byt
 		if table {
 			return p.Data(raw)
 		}
-		if done, err := p.Raw(raw); done {
+		if done, err := p.PrintIfStructured(raw); done {
 			return err
 		}
 		return show(p, raw)
@@ -155,7 +155,7 @@ func (p period) printHeading(out *cli.Printer, title string) error {
 
 // formatInZone shows a time in the zone of the report.
 func (p period) formatInZone(t time.Time) string {
-	zone, err := hours.Load(p.Zone)
+	zone, err := hours.LoadZone(p.Zone)
 	if err != nil {
 		zone = time.UTC
 	}

@@ -27,14 +27,14 @@ func settingsCommand(o *cli.Options) *cobra.Command {
 			method, body = http.MethodPut, settings
 		}
 		var raw []byte
-		if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		if err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, method, "/v1/reports/settings", body, &raw)
 			return err
 		}); err != nil {
 			return err
 		}
 		p := o.Printer(cmd)
-		if done, err := p.Raw(raw); done {
+		if done, err := p.PrintIfStructured(raw); done {
 			return err
 		}
 		if err := decodeReport(raw, &settings); err != nil {

@@ -62,7 +62,7 @@ func (l serviceLevel) String() string {
 
 func showWaiting(p *cli.Printer, raw []byte, by string) error {
 	if by != "" && !slices.Contains(groupings, by) {
-		return cli.Usage("--by is %q: use %s", by, strings.Join(groupings, ", "))
+		return cli.UsageErrorf("--by is %q: use %s", by, strings.Join(groupings, ", "))
 	}
 	var r waitingReport
 	if err := decodeReport(raw, &r); err != nil {

@@ -100,7 +100,7 @@ func (a action) command(o *cli.Options) *cobra.Command {
 		if a.waits {
 			what = "the conversation has an assignee (exit code 1 if it needs manual assignment, 4 on timeout)"
 		}
-		o.AttachChanges(cmd, what)
+		o.AddWriteFlags(cmd, what)
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		body, query, err := a.buildBodyAndQuery(cmd, args, texts, lists)
@@ -163,7 +163,7 @@ func (a action) buildBodyAndQuery(cmd *cobra.Command, args []string, texts map[s
 		}
 		if f.Pointer == confirmedMarker {
 			if text != "true" {
-				return nil, nil, cli.Usage("--%s is required: %s", f.Flag, f.Help)
+				return nil, nil, cli.UsageErrorf("--%s is required: %s", f.Flag, f.Help)
 			}
 			continue
 		}
@@ -175,10 +175,10 @@ func (a action) buildBodyAndQuery(cmd *cobra.Command, args []string, texts map[s
 			return nil, nil, err
 		}
 		if len(f.Choices) > 0 && value != nil && !contains(f.Choices, text) {
-			return nil, nil, cli.Usage("--%s is %q: use %s", f.Flag, text, strings.Join(f.Choices, ", "))
+			return nil, nil, cli.UsageErrorf("--%s is %q: use %s", f.Flag, text, strings.Join(f.Choices, ", "))
 		}
 		if name, ok := strings.CutPrefix(f.Pointer, "?"); ok {
-			query.Set(name, cli.Text(value))
+			query.Set(name, cli.FormatValue(value))
 		} else {
 			cli.Set(body, f.Pointer, value)
 		}
@@ -195,7 +195,7 @@ func setArg(body cli.Doc, f catalog.Field, args []string) error {
 	}
 	value, err := f.Parse(text)
 	if err != nil || value == nil {
-		return cli.Usage("%q is not a non-negative integer", text)
+		return cli.UsageErrorf("%q is not a non-negative integer", text)
 	}
 	cli.Set(body, f.Pointer[3:], value)
 	return nil
@@ -216,12 +216,12 @@ func (a action) isCreateOnly() bool { return strings.HasPrefix(a.use, "create ")
 
 func (a action) run(cmd *cobra.Command, o *cli.Options, method, path string, body cli.Doc) error {
 	var raw []byte
-	err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		var sent any
 		if len(body) > 0 {
 			sent = body
 		}
-		options := o.Keyed()
+		options := o.IdempotencyOptions()
 		if a.isCreateOnly() {
 			options = append(options, client.IfMatch(0))
 		}
@@ -235,10 +235,10 @@ func (a action) run(cmd *cobra.Command, o *cli.Options, method, path string, bod
 		if a.waits {
 			return awaitAssignee(ctx, c, meta, &raw)
 		}
-		return cli.EveryNode(ctx, c, meta.Index)
+		return cli.WaitForAllNodes(ctx, c, meta.Index)
 	})
-	var late *cli.LateError
-	if err != nil && !errors.As(err, &late) && !errors.Is(err, cli.ErrByHand) {
+	var late *cli.WaitTimeoutError
+	if err != nil && !errors.As(err, &late) && !errors.Is(err, cli.ErrManualAssignment) {
 		return err
 	}
 	if shown := a.show(o.Printer(cmd), raw); shown != nil {
@@ -258,7 +258,7 @@ func awaitAssignee(ctx context.Context, c *client.Client, meta *client.Meta, raw
 	if assignee, _ := cli.Get(doc, "/conversation/assignee"); assignee != nil {
 		return nil
 	}
-	now, err := cli.Assigned(ctx, c, cli.Text(id), meta.Index)
+	now, err := cli.WaitForAssignment(ctx, c, cli.FormatValue(id), meta.Index)
 	if now == nil {
 		return err
 	}
@@ -279,7 +279,7 @@ func showAction(p *cli.Printer, raw []byte) error {
 func describeConversation(p *cli.Printer, doc cli.Doc) string {
 	field := func(pointer string) string {
 		v, _ := cli.Get(doc, pointer)
-		return cli.Text(v)
+		return cli.FormatValue(v)
 	}
 	message := field("/conversation/id") + " " + snoozedOrPendingNote(doc)
 	switch assignee := field("/conversation/assignee"); {
@@ -288,11 +288,11 @@ func describeConversation(p *cli.Printer, doc cli.Doc) string {
 	case field("/conversation/status") == "closed":
 		message += "is closed"
 	case assignee != "-":
-		message += "is assigned to " + p.Paint(cli.Green, assignee)
+		message += "is assigned to " + p.Colourize(cli.Green, assignee)
 	case field("/conversation/assignment/state") == "offered":
-		message += "is offered to " + p.Paint(cli.Yellow, field("/conversation/assignment/offer/agent"))
+		message += "is offered to " + p.Colourize(cli.Yellow, field("/conversation/assignment/offer/agent"))
 	default:
-		message += "is unassigned: " + p.Paint(cli.Yellow, field("/conversation/assignment/state"))
+		message += "is unassigned: " + p.Colourize(cli.Yellow, field("/conversation/assignment/state"))
 		if reason := field("/conversation/assignment/reason"); reason != "-" {
 			message += " (" + reason + ")"
 		}
@@ -318,14 +318,14 @@ func showBodyIfAny(p *cli.Printer, raw []byte) error {
 func showDeleted(p *cli.Printer, raw []byte) error {
 	doc := cli.Doc{}
 	if len(bytes.TrimSpace(raw)) > 0 {
-		if done, err := p.Raw(raw); done {
+		if done, err := p.PrintIfStructured(raw); done {
 			return err
 		}
 		if v, err := cli.DecodeDoc(raw); err == nil { // the deletion succeeded even if the body cannot be decoded
 			doc = v
 		}
 	}
-	p.Warn(doc)
+	p.PrintWarnings(doc)
 	if doc["id"] == nil {
 		return p.Line("deleted")
 	}
@@ -335,7 +335,7 @@ func showDeleted(p *cli.Printer, raw []byte) error {
 // showItems prints a single-page list.
 func showItems(columns []catalog.Column) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
-		if done, err := p.Raw(raw); done {
+		if done, err := p.PrintIfStructured(raw); done {
 			return err
 		}
 		doc, err := cli.DecodeDoc(raw)
@@ -349,7 +349,7 @@ func showItems(columns []catalog.Column) func(*cli.Printer, []byte) error {
 				docs = append(docs, d)
 			}
 		}
-		if p.Form == cli.FormName {
+		if p.Format == cli.FormatName {
 			return printIDs(p, docs)
 		}
 		return printTable(p, columns, docs)
@@ -372,7 +372,7 @@ func showExplanation(p *cli.Printer, raw []byte) error {
 		}
 		for _, item := range items {
 			text, _ := cli.Get(item, "/explanation")
-			if err := p.Text(cli.Printable(cli.Text(text)) + "\n"); err != nil {
+			if err := p.Text(cli.Printable(cli.FormatValue(text)) + "\n"); err != nil {
 				return err
 			}
 		}

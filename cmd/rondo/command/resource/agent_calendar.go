@@ -12,12 +12,12 @@ import (
 // readCalendarAddress reads the feed URL from standard input. The URL is a secret, and an
 // argument would be saved in the shell history.
 func readCalendarAddress(body cli.Doc) error {
-	if cli.OnKeyboard() {
+	if cli.IsInteractive() {
 		fmt.Fprint(os.Stderr, "Secret URL of the calendar feed (iCal): ")
 	}
 	line, _ := bufio.NewReader(os.Stdin).ReadString('\n') // a final newline is optional
 	if line = strings.TrimSpace(line); line == "" {
-		return cli.Usage("pass the calendar feed URL on standard input")
+		return cli.UsageErrorf("pass the calendar feed URL on standard input")
 	}
 	body["url"] = line
 	return nil
@@ -25,7 +25,7 @@ func readCalendarAddress(body cli.Doc) error {
 
 // showFields prints a response with one line per field.
 func showFields(p *cli.Printer, raw []byte) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
 	return p.Fields(raw) //nolint:wrapcheck // likewise

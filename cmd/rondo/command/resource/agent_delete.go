@@ -86,7 +86,7 @@ func hasSuccessor(cmd *cobra.Command) bool {
 func getWithTimeout(ctx context.Context, o *cli.Options, path string, result any) error {
 	hasty := *o
 	hasty.Timeout = min(o.Timeout, lookupTimeout)
-	return hasty.Call(ctx, func(ctx context.Context, c *client.Client) error {
+	return hasty.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, path, nil, result)
 		return err
 	})
@@ -130,7 +130,7 @@ func describeOpenConversations(ctx context.Context, o *cli.Options, agent string
 	case !count.Exact:
 		return fmt.Sprintf("more than %d conversations", count.Count)
 	}
-	return cli.Count(count.Count, "conversation")
+	return cli.FormatCount(count.Count, "conversation")
 }
 
 // askConversationHandling prompts for how to handle the agent's conversations. It returns errDeletionDeclined if the user
@@ -152,7 +152,7 @@ func (d agentDeletion) askConversationHandling(cmd *cobra.Command, in *bufio.Rea
 }
 
 func (d agentDeletion) show(p *cli.Printer, raw []byte) error {
-	if err := showDeleted(p, raw); err != nil || p.Form != cli.FormTable {
+	if err := showDeleted(p, raw); err != nil || p.Format != cli.FormatTable {
 		return err
 	}
 	switch {

@@ -37,7 +37,7 @@ func TestDeleteAgentPromptsOnTerminal(t *testing.T) {
 		deleted = ""
 		o := cli.New([]string{s.URL})
 		root := &cobra.Command{Use: "rondo", SilenceErrors: true, SilenceUsage: true}
-		o.Attach(root)
+		o.AddFlags(root)
 		root.AddCommand(deleteAgentCommand(o, func() bool { return true }))
 		var out, requests bytes.Buffer
 		root.SetOut(&out)
@@ -73,7 +73,7 @@ func TestDeleteAgentOffersToRedistribute(t *testing.T) {
 		deleted = ""
 		o := cli.New([]string{s.URL})
 		root := &cobra.Command{Use: "rondo", SilenceErrors: true, SilenceUsage: true}
-		o.Attach(root)
+		o.AddFlags(root)
 		root.AddCommand(deleteAgentCommand(o, func() bool { return true }))
 		var requests bytes.Buffer
 		root.SetOut(io.Discard)

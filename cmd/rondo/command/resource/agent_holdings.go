@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	toAgentField = catalog.Field{Pointer: "/to_agent", Kind: catalog.Text, Flag: "to-agent", Help: "agent who gets the contacts", Of: "agents"}
-	toTeamField  = catalog.Field{Pointer: "/to_team", Kind: catalog.Text, Flag: "to-team", Help: "team whose members share the contacts", Of: "teams"}
+	toAgentField = catalog.Field{Pointer: "/to_agent", Kind: catalog.Text, Flag: "to-agent", Help: "agent who gets the contacts", CompletesFrom: "agents"}
+	toTeamField  = catalog.Field{Pointer: "/to_team", Kind: catalog.Text, Flag: "to-team", Help: "team whose members share the contacts", CompletesFrom: "teams"}
 
 	holdingsAction = action{use: "holdings AGENT", short: "Show what an agent owns and which settings refer to them, even after deletion",
 		args: []string{"agents"}, route: "GET /v1/agents/{0}/holdings", show: showHoldings}
@@ -19,7 +19,7 @@ var (
 		args: []string{"agents"}, route: "POST /v1/agents/{0}/redistribute", fields: []catalog.Field{toAgentField, toTeamField, conversationsField("/conversations")},
 		show: func(p *cli.Printer, raw []byte) error {
 			return showDocOrName(p, raw, func(doc cli.Doc) error {
-				return p.Line("redistribution started; follow it with rondo agent holdings %s", cli.Text(doc["id"]))
+				return p.Line("redistribution started; follow it with rondo agent holdings %s", cli.FormatValue(doc["id"]))
 			})
 		}}
 )
@@ -37,7 +37,7 @@ type holdings struct {
 }
 
 func showHoldings(p *cli.Printer, raw []byte) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	var h holdings
@@ -58,9 +58,9 @@ func (h holdings) text() string {
 		b.WriteString("at least ")
 	}
 	if h.Accounts > 0 {
-		b.WriteString(cli.Count(h.Accounts, "account") + ", ")
+		b.WriteString(cli.FormatCount(h.Accounts, "account") + ", ")
 	}
-	fmt.Fprintf(&b, "%s, %s and %s\n", cli.Count(h.Contacts, "contact"), cli.Count(h.Conversations, "conversation"), cli.Count(h.Leads, "lead"))
+	fmt.Fprintf(&b, "%s, %s and %s\n", cli.FormatCount(h.Contacts, "contact"), cli.FormatCount(h.Conversations, "conversation"), cli.FormatCount(h.Leads, "lead"))
 	for _, r := range h.References {
 		fmt.Fprintf(&b, "  %s: %s", strings.ReplaceAll(r.Kind, "_", " "), r.ID)
 		if r.Blocks {

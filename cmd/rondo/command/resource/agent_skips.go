@@ -12,14 +12,14 @@ import (
 )
 
 var skippedColumns = []catalog.Column{
-	catalog.Moment("AT", "/at"), catalog.Plain("REASON", "/reason"), catalog.Plain("CONVERSATION", "/conversation"),
-	catalog.Plain("TEAM", "/team"), catalog.Plain("ASSIGNEE", "/assignee"), catalog.Plain("DECISION", "/decision"),
+	catalog.TimestampColumn("AT", "/at"), catalog.TextColumn("REASON", "/reason"), catalog.TextColumn("CONVERSATION", "/conversation"),
+	catalog.TextColumn("TEAM", "/team"), catalog.TextColumn("ASSIGNEE", "/assignee"), catalog.TextColumn("DECISION", "/decision"),
 }
 
 // showSkipped prints how often an agent was skipped, by reason and team, followed by the
 // latest decisions.
 func showSkipped(p *cli.Printer, raw []byte) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	doc, err := cli.DecodeDoc(raw)
@@ -32,16 +32,16 @@ func showSkipped(p *cli.Printer, raw []byte) error {
 			decisions = append(decisions, d)
 		}
 	}
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		for _, d := range decisions {
-			if err := p.Line("%s", cli.Text(d["decision"])); err != nil {
+			if err := p.Line("%s", cli.FormatValue(d["decision"])); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "times %s was skipped: %s\n", cli.Text(doc["agent"]), cli.Text(doc["total"]))
+	fmt.Fprintf(&b, "times %s was skipped: %s\n", cli.FormatValue(doc["agent"]), cli.FormatValue(doc["total"]))
 	if len(decisions) > 0 {
 		fmt.Fprintf(&b, "    from %s to %s\n", formatLocalTime(doc, "first"), formatLocalTime(doc, "last"))
 		fmt.Fprintf(&b, "  by reason: %s\n", formatCounts(doc["by_reason"]))
@@ -51,7 +51,7 @@ func showSkipped(p *cli.Printer, raw []byte) error {
 		b.WriteString("  older decisions are no longer retained\n")
 	}
 	if token := doc["next_page_token"]; token != nil {
-		fmt.Fprintf(&b, "  more results exist; continue with --page-token %s\n", cli.Text(token))
+		fmt.Fprintf(&b, "  more results exist; continue with --page-token %s\n", cli.FormatValue(token))
 	}
 	if err := p.Text(cli.Printable(b.String())); err != nil || len(decisions) == 0 {
 		return err
@@ -67,13 +67,13 @@ func formatCounts(v any) string {
 		names = append(names, name)
 	}
 	number := func(name string) int {
-		n, _ := strconv.Atoi(cli.Text(counts[name]))
+		n, _ := strconv.Atoi(cli.FormatValue(counts[name]))
 		return n
 	}
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(cmp.Compare(number(b), number(a)), cmp.Compare(a, b)) })
 	parts := make([]string, 0, len(names))
 	for _, name := range names {
-		parts = append(parts, name+" "+cli.Text(counts[name]))
+		parts = append(parts, name+" "+cli.FormatValue(counts[name]))
 	}
 	return strings.Join(parts, ", ")
 }

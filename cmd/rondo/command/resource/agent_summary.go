@@ -10,7 +10,7 @@ import (
 
 // showSummary prints what an agent missed while away.
 func showSummary(p *cli.Printer, raw []byte) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	doc, err := cli.DecodeDoc(raw)
@@ -19,12 +19,12 @@ func showSummary(p *cli.Printer, raw []byte) error {
 	}
 	since, _ := cli.Get(doc, "/since")
 	var b strings.Builder
-	fmt.Fprintf(&b, "Since %s:\n", catalog.Local(since))
+	fmt.Fprintf(&b, "Since %s:\n", catalog.FormatLocalTime(since))
 	if offer, _ := cli.Get(doc, "/offer"); offer != nil {
 		at := fieldFormatter(offer)
 		fmt.Fprintf(&b, "offered to you: %s  %s s left  rondo offer accept %s\n", at("conversation"), at("seconds_left"), at("id"))
 	}
-	writeSummarySection(&b, doc, "yours", "still assigned to you", cli.Text)
+	writeSummarySection(&b, doc, "yours", "still assigned to you", cli.FormatValue)
 	writeSummarySection(&b, doc, "taken", "no longer assigned to you", func(v any) string {
 		at := fieldFormatter(v)
 		return fmt.Sprintf("%s  %s  %s by %s  %s", at("conversation"), describeAssignee(at("assignee")), at("event"), at("by"), formatLocalTime(v, "at"))
@@ -52,13 +52,13 @@ func showSummary(p *cli.Printer, raw []byte) error {
 func fieldFormatter(v any) func(string) string {
 	return func(name string) string {
 		value, _ := cli.Get(v, "/"+name)
-		return cli.Text(value)
+		return cli.FormatValue(value)
 	}
 }
 
 func formatLocalTime(v any, name string) string {
 	value, _ := cli.Get(v, "/"+name)
-	return catalog.Local(value)
+	return catalog.FormatLocalTime(value)
 }
 
 func describeAssignee(agent string) string {
@@ -71,7 +71,7 @@ func describeAssignee(agent string) string {
 // writeSummarySection writes one section of the summary: ids on a single line, other items one per line.
 func writeSummarySection(b *strings.Builder, doc cli.Doc, name, title string, line func(any) string) {
 	count, _ := cli.Get(doc, "/"+name+"/count")
-	fmt.Fprintf(b, "%s: %s\n", title, cli.Text(count))
+	fmt.Fprintf(b, "%s: %s\n", title, cli.FormatValue(count))
 	var lines []string
 	for _, item := range listAt(doc, "/"+name+"/items") {
 		lines = append(lines, line(item))

@@ -70,7 +70,7 @@ func showPresence(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		field := func(pointer string) string {
 			v, _ := cli.Get(doc, pointer)
-			return cli.Text(v)
+			return cli.FormatValue(v)
 		}
 		message := field("/id") + " is " + strings.ReplaceAll(field("/presence/status"), "_", " ")
 		if until := field("/presence/until"); until != "-" {
@@ -119,8 +119,8 @@ var historyAction = action{
 }
 
 var historyColumns = []catalog.Column{
-	catalog.Plain("STATUS", "/status"), catalog.Moment("FROM", "/from"), catalog.Moment("TO", "/to"), catalog.Moment("UNTIL", "/until"),
-	catalog.Plain("REASON", "/reason"), catalog.Plain("BY", "/by"), catalog.Plain("ID", "/id"),
+	catalog.TextColumn("STATUS", "/status"), catalog.TimestampColumn("FROM", "/from"), catalog.TimestampColumn("TO", "/to"), catalog.TimestampColumn("UNTIL", "/until"),
+	catalog.TextColumn("REASON", "/reason"), catalog.TextColumn("BY", "/by"), catalog.TextColumn("ID", "/id"),
 }
 
 var groupActions = []action{
@@ -137,7 +137,7 @@ func presenceCommand(defaults []string) *cobra.Command {
 		Use: "presence", Short: "Manage agents' presence", Long: presenceHelp + "\n\n" + cli.ExitHelp,
 		Example: "  rondo presence set mallory --status away --reason dentist --from 14:00 --until 16:00\n  rondo presence list",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	listed := listCommand(o, catalog.Agent)
 	listed.Short = "List agents with their presence"
 	cmd.AddCommand(listed)
@@ -170,10 +170,10 @@ func agentCommands(o *cli.Options) []*cobra.Command {
 	cmd.Flags().StringVar(&site, "site", "", "URL that the agent uses to reach Rondo, such as https://rondo.example (default: the first server)")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if at, err := url.Parse(site); site != "" && (err != nil || at.Host == "" || at.Scheme != "https" && at.Scheme != "http") {
-			return cli.Usage("--site is %q: use a URL such as https://rondo.example", site)
+			return cli.UsageErrorf("--site is %q: use a URL such as https://rondo.example", site)
 		}
 		newSecret := secret.New()
-		return o.Call(cmd.Context(), func(ctx context.Context, api *client.Client) error {
+		return o.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
 			var raw []byte
 			if _, err := api.Do(ctx, http.MethodPost, "/v1/agents/"+url.PathEscape(args[0])+"/invite", map[string]string{"secret_sha256": secret.HexHash(newSecret)}, &raw); err != nil {
 				return err
@@ -187,11 +187,11 @@ func agentCommands(o *cli.Options) []*cobra.Command {
 				return err
 			}
 			p := o.Printer(cmd)
-			if shown, err := p.Raw(raw); shown {
+			if shown, err := p.PrintIfStructured(raw); shown {
 				return err
 			}
 			return p.Text(strings.TrimRight(site, "/") + path + "\n")
 		})
 	}
-	return []*cobra.Command{cmd, deleteAgentCommand(o, cli.OnKeyboard)}
+	return []*cobra.Command{cmd, deleteAgentCommand(o, cli.IsInteractive)}
 }

@@ -83,10 +83,10 @@ func (a bulkAction) command(o *cli.Options) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		arg := strings.Join(args, "")
 		if n, err := strconv.Atoi(arg); a.field == "priority" && (err != nil || n < 0 || n > store.MaxPriority) {
-			return cli.Usage("the priority is %q: use a number from 0 to %d", arg, store.MaxPriority)
+			return cli.UsageErrorf("the priority is %q: use a number from 0 to %d", arg, store.MaxPriority)
 		}
 		if name, empty := findEmptyFlag(cmd); empty {
-			return cli.Usage("--%s is empty: give it a value, or leave it out", name)
+			return cli.UsageErrorf("--%s is empty: give it a value, or leave it out", name)
 		}
 		query, err := filters.query()
 		if err != nil {
@@ -101,7 +101,7 @@ func (a bulkAction) command(o *cli.Options) *cobra.Command {
 		}
 		p := o.Printer(cmd)
 		if !*yes {
-			fmt.Fprintf(p.Err, "%s selected; add --yes to apply the action\n", cli.Count(len(rows), "conversation"))
+			fmt.Fprintf(p.Err, "%s selected; add --yes to apply the action\n", cli.FormatCount(len(rows), "conversation"))
 			return nil
 		}
 		if o.Key == "" {
@@ -130,7 +130,7 @@ func findEmptyFlag(cmd *cobra.Command) (name string, found bool) {
 // listMatchingConversations reads all matches before anything is changed, because a change can move a conversation
 // to a later page.
 func listMatchingConversations(ctx context.Context, o *cli.Options, query url.Values) (rows []bulkRow, err error) {
-	err = o.Call(ctx, func(ctx context.Context, c *client.Client) error {
+	err = o.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
 		got, err := fetchPages(ctx, c, listRequest{path: catalog.Conversation.Path(), query: query})
 		if err != nil {
 			return err
@@ -201,7 +201,7 @@ func toBulkResult(result client.Result) bulkResult {
 
 func (r bulkResult) print(p *cli.Printer) error {
 	line := strings.TrimSpace(r.Conversation + "  " + r.Result + "  " + r.Detail)
-	if p.Form == cli.FormJSON {
+	if p.Format == cli.FormatJSON {
 		text, _ := json.Marshal(r) // strings always encode
 		line = string(text)
 	}
@@ -239,7 +239,7 @@ func applyBulk(ctx context.Context, o *cli.Options, p *cli.Printer, writes []cli
 	}
 	fmt.Fprintf(p.Err, "%d changed, %d unchanged, %d rejected\n", counts[bulkChanged], counts[bulkUnchanged], counts[bulkRejected])
 	if n := counts[bulkRejected]; n > 0 {
-		return fmt.Errorf("%d of %s %w", n, cli.Count(len(writes), "conversation"), errSomeRejected)
+		return fmt.Errorf("%d of %s %w", n, cli.FormatCount(len(writes), "conversation"), errSomeRejected)
 	}
 	return nil
 }

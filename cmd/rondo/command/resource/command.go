@@ -9,7 +9,7 @@ import (
 
 // A commandGroup describes the commands of one resource kind.
 type commandGroup struct {
-	kind          *catalog.Noun
+	kind          *catalog.Resource
 	short         string
 	long          string
 	example       string
@@ -42,7 +42,7 @@ func Commands(defaults []string) []*cobra.Command {
 	list = append(list, presenceCommand(defaults), notificationCommand(defaults), tokenCommand(defaults), webhookCommand(defaults), connectorCommand(defaults))
 	list = append(list, explainCommand(defaults))
 	for _, cmd := range list {
-		cli.Strict(cmd)
+		cli.UseClientExitCodes(cmd)
 	}
 	return list
 }
@@ -50,9 +50,9 @@ func Commands(defaults []string) []*cobra.Command {
 func (g commandGroup) command(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	cmd := &cobra.Command{Use: g.kind.Name, Aliases: []string{g.kind.Plural}, Short: g.short, Long: g.long + "\n\n" + cli.ExitHelp, Example: g.example}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.AddCommand(listCommand(o, g.kind), showCommand(o, g.kind))
-	if g.kind.Configured() {
+	if g.kind.IsWritable() {
 		cmd.AddCommand(writeCommand(o, g.kind, true), writeCommand(o, g.kind, false), editCommand(o, g.kind),
 			revisionsCommand(o, g.kind), diffCommand(o, g.kind))
 	}

@@ -205,7 +205,7 @@ func TestCreateRejectsExistingResource(t *testing.T) {
 		if len(requests) != 1 || requests[0].ifNoneMatch != "*" || out != "" {
 			t.Errorf("rondo %s: asked %+v, shows %q", args, requests, out)
 		}
-		if message := cli.Explain(err); !strings.HasPrefix(message, "Not created: it exists already") || !strings.Contains(message, hint) {
+		if message := cli.ErrorWithHint(err); !strings.HasPrefix(message, "Not created: it exists already") || !strings.Contains(message, hint) {
 			t.Errorf("rondo %s: %s", args, message)
 		}
 	}

@@ -57,8 +57,8 @@ func completeField(cmd *cobra.Command, o *cli.Options, f catalog.Field) {
 	switch {
 	case f.Choices != nil:
 		_ = cmd.RegisterFlagCompletionFunc(f.Flag, cobra.FixedCompletions(f.Choices, cobra.ShellCompDirectiveNoFileComp))
-	case f.Of != "":
-		completeIDs(cmd, o, f.Flag, f.Of)
+	case f.CompletesFrom != "":
+		completeIDs(cmd, o, f.Flag, f.CompletesFrom)
 	}
 }
 
@@ -70,12 +70,12 @@ func idsWithPrefix(ctx context.Context, o *cli.Options, plural, prefix string) [
 	}
 	hasty := *o
 	hasty.Timeout = completionTimeout
-	n, ok := catalog.Named(plural)
-	if !ok || hasty.Check() != nil {
+	n, ok := catalog.FindResource(plural)
+	if !ok || hasty.Validate() != nil {
 		return nil
 	}
 	var found []cobra.Completion
-	_ = hasty.Call(ctx, func(ctx context.Context, c *client.Client) error {
+	_ = hasty.WithClient(ctx, func(ctx context.Context, c *client.Client) error {
 		query := url.Values{"limit": {"200"}, "consistency": {"stale"}}
 		if n == catalog.Conversation {
 			query.Set("sort", "-opened_at")

@@ -29,18 +29,18 @@ func showFailedItems(p *cli.Printer, raw []byte) error {
 	if len(items) == 0 {
 		return p.Line("no failed items")
 	}
-	state := catalog.Column{Head: "STATE", Cell: func(d cli.Doc) cli.Cell {
+	state := catalog.Column{Header: "STATE", Cell: func(d cli.Doc) cli.Cell {
 		if final, _ := d["final"].(bool); final {
 			return cli.Cell{Text: "final"}
 		}
 		return cli.Cell{Text: "retrying"}
 	}}
-	return printTable(p, []catalog.Column{catalog.Plain("ITEM", "/id"), state, catalog.Ago("SINCE", "/since"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("CAUSE", "/detail")}, items)
+	return printTable(p, []catalog.Column{catalog.TextColumn("ITEM", "/id"), state, catalog.AgeColumn("SINCE", "/since"), catalog.TextColumn("CONVERSATION", "/conversation"), catalog.TextColumn("CAUSE", "/detail")}, items)
 }
 
 // showRetriedItems also says which of the listed items a retry leaves alone.
 func showRetriedItems(p *cli.Printer, raw []byte) error {
-	if err := showFailedItems(p, raw); err != nil || p.Form != cli.FormTable {
+	if err := showFailedItems(p, raw); err != nil || p.Format != cli.FormatTable {
 		return err
 	}
 	doc, _ := cli.DecodeDoc(raw) // showFailedItems has decoded it
@@ -56,7 +56,7 @@ func showRetriedItems(p *cli.Printer, raw []byte) error {
 	if final == 0 {
 		return nil
 	}
-	return p.Text(fmt.Sprintf("\nFinal items that were not retried: %d\n%sTo remove them, run: rondo connector dismiss %s --item ITEM\n", final, why, cli.Text(doc["connector"]))) //nolint:wrapcheck // it says where it could not write
+	return p.Text(fmt.Sprintf("\nFinal items that were not retried: %d\n%sTo remove them, run: rondo connector dismiss %s --item ITEM\n", final, why, cli.FormatValue(doc["connector"]))) //nolint:wrapcheck // it says where it could not write
 }
 
 // dismissItemsCommand is `rondo connector dismiss`. The response lists only the remaining items,
@@ -67,7 +67,7 @@ func dismissItemsCommand(o *cli.Options) *cobra.Command {
 		use: "dismiss CONNECTOR", short: "Give up failed items and remove them from the list", args: []string{"connectors"},
 		route: "POST /v1/connectors/{0}/dismiss", fields: []catalog.Field{itemFlag},
 		show: func(p *cli.Printer, raw []byte) error {
-			if p.Form == cli.FormTable {
+			if p.Format == cli.FormatTable {
 				if err := p.Text(fmt.Sprintf("Items dismissed: %d\n", dismissed)); err != nil {
 					return err //nolint:wrapcheck // it says where it could not write
 				}
@@ -79,7 +79,7 @@ func dismissItemsCommand(o *cli.Options) *cobra.Command {
 		if item, _ := cmd.Flags().GetString(itemFlag.Flag); item != "" {
 			return nil
 		}
-		return o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		return o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			var listed struct{ Items []struct{} }
 			_, err := c.Do(ctx, http.MethodGet, "/v1/connectors/"+url.PathEscape(args[0])+"/failed-items", nil, &listed)
 			dismissed = len(listed.Items)

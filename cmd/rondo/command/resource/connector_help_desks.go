@@ -17,18 +17,18 @@ var helpDeskActions = []action{
 }
 
 var turnColumns = []catalog.Column{
-	catalog.Plain("AGENT", "/agent"), catalog.Plain("HELP DESK ACCOUNT", "/account"), catalog.Plain("RONDO", "/here"), catalog.Plain("HELP DESK", "/there"),
+	catalog.TextColumn("AGENT", "/agent"), catalog.TextColumn("HELP DESK ACCOUNT", "/account"), catalog.TextColumn("RONDO", "/here"), catalog.TextColumn("HELP DESK", "/there"),
 }
 
 var differenceColumns = []catalog.Column{
-	catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("REMOTE ID", "/remote_id"), catalog.Plain("RONDO", "/here"),
-	catalog.Plain("HELP DESK", "/there"), catalog.Plain("REASON", "/reason"),
+	catalog.TextColumn("CONVERSATION", "/conversation"), catalog.TextColumn("REMOTE ID", "/remote_id"), catalog.TextColumn("RONDO", "/here"),
+	catalog.TextColumn("HELP DESK", "/there"), catalog.TextColumn("REASON", "/reason"),
 }
 
 // decodeOrPrintDoc decodes a response. done is true if it was printed as JSON or YAML instead, or on
 // error.
 func decodeOrPrintDoc(p *cli.Printer, raw []byte) (doc cli.Doc, done bool, err error) {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return nil, true, err
 	}
 	doc, err = cli.DecodeDoc(raw)
@@ -50,9 +50,9 @@ func showSources(p *cli.Printer, raw []byte) error {
 		return err
 	}
 	if doc["reason"] != nil {
-		return fmt.Errorf("cannot list the provider's inboxes: %s", cli.Printable(cli.Text(doc["detail"])))
+		return fmt.Errorf("cannot list the provider's inboxes: %s", cli.Printable(cli.FormatValue(doc["detail"])))
 	}
-	columns := []catalog.Column{catalog.Plain("SOURCE", "/source"), catalog.Plain("NAME", "/name"), catalog.Plain("INBOX", "/inbox")}
+	columns := []catalog.Column{catalog.TextColumn("SOURCE", "/source"), catalog.TextColumn("NAME", "/name"), catalog.TextColumn("INBOX", "/inbox")}
 	return printTable(p, columns, itemsAt(doc, "/items"))
 }
 
@@ -64,7 +64,7 @@ func showHelpDesk(p *cli.Printer, raw []byte) error {
 	var b strings.Builder
 	switch {
 	case doc["reason"] != nil:
-		fmt.Fprintf(&b, "requests to the help desk have been failing since %s: %s\n", formatLocalTime(doc, "failed_at"), cli.Text(doc["detail"]))
+		fmt.Fprintf(&b, "requests to the help desk have been failing since %s: %s\n", formatLocalTime(doc, "failed_at"), cli.FormatValue(doc["detail"]))
 	case doc["assignments"] == "off":
 		fmt.Fprintf(&b, "sync is off: set assignments to compare or write\n")
 	case doc["listed_at"] == nil:
@@ -73,10 +73,10 @@ func showHelpDesk(p *cli.Printer, raw []byte) error {
 	matched, there := itemsAt(doc, "/matched"), itemsAt(doc, "/only_there")
 	fmt.Fprintf(&b, "%d matched\n", len(matched))
 	for _, one := range there {
-		fmt.Fprintf(&b, "  only in the help desk: %s\n", strings.Join(strings.Fields(cli.Text(one["id"])+" "+textOf(one["name"])+" "+textOf(one["email"])), " "))
+		fmt.Fprintf(&b, "  only in the help desk: %s\n", strings.Join(strings.Fields(cli.FormatValue(one["id"])+" "+textOf(one["name"])+" "+textOf(one["email"])), " "))
 	}
 	for _, agent := range listAt(doc, "/only_here") {
-		fmt.Fprintf(&b, "  only in Rondo: %s\n", cli.Text(agent))
+		fmt.Fprintf(&b, "  only in Rondo: %s\n", cli.FormatValue(agent))
 	}
 	return p.Text(cli.Printable(b.String())) //nolint:wrapcheck // it says where it could not write
 }
@@ -85,7 +85,7 @@ func textOf(v any) string {
 	if v == nil {
 		return ""
 	}
-	return cli.Text(v)
+	return cli.FormatValue(v)
 }
 
 // maxExplanations is the maximum number of differences to explain.
@@ -97,10 +97,10 @@ func showComparison(p *cli.Printer, raw []byte) error {
 		return err
 	}
 	items := itemsAt(doc, "/items")
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		return printTable(p, differenceColumns, items)
 	}
-	if err := p.Text(cli.Printable(summariseAgreement(doc))); err != nil || doc["compared"] == nil || cli.Text(doc["compared"]) == "0" {
+	if err := p.Text(cli.Printable(summariseAgreement(doc))); err != nil || doc["compared"] == nil || cli.FormatValue(doc["compared"]) == "0" {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
 	if err := printTable(p, turnColumns, itemsAt(doc, "/turns")); err != nil || len(items) == 0 {
@@ -134,7 +134,7 @@ func summariseAgreement(doc cli.Doc) string {
 }
 
 func intField(doc cli.Doc, name string) int {
-	n, _ := strconv.Atoi(cli.Text(doc[name])) // the API sends numbers
+	n, _ := strconv.Atoi(cli.FormatValue(doc[name])) // the API sends numbers
 	return n
 }
 
@@ -144,7 +144,7 @@ func explainDifferences(items []cli.Doc) string {
 	for _, item := range items[:min(len(items), maxExplanations)] {
 		why := strings.TrimSpace(textOf(item["detail"]) + " " + textOf(item["why"]))
 		if why != "" {
-			fmt.Fprintf(&b, "\n%s: %s\n", cli.Text(item["conversation"]), why)
+			fmt.Fprintf(&b, "\n%s: %s\n", cli.FormatValue(item["conversation"]), why)
 		}
 	}
 	return b.String()

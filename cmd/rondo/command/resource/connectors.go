@@ -35,7 +35,7 @@ var removeConnector = action{use: "remove CONNECTOR", short: "Remove a connector
 func connectorCommand(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	cmd := &cobra.Command{Use: "connector", Aliases: []string{"connectors"}, Short: "Manage connectors for WhatsApp, email, help desks and other providers", Long: connectorHelp + "\n\n" + cli.ExitHelp, Example: connectorExamples}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.AddCommand(listCommand(o, catalog.Connector), showCommand(o, catalog.Connector), editCommand(o, catalog.Connector), revisionsCommand(o, catalog.Connector), diffCommand(o, catalog.Connector), key.Command(o))
 	cmd.AddCommand(connector.Commands(o)...)
 	cmd.AddCommand(importer.DeskCommand(o, completeArgs(o, "connectors")))

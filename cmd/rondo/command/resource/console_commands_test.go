@@ -75,7 +75,7 @@ var placeholder = regexp.MustCompile(`\{(\d)\}`)
 // its pointer.
 var kinds = map[catalog.Kind]string{
 	catalog.Text: "text", catalog.Choice: "text", catalog.Number: "text", catalog.Time: "text", catalog.Bool: "bool",
-	catalog.List: "list", catalog.Agents: "people", catalog.Roster: "people",
+	catalog.List: "list", catalog.Agents: "people", catalog.Members: "people",
 }
 
 func flagsByPointer(fields []catalog.Field) map[string][2]string {
@@ -137,7 +137,7 @@ func commandsForConsole() []consoleCommand {
 				list = append(list, c)
 			}
 		}
-		if g.kind.Configured() {
+		if g.kind.IsWritable() {
 			patch := consoleCommand{Call: "PATCH " + g.kind.Path() + "/{}", Words: g.kind.Name + " set", Args: []string{"0"}, Flags: flagsByPointer(g.kind.Fields)}
 			edit := consoleCommand{Call: patch.Call, Words: g.kind.Name + " edit", Args: []string{"0"}, Rest: "edit"}
 			create := patch // the console replaces nothing by PUT

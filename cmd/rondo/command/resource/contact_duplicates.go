@@ -18,8 +18,8 @@ import (
 const duplicatesPath = "/v1/doubles"
 
 var duplicateColumns = []catalog.Column{
-	catalog.Plain("ADDRESS", "/address"), catalog.Plain("KEEP", "/keep"),
-	{Head: "MERGE", Cell: func(d cli.Doc) cli.Cell { return cli.Cell{Text: cli.Text(toAnySlice(idsToMergeAway(d)))} }},
+	catalog.TextColumn("ADDRESS", "/address"), catalog.TextColumn("KEEP", "/keep"),
+	{Header: "MERGE", Cell: func(d cli.Doc) cli.Cell { return cli.Cell{Text: cli.FormatValue(toAnySlice(idsToMergeAway(d)))} }},
 }
 
 // duplicatesCommand returns `rondo contact doubles`, also available as `duplicates`.
@@ -43,7 +43,7 @@ func duplicatesCommand(o *cli.Options) *cobra.Command {
 			return showList(cmd, o, l, duplicateColumns)
 		}
 		p := o.Printer(cmd)
-		return o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		return o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			m := duplicateMerger{client: c, p: p, mergedInto: map[string]string{}, rejected: map[string]bool{}}
 			if err := m.mergeAll(ctx); err != nil {
 				return err
@@ -62,7 +62,7 @@ func idsToMergeAway(duplicate cli.Doc) (ids []string) {
 	list, _ := duplicate["contacts"].([]any)
 	for _, item := range list {
 		if contact, ok := item.(cli.Doc); ok && contact["id"] != duplicate["keep"] {
-			ids = append(ids, cli.Text(contact["id"]))
+			ids = append(ids, cli.FormatValue(contact["id"]))
 		}
 	}
 	return ids
@@ -115,7 +115,7 @@ func (m *duplicateMerger) mergeAll(ctx context.Context) error {
 }
 
 func (m *duplicateMerger) mergeSet(ctx context.Context, duplicate cli.Doc) error {
-	keep := m.survivingID(cli.Text(duplicate["keep"]))
+	keep := m.survivingID(cli.FormatValue(duplicate["keep"]))
 	for _, id := range idsToMergeAway(duplicate) {
 		if m.survivingID(id) != id || id == keep || m.rejected[id] {
 			continue // already handled through another address
@@ -136,7 +136,7 @@ func (m *duplicateMerger) mergeSet(ctx context.Context, duplicate cli.Doc) error
 		}
 		m.mergedInto[id] = keep
 		m.merged++
-		if err := m.p.Line("%s merged into %s (%s)", id, keep, cli.Text(duplicate["address"])); err != nil {
+		if err := m.p.Line("%s merged into %s (%s)", id, keep, cli.FormatValue(duplicate["address"])); err != nil {
 			return err
 		}
 	}

@@ -72,7 +72,7 @@ func showErased(p *cli.Printer, raw []byte) error {
 
 // showFollowers prints a list of agents, given as ids or as objects.
 func showFollowers(p *cli.Printer, raw []byte) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	doc, err := cli.DecodeDoc(raw)
@@ -88,7 +88,7 @@ func showFollowers(p *cli.Printer, raw []byte) error {
 					agent = object["id"]
 				}
 			}
-			if err := p.Line("%s", cli.Text(agent)); err != nil {
+			if err := p.Line("%s", cli.FormatValue(agent)); err != nil {
 				return err
 			}
 		}

@@ -32,7 +32,7 @@ func undoCommand(o *cli.Options) *cobra.Command {
 		ValidArgsFunction: completeArgs(o, "conversations"),
 	}
 	cmd.Flags().StringVar(&reason, reasonField.Flag, "", reasonField.Help)
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		return sendWrite(cmd, o, showAction, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			id, err := newestDecision(ctx, c, args[0])
@@ -43,7 +43,7 @@ func undoCommand(o *cli.Options) *cobra.Command {
 			if reason != "" {
 				body["reason"] = reason
 			}
-			return c.Do(ctx, http.MethodPost, "/v1/decisions/"+url.PathEscape(id)+"/undo", body, raw, o.Keyed()...)
+			return c.Do(ctx, http.MethodPost, "/v1/decisions/"+url.PathEscape(id)+"/undo", body, raw, o.IdempotencyOptions()...)
 		})
 	}
 	return cmd
@@ -56,8 +56,8 @@ func newestDecision(ctx context.Context, c *client.Client, conversation string) 
 	}
 	items, _ := list["items"].([]any)
 	if len(items) == 0 {
-		return "", cli.Usage("conversation %s has no decisions", conversation)
+		return "", cli.UsageErrorf("conversation %s has no decisions", conversation)
 	}
 	id, _ := cli.Get(items[0], "/id")
-	return cli.Text(id), nil
+	return cli.FormatValue(id), nil
 }

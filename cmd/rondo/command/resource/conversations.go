@@ -46,13 +46,13 @@ var (
 	requires    = catalog.Field{Pointer: "/requires", Kind: catalog.Mapping, Flag: "requires", Help: "requirement for the agent, such as language=es, region=EU or skill=vip (repeatable)"}
 
 	requiredSkills = catalog.Field{Pointer: "/requires/skills", Kind: catalog.Skills, Flag: "skills", Help: "required skills, such as tax,billing=4; billing=4/2@1m/0@5m asks for level 2 after a minute and for none after five"}
-	excludedAgents = catalog.Field{Pointer: "/requires/not", Kind: catalog.List, Flag: "not", Help: "comma-separated agents who must not be assigned automatically", Of: "agents"}
+	excludedAgents = catalog.Field{Pointer: "/requires/not", Kind: catalog.List, Flag: "not", Help: "comma-separated agents who must not be assigned automatically", CompletesFrom: "agents"}
 
 	direction   = catalog.Field{Pointer: "/direction", Kind: catalog.Choice, Flag: "direction", Choices: []string{"inbound", "outbound"}, Help: "message direction"}
 	sentAt      = catalog.Field{Pointer: "/sent_at", Kind: catalog.Text, Flag: "sent-at", Help: "time the message was sent (RFC 3339); informational only"}
-	ifAssignee  = catalog.Field{Pointer: "/if_assignee", Kind: catalog.Text, Flag: "if-assignee", Help: "fail unless this agent is the assignee", Of: "agents"}
+	ifAssignee  = catalog.Field{Pointer: "/if_assignee", Kind: catalog.Text, Flag: "if-assignee", Help: "fail unless this agent is the assignee", CompletesFrom: "agents"}
 	ifDecision  = catalog.Field{Pointer: "/if_decision", Kind: catalog.Text, Flag: "if-decision", Help: "fail unless this is the latest decision"}
-	contactFlag = catalog.Field{Pointer: "/contact", Kind: catalog.Text, Flag: "contact", Help: "contact id (alternative to --from)", Of: "contacts"}
+	contactFlag = catalog.Field{Pointer: "/contact", Kind: catalog.Text, Flag: "contact", Help: "contact id (alternative to --from)", CompletesFrom: "contacts"}
 )
 
 var inboxActions = []action{
@@ -66,20 +66,20 @@ var inboxActions = []action{
 
 var conversationActions = []action{
 	{use: "open", short: "Open a conversation", route: "POST /v1/conversations", fields: []catalog.Field{
-		{Pointer: "/inbox", Kind: catalog.Text, Flag: "inbox", Help: "inbox to open the conversation in", Of: "inboxes"},
+		{Pointer: "/inbox", Kind: catalog.Text, Flag: "inbox", Help: "inbox to open the conversation in", CompletesFrom: "inboxes"},
 		{Pointer: "/id", Kind: catalog.Text, Flag: "id", Help: "conversation id (default: generated)"},
 		contactFlag, fromAddress, fromName, direction, tagsField, requires, requiredSkills, excludedAgents,
 		{Pointer: "/status", Kind: catalog.Choice, Flag: "status", Choices: []string{"open", "pending"}, Help: "initial status; a pending conversation is not assigned until it is handed off"},
 		{Pointer: "/priority", Kind: catalog.Number, Flag: "priority", Help: "priority from 0 (default) to 9; higher is assigned first"},
 		{Pointer: "/attributes", Kind: catalog.Mapping, Flag: "attribute", Help: "attribute as NAME=VALUE (repeatable)"},
-		{Pointer: "/replies_to/team", Kind: catalog.Text, Flag: "replies-to-team", Help: "team that gets the reply to an outbound conversation", Of: "teams"},
-		{Pointer: "/replies_to/inbox", Kind: catalog.Text, Flag: "replies-to-inbox", Help: "inbox that gets the reply to an outbound conversation", Of: "inboxes"},
+		{Pointer: "/replies_to/team", Kind: catalog.Text, Flag: "replies-to-team", Help: "team that gets the reply to an outbound conversation", CompletesFrom: "teams"},
+		{Pointer: "/replies_to/inbox", Kind: catalog.Text, Flag: "replies-to-inbox", Help: "inbox that gets the reply to an outbound conversation", CompletesFrom: "inboxes"},
 	}, show: showAction, waits: true},
 	{use: "claim CONVERSATION AGENT", short: "Claim an unassigned conversation for an agent", args: []string{"conversations", "agents"}, route: "POST /v1/conversations/{0}/claim", fields: []catalog.Field{argField(1, "/agent")}, show: showAction},
 	{use: "assign CONVERSATION AGENT", short: "Assign a conversation to an agent, replacing any assignee", args: []string{"conversations", "agents"}, route: "PUT /v1/conversations/{0}/assignee", fields: []catalog.Field{argField(1, "/agent"),
-		{Pointer: "/team", Kind: catalog.Text, Flag: "team", Help: "also transfer the conversation to this team", Of: "teams"}, reasonField, ifAssignee, ifDecision}, show: showAction},
+		{Pointer: "/team", Kind: catalog.Text, Flag: "team", Help: "also transfer the conversation to this team", CompletesFrom: "teams"}, reasonField, ifAssignee, ifDecision}, show: showAction},
 	{use: "transfer CONVERSATION TEAM", short: "Transfer a conversation to a team; an assignee who is a member keeps it", args: []string{"conversations", "teams"}, route: "PUT /v1/conversations/{0}/team",
-		fields: []catalog.Field{argField(1, "/team"), {Pointer: "/if_team", Kind: catalog.Text, Flag: "if-team", Help: "fail unless the conversation is in this team", Of: "teams"},
+		fields: []catalog.Field{argField(1, "/team"), {Pointer: "/if_team", Kind: catalog.Text, Flag: "if-team", Help: "fail unless the conversation is in this team", CompletesFrom: "teams"},
 			{Pointer: "/reassign", Kind: catalog.Bool, Flag: "reassign", Help: "assign it to another member, even if its assignee is in the team"}, reasonField, ifAssignee, ifDecision}, show: showAction, waits: true},
 	{parent: "team", use: "clear CONVERSATION", short: "Remove a conversation from its team", args: []string{"conversations"}, route: "DELETE /v1/conversations/{0}/team", show: showAction},
 	{use: "handoff CONVERSATION", short: "Hand off a pending conversation to human agents", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/handoff", show: showAction, waits: true},
@@ -151,16 +151,16 @@ func showRefunded(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		id, _ := cli.Get(doc, "/decision/id")
 		agent, _ := cli.Get(doc, "/decision/assignee")
-		return p.Line("refunded the turn of decision %s to %s", cli.Text(id), p.Paint(cli.Green, cli.Text(agent)))
+		return p.Line("refunded the turn of decision %s to %s", cli.FormatValue(id), p.Colourize(cli.Green, cli.FormatValue(agent)))
 	})
 }
 
 // showPreview prints the explanation of a preview.
 func showPreview(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
-		if p.Form == cli.FormName {
+		if p.Format == cli.FormatName {
 			assignee, _ := cli.Get(doc, "/conversation/assignee")
-			return p.Line("%s", cli.Text(assignee))
+			return p.Line("%s", cli.FormatValue(assignee))
 		}
 		text, ok := doc["explanation"].(string)
 		if !ok {

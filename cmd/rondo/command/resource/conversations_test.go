@@ -187,7 +187,7 @@ func TestWatchNotifications(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 	_, _, err = runWithHandler(t, serve, "notification", "watch", "bob")
-	if code, _ := cli.ExitCode(err); code != cli.ExitRefused {
+	if code, _ := cli.ExitCode(err); code != cli.ExitRejected {
 		t.Errorf("a refusal ends with code %d, %v", code, err)
 	}
 }

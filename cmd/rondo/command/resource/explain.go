@@ -18,7 +18,7 @@ func explainCommand(defaults []string) *cobra.Command {
 	cmd := timeline.command(o)
 	cmd.Aliases = []string{"timeline"}
 	cmd.Long, cmd.Example = explainHelp+"\n\n"+cli.ExitHelp, "  rondo explain c1\n  rondo explain c1 -o json"
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	enableIDSuggestions(cmd, o)
 	return cmd
 }
@@ -27,16 +27,16 @@ func explainCommand(defaults []string) *cobra.Command {
 func showTimeline(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		timestamps, _ := doc["moments"].([]any)
-		if p.Form == cli.FormName {
+		if p.Format == cli.FormatName {
 			for _, m := range timestamps {
 				id, _ := cli.Get(m, "/id")
-				if err := p.Line("%s", cli.Text(id)); err != nil {
+				if err := p.Line("%s", cli.FormatValue(id)); err != nil {
 					return err
 				}
 			}
 			return nil
 		}
-		if err := p.Line("Conversation %s", cli.Text(doc["conversation"])); err != nil {
+		if err := p.Line("Conversation %s", cli.FormatValue(doc["conversation"])); err != nil {
 			return err
 		}
 		if doc["truncated"] == true {
@@ -47,7 +47,7 @@ func showTimeline(p *cli.Printer, raw []byte) error {
 		for _, m := range timestamps {
 			at, _ := cli.Get(m, "/at")
 			sentence, _ := cli.Get(m, "/sentence")
-			if err := p.Line("%s  %s", cli.Text(at), cli.Printable(cli.Text(sentence))); err != nil {
+			if err := p.Line("%s  %s", cli.FormatValue(at), cli.Printable(cli.FormatValue(sentence))); err != nil {
 				return err
 			}
 		}

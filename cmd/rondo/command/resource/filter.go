@@ -18,13 +18,13 @@ import (
 
 // filterFlags holds the filters of a list: one flag per filter, and --filter to combine them.
 type filterFlags struct {
-	kind   *catalog.Noun
+	kind   *catalog.Resource
 	text   string
 	values map[string]*string // by filter
 }
 
 // addFlags adds a flag to cmd for each of n's filters, except those listed in except.
-func (f *filterFlags) addFlags(cmd *cobra.Command, o *cli.Options, n *catalog.Noun, except ...string) {
+func (f *filterFlags) addFlags(cmd *cobra.Command, o *cli.Options, n *catalog.Resource, except ...string) {
 	f.kind, f.values = n, map[string]*string{}
 	for _, name := range n.Filters {
 		if slices.Contains(except, name) {
@@ -50,7 +50,7 @@ var flagFilters = []string{"unread", "known", "blocked"}
 func (f *filterFlags) query() (url.Values, error) {
 	query, err := catalog.ParseFilter(f.text, f.kind.Filters)
 	if err != nil {
-		return nil, cli.Usage("--filter: %w", err)
+		return nil, cli.UsageErrorf("--filter: %w", err)
 	}
 	for name, value := range f.values {
 		if *value != "" {
@@ -59,7 +59,7 @@ func (f *filterFlags) query() (url.Values, error) {
 	}
 	for _, name := range []string{"opened_before", "opened_after", "returned_after"} {
 		if at := query.Get(name); at != "" {
-			query.Set(name, catalog.AgoOr(at, time.Now()))
+			query.Set(name, catalog.ResolveRelativeTime(at, time.Now()))
 		}
 	}
 	return query, nil
@@ -70,20 +70,20 @@ func filterEnumValues(name string) []string {
 	if name == "known" || name == "blocked" { // contact filters
 		return []string{"true", "false"}
 	}
-	return filter.Values(name)
+	return filter.AllowedValues(name)
 }
 
 // filterResourceKind returns the resource kind whose ids a filter accepts.
-func filterResourceKind(name string) (*catalog.Noun, bool) {
+func filterResourceKind(name string) (*catalog.Resource, bool) {
 	switch name {
 	case "assignee", "follower", "owner", "as":
 		return catalog.Agent, true
 	}
-	return catalog.Named(name)
+	return catalog.FindResource(name)
 }
 
 // completeFilter completes the last word of a filter: its name, or its value.
-func completeFilter(o *cli.Options, n *catalog.Noun) completion {
+func completeFilter(o *cli.Options, n *catalog.Resource) completion {
 	return func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		const more = cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 		start := strings.LastIndexAny(prefix, " &") + 1
@@ -126,7 +126,7 @@ func completionsWithPrefix(words []string, prefix string) []cobra.Completion {
 }
 
 // countCommand returns the command that counts matching items.
-func countCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
+func countCommand(o *cli.Options, n *catalog.Resource) *cobra.Command {
 	var filters filterFlags
 	cmd := &cobra.Command{Use: "count", Short: "Count the " + n.Plural + " that match the filters", Args: cobra.NoArgs}
 	filters.addFlags(cmd, o, n)
@@ -167,13 +167,13 @@ func showCount(p *cli.Printer, raw []byte) error {
 				rows = append(rows, row)
 			}
 		}
-		return printTable(p, []catalog.Column{catalog.Plain("ID", "/id"), countColumn}, rows)
+		return printTable(p, []catalog.Column{catalog.TextColumn("ID", "/id"), countColumn}, rows)
 	})
 }
 
 // formatCount formats a count, adding "or more" if it is not exact.
 func formatCount(doc cli.Doc) string {
-	message := cli.Text(doc["count"])
+	message := cli.FormatValue(doc["count"])
 	if doc["exact"] == false {
 		message += " or more"
 	}

@@ -38,24 +38,24 @@ var submitFormAction = action{
 func showSubmitted(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		contact, _ := doc["contact"].(cli.Doc)
-		if p.Form == cli.FormName {
+		if p.Format == cli.FormatName {
 			return printIDs(p, []cli.Doc{contact})
 		}
-		p.Warn(contact)
+		p.PrintWarnings(contact)
 		message := "contact " + resourceID(contact)
 		switch {
 		case doc["blocked"] == true:
 			message += " is blocked: the form was ignored"
 		case contact["owner"] != nil:
-			message += " is owned by " + p.Paint(cli.Green, cli.Text(contact["owner"]))
+			message += " is owned by " + p.Colourize(cli.Green, cli.FormatValue(contact["owner"]))
 		default:
 			message += " has no owner"
 		}
 		if id, _ := cli.Get(doc, "/decision/id"); id != nil {
-			message += "; decision " + cli.Text(id)
+			message += "; decision " + cli.FormatValue(id)
 		}
 		if doc["lead"] != nil {
-			message += "; lead " + cli.Text(doc["lead"])
+			message += "; lead " + cli.FormatValue(doc["lead"])
 		}
 		if doc["lead"] != nil && doc["decision"] == nil && contact["revision"] != nil && contact["owner"] == nil { // only the id, without contacts.read
 			p.Warning("nothing assigns this lead, unless it was already queued; to assign the next forms, run: rondo inbox set INBOX --assign-forms", "no_rule")
@@ -82,17 +82,17 @@ func setCriteriaCommand(o *cli.Options) *cobra.Command {
 			"contact.field.plan, op: is, value: pro}\n\nWith \"qualified: null\", contacts are only qualified manually. " +
 			"Existing contacts\nthat meet the criteria are qualified the next time they change."}
 	cmd.Flags().StringVarP(&file, "file", "f", "", "JSON or YAML file, or - for standard input")
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if file == "" {
-			return cli.Usage("specify a file with -f")
+			return cli.UsageErrorf("specify a file with -f")
 		}
 		doc, err := readDocument(cmd.InOrStdin(), file)
 		if err != nil {
 			return err
 		}
 		return sendWrite(cmd, o, showResource, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
-			return c.Do(ctx, http.MethodPut, "/v1/criteria", doc, raw, o.Keyed()...)
+			return c.Do(ctx, http.MethodPut, "/v1/criteria", doc, raw, o.IdempotencyOptions()...)
 		})
 	}
 	return cmd

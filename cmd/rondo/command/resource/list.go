@@ -54,7 +54,7 @@ func (f *listFlags) addFlags(cmd *cobra.Command, sorts []string) {
 func (f *listFlags) buildRequest(path string) (listRequest, error) {
 	l := listRequest{path: path, query: url.Values{}, limit: f.limit}
 	if f.limit < 1 {
-		return l, cli.Usage("--limit is %d: use 1 or more, or --all", f.limit)
+		return l, cli.UsageErrorf("--limit is %d: use 1 or more, or --all", f.limit)
 	}
 	if f.all {
 		l.limit = 0
@@ -65,7 +65,7 @@ func (f *listFlags) buildRequest(path string) (listRequest, error) {
 	return l, nil
 }
 
-func listCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
+func listCommand(o *cli.Options, n *catalog.Resource) *cobra.Command {
 	var flags listFlags
 	var filters filterFlags
 	cmd := &cobra.Command{Use: "list", Aliases: []string{"ls"}, Short: "List " + n.Plural, Args: cobra.NoArgs}
@@ -141,7 +141,7 @@ func fetchPages(ctx context.Context, c *client.Client, l listRequest) (listPage,
 // showList fetches a list and shows it.
 func showList(cmd *cobra.Command, o *cli.Options, l listRequest, columns []catalog.Column) error {
 	var got listPage
-	if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
+	if err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
 		got, err = fetchPages(ctx, c, l)
 		return err
 	}); err != nil {
@@ -152,7 +152,7 @@ func showList(cmd *cobra.Command, o *cli.Options, l listRequest, columns []catal
 	if err != nil {
 		return fmt.Errorf("encode the list: %w", err)
 	}
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	docs := make([]cli.Doc, 0, len(got.Items))
@@ -163,7 +163,7 @@ func showList(cmd *cobra.Command, o *cli.Options, l listRequest, columns []catal
 		}
 		docs = append(docs, doc)
 	}
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		return printIDs(p, docs)
 	}
 	if err := printTable(p, columns, docs); err != nil {
@@ -193,7 +193,7 @@ func printIDs(p *cli.Printer, docs []cli.Doc) error {
 func resourceID(doc cli.Doc) string {
 	for _, pointer := range []string{"/id", "/conversation/id", "/agent", "/team", "/revision"} {
 		if id, ok := cli.Get(doc, pointer); ok && id != nil {
-			return cli.Text(id)
+			return cli.FormatValue(id)
 		}
 	}
 	return "-"
@@ -202,7 +202,7 @@ func resourceID(doc cli.Doc) string {
 func printTable(p *cli.Printer, columns []catalog.Column, docs []cli.Doc) error {
 	head := make([]string, len(columns))
 	for i, c := range columns {
-		head[i] = c.Head
+		head[i] = c.Header
 	}
 	rows := make([][]cli.Cell, 0, len(docs))
 	for _, doc := range docs {
@@ -215,7 +215,7 @@ func printTable(p *cli.Printer, columns []catalog.Column, docs []cli.Doc) error 
 	return p.Table(head, rows)
 }
 
-func showCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
+func showCommand(o *cli.Options, n *catalog.Resource) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "show ID", Aliases: []string{"get"}, Short: "Show one " + n.Name, Args: cobra.ExactArgs(1),
 		ValidArgsFunction: completeArgs(o, n.Plural),
@@ -234,7 +234,7 @@ func showCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 }
 
 func getRaw(cmd *cobra.Command, o *cli.Options, path string) (raw []byte, err error) {
-	err = o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	err = o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, path, nil, &raw)
 		return err
 	})
@@ -249,7 +249,7 @@ func showResource(p *cli.Printer, raw []byte) error {
 // showDocOrName is showDoc with support for --output name.
 func showDocOrName(p *cli.Printer, raw []byte, show func(cli.Doc) error) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
-		if p.Form == cli.FormName {
+		if p.Format == cli.FormatName {
 			return printIDs(p, []cli.Doc{doc})
 		}
 		return show(doc)
@@ -259,22 +259,22 @@ func showDocOrName(p *cli.Printer, raw []byte, show func(cli.Doc) error) error {
 // showDoc prints a response as JSON or YAML if requested. Otherwise it prints the warnings and
 // calls show.
 func showDoc(p *cli.Printer, raw []byte, show func(cli.Doc) error) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	doc, err := cli.DecodeDoc(raw)
 	if err != nil {
 		return err
 	}
-	p.Warn(doc)
+	p.PrintWarnings(doc)
 	return show(doc)
 }
 
 var revisionColumns = []catalog.Column{
-	catalog.Plain("REVISION", "/revision"), catalog.Moment("AT", "/at"), catalog.Plain("ACTOR", "/actor"),
+	catalog.TextColumn("REVISION", "/revision"), catalog.TimestampColumn("AT", "/at"), catalog.TextColumn("ACTOR", "/actor"),
 }
 
-func revisionsCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
+func revisionsCommand(o *cli.Options, n *catalog.Resource) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "revisions ID [REVISION]", Short: "List revisions, or show one revision",
 		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: completeArgs(o, n.Plural),
@@ -293,7 +293,7 @@ func revisionsCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 	return cmd
 }
 
-func diffCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
+func diffCommand(o *cli.Options, n *catalog.Resource) *cobra.Command {
 	explain := false
 	cmd := &cobra.Command{
 		Use: "diff ID REVISION [AGAINST]", Short: "Compare a revision with the previous or a given revision",
@@ -326,7 +326,7 @@ func runDiff(cmd *cobra.Command, o *cli.Options, path string, query url.Values, 
 
 // showDiff shows a list of {pointer, before, after}.
 func showDiff(p *cli.Printer, raw []byte) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	doc, err := cli.DecodeDoc(raw)
@@ -341,7 +341,7 @@ func showDiff(p *cli.Printer, raw []byte) error {
 		at, _ := cli.Get(change, "/pointer")
 		before, _ := cli.Get(change, "/before")
 		after, _ := cli.Get(change, "/after")
-		if err := p.Text(p.Change(cli.Text(at), cli.Text(before), cli.Text(after))); err != nil {
+		if err := p.Text(p.FormatChange(cli.FormatValue(at), cli.FormatValue(before), cli.FormatValue(after))); err != nil {
 			return err
 		}
 	}

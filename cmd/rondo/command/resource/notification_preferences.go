@@ -33,7 +33,7 @@ func preferencesCommand(o *cli.Options) *cobra.Command {
 	for _, flag := range []string{"on", "off"} {
 		_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(append(slices.Clone(notificationKinds), "all"), cobra.ShellCompDirectiveNoFileComp))
 	}
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		choices, err := parsePreferenceFlags(on, off)
 		if err != nil {
@@ -52,7 +52,7 @@ func preferencesCommand(o *cli.Options) *cobra.Command {
 			if err != nil {
 				return &client.Meta{}, err
 			}
-			return c.Do(ctx, http.MethodPut, path, cli.Doc{"notifications": applyPreferenceChanges(now, choices)}, raw, o.Keyed()...)
+			return c.Do(ctx, http.MethodPut, path, cli.Doc{"notifications": applyPreferenceChanges(now, choices)}, raw, o.IdempotencyOptions()...)
 		})
 	}
 	return cmd
@@ -69,9 +69,9 @@ func parsePreferenceFlags(on, off []string) ([]preferenceChange, error) {
 			kind, channel, one := strings.Cut(word, ":")
 			switch {
 			case kind != "all" && !slices.Contains(notificationKinds, kind):
-				return nil, cli.Usage("--%s is %q: use all, %s", flag.name, word, strings.Join(notificationKinds, ", "))
+				return nil, cli.UsageErrorf("--%s is %q: use all, %s", flag.name, word, strings.Join(notificationKinds, ", "))
 			case one && !slices.Contains(notificationChannels, channel):
-				return nil, cli.Usage("--%s is %q: the channel must be one of %s", flag.name, word, strings.Join(notificationChannels, ", "))
+				return nil, cli.UsageErrorf("--%s is %q: the channel must be one of %s", flag.name, word, strings.Join(notificationChannels, ", "))
 			}
 			all = append(all, preferenceChange{kind, channel, flag.name == "on"})
 		}

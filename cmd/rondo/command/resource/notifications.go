@@ -32,7 +32,7 @@ var (
 )
 
 var notificationColumns = []catalog.Column{
-	catalog.Plain("ID", "/id"), catalog.Moment("AT", "/at"), catalog.Plain("KIND", "/kind"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("READ", "/read"),
+	catalog.TextColumn("ID", "/id"), catalog.TimestampColumn("AT", "/at"), catalog.TextColumn("KIND", "/kind"), catalog.TextColumn("CONVERSATION", "/conversation"), catalog.TextColumn("READ", "/read"),
 }
 
 func notificationsPath(agent string) string {
@@ -45,7 +45,7 @@ func notificationCommand(defaults []string) *cobra.Command {
 		Use: "notification", Aliases: []string{"notifications"}, Short: "Manage an agent's notifications and preferences",
 		Long: notificationHelp + "\n\n" + cli.ExitHelp, Example: notificationExamples,
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.AddCommand(listNotificationsCommand(o), readNotificationsCommand(o), watchNotificationsCommand(o), preferencesCommand(o))
 	return cmd
 }
@@ -82,7 +82,7 @@ func readNotificationsCommand(o *cli.Options) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&upTo, "up-to", "", "mark all notifications up to this id")
 	cmd.Flags().BoolVar(&all, "all", false, "mark all current notifications")
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		printed := 0
 		for _, one := range []bool{len(args) > 1, upTo != "", all} {
@@ -91,7 +91,7 @@ func readNotificationsCommand(o *cli.Options) *cobra.Command {
 			}
 		}
 		if printed != 1 {
-			return cli.Usage("specify exactly one of: ids, --up-to ID, --all")
+			return cli.UsageErrorf("specify exactly one of: ids, --up-to ID, --all")
 		}
 		return sendWrite(cmd, o, showMarkedRead, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			body := cli.Doc{"ids": args[1:]}
@@ -102,7 +102,7 @@ func readNotificationsCommand(o *cli.Options) *cobra.Command {
 				}
 				body = cli.Doc{"up_to": newest}
 			}
-			return c.Do(ctx, http.MethodPost, notificationsPath(args[0])+"/read", body, raw, o.Keyed()...)
+			return c.Do(ctx, http.MethodPost, notificationsPath(args[0])+"/read", body, raw, o.IdempotencyOptions()...)
 		})
 	}
 	return cmd
@@ -120,7 +120,7 @@ func newestNotificationID(ctx context.Context, c *client.Client, agent, named st
 	}
 	if items, _ := list["items"].([]any); len(items) > 0 {
 		id, _ := cli.Get(items[0], "/id")
-		return cli.Text(id), nil
+		return cli.FormatValue(id), nil
 	}
 	return "", nil
 }
@@ -131,7 +131,7 @@ func showMarkedRead(p *cli.Printer, raw []byte) error {
 	}
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		if left, ok := doc["unread"]; ok {
-			return p.Line("%s unread", cli.Text(left))
+			return p.Line("%s unread", cli.FormatValue(left))
 		}
 		return p.Line("done")
 	})
@@ -165,7 +165,7 @@ func notificationsInEvent(e client.Event, agent string) ([]notification, error) 
 }
 
 func (n notification) formatLine() string {
-	return fmt.Sprintf("%s %-10s %-16s %s (%s by %s)", catalog.Local(n.At), n.ID, n.Kind, n.Subject, n.Type, n.Actor)
+	return fmt.Sprintf("%s %-10s %-16s %s (%s by %s)", catalog.FormatLocalTime(n.At), n.ID, n.Kind, n.Subject, n.Type, n.Actor)
 }
 
 func watchNotificationsCommand(o *cli.Options) *cobra.Command {
@@ -209,7 +209,7 @@ func watchNotificationsCommand(o *cli.Options) *cobra.Command {
 
 // formatNotifications formats an event in the requested output format.
 func formatNotifications(p *cli.Printer, e client.Event, agent string) ([]string, error) {
-	if p.Form == cli.FormJSON {
+	if p.Format == cli.FormatJSON {
 		return []string{string(e.JSON)}, nil
 	}
 	list, err := notificationsInEvent(e, agent)

@@ -39,7 +39,7 @@ func (w *watcher) fetchOffers(ctx context.Context) ([]cli.Doc, error) {
 	}
 	docs := listItems(list)
 	for _, d := range docs {
-		about, err := getDoc(ctx, w.client, "/v1/conversations/"+url.PathEscape(cli.Text(d["conversation"])))
+		about, err := getDoc(ctx, w.client, "/v1/conversations/"+url.PathEscape(cli.FormatValue(d["conversation"])))
 		if err != nil && !isNotFound(err) {
 			return docs, err
 		}
@@ -55,6 +55,6 @@ func isNotFound(err error) bool {
 
 // describeOffer describes an offer in one line.
 func describeOffer(d cli.Doc) string {
-	return fmt.Sprintf("is offered %s from %s, %s s left: rondo offer accept %s", cli.Text(d["conversation"]), cli.Text(d["customer"]),
-		cli.Text(d["seconds_left"]), resourceID(d))
+	return fmt.Sprintf("is offered %s from %s, %s s left: rondo offer accept %s", cli.FormatValue(d["conversation"]), cli.FormatValue(d["customer"]),
+		cli.FormatValue(d["seconds_left"]), resourceID(d))
 }

@@ -41,7 +41,7 @@ func TestSecondsLeftOnScreen(t *testing.T) {
 		if !strings.Contains(rendered, "OFFERED") || strings.Count(rendered, "\n") > minRows {
 			t.Errorf("after %s:\n%s", ago, rendered)
 		}
-		left, err := strconv.Atoi(catalog.Left("", "/seconds_left", d.offersFetchedAt).Cell(offer).Text)
+		left, err := strconv.Atoi(catalog.SecondsLeftColumn("", "/seconds_left", d.offersFetchedAt).Cell(offer).Text)
 		if err != nil || left > limit || left < 0 {
 			t.Errorf("after %s: %d seconds left, %v", ago, left, err)
 		}

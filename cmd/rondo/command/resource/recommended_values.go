@@ -11,11 +11,11 @@ import (
 // They differ from the API's defaults, which existing clients rely on. For example, escalation
 // timers count only during the inbox's office hours. The command's output lists the added
 // values.
-func withRecommendedValues(n *catalog.Noun, flagValues map[string]any) map[string]any {
+func withRecommendedValues(n *catalog.Resource, flagValues map[string]any) map[string]any {
 	all := maps.Clone(flagValues)
 	for _, f := range n.Fields {
-		if _, isSet := all[f.Pointer]; !isSet && f.Propose != nil {
-			all[f.Pointer] = f.Propose
+		if _, isSet := all[f.Pointer]; !isSet && f.CreateDefault != nil {
+			all[f.Pointer] = f.CreateDefault
 		}
 	}
 	if steps, ok := all["/escalations"].([]any); ok {

@@ -36,28 +36,28 @@ func showLint(p *cli.Printer, raw []byte) error {
 		return err
 	}
 	findings, errors := listAt(doc, "/findings"), 0
-	done, err := p.Raw(raw)
+	done, err := p.PrintIfStructured(raw)
 	if err != nil {
 		return err
 	}
 	for _, item := range findings {
 		finding, _ := item.(cli.Doc)
-		severity, colour := cli.Text(finding["severity"]), cli.Yellow
+		severity, colour := cli.FormatValue(finding["severity"]), cli.Yellow
 		if severity == "error" {
 			errors, colour = errors+1, cli.Red
 		}
 		if done {
 			continue
 		}
-		if err := p.Line("%s %s: %s (%s)", p.Paint(colour, severity), cli.Text(finding["pointer"]), cli.Text(finding["detail"]), cli.Text(finding["code"])); err != nil {
+		if err := p.Line("%s %s: %s (%s)", p.Colourize(colour, severity), cli.FormatValue(finding["pointer"]), cli.FormatValue(finding["detail"]), cli.FormatValue(finding["code"])); err != nil {
 			return err
 		}
 	}
 	if errors > 0 {
-		return fmt.Errorf("rule %s has %s", cli.Text(doc["rule"]), cli.Count(errors, "error"))
+		return fmt.Errorf("rule %s has %s", cli.FormatValue(doc["rule"]), cli.FormatCount(errors, "error"))
 	}
 	if !done && len(findings) == 0 {
-		return p.Line("no problems found in rule %s", cli.Text(doc["rule"]))
+		return p.Line("no problems found in rule %s", cli.FormatValue(doc["rule"]))
 	}
 	return nil
 }

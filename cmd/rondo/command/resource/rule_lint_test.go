@@ -28,7 +28,7 @@ func runRule(t *testing.T, responses map[string]string, args ...string) (out str
 	defer s.Close()
 	o := cli.New([]string{s.URL})
 	root := &cobra.Command{Use: "rule", SilenceUsage: true, SilenceErrors: true}
-	o.Attach(root)
+	o.AddFlags(root)
 	root.AddCommand(lintRuleCommand(o), ruleTemplateCommand(o))
 	var stdout bytes.Buffer
 	root.SetOut(&stdout)

@@ -15,10 +15,10 @@ import (
 // in rondo rule show and the timeline. In JSON, place holds this number and step is a zero-based
 // index.
 var runColumns = []catalog.Column{
-	catalog.Plain("RUN", "/id"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Plain("CONTACT", "/contact"),
-	catalog.Plain("WAITING FOR", "/waits_for"), catalog.Moment("UNTIL", "/until"), catalog.Plain("SCHEDULE", "/schedule"),
-	catalog.Plain("NEXT STEP", "/place"),
-	catalog.Plain("VERSION", "/rule_revision"), catalog.Plain("BY", "/actor"),
+	catalog.TextColumn("RUN", "/id"), catalog.TextColumn("CONVERSATION", "/conversation"), catalog.TextColumn("CONTACT", "/contact"),
+	catalog.TextColumn("WAITING FOR", "/waits_for"), catalog.TimestampColumn("UNTIL", "/until"), catalog.TextColumn("SCHEDULE", "/schedule"),
+	catalog.TextColumn("NEXT STEP", "/place"),
+	catalog.TextColumn("VERSION", "/rule_revision"), catalog.TextColumn("BY", "/actor"),
 }
 
 // listRunsCommand returns `rondo rule runs list`.
@@ -43,26 +43,26 @@ func listRunsCommand(o *cli.Options) *cobra.Command {
 func showRun(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		var b strings.Builder
-		fmt.Fprintf(&b, "Run %s of rule %s (version %s)", resourceID(doc), cli.Text(doc["rule"]), cli.Text(doc["rule_revision"]))
+		fmt.Fprintf(&b, "Run %s of rule %s (version %s)", resourceID(doc), cli.FormatValue(doc["rule"]), cli.FormatValue(doc["rule_revision"]))
 		for _, about := range []string{"conversation", "contact"} {
 			if doc[about] != nil {
-				fmt.Fprintf(&b, ", %s %s", about, cli.Text(doc[about]))
+				fmt.Fprintf(&b, ", %s %s", about, cli.FormatValue(doc[about]))
 			}
 		}
-		fmt.Fprintf(&b, "\ntriggered by %s (%s)\nwaiting for %s", cli.Text(doc["because"]), cli.Text(doc["actor"]), strings.ReplaceAll(cli.Text(doc["waits_for"]), "_", " "))
+		fmt.Fprintf(&b, "\ntriggered by %s (%s)\nwaiting for %s", cli.FormatValue(doc["because"]), cli.FormatValue(doc["actor"]), strings.ReplaceAll(cli.FormatValue(doc["waits_for"]), "_", " "))
 		if doc["schedule"] != nil {
-			b.WriteString(": " + cli.Text(doc["schedule"]))
+			b.WriteString(": " + cli.FormatValue(doc["schedule"]))
 		}
 		if doc["until"] != nil {
-			b.WriteString(", until " + cli.Text(doc["until"]) + " at the latest")
+			b.WriteString(", until " + cli.FormatValue(doc["until"]) + " at the latest")
 		}
 		if doc["tries"] != nil {
-			b.WriteString(", attempts " + cli.Text(doc["tries"]))
+			b.WriteString(", attempts " + cli.FormatValue(doc["tries"]))
 		}
 		if doc["place"] == nil {
 			b.WriteString("\nno further steps\n")
 		} else {
-			fmt.Fprintf(&b, "\ncontinues with step %s\n", cli.Text(doc["place"]))
+			fmt.Fprintf(&b, "\ncontinues with step %s\n", cli.FormatValue(doc["place"]))
 		}
 		if doc["left"] == true {
 			b.WriteString("the conversation is waiting for this run; any agent can claim it in the meantime\n")
@@ -73,6 +73,6 @@ func showRun(p *cli.Printer, raw []byte) error {
 
 func showRunEnd(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
-		return p.Line("run %s: %s", resourceID(doc), cli.Text(doc["outcome"]))
+		return p.Line("run %s: %s", resourceID(doc), cli.FormatValue(doc["outcome"]))
 	})
 }

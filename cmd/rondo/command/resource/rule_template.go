@@ -22,7 +22,7 @@ const templateExamples = `  rondo rule template list
   rondo rule template show language-teams
   rondo rule template use language-teams --id languages --set team=care --set languages=de=care-de,fr=care-fr --publish`
 
-var templateColumns = []catalog.Column{catalog.Plain("NAME", "/name"), catalog.Plain("TITLE", "/title"), catalog.Plain("DESCRIPTION", "/sentence")}
+var templateColumns = []catalog.Column{catalog.TextColumn("NAME", "/name"), catalog.TextColumn("TITLE", "/title"), catalog.TextColumn("DESCRIPTION", "/sentence")}
 
 // ruleTemplateCommand returns `rondo rule template`.
 func ruleTemplateCommand(o *cli.Options) *cobra.Command {
@@ -47,7 +47,7 @@ func ruleTemplateCommand(o *cli.Options) *cobra.Command {
 func completeTemplates(o *cli.Options) completion {
 	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		var got listPage
-		err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
+		err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
 			got, err = fetchPages(ctx, c, listRequest{path: templatesPath, query: url.Values{}, unpaginated: true})
 			return err
 		})
@@ -57,7 +57,7 @@ func completeTemplates(o *cli.Options) completion {
 		var names []string
 		for _, item := range got.Items {
 			if doc, err := cli.DecodeDoc(item); err == nil {
-				names = append(names, cli.Text(doc["name"]))
+				names = append(names, cli.FormatValue(doc["name"]))
 			}
 		}
 		return completionsWithPrefix(names, prefix), cobra.ShellCompDirectiveNoFileComp
@@ -66,13 +66,13 @@ func completeTemplates(o *cli.Options) completion {
 
 func showTemplate(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
-		if p.Form == cli.FormName {
-			return p.Line("%s", cli.Text(doc["name"]))
+		if p.Format == cli.FormatName {
+			return p.Line("%s", cli.FormatValue(doc["name"]))
 		}
 		var b strings.Builder
-		fmt.Fprintf(&b, "%s\n\n%s\n", p.Paint(cli.Bold, cli.Text(doc["title"])), cli.Text(doc["sentence"]))
+		fmt.Fprintf(&b, "%s\n\n%s\n", p.Colourize(cli.Bold, cli.FormatValue(doc["title"])), cli.FormatValue(doc["sentence"]))
 		for _, need := range listAt(doc, "/needs") {
-			fmt.Fprintf(&b, "Requires: %s\n", cli.Text(need))
+			fmt.Fprintf(&b, "Requires: %s\n", cli.FormatValue(need))
 		}
 		b.WriteString("\nParameters (--set NAME=VALUE):\n")
 		for _, item := range listAt(doc, "/parameters") {
@@ -82,9 +82,9 @@ func showTemplate(p *cli.Printer, raw []byte) error {
 			case parameter["required"] == true:
 				message = "required"
 			case parameter["default"] != nil:
-				message = "default " + cli.Text(parameter["default"])
+				message = "default " + cli.FormatValue(parameter["default"])
 			}
-			fmt.Fprintf(&b, "  %-12s %s (%s; %s)\n", cli.Text(parameter["name"]), cli.Text(parameter["about"]), cli.Text(parameter["kind"]), message)
+			fmt.Fprintf(&b, "  %-12s %s (%s; %s)\n", cli.FormatValue(parameter["name"]), cli.FormatValue(parameter["about"]), cli.FormatValue(parameter["kind"]), message)
 		}
 		return p.Text(cli.Printable(b.String()))
 	})
@@ -110,7 +110,7 @@ func useTemplateCommand(o *cli.Options) *cobra.Command {
 	f.BoolVar(&o.Wait, "wait", false, "wait until every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if use.id == "" {
-			return cli.Usage("--id is required")
+			return cli.UsageErrorf("--id is required")
 		}
 		query, err := use.query()
 		if err != nil {
@@ -130,10 +130,10 @@ func (u useTemplateFlags) query() (url.Values, error) {
 	for _, text := range u.set {
 		name, value, ok := strings.Cut(text, "=")
 		if !ok || name == "" || value == "" {
-			return nil, cli.Usage("--set is %q: use NAME=VALUE, such as team=sales", text)
+			return nil, cli.UsageErrorf("--set is %q: use NAME=VALUE, such as team=sales", text)
 		}
 		if query.Has(name) {
-			return nil, cli.Usage("--set specifies %q twice", name)
+			return nil, cli.UsageErrorf("--set specifies %q twice", name)
 		}
 		query.Set(name, value)
 	}
@@ -142,7 +142,7 @@ func (u useTemplateFlags) query() (url.Values, error) {
 
 // run instantiates the template, saves the rule and optionally publishes it.
 func (u useTemplateFlags) run(cmd *cobra.Command, o *cli.Options, path string) (raw []byte, err error) {
-	err = o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	err = o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		var filled cli.Doc
 		if _, err := c.Do(ctx, http.MethodGet, strings.TrimSuffix(path, "?"), nil, &raw); err != nil {
 			return err
@@ -152,7 +152,7 @@ func (u useTemplateFlags) run(cmd *cobra.Command, o *cli.Options, path string) (
 		}
 		rule, ok := filled["rule"].(cli.Doc)
 		if !ok {
-			return cli.Usage("specify the required parameters with --set: %s", strings.Join(requiredParameters(filled), ", "))
+			return cli.UsageErrorf("specify the required parameters with --set: %s", strings.Join(requiredParameters(filled), ", "))
 		}
 		rule = maps.Clone(rule)
 		if u.name != "" {
@@ -170,7 +170,7 @@ func (u useTemplateFlags) run(cmd *cobra.Command, o *cli.Options, path string) (
 		if err != nil || !o.Wait {
 			return err
 		}
-		return cli.EveryNode(ctx, c, meta.Index)
+		return cli.WaitForAllNodes(ctx, c, meta.Index)
 	})
 	return raw, err
 }
@@ -178,7 +178,7 @@ func (u useTemplateFlags) run(cmd *cobra.Command, o *cli.Options, path string) (
 func requiredParameters(template cli.Doc) (names []string) {
 	for _, item := range listAt(template, "/parameters") {
 		if parameter, _ := item.(cli.Doc); parameter["required"] == true {
-			names = append(names, cli.Text(parameter["name"])+"=...")
+			names = append(names, cli.FormatValue(parameter["name"])+"=...")
 		}
 	}
 	return slices.Clip(names)

@@ -13,11 +13,11 @@ type ruleFormatter struct{ strings.Builder }
 
 func formatRule(doc cli.Doc) string {
 	var b ruleFormatter
-	fmt.Fprintf(&b, "%s: %s (position %s, %s", resourceID(doc), cli.Text(doc["name"]), cli.Text(doc["place"]), cli.Text(doc["state"]))
+	fmt.Fprintf(&b, "%s: %s (position %s, %s", resourceID(doc), cli.FormatValue(doc["name"]), cli.FormatValue(doc["place"]), cli.FormatValue(doc["state"]))
 	if doc["edition"] != nil {
-		fmt.Fprintf(&b, ", version %s", cli.Text(doc["edition"]))
+		fmt.Fprintf(&b, ", version %s", cli.FormatValue(doc["edition"]))
 	}
-	fmt.Fprintf(&b, ", revision %s)\n", cli.Text(doc["revision"]))
+	fmt.Fprintf(&b, ", revision %s)\n", cli.FormatValue(doc["revision"]))
 	live, _ := doc["live"].(cli.Doc)
 	switch {
 	case live == nil:
@@ -33,7 +33,7 @@ func formatRule(doc cli.Doc) string {
 
 func (f *ruleFormatter) writeBody(doc cli.Doc) {
 	on, _ := doc["on"].(cli.Doc)
-	fmt.Fprintf(f, "on %s%s\n", cli.Text(on["on"]), formatFields(on, "on"))
+	fmt.Fprintf(f, "on %s%s\n", cli.FormatValue(on["on"]), formatFields(on, "on"))
 	if when, ok := doc["when"].(cli.Doc); ok {
 		f.WriteString("when\n")
 		f.writeCondition(when, "  ")
@@ -62,14 +62,14 @@ func (f *ruleFormatter) writeCondition(c cli.Doc, indent string) {
 		f.writeCondition(below, indent+"  ")
 		return
 	}
-	message := cli.Text(c["field"])
+	message := cli.FormatValue(c["field"])
 	if c["of"] != nil {
-		message += " of " + cli.Text(c["of"])
+		message += " of " + cli.FormatValue(c["of"])
 	}
-	message += " " + strings.ReplaceAll(cli.Text(c["op"]), "_", " ")
+	message += " " + strings.ReplaceAll(cli.FormatValue(c["op"]), "_", " ")
 	for _, name := range []string{"value", "values"} {
 		if c[name] != nil {
-			message += " " + cli.Text(c[name])
+			message += " " + cli.FormatValue(c[name])
 		}
 	}
 	f.WriteString(indent + message + "\n")
@@ -90,9 +90,9 @@ func (f *ruleFormatter) writeSteps(v any, indent, number string, next int) int {
 func (f *ruleFormatter) writeStep(step cli.Doc, indent, number string) {
 	label := ""
 	if step["label"] != nil {
-		label = " [" + cli.Text(step["label"]) + "]"
+		label = " [" + cli.FormatValue(step["label"]) + "]"
 	}
-	for _, name := range catalog.Names(step) {
+	for _, name := range catalog.SortedFieldNames(step) {
 		what, _ := step[name].(cli.Doc)
 		if name == "label" || what == nil {
 			continue
@@ -116,7 +116,7 @@ func (f *ruleFormatter) writeStep(step cli.Doc, indent, number string) {
 // formatFields formats the fields of doc, except those listed in except.
 func formatFields(doc cli.Doc, except ...string) string {
 	var parts []string
-	for _, name := range catalog.Names(doc) {
+	for _, name := range catalog.SortedFieldNames(doc) {
 		if contains(except, name) || doc[name] == nil {
 			continue
 		}
@@ -128,7 +128,7 @@ func formatFields(doc cli.Doc, except ...string) string {
 		case cli.Doc:
 			parts = append(parts, word+" ("+strings.TrimPrefix(formatFields(v), " ")+")")
 		default:
-			parts = append(parts, word+" "+cli.Text(v))
+			parts = append(parts, word+" "+cli.FormatValue(v))
 		}
 	}
 	if len(parts) == 0 {

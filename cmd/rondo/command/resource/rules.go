@@ -56,9 +56,9 @@ func customiseRuleCommands(o *cli.Options, cmd *cobra.Command) {
 // showRuleState prints a rule's state in one line.
 func showRuleState(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
-		message := resourceID(doc) + " is " + p.Paint(cli.Bold, cli.Text(doc["state"]))
+		message := resourceID(doc) + " is " + p.Colourize(cli.Bold, cli.FormatValue(doc["state"]))
 		if doc["edition"] != nil {
-			message += ", version " + cli.Text(doc["edition"])
+			message += ", version " + cli.FormatValue(doc["edition"])
 		}
 		if doc["changed"] == true {
 			message += "; the draft has unpublished changes: rondo rule diff " + resourceID(doc)
@@ -74,7 +74,7 @@ func orderRulesCommand(o *cli.Options) *cobra.Command {
 			return idsWithPrefix(cmd.Context(), o, catalog.Rule.Plural, prefix), cobra.ShellCompDirectiveNoFileComp
 		},
 	}
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		list := make([]any, 0, len(args))
 		for _, id := range args {
@@ -90,7 +90,7 @@ func showRuleOrder(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		rules, _ := doc["rules"].([]any)
 		for _, id := range rules {
-			if err := p.Line("%s", cli.Text(id)); err != nil {
+			if err := p.Line("%s", cli.FormatValue(id)); err != nil {
 				return err
 			}
 		}

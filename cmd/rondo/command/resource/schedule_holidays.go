@@ -48,7 +48,7 @@ that has moved or is now excluded is open again.`,
 	flags.StringArrayVar(&except, "except", nil, "skip events that match `TEXT`, as for --only (repeatable)")
 	flags.BoolVar(&dryRun, "dry-run", false, "list the holidays without changing the schedule")
 	flags.StringVar(&encoding, "encoding", "", "file encoding, such as windows-1250 (default: detected)")
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		calendar, err := readCalendar(cmd.InOrStdin(), args[1], encoding)
 		if err != nil {
@@ -65,7 +65,7 @@ that has moved or is now excluded is open again.`,
 		}
 		show := func(p *cli.Printer, raw []byte) error { return showHolidays(p, raw, dryRun) }
 		return sendWrite(cmd, o, show, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
-			return c.Do(ctx, http.MethodPost, catalog.Schedule.Path()+"/"+url.PathEscape(args[0])+"/holidays", body, raw, o.Keyed()...)
+			return c.Do(ctx, http.MethodPost, catalog.Schedule.Path()+"/"+url.PathEscape(args[0])+"/holidays", body, raw, o.IdempotencyOptions()...)
 		})
 	}
 	return cmd
@@ -77,7 +77,7 @@ func readCalendar(in io.Reader, file, encoding string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := textfile.NewReader(bytes.NewReader(hours.WholeLetters(data)), encoding)
+	text, err := textfile.NewReader(bytes.NewReader(hours.RepairFoldedUTF8(data)), encoding)
 	if err == nil {
 		data, err = io.ReadAll(text)
 	}
@@ -92,15 +92,15 @@ func readCalendar(in io.Reader, file, encoding string) (string, error) {
 func showHolidays(p *cli.Printer, raw []byte, dryRun bool) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		schedule, _ := doc["schedule"].(cli.Doc)
-		if p.Form == cli.FormName {
+		if p.Format == cli.FormatName {
 			return printIDs(p, []cli.Doc{schedule})
 		}
 		is := " is"
 		if dryRun {
 			is = " would be"
 		}
-		message := resourceID(schedule) + is + " closed on " + cli.Text(doc["imported"]) + " holidays from the file"
-		if kept := cli.Text(doc["kept"]); kept != "0" {
+		message := resourceID(schedule) + is + " closed on " + cli.FormatValue(doc["imported"]) + " holidays from the file"
+		if kept := cli.FormatValue(doc["kept"]); kept != "0" {
 			message += "; dates that keep their custom hours: " + kept
 		}
 		err := p.Line("%s", message)
@@ -108,7 +108,7 @@ func showHolidays(p *cli.Printer, raw []byte, dryRun bool) error {
 			err = errors.Join(err, p.Line("  %s", formatHoliday(item)))
 		}
 		for _, item := range listAt(doc, "/opened") {
-			err = errors.Join(err, p.Line("%s %s", p.Paint(cli.Green, "reopened"), formatHoliday(item)))
+			err = errors.Join(err, p.Line("%s %s", p.Colourize(cli.Green, "reopened"), formatHoliday(item)))
 		}
 		for _, item := range listAt(doc, "/skipped") {
 			line, _ := cli.Get(item, "/line")
@@ -117,7 +117,7 @@ func showHolidays(p *cli.Printer, raw []byte, dryRun bool) error {
 			if what != "" {
 				what = ", " + what
 			}
-			err = errors.Join(err, p.Line("%s line %s%s: %s", p.Paint(cli.Yellow, "skipped"), cli.Text(line), what, cli.Text(reason)))
+			err = errors.Join(err, p.Line("%s line %s%s: %s", p.Colourize(cli.Yellow, "skipped"), cli.FormatValue(line), what, cli.FormatValue(reason)))
 		}
 		return err
 	})

@@ -30,7 +30,7 @@ exceptions in the schedule; remove them to undo it.`,
   rondo schedule swap weekend ana 2027-01-09 ben 2027-01-16 --shift late`,
 		ValidArgsFunction: completeArgs(o, catalog.Schedule.Plural, catalog.Agent.Plural, "", catalog.Agent.Plural)}
 	cmd.Flags().StringVar(&shift, "shift", "", "`SHIFT` to swap; required if the schedule has several")
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		s := shiftSwap{cmd: cmd, o: o, path: catalog.Schedule.Path() + "/" + url.PathEscape(args[0]), shift: shift}
 		exceptions, revision, err := s.exceptionsAfterSwap(agentShift{args[1], args[2]}, agentShift{args[3], args[4]})
@@ -43,7 +43,7 @@ exceptions in the schedule; remove them to undo it.`,
 			})
 		}
 		return sendWrite(cmd, o, show, func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
-			return c.Do(ctx, http.MethodPatch, s.path, cli.Doc{"exceptions": exceptions}, raw, append(o.Keyed(), client.IfMatch(revision))...)
+			return c.Do(ctx, http.MethodPatch, s.path, cli.Doc{"exceptions": exceptions}, raw, append(o.IdempotencyOptions(), client.IfMatch(revision))...)
 		})
 	}
 	return cmd
@@ -73,7 +73,7 @@ func (s *shiftSwap) exceptionsAfterSwap(one, other agentShift) (exceptions []any
 	if err := s.resolveShiftAndZone(schedule); err != nil {
 		return nil, 0, err
 	}
-	revision, err = strconv.ParseUint(cli.Text(schedule["revision"]), 10, 64)
+	revision, err = strconv.ParseUint(cli.FormatValue(schedule["revision"]), 10, 64)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -87,7 +87,7 @@ func (s *shiftSwap) exceptionsAfterSwap(one, other agentShift) (exceptions []any
 			return nil, 0, err
 		}
 		if slices.Contains(agents, part.instead) {
-			return nil, 0, cli.Usage("%s is already on shift %s on %s", part.instead, s.shift, part.date)
+			return nil, 0, cli.UsageErrorf("%s is already on shift %s on %s", part.instead, s.shift, part.date)
 		}
 		agents[slices.Index(agents, part.agent)] = part.instead
 		exceptions = s.setShiftAgents(exceptions, part.date, agents)
@@ -97,24 +97,24 @@ func (s *shiftSwap) exceptionsAfterSwap(one, other agentShift) (exceptions []any
 
 // resolveShiftAndZone resolves the shift and the schedule's time zone.
 func (s *shiftSwap) resolveShiftAndZone(schedule cli.Doc) (err error) {
-	if s.zone, err = hours.Load(cli.Text(schedule["zone"])); err != nil {
+	if s.zone, err = hours.LoadZone(cli.FormatValue(schedule["zone"])); err != nil {
 		return err
 	}
 	var names []string
 	for _, item := range listAt(schedule, "/shifts") {
 		shift, _ := item.(cli.Doc)
-		name := cli.Text(shift["name"])
+		name := cli.FormatValue(shift["name"])
 		if names = append(names, name); s.shift == name || s.shift == "" {
-			s.from = cli.Text(shift["from"])
+			s.from = cli.FormatValue(shift["from"])
 		}
 	}
 	switch {
 	case len(names) == 0:
-		return cli.Usage("the schedule has no shifts to swap")
+		return cli.UsageErrorf("the schedule has no shifts to swap")
 	case s.shift == "" && len(names) > 1:
-		return cli.Usage("--shift is required: use one of %s", strings.Join(names, ", "))
+		return cli.UsageErrorf("--shift is required: use one of %s", strings.Join(names, ", "))
 	case s.shift != "" && !slices.Contains(names, s.shift):
-		return cli.Usage("--shift is %q: use one of %s", s.shift, strings.Join(names, ", "))
+		return cli.UsageErrorf("--shift is %q: use one of %s", s.shift, strings.Join(names, ", "))
 	}
 	s.shift = names[max(0, slices.Index(names, s.shift))]
 	return nil
@@ -124,7 +124,7 @@ func (s *shiftSwap) resolveShiftAndZone(schedule cli.Doc) (err error) {
 func (s *shiftSwap) agentsOnShift(d agentShift) (agents []string, err error) {
 	begins, err := time.ParseInLocation(time.DateOnly+" 15:04", d.date+" "+s.from, s.zone)
 	if err != nil {
-		return nil, cli.Usage("invalid date %q: use the format 2027-01-09", d.date)
+		return nil, cli.UsageErrorf("invalid date %q: use the format 2027-01-09", d.date)
 	}
 	raw, err := getRaw(s.cmd, s.o, s.path+"/state?at="+url.QueryEscape(begins.UTC().Format(time.RFC3339)))
 	if err != nil {
@@ -135,17 +135,17 @@ func (s *shiftSwap) agentsOnShift(d agentShift) (agents []string, err error) {
 		return nil, err
 	}
 	for _, item := range listAt(state, "/shifts") {
-		if on, _ := item.(cli.Doc); cli.Text(on["name"]) == s.shift {
+		if on, _ := item.(cli.Doc); cli.FormatValue(on["name"]) == s.shift {
 			for _, agent := range slices.Concat(listAt(on, "/agents"), listAt(on, "/suspended")) { // a suspended agent keeps their shifts
-				agents = append(agents, cli.Text(agent))
+				agents = append(agents, cli.FormatValue(agent))
 			}
 		}
 	}
 	switch {
 	case len(agents) == 0:
-		return nil, cli.Usage("no agent is on shift %s on %s", s.shift, d.date)
+		return nil, cli.UsageErrorf("no agent is on shift %s on %s", s.shift, d.date)
 	case !slices.Contains(agents, d.agent):
-		return nil, cli.Usage("%s is not on shift %s on %s; the agents on shift are %s", d.agent, s.shift, d.date, strings.Join(agents, ", "))
+		return nil, cli.UsageErrorf("%s is not on shift %s on %s; the agents on shift are %s", d.agent, s.shift, d.date, strings.Join(agents, ", "))
 	}
 	return agents, nil
 }
@@ -159,11 +159,11 @@ func (s *shiftSwap) setShiftAgents(exceptions []any, date string, agents []strin
 	var applies cli.Doc
 	for _, item := range exceptions {
 		one, _ := item.(cli.Doc)
-		if cli.Text(one["date"]) != date || one["shift"] != s.shift {
+		if cli.FormatValue(one["date"]) != date || one["shift"] != s.shift {
 			continue
 		}
 		from, timed := one["from"].(string)
-		if to := cli.Text(one["to"]); timed && from <= s.from && (s.from < to || to <= from) || !timed && applies == nil {
+		if to := cli.FormatValue(one["to"]); timed && from <= s.from && (s.from < to || to <= from) || !timed && applies == nil {
 			applies = one
 		}
 	}

@@ -54,7 +54,7 @@ const openKey = ""
 // is authoritative and may differ from the CLI's.
 func fetchWeek(cmd *cobra.Command, o *cli.Options, path string, schedule cli.Doc) (scheduleWeek, error) {
 	w := scheduleWeek{spans: map[string][]timeSpan{}, zone: time.UTC}
-	zone, err := hours.Load(cli.Text(schedule["zone"]))
+	zone, err := hours.LoadZone(cli.FormatValue(schedule["zone"]))
 	if err == nil {
 		w.zone = zone
 	} else {
@@ -62,7 +62,7 @@ func fetchWeek(cmd *cobra.Command, o *cli.Options, path string, schedule cli.Doc
 	}
 	for _, item := range listAt(schedule, "/shifts") {
 		shift, _ := item.(cli.Doc)
-		w.shifts = append(w.shifts, cli.Text(shift["name"]))
+		w.shifts = append(w.shifts, cli.FormatValue(shift["name"]))
 	}
 	now, err := fetchScheduleState(cmd, o, path, time.Time{})
 	if err != nil {
@@ -247,15 +247,15 @@ func activeShiftsAt(doc cli.Doc, pointer string) (on []activeShift) {
 		shift, _ := item.(cli.Doc)
 		var agents []string
 		for _, agent := range listAt(shift, "/agents") {
-			agents = append(agents, cli.Text(agent))
+			agents = append(agents, cli.FormatValue(agent))
 		}
-		on = append(on, activeShift{cli.Text(shift["name"]), cmp.Or(strings.Join(agents, ", "), "nobody")})
+		on = append(on, activeShift{cli.FormatValue(shift["name"]), cmp.Or(strings.Join(agents, ", "), "nobody")})
 	}
 	return on
 }
 
 func parseTimestampField(doc cli.Doc, name string) (time.Time, error) {
-	at, err := time.Parse(time.RFC3339, cli.Text(doc[name]))
+	at, err := time.Parse(time.RFC3339, cli.FormatValue(doc[name]))
 	if err != nil {
 		return at, fmt.Errorf("read the state of a %s: %w", catalog.Schedule.Name, err)
 	}

@@ -62,12 +62,12 @@ func showSchedule(cmd *cobra.Command, o *cli.Options, id string) error {
 func formatSchedule(doc cli.Doc, week scheduleWeek) string {
 	var b strings.Builder
 	line := func(parts ...string) { b.WriteString(strings.Join(parts, "") + "\n") }
-	line(resourceID(doc), ": ", cli.Text(doc["name"]), " (", cli.Text(doc["zone"]), ", revision ", cli.Text(doc["revision"]), ")")
+	line(resourceID(doc), ": ", cli.FormatValue(doc["name"]), " (", cli.FormatValue(doc["zone"]), ", revision ", cli.FormatValue(doc["revision"]), ")")
 	now := "closed now"
 	if doc["open"] == true {
 		now = "open now"
 	}
-	if on := cli.Text(doc["on_shift"]); on != "-" {
+	if on := cli.FormatValue(doc["on_shift"]); on != "-" {
 		now += ", on shift: " + on
 	}
 	if doc["presence"] == true {
@@ -75,10 +75,10 @@ func formatSchedule(doc cli.Doc, week scheduleWeek) string {
 	}
 	line(now)
 	exceptions, _ := catalog.Schedule.Field("/exceptions")
-	if parts := exceptions.Parts(doc["exceptions"]); len(parts) > 0 {
+	if parts := exceptions.HoursItems(doc["exceptions"]); len(parts) > 0 {
 		line("exceptions:")
 		for _, part := range parts {
-			line("  ", part.Name, " ", part.Says)
+			line("  ", part.Name, " ", part.Text)
 		}
 	}
 	week.draw(&b)

@@ -45,7 +45,7 @@ func TestScheduleActionRequests(t *testing.T) {
 
 // scheduleHandler answers for the schedule office, some turns at a time.
 func scheduleHandler(t *testing.T, now time.Time, pageSize int) http.HandlerFunc {
-	zone, err := hours.Load("Europe/Berlin")
+	zone, err := hours.LoadZone("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ type shortcut struct {
 	run func(ctx context.Context, c *client.Client, doc cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error)
 }
 
-var shortcuts = map[*catalog.Noun]shortcut{
+var shortcuts = map[*catalog.Resource]shortcut{
 	catalog.Team:    {flag: "create-agents", help: "also create the members that do not exist, as available agents", run: writeTeamWithAgents},
 	catalog.Inbox:   {flag: "assign-forms", help: "also publish a rule that assigns the inbox's form submissions to its team", alsoSet: true, run: writeInboxWithFormsRule},
 	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", alsoSet: true, run: writeWebhookAllowingHost},
@@ -105,7 +105,7 @@ func createAgents(ctx context.Context, c *client.Client, team cli.Doc, notes io.
 
 // writeInboxWithFormsRule writes an inbox, and publishes a rule that assigns its forms to its team.
 func writeInboxWithFormsRule(ctx context.Context, c *client.Client, inbox cli.Doc, notes io.Writer, write resourceWrite) (*client.Meta, error) {
-	id := cli.Text(inbox["id"])
+	id := cli.FormatValue(inbox["id"])
 	team, _ := cli.Get(inbox, "/assignment/team")
 	if team == nil {
 		var stored cli.Doc
@@ -113,17 +113,17 @@ func writeInboxWithFormsRule(ctx context.Context, c *client.Client, inbox cli.Do
 			return &client.Meta{}, err
 		}
 		if team, _ = cli.Get(stored, "/assignment/team"); team == nil {
-			return &client.Meta{}, cli.Usage("--assign-forms needs --team")
+			return &client.Meta{}, cli.UsageErrorf("--assign-forms needs --team")
 		}
 	}
 	meta, err := write(c)
 	if err != nil {
 		return meta, err
 	}
-	if err := publishFormsRule(ctx, c, id, cli.Text(team)); err != nil {
+	if err := publishFormsRule(ctx, c, id, cli.FormatValue(team)); err != nil {
 		return meta, fmt.Errorf("--assign-forms: the inbox was saved, but its rule was not published (see /manual/leads-and-accounts#route-leads-from-a-form): %w", err)
 	}
-	fmt.Fprintf(notes, "rule %s-forms published: forms go to team %s\n", id, cli.Text(team))
+	fmt.Fprintf(notes, "rule %s-forms published: forms go to team %s\n", id, cli.FormatValue(team))
 	return meta, nil
 }
 
@@ -161,7 +161,7 @@ func allowHost(ctx context.Context, c *client.Client, webhook cli.Doc, notes io.
 	text, _ := webhook["url"].(string)
 	target, err := url.Parse(text)
 	if err != nil || target.Host == "" {
-		return cli.Usage("specify the endpoint with --url, such as https://crm.example.com/rondo")
+		return cli.UsageErrorf("specify the endpoint with --url, such as https://crm.example.com/rondo")
 	}
 	if _, err := cli.ChangeHosts(ctx, c, []string{target.Host}, nil); err != nil {
 		return err

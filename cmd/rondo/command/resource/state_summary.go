@@ -11,14 +11,14 @@ import (
 
 // showStateSummary prints a one-line summary of a resource after a change. The show command and -o json
 // print all fields.
-func showStateSummary(n *catalog.Noun) func(*cli.Printer, []byte) error {
+func showStateSummary(n *catalog.Resource) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
 		return showDocOrName(p, raw, func(doc cli.Doc) error { return p.Line("%s %s: %s", n.Name, resourceID(doc), summariseState(n, doc)) })
 	}
 }
 
 // summariseState summarises a resource's current state.
-func summariseState(n *catalog.Noun, doc cli.Doc) string {
+func summariseState(n *catalog.Resource, doc cli.Doc) string {
 	at := fieldFormatter(doc)
 	switch n {
 	case catalog.Agent:
@@ -83,7 +83,7 @@ func orNone(text, none, before string) string {
 
 // showWritten prints the result of create or set: a summary of the resource and the values of
 // the fields in flagValues.
-func showWritten(n *catalog.Noun, created *bool, flagValues map[string]any) func(*cli.Printer, []byte) error {
+func showWritten(n *catalog.Resource, created *bool, flagValues map[string]any) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
 		return showDocOrName(p, raw, func(doc cli.Doc) error {
 			verb := ""
@@ -97,7 +97,7 @@ func showWritten(n *catalog.Noun, created *bool, flagValues map[string]any) func
 			for _, f := range n.Fields {
 				if _, isSet := flagValues[f.Pointer]; isSet {
 					value, _ := cli.Get(doc, f.Pointer)
-					if text := f.Show(value); text != summariseState(n, doc) { // skip what the summary already shows
+					if text := f.Format(value); text != summariseState(n, doc) { // skip what the summary already shows
 						fields = append(fields, f.Flag+" "+text)
 					}
 				}
@@ -113,14 +113,14 @@ func showWritten(n *catalog.Noun, created *bool, flagValues map[string]any) func
 }
 
 // showPatched is showWritten for fields given as JSON pointers.
-func showPatched(n *catalog.Noun, pointers []string) func(*cli.Printer, []byte) error {
+func showPatched(n *catalog.Resource, pointers []string) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
 		return showDocOrName(p, raw, func(doc cli.Doc) error {
 			slices.Sort(pointers)
 			fields := make([]string, 0, len(pointers))
 			for _, pointer := range pointers {
 				value, _ := cli.Get(doc, pointer)
-				fields = append(fields, fmt.Sprintf("%s %s", cli.Dotted(pointer), cli.Text(value)))
+				fields = append(fields, fmt.Sprintf("%s %s", cli.DottedPath(pointer), cli.FormatValue(value)))
 			}
 			if err := p.Line("%s %s: %s", n.Name, resourceID(doc), summariseState(n, doc)); err != nil {
 				return err
@@ -134,7 +134,7 @@ func showPatched(n *catalog.Noun, pointers []string) func(*cli.Printer, []byte) 
 func showFollowed(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		followers, _ := cli.Get(doc, "/conversation/followers")
-		return p.Line("%s: %s", resourceID(doc), orNone(cli.Text(followers), "no followers", "followed by "))
+		return p.Line("%s: %s", resourceID(doc), orNone(cli.FormatValue(followers), "no followers", "followed by "))
 	})
 }
 
@@ -145,7 +145,7 @@ func snoozedOrPendingNote(doc cli.Doc) string {
 	switch {
 	case status == "snoozed":
 		until, _ := cli.Get(doc, "/conversation/snoozed_until")
-		return "(snoozed until " + catalog.Local(until) + ") "
+		return "(snoozed until " + catalog.FormatLocalTime(until) + ") "
 	case status == "pending" && assignee != nil:
 		return "(pending) "
 	}
@@ -164,9 +164,9 @@ func describeContactResult(p *cli.Printer, doc cli.Doc) string {
 		return "the contact is blocked: no conversation was opened"
 	case keptOpen == true: // its assignee may differ from the contact's owner
 	case kind == "lead" && owner != nil:
-		return fmt.Sprintf("%s is owned by %s", cli.Text(id), p.Paint(cli.Green, cli.Text(owner)))
+		return fmt.Sprintf("%s is owned by %s", cli.FormatValue(id), p.Colourize(cli.Green, cli.FormatValue(owner)))
 	case kind == "lead" && id != nil:
-		return cli.Text(id) + " has no owner yet: the lead is queued"
+		return cli.FormatValue(id) + " has no owner yet: the lead is queued"
 	}
 	return ""
 }

@@ -12,7 +12,7 @@ func TestActionsPrintResultingState(t *testing.T) {
 	const nine = "2026-03-01T09:00:00.000Z"
 	for _, c := range []struct{ args, answer, says string }{
 		{"conversation snooze c1 --until 2h", `{"conversation":{"id":"c1","assignee":"a","status":"snoozed","snoozed_until":"` + nine + `"}}`,
-			"c1 (snoozed until " + catalog.Local(nine) + ") is assigned to a\n"},
+			"c1 (snoozed until " + catalog.FormatLocalTime(nine) + ") is assigned to a\n"},
 		{"conversation handoff c1", `{"conversation":{"id":"c1","assignee":"robo","status":"pending","team":"t"}}`, "c1 (pending) is assigned to robo, team t\n"},
 		{"conversation message sms --id m --from +1", `{"opened":false,"blocked":true,"conversation":null,"decision":null}`, "the contact is blocked: no conversation was opened\n"},
 		{"conversation message sms --id m --from +1", `{"opened":false,"blocked":true,"conversation":{"id":"c1","assignee":"a","status":"open"},"decision":null}`, "c1 is assigned to a\n"},

@@ -27,7 +27,7 @@ func rewriteErrorWithFlags(err error, fields []catalog.Field, use string) error 
 	for i, e := range problem.Errors {
 		for _, f := range fields {
 			pointer, name := f.Pointer, "--"+f.Flag
-			if f.Apart { // the flag names the source of the field's value
+			if f.SeparateRequest { // the flag names the source of the field's value
 				pointer = strings.TrimSuffix(pointer, "_from")
 			}
 			if f.Flag == "" && strings.HasPrefix(pointer, "{") {
@@ -73,7 +73,7 @@ func expandIDPrefix(cmd *cobra.Command, o *cli.Options, args []string, err error
 		return nil, false
 	}
 	var found struct{ Items []struct{ ID string } }
-	failed := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	failed := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodGet, "/v1/conversations?"+url.Values{"q": {args[0]}, "limit": {"2"}}.Encode(), nil, &found)
 		return err
 	})
@@ -88,7 +88,7 @@ func expandIDPrefix(cmd *cobra.Command, o *cli.Options, args []string, err error
 func suggestSimilarID(ctx context.Context, o *cli.Options, err error) error {
 	var problem *client.Problem
 	var hinted *cli.HintedError
-	var late *cli.LateError
+	var late *cli.WaitTimeoutError
 	if !errors.As(err, &problem) || errors.As(err, &hinted) || errors.As(err, &late) {
 		return err
 	}
@@ -97,14 +97,14 @@ func suggestSimilarID(ctx context.Context, o *cli.Options, err error) error {
 		return err
 	}
 	name, missing := cmp.Or(found[1], found[3]), cmp.Or(found[2], found[4])
-	n, known := catalog.Named(name)
+	n, known := catalog.FindResource(name)
 	if !known {
 		return err
 	}
 	hint := "To see the existing ids, run: rondo " + n.Name + " list"
 	for _, id := range idsWithPrefix(ctx, o, n.Plural, "") {
 		id, _, _ = strings.Cut(id, "\t") // the name follows the tab
-		if strings.EqualFold(id, missing) || cli.Near(strings.ToLower(missing), strings.ToLower(id)) {
+		if strings.EqualFold(id, missing) || cli.IsLikelyTypo(strings.ToLower(missing), strings.ToLower(id)) {
 			return &cli.HintedError{Err: err, Hint: "Did you mean " + id + "? " + hint}
 		}
 	}

@@ -21,10 +21,10 @@ func TestSuggestsSimilarID(t *testing.T) {
 			w.WriteHeader(http.StatusNotFound)
 			_, _ = io.WriteString(w, `{"status":404,"code":"not_found","title":"Not found","detail":"there is no agent \"`+id+`\""}`)
 		}, "agent", "show", id)
-		if message := cli.Explain(err); !strings.Contains(message, want) || id == "mallory" && strings.Contains(message, "mean") {
+		if message := cli.ErrorWithHint(err); !strings.Contains(message, want) || id == "mallory" && strings.Contains(message, "mean") {
 			t.Errorf("%s: %s\nwant %s", id, message, want)
 		}
-		if code, _ := cli.ExitCode(err); code != cli.ExitNotThere {
+		if code, _ := cli.ExitCode(err); code != cli.ExitNotFound {
 			t.Errorf("%s: exit code %d", id, code)
 		}
 	}
@@ -73,7 +73,7 @@ func TestIDPrefixLookup(t *testing.T) {
 	}
 	for line, code := range map[string]int{
 		"conversation show 01a": 0, "conversation explain 01a": 0, "explain 01a": 0, "conversation decisions 01a": 0,
-		"conversation show 01": cli.ExitNotThere, "conversation close 01a": cli.ExitNotThere,
+		"conversation show 01": cli.ExitNotFound, "conversation close 01a": cli.ExitNotFound,
 	} {
 		_, _, err := runWithHandler(t, serve, strings.Fields(line)...)
 		if got, _ := cli.ExitCode(err); err == nil && code != 0 || err != nil && got != code {

@@ -56,7 +56,7 @@ func rotationCommand(o *cli.Options) *cobra.Command {
 			path += "?inbox=" + url.QueryEscape(inbox)
 		}
 		var raw []byte
-		if err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+		if err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodGet, path, nil, &raw)
 			return err
 		}); err != nil {
@@ -72,7 +72,7 @@ func showRing(p *cli.Printer, raw []byte) error { return showRotation(p, raw, ""
 // showRotation prints the ring: who took the last turn, who is next, and who is ineligible and
 // why.
 func showRotation(p *cli.Printer, raw []byte, inbox string) error {
-	if done, err := p.Raw(raw); done {
+	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
 	doc, err := cli.DecodeDoc(raw)
@@ -81,13 +81,13 @@ func showRotation(p *cli.Printer, raw []byte, inbox string) error {
 	}
 	r := ringView{doc: doc, turns: map[string]int{}}
 	for i, agent := range listAt(doc, "/next") {
-		if name := cli.Text(agent); r.turns[name] == 0 {
+		if name := cli.FormatValue(agent); r.turns[name] == 0 {
 			r.turns[name] = i + 1
 			r.next = append(r.next, name)
 		}
 	}
 	r.findLastTurn(inbox)
-	if p.Form == cli.FormName {
+	if p.Format == cli.FormatName {
 		for _, name := range r.next {
 			if err := p.Line("%s", name); err != nil {
 				return err
@@ -119,7 +119,7 @@ func listAt(doc cli.Doc, pointer string) []any {
 
 func (r *ringView) field(pointer string) string {
 	v, _ := cli.Get(r.doc, pointer)
-	return cli.Text(v)
+	return cli.FormatValue(v)
 }
 
 // findLastTurn sets r.last from the unrestricted cursor of the ring being shown, which is the
@@ -130,7 +130,7 @@ func (r *ringView) findLastTurn(inbox string) {
 		of, _ := cli.Get(c, "/inbox")
 		if restriction == nil && (of == nil || of == inbox) {
 			agent, _ := cli.Get(c, "/agent")
-			r.last = cli.Text(agent)
+			r.last = cli.FormatValue(agent)
 		}
 	}
 }
@@ -140,9 +140,9 @@ func (r *ringView) heading(p *cli.Printer) string {
 	if r.field("/per") == "inbox" {
 		rings = "one rotation per inbox"
 	}
-	message := fmt.Sprintf("%s: strategy %s, order %s, %s.\n", p.Paint(cli.Bold, r.field("/team")), r.field("/strategy"), r.field("/order"), rings)
+	message := fmt.Sprintf("%s: strategy %s, order %s, %s.\n", p.Colourize(cli.Bold, r.field("/team")), r.field("/strategy"), r.field("/order"), rings)
 	if r.field("/order_stale") == "yes" {
-		message += p.Paint(cli.Yellow, "The order is out of date because a member was renamed") + ": rondo team resort " + r.field("/team") + "\n"
+		message += p.Colourize(cli.Yellow, "The order is out of date because a member was renamed") + ": rondo team resort " + r.field("/team") + "\n"
 	}
 	return message
 }
@@ -152,7 +152,7 @@ func (r *ringView) rows() [][]cli.Cell {
 	for _, m := range listAt(r.doc, "/members") {
 		agent, _ := cli.Get(m, "/agent")
 		reason, _ := cli.Get(m, "/reason")
-		name := cli.Text(agent)
+		name := cli.FormatValue(agent)
 		row := []cli.Cell{{Text: " "}, {Text: name}, {Text: "-"}, {Text: ""}, {Text: r.memberNotes(m, name)}}
 		switch turn := r.turns[name]; {
 		case turn == 1:
@@ -161,7 +161,7 @@ func (r *ringView) rows() [][]cli.Cell {
 			row[2].Text = fmt.Sprint(turn)
 		}
 		if reason != nil {
-			row[1].Colour, row[3] = cli.Dim, cli.Cell{Text: cli.Text(reason), Colour: cli.Yellow}
+			row[1].Colour, row[3] = cli.Dim, cli.Cell{Text: cli.FormatValue(reason), Colour: cli.Yellow}
 		}
 		rows = append(rows, row)
 	}
@@ -175,11 +175,11 @@ func (r *ringView) memberNotes(member any, name string) string {
 	}
 	if draining, _ := cli.Get(member, "/draining"); draining == true {
 		allowance, _ := cli.Get(member, "/allowance")
-		notes = append(notes, "can take "+cli.Text(allowance)+" from the queue")
+		notes = append(notes, "can take "+cli.FormatValue(allowance)+" from the queue")
 	}
 	number := func(pointer string) string {
 		n, _ := cli.Get(member, pointer)
-		return cli.Text(n)
+		return cli.FormatValue(n)
 	}
 	if limit := number("/rate/limit"); limit != "-" {
 		notes = append(notes, "used "+number("/rate/used")+" of "+limit)
@@ -199,14 +199,14 @@ func (r *ringView) footer() string {
 	message := ""
 	if n := r.field("/waiting/count"); n != "0" && n != "-" {
 		since, _ := cli.Get(r.doc, "/waiting/oldest_since")
-		message += fmt.Sprintf("%s waiting, oldest since %s\n", n, catalog.Local(since))
+		message += fmt.Sprintf("%s waiting, oldest since %s\n", n, catalog.FormatLocalTime(since))
 	}
 	for _, c := range listAt(r.doc, "/cursors") {
 		restriction, _ := cli.Get(c, "/restriction")
 		agent, _ := cli.Get(c, "/agent")
 		inbox, _ := cli.Get(c, "/inbox")
 		if restriction != nil {
-			message += fmt.Sprintf("last turn for %s%s: %s\n", cli.Text(restriction), inboxSuffix(inbox), cli.Text(agent))
+			message += fmt.Sprintf("last turn for %s%s: %s\n", cli.FormatValue(restriction), inboxSuffix(inbox), cli.FormatValue(agent))
 		}
 	}
 	if len(r.next) == 0 && r.field("/per") == "inbox" {
@@ -219,5 +219,5 @@ func inboxSuffix(inbox any) string {
 	if inbox == nil {
 		return ""
 	}
-	return " in " + cli.Text(inbox)
+	return " in " + cli.FormatValue(inbox)
 }

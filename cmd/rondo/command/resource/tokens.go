@@ -40,10 +40,10 @@ var tokenFields = []catalog.Field{
 	argField(0, "/id"),
 	{Pointer: "/name", Kind: catalog.Text, Flag: "name", Help: "display name (default: the id)"},
 	{Pointer: "/role", Kind: catalog.Choice, Flag: "role", Choices: tokenRoles, Help: "role"},
-	{Pointer: "/agent", Kind: catalog.Text, Flag: "agent", Help: "agent that the token acts as; the agent's role applies", Of: "agents"},
+	{Pointer: "/agent", Kind: catalog.Text, Flag: "agent", Help: "agent that the token acts as; the agent's role applies", CompletesFrom: "agents"},
 	{Pointer: "/acts_for_others", Kind: catalog.Bool, Flag: "acts-for-others", Help: "allow the token to act on behalf of others (--actor)"},
-	{Pointer: "/inboxes", Kind: catalog.List, Flag: "inboxes", Help: "limit the token to these inboxes, comma-separated", Of: "inboxes"},
-	{Pointer: "/teams", Kind: catalog.List, Flag: "teams", Help: "limit the token to these teams, comma-separated", Of: "teams"},
+	{Pointer: "/inboxes", Kind: catalog.List, Flag: "inboxes", Help: "limit the token to these inboxes, comma-separated", CompletesFrom: "inboxes"},
+	{Pointer: "/teams", Kind: catalog.List, Flag: "teams", Help: "limit the token to these teams, comma-separated", CompletesFrom: "teams"},
 	{Pointer: "/expires_at", Kind: catalog.Time, Flag: "expires", Help: "expiry: a timestamp, or a duration such as 720h (default: never)"},
 }
 
@@ -51,7 +51,7 @@ var tokenFields = []catalog.Field{
 func tokenCommand(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	cmd := &cobra.Command{Use: "token", Aliases: []string{"tokens"}, Short: "Manage API tokens", Long: tokenHelp + "\n\n" + cli.ExitHelp, Example: tokenExamples}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.AddCommand(listCommand(o, catalog.Token), showCommand(o, catalog.Token))
 	for _, a := range []action{
 		withNewSecret(action{use: "create TOKEN", short: "Create a token and show its secret once", args: []string{""}, route: "PUT /v1/tokens/{0}", fields: tokenFields}),
@@ -68,7 +68,7 @@ func tokenCommand(defaults []string) *cobra.Command {
 
 func requireNonEmptyBody(body cli.Doc) error {
 	if len(body) == 0 {
-		return cli.Usage("nothing to set: specify at least one field flag; see --help")
+		return cli.UsageErrorf("nothing to set: specify at least one field flag; see --help")
 	}
 	return nil
 }

@@ -108,8 +108,8 @@ func countViewCommand(o *cli.Options) *cobra.Command {
 }
 
 var (
-	countColumn  = catalog.Column{Head: "COUNT", Cell: func(d cli.Doc) cli.Cell { return cli.Cell{Text: formatCount(d)} }}
-	countColumns = []catalog.Column{catalog.Plain("VIEW", "/id"), countColumn}
+	countColumn  = catalog.Column{Header: "COUNT", Cell: func(d cli.Doc) cli.Cell { return cli.Cell{Text: formatCount(d)} }}
+	countColumns = []catalog.Column{catalog.TextColumn("VIEW", "/id"), countColumn}
 )
 
 // showCounts prints counts in the requested order.
@@ -123,7 +123,7 @@ func showCounts(p *cli.Printer, raw []byte, order []string) error {
 			}
 		}
 		slices.SortStableFunc(docs, func(a, b cli.Doc) int {
-			return slices.Index(order, cli.Text(a["id"])) - slices.Index(order, cli.Text(b["id"]))
+			return slices.Index(order, cli.FormatValue(a["id"])) - slices.Index(order, cli.FormatValue(b["id"]))
 		})
 		return printTable(p, countColumns, docs)
 	})

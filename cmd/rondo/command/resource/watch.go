@@ -39,8 +39,8 @@ func inboxCommands(o *cli.Options) []*cobra.Command {
 		ValidArgsFunction: completeArgs(o, "agents"), Example: "  rondo inbox watch mallory",
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if o.Output == cli.FormYAML || o.Output == cli.FormName {
-			return cli.Usage("--output is %q: watch supports only table and json", o.Output)
+		if o.Output == cli.FormatYAML || o.Output == cli.FormatName {
+			return cli.UsageErrorf("--output is %q: watch supports only table and json", o.Output)
 		}
 		c, err := o.Client()
 		if err != nil {
@@ -120,7 +120,7 @@ func (w *watcher) run(ctx context.Context) error {
 		if err := w.refresh(ctx); err != nil {
 			return ignoreIfCancelled(ctx, err)
 		}
-		cli.Pause(ctx, refreshPause)
+		cli.Sleep(ctx, refreshPause)
 		late.Reset(refreshInterval)
 	}
 }
@@ -192,10 +192,10 @@ func (w *watcher) fetchSnapshot(ctx context.Context) (agentSnapshot, error) {
 		return d, err
 	}
 	presence, _ := cli.Get(agent, "/presence/status")
-	d.Presence = cli.Text(presence)
+	d.Presence = cli.FormatValue(presence)
 	if teams, ok := agent["teams"].([]any); ok {
 		for _, team := range teams {
-			d.Teams = append(d.Teams, cli.Text(team))
+			d.Teams = append(d.Teams, cli.FormatValue(team))
 		}
 	}
 	if d.Offers, err = w.fetchOffers(ctx); err != nil {
@@ -218,7 +218,7 @@ func (w *watcher) fetchSnapshot(ctx context.Context) (agentSnapshot, error) {
 	}
 	w.contactNames.addCustomerNames(ctx, d.Offers, d.Conversations, d.Queue)
 	notifications, err := getDoc(ctx, w.client, fmt.Sprintf("%s?limit=%d", notificationsPath(w.agent), maxWatchedItems))
-	d.Notifications, d.UnreadNotifications = listItems(notifications), cli.Text(notifications["unread"])
+	d.Notifications, d.UnreadNotifications = listItems(notifications), cli.FormatValue(notifications["unread"])
 	return d, err
 }
 
@@ -260,7 +260,7 @@ func listItems(list cli.Doc) []cli.Doc {
 // newWatchDisplay returns the surface for p's output format.
 func newWatchDisplay(p *cli.Printer) watchDisplay {
 	switch {
-	case p.Form == cli.FormJSON:
+	case p.Format == cli.FormatJSON:
 		return &jsonDisplay{printer: p}
 	case p.Columns > 0:
 		return newFullScreenDisplay(p)

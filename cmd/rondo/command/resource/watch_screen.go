@@ -44,7 +44,7 @@ func (l *lineDisplay) showSnapshot(d agentSnapshot) error {
 		if first || l.seen[resourceID(n)] {
 			continue
 		}
-		if err := l.printer.Line("%s %s: %s %s", clock, d.Agent, cli.Text(n["kind"]), cli.Text(n["conversation"])); err != nil {
+		if err := l.printer.Line("%s %s: %s %s", clock, d.Agent, cli.FormatValue(n["kind"]), cli.FormatValue(n["conversation"])); err != nil {
 			return err
 		}
 	}
@@ -139,25 +139,25 @@ const (
 const minColumnWidth = 10
 
 var screenColumns = []catalog.Column{
-	catalog.Plain("CUSTOMER", "/customer"), catalog.Plain("CONVERSATION", "/id"), catalog.Plain("UNREAD", "/unread"),
-	catalog.Ago("LAST INBOUND", "/last_inbound_at"), catalog.Ago("LAST OUTBOUND", "/last_outbound_at"),
-	catalog.Plain("INBOX", "/inbox"), catalog.Plain("PRIORITY", "/priority"), catalog.Plain("TAGS", "/tags"),
+	catalog.TextColumn("CUSTOMER", "/customer"), catalog.TextColumn("CONVERSATION", "/id"), catalog.TextColumn("UNREAD", "/unread"),
+	catalog.AgeColumn("LAST INBOUND", "/last_inbound_at"), catalog.AgeColumn("LAST OUTBOUND", "/last_outbound_at"),
+	catalog.TextColumn("INBOX", "/inbox"), catalog.TextColumn("PRIORITY", "/priority"), catalog.TextColumn("TAGS", "/tags"),
 }
 
 var queueColumns = []catalog.Column{
-	catalog.Plain("WAITING", "/customer"), catalog.Plain("CONVERSATION", "/id"), catalog.Plain("STATE", "/assignment/state"),
-	catalog.Ago("SINCE", "/assignment/since"), catalog.Plain("TEAM", "/team"), catalog.Plain("INBOX", "/inbox"),
+	catalog.TextColumn("WAITING", "/customer"), catalog.TextColumn("CONVERSATION", "/id"), catalog.TextColumn("STATE", "/assignment/state"),
+	catalog.AgeColumn("SINCE", "/assignment/since"), catalog.TextColumn("TEAM", "/team"), catalog.TextColumn("INBOX", "/inbox"),
 }
 
 var watchNotificationColumns = []catalog.Column{
-	catalog.Plain("NOTIFICATION", "/kind"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Ago("SINCE", "/at"), catalog.Plain("READ", "/read"), catalog.Plain("ID", "/id"),
+	catalog.TextColumn("NOTIFICATION", "/kind"), catalog.TextColumn("CONVERSATION", "/conversation"), catalog.AgeColumn("SINCE", "/at"), catalog.TextColumn("READ", "/read"), catalog.TextColumn("ID", "/id"),
 }
 
 // watchOfferColumns returns the columns for offers that were fetched at the given time.
 func watchOfferColumns(read time.Time) []catalog.Column {
 	return []catalog.Column{
-		catalog.Plain("OFFERED", "/customer"), catalog.Plain("CONVERSATION", "/conversation"), catalog.Left("SECONDS LEFT", "/seconds_left", read),
-		catalog.Plain("OFFER", "/id"), catalog.Plain("TEAM", "/team"), catalog.Plain("INBOX", "/inbox"),
+		catalog.TextColumn("OFFERED", "/customer"), catalog.TextColumn("CONVERSATION", "/conversation"), catalog.SecondsLeftColumn("SECONDS LEFT", "/seconds_left", read),
+		catalog.TextColumn("OFFER", "/id"), catalog.TextColumn("TEAM", "/team"), catalog.TextColumn("INBOX", "/inbox"),
 	}
 }
 

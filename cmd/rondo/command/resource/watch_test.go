@@ -196,11 +196,11 @@ func TestWatchOfMissingAgent(t *testing.T) {
 	out.await(t, "3 open")
 	n.set(func() { n.gone = true })
 	n.events <- "agent.removed"
-	if code, _ := cli.ExitCode(end()); code != cli.ExitNotThere {
+	if code, _ := cli.ExitCode(end()); code != cli.ExitNotFound {
 		t.Errorf("ends with code %d", code)
 	}
 	_, _, end = startWatch(t, n)
-	if code, _ := cli.ExitCode(end()); code != cli.ExitNotThere {
+	if code, _ := cli.ExitCode(end()); code != cli.ExitNotFound {
 		t.Errorf("begins with code %d", code)
 	}
 	_, requests, err := runWithHandler(t, n.ServeHTTP, "inbox", "watch", "ann", "-o", "yaml")

@@ -44,7 +44,7 @@ var eventFlag = catalog.Field{Pointer: "/event", Kind: catalog.Text, Flag: "even
 func webhookCommand(defaults []string) *cobra.Command {
 	o := cli.New(defaults)
 	cmd := &cobra.Command{Use: "webhook", Aliases: []string{"webhooks"}, Short: "Manage webhooks, which send events to other systems", Long: webhookHelp + "\n\n" + cli.ExitHelp, Example: webhookExamples}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.AddCommand(listCommand(o, catalog.Webhook), showCommand(o, catalog.Webhook), writeCommand(o, catalog.Webhook, true), writeCommand(o, catalog.Webhook, false), deliveriesCommand(o))
 	for _, a := range webhookActions {
 		addAction(cmd, o, a)
@@ -90,7 +90,7 @@ func summariseWebhook(at func(string) string) string {
 	}
 	text += fmt.Sprintf(", %s delivered, %s pending, %s failed", at("deliveries/delivered"), at("deliveries/waiting"), at("deliveries/given_up"))
 	if since := at("deliveries/failing_since"); since != "-" {
-		text += "; failing since " + catalog.Local(since)
+		text += "; failing since " + catalog.FormatLocalTime(since)
 	}
 	if missed := at("deliveries/missed"); missed != "0" {
 		text += "; " + missed + " missed"
@@ -130,10 +130,10 @@ func showWebhookTest(p *cli.Printer, raw []byte) error {
 	}
 	if taken, _ := doc["taken"].(bool); taken {
 		return showDoc(p, raw, func(cli.Doc) error {
-			return p.Line("test event %s delivered: status %s after %s ms", cli.Text(doc["webhook_id"]), cli.Text(doc["status"]), cli.Text(doc["took_ms"]))
+			return p.Line("test event %s delivered: status %s after %s ms", cli.FormatValue(doc["webhook_id"]), cli.FormatValue(doc["status"]), cli.FormatValue(doc["took_ms"]))
 		})
 	}
-	if _, err := p.Raw(raw); err != nil {
+	if _, err := p.PrintIfStructured(raw); err != nil {
 		return err
 	}
 	reason, _ := doc["reason"].(string)

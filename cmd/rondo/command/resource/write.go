@@ -26,7 +26,7 @@ const maxFileBytes = 1 << 20
 // A writeOperation holds the state of a create or set command.
 type writeOperation struct {
 	o      *cli.Options
-	kind   *catalog.Noun
+	kind   *catalog.Resource
 	create bool
 	file   string
 	texts  map[string]*string // by flag
@@ -37,7 +37,7 @@ type writeOperation struct {
 
 // writeCommand returns create, which fails if the resource exists, or set, which changes the
 // fields given as flags.
-func writeCommand(o *cli.Options, n *catalog.Noun, create bool) *cobra.Command {
+func writeCommand(o *cli.Options, n *catalog.Resource, create bool) *cobra.Command {
 	w := &writeOperation{o: o, kind: n, create: create, texts: map[string]*string{}, lists: map[string]*[]string{}}
 	one := "a " + n.Name
 	if strings.ContainsAny(n.Name[:1], "aeiou") {
@@ -59,7 +59,7 @@ func writeCommand(o *cli.Options, n *catalog.Noun, create bool) *cobra.Command {
 	if s, has := shortcuts[n]; has && (create || s.alsoSet) {
 		cmd.Flags().BoolVar(&w.shortcut, s.flag, false, s.help)
 	}
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = w.run
 	return cmd
 }
@@ -72,10 +72,10 @@ func (w *writeOperation) addFieldFlag(cmd *cobra.Command, f catalog.Field) {
 	if f.Choices != nil {
 		help += ": " + strings.Join(f.Choices, ", ")
 	}
-	if f.Propose != nil && w.create {
-		help += " (default: " + f.Show(f.Propose) + ")"
+	if f.CreateDefault != nil && w.create {
+		help += " (default: " + f.Format(f.CreateDefault) + ")"
 	}
-	if catalog.Repeats(f) {
+	if catalog.IsRepeatable(f) {
 		w.lists[f.Flag] = cmd.Flags().StringArray(f.Flag, nil, help)
 		return
 	}
@@ -101,7 +101,7 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 		}
 	}
 	if len(flagValues) == 0 && whole == nil && !w.create && !w.shortcut {
-		return cli.Usage("nothing to set: specify a field flag or a file with -f; see: %s --help", cmd.CommandPath())
+		return cli.UsageErrorf("nothing to set: specify a field flag or a file with -f; see: %s --help", cmd.CommandPath())
 	}
 	path := w.kind.Path() + "/" + url.PathEscape(args[0])
 	created := false
@@ -112,21 +112,21 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 	write := func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		if w.create {
 			doc := catalog.Merge(cli.Doc{"name": args[0]}, whole, flagValues)
-			meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.Keyed(), client.IfMatch(0))...)
+			meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.IdempotencyOptions(), client.IfMatch(0))...)
 			created = true
 			var problem *client.Problem
 			if errors.As(err, &problem) && problem.Code == "upgrade_unfinished" && whole == nil { // the recommended values may need a higher feature level
 				doc = catalog.Merge(cli.Doc{"name": args[0]}, plain)
-				meta, err = c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.Keyed(), client.IfMatch(0))...)
+				meta, err = c.Do(ctx, http.MethodPut, path, doc, raw, append(w.o.IdempotencyOptions(), client.IfMatch(0))...)
 			}
 			return meta, alreadyExistsError(err, fmt.Sprintf("To change it, run: rondo %s set %s", w.kind.Name, args[0]))
 		}
 		if whole != nil {
-			meta, err := c.Do(ctx, http.MethodPut, path, catalog.Merge(whole, flagValues), raw, w.o.Keyed()...)
+			meta, err := c.Do(ctx, http.MethodPut, path, catalog.Merge(whole, flagValues), raw, w.o.IdempotencyOptions()...)
 			created = meta.Status == http.StatusCreated
 			return meta, err
 		}
-		meta, err := updateFields(ctx, c, w.kind, args[0], flagValues, raw, w.o.Keyed()...)
+		meta, err := updateFields(ctx, c, w.kind, args[0], flagValues, raw, w.o.IdempotencyOptions()...)
 		created = meta.Status == http.StatusCreated
 		return meta, err
 	}
@@ -164,10 +164,10 @@ func (w *writeOperation) flagValues(flags *pflag.FlagSet) (map[string]any, error
 		} else {
 			text = *w.texts[f.Flag]
 		}
-		if f.Apart { // the flag names the source of a secret
-			secret, err := cli.SecretFrom(text)
+		if f.SeparateRequest { // the flag names the source of a secret
+			secret, err := cli.ReadSecret(text)
 			if err != nil {
-				return nil, cli.Usage("--%s: %w", f.Flag, err)
+				return nil, cli.UsageErrorf("--%s: %w", f.Flag, err)
 			}
 			flagValues[strings.TrimSuffix(f.Pointer, "_from")] = secret
 			continue
@@ -176,9 +176,9 @@ func (w *writeOperation) flagValues(flags *pflag.FlagSet) (map[string]any, error
 		if err != nil {
 			return nil, err
 		}
-		var fieldErrors []catalog.Slip
+		var fieldErrors []catalog.ValidationError
 		if fieldErrors = w.kind.Check(catalog.Merge(cli.Doc{f.Pointer: value})); len(fieldErrors) > 0 {
-			return nil, cli.Usage("--%s %s", f.Flag, fieldErrors[0].Says)
+			return nil, cli.UsageErrorf("--%s %s", f.Flag, fieldErrors[0].Message)
 		}
 		flagValues[f.Pointer] = value
 	}
@@ -190,7 +190,7 @@ const maxUpdateAttempts = 5
 
 // updateFields changes the fields in flagValues (by JSON pointer) and leaves the others unchanged. It does a
 // read-modify-write with If-Match and retries on conflict. A missing resource is created.
-func updateFields(ctx context.Context, c *client.Client, n *catalog.Noun, id string, flagValues map[string]any, raw *[]byte, opts ...client.CallOption) (*client.Meta, error) {
+func updateFields(ctx context.Context, c *client.Client, n *catalog.Resource, id string, flagValues map[string]any, raw *[]byte, opts ...client.CallOption) (*client.Meta, error) {
 	path := n.Path() + "/" + url.PathEscape(id)
 	for try := 1; ; try++ {
 		var view cli.Doc
@@ -206,11 +206,11 @@ func updateFields(ctx context.Context, c *client.Client, n *catalog.Noun, id str
 			if view, err = cli.DecodeDoc(response); err != nil {
 				return &client.Meta{}, err
 			}
-			doc, match = n.Writable(view), catalog.RevisionOf(view)
+			doc, match = n.WritableFields(view), catalog.RevisionOf(view)
 		}
 		doc = catalog.Merge(doc, flagValues)
-		catalog.Displace(doc, catalog.Merge(flagValues))
-		n.Lean(doc)
+		catalog.ClearConflictingRateFields(doc, catalog.Merge(flagValues))
+		n.RemoveNulls(doc)
 		meta, err := c.Do(ctx, http.MethodPut, path, doc, raw, append(opts, client.IfMatch(match))...)
 		if try < maxUpdateAttempts && errors.As(err, &problem) && problem.Status == http.StatusPreconditionFailed {
 			continue
@@ -219,12 +219,12 @@ func updateFields(ctx context.Context, c *client.Client, n *catalog.Noun, id str
 	}
 }
 
-func fileValidationError(file string, fieldErrors []catalog.Slip) error {
+func fileValidationError(file string, fieldErrors []catalog.ValidationError) error {
 	var b strings.Builder
 	for _, s := range fieldErrors {
-		fmt.Fprintf(&b, "\n  %s: %s", s.Pointer, s.Says)
+		fmt.Fprintf(&b, "\n  %s: %s", s.Pointer, s.Message)
 	}
-	return cli.Usage("%s is invalid:%s", file, b.String())
+	return cli.UsageErrorf("%s is invalid:%s", file, b.String())
 }
 
 // readDocument reads a JSON or YAML object; - is standard input.
@@ -233,20 +233,20 @@ func readDocument(in io.Reader, file string) (cli.Doc, error) {
 	if err != nil {
 		return nil, err
 	}
-	documents, err := cli.Documents(file, []byte(data))
+	documents, err := cli.ParseDocuments(file, []byte(data))
 	if err != nil {
 		return nil, err
 	}
 	if len(documents) != 1 {
-		return nil, cli.Usage("%s contains %d documents; expected one", file, len(documents))
+		return nil, cli.UsageErrorf("%s contains %d documents; expected one", file, len(documents))
 	}
-	v, err := cli.ValueOf(documents[0])
+	v, err := cli.YAMLToValue(documents[0])
 	if err != nil {
-		return nil, cli.Usage("read %s: %w", file, err)
+		return nil, cli.UsageErrorf("read %s: %w", file, err)
 	}
 	doc, ok := v.(cli.Doc)
 	if !ok {
-		return nil, cli.Usage("%s does not contain an object", file)
+		return nil, cli.UsageErrorf("%s does not contain an object", file)
 	}
 	return doc, nil
 }
@@ -271,7 +271,7 @@ func readLimited(in io.Reader, file string, limit int64) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	}
 	if int64(len(data)) > limit {
-		return nil, cli.Usage("%s is larger than %d bytes", file, limit)
+		return nil, cli.UsageErrorf("%s is larger than %d bytes", file, limit)
 	}
 	return data, nil
 }
@@ -280,14 +280,14 @@ func readLimited(in io.Reader, file string, limit int64) ([]byte, error) {
 func sendWrite(cmd *cobra.Command, o *cli.Options, show func(*cli.Printer, []byte) error,
 	send func(context.Context, *client.Client, *[]byte) (*client.Meta, error)) error {
 	var raw []byte
-	err := o.Call(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+	err := o.WithClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		meta, err := send(ctx, c, &raw)
 		if err != nil || !o.Wait {
 			return err
 		}
-		return cli.EveryNode(ctx, c, meta.Index)
+		return cli.WaitForAllNodes(ctx, c, meta.Index)
 	})
-	var late *cli.LateError
+	var late *cli.WaitTimeoutError
 	if err != nil && !errors.As(err, &late) {
 		return err
 	}
@@ -297,7 +297,7 @@ func sendWrite(cmd *cobra.Command, o *cli.Options, show func(*cli.Printer, []byt
 	return err
 }
 
-func editCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
+func editCommand(o *cli.Options, n *catalog.Resource) *cobra.Command {
 	var sets, unsets []string
 	cmd := &cobra.Command{
 		Use: "edit ID", Args: cobra.ExactArgs(1), Short: "Change individual fields by JSON pointer (PATCH)",
@@ -306,7 +306,7 @@ func editCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 	}
 	cmd.Flags().StringArrayVar(&sets, "set", nil, "POINTER=VALUE, where VALUE is JSON or plain text (repeatable)")
 	cmd.Flags().StringArrayVar(&unsets, "unset", nil, "POINTER of a field to reset to its default (repeatable)")
-	o.AttachChanges(cmd, "every node has applied the change")
+	o.AddWriteFlags(cmd, "every node has applied the change")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		patch, err := buildPatch(sets, unsets)
 		if err != nil {
@@ -314,7 +314,7 @@ func editCommand(o *cli.Options, n *catalog.Noun) *cobra.Command {
 		}
 		path := n.Path() + "/" + url.PathEscape(args[0])
 		return sendWrite(cmd, o, showPatched(n, changedPointers(sets, unsets)), func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
-			return c.Do(ctx, http.MethodPatch, path, patch, raw, o.Keyed()...)
+			return c.Do(ctx, http.MethodPatch, path, patch, raw, o.IdempotencyOptions()...)
 		})
 	}
 	return cmd
@@ -335,7 +335,7 @@ func buildPatch(sets, unsets []string) (cli.Doc, error) {
 	for _, set := range sets {
 		pointer, text, ok := strings.Cut(set, "=")
 		if !ok || !strings.HasPrefix(pointer, "/") || len(pointer) < 2 {
-			return nil, cli.Usage("--set is %q: use /pointer=value, such as /rotation/order=list", set)
+			return nil, cli.UsageErrorf("--set is %q: use /pointer=value, such as /rotation/order=list", set)
 		}
 		value, err := cli.Decode([]byte(text))
 		if err != nil || json.Unmarshal([]byte(text), new(any)) != nil {
@@ -345,12 +345,12 @@ func buildPatch(sets, unsets []string) (cli.Doc, error) {
 	}
 	for _, pointer := range unsets {
 		if !strings.HasPrefix(pointer, "/") || len(pointer) < 2 {
-			return nil, cli.Usage("--unset is %q: use a JSON pointer such as /rotation/order", pointer)
+			return nil, cli.UsageErrorf("--unset is %q: use a JSON pointer such as /rotation/order", pointer)
 		}
 		cli.Set(patch, pointer, nil)
 	}
 	if len(patch) == 0 {
-		return nil, cli.Usage("nothing to edit: use --set or --unset")
+		return nil, cli.UsageErrorf("nothing to edit: use --set or --unset")
 	}
 	return patch, nil
 }

@@ -28,7 +28,7 @@ import (
 func (s *historySource) historyFromLog(cmd *cobra.Command, withinSeconds int64) (*simulate.History, error) {
 	log, err := s.readLog()
 	if err != nil {
-		return nil, cli.Usage("%s: %w", s.log, err)
+		return nil, cli.UsageErrorf("%s: %w", s.log, err)
 	}
 	if log, err = sliceLog(log, s.since, s.until); err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func (s *historySource) historyFromLog(cmd *cobra.Command, withinSeconds int64) 
 			gaps = []int64{s.gap.Milliseconds()}
 		}
 		meter := newProgressMeter(cmd.ErrOrStderr(), "Fitting")
-		fit, err := log.Fit(cmd.Context(), wrapUps, gaps, withinSeconds*1000, func(done float64) error { meter.show(done); return nil })
+		fit, err := log.FitModel(cmd.Context(), wrapUps, gaps, withinSeconds*1000, func(done float64) error { meter.show(done); return nil })
 		if meter.clear(); err != nil {
 			return nil, logError(cmd, err)
 		}
@@ -64,15 +64,15 @@ func logError(cmd *cobra.Command, err error) error {
 }
 
 // sliceLog returns a part of a log. Ages count back from its last arrival.
-func sliceLog(log *simulate.Log, since, until string) (*simulate.Log, error) {
+func sliceLog(log *simulate.ExternalLog, since, until string) (*simulate.ExternalLog, error) {
 	bounds := [2]int64{math.MinInt64, math.MaxInt64}
 	for i, text := range []string{since, until} {
 		if text == "" {
 			continue
 		}
-		at, err := filter.Time(text, time.UnixMilli(log.Cases[len(log.Cases)-1].ArrivedMs))
+		at, err := filter.ParseTime(text, time.UnixMilli(log.Cases[len(log.Cases)-1].ArrivedMs))
 		if err != nil {
-			return nil, cli.Usage("%s: %w", []string{"--since", "--until"}[i], err)
+			return nil, cli.UsageErrorf("%s: %w", []string{"--since", "--until"}[i], err)
 		}
 		bounds[i] = at.UnixMilli()
 	}
@@ -80,7 +80,7 @@ func sliceLog(log *simulate.Log, since, until string) (*simulate.Log, error) {
 }
 
 // readLog reads a call log if the file has its columns, and otherwise an event log.
-func (o logOptions) readLog() (*simulate.Log, error) {
+func (o logOptions) readLog() (*simulate.ExternalLog, error) {
 	f, err := os.Open(o.log)
 	if err != nil {
 		return nil, fmt.Errorf("open the log: %w", errors.Unwrap(err))
@@ -88,7 +88,7 @@ func (o logOptions) readLog() (*simulate.Log, error) {
 	defer f.Close()
 	zone := time.UTC
 	if o.zone != "" {
-		if zone, err = hours.Load(o.zone); err != nil {
+		if zone, err = hours.LoadZone(o.zone); err != nil {
 			return nil, fmt.Errorf("--zone: %w", err)
 		}
 		o.format.Zone = zone
@@ -110,13 +110,13 @@ func (o logOptions) readLog() (*simulate.Log, error) {
 }
 
 // eventsToTickets converts an event log with the plan of `rondo replay`, so that both commands agree.
-func eventsToTickets(events *replay.Log) (*simulate.Log, error) {
+func eventsToTickets(events *replay.Log) (*simulate.ExternalLog, error) {
 	const prefix = "x"
 	plan, err := replay.NewPlan(events, prefix)
 	if err != nil {
 		return nil, err
 	}
-	log := &simulate.Log{}
+	log := &simulate.ExternalLog{}
 	agents, cases := map[string]string{}, map[string]int{}
 	for _, a := range plan.Agents {
 		agents[a.Name] = strings.TrimPrefix(a.ID, prefix+"-")
@@ -124,7 +124,7 @@ func eventsToTickets(events *replay.Log) (*simulate.Log, error) {
 	}
 	for i, t := range plan.Tickets {
 		cases[t.Case] = i
-		log.Cases = append(log.Cases, simulate.Case{ID: strings.TrimPrefix(t.ID, prefix+"-"), Attributes: t.Attributes})
+		log.Cases = append(log.Cases, simulate.LoggedCase{ID: strings.TrimPrefix(t.ID, prefix+"-"), Attributes: t.Attributes})
 	}
 	for _, step := range plan.Steps {
 		switch ms := step.At.UnixMilli(); step.Kind {
@@ -150,8 +150,8 @@ func eventsToTickets(events *replay.Log) (*simulate.Log, error) {
 var callColumns = []sheet.Column{{Name: "arrived"}, {Name: "wait_seconds"}, {Name: "handle_seconds"}, {Name: "agent"}, {Name: "priority", Optional: true}}
 
 // readCallLog reads a log with one row per call. A call without an agent was abandoned after its wait.
-func readCallLog(rows *sheet.Reader, zone *time.Location) (*simulate.Log, error) {
-	log, ids := &simulate.Log{Calls: true}, map[string]string{}
+func readCallLog(rows *sheet.Reader, zone *time.Location) (*simulate.ExternalLog, error) {
+	log, ids := &simulate.ExternalLog{Calls: true}, map[string]string{}
 	for {
 		row, err := rows.Next()
 		if errors.Is(err, io.EOF) {
@@ -161,10 +161,10 @@ func readCallLog(rows *sheet.Reader, zone *time.Location) (*simulate.Log, error)
 			return nil, err
 		}
 		cell := func(column int) string {
-			if rows.At[column] < 0 {
+			if rows.ColumnIndexes[column] < 0 {
 				return ""
 			}
-			return strings.TrimSpace(row.Cells[rows.At[column]])
+			return strings.TrimSpace(row.Cells[rows.ColumnIndexes[column]])
 		}
 		c, err := parseCallRow(cell, zone)
 		if err != nil {
@@ -182,19 +182,19 @@ func readCallLog(rows *sheet.Reader, zone *time.Location) (*simulate.Log, error)
 	if len(log.Cases) == 0 {
 		return nil, errors.New("the log has a header but no calls")
 	}
-	slices.SortStableFunc(log.Cases, func(a, b simulate.Case) int { return cmp.Compare(a.ArrivedMs, b.ArrivedMs) })
+	slices.SortStableFunc(log.Cases, func(a, b simulate.LoggedCase) int { return cmp.Compare(a.ArrivedMs, b.ArrivedMs) })
 	return log, nil
 }
 
 // agentID returns the name if it is a valid id, so that a draft can refer to it.
 func agentID(name string, n int) string {
-	if (fsm.DeleteAgent{ID: store.AgentID(name)}).Check() == nil {
+	if (fsm.DeleteAgent{ID: store.AgentID(name)}).Validate() == nil {
 		return name
 	}
 	return "agent." + strconv.Itoa(n+1)
 }
 
-func parseCallRow(cell func(column int) string, zone *time.Location) (c simulate.Case, err error) {
+func parseCallRow(cell func(column int) string, zone *time.Location) (c simulate.LoggedCase, err error) {
 	arrived, err := time.Parse(time.RFC3339, cell(0))
 	if err != nil {
 		arrived, err = time.ParseInLocation(time.DateTime, strings.Replace(cell(0), "T", " ", 1), zone)
@@ -217,7 +217,7 @@ func parseCallRow(cell func(column int) string, zone *time.Location) (c simulate
 			return c, fmt.Errorf("%s is %q: use a number from 0 to %.0f", callColumns[column].Name, cell(column), limit)
 		}
 	}
-	c = simulate.Case{ArrivedMs: arrived.UnixMilli(), Priority: uint8(numbers[4]), Agent: cell(3)}
+	c = simulate.LoggedCase{ArrivedMs: arrived.UnixMilli(), Priority: uint8(numbers[4]), Agent: cell(3)}
 	if c.ClosedMs = c.ArrivedMs + int64(1000*numbers[1]); c.Agent != "" {
 		c.TakenMs, c.ClosedMs = c.ClosedMs, c.ClosedMs+int64(1000*numbers[2])
 	}

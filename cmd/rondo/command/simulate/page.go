@@ -53,7 +53,7 @@ func writePage(out io.Writer, c *simulate.Comparison, plan *manifest.Plan) error
 	page["Agents"] = buildBarChart(names, len(head), func(i, column int) int {
 		return []int{c.Agents[i].Actual, c.Agents[i].Unchanged, c.Agents[i].Draft}[column]
 	})
-	t, err := template.New("page").Funcs(template.FuncMap{"dotted": cli.Dotted}).Parse(pageSource)
+	t, err := template.New("page").Funcs(template.FuncMap{"dotted": cli.DottedPath}).Parse(pageSource)
 	if err == nil {
 		err = t.Execute(out, page)
 	}

@@ -61,8 +61,8 @@ type simulationRequest struct {
 	behaviourAssumptions
 }
 
-// Simulate returns `rondo simulate`.
-func Simulate(defaults []string) *cobra.Command {
+// SimulateCommand returns `rondo simulate`.
+func SimulateCommand(defaults []string) *cobra.Command {
 	cmd := &cobra.Command{Use: "simulate", Short: "Try a change on past conversations before you make it", Long: simulateHelp, Example: simulateExample, Args: cobra.NoArgs}
 	src := newSource(cmd, defaults, "output format: table, json, yaml or html")
 	var request simulationRequest
@@ -80,13 +80,13 @@ func Simulate(defaults []string) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		page := src.Output == formatHTML
 		if page {
-			src.Output = cli.FormTable
+			src.Output = cli.FormatTable
 		}
 		if within < 0 {
-			return cli.Usage("--within is %s: use a duration such as 2m", within)
+			return cli.UsageErrorf("--within is %s: use a duration such as 2m", within)
 		}
 		if src.zone != "" && src.log == "" {
-			return cli.Usage("--zone is the time zone of a log, and a cluster's history has its own: omit it, or add --log")
+			return cli.UsageErrorf("--zone is the time zone of a log, and a cluster's history has its own: omit it, or add --log")
 		}
 		if src.start != "" && request.Since == "" {
 			request.Since = "36500d"
@@ -94,7 +94,7 @@ func Simulate(defaults []string) *cobra.Command {
 		src.since, src.until, request.WithinSeconds = request.Since, request.Until, int64(within/time.Second)
 		return runSimulation(cmd, src, request, drafts, page)
 	}
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -114,13 +114,13 @@ func runSimulation(cmd *cobra.Command, src *historySource, request simulationReq
 		return err
 	}
 	if request.Changes = plan.Requests(); len(drafts) > 0 && len(request.Changes) == 0 {
-		return cli.Usage("the draft changes nothing that affects routing: edit it, or omit --with")
+		return cli.UsageErrorf("the draft changes nothing that affects routing: edit it, or omit --with")
 	}
 	raw, err := src.pollForResult(cmd, c, "/v1/simulations", request)
 	if err != nil {
 		return withDraftLocation(err, request.Changes)
 	}
-	if done, err := out.Raw(raw); done {
+	if done, err := out.PrintIfStructured(raw); done {
 		return err
 	}
 	var result simulate.Comparison
@@ -134,7 +134,7 @@ func runSimulation(cmd *cobra.Command, src *historySource, request simulationReq
 }
 
 // routingKinds are the sections of a file that a draft can change.
-var routingKinds = []*catalog.Noun{catalog.Agent, catalog.Group, catalog.Schedule, catalog.Team, catalog.Inbox, catalog.Rule}
+var routingKinds = []*catalog.Resource{catalog.Agent, catalog.Group, catalog.Schedule, catalog.Team, catalog.Inbox, catalog.Rule}
 
 func readDraft(in io.Reader, names []string, out *cli.Printer) (manifest.Files, error) {
 	files, err := manifest.Read(in, names)
@@ -142,10 +142,10 @@ func readDraft(in io.Reader, names []string, out *cli.Printer) (manifest.Files, 
 		return files, err
 	}
 	var ignored []string
-	files.Things = slices.DeleteFunc(files.Things, func(t manifest.Resource) bool {
-		routes := slices.Contains(routingKinds, t.Noun)
-		if !routes && !slices.Contains(ignored, t.Noun.Plural) {
-			ignored = append(ignored, t.Noun.Plural)
+	files.Resources = slices.DeleteFunc(files.Resources, func(t manifest.Resource) bool {
+		routes := slices.Contains(routingKinds, t.Kind)
+		if !routes && !slices.Contains(ignored, t.Kind.Plural) {
+			ignored = append(ignored, t.Kind.Plural)
 		}
 		return !routes
 	})

@@ -43,7 +43,7 @@ func execute(ctx context.Context, cmd *cobra.Command, draft string, args ...stri
 
 func runComparison(t *testing.T, draft string, args ...string) (c simulate.Comparison) {
 	t.Helper()
-	out, err := execute(t.Context(), Simulate(nil), draft, append(args, "-o", "json")...)
+	out, err := execute(t.Context(), SimulateCommand(nil), draft, append(args, "-o", "json")...)
 	if err == nil {
 		err = json.Unmarshal([]byte(out), &c)
 	}
@@ -79,7 +79,7 @@ func TestOutput(t *testing.T) {
 		"html":  {"<h1>With the draft, customers wait longer.</h1>", "&lt;b&gt;Ana", `style="width: 100.0%"`},
 		"yaml":  {"reproduced: 24"},
 	} {
-		out, err := execute(t.Context(), Simulate(nil), draft, append(args, "-o", format)...)
+		out, err := execute(t.Context(), SimulateCommand(nil), draft, append(args, "-o", format)...)
 		for _, text := range want {
 			if err != nil || !strings.Contains(out, text) {
 				t.Errorf("%s: %v; want %q in:\n%s", format, err, text, out)
@@ -89,7 +89,7 @@ func TestOutput(t *testing.T) {
 			t.Error("the page contains a name as markup, or loads something")
 		}
 	}
-	out, err := execute(t.Context(), Staff(nil), "", append(args, "support")...)
+	out, err := execute(t.Context(), StaffCommand(nil), "", append(args, "support")...)
 	if err != nil || !strings.Contains(out, "\n09:00  2 ") || !strings.Contains(out, "Erlang C") {
 		t.Errorf("staff: %v\n%s", err, out)
 	}
@@ -118,13 +118,13 @@ func TestErrors(t *testing.T) {
 		{"", []string{"--start", "old"}, "add --backup"},
 		{"", []string{"--patience", "long"}, "--patience"},
 	} {
-		if _, err := execute(t.Context(), Simulate(nil), c.draft, c.args...); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := execute(t.Context(), SimulateCommand(nil), c.draft, c.args...); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q %v: got %v, want %q", c.draft, c.args, err, c.want)
 		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := execute(ctx, Simulate(nil), "", calls...); !errors.Is(err, errCancelled) {
+	if _, err := execute(ctx, SimulateCommand(nil), "", calls...); !errors.Is(err, errCancelled) {
 		t.Errorf("after Ctrl-C: %v", err)
 	}
 }
@@ -175,7 +175,7 @@ func TestEncryptedBackup(t *testing.T) {
 	}
 	// The backup has no conversations, so a command that can read it reports too little history.
 	for identity, want := range map[string]string{"": "--identity", writeTempFile(t, theirs.String()): "none of the", writeTempFile(t, ours.String()): "too little history"} {
-		if _, err := execute(t.Context(), Simulate(nil), "", "--backup", path, "--identity", identity); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := execute(t.Context(), SimulateCommand(nil), "", "--backup", path, "--identity", identity); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
@@ -211,9 +211,9 @@ func TestBankCallsPredictTheSecondWeek(t *testing.T) {
 		t.Fatal(err)
 	}
 	first, _ := sliceLog(log, "", secondWeek)
-	fit := simulate.Fit{WrapUpMs: 30_000, GapMs: 300_000}
+	fit := simulate.ModelFit{WrapUpMs: 30_000, GapMs: 300_000}
 	if *validate {
-		if fit, err = first.Fit(t.Context(), simulate.WrapUpsMs, simulate.GapsMs, 120_000, nil); err != nil {
+		if fit, err = first.FitModel(t.Context(), simulate.WrapUpsMs, simulate.GapsMs, 120_000, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -234,7 +234,7 @@ func BenchmarkCalls(b *testing.B) {
 	}
 	path := writeTempFile(b, log.String())
 	b.ResetTimer()
-	if out, err := execute(b.Context(), Simulate(nil), "", "--log", path, "--wrap-up", "30s", "--absence-gap", "10m"); err != nil {
+	if out, err := execute(b.Context(), SimulateCommand(nil), "", "--log", path, "--wrap-up", "30s", "--absence-gap", "10m"); err != nil {
 		b.Fatal(err, out)
 	}
 }
@@ -250,29 +250,29 @@ func BenchmarkWeek(b *testing.B) {
 	team := fsm.PutTeam{ID: "support", Name: "Support", Capacity: &fsm.CapacitySettings{Open: new(uint32(3))}}
 	for i := range 100 {
 		id := store.AgentID(fmt.Sprint("agent-", i))
-		t.Must(actor, fsm.PutAgent{ID: id, Name: string(id), Collation: s.Collation})
-		t.Must(actor, fsm.PutPresence{Agent: id, Status: "available"})
+		t.MustApply(actor, fsm.PutAgent{ID: id, Name: string(id), Collation: s.Collation})
+		t.MustApply(actor, fsm.PutPresence{Agent: id, Status: "available"})
 		team.Members = append(team.Members, fsm.TeamMember{Agent: id})
 	}
-	t.Must(actor, team)
-	t.Must(actor, fsm.PutInbox{ID: "chat", Name: "Chat", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "support"}})
+	t.MustApply(actor, team)
+	t.MustApply(actor, fsm.PutInbox{ID: "chat", Name: "Chat", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: "support"}})
 	n := int64(max(b.N, simulate.MinConversations+1))
 	for i := range n {
 		id, atMs := store.ConversationID(fmt.Sprint("c", i)), t.NowMs+1000+i*(week-3600_000)/n
-		t.At(atMs, 0, func() {
-			t.Must(actor, fsm.ReceiveMessage{Inbox: "chat", ID: string(id), From: store.Sender{Address: string(id), Normal: string(id)}, MintedContact: store.ContactID(id), MintedID: id})
+		t.ScheduleAt(atMs, 0, func() {
+			t.MustApply(actor, fsm.ReceiveMessage{Inbox: "chat", ID: string(id), From: store.Sender{Address: string(id), Normal: string(id)}, MintedContact: store.ContactID(id), MintedID: id})
 		})
-		t.At(atMs+40_000, 0, func() {
-			t.Must(actor, fsm.AddMessage{Conversation: id, ID: "reply", Direction: "outbound", MintedID: id})
+		t.ScheduleAt(atMs+40_000, 0, func() {
+			t.MustApply(actor, fsm.AddMessage{Conversation: id, ID: "reply", Direction: "outbound", MintedID: id})
 		})
-		t.At(atMs+600_000, 0, func() { t.Must(actor, fsm.CloseConversation{Conversation: id}) })
+		t.ScheduleAt(atMs+600_000, 0, func() { t.MustApply(actor, fsm.CloseConversation{Conversation: id}) })
 	}
 	if err := t.RunUntil(b.Context(), t.NowMs+week); err != nil {
 		b.Fatal(err)
 	}
 	path := writeBackup(b, s)
 	b.ResetTimer()
-	if out, err := execute(b.Context(), Simulate(nil), "", "--backup", path); err != nil || !strings.Contains(out, "(100.0%)") {
+	if out, err := execute(b.Context(), SimulateCommand(nil), "", "--backup", path); err != nil || !strings.Contains(out, "(100.0%)") {
 		b.Fatal(err, out)
 	}
 }

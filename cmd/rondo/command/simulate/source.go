@@ -52,7 +52,7 @@ type logOptions struct {
 
 func newSource(cmd *cobra.Command, defaults []string, formats string) *historySource {
 	s := &historySource{Options: cli.New(defaults)}
-	s.Attach(cmd)
+	s.AddFlags(cmd)
 	cmd.PersistentFlags().Lookup("output").Usage = formats
 	cmd.PersistentFlags().Lookup("timeout").Usage = "time limit for each request, including retries"
 	f := cmd.Flags()
@@ -63,7 +63,7 @@ func newSource(cmd *cobra.Command, defaults []string, formats string) *historySo
 	f.StringVar(&s.patience, "patience", "", "mean time after which customers give up, or none (default: fitted)")
 	f.DurationVar(&s.gap, "absence-gap", 0, "gap between calls from which an agent in a call log counts as absent (default: fitted)")
 	f.StringVar(&s.zone, "zone", "", "time zone of days and hours, such as Europe/Berlin")
-	replay.LogFlags(f, &s.format)
+	replay.AddLogFlags(f, &s.format)
 	return s
 }
 
@@ -98,21 +98,21 @@ func (s *historySource) openClient(cmd *cobra.Command, p *behaviourAssumptions, 
 func (s *historySource) validate(p *behaviourAssumptions) error {
 	switch {
 	case s.log != "" && s.backup != "":
-		return cli.Usage("--log and --backup are two histories: use one of them")
+		return cli.UsageErrorf("--log and --backup are two histories: use one of them")
 	case s.start != "" && s.backup == "":
-		return cli.Usage("--start needs the history that follows it: add --backup with a newer backup, or one from rondo snapshot save")
+		return cli.UsageErrorf("--start needs the history that follows it: add --backup with a newer backup, or one from rondo snapshot save")
 	case s.wrapUp < 0 || s.gap < 0:
-		return cli.Usage("--wrap-up and --absence-gap cannot be negative: use a duration such as 30s")
+		return cli.UsageErrorf("--wrap-up and --absence-gap cannot be negative: use a duration such as 30s")
 	case s.patience == "none":
 		p.PatienceSeconds = new(int64(0))
 	case s.patience != "":
 		mean, err := time.ParseDuration(s.patience)
 		if err != nil || mean < time.Second {
-			return cli.Usage("--patience is %q: use a duration such as 5m, or none", s.patience)
+			return cli.UsageErrorf("--patience is %q: use a duration such as 5m, or none", s.patience)
 		}
 		p.PatienceSeconds = new(int64(mean / time.Second))
 	}
-	return s.Check()
+	return s.Validate()
 }
 
 func (s *historySource) readBackup(path string) (*store.State, error) {
@@ -123,11 +123,11 @@ func (s *historySource) readBackup(path string) (*store.State, error) {
 	defer f.Close()
 	body, err := s.decryptIfNeeded(bufio.NewReader(f))
 	if err != nil {
-		return nil, cli.Usage("%s is encrypted: %w", path, err)
+		return nil, cli.UsageErrorf("%s is encrypted: %w", path, err)
 	}
 	state, err := archive.Read(body)
 	if err != nil {
-		return nil, cli.Usage("%s is not a readable backup: %w", path, err)
+		return nil, cli.UsageErrorf("%s is not a readable backup: %w", path, err)
 	}
 	return state, nil
 }

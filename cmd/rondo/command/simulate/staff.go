@@ -41,8 +41,8 @@ type staffingRequest struct {
 	behaviourAssumptions
 }
 
-// Staff returns `rondo staff`.
-func Staff(defaults []string) *cobra.Command {
+// StaffCommand returns `rondo staff`.
+func StaffCommand(defaults []string) *cobra.Command {
 	cmd := &cobra.Command{Use: "staff TEAM", Short: "Estimate how many agents a team needs in each hour of the week", Long: staffHelp, Example: staffExample, Args: cobra.ExactArgs(1)}
 	src := newSource(cmd, defaults, "output format: table, json or yaml")
 	var request staffingRequest
@@ -59,14 +59,14 @@ func Staff(defaults []string) *cobra.Command {
 		request.WithinSeconds, badSeconds = strconv.ParseUint(seconds, 10, 32)
 		switch {
 		case badPercent != nil || badSeconds != nil:
-			return cli.Usage("--goal is %q: use PERCENT/SECONDS, such as 80/120", goal)
+			return cli.UsageErrorf("--goal is %q: use PERCENT/SECONDS, such as 80/120", goal)
 		case f.Changed("work") && work < time.Second:
-			return cli.Usage("--work is %s: use a duration such as 10m", work)
+			return cli.UsageErrorf("--work is %s: use a duration such as 10m", work)
 		}
 		request.Team, request.Zone, request.WorkSeconds = args[0], src.zone, int64(work/time.Second)
 		return runStaffing(cmd, src, request)
 	}
-	cli.Strict(cmd)
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 
@@ -81,7 +81,7 @@ func runStaffing(cmd *cobra.Command, src *historySource, request staffingRequest
 		return err
 	}
 	out := src.Printer(cmd)
-	if done, err := out.Raw(raw); done {
+	if done, err := out.PrintIfStructured(raw); done {
 		return err
 	}
 	var s simulate.Staffing
@@ -138,11 +138,11 @@ func (w *reportWriter) showConfirmation(s *simulate.Staffing) {
 	c := s.Check
 	day := slices.Index(simulate.Weekdays, c.Day)
 	h, name := s.Hours[24*day+c.Hour], time.Weekday((day+1)%7).String()
-	w.printLine("%s at %02d:00 (%s): %.1f conversations on average, over %s.", name, c.Hour, s.Zone, h.Arrivals, cli.Count(h.Weeks, "week"))
-	w.printLine("Erlang's formula needs %s to assign %s.", cli.Count(h.Needed, "agent"), goalText(s.Goal))
+	w.printLine("%s at %02d:00 (%s): %.1f conversations on average, over %s.", name, c.Hour, s.Zone, h.Arrivals, cli.FormatCount(h.Weeks, "week"))
+	w.printLine("Erlang's formula needs %s to assign %s.", cli.FormatCount(h.Needed, "agent"), goalText(s.Goal))
 	w.printLine("")
 	for _, t := range c.Trials {
-		w.printLine("%d %s the goal on %d of %d %ss (%.1f%% in time overall).", t.Agents, cli.Noun(t.Agents, "meets", "meet"), t.Met, c.Runs, name, t.WithinPercent)
+		w.printLine("%d %s the goal on %d of %d %ss (%.1f%% in time overall).", t.Agents, cli.Pluralize(t.Agents, "meets", "meet"), t.Met, c.Runs, name, t.WithinPercent)
 	}
 	w.printLine("")
 }
@@ -150,7 +150,7 @@ func (w *reportWriter) showConfirmation(s *simulate.Staffing) {
 func (w *reportWriter) showWorkload(l simulate.Workload) {
 	w.printLine("Assumptions:")
 	w.printLine("- The future is like the %s conversations from %s to %s.", formatCount(l.Conversations), formatTimestamp(l.From), formatTimestamp(l.To))
-	w.printLine("- A conversation takes a slot for %s on average (wrap-up: %s), and an agent has %s.", formatDuration(l.HandlingSeconds), formatDuration(l.WrapUpSeconds), cli.Count(l.Slots, "slot"))
+	w.printLine("- A conversation takes a slot for %s on average (wrap-up: %s), and an agent has %s.", formatDuration(l.HandlingSeconds), formatDuration(l.WrapUpSeconds), cli.FormatCount(l.Slots, "slot"))
 	if l.PatienceSeconds != nil {
 		w.printLine("- Customers give up after %s on average (Erlang A).", formatDuration(*l.PatienceSeconds))
 	} else {

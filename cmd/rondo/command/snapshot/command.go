@@ -99,11 +99,11 @@ them again.`,
 		Args: cobra.ExactArgs(1),
 	}
 	cmd.Flags().StringVar(&file, "config", "", "the node's TOML file")
-	server.Flags(cmd.Flags())
+	server.AddFlags(cmd.Flags())
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		config, err := server.Load(file, os.Environ(), cmd.Flags())
 		if err != nil {
-			return cli.Usage("configuration:\n%w", err)
+			return cli.UsageErrorf("configuration:\n%w", err)
 		}
 		return restore(args[0], config, file, cmd.OutOrStdout())
 	}

@@ -20,7 +20,7 @@ import (
 // pauseBackups stops s's backups until rondo resume, and returns the line for the report. Outgoing
 // requests continue, because scripts that restore production rely on them.
 func pauseBackups(s *store.State) string {
-	if s.Semantics < fsm.HeldBackupsSince {
+	if s.FeatureLevel < fsm.HeldBackupsSince {
 		return "start at once, because the snapshot is from an earlier release"
 	}
 	s.Settings.Outgoing.RestoredMs = max(s.NowMs, 1)
@@ -38,14 +38,14 @@ func restore(path string, c server.Config, configFile string, out io.Writer) err
 	if err != nil {
 		return fmt.Errorf("generate a cluster id: %w", err)
 	}
-	barred := server.StillRemoved(c, s)
-	fsm.Refound(s, id.String())
+	barred := server.RemovedNodesToExclude(c, s)
+	fsm.ResetAsNewCluster(s, id.String())
 	for _, row := range barred {
 		s.Nodes.Put(row)
 	}
 	backups := pauseBackups(s)
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
-	err = storage.Found(c.DataDir, storage.Foundation{
+	err = storage.InitDirectory(c.DataDir, storage.ClusterSeed{
 		NodeID: c.NodeID, ClusterID: s.ClusterID, Address: address, Index: s.Index, Term: s.Term,
 		Write: func(w io.Writer) error { return archive.Write(w, s) },
 	})
@@ -74,7 +74,7 @@ Next:
   3. Check it:         curl %s://%s/readyz?verbose
   4. Move the other nodes' data directories aside, and add those nodes. Nodes that
      still have data from the old cluster are rejected.
-`, cli.Count(s.Conversations.Len(), "conversation"), s.Index, formatHeaderTime(archive.HeaderOf(s)), s.ClusterID, old, c.DataDir, c.NodeID, address,
+`, cli.FormatCount(s.Conversations.Len(), "conversation"), s.Index, formatHeaderTime(archive.HeaderOf(s)), s.ClusterID, old, c.DataDir, c.NodeID, address,
 		backups, start, scheme, cmp.Or(c.HTTP.Advertise, c.HTTP.Listen))
 	return err
 }

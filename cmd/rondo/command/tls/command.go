@@ -58,7 +58,7 @@ func (d *certDir) caCommand() *cobra.Command {
 		Short: "Create a certificate authority (CA), valid for 10 years",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			pair, err := pki.NewAuthority(time.Now())
+			pair, err := pki.NewCA(time.Now())
 			if err != nil {
 				return err
 			}
@@ -85,9 +85,9 @@ func (d *certDir) nodeCommand() *cobra.Command {
 	cmd.Flags().StringArrayVar(&hosts, "host", nil, "host name or IP address that clients use for the node (repeatable); localhost is always included")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		id := args[0]
-		template, err := pki.ForNode(id, hosts)
+		template, err := pki.NodeTemplate(id, hosts)
 		if err != nil {
-			return cli.Usage("%w", err)
+			return cli.UsageErrorf("%w", err)
 		}
 		pair, err := d.issueCertificate(id, template)
 		if err != nil {
@@ -105,7 +105,7 @@ tls = "required"          # on a running cluster without TLS, use "optional" fir
 tls_cert = %q
 tls_key = %q
 tls_ca = %q
-`, d.path(id, certificateExt), id, formatDate(pair.Certificate.NotAfter), strings.Join(pki.NamesOf(pair.Certificate), ", "), d.path(caName, certificateExt),
+`, d.path(id, certificateExt), id, formatDate(pair.Certificate.NotAfter), strings.Join(pki.SubjectAltNames(pair.Certificate), ", "), d.path(caName, certificateExt),
 			d.absPath(id, certificateExt), d.absPath(id, keyExt), d.absPath(id, certificateExt), d.absPath(id, keyExt), d.absPath(caName, certificateExt))
 	}
 	return cmd
@@ -118,7 +118,7 @@ func (d *certDir) clientCommand() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := args[0]
-			pair, err := d.issueCertificate(name, pki.ForClient(name))
+			pair, err := d.issueCertificate(name, pki.ClientTemplate(name))
 			if err != nil {
 				return err
 			}
@@ -137,22 +137,22 @@ To use the certificate:
 }
 
 // issueCertificate signs a certificate with the CA and writes it to disk.
-func (d *certDir) issueCertificate(name string, template *x509.Certificate) (pki.Pair, error) {
+func (d *certDir) issueCertificate(name string, template *x509.Certificate) (pki.KeyPair, error) {
 	if err := checkName(name); err != nil {
-		return pki.Pair{}, err
+		return pki.KeyPair{}, err
 	}
 	authority, err := d.readCA()
 	if err != nil {
-		return pki.Pair{}, err
+		return pki.KeyPair{}, err
 	}
-	var pair pki.Pair
+	var pair pki.KeyPair
 	if pair.Key, err = pki.NewKey(); err != nil {
-		return pki.Pair{}, err
+		return pki.KeyPair{}, err
 	}
 	now := time.Now()
 	pair.Certificate, err = authority.Sign(template, pair.Key.Public(), now, now.AddDate(1, 0, 0))
 	if err != nil {
-		return pki.Pair{}, err
+		return pki.KeyPair{}, err
 	}
 	return pair, d.writePair(name, pair)
 }
@@ -160,10 +160,10 @@ func (d *certDir) issueCertificate(name string, template *x509.Certificate) (pki
 // checkName rejects names that are unsafe as file names or would overwrite the CA's files.
 func checkName(name string) error {
 	if name == caName {
-		return cli.Usage("%q is reserved for the CA's files: choose another name", name)
+		return cli.UsageErrorf("%q is reserved for the CA's files: choose another name", name)
 	}
 	if name == "" || name[0] == '.' || strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(`/\:*?"<>|`, r) }) {
-		return cli.Usage("%q is not a valid file name: use letters, digits, - and _", name)
+		return cli.UsageErrorf("%q is not a valid file name: use letters, digits, - and _", name)
 	}
 	return nil
 }

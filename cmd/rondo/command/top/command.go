@@ -37,11 +37,11 @@ func Command(defaults []string) *cobra.Command {
 		Long:    topHelp + "\n\n" + cli.ExitHelp,
 		Example: "  rondo top\n  rondo top --once -o json",
 	}
-	o.Attach(cmd)
+	o.AddFlags(cmd)
 	cmd.Flags().BoolVar(&once, "once", false, "print one sample and exit")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if o.Output != cli.FormTable && o.Output != cli.FormJSON {
-			return cli.Usage("--output is %q: use table or json", o.Output)
+		if o.Output != cli.FormatTable && o.Output != cli.FormatJSON {
+			return cli.UsageErrorf("--output is %q: use table or json", o.Output)
 		}
 		sampler, err := newSampler(cmd.Context(), o)
 		if err != nil {
@@ -51,7 +51,7 @@ func Command(defaults []string) *cobra.Command {
 		p := o.Printer(cmd)
 		out, isFile := p.Out.(*os.File)
 		switch {
-		case o.Output == cli.FormJSON:
+		case o.Output == cli.FormatJSON:
 			return printJSONLines(cmd.Context(), sampler, p, once)
 		case once, !isFile, !isatty.IsTerminal(out.Fd()), !isatty.IsTerminal(os.Stdin.Fd()):
 			f, err := sampler.nextFrame(cmd.Context())
@@ -62,8 +62,8 @@ func Command(defaults []string) *cobra.Command {
 		}
 		return runFullScreen(cmd.Context(), sampler, p, out)
 	}
-	cli.VisitsNodes(cmd, o, "operator")
-	cli.Strict(cmd)
+	cli.UseTemporaryToken(cmd, o, "operator")
+	cli.UseClientExitCodes(cmd)
 	return cmd
 }
 

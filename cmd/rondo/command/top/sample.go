@@ -20,7 +20,7 @@ const timeout = 2 * time.Second
 type sampler struct {
 	options *cli.Options
 	api     *client.Client
-	visitor cli.Visitor
+	visitor cli.NodeFetcher
 	last    *sample // nil before the first sample
 }
 
@@ -28,14 +28,14 @@ func newSampler(ctx context.Context, o *cli.Options) (*sampler, error) {
 	l := &sampler{options: o}
 	// Use the full --timeout for the first request, so that a wrong address is reported as an
 	// error.
-	err := o.Call(ctx, func(ctx context.Context, api *client.Client) error {
+	err := o.WithClient(ctx, func(ctx context.Context, api *client.Client) error {
 		_, err := api.Do(ctx, http.MethodGet, "/v1/cluster", nil, nil)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	if l.visitor, err = cli.NewVisitor(o.Addresses()); err != nil {
+	if l.visitor, err = cli.NewNodeFetcher(o.Addresses()); err != nil {
 		return nil, err
 	}
 	l.api, err = o.Client()

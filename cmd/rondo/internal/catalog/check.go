@@ -14,29 +14,29 @@ import (
 // MaxFallbackSteps is the maximum length of a fallback chain.
 const MaxFallbackSteps = 8
 
-// A Slip is a validation error at a JSON pointer.
-type Slip struct {
+// A ValidationError is a validation error at a JSON pointer.
+type ValidationError struct {
 	Pointer string
-	Says    string
+	Message string
 }
 
 // Check finds unknown fields and values of the wrong type in a PUT body. The cluster validates
 // references and lengths.
-func (n *Noun) Check(doc cli.Doc) []Slip {
-	var errs []Slip
+func (n *Resource) Check(doc cli.Doc) []ValidationError {
+	var errs []ValidationError
 	n.checkObject(doc, "", &errs)
 	return errs
 }
 
 // CheckPut is like Check but also allows write-only fields, such as secrets.
-func (n *Noun) CheckPut(doc cli.Doc) []Slip {
+func (n *Resource) CheckPut(doc cli.Doc) []ValidationError {
 	put := *n
-	put.Fields = slices.Concat(n.Fields, n.Unseen)
+	put.Fields = slices.Concat(n.Fields, n.WriteOnly)
 	return put.Check(doc)
 }
 
-func (n *Noun) checkObject(doc cli.Doc, at string, errs *[]Slip) {
-	for _, name := range Names(doc) {
+func (n *Resource) checkObject(doc cli.Doc, at string, errs *[]ValidationError) {
+	for _, name := range SortedFieldNames(doc) {
 		pointer := at + "/" + name
 		value := doc[name]
 		if f, ok := n.Field(pointer); ok {
@@ -46,21 +46,21 @@ func (n *Noun) checkObject(doc cli.Doc, at string, errs *[]Slip) {
 		below, object := value.(cli.Doc)
 		switch {
 		case !n.hasNestedFields(pointer):
-			*errs = append(*errs, Slip{pointer, "unknown field" + n.suggestField(at, name)})
+			*errs = append(*errs, ValidationError{pointer, "unknown field" + n.suggestField(at, name)})
 		case object:
 			n.checkObject(below, pointer, errs)
 		case value != nil:
-			*errs = append(*errs, Slip{pointer, "must be an object"})
+			*errs = append(*errs, ValidationError{pointer, "must be an object"})
 		}
 	}
 }
 
-func (n *Noun) hasNestedFields(pointer string) bool {
+func (n *Resource) hasNestedFields(pointer string) bool {
 	return slices.ContainsFunc(n.Fields, func(f Field) bool { return strings.HasPrefix(f.Pointer, pointer+"/") })
 }
 
 // suggestField suggests a similar field name, or lists the valid fields.
-func (n *Noun) suggestField(at, name string) string {
+func (n *Resource) suggestField(at, name string) string {
 	var known []string
 	for _, f := range n.Fields {
 		rest, ok := strings.CutPrefix(f.Pointer, at+"/")
@@ -73,18 +73,18 @@ func (n *Noun) suggestField(at, name string) string {
 		}
 	}
 	for _, k := range known {
-		if cli.Near(strings.ToLower(name), k) {
+		if cli.IsLikelyTypo(strings.ToLower(name), k) {
 			return fmt.Sprintf("; did you mean %s?", k)
 		}
 	}
 	return "; valid fields: " + strings.Join(known, ", ")
 }
 
-func (f Field) check(pointer string, value any, errs *[]Slip) {
+func (f Field) check(pointer string, value any, errs *[]ValidationError) {
 	if value == nil {
 		return // the default
 	}
-	addError := func(at, message string) { *errs = append(*errs, Slip{at, message}) }
+	addError := func(at, message string) { *errs = append(*errs, ValidationError{at, message}) }
 	switch f.Kind {
 	case Text:
 		if _, ok := value.(string); !ok {
@@ -94,7 +94,7 @@ func (f Field) check(pointer string, value any, errs *[]Slip) {
 		checkFilter(pointer, value, addError)
 	case Choice:
 		if word, ok := value.(string); !ok || !slices.Contains(f.Choices, word) {
-			addError(pointer, fmt.Sprintf("is %s: use %s", cli.Text(value), strings.Join(f.Choices, ", ")))
+			addError(pointer, fmt.Sprintf("is %s: use %s", cli.FormatValue(value), strings.Join(f.Choices, ", ")))
 		}
 	case Bool:
 		if _, ok := value.(bool); !ok {
@@ -108,7 +108,7 @@ func (f Field) check(pointer string, value any, errs *[]Slip) {
 		checkMapping(pointer, value, addError)
 	case Counts:
 		checkCounts(pointer, value, addError)
-	case List, Roster, Agents:
+	case List, Members, Agents:
 		list, ok := value.([]any)
 		if !ok {
 			addError(pointer, "must be a list")
@@ -135,7 +135,7 @@ func (f Field) checkItem(at string, item any, addError func(at, message string))
 		return
 	}
 	entry, ok := withoutNulls(item).(cli.Doc)
-	if n, weighs := entry["weight"]; ok && weighs && f.Kind == Roster {
+	if n, weighs := entry["weight"]; ok && weighs && f.Kind == Members {
 		entry = withoutDefaultWeight(entry)
 		if weight, number := n.(json.Number); !number || strings.ContainsAny(weight.String(), "-.eE") {
 			addError(at, "weight must be an integer")
@@ -146,14 +146,14 @@ func (f Field) checkItem(at string, item any, addError func(at, message string))
 		return
 	}
 	for name, id := range entry {
-		if _, text := id.(string); !text || name != "agent" && (name != "group" || f.Kind != Roster) {
+		if _, text := id.(string); !text || name != "agent" && (name != "group" || f.Kind != Members) {
 			addError(at, memberSyntax(f))
 		}
 	}
 }
 
 func memberSyntax(f Field) string {
-	if f.Kind == Roster {
+	if f.Kind == Members {
 		return "must be {agent: ID} or {group: ID}"
 	}
 	return "must be {agent: ID}"
@@ -164,7 +164,7 @@ func checkMapping(pointer string, value any, addError func(at, message string)) 
 	if !ok {
 		addError(pointer, "must be an object with string values")
 	}
-	for _, name := range Names(fields) {
+	for _, name := range SortedFieldNames(fields) {
 		if _, ok := fields[name].(string); !ok {
 			addError(pointer+"/"+name, "must be a string (quote values that look like numbers)")
 		}
@@ -196,7 +196,7 @@ func checkFallbackChain(pointer string, value any, step int, addError func(at, m
 		addError(pointer, fmt.Sprintf("a fallback chain can have at most %d steps", MaxFallbackSteps))
 		return
 	}
-	for _, name := range Names(doc) {
+	for _, name := range SortedFieldNames(doc) {
 		at, below := pointer+"/"+name, doc[name]
 		_, text := below.(string)
 		switch {
@@ -228,5 +228,5 @@ func isWholeNumber(value any) bool {
 	return err == nil
 }
 
-// Names returns an object's field names, sorted.
-func Names(doc cli.Doc) []string { return slices.Sorted(maps.Keys(doc)) }
+// SortedFieldNames returns an object's field names, sorted.
+func SortedFieldNames(doc cli.Doc) []string { return slices.Sorted(maps.Keys(doc)) }

@@ -7,11 +7,11 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// Plain returns a column that shows the value at pointer.
-func Plain(header, pointer string) Column {
+// TextColumn returns a column that shows the value at pointer.
+func TextColumn(header, pointer string) Column {
 	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
-		return cli.Cell{Text: cli.Text(v)}
+		return cli.Cell{Text: cli.FormatValue(v)}
 	}}
 }
 
@@ -27,22 +27,22 @@ func countColumn(header, pointer string) Column {
 	}}
 }
 
-// Moment returns a column that shows a timestamp in the local time zone.
-func Moment(header, pointer string) Column {
+// TimestampColumn returns a column that shows a timestamp in the local time zone.
+func TimestampColumn(header, pointer string) Column {
 	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
-		return cli.Cell{Text: Local(v)}
+		return cli.Cell{Text: FormatLocalTime(v)}
 	}}
 }
 
-// Ago returns a column that shows the age of a timestamp in minutes, hours or days.
-func Ago(header, pointer string) Column {
+// AgeColumn returns a column that shows the age of a timestamp in minutes, hours or days.
+func AgeColumn(header, pointer string) Column {
 	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
 		text, _ := v.(string)
 		at, err := time.Parse(time.RFC3339, text)
 		if err != nil {
-			return cli.Cell{Text: cli.Text(v)}
+			return cli.Cell{Text: cli.FormatValue(v)}
 		}
 		return cli.Cell{Text: formatAge(time.Since(at))}
 	}}
@@ -62,12 +62,12 @@ func formatAge(d time.Duration) string {
 	}
 }
 
-// Local formats an RFC 3339 timestamp in the local time zone.
-func Local(v any) string {
+// FormatLocalTime formats an RFC 3339 timestamp in the local time zone.
+func FormatLocalTime(v any) string {
 	text, _ := v.(string)
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return cli.Text(v)
+		return cli.FormatValue(v)
 	}
 	return at.Local().Format(time.DateTime)
 }
@@ -76,7 +76,7 @@ func Local(v any) string {
 func colouredColumn(header, pointer string, colours map[string]cli.Colour) Column {
 	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
-		text := cli.Text(v)
+		text := cli.FormatValue(v)
 		return cli.Cell{Text: text, Colour: colours[text]}
 	}}
 }
@@ -90,22 +90,22 @@ var stateColours = map[string]cli.Colour{
 }
 
 var agentColumns = []Column{
-	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("ROLE", "/role"),
+	TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("ROLE", "/role"),
 	{"PRESENCE", func(d cli.Doc) cli.Cell {
 		if d["suspended"] == true {
 			return cli.Cell{Text: "suspended", Colour: cli.Red}
 		}
 		return colouredColumn("", "/presence/status", presenceColours).Cell(d)
 	}},
-	Moment("SINCE", "/presence/since"),
-	Plain("REASON", "/presence/reason"), Plain("OPEN", "/open"), Plain("MAX OPEN", "/limits/open"), Plain("TEAMS", "/teams"),
+	TimestampColumn("SINCE", "/presence/since"),
+	TextColumn("REASON", "/presence/reason"), TextColumn("OPEN", "/open"), TextColumn("MAX OPEN", "/limits/open"), TextColumn("TEAMS", "/teams"),
 }
 
-var groupColumns = []Column{Plain("ID", "/id"), Plain("NAME", "/name"), countColumn("SIZE", "/members"), Plain("MEMBERS", "/members")}
+var groupColumns = []Column{TextColumn("ID", "/id"), TextColumn("NAME", "/name"), countColumn("SIZE", "/members"), TextColumn("MEMBERS", "/members")}
 
 var teamColumns = []Column{
-	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("STRATEGY", "/rotation/strategy"), Plain("ORDER", "/rotation/order"),
-	Plain("PER", "/rotation/per"), Plain("ASSIGN TO", "/rotation/assign_to"),
+	TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("STRATEGY", "/rotation/strategy"), TextColumn("ORDER", "/rotation/order"),
+	TextColumn("PER", "/rotation/per"), TextColumn("ASSIGN TO", "/rotation/assign_to"),
 	{"FALLBACK", func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, "/rotation/fallback")
 		return cli.Cell{Text: formatFallbackChain(v)}
@@ -116,28 +116,28 @@ var teamColumns = []Column{
 		}
 		return countColumn("", "/members").Cell(d)
 	}},
-	Plain("MAX OPEN", "/capacity/open"), rateColumn,
-	Plain("MEMBERS", "/members"),
+	TextColumn("MAX OPEN", "/capacity/open"), rateColumn,
+	TextColumn("MEMBERS", "/members"),
 }
 
 var inboxColumns = []Column{
-	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("CHANNEL", "/channel/kind"), Plain("ADDRESS", "/channel/address"),
-	Plain("MODE", "/assignment/mode"), Plain("TEAM", "/assignment/team"), Plain("AGENT", "/assignment/agent"), Plain("MAX OPEN", "/capacity/open"),
+	TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("CHANNEL", "/channel/kind"), TextColumn("ADDRESS", "/channel/address"),
+	TextColumn("MODE", "/assignment/mode"), TextColumn("TEAM", "/assignment/team"), TextColumn("AGENT", "/assignment/agent"), TextColumn("MAX OPEN", "/capacity/open"),
 }
 
 var contactColumns = []Column{
-	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("ADDRESSES", "/addresses"), Plain("OWNER", "/owner"), Plain("KNOWN", "/known"),
-	Plain("TAGS", "/tags"), colouredColumn("BLOCKED", "/blocked", map[string]cli.Colour{"true": cli.Red}),
+	TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("ADDRESSES", "/addresses"), TextColumn("OWNER", "/owner"), TextColumn("KNOWN", "/known"),
+	TextColumn("TAGS", "/tags"), colouredColumn("BLOCKED", "/blocked", map[string]cli.Colour{"true": cli.Red}),
 }
 
 var viewColumns = []Column{
-	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("OWNER", "/owner"), Plain("TEAM", "/team"), Plain("FILTER", "/filter"), Plain("SORT", "/sort"),
+	TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("OWNER", "/owner"), TextColumn("TEAM", "/team"), TextColumn("FILTER", "/filter"), TextColumn("SORT", "/sort"),
 }
 
 var conversationColumns = []Column{
-	Plain("ID", "/id"), Plain("INBOX", "/inbox"), Plain("CONTACT", "/contact"), Plain("STATUS", "/status"),
-	colouredColumn("STATE", "/assignment/state", stateColours), Plain("REASON", "/assignment/reason"),
-	Plain("TEAM", "/team"), Plain("ASSIGNEE", "/assignee"), Plain("UNREAD", "/unread"), Moment("OPENED", "/opened_at"), Plain("TAGS", "/tags"),
+	TextColumn("ID", "/id"), TextColumn("INBOX", "/inbox"), TextColumn("CONTACT", "/contact"), TextColumn("STATUS", "/status"),
+	colouredColumn("STATE", "/assignment/state", stateColours), TextColumn("REASON", "/assignment/reason"),
+	TextColumn("TEAM", "/team"), TextColumn("ASSIGNEE", "/assignee"), TextColumn("UNREAD", "/unread"), TimestampColumn("OPENED", "/opened_at"), TextColumn("TAGS", "/tags"),
 	{"TIME LEFT", func(d cli.Doc) cli.Cell { return timeLeftCell(d, time.Now()) }},
 }
 
@@ -149,7 +149,7 @@ func timeLeftCell(d cli.Doc, now time.Time) cli.Cell {
 	left, breached := deadline.Sub(now).Round(time.Second), level["breached"] == true
 	switch {
 	case err != nil:
-		return cli.Cell{Text: cli.Text(nil)}
+		return cli.Cell{Text: cli.FormatValue(nil)}
 	case level["ended_at"] != nil && breached:
 		return cli.Cell{Text: "missed", Colour: cli.Yellow}
 	case level["ended_at"] != nil:
@@ -161,7 +161,7 @@ func timeLeftCell(d cli.Doc, now time.Time) cli.Cell {
 }
 
 var decisionColumns = []Column{
-	Plain("ID", "/id"), Moment("AT", "/at"), Plain("CONVERSATION", "/conversation"), Plain("TRIGGER", "/trigger"),
-	Plain("KIND", "/kind"), Plain("TEAM", "/team"), Plain("ASSIGNEE", "/assignee"), Plain("REASON", "/reason"),
-	Plain("TURN", "/consumed_turn"), Plain("SKIPPED", "/passed_over_counts"), Plain("ACTOR", "/actor"),
+	TextColumn("ID", "/id"), TimestampColumn("AT", "/at"), TextColumn("CONVERSATION", "/conversation"), TextColumn("TRIGGER", "/trigger"),
+	TextColumn("KIND", "/kind"), TextColumn("TEAM", "/team"), TextColumn("ASSIGNEE", "/assignee"), TextColumn("REASON", "/reason"),
+	TextColumn("TURN", "/consumed_turn"), TextColumn("SKIPPED", "/passed_over_counts"), TextColumn("ACTOR", "/actor"),
 }

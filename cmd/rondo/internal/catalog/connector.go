@@ -3,19 +3,19 @@ package catalog
 import "github.com/rondohq/rondo/cmd/rondo/internal/cli"
 
 // Connector delivers customer messages from a provider.
-var Connector = &Noun{
+var Connector = &Resource{
 	Name: "connector", Plural: "connectors",
 	Fields: []Field{
 		{Pointer: "/name", Kind: Text, Help: "display name"},
 		{Pointer: "/kind", Kind: Text, Help: "provider type"},
-		{Pointer: "/inbox", Kind: Text, Help: "inbox that receives the messages", Of: "inboxes"},
+		{Pointer: "/inbox", Kind: Text, Help: "inbox that receives the messages", CompletesFrom: "inboxes"},
 		{Pointer: "/opens", Kind: Bool, Default: true, Help: "if false, only link conversations that another connector has opened"},
 		{Pointer: "/settings", Kind: Mapping, Help: "provider-specific settings"},
-		{Pointer: ConnectorSecrets, Kind: Mapping, Apart: true, Help: "source of each secret, by name: env:VARIABLE or a file path"},
+		{Pointer: ConnectorSecrets, Kind: Mapping, SeparateRequest: true, Help: "source of each secret, by name: env:VARIABLE or a file path"},
 	},
 	Columns: []Column{
-		Plain("ID", "/id"), Plain("NAME", "/name"), Plain("KIND", "/kind"), Plain("INBOX", "/inbox"), Ago("LAST EVENT", "/last_event_at"),
-		{Head: "REJECTED", Cell: rejectedCountCell}, Ago("LAST", "/refusals/last_at"), {Head: "REASON", Cell: lastProblemCell},
+		TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("KIND", "/kind"), TextColumn("INBOX", "/inbox"), AgeColumn("LAST EVENT", "/last_event_at"),
+		{Header: "REJECTED", Cell: rejectedCountCell}, AgeColumn("LAST", "/refusals/last_at"), {Header: "REASON", Cell: lastProblemCell},
 	},
 	Sorts: byID,
 }
@@ -31,22 +31,22 @@ const (
 // why it last rejected a delivery.
 func lastProblemCell(d cli.Doc) cli.Cell {
 	if detail, _ := cli.Get(d, "/polling/detail"); detail != nil {
-		return cli.Cell{Text: cli.Text(detail), Colour: cli.Red}
+		return cli.Cell{Text: cli.FormatValue(detail), Colour: cli.Red}
 	}
 	if detail, _ := cli.Get(d, "/send_failure/detail"); detail != nil {
-		return cli.Cell{Text: "not sent: " + cli.Text(detail), Colour: cli.Red}
+		return cli.Cell{Text: "not sent: " + cli.FormatValue(detail), Colour: cli.Red}
 	}
-	if n := cli.Text(d["failed_items"]); d["failed_items"] != nil && n != "0" {
-		return cli.Cell{Text: "failed items: " + n + "; run rondo connector failed " + cli.Text(d["id"]), Colour: cli.Red}
+	if n := cli.FormatValue(d["failed_items"]); d["failed_items"] != nil && n != "0" {
+		return cli.Cell{Text: "failed items: " + n + "; run rondo connector failed " + cli.FormatValue(d["id"]), Colour: cli.Red}
 	}
-	return Plain("REASON", "/refusals/detail").Cell(d)
+	return TextColumn("REASON", "/refusals/detail").Cell(d)
 }
 
 // rejectedCountCell returns the number of rejected deliveries, in red if none has been accepted since.
 func rejectedCountCell(d cli.Doc) cli.Cell {
 	count, _ := cli.Get(d, "/refusals/count")
 	last, _ := cli.Get(d, "/refusals/last_at")
-	cell := cli.Cell{Text: cli.Text(count)}
+	cell := cli.Cell{Text: cli.FormatValue(count)}
 	if at, _ := last.(string); at != "" {
 		if event, _ := d["last_event_at"].(string); event <= at {
 			cell.Colour = cli.Red

@@ -75,17 +75,17 @@ func TestEveryFieldHasARow(t *testing.T) {
 		"contact /conversations", // an option of one request, which is not stored
 		"connector /secrets",     // read from the sources in ConnectorSecrets
 	}
-	files := map[*Noun]string{Rule: "rule.go", Schedule: "schedule.go", Connector: "connector.go", Webhook: "webhook.go"}
-	for _, n := range Files {
+	files := map[*Resource]string{Rule: "rule.go", Schedule: "schedule.go", Connector: "connector.go", Webhook: "webhook.go"}
+	for _, n := range ManifestResources {
 		route := n.Path()
-		if n.Single == "" {
+		if n.SingletonField == "" {
 			route += "/{id}"
 		}
 		body := doc.Paths[route].Put.Body.Content["application/json"].Schema
 		if len(doc.resolve(body).Properties) == 0 {
 			t.Errorf("openapi.yaml has no request body for PUT %s", route)
 		}
-		for _, pointer := range doc.fieldsWithoutRow(body, "", slices.Concat(n.Fields, n.Unseen)) {
+		for _, pointer := range doc.fieldsWithoutRow(body, "", slices.Concat(n.Fields, n.WriteOnly)) {
 			if !slices.Contains(exempt, n.Name+" "+pointer) {
 				t.Errorf("the CLI does not know the field %s of PUT %s; add a row to the %s fields in cmd/rondo/internal/catalog/%s",
 					pointer, route, n.Name, cmp.Or(files[n], "definitions.go"))

@@ -15,7 +15,7 @@ const InitialPresence = "/initial_presence"
 
 // Agent, Group, Team, Inbox, Contact, Account and View are configurable resources.
 var (
-	Agent = &Noun{
+	Agent = &Resource{
 		Name: "agent", Plural: "agents",
 		Fields: []Field{
 			{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name; also the sort key in rotations"},
@@ -23,7 +23,7 @@ var (
 			{Pointer: "/email", Kind: Text, Flag: "email", Help: "email address"},
 			{Pointer: "/role", Kind: Choice, Flag: "role", Choices: []string{"agent", "supervisor", "admin"}, Default: "agent", Help: "role"},
 			{Pointer: "/onboarded", Kind: Bool, Flag: "onboarded", Default: true, Help: "if false, the agent is not eligible for assignment"},
-			{Pointer: "/suspended", Kind: Bool, Flag: "suspended", Default: false, Kept: true, Help: "block the agent's sign-in, tokens and assignments, and requeue their conversations"},
+			{Pointer: "/suspended", Kind: Bool, Flag: "suspended", Default: false, KeptIfOmitted: true, Help: "block the agent's sign-in, tokens and assignments, and requeue their conversations"},
 			{Pointer: "/limits/open", Kind: Number, Flag: "max-open", Help: "capacity: maximum number of open conversations"},
 			{Pointer: "/limits/binds_people", Kind: Bool, Flag: "limit-binds", Default: false, Help: "also enforce the capacity when the agent claims a conversation"},
 			{Pointer: "/languages", Kind: List, Flag: "languages", Help: "comma-separated languages"},
@@ -31,29 +31,29 @@ var (
 			{Pointer: "/skills", Kind: List, Flag: "skills", Help: "comma-separated skills"},
 			{Pointer: "/skill_levels", Kind: Counts, Flag: "skill-levels", Help: "levels of those skills from 1 (the default) to 10, such as billing=4,tax=2"},
 			{Pointer: "/fields", Kind: Mapping, Flag: "field", Help: "custom field as NAME=VALUE (repeatable)"},
-			{Pointer: InitialPresence, Kind: Choice, Choices: []string{"available", "unavailable"}, Default: "unavailable", Apart: true, Help: "presence of a new agent; that of an existing one is never changed"},
+			{Pointer: InitialPresence, Kind: Choice, Choices: []string{"available", "unavailable"}, Default: "unavailable", SeparateRequest: true, Help: "presence of a new agent; that of an existing one is never changed"},
 		},
 		Columns: agentColumns, Filters: []string{"q"}, Sorts: []string{"id", "-id", "name", "-name"},
 	}
-	Group = &Noun{
+	Group = &Resource{
 		Name: "group", Plural: "groups",
 		Fields: []Field{
 			{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name"},
-			{Pointer: "/members", Kind: Agents, Flag: "members", Help: "comma-separated agent ids", Of: "agents"},
+			{Pointer: "/members", Kind: Agents, Flag: "members", Help: "comma-separated agent ids", CompletesFrom: "agents"},
 		},
 		Columns: groupColumns, Sorts: byID,
 	}
-	Team  = &Noun{Name: "team", Plural: "teams", Fields: teamFields, Columns: teamColumns, Sorts: byID}
-	Inbox = &Noun{
+	Team  = &Resource{Name: "team", Plural: "teams", Fields: teamFields, Columns: teamColumns, Sorts: byID}
+	Inbox = &Resource{
 		Name: "inbox", Plural: "inboxes", Fields: inboxFields, Columns: inboxColumns, Sorts: byID,
 		Filters: []string{"channel", "team"},
 	}
-	Contact = &Noun{
+	Contact = &Resource{
 		Name: "contact", Plural: "contacts",
 		Fields: []Field{
 			{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name"},
 			{Pointer: "/addresses", Kind: List, Flag: "addresses", Help: "comma-separated addresses"},
-			{Pointer: "/owner", Kind: Text, Flag: "owner", Help: "agent who gets the contact's conversations", Of: "agents"},
+			{Pointer: "/owner", Kind: Text, Flag: "owner", Help: "agent who gets the contact's conversations", CompletesFrom: "agents"},
 			{Pointer: "/tags", Kind: List, Flag: "tags", Help: "comma-separated tags"},
 			{Pointer: "/fields", Kind: Mapping, Flag: "field", Help: "custom field as NAME=VALUE (repeatable)"},
 			{Pointer: "/language", Kind: Text, Flag: "language", Help: "contact's language"},
@@ -63,23 +63,23 @@ var (
 		Columns: contactColumns, Sorts: byID,
 		Filters: []string{"address", "owner", "follower", "tag", "known", "blocked", "language", "region", "q"},
 	}
-	Account = &Noun{
+	Account = &Resource{
 		Name: "account", Plural: "accounts",
 		Fields: []Field{
 			{Pointer: "/name", Kind: Text, Flag: "name", Help: "company name, which is also matched against contacts' company field"},
 			{Pointer: "/domains", Kind: List, Flag: "domains", Help: "comma-separated email domains"},
-			{Pointer: "/owner", Kind: Text, Flag: "owner", Help: "agent who owns the account (default: the owner of its first contact)", Of: "agents"},
+			{Pointer: "/owner", Kind: Text, Flag: "owner", Help: "agent who owns the account (default: the owner of its first contact)", CompletesFrom: "agents"},
 			{Pointer: "/tags", Kind: List, Flag: "tags", Help: "comma-separated tags"},
 		},
-		Columns: []Column{Plain("ID", "/id"), Plain("NAME", "/name"), Plain("DOMAINS", "/domains"), Plain("OWNER", "/owner"), Plain("TAGS", "/tags")},
+		Columns: []Column{TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("DOMAINS", "/domains"), TextColumn("OWNER", "/owner"), TextColumn("TAGS", "/tags")},
 		Sorts:   byID, Filters: []string{"owner", "q"},
 	}
-	View = &Noun{
+	View = &Resource{
 		Name: "view", Plural: "views",
 		Fields: []Field{
 			{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name"},
-			{Pointer: "/owner", Kind: Text, Flag: "owner", Help: "agent that the view is private to (default: shared)", Of: "agents"},
-			{Pointer: "/team", Kind: Text, Flag: "team", Help: "team that the view is for", Of: "teams"},
+			{Pointer: "/owner", Kind: Text, Flag: "owner", Help: "agent that the view is private to (default: shared)", CompletesFrom: "agents"},
+			{Pointer: "/team", Kind: Text, Flag: "team", Help: "team that the view is for", CompletesFrom: "teams"},
 			{Pointer: "/filter", Kind: Filter, Flag: "filter", Help: "filter, such as assignee=ann,bob&status=open"},
 			{Pointer: "/sort", Kind: Text, Flag: "sort", Help: "sort order, such as -activity or opened_at"},
 		},
@@ -89,12 +89,12 @@ var (
 
 // Conversation and Decision are not configured with PUT.
 var (
-	Conversation = &Noun{
+	Conversation = &Resource{
 		Name: "conversation", Plural: "conversations", Columns: conversationColumns,
 		Filters: ConversationFilters,
 		Sorts:   []string{"opened_at", "-opened_at", "queue", "activity", "-activity", "-priority", "deadline"},
 	}
-	Decision = &Noun{
+	Decision = &Resource{
 		Name: "decision", Plural: "decisions", Columns: decisionColumns,
 		Filters: []string{"conversation", "team", "agent"}, Sorts: byID,
 	}
@@ -105,61 +105,61 @@ var (
 var ConversationFilters = append(filter.Fields(), "as")
 
 // All lists the resources in dependency order, which is the order in which a manifest is applied.
-var All = []*Noun{Agent, Group, Team, Schedule, Inbox, Contact, Account, View, Rule, Conversation, Decision, Offer}
+var All = []*Resource{Agent, Group, Team, Schedule, Inbox, Contact, Account, View, Rule, Conversation, Decision, Offer}
 
-// Files lists the resources that can appear in a manifest, in dependency order.
-var Files = []*Noun{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, AccountSettings, Account, View, Rule, Criteria, Hosts, Connector, Webhook, Regions, Retention, History, Limits, Reports}
+// ManifestResources lists the resources that can appear in a manifest, in dependency order.
+var ManifestResources = []*Resource{Agent, Group, Schedule, Team, Inbox, Numbering, Contact, AccountSettings, Account, View, Rule, Criteria, Hosts, Connector, Webhook, Regions, Retention, History, Limits, Reports}
 
 // Numbering, AccountSettings, Criteria, Regions, Retention, History, Limits and Reports are cluster-wide settings.
 var (
-	Numbering = &Noun{
-		Name: "numbering", Plural: "numbering", Single: "phone_region",
+	Numbering = &Resource{
+		Name: "numbering", Plural: "numbering", SingletonField: "phone_region",
 		Fields: []Field{{Pointer: "/phone_region", Kind: Text, Help: "default country for phone numbers without a country code"}},
 	}
-	AccountSettings = &Noun{
-		Name: "account_settings", Plural: "account_settings", At: "account-settings", Single: "field",
+	AccountSettings = &Resource{
+		Name: "account_settings", Plural: "account_settings", SubPath: "account-settings", SingletonField: "field",
 		Fields: []Field{
 			{Pointer: "/field", Kind: Text, Flag: "field", Default: "company", Help: "contact field that holds the company's name or id"},
 			{Pointer: "/free_domains", Kind: List, Flag: "free-domains", Help: "comma-separated domains that never form an account, besides the built-in list"},
 			{Pointer: "/business_domains", Kind: List, Flag: "business-domains", Help: "comma-separated domains that form an account despite the built-in list"},
 		},
 	}
-	Criteria = &Noun{
-		Name: "criteria", Plural: "criteria", Single: "qualified",
+	Criteria = &Resource{
+		Name: "criteria", Plural: "criteria", SingletonField: "qualified",
 		Fields: []Field{{Pointer: "/qualified", Kind: Tree, Help: "condition that qualifies a contact"}},
 	}
-	Regions = &Noun{
-		Name: "regions", Plural: "regions", At: "cluster/regions", Single: "preferred",
+	Regions = &Resource{
+		Name: "regions", Plural: "regions", SubPath: "cluster/regions", SingletonField: "preferred",
 		Fields: []Field{{Pointer: "/preferred", Kind: List, Help: "preferred regions for the leader, most preferred first"}},
 	}
-	Retention = &Noun{
-		Name: "retention", Plural: "retention", At: "cluster/retention", Single: "closed_days",
+	Retention = &Resource{
+		Name: "retention", Plural: "retention", SubPath: "cluster/retention", SingletonField: "closed_days",
 		Fields: []Field{
 			{Pointer: "/closed_days", Kind: Number, Help: "days to retain closed conversations after their last activity (default: forever)"},
 			{Pointer: "/archive", Kind: Choice, Choices: []string{"backups", "none"}, Default: "backups", Help: "where purged conversations are archived"},
 		},
 	}
-	Reports = &Noun{
-		Name: "reports", Plural: "reports", At: "reports/settings", Single: "per_agent",
+	Reports = &Resource{
+		Name: "reports", Plural: "reports", SubPath: "reports/settings", SingletonField: "per_agent",
 		Fields: []Field{{Pointer: "/per_agent", Kind: Bool, Default: true, Help: "if false, reports have no figures for individual agents"}},
 	}
-	Limits = &Noun{
-		Name: "limits", Plural: "limits", At: "cluster/limits", Single: "idempotency_keys",
+	Limits = &Resource{
+		Name: "limits", Plural: "limits", SubPath: "cluster/limits", SingletonField: "idempotency_keys",
 		Fields: []Field{
 			{Pointer: "/idempotency_keys", Kind: Number, Default: jsonNumber("10000000"), Help: "number of idempotency keys from which new messages are rejected"},
 			{Pointer: "/history_mib", Kind: Number, Default: jsonNumber("1024"), Help: "size of the event history in MiB above which the oldest events are deleted"},
 		},
 	}
-	History = &Noun{
-		Name: "history", Plural: "history", At: "cluster/history-retention", Single: "days",
+	History = &Resource{
+		Name: "history", Plural: "history", SubPath: "cluster/history-retention", SingletonField: "days",
 		Fields: []Field{{Pointer: "/days", Kind: Number, Help: "days to retain events, decisions and presence history (default: no time limit)"}},
 	}
 )
 
-// Sections returns the names of the manifest sections, comma-separated.
-func Sections() string {
-	names := make([]string, 0, len(Files))
-	for _, n := range Files {
+// ManifestSections returns the names of the manifest sections, comma-separated.
+func ManifestSections() string {
+	names := make([]string, 0, len(ManifestResources))
+	for _, n := range ManifestResources {
 		names = append(names, n.Plural)
 	}
 	return strings.Join(names, ", ")
@@ -169,8 +169,8 @@ var byID = []string{"id", "-id"}
 
 var teamFields = []Field{
 	{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name"},
-	{Pointer: "/members", Kind: Roster, Flag: "members", Help: "comma-separated agents and groups with optional weights, such as a,b=3,group:g", Of: "agents"},
-	{Pointer: "/supervisors", Kind: Agents, Flag: "supervisors", Help: "comma-separated ids of the team's supervisors", Of: "agents"},
+	{Pointer: "/members", Kind: Members, Flag: "members", Help: "comma-separated agents and groups with optional weights, such as a,b=3,group:g", CompletesFrom: "agents"},
+	{Pointer: "/supervisors", Kind: Agents, Flag: "supervisors", Help: "comma-separated ids of the team's supervisors", CompletesFrom: "agents"},
 	{Pointer: "/self_join", Kind: Bool, Flag: "self-join", Default: false, Help: "allow agents to join and leave the team themselves"},
 	{Pointer: "/when_away", Kind: Choice, Flag: "when-away", Choices: []string{"keep", "next_message", "at_once"}, Default: "keep", Help: "when to reassign the open conversations of an agent who goes away"},
 	{Pointer: "/dwell_seconds", Kind: Number, Flag: "dwell", Default: jsonNumber("0"), Help: "seconds an agent must be available before becoming eligible"},
@@ -186,11 +186,11 @@ var teamFields = []Field{
 	{Pointer: "/rotation/least_open_by", Kind: Choice, Flag: "least-open-by", Choices: []string{"overall", "team", "inbox"}, Default: "overall", Help: "which open conversations count for least_open"},
 	{Pointer: "/rotation/respect_capacity", Kind: Bool, Flag: "respect-capacity", Default: true, Help: "if false, ignore members' capacity"},
 	{Pointer: "/capacity/open", Kind: Number, Flag: "max-open", Help: "capacity: maximum open conversations per member in this team"},
-	{Pointer: "/capacity/agents", Kind: Counts, Flag: "member-max-open", Help: "capacity overrides for individual members, such as ana=3,bob=5", Of: "agents"},
+	{Pointer: "/capacity/agents", Kind: Counts, Flag: "member-max-open", Help: "capacity overrides for individual members, such as ana=3,bob=5", CompletesFrom: "agents"},
 	{Pointer: "/rate/limit", Kind: Number, Flag: "rate-limit", Help: "maximum assignments per member within the rate window or period"},
 	{Pointer: "/rate/window_seconds", Kind: Number, Flag: "rate-window", Help: "length of the rate window in seconds"},
 	{Pointer: "/rate/period", Kind: Text, Flag: "rate-period", Help: "quota: count assignments per calendar day, week or month instead of a rate window"},
-	{Pointer: rateAgents, Kind: Counts, Flag: "member-rate-limit", Help: "rate limits or quotas for individual members, such as ana=3,bob=5", Of: "agents"},
+	{Pointer: rateAgents, Kind: Counts, Flag: "member-rate-limit", Help: "rate limits or quotas for individual members, such as ana=3,bob=5", CompletesFrom: "agents"},
 	{Pointer: "/time_zone", Kind: Text, Flag: "time-zone", Help: "time zone of calendar periods, such as Europe/Berlin (default: UTC)"},
 	{Pointer: "/wrap_up_seconds", Kind: Number, Flag: "wrap-up", Default: jsonNumber("0"), Help: "seconds without automatic assignments after an agent's conversation is closed"},
 	{Pointer: "/service_level/within_seconds", Kind: Number, Flag: "sla-within", Essential: true, Help: "service level target: seconds allowed for the first reply; --sla-within= removes the target"},
@@ -209,7 +209,7 @@ var teamFields = []Field{
 	{Pointer: "/rotation/drain_interval_seconds", Kind: Number, Flag: "drain-interval", Default: jsonNumber("60"), Help: "seconds between further queued conversations after the burst"},
 	{Pointer: "/rotation/offer_seconds", Kind: Number, Flag: "offer-seconds", Default: jsonNumber("0"), Help: "seconds that an agent has to accept an offer (5 to 3600); 0 assigns directly"},
 	{Pointer: "/rotation/offer_pause_seconds", Kind: Number, Flag: "offer-pause-seconds", Default: jsonNumber("60"), Help: "seconds before agents who did not accept get the offer again"},
-	{Pointer: "/rotation/pause_after_missed", Kind: Number, Flag: "pause-after-missed", Default: jsonNumber("0"), Never: true, Help: "expired offers in a row after which an agent is set to away; 0 means never"},
+	{Pointer: "/rotation/pause_after_missed", Kind: Number, Flag: "pause-after-missed", Default: jsonNumber("0"), AcceptsNever: true, Help: "expired offers in a row after which an agent is set to away; 0 means never"},
 	{Pointer: "/rotation/alert_after_seconds", Kind: Number, Flag: "alert-after", Default: jsonNumber("300"), Help: "seconds in the queue before supervisors are notified"},
 }
 
@@ -219,28 +219,28 @@ var inboxFields = []Field{
 	{Pointer: "/channel/address", Kind: Text, Flag: "address", Help: "channel address, such as +15550100"},
 	{Pointer: "/phone_region", Kind: Text, Flag: "phone-region", Help: "default country for customers' phone numbers, such as DE (default: see rondo contact numbering)"},
 	{Pointer: "/capacity/open", Kind: Number, Flag: "max-open", Help: "capacity: maximum open conversations per agent in this inbox"},
-	{Pointer: "/capacity/agents", Kind: Counts, Flag: "agent-max-open", Help: "capacity overrides for individual agents, such as ana=3,bob=5", Of: "agents"},
+	{Pointer: "/capacity/agents", Kind: Counts, Flag: "agent-max-open", Help: "capacity overrides for individual agents, such as ana=3,bob=5", CompletesFrom: "agents"},
 	{Pointer: "/service_level/within_seconds", Kind: Number, Flag: "sla-within", Essential: true, Help: "service level target: seconds allowed for the first reply; --sla-within= removes the target"},
 	{Pointer: "/service_level/next_within_seconds", Kind: Number, Flag: "sla-next-within", Help: "service level target: seconds allowed for each later reply (default: no target)"},
 	{Pointer: "/service_level/percent", Kind: Number, Flag: "sla-percent", Default: jsonNumber("80"), Help: "service level target: percentage of customers to answer in time"},
 	{Pointer: "/service_level/hours", Kind: Text, Flag: "sla-hours", Default: "always", Help: "time that counts for the service level: always, inbox (its office hours) or a schedule"},
 	{Pointer: "/service_level/by_priority", Kind: Targets, Flag: "sla-by-priority", Help: "service level target: seconds allowed from a priority upwards, such as 5=3600,9=900/1800 (first/later replies)"},
-	{Pointer: "/access", Kind: Roster, Flag: "access", Help: "agents and groups with access, such as a,b,group:g (default: everyone)", Of: "agents"},
-	{Pointer: "/members", Kind: Roster, Flag: "members", Help: "agents and groups eligible for assignment, such as a,b,group:g (default: everyone with access)", Of: "agents"},
+	{Pointer: "/access", Kind: Members, Flag: "access", Help: "agents and groups with access, such as a,b,group:g (default: everyone)", CompletesFrom: "agents"},
+	{Pointer: "/members", Kind: Members, Flag: "members", Help: "agents and groups eligible for assignment, such as a,b,group:g (default: everyone with access)", CompletesFrom: "agents"},
 	{Pointer: "/assignment/mode", Kind: Choice, Flag: "mode", Choices: []string{"manual", "default_assignee", "rotation"}, Default: "manual", Help: "how new conversations are assigned"},
-	{Pointer: "/assignment/team", Kind: Text, Flag: "team", Help: "team for --mode rotation", Of: "teams"},
-	{Pointer: "/assignment/agent", Kind: Text, Flag: "agent", Help: "agent for --mode default_assignee", Of: "agents"},
+	{Pointer: "/assignment/team", Kind: Text, Flag: "team", Help: "team for --mode rotation", CompletesFrom: "teams"},
+	{Pointer: "/assignment/agent", Kind: Text, Flag: "agent", Help: "agent for --mode default_assignee", CompletesFrom: "agents"},
 	{Pointer: "/assignment/assign_unknown", Kind: Bool, Flag: "assign-unknown", Default: true, Help: "if false, conversations from unknown senders go to the team inbox"},
 	{Pointer: "/assignment/known_without_owner", Kind: Choice, Flag: "known-without-owner", Choices: []string{"rotation", "team_inbox"}, Default: "rotation", Help: "where known contacts without an owner go"},
 	{Pointer: "/assignment/when_owner_absent", Kind: Choice, Flag: "when-owner-absent", Choices: []string{"reassign", "keep", "wait"}, Default: "reassign", Help: "what to do if the contact's owner is absent"},
-	{Pointer: "/assignment/bot", Kind: Text, Flag: "bot", Help: "bot agent that handles new conversations first", Of: "agents"},
+	{Pointer: "/assignment/bot", Kind: Text, Flag: "bot", Help: "bot agent that handles new conversations first", CompletesFrom: "agents"},
 	{Pointer: "/assignment/set_owner", Kind: Choice, Flag: "set-owner", Choices: []string{"never", "first_assignee"}, Default: "never", Help: "who becomes the contact's owner"},
 	{Pointer: "/assignment/reassign", Kind: Choice, Flag: "reassign", Choices: []string{"anyone", "supervisors"}, Default: "anyone", Help: "who can reassign an assigned conversation"},
-	{Pointer: "/assignment/hours", Kind: Text, Flag: "hours", Help: "schedule with the inbox's office hours (default: always open)", Of: "schedules"},
+	{Pointer: "/assignment/hours", Kind: Text, Flag: "hours", Help: "schedule with the inbox's office hours (default: always open)", CompletesFrom: "schedules"},
 	{Pointer: "/assignment/outside_hours", Kind: Choice, Flag: "outside-hours", Choices: []string{"assign", "team_inbox", "wait"}, Default: "assign", Help: "how to handle conversations outside office hours"},
 	{Pointer: "/assignment/answering_takes", Kind: Bool, Flag: "answering-takes", Default: true, Help: "assign an unassigned conversation to the agent who replies"},
-	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"inbox", "writer"}, Default: "inbox", Propose: "writer", Help: "who gets the reply to an outbound conversation"},
-	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: jsonNumber("604800"), Never: true, Help: "seconds after closing in which a message reopens a conversation; 0 means never"},
+	{Pointer: "/assignment/reply_goes_to", Kind: Choice, Flag: "reply-goes-to", Choices: []string{"inbox", "writer"}, Default: "inbox", CreateDefault: "writer", Help: "who gets the reply to an outbound conversation"},
+	{Pointer: "/assignment/reopen_within_seconds", Kind: Number, Flag: "reopen-within", Default: jsonNumber("604800"), AcceptsNever: true, Help: "seconds after closing in which a message reopens a conversation; 0 means never"},
 	{Pointer: "/assignment/same_company/by", Kind: Choice, Flag: "same-company", Choices: []string{"domain", "field", "both"}, Essential: true, Help: "send colleagues to their account's owner (--same-company= turns this off); recognise them by"},
 	{Pointer: "/assignment/same_company/except", Kind: List, Flag: "same-company-except", Help: "comma-separated domains that form no account in this inbox"},
 	{Pointer: "/assignment/last_assignee", Kind: Bool, Flag: "last-assignee", Default: false, Help: "prefer the contact's previous assignee"},
@@ -248,7 +248,7 @@ var inboxFields = []Field{
 
 // Token is an API token. It has no Fields, because a dedicated command creates it together with
 // its secret, and manifests never contain tokens.
-var Token = &Noun{Name: "token", Plural: "tokens", Columns: []Column{
-	Plain("ID", "/id"), Plain("NAME", "/name"), Plain("ROLE", "/role"), Plain("AGENT", "/agent"), Plain("INBOXES", "/inboxes"), Plain("TEAMS", "/teams"),
-	Moment("EXPIRES", "/expires_at"), Ago("USED", "/last_used_at"),
+var Token = &Resource{Name: "token", Plural: "tokens", Columns: []Column{
+	TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("ROLE", "/role"), TextColumn("AGENT", "/agent"), TextColumn("INBOXES", "/inboxes"), TextColumn("TEAMS", "/teams"),
+	TimestampColumn("EXPIRES", "/expires_at"), AgeColumn("USED", "/last_used_at"),
 }}

@@ -12,8 +12,8 @@ import (
 
 const escalationSyntax = `use "WHEN SECONDS DO", such as "no_reply 300 next", "waiting 60 team:night", "no_reply 600 priority:5", "no_reply 300 next first" or "no_reply 14400 next hours:inbox"`
 
-// Repeats reports whether a field's flag is repeatable.
-func Repeats(f Field) bool { return f.Kind == Mapping || f.Kind == Escalations }
+// IsRepeatable reports whether a field's flag is repeatable.
+func IsRepeatable(f Field) bool { return f.Kind == Mapping || f.Kind == Escalations }
 
 // parseEscalations parses comma-separated steps such as "no_reply 300 next". Empty text yields
 // no steps.
@@ -26,7 +26,7 @@ func parseEscalations(flag, text string) (any, error) {
 		}
 		doc, ok := parseEscalation(words)
 		if !ok {
-			return nil, cli.Usage("--%s is %q: %s", flag, step, escalationSyntax)
+			return nil, cli.UsageErrorf("--%s is %q: %s", flag, step, escalationSyntax)
 		}
 		list = append(list, doc)
 	}
@@ -76,16 +76,16 @@ func formatEscalations(v any) string {
 	message := []string{}
 	for _, item := range list {
 		doc, _ := item.(cli.Doc)
-		do := cli.Text(doc["do"])
+		do := cli.FormatValue(doc["do"])
 		if of := doc[do]; of != nil {
-			do += ":" + cli.Text(of)
+			do += ":" + cli.FormatValue(of)
 		}
-		text := fmt.Sprintf("%s %s %s", cli.Text(doc["when"]), cli.Text(doc["after_seconds"]), do)
+		text := fmt.Sprintf("%s %s %s", cli.FormatValue(doc["when"]), cli.FormatValue(doc["after_seconds"]), do)
 		if doc["only_first"] == true {
 			text += " first"
 		}
 		if hours := doc["hours"]; hours != nil && hours != "always" {
-			text += " hours:" + cli.Text(hours)
+			text += " hours:" + cli.FormatValue(hours)
 		}
 		message = append(message, text)
 	}
@@ -133,7 +133,7 @@ func checkEscalations(pointer string, value any, addError func(at, message strin
 			addError(at, "must be a step: {when: no_reply, after_seconds: 300, do: next}")
 			continue
 		}
-		for _, name := range Names(doc) {
+		for _, name := range SortedFieldNames(doc) {
 			if !slices.Contains(known, name) {
 				addError(at+"/"+name, "unknown field; valid fields: "+strings.Join(known, ", "))
 			}

@@ -25,7 +25,7 @@ func TestEscalations(t *testing.T) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v\nwant %v", got, want)
 	}
-	if shown := field.Show(got); shown != text {
+	if shown := field.Format(got); shown != text {
 		t.Errorf("shown as %q", shown)
 	}
 	for _, bad := range []string{"no_reply 300", "no_reply soon next", "no_reply 300 team", "no_reply 300 next:b", "no_reply 300 priority:much", "no_reply 300 next last", "a, "} {
@@ -33,15 +33,15 @@ func TestEscalations(t *testing.T) {
 			t.Errorf("%q is read as %v", bad, got)
 		}
 	}
-	if none, err := field.Parse(""); err != nil || !field.Same(none, nil) || field.Show(none) != "-" {
+	if none, err := field.Parse(""); err != nil || !field.Equal(none, nil) || field.Format(none) != "-" {
 		t.Errorf("no steps are %v, %v", none, err)
 	}
 	answered := []any{cli.Doc{"when": "no_reply", "after_seconds": json.Number("300"), "do": "next", "only_first": false, "team": nil, "agent": nil, "priority": nil}}
-	if asked, _ := field.Parse("no_reply 300 next"); !field.Same(asked, answered) || field.Same(asked, nil) {
+	if asked, _ := field.Parse("no_reply 300 next"); !field.Equal(asked, answered) || field.Equal(asked, nil) {
 		t.Error("what the cluster answers is not what was asked for")
 	}
 	errs := []string{}
-	field.check("/escalations", []any{cli.Doc{"wen": "no_reply", "after_seconds": "soon"}, "next"}, new([]Slip))
+	field.check("/escalations", []any{cli.Doc{"wen": "no_reply", "after_seconds": "soon"}, "next"}, new([]ValidationError))
 	addError := func(at, _ string) { errs = append(errs, at) }
 	checkEscalations("/escalations", []any{cli.Doc{"wen": "no_reply", "after_seconds": "soon"}, "next"}, addError)
 	if want := []string{"/escalations/0/wen", "/escalations/0/after_seconds", "/escalations/1"}; !reflect.DeepEqual(errs, want) {

@@ -19,22 +19,22 @@ func ParseFilter(text string, known []string) (url.Values, error) {
 		name, value, ok := strings.Cut(pair, "=")
 		switch {
 		case !ok || value == "":
-			return nil, cli.Usage("invalid filter term %q: use NAME=VALUE, such as status=open", pair)
+			return nil, cli.UsageErrorf("invalid filter term %q: use NAME=VALUE, such as status=open", pair)
 		case !slices.Contains(known, name):
-			return nil, cli.Usage("unknown filter field %q; valid fields: %s", name, strings.Join(known, ", "))
+			return nil, cli.UsageErrorf("unknown filter field %q; valid fields: %s", name, strings.Join(known, ", "))
 		}
 		plain, err := url.PathUnescape(value) // unlike QueryUnescape, this keeps a + in an id
 		if err != nil {
-			return nil, cli.Usage("invalid filter term %q: %w", pair, err)
+			return nil, cli.UsageErrorf("invalid filter term %q: %w", pair, err)
 		}
 		query.Add(name, plain)
 	}
 	return query, nil
 }
 
-// AgoOr converts a duration such as "2h" to the timestamp that long before now. Other text is
+// ResolveRelativeTime converts a duration such as "2h" to the timestamp that long before now. Other text is
 // returned unchanged.
-func AgoOr(text string, now time.Time) string {
+func ResolveRelativeTime(text string, now time.Time) string {
 	d, err := time.ParseDuration(text)
 	if err != nil || d < 0 {
 		return text
@@ -48,7 +48,7 @@ func canonicalFilter(text string) (string, error) {
 	pairs := strings.FieldsFunc(text, func(r rune) bool { return r == ' ' || r == '&' })
 	f, err := filter.Parse(strings.ReplaceAll(strings.Join(pairs, "&"), "+", "%2B"))
 	if err != nil {
-		return "", cli.Usage("invalid filter: %w", err)
+		return "", cli.UsageErrorf("invalid filter: %w", err)
 	}
 	return f.String(), nil
 }

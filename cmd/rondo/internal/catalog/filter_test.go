@@ -36,7 +36,7 @@ func TestFilterLanguage(t *testing.T) {
 	if v, err := f.Parse("contact=+1"); err != nil || v != "contact=%2B1" {
 		t.Errorf("a plus is kept as %v, %v", v, err)
 	}
-	if !f.Same("status=open&tag=b,a", "tag=a,b&status=open") || f.Same("tag=a", "tag=b") || !f.Same(nil, "") || f.Same(nil, "tag=a") {
+	if !f.Equal("status=open&tag=b,a", "tag=a,b&status=open") || f.Equal("tag=a", "tag=b") || !f.Equal(nil, "") || f.Equal(nil, "tag=a") {
 		t.Error("what means the same is not the same, or the other way round")
 	}
 	if _, err := f.Parse("as=ann"); err == nil {
@@ -50,7 +50,7 @@ func TestFilterLanguage(t *testing.T) {
 func TestRelativeTimesInFilters(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for text, want := range map[string]string{"2h": "2026-03-01T10:00:00Z", "2026-03-01T09:00:00Z": "2026-03-01T09:00:00Z", "-2h": "-2h", "soon": "soon"} {
-		if got := AgoOr(text, now); got != want {
+		if got := ResolveRelativeTime(text, now); got != want {
 			t.Errorf("%s is %s, want %s", text, got, want)
 		}
 	}

@@ -20,9 +20,9 @@ func isUnset(pointer string, value any) bool {
 	return value == nil || value == json.Number("0") && (pointer == "/rate/limit" || pointer == "/rate/window_seconds")
 }
 
-// Displace clears a rate's window in a PUT body if wanted sets a period, and the reverse. If wanted
+// ClearConflictingRateFields clears a rate's window in a PUT body if wanted sets a period, and the reverse. If wanted
 // sets both, the cluster reports the conflict.
-func Displace(body, wanted cli.Doc) {
+func ClearConflictingRateFields(body, wanted cli.Doc) {
 	for set, other := range map[string]string{"/rate/period": "/rate/window_seconds", "/rate/window_seconds": "/rate/period"} {
 		value, _ := cli.Get(wanted, set)
 		if _, named := cli.Get(wanted, other); !named && !isUnset(set, value) {
@@ -34,19 +34,19 @@ func Displace(body, wanted cli.Doc) {
 // parseWeightedMember parses a member with an optional weight: "ana=3", "group:night=2".
 func (f Field) parseWeightedMember(word string) (cli.Doc, error) {
 	id, weight, weighs := strings.Cut(word, "=")
-	entry := Entry(id)
+	entry := ParseMember(id)
 	if !weighs {
 		return entry, nil
 	}
-	if _, err := strconv.ParseUint(weight, 10, 32); err != nil || f.Kind != Roster {
-		return nil, cli.Usage("--%s is %q: %s", f.Flag, word, f.memberUsage())
+	if _, err := strconv.ParseUint(weight, 10, 32); err != nil || f.Kind != Members {
+		return nil, cli.UsageErrorf("--%s is %q: %s", f.Flag, word, f.memberUsage())
 	}
 	entry["weight"] = json.Number(weight)
 	return entry, nil
 }
 
 func (f Field) memberUsage() string {
-	if f.Kind == Roster {
+	if f.Kind == Members {
 		return "the weight after = must be an integer, such as ana=3"
 	}
 	return "use comma-separated agent ids"
@@ -58,7 +58,7 @@ func parseCounts(flag string, pairs []string) (any, error) {
 	for _, pair := range pairs {
 		id, n, ok := strings.Cut(pair, "=")
 		if _, err := strconv.ParseUint(n, 10, 32); !ok || err != nil || id == "" {
-			return nil, cli.Usage("--%s is %q: use ID=NUMBER, such as ana=3", flag, pair)
+			return nil, cli.UsageErrorf("--%s is %q: use ID=NUMBER, such as ana=3", flag, pair)
 		}
 		doc[id] = json.Number(n)
 	}
@@ -70,7 +70,7 @@ func checkCounts(pointer string, value any, addError func(at, message string)) {
 	if !ok {
 		addError(pointer, "must be an object that maps ids to integers")
 	}
-	for _, id := range Names(counts) {
+	for _, id := range SortedFieldNames(counts) {
 		if !isWholeNumber(counts[id]) {
 			addError(pointer+"/"+id, "must be a non-negative integer")
 		}

@@ -21,7 +21,7 @@ func TestCountsAndWeights(t *testing.T) {
 		{members, "ana=3,group:night=2,bob", []any{cli.Doc{"agent": "ana", "weight": jsonNumber("3")}, cli.Doc{"group": "night", "weight": jsonNumber("2")}, cli.Doc{"agent": "bob"}}},
 	} {
 		v, err := c.f.Parse(c.text)
-		var errs []Slip
+		var errs []ValidationError
 		if c.f.check("", v, &errs); err != nil || len(errs) > 0 || !reflect.DeepEqual(v, c.want) {
 			t.Errorf("%s: %v %v %v", c.text, v, err, errs)
 		}
@@ -46,7 +46,7 @@ func TestCountsAndWeights(t *testing.T) {
 	if errs := Team.Check(cli.Doc{"capacity": cli.Doc{"agents": []any{"ana"}}}); len(errs) != 1 {
 		t.Errorf("a list for an object: %v", errs)
 	}
-	if !agents.Same(nil, cli.Doc{}) || agents.Same(cli.Doc{"ana": jsonNumber("3")}, nil) {
+	if !agents.Equal(nil, cli.Doc{}) || agents.Equal(cli.Doc{"ana": jsonNumber("3")}, nil) {
 		t.Error("no limits of single agents are null")
 	}
 }
@@ -56,7 +56,7 @@ func TestCountsAndWeights(t *testing.T) {
 func TestRemoveNulls(t *testing.T) {
 	doc := cli.Doc{"name": "T", "rate": cli.Doc{"limit": nil, "window_seconds": nil}, "capacity": cli.Doc{"open": nil, "agents": cli.Doc{}},
 		"rotation": cli.Doc{"order": "list", "per": nil}, "assignment_message": nil}
-	Team.Lean(doc)
+	Team.RemoveNulls(doc)
 	want := cli.Doc{"name": "T", "capacity": cli.Doc{"agents": cli.Doc{}}, "rotation": cli.Doc{"order": "list"}}
 	if !reflect.DeepEqual(doc, want) {
 		t.Errorf("it is %v, want %v", doc, want)
@@ -72,13 +72,13 @@ func TestPeriodAndWindowReplaceEachOther(t *testing.T) {
 		{quota, cli.Doc{}, cli.Doc{"period": "day", "agents": quota["agents"]}},
 		{window, cli.Doc{"/rate/period": "day", "/rate/window_seconds": jsonNumber("9")}, cli.Doc{"limit": jsonNumber("4"), "period": "day", "window_seconds": jsonNumber("9")}},
 	} {
-		body := Merge(Team.Writable(cli.Doc{"rate": c.have}), c.set)
-		Displace(body, Merge(c.set))
-		if Team.Lean(body); !reflect.DeepEqual(body["rate"], c.want) {
+		body := Merge(Team.WritableFields(cli.Doc{"rate": c.have}), c.set)
+		ClearConflictingRateFields(body, Merge(c.set))
+		if Team.RemoveNulls(body); !reflect.DeepEqual(body["rate"], c.want) {
 			t.Errorf("setting %v on %v sends %v, want %v", c.set, c.have, body["rate"], c.want)
 		}
 	}
-	if limit, _ := Team.Field("/rate/limit"); !limit.Same(jsonNumber("0"), nil) {
+	if limit, _ := Team.Field("/rate/limit"); !limit.Equal(jsonNumber("0"), nil) {
 		t.Error("a limit of 0 differs from none")
 	}
 }

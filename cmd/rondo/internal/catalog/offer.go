@@ -10,26 +10,26 @@ import (
 
 // Offer is a conversation offered to one agent. Offers are created by the cluster and are
 // read-only.
-var Offer = &Noun{Name: "offer", Plural: "offers", Columns: offerColumns, Filters: []string{"agent", "team", "conversation"}}
+var Offer = &Resource{Name: "offer", Plural: "offers", Columns: offerColumns, Filters: []string{"agent", "team", "conversation"}}
 
 var offerColumns = []Column{
-	Plain("ID", "/id"), Plain("CONVERSATION", "/conversation"), Plain("AGENT", "/agent"), Plain("TEAM", "/team"),
-	colouredColumn("STATE", "/state", map[string]cli.Colour{"open": cli.Green}), Moment("CREATED", "/made_at"), Left("SECONDS LEFT", "/seconds_left", time.Time{}),
+	TextColumn("ID", "/id"), TextColumn("CONVERSATION", "/conversation"), TextColumn("AGENT", "/agent"), TextColumn("TEAM", "/team"),
+	colouredColumn("STATE", "/state", map[string]cli.Colour{"open": cli.Green}), TimestampColumn("CREATED", "/made_at"), SecondsLeftColumn("SECONDS LEFT", "/seconds_left", time.Time{}),
 }
 
-// Left returns a column that shows the remaining seconds. If at is not zero, it is the local
+// SecondsLeftColumn returns a column that shows the remaining seconds. If at is not zero, it is the local
 // time of the response, and the time elapsed since then is subtracted. This avoids depending on
 // the cluster's clocks.
-func Left(header, pointer string, at time.Time) Column {
+func SecondsLeftColumn(header, pointer string, at time.Time) Column {
 	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
 		number, ok := v.(json.Number)
 		if !ok {
-			return cli.Cell{Text: cli.Text(v)}
+			return cli.Cell{Text: cli.FormatValue(v)}
 		}
 		seconds, err := number.Int64()
 		if err != nil {
-			return cli.Cell{Text: cli.Text(v)}
+			return cli.Cell{Text: cli.FormatValue(v)}
 		}
 		if !at.IsZero() {
 			seconds = max(0, seconds-int64(time.Since(at)/time.Second))

@@ -30,7 +30,7 @@ const (
 	Number                    // a non-negative integer
 	List                      // a list of strings
 	Mapping                   // a map of strings with arbitrary keys
-	Roster                    // a list of {agent: a} and {group: g}
+	Members                   // a list of {agent: a} and {group: g}
 	Agents                    // a list of {agent: a}
 	FallbackChain             // a fallback step: to, agent, team, after_seconds, then
 	Time                      // RFC 3339; flags also accept 2h (from now) and 17:30 (next occurrence)
@@ -48,29 +48,29 @@ const (
 
 // A Field describes one writable field of a resource.
 type Field struct {
-	Pointer string // "/rotation/order"
-	Kind    Kind
-	Flag    string // command-line flag; "" if there is none
-	Choices []string
-	Default any // the API's default, as decoded from JSON; nil means null or []
-	Propose any // value that rondo RESOURCE create sends if the flag is absent; nil means Default
+	Pointer       string // "/rotation/order"
+	Kind          Kind
+	Flag          string // command-line flag; "" if there is none
+	Choices       []string
+	Default       any // the API's default, as decoded from JSON; nil means null or []
+	CreateDefault any // value that rondo RESOURCE create sends if the flag is absent; nil means Default
 
-	Essential bool // clearing the field removes its parent object
-	Kept      bool // a PUT that omits the field keeps its value, so clearing it sends Default
-	Never     bool // the flag also accepts the word never, for 0
-	Help      string
-	Apart     bool   // appears in manifests but not in the PUT body; applied by a separate request
-	Of        string // plural name of the resource whose ids the field holds, for completion; may be ""
+	Essential       bool // clearing the field removes its parent object
+	KeptIfOmitted   bool // a PUT that omits the field keeps its value, so clearing it sends Default
+	AcceptsNever    bool // the flag also accepts the word never, for 0
+	Help            string
+	SeparateRequest bool   // appears in manifests but not in the PUT body; applied by a separate request
+	CompletesFrom   string // plural name of the resource whose ids the field holds, for completion; may be ""
 }
 
 // A Column is one column of a list.
 type Column struct {
-	Head string
-	Cell func(cli.Doc) cli.Cell
+	Header string
+	Cell   func(cli.Doc) cli.Cell
 }
 
-// A Noun describes a resource type.
-type Noun struct {
+// A Resource describes a resource type.
+type Resource struct {
 	Name    string // "agent"
 	Plural  string // "agents", as used in paths and manifests
 	Fields  []Field
@@ -78,20 +78,20 @@ type Noun struct {
 	Filters []string // query parameters of the list
 	Sorts   []string
 
-	Unseen []Field // write-only PUT fields, absent from responses and manifests
+	WriteOnly []Field // write-only PUT fields, absent from responses and manifests
 
-	At     string // path below /v1/; defaults to Plural
-	Single string // for a singleton, which has no id in manifests: its main field; otherwise ""
+	SubPath        string // path below /v1/; defaults to Plural
+	SingletonField string // for a singleton, which has no id in manifests: its main field; otherwise ""
 }
 
-// Configured reports whether the resource is written with PUT. Decisions, for example, are not.
-func (n *Noun) Configured() bool { return len(n.Fields) > 0 }
+// IsWritable reports whether the resource is written with PUT. Decisions, for example, are not.
+func (n *Resource) IsWritable() bool { return len(n.Fields) > 0 }
 
 // Path returns the API path of the collection.
-func (n *Noun) Path() string { return "/v1/" + cmp.Or(n.At, n.Plural) }
+func (n *Resource) Path() string { return "/v1/" + cmp.Or(n.SubPath, n.Plural) }
 
 // Field returns the field at a pointer.
-func (n *Noun) Field(pointer string) (Field, bool) {
+func (n *Resource) Field(pointer string) (Field, bool) {
 	i := slices.IndexFunc(n.Fields, func(f Field) bool { return f.Pointer == pointer })
 	if i < 0 {
 		return Field{}, false
@@ -99,12 +99,12 @@ func (n *Noun) Field(pointer string) (Field, bool) {
 	return n.Fields[i], true
 }
 
-// Writable returns the fields of a response that can be sent back with PUT.
-func (n *Noun) Writable(view cli.Doc) cli.Doc {
+// WritableFields returns the fields of a response that can be sent back with PUT.
+func (n *Resource) WritableFields(view cli.Doc) cli.Doc {
 	doc := cli.Doc{}
 	for _, f := range n.Fields {
 		value, ok := cli.Get(view, f.Pointer)
-		if !ok || isUnset(f.Pointer, value) || f.Apart {
+		if !ok || isUnset(f.Pointer, value) || f.SeparateRequest {
 			continue
 		}
 		if itemFields[f.Kind] != nil {
@@ -115,9 +115,9 @@ func (n *Noun) Writable(view cli.Doc) cli.Doc {
 	return doc
 }
 
-// Lean removes null fields from a PUT body, and parent objects that become empty. The API
+// RemoveNulls removes null fields from a PUT body, and parent objects that become empty. The API
 // rejects some objects that are only partly specified.
-func (n *Noun) Lean(doc cli.Doc) {
+func (n *Resource) RemoveNulls(doc cli.Doc) {
 	for _, f := range n.Fields {
 		at, holder, parent, name := doc, cli.Doc(nil), "", strings.TrimPrefix(f.Pointer, "/")
 		for strings.Contains(name, "/") {
@@ -126,7 +126,7 @@ func (n *Noun) Lean(doc cli.Doc) {
 			at, _ = holder[parent].(cli.Doc)
 		}
 		value, output := at[name]
-		if output && value == nil && f.Kept {
+		if output && value == nil && f.KeptIfOmitted {
 			at[name] = f.Default
 			continue
 		}
@@ -161,10 +161,10 @@ func withoutNulls(v any) any {
 }
 
 // integrationResources are the integration resources, which are not listed in All.
-var integrationResources = []*Noun{Token, Webhook, Connector}
+var integrationResources = []*Resource{Token, Webhook, Connector}
 
-// Named returns a resource by its name or plural.
-func Named(word string) (*Noun, bool) {
+// FindResource returns a resource by its name or plural.
+func FindResource(word string) (*Resource, bool) {
 	for _, n := range slices.Concat(All, integrationResources) {
 		if n.Name == word || n.Plural == word {
 			return n, true

@@ -27,10 +27,10 @@ func TestCatalogIsConsistent(t *testing.T) {
 			if f.Kind == Choice && !optional && !slices.Contains(f.Choices, f.Default.(string)) || f.Help == "" {
 				t.Errorf("%s: %s has default %v of %v, help %q", n.Name, f.Pointer, f.Default, f.Choices, f.Help)
 			}
-			if _, ok := Named(f.Of); f.Of != "" && !ok {
-				t.Errorf("%s: %s is of %q", n.Name, f.Pointer, f.Of)
+			if _, ok := FindResource(f.CompletesFrom); f.CompletesFrom != "" && !ok {
+				t.Errorf("%s: %s is of %q", n.Name, f.Pointer, f.CompletesFrom)
 			}
-			var errs []Slip
+			var errs []ValidationError
 			if f.check(f.Pointer, f.Default, &errs); len(errs) > 0 {
 				t.Errorf("%s: the default is wrong: %v", n.Name, errs)
 			}
@@ -38,15 +38,15 @@ func TestCatalogIsConsistent(t *testing.T) {
 	}
 }
 
-// What a flag says is what Show writes, and the same value.
+// What a flag says is what Format writes, and the same value.
 func TestFallbackChainRoundTrip(t *testing.T) {
 	f, _ := Team.Field("/rotation/fallback")
 	for _, text := range []string{"wait", "team_inbox", "agent:boss", "team:night@300>agent:boss>wait", "wait@60>team_inbox"} {
 		v, err := f.Parse(text)
-		if err != nil || f.Show(v) != text {
+		if err != nil || f.Format(v) != text {
 			t.Errorf("%s: %v, %v", text, v, err)
 		}
-		var errs []Slip
+		var errs []ValidationError
 		if f.check("", v, &errs); len(errs) > 0 {
 			t.Errorf("%s: %v", text, errs)
 		}
@@ -55,7 +55,7 @@ func TestFallbackChainRoundTrip(t *testing.T) {
 		t.Error("nine steps are taken")
 	}
 	long, err := f.Parse("wait>wait>wait>wait>wait>wait>wait>wait")
-	var errs []Slip
+	var errs []ValidationError
 	if f.check("", cli.Doc{"to": "wait", "then": long}, &errs); err != nil || len(errs) != 1 {
 		t.Errorf("nine steps of a file: %v %v", err, errs)
 	}
@@ -75,11 +75,11 @@ func TestFieldEquality(t *testing.T) {
 		{email, nil, "", true}, {email, "a", "", false},
 		{members, nil, []any{}, true},
 		{members, []any{cli.Doc{"agent": "a", "group": nil}}, []any{cli.Doc{"agent": "a"}}, true},
-		{members, []any{Entry("a"), Entry("b")}, []any{Entry("b"), Entry("a")}, false},
+		{members, []any{ParseMember("a"), ParseMember("b")}, []any{ParseMember("b"), ParseMember("a")}, false},
 		{fallback, nil, cli.Doc{"to": "wait", "agent": nil, "then": nil, "after_seconds": json.Number("0")}, true},
 		{fallback, cli.Doc{"to": "wait", "then": cli.Doc{"to": "team_inbox"}}, cli.Doc{"to": "wait"}, false},
 	} {
-		if got := c.f.Same(c.a, c.b); got != c.same {
+		if got := c.f.Equal(c.a, c.b); got != c.same {
 			t.Errorf("%s: %v and %v: %v, want %v", c.f.Pointer, c.a, c.b, got, c.same)
 		}
 	}
@@ -110,14 +110,14 @@ func TestWritableFields(t *testing.T) {
 	view := cli.Doc{"id": "t", "name": "T", "seats": []any{"a"}, "members": []any{cli.Doc{"agent": "a", "group": nil}}, "revision": json.Number("7"),
 		"rotation": cli.Doc{"order": "list", "unheard_of": true, "fallback": cli.Doc{"to": "wait", "agent": nil, "then": nil}}}
 	want := cli.Doc{"name": "T", "members": []any{cli.Doc{"agent": "a"}}, "rotation": cli.Doc{"order": "list", "fallback": cli.Doc{"to": "wait"}}}
-	if diff := cmp.Diff(want, Team.Writable(view)); diff != "" || RevisionOf(view) != 7 {
+	if diff := cmp.Diff(want, Team.WritableFields(view)); diff != "" || RevisionOf(view) != 7 {
 		t.Errorf("%s", diff)
 	}
 }
 
 func TestSuggestField(t *testing.T) {
 	for typed, meant := range map[string]bool{"nmae": true, "nam": true, "names": true, "naem": true, "seat": false, "n": false} {
-		if cli.Near(typed, "name") != meant {
+		if cli.IsLikelyTypo(typed, "name") != meant {
 			t.Errorf("%s is near name: %v", typed, !meant)
 		}
 	}
@@ -159,8 +159,8 @@ func TestNeverParsesAsZero(t *testing.T) {
 
 func TestClearingASuspensionReinstates(t *testing.T) {
 	cleared, omitted := cli.Doc{"suspended": nil}, cli.Doc{}
-	Agent.Lean(cleared)
-	Agent.Lean(omitted)
+	Agent.RemoveNulls(cleared)
+	Agent.RemoveNulls(omitted)
 	if cleared["suspended"] != false || len(omitted) > 0 {
 		t.Errorf("cleared: %v, omitted: %v", cleared, omitted)
 	}

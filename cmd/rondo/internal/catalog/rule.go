@@ -4,7 +4,7 @@ import "github.com/rondohq/rondo/cmd/rondo/internal/cli"
 
 // Rule is a routing or automation rule. The state field is last so that a manifest applies it
 // after all other fields.
-var Rule = &Noun{
+var Rule = &Resource{
 	Name: "rule", Plural: "rules",
 	Fields: []Field{
 		{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name"},
@@ -13,17 +13,17 @@ var Rule = &Noun{
 		{Pointer: "/even_if_owned", Kind: Bool, Flag: "even-if-owned", Default: false, Help: "apply the rule even if the contact has an owner"},
 		{Pointer: "/when", Kind: Tree, Help: "conditions"},
 		{Pointer: "/steps", Kind: Tree, Help: "steps, in order"},
-		{Pointer: "/state", Kind: Choice, Choices: []string{"draft", "published", "paused"}, Default: "draft", Apart: true, Help: "publication state"},
+		{Pointer: "/state", Kind: Choice, Choices: []string{"draft", "published", "paused"}, Default: "draft", SeparateRequest: true, Help: "publication state"},
 	},
 	Columns: []Column{
-		Plain("PLACE", "/place"), Plain("ID", "/id"), Plain("NAME", "/name"), colouredColumn("STATE", "/state", map[string]cli.Colour{"published": cli.Green, "paused": cli.Yellow}),
-		{Head: "DRAFT", Cell: func(d cli.Doc) cli.Cell {
+		TextColumn("PLACE", "/place"), TextColumn("ID", "/id"), TextColumn("NAME", "/name"), colouredColumn("STATE", "/state", map[string]cli.Colour{"published": cli.Green, "paused": cli.Yellow}),
+		{Header: "DRAFT", Cell: func(d cli.Doc) cli.Cell {
 			if d["changed"] == true && d["state"] != "draft" {
 				return cli.Cell{Text: "changed", Colour: cli.Yellow}
 			}
 			return cli.Cell{}
 		}},
-		Plain("ON", "/on/on"),
+		TextColumn("ON", "/on/on"),
 	},
 	Filters: []string{"state", "on"}, Sorts: []string{"place", "id", "-id"},
 }

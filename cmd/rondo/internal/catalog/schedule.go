@@ -8,7 +8,7 @@ import (
 )
 
 // Schedule defines office hours and shifts.
-var Schedule = &Noun{
+var Schedule = &Resource{
 	Name: "schedule", Plural: "schedules",
 	Fields: []Field{
 		{Pointer: "/name", Kind: Text, Flag: "name", Help: "display name"},
@@ -19,8 +19,8 @@ var Schedule = &Noun{
 		{Pointer: "/presence", Kind: Bool, Flag: "presence", Default: false, Help: "set agents' presence from their shifts"},
 	},
 	Columns: []Column{
-		Plain("ID", "/id"), Plain("NAME", "/name"), Plain("ZONE", "/zone"),
-		colouredColumn("OPEN", "/open", map[string]cli.Colour{"yes": cli.Green}), Plain("ON SHIFT", "/on_shift"), weeklyHoursColumn("WEEKLY", "/weekly"), countColumn("EXCEPTIONS", "/exceptions"),
+		TextColumn("ID", "/id"), TextColumn("NAME", "/name"), TextColumn("ZONE", "/zone"),
+		colouredColumn("OPEN", "/open", map[string]cli.Colour{"yes": cli.Green}), TextColumn("ON SHIFT", "/on_shift"), weeklyHoursColumn("WEEKLY", "/weekly"), countColumn("EXCEPTIONS", "/exceptions"),
 	},
 	Sorts: byID,
 }
@@ -29,14 +29,14 @@ var Schedule = &Noun{
 func weeklyHoursColumn(header, pointer string) Column {
 	return Column{header, func(d cli.Doc) cli.Cell {
 		v, _ := cli.Get(d, pointer)
-		return cli.Cell{Text: Field{Kind: WeeklyHours}.Show(v)}
+		return cli.Cell{Text: Field{Kind: WeeklyHours}.Format(v)}
 	}}
 }
 
-// A Part is one formatted item of a list of hours.
-type Part struct {
+// A HoursItem is one formatted item of a list of hours.
+type HoursItem struct {
 	Name string // the date or shift name; "" if the item is identified by Says
-	Says string
+	Text string
 }
 
 // itemFields are the fields of an item of a list of hours.
@@ -46,9 +46,9 @@ var itemFields = map[Kind][]string{
 	Shifts:      {"name", "days", "from", "to", "agents", "rotate", "rotate_from"},
 }
 
-// Parts returns the items of a list of hours, sorted because their order is not significant. It
+// HoursItems returns the items of a list of hours, sorted because their order is not significant. It
 // returns nil for fields of other kinds.
-func (f Field) Parts(v any) (parts []Part) {
+func (f Field) HoursItems(v any) (parts []HoursItem) {
 	list, _ := v.([]any)
 	if itemFields[f.Kind] == nil {
 		return nil
@@ -57,14 +57,14 @@ func (f Field) Parts(v any) (parts []Part) {
 		doc, _ := item.(cli.Doc)
 		parts = append(parts, f.formatHoursItem(doc))
 	}
-	slices.SortFunc(parts, func(a, b Part) int {
-		return strings.Compare(a.Name+"\x00"+a.Says, b.Name+"\x00"+b.Says)
+	slices.SortFunc(parts, func(a, b HoursItem) int {
+		return strings.Compare(a.Name+"\x00"+a.Text, b.Name+"\x00"+b.Text)
 	})
 	return parts
 }
 
-func (f Field) formatHoursItem(doc cli.Doc) Part {
-	hours := cli.Text(doc["from"]) + "-" + cli.Text(doc["to"])
+func (f Field) formatHoursItem(doc cli.Doc) HoursItem {
+	hours := cli.FormatValue(doc["from"]) + "-" + cli.FormatValue(doc["to"])
 	switch f.Kind {
 	case DatedHours:
 		message := hours
@@ -78,16 +78,16 @@ func (f Field) formatHoursItem(doc cli.Doc) Part {
 			if shift, _ := doc["shift"].(string); shift != "" {
 				message += ", " + shift
 			}
-			message += ": " + cli.Text(list)
+			message += ": " + cli.FormatValue(list)
 		}
 		if name, _ := doc["name"].(string); name != "" {
 			message += " (" + name + ")"
 		}
-		return Part{cli.Text(doc["date"]), message}
+		return HoursItem{cli.FormatValue(doc["date"]), message}
 	case Shifts:
 		message := formatWeekdays(doc["days"]) + " " + hours
 		if list, _ := doc["agents"].([]any); len(list) > 0 {
-			message += ": " + cli.Text(list)
+			message += ": " + cli.FormatValue(list)
 		}
 		if rotate, _ := doc["rotate"].(string); rotate != "" && rotate != "none" {
 			message += ", rotating " + rotate
@@ -95,19 +95,19 @@ func (f Field) formatHoursItem(doc cli.Doc) Part {
 				message += " from " + from
 			}
 		}
-		return Part{cli.Text(doc["name"]), message}
+		return HoursItem{cli.FormatValue(doc["name"]), message}
 	default:
-		return Part{Says: formatWeekdays(doc["days"]) + " " + hours}
+		return HoursItem{Text: formatWeekdays(doc["days"]) + " " + hours}
 	}
 }
 
 // formatHoursItems formats a list of parts on one line.
-func formatHoursItems(parts []Part) string {
+func formatHoursItems(parts []HoursItem) string {
 	texts := make([]string, 0, len(parts))
 	for _, part := range parts {
-		texts = append(texts, strings.TrimSpace(part.Name+" "+part.Says))
+		texts = append(texts, strings.TrimSpace(part.Name+" "+part.Text))
 	}
-	return cli.Text(strings.Join(texts, ", "))
+	return cli.FormatValue(strings.Join(texts, ", "))
 }
 
 var weekdays = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
@@ -119,10 +119,10 @@ func formatWeekdays(v any) string {
 	var on [7]bool
 	var parts []string
 	for _, item := range list {
-		if day := slices.Index(weekdays, cli.Text(item)); day >= 0 {
+		if day := slices.Index(weekdays, cli.FormatValue(item)); day >= 0 {
 			on[day] = true
 		} else {
-			parts = append(parts, cli.Text(item))
+			parts = append(parts, cli.FormatValue(item))
 		}
 	}
 	const row = 3
@@ -149,7 +149,7 @@ func parseWeeklyHours(flag, text string) (any, error) {
 	list := []any{}
 	days := []any{}
 	invalid := func(word string) error {
-		return cli.Usage("--%s contains %q: use days and hours, such as mon-fri 09:00-17:30, sat 10:00-14:00", flag, word)
+		return cli.UsageErrorf("--%s contains %q: use days and hours, such as mon-fri 09:00-17:30, sat 10:00-14:00", flag, word)
 	}
 	for _, word := range splitWords(text) {
 		if strings.Contains(word, ":") {
@@ -177,7 +177,7 @@ func parseWeeklyHours(flag, text string) (any, error) {
 		}
 	}
 	if len(days) > 0 {
-		return nil, invalid(cli.Text(days))
+		return nil, invalid(cli.FormatValue(days))
 	}
 	return list, nil
 }
@@ -189,12 +189,12 @@ func (f Field) checkHours(pointer string, value any, addError func(at, message s
 		addError(pointer, "must be a list")
 	}
 	for i, item := range list {
-		at := pointer + "/" + cli.Text(i)
+		at := pointer + "/" + cli.FormatValue(i)
 		doc, ok := item.(cli.Doc)
 		if !ok {
 			addError(at, "must be an object with the fields "+strings.Join(itemFields[f.Kind], ", "))
 		}
-		for _, name := range Names(doc) {
+		for _, name := range SortedFieldNames(doc) {
 			f.checkHoursField(at+"/"+name, name, doc[name], addError)
 		}
 	}
@@ -209,14 +209,14 @@ func (f Field) checkHoursField(at, name string, value any, addError func(at, mes
 	case value == nil:
 	case name == "days":
 		list, ok := value.([]any)
-		if !ok || slices.ContainsFunc(list, func(day any) bool { return !slices.Contains(weekdays, cli.Text(day)) }) {
+		if !ok || slices.ContainsFunc(list, func(day any) bool { return !slices.Contains(weekdays, cli.FormatValue(day)) }) {
 			addError(at, "must be a list of "+strings.Join(weekdays, ", "))
 		}
 	case name == "agents":
-		var errs []Slip
-		Field{Kind: Roster}.check(at, value, &errs)
+		var errs []ValidationError
+		Field{Kind: Members}.check(at, value, &errs)
 		for _, s := range errs {
-			addError(s.Pointer, s.Says)
+			addError(s.Pointer, s.Message)
 		}
 	case name == "closed" && !yesNo:
 		addError(at, "must be true or false")

@@ -16,7 +16,7 @@ func parseSkills(flag string, skills []string) (any, error) {
 	for _, text := range skills {
 		need, ok := parseSkill(text)
 		if !ok {
-			return nil, cli.Usage("--%s is %q: use SKILL, SKILL=LEVEL or SKILL=LEVEL/LEVEL@WAIT, such as billing=4/2@1m/0@5m", flag, text)
+			return nil, cli.UsageErrorf("--%s is %q: use SKILL, SKILL=LEVEL or SKILL=LEVEL/LEVEL@WAIT, such as billing=4/2@1m/0@5m", flag, text)
 		}
 		list = append(list, need)
 	}

@@ -23,7 +23,7 @@ func TestParseSkills(t *testing.T) {
 
 func TestClearingSameCompanyKeepsTheAssignment(t *testing.T) {
 	doc := cli.Doc{"assignment": cli.Doc{"mode": "manual", "same_company": cli.Doc{"by": nil, "except": []any{"a.example"}}}}
-	Inbox.Lean(doc)
+	Inbox.RemoveNulls(doc)
 	if got, _ := json.Marshal(doc); string(got) != `{"assignment":{"mode":"manual"}}` {
 		t.Errorf("got %s", got)
 	}
@@ -39,10 +39,10 @@ func TestRequirementsCompareWithoutEmptyValues(t *testing.T) {
 		return doc["steps"]
 	}
 	stored := requiring(`{"language":"","region":"","skill":"","skills":[{"skill":"tax","level":2,"relax":[{"after_seconds":9,"level":0}]}]}`)
-	if !steps.Same(stored, requiring(`{"not":[],"skills":[{"skill":"tax","level":2,"relax":[{"after_seconds":9}]}]}`)) {
+	if !steps.Equal(stored, requiring(`{"not":[],"skills":[{"skill":"tax","level":2,"relax":[{"after_seconds":9}]}]}`)) {
 		t.Error("omitting empty values is a change")
 	}
-	if steps.Same(stored, requiring(`{"skills":[{"skill":"tax","level":2,"relax":[{"after_seconds":9,"level":1}]}]}`)) {
+	if steps.Equal(stored, requiring(`{"skills":[{"skill":"tax","level":2,"relax":[{"after_seconds":9,"level":1}]}]}`)) {
 		t.Error("another level is no change")
 	}
 }

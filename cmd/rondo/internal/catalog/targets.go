@@ -21,7 +21,7 @@ func parseTargets(flag string, entries []string) (any, error) {
 		for i, text := range append([]string{priority}, strings.SplitN(seconds, "/", 2)...) {
 			n, err := strconv.ParseUint(text, 10, 32)
 			if err != nil {
-				return nil, cli.Usage("--%s is %q: use PRIORITY=SECONDS, such as 9=900, or 9=900/1800 with a time for later replies", flag, entry)
+				return nil, cli.UsageErrorf("--%s is %q: use PRIORITY=SECONDS, such as 9=900, or 9=900/1800 with a time for later replies", flag, entry)
 			}
 			doc[targetFields[i]] = json.Number(strconv.FormatUint(n, 10))
 		}
@@ -39,9 +39,9 @@ func formatTargets(v any) string {
 	var entries []string
 	for _, item := range list {
 		doc, _ := item.(cli.Doc)
-		entry := cli.Text(doc["priority"]) + "=" + cli.Text(doc["within_seconds"])
+		entry := cli.FormatValue(doc["priority"]) + "=" + cli.FormatValue(doc["within_seconds"])
 		if next := doc["next_within_seconds"]; next != nil {
-			entry += "/" + cli.Text(next)
+			entry += "/" + cli.FormatValue(next)
 		}
 		entries = append(entries, entry)
 	}
@@ -69,7 +69,7 @@ func checkTargets(pointer string, value any, addError func(at, message string)) 
 		if !ok {
 			addError(at, "must be an entry, such as {priority: 9, within_seconds: 900}")
 		}
-		for _, name := range Names(doc) {
+		for _, name := range SortedFieldNames(doc) {
 			switch {
 			case !slices.Contains(targetFields, name):
 				addError(at+"/"+name, "unknown field; valid fields: "+strings.Join(targetFields, ", "))

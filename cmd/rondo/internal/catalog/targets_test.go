@@ -16,10 +16,10 @@ func TestTargetsByPriority(t *testing.T) {
 		}
 		return value
 	}
-	if got := field.Show(parse("9=900/1800, 5=3600")); got != "5=3600,9=900/1800" {
+	if got := field.Format(parse("9=900/1800, 5=3600")); got != "5=3600,9=900/1800" {
 		t.Errorf("shown as %q", got)
 	}
-	if !field.Same(parse("9=1,5=2"), parse("5=2,9=1")) || field.Same(parse("9=1"), parse("9=1/2")) || !field.Same(parse(""), []any{}) {
+	if !field.Equal(parse("9=1,5=2"), parse("5=2,9=1")) || field.Equal(parse("9=1"), parse("9=1/2")) || !field.Equal(parse(""), []any{}) {
 		t.Error("only the order of entries must be ignored")
 	}
 	for _, text := range []string{"9", "high=60", "9=15m", "9=1/", "9=1/2/3"} {
@@ -27,7 +27,7 @@ func TestTargetsByPriority(t *testing.T) {
 			t.Errorf("%q was accepted", text)
 		}
 	}
-	var errs []Slip
+	var errs []ValidationError
 	if field.check("", []any{cli.Doc{"priority": "high", "seconds": jsonNumber("1")}, "9=1"}, &errs); len(errs) != 3 {
 		t.Errorf("got %v, want a wrong value, an unknown field and a wrong entry", errs)
 	}

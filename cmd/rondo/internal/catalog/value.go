@@ -15,14 +15,14 @@ import (
 // Parse converts a flag's text to the field's value. Empty text yields null, which selects the
 // default, or an empty collection.
 func (f Field) Parse(text string) (any, error) {
-	if text == "" && f.Kind != List && f.Kind != Roster && f.Kind != Agents && f.Kind != Mapping && f.Kind != WeeklyHours && f.Kind != Counts && f.Kind != Escalations {
+	if text == "" && f.Kind != List && f.Kind != Members && f.Kind != Agents && f.Kind != Mapping && f.Kind != WeeklyHours && f.Kind != Counts && f.Kind != Escalations {
 		return nil, nil
 	}
 	switch f.Kind {
 	case Bool:
 		value, err := strconv.ParseBool(text)
 		if err != nil {
-			return nil, cli.Usage("--%s is %q: use true or false", f.Flag, text)
+			return nil, cli.UsageErrorf("--%s is %q: use true or false", f.Flag, text)
 		}
 		return value, nil
 	case Number:
@@ -33,7 +33,7 @@ func (f Field) Parse(text string) (any, error) {
 			list = append(list, word)
 		}
 		return list, nil
-	case Roster, Agents:
+	case Members, Agents:
 		list := []any{}
 		for _, word := range splitWords(text) {
 			entry, err := f.parseWeightedMember(word)
@@ -62,7 +62,7 @@ func (f Field) Parse(text string) (any, error) {
 	case Filter:
 		kept, err := canonicalFilter(text)
 		if err != nil {
-			return nil, cli.Usage("--%s: %w", f.Flag, err)
+			return nil, cli.UsageErrorf("--%s: %w", f.Flag, err)
 		}
 		return kept, nil
 	default:
@@ -71,17 +71,17 @@ func (f Field) Parse(text string) (any, error) {
 }
 
 func (f Field) parseNumber(text string) (any, error) {
-	if f.Never && text == "never" {
+	if f.AcceptsNever && text == "never" {
 		return json.Number("0"), nil
 	}
 	if _, err := strconv.ParseUint(text, 10, 32); err != nil {
-		return nil, cli.Usage("--%s is %q: use a non-negative integer", f.Flag, text)
+		return nil, cli.UsageErrorf("--%s is %q: use a non-negative integer", f.Flag, text)
 	}
 	return json.Number(text), nil
 }
 
-// Entry parses "ana", "agent:ana" or "group:night" as a member.
-func Entry(word string) cli.Doc {
+// ParseMember parses "ana", "agent:ana" or "group:night" as a member.
+func ParseMember(word string) cli.Doc {
 	if id, ok := strings.CutPrefix(word, "group:"); ok {
 		return cli.Doc{"group": id}
 	}
@@ -112,7 +112,7 @@ func parsePairs(flag string, pairs []string) (any, error) {
 	for _, pair := range pairs {
 		name, value, ok := strings.Cut(pair, "=")
 		if !ok {
-			return nil, cli.Usage("--%s is %q: use NAME=VALUE", flag, pair)
+			return nil, cli.UsageErrorf("--%s is %q: use NAME=VALUE", flag, pair)
 		}
 		doc[name] = value
 	}
@@ -129,7 +129,7 @@ func parseTime(flag, text string, now time.Time) (any, error) {
 	}
 	clock, err := time.ParseInLocation("15:04", text, now.Location())
 	if err != nil {
-		return nil, cli.Usage("--%s is %q: use a timestamp (2026-03-01T09:00:00Z), a time of day (17:30) or a duration from now (2h)", flag, text)
+		return nil, cli.UsageErrorf("--%s is %q: use a timestamp (2026-03-01T09:00:00Z), a time of day (17:30) or a duration from now (2h)", flag, text)
 	}
 	at := time.Date(now.Year(), now.Month(), now.Day(), clock.Hour(), clock.Minute(), 0, 0, now.Location())
 	if !at.After(now) {
@@ -142,7 +142,7 @@ func parseTime(flag, text string, now time.Time) (any, error) {
 // the number is after_seconds.
 func parseFallbackChain(steps []string) (any, error) {
 	if len(steps) > MaxFallbackSteps {
-		return nil, cli.Usage("--fallback has %d steps, but the limit is %d", len(steps), MaxFallbackSteps)
+		return nil, cli.UsageErrorf("--fallback has %d steps, but the limit is %d", len(steps), MaxFallbackSteps)
 	}
 	word, after, timed := strings.Cut(strings.TrimSpace(steps[0]), "@")
 	to, id, _ := strings.Cut(word, ":")
@@ -152,11 +152,11 @@ func parseFallbackChain(steps []string) (any, error) {
 		doc[to] = id
 	case (to == "wait" || to == "team_inbox") && id == "":
 	default:
-		return nil, cli.Usage("--fallback has an invalid step %q: use wait, team_inbox, agent:ID or team:ID", steps[0])
+		return nil, cli.UsageErrorf("--fallback has an invalid step %q: use wait, team_inbox, agent:ID or team:ID", steps[0])
 	}
 	if timed {
 		if _, err := strconv.ParseUint(after, 10, 32); err != nil {
-			return nil, cli.Usage("--fallback has an invalid step %q: @ must be followed by a whole number of seconds", steps[0])
+			return nil, cli.UsageErrorf("--fallback has an invalid step %q: @ must be followed by a whole number of seconds", steps[0])
 		}
 		doc["after_seconds"] = json.Number(after)
 	}
@@ -170,9 +170,9 @@ func parseFallbackChain(steps []string) (any, error) {
 	return doc, nil
 }
 
-// Same reports whether the cluster treats two values of the field as equal. Null equals the
+// Equal reports whether the cluster treats two values of the field as equal. Null equals the
 // default, and an omitted field of a step equals null.
-func (f Field) Same(a, b any) bool {
+func (f Field) Equal(a, b any) bool {
 	return reflect.DeepEqual(f.normalize(a), f.normalize(b))
 }
 
@@ -183,12 +183,12 @@ func (f Field) normalize(v any) any {
 	}
 	v = withoutNulls(v)
 	switch f.Kind {
-	case List, Roster, Agents:
+	case List, Members, Agents:
 		list, ok := v.([]any)
 		if !ok || len(list) == 0 {
 			return nil
 		}
-		if f.Kind == Roster {
+		if f.Kind == Members {
 			return withoutDefaultWeights(list)
 		}
 	case Mapping, Counts:
@@ -215,7 +215,7 @@ func (f Field) normalize(v any) any {
 	case FallbackChain:
 		return normalizeFallbackChain(v)
 	case WeeklyHours, DatedHours, Shifts:
-		return formatHoursItems(f.Parts(v))
+		return formatHoursItems(f.HoursItems(v))
 	}
 	return v
 }
@@ -257,8 +257,8 @@ func normalizeFallbackChain(v any) any {
 	return step
 }
 
-// Show formats a value for a diff or a table.
-func (f Field) Show(v any) string {
+// Format formats a value for a diff or a table.
+func (f Field) Format(v any) string {
 	switch f.Kind {
 	case Escalations:
 		return formatEscalations(v)
@@ -267,9 +267,9 @@ func (f Field) Show(v any) string {
 	case FallbackChain:
 		return formatFallbackChain(v)
 	case WeeklyHours, DatedHours, Shifts:
-		return formatHoursItems(f.Parts(v))
+		return formatHoursItems(f.HoursItems(v))
 	default:
-		return cli.Text(v)
+		return cli.FormatValue(v)
 	}
 }
 
@@ -279,7 +279,7 @@ func formatFallbackChain(v any) string {
 	if !ok {
 		return "wait"
 	}
-	to := cli.Text(doc["to"])
+	to := cli.FormatValue(doc["to"])
 	if to == "-" {
 		to = "wait"
 	}

@@ -59,7 +59,7 @@ func TestYAMLPreservesStrings(t *testing.T) {
 	if err := yaml.Unmarshal(text, &node); err != nil {
 		t.Fatal(err)
 	}
-	v, err := ValueOf(&node)
+	v, err := YAMLToValue(&node)
 	again, _ := json.Marshal(v)
 	want, _ := Decode(raw)
 	same, _ := json.Marshal(want)
@@ -79,7 +79,7 @@ func TestYAMLIsBounded(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(text), &node); err != nil {
 			continue // refused even earlier
 		}
-		if _, err := ValueOf(&node); err == nil || !strings.Contains(err.Error(), "more than") {
+		if _, err := YAMLToValue(&node); err == nil || !strings.Contains(err.Error(), "more than") {
 			t.Errorf("%.40q: %v", text, err)
 		}
 	}
@@ -111,16 +111,16 @@ func TestExitCodes(t *testing.T) {
 		code int
 		ours bool
 	}{
-		{errors.New("of another command"), ExitRefused, false},
-		{&client.Problem{Status: 404}, ExitRefused, false},
-		{&commandError{errors.New("x")}, ExitRefused, true},
-		{problem(409, ""), ExitRefused, true},
-		{problem(404, ""), ExitNotThere, true},
-		{problem(503, "unknown"), ExitUnanswered, true},
-		{problem(503, "rejected"), ExitRefused, true},
-		{&commandError{&client.UnansweredError{Last: errors.New("x")}}, ExitUnanswered, true},
-		{&commandError{&LateError{"w", &client.Problem{Status: 404}}}, ExitUnanswered, true},
-		{&commandError{Usage("x")}, ExitUsage, true},
+		{errors.New("of another command"), ExitRejected, false},
+		{&client.Problem{Status: 404}, ExitRejected, false},
+		{&commandError{errors.New("x")}, ExitRejected, true},
+		{problem(409, ""), ExitRejected, true},
+		{problem(404, ""), ExitNotFound, true},
+		{problem(503, "unknown"), ExitTimeout, true},
+		{problem(503, "rejected"), ExitRejected, true},
+		{&commandError{&client.UnansweredError{Last: errors.New("x")}}, ExitTimeout, true},
+		{&commandError{&WaitTimeoutError{"w", &client.Problem{Status: 404}}}, ExitTimeout, true},
+		{&commandError{UsageErrorf("x")}, ExitUsage, true},
 		{&commandError{ErrChanges}, ExitChanges, true},
 	} {
 		if code, ours := ExitCode(c.err); code != c.code || ours != c.ours {
@@ -142,11 +142,11 @@ func TestErrorsIncludeHints(t *testing.T) {
 
 		&commandError{&client.Problem{Code: "unknown_reference", Errors: []client.FieldError{{Code: "suspended"}}}}: "--suspended=false",
 	} {
-		if message := Explain(err); !strings.Contains(message, want) {
+		if message := ErrorWithHint(err); !strings.Contains(message, want) {
 			t.Errorf("%v: %q, want %q", err, message, want)
 		}
 	}
-	if message := Explain(&client.UnansweredError{Key: "k1", Last: io.EOF}); strings.Contains(message, "--key") {
+	if message := ErrorWithHint(&client.UnansweredError{Key: "k1", Last: io.EOF}); strings.Contains(message, "--key") {
 		t.Errorf("a command without --key is told of it: %s", message)
 	}
 }
@@ -207,7 +207,7 @@ func TestWaitForAssignment(t *testing.T) {
 		}
 		return `{"assignee":"ana","assignment":{"state":"assigned"}}`
 	})
-	raw, err := Assigned(t.Context(), c, "c/1", 17)
+	raw, err := WaitForAssignment(t.Context(), c, "c/1", 17)
 	want := []string{"/v1/conversations/c%2F1?min_index=17", "/v1/conversations/c%2F1?wait=5s&min_index=41", "/v1/conversations/c%2F1?wait=5s&min_index=42"}
 	if err != nil || !strings.Contains(string(raw), "ana") || !slices.Equal(asked, want) {
 		t.Errorf("%v %s\n%v", err, raw, asked)
@@ -220,14 +220,14 @@ func TestWaitForAssignmentGivesUp(t *testing.T) {
 		`{"assignee":null,"assignment":{"state":"outbound"}}`, `{"assignee":null,"status":"closed","assignment":{"state":"waiting"}}`,
 	} {
 		c := newStubClient(t, func(*http.Request) string { return response })
-		if raw, err := Assigned(t.Context(), c, "c1", 1); !errors.Is(err, ErrByHand) || string(raw) != response {
+		if raw, err := WaitForAssignment(t.Context(), c, "c1", 1); !errors.Is(err, ErrManualAssignment) || string(raw) != response {
 			t.Errorf("%s: %v", response, err)
 		}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	c := newStubClient(t, func(*http.Request) string { cancel(); return `{"assignee":null,"assignment":{"state":"waiting"}}` })
-	var late *LateError
-	if _, err := Assigned(ctx, c, "c1", 1); !errors.As(err, &late) {
+	var late *WaitTimeoutError
+	if _, err := WaitForAssignment(ctx, c, "c1", 1); !errors.As(err, &late) {
 		t.Errorf("%v", err)
 	}
 }
@@ -238,7 +238,7 @@ func TestWaitForAllNodes(t *testing.T) {
 		asked++
 		return fmt.Sprintf(`{"items":[{"id":"n1","reachable":true,"applied_index":9},{"id":"n2","reachable":%t,"applied_index":%d}]}`, asked > 1, 5+asked)
 	})
-	if err := EveryNode(t.Context(), c, 9); err != nil || asked != 4 {
+	if err := WaitForAllNodes(t.Context(), c, 9); err != nil || asked != 4 {
 		t.Errorf("%v after %d questions, want 4", err, asked)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -250,8 +250,8 @@ func TestWaitForAllNodes(t *testing.T) {
 		}
 		return `{"items":[{"id":"n3","reachable":false}]}`
 	})
-	var late *LateError
-	if err := EveryNode(ctx, dead, 9); !errors.As(err, &late) || !strings.Contains(err.Error(), "n3 is unreachable") {
+	var late *WaitTimeoutError
+	if err := WaitForAllNodes(ctx, dead, 9); !errors.As(err, &late) || !strings.Contains(err.Error(), "n3 is unreachable") {
 		t.Errorf("%v", err)
 	}
 }
@@ -259,7 +259,7 @@ func TestWaitForAllNodes(t *testing.T) {
 // A weight of 1 is what everybody has; it is told only where it says something.
 func TestFormatMembers(t *testing.T) {
 	members := []any{Doc{"agent": "ann", "group": nil, "weight": json.Number("1")}, Doc{"group": "day", "weight": json.Number("1")}, Doc{"agent": "ben", "weight": json.Number("3")}}
-	if got := Text(members); got != "ann, group:day, ben=3" {
+	if got := FormatValue(members); got != "ann, group:day, ben=3" {
 		t.Errorf("members are shown as %q", got)
 	}
 }

@@ -81,9 +81,9 @@ func unescapePointerToken(name string) string {
 	return strings.NewReplacer("~1", "/", "~0", "~").Replace(name)
 }
 
-// Text formats a value for a table cell: lists are comma-separated, members are shown by id, and
+// FormatValue formats a value for a table cell: lists are comma-separated, members are shown by id, and
 // empty values as a dash.
-func Text(v any) string {
+func FormatValue(v any) string {
 	switch v := v.(type) {
 	case nil:
 		return "-"
@@ -100,9 +100,9 @@ func Text(v any) string {
 	case []any:
 		words := make([]string, 0, len(v))
 		for _, item := range v {
-			words = append(words, Text(item))
+			words = append(words, FormatValue(item))
 		}
-		return Text(strings.Join(words, ", "))
+		return FormatValue(strings.Join(words, ", "))
 	case Doc:
 		return formatObject(v)
 	default:
@@ -112,14 +112,14 @@ func Text(v any) string {
 
 // formatSkill formats a required skill as --skills takes it, such as billing=4/2@60s.
 func formatSkill(need Doc) string {
-	text := Text(need["skill"])
-	if level := need["level"]; level != nil && Text(level) != "0" {
-		text += "=" + Text(level)
+	text := FormatValue(need["skill"])
+	if level := need["level"]; level != nil && FormatValue(level) != "0" {
+		text += "=" + FormatValue(level)
 	}
 	steps, _ := need["relax"].([]any)
 	for _, item := range steps {
 		step, _ := item.(Doc)
-		text += "/" + Text(cmp.Or[any](step["level"], 0)) + "@" + Text(step["after_seconds"]) + "s"
+		text += "/" + FormatValue(cmp.Or[any](step["level"], 0)) + "@" + FormatValue(step["after_seconds"]) + "s"
 	}
 	return text
 }
@@ -153,9 +153,9 @@ func formatObject(v Doc) string {
 		}
 	}
 	for i, name := range names {
-		names[i] = name + "=" + Text(v[name])
+		names[i] = name + "=" + FormatValue(v[name])
 	}
-	return Text(strings.Join(names, " "))
+	return FormatValue(strings.Join(names, " "))
 }
 
 // jsonToYAML converts JSON to YAML, preserving field order.
@@ -187,7 +187,7 @@ func decodeYAMLNode(d *json.Decoder) (*yaml.Node, error) {
 	}
 	delim, nested := token.(json.Delim)
 	if !nested {
-		return Scalar(token), nil
+		return YAMLScalar(token), nil
 	}
 	node := &yaml.Node{Kind: yaml.SequenceNode}
 	if delim == '{' {
@@ -199,7 +199,7 @@ func decodeYAMLNode(d *json.Decoder) (*yaml.Node, error) {
 			if err != nil {
 				return nil, err
 			}
-			node.Content = append(node.Content, Scalar(key))
+			node.Content = append(node.Content, YAMLScalar(key))
 		}
 		below, err := decodeYAMLNode(d)
 		if err != nil {
@@ -211,8 +211,8 @@ func decodeYAMLNode(d *json.Decoder) (*yaml.Node, error) {
 	return node, err
 }
 
-// Scalar returns the YAML node for a string, number, boolean or nil.
-func Scalar(v any) *yaml.Node {
+// YAMLScalar returns the YAML node for a string, number, boolean or nil.
+func YAMLScalar(v any) *yaml.Node {
 	switch v := v.(type) {
 	case nil:
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null", Value: "null"}
@@ -233,9 +233,9 @@ func Scalar(v any) *yaml.Node {
 	}
 }
 
-// ValueOf converts a YAML node to the value that Decode returns for the equivalent JSON. Keys
+// YAMLToValue converts a YAML node to the value that Decode returns for the equivalent JSON. Keys
 // must be unique strings. Aliases are expanded, up to yamlMaxNodes values.
-func ValueOf(node *yaml.Node) (any, error) {
+func YAMLToValue(node *yaml.Node) (any, error) {
 	left := yamlMaxNodes
 	return yamlToValueLimited(node, &left, 0)
 }

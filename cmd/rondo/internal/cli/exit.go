@@ -16,12 +16,12 @@ import (
 
 // Exit codes of the client commands, for scripts.
 const (
-	ExitDone       = 0
-	ExitRefused    = 1 // the cluster rejected the request, or another error occurred
-	ExitUsage      = 2 // invalid command line or file; nothing was changed
-	ExitNotThere   = 3 // the resource does not exist
-	ExitUnanswered = 4 // timed out; the change may or may not have been applied
-	ExitChanges    = 5 // apply --dry-run found changes
+	ExitOK       = 0
+	ExitRejected = 1 // the cluster rejected the request, or another error occurred
+	ExitUsage    = 2 // invalid command line or file; nothing was changed
+	ExitNotFound = 3 // the resource does not exist
+	ExitTimeout  = 4 // timed out; the change may or may not have been applied
+	ExitChanges  = 5 // apply --dry-run found changes
 )
 
 // ExitHelp explains the exit codes, for the help of a command.
@@ -40,14 +40,14 @@ func (e *UsageError) Unwrap() error { return e.Err }
 // ExitCode returns the process exit code.
 func (e *UsageError) ExitCode() int { return ExitUsage }
 
-// Usage returns a UsageError, formatted like fmt.Errorf.
-func Usage(format string, args ...any) error { return &UsageError{fmt.Errorf(format, args...)} }
+// UsageErrorf returns a UsageError, formatted like fmt.Errorf.
+func UsageErrorf(format string, args ...any) error { return &UsageError{fmt.Errorf(format, args...)} }
 
 // ErrChanges is returned by a dry run that found changes. The changes have already been printed,
 // so main does not print this error.
 var ErrChanges = errors.New("changes are pending")
 
-// A commandError is an error of a client command, marked by Strict.
+// A commandError is an error of a client command, marked by UseClientExitCodes.
 type commandError struct{ err error }
 
 func (f *commandError) Error() string { return f.err.Error() }
@@ -67,32 +67,32 @@ func ExitCode(err error) (code int, ok bool) {
 	var usage *UsageError
 	var problem *client.Problem
 	var silent *client.UnansweredError
-	var late *LateError
+	var late *WaitTimeoutError
 	switch {
 	case errors.Is(err, ErrChanges):
 		return ExitChanges, true
 	case errors.As(err, &usage):
 		return ExitUsage, true
 	case !errors.As(err, &ours):
-		return ExitRefused, false
+		return ExitRejected, false
 	case errors.As(err, &late), errors.As(err, &silent):
-		return ExitUnanswered, true
+		return ExitTimeout, true
 	case errors.As(err, &problem):
 		return exitCodeForProblem(problem), true
 	}
-	return ExitRefused, true
+	return ExitRejected, true
 }
 
 func exitCodeForProblem(p *client.Problem) int {
 	switch {
 	case p.Outcome == "unknown":
-		return ExitUnanswered
+		return ExitTimeout
 	case p.Status == http.StatusNotFound:
-		return ExitNotThere
+		return ExitNotFound
 	case p.Status == http.StatusBadRequest && p.Body != nil: // the request is invalid regardless of the cluster's state
 		return ExitUsage
 	default:
-		return ExitRefused
+		return ExitRejected
 	}
 }
 
@@ -132,8 +132,8 @@ func (e *HintedError) Error() string { return e.Err.Error() }
 // Unwrap returns the error without its hint.
 func (e *HintedError) Unwrap() error { return e.Err }
 
-// Explain returns the error's message followed by a suggested next step, if one is known.
-func Explain(err error) string {
+// ErrorWithHint returns the error's message followed by a suggested next step, if one is known.
+func ErrorWithHint(err error) string {
 	message := err.Error()
 	var problem *client.Problem
 	var silent *client.UnansweredError
@@ -182,9 +182,9 @@ func tlsErrorHint(err *client.UntrustedError) string {
 	return ""
 }
 
-// Strict applies Careful to cmd and its subcommands and makes them use this package's exit
+// UseClientExitCodes applies UseUsageErrors to cmd and its subcommands and makes them use this package's exit
 // codes.
-func Strict(cmd *cobra.Command) {
+func UseClientExitCodes(cmd *cobra.Command) {
 	installUsageErrors(cmd)
 	if run := cmd.RunE; run != nil {
 		cmd.RunE = func(c *cobra.Command, args []string) error {
@@ -195,7 +195,7 @@ func Strict(cmd *cobra.Command) {
 		}
 	}
 	for _, sub := range cmd.Commands() {
-		Strict(sub)
+		UseClientExitCodes(sub)
 	}
 }
 
@@ -214,19 +214,19 @@ func renameParametersToFlags(c *cobra.Command, err error) error {
 	return err
 }
 
-// Careful makes cmd and its subcommands return a UsageError for invalid flags, invalid arguments
+// UseUsageErrors makes cmd and its subcommands return a UsageError for invalid flags, invalid arguments
 // and unknown subcommands. Other errors are unchanged.
-func Careful(cmd *cobra.Command) {
+func UseUsageErrors(cmd *cobra.Command) {
 	installUsageErrors(cmd)
 	for _, sub := range cmd.Commands() {
-		Careful(sub)
+		UseUsageErrors(sub)
 	}
 }
 
 func installUsageErrors(cmd *cobra.Command) {
 	cmd.SilenceUsage, cmd.SilenceErrors = true, true
 	cmd.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		return Usage("%w\nSee: %s --help", err, c.CommandPath())
+		return UsageErrorf("%w\nSee: %s --help", err, c.CommandPath())
 	})
 	if cmd.HasSubCommands() && !cmd.Runnable() {
 		cmd.RunE = func(c *cobra.Command, args []string) error {
@@ -240,12 +240,12 @@ func installUsageErrors(cmd *cobra.Command) {
 		cmd.Args = func(c *cobra.Command, args []string) error {
 			if err := check(c, args); err != nil {
 				if strings.Contains(err.Error(), "arg(s)") { // cobra's wording for a wrong count
-					return Usage("wrong number of arguments (%d given)\nUsage: %s", len(args), c.UseLine())
+					return UsageErrorf("wrong number of arguments (%d given)\nUsage: %s", len(args), c.UseLine())
 				}
-				return Usage("%w\nUsage: %s", err, c.UseLine())
+				return UsageErrorf("%w\nUsage: %s", err, c.UseLine())
 			}
 			if k := slices.Index(args, ""); k >= 0 { // an empty argument would change the request path
-				return Usage("argument %d is empty; check for an unset shell variable\nUsage: %s", k+1, c.UseLine())
+				return UsageErrorf("argument %d is empty; check for an unset shell variable\nUsage: %s", k+1, c.UseLine())
 			}
 			return nil
 		}
@@ -257,7 +257,7 @@ func UnknownCommand(c *cobra.Command, word string) error {
 	c.SuggestionsMinimumDistance = 2
 	message := fmt.Sprintf("unknown command %q for %q", word, c.CommandPath())
 	if near := c.SuggestionsFor(word); len(near) > 0 {
-		return Usage("%s: did you mean %s?", message, strings.Join(near, ", "))
+		return UsageErrorf("%s: did you mean %s?", message, strings.Join(near, ", "))
 	}
-	return Usage("%s; see: %s --help", message, c.CommandPath())
+	return UsageErrorf("%s; see: %s --help", message, c.CommandPath())
 }

@@ -28,7 +28,7 @@ func ChangeHosts(ctx context.Context, c *client.Client, allow, remove []string) 
 	for _, host := range remove {
 		at := slices.Index(list, host)
 		if at < 0 {
-			return hosts, Usage("%s is not in the list; see rondo cluster hosts", host)
+			return hosts, UsageErrorf("%s is not in the list; see rondo cluster hosts", host)
 		}
 		list = slices.Delete(list, at, at+1)
 	}

@@ -13,18 +13,18 @@ import (
 // maxNodePageBytes is the maximum response size in bytes.
 const maxNodePageBytes = 64 << 20
 
-// A Visitor fetches node-local endpoints. Unlike client.Client, it does not retry, and it
+// A NodeFetcher fetches node-local endpoints. Unlike client.Client, it does not retry, and it
 // accepts any status.
-type Visitor struct{ Token string }
+type NodeFetcher struct{ Token string }
 
-// NewVisitor returns a Visitor that uses the token stored for servers.
-func NewVisitor(servers []string) (Visitor, error) {
+// NewNodeFetcher returns a NodeFetcher that uses the token stored for servers.
+func NewNodeFetcher(servers []string) (NodeFetcher, error) {
 	token, err := credentials.FindClusterToken(servers)
-	return Visitor{token}, err
+	return NodeFetcher{token}, err
 }
 
 // Get returns the status and body of the response.
-func (v Visitor) Get(ctx context.Context, url string) (status int, body []byte, err error) {
+func (v NodeFetcher) Get(ctx context.Context, url string) (status int, body []byte, err error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return 0, nil, fmt.Errorf("request %s: %w", url, err)

@@ -16,9 +16,9 @@ import (
 
 // A Node is a cluster node with a client that connects only to that node.
 type Node struct {
-	ID   string
-	URL  string
-	Call *client.Client
+	ID     string
+	URL    string
+	Client *client.Client
 }
 
 // Nodes lists the cluster's nodes, except those that have never taken part. Their clients use the
@@ -36,7 +36,7 @@ func (o *Options) Nodes(ctx context.Context, api *client.Client) ([]Node, error)
 	var list []Node
 	for _, n := range members {
 		url := scheme + "://" + n.HTTP
-		one, err := credentials.New(client.Options{Servers: []string{url}, Actor: cmp.Or(o.Actor, os.Getenv(ActorEnv)), Token: token, Lonely: Lonely})
+		one, err := credentials.New(client.Options{Servers: []string{url}, Actor: cmp.Or(o.Actor, os.Getenv(ActorEnv)), Token: token, Lonely: ConnectTimeout})
 		if err != nil {
 			return nil, err
 		}
@@ -61,6 +61,6 @@ func membersWithAddress(ctx context.Context, api *client.Client) ([]member, *cli
 		case attempt == attempts:
 			return nil, meta, errors.New("no node has registered its address yet; wait until the cluster has a leader")
 		}
-		Pause(ctx, pause)
+		Sleep(ctx, pause)
 	}
 }

@@ -29,7 +29,7 @@ func TestNodesWaitsForAddresses(t *testing.T) {
 	defer api.Close()
 	nodes, err := New(nil).Nodes(t.Context(), api)
 	for _, n := range nodes {
-		n.Call.Close()
+		n.Client.Close()
 	}
 	if err != nil || len(nodes) != 2 || nodes[1].URL != "http://127.0.0.1:2" {
 		t.Errorf("got %+v, %v", nodes, err)

@@ -43,29 +43,29 @@ type Options struct {
 // New returns options with the given default servers.
 func New(defaults []string) *Options { return &Options{defaults: defaults} }
 
-// Attach adds the shared flags to cmd and its subcommands.
-func (o *Options) Attach(cmd *cobra.Command) {
+// AddFlags adds the shared flags to cmd and its subcommands.
+func (o *Options) AddFlags(cmd *cobra.Command) {
 	f := cmd.PersistentFlags()
 	f.StringArrayVar(&o.Servers, "server", nil, "HTTP address of a node; repeat for each node ("+ServersEnv+", comma-separated; default: the nodes of rondo dev)")
 	f.StringVar(&o.Actor, "actor", "", "identity to act as, such as agent:mallory or system:crm ("+ActorEnv+")")
 	f.DurationVar(&o.Timeout, "timeout", 30*time.Second, "time limit for retries and for --wait")
 	o.timeout = f.Lookup("timeout")
-	f.StringVarP(&o.Output, "output", "o", FormTable, "output format: table, json, yaml or name")
+	f.StringVarP(&o.Output, "output", "o", FormatTable, "output format: table, json, yaml or name")
 	f.StringVar(&o.Color, "color", "auto", "colour output: auto (on a terminal, unless NO_COLOR is set), always or never")
-	registerFlagCompletion(cmd, "output", FormTable, FormJSON, FormYAML, FormName)
+	registerFlagCompletion(cmd, "output", FormatTable, FormatJSON, FormatYAML, FormatName)
 	registerFlagCompletion(cmd, "color", "auto", "always", "never")
 }
 
 // SetDefaultTimeout changes the default of --timeout, for commands that send many requests. Call
-// it after Attach and before flags are parsed.
+// it after AddFlags and before flags are parsed.
 func (o *Options) SetDefaultTimeout(cmd *cobra.Command, timeout time.Duration) {
 	o.Timeout = timeout
 	cmd.PersistentFlags().Lookup("timeout").DefValue = timeout.String()
 }
 
-// AttachChanges adds --key and --wait to a command that writes. what completes the description
+// AddWriteFlags adds --key and --wait to a command that writes. what completes the description
 // "wait until ...".
-func (o *Options) AttachChanges(cmd *cobra.Command, what string) {
+func (o *Options) AddWriteFlags(cmd *cobra.Command, what string) {
 	f := cmd.Flags()
 	f.StringVar(&o.Key, "key", "", "idempotency key, for retrying a request whose response was lost")
 	f.BoolVar(&o.Wait, "wait", false, "wait until "+what)
@@ -77,20 +77,20 @@ func registerFlagCompletion(cmd *cobra.Command, flag string, words ...string) {
 	_ = cmd.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
 }
 
-// Check validates the shared flags.
-func (o *Options) Check() error {
+// Validate validates the shared flags.
+func (o *Options) Validate() error {
 	switch o.Output {
-	case FormTable, FormJSON, FormYAML, FormName:
+	case FormatTable, FormatJSON, FormatYAML, FormatName:
 	default:
-		return Usage("--output is %q: use table, json, yaml or name", o.Output)
+		return UsageErrorf("--output is %q: use table, json, yaml or name", o.Output)
 	}
 	switch o.Color {
 	case "auto", "always", "never":
 	default:
-		return Usage("--color is %q: use auto, always or never", o.Color)
+		return UsageErrorf("--color is %q: use auto, always or never", o.Color)
 	}
 	if o.Timeout <= 0 {
-		return Usage("--timeout is %s: use a duration such as 30s", o.Timeout)
+		return UsageErrorf("--timeout is %s: use a duration such as 30s", o.Timeout)
 	}
 	return nil
 }
@@ -122,14 +122,14 @@ func serversFromEnvironment() []string {
 	return nil
 }
 
-// Call runs f with a client, within --timeout.
-func (o *Options) Call(ctx context.Context, f func(context.Context, *client.Client) error) error {
-	if err := o.Check(); err != nil {
+// WithClient runs f with a client, within --timeout.
+func (o *Options) WithClient(ctx context.Context, f func(context.Context, *client.Client) error) error {
+	if err := o.Validate(); err != nil {
 		return err
 	}
-	connectTimeout := Lonely
+	connectTimeout := ConnectTimeout
 	if o.timeout != nil && o.timeout.Changed {
-		connectTimeout = o.Timeout // an explicit --timeout overrides Lonely
+		connectTimeout = o.Timeout // an explicit --timeout overrides ConnectTimeout
 	}
 	c, err := o.newClient(connectTimeout)
 	if err != nil {
@@ -142,9 +142,9 @@ func (o *Options) Call(ctx context.Context, f func(context.Context, *client.Clie
 	return f(ctx, c)
 }
 
-// Lonely is how long a command retries while no node accepts a connection, unless --timeout is
+// ConnectTimeout is how long a command retries while no node accepts a connection, unless --timeout is
 // given. It is long enough for a node to restart.
-const Lonely = 5 * time.Second
+const ConnectTimeout = 5 * time.Second
 
 // progressDelay is how long a command waits before printing a progress message.
 const progressDelay = 2 * time.Second
@@ -155,12 +155,12 @@ func (o *Options) startProgressNotice(out io.Writer, timeout time.Duration) (sto
 	if o.Wait {
 		message = "waiting for completion on"
 	}
-	return Reassure(out, message, o.Addresses(), timeout)
+	return StartProgressNotice(out, message, o.Addresses(), timeout)
 }
 
-// Reassure prints, after a short delay, which servers the command is waiting for and its
+// StartProgressNotice prints, after a short delay, which servers the command is waiting for and its
 // timeout. Calling stop cancels the message.
-func Reassure(out io.Writer, message string, servers []string, timeout time.Duration) (stop func()) {
+func StartProgressNotice(out io.Writer, message string, servers []string, timeout time.Duration) (stop func()) {
 	timer := time.AfterFunc(progressDelay, func() {
 		fmt.Fprintf(out, "%s %s (--timeout %s); press Ctrl-C to cancel\n", message, strings.Join(servers, ", "), timeout)
 	})
@@ -169,7 +169,7 @@ func Reassure(out io.Writer, message string, servers []string, timeout time.Dura
 
 // Client returns a client for a long-running command. The caller must close it.
 func (o *Options) Client() (*client.Client, error) {
-	if err := o.Check(); err != nil {
+	if err := o.Validate(); err != nil {
 		return nil, err
 	}
 	return o.newClient(0)
@@ -187,8 +187,8 @@ func (o *Options) newClient(connectTimeout time.Duration) (*client.Client, error
 	return c, nil
 }
 
-// Keyed returns the call options that carry --key.
-func (o *Options) Keyed() []client.CallOption {
+// IdempotencyOptions returns the call options that carry --key.
+func (o *Options) IdempotencyOptions() []client.CallOption {
 	if o.Key == "" {
 		return nil
 	}

@@ -2,11 +2,11 @@ package cli
 
 import "strconv"
 
-// Count formats a number with its noun: 1 row, 2 rows.
-func Count(n int, noun string) string { return strconv.Itoa(n) + " " + Noun(n, noun) }
+// FormatCount formats a number with its noun: 1 row, 2 rows.
+func FormatCount(n int, noun string) string { return strconv.Itoa(n) + " " + Pluralize(n, noun) }
 
-// Noun returns the singular or plural of noun for n. The plural defaults to noun + "s".
-func Noun(n int, noun string, plural ...string) string {
+// Pluralize returns the singular or plural of noun for n. The plural defaults to noun + "s".
+func Pluralize(n int, noun string, plural ...string) string {
 	switch {
 	case n == 1:
 		return noun

@@ -14,24 +14,24 @@ import (
 
 // The values of --output.
 const (
-	FormTable = "table"
-	FormJSON  = "json"
-	FormYAML  = "yaml"
-	FormName  = "name"
+	FormatTable = "table"
+	FormatJSON  = "json"
+	FormatYAML  = "yaml"
+	FormatName  = "name"
 )
 
 // A Printer prints responses in the requested format. It is not safe for concurrent use.
 type Printer struct {
 	Out      io.Writer
 	Err      io.Writer
-	Form     string
+	Format   string
 	Coloured bool
 	Columns  int // terminal width; 0 if the output is not a terminal, which disables truncation
 }
 
 // Printer returns the Printer for cmd.
 func (o *Options) Printer(cmd *cobra.Command) *Printer {
-	p := &Printer{Out: cmd.OutOrStdout(), Err: Escaping(cmd.ErrOrStderr()), Form: o.Output, Coloured: o.Color == "always"}
+	p := &Printer{Out: cmd.OutOrStdout(), Err: NewEscapingWriter(cmd.ErrOrStderr()), Format: o.Output, Coloured: o.Color == "always"}
 	if f, ok := p.Out.(*os.File); ok && isatty.IsTerminal(f.Fd()) {
 		p.Columns = terminalColumns(f)
 		p.Coloured = p.Coloured || o.Color == "auto" && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
@@ -39,23 +39,23 @@ func (o *Options) Printer(cmd *cobra.Command) *Printer {
 	return p
 }
 
-// OnKeyboard reports whether the session is interactive, so that the command can prompt.
-func OnKeyboard() bool {
+// IsInteractive reports whether the session is interactive, so that the command can prompt.
+func IsInteractive() bool {
 	return isatty.IsTerminal(os.Stdin.Fd()) && isatty.IsTerminal(os.Stderr.Fd())
 }
 
-// Raw prints a response as JSON or YAML. done is false if another format was requested.
-func (p *Printer) Raw(raw []byte) (done bool, err error) {
+// PrintIfStructured prints a response as JSON or YAML. done is false if another format was requested.
+func (p *Printer) PrintIfStructured(raw []byte) (done bool, err error) {
 	var text []byte
-	switch p.Form {
-	case FormJSON:
+	switch p.Format {
+	case FormatJSON:
 		var b bytes.Buffer
 		if err := json.Indent(&b, bytes.TrimSpace(raw), "", "  "); err != nil {
 			return true, fmt.Errorf("decode the response: %w", err)
 		}
 		b.WriteByte('\n')
 		text = b.Bytes()
-	case FormYAML:
+	case FormatYAML:
 		if text, err = jsonToYAML(raw); err != nil {
 			return true, err
 		}
@@ -89,8 +89,8 @@ func (p *Printer) Line(format string, args ...any) error {
 	return p.Text(oneLine(fmt.Sprintf(format, args...)) + "\n")
 }
 
-// Paint colours text if colour is enabled.
-func (p *Printer) Paint(c Colour, text string) string {
+// Colourize colours text if colour is enabled.
+func (p *Printer) Colourize(c Colour, text string) string {
 	if !p.Coloured || c == Plain {
 		return text
 	}
@@ -102,12 +102,12 @@ func (p *Printer) Table(header []string, rows [][]Cell) error {
 	return WriteTable(p.Out, header, rows, p.Columns, p.Coloured)
 }
 
-// Warn prints the warnings in a response, if any.
-func (p *Printer) Warn(response Doc) {
+// PrintWarnings prints the warnings in a response, if any.
+func (p *Printer) PrintWarnings(response Doc) {
 	list, _ := response["warnings"].([]any)
 	for _, item := range list {
 		if w, ok := item.(Doc); ok {
-			p.Warning(Text(w["detail"]), Text(w["code"]))
+			p.Warning(FormatValue(w["detail"]), FormatValue(w["code"]))
 		}
 	}
 }
@@ -115,7 +115,7 @@ func (p *Printer) Warn(response Doc) {
 // Warning prints one warning to standard error.
 func (p *Printer) Warning(detail, code string) {
 	// Best effort: the result itself goes to standard output.
-	fmt.Fprintf(p.Err, "%s %s (%s)\n", p.Paint(Yellow, "warning:"), oneLine(detail), oneLine(code))
+	fmt.Fprintf(p.Err, "%s %s (%s)\n", p.Colourize(Yellow, "warning:"), oneLine(detail), oneLine(code))
 }
 
 // Fields prints an object as name and value rows, with dotted names for nested fields.
@@ -151,7 +151,7 @@ func flattenFields(raw []byte) ([]flatField, error) {
 		}
 		name := fmt.Sprint(key)
 		if name == "warnings" {
-			continue // printed by Warn
+			continue // printed by PrintWarnings
 		}
 		if trimmed := bytes.TrimSpace(value); trimmed[0] == '{' && len(trimmed) > 2 {
 			below, err := flattenFields(trimmed)
@@ -170,18 +170,18 @@ func flattenFields(raw []byte) ([]flatField, error) {
 		if empty, ok := v.(Doc); ok && len(empty) == 0 {
 			v = nil
 		}
-		list = append(list, flatField{name, strings.TrimSpace(Text(v))})
+		list = append(list, flatField{name, strings.TrimSpace(FormatValue(v))})
 	}
 	return list, nil
 }
 
-// Change returns one line of a diff: the field with its old and new values.
-func (p *Printer) Change(pointer, before, after string) string {
-	return fmt.Sprintf("    %s: %s -> %s\n", oneLine(Dotted(pointer)),
-		p.Paint(Red, oneLine(before)), p.Paint(Green, oneLine(after)))
+// FormatChange returns one line of a diff: the field with its old and new values.
+func (p *Printer) FormatChange(pointer, before, after string) string {
+	return fmt.Sprintf("    %s: %s -> %s\n", oneLine(DottedPath(pointer)),
+		p.Colourize(Red, oneLine(before)), p.Colourize(Green, oneLine(after)))
 }
 
-// Dotted converts a JSON pointer to dotted form, such as rotation.order.
-func Dotted(pointer string) string {
+// DottedPath converts a JSON pointer to dotted form, such as rotation.order.
+func DottedPath(pointer string) string {
 	return strings.ReplaceAll(strings.TrimPrefix(pointer, "/"), "/", ".")
 }

@@ -12,9 +12,9 @@ import (
 // maxValueBytes exceeds the size of any valid setting or secret.
 const maxValueBytes = 64 << 10
 
-// SecretFrom reads a secret from source, which is env:VARIABLE or a file path. Errors never
+// ReadSecret reads a secret from source, which is env:VARIABLE or a file path. Errors never
 // include the path, in case the user passed the secret itself by mistake.
-func SecretFrom(source string) (string, error) {
+func ReadSecret(source string) (string, error) {
 	if variable, named := strings.CutPrefix(source, "env:"); named {
 		value := strings.TrimSpace(os.Getenv(variable))
 		if value == "" {
@@ -22,15 +22,15 @@ func SecretFrom(source string) (string, error) {
 		}
 		return value, nil
 	}
-	value, err := ValueIn(source)
+	value, err := ReadValueFile(source)
 	if file := (*fs.PathError)(nil); errors.As(err, &file) {
 		err = fmt.Errorf("cannot read the file: %w; pass the path of a file that contains the secret, or env:NAME", file.Err)
 	}
 	return strings.TrimSpace(value), err
 }
 
-// ValueIn returns the contents of a file that holds one value.
-func ValueIn(file string) (string, error) {
+// ReadValueFile returns the contents of a file that holds one value.
+func ReadValueFile(file string) (string, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return "", err //nolint:wrapcheck // the caller says of which value

@@ -13,7 +13,7 @@ const Stdout = "-"
 // CheckBinaryOutput rejects a terminal as the destination of binary data, which it would corrupt.
 func CheckBinaryOutput(out io.Writer) error {
 	if f, ok := out.(*os.File); ok && isatty.IsTerminal(f.Fd()) {
-		return Usage("standard output is a terminal: redirect it to a file, and run kubectl exec or docker exec without -t")
+		return UsageErrorf("standard output is a terminal: redirect it to a file, and run kubectl exec or docker exec without -t")
 	}
 	return nil
 }

@@ -21,12 +21,12 @@ const temporaryTokenLifetime = 12 * time.Hour
 // temporaryTokenTimeout limits the time spent creating or revoking a temporary token.
 const temporaryTokenTimeout = 3 * time.Second
 
-// VisitsNodes wraps a command that connects to individual nodes. A user on a node's host may
+// UseTemporaryToken wraps a command that connects to individual nodes. A user on a node's host may
 // have only that node's owner key, which other nodes do not accept. In that case the wrapper
 // creates a temporary token with the given role and revokes it afterwards. Without a quorum no
 // token can be created, so the command sees only the local node and reports the other nodes'
 // errors.
-func VisitsNodes(cmd *cobra.Command, o *Options, role string) {
+func UseTemporaryToken(cmd *cobra.Command, o *Options, role string) {
 	run := cmd.RunE
 	cmd.RunE = func(c *cobra.Command, args []string) error {
 		revoke := createTemporaryToken(c.Context(), o, c.CommandPath(), role)
@@ -46,7 +46,7 @@ func createTemporaryToken(ctx context.Context, o *Options, command, role string)
 	var token struct{ Secret string }
 	asking, cancel := context.WithTimeout(ctx, temporaryTokenTimeout)
 	defer cancel()
-	err := o.Call(asking, func(ctx context.Context, api *client.Client) error {
+	err := o.WithClient(asking, func(ctx context.Context, api *client.Client) error {
 		if _, err := api.Do(ctx, http.MethodGet, "/v1/cluster", nil, &known); err != nil || !known.Controlled {
 			return err
 		}
@@ -62,7 +62,7 @@ func createTemporaryToken(ctx context.Context, o *Options, command, role string)
 		// Revoke the token even if the command was cancelled.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), temporaryTokenTimeout)
 		defer cancel()
-		return errors.Join(os.Unsetenv(credentials.TokenEnv), o.Call(ctx, func(ctx context.Context, api *client.Client) error {
+		return errors.Join(os.Unsetenv(credentials.TokenEnv), o.WithClient(ctx, func(ctx context.Context, api *client.Client) error {
 			_, err := api.Do(ctx, http.MethodDelete, path, nil, nil)
 			return err
 		}))

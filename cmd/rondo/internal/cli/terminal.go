@@ -54,8 +54,8 @@ func escapeForTerminal(s string) string {
 	return b.String()
 }
 
-// Escaping returns a writer that applies escapeForTerminal. Each write must consist of whole characters.
-func Escaping(w io.Writer) io.Writer { return escapingWriter{w} }
+// NewEscapingWriter returns a writer that applies escapeForTerminal. Each write must consist of whole characters.
+func NewEscapingWriter(w io.Writer) io.Writer { return escapingWriter{w} }
 
 type escapingWriter struct{ to io.Writer }
 

@@ -14,10 +14,10 @@ func TestNamesCannotGarbleATerminal(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for form, decode := range map[string]func([]byte, any) error{FormTable: nil, FormJSON: json.Unmarshal, FormYAML: yaml.Unmarshal} {
+	for form, decode := range map[string]func([]byte, any) error{FormatTable: nil, FormatJSON: json.Unmarshal, FormatYAML: yaml.Unmarshal} {
 		var out strings.Builder
-		p := &Printer{Out: &out, Form: form}
-		done, err := p.Raw(raw)
+		p := &Printer{Out: &out, Format: form}
+		done, err := p.PrintIfStructured(raw)
 		if !done {
 			err = p.Fields(raw)
 		}

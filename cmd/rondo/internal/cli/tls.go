@@ -13,17 +13,17 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/tlsfiles"
 )
 
-// Environment variables for the flags that SpeakTLS adds.
+// Environment variables for the flags that AddTLSFlags adds.
 const (
 	TLSCAEnv   = "RONDO_TLS_CA"
 	TLSCertEnv = "RONDO_TLS_CERT"
 	TLSKeyEnv  = "RONDO_TLS_KEY"
 )
 
-// SpeakTLS adds the TLS and token flags to cmd and its subcommands. The TLS settings apply to
+// AddTLSFlags adds the TLS and token flags to cmd and its subcommands. The TLS settings apply to
 // the whole process, because they are stored in http.DefaultTransport, which all node clients
 // use.
-func SpeakTLS(cmd *cobra.Command) *cobra.Command {
+func AddTLSFlags(cmd *cobra.Command) *cobra.Command {
 	var ca, certificate, key string
 	f := cmd.PersistentFlags()
 	addTokenFileFlag(f)
@@ -42,7 +42,7 @@ func SpeakTLS(cmd *cobra.Command) *cobra.Command {
 			authorities = tlsfiles.File{Setting: "cluster.tls_ca", Path: own.CAFile}
 		}
 		return configureTLS(tlsfiles.Files{
-			Certificate: named("--tls-cert", certificate, TLSCertEnv), Key: named("--tls-key", key, TLSKeyEnv), Authorities: authorities,
+			Certificate: named("--tls-cert", certificate, TLSCertEnv), Key: named("--tls-key", key, TLSKeyEnv), CA: authorities,
 		})
 	})
 	return cmd
@@ -73,17 +73,17 @@ func addPreRunHook(cmd *cobra.Command, first func(*cobra.Command) error) {
 
 // configureTLS configures the process's client certificate and trusted CAs, if any are given.
 func configureTLS(files tlsfiles.Files) error {
-	if cmp.Or(files.Certificate.Path, files.Key.Path, files.Authorities.Path) == "" {
+	if cmp.Or(files.Certificate.Path, files.Key.Path, files.CA.Path) == "" {
 		return nil
 	}
 	if (files.Certificate.Path == "") != (files.Key.Path == "") {
-		return Usage("%s and %s must be specified together", files.Certificate.Setting, files.Key.Setting)
+		return UsageErrorf("%s and %s must be specified together", files.Certificate.Setting, files.Key.Setting)
 	}
 	reading, err := files.Read(time.Now())
 	if err != nil {
 		return err
 	}
-	config := &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: reading.Authorities}
+	config := &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: reading.CAPool}
 	if reading.Certificate != nil {
 		config.Certificates = []tls.Certificate{*reading.Certificate}
 	}

@@ -2,9 +2,9 @@ package cli
 
 import "strings"
 
-// Near reports whether a is a likely typo of b: one letter is missing, extra or wrong, two
+// IsLikelyTypo reports whether a is a likely typo of b: one letter is missing, extra or wrong, two
 // letters are swapped, or one word is a prefix of the other.
-func Near(a, b string) bool {
+func IsLikelyTypo(a, b string) bool {
 	if len(a) >= 3 && (strings.HasPrefix(b, a) || strings.HasPrefix(a, b)) {
 		return true
 	}

@@ -12,24 +12,24 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A LateError reports that a change was applied but --wait timed out.
-type LateError struct {
+// A WaitTimeoutError reports that a change was applied but --wait timed out.
+type WaitTimeoutError struct {
 	What string
 	Err  error
 }
 
-func (e *LateError) Error() string {
+func (e *WaitTimeoutError) Error() string {
 	return fmt.Sprintf("the change was applied, but %s: %v", e.What, e.Err)
 }
 
 // Unwrap returns the last observed state or error.
-func (e *LateError) Unwrap() error { return e.Err }
+func (e *WaitTimeoutError) Unwrap() error { return e.Err }
 
 // pollInterval is the interval between polls of the nodes.
 const pollInterval = 50 * time.Millisecond
 
-// EveryNode waits until every node of the cluster has applied an index.
-func EveryNode(ctx context.Context, c *client.Client, index uint64) error {
+// WaitForAllNodes waits until every node of the cluster has applied an index.
+func WaitForAllNodes(ctx context.Context, c *client.Client, index uint64) error {
 	var seen error
 	for {
 		behind, err := nodesBehind(ctx, c, index)
@@ -45,7 +45,7 @@ func EveryNode(ctx context.Context, c *client.Client, index uint64) error {
 		select {
 		case <-ctx.Done():
 			timer.Stop()
-			return &LateError{"it has not reached every node yet", seen}
+			return &WaitTimeoutError{"it has not reached every node yet", seen}
 		case <-timer.C:
 		}
 	}
@@ -76,14 +76,14 @@ func nodesBehind(ctx context.Context, c *client.Client, index uint64) (string, e
 // longPollTimeout is the wait time of one long-poll request.
 const longPollTimeout = "5s"
 
-// ErrByHand reports that a conversation can only be assigned manually, so waiting for an
+// ErrManualAssignment reports that a conversation can only be assigned manually, so waiting for an
 // assignee is pointless.
-var ErrByHand = errors.New("the conversation will not be assigned automatically")
+var ErrManualAssignment = errors.New("the conversation will not be assigned automatically")
 
-// Assigned waits until a conversation has an assignee and returns the conversation. It returns
-// ErrByHand if that cannot happen automatically, and a LateError on timeout. index is the log
+// WaitForAssignment waits until a conversation has an assignee and returns the conversation. It returns
+// ErrManualAssignment if that cannot happen automatically, and a WaitTimeoutError on timeout. index is the log
 // index of the last response.
-func Assigned(ctx context.Context, c *client.Client, conversation string, index uint64) ([]byte, error) {
+func WaitForAssignment(ctx context.Context, c *client.Client, conversation string, index uint64) ([]byte, error) {
 	path := "/v1/conversations/" + url.PathEscape(conversation)
 	query := "?min_index=" + strconv.FormatUint(index, 10)
 	state := "it is queued"
@@ -91,7 +91,7 @@ func Assigned(ctx context.Context, c *client.Client, conversation string, index 
 		var raw []byte
 		meta, err := c.Do(ctx, http.MethodGet, path+query, nil, &raw)
 		if ctx.Err() != nil {
-			return nil, &LateError{"the conversation has no assignee yet", errors.New(state)}
+			return nil, &WaitTimeoutError{"the conversation has no assignee yet", errors.New(state)}
 		}
 		if err != nil {
 			return nil, err
@@ -105,7 +105,7 @@ func Assigned(ctx context.Context, c *client.Client, conversation string, index 
 		}
 		settled, message := needsManualAssignment(doc)
 		if settled {
-			return raw, fmt.Errorf("the change was applied, but %w: %s", ErrByHand, message)
+			return raw, fmt.Errorf("the change was applied, but %w: %s", ErrManualAssignment, message)
 		}
 		state = message
 		query = "?wait=" + longPollTimeout + "&min_index=" + strconv.FormatUint(meta.Index, 10)
@@ -118,7 +118,7 @@ func needsManualAssignment(doc Doc) (bool, string) {
 	state, _ := Get(doc, "/assignment/state")
 	reason, _ := Get(doc, "/assignment/reason")
 	status, _ := Get(doc, "/status")
-	message := fmt.Sprintf("its state is %s (%s)", Text(state), Text(reason))
+	message := fmt.Sprintf("its state is %s (%s)", FormatValue(state), FormatValue(reason))
 	switch {
 	case status == "closed":
 		return true, "it is closed"
@@ -128,8 +128,8 @@ func needsManualAssignment(doc Doc) (bool, string) {
 	return false, message
 }
 
-// Pause sleeps for d or until ctx is cancelled.
-func Pause(ctx context.Context, d time.Duration) {
+// Sleep sleeps for d or until ctx is cancelled.
+func Sleep(ctx context.Context, d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {

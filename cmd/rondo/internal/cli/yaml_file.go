@@ -12,17 +12,17 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/textfile"
 )
 
-// Documents parses the documents of a YAML or JSON file. name is used in error messages. Errors
+// ParseDocuments parses the documents of a YAML or JSON file. name is used in error messages. Errors
 // are usage errors that include the line number.
-func Documents(name string, data []byte) ([]*yaml.Node, error) {
-	text, err := textfile.Settings(data)
+func ParseDocuments(name string, data []byte) ([]*yaml.Node, error) {
+	text, err := textfile.DecodeConfig(data)
 	if err != nil {
-		return nil, Usage("read %s: %w", name, err)
+		return nil, UsageErrorf("read %s: %w", name, err)
 	}
-	text = pastedWhitespace.ReplaceAllFunc(text, textfile.Unbroken)
+	text = pastedWhitespace.ReplaceAllFunc(text, textfile.ReplaceNonBreakingSpaces)
 	list, err := parseYAMLStream(text)
 	if err != nil {
-		return nil, Usage("read %s: %w%s", name, err, syntaxErrorHint(text))
+		return nil, UsageErrorf("read %s: %w%s", name, err, syntaxErrorHint(text))
 	}
 	return list, nil
 }

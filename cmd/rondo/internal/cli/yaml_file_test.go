@@ -15,12 +15,12 @@ func TestParseDocuments(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, saved := range []string{text, "\uFEFF" + text, wide, strings.ReplaceAll(text, "\n", "\r\n"), strings.ReplaceAll(text, "\n", "\r"), strings.ReplaceAll(text, " {", "\u00a0{"), strings.ReplaceAll(text, "  ", "\u00a0 ")} {
-		list, err := Documents("desk.yaml", []byte(saved))
+		list, err := ParseDocuments("desk.yaml", []byte(saved))
 		if err != nil || len(list) != 1 {
 			t.Errorf("%q: %v", saved, err)
 			continue
 		}
-		v, err := ValueOf(list[0])
+		v, err := YAMLToValue(list[0])
 		if name, _ := Get(v, "/agents/ana/name"); name != "Zoë" || err != nil {
 			t.Errorf("%q: %v, %v", saved, v, err)
 		}
@@ -30,7 +30,7 @@ func TestParseDocuments(t *testing.T) {
 		"agents:\n\tana: {}\n":    "line 2 starts with a tab: indent with spaces",
 		"```yaml\nagents:\n```\n": "line 1 is a Markdown code fence: remove it",
 	} {
-		if _, err := Documents("desk.yaml", []byte(saved)); err == nil || !strings.Contains(err.Error(), message) {
+		if _, err := ParseDocuments("desk.yaml", []byte(saved)); err == nil || !strings.Contains(err.Error(), message) {
 			t.Errorf("%q: %v, want %q", saved, err, message)
 		}
 	}

@@ -63,7 +63,7 @@ type Copier struct {
 	Types  string    // comma-separated event types; "": all
 	Log    io.Writer // receives progress and error messages
 
-	Trouble client.EventOption // reports why the client switches to another node
+	OnError client.EventOption // reports why the client switches to another node
 }
 
 // Run copies events until ctx is cancelled, which is not an error, or a permanent error occurs.
@@ -82,7 +82,7 @@ func (c *Copier) Run(ctx context.Context) error {
 			pause = minRetryDelay
 		}
 		fmt.Fprintf(c.Log, "%v; retrying in %s\n", err, pause)
-		cli.Pause(ctx, pause)
+		cli.Sleep(ctx, pause)
 		pause = min(2*pause, maxRetryDelay)
 	}
 }
@@ -124,7 +124,7 @@ func (c *Copier) streamEvents(ctx context.Context, last string, events chan<- cl
 	if c.Types != "" {
 		filter.Set("types", c.Types)
 	}
-	for event, err := range c.Client.Events(ctx, last, client.Only(filter), c.Trouble) {
+	for event, err := range c.Client.Events(ctx, last, client.Only(filter), c.OnError) {
 		if err != nil {
 			return permanentError{err}
 		}

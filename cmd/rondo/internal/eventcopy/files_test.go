@@ -43,7 +43,7 @@ func copyStream(t *testing.T, target Target, blocks string) (output string, err 
 	}
 	defer c.Close()
 	var log bytes.Buffer
-	err = (&Copier{Client: c, Target: target, Log: &log, Trouble: client.Trouble(func(error) {})}).Run(ctx)
+	err = (&Copier{Client: c, Target: target, Log: &log, OnError: client.Trouble(func(error) {})}).Run(ctx)
 	return log.String(), err
 }
 

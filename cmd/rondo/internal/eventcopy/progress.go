@@ -32,10 +32,10 @@ func (p *progressReporter) report(batch []client.Event) {
 	left := time.Since(last.Time)
 	switch {
 	case left > lagThreshold && time.Since(p.lastReport) >= reportInterval:
-		fmt.Fprintf(p.log, "%s copied, up to %s, %s ago\n", cli.Count(p.copied, "event"), last.Time.Local().Format(time.DateTime), left.Round(time.Minute))
+		fmt.Fprintf(p.log, "%s copied, up to %s, %s ago\n", cli.FormatCount(p.copied, "event"), last.Time.Local().Format(time.DateTime), left.Round(time.Minute))
 		p.lastReport, p.lagging = time.Now(), true
 	case left <= lagThreshold && p.lagging:
-		fmt.Fprintf(p.log, "%s copied: up to date\n", cli.Count(p.copied, "event"))
+		fmt.Fprintf(p.log, "%s copied: up to date\n", cli.FormatCount(p.copied, "event"))
 		p.lagging = false
 	}
 }

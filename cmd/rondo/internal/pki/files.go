@@ -13,8 +13,8 @@ import (
 
 // File modes of private keys and certificates.
 const (
-	Private fs.FileMode = 0o600
-	Public  fs.FileMode = 0o644
+	PrivateFileMode fs.FileMode = 0o600
+	PublicFileMode  fs.FileMode = 0o644
 )
 
 // EncodeCertificates returns certificates in PEM format.
@@ -70,44 +70,44 @@ func ParseKey(text []byte) (crypto.Signer, error) {
 	return nil, errors.New("not an unencrypted private key in PEM format")
 }
 
-// ParseAuthority returns the CA in bundle that key belongs to. A bundle has several during a
+// ParseCA returns the CA in bundle that key belongs to. A bundle has several during a
 // rotation.
-func ParseAuthority(bundle, key []byte) (Pair, error) {
+func ParseCA(bundle, key []byte) (KeyPair, error) {
 	signer, err := ParseKey(key)
 	if err != nil {
-		return Pair{}, err
+		return KeyPair{}, err
 	}
 	list, err := ParseCertificates(bundle)
 	if err != nil {
-		return Pair{}, err
+		return KeyPair{}, err
 	}
 	for _, c := range list {
 		public, ok := c.PublicKey.(interface{ Equal(crypto.PublicKey) bool })
 		switch {
 		case !ok || !public.Equal(signer.Public()):
 		case !c.IsCA:
-			return Pair{}, fmt.Errorf("it is the certificate of %q, which is not a CA", c.Subject.CommonName)
+			return KeyPair{}, fmt.Errorf("it is the certificate of %q, which is not a CA", c.Subject.CommonName)
 		default:
-			return Pair{c, signer}, nil
+			return KeyPair{c, signer}, nil
 		}
 	}
-	return Pair{}, errors.New("the private key does not match the certificate")
+	return KeyPair{}, errors.New("the private key does not match the certificate")
 }
 
-// ReadAuthority is ParseAuthority for two files.
-func ReadAuthority(bundleFile, keyFile string) (Pair, error) {
+// ReadCA is ParseCA for two files.
+func ReadCA(bundleFile, keyFile string) (KeyPair, error) {
 	bundle, errBundle := os.ReadFile(bundleFile)
 	key, errKey := os.ReadFile(keyFile)
-	var ca Pair
+	var ca KeyPair
 	err := errBundle
 	if err == nil {
 		err = errKey
 	}
 	if err == nil {
-		ca, err = ParseAuthority(bundle, key)
+		ca, err = ParseCA(bundle, key)
 	}
 	if err != nil {
-		return Pair{}, fmt.Errorf("read the CA from %s and %s: %w", bundleFile, keyFile, err)
+		return KeyPair{}, fmt.Errorf("read the CA from %s and %s: %w", bundleFile, keyFile, err)
 	}
 	return ca, nil
 }

@@ -27,17 +27,17 @@ const (
 	backdate = time.Hour
 )
 
-// A Pair is a certificate with its private key.
-type Pair struct {
+// A KeyPair is a certificate with its private key.
+type KeyPair struct {
 	Certificate *x509.Certificate
 	Key         crypto.Signer
 }
 
-// NewAuthority creates a self-signed CA.
-func NewAuthority(now time.Time) (Pair, error) {
+// NewCA creates a self-signed CA.
+func NewCA(now time.Time) (KeyPair, error) {
 	key, err := NewKey()
 	if err != nil {
-		return Pair{}, err
+		return KeyPair{}, err
 	}
 	t := &x509.Certificate{
 		// The timestamp distinguishes the old and new CA during a rotation.
@@ -45,8 +45,8 @@ func NewAuthority(now time.Time) (Pair, error) {
 		IsCA:    true, BasicConstraintsValid: true, MaxPathLenZero: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageCRLSign,
 		NotBefore: now.Add(-backdate), NotAfter: now.AddDate(caValidityYears, 0, 0),
 	}
-	made, err := Pair{t, key}.createCertificate(t, key.Public())
-	return Pair{made, key}, err
+	made, err := KeyPair{t, key}.createCertificate(t, key.Public())
+	return KeyPair{made, key}, err
 }
 
 // NewKey generates a private key.
@@ -60,7 +60,7 @@ func NewKey() (crypto.Signer, error) {
 
 // Sign creates a certificate for a public key. It expires at until, or with the CA if that is
 // earlier.
-func (ca Pair) Sign(t *x509.Certificate, public crypto.PublicKey, now, until time.Time) (*x509.Certificate, error) {
+func (ca KeyPair) Sign(t *x509.Certificate, public crypto.PublicKey, now, until time.Time) (*x509.Certificate, error) {
 	end := ca.Certificate.NotAfter
 	if now.After(end) {
 		return nil, fmt.Errorf("the CA expired on %s: correct this machine's clock, or rotate the CA (see /manual/security#rotate-the-certificate-authority)", end.UTC().Format(time.DateOnly))
@@ -72,7 +72,7 @@ func (ca Pair) Sign(t *x509.Certificate, public crypto.PublicKey, now, until tim
 	return ca.createCertificate(t, public)
 }
 
-func (ca Pair) createCertificate(t *x509.Certificate, public crypto.PublicKey) (*x509.Certificate, error) {
+func (ca KeyPair) createCertificate(t *x509.Certificate, public crypto.PublicKey) (*x509.Certificate, error) {
 	raw, err := x509.CreateCertificate(rand.Reader, t, ca.Certificate, public, ca.Key)
 	if err != nil {
 		return nil, fmt.Errorf("create a certificate: %w", err)
@@ -84,15 +84,15 @@ func (ca Pair) createCertificate(t *x509.Certificate, public crypto.PublicKey) (
 	return made, nil
 }
 
-// Pin identifies a CA by the SHA-256 of its public key, in hex.
-func Pin(ca *x509.Certificate) string {
+// PublicKeyPin identifies a CA by the SHA-256 of its public key, in hex.
+func PublicKeyPin(ca *x509.Certificate) string {
 	sum := sha256.Sum256(ca.RawSubjectPublicKeyInfo)
 	return hex.EncodeToString(sum[:])
 }
 
-// ForNode returns a template for both ports. Peers verify the node id in the common name, and
+// NodeTemplate returns a template for both ports. Peers verify the node id in the common name, and
 // clients verify the hosts. localhost is always included.
-func ForNode(id string, hosts []string) (*x509.Certificate, error) {
+func NodeTemplate(id string, hosts []string) (*x509.Certificate, error) {
 	t := &x509.Certificate{
 		Subject:     pkix.Name{CommonName: id},
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
@@ -123,13 +123,13 @@ func isValidHost(name string) bool {
 	})
 }
 
-// ForClient returns a template that is valid for API clients but not for the cluster port.
-func ForClient(name string) *x509.Certificate {
+// ClientTemplate returns a template that is valid for API clients but not for the cluster port.
+func ClientTemplate(name string) *x509.Certificate {
 	return &x509.Certificate{Subject: pkix.Name{CommonName: name}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
 }
 
-// NamesOf returns the host names and IP addresses in a certificate.
-func NamesOf(c *x509.Certificate) []string { return joinHostsAndIPs(c.DNSNames, c.IPAddresses) }
+// SubjectAltNames returns the host names and IP addresses in a certificate.
+func SubjectAltNames(c *x509.Certificate) []string { return joinHostsAndIPs(c.DNSNames, c.IPAddresses) }
 
 func joinHostsAndIPs(hosts []string, addresses []net.IP) []string {
 	list := slices.Clone(hosts)

@@ -21,8 +21,8 @@ const (
 
 // SignNode creates the self-renewing certificate of a node. It is valid for that node id alone,
 // and not as an API client certificate, so removing the node leaves it no access.
-func (ca Pair) SignNode(id string, hosts []string, public crypto.PublicKey, now time.Time) (*x509.Certificate, error) {
-	t, err := ForNode(id, hosts)
+func (ca KeyPair) SignNode(id string, hosts []string, public crypto.PublicKey, now time.Time) (*x509.Certificate, error) {
+	t, err := NodeTemplate(id, hosts)
 	if err != nil {
 		return nil, err
 	}
@@ -33,18 +33,18 @@ func (ca Pair) SignNode(id string, hosts []string, public crypto.PublicKey, now 
 
 // RenewIfDue returns a replacement for a node's certificate, with the same key, its names and hosts.
 // It returns nil if old is good enough: signed by ca, valid for hosts, and far from expiry.
-func (ca Pair) RenewIfDue(old *x509.Certificate, id string, hosts []string, now time.Time) (*x509.Certificate, error) {
+func (ca KeyPair) RenewIfDue(old *x509.Certificate, id string, hosts []string, now time.Time) (*x509.Certificate, error) {
 	ending := old.NotAfter.Sub(now) < renewBeforeExpiry && old.NotAfter.Before(ca.Certificate.NotAfter)
 	unnamed := slices.ContainsFunc(hosts, func(host string) bool { return old.VerifyHostname(host) != nil })
 	if !ending && !unnamed && !now.Before(old.NotBefore) && old.CheckSignatureFrom(ca.Certificate) == nil {
 		return nil, nil
 	}
-	return ca.SignNode(id, append(NamesOf(old), hosts...), old.PublicKey, now)
+	return ca.SignNode(id, append(SubjectAltNames(old), hosts...), old.PublicKey, now)
 }
 
-// NewRequest returns a certificate signing request (CSR) for a node, in PEM format.
-func NewRequest(id string, hosts []string, key crypto.Signer) (string, error) {
-	t, err := ForNode(id, hosts)
+// NewCSR returns a certificate signing request (CSR) for a node, in PEM format.
+func NewCSR(id string, hosts []string, key crypto.Signer) (string, error) {
+	t, err := NodeTemplate(id, hosts)
 	if err != nil {
 		return "", err
 	}
@@ -55,8 +55,8 @@ func NewRequest(id string, hosts []string, key crypto.Signer) (string, error) {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE REQUEST", Bytes: raw})), nil
 }
 
-// SignRequest answers a CSR, whose signature the caller has checked. Only its common name, hosts
+// SignCSR answers a CSR, whose signature the caller has checked. Only its common name, hosts
 // and public key are used, so it cannot ask for further rights.
-func (ca Pair) SignRequest(r *x509.CertificateRequest, now time.Time) (*x509.Certificate, error) {
+func (ca KeyPair) SignCSR(r *x509.CertificateRequest, now time.Time) (*x509.Certificate, error) {
 	return ca.SignNode(r.Subject.CommonName, joinHostsAndIPs(r.DNSNames, r.IPAddresses), r.PublicKey, now)
 }

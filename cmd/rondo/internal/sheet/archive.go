@@ -106,7 +106,7 @@ func (o Options) chooseTable(tables []table) (*Reader, error) {
 	var failed error
 	for _, t := range tables {
 		all = append(all, t.name)
-		if o.Sheet != "" && (Plain(t.name) == Plain(o.Sheet) || len(tables) == 1 && isTableFile(t.name)) {
+		if o.Sheet != "" && (NormalizeName(t.name) == NormalizeName(o.Sheet) || len(tables) == 1 && isTableFile(t.name)) {
 			return t.open()
 		}
 	}
@@ -122,7 +122,7 @@ func (o Options) chooseTable(tables []table) (*Reader, error) {
 		case err != nil && failed == nil:
 			failed = err
 		case err != nil:
-		case s.countMatchedColumns() > 0 && o.Prefer != "" && Plain(t.name) == Plain(o.Prefer):
+		case s.countMatchedColumns() > 0 && o.Prefer != "" && NormalizeName(t.name) == NormalizeName(o.Prefer):
 			return s, nil
 		case best == nil || min(s.countMatchedColumns(), 2) > min(best.countMatchedColumns(), 2): // a single match may be a cover sheet's label
 			best, fitting = s, []string{t.name}
@@ -143,7 +143,7 @@ func (o Options) chooseTable(tables []table) (*Reader, error) {
 
 // countMatchedColumns returns the number of requested columns that the table has.
 func (s *Reader) countMatchedColumns() (n int) {
-	for _, at := range s.At {
+	for _, at := range s.ColumnIndexes {
 		if at >= 0 {
 			n++
 		}

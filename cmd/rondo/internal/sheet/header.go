@@ -118,10 +118,12 @@ func locateColumns(header []string, columns []Column) ([]int, error) {
 
 // findColumn returns the index of column c, or -1 if it is missing. A duplicate is an error.
 func findColumn(header []string, c Column) (int, error) {
-	for _, name := range append([]string{c.Name}, c.Known...) {
+	for _, name := range append([]string{c.Name}, c.Aliases...) {
 		for _, same := range []func(string) bool{
 			func(other string) bool { return strings.TrimSpace(other) == name },
-			func(other string) bool { return Plain(other) == Plain(name) && Plain(name) != "" },
+			func(other string) bool {
+				return NormalizeName(other) == NormalizeName(name) && NormalizeName(name) != ""
+			},
 		} {
 			at := slices.IndexFunc(header, same)
 			if at < 0 {
@@ -136,9 +138,9 @@ func findColumn(header []string, c Column) (int, error) {
 	return -1, nil
 }
 
-// Plain returns the letters and digits of a name in lower case: "Case ID" and
+// NormalizeName returns the letters and digits of a name in lower case: "Case ID" and
 // "case_id" are the same name.
-func Plain(name string) string {
+func NormalizeName(name string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			return unicode.ToLower(r)

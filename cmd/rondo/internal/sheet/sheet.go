@@ -21,15 +21,15 @@ const lookAhead = 1 << 16
 // A Column describes a column to read.
 type Column struct {
 	Name     string   // preferred name
-	Known    []string // alternative names, most likely first
+	Aliases  []string // alternative names, most likely first
 	Optional bool     // the column may be missing
 	Flag     string   // flag to suggest if the column is missing; may be ""
 }
 
 // A Reader reads the rows below the header. It is not safe for concurrent use.
 type Reader struct {
-	Header []string // all column names, as in the file
-	At     []int    // index of each requested column; -1 if it is missing
+	Header        []string // all column names, as in the file
+	ColumnIndexes []int    // index of each requested column; -1 if it is missing
 
 	read      func() (Row, error) // returns the next row as it is in the file
 	format    func() string
@@ -114,7 +114,7 @@ func (s *Reader) setHeader(header Row, columns []Column) (err error) {
 	if at := slices.IndexFunc(s.Header, emailAddress.MatchString); at >= 0 {
 		return fmt.Errorf("line %d is not a header, because column %d holds an email address: add a first row with the column names", s.line, at+1)
 	}
-	s.At, err = locateColumns(s.Header, columns)
+	s.ColumnIndexes, err = locateColumns(s.Header, columns)
 	return err
 }
 
@@ -193,9 +193,9 @@ func (s *Reader) Next() (Row, error) {
 	}
 }
 
-// Found describes the detected format, such as "UTF-16, tabs". The result is final only after
+// DetectedFormat describes the detected format, such as "UTF-16, tabs". The result is final only after
 // the whole file has been read.
-func (s *Reader) Found() string {
+func (s *Reader) DetectedFormat() string {
 	message := s.format()
 	if s.line > 1 {
 		message += fmt.Sprintf(", header on line %d", s.line)

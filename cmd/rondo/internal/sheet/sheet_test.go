@@ -10,7 +10,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-var peopleColumns = []Column{{Name: "ID", Known: []string{"login"}}, {Name: "Full name", Known: []string{"name"}}, {Name: "email", Optional: true}}
+var peopleColumns = []Column{{Name: "ID", Aliases: []string{"login"}}, {Name: "Full name", Aliases: []string{"name"}}, {Name: "email", Optional: true}}
 
 func readTable(t *testing.T, text string) (string, *Reader) {
 	t.Helper()
@@ -27,7 +27,7 @@ func readTable(t *testing.T, text string) (string, *Reader) {
 		if err != nil {
 			return err.Error(), s
 		}
-		fmt.Fprintf(&b, "%d:%s/%s ", row.Line, row.Cells[s.At[0]], row.Cells[s.At[1]])
+		fmt.Fprintf(&b, "%d:%s/%s ", row.Line, row.Cells[s.ColumnIndexes[0]], row.Cells[s.ColumnIndexes[1]])
 	}
 }
 
@@ -58,8 +58,8 @@ func TestSeparatorsAndEncodings(t *testing.T) {
 			if got != c.want {
 				t.Fatalf("%q, want %q", got, c.want)
 			}
-			if s.Found() != c.found {
-				t.Errorf("found %q, want %q", s.Found(), c.found)
+			if s.DetectedFormat() != c.found {
+				t.Errorf("found %q, want %q", s.DetectedFormat(), c.found)
 			}
 		})
 	}

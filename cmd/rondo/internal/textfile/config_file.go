@@ -7,10 +7,10 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Settings decodes a configuration file (YAML, JSON or TOML) to UTF-8 and converts CR-only line
+// DecodeConfig decodes a configuration file (YAML, JSON or TOML) to UTF-8 and converts CR-only line
 // endings. It does not guess a code page, because a wrong guess would silently change values.
 // Errors include the line number.
-func Settings(data []byte) ([]byte, error) {
+func DecodeConfig(data []byte) ([]byte, error) {
 	r, err := NewReader(bytes.NewReader(data), "")
 	if err != nil {
 		return nil, err
@@ -25,6 +25,8 @@ func Settings(data []byte) ([]byte, error) {
 	return text, err
 }
 
-// Unbroken replaces non-breaking spaces with ordinary ones. Text pasted from web pages often
+// ReplaceNonBreakingSpaces replaces non-breaking spaces with ordinary ones. Text pasted from web pages often
 // contains them, and configuration formats do not treat them as whitespace.
-func Unbroken(text []byte) []byte { return bytes.ReplaceAll(text, []byte("\u00a0"), []byte(" ")) }
+func ReplaceNonBreakingSpaces(text []byte) []byte {
+	return bytes.ReplaceAll(text, []byte("\u00a0"), []byte(" "))
+}

@@ -90,20 +90,20 @@ func TestUnreadableFilesAreRejected(t *testing.T) {
 // Settings are never guessed.
 func TestConfigEncodingIsNotGuessed(t *testing.T) {
 	for _, saved := range []string{sampleText, "\uFEFF" + sampleText, encodeSample(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String)} {
-		if got, err := Settings([]byte(saved)); err != nil || string(got) != sampleText {
+		if got, err := DecodeConfig([]byte(saved)); err != nil || string(got) != sampleText {
 			t.Errorf("%q: %q, %v", saved, got, err)
 		}
 	}
-	if _, err := Settings([]byte("a\nname: J\xfcrgen\n")); err == nil || !strings.Contains(err.Error(), "line 2: the byte 0xfc is not UTF-8 (in Windows-1252 it is ü)") {
+	if _, err := DecodeConfig([]byte("a\nname: J\xfcrgen\n")); err == nil || !strings.Contains(err.Error(), "line 2: the byte 0xfc is not UTF-8 (in Windows-1252 it is ü)") {
 		t.Errorf("a code page: %v", err)
 	}
-	if got, err := Settings([]byte("a\rb\r")); err != nil || string(got) != "a\nb\n" {
+	if got, err := DecodeConfig([]byte("a\rb\r")); err != nil || string(got) != "a\nb\n" {
 		t.Errorf("carriage returns alone: %q, %v", got, err)
 	}
-	if got := Unbroken([]byte("a\u00a0= 1")); string(got) != "a = 1" {
+	if got := ReplaceNonBreakingSpaces([]byte("a\u00a0= 1")); string(got) != "a = 1" {
 		t.Errorf("%q", got)
 	}
-	if got, err := Settings(nil); err != nil || len(got) != 0 {
+	if got, err := DecodeConfig(nil); err != nil || len(got) != 0 {
 		t.Errorf("nothing: %q, %v", got, err)
 	}
 }

@@ -23,23 +23,23 @@ type File struct{ Setting, Path string }
 // Files are the TLS files of one port or client.
 type Files struct {
 	Certificate, Key File // an empty Path means none
-	Authorities      File // one or more CA certificates; an empty Path means none
+	CA               File // one or more CA certificates; an empty Path means none
 }
 
-// A Reading is the parsed content of Files at one point in time.
-type Reading struct {
+// A Credentials is the parsed content of Files at one point in time.
+type Credentials struct {
 	Certificate *tls.Certificate // with Leaf set; nil if no file is configured
-	Authorities *x509.CertPool   // nil if no file is configured
+	CAPool      *x509.CertPool   // nil if no file is configured
 }
 
 // Read loads the files and checks that they are valid at the time now.
-func (f Files) Read(now time.Time) (*Reading, error) {
+func (f Files) Read(now time.Time) (*Credentials, error) {
 	certificate, errCertificate := f.readCertificate(now)
-	authorities, errAuthorities := f.Authorities.readCAPool(now)
+	authorities, errAuthorities := f.CA.readCAPool(now)
 	if err := errors.Join(errCertificate, errAuthorities); err != nil {
 		return nil, err
 	}
-	return &Reading{certificate, authorities}, nil
+	return &Credentials{certificate, authorities}, nil
 }
 
 func (f Files) readCertificate(now time.Time) (*tls.Certificate, error) {
@@ -141,7 +141,7 @@ func (f File) readCAPool(now time.Time) (*x509.CertPool, error) {
 func isSelfIssued(c *x509.Certificate) bool { return c.Issuer.String() == c.Subject.String() }
 
 // Chain returns the certificate followed by its intermediates.
-func (r *Reading) Chain() []*x509.Certificate {
+func (r *Credentials) Chain() []*x509.Certificate {
 	var chain []*x509.Certificate
 	for _, raw := range r.Certificate.Certificate {
 		if c, err := x509.ParseCertificate(raw); err == nil { // it was parsed before

@@ -11,18 +11,18 @@ import (
 // A Source holds the last valid content of its files. It is safe for concurrent use.
 type Source struct {
 	files  Files
-	check  func(*Reading) error
+	check  func(*Credentials) error
 	logger hclog.Logger
 
 	mu      sync.Mutex
 	seen    [3]os.FileInfo // file metadata at the last read
-	current *Reading
+	current *Credentials
 }
 
 // Open loads the files. If check is not nil, it validates each reading, including reloads.
-func Open(files Files, check func(*Reading) error, logger hclog.Logger) (*Source, error) {
+func Open(files Files, check func(*Credentials) error, logger hclog.Logger) (*Source, error) {
 	if check == nil {
-		check = func(*Reading) error { return nil }
+		check = func(*Credentials) error { return nil }
 	}
 	s := &Source{files: files, check: check, logger: logger, seen: files.statAll()}
 	var err error
@@ -30,7 +30,7 @@ func Open(files Files, check func(*Reading) error, logger hclog.Logger) (*Source
 	return s, err
 }
 
-func (s *Source) read() (*Reading, error) {
+func (s *Source) read() (*Credentials, error) {
 	r, err := s.files.Read(time.Now())
 	if err == nil {
 		err = s.check(r)
@@ -38,10 +38,10 @@ func (s *Source) read() (*Reading, error) {
 	return r, err
 }
 
-// Now returns the current reading, reloading all files if any has changed. If the new files are
+// Current returns the current reading, reloading all files if any has changed. If the new files are
 // invalid, it logs a warning once and keeps the previous reading, so files can be replaced one
 // at a time.
-func (s *Source) Now() *Reading {
+func (s *Source) Current() *Credentials {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	seen := s.files.statAll()
@@ -60,11 +60,11 @@ func (s *Source) Now() *Reading {
 }
 
 // Expires returns the expiry time of the current certificate.
-func (s *Source) Expires() time.Time { return s.Now().Certificate.Leaf.NotAfter }
+func (s *Source) Expires() time.Time { return s.Current().Certificate.Leaf.NotAfter }
 
 // statAll returns the metadata used to detect changes, with nil for a missing file.
 func (f Files) statAll() (seen [3]os.FileInfo) {
-	for i, file := range []File{f.Certificate, f.Key, f.Authorities} {
+	for i, file := range []File{f.Certificate, f.Key, f.CA} {
 		if info, err := os.Stat(file.Path); err == nil {
 			seen[i] = info
 		}

@@ -23,7 +23,7 @@ const (
 // A Desk is one account at a help desk. Changes through its API produce webhooks too.
 //
 // Invariant: its fields and tickets are used, and its methods other than ServeHTTP are called,
-// only inside Do or while no request is in flight.
+// only inside WithLock or while no request is in flight.
 type Desk struct {
 	Kind    string // chatwoot, intercom or zendesk
 	Token   string
@@ -96,16 +96,16 @@ func New(kind string) *Desk {
 	}}
 }
 
-// Do runs f while no request is being served.
-func (d *Desk) Do(f func()) {
+// WithLock runs f while no request is being served.
+func (d *Desk) WithLock(f func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f()
 }
 
-// Create adds a ticket with a message from its customer. By default, it is open and has the next
+// CreateTicket adds a ticket with a message from its customer. By default, it is open and has the next
 // id.
-func (d *Desk) Create(t Ticket) *Ticket {
+func (d *Desk) CreateTicket(t Ticket) *Ticket {
 	t.ID, t.Status, t.Created = cmp.Or(t.ID, len(d.Tickets)+1), cmp.Or(t.Status, "open"), time.Now()
 	d.Tickets = append(d.Tickets, &t)
 	d.addMessage(&t, Message{Text: "Hello"}, created)
@@ -120,9 +120,9 @@ func (d *Desk) Ticket(id int) *Ticket {
 	return nil
 }
 
-// Write adds a message from the customer, which reopens the ticket unless it is pending in
+// AddCustomerMessage adds a message from the customer, which reopens the ticket unless it is pending in
 // Chatwoot.
-func (d *Desk) Write(t *Ticket) {
+func (d *Desk) AddCustomerMessage(t *Ticket) {
 	if t.Status != "open" && (d.Kind != "chatwoot" || t.Status != "pending") {
 		d.SetStatus(t, "open")
 	}

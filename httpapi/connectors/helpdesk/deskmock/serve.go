@@ -42,7 +42,7 @@ func (d *Desk) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		status int
 		body   any
 	)
-	d.Do(func() {
+	d.WithLock(func() {
 		if at := slices.IndexFunc(d.Faults, func(f Fault) bool { return f.Method == "" || f.Method == r.Method }); at >= 0 {
 			if f = d.Faults[at]; !f.Lasting {
 				d.Faults = slices.Delete(d.Faults, at, at+1)

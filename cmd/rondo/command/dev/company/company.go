@@ -76,8 +76,8 @@ type company struct {
 func Build(ctx context.Context, agents int, now time.Time) (*store.State, error) {
 	c := &company{random: rand.New(rand.NewPCG(1, 2)), end: now}
 	c.State, c.NowMs = store.NewState(), now.Add(-historyLength).UnixMilli()
-	c.Must(system, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.Semantics, Collation: collation.Version, ClusterID: "demo"})
-	c.Must(system, fsm.RaiseSemantics{To: store.Semantics, Founding: true})
+	c.MustApply(system, fsm.BeginTerm{Node: "n1", Term: 1, Semantics: store.MaxFeatureLevel, Collation: collation.Version, ClusterID: "demo"})
+	c.MustApply(system, fsm.RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
 	for k := range agents / TeamSize {
 		c.addTeam(k)
 	}
@@ -100,13 +100,13 @@ func (c *company) addTeam(k int) {
 	for i := range TeamSize {
 		person := personName(k*TeamSize + i)
 		id := store.AgentID(idFromName(person))
-		c.Must(system, fsm.PutAgent{
+		c.MustApply(system, fsm.PutAgent{
 			ID: id, Name: person, Email: string(id) + "@example.com", SortKey: cbor.ByteString(collation.Key(person)), Collation: collation.Version,
 		})
 		t.put.Members = append(t.put.Members, fsm.TeamMember{Agent: id})
 	}
-	c.Must(system, t.put)
-	c.Must(system, fsm.PutInbox{
+	c.MustApply(system, t.put)
+	c.MustApply(system, fsm.PutInbox{
 		ID: store.InboxID(t.put.ID), Name: name + " mail", Channel: store.Channel{Kind: "email", Address: string(t.put.ID) + "@example.com"},
 		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: t.put.ID},
 	})
@@ -124,7 +124,7 @@ func (c *company) changeShift() {
 				status = "available"
 			}
 			if !t.incident {
-				c.Must(agentActor(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: status})
+				c.MustApply(agentActor(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: status})
 			}
 		}
 	}
@@ -144,11 +144,11 @@ func (c *company) scheduleIncidents() {
 			t.incident = true
 			if k%16 == 0 {
 				for _, member := range t.put.Members {
-					c.Must(agentActor(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: "in_break", Reason: "training"})
+					c.MustApply(agentActor(member.Agent), fsm.PutPresence{Agent: member.Agent, Status: "in_break", Reason: "training"})
 				}
 			} else {
 				t.put.Capacity.Open = new(uint32(OpenPerAgent / 4))
-				c.Must(system, t.put)
+				c.MustApply(system, t.put)
 			}
 			for range 30 + k {
 				c.scheduleAfter(time.Duration(c.random.Int64N(int64(lasts))), func() { c.openConversation(t) })

@@ -15,5 +15,5 @@ func (c *company) now() time.Time { return time.UnixMilli(c.NowMs).In(c.end.Loca
 
 // scheduleAfter schedules do.
 func (c *company) scheduleAfter(delay time.Duration, do func()) {
-	c.At(c.NowMs+delay.Milliseconds(), 0, do)
+	c.ScheduleAt(c.NowMs+delay.Milliseconds(), 0, do)
 }

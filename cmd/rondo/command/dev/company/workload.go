@@ -58,7 +58,7 @@ func (c *company) openConversation(t *team) {
 	if c.random.Float64() < vipShare {
 		open.Priority, open.Tags = 8, append(open.Tags, "vip")
 	}
-	c.Must(system, open)
+	c.MustApply(system, open)
 	c.addMessage(system, open.ID, "inbound")
 	c.awaitAssignee(t, open.ID)
 }
@@ -84,13 +84,13 @@ func (c *company) sendReply(t *team, id store.ConversationID, assignee store.Age
 			c.scheduleAfter(c.randomDuration(3*t.replyTime), func() { c.sendReply(t, id, assignee) })
 		})
 	case c.random.Float64() < float64(c.end.Sub(c.now()))/float64(historyLength):
-		c.scheduleAfter(c.randomDuration(2*time.Hour), func() { c.Must(agentActor(assignee), fsm.CloseConversation{Conversation: id}) })
+		c.scheduleAfter(c.randomDuration(2*time.Hour), func() { c.MustApply(agentActor(assignee), fsm.CloseConversation{Conversation: id}) })
 	}
 }
 
 func (c *company) addMessage(actor string, id store.ConversationID, direction string) {
 	message := "m" + strconv.FormatUint(c.State.Index, 10)
-	c.Must(actor, fsm.AddMessage{Conversation: id, ID: message, Direction: direction, MintedID: store.ConversationID(message)})
+	c.MustApply(actor, fsm.AddMessage{Conversation: id, ID: message, Direction: direction, MintedID: store.ConversationID(message)})
 }
 
 // randomDuration returns a log-normally distributed duration with the given median.
