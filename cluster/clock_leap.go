@@ -122,25 +122,25 @@ func (w *clockMonitor) acceptLeap(ctx context.Context) error {
 
 // IsCurrent is like Group.CaughtUp, but also holds for a ready leader before its first fence, which
 // is when the leader's background jobs start. It is safe for concurrent use.
-func IsCurrent(g *Group) bool {
+func (g *Group) IsCurrent() bool {
 	return g.CaughtUp() || g.overview.leaderState.isReady() && g.Members.Standing() == nil
 }
 
 // IsClockTrusted reports whether this node's wall clock is known not to have leapt ahead of cluster
 // time. Until it is, nothing may be dated or deleted by that clock. It is safe for concurrent use.
-func IsClockTrusted(g *Group) bool {
+func (g *Group) IsClockTrusted() bool {
 	w := g.overview.clocks
-	return w.maxLeap == 0 || IsCurrent(g) && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
+	return w.maxLeap == 0 || g.IsCurrent() && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
 }
 
 // TimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is
 // not the leader. It is safe for concurrent use.
-func TimeOffset(g *Group) (time.Duration, bool) { return g.overview.clocks.clusterTimeOffset() }
+func (g *Group) TimeOffset() (time.Duration, bool) { return g.overview.clocks.clusterTimeOffset() }
 
 // ClockTime returns the median of the nodes' clocks, and whether this node's estimate of cluster
 // time is far behind it. The estimate is too low until the node has caught up. It is safe for
 // concurrent use.
-func ClockTime(g *Group) (now time.Time, behind bool) {
+func (g *Group) ClockTime() (now time.Time, behind bool) {
 	now = g.overview.clocks.medianTime()
 	return now, now.Sub(time.UnixMilli(g.replica.machine.nowMs())) > offsetLimit
 }

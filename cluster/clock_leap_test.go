@@ -60,7 +60,7 @@ func TestWrongClocksDoNotMoveClusterTime(t *testing.T) {
 			w.restartAll(ctx, 0, 400*testDay)
 			w.wantClusterTime(ctx, 0, "400 days behind the nodes' clocks")
 			w.mustPropose(ctx, openConversation("c"))
-			if IsClockTrusted(w.nodes[0].group()) {
+			if w.nodes[0].group().IsClockTrusted() {
 				t.Error("the wrong clock is trusted")
 			}
 			w.restartAll(ctx, 0, 0)
@@ -87,7 +87,7 @@ func TestLongShutdownNeedsOneConfirmation(t *testing.T) {
 			}
 			w.wantClusterTime(ctx, 0, "")
 		}
-		if !IsClockTrusted(w.nodes[0].group()) {
+		if !w.nodes[0].group().IsClockTrusted() {
 			t.Error("the confirmed clock is not trusted")
 		}
 	})

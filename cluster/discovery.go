@@ -85,7 +85,7 @@ func (d *discovery) guessGossipAddresses() []string {
 }
 
 // SetGossipKeys changes the gossip keys of a running node; see gossip.Gossip.SetKeys.
-func SetGossipKeys(n *Node, k gossip.Keys) error {
+func (n *Node) SetGossipKeys(k gossip.Keys) error {
 	if !n.discovery.enabled() {
 		return nil
 	}
@@ -93,7 +93,7 @@ func SetGossipKeys(n *Node, k gossip.Keys) error {
 }
 
 // GossipAddresses returns the gossip addresses of the running nodes, including n.
-func GossipAddresses(n *Node) []string {
+func (n *Node) GossipAddresses() []string {
 	if !n.discovery.enabled() {
 		return nil
 	}

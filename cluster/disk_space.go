@@ -184,7 +184,7 @@ func (w *diskSpaceMonitor) quorumHasSpace(ctx context.Context) bool {
 
 // IsLogSpaceLow reports whether half of the space kept free for the Raft log is used up. Optional data
 // must not be written then. It is safe for concurrent use.
-func IsLogSpaceLow(g *Group) bool {
+func (g *Group) IsLogSpaceLow() bool {
 	w := g.overview.space
 	s, err := w.disk.Space()
 	return err == nil && s.Known && s.Free < w.policy.Load().requiredFreeBytes(s.Total)/2

@@ -83,7 +83,7 @@ func sendFirstRequests(ctx context.Context, t *testing.T, clients *sync.WaitGrou
 				return
 			}
 		}
-		check("ready", AppliedIndex(g), ctx.Err())
+		check("ready", g.AppliedIndex(), ctx.Err())
 	})
 	clients.Go(func() {
 		requests.Wait()

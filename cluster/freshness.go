@@ -9,18 +9,18 @@ import (
 )
 
 // AppliedIndex returns the index that this node has applied. It is safe for concurrent use.
-func AppliedIndex(g *Group) uint64 { return g.replica.machine.applied.current() }
+func (g *Group) AppliedIndex() uint64 { return g.replica.machine.applied.current() }
 
 // Staleness bounds the staleness of Latest: it contains every write acknowledged longer ago than that.
 // Age is the time since the start of the newest request that completed on this node. Time since
 // the last leader contact would not be a bound, because a follower does not know what it is
 // missing.
-func Staleness(g *Group) time.Duration { return g.proposer.freshness.age() }
+func (g *Group) Staleness() time.Duration { return g.proposer.freshness.age() }
 
 // CloneState returns a private copy of the latest state, to which the caller may apply entries for a
 // dry run. Each copy causes copy-on-write work for the machine, so callers must limit how many
 // exist at once. It is safe for concurrent use.
-func CloneState(g *Group) *store.State {
+func (g *Group) CloneState() *store.State {
 	m := g.replica.machine
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -20,20 +20,20 @@ func TestStaleness(t *testing.T) {
 		if _, err := follower.group().Fence(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if age := Staleness(follower.group()); age > time.Since(start) {
+		if age := follower.group().Staleness(); age > time.Since(start) {
 			t.Errorf("%s old right after a fence of %s", age, time.Since(start))
 		}
 		sleep(ctx, 5*time.Second) // the leader is heard all the time
-		if age := Staleness(follower.group()); age < 5*time.Second || age > time.Since(start) {
+		if age := follower.group().Staleness(); age < 5*time.Second || age > time.Since(start) {
 			t.Errorf("%s old, 5 s after a fence", age)
 		}
 		// An older call that ends later makes nothing older.
-		before := Staleness(follower.group())
+		before := follower.group().Staleness()
 		follower.group().proposer.freshness.recordCompleted(start.Add(-time.Second))
-		if age := Staleness(follower.group()); age != before {
+		if age := follower.group().Staleness(); age != before {
 			t.Errorf("%s old, and %s a moment before", age, before)
 		}
-		if AppliedIndex(follower.group()) < 3 {
+		if follower.group().AppliedIndex() < 3 {
 			t.Error("nothing is applied")
 		}
 	})

@@ -316,7 +316,7 @@ func (g *Group) Close() error {
 
 // SetPolicies applies new snapshot and disk space policies to a running group. Zero values take
 // defaults, and the reserve keeps its size. It is safe for concurrent use.
-func SetPolicies(g *Group, snapshots SnapshotPolicy, space SpacePolicy) {
+func (g *Group) SetPolicies(snapshots SnapshotPolicy, space SpacePolicy) {
 	space.ReserveBytes = g.overview.space.policy.Load().ReserveBytes
 	g.snapshotter.setPolicy(snapshots)
 	g.overview.space.setPolicy(space)

@@ -66,8 +66,8 @@ func (p EarlyWarningMetrics) FailureTolerance() (more, voters int) {
 	return max(0, healthy-quorumSize(voters)), voters
 }
 
-// FiguresOf returns g's RaftMetrics. It is safe for concurrent use, also during Close.
-func FiguresOf(g *Group) RaftMetrics {
+// RaftMetrics returns g's RaftMetrics. It is safe for concurrent use, also during Close.
+func (g *Group) RaftMetrics() RaftMetrics {
 	r, load := g.replica, g.replica.machine.load.current()
 	f := RaftMetrics{
 		Applied: r.machine.applied.current(), Committed: r.raft.CommitIndex(), LastLog: r.raft.LastIndex(), IsLeader: r.isLeader(),
@@ -84,8 +84,8 @@ func FiguresOf(g *Group) RaftMetrics {
 	return f
 }
 
-// ProspectsOf returns g's EarlyWarningMetrics. It is safe for concurrent use, also during Close.
-func ProspectsOf(g *Group) EarlyWarningMetrics {
+// EarlyWarningMetrics returns g's EarlyWarningMetrics. It is safe for concurrent use, also during Close.
+func (g *Group) EarlyWarningMetrics() EarlyWarningMetrics {
 	space := g.overview.space
 	p := EarlyWarningMetrics{NowMs: g.replica.machine.nowMs(), Disk: space.diskUsage(), Upgrade: g.Upgrade()}
 	p.DiskNeeded = space.policy.Load().requiredFreeBytes(p.Disk.DiskTotal)
@@ -115,7 +115,7 @@ func countLeaderChange() { metrics.IncrCounter([]string{"rondo", "leader", "chan
 
 // QueueLength returns the number of requests queued on this node for the leader. It is safe for
 // concurrent use.
-func QueueLength(g *Group) int {
+func (g *Group) QueueLength() int {
 	return len(g.proposer.batcher.queue) + len(g.proposer.batcher.operatorQueue)
 }
 
@@ -128,7 +128,7 @@ type StoredSnapshot struct {
 
 // NewestSnapshot returns the newest snapshot on this node's disk, or false if there is none or
 // listing fails. It is safe for concurrent use.
-func NewestSnapshot(g *Group) (StoredSnapshot, bool) {
+func (g *Group) NewestSnapshot() (StoredSnapshot, bool) {
 	list, err := g.snapshotter.disk.Snapshots().List()
 	if err != nil || len(list) == 0 {
 		return StoredSnapshot{}, false

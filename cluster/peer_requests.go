@@ -25,11 +25,11 @@ type peerRequests struct {
 }
 
 // HandlePeerRequests sets the handler for SendPeerRequest. Until it is set, requests fail as not ready.
-func HandlePeerRequests(g *Group, by PeerRequestHandler) { g.peerRequests.handler.Store(&by) }
+func (g *Group) HandlePeerRequests(by PeerRequestHandler) { g.peerRequests.handler.Store(&by) }
 
 // SendPeerRequest sends a request to another node. ErrPeerRejected means that the node rejected it; after any
 // other error the node may have handled it.
-func SendPeerRequest(ctx context.Context, g *Group, node store.NodeID, request []byte) ([]byte, error) {
+func (g *Group) SendPeerRequest(ctx context.Context, node store.NodeID, request []byte) ([]byte, error) {
 	response, err := g.peerRequests.peers.send(ctx, raft.ServerID(node), wire.Frame{Kind: wire.PeerRequest, Payload: request})
 	switch {
 	case err != nil:
@@ -41,7 +41,7 @@ func SendPeerRequest(ctx context.Context, g *Group, node store.NodeID, request [
 }
 
 // OtherNodes returns the ids of the other members.
-func OtherNodes(g *Group) (ids []store.NodeID) {
+func (g *Group) OtherNodes() (ids []store.NodeID) {
 	others, _ := g.replica.peers()
 	for _, other := range others {
 		ids = append(ids, store.NodeID(other.id))

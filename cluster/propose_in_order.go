@@ -85,7 +85,7 @@ func (b batch) continuationFlags() (list []bool) {
 // ProposeInOrder is Group.Propose for several items that must take effect in order. It calls
 // told for each item, in order. A final rejection does not stop later items. After a retryable
 // failure, no later sequence is proposed. When the queue is full it waits instead of failing.
-func ProposeInOrder(ctx context.Context, g *Group, items []fsm.Item, told func(store.Outcome, uint64, error)) {
+func (g *Group) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
 	var blocker *proposalResult
 	for len(items) > 0 {
 		n := sequenceLength(items)

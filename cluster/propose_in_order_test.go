@@ -39,7 +39,7 @@ func TestOrderSurvivesLeaderChanges(t *testing.T) {
 			items[i] = newItem(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint("mine", i))
 		}
 		heard, died, last := 0, 0, uint64(0)
-		ProposeInOrder(WithClient(ctx, "import"), through.group(), items, func(out store.Outcome, _ uint64, err error) {
+		through.group().ProposeInOrder(WithClient(ctx, "import"), items, func(out store.Outcome, _ uint64, err error) {
 			if err != nil || out.Rejection != nil || out.Seq <= last {
 				t.Fatalf("item %d is command %d, and the one before was %d: %v %v", heard, out.Seq, last, out.Rejection, err)
 			}
@@ -74,7 +74,7 @@ func TestSequenceStopsAtUnknownOutcome(t *testing.T) {
 			items[i] = newItem(fsm.PutContact{ID: store.ContactID(fmt.Sprint("c", i)), Name: "C"}, fmt.Sprint(i))
 		}
 		var outcomes []string
-		ProposeInOrder(ctx, leader.group(), items, func(_ store.Outcome, _ uint64, err error) {
+		leader.group().ProposeInOrder(ctx, items, func(_ store.Outcome, _ uint64, err error) {
 			var failed *Error
 			if !errors.As(err, &failed) {
 				t.Errorf("%v is no *Error", err)
@@ -123,7 +123,7 @@ func TestSequencesStayTogether(t *testing.T) {
 
 // proposeAllInOrder proposes items in order, and returns the error code, rejection or "ok" of each.
 func proposeAllInOrder(ctx context.Context, n *simNode, items []fsm.Item) (results []string) {
-	ProposeInOrder(ctx, n.group(), items, func(out store.Outcome, _ uint64, err error) {
+	n.group().ProposeInOrder(ctx, items, func(out store.Outcome, _ uint64, err error) {
 		var failed *Error
 		switch {
 		case errors.As(err, &failed):

@@ -256,7 +256,7 @@ func TestFenceOfALeaderThatIsCutOff(t *testing.T) {
 func TestClonedStateIsPrivate(t *testing.T) {
 	withCluster(t, 43, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		w.mustProposeOn(ctx, leader, openConversation("c1"))
-		scratch := CloneState(leader.group())
+		scratch := leader.group().CloneState()
 		out, err := fsm.DryRun(scratch, newItem(openConversation("c2"), "try"))
 		if err != nil || out[0].Rejection != nil {
 			t.Fatalf("%+v, %v", out, err)
@@ -264,7 +264,7 @@ func TestClonedStateIsPrivate(t *testing.T) {
 		if _, tried := scratch.Conversations.ByID("c2"); !tried {
 			t.Error("the copy did not take the command")
 		}
-		if _, ok := CloneState(leader.group()).Conversations.ByID("c2"); ok {
+		if _, ok := leader.group().CloneState().Conversations.ByID("c2"); ok {
 			t.Error("what was tried on a copy has reached the group")
 		}
 		if _, ok := leader.group().Latest().Conversations.ByID("c1"); !ok {

@@ -113,7 +113,7 @@ func (c *commandTraces) recordApplied(items []fsm.Item, outcomes []store.Outcome
 
 // RequestTraceOf returns the mark of command seq if it is recent and this node was the leader then. It
 // is safe for concurrent use.
-func RequestTraceOf(g *Group, seq uint64) RequestTrace {
+func (g *Group) RequestTraceOf(seq uint64) RequestTrace {
 	c := &g.replica.traces
 	c.mu.Lock()
 	defer c.mu.Unlock()

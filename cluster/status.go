@@ -88,13 +88,13 @@ type statusSources struct {
 
 // SetBackupStatusSource sets the source of the backup status that this node reports. It may be called at
 // any time.
-func SetBackupStatusSource(g *Group, note func() BackupStatus) {
+func (g *Group) SetBackupStatusSource(note func() BackupStatus) {
 	g.overview.sources.backups.Store(&note)
 }
 
 // SetSharedSettings sets the fingerprints that this node reports of the settings that must be equal
 // on all nodes. It may be called at any time, and the map must not be modified afterwards.
-func SetSharedSettings(g *Group, byName map[string]string) { g.overview.sources.shared.Store(&byName) }
+func (g *Group) SetSharedSettings(byName map[string]string) { g.overview.sources.shared.Store(&byName) }
 
 // stats describes this node.
 func (o *statusReporter) stats() Stats {

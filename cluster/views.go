@@ -60,7 +60,7 @@ func (m *stateMachine) Latest() *store.State { return m.View(m.applied.current()
 
 // Borrow is like Group.View, but the caller must call release exactly once when done. Index 0
 // means the latest state. It is safe for concurrent use.
-func Borrow(g *Group, index uint64) (s *store.State, release func()) {
+func (g *Group) Borrow(index uint64) (s *store.State, release func()) {
 	return g.replica.machine.borrow(index)
 }
 
@@ -85,6 +85,6 @@ func (m *stateMachine) detachFromBorrowers() {
 		return
 	}
 	left := &stateView{m.state, m.applied.current()}
-	m.state = store.WritableClone(m.state)
+	m.state = m.state.WritableClone()
 	m.views.reset(left)
 }

@@ -49,7 +49,7 @@ func (s *simulation) tryBatch(b sentBatch, rng *rand.Rand) (complete bool) {
 	attempt, cancel := context.WithTimeout(s.ctx, time.Duration(20+rng.IntN(1500))*time.Millisecond)
 	defer cancel()
 	at, complete := 0, true
-	ProposeInOrder(attempt, s.randomLiveNode(rng).group, items, func(outcome store.Outcome, _ uint64, err error) {
+	s.randomLiveNode(rng).group.ProposeInOrder(attempt, items, func(outcome store.Outcome, _ uint64, err error) {
 		switch {
 		case errors.Is(err, errNotUnderstood):
 			s.history.addViolation("%s failed although all nodes run the same version: %v", b.Keys[at], err)

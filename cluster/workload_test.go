@@ -249,7 +249,7 @@ func (c *modelClient) proposeOnce(o *clientOp, timeout time.Duration, command fs
 	if isExpired(outcome) { // refused, and not remembered
 		return newRejectedError(CodeDeadline, outcome.Rejection)
 	}
-	state, release := Borrow(node.group, index)
+	state, release := node.group.Borrow(index)
 	defer release()
 	first := o.End == ""
 	o.End, o.Return, o.Seq, o.Decision, o.Assignee = endDone, c.now(), outcome.Seq, outcome.Decision, nobody

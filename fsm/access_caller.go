@@ -30,7 +30,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 	if !s.Settings.Access {
 		return by
 	}
-	by.accessControlOn, by.role, by.level = true, store.EffectiveRole(s, *token), s.FeatureLevel
+	by.accessControlOn, by.role, by.level = true, s.EffectiveRole(*token), s.FeatureLevel
 	if by.role < store.RoleAdmin && by.Agent.Handle == 0 {
 		by.Agent = store.Agent{Handle: store.NoAgent, Role: by.role}
 	}
@@ -42,7 +42,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 // AccessSemantics on, so that older entries keep their meaning.
 func (tx *Tx) caller() Caller {
 	if tx.FeatureLevel >= store.AccessFeatureLevel && tx.Settings.Access {
-		if token, ok := store.TokenByVia(tx.State, tx.via); ok {
+		if token, ok := tx.State.TokenByVia(tx.via); ok {
 			return NewCaller(tx.State, tx.actor, &token)
 		}
 	}
@@ -80,7 +80,7 @@ func (by Caller) onAccessList(s *store.State, inbox store.Inbox) bool {
 		return len(inbox.People.Access) == 0 || by.token.CoversInbox(inbox) ||
 			by.Agent.Role == store.RoleSupervisor && !s.Settings.RestrictSupervisors
 	default:
-		return !by.Agent.Removed && (store.SeesAllInboxes(s, by.Agent) || store.AgentHasAccess(s, inbox, by.Agent.Handle))
+		return !by.Agent.Removed && (s.SeesAllInboxes(by.Agent) || s.AgentHasAccess(inbox, by.Agent.Handle))
 	}
 }
 
@@ -100,7 +100,7 @@ func (by Caller) SeesConversation(s *store.State, c store.Conversation) bool {
 		inbox, _ := s.Inboxes.Get(c.Inbox)
 		return by.onAccessList(s, inbox)
 	}
-	return store.CanSeeConversation(s, by.Agent, c)
+	return s.CanSeeConversation(by.Agent, c)
 }
 
 // RestrictQuery restricts a query to the conversations that the caller may see.
@@ -109,9 +109,9 @@ func (by Caller) RestrictQuery(s *store.State, w store.ConversationFilter) store
 	switch own := len(w.Assignee) == 1 && w.Assignee[0] == by.Agent.Handle; {
 	case by.Agent.Handle == 0 || own && !by.Agent.Removed:
 	case by.Agent.Handle == store.NoAgent:
-		w.Inbox = w.Inbox.Intersect(store.InboxesMatching(s, func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) }))
+		w.Inbox = w.Inbox.Intersect(s.InboxesMatching(func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) }))
 	default:
-		w.Inbox = w.Inbox.Intersect(store.InboxesVisibleTo(s, by.Agent))
+		w.Inbox = w.Inbox.Intersect(s.InboxesVisibleTo(by.Agent))
 	}
 	return w
 }
@@ -196,7 +196,7 @@ func (by Caller) SeesRecord(s *store.State, rec store.Record) bool {
 // conversationOf returns the conversation that a record is about. If retention has deleted it, the
 // result has only the inbox and team of the record.
 func conversationOf(s *store.State, rec store.Record) store.Conversation {
-	if row, ok := store.ConversationIncludingDeleted(s, rec.Conversation); ok {
+	if row, ok := s.ConversationIncludingDeleted(rec.Conversation); ok {
 		return row
 	}
 	return store.Conversation{Inbox: rec.Inbox, Assignment: store.Assignment{Team: rec.Team}}

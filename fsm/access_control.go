@@ -45,8 +45,8 @@ func (c StartAccess) apply(tx *Tx) (store.Result, error) {
 		id = firstToken
 	}
 	token, known := tx.Tokens.ByID(id)
-	if known && store.EffectiveRole(tx.State, token) != store.RoleAdmin {
-		return store.Result{}, store.Reject(store.IDTaken, "token %q already exists with role %s; choose another id", id, store.EffectiveRole(tx.State, token))
+	if known && tx.State.EffectiveRole(token) != store.RoleAdmin {
+		return store.Result{}, store.Reject(store.IDTaken, "token %q already exists with role %s; choose another id", id, tx.State.EffectiveRole(token))
 	}
 	if !known {
 		gone, _ := tx.Tokens.ByIDIncludingRemoved(id)

@@ -36,7 +36,7 @@ func (tx *Tx) authorize(c Command) error {
 	if _, several := c.(MakeChanges); several {
 		return nil // each change is authorised separately
 	}
-	token, ok := store.TokenByVia(tx.State, tx.via)
+	token, ok := tx.State.TokenByVia(tx.via)
 	if tx.via != "" { // a connector may still report what the agent did at a help desk
 		if r := rejectSuspendedCaller(tx.State, tx.actor, token); r != nil {
 			return r

@@ -21,7 +21,7 @@ type scopeChecker struct {
 
 // rejectOutOfScope returns why a caller may not touch the rows of a command, or nil.
 func rejectOutOfScope(s *store.State, by Caller, c Command) *store.Rejection {
-	if !by.token.IsScoped() && (by.Agent.Handle == 0 || store.SeesAllInboxes(s, by.Agent)) {
+	if !by.token.IsScoped() && (by.Agent.Handle == 0 || s.SeesAllInboxes(by.Agent)) {
 		return nil
 	}
 	r := &scopeChecker{state: s, by: by}
@@ -156,7 +156,7 @@ func (r *scopeChecker) checkDecision(text string) {
 
 func (r *scopeChecker) checkOffer(handle store.OfferHandle) {
 	offer, _ := r.state.Offers.Get(handle)
-	if row, ok := store.ConversationIncludingDeleted(r.state, offer.Conversation); ok && !r.checkConversation(row) {
+	if row, ok := r.state.ConversationIncludingDeleted(offer.Conversation); ok && !r.checkConversation(row) {
 		r.hidden = store.Reject(store.NotFound, "there is no %s %q", "offer", handle.String())
 	}
 }
@@ -170,7 +170,7 @@ func (r *scopeChecker) checkAffectedConversations(c Command) {
 		seen = r.by.role == store.RoleConnector || r.by.role == store.RoleIntegration || seesMessageTargets(s, r.by, c) // a customer's message must never be lost
 	case ReleaseAgent:
 		agent, _ := s.Agents.ByID(c.Agent)
-		for row := range store.OpenConversationsOf(s, agent.Handle) {
+		for row := range s.OpenConversationsOf(agent.Handle) {
 			seen = seen && r.by.SeesConversation(s, row)
 		}
 	case PutContact:
@@ -280,7 +280,7 @@ func checkTokenScope(t store.Token, s *store.State, c Command) *store.Rejection 
 func rejectHiddenConversation(s *store.State, by store.Agent, c Command) (r *store.Rejection) {
 	forEachStringField(c, func(id any) {
 		if id, ok := id.(store.ConversationID); ok {
-			if row, known := ConversationOrTombstoneByID(s, id); known && !store.CanSeeConversation(s, by, row) {
+			if row, known := ConversationOrTombstoneByID(s, id); known && !s.CanSeeConversation(by, row) {
 				r = store.Reject(store.NotFound, "there is no conversation %q", id)
 			}
 		}
@@ -291,7 +291,7 @@ func rejectHiddenConversation(s *store.State, by store.Agent, c Command) (r *sto
 // authorizeBeforeLevel6 authorises a command that was sent with a token.
 func (tx *Tx) authorizeBeforeLevel6(token store.Token, c Command) error {
 	right := permissionRowOf(c)
-	if role := store.EffectiveRole(tx.State, token); !right.IsGrantedTo(role) {
+	if role := tx.State.EffectiveRole(token); !right.IsGrantedTo(role) {
 		return missingPermissionRejection(right, role, tx.FeatureLevel)
 	}
 	if r := checkTokenScope(token, tx.State, c); r != nil {

@@ -54,7 +54,7 @@ func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 			t.Errorf("level %d: the token is alive: %v", level, alive)
 		}
 		h.mustApply(RaiseSemantics{To: 6}, putAgent(0))
-		if _, alive := store.TokenByVia(h.state, store.ViaToken("t")); alive {
+		if _, alive := h.state.TokenByVia(store.ViaToken("t")); alive {
 			t.Errorf("level %d: the token works for the next agent with that id", level)
 		}
 	}

@@ -285,14 +285,14 @@ func (tx *Tx) revokeOrphanedTokens() {
 
 // isLastAdminToken reports whether token is the only one that can create tokens.
 func isLastAdminToken(s *store.State, token store.Token) bool {
-	if store.EffectiveRole(s, token) != store.RoleAdmin {
+	if s.EffectiveRole(token) != store.RoleAdmin {
 		return false
 	}
 	for other := range s.Tokens.Active() {
 		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || other.IsScoped() && s.FeatureLevel >= store.AccessFeatureLevel {
 			continue // it cannot create tokens
 		}
-		if other.Handle != token.Handle && store.EffectiveRole(s, other) == store.RoleAdmin && len(other.Secrets) > 0 {
+		if other.Handle != token.Handle && s.EffectiveRole(other) == store.RoleAdmin && len(other.Secrets) > 0 {
 			return false
 		}
 	}

@@ -84,7 +84,7 @@ func (c PutAccount) apply(tx *Tx) (store.Result, error) {
 // an owner through it.
 func (tx *Tx) putAccount(row store.Account, event store.EventType) {
 	old, _ := tx.Accounts.Get(row.Handle)
-	before := store.AccountsNamedBy(tx.State, old, row)
+	before := tx.State.AccountsNamedBy(old, row)
 	row.Revision = tx.Seq
 	tx.Accounts.Put(row)
 	tx.emit(store.Record{Event: event, EventDetails: store.EventDetails{Account: row.Handle}}, nil)
@@ -93,7 +93,7 @@ func (tx *Tx) putAccount(row store.Account, event store.EventType) {
 	case tx.FeatureLevel < narrowReviewSince:
 		tx.reviewReservations()
 	case !store.SameRow(old, row):
-		tx.scheduleObsoleteReviews(store.ReservationsOfAccounts(tx.State, append(before, store.AccountsNamedBy(tx.State, old, row)...)))
+		tx.scheduleObsoleteReviews(tx.State.ReservationsOfAccounts(append(before, tx.State.AccountsNamedBy(old, row)...)))
 	}
 }
 
@@ -124,7 +124,7 @@ func (c DeleteAccount) apply(tx *Tx) (store.Result, error) {
 
 // IsFreeDomain reports whether a folded text is a domain that forms no account.
 func IsFreeDomain(s *store.State, text string) bool {
-	return s.FeatureLevel >= store.AccountsSince && store.IsDomain(text) && store.MembershipByDomain(s, text).Key == ""
+	return s.FeatureLevel >= store.AccountsSince && store.IsDomain(text) && s.MembershipByDomain(text).Key == ""
 }
 
 // PutAccountSettings sets which contacts form an account. It applies to all contacts immediately.

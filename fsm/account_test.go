@@ -202,8 +202,8 @@ func TestPlaceholdersFormNoAccount(t *testing.T) {
 	for name, want := range map[string]int{"N/A": 0, " - ": 0, "n.a.": 0, "Self-employed": 0, "None Such Ltd": 1, "no": 1} {
 		contact := store.Contact{Addresses: []string{"kim@tuta.com"}, ContactTraits: store.ContactTraits{Fields: []store.Attribute{{Name: "company", Value: name}}}}
 		for level, want := range map[uint32]int{8: 2, 9: want} { // level 9 also lists tuta.com as free mail
-			if h.state.FeatureLevel = level; len(store.AccountMemberships(h.state, &contact, nil)) != want {
-				t.Errorf("at level %d, %q has the accounts %+v", level, name, store.AccountMemberships(h.state, &contact, nil))
+			if h.state.FeatureLevel = level; len(h.state.AccountMemberships(&contact, nil)) != want {
+				t.Errorf("at level %d, %q has the accounts %+v", level, name, h.state.AccountMemberships(&contact, nil))
 			}
 		}
 	}

@@ -197,7 +197,7 @@ func (tx *Tx) clearPresence(agent store.Agent) {
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent.Handle)) {
 		team, _ := tx.Teams.Get(handle)
 		m, _ := tx.Members.Lookup(handle, agent.Handle)
-		m.Verdict = store.MemberVerdict(tx.State, team, agent, m, store.PolicyOverride{})
+		m.Verdict = tx.State.MemberVerdict(team, agent, m, store.PolicyOverride{})
 		tx.Members.Put(m)
 	}
 }

@@ -137,7 +137,7 @@ func TestSuspensionReleasesReservations(t *testing.T) {
 	suspendTargetAgent(s)
 	s.mustApply(openCommand("after"))
 	for _, id := range []store.ConversationID{"before", "after"} {
-		if c := s.conversation(id); s.state.Agents.IDOf(c.CurrentAssignee()) != "ann" || s.state.Agents.IDOf(store.ContactOf(s.state, c).Owner) != "z" {
+		if c := s.conversation(id); s.state.Agents.IDOf(c.CurrentAssignee()) != "ann" || s.state.Agents.IDOf(s.state.ContactOf(c).Owner) != "z" {
 			t.Errorf("%s: %+v, want it with ann, and the contact with z", id, c.Assignment)
 		}
 	}

@@ -307,7 +307,7 @@ func TestKeysMatchAMap(t *testing.T) {
 		case round%120 == 119:
 			p.state = restoreSnapshot(t, snapshotBytes(t, p.state))
 		case round%40 == 19:
-			p.state = store.WritableClone(p.state)
+			p.state = p.state.WritableClone()
 		default:
 			left.state = p.state.Clone()
 			left.put(r)

@@ -33,14 +33,14 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 	g := store.TemplateRows{}
 	g.Team, _ = s.Teams.Get(rec.Team)
 	contact, _ := s.Contacts.Get(rec.Contact)
-	g.Contact = store.MergeSurvivor(s, contact)
+	g.Contact = s.MergeSurvivor(contact)
 	template := templateOf(s, rec, g.Team)
 	if template == "" || g.Contact.ErasedMs != 0 {
 		return "", false
 	}
 	g.Agent, _ = s.Agents.Get(rec.Agent)
 	g.Inbox, _ = s.Inboxes.Get(rec.Inbox)
-	g.Conversation, _ = store.ConversationIncludingDeleted(s, rec.Conversation)
+	g.Conversation, _ = s.ConversationIncludingDeleted(rec.Conversation)
 	return renderTemplate(template, g), true
 }
 
@@ -56,7 +56,7 @@ func (tx *Tx) emitAssignmentMessage(rec *store.Record, about *store.Conversation
 	if team.Greeting == "" {
 		return
 	}
-	if contact := store.ContactOf(tx.State, *about); contact.Blocked || contact.ErasedMs != 0 {
+	if contact := tx.State.ContactOf(*about); contact.Blocked || contact.ErasedMs != 0 {
 		return
 	}
 	about.Greeted = about.CurrentAssignee()
@@ -88,7 +88,7 @@ func (tx *Tx) emitDeferredMessage(c *store.Conversation) {
 	}
 	ruling, ok := c.Deferred.RuleStep(tx.State)
 	c.Deferred = nil
-	if contact := store.ContactOf(tx.State, *c); !ok || contact.Blocked || contact.ErasedMs != 0 {
+	if contact := tx.State.ContactOf(*c); !ok || contact.Blocked || contact.ErasedMs != 0 {
 		return
 	}
 	c.Greeted = c.CurrentAssignee()

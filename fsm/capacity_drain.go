@@ -28,7 +28,7 @@ func (tx *Tx) spendDrainAllowance(team store.Team, agent store.AgentHandle) {
 // agent could take if eligible.
 func hasQueuedFor(s *store.State, team store.Team, agent store.AgentHandle, without store.ConversationHandle) bool {
 	_, found := lineSearch{team: team.Handle, agent: agent, without: without, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
-		return !store.WasOffered(c, agent) && criteriaOf(s, c).allows(agent)
+		return !c.WasOffered(agent) && criteriaOf(s, c).allows(agent)
 	}}.first(s)
 	return found
 }
@@ -39,7 +39,7 @@ func (tx *Tx) updateDrainingAfterDequeue(team store.Team, c *store.Conversation)
 	if _, drains := store.First(tx.Members.DrainingIn(team.Handle)); !drains {
 		return
 	}
-	line := store.QueueLineOf(c)
+	line := c.QueueLine()
 	for at := range tx.Conversations.Lines.From(store.LineKey{QueueLine: line, QueueKey: store.QueueKey{Team: team.Handle}}) {
 		if at.Team != team.Handle || at.QueueLine != line {
 			break
@@ -197,16 +197,16 @@ func (tx *Tx) pickInQueueOrder(team store.Team, c *store.Conversation) turnPick 
 // firstHeldBack returns the first held-back conversation that would lose a slot if the agent got c in
 // team, or 0 if the agent has enough slots for c and all that are ahead of c.
 func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
-	if !ordersAcrossTeams(tx.State) || store.ClosesOnAssignment(c) || tx.Queues.Len() == 0 || store.HasNoLimits(tx.State) {
+	if !ordersAcrossTeams(tx.State) || c.ClosesOnAssignment() || tx.Queues.Len() == 0 || tx.State.HasNoLimits() {
 		return 0
 	}
 	old, _ := tx.Conversations.Get(c.Handle)
-	has := store.LoadKeyOf(&old)
+	has := old.LoadKey()
 	for _, at := range [...]store.LoadKey{{Agent: agent}, {Agent: agent, Team: team}, {Agent: agent, Inbox: c.Inbox}} {
 		if has.Agent == agent && (tx.FeatureLevel < 7 || cmp.Or(at.Team, has.Team) == has.Team && cmp.Or(at.Inbox, has.Inbox) == has.Inbox) {
 			continue // c already has this slot
 		}
-		if limit, load := store.CapacityLimit(tx.State, at), store.LoadOf(tx.State, at); load < limit {
+		if limit, load := tx.State.CapacityLimit(at), tx.State.LoadOf(at); load < limit {
 			if handle := tx.firstHeldBackUnderLimit(at, c, min(limit-load, StepsPerEntry)); handle != 0 {
 				return handle
 			}
@@ -256,7 +256,7 @@ func mayHoldBack(s *store.State, m store.Member) bool {
 
 // countAhead returns how many conversations of a line, from head on, are ahead of c, up to limit.
 func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n uint32) {
-	from := store.LineKey{QueueLine: store.QueueLineOf(head), QueueKey: head.QueueKey()}
+	from := store.LineKey{QueueLine: head.QueueLine(), QueueKey: head.QueueKey()}
 	for next := range s.Conversations.Lines.From(from) {
 		if n == limit || next.Team != from.Team || next.QueueLine != from.QueueLine || !isServedBefore(s, s.Conversations.Find(next.Handle), c) {
 			break
@@ -270,7 +270,7 @@ func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n ui
 // for the drain allowance.
 func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation) bool {
 	team, _ := s.Teams.Get(m.Team)
-	team, m.Draining = store.PolicyOverrideOf(c).ApplyTo(team), false
-	return !store.ClosesOnAssignment(c) && !team.ByHand && !team.Rotation.IgnoreCapacity && !store.WasOffered(c, m.Agent) &&
-		store.MemberVerdictFor(s, team, c, m) == rotation.Eligible && criteriaOf(s, c).allowsWithCapacity(m.Agent)
+	team, m.Draining = c.PolicyOverride().ApplyTo(team), false
+	return !c.ClosesOnAssignment() && !team.ByHand && !team.Rotation.IgnoreCapacity && !c.WasOffered(m.Agent) &&
+		s.MemberVerdictFor(team, c, m) == rotation.Eligible && criteriaOf(s, c).allowsWithCapacity(m.Agent)
 }

@@ -77,7 +77,7 @@ func (tx *Tx) isBlockedOnlyByWrapUp(team store.TeamHandle, agent store.AgentHand
 	if m, member := tx.Members.Lookup(team, agent); member {
 		return m.Verdict == rotation.WrapUp
 	}
-	return store.IsInWrapUp(tx.State, agent) && tx.isAvailableForTeam(team, agent) && !store.IsLimitReached(tx.State, store.LoadKey{Agent: agent})
+	return tx.State.IsInWrapUp(agent) && tx.isAvailableForTeam(team, agent) && !tx.State.IsLimitReached(store.LoadKey{Agent: agent})
 }
 
 // holdForWrapUp reserves c for an owner who could take it but for wrap-up, and reports whether it
@@ -99,9 +99,9 @@ func (tx *Tx) holdForWrapUp(c *store.Conversation, inbox store.Inbox, owner stor
 // awaitsWrapUp reports whether holdForWrapUp's reservation of c still stands: the agent owns the
 // contact or its account, and is in wrap-up or can take c now.
 func awaitsWrapUp(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	if ownerOf(s, store.ContactOf(s, *c)) != agent && !awaitsAccountOwner(s, c, agent) {
+	if ownerOf(s, s.ContactOf(*c)) != agent && !awaitsAccountOwner(s, c, agent) {
 		return false
 	}
 	direct := directAssignment{route: routeOwner, conversation: &store.Conversation{Inbox: c.Inbox}, team: c.Assignment.Team, agent: agent}
-	return store.IsInWrapUp(s, agent) || direct.failedChecks(s) == 0
+	return s.IsInWrapUp(agent) || direct.failedChecks(s) == 0
 }

@@ -92,7 +92,7 @@ func StateDigest(s *store.State) (hash [32]byte) {
 // history, so call it on a clone and never from Apply. The error is ErrChain.
 func VerifyChain(s *store.State) error {
 	v := store.NewChainVerifier(s.Meta)
-	for segment := range store.AllSegments(&s.Records) {
+	for segment := range s.Records.AllSegments() {
 		v.Add(segment)
 	}
 	return v.Finish()

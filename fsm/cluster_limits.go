@@ -93,7 +93,7 @@ func (tx *Tx) rejectAtKeyLimit(c Command) *store.Rejection {
 // RecordBytesSince estimates the size of the records that were written after ms, to within a segment,
 // plus the size of their free text.
 func RecordBytesSince(r *store.Records, ms int64) int {
-	n := store.SegmentCount(r)
+	n := r.SegmentCount()
 	older := sort.Search(n, func(i int) bool { return r.RetainedSegment(uint64(i)).FirstMs > ms })
 	size := 0
 	if older < n {

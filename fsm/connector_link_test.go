@@ -237,7 +237,7 @@ func TestNotifiersHaveNoInboxAndAreUnique(t *testing.T) {
 	if r := h.mustReject(PutConnector{ID: "mail", Name: "Mail", Kind: store.SMTPKind, Inbox: "support"}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/inbox" {
 		t.Errorf("a notifier with an inbox: %+v", r)
 	}
-	if got := store.NotifierChannels(h.state); got != store.ChannelSlack {
+	if got := h.state.NotifierChannels(); got != store.ChannelSlack {
 		t.Errorf("the channels are %v", got.Names())
 	}
 }

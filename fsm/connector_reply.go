@@ -110,7 +110,7 @@ func PendingReplyText(s *store.State, path store.ReplyPath) (text string, dueMs 
 	rec, _ := s.Records.At(path.Due)
 	conversation, _ := s.Conversations.Get(path.Conversation)
 	if path.Address.OptedOut || conversation.Status == store.StatusClosed || conversation.CurrentAssignee() != rec.Agent ||
-		store.ContactOf(s, conversation).Blocked || sentThroughDesk(s, path.Conversation) {
+		s.ContactOf(conversation).Blocked || sentThroughDesk(s, path.Conversation) {
 		return "", 0, false
 	}
 	text, ok = AssignmentMessage(s, rec)

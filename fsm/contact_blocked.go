@@ -35,7 +35,7 @@ func (tx *Tx) closeWaitingOfBlocked(contact store.Contact) {
 func (tx *Tx) closeIfBlocked(c store.Conversation) {
 	at := c.Assignment
 	waits := at.IsQueued() || at.ReservedFor != 0 || at.Cause == store.CauseOutsideHours || c.AwaitsRule() || c.IsPendingOrSnoozed() && at.Assignee == 0
-	if (waits || c.Lead) && store.ContactOf(tx.State, c).Blocked {
+	if (waits || c.Lead) && tx.State.ContactOf(c).Blocked {
 		tx.closeAsSideEffect(c)
 	}
 }
@@ -43,7 +43,7 @@ func (tx *Tx) closeIfBlocked(c store.Conversation) {
 // closeRequeuedIfBlocked closes c, which is being requeued, if its contact is blocked, so that it
 // uses no turn. It reports whether it closed c.
 func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
-	if tx.FeatureLevel < 6 || !store.ContactOf(tx.State, *c).Blocked {
+	if tx.FeatureLevel < 6 || !tx.State.ContactOf(*c).Blocked {
 		return false
 	}
 	tx.unsnooze(c)
@@ -55,5 +55,5 @@ func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
 // isBlockedFromRotation reports whether c must stay out of the rotation because its contact is
 // blocked. A new conversation needs no lookup, because a blocked contact cannot open one.
 func isBlockedFromRotation(s *store.State, c *store.Conversation) bool {
-	return s.FeatureLevel >= 7 && c.Opening != 0 && store.ContactOf(s, *c).Blocked
+	return s.FeatureLevel >= 7 && c.Opening != 0 && s.ContactOf(*c).Blocked
 }

@@ -100,7 +100,7 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 // computeHashChain computes the chain of hashes from the records alone.
 func computeHashChain(s *store.State) (chain [32]byte) {
 	entries, order := map[uint64][]byte{}, []uint64(nil)
-	for _, rec := range store.PackedRecords(&s.Records) {
+	for _, rec := range s.Records.PackedRecords() {
 		if !slices.Contains(order, rec.ID.Index) {
 			order = append(order, rec.ID.Index)
 		}

@@ -89,7 +89,7 @@ func (c FollowConversation) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
-	contact := store.ContactOf(tx.State, row)
+	contact := tx.State.ContactOf(row)
 	tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
 	began, err := tx.addFollower(contact, c.Agent)
 	return tx.conversationResult(began), err
@@ -100,7 +100,7 @@ func (c UnfollowConversation) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
-	contact := store.ContactOf(tx.State, row)
+	contact := tx.State.ContactOf(row)
 	tx.subject, tx.lastDecision = row.Handle, tx.LastDecision(row)
 	return tx.conversationResult(false), tx.removeFollower(contact, c.Agent)
 }
@@ -164,7 +164,7 @@ func followTarget(s *store.State, id store.ContactID, agent store.AgentID, creat
 
 func conversationFollowTarget(s *store.State, id store.ConversationID, agent store.AgentID, creates bool) Target {
 	row, _ := s.Conversations.ByID(id)
-	contact := store.ContactOf(s, row)
+	contact := s.ContactOf(row)
 	t := followTarget(s, contact.ID, agent, creates)
 	t.Revision = row.Revision
 	return t

@@ -84,7 +84,7 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 // moveToSurvivingContact moves a conversation from a merged contact to the surviving contact.
 func (tx *Tx) moveToSurvivingContact(c store.Job, row store.Conversation) {
 	from, _ := tx.Contacts.Get(c.Contact)
-	into := store.MergeSurvivor(tx.State, from)
+	into := tx.State.MergeSurvivor(from)
 	other, asked := tx.Conversations.LatestInInbox(into.Handle, 0)
 	row.Contact, row.Revision = into.Handle, tx.Seq
 	tx.Conversations.Put(row)
@@ -174,7 +174,7 @@ func isMerging(s *store.State, contact store.ContactHandle) bool {
 		if c.Kind != store.JobMerge {
 			return false
 		}
-		if from, _ := s.Contacts.Get(c.Contact); store.MergeSurvivor(s, from).Handle == contact {
+		if from, _ := s.Contacts.Get(c.Contact); s.MergeSurvivor(from).Handle == contact {
 			return true
 		}
 	}

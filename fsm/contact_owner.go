@@ -124,9 +124,9 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 		return
 	}
 	agent, _ := tx.Agents.Get(c.Assignment.Assignee)
-	contact := store.ContactOf(tx.State, *c)
+	contact := tx.State.ContactOf(*c)
 	switch {
-	case store.ClosesOnAssignment(c):
+	case c.ClosesOnAssignment():
 		if contact.ContactEnd == (store.ContactEnd{}) && contact.Owner != agent.Handle {
 			if c.FromForm {
 				tx.replaceOwner(contact, agent.Handle)
@@ -163,7 +163,7 @@ func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 	if d.PreviousAssignee == d.Assignee || c.Status == store.StatusClosed {
 		return
 	}
-	contact := store.ContactOf(tx.State, *c)
+	contact := tx.State.ContactOf(*c)
 	lost := c.MadeOwner && d.PreviousAssignee != 0 && contact.Owner == d.PreviousAssignee &&
 		(c.Lead || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasResponded(tx.State, contact))
 	if lost {
@@ -188,7 +188,7 @@ func (tx *Tx) transferLostOwnership(rec *store.Record, c *store.Conversation) {
 		if slices.Contains(d.Notes, store.BecameOwner) {
 			next, c.MadeOwner = d.Assignee, true
 		}
-		tx.replaceOwner(store.ContactOf(tx.State, *c), next)
+		tx.replaceOwner(tx.State.ContactOf(*c), next)
 	}
 }
 
@@ -292,7 +292,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 		if isReservationObsolete(tx.State, &row) {
 			tx.rerouteReservation(&row)
 		}
-	case store.ClosesOnAssignment(&row) && owner != 0:
+	case row.ClosesOnAssignment() && owner != 0:
 		tx.reassignToOwner(&row, owner)
 	case row.KeepOpen && c.Kind == store.JobLeads: // it will not replace the owner
 	case at.Individual, at.State == store.StateHeld, at.State == store.StateOutbound, at.SinceMs > c.StartedMs:

@@ -60,7 +60,7 @@ func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) erro
 	assignee, _ := tx.Agents.Get(row.Assignment.Assignee)
 	bot := by.Kind == store.Bot
 	switch restricted := inbox.Rules.Reassign == store.ReassignSupervisors; {
-	case bot && !store.AgentHasAccess(tx.State, inbox, by.Handle):
+	case bot && !tx.State.AgentHasAccess(inbox, by.Handle):
 		return store.Reject(store.NoAccess, "bot %q has no access to inbox %q; grant it access, or have someone else reassign conversation %q", by.ID, inbox.ID, row.ID)
 	case by.Role == store.RoleAdmin || store.SupervisesTeam(team, by):
 		return nil
@@ -100,7 +100,7 @@ func (tx *Tx) rejectStaleOverride(row store.Conversation, m reassignment) error 
 	if m.idle || tx.matchedRevision || m.ifDecision != "" || m.ifAssignee.Agent != "" || isPerson(tx.State, tx.actor) {
 		return nil
 	}
-	rec, ok := store.NewestDecision(tx.State, row)
+	rec, ok := tx.State.NewestDecision(row)
 	if !ok || !isDecidedByPerson(tx.State, rec) {
 		return nil
 	}

@@ -43,7 +43,7 @@ func (c UndoDecision) apply(tx *Tx) (store.Result, error) {
 	if !ok || rec.Decision == nil {
 		return store.Result{}, store.Reject(store.NotFound, "there is no decision %q", c.Decision)
 	}
-	row, _ := store.ConversationIncludingDeleted(tx.State, rec.Conversation)
+	row, _ := tx.State.ConversationIncludingDeleted(rec.Conversation)
 	if row, err := tx.findUnclosedConversation(row.ID); err != nil {
 		return store.Result{}, err
 	} else if err := tx.rejectInvalidUndo(row, rec); err != nil {
@@ -152,7 +152,7 @@ func wouldQueueAssign(s *store.State, team store.Team, c store.Conversation, age
 		return store.AgentHandle(ch.Next.Agent) == agent
 	}
 	m, member := s.Members.Lookup(team.Handle, agent)
-	return store.LoadKeyOf(&had).Agent == agent && store.IsAtCapacityFor(s, &c, team.Handle, agent) || s.FeatureLevel >= 6 && member && m.HasReachedRateLimit(s, team)
+	return had.LoadKey().Agent == agent && s.IsAtCapacityFor(&c, team.Handle, agent) || s.FeatureLevel >= 6 && member && m.HasReachedRateLimit(s, team)
 }
 
 // RefundDecision refunds the turn that a decision used, for example because the conversation was
@@ -184,7 +184,7 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	}
 	agent, _ := tx.Agents.Get(rec.Decision.Assignee)
 	team, _ := tx.Teams.Get(rec.Team)
-	row, _ := store.ConversationIncludingDeleted(tx.State, rec.Conversation)
+	row, _ := tx.State.ConversationIncludingDeleted(rec.Conversation)
 	m, seated := tx.Members.Lookup(rec.Team, agent.Handle)
 	switch {
 	case !rec.Decision.Turn:
@@ -207,7 +207,7 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	tx.lastDecision = id
 	result := tx.conversationResult(false)
 	if now, _ := tx.Members.Lookup(m.Team, m.Agent); now.AssignmentTimes != m.AssignmentTimes {
-		m.Verdict = store.MemberVerdict(tx.State, team, agent, now, store.PolicyOverride{}) // the refund may have lifted the rate limit
+		m.Verdict = tx.State.MemberVerdict(team, agent, now, store.PolicyOverride{}) // the refund may have lifted the rate limit
 	}
 	if m.Verdict != rotation.Eligible {
 		result.Warnings = store.WarnRefundedAbsent

@@ -120,7 +120,7 @@ func resolveEscalations(s *store.State, c *store.Validator, list []EscalationSet
 		if !ok && one.Team != "" {
 			c.Add(at+"/team", "unknown_team", "there is no team %q; create it first", one.Team)
 		}
-		clock, ok := store.ClockByName(s, one.Hours)
+		clock, ok := s.ClockByName(one.Hours)
 		if !ok {
 			c.Add(at+"/hours", "unknown_schedule", "there is no schedule %q; create it first", one.Hours)
 		}

@@ -42,7 +42,7 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Groups.ByID(c.ID)
 	if !known {
 		old, _ = tx.Groups.ByIDIncludingRemoved(c.ID)
-		if err := store.CheckGroupLimit(tx.State); err != nil {
+		if err := tx.State.CheckGroupLimit(); err != nil {
 			return store.Result{}, err
 		}
 	}
@@ -216,7 +216,7 @@ func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandl
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
 		switch {
-		case tx.isOverSeatBudget() || store.AwaitsMemberSync(tx.State, handle):
+		case tx.isOverSeatBudget() || tx.State.AwaitsMemberSync(handle):
 			tx.startJob(store.SyncMembersJob(handle))
 		case budgeted && len(moved) == 1 && tx.syncMembership(team, moved[0]):
 		default:
@@ -234,10 +234,10 @@ func (tx *Tx) rejectGroupOverLimits(old, changed store.Group) error {
 	if budgeted && len(joining) == 0 {
 		return nil
 	}
-	exact, more := !store.HasRoomForSeats(tx.State, len(teams)*len(joining)), 0
+	exact, more := !tx.State.HasRoomForSeats(len(teams)*len(joining)), 0
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
-		roomy := budgeted && int(team.Members)+len(joining) <= store.MaxMembers && !store.AwaitsMemberSync(tx.State, handle)
+		roomy := budgeted && int(team.Members)+len(joining) <= store.MaxMembers && !tx.State.AwaitsMemberSync(handle)
 		if !exact && (roomy || team.Roster.MaxAgents(tx.State, changed) <= store.MaxMembers) {
 			continue
 		}
@@ -246,9 +246,9 @@ func (tx *Tx) rejectGroupOverLimits(old, changed store.Group) error {
 			return store.Reject(store.TeamFull, "team %q includes group %q and would have %d members; the limit is %d",
 				team.ID, changed.ID, n, store.MaxMembers)
 		}
-		more += n - store.SeatCountAfterSync(tx.State, team)
+		more += n - tx.State.SeatCountAfterSync(team)
 	}
-	waiting := len(store.TeamsAwaitingMemberSync(tx.State)) > 0
+	waiting := len(tx.State.TeamsAwaitingMemberSync()) > 0
 	for _, handle := range joining {
 		has, joins := teamsOfAgent(tx.State, handle, waiting), 0
 		if len(has)+len(teams) <= store.MaxTeamsOfAgent {
@@ -265,7 +265,7 @@ func (tx *Tx) rejectGroupOverLimits(old, changed store.Group) error {
 				agent.ID, len(has), joins, changed.ID, store.MaxTeamsOfAgent)
 		}
 	}
-	return store.CheckSeatLimit(tx.State, more)
+	return tx.State.CheckSeatLimit(more)
 }
 
 // teamsOfAgent returns an agent's teams, sorted. If any team is waiting to be reseated, that

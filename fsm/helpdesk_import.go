@@ -284,7 +284,7 @@ func (c ImportConversation) canReassign(s *store.State, connector store.Connecto
 	if connector.AssignmentSyncMode() == store.AssignmentsWrite && row.CurrentAssignee() != 0 || row.Status != store.StatusOpen && row.Status != store.StatusPending {
 		return false
 	}
-	rec, notified := store.NewestDecision(s, row)
+	rec, notified := s.NewestDecision(row)
 	return notified && !isDecidedByPerson(s, rec)
 }
 

@@ -47,7 +47,7 @@ func TestHelpDeskSyncScheduling(t *testing.T) {
 	due := func(want bool, when string) {
 		t.Helper()
 		n := 0
-		for range store.DueDeskSyncs(h.state, h.mirror().Connector, h.nowMs) {
+		for range h.state.DueDeskSyncs(h.mirror().Connector, h.nowMs) {
 			n++
 		}
 		if n > 0 != want {

@@ -159,7 +159,7 @@ func (x *ticketTx) isOutdated() bool { return x.AtMs != 0 && x.AtMs/1000 < x.lin
 // prepareConversation prepares a new conversation for the ticket. The caller routes and stores it,
 // and then calls linkConversation. ok is false if the ticket cannot have one.
 func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
-	tx, contact := x.tx, store.ContactOf(x.tx.State, x.row)
+	tx, contact := x.tx, x.tx.State.ContactOf(x.row)
 	inbox, ok = tx.Inboxes.ByID(x.Inbox)
 	switch {
 	case !ok || x.connector.Links || contact.Blocked, x.row.Handle == 0 && len(x.Customer) == 0:

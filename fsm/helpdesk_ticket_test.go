@@ -148,7 +148,7 @@ func TestReturningCustomerHasADeadlineInEitherOrder(t *testing.T) {
 		h.followTicket(reopened)
 		row, _ := h.state.Conversations.ByID("t1")
 		marked := false
-		for rec := range store.PartialRecords(&h.state.Records, store.RecordID{}) {
+		for rec := range h.state.Records.PartialRecords(store.RecordID{}) {
 			marked = marked || rec.Returned
 		}
 		if marked != (c.statusFirst && c.laterMs == 0) {
@@ -197,7 +197,7 @@ func TestTicketOfErasedContact(t *testing.T) {
 		t.Errorf("%d links, %d contacts, and the conversation is %s", h.state.Links.Len(), h.state.Contacts.Len(), h.conversation("t1").Status)
 	}
 	h.receiveMessage(h.ticket("1", TicketOpen))
-	if row := h.wantConversation("1", store.StatusOpen, "bob"); store.ContactOf(h.state, row).ErasedMs != 0 {
+	if row := h.wantConversation("1", store.StatusOpen, "bob"); h.state.ContactOf(row).ErasedMs != 0 {
 		t.Error("the new message belongs to the erased contact")
 	}
 }

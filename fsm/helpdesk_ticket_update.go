@@ -225,7 +225,7 @@ func (c ReceiveTicketMessage) apply(tx *Tx) (store.Result, error) {
 	}
 	sent := message{c.ID, c.AtMs}
 	inbox, _ := tx.Inboxes.Get(x.row.Inbox)
-	switch contact := store.ContactOf(tx.State, x.row); {
+	switch contact := tx.State.ContactOf(x.row); {
 	case !x.ownsConversation || inbox.Removed:
 		return c.open(x, sent), nil
 	case contact.Blocked && !c.Outbound:

@@ -133,7 +133,7 @@ func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int) {
 	const leastItemBytes = 20
 	unclosed := store.ConversationFilter{Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
-	selection := store.SelectConversations(tx.State, unclosed, store.ConversationHandle(max(from, 1)-1), false, math.MaxInt32)
+	selection := tx.State.SelectConversations(unclosed, store.ConversationHandle(max(from, 1)-1), false, math.MaxInt32)
 	b.Conversations = slices.Grow(b.Conversations, min(room/leastItemBytes, tx.Conversations.Len()))
 	var w store.CodeWriter
 	for size < room {
@@ -149,7 +149,7 @@ func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int
 
 func baselineOf(c *store.Conversation) store.BaselineConversation {
 	at := c.Assignment
-	item := store.BaselineConversation{Conversation: c.Handle, Inbox: c.Inbox, Team: at.Team, Routing: store.RoutingInputsOf(c),
+	item := store.BaselineConversation{Conversation: c.Handle, Inbox: c.Inbox, Team: at.Team, Routing: c.RoutingInputs(),
 		Assignee: at.Assignee, Offered: at.Offered, GaveUp: c.GaveUp, Asked: c.OfferedTo, AgainMs: at.AgainMs}
 	if c.Escalation != nil {
 		item.Tried = c.Escalation.Tried

@@ -49,7 +49,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	if !rec.HasRouting() {
 		return
 	}
-	rec.Routing = store.RoutingInputsOf(c)
+	rec.Routing = c.RoutingInputs()
 	if d := rec.Decision; d != nil && (rec.Event == store.OfferMade || d.Turn && d.Kind != store.DecidedOffer) {
 		rec.Routing.Paused = tx.paused
 	}
@@ -73,7 +73,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 // those with a planned skip.
 func withPausedMembers(s *store.State, team store.Team, c *store.Conversation, ch turnPick) turnPick {
 	if ch.Found && s.FeatureLevel >= store.CheckableSince && (lacksCursor(s, ch.cursor) || s.Members.Skipping.Len() > 0) {
-		ch.paused = store.PausedMembers(s, store.PolicyOverrideOf(c).ApplyTo(team), c, lacksCursor(s, ch.cursor))
+		ch.paused = s.PausedMembers(c.PolicyOverride().ApplyTo(team), c, lacksCursor(s, ch.cursor))
 	}
 	return ch
 }
@@ -84,7 +84,7 @@ const textsSince = 6
 // storeRecord appends a record to the event history; see Records.add. Free text goes to Texts, or
 // nowhere if the contact is already erased.
 func (tx *Tx) storeRecord(rec *store.Record) (store.RecordPosition, []byte) {
-	if tx.FeatureLevel < textsSince || !store.HasFreeText(rec) {
+	if tx.FeatureLevel < textsSince || !rec.HasFreeText() {
 		return tx.Records.Add(rec)
 	}
 	text := store.RecordText{Record: rec.ID, Contact: rec.Contact, Reason: rec.Reason, Tags: rec.Tags, Note: rec.Note}
@@ -98,14 +98,14 @@ func (tx *Tx) storeRecord(rec *store.Record) (store.RecordPosition, []byte) {
 
 // Redact returns a record that was read from an older state without the text that s hides.
 func Redact(s *store.State, rec store.Record) store.Record {
-	store.CompleteRecord(&s.Records, &rec)
+	s.Records.CompleteRecord(&rec)
 	return rec
 }
 
 // saveRevision saves a resource's current configuration as its newest revision. emit calls it for
 // every change event, so commands must store the row before they emit.
 func (tx *Tx) saveRevision(resource store.ResourceRef, event store.RecordID) {
-	row, ok := store.CurrentRevisionWithSeats(tx.State, resource, tx.seatBudget.listed)
+	row, ok := tx.State.CurrentRevisionWithSeats(resource, tx.seatBudget.listed)
 	if !ok {
 		return
 	}
@@ -128,7 +128,7 @@ func (tx *Tx) saveInitialRevision(resource store.ResourceRef, revision uint64) {
 	if _, kept := store.First(tx.Revisions.OfResource(resource)); kept || revision == 0 {
 		return
 	}
-	if row, ok := store.CurrentRevision(tx.State, resource); ok {
+	if row, ok := tx.State.CurrentRevision(resource); ok {
 		row.Revision = revision
 		tx.Revisions.Put(row)
 	}

@@ -48,7 +48,7 @@ func checkRevisions(t *testing.T, s *store.State) {
 		}
 	}
 	for resource, r := range newest {
-		now, _ := store.CurrentRevision(s, resource)
+		now, _ := s.CurrentRevision(resource)
 		if resource.Kind == store.ResourceAgent { // its number rises with its presence, too
 			now.Row, r.Row = withoutRevision(t, now), withoutRevision(t, r)
 		}
@@ -194,7 +194,7 @@ func TestRevisionsOfContacts(t *testing.T) {
 func TestRevisionsOfGroups(t *testing.T) {
 	h := newHarness(t)
 	h.state.Groups.Put(store.Group{Handle: 9, ID: "g", Name: "G", Members: []store.AgentHandle{3, 4}, Revision: 12})
-	r, ok := store.CurrentRevision(h.state, store.ResourceRef{Kind: store.ResourceGroup, Handle: 9})
+	r, ok := h.state.CurrentRevision(store.ResourceRef{Kind: store.ResourceGroup, Handle: 9})
 	row, err := store.DecodeRevisionRow[store.Group](r)
 	if !ok || err != nil || row.Name != "G" || len(row.Members) != 2 || r.Revision != 12 {
 		t.Fatalf("%+v, %v, %v", row, ok, err)
@@ -209,7 +209,7 @@ func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
 	h.state.Revisions = store.NewRevisions()
 	agent, _ := h.state.Agents.ByID(agentID(0))
 	resource := store.ResourceRef{Kind: store.ResourceAgent, Handle: uint64(agent.Handle)}
-	if r, ok := store.CurrentRevision(h.state, resource); !ok || r.Revision != agent.Revision || r.Actor != "" {
+	if r, ok := h.state.CurrentRevision(resource); !ok || r.Revision != agent.Revision || r.Actor != "" {
 		t.Fatalf("%+v, %v, want what there is, by nobody known", r, ok)
 	}
 	h.mustApply(PutAgent{ID: agentID(0), Name: "Ann", SortKey: "ann"})

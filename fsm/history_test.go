@@ -103,7 +103,7 @@ func TestHappenedSince(t *testing.T) {
 	h := newHarness(t)
 	h.createMarkedContacts()
 	before := h.state.Records.NewestRecordID()
-	if store.HasEventSince(h.state, before, store.ContactErased) {
+	if h.state.HasEventSince(before, store.ContactErased) {
 		t.Error("nobody has been erased yet")
 	}
 	h.mustApply(EraseContact{"x"})
@@ -113,19 +113,19 @@ func TestHappenedSince(t *testing.T) {
 		for later := range h.state.Records.From(rec.ID) {
 			want = want || later.ID != rec.ID && later.Event == store.ContactErased
 		}
-		if got := store.HasEventSince(h.state, rec.ID, store.TokenRevoked, store.ContactErased); got != want {
+		if got := h.state.HasEventSince(rec.ID, store.TokenRevoked, store.ContactErased); got != want {
 			t.Errorf("behind %v: %v, want %v", rec.ID, got, want)
 		}
 	}
-	if store.HasEventSince(h.state, before, store.TokenRevoked) {
+	if h.state.HasEventSince(before, store.TokenRevoked) {
 		t.Error("no token was revoked")
 	}
 	h.fillSegments(3)
-	if !store.HasEventSince(h.state, before, store.ContactErased) || store.HasEventSince(h.state, erased, store.ContactErased) {
+	if !h.state.HasEventSince(before, store.ContactErased) || h.state.HasEventSince(erased, store.ContactErased) {
 		t.Error("segments later it is found no more, or twice")
 	}
-	store.DeleteOldestSegment(&h.state.Records, false)
-	if !store.HasEventSince(h.state, before, store.TokenRevoked) {
+	h.state.Records.DeleteOldestSegment(false)
+	if !h.state.HasEventSince(before, store.TokenRevoked) {
 		t.Error("what was forgotten may have told of anything")
 	}
 }
@@ -272,7 +272,7 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 			after = want[from-1].ID
 		}
 		i := from
-		for rec := range store.PartialRecords(&h.state.Records, after) {
+		for rec := range h.state.Records.PartialRecords(after) {
 			got := *rec
 			if d := got.Decision; d != nil {
 				one := *d
@@ -410,7 +410,7 @@ func checkAssignmentEvents(t interface{ Fatalf(string, ...any) }, before, after 
 	}
 	for c := range after.Conversations.All() {
 		if got := assignees[c.Handle]; got != c.Assignment.Assignee {
-			rec, _ := store.NewestDecision(after, c)
+			rec, _ := after.NewestDecision(c)
 			t.Fatalf("%s is assigned to %d, but its events end with %d: %s %+v", c.ID, c.Assignment.Assignee, got, rec.Event, rec.Decision)
 		}
 	}

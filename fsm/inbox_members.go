@@ -82,7 +82,7 @@ func (c DeleteInboxAccess) apply(tx *Tx) (store.Result, error) {
 		return result, err
 	}
 	inbox, agent, _ := tx.findInboxAndAgent(c.Inbox, c.Agent)
-	if !store.AgentHasAccess(tx.State, inbox, agent.Handle) { // the agent may still have access through a group
+	if !tx.State.AgentHasAccess(inbox, agent.Handle) { // the agent may still have access through a group
 		tx.startJob(store.Job{Kind: store.JobRequeue, Agent: agent.Handle, Inbox: inbox.Handle, Trigger: store.InboxChanged})
 	}
 	return result, nil
@@ -135,7 +135,7 @@ func (tx *Tx) deleteInboxListEntry(id store.InboxID, agentID store.AgentID, list
 	entries := row.People.Roster(list)
 	at := slices.Index(*entries, store.RosterEntry{Agent: agent.Handle})
 	switch {
-	case at < 0 && store.IsOnInboxList(tx.State, inbox.Handle, list, agent.Handle):
+	case at < 0 && tx.State.IsOnInboxList(inbox.Handle, list, agent.Handle):
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is in the %s list of inbox %q only through a group; remove the agent from the group", agent.ID, list, inbox.ID)
 	case at < 0:
 		return store.Result{}, store.Reject(store.NotFound, "agent %q is not in the %s list of inbox %q", agent.ID, list, inbox.ID)

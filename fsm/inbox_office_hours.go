@@ -32,7 +32,7 @@ func (tx *Tx) outsideHoursAction(c *store.Conversation, inbox store.Inbox) store
 	if inbox.Mode == store.ModeManual {
 		return store.OutsideAssign
 	}
-	if rules := inbox.Rules.OfficeHours; rules.Hours != 0 && !store.IsScheduleOpen(tx.State, rules.Hours) {
+	if rules := inbox.Rules.OfficeHours; rules.Hours != 0 && !tx.State.IsScheduleOpen(rules.Hours) {
 		return rules.Outside
 	}
 	if behind, waits := oldestHeldOutsideHours(tx.State, inbox.Handle); waits && behind != c.Handle {
@@ -43,7 +43,7 @@ func (tx *Tx) outsideHoursAction(c *store.Conversation, inbox store.Inbox) store
 
 // routeHeldForSchedule routes the held conversations of all inboxes that use schedule, if it is open.
 func (tx *Tx) routeHeldForSchedule(schedule store.Schedule) {
-	if !store.IsScheduleOpen(tx.State, schedule.Handle) {
+	if !tx.State.IsScheduleOpen(schedule.Handle) {
 		return
 	}
 	for key := range tx.Inboxes.Hours.From(store.InboxScheduleKey{Schedule: schedule.Handle}) {
@@ -59,7 +59,7 @@ func (tx *Tx) routeHeldForSchedule(schedule store.Schedule) {
 // the inbox is open. trigger is recorded in the decisions. If the entry runs out of steps, a timer
 // continues.
 func (tx *Tx) routeHeldOutsideHours(inbox store.Inbox, trigger store.EventType) {
-	if h := inbox.Rules.Hours; inbox.Removed || h != 0 && !store.IsScheduleOpen(tx.State, h) {
+	if h := inbox.Rules.Hours; inbox.Removed || h != 0 && !tx.State.IsScheduleOpen(h) {
 		return
 	}
 	for {

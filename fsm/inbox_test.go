@@ -231,9 +231,9 @@ func TestScheduleQueriesForRules(t *testing.T) {
 	h.mustApply(put)
 	row, _ := h.state.Schedules.ByID("office")
 	ask := func() string {
-		said := []string{fmt.Sprint(store.IsScheduleOpen(h.state, row.Handle))}
+		said := []string{fmt.Sprint(h.state.IsScheduleOpen(row.Handle))}
 		for i := range 3 {
-			said = append(said, fmt.Sprint(store.IsOnShift(h.state, row.Handle, h.agentHandle(i))))
+			said = append(said, fmt.Sprint(h.state.IsOnShift(row.Handle, h.agentHandle(i))))
 		}
 		return strings.Join(said, " ")
 	}

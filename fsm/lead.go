@@ -109,7 +109,7 @@ func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.
 // tryOwnersForLead routes an unassigned lead that is bound for team to the owner of its contact or,
 // if there is none, of its account. It reports false if the caller must continue routing.
 func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.EventType) bool {
-	if owner := ownerOf(tx.State, store.ContactOf(tx.State, *lead)); owner != 0 {
+	if owner := ownerOf(tx.State, tx.State.ContactOf(*lead)); owner != 0 {
 		return tx.tryContactOwner(lead, inboxSettingsForLead(tx.State, team, form), owner, event)
 	}
 	return tx.tryAccountOwnerForLead(lead, team, form, event)
@@ -128,7 +128,7 @@ func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
 // adoptLead makes c the form's lead, if it is an open lead that a form's run is about to route.
 // Otherwise the contact's conversations would follow it to the new owner.
 func (tx *Tx) adoptLead(exec *ruleExecution, c *store.Conversation) {
-	if tx.FeatureLevel >= everyFormSince && exec.run.FromForm && store.ClosesOnAssignment(c) && c.Status == store.StatusOpen && !c.FromForm {
+	if tx.FeatureLevel >= everyFormSince && exec.run.FromForm && c.ClosesOnAssignment() && c.Status == store.StatusOpen && !c.FromForm {
 		c.FromForm = true
 		tx.Conversations.Put(*c)
 	}

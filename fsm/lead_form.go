@@ -194,7 +194,7 @@ func (tx *Tx) openMissingLeads() {
 	tx.rules.forms = nil
 	for _, form := range forms {
 		row, ok := tx.Contacts.Get(form.contact)
-		contact := store.MergeSurvivor(tx.State, row)
+		contact := tx.State.MergeSurvivor(row)
 		if !ok || contact.ErasedMs != 0 || contact.Blocked || form.hasLead(tx.State, contact.Handle) {
 			continue
 		}
@@ -223,7 +223,7 @@ func (tx *Tx) recordSubmission(lead *store.Conversation) {
 
 // isSubmissionRecord reports whether c is a lead from recordSubmission.
 func isSubmissionRecord(c *store.Conversation) bool {
-	return store.ClosesOnAssignment(c) && c.Assignment.Cause == store.CauseNoRule
+	return c.ClosesOnAssignment() && c.Assignment.Cause == store.CauseNoRule
 }
 
 // LeadChangedSince returns the contact's open lead, or else their newest one if the command seq or a later

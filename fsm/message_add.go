@@ -67,7 +67,7 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.InboxRemoved, "inbox %q was deleted; create it again, or send the message to another inbox", inbox.ID)
 	}
 
-	if contact := store.ContactOf(tx.State, row); inbound && contact.Blocked {
+	if contact := tx.State.ContactOf(row); inbound && contact.Blocked {
 		return tx.blockedContactResult(contact, inbox), nil
 	}
 	sentMs, _ := parseTime(c.SentAt)
@@ -88,12 +88,12 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		}
 	}
 	if tx.addInbound(&row, inbox, nil) {
-		tx.linkAwaitedConversations(store.ContactOf(tx.State, row))
+		tx.linkAwaitedConversations(tx.State.ContactOf(row))
 		return tx.conversationResult(false), nil
 	}
-	next := tx.newConversation(c.MintedID, inbox, store.ContactOf(tx.State, row))
+	next := tx.newConversation(c.MintedID, inbox, tx.State.ContactOf(row))
 	tx.markInbound(&next.Messages)
 	tx.routeNew(&next, inbox, "")
-	tx.linkAwaitedConversations(store.ContactOf(tx.State, next))
+	tx.linkAwaitedConversations(tx.State.ContactOf(next))
 	return tx.conversationResult(true), nil
 }

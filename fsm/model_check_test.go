@@ -116,7 +116,7 @@ func (w *invariantChecker) checkRecords(t *rapid.T, s *store.State, index uint64
 		w.checkQueueOrder(t, s, rec)
 	}
 	for handle := range touched {
-		c, _ := store.ConversationIncludingDeleted(s, handle) // a turn can be refunded after retention has deleted the conversation
+		c, _ := s.ConversationIncludingDeleted(handle) // a turn can be refunded after retention has deleted the conversation
 		var ids []store.RecordID
 		for at := c.Latest; at != 0; {
 			rec, ok := s.Records.At(at)
@@ -186,7 +186,7 @@ func (w *invariantChecker) checkChain(t *rapid.T, s *store.State) {
 			w.links[open] = link
 		}
 	}
-	for segment := range store.AllSegments(&s.Records) {
+	for segment := range s.Records.AllSegments() {
 		for data := segment.Data; len(data) > 0; {
 			length, n := binary.Uvarint(data)
 			framed := data[:n+int(length)]

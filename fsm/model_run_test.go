@@ -532,7 +532,7 @@ func (w *modelRun) agentName(h store.AgentHandle) string {
 }
 
 func (w *modelRun) describe(rec store.Record) string {
-	c, _ := store.ConversationIncludingDeleted(w.state, rec.Conversation)
+	c, _ := w.state.ConversationIncludingDeleted(rec.Conversation)
 	x := modelDecision{
 		conversation: string(c.ID), kind: rec.Decision.Kind.String(), trigger: rec.Decision.Trigger.String(),
 		before: w.agentName(rec.Decision.PreviousAssignee), assignee: w.agentName(rec.Decision.Assignee), cause: rec.Decision.Cause.String(),

@@ -86,7 +86,7 @@ func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 
 // isHeadOfLine reports whether the queued conversation c is first in its line.
 func isHeadOfLine(s *store.State, c store.Conversation) bool {
-	head, ok := s.Conversations.Lines.Next(store.LineKey{QueueLine: store.QueueLineOf(&c), QueueKey: store.QueueKey{Team: c.Assignment.Team}})
+	head, ok := s.Conversations.Lines.Next(store.LineKey{QueueLine: c.QueueLine(), QueueKey: store.QueueKey{Team: c.Assignment.Team}})
 	return ok && head.Handle == c.Handle
 }
 
@@ -122,7 +122,7 @@ func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.A
 	looks := maxLapScans
 	for head := range store.LineHeads(s.Conversations.Declined, team.Handle) {
 		c, _ := s.Conversations.Get(head.Handle)
-		if store.WasOffered(&c, agent) || c.Assignment.Cause == store.CauseDeclined {
+		if c.WasOffered(agent) || c.Assignment.Cause == store.CauseDeclined {
 			continue
 		}
 		if looks--; looks < 0 {

@@ -97,7 +97,7 @@ func TestAwayRequeueRunsInBatches(t *testing.T) {
 	}
 	losses := 0
 	gone, _ := h.state.Agents.ByID(agentID(0))
-	for range store.UnassignmentsOf(h.state, gone) {
+	for range h.state.UnassignmentsOf(gone) {
 		losses++
 	}
 	if losses != n {
@@ -127,7 +127,7 @@ func TestForgedPageTokenShowsNothing(t *testing.T) {
 	a, _ := h.state.Agents.ByID(agentID(0))
 	b, _ := h.state.Agents.ByID(agentID(1))
 	for _, at := range []store.RecordPosition{b.LatestPresence, a.LatestPresence + 1, 1, 1 << 60} {
-		for rec := range store.PresenceHistory(h.state, a, at) {
+		for rec := range h.state.PresenceHistory(a, at) {
 			t.Errorf("position %d shows %v", at, rec.ID)
 		}
 	}

@@ -21,7 +21,7 @@ func (tx *Tx) setQueueAlert(q *store.Queue, team store.Team, oldestMs int64) {
 // the timer was set for has left, it sets the timer for the current oldest instead.
 func (tx *Tx) emitQueueAlert(team store.Team) {
 	q, ok := tx.Queues.Get(team.Handle)
-	oldest, waiting := store.OldestQueued(tx.Conversations, team.Handle)
+	oldest, waiting := tx.Conversations.OldestQueued(team.Handle)
 	if !ok || !waiting {
 		return
 	}
@@ -41,7 +41,7 @@ func (tx *Tx) emitQueueAlert(team store.Team) {
 func OldestQueuedSince(s *store.State, attended bool) (sinceMs int64, ok bool) {
 	for q := range s.Queues.All() {
 		oldest, waits := s.Conversations.Ages.Next(store.QueueAgeKey{Team: q.Team})
-		if !waits || oldest.Team != q.Team || ok && oldest.SinceMs >= sinceMs || attended && !store.IsTeamAttended(s, q.Team) {
+		if !waits || oldest.Team != q.Team || ok && oldest.SinceMs >= sinceMs || attended && !s.IsTeamAttended(q.Team) {
 			continue
 		}
 		sinceMs, ok = oldest.SinceMs, true
@@ -64,7 +64,7 @@ func (tx *Tx) recordServeRate(rec *store.Record) {
 
 // markTeamUnstaffed starts an episode. Call it after emitting the record of the first conversation.
 func (tx *Tx) markTeamUnstaffed(team store.Team, standIn store.AgentHandle) {
-	if !team.Unattended && store.IsAbsent(tx.State, standIn) {
+	if !team.Unattended && tx.State.IsAbsent(standIn) {
 		team.Unattended = true
 		tx.Teams.Put(team)
 	}

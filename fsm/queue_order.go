@@ -72,7 +72,7 @@ func ordersAcrossTeams(s *store.State) bool { return s.FeatureLevel >= 6 }
 // hasSharedLimits reports whether an assignment in team can keep the agent from taking a conversation
 // elsewhere. If not, the order across teams does not matter.
 func hasSharedLimits(s *store.State, team store.Team) bool {
-	return ordersAcrossTeams(s) && (!store.HasNoLimits(s) || team.Rotation.OfferMs > 0 || hasAnyQueuedOverride(s))
+	return ordersAcrossTeams(s) && (!s.HasNoLimits() || team.Rotation.OfferMs > 0 || hasAnyQueuedOverride(s))
 }
 
 // serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
@@ -145,7 +145,7 @@ func (tx *Tx) firstReservedAhead(team store.Team, c *store.Conversation, agent s
 		if stands := r.Handle != tx.routing && !isReservationObsoleteFor(tx.State, &r, agent); stands || tx.FeatureLevel < queueOrderSince {
 			return r, stands
 		}
-		passed[store.ReservationClassOf(&r)] = r.QueueKey()
+		passed[r.ReservationClass()] = r.QueueKey()
 	}
 }
 
@@ -159,7 +159,7 @@ func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.A
 // wouldTakeFreedSlot reports whether the arriving conversation c would take a slot that the current
 // command has freed, before the queues are served. Only a policy override sees such a slot.
 func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {
-	return ordersAcrossTeams(tx.State) && store.PolicyOverrideOf(c) != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
+	return ordersAcrossTeams(tx.State) && c.PolicyOverride() != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
 		slices.ContainsFunc(tx.vacancies, func(v vacancy) bool { return v.Agent == agent })
 }
 

@@ -246,8 +246,8 @@ func (m *queueOrderModel) checkQueues() {
 	for team := range m.state.Teams.All() {
 		queue := slices.Collect(m.state.Conversations.QueueFrom(team.Handle, store.FirstInQueue))
 		for i := range queue {
-			if c := &queue[i]; store.QueuePosition(m.state, c) != i+1 || i > 0 && m.compare(queue[i-1], *c) > 0 {
-				m.t.Fatalf("entry %d: %s is out of order at %d, and has position %d", m.state.Index, c.ID, i+1, store.QueuePosition(m.state, c))
+			if c := &queue[i]; m.state.QueuePosition(c) != i+1 || i > 0 && m.compare(queue[i-1], *c) > 0 {
+				m.t.Fatalf("entry %d: %s is out of order at %d, and has position %d", m.state.Index, c.ID, i+1, m.state.QueuePosition(c))
 			}
 		}
 	}
@@ -304,7 +304,7 @@ func TestLineSearchAgreesWithScan(t *testing.T) {
 		var got, want []store.ConversationID
 		seen := map[store.QueueLine]bool{}
 		for c := range h.state.Conversations.Queue(team.Handle) {
-			if line := store.QueueLineOf(&c); c.Handle != without && !seen[line] && takes(&c, agent) {
+			if line := c.QueueLine(); c.Handle != without && !seen[line] && takes(&c, agent) {
 				want, seen[line] = append(want, c.ID), true
 			}
 		}

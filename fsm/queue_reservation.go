@@ -24,7 +24,7 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, event store.EventType) 
 		case done == nil:
 			done = map[store.ReservationClass]store.QueueKey{}
 		}
-		class, key := store.ReservationClassOf(&c), c.QueueKey()
+		class, key := c.ReservationClass(), c.QueueKey()
 		if isReservationObsoleteFor(tx.State, &c, agent) {
 			tx.rerouteReservation(&c)
 		} else if !tx.assignReservedInOrder(&c, event) {
@@ -194,7 +194,7 @@ func (tx *Tx) releaseWrapUpReservations(agent store.AgentHandle) {
 }
 
 func isReservationObsolete(s *store.State, c *store.Conversation) bool {
-	return store.IsReserved(c) && isReservationObsoleteFor(s, c, c.Assignment.ReservedFor)
+	return c.IsReserved() && isReservationObsoleteFor(s, c, c.Assignment.ReservedFor)
 }
 
 // reservationsDependingOn returns the conversations whose reservation can depend on who owns a
@@ -203,11 +203,11 @@ func reservationsDependingOn(s *store.State, contact *store.Contact) []store.Con
 	if s.Conversations.Reserved.Len() == 0 {
 		return nil
 	}
-	derived := slices.DeleteFunc(store.AccountMemberships(s, contact, nil), func(m store.AccountMembership) bool {
+	derived := slices.DeleteFunc(s.AccountMemberships(contact, nil), func(m store.AccountMembership) bool {
 		_, named := s.Agents.GetUnlessRemoved(m.Saved.Owner)
 		return named
 	})
-	handles := store.ReservationsOfAccounts(s, derived)
+	handles := s.ReservationsOfAccounts(derived)
 	for key := range s.Conversations.Live.From(store.ContactInboxKey{Contact: contact.Handle}) {
 		if key.Contact != contact.Handle {
 			break
@@ -299,7 +299,7 @@ func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
 	if tx.FeatureLevel < narrowReviewSince || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
-	if row.Owner != old.Owner || row.Blocked != old.Blocked || store.ContactCompanyHashes(tx.State, &row) != store.ContactCompanyHashes(tx.State, &old) {
+	if row.Owner != old.Owner || row.Blocked != old.Blocked || tx.State.ContactCompanyHashes(&row) != tx.State.ContactCompanyHashes(&old) {
 		tx.scheduleObsoleteReviews(append(reservationsDependingOn(tx.State, &old), reservationsDependingOn(tx.State, &row)...))
 	}
 }
@@ -309,12 +309,12 @@ func companyFor(s *store.State, c *store.Conversation, cause store.AssignmentCau
 	if cause != store.CauseAccountOwnerAbsent && (cause != store.CauseOwnerWrapUp || s.Inboxes.ByCompany.Len() == 0) {
 		return ""
 	}
-	return store.ContactCompanyHashes(s, new(store.ContactOf(s, *c)))
+	return s.ContactCompanyHashes(new(s.ContactOf(*c)))
 }
 
 // refreshCompany updates Assignment.Company after the contact or the company field has changed.
 func (tx *Tx) refreshCompany(c store.Conversation) {
-	if tx.FeatureLevel < narrowReviewSince || !store.IsReserved(&c) {
+	if tx.FeatureLevel < narrowReviewSince || !c.IsReserved() {
 		return
 	}
 	if company := companyFor(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {

@@ -113,6 +113,6 @@ func searchEligible(s *store.State, team store.Team, agent store.AgentHandle) (l
 		return lineSearch{}, false
 	}
 	return lineSearch{team: team.Handle, agent: agent, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
-		return (store.PolicyOverrideOf(c) != store.PolicyOverride{} || eligible(agent)) && isEligibleFor(s, team, c, agent)
+		return (c.PolicyOverride() != store.PolicyOverride{} || eligible(agent)) && isEligibleFor(s, team, c, agent)
 	}}, true
 }

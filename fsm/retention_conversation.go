@@ -82,7 +82,7 @@ const (
 
 // deleteExpiredConversations runs the next batch of a round, if it is due.
 func (tx *Tx) deleteExpiredConversations() {
-	if due, ok := store.ConversationRetentionDue(tx.State); !ok || due > tx.NowMs {
+	if due, ok := tx.State.ConversationRetentionDue(); !ok || due > tx.NowMs {
 		return
 	}
 	lifeMs := tx.Settings.Retention.LifetimeMs()

@@ -69,7 +69,7 @@ func TestPutRetention(t *testing.T) {
 		t.Errorf("put twice: %+v, and it was %+v", again, put)
 	}
 	h.mustApply(PutRetention{})
-	if _, due := store.ConversationRetentionDue(h.state); due || h.state.Settings.Retention.ClosedDays != 0 {
+	if _, due := h.state.ConversationRetentionDue(); due || h.state.Settings.Retention.ClosedDays != 0 {
 		t.Error("they are kept for ever, and an entry is due for them")
 	}
 }
@@ -145,7 +145,7 @@ func TestCustomerReturnsAfterRetentionDeletion(t *testing.T) {
 	h.nowMs += 8 * store.DayMs
 	h.runRetentionRound()
 
-	if row, ever := store.ConversationIncludingDeleted(h.state, decided.Conversation); !ever || row.ID != "c" || row.Assignment.Assignee != had {
+	if row, ever := h.state.ConversationIncludingDeleted(decided.Conversation); !ever || row.ID != "c" || row.Assignment.Assignee != had {
 		t.Fatalf("what is left of it: %+v", row)
 	}
 	for _, c := range []Command{ReopenConversation{"c"}, UndoDecision{Decision: decided.ID.String()},
@@ -224,7 +224,7 @@ func TestForgetArchived(t *testing.T) {
 	if kept := h.state.Settings.Retention; !kept.Archived {
 		t.Fatalf("copies are not meant when nothing is said: %+v", kept)
 	}
-	if _, due := store.ConversationRetentionDue(h.state); due {
+	if _, due := h.state.ConversationRetentionDue(); due {
 		t.Error("an entry is due for what the leader has to copy first")
 	}
 	h.nowMs += 7*store.DayMs - 1

@@ -49,7 +49,7 @@ func (c PutHistoryRetention) apply(tx *Tx) (store.Result, error) {
 // expired. A quiet cluster can take years to fill a segment, so a segment may lose only its front.
 func expireOldestSegment(r *store.Records, expired func(recordMs int64) bool) {
 	if len(r.Full) > 0 && expired(r.RetainedSegment(1).FirstMs) {
-		store.DeleteOldestSegment(r, false)
+		r.DeleteOldestSegment(false)
 		return
 	}
 	// The records of an entry have one time. An entry that continues in the next segment has
@@ -100,15 +100,15 @@ func measureEntryRecords(data []byte, index uint64) (last store.RecordID, size i
 // records, while the chain hash covers all existing ones.
 func (tx *Tx) deleteExpiredRecords() {
 	for range store.DeleteBatchSize {
-		due, early, ok := store.SurplusRecordsDue(tx.State)
+		due, early, ok := tx.State.SurplusRecordsDue()
 		tooLarge := ok && (early || due <= tx.NowMs)
-		expiry, expires := store.HistoryDue(tx.State)
+		expiry, expires := tx.State.HistoryDue()
 		if !tooLarge && (!expires || expiry > tx.NowMs) || !tx.takeStep() {
 			return
 		}
 		before := tx.Records
 		if tooLarge {
-			store.DeleteOldestSegment(&tx.Records, due > tx.NowMs)
+			tx.Records.DeleteOldestSegment(due > tx.NowMs)
 		} else {
 			expireOldestSegment(&tx.Records, func(ms int64) bool { return tx.Settings.History.ExpiresMs(ms) <= tx.NowMs })
 		}

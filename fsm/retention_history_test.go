@@ -21,7 +21,7 @@ func verifyChain(t testing.TB, s *store.State) {
 			sum.Sum(link[:0])
 		}
 	}
-	for _, rec := range store.PackedRecords(&s.Records) {
+	for _, rec := range s.Records.PackedRecords() {
 		if rec.ID.Compare(s.Deleted.Last) <= 0 {
 			continue
 		}
@@ -44,7 +44,7 @@ func verifyChain(t testing.TB, s *store.State) {
 // fillSegments opens conversations until so many segments have been begun.
 func (h *harness) fillSegments(segments uint64) {
 	h.t.Helper()
-	for h.state.Deleted.Segments+uint64(store.SegmentCount(&h.state.Records)) < segments {
+	for h.state.Deleted.Segments+uint64(h.state.Records.SegmentCount()) < segments {
 		h.keyCount++
 		h.mustApply(openCommands(fmt.Sprint("fill", h.keyCount, "-"), 60)...)
 	}
@@ -62,7 +62,7 @@ func TestRecordsAreBounded(t *testing.T) {
 		t.Fatalf("%d segments are forgotten on the day they were written", f.Segments)
 	}
 	wrote := h.nowMs
-	if due, ok := store.RecordsDue(h.state); !ok || due != wrote+store.KeyLifetimeMs+1 {
+	if due, ok := h.state.RecordsDue(); !ok || due != wrote+store.KeyLifetimeMs+1 {
 		t.Errorf("records are due at %d, %v, want %d", due, ok, wrote+store.KeyLifetimeMs+1)
 	}
 	all := slices.Collect(h.state.Records.From(store.RecordID{}))
@@ -87,13 +87,13 @@ func TestRecordsAreBounded(t *testing.T) {
 	if kept[0].ID.N != 0 || h.state.Records.OldestRecordID() != kept[0].ID || !f.HasDeletedAfter(store.RecordID{Index: f.Last.Index, N: f.Last.N - 1}) || f.HasDeletedAfter(f.Last) {
 		t.Errorf("what is kept begins with %s, in the middle of an entry", kept[0].ID)
 	}
-	if _, ok := h.state.Records.ByID(f.Last); ok || !store.IsHistoryTruncated(h.state, first) || store.IsHistoryTruncated(view, first) {
+	if _, ok := h.state.Records.ByID(f.Last); ok || !h.state.IsHistoryTruncated(first) || view.IsHistoryTruncated(first) {
 		t.Error("what is forgotten is still found, or a view has lost it")
 	}
 	if got := slices.Collect(view.Records.From(store.RecordID{})); len(got) != len(all) {
 		t.Errorf("a view made before has %d records, of %d", len(got), len(all))
 	}
-	if _, ok := store.RecordsDue(h.state); ok {
+	if _, ok := h.state.RecordsDue(); ok {
 		t.Error("something is due though the records are within their limit")
 	}
 }
@@ -134,7 +134,7 @@ func TestRecordsHardBound(t *testing.T) {
 		}
 		verifyChain(t, h.state)
 		for c := range twin.Conversations.All() {
-			if rec, ok := twin.Records.At(c.Opening); ok == store.IsHistoryTruncated(twin, c) || ok && rec.Conversation != c.Handle {
+			if rec, ok := twin.Records.At(c.Opening); ok == twin.IsHistoryTruncated(c) || ok && rec.Conversation != c.Handle {
 				t.Fatalf("the opening of %s is %+v, %v", c.ID, rec, ok)
 			}
 		}
@@ -244,7 +244,7 @@ func TestHistoryExpires(t *testing.T) {
 			}
 			h.writeFreeText(store.ConversationID(fmt.Sprint("c", round)), "p", "text")
 			if round%13 == 8 {
-				h.fillSegments(h.state.Deleted.Segments + uint64(store.SegmentCount(&h.state.Records)) + 1)
+				h.fillSegments(h.state.Deleted.Segments + uint64(h.state.Records.SegmentCount()) + 1)
 			}
 		}
 		if !bytes.Equal(snapshotBytes(t, h.state), snapshotBytes(t, twin.state)) {
@@ -270,7 +270,7 @@ func checkHistory(t *testing.T, s *store.State, written []store.Record) []store.
 	}
 	texts, about := 0, 0
 	for _, rec := range kept {
-		texts += int(store.BoolToBit(store.HasFreeText(&rec)))
+		texts += int(store.BoolToBit(rec.HasFreeText()))
 		about += int(store.BoolToBit(rec.Conversation != 0))
 	}
 	for c := range s.Conversations.All() {
@@ -304,7 +304,7 @@ func TestExpiredHistoryAtTheBoundary(t *testing.T) {
 	if w := h.webhook("crm"); w.Missed == 0 || w.Position != h.state.Deleted.Last {
 		t.Errorf("the webhook: %+v", w.WebhookProgress)
 	}
-	if !store.IsHistoryTruncated(h.state, h.conversation("c")) {
+	if !h.state.IsHistoryTruncated(h.conversation("c")) {
 		t.Error("the conversation's history does not say that it is truncated")
 	}
 	h.mustApply(AssignConversation{Conversation: "c", Agent: agentID(1)}, CloseConversation{"c"})

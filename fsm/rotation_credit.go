@@ -33,7 +33,7 @@ func creditFor(s *store.State, team store.Team, c *store.Conversation, cursor st
 func oldestCredit(s *store.State, team store.Team, c *store.Conversation, cursor store.Cursor, out []uint32) (store.TurnCredit, bool) {
 	for credit := range s.Credits.UnspentOfTeam(cursor.Team) {
 		m, seated := s.Members.Lookup(cursor.Team, credit.Agent)
-		if seated && !slices.Contains(out, uint32(m.Agent)) && (m.Verdict == rotation.Eligible || store.PolicyOverrideOf(c) != store.PolicyOverride{}) && credit.ExpiresMs >= s.NowMs && credit.AppliesTo(cursor) && isEligibleFor(s, team, c, credit.Agent) {
+		if seated && !slices.Contains(out, uint32(m.Agent)) && (m.Verdict == rotation.Eligible || c.PolicyOverride() != store.PolicyOverride{}) && credit.ExpiresMs >= s.NowMs && credit.AppliesTo(cursor) && isEligibleFor(s, team, c, credit.Agent) {
 			if s.FeatureLevel < FairShareSince || credit.Seq == m.ReturnSeq || hasOtherEligibleMember(s, team, c, append(slices.Clip(out), uint32(m.Agent))) {
 				return credit, true
 			}
@@ -60,11 +60,11 @@ func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPic
 		lacksCursor(tx.State, ch.cursor) || store.TurnMovesMember(team, ch.cursor) {
 		return
 	}
-	team = store.PolicyOverrideOf(c).ApplyTo(team)
-	ring, from := store.RingOf(tx.State, team, ch.cursor)
+	team = c.PolicyOverride().ApplyTo(team)
+	ring, from := tx.State.RingOf(team, ch.cursor)
 	demand, score := criteriaOf(tx.State, c), func(uint32) uint32 { return 0 }
 	if team.Rotation.Strategy.PicksLowest() {
-		score = store.ScoreFunc(tx.State, team, c.Inbox)
+		score = tx.State.ScoreFunc(team, c.Inbox)
 	}
 	passed := ch.Passed
 	if len(passed) == rotation.PassedOverLimit {

@@ -30,7 +30,7 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 		}
 		tx.resetRateTimer(&row, team)
 	}
-	row.Verdict = store.MemberVerdict(tx.State, team, agent, row, store.PolicyOverride{})
+	row.Verdict = tx.State.MemberVerdict(team, agent, row, store.PolicyOverride{})
 	row = tx.updateReturnCredit(team, m, row)
 	if isPresentVerdict(row.Verdict) && !isPresentVerdict(m.Verdict) {
 		tx.markTeamStaffed(team.Handle)
@@ -56,14 +56,14 @@ func isPresentVerdict(v rotation.Verdict) bool {
 // isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the
 // caller must have checked the agent's stored verdict.
 func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
-	if store.WasOffered(c, agent) || !criteriaOf(s, c).allowsWithCapacity(agent) {
+	if c.WasOffered(agent) || !criteriaOf(s, c).allowsWithCapacity(agent) {
 		return false
 	}
-	if store.PolicyOverrideOf(c) == (store.PolicyOverride{}) {
+	if c.PolicyOverride() == (store.PolicyOverride{}) {
 		return true
 	}
 	m, seated := s.Members.Lookup(team.Handle, agent)
-	return seated && store.MemberVerdictFor(s, store.PolicyOverrideOf(c).ApplyTo(team), c, m) == rotation.Eligible
+	return seated && s.MemberVerdictFor(c.PolicyOverride().ApplyTo(team), c, m) == rotation.Eligible
 }
 
 // conversationRing is a ring with verdicts for one specific conversation.
@@ -76,7 +76,7 @@ type conversationRing struct {
 
 // ringForConversation returns ring with verdicts for c. team must already have c's override applied.
 func ringForConversation(s *store.State, team store.Team, c *store.Conversation, d assigneeCriteria, ring rotation.Ring) rotation.Ring {
-	own := store.PolicyOverrideOf(c) != store.PolicyOverride{}
+	own := c.PolicyOverride() != store.PolicyOverride{}
 	if !own && !d.canExclude() && len(c.OfferedTo) == 0 {
 		return ring // the stored verdicts suffice
 	}
@@ -92,7 +92,7 @@ func ringForConversation(s *store.State, team store.Team, c *store.Conversation,
 func overrideVerdictFunc(s *store.State, team store.Team, c *store.Conversation) func(store.AgentHandle) rotation.Verdict {
 	return func(agent store.AgentHandle) rotation.Verdict {
 		m, _ := s.Members.Lookup(team.Handle, agent)
-		return store.MemberVerdictFor(s, team, c, m)
+		return s.MemberVerdictFor(team, c, m)
 	}
 }
 
@@ -108,7 +108,7 @@ func (r *conversationRing) verdict(seat rotation.Seat) rotation.Verdict {
 	switch {
 	case verdict == rotation.Eligible && r.demand.isAtCapacity != nil && r.demand.isAtCapacity(agent):
 		return rotation.AtCapacity
-	case (verdict == rotation.Eligible || verdict == rotation.Offered) && store.WasOffered(r.c, agent):
+	case (verdict == rotation.Eligible || verdict == rotation.Offered) && r.c.WasOffered(agent):
 		return rotation.Declined
 	default:
 		return verdict
@@ -138,7 +138,7 @@ func (r *conversationRing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] 
 			return
 		}
 		for key := range r.Ring.Eligible(cursor) {
-			if agent := store.AgentHandle(key.Agent); r.demand.allowsWithCapacity(agent) && !store.WasOffered(r.c, agent) && !yield(key) {
+			if agent := store.AgentHandle(key.Agent); r.demand.allowsWithCapacity(agent) && !r.c.WasOffered(agent) && !yield(key) {
 				return
 			}
 		}
@@ -158,7 +158,7 @@ type assigneeCriteria struct {
 
 // criteriaOf returns the demand of a conversation. All sources of demands are combined here.
 func criteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
-	serving, requires := servingInbox(s, *c), store.EffectiveRequirement(c)
+	serving, requires := servingInbox(s, *c), c.EffectiveRequirement()
 	d := assigneeCriteria{state: s, isAtCapacity: atCapacityFunc(s, c, serving)}
 	if requires.IsZero() && !serving.RestrictsAgents() {
 		return d
@@ -174,7 +174,7 @@ func criteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
 
 // needOfInbox returns the need that the assignee is allowed by the inbox's lists.
 func needOfInbox(s *store.State, inbox store.Inbox) store.RequirementPart {
-	return store.RequirementPart{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return store.InboxAllowsAgent(s, inbox, a.Handle) }}
+	return store.RequirementPart{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return s.InboxAllowsAgent(inbox, a.Handle) }}
 }
 
 // atCapacityFunc returns a function that reports whether an agent is at the capacity of c's inbox, or

@@ -21,7 +21,7 @@ func (tx *Tx) addToTotal(handle store.TeamHandle, d *store.Decision) {
 	if !member {
 		return
 	}
-	m.Total = store.TeamScoreboard(tx.State, team).TotalOf(m)
+	m.Total = tx.State.TeamScoreboard(team).TotalOf(m)
 	m.Total.Count++
 	if offer, _ := tx.Offers.Get(tx.offer); !d.UsedCredit() && (d.Kind != store.DecidedOffer || offer.Credit == 0) {
 		m.Total.Level++
@@ -50,7 +50,7 @@ func (tx *Tx) resetTotalsIfChanged(old, row store.Team) {
 // withTurnCounted returns m with one more turn in their level, if the team keeps totals.
 func withTurnCounted(s *store.State, team store.Team, m store.Member) store.Member {
 	if team.Rotation.Strategy == store.FewestGiven {
-		m.Total = store.TeamScoreboard(s, team).TotalOf(m)
+		m.Total = s.TeamScoreboard(team).TotalOf(m)
 		m.Total.Level++
 	}
 	return m
@@ -157,8 +157,8 @@ func (tx *Tx) ownerChosenByAgent(row, old store.Contact) bool {
 	case row.Owner != old.Owner || old.OwnerByAgent:
 		return true
 	}
-	before := store.AccountMemberships(tx.State, &old, nil)
-	return slices.ContainsFunc(store.AccountMemberships(tx.State, &row, nil), func(m store.AccountMembership) bool { return !slices.ContainsFunc(before, m.SameAccount) })
+	before := tx.State.AccountMemberships(&old, nil)
+	return slices.ContainsFunc(tx.State.AccountMemberships(&row, nil), func(m store.AccountMembership) bool { return !slices.ContainsFunc(before, m.SameAccount) })
 }
 
 // saveFormerMemberCounts stores what a leaving member must not lose by rejoining.

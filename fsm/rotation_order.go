@@ -16,7 +16,7 @@ func (tx *Tx) rankNumberFunc(team store.Team, before store.RingOrder, old []rota
 	if team.Rotation.Order != store.OrderLeastRecent || before == store.OrderLeastRecent {
 		return func(_ store.Agent, position uint32) uint32 { return position }
 	}
-	cursor := store.CursorAt(tx.State, store.CursorKey{Team: team.Handle})
+	cursor := tx.State.CursorAt(store.CursorKey{Team: team.Handle})
 	waited := make(map[uint32]uint32, len(old))
 	for seat := range rotation.Seats(old).After(cursor.Key()) {
 		waited[seat.Agent] = uint32(len(waited))

@@ -49,7 +49,7 @@ func pickNextExcept(s *store.State, team store.Team, c *store.Conversation, excl
 // pickNextSkipping is like pickNextExcept, but treats the agents in out as skipping this turn.
 func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, out []uint32) turnPick {
 	demand := criteriaOf(s, c)
-	team = store.PolicyOverrideOf(c).ApplyTo(team)
+	team = c.PolicyOverride().ApplyTo(team)
 	ch := turnPick{kind: store.DecidedRotation, cursor: cursorFor(s, team, c, demand)}
 	if team.Rotation.Strategy == store.LeastOpen {
 		ch.kind = store.DecidedLeastOpen
@@ -67,9 +67,9 @@ func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, ex
 	}
 	start, byWait := ch.cursor, lacksCursor(s, ch.cursor)
 	if byWait {
-		start = store.CursorAt(s, store.CursorKey{Team: team.Handle, Inbox: start.Inbox})
+		start = s.CursorAt(store.CursorKey{Team: team.Handle, Inbox: start.Inbox})
 	}
-	ring, from := store.RingOf(s, team, start)
+	ring, from := s.RingOf(team, start)
 	ring = ringForConversation(s, team, c, demand, ring)
 	if len(out) > 0 {
 		ring = store.SkippingRing{Ring: ring, Out: out, Excluded: excluded}
@@ -78,7 +78,7 @@ func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, ex
 	case byWait:
 		ch.pickByLongestWait(s, team, c.Inbox, ring, from)
 	case team.Rotation.Strategy.PicksLowest():
-		ch.Turn = rotation.LeastOpen(ring, from, store.ScoreFunc(s, team, c.Inbox))
+		ch.Turn = rotation.LeastOpen(ring, from, s.ScoreFunc(team, c.Inbox))
 	default:
 		ch.Turn = store.NextTurn(team, ring, from, ch.cursor.Slot)
 	}
@@ -99,7 +99,7 @@ func cursorFor(s *store.State, team store.Team, c *store.Conversation, d assigne
 	if team.Rotation.Per == store.PerInbox {
 		at.Inbox = servingInbox(s, *c).Handle
 	}
-	return store.CursorAt(s, at)
+	return s.CursorAt(at)
 }
 
 // consumeTurn takes the chosen turn. It advances the cursor to the picked member or, if they went
@@ -208,7 +208,7 @@ func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox sto
 	}
 	score := func(uint32) uint32 { return 0 }
 	if team.Rotation.Strategy.PicksLowest() {
-		score = store.ScoreFunc(s, team, inbox)
+		score = s.ScoreFunc(team, inbox)
 	}
 	order, claimants := waitOrder{s.Members, team.Handle}, make([]turnCandidate, 0, team.Members)
 	var next turnCandidate
@@ -244,7 +244,7 @@ func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox sto
 
 // sharedRingOf returns the row with the balances of a cursor's team or inbox.
 func sharedRingOf(s *store.State, cursor store.Cursor) store.Cursor {
-	return store.CursorAt(s, store.CursorKey{Team: cursor.Team, Inbox: cursor.Inbox, Restriction: store.SharedRingRestriction})
+	return s.CursorAt(store.CursorKey{Team: cursor.Team, Inbox: cursor.Inbox, Restriction: store.SharedRingRestriction})
 }
 
 // updateRingBalances updates the balances for a turn that was picked by balance, and drops those of
@@ -292,7 +292,7 @@ func (tx *Tx) recordMemberTurn(ch turnPick) {
 		if ch.cursor.Restriction == "" {
 			return
 		}
-		tx.Cursors.Put(store.CursorAt(tx.State, at))
+		tx.Cursors.Put(tx.State.CursorAt(at))
 	}
 	m, _ := tx.Members.Lookup(ch.cursor.Team, store.AgentHandle(ch.Next.Agent))
 	m.LastTurn = store.RecordID{Index: tx.Index, N: tx.records}

@@ -46,7 +46,7 @@ func (tx *Tx) routeWithoutRules(c *store.Conversation, inbox store.Inbox, event 
 // routeDuringOfficeHours is routeWithoutRules without the check of office hours.
 func (tx *Tx) routeDuringOfficeHours(c *store.Conversation, inbox store.Inbox, event store.EventType) {
 	tx.subject = c.Handle
-	contact := store.ContactOf(tx.State, *c)
+	contact := tx.State.ContactOf(*c)
 	owner := ownerOf(tx.State, contact)
 	switch {
 	case tx.tryExplicitDestination(c, event):
@@ -311,7 +311,7 @@ func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store
 	}
 	left := *c // c as the rules will see it
 	left.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: tx.NowMs, Team: inbox.Team}
-	about := store.ConditionContext{State: tx.State, Conversation: &left, Contact: store.ContactOf(tx.State, *c)}
+	about := store.ConditionContext{State: tx.State, Conversation: &left, Contact: tx.State.ContactOf(*c)}
 	var missed []store.UnmatchedRule
 	for _, on := range tx.triggersOf(c, event) {
 		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact}, about)

@@ -114,15 +114,15 @@ func (a directAssignment) failedChecksInOrder(tx *Tx) agentChecks {
 func (a directAssignment) failedStaticChecks(s *store.State, required agentChecks) (failed agentChecks) {
 	serving := servingInbox(s, *a.conversation)
 	agent, _ := s.Agents.Get(a.agent)
-	if !store.AgentHasAccess(s, *cmp.Or(a.inbox, &serving), a.agent) {
+	if !s.AgentHasAccess(*cmp.Or(a.inbox, &serving), a.agent) {
 		if failed = checkAccess; agent.Role == store.RoleAdmin {
 			failed = checkAdminAccess
 		}
 	}
 	_, member := s.Members.Lookup(a.team, a.agent)
-	return failed | failIf(!store.InboxAllowsAgent(s, serving, a.agent), checkInboxMember) |
+	return failed | failIf(!s.InboxAllowsAgent(serving, a.agent), checkInboxMember) |
 		failIf(a.team != 0 && !member, checkTeamMember) |
-		failIf(store.ExcludesAgent(s, a.conversation, a.agent), checkNotExcluded) |
+		failIf(s.ExcludesAgent(a.conversation, a.agent), checkNotExcluded) |
 		failIf(required&checkSkills != 0 && !criteriaOf(s, a.conversation).allows(a.agent), checkSkills) |
 		failIf(agent.Pending, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
 }
@@ -139,20 +139,20 @@ func (a directAssignment) failedPresenceChecks(s *store.State, required agentChe
 }
 
 func (a directAssignment) failedLimitChecks(s *store.State, required agentChecks) (failed agentChecks) {
-	if required&checkLimits == 0 || store.HasNoLimits(s) {
+	if required&checkLimits == 0 || s.HasNoLimits() {
 		return 0
 	}
 	c, mayHold := a.conversation, directRoutes[a.route].mayHold
 	if mayHold {
 		failed = failIf(wouldExceedLimit(s, c, store.Assignment{Team: a.team, Assignee: a.agent}), checkCapacity)
 	} else {
-		failed = failIf(store.IsAtCapacityFor(s, c, a.team, a.agent), checkCapacity)
+		failed = failIf(s.IsAtCapacityFor(c, a.team, a.agent), checkCapacity)
 	}
 	if mayHold && (c.Assignment.Assignee == a.agent || c.Assignment.Offered == a.agent) {
 		return failed
 	}
 	m, member := s.Members.Lookup(a.team, a.agent)
-	return failed | failIf(member && store.IsRateLimited(s, m), checkQuota) | failIf(store.IsInWrapUp(s, a.agent), checkWrapUp)
+	return failed | failIf(member && s.IsRateLimited(m), checkQuota) | failIf(s.IsInWrapUp(a.agent), checkWrapUp)
 }
 
 func failIf(condition bool, check agentChecks) agentChecks {

@@ -171,7 +171,7 @@ func reachesDirectly(t *testing.T, level uint32, route directRoute, strict bool,
 	fail(s)
 	s.save()
 	directRouteCases[route].run(s)
-	rec, _ := store.NewestDecision(s.state, s.conversation("c"))
+	rec, _ := s.state.NewestDecision(s.conversation("c"))
 	return s.state.Agents.IDOf(rec.Decision.Assignee) == "z" && !rec.Decision.Turn
 }
 
@@ -245,7 +245,7 @@ func TestFallbackWithoutAccessWarnsAndIsExplained(t *testing.T) {
 		t.Errorf("onward_nobody must be returned once the fallback agent has no access: %+v", outcomes)
 	}
 	directRouteCases[routeFallback].run(s)
-	rec, _ := store.NewestDecision(s.state, s.conversation("c"))
+	rec, _ := s.state.NewestDecision(s.conversation("c"))
 	last := rec.Decision.Skipped[len(rec.Decision.Skipped)-1]
 	if got := fmt.Sprint(rec.Decision.Kind, " ", s.state.Agents.IDOf(last.Agent), " ", last.Verdict); got != "waiting z no_access" {
 		t.Errorf("the decision is %q", got)

@@ -88,7 +88,7 @@ func (tx *Tx) assignReserved(c *store.Conversation, owner store.AgentHandle, tri
 	switch cause := c.Assignment.Cause; {
 	case cause == store.CauseMode:
 		d.Kind = store.DecidedDefaultAssignee
-	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && store.ContactOf(tx.State, *c).Owner != owner:
+	case (cause == store.CauseAccountOwnerAbsent || cause == store.CauseOwnerWrapUp) && tx.State.ContactOf(*c).Owner != owner:
 		d = reservedAccountOwner(tx.State, c).decision(tx.State, trigger, 0)
 	}
 	tx.setAssignment(c, store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: owner}, d, store.ConversationAssigned)
@@ -107,14 +107,14 @@ func accountOwnerOf(s *store.State, c *store.Conversation, inbox store.Inbox) (o
 	if inbox.SameCompany == nil {
 		return owner, false
 	}
-	contact := store.ContactOf(s, *c)
+	contact := s.ContactOf(*c)
 	if contact.Blocked || ownerOf(s, contact) != 0 {
 		return owner, false
 	}
-	accounts := store.AccountMemberships(s, &contact, inbox.SameCompany)
+	accounts := s.AccountMemberships(&contact, inbox.SameCompany)
 	for i, m := range accounts {
 		accounts[i].IgnoreAgentChoices = inbox.Rules.Reassign == store.ReassignSupervisors
-		if agent, colleague := store.AccountOwner(s, accounts[i:i+1]); agent != 0 {
+		if agent, colleague := s.AccountOwner(accounts[i : i+1]); agent != 0 {
 			return accountOwner{agent, m.Saved.Handle, colleague}, true
 		}
 	}
@@ -150,7 +150,7 @@ func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event st
 	case failed&^(checkPresence|checkLimits) != 0: // waiting would not help
 	case failed == 0:
 		if tx.FeatureLevel >= store.OwnersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
-			own := ownerOf(tx.State, store.ContactOf(tx.State, *c))
+			own := ownerOf(tx.State, tx.State.ContactOf(*c))
 			return own != 0 && tx.tryContactOwner(c, inbox, own, event) || tx.tryAccountOwner(c, inbox, event)
 		}
 		tx.setAssignment(c,

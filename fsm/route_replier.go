@@ -52,7 +52,7 @@ func isAssignedByActing(s *store.State, c store.Conversation, by store.Agent) bo
 // allowed by the inbox's lists.
 func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, agent store.AgentHandle) bool {
 	if team.Handle == 0 {
-		return store.InboxAllowsAgent(s, inbox, agent)
+		return s.InboxAllowsAgent(inbox, agent)
 	}
 	_, member := s.Members.Lookup(team.Handle, agent)
 	return member
@@ -79,7 +79,7 @@ func (tx *Tx) isReopenerBarred(c store.Conversation, agent store.AgentHandle) bo
 	if by, known := actingAgent(tx.State, tx.actor); !known || by.Handle != agent {
 		return false
 	}
-	if rec, ok := store.NewestDecision(tx.State, c); ok && rec.Decision.Cause == store.CauseClosed {
+	if rec, ok := tx.State.NewestDecision(c); ok && rec.Decision.Cause == store.CauseClosed {
 		c.Assignment.Assignee = rec.Decision.PreviousAssignee // so that unassign_on_close is no way around the setting
 	}
 	return tx.isReassignmentBarred(c, agent)

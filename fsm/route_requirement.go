@@ -29,7 +29,7 @@ func checkSkillLevels(c *store.Validator, levels map[string]uint8, skills []stri
 
 // nextRelaxStep returns the wait after which c's next step is due, or 0 if none is left.
 func nextRelaxStep(c *store.Conversation) (seconds uint32) {
-	for _, need := range store.StatedRequirement(c).Skills {
+	for _, need := range c.StatedRequirement().Skills {
 		for _, step := range need.Relax {
 			if step.AfterSeconds > c.Relaxation.OrZero().Seconds && (seconds == 0 || step.AfterSeconds < seconds) {
 				seconds = step.AfterSeconds
@@ -102,9 +102,9 @@ func recordStepConstraints(s *store.State, c *store.Conversation, step *store.As
 		override.Strategy = 1 + uint8(strategy)
 	}
 	if step.Schedule != "" {
-		override.Shift, _ = store.ScheduleHandleByID(s, step.Schedule)
+		override.Shift, _ = s.ScheduleHandleByID(step.Schedule)
 	}
 	c.Home = team.Handle
-	next := store.RuleConstraints{Team: team.Handle, Requires: step.RequirementFor(store.ContactOf(s, *c)), Override: override}
+	next := store.RuleConstraints{Team: team.Handle, Requires: step.RequirementFor(s.ContactOf(*c)), Override: override}
 	c.Constraints = &next
 }

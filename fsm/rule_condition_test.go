@@ -244,7 +244,7 @@ func TestConditionOnQualifiedContact(t *testing.T) {
 	if _, there := row["QualifiedMs"]; !there {
 		return // nothing says so yet
 	}
-	if err := json.Unmarshal([]byte(`{"QualifiedMs":1}`), &c); err != nil || !store.IsQualified(&c) {
+	if err := json.Unmarshal([]byte(`{"QualifiedMs":1}`), &c); err != nil || !c.IsQualified() {
 		t.Errorf("isQualified does not know it (%v)", err)
 	}
 }

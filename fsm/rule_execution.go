@@ -54,7 +54,7 @@ func (tx *Tx) newExecution(rule store.Rule, f triggerFiring) *ruleExecution {
 	}
 	if f.conversation == 0 {
 		row, _ := tx.Contacts.Get(f.contact)
-		exec.run.Contact = store.MergeSurvivor(tx.State, row).Handle
+		exec.run.Contact = tx.State.MergeSurvivor(row).Handle
 	}
 	return exec
 }
@@ -185,11 +185,11 @@ func (exec *ruleExecution) conversation(tx *Tx) (store.Conversation, bool) {
 // contact returns the run's current contact, or false if it was erased.
 func (exec *ruleExecution) contact(tx *Tx) (store.Contact, bool) {
 	if c, ok := exec.conversation(tx); ok {
-		contact := store.ContactOf(tx.State, c)
+		contact := tx.State.ContactOf(c)
 		return contact, contact.ErasedMs == 0
 	}
 	row, ok := tx.Contacts.Get(exec.run.Contact)
-	row = store.MergeSurvivor(tx.State, row)
+	row = tx.State.MergeSurvivor(row)
 	return row, ok && row.ErasedMs == 0
 }
 
@@ -285,7 +285,7 @@ func (exec *ruleExecution) isOverruled(tx *Tx) bool {
 		return false
 	}
 	if c.Assignment.State == store.StateHeld {
-		if rec, _ := store.NewestDecision(tx.State, c); !strings.HasPrefix(rec.Actor, rulePrincipal) {
+		if rec, _ := tx.State.NewestDecision(c); !strings.HasPrefix(rec.Actor, rulePrincipal) {
 			return true
 		}
 	}

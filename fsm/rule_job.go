@@ -33,7 +33,7 @@ func (tx *Tx) startScheduleTriggerJobs(schedule store.ScheduleHandle, opens bool
 	}
 	tx.startResumeRunsJob(schedule, waits, trigger)
 	for rule := range tx.Rules.PublishedFor(on) {
-		if handle, ok := store.ScheduleHandleByID(tx.State, rule.Live.On.Schedule); !ok || handle != schedule {
+		if handle, ok := tx.State.ScheduleHandleByID(rule.Live.On.Schedule); !ok || handle != schedule {
 			continue
 		}
 		of := store.RuleJobParams{On: on, Schedule: schedule}
@@ -93,7 +93,7 @@ func shouldJobFire(s *store.State, c store.Job, row store.Conversation) bool {
 	}
 	team, _ := s.Teams.Get(row.Assignment.Team)
 	for rule := range s.Rules.PublishedFor(c.On) {
-		if handle, ok := store.ScheduleHandleByID(s, rule.Live.On.Schedule); ok && handle == c.Schedule && rule.Live.On.Team == team.ID && team.ID != "" {
+		if handle, ok := s.ScheduleHandleByID(rule.Live.On.Schedule); ok && handle == c.Schedule && rule.Live.On.Team == team.ID && team.ID != "" {
 			return false
 		}
 	}
@@ -118,7 +118,7 @@ func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
 			continue
 		}
 		for _, agent := range was.AnnouncedShift(i).Agents.Expand(tx.State) {
-			if !store.IsOnShift(tx.State, row.Handle, agent.Handle) {
+			if !tx.State.IsOnShift(row.Handle, agent.Handle) {
 				tx.startShiftEndTriggerJob(row.Handle, shift.Name, agent.Handle)
 			}
 		}

@@ -66,9 +66,9 @@ func (f triggerFiring) facts(s *store.State) store.ConditionContext {
 	}
 	if c, ok := s.Conversations.Get(f.conversation); ok {
 		about.Conversation = &c
-		about.Contact = store.ContactOf(s, c)
+		about.Contact = s.ContactOf(c)
 	} else if row, ok := s.Contacts.Get(f.contact); ok {
-		about.Contact = store.MergeSurvivor(s, row)
+		about.Contact = s.MergeSurvivor(row)
 	}
 	return about
 }
@@ -94,7 +94,7 @@ func firstMissedFilter(t store.Trigger, s *store.State, f triggerFiring, c *stor
 		return "shift"
 	}
 	if t.Schedule != "" {
-		if schedule, ok := store.ScheduleHandleByID(s, t.Schedule); !ok || schedule != f.schedule {
+		if schedule, ok := s.ScheduleHandleByID(t.Schedule); !ok || schedule != f.schedule {
 			return "schedule"
 		}
 	}

@@ -35,7 +35,7 @@ func noReplyTimer(c *store.Conversation) store.Timer {
 // nextReplyDeadline returns the earliest deadline of a published rule that has not been triggered in
 // c's current wait.
 func nextReplyDeadline(s *store.State, c *store.Conversation) (end store.ReplyDeadline, ok bool) {
-	on, sinceMs := store.CurrentWait(c)
+	on, sinceMs := c.CurrentWait()
 	if s.Rules.Live.Len() == 0 || sinceMs == 0 {
 		return end, false
 	}
@@ -45,7 +45,7 @@ func nextReplyDeadline(s *store.State, c *store.Conversation) (end store.ReplyDe
 		if one.Seconds <= p.TriggeredOn(one.Clock) {
 			continue
 		}
-		one.DueMs = store.DeadlineOnClock(s, c, one.Clock, sinceMs, int64(one.Seconds)*1000)
+		one.DueMs = s.DeadlineOnClock(c, one.Clock, sinceMs, int64(one.Seconds)*1000)
 		if !ok || cmp.Or(cmp.Compare(one.DueMs, end.DueMs), cmp.Compare(one.Seconds, end.Seconds), cmp.Compare(one.Clock, end.Clock)) < 0 {
 			end, ok = one, true
 		}
@@ -61,7 +61,7 @@ func (tx *Tx) fireNoReplyTriggers(handle store.ConversationHandle) {
 		return
 	}
 	c.Messages.DueMs = 0 // the timer has fired
-	on, _ := store.CurrentWait(&c)
+	on, _ := c.CurrentWait()
 	for c.Status == store.StatusOpen {
 		end, more := nextReplyDeadline(tx.State, &c)
 		if !more || end.DueMs > tx.NowMs {

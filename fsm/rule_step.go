@@ -226,8 +226,8 @@ const untilClosed = "closed"
 // scheduleStatus returns a schedule's handle and whether it is open now. ok is false if it does not
 // exist.
 func scheduleStatus(s *store.State, id store.ScheduleID) (handle store.ScheduleHandle, open, ok bool) {
-	handle, ok = store.ScheduleHandleByID(s, id)
-	return handle, ok && store.IsScheduleOpen(s, handle), ok
+	handle, ok = s.ScheduleHandleByID(id)
+	return handle, ok && s.IsScheduleOpen(handle), ok
 }
 
 // runTriggerRuleStep queues the other rule. It runs after the current run ends or waits, and sees the state at
@@ -313,7 +313,7 @@ func runNotifyStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 			return store.Reject(store.NotFound, "there is no agent %q", s.Agent)
 		}
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
-		if about && c.CurrentAssignee() != agent.Handle && !store.MayFollowInInbox(tx.State, inbox, agent.Handle) {
+		if about && c.CurrentAssignee() != agent.Handle && !tx.State.MayFollowInInbox(inbox, agent.Handle) {
 			return store.Reject(store.NoAccess, "agent %q has no access to inbox %q", agent.ID, inbox.ID)
 		}
 		rec.Agent = agent.Handle

@@ -61,7 +61,7 @@ func overridesOwner(s *store.State, exec *ruleExecution) bool {
 // tryOwnersBeforeRule routes a conversation that was left to a rule to the owner of the contact or of
 // their account, as if there were no rule.
 func (tx *Tx) tryOwnersBeforeRule(c *store.Conversation) bool {
-	owner := ownerOf(tx.State, store.ContactOf(tx.State, *c))
+	owner := ownerOf(tx.State, tx.State.ContactOf(*c))
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	return owner != 0 && tx.tryContactOwner(c, inbox, owner, store.ConversationAssigned) || tx.tryAccountOwner(c, inbox, store.ConversationAssigned)
 }
@@ -157,7 +157,7 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team store.Team, event store.EventType) {
 	was, next := c.Assignment, *c
 	recordStepConstraints(tx.State, &next, a, team)
-	if was.IsQueued() && was.Team == team.Handle && store.PolicyOverrideOf(c) == store.PolicyOverrideOf(&next) && store.SameRow(store.StatedRequirement(c), store.StatedRequirement(&next)) {
+	if was.IsQueued() && was.Team == team.Handle && c.PolicyOverride() == next.PolicyOverride() && store.SameRow(c.StatedRequirement(), next.StatedRequirement()) {
 		tx.Conversations.Put(next) // keeps its position in the queue
 		return
 	}

@@ -94,7 +94,7 @@ func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 // responder reports whether rec is a response, and returns the agent to credit. A program is
 // assumed to write for the assignee, or for the bot while the conversation is pending.
 func responder(s *store.State, rec *store.Record, c *store.Conversation) (store.AgentHandle, bool) {
-	if store.ClosesOnAssignment(c) {
+	if c.ClosesOnAssignment() {
 		return c.Assignment.Assignee, rec.Decision != nil && c.Assignment.Assignee != 0
 	}
 	if rec.Event != store.MessageSent && rec.Event != store.LeadWorked || rec.Automatic {
@@ -140,7 +140,7 @@ func (tx *Tx) setDeadline(c *store.Conversation) {
 	due := int64(0)
 	target := ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team)
 	if allowedMs := target.TargetFor(c.Priority).AllowedMs(r.Later); allowedMs != 0 {
-		due = store.DeadlineOnClock(tx.State, c, target.Clock, r.SinceMs, allowedMs)
+		due = tx.State.DeadlineOnClock(c, target.Clock, r.SinceMs, allowedMs)
 	}
 	if due == r.DueMs {
 		return
@@ -284,7 +284,7 @@ func (t *ServiceLevelSettings) checkSchedule(s *store.State, c *store.Validator)
 	if t == nil {
 		return
 	}
-	if _, ok := store.ClockByName(s, t.Hours); !ok {
+	if _, ok := s.ClockByName(t.Hours); !ok {
 		c.Add("/service_level/hours", "unknown_schedule", "there is no schedule %q; create it first", t.Hours)
 	}
 }
@@ -293,7 +293,7 @@ func (t *ServiceLevelSettings) resolve(s *store.State) store.ServiceLevel {
 	if t == nil {
 		return store.ServiceLevel{}
 	}
-	clock, _ := store.ClockByName(s, t.Hours)
+	clock, _ := s.ClockByName(t.Hours)
 	level := store.ServiceLevel{Percent: uint8(store.ValueOr(t.Percent, DefaultServiceLevelPercent)), WithinMs: int64(t.WithinSeconds) * 1000, Clock: clock}
 	level.NextWithinMs = int64(store.ValueOr(t.NextWithinSeconds, 0)) * 1000
 	for _, target := range t.ByPriority {

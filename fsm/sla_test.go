@@ -69,13 +69,13 @@ func TestQueuePositionsAndBacklog(t *testing.T) {
 	team, _ := h.state.Teams.ByID("t")
 	n := 0
 	for c := range h.state.Conversations.Queue(team.Handle) {
-		if n++; store.QueuePosition(h.state, &c) != n {
-			t.Fatalf("%s has position %d, want %d", c.ID, store.QueuePosition(h.state, &c), n)
+		if n++; h.state.QueuePosition(&c) != n {
+			t.Fatalf("%s has position %d, want %d", c.ID, h.state.QueuePosition(&c), n)
 		}
 	}
 	first := h.conversation("c0")
 	want := []store.CustomerBacklog{{Team: team.Handle, Inbox: first.Inbox, Unassigned: 172, SinceMs: first.OpenedMs}}
-	if got := slices.Collect(store.CustomerBacklogs(h.state)); n != 172 || !slices.Equal(got, want) {
+	if got := slices.Collect(h.state.CustomerBacklogs()); n != 172 || !slices.Equal(got, want) {
 		t.Errorf("%d are queued; backlog %+v, want %+v", n, got, want)
 	}
 }
@@ -90,7 +90,7 @@ func TestEstimatedWait(t *testing.T) {
 	h.nowMs += 30_000
 	h.mustApply(setAvailable(0))
 	for served := 1; served <= 30; served++ {
-		if ms, known := store.EstimatedWaitMs(h.state, team.Handle, 4); known != (served >= store.MinServed) || known && ms != 120_000 {
+		if ms, known := h.state.EstimatedWaitMs(team.Handle, 4); known != (served >= store.MinServed) || known && ms != 120_000 {
 			t.Fatalf("after %d assignments, one every 30 s, position 4 waits %d ms (%t)", served, ms, known)
 		}
 		h.nowMs += 30_000
@@ -98,11 +98,11 @@ func TestEstimatedWait(t *testing.T) {
 	}
 	h.nowMs += 10_000
 	h.apply()
-	if ms, _ := store.EstimatedWaitMs(h.state, team.Handle, 4); ms != 120_000 {
+	if ms, _ := h.state.EstimatedWaitMs(team.Handle, 4); ms != 120_000 {
 		t.Errorf("the estimate changed to %d ms without an assignment", ms)
 	}
 	h.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
-	if ms, known := store.EstimatedWaitMs(h.state, team.Handle, 4); known {
+	if ms, known := h.state.EstimatedWaitMs(team.Handle, 4); known {
 		t.Errorf("the estimate is %d ms while no one is at work", ms)
 	}
 }

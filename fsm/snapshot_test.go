@@ -161,7 +161,7 @@ func TestNewerSnapshotsAreRejected(t *testing.T) {
 func TestRecordsOverManySegments(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(40, store.RotationSettings{}) // all absent: each decision names 32 of them
-	for i := 0; store.SegmentCount(&h.state.Records) < 5; i++ {
+	for i := 0; h.state.Records.SegmentCount() < 5; i++ {
 		h.mustApply(openCommands(fmt.Sprint("c", i, "-"), 50)...)
 	}
 	data := snapshotBytes(t, h.state)
@@ -375,7 +375,7 @@ func TestSnapshotOfAnOlderVersion(t *testing.T) {
 		for _, name := range names {
 			store.WriteRows(&out, name, 0, slices.Values([]store.Agent(nil)))
 		}
-		store.WriteRows(&out, "records", store.SegmentCount(&s.Records), store.AllSegments(&s.Records))
+		store.WriteRows(&out, "records", s.Records.SegmentCount(), s.Records.AllSegments())
 		if out.Err != nil {
 			t.Fatal(out.Err)
 		}
@@ -411,7 +411,7 @@ func TestScanCountsWhatReadRestores(t *testing.T) {
 	}
 	for name, want := range map[string]int{
 		"agents": s.Agents.Len(), "conversations": s.Conversations.Len(), "keys": s.Keys.Len(),
-		"nodes": s.Nodes.Len(), "records": store.SegmentCount(&s.Records),
+		"nodes": s.Nodes.Len(), "records": s.Records.SegmentCount(),
 	} {
 		if got := rows(name); want == 0 || got != uint64(want) {
 			t.Errorf("%s: %d rows, want %d and some", name, got, want)

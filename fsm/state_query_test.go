@@ -177,7 +177,7 @@ func readerByOpened(s *store.State, w store.ConversationFilter, descending bool,
 		if last != nil {
 			at = last.(*store.ConversationIterator).Position()
 		}
-		return store.SelectConversations(s, w, at, descending, steps)
+		return s.SelectConversations(w, at, descending, steps)
 	}
 }
 
@@ -190,7 +190,7 @@ func readerByActivity(s *store.State, w store.ConversationFilter, descending boo
 		if last != nil {
 			at = last.(*store.ActivityIterator).Position()
 		}
-		return store.SelectByActivity(s, w, at, descending, steps)
+		return s.SelectByActivity(w, at, descending, steps)
 	}
 }
 
@@ -200,7 +200,7 @@ func readerByUrgency(s *store.State, w store.ConversationFilter, steps int) func
 		if last != nil {
 			priority, at = last.(*store.PriorityIterator).Position()
 		}
-		return store.SelectByPriority(s, w, priority, at, steps)
+		return s.SelectByPriority(w, priority, at, steps)
 	}
 }
 
@@ -442,7 +442,7 @@ func TestLargeSelectionsUseActivityIndex(t *testing.T) {
 	s := stateWithRareRows(30_000, store.MaxCollected+500, makeQueued, makeClosed)
 	r := rareRowCases["unassigned"]
 	for _, w := range []store.ConversationFilter{r.where, {State: r.where.State, Status: r.where.Status}} {
-		x, n := store.SelectByActivity(s, w, store.LastActivityPosition, true, 10_000), 0
+		x, n := s.SelectByActivity(w, store.LastActivityPosition, true, 10_000), 0
 		for n < 200 {
 			if _, ok := x.Next(); !ok {
 				break

@@ -76,7 +76,7 @@ func TestSuccessorStateAppendsRecords(t *testing.T) {
 	for _, left := range []*store.State{h.state.Clone(), h.state} {
 		before := snapshotBytes(t, left)
 		next := *h
-		next.state = store.WritableClone(left)
+		next.state = left.WritableClone()
 		next.mustApply(openCommand("c1"))
 		inPlace := cap(next.state.Records.Tail.Data) < store.SegmentBytes // a copy has room for a whole segment
 		if inPlace != (left == h.state) || !bytes.Equal(snapshotBytes(t, left), before) {
@@ -166,7 +166,7 @@ func TestRecordLookupsAgree(t *testing.T) {
 		}
 	}
 	for _, out := range outcomes {
-		if got := store.HasRecordOfItem(r, out.Index, out.Seq); got != emitted[out.Seq] {
+		if got := r.HasItem(out.Index, out.Seq); got != emitted[out.Seq] {
 			t.Fatalf("item %d emitted a record: %v", out.Seq, got)
 		}
 	}

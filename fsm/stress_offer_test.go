@@ -123,7 +123,7 @@ func checkOpenOffers(t *rapid.T, s *store.State) {
 			t.Fatalf("asked twice at once: %+v", row)
 		case c.Assignment.State != store.StateOffered || c.Assignment.Offered != row.Agent || c.Assignment.Team != row.Team || c.Status != store.StatusOpen || c.Assignment.Assignee != 0:
 			t.Fatalf("offer %+v of %s, which is %+v", row, c.ID, c.Assignment)
-		case store.WasOffered(&c, row.Agent):
+		case c.WasOffered(row.Agent):
 			t.Fatalf("%s is offered to %d once more in this lap: %v", c.ID, row.Agent, c.OfferedTo)
 		case row.WithdrawalReason == store.NotWithdrawn && !armed[row.Timer()]:
 			t.Fatalf("nothing ends offer %+v", row)
@@ -161,7 +161,7 @@ func checkOfferedConversations(t *rapid.T, s *store.State, offered map[store.Con
 		}
 	}
 	for m := range s.Members.All() {
-		if m.Verdict == rotation.Offered && !store.HasOpenOffer(s, m.Agent) {
+		if m.Verdict == rotation.Offered && !s.HasOpenOffer(m.Agent) {
 			t.Fatalf("agent %d cannot be picked in team %d for an offer that is not there", m.Agent, m.Team)
 		}
 	}

@@ -229,7 +229,7 @@ func (w *stressRun) checkRows(t *rapid.T) {
 			t.Fatalf("%s is that of a contact that is part of another one", c.ID)
 		case contact.ErasedMs != 0 && (len(c.Attributes) > 0 || c.Lead && c.Status != store.StatusClosed):
 			t.Fatalf("%s of an erased contact is %+v", c.ID, c)
-		case store.ClosesOnAssignment(&c) && c.Status != store.StatusClosed && hasUnchangedOwner(s, contact) && !wasOpenedByRule(s, c):
+		case c.ClosesOnAssignment() && c.Status != store.StatusClosed && hasUnchangedOwner(s, contact) && !wasOpenedByRule(s, c):
 			t.Fatalf("lead %s waits though its contact %s has an owner", c.ID, contact.ID)
 		}
 	}

@@ -85,19 +85,19 @@ func (tx *Tx) newMember(team store.Team, agent store.AgentHandle) store.Member {
 
 // rejectMemberOverLimits rejects a new seat that would break a limit.
 func (tx *Tx) rejectMemberOverLimits(team store.Team, agent store.Agent, seated bool) error {
-	if store.AwaitsMemberSync(tx.State, team.Handle) {
+	if tx.State.AwaitsMemberSync(team.Handle) {
 		seated = team.Roster.EntryIndexOf(tx.State, agent.Handle) >= 0
 	}
 	if seated {
 		return nil
 	}
-	if n := store.SeatCountAfterSync(tx.State, team); n >= store.MaxMembers {
+	if n := tx.State.SeatCountAfterSync(team); n >= store.MaxMembers {
 		return store.Reject(store.TeamFull, "team %q already has %d members, which is the limit", team.ID, n)
 	}
-	if err := tx.rejectAtTeamLimit(team.Handle, agent, len(store.TeamsAwaitingMemberSync(tx.State)) > 0); err != nil {
+	if err := tx.rejectAtTeamLimit(team.Handle, agent, len(tx.State.TeamsAwaitingMemberSync()) > 0); err != nil {
 		return err
 	}
-	return store.CheckSeatLimit(tx.State, 1)
+	return tx.State.CheckSeatLimit(1)
 }
 
 // DeleteMember removes one member from a team. The other members' turns are unaffected.

@@ -126,7 +126,7 @@ func (tx *Tx) rejectRosterOverLimits(team store.Team, roster store.Roster, agent
 			return err
 		}
 	}
-	waiting := len(store.TeamsAwaitingMemberSync(tx.State)) > 0
+	waiting := len(tx.State.TeamsAwaitingMemberSync()) > 0
 	for _, agent := range agents {
 		if err := tx.rejectAtTeamLimit(team.Handle, agent, waiting); err != nil {
 			return err
@@ -241,7 +241,7 @@ func (tx *Tx) removeMember(team store.Team, agent store.AgentHandle) store.Team 
 
 // MemberPositions returns a function that gives a member's place in the team's listing, from 0.
 func MemberPositions(s *store.State, team store.Team) func(store.Member) uint32 {
-	if !store.HasNoPositions(s, team) {
+	if !s.HasNoPositions(team) {
 		return func(m store.Member) uint32 { return m.Position }
 	}
 	places := make(map[store.AgentHandle]uint32, team.Members)
@@ -257,7 +257,7 @@ func listedMembers(s *store.State, team store.Team) []store.AgentHandle {
 	if r, ok := s.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, s.Seq); ok && len(r.Seats) == int(team.Members) {
 		return r.Seats
 	}
-	return store.SeatedAgents(s, team)
+	return s.SeatedAgents(team)
 }
 
 // indexInListing returns the index at which an agent with a RosterRank belongs in a listing.

@@ -452,7 +452,7 @@ func (s *transcriptRunner) runQuery(words []string) {
 		fmt.Fprintf(&s.out, "  unread %d, in %v, out %v, first reply %v\n", c.Messages.Unread, formatTimeOfDay(c.Messages.InboundMs), formatTimeOfDay(c.Messages.OutboundMs), formatTimeOfDay(c.Messages.FirstReplyMs))
 	case "history":
 		agent, _ := s.state.Agents.ByID(store.AgentID(words[1]))
-		for rec := range store.PresenceHistory(s.state, agent, 0) {
+		for rec := range s.state.PresenceHistory(agent, 0) {
 			fmt.Fprintf(&s.out, "  %s\n", s.describe(rec))
 		}
 	case "lease":

@@ -20,7 +20,7 @@ func (tx *Tx) assigneeWarnings(row store.Conversation, agent store.Agent) (w sto
 	if isOverLimit(tx.State, row) {
 		w |= store.WarnOverCapacity
 	}
-	if inbox, _ := tx.Inboxes.Get(row.Inbox); !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+	if inbox, _ := tx.Inboxes.Get(row.Inbox); !tx.State.AgentHasAccess(inbox, agent.Handle) {
 		w |= store.WarnAssigneeNoAccess
 	}
 	return w
@@ -66,7 +66,7 @@ func (tx *Tx) inboxWarnings(inbox store.Inbox, team store.Team) (w store.Warning
 		if agent.Presence.Status != rotation.StatusAvailable {
 			w |= store.WarnDefaultAssigneeAbsent
 		}
-		if !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+		if !tx.State.AgentHasAccess(inbox, agent.Handle) {
 			w |= store.WarnDefaultAssigneeNoAccess
 		}
 	}
@@ -74,7 +74,7 @@ func (tx *Tx) inboxWarnings(inbox store.Inbox, team store.Team) (w store.Warning
 		return w
 	}
 	for _, agent := range store.ExpandRoster(tx.State, inbox.People.Members) {
-		if !store.AgentHasAccess(tx.State, inbox, agent.Handle) {
+		if !tx.State.AgentHasAccess(inbox, agent.Handle) {
 			return w | store.WarnMemberNoAccess
 		}
 	}
@@ -88,7 +88,7 @@ func (tx *Tx) inboxRotationWarnings(team store.Team, inbox store.Inbox) store.Wa
 	}
 	w := store.WarnInboxNobody
 	for s := range tx.Members.Ring(team.Handle).After(rotation.Key{}) {
-		if !store.InboxAllowsAgent(tx.State, inbox, store.AgentHandle(s.Agent)) {
+		if !tx.State.InboxAllowsAgent(inbox, store.AgentHandle(s.Agent)) {
 			continue
 		}
 		if s.Verdict == rotation.Eligible || s.Verdict == rotation.DrainAllowance {
@@ -148,7 +148,7 @@ func teamIneligibilityCause(s *store.State, team store.Team, c store.Conversatio
 		c.Assignment.Team, c.Home = team.Handle, team.Handle
 	}
 	reached := store.NoMembers
-	inbox, needs := servingInbox(s, c), store.StatedRequirement(&c).FullyRelaxed()
+	inbox, needs := servingInbox(s, c), c.StatedRequirement().FullyRelaxed()
 	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
 			break
@@ -182,9 +182,9 @@ func causeRank(cause store.AssignmentCause) int {
 func memberIneligibilityCause(s *store.State, team store.Team, inbox store.Inbox, needs store.Requirement, handle store.AgentHandle) store.AssignmentCause {
 	agent, _ := s.Agents.Get(handle)
 	switch {
-	case team.ByHand && store.AgentHasAccess(s, inbox, handle):
+	case team.ByHand && s.AgentHasAccess(inbox, handle):
 		return store.CauseNone
-	case team.ByHand, !store.InboxAllowsAgent(s, inbox, handle):
+	case team.ByHand, !s.InboxAllowsAgent(inbox, handle):
 		return store.CauseNoAccess
 	case !(store.Requirement{Language: needs.Language}).IsMetBy(agent):
 		return store.CauseNoLanguage

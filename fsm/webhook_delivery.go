@@ -119,7 +119,7 @@ func (tx *Tx) countMissedEvents(before *store.Records, last store.RecordID) {
 	var behind []store.UndeliveredEvents
 	for _, row := range tx.Webhooks.Active() {
 		if oldest, waits := store.First(tx.Deliveries.OfWebhook(row.Handle)); row.Position.Compare(last) < 0 || waits && oldest.Event.Compare(last) <= 0 {
-			behind = append(behind, store.UndeliveredEventsOf(tx.State, row))
+			behind = append(behind, tx.State.UndeliveredEventsOf(row))
 		}
 	}
 	if len(behind) == 0 {

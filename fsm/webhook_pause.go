@@ -141,7 +141,7 @@ func CountHeldCalls(view *store.State) (held HeldCalls) {
 		}
 	}
 	on := slices.DeleteFunc(view.Webhooks.Active(), func(w store.Webhook) bool { return w.Off != store.WebhookIsOn })
-	for _, b := range store.WebhookBacklogsOf(view, on, maxHeldCallsCounted) {
+	for _, b := range view.WebhookBacklogsOf(on, maxHeldCallsCounted) {
 		held.All += b.Waiting
 		held.Events += b.Waiting
 		held.Restored += b.Restored

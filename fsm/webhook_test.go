@@ -123,7 +123,7 @@ func TestWebhookMissedEvents(t *testing.T) {
 	h.fillSegments(2)
 	for h.state.Deleted.Segments == 0 {
 		all = h.state.Clone()
-		h.fillSegments(h.state.Deleted.Segments + uint64(store.SegmentCount(&h.state.Records)) + 1)
+		h.fillSegments(h.state.Deleted.Segments + uint64(h.state.Records.SegmentCount()) + 1)
 	}
 	wanted := func(upTo store.RecordID) (n uint64) {
 		w := h.webhook("crm")
@@ -157,7 +157,7 @@ func TestWebhookMissedEvents(t *testing.T) {
 			waits++
 		}
 	}
-	if b := store.WebhookBacklogOf(h.state, w, 1_000_000); b.Waiting != int(waits) || !b.Exact {
+	if b := h.state.WebhookBacklogOf(w, 1_000_000); b.Waiting != int(waits) || !b.Exact {
 		t.Errorf("%+v, want %d", b, waits)
 	}
 }
@@ -173,7 +173,7 @@ func TestDeadLetterLimit(t *testing.T) {
 	}
 	h.mustApply(ReportDeliveries{[]DeliveryReport{report}, h.state.Term})
 	oldest, _ := store.First(h.state.Deliveries.OfWebhook(w.Handle))
-	if b := store.WebhookBacklogOf(h.state, h.webhook("crm"), 10); b.Dead != MaxDeadLetters || h.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{Index: 1, N: 3}) {
+	if b := h.state.WebhookBacklogOf(h.webhook("crm"), 10); b.Dead != MaxDeadLetters || h.webhook("crm").Missed != 3 || oldest.Event != (store.RecordID{Index: 1, N: 3}) {
 		t.Errorf("%+v, missed %d, the oldest is %s", b, h.webhook("crm").Missed, oldest.Event)
 	}
 }
@@ -210,7 +210,7 @@ func TestWebhookBacklogs(t *testing.T) {
 	}
 	slices.Reverse(all)
 	for _, limit := range []int{1, 3, 1000} {
-		for i, b := range store.WebhookBacklogsOf(h.state, all, limit) {
+		for i, b := range h.state.WebhookBacklogsOf(all, limit) {
 			want := store.WebhookBacklog{Exact: true}
 			looked := 0
 			for rec := range h.state.Records.From(all[i].Position.Next()) {

@@ -105,7 +105,7 @@ func (p *shiftFixture) check(after string) {
 	row, _ := v.Schedules.ByID("s")
 	for _, id := range p.agents {
 		agent, _ := v.Agents.ByID(id)
-		if want := slices.Contains(on, id); want != (agent.Presence.Status == rotation.StatusAvailable) || want != store.IsOnShift(v, row.Handle, agent.Handle) {
+		if want := slices.Contains(on, id); want != (agent.Presence.Status == rotation.StatusAvailable) || want != v.IsOnShift(row.Handle, agent.Handle) {
 			p.t.Fatalf("after %s at %v: %s is %v, and %v are on shift\n%+v", after, p.Now().In(p.zone), id, agent.Presence.Status, on, row.Hours)
 		}
 	}

@@ -104,7 +104,7 @@ func compressAndEncrypt(w io.Writer, to []age.Recipient, write func(io.Writer) e
 
 // ArchiveError returns why conversation retention is blocked: archiving failed recently on this node,
 // or would fail if it were the leader.
-func ArchiveError(k *Scheduler) error {
+func (k *Scheduler) ArchiveError() error {
 	s := k.cluster.Latest()
 	if self, _ := s.Nodes.Announced(store.NodeID(k.node)); self.ReadReplica || !s.Settings.Retention.Archived {
 		return nil // the node is never the leader, or archiving is off

@@ -108,7 +108,7 @@ func TestArchiveConversationsFails(t *testing.T) {
 	k := newTestScheduler(t, h)
 	says := func(what, want string) {
 		t.Helper()
-		if err := ArchiveError(k); err == nil != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if err := k.ArchiveError(); err == nil != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", what, err, want)
 		}
 	}

@@ -52,7 +52,7 @@ type RevokedSecrets struct {
 
 // ReadRemovals returns the union of all nodes' removal lists. If there are none, the result is
 // empty and UpToDate is zero.
-func ReadRemovals(ctx context.Context, p *Destination) (RemovalList, error) {
+func (p *Destination) ReadRemovals(ctx context.Context) (RemovalList, error) {
 	lists, err := p.readRemovalLists(ctx)
 	return mergeRemovals(slices.Collect(maps.Values(lists))...), err
 }

@@ -65,7 +65,7 @@ func TestUpdateRemovals(t *testing.T) {
 		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
 			t.Fatal(err)
 		}
-		r, err := ReadRemovals(t.Context(), p)
+		r, err := p.ReadRemovals(t.Context())
 		if err != nil || r.text() != want {
 			t.Fatalf("%s noted %q, %v; want %q", node, r.text(), err, want)
 		}
@@ -130,7 +130,7 @@ func TestErasedTwice(t *testing.T) {
 		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
 			t.Fatal(err)
 		}
-		list, err := ReadRemovals(t.Context(), p)
+		list, err := p.ReadRemovals(t.Context())
 		if got := list.Since(timeOf(backup.NowMs)).text(); err != nil || got != "crm-7" {
 			t.Errorf("after erasure %d, a restore would erase %q, %v; want crm-7", round+1, got, err)
 		}

@@ -135,7 +135,7 @@ func (b *statusBoard) isRefreshDue(p *Destination, c Cluster) bool {
 	at := *b.statusOf(p)
 	b.Unlock()
 	now := time.Now()
-	return !now.Before(at.next) || !now.Before(at.rested) && store.HasEventSince(c.Latest(), at.noted, removalEvents...)
+	return !now.Before(at.next) || !now.Before(at.rested) && c.Latest().HasEventSince(at.noted, removalEvents...)
 }
 
 func (b *statusBoard) addRun(r *Run) *Run {

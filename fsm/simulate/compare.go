@@ -227,7 +227,7 @@ func (m figureCalculator) agentShares(unchanged, drafted *replayResult) []AgentS
 		}
 	}
 	for _, id := range sortedKeys(counts) {
-		agent, _ := store.AgentIncludingRemoved(names, id)
+		agent, _ := names.AgentIncludingRemoved(id)
 		list = append(list, AgentShare{id, agent.Name, counts[id][0], counts[id][1], counts[id][2]})
 	}
 	return list

@@ -45,7 +45,7 @@ func revisionAt(s *store.State, resource store.ResourceRef, seq uint64, orOldest
 	}
 	kept := slices.Collect(s.Revisions.OfResource(resource))
 	if len(kept) == 0 {
-		return store.CurrentRevision(s, resource)
+		return s.CurrentRevision(resource)
 	}
 	// Only rules, accounts and contacts lose revisions while their events are retained.
 	return kept[0], orOldest || (resource.Kind == store.ResourceRule || resource.Kind == store.ResourceAccount) && len(kept) == store.MaxRevisions

@@ -25,7 +25,7 @@ func (d *Draft) replaces(r store.Revision) bool {
 	if d == nil || !slices.Contains(d.Changed, resource) {
 		return false
 	}
-	drafted, _ := store.CurrentRevision(d.State, resource)
+	drafted, _ := d.State.CurrentRevision(resource)
 	return r.Kind == store.ResourceRule || resourceOf(drafted).removed || resourceOf(r).removed
 }
 
@@ -36,7 +36,7 @@ func (r *replay) applyDraft(d *Draft) {
 	r.draft, r.translate = d, d.Translate
 	var wanted []store.Revision
 	for _, resource := range d.Changed {
-		revision, _ := store.CurrentRevision(d.State, resource)
+		revision, _ := d.State.CurrentRevision(resource)
 		if then, ok := r.history.revisionAtStart(resource); ok && !d.replaces(then) {
 			revision = then
 		}
@@ -76,7 +76,7 @@ func (r *replay) applyRevisions(wanted []store.Revision) (left []store.Revision,
 
 // revisionAtStart returns a resource's configuration at the start of the period.
 func (h *History) revisionAtStart(resource store.ResourceRef) (store.Revision, bool) {
-	r, ok := store.CurrentRevision(h.Current, resource)
+	r, ok := h.Current.CurrentRevision(resource)
 	if _, kept := h.Current.Revisions.CurrentAt(resource, r.Revision); !ok || !kept {
 		return r, ok
 	}
@@ -104,7 +104,7 @@ func missingResources(s, all *store.State, kinds []store.ResourceKind) (list []s
 func currentRevisions(s *store.State) (list []store.Revision) {
 	for handle := range uint64(s.LastSmall) {
 		for _, noun := range []store.ResourceKind{store.ResourceAgent, store.ResourceGroup, store.ResourceSchedule, store.ResourceTeam, store.ResourceInbox, store.ResourceRule, store.ResourceAccount} {
-			if r, ok := store.CurrentRevision(s, store.ResourceRef{Kind: noun, Handle: handle + 1}); ok {
+			if r, ok := s.CurrentRevision(store.ResourceRef{Kind: noun, Handle: handle + 1}); ok {
 				list = append(list, r)
 			}
 		}

@@ -219,7 +219,7 @@ var offerEnds = map[store.EventType]store.OfferStatus{
 
 // newTrack begins the track of a conversation at its first record in the period.
 func (r *historyReader) newTrack(rec *store.Record) *trackInProgress {
-	row, _ := store.ConversationIncludingDeleted(r.now, rec.Conversation)
+	row, _ := r.now.ConversationIncludingDeleted(rec.Conversation)
 	c := &trackInProgress{conversationTrack: &conversationTrack{id: row.ID, erased: store.IsErased(&r.now.Contacts, rec.Contact)}}
 	if c.id == "" {
 		c.id = store.ConversationID("deleted-" + rec.ID.String())

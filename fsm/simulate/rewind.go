@@ -163,7 +163,7 @@ func (w *rewinder) withPresence(row store.Agent) store.Agent {
 	if today.Presence.SinceMs < w.first.TimeMs { // retention may have deleted its record
 		p = store.Presence{Status: today.Presence.Status, SinceMs: today.Presence.SinceMs, Deputy: today.Presence.Deputy}
 	}
-	for rec := range store.PresenceHistory(w.now, today, 0) {
+	for rec := range w.now.PresenceHistory(today, 0) {
 		if rec.ID.Compare(w.first.ID) >= 0 {
 			continue
 		}

@@ -107,7 +107,7 @@ func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(s
 // availableSpans returns when an agent was available, back to fromMs.
 func availableSpans(s *store.State, agent store.Agent, fromMs int64) (spans []Span) {
 	untilMs := s.NowMs
-	for rec := range store.PresenceHistory(s, agent, 0) {
+	for rec := range s.PresenceHistory(agent, 0) {
 		if rec.Status == rotation.StatusAvailable {
 			spans = append(spans, Span{rec.TimeMs, untilMs})
 		}

@@ -7,41 +7,41 @@ import (
 
 // HasInboxAccess reports whether the agent may read and claim the inbox's conversations. Admins
 // always may; other agents are subject to the access list.
-func HasInboxAccess(s *State, inbox Inbox, agent Agent) bool {
-	return agent.Role == RoleAdmin || AgentHasAccess(s, inbox, agent.Handle)
+func (s *State) HasInboxAccess(inbox Inbox, agent Agent) bool {
+	return agent.Role == RoleAdmin || s.AgentHasAccess(inbox, agent.Handle)
 }
 
 // InboxAllowsPick reports whether the inbox's access and member lists let a rotation pick the agent.
 // It ignores presence.
-func InboxAllowsPick(s *State, inbox Inbox, agent AgentHandle) bool {
-	return inbox.Handle == 0 || InboxAllowsAgent(s, inbox, agent)
+func (s *State) InboxAllowsPick(inbox Inbox, agent AgentHandle) bool {
+	return inbox.Handle == 0 || s.InboxAllowsAgent(inbox, agent)
 }
 
 // AgentIncludingRemoved returns the agent with the given id, even if the agent was removed.
-func AgentIncludingRemoved(s *State, id AgentID) (Agent, bool) {
+func (s *State) AgentIncludingRemoved(id AgentID) (Agent, bool) {
 	return s.Agents.ByIDIncludingRemoved(id)
 }
 
 // InboxesVisibleTo returns the inboxes whose conversations the agent may see, plus 0 for leads,
 // which have no inbox. Nil means all inboxes, as for admins or when no inbox is restricted. For
 // a removed inbox, its last access list applies.
-func InboxesVisibleTo(s *State, by Agent) AnyOf[InboxHandle] {
+func (s *State) InboxesVisibleTo(by Agent) AnyOf[InboxHandle] {
 	switch {
 	case by.Removed:
 		return AnyOf[InboxHandle]{}
-	case SeesAllInboxes(s, by):
+	case s.SeesAllInboxes(by):
 		return nil
 	}
-	return InboxesMatching(s, func(inbox Inbox) bool { return AgentHasAccess(s, inbox, by.Handle) })
+	return s.InboxesMatching(func(inbox Inbox) bool { return s.AgentHasAccess(inbox, by.Handle) })
 }
 
 // SeesAllInboxes reports whether an agent's role is exempt from access lists.
-func SeesAllInboxes(s *State, by Agent) bool {
+func (s *State) SeesAllInboxes(by Agent) bool {
 	return by.Role == RoleAdmin || by.Role == RoleSupervisor && s.FeatureLevel >= AccessFeatureLevel && !s.Settings.RestrictSupervisors
 }
 
 // InboxesMatching returns the admitted inboxes and 0, which stands for leads; nil if all are admitted.
-func InboxesMatching(s *State, admits func(Inbox) bool) AnyOf[InboxHandle] {
+func (s *State) InboxesMatching(admits func(Inbox) bool) AnyOf[InboxHandle] {
 	seen, all := AnyOf[InboxHandle]{0}, true
 	for inbox := range s.Inboxes.All() {
 		if admits(inbox) {
@@ -58,15 +58,15 @@ func InboxesMatching(s *State, admits func(Inbox) bool) AnyOf[InboxHandle] {
 
 // CanSeeConversation reports whether the agent may see c: either c is assigned to the agent, or it is in an
 // inbox that InboxesVisibleTo returns.
-func CanSeeConversation(s *State, by Agent, c Conversation) bool {
+func (s *State) CanSeeConversation(by Agent, c Conversation) bool {
 	switch {
 	case by.Removed:
 		return false
-	case SeesAllInboxes(s, by) || c.Assignment.Assignee == by.Handle || c.Inbox == 0:
+	case s.SeesAllInboxes(by) || c.Assignment.Assignee == by.Handle || c.Inbox == 0:
 		return true
 	}
 	inbox, ok := s.Inboxes.Get(c.Inbox)
-	return ok && AgentHasAccess(s, inbox, by.Handle)
+	return ok && s.AgentHasAccess(inbox, by.Handle)
 }
 
 // SupervisesTeam reports whether the agent supervises the team, by role or by appointment.
@@ -103,7 +103,7 @@ func (t TokenScope) CoversInbox(inbox Inbox) bool {
 
 // IsOnInboxList reports whether the agent is on an inbox's list, directly or through a group. It costs
 // one lookup per group of the agent.
-func IsOnInboxList(s *State, inbox InboxHandle, list InboxList, agent AgentHandle) bool {
+func (s *State) IsOnInboxList(inbox InboxHandle, list InboxList, agent AgentHandle) bool {
 	if s.Inboxes.HasListEntry(InboxListKey{Agent: agent, Inbox: inbox, List: list}) {
 		return true
 	}
@@ -117,14 +117,14 @@ func IsOnInboxList(s *State, inbox InboxHandle, list InboxList, agent AgentHandl
 
 // AgentHasAccess reports whether the inbox's access list lets the agent read and claim its
 // conversations.
-func AgentHasAccess(s *State, inbox Inbox, agent AgentHandle) bool {
-	return len(inbox.People.Access) == 0 || IsOnInboxList(s, inbox.Handle, ListAccess, agent)
+func (s *State) AgentHasAccess(inbox Inbox, agent AgentHandle) bool {
+	return len(inbox.People.Access) == 0 || s.IsOnInboxList(inbox.Handle, ListAccess, agent)
 }
 
 // InboxAllowsAgent reports whether the agent passes both the access list and the member list.
-func InboxAllowsAgent(s *State, inbox Inbox, agent AgentHandle) bool {
-	return AgentHasAccess(s, inbox, agent) &&
-		(len(inbox.People.Members) == 0 || IsOnInboxList(s, inbox.Handle, ListMembers, agent))
+func (s *State) InboxAllowsAgent(inbox Inbox, agent AgentHandle) bool {
+	return s.AgentHasAccess(inbox, agent) &&
+		(len(inbox.People.Members) == 0 || s.IsOnInboxList(inbox.Handle, ListMembers, agent))
 }
 
 // RestrictsAgents reports whether the inbox restricts who can be picked.

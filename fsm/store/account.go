@@ -158,7 +158,7 @@ func (s *State) contactMembership(contact *Contact, by string, except []string) 
 	}
 	for i := range contact.Addresses {
 		if domain := emailDomain(contact.NormalizedAddress(i)); domain != "" && FindParentDomain(except, domain) == "" {
-			if m := MembershipByDomain(s, domain); m.Key != "" {
+			if m := s.MembershipByDomain(domain); m.Key != "" {
 				return m
 			}
 		}
@@ -178,7 +178,7 @@ func (s *State) membershipByCompanyName(name string) AccountMembership {
 }
 
 // MembershipByDomain returns the account of an email domain. The most specific saved domain wins.
-func MembershipByDomain(s *State, domain string) AccountMembership {
+func (s *State) MembershipByDomain(domain string) AccountMembership {
 	if FindParentDomain(s.Settings.Accounts.Free, domain) != "" {
 		return AccountMembership{}
 	}
@@ -206,7 +206,7 @@ func FindParentDomain(list []string, domain string) string {
 
 // AccountMemberships returns the contact's accounts under an inbox's setting, or by both ways if how is
 // nil. Saved accounts come first, and then the field before the domain.
-func AccountMemberships(s *State, contact *Contact, how *SameCompany) (list []AccountMembership) {
+func (s *State) AccountMemberships(contact *Contact, how *SameCompany) (list []AccountMembership) {
 	if how == nil {
 		how = &SameCompany{By: byBoth}
 	}
@@ -226,7 +226,7 @@ func AccountMemberships(s *State, contact *Contact, how *SameCompany) (list []Ac
 
 // AccountOwner returns the owner of the first of the accounts that has one, or 0. colleague is the
 // contact from whom the owner is derived, or 0 if a saved account names the owner.
-func AccountOwner(s *State, accounts []AccountMembership) (owner AgentHandle, colleague ContactHandle) {
+func (s *State) AccountOwner(accounts []AccountMembership) (owner AgentHandle, colleague ContactHandle) {
 	for _, m := range accounts {
 		if agent, ok := s.Agents.GetUnlessRemoved(m.Saved.Owner); ok {
 			return agent.Handle, 0

@@ -101,7 +101,7 @@ func (s *State) longerOwnedContact(m AccountMembership, from, best colleagueKey)
 			break
 		}
 		row, _ := s.Contacts.Get(key.contact)
-		if !row.Blocked && !(m.IgnoreAgentChoices && row.OwnerByAgent) && slices.ContainsFunc(AccountMemberships(s, &row, nil), m.SameAccount) {
+		if !row.Blocked && !(m.IgnoreAgentChoices && row.OwnerByAgent) && slices.ContainsFunc(s.AccountMemberships(&row, nil), m.SameAccount) {
 			return key
 		}
 	}

@@ -20,7 +20,7 @@ var companyKeys = newNumberPacking(
 	func(n NumberKey) companyKey { return companyKey{uint32(n.a), ConversationHandle(n.b)} })
 
 func (c *Conversation) companyKeys() (keys []companyKey) {
-	if c == nil || !IsReserved(c) {
+	if c == nil || !c.IsReserved() {
 		return nil
 	}
 	for text := range strings.FieldsSeq(c.Assignment.Company) {
@@ -33,7 +33,7 @@ func (c *Conversation) companyKeys() (keys []companyKey) {
 // ContactCompanyHashes returns Assignment.Company for a contact: the traits of their domains and company field, in
 // hexadecimal.
 // Invariant: it includes one of the traits of every account that the contact can belong to.
-func ContactCompanyHashes(s *State, contact *Contact) string {
+func (s *State) ContactCompanyHashes(contact *Contact) string {
 	var traits []byte
 	for i := range contact.Addresses {
 		for name := range domains.Parents(emailDomain(contact.NormalizedAddress(i))) {
@@ -49,7 +49,7 @@ func ContactCompanyHashes(s *State, contact *Contact) string {
 
 // ReservationsOfAccounts returns, in handle order, the reserved conversations whose contacts may
 // belong to one of the accounts.
-func ReservationsOfAccounts(s *State, accounts []AccountMembership) (handles []ConversationHandle) {
+func (s *State) ReservationsOfAccounts(accounts []AccountMembership) (handles []ConversationHandle) {
 	var traits []uint32
 	for _, m := range accounts {
 		traits = append(traits, s.companyHashes(m)...)
@@ -68,10 +68,10 @@ func ReservationsOfAccounts(s *State, accounts []AccountMembership) (handles []C
 }
 
 // AccountsNamedBy returns the accounts that the domains, ids and names of the rows stand for now.
-func AccountsNamedBy(s *State, rows ...Account) (accounts []AccountMembership) {
+func (s *State) AccountsNamedBy(rows ...Account) (accounts []AccountMembership) {
 	for _, row := range rows {
 		for _, domain := range row.Domains {
-			accounts = append(accounts, MembershipByDomain(s, domain))
+			accounts = append(accounts, s.MembershipByDomain(domain))
 		}
 		for _, name := range []string{string(row.ID), row.Name} {
 			accounts = append(accounts, s.membershipByCompanyName(normalizeCompanyName(name)))

@@ -231,7 +231,7 @@ func (to Redistribution) AccountSuccessor(s *State, contact *Contact, departing 
 	if s.Inboxes.ByCompany.Len() == 0 {
 		return 0
 	}
-	owner, _ := AccountOwner(s, AccountMemberships(s, contact, nil))
+	owner, _ := s.AccountOwner(s.AccountMemberships(contact, nil))
 	if _, member := s.Members.Lookup(to.Team, owner); !member {
 		return 0
 	}

@@ -24,7 +24,7 @@ func (r ReassignPolicy) String() string { return enumName(ReassignNames, int(r))
 
 // NewestDecision returns the record of the conversation's latest decision, if it is still
 // retained.
-func NewestDecision(s *State, row Conversation) (Record, bool) {
+func (s *State) NewestDecision(row Conversation) (Record, bool) {
 	at := row.Decided
 	if at == 0 {
 		at = row.Latest // the row predates the Decided field
@@ -79,7 +79,7 @@ type PreviousAssignment struct {
 }
 
 // PreviousAssignmentOf returns the stored state of c, whose change is not stored yet, or nil if c is new.
-func PreviousAssignmentOf(s *State, c *Conversation) *PreviousAssignment {
+func (s *State) PreviousAssignmentOf(c *Conversation) *PreviousAssignment {
 	old, known := s.Conversations.Get(c.Handle)
 	if !known {
 		return nil

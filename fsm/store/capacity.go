@@ -62,13 +62,13 @@ func (c Capacity) WithoutAgent(agent AgentHandle) Capacity {
 
 // HasNoLimits reports whether no agent, team or inbox has a limit, which lets callers skip all
 // capacity checks.
-func HasNoLimits(s *State) bool {
+func (s *State) HasNoLimits() bool {
 	return s.Agents.limited.Len() == 0 && s.Teams.Limited.Len() == 0 && s.Inboxes.Limited.Len() == 0
 }
 
 // CapacityLimit returns the limit on a share, or 0 for no limit. It reads no row if no row of that
 // kind has a limit.
-func CapacityLimit(s *State, at LoadKey) uint32 {
+func (s *State) CapacityLimit(at LoadKey) uint32 {
 	switch {
 	case at.Inbox != 0:
 		if s.Inboxes.Limited.Len() == 0 {
@@ -91,31 +91,31 @@ func CapacityLimit(s *State, at LoadKey) uint32 {
 }
 
 // IsLimitReached reports whether the load under the key has reached its limit.
-func IsLimitReached(s *State, at LoadKey) bool {
-	limit := CapacityLimit(s, at)
-	return limit > 0 && LoadOf(s, at) >= limit
+func (s *State) IsLimitReached(at LoadKey) bool {
+	limit := s.CapacityLimit(at)
+	return limit > 0 && s.LoadOf(at) >= limit
 }
 
 // isAtCapacity reports whether the agent has reached their own limit or the team's, and the team's
 // rotation respects capacity.
 func (s *State) isAtCapacity(team Team, agent AgentHandle) bool {
-	return !team.Rotation.IgnoreCapacity && (IsLimitReached(s, LoadKey{Agent: agent}) ||
-		team.Handle != 0 && IsLimitReached(s, LoadKey{Agent: agent, Team: team.Handle}))
+	return !team.Rotation.IgnoreCapacity && (s.IsLimitReached(LoadKey{Agent: agent}) ||
+		team.Handle != 0 && s.IsLimitReached(LoadKey{Agent: agent, Team: team.Handle}))
 }
 
 // IsRateLimited reports whether the rate limit prevents another assignment to a member. The stored
 // verdict is not enough, because it may name another reason, such as being away.
-func IsRateLimited(s *State, m Member) bool {
+func (s *State) IsRateLimited(m Member) bool {
 	team, _ := s.Teams.Get(m.Team)
 	return m.Verdict == rotation.RateLimited || s.offerReachesRateLimit(m) || s.FeatureLevel >= 6 && m.HasReachedRateLimit(s, team)
 }
 
 // IsAtCapacityFor reports whether the agent has no free slot for c in a team.
-func IsAtCapacityFor(s *State, c *Conversation, handle TeamHandle, agent AgentHandle) bool {
+func (s *State) IsAtCapacityFor(c *Conversation, handle TeamHandle, agent AgentHandle) bool {
 	team, _ := s.Teams.Get(handle)
-	team = PolicyOverrideOf(c).ApplyTo(team)
+	team = c.PolicyOverride().ApplyTo(team)
 	return s.isAtCapacity(team, agent) ||
-		c.Inbox != 0 && !team.Rotation.IgnoreCapacity && IsLimitReached(s, LoadKey{Agent: agent, Inbox: c.Inbox})
+		c.Inbox != 0 && !team.Rotation.IgnoreCapacity && s.IsLimitReached(LoadKey{Agent: agent, Inbox: c.Inbox})
 }
 
 // The rest of this file counts agents' open conversations and detects when they reach a limit. An open
@@ -133,9 +133,9 @@ type LoadKey struct {
 	Inbox InboxHandle
 }
 
-// LoadKeyOf returns the key that c counts towards, or the zero key if it does not count.
-func LoadKeyOf(c *Conversation) LoadKey {
-	if c == nil || c.Status != StatusOpen || ClosesOnAssignment(c) {
+// LoadKey returns the key that c counts towards, or the zero key if it does not count.
+func (c *Conversation) LoadKey() LoadKey {
+	if c == nil || c.Status != StatusOpen || c.ClosesOnAssignment() {
 		return LoadKey{}
 	}
 	agent := cmp.Or(c.Assignment.Assignee, c.Assignment.Offered)
@@ -177,11 +177,11 @@ type LoadChange struct {
 func newLoadCounters() loadCounters {
 	return loadCounters{
 		newCounter(func(c *Conversation) (handlePair, bool) {
-			s := LoadKeyOf(c)
+			s := c.LoadKey()
 			return s.TeamKey(), s.Agent != 0 && s.Team != 0
 		}),
 		newCounter(func(c *Conversation) (handlePair, bool) {
-			s := LoadKeyOf(c)
+			s := c.LoadKey()
 			return s.InboxKey(), s.Agent != 0
 		}),
 		&loadChangeLog{},
@@ -195,7 +195,7 @@ func (s loadCounters) clone() loadCounters {
 func (s loadCounters) reindex(old, row *Conversation) {
 	s.team.reindex(old, row)
 	s.inbox.reindex(old, row)
-	lost, won := LoadKeyOf(old), LoadKeyOf(row)
+	lost, won := old.LoadKey(), row.LoadKey()
 	if lost == won || !s.Changes.recording {
 		return
 	}
@@ -217,7 +217,7 @@ func (s loadCounters) StopRecording() {
 
 // LoadOf returns the agent's open conversations in the share's inbox or team, or overall if it
 // has neither.
-func LoadOf(s *State, at LoadKey) uint32 {
+func (s *State) LoadOf(at LoadKey) uint32 {
 	switch {
 	case at.Inbox != 0:
 		return s.Conversations.LoadCounters.inbox.Count(at.InboxKey())
@@ -258,7 +258,7 @@ func (m Member) RateLimitedAssignments(s *State, team Team) AssignmentTimes {
 }
 
 // RateLimitUsage returns how many of m's assignments count towards the team's rate limit now.
-func RateLimitUsage(s *State, team Team, m Member) uint32 {
+func (s *State) RateLimitUsage(team Team, m Member) uint32 {
 	return uint32(len(m.RateLimitedAssignments(s, team)) / AssignmentTimeBytes)
 }
 
@@ -285,7 +285,7 @@ func assignmentTimesAfter(g AssignmentTimes, ms int64) AssignmentTimes {
 // HasReachedRateLimit reports whether the member has reached the team's rate limit.
 func (m Member) HasReachedRateLimit(s *State, team Team) bool {
 	limit := team.Rate.LimitFor(m.Agent)
-	return limit > 0 && RateLimitUsage(s, team, m) >= limit
+	return limit > 0 && s.RateLimitUsage(team, m) >= limit
 }
 
 // RateTimer returns the timer at which the member's rate limit is evaluated again.

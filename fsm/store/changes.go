@@ -6,7 +6,7 @@ import "sort"
 // time of the next item that has one.
 func (r *Records) TimeOfSeq(seq uint64) (ms int64) {
 	var buffer []byte
-	next := sort.Search(SegmentCount(r), func(i int) bool {
+	next := sort.Search(r.SegmentCount(), func(i int) bool {
 		oldest, _, err := UnpackRecord(r.RetainedSegment(uint64(i)).readBlock(0, &buffer))
 		return err != nil || oldest.Seq > seq
 	})

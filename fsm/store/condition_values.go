@@ -49,7 +49,7 @@ func (f *ConditionContext) contactField(field fieldNumber, name string) (found F
 	case contactCountry:
 		found.Text, _, _ = strings.Cut(c.Region, "-")
 	case contactQualifiedField:
-		found.yes = IsQualified(c)
+		found.yes = c.IsQualified()
 	case contactVIP:
 		found.yes = slices.Contains(c.Tags, vipTag)
 	case contactFieldNamed:
@@ -74,10 +74,10 @@ func (f *ConditionContext) companyField(field fieldNumber) (found FieldValue) {
 			}
 		}
 	case contactAccountOwner:
-		owner, _ := AccountOwner(f.State, AccountMemberships(f.State, &c, nil))
+		owner, _ := f.State.AccountOwner(f.State.AccountMemberships(&c, nil))
 		found.Text = f.State.agentIDOf(owner)
 	default:
-		for _, m := range AccountMemberships(f.State, &c, nil) {
+		for _, m := range f.State.AccountMemberships(&c, nil) {
 			if field == contactAccount {
 				found.set = append(found.set, m.Key)
 			} else {
@@ -150,7 +150,7 @@ func (f *ConditionContext) teamField(field fieldNumber, of string) (found FieldV
 		queue, _ := f.State.Queues.Get(team.Handle)
 		found.number = uint64(queue.Waiting)
 	case teamLongestWait:
-		if oldest, waits := OldestQueued(f.State.Conversations, team.Handle); waits {
+		if oldest, waits := f.State.Conversations.OldestQueued(team.Handle); waits {
 			found.number = f.State.secondsSince(oldest.Assignment.SinceMs)
 		}
 	default:
@@ -186,13 +186,13 @@ func (f *ConditionContext) agentField(field fieldNumber, of string) (found Field
 }
 
 func (f *ConditionContext) scheduleField(field fieldNumber, of string) (found FieldValue) {
-	schedule, ok := ScheduleHandleByID(f.State, ScheduleID(of))
+	schedule, ok := f.State.ScheduleHandleByID(ScheduleID(of))
 	if !ok {
 		return found
 	}
 	found.exists = true
 	if field == scheduleOpenField {
-		found.yes = IsScheduleOpen(f.State, schedule)
+		found.yes = f.State.IsScheduleOpen(schedule)
 	} else {
 		found.set = f.State.activeShiftNames(schedule)
 	}
@@ -241,4 +241,4 @@ func AttributeValue(list []Attribute, name string) string {
 func (s *State) secondsSince(ms int64) uint64 { return uint64(max(s.NowMs-ms, 0) / 1000) }
 
 // IsQualified reports whether the contact is qualified.
-func IsQualified(c *Contact) bool { return c.QualifiedMs != 0 }
+func (c *Contact) IsQualified() bool { return c.QualifiedMs != 0 }

@@ -118,7 +118,7 @@ func (t ContactTraits) equal(other ContactTraits) bool {
 
 // MergeSurvivor follows merges from row to the surviving contact. It stops after 16, so the result
 // may itself have been merged.
-func MergeSurvivor(s *State, row Contact) Contact {
+func (s *State) MergeSurvivor(row Contact) Contact {
 	const enough = 16
 	for range enough {
 		next, ok := s.Contacts.Get(row.MergedInto)
@@ -132,9 +132,9 @@ func MergeSurvivor(s *State, row Contact) Contact {
 
 // ContactOf returns c's contact. If a merge has not reached c yet, it returns the surviving
 // contact.
-func ContactOf(s *State, c Conversation) Contact {
+func (s *State) ContactOf(c Conversation) Contact {
 	row, _ := s.Contacts.Get(c.Contact)
-	return MergeSurvivor(s, row)
+	return s.MergeSurvivor(row)
 }
 
 // MergedWith returns c with the data of from added. owner is c's owner, or 0 if there is none or the
@@ -161,7 +161,7 @@ func (c Contact) MergedWith(from Contact, owner AgentHandle) Contact {
 
 // ClosesOnAssignment reports whether c is a lead that is never both open and assigned, and
 // therefore needs no slot.
-func ClosesOnAssignment(c *Conversation) bool { return c.Lead && !c.KeepOpen }
+func (c *Conversation) ClosesOnAssignment() bool { return c.Lead && !c.KeepOpen }
 
 // DelaysLead reports whether r is a form's own run, which may still open the form's lead.
 func (r RuleRun) DelaysLead() bool { return r.FormInbox != 0 && r.Contact != 0 }

@@ -170,7 +170,7 @@ func newConversations() Conversations {
 		newContactIndexes(),
 		newListIndexes(),
 		newCounter(func(c *Conversation) (AgentHandle, bool) {
-			agent := LoadKeyOf(c).Agent
+			agent := c.LoadKey().Agent
 			return agent, agent != 0
 		}),
 		newIndex(phaseKeys, func(c *Conversation) (PhaseKey, bool) {
@@ -287,7 +287,7 @@ func (t Conversations) OfContact(contact ContactHandle) iter.Seq[Conversation] {
 
 // LastDecision returns the newest decision about a conversation.
 func (s *State) LastDecision(row Conversation) RecordID {
-	rec, _ := NewestDecision(s, row)
+	rec, _ := s.NewestDecision(row)
 	return rec.ID
 }
 
@@ -326,7 +326,7 @@ type QueueAgeKey struct {
 }
 
 // OldestQueued returns the conversation that has waited longest in the team's queue.
-func OldestQueued(t Conversations, team TeamHandle) (Conversation, bool) {
+func (t Conversations) OldestQueued(team TeamHandle) (Conversation, bool) {
 	key, ok := t.Ages.Next(QueueAgeKey{Team: team})
 	if !ok || key.Team != team {
 		return Conversation{}, false

@@ -81,7 +81,7 @@ var (
 
 // SelectByActivity returns the conversations that match w, starting after the given position. As with
 // Select, most limits the number of steps.
-func SelectByActivity(s *State, w ConversationFilter, after ActivityPosition, descending bool, limit int) *ActivityIterator {
+func (s *State) SelectByActivity(w ConversationFilter, after ActivityPosition, descending bool, limit int) *ActivityIterator {
 	x := &ActivityIterator{state: s, where: w, descending: descending, at: after, maxSteps: limit}
 	if x.collectMatches() {
 		return x
@@ -114,7 +114,7 @@ func (x *ActivityIterator) indexRanges() (sources []activityRange) {
 // collectMatches reads and sorts all matches. It reports false if there are too many.
 func (x *ActivityIterator) collectMatches() bool {
 	start := ConversationHandle(0)
-	all := SelectConversations(x.state, x.where, start, false, x.maxSteps)
+	all := x.state.SelectConversations(x.where, start, false, x.maxSteps)
 	if !all.canUseIndex() {
 		return false
 	}
@@ -248,7 +248,7 @@ type PriorityIterator struct {
 // SelectByPriority returns the conversations that match w, highest priority first and then oldest
 // first, starting after the given priority and handle. To start at the beginning, pass
 // math.MaxUint8 and 0. most limits the number of steps.
-func SelectByPriority(s *State, w ConversationFilter, priority uint8, after ConversationHandle, limit int) *PriorityIterator {
+func (s *State) SelectByPriority(w ConversationFilter, priority uint8, after ConversationHandle, limit int) *PriorityIterator {
 	x := &PriorityIterator{state: s, where: w, maxSteps: limit}
 	x.selectPriority(priority, after)
 	return x
@@ -269,7 +269,7 @@ func (x *PriorityIterator) selectPriority(priority uint8, after ConversationHand
 	w := x.where
 	w.Priority = w.Priority.Intersect(OneOf(found))
 	x.priority = found
-	x.rest = SelectConversations(x.state, w, after, false, max(x.maxSteps-x.steps, 1))
+	x.rest = x.state.SelectConversations(w, after, false, max(x.maxSteps-x.steps, 1))
 }
 
 // Next returns the next conversation, or false at the end or when the step limit is reached.

@@ -180,10 +180,10 @@ func newUnqueuedIndexes() unqueuedIndexes {
 			return AssigneeKey{c.Assignment.Assignee, c.Handle}, c.Assignment.Assignee != 0 && c.IsPendingOrSnoozed()
 		}),
 		newIndex(reservationKeys, func(c *Conversation) (ReservationKey, bool) {
-			return ReservationKey{c.Assignment.ReservedFor, ReservationClassOf(c), c.Handle}, IsReserved(c)
+			return ReservationKey{c.Assignment.ReservedFor, c.ReservationClass(), c.Handle}, c.IsReserved()
 		}),
 		newIndex(reservedQueueKeys, func(c *Conversation) (ReservedQueueKey, bool) {
-			return ReservedQueueKey{c.Assignment.ReservedFor, ReservationClassOf(c), c.QueueKey()}, IsReserved(c)
+			return ReservedQueueKey{c.Assignment.ReservedFor, c.ReservationClass(), c.QueueKey()}, c.IsReserved()
 		}),
 		newOfficeHoursIndex(),
 		newMultiKeyIndex[Conversation](companyKeys),
@@ -227,8 +227,8 @@ type ReservationClass struct {
 	Cause AssignmentCause
 }
 
-// ReservationClassOf returns the class that a reservation of c belongs to.
-func ReservationClassOf(c *Conversation) ReservationClass {
+// ReservationClass returns the class that a reservation of c belongs to.
+func (c *Conversation) ReservationClass() ReservationClass {
 	return ReservationClass{c.Assignment.Team, c.Inbox, c.Assignment.Cause}
 }
 
@@ -240,4 +240,6 @@ type ReservedQueueKey struct {
 }
 
 // IsReserved reports whether c is open and waits for one agent.
-func IsReserved(c *Conversation) bool { return c.Assignment.ReservedFor != 0 && c.Status == StatusOpen }
+func (c *Conversation) IsReserved() bool {
+	return c.Assignment.ReservedFor != 0 && c.Status == StatusOpen
+}

@@ -39,7 +39,7 @@ const maxContactInboxLists = 2 * MaxMergedContacts
 // SelectConversations returns the conversations that match w, starting after the given handle. To start at
 // the beginning, pass 0, or math.MaxUint64 if descending. After planning, the selection makes about
 // most index lookups and row reads, but always enough to make progress.
-func SelectConversations(s *State, w ConversationFilter, after ConversationHandle, descending bool, limit int) *ConversationIterator {
+func (s *State) SelectConversations(w ConversationFilter, after ConversationHandle, descending bool, limit int) *ConversationIterator {
 	x := &ConversationIterator{state: s, where: w, descending: descending, at: after}
 	x.setHandleBounds()
 	x.unions = x.planUnions()

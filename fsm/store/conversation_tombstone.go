@@ -53,7 +53,7 @@ func (t Tombstone) Conversation() Conversation {
 
 // ConversationIncludingDeleted returns a conversation or, if retention has deleted it, the fields that its
 // tombstone preserves.
-func ConversationIncludingDeleted(s *State, handle ConversationHandle) (Conversation, bool) {
+func (s *State) ConversationIncludingDeleted(handle ConversationHandle) (Conversation, bool) {
 	if row, ok := s.Conversations.Get(handle); ok {
 		return row, true
 	}
@@ -70,7 +70,7 @@ type RetentionProgress struct {
 }
 
 // ConversationRetentionDue returns the conversation retention deadline for NextDue.
-func ConversationRetentionDue(s *State) (ms int64, ok bool) {
+func (s *State) ConversationRetentionDue() (ms int64, ok bool) {
 	r := s.Settings.Retention
 	return s.RetentionProgress.NextMs, r.ClosedDays != 0 && !r.Archived
 }

@@ -166,7 +166,7 @@ func SeatsBefore(team Team, ring rotation.Ring, from rotation.Key, slot rotation
 }
 
 // CursorAt returns the stored cursor, or a new one.
-func CursorAt(s *State, at CursorKey) Cursor {
+func (s *State) CursorAt(at CursorKey) Cursor {
 	if row, ok := s.Cursors.Get(at); ok {
 		return row
 	}
@@ -174,7 +174,7 @@ func CursorAt(s *State, at CursorKey) Cursor {
 }
 
 // RingOf returns the ring of a cursor, and the key after which the next turn starts.
-func RingOf(s *State, team Team, cursor Cursor) (ring rotation.Ring, from rotation.Key) {
+func (s *State) RingOf(team Team, cursor Cursor) (ring rotation.Ring, from rotation.Key) {
 	switch {
 	case team.Rotation.Order != OrderLeastRecent:
 		return s.Members.Ring(team.Handle), cursor.Key()

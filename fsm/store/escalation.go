@@ -131,7 +131,7 @@ func (t Teams) HasEscalations(team TeamHandle) bool {
 // ConditionSince returns when the step's condition began, and whether it currently holds.
 func (f EscalationStep) ConditionSince(c *Conversation) (sinceMs int64, counts bool) {
 	e, at := c.Escalation, &c.Assignment
-	assigned := at.State == StateAssigned && !ClosesOnAssignment(c) && !(f.OnlyFirst && e.Given > 1)
+	assigned := at.State == StateAssigned && !c.ClosesOnAssignment() && !(f.OnlyFirst && e.Given > 1)
 	sinceMs = max(at.SinceMs, e.SinceMs)
 	switch f.When {
 	case WhenWaiting:

@@ -16,7 +16,7 @@ func (s *State) ForecastTurns(team Team, inbox InboxHandle, n int) []AgentHandle
 	if team.Rotation.Per == PerInbox {
 		at.Inbox = inbox
 	}
-	cursor := CursorAt(s, at)
+	cursor := s.CursorAt(at)
 	skips := map[uint32]uint32{} // the skips still to come
 	for agent := range s.Members.skippingIn(team.Handle) {
 		m, _ := s.Members.Lookup(team.Handle, agent)
@@ -29,9 +29,9 @@ func (s *State) ForecastTurns(team Team, inbox InboxHandle, n int) []AgentHandle
 	for i := 0; i < len(list) && !evens; i++ {
 		load[uint32(list[i])]++
 	}
-	has := ScoreFunc(s, team, inbox)
+	has := s.ScoreFunc(team, inbox)
 	open := func(agent uint32) uint32 { return has(agent) + load[agent] }
-	ring, key := RingOf(s, team, cursor)
+	ring, key := s.RingOf(team, cursor)
 	slot := cursor.Slot
 	seats := rotation.Seats(slices.Collect(ring.After(rotation.Key{})))
 	if team.Rotation.OfferMs > 0 {

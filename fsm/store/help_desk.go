@@ -264,14 +264,14 @@ func (t DeskSyncs) NewestOfConnector(connector ConnectorHandle) iter.Seq[DeskSyn
 }
 
 // DeskSyncByRemoteID returns the sync state for a help desk's conversation id.
-func DeskSyncByRemoteID(s *State, connector ConnectorHandle, remote string) (DeskSync, bool) {
+func (s *State) DeskSyncByRemoteID(connector ConnectorHandle, remote string) (DeskSync, bool) {
 	link, _ := s.Links.ByRemoteID(connector, remote)
 	return s.Mirrors.Get(DeskSyncKey{link.Conversation, connector})
 }
 
 // DueDeskSyncs yields the connector's syncs that are due by nowMs, oldest first. It yields nothing
 // while outgoing requests are paused.
-func DueDeskSyncs(s *State, connector ConnectorHandle, nowMs int64) iter.Seq[DeskSync] {
+func (s *State) DueDeskSyncs(connector ConnectorHandle, nowMs int64) iter.Seq[DeskSync] {
 	return func(yield func(DeskSync) bool) {
 		if s.Settings.Outgoing.IsPaused() {
 			return

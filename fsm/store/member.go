@@ -273,7 +273,7 @@ func (r teamRing) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 // with a policy override.
 
 // MemberVerdict returns a member's verdict under the team's policy and override.
-func MemberVerdict(s *State, team Team, agent Agent, m Member, override PolicyOverride) rotation.Verdict {
+func (s *State) MemberVerdict(team Team, agent Agent, m Member, override PolicyOverride) rotation.Verdict {
 	presence := rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo)
 	switch {
 	case agent.Suspended:
@@ -284,13 +284,13 @@ func MemberVerdict(s *State, team Team, agent Agent, m Member, override PolicyOv
 		return presence
 	case agent.Removed && s.FeatureLevel >= 9: // queues are served while the agent is being removed from teams
 		return rotation.Unavailable
-	case override.Shift != 0 && !IsOnShift(s, override.Shift, m.Agent):
+	case override.Shift != 0 && !s.IsOnShift(override.Shift, m.Agent):
 		return rotation.OffShift
 	case m.SettledMs != 0 && team.Rotation.AssignTo != rotation.AssignToAnyone:
 		return rotation.Settling
-	case HasOpenOffer(s, m.Agent):
+	case s.HasOpenOffer(m.Agent):
 		return rotation.Offered
-	case s.isAtCapacity(team, m.Agent), override.FewerThan > 0 && LoadOf(s, LoadKey{Agent: m.Agent}) >= override.FewerThan:
+	case s.isAtCapacity(team, m.Agent), override.FewerThan > 0 && s.LoadOf(LoadKey{Agent: m.Agent}) >= override.FewerThan:
 		return rotation.AtCapacity
 	case m.HasReachedRateLimit(s, team):
 		return rotation.RateLimited
@@ -314,7 +314,7 @@ func (m Member) DisplayVerdict() rotation.Verdict {
 
 // MemberVerdictFor is MemberVerdict for a conversation with a policy override. team must already have the
 // override applied.
-func MemberVerdictFor(s *State, team Team, c *Conversation, m Member) rotation.Verdict {
+func (s *State) MemberVerdictFor(team Team, c *Conversation, m Member) rotation.Verdict {
 	agent, _ := s.Agents.Get(m.Agent)
-	return MemberVerdict(s, team, agent, m, PolicyOverrideOf(c))
+	return s.MemberVerdict(team, agent, m, c.PolicyOverride())
 }

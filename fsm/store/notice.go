@@ -118,7 +118,7 @@ const MaxSupervisorsNotified = 100
 // NoticesOf returns the notices to store with rec. about is the record's conversation, or nil.
 // It never includes the actor, a duplicate, or a follower or supervisor without access to the
 // inbox. It depends only on its arguments.
-func NoticesOf(s *State, rec *Record, about *Conversation) []Notice {
+func (s *State) NoticesOf(rec *Record, about *Conversation) []Notice {
 	n := noticeBuilder{state: s, rec: noticeSource{rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome}}
 	switch rec.Event {
 	case QueueWaiting, QueueAlert:
@@ -241,8 +241,8 @@ func (n *noticeBuilder) notifyFollowers(about *Conversation) {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)
-	for agent := range n.state.Followers.OfContact(ContactOf(n.state, *about).Handle) {
-		if MayFollowInInbox(n.state, inbox, agent) {
+	for agent := range n.state.Followers.OfContact(n.state.ContactOf(*about).Handle) {
+		if n.state.MayFollowInInbox(inbox, agent) {
 			n.add(agent, NoticeFollowed)
 		}
 	}
@@ -250,8 +250,8 @@ func (n *noticeBuilder) notifyFollowers(about *Conversation) {
 
 // MayFollowInInbox reports whether the agent may be notified of other agents' conversations in the
 // inbox: the agent has access or is an admin.
-func MayFollowInInbox(s *State, inbox Inbox, agent AgentHandle) bool {
-	if AgentHasAccess(s, inbox, agent) {
+func (s *State) MayFollowInInbox(inbox Inbox, agent AgentHandle) bool {
+	if s.AgentHasAccess(inbox, agent) {
 		return true
 	}
 	row, _ := s.Agents.Get(agent)
@@ -265,7 +265,7 @@ func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, in
 	team, _ := n.state.Teams.Get(handle)
 	found := false
 	for _, agent := range team.Supervisors {
-		if row, _ := n.state.Agents.Get(agent); !row.Suspended && (inbox == nil || MayFollowInInbox(n.state, *inbox, agent)) {
+		if row, _ := n.state.Agents.Get(agent); !row.Suspended && (inbox == nil || n.state.MayFollowInInbox(*inbox, agent)) {
 			n.add(agent, kind)
 			found = true
 		}
@@ -278,7 +278,7 @@ func (n *noticeBuilder) notifySupervisors(handle TeamHandle, kind NoticeKind, in
 		if asked++; asked > MaxSupervisorsNotified {
 			return
 		}
-		if inbox == nil || MayFollowInInbox(n.state, *inbox, agent) {
+		if inbox == nil || n.state.MayFollowInInbox(*inbox, agent) {
 			n.add(agent, kind)
 		}
 	}
@@ -294,13 +294,13 @@ func (n *noticeBuilder) notifyManualWork(about *Conversation) {
 	at, d := about.Assignment, n.rec.Decision
 	came := d != nil && at.State == StateManual && at.ReservedFor == 0 &&
 		(at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule || at.Cause == CauseAgentSuspended)
-	if n.state.FeatureLevel < 3 || !came || about.Status != StatusOpen || ClosesOnAssignment(about) {
+	if n.state.FeatureLevel < 3 || !came || about.Status != StatusOpen || about.ClosesOnAssignment() {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)
 	announced := 0
 	tell := func(agent AgentHandle) (more bool) {
-		if InboxAllowsAgent(n.state, inbox, agent) {
+		if n.state.InboxAllowsAgent(inbox, agent) {
 			n.add(agent, NoticeWork)
 			announced++
 		}

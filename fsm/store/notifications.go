@@ -154,7 +154,7 @@ func NotifierChannel(kind string) NotificationChannels {
 }
 
 // NotifierChannels returns the channels for which a notifier exists.
-func NotifierChannels(s *State) (set NotificationChannels) {
+func (s *State) NotifierChannels() (set NotificationChannels) {
 	for c := range s.Connectors.Active() {
 		set |= NotifierChannel(c.Kind)
 	}
@@ -164,7 +164,7 @@ func NotifierChannels(s *State) (set NotificationChannels) {
 // IsNoticeCurrent reports whether a notice is still worth sending at nowMs. It is not if the agent
 // has read it, has turned the channel off or has lost access, if the conversation was closed, or
 // if the offer, assignment or pause that it announces has ended.
-func IsNoticeCurrent(s *State, rec Record, n Notice, channel NotificationChannels, nowMs int64) bool {
+func (s *State) IsNoticeCurrent(rec Record, n Notice, channel NotificationChannels, nowMs int64) bool {
 	agent, _ := s.Agents.Get(n.Agent)
 	listed, _ := s.Notifications.Get(n.Agent, rec.ID)
 	if agent.Removed || agent.Suspended || listed.Read || agent.ChannelsFor(n.Kind)&channel == 0 {
@@ -176,7 +176,7 @@ func IsNoticeCurrent(s *State, rec Record, n Notice, channel NotificationChannel
 	c, ok := s.Conversations.Get(rec.Conversation)
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	switch {
-	case !ok || c.Status == StatusClosed || ContactOf(s, c).ErasedMs != 0:
+	case !ok || c.Status == StatusClosed || s.ContactOf(c).ErasedMs != 0:
 		return false
 	case n.Kind == NoticeOffered:
 		offer, ok := s.Offers.Get(rec.Offer)
@@ -186,14 +186,14 @@ func IsNoticeCurrent(s *State, rec Record, n Notice, channel NotificationChannel
 	case (n.Kind == NoticeWork || n.Kind == NoticeHeld) && c.CurrentAssignee() != 0:
 		return false
 	default:
-		return c.CurrentAssignee() == n.Agent || MayFollowInInbox(s, inbox, n.Agent)
+		return c.CurrentAssignee() == n.Agent || s.MayFollowInInbox(inbox, n.Agent)
 	}
 }
 
 // CustomerName returns the name of a conversation's contact or, failing that, an address. It
 // returns "" if the contact has neither.
-func CustomerName(s *State, c Conversation) string {
-	contact := ContactOf(s, c)
+func (s *State) CustomerName(c Conversation) string {
+	contact := s.ContactOf(c)
 	if contact.Name == "" && len(contact.Addresses) > 0 {
 		return contact.Addresses[0]
 	}

@@ -192,7 +192,7 @@ func (s *State) offerCleanupDue() (ms int64, ok bool) {
 // pause, so that a sole agent who declines does not block it forever.
 
 // WasOffered reports whether c was offered to the agent in this lap.
-func WasOffered(c *Conversation, agent AgentHandle) bool {
+func (c *Conversation) WasOffered(agent AgentHandle) bool {
 	_, found := slices.BinarySearch(c.OfferedTo, agent)
 	return found
 }
@@ -220,7 +220,7 @@ func encodeOfferedAgents(list []AgentHandle) string {
 
 // HasOpenOffer reports whether the agent has an open offer. It returns immediately if there are no
 // open offers.
-func HasOpenOffer(s *State, agent AgentHandle) bool {
+func (s *State) HasOpenOffer(agent AgentHandle) bool {
 	if s.Offers.OpenByAgent.Len() == 0 {
 		return false
 	}
@@ -236,7 +236,7 @@ func (s *State) offerReachesRateLimit(m Member) bool {
 	}
 	offer, _ := s.Offers.OpenOfAgent(m.Agent)
 	team, _ := s.Teams.Get(m.Team)
-	n, limit := RateLimitUsage(s, team, m), team.Rate.LimitFor(m.Agent)
+	n, limit := s.RateLimitUsage(team, m), team.Rate.LimitFor(m.Agent)
 	return limit > 0 && (n >= limit || offer.Team == m.Team && n+1 >= limit)
 }
 

@@ -108,7 +108,7 @@ type PreviousPresence struct {
 // PresenceHistory yields the agent's presence records, newest first, starting at position at
 // (the Previous of a later record), or at the newest if at is 0. It ends at the oldest retained
 // record. It yields nothing if at is not one of the agent's presence records.
-func PresenceHistory(s *State, agent Agent, at RecordPosition) iter.Seq[Record] {
+func (s *State) PresenceHistory(agent Agent, at RecordPosition) iter.Seq[Record] {
 	if at == 0 {
 		at = agent.LatestPresence
 	}
@@ -124,7 +124,7 @@ func PresenceHistory(s *State, agent Agent, at RecordPosition) iter.Seq[Record] 
 }
 
 // UnassignmentsOf yields the records that took a conversation away from the agent, newest first.
-func UnassignmentsOf(s *State, agent Agent) iter.Seq[Record] {
+func (s *State) UnassignmentsOf(agent Agent) iter.Seq[Record] {
 	return func(yield func(Record) bool) {
 		for at := agent.LatestLoss; at != 0; {
 			rec, ok := s.Records.At(at)
@@ -137,7 +137,7 @@ func UnassignmentsOf(s *State, agent Agent) iter.Seq[Record] {
 }
 
 // OpenConversationsOf yields the agent's open conversations in the order they were opened.
-func OpenConversationsOf(s *State, agent AgentHandle) iter.Seq[Conversation] {
+func (s *State) OpenConversationsOf(agent AgentHandle) iter.Seq[Conversation] {
 	return func(yield func(Conversation) bool) {
 		for key := range s.Conversations.OpenByAssignee.From(AssigneeKey{Agent: agent}) {
 			if key.Agent != agent {
@@ -161,7 +161,7 @@ type RingPosition struct {
 // unrestricted conversations. If the team has a ring per inbox, only rings that have been used
 // are returned. It examines at most budget members and returns the remaining budget in left; a
 // negative value means that rings were omitted.
-func RingPositionsOf(s *State, team Team, agent AgentHandle, budget int) (list []RingPosition, left int) {
+func (s *State) RingPositionsOf(team Team, agent AgentHandle, budget int) (list []RingPosition, left int) {
 	left = budget
 	add := func(cursor Cursor) bool {
 		if left -= int(team.Members); left < 0 {
@@ -200,7 +200,7 @@ func (a Agent) WrapUpTimer() Timer {
 }
 
 // IsInWrapUp reports whether the agent is in wrap-up.
-func IsInWrapUp(s *State, handle AgentHandle) bool {
+func (s *State) IsInWrapUp(handle AgentHandle) bool {
 	if s.Agents.limited.Len() == 0 {
 		return false
 	}

@@ -95,7 +95,7 @@ const eventField = 6
 // HasEventSince reports whether any record with an id greater than after has one of the given
 // events. It also reports true if records in that range have been deleted. It does not decode
 // records, so it is cheap enough to poll.
-func HasEventSince(s *State, after RecordID, events ...EventType) bool {
+func (s *State) HasEventSince(after RecordID, events ...EventType) bool {
 	r := &s.Records
 	if r.Deleted.HasDeletedAfter(after) {
 		return true
@@ -175,14 +175,14 @@ type SeatRevision struct {
 
 // RingRevisions returns a team's past rings from its stored revisions, oldest first. whole is true
 // if they go back to the team's creation.
-func RingRevisions(s *State, team TeamHandle) (rings []RingRevision, whole bool) {
+func (s *State) RingRevisions(team TeamHandle) (rings []RingRevision, whole bool) {
 	for revision := range s.Revisions.OfResource(ResourceRef{ResourceTeam, uint64(team)}) {
 		row, err := DecodeRevisionRow[Team](revision)
 		if err != nil {
 			continue // written by a newer release
 		}
 		ring, weights := RingRevision{SinceMs: revision.TimeMs, PerInbox: row.Rotation.Per == PerInbox, ByWait: row.Rotation.Order == OrderLeastRecent,
-			Strategy: row.Rotation.Strategy, Actor: revision.Actor}, WeightsAtRevision(s, row, revision)
+			Strategy: row.Rotation.Strategy, Actor: revision.Actor}, s.WeightsAtRevision(row, revision)
 		for _, agent := range revision.Seats {
 			if !row.Removed {
 				ring.Seats = append(ring.Seats, SeatRevision{agent, max(weights[agent], 1)})

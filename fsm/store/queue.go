@@ -75,7 +75,7 @@ func newQueueIndexes() queueIndexes {
 			return QueueAgeKey{c.Assignment.Team, c.Assignment.SinceMs, c.Handle}, c.Assignment.State == StateWaiting
 		}),
 		newCounter(func(c *Conversation) (TeamHandle, bool) {
-			return c.Assignment.Team, c.Assignment.State == StateWaiting && PolicyOverrideOf(c) != PolicyOverride{}
+			return c.Assignment.Team, c.Assignment.State == StateWaiting && c.PolicyOverride() != PolicyOverride{}
 		}),
 	}
 }
@@ -115,7 +115,7 @@ func (c *Conversation) queueBlock() queueBlock {
 }
 
 // QueuePosition returns the position of c in its team's queue, from 1, or 0 if it is not queued.
-func QueuePosition(s *State, c *Conversation) int {
+func (s *State) QueuePosition(c *Conversation) int {
 	if c.Assignment.State != StateWaiting {
 		return 0
 	}
@@ -138,7 +138,7 @@ const (
 
 // EstimatedWaitMs returns the time until a position in the team's queue is served at the recent
 // rate. It returns false if there were too few recent assignments, or no member is at work.
-func EstimatedWaitMs(s *State, team TeamHandle, position int) (int64, bool) {
+func (s *State) EstimatedWaitMs(team TeamHandle, position int) (int64, bool) {
 	q, _ := s.Queues.Get(team)
 	fromMs, served := max(q.SinceMs, s.NowMs-estimateWindowMs), q.Served
 	if len(served) > MaxServed { // the extra one marks when the others' period began
@@ -146,7 +146,7 @@ func EstimatedWaitMs(s *State, team TeamHandle, position int) (int64, bool) {
 	}
 	old, _ := slices.BinarySearch(served, fromMs)
 	n := int64(len(served) - old)
-	if n < MinServed || served[len(served)-1] == fromMs || !IsTeamAttended(s, team) {
+	if n < MinServed || served[len(served)-1] == fromMs || !s.IsTeamAttended(team) {
 		return 0, false
 	}
 	// The period ends at the latest assignment, so that reads a moment apart agree.
@@ -165,7 +165,7 @@ func (m Member) Timer() Timer {
 // isFallbackToAbsent reports whether the record is a fallback assignment to an absent agent.
 func (n *noticeBuilder) isFallbackToAbsent() bool {
 	d := n.rec.Decision
-	return d != nil && d.Kind == DecidedFallback && IsAbsent(n.state, d.Assignee)
+	return d != nil && d.Kind == DecidedFallback && n.state.IsAbsent(d.Assignee)
 }
 
 // notifyUnattendedTeam notifies the supervisors with access to the inbox, if the record starts an episode.
@@ -183,7 +183,7 @@ func (n *noticeBuilder) notifyUnattendedTeam(about *Conversation) {
 }
 
 // IsAbsent reports whether the agent exists and is not available.
-func IsAbsent(s *State, handle AgentHandle) bool {
+func (s *State) IsAbsent(handle AgentHandle) bool {
 	agent, ok := s.Agents.Get(handle)
 	return ok && agent.Presence.Status != rotation.StatusAvailable
 }
@@ -248,19 +248,19 @@ var unassignedAgeKeys = newNumberPacking(
 
 // AwaitsAgent reports whether c is waiting: it is open and needs an assignee, so it is queued,
 // offered, held or left to be claimed. The overview and the reports all count by this definition.
-func AwaitsAgent(c *Conversation) bool {
+func (c *Conversation) AwaitsAgent() bool {
 	return c.Status == StatusOpen && c.Assignment.Assignee == 0 && c.Assignment.State != StateOutbound
 }
 
 func newBacklogIndexes() backlogIndexes {
 	return backlogIndexes{
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), AwaitsAgent(c) }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.AwaitsAgent() }),
 		newIndex(unassignedAgeKeys, func(c *Conversation) (unassignedAgeKey, bool) {
-			return unassignedAgeKey{c.teamInboxKey(), c.Assignment.SinceMs, c.Handle}, AwaitsAgent(c)
+			return unassignedAgeKey{c.teamInboxKey(), c.Assignment.SinceMs, c.Handle}, c.AwaitsAgent()
 		}),
 		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.Response.IsRunning() }),
 		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.Response.IsOverdue() }),
-		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), LoadKeyOf(c).Agent != 0 }),
+		newCounter(func(c *Conversation) (teamInboxKey, bool) { return c.teamInboxKey(), c.LoadKey().Agent != 0 }),
 		newCounter(func(c *Conversation) (queueBlock, bool) { return c.queueBlock(), c.Assignment.State == StateWaiting }),
 	}
 }
@@ -292,7 +292,7 @@ type CustomerBacklog struct {
 
 // CustomerBacklogs yields the backlog of each team and inbox that has one. Its cost does not
 // depend on the number of conversations.
-func CustomerBacklogs(s *State) iter.Seq[CustomerBacklog] {
+func (s *State) CustomerBacklogs() iter.Seq[CustomerBacklog] {
 	b := s.Conversations.backlog
 	return func(yield func(CustomerBacklog) bool) {
 		for _, at := range OneOf(slices.Concat(b.unassigned.Keys(), b.running.Keys(), b.overdue.Keys(), b.open.Keys())...) {

@@ -17,9 +17,9 @@ type QueueLine struct {
 	requires string      // canonical form of the requirement, the policy override and the agents already offered it
 }
 
-// QueueLineOf returns the line of its team's queue that c waits in.
-func QueueLineOf(c *Conversation) QueueLine {
-	return QueueLine{c.Inbox, c.RepliesTo.Inbox, EffectiveRequirement(c).canonicalText() + PolicyOverrideOf(c).canonicalText() + encodeOfferedAgents(c.OfferedTo)}
+// QueueLine returns the line of its team's queue that c waits in.
+func (c *Conversation) QueueLine() QueueLine {
+	return QueueLine{c.Inbox, c.RepliesTo.Inbox, c.EffectiveRequirement().canonicalText() + c.PolicyOverride().canonicalText() + encodeOfferedAgents(c.OfferedTo)}
 }
 
 // A LineKey is a position in a line.
@@ -33,7 +33,7 @@ func (c *Conversation) lineKey() (LineKey, bool) {
 	if c == nil || c.Assignment.State != StateWaiting {
 		return LineKey{}, false
 	}
-	return LineKey{QueueLineOf(c), c.QueueKey()}, true
+	return LineKey{c.QueueLine(), c.QueueKey()}, true
 }
 
 // LineHeads yields the first conversation of each of a team's lines in index, in the order of the
@@ -85,8 +85,8 @@ func hashAbility(name string, level uint8) abilityHash {
 }
 
 func (c *Conversation) lineSummary() LineSummary {
-	summary, n := LineSummary{Kind: LineKind{c.Inbox, c.RepliesTo.Inbox, PolicyOverrideOf(c)}}, 0
-	for _, need := range EffectiveRequirement(c).Parts() {
+	summary, n := LineSummary{Kind: LineKind{c.Inbox, c.RepliesTo.Inbox, c.PolicyOverride()}}, 0
+	for _, need := range c.EffectiveRequirement().Parts() {
 		if need.Name != "not" && n < len(summary.needs) {
 			name, digits, _ := strings.Cut(need.Value, ">=")
 			level, _ := strconv.ParseUint(cmp.Or(digits, "1"), 10, 8)

@@ -168,22 +168,22 @@ func (rec *Record) HasRouting() bool {
 	}
 }
 
-// RoutingInputsOf returns the routing state of c that a record stores.
-func RoutingInputsOf(c *Conversation) RoutingInputs {
+// RoutingInputs returns the routing state of c that a record stores.
+func (c *Conversation) RoutingInputs() RoutingInputs {
 	return RoutingInputs{
 		Status: c.Status, State: c.Assignment.State, Priority: c.Priority, QueueSeq: c.Assignment.QueueSeq,
-		Requires: EffectiveRequirement(c), Override: PolicyOverrideOf(c), Desk: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
+		Requires: c.EffectiveRequirement(), Override: c.PolicyOverride(), Desk: c.RepliesTo.Inbox, Lead: c.Lead, KeepOpen: c.KeepOpen,
 	}
 }
 
 // PausedMembers returns the team's members that a record lists as paused for c.
-func PausedMembers(s *State, team Team, c *Conversation, everyone bool) []AgentHandle {
+func (s *State) PausedMembers(team Team, c *Conversation, everyone bool) []AgentHandle {
 	var members []AgentHandle
-	stored := PolicyOverrideOf(c) == PolicyOverride{} // the turn goes by the stored verdicts
+	stored := c.PolicyOverride() == PolicyOverride{} // the turn goes by the stored verdicts
 	if everyone {
 		for seat := range s.Members.Ring(team.Handle).After(rotation.Key{}) {
 			agent := AgentHandle(seat.Agent)
-			if WasOffered(c, agent) || (!stored || seat.Verdict != rotation.Eligible) &&
+			if c.WasOffered(agent) || (!stored || seat.Verdict != rotation.Eligible) &&
 				rotation.Judge(s.Agents.Find(agent).Presence.Status, team.Rotation.AssignTo) == rotation.Eligible {
 				members = append(members, agent) // the others are not worth reading
 			}
@@ -193,10 +193,10 @@ func PausedMembers(s *State, team Team, c *Conversation, everyone bool) []AgentH
 	}
 	return NilIfEmpty(slices.DeleteFunc(members, func(agent AgentHandle) bool {
 		m, _ := s.Members.Lookup(team.Handle, agent)
-		if WasOffered(c, agent) || stored && m.Verdict == rotation.Eligible {
-			return !WasOffered(c, agent)
+		if c.WasOffered(agent) || stored && m.Verdict == rotation.Eligible {
+			return !c.WasOffered(agent)
 		}
-		switch MemberVerdictFor(s, team, c, m) {
+		switch s.MemberVerdictFor(team, c, m) {
 		case rotation.DrainAllowance, rotation.Settling, rotation.OffShift, rotation.RateLimited:
 			return false
 		case rotation.Eligible: // a stored verdict is only updated at the end of the command

@@ -138,7 +138,7 @@ func (r *Records) At(p RecordPosition) (Record, bool) {
 		return Record{}, false
 	}
 	rec, _, err := UnpackRecord(data)
-	CompleteRecord(r, &rec)
+	r.CompleteRecord(&rec)
 	return rec, err == nil && rec.ID.Compare(r.Deleted.Last) > 0
 }
 
@@ -148,7 +148,7 @@ func (r *Records) ByID(id RecordID) (rec Record, ok bool) {
 		if found, _, _ := PeekNextRecord(frame); found == id {
 			var err error
 			rec, _, err = UnpackRecord(frame)
-			CompleteRecord(r, &rec)
+			r.CompleteRecord(&rec)
 			ok = err == nil
 		}
 		return false
@@ -164,14 +164,14 @@ func (r *Records) From(id RecordID) iter.Seq[Record] {
 			if err != nil {
 				return false
 			}
-			CompleteRecord(r, &rec)
+			r.CompleteRecord(&rec)
 			return yield(rec)
 		})
 	}
 }
 
-// HasRecordOfItem reports whether item seq of the entry at index has a retained record. It decodes none.
-func HasRecordOfItem(r *Records, index, seq uint64) bool {
+// HasItem reports whether item seq of the entry at index has a retained record. It decodes none.
+func (r *Records) HasItem(index, seq uint64) bool {
 	const seqKey = 2
 	var found uint64
 	r.eachFrame(RecordID{Index: index}, func(frame []byte) bool {
@@ -285,7 +285,7 @@ func UnpackRecord(data []byte) (Record, int, error) {
 }
 
 // SegmentCount returns the number of segments that hold records.
-func SegmentCount(r *Records) int {
+func (r *Records) SegmentCount() int {
 	if len(r.Tail.Data) == 0 {
 		return len(r.Full)
 	}
@@ -293,10 +293,10 @@ func SegmentCount(r *Records) int {
 }
 
 // AllSegments yields the uncompressed segments. Each is valid until the next is yielded.
-func AllSegments(r *Records) iter.Seq[SnapshotSegment] {
+func (r *Records) AllSegments() iter.Seq[SnapshotSegment] {
 	return func(yield func(SnapshotSegment) bool) {
 		var buffer []byte
-		for i := range SegmentCount(r) {
+		for i := range r.SegmentCount() {
 			s := r.RetainedSegment(uint64(i))
 			if !yield(SnapshotSegment{s.First, s.ReadAll(&buffer)}) {
 				return
@@ -343,7 +343,7 @@ func (r *Records) Before(id RecordID) iter.Seq[Record] {
 			for k := last; k >= 0; k-- {
 				list := unpackRecordsBefore(id, s.readBlock(k, &buffer))
 				for n := len(list) - 1; n >= 0; n-- {
-					CompleteRecord(r, &list[n])
+					r.CompleteRecord(&list[n])
 					if list[n].ID.Compare(r.Deleted.Last) <= 0 || !yield(list[n]) {
 						return
 					}

@@ -10,7 +10,7 @@ import (
 // PartialRecords yields partial records after id for reports: decisions, and the events in PartiallyDecodedEvents.
 // Only the fields that reports use are set, which is ten times faster than full decoding. Each
 // record is valid until the next one is yielded.
-func PartialRecords(r *Records, id RecordID) iter.Seq[*Record] {
+func (r *Records) PartialRecords(id RecordID) iter.Seq[*Record] {
 	return func(yield func(*Record) bool) {
 		var s partialDecoder
 		r.eachFrame(id, func(frame []byte) bool {

@@ -55,7 +55,7 @@ func (r *Records) OldestRecordID() RecordID {
 }
 
 // IsHistoryTruncated reports whether the start of a conversation's history has been deleted.
-func IsHistoryTruncated(s *State, row Conversation) bool {
+func (s *State) IsHistoryTruncated(row Conversation) bool {
 	rec, ok := s.Records.At(row.Opening)
 	for ok && rec.Previous != 0 { // earlier records exist if a rule held the conversation first
 		rec, ok = s.Records.At(rec.Previous)
@@ -66,7 +66,7 @@ func IsHistoryTruncated(s *State, row Conversation) bool {
 // SurplusRecordsDue reports whether the history is over its size limit (ok), when the oldest segment will
 // have outlived every idempotency key (dueMs), and whether it must be deleted before then
 // (early).
-func SurplusRecordsDue(s *State) (dueMs int64, early, ok bool) {
+func (s *State) SurplusRecordsDue() (dueMs int64, early, ok bool) {
 	limit := s.Settings.HistoryLimit()
 	size := uint64(s.Records.Bytes())
 	if size <= limit || len(s.Records.Full) == 0 {
@@ -77,8 +77,8 @@ func SurplusRecordsDue(s *State) (dueMs int64, early, ok bool) {
 }
 
 // RecordsDue returns when the size limit next requires a deletion. See NextDue.
-func RecordsDue(s *State) (ms int64, ok bool) {
-	due, early, ok := SurplusRecordsDue(s)
+func (s *State) RecordsDue() (ms int64, ok bool) {
+	due, early, ok := s.SurplusRecordsDue()
 	if early {
 		return 0, true
 	}
@@ -87,7 +87,7 @@ func RecordsDue(s *State) (ms int64, ok bool) {
 
 // DeleteOldestSegment deletes the oldest segment. If its last entry continues in the next segment,
 // those records are hidden too, because a partial entry cannot be verified.
-func DeleteOldestSegment(r *Records, early bool) {
+func (r *Records) DeleteOldestSegment(early bool) {
 	f := r.Deleted
 	var link hash.Hash
 	seal := func() {
@@ -96,7 +96,7 @@ func DeleteOldestSegment(r *Records, early bool) {
 		}
 	}
 	open := f.Last.Index
-	for place, rec := range PackedRecords(r) {
+	for place, rec := range r.PackedRecords() {
 		if rec.ID.Compare(r.Deleted.Last) <= 0 {
 			continue
 		}
@@ -128,10 +128,10 @@ type packedRecord struct {
 
 // PackedRecords yields all stored records, each with the index of its segment. A record is valid until
 // the next is yielded.
-func PackedRecords(r *Records) iter.Seq2[int, packedRecord] {
+func (r *Records) PackedRecords() iter.Seq2[int, packedRecord] {
 	return func(yield func(int, packedRecord) bool) {
 		var buffer []byte
-		for i := range SegmentCount(r) {
+		for i := range r.SegmentCount() {
 			s := r.RetainedSegment(uint64(i))
 			for k := range s.blockCount() {
 				if !eachFrameIn(s.readBlock(k, &buffer), func(frame []byte) bool {

@@ -82,7 +82,7 @@ func (t RecordTexts) DeleteOfContact(contact ContactHandle, limit int) (found bo
 
 // HasFreeText reports whether a record carries free text about a conversation. The reason of a
 // withdrawn offer is one of Rondo's own words.
-func HasFreeText(rec *Record) bool {
+func (rec *Record) HasFreeText() bool {
 	return rec.Conversation != 0 && rec.Event != OfferWithdrawn && (rec.Reason != "" || rec.Note != "" || len(rec.Tags) > 0)
 }
 
@@ -93,14 +93,14 @@ func (t RecordText) CopyInto(rec *Record) { rec.Reason, rec.Tags, rec.Note = t.R
 // erased contact. That includes text which earlier feature levels wrote into the record itself.
 //
 // Invariant: Apply never decides by the text of a stored record, so hiding changes no outcome.
-func CompleteRecord(r *Records, rec *Record) {
+func (r *Records) CompleteRecord(rec *Record) {
 	if rec.Conversation == 0 {
 		return
 	}
 	if text := r.Texts.Find(rec.ID); text != nil {
 		text.CopyInto(rec)
 	}
-	if HasFreeText(rec) && IsErased(r.contacts, rec.Contact) {
+	if rec.HasFreeText() && IsErased(r.contacts, rec.Contact) {
 		RecordText{}.CopyInto(rec)
 	}
 }

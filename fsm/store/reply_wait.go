@@ -124,7 +124,7 @@ var WaitTriggers = []string{OnNoReply, OnCustomerSilent}
 
 // CurrentWait returns the trigger for the side that is due to write, and since when. sinceMs is 0 if there
 // are no messages. A new assignment restarts the customer's silence.
-func CurrentWait(c *Conversation) (on string, sinceMs int64) {
+func (c *Conversation) CurrentWait() (on string, sinceMs int64) {
 	if c.Messages.SinceMs != 0 || c.Messages.OutboundMs == 0 {
 		return OnNoReply, c.Messages.SinceMs
 	}
@@ -235,7 +235,7 @@ func (l ServiceLevel) TargetFor(priority uint8) PriorityTarget {
 }
 
 // IsTeamAttended reports whether any member of the team is at work.
-func IsTeamAttended(s *State, team TeamHandle) bool {
+func (s *State) IsTeamAttended(team TeamHandle) bool {
 	for seat := range s.Members.Ring(team).After(rotation.Key{}) {
 		switch seat.Verdict {
 		case rotation.Away, rotation.InBreak, rotation.Unavailable, rotation.NotOnboarded, rotation.Suspended:

@@ -203,11 +203,11 @@ func FormatRequirementParts(needs []RequirementPart) string {
 
 // ExcludesAgent reports whether c must not be assigned to the agent automatically. Unlike other
 // requirements, this also binds the routes that name an agent.
-func ExcludesAgent(s *State, c *Conversation, agent AgentHandle) bool {
+func (s *State) ExcludesAgent(c *Conversation, agent AgentHandle) bool {
 	if len(c.Requires.Not) == 0 && c.Constraints == nil {
 		return false
 	}
-	return slices.Contains(StatedRequirement(c).Not, s.Agents.IDOf(agent))
+	return slices.Contains(c.StatedRequirement().Not, s.Agents.IDOf(agent))
 }
 
 // A SkillLevel is an agent's level in one skill.

@@ -178,12 +178,12 @@ func (rec Record) ChangedResource() (ResourceRef, bool) {
 
 // CurrentRevision returns a resource's current configuration as a revision without an author or
 // time. It stands in for the history of a resource that has no stored revisions.
-func CurrentRevision(s *State, resource ResourceRef) (Revision, bool) {
-	return CurrentRevisionWithSeats(s, resource, nil)
+func (s *State) CurrentRevision(resource ResourceRef) (Revision, bool) {
+	return s.CurrentRevisionWithSeats(resource, nil)
 }
 
 // CurrentRevisionWithSeats takes the listing of a team's seats, or nil to compute it.
-func CurrentRevisionWithSeats(s *State, resource ResourceRef, listing []AgentHandle) (Revision, bool) {
+func (s *State) CurrentRevisionWithSeats(resource ResourceRef, listing []AgentHandle) (Revision, bool) {
 	kept := Revision{Kind: resource.Kind, Handle: resource.Handle}
 	switch resource.Kind {
 	case ResourceAgent:
@@ -198,7 +198,7 @@ func CurrentRevisionWithSeats(s *State, resource ResourceRef, listing []AgentHan
 		row, ok := s.Teams.Get(TeamHandle(resource.Handle))
 		row.Unattended, row.LastSuccessor = false, 0 // runtime state
 		if kept.Seats = listing; listing == nil {
-			kept.Seats = SeatedAgents(s, row)
+			kept.Seats = s.SeatedAgents(row)
 		}
 		return kept.withRow(row, row.Revision), ok
 	case ResourceInbox:
@@ -246,7 +246,7 @@ func (r Revision) RingOrder() []AgentHandle {
 
 // WeightsAtRevision returns the weights of a team's members as of a revision. Members who are missing
 // from the map have weight 1.
-func WeightsAtRevision(s *State, team Team, at Revision) map[AgentHandle]uint32 {
+func (s *State) WeightsAtRevision(team Team, at Revision) map[AgentHandle]uint32 {
 	weights := map[AgentHandle]uint32{}
 	if len(team.Weights) == 0 {
 		return weights

@@ -149,13 +149,13 @@ func SyncMembersJob(team TeamHandle) Job {
 }
 
 // AwaitsMemberSync reports whether the team has a pending SyncMembersJob.
-func AwaitsMemberSync(s *State, team TeamHandle) bool {
+func (s *State) AwaitsMemberSync(team TeamHandle) bool {
 	_, ok := s.Chores.Get(SyncMembersJob(team).Key())
 	return ok
 }
 
 // TeamsAwaitingMemberSync returns the teams that have a JobSyncMembers.
-func TeamsAwaitingMemberSync(s *State) (teams []TeamHandle) {
+func (s *State) TeamsAwaitingMemberSync() (teams []TeamHandle) {
 	for c := range s.Chores.From(JobKey{Kind: JobSyncMembers}) {
 		if c.Kind != JobSyncMembers {
 			break
@@ -171,15 +171,15 @@ func TeamsAwaitingMemberSync(s *State) (teams []TeamHandle) {
 // holds the order, and its ranks do not depend on other members.
 
 // HasNoPositions reports whether Member.Position is meaningless in a team.
-func HasNoPositions(s *State, team Team) bool {
+func (s *State) HasNoPositions(team Team) bool {
 	return s.FeatureLevel >= SeatBudgetSince && team.Roster != nil
 }
 
 // SeatedAgents computes the listing of a team from its seats.
-func SeatedAgents(s *State, team Team) []AgentHandle {
+func (s *State) SeatedAgents(team Team) []AgentHandle {
 	seats := s.MembersOf(team.Handle)
 	list := make([]AgentHandle, 0, len(seats))
-	if !HasNoPositions(s, team) {
+	if !s.HasNoPositions(team) {
 		slices.SortStableFunc(seats, func(a, b Member) int { return cmp.Compare(a.Position, b.Position) })
 		for _, m := range seats {
 			list = append(list, m.Agent)

@@ -193,7 +193,7 @@ func (s Strategy) PicksLowest() bool { return s == LeastOpen || s == FewestGiven
 
 // ScoreFunc returns a function that gives an agent's level under fewest_given, and otherwise their
 // open conversations as the team's LeastOpenBy specifies.
-func ScoreFunc(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32 {
+func (s *State) ScoreFunc(team Team, inbox InboxHandle) func(agent uint32) uint32 {
 	if team.Rotation.Strategy == FewestGiven {
 		return s.levelFunc(team)
 	}
@@ -207,7 +207,7 @@ func ScoreFunc(s *State, team Team, inbox InboxHandle) func(agent uint32) uint32
 	}
 	return func(agent uint32) uint32 {
 		at.Agent = AgentHandle(agent)
-		return LoadOf(s, at)
+		return s.LoadOf(at)
 	}
 }
 
@@ -231,8 +231,8 @@ func (c *Conversation) ruleConstraints() RuleConstraints {
 	return *c.Constraints
 }
 
-// PolicyOverrideOf returns the policy override that currently applies to c.
-func PolicyOverrideOf(c *Conversation) PolicyOverride {
+// PolicyOverride returns the policy override that currently applies to c.
+func (c *Conversation) PolicyOverride() PolicyOverride {
 	if c.Constraints == nil {
 		return PolicyOverride{}
 	}
@@ -240,16 +240,16 @@ func PolicyOverrideOf(c *Conversation) PolicyOverride {
 }
 
 // EffectiveRequirement returns what c requires of its assignee now, after any relaxation.
-func EffectiveRequirement(c *Conversation) Requirement {
+func (c *Conversation) EffectiveRequirement() Requirement {
 	if c.Constraints == nil && len(c.Requires.Skills) == 0 {
 		return c.Requires
 	}
-	return StatedRequirement(c).relaxedAfter(c.Relaxation.OrZero().Seconds)
+	return c.StatedRequirement().relaxedAfter(c.Relaxation.OrZero().Seconds)
 }
 
 // StatedRequirement combines the requirements of c and of a rule. Where both set one, the rule's
 // wins, except that the agents whom either excludes are excluded.
-func StatedRequirement(c *Conversation) Requirement {
+func (c *Conversation) StatedRequirement() Requirement {
 	if c.Constraints == nil {
 		return c.Requires
 	}

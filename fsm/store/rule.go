@@ -316,6 +316,6 @@ func (t Trigger) matchesTeam(s *State, c *Conversation) bool {
 // hasWaitedLongEnough reports whether the customer has waited for a reply, or been silent, for at least
 // ForSeconds.
 func (t Trigger) hasWaitedLongEnough(s *State, c *Conversation) bool {
-	on, since := CurrentWait(c)
-	return since != 0 && on == t.On && DeadlineOnClock(s, c, t.Clock(s), since, int64(t.ForSeconds)*1000) <= s.NowMs
+	on, since := c.CurrentWait()
+	return since != 0 && on == t.On && s.DeadlineOnClock(c, t.Clock(s), since, int64(t.ForSeconds)*1000) <= s.NowMs
 }

@@ -89,7 +89,7 @@ func CountSteps(steps []Step) (n int) {
 
 // Target returns the agent that the step names, or the zero Agent.
 func (a *AssignStep) Target(s *State, c Conversation) (Agent, DecisionKind) {
-	contact := ContactOf(s, c)
+	contact := s.ContactOf(c)
 	switch {
 	case a.Owner:
 		agent, _ := s.Agents.GetUnlessRemoved(contact.Owner)
@@ -178,9 +178,9 @@ func (s WebhookStep) TimeoutMs() int64 {
 func (r RuleRun) LookupContact(s *State) (Contact, bool) {
 	contact, _ := s.Contacts.Get(r.Contact)
 	if c, ok := s.Conversations.Get(r.Conversation); ok {
-		contact = ContactOf(s, c)
+		contact = s.ContactOf(c)
 	}
-	contact = MergeSurvivor(s, contact)
+	contact = s.MergeSurvivor(contact)
 	return contact, contact.Handle != 0 && contact.ErasedMs == 0
 }
 

@@ -41,7 +41,7 @@ func (r ReferenceVisitor) visitSchedule(pointer string, id ScheduleID) {
 	if id == "" {
 		return
 	}
-	_, ok := ScheduleHandleByID(r.State, id)
+	_, ok := r.State.ScheduleHandleByID(id)
 	r.visit(pointer, "schedule", string(id), ok)
 }
 
@@ -83,7 +83,7 @@ func (b *RuleBody) VisitReferences(refs ReferenceVisitor) {
 	refs.visitInbox("/on/inbox", b.On.Inbox)
 	refs.visitTeam("/on/team", b.On.Team)
 	refs.visitSchedule("/on/schedule", b.On.Schedule)
-	if _, ok := ClockByName(refs.State, b.On.Hours); !ok || b.On.Hours != "" && b.On.Hours != HoursAlways && b.On.Hours != HoursInbox {
+	if _, ok := refs.State.ClockByName(b.On.Hours); !ok || b.On.Hours != "" && b.On.Hours != HoursAlways && b.On.Hours != HoursInbox {
 		refs.visit("/on/hours", "schedule", b.On.Hours, ok)
 	}
 	b.When.visitReferences(refs, "/when")

@@ -224,7 +224,7 @@ func (r Schedule) AnnouncedShiftNames() (names []string) {
 }
 
 // ScheduleHandleByID returns the handle of the schedule with the given id.
-func ScheduleHandleByID(s *State, id ScheduleID) (ScheduleHandle, bool) {
+func (s *State) ScheduleHandleByID(id ScheduleID) (ScheduleHandle, bool) {
 	row, ok := s.Schedules.ByID(id)
 	return row.Handle, ok
 }
@@ -243,14 +243,14 @@ func (s *State) activeShiftNames(h ScheduleHandle) (names []string) {
 }
 
 // IsScheduleOpen reports whether a schedule is open now. A removed or unknown schedule is closed.
-func IsScheduleOpen(s *State, h ScheduleHandle) bool {
+func (s *State) IsScheduleOpen(h ScheduleHandle) bool {
 	row, ok := s.Schedules.Get(h)
 	return ok && !row.Removed && row.IsOpenAt(s.NowMs)
 }
 
 // IsOnShift reports whether an agent is on an active shift of a schedule, directly or through a
 // group.
-func IsOnShift(s *State, h ScheduleHandle, agent AgentHandle) bool {
+func (s *State) IsOnShift(h ScheduleHandle, agent AgentHandle) bool {
 	row, ok := s.Schedules.Get(h)
 	if !ok || row.Removed {
 		return false

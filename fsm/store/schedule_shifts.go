@@ -133,19 +133,19 @@ const (
 )
 
 // ClockByName returns the clock with an API name, or false if there is no such schedule.
-func ClockByName(s *State, name string) (ScheduleHandle, bool) {
+func (s *State) ClockByName(name string) (ScheduleHandle, bool) {
 	switch name {
 	case "", HoursAlways:
 		return 0, true
 	case HoursInbox:
 		return ClockOfInbox, true
 	default:
-		return ScheduleHandleByID(s, ScheduleID(name))
+		return s.ScheduleHandleByID(ScheduleID(name))
 	}
 }
 
 // DeadlineOnClock returns when lengthMs will have elapsed on a clock since sinceMs.
-func DeadlineOnClock(s *State, c *Conversation, clock ScheduleHandle, sinceMs, lengthMs int64) (dueMs int64) {
+func (s *State) DeadlineOnClock(c *Conversation, clock ScheduleHandle, sinceMs, lengthMs int64) (dueMs int64) {
 	if clock == ClockOfInbox {
 		inbox, _ := s.Inboxes.Get(c.Inbox)
 		clock = inbox.Rules.Hours
@@ -213,6 +213,6 @@ func (r Schedule) OpenTransitionsFrom(fromMs int64, other Schedule) (list []Sche
 // Clock returns the clock that measures ForSeconds. If the schedule was deleted, all time
 // counts.
 func (t Trigger) Clock(s *State) ScheduleHandle {
-	clock, _ := ClockByName(s, t.Hours)
+	clock, _ := s.ClockByName(t.Hours)
 	return clock
 }

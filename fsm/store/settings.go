@@ -89,7 +89,7 @@ func (h HistoryRetention) ExpiresMs(recordMs int64) int64 {
 }
 
 // HistoryDue returns the history retention deadline for NextDue.
-func HistoryDue(s *State) (ms int64, ok bool) {
+func (s *State) HistoryDue() (ms int64, ok bool) {
 	oldest := s.Records.RetainedSegment(0)
 	return s.Settings.History.ExpiresMs(oldest.FirstMs), s.Settings.History.Days != 0 && oldest.blockCount() > 0
 }

@@ -33,47 +33,47 @@ func rejectIfTableFull[V any](s *State, plural string, limit, stored int, rows i
 }
 
 // CheckAgentLimit returns a rejection if the cluster has MaxAgents agents.
-func CheckAgentLimit(s *State) error {
+func (s *State) CheckAgentLimit() error {
 	return rejectIfTableFull(s, "agents", MaxAgents, s.Agents.Len(), s.Agents.All(), func(a Agent) bool { return a.Removed })
 }
 
 // CheckTeamLimit returns a rejection if the cluster has MaxTeams teams.
-func CheckTeamLimit(s *State) error {
+func (s *State) CheckTeamLimit() error {
 	return rejectIfTableFull(s, "teams", MaxTeams, s.Teams.Len(), s.Teams.All(), func(t Team) bool { return t.Removed })
 }
 
 // CheckInboxLimit returns a rejection if the cluster has MaxInboxes inboxes.
-func CheckInboxLimit(s *State) error {
+func (s *State) CheckInboxLimit() error {
 	return rejectIfTableFull(s, "inboxes", MaxInboxes, s.Inboxes.Len(), s.Inboxes.All(), func(i Inbox) bool { return i.Removed })
 }
 
 // CheckGroupLimit returns a rejection if the cluster has MaxGroups groups.
-func CheckGroupLimit(s *State) error {
+func (s *State) CheckGroupLimit() error {
 	return rejectIfTableFull(s, "groups", MaxGroups, s.Groups.Len(), s.Groups.All(), func(g Group) bool { return g.Removed })
 }
 
 // HasRoomForSeats is a cheap test that more seats certainly stay within MaxSeats.
-func HasRoomForSeats(s *State, more int) bool {
-	return s.Members.Len()+len(TeamsAwaitingMemberSync(s))*MaxMembers+more <= MaxSeats
+func (s *State) HasRoomForSeats(more int) bool {
+	return s.Members.Len()+len(s.TeamsAwaitingMemberSync())*MaxMembers+more <= MaxSeats
 }
 
 // SeatCountAfterSync returns how many seats a team has once it is reseated.
-func SeatCountAfterSync(s *State, team Team) int {
-	if AwaitsMemberSync(s, team.Handle) {
+func (s *State) SeatCountAfterSync(team Team) int {
+	if s.AwaitsMemberSync(team.Handle) {
 		return len(team.Roster.EntryIndexes(s, nil))
 	}
 	return int(team.Members)
 }
 
 // CheckSeatLimit rejects growth beyond MaxSeats. Seats that jobs have yet to add count.
-func CheckSeatLimit(s *State, more int) error {
-	if s.FeatureLevel < SizeLimitsSince || more <= 0 || HasRoomForSeats(s, more) {
+func (s *State) CheckSeatLimit(more int) error {
+	if s.FeatureLevel < SizeLimitsSince || more <= 0 || s.HasRoomForSeats(more) {
 		return nil
 	}
 	total := s.Members.Len() + more
-	for _, handle := range TeamsAwaitingMemberSync(s) {
+	for _, handle := range s.TeamsAwaitingMemberSync() {
 		team, _ := s.Teams.Get(handle)
-		total += SeatCountAfterSync(s, team) - int(team.Members)
+		total += s.SeatCountAfterSync(team) - int(team.Members)
 	}
 	if total <= MaxSeats {
 		return nil

@@ -41,7 +41,7 @@ func (q SkipSearch) Each(s *State, found func(rec Record, passed SkippedMember))
 			return true
 		}
 		if rec, _, err := UnpackRecord(frame); err == nil && rec.Decision != nil {
-			CompleteRecord(r, &rec)
+			r.CompleteRecord(&rec)
 			if at := slices.IndexFunc(rec.Decision.Skipped, func(p SkippedMember) bool { return p.Agent == q.Agent }); at >= 0 {
 				found(rec, rec.Decision.Skipped[at])
 			}

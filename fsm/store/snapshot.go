@@ -51,7 +51,7 @@ func (s *State) WriteSnapshot(w io.Writer) error {
 	out := NewSnapshotWriter(buffered)
 
 	WriteTables(&out, s, s.Keys.SnapshotRows())
-	WriteRows(&out, "records", SegmentCount(&s.Records), AllSegments(&s.Records))
+	WriteRows(&out, "records", s.Records.SegmentCount(), s.Records.AllSegments())
 
 	if out.Err == nil {
 		out.Err = buffered.Flush()

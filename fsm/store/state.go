@@ -269,7 +269,7 @@ func copyState(s, last *State, share bool) *State {
 // WritableClone returns a clone that replaces s as the writable state. s must only be read from then
 // on. Unlike a plain clone, the successor can append records and idempotency keys without first
 // copying the newest ones.
-func WritableClone(s *State) *State {
+func (s *State) WritableClone() *State {
 	next := s.Clone()
 	next.Records.borrowed = s.Records.borrowed
 	next.Keys.Log.Full, next.Keys.Log.tail = s.Keys.Log.Full, s.Keys.Log.tail

@@ -129,13 +129,13 @@ func (s *State) NextDue() (ms int64, ok bool) {
 	if due, found := s.offerCleanupDue(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
-	if due, found := RecordsDue(s); found && (!ok || due < ms) {
+	if due, found := s.RecordsDue(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
-	if due, found := HistoryDue(s); found && (!ok || due < ms) {
+	if due, found := s.HistoryDue(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
-	if due, found := ConversationRetentionDue(s); found && (!ok || due < ms) {
+	if due, found := s.ConversationRetentionDue(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
 	return ms, ok

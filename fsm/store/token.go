@@ -116,7 +116,7 @@ func ViaToken(id TokenID) string { return viaToken + string(id) }
 
 // TokenByVia returns the token that via names, if it is still valid. For a session, it returns an
 // equivalent token that acts as the agent.
-func TokenByVia(s *State, via string) (Token, bool) {
+func (s *State) TokenByVia(via string) (Token, bool) {
 	if session, ok := s.sessionByVia(via); ok {
 		return session.asToken(), true
 	}
@@ -129,7 +129,7 @@ func TokenByVia(s *State, via string) (Token, bool) {
 }
 
 // EffectiveRole returns a token's effective role: its agent's current role, or else its own.
-func EffectiveRole(s *State, t Token) Role {
+func (s *State) EffectiveRole(t Token) Role {
 	if t.Agent == 0 {
 		return t.Role
 	}

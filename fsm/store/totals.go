@@ -97,7 +97,7 @@ type scoreboard struct {
 }
 
 // TeamScoreboard returns the totals of the team's members in the current period.
-func TeamScoreboard(s *State, team Team) (b scoreboard) {
+func (s *State) TeamScoreboard(team Team) (b scoreboard) {
 	b.fromMs, _ = team.Zone.PeriodBounds(team.Rotation.Totals.Period(), s.NowMs)
 	limit := team.Rotation.Totals.MaxCatchUp()
 	for m := range s.Members.From(MemberKey{Team: team.Handle}) {
@@ -121,7 +121,7 @@ func (b scoreboard) TotalOf(m Member) MemberTotal {
 
 // levelFunc returns a function that gives a member's level.
 func (s *State) levelFunc(team Team) func(agent uint32) uint32 {
-	board, handle := TeamScoreboard(s, team), team.Handle
+	board, handle := s.TeamScoreboard(team), team.Handle
 	return func(agent uint32) uint32 {
 		m, _ := s.Members.Lookup(handle, AgentHandle(agent))
 		return board.TotalOf(m).Level
@@ -130,7 +130,7 @@ func (s *State) levelFunc(team Team) func(agent uint32) uint32 {
 
 // PeriodTotal returns the assignments that count towards m's total in the current period. It
 // reports false unless the team uses fewest_given.
-func PeriodTotal(s *State, team Team, m Member) (uint32, bool) {
+func (s *State) PeriodTotal(team Team, m Member) (uint32, bool) {
 	if team.Rotation.Strategy != FewestGiven {
 		return 0, false
 	}

@@ -200,7 +200,7 @@ func (t Deliveries) After(webhook WebhookHandle, event RecordID) iter.Seq[Delive
 // ConversationEventsBetween returns the conversation's events that the webhook subscribes to, with ids in the
 // range (after, upTo], oldest first.
 func (w Webhook) ConversationEventsBetween(s *State, conversation ConversationHandle, after, upTo RecordID) (list []Record) {
-	c, _ := ConversationIncludingDeleted(s, conversation)
+	c, _ := s.ConversationIncludingDeleted(conversation)
 	for rec, ok := s.Records.At(c.Latest); ok && rec.ID.Compare(after) > 0; rec, ok = s.Records.At(rec.Previous) {
 		if rec.ID.Compare(upTo) <= 0 && w.SubscribesTo(&rec) {
 			list = append(list, rec)
@@ -221,7 +221,7 @@ type UndeliveredEvents struct {
 }
 
 // UndeliveredEventsOf returns the events that the webhook has yet to deliver.
-func UndeliveredEventsOf(s *State, w Webhook) UndeliveredEvents {
+func (s *State) UndeliveredEventsOf(w Webhook) UndeliveredEvents {
 	o := UndeliveredEvents{w, map[RecordID]bool{}, map[ConversationHandle]RecordID{}}
 	for d := range s.Deliveries.OfWebhook(w.Handle) {
 		o.single[d.Event] = true
@@ -263,12 +263,12 @@ type WebhookBacklog struct {
 
 // WebhookBacklogOf returns a webhook's backlog, examining at most the given number of records after its
 // position. It only reads view.
-func WebhookBacklogOf(view *State, w Webhook, limit int) WebhookBacklog {
-	return WebhookBacklogsOf(view, []Webhook{w}, limit)[0]
+func (view *State) WebhookBacklogOf(w Webhook, limit int) WebhookBacklog {
+	return view.WebhookBacklogsOf([]Webhook{w}, limit)[0]
 }
 
 // WebhookBacklogsOf is like WebhookBacklogOf for several webhooks, and reads each record only once.
-func WebhookBacklogsOf(view *State, webhooks []Webhook, limit int) []WebhookBacklog {
+func (view *State) WebhookBacklogsOf(webhooks []Webhook, limit int) []WebhookBacklog {
 	list := make([]WebhookBacklog, len(webhooks))
 	for i := range webhooks {
 		list[i] = view.inFlightBacklog(&webhooks[i])

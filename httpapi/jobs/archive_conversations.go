@@ -158,7 +158,7 @@ type omittedField struct{}
 
 // ViewArchived renders a conversation and its decisions for the archive.
 func ViewArchived(v *store.State, row store.Conversation) archivedView {
-	view := archivedView{ConversationView: render.ViewConversation(v, row), Decisions: []render.DecisionView{}, Truncated: store.IsHistoryTruncated(v, row)}
+	view := archivedView{ConversationView: render.ViewConversation(v, row), Decisions: []render.DecisionView{}, Truncated: v.IsHistoryTruncated(row)}
 	for rec := range v.ConversationHistory(row) {
 		if rec.Decision == nil {
 			continue

@@ -43,10 +43,10 @@ func (a AuditConfig) check(dataDir string) (errs []error) {
 func openAudit(reload *reloader, group *cluster.Group, registry *prometheus.Registry, logger hclog.Logger) (*audit.Log, error) {
 	log, err := audit.Open(audit.Options{
 		Dir: auditDir(reload.initial.DataDir), Node: reload.initial.NodeID, Logger: logger, Registry: registry,
-		HasDiskSpace: func() bool { return !cluster.IsLogSpaceLow(group) },
+		HasDiskSpace: func() bool { return !group.IsLogSpaceLow() },
 		Retention: func() audit.RetentionPolicy {
 			now := reload.current.Load().Audit
-			if !cluster.IsClockTrusted(group) {
+			if !group.IsClockTrusted() {
 				now.KeepDays = 0 // a wrong clock must not expire the log
 			}
 			return audit.RetentionPolicy{Days: now.KeepDays, ArchiveDir: now.ArchiveDir}

@@ -33,7 +33,7 @@ func (b *backend) Propose(ctx context.Context, it fsm.Item) (store.Outcome, uint
 
 // ProposeInOrder implements httpapi.Proposer.
 func (b *backend) ProposeInOrder(ctx context.Context, items []fsm.Item, onResult func(store.Outcome, uint64, error)) {
-	cluster.ProposeInOrder(withRequestPriority(ctx), b.group, items, onResult)
+	b.group.ProposeInOrder(withRequestPriority(ctx), items, onResult)
 }
 
 // Read implements httpapi.Cluster.
@@ -75,7 +75,7 @@ func (b *backend) Upgrade() httpapi.Upgrade {
 }
 
 // Applied implements httpapi.Cluster.
-func (b *backend) Applied() uint64 { return cluster.AppliedIndex(b.group) }
+func (b *backend) Applied() uint64 { return b.group.AppliedIndex() }
 
 // Await implements httpapi.Cluster.
 func (b *backend) Await(ctx context.Context, index uint64) error {
@@ -83,7 +83,7 @@ func (b *backend) Await(ctx context.Context, index uint64) error {
 }
 
 // Age implements httpapi.Cluster.
-func (b *backend) Age() time.Duration { return cluster.Staleness(b.group) }
+func (b *backend) Age() time.Duration { return b.group.Staleness() }
 
 // notReadyError rejects a stale read on a node that has not caught up since it started. Such a read
 // could go back in time, and an empty response would look like an empty cluster.
@@ -106,10 +106,10 @@ func (b *backend) View(index uint64) *store.State {
 }
 
 // Borrow implements httpapi.Cluster.
-func (b *backend) Borrow(index uint64) (*store.State, func()) { return cluster.Borrow(b.group, index) }
+func (b *backend) Borrow(index uint64) (*store.State, func()) { return b.group.Borrow(index) }
 
 // Copy implements httpapi.Cluster.
-func (b *backend) Copy() *store.State { return cluster.CloneState(b.group) }
+func (b *backend) Copy() *store.State { return b.group.CloneState() }
 
 // Changed implements httpapi.Cluster.
 func (b *backend) Changed() <-chan struct{} { return b.group.Changed() }

@@ -44,9 +44,9 @@ func (s backupCluster) Held() string {
 	switch {
 	case s.group.Latest().Settings.Outgoing.RestoredMs != 0:
 		return "this cluster was restored from a backup; if it is not a rehearsal, run: rondo resume"
-	case !cluster.IsCurrent(s.group):
+	case !s.group.IsCurrent():
 		return "this node has not caught up with the cluster, or is not a member"
-	case !cluster.IsClockTrusted(s.group):
+	case !s.group.IsClockTrusted():
 		return "this node's clock is far ahead of cluster time; see rondo cluster status"
 	}
 	return ""
@@ -62,7 +62,7 @@ func setUpBackups(r *reloader, b *backend, registry *prometheus.Registry, logger
 	if err := registry.Register(&backupCollector{keeper}); err != nil {
 		return fmt.Errorf("register backup metrics: %w", err)
 	}
-	cluster.SetBackupStatusSource(b.group, func() cluster.BackupStatus { return backupStatusNote(keeper, backupCluster{b}.Held()) })
+	b.group.SetBackupStatusSource(func() cluster.BackupStatus { return backupStatusNote(keeper, backupCluster{b}.Held()) })
 	r.backups = &backupAdapter{keeper: keeper, destinations: func() ([]*backup.Destination, error) { return r.current.Load().Backup.OpenDestinations() }, stopping: context.Background()}
 	return nil
 }
@@ -193,7 +193,7 @@ func (f *backupCollector) Describe(to chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (f *backupCollector) Collect(to chan<- prometheus.Metric) {
 	blocked := 0.0
-	if backup.ArchiveError(f.Scheduler) != nil {
+	if f.Scheduler.ArchiveError() != nil {
 		blocked = 1
 	}
 	to <- prometheus.MustNewConstMetric(backupUnkept, prometheus.GaugeValue, blocked)
@@ -216,7 +216,7 @@ func (f *backupCollector) Collect(to chan<- prometheus.Metric) {
 // backupStatusNote returns the backup status that this node reports to other nodes.
 func backupStatusNote(k *backup.Scheduler, held string) cluster.BackupStatus {
 	var note cluster.BackupStatus
-	if err := backup.ArchiveError(k); err != nil {
+	if err := k.ArchiveError(); err != nil {
 		note.RetentionBlocked = err.Error()
 	}
 	standings, every := k.Statuses()

@@ -162,7 +162,7 @@ func (a joinAuthority) Pin() (string, error) {
 }
 
 // Clock implements httpapi.Authority.
-func (a joinAuthority) Clock() (time.Time, bool) { return cluster.ClockTime(a.node.Group()) }
+func (a joinAuthority) Clock() (time.Time, bool) { return a.node.Group().ClockTime() }
 
 // Admit implements httpapi.Authority.
 func (a joinAuthority) Admit(request *x509.CertificateRequest) (httpapi.JoinCredentials, error) {
@@ -182,7 +182,7 @@ func (a joinAuthority) Admit(request *x509.CertificateRequest) (httpapi.JoinCred
 		Hosts:    append([]string{}, now.HTTP.AllowedHosts...),
 		Settings: httpapi.SharedSettings{WebhookHosts: append([]string{}, now.WebhookHosts...), WebhookSecret: now.WebhookSecret, AdminHosts: now.canonicalSettings().AdminHosts},
 		Gossip: httpapi.JoinGossip{
-			Join: cluster.GossipAddresses(a.node), Label: started.Gossip.Label,
+			Join: a.node.GossipAddresses(), Label: started.Gossip.Label,
 			SecretKey: now.Gossip.SecretKey, AcceptKeys: append([]string{}, now.Gossip.AcceptKeys...),
 		},
 	}, nil

@@ -73,7 +73,7 @@ var _ leaderloop.Cluster = leaderAdapter{}
 // Leads implements leaderloop.Node. A node that has applied the first entry of its own term has
 // applied all earlier entries.
 func (o leaderAdapter) Leads() bool {
-	return cluster.FiguresOf(o.Group).IsLeader && o.Latest().Leader == o.self
+	return o.Group.RaftMetrics().IsLeader && o.Latest().Leader == o.self
 }
 
 // integrations runs the outgoing integrations: webhook steps of rules, webhook events and help desk
@@ -93,10 +93,10 @@ func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keyring, regi
 	if err != nil {
 		return nil, err
 	}
-	cluster.SetSharedSettings(group, c.fingerprints())
+	group.SetSharedSettings(c.fingerprints())
 	caller, err := webhook.New(webhook.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Hosts: hosts, Secret: secret, Registry: registry, Logger: logger.Named("webhook"),
-		CauseOf: func(seq uint64) webhook.Cause { return webhook.Cause(cluster.RequestTraceOf(group, seq)) },
+		CauseOf: func(seq uint64) webhook.Cause { return webhook.Cause(group.RequestTraceOf(seq)) },
 	})
 	if err != nil {
 		return nil, fmt.Errorf("prepare webhooks: %w", err)
@@ -119,7 +119,7 @@ func (h *integrations) applyConfig(w WebhookConfig, group *cluster.Group) error 
 	if err != nil {
 		return err
 	}
-	cluster.SetSharedSettings(group, w.fingerprints())
+	group.SetSharedSettings(w.fingerprints())
 	h.caller.Reconfigure(hosts, secret)
 	h.helpDesks.SetHosts(hosts)
 	return nil

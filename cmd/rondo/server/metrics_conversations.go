@@ -48,7 +48,7 @@ func (f *conversationCollector) Collect(ch chan<- prometheus.Metric) {
 func (f *conversationCollector) countNewEvents(v *store.State) {
 	newest := v.Records.NewestRecordID()
 	if f.started && newest != f.after {
-		for rec := range store.PartialRecords(&v.Records, f.after) {
+		for rec := range v.Records.PartialRecords(f.after) {
 			f.countEvent(rec)
 		}
 	}

@@ -32,7 +32,7 @@ func registerGroupMetrics(registry *prometheus.Registry, g *cluster.Group, c Con
 func registerGroupGauges(registry *prometheus.Registry, g *cluster.Group) error {
 	ofSnapshot := func(value func(cluster.StoredSnapshot) float64) func() float64 {
 		return func() float64 {
-			s, ok := cluster.NewestSnapshot(g)
+			s, ok := g.NewestSnapshot()
 			if !ok {
 				return 0
 			}
@@ -43,7 +43,7 @@ func registerGroupGauges(registry *prometheus.Registry, g *cluster.Group) error 
 		name, help string
 		value      func() float64
 	}{
-		{"rondo_queue_length", "Requests queued on this node for the leader.", func() float64 { return float64(cluster.QueueLength(g)) }},
+		{"rondo_queue_length", "Requests queued on this node for the leader.", func() float64 { return float64(g.QueueLength()) }},
 		{"rondo_snapshot_age_seconds", "Time since the newest snapshot on disk was written; 0 if there is none.",
 			ofSnapshot(func(s cluster.StoredSnapshot) float64 { return time.Since(s.At).Seconds() })},
 		{"rondo_snapshot_size_bytes", "Size of the newest snapshot on disk; 0 if there is none.",

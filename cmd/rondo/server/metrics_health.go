@@ -52,14 +52,14 @@ func (f *healthCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 	}
-	g, v := cluster.ProspectsOf(f.group), f.group.Latest()
+	g, v := f.group.EarlyWarningMetrics(), f.group.Latest()
 	gauge(buildInfo, 1, f.version)
 	gauge(manualInfo, 1, f.manualURL)
 	for _, check := range f.group.Health() {
 		gauge(checkOK, boolToFloat(check.OK), check.Name)
 	}
 	collectMemberGauges(g, gauge)
-	if offset, leads := cluster.TimeOffset(f.group); leads {
+	if offset, leads := f.group.TimeOffset(); leads {
 		gauge(timeOffset, offset.Seconds())
 	}
 	if g.Disk.DiskTotal > 0 {

@@ -58,7 +58,7 @@ func (f *stateCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, value float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
 	}
-	g, v := cluster.FiguresOf(f.group), f.group.Latest()
+	g, v := f.group.RaftMetrics(), f.group.Latest()
 	gauge(appliedIndex, float64(g.Applied))
 	gauge(committedIndex, float64(g.Committed))
 	gauge(lastLogIndex, float64(g.LastLog))

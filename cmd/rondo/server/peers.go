@@ -46,14 +46,14 @@ var _ httpapi.Neighbours = peerAdapter{}
 func (n peerAdapter) Self() store.NodeID { return n.self }
 
 // Others implements httpapi.Neighbours.
-func (n peerAdapter) Others() []store.NodeID { return cluster.OtherNodes(n.group) }
+func (n peerAdapter) Others() []store.NodeID { return n.group.OtherNodes() }
 
 // Ask implements httpapi.Neighbours.
 func (n peerAdapter) Ask(ctx context.Context, node store.NodeID, request []byte) ([]byte, error) {
-	return cluster.SendPeerRequest(ctx, n.group, node, request)
+	return n.group.SendPeerRequest(ctx, node, request)
 }
 
 // Answer implements httpapi.Neighbours.
 func (n peerAdapter) Answer(by func(ctx context.Context, request []byte) ([]byte, error)) {
-	cluster.HandlePeerRequests(n.group, by)
+	n.group.HandlePeerRequests(by)
 }

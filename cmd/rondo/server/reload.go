@@ -93,7 +93,7 @@ func (r *reloader) applyConfig(c Config, group *cluster.Group, outgoing *integra
 		}
 	}
 	r.logger.SetLevel(hclog.LevelFromString(c.LogLevel))
-	cluster.SetPolicies(group, c.Raft.snapshotPolicy(), c.Disk.spacePolicy())
+	group.SetPolicies(c.Raft.snapshotPolicy(), c.Disk.spacePolicy())
 	changed, waiting := r.changedSettings(&c)
 	r.current.Store(&c)
 	if len(waiting) > 0 {

@@ -80,7 +80,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 		return errors.Join(fmt.Errorf("register metrics: %w", err), port.Close(), node.Close())
 	}
 	defer auditLog.Close()
-	reload.certificates, reload.setGossipKeys = certificates, func(k gossip.Keys) error { return cluster.SetGossipKeys(node, k) }
+	reload.certificates, reload.setGossipKeys = certificates, func(k gossip.Keys) error { return node.SetGossipKeys(k) }
 	stopping, stopWaiting := context.WithCancel(context.Background())
 	defer stopWaiting()
 	access := openAccessRecord(c.DataDir, node.Group(), logger)

@@ -46,7 +46,7 @@ func conversationName(s explainer) string {
 	if s.preview {
 		return "the conversation"
 	}
-	row, ok := store.ConversationIncludingDeleted(s.state, s.rec.Conversation)
+	row, ok := s.state.ConversationIncludingDeleted(s.rec.Conversation)
 	if !ok {
 		return "a conversation"
 	}

@@ -20,7 +20,7 @@ func (d *fixture) checkEntry(rec store.Record) {
 	if n := utf8.RuneCountInString(text); n > maxEntry || strings.ContainsAny(text, "\r\n") || !strings.HasSuffix(text, ".") {
 		d.t.Errorf("want one line of at most %d characters that ends in a full stop, got %d: %q", maxEntry, n, text)
 	}
-	row, _ := store.ConversationIncludingDeleted(d.state, rec.Conversation)
+	row, _ := d.state.ConversationIncludingDeleted(rec.Conversation)
 	fmt.Fprintf(&d.timeline, "%s  %s\n", row.ID, text)
 }
 

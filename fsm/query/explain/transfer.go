@@ -28,7 +28,7 @@ func explainTransfer(s explainer) string {
 
 // isLead reports whether the record is about a lead, which has no inbox.
 func (s explainer) isLead() bool {
-	row, _ := store.ConversationIncludingDeleted(s.state, s.rec.Conversation)
+	row, _ := s.state.ConversationIncludingDeleted(s.rec.Conversation)
 	return row.Lead && s.rec.Inbox == 0
 }
 

@@ -71,7 +71,7 @@ func (l *actionLog) addRecord(s *store.State, rec *store.Record) {
 		l.recent, l.earlier, l.recentMs = map[store.ConversationHandle]agentAction{}, l.recent, rec.TimeMs
 	}
 	if id, isAgent := strings.CutPrefix(rec.Actor, "agent:"); isAgent {
-		agent, _ := store.AgentIncludingRemoved(s, store.AgentID(id))
+		agent, _ := s.AgentIncludingRemoved(store.AgentID(id))
 		one.agent = agent.Handle
 	}
 	if rec.Event == store.OfferDeclined || rec.Event == store.OfferTimedOut {
@@ -135,7 +135,7 @@ func (s *TurnReport) addActions(list []agentAction, period Period) {
 func (s *TurnReport) addMembershipChanges(state *store.State, rings []store.RingRevision, period Period) {
 	for i := 1; i < len(rings); i++ {
 		id, isAgent := strings.CutPrefix(rings[i].Actor, "agent:")
-		agent, _ := store.AgentIncludingRemoved(state, store.AgentID(id))
+		agent, _ := state.AgentIncludingRemoved(store.AgentID(id))
 		share := s.agentTurns(agent.Handle)
 		if !isAgent || share == nil || rings[i].SinceMs < period.FromMs || rings[i].SinceMs >= period.ToMs {
 			continue

@@ -114,7 +114,7 @@ func (c *supportCase) waitingConversation(s *store.State) *store.Conversation {
 	if c.isClosed() || c.pending || c.assignee != 0 {
 		return nil // saves reading the row
 	}
-	if row := s.Conversations.Find(c.handle); row != nil && store.AwaitsAgent(row) {
+	if row := s.Conversations.Find(c.handle); row != nil && row.AwaitsAgent() {
 		return row
 	}
 	return nil

@@ -75,7 +75,7 @@ func (l *Ledger) catchUp(s *store.State) {
 		l.actions = actionLog{}
 	}
 	staff := newAgentDirectory(s)
-	for rec := range store.PartialRecords(&s.Records, l.read) {
+	for rec := range s.Records.PartialRecords(l.read) {
 		l.addRecord(s, rec, staff)
 	}
 	l.read, l.index = newest, s.Index

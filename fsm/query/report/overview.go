@@ -54,7 +54,7 @@ func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], p
 	levels := l.serviceLevels(s, period)
 	o := Overview{All: LiveStats{Level: levels.All}, Inboxes: levels.Inboxes}
 	backlogs := map[store.TeamHandle]LiveStats{}
-	for b := range store.CustomerBacklogs(s) {
+	for b := range s.CustomerBacklogs() {
 		if period.Counts(b.Inbox, b.Team) {
 			backlogs[b.Team] = backlogs[b.Team].withBacklog(b)
 			o.All = o.All.withBacklog(b)

@@ -150,7 +150,7 @@ func (t *turnCounter) teamAt(team store.TeamHandle, ms int64) *teamTurns {
 	if l == nil {
 		l = &teamTurns{at: map[store.AgentHandle]*memberAccount{}, cursors: map[store.InboxHandle]bool{}}
 		var whole bool
-		if l.rings, whole = store.RingRevisions(t.state, team); !whole && l.rings[0].SinceMs > ms {
+		if l.rings, whole = t.state.RingRevisions(team); !whole && l.rings[0].SinceMs > ms {
 			t.membersSinceMs = max(t.membersSinceMs, l.rings[0].SinceMs)
 		}
 		if l.history = l.rings; len(l.rings) > 0 {

@@ -172,7 +172,7 @@ func (j assigneeChecker) inboxAt(at stepLocation) store.Inbox {
 
 func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox store.Inbox, handle store.AgentHandle) bool {
 	agent, ok := j.state.Agents.Get(handle)
-	if !ok || agent.Pending || agent.Suspended || !store.InboxAllowsPick(j.state, inbox, handle) {
+	if !ok || agent.Pending || agent.Suspended || !j.state.InboxAllowsPick(inbox, handle) {
 		return false
 	}
 	required := requiredAt(at, step)
@@ -258,14 +258,14 @@ func (j assigneeChecker) checkInboxAccess(severity Severity, at stepLocation, po
 		return
 	}
 	if inbox := j.inboxAt(at); inbox.Handle != 0 {
-		if !store.HasInboxAccess(j.state, inbox, agent) {
+		if !j.state.HasInboxAccess(inbox, agent) {
 			j.addFinding(severity, AgentNoAccess, pointer, "agent %q has no access to inbox %q and cannot see its conversations: grant access, or choose another agent", id, inbox.ID)
 		}
 		return
 	}
 	var closed []string
 	for inbox := range j.state.Inboxes.AscendByID("") {
-		if !store.HasInboxAccess(j.state, inbox, agent) {
+		if !j.state.HasInboxAccess(inbox, agent) {
 			closed = append(closed, string(inbox.ID))
 		}
 	}

@@ -57,7 +57,7 @@ func (s *Syncer) queueUnsynced(ctx context.Context, a *account) {
 	view := s.Cluster.Latest()
 	for link := range view.Links.OfConnector(a.connector.Handle) {
 		row, _ := view.Conversations.Get(link.Conversation)
-		m, known := store.DeskSyncByRemoteID(view, link.Connector, link.Remote)
+		m, known := view.DeskSyncByRemoteID(link.Connector, link.Remote)
 		if row.Status == store.StatusClosed || known && !hasUnexplainedMismatch(view, a.connector, m, row) {
 			continue
 		}

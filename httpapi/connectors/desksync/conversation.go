@@ -78,7 +78,7 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 // to that conversation.
 func (v *conversationSync) load() bool {
 	view := v.Cluster.Latest()
-	m, linked := store.DeskSyncByRemoteID(view, v.Connector, v.Remote)
+	m, linked := view.DeskSyncByRemoteID(v.Connector, v.Remote)
 	if !linked || m.Conversation != v.Conversation || m.Remote != v.Remote {
 		return false
 	}

@@ -167,7 +167,7 @@ func (s *Syncer) reconcileTicket(ctx context.Context, a *account, atDesk helpdes
 // hasDrifted reports whether a ticket has changed since its conversation followed it, or whether
 // its unknown assignee has become an agent since.
 func hasDrifted(view *store.State, link store.ConversationLink, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
-	m, _ := store.DeskSyncByRemoteID(view, link.Connector, link.Remote)
+	m, _ := view.DeskSyncByRemoteID(link.Connector, link.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
 	switch {
 	case ticket.Status == "":

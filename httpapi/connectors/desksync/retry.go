@@ -116,7 +116,7 @@ func (a *account) queueRequested(view *store.State) {
 func (s *Syncer) startRetries(ctx context.Context, a *account, view *store.State) {
 	start := func(remote string) bool {
 		at := taskKey{connector: a.connector.Handle, item: ticketItem(remote)}
-		if m, linked := store.DeskSyncByRemoteID(view, at.connector, remote); linked {
+		if m, linked := view.DeskSyncByRemoteID(at.connector, remote); linked {
 			at = taskKey{connector: at.connector, conversation: m.Conversation}
 		}
 		return s.startTask(at, func() { s.retryTicket(ctx, a, remote) })
@@ -144,7 +144,7 @@ func (s *Syncer) startRetries(ctx context.Context, a *account, view *store.State
 func (s *Syncer) retryTicket(ctx context.Context, a *account, remote string) {
 	view, id := s.Cluster.Latest(), ticketItem(remote)
 	row, _ := view.FailedItems.ByID(a.connector.Handle, id)
-	m, linked := store.DeskSyncByRemoteID(view, a.connector.Handle, remote)
+	m, linked := view.DeskSyncByRemoteID(a.connector.Handle, remote)
 	switch {
 	case linked && !row.Dismissed:
 		s.syncConversation(ctx, a, m, true)

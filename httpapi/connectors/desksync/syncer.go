@@ -131,7 +131,7 @@ func (s *Syncer) startDueTasks(ctx context.Context) (delay time.Duration) {
 		if view.FeatureLevel >= fsm.TicketLevel && a.isReconcileDue() {
 			s.startTask(taskKey{connector: connector.Handle, reconciled: true}, func() { s.reconcile(ctx, a) })
 		}
-		for m := range store.DueDeskSyncs(view, connector.Handle, nowMs) {
+		for m := range view.DueDeskSyncs(connector.Handle, nowMs) {
 			if !s.startTask(taskKey{connector: connector.Handle, conversation: m.Conversation}, func() { s.syncConversation(ctx, a, m, false) }) {
 				break
 			}

@@ -17,7 +17,7 @@ func (t Ingester) applyAssignment(ctx context.Context, c store.Connector, e conn
 	if c.AssignmentSyncMode() == "" {
 		return t.applyReportedAssignee(ctx, c, e)
 	}
-	known, looked := store.DeskSyncByRemoteID(t.View(0), c.Handle, e.RemoteID())
+	known, looked := t.View(0).DeskSyncByRemoteID(c.Handle, e.RemoteID())
 	if e.RemoteID() == "" || looked && known.Looked && known.RemoteAssignee == e.Assignee.ID {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (t Ingester) isOwnMessage(ctx context.Context, c store.Connector, e connect
 	defer again.Stop()
 	defer late.Stop()
 	for {
-		known, _ := store.DeskSyncByRemoteID(t.View(0), c.Handle, e.RemoteID())
+		known, _ := t.View(0).DeskSyncByRemoteID(c.Handle, e.RemoteID())
 		if known.Sending == 0 || known.Sent == e.ID {
 			return known.Sent != "" && known.Sent == e.ID
 		}

@@ -136,7 +136,7 @@ func changesState(v *store.State, c store.Connector, e connectors.Event, ticket 
 	case !own || changesStatus:
 		return true
 	}
-	m, _ := store.DeskSyncByRemoteID(v, c.Handle, ticket.Remote)
+	m, _ := v.DeskSyncByRemoteID(c.Handle, ticket.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
 	reassigned := c.AssignmentSyncMode() != "" && (!m.Looked || m.RemoteAssignee != e.Assignee.ID || m.DueMs != 0)
 	return moved || reassigned || ticket.Status != "" && ticket.Status != link.Status

@@ -121,7 +121,7 @@ func (w translation) formatLine(view *store.State, c store.Connector, n notifica
 	switch {
 	case about:
 		inbox, _ := view.Inboxes.Get(conversation.Inbox)
-		name := cmp.Or(store.CustomerName(view, conversation), w.unnamed+" "+string(conversation.ID))
+		name := cmp.Or(view.CustomerName(conversation), w.unnamed+" "+string(conversation.ID))
 		l.text += ": " + sanitizeName(name) + " (" + sanitizeName(cmp.Or(inbox.Name, string(inbox.ID))) + ")"
 		if n.Kind != store.NoticeOffered { // offers are accepted in the inbox
 			l.link = consoleLink(c, "story", string(conversation.ID))

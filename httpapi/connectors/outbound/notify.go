@@ -77,7 +77,7 @@ func (s *Sender) notifyAgent(ctx context.Context, o *connectorState, handle stor
 	item := retry.Item{ID: notificationItem(view, handle)}
 	dismissed, expired := o.isDismissed(view, item.ID), false
 	r.waiting = slices.DeleteFunc(r.waiting, func(n notification) bool {
-		wanted := !dismissed && store.IsNoticeCurrent(view, *n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
+		wanted := !dismissed && view.IsNoticeCurrent(*n.rec, n.Notice, o.backlog.channel, now.UnixMilli())
 		expired = expired || wanted && isExpired(n.rec, now)
 		return !wanted || isExpired(n.rec, now)
 	})

@@ -124,7 +124,7 @@ func getSelf(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	if c.Principal.Token != nil {
 		view.Token = render.OrNull(c.Principal.Token.ID)
-		view.Role = render.OrNull(store.EffectiveRole(v, *c.Principal.Token).String())
+		view.Role = render.OrNull(v.EffectiveRole(*c.Principal.Token).String())
 	}
 	for _, right := range fsm.Permissions() {
 		if right.IsPublic() || c.Principal.Authorize(v, &rest.Route{Permission: string(right.Permission)}) == nil {

@@ -190,7 +190,7 @@ func createSSOAgent(a *rest.API, c *rest.Request, v *store.State, person openid.
 			return "", errNoAgent // several agents have the address
 		}
 	}
-	if _, ever := store.AgentIncludingRemoved(v, store.AgentID(id)); ever || !a.Auth.SSO.CreatesAgents || !rest.IsValidAgentID(id) || !store.SameEmail(id, person.Email) {
+	if _, ever := v.AgentIncludingRemoved(store.AgentID(id)); ever || !a.Auth.SSO.CreatesAgents || !rest.IsValidAgentID(id) || !store.SameEmail(id, person.Email) {
 		return "", errNoAgent
 	}
 	command := fsm.PutAgent{ID: store.AgentID(id), Name: person.Name, Email: person.Email, Role: person.Role}

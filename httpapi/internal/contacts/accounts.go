@@ -124,11 +124,11 @@ func getContactAccount(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if !ok {
 		return rest.Response{}, ContactNotFound(v, c.Path["id"])
 	}
-	all := store.AccountMemberships(v, &row, nil)
+	all := v.AccountMemberships(&row, nil)
 	if len(all) == 0 {
 		return rest.OKResponse(v, contactAccountView{})
 	}
-	owner, colleague := store.AccountOwner(v, all)
+	owner, colleague := v.AccountOwner(all)
 	first := all[0]
 	return rest.OKResponse(v, contactAccountView{&first.Key, &first.By, first.Saved.Handle != 0, render.OrNull(first.Saved.Name), render.AgentIDOrNull(v, owner), render.OrNull(v.Contacts.IDOf(colleague))})
 }

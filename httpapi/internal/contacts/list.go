@@ -61,7 +61,7 @@ func parseContactFilter(v *store.State, q rest.QueryParams) (w contactFilter, fi
 		return w, filtered, rest.ValidationProblem(fieldErrors...)
 	}
 	if id, given := q["owner"]; given {
-		switch row, ok := store.AgentIncludingRemoved(v, store.AgentID(id)); {
+		switch row, ok := v.AgentIncludingRemoved(store.AgentID(id)); {
 		case id == filter.None && (!ok || row.Removed):
 			w.unownedIn = v
 		case !ok:

@@ -40,7 +40,7 @@ func ViewConversationChange(d rest.Applied) (ConversationChangeView, store.Recor
 	}
 	row, ok := d.State.Conversations.Get(store.ConversationHandle(d.Subject.Handle))
 	if !ok {
-		if left, ever := store.ConversationIncludingDeleted(d.State, store.ConversationHandle(d.Subject.Handle)); ever {
+		if left, ever := d.State.ConversationIncludingDeleted(store.ConversationHandle(d.Subject.Handle)); ever {
 			return ConversationChangeView{}, store.Record{}, rest.RejectionProblem(fsm.ConversationNotFound(d.State, left.ID), store.IdempotencyKey{}) // replayed after the conversation was deleted
 		}
 		return ConversationChangeView{}, store.Record{}, rest.MissingSubjectError(d.Subject)

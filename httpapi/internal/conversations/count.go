@@ -65,7 +65,7 @@ func countConversationList(c *rest.Request, v *store.State, list ConversationLis
 	if err != nil {
 		return countView{}, err
 	}
-	rows := store.SelectConversations(v, where, 0, false, StepsPerCount*max(int(upTo), maxCounted))
+	rows := v.SelectConversations(where, 0, false, StepsPerCount*max(int(upTo), maxCounted))
 	count, groups := countView{}, map[string]int{}
 	row, more := rows.Next()
 	for ; more && count.Count < int(upTo); row, more = rows.Next() {

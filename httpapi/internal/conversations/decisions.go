@@ -118,7 +118,7 @@ func decisionsPage(c *rest.Request, v *store.State, l rest.ListQuery, f decision
 	}
 	list := decisionList{Truncated: v.Deleted.HasAny()}
 	if f.conversation != nil {
-		list.Truncated = store.IsHistoryTruncated(v, *f.conversation)
+		list.Truncated = v.IsHistoryTruncated(*f.conversation)
 	}
 	list.ListView = rest.BuildPage(l.Limit, rest.PageSource[store.Record]{
 		Rows:  f.walk(v, at, l.Descending),

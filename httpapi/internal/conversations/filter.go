@@ -170,7 +170,7 @@ func (r *filterResolver) agents(field string, values []string, nobody bool) (sto
 		case filter.None:
 			return 0, true
 		}
-		row, ok := store.AgentIncludingRemoved(r.v, store.AgentID(id)) // a deleted agent can still have conversations
+		row, ok := r.v.AgentIncludingRemoved(store.AgentID(id)) // a deleted agent can still have conversations
 		return row.Handle, ok
 	})
 }

@@ -166,14 +166,14 @@ func newConversationReader(v *store.State, w store.ConversationFilter, sort stri
 		if after != nil {
 			at = store.ActivityPosition{Ms: int64(after[0]), Handle: store.ConversationHandle(after[1])}
 		}
-		rows := store.SelectByActivity(v, w, at, descending, steps)
+		rows := v.SelectByActivity(w, at, descending, steps)
 		return rows, func() []uint64 { return []uint64{uint64(rows.Position().Ms), uint64(rows.Position().Handle)} }
 	case "-" + rest.SortPriority:
 		priority, at := uint8(math.MaxUint8), store.ConversationHandle(0)
 		if after != nil {
 			priority, at = uint8(min(after[0], math.MaxUint8)), store.ConversationHandle(after[1])
 		}
-		rows := store.SelectByPriority(v, w, priority, at, steps)
+		rows := v.SelectByPriority(w, priority, at, steps)
 		return rows, func() []uint64 {
 			priority, handle := rows.Position()
 			return []uint64{uint64(priority), uint64(handle)}
@@ -186,7 +186,7 @@ func newConversationReader(v *store.State, w store.ConversationFilter, sort stri
 		if after != nil {
 			at = store.ConversationHandle(after[0])
 		}
-		rows := store.SelectConversations(v, w, at, descending, steps)
+		rows := v.SelectConversations(w, at, descending, steps)
 		return rows, func() []uint64 { return []uint64{uint64(rows.Position())} }
 	}
 }

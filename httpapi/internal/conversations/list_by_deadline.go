@@ -47,14 +47,14 @@ func selectByDeadline(v *store.State, w store.ConversationFilter, after []uint64
 		others.Assignee = store.OneOf[store.AgentHandle]() // also matches nothing, but needs no scan
 	}
 	if r.at.dueMs == noDeadline {
-		r.others = store.SelectConversations(v, others, r.at.handle, false, maxDeadlineSteps)
+		r.others = v.SelectConversations(others, r.at.handle, false, maxDeadlineSteps)
 		return r, nil
 	}
-	r.others = store.SelectConversations(v, others, 0, false, maxDeadlineSteps)
+	r.others = v.SelectConversations(others, 0, false, maxDeadlineSteps)
 
 	w.Deadline = w.Deadline.Intersect(store.OneOf(store.DeadlineDue, store.DeadlineBreached))
 	w.Status = w.Status.Intersect(store.OneOf(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
-	rows := store.SelectConversations(v, w, 0, false, maxDeadlineSteps)
+	rows := v.SelectConversations(w, 0, false, maxDeadlineSteps)
 	for row, ok := rows.Next(); ok; row, ok = rows.Next() {
 		if at := (deadlinePosition{uint64(row.Response.DueMs), row.Handle}); at.compare(r.at) > 0 {
 			r.waiting = append(r.waiting, at)

@@ -79,7 +79,7 @@ func wantsPlainText(c *rest.Request) (bool, error) {
 }
 
 func viewTimeline(v *store.State, row store.Conversation) TimelineView {
-	timeline := TimelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: store.IsHistoryTruncated(v, row)}
+	timeline := TimelineView{Conversation: row.ID, Moments: []timelineEntryView{}, Truncated: v.IsHistoryTruncated(row)}
 	for rec := range v.ConversationHistory(row) {
 		if len(timeline.Moments) == maxTimelineEntries {
 			timeline.Truncated = true

@@ -151,7 +151,7 @@ func viewWebhook(v *store.State, row store.Webhook) webhookView {
 	if missesAssignments(row.EventFilter) {
 		view.Warnings = append(view.Warnings, render.WarningView{Code: "misses_assignments", Detail: missesAssignmentsText})
 	}
-	waits := store.WebhookBacklogOf(v, row, maxCountedDeliveries)
+	waits := v.WebhookBacklogOf(row, maxCountedDeliveries)
 	view.Deliveries = webhookProgressView{row.Delivered, render.FormatTimestamp(row.DeliveredMs), waits.Waiting, waits.Exact, render.FormatTimestamp(waits.OldestMs), waits.Dead,
 		render.FormatTimestamp(row.FailingMs), row.Missed, render.FormatTimestamp(row.MissedMs)}
 	return view

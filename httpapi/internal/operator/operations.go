@@ -115,7 +115,7 @@ func canSeeKey(v *store.State, by fsm.Caller, key store.IdempotencyKey) bool {
 func canSeeSubject(v *store.State, by fsm.Caller, subject store.ResourceRef) bool {
 	switch subject.Kind {
 	case store.ResourceConversation:
-		row, _ := store.ConversationIncludingDeleted(v, store.ConversationHandle(subject.Handle))
+		row, _ := v.ConversationIncludingDeleted(store.ConversationHandle(subject.Handle))
 		return by.SeesConversation(v, row)
 	case store.ResourceContact:
 		return by.SeesContact(v, store.ContactHandle(subject.Handle))

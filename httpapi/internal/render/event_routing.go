@@ -215,7 +215,7 @@ func decodeConfiguration[V any](r store.Revision, view func(V) eventConfiguratio
 }
 
 func viewTeamRouting(v *store.State, row store.Team, r store.Revision) *teamRouting {
-	team, weights := ViewTeamWithMembers(v, row, nil), store.WeightsAtRevision(v, row, r)
+	team, weights := ViewTeamWithMembers(v, row, nil), v.WeightsAtRevision(row, r)
 	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, nil}
 	if row.Zone != nil {
 		for _, o := range row.Zone.Offsets {

@@ -116,9 +116,9 @@ type rateUsage struct {
 func viewMemberBalance(v *store.State, team store.Team, m store.Member) memberBalance {
 	view := memberBalance{Skips: m.PendingSkips(), Credited: fsm.CreditedTurns(v, m)}
 	if limit := team.Rate.LimitFor(m.Agent); limit > 0 {
-		view.Rate = &rateUsage{store.RateLimitUsage(v, team, m), limit, FormatTimestamp(m.RateMs)}
+		view.Rate = &rateUsage{v.RateLimitUsage(team, m), limit, FormatTimestamp(m.RateMs)}
 	}
-	if total, kept := store.PeriodTotal(v, team, m); kept {
+	if total, kept := v.PeriodTotal(team, m); kept {
 		view.Total = &total
 	}
 	return view
@@ -172,7 +172,7 @@ func viewQueue(v *store.State, team store.TeamHandle) queueView {
 		return queueView{}
 	}
 	view := queueView{Count: queue.Waiting, Alerted: queue.Alerted}
-	if c, waits := store.OldestQueued(v.Conversations, team); waits {
+	if c, waits := v.Conversations.OldestQueued(team); waits {
 		view.OldestSince = FormatTimestamp(c.Assignment.SinceMs)
 	}
 	return view

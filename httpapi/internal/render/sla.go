@@ -66,9 +66,9 @@ func ViewConversationWait(v *store.State, row *store.Conversation) (wait convers
 	if r := row.Response; r.DueMs != 0 {
 		wait.ServiceLevel = &deadlineView{FormatTimestamp(r.DueMs), r.Breached, FormatTimestamp(r.EndedMs), r.Later}
 	}
-	if position := store.QueuePosition(v, row); position > 0 {
+	if position := v.QueuePosition(row); position > 0 {
 		wait.QueuePosition = new(position)
-		if ms, known := store.EstimatedWaitMs(v, row.Assignment.Team, position); known {
+		if ms, known := v.EstimatedWaitMs(row.Assignment.Team, position); known {
 			wait.EstimatedWaitSeconds = new((ms + 999) / 1000)
 		}
 	}

@@ -121,7 +121,7 @@ type teamMemberView struct {
 
 // ViewTeam renders a team.
 func ViewTeam(v *store.State, row store.Team) TeamView {
-	now, _ := store.CurrentRevision(v, store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(row.Handle)})
+	now, _ := v.CurrentRevision(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(row.Handle)})
 	return ViewTeamWithMembers(v, row, now.Seats)
 }
 

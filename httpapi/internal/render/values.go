@@ -66,7 +66,7 @@ func ConversationIDOrNull(v *store.State, h store.ConversationHandle) *string {
 	if id := v.Conversations.IDOf(h); id != "" {
 		return OrNull(id)
 	}
-	row, _ := store.ConversationIncludingDeleted(v, h)
+	row, _ := v.ConversationIncludingDeleted(h)
 	return OrNull(row.ID)
 }
 

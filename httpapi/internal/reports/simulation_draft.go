@@ -134,11 +134,11 @@ func buildDraft(a *rest.API, c *rest.Request, current *store.State, changes []ba
 // in another.
 func configurationPatch(before, after *store.State, subject store.ResourceRef) (map[string]any, error) {
 	n, hasFields := replayables[subject.Kind]
-	old, existed := store.CurrentRevision(before, subject)
+	old, existed := before.CurrentRevision(subject)
 	if !hasFields || !existed {
 		return nil, nil
 	}
-	drafted, _ := store.CurrentRevision(after, subject)
+	drafted, _ := after.CurrentRevision(subject)
 	was, err := n.body(before, old)
 	if err != nil {
 		return nil, err

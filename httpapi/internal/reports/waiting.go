@@ -174,7 +174,7 @@ func (r reportRequest) parseWaitingQuery(c *rest.Request) (q report.WaitQuery, c
 	}
 	q.WithinMs = int64(within) * 1000
 	var known bool
-	if q.Clock, known = store.ClockByName(r.view, c.Query["hours"]); !known {
+	if q.Clock, known = r.view.ClockByName(c.Query["hours"]); !known {
 		return q, false, rest.ValidationProblem(strictjson.QueryError("hours", "unknown_schedule", fmt.Sprintf("there is no schedule %q; use always, inbox or a schedule's id", strictjson.TruncateInput(c.Query["hours"]))))
 	}
 	with, compare := c.Query["compare"]

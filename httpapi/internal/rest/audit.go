@@ -121,7 +121,7 @@ func (c *Request) auditOutcome(got Response) string {
 // an email address. Other names are chosen by the caller, so they pass through audit.RedactID.
 func auditActor(v *store.State, name string) string {
 	kind, id, _ := strings.Cut(cmp.Or(name, render.AnonymousActor), ":")
-	if _, known := store.AgentIncludingRemoved(v, store.AgentID(id)); kind == "agent" && known {
+	if _, known := v.AgentIncludingRemoved(store.AgentID(id)); kind == "agent" && known {
 		return name
 	}
 	return kind + ":" + audit.RedactID(v.ClusterID, id)

@@ -156,7 +156,7 @@ func (p *Principal) lookUpSecret(v *store.State) bool {
 	session, ok := v.Sessions.BySecret(p.Hash)
 	if ok {
 		p.Session, p.Via = &session, fsm.ViaSession(p.Hash)
-		token, _ := store.TokenByVia(v, p.Via)
+		token, _ := v.TokenByVia(p.Via)
 		p.Token = &token
 	}
 	return ok

@@ -130,7 +130,7 @@ func (n revisable) revisionsFromPath(a *API, c *Request) (*store.State, []store.
 		list = append(list, r)
 	}
 	if len(list) == 0 {
-		now, _ := store.CurrentRevision(v, subject)
+		now, _ := v.CurrentRevision(subject)
 		list = append(list, now)
 	}
 	number, _ := strconv.ParseUint(c.Path["revision"], 10, 64) // choose reports a bad number

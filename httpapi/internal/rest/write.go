@@ -132,7 +132,7 @@ func causedNoEvent(v *store.State, out store.Outcome) bool {
 	if out.Created || out.Decision != (store.RecordID{}) || len(out.Each) > 0 || out.Replayed && v.Records.OldestRecordID().Index > out.Index {
 		return false
 	}
-	return !store.HasRecordOfItem(&v.Records, out.Index, out.Seq)
+	return !v.Records.HasItem(out.Index, out.Seq)
 }
 
 // MissingSubjectError reports a command's subject that is missing from the view, which is a bug.

@@ -88,7 +88,7 @@ func testUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	view := UnsavedRuleTestView{Index: v.Index, Items: []testedConversationView{}}
-	rows := store.SelectConversations(v, where, math.MaxUint64, true, rest.MaxScanned)
+	rows := v.SelectConversations(where, math.MaxUint64, true, rest.MaxScanned)
 	for row, ok := rows.Next(); ok && len(view.Items) < MaxTestedConversations; row, ok = rows.Next() {
 		question := fsm.RuleTrial{Conversation: row.Handle, Form: written.On.Form}
 		tried := testedConversationView{row.ID, viewRuleMatch(written.RuleBody, fsm.DryRunRule(written.RuleBody, v, question)), []string{}}

@@ -280,7 +280,7 @@ func getAgent(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	err = rest.NotFoundError(v, store.ResourceAgent.String(), id)
 	var p *rest.Problem
-	if row, _ := store.AgentIncludingRemoved(v, store.AgentID(id)); row.Removed && errors.As(err, &p) {
+	if row, _ := v.AgentIncludingRemoved(store.AgentID(id)); row.Removed && errors.As(err, &p) {
 		p.Body.Errors = []strictjson.FieldError{strictjson.QueryError("id", "deleted", "the agent was deleted; PUT with this id restores them")}
 	}
 	return rest.Response{}, err

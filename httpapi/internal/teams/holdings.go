@@ -54,7 +54,7 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	agent, ok := store.AgentIncludingRemoved(v, store.AgentID(c.Path["id"]))
+	agent, ok := v.AgentIncludingRemoved(store.AgentID(c.Path["id"]))
 	if !ok {
 		return rest.Response{}, rest.NotFoundError(v, store.ResourceAgent.String(), c.Path["id"])
 	}
@@ -71,7 +71,7 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 	}
 	unclosed := store.ConversationFilter{Assignee: store.OneOf(agent.Handle), Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
-	rows := store.SelectConversations(v, by.RestrictQuery(v, unclosed), 0, false, conversations.StepsPerCount*conversations.MaxUpTo)
+	rows := v.SelectConversations(by.RestrictQuery(v, unclosed), 0, false, conversations.StepsPerCount*conversations.MaxUpTo)
 	row, more := rows.Next()
 	for ; more && view.Conversations+view.Leads < conversations.MaxUpTo; row, more = rows.Next() {
 		if row.Lead {

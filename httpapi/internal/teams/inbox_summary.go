@@ -106,7 +106,7 @@ func getSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs int64) (yours assignedSummary, wrote newMessagesSummary) {
 	yours.Items, wrote.Items = []store.ConversationID{}, []newMessagesView{}
 	looks := maxSummaryRecordsScanned
-	for row := range store.OpenConversationsOf(v, agent.Handle) {
+	for row := range v.OpenConversationsOf(agent.Handle) {
 		if yours.Count == maxSummaryRecordsScanned {
 			yours.Cut, wrote.Cut = true, true
 			break
@@ -147,7 +147,7 @@ func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, since
 	taken := reassignedSummary{Items: []reassignedView{}}
 	seen := map[store.ConversationHandle]bool{}
 	looks := 0
-	for rec := range store.UnassignmentsOf(v, agent) {
+	for rec := range v.UnassignmentsOf(agent) {
 		if rec.TimeMs < sinceMs {
 			break
 		}
@@ -155,7 +155,7 @@ func summarizeReassigned(v *store.State, by fsm.Caller, agent store.Agent, since
 			taken.Cut = true
 			break
 		}
-		row, ok := store.ConversationIncludingDeleted(v, rec.Conversation)
+		row, ok := v.ConversationIncludingDeleted(rec.Conversation)
 		if !ok || !by.SeesConversation(v, row) || seen[row.Handle] || row.Assignment.Assignee == agent.Handle || rec.Actor == "agent:"+string(agent.ID) {
 			continue
 		}
@@ -177,7 +177,7 @@ func summarizeRings(v *store.State, agent store.Agent) ringsSummary {
 		team, _ := v.Teams.Get(handle)
 		seat, _ := v.Members.Lookup(handle, agent.Handle)
 		var places []store.RingPosition
-		places, budget = store.RingPositionsOf(v, team, agent.Handle, budget)
+		places, budget = v.RingPositionsOf(team, agent.Handle, budget)
 		for _, p := range places {
 			if len(rings.Items) == maxSummaryItems {
 				rings.Cut = true

@@ -129,7 +129,7 @@ func parseNotificationFilter(c *rest.Request) (keep func(store.Notification) boo
 // read, but does not name the conversation.
 func viewNotification(v *store.State, by fsm.Caller, row store.Notification) NotificationView {
 	view := NotificationView{ID: row.Record.String(), Kind: row.Kind.String(), At: render.FormatTimestamp(row.TimeMs), Read: row.Read, Team: render.TeamIDOrNull(v, row.Team)}
-	if c, ok := store.ConversationIncludingDeleted(v, row.Conversation); ok && by.SeesConversation(v, c) {
+	if c, ok := v.ConversationIncludingDeleted(row.Conversation); ok && by.SeesConversation(v, c) {
 		contact, _ := v.Contacts.Get(c.Contact)
 		view.Conversation, view.Contact, view.Inbox = render.OrNull(c.ID), render.OrNull(contact.ID), render.InboxIDOrNull(v, c.Inbox)
 	}
@@ -205,7 +205,7 @@ func viewPreferences(v *store.State, row store.Agent) preferencesView {
 		on := row.ChannelsFor(kind)
 		return ChannelPreferences{on&store.ChannelList != 0, on&store.ChannelStream != 0, on&store.ChannelWebhook != 0, on&store.ChannelSlack != 0, on&store.ChannelEmail != 0}
 	}
-	return preferencesView{row.ID, store.NotifierChannels(v).Names(), notificationPreferences{
+	return preferencesView{row.ID, v.NotifierChannels().Names(), notificationPreferences{
 		of(store.NoticeAssigned), of(store.NoticeReassigned), of(store.NoticeUnassigned), of(store.NoticeMessage), of(store.NoticeFollowed),
 		of(store.NoticeWaiting), of(store.NoticeHeld), of(store.NoticeOffered), of(store.NoticeEscalated),
 		of(store.NoticeRule), of(store.NoticeWork), of(store.NoticeBreached), of(store.NoticePaused)}, row.Revision}

@@ -71,7 +71,7 @@ func presencePeriods(v *store.State, of store.Agent, at store.RecordPosition, to
 		if at != 0 {
 			next = at
 		}
-		for rec := range store.PresenceHistory(v, of, at) {
+		for rec := range v.PresenceHistory(of, at) {
 			if !yield(render.PastPresence{Record: rec, ToMs: toMs}) {
 				return
 			}

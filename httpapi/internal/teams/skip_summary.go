@@ -66,7 +66,7 @@ func getSkipSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	next := search.Each(v, func(rec store.Record, p store.SkippedMember) {
 		team := render.TeamIDOrNull(v, rec.Team)
 		view.count(rec, p, team)
-		conversation, _ := store.ConversationIncludingDeleted(v, rec.Conversation)
+		conversation, _ := v.ConversationIncludingDeleted(rec.Conversation)
 		shown := skipDecisionView{rec.ID.String(), render.FormatTimestamp(rec.TimeMs), p.Verdict.String(), render.OrNull(conversation.ID), team,
 			render.InboxIDOrNull(v, rec.Inbox), render.AgentIDOrNull(v, rec.Decision.Assignee)}
 		if at := (view.Total - 1) % MaxSkipItems; at < len(last) {

@@ -26,7 +26,7 @@ func warnOfAbsentTeam(v *store.State, put fsm.PutTeam) []render.WarningView {
 	if team.Members == 0 {
 		return []render.WarningView{{Code: "team_empty", Detail: fmt.Sprintf("the team has no members, so it assigns nothing; add some (rondo team set %s --members AGENT)", put.ID)}}
 	}
-	now, _ := store.CurrentRevision(v, store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)})
+	now, _ := v.CurrentRevision(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)})
 	for _, agent := range now.Seats {
 		if member, _ := v.Members.Lookup(team.Handle, agent); member.Verdict == 0 { // eligible
 			return nil

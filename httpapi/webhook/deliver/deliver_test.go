@@ -48,7 +48,7 @@ func TestEventsOfAConversationStayInOrder(t *testing.T) {
 		d.waitUntil("the rest follows", r.hasAccepted("bad", "opened", "taggeda", "taggedb"))
 		d.waitUntilReported("nothing waits", func() bool {
 			w := d.webhook("crm")
-			return w.Delivered == 6 && store.WebhookBacklogOf(d.Latest(), w, 100).Waiting == 0
+			return w.Delivered == 6 && d.Latest().WebhookBacklogOf(w, 100).Waiting == 0
 		})
 	})
 }
@@ -99,7 +99,7 @@ func TestRetrySchedule(t *testing.T) {
 			d.waitUntil("the next try", func() bool { return tries() == i+2 })
 		}
 		d.waitUntil("what comes later is sent", r.hasAccepted("bad", "taggedlater"))
-		dead := func() int { return store.WebhookBacklogOf(d.Latest(), d.webhook("crm"), 100).Dead }
+		dead := func() int { return d.Latest().WebhookBacklogOf(d.webhook("crm"), 100).Dead }
 		d.waitUntilReported("it is given up", func() bool { return dead() == 1 })
 		if d.webhook("crm").Off != store.WebhookIsOn {
 			t.Error("the webhook is off, and others got through")
@@ -149,7 +149,7 @@ func TestWebhookIsDisabledAfterLongOutage(t *testing.T) {
 		if rec := d.newestRecord("webhook.stopped"); rec.Webhook != d.webhook("crm").Handle {
 			t.Errorf("disabling the webhook caused no notification: %+v", rec)
 		}
-		if b := store.WebhookBacklogOf(d.Latest(), d.webhook("crm"), 1000); b.Waiting != many || b.Dead != 0 {
+		if b := d.Latest().WebhookBacklogOf(d.webhook("crm"), 1000); b.Waiting != many || b.Dead != 0 {
 			t.Errorf("%+v wait, want %d", b, many)
 		}
 		up.Store(true)
@@ -377,7 +377,7 @@ func TestNewLeaderResumesDelivery(t *testing.T) {
 				return len(got) >= 2 && got[0] == "opened" && got[len(got)-1] == "taggedx"
 			})
 		}
-		d.waitUntilReported("the state knows", func() bool { return store.WebhookBacklogOf(d.Latest(), d.webhook("crm"), 1000).Waiting == 0 })
+		d.waitUntilReported("the state knows", func() bool { return d.Latest().WebhookBacklogOf(d.webhook("crm"), 1000).Waiting == 0 })
 		if d.reports > 60 {
 			t.Errorf("%d entries for 200 events", d.reports)
 		}
@@ -503,6 +503,6 @@ func TestEventBlockingTooManyIsDeadLettered(t *testing.T) {
 		}
 		d.tagConversation("bad", "b")
 		d.waitUntil("the others are sent", func() bool { return len(r.acceptedIn("bad")) == MaxFollowing+1 })
-		d.waitUntilReported("it is given up", func() bool { return store.WebhookBacklogOf(d.Latest(), d.webhook("crm"), 100).Dead == 1 })
+		d.waitUntilReported("it is given up", func() bool { return d.Latest().WebhookBacklogOf(d.webhook("crm"), 100).Dead == 1 })
 	})
 }

@@ -216,7 +216,7 @@ func (s *Sender) measureBacklog() (waiting int, oldestMs int64) {
 	}
 	view := s.Cluster.Latest()
 	wanted := slices.DeleteFunc(slices.Collect(view.Webhooks.AscendByID("")), func(row store.Webhook) bool { return row.Off == store.OffByPerson })
-	for _, b := range store.WebhookBacklogsOf(view, wanted, maxMeasuredBacklog) {
+	for _, b := range view.WebhookBacklogsOf(wanted, maxMeasuredBacklog) {
 		waiting += b.Waiting
 		if b.OldestMs != 0 && (oldestMs == 0 || b.OldestMs < oldestMs) {
 			oldestMs = b.OldestMs

@@ -69,7 +69,7 @@ func (l *randomWorkload) accountCommands() []fsm.Command {
 func (l *randomWorkload) auditAccount() string {
 	s := l.state
 	contact, _ := s.Contacts.ByID(l.randomContact())
-	for _, account := range store.AccountMemberships(s, &contact, nil) {
+	for _, account := range s.AccountMemberships(&contact, nil) {
 		present := func(handle store.AgentHandle) bool {
 			agent, ok := s.Agents.Get(handle)
 			return ok && !agent.Removed
@@ -77,14 +77,14 @@ func (l *randomWorkload) auditAccount() string {
 		same := func(m store.AccountMembership) bool { return m.Key == account.Key }
 		var first store.Contact
 		for row := range s.Contacts.All() {
-			if present(row.Owner) && !row.Blocked && (first.Handle == 0 || row.OwnedSeq < first.OwnedSeq) && slices.ContainsFunc(store.AccountMemberships(s, &row, nil), same) {
+			if present(row.Owner) && !row.Blocked && (first.Handle == 0 || row.OwnedSeq < first.OwnedSeq) && slices.ContainsFunc(s.AccountMemberships(&row, nil), same) {
 				first = row
 			}
 		}
 		if !present(account.Saved.Owner) {
 			account.Saved.Owner = 0
 		}
-		if got, _ := store.AccountOwner(s, []store.AccountMembership{account}); got != cmp.Or(account.Saved.Owner, first.Owner) {
+		if got, _ := s.AccountOwner([]store.AccountMembership{account}); got != cmp.Or(account.Saved.Owner, first.Owner) {
 			return fmt.Sprintf("entry %d: account %s has owner %d, but a scan finds %d", s.Index, account.Key, got, first.Owner)
 		}
 	}

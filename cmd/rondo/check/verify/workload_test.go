@@ -108,7 +108,7 @@ func (l *randomWorkload) randomConversation() store.ConversationID {
 	if l.IntN(2) == 0 {
 		agent, _ := l.state.Agents.ByID(l.randomAgent())
 		open := store.ConversationFilter{Assignee: store.AnyOf[store.AgentHandle]{agent.Handle}, Status: store.AnyOf[store.ConversationStatus]{store.StatusOpen}}
-		if c, found := store.SelectConversations(l.state, open, 0, false, 1000).Next(); found {
+		if c, found := l.state.SelectConversations(open, 0, false, 1000).Next(); found {
 			return c.ID
 		}
 	}

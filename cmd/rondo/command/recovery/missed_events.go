@@ -20,7 +20,7 @@ func printMissedEvents(out io.Writer, s *recovery.Survivor, after uint64) error 
 			fmt.Fprintln(table, "TIME\tEVENT\tCONVERSATION\tCONTACT\tAGENT")
 		}
 		missed++
-		conversation, _ := store.ConversationIncludingDeleted(s.State, r.Conversation)
+		conversation, _ := s.State.ConversationIncludingDeleted(r.Conversation)
 		contact, _ := s.State.Contacts.Get(r.Contact)
 		of := r.Agent
 		if r.Decision != nil {

@@ -178,7 +178,7 @@ func (o *restoreOptions) readRemovals(ctx context.Context, loaded loadedBackup) 
 	if o.location == nil || o.withoutRemovals {
 		return removals{}, nil
 	}
-	list, err := backup.ReadRemovals(ctx, o.location)
+	list, err := o.location.ReadRemovals(ctx)
 	if err == nil && list.UpToDate.IsZero() {
 		err = fmt.Errorf("%s has no list of erased contacts and revoked tokens", o.location)
 	}
