@@ -3534,6 +3534,7 @@ paths:
                       alert_after_seconds: 300
                       offer_seconds: 0
                       offer_pause_seconds: 60
+                      pause_after_missed: 0
                       period: month
                       count_manual: true
                       count_owned: true
@@ -3665,6 +3666,7 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -3842,6 +3844,7 @@ paths:
                   alert_after_seconds: 600
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -4010,6 +4013,7 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -4339,6 +4343,7 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -5280,6 +5285,7 @@ paths:
                   alert_after_seconds: 300
                   offer_seconds: 0
                   offer_pause_seconds: 60
+                  pause_after_missed: 0
                   period: month
                   count_manual: true
                   count_owned: true
@@ -16767,6 +16773,7 @@ paths:
                         alert_after_seconds: 300
                         offer_seconds: 0
                         offer_pause_seconds: 60
+                        pause_after_missed: 0
                         period: month
                         count_manual: true
                         count_owned: true
@@ -42008,7 +42015,7 @@ components:
           type: integer
           minimum: 0
           maximum: 4294967295
-          description: After how many expired offers in a row an agent is set to away. Omitted if never.
+          description: After how many expired offers in a row an agent is set to away. 0 means never, and events omit it.
         period:
           type: string
           enum: [day, week, month]

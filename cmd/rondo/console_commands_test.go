@@ -11,10 +11,10 @@ import (
 	"testing"
 )
 
-// consoleCommandPattern are the calls that the console's screens have made: all that goes through act,
-// change or the parts that remove things.
+// consoleCommandPattern finds the console's write requests: the arguments of runAction and
+// writeRequest, and the prop operation.
 var (
-	consoleCommandPattern = regexp.MustCompile(`(?:\b(?:act|change)\(|call=|\? act\()\s*"((?:GET|PUT|POST|PATCH|DELETE) /[^"]+)"`)
+	consoleCommandPattern = regexp.MustCompile(`(?:\b(?:runAction|writeRequest)\(|operation=)\s*"((?:GET|PUT|POST|PATCH|DELETE) /[^"]+)"`)
 	commandPartPattern    = regexp.MustCompile(`\{\w+\}`)
 )
 

@@ -86,23 +86,23 @@ func startVariant(ctx context.Context, dir string, base int, withLog bool) (*dev
 	return c, nil
 }
 
-var newWALHeader = regexp.MustCompile(`(?m)^func newJournal\(.*\) \(\*Journal, error\) \{$`)
+var newWALHeader = regexp.MustCompile(`(?m)^func newWAL\(.*\) \(\*WAL, error\) \{$`)
 
 // overlayWithoutLog writes a file for go build -overlay and returns its path. In that build
-// storage.newJournal returns no journal, so a node writes straight to bolt, as it does on a disk
+// storage.newWAL returns no log, so a node writes straight to bolt, as it does on a disk
 // without room for one. The product needs no setting for this.
 func overlayWithoutLog(ctx context.Context, dir string) (string, error) {
 	out, err := exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", "github.com/rondohq/rondo/cluster/storage").Output()
 	if err != nil {
 		return "", fmt.Errorf("find the sources of cluster/storage: %w", err)
 	}
-	original, patched := filepath.Join(strings.TrimSpace(string(out)), "journal.go"), filepath.Join(dir, "journal.go")
+	original, patched := filepath.Join(strings.TrimSpace(string(out)), "wal.go"), filepath.Join(dir, "wal.go")
 	source, err := os.ReadFile(original)
 	if err != nil {
 		return "", err
 	}
 	if !newWALHeader.Match(source) {
-		return "", fmt.Errorf("cannot build without the write-ahead log: %s no longer has newJournal; update scripts/bench/wal.go", original)
+		return "", fmt.Errorf("cannot build without the write-ahead log: %s no longer has newWAL; update scripts/bench/wal.go", original)
 	}
 	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{original: patched}})
 	if err != nil {

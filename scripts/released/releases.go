@@ -12,7 +12,7 @@ type Release struct {
 // Formats are a release's storage format versions and feature level.
 type Formats struct {
 	Entry, State, Archive int // fsm.EntryFormat, fsm.SnapshotFormat, archive.Format
-	FeatureLevel          int // fsm.Semantics
+	FeatureLevel          int // store.MaxFeatureLevel
 }
 
 // Releases lists all releases, oldest first.

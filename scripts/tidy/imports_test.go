@@ -31,20 +31,22 @@ var importTable = map[string]importRow{
 	"fsm/query":         {code: []string{"fsm", "fsm/store", "fsm/casefold"}, tests: []string{"fsm/...", "rotation"}},
 	"fsm/query/report":  {code: []string{"fsm", "fsm/store", "fsm/casefold", "fsm/input/horizon", "fsm/input/hours", "rotation"}, tests: []string{"fsm/..."}},
 
-	"cluster":           {code: []string{"fsm", "fsm/store", "fsm/collation", "cluster/archive", "cluster/storage", "cluster/wire", "cluster/gossip", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},
-	"cluster/archive":   {code: []string{"fsm", "fsm/store"}},
-	"cluster/backup":    {code: []string{"fsm", "fsm/store", "cluster/archive"}, tests: []string{"fsm/..."}},
-	"cluster/recovery":  {code: []string{"fsm", "fsm/store", "cluster/archive", "cluster/storage"}, tests: []string{"cluster/...", "fsm/..."}},
-	"cluster/storage":   {code: []string{"cluster/stopwatch"}},
-	"cluster/wire":      {tests: []string{"cluster/sim"}},
-	"cluster/gossip":    {},
-	"cluster/stopwatch": {},
-	"cluster/sim":       {tests: []string{"cluster/...", "fsm/...", "rotation"}},
+	"cluster":                 {code: []string{"fsm", "fsm/store", "fsm/collation", "cluster/archive", "cluster/storage", "cluster/wire", "cluster/gossip", "cluster/stopwatch"}, tests: []string{"cluster/...", "rotation"}},
+	"cluster/archive":         {code: []string{"fsm", "fsm/store"}},
+	"cluster/backup":          {code: []string{"fsm", "fsm/store", "cluster/archive"}, tests: []string{"fsm/..."}},
+	"cluster/recovery":        {code: []string{"fsm", "fsm/store", "cluster/archive", "cluster/storage"}, tests: []string{"cluster/...", "fsm/..."}},
+	"cluster/storage":         {code: []string{"cluster/stopwatch"}, tests: []string{"cluster/storage/memdisk"}},
+	"cluster/storage/memdisk": {},
+	"cluster/wire":            {tests: []string{"cluster/sim"}},
+	"cluster/gossip":          {},
+	"cluster/stopwatch":       {},
+	"cluster/sim":             {tests: []string{"cluster/...", "fsm/...", "rotation"}},
 
 	// Tests of httpapi may use a local state machine, but never package cluster.
-	"httpapi":            {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "httpapi/..."}, tests: []string{"fsm/...", "rotation"}},
+	"httpapi":            {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "fsm/simulate", "httpapi/..."}, tests: []string{"fsm/...", "rotation"}},
 	"httpapi/connectors": {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop"}, tests: []string{"httpapi/..."}},
 	"fsm/simulate":       {code: []string{"fsm", "fsm/store", "fsm/collation", "fsm/input/...", "rotation", "fsm/simulate/..."}, tests: []string{"httpapi/..."}},
+	"httpapi/listener":   {code: []string{"httpapi", "httpapi/limit/fairqueue"}},
 	"httpapi/egress":     {},
 	"httpapi/console":    {},
 	"httpapi/manual":     {},
@@ -61,6 +63,23 @@ var importTable = map[string]importRow{
 	"scripts/chaos/check": {code: []string{"scripts/...", "cmd/rondo/check/verify"}, tests: []string{"..."}},
 
 	"scripts": {code: []string{"scripts/..."}, tests: []string{"..."}},
+}
+
+// apiLayers lists the packages of httpapi/internal, lowest first. Each may import only those before it.
+var apiLayers = []string{"strictjson", "render", "rest", "conversations", "contacts", "teams", "events", "operator", "access", "batch", "integrations", "rules", "reports", "openapi"}
+
+func init() {
+	row := importTable["httpapi"]
+	row.code = []string{"fsm", "fsm/store", "fsm/collation", "fsm/fold", "fsm/input/...", "fsm/query/...", "fsm/simulate", "httpapi/auth/...",
+		"httpapi/clusterhealth", "httpapi/connectors/...", "httpapi/egress", "httpapi/leaderloop/...", "httpapi/limit/...", "httpapi/webhook/..."}
+	for _, name := range apiLayers {
+		importTable["httpapi/internal/"+name] = row
+		row.code = append(slices.Clone(row.code), "httpapi/internal/"+name)
+	}
+	importTable["httpapi/internal"] = importTable["httpapi/internal/strictjson"] // a package that is not in apiLayers
+	row.code = []string{"fsm", "fsm/store", "fsm/input/...", "httpapi/leaderloop", "httpapi/internal/render", "httpapi/internal/rest"}
+	row.tests = append(slices.Clone(row.tests), "httpapi/internal/contacts")
+	importTable["httpapi/jobs"] = row
 }
 
 // checkImports reports imports that importTable does not allow.

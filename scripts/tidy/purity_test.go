@@ -323,5 +323,5 @@ func TestCheckPureMapIteration(t *testing.T) {
 // isOutsideApply reports whether dir is a part of fsm that Apply never calls. importTable enforces
 // this.
 func isOutsideApply(dir string) bool {
-	return matchesDirPattern("fsm/input/...", dir) || matchesDirPattern("fsm/query/...", dir)
+	return matchesDirPattern("fsm/input/...", dir) || matchesDirPattern("fsm/query/...", dir) || matchesDirPattern("fsm/simulate/...", dir)
 }

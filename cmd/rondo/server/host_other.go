@@ -4,13 +4,13 @@ package server
 
 // Host checks are implemented for Linux only.
 
-// FleetingVolume always returns "" on this platform.
-func FleetingVolume(string) string { return "" }
+// EphemeralVolumeKind always returns "" on this platform.
+func EphemeralVolumeKind(string) string { return "" }
 
 func networkVolumeKind(string) string { return "" }
 
-// OpenFiles reports an unknown limit on this platform.
-func OpenFiles() (limit uint64, known bool) { return 0, false }
+// OpenFileLimit reports an unknown limit on this platform.
+func OpenFileLimit() (limit uint64, known bool) { return 0, false }
 
 func isClockUnsynchronised() bool { return false }
 

@@ -217,6 +217,9 @@ func decodeConfiguration[V any](r store.Revision, view func(V) eventConfiguratio
 func viewTeamRouting(v *store.State, row store.Team, r store.Revision) *teamRouting {
 	team, weights := ViewTeamWithMembers(v, row, nil), v.WeightsAtRevision(row, r)
 	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, nil}
+	if row.Rotation.PauseAfterMissed == 0 {
+		shown.Rotation.PauseAfterMissed = nil // nodes of older releases send the same event
+	}
 	if row.Zone != nil {
 		for _, o := range row.Zone.Offsets {
 			shown.Offsets = append(shown.Offsets, utcOffset{o.FromMs, int64(o.Seconds)})

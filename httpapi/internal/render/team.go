@@ -89,8 +89,8 @@ type rotationConfig struct {
 	// The delay before a new round of offers, if no eligible agent accepted and there is no
 	// fallback.
 	OfferPauseSeconds int64 `json:"offer_pause_seconds"`
-	// After how many expired offers in a row an agent is set to away. Omitted if never.
-	PauseAfterMissed uint32 `json:"pause_after_missed,omitempty"`
+	// After how many expired offers in a row an agent is set to away. 0 means never, and events omit it.
+	PauseAfterMissed *uint32 `json:"pause_after_missed,omitempty"`
 	Period           string `json:"period"`       // The calendar period over which `fewest_given` evens out totals.
 	CountManual      bool   `json:"count_manual"` // Whether `fewest_given` counts claims and manual assignments.
 	CountOwned       bool   `json:"count_owned"`  // Whether `fewest_given` counts assignments to a contact's or account's owner, or to a last assignee.
@@ -154,7 +154,7 @@ func viewRotationConfig(v *store.State, r store.Rotation) rotationConfig {
 		LeastOpenBy: r.LeastOpenBy.String(), RespectCapacity: !r.IgnoreCapacity,
 		OnReturn: r.OnReturn.String(), ExcludeTags: OrEmpty(r.ExcludeTags), Fallback: viewFallback(v, r.Steps()),
 		DrainBurst: r.DrainBurst, DrainIntervalSeconds: r.DrainIntervalMs / msPerSecond, AlertAfterSeconds: r.AlertAfterMs / msPerSecond,
-		OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.LapPauseMs() / msPerSecond, PauseAfterMissed: r.PauseAfterMissed,
+		OfferSeconds: r.OfferMs / msPerSecond, OfferPauseSeconds: r.LapPauseMs() / msPerSecond, PauseAfterMissed: &r.PauseAfterMissed,
 		Period: r.Totals.Period().String(), CountManual: !r.Totals.IgnoreManual, CountOwned: !r.Totals.IgnoreOwned, MaxCatchUp: r.Totals.MaxCatchUp(),
 	}
 }
