@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -18,9 +19,6 @@ const (
 
 	// maxAnnounceBackoff is the maximum backoff between attempts to announce this node.
 	maxAnnounceBackoff = time.Minute
-
-	// readReplicaFeatureLevel is the feature level that added read replicas to the node table.
-	readReplicaFeatureLevel = 5
 )
 
 // An announcer runs whenever this node learns of a new leader. First it waits for a fence, after
@@ -78,7 +76,7 @@ func (a *announcer) catchUpAndAnnounce(ctx context.Context) error {
 // announce writes this node's addresses to the replicated node table.
 func (a *announcer) announce(ctx context.Context) error {
 	state, self := a.machine.Latest(), a.self
-	if state.FeatureLevel < readReplicaFeatureLevel {
+	if !state.Has(feature.ReadReplicas) {
 		self.ReadReplica = false // older releases cannot decode the field; the leader gets it from Stats
 	}
 	if row, ok := state.Nodes.Get(self.ID); ok && matchesAnnouncement(row, self) {

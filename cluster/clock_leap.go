@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/rondohq/rondo/fsm/feature"
 )
 
 // Cluster time never goes back, and advancing it expires tokens and deletes data that is past its
@@ -18,10 +20,6 @@ const (
 	// idleTimestampInterval is the longest time without an entry. Otherwise the restart of an idle cluster
 	// would look like a leap.
 	idleTimestampInterval = 12 * time.Hour
-
-	// leapGuardFeatureLevel is the feature level from which leaps are held back. Until then a leader may
-	// run a release that takes every leap.
-	leapGuardFeatureLevel = 8
 )
 
 // isLeap reports whether the clocks are too far beyond every time that is known to be right: the
@@ -29,7 +27,7 @@ const (
 func (w *clockMonitor) isLeap(r clockReading) bool {
 	s := w.replica.machine.Latest()
 	known := max(r.estimateMs, s.Settings.Outgoing.PausedMs, w.acceptedMs.Load())
-	return w.maxLeap > 0 && s.FeatureLevel >= leapGuardFeatureLevel && r.median()-known > w.maxLeap.Milliseconds()
+	return w.maxLeap > 0 && s.Has(feature.ClockLeapGuard) && r.median()-known > w.maxLeap.Milliseconds()
 }
 
 // mayLeap is leaps for a new leader that may not have applied its log yet.

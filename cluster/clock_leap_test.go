@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -125,7 +126,7 @@ func TestLeapsAreTakenDuringAnUpgrade(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
 		w := newStoppedCluster(t, 1, 851)
-		w.maxLeap, w.downgradeWindow, w.nodes[0].release = testDay, ManualUpgradeFinish, leapGuardFeatureLevel-1
+		w.maxLeap, w.downgradeWindow, w.nodes[0].release = testDay, ManualUpgradeFinish, feature.ClockLeapGuard.Level()-1
 		defer w.close()
 		w.boot(w.nodes[0])
 		w.healAndConverge(ctx)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -188,7 +189,7 @@ func (d *proposer) proposeSequence(ctx context.Context, items []fsm.Item) (resul
 		notAfter := d.machine.nowMs() + store.GeneratedKeyLifetimeMs
 		for i := range items {
 			items[i].NotAfterMs = notAfter
-			items[i].Follows = i > 0 && d.machine.applied.featureLevel.Load() >= fsm.FollowsSince
+			items[i].Follows = i > 0 && feature.ItemSequences.ActiveAt(d.machine.applied.featureLevel.Load())
 		}
 		results = d.submitSequence(ctx, items)
 		switch {

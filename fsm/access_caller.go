@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -41,7 +42,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 // caller returns the caller of the command being applied. Its token counts only from
 // AccessSemantics on, so that older entries keep their meaning.
 func (tx *Tx) caller() Caller {
-	if tx.FeatureLevel >= store.AccessFeatureLevel && tx.Settings.Access {
+	if tx.Has(feature.CallerPermissions) && tx.Settings.Access {
 		if token, ok := tx.State.TokenByVia(tx.via); ok {
 			return NewCaller(tx.State, tx.actor, &token)
 		}

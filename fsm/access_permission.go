@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -52,7 +53,7 @@ func (tx *Tx) authorize(c Command) error {
 	if !ok {
 		return invalidCredentialRejection(tx.via)
 	}
-	if tx.FeatureLevel < store.AccessFeatureLevel {
+	if !tx.Has(feature.CallerPermissions) {
 		return tx.authorizeBeforeLevel6(token, c)
 	}
 	by := NewCaller(tx.State, tx.actor, &token)
@@ -90,13 +91,11 @@ func invalidCredentialRejection(via string) *store.Rejection {
 // missingPermissionRejection returns a rejection that names the missing permission and the roles
 // that have it. Apply stores the rejection, so it names only the roles of the given feature level.
 func missingPermissionRejection(right PermissionInfo, role store.Role, level uint32) *store.Rejection {
-	if level < integrationsSince {
+	if !feature.IntegrationRole.ActiveAt(level) {
 		right.roles &^= integrations
 	}
 	return store.Reject(store.NotPermitted, "this request needs the permission %s, which the role %s does not have (roles that have it: %s); ask an admin", right.Permission, role, right.Roles())
 }
-
-const integrationsSince = 10 // store.RoleIntegration
 
 // agentPrincipal is the prefix of an agent's principal. The agent's id follows it.
 const agentPrincipal = "agent:"
@@ -191,7 +190,7 @@ func (c PutMember) isAllowed(tx *Tx, by store.Agent) bool {
 func (c PutMember) changesOwnWeight(tx *Tx, by store.Agent) bool {
 	team, _ := tx.Teams.ByID(c.Team)
 	m, _ := tx.Members.Lookup(team.Handle, by.Handle)
-	return tx.FeatureLevel >= FairShareSince && c.Weight != nil && *c.Weight != uint32(max(m.Weight, 1)) && !store.SupervisesTeam(team, by)
+	return tx.Has(feature.OwnWeightProtected) && c.Weight != nil && *c.Weight != uint32(max(m.Weight, 1)) && !store.SupervisesTeam(team, by)
 }
 
 func (c PutMember) forbiddenRejection(tx *Tx, by store.Agent) *store.Rejection {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -268,7 +269,7 @@ func (tx *Tx) revokeToken(token store.Token) {
 
 // revokeTokens revokes the tokens of an agent who was just removed.
 func (tx *Tx) revokeTokens(_ store.Agent) {
-	if tx.FeatureLevel >= store.AccessFeatureLevel {
+	if tx.Has(feature.OrphanedTokensRevoked) {
 		tx.revokeOrphanedTokens()
 	}
 }
@@ -289,7 +290,7 @@ func isLastAdminToken(s *store.State, token store.Token) bool {
 		return false
 	}
 	for other := range s.Tokens.Active() {
-		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || other.IsScoped() && s.FeatureLevel >= store.AccessFeatureLevel {
+		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || other.IsScoped() && s.Has(feature.CallerPermissions) {
 			continue // it cannot create tokens
 		}
 		if other.Handle != token.Handle && s.EffectiveRole(other) == store.RoleAdmin && len(other.Secrets) > 0 {

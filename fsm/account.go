@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -90,7 +91,7 @@ func (tx *Tx) putAccount(row store.Account, event store.EventType) {
 	tx.emit(store.Record{Event: event, EventDetails: store.EventDetails{Account: row.Handle}}, nil)
 	old.Tags, old.Revision = row.Tags, row.Revision
 	switch {
-	case tx.FeatureLevel < narrowReviewSince:
+	case !tx.Has(feature.NarrowReservationReview):
 		tx.reviewReservations()
 	case !store.SameRow(old, row):
 		tx.scheduleObsoleteReviews(tx.State.ReservationsOfAccounts(append(before, tx.State.AccountsNamedBy(old, row)...)))
@@ -124,7 +125,7 @@ func (c DeleteAccount) apply(tx *Tx) (store.Result, error) {
 
 // IsFreeDomain reports whether a folded text is a domain that forms no account.
 func IsFreeDomain(s *store.State, text string) bool {
-	return s.FeatureLevel >= store.AccountsSince && store.IsDomain(text) && s.MembershipByDomain(text).Key == ""
+	return s.Has(feature.Accounts) && store.IsDomain(text) && s.MembershipByDomain(text).Key == ""
 }
 
 // PutAccountSettings sets which contacts form an account. It applies to all contacts immediately.
@@ -182,7 +183,7 @@ func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 // its owner changes, so reassigning the first contact reassigns the account.
 func ownedSeqOf(s *store.State, row, old store.Contact) uint64 {
 	switch {
-	case row.Owner == 0 || s.FeatureLevel < store.AccountsSince:
+	case row.Owner == 0 || !s.Has(feature.Accounts):
 		return 0
 	case row.Owner != old.Owner && ownerOf(s, old) == 0:
 		return s.Seq

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -189,7 +190,7 @@ func (tx *Tx) clearPresence(agent store.Agent) {
 	tx.Timers.Delete(agent.PlanTimer())
 	agent.Presence, agent.Plan, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.PlannedPresence{}, 0
 	tx.Agents.Put(agent)
-	if tx.FeatureLevel < 6 {
+	if !tx.Has(feature.RemovalUpdatesVerdicts) {
 		return
 	}
 	// Leaving a group or team can route conversations while the agent is still in other teams,

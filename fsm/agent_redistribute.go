@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -134,12 +135,8 @@ func (tx *Tx) stepRedistributeJob(job store.Job) (more bool) {
 	return more
 }
 
-// successorKeptSince is the feature level from which a redistribution continues where the team's
-// last one ended, so that many leavers with few contacts do not all favour the first member.
-const successorKeptSince = 10
-
 func (tx *Tx) recordSuccessor(team store.Team, successor store.AgentHandle) {
-	if team.Handle != 0 && tx.FeatureLevel >= successorKeptSince {
+	if team.Handle != 0 && tx.Has(feature.RedistributionContinues) {
 		team.LastSuccessor = successor
 		tx.Teams.Put(team)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -53,7 +54,7 @@ func TestRedistributeInStepsWithinLimits(t *testing.T) {
 }
 
 func TestRedistributionContinuesWhereTheLastEnded(t *testing.T) {
-	for level, want := range map[uint32][]int{successorKeptSince - 1: {6, 0, 0}, successorKeptSince: {2, 2, 2}} {
+	for level, want := range map[uint32][]int{feature.RedistributionContinues.Level() - 1: {6, 0, 0}, feature.RedistributionContinues.Level(): {2, 2, 2}} {
 		h := newHarnessAt(t, level)
 		h.setUpTeam(3, store.RotationSettings{})
 		for i := 10; i < 16; i++ {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -184,7 +185,7 @@ func TestRejectionsAreStoredUnderKey(t *testing.T) {
 // for it: repetitions are still answered, and there is room when keys expire.
 func TestTooManyKeys(t *testing.T) {
 	const limit = 5
-	h := newHarnessAt(t, limitsSince-1)
+	h := newHarnessAt(t, feature.KeyLimitOnlyForIntake.Level()-1)
 	h.state.Settings.MaxKeys = limit
 	var known Item
 	for i := range limit - h.state.Keys.Len() {

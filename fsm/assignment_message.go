@@ -3,6 +3,7 @@ package fsm
 import (
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -65,7 +66,7 @@ func (tx *Tx) emitAssignmentMessage(rec *store.Record, about *store.Conversation
 
 // awaitsAssignee reports whether a message step must wait for c to be assigned.
 func (tx *Tx) awaitsAssignee(c store.Conversation) bool {
-	return tx.FeatureLevel >= 7 && !c.Lead && c.Status != store.StatusClosed && (c.CurrentAssignee() == 0 || c.Status == store.StatusPending)
+	return tx.Has(feature.MessageStepAwaitsAssignee) && !c.Lead && c.Status != store.StatusClosed && (c.CurrentAssignee() == 0 || c.Status == store.StatusPending)
 }
 
 // deferStepMessage stores the current step on c, replacing an earlier one. A step without a template

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -96,7 +97,7 @@ func (tx *Tx) refillDrainAllowance(team store.Team, agent store.AgentHandle) {
 // The drain limit delays a queued conversation, but must not cost it a slot. From feature level 6,
 // if a conversation is about to take a slot that an earlier one needs, and only the agent's drain
 // allowance holds the earlier one back, the earlier one is served instead. No slot is kept idle.
-// From queueOrderSince, one whose queue has merely not been served yet counts as held back too.
+// From feature.StrictQueueOrder, one whose queue has merely not been served yet counts as held back too.
 
 // serveHeldBack serves one held-back conversation that would lose a slot if the agent got c in
 // team. It reports whether there was one, in which case the caller must check the agent's limits
@@ -170,7 +171,7 @@ func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agen
 // to feature level 6: escalations, fallback agents, deputies, reopened conversations, and those
 // that follow a new owner.
 func (tx *Tx) yieldToHeldBackSince7(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
-	return tx.FeatureLevel >= 7 && tx.yieldToHeldBack(team, c, agent)
+	return tx.Has(feature.AllRoutesYieldToQueue) && tx.yieldToHeldBack(team, c, agent)
 }
 
 // yieldToHeldBackForDeputy calls yieldToHeldBackSince7 for the agent who would get c in place of
@@ -203,7 +204,7 @@ func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent 
 	old, _ := tx.Conversations.Get(c.Handle)
 	has := old.LoadKey()
 	for _, at := range [...]store.LoadKey{{Agent: agent}, {Agent: agent, Team: team}, {Agent: agent, Inbox: c.Inbox}} {
-		if has.Agent == agent && (tx.FeatureLevel < 7 || cmp.Or(at.Team, has.Team) == has.Team && cmp.Or(at.Inbox, has.Inbox) == has.Inbox) {
+		if has.Agent == agent && (!tx.Has(feature.SlotsPerTeamAndInbox) || cmp.Or(at.Team, has.Team) == has.Team && cmp.Or(at.Inbox, has.Inbox) == has.Inbox) {
 			continue // c already has this slot
 		}
 		if limit, load := tx.State.CapacityLimit(at), tx.State.LoadOf(at); load < limit {
@@ -228,7 +229,7 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 		search := lineSearch{team: handle, agent: at.Agent, without: tx.routing, canTake: func(row *store.Conversation, _ store.AgentHandle) bool {
 			return (at.Inbox == 0 || at.Inbox == row.Inbox) && isBlockedOnlyByDrain(tx.State, m, row)
 		}}
-		if tx.FeatureLevel >= queueOrderSince {
+		if tx.Has(feature.StrictQueueOrder) {
 			search.before = queueKeyOf(c)
 		}
 		search.forEachHead(tx.State, func(head *store.Conversation) bool {
@@ -248,7 +249,7 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 
 // mayHoldBack reports whether the queue of m's team can have a conversation that is held back from m.
 func mayHoldBack(s *store.State, m store.Member) bool {
-	if s.Queues.Find(m.Team) == nil || s.FeatureLevel < queueOrderSince && !isOutOfAllowance(m) {
+	if s.Queues.Find(m.Team) == nil || !s.Has(feature.StrictQueueOrder) && !isOutOfAllowance(m) {
 		return false
 	}
 	return hasQueuedOverrides(s, m.Team) || isBlockedOnlyByDrain(s, m, &store.Conversation{})

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -54,7 +55,7 @@ func (tx *Tx) chargeRateLimit(handle store.TeamHandle, to store.AgentHandle) {
 // refundRateLimit returns the rate allowance that a refunded decision used.
 func (tx *Tx) refundRateLimit(rec store.Record) {
 	d := rec.Decision
-	if tx.FeatureLevel < 6 || d.Assignee == d.PreviousAssignee {
+	if !tx.Has(feature.RefundReturnsQuota) || d.Assignee == d.PreviousAssignee {
 		return
 	}
 	tx.subtractFromTotal(rec)

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -84,7 +85,7 @@ func (tx *Tx) isBlockedOnlyByWrapUp(team store.TeamHandle, agent store.AgentHand
 // did. A lead has no inbox, so it remembers the one whose settings apply.
 func (tx *Tx) holdForWrapUp(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.EventType) bool {
 	team := inbox.Team
-	if c.Lead && tx.FeatureLevel < 9 || !tx.isBlockedOnlyByWrapUp(team, owner) {
+	if c.Lead && !tx.Has(feature.LeadsWaitForWrapUp) || !tx.isBlockedOnlyByWrapUp(team, owner) {
 		return false
 	}
 	if c.Lead {

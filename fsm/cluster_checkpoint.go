@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -71,7 +72,7 @@ func DigestsAreComparable(s *store.State) bool {
 			versions[row.Version] = true
 		}
 	}
-	return s.FeatureLevel >= 2 && len(versions) == 1
+	return s.Has(feature.NumberedRejections) && len(versions) == 1
 }
 
 // StateDigest returns the SHA-256 of the tables and metadata of s in snapshot format. Rejection texts

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"sort"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -14,8 +15,6 @@ const (
 
 	MinHistoryMiB = 16
 	MaxHistoryMiB = 1 << 20
-
-	limitsSince = 8
 )
 
 // PutLimits sets the limits on idempotency keys and on the size of the event history.
@@ -79,7 +78,7 @@ func (tx *Tx) rejectAtKeyLimit(c Command) *store.Rejection {
 	if uint64(tx.Keys.Len()) < limit {
 		return nil
 	}
-	if tx.FeatureLevel < limitsSince {
+	if !tx.Has(feature.KeyLimitOnlyForIntake) {
 		return store.Reject(store.TooManyKeys, "idempotency key limit reached (%d keys); retry after older keys have expired", limit)
 	}
 	if _, is := c.(intakeCommand); is || tx.sequenceRejected {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -180,8 +181,6 @@ type RaiseSemantics struct {
 	Founding bool `json:"founding" cbor:"2,keyasint,omitempty"`
 }
 
-const foundedAtSince = 6 // Meta.FoundedAt
-
 // Validate implements Command.
 func (c RaiseSemantics) Validate() error {
 	var check store.Validator
@@ -203,21 +202,25 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 		}
 		return store.Result{}, store.Reject(store.UpgradeUnfinished, "%s: upgrade each listed node first, or remove it if it is permanently gone", nodes)
 	}
-	if tx.FeatureLevel < store.AccessFeatureLevel && c.To >= store.AccessFeatureLevel {
+	from := tx.FeatureLevel
+	activates := func(f feature.Feature) bool { return !f.ActiveAt(from) && f.ActiveAt(c.To) }
+	if activates(feature.SupervisorsSeeAllInboxes) {
 		tx.Settings.RestrictSupervisors = true // earlier levels hid closed inboxes from supervisors too
+	}
+	if activates(feature.OrphanedTokensRevoked) {
 		tx.revokeOrphanedTokens()
 	}
-	if tx.FeatureLevel < textsSince && c.To >= textsSince {
+	if activates(feature.ErasableText) {
 		tx.startRepeatErasure()
 	}
-	if tx.FeatureLevel < 7 && c.To >= 7 && (!c.Founding || tx.actor == restorePrincipal) {
+	if activates(feature.RoutingBaselines) && (!c.Founding || tx.actor == restorePrincipal) {
 		tx.startBaseline()
 	}
-	places := tx.FeatureLevel < queueOrderSince && c.To >= queueOrderSince
-	if tx.FeatureLevel = c.To; places {
+	tx.FeatureLevel = c.To
+	if activates(feature.StrictQueueOrder) {
 		tx.migrateReservationOrder()
 	}
-	if c.Founding && c.To >= foundedAtSince && tx.actor != restorePrincipal {
+	if c.Founding && tx.Has(feature.FoundingLevelRecorded) && tx.actor != restorePrincipal {
 		tx.FoundedAt = c.To
 	}
 	if !c.Founding {

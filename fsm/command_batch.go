@@ -5,6 +5,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -92,7 +93,7 @@ func (c MakeChanges) applyChanges(tx *Tx) (store.Result, error) {
 		if err != nil {
 			return store.Result{}, withChangeNumber(i, err)
 		}
-		if tx.FeatureLevel >= store.SeatBudgetSince && tx.seatBudget.spent-spent > store.MaxSeatsOfChanges {
+		if tx.Has(feature.SeatBudget) && tx.seatBudget.spent-spent > store.MaxSeatsOfChanges {
 			return store.Result{}, withChangeNumber(i, store.Reject(store.LimitReached, "these changes rewrite more than %d team memberships; send them in several requests", store.MaxSeatsOfChanges))
 		}
 		done.Each = append(done.Each, result)

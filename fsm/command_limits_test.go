@@ -8,6 +8,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -292,9 +293,9 @@ func TestSizeLimits(t *testing.T) {
 			h.mustApplyAll(commands)
 			h.mustRejectWith(store.LimitReached, test.put(test.limit))
 
-			h.state.FeatureLevel = store.SizeLimitsSince - 1
+			h.state.FeatureLevel = feature.SizeLimits.Level() - 1
 			h.mustApply(test.put(test.limit))
-			h.state.FeatureLevel = store.SizeLimitsSince
+			h.state.FeatureLevel = feature.SizeLimits.Level()
 			h.mustApply(test.put(0), test.remove(0))
 			h.mustRejectWith(store.LimitReached, test.put(0))
 			h.mustApply(test.remove(1), test.put(0))

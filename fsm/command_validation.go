@@ -6,6 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -46,12 +47,10 @@ func keysWithoutMessages(rows iter.Seq[any]) iter.Seq[any] {
 // as a Text. Before feature level 3 it was one word.
 type Remark string
 
-const sentencesSince = 3
-
 // requiredLevel returns the feature level that the remark requires.
 func (r Remark) requiredLevel() uint32 {
 	if len(r) > store.MaxIDBytes || strings.ContainsFunc(string(r), func(letter rune) bool { return !store.IsIDRune(letter) }) {
-		return sentencesSince
+		return feature.FreeTextRemarks.Level()
 	}
 	return store.FirstFeatureLevel
 }

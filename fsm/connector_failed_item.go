@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -82,7 +83,7 @@ func (tx *Tx) makeRoomForFailedItem(connector store.ConnectorHandle) bool {
 // setSending records whether the leader is sending a claimed message, so that its successor can
 // report a message whose result was never stored.
 func (tx *Tx) setSending(path store.ReplyPath, message store.RecordPosition, sending bool) {
-	if _, exists := tx.Connectors.GetUnlessRemoved(path.Connector); !exists || tx.FeatureLevel < store.FailedItemFeatureLevel {
+	if _, exists := tx.Connectors.GetUnlessRemoved(path.Connector); !exists || !tx.Has(feature.FailedItems) {
 		return
 	}
 	row, _ := tx.FailedItems.ByID(path.Connector, store.MessageItemID(message))

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -106,7 +107,7 @@ func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
 	if !ok {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
-	if tx.FeatureLevel >= TicketLevel && tx.State.ContactOf(row).ErasedMs != 0 {
+	if tx.Has(feature.ErasedContactsStayUnlinked) && tx.State.ContactOf(row).ErasedMs != 0 {
 		return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: uint64(row.Handle)}}, nil // a link would undo the erasure
 	}
 	if known, _ := tx.Links.ByRemoteID(connector.Handle, c.Remote); c.Remote != "" && known.Conversation != row.Handle {

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -54,7 +55,7 @@ func (read AddressNormalizer) normalize(inbox store.InboxID, from store.Sender) 
 // normal forms. That happens when the proposing node had not yet seen feature level 3.
 func (tx *Tx) scheduleNormalization(contact store.ContactHandle, normals []string) {
 	pass := &tx.AddressNormalization
-	if len(normals) > 0 || tx.FeatureLevel < 3 || !pass.Done && pass.Next <= contact {
+	if len(normals) > 0 || !tx.Has(feature.NormalizedAddresses) || !pass.Done && pass.Next <= contact {
 		return
 	}
 	if pass.Done {

@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rondohq/rondo/fsm/store"
+import (
+	"github.com/rondohq/rondo/fsm/feature"
+	"github.com/rondohq/rondo/fsm/store"
+)
 
 // A message from a blocked contact gets a response and its idempotency key is stored, but it has
 // no other effect.
@@ -25,7 +28,7 @@ func blockedSender(s *store.State, from store.Sender) (store.Contact, bool) {
 // closeWaitingOfBlocked closes the waiting conversations of a blocked contact, so that they use no
 // turn. Like Chore.run, it belongs at the end of a command.
 func (tx *Tx) closeWaitingOfBlocked(contact store.Contact) {
-	if tx.FeatureLevel >= 6 && contact.Blocked {
+	if tx.Has(feature.BlockingClosesWaiting) && contact.Blocked {
 		tx.runJobNow(store.Job{Kind: store.JobBlocked, Trigger: store.ContactChanged, Contact: contact.Handle})
 	}
 }
@@ -43,7 +46,7 @@ func (tx *Tx) closeIfBlocked(c store.Conversation) {
 // closeRequeuedIfBlocked closes c, which is being requeued, if its contact is blocked, so that it
 // uses no turn. It reports whether it closed c.
 func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
-	if tx.FeatureLevel < 6 || !tx.State.ContactOf(*c).Blocked {
+	if !tx.Has(feature.BlockingClosesWaiting) || !tx.State.ContactOf(*c).Blocked {
 		return false
 	}
 	tx.unsnooze(c)
@@ -55,5 +58,5 @@ func (tx *Tx) closeRequeuedIfBlocked(c *store.Conversation) bool {
 // isBlockedFromRotation reports whether c must stay out of the rotation because its contact is
 // blocked. A new conversation needs no lookup, because a blocked contact cannot open one.
 func isBlockedFromRotation(s *store.State, c *store.Conversation) bool {
-	return s.FeatureLevel >= 7 && c.Opening != 0 && s.ContactOf(*c).Blocked
+	return s.Has(feature.BlockedContactsSkipRotation) && c.Opening != 0 && s.ContactOf(*c).Blocked
 }

@@ -3,6 +3,7 @@ package fsm
 import (
 	"fmt"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -42,7 +43,7 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	if old.Owner != 0 {
 		tx.releaseContactReservations(old)
 	}
-	if tx.FeatureLevel >= narrowReviewSince {
+	if tx.Has(feature.NarrowReservationReview) {
 		tx.reviewReservationsOf(row.Handle)
 	}
 	tx.startTextErasure(row.Handle)
@@ -50,16 +51,12 @@ func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)}}, nil
 }
 
-// erasedLeadKeptSince is the feature level from which a lead that an erasure closes keeps its
-// assignee, like any closed conversation. Earlier levels remove the assignee without a decision.
-const erasedLeadKeptSince = 10
-
 // eraseConversationData removes personal data from one conversation, and closes it if it is a lead.
 func (tx *Tx) eraseConversationData(c store.Job, row store.Conversation) {
 	if row.Lead && row.Status != store.StatusClosed {
 		team, _ := tx.Teams.Get(row.Assignment.Team)
 		tx.removeFromQueue(&row, team)
-		if row.Assignment.State != store.StateAssigned || tx.FeatureLevel < erasedLeadKeptSince {
+		if row.Assignment.State != store.StateAssigned || !tx.Has(feature.ErasedLeadKeepsAssignee) {
 			row.Assignment, row.OfferedTo = store.Assignment{SinceMs: tx.NowMs, Team: team.Handle}, nil
 		}
 		tx.closeLead(&row)
@@ -70,7 +67,7 @@ func (tx *Tx) eraseConversationData(c store.Job, row store.Conversation) {
 	tx.deleteEndedOffersOf(row.Handle)
 	tx.unlinkConversation(row.Handle)
 	// A conversation that a tag kept out of the rotation stays out: an erasure assigns nothing.
-	if untag := tx.FeatureLevel >= textsSince && len(row.Tags) > 0; untag || len(row.Attributes) > 0 {
+	if untag := tx.Has(feature.ErasableText) && len(row.Tags) > 0; untag || len(row.Attributes) > 0 {
 		row.Attributes, row.Revision = nil, tx.Seq
 		if untag {
 			row.Tags = nil
@@ -86,15 +83,12 @@ func (c EraseContact) target(s *store.State) Target { return contactTarget(s, c.
 func (EraseContact) isAllowed(_ *Tx, by store.Agent) bool  { return by.Role == store.RoleSupervisor }
 func (MergeContacts) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == store.RoleSupervisor }
 
-// erasedIDsSince is the feature level from which erasure replaces an id that is an address.
-const erasedIDsSince = 10
-
 // erasedIDFormat has a contact's handle and creation time, which identify it in an earlier backup.
 const erasedIDFormat = "erased-%d-%d"
 
 // erasedID returns the id that row has after an erasure. addresses are those of the erased person.
 func erasedID(s *store.State, row store.Contact, addresses []string) store.ContactID {
-	if s.FeatureLevel < erasedIDsSince || !store.IsEmailOrPhone(string(row.ID), addresses) {
+	if !s.Has(feature.ErasureReplacesIDs) || !store.IsEmailOrPhone(string(row.ID), addresses) {
 		return row.ID
 	}
 	for id := store.ContactID(fmt.Sprintf(erasedIDFormat, row.Handle, row.CreatedMs)); ; id += "x" {
@@ -106,7 +100,7 @@ func erasedID(s *store.State, row store.Contact, addresses []string) store.Conta
 
 // eraseMergedIDs replaces the ids of the contacts that were merged into erased, if they are addresses.
 func (tx *Tx) eraseMergedIDs(erased store.Contact) {
-	if tx.FeatureLevel < erasedIDsSince {
+	if !tx.Has(feature.ErasureReplacesIDs) {
 		return
 	}
 	for list := []store.ContactHandle{erased.Handle}; len(list) > 0; list = list[1:] {
@@ -144,7 +138,7 @@ const textsErasedPerStep = 16
 // startTextErasure deletes the free text about an erased contact. Readers stop seeing the text
 // at once, however many entries the job takes.
 func (tx *Tx) startTextErasure(contact store.ContactHandle) {
-	if tx.FeatureLevel >= textsSince {
+	if tx.Has(feature.ErasableText) {
 		tx.startJob(store.Job{Kind: store.JobEraseTexts, Trigger: store.ContactErased, Contact: contact})
 	}
 }

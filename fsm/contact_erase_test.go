@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -236,12 +237,12 @@ func TestErasureReplacesAnIDThatIsAnAddress(t *testing.T) {
 
 func TestErasingAgainReplacesAnIDThatWasLeft(t *testing.T) {
 	const id = "kim@example.com"
-	h := newHarnessAt(t, erasedIDsSince-1)
+	h := newHarnessAt(t, feature.ErasureReplacesIDs.Level()-1)
 	h.mustApply(PutContact{ID: id}, EraseContact{id})
 	if r := h.mustReject(EraseContact{id}); r.Reason != store.ErasedContact {
 		t.Errorf("rejected with %+v", r)
 	}
-	h.state.FeatureLevel = erasedIDsSince
+	h.state.FeatureLevel = feature.ErasureReplacesIDs.Level()
 	h.mustApply(EraseContact{id})
 	if row, found := h.state.Contacts.ByIDIncludingRemoved(id); found {
 		t.Errorf("left %+v", row)
@@ -361,14 +362,14 @@ func TestErasingTextsIsBounded(t *testing.T) {
 
 // Text from before feature level 6 is inside the hash chain, so it is hidden until it expires.
 func TestOlderTextIsHiddenAndExpires(t *testing.T) {
-	h := newTextHarness(t, textsSince-1)
+	h := newTextHarness(t, feature.ErasableText.Level()-1)
 	h.writeFreeText("early", "p", "Zyxwvut")
 	h.writeFreeText("late", "q", "Zyxwvut")
 	h.mustApply(EraseContact{"p"})
 	if h.state.Texts.Len() != 0 || h.conversation("early").Tags == nil {
 		t.Fatal("entries of feature level 5 have changed their meaning")
 	}
-	h.mustApply(RaiseSemantics{To: textsSince}, EraseContact{"q"})
+	h.mustApply(RaiseSemantics{To: feature.ErasableText.Level()}, EraseContact{"q"})
 	h.finishErasing()
 	snapshot := snapshotBytes(t, h.state)
 	if shown := visibleFreeText(t, restoreSnapshot(t, snapshot)); strings.Contains(shown, "Zyxwvut") {

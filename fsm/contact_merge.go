@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -41,7 +42,7 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	row := into.MergedWith(from, ownerOf(tx.State, into))
-	if tx.FeatureLevel >= 3 && from.Blocked {
+	if tx.Has(feature.MergeKeepsBlock) && from.Blocked {
 		row.Blocked = true // a merge must not unblock anyone
 	}
 	switch {
@@ -68,7 +69,7 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 	if into.Owner != row.Owner && into.Owner != 0 { // the previous owner was removed
 		tx.releaseContactReservations(into)
 	}
-	if tx.FeatureLevel >= narrowReviewSince {
+	if tx.Has(feature.NarrowReservationReview) {
 		tx.reviewReservationsOf(row.Handle)
 		tx.reviewReservationsOf(from.Handle)
 	}
@@ -88,7 +89,7 @@ func (tx *Tx) moveToSurvivingContact(c store.Job, row store.Conversation) {
 	other, asked := tx.Conversations.LatestInInbox(into.Handle, 0)
 	row.Contact, row.Revision = into.Handle, tx.Seq
 	tx.Conversations.Put(row)
-	if tx.FeatureLevel >= 6 && row.Lead && row.Status != store.StatusClosed && asked && other.Status != store.StatusClosed {
+	if tx.Has(feature.MergeClosesDuplicateLead) && row.Lead && row.Status != store.StatusClosed && asked && other.Status != store.StatusClosed {
 		tx.closeAsSideEffect(lessAdvancedLead(row, other))
 	}
 	if into.MergedInto != 0 { // the chain of merges is longer than SurvivorOf follows
@@ -186,7 +187,7 @@ func isMerging(s *store.State, contact store.ContactHandle) bool {
 // owner or closes it. It reports whether c or another conversation has left a queue, in which case
 // the caller must choose again.
 func (tx *Tx) applyPendingContactJobs(c store.Conversation) (left bool) {
-	if tx.FeatureLevel < 6 || tx.Chores.Len() == 0 {
+	if !tx.Has(feature.ContactJobsBeforeServing) || tx.Chores.Len() == 0 {
 		return false
 	}
 	for _, kind := range []store.JobKind{store.JobBlocked, store.JobOwner, store.JobLeads} {

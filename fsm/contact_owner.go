@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -137,11 +138,11 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 		}
 		tx.closeLead(c)
 	case (c.Lead || agent.Kind != store.Bot) && contact.ContactEnd == (store.ContactEnd{}) && (c.ReplacesOwner || ownerOf(tx.State, contact) == 0):
-		if tx.FeatureLevel >= leadsSince {
+		if tx.Has(feature.ProvisionalOwnership) {
 			c.MadeOwner, c.ReplacesOwner = true, false
 			tx.Conversations.Put(*c)
 		}
-		if tx.FeatureLevel < leadsSince || contact.Owner != agent.Handle { // earlier levels also rewrite an unchanged owner
+		if !tx.Has(feature.ProvisionalOwnership) || contact.Owner != agent.Handle { // earlier levels also rewrite an unchanged owner
 			tx.replaceOwner(contact, agent.Handle)
 		}
 		tx.closeWaitingLead(contact.Handle)
@@ -273,7 +274,7 @@ func ownerChangeJob(contact store.ContactHandle, before store.AgentHandle) store
 // jobWithinLimits returns the job for an owner who results from a lead or a merge. Unlike setting
 // the owner, that is not a manual assignment.
 func jobWithinLimits(s *store.State, c store.Job) store.Job {
-	c.WithinLimits = s.FeatureLevel >= 6
+	c.WithinLimits = s.Has(feature.OwnerJobsWithinLimits)
 	return c
 }
 

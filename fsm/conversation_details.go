@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -75,7 +76,7 @@ func (c DeleteTag) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
 	at := slices.Index(row.Tags, c.Tag)
-	if at < 0 && tx.FeatureLevel >= textsSince { // an idempotency key would keep the tag beyond an erasure
+	if at < 0 && tx.Has(feature.ErasableText) { // an idempotency key would keep the tag beyond an erasure
 		return store.Result{}, store.Reject(store.NotFound, "conversation %q has no such tag", row.ID)
 	}
 	if at < 0 {

@@ -3,6 +3,7 @@ package fsm
 import (
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -80,7 +81,7 @@ func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) erro
 func (tx *Tx) isReassignmentBarred(row store.Conversation, to store.AgentHandle) bool {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	agent, _ := tx.Agents.Get(to)
-	if tx.FeatureLevel < 6 || inbox.Rules.Reassign != store.ReassignSupervisors {
+	if !tx.Has(feature.ReassignGuardsSideEffects) || inbox.Rules.Reassign != store.ReassignSupervisors {
 		return false
 	}
 	return tx.authorizeReassignment(row, agent) != nil || tx.isOfferedToColleague(row)

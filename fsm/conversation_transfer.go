@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strconv"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -276,7 +277,7 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 // avoidAgent makes the rotation prefer anyone else to the agent, if not 0, until c is assigned or
 // closed.
 func avoidAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) {
-	if s.FeatureLevel >= 6 && agent != 0 {
+	if s.Has(feature.AvoidPreviousAgent) && agent != 0 {
 		c.GaveUp = agent
 	}
 }

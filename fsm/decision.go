@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -152,7 +153,7 @@ func wouldQueueAssign(s *store.State, team store.Team, c store.Conversation, age
 		return store.AgentHandle(ch.Next.Agent) == agent
 	}
 	m, member := s.Members.Lookup(team.Handle, agent)
-	return had.LoadKey().Agent == agent && s.IsAtCapacityFor(&c, team.Handle, agent) || s.FeatureLevel >= 6 && member && m.HasReachedRateLimit(s, team)
+	return had.LoadKey().Agent == agent && s.IsAtCapacityFor(&c, team.Handle, agent) || s.Has(feature.RateLimitBehindVerdict) && member && m.HasReachedRateLimit(s, team)
 }
 
 // RefundDecision refunds the turn that a decision used, for example because the conversation was
@@ -189,11 +190,11 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case !rec.Decision.Turn:
 		return store.Result{}, store.Reject(store.NoTurn, "decision %s did not use a turn, so there is nothing to refund", id)
-	case tx.Credits.IsRefunded(id), tx.FeatureLevel >= longRefundsSince && isRefunded(tx.State, row, rec):
+	case tx.Credits.IsRefunded(id), tx.Has(feature.LongRefunds) && isRefunded(tx.State, row, rec):
 		return store.Result{}, store.Reject(store.AlreadyRefunded, "the turn of decision %s was already refunded", id)
-	case tx.FeatureLevel >= longRefundsSince && tx.NowMs-rec.TimeMs >= RefundLifeMs:
+	case tx.Has(feature.LongRefunds) && tx.NowMs-rec.TimeMs >= RefundLifeMs:
 		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, formatTime(rec.TimeMs))
-	case tx.FeatureLevel < longRefundsSince && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
+	case !tx.Has(feature.LongRefunds) && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
 		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, formatTime(rec.TimeMs))
 	case !seated:
 		return store.Result{}, store.Reject(store.NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
@@ -216,7 +217,7 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 }
 
 // isRefunded reports whether c's history has a refund of turn. A refund from before
-// longRefundsSince can outlive its credit. At most 10,000 records are read.
+// feature.LongRefunds can outlive its credit. At most 10,000 records are read.
 func isRefunded(s *store.State, c store.Conversation, turn store.Record) bool {
 	if s.NowMs-turn.TimeMs < CreditLifeMs || s.NowMs-turn.TimeMs >= RefundLifeMs {
 		return false
@@ -235,11 +236,11 @@ func isRefunded(s *store.State, c store.Conversation, turn store.Record) bool {
 // return credits are counted too, and the limit leaves room for one per member.
 func (tx *Tx) rejectAtRefundLimit(handle store.TeamHandle) error {
 	pending, limit := 0, MaxRefunds
-	if tx.FeatureLevel < 7 {
+	if !tx.Has(feature.RefundLimitCountsRefunds) {
 		limit += store.MaxMembers
 	}
 	for credit := range tx.Credits.UnspentOfTeam(handle) {
-		if tx.FeatureLevel < 7 || !credit.Decision.IsZero() {
+		if !tx.Has(feature.RefundLimitCountsRefunds) || !credit.Decision.IsZero() {
 			pending++
 		}
 	}
@@ -256,11 +257,11 @@ func (tx *Tx) refundTurn(c *store.Conversation, m store.Member, rec store.Record
 	team, _ := tx.Teams.Get(m.Team)
 	credit := store.TurnCredit{Team: team.Handle, Agent: m.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs,
 		Decision: rec.ID, Restriction: rec.Decision.Restriction}
-	if tx.FeatureLevel < textsSince { // later levels omit it: it is never shown, and an erasure could not find it
+	if !tx.Has(feature.ErasableText) { // later levels omit it: it is never shown, and an erasure could not find it
 		credit.Reason = reason
 	}
 	refund := store.Record{Event: store.TurnRefunded, Agent: m.Agent, Refunds: rec.ID}
-	if tx.FeatureLevel >= longRefundsSince {
+	if tx.Has(feature.LongRefunds) {
 		credit.ExpiresMs = tx.NowMs + RefundLifeMs
 		refund.UntilMs = credit.ExpiresMs
 	}

@@ -61,12 +61,9 @@ type Item struct {
 
 	// Follows is set if the item must not overtake the preceding item of its entry. If that item
 	// is rejected at the idempotency key limit, so is this one. It needs feature level
-	// FollowsSince.
+	// feature.ItemSequences.
 	Follows bool `cbor:"140,keyasint,omitempty" since:"8"`
 }
-
-// FollowsSince is the feature level from which Item.Follows may be set.
-const FollowsSince = limitsSince
 
 // NewItem encodes a command as an item. The caller sets NotAfterMs.
 func NewItem(c Command, principal, via string, key store.IdempotencyKey) Item {

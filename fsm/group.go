@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -207,7 +208,7 @@ func (tx *Tx) changeGroup(old, row store.Group) {
 
 // syncTeamsOfGroup updates the teams of a group that the agents in moved have joined or left.
 func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandle) {
-	budgeted := tx.FeatureLevel >= store.SeatBudgetSince
+	budgeted := tx.Has(feature.SeatBudget)
 	if budgeted && len(moved) == 0 {
 		return // teams list a group's members by name, whatever their order in the group
 	}
@@ -230,7 +231,7 @@ func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandl
 // rejectGroupOverLimits rejects a change of a group that would break a limit of teams or seats.
 func (tx *Tx) rejectGroupOverLimits(old, changed store.Group) error {
 	teams, joining := slices.Collect(tx.Teams.OfGroup(changed.Handle)), store.AgentsMissingFrom(old.Members, changed.Members)
-	budgeted := tx.FeatureLevel >= store.SeatBudgetSince
+	budgeted := tx.Has(feature.SeatBudget)
 	if budgeted && len(joining) == 0 {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -87,7 +88,7 @@ func TestCostOfOneGroupMember(t *testing.T) {
 		}
 		h.checkSeats()
 	}
-	h.state.FeatureLevel = store.SeatBudgetSince - 1
+	h.state.FeatureLevel = feature.SeatBudget.Level() - 1
 	if n := countAllocations(func() { h.mustApply(PutGroupMember{"g", agentID(0)}) }) / teams; n <= mostPerTeam {
 		t.Errorf("reseating a whole team takes only %d allocations: lower the limit", n)
 	}
@@ -127,13 +128,13 @@ func TestRemovedAgentLosesSeatsAtOnce(t *testing.T) {
 // After the upgrade those teams take single members in the right place.
 func TestMemberSyncByFeatureLevel(t *testing.T) {
 	h := newGroupHarness(t, 500, 12)
-	h.state.FeatureLevel = store.SeatBudgetSince - 1
+	h.state.FeatureLevel = feature.SeatBudget.Level() - 1
 	h.mustApply(groupOf(501, 500))
 	if n := h.state.Chores.Len(); n > 0 {
 		t.Fatalf("%d chores", n)
 	}
 	h.checkSeats()
-	h.state.FeatureLevel = store.SeatBudgetSince
+	h.state.FeatureLevel = feature.SeatBudget.Level()
 	h.mustApply(PutGroupMember{"g", agentID(0)})
 	h.finishJobs()
 	h.checkSeats()

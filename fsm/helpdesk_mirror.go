@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -236,7 +237,7 @@ func (c NoteMirror) scheduleNextSync(tx *Tx, row *store.DeskSync, conversation s
 	case c.Again && row.Attempts < store.MaxDeskSyncAttempts:
 		row.Attempts++
 		row.DueMs = tx.NowMs + store.RetryBackoffMs(row.Attempts)
-	case c.Asked != row.Asked && (conversation.Status != store.StatusClosed || tx.FeatureLevel >= TicketLevel):
+	case c.Asked != row.Asked && (conversation.Status != store.StatusClosed || tx.Has(feature.HelpDeskTickets)):
 	default:
 		row.DueMs, row.Attempts = 0, 0
 		if c.Again || conversation.Status == store.StatusClosed {

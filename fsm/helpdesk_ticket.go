@@ -15,9 +15,6 @@ import (
 // change is applied, so a conversation that is closed or snoozed here stays so until its ticket
 // changes.
 
-// TicketLevel is the feature level from which tickets have their own conversations.
-const TicketLevel = 7
-
 // The statuses of a ticket.
 const (
 	TicketOpen    = "open"
@@ -80,7 +77,7 @@ func (t Ticket) check(check *store.Validator) {
 }
 
 // FindTicket returns a ticket's link and conversation. own is false if there is no link, or if the
-// conversation follows another ticket of the connector: before TicketLevel, and still for
+// conversation follows another ticket of the connector: before feature.HelpDeskTickets, and still for
 // link-only connectors, a customer's tickets share a conversation, which follows the newest.
 func FindTicket(s *store.State, connector store.ConnectorHandle, remote string) (link store.ConversationLink, row store.Conversation, own bool) {
 	link, linked := s.Links.ByRemoteID(connector, remote)

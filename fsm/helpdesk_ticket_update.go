@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -120,7 +121,7 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 	case x.Status == TicketOpen && x.row.Status == store.StatusPending:
 		x.tx.handOffFromBot(&x.row, store.ConversationHandedOff)
 	}
-	if closed && x.row.Status != store.StatusClosed && x.tx.FeatureLevel >= returnsSince {
+	if closed && x.row.Status != store.StatusClosed && x.tx.Has(feature.CustomerReturnTime) {
 		x.link.ReopenedMs = cmp.Or(x.AtMs, x.tx.NowMs)
 	}
 	x.storeLink()

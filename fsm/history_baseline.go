@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -34,7 +35,7 @@ func (tx *Tx) startBaseline() {
 // startBaselineIfDue starts a baseline if one is due, and writes its first part ahead of the entry's
 // commands. Only entries with commands call it, so that an idle cluster's history can expire.
 func (tx *Tx) startBaselineIfDue() {
-	if tx.FeatureLevel >= 7 && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
+	if tx.Has(feature.RoutingBaselines) && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
 		tx.startBaseline()
 		tx.stepBaselineJob(baselineJob)
 	}

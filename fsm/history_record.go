@@ -3,13 +3,14 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // numberRecord gives a record its Number.
 func (tx *Tx) numberRecord(rec *store.Record) {
-	if tx.FeatureLevel >= store.CheckableSince {
+	if tx.Has(feature.CheckableHistory) {
 		tx.Events++
 		rec.Number = tx.Events
 	}
@@ -19,7 +20,7 @@ func (tx *Tx) numberRecord(rec *store.Record) {
 // contact has none there, because their owner does not count for the account.
 func (tx *Tx) fillRecordOwner(rec *store.Record) {
 	switch {
-	case tx.FeatureLevel < store.OwnersCheckableSince:
+	case !tx.Has(feature.CheckableOwners):
 	case rec.Event == store.AccountChanged:
 		account, _ := tx.Accounts.Get(rec.Account)
 		rec.Owner = account.Owner
@@ -36,7 +37,7 @@ func (tx *Tx) fillRecordOwner(rec *store.Record) {
 func (tx *Tx) fillRecordFeatureLevel(rec *store.Record) {
 	switch rec.Event {
 	case store.TeamChanged, store.RotationResorted, store.RoutingBaseline, store.ClusterUpgraded, store.OutgoingPaused:
-		if tx.FeatureLevel >= FairShareSince {
+		if tx.Has(feature.FeatureLevelInEvents) {
 			rec.FeatureLevel = tx.FeatureLevel
 		}
 	default:
@@ -59,7 +60,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 	case store.TurnRefunded:
 		if turn, _ := tx.Records.ByID(rec.Refunds); turn.Decision != nil {
 			rec.Team, rec.Routing.Refunded = turn.Team, turn.Decision.Restriction // c may be in another team by now
-			if team, _ := tx.Teams.Get(turn.Team); tx.FeatureLevel >= 7 && team.Rate.HasLimits() && turn.Decision.Assignee != turn.Decision.PreviousAssignee {
+			if team, _ := tx.Teams.Get(turn.Team); tx.Has(feature.RefundRecordsCharge) && team.Rate.HasLimits() && turn.Decision.Assignee != turn.Decision.PreviousAssignee {
 				rec.Routing.ChargedMs = turn.TimeMs
 			}
 		}
@@ -72,19 +73,16 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 // if it does not list them as skipped: all members of a ring that has no cursor, and otherwise
 // those with a planned skip.
 func withPausedMembers(s *store.State, team store.Team, c *store.Conversation, ch turnPick) turnPick {
-	if ch.Found && s.FeatureLevel >= store.CheckableSince && (lacksCursor(s, ch.cursor) || s.Members.Skipping.Len() > 0) {
+	if ch.Found && s.Has(feature.CheckableHistory) && (lacksCursor(s, ch.cursor) || s.Members.Skipping.Len() > 0) {
 		ch.paused = s.PausedMembers(c.PolicyOverride().ApplyTo(team), c, lacksCursor(s, ch.cursor))
 	}
 	return ch
 }
 
-// textsSince is the feature level from which free text is stored outside the hash chain.
-const textsSince = 6
-
 // storeRecord appends a record to the event history; see Records.add. Free text goes to Texts, or
 // nowhere if the contact is already erased.
 func (tx *Tx) storeRecord(rec *store.Record) (store.RecordPosition, []byte) {
-	if tx.FeatureLevel < textsSince || !rec.HasFreeText() {
+	if !tx.Has(feature.ErasableText) || !rec.HasFreeText() {
 		return tx.Records.Add(rec)
 	}
 	text := store.RecordText{Record: rec.ID, Contact: rec.Contact, Reason: rec.Reason, Tags: rec.Tags, Note: rec.Note}
@@ -110,7 +108,7 @@ func (tx *Tx) saveRevision(resource store.ResourceRef, event store.RecordID) {
 		return
 	}
 	row.Revision, row.TimeMs, row.Actor, row.Via = tx.Seq, tx.NowMs, tx.actor, tx.via
-	if tx.FeatureLevel >= store.CheckableSince && store.AffectsRouting(resource.Kind) {
+	if tx.Has(feature.CheckableHistory) && store.AffectsRouting(resource.Kind) {
 		row.Event = event
 		if resource.Kind == store.ResourceTeam {
 			if ring := tx.ringOrder(store.TeamHandle(resource.Handle)); !slices.Equal(ring, row.Seats) {

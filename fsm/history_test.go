@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -391,7 +392,7 @@ func TestPeekedRecordMatchesDecoded(t *testing.T) {
 // checkAssignmentEvents follows the subscription assignment.changed from one state to a later one.
 // Each event must continue from the previous assignee, and the last must match the conversation.
 func checkAssignmentEvents(t interface{ Fatalf(string, ...any) }, before, after *store.State) {
-	if before.FeatureLevel < erasedLeadKeptSince {
+	if before.FeatureLevel < feature.ErasedLeadKeepsAssignee.Level() {
 		return
 	}
 	filter := store.EventFilter{Assignments: true}
@@ -417,7 +418,7 @@ func checkAssignmentEvents(t interface{ Fatalf(string, ...any) }, before, after 
 }
 
 func TestErasureKeepsTheAssigneeOfALead(t *testing.T) {
-	for level, want := range map[uint32]store.AgentID{erasedLeadKeptSince - 1: "", erasedLeadKeptSince: agentID(0)} {
+	for level, want := range map[uint32]store.AgentID{feature.ErasedLeadKeepsAssignee.Level() - 1: "", feature.ErasedLeadKeepsAssignee.Level(): agentID(0)} {
 		h := newSalesHarness(t, PutTeam{})
 		h.state.FeatureLevel = level
 		before := h.state.Clone()

@@ -3,6 +3,7 @@ package fsm
 import (
 	"strconv"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -13,10 +14,6 @@ import (
 // Invariant: a contact has at most one open lead.
 //
 // Invariant: a form, and every rule that it sets off, changes no conversation other than a lead.
-
-// leadsSince is the feature level from which leads can stay open, forms leave conversations alone,
-// and ownership follows an escalation.
-const leadsSince = 8
 
 // newLead returns a lead that is not stored yet. A requeue returns it to team, which may be 0.
 func (tx *Tx) newLead(id store.ConversationID, contact store.Contact, team store.TeamHandle, keepOpen bool) store.Conversation {
@@ -96,7 +93,7 @@ func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.
 	switch {
 	case isActiveAgent(tx.State, owner) && !a.KeepOpen:
 		tx.assignRoutedToOwner(&lead, 0, owner, store.ConversationOpened) // in no team, so that no limit or turn is affected
-	case tx.FeatureLevel >= leadsSince && !overridesOwner(tx.State, exec) && tx.tryOwnersForLead(&lead, team.Handle, exec.trigger.inbox, store.ConversationOpened):
+	case tx.Has(feature.LeadsGoToOwners) && !overridesOwner(tx.State, exec) && tx.tryOwnersForLead(&lead, team.Handle, exec.trigger.inbox, store.ConversationOpened):
 	default:
 		err = tx.applyAssignStep(a, exec, in, &lead, store.ConversationOpened)
 	}
@@ -128,7 +125,7 @@ func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
 // adoptLead makes c the form's lead, if it is an open lead that a form's run is about to route.
 // Otherwise the contact's conversations would follow it to the new owner.
 func (tx *Tx) adoptLead(exec *ruleExecution, c *store.Conversation) {
-	if tx.FeatureLevel >= everyFormSince && exec.run.FromForm && c.ClosesOnAssignment() && c.Status == store.StatusOpen && !c.FromForm {
+	if tx.Has(feature.LeadForEveryForm) && exec.run.FromForm && c.ClosesOnAssignment() && c.Status == store.StatusOpen && !c.FromForm {
 		c.FromForm = true
 		tx.Conversations.Put(*c)
 	}
@@ -192,7 +189,7 @@ func (tx *Tx) markLeadWorked(lead store.Conversation) {
 // markLeadWorkedByMessage works the open lead of c's contact if the lead's assignee has just
 // written in c. A program is assumed to write for c's assignee.
 func (tx *Tx) markLeadWorkedByMessage(c *store.Conversation) {
-	if tx.FeatureLevel < leadsSince {
+	if !tx.Has(feature.OpenLeads) {
 		return
 	}
 	lead, open := openLeadOf(tx.State, c.Contact)

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -107,11 +108,11 @@ func (c SubmitForm) apply(tx *Tx) (store.Result, error) {
 func (c SubmitForm) fireTriggers(tx *Tx, contact store.Contact, inbox store.Inbox) {
 	f := firingForContact(tx.State, contact, store.FormSubmitted)
 	f.triggerName, f.value, f.form, f.inbox = store.OnFormSubmitted, c.Form, c.Form, inbox.Handle
-	if tx.queueFiring(f); tx.FeatureLevel >= leadsSince {
+	if tx.queueFiring(f); tx.Has(feature.FormsRouteOnlyLeads) {
 		for i := range tx.rules.firings {
 			tx.rules.firings[i].restrictToLead(tx.State)
 		}
-		if tx.FeatureLevel >= everyFormSince || tx.Rules.HasTrigger(store.OnFormSubmitted) {
+		if tx.Has(feature.LeadForEveryForm) || tx.Rules.HasTrigger(store.OnFormSubmitted) {
 			tx.rules.forms = append(tx.rules.forms, formSubmission{contact.Handle, c.Form, inbox.Handle, tx.Seq})
 		}
 	}
@@ -169,9 +170,6 @@ func mergedFields(have, more []store.Attribute) (list []store.Attribute) {
 // Invariant: such a record closes at once, changes no owner and triggers no rule, so a cluster that
 // does not use keep_open routes as if it did not exist.
 
-// everyFormSince is the feature level from which forms other than lead forms get a lead.
-const everyFormSince = 9
-
 // A formSubmission is a form whose rules are running.
 type formSubmission struct {
 	contact store.ContactHandle
@@ -199,7 +197,7 @@ func (tx *Tx) openMissingLeads() {
 			continue
 		}
 		team, keepOpen := form.leadTeam(tx.State)
-		if !keepOpen && tx.FeatureLevel < everyFormSince {
+		if !keepOpen && !tx.Has(feature.LeadForEveryForm) {
 			continue
 		}
 		tx.resetCommandState()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -102,7 +103,7 @@ func TestFormLeavesConversationsAlone(t *testing.T) {
 
 func TestFormBeforeLevel8TakesTheConversation(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{})
-	h.state.FeatureLevel = leadsSince - 1
+	h.state.FeatureLevel = feature.OpenLeads.Level() - 1
 	h.publishRule("r", store.OnFormSubmitted, assignToSalesStep(false))
 	h.mustApply(openCommand("ticket"))
 	if leads := h.submitForm(); len(leads) != 0 {
@@ -181,11 +182,11 @@ func TestOwnershipFollowsAnEscalation(t *testing.T) {
 		before, after []Command
 		owner         int
 	}{
-		"never responded":     {leadsSince, nil, nil, 1},
-		"at level 7":          {leadsSince - 1, nil, nil, 0},
-		"responded":           {leadsSince, nil, []Command{reply("c")}, 0},
-		"responded elsewhere": {leadsSince, nil, []Command{openCommand("other"), reply("other")}, 0},
-		"owner beforehand":    {leadsSince, []Command{PutContactOwner{Contact: "p", Agent: agentID(0)}}, nil, 0},
+		"never responded":     {feature.OpenLeads.Level(), nil, nil, 1},
+		"at level 7":          {feature.OpenLeads.Level() - 1, nil, nil, 0},
+		"responded":           {feature.OpenLeads.Level(), nil, []Command{reply("c")}, 0},
+		"responded elsewhere": {feature.OpenLeads.Level(), nil, []Command{openCommand("other"), reply("other")}, 0},
+		"owner beforehand":    {feature.OpenLeads.Level(), []Command{PutContactOwner{Contact: "p", Agent: agentID(0)}}, nil, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newSalesHarness(t, PutTeam{Escalations: []EscalationSettings{{When: "no_reply", AfterSeconds: 60, Do: "next"}}})
@@ -222,12 +223,12 @@ func TestRefundWithin30Days(t *testing.T) {
 
 func TestRefundAtLevel7IsNotRepeated(t *testing.T) {
 	h := newSalesHarness(t, PutTeam{})
-	h.state.FeatureLevel = longRefundsSince - 1
+	h.state.FeatureLevel = feature.LongRefunds.Level() - 1
 	refund := RefundDecision{Decision: h.mustApply(openCommand("c"))[0].Decision.String()}
 	h.mustApply(refund)
 	h.passSeconds(2 * 24 * 3600)
 	h.mustRejectWith(store.RefundTooLate, refund)
-	h.state.FeatureLevel = longRefundsSince
+	h.state.FeatureLevel = feature.LongRefunds.Level()
 	h.mustRejectWith(store.AlreadyRefunded, refund)
 }
 

@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -92,7 +93,7 @@ func (tx *Tx) presenceAwaitingHeartbeat(lease store.Lease, reason string) store.
 // endTimedPresence ends a presence that has reached its end time. An agent with a lease becomes
 // available only with a heartbeat, and an off-shift agent only with their next shift.
 func (tx *Tx) endTimedPresence(agent store.Agent) {
-	if tx.FeatureLevel >= 3 {
+	if tx.Has(feature.NestedAbsences) {
 		tx.setPresence(agent, tx.presenceAfterAbsence(agent), "")
 		return
 	}

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -17,7 +18,7 @@ const maxFormerStatuses = 4
 func (tx *Tx) statusesToRestore(was, next store.Presence, planned bool) []store.PreviousPresence {
 	former := store.PreviousPresence{Status: was.Status, Reason: was.Reason, UntilMs: was.UntilMs, Deputy: was.Deputy}
 	switch {
-	case tx.FeatureLevel < 3, next.UntilMs == 0, was.Status == rotation.StatusAvailable:
+	case !tx.Has(feature.NestedAbsences), next.UntilMs == 0, was.Status == rotation.StatusAvailable:
 		return nil
 	case was.UntilMs == 0:
 		if was.Lease.Awaiting {

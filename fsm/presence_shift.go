@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -91,11 +92,11 @@ func (tx *Tx) setShiftPresence(agent store.Agent, begins, on bool) {
 	was := agent.Presence
 	begins = begins && !agent.Suspended
 	absent := was.UntilMs > tx.NowMs
-	if absent && was.Status == rotation.StatusUnavailable && tx.FeatureLevel < 3 {
+	if absent && was.Status == rotation.StatusUnavailable && !tx.Has(feature.ShiftsDuringAbsence) {
 		return
 	}
 	switch {
-	case absent && tx.FeatureLevel >= 3:
+	case absent && tx.Has(feature.ShiftsDuringAbsence):
 		tx.recordShiftDuringAbsence(agent, begins, on)
 	case begins && was.Status != rotation.StatusAvailable:
 		tx.setPresence(agent, tx.onDutyPresence(was.Lease), "")
@@ -160,7 +161,7 @@ func (tx *Tx) syncPresenceAfterShiftEdit(was, row store.Schedule) {
 // that the agents in moved have joined or left. old is the group's previous row.
 func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHandle) {
 	present := func(agent store.AgentHandle) bool { _, ok := tx.Agents.GetUnlessRemoved(agent); return ok }
-	if tx.FeatureLevel < shiftEditsSince || !slices.ContainsFunc(moved, present) {
+	if !tx.Has(feature.ShiftEditsApplyAtOnce) || !slices.ContainsFunc(moved, present) {
 		return // a deleted agent is still in their teams, so no queue may be served yet
 	}
 	running := false

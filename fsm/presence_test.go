@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -235,7 +236,7 @@ func TestCalendarIsDeletedWithAgent(t *testing.T) {
 
 // An edit that affects more agents than an entry has steps is finished by timers.
 func TestEditOfALargeRunningShift(t *testing.T) {
-	for level, want := range map[uint32]int{shiftEditsSince - 1: 0, shiftEditsSince: StepsPerEntry + 10} {
+	for level, want := range map[uint32]int{feature.ShiftEditsApplyAtOnce.Level() - 1: 0, feature.ShiftEditsApplyAtOnce.Level(): StepsPerEntry + 10} {
 		h := newHarnessAt(t, level)
 		put := officeSchedule(newHorizon(h.nowMs, 1<<5-1), "a", "b", "c", "d")
 		put.Presence = true
@@ -262,11 +263,11 @@ func TestEditOfALargeRunningShift(t *testing.T) {
 }
 
 func TestStoredShiftCoverIsUnchanged(t *testing.T) {
-	h := newHarnessAt(t, shiftEditsSince-1)
+	h := newHarnessAt(t, feature.ShiftEditsApplyAtOnce.Level()-1)
 	put := officeSchedule(store.ScheduleHorizon{}, "early")
 	put.Exceptions = []ScheduleException{{Date: "2027-02-01", From: "09:00", To: "12:00", Agents: []RosterEntry{{Agent: "ann"}}}}
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, put)
-	h.state.FeatureLevel = shiftEditsSince
+	h.state.FeatureLevel = feature.ShiftEditsApplyAtOnce.Level()
 	put.Exceptions = append(put.Exceptions, put.Exceptions[0])
 	put.Exceptions[1].Date = "2027-02-08"
 	h.mustApply(put)

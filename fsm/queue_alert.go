@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -53,7 +54,7 @@ func OldestQueuedSince(s *store.State, attended bool) (sinceMs int64, ok bool) {
 // empty.
 func (tx *Tx) recordServeRate(rec *store.Record) {
 	d := rec.Decision
-	if d == nil || d.Assignee == 0 || d.PreviousState == nil || d.PreviousState.State != store.StateWaiting || tx.FeatureLevel < serviceLevelsSince {
+	if d == nil || d.Assignee == 0 || d.PreviousState == nil || d.PreviousState.State != store.StateWaiting || !tx.Has(feature.QueueServeRate) {
 		return
 	}
 	if q, ok := tx.Queues.Get(d.PreviousState.Team); ok {

@@ -129,7 +129,7 @@ func (tx *Tx) nextReservedUpToLevel5(agent store.AgentHandle, done map[store.Res
 	}
 }
 
-// migrateReservationOrder runs when the feature level reaches queueOrderSince. It gives each reserved
+// migrateReservationOrder runs when the feature level reaches feature.StrictQueueOrder. It gives each reserved
 // conversation the position of the decision that reserved it. If that event has been deleted, the
 // conversation is older than any that has one.
 func (tx *Tx) migrateReservationOrder() {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -12,10 +13,6 @@ import (
 // QueueSeq when it begins to wait, in a queue or for one agent, and keeps it through transfers,
 // fallbacks and changes of owner. An escalated conversation gets that of its opening. Times never
 // decide the order.
-
-// queueOrderSince is the feature level from which reserved conversations have a QueueSeq, and no
-// automatic assignment takes a slot that an earlier conversation is about to get.
-const queueOrderSince = 10
 
 // queueKeyOf returns the position of c in queue order. One that is not waiting yet is the last of its
 // priority.
@@ -27,7 +24,7 @@ func queueKeyOf(c *store.Conversation) store.QueueKey {
 
 // isServedBefore reports whether the queued or reserved conversation a is served before b.
 func isServedBefore(s *store.State, a, b *store.Conversation) bool {
-	if s.FeatureLevel < queueOrderSince {
+	if !s.Has(feature.StrictQueueOrder) {
 		return isServedBeforeUpToLevel9(a, b)
 	}
 	return a.QueueKey().Precedes(queueKeyOf(b))
@@ -54,7 +51,7 @@ func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandl
 
 // reservedAssignment completes next, which reserves c for an agent.
 func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) store.Assignment {
-	if tx.FeatureLevel >= queueOrderSince && c.Status == store.StatusOpen {
+	if tx.Has(feature.StrictQueueOrder) && c.Status == store.StatusOpen {
 		next.QueueSeq = cmp.Or(next.QueueSeq, c.Assignment.QueueSeq, tx.Seq)
 		next.Company = companyFor(tx.State, c, next.Cause)
 	}
@@ -67,7 +64,7 @@ func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) s
 // reserved for the agent.
 
 // ordersAcrossTeams reports whether conversations are served in order across teams.
-func ordersAcrossTeams(s *store.State) bool { return s.FeatureLevel >= 6 }
+func ordersAcrossTeams(s *store.State) bool { return s.Has(feature.QueueOrderAcrossTeams) }
 
 // hasSharedLimits reports whether an assignment in team can keep the agent from taking a conversation
 // elsewhere. If not, the order across teams does not matter.
@@ -115,7 +112,7 @@ func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent stor
 	best := c.QueueKey()
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent)) {
 		top, waits := tx.Conversations.Queues.Next(store.QueueKey{Team: handle})
-		if !waits || top.Team != handle || !top.Precedes(best) || handle == own.Handle && tx.FeatureLevel < queueOrderSince {
+		if !waits || top.Team != handle || !top.Precedes(best) || handle == own.Handle && !tx.Has(feature.StrictQueueOrder) {
 			continue
 		}
 		team, _ := tx.Teams.Get(handle)
@@ -142,7 +139,7 @@ func (tx *Tx) firstReservedAhead(team store.Team, c *store.Conversation, agent s
 		if !found || !isServedBefore(tx.State, &r, c) {
 			return r, false
 		}
-		if stands := r.Handle != tx.routing && !isReservationObsoleteFor(tx.State, &r, agent); stands || tx.FeatureLevel < queueOrderSince {
+		if stands := r.Handle != tx.routing && !isReservationObsoleteFor(tx.State, &r, agent); stands || !tx.Has(feature.StrictQueueOrder) {
 			return r, stands
 		}
 		passed[r.ReservationClass()] = r.QueueKey()

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -38,12 +39,12 @@ func TestQueueOrderHolds(t *testing.T) {
 	}
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			m := &queueOrderModel{harness: newHarnessAt(t, queueOrderSince-uint32(store.BoolToBit(seed%3 == 0))), Rand: rand.New(rand.NewPCG(seed, 1)),
+			m := &queueOrderModel{harness: newHarnessAt(t, feature.StrictQueueOrder.Level()-uint32(store.BoolToBit(seed%3 == 0))), Rand: rand.New(rand.NewPCG(seed, 1)),
 				seq: map[store.ConversationHandle]uint64{}, began: map[store.ConversationHandle]uint64{}, coverage: met}
 			m.setUp()
 			for step := range 300 {
 				if step == 100 {
-					m.applyAndCheck(RaiseSemantics{To: queueOrderSince})
+					m.applyAndCheck(RaiseSemantics{To: feature.StrictQueueOrder.Level()})
 				}
 				m.advance(drawOne[int64](m, 0, 0, 1000, 9000))
 				m.applyAndCheck(m.drawCommand())
@@ -147,7 +148,7 @@ func (m *queueOrderModel) applyAndCheck(commands ...Command) {
 	}
 	m.apply(items...)
 	for _, rec := range m.lastRecords() {
-		if d := rec.Decision; d != nil && d.Assignee != 0 && d.Assignee != d.PreviousAssignee && d.Kind != store.DecidedTransfer && before.FeatureLevel >= queueOrderSince {
+		if d := rec.Decision; d != nil && d.Assignee != 0 && d.Assignee != d.PreviousAssignee && d.Kind != store.DecidedTransfer && before.FeatureLevel >= feature.StrictQueueOrder.Level() {
 			m.checkAssignment(before, rec)
 		}
 		m.trackRecord(rec, before.FeatureLevel)
@@ -175,7 +176,7 @@ func (m *queueOrderModel) trackRecord(rec store.Record, level uint32) {
 	}
 	waits := rec.Routing.State == store.StateWaiting || rec.Routing.State == store.StateManual && rec.Routing.Status == store.StatusOpen &&
 		(len(d.Skipped) > 0 || slices.Contains([]store.AssignmentCause{store.CauseOwnerAbsent, store.CauseAccountOwnerAbsent, store.CauseOwnerWrapUp}, d.Cause))
-	if level < queueOrderSince && d.PreviousState != nil && d.PreviousState.ReservedFor != 0 {
+	if level < feature.StrictQueueOrder.Level() && d.PreviousState != nil && d.PreviousState.ReservedFor != 0 {
 		delete(m.seq, rec.Conversation)
 	}
 	if m.seq[rec.Conversation] = m.seqOf(rec); !waits {
@@ -275,9 +276,9 @@ func TestReservationsKeepQueueOrder(t *testing.T) {
 		from, to uint32
 		served   []store.ConversationID
 	}{
-		"present":  {queueOrderSince, queueOrderSince, inOrder},
-		"upgraded": {queueOrderSince - 1, queueOrderSince, inOrder},
-		"replayed": {queueOrderSince - 1, queueOrderSince - 1, []store.ConversationID{"busy", "owned", "escalated", "queued", "last"}},
+		"present":  {feature.StrictQueueOrder.Level(), feature.StrictQueueOrder.Level(), inOrder},
+		"upgraded": {feature.StrictQueueOrder.Level() - 1, feature.StrictQueueOrder.Level(), inOrder},
+		"replayed": {feature.StrictQueueOrder.Level() - 1, feature.StrictQueueOrder.Level() - 1, []store.ConversationID{"busy", "owned", "escalated", "queued", "last"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHarnessAt(t, c.from)

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -88,7 +89,7 @@ func isReservationObsoleteFor(s *store.State, c *store.Conversation, agent store
 
 // rerouteReservation routes a conversation whose reservation is obsolete.
 func (tx *Tx) rerouteReservation(c *store.Conversation) {
-	if c.Lead && tx.FeatureLevel >= leadsSince {
+	if c.Lead && tx.Has(feature.LeadsGoToOwners) {
 		if tx.subject = c.Handle; tx.tryOwnersForLead(c, c.Assignment.Team, c.AwaitsAccount, store.ConversationRequeued) {
 			return
 		}
@@ -126,10 +127,6 @@ func nextUnclosedOfAgent(t store.Conversations, agent store.AgentHandle, from st
 // isReservationObsoleteFor. A change reviews only the reservations that it can affect, so its cost
 // does not depend on how many others there are.
 
-// narrowReviewSince is the feature level from which that is so. Before it, every review covered all
-// of an agent's reservations.
-const narrowReviewSince = queueOrderSince
-
 // releaseObsoleteReservations reroutes all of an agent's obsolete reservations, even if the agent
 // cannot take conversations now. Call it after a change that can affect them all.
 func (tx *Tx) releaseObsoleteReservations(agent store.AgentHandle) {
@@ -155,7 +152,7 @@ func (tx *Tx) releaseObsoleteReservations(agent store.AgentHandle) {
 // releaseObsoleteAmong is releaseObsoleteReservations for the reservations that affected returns.
 // Other agents' are left alone.
 func (tx *Tx) releaseObsoleteAmong(agent store.AgentHandle, affected func() []store.ConversationHandle) {
-	if tx.FeatureLevel < narrowReviewSince {
+	if !tx.Has(feature.NarrowReservationReview) {
 		tx.releaseObsoleteReservations(agent)
 		return
 	}
@@ -222,7 +219,7 @@ func reservationsDependingOn(s *store.State, contact *store.Contact) []store.Con
 // assigns the agent what they can take.
 func (tx *Tx) scheduleReservationReview(c *store.Conversation) {
 	timer := store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: c.Assignment.ReservedFor}
-	if tx.FeatureLevel >= narrowReviewSince {
+	if tx.Has(feature.NarrowReservationReview) {
 		timer.Ref = uint64(c.Handle)
 	}
 	tx.Timers.Put(timer)
@@ -267,7 +264,7 @@ func (tx *Tx) reviewReservations() {
 
 // reviewReservationsOf is reviewReservations for one contact, whose owner or account may have changed.
 func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
-	if tx.Inboxes.ByCompany.Len() == 0 && tx.FeatureLevel < narrowReviewSince || tx.Conversations.Reserved.Len() == 0 {
+	if tx.Inboxes.ByCompany.Len() == 0 && !tx.Has(feature.NarrowReservationReview) || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
 	for key := range tx.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
@@ -285,8 +282,8 @@ func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
 // whose row old has been replaced.
 func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 	switch held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: old.Owner}); {
-	case !ok || held.Agent != old.Owner || tx.FeatureLevel < leadsSince:
-	case tx.FeatureLevel < narrowReviewSince:
+	case !ok || held.Agent != old.Owner || !tx.Has(feature.OwnerChangeReviewsReservations):
+	case !tx.Has(feature.NarrowReservationReview):
 		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: old.Owner})
 	default:
 		tx.scheduleObsoleteReviews(reservationsDependingOn(tx.State, &old))
@@ -296,7 +293,7 @@ func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 // reviewAccountReservations reviews, by timers, the reservations in the accounts that a contact
 // joins or leaves as row replaces old, because the contact's owner may own them.
 func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
-	if tx.FeatureLevel < narrowReviewSince || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
+	if !tx.Has(feature.NarrowReservationReview) || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
 	if row.Owner != old.Owner || row.Blocked != old.Blocked || tx.State.ContactCompanyHashes(&row) != tx.State.ContactCompanyHashes(&old) {
@@ -314,7 +311,7 @@ func companyFor(s *store.State, c *store.Conversation, cause store.AssignmentCau
 
 // refreshCompany updates Assignment.Company after the contact or the company field has changed.
 func (tx *Tx) refreshCompany(c store.Conversation) {
-	if tx.FeatureLevel < narrowReviewSince || !c.IsReserved() {
+	if !tx.Has(feature.NarrowReservationReview) || !c.IsReserved() {
 		return
 	}
 	if company := companyFor(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {

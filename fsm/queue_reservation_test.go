@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -108,7 +109,7 @@ func TestReservedAgain(t *testing.T) {
 func TestReviewMissesNoReservation(t *testing.T) {
 	reviewed := 0
 	for seed := range uint64(30) {
-		h, random := newHarnessAt(t, narrowReviewSince-uint32(seed%2)), rand.New(rand.NewPCG(seed, 0))
+		h, random := newHarnessAt(t, feature.NarrowReservationReview.Level()-uint32(seed%2)), rand.New(rand.NewPCG(seed, 0))
 		pick := func(values ...string) string { return values[random.IntN(len(values))] }
 		domain := func() string {
 			return pick("acme.example", "eu.acme.example", "bolt.example", "cora.example", "gmail.com")
@@ -129,7 +130,7 @@ func TestReviewMissesNoReservation(t *testing.T) {
 				DeleteAccount{account()}, PutAccountSettings{Field: pick("company", "firm")}}
 			command := commands[random.IntN(len(commands))]
 			if step == 50 {
-				command = RaiseSemantics{To: narrowReviewSince}
+				command = RaiseSemantics{To: feature.NarrowReservationReview.Level()}
 			}
 			before := h.state.Clone()
 			h.apply(h.item(command))

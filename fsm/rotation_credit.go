@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -13,9 +14,6 @@ const CreditLifeMs = 24 * 3600 * 1000
 // RefundLifeMs is how long a turn can be refunded, and how long the refund's credit is valid. Up to
 // feature level 7, both are CreditLifeMs.
 const RefundLifeMs = 30 * store.DayMs
-
-// longRefundsSince is the feature level from which RefundLifeMs applies.
-const longRefundsSince = 8
 
 // MaxRefunds limits the unused refunds of a team.
 const MaxRefunds = 1000
@@ -34,7 +32,7 @@ func oldestCredit(s *store.State, team store.Team, c *store.Conversation, cursor
 	for credit := range s.Credits.UnspentOfTeam(cursor.Team) {
 		m, seated := s.Members.Lookup(cursor.Team, credit.Agent)
 		if seated && !slices.Contains(out, uint32(m.Agent)) && (m.Verdict == rotation.Eligible || c.PolicyOverride() != store.PolicyOverride{}) && credit.ExpiresMs >= s.NowMs && credit.AppliesTo(cursor) && isEligibleFor(s, team, c, credit.Agent) {
-			if s.FeatureLevel < FairShareSince || credit.Seq == m.ReturnSeq || hasOtherEligibleMember(s, team, c, append(slices.Clip(out), uint32(m.Agent))) {
+			if !s.Has(feature.RefundCreditNeedsRival) || credit.Seq == m.ReturnSeq || hasOtherEligibleMember(s, team, c, append(slices.Clip(out), uint32(m.Agent))) {
 				return credit, true
 			}
 		}
@@ -56,7 +54,7 @@ func hasOtherEligibleMember(s *store.State, team store.Team, c *store.Conversati
 // markMissedTurns marks the absent members who would have had the turn ch, if that earns them a credit
 // on return. A ring without a moving cursor keeps an absent member's place, and so needs none.
 func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPick) {
-	if tx.FeatureLevel < FairShareSince || team.Rotation.OnReturn != store.GoNext || len(ch.Passed) == 0 ||
+	if !tx.Has(feature.ReturnCreditNeedsMissedTurn) || team.Rotation.OnReturn != store.GoNext || len(ch.Passed) == 0 ||
 		lacksCursor(tx.State, ch.cursor) || store.TurnMovesMember(team, ch.cursor) {
 		return
 	}
@@ -87,7 +85,7 @@ func (tx *Tx) updateReturnCredit(team store.Team, before, row store.Member) stor
 	if could && !can || team.Rotation.OnReturn != store.GoNext {
 		row = tx.dropReturnCredit(row)
 	}
-	missed := row.MissedTurn || tx.FeatureLevel < FairShareSince
+	missed := row.MissedTurn || !tx.Has(feature.ReturnCreditNeedsMissedTurn)
 	if can && !could && missed && row.WasEligible && row.ReturnSeq == 0 && team.Rotation.OnReturn == store.GoNext {
 		credit := store.TurnCredit{Team: row.Team, Agent: row.Agent, Seq: tx.Seq, ExpiresMs: tx.NowMs + CreditLifeMs}
 		tx.Credits.Put(credit)
@@ -123,7 +121,7 @@ func (tx *Tx) spendCredit(credit store.TurnCredit) {
 		return
 	}
 	m, _ := tx.Members.Lookup(credit.Team, credit.Agent)
-	if team, _ := tx.Teams.Get(credit.Team); tx.FeatureLevel >= FairShareSince {
+	if team, _ := tx.Teams.Get(credit.Team); tx.Has(feature.ReturnCreditCountsInTotal) {
 		m = withTurnCounted(tx.State, team, m) // the missed turn has already lowered it
 	}
 	tx.Members.Put(tx.dropReturnCredit(m))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -33,7 +34,7 @@ func (tx *Tx) addToTotal(handle store.TeamHandle, d *store.Decision) {
 // period or time zone. Otherwise totals from earlier in the period would count again.
 func (tx *Tx) resetTotalsIfChanged(old, row store.Team) {
 	zone := func(team store.Team) string { return cmp.Or(team.Zone, &store.TimeZone{}).Name }
-	if tx.FeatureLevel < FairShareSince || row.Rotation.Strategy != store.FewestGiven ||
+	if !tx.Has(feature.TotalsResetOnChange) || row.Rotation.Strategy != store.FewestGiven ||
 		old.Rotation.Strategy == store.FewestGiven && old.Rotation.Totals.Period() == row.Rotation.Totals.Period() && zone(old) == zone(row) {
 		return
 	}
@@ -93,9 +94,6 @@ func (ch *turnPick) markFewestGiven() {
 //   - a peer withdraws no colleague's offer where only supervisors reassign (rejectPeerAction);
 //   - an owner whom an agent chose owns no account where only supervisors reassign (ownerChosenByAgent).
 
-// FairShareSince is the feature level from which those rules apply.
-const FairShareSince = 10
-
 // actingPeer returns the caller if they are an agent with no authority over the team's other
 // members, and otherwise 0.
 func (tx *Tx) actingPeer(team store.Team) store.AgentHandle {
@@ -106,7 +104,7 @@ func (tx *Tx) actingPeer(team store.Team) store.AgentHandle {
 }
 
 func isPeer(s *store.State, team store.Team, by store.Agent) bool {
-	return s.FeatureLevel >= FairShareSince && by.Handle != 0 && by.Handle != store.NoAgent && by.Kind != store.Bot && by.Role == store.RoleAgent && !store.SupervisesTeam(team, by)
+	return s.Has(feature.PeerActionsLimited) && by.Handle != 0 && by.Handle != store.NoAgent && by.Kind != store.Bot && by.Role == store.RoleAgent && !store.SupervisesTeam(team, by)
 }
 
 // isCalledByPeerOf reports whether the caller is a peer other than the agent.
@@ -118,7 +116,7 @@ func (tx *Tx) isCalledByPeerOf(team store.Team, agent store.AgentHandle) bool {
 // addQuotaNotes adds the notes that say how d counts for its assignee's quota and total, where the
 // kind of decision does not. The caller stores c.
 func (tx *Tx) addQuotaNotes(d *store.Decision, c *store.Conversation) {
-	if tx.FeatureLevel < FairShareSince || tx.Teams.Limited.Len() == 0 || d.Assignee == d.PreviousAssignee {
+	if !tx.Has(feature.QuotaNotes) || tx.Teams.Limited.Len() == 0 || d.Assignee == d.PreviousAssignee {
 		return
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
@@ -165,7 +163,7 @@ func (tx *Tx) ownerChosenByAgent(row, old store.Contact) bool {
 func (tx *Tx) saveFormerMemberCounts(m store.Member) {
 	team, _ := tx.Teams.Get(m.Team)
 	m.AssignmentTimes = m.RateLimitedAssignments(tx.State, team)
-	if tx.FeatureLevel < FairShareSince || m.AssignmentTimes == "" && m.Total.Level == 0 && !m.Skips && !m.Draining && len(team.Weights) == 0 {
+	if !tx.Has(feature.FormerMembersKeepCounts) || m.AssignmentTimes == "" && m.Total.Level == 0 && !m.Skips && !m.Draining && len(team.Weights) == 0 {
 		return
 	}
 	former := store.FormerMember{Member: m, LeftMs: tx.NowMs, LeftSeq: tx.Seq}

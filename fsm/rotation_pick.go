@@ -7,6 +7,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -189,7 +190,7 @@ func (o *waitOrder) turnPicking(claimants []turnCandidate, next turnCandidate) r
 // lacksCursor reports whether a turn has no stored cursor to continue from, and must be picked by
 // pickByLongestWait.
 func lacksCursor(s *store.State, cursor store.Cursor) bool {
-	return s.FeatureLevel >= 6 && cursor.Restriction != "" && cursor.UsedSeq == 0
+	return s.Has(feature.RestrictedRingByLongestWait) && cursor.Restriction != "" && cursor.UsedSeq == 0
 }
 
 // pickByLongestWait completes ch for a restriction without a cursor. ring is the unrestricted ring
@@ -285,7 +286,7 @@ func (tx *Tx) updateRingBalances(ch turnPick) {
 // not pay for this: its first restricted turn stores the team's shared ring, which switches
 // recording on.
 func (tx *Tx) recordMemberTurn(ch turnPick) {
-	if tx.FeatureLevel < 6 {
+	if !tx.Has(feature.RestrictedRingByLongestWait) {
 		return
 	}
 	if at := (store.CursorKey{Team: ch.cursor.Team, Restriction: store.SharedRingRestriction}); tx.Cursors.Find(at) == nil {

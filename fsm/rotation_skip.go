@@ -1,6 +1,7 @@
 package fsm
 
 import (
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -122,10 +123,10 @@ func (ch turnPick) wasSkipIgnored() bool { return len(ch.skipped) > 0 && ch.skip
 
 // consumeSkips clears the skips that ch used up. A skipped turn counts as taken: it spends the
 // member's credit, or raises their level and moves them to the end of a least-recently-assigned ring.
-// A skip in vain stays pending, except before FairShareSince.
+// A skip in vain stays pending, except before feature.IgnoredSkipStaysPending.
 func (tx *Tx) consumeSkips(team store.Team, ch turnPick) {
 	inVain := ch.wasSkipIgnored()
-	if inVain && tx.FeatureLevel >= FairShareSince {
+	if inVain && tx.Has(feature.IgnoredSkipStaysPending) {
 		return
 	}
 	for _, skipped := range ch.skipped {

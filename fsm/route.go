@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -243,7 +244,7 @@ func (tx *Tx) reopenWithoutRouting(c *store.Conversation) bool {
 	at := c.Assignment
 	team, _ := tx.Teams.Get(at.Team)
 	switch {
-	case at.ReservedFor != 0, c.AwaitsRule(), at.Cause == store.CauseOutsideHours, at.State == store.StateOutbound && (tx.message.id != "" || tx.FeatureLevel >= 3 && c.Messages.InboundMs != 0):
+	case at.ReservedFor != 0, c.AwaitsRule(), at.Cause == store.CauseOutsideHours, at.State == store.StateOutbound && (tx.message.id != "" || tx.Has(feature.AnsweredOutboundIsRouted) && c.Messages.InboundMs != 0):
 		return false
 	case at.Cause == store.CauseExcluded && team.Removed:
 		return false

@@ -3,6 +3,7 @@ package fsm
 import (
 	"cmp"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -162,19 +163,14 @@ func failIf(condition bool, check agentChecks) agentChecks {
 	return 0
 }
 
-// directChecksSince is the feature level from which a fallback checks access, and a quota binds claims.
-const directChecksSince = 10
-
 // checksAddedAfter returns the checks that a route did not make yet at a feature level.
 func checksAddedAfter(level uint32, route directRoute) agentChecks {
 	switch {
-	case level >= directChecksSince:
-		return 0
-	case route == routeFallback, route == routeEscalation && level < 3:
+	case route == routeFallback && !feature.FallbackChecksAccess.ActiveAt(level), route == routeEscalation && !feature.EscalationChecksAccess.ActiveAt(level):
 		return checkAccessList
-	case route == routeClaim:
+	case route == routeClaim && !feature.QuotaBindsClaims.ActiveAt(level):
 		return checkQuota
-	case level < 6 && (route == routeRule || route == routeTransferred || route == routeMoved):
+	case !feature.DirectRoutesCheckLimits.ActiveAt(level) && (route == routeRule || route == routeTransferred || route == routeMoved):
 		return checkLimits
 	default:
 		return 0
@@ -183,5 +179,5 @@ func checksAddedAfter(level uint32, route directRoute) agentChecks {
 
 // yieldsToQueue reports whether, at a feature level, a route lets held-back conversations go first.
 func yieldsToQueue(level uint32, route directRoute) bool {
-	return level >= 7 || route != routeWriter && route != routeTransferred && route != routeMoved
+	return feature.AllRoutesYieldToQueue.ActiveAt(level) || route != routeWriter && route != routeTransferred && route != routeMoved
 }

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -49,7 +50,7 @@ func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner st
 
 // absentOwnerMayTake reports whether the owner passes every check but presence.
 func (tx *Tx) absentOwnerMayTake(direct directAssignment) bool {
-	if direct.waiveOptional = true; tx.FeatureLevel < 8 {
+	if direct.waiveOptional = true; !tx.Has(feature.OwnerYieldsToQueue) {
 		return direct.failedChecks(tx.State) == 0
 	}
 	return direct.failedChecksInOrder(tx) == 0
@@ -124,7 +125,7 @@ func accountOwnerOf(s *store.State, c *store.Conversation, inbox store.Inbox) (o
 // decision returns the decision that gives a conversation to o.
 func (o accountOwner) decision(s *store.State, trigger store.EventType, before store.AgentHandle) store.Decision {
 	d := store.Decision{Kind: store.DecidedAccountOwner, Trigger: trigger, PreviousAssignee: before}
-	if s.FeatureLevel >= store.OwnersCheckableSince {
+	if s.Has(feature.CheckableOwners) {
 		d.Account, d.Colleague = o.saved, o.colleague
 	}
 	return d
@@ -149,7 +150,7 @@ func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event st
 	switch failed := direct.failedChecksInOrder(tx); {
 	case failed&^(checkPresence|checkLimits) != 0: // waiting would not help
 	case failed == 0:
-		if tx.FeatureLevel >= store.OwnersCheckableSince && tx.records != records { // the work served ahead of c may have changed an owner
+		if tx.Has(feature.AccountOwnerRechecked) && tx.records != records { // the work served ahead of c may have changed an owner
 			own := ownerOf(tx.State, tx.State.ContactOf(*c))
 			return own != 0 && tx.tryContactOwner(c, inbox, own, event) || tx.tryAccountOwner(c, inbox, event)
 		}
@@ -275,7 +276,7 @@ func (tx *Tx) tryDeputy(c *store.Conversation, inbox store.Inbox, absent store.A
 // else the named agent.
 func (tx *Tx) agentOrDeputy(c *store.Conversation, named store.AgentHandle) (agent store.AgentHandle, notes []store.DecisionNote) {
 	inbox := servingInbox(tx.State, *c)
-	if tx.FeatureLevel >= 6 {
+	if tx.Has(feature.DeputyUsesTeamLimits) {
 		inbox.Team = c.Assignment.Team // the deputy gets c in this team, so its limits apply
 	}
 	if deputy := tx.deputyOf(c, inbox, named); deputy != 0 {

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -18,7 +19,7 @@ func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	by, known := actingAgent(tx.State, tx.actor)
 	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound && c.Status != store.StatusClosed && !c.Lead
-	if tx.FeatureLevel < 3 || !known || !free || inbox.Rules.OnlyAnswers || !isAssignedByActing(tx.State, *c, by) {
+	if !tx.Has(feature.AssignToReplier) || !known || !free || inbox.Rules.OnlyAnswers || !isAssignedByActing(tx.State, *c, by) {
 		return 0
 	}
 	if failed := failedClaimChecks(tx.State, *c, by); failed&checkQuota != 0 || failed != 0 && c.Status != store.StatusSnoozed {
@@ -62,10 +63,10 @@ func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, ag
 // previous assignee is unavailable.
 func (tx *Tx) tryReopener(c *store.Conversation) bool {
 	by, known := actingAgent(tx.State, tx.actor)
-	if tx.FeatureLevel < 3 || !tx.reopens || !known || !isAssignedByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
+	if !tx.Has(feature.AssignToReopener) || !tx.reopens || !known || !isAssignedByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
 		return false
 	}
-	if tx.isReopenerBarred(*c, by.Handle) || tx.FeatureLevel >= 6 && reopensUnassigned(tx.State, c) {
+	if tx.isReopenerBarred(*c, by.Handle) || tx.Has(feature.ReopenerRespectsUnassigned) && reopensUnassigned(tx.State, c) {
 		return false
 	}
 	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: by.Handle, Individual: true}
@@ -96,7 +97,7 @@ func reopensUnassigned(s *store.State, c *store.Conversation) bool {
 // recordFirstWriter records the actor as the first writer of an outbound conversation. The agent who
 // opened it counts until someone writes.
 func (tx *Tx) recordFirstWriter(c *store.Conversation) {
-	if by, known := actingAgent(tx.State, tx.actor); tx.FeatureLevel >= 3 && known && !by.Removed && by.Kind != store.Bot {
+	if by, known := actingAgent(tx.State, tx.actor); tx.Has(feature.FirstWriterRecorded) && known && !by.Removed && by.Kind != store.Bot {
 		c.Writer = by.Handle
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -233,7 +234,7 @@ func comparisonLevel(c *store.Condition) uint32 {
 	if field == nil || slices.Contains(store.OperatorsByType[field.Type], c.Op) {
 		return store.FirstFeatureLevel
 	}
-	return store.AccountsSince
+	return feature.Accounts.Level()
 }
 
 // ConditionFields returns a copy of the list of all condition fields, in display order.

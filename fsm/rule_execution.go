@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -259,7 +260,7 @@ func (tx *Tx) trackManualDecision(rec *store.Record, c *store.Conversation) {
 		}
 		return
 	case rec.Event == store.ConversationSnoozed, rec.Event == store.ConversationIsClosed, rec.Event == store.ConversationReopened:
-		if isPerson(tx.State, rec.Actor) || tx.FeatureLevel >= 2 && rec.Event == store.ConversationSnoozed && isExternalPrincipal(rec.Actor) {
+		if isPerson(tx.State, rec.Actor) || tx.Has(feature.ExternalSnoozeIsManual) && rec.Event == store.ConversationSnoozed && isExternalPrincipal(rec.Actor) {
 			c.ManualSeq = rec.Seq
 		}
 	case rec.Event == store.ConversationPrioritized:

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -129,7 +130,7 @@ func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
 // starts.
 func (tx *Tx) serveQueuesOnShiftStart(was, row store.Schedule) {
 	changes := func(s store.ShiftRow) bool { return tx.shiftChangedAgents(was, row, s.Name) }
-	edited := tx.FeatureLevel >= shiftEditsSince && was.Revision != row.Revision // a new shift can have the bit of an old one
+	edited := tx.Has(feature.ShiftEditsApplyAtOnce) && was.Revision != row.Revision // a new shift can have the bit of an old one
 	if edited && row.Horizon.On>>1 != 0 || row.Horizon.On>>1&^(was.Horizon.On>>1) != 0 || slices.ContainsFunc(row.Hours.Shifts, changes) {
 		tx.serveQueuesWithOverrides()
 	}

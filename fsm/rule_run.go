@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -134,7 +135,7 @@ func (tx *Tx) endRun(run store.RuleRun, outcome string) {
 	exec.end(tx, outcome)
 	tx.exitRun()
 	tx.actor, tx.via, tx.commandState = actor, via, was
-	if tx.FeatureLevel >= everyFormSince {
+	if tx.Has(feature.LeadForEveryForm) {
 		tx.requireLeadForForm(run)
 	}
 	if run.Pending.Left {

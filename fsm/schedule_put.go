@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -140,7 +141,7 @@ func (c PutSchedule) Validate() error {
 func (c PutSchedule) Hours(s *store.State) store.ScheduleHours {
 	var check store.Validator
 	rows := c.parseHours(&check)
-	if s.FeatureLevel < shiftEditsSince {
+	if !s.Has(feature.CoverOnlyHours) {
 		return rows
 	}
 	old, _ := s.Schedules.ByID(c.ID)

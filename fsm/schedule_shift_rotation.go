@@ -3,15 +3,12 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// shiftEditsSince is the feature level from which an edit takes effect on a running shift like a
-// transition, rotations keep their turn, and the hours of a cover apply to the cover alone.
-const shiftEditsSince = 10
-
 // shiftChangedAgents reports whether the named shift is active in both was and row, with different
-// agents. Before shiftEditsSince, editing the agents of a shift that has no stints does not count.
+// agents. Before feature.ShiftEditsApplyAtOnce, editing the agents of a shift that has no stints does not count.
 func (tx *Tx) shiftChangedAgents(was, row store.Schedule, name string) bool {
 	at := func(r store.Schedule) int {
 		return slices.IndexFunc(r.Hours.Shifts, func(s store.ShiftRow) bool { return s.Name == name })
@@ -21,14 +18,14 @@ func (tx *Tx) shiftChangedAgents(was, row store.Schedule, name string) bool {
 		return false
 	}
 	goesRound := func(s store.ShiftAssignment) bool { return int(s.Shift) == after }
-	return (tx.FeatureLevel >= shiftEditsSince || slices.ContainsFunc(row.Horizon.Stints, goesRound)) &&
+	return (tx.Has(feature.ShiftEditsApplyAtOnce) || slices.ContainsFunc(row.Horizon.Stints, goesRound)) &&
 		!slices.Equal(was.AnnouncedShift(before).Agents, row.AnnouncedShift(after).Agents)
 }
 
 // preserveShiftRotations sets the TurnOffset of each of shifts, so that it continues its rotation
 // in was. A shift with a new name continues the one that it replaces in the list.
 func (tx *Tx) preserveShiftRotations(was store.Schedule, shifts []store.ShiftRow) {
-	if tx.FeatureLevel < shiftEditsSince {
+	if !tx.Has(feature.ShiftRotationKeepsTurn) {
 		return
 	}
 	named := func(list []store.ShiftRow, name string) int {

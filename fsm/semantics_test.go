@@ -127,7 +127,7 @@ func wireCatalog(t *testing.T) map[string]uint32 {
 			add("word of rules "+word, max(store.FirstFeatureLevel, gatedEnumValues["word of rules "+word]))
 		}
 	}
-	for level := uint32(domains.FirstLevel); level <= store.MaxFeatureLevel; level++ {
+	for level := domains.FirstLevel; level <= store.MaxFeatureLevel; level++ {
 		add(fmt.Sprintf("domain lists of level %d: %s", level, domains.Digest(level)), level)
 	}
 	return found

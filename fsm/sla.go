@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -19,22 +20,13 @@ import (
 // Invariant: a wait emits at most one of ServiceLevelMet and ServiceLevelBreached. Reports count
 // these events, so a later change of the target does not rewrite the past.
 
-// serviceLevelsSince is the feature level from which first responses and queues are timed.
-const serviceLevelsSince = 7
-
-// returnsSince is the feature level from which a conversation stores when its customer returned.
-const returnsSince = 8
-
-// priorityTargetsSince is the feature level from which a deadline depends on the priority.
-const priorityTargetsSince = 10
-
 func deadlineTimer(c *store.Conversation) store.Timer {
 	return store.Timer{DueMs: c.Response.DueMs + 1, Kind: store.TimerDeadline, Ref: uint64(c.Handle)}
 }
 
 // newResponseWait returns the state of a wait that starts with the conversation's next record.
 func newResponseWait(s *store.State) store.ResponseWait {
-	return store.ResponseWait{Owed: s.FeatureLevel >= serviceLevelsSince}
+	return store.ResponseWait{Owed: s.Has(feature.ServiceLevels)}
 }
 
 // restartResponseWait starts a new wait, because the customer has written after c was closed.
@@ -42,7 +34,7 @@ func (tx *Tx) restartResponseWait(c *store.Conversation) {
 	if c.Response.Later { // it is running if a help desk reported the reopening first
 		tx.Timers.Delete(deadlineTimer(c))
 	}
-	if c.Response = newResponseWait(tx.State); tx.FeatureLevel >= returnsSince {
+	if c.Response = newResponseWait(tx.State); tx.Has(feature.CustomerReturnTime) {
 		c.Messages.ReturnedMs = tx.NowMs
 	}
 }
@@ -61,7 +53,7 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 	if r.Owed && c.Status != store.StatusPending && c.Status != store.StatusClosed {
 		*r = store.ResponseWait{SinceMs: tx.NowMs, Later: r.Later}
 		tx.setDeadline(c)
-	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || rec.Event == store.ConversationPrioritized && tx.FeatureLevel >= priorityTargetsSince {
+	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || rec.Event == store.ConversationPrioritized && tx.Has(feature.PriorityDeadlines) {
 		tx.setDeadline(c) // the team, inbox or priority may have changed
 	}
 	if by, answered := responder(tx.State, rec, c); answered {

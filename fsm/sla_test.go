@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -47,7 +48,7 @@ func TestBreachNotifies(t *testing.T) {
 }
 
 func TestNoResponseStateBeforeLevel7(t *testing.T) {
-	h := newHarnessAt(t, serviceLevelsSince-1)
+	h := newHarnessAt(t, feature.ServiceLevels.Level()-1)
 	h.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(1)})
 	h.mustApply(openCommand("c1"), openCommand("c2"), setAvailable(0))
 	if q, _ := h.queue(); q.Waiting != 1 || q.Served != nil || h.conversation("c2").Response != (store.ResponseWait{}) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -229,7 +230,7 @@ func (tx *Tx) addMember(team store.Team, agent store.Agent, entry int) {
 // removeMember removes a seated agent's seat, and stores and returns the team.
 func (tx *Tx) removeMember(team store.Team, agent store.AgentHandle) store.Team {
 	var listing []store.AgentHandle
-	if tx.FeatureLevel >= store.SeatBudgetSince {
+	if tx.Has(feature.SeatBudget) {
 		listing = slices.DeleteFunc(slices.Clone(listedMembers(tx.State, team)), func(h store.AgentHandle) bool { return h == agent })
 	}
 	tx.deleteMemberRow(team.Handle, agent)
@@ -287,7 +288,7 @@ type seatBudget struct {
 }
 
 func (tx *Tx) isOverSeatBudget() bool {
-	return tx.FeatureLevel >= store.SeatBudgetSince && tx.seatBudget.spent >= store.SeatsPerEntry
+	return tx.Has(feature.SeatBudget) && tx.seatBudget.spent >= store.SeatsPerEntry
 }
 
 // stepSyncMembersJob is ChoreReseat. It reads the groups as they are now, so one job covers any

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -50,7 +51,7 @@ func (tx *Tx) teamWarnings(team store.Team) (w store.Warnings) {
 
 // weightWarnings warns if a team combines weights with offers.
 func (tx *Tx) weightWarnings(team store.Team) store.Warnings {
-	if tx.FeatureLevel >= 6 && team.Rotation.Strategy == store.Weighted && team.Rotation.OfferMs > 0 {
+	if tx.Has(feature.WeightsWithOffersWarning) && team.Rotation.Strategy == store.Weighted && team.Rotation.OfferMs > 0 {
 		return store.WarnWeightsWithOffers
 	}
 	return 0
@@ -205,7 +206,7 @@ func unassignedCause(s *store.State, team store.Team, c *store.Conversation, tur
 	if team.Members == 0 {
 		return store.NoMembers
 	}
-	never := s.FeatureLevel >= 3 && len(turn.Counts) > 0
+	never := s.Has(feature.PermanentWaitCauses) && len(turn.Counts) > 0
 	for _, n := range turn.Counts {
 		never = never && (n.Verdict == rotation.NoAccess || n.Verdict == rotation.Requirement)
 	}
@@ -221,7 +222,7 @@ func unassignedCause(s *store.State, team store.Team, c *store.Conversation, tur
 func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Warnings {
 	c, _ := tx.Conversations.Get(handle)
 	team, inTeam := tx.Teams.Get(c.Assignment.Team)
-	if tx.FeatureLevel < 3 || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
+	if !tx.Has(feature.NoEligibleMemberWarnings) || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
 		return 0
 	}
 	switch teamIneligibilityCause(tx.State, team, c) {
@@ -241,12 +242,12 @@ func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Wa
 // onwardAccessWarnings warns if a team's fallback or escalations lead to an agent without access to
 // the inbox, or to a team in which no member can take its conversations.
 func (tx *Tx) onwardAccessWarnings(team store.Team, inbox store.Inbox) store.Warnings {
-	if tx.FeatureLevel < 3 {
+	if !tx.Has(feature.NoEligibleMemberWarnings) {
 		return 0
 	}
 	for _, direct := range onwardAgents(team) {
 		direct.conversation, direct.inbox = &store.Conversation{}, &inbox
-		if tx.FeatureLevel >= directChecksSince && direct.failedChecks(tx.State)&checkAccessList != 0 {
+		if tx.Has(feature.FallbackChecksAccess) && direct.failedChecks(tx.State)&checkAccessList != 0 {
 			return store.WarnOnwardNobody
 		}
 	}

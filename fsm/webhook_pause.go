@@ -6,10 +6,6 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// HeldBackupsSince is the feature level from which RestoredMs may be set without a pause. It then
-// holds only the backups, until ResumeOutgoing.
-const HeldBackupsSince = 8
-
 // PauseOutgoing pauses all calls to other systems. Rules keep running, but a run that reaches a
 // webhook step waits there.
 type PauseOutgoing struct{}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 	"github.com/rondohq/rondo/httpapi/internal/teams"
@@ -72,7 +73,7 @@ func TestSuspendedAgentDoesNotWork(t *testing.T) {
 
 func TestNotSuspendedNeedsNoUpgrade(t *testing.T) {
 	m := newFakeCluster(t)
-	m.state.FeatureLevel = teams.SuspensionFeatureLevel - 1
+	m.state.FeatureLevel = feature.AgentSuspension.Level() - 1
 	for _, suspended := range []bool{false, true} {
 		put := fsm.PutAgent{ID: "ana", Name: "Ana", Suspended: &suspended}
 		if err := teams.AgentResource.Prepare(&rest.API{Cluster: m}, &put); err != nil || (put.Suspended != nil) != suspended {

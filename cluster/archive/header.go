@@ -7,6 +7,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -70,7 +71,7 @@ func (h Header) checkRestorable() error {
 		return fmt.Errorf("its format is %d, and this binary supports %d: %w", h.Format, Format, ErrNewer)
 	case h.StateFormat > store.SnapshotFormat:
 		return fmt.Errorf("its state has format %d, and this binary supports %d: %w", h.StateFormat, store.SnapshotFormat, ErrNewer)
-	case h.FeatureLevel > store.MaxFeatureLevel:
+	case !feature.IsSupported(h.FeatureLevel):
 		return fmt.Errorf("it requires feature level %d, and this binary supports %d: %w", h.FeatureLevel, store.MaxFeatureLevel, ErrNewer)
 	case h.Format == 0:
 		return fmt.Errorf("its header has no format: %w", ErrDamaged)

@@ -12,10 +12,12 @@ import (
 	"iter"
 	"strconv"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/feature"
 )
 
 // FirstLevel is the feature level of the first lists.
-const FirstLevel = 8
+const FirstLevel = uint32(feature.DomainLists)
 
 // A List has one entry per line, sorted by name. A name is followed by the feature levels at which
 // it was alternately added and removed. Without any, it was added at FirstLevel.
@@ -51,7 +53,7 @@ func (l List) NamesAt(level uint32) iter.Seq[string] {
 
 func isListedAtLevel(changes string, level uint32) (listed bool) {
 	if changes == "" {
-		return level >= FirstLevel
+		return feature.DomainLists.ActiveAt(level)
 	}
 	for change := range strings.SplitSeq(changes, " ") {
 		if at, err := strconv.ParseUint(change, 10, 32); err == nil && at <= uint64(level) {

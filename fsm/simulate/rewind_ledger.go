@@ -8,6 +8,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -21,7 +22,7 @@ type turnLedger struct {
 	wrapUps  map[store.AgentHandle]bool
 	accounts map[seatKey]*memberAccount
 
-	beforeFairShare bool // see fsm.FairShareSince
+	featureLevel uint32
 }
 
 // A ledgerEntry is the part of a record that a ledger needs.
@@ -56,7 +57,7 @@ type memberAccount struct {
 
 func (w *rewinder) newTurnLedger() *turnLedger {
 	l := &turnLedger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, accounts: map[seatKey]*memberAccount{}}
-	l.beforeFairShare = w.now.FeatureLevel < fsm.FairShareSince
+	l.featureLevel = w.now.FeatureLevel
 	for team := range w.State.Teams.AscendByID("") {
 		t := &teamLedger{Team: team, rateFromMs: w.NowMs + 2, totalFromMs: w.NowMs + 2}
 		if limits := func(row store.Team) bool { return row.Rate.HasLimits() }; limits(team) {
@@ -192,7 +193,7 @@ func (l *turnLedger) applyDecision(e ledgerEntry, m *memberAccount) {
 	t := l.teams[e.team]
 	if e.turn {
 		l.useSkips(t, e, m)
-		if l.beforeFairShare {
+		if !feature.IgnoredSkipStaysPending.ActiveAt(l.featureLevel) {
 			m.skips = max(m.skips, 1) - 1 // nobody else could take the turn
 		}
 		m.spendCredit(e.first)
@@ -200,7 +201,7 @@ func (l *turnLedger) applyDecision(e ledgerEntry, m *memberAccount) {
 	if e.charged && e.timeMs >= t.rateFromMs {
 		m.givenMs = append(m.givenMs, e.timeMs)
 	}
-	if e.counted && (e.first == 0 || e.first == store.WentFirstReturned && !l.beforeFairShare) {
+	if e.counted && (e.first == 0 || e.first == store.WentFirstReturned && feature.ReturnCreditCountsInTotal.ActiveAt(l.featureLevel)) {
 		t.raiseLevel(m, e.timeMs)
 	}
 }

@@ -3,6 +3,8 @@ package store
 import (
 	"math"
 	"slices"
+
+	"github.com/rondohq/rondo/fsm/feature"
 )
 
 // HasInboxAccess reports whether the agent may read and claim the inbox's conversations. Admins
@@ -37,7 +39,7 @@ func (s *State) InboxesVisibleTo(by Agent) AnyOf[InboxHandle] {
 
 // SeesAllInboxes reports whether an agent's role is exempt from access lists.
 func (s *State) SeesAllInboxes(by Agent) bool {
-	return by.Role == RoleAdmin || by.Role == RoleSupervisor && s.FeatureLevel >= AccessFeatureLevel && !s.Settings.RestrictSupervisors
+	return by.Role == RoleAdmin || by.Role == RoleSupervisor && s.Has(feature.SupervisorsSeeAllInboxes) && !s.Settings.RestrictSupervisors
 }
 
 // InboxesMatching returns the admitted inboxes and 0, which stands for leads; nil if all are admitted.
@@ -73,9 +75,6 @@ func (s *State) CanSeeConversation(by Agent, c Conversation) bool {
 func SupervisesTeam(team Team, agent Agent) bool {
 	return agent.Role == RoleSupervisor || slices.Contains(team.Supervisors, agent.Handle)
 }
-
-// AccessFeatureLevel is the feature level from which Apply authorises commands through Caller.
-const AccessFeatureLevel = 6
 
 // NoAgent is the handle of the stand-in for a token with the role agent or supervisor that
 // names no agent. The stand-in has that role, is on no list and owns nothing.

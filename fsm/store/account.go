@@ -9,6 +9,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm/casefold"
 	"github.com/rondohq/rondo/fsm/domains"
+	"github.com/rondohq/rondo/fsm/feature"
 )
 
 // An account is the contacts of one company. Membership is never stored: it follows from a
@@ -17,9 +18,6 @@ import (
 // (account_colleagues.go), so erasing or merging a contact leaves nothing to clean up.
 //
 // Read account_route.go for routing, and account_put.go and account_settings.go for the commands.
-
-// AccountsSince is the feature level that introduced accounts.
-const AccountsSince = 8
 
 // AccountID and AccountHandle identify a saved account.
 type (
@@ -171,7 +169,7 @@ func (s *State) membershipByCompanyName(name string) AccountMembership {
 	if saved, ok := s.Accounts.ByAlias("=" + name); ok && name != "" {
 		return saved.membership(ByField)
 	}
-	if s.FeatureLevel >= 9 && isPlaceholderCompany(name) {
+	if s.Has(feature.PlaceholderCompanies) && isPlaceholderCompany(name) {
 		name = ""
 	}
 	return AccountMembership{By: ByField, Key: name}

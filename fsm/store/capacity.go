@@ -7,6 +7,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -107,7 +108,7 @@ func (s *State) isAtCapacity(team Team, agent AgentHandle) bool {
 // verdict is not enough, because it may name another reason, such as being away.
 func (s *State) IsRateLimited(m Member) bool {
 	team, _ := s.Teams.Get(m.Team)
-	return m.Verdict == rotation.RateLimited || s.offerReachesRateLimit(m) || s.FeatureLevel >= 6 && m.HasReachedRateLimit(s, team)
+	return m.Verdict == rotation.RateLimited || s.offerReachesRateLimit(m) || s.Has(feature.RateLimitBehindVerdict) && m.HasReachedRateLimit(s, team)
 }
 
 // IsAtCapacityFor reports whether the agent has no free slot for c in a team.

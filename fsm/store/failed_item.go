@@ -7,9 +7,6 @@ import (
 )
 
 const (
-	// FailedItemFeatureLevel is the feature level that stores failed items and rotated secrets.
-	FailedItemFeatureLevel = 10
-
 	// MaxFailedItems limits the failed items of one connector.
 	MaxFailedItems = 500
 )

@@ -7,6 +7,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/rondohq/rondo/fsm/btree"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/rotation"
 )
 
@@ -282,7 +283,7 @@ func (s *State) MemberVerdict(team Team, agent Agent, m Member, override PolicyO
 		return rotation.NotOnboarded
 	case presence != rotation.Eligible:
 		return presence
-	case agent.Removed && s.FeatureLevel >= 9: // queues are served while the agent is being removed from teams
+	case agent.Removed && s.Has(feature.RemovedAgentUnavailable): // queues are served while the agent is being removed from teams
 		return rotation.Unavailable
 	case override.Shift != 0 && !s.IsOnShift(override.Shift, m.Agent):
 		return rotation.OffShift

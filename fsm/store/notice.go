@@ -3,6 +3,8 @@ package store
 import (
 	"slices"
 	"strings"
+
+	"github.com/rondohq/rondo/fsm/feature"
 )
 
 // A Notice says that an agent is to be notified of a record, with the kind of notification and
@@ -135,7 +137,7 @@ func (s *State) NoticesOf(rec *Record, about *Conversation) []Notice {
 	case OfferMade:
 		n.add(rec.Agent, NoticeOffered)
 	case PresenceChanged:
-		if s.FeatureLevel >= 10 && rec.PausesAgent() {
+		if s.Has(feature.PausedNotices) && rec.PausesAgent() {
 			n.add(rec.Agent, NoticePaused)
 		}
 	}
@@ -294,7 +296,7 @@ func (n *noticeBuilder) notifyManualWork(about *Conversation) {
 	at, d := about.Assignment, n.rec.Decision
 	came := d != nil && at.State == StateManual && at.ReservedFor == 0 &&
 		(at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule || at.Cause == CauseAgentSuspended)
-	if n.state.FeatureLevel < 3 || !came || about.Status != StatusOpen || about.ClosesOnAssignment() {
+	if !n.state.Has(feature.ManualWorkNotices) || !came || about.Status != StatusOpen || about.ClosesOnAssignment() {
 		return
 	}
 	inbox, _ := n.state.Inboxes.Get(about.Inbox)

@@ -131,13 +131,6 @@ type SkipCount struct {
 	N       uint32
 }
 
-// CheckableSince is the feature level from which the event history holds every input of a turn,
-// so that `rondo verify` can recompute it.
-const CheckableSince = 6
-
-// OwnersCheckableSince is the feature level from which it also shows who owns an account.
-const OwnersCheckableSince = 9
-
 // RoutingInputs holds the inputs of routing that a conversation had after an event.
 type RoutingInputs struct {
 	Status   ConversationStatus `cbor:"1,keyasint,omitempty" since:"6"`

@@ -9,6 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/sentence"
 )
 
@@ -299,7 +300,7 @@ func TruncateText(s string) string {
 // StoredFormAt returns r in the form stored in an idempotency key row. Feature level 1 stores the
 // text, as the first release does; later levels store message numbers.
 func (r *Rejection) StoredFormAt(featureLevel uint32) *Rejection {
-	if r == nil || featureLevel < 2 {
+	if r == nil || !feature.NumberedRejections.ActiveAt(featureLevel) {
 		return r.ForClient()
 	}
 	kept := r.WithoutMessages()
@@ -310,7 +311,7 @@ func (r *Rejection) StoredFormAt(featureLevel uint32) *Rejection {
 // WithWordingOf returns r in the wording of a feature level. Level 1 stores the text, so it must be
 // the first release's.
 func (r *Rejection) WithWordingOf(featureLevel uint32) *Rejection {
-	if r == nil || featureLevel >= 2 || len(r.Messages) == 0 {
+	if r == nil || feature.NumberedRejections.ActiveAt(featureLevel) || len(r.Messages) == 0 {
 		return r
 	}
 	return r.withWording(sentence.Stored.RenderFirstRelease)

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/feature"
 )
 
 // A Roster is a list of agents and groups, as configured. Groups are expanded on use, so a
@@ -129,8 +131,6 @@ func (r Roster) WithoutAgent(agent AgentHandle) Roster {
 // Invariant: a team's seats are those of its expanded roster, unless it has a JobSyncMembers.
 
 const (
-	SeatBudgetSince = 6 // the feature level from which teams can be reseated in the background
-
 	// SeatsPerEntry is the budget, in seats visited. The team that exhausts it is finished.
 	SeatsPerEntry = 2048
 
@@ -172,7 +172,7 @@ func (s *State) TeamsAwaitingMemberSync() (teams []TeamHandle) {
 
 // HasNoPositions reports whether Member.Position is meaningless in a team.
 func (s *State) HasNoPositions(team Team) bool {
-	return s.FeatureLevel >= SeatBudgetSince && team.Roster != nil
+	return s.Has(feature.SeatBudget) && team.Roster != nil
 }
 
 // SeatedAgents computes the listing of a team from its seats.

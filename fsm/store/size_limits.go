@@ -1,6 +1,10 @@
 package store
 
-import "iter"
+import (
+	"iter"
+
+	"github.com/rondohq/rondo/fsm/feature"
+)
 
 // Limits of a cluster's configuration, from feature level 6. They bound the commands that visit
 // every row of a table. Only growth is rejected: a cluster that is already beyond a limit can
@@ -11,13 +15,11 @@ const (
 	MaxInboxes = 10_000
 	MaxGroups  = 10_000
 	MaxSeats   = 1_000_000 // members of all teams together, with groups expanded
-
-	SizeLimitsSince = 6
 )
 
 // rejectIfTableFull rejects a new row in a table that is at its limit. stored includes removed rows.
 func rejectIfTableFull[V any](s *State, plural string, limit, stored int, rows iter.Seq[V], removed func(V) bool) error {
-	if s.FeatureLevel < SizeLimitsSince || stored < limit {
+	if !s.Has(feature.SizeLimits) || stored < limit {
 		return nil
 	}
 	n := 0
@@ -67,7 +69,7 @@ func (s *State) SeatCountAfterSync(team Team) int {
 
 // CheckSeatLimit rejects growth beyond MaxSeats. Seats that jobs have yet to add count.
 func (s *State) CheckSeatLimit(more int) error {
-	if s.FeatureLevel < SizeLimitsSince || more <= 0 || s.HasRoomForSeats(more) {
+	if !s.Has(feature.SizeLimits) || more <= 0 || s.HasRoomForSeats(more) {
 		return nil
 	}
 	total := s.Members.Len() + more

@@ -9,6 +9,8 @@ import (
 	"io"
 
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/rondohq/rondo/fsm/feature"
 )
 
 // A snapshotReader decodes a sequence of values. It hashes only the bytes of those values, not
@@ -80,7 +82,7 @@ func (in *snapshotReader) readHeader() (SnapshotHeader, error) {
 		return header, fmt.Errorf("not a rondo snapshot: %w", ErrSnapshot)
 	case header.Format > SnapshotFormat:
 		return header, fmt.Errorf("the snapshot has format %d, but this binary supports up to %d; upgrade the binary: %w", header.Format, SnapshotFormat, ErrSnapshot)
-	case header.Meta.FeatureLevel > MaxFeatureLevel:
+	case !feature.IsSupported(header.Meta.FeatureLevel):
 		return header, fmt.Errorf("the snapshot needs feature level %d, but this binary supports up to %d; upgrade the binary: %w", header.Meta.FeatureLevel, MaxFeatureLevel, ErrSnapshot)
 	}
 	return header, nil

@@ -72,7 +72,7 @@ type Meta struct {
 	Chain [32]byte `cbor:"4,keyasint"`
 
 	ClusterID    string   `cbor:"5,keyasint"`
-	FeatureLevel uint32   `cbor:"6,keyasint"` // the active feature level; see feature_level.go
+	FeatureLevel uint32   `cbor:"6,keyasint"` // the active feature level; see package feature
 	Collation    uint32   `cbor:"7,keyasint"` // version of the sort keys in use
 	Term         uint64   `cbor:"8,keyasint"` // Raft term of the last term.begin
 	Leader       NodeID   `cbor:"9,keyasint"` // leader of that term

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/address"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -82,7 +83,7 @@ func currentAddressPass(v *store.State) (pass store.AddressNormalization, due bo
 	pass = v.AddressNormalization
 	region := v.Settings.Numbering.Region
 	switch {
-	case v.FeatureLevel < rest.NormalFormsFeatureLevel || pass.Rules > address.Version:
+	case !v.Has(feature.NormalizedAddresses) || pass.Rules > address.Version:
 		return pass, false
 	case pass.Rules == 0 || pass.Done && (pass.Rules < address.Version || pass.Region != region):
 		return store.AddressNormalization{Rules: address.Version, Region: region, Before: pass.Region}, true

@@ -7,11 +7,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
-
-// CursorLevel is the feature level that polling cursors need.
-const CursorLevel = 7
 
 // Errors of a Cursor's writes.
 var (
@@ -19,7 +17,7 @@ var (
 	// changed or removed. Abandon the poll and start again from the state.
 	ErrCursorMoved = errors.New("the connector or its cursor changed during the poll")
 
-	// ErrNoCursors means that the cluster runs below CursorLevel.
+	// ErrNoCursors means that the cluster runs below feature.PollCursors.
 	ErrNoCursors = errors.New("polling cursors are unavailable until the upgrade is finished")
 )
 
@@ -56,7 +54,7 @@ func (c *Cursor) Put(ctx context.Context, position, reason, detail string) error
 	if position == c.Position && reason == c.Reason && detail == c.Detail {
 		return nil
 	}
-	if c.cluster.Latest().FeatureLevel < CursorLevel {
+	if !c.cluster.Latest().Has(feature.PollCursors) {
 		return ErrNoCursors
 	}
 	command := fsm.PutPollCursor{

@@ -100,7 +100,7 @@ func refreshList(old domains.List, names []string, level uint32) domains.List {
 		}
 	}
 	all := maps.Clone(wanted)
-	for at := uint32(domains.FirstLevel); at < level; at++ {
+	for at := domains.FirstLevel; at < level; at++ {
 		for name := range old.NamesAt(at) {
 			all[name] = true
 		}
@@ -108,12 +108,12 @@ func refreshList(old domains.List, names []string, level uint32) domains.List {
 	var list strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		changes, listed := "", false
-		for at := uint32(domains.FirstLevel); at <= level; at++ {
+		for at := domains.FirstLevel; at <= level; at++ {
 			if now := at < level && old.Has(name, at) || at == level && wanted[name]; now != listed {
 				changes, listed = changes+" "+strconv.Itoa(int(at)), now
 			}
 		}
-		if changes == " "+strconv.Itoa(domains.FirstLevel) {
+		if changes == " "+strconv.Itoa(int(domains.FirstLevel)) {
 			changes = ""
 		}
 		list.WriteString(name + changes + "\n")

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -24,9 +25,6 @@ const (
 	adminHostsAuto = "auto"
 	adminHostsOn   = "on"
 
-	// adminHostsSince is the feature level that introduced the cluster's list of public hosts.
-	adminHostsSince = 10
-
 	// settingsRecordInterval is the interval at which the leader compares its settings with the recorded ones.
 	settingsRecordInterval = 2 * time.Second
 )
@@ -35,7 +33,7 @@ const (
 // operator of an older cluster may rely on webhook_hosts alone, so it is off there by default.
 func (w WebhookConfig) allowsAdminHosts(v *store.State) bool {
 	setting := w.canonicalSettings().AdminHosts
-	return setting == adminHostsOn || setting == "" && v.FoundedAt >= adminHostsSince
+	return setting == adminHostsOn || setting == "" && feature.AdminHosts.ActiveAt(v.FoundedAt)
 }
 
 // canonicalSettings returns the settings in a canonical form, without the secret.
@@ -63,7 +61,7 @@ func (w WebhookConfig) fingerprints() map[string]string {
 func recordSharedSettings(ctx context.Context, leader leaderAdapter, config *reloader) {
 	leaderloop.Run(ctx, leader, leaderloop.Job{RunPass: func(ctx context.Context) time.Duration {
 		v, own := leader.Latest(), config.current.Load().canonicalSettings()
-		if v.FeatureLevel < adminHostsSince {
+		if !v.Has(feature.AdminHosts) {
 			return settingsRecordInterval
 		}
 		if !reflect.DeepEqual(v.Settings.Egress.Leader, own) {

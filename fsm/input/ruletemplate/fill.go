@@ -30,11 +30,8 @@ type FilledRule struct {
 	store.RuleBody
 }
 
-// KeepOpenSince is the feature level that the option keep_open needs.
-const KeepOpenSince = 8
-
 // WithoutKeepOpen removes the option keep_open from the steps of a filled rule, for a cluster
-// below KeepOpenSince. Its leads then close on assignment.
+// below feature.OpenLeads. Its leads then close on assignment.
 func WithoutKeepOpen(rule map[string]any) {
 	steps, _ := rule["steps"].([]any)
 	for _, step := range steps {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
@@ -75,7 +76,7 @@ func (s *Syncer) queueUnsynced(ctx context.Context, a *account) {
 // hasUnexplainedMismatch reports whether a connector that writes assignments has a conversation
 // whose assignee is not the ticket's, with no sync due and no failure to explain it.
 func hasUnexplainedMismatch(view *store.State, c store.Connector, m store.DeskSync, row store.Conversation) bool {
-	if view.FeatureLevel < fsm.TicketLevel || c.AssignmentSyncMode() != store.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
+	if !view.Has(feature.HelpDeskTickets) || c.AssignmentSyncMode() != store.AssignmentsWrite || !m.Looked || m.DueMs != 0 || m.Reason != "" {
 		return false
 	}
 	desk, _ := view.HelpDesks.Get(c.Handle)

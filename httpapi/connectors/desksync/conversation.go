@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
@@ -108,7 +109,7 @@ func (v conversationSync) agentFor(atDesk string) (store.Agent, bool) {
 
 // syncAssignee reads the ticket and updates one side if they differ. It stores the result in note.
 func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirror) error {
-	read, tickets := v.desk.Conversation, v.view.FeatureLevel >= fsm.TicketLevel
+	read, tickets := v.desk.Conversation, v.view.Has(feature.HelpDeskTickets)
 	if tickets {
 		read = v.fetchTicket
 	}
@@ -155,7 +156,7 @@ func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirro
 const triedUnassign = "0"
 
 // wasChangedAtDesk reports whether a person changed the assignee at the help desk. On the first sync
-// this is unknown, and below fsm.TicketLevel Rondo wins if it has an assignee.
+// this is unknown, and below feature.HelpDeskTickets Rondo wins if it has an assignee.
 func (v conversationSync) wasChangedAtDesk(atDesk string) bool {
 	if !v.Looked {
 		return v.agent.Handle == 0 && atDesk != ""
@@ -168,7 +169,7 @@ func (v conversationSync) describeUnknownAssignee(atDesk string) string {
 	return fmt.Sprintf("help desk agent %s matches no Rondo agent with the email address %s", atDesk, cmp.Or(colleague.Email, "(none)"))
 }
 
-// applyDeskAssignee applies the help desk's assignee in Rondo, below fsm.TicketLevel.
+// applyDeskAssignee applies the help desk's assignee in Rondo, below feature.HelpDeskTickets.
 func (v conversationSync) applyDeskAssignee(ctx context.Context, note *fsm.NoteMirror, atDesk string) error {
 	agent, known := v.agentFor(atDesk)
 	note.There, note.Agent = atDesk, v.agent.ID

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
@@ -97,7 +98,7 @@ func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Con
 		case !done:
 			return false
 		}
-		if e.Ticket.Status == fsm.TicketSnoozed && view.FeatureLevel >= fsm.TicketLevel { // if this is lost, reconciliation snoozes it
+		if e.Ticket.Status == fsm.TicketSnoozed && view.Has(feature.HelpDeskTickets) { // if this is lost, reconciliation snoozes it
 			_, _ = p.propose(ctx, fsm.FollowTicket{Ticket: ingest.TicketFromListing(view, p.Normalize, p.connector, e), Read: true}, importActor)
 		}
 	}

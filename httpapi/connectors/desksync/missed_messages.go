@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
@@ -42,7 +43,7 @@ func CaughtUpMs(view *store.State, connector store.ConnectorHandle) int64 {
 }
 
 // fetchMissed fetches messages whose webhook was lost. It resumes from the position stored in
-// the state: a polling cursor or, for a help desk and below leaderloop.CursorLevel,
+// the state: a polling cursor or, for a help desk and below feature.PollCursors,
 // fsm.HelpDesk.CaughtMs.
 func (s *Syncer) fetchMissed(ctx context.Context, a *account) {
 	began, view := time.Now(), s.Cluster.Latest()
@@ -71,7 +72,7 @@ func (s *Syncer) fetchMissed(ctx context.Context, a *account) {
 		return
 	}
 	note := fsm.NoteHelpDesk{Connector: a.connector.ID}
-	if a.desk != nil || view.FeatureLevel < leaderloop.CursorLevel {
+	if a.desk != nil || !view.Has(feature.PollCursors) {
 		note.CaughtMs = began.UnixMilli()
 	} else if err == nil && (found || began.Sub(time.UnixMilli(caughtMs)) > idleAdvance) {
 		err = cursor.Advance(ctx, strconv.FormatInt(began.UnixMilli(), 10))

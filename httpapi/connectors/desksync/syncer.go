@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
@@ -128,7 +129,7 @@ func (s *Syncer) startDueTasks(ctx context.Context) (delay time.Duration) {
 			s.startTask(taskKey{connector: connector.Handle}, func() { s.listAgents(ctx, a) })
 			continue // agents must be matched first
 		}
-		if view.FeatureLevel >= fsm.TicketLevel && a.isReconcileDue() {
+		if view.Has(feature.HelpDeskTickets) && a.isReconcileDue() {
 			s.startTask(taskKey{connector: connector.Handle, reconciled: true}, func() { s.reconcile(ctx, a) })
 		}
 		for m := range view.DueDeskSyncs(connector.Handle, nowMs) {

@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// applyAssignment handles a reassignment below fsm.TicketLevel. Events may be late, out of order or
+// applyAssignment handles a reassignment below feature.HelpDeskTickets. Events may be late, out of order or
 // echoes of Rondo's own writes, so if the connector has API access, the leader reads the assignee
 // from the help desk instead. Otherwise the event is applied as is.
 func (t Ingester) applyAssignment(ctx context.Context, c store.Connector, e connectors.Event) error {
@@ -30,7 +31,7 @@ func (t Ingester) applyAssignment(ctx context.Context, c store.Connector, e conn
 func (t Ingester) applyReportedAssignee(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	_, row, own := fsm.FindTicket(v, c.Handle, e.RemoteID())
-	follows := own || row.Handle != 0 && v.FeatureLevel < fsm.TicketLevel
+	follows := own || row.Handle != 0 && !v.Has(feature.HelpDeskTickets)
 	if e.Kind != connectors.AssignmentChanged || c.AssignmentSyncMode() != "" || !follows || row.Status == store.StatusClosed || e.Ticket.Status == fsm.TicketPending {
 		return nil
 	}
@@ -76,7 +77,7 @@ func (t Ingester) isOwnMessage(ctx context.Context, c store.Connector, e connect
 	}
 }
 
-// applyStatus closes a conversation that was closed at the help desk, below fsm.TicketLevel.
+// applyStatus closes a conversation that was closed at the help desk, below feature.HelpDeskTickets.
 func (t Ingester) applyStatus(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	row, found := linkedConversation(v, c, e)

@@ -4,6 +4,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
@@ -42,7 +43,7 @@ func ImportCommand(v *store.State, normalize func(*store.State, fsm.Command) fsm
 		Connector: c.ID, Remote: e.RemoteID(), URL: e.Conversation.URL, From: from[0], Also: from[1:], There: e.Ticket.Assignee.ID,
 		Attributes: commandAttributes(v, c, e), MintedContact: store.ContactID(uuid.NewString()), MintedID: firstConversationID(c, e.RemoteID()),
 	}
-	if _, taken := fsm.ConversationOrTombstoneByID(v, command.MintedID); taken || v.FeatureLevel < fsm.TicketLevel {
+	if _, taken := fsm.ConversationOrTombstoneByID(v, command.MintedID); taken || !v.Has(feature.HelpDeskTickets) {
 		command.MintedID = store.ConversationID(uuid.NewString())
 	}
 	if inbox, _ := v.Inboxes.Get(c.Inbox); len(c.Mapped) > 0 {

@@ -3,7 +3,7 @@ package ingest
 import (
 	"maps"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
@@ -44,9 +44,9 @@ func attributesOf(c store.Connector, e connectors.Event) map[string]string {
 }
 
 // commandAttributes is attributesOf for a command, which can carry attributes only from
-// fsm.TicketLevel.
+// feature.HelpDeskTickets.
 func commandAttributes(v *store.State, c store.Connector, e connectors.Event) map[string]string {
-	if attributes := attributesOf(c, e); len(attributes) > 0 && v.FeatureLevel >= fsm.TicketLevel {
+	if attributes := attributesOf(c, e); len(attributes) > 0 && v.Has(feature.HelpDeskTickets) {
 		return attributes
 	}
 	return nil

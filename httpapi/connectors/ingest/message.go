@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
@@ -43,14 +44,11 @@ func (t Ingester) recordCustomerMessage(ctx context.Context, c store.Connector, 
 	return t.linkConversation(ctx, after, c, e, row)
 }
 
-// replyLevel is the feature level that reply addresses need.
-const replyLevel = 7
-
 // withReplyAddress adds the sender's address to a customer's message, if the connector sends
 // assignment messages. It travels in the same command, so the message that the assignment causes
 // cannot become due without it.
 func withReplyAddress(v *store.State, c store.Connector, e connectors.Event, command fsm.Command) fsm.Command {
-	if e.Kind != connectors.Message || e.Automatic || !c.SendsReplies() || v.FeatureLevel < replyLevel {
+	if e.Kind != connectors.Message || e.Automatic || !c.SendsReplies() || !v.Has(feature.ReplyAddresses) {
 		return command
 	}
 	switch m := command.(type) {

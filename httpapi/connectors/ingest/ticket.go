@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
@@ -17,7 +18,7 @@ import (
 // isTicket reports whether e is about a help desk ticket that the state machine follows. The
 // messages of a link-only connector belong to the channel's conversation instead.
 func isTicket(v *store.State, c store.Connector, e connectors.Event) bool {
-	if v.FeatureLevel < fsm.TicketLevel || e.RemoteID() == "" || c.Kind != "chatwoot" && c.Kind != "intercom" && c.Kind != "zendesk" {
+	if !v.Has(feature.HelpDeskTickets) || e.RemoteID() == "" || c.Kind != "chatwoot" && c.Kind != "intercom" && c.Kind != "zendesk" {
 		return false
 	}
 	return !c.Links || e.Kind == connectors.StatusChanged || e.Kind == connectors.AssignmentChanged
@@ -65,7 +66,7 @@ func (t Ingester) ticketOf(v *store.State, c store.Connector, e connectors.Event
 }
 
 // linksToSibling reports whether the ticket's conversation has the URL of another ticket. One
-// that was shared below fsm.TicketLevel has the oldest ticket's URL, but follows the newest.
+// that was shared below feature.HelpDeskTickets has the oldest ticket's URL, but follows the newest.
 func linksToSibling(v *store.State, c store.Connector, ticket fsm.Ticket) bool {
 	_, row, own := fsm.FindTicket(v, c.Handle, ticket.Remote)
 	base, known := strings.CutSuffix(ticket.URL, "/"+ticket.Remote)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
 
@@ -49,12 +50,12 @@ func testIMAPWithoutMessageID(t *testing.T, d *dovecot) {
 func testIMAPFormerIDs(t *testing.T, d *dovecot) {
 	for _, reset := range []bool{false, true} {
 		m := newMigrationFixture(t, d, fmt.Sprint("former", reset))
-		m.state.FeatureLevel = stableIDLevel - 1
+		m.state.FeatureLevel = feature.StableMailIDs.Level() - 1
 		appendMail(t, m.client, "Support", mailWithoutID("kim", m.hoursAgo(48)), m.hoursAgo(47))
 		appendMail(t, m.client, "Support", mailWithoutID("lou", m.hoursAgo(24)), m.hoursAgo(23))
 		m.poll()
 
-		m.state.FeatureLevel = stableIDLevel
+		m.state.FeatureLevel = feature.StableMailIDs.Level()
 		m.recreateFolder()
 		kim, lou := m.hoursAgo(47), m.hoursAgo(23)
 		if reset {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
@@ -108,7 +109,7 @@ func (p *poller) ingestNewMail(ctx context.Context, cursor *leaderloop.Cursor) (
 	}
 	began, stored := time.Now(), parsePosition(cursor.Position)
 	at := stored.resume(p.connector, p.configured, began)
-	if p.channel.StableIDs = p.Cluster.Latest().FeatureLevel >= stableIDLevel; p.channel.StableIDs {
+	if p.channel.StableIDs = p.Cluster.Latest().Has(feature.StableMailIDs); p.channel.StableIDs {
 		at.Stable = cmp.Or(at.Stable, began.Unix())
 	}
 	if p.fresh != nil && p.version == cursor.Version {

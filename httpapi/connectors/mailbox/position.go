@@ -24,9 +24,6 @@ const (
 
 	maxDropped = 100
 
-	// stableIDLevel is the feature level from which every node knows connectors.Mailbox.StableIDs.
-	stableIDLevel = 9
-
 	maxSetupDelay = time.Hour           // the first successful poll reads at most this far back
 	maxClockSkew  = 10 * time.Minute    // between the mail server and the leader
 	maxMovedAge   = 30 * 24 * time.Hour // older mail that is moved into a folder is ignored

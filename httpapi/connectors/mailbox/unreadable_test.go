@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/retry"
 )
@@ -38,7 +39,7 @@ func (*brokenFolder) close() {}
 
 func TestUnreadableEmailIsSkippedOnlyOnceItIsStored(t *testing.T) {
 	f, server := newFixture(t, fsm.IMAPKind, map[string]string{"sent_folder": SentOff}, nil, nil), &brokenFolder{}
-	f.poller.source, f.state.FeatureLevel = server, store.FailedItemFeatureLevel-1
+	f.poller.source, f.state.FeatureLevel = server, feature.FailedItems.Level()-1
 	for range retry.ShowAfterAttempts + 1 {
 		f.wantFailure(reasonServerError, "the email with UID 1 in INBOX cannot be read")
 	}

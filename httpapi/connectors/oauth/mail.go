@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
 )
@@ -133,7 +134,7 @@ func (s *storedToken) Load() (string, error) {
 
 // Save implements TokenStore.
 func (s *storedToken) Save(ctx context.Context, token string) error {
-	if s.Vault == nil || s.Vault.Cluster.Latest().FeatureLevel < store.FailedItemFeatureLevel {
+	if s.Vault == nil || !s.Vault.Cluster.Latest().Has(feature.RotatedSecrets) {
 		return errNotStored
 	}
 	sealed, err := s.Vault.Seal(s.Connector.ID, refreshSecret, token)

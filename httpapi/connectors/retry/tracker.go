@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 	"github.com/rondohq/rondo/httpapi/leaderloop"
@@ -129,7 +130,7 @@ func (t *Tracker) TakeRetryRequests(view *store.State) (ids []store.ItemID) {
 
 // RecordFailure records a failed attempt. The item is stored after ShowAfterAttempts failures, or
 // at once if it is periodic or waiting will not help it. stored is false before that, below
-// store.FailedItemFeatureLevel, and if the connector has store.MaxFailedItems.
+// feature.FailedItems, and if the connector has store.MaxFailedItems.
 func (t *Tracker) RecordFailure(ctx context.Context, item Item, f *provider.Failure, now time.Time) (stored bool) {
 	final := f.Recovery == provider.Final
 	t.mu.Lock()
@@ -163,7 +164,7 @@ func (t *Tracker) RecordSuccess(ctx context.Context, id store.ItemID) {
 
 // commitItem ignores errors, because the item's next attempt stores its own result.
 func (t *Tracker) commitItem(ctx context.Context, note fsm.NoteFailedItem) {
-	if note.Connector = t.connector.ID; t.cluster.Latest().FeatureLevel >= store.FailedItemFeatureLevel {
+	if note.Connector = t.connector.ID; t.cluster.Latest().Has(feature.FailedItems) {
 		_, _ = leaderloop.Commit(ctx, t.cluster, fsm.NewItem(note, "system:connector", "", store.IdempotencyKey{Source: store.KeyGenerated, Text: uuid.NewString()}))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/auth/openid"
 	"github.com/rondohq/rondo/httpapi/auth/secret"
@@ -144,9 +145,6 @@ func ssoFailureResponse(a *rest.API, c *rest.Request, err error) rest.Response {
 	return redirectWithProblem(ssoFailed)
 }
 
-// identityFeatureLevel is the feature level from which agents are linked to company accounts.
-const identityFeatureLevel = 6
-
 // ssoSignInCommand returns the command that signs a person in: as the agent linked to the account, or
 // else as the agent with the verified address. Apply rejects it if that agent is linked to
 // another account.
@@ -156,7 +154,7 @@ func ssoSignInCommand(a *rest.API, c *rest.Request, person openid.Identity) (fsm
 	if err != nil {
 		return command, fmt.Errorf("look up the agent: %w", err)
 	}
-	if v.FeatureLevel >= identityFeatureLevel {
+	if v.Has(feature.LinkedIdentities) {
 		command.Identity = store.Identity{Issuer: company.Issuer, Subject: person.Subject}
 		if !company.RelinkBefore.IsZero() {
 			command.RelinkBeforeMs = company.RelinkBefore.UnixMilli()

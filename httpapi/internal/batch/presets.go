@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/ruletemplate"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -137,7 +138,7 @@ func getPreset(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	view.Changes = []plannedChange{}
 	for _, subject := range subjects {
-		if v.FeatureLevel < ruletemplate.KeepOpenSince {
+		if !v.Has(feature.OpenLeads) {
 			ruletemplate.WithoutKeepOpen(subject.Doc)
 		}
 		view.Changes = append(view.Changes, subject.changes(v)...)

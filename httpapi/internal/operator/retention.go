@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
 	"github.com/rondohq/rondo/httpapi/internal/rest"
@@ -98,7 +99,7 @@ func requireBackupsOnVoters(a *rest.API, c *rest.Request) error {
 		return err
 	}
 	v := a.Cluster.View(0)
-	if _, repeated := v.Keys.StoredOutcome(c.Key, v.NowMs); repeated || v.FeatureLevel < retentionFeatureLevel {
+	if _, repeated := v.Keys.StoredOutcome(c.Key, v.NowMs); repeated || !v.Has(feature.ConversationRetention) {
 		return nil
 	}
 	nodes, err := a.Cluster.Nodes(c.Ctx)
@@ -117,9 +118,6 @@ func requireBackupsOnVoters(a *rest.API, c *rest.Request) error {
 	return MembershipProblem(&MemberRefusal{"no_backups", "expired conversations cannot be archived while " + strings.Join(without, " or ") +
 		` is the leader; set backup.to on that node, or set archive to "none" to delete without archiving`})
 }
-
-// retentionFeatureLevel is the feature level that introduced conversation retention.
-const retentionFeatureLevel = 5
 
 var historyRetentionRoutes = []rest.Route{
 	{Kind: rest.KindRead, Method: "GET", Path: "/v1/cluster/history-retention", Permission: "cluster.read", Action: rest.ReadAction[historyRetentionView](getHistoryRetention), RouteDoc: rest.RouteDoc{

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -100,7 +101,7 @@ func ViewEventVerification(v *store.State, rec store.Record) EventVerification {
 	if d := rec.Decision; d != nil && (d.Account != 0 || d.Colleague != 0) {
 		shown.OwnerFrom = &ownerSource{v.Accounts.IDOf(d.Account), v.Contacts.IDOf(d.Colleague)}
 	}
-	if rec.Number == 1 && v.FoundedAt >= 7 {
+	if rec.Number == 1 && feature.FoundingLevelInEvents.ActiveAt(v.FoundedAt) {
 		shown.FoundedAt = v.FoundedAt
 	}
 	return shown

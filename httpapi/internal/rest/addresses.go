@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/address"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
@@ -14,9 +15,6 @@ import (
 // An address can be written in many ways, and package address reduces them to one normal form.
 // This file chooses the default region for phone numbers without a country code, and adds normal
 // forms to commands and searches.
-
-// NormalFormsFeatureLevel is the feature level from which nodes write normal forms.
-const NormalFormsFeatureLevel = 3
 
 // InboxAddressRules returns the address parsing rules of an inbox. If there is no such inbox, it
 // returns the cluster's default, which applies to contacts created through the API.
@@ -39,7 +37,7 @@ func AddressRules(inbox store.Inbox, region string) address.Normalizer {
 // WithNormalForms adds the normal forms of its addresses to command, if the feature level
 // allows.
 func WithNormalForms(v *store.State, command fsm.Command) fsm.Command {
-	if v.FeatureLevel < NormalFormsFeatureLevel {
+	if !v.Has(feature.NormalizedAddresses) {
 		return command
 	}
 	return fsm.WithNormalizedAddresses(command, func(inbox store.InboxID, written string) string {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/ruletemplate"
 	"github.com/rondohq/rondo/fsm/query/rulelint"
 	"github.com/rondohq/rondo/fsm/store"
@@ -124,7 +125,7 @@ func getTemplate(a *rest.API, c *rest.Request) (rest.Response, error) {
 		}
 		return rest.Response{}, rest.ValidationProblem(list[:min(len(list), strictjson.MaxFieldErrors)]...)
 	}
-	if v.FeatureLevel < ruletemplate.KeepOpenSince {
+	if !v.Has(feature.OpenLeads) {
 		ruletemplate.WithoutKeepOpen(filled.Document)
 	}
 	view.Rule = filled.Document

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/collation"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/fold"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -165,14 +166,11 @@ func SetNameSortKey(_ *rest.Request, p *fsm.PutAgent) {
 	}
 }
 
-// SuspensionFeatureLevel is the feature level from which an agent can be suspended.
-const SuspensionFeatureLevel = 10
-
 // omitNotSuspended lets a client send back the `suspended: false` that it has read while the cluster
 // is at a feature level that rejects the field.
 func omitNotSuspended(a *rest.API, put *fsm.PutAgent) error {
 	v := a.Cluster.View(0)
-	if row, _ := v.Agents.ByID(put.ID); v.FeatureLevel < SuspensionFeatureLevel && !row.Suspended && put.Suspended != nil && !*put.Suspended {
+	if row, _ := v.Agents.ByID(put.ID); !v.Has(feature.AgentSuspension) && !row.Suspended && put.Suspended != nil && !*put.Suspended {
 		put.Suspended = nil
 	}
 	return nil

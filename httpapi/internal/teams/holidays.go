@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/internal/render"
@@ -95,7 +96,7 @@ func applyHolidays(a *rest.API, c *rest.Request, body holidaysBody) (rest.Respon
 	if err != nil {
 		return rest.Response{}, rest.ValidationProblem(strictjson.BodyError("/ics", "malformed", err.Error()))
 	}
-	if v.FeatureLevel < uidsFeatureLevel {
+	if !v.Has(feature.HolidayUIDs) {
 		found.UIDs = nil // older nodes cannot read them
 		for i := range found.Days {
 			found.Days[i].UID = ""
@@ -182,9 +183,6 @@ func (v *holidaysView) mergeHolidays(now []ExceptionView, found hours.Holidays, 
 	}
 	return exceptions
 }
-
-// uidsFeatureLevel is the feature level from which a schedule stores which event closed a date.
-const uidsFeatureLevel = 3
 
 // storedUID returns the stored form of an event's UID, which is a hash if the UID is too long or
 // has control characters.

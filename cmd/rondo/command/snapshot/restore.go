@@ -14,13 +14,14 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 	"github.com/rondohq/rondo/cmd/rondo/server"
 	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
 // pauseBackups stops s's backups until rondo resume, and returns the line for the report. Outgoing
 // requests continue, because scripts that restore production rely on them.
 func pauseBackups(s *store.State) string {
-	if s.FeatureLevel < fsm.HeldBackupsSince {
+	if !s.Has(feature.HeldBackups) {
 		return "start at once, because the snapshot is from an earlier release"
 	}
 	s.Settings.Outgoing.RestoredMs = max(s.NowMs, 1)

@@ -1,0 +1,188 @@
+// Package feature names every behaviour that came after the first release, and gives the feature
+// level from which it applies. No other code compares a feature level with a number.
+//
+// The log and the state outlive the binary that wrote them, and during a rolling upgrade nodes of
+// two releases read each other's entries. The leader raises the cluster's level once every node
+// supports the new one. Until then, and whenever older entries are replayed, Apply behaves as
+// before and writes nothing that the new level introduced.
+//
+// Give a new feature the level MaxLevel. If that level has been released (see
+// fsm/testdata/semantics), increment MaxLevel first. Then gate the feature:
+//
+//   - An event or a change of behaviour: name it here and ask tx.Has(feature.Name). Move what
+//     only older levels do to a file legacy*.go.
+//   - A field of a command, row or record: tag it since:"N", with omitempty or omitzero. Its
+//     zero value must mean the previous behaviour.
+//   - An enum value or event type: add a row to gatedEnumValues in package fsm. A field of a
+//     command that takes the value needs the tag enum:"NAME".
+//   - A command: use registerCommandSince.
+package feature
+
+const (
+	// FirstLevel is the level of the first release, and of every state until an entry raises it.
+	FirstLevel = 1
+
+	// MaxLevel is the highest level that this binary supports. A node stops before applying an
+	// entry that needs a higher one.
+	MaxLevel = 10
+)
+
+// IsSupported reports whether this binary can read what was written at a level.
+func IsSupported(level uint32) bool { return level <= MaxLevel }
+
+// A Feature is a gated behaviour. Its value is its level, which must not change once released.
+type Feature uint32
+
+// Level returns the first level that has f.
+func (f Feature) Level() uint32 { return uint32(f) }
+
+// ActiveAt reports whether f applies at a level.
+func (f Feature) ActiveAt(level uint32) bool { return level >= uint32(f) }
+
+// Level 2.
+const (
+	NumberedRejections     Feature = 2 // An idempotency key stores a rejection's message numbers, so its wording can change.
+	ExternalSnoozeIsManual Feature = 2 // Rules treat a snooze by an external program like one by a person.
+)
+
+// Level 3.
+const (
+	NormalizedAddresses      Feature = 3 // Commands carry the normal forms of addresses, and a job adds missing ones.
+	MergeKeepsBlock          Feature = 3 // A contact that a blocked one is merged into becomes blocked.
+	FreeTextRemarks          Feature = 3 // The reason for a decision can be a sentence instead of one word.
+	EscalationChecksTeam     Feature = 3 // An escalation fails if no member of its team can ever take the conversation.
+	EscalationChecksAccess   Feature = 3 // An escalation to an agent checks the inbox's access list.
+	NestedAbsences           Feature = 3 // The end of an absence restores the status that it interrupted.
+	ShiftsDuringAbsence      Feature = 3 // A shift change during an absence takes effect when the absence ends.
+	AnsweredOutboundIsRouted Feature = 3 // A snoozed outbound conversation that was answered is routed when it reopens.
+	AssignToReplier          Feature = 3 // An agent who replies to an unassigned conversation gets it.
+	AssignToReopener         Feature = 3 // An agent who reopens a conversation gets it if its assignee is unavailable.
+	FirstWriterRecorded      Feature = 3 // An outbound conversation stores who wrote first.
+	ScheduleHistory          Feature = 3 // A schedule stores its past openings and closings.
+	TimersFollowHours        Feature = 3 // Timers that count working hours are reset when the hours change.
+	HolidayUIDs              Feature = 3 // A schedule stores which calendar event closed a date.
+	ManualWorkNotices        Feature = 3 // Agents are notified of a conversation that awaits manual assignment.
+	PermanentWaitCauses      Feature = 3 // A decision says so if no member of the team can ever take the conversation.
+	NoEligibleMemberWarnings Feature = 3 // A command warns if it leads to a team in which no member can take the work.
+)
+
+// Level 4.
+const (
+	ContactRulesSeeNewLeads Feature = 4 // A contact's trigger applies to a lead that a rule has opened since it fired.
+)
+
+// Level 5.
+const (
+	ReadReplicas          Feature = 5 // The node table marks read replicas.
+	ConversationRetention Feature = 5 // Closed conversations can be archived and deleted.
+)
+
+// Level 6.
+const (
+	CallerPermissions           Feature = 6 // Apply authorises a command by the permissions and scope of its token.
+	OrphanedTokensRevoked       Feature = 6 // Removing an agent revokes their tokens.
+	SupervisorsSeeAllInboxes    Feature = 6 // Supervisors are exempt from access lists, unless a setting restricts them.
+	LinkedIdentities            Feature = 6 // Single sign-on links an agent to a company account.
+	ReassignGuardsSideEffects   Feature = 6 // An inbox's reassign setting also binds requests that move work as a side effect.
+	FoundingLevelRecorded       Feature = 6 // A new cluster stores the level at which it was founded.
+	SizeLimits                  Feature = 6 // Tables and the memberships of all teams have size limits.
+	SeatBudget                  Feature = 6 // An entry rewrites a limited number of memberships, and jobs do the rest.
+	CheckableHistory            Feature = 6 // Events are numbered and hold every input of a turn, for rondo verify.
+	RepeatedPutKeepsCursors     Feature = 6 // Putting a team's members again, unchanged, leaves its cursors alone.
+	ErasableText                Feature = 6 // Free text is stored outside the hash chain, and an erasure deletes it.
+	RemovalUpdatesVerdicts      Feature = 6 // A removed agent's verdicts are updated in all teams before they leave the first.
+	BlockingClosesWaiting       Feature = 6 // A blocked contact's waiting and requeued conversations are closed.
+	MergeClosesDuplicateLead    Feature = 6 // A merge of two contacts with open leads closes the less advanced one.
+	ContactJobsBeforeServing    Feature = 6 // A contact's pending jobs apply to a queued conversation before it uses a turn.
+	OwnerJobsWithinLimits       Feature = 6 // Work follows an owner from a lead or a merge only within the owner's limits.
+	DirectRoutesCheckLimits     Feature = 6 // Rules, transfers and moves that name an agent respect the agent's limits.
+	DeputyUsesTeamLimits        Feature = 6 // A named agent's deputy is checked against the limits of the conversation's team.
+	AvoidPreviousAgent          Feature = 6 // The rotation prefers anyone else to the agent who gave a conversation up.
+	ReopenerRespectsUnassigned  Feature = 6 // A conversation that is set to reopen unassigned does not go to its reopener.
+	QueueOrderAcrossTeams       Feature = 6 // An agent's queued and reserved conversations are served in order across teams.
+	RestrictedRingByLongestWait Feature = 6 // A restricted turn without a cursor goes to the member who has waited longest.
+	RateLimitCountsLeads        Feature = 6 // A lead counts towards its assignee's rate limit.
+	RateLimitBehindVerdict      Feature = 6 // A rate limit counts even if the member's verdict names another reason.
+	RefundReturnsQuota          Feature = 6 // A refund returns the rate allowance and the share of the total that the turn used.
+	WeightsWithOffersWarning    Feature = 6 // A team that combines weights with offers gets a warning.
+)
+
+// Level 7.
+const (
+	HelpDeskTickets             Feature = 7 // Each help desk ticket has its own conversation, which follows it.
+	ErasedContactsStayUnlinked  Feature = 7 // A conversation of an erased contact is not linked to a help desk again.
+	PollCursors                 Feature = 7 // Connectors store their polling position in the state.
+	ReplyAddresses              Feature = 7 // A customer's message carries the address for assignment messages.
+	MessageStepAwaitsAssignee   Feature = 7 // A rule's assignment message waits until the conversation is assigned.
+	AllRoutesYieldToQueue       Feature = 7 // Transfers, escalations, fallbacks and deputies let held-back conversations go first.
+	SlotsPerTeamAndInbox        Feature = 7 // An agent's own conversation needs a new slot in another team or inbox.
+	BlockedContactsSkipRotation Feature = 7 // A blocked contact's conversation never enters the rotation.
+	RefundLimitCountsRefunds    Feature = 7 // Return credits do not count towards a team's limit of unused refunds.
+	RefundRecordsCharge         Feature = 7 // A refund's event says when the rate limit was charged.
+	RoutingBaselines            Feature = 7 // The history repeats the routing state, so that a part of it can be verified.
+	FoundingLevelInEvents       Feature = 7 // The first event of a cluster founded at this level or later shows that level.
+	ServiceLevels               Feature = 7 // First responses are timed.
+	QueueServeRate              Feature = 7 // A queue stores when it was last served.
+	SimultaneousTimers          Feature = 7 // A timer knows when it was due, so that a colleague's timer of that instant can go first.
+)
+
+// Level 8.
+const (
+	Accounts                       Feature = 8 // Contacts form accounts, which have owners and can be used in conditions.
+	DomainLists                    Feature = 8 // The lists of free mail domains and public suffixes begin.
+	OpenLeads                      Feature = 8 // A lead can stay open after its assignment, until it is worked.
+	LeadsGoToOwners                Feature = 8 // A lead goes to the owner of its contact or account first.
+	FormsRouteOnlyLeads            Feature = 8 // The rules that a form triggers leave the contact's conversations alone.
+	ProvisionalOwnership           Feature = 8 // An ownership that an assignment created follows an escalation.
+	OwnerChangeReviewsReservations Feature = 8 // What was reserved for a contact's previous owner is reviewed.
+	OwnerYieldsToQueue             Feature = 8 // An absent owner who keeps conversations lets held-back ones go first.
+	LongRefunds                    Feature = 8 // A turn can be refunded, and its credit used, for 30 days instead of 24 hours.
+	CustomerReturnTime             Feature = 8 // A conversation and its ticket link store when the customer returned.
+	KeyLimitOnlyForIntake          Feature = 8 // At the limit of idempotency keys, only new messages and their batch are rejected.
+	ItemSequences                  Feature = 8 // An item can be marked as following the previous one.
+	ClockLeapGuard                 Feature = 8 // A leader holds back a large leap of the clocks.
+	HeldBackups                    Feature = 8 // A restore can hold backups without pausing outgoing requests.
+)
+
+// Level 9.
+const (
+	LeadForEveryForm        Feature = 9 // Every form gets a lead, not only a lead form.
+	LeadsWaitForWrapUp      Feature = 9 // A lead is reserved for an owner who is in wrap-up.
+	CheckableOwners         Feature = 9 // Events show who owns a contact or an account, for rondo verify.
+	AccountOwnerRechecked   Feature = 9 // An account's owner is looked up again after the queue has gone first.
+	PlaceholderCompanies    Feature = 9 // A placeholder for a company name forms no account.
+	RemovedAgentUnavailable Feature = 9 // An agent who is being removed is unavailable in their remaining teams.
+	StableMailIDs           Feature = 9 // Mailbox connectors identify messages by stable ids.
+)
+
+// Level 10.
+const (
+	StrictQueueOrder            Feature = 10 // Reservations have a position, and no automatic assignment takes an earlier one's slot.
+	NarrowReservationReview     Feature = 10 // A change reviews only the reservations that it can affect.
+	FallbackChecksAccess        Feature = 10 // A fallback to an agent checks the inbox's access list.
+	QuotaBindsClaims            Feature = 10 // An agent at their rate limit cannot claim a conversation.
+	OwnWeightProtected          Feature = 10 // Only a supervisor of the team can change their own weight.
+	PeerActionsLimited          Feature = 10 // What an agent does for a peer does not change the peer's share.
+	QuotaNotes                  Feature = 10 // A decision notes how it counts for its assignee's quota and total.
+	TotalsResetOnChange         Feature = 10 // Selecting fewest_given, or another period or time zone, clears the totals.
+	FormerMembersKeepCounts     Feature = 10 // A member who leaves and rejoins keeps their counts.
+	RosterKeepsCursors          Feature = 10 // A change to a roster that keeps the other members' ranks leaves the cursors alone.
+	ReturnCreditNeedsMissedTurn Feature = 10 // A returning member goes next only if they missed a turn.
+	ReturnCreditCountsInTotal   Feature = 10 // A turn on a return credit counts in the member's total.
+	RefundCreditNeedsRival      Feature = 10 // A refund's credit is spent only if another member could take the turn.
+	IgnoredSkipStaysPending     Feature = 10 // A planned skip stays pending if no one else could take the turn.
+	FeatureLevelInEvents        Feature = 10 // Events with a team's settings, of an upgrade and of a restore show the level.
+	RedistributionContinues     Feature = 10 // A redistribution continues where the team's last one ended.
+	ShiftEditsApplyAtOnce       Feature = 10 // An edit takes effect on a running shift like a transition.
+	ShiftRotationKeepsTurn      Feature = 10 // A rotating shift keeps its turn when it is edited.
+	CoverOnlyHours              Feature = 10 // The hours of a cover apply to the cover alone.
+	PriorityDeadlines           Feature = 10 // A service level's deadline depends on the priority.
+	ErasedLeadKeepsAssignee     Feature = 10 // A lead that an erasure closes keeps its assignee.
+	ErasureReplacesIDs          Feature = 10 // An erasure replaces a contact id that is an address.
+	AgentSuspension             Feature = 10 // An agent can be suspended.
+	PausedNotices               Feature = 10 // An agent is notified when they are paused.
+	IntegrationRole             Feature = 10 // Tokens can have the role integration.
+	FailedItems                 Feature = 10 // Connectors store the items that failed.
+	RotatedSecrets              Feature = 10 // Connectors store a rotated refresh token.
+	AdminHosts                  Feature = 10 // The state holds the public hosts that admins allow, and the leader's settings.
+)
