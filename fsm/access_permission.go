@@ -54,7 +54,7 @@ func (tx *Tx) authorize(c Command) error {
 		return invalidCredentialRejection(tx.via)
 	}
 	if !tx.Has(feature.CallerPermissions) {
-		return tx.authorizeBeforeLevel6(token, c)
+		return tx.legacyAuthorize(token, c)
 	}
 	by := NewCaller(tx.State, tx.actor, &token)
 	if r := cmp.Or(by.CheckPermission(PermissionOf(c)), rejectUnknownActor(tx.State, tx.actor)); r != nil {

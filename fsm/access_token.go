@@ -290,7 +290,8 @@ func isLastAdminToken(s *store.State, token store.Token) bool {
 		return false
 	}
 	for other := range s.Tokens.Active() {
-		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || other.IsScoped() && s.Has(feature.CallerPermissions) {
+		scoped := s.Has(feature.CallerPermissions) && other.IsScoped()
+		if agent, _ := s.Agents.Get(other.Agent); agent.Suspended || scoped {
 			continue // it cannot create tokens
 		}
 		if other.Handle != token.Handle && s.EffectiveRole(other) == store.RoleAdmin && len(other.Secrets) > 0 {

@@ -167,20 +167,19 @@ func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agen
 	return served
 }
 
-// yieldToHeldBackSince7 is yieldToHeldBack for the routes that ignored held-back conversations up
-// to feature level 6: escalations, fallback agents, deputies, reopened conversations, and those
-// that follow a new owner.
-func (tx *Tx) yieldToHeldBackSince7(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
+// yieldToHeldBackIfEnabled is yieldToHeldBack for the routes that need feature.AllRoutesYieldToQueue:
+// escalations, fallback agents, deputies, reopened conversations, and those that follow a new owner.
+func (tx *Tx) yieldToHeldBackIfEnabled(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	return tx.Has(feature.AllRoutesYieldToQueue) && tx.yieldToHeldBack(team, c, agent)
 }
 
-// yieldToHeldBackForDeputy calls yieldToHeldBackSince7 for the agent who would get c in place of
+// yieldToHeldBackForDeputy calls yieldToHeldBackIfEnabled for the agent who would get c in place of
 // the named one.
 func (tx *Tx) yieldToHeldBackForDeputy(c *store.Conversation, named store.AgentHandle) (served bool) {
 	for team := c.Assignment.Team; ; served = true {
 		agent, _ := tx.agentOrDeputy(c, named)
 		direct := directAssignment{route: routeFallback, conversation: c, team: team, agent: agent}
-		if direct.failedChecks(tx.State)&checkLimits != 0 || !tx.yieldToHeldBackSince7(team, c, agent) {
+		if direct.failedChecks(tx.State)&checkLimits != 0 || !tx.yieldToHeldBackIfEnabled(team, c, agent) {
 			return served
 		}
 	}
@@ -198,13 +197,14 @@ func (tx *Tx) pickInQueueOrder(team store.Team, c *store.Conversation) turnPick 
 // firstHeldBack returns the first held-back conversation that would lose a slot if the agent got c in
 // team, or 0 if the agent has enough slots for c and all that are ahead of c.
 func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
-	if !ordersAcrossTeams(tx.State) || c.ClosesOnAssignment() || tx.Queues.Len() == 0 || tx.State.HasNoLimits() {
+	if !tx.Has(feature.QueueOrderAcrossTeams) || c.ClosesOnAssignment() || tx.Queues.Len() == 0 || tx.State.HasNoLimits() {
 		return 0
 	}
 	old, _ := tx.Conversations.Get(c.Handle)
 	has := old.LoadKey()
 	for _, at := range [...]store.LoadKey{{Agent: agent}, {Agent: agent, Team: team}, {Agent: agent, Inbox: c.Inbox}} {
-		if has.Agent == agent && (!tx.Has(feature.SlotsPerTeamAndInbox) || cmp.Or(at.Team, has.Team) == has.Team && cmp.Or(at.Inbox, has.Inbox) == has.Inbox) {
+		needsNewSlot := tx.Has(feature.SlotsPerTeamAndInbox) && (cmp.Or(at.Team, has.Team) != has.Team || cmp.Or(at.Inbox, has.Inbox) != has.Inbox)
+		if has.Agent == agent && !needsNewSlot {
 			continue // c already has this slot
 		}
 		if limit, load := tx.State.CapacityLimit(at), tx.State.LoadOf(at); load < limit {
@@ -249,7 +249,10 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 
 // mayHoldBack reports whether the queue of m's team can have a conversation that is held back from m.
 func mayHoldBack(s *store.State, m store.Member) bool {
-	if s.Queues.Find(m.Team) == nil || !s.Has(feature.StrictQueueOrder) && !isOutOfAllowance(m) {
+	if s.Queues.Find(m.Team) == nil {
+		return false
+	}
+	if !s.Has(feature.StrictQueueOrder) && !isOutOfAllowance(m) {
 		return false
 	}
 	return hasQueuedOverrides(s, m.Team) || isBlockedOnlyByDrain(s, m, &store.Conversation{})

@@ -85,7 +85,10 @@ func (tx *Tx) isBlockedOnlyByWrapUp(team store.TeamHandle, agent store.AgentHand
 // did. A lead has no inbox, so it remembers the one whose settings apply.
 func (tx *Tx) holdForWrapUp(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.EventType) bool {
 	team := inbox.Team
-	if c.Lead && !tx.Has(feature.LeadsWaitForWrapUp) || !tx.isBlockedOnlyByWrapUp(team, owner) {
+	if !tx.Has(feature.LeadsWaitForWrapUp) && c.Lead {
+		return false
+	}
+	if !tx.isBlockedOnlyByWrapUp(team, owner) {
 		return false
 	}
 	if c.Lead {

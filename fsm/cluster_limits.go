@@ -79,7 +79,7 @@ func (tx *Tx) rejectAtKeyLimit(c Command) *store.Rejection {
 		return nil
 	}
 	if !tx.Has(feature.KeyLimitOnlyForIntake) {
-		return store.Reject(store.TooManyKeys, "idempotency key limit reached (%d keys); retry after older keys have expired", limit)
+		return legacyKeyLimitRejection(limit)
 	}
 	if _, is := c.(intakeCommand); is || tx.sequenceRejected {
 		tx.sequenceRejected = true

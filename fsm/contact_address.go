@@ -54,8 +54,11 @@ func (read AddressNormalizer) normalize(inbox store.InboxID, from store.Sender) 
 // scheduleNormalization schedules a contact for normalisation if its addresses arrived without
 // normal forms. That happens when the proposing node had not yet seen feature level 3.
 func (tx *Tx) scheduleNormalization(contact store.ContactHandle, normals []string) {
+	if !tx.Has(feature.NormalizedAddresses) {
+		return
+	}
 	pass := &tx.AddressNormalization
-	if len(normals) > 0 || !tx.Has(feature.NormalizedAddresses) || !pass.Done && pass.Next <= contact {
+	if len(normals) > 0 || !pass.Done && pass.Next <= contact {
 		return
 	}
 	if pass.Done {

@@ -312,7 +312,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 			tx.rerouteReservation(&row)
 		}
 	case at.Assignee != owner && at.ReservedFor != owner && failed == 0:
-		if served = c.WithinLimits && row.Status == store.StatusOpen && tx.yieldToHeldBackSince7(at.Team, &row, owner); served {
+		if served = c.WithinLimits && row.Status == store.StatusOpen && tx.yieldToHeldBackIfEnabled(at.Team, &row, owner); served {
 			row, _ = tx.Conversations.Get(row.Handle)
 			tx.moveToOwnerForJob(c, row) // the owner may now be at a limit
 		} else {

@@ -76,11 +76,12 @@ func (c DeleteTag) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, ConversationNotFound(tx.State, c.Conversation)
 	}
 	at := slices.Index(row.Tags, c.Tag)
-	if at < 0 && tx.Has(feature.ErasableText) { // an idempotency key would keep the tag beyond an erasure
-		return store.Result{}, store.Reject(store.NotFound, "conversation %q has no such tag", row.ID)
-	}
 	if at < 0 {
-		return store.Result{}, store.Reject(store.NotFound, "conversation %q has no tag %q", row.ID, c.Tag)
+		if !tx.Has(feature.ErasableText) {
+			return store.Result{}, c.legacyMissingTagRejection(row.ID)
+		}
+		// The tag is not named, because an idempotency key would keep it beyond an erasure.
+		return store.Result{}, store.Reject(store.NotFound, "conversation %q has no such tag", row.ID)
 	}
 	tx.subject = row.Handle
 	tx.lastDecision = tx.LastDecision(row)

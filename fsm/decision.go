@@ -153,7 +153,10 @@ func wouldQueueAssign(s *store.State, team store.Team, c store.Conversation, age
 		return store.AgentHandle(ch.Next.Agent) == agent
 	}
 	m, member := s.Members.Lookup(team.Handle, agent)
-	return had.LoadKey().Agent == agent && s.IsAtCapacityFor(&c, team.Handle, agent) || s.Has(feature.RateLimitBehindVerdict) && member && m.HasReachedRateLimit(s, team)
+	if had.LoadKey().Agent == agent && s.IsAtCapacityFor(&c, team.Handle, agent) {
+		return true
+	}
+	return s.Has(feature.RateLimitBehindVerdict) && member && m.HasReachedRateLimit(s, team)
 }
 
 // RefundDecision refunds the turn that a decision used, for example because the conversation was
@@ -187,16 +190,13 @@ func (c RefundDecision) apply(tx *Tx) (store.Result, error) {
 	team, _ := tx.Teams.Get(rec.Team)
 	row, _ := tx.State.ConversationIncludingDeleted(rec.Conversation)
 	m, seated := tx.Members.Lookup(rec.Team, agent.Handle)
-	switch {
-	case !rec.Decision.Turn:
+	if !rec.Decision.Turn {
 		return store.Result{}, store.Reject(store.NoTurn, "decision %s did not use a turn, so there is nothing to refund", id)
-	case tx.Credits.IsRefunded(id), tx.Has(feature.LongRefunds) && isRefunded(tx.State, row, rec):
-		return store.Result{}, store.Reject(store.AlreadyRefunded, "the turn of decision %s was already refunded", id)
-	case tx.Has(feature.LongRefunds) && tx.NowMs-rec.TimeMs >= RefundLifeMs:
-		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", id, formatTime(rec.TimeMs))
-	case !tx.Has(feature.LongRefunds) && tx.NowMs-rec.TimeMs >= CreditLifeMs: // the credit of an earlier refund may have expired
-		return store.Result{}, store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 24 hours", id, formatTime(rec.TimeMs))
-	case !seated:
+	}
+	if err := tx.rejectRepeatedOrLateRefund(row, rec); err != nil {
+		return store.Result{}, err
+	}
+	if !seated {
 		return store.Result{}, store.Reject(store.NotAMember, "agent %q is no longer a member of team %q", agent.ID, team.ID)
 	}
 	if err := tx.rejectAtRefundLimit(team.Handle); err != nil {
@@ -232,23 +232,44 @@ func isRefunded(s *store.State, c store.Conversation, turn store.Record) bool {
 	return false
 }
 
-// rejectAtRefundLimit rejects a refund if the team has MaxRefunds unused ones. Up to feature level 6,
-// return credits are counted too, and the limit leaves room for one per member.
+// rejectRepeatedOrLateRefund rejects a refund of rec, a decision about c, that can no longer be made.
+func (tx *Tx) rejectRepeatedOrLateRefund(c store.Conversation, rec store.Record) error {
+	switch {
+	case !tx.Has(feature.LongRefunds):
+		return tx.legacyRejectRepeatedOrLateRefund(rec)
+	case tx.Credits.IsRefunded(rec.ID), isRefunded(tx.State, c, rec):
+		return alreadyRefundedRejection(rec.ID)
+	case tx.NowMs-rec.TimeMs >= RefundLifeMs:
+		return store.Reject(store.RefundTooLate, "decision %s was made at %s; a turn can only be refunded within 30 days", rec.ID, formatTime(rec.TimeMs))
+	default:
+		return nil
+	}
+}
+
+func alreadyRefundedRejection(id store.RecordID) error {
+	return store.Reject(store.AlreadyRefunded, "the turn of decision %s was already refunded", id)
+}
+
+// rejectAtRefundLimit rejects a refund if the team has MaxRefunds unused ones.
 func (tx *Tx) rejectAtRefundLimit(handle store.TeamHandle) error {
-	pending, limit := 0, MaxRefunds
-	if !tx.Has(feature.RefundLimitCountsRefunds) {
-		limit += store.MaxMembers
-	}
-	for credit := range tx.Credits.UnspentOfTeam(handle) {
-		if !tx.Has(feature.RefundLimitCountsRefunds) || !credit.Decision.IsZero() {
-			pending++
-		}
-	}
-	if pending >= limit {
+	if pending, limit := tx.countUnusedRefunds(handle); pending >= limit {
 		team, _ := tx.Teams.Get(handle)
 		return store.Reject(store.TooManyRefunds, "team %q already has %d unused refunds; wait until some are used", team.ID, pending)
 	}
 	return nil
+}
+
+// countUnusedRefunds returns the number of a team's unused refunds, and its limit.
+func (tx *Tx) countUnusedRefunds(team store.TeamHandle) (pending, limit int) {
+	if !tx.Has(feature.RefundLimitCountsRefunds) {
+		return tx.legacyCountUnusedRefunds(team)
+	}
+	for credit := range tx.Credits.UnspentOfTeam(team) {
+		if !credit.Decision.IsZero() {
+			pending++
+		}
+	}
+	return pending, MaxRefunds
 }
 
 // refundTurn grants m a credit for the turn used by rec, a decision about c. Retention may have

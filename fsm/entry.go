@@ -60,8 +60,7 @@ type Item struct {
 	Amends *Amendment `cbor:"9,keyasint,omitempty"`
 
 	// Follows is set if the item must not overtake the preceding item of its entry. If that item
-	// is rejected at the idempotency key limit, so is this one. It needs feature level
-	// feature.ItemSequences.
+	// is rejected at the idempotency key limit, so is this one. It needs feature.ItemSequences.
 	Follows bool `cbor:"140,keyasint,omitempty" since:"8"`
 }
 

@@ -93,19 +93,11 @@ func (tx *Tx) presenceAwaitingHeartbeat(lease store.Lease, reason string) store.
 // endTimedPresence ends a presence that has reached its end time. An agent with a lease becomes
 // available only with a heartbeat, and an off-shift agent only with their next shift.
 func (tx *Tx) endTimedPresence(agent store.Agent) {
-	if tx.Has(feature.NestedAbsences) {
-		tx.setPresence(agent, tx.presenceAfterAbsence(agent), "")
+	if !tx.Has(feature.NestedAbsences) {
+		tx.legacyEndTimedPresence(agent)
 		return
 	}
-	if follows, on := shiftStatus(tx.State, agent.Handle); follows && !on {
-		tx.setPresence(agent, tx.offDutyPresence(agent.Presence.Lease), "")
-		return
-	}
-	if agent.Presence.Lease.PeriodMs > 0 {
-		tx.setPresence(agent, tx.presenceAwaitingHeartbeat(agent.Presence.Lease, ReasonUntilPassed), "")
-		return
-	}
-	tx.setPresence(agent, store.Presence{Status: rotation.StatusAvailable, Reason: ReasonUntilPassed, By: tx.actor}, "")
+	tx.setPresence(agent, tx.presenceAfterAbsence(agent), "")
 }
 
 // startPlannedPresence makes the agent's scheduled presence the current one.

@@ -89,15 +89,20 @@ func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftChange, handle
 // setShiftPresence updates the presence of an agent after a shift change. begins means that one of
 // their shifts starts, and on that they are on any shift.
 func (tx *Tx) setShiftPresence(agent store.Agent, begins, on bool) {
-	was := agent.Presence
 	begins = begins && !agent.Suspended
-	absent := was.UntilMs > tx.NowMs
-	if absent && was.Status == rotation.StatusUnavailable && !tx.Has(feature.ShiftsDuringAbsence) {
-		return
-	}
 	switch {
-	case absent && tx.Has(feature.ShiftsDuringAbsence):
+	case agent.Presence.UntilMs <= tx.NowMs:
+		tx.followShift(agent, begins, on)
+	case !tx.Has(feature.ShiftsDuringAbsence):
+		tx.legacySetShiftPresenceWhileAbsent(agent, begins, on)
+	default:
 		tx.recordShiftDuringAbsence(agent, begins, on)
+	}
+}
+
+// followShift puts an agent on or off duty.
+func (tx *Tx) followShift(agent store.Agent, begins, on bool) {
+	switch was := agent.Presence; {
 	case begins && was.Status != rotation.StatusAvailable:
 		tx.setPresence(agent, tx.onDutyPresence(was.Lease), "")
 	case !begins && !on && was.Status != rotation.StatusUnavailable:

@@ -53,8 +53,11 @@ func OldestQueuedSince(s *store.State, attended bool) (sinceMs int64, ok bool) {
 // recordServeRate records the time if rec assigns a conversation out of a queue that is still not
 // empty.
 func (tx *Tx) recordServeRate(rec *store.Record) {
+	if !tx.Has(feature.QueueServeRate) {
+		return
+	}
 	d := rec.Decision
-	if d == nil || d.Assignee == 0 || d.PreviousState == nil || d.PreviousState.State != store.StateWaiting || !tx.Has(feature.QueueServeRate) {
+	if d == nil || d.Assignee == 0 || d.PreviousState == nil || d.PreviousState.State != store.StateWaiting {
 		return
 	}
 	if q, ok := tx.Queues.Get(d.PreviousState.Team); ok {

@@ -25,7 +25,7 @@ func queueKeyOf(c *store.Conversation) store.QueueKey {
 // isServedBefore reports whether the queued or reserved conversation a is served before b.
 func isServedBefore(s *store.State, a, b *store.Conversation) bool {
 	if !s.Has(feature.StrictQueueOrder) {
-		return isServedBeforeUpToLevel9(a, b)
+		return legacyIsServedBefore(a, b)
 	}
 	return a.QueueKey().Precedes(queueKeyOf(b))
 }
@@ -63,13 +63,10 @@ func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) s
 // earlier position that the same agent can take is served first: in another team's queue, or
 // reserved for the agent.
 
-// ordersAcrossTeams reports whether conversations are served in order across teams.
-func ordersAcrossTeams(s *store.State) bool { return s.Has(feature.QueueOrderAcrossTeams) }
-
 // hasSharedLimits reports whether an assignment in team can keep the agent from taking a conversation
 // elsewhere. If not, the order across teams does not matter.
 func hasSharedLimits(s *store.State, team store.Team) bool {
-	return ordersAcrossTeams(s) && (!s.HasNoLimits() || team.Rotation.OfferMs > 0 || hasAnyQueuedOverride(s))
+	return s.Has(feature.QueueOrderAcrossTeams) && (!s.HasNoLimits() || team.Rotation.OfferMs > 0 || hasAnyQueuedOverride(s))
 }
 
 // serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
@@ -106,13 +103,16 @@ func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, 
 // firstQueuedAhead returns the first queued conversation that precedes c, which is in the team own,
 // and that the agent can take now.
 func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent store.AgentHandle) (earlier store.Conversation, found bool) {
-	if !ordersAcrossTeams(tx.State) {
+	if !tx.Has(feature.QueueOrderAcrossTeams) {
 		return earlier, false
 	}
 	best := c.QueueKey()
 	for _, handle := range slices.Collect(tx.Members.TeamsOf(agent)) {
 		top, waits := tx.Conversations.Queues.Next(store.QueueKey{Team: handle})
-		if !waits || top.Team != handle || !top.Precedes(best) || handle == own.Handle && !tx.Has(feature.StrictQueueOrder) {
+		if !waits || top.Team != handle || !top.Precedes(best) {
+			continue
+		}
+		if !tx.Has(feature.StrictQueueOrder) && handle == own.Handle {
 			continue
 		}
 		team, _ := tx.Teams.Get(handle)
@@ -156,7 +156,7 @@ func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.A
 // wouldTakeFreedSlot reports whether the arriving conversation c would take a slot that the current
 // command has freed, before the queues are served. Only a policy override sees such a slot.
 func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {
-	return ordersAcrossTeams(tx.State) && c.PolicyOverride() != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
+	return tx.Has(feature.QueueOrderAcrossTeams) && c.PolicyOverride() != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
 		slices.ContainsFunc(tx.vacancies, func(v vacancy) bool { return v.Agent == agent })
 }
 

@@ -38,8 +38,8 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, event store.EventType) 
 // nextReserved returns the first reserved conversation in queue order that the agent can take now.
 // done holds the last position processed in each class.
 func (tx *Tx) nextReserved(agent store.AgentHandle, done map[store.ReservationClass]store.QueueKey) (store.Conversation, bool) {
-	if !ordersAcrossTeams(tx.State) {
-		return tx.nextReservedUpToLevel5(agent, done)
+	if !tx.Has(feature.QueueOrderAcrossTeams) {
+		return tx.legacyNextReserved(agent, done)
 	}
 	var next store.QueueKey
 	for at := (store.ReservedQueueKey{Agent: agent}); ; at.Place = store.LastInQueue {
@@ -264,7 +264,10 @@ func (tx *Tx) reviewReservations() {
 
 // reviewReservationsOf is reviewReservations for one contact, whose owner or account may have changed.
 func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
-	if tx.Inboxes.ByCompany.Len() == 0 && !tx.Has(feature.NarrowReservationReview) || tx.Conversations.Reserved.Len() == 0 {
+	if !tx.Has(feature.NarrowReservationReview) && tx.Inboxes.ByCompany.Len() == 0 {
+		return
+	}
+	if tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
 	for key := range tx.Conversations.Live.From(store.ContactInboxKey{Contact: contact}) {
@@ -282,9 +285,9 @@ func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
 // whose row old has been replaced.
 func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 	switch held, ok := tx.Conversations.Reserved.Next(store.ReservationKey{Agent: old.Owner}); {
-	case !ok || held.Agent != old.Owner || !tx.Has(feature.OwnerChangeReviewsReservations):
+	case !ok || held.Agent != old.Owner:
 	case !tx.Has(feature.NarrowReservationReview):
-		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: old.Owner})
+		tx.legacyReviewFormerOwnerReservations(old)
 	default:
 		tx.scheduleObsoleteReviews(reservationsDependingOn(tx.State, &old))
 	}
@@ -293,7 +296,10 @@ func (tx *Tx) reviewFormerOwnerReservations(old store.Contact) {
 // reviewAccountReservations reviews, by timers, the reservations in the accounts that a contact
 // joins or leaves as row replaces old, because the contact's owner may own them.
 func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
-	if !tx.Has(feature.NarrowReservationReview) || row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
+	if !tx.Has(feature.NarrowReservationReview) {
+		return
+	}
+	if row.Owner == 0 && old.Owner == 0 || tx.Conversations.Reserved.Len() == 0 {
 		return
 	}
 	if row.Owner != old.Owner || row.Blocked != old.Blocked || tx.State.ContactCompanyHashes(&row) != tx.State.ContactCompanyHashes(&old) {

@@ -54,7 +54,10 @@ func hasOtherEligibleMember(s *store.State, team store.Team, c *store.Conversati
 // markMissedTurns marks the absent members who would have had the turn ch, if that earns them a credit
 // on return. A ring without a moving cursor keeps an absent member's place, and so needs none.
 func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPick) {
-	if !tx.Has(feature.ReturnCreditNeedsMissedTurn) || team.Rotation.OnReturn != store.GoNext || len(ch.Passed) == 0 ||
+	if !tx.Has(feature.ReturnCreditNeedsMissedTurn) {
+		return
+	}
+	if team.Rotation.OnReturn != store.GoNext || len(ch.Passed) == 0 ||
 		lacksCursor(tx.State, ch.cursor) || store.TurnMovesMember(team, ch.cursor) {
 		return
 	}

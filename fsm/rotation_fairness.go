@@ -34,7 +34,10 @@ func (tx *Tx) addToTotal(handle store.TeamHandle, d *store.Decision) {
 // period or time zone. Otherwise totals from earlier in the period would count again.
 func (tx *Tx) resetTotalsIfChanged(old, row store.Team) {
 	zone := func(team store.Team) string { return cmp.Or(team.Zone, &store.TimeZone{}).Name }
-	if !tx.Has(feature.TotalsResetOnChange) || row.Rotation.Strategy != store.FewestGiven ||
+	if !tx.Has(feature.TotalsResetOnChange) {
+		return
+	}
+	if row.Rotation.Strategy != store.FewestGiven ||
 		old.Rotation.Strategy == store.FewestGiven && old.Rotation.Totals.Period() == row.Rotation.Totals.Period() && zone(old) == zone(row) {
 		return
 	}
@@ -163,7 +166,10 @@ func (tx *Tx) ownerChosenByAgent(row, old store.Contact) bool {
 func (tx *Tx) saveFormerMemberCounts(m store.Member) {
 	team, _ := tx.Teams.Get(m.Team)
 	m.AssignmentTimes = m.RateLimitedAssignments(tx.State, team)
-	if !tx.Has(feature.FormerMembersKeepCounts) || m.AssignmentTimes == "" && m.Total.Level == 0 && !m.Skips && !m.Draining && len(team.Weights) == 0 {
+	if !tx.Has(feature.FormerMembersKeepCounts) {
+		return
+	}
+	if m.AssignmentTimes == "" && m.Total.Level == 0 && !m.Skips && !m.Draining && len(team.Weights) == 0 {
 		return
 	}
 	former := store.FormerMember{Member: m, LeftMs: tx.NowMs, LeftSeq: tx.Seq}

@@ -226,7 +226,7 @@ func (tx *Tx) reopen(c *store.Conversation) {
 		c.Status = store.StatusPending
 		tx.setPending(c, inbox, bot, store.ConversationReopened)
 	case tx.reopenWithoutRouting(c):
-	case tx.canKeepOnReopen(*c) && (!tx.yieldToHeldBackSince7(c.Assignment.Team, c, c.Assignment.Assignee) || tx.canKeepOnReopen(*c)):
+	case tx.canKeepOnReopen(*c) && (!tx.yieldToHeldBackIfEnabled(c.Assignment.Team, c, c.Assignment.Assignee) || tx.canKeepOnReopen(*c)):
 		next := c.Assignment
 		next.State, next.SinceMs = store.StateAssigned, tx.NowMs
 		tx.setAssignment(c, next,
@@ -243,8 +243,9 @@ func (tx *Tx) reopen(c *store.Conversation) {
 func (tx *Tx) reopenWithoutRouting(c *store.Conversation) bool {
 	at := c.Assignment
 	team, _ := tx.Teams.Get(at.Team)
+	answered := tx.Has(feature.AnsweredOutboundIsRouted) && c.Messages.InboundMs != 0
 	switch {
-	case at.ReservedFor != 0, c.AwaitsRule(), at.Cause == store.CauseOutsideHours, at.State == store.StateOutbound && (tx.message.id != "" || tx.Has(feature.AnsweredOutboundIsRouted) && c.Messages.InboundMs != 0):
+	case at.ReservedFor != 0, c.AwaitsRule(), at.Cause == store.CauseOutsideHours, at.State == store.StateOutbound && (tx.message.id != "" || answered):
 		return false
 	case at.Cause == store.CauseExcluded && team.Removed:
 		return false

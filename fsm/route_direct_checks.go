@@ -3,7 +3,6 @@ package fsm
 import (
 	"cmp"
 
-	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -97,7 +96,7 @@ func (a directAssignment) failedChecks(s *store.State) agentChecks {
 	if !a.waiveOptional {
 		required |= directRoutes[a.route].optional
 	}
-	required &^= checksAddedAfter(s.FeatureLevel, a.route)
+	required &^= legacySkippedChecks(s, a.route)
 	return required & (a.failedStaticChecks(s, required) | a.failedPresenceChecks(s, required) | a.failedLimitChecks(s, required))
 }
 
@@ -105,7 +104,7 @@ func (a directAssignment) failedChecks(s *store.State) agentChecks {
 // one. If the agent passes, it serves those first and checks the limits again.
 func (a directAssignment) failedChecksInOrder(tx *Tx) agentChecks {
 	failed := a.failedChecks(tx.State)
-	if failed == 0 && yieldsToQueue(tx.FeatureLevel, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
+	if failed == 0 && !legacyIgnoresQueue(tx.State, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
 		return a.failedChecks(tx.State) & checkLimits
 	}
 	return failed
@@ -161,23 +160,4 @@ func failIf(condition bool, check agentChecks) agentChecks {
 		return check
 	}
 	return 0
-}
-
-// checksAddedAfter returns the checks that a route did not make yet at a feature level.
-func checksAddedAfter(level uint32, route directRoute) agentChecks {
-	switch {
-	case route == routeFallback && !feature.FallbackChecksAccess.ActiveAt(level), route == routeEscalation && !feature.EscalationChecksAccess.ActiveAt(level):
-		return checkAccessList
-	case route == routeClaim && !feature.QuotaBindsClaims.ActiveAt(level):
-		return checkQuota
-	case !feature.DirectRoutesCheckLimits.ActiveAt(level) && (route == routeRule || route == routeTransferred || route == routeMoved):
-		return checkLimits
-	default:
-		return 0
-	}
-}
-
-// yieldsToQueue reports whether, at a feature level, a route lets held-back conversations go first.
-func yieldsToQueue(level uint32, route directRoute) bool {
-	return feature.AllRoutesYieldToQueue.ActiveAt(level) || route != routeWriter && route != routeTransferred && route != routeMoved
 }

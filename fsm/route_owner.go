@@ -50,8 +50,9 @@ func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner st
 
 // absentOwnerMayTake reports whether the owner passes every check but presence.
 func (tx *Tx) absentOwnerMayTake(direct directAssignment) bool {
-	if direct.waiveOptional = true; !tx.Has(feature.OwnerYieldsToQueue) {
-		return direct.failedChecks(tx.State) == 0
+	direct.waiveOptional = true
+	if !tx.Has(feature.OwnerYieldsToQueue) {
+		return tx.legacyAbsentOwnerMayTake(direct)
 	}
 	return direct.failedChecksInOrder(tx) == 0
 }
@@ -257,7 +258,7 @@ const maxDeputies = 8
 // deputy, and the caller continues routing.
 func (tx *Tx) tryDeputy(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.EventType) bool {
 	deputy := tx.deputyOf(c, inbox, absent)
-	for deputy != 0 && tx.yieldToHeldBackSince7(inbox.Team, c, deputy) {
+	for deputy != 0 && tx.yieldToHeldBackIfEnabled(inbox.Team, c, deputy) {
 		deputy = tx.deputyOf(c, inbox, absent)
 	}
 	if deputy == 0 {

@@ -19,7 +19,10 @@ func (tx *Tx) assignToReplier(c *store.Conversation) store.Warnings {
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
 	by, known := actingAgent(tx.State, tx.actor)
 	free := c.Assignment.State != store.StateAssigned && c.Assignment.State != store.StateOutbound && c.Status != store.StatusClosed && !c.Lead
-	if !tx.Has(feature.AssignToReplier) || !known || !free || inbox.Rules.OnlyAnswers || !isAssignedByActing(tx.State, *c, by) {
+	if !tx.Has(feature.AssignToReplier) {
+		return 0
+	}
+	if !known || !free || inbox.Rules.OnlyAnswers || !isAssignedByActing(tx.State, *c, by) {
 		return 0
 	}
 	if failed := failedClaimChecks(tx.State, *c, by); failed&checkQuota != 0 || failed != 0 && c.Status != store.StatusSnoozed {
@@ -63,10 +66,16 @@ func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, ag
 // previous assignee is unavailable.
 func (tx *Tx) tryReopener(c *store.Conversation) bool {
 	by, known := actingAgent(tx.State, tx.actor)
-	if !tx.Has(feature.AssignToReopener) || !tx.reopens || !known || !isAssignedByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
+	if !tx.Has(feature.AssignToReopener) {
 		return false
 	}
-	if tx.isReopenerBarred(*c, by.Handle) || tx.Has(feature.ReopenerRespectsUnassigned) && reopensUnassigned(tx.State, c) {
+	if !tx.reopens || !known || !isAssignedByActing(tx.State, *c, by) || failedClaimChecks(tx.State, *c, by) != 0 {
+		return false
+	}
+	if tx.isReopenerBarred(*c, by.Handle) {
+		return false
+	}
+	if tx.Has(feature.ReopenerRespectsUnassigned) && reopensUnassigned(tx.State, c) {
 		return false
 	}
 	next := store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: c.Assignment.Team, Assignee: by.Handle, Individual: true}

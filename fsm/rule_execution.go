@@ -260,7 +260,8 @@ func (tx *Tx) trackManualDecision(rec *store.Record, c *store.Conversation) {
 		}
 		return
 	case rec.Event == store.ConversationSnoozed, rec.Event == store.ConversationIsClosed, rec.Event == store.ConversationReopened:
-		if isPerson(tx.State, rec.Actor) || tx.Has(feature.ExternalSnoozeIsManual) && rec.Event == store.ConversationSnoozed && isExternalPrincipal(rec.Actor) {
+		externalSnooze := tx.Has(feature.ExternalSnoozeIsManual) && rec.Event == store.ConversationSnoozed && isExternalPrincipal(rec.Actor)
+		if externalSnooze || isPerson(tx.State, rec.Actor) {
 			c.ManualSeq = rec.Seq
 		}
 	case rec.Event == store.ConversationPrioritized:

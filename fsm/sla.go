@@ -50,10 +50,11 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 		tx.awaitLaterReply(c, rec.Event == store.ConversationReopened || rec.Event == store.ConversationHandedOff)
 		return
 	}
+	reprioritized := tx.Has(feature.PriorityDeadlines) && rec.Event == store.ConversationPrioritized
 	if r.Owed && c.Status != store.StatusPending && c.Status != store.StatusClosed {
 		*r = store.ResponseWait{SinceMs: tx.NowMs, Later: r.Later}
 		tx.setDeadline(c)
-	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || rec.Event == store.ConversationPrioritized && tx.Has(feature.PriorityDeadlines) {
+	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || reprioritized {
 		tx.setDeadline(c) // the team, inbox or priority may have changed
 	}
 	if by, answered := responder(tx.State, rec, c); answered {

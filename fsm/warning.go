@@ -222,7 +222,10 @@ func unassignedCause(s *store.State, team store.Team, c *store.Conversation, tur
 func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Warnings {
 	c, _ := tx.Conversations.Get(handle)
 	team, inTeam := tx.Teams.Get(c.Assignment.Team)
-	if !tx.Has(feature.NoEligibleMemberWarnings) || !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
+	if !tx.Has(feature.NoEligibleMemberWarnings) {
+		return 0
+	}
+	if !inTeam || c.Assignment.State != store.StateWaiting && c.Assignment.State != store.StateManual {
 		return 0
 	}
 	switch teamIneligibilityCause(tx.State, team, c) {

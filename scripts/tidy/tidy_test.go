@@ -22,6 +22,7 @@ var rules = []struct {
 	{"pure_floats", checkPureFloats},
 	{"pure_order", checkPureMapIteration},
 	{"state_copies", checkStateCopies},
+	{"feature_levels", checkFeatureLevels},
 	{"panics", checkPanics},
 	{"exits", checkExits},
 	{"sleeps", checkSleeps},

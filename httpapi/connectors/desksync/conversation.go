@@ -134,7 +134,7 @@ func (v *conversationSync) syncAssignee(ctx context.Context, note *fsm.NoteMirro
 		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(atDesk)
 		return nil
 	case !tickets && v.wasChangedAtDesk(atDesk):
-		return v.applyDeskAssignee(ctx, note, atDesk)
+		return v.legacyApplyDeskAssignee(ctx, note, atDesk)
 	case !hasAccount:
 		equal()
 		note.Reason, note.Detail = NoDeskAccount, fmt.Sprintf("agent %s has no help desk account with the email address %s", v.agent.ID, cmp.Or(v.agent.Email, "(none)"))
@@ -167,30 +167,4 @@ func (v conversationSync) wasChangedAtDesk(atDesk string) bool {
 func (v conversationSync) describeUnknownAssignee(atDesk string) string {
 	colleague, _ := v.team.AgentByID(atDesk)
 	return fmt.Sprintf("help desk agent %s matches no Rondo agent with the email address %s", atDesk, cmp.Or(colleague.Email, "(none)"))
-}
-
-// applyDeskAssignee applies the help desk's assignee in Rondo, below feature.HelpDeskTickets.
-func (v conversationSync) applyDeskAssignee(ctx context.Context, note *fsm.NoteMirror, atDesk string) error {
-	agent, known := v.agentFor(atDesk)
-	note.There, note.Agent = atDesk, v.agent.ID
-	if atDesk != "" && !known {
-		note.Looked = true
-		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(atDesk)
-		return nil
-	}
-	holder := fsm.Expectation{Set: true, Agent: v.agent.ID}
-	var command fsm.Command = fsm.AssignConversation{Conversation: v.conversation.ID, Agent: agent.ID, IfAssignee: holder}
-	if atDesk == "" {
-		command = fsm.UnassignConversation{Conversation: v.conversation.ID, IfAssignee: fsm.Belief{Set: true, Agent: v.agent.ID}}
-	}
-	rejection, done := v.propose(ctx, command, v.actor())
-	if !done {
-		note.Again = true
-		if rejection != nil {
-			note.Reason, note.Detail = ChangeRejected, rejection.Detail
-		}
-		return nil
-	}
-	note.Looked, note.Agent = true, agent.ID
-	return nil
 }

@@ -38,7 +38,7 @@ func (v *Verifier) existingOwner(resource ownedResource) string {
 // checkAccountOwner checks a decision of the kind account_owner, or returns why it cannot.
 func (v *Verifier) checkAccountOwner(e *Event) uncheckableReason {
 	from, to := e.Data.OwnerFrom, v.agent(e.Data.Decision.recipient())
-	if from == nil && v.level9 {
+	if from == nil && v.has(checkableOwners) {
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but it names no account or colleague", to.id)
 		return ""
 	}
@@ -56,7 +56,7 @@ func (v *Verifier) checkAccountOwner(e *Event) uncheckableReason {
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the contact has the owner %s", to.id, own)
 	case named != "" && named != to.id:
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the owner of account %s is %s", to.id, saved.id, named)
-	case !known && !v.level9:
+	case !known && !v.has(checkableOwners):
 		v.owners[source] = to.id // later decisions must agree
 		return missingStart
 	case owner != to.id:

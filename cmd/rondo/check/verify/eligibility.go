@@ -150,7 +150,7 @@ func (v *Verifier) addPresenceReasons(s *eligibility, m *member, c *conversation
 	}
 	s.unknown |= reasonIf(c.Override.OnShift != "", skipOffShift)
 	if m.config != nil && m.config.Removed { // up to feature level 8, assign_to applied until the agent had left the team
-		s.must, s.may = s.must|reasonIf(v.level9, skipUnavailable), s.may|skipUnavailable
+		s.must, s.may = s.must|reasonIf(v.has(removedAgentUnavailable), skipUnavailable), s.may|skipUnavailable
 	}
 	switch {
 	case assignTo == "anyone":

@@ -27,7 +27,7 @@ type baselineAbsence struct {
 func (v *Verifier) leaveTeam(m *member, config *TeamConfig) {
 	m.teams = slices.DeleteFunc(m.teams, func(other *member) bool { return other == m })
 	m.team.dropCredits(func(c credit) bool { return c.member == m })
-	if v.level10 {
+	if v.has(formerMembersKeepCounts) {
 		m.rateCharges = slices.DeleteFunc(m.rateCharges, func(c rateCharge) bool { return c.ms < config.rateWindowStart(v.nowMs) })
 		m.team.former[m.id] = formerMember{m, v.nowMs}
 	}
@@ -36,7 +36,7 @@ func (v *Verifier) leaveTeam(m *member, config *TeamConfig) {
 // joinTeam returns a new member of t, with the counts that they had if they left recently. joined is
 // false if the history only now reveals a member who has been there.
 func (v *Verifier) joinTeam(t *team, id string, joined bool) *member {
-	m := &member{agent: v.agent(id), team: t, fullHistory: joined && (!v.level10 || t.ringKnown || v.nowMs > t.seenMs+formerMemberRetentionMs)}
+	m := &member{agent: v.agent(id), team: t, fullHistory: joined && (!v.has(formerMembersKeepCounts) || t.ringKnown || v.nowMs > t.seenMs+formerMemberRetentionMs)}
 	m.teams = append(m.teams, m)
 	if previous, found := t.former[id]; found && v.nowMs < previous.leftMs+formerMemberRetentionMs {
 		m.fullHistory, m.skips, m.total, m.drainState = previous.fullHistory, previous.skips, previous.total, previous.drainState
@@ -59,7 +59,7 @@ func (t *team) currentAndFormerMembers() []*member {
 
 // markMissedTurns marks the absent members who would have had the turn p.
 func (x *turnCheck) markMissedTurns(p pickResult) {
-	if !x.level10 || x.t.config.Rotation.OnReturn != "next" || x.shared || x.t.reordersOnTurn(x.key) {
+	if !x.has(returnCreditNeedsMissedTurn) || x.t.config.Rotation.OnReturn != "next" || x.shared || x.t.reordersOnTurn(x.key) {
 		return
 	}
 	totals := x.totalsForTurn()

@@ -117,11 +117,11 @@ func (v *Verifier) queuePosition(e *Event, c, previous *conversation) uint64 {
 	switch d := e.Data.Decision; {
 	case c.QueuedAt != 0:
 		return c.QueuedAt
-	case d.Trigger == "conversation.escalated" && !d.movesRing(), v.level10 && !previous.fullHistory && !previous.decided:
+	case d.Trigger == "conversation.escalated" && !d.movesRing(), v.has(strictQueueOrder) && !previous.fullHistory && !previous.decided:
 		return 0
-	case previous.State == "waiting" || previous.State == "offered" || v.level10 && previous.QueuedAt != 0:
+	case previous.State == "waiting" || previous.State == "offered" || v.has(strictQueueOrder) && previous.QueuedAt != 0:
 		return cmp.Or(previous.QueuedAt, e.Data.Seq)
-	case v.level10 && previous.reservedAt != 0:
+	case v.has(strictQueueOrder) && previous.reservedAt != 0:
 		return previous.reservedAt
 	default:
 		return e.Data.Seq
@@ -131,7 +131,7 @@ func (v *Verifier) queuePosition(e *Event, c, previous *conversation) uint64 {
 // takesSlotDirectly reports whether e is an automatic assignment without a turn that must keep to
 // queue order, because c needs one of a's slots.
 func (v *Verifier) takesSlotDirectly(e *Event, c *conversation, a *agent) bool {
-	return v.level10 && v.isDirectAssignment(e, c) && !c.closesOnAssignment() && c.countedFor != a
+	return v.has(strictQueueOrder) && v.isDirectAssignment(e, c) && !c.closesOnAssignment() && c.countedFor != a
 }
 
 // checkOvertaking checks that no conversation ahead of c was waiting for the agent who got c.
@@ -174,7 +174,7 @@ func (v *Verifier) isDirectAssignment(e *Event, c *conversation) bool {
 // checkDrainDelayedPriority checks that such a decision does not take an agent's last slot from a conversation of
 // higher priority that only the drain limit delays.
 func (v *Verifier) checkDrainDelayedPriority(e *Event, c *conversation, a *agent) {
-	if !v.level7 || !v.isDirectAssignment(e, c) || a.createdSeq == 0 || a.touched || !takesLastSlot(c, a) || v.capacityLimits(a, c)[0].open <= 0 {
+	if !v.has(directAssignmentsYield) || !v.isDirectAssignment(e, c) || a.createdSeq == 0 || a.touched || !takesLastSlot(c, a) || v.capacityLimits(a, c)[0].open <= 0 {
 		return
 	}
 	for _, m := range a.teams {

@@ -122,7 +122,7 @@ func (x *turnCheck) advanceRing(picks []pickResult) {
 	}
 	var moved []*member
 	for _, taken := range append(p.skipped, p) {
-		if taken.member != m || !x.level10 { // a skip in vain stays pending
+		if taken.member != m || !x.has(ignoredSkipStaysPending) { // a skip in vain stays pending
 			taken.skips = max(taken.skips-1, 0)
 		}
 		switch {

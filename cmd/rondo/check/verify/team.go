@@ -231,7 +231,7 @@ func (v *Verifier) updateMemberAttendance(m *member) {
 		m.dwelt = m.dwelt && !m.present
 	}
 	if present && !m.present {
-		if goesFirst && (m.missedTurn || !v.level10) && m.wasPresent && !m.config.Removed {
+		if goesFirst && (m.missedTurn || !v.has(returnCreditNeedsMissedTurn)) && m.wasPresent && !m.config.Removed {
 			t.addCredit(credit{m, nil, v.last.Data.Seq, v.nowMs + creditLifetimeMs, 0})
 		}
 		m.drains = m.drains || len(t.subqueues) > 0 || !t.queueKnown
@@ -252,7 +252,7 @@ func (t *team) endDraining() {
 
 func (c credit) spend(v *Verifier) {
 	t := c.member.team
-	if v.level10 && c.isForReturn() && slices.Contains(t.credits, c) {
+	if v.has(returnCreditCountsInTotal) && c.isForReturn() && slices.Contains(t.credits, c) {
 		c.member.addToTotal(v.nowMs, 1)
 	}
 	t.dropCredits(func(other credit) bool { return other == c })

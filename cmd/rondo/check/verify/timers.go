@@ -50,7 +50,7 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 
 // trackEarlyReturn notes a turn that gives c back to an agent at their comeback.
 func (v *Verifier) trackEarlyReturn(e *Event, c *conversation) {
-	if v.level7 && e.Data.Seq == v.comeback.seq && e.Data.Decision.recipient() == c.avoid {
+	if v.has(simultaneousTimers) && e.Data.Seq == v.comeback.seq && e.Data.Decision.recipient() == c.avoid {
 		v.returns = append(v.returns, earlyReturn{e, *c, v.comeback.dueMs})
 	}
 }

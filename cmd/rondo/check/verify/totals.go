@@ -62,7 +62,7 @@ func (v *Verifier) countDecisionInTotal(d *Decision, c *conversation) {
 // resetTotals clears the totals of a team that has selected fewest_given, or another period or time zone.
 func (v *Verifier) resetTotals(t *team, old *TeamConfig) {
 	now := t.config
-	if v.level10 && (old.Rotation.Strategy != now.Rotation.Strategy || old.Rotation.Period != now.Rotation.Period || old.TimeZone != now.TimeZone) {
+	if v.has(totalsResetOnChange) && (old.Rotation.Strategy != now.Rotation.Strategy || old.Rotation.Period != now.Rotation.Period || old.TimeZone != now.TimeZone) {
 		for _, m := range t.currentAndFormerMembers() {
 			m.total = periodTotal{}
 		}

@@ -191,7 +191,7 @@ func (x *turnCheck) firstCredit() (credit, bool) {
 		if x.uncheckable == dwellCredit && c.member.id == x.d.recipient() && c.isForReturn() != slices.Contains(x.d.Notes, "returned") {
 			continue // the order of the member's credits is unknown, so the note says which was used
 		}
-		if c.expiresMs > x.nowMs && (c.ring == nil || *c.ring == x.key) && x.canPick(c.member) && (!x.level10 || c.isForReturn() || x.hasOtherEligibleMember(c.member)) {
+		if c.expiresMs > x.nowMs && (c.ring == nil || *c.ring == x.key) && x.canPick(c.member) && (!x.has(refundCreditNeedsRival) || c.isForReturn() || x.hasOtherEligibleMember(c.member)) {
 			return c, true
 		}
 	}

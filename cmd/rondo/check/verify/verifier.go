@@ -36,9 +36,9 @@ type Verifier struct {
 	lastID   EventID
 	number   uint64 // of the newest numbered event; 0: the next number is unknown
 
-	// The feature levels whose guarantees are known to apply. A gap does not discard them.
+	// The feature levels whose guarantees are known to apply. A gap does not discard them. See has.
 	level7  bool
-	level10 bool // queue order also binds reserved conversations and assignments without a turn
+	level10 bool
 
 	clusterState
 	nowMs int64
@@ -107,9 +107,7 @@ func (v *Verifier) Add(e *Event) {
 		v.resetState()
 	default:
 		v.complete = v.complete || e.Data.Number == 1 && v.unchecked[oldFeatureLevel] == 0 && e.Type != "cluster.upgraded"
-		v.level7 = v.level7 || e.Data.FoundedAt >= 7
-		v.level9 = v.level9 || e.Data.FoundedAt >= 9
-		v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reservesForAgent() && e.Data.Routing.QueuedAt != 0
+		v.learnFeatureLevel(e)
 		v.applyEvent(e)
 	}
 	switch {

@@ -5,15 +5,16 @@ import (
 	"math"
 	"slices"
 
+	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
 
 // How queues and reservations were served below feature level 10, for replaying those entries.
 
-// serveQueueBeforeLevel10 is serveQueueForAgent. It decides at the start which lines the agent can
+// legacyServeQueueForAgent is serveQueueForAgent. It decides at the start which lines the agent can
 // take.
-func (tx *Tx) serveQueueBeforeLevel10(team store.Team, agent store.AgentHandle, trigger store.EventType) {
+func (tx *Tx) legacyServeQueueForAgent(team store.Team, agent store.AgentHandle, trigger store.EventType) {
 	q, waiting := tx.Queues.Get(team.Handle)
 	if !waiting {
 		return
@@ -103,17 +104,17 @@ func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trig
 	return false
 }
 
-// isServedBeforeUpToLevel9 is isServedBefore. A reserved conversation had no position, and was
+// legacyIsServedBefore is isServedBefore. A reserved conversation had no position, and was
 // compared by the start of its wait.
-func isServedBeforeUpToLevel9(a, b *store.Conversation) bool {
+func legacyIsServedBefore(a, b *store.Conversation) bool {
 	if a.Assignment.State == store.StateWaiting && b.Assignment.ReservedFor == 0 {
 		return a.QueueKey().Precedes(queueKeyOf(b))
 	}
 	return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Assignment.SinceMs, b.Assignment.SinceMs), cmp.Compare(a.Handle, b.Handle)) < 0
 }
 
-// nextReservedUpToLevel5 is nextReserved, which ignored priorities.
-func (tx *Tx) nextReservedUpToLevel5(agent store.AgentHandle, done map[store.ReservationClass]store.QueueKey) (store.Conversation, bool) {
+// legacyNextReserved is nextReserved, which ignored priorities.
+func (tx *Tx) legacyNextReserved(agent store.AgentHandle, done map[store.ReservationClass]store.QueueKey) (store.Conversation, bool) {
 	var next store.ConversationHandle
 	for at := (store.ReservationKey{Agent: agent}); ; at.Handle = math.MaxUint64 {
 		var ok bool
@@ -129,7 +130,7 @@ func (tx *Tx) nextReservedUpToLevel5(agent store.AgentHandle, done map[store.Res
 	}
 }
 
-// migrateReservationOrder runs when the feature level reaches feature.StrictQueueOrder. It gives each reserved
+// migrateReservationOrder runs when feature.StrictQueueOrder becomes active. It gives each reserved
 // conversation the position of the decision that reserved it. If that event has been deleted, the
 // conversation is older than any that has one.
 func (tx *Tx) migrateReservationOrder() {
@@ -139,5 +140,13 @@ func (tx *Tx) migrateReservationOrder() {
 		c.Assignment.QueueSeq = max(decided.Seq, 1)
 		c.Assignment = tx.reservedAssignment(&c, c.Assignment)
 		tx.Conversations.Put(c)
+	}
+}
+
+// legacyReviewFormerOwnerReservations is reviewFormerOwnerReservations, which covered all of the
+// agent's reservations.
+func (tx *Tx) legacyReviewFormerOwnerReservations(old store.Contact) {
+	if tx.Has(feature.OwnerChangeReviewsReservations) {
+		tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: old.Owner})
 	}
 }

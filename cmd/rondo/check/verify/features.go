@@ -1,0 +1,32 @@
+package verify
+
+// A feature is a guarantee of the server that the checks depend on. Its value is the feature level
+// that introduced it. The checker shares no code with the server, so it has its own list.
+type feature int
+
+const (
+	directAssignmentsYield      feature = 7  // An assignment without a turn lets a held-back conversation go first.
+	simultaneousTimers          feature = 7  // A colleague's timer of the same instant fires before an agent's comeback.
+	checkableOwners             feature = 9  // Events show who owns a contact or an account.
+	removedAgentUnavailable     feature = 9  // An agent who is being removed is unavailable in their remaining teams.
+	strictQueueOrder            feature = 10 // Queue order also binds reserved conversations and assignments without a turn.
+	formerMembersKeepCounts     feature = 10 // A member who leaves and rejoins keeps their counts.
+	returnCreditNeedsMissedTurn feature = 10 // A returning member goes next only if they missed a turn.
+	returnCreditCountsInTotal   feature = 10 // A turn on a return credit counts in the member's total.
+	refundCreditNeedsRival      feature = 10 // A refund's credit is spent only if another member could take the turn.
+	ignoredSkipStaysPending     feature = 10 // A planned skip stays pending if no one else could take the turn.
+	totalsResetOnChange         feature = 10 // Another strategy, period or time zone clears the totals.
+)
+
+// has reports whether the events so far show that f applies. Each level has its own evidence, and
+// that of a higher level does not stand in for it.
+func (v *Verifier) has(f feature) bool {
+	return f == 7 && v.level7 || f == 9 && v.level9 || f == 10 && v.level10
+}
+
+// learnFeatureLevel notes the levels that e is evidence of. A baseline is too; see loadBaseline.
+func (v *Verifier) learnFeatureLevel(e *Event) {
+	v.level7 = v.level7 || e.Data.FoundedAt >= 7
+	v.level9 = v.level9 || e.Data.FoundedAt >= 9
+	v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reservesForAgent() && e.Data.Routing.QueuedAt != 0
+}
