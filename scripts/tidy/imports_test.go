@@ -18,10 +18,11 @@ type importRow struct {
 var importTable = map[string]importRow{
 	"rotation":          {},
 	"fsm":               {code: []string{"rotation", "fsm/store", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}, tests: []string{"fsm/...", "scripts/released"}},
-	"fsm/store":         {code: []string{"rotation", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/fold", "fsm/peek", "fsm/sentence"}},
+	"fsm/store":         {code: []string{"rotation", "fsm/btree", "fsm/casefold", "fsm/domains", "fsm/feature", "fsm/fold", "fsm/peek", "fsm/sentence"}},
 	"fsm/btree":         {},
 	"fsm/casefold":      {},
-	"fsm/domains":       {},
+	"fsm/domains":       {code: []string{"fsm/feature"}},
+	"fsm/feature":       {},
 	"fsm/collation":     {},
 	"fsm/fold":          {},
 	"fsm/peek":          {},
@@ -114,6 +115,9 @@ func allowedImports(f *sourceFile) (name string, allowed []string) {
 	}
 	row := importTable[name]
 	allowed = slices.Clone(row.code)
+	if slices.Contains(allowed, "fsm/store") {
+		allowed = append(allowed, "fsm/feature") // the argument of State.Has
+	}
 	// Like tests, the OpenAPI generator is not linked into the binary.
 	if f.test || bytes.HasPrefix(f.source, []byte("//go:build openapi\n")) {
 		allowed = append(allowed, row.tests...)
