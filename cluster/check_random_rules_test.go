@@ -35,7 +35,7 @@ type ruleRunModel struct {
 	ended        bool
 }
 
-// randomRuleChecker judges the rules that drawnRules has drawn. What is in force it knows from
+// randomRuleChecker judges the rules that randomRuleWorkload has drawn. What is in force it knows from
 // the commands, and never from rows, editions or what a record says.
 type randomRuleChecker struct {
 	*logChecker

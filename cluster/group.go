@@ -24,7 +24,7 @@ type Timing struct {
 }
 
 // LANTiming is the default timing, for a single site. A silent leader is replaced within about a
-// second, and a dead process sooner (see earlyCandidate). Only with this timing do the timeouts
+// second, and a dead process sooner (see fastFailover). Only with this timing do the timeouts
 // adapt to latency.
 var LANTiming = Timing{300 * time.Millisecond, 300 * time.Millisecond, 300 * time.Millisecond, 50 * time.Millisecond}
 

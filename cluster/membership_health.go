@@ -31,7 +31,7 @@ type serverHealth struct {
 	healthySince time.Time // zero if unhealthy
 	respondedAt  time.Time
 	applied      uint64 // at its last response; 0: no response in this term
-	incarnation  uint64 // process id; see memberStats.Life
+	incarnation  uint64 // process id; see memberStats.Incarnation
 	lagSamples   lagSamples
 	replication  ReplicationStatus
 }

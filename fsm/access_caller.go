@@ -40,7 +40,7 @@ func NewCaller(s *store.State, actor string, token *store.Token) Caller {
 }
 
 // caller returns the caller of the command being applied. Its token counts only from
-// AccessSemantics on, so that older entries keep their meaning.
+// AccessFeatureLevel on, so that older entries keep their meaning.
 func (tx *Tx) caller() Caller {
 	if tx.Has(feature.CallerPermissions) && tx.Settings.Access {
 		if token, ok := tx.State.TokenByVia(tx.via); ok {

@@ -96,7 +96,7 @@ func (tx *Tx) startRedistribution(to store.Redistribution, departing store.Agent
 	tx.startJob(store.Job{Kind: store.JobRedistribute, Agent: departing, Trigger: store.AgentRedistributed, Redistribution: to})
 }
 
-// stepRedistributeJob runs one step of ChoreRedistribute. Accounts and contacts go first, so that
+// stepRedistributeJob runs one step of JobRedistribute. Accounts and contacts go first, so that
 // each conversation finds its new owner. If every successor has left in the meantime, the remaining
 // accounts and contacts stay.
 func (tx *Tx) stepRedistributeJob(job store.Job) (more bool) {

@@ -11,7 +11,7 @@ import (
 // The ranges of the limits that PutLimits sets.
 const (
 	MinKeyLimit = 1000
-	MaxKeyLimit = 1_000_000_000 // leaves room for the keys that are stored above the limit; see keyLog.base
+	MaxKeyLimit = 1_000_000_000 // leaves room for the keys that are stored above the limit; see idempotencyKeyLog.base
 
 	MinHistoryMiB = 16
 	MaxHistoryMiB = 1 << 20

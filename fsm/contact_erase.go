@@ -143,7 +143,7 @@ func (tx *Tx) startTextErasure(contact store.ContactHandle) {
 	}
 }
 
-// stepEraseTextsJob is one step of ChoreEraseTexts. After the contact's own texts it begins the same
+// stepEraseTextsJob is one step of JobEraseTexts. After the contact's own texts it begins the same
 // job for each contact that was merged into it; Resume is the next of their handles.
 func (tx *Tx) stepEraseTextsJob(c store.Job) (more bool) {
 	if !tx.takeStep() {
@@ -172,7 +172,7 @@ func (tx *Tx) startRepeatErasure() {
 	}
 }
 
-// stepRepeatErasureJob is one step of ChoreReerase. Resume is the handle of the next contact.
+// stepRepeatErasureJob is one step of JobReerase. Resume is the handle of the next contact.
 func (tx *Tx) stepRepeatErasureJob(c store.Job) (more bool) {
 	if !tx.takeStep() {
 		return false

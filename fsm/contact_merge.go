@@ -92,7 +92,7 @@ func (tx *Tx) moveToSurvivingContact(c store.Job, row store.Conversation) {
 	if tx.Has(feature.MergeClosesDuplicateLead) && row.Lead && row.Status != store.StatusClosed && asked && other.Status != store.StatusClosed {
 		tx.closeAsSideEffect(lessAdvancedLead(row, other))
 	}
-	if into.MergedInto != 0 { // the chain of merges is longer than SurvivorOf follows
+	if into.MergedInto != 0 { // the chain of merges is longer than MergeSurvivor follows
 		tx.startJob(store.Job{Kind: store.JobMerge, Trigger: store.ContactMerged, Contact: into.Handle})
 	}
 }

@@ -88,7 +88,7 @@ const DefaultReopenMs = 7 * store.DayMs
 // neverReopens is how a reopen period of 0 is stored, because a stored 0 means the default.
 const neverReopens = -1
 
-// reopenMs returns the value of InboxRules.ReopenMs.
+// reopenMs returns the value of InboxRouting.ReopenMs.
 func (a InboxAssignment) reopenMs() int64 {
 	switch ms := int64(store.ValueOr(a.ReopenWithinSeconds, DefaultReopenMs/1000)) * 1000; ms {
 	case DefaultReopenMs:

@@ -147,7 +147,7 @@ func (c ClaimConversation) isAllowed(tx *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || store.SupervisesTeam(team, by)
 }
 
-// handoverRules converts the team's settings to HandoverRules.
+// handoverRules converts the team's settings to ManualHandling.
 func (c PutTeam) handoverRules() (r store.ManualHandling) {
 	r.ByHand = c.AutoAssign != nil && !*c.AutoAssign
 	switch after := store.ValueOr(c.HeldAlertSeconds, store.DefaultHeldAlertSeconds); after {

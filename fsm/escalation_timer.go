@@ -156,14 +156,14 @@ func (tx *Tx) setEscalationTimer(c *store.Conversation) {
 	c.Escalation = &row
 }
 
-// startEscalationJobIfChanged starts ChoreEscalate if the team's escalations have changed.
+// startEscalationJobIfChanged starts JobEscalate if the team's escalations have changed.
 func (tx *Tx) startEscalationJobIfChanged(old, row store.Team) {
 	if !slices.Equal(old.Escalations, row.Escalations) || old.Removed && len(row.Escalations) > 0 {
 		tx.startJob(store.Job{Kind: store.JobEscalate, Team: row.Handle, Trigger: store.TeamChanged})
 	}
 }
 
-// stepEscalationJob runs one step of ChoreEscalate. It stores the job's new position, or deletes
+// stepEscalationJob runs one step of JobEscalate. It stores the job's new position, or deletes
 // the finished job.
 func (tx *Tx) stepEscalationJob(c store.Job) {
 	next, found := store.NextOpenConversation(tx.Conversations.ByTeam, uint32(c.Team), c.Resume)

@@ -102,7 +102,7 @@ func (tx *Tx) unassignForJob(c store.Job, row store.Conversation) {
 	tx.runRules()
 }
 
-// nextToReroute returns the next conversation for ChoreRehome.
+// nextToReroute returns the next conversation for JobRehome.
 func (tx *Tx) nextToReroute(c store.Job) (store.Conversation, bool) {
 	if team, _ := tx.Teams.Get(c.Team); !team.Removed {
 		return store.Conversation{}, false // the team was restored and serves its own queue

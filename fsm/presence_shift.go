@@ -65,7 +65,7 @@ func (tx *Tx) syncPresenceWithShifts(row store.Schedule, t store.ShiftChange, la
 }
 
 // continueShiftSync continues syncPresenceWithShifts. The timer holds the last agent processed and
-// the ShiftFlip.
+// the ShiftChange.
 func (tx *Tx) continueShiftSync(t store.Timer) {
 	if t.Ref == 0 {
 		tx.syncPresenceWithDuty(t.Agent)

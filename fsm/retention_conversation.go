@@ -208,7 +208,7 @@ func (tx *Tx) expireTombstones() {
 	}
 }
 
-// ConversationOrTombstoneByID is like EverConversation, but looks up an id.
+// ConversationOrTombstoneByID is like ConversationIncludingDeleted, but looks up an id.
 func ConversationOrTombstoneByID(s *store.State, id store.ConversationID) (store.Conversation, bool) {
 	if row, ok := s.Conversations.ByID(id); ok {
 		return row, true

@@ -66,7 +66,7 @@ func expireOldestSegment(r *store.Records, expired func(recordMs int64) bool) {
 			break
 		}
 		last, size := measureEntryRecords(oldest.Data, head.ID.Index)
-		if last.Compare(f.Last) > 0 { // otherwise it is the rest of an entry that ForgetOldest has hashed
+		if last.Compare(f.Last) > 0 { // otherwise it is the rest of an entry that DeleteOldestSegment has hashed
 			f.Last, f.Chain = last, sha256.Sum256(slices.Concat(f.Chain[:], oldest.Data[:size]))
 		}
 		oldest.Data, f.Offset = oldest.Data[size:], f.Offset+uint32(size)

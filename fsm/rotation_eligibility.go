@@ -147,7 +147,7 @@ func (r *conversationRing) Eligible(cursor rotation.Key) iter.Seq[rotation.Key] 
 
 // An assigneeCriteria is everything that a conversation requires of its assignee. The members who
 // meet a demand take turns separately: text identifies their cursor, if they have one (see
-// OwnRings).
+// MaxOwnRings).
 type assigneeCriteria struct {
 	state *store.State
 	text  string

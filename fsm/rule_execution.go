@@ -245,7 +245,7 @@ func (exec *ruleExecution) emitRunEvent(tx *Tx, event store.EventType, telling s
 // and that is the only loop through timers that no other limit ends.
 const MaxRounds = 100
 
-// trackManualDecision updates c.Willed from a record. The caller stores c.
+// trackManualDecision updates c.ManualDecisions from a record. The caller stores c.
 func (tx *Tx) trackManualDecision(rec *store.Record, c *store.Conversation) {
 	switch byRule := strings.HasPrefix(rec.Actor, rulePrincipal); {
 	case !byRule && rec.Actor != timerPrincipal:

@@ -60,7 +60,7 @@ func (tx *Tx) startResumeRunsJob(schedule store.ScheduleHandle, waits store.RunW
 	}
 }
 
-// stepRuleJob performs one step of ChoreRule: it fires the trigger for the next open conversation, or
+// stepRuleJob performs one step of JobRule: it fires the trigger for the next open conversation, or
 // resumes the next waiting run. It then stores the job's progress, or deletes the finished job.
 func (tx *Tx) stepRuleJob(c store.Job) {
 	next, found := c.NextRuleTarget(tx.State)

@@ -74,7 +74,7 @@ func (tx *Tx) fireNoReplyTriggers(handle store.ConversationHandle) {
 	tx.Conversations.Put(c)
 }
 
-// startReplyTimersJob starts ChoreReplyTimers if a rule has a new no-reply threshold, because
+// startReplyTimersJob starts JobReplyTimers if a rule has a new no-reply threshold, because
 // nothing else would set timers for customers who are already waiting. A threshold that has
 // already passed triggers immediately, unless a longer one was already triggered in the same
 // wait.
@@ -84,7 +84,7 @@ func (tx *Tx) startReplyTimersJob(row, old store.Rule) {
 	}
 }
 
-// stepReplyTimersJob runs one step of ChoreReplyTimers, inbox by inbox. It ends early if no no-reply
+// stepReplyTimersJob runs one step of JobReplyTimers, inbox by inbox. It ends early if no no-reply
 // rule is published any longer.
 func (tx *Tx) stepReplyTimersJob(c store.Job) {
 	inbox, handle, found := nextAwaitingReply(tx.State, c.Inbox, c.Resume)

@@ -196,7 +196,7 @@ func nextOrphanedRun(s *store.State, rule store.RuleHandle) (store.RuleRun, bool
 	return run, ok && !s.Editions.Has(rule, run.Version)
 }
 
-// stepOrphanedRunsJob performs one step of ChoreDisowned. A conversation that was left to the run is
+// stepOrphanedRunsJob performs one step of JobDisowned. A conversation that was left to the run is
 // routed normally.
 func (tx *Tx) stepOrphanedRunsJob(c store.Job) {
 	run, found := nextOrphanedRun(tx.State, c.Rule)

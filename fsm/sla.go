@@ -181,14 +181,14 @@ func (tx *Tx) handleDeadlineTimer(handle store.ConversationHandle) {
 	}
 }
 
-// startDeadlineJobIfChanged starts ChoreDeadlines if a change of target moves deadlines.
+// startDeadlineJobIfChanged starts JobDeadlines if a change of target moves deadlines.
 func (tx *Tx) startDeadlineJobIfChanged(was, now store.ServiceLevel, trigger store.EventType) {
 	if !was.SameDeadlines(now) {
 		tx.startJob(store.Job{Kind: store.JobDeadlines, Trigger: trigger})
 	}
 }
 
-// stepDeadlineJob runs one step of ChoreDeadlines. Snoozed conversations catch up when they wake.
+// stepDeadlineJob runs one step of JobDeadlines. Snoozed conversations catch up when they wake.
 func (tx *Tx) stepDeadlineJob(job store.Job) (more bool) {
 	next, found := store.NextOpenConversation(tx.Conversations.Marks, store.MarkPhase, job.Resume)
 	c, _ := tx.Conversations.Get(store.ConversationHandle(next))

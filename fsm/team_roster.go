@@ -291,7 +291,7 @@ func (tx *Tx) isOverSeatBudget() bool {
 	return tx.Has(feature.SeatBudget) && tx.seatBudget.spent >= store.SeatsPerEntry
 }
 
-// stepSyncMembersJob is ChoreReseat. It reads the groups as they are now, so one job covers any
+// stepSyncMembersJob is JobSyncMembers. It reads the groups as they are now, so one job covers any
 // number of changes.
 func (tx *Tx) stepSyncMembersJob(job store.Job) (more bool) {
 	if tx.isOverSeatBudget() || !tx.takeStep() {

@@ -24,7 +24,7 @@ var update = flag.Bool("update", false, "rewrite the generated files; scripts/ge
 // the commands and their documentation:
 //
 //	# a comment
-//	given agents A, B available                   who is there; see given_test.go
+//	given agents A, B available                   who is there; see transcript_format_test.go
 //	> agent.put {"id":"chris","name":"Chris"}     an entry with one command
 //	& agent.put {"id":"uk","name":"UK"}           another command in the same entry
 //	> @agent:mallory #key1 conversation.close {}  who asks, and under which key

@@ -53,7 +53,7 @@ func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// cancelResumeCallsJob cancels an unfinished ChoreCalls from an earlier command.
+// cancelResumeCallsJob cancels an unfinished JobCalls from an earlier command.
 func (tx *Tx) cancelResumeCallsJob() {
 	for _, c := range slices.Collect(tx.Chores.All()) {
 		if c.Kind == store.JobCalls {
@@ -62,7 +62,7 @@ func (tx *Tx) cancelResumeCallsJob() {
 	}
 }
 
-// stepResumeCallsJob runs one step of ChoreCalls: it releases or drops the webhook call of the next
+// stepResumeCallsJob runs one step of JobCalls: it releases or drops the webhook call of the next
 // waiting run.
 func (tx *Tx) stepResumeCallsJob(c store.Job) {
 	key, found := tx.Runs.Pending.Next(store.PendingRunKey{Waits: store.PendingWebhook, Run: store.RunHandle(c.Resume)})
@@ -86,7 +86,7 @@ func (tx *Tx) stepResumeCallsJob(c store.Job) {
 	run, _ := tx.Runs.Get(key.Run)
 	step, known := run.CurrentWebhookStep(tx.State)
 	switch {
-	case !known: // its rule was removed, and ChoreDisowned ends the run
+	case !known: // its rule was removed, and JobDisowned ends the run
 	case run.Pending.Call <= c.Seq:
 		tx.failWebhookAttempt(run, step, store.WebhookDropped, 0)
 	case run.Pending.Held:

@@ -86,7 +86,7 @@ func TestEveryRouteChecksRoles(t *testing.T) {
 	requested := 0
 	for _, rt := range routes {
 		if rt.Path == "/v1/access/stop" {
-			continue // it would let everybody in; TestStopAccess asks it
+			continue // it would let everybody in
 		}
 		right := fsm.PermissionInfoOf(fsm.Permission(rt.Permission))
 		for role := range store.RoleCount {

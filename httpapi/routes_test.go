@@ -25,7 +25,7 @@ func TestRouteTable(t *testing.T) {
 			t.Errorf("%s: the permission %q is not of the form noun.verb", name, rt.Permission)
 		}
 		if right := fsm.PermissionInfoOf(fsm.Permission(rt.Permission)); right.Description == "" {
-			t.Errorf("%s: nobody has the right %s; give it a row in package fsm, right.go", name, rt.Permission)
+			t.Errorf("%s: nobody has the right %s; give it a row in package fsm, access_permission_table.go", name, rt.Permission)
 		}
 		if command, ok := commandOf(rt); ok && string(fsm.PermissionOf(command)) != rt.Permission {
 			t.Errorf("%s needs %s, and its command %T needs %s", name, rt.Permission, command, fsm.PermissionOf(command))

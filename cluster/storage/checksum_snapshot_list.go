@@ -49,7 +49,7 @@ func openSnapshotChecksums(stable raft.StableStore) (*snapshotChecksums, error) 
 	return s, nil
 }
 
-// forID returns the sums of an id. A MemDisk gives two snapshots of one index the same id.
+// forID returns the sums of an id. A memdisk.Disk gives two snapshots of one index the same id.
 func (s *snapshotChecksums) forID(id string) []snapshotChecksum {
 	return slices.DeleteFunc(slices.Clone(*s.list.Load()), func(sum snapshotChecksum) bool { return sum.ID != id })
 }

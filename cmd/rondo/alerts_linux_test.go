@@ -32,7 +32,7 @@ import (
 var simulatedAlerts = []struct{ alert, why, series string }{
 	{"RondoKeysNearLimit", "it takes eight million changes", `rondo_keys 8.5e+06`},
 	{"RondoLimitApproaching", "it takes hundreds of thousands of messages", `rondo_limit_reached_in_seconds{limit="idempotency_keys"} 3600`},
-	{"RondoStatesNotCompared", "the leader begins a comparison for as long as it leads", `rondo_states_compared_age_seconds 9000`},
+	{"RondoStatesNotCompared", "the leader begins comparisons throughout its term", `rondo_states_compared_age_seconds 9000`},
 	{"RondoBackupTooOld", "a backup has to be a day old", `rondo_backup_last_success_timestamp_seconds 1`},
 	{"RondoWebhookBehind", "an event has to wait for an hour", `rondo_webhook_oldest_event_seconds 7200`},
 	{"RondoClusterTimeOff", "it would disturb the other faults; TestAdviceOnTime causes it", `rondo_cluster_time_offset_seconds 7200`},

@@ -17,7 +17,7 @@ import (
 // domains or a fixed owner. Otherwise its owner is derived from the owners of its contacts
 // (account_colleagues.go), so erasing or merging a contact leaves nothing to clean up.
 //
-// Read account_route.go for routing, and account_put.go and account_settings.go for the commands.
+// In package fsm, read route_owner.go for routing, and account.go for the commands.
 
 // AccountID and AccountHandle identify a saved account.
 type (

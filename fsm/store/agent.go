@@ -49,8 +49,8 @@ type Agent struct {
 
 	Calendar *AbsenceCalendar `cbor:"26,keyasint,omitempty" since:"5"` // nil: none; copy on write
 
-	MissedOffers uint32 `cbor:"181,keyasint,omitempty" since:"10"` // in a row; see offer_missed.go
-	Suspended    bool   `cbor:"182,keyasint,omitempty" since:"10"` // see agent_suspend.go
+	MissedOffers uint32 `cbor:"181,keyasint,omitempty" since:"10"` // in a row; see offer.go
+	Suspended    bool   `cbor:"182,keyasint,omitempty" since:"10"` // see agent.go
 }
 
 // Agents is the table of agents.

@@ -6,7 +6,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// refuseMove decides for every command whether a conversation may be reassigned, so that all
+// rejectReassignment decides for every command whether a conversation may be reassigned, so that all
 // ways of taking or assigning one follow the same rules.
 
 // A ReassignPolicy determines who may take a conversation from its assignee and choose the new one.

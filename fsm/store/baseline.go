@@ -66,7 +66,7 @@ type BaselineTeam struct {
 	Team       TeamHandle
 	Ring       []BaselineMember
 	Partial    bool // the state exceeds maxTeamBytes, so rate windows, cursors and credits are left out
-	Restricted bool // see noteTurn
+	Restricted bool // see recordMemberTurn
 	Cursors    []BaselineCursor
 	Credits    []BaselineCredit
 }

@@ -162,7 +162,7 @@ type loadCounters struct {
 	Changes *loadChangeLog
 }
 
-// loadChangeLog lists the shares gained and lost since the last watchLimits. It is only recorded while
+// loadChangeLog lists the shares gained and lost since the last processLoadChanges. It is only recorded while
 // an entry is applied.
 type loadChangeLog struct {
 	recording bool

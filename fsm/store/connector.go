@@ -146,7 +146,7 @@ type ConversationLink struct {
 	Conversation ConversationHandle `cbor:"3,keyasint"`
 	Seq          uint64             `cbor:"4,keyasint"` // of the command that made it
 
-	Status string         `cbor:"70,keyasint,omitempty" since:"7"` // the ticket status that was last followed; see TicketAt
+	Status string         `cbor:"70,keyasint,omitempty" since:"7"` // the ticket status that was last followed; see FindTicket
 	AtMs   int64          `cbor:"71,keyasint,omitempty" since:"7"` // the help desk's time of that status
 	Kept   RecordPosition `cbor:"72,keyasint,omitempty" since:"7"` // the decision that reopened it for an ineligible assignee
 

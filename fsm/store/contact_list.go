@@ -25,7 +25,7 @@ const (
 	propertyRegion
 	propertyBlocked // only blocked contacts, which are few
 	propertyUnknown
-	propertyWord // see contact_search.go
+	propertyWord // a word for the contact search
 )
 
 // propertyKeys yields the contact's index keys. A merged or erased contact has none.

@@ -43,18 +43,18 @@ type Conversation struct {
 
 	Deferred *DeferredMessage `cbor:"65,keyasint,omitempty" since:"7"` // a rule's assignment message, until there is an assignee
 
-	ManualDecisions // 36 and 37; see rule_overruled.go
+	ManualDecisions // 36 and 37; see rule_execution.go
 
 	SleepsOn bool `cbor:"51,keyasint,omitempty" since:"3"` // if snoozed: customer messages do not wake it
 
-	MadeOwner bool `cbor:"93,keyasint,omitempty" since:"8"` // the assignee owns the contact because of this assignment; see noteOwner
+	MadeOwner bool `cbor:"93,keyasint,omitempty" since:"8"` // the assignee owns the contact because of this assignment; see addOwnershipNotes
 
 	Writer AgentHandle `cbor:"50,keyasint,omitempty" since:"3"` // first writer of an outbound conversation, until it is assigned
 
 	Response ResponseWait `cbor:"55,keyasint,omitzero" since:"7"` // see sla.go
 
 	Relaxation    *Relaxation `cbor:"100,keyasint,omitempty" since:"8"` // nil unless its skills relax; copy on write
-	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see accountFirst
+	AwaitsAccount InboxHandle `cbor:"101,keyasint,omitempty" since:"8"` // the inbox under whose setting its account had no owner, or one to wait for; see tryAccountOwnerForQueued
 
 	FormerAssignees []AgentHandle `cbor:"170,keyasint,omitempty" since:"10"` // under fewest_given: who has had it, sorted; copy on write
 }
@@ -66,7 +66,7 @@ type MessageStats struct {
 	OutboundMs   int64  `cbor:"3,keyasint,omitempty"` // last message to the customer
 	FirstReplyMs int64  `cbor:"4,keyasint,omitempty"` // first reply to a customer message
 
-	ReplyWait // 5 to 7; see no_reply.go
+	ReplyWait // 5 to 7; see rule_no_reply.go
 
 	ReturnedMs int64 `cbor:"155,keyasint,omitempty" since:"8"` // last message from the customer that reopened it
 }

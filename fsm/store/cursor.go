@@ -243,7 +243,7 @@ func (m Member) PendingSkips() uint32 {
 // SetSkips sets how many turns the member skips.
 func (m *Member) SetSkips(n uint32) { m.Skips, m.MoreSkips = n > 0, uint8(max(n, 1)-1) }
 
-// ApplyPlannedSkips implements passSkips for any type that holds a turn. without computes the next turn
+// ApplyPlannedSkips implements pickPastSkips for any type that holds a turn. without computes the next turn
 // with the given agents left out. ApplyPlannedSkips also returns the skipped turns.
 func ApplyPlannedSkips[T any](first T, turn func(T) rotation.Turn, skips func(agent uint32) bool, without func(out []uint32) T) (taken T, passed []T) {
 	var out []uint32

@@ -66,7 +66,7 @@ var AgentKindNames = []string{"person", "shared", "bot"}
 
 func (k AgentKind) String() string { return enumName(AgentKindNames, int(k)) }
 
-// A Role determines what a principal may read and change; see right.go.
+// A Role determines what a principal may read and change; see access_permission_table.go.
 type Role uint8
 
 const (

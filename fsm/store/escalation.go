@@ -12,7 +12,7 @@ type EscalationStep struct {
 	Priority  uint8             `cbor:"6,keyasint,omitempty"` // for EscalatePriority
 	OnlyFirst bool              `cbor:"7,keyasint,omitempty"` // only for the first assignment since it was opened
 
-	Clock ScheduleHandle `cbor:"8,keyasint,omitempty" since:"3"` // only count time while this schedule is open; see working_hours.go
+	Clock ScheduleHandle `cbor:"8,keyasint,omitempty" since:"3"` // only count time while this schedule is open; see schedule.go
 }
 
 // An EscalationTrigger is the condition that an escalation step times.

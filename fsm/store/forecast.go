@@ -88,7 +88,7 @@ func (s *State) firstByCredit(team Team, cursor Cursor, n int, skips map[uint32]
 	return list
 }
 
-// turnWithSkips is passSkips for a forecast. It returns the members who skipped the turn, and
+// turnWithSkips is pickPastSkips for a forecast. It returns the members who skipped the turn, and
 // uses up one skip of each.
 func turnWithSkips(skips map[uint32]uint32, ring rotation.Ring, next func(rotation.Ring) rotation.Turn) (turn rotation.Turn, out []uint32) {
 	turn, passed := ApplyPlannedSkips(next(ring), func(t rotation.Turn) rotation.Turn { return t }, func(agent uint32) bool { return skips[agent] > 0 },

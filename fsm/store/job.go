@@ -17,8 +17,8 @@ type Job struct {
 
 	// The contact whose conversations the job processes, and the inbox where it resumes.
 	Contact       ContactHandle `cbor:"9,keyasint,omitempty"`
-	Inbox         InboxHandle   `cbor:"10,keyasint,omitempty"` // 9 and 10; see contact_chore.go
-	RuleJobParams               // 20 to 25; see rule_chore.go
+	Inbox         InboxHandle   `cbor:"10,keyasint,omitempty"` // 9 and 10; see contact_merge.go
+	RuleJobParams               // 20 to 25; see rule_job.go
 
 	WithinLimits bool `cbor:"30,keyasint,omitempty" since:"6"` // for JobOwner: no request chose the owner, so capacity applies
 

@@ -39,7 +39,7 @@ type Member struct {
 
 	Total MemberTotal `cbor:"111,keyasint,omitzero" since:"8"` // see totals.go
 
-	LastTurn RecordID `cbor:"34,keyasint,omitzero" since:"6"` // orders members by how long they have waited; see noteTurn
+	LastTurn RecordID `cbor:"34,keyasint,omitzero" since:"6"` // orders members by how long they have waited; see recordMemberTurn
 }
 
 // ReturnState is the member state for teams whose on_return is next.

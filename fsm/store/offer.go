@@ -314,7 +314,7 @@ func (w OfferFilter) yieldIfMatches(from OfferHandle, find func() (Offer, bool))
 // conversation (see leave), or the agent may no longer take it. The agent does not count as
 // having declined, and the conversation moves to the next agent in the same entry.
 //
-// reviewOffer is called in the middle of other changes, so it only marks the offer, which
+// markOfferIfStale is called in the middle of other changes, so it only marks the offer, which
 // prevents acceptance. rearm withdraws marked offers at the end of the command. If there are
 // many, each costs a step and later entries finish the rest.
 

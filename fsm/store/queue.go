@@ -220,7 +220,7 @@ type backlogIndexes struct {
 	unassignedAge Index[unassignedAgeKey, Conversation]
 	running       Counter[teamInboxKey, Conversation] // see ResponseWait.IsRunning
 	overdue       Counter[teamInboxKey, Conversation] // see ResponseWait.IsOverdue
-	open          Counter[teamInboxKey, Conversation] // see LoadKeyOf
+	open          Counter[teamInboxKey, Conversation] // see LoadKey
 	blocks        Counter[queueBlock, Conversation]
 }
 

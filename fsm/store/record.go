@@ -39,7 +39,7 @@ type Record struct {
 
 	Owner AgentHandle `cbor:"162,keyasint,omitempty" since:"9"` // see describeOwner
 
-	FeatureLevel uint32 `cbor:"170,keyasint,omitempty" since:"10"` // see describeFeatureLevel
+	FeatureLevel uint32 `cbor:"170,keyasint,omitempty" since:"10"` // see fillRecordFeatureLevel
 
 	LaterReply bool `cbor:"184,keyasint,omitempty" since:"10"` // for a service level's outcome: see Response.Later
 }
@@ -142,7 +142,7 @@ type RoutingInputs struct {
 	Desk     InboxHandle        `cbor:"7,keyasint,omitempty" since:"6"` // the inbox named for replies
 	Lead     bool               `cbor:"8,keyasint,omitempty" since:"6"`
 	Refunded string             `cbor:"9,keyasint,omitempty" since:"6"`  // for turn.refunded: the restriction of the turn
-	Paused   []AgentHandle      `cbor:"10,keyasint,omitempty" since:"6"` // see withPaused
+	Paused   []AgentHandle      `cbor:"10,keyasint,omitempty" since:"6"` // see withPausedMembers
 
 	ChargedMs int64 `cbor:"11,keyasint,omitempty" since:"7"` // for turn.refunded: when the turn counted towards a rate limit
 

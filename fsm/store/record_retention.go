@@ -15,7 +15,7 @@ import (
 // segments are therefore deleted regardless of age. Forgotten.Early counts them, and a retried
 // request then gets its outcome without the decision.
 //
-// Records also expire by age if Settings.History is set; see history_retention.go.
+// Records also expire by age if Settings.History is set; see retention_history.go.
 
 // DefaultRecordBytes is the default of Settings.RecordBytes. Records are held in memory and in
 // every snapshot. At about 200 bytes per uncompressed decision, this is room for five million.

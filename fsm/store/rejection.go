@@ -205,6 +205,7 @@ func (c *Validator) Add(pointer, code, format string, args ...any) {
 // Err returns a Rejection that lists the collected errors, or nil if there are none.
 func (c *Validator) Err() error { return c.ErrWithReason(Invalid) }
 
+// ErrWithReason is like Err, but the Rejection has the given reason instead of Invalid.
 func (c *Validator) ErrWithReason(reason RejectionReason) error {
 	if len(c.Fields) == 0 {
 		return nil

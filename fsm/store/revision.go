@@ -34,7 +34,7 @@ type Revision struct {
 }
 
 // Revisions is the table of revisions. It holds contacts' names and addresses, so erasing a
-// contact must call DeleteOf.
+// contact must call DeleteOfResource.
 type Revisions struct {
 	Table[revisionKey, Revision]
 	expiry Table[RecordID, revisionExpiry] // of the archived rows; derived

@@ -117,7 +117,7 @@ type RuleVersion struct {
 	Version uint64     `cbor:"2,keyasint"`
 	Body    RuleBody   `cbor:"3,keyasint"`
 
-	// Publisher limits the conversations that the version runs on; nil: no limit. See reach_rules.go.
+	// Publisher limits the conversations that the version runs on; nil: no limit. See rule_publish.go.
 	Publisher *TokenScope `cbor:"4,keyasint,omitempty" since:"6"`
 }
 

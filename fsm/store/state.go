@@ -110,7 +110,7 @@ type Meta struct {
 // Settings are cluster-wide settings. They are replicated because they affect outcomes.
 type Settings struct {
 	MaxKeys     uint64 `cbor:"1,keyasint"`
-	RecordBytes uint64 `cbor:"2,keyasint,omitempty"` // 0: DefaultRecordBytes; see forgetRecords
+	RecordBytes uint64 `cbor:"2,keyasint,omitempty"` // 0: DefaultRecordBytes; see deleteExpiredRecords
 
 	LimitsRevision uint64 `cbor:"140,keyasint,omitempty" since:"8"` // Seq of the last change of these two limits; 0: never
 

@@ -15,7 +15,7 @@ import (
 // AuditConfig sets the retention of the audit log, which is always enabled.
 type AuditConfig struct {
 	KeepDays   int    `toml:"keep_days"`   // 0: keep indefinitely
-	ArchiveDir string `toml:"archive_dir"` // see audit.Rule
+	ArchiveDir string `toml:"archive_dir"` // see audit.Retention
 }
 
 // maxAuditDays is a hundred years.

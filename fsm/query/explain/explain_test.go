@@ -207,10 +207,10 @@ func TestEveryEnumValueHasText(t *testing.T) {
 	eachEnumValue(store.AssignmentCause.String, func(c store.AssignmentCause, w string) { missing("fsm/store/cause.go", w, sentence(c.Sentence())) })
 	eachEnumValue(store.DecisionNote.String, func(n store.DecisionNote, w string) { missing("fsm/store/cause.go", w, sentence(n.Sentence())) })
 	eachEnumValue(rotation.Verdict.String, func(v rotation.Verdict, w string) { missing("rotation/verdict.go", w, v.Phrase()) })
-	eachEnumValue(store.RingOrder.String, func(_ store.RingOrder, w string) { missing("sentences.go", w, orders[w]) })
+	eachEnumValue(store.RingOrder.String, func(_ store.RingOrder, w string) { missing("decision_texts.go", w, orders[w]) })
 	eachEnumValue(store.DecisionKind.String, func(_ store.DecisionKind, w string) {
 		if _, known := kinds[w]; !known {
-			t.Errorf("there is nothing to say of %q: add a sentence in sentences.go", w)
+			t.Errorf("there is nothing to say of %q: add a sentence in decision_texts.go", w)
 		}
 	})
 	for word := range arrivals {

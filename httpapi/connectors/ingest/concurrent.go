@@ -14,7 +14,7 @@ import (
 // outage a provider may send a thousand messages in one request and time out within seconds.
 const maxConcurrentCustomers = 32
 
-// IngestConcurrently is t.Take for large batches. It processes customers concurrently and keeps each
+// IngestConcurrently is t.Ingest for large batches. It processes customers concurrently and keeps each
 // customer's messages in order. The cluster of t must be safe for concurrent use.
 func IngestConcurrently(ctx context.Context, t Ingester, c store.Connector, events []connectors.Event) error {
 	customers := groupByCustomer(events)

@@ -2,7 +2,7 @@
 // assignment and availability changes at a help desk.
 //
 //	channel, err := ingest.ChannelOf(connector)
-//	err = taker.Take(ctx, connector, events) // nil means that all are committed
+//	err = ingester.Ingest(ctx, connector, events) // nil means that all are committed
 //
 // Events may be submitted again, in any order. Each has an idempotency key that the cluster
 // remembers for a day.

@@ -86,7 +86,7 @@ func putPublicHosts(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return rest.ProposeAndRender(a, c, command, func(d rest.Applied) (publicHostsView, error) { return viewPublicHosts(a, d.State), nil })
 }
 
-// AllowsHost reports whether the nodes may call a URL. Unlike webhookAllowed, it also sees the hosts
+// AllowsHost reports whether the nodes may call a URL. Unlike WebhookAllowed, it also sees the hosts
 // that earlier lines of a dry run have allowed.
 func AllowsHost(a *rest.API, target string) bool {
 	if a.WebhookAllowed != nil && a.WebhookAllowed(target) {

@@ -91,10 +91,10 @@ type rotationConfig struct {
 	OfferPauseSeconds int64 `json:"offer_pause_seconds"`
 	// After how many expired offers in a row an agent is set to away. 0 means never, and events omit it.
 	PauseAfterMissed *uint32 `json:"pause_after_missed,omitempty"`
-	Period           string `json:"period"`       // The calendar period over which `fewest_given` evens out totals.
-	CountManual      bool   `json:"count_manual"` // Whether `fewest_given` counts claims and manual assignments.
-	CountOwned       bool   `json:"count_owned"`  // Whether `fewest_given` counts assignments to a contact's or account's owner, or to a last assignee.
-	MaxCatchUp       uint32 `json:"max_catch_up"` // How many assignments a member can catch up on under `fewest_given`.
+	Period           string  `json:"period"`       // The calendar period over which `fewest_given` evens out totals.
+	CountManual      bool    `json:"count_manual"` // Whether `fewest_given` counts claims and manual assignments.
+	CountOwned       bool    `json:"count_owned"`  // Whether `fewest_given` counts assignments to a contact's or account's owner, or to a last assignee.
+	MaxCatchUp       uint32  `json:"max_catch_up"` // How many assignments a member can catch up on under `fewest_given`.
 }
 
 // A fallbackView is what happens when no member is eligible.

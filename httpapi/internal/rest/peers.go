@@ -28,7 +28,7 @@ type Neighbours interface {
 // The first byte of a request between nodes is its type. These values must never change.
 const (
 	peerListKeys   = 'w' // returns the ids of the node's encryption keys
-	peerExportKeys = 'k' // takes the address of a keyring.Traveller; returns the packed keys
+	peerExportKeys = 'k' // takes the address of a keyring.ExchangeKey; returns the packed keys
 	peerFetchKeys  = 'f' // takes a node id; fetches that node's keys
 	peerServeHTTP  = 's' // takes an HTTP request; returns the response
 )

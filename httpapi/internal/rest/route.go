@@ -31,7 +31,7 @@ type Route struct {
 	Kind       routeKind
 	Method     string
 	Path       string
-	Permission string   // required permission; see fsm/right.go
+	Permission string   // required permission; see fsm/access_permission_table.go
 	Query      []string // query parameters, in addition to those of its kind
 	Action
 	RouteDoc

@@ -298,7 +298,7 @@ func (o *joinOptions) requestCredentials(ctx context.Context, trust *tls.Config,
 
 // nodeIDSuffix derives four characters from a key, so that a retry chooses the same node id.
 func nodeIDSuffix(key crypto.Signer) string {
-	public, _ := x509.MarshalPKIXPublicKey(key.Public()) // NewRequest has encoded it before
+	public, _ := x509.MarshalPKIXPublicKey(key.Public()) // NewCSR has encoded it before
 	return fmt.Sprintf("%x", public[len(public)-2:])
 }
 
