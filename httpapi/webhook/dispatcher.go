@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"maps"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -113,8 +114,15 @@ func (c *Dispatcher) startDueRequests(ctx context.Context) (delay time.Duration)
 	if c.freeSlots() <= 0 {
 		return 0
 	}
+	// Copy before taking the view: an attempt that ends during this pass is still due in the view.
+	c.mu.Lock()
+	started := maps.Clone(c.inFlight)
+	c.mu.Unlock()
 	view := c.cluster.Latest()
 	for due := range fsm.DueWebhooks(view) {
+		if _, ok := started[due.WebhookTry]; ok {
+			continue
+		}
 		left := min(due.Timeout, time.Duration(due.EndMs-view.NowMs)*time.Millisecond)
 		if left <= 0 || !c.markInFlight(due) {
 			continue // expired attempts are ended by the state's timer; others wait for capacity
