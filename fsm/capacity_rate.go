@@ -71,20 +71,15 @@ func (tx *Tx) refundRateLimit(rec store.Record) {
 }
 
 // handleRateWindowEnd re-evaluates a member after an assignment has left the rate window.
-func (tx *Tx) handleRateWindowEnd(team store.Team, handle store.AgentHandle) {
-	m, ok := tx.Members.Lookup(team.Handle, handle)
-	if !ok {
+func (tx *Tx) handleRateWindowEnd(t store.Timer) {
+	if _, ok := tx.Members.Lookup(t.Team, t.Agent); !ok {
 		return
 	}
-	if team.Rate.Period != 0 {
+	if team := tx.timerTeam(t); team.Rate.Period != 0 {
 		tx.renewQuotas(team)
 		return
 	}
-	agent, _ := tx.Agents.Get(handle)
-	if tx.updateEligibility(team, m, agent) {
-		tx.serveQueueAfterTimer(team, handle, store.WindowPassed)
-	}
-	tx.serveReservations(handle, store.WindowPassed)
+	tx.recheckMember(t, store.WindowPassed)
 }
 
 // renewQuotas lifts all limits that have ended in a team, and in the teams that compete for the same

@@ -54,7 +54,7 @@ func (tx *Tx) startWrapUp(team store.Team, handle store.AgentHandle) {
 	tx.Timers.Put(agent.WrapUpTimer())
 	tx.emit(store.Record{Event: store.WrapUpStarted, Agent: handle, EventDetails: store.EventDetails{UntilMs: untilMs}}, nil)
 	for other := range tx.Members.TeamsOf(handle) {
-		if m, _ := tx.Members.Lookup(other, handle); m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance {
+		if m, _ := tx.Members.Lookup(other, handle); m.Verdict.AllowsDirectAssignment() {
 			m.Verdict = rotation.WrapUp
 			tx.Members.Put(m)
 		}

@@ -188,8 +188,7 @@ func (tx *Tx) isInDwellTime(team store.Team, row *store.Member, agent store.Agen
 	tx.Timers.Delete(row.SettledTimer())
 	was := row.Verdict
 	row.SettledMs = 0
-	if team.DwellMs == 0 || team.Rotation.AssignTo == rotation.AssignToAnyone ||
-		isPresentVerdict(was) {
+	if team.DwellMs == 0 || team.Rotation.AssignTo == rotation.AssignToAnyone || was.IsPresent() {
 		return false
 	}
 	due := agent.Presence.SinceMs + team.DwellMs
@@ -199,14 +198,4 @@ func (tx *Tx) isInDwellTime(team store.Team, row *store.Member, agent store.Agen
 	row.SettledMs = due
 	tx.Timers.Put(row.SettledTimer())
 	return true
-}
-
-// endDwellTime re-evaluates a member whose dwell time has ended.
-func (tx *Tx) endDwellTime(agent store.Agent, handle store.TeamHandle) {
-	team, _ := tx.Teams.Get(handle)
-	m, ok := tx.Members.Lookup(handle, agent.Handle)
-	if ok && tx.updateEligibility(team, m, agent) {
-		tx.serveQueueAfterTimer(team, agent.Handle, store.PresenceChanged)
-	}
-	tx.serveReservations(agent.Handle, store.PresenceChanged)
 }

@@ -73,7 +73,7 @@ func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPic
 	}
 	for _, seat := range passed {
 		m, _ := tx.Members.Lookup(team.Handle, store.AgentHandle(seat.Agent))
-		if !isPresentVerdict(m.Verdict) && !m.MissedTurn && demand.allows(m.Agent) && score(seat.Agent) <= score(ch.Next.Agent) {
+		if !m.Verdict.IsPresent() && !m.MissedTurn && demand.allows(m.Agent) && score(seat.Agent) <= score(ch.Next.Agent) {
 			m.MissedTurn = true
 			tx.Members.Put(m)
 		}
@@ -84,7 +84,7 @@ func (tx *Tx) markMissedTurns(team store.Team, c *store.Conversation, ch turnPic
 // is set to, and revokes it if the member leaves again. before is the previous row, and row is not
 // stored yet.
 func (tx *Tx) updateReturnCredit(team store.Team, before, row store.Member) store.Member {
-	could, can := isPresentVerdict(before.Verdict), isPresentVerdict(row.Verdict)
+	could, can := before.Verdict.IsPresent(), row.Verdict.IsPresent()
 	if could && !can || team.Rotation.OnReturn != store.GoNext {
 		row = tx.dropReturnCredit(row)
 	}

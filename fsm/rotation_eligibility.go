@@ -24,7 +24,7 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 		tx.resetRateTimer(&row, team) // the rate window still matters for policy overrides
 	case tx.isInDwellTime(team, &row, agent):
 	default:
-		came := !isPresentVerdict(m.Verdict)
+		came := !m.Verdict.IsPresent()
 		if came && !m.Draining && team.Rotation.DrainsInBatches() && hasQueuedFor(tx.State, team, m.Agent, 0) {
 			row.Draining, row.Allowance = true, team.Rotation.DrainBurst
 		}
@@ -32,7 +32,7 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 	}
 	row.Verdict = tx.State.MemberVerdict(team, agent, row, store.PolicyOverride{})
 	row = tx.updateReturnCredit(team, m, row)
-	if isPresentVerdict(row.Verdict) && !isPresentVerdict(m.Verdict) {
+	if row.Verdict.IsPresent() && !m.Verdict.IsPresent() {
 		tx.markTeamStaffed(team.Handle)
 	}
 	if row != m {
@@ -42,15 +42,20 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 	return row.Verdict == rotation.Eligible && m.Verdict != rotation.Eligible || hasQueuedOverrides(tx.State, team.Handle)
 }
 
-// isPresentVerdict reports whether v means that the member is present, and at most busy. Getting a
-// free slot therefore does not count as returning.
-func isPresentVerdict(v rotation.Verdict) bool {
-	switch v {
-	case rotation.Eligible, rotation.DrainAllowance, rotation.AtCapacity, rotation.RateLimited, rotation.Offered, rotation.WrapUp:
-		return true
-	default:
-		return false
+// recheckMemberAt sets a timer that re-evaluates a member. Use it for a skip reason that compares a
+// deadline with the state's time. The timer is harmless if the deadline moves or the member
+// leaves, so nothing cancels it.
+func (tx *Tx) recheckMemberAt(m store.Member, dueMs int64) {
+	tx.Timers.Put(store.Timer{DueMs: dueMs, Kind: store.TimerRecheck, Team: m.Team, Agent: m.Agent})
+}
+
+// recheckMember re-evaluates the member of a timer, and assigns the work that waited for them.
+func (tx *Tx) recheckMember(t store.Timer, trigger store.EventType) {
+	team := tx.timerTeam(t)
+	if m, ok := tx.Members.Lookup(t.Team, t.Agent); ok && tx.updateEligibility(team, m, tx.timerAgent(t)) {
+		tx.serveQueueAfterTimer(team, t.Agent, trigger)
 	}
+	tx.serveReservations(t.Agent, trigger)
 }
 
 // isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the

@@ -134,7 +134,10 @@ func (a directAssignment) failedPresenceChecks(s *store.State, required agentChe
 		return 0
 	}
 	m, _ := s.Members.Lookup(a.team, a.agent)
-	limit := failIf(m.Verdict == rotation.RateLimited, checkQuota) | failIf(m.Verdict == rotation.WrapUp, checkWrapUp)
+	limit := failIf(m.Verdict.KeepsOwnConversation(), checkQuota)
+	if m.Verdict == rotation.WrapUp {
+		limit = checkWrapUp
+	}
 	return failIf(limit&^directRoutes[a.route].always == 0, checkAvailable)
 }
 

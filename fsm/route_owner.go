@@ -72,7 +72,7 @@ func (tx *Tx) isAvailableForTeam(team store.TeamHandle, handle store.AgentHandle
 
 func isAvailableIn(s *store.State, team store.TeamHandle, handle store.AgentHandle) bool {
 	if m, member := s.Members.Lookup(team, handle); member {
-		return m.Verdict == rotation.Eligible || m.Verdict == rotation.DrainAllowance
+		return m.Verdict.AllowsDirectAssignment()
 	}
 	agent, ok := s.Agents.GetUnlessRemoved(handle)
 	return ok && !agent.Pending && !agent.Suspended && agent.Presence.Status == rotation.StatusAvailable

@@ -148,7 +148,6 @@ var gatedEnumValues = map[string]uint32{
 	"event turn.skip_cancelled": 2,
 	"note skip_in_vain":         2,
 	"decision deputy":           3,
-	"verdict skipping":          2,
 	"event access.started":      2,
 	"event access.stopped":      2,
 	"event token.changed":       2,
@@ -226,8 +225,6 @@ var gatedEnumValues = map[string]uint32{
 	"note fewest_given":                      8,
 	"note not_in_total":                      10,
 	"note claim_uses_quota":                  10,
-	"verdict wrap_up":                        8,
-	"verdict ahead":                          8,
 	"word of rules customer_silent":          8,
 
 	"word of rules contact.account":       8,
@@ -257,6 +254,5 @@ var gatedEnumValues = map[string]uint32{
 	"role integration":         10,
 	"note not_reopened":        10,
 	"notice paused":            10,
-	"verdict suspended":        10,
 	"cause agent_suspended":    10,
 }

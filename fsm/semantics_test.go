@@ -64,7 +64,8 @@ func TestFeatureLevelCatalog(t *testing.T) {
 			if !slices.Contains(released, resource) && !taggedWord.MatchString(resource) {
 				t.Errorf("%q is new, but feature level %d is released. Declare it as level %d: "+
 					"for a field, add a since tag; for a command, use registerCommandSince in fsm/commands.go; "+
-					"for an enum value, event, cause, note, verdict or warning, add a row to gatedEnumValues in fsm/semantics.go; "+
+					"for an enum value, event, cause, note or warning, add a row to gatedEnumValues in fsm/semantics.go; "+
+					"for a verdict, correct its row in rotation/verdict.go; "+
 					"for a table, add one to laterTables. If MaxFeatureLevel in fsm/store/feature_level.go is lower, raise it", resource, n, next)
 			}
 		}
@@ -111,7 +112,7 @@ func wireCatalog(t *testing.T) map[string]uint32 {
 	lists := enumerations()
 	lists["warning"] = store.Warnings(math.MaxUint32).Names()
 	for v := rotation.Eligible; v.String() != "unknown"; v++ {
-		lists["verdict"] = append(lists["verdict"], v.String())
+		add("verdict "+v.String(), v.FeatureLevel())
 	}
 	for list, words := range lists {
 		for _, word := range words {

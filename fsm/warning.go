@@ -92,7 +92,7 @@ func (tx *Tx) inboxRotationWarnings(team store.Team, inbox store.Inbox) store.Wa
 		if !tx.State.InboxAllowsAgent(inbox, store.AgentHandle(s.Agent)) {
 			continue
 		}
-		if s.Verdict == rotation.Eligible || s.Verdict == rotation.DrainAllowance {
+		if s.Verdict.AllowsDirectAssignment() {
 			return 0
 		}
 		w = store.WarnTeamUnavailable

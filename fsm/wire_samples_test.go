@@ -4,6 +4,8 @@ import (
 	"encoding/hex"
 	"maps"
 	"reflect"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/rondohq/rondo/fsm/store"
@@ -128,4 +130,101 @@ func init() {
 	maps.Copy(laterRecords, map[string]store.Record{
 		"record of a priority": {ID: store.RecordID{Index: 7, N: 1}, Actor: "agent:boss", Event: store.ConversationPrioritized, Conversation: 3, EventDetails: store.EventDetails{Priority: 9}},
 	})
+}
+
+var plainSettingsType = reflect.TypeFor[store.PlainTeamSettings]()
+
+type sampledField struct {
+	of   reflect.Type
+	name string
+}
+
+// handWrittenSamples returns the samples, and the fields that at least one of them sets.
+func handWrittenSamples() (all []any, filled map[sampledField]bool) {
+	all = []any{lostRejection, *laterRecords["record of an undo"].Decision, *laterRecords["record of a rule"].Decision, sampleRejection, conditionalEntry().Items[0].If,
+		*amendingEntry().Items[0].Amends, sampleRecord, sampleGroupRecord, *sampleRecord.Decision, sampleEntry(samples[0]).Items[0]}
+	all = slices.AppendSeq(slices.AppendSeq(all, maps.Values(sampleRows())), maps.Values(laterRows))
+	for _, c := range slices.AppendSeq(slices.Clone(samples), maps.Values(laterSamples)) {
+		all = append(all, c)
+	}
+	for _, rec := range laterRecords {
+		all = append(all, rec)
+	}
+	filled = map[sampledField]bool{}
+	for _, v := range all {
+		for field, value := range reflect.ValueOf(v).Fields() {
+			if !value.IsZero() {
+				filled[sampledField{reflect.TypeOf(v), field.Name}] = true
+			}
+		}
+	}
+	return all, filled
+}
+
+// A generatedSample is a command or row in which only one field is set.
+type generatedSample struct {
+	name  string // in wire.golden
+	field sampledField
+	value any
+}
+
+// generatedSamples returns a sample for each field of a command or row that has a since tag and
+// holds a number, a switch or a text. wire.golden pins those that have no hand-written sample.
+func generatedSamples() (list []generatedSample) {
+	written, _ := handWrittenSamples()
+	add := func(subject string, typ reflect.Type) {
+		if !slices.ContainsFunc(written, func(v any) bool { return reflect.TypeOf(v) == typ }) {
+			return // a type's first sample is written by hand
+		}
+		for _, field := range reflect.VisibleFields(typ) {
+			if field.Tag.Get(sinceTag) == "" || len(field.Index) > 1 && typ.Field(field.Index[0]).Type != plainSettingsType {
+				continue
+			}
+			if sample := reflect.New(typ).Elem(); setSampleValue(sample.FieldByIndex(field.Index)) {
+				number, _, _ := strings.Cut(field.Tag.Get("cbor"), ",")
+				list = append(list, generatedSample{"field " + number + " of " + subject, sampledField{typ, field.Name}, sample.Interface()})
+			}
+		}
+	}
+	for _, r := range registrations {
+		add(r.name, r.typ)
+	}
+	for table := range reflect.TypeFor[store.State]().Fields() {
+		if all, ok := table.Type.MethodByName("All"); ok {
+			add(strings.ToLower(table.Name), all.Type.Out(0).In(0).In(0)) // iter.Seq[row]
+		}
+	}
+	return list
+}
+
+// setSampleValue gives a scalar a value other than zero, and reports whether v is a scalar.
+func setSampleValue(v reflect.Value) bool {
+	switch {
+	case v.Kind() == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		return setSampleValue(v.Elem())
+	case v.Kind() == reflect.Bool:
+		v.SetBool(true)
+	case v.Kind() == reflect.String:
+		v.SetString("a")
+	case v.CanInt():
+		v.SetInt(1)
+	case v.CanUint():
+		v.SetUint(1)
+	}
+	return !v.IsZero()
+}
+
+// TestGeneratedSamplesRoundTrip fails if two fields have one number, because the library then drops both.
+func TestGeneratedSamplesRoundTrip(t *testing.T) {
+	list := generatedSamples()
+	if !slices.ContainsFunc(list, func(s generatedSample) bool { return s.name == "field 111 of team.put" }) {
+		t.Error("wrap_up_seconds has no generated sample")
+	}
+	for _, s := range list {
+		got := reflect.New(s.field.of)
+		if err := store.DecMode.Unmarshal(store.Encode(s.value), got.Interface()); err != nil || !reflect.DeepEqual(got.Elem().Interface(), s.value) {
+			t.Errorf("%s (%s) is lost in encoding (%v): give it an unused CBOR number", s.name, s.field.name, err)
+		}
+	}
 }

@@ -323,7 +323,14 @@ func TestWireIsForEver(t *testing.T) {
 		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), ": ")
 		golden[name] = value
 	}
-	for _, line := range goldenLines() {
+	lines := goldenLines()
+	_, filled := handWrittenSamples()
+	for _, s := range generatedSamples() {
+		if !filled[s.field] || golden[s.name] != "" {
+			lines = append(lines, [2]string{s.name, hex.EncodeToString(store.Encode(s.value))})
+		}
+	}
+	for _, line := range lines {
 		name, value := line[0], line[1]
 		switch want, known := golden[name]; {
 		case !known && *update:
@@ -348,10 +355,6 @@ func TestWireIsForEver(t *testing.T) {
 // TestEveryCommandHasASample with every field set, so that none is forgotten in
 // the golden file.
 func TestEveryCommandHasASample(t *testing.T) {
-	var all []any
-	for _, c := range samples {
-		all = append(all, c)
-	}
 	for _, r := range registrations {
 		found := false
 		for _, c := range samples {
@@ -361,37 +364,15 @@ func TestEveryCommandHasASample(t *testing.T) {
 			t.Errorf("there is no sample of %s: add one, and its golden line", r.name)
 		}
 	}
-	for _, c := range laterSamples {
-		all = append(all, c)
-	}
-	for _, row := range sampleRows() {
-		all = append(all, row)
-	}
-	for _, row := range laterRows {
-		all = append(all, row)
-	}
-	for _, c := range laterSamples {
-		all = append(all, c)
-	}
-	for _, rec := range laterRecords {
-		all = append(all, rec)
-	}
-	// A field that came later stands in a sample of its own: golden lines do not change.
-	filled := map[string]bool{}
-	all = append(all, lostRejection, *laterRecords["record of an undo"].Decision, *laterRecords["record of a rule"].Decision, sampleRejection, conditionalEntry().Items[0].If, *amendingEntry().Items[0].Amends, sampleRecord, sampleGroupRecord, *sampleRecord.Decision, sampleEntry(samples[0]).Items[0])
-	for _, v := range all {
-		value := reflect.ValueOf(v)
-		for i := range value.NumField() {
-			name := fmt.Sprintf("%T.%s", v, value.Type().Field(i).Name)
-			filled[name] = filled[name] || !value.Field(i).IsZero()
-		}
+	all, filled := handWrittenSamples()
+	for _, s := range generatedSamples() {
+		filled[s.field] = true
 	}
 	for _, v := range all {
-		value := reflect.ValueOf(v)
-		for i := range value.NumField() {
-			field := value.Type().Field(i)
-			if !filled[fmt.Sprintf("%T.%s", v, field.Name)] && field.Tag.Get("cbor") != "-" && field.Name != "_" && field.Name != "Workspace" && field.Name != "Strategy" && field.Name != "If" && field.Name != "Amends" {
-				t.Errorf("the sample of %T leaves %s empty", v, field.Name)
+		for field := range reflect.TypeOf(v).Fields() {
+			exempt := field.Tag.Get("cbor") == "-" || field.Type == plainSettingsType || slices.Contains([]string{"_", "Workspace", "Strategy", "If", "Amends"}, field.Name)
+			if !filled[sampledField{reflect.TypeOf(v), field.Name}] && !exempt {
+				t.Errorf("the sample of %T leaves %s empty: add a sample to fsm/wire_samples_test.go", v, field.Name)
 			}
 		}
 	}

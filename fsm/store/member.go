@@ -268,9 +268,9 @@ func (r teamRing) After(cursor rotation.Key) iter.Seq[rotation.Seat] {
 //
 // Package rotation adds busier, for the least_open strategy. For fewest_given it becomes ahead.
 //
-// Most reasons do not depend on the conversation. MemberVerdict computes them and rejudge stores the
+// Most reasons do not depend on the conversation. MemberVerdict computes them and updateEligibility stores the
 // verdict with the member, so that a turn does not have to evaluate every member. The type
-// judged computes the other reasons when a turn is taken, and all reasons for a conversation
+// conversationRing computes the other reasons when a turn is taken, and all reasons for a conversation
 // with a policy override.
 
 // MemberVerdict returns a member's verdict under the team's policy and override.

@@ -189,14 +189,11 @@ func (s *State) PausedMembers(team Team, c *Conversation, everyone bool) []Agent
 		if c.WasOffered(agent) || stored && m.Verdict == rotation.Eligible {
 			return !c.WasOffered(agent)
 		}
-		switch s.MemberVerdictFor(team, c, m) {
-		case rotation.DrainAllowance, rotation.Settling, rotation.OffShift, rotation.RateLimited:
-			return false
-		case rotation.Eligible: // a stored verdict is only updated at the end of the command
-			return !stored
-		default:
-			return true
+		verdict := s.MemberVerdictFor(team, c, m)
+		if verdict == rotation.Eligible {
+			return !stored // a stored verdict is only updated at the end of the command
 		}
+		return !verdict.EndsByTimer()
 	}))
 }
 

@@ -237,9 +237,7 @@ func (l ServiceLevel) TargetFor(priority uint8) PriorityTarget {
 // IsTeamAttended reports whether any member of the team is at work.
 func (s *State) IsTeamAttended(team TeamHandle) bool {
 	for seat := range s.Members.Ring(team).After(rotation.Key{}) {
-		switch seat.Verdict {
-		case rotation.Away, rotation.InBreak, rotation.Unavailable, rotation.NotOnboarded, rotation.Suspended:
-		default:
+		if !seat.Verdict.IsAbsent() {
 			return true
 		}
 	}

@@ -36,6 +36,8 @@ type Team struct {
 	Zone     *TimeZone `cbor:"110,keyasint,omitempty" since:"8"` // of quotas and totals; never modified in place
 	WrapUpMs int64     `cbor:"111,keyasint,omitempty" since:"8"`
 
+	PlainTeamSettings // CBOR keys from 200
+
 	Unattended bool `cbor:"26,keyasint,omitempty"` // the fallback agent is absent too, and supervisors have been notified
 
 	LastSuccessor AgentHandle `cbor:"140,keyasint,omitempty" since:"10"` // the member who last got a leaver's contact or account

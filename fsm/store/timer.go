@@ -44,8 +44,9 @@ const (
 
 	TimerDeadline TimerKind = 130 // the deadline for a first response has passed
 
-	TimerRelax  TimerKind = 136 // a queued conversation's next step of relaxation is due
-	TimerWrapUp TimerKind = 141 // an agent's wrap-up time ends
+	TimerRelax   TimerKind = 136 // a queued conversation's next step of relaxation is due
+	TimerWrapUp  TimerKind = 141 // an agent's wrap-up time ends
+	TimerRecheck TimerKind = 142 // a member's skip reason may have ended
 
 	TimerFormerMember TimerKind = 150 // a former member's counts expire
 )

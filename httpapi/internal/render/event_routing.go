@@ -134,6 +134,7 @@ type teamRouting struct {
 	Rotation rotationConfig           `json:"rotation"`
 	teamRules
 	teamLimits
+	store.PlainTeamSettings
 	Offsets []utcOffset `json:"utc_offsets,omitempty"` // The offsets of `time_zone` that the cluster uses, in order.
 }
 
@@ -217,7 +218,7 @@ func decodeConfiguration[V any](r store.Revision, view func(V) eventConfiguratio
 
 func viewTeamRouting(v *store.State, row store.Team, r store.Revision) *teamRouting {
 	team, weights := ViewTeamWithMembers(v, row, nil), v.WeightsAtRevision(row, r)
-	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, nil}
+	shown := &teamRouting{agentIDs(v, r.RingOrder()), map[store.AgentID]uint32{}, team.Rotation, team.teamRules, team.teamLimits, row.PlainTeamSettings, nil}
 	if row.Rotation.PauseAfterMissed == 0 {
 		shown.Rotation.PauseAfterMissed = nil // nodes of older releases send the same event
 	}

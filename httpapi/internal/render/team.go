@@ -22,6 +22,7 @@ type TeamView struct {
 
 	teamRules
 	teamLimits
+	store.PlainTeamSettings
 
 	Warnings []WarningView `json:"warnings,omitempty"` // Warnings about the change. Omitted if there are none.
 }
@@ -143,8 +144,8 @@ func ViewTeamWithMembers(v *store.State, row store.Team, seats []store.AgentHand
 			AutoAssign: !row.ByHand, HeldAlertSeconds: row.HeldAlertSeconds(),
 			AssignmentMessage: OrNull(row.Greeting), Escalations: viewEscalations(v, row.Escalations), ServiceLevel: viewServiceLevel(v, row.ServiceLevel),
 		},
-		teamLimits: viewTeamLimits(v, row),
-		Rotation:   viewRotationConfig(v, row.Rotation), Revision: row.Revision}
+		teamLimits: viewTeamLimits(v, row), PlainTeamSettings: store.ShowUnsetSettings(row.PlainTeamSettings),
+		Rotation: viewRotationConfig(v, row.Rotation), Revision: row.Revision}
 }
 
 func viewRotationConfig(v *store.State, r store.Rotation) rotationConfig {
