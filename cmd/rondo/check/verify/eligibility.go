@@ -58,6 +58,38 @@ func reasonIf(condition bool, r skipReasons) skipReasons {
 	return 0
 }
 
+// A TeamConfig is a team's ring and settings.
+type TeamConfig struct {
+	Ring         []string       `json:"ring"`
+	Weights      map[string]int `json:"weights"`
+	Rotation     Rotation       `json:"rotation"`
+	AutoAssign   bool           `json:"auto_assign"`
+	DwellSeconds int64          `json:"dwell_seconds"`
+	Capacity     Capacity       `json:"capacity"`
+	Rate         Rate           `json:"rate"`
+	Offsets      []Offset       `json:"utc_offsets"`
+	TimeZone     string         `json:"time_zone"`
+}
+
+// A member is an agent in a team.
+type member struct {
+	*agent
+	team        *team
+	skips       int // pending
+	total       periodTotal
+	fullHistory bool         // everything since the member joined is known
+	rateCharges []rateCharge // automatic assignments that count towards the rate limit, oldest first
+
+	lastTurn    EventID // of the event of their last turn; see ordersByLastTurn
+	refundedSeq uint64  // the last command that returned rate allowance
+
+	// What decides whether the member has returned.
+	present, wasPresent bool // the team's policy admits the agent's status now, and did at some time
+	dwelt               bool // an earlier dwell time may have delayed or prevented a return
+	missedTurn          bool // during this absence
+	drainState
+}
+
 // An eligibility is what the events say about a member's eligibility for one conversation.
 type eligibility struct {
 	must skipReasons // these apply

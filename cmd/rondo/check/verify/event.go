@@ -135,19 +135,6 @@ type Configuration struct {
 	} `json:"group"`
 }
 
-// A TeamConfig is a team's ring and settings.
-type TeamConfig struct {
-	Ring         []string       `json:"ring"`
-	Weights      map[string]int `json:"weights"`
-	Rotation     Rotation       `json:"rotation"`
-	AutoAssign   bool           `json:"auto_assign"`
-	DwellSeconds int64          `json:"dwell_seconds"`
-	Capacity     Capacity       `json:"capacity"`
-	Rate         Rate           `json:"rate"`
-	Offsets      []Offset       `json:"utc_offsets"`
-	TimeZone     string         `json:"time_zone"`
-}
-
 // A Rate limits the automatic assignments per member in a sliding window or a calendar period.
 type Rate struct {
 	Limit         int            `json:"limit"`

@@ -58,25 +58,6 @@ type team struct {
 	uncountedMs int64 // when an assignment last could not be added to the totals
 }
 
-// A member is an agent in a team.
-type member struct {
-	*agent
-	team        *team
-	skips       int // pending
-	total       periodTotal
-	fullHistory bool         // everything since the member joined is known
-	rateCharges []rateCharge // automatic assignments that count towards the rate limit, oldest first
-
-	lastTurn    EventID // of the event of their last turn; see ordersByLastTurn
-	refundedSeq uint64  // the last command that returned rate allowance
-
-	// What decides whether the member has returned.
-	present, wasPresent bool // the team's policy admits the agent's status now, and did at some time
-	dwelt               bool // an earlier dwell time may have delayed or prevented a return
-	missedTurn          bool // during this absence
-	drainState
-}
-
 // drainState is the state of a member who has returned to a queue.
 type drainState struct {
 	drains   bool  // returned to a queue that has not been empty since

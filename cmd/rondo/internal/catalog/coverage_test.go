@@ -12,11 +12,13 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// An apiSchema is the part of an OpenAPI schema that describes nesting.
+// An apiSchema is the part of an OpenAPI schema that the catalog depends on.
 type apiSchema struct {
 	Ref         string      `yaml:"$ref"`
 	AllOf       []apiSchema `yaml:"allOf"`
 	Description string
+	Type        string
+	Maximum     uint64
 	Properties  map[string]apiSchema
 }
 
@@ -29,6 +31,19 @@ type apiDocument struct {
 		}
 	}
 	Components struct{ Schemas map[string]apiSchema }
+}
+
+func readAPIDocument(t *testing.T) *apiDocument {
+	t.Helper()
+	data, err := os.ReadFile("../../../../httpapi/openapi.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var doc apiDocument
+	if err := yaml.Unmarshal(data, &doc); err != nil {
+		t.Fatal(err)
+	}
+	return &doc
 }
 
 // resolve follows references to the schema that has the properties.
@@ -63,14 +78,7 @@ func (d *apiDocument) fieldsWithoutRow(s apiSchema, at string, rows []Field) []s
 // TestEveryFieldHasARow: a field without a row has no flag, and apply and export do not
 // support it.
 func TestEveryFieldHasARow(t *testing.T) {
-	data, err := os.ReadFile("../../../../httpapi/openapi.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var doc apiDocument
-	if err := yaml.Unmarshal(data, &doc); err != nil {
-		t.Fatal(err)
-	}
+	doc := readAPIDocument(t)
 	exempt := []string{
 		"contact /conversations", // an option of one request, which is not stored
 		"connector /secrets",     // read from the sources in ConnectorSecrets

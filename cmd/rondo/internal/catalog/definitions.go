@@ -43,7 +43,7 @@ var (
 		},
 		Columns: groupColumns, Sorts: byID,
 	}
-	Team  = &Resource{Name: "team", Plural: "teams", Fields: teamFields, Columns: teamColumns, Sorts: byID}
+	Team  = &Resource{Name: "team", Plural: "teams", Fields: append(teamFields, plainTeamFields...), Columns: teamColumns, Sorts: byID}
 	Inbox = &Resource{
 		Name: "inbox", Plural: "inboxes", Fields: inboxFields, Columns: inboxColumns, Sorts: byID,
 		Filters: []string{"channel", "team"},

@@ -97,6 +97,9 @@ export const de: Texts = {
     closed: "Geschlossen",
   },
 
+  // By JSON field, such as example_seconds: { name: "Beispiel", hint: "Ein ganzer Satz." }.
+  plainSettings: {},
+
   reason: {
     away: "abwesend",
     in_break: "in der Pause",

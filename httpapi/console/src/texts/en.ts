@@ -17,6 +17,8 @@ import type {
   ShiftInput,
   Team,
 } from "../../client/rondo";
+import { plainSettingTexts } from "../data/plainSettings";
+import { reasons } from "../data/routing.json";
 import { accounts } from "./accounts.en";
 import { cluster } from "./cluster.en";
 import { clusterLimits } from "./clusterLimits.en";
@@ -114,27 +116,22 @@ export const en = {
     closed: "Closed",
   } satisfies Record<Presence["status"] | Conversation["status"], string> as Labels,
 
-  /** Skip reasons. They must be short enough to fit under a name in the rotation diagram. */
+  plainSettings: plainSettingTexts,
+
+  /** Skip reasons. The server's phrase is the default; a label must fit under a name in the rotation diagram. */
   reason: {
-    away: "away",
-    in_break: "on a break",
-    unavailable: "unavailable",
-    at_capacity: "at capacity",
+    ...reasons,
     rate_limited: "quota reached",
     no_access: "not a member of this inbox",
     not_onboarded: "not onboarded",
     declined: "declined",
-    off_shift: "off shift",
     drain_allowance: "queue share reached",
     excluded: "previous assignee",
     settling: "just returned",
     requirement: "requirements not met",
     busier: "higher workload",
     offered: "offer pending",
-    skipping: "skipping this turn",
-    wrap_up: "in wrap-up",
     ahead: "higher total",
-    suspended: "suspended",
   } satisfies Record<NonNullable<Member["reason"]>, string> as Labels,
 
   /** Reasons for automatic status changes. Any other reason is free text and is shown as entered. */

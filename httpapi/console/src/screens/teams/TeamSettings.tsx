@@ -4,6 +4,7 @@ import { EditableTitle } from "../../components/EditableTitle";
 import { FallbackSelect, fallbackText } from "../../components/FallbackSelect";
 import { NumberField, Select, SettingButtonRow, SettingRow, Switch } from "../../components/formControls";
 import { ParticipantPicker, toggleParticipant } from "../../components/ParticipantPicker";
+import { PlainSettings } from "../../components/PlainSettings";
 import { Ring } from "../../components/Ring";
 import { SaveBar } from "../../components/SaveBar";
 import { formatTarget, ServiceLevelFields } from "../../components/ServiceLevel";
@@ -208,6 +209,7 @@ function AdvancedSettings({ draft }: { draft: Draft<TeamForm> }) {
           unit={t.setup.seconds}
         />
       </SettingRow>
+      <PlainSettings draft={draft} />
       <SettingRow name={fields.unassign_on_close}>
         <Switch checked={form.unassign_on_close} onChange={(unassign_on_close) => set({ unassign_on_close })} />
       </SettingRow>

@@ -1,0 +1,31 @@
+import type { Draft } from "../data/draft";
+import { type PlainSettingValues, plainSettings } from "../data/plainSettings";
+import { t } from "../texts";
+import { NumberField, SettingRow, Switch } from "./formControls";
+
+/** A control for each plain team setting. The form must include plainSettingsOf(team). */
+export function PlainSettings<F extends PlainSettingValues>({ draft }: { draft: Draft<F> }) {
+  return (
+    <>
+      {plainSettings.map(([key, { type, maximum }]) => {
+        const value = draft.form[key as keyof F];
+        const set = (next: number | boolean) => draft.set({ [key]: next } as Partial<F>);
+        const unit = key.endsWith("_seconds") ? t.setup.seconds : undefined;
+        return (
+          <SettingRow
+            key={key}
+            name={t.plainSettings[key]?.name ?? key}
+            hint={t.plainSettings[key]?.hint}
+            error={draft.fieldErrors[`/${key}`]}
+          >
+            {type === "boolean" ? (
+              <Switch checked={Boolean(value)} onChange={set} />
+            ) : (
+              <NumberField value={Number(value ?? 0)} onChange={(n) => set(n ?? 0)} max={maximum} unit={unit} />
+            )}
+          </SettingRow>
+        );
+      })}
+    </>
+  );
+}
