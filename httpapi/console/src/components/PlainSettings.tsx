@@ -10,7 +10,7 @@ export function PlainSettings<F extends PlainSettingValues>({ draft }: { draft: 
       {plainSettings.map(([key, { type, maximum }]) => {
         const value = draft.form[key as keyof F];
         const set = (next: number | boolean) => draft.set({ [key]: next } as Partial<F>);
-        const unit = key.endsWith("_seconds") ? t.setup.seconds : undefined;
+        const unit = key.endsWith("_seconds") ? t.setup.seconds : "";
         return (
           <SettingRow
             key={key}
