@@ -3,6 +3,12 @@ import { type PlainSettingValues, plainSettings } from "../data/plainSettings";
 import { t } from "../texts";
 import { NumberField, SettingRow, Switch } from "./formControls";
 
+/** The labels by field, for the form's SaveBar. */
+export function plainSettingNames() {
+  const names = Object.entries(t.plainSettings).map(([key, { name }]) => [key, name]);
+  return Object.fromEntries(names) as Record<keyof PlainSettingValues, string>;
+}
+
 /** A control for each plain team setting. The form must include plainSettingsOf(team). */
 export function PlainSettings<F extends PlainSettingValues>({ draft }: { draft: Draft<F> }) {
   return (
