@@ -133,8 +133,8 @@ func (a directAssignment) failedPresenceChecks(s *store.State, required agentChe
 	if required&checkAvailable == 0 || isAvailableIn(s, a.team, a.agent) {
 		return 0
 	}
-	m, _ := s.Members.Lookup(a.team, a.agent)
-	limit := failIf(m.Verdict.KeepsOwnConversation(), checkQuota)
+	m, member := s.Members.Lookup(a.team, a.agent)
+	limit := failIf(member && m.Verdict.KeepsOwnConversation(), checkQuota)
 	if m.Verdict == rotation.WrapUp {
 		limit = checkWrapUp
 	}
