@@ -4,7 +4,7 @@ import { EditableTitle } from "../../components/EditableTitle";
 import { FallbackSelect, fallbackText } from "../../components/FallbackSelect";
 import { NumberField, Select, SettingButtonRow, SettingRow, Switch } from "../../components/formControls";
 import { ParticipantPicker, toggleParticipant } from "../../components/ParticipantPicker";
-import { PlainSettings } from "../../components/PlainSettings";
+import { PlainSettings, plainSettingNames } from "../../components/PlainSettings";
 import { Ring } from "../../components/Ring";
 import { SaveBar } from "../../components/SaveBar";
 import { formatTarget, ServiceLevelFields } from "../../components/ServiceLevel";
@@ -77,7 +77,7 @@ export function TeamSettings({ team }: { team: Team }) {
           )}
           <SaveBar
             draft={draft}
-            names={{ ...t.teams.fields, ...t.quotas.fields }}
+            names={{ ...t.teams.fields, ...t.quotas.fields, ...plainSettingNames() }}
             formatValue={formatFieldValue}
             simulateButton={<SimulateButton changes={() => toSimulatedChanges(draft.change())} team={team.id} />}
           />

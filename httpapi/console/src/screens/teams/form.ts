@@ -2,6 +2,7 @@ import type { Calls, ListedAgent, Rate, Team, TeamMember } from "../../../client
 import { participantKey } from "../../components/ParticipantPicker";
 import type { ServiceLevelForm } from "../../components/ServiceLevel";
 import { mergeLists } from "../../data/merge";
+import { plainSettingsOf } from "../../data/plainSettings";
 
 /** The editable fields of a team, flattened. */
 export function toForm(team: Team) {
@@ -24,6 +25,7 @@ export function toForm(team: Team) {
     assignment_message,
     ...others,
     ...limits,
+    ...plainSettingsOf(team),
     ...rotation,
     pause_after_missed,
     ...totals,
