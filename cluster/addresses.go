@@ -63,9 +63,9 @@ func (w *nodeAddresses) addressesOf(id string) []string {
 		}
 	}
 	add(w.reportedAddress(id))
-	for _, heard := range w.gossipHints.list() {
-		if heard.id == id {
-			add(heard.address)
+	for _, hint := range w.gossipHints.list() {
+		if hint.id == id {
+			add(hint.address)
 		}
 	}
 	if r != nil {
@@ -87,8 +87,8 @@ func (w *nodeAddresses) allAddresses() []string {
 	for _, v := range w.configured {
 		ids[v.ID] = true
 	}
-	for _, heard := range w.gossipHints.list() {
-		ids[heard.id] = true
+	for _, hint := range w.gossipHints.list() {
+		ids[hint.id] = true
 	}
 	if r := w.replica.Load(); r != nil {
 		for _, s := range r.servers() {

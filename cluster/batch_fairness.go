@@ -26,16 +26,16 @@ func clientOf(ctx context.Context) string {
 // maxClientBytes limits the length of a client id in a frame.
 const maxClientBytes = 64
 
-// batchOrigins is the metadata that the leader needs about a batch's items: how many at the front
+// batchItemMetadata is the metadata that the leader needs about a batch's items: how many at the front
 // have operator priority, and the client of each.
-type batchOrigins struct {
+type batchItemMetadata struct {
 	operators         int
 	clients           []string
 	traces            []RequestTrace // nil if no item has a mark
 	continuesSequence []bool         // items that must share an entry with their predecessor; nil if none
 }
 
-func (b batch) senders() (from batchOrigins) {
+func (b batch) senders() (from batchItemMetadata) {
 	from.traces, from.continuesSequence = b.requestTraces(), b.continuationFlags()
 	for _, p := range b {
 		if p.item == nil {

@@ -20,7 +20,7 @@ func TestClientsShareTheLog(t *testing.T) {
 	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
 		var calling sync.WaitGroup
-		call := func(client string, size int) {
+		submit := func(client string, size int) {
 			calling.Go(func() {
 				p := newProposal(WithClient(t.Context(), client), itemOfSize(size))
 				b.submit(p)
@@ -30,12 +30,12 @@ func TestClientsShareTheLog(t *testing.T) {
 			})
 		}
 		for range flooding {
-			call("flood", 1)
+			submit("flood", 1)
 		}
 		sleep(t.Context(), 25*time.Millisecond)
 		before := c.batchCount()
 		for i := range others {
-			call(fmt.Sprint("client ", i), 100)
+			submit(fmt.Sprint("client ", i), 100)
 		}
 		calling.Wait()
 		served := 0

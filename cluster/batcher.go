@@ -18,7 +18,7 @@ import (
 // be concurrent.
 type batchSender interface {
 	// from determines the items' priority and client share in the leader's queue.
-	send(ctx context.Context, items []fsm.Item, from batchOrigins) (batchResult, error)
+	send(ctx context.Context, items []fsm.Item, from batchItemMetadata) (batchResult, error)
 	// retrySignal returns a channel that is closed when the leader changes, which ends a backoff
 	// early.
 	retrySignal() <-chan struct{}
@@ -66,7 +66,7 @@ func newBatcher(tasks *taskGroup, c batchSender) *batcher {
 
 // submit queues a proposal and its sequence, or fails them immediately.
 func (b *batcher) submit(p *proposal) {
-	switch _, size := p.remainingSequence(); {
+	switch _, size := p.remainingCountAndSize(); {
 	case size > fsm.MaxEntryBytes-entryOverhead:
 		p.failSequence(CodeTooLarge, fmt.Errorf("the command is %d bytes, but a log entry holds at most %d: make it smaller", size, fsm.MaxEntryBytes-entryOverhead))
 	case b.ctx.Err() != nil:
@@ -202,7 +202,7 @@ func splitAtEntryLimit(held batch) (now, rest batch) {
 			continue
 		}
 		if p.item != nil {
-			if n, bytes := p.remainingSequence(); !p.continuesSequence && (items+n > fsm.MaxEntryItems || size+bytes > fsm.MaxEntryBytes) {
+			if n, bytes := p.remainingCountAndSize(); !p.continuesSequence && (items+n > fsm.MaxEntryItems || size+bytes > fsm.MaxEntryBytes) {
 				return now, append(rest, held[i:]...)
 			}
 			items, size = items+1, size+p.size

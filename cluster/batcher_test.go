@@ -28,7 +28,7 @@ type fakeBatchSender struct {
 	maxInFlight int // batches under way at once
 }
 
-func (c *fakeBatchSender) send(ctx context.Context, items []fsm.Item, _ batchOrigins) (batchResult, error) {
+func (c *fakeBatchSender) send(ctx context.Context, items []fsm.Item, _ batchItemMetadata) (batchResult, error) {
 	c.mu.Lock()
 	c.batches = append(c.batches, slices.Clone(items))
 	try := len(c.batches)
@@ -305,7 +305,7 @@ func TestProposalOutcomes(t *testing.T) {
 		"under way when time is up":          {respond: hangUntilCancelled, timeout: time.Second, code: CodeDeadline, outcome: Unknown},
 		"not understood":                     {respond: failWith(errNotUnderstood), code: CodeNotUnderstood, outcome: Rejected},
 		"answer lost, then not understood":   {respond: failWith(lost, errNotUnderstood), code: CodeNotUnderstood, outcome: Unknown},
-		"answer lost, then a copy is late":   {respond: lostThenExpired, code: CodeDeadline, outcome: Unknown},
+		"answer lost, then a copy is late":   {respond: loseResponseThenExpire, code: CodeDeadline, outcome: Unknown},
 		"late from the first":                {respond: respondExpired},
 		"the caller has gone before it went": {respond: failWith(nil), timeout: -1, code: CodeDeadline, outcome: Rejected},
 	} {
@@ -332,7 +332,7 @@ func TestProposalOutcomes(t *testing.T) {
 	}
 }
 
-func lostThenExpired(ctx context.Context, try int, items []fsm.Item) (batchResult, error) {
+func loseResponseThenExpire(ctx context.Context, try int, items []fsm.Item) (batchResult, error) {
 	if try == 1 {
 		return batchResult{}, errUncertain
 	}

@@ -56,7 +56,7 @@ const bootstrapPause = 250 * time.Millisecond
 func (n *Node) bootstrap() {
 	last := ""
 	for n.ctx.Err() == nil && n.group.replica.raft.LastIndex() == 0 {
-		voters, reason := n.bootstrapVoters()
+		voters, reason := n.votersToBootstrap()
 		if voters != nil {
 			err := n.writeInitialConfiguration(voters)
 			if err == nil {
@@ -74,9 +74,9 @@ func (n *Node) bootstrap() {
 	}
 }
 
-// bootstrapVoters returns the voters if this node should write the first configuration now, and
+// votersToBootstrap returns the voters if this node should write the first configuration now, and
 // otherwise the reason why not.
-func (n *Node) bootstrapVoters() (voters []Voter, reason string) {
+func (n *Node) votersToBootstrap() (voters []Voter, reason string) {
 	b := n.options.Bootstrap
 	switch {
 	case len(b.InitialVoters) > 0:
@@ -124,7 +124,7 @@ func (n *Node) checkInitialVoters(voters []Voter) ([]Voter, string) {
 
 // writeInitialConfiguration generates and stores the cluster id, and writes the first configuration.
 func (n *Node) writeInitialConfiguration(voters []Voter) error {
-	if has, err := n.disk.HasState(); err != nil || has {
+	if has, err := n.disk.HasRaftState(); err != nil || has {
 		return errors.Join(errors.New("this node already has state"), err)
 	}
 	if n.disk.ClusterID() == "" {

@@ -118,7 +118,7 @@ func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 				for _, n := range w.nodes[1+up:] {
 					w.boot(n)
 				}
-				w.await(ctx, "the wiped node to know", func() bool { return errorCode(wiped.group().Members.Standing()) == CodeNodeWiped })
+				w.await(ctx, "the wiped node to know", func() bool { return errorCode(wiped.group().Members.CheckStillMember()) == CodeNodeWiped })
 				sleep(ctx, time.Minute)
 				if last := wiped.group().replica.raft.LastIndex(); last != 0 {
 					t.Errorf("it has %d entries", last)

@@ -121,11 +121,11 @@ func checkWorkloads(c replayedLog) logChecker {
 	j.checkCapacityLimits(c)
 	j.checkRandomRules(c)
 	j.checkOffers(c)
-	told := newRecordChecker(c.state)
+	recorded := newRecordChecker(c.state)
 	for _, rec := range c.records {
-		told.checkRecord(&j, rec)
+		recorded.checkRecord(&j, rec)
 	}
-	told.checkFinalState(&j)
+	recorded.checkFinalState(&j)
 	return j
 }
 
@@ -187,13 +187,13 @@ func (j *logChecker) checkMessageBursts(log replayedLog) {
 			j.addViolation("%s has %d conversations, of which %d were opened, want one", name, len(b.conversations), b.opened)
 		}
 	}
-	told, turns := map[string]int{}, map[string]int{}
+	recorded, turns := map[string]int{}, map[string]int{}
 	last := map[store.ConversationHandle][]string{} // turns since its opening, and until its last message
 	for _, rec := range log.records {
 		name, _, is := parseBurstMessageID(rec.MessageID)
 		opens := rec.Event == store.ConversationOpened
 		if is && (opens || rec.Event == store.MessageReceived || rec.Event == store.ConversationReopened) {
-			told[rec.MessageID]++
+			recorded[rec.MessageID]++
 			turns[name] += len(last[rec.Conversation])
 			last[rec.Conversation] = nil
 		}
@@ -206,7 +206,7 @@ func (j *logChecker) checkMessageBursts(log replayedLog) {
 			last[rec.Conversation] = append(last[rec.Conversation], rec.ID.String())
 		}
 	}
-	for message, n := range told {
+	for message, n := range recorded {
 		if n != 1 {
 			j.addViolation("message %s is told %d times", message, n)
 		}

@@ -22,7 +22,7 @@ const linearTimeout = time.Minute
 // waits; and the Seq of the newest item that is known to be behind it. It shares
 // no code with fsm or rotation.
 type modelState struct {
-	teamView
+	observedTeamState
 	Seq  uint64
 	Rank int // of the newest change behind it, where the order is known
 }
@@ -31,7 +31,7 @@ type modelState struct {
 // whose outcome is unknown is right in any way it may have happened.
 var rotationModel = porcupine.Model{
 	Init: func() any {
-		return modelState{teamView: teamView{Available: strings.Repeat("+", simAgents), Last: nobody}}
+		return modelState{observedTeamState: observedTeamState{Available: strings.Repeat("+", simAgents), Last: nobody}}
 	},
 	Step:              func(state, input, _ any) (bool, any) { return state.(modelState).step(input.(*clientOp)) },
 	Hash:              func(state any) uint64 { return state.(modelState).Seq },
@@ -40,7 +40,7 @@ var rotationModel = porcupine.Model{
 
 // checkLinearizable judges the calls that concern a team. final is what stands in the
 // end: a read after everything.
-func checkLinearizable(ops []*clientOp, team int, final *teamView) error {
+func checkLinearizable(ops []*clientOp, team int, final *observedTeamState) error {
 	last := int64(0)
 	for _, o := range ops {
 		last = max(last, o.Return, o.Call)
@@ -143,7 +143,7 @@ func (m modelState) step(o *clientOp) (bool, modelState) {
 		m.Seq = o.Seq
 	}
 	if reads {
-		return *o.View == m.teamView, m
+		return *o.View == m.observedTeamState, m
 	}
 	var rejected store.RejectionReason
 	assignee, holder := nobody, ""
@@ -165,7 +165,7 @@ func (m modelState) step(o *clientOp) (bool, modelState) {
 		if f == stateNone {
 			return false, m
 		}
-		rejected, holder, assignee = m.applyAction(o, f)
+		rejected, holder, assignee = m.applyConversationOp(o, f)
 	}
 	if o.End != endDone {
 		return true, m
@@ -174,8 +174,8 @@ func (m modelState) step(o *clientOp) (bool, modelState) {
 	return o.Refused == rejected && (holder == "" || o.Holder == holder) && (!decides || o.Assignee == assignee), m
 }
 
-// applyAction is a claim, a close or a requeue of a conversation that exists.
-func (m *modelState) applyAction(o *clientOp, f byte) (rejected store.RejectionReason, holder string, assignee int) {
+// applyConversationOp is a claim, a close or a requeue of a conversation that exists.
+func (m *modelState) applyConversationOp(o *clientOp, f byte) (rejected store.RejectionReason, holder string, assignee int) {
 	closed := f < stateWaiting
 	waits, has := f == stateWaiting, int(f)-stateWaiting-1
 	switch {
@@ -250,12 +250,12 @@ func (m *modelState) setConversationState(label int, f byte) {
 // TestModelRejectsInvalidHistories to histories that are wrong in one thing each.
 func TestModelRejectsInvalidHistories(t *testing.T) {
 	full := strings.Repeat("+", simAgents)
-	open := func(label, assignee int, seq uint64, call, back int64) *clientOp {
-		return &clientOp{Kind: opOpen, Label: label, End: endDone, Seq: seq, Call: call, Return: back, Assignee: assignee}
+	open := func(label, assignee int, seq uint64, invokedAt, back int64) *clientOp {
+		return &clientOp{Kind: opOpen, Label: label, End: endDone, Seq: seq, Call: invokedAt, Return: back, Assignee: assignee}
 	}
-	read := func(fates string, last int, seq uint64, call, back int64) *clientOp {
-		return &clientOp{Kind: opRead, End: endDone, Seq: seq, Call: call, Return: back,
-			View: &teamView{Available: full, Last: last, Fates: fates}}
+	read := func(fates string, last int, seq uint64, invokedAt, back int64) *clientOp {
+		return &clientOp{Kind: opRead, End: endDone, Seq: seq, Call: invokedAt, Return: back,
+			View: &observedTeamState{Available: full, Last: last, Fates: fates}}
 	}
 	unknown := &clientOp{Kind: opOpen, Label: 1, End: endUnknown, Call: 30}
 	for name, test := range map[string]struct {

@@ -91,13 +91,13 @@ func (f *randomRuleChecker) applyRuleCommand(it appliedItem) {
 	handle := store.RuleHandle(it.Subject.Handle)
 	rule := f.rules[handle]
 	if puts {
-		number, place := 0, 0
-		if n, _ := fmt.Sscanf(string(c.ID), "kr%d", &place); n == 0 {
+		number, position := 0, 0
+		if n, _ := fmt.Sscanf(string(c.ID), "kr%d", &position); n == 0 {
 			return
 		}
 		_, _ = fmt.Sscanf(c.Steps[0].AddTag.Tag, "draft-%d", &number)
 		if rule == nil {
-			rule = &ruleModel{place: place, kept: map[uint64]int{}}
+			rule = &ruleModel{place: position, kept: map[uint64]int{}}
 			f.rules[handle] = rule
 		}
 		rule.draft, f.bodies[number] = number, c.RuleBody
@@ -218,10 +218,10 @@ func (f *randomRuleChecker) checkFirstMatchingRule(seq uint64) {
 	}
 	var may []store.RuleHandle
 	must := false
-	for place := 0; place < randomRuleCount && !must; place++ {
+	for position := 0; position < randomRuleCount && !must; position++ {
 		for handle, rule := range f.rules {
 			body := f.bodies[rule.live]
-			if rule.place == place && rule.inForce && body.On.On == store.OnOpened && body.On.Inbox == f.inbox[rec.Inbox] {
+			if rule.place == position && rule.inForce && body.On.On == store.OnOpened && body.On.Inbox == f.inbox[rec.Inbox] {
 				may, must = append(may, handle), body.When == nil
 			}
 		}
@@ -246,7 +246,7 @@ func (f *randomRuleChecker) checkFinalState(s *store.State) {
 	awaited := map[store.ConversationHandle]bool{}
 	for run := range s.Runs.All() {
 		awaited[run.Conversation] = true
-		if told := f.runs[run.Handle]; told == nil || told.ended {
+		if recordedRun := f.runs[run.Handle]; recordedRun == nil || recordedRun.ended {
 			f.addViolation("run %d of rule %d is there, and was never told, or has ended", run.Handle, run.Rule)
 		}
 		schedule, there := s.Schedules.Get(run.Pending.Schedule)

@@ -74,11 +74,11 @@ func (j *logChecker) checkRandomSchedules(log replayedLog) {
 			j.counts["schedules removed"]++
 		}
 	}
-	told := map[store.ScheduleHandle][]string{}
+	reported := map[store.ScheduleHandle][]string{}
 	before := store.Record{}
 	for _, rec := range log.records {
 		if all[rec.Schedule] != nil && (rec.Event == store.ScheduleOpened || rec.Event == store.ScheduleClosed) {
-			told[rec.Schedule] = append(told[rec.Schedule], fmt.Sprintf("%s at %d", rec.Event, rec.FromMs))
+			reported[rec.Schedule] = append(reported[rec.Schedule], fmt.Sprintf("%s at %d", rec.Event, rec.FromMs))
 			switch {
 			case rec.FromMs == 0:
 			case rec.TimeMs < rec.FromMs, before.TimeMs >= rec.FromMs && before.ID.Index != rec.ID.Index:
@@ -91,8 +91,8 @@ func (j *logChecker) checkRandomSchedules(log replayedLog) {
 	}
 	for handle, h := range all {
 		h.advanceTo(log.state.NowMs)
-		if !slices.Equal(told[handle], h.expected) {
-			j.addViolation("schedule %d: told is %v, and should be %v", handle, told[handle], h.expected)
+		if !slices.Equal(reported[handle], h.expected) {
+			j.addViolation("schedule %d: told is %v, and should be %v", handle, reported[handle], h.expected)
 		}
 	}
 }

@@ -88,9 +88,9 @@ func (b *recordChecker) checkRecord(j *logChecker, rec store.Record) {
 			b.conversations[rec.Conversation] = conversation
 		}
 		b.checkUndo(j, rec, *conversation)
-		told := b.expectedNotifications(rec, *conversation)
+		expected := b.expectedNotifications(rec, *conversation)
 		conversation.applyRecord(j, rec, b.existing)
-		b.checkNotifications(j, rec, told)
+		b.checkNotifications(j, rec, expected)
 	case rec.Event == store.QueueWaiting || rec.Event == store.QueueAlert: // of other teams too: they have no supervisor
 		b.checkNotifications(j, rec, b.expectedNotifications(rec, conversationModel{}))
 	default: // who supervises is told of teams that have nobody for it

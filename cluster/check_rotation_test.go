@@ -19,18 +19,18 @@ type ringModel struct {
 	seen      map[store.ConversationHandle]bool
 	closed    map[store.ConversationHandle]bool
 	holders   map[store.ConversationHandle]int // the latest assignee
-	counts    ringCounts
+	counts    ringModelCounts
 }
 
-type ringCounts struct{ turns, waits, served, passed, claims int }
+type ringModelCounts struct{ turns, waits, served, passed, claims int }
 
-func (c ringCounts) plus(d ringCounts) ringCounts {
-	return ringCounts{c.turns + d.turns, c.waits + d.waits, c.served + d.served, c.passed + d.passed, c.claims + d.claims}
+func (c ringModelCounts) plus(d ringModelCounts) ringModelCounts {
+	return ringModelCounts{c.turns + d.turns, c.waits + d.waits, c.served + d.served, c.passed + d.passed, c.claims + d.claims}
 }
 
 // checkRotation goes through all records. It returns what was counted, and what is
 // wrong.
-func checkRotation(s *store.State) (total ringCounts, violations []string) {
+func checkRotation(s *store.State) (total ringModelCounts, violations []string) {
 	rings := map[store.TeamHandle]*ringModel{}
 	teams := map[store.AgentHandle]store.TeamHandle{}
 	for team := range simTeams {

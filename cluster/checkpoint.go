@@ -32,8 +32,8 @@ const (
 	reportTimeout = 10 * time.Second
 )
 
-// checkInterval returns the time between runs of a check that last took the given time.
-func checkInterval(every, took time.Duration) time.Duration {
+// adaptiveCheckInterval returns the time between runs of a check that last took the given time.
+func adaptiveCheckInterval(every, took time.Duration) time.Duration {
 	return every * min(1+took/slowCheck, maxCheckIntervals)
 }
 
@@ -73,7 +73,7 @@ func (c *checkpointer) run(ctx context.Context) {
 	verified := time.Now()
 	var chainTook, hashTook time.Duration
 	for ctx.Err() == nil {
-		if now := time.Now(); now.Sub(verified) >= checkInterval(c.interval, chainTook) {
+		if now := time.Now(); now.Sub(verified) >= adaptiveCheckInterval(c.interval, chainTook) {
 			c.verifyChain()
 			verified, chainTook = time.Now(), time.Since(now)
 		}
@@ -88,7 +88,7 @@ func (c *checkpointer) run(ctx context.Context) {
 			begun = time.Now()
 		}
 		if c.canCompareStates() {
-			if c.isDue(begun, checkInterval(c.interval, hashTook)) {
+			if c.isDue(begun, adaptiveCheckInterval(c.interval, hashTook)) {
 				begun = time.Now()
 				c.proposeCheckpoint(ctx)
 			}

@@ -26,10 +26,10 @@ type clockReading struct {
 	quorum     int     // size of a quorum
 }
 
-// newClock sets a leader's clock. With a quorum of readings it advances to their median, because
+// newClusterClock sets a leader's clock. With a quorum of readings it advances to their median, because
 // the cluster may have been down for hours; see clock_leap.go for the limit. Otherwise it advances
 // by at most maxLoneJump.
-func newClock(r clockReading, now time.Time) clusterClock {
+func newClusterClock(r clockReading, now time.Time) clusterClock {
 	target := r.clocksMs[0]
 	if len(r.clocksMs) >= r.quorum {
 		target = r.median()

@@ -48,9 +48,9 @@ func TestTwoWrongClocksOfFive(t *testing.T) {
 // about, with the same changes of leader; every decision is the same.
 func TestWallClocksDoNotAffectDecisions(t *testing.T) {
 	var honest, skewClocks []string
-	synctest.Test(t, func(t *testing.T) { honest = playDecisions(t, func(*testCluster, int) {}) })
+	synctest.Test(t, func(t *testing.T) { honest = runWorkloadAndListDecisions(t, func(*testCluster, int) {}) })
 	synctest.Test(t, func(t *testing.T) {
-		skewClocks = playDecisions(t, func(w *testCluster, step int) {
+		skewClocks = runWorkloadAndListDecisions(t, func(w *testCluster, step int) {
 			w.nodes[0].skew.Store(int64(time.Hour))
 			w.nodes[1].skew.Store(-int64(time.Hour))
 			w.nodes[2].skew.Store(int64(time.Duration(step%5-2) * 30 * time.Minute))
@@ -67,9 +67,9 @@ func TestWallClocksDoNotAffectDecisions(t *testing.T) {
 	}
 }
 
-// playDecisions plays a workload, one call after the other, and returns what was
+// runWorkloadAndListDecisions plays a workload, one call after the other, and returns what was
 // decided, without times and ids.
-func playDecisions(t *testing.T, skewClocks func(w *testCluster, step int)) (decisions []string) {
+func runWorkloadAndListDecisions(t *testing.T, skewClocks func(w *testCluster, step int)) (decisions []string) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 	defer cancel()
 	w := newTestCluster(t, 3, 72)

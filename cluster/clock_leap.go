@@ -22,16 +22,16 @@ const (
 	idleTimestampInterval = 12 * time.Hour
 )
 
-// isLeap reports whether the clocks are too far beyond every time that is known to be right: the
+// isUntrustedClockJump reports whether the clocks are too far beyond every time that is known to be right: the
 // estimate, the time of a restore, and the time that an operator confirmed.
-func (w *clockMonitor) isLeap(r clockReading) bool {
+func (w *clockMonitor) isUntrustedClockJump(r clockReading) bool {
 	s := w.replica.machine.Latest()
 	known := max(r.estimateMs, s.Settings.Outgoing.PausedMs, w.acceptedMs.Load())
 	return w.maxLeap > 0 && s.Has(feature.ClockLeapGuard) && r.median()-known > w.maxLeap.Milliseconds()
 }
 
-// mayLeap is leaps for a new leader that may not have applied its log yet.
-func (w *clockMonitor) mayLeap(r clockReading) bool {
+// mayBeUntrustedClockJump is leaps for a new leader that may not have applied its log yet.
+func (w *clockMonitor) mayBeUntrustedClockJump(r clockReading) bool {
 	const firstTerm = foundersIndex + 1 // the configuration and Raft's no-op
 	return w.maxLeap > 0 && w.replica.raft.LastIndex() > firstTerm && r.median()-r.estimateMs > w.maxLeap.Milliseconds()
 }
@@ -95,9 +95,9 @@ func (w *clockMonitor) logOffsetFailure(failed bool) bool {
 	return !c.OK
 }
 
-// acceptLeap implements Members.AcceptTime on the leader. It begins the term again, which also
+// acceptClockJump implements Members.AcceptTime on the leader. It begins the term again, which also
 // extends the agents' presence leases.
-func (w *clockMonitor) acceptLeap(ctx context.Context) error {
+func (w *clockMonitor) acceptClockJump(ctx context.Context) error {
 	switch offset, leads := w.clusterTimeOffset(); {
 	case !leads:
 		return errNotReady
@@ -118,27 +118,29 @@ func (w *clockMonitor) acceptLeap(ctx context.Context) error {
 	return nil
 }
 
-// IsCurrent is like Group.CaughtUp, but also holds for a ready leader before its first fence, which
+// IsCaughtUpOrReadyLeader is like Group.CaughtUp, but also holds for a ready leader before its first fence, which
 // is when the leader's background jobs start. It is safe for concurrent use.
-func (g *Group) IsCurrent() bool {
-	return g.CaughtUp() || g.overview.leaderState.isReady() && g.Members.Standing() == nil
+func (g *Group) IsCaughtUpOrReadyLeader() bool {
+	return g.CaughtUp() || g.overview.leaderState.isReady() && g.Members.CheckStillMember() == nil
 }
 
 // IsClockTrusted reports whether this node's wall clock is known not to have leapt ahead of cluster
 // time. Until it is, nothing may be dated or deleted by that clock. It is safe for concurrent use.
 func (g *Group) IsClockTrusted() bool {
 	w := g.overview.clocks
-	return w.maxLeap == 0 || g.IsCurrent() && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
+	return w.maxLeap == 0 || g.IsCaughtUpOrReadyLeader() && w.wall().UnixMilli()-g.replica.machine.nowMs() <= w.maxLeap.Milliseconds()
 }
 
-// TimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is
+// ClusterTimeOffset returns how far cluster time is ahead of the nodes' clocks, or false if this node is
 // not the leader. It is safe for concurrent use.
-func (g *Group) TimeOffset() (time.Duration, bool) { return g.overview.clocks.clusterTimeOffset() }
+func (g *Group) ClusterTimeOffset() (time.Duration, bool) {
+	return g.overview.clocks.clusterTimeOffset()
+}
 
-// ClockTime returns the median of the nodes' clocks, and whether this node's estimate of cluster
+// MedianClockTime returns the median of the nodes' clocks, and whether this node's estimate of cluster
 // time is far behind it. The estimate is too low until the node has caught up. It is safe for
 // concurrent use.
-func (g *Group) ClockTime() (now time.Time, behind bool) {
+func (g *Group) MedianClockTime() (now time.Time, behind bool) {
 	now = g.overview.clocks.medianTime()
 	return now, now.Sub(time.UnixMilli(g.replica.machine.nowMs())) > offsetLimit
 }

@@ -32,7 +32,7 @@ type clockMonitor struct {
 	maxLeap     time.Duration // see Upkeep
 	logger      hclog.Logger
 
-	acceptedMs atomic.Int64 // the time that an operator last confirmed; see acceptLeap
+	acceptedMs atomic.Int64 // the time that an operator last confirmed; see acceptClockJump
 
 	skew atomic.Int64 // time.Duration by which this node's clock is ahead
 }
@@ -53,7 +53,7 @@ func (w *clockMonitor) run(ctx context.Context) {
 			w.transferToBetterClock(ctx)
 		}
 		was := slow
-		if slow = w.leaderState.isReady() && w.clusterIsSlow(ahead, quorum); slow && was {
+		if slow = w.leaderState.isReady() && w.isClusterTimeBehind(ahead, quorum); slow && was {
 			w.logger.Warn("node clocks jumped forward or the machines were suspended; advancing cluster time")
 			w.leaderState.stepDown() // the leader re-initialises its clock from a quorum
 			slow = false
@@ -66,15 +66,15 @@ func (w *clockMonitor) run(ctx context.Context) {
 	}
 }
 
-// clusterIsSlow reports whether a new term would advance cluster time by more than the tolerated
+// isClusterTimeBehind reports whether a new term would advance cluster time by more than the tolerated
 // skew. The leader's clock cannot detect this, because monotonic time stops while a machine is
 // suspended.
-func (w *clockMonitor) clusterIsSlow(ahead []time.Duration, quorum int) bool {
+func (w *clockMonitor) isClusterTimeBehind(ahead []time.Duration, quorum int) bool {
 	r := clockReading{stateMs: w.replica.machine.Latest().NowMs, estimateMs: w.replica.machine.nowMs()}
 	for _, by := range ahead {
 		r.clocksMs = append(r.clocksMs, w.wall().Add(-by).UnixMilli())
 	}
-	return len(ahead) >= quorum && r.isFarFromEstimate() && r.median() > r.estimateMs && !w.isLeap(r)
+	return len(ahead) >= quorum && r.isFarFromEstimate() && r.median() > r.estimateMs && !w.isUntrustedClockJump(r)
 }
 
 // transferToBetterClock transfers leadership to a voter with a better clock, if there is one.
@@ -84,7 +84,7 @@ func (w *clockMonitor) transferToBetterClock(ctx context.Context) {
 	own := time.Duration(w.skew.Load())
 	better := func(r voterStats) bool {
 		// The voter's skew is this node's skew minus this node's lead over the voter.
-		theirs := own - w.leadOver(r)
+		theirs := own - w.clockOffsetFromVoter(r)
 		return theirs.Abs() <= skewLimit
 	}
 	if err := w.transfer.transfer(ctx, better); err != nil {
@@ -103,7 +103,7 @@ func (w *clockMonitor) compareClocks(ctx context.Context) (ahead []time.Duration
 		select {
 		case r := <-responses:
 			if r.err == nil {
-				ahead = append(ahead, w.leadOver(r))
+				ahead = append(ahead, w.clockOffsetFromVoter(r))
 			}
 		case <-ctx.Done():
 		}
@@ -111,8 +111,8 @@ func (w *clockMonitor) compareClocks(ctx context.Context) (ahead []time.Duration
 	return ahead, voters/2 + 1
 }
 
-// leadOver is how far this node's clock is ahead of a voter's.
-func (w *clockMonitor) leadOver(r voterStats) time.Duration {
+// clockOffsetFromVoter is how far this node's clock is ahead of a voter's.
+func (w *clockMonitor) clockOffsetFromVoter(r voterStats) time.Duration {
 	return w.wall().Add(-time.Since(r.at)).Sub(time.UnixMilli(r.stats.ClockMs))
 }
 

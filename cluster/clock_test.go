@@ -38,7 +38,7 @@ func TestClockOfANewTerm(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			at := time.Now()
-			c := newClock(test.reading, at)
+			c := newClusterClock(test.reading, at)
 			if got := c.nowMs(at); got != test.want {
 				t.Errorf("the term begins at %+d ms, want %+d", got-now, test.want-now)
 			}
@@ -49,7 +49,7 @@ func TestClockOfANewTerm(t *testing.T) {
 // TestClockAheadRunsAtHalfSpeed until the nodes' clocks have caught up.
 func TestClockAheadRunsAtHalfSpeed(t *testing.T) {
 	at := time.Now()
-	c := newClock(clockReading{stateMs: 5000, clocksMs: []int64{3000, 3000}, quorum: 2}, at)
+	c := newClusterClock(clockReading{stateMs: 5000, clocksMs: []int64{3000, 3000}, quorum: 2}, at)
 	for _, step := range []struct{ afterMs, want int64 }{{0, 5000}, {1000, 5500}, {3998, 6999}, {4000, 7000}, {5000, 8000}, {9000, 12000}} {
 		if got := c.nowMs(at.Add(time.Duration(step.afterMs) * time.Millisecond)); got != step.want {
 			t.Errorf("after %d ms it is %d, want %d", step.afterMs, got, step.want)
@@ -65,7 +65,7 @@ func TestClockNeverGoesBack(t *testing.T) {
 		for range rapid.IntRange(1, 5).Draw(t, "terms") {
 			clocks := rapid.SliceOfN(rapid.Int64Range(1, 100*hourMs), 1, 5).Draw(t, "clocks")
 			r := clockReading{state, state, clocks, rapid.IntRange(1, 5).Draw(t, "majority")}
-			c := newClock(r, at)
+			c := newClusterClock(r, at)
 			if c.nowMs(at) < state {
 				t.Fatalf("the term begins at %d, the state was at %d", c.nowMs(at), state)
 			}

@@ -44,9 +44,9 @@ type cloneDetector struct {
 	knownClones
 }
 
-// A cloneReport is the payload of a Stats request from a node that may be a copy. Older releases
+// A cloneCheckPayload is the payload of a Stats request from a node that may be a copy. Older releases
 // ignore it.
-type cloneReport struct {
+type cloneCheckPayload struct {
 	wire.NodeClaim
 	Certain bool `cbor:"4,keyasint,omitempty"`
 }
@@ -55,7 +55,7 @@ func newCloneDetector(o GroupOptions, peers *peerClient, leaderState *leaderStat
 	w := &cloneDetector{
 		self: wire.NodeClaim{NodeID: string(o.Self.ID), Address: o.Self.Cluster, Incarnation: o.Self.incarnation},
 		disk: o.Disk, peers: peers, leaderState: leaderState, addresses: o.addresses, logger: o.Logger,
-		firstCheckDone: make(chan struct{}), knownClones: knownClones{log: o.Logger, seen: map[wire.NodeClaim]time.Time{}, cleared: map[string]verifiedMove{}},
+		firstCheckDone: make(chan struct{}), knownClones: knownClones{log: o.Logger, seen: map[wire.NodeClaim]time.Time{}, cleared: map[string]verifiedAddressChange{}},
 	}
 	if evidence := o.Disk.CloneEvidence(); evidence != "" {
 		w.rejectAllRequests(evidence)
@@ -150,7 +150,7 @@ func (w *cloneDetector) rejectAllRequests(evidence string) {
 
 // notifyPeers tells all known addresses about this process, so that they raise the alert.
 func (w *cloneDetector) notifyPeers(ctx context.Context) {
-	payload, err := frameEncoding.Marshal(cloneReport{w.self, w.rejection.Load() != nil})
+	payload, err := frameEncoding.Marshal(cloneCheckPayload{w.self, w.rejection.Load() != nil})
 	if err != nil {
 		return
 	}
@@ -167,7 +167,7 @@ func (w *cloneDetector) notifyPeers(ctx context.Context) {
 
 // handleReport handles the payload of a Stats request from node from.
 func (w *cloneDetector) handleReport(ctx context.Context, from string, payload []byte) {
-	var r cloneReport
+	var r cloneCheckPayload
 	if len(payload) == 0 || frameDecoding.Unmarshal(payload, &r) != nil || r.NodeID != from || r.Incarnation == w.self.Incarnation {
 		return
 	}
@@ -194,10 +194,10 @@ func (w *cloneDetector) rejectClones(ctx context.Context, peer wire.NodeClaim) e
 	case peer.Incarnation == 0 || peer.Address == w.configuredAddress(peer.NodeID):
 		return nil
 	case w.isKnownClone(peer.Incarnation):
-	case w.isCleared(peer):
+	case w.isVerifiedOriginal(peer):
 		return nil
 	case !w.isOriginalRunning(ctx, peer): // it has moved
-		w.markCleared(peer)
+		w.markVerifiedOriginal(peer)
 		return nil
 	}
 	w.recordClone(peer)
@@ -222,31 +222,31 @@ type knownClones struct {
 	log hclog.Logger
 
 	mu      sync.Mutex
-	seen    map[wire.NodeClaim]time.Time // other nodes' copies, and their last sign of life
-	cleared map[string]verifiedMove      // by node id
+	seen    map[wire.NodeClaim]time.Time     // other nodes' copies, and their last sign of life
+	cleared map[string]verifiedAddressChange // by node id
 }
 
-// A verifiedMove caches that nobody else responded at the seat of a process that has moved. Without
+// A verifiedAddressChange caches that nobody else responded at the seat of a process that has moved. Without
 // it, every connection would wait for the old address to time out.
-type verifiedMove struct {
+type verifiedAddressChange struct {
 	life  uint64
 	until time.Time
 }
 
-func (s *knownClones) isCleared(c wire.NodeClaim) bool {
+func (s *knownClones) isVerifiedOriginal(c wire.NodeClaim) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last := s.cleared[c.NodeID]
 	return last.life == c.Incarnation && time.Now().Before(last.until)
 }
 
-func (s *knownClones) markCleared(c wire.NodeClaim) {
+func (s *knownClones) markVerifiedOriginal(c wire.NodeClaim) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.cleared) >= maxClones {
 		clear(s.cleared)
 	}
-	s.cleared[c.NodeID] = verifiedMove{c.Incarnation, time.Now().Add(cloneReportTTL)}
+	s.cleared[c.NodeID] = verifiedAddressChange{c.Incarnation, time.Now().Add(cloneReportTTL)}
 }
 
 // recordClone records a sign of life of a copy.

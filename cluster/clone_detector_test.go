@@ -73,7 +73,7 @@ func TestCloneThatCannotReachItsOriginal(t *testing.T) {
 		twin := w.cloneNode(original)
 		w.boot(original)
 		w.healAndConverge(ctx)
-		w.net.Delay(twin.name, original.name, time.Hour)
+		w.net.SetLatency(twin.name, original.name, time.Hour)
 		w.bootAs(twin, Bootstrap{})
 		w.awaitCloneDetected(ctx, twin)
 		if c := findHealthCheck(leader, identityCheck); c.OK || !strings.Contains(c.Detail, original.name+" at "+twin.name+"), and is kept out: stop it, and keep its data directory") {

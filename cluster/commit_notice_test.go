@@ -93,7 +93,7 @@ func TestConsecutiveRequestsHaveNoCommitDelay(t *testing.T) {
 		w.healAndConverge(ctx)
 		leader := w.awaitLeader(ctx)
 		n := w.nodesExcept(leader)[0]
-		w.net.Delay(leader.name, n.name, 5*time.Millisecond)
+		w.net.SetLatency(leader.name, n.name, 5*time.Millisecond)
 		for step := range 60 {
 			// Between two calls; then nothing. The second ends while its node hears
 			// of the first.

@@ -53,7 +53,7 @@ func startDiscovery(n *Node) (*discovery, error) {
 		return nil, fmt.Errorf("start gossip: %w", err)
 	}
 	d.gossip = g
-	n.group.Members.setHintSource(d.suggestions)
+	n.group.Members.setHintSource(d.gossipNodeHints)
 	n.group.Members.addresses.gossipHints.peers.Store(g)
 	n.running.Go(d.publishMeta)
 	return d, nil
@@ -129,8 +129,8 @@ func (d *discovery) publishMeta() {
 	}
 }
 
-// suggestions returns all other nodes visible in gossip.
-func (d *discovery) suggestions() []nodeHint {
+// gossipNodeHints returns all other nodes visible in gossip.
+func (d *discovery) gossipNodeHints() []nodeHint {
 	var list []nodeHint
 	for _, m := range d.gossip.Peers() {
 		if m.ClusterAddr != "" {
@@ -167,7 +167,7 @@ func (d *discovery) soleBootstrapVoter(voters []Voter) ([]Voter, string) {
 	if !d.awaitFirstJoin() {
 		return nil, "the node is stopping"
 	}
-	if decision := gossip.DecideAlone(d.gossip.Peers()); decision.Verdict != gossip.Bootstrap {
+	if decision := gossip.DecideSingleNodeBootstrap(d.gossip.Peers()); decision.Verdict != gossip.Bootstrap {
 		return nil, decision.Reason
 	}
 	return voters, ""

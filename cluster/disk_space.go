@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A SpacePolicy defines when a disk counts as full. Zero values take defaults.
-type SpacePolicy struct {
+// A DiskSpacePolicy defines when a disk counts as full. Zero values take defaults.
+type DiskSpacePolicy struct {
 	// New work is rejected when free space falls below SoftBytes or SoftPercent of the volume,
 	// whichever is less. The defaults are 512 MiB and 5.
 	SoftBytes   uint64
@@ -29,7 +29,7 @@ type SpacePolicy struct {
 	Every time.Duration
 }
 
-func (p SpacePolicy) withDefaults() SpacePolicy {
+func (p DiskSpacePolicy) withDefaults() DiskSpacePolicy {
 	if p.SoftBytes == 0 {
 		p.SoftBytes = 512 << 20
 	}
@@ -43,13 +43,13 @@ func (p SpacePolicy) withDefaults() SpacePolicy {
 }
 
 // requiredFreeBytes returns the free space that a volume of the given size needs.
-func (p SpacePolicy) requiredFreeBytes(total uint64) uint64 {
+func (p DiskSpacePolicy) requiredFreeBytes(total uint64) uint64 {
 	return min(p.SoftBytes, total/100*p.SoftPercent)
 }
 
 // isFull reports whether a volume is full. To avoid flapping, a full volume stays full until it
 // has space for the reserve and a margin.
-func (p SpacePolicy) isFull(s storage.Space, was bool) bool {
+func (p DiskSpacePolicy) isFull(s storage.Space, was bool) bool {
 	if !s.Known {
 		return false
 	}
@@ -62,12 +62,12 @@ func (p SpacePolicy) isFull(s storage.Space, was bool) bool {
 
 // A diskSpaceMonitor rejects work before a disk is completely full, because a failed write stops the
 // node (storage.FailStopGuard). A leader with a full disk transfers leadership. If no quorum has space,
-// the leader accepts only vital commands (fsm.IsVital), such as operator commands, presence and
+// the leader accepts only vital commands (fsm.IsAllowedOnLowDisk), such as operator commands, presence and
 // closing.
 type diskSpaceMonitor struct {
 	disk     *storage.Disk
-	reserve  *storage.Reserve // nil: none
-	policy   atomic.Pointer[SpacePolicy]
+	reserve  *storage.ReserveFile // nil: none
+	policy   atomic.Pointer[DiskSpacePolicy]
 	replica  *replica
 	peers    *peerClient
 	transfer *leadershipTransfer
@@ -88,7 +88,7 @@ func newDiskSpaceMonitor(o GroupOptions, r *replica, peers *peerClient, h *leade
 }
 
 // setPolicy applies a new policy. The reserve keeps its size.
-func (w *diskSpaceMonitor) setPolicy(p SpacePolicy) {
+func (w *diskSpaceMonitor) setPolicy(p DiskSpacePolicy) {
 	p = p.withDefaults()
 	w.policy.Store(&p)
 }
@@ -191,7 +191,7 @@ func (g *Group) IsLogSpaceLow() bool {
 }
 
 func (w *diskSpaceMonitor) diskUsage() DiskUsage {
-	room := DiskUsage{DiskFull: w.full.Load(), SyncUs: w.disk.SyncTime().Microseconds()}
+	room := DiskUsage{DiskFull: w.full.Load(), SyncUs: w.disk.LastSyncDuration().Microseconds()}
 	if volume := w.volume.Load(); volume != nil {
 		room.DiskFree, room.DiskTotal = volume.Free, volume.Total
 	}
@@ -219,7 +219,7 @@ func (w *diskSpaceMonitor) admitItems(items []fsm.Item, behind []bool, view func
 	rejected = make([]bool, len(items))
 	for i, it := range items {
 		blocked = blocked && behind != nil && behind[i]
-		if fsm.HasIdempotencyKey(s, it) || !blocked && fsm.IsVital(it) {
+		if fsm.HasIdempotencyKey(s, it) || !blocked && fsm.IsAllowedOnLowDisk(it) {
 			admitted = append(admitted, it)
 		} else {
 			rejected[i], blocked = true, true

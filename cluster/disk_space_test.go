@@ -17,8 +17,8 @@ var (
 	emptyDisk = storage.Space{Free: 50 << 30, Total: 100 << 30, Known: true}
 )
 
-func TestSpacePolicy(t *testing.T) {
-	p := SpacePolicy{SoftBytes: 512 << 20, SoftPercent: 5, ReserveBytes: 64 << 20}
+func TestDiskSpacePolicyThresholds(t *testing.T) {
+	p := DiskSpacePolicy{SoftBytes: 512 << 20, SoftPercent: 5, ReserveBytes: 64 << 20}
 	for name, test := range map[string]struct {
 		space storage.Space
 		was   bool

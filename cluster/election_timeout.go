@@ -33,7 +33,7 @@ type timeoutTuner struct {
 	replica   *replica
 	peers     *peerClient
 	leader    *leaderChangeNotifier
-	minTiming Timing
+	minTiming RaftTimeouts
 	logger    hclog.Logger
 }
 

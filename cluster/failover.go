@@ -57,13 +57,13 @@ type fastFailover struct {
 
 	farthestRTT func() time.Duration // round-trip time to the farthest voter
 
-	mu               sync.Mutex           // serialises senders on suspicions
-	suspicions       chan leaderSuspicion // holds only the newest suspicion
-	lastElectionTerm uint64               // the latest term in which this node started an election
+	mu               sync.Mutex               // serialises senders on suspicions
+	suspicions       chan deadLeaderSuspicion // holds only the newest suspicion
+	lastElectionTerm uint64                   // the latest term in which this node started an election
 }
 
-// A leaderSuspicion claims that the leader of a term is dead.
-type leaderSuspicion struct {
+// A deadLeaderSuspicion claims that the leader of a term is dead.
+type deadLeaderSuspicion struct {
 	term    uint64
 	leader  raft.ServerID
 	address raft.ServerAddress
@@ -74,7 +74,7 @@ type leaderSuspicion struct {
 
 func newFastFailover(o GroupOptions, r *replica, leader *leaderChangeNotifier, farthest func() time.Duration) *fastFailover {
 	return &fastFailover{
-		replica: r, leader: leader, connections: o.Connections, logger: o.Logger, farthestRTT: farthest, suspicions: make(chan leaderSuspicion, 1),
+		replica: r, leader: leader, connections: o.Connections, logger: o.Logger, farthestRTT: farthest, suspicions: make(chan deadLeaderSuspicion, 1),
 	}
 }
 
@@ -85,12 +85,12 @@ func (h *fastFailover) onConnectionLost(id string) {
 	if string(leader) != id || leader == h.replica.self {
 		return
 	}
-	h.queueSuspicion(leaderSuspicion{term: term, leader: leader, address: address})
+	h.queueSuspicion(deadLeaderSuspicion{term: term, leader: leader, address: address})
 }
 
 // queueSuspicion queues s for run, keeping only the newest term. A node has several connections to its
 // leader, so a stale suspicion may still be queued when the next leader dies.
-func (h *fastFailover) queueSuspicion(s leaderSuspicion) {
+func (h *fastFailover) queueSuspicion(s deadLeaderSuspicion) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	select {
@@ -118,14 +118,14 @@ func (h *fastFailover) run(ctx context.Context) {
 }
 
 // awaitCandidacy waits for this node's turn and reports whether it should start an election.
-func (h *fastFailover) awaitCandidacy(ctx context.Context, s leaderSuspicion) bool {
+func (h *fastFailover) awaitCandidacy(ctx context.Context, s deadLeaderSuspicion) bool {
 	if h.lastElectionTerm >= s.term {
 		return false
 	}
-	place := s.rank
+	rank := s.rank
 	if !s.silent {
 		var voter bool
-		if place, voter = candidateRank(h.replica.servers(), h.replica.self, s.leader); !voter {
+		if rank, voter = candidateRank(h.replica.servers(), h.replica.self, s.leader); !voter {
 			return false
 		}
 		if err := h.confirmDead(ctx, string(s.address)); err != nil {
@@ -133,11 +133,11 @@ func (h *fastFailover) awaitCandidacy(ctx context.Context, s leaderSuspicion) bo
 			return false
 		}
 	}
-	sleep(ctx, time.Duration(place)*(candidateStagger+2*h.farthestRTT()))
+	sleep(ctx, time.Duration(rank)*(candidateStagger+2*h.farthestRTT()))
 	return h.isStillLeaderless(ctx, s) && ctx.Err() == nil
 }
 
-func (h *fastFailover) startElection(ctx context.Context, s leaderSuspicion) {
+func (h *fastFailover) startElection(ctx context.Context, s deadLeaderSuspicion) {
 	h.lastElectionTerm = h.replica.raft.CurrentTerm()
 	if s.silent {
 		h.logger.Warn("a quorum has lost contact with the leader; starting an election", "leader", string(s.leader), "term", h.lastElectionTerm)
@@ -170,7 +170,7 @@ func (h *fastFailover) confirmDead(ctx context.Context, address string) error {
 }
 
 // isStillLeaderless reports whether there is still no new leader. A current candidate is given time to win.
-func (h *fastFailover) isStillLeaderless(ctx context.Context, s leaderSuspicion) bool {
+func (h *fastFailover) isStillLeaderless(ctx context.Context, s deadLeaderSuspicion) bool {
 	r := h.replica.raft
 	now := r.CurrentTerm()
 	if now == s.term {
@@ -194,12 +194,12 @@ func (h *fastFailover) isStillLeaderless(ctx context.Context, s leaderSuspicion)
 
 // candidateRank returns self's rank by id among the voters other than the leader, and whether self
 // is a voter.
-func candidateRank(servers []raft.Server, self, leader raft.ServerID) (place int, voter bool) {
+func candidateRank(servers []raft.Server, self, leader raft.ServerID) (rank int, voter bool) {
 	voter = slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == self && s.Suffrage == raft.Voter })
 	for _, s := range servers {
 		if s.Suffrage == raft.Voter && s.ID != leader && s.ID < self {
-			place++
+			rank++
 		}
 	}
-	return place, voter
+	return rank, voter
 }

@@ -44,7 +44,7 @@ func (s *silentLeaderDetector) run(ctx context.Context) {
 }
 
 // currentSuspicion returns the current suspicion and how much longer the leader may stay silent.
-func (s *silentLeaderDetector) currentSuspicion() (suspected leaderSuspicion, wait time.Duration) {
+func (s *silentLeaderDetector) currentSuspicion() (suspected deadLeaderSuspicion, wait time.Duration) {
 	r := s.failover.replica.raft
 	suspected.term = r.CurrentTerm()
 	suspected.address, suspected.leader = r.LeaderWithID()
@@ -56,7 +56,7 @@ func (s *silentLeaderDetector) currentSuspicion() (suspected leaderSuspicion, wa
 
 // confirmWithQuorum reports whether a quorum has lost contact with the leader, and records this node's
 // rank among the confirming voters.
-func (s *silentLeaderDetector) confirmWithQuorum(ctx context.Context, of *leaderSuspicion) bool {
+func (s *silentLeaderDetector) confirmWithQuorum(ctx context.Context, of *deadLeaderSuspicion) bool {
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
 	responses, asked, voters := s.peers.pollVoters(ctx)

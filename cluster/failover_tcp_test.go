@@ -29,8 +29,8 @@ const (
 	childNodeEnv = "RONDO_TEST_HEIR_CHILD"
 )
 
-// openSlowNode opens a node on TCP that would miss a dead leader after ten minutes.
-func openSlowNode(t *testing.T, i int, ports []string, dir string, host Environment, logger hclog.Logger) *Node {
+// openSlowElectionNode opens a node on TCP that would miss a dead leader after ten minutes.
+func openSlowElectionNode(t *testing.T, i int, ports []string, dir string, host Environment, logger hclog.Logger) *Node {
 	t.Helper()
 	var voters []Voter
 	for j, p := range ports {
@@ -47,9 +47,9 @@ func openSlowNode(t *testing.T, i int, ports []string, dir string, host Environm
 	return n
 }
 
-// closeSlowNodes closes the leader first: without a majority it would wait for the
+// closeSlowElectionNodes closes the leader first: without a majority it would wait for the
 // end of its lease, to answer what it owes.
-func closeSlowNodes(t *testing.T, nodes ...*Node) {
+func closeSlowElectionNodes(t *testing.T, nodes ...*Node) {
 	t.Helper()
 	slices.SortStableFunc(nodes, func(a, b *Node) int {
 		return cmp.Compare(b.group.replica.raft.State(), a.group.replica.raft.State()) // Leader is the highest but Shutdown
@@ -61,8 +61,8 @@ func closeSlowNodes(t *testing.T, nodes ...*Node) {
 	}
 }
 
-// electFounder makes a founder the first leader; its own heartbeat would take minutes.
-func electFounder(ctx context.Context, t *testing.T, founder *Node) {
+// electBootstrapNode makes a founder the first leader; its own heartbeat would take minutes.
+func electBootstrapNode(ctx context.Context, t *testing.T, founder *Node) {
 	t.Helper()
 	for len(founder.group.replica.servers()) == 0 && ctx.Err() == nil {
 		sleep(ctx, 5*time.Millisecond)
@@ -87,8 +87,8 @@ func awaitReplicated(ctx context.Context, t *testing.T, nodes ...*Node) {
 // known to have won. Then both wait for their heartbeat, which takes ten minutes here, and
 // the test begins anew.
 func TestKilledLeaderIsReplacedAtOnce(t *testing.T) {
-	if told := os.Getenv(childNodeEnv); told != "" {
-		leadUntilKilled(t, told)
+	if childConfig := os.Getenv(childNodeEnv); childConfig != "" {
+		leadUntilKilled(t, childConfig)
 	}
 	for range 5 {
 		if isKilledLeaderReplacedQuickly(t) {
@@ -100,12 +100,12 @@ func TestKilledLeaderIsReplacedAtOnce(t *testing.T) {
 }
 
 // leadUntilKilled is the child's part.
-func leadUntilKilled(t *testing.T, told string) {
+func leadUntilKilled(t *testing.T, childConfig string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), realTimeout)
 	defer cancel()
-	dir, ports, _ := strings.Cut(told, ",")
-	electFounder(ctx, t, openSlowNode(t, 0, strings.Split(ports, ","), dir, Environment{}, hclog.NewNullLogger()))
+	dir, ports, _ := strings.Cut(childConfig, ",")
+	electBootstrapNode(ctx, t, openSlowElectionNode(t, 0, strings.Split(ports, ","), dir, Environment{}, hclog.NewNullLogger()))
 	_, err := io.Copy(io.Discard, os.Stdin) // until our parent is gone
 	t.Fatalf("nobody killed this process: %v", err)
 }
@@ -117,8 +117,8 @@ func isKilledLeaderReplacedQuickly(t *testing.T) bool {
 	ctx, cancel := context.WithTimeout(t.Context(), realTimeout)
 	defer cancel()
 	ports := freePorts(t, 3)
-	successors := []*Node{openSlowNode(t, 1, ports, t.TempDir(), Environment{}, hclog.NewNullLogger()), openSlowNode(t, 2, ports, t.TempDir(), Environment{}, hclog.NewNullLogger())}
-	defer closeSlowNodes(t, successors...)
+	successors := []*Node{openSlowElectionNode(t, 1, ports, t.TempDir(), Environment{}, hclog.NewNullLogger()), openSlowElectionNode(t, 2, ports, t.TempDir(), Environment{}, hclog.NewNullLogger())}
+	defer closeSlowElectionNodes(t, successors...)
 	child := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 	child.Env = append(os.Environ(), childNodeEnv+"="+t.TempDir()+","+strings.Join(ports, ","))
 	stdin, err := child.StdinPipe()
@@ -157,10 +157,10 @@ func TestLeaderThatEndsAConnectionStays(t *testing.T) {
 	ports := freePorts(t, 3)
 	dials, log := &recordingDialer{}, &logLineWatcher{found: make(chan struct{}, 64), line: "not confirmed dead"}
 	logger := hclog.New(&hclog.LoggerOptions{Output: log})
-	successors := []*Node{openSlowNode(t, 1, ports, t.TempDir(), Environment{}, logger), openSlowNode(t, 2, ports, t.TempDir(), Environment{}, logger)}
-	leader := openSlowNode(t, 0, ports, t.TempDir(), Environment{Dial: dials.dial}, hclog.NewNullLogger())
-	defer closeSlowNodes(t, append(successors, leader)...)
-	electFounder(ctx, t, leader)
+	successors := []*Node{openSlowElectionNode(t, 1, ports, t.TempDir(), Environment{}, logger), openSlowElectionNode(t, 2, ports, t.TempDir(), Environment{}, logger)}
+	leader := openSlowElectionNode(t, 0, ports, t.TempDir(), Environment{Dial: dials.dial}, hclog.NewNullLogger())
+	defer closeSlowElectionNodes(t, append(successors, leader)...)
+	electBootstrapNode(ctx, t, leader)
 	awaitReplicated(ctx, t, successors...)
 	before := leader.group.replica.raft.CurrentTerm()
 

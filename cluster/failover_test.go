@@ -48,9 +48,9 @@ func TestLeaderCutOff(t *testing.T) {
 }
 
 // slowTiming is so patient that whoever leads after seconds was told of a death.
-var slowTiming = Timing{10 * time.Minute, 10 * time.Minute, 10 * time.Minute, 50 * time.Millisecond}
+var slowTiming = RaftTimeouts{10 * time.Minute, 10 * time.Minute, 10 * time.Minute, 50 * time.Millisecond}
 
-func withSlowCluster(t *testing.T, size int, seed uint64, f func(ctx context.Context, w *testCluster, leader *simNode)) {
+func withSlowElectionCluster(t *testing.T, size int, seed uint64, f func(ctx context.Context, w *testCluster, leader *simNode)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 24*time.Hour)
@@ -80,7 +80,7 @@ func (n *simNode) term() uint64 { return n.group().replica.raft.CurrentTerm() }
 func TestDeadLeaderIsReplacedAtOnce(t *testing.T) {
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
-			withSlowCluster(t, size, 84, func(ctx context.Context, w *testCluster, leader *simNode) {
+			withSlowElectionCluster(t, size, 84, func(ctx context.Context, w *testCluster, leader *simNode) {
 				for range size / 2 {
 					term, died := leader.term(), time.Now()
 					leader.host.Crash()
@@ -106,9 +106,9 @@ func TestDeadLeaderIsReplacedAtOnce(t *testing.T) {
 // still being looked into, which a second connection had told of, is not forgotten.
 func TestLatestLeaderFailureIsInvestigated(t *testing.T) {
 	for _, told := range [][]uint64{{2, 3}, {3, 2}, {2, 3, 2}, {3}} {
-		h := &fastFailover{suspicions: make(chan leaderSuspicion, 1)}
+		h := &fastFailover{suspicions: make(chan deadLeaderSuspicion, 1)}
 		for _, term := range told {
-			h.queueSuspicion(leaderSuspicion{term: term})
+			h.queueSuspicion(deadLeaderSuspicion{term: term})
 		}
 		if s := <-h.suspicions; s.term != 3 || len(h.suspicions) != 0 {
 			t.Errorf("told of deaths in terms %d: looks into %d, and %d more", told, s.term, len(h.suspicions))
@@ -119,7 +119,7 @@ func TestLatestLeaderFailureIsInvestigated(t *testing.T) {
 // TestNextCandidateRunsWhenFirstLacksEntries: the first cannot win, since the other has more
 // of the log, and the other does not wait for a heartbeat then.
 func TestNextCandidateRunsWhenFirstLacksEntries(t *testing.T) {
-	withSlowCluster(t, 3, 85, func(ctx context.Context, w *testCluster, leader *simNode) {
+	withSlowElectionCluster(t, 3, 85, func(ctx context.Context, w *testCluster, leader *simNode) {
 		others, term := w.nodesExcept(leader), leader.term()
 		w.net.CutOneWay(leader.name, others[0].name)
 		w.mustProposeOn(ctx, leader, setPresence(0, "away"))
@@ -142,7 +142,7 @@ func TestNextCandidateRunsWhenFirstLacksEntries(t *testing.T) {
 
 // TestFastFailoverNeedsADeadLeader than a refusal by the leader of its term, and once.
 func TestFastFailoverNeedsADeadLeader(t *testing.T) {
-	withSlowCluster(t, 3, 86, func(ctx context.Context, w *testCluster, leader *simNode) {
+	withSlowElectionCluster(t, 3, 86, func(ctx context.Context, w *testCluster, leader *simNode) {
 		others := w.nodesExcept(leader)
 		var stood, probed atomic.Int64
 		told := func(on *simNode, lost string, response error) (int64, int64) {
@@ -189,7 +189,7 @@ func TestFastFailoverNeedsADeadLeader(t *testing.T) {
 
 // TestFastFailoverIgnoresOlderTerm: while it looked, leadership was handed over.
 func TestFastFailoverIgnoresOlderTerm(t *testing.T) {
-	withSlowCluster(t, 3, 87, func(ctx context.Context, w *testCluster, leader *simNode) {
+	withSlowElectionCluster(t, 3, 87, func(ctx context.Context, w *testCluster, leader *simNode) {
 		var looked atomic.Bool // later ones are of the world's end
 		for _, n := range w.nodesExcept(leader) {
 			h := n.group().failover
@@ -221,7 +221,7 @@ func TestFastFailoverIgnoresOlderTerm(t *testing.T) {
 // TestFalseSuspicionCostsOneElection: both followers are made to believe that the leader is
 // dead while it lives. It is deposed once, and nothing is lost.
 func TestFalseSuspicionCostsOneElection(t *testing.T) {
-	withSlowCluster(t, 3, 88, func(ctx context.Context, w *testCluster, leader *simNode) {
+	withSlowElectionCluster(t, 3, 88, func(ctx context.Context, w *testCluster, leader *simNode) {
 		term := leader.term()
 		for _, n := range w.nodesExcept(leader) {
 			n.group().failover.connections.Probe = func(context.Context, string) error { return syscall.ECONNREFUSED }
@@ -237,12 +237,12 @@ func TestFalseSuspicionCostsOneElection(t *testing.T) {
 	})
 }
 
-// TestCandidateRank among the voters that may follow.
-func TestCandidateRank(t *testing.T) {
+// TestFailoverCandidateRank among the voters that may follow.
+func TestFailoverCandidateRank(t *testing.T) {
 	servers := []raft.Server{{ID: "d"}, {ID: "b", Suffrage: raft.Nonvoter}, {ID: "c"}, {ID: "a"}, {ID: "e"}}
 	for id, want := range map[raft.ServerID]int{"d": 1, "c": 0, "e": 2} {
-		if place, voter := candidateRank(servers, id, "a"); place != want || !voter {
-			t.Errorf("%s: place %d, voter %t; want place %d", id, place, voter, want)
+		if rank, voter := candidateRank(servers, id, "a"); rank != want || !voter {
+			t.Errorf("%s: place %d, voter %t; want place %d", id, rank, voter, want)
 		}
 	}
 	for _, id := range []raft.ServerID{"b", "z"} {
@@ -255,7 +255,7 @@ func TestCandidateRank(t *testing.T) {
 // TestStartElectionTimesOut when Raft is busy for too long, or the node stops.
 func TestStartElectionTimesOut(t *testing.T) {
 	done := make(chan struct{})
-	b := newRequestFilter(wire.Transport{}, nil, nil, nil, done)
+	b := newRaftRPCFilter(wire.Transport{}, nil, nil, nil, done)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := b.startElection(ctx); !errors.Is(err, context.Canceled) {

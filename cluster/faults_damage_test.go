@@ -13,9 +13,9 @@ import (
 // These faults stay within the fault model. Invariant: each begins in a steady cluster and
 // returns only when the cluster is steady again, so at most one node is damaged at a time.
 
-// bootDamaged flips a bit on the disk of a node that is down, and starts the node. The node
+// bootWithFlippedBit flips a bit on the disk of a node that is down, and starts the node. The node
 // may refuse to start, or stop later, but only with storage.ErrCorrupt.
-func (s *simulation) bootDamaged(n *simNode, part memdisk.Part) {
+func (s *simulation) bootWithFlippedBit(n *simNode, part memdisk.Part) {
 	s.t.Helper()
 	where := n.disk.FlipBit(part, s.rng)
 	s.recordFault("bit flipped", n.nodeID()+": "+where)
@@ -28,8 +28,8 @@ func (s *simulation) bootDamaged(n *simNode, part memdisk.Part) {
 	}
 }
 
-// survivesDamage waits until a damaged node has caught up or has stopped.
-func (s *simulation) survivesDamage(n *simNode) bool {
+// awaitCatchUpOrStop waits until a damaged node has caught up or has stopped.
+func (s *simulation) awaitCatchUpOrStop(n *simNode) bool {
 	s.t.Helper()
 	down := func() bool { return n.node.Load() == nil || n.process.Load().corrupt.Load() }
 	if err := s.retryUntilSuccess(s.rng, func(ctx context.Context, _ *Group) (err error) {
@@ -47,15 +47,15 @@ func (s *simulation) survivesDamage(n *simNode) bool {
 // runs with the damage, it is asked to lead and to serve a follower that is behind. It is
 // replaced in any case, because the damage may be found at any later time.
 func injectFileDamage(s *simulation, _ *simNode) {
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 	n := randomElement(s.rng, s.nodes)
 	if s.rng.IntN(2) == 0 {
 		s.stop(n)
 	} else {
 		s.powerOff(n)
 	}
-	s.bootDamaged(n, randomElement(s.rng, []memdisk.Part{memdisk.PartEntry, memdisk.PartEntry, memdisk.PartTermOrVote, memdisk.PartSnapshot, memdisk.PartSnapshotMeta}))
-	if s.survivesDamage(n) {
+	s.bootWithFlippedBit(n, randomElement(s.rng, []memdisk.Part{memdisk.PartEntry, memdisk.PartEntry, memdisk.PartTermOrVote, memdisk.PartSnapshot, memdisk.PartSnapshotMeta}))
+	if s.awaitCatchUpOrStop(n) {
 		behind := randomElement(s.rng, s.nodesExcept(n))
 		s.net.Isolate(behind.name)
 		attempt, cancel := context.WithTimeout(s.ctx, 2*time.Second)
@@ -71,7 +71,7 @@ func injectFileDamage(s *simulation, _ *simNode) {
 // node of that quorum while the others are down. The damaged node and the nodes that are behind
 // are a quorum too, and must not elect a leader that lacks the entry.
 func injectWALTailDamage(s *simulation, _ *simNode) {
-	leader := s.awaitSteady()
+	leader := s.awaitAllVotersCaughtUp()
 	voters, _ := configuredMembers(leader)
 	followers := slices.DeleteFunc(s.nodesExcept(leader), func(n *simNode) bool { return !slices.Contains(voters, n.nodeID()) })
 	s.rng.Shuffle(len(followers), func(i, j int) { followers[i], followers[j] = followers[j], followers[i] })
@@ -95,15 +95,15 @@ func injectWALTailDamage(s *simulation, _ *simNode) {
 		s.stop(n) // a torn write here would be a second fault
 	}
 	s.net.Heal()
-	s.bootDamaged(damaged, memdisk.PartWALTail)
+	s.bootWithFlippedBit(damaged, memdisk.PartWALTail)
 	sleep(s.ctx, randomDuration(s.rng, time.Second, 4*time.Second))
 	for _, n := range holders {
 		s.boot(n)
 	}
-	if !s.survivesDamage(damaged) {
+	if !s.awaitCatchUpOrStop(damaged) {
 		s.replaceNode(damaged, func() {})
 	}
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 	s.monitor.withLock(func() { s.monitor.damaged = "" })
 }
 
@@ -111,15 +111,15 @@ func injectWALTailDamage(s *simulation, _ *simNode) {
 // the node then forms a quorum with a node that is behind, or votes twice in a term. So the node
 // starts only after all others have caught up with a leader.
 func injectDiskRollback(s *simulation, _ *simNode) {
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 	n := randomElement(s.rng, s.nodes)
 	earlier := n.disk.Copy()
 	s.injectRandomLeaderFault()
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 	s.powerOff(n)
 	s.awaitCaughtUp(s.nodesExcept(n))
 	n.disk = earlier
 	s.monitor.withLock(func() { delete(s.monitor.terms, n.nodeID()) })
 	s.boot(n)
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 }

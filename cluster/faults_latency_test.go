@@ -47,13 +47,13 @@ type latencyInjector struct {
 func (s *simulation) startLatencyFaults(load context.Context, working *sync.WaitGroup) {
 	w := &s.latency
 	w.withLock(func() { w.rng = rand.New(rand.NewPCG(s.scenario.Seed, 1200)) })
-	s.net.SetLag(w.lag)
+	s.net.SetPerConnectionDelay(w.lag)
 	working.Go(func() {
 		<-load.Done()
 		w.withLock(func() { w.rng = nil })
 	})
 	if slices.Contains(s.scenario.Weather, unevenConnections) {
-		working.Go(func() { s.redrawLags(load, rand.New(rand.NewPCG(s.scenario.Seed, 1300))) })
+		working.Go(func() { s.randomizeConnectionDelays(load, rand.New(rand.NewPCG(s.scenario.Seed, 1300))) })
 	}
 	if slices.Contains(s.scenario.Weather, slowSyncs) {
 		working.Go(func() { s.slowDownSyncs(load, rand.New(rand.NewPCG(s.scenario.Seed, 1400))) })
@@ -66,8 +66,8 @@ func (w *latencyInjector) withLock(f func()) {
 	f()
 }
 
-// redrawLags gives every connection a new delay every few seconds, or none at all.
-func (s *simulation) redrawLags(load context.Context, rng *rand.Rand) {
+// randomizeConnectionDelays gives every connection a new delay every few seconds, or none at all.
+func (s *simulation) randomizeConnectionDelays(load context.Context, rng *rand.Rand) {
 	for ; load.Err() == nil; sleep(load, randomDuration(rng, 300*time.Millisecond, 3*time.Second)) {
 		var lags map[sim.Stream]time.Duration
 		if rng.IntN(3) > 0 {
@@ -116,7 +116,7 @@ func (s *simulation) slowDownSyncs(load context.Context, rng *rand.Rand) {
 	for ; load.Err() == nil; sleep(load, randomDuration(rng, 100*time.Millisecond, 3*time.Second)) {
 		p := randomElement(rng, s.nodes).process.Load()
 		s.recordFault(slowSyncs, p.id)
-		p.disk.SlowSync(randomDuration(rng, 50*time.Millisecond, maxInjectedSync))
+		p.disk.DelayNextWrite(randomDuration(rng, 50*time.Millisecond, maxInjectedSync))
 	}
 }
 
@@ -136,6 +136,6 @@ func (s *simulation) slowFirstSyncOfLeader(p *monitoredProcess) {
 	})
 	if takes > 0 {
 		s.recordFault(slowNewLeaders, p.id)
-		p.disk.SlowSync(takes)
+		p.disk.DelayNextWrite(takes)
 	}
 }

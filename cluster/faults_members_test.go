@@ -63,12 +63,12 @@ func (s *simulation) replaceNode(n *simNode, meanwhile func()) {
 	s.boot(n)
 	s.addNode(n)
 	meanwhile()
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 }
 
 // injectNodeReplacement replaces any node, the leader included, while leaders fail.
 func injectNodeReplacement(s *simulation, _ *simNode) {
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 	s.replaceNode(randomElement(s.rng, s.nodes), func() {
 		sleep(s.ctx, randomDuration(s.rng, time.Millisecond, 500*time.Millisecond))
 		if leader := s.leader(); leader != nil && s.rng.IntN(3) > 0 {
@@ -86,7 +86,7 @@ func injectNodeReplacement(s *simulation, _ *simNode) {
 // injectReadReplicaSwitch restarts nodes with another read_replica setting, so that the one read
 // replica of the world is another node, and the vote moves. It needs story.Extra.
 func injectReadReplicaSwitch(s *simulation, _ *simNode) {
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 	next := randomElement(s.rng, s.nodes)
 	for _, n := range s.nodes {
 		if n.readReplica != (n == next) {
@@ -96,12 +96,12 @@ func injectReadReplicaSwitch(s *simulation, _ *simNode) {
 		}
 	}
 	s.injectRandomLeaderFault()
-	s.awaitSteady()
+	s.awaitAllVotersCaughtUp()
 }
 
-// awaitSteady waits until the cluster has all its voters and every node has caught up. It
+// awaitAllVotersCaughtUp waits until the cluster has all its voters and every node has caught up. It
 // returns the leader.
-func (s *simulation) awaitSteady() *simNode {
+func (s *simulation) awaitAllVotersCaughtUp() *simNode {
 	s.t.Helper()
 	s.await(s.ctx, "all voters, and no vote for a read replica", func() bool {
 		leader := s.leader()

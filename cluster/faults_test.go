@@ -68,7 +68,7 @@ func (s *simulation) healFaults() {
 	for i, n := range s.nodes {
 		n.disk.SetWriteDelay(time.Millisecond)
 		for _, other := range s.nodes[:i] {
-			s.net.Delay(n.name, other.name, s.linkDelay)
+			s.net.SetLatency(n.name, other.name, s.linkDelay)
 		}
 	}
 }
@@ -103,7 +103,7 @@ func injectBridgePartition(s *simulation, leader *simNode) {
 func injectLeaderPause(s *simulation, leader *simNode) {
 	const pause = 700 * time.Millisecond
 	for _, n := range s.nodesExcept(leader) {
-		s.net.Delay(leader.name, n.name, pause)
+		s.net.SetLatency(leader.name, n.name, pause)
 	}
 	leader.disk.SetWriteDelay(pause)
 	sleep(s.ctx, pause)
@@ -111,11 +111,11 @@ func injectLeaderPause(s *simulation, leader *simNode) {
 
 func injectSlowDiskThenCrash(s *simulation, leader *simNode) {
 	for _, n := range s.nodesExcept(leader) {
-		s.net.Delay(leader.name, n.name, s.linkDelay+40*time.Millisecond)
+		s.net.SetLatency(leader.name, n.name, s.linkDelay+40*time.Millisecond)
 	}
 	sleep(s.ctx, 300*time.Millisecond)
 	for _, n := range s.nodesExcept(leader) {
-		s.net.Delay(leader.name, n.name, s.linkDelay)
+		s.net.SetLatency(leader.name, n.name, s.linkDelay)
 	}
 	s.crash(leader)
 }

@@ -44,7 +44,7 @@ type forwarder struct {
 }
 
 // send implements batchSender.
-func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchOrigins) (batchResult, error) {
+func (c *forwarder) send(ctx context.Context, items []fsm.Item, from batchItemMetadata) (batchResult, error) {
 	if stamp, leads := c.leaderState.timestampForTerm(c.replica.raft.CurrentTerm()); leads {
 		ctx, cancel := context.WithTimeout(ctx, appendTimeout)
 		defer cancel()
@@ -96,7 +96,7 @@ func (c *forwarder) inFlightLimits() (steady, limit int) {
 
 // appendAdmitted appends the items that the disk space policy admits. If none remain it appends a fence,
 // because rejections also need an index.
-func (c *forwarder) appendAdmitted(ctx context.Context, stamp int64, items []fsm.Item, from batchOrigins) (batchResult, error) {
+func (c *forwarder) appendAdmitted(ctx context.Context, stamp int64, items []fsm.Item, from batchItemMetadata) (batchResult, error) {
 	defer c.replica.traces.trackPending(items, from.traces)()
 	admitted, rejected := c.space.admitItems(items, from.continuesSequence, c.replica.machine.Latest)
 	done, err := c.replica.append(ctx, stamp, admitted)

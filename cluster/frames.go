@@ -34,7 +34,7 @@ type proposeResponse struct {
 	Index    uint64          `cbor:"2,keyasint"`
 
 	// Committed is nil from an older leader, which sends a separate message.
-	Committed *commitNotice `cbor:"3,keyasint,omitempty"`
+	Committed *commitIndexNotice `cbor:"3,keyasint,omitempty"`
 }
 
 // Stats is a node's report about itself.
@@ -81,9 +81,9 @@ type ProcessInfo struct {
 	OpenGossip   bool `cbor:"50,keyasint,omitempty"` // see Identity
 	DefaultHosts bool `cbor:"57,keyasint,omitempty"` // see Identity
 
-	SharedSettings map[string]string `cbor:"70,keyasint,omitempty"` // see SetSharedSettings
+	SharedSettings map[string]string `cbor:"70,keyasint,omitempty"` // see SetSharedSettingFingerprints
 
-	Purged storage.PurgeMark `cbor:"55,keyasint,omitempty"`
+	Purged storage.PurgeWatermark `cbor:"55,keyasint,omitempty"`
 
 	ReadReplica   bool   `cbor:"40,keyasint,omitempty"`
 	TransferredTo string `cbor:"41,keyasint,omitempty"`

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// TestStaleness: what a node has is as old as the beginning of the newest call that has
+// TestStalenessBound: what a node has is as old as the beginning of the newest call that has
 // ended there, whatever it heard of its leader since.
-func TestStaleness(t *testing.T) {
+func TestStalenessBound(t *testing.T) {
 	var m freshnessTracker
 	if m.age() != math.MaxInt64 {
 		t.Error("a node that knows nothing is not old without end")

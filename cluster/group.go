@@ -15,8 +15,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Timing holds Raft's timeouts. Invariant: Lease <= Heartbeat <= Election.
-type Timing struct {
+// RaftTimeouts holds Raft's timeouts. Invariant: Lease <= Heartbeat <= Election.
+type RaftTimeouts struct {
 	Heartbeat time.Duration // a follower waits this long before starting an election
 	Election  time.Duration // a candidate waits this long for votes
 	Lease     time.Duration // a leader without a quorum steps down after this long
@@ -26,10 +26,10 @@ type Timing struct {
 // LANTiming is the default timing, for a single site. A silent leader is replaced within about a
 // second, and a dead process sooner (see fastFailover). Only with this timing do the timeouts
 // adapt to latency.
-var LANTiming = Timing{300 * time.Millisecond, 300 * time.Millisecond, 300 * time.Millisecond, 50 * time.Millisecond}
+var LANTiming = RaftTimeouts{300 * time.Millisecond, 300 * time.Millisecond, 300 * time.Millisecond, 50 * time.Millisecond}
 
 // isDefault reports whether the timeouts have their default values.
-func (t Timing) isDefault() bool {
+func (t RaftTimeouts) isDefault() bool {
 	return t.Heartbeat == LANTiming.Heartbeat && t.Election == LANTiming.Election
 }
 
@@ -44,7 +44,7 @@ type GroupOptions struct {
 	Self Identity
 	Disk *storage.Disk
 	Connections
-	Timing  Timing
+	Timing  RaftTimeouts
 	Logger  hclog.Logger
 	Upkeep  MaintenanceOptions
 	Members MembersOptions
@@ -69,21 +69,21 @@ type Connections struct {
 
 	// Probe checks whether an address accepts connections; see wire.Options.Probe.
 	Probe func(ctx context.Context, address string) error
-	// StartElection makes the local Raft start an election immediately; see requestFilter.startElection.
+	// StartElection makes the local Raft start an election immediately; see raftRPCFilter.startElection.
 	StartElection func(ctx context.Context) error
 	// InjectRPC passes a request to the local Raft as if it came from another node.
 	InjectRPC func(ctx context.Context, request any) (response any, err error)
 
 	addresses  *nodeAddresses
 	heartbeats *heartbeatBuffer
-	history    *historyGuard
+	history    *logDivergenceGuard
 	clones     *cloneDetector // set by OpenGroup
 }
 
 // MaintenanceOptions configures background maintenance. The zero value uses the defaults.
 type MaintenanceOptions struct {
 	Snapshots  SnapshotPolicy
-	Space      SpacePolicy
+	Space      DiskSpacePolicy
 	Checkpoint time.Duration // how often the nodes compare their states; 0 is 10 minutes
 
 	// DowngradeWindow is the downgrade window after the last member is upgraded; 0 means one day. See
@@ -130,8 +130,8 @@ type Group struct {
 	proposer     *proposer
 	snapshotter  *snapshotter
 	overview     *statusReporter
-	upgrade      *upgrader
-	peerRequests peerRequests
+	upgrade      *featureLevelUpgrader
+	peerRequests peerRequestRouter
 	transfer     *leadershipTransfer
 	failover     *fastFailover
 	tailGuard    *lostTailGuard
@@ -156,7 +156,7 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 		life.cancel()
 		return nil, err
 	}
-	g := &Group{tasks: life, replica: r, peerRequests: peerRequests{self: string(o.Self.ID)}}
+	g := &Group{tasks: life, replica: r, peerRequests: peerRequestRouter{self: string(o.Self.ID)}}
 	leader := newLeaderChangeNotifier()
 	leader.observeRaft(r.raft, life)
 	peers := &peerClient{pool: o.Pool, group: g.id, replica: r}
@@ -170,17 +170,17 @@ func OpenGroup(o GroupOptions) (*Group, error) {
 	forwarder := &forwarder{replica: r, leaderState: leaderState, leader: leader, peers: peers, space: space, partition: cutOff, injectRPC: o.InjectRPC}
 	g.proposer = &proposer{
 		batcher: newBatcher(life, forwarder), machine: r.machine, leaderState: leaderState,
-		notice: func() *commitNotice { return newCommitNotice(r, o.Transport) }, logger: o.Logger,
+		notice: func() *commitIndexNotice { return newCommitIndexNotice(r, o.Transport) }, logger: o.Logger,
 	}
 	g.snapshotter, g.tailGuard = newSnapshotter(o, r, g.Fence), newLostTailGuard(o, r, peers, g.proposer)
 	arrival := &announcer{self: o.Self.AnnounceNode, proposer: g.proposer, machine: r.machine, leader: leader, logger: o.Logger}
 	clocks := &clockMonitor{wall: o.Wall, peers: peers, replica: r, transfer: g.transfer, leaderState: leaderState, proposer: g.proposer, maxLeap: o.Upkeep.MaxLeap, logger: o.Logger}
 	points := &checkpointer{self: o.Self.ID, interval: o.Upkeep.Checkpoint, replica: r, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
-	g.upgrade = &upgrader{self: o.Self, downgradeWindow: o.Upkeep.DowngradeWindow, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
+	g.upgrade = &featureLevelUpgrader{self: o.Self, downgradeWindow: o.Upkeep.DowngradeWindow, replica: r, peers: peers, proposer: g.proposer, leaderState: leaderState, logger: o.Logger}
 	replay := newReplayMonitor(r, o.Logger)
 	g.overview = &statusReporter{
 		self: o.Self, clusterID: o.Disk.ClusterID, replica: r, leaderState: leaderState, peers: peers,
-		announcer: arrival, clocks: clocks, space: space, sources: statusSources{checks: []func() Check{replay.healthCheck, points.healthCheck}, tailGuard: g.tailGuard},
+		announcer: arrival, clocks: clocks, space: space, sources: statusCallbacks{checks: []func() Check{replay.healthCheck, points.healthCheck}, tailGuard: g.tailGuard},
 	}
 	g.Members = openMembers(o, g, peers, leaderState, leader)
 	g.overview.membership, g.overview.sources.replication = g.Members.status, g.Members.autopilot.members.health.replicationReports
@@ -281,7 +281,9 @@ func (g *Group) Changed() <-chan struct{} { return g.replica.machine.applied.nex
 // without a fence. Afterwards its state may be stale but never goes back.
 //
 // It returns false on a node that is no longer a member (Members.Standing).
-func (g *Group) CaughtUp() bool { return g.proposer.knowsTime.Load() && g.Members.Standing() == nil }
+func (g *Group) CaughtUp() bool {
+	return g.proposer.knowsTime.Load() && g.Members.CheckStillMember() == nil
+}
 
 // Nodes returns the status of every server, in the order of Raft's configuration. It waits up to
 // half a second for each.
@@ -314,9 +316,9 @@ func (g *Group) Close() error {
 	return err
 }
 
-// SetPolicies applies new snapshot and disk space policies to a running group. Zero values take
+// SetSnapshotAndDiskPolicies applies new snapshot and disk space policies to a running group. Zero values take
 // defaults, and the reserve keeps its size. It is safe for concurrent use.
-func (g *Group) SetPolicies(snapshots SnapshotPolicy, space SpacePolicy) {
+func (g *Group) SetSnapshotAndDiskPolicies(snapshots SnapshotPolicy, space DiskSpacePolicy) {
 	space.ReserveBytes = g.overview.space.policy.Load().ReserveBytes
 	g.snapshotter.setPolicy(snapshots)
 	g.overview.space.setPolicy(space)

@@ -20,10 +20,10 @@ const (
 	identityCheck = "identity"
 )
 
-// Advisory reports whether a check concerns the cluster rather than this node's ability to serve.
+// IsAdvisory reports whether a check concerns the cluster rather than this node's ability to serve.
 // Such a check fails on all nodes at once, or on a node that works, so failing readiness would
 // only take working nodes out of the load balancer.
-func (c Check) Advisory() bool {
+func (c Check) IsAdvisory() bool {
 	return slices.Contains([]string{diskCheck, keysCheck, votersCheck, gossipCheck, timeCheck, identityCheck}, c.Name)
 }
 

@@ -24,7 +24,7 @@ func TestVotersCheckFailsWhileAPromotionIsDue(t *testing.T) {
 		}
 		w.startEmptyNode("n3")
 		w.await(ctx, "the third node", members(3))
-		if c := findHealthCheck(first, votersCheck); c.OK || !c.Advisory() || !strings.Contains(c.Detail, "n2") || !strings.Contains(c.Detail, "n3") {
+		if c := findHealthCheck(first, votersCheck); c.OK || !c.IsAdvisory() || !strings.Contains(c.Detail, "n2") || !strings.Contains(c.Detail, "n3") {
 			t.Error(c)
 		}
 		w.await(ctx, "the check to pass", func() bool { return findHealthCheck(first, votersCheck).OK })
@@ -60,7 +60,7 @@ func wantDetail(t *testing.T, detail, want string) {
 	}
 }
 
-func TestAdviceWording(t *testing.T) {
+func TestHealthAdviceWording(t *testing.T) {
 	var space diskSpaceMonitor
 	space.full.Store(true)
 	withCluster(t, 862, func(_ context.Context, t *testing.T, _ *testCluster, leader *simNode) {

@@ -42,7 +42,7 @@ func (h *heartbeatBuffer) last() (*raft.AppendEntriesRequest, time.Time) {
 }
 
 // deliverHeartbeats passes heartbeats to Raft's main loop until the node stops.
-func (f *requestFilter) deliverHeartbeats() {
+func (f *raftRPCFilter) deliverHeartbeats() {
 	for {
 		select {
 		case <-f.heartbeats.pending:

@@ -209,7 +209,7 @@ func TestLateSnapshotIsNotInstalled(t *testing.T) {
 	}
 }
 
-func TestSkipCompacted(t *testing.T) {
+func TestDropCompactedEntries(t *testing.T) {
 	for _, c := range []struct{ prev, entries, first, wantPrev, wantEntries uint64 }{
 		{0, 3, 0, 0, 3}, {0, 3, 1, 0, 3}, {5, 3, 5, 5, 3}, {5, 3, 6, 6, 2}, {5, 3, 8, 8, 0}, {5, 3, 9, 0, 0}, {0, 3, 2, 2, 1},
 	} {
@@ -217,7 +217,7 @@ func TestSkipCompacted(t *testing.T) {
 		for i := c.prev + 1; i <= c.prev+c.entries; i++ {
 			request.Entries = append(request.Entries, &raft.Log{Index: i, Term: 10 * i})
 		}
-		skipCompacted(&request, c.first)
+		dropCompactedEntries(&request, c.first)
 		if request.PrevLogEntry != c.wantPrev || request.PrevLogTerm != 10*c.wantPrev || uint64(len(request.Entries)) != c.wantEntries {
 			t.Errorf("%+v: got %+v", c, request)
 		}
@@ -284,7 +284,7 @@ func TestReturningFollowerDoesNotWaitForAHeartbeat(t *testing.T) {
 		n := w.nodesExcept(leader)[0]
 		w.boot(leader)
 		w.boot(w.nodesExcept(leader)[1])
-		electFounder(ctx, t, leader.node.Load())
+		electBootstrapNode(ctx, t, leader.node.Load())
 		w.mustProposeOn(ctx, leader, openConversation(conversationID(0)))
 		sleep(ctx, 25*time.Second)
 		w.boot(n)

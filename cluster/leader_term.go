@@ -110,17 +110,17 @@ func (i *leaderTerm) appendFirstEntry(ctx context.Context, term uint64) error {
 // newTermClock returns the clock for a new term.
 func (i *leaderTerm) newTermClock(ctx context.Context) (clusterClock, error) {
 	r, m := i.readVoterClocks(ctx), i.replica.machine
-	if i.clocks.mayLeap(r) {
+	if i.clocks.mayBeUntrustedClockJump(r) {
 		// After a restart the state is as old as the last snapshot until the log is applied.
 		if err := i.replica.await(ctx, i.replica.raft.Barrier(enqueueTimeout)); err != nil {
 			return clusterClock{}, fmt.Errorf("apply the log: %w", err)
 		}
 		r = i.readVoterClocks(ctx)
 	}
-	if i.clocks.isLeap(r) {
+	if i.clocks.isUntrustedClockJump(r) {
 		return clusterClock{baseMs: m.nowMs(), since: time.Now()}, ctx.Err()
 	}
-	return newClock(r, time.Now()), ctx.Err()
+	return newClusterClock(r, time.Now()), ctx.Err()
 }
 
 // appendDirect appends a command directly to the log, because the proposer serves only a ready

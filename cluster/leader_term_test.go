@@ -123,7 +123,7 @@ func TestIdleClusterProposesNothing(t *testing.T) {
 		defer cancel()
 		w := newStoppedCluster(t, 3, 53)
 		defer w.close()
-		w.timing = Timing{Heartbeat: 20 * time.Second, Election: 20 * time.Second, Lease: 10 * time.Second, Commit: time.Second}
+		w.timing = RaftTimeouts{Heartbeat: 20 * time.Second, Election: 20 * time.Second, Lease: 10 * time.Second, Commit: time.Second}
 		for _, n := range w.nodes {
 			w.boot(n)
 		}
@@ -187,12 +187,12 @@ func TestTermStartsWithLeadershipEntry(t *testing.T) {
 		stop()
 		calling.Wait()
 		w.healAndConverge(ctx)
-		checkTerms(t, w, 8)
+		checkLogTerms(t, w, 8)
 	})
 }
 
-// checkTerms looks through the logs on all disks, which hold so many terms.
-func checkTerms(t *testing.T, w *testCluster, minimum int) {
+// checkLogTerms looks through the logs on all disks, which hold so many terms.
+func checkLogTerms(t *testing.T, w *testCluster, minimum int) {
 	t.Helper()
 	for _, n := range w.nodes {
 		term, stamp, checked := uint64(0), int64(0), 0

@@ -30,7 +30,7 @@ type leadershipTransfer struct {
 	logger  hclog.Logger
 
 	lock  chan struct{} // held during a transfer, so that the next one sees in stuck how it ended
-	stuck stuckTransfers
+	stuck stalledTransferTargets
 	last  lastTransfer
 }
 
@@ -65,19 +65,19 @@ func (g *lastTransfer) recentTarget() string {
 // three times the timeout of a request to that node.
 const stuckRetry = 30 * time.Second
 
-// stuckTransfers are the nodes that did not take the end of the log in time, in one term.
+// stalledTransferTargets are the nodes that did not take the end of the log in time, in one term.
 //
 // A failed transfer leaves a request in the queue of Raft's replication goroutine. A second
 // transfer waits for room in that queue, and for ever if the term ends first. The next time this
 // node leads, it then rejects every write until it is restarted. So a node is tried again only
 // after stuckRetry, and with the whole log, which shows that the goroutine is working again.
-type stuckTransfers struct {
+type stalledTransferTargets struct {
 	mu     sync.Mutex
 	term   uint64
 	failed map[string]time.Time
 }
 
-func (s *stuckTransfers) add(term uint64, to string) {
+func (s *stalledTransferTargets) add(term uint64, to string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if term != s.term {
@@ -86,7 +86,7 @@ func (s *stuckTransfers) add(term uint64, to string) {
 	s.failed[to] = time.Now()
 }
 
-func (s *stuckTransfers) has(term uint64, to string, wholeLog bool) bool {
+func (s *stalledTransferTargets) has(term uint64, to string, wholeLog bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at, failed := s.failed[to]

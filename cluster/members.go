@@ -123,7 +123,7 @@ func (m *Members) Remove(ctx context.Context, id string) error {
 // Leave removes this node, which the caller must then stop. It is idempotent.
 func (m *Members) Leave(ctx context.Context) error {
 	var no *MembershipError
-	if err := m.Standing(); errors.As(err, &no) && no.code == CodeNotMember {
+	if err := m.CheckStillMember(); errors.As(err, &no) && no.code == CodeNotMember {
 		return nil
 	}
 	return m.Remove(ctx, m.self)
@@ -154,21 +154,21 @@ func (m *Members) AcceptTime(ctx context.Context) error {
 	return err
 }
 
-// Standing returns a *MembershipError with instructions if this node is no longer a member, and
+// CheckStillMember returns a *MembershipError with instructions if this node is no longer a member, and
 // otherwise nil.
-func (m *Members) Standing() error { return m.status.removalError() }
+func (m *Members) CheckStillMember() error { return m.status.removalError() }
 
-// notMemberError is Standing as a request error, with an outcome.
+// notMemberError is CheckStillMember as a request error, with an outcome.
 func (m *Members) notMemberError() error {
-	if err := m.Standing(); err != nil {
+	if err := m.CheckStillMember(); err != nil {
 		return newRejectedError(CodeNotMember, err)
 	}
 	return nil
 }
 
 // setHintSource sets the source of candidate nodes.
-func (m *Members) setHintSource(heard func() []nodeHint) {
-	m.addresses.gossipHints.source.Store(&heard)
+func (m *Members) setHintSource(hints func() []nodeHint) {
+	m.addresses.gossipHints.source.Store(&hints)
 }
 
 // A nodeHint is an unverified node id and address.
@@ -189,8 +189,8 @@ func (r *gossipHints) peerMetadata() []gossip.Meta {
 }
 
 func (r *gossipHints) list() []nodeHint {
-	if heard := r.source.Load(); heard != nil {
-		return (*heard)()
+	if hints := r.source.Load(); hints != nil {
+		return (*hints)()
 	}
 	return nil
 }

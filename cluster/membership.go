@@ -26,7 +26,7 @@ type membershipChanger struct {
 	proposer    *proposer
 	transfer    *leadershipTransfer
 	health      *healthTracker
-	upgrade     *upgrader
+	upgrade     *featureLevelUpgrader
 	logger      hclog.Logger
 	lock        chan struct{} // semaphore that serialises changes
 }
@@ -52,7 +52,7 @@ func (m *membershipChanger) execute(ctx context.Context, r memberRequest) (membe
 	case actionFinishUpgrade:
 		return memberResponse{}, m.upgrade.finish(ctx)
 	case actionAcceptTime:
-		return memberResponse{}, m.health.overview.clocks.acceptLeap(ctx)
+		return memberResponse{}, m.health.overview.clocks.acceptClockJump(ctx)
 	default:
 		return memberResponse{}, newMembershipError(CodeMalformed, "the leader does not support request %d: upgrade every node", r.Action)
 	}
@@ -85,7 +85,7 @@ func (m *membershipChanger) addNode(ctx context.Context, id, address string) (me
 			return memberResponse{ID: found.NodeID}, m.updateAddress(ctx, s, address, found)
 		}
 	}
-	if no := m.checkNewcomer(servers, address, found); no != nil {
+	if no := m.checkMayJoin(servers, address, found); no != nil {
 		return memberResponse{}, no
 	}
 	if err := m.changeConfiguration(ctx, func(index uint64) raft.IndexFuture {
@@ -97,8 +97,8 @@ func (m *membershipChanger) addNode(ctx context.Context, id, address string) (me
 	return memberResponse{ID: found.NodeID}, nil
 }
 
-// checkNewcomer returns why a non-member must not join, or nil.
-func (m *membershipChanger) checkNewcomer(servers []raft.Server, address string, found Stats) *MembershipError {
+// checkMayJoin returns why a non-member must not join, or nil.
+func (m *membershipChanger) checkMayJoin(servers []raft.Server, address string, found Stats) *MembershipError {
 	id := found.NodeID
 	switch {
 	case m.replica.machine.Latest().Nodes.IsRemoved(store.NodeID(id)):

@@ -56,7 +56,7 @@ func (p *autopilot) reconcile(ctx context.Context) error {
 	if forgotten {
 		return failed
 	}
-	heard, err := p.applySuggestions(ctx, servers)
+	heard, err := p.applyNodeHints(ctx, servers)
 	if failed = errors.Join(failed, err); heard {
 		return failed
 	}
@@ -133,13 +133,13 @@ func (p *autopilot) findRemovedNode() (store.NodeID, bool) {
 	return "", false
 }
 
-// applySuggestions acts on the addresses suggested by gossip and by members' announcements.
-func (p *autopilot) applySuggestions(ctx context.Context, servers []serverStatus) (done bool, err error) {
+// applyNodeHints acts on the addresses suggested by gossip and by members' announcements.
+func (p *autopilot) applyNodeHints(ctx context.Context, servers []serverStatus) (done bool, err error) {
 	members := map[string]serverStatus{}
 	for _, s := range servers {
 		members[s.id] = s
 	}
-	for _, s := range p.suggestions(servers) {
+	for _, s := range p.candidateNodeHints(servers) {
 		known, isMember := members[s.id]
 		if isMember && known.address == s.address {
 			delete(p.loggedRejections, s.id)
@@ -159,9 +159,9 @@ func (p *autopilot) applySuggestions(ctx context.Context, servers []serverStatus
 	return false, err
 }
 
-// suggestions returns the nodes seen by gossip, followed by announced member addresses that
+// candidateNodeHints returns the nodes seen by gossip, followed by announced member addresses that
 // gossip does not cover.
-func (p *autopilot) suggestions(servers []serverStatus) []nodeHint {
+func (p *autopilot) candidateNodeHints(servers []serverStatus) []nodeHint {
 	list := slices.Clone(p.gossipHints.list())
 	spoken := map[string]bool{}
 	for _, s := range list {

@@ -57,7 +57,7 @@ func TestRemovedNodeDoesNotDisruptCluster(t *testing.T) {
 		term := leader.group().replica.raft.CurrentTerm()
 		for round := range 2 {
 			w.net.Heal()
-			w.await(ctx, "it to know", func() bool { return errorCode(gone.group().Members.Standing()) == CodeNotMember })
+			w.await(ctx, "it to know", func() bool { return errorCode(gone.group().Members.CheckStillMember()) == CodeNotMember })
 			sleep(ctx, time.Minute)
 			if now := leader.group().replica.raft.CurrentTerm(); now != term || w.leader() != leader {
 				t.Errorf("round %d: it has disturbed: term %d, was %d", round, now, term)
@@ -170,7 +170,7 @@ func TestBlankNodeVotesForFounders(t *testing.T) {
 	defer disk.Close()
 	gate, heard := &peerGate{disk: disk}, 0
 	gate.group.Store(&Group{tailGuard: &lostTailGuard{disk: disk}, Members: &Members{status: &membershipStatus{clones: &cloneDetector{}}}})
-	b := newRequestFilter(wire.Transport{}, gate.mayVoteFor, nil, func(id, address string) {
+	b := newRaftRPCFilter(wire.Transport{}, gate.mayVoteFor, nil, func(id, address string) {
 		if id == "n2" && address == "new-n2" {
 			heard++
 		}

@@ -77,7 +77,7 @@ func promotableServers(servers []serverStatus, p MembershipPolicy) (ready []serv
 // first, then the longest stable.
 func nextToPromote(servers []serverStatus, p MembershipPolicy) (serverStatus, bool) {
 	now, ready := countVoters(servers), promotableServers(servers, p)
-	s, regions := distributionOf(servers, ready)
+	s, regions := voterDistributionOf(servers, ready)
 	goal := min(s.all+len(ready), p.MaxVoters)
 	if goal%2 == 0 {
 		goal--

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// parseServers reads a cluster: V healthy voter, v sick voter, N stable node without
+// parseServerStatuses reads a cluster: V healthy voter, v sick voter, N stable node without
 // a vote, n one that is not stable yet, u one that never announced itself.
-func parseServers(text string) (list []serverStatus) {
+func parseServerStatuses(text string) (list []serverStatus) {
 	for i, r := range text {
 		s := serverStatus{id: string(rune('a' + i)), voter: r == 'V' || r == 'v', placement: placement{announced: r != 'u'}, healthy: r != 'v', healthyFor: time.Minute}
 		if r == 'n' || r == 'v' {
@@ -28,17 +28,17 @@ func TestNextToPromote(t *testing.T) {
 		"VVn":  "",  // not stable
 		"VnNN": "c", // in the order of ids among equals
 	} {
-		s, ok := nextToPromote(parseServers(cluster), MembershipPolicy{}.withDefaults())
+		s, ok := nextToPromote(parseServerStatuses(cluster), MembershipPolicy{}.withDefaults())
 		if ok != (want != "") || s.id != want {
 			t.Errorf("%s: %q %v, want %q", cluster, s.id, ok, want)
 		}
 	}
-	longest := parseServers("VNN")
+	longest := parseServerStatuses("VNN")
 	longest[2].healthyFor = time.Hour
 	if s, _ := nextToPromote(longest, MembershipPolicy{}.withDefaults()); s.id != "c" {
 		t.Errorf("%q is next, and c has been stable for longest", s.id)
 	}
-	if s, ok := nextToPromote(parseServers("VNN"), MembershipPolicy{MaxVoters: 2}.withDefaults()); ok {
+	if s, ok := nextToPromote(parseServerStatuses("VNN"), MembershipPolicy{MaxVoters: 2}.withDefaults()); ok {
 		t.Errorf("%q makes an even number of votes", s.id)
 	}
 }
@@ -51,7 +51,7 @@ func TestCheckRemoval(t *testing.T) {
 		{"VVVv", "a", ""}, {"VVvv", "a", CodeNoQuorum}, {"VVvv", "d", ""},
 		{"VVVvv", "d", ""}, {"VVVvv", "a", CodeNoQuorum}, {"VVV", "x", CodeUnknownNode},
 	} {
-		no := checkRemoval(parseServers(c.cluster), c.id)
+		no := checkRemoval(parseServerStatuses(c.cluster), c.id)
 		if (no == nil) != (c.code == "") || no != nil && no.code != c.code {
 			t.Errorf("%s without %s: %v, want %q", c.cluster, c.id, no, c.code)
 		}
@@ -61,7 +61,7 @@ func TestCheckRemoval(t *testing.T) {
 func TestNextDeadServer(t *testing.T) {
 	day := MembershipPolicy{RemoveDeadAfter: 24 * time.Hour}.withDefaults()
 	dead := func(text string) []serverStatus {
-		list := parseServers(strings.ReplaceAll(text, "x", "n"))
+		list := parseServerStatuses(strings.ReplaceAll(text, "x", "n"))
 		for i, r := range text {
 			if r == 'v' || r == 'x' {
 				list[i].healthy, list[i].silentFor = false, 25*time.Hour

@@ -55,7 +55,7 @@ func (c *memberClient) sendToLeader(ctx context.Context, r memberRequest) (membe
 	for {
 		changed := c.leader.nextChange()
 		_, leads := c.replica.raft.LeaderWithID()
-		if hasLeadershipMoved(r, from, leads) {
+		if didTransferSucceed(r, from, leads) {
 			return memberResponse{ID: string(leads)}, nil
 		}
 		done, err := c.sendOnce(ctx, r)
@@ -80,9 +80,9 @@ func (c *memberClient) sendToLeader(ctx context.Context, r memberRequest) (membe
 	}
 }
 
-// hasLeadershipMoved reports whether an untargeted transfer succeeded although its response was lost. A
+// didTransferSucceed reports whether an untargeted transfer succeeded although its response was lost. A
 // retry would make the new leader transfer again.
-func hasLeadershipMoved(r memberRequest, from, leads raft.ServerID) bool {
+func didTransferSucceed(r memberRequest, from, leads raft.ServerID) bool {
 	return r.Action == actionTransfer && r.ID == "" && from != "" && leads != "" && leads != from
 }
 

@@ -32,7 +32,7 @@ type membershipStatus struct {
 	logger      hclog.Logger
 
 	removal       atomic.Pointer[MembershipError]
-	missingVoters missingVoters
+	missingVoters missingVoterTracker
 }
 
 const (
@@ -181,30 +181,30 @@ func (s *membershipStatus) pollAllAddresses(ctx context.Context) []Stats {
 // a whole cluster starts.
 const missingVoterWarnAfter = 10 * time.Second
 
-// missingVoters tracks the voters that a leaderless node cannot find. If all addresses have changed
+// missingVoterTracker tracks the voters that a leaderless node cannot find. If all addresses have changed
 // and the join list is stale too, only an operator can help, so the node logs instructions. One
 // goroutine writes it.
-type missingVoters struct {
+type missingVoterTracker struct {
 	text   atomic.Pointer[string] // nil if no voter is missing
 	since  time.Time
 	warned bool
 }
 
 // hint returns a suffix for a "no leader" message, or "".
-func (a *missingVoters) hint() string {
+func (a *missingVoterTracker) hint() string {
 	if text := a.text.Load(); text != nil {
 		return "; " + *text
 	}
 	return ""
 }
 
-func (a *missingVoters) clear() {
+func (a *missingVoterTracker) clear() {
 	a.text.Store(nil)
 	a.since, a.warned = time.Time{}, false
 }
 
 // recordMissing records which servers have not responded.
-func (a *missingVoters) recordMissing(servers []raft.Server, responses []Stats, self store.NodeID, logger hclog.Logger) {
+func (a *missingVoterTracker) recordMissing(servers []raft.Server, responses []Stats, self store.NodeID, logger hclog.Logger) {
 	var missed []string
 	for _, s := range servers {
 		answered := slices.ContainsFunc(responses, func(stats Stats) bool { return stats.NodeID == string(s.ID) })

@@ -74,7 +74,7 @@ func (w *testCluster) removeNode(ctx context.Context, through, n *simNode) {
 	if err := through.group().Members.Remove(ctx, n.name); err != nil {
 		w.t.Fatalf("remove %s: %v", n.name, err)
 	}
-	w.await(ctx, n.name+" to know", func() bool { return errorCode(n.group().Members.Standing()) == CodeNotMember })
+	w.await(ctx, n.name+" to know", func() bool { return errorCode(n.group().Members.CheckStillMember()) == CodeNotMember })
 	nodesMu.Lock()
 	w.nodes = slices.DeleteFunc(w.nodes, func(other *simNode) bool { return other == n })
 	nodesMu.Unlock()

@@ -24,7 +24,7 @@ type NodeOptions struct {
 	Bind      string // address of the cluster port
 	Bootstrap Bootstrap
 	Gossip    *GossipOptions // nil disables gossip
-	Timing    Timing
+	Timing    RaftTimeouts
 	Upkeep    MaintenanceOptions
 	Members   MembershipPolicy
 	Logger    hclog.Logger
@@ -100,8 +100,8 @@ func (n *Node) open() (err error) {
 		return fmt.Errorf("open connections: %w", err)
 	}
 	layer := n.listener.RaftLayer(advertisedAddr(o.Self.Cluster))
-	transport := newRequestFilter(wire.NewTransport(layer, wire.TransportConfig{Logger: newRaftLogFilter(o.Logger), Raft: gate.raft}), gate.mayVoteFor, n.disk.Progress().ExpectSnapshot, where.recordReported, n.ctx.Done())
-	transport.history = &historyGuard{n.disk.Logs(), gate.raft, logThenFatal(o.Logger, n.quarantine)}
+	transport := newRaftRPCFilter(wire.NewTransport(layer, wire.TransportConfig{Logger: newRaftLogFilter(o.Logger), Raft: gate.raft}), gate.mayVoteFor, n.disk.Progress().ExpectSnapshot, where.recordReported, n.ctx.Done())
+	transport.history = &logDivergenceGuard{n.disk.Logs(), gate.raft, logThenFatal(o.Logger, n.quarantine)}
 	transport.OnHeartbeat(transport.heartbeats.receive)
 	n.running.Go(transport.run)
 	n.running.Go(transport.deliverHeartbeats)

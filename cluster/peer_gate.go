@@ -48,7 +48,7 @@ func (g *peerGate) Blank() bool {
 	if g.written.Load() {
 		return false
 	}
-	if has, err := g.disk.HasState(); err != nil || has {
+	if has, err := g.disk.HasRaftState(); err != nil || has {
 		g.written.Store(true)
 		return false
 	}

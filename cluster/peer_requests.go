@@ -16,9 +16,9 @@ import (
 // package.
 type PeerRequestHandler func(ctx context.Context, request []byte) ([]byte, error)
 
-// peerRequests carries requests between the API layers of nodes over the cluster port, which only
+// peerRequestRouter carries requests between the API layers of nodes over the cluster port, which only
 // members can reach.
-type peerRequests struct {
+type peerRequestRouter struct {
 	self    string
 	peers   *peerClient
 	handler atomic.Pointer[PeerRequestHandler]
@@ -52,7 +52,7 @@ func (g *Group) OtherNodes() (ids []store.NodeID) {
 // ErrPeerRejected means that a node rejected a request sent with SendPeerRequest.
 var ErrPeerRejected = errors.New("request rejected")
 
-func (q *peerRequests) serve(ctx context.Context, f wire.Frame) wire.Frame {
+func (q *peerRequestRouter) serve(ctx context.Context, f wire.Frame) wire.Frame {
 	handler := q.handler.Load()
 	if handler == nil {
 		return errorFrame(wire.CodeNotReady, "node "+q.self+" is still starting")

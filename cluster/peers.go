@@ -91,10 +91,10 @@ func (p *peerClient) pollVoters(ctx context.Context) (responses <-chan voterStat
 }
 
 // requestStats fetches Stats from whom, an id or an address depending on call.
-func requestStats(ctx context.Context, call func(context.Context, string, wire.Frame) (wire.Frame, error), group uint64, target string) (Stats, error) {
+func requestStats(ctx context.Context, send func(context.Context, string, wire.Frame) (wire.Frame, error), group uint64, target string) (Stats, error) {
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
-	response, err := call(ctx, target, wire.Frame{Group: group, Kind: wire.Stats})
+	response, err := send(ctx, target, wire.Frame{Group: group, Kind: wire.Stats})
 	if until, _ := ctx.Deadline(); err == nil && time.Now().After(until) {
 		err = context.DeadlineExceeded // this process was paused, so the response is stale
 	}

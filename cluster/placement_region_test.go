@@ -10,10 +10,10 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// parsePlacedServers reads a cluster, the leader first: each word is REGION or REGION/ZONE, with marks behind
+// parseServerTopology reads a cluster, the leader first: each word is REGION or REGION/ZONE, with marks behind
 // it for a node that does not vote (.), is sick (-), is well since a moment ago (~), is behind (<), has
 // a full disk (#), is a read replica (r), or has handed over to the leader on purpose (!).
-func parsePlacedServers(text string) (list []serverStatus) {
+func parseServerTopology(text string) (list []serverStatus) {
 	for i, word := range strings.Fields(text) {
 		where := strings.TrimRight(word, ".-~<#r!")
 		marks := word[len(where):]
@@ -48,7 +48,7 @@ func TestPreferredSuccessor(t *testing.T) {
 		{"eu", "us eu- eu", "c"},
 		{"eu", "us eu! eu", ""}, // somebody wants the leader where it is
 	} {
-		got, ok := preferredSuccessor(parsePlacedServers(c.nodes), "a", strings.Fields(c.preferred))
+		got, ok := preferredSuccessor(parseServerTopology(c.nodes), "a", strings.Fields(c.preferred))
 		if got.id != c.want || ok != (c.want != "") {
 			t.Errorf("%q is preferred, and there are %q: to %q (%v), want %q", c.preferred, c.nodes, got.id, ok, c.want)
 		}

@@ -23,9 +23,9 @@ type location struct{ region, zone string }
 
 func (p placement) location() location { return location{p.region, p.zone} }
 
-// distributionOf counts the voters and the eligible non-voters in ready. ok reports whether regions
+// voterDistributionOf counts the voters and the eligible non-voters in ready. ok reports whether regions
 // apply.
-func distributionOf(servers, ready []serverStatus) (s voterDistribution, ok bool) {
+func voterDistributionOf(servers, ready []serverStatus) (s voterDistribution, ok bool) {
 	s = voterDistribution{votes: map[string]int{}, candidates: map[string]int{}, zones: map[location]int{}}
 	regions := map[string]bool{}
 	ok = true
@@ -92,7 +92,7 @@ func (s voterDistribution) compareCandidates(a, b serverStatus) int {
 // voters. nextToDemote then demotes one from that region.
 func nextToPromoteForBalance(servers []serverStatus, p MembershipPolicy) (serverStatus, bool) {
 	ready := promotableServers(servers, p)
-	s, ok := distributionOf(servers, ready)
+	s, ok := voterDistributionOf(servers, ready)
 	now := countVoters(servers)
 	if !ok || now.voters != s.all || s.all < minVotersKept || s.all%2 == 0 || s.excessVoters() == 0 || !s.canSurviveRegionLoss(s.all) || now.healthy+1 < quorumSize(now.voters+1) {
 		return serverStatus{}, false
@@ -108,7 +108,7 @@ func nextToPromoteForBalance(servers []serverStatus, p MembershipPolicy) (server
 // the count is even and the spread improves. Invariant: a cluster that tolerates a failure still
 // does afterwards.
 func nextToDemote(servers []serverStatus, self string) (serverStatus, bool) {
-	s, ok := distributionOf(servers, nil)
+	s, ok := voterDistributionOf(servers, nil)
 	var list []serverStatus
 	for _, one := range servers {
 		if !one.voter || checkRemoval(servers, one.id) != nil || !staysFaultTolerant(servers) {

@@ -56,7 +56,7 @@ func TestVotersAreSpreadOverRegions(t *testing.T) {
 		{"/1 /1. /2.", "+c +b"},                             // zones without regions
 		{"eu eu eu us. asia. .", "+d +e"},                   // who does not say its region: they do not count
 	} {
-		steps, ends := simulateVoterChanges(parsePlacedServers(c.nodes), MembershipPolicy{}.withDefaults())
+		steps, ends := simulateVoterChanges(parseServerTopology(c.nodes), MembershipPolicy{}.withDefaults())
 		if got := strings.Join(steps, " "); got != c.steps || !ends {
 			t.Errorf("%s: %q, want %q", c.nodes, got, c.steps)
 		}
@@ -68,7 +68,7 @@ func TestVotersAreSpreadOverRegions(t *testing.T) {
 func TestVoterChangesConverge(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		words := rapid.SliceOfN(rapid.SampledFrom(strings.Fields("eu eu/2 eu. eu/2. eu- us us. us.~ us- usr asia asia. asia.r sa. sa")), 1, MaxServers-1).Draw(t, "nodes")
-		servers := parsePlacedServers(strings.Join(append([]string{"eu"}, words...), " "))
+		servers := parseServerTopology(strings.Join(append([]string{"eu"}, words...), " "))
 		policy := MembershipPolicy{MaxVoters: rapid.IntRange(1, 7).Draw(t, "max voters")}.withDefaults()
 		before := countVoters(servers)
 		steps, ends := simulateVoterChanges(servers, policy)
@@ -82,7 +82,7 @@ func TestVoterChangesConverge(t *testing.T) {
 		if failureTolerance(before.voters) > 0 && failureTolerance(now.voters) == 0 {
 			t.Errorf("%v: %v leaves no spare", words, steps)
 		}
-		s, counts := distributionOf(servers, promotableServers(servers, policy))
+		s, counts := voterDistributionOf(servers, promotableServers(servers, policy))
 		if counts && s.all == now.voters && s.all%2 == 1 && s.canSurviveRegionLoss(s.all) && s.excessVoters() > 0 && now.healthy+1 >= quorumSize(now.voters+1) {
 			t.Errorf("%v: after %v a region has too many: %v", words, steps, s.votes)
 		}

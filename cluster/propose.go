@@ -22,7 +22,7 @@ type proposer struct {
 	batcher     *batcher
 	machine     *stateMachine
 	leaderState *leaderState
-	notice      func() *commitNotice
+	notice      func() *commitIndexNotice
 	logger      hclog.Logger
 
 	// knowsTime is set once this process has caught up with a leader. Before that, its state may

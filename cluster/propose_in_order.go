@@ -35,8 +35,8 @@ type sequencedItem struct {
 // linkNext makes p the next proposal in c's sequence.
 func (c *sequencedItem) linkNext(p *proposal) { c.next, p.continuesSequence = p, true }
 
-// remainingSequence returns the number and size of the items from c to the end of its sequence.
-func (c *sequencedItem) remainingSequence() (items, bytes int) {
+// remainingCountAndSize returns the number and size of the items from c to the end of its sequence.
+func (c *sequencedItem) remainingCountAndSize() (items, bytes int) {
 	items, bytes = 1, c.size
 	for p := c.next; p != nil; p = p.next {
 		items, bytes = items+1, bytes+p.size
@@ -86,7 +86,7 @@ func (b batch) continuationFlags() (list []bool) {
 // ProposeInOrder is Group.Propose for several items that must take effect in order. It calls
 // told for each item, in order. A final rejection does not stop later items. After a retryable
 // failure, no later sequence is proposed. When the queue is full it waits instead of failing.
-func (g *Group) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(store.Outcome, uint64, error)) {
+func (g *Group) ProposeInOrder(ctx context.Context, items []fsm.Item, onResult func(store.Outcome, uint64, error)) {
 	var blocker *proposalResult
 	for len(items) > 0 {
 		n := sequenceLength(items)
@@ -101,9 +101,9 @@ func (g *Group) ProposeInOrder(ctx context.Context, items []fsm.Item, told func(
 				blocker = new(r)
 			}
 			if r.err != nil {
-				told(store.Outcome{}, 0, r.err)
+				onResult(store.Outcome{}, 0, r.err)
 			} else {
-				told(r.outcome, r.index, nil)
+				onResult(r.outcome, r.index, nil)
 			}
 		}
 		items = items[n:]

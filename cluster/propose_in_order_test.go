@@ -161,7 +161,7 @@ func TestUpgradeGateKeepsTheOrder(t *testing.T) {
 // fenceFailingSender is a batchSender that is cut off for fences, and reconnected for items.
 type fenceFailingSender struct{ batchSender }
 
-func (f fenceFailingSender) send(ctx context.Context, items []fsm.Item, from batchOrigins) (batchResult, error) {
+func (f fenceFailingSender) send(ctx context.Context, items []fsm.Item, from batchItemMetadata) (batchResult, error) {
 	if len(items) == 0 {
 		return batchResult{}, errPartitioned
 	}

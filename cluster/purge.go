@@ -45,7 +45,7 @@ func (k *snapshotter) isPurgeDue() bool {
 		stored, found := k.disk.Purger.Mark()
 		if !found {
 			stored.AtMs = m.nowMs()
-			if k.disk.Purger.SetMark(stored) != nil {
+			if k.disk.Purger.SetWatermark(stored) != nil {
 				return false // the disk has reported it
 			}
 		}
@@ -80,7 +80,7 @@ func (k *snapshotter) purge(ctx context.Context) error {
 	if err := k.disk.Purger.Purge(ctx, fallback); err != nil {
 		return fmt.Errorf("purge the disk: %w", err)
 	}
-	if err := k.disk.Purger.SetMark(mark); err != nil {
+	if err := k.disk.Purger.SetWatermark(mark); err != nil {
 		return err
 	}
 	k.refreshSnapshotInfo()
@@ -100,13 +100,13 @@ func (k *snapshotter) fenceForPurge(ctx context.Context) error {
 
 // awaitErasuresApplied waits until this node has applied every acknowledged erasure completely, and
 // returns the mark of that state.
-func (k *snapshotter) awaitErasuresApplied(ctx context.Context) (storage.PurgeMark, error) {
+func (k *snapshotter) awaitErasuresApplied(ctx context.Context) (storage.PurgeWatermark, error) {
 	for {
 		if err := k.fenceForPurge(ctx); err != nil {
-			return storage.PurgeMark{}, err
+			return storage.PurgeWatermark{}, err
 		}
-		if s := k.replica.machine.Latest(); !fsm.IsErasing(s) {
-			return storage.PurgeMark{Index: s.Index, AtMs: s.NowMs}, nil
+		if s := k.replica.machine.Latest(); !fsm.IsErasureInProgress(s) {
+			return storage.PurgeWatermark{Index: s.Index, AtMs: s.NowMs}, nil
 		}
 		sleep(ctx, k.policy.Load().Every)
 	}

@@ -42,7 +42,7 @@ func TestPurgeByAge(t *testing.T) {
 			return len(voters) == 3 && len(others) == 1
 		})
 		for _, n := range w.nodes {
-			n.group().SetPolicies(w.snapshots, SpacePolicy{})
+			n.group().SetSnapshotAndDiskPolicies(w.snapshots, DiskSpacePolicy{})
 		}
 		leader := w.awaitLeader(ctx)
 		w.mustProposeOn(ctx, leader, fsm.PutContact{ID: "kim", Name: "Kim"})

@@ -102,10 +102,10 @@ func (l *raftLogFilter) logFiltered(level hclog.Level, message string, args []an
 // isRepeat reports whether a message about a node was logged recently. If not, more is the number
 // suppressed since.
 func (l *raftLogFilter) isRepeat(message string, args []any) (more int, again bool) {
-	about := message
+	messageKey := message
 	if len(args) > 1 {
 		if _, isError := args[1].(error); !isError { // errors contain ephemeral ports, so they differ each time
-			about += fmt.Sprint(args[1])
+			messageKey += fmt.Sprint(args[1])
 		}
 	}
 	l.mu.Lock()
@@ -113,10 +113,10 @@ func (l *raftLogFilter) isRepeat(message string, args []any) (more int, again bo
 	if len(l.recent) > maxRepeatedMessages {
 		clear(l.recent)
 	}
-	t := l.recent[about]
+	t := l.recent[messageKey]
 	if t == nil {
 		t = &repeatedMessage{}
-		l.recent[about] = t
+		l.recent[messageKey] = t
 	}
 	if !t.at.IsZero() && time.Since(t.at) < repeatLogInterval {
 		t.suppressed++

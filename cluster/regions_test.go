@@ -15,7 +15,7 @@ import (
 func (w *testCluster) setRegionRTTs(regions []int, roundTrips [3][3]time.Duration) {
 	for i, a := range w.nodes {
 		for j, b := range w.nodes[:i] {
-			w.net.Delay(a.name, b.name, roundTrips[regions[i]][regions[j]]/2)
+			w.net.SetLatency(a.name, b.name, roundTrips[regions[i]][regions[j]]/2)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func TestReplayProgressIsReported(t *testing.T) {
 		}
 		n := w.nodes[0]
 		w.boot(n) // no majority yet
-		told := func() Check {
+		healthCheck := func() Check {
 			for _, c := range n.group().Health() {
 				if c.Name == "replay" {
 					return c
@@ -32,11 +32,11 @@ func TestReplayProgressIsReported(t *testing.T) {
 			t.Fatal("nothing is said of the replay")
 			return Check{}
 		}
-		if c := told(); c.OK || !strings.Contains(c.Detail, "waiting for a leader") {
+		if c := healthCheck(); c.OK || !strings.Contains(c.Detail, "waiting for a leader") {
 			t.Errorf("alone: %+v", c)
 		}
 		w.boot(w.nodes[1])
 		w.boot(w.nodes[2])
-		w.await(ctx, "the replay to end", func() bool { return told().OK })
+		w.await(ctx, "the replay to end", func() bool { return healthCheck().OK })
 	})
 }

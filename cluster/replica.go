@@ -34,7 +34,7 @@ type replica struct {
 	raft      *raft.Raft
 	machine   *stateMachine
 	futures   pendingFutures
-	timing    Timing
+	timing    RaftTimeouts
 	abortRPCs func() error // aborts Raft's outgoing RPCs
 
 	heartbeats *heartbeatBuffer
@@ -43,10 +43,10 @@ type replica struct {
 	startedAt time.Time
 
 	// The snapshotter's last view of the disk.
-	newestSnapshot atomic.Pointer[SnapshotInfo]      // nil if there is no snapshot, or not read yet
-	purged         atomic.Pointer[storage.PurgeMark] // nil if not read yet
+	newestSnapshot atomic.Pointer[SnapshotInfo]           // nil if there is no snapshot, or not read yet
+	purged         atomic.Pointer[storage.PurgeWatermark] // nil if not read yet
 
-	traces commandTraces
+	traces commandTraceCache
 }
 
 // openReplica starts Raft from the disk. Raft sends leadership changes to notify and blocks

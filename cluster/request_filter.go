@@ -12,12 +12,12 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// A requestFilter sits between the transport and Raft. It withholds votes that this node must
+// A raftRPCFilter sits between the transport and Raft. It withholds votes that this node must
 // not give, and intercepts requests with which Raft would damage this node's history. It also
 // learns candidates' addresses from vote requests.
 //
 // The transport is embedded so that Raft finds all its optional interfaces.
-type requestFilter struct {
+type raftRPCFilter struct {
 	wire.Transport
 	mayVoteFor     func(candidate string, end logEnd) bool // reports whether this node may vote for candidate
 	expectSnapshot func(bytes int64)                       // called with the size of an incoming snapshot
@@ -26,27 +26,27 @@ type requestFilter struct {
 	done           <-chan struct{}
 
 	heartbeats *heartbeatBuffer
-	history    *historyGuard
+	history    *logDivergenceGuard
 }
 
 // foundersIndex is the index of the only entry a founder has: the configuration.
 const foundersIndex = 1
 
-func newRequestFilter(t wire.Transport, supports func(string, logEnd) bool, expect func(int64), recordAddress func(id, address string), done <-chan struct{}) *requestFilter {
-	return &requestFilter{Transport: t, mayVoteFor: supports, expectSnapshot: expect, recordAddress: recordAddress, rpcs: make(chan raft.RPC), done: done, heartbeats: newHeartbeatBuffer()}
+func newRaftRPCFilter(t wire.Transport, supports func(string, logEnd) bool, expect func(int64), recordAddress func(id, address string), done <-chan struct{}) *raftRPCFilter {
+	return &raftRPCFilter{Transport: t, mayVoteFor: supports, expectSnapshot: expect, recordAddress: recordAddress, rpcs: make(chan raft.RPC), done: done, heartbeats: newHeartbeatBuffer()}
 }
 
 // Consumer implements raft.Transport.
-func (f *requestFilter) Consumer() <-chan raft.RPC { return f.rpcs }
+func (f *raftRPCFilter) Consumer() <-chan raft.RPC { return f.rpcs }
 
-// DecodePeer implements raft.Transport. It drops the id that requestFilter.refuses appends to a candidate's address.
-func (f *requestFilter) DecodePeer(encoded []byte) raft.ServerAddress {
+// DecodePeer implements raft.Transport. It drops the id that raftRPCFilter.refuses appends to a candidate's address.
+func (f *raftRPCFilter) DecodePeer(encoded []byte) raft.ServerAddress {
 	address, _, _ := bytes.Cut(encoded, []byte{0})
 	return raft.ServerAddress(address)
 }
 
 // run passes incoming RPCs to Raft until done is closed.
-func (f *requestFilter) run() {
+func (f *raftRPCFilter) run() {
 	for {
 		select {
 		case rpc := <-f.Transport.Consumer():
@@ -67,14 +67,14 @@ func (f *requestFilter) run() {
 // startElection makes the local Raft start an election immediately, without a pre-vote, by sending it
 // TimeoutNow. That would make a leader step down, so the caller must know that this node is not
 // the leader.
-func (f *requestFilter) startElection(ctx context.Context) error {
+func (f *raftRPCFilter) startElection(ctx context.Context) error {
 	_, err := f.injectRPC(ctx, &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}})
 	return err
 }
 
 // injectRPC passes a request to the local Raft as if it came from another node, and returns the
 // response.
-func (f *requestFilter) injectRPC(ctx context.Context, request any) (response any, err error) {
+func (f *raftRPCFilter) injectRPC(ctx context.Context, request any) (response any, err error) {
 	result := make(chan raft.RPCResponse, 1)
 	select {
 	case f.rpcs <- raft.RPC{Command: request, RespChan: result}:
@@ -93,7 +93,7 @@ func (f *requestFilter) injectRPC(ctx context.Context, request any) (response an
 
 // interceptUnsafeRPC corrects or intercepts a request with which Raft would damage this node's history,
 // and reports whether it has responded.
-func (f *requestFilter) interceptUnsafeRPC(rpc raft.RPC) bool {
+func (f *raftRPCFilter) interceptUnsafeRPC(rpc raft.RPC) bool {
 	switch request := rpc.Command.(type) {
 	case *raft.AppendEntriesRequest:
 		if err := f.history.checkLeader(request.ID, request.Term); err != nil {
@@ -102,7 +102,7 @@ func (f *requestFilter) interceptUnsafeRPC(rpc raft.RPC) bool {
 		}
 		wire.LimitCommit(request) // a leader of an earlier release has not done it
 		if first, err := f.history.FirstIndex(); err == nil {
-			skipCompacted(request, first)
+			dropCompactedEntries(request, first)
 		}
 	case *raft.InstallSnapshotRequest:
 		return f.maybeSkipSnapshot(rpc, request)
@@ -112,7 +112,7 @@ func (f *requestFilter) interceptUnsafeRPC(rpc raft.RPC) bool {
 
 // maybeRejectVote denies a vote request if this node must not support the candidate, and reports whether
 // it did.
-func (f *requestFilter) maybeRejectVote(rpc raft.RPC) bool {
+func (f *raftRPCFilter) maybeRejectVote(rpc raft.RPC) bool {
 	switch request := rpc.Command.(type) {
 	case *raft.InstallSnapshotRequest:
 		f.expectSnapshot(request.Size)
@@ -136,7 +136,7 @@ func (f *requestFilter) maybeRejectVote(rpc raft.RPC) bool {
 
 // RequestPreVote implements raft.WithPreVote. A candidate votes for itself without asking the
 // transport, so a node that must not have its own vote is kept from getting the others'.
-func (f *requestFilter) RequestPreVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse) error {
+func (f *raftRPCFilter) RequestPreVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse) error {
 	if !f.mayVoteFor(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
 		response.Term = request.Term
 		return nil
@@ -145,7 +145,7 @@ func (f *requestFilter) RequestPreVote(id raft.ServerID, target raft.ServerAddre
 }
 
 // RequestVote implements raft.Transport, like RequestPreVote. TimeoutNow skips the pre-vote.
-func (f *requestFilter) RequestVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
+func (f *raftRPCFilter) RequestVote(id raft.ServerID, target raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
 	if !f.mayVoteFor(string(request.ID), logEnd{request.LastLogTerm, request.LastLogIndex}) {
 		response.Term = request.Term
 		return nil
@@ -161,7 +161,7 @@ func (f *requestFilter) RequestVote(id raft.ServerID, target raft.ServerAddress,
 //
 // Invariant: the caller passes no other request from the network to Raft until this returns, so
 // the log cannot grow past the snapshot between the question and the installation.
-func (f *requestFilter) maybeSkipSnapshot(rpc raft.RPC, request *raft.InstallSnapshotRequest) bool {
+func (f *raftRPCFilter) maybeSkipSnapshot(rpc raft.RPC, request *raft.InstallSnapshotRequest) bool {
 	response, err := f.injectRPC(context.Background(), &raft.AppendEntriesRequest{
 		RPCHeader: request.RPCHeader, Term: request.Term,
 		PrevLogEntry: request.LastLogIndex, PrevLogTerm: request.LastLogTerm, LeaderCommitIndex: request.LastLogIndex,
@@ -184,12 +184,12 @@ func (f *requestFilter) maybeSkipSnapshot(rpc raft.RPC, request *raft.InstallSna
 	return true
 }
 
-// skipCompacted removes from a request the entries before first, the first index of this node's log.
+// dropCompactedEntries removes from a request the entries before first, the first index of this node's log.
 //
 // Those entries are committed, so they equal the leader's. Raft would reject the request because
 // it cannot compare them, and the leader would fall back to a snapshot that maybeSkipSnapshot skips,
 // without end.
-func skipCompacted(request *raft.AppendEntriesRequest, first uint64) {
+func dropCompactedEntries(request *raft.AppendEntriesRequest, first uint64) {
 	if first <= 1 || request.PrevLogEntry >= first {
 		return
 	}

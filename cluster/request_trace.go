@@ -59,9 +59,9 @@ func (b batch) requestTraces() []RequestTrace {
 	return list
 }
 
-// commandTraces maps recent commands to their requests, so that follow-up work such as a rule's webhook
+// commandTraceCache maps recent commands to their requests, so that follow-up work such as a rule's webhook
 // can be traced to its cause. Only the leader has this data, and only for its own term.
-type commandTraces struct {
+type commandTraceCache struct {
 	mu      sync.Mutex
 	awaited map[string]RequestTrace // by idempotency key, until the item is applied
 	recent  [recentTraceCount]struct {
@@ -75,7 +75,7 @@ const recentTraceCount = 4096
 
 // trackPending records the marks of items that are about to be appended. Call forget afterwards,
 // whatever the outcome.
-func (c *commandTraces) trackPending(items []fsm.Item, marks []RequestTrace) (forget func()) {
+func (c *commandTraceCache) trackPending(items []fsm.Item, marks []RequestTrace) (forget func()) {
 	if len(marks) != len(items) {
 		return func() {}
 	}
@@ -97,7 +97,7 @@ func (c *commandTraces) trackPending(items []fsm.Item, marks []RequestTrace) (fo
 }
 
 // recordApplied is called for each entry before readers can see its effects.
-func (c *commandTraces) recordApplied(items []fsm.Item, outcomes []store.Outcome) {
+func (c *commandTraceCache) recordApplied(items []fsm.Item, outcomes []store.Outcome) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.awaited) == 0 {

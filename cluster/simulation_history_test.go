@@ -44,22 +44,22 @@ type clientOp struct {
 	Call, Return int64  // nanoseconds of virtual time
 	Seq          uint64 // of the item, or of the view
 	Refused      store.RejectionReason
-	Holder       string           // who has it, in a refusal
-	Decision     store.RecordID   // of what was decided
-	Assignee     int              // in that decision; nobody: -1
-	View         *teamView        `json:",omitempty"` // that a read has seen
-	Outcomes     []store.RecordID `json:",omitempty"`
+	Holder       string             // who has it, in a refusal
+	Decision     store.RecordID     // of what was decided
+	Assignee     int                // in that decision; nobody: -1
+	View         *observedTeamState `json:",omitempty"` // that a read has seen
+	Outcomes     []store.RecordID   `json:",omitempty"`
 
 	rank int // in the order of the log, if it is known; see place
 }
 
 const nobody = -1
 
-// A teamView is all that can be seen of a team, as text: who is available ('+' or
+// An observedTeamState is all that can be seen of a team, as text: who is available ('+' or
 // '-' each), who took the last turn, the labels that wait (one rune each), and
 // what became of each conversation ('.' none; 'a' open and waiting, 'b' open and
 // with the first agent, ...; capitals when it is closed).
-type teamView struct {
+type observedTeamState struct {
 	Available string
 	Last      int
 	Queue     string
@@ -80,8 +80,8 @@ func encodeConversationState(assignee int, closed bool) byte {
 	return byte(stateWaiting + assignee + 1)
 }
 
-// labelOf reads the client's number off a conversation.
-func labelOf(c store.Conversation) int {
+// conversationLabel reads the client's number off a conversation.
+func conversationLabel(c store.Conversation) int {
 	for _, a := range c.Attributes {
 		if label, err := strconv.Atoi(a.Value); err == nil && a.Name == "label" {
 			return label
@@ -106,11 +106,11 @@ func agentIndex(s *store.State, h store.AgentHandle) int {
 	return number % simAgents
 }
 
-// teamViewOf is what a client would put together from the API.
-func teamViewOf(s *store.State, team int) *teamView {
+// observedTeamStateOf is what a client would put together from the API.
+func observedTeamStateOf(s *store.State, team int) *observedTeamState {
 	row, _ := s.Teams.ByID(teamID(team))
 	inbox, _ := s.Inboxes.ByID(inboxID(team))
-	v := &teamView{Last: nobody}
+	v := &observedTeamState{Last: nobody}
 	for i := range simAgents {
 		mark := "-"
 		if a, _ := s.Agents.ByID(agentID(team*simAgents + i)); a.Presence.Status == rotation.StatusAvailable {
@@ -122,11 +122,11 @@ func teamViewOf(s *store.State, team int) *teamView {
 		v.Last = agentIndex(s, cursor.Agent)
 	}
 	for c := range s.Conversations.Queue(row.Handle) {
-		v.Queue += string(rune(firstLabelRune + labelOf(c)))
+		v.Queue += string(rune(firstLabelRune + conversationLabel(c)))
 	}
 	var fates []byte
 	for c := range s.Conversations.All() {
-		label := labelOf(c)
+		label := conversationLabel(c)
 		if c.Inbox != inbox.Handle || label < 0 {
 			continue
 		}

@@ -175,7 +175,7 @@ func (m *invariantMonitor) watchNode(n *simNode) *monitoredProcess {
 		disk.Crash()
 		host.Crash()
 	}
-	p.disk.Watch(memdisk.Watcher{
+	p.disk.Watch(memdisk.DurableWriteWatcher{
 		Term:  func(term uint64) { m.observeTerm(p.id, term) },
 		Entry: func(entry *raft.Log) { m.observeStored(p.id, entry) },
 	})

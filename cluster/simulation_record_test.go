@@ -45,7 +45,7 @@ func (e *simulationRecord) collect(s *simulation) {
 
 // A verificationResult is what is wrong, and what was counted on the way.
 type verificationResult struct {
-	counts     ringCounts
+	counts     ringModelCounts
 	violations []string
 
 	removals, rerouted int // of agents; of conversations by removals and releases
@@ -86,7 +86,7 @@ func (e *simulationRecord) verify() verificationResult {
 	j.violations = append(j.violations, checkBatches(log, e.Batches)...)
 	ops := resolveUnknownOps(log, e.Ops)
 	for team := range simTeams {
-		if err := checkLinearizable(ops, team, teamViewOf(state, team)); err != nil {
+		if err := checkLinearizable(ops, team, observedTeamStateOf(state, team)); err != nil {
 			j.violations = append(j.violations, err.Error())
 		}
 	}
@@ -117,10 +117,10 @@ func (e *simulationRecord) verifyAcknowledgedWrites(s *store.State) (violations 
 		teams[inbox.Handle] = team
 	}
 	for c := range s.Conversations.All() {
-		if labelOf(c) < 0 {
+		if conversationLabel(c) < 0 {
 			continue // of a settingsWorkload
 		}
-		at := label{teams[c.Inbox], labelOf(c)}
+		at := label{teams[c.Inbox], conversationLabel(c)}
 		if old, twice := there[at]; twice {
 			violations = append(violations, fmt.Sprintf("applied twice: conversation %d of team %d, decided as %s and again", at.label, at.team, old))
 		}

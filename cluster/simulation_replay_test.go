@@ -44,10 +44,10 @@ func TestReplaySavedSimulation(t *testing.T) {
 	t.Errorf("%d of the entries are enough (%s): %v", len(small), dir, violations)
 }
 
-func checkRotationInLog(entries []appliedEntry) (ringCounts, []string) {
+func checkRotationInLog(entries []appliedEntry) (ringModelCounts, []string) {
 	state, violations := replayEntries(entries)
 	if len(violations) > 0 {
-		return ringCounts{}, nil // a log that cannot be applied shows nothing
+		return ringModelCounts{}, nil // a log that cannot be applied shows nothing
 	}
 	return checkRotation(state)
 }
@@ -72,7 +72,7 @@ func shrinkLog(entries []appliedEntry, bad func([]appliedEntry) bool) []appliedE
 	return entries
 }
 
-func TestShrinkLog(t *testing.T) {
+func TestShrinkFailingLog(t *testing.T) {
 	var entries []appliedEntry
 	for i := range 200 {
 		entries = append(entries, appliedEntry{Index: uint64(i)})

@@ -214,7 +214,7 @@ func (s scenario) run(t *testing.T, e *simulationRecord) (r scenarioStats) {
 type scenarioStats struct {
 	changes, ops, reads, unknown, settled, retries, taken, installed, removals, rerouted, batches int
 
-	counts   ringCounts
+	counts   ringModelCounts
 	coverage coverageCounts
 	byFault  map[string]int
 	virtual  time.Duration

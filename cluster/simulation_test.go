@@ -36,7 +36,7 @@ type testCluster struct {
 	rng       *rand.Rand
 	nodes     []*simNode
 	snapshots SnapshotPolicy
-	timing    Timing
+	timing    RaftTimeouts
 	members   MembershipPolicy
 	log       *logTail
 	monitor   *invariantMonitor // checks Raft's invariants; nil: nobody does
@@ -116,7 +116,7 @@ func newStoppedCluster(t *testing.T, size int, seed uint64) *testCluster {
 func (w *testCluster) applyLinkDelay() {
 	for i, n := range w.nodes {
 		for _, other := range w.nodes[:i] {
-			w.net.Delay(n.name, other.name, w.linkDelay)
+			w.net.SetLatency(n.name, other.name, w.linkDelay)
 		}
 	}
 }

@@ -29,13 +29,13 @@ func TestAdviceOnStuckReplication(t *testing.T) {
 			return func() { n.applyTime.Store(0) }
 		},
 		"network": func(w *testCluster, n *simNode) func() {
-			w.net.SetLag(func(s sim.Stream, bytes int) time.Duration {
+			w.net.SetPerConnectionDelay(func(s sim.Stream, bytes int) time.Duration {
 				if s.To == n.name && bytes > 1000 { // entries, but no heartbeats
 					return time.Minute
 				}
 				return 0
 			})
-			return func() { w.net.SetLag(nil) }
+			return func() { w.net.SetPerConnectionDelay(nil) }
 		},
 	} {
 		t.Run(part, func(t *testing.T) {

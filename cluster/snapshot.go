@@ -54,7 +54,7 @@ func (p SnapshotPolicy) withDefaults() SnapshotPolicy {
 	return p
 }
 
-func (p SnapshotPolicy) isSnapshotDue(load logVolume) bool {
+func (p SnapshotPolicy) isSnapshotDue(load logSinceSnapshot) bool {
 	return load.commands > p.Commands || load.bytes > p.Bytes
 }
 
@@ -71,12 +71,12 @@ const (
 
 // isWithinCPUBudget reports whether a snapshot of so many rows stays within its share of the CPU. The
 // last one took the given time, and ended rested ago.
-func isWithinCPUBudget(load logVolume, rows uint64, took, rested time.Duration) bool {
+func isWithinCPUBudget(load logSinceSnapshot, rows uint64, took, rested time.Duration) bool {
 	return rested >= restFactor*took || load.commands*rowsPerCommand >= rows
 }
 
-// stateRows measures the size of the state by its large tables.
-func (m *stateMachine) stateRows() uint64 {
+// countStateRows measures the size of the state by its large tables.
+func (m *stateMachine) countStateRows() uint64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state
@@ -85,7 +85,7 @@ func (m *stateMachine) stateRows() uint64 {
 
 // trailingEntries converts TrailingBytes to a number of entries, using the average entry size since the
 // last snapshot.
-func (p SnapshotPolicy) trailingEntries(load logVolume) uint64 {
+func (p SnapshotPolicy) trailingEntries(load logSinceSnapshot) uint64 {
 	const fewest, limit = 128, 65536
 	average := uint64(4 << 10)
 	if load.entries > 0 {
@@ -94,22 +94,22 @@ func (p SnapshotPolicy) trailingEntries(load logVolume) uint64 {
 	return min(max(p.TrailingBytes/average, fewest), limit)
 }
 
-// logVolume is the amount of log that a snapshot would cover.
-type logVolume struct{ entries, commands, bytes uint64 }
+// logSinceSnapshot is the amount of log that a snapshot would cover.
+type logSinceSnapshot struct{ entries, commands, bytes uint64 }
 
 // A logVolumeCounter adds up what has been applied since the last snapshot.
 type logVolumeCounter struct {
 	mu   sync.Mutex
-	load logVolume
+	load logSinceSnapshot
 }
 
-func (t *logVolumeCounter) current() logVolume {
+func (t *logVolumeCounter) current() logSinceSnapshot {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.load
 }
 
-func (t *logVolumeCounter) add(l logVolume) {
+func (t *logVolumeCounter) add(l logSinceSnapshot) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.load.entries += l.entries
@@ -118,7 +118,7 @@ func (t *logVolumeCounter) add(l logVolume) {
 }
 
 // subtract subtracts the load that a snapshot covers.
-func (t *logVolumeCounter) subtract(l logVolume) {
+func (t *logVolumeCounter) subtract(l logSinceSnapshot) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.load.entries -= min(l.entries, t.load.entries)

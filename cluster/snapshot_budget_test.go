@@ -13,7 +13,7 @@ func TestSnapshotsArePacedBySize(t *testing.T) {
 	policy := SnapshotPolicy{}.withDefaults()
 	for _, rows := range []uint64{1000, 1_000_000, 50_000_000} {
 		for _, perSecond := range []uint64{100, 20_000} {
-			var load logVolume
+			var load logSinceSnapshot
 			var took, rested, busy time.Duration
 			for now := time.Duration(0); now < day; now, rested = now+time.Second, rested+time.Second {
 				load.commands += perSecond
@@ -35,7 +35,7 @@ func TestSnapshotsArePacedBySize(t *testing.T) {
 // TestChecksArePacedByDuration checks the share of a CPU and the intervals that operate.md states.
 func TestChecksArePacedByDuration(t *testing.T) {
 	for took := time.Duration(0); took < 10*time.Minute; took += time.Second / 4 {
-		got := checkInterval(defaultCheckpoint, took)
+		got := adaptiveCheckInterval(defaultCheckpoint, took)
 		if took < 12*time.Second && got != 10*time.Minute || got > time.Hour || got < time.Hour && took > got/50 {
 			t.Fatalf("a check that takes %s runs every %s", took, got)
 		}

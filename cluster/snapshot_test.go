@@ -371,17 +371,17 @@ func TestSnapshotBeforeTheFirstTerm(t *testing.T) {
 	}
 }
 
-func TestTrailingEntries(t *testing.T) {
+func TestTrailingLogEntryCount(t *testing.T) {
 	p := SnapshotPolicy{}.withDefaults()
 	for name, test := range map[string]struct {
-		load logVolume
+		load logSinceSnapshot
 		want uint64
 	}{
-		"nothing known": {logVolume{}, 64 << 20 / (4 << 10)},
-		"fat entries":   {logVolume{entries: 10, commands: 2560, bytes: 10 * 256 << 10}, 256},
-		"the fattest":   {logVolume{entries: 1, commands: 256, bytes: 64 << 20}, 128},
-		"tiny entries":  {logVolume{entries: 100, bytes: 100 * 20}, 65536},
-		"ordinary ones": {logVolume{entries: 100, commands: 800, bytes: 100 * 2048}, 64 << 20 / 2048},
+		"nothing known": {logSinceSnapshot{}, 64 << 20 / (4 << 10)},
+		"fat entries":   {logSinceSnapshot{entries: 10, commands: 2560, bytes: 10 * 256 << 10}, 256},
+		"the fattest":   {logSinceSnapshot{entries: 1, commands: 256, bytes: 64 << 20}, 128},
+		"tiny entries":  {logSinceSnapshot{entries: 100, bytes: 100 * 20}, 65536},
+		"ordinary ones": {logSinceSnapshot{entries: 100, commands: 800, bytes: 100 * 2048}, 64 << 20 / 2048},
 	} {
 		if got := p.trailingEntries(test.load); got != test.want {
 			t.Errorf("%s: %d entries, want %d", name, got, test.want)

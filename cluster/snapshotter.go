@@ -108,7 +108,7 @@ func (k *snapshotter) run(ctx context.Context) {
 func (k *snapshotter) isSnapshotDue() bool {
 	m := k.replica.machine
 	load := m.load.current()
-	return k.policy.Load().isSnapshotDue(load) && isWithinCPUBudget(load, m.stateRows(), k.took, time.Since(k.ended))
+	return k.policy.Load().isSnapshotDue(load) && isWithinCPUBudget(load, m.countStateRows(), k.took, time.Since(k.ended))
 }
 
 // scrubNewestSnapshot verifies the newest snapshot when that is due, and reports whether it is damaged. The
@@ -118,7 +118,7 @@ func (k *snapshotter) scrubNewestSnapshot() (damaged bool) {
 		if list, err := k.disk.Snapshots().List(); err == nil && len(list) > 0 {
 			_ = k.disk.VerifySnapshot(list[0].ID) // the disk remembers damage; other errors wait for the next time
 		}
-		k.scrubAt = start.Add(checkInterval(scrubInterval, time.Since(start)))
+		k.scrubAt = start.Add(adaptiveCheckInterval(scrubInterval, time.Since(start)))
 	}
 	id := k.disk.DamagedSnapshot()
 	if id != "" && id != k.reported {
@@ -168,7 +168,7 @@ func (k *snapshotter) takeSnapshot(ctx context.Context) error {
 }
 
 // compactLog deletes the entries that neither a restart nor a briefly absent follower needs.
-func (k *snapshotter) compactLog(load logVolume) error {
+func (k *snapshotter) compactLog(load logSinceSnapshot) error {
 	list, err := k.disk.Snapshots().List()
 	if err != nil {
 		return fmt.Errorf("list snapshots: %w", err)

@@ -16,9 +16,9 @@ var ErrSplitHistory = errors.New("the cluster has two histories, and acknowledge
 	"probably restored from a copy or a volume snapshot. List what only this node has with rondo recover --missed, " +
 	"then replace the node; see /manual/runbook#state-divergence-or-split-brain")
 
-// A historyGuard is the log as Raft sees it. It stops the node where Raft would silently replace
+// A logDivergenceGuard is the log as Raft sees it. It stops the node where Raft would silently replace
 // entries that were applied, and go on serving a state that no other node has.
-type historyGuard struct {
+type logDivergenceGuard struct {
 	raft.LogStore
 	raft  func() *raft.Raft // not nil once requests of other nodes arrive
 	fatal func(error)
@@ -28,7 +28,7 @@ type historyGuard struct {
 //
 // Invariant: Raft deletes only a suffix that conflicts with the leader's log, since the snapshotter
 // compacts the log (see noRaftCompaction).
-func (g *historyGuard) DeleteRange(first, last uint64) error {
+func (g *logDivergenceGuard) DeleteRange(first, last uint64) error {
 	if applied := g.raft().AppliedIndex(); first <= applied {
 		return g.stop("the leader replaces entry %d, and this node has applied up to entry %d", first, applied)
 	}
@@ -38,7 +38,7 @@ func (g *historyGuard) DeleteRange(first, last uint64) error {
 // GetLog implements raft.LogStore. Raft panics when it cannot read a committed entry, which would
 // bury the disk's error under a stack trace. The disk has already told the node to stop by then,
 // so only Raft's goroutine is ended. While the node starts, the caller is not Raft's goroutine.
-func (g *historyGuard) GetLog(index uint64, entry *raft.Log) error {
+func (g *logDivergenceGuard) GetLog(index uint64, entry *raft.Log) error {
 	err := g.LogStore.GetLog(index, entry)
 	if errors.Is(err, storage.ErrCorrupt) && g.raft() != nil {
 		runtime.Goexit()
@@ -47,7 +47,7 @@ func (g *historyGuard) GetLog(index uint64, entry *raft.Log) error {
 }
 
 // checkApplied compares an applied entry with the leader's, if the log still has it.
-func (g *historyGuard) checkApplied(index, leadersTerm uint64) error {
+func (g *logDivergenceGuard) checkApplied(index, leadersTerm uint64) error {
 	var entry raft.Log
 	if g.LogStore.GetLog(index, &entry) == nil && entry.Term != leadersTerm {
 		return g.stop("this node has applied entry %d of term %d, and the leader's is of term %d", index, entry.Term, leadersTerm)
@@ -57,7 +57,7 @@ func (g *historyGuard) checkApplied(index, leadersTerm uint64) error {
 
 // checkLeader checks a request from the leader of a term. Raft would step down without a message if
 // this node led the same term, and then take the other leader's entries for its own.
-func (g *historyGuard) checkLeader(id []byte, term uint64) error {
+func (g *logDivergenceGuard) checkLeader(id []byte, term uint64) error {
 	// Raft leaves the leader state before it raises its term, so the term is read on both sides.
 	if r := g.raft(); r.CurrentTerm() == term && r.State() == raft.Leader && r.CurrentTerm() == term {
 		return g.stop("this node and %s both lead term %d", id, term)
@@ -65,7 +65,7 @@ func (g *historyGuard) checkLeader(id []byte, term uint64) error {
 	return nil
 }
 
-func (g *historyGuard) stop(format string, args ...any) error {
+func (g *logDivergenceGuard) stop(format string, args ...any) error {
 	err := fmt.Errorf("%s: %w", fmt.Sprintf(format, args...), ErrSplitHistory)
 	g.fatal(err)
 	return err

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// wantSplitHistory also keeps the world from reporting the stop as a failure.
-func wantSplitHistory(t *testing.T, n *simNode) {
+// wantLogDivergenceStop also keeps the world from reporting the stop as a failure.
+func wantLogDivergenceStop(t *testing.T, n *simNode) {
 	t.Helper()
 	select {
 	case err := <-n.node.Load().Fatal():
@@ -47,7 +47,7 @@ func TestReplacingAnAppliedEntryIsFatal(t *testing.T) {
 		}) {
 			t.Error("the entry was accepted")
 		}
-		wantSplitHistory(t, n)
+		wantLogDivergenceStop(t, n)
 		if after := lastEntry(t, n); after.Index != before.Index || after.Term != before.Term {
 			t.Errorf("the log ends with entry %d of term %d, and before with %d of term %d", after.Index, after.Term, before.Index, before.Term)
 		}
@@ -61,7 +61,7 @@ func TestSnapshotOfAnotherHistoryIsFatal(t *testing.T) {
 		if err := leader.install(n, term, savedSnapshot{&other, applied.data}); err == nil {
 			t.Error("the snapshot was accepted")
 		}
-		wantSplitHistory(t, n)
+		wantLogDivergenceStop(t, n)
 	})
 }
 
@@ -72,7 +72,7 @@ func TestSecondLeaderOfATermIsFatal(t *testing.T) {
 				other := replaceWithScriptedPeer(t, w, w.nodesExcept(leader)[0])
 				request := raft.AppendEntriesRequest{RPCHeader: other.header, Term: leader.group().replica.raft.CurrentTerm(), PrevLogEntry: prev}
 				_ = other.AppendEntries(raft.ServerID(leader.name), "", &request, &raft.AppendEntriesResponse{})
-				wantSplitHistory(t, leader)
+				wantLogDivergenceStop(t, leader)
 			})
 		})
 	}
@@ -104,7 +104,7 @@ func TestDamagedEntryDoesNotPanicRaft(t *testing.T) {
 		}
 		var running atomic.Pointer[raft.Raft]
 		log := &corruptibleLog{LogStore: store, read: make(chan struct{})}
-		r, err := raft.NewRaft(config, &raft.MockFSM{}, &historyGuard{LogStore: log, raft: running.Load}, store, snapshots, transport)
+		r, err := raft.NewRaft(config, &raft.MockFSM{}, &logDivergenceGuard{LogStore: log, raft: running.Load}, store, snapshots, transport)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -77,7 +77,7 @@ func (m *stateMachine) Apply(entry *raft.Log) any { return m.ApplyBatch([]*raft.
 // an error after a fatal failure.
 func (m *stateMachine) ApplyBatch(logs []*raft.Log) []any {
 	responses := make([]any, len(logs))
-	var load logVolume
+	var load logSinceSnapshot
 	for i, entry := range logs {
 		if entry.Type == raft.LogConfiguration {
 			m.applied.setConfigurationIndex(entry.Index)
@@ -183,7 +183,7 @@ func (m *stateMachine) nowMs() int64 {
 func (m *stateMachine) nextTimerDue() (ms int64, ok bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.state.NextDue()
+	return m.state.NextDueTime()
 }
 
 // appliedIndex tracks the applied index and lets callers wait for it.

@@ -73,11 +73,11 @@ type statusReporter struct {
 	space       *diskSpaceMonitor
 
 	membership *membershipStatus
-	sources    statusSources
+	sources    statusCallbacks
 }
 
-// statusSources holds callbacks through which other components contribute to the status.
-type statusSources struct {
+// statusCallbacks holds callbacks through which other components contribute to the status.
+type statusCallbacks struct {
 	checks      []func() Check
 	backups     atomic.Pointer[func() BackupStatus]
 	shared      atomic.Pointer[map[string]string]
@@ -92,9 +92,11 @@ func (g *Group) SetBackupStatusSource(note func() BackupStatus) {
 	g.overview.sources.backups.Store(&note)
 }
 
-// SetSharedSettings sets the fingerprints that this node reports of the settings that must be equal
+// SetSharedSettingFingerprints sets the fingerprints that this node reports of the settings that must be equal
 // on all nodes. It may be called at any time, and the map must not be modified afterwards.
-func (g *Group) SetSharedSettings(byName map[string]string) { g.overview.sources.shared.Store(&byName) }
+func (g *Group) SetSharedSettingFingerprints(byName map[string]string) {
+	g.overview.sources.shared.Store(&byName)
+}
 
 // stats describes this node.
 func (o *statusReporter) stats() Stats {

@@ -96,13 +96,13 @@ func TestManyTimersDueAtOnce(t *testing.T) {
 		if longest > maxTimerEntries {
 			t.Errorf("a command waited for %d entries", longest)
 		}
-		checkAlerts(t, w.healAndConverge(ctx), state)
+		checkAlertsMatchTimers(t, w.healAndConverge(ctx), state)
 		t.Logf("%d commands were served meanwhile, each within %d entries", served, longest)
 	})
 }
 
-// checkAlerts holds the alerts that were told against the timers there were.
-func checkAlerts(t *testing.T, s, before *store.State) {
+// checkAlertsMatchTimers holds the alerts that were told against the timers there were.
+func checkAlertsMatchTimers(t *testing.T, s, before *store.State) {
 	t.Helper()
 	inEntry := map[uint64]int{}
 	var order []store.TeamHandle

@@ -24,9 +24,9 @@ const (
 	upgradeCheckInterval = time.Second
 )
 
-// An upgrader raises the feature level (see fsm.RaiseSemantics) on the leader, once every member
+// A featureLevelUpgrader raises the feature level (see fsm.RaiseSemantics) on the leader, once every member
 // supports it and the downgrade window has passed or an operator requests it.
-type upgrader struct {
+type featureLevelUpgrader struct {
 	self            Identity
 	downgradeWindow time.Duration // the downgrade window, or ManualUpgradeFinish
 	replica         *replica
@@ -56,7 +56,7 @@ type UpgradeStatus struct {
 }
 
 // run loops until ctx ends. finish must call u.finish while excluding membership changes.
-func (u *upgrader) run(ctx context.Context, finish func(context.Context) error) {
+func (u *featureLevelUpgrader) run(ctx context.Context, finish func(context.Context) error) {
 	for ctx.Err() == nil {
 		if s := u.status(u.replica.machine.Latest()); u.leaderState.isReady() && s.ClosesMs != 0 && u.replica.machine.nowMs() >= s.ClosesMs {
 			if err := finish(ctx); err != nil && ctx.Err() == nil {
@@ -68,7 +68,7 @@ func (u *upgrader) run(ctx context.Context, finish func(context.Context) error) 
 }
 
 // status implements Group.Upgrade.
-func (u *upgrader) status(state *store.State) UpgradeStatus {
+func (u *featureLevelUpgrader) status(state *store.State) UpgradeStatus {
 	if isNewCluster(state) {
 		return UpgradeStatus{FeatureLevel: state.FeatureLevel, Next: state.FeatureLevel}
 	}
@@ -102,7 +102,7 @@ func (u *upgrader) status(state *store.State) UpgradeStatus {
 // lastUpgradeMs returns when a node last changed its version. In doubt it returns a later
 // time, which keeps the rollback window open for longer: the first look of a process counts
 // every announcement. An announcement whose record was deleted is older than the window.
-func (u *upgrader) lastUpgradeMs(state *store.State) int64 {
+func (u *featureLevelUpgrader) lastUpgradeMs(state *store.State) int64 {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	newest := state.Records.NewestRecordID()
@@ -112,7 +112,7 @@ func (u *upgrader) lastUpgradeMs(state *store.State) int64 {
 	rows := map[store.NodeID]store.Node{}
 	for row := range state.Nodes.All() {
 		rows[row.ID] = row
-		if was := u.since.rows[row.ID]; !row.Removed && row != was && !hasKeptVersion(state, u.since.seen, was, row) {
+		if was := u.since.rows[row.ID]; !row.Removed && row != was && !isVersionUnchangedSince(state, u.since.seen, was, row) {
 			u.since.lastMs = max(u.since.lastMs, state.Records.TimeOfSeq(row.Revision))
 		}
 	}
@@ -120,10 +120,10 @@ func (u *upgrader) lastUpgradeMs(state *store.State) int64 {
 	return u.since.lastMs
 }
 
-// hasKeptVersion reports whether a node has certainly kept its version since the record seen.
+// isVersionUnchangedSince reports whether a node has certainly kept its version since the record seen.
 // Builds may share a version string, so the feature level is compared too. Two announcements
 // may be a rollback and a second upgrade.
-func hasKeptVersion(state *store.State, seen store.RecordID, was, now store.Node) bool {
+func isVersionUnchangedSince(state *store.State, seen store.RecordID, was, now store.Node) bool {
 	if was.Version != now.Version || was.FeatureLevel != now.FeatureLevel || state.Deleted.HasDeletedAfter(seen) {
 		return false
 	}
@@ -138,7 +138,7 @@ func hasKeptVersion(state *store.State, seen store.RecordID, was, now store.Node
 // finish raises the feature level to the highest that every member supports. All members must
 // respond: one that is down could return with the older version and would stop at the first new
 // entry.
-func (u *upgrader) finish(ctx context.Context) error {
+func (u *featureLevelUpgrader) finish(ctx context.Context) error {
 	s := u.status(u.replica.machine.Latest())
 	switch {
 	case s.Next == s.FeatureLevel && s.Behind != "":
@@ -162,7 +162,7 @@ func (u *upgrader) finish(ctx context.Context) error {
 }
 
 // confirmMembersSupport verifies that the running process of every member supports the feature level.
-func (u *upgrader) confirmMembersSupport(ctx context.Context, featureLevel uint32) error {
+func (u *featureLevelUpgrader) confirmMembersSupport(ctx context.Context, featureLevel uint32) error {
 	servers := u.replica.servers()
 	errs := make([]error, len(servers))
 	var asking sync.WaitGroup
@@ -190,7 +190,7 @@ func (u *upgrader) confirmMembersSupport(ctx context.Context, featureLevel uint3
 
 // rejectIfNotEnabled returns a rejection and a locally applied index if the item needs a feature level not
 // enabled yet, and otherwise nil.
-func (u *upgrader) rejectIfNotEnabled(ctx context.Context, it fsm.Item) (*store.Rejection, uint64, error) {
+func (u *featureLevelUpgrader) rejectIfNotEnabled(ctx context.Context, it fsm.Item) (*store.Rejection, uint64, error) {
 	if u.replica.machine.applied.featureLevel.Load() >= u.self.Semantics {
 		return nil, 0, nil // no upgrade is in progress, so skip decoding the item
 	}
@@ -203,13 +203,13 @@ func (u *upgrader) rejectIfNotEnabled(ctx context.Context, it fsm.Item) (*store.
 		return nil, 0, err
 	}
 	if state := u.replica.machine.Latest(); need > state.FeatureLevel {
-		return &store.Rejection{Reason: store.UpgradeUnfinished, Detail: u.explainUnfinished(state)}, index, nil
+		return &store.Rejection{Reason: store.UpgradeUnfinished, Detail: u.explainUnfinishedUpgrade(state)}, index, nil
 	}
 	return nil, 0, nil
 }
 
-// explainUnfinished explains why a feature is still disabled.
-func (u *upgrader) explainUnfinished(state *store.State) string {
+// explainUnfinishedUpgrade explains why a feature is still disabled.
+func (u *featureLevelUpgrader) explainUnfinishedUpgrade(state *store.State) string {
 	s := u.status(state)
 	switch {
 	case s.Behind != "":

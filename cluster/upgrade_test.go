@@ -50,11 +50,11 @@ var newerLevelCommand = fsm.RaiseSemantics{To: store.MaxFeatureLevel}
 func TestUpgrade(t *testing.T) {
 	skipIfShort(t)
 	withOldReleaseCluster(t, 5*time.Minute, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
-		rejected := func(n *simNode, says string) {
+		rejected := func(n *simNode, wantText string) {
 			t.Helper()
-			outcome, failed := propose(ctx, n, time.Minute, newerLevelCommand, says)
-			if failed != nil || outcome.Rejection == nil || outcome.Rejection.Reason != store.UpgradeUnfinished || !strings.Contains(outcome.Rejection.Detail, says) {
-				t.Fatalf("%v %+v, want a refusal that says %q", failed, outcome.Rejection, says)
+			outcome, failed := propose(ctx, n, time.Minute, newerLevelCommand, wantText)
+			if failed != nil || outcome.Rejection == nil || outcome.Rejection.Reason != store.UpgradeUnfinished || !strings.Contains(outcome.Rejection.Detail, wantText) {
+				t.Fatalf("%v %+v, want a refusal that says %q", failed, outcome.Rejection, wantText)
 			}
 		}
 		upgrade(w.nodes[0])
@@ -150,7 +150,7 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 			upgradeNode(n)
 		}
 		leader := w.awaitLeader(ctx)
-		absent := &upgrader{self: leader.group().upgrade.self, downgradeWindow: window, replica: leader.group().replica}
+		absent := &featureLevelUpgrader{self: leader.group().upgrade.self, downgradeWindow: window, replica: leader.group().replica}
 		absent.status(w.healAndConverge(ctx))
 
 		doubted := w.nodesExcept(leader)[0]
@@ -178,7 +178,7 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 // TestUpgradeWithTheSameVersionString: development builds all have one version string, so the
 // feature level has to tell an upgrade from a move.
 func TestUpgradeWithTheSameVersionString(t *testing.T) {
-	state, u := store.NewState(), &upgrader{}
+	state, u := store.NewState(), &featureLevelUpgrader{}
 	for i, step := range []struct {
 		address string
 		level   uint32

@@ -132,7 +132,7 @@ func (k *offerWorkload) changePresence() {
 func (k *offerWorkload) respondToOffer(load context.Context) {
 	state, i := k.randomLiveNode(k.rng).group.Latest(), k.rng.IntN(offerAgents-1)
 	agent, _ := state.Agents.ByID(offerAgentID(i))
-	offer, open := state.Offers.OpenOfAgent(agent.Handle)
+	offer, open := state.Offers.OpenOfferOfAgent(agent.Handle)
 	if !open {
 		return
 	}

@@ -184,7 +184,7 @@ func (c *modelClient) firstWaiting(team int) (knownConversation, bool) {
 	state := c.randomLiveNode(c.rng).group.Latest()
 	row, _ := state.Teams.ByID(teamID(team))
 	for waits := range state.Conversations.Queue(row.Handle) {
-		return knownConversation{labelOf(waits), waits.ID}, true
+		return knownConversation{conversationLabel(waits), waits.ID}, true
 	}
 	return knownConversation{}, false
 }
@@ -261,7 +261,7 @@ func (c *modelClient) proposeOnce(o *clientOp, timeout time.Duration, command fs
 	id := store.ConversationID("")
 	if o.Kind == opOpen {
 		row, ok := state.Conversations.Get(store.ConversationHandle(outcome.Subject.Handle))
-		if !ok || labelOf(row) != o.Label {
+		if !ok || conversationLabel(row) != o.Label {
 			c.history.addViolation("open %s was answered with conversation %d, which is not in that view", o.Key, outcome.Subject.Handle)
 		}
 		id = row.ID
@@ -347,7 +347,7 @@ func (c *modelClient) readStale(team int) {
 }
 
 func (c *modelClient) recordView(o *clientOp, state *store.State) {
-	o.View, o.Seq, o.End, o.Return = teamViewOf(state, o.Team), state.Seq, endDone, c.now()
+	o.View, o.Seq, o.End, o.Return = observedTeamStateOf(state, o.Team), state.Seq, endDone, c.now()
 	c.history.withLock(func() { c.history.ops = append(c.history.ops, o) })
 }
 

@@ -113,7 +113,7 @@ func (tx *Tx) callerAgent() store.Agent {
 // authorizeAgent rejects a guarded command that the agent may not run on its particular target.
 // Callers that are not agents always pass.
 func (tx *Tx) authorizeAgent(c Command, by store.Agent) error {
-	if r := rejectPeerAction(tx.State, c, by); r != nil {
+	if r := rejectActionAffectingColleagues(tx.State, c, by); r != nil {
 		return r
 	}
 	g, ok := c.(restrictedCommand)
@@ -234,49 +234,49 @@ func (c ReleaseAgent) isAllowed(_ *Tx, by store.Agent) bool {
 	return c.Agent == by.ID || by.Role == store.RoleSupervisor
 }
 
-// rejectPeerAction rejects a command with which an agent could change what colleagues receive, if the
+// rejectActionAffectingColleagues rejects a command with which an agent could change what colleagues receive, if the
 // cluster restricts agents or the command would withdraw a colleague's offer in an inbox where only
 // supervisors reassign.
-func rejectPeerAction(s *store.State, c Command, by store.Agent) (r *store.Rejection) {
-	if !isPeer(s, store.Team{}, by) || !s.Settings.RestrictAgents && s.Offers.OpenByAgent.Len() == 0 {
+func rejectActionAffectingColleagues(s *store.State, c Command, by store.Agent) (r *store.Rejection) {
+	if !isPlainTeamMember(s, store.Team{}, by) || !s.Settings.RestrictAgents && s.Offers.OpenByAgent.Len() == 0 {
 		return nil
 	}
 	right := PermissionOf(c)
 	switch {
 	case right == "conversations.note", right == "contacts.follow":
 		return nil
-	case s.Settings.RestrictAgents && (right == "contacts.write" || createsWork(c)):
+	case s.Settings.RestrictAgents && (right == "contacts.write" || mayCreateOrQueueConversation(c)):
 		return store.Reject(store.NotPermitted, "agents cannot edit contacts or create conversations, inbound messages and leads while restrict_agents is on; ask a supervisor")
 	}
 	forEachStringField(c, func(id any) {
 		if id, ok := id.(store.ConversationID); ok && r == nil {
 			if row, found := s.Conversations.ByID(id); found {
-				r = rejectPeerChange(s, c, row, by)
+				r = rejectChangeAffectingColleagues(s, c, row, by)
 			}
 		}
 	})
 	return r
 }
 
-// createsWork reports whether c can create a conversation, or make one wait for an agent. An outbound
+// mayCreateOrQueueConversation reports whether c can create a conversation, or make one wait for an agent. An outbound
 // conversation counts too, because its creator could claim it and have it requeued.
-func createsWork(c Command) bool {
+func mayCreateOrQueueConversation(c Command) bool {
 	if message, ok := c.(AddMessage); ok {
 		return message.Direction != store.DirectionNames[store.Outbound]
 	}
 	return PermissionOf(c) == "conversations.open" || PermissionOf(c) == "messages.receive"
 }
 
-// rejectPeerChange is rejectPeerAction for one conversation that c names.
-func rejectPeerChange(s *store.State, c Command, row store.Conversation, by store.Agent) *store.Rejection {
+// rejectChangeAffectingColleagues is rejectActionAffectingColleagues for one conversation that c names.
+func rejectChangeAffectingColleagues(s *store.State, c Command, row store.Conversation, by store.Agent) *store.Rejection {
 	team, inTeam := s.Teams.Get(row.Assignment.Team)
 	inbox, _ := s.Inboxes.Get(row.Inbox)
-	offer, offered := s.Offers.OpenOfConversation(row.Handle)
+	offer, offered := s.Offers.OpenOfferOfConversation(row.Handle)
 	_, member := s.Members.Lookup(team.Handle, by.Handle)
 	_, claims := c.(ClaimConversation)
 	_, replies := c.(AddMessage)
 	switch {
-	case !isPeer(s, team, by), row.Assignment.Assignee == by.Handle, offered && offer.Agent == by.Handle:
+	case !isPlainTeamMember(s, team, by), row.Assignment.Assignee == by.Handle, offered && offer.Agent == by.Handle:
 		return nil
 	case offered && (s.Settings.RestrictAgents || inbox.Rules.Reassign == store.ReassignSupervisors):
 		return store.Reject(store.NotPermitted, "conversation %q is offered to %q, and only a supervisor can change it until the offer ends", row.ID, s.Agents.IDOf(offer.Agent))

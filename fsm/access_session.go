@@ -79,7 +79,7 @@ type TrySignIn struct{ TryMarks }
 func (TrySignIn) Validate() error { return nil }
 
 func (c TrySignIn) apply(tx *Tx) (store.Result, error) {
-	if pause := c.PauseMs(tx.State); pause > 0 {
+	if pause := c.BackoffMs(tx.State); pause > 0 {
 		return store.Result{}, store.Reject(store.TooManyAttempts, "too many failed sign-in attempts; try again in %d s", (pause+999)/1000)
 	}
 	c.recordFailure(tx)

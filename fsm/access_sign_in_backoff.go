@@ -8,16 +8,16 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A backoffPolicy is a backoff policy. After free attempts, the delay starts at one second and
+// A signInBackoffPolicy is a backoff policy. After free attempts, the delay starts at one second and
 // doubles up to maxMs.
-type backoffPolicy struct {
+type signInBackoffPolicy struct {
 	freeAttempts uint32
 	maxMs        int64
 }
 
 var (
-	backoffByName    = backoffPolicy{5, 30_000}
-	backoffByAddress = backoffPolicy{20, 60_000} // a whole office may share one address
+	backoffByName    = signInBackoffPolicy{5, 30_000}
+	backoffByAddress = signInBackoffPolicy{20, 60_000} // a whole office may share one address
 )
 
 const (
@@ -36,24 +36,24 @@ type TryMarks struct {
 // SignInAttemptKeys returns the marks of an attempt. agent is the agent with that name, or 0. Known and
 // unknown names are throttled alike.
 func SignInAttemptKeys(s *store.State, name string, agent store.AgentHandle, address string) TryMarks {
-	name, from := strings.ToLower(name), attemptKey("address", address)
-	if row, ok := s.Credentials.Get(agent); ok && row.KnowsOrigin(from) {
-		return TryMarks{attemptKey("name at address", name+" "+address), from}
+	name, from := strings.ToLower(name), signInAttemptKey("address", address)
+	if row, ok := s.Credentials.Get(agent); ok && row.HasSignedInFrom(from) {
+		return TryMarks{signInAttemptKey("name at address", name+" "+address), from}
 	}
-	return TryMarks{attemptKey("name", name), from}
+	return TryMarks{signInAttemptKey("name", name), from}
 }
 
-func attemptKey(kind, text string) store.SignInKey {
+func signInAttemptKey(kind, text string) store.SignInKey {
 	sum := sha256.Sum256([]byte(kind + "\x00" + text))
 	return store.SignInKey(binary.BigEndian.Uint64(sum[:8]))
 }
 
-// PauseMs returns how long the next attempt must wait, or 0.
-func (m TryMarks) PauseMs(s *store.State) int64 {
+// BackoffMs returns how long the next attempt must wait, or 0.
+func (m TryMarks) BackoffMs(s *store.State) int64 {
 	return max(backoffByName.pauseMs(s, m.Name), backoffByAddress.pauseMs(s, m.Address), 0)
 }
 
-func (w backoffPolicy) pauseMs(s *store.State, mark store.SignInKey) int64 {
+func (w signInBackoffPolicy) pauseMs(s *store.State, mark store.SignInKey) int64 {
 	row, ok := s.Tries.Get(mark)
 	if !ok || row.Count < w.freeAttempts {
 		return 0

@@ -28,11 +28,11 @@ func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
 func TestScopeDeniesByDefault(t *testing.T) {
 	h := newTokenHarness(t, store.MaxFeatureLevel, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
 	for _, c := range samples {
-		if _, several := c.(MakeChanges); !several && CheckAuthorized(h.state, "system:t", store.ViaToken("t"), c) == nil {
+		if _, several := c.(MakeChanges); !several && CheckAuthorized(h.state, "system:t", store.ViaOfToken("t"), c) == nil {
 			t.Errorf("%T is permitted", c)
 		}
 	}
-	if r := CheckAuthorized(h.state, "system:t", store.ViaToken("t"), PutInbox{ID: "own"}); r != nil {
+	if r := CheckAuthorized(h.state, "system:t", store.ViaOfToken("t"), PutInbox{ID: "own"}); r != nil {
 		t.Errorf("its own inbox: %v", r)
 	}
 }
@@ -40,7 +40,7 @@ func TestScopeDeniesByDefault(t *testing.T) {
 func TestOldEntriesKeepTheirPermissions(t *testing.T) {
 	for level, want := range map[uint32]bool{5: true, 6: false} {
 		h := newTokenHarness(t, level, PutToken{Role: "supervisor"})
-		if r := CheckAuthorized(h.state, "system:t", store.ViaToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
+		if r := CheckAuthorized(h.state, "system:t", store.ViaOfToken("t"), PutTeam{ID: "new"}); (r == nil) != want {
 			t.Errorf("level %d: a supervisor token creates a team: %v", level, r)
 		}
 	}
@@ -54,7 +54,7 @@ func TestRemovedAgentsTokenStaysRevoked(t *testing.T) {
 			t.Errorf("level %d: the token is alive: %v", level, alive)
 		}
 		h.mustApply(RaiseSemantics{To: 6}, putAgent(0))
-		if _, alive := h.state.TokenByVia(store.ViaToken("t")); alive {
+		if _, alive := h.state.TokenByVia(store.ViaOfToken("t")); alive {
 			t.Errorf("level %d: the token works for the next agent with that id", level)
 		}
 	}
@@ -150,7 +150,7 @@ func TestSignInLimits(t *testing.T) {
 	if _, in := h.state.Sessions.BySecret(store.SecretHash{1}); in {
 		t.Error("the oldest has not ended")
 	}
-	if row, _ = h.state.Credentials.Get(agent.Handle); len(row.KnownOrigins) != store.MaxKnownOrigins || row.KnowsOrigin(1) || !row.KnowsOrigin(store.MaxSessions+1) {
+	if row, _ = h.state.Credentials.Get(agent.Handle); len(row.KnownOrigins) != store.MaxKnownOrigins || row.HasSignedInFrom(1) || !row.HasSignedInFrom(store.MaxSessions+1) {
 		t.Errorf("she is known from %v", row.KnownOrigins)
 	}
 	for i := range backoffByAddress.freeAttempts {

@@ -131,7 +131,7 @@ func (c PutToken) apply(tx *Tx) (store.Result, error) {
 	if !known {
 		row.Secrets = []store.TokenSecret{{Hash: c.hash(), SinceMs: tx.NowMs}}
 	}
-	if !store.SameRow(row, old) {
+	if !store.IsSameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Tokens.Put(row)
 		tx.setSecretTimers(row)

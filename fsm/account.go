@@ -75,7 +75,7 @@ func (c PutAccount) apply(tx *Tx) (store.Result, error) {
 	if !ever {
 		row.Handle = store.AccountHandle(tx.NewSmallHandle())
 	}
-	if !store.SameRow(row, old) {
+	if !store.IsSameRow(row, old) {
 		tx.putAccount(row, store.AccountChanged)
 	}
 	return store.Result{Created: !ever || old.Removed, Subject: store.ResourceRef{Kind: store.ResourceAccount, Handle: uint64(row.Handle)}}, nil
@@ -85,7 +85,7 @@ func (c PutAccount) apply(tx *Tx) (store.Result, error) {
 // an owner through it.
 func (tx *Tx) putAccount(row store.Account, event store.EventType) {
 	old, _ := tx.Accounts.Get(row.Handle)
-	before := tx.State.AccountsNamedBy(old, row)
+	before := tx.State.AccountsReferencedBy(old, row)
 	row.Revision = tx.Seq
 	tx.Accounts.Put(row)
 	tx.emit(store.Record{Event: event, EventDetails: store.EventDetails{Account: row.Handle}}, nil)
@@ -93,8 +93,8 @@ func (tx *Tx) putAccount(row store.Account, event store.EventType) {
 	switch {
 	case !tx.Has(feature.NarrowReservationReview):
 		tx.reviewReservations()
-	case !store.SameRow(old, row):
-		tx.scheduleObsoleteReviews(tx.State.ReservationsOfAccounts(append(before, tx.State.AccountsNamedBy(old, row)...)))
+	case !store.IsSameRow(old, row):
+		tx.scheduleObsoleteReviews(tx.State.ReservationsOfAccounts(append(before, tx.State.AccountsReferencedBy(old, row)...)))
 	}
 }
 
@@ -171,7 +171,7 @@ func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 	if next.Field == store.DefaultCompanyField {
 		next.Field = ""
 	}
-	if !store.SameRow(next, old) {
+	if !store.IsSameRow(next, old) {
 		next.Revision = tx.Seq
 		tx.Settings.Accounts = next
 		tx.reviewReservations()
@@ -179,9 +179,9 @@ func (c PutAccountSettings) apply(tx *Tx) (store.Result, error) {
 	return store.Result{Created: old.Revision == 0 && tx.Settings.Accounts.Revision != 0}, nil
 }
 
-// ownedSeqOf returns the OwnedSeq for row, which replaces old. A contact keeps its seniority when
+// ownershipStartSeq returns the OwnedSeq for row, which replaces old. A contact keeps its seniority when
 // its owner changes, so reassigning the first contact reassigns the account.
-func ownedSeqOf(s *store.State, row, old store.Contact) uint64 {
+func ownershipStartSeq(s *store.State, row, old store.Contact) uint64 {
 	switch {
 	case row.Owner == 0 || !s.Has(feature.Accounts):
 		return 0

@@ -209,7 +209,7 @@ func TestPlaceholdersFormNoAccount(t *testing.T) {
 	}
 }
 
-func companyInboxWith(absent string) PutInbox {
+func putAccountRoutingInbox(absent string) PutInbox {
 	return PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", SetOwner: "first_assignee", WhenOwnerAbsent: absent, SameCompany: &store.SameCompany{}}}
 }
 
@@ -217,7 +217,7 @@ func companyInboxWith(absent string) PutInbox {
 // "kim", and is away.
 func newAbsentOwnerHarness(t *testing.T, absent string) *harness {
 	h := newAccountHarness(t, store.SameCompany{})
-	h.mustApply(companyInboxWith(absent), PutContact{ID: "kim", Addresses: []string{"kim@acme.example"}, Owner: agentID(2)}, PutPresence{Agent: agentID(2), Status: "away"})
+	h.mustApply(putAccountRoutingInbox(absent), PutContact{ID: "kim", Addresses: []string{"kim@acme.example"}, Owner: agentID(2)}, PutPresence{Agent: agentID(2), Status: "away"})
 	return h
 }
 

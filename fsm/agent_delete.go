@@ -187,7 +187,7 @@ func inboxesUsingTeam(s *store.State, team store.TeamHandle) (list store.Message
 // clearPresence resets a removed agent's presence, plan and timers.
 func (tx *Tx) clearPresence(agent store.Agent) {
 	tx.cancelPresenceTimers(agent)
-	tx.Timers.Delete(agent.PlanTimer())
+	tx.Timers.Delete(agent.PlannedPresenceTimer())
 	agent.Presence, agent.Plan, agent.MissedOffers = store.Presence{SinceMs: tx.NowMs, By: tx.actor}, store.PlannedPresence{}, 0
 	tx.Agents.Put(agent)
 	if !tx.Has(feature.RemovalUpdatesVerdicts) {

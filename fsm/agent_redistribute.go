@@ -105,7 +105,7 @@ func (tx *Tx) stepRedistributeJob(job store.Job) (more bool) {
 	saved, ownsAccount := store.First(tx.Accounts.OwnedBy(job.Agent))
 	handle, owns := store.First(ContactsOwnedBy(tx.State, job.Agent))
 	if successor := job.Redistribution.NextSuccessor(tx.State, job.Agent); (owns || ownsAccount) && successor != 0 {
-		if !tx.takeStep() {
+		if !tx.spendBudgetStep() {
 			return false
 		}
 		contact, _ := tx.Contacts.Get(handle)

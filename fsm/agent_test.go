@@ -121,7 +121,7 @@ func suspendTargetAgent(s *directRouteFixture) {
 func TestNoRouteLeadsToASuspendedAgent(t *testing.T) {
 	for route := range directRouteCount {
 		for _, strict := range []bool{false, true} {
-			if reachesDirectly(t, store.MaxFeatureLevel, route, strict, checkNotSuspended, suspendTargetAgent) {
+			if isAssignedWithoutTurn(t, store.MaxFeatureLevel, route, strict, checkNotSuspended, suspendTargetAgent) {
 				t.Errorf("%s, strict %t: the suspended agent got the conversation", directRouteCases[route].name, strict)
 			}
 		}

@@ -48,7 +48,7 @@ func TestBacklogIsServedInBatches(t *testing.T) {
 		t.Fatalf("the first entry served %d, want %d", len(order), StepsPerEntry)
 	}
 	for round := 0; h.state.Queues.Len() > 0 && round < 10; round++ {
-		if due, ok := h.state.NextDue(); !ok || due != 0 {
+		if due, ok := h.state.NextDueTime(); !ok || due != 0 {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", round, due, ok)
 		}
 		switch round {
@@ -78,7 +78,7 @@ func TestBacklogIsServedInBatches(t *testing.T) {
 	if want = append(want, "late0", "late1"); !slices.Equal(order, want) {
 		t.Fatalf("%d were served, in another order than they came", len(order))
 	}
-	if due, _ := h.state.NextDue(); due == 0 {
+	if due, _ := h.state.NextDueTime(); due == 0 {
 		t.Fatal("the next entry is due at once though nothing waits")
 	}
 	turns := map[store.AgentHandle]int{}
@@ -153,7 +153,7 @@ func TestManyTimersAtOnce(t *testing.T) {
 	h.nowMs += 3_600_000 // the cluster was away for an hour
 	var alerted []store.TeamHandle
 	for len(alerted) < teams {
-		if due, ok := h.state.NextDue(); !ok || due > h.nowMs {
+		if due, ok := h.state.NextDueTime(); !ok || due > h.nowMs {
 			t.Fatalf("%d have fired and the next entry is due at %d, %v", len(alerted), due, ok)
 		}
 		seq := h.state.Seq
@@ -191,7 +191,7 @@ func TestManyDrainTimersAtOnce(t *testing.T) {
 	}
 	entries := 0
 	for h.state.Queues.Len() > 0 {
-		due, ok := h.state.NextDue()
+		due, ok := h.state.NextDueTime()
 		if !ok {
 			t.Fatalf("%d wait and nothing is due", backlog-len(order))
 		}
@@ -231,7 +231,7 @@ func TestKeysExpireInBatches(t *testing.T) {
 
 	h.nowMs += store.GeneratedKeyLifetimeMs + 1
 	for want := 1000 - StepsPerEntry; want > 0; want -= StepsPerEntry {
-		if due, ok := h.state.NextDue(); !ok || due > h.nowMs+store.GeneratedKeyLifetimeMs {
+		if due, ok := h.state.NextDueTime(); !ok || due > h.nowMs+store.GeneratedKeyLifetimeMs {
 			t.Fatalf("the next entry is due at %d, %v, with %d expired keys", due, ok, h.state.Keys.Len())
 		}
 		h.apply()
@@ -277,7 +277,7 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 		if len(order) != (round+1)*StepsPerEntry {
 			t.Fatalf("after round %d %d are with the other, want %d an entry", round, len(order), StepsPerEntry)
 		}
-		if due, ok := h.state.NextDue(); !ok || due != 0 {
+		if due, ok := h.state.NextDueTime(); !ok || due != 0 {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", round, due, ok)
 		}
 		replica := restoreSnapshot(t, snapshotBytes(t, h.state))
@@ -310,10 +310,10 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 	if len(order) != many || order[0] != "c0000" || order[many-1] != "c0999" {
 		t.Fatalf("%d came back", len(order))
 	}
-	if c := h.conversation("c0000"); h.state.OpenCount(c.Assignment.Assignee) != 1 {
+	if c := h.conversation("c0000"); h.state.OpenConversationCount(c.Assignment.Assignee) != 1 {
 		t.Errorf("what was given to her meanwhile is %+v", c.Assignment)
 	}
-	if due, _ := h.state.NextDue(); due == 0 {
+	if due, _ := h.state.NextDueTime(); due == 0 {
 		t.Error("the next entry is due at once though nothing is left to do")
 	}
 }

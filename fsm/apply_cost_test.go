@@ -130,10 +130,10 @@ func heapBytes() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// BenchmarkOpen is one decision, in an entry of its own, at half a million
+// BenchmarkOpenConversation is one decision, in an entry of its own, at half a million
 // conversations: without copies, and with a view of the state made every 64
 // entries and after every one.
-func BenchmarkOpen(b *testing.B) {
+func BenchmarkOpenConversation(b *testing.B) {
 	const existing = 500_000
 	h, size := newLargeHarness(b, existing)
 	next := existing

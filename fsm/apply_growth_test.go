@@ -55,7 +55,7 @@ func TestEveryCommandHasAGrowthCase(t *testing.T) {
 // TestCommandCostIsIndependentOfClusterSize: at ten times the size, a command costs at most twice
 // as much, or 15 times if its job grows.
 func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
-	usual := newGrowthHarness(t, usualSize)
+	baseline := newGrowthHarness(t, usualSize)
 	for _, respect := range slices.Sorted(maps.Keys(tenfold)) {
 		large := newGrowthHarness(t, tenfold[respect])
 		for _, c := range growthCases() {
@@ -63,7 +63,7 @@ func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
 			if strings.Contains(c.grows, respect) {
 				factor = 15
 			}
-			c.compare(t, respect, usual, large, factor)
+			c.compare(t, respect, baseline, large, factor)
 		}
 	}
 }
@@ -79,9 +79,9 @@ func TestCostAtLargeSizes(t *testing.T) {
 	}
 }
 
-// BenchmarkGrowth times every case at the usual size and at ten times that. With -v, the tests above
+// BenchmarkCostByClusterSize times every case at the usual size and at ten times that. With -v, the tests above
 // log the counts.
-func BenchmarkGrowth(b *testing.B) {
+func BenchmarkCostByClusterSize(b *testing.B) {
 	sizes := map[string]growthSize{"usual": usualSize, "100 waiting": {100, 20, 1}, "10000 waiting": {10_000, 20, 1}, "200 members": {10, 200, 1}, "2000 members": {10, 2000, 1}}
 	for respect, size := range tenfold {
 		sizes["tenfold "+respect] = size
@@ -165,7 +165,7 @@ func (h *harness) applyToCompletion(item Item) {
 	if rejection := h.apply(item)[0].Rejection; rejection != nil {
 		h.t.Fatalf("%s was rejected: %s %v", item.Kind.Name(), rejection.Detail, rejection)
 	}
-	for due, some := h.state.NextDue(); some && due <= h.nowMs; due, some = h.state.NextDue() {
+	for due, some := h.state.NextDueTime(); some && due <= h.nowMs; due, some = h.state.NextDueTime() {
 		h.apply()
 	}
 }
@@ -284,7 +284,7 @@ func conversationGrowthCases() []growthCase {
 	offering := PutTeam{ID: "small", Name: "Small", Members: []TeamMember{{Agent: "spare"}}, Rotation: &store.RotationSettings{OfferSeconds: new(uint32(30))}}
 	offer := func(h *harness) store.OfferHandle {
 		agent, _ := h.state.Agents.ByID("spare")
-		row, _ := h.state.Offers.OpenOfAgent(agent.Handle)
+		row, _ := h.state.Offers.OpenOfferOfAgent(agent.Handle)
 		return row.Handle
 	}
 	decision := func(h *harness) string { return h.state.LastDecision(h.conversation("c")).String() }

@@ -12,7 +12,7 @@ func renderTemplate(template string, g store.TemplateRows) string {
 	for rest, more := template, true; more; {
 		before, name, otherwise, after, found, whole := store.CutPlaceholder(rest)
 		text.WriteString(before)
-		if of := store.GreetingPlaceholder(name); found && of != nil {
+		if of := store.TemplatePlaceholder(name); found && of != nil {
 			if value := of(g); value != "" {
 				text.WriteString(value)
 			} else {
@@ -34,8 +34,8 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 	g := store.TemplateRows{}
 	g.Team, _ = s.Teams.Get(rec.Team)
 	contact, _ := s.Contacts.Get(rec.Contact)
-	g.Contact = s.MergeSurvivor(contact)
-	template := templateOf(s, rec, g.Team)
+	g.Contact = s.SurvivingContact(contact)
+	template := assignmentMessageTemplate(s, rec, g.Team)
 	if template == "" || g.Contact.ErasedMs != 0 {
 		return "", false
 	}
@@ -48,20 +48,20 @@ func AssignmentMessage(s *store.State, rec store.Record) (string, bool) {
 // emitAssignmentMessage is called for every record about a conversation. It emits
 // AssignmentMessageDue if the record assigns an agent whom the customer has not been told about and
 // the team has a template. The caller stores the conversation.
-func (tx *Tx) emitAssignmentMessage(rec *store.Record, about *store.Conversation) {
-	if rec.Decision == nil || about.CurrentAssignee() == 0 || about.CurrentAssignee() == about.Greeted ||
-		about.Lead || about.Status == store.StatusPending || about.Status == store.StatusClosed {
+func (tx *Tx) emitAssignmentMessage(rec *store.Record, conversation *store.Conversation) {
+	if rec.Decision == nil || conversation.CurrentAssignee() == 0 || conversation.CurrentAssignee() == conversation.Greeted ||
+		conversation.Lead || conversation.Status == store.StatusPending || conversation.Status == store.StatusClosed {
 		return
 	}
-	team, _ := tx.Teams.Get(about.Assignment.Team)
+	team, _ := tx.Teams.Get(conversation.Assignment.Team)
 	if team.Greeting == "" {
 		return
 	}
-	if contact := tx.State.ContactOf(*about); contact.Blocked || contact.ErasedMs != 0 {
+	if contact := tx.State.ContactOf(*conversation); contact.Blocked || contact.ErasedMs != 0 {
 		return
 	}
-	about.Greeted = about.CurrentAssignee()
-	tx.emit(store.Record{Event: store.AssignmentMessageDue, Agent: about.Greeted}, about)
+	conversation.Greeted = conversation.CurrentAssignee()
+	tx.emit(store.Record{Event: store.AssignmentMessageDue, Agent: conversation.Greeted}, conversation)
 }
 
 // awaitsAssignee reports whether a message step must wait for c to be assigned.

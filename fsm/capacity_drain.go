@@ -28,8 +28,8 @@ func (tx *Tx) spendDrainAllowance(team store.Team, agent store.AgentHandle) {
 // hasQueuedFor reports whether the team's queue holds a conversation, other than without, that the
 // agent could take if eligible.
 func hasQueuedFor(s *store.State, team store.Team, agent store.AgentHandle, without store.ConversationHandle) bool {
-	_, found := lineSearch{team: team.Handle, agent: agent, without: without, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
-		return !c.WasOffered(agent) && criteriaOf(s, c).allows(agent)
+	_, found := queueLineSearch{team: team.Handle, agent: agent, without: without, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
+		return !c.WasOffered(agent) && assigneeCriteriaOf(s, c).allows(agent)
 	}}.first(s)
 	return found
 }
@@ -41,7 +41,7 @@ func (tx *Tx) updateDrainingAfterDequeue(team store.Team, c *store.Conversation)
 		return
 	}
 	line := c.QueueLine()
-	for at := range tx.Conversations.Lines.From(store.LineKey{QueueLine: line, QueueKey: store.QueueKey{Team: team.Handle}}) {
+	for at := range tx.Conversations.Lines.From(store.QueueLineKey{QueueLine: line, QueueKey: store.QueueKey{Team: team.Handle}}) {
 		if at.Team != team.Handle || at.QueueLine != line {
 			break
 		}
@@ -99,11 +99,11 @@ func (tx *Tx) refillDrainAllowance(team store.Team, agent store.AgentHandle) {
 // allowance holds the earlier one back, the earlier one is served instead. No slot is kept idle.
 // From feature.StrictQueueOrder, one whose queue has merely not been served yet counts as held back too.
 
-// serveHeldBack serves one held-back conversation that would lose a slot if the agent got c in
+// serveHeldBackConversation serves one held-back conversation that would lose a slot if the agent got c in
 // team. It reports whether there was one, in which case the caller must check the agent's limits
 // again, and whether the agent got it. The caller pays the step.
-func (tx *Tx) serveHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.EventType) (served, taken bool) {
-	handle := tx.firstHeldBack(team, c, agent)
+func (tx *Tx) serveHeldBackConversation(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle, trigger store.EventType) (served, taken bool) {
+	handle := tx.firstHeldBackConversation(team, c, agent)
 	if handle == 0 {
 		return false, false
 	}
@@ -133,10 +133,10 @@ func (tx *Tx) serveHeldBack(team store.TeamHandle, c *store.Conversation, agent 
 
 func isOutOfAllowance(m store.Member) bool { return m.Draining && m.Allowance == 0 }
 
-// swapForHeldBack is serveHeldBack for the queued conversation c. If the agent is draining c's team
+// swapForHeldBackConversation is serveHeldBackConversation for the queued conversation c. If the agent is draining c's team
 // too, the conversation uses that allowance, so that the agent's queues drain no faster in total.
-func (tx *Tx) swapForHeldBack(team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.EventType) bool {
-	served, taken := tx.serveHeldBack(team.Handle, c, agent, trigger)
+func (tx *Tx) swapForHeldBackConversation(team store.Team, c *store.Conversation, agent store.AgentHandle, trigger store.EventType) bool {
+	served, taken := tx.serveHeldBackConversation(team.Handle, c, agent, trigger)
 	if m, _ := tx.Members.Lookup(team.Handle, agent); taken && m.Allowance > 0 {
 		tx.spendDrainAllowance(team, agent)
 	}
@@ -146,21 +146,21 @@ func (tx *Tx) swapForHeldBack(team store.Team, c *store.Conversation, agent stor
 // assignReservedInOrder assigns the reserved conversation c and returns true, or serves a held-back
 // conversation instead.
 func (tx *Tx) assignReservedInOrder(c *store.Conversation, trigger store.EventType) bool {
-	served, _ := tx.serveHeldBack(c.Assignment.Team, c, c.Assignment.ReservedFor, trigger)
+	served, _ := tx.serveHeldBackConversation(c.Assignment.Team, c, c.Assignment.ReservedFor, trigger)
 	if !served {
 		tx.assignReserved(c, c.Assignment.ReservedFor, trigger)
 	}
 	return !served
 }
 
-// yieldToHeldBack is serveHeldBack for a conversation that is being routed. It serves all
+// yieldToHeldBack is serveHeldBackConversation for a conversation that is being routed. It serves all
 // conversations that c must not displace, as far as the entry has steps, and reports whether it
 // served any.
 func (tx *Tx) yieldToHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) (served bool) {
 	was := tx.routing
 	tx.routing = c.Handle
-	for tx.firstHeldBack(team, c, agent) != 0 && tx.takeStep() {
-		tx.serveHeldBack(team, c, agent, store.QueueResumed)
+	for tx.firstHeldBackConversation(team, c, agent) != 0 && tx.spendBudgetStep() {
+		tx.serveHeldBackConversation(team, c, agent, store.QueueResumed)
 		served = true
 	}
 	tx.routing = was
@@ -194,10 +194,10 @@ func (tx *Tx) pickInQueueOrder(team store.Team, c *store.Conversation) turnPick 
 	}
 }
 
-// firstHeldBack returns the first held-back conversation that would lose a slot if the agent got c in
+// firstHeldBackConversation returns the first held-back conversation that would lose a slot if the agent got c in
 // team, or 0 if the agent has enough slots for c and all that are ahead of c.
-func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
-	if !tx.Has(feature.QueueOrderAcrossTeams) || c.ClosesOnAssignment() || tx.Queues.Len() == 0 || tx.State.HasNoLimits() {
+func (tx *Tx) firstHeldBackConversation(team store.TeamHandle, c *store.Conversation, agent store.AgentHandle) store.ConversationHandle {
+	if !tx.Has(feature.QueueOrderAcrossTeams) || c.ClosesOnAssignment() || tx.Queues.Len() == 0 || tx.State.HasNoCapacityLimits() {
 		return 0
 	}
 	old, _ := tx.Conversations.Get(c.Handle)
@@ -207,7 +207,7 @@ func (tx *Tx) firstHeldBack(team store.TeamHandle, c *store.Conversation, agent 
 		if has.Agent == agent && !needsNewSlot {
 			continue // c already has this slot
 		}
-		if limit, load := tx.State.CapacityLimit(at), tx.State.LoadOf(at); load < limit {
+		if limit, load := tx.State.CapacityLimit(at), tx.State.OpenConversationLoad(at); load < limit {
 			if handle := tx.firstHeldBackUnderLimit(at, c, min(limit-load, StepsPerEntry)); handle != 0 {
 				return handle
 			}
@@ -226,14 +226,14 @@ func (tx *Tx) firstHeldBackUnderLimit(at store.LoadKey, c *store.Conversation, f
 		if at.Team != 0 && at.Team != handle || !mayHoldBack(tx.State, m) {
 			continue
 		}
-		search := lineSearch{team: handle, agent: at.Agent, without: tx.routing, canTake: func(row *store.Conversation, _ store.AgentHandle) bool {
+		search := queueLineSearch{team: handle, agent: at.Agent, without: tx.routing, canTake: func(row *store.Conversation, _ store.AgentHandle) bool {
 			return (at.Inbox == 0 || at.Inbox == row.Inbox) && isBlockedOnlyByDrain(tx.State, m, row)
 		}}
 		if tx.Has(feature.StrictQueueOrder) {
 			search.before = queueKeyOf(c)
 		}
 		search.forEachHead(tx.State, func(head *store.Conversation) bool {
-			ahead := countAhead(tx.State, head, c, free)
+			ahead := countQueuedAhead(tx.State, head, c, free)
 			if ahead > 0 && (best.Handle == 0 || head.QueueKey().Precedes(best)) {
 				best = head.QueueKey()
 			}
@@ -258,9 +258,9 @@ func mayHoldBack(s *store.State, m store.Member) bool {
 	return hasQueuedOverrides(s, m.Team) || isBlockedOnlyByDrain(s, m, &store.Conversation{})
 }
 
-// countAhead returns how many conversations of a line, from head on, are ahead of c, up to limit.
-func countAhead(s *store.State, head, c *store.Conversation, limit uint32) (n uint32) {
-	from := store.LineKey{QueueLine: head.QueueLine(), QueueKey: head.QueueKey()}
+// countQueuedAhead returns how many conversations of a line, from head on, are ahead of c, up to limit.
+func countQueuedAhead(s *store.State, head, c *store.Conversation, limit uint32) (n uint32) {
+	from := store.QueueLineKey{QueueLine: head.QueueLine(), QueueKey: head.QueueKey()}
 	for next := range s.Conversations.Lines.From(from) {
 		if n == limit || next.Team != from.Team || next.QueueLine != from.QueueLine || !isServedBefore(s, s.Conversations.Find(next.Handle), c) {
 			break
@@ -276,5 +276,5 @@ func isBlockedOnlyByDrain(s *store.State, m store.Member, c *store.Conversation)
 	team, _ := s.Teams.Get(m.Team)
 	team, m.Draining = c.PolicyOverride().ApplyTo(team), false
 	return !c.ClosesOnAssignment() && !team.ByHand && !team.Rotation.IgnoreCapacity && !c.WasOffered(m.Agent) &&
-		s.MemberVerdictFor(team, c, m) == rotation.Eligible && criteriaOf(s, c).allowsWithCapacity(m.Agent)
+		s.MemberVerdictFor(team, c, m) == rotation.Eligible && assigneeCriteriaOf(s, c).allowsWithCapacity(m.Agent)
 }

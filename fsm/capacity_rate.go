@@ -64,7 +64,7 @@ func (tx *Tx) refundRateLimit(rec store.Record) {
 		if store.AssignmentTimeAt(m.AssignmentTimes, i) == rec.TimeMs {
 			m.AssignmentTimes = m.AssignmentTimes[:i*store.AssignmentTimeBytes] + m.AssignmentTimes[(i+1)*store.AssignmentTimeBytes:]
 			tx.Members.Put(m)
-			tx.vacancies = append(tx.vacancies, vacancy{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
+			tx.vacancies = append(tx.vacancies, freedSlot{store.LoadKey{Agent: m.Agent, Team: m.Team}, store.TurnRefunded})
 			return
 		}
 	}
@@ -76,16 +76,16 @@ func (tx *Tx) handleRateWindowEnd(t store.Timer) {
 		return
 	}
 	if team := tx.timerTeam(t); team.Rate.Period != 0 {
-		tx.renewQuotas(team)
+		tx.liftExpiredRateLimits(team)
 		return
 	}
 	tx.recheckMember(t, store.WindowPassed)
 }
 
-// renewQuotas lifts all limits that have ended in a team, and in the teams that compete for the same
+// liftExpiredRateLimits lifts all limits that have ended in a team, and in the teams that compete for the same
 // agents, before it serves any queue. Otherwise the member whose timer fires first would get all the
 // work that waited for the new period.
-func (tx *Tx) renewQuotas(own store.Team) {
+func (tx *Tx) liftExpiredRateLimits(own store.Team) {
 	due := func(m store.Member) bool { return m.RateMs != 0 && m.RateMs <= tx.NowMs }
 	teams, agents := []store.TeamHandle{own.Handle}, []store.AgentHandle(nil)
 	for i := 0; i < len(teams); i++ {

@@ -282,8 +282,8 @@ func (w *capacityFixture) checkNoFreeSlotWhileQueued() {
 	}
 }
 
-// capacityLimits are those of limits on open conversations, rates and weights.
-func capacityLimits() []limitCase {
+// capacityLimitCases are those of limits on open conversations, rates and weights.
+func capacityLimitCases() []sizeLimitCase {
 	agents := func(n int) *CapacitySettings {
 		s := &CapacitySettings{Agents: map[store.AgentID]uint32{}}
 		for i := range n {
@@ -309,21 +309,21 @@ func capacityLimits() []limitCase {
 	member := func(n int) Command {
 		return team(PutTeam{Members: []TeamMember{{Agent: agentID(0), Weight: uint32Ptr(uint32(n))}}})
 	}
-	minimum := func(name string, build func(n int) Command, pointer, code string) limitCase {
-		return limitCase{"no " + name, build(1), build(0), pointer, code}
+	minimum := func(name string, build func(n int) Command, pointer, code string) sizeLimitCase {
+		return sizeLimitCase{"no " + name, build(1), build(0), pointer, code}
 	}
 	ofTeam := func(s *CapacitySettings) Command { return team(PutTeam{Capacity: s}) }
 	of := "/capacity/agents/" + string(agentID(0))
-	list := []limitCase{
-		newLimitCase("open of an agent", MaxOpenLimit, agent, "/limits/open", "out_of_range"),
+	list := []sizeLimitCase{
+		newSizeLimitCase("open of an agent", MaxOpenLimit, agent, "/limits/open", "out_of_range"),
 		minimum("open of an agent", agent, "/limits/open", "out_of_range"),
-		newLimitCase("rate", MaxRateLimit, func(n int) Command { return rate(n, 1) }, "/rate/limit", "out_of_range"),
+		newSizeLimitCase("rate", MaxRateLimit, func(n int) Command { return rate(n, 1) }, "/rate/limit", "out_of_range"),
 		minimum("rate", func(n int) Command { return rate(n, 1) }, "/rate/limit", "required"),
-		newLimitCase("rate window", MaxRateWindowSeconds, func(n int) Command { return rate(1, n) }, "/rate/window_seconds", "out_of_range"),
+		newSizeLimitCase("rate window", MaxRateWindowSeconds, func(n int) Command { return rate(1, n) }, "/rate/window_seconds", "out_of_range"),
 		minimum("rate window", func(n int) Command { return rate(1, n) }, "/rate/window_seconds", "required"),
-		newLimitCase("weight", rotation.MaxWeight, member, "/members/0/weight", "out_of_range"),
+		newSizeLimitCase("weight", rotation.MaxWeight, member, "/members/0/weight", "out_of_range"),
 		minimum("weight", member, "/members/0/weight", "out_of_range"),
-		newLimitCase("weight of one", rotation.MaxWeight, func(n int) Command {
+		newSizeLimitCase("weight of one", rotation.MaxWeight, func(n int) Command {
 			return PutMember{Team: "t", Agent: agentID(0), Weight: uint32Ptr(uint32(n))}
 		}, "/weight", "out_of_range"),
 		minimum("weight of one", func(n int) Command {
@@ -332,11 +332,11 @@ func capacityLimits() []limitCase {
 	}
 	for name, build := range map[string]func(*CapacitySettings) Command{"team": ofTeam, "inbox": inbox} {
 		list = append(list,
-			newLimitCase("capacity of "+name, MaxOpenLimit, func(n int) Command { return build(open(n)) }, "/capacity/open", "out_of_range"),
+			newSizeLimitCase("capacity of "+name, MaxOpenLimit, func(n int) Command { return build(open(n)) }, "/capacity/open", "out_of_range"),
 			minimum("capacity of "+name, func(n int) Command { return build(open(n)) }, "/capacity/open", "out_of_range"),
-			newLimitCase("her capacity in "+name, MaxOpenLimit, func(n int) Command { return build(one(n)) }, of, "out_of_range"),
+			newSizeLimitCase("her capacity in "+name, MaxOpenLimit, func(n int) Command { return build(one(n)) }, of, "out_of_range"),
 			minimum("her capacity in "+name, func(n int) Command { return build(one(n)) }, of, "out_of_range"),
-			newLimitCase("members with capacity in "+name, store.MaxMembers, func(n int) Command { return build(agents(n)) }, "/capacity/agents", "too_many"))
+			newSizeLimitCase("members with capacity in "+name, store.MaxMembers, func(n int) Command { return build(agents(n)) }, "/capacity/agents", "too_many"))
 	}
 	return list
 }

@@ -83,7 +83,7 @@ func StateDigest(s *store.State) (hash [32]byte) {
 	sum := sha256.New()
 	buffered := bufio.NewWriterSize(sum, 64<<10)
 	out := store.NewSnapshotWriter(buffered)
-	store.WriteTables(&out, s, keysWithoutMessages(s.Keys.SnapshotRows()))
+	store.WriteTables(&out, s, idempotencyRowsWithoutMessages(s.Keys.SnapshotRows()))
 	_ = buffered.Flush() // writing to a hash cannot fail
 	sum.Sum(hash[:0])
 	return hash
@@ -92,7 +92,7 @@ func StateDigest(s *store.State) (hash [32]byte) {
 // VerifyChain recomputes the hash chain from the records that s keeps. It hashes the whole
 // history, so call it on a clone and never from Apply. The error is ErrChain.
 func VerifyChain(s *store.State) error {
-	v := store.NewChainVerifier(s.Meta)
+	v := store.NewHashChainVerifier(s.Meta)
 	for segment := range s.Records.AllSegments() {
 		v.Add(segment)
 	}

@@ -126,28 +126,28 @@ func textBytesFrom(r *store.Records, from store.RecordID) int {
 // OldestRecordMs returns the time of the oldest stored record, or 0.
 func OldestRecordMs(r *store.Records) int64 { return r.RetainedSegment(0).FirstMs }
 
-// vitalCommand marks the commands that are accepted while disks are nearly full: those that the
+// lowDiskAllowedCommand marks the commands that are accepted while disks are nearly full: those that the
 // cluster needs to operate, presence changes, and those that finish existing work. All others are
 // rejected until there is space.
-type vitalCommand interface{ isVital() }
+type lowDiskAllowedCommand interface{ allowedOnLowDisk() }
 
-func (BeginTerm) isVital()         {}
-func (AnnounceNode) isVital()      {}
-func (PutPresence) isVital()       {}
-func (DeletePlan) isVital()        {}
-func (RenewPresence) isVital()     {}
-func (CloseConversation) isVital() {}
+func (BeginTerm) allowedOnLowDisk()         {}
+func (AnnounceNode) allowedOnLowDisk()      {}
+func (PutPresence) allowedOnLowDisk()       {}
+func (DeletePlan) allowedOnLowDisk()        {}
+func (RenewPresence) allowedOnLowDisk()     {}
+func (CloseConversation) allowedOnLowDisk() {}
 
 // Adding a node with a larger disk is one way to get space.
 
-func (CreateJoinToken) isVital() {}
-func (RevokeJoinToken) isVital() {}
-func (UseJoinToken) isVital()    {}
+func (CreateJoinToken) allowedOnLowDisk() {}
+func (RevokeJoinToken) allowedOnLowDisk() {}
+func (UseJoinToken) allowedOnLowDisk()    {}
 
 // Answering an offer writes less than letting it expire.
 
-func (AcceptOffer) isVital()  {}
-func (DeclineOffer) isVital() {}
+func (AcceptOffer) allowedOnLowDisk()  {}
+func (DeclineOffer) allowedOnLowDisk() {}
 
 // HasIdempotencyKey reports whether s knows the item's idempotency key. Applying such an item
 // changes nothing and only returns an outcome.
@@ -156,13 +156,13 @@ func HasIdempotencyKey(s *store.State, it Item) bool {
 	return ok && row.ExpiresMs >= s.NowMs
 }
 
-// IsVital reports whether an item is applied even while disks are nearly full.
-func IsVital(it Item) bool {
+// IsAllowedOnLowDisk reports whether an item is applied even while disks are nearly full.
+func IsAllowedOnLowDisk(it Item) bool {
 	c, err := DecodeItem(it)
 	if err != nil {
 		return true // let Apply report the error
 	}
-	_, ok := c.(vitalCommand)
+	_, ok := c.(lowDiskAllowedCommand)
 	return ok
 }
 

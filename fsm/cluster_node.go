@@ -214,7 +214,7 @@ func (c RaiseSemantics) apply(tx *Tx) (store.Result, error) {
 		tx.startRepeatErasure()
 	}
 	if activates(feature.RoutingBaselines) && (!c.Founding || tx.actor == restorePrincipal) {
-		tx.startBaseline()
+		tx.startEventBaseline()
 	}
 	tx.FeatureLevel = c.To
 	if activates(feature.StrictQueueOrder) {

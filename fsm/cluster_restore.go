@@ -20,8 +20,8 @@ type RevokedSecrets struct {
 	FromMs       int64 // when they stop being valid; may be in the future
 }
 
-// A Restoration summarises what Restore did.
-type Restoration struct {
+// A RestoreSummary summarises what Restore did.
+type RestoreSummary struct {
 	Contacts int // erased again
 	Tokens   int // revoked again
 	Calls    int // outgoing requests that are on hold
@@ -40,7 +40,7 @@ const (
 //
 // Restore runs offline, never from Apply, and applies entries as a leader would. The caller must
 // have exclusive access to s, and must discard s after an error.
-func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Restoration, error) {
+func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (RestoreSummary, error) {
 	takenSeq, takenMs := s.Seq, s.NowMs
 	ResetAsNewCluster(s, clusterID)
 
@@ -54,7 +54,7 @@ func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Re
 	r.applyCommands(RaiseSemantics{To: store.MaxFeatureLevel, Founding: true})
 	r.applyCommands(PauseOutgoing{})
 	s.Settings.Outgoing = store.OutgoingState{PausedMs: max(nowMs, 1), RestoredMs: takenMs, Restored: takenSeq}
-	var done Restoration
+	var done RestoreSummary
 	for batch := range slices.Chunk(eraseCommands(s, removed.Contacts), restoreBatch) {
 		done.Contacts += r.applyCommands(batch...)
 	}
@@ -68,7 +68,7 @@ func Restore(s *store.State, clusterID string, removed Removed, nowMs int64) (Re
 	for r.err == nil && s.Chores.Len() > 0 {
 		r.applyCommands()
 	}
-	done.Calls = CountHeldCalls(s).All
+	done.Calls = CountPausedRequests(s).All
 	return done, r.err
 }
 

@@ -44,7 +44,7 @@ func TestRestore(t *testing.T) {
 	if restored.Contacts != 2 || restored.Tokens != 1 {
 		t.Errorf("taken out: %+v", restored)
 	}
-	if found := findMarkers(snapshotBytes(t, backup)); len(found) > 0 {
+	if found := findPlantedMarkers(snapshotBytes(t, backup)); len(found) > 0 {
 		t.Errorf("these are left: %q", found)
 	}
 	_, admin := backup.Tokens.ByID("admin")
@@ -88,9 +88,9 @@ func TestRestoreIsDeterministic(t *testing.T) {
 	}
 }
 
-// TestRestoredCalls: what waited when the backup was taken is held however long that is ago,
+// TestRestorePausesOutgoingRequests: what waited when the backup was taken is held however long that is ago,
 // and is then called, or dropped alone; more than one entry can see to it.
-func TestRestoredCalls(t *testing.T) {
+func TestRestorePausesOutgoingRequests(t *testing.T) {
 	const before, behind = 300, 20
 	for _, drop := range []bool{false, true} {
 		h := newHarness(t)
@@ -112,7 +112,7 @@ func TestRestoredCalls(t *testing.T) {
 		for range 3 {
 			h.apply()
 		}
-		if held := CountHeldCalls(h.state); held != (HeldCalls{All: before + behind, Restored: before, Exact: true}) || len(slices.Collect(DueWebhooks(h.state))) > 0 {
+		if held := CountPausedRequests(h.state); held != (PausedRequestCounts{All: before + behind, Restored: before, Exact: true}) || len(slices.Collect(DueWebhooks(h.state))) > 0 {
 			t.Fatalf("%+v wait, and some are called", held)
 		}
 		h.mustApply(ResumeOutgoing{drop})
@@ -160,7 +160,7 @@ func TestPauseOutgoingWhileResuming(t *testing.T) {
 	for range 4 {
 		h.apply()
 	}
-	if held := CountHeldCalls(h.state); held.All != StepsPerEntry+10 || !h.state.Settings.Outgoing.IsPaused() {
+	if held := CountPausedRequests(h.state); held.All != StepsPerEntry+10 || !h.state.Settings.Outgoing.IsPaused() {
 		t.Errorf("%+v wait", held)
 	}
 }

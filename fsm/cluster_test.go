@@ -197,7 +197,7 @@ func init() {
 	})
 }
 
-func TestHostsLimit(t *testing.T) {
+func TestPublicHostsLimit(t *testing.T) {
 	var c PutHosts
 	for i := range MaxHosts {
 		c.Hosts = append(c.Hosts, fmt.Sprintf("h%d.example.com", i))
@@ -225,8 +225,8 @@ func TestWebhookOptionsAndIntegrationsNeedLevel10(t *testing.T) {
 	}
 }
 
-// TestFoundedAt: neither an upgrade nor the restore of an old backup makes a cluster new.
-func TestFoundedAt(t *testing.T) {
+// TestClusterCreationTimeIsPreserved: neither an upgrade nor the restore of an old backup makes a cluster new.
+func TestClusterCreationTimeIsPreserved(t *testing.T) {
 	for raise, want := range map[RaiseSemantics]uint32{{store.MaxFeatureLevel, true}: store.MaxFeatureLevel, {store.MaxFeatureLevel, false}: 0, {5, true}: 0} {
 		h := newHarness(t)
 		h.state.FeatureLevel = store.FirstFeatureLevel

@@ -78,7 +78,7 @@ func (r *registration) decode(body cbor.RawMessage) (Command, error) {
 	return c.Elem().Interface().(Command), nil
 }
 
-func searchKind(kind Kind) (int, bool) {
+func findRegistrationIndex(kind Kind) (int, bool) {
 	return slices.BinarySearchFunc(registrations, kind, func(r registration, k Kind) int { return cmp.Compare(r.kind, k) })
 }
 
@@ -106,7 +106,7 @@ func permissionRowOf(c Command) PermissionInfo {
 
 // Name returns the name of a kind, for logs and metrics.
 func (k Kind) Name() string {
-	if at, ok := searchKind(k); ok {
+	if at, ok := findRegistrationIndex(k); ok {
 		return registrations[at].name
 	}
 	return fmt.Sprintf("kind_%d", k)
@@ -115,16 +115,16 @@ func (k Kind) Name() string {
 // DecodeItem returns the item's command. An error means that the item is corrupt or a newer
 // version wrote it.
 func DecodeItem(it Item) (Command, error) {
-	at, ok := searchKind(it.Kind)
+	at, ok := findRegistrationIndex(it.Kind)
 	if !ok {
 		return nil, fmt.Errorf("unknown command kind %d: upgrade this binary", it.Kind)
 	}
 	return registrations[at].decode(it.Body)
 }
 
-// ZeroCommand returns a pointer to a new zero command with the given name, for transcripts and
+// NewCommandByName returns a pointer to a new zero command with the given name, for transcripts and
 // tools to decode into.
-func ZeroCommand(name string) (any, bool) {
+func NewCommandByName(name string) (any, bool) {
 	for _, r := range registrations {
 		if r.name == name {
 			return reflect.New(r.typ).Interface(), true

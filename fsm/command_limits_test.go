@@ -12,24 +12,24 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A limitCase is a command as large as one may be, the same one size up, and how that
+// A sizeLimitCase is a command as large as one may be, the same one size up, and how that
 // is refused: where, and in which word.
-type limitCase struct {
+type sizeLimitCase struct {
 	name          string
 	at, beyond    Command
 	pointer, code string
 }
 
-// newLimitCase builds both commands of a limit.
-func newLimitCase(name string, maximum int, build func(n int) Command, pointer, code string) limitCase {
-	return limitCase{name, build(maximum), build(maximum + 1), pointer, code}
+// newSizeLimitCase builds both commands of a limit.
+func newSizeLimitCase(name string, maximum int, build func(n int) Command, pointer, code string) sizeLimitCase {
+	return sizeLimitCase{name, build(maximum), build(maximum + 1), pointer, code}
 }
 
 func asciiText(n int) string { return strings.Repeat("x", n) }
 
-// wideText are four bytes each, so that a limit in runes cannot pass for one in
+// fourByteRuneText are four bytes each, so that a limit in runes cannot pass for one in
 // bytes.
-func wideText(n int) string { return strings.Repeat("𝄞", n) }
+func fourByteRuneText(n int) string { return strings.Repeat("𝄞", n) }
 
 func numberedAttributes(n int) map[string]string {
 	all := map[string]string{}
@@ -39,29 +39,29 @@ func numberedAttributes(n int) map[string]string {
 	return all
 }
 
-func idLimits() []limitCase {
+func idLimitCases() []sizeLimitCase {
 	from := &store.Sender{Address: "+1"}
-	return []limitCase{
-		newLimitCase("agent id", store.MaxIDBytes, func(n int) Command { return PutAgent{ID: store.AgentID(asciiText(n)), Name: "A"} }, "/id", "too_long"),
-		newLimitCase("team id", store.MaxIDBytes, func(n int) Command { return PutTeam{ID: store.TeamID(asciiText(n)), Name: "T"} }, "/id", "too_long"),
-		newLimitCase("inbox id", store.MaxIDBytes, func(n int) Command { return PutInbox{ID: store.InboxID(asciiText(n)), Name: "I"} }, "/id", "too_long"),
-		newLimitCase("contact id", store.MaxIDBytes, func(n int) Command { return PutContact{ID: store.ContactID(asciiText(n))} }, "/id", "too_long"),
-		newLimitCase("node id", store.MaxIDBytes, func(n int) Command { return AnnounceNode{ID: store.NodeID(asciiText(n)), HTTP: "h", Cluster: "c"} }, "/id", "too_long"),
-		newLimitCase("cluster id", store.MaxIDBytes, func(n int) Command {
+	return []sizeLimitCase{
+		newSizeLimitCase("agent id", store.MaxIDBytes, func(n int) Command { return PutAgent{ID: store.AgentID(asciiText(n)), Name: "A"} }, "/id", "too_long"),
+		newSizeLimitCase("team id", store.MaxIDBytes, func(n int) Command { return PutTeam{ID: store.TeamID(asciiText(n)), Name: "T"} }, "/id", "too_long"),
+		newSizeLimitCase("inbox id", store.MaxIDBytes, func(n int) Command { return PutInbox{ID: store.InboxID(asciiText(n)), Name: "I"} }, "/id", "too_long"),
+		newSizeLimitCase("contact id", store.MaxIDBytes, func(n int) Command { return PutContact{ID: store.ContactID(asciiText(n))} }, "/id", "too_long"),
+		newSizeLimitCase("node id", store.MaxIDBytes, func(n int) Command { return AnnounceNode{ID: store.NodeID(asciiText(n)), HTTP: "h", Cluster: "c"} }, "/id", "too_long"),
+		newSizeLimitCase("cluster id", store.MaxIDBytes, func(n int) Command {
 			// At the limit it is well formed and still another cluster's: see below.
 			return BeginTerm{Node: "n1", ClusterID: asciiText(n)}
 		}, "/cluster_id", "too_long"),
-		newLimitCase("channel kind", store.MaxIDBytes, func(n int) Command {
+		newSizeLimitCase("channel kind", store.MaxIDBytes, func(n int) Command {
 			return PutInbox{ID: "j", Name: "I", Channel: store.Channel{Kind: asciiText(n), Address: "+2"}}
 		}, "/channel/kind", "too_long"),
-		newLimitCase("attribute name", store.MaxIDBytes, func(n int) Command {
+		newSizeLimitCase("attribute name", store.MaxIDBytes, func(n int) Command {
 			return OpenConversation{ID: "c-name", Inbox: "i", Contact: "p", Attributes: map[string]string{asciiText(n): "v"}}
 		}, "/attributes/"+store.TruncateText(asciiText(store.MaxIDBytes+1)), "too_long"),
-		newLimitCase("conversation id", store.MaxLongIDBytes, func(n int) Command { return openCommand(asciiText(n)) }, "/id", "too_long"),
-		newLimitCase("minted id", store.MaxLongIDBytes, func(n int) Command {
+		newSizeLimitCase("conversation id", store.MaxLongIDBytes, func(n int) Command { return openCommand(asciiText(n)) }, "/id", "too_long"),
+		newSizeLimitCase("minted id", store.MaxLongIDBytes, func(n int) Command {
 			return OpenConversation{MintedID: store.ConversationID("y" + asciiText(n-1)), Inbox: "i", Contact: "p"}
 		}, "/id", "too_long"),
-		newLimitCase("message id", store.MaxLongIDBytes, func(n int) Command {
+		newSizeLimitCase("message id", store.MaxLongIDBytes, func(n int) Command {
 			return ReceiveMessage{Inbox: "i", ID: asciiText(n), From: *from, MintedContact: "p-m", MintedID: "m"}
 		}, "/id", "too_long"),
 		{"conversation to close", CloseConversation{store.ConversationID(asciiText(store.MaxLongIDBytes))}, CloseConversation{store.ConversationID(asciiText(store.MaxLongIDBytes + 1))},
@@ -69,41 +69,41 @@ func idLimits() []limitCase {
 	}
 }
 
-func textLimits() []limitCase {
-	return []limitCase{
-		newLimitCase("agent name", store.MaxNameRunes, func(n int) Command { return PutAgent{ID: "a-name", Name: wideText(n)} }, "/name", "too_long"),
-		newLimitCase("team name", store.MaxNameRunes, func(n int) Command { return PutTeam{ID: "t-name", Name: wideText(n)} }, "/name", "too_long"),
-		newLimitCase("inbox name", store.MaxNameRunes, func(n int) Command { return PutInbox{ID: "i-name", Name: wideText(n)} }, "/name", "too_long"),
-		newLimitCase("contact name", store.MaxNameRunes, func(n int) Command { return PutContact{ID: "p-name", Name: wideText(n)} }, "/name", "too_long"),
-		newLimitCase("sender name", store.MaxNameRunes, func(n int) Command {
-			return OpenConversation{ID: "c-sender", Inbox: "i", From: &store.Sender{Address: "+3", Name: wideText(n)}, MintedContact: "p-sender"}
+func textLimitCases() []sizeLimitCase {
+	return []sizeLimitCase{
+		newSizeLimitCase("agent name", store.MaxNameRunes, func(n int) Command { return PutAgent{ID: "a-name", Name: fourByteRuneText(n)} }, "/name", "too_long"),
+		newSizeLimitCase("team name", store.MaxNameRunes, func(n int) Command { return PutTeam{ID: "t-name", Name: fourByteRuneText(n)} }, "/name", "too_long"),
+		newSizeLimitCase("inbox name", store.MaxNameRunes, func(n int) Command { return PutInbox{ID: "i-name", Name: fourByteRuneText(n)} }, "/name", "too_long"),
+		newSizeLimitCase("contact name", store.MaxNameRunes, func(n int) Command { return PutContact{ID: "p-name", Name: fourByteRuneText(n)} }, "/name", "too_long"),
+		newSizeLimitCase("sender name", store.MaxNameRunes, func(n int) Command {
+			return OpenConversation{ID: "c-sender", Inbox: "i", From: &store.Sender{Address: "+3", Name: fourByteRuneText(n)}, MintedContact: "p-sender"}
 		}, "/from/name", "too_long"),
-		newLimitCase("message sender name", store.MaxNameRunes, func(n int) Command {
-			return ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+4", Name: wideText(n)}, MintedContact: "p-4", MintedID: "m4"}
+		newSizeLimitCase("message sender name", store.MaxNameRunes, func(n int) Command {
+			return ReceiveMessage{Inbox: "i", ID: "m1", From: store.Sender{Address: "+4", Name: fourByteRuneText(n)}, MintedContact: "p-4", MintedID: "m4"}
 		}, "/from/name", "too_long"),
-		newLimitCase("reason", store.MaxReasonRunes, func(n int) Command {
-			return PutPresence{Agent: agentID(0), Status: "away", Reason: wideText(n)}
+		newSizeLimitCase("reason", store.MaxReasonRunes, func(n int) Command {
+			return PutPresence{Agent: agentID(0), Status: "away", Reason: fourByteRuneText(n)}
 		}, "/reason", "too_long"),
-		newLimitCase("contact address", store.MaxAddressBytes, func(n int) Command { return PutContact{ID: "p-address", Addresses: []string{"+9", asciiText(n)}} },
+		newSizeLimitCase("contact address", store.MaxAddressBytes, func(n int) Command { return PutContact{ID: "p-address", Addresses: []string{"+9", asciiText(n)}} },
 			"/addresses/1", "too_long"),
-		newLimitCase("channel address", store.MaxAddressBytes, func(n int) Command {
+		newSizeLimitCase("channel address", store.MaxAddressBytes, func(n int) Command {
 			return PutInbox{ID: "i-address", Name: "I", Channel: store.Channel{Kind: "sms", Address: asciiText(n)}}
 		}, "/channel/address", "too_long"),
-		newLimitCase("sender address", store.MaxAddressBytes, func(n int) Command {
+		newSizeLimitCase("sender address", store.MaxAddressBytes, func(n int) Command {
 			return ReceiveMessage{Inbox: "i", ID: "m2", From: store.Sender{Address: "y" + asciiText(n-1)}, MintedContact: "p-5", MintedID: "m5"}
 		}, "/from/address", "too_long"),
-		newLimitCase("node address", store.MaxAddressBytes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: asciiText(n), Cluster: "c"} }, "/http", "too_long"),
-		newLimitCase("node zone", store.MaxNameRunes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: "h", Cluster: "c", Zone: wideText(n)} }, "/zone", "too_long"),
-		newLimitCase("sort key", store.MaxSortKeyBytes, func(n int) Command {
+		newSizeLimitCase("node address", store.MaxAddressBytes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: asciiText(n), Cluster: "c"} }, "/http", "too_long"),
+		newSizeLimitCase("node zone", store.MaxNameRunes, func(n int) Command { return AnnounceNode{ID: "n2", HTTP: "h", Cluster: "c", Zone: fourByteRuneText(n)} }, "/zone", "too_long"),
+		newSizeLimitCase("sort key", store.MaxSortKeyBytes, func(n int) Command {
 			return PutAgent{ID: "a-key", Name: "A", SortKey: cbor.ByteString(asciiText(n))}
 		}, "/name", "too_long"),
-		newLimitCase("attribute value", store.MaxAttributeRunes, func(n int) Command {
-			return OpenConversation{ID: "c-value", Inbox: "i", Contact: "p", Attributes: map[string]string{asciiText(store.MaxIDBytes): wideText(n)}}
+		newSizeLimitCase("attribute value", store.MaxAttributeRunes, func(n int) Command {
+			return OpenConversation{ID: "c-value", Inbox: "i", Contact: "p", Attributes: map[string]string{asciiText(store.MaxIDBytes): fourByteRuneText(n)}}
 		}, "/attributes/"+asciiText(store.MaxIDBytes), "too_long"),
 	}
 }
 
-func numberLimits() []limitCase {
+func numberLimitCases() []sizeLimitCase {
 	team := func(r store.RotationSettings) Command { return PutTeam{ID: "t-number", Name: "T", Rotation: &r} }
 	members := func(n int) Command {
 		c := PutTeam{ID: "t-full", Name: "T"}
@@ -112,36 +112,36 @@ func numberLimits() []limitCase {
 		}
 		return c
 	}
-	return []limitCase{
-		newLimitCase("addresses", store.MaxAddresses, func(n int) Command {
+	return []sizeLimitCase{
+		newSizeLimitCase("addresses", store.MaxAddresses, func(n int) Command {
 			c := PutContact{ID: "p-many"}
 			for i := range n {
 				c.Addresses = append(c.Addresses, fmt.Sprint("+5", i))
 			}
 			return c
 		}, "/addresses", "too_many"),
-		newLimitCase("attributes", store.MaxAttributes, func(n int) Command {
+		newSizeLimitCase("attributes", store.MaxAttributes, func(n int) Command {
 			return OpenConversation{ID: "c-many", Inbox: "i", Contact: "p", Attributes: numberedAttributes(n)}
 		}, "/attributes", "too_many"),
-		newLimitCase("members", store.MaxMembers, members, "/members", "too_many"),
-		newLimitCase("drain burst", store.MaxMembers, func(n int) Command { return team(store.RotationSettings{DrainBurst: uint32Ptr(uint32(n))}) },
+		newSizeLimitCase("members", store.MaxMembers, members, "/members", "too_many"),
+		newSizeLimitCase("drain burst", store.MaxMembers, func(n int) Command { return team(store.RotationSettings{DrainBurst: uint32Ptr(uint32(n))}) },
 			"/rotation/drain_burst", "too_large"),
-		newLimitCase("drain interval", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(uint32(n))}) },
+		newSizeLimitCase("drain interval", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(uint32(n))}) },
 			"/rotation/drain_interval_seconds", "out_of_range"),
 		{"no drain interval", team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(1)}), team(store.RotationSettings{DrainIntervalSeconds: uint32Ptr(0)}),
 			"/rotation/drain_interval_seconds", "out_of_range"},
-		newLimitCase("lease", MaxLeaseSeconds, func(n int) Command { return leasedPresence(0, uint32(n)) }, "/lease_seconds", "out_of_range"),
+		newSizeLimitCase("lease", MaxLeaseSeconds, func(n int) Command { return leasedPresence(0, uint32(n)) }, "/lease_seconds", "out_of_range"),
 		{"short lease", leasedPresence(0, MinLeaseSeconds), leasedPresence(0, MinLeaseSeconds-1), "/lease_seconds", "out_of_range"},
-		newLimitCase("dwell", MaxDwellSeconds, func(n int) Command { return PutTeam{ID: "t-dwell", Name: "T", DwellSeconds: uint32Ptr(uint32(n))} },
+		newSizeLimitCase("dwell", MaxDwellSeconds, func(n int) Command { return PutTeam{ID: "t-dwell", Name: "T", DwellSeconds: uint32Ptr(uint32(n))} },
 			"/dwell_seconds", "out_of_range"),
-		newLimitCase("renewed", MaxRenewed, func(n int) Command {
+		newSizeLimitCase("renewed", MaxRenewed, func(n int) Command {
 			var c RenewPresence
 			for i := range n {
 				c.Agents = append(c.Agents, agentID(i))
 			}
 			return c
 		}, "/agents", "too_many"),
-		newLimitCase("alert", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{AlertAfterSeconds: uint32Ptr(uint32(n))}) },
+		newSizeLimitCase("alert", store.MaxSeconds, func(n int) Command { return team(store.RotationSettings{AlertAfterSeconds: uint32Ptr(uint32(n))}) },
 			"/rotation/alert_after_seconds", "out_of_range"),
 	}
 }
@@ -151,7 +151,7 @@ func numberLimits() []limitCase {
 func TestLimits(t *testing.T) {
 	few := newHarness(t)
 	few.setUpTeam(1, store.RotationSettings{})
-	for _, x := range slices.Concat(idLimits(), textLimits(), numberLimits(), rotationLimits(), capacityLimits(), offerLimits(), escalationLimits()) {
+	for _, x := range slices.Concat(idLimitCases(), textLimitCases(), numberLimitCases(), rotationLimitCases(), capacityLimitCases(), offerLimitCases(), escalationLimitCases()) {
 		t.Run(x.name, func(t *testing.T) {
 			h := few
 			h.t = t
@@ -242,20 +242,20 @@ func TestEntriesAreBounded(t *testing.T) {
 		t.Errorf("%d items: %v", len(items), err)
 	}
 
-	team := PutTeam{ID: store.TeamID(asciiText(store.MaxIDBytes)), Name: wideText(store.MaxNameRunes), Rotation: samples[3].(PutTeam).Rotation}
+	team := PutTeam{ID: store.TeamID(asciiText(store.MaxIDBytes)), Name: fourByteRuneText(store.MaxNameRunes), Rotation: samples[3].(PutTeam).Rotation}
 	for i := range store.MaxMembers {
 		team.Members = append(team.Members, TeamMember{Agent: store.AgentID(fmt.Sprintf("%064d", i))})
 	}
-	contact := PutContact{ID: store.ContactID(asciiText(store.MaxIDBytes)), Name: wideText(store.MaxNameRunes)}
+	contact := PutContact{ID: store.ContactID(asciiText(store.MaxIDBytes)), Name: fourByteRuneText(store.MaxNameRunes)}
 	for i := range store.MaxAddresses {
 		contact.Addresses = append(contact.Addresses, fmt.Sprintf("%0200d", i))
 	}
 	all := map[string]string{}
 	for i := range store.MaxAttributes {
-		all[fmt.Sprintf("%064d", i)] = wideText(store.MaxAttributeRunes)
+		all[fmt.Sprintf("%064d", i)] = fourByteRuneText(store.MaxAttributeRunes)
 	}
 	open := OpenConversation{ID: store.ConversationID(asciiText(store.MaxLongIDBytes)), Inbox: "i", Attributes: all,
-		From: &store.Sender{Address: asciiText(store.MaxAddressBytes), Name: wideText(store.MaxNameRunes)}, MintedContact: store.ContactID(asciiText(store.MaxIDBytes))}
+		From: &store.Sender{Address: asciiText(store.MaxAddressBytes), Name: fourByteRuneText(store.MaxNameRunes)}, MintedContact: store.ContactID(asciiText(store.MaxIDBytes))}
 	for _, c := range []Command{team, contact, open} {
 		if err := c.Validate(); err != nil {
 			t.Errorf("%T: %v", c, err)
@@ -312,7 +312,7 @@ type paddedMemberTable struct {
 
 func (c paddedMemberTable) Len() int { return c.Table.Len() + c.more }
 
-func TestSeatLimit(t *testing.T) {
+func TestTotalMembershipLimit(t *testing.T) {
 	h := newGroupHarness(t, 10, 3)
 	h.mustApply(PutTeam{ID: "plain", Name: "P"})
 	seats := h.state.Members.Table
@@ -416,7 +416,7 @@ func TestNotificationsAreLimited(t *testing.T) {
 		t.Errorf("%d are kept before their time is over", kept)
 	}
 	for h.nowMs = oldest.TimeMs + NotificationLifeMs + notificationExpiryStepMs; ; {
-		due, ok := h.state.NextDue()
+		due, ok := h.state.NextDueTime()
 		if !ok || due > h.nowMs {
 			break
 		}

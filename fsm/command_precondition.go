@@ -32,14 +32,14 @@ type Target struct {
 	Creates bool
 }
 
-// A Targeted command acts on one row, and can therefore have a precondition.
-type Targeted interface {
+// A TargetedCommand command acts on one row, and can therefore have a precondition.
+type TargetedCommand interface {
 	Command
 	target(s *store.State) Target
 }
 
 // TargetOf returns the row that c would act on in s.
-func TargetOf(s *store.State, c Targeted) Target { return c.target(s) }
+func TargetOf(s *store.State, c TargetedCommand) Target { return c.target(s) }
 
 // rejectIfUnmet checks the precondition. It runs inside Apply, so the check and the change are
 // atomic.
@@ -47,7 +47,7 @@ func (p Precondition) rejectIfUnmet(tx *Tx, c Command) error {
 	if p.Demand == NoPrecondition {
 		return nil
 	}
-	targeted, ok := c.(Targeted)
+	targeted, ok := c.(TargetedCommand)
 	if !ok {
 		return store.Reject(store.Invalid, "this command does not target a single resource, so it cannot have a precondition; omit the precondition")
 	}
@@ -192,9 +192,9 @@ type Amendment struct {
 	Revision uint64        `cbor:"2,keyasint"` // revision that the body was built on; 0 matches none
 }
 
-// AmendmentOf returns the Amendment for a request body that changes resource id at the given
+// PatchMarkerOf returns the Amendment for a request body that changes resource id at the given
 // revision. Bodies are compared byte by byte, so callers must use a canonical encoding.
-func AmendmentOf(id string, body []byte, revision uint64) *Amendment {
+func PatchMarkerOf(id string, body []byte, revision uint64) *Amendment {
 	return &Amendment{store.HashOf(append(append([]byte(id), 0), body...)), revision}
 }
 
@@ -211,7 +211,7 @@ func (a *Amendment) isOutdated(s *store.State, c Command) bool {
 	if several, ok := c.(MakeChanges); ok {
 		return several.isOutdated(s)
 	}
-	targeted, ok := c.(Targeted)
+	targeted, ok := c.(TargetedCommand)
 	if !ok {
 		return true
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// checkReplays: what is kept of each refusal answers a repeated request as the first
+// checkRejectionReplays: what is kept of each refusal answers a repeated request as the first
 // one was answered.
-func checkReplays(t interface {
+func checkRejectionReplays(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
 }, s *store.State, items []Item, outcomes []store.Outcome,
@@ -58,7 +58,7 @@ func TestRejectionsAreReplayed(t *testing.T) {
 			items = append(items, h.item(c))
 		}
 		first := h.apply(items...)
-		checkReplays(t, h.state, items, first)
+		checkRejectionReplays(t, h.state, items, first)
 		h.state.FeatureLevel = store.MaxFeatureLevel
 		for i, again := range h.apply(items...) {
 			if first[i].Rejection == nil {
@@ -148,7 +148,7 @@ func checkNoMessagesInDigest(t testing.TB, s *store.State, heard []byte) {
 			look(name, row)
 		}
 	}
-	for row := range keysWithoutMessages(s.Keys.SnapshotRows()) {
+	for row := range idempotencyRowsWithoutMessages(s.Keys.SnapshotRows()) {
 		look("Keys", reflect.ValueOf(row))
 	}
 	for rec := range s.Records.From(store.RecordID{}) {

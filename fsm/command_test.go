@@ -92,7 +92,7 @@ func TestCommandsWithoutPreconditionTarget(t *testing.T) {
 	}
 	for _, c := range samples {
 		name := kindOf(c).Name()
-		if _, ok := c.(Targeted); ok == without[name] {
+		if _, ok := c.(TargetedCommand); ok == without[name] {
 			t.Errorf("%s: target %v", name, ok)
 		}
 	}
@@ -101,7 +101,7 @@ func TestCommandsWithoutPreconditionTarget(t *testing.T) {
 // sendWithPrecondition sends one command alone, with a precondition of every sort, and
 // once more under its key.
 func (w *modelRun) sendWithPrecondition(t *rapid.T) {
-	if due, ok := w.state.NextDue(); ok && due <= w.nowMs {
+	if due, ok := w.state.NextDueTime(); ok && due <= w.nowMs {
 		return // a timer would come between the look and the item
 	}
 	s := w.draw(t)
@@ -109,7 +109,7 @@ func (w *modelRun) sendWithPrecondition(t *rapid.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	targeted, ok := c.(Targeted)
+	targeted, ok := c.(TargetedCommand)
 	if !ok || s.item.Key[0] == byte(store.KeyMessage) {
 		return
 	}
@@ -139,13 +139,13 @@ func (w *modelRun) sendWithPrecondition(t *rapid.T) {
 // she was at a revision.
 func (h *harness) amendmentItem(c PutAgent, asked string, revision uint64, key store.IdempotencyKey) Item {
 	it := h.itemWithKey(c, key)
-	it.Amends = AmendmentOf(string(c.ID), []byte(asked), revision)
+	it.Amends = PatchMarkerOf(string(c.ID), []byte(asked), revision)
 	return it
 }
 
-// TestAmendments: what was made of an old state is refused without a trace and
+// TestPatchOnStaleRevisionIsRejected: what was made of an old state is refused without a trace and
 // made anew under the same key, which answers then whatever the body is.
-func TestAmendments(t *testing.T) {
+func TestPatchOnStaleRevisionIsRejected(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(putAgent(1), putAgent(2))
 	row, _ := h.state.Agents.ByID(agentID(1))
@@ -234,7 +234,7 @@ func TestPreconditionOfAnAmendment(t *testing.T) {
 
 func amendingEntry() Entry {
 	e := sampleEntry(CloseConversation{"c1"})
-	e.Items[0].Amends = AmendmentOf("c1", []byte(`{}`), 77)
+	e.Items[0].Amends = PatchMarkerOf("c1", []byte(`{}`), 77)
 	return e
 }
 
@@ -266,8 +266,8 @@ func TestMakeChangesIsAtomic(t *testing.T) {
 	}
 	for i := range put {
 		t.Run(fmt.Sprint("refused at ", i), func(t *testing.T) {
-			wrong := append(append([]Change{}, put[:i]...), changeOf(PutMember{Team: "nobody", Agent: "nobody"}))
-			r := h.mustReject(MakeChanges{wrong})
+			invalid := append(append([]Change{}, put[:i]...), changeOf(PutMember{Team: "nobody", Agent: "nobody"}))
+			r := h.mustReject(MakeChanges{invalid})
 			if int(r.Change) != i+1 {
 				t.Errorf("change %d is said to be wrong, and it was %d: %s", r.Change, i+1, r.Detail)
 			}
@@ -285,8 +285,8 @@ func TestMakeChangesIsAtomic(t *testing.T) {
 }
 
 // A reason in one word may stand in the log of every version, a sentence may not.
-func TestRemarks(t *testing.T) {
-	for remark, need := range map[Remark]uint32{"": 1, "busy": 1, "on.the-phone": 1, "on the phone": 3, "später": 3} {
+func TestDecisionReasonsByFeatureLevel(t *testing.T) {
+	for remark, need := range map[DecisionReason]uint32{"": 1, "busy": 1, "on.the-phone": 1, "on the phone": 3, "später": 3} {
 		for _, c := range []Command{
 			DeclineOffer{Reason: remark}, RequeueConversation{Reason: remark}, UnassignConversation{Reason: remark}, UndoDecision{Reason: remark},
 			AssignConversation{Reason: remark}, TransferConversation{Reason: remark}, RemoveFromTeam{Reason: remark},
@@ -298,12 +298,12 @@ func TestRemarks(t *testing.T) {
 	}
 }
 
-func TestRemarkLimits(t *testing.T) {
+func TestDecisionReasonLimits(t *testing.T) {
 	for remark, code := range map[string]string{
 		strings.Repeat("ä", store.MaxReasonRunes): "", strings.Repeat("ä", store.MaxReasonRunes+1): "too_long", "two\nlines": "characters", "\xff": "encoding",
 	} {
 		var rejected *store.Rejection
-		if errors.As(DeclineOffer{Offer: 1, Reason: Remark(remark)}.Validate(), &rejected); code == "" && rejected != nil ||
+		if errors.As(DeclineOffer{Offer: 1, Reason: DecisionReason(remark)}.Validate(), &rejected); code == "" && rejected != nil ||
 			code != "" && (rejected == nil || rejected.Fields[0].Code != code || rejected.Fields[0].Pointer != "/reason") {
 			t.Errorf("%q was answered %v, want %q", remark, rejected, code)
 		}

@@ -26,9 +26,9 @@ func SanitizeText(text string, limit int) string {
 	return text
 }
 
-// keysWithoutMessages strips the messages from idempotency key rows, as yielded by Keys.written, so
+// idempotencyRowsWithoutMessages strips the messages from idempotency key rows, as yielded by Keys.written, so
 // that nodes can compare them.
-func keysWithoutMessages(rows iter.Seq[any]) iter.Seq[any] {
+func idempotencyRowsWithoutMessages(rows iter.Seq[any]) iter.Seq[any] {
 	return func(yield func(any) bool) {
 		for row := range rows {
 			if key := row.(*store.IdempotencyRow); key.Rejection != nil {
@@ -43,19 +43,19 @@ func keysWithoutMessages(rows iter.Seq[any]) iter.Seq[any] {
 	}
 }
 
-// A Remark is the reason that a person gives for a decision about a conversation. It is stored
+// A DecisionReason is the reason that a person gives for a decision about a conversation. It is stored
 // as a Text. Before feature level 3 it was one word.
-type Remark string
+type DecisionReason string
 
 // requiredLevel returns the feature level that the remark requires.
-func (r Remark) requiredLevel() uint32 {
+func (r DecisionReason) requiredLevel() uint32 {
 	if len(r) > store.MaxIDBytes || strings.ContainsFunc(string(r), func(letter rune) bool { return !store.IsIDRune(letter) }) {
 		return feature.FreeTextRemarks.Level()
 	}
 	return store.FirstFeatureLevel
 }
 
-func checkRemark(check *store.Validator, pointer string, r Remark) {
+func checkDecisionReason(check *store.Validator, pointer string, r DecisionReason) {
 	check.CheckText(pointer, string(r), store.MaxReasonRunes)
 }
 

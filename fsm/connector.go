@@ -33,15 +33,15 @@ type PutConnector struct {
 	// The provider's secrets by name, such as `app_secret`. At most 8, of up to 4000 bytes each. A
 	// new value replaces the previous one, which stays valid for one more day. An empty value
 	// removes the secret.
-	Secrets map[string]string `json:"secrets" cbor:"-"`
-	Sealed  []NamedSealed     `json:"-" cbor:"7,keyasint,omitempty"`
+	Secrets map[string]string      `json:"secrets" cbor:"-"`
+	Sealed  []NamedEncryptedSecret `json:"-" cbor:"7,keyasint,omitempty"`
 
 	// Mapped lists the inboxes that the setting only_inboxes maps to. The proposing node parses it.
 	Mapped []store.InboxID `json:"-" cbor:"70,keyasint,omitempty" since:"7"`
 }
 
-// A NamedSealed is an encrypted connector secret. An empty value removes the secret.
-type NamedSealed struct {
+// A NamedEncryptedSecret is an encrypted connector secret. An empty value removes the secret.
+type NamedEncryptedSecret struct {
 	Name   string                `cbor:"1,keyasint"`
 	Sealed store.EncryptedSecret `cbor:"2,keyasint,omitempty"`
 }
@@ -125,7 +125,7 @@ func (c PutConnector) apply(tx *Tx) (store.Result, error) {
 	if row.Handle == 0 {
 		row.Handle = store.ConnectorHandle(tx.NewSmallHandle())
 	}
-	if !known || !store.SameRow(row, old) {
+	if !known || !store.IsSameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Connectors.Put(row)
 		for _, s := range row.Secrets {
@@ -314,7 +314,7 @@ func (c RotateConnectorSecret) apply(tx *Tx) (store.Result, error) {
 // checkInbox validates the inbox, which every connector except a notifier needs.
 func (c PutConnector) checkInbox(check *store.Validator) {
 	switch {
-	case store.NotifierChannel(c.Kind) == 0:
+	case store.ChannelOfNotifierKind(c.Kind) == 0:
 		check.CheckID("/inbox", string(c.Inbox))
 	case c.Inbox != "":
 		check.Add("/inbox", "unexpected", "a connector of the kind %s sends notifications and has no inbox; omit it", c.Kind)
@@ -324,7 +324,7 @@ func (c PutConnector) checkInbox(check *store.Validator) {
 // inbox returns the connector's inbox, which is the zero value for a notifier. It rejects a
 // second notifier of a kind, which would send every notification twice.
 func (c PutConnector) inbox(s *store.State) (store.Inbox, error) {
-	if store.NotifierChannel(c.Kind) == 0 {
+	if store.ChannelOfNotifierKind(c.Kind) == 0 {
 		inbox, ok := s.Inboxes.ByID(c.Inbox)
 		if !ok {
 			return inbox, store.RejectUnknownReference("/inbox", "inbox", string(c.Inbox))

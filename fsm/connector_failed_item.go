@@ -80,9 +80,9 @@ func (tx *Tx) makeRoomForFailedItem(connector store.ConnectorHandle) bool {
 	return n < store.MaxFailedItems
 }
 
-// setSending records whether the leader is sending a claimed message, so that its successor can
+// setMessageInFlight records whether the leader is sending a claimed message, so that its successor can
 // report a message whose result was never stored.
-func (tx *Tx) setSending(path store.ReplyPath, message store.RecordPosition, sending bool) {
+func (tx *Tx) setMessageInFlight(path store.ReplyPath, message store.RecordPosition, sending bool) {
 	if _, exists := tx.Connectors.GetUnlessRemoved(path.Connector); !exists || !tx.Has(feature.FailedItems) {
 		return
 	}

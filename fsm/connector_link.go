@@ -111,11 +111,11 @@ func (c LinkConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{Subject: store.ResourceRef{Kind: store.ResourceConversation, Handle: uint64(row.Handle)}}, nil // a link would undo the erasure
 	}
 	if known, _ := tx.Links.ByRemoteID(connector.Handle, c.Remote); c.Remote != "" && known.Conversation != row.Handle {
-		tx.stopMirroring(known)
+		tx.stopHelpDeskSync(known)
 		tx.Links.Put(store.ConversationLink{Connector: connector.Handle, Remote: c.Remote, Conversation: row.Handle, Seq: tx.Seq})
 		tx.dropOldestLink(row.Handle)
 	}
-	tx.startMirroring(connector, c.Remote, row)
+	tx.startHelpDeskSync(connector, c.Remote, row)
 	if c.URL != "" && store.AttributeValue(row.Attributes, URLAttribute) == "" && len(row.Attributes) < store.MaxAttributes {
 		row.Attributes = append(slices.Clone(row.Attributes), store.Attribute{Name: URLAttribute, Value: c.URL})
 		store.SortAttributes(row.Attributes)

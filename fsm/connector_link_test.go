@@ -80,9 +80,9 @@ func init() {
 	samples = append(samples, AwaitConversation{"desk", "512", "https://chat.example.com/512", []store.Sender{{Address: "+1", Name: "Ann", Normal: "+1"}}})
 }
 
-// TestAwaitedConversation: the help desk tells of a message before its channel does. What the
+// TestHelpDeskTicketLinksToLaterConversation: the help desk tells of a message before its channel does. What the
 // customer opens then is linked, once, and nothing is remembered for longer than it may matter.
-func TestAwaitedConversation(t *testing.T) {
+func TestHelpDeskTicketLinksToLaterConversation(t *testing.T) {
 	h := newLinkHarness(t)
 	desk, _ := h.state.Connectors.ByID("desk")
 	leads := func(remote string) store.ConversationID {

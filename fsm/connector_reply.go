@@ -9,31 +9,31 @@ import (
 // storeReplyPath is called for every record about a conversation, before emitAssignmentMessage, so
 // that an assignment message finds the path of the customer's message that caused it. A late
 // delivery does not replace the path of a newer message.
-func (tx *Tx) storeReplyPath(about *store.Conversation) {
+func (tx *Tx) storeReplyPath(conversation *store.Conversation) {
 	address := tx.replyTo
-	if address == nil || about.Handle != tx.subject {
+	if address == nil || conversation.Handle != tx.subject {
 		return
 	}
 	tx.replyTo = nil
 	connector, ok := tx.Connectors.ByID(address.Connector)
-	row, _ := tx.ReplyPaths.Get(about.Handle)
+	row, _ := tx.ReplyPaths.Get(conversation.Handle)
 	wroteMs := min(cmp.Or(tx.message.sentMs, tx.NowMs), tx.NowMs)
 	if !ok || wroteMs < row.WroteMs {
 		return
 	}
-	row.Conversation, row.Connector, row.Address, row.WroteMs = about.Handle, connector.Handle, *address, wroteMs
+	row.Conversation, row.Connector, row.Address, row.WroteMs = conversation.Handle, connector.Handle, *address, wroteMs
 	tx.ReplyPaths.Put(row)
 }
 
 // queueReply is called for every record about a conversation. A newer assignment message
 // replaces one that has not been claimed.
-func (tx *Tx) queueReply(rec *store.Record, about *store.Conversation) {
+func (tx *Tx) queueReply(rec *store.Record, conversation *store.Conversation) {
 	if rec.Event != store.AssignmentMessageDue {
 		return
 	}
-	row, _ := tx.ReplyPaths.Get(about.Handle)
+	row, _ := tx.ReplyPaths.Get(conversation.Handle)
 	if connector, _ := tx.Connectors.Get(row.Connector); connector.SendsReplies() {
-		row.Due = about.Latest
+		row.Due = conversation.Latest
 		tx.ReplyPaths.Put(row)
 	}
 }
@@ -77,14 +77,14 @@ func (c ClaimReply) apply(tx *Tx) (store.Result, error) {
 	switch {
 	case ok && c.Do == ReleaseReply && row.Claimed == c.Message:
 		row.Due, row.Claimed = cmp.Or(row.Due, c.Message), 0
-		tx.setSending(row, c.Message, false)
+		tx.setMessageInFlight(row, c.Message, false)
 	case ok && c.Do == DropReply && row.Due == c.Message:
 		row.Due = 0
 	case c.Do != "": // a newer message has taken its place
 		return store.Result{}, nil
-	case ok && row.Due == c.Message && !sentThroughDesk(tx.State, conversation.Handle):
+	case ok && row.Due == c.Message && !helpDeskSendsAssignmentMessages(tx.State, conversation.Handle):
 		row.Due, row.Claimed = 0, c.Message
-		tx.setSending(row, c.Message, true)
+		tx.setMessageInFlight(row, c.Message, true)
 	default:
 		return store.Result{}, store.Reject(store.NotFound, "the message was already sent or has been replaced by a newer one")
 	}
@@ -92,11 +92,11 @@ func (c ClaimReply) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// sentThroughDesk reports whether a linked help desk sends the conversation's assignment
+// helpDeskSendsAssignmentMessages reports whether a linked help desk sends the conversation's assignment
 // messages. It takes precedence over the channel, because agents see its message in the ticket.
-func sentThroughDesk(s *store.State, conversation store.ConversationHandle) bool {
+func helpDeskSendsAssignmentMessages(s *store.State, conversation store.ConversationHandle) bool {
 	for m := range s.Mirrors.OfConversation(conversation) {
-		if connector, _ := s.Connectors.Get(m.Connector); connector.SendsThroughDesk() {
+		if connector, _ := s.Connectors.Get(m.Connector); connector.SendsAssignmentMessagesViaHelpDesk() {
 			return true
 		}
 	}
@@ -110,7 +110,7 @@ func PendingReplyText(s *store.State, path store.ReplyPath) (text string, dueMs 
 	rec, _ := s.Records.At(path.Due)
 	conversation, _ := s.Conversations.Get(path.Conversation)
 	if path.Address.OptedOut || conversation.Status == store.StatusClosed || conversation.CurrentAssignee() != rec.Agent ||
-		s.ContactOf(conversation).Blocked || sentThroughDesk(s, path.Conversation) {
+		s.ContactOf(conversation).Blocked || helpDeskSendsAssignmentMessages(s, path.Conversation) {
 		return "", 0, false
 	}
 	text, ok = AssignmentMessage(s, rec)

@@ -12,7 +12,7 @@ import (
 func init() {
 	samples = append(samples,
 		PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "sms", Opens: new(false), Settings: map[string]string{"account": "1055"},
-			Sealed: []NamedSealed{{"app_secret", store.EncryptedSecret{1, 2}}}},
+			Sealed: []NamedEncryptedSecret{{"app_secret", store.EncryptedSecret{1, 2}}}},
 		DeleteConnector{"wa"},
 		NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true, Refused: 2, Reason: "late", Detail: "its clock is wrong"}}},
 	)
@@ -28,24 +28,24 @@ func newConnectorHarness(t *testing.T) *harness {
 // named stays.
 func TestConnectorSecretRotation(t *testing.T) {
 	h := newConnectorHarness(t)
-	put := func(secrets ...NamedSealed) {
+	put := func(secrets ...NamedEncryptedSecret) {
 		h.mustApply(PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Sealed: secrets})
 	}
 	good := func(name string) string {
 		row, _ := h.state.Connectors.ByID("wa")
 		return fmt.Sprint(row.SecretsAt(name, h.state.NowMs))
 	}
-	put(NamedSealed{"token", store.EncryptedSecret{9}}, NamedSealed{"app_secret", store.EncryptedSecret{1}})
+	put(NamedEncryptedSecret{"token", store.EncryptedSecret{9}}, NamedEncryptedSecret{"app_secret", store.EncryptedSecret{1}})
 	before, _ := h.state.Connectors.ByID("wa")
-	put(NamedSealed{"app_secret", store.EncryptedSecret{1}})
+	put(NamedEncryptedSecret{"app_secret", store.EncryptedSecret{1}})
 	if after, _ := h.state.Connectors.ByID("wa"); after.Revision != before.Revision {
 		t.Error("the same secret again is a change")
 	}
-	put(NamedSealed{"app_secret", store.EncryptedSecret{2}})
+	put(NamedEncryptedSecret{"app_secret", store.EncryptedSecret{2}})
 	if got := good("app_secret") + good("token"); got != "[[2] [1]][[9]]" {
 		t.Errorf("good are %s, not the new one, the one before and what was not named", got)
 	}
-	put(NamedSealed{"app_secret", store.EncryptedSecret{3}})
+	put(NamedEncryptedSecret{"app_secret", store.EncryptedSecret{3}})
 	if got := good("app_secret"); got != "[[3] [2]]" {
 		t.Errorf("good are %s, not two at most", got)
 	}
@@ -54,7 +54,7 @@ func TestConnectorSecretRotation(t *testing.T) {
 	if row, _ := h.state.Connectors.ByID("wa"); len(row.Secrets) != 2 {
 		t.Errorf("after a day it has %d secrets, want 2", len(row.Secrets))
 	}
-	put(NamedSealed{"app_secret", nil})
+	put(NamedEncryptedSecret{"app_secret", nil})
 	if got := good("app_secret") + good("token"); got != "[][[9]]" {
 		t.Errorf("good are %s after one was taken away", got)
 	}
@@ -73,12 +73,12 @@ func TestConnectorsAreLimited(t *testing.T) {
 		"/inbox":            func(c *PutConnector) { c.Inbox = "no-such" },
 		"/settings":         func(c *PutConnector) { c.Settings = numberedAttributes(store.MaxConnectorSettings + 1) },
 		"/settings/mapping": func(c *PutConnector) { c.Settings = map[string]string{"mapping": asciiText(store.MaxSettingRunes + 1)} },
-		"/secrets/app a":    func(c *PutConnector) { c.Sealed = []NamedSealed{{"app a", store.EncryptedSecret{1}}} },
+		"/secrets/app a":    func(c *PutConnector) { c.Sealed = []NamedEncryptedSecret{{"app a", store.EncryptedSecret{1}}} },
 		"/secrets/token": func(c *PutConnector) {
-			c.Sealed = []NamedSealed{{"token", make(store.EncryptedSecret, store.MaxEncryptedSecretBytes+1)}}
+			c.Sealed = []NamedEncryptedSecret{{"token", make(store.EncryptedSecret, store.MaxEncryptedSecretBytes+1)}}
 		},
 		"/secrets/app_token": func(c *PutConnector) { c.Secrets = map[string]string{"app_token": asciiText(store.MaxSecretBytes + 1)} },
-		"/secrets":           func(c *PutConnector) { c.Sealed = make([]NamedSealed, store.MaxConnectorSecrets+1) },
+		"/secrets":           func(c *PutConnector) { c.Sealed = make([]NamedEncryptedSecret, store.MaxConnectorSecrets+1) },
 	} {
 		c := put
 		change(&c)
@@ -102,10 +102,10 @@ func TestConnectorsAreLimited(t *testing.T) {
 	}
 	put.ID = "c0"
 	for i := range store.MaxConnectorSecrets {
-		put.Sealed = []NamedSealed{{fmt.Sprint("s", i), store.EncryptedSecret{1}}}
+		put.Sealed = []NamedEncryptedSecret{{fmt.Sprint("s", i), store.EncryptedSecret{1}}}
 		h.mustApply(put)
 	}
-	put.Sealed = []NamedSealed{{"another", store.EncryptedSecret{1}}}
+	put.Sealed = []NamedEncryptedSecret{{"another", store.EncryptedSecret{1}}}
 	if r := h.mustReject(put); r.Reason != store.ListFull {
 		t.Errorf("one secret more than may be: %s", r.Reason)
 	}
@@ -115,7 +115,7 @@ func TestConnectorsAreLimited(t *testing.T) {
 // is put again, without its secrets.
 func TestConnectorsSurviveSnapshot(t *testing.T) {
 	h := newConnectorHarness(t)
-	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedSealed{{"app_secret", store.EncryptedSecret{1}}}}
+	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedEncryptedSecret{{"app_secret", store.EncryptedSecret{1}}}}
 	h.mustApply(put, NoteConnectors{[]ConnectorNote{{ID: "wa", Event: true}, {ID: "wa", Refused: 3, Reason: "late", Detail: "x"}, {ID: "no-such", Refused: 1}}})
 	first, _ := h.state.Connectors.ByID("wa")
 	if first.Stats != (store.ConnectorStats{EventMs: h.nowMs, Rejected: 3, RejectedMs: h.nowMs, Reason: "late", Detail: "x"}) || first.Setting("a") != "1" {
@@ -126,7 +126,7 @@ func TestConnectorsSurviveSnapshot(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := read.Connectors.ByID("wa"); !store.SameRow(again, first) || !bytes.Equal(snapshotBytes(t, read), written) {
+	if again, _ := read.Connectors.ByID("wa"); !store.IsSameRow(again, first) || !bytes.Equal(snapshotBytes(t, read), written) {
 		t.Errorf("the snapshot gives back %+v", again)
 	}
 	h.mustApply(DeleteConnector{"wa"})
@@ -196,7 +196,7 @@ func TestClaimedMessageIsMarkedAsSending(t *testing.T) {
 }
 
 func mailboxWithToken(token byte, inbox store.InboxID) PutConnector {
-	return PutConnector{ID: "mail", Name: "Mail", Kind: IMAPKind, Inbox: inbox, Sealed: []NamedSealed{{"refresh_token", store.EncryptedSecret{token}}}}
+	return PutConnector{ID: "mail", Name: "Mail", Kind: IMAPKind, Inbox: inbox, Sealed: []NamedEncryptedSecret{{"refresh_token", store.EncryptedSecret{token}}}}
 }
 
 func TestRotatedSecretNeverReplacesAnOperators(t *testing.T) {

@@ -80,11 +80,11 @@ type ReadAddresses struct {
 	// Whether this batch completes the pass.
 	Done bool `json:"done" cbor:"5,keyasint,omitempty"`
 	// The normal forms, for at most 250 contacts.
-	Contacts []ContactReadings `json:"contacts" cbor:"6,keyasint,omitempty"`
+	Contacts []ContactNormalizedAddresses `json:"contacts" cbor:"6,keyasint,omitempty"`
 }
 
-// ContactReadings holds the normal forms of one contact's addresses.
-type ContactReadings struct {
+// ContactNormalizedAddresses holds the normal forms of one contact's addresses.
+type ContactNormalizedAddresses struct {
 	// The handle of the contact.
 	Contact  store.ContactHandle `json:"contact" cbor:"1,keyasint"`
 	Revision uint64              `json:"revision" cbor:"2,keyasint"` // revision that was read; the contact is skipped if it has changed

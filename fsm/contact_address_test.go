@@ -59,12 +59,12 @@ func messageFromAddress(id, written, normal string) ReceiveMessage {
 func (h *harness) contactOfMessage(m ReceiveMessage) store.ContactID {
 	h.t.Helper()
 	out := h.mustApply(m)
-	about := out[0].Subject
-	if about.Kind == store.ResourceContact {
-		row, _ := h.state.Contacts.Get(store.ContactHandle(about.Handle))
+	subject := out[0].Subject
+	if subject.Kind == store.ResourceContact {
+		row, _ := h.state.Contacts.Get(store.ContactHandle(subject.Handle))
 		return row.ID
 	}
-	c, _ := h.state.Conversations.Get(store.ConversationHandle(about.Handle))
+	c, _ := h.state.Conversations.Get(store.ConversationHandle(subject.Handle))
 	row, _ := h.state.Contacts.Get(c.Contact)
 	return row.ID
 }
@@ -119,11 +119,11 @@ func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
 	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"ann@example.com"}}, PutContact{ID: "ann2", Name: "Ann", Addresses: []string{"Ann@Example.com"}},
 		PutContact{ID: "bob", Name: "Bob", Addresses: []string{"bob@example.com"}})
 	h.state.FeatureLevel = store.MaxFeatureLevel
-	read := func(from, next store.ContactHandle, done bool, list ...ContactReadings) ReadAddresses {
+	read := func(from, next store.ContactHandle, done bool, list ...ContactNormalizedAddresses) ReadAddresses {
 		return ReadAddresses{Rules: 1, From: from, Next: next, Done: done, Contacts: list}
 	}
 	ann2, _ := h.state.Contacts.ByID("ann2")
-	h.mustApply(read(0, ann2.Handle+1, false, ContactReadings{ann2.Handle, ann2.Revision, []string{"ann@example.com"}}))
+	h.mustApply(read(0, ann2.Handle+1, false, ContactNormalizedAddresses{ann2.Handle, ann2.Revision, []string{"ann@example.com"}}))
 	if r := h.mustReject(read(0, ann2.Handle+1, false)); r.Reason != store.RevisionMismatch {
 		t.Errorf("the same again: %s", r.Reason)
 	}
@@ -186,7 +186,7 @@ func TestDuplicateContactLookupIsBounded(t *testing.T) {
 
 func init() {
 	samples = append(samples, PutNumbering{"DE"},
-		ReadAddresses{Rules: 1, Region: "DE", From: 2, Next: 9, Done: true, Contacts: []ContactReadings{{7, 70, []string{"ann@example.com"}}}})
+		ReadAddresses{Rules: 1, Region: "DE", From: 2, Next: 9, Done: true, Contacts: []ContactNormalizedAddresses{{7, 70, []string{"ann@example.com"}}}})
 	maps.Copy(laterSamples, map[string]Command{
 		"entry with contact.put, normal forms": PutContact{ID: "p1", Name: "Ann", Addresses: []string{"Ann@Example.com"}, Normals: []string{"ann@example.com"}},
 		"entry with message.receive, its normal form": ReceiveMessage{Inbox: "sms", ID: "SM1", MintedContact: "p1", MintedID: "c1",

@@ -27,7 +27,7 @@ func (c EraseContact) Validate() error {
 
 func (c EraseContact) apply(tx *Tx) (store.Result, error) {
 	old, err := findContact(tx.State, c.Contact)
-	id := erasedID(tx.State, old, old.Addresses)
+	id := idAfterErasure(tx.State, old, old.Addresses)
 	if err != nil && (old.ErasedMs == 0 || id == old.ID) { // an earlier erasure can have left an address as the id
 		return store.Result{}, err
 	}
@@ -86,8 +86,8 @@ func (MergeContacts) isAllowed(_ *Tx, by store.Agent) bool { return by.Role == s
 // erasedIDFormat has a contact's handle and creation time, which identify it in an earlier backup.
 const erasedIDFormat = "erased-%d-%d"
 
-// erasedID returns the id that row has after an erasure. addresses are those of the erased person.
-func erasedID(s *store.State, row store.Contact, addresses []string) store.ContactID {
+// idAfterErasure returns the id that row has after an erasure. addresses are those of the erased person.
+func idAfterErasure(s *store.State, row store.Contact, addresses []string) store.ContactID {
 	if !s.Has(feature.ErasureReplacesIDs) || !store.IsEmailOrPhone(string(row.ID), addresses) {
 		return row.ID
 	}
@@ -111,7 +111,7 @@ func (tx *Tx) eraseMergedIDs(erased store.Contact) {
 			list = append(list, key.From)
 		}
 		row, _ := tx.Contacts.Get(list[0])
-		if id := erasedID(tx.State, row, erased.Addresses); id != row.ID {
+		if id := idAfterErasure(tx.State, row, erased.Addresses); id != row.ID {
 			row.ID, row.Revision = id, tx.Seq
 			tx.Contacts.Put(row)
 		}
@@ -146,7 +146,7 @@ func (tx *Tx) startTextErasure(contact store.ContactHandle) {
 // stepEraseTextsJob is one step of JobEraseTexts. After the contact's own texts it begins the same
 // job for each contact that was merged into it; Resume is the next of their handles.
 func (tx *Tx) stepEraseTextsJob(c store.Job) (more bool) {
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return false
 	}
 	if tx.Texts.DeleteOfContact(c.Contact, textsErasedPerStep) {
@@ -174,7 +174,7 @@ func (tx *Tx) startRepeatErasure() {
 
 // stepRepeatErasureJob is one step of JobReerase. Resume is the handle of the next contact.
 func (tx *Tx) stepRepeatErasureJob(c store.Job) (more bool) {
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return false
 	}
 	looked := 0
@@ -194,8 +194,8 @@ func (tx *Tx) stepRepeatErasureJob(c store.Job) (more bool) {
 	return true
 }
 
-// IsErasing reports whether an erasure still has data to delete from the state.
-func IsErasing(s *store.State) bool {
+// IsErasureInProgress reports whether an erasure still has data to delete from the state.
+func IsErasureInProgress(s *store.State) bool {
 	for c := range s.Chores.From(store.JobKey{Kind: store.JobErase}) {
 		if c.Kind == store.JobErase || c.Kind == store.JobEraseTexts || c.Kind == store.JobReerase {
 			return true

@@ -15,8 +15,8 @@ import (
 // personalDataMarkers are what nobody would find by chance.
 var personalDataMarkers = []string{"Zyxwvut", "+49777123", "zyx@vut.example", "fieldvalue77", "fieldname77", "tagmark77", "zz-lang77", "region77", "attrvalue77", "secondname77"}
 
-// findMarkers returns which of the marks stand in data.
-func findMarkers(data []byte) (found []string) {
+// findPlantedMarkers returns which of the marks stand in data.
+func findPlantedMarkers(data []byte) (found []string) {
 	for _, mark := range personalDataMarkers {
 		if bytes.Contains(data, []byte(mark)) {
 			found = append(found, mark)
@@ -58,21 +58,21 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 	h := newHarness(t)
 	h.createMarkedContacts()
 	before := snapshotBytes(t, h.state)
-	if found := findMarkers(before); len(found) != len(personalDataMarkers) {
+	if found := findPlantedMarkers(before); len(found) != len(personalDataMarkers) {
 		t.Fatalf("before, only %v are found of %v: the test looks at nothing", found, personalDataMarkers)
 	}
 	var records bytes.Buffer
 	for rec := range h.state.Records.From(store.RecordID{}) {
 		records.Write(store.Encode(rec))
 	}
-	if found := findMarkers(records.Bytes()); found != nil {
+	if found := findPlantedMarkers(records.Bytes()); found != nil {
 		t.Fatalf("the records hold %v", found)
 	}
 
 	h.mustApply(MergeContacts{"x", "y"})
 	h.mustApply(EraseContact{"x"})
 	after := snapshotBytes(t, h.state)
-	if found := findMarkers(after); found != nil {
+	if found := findPlantedMarkers(after); found != nil {
 		t.Errorf("the snapshot still holds %v", found)
 	}
 	for _, s := range []*store.State{h.state, restoreSnapshot(t, after)} {
@@ -130,7 +130,7 @@ func TestContactJobsContinueAcrossEntries(t *testing.T) {
 		for range 4 {
 			h.apply()
 		}
-		if due, ok := h.state.NextDue(); ok && due == 0 {
+		if due, ok := h.state.NextDueTime(); ok && due == 0 {
 			t.Fatal("it does not come to an end")
 		}
 	}
@@ -148,10 +148,10 @@ func TestContactJobsContinueAcrossEntries(t *testing.T) {
 	}
 
 	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(1)})
-	if n := h.state.OpenCount(agentHandleOf(h, 1)); n == 0 || n > StepsPerEntry {
+	if n := h.state.OpenConversationCount(agentHandleOf(h, 1)); n == 0 || n > StepsPerEntry {
 		t.Fatalf("%d were given in the entry itself", n)
 	}
-	if due, ok := h.state.NextDue(); !ok || due != 0 {
+	if due, ok := h.state.NextDueTime(); !ok || due != 0 {
 		t.Fatal("nobody goes on")
 	}
 	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(2)}) // who comes later wins
@@ -259,7 +259,7 @@ func (h *harness) writeFreeText(id store.ConversationID, contact store.ContactID
 	h.t.Helper()
 	opened := h.mustApply(OpenConversation{ID: id, Inbox: "i", Contact: contact, Tags: []string{name + "-first"}})[0]
 	h.mustApply(RefundDecision{opened.Decision.String(), name + " is no spam"},
-		AssignConversation{Conversation: id, Agent: agentID(1), Reason: Remark(name + " asked")},
+		AssignConversation{Conversation: id, Agent: agentID(1), Reason: DecisionReason(name + " asked")},
 		PutTag{id, name + "-put"}, PutTag{id, name + "-taken"}, DeleteTag{id, name + "-taken"}, NoteConversation{Conversation: id, Note: name + "-note"})
 	_ = h.mustReject(DeleteTag{id, name + "-missing"})
 }
@@ -298,7 +298,7 @@ func newTextHarness(t *testing.T, level uint32) *harness {
 }
 
 func (h *harness) finishErasing() (entries int) {
-	for ; IsErasing(h.state); entries++ {
+	for ; IsErasureInProgress(h.state); entries++ {
 		h.apply()
 	}
 	return entries

@@ -77,7 +77,7 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 	tx.runJobNow(store.Job{Kind: store.JobMerge, Trigger: store.ContactMerged, Contact: from.Handle})
 	tx.closeWaitingOfBlocked(row)
 	if row.Owner != 0 && (row.Owner != from.Owner || row.Owner != into.Owner) {
-		tx.runJobNow(jobWithinLimits(tx.State, ownerChangeJob(row.Handle, 0)))
+		tx.runJobNow(ownerChangeJobWithinLimits(tx.State, ownerChangeJob(row.Handle, 0)))
 	}
 	return store.Result{Subject: store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)}}, nil
 }
@@ -85,7 +85,7 @@ func (c MergeContacts) apply(tx *Tx) (store.Result, error) {
 // moveToSurvivingContact moves a conversation from a merged contact to the surviving contact.
 func (tx *Tx) moveToSurvivingContact(c store.Job, row store.Conversation) {
 	from, _ := tx.Contacts.Get(c.Contact)
-	into := tx.State.MergeSurvivor(from)
+	into := tx.State.SurvivingContact(from)
 	other, asked := tx.Conversations.LatestInInbox(into.Handle, 0)
 	row.Contact, row.Revision = into.Handle, tx.Seq
 	tx.Conversations.Put(row)
@@ -122,7 +122,7 @@ func (c MergeContacts) target(s *store.State) Target { return contactTarget(s, c
 // not miss them.
 func (tx *Tx) runJobNow(c store.Job) {
 	tx.startJob(c)
-	if c.Kind != store.JobMerge && isMerging(tx.State, c.Contact) {
+	if c.Kind != store.JobMerge && isMergeInProgress(tx.State, c.Contact) {
 		return
 	}
 	c, _ = tx.Chores.Get(c.Key())
@@ -148,7 +148,7 @@ func (tx *Tx) stepContactJob(c *store.Job) (more bool) {
 		tx.Chores.Delete(*c)
 		return false
 	}
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return false
 	}
 	c.Inbox, c.Resume = row.Inbox, row.Handle+1
@@ -169,13 +169,13 @@ func (tx *Tx) stepContactJob(c *store.Job) (more bool) {
 	return true
 }
 
-// isMerging reports whether a merge is still moving conversations to the contact.
-func isMerging(s *store.State, contact store.ContactHandle) bool {
+// isMergeInProgress reports whether a merge is still moving conversations to the contact.
+func isMergeInProgress(s *store.State, contact store.ContactHandle) bool {
 	for c := range s.Chores.From(store.JobKey{Kind: store.JobMerge}) {
 		if c.Kind != store.JobMerge {
 			return false
 		}
-		if from, _ := s.Contacts.Get(c.Contact); s.MergeSurvivor(from).Handle == contact {
+		if from, _ := s.Contacts.Get(c.Contact); s.SurvivingContact(from).Handle == contact {
 			return true
 		}
 	}

@@ -24,7 +24,7 @@ func (h *harness) finishBackgroundWork() {
 	for range 10 {
 		h.apply()
 	}
-	if due, ok := h.state.NextDue(); ok && due == 0 {
+	if due, ok := h.state.NextDueTime(); ok && due == 0 {
 		h.t.Fatal("it does not come to an end")
 	}
 }
@@ -60,7 +60,7 @@ func TestCommandsDuringMerge(t *testing.T) {
 		h := start(t)
 		h.mustApply(PutContactOwner{Contact: "q", Agent: agentID(1)})
 		h.finishBackgroundWork()
-		if n := h.state.OpenCount(agentHandleOf(h, 1)); n != many {
+		if n := h.state.OpenConversationCount(agentHandleOf(h, 1)); n != many {
 			t.Errorf("%d of %d are the owner's", n, many)
 		}
 	})

@@ -97,7 +97,7 @@ func (c DeleteContactOwner) apply(tx *Tx) (store.Result, error) {
 func (tx *Tx) putContact(row, old store.Contact) store.Result {
 	if !row.Equal(old) {
 		tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(row.Handle)}, old.Revision)
-		row.Revision, row.OwnedSeq = tx.Seq, ownedSeqOf(tx.State, row, old)
+		row.Revision, row.OwnedSeq = tx.Seq, ownershipStartSeq(tx.State, row, old)
 		row.OwnerByAgent = tx.ownerChosenByAgent(row, old)
 		tx.Contacts.Put(row)
 		tx.emit(store.Record{Event: store.ContactChanged, Contact: row.Handle}, nil)
@@ -133,7 +133,7 @@ func (tx *Tx) makeAssigneeOwner(c *store.Conversation) {
 				tx.replaceOwner(contact, agent.Handle)
 			} else {
 				tx.setOwnerByAssignment(contact, agent.Handle)
-				tx.startJob(jobWithinLimits(tx.State, ownerChangeJob(contact.Handle, contact.Owner)))
+				tx.startJob(ownerChangeJobWithinLimits(tx.State, ownerChangeJob(contact.Handle, contact.Owner)))
 			}
 		}
 		tx.closeLead(c)
@@ -166,7 +166,7 @@ func (tx *Tx) addOwnershipNotes(d *store.Decision, c *store.Conversation) {
 	}
 	contact := tx.State.ContactOf(*c)
 	lost := c.MadeOwner && d.PreviousAssignee != 0 && contact.Owner == d.PreviousAssignee &&
-		(c.Lead || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasResponded(tx.State, contact))
+		(c.Lead || tx.isEscalationDecision(d) && !c.Messages.HasReply() && !hasOwnerWrittenToContact(tx.State, contact))
 	if lost {
 		d.Notes = append(d.Notes, store.OwnershipLost)
 	}
@@ -199,9 +199,9 @@ func (tx *Tx) isEscalationDecision(d *store.Decision) bool {
 	return d.Trigger == store.ConversationEscalated || exec != nil && exec.rule.Live != nil && exec.rule.Live.On.On == store.OnNoReply
 }
 
-// hasResponded reports whether the contact's owner has a conversation in which the contact was
+// hasOwnerWrittenToContact reports whether the contact's owner has a conversation in which the contact was
 // written to. It reads at most 64 conversations, besides up to 960 leads that only record a form.
-func hasResponded(s *store.State, contact store.Contact) bool {
+func hasOwnerWrittenToContact(s *store.State, contact store.Contact) bool {
 	left, forms := 64, 960
 	for c := range s.Conversations.OfContact(contact.Handle) {
 		if isSubmissionRecord(&c) && forms > 0 {
@@ -228,7 +228,7 @@ func (tx *Tx) replaceOwner(contact store.Contact, owner store.AgentHandle) {
 // setOwnerByAssignment sets a contact's owner as the result of an assignment.
 func (tx *Tx) setOwnerByAssignment(contact store.Contact, owner store.AgentHandle) {
 	tx.saveInitialRevision(store.ResourceRef{Kind: store.ResourceContact, Handle: uint64(contact.Handle)}, contact.Revision)
-	contact.OwnedSeq = ownedSeqOf(tx.State, store.Contact{Owner: owner}, contact)
+	contact.OwnedSeq = ownershipStartSeq(tx.State, store.Contact{Owner: owner}, contact)
 	contact.OwnerByAgent = contact.OwnerByAgent && contact.Owner == owner
 	contact.Owner, contact.Revision = owner, tx.Seq
 	tx.Contacts.Put(contact)
@@ -271,9 +271,9 @@ func ownerChangeJob(contact store.ContactHandle, before store.AgentHandle) store
 	return store.Job{Kind: store.JobOwner, Agent: before, Trigger: store.ContactChanged, Contact: contact}
 }
 
-// jobWithinLimits returns the job for an owner who results from a lead or a merge. Unlike setting
+// ownerChangeJobWithinLimits returns the job for an owner who results from a lead or a merge. Unlike setting
 // the owner, that is not a manual assignment.
-func jobWithinLimits(s *store.State, c store.Job) store.Job {
+func ownerChangeJobWithinLimits(s *store.State, c store.Job) store.Job {
 	c.WithinLimits = s.Has(feature.OwnerJobsWithinLimits)
 	return c
 }
@@ -302,7 +302,7 @@ func (tx *Tx) moveToOwnerForJob(c store.Job, row store.Conversation) (served boo
 			tx.rerouteReservation(&row)
 		}
 	case c.WithinLimits && servedSinceChange(tx.State, &row, contact):
-	case (at.Assignee != 0 || !c.WithinLimits) && tx.isReassignmentBarred(row, owner):
+	case (at.Assignee != 0 || !c.WithinLimits) && tx.isReassignmentForbidden(row, owner):
 	case owner == 0:
 		if at.State == store.StateAssigned && at.Assignee == c.Agent && row.Status == store.StatusOpen {
 			tx.requeue(&row, store.ConversationRequeued)

@@ -103,7 +103,7 @@ func (c PutCriteria) target(s *store.State) Target {
 
 func (c PutCriteria) apply(tx *Tx) (store.Result, error) {
 	old := tx.Settings.Criteria
-	if !store.SameRow(old.Qualified, c.Qualified) {
+	if !store.IsSameRow(old.Qualified, c.Qualified) {
 		tx.Settings.Criteria = store.QualificationCriteria{Qualified: c.Qualified, Revision: tx.Seq}
 		tx.emit(store.Record{Event: store.CriteriaChanged}, nil)
 	}

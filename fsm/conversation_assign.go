@@ -17,7 +17,7 @@ type AssignConversation struct {
 	Agent store.AgentID `json:"agent" cbor:"2,keyasint"`
 	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
 	// null, the conversation must be unassigned.
-	IfAssignee Expectation `json:"if_assignee" cbor:"3,keyasint"`
+	IfAssignee ExpectedAssignee `json:"if_assignee" cbor:"3,keyasint"`
 
 	// Reject the request with `decision_changed` unless this is the id of the latest decision
 	// about the conversation.
@@ -26,19 +26,19 @@ type AssignConversation struct {
 	Team store.TeamID `json:"team" cbor:"21,keyasint,omitempty"`
 	// The reason, shown in the event history. At most 200 characters. Do not include personal data
 	// about the customer.
-	Reason Remark `json:"reason" cbor:"22,keyasint,omitempty"`
+	Reason DecisionReason `json:"reason" cbor:"22,keyasint,omitempty"`
 }
 
-// An Expectation is the assignee that a client expects; "" means unassigned. The zero value
+// An ExpectedAssignee is the assignee that a client expects; "" means unassigned. The zero value
 // expects nothing.
-type Expectation struct {
+type ExpectedAssignee struct {
 	_     struct{} `cbor:",toarray"`
 	Set   bool
 	Agent store.AgentID
 }
 
 // UnmarshalJSON accepts an agent id, or null for unassigned.
-func (e *Expectation) UnmarshalJSON(data []byte) error {
+func (e *ExpectedAssignee) UnmarshalJSON(data []byte) error {
 	e.Set, e.Agent = true, ""
 	if string(data) == "null" {
 		return nil
@@ -56,11 +56,11 @@ func (c AssignConversation) Validate() error {
 	var check store.Validator
 	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	check.CheckID("/agent", string(c.Agent))
-	checkExpectations(&check, TeamExpectation{}, c.IfAssignee, c.IfDecision)
+	checkExpectations(&check, ExpectedTeam{}, c.IfAssignee, c.IfDecision)
 	if c.Team != "" {
 		check.CheckID("/team", string(c.Team))
 	}
-	checkRemark(&check, "/reason", c.Reason)
+	checkDecisionReason(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
@@ -212,7 +212,7 @@ func (c ClaimConversation) apply(tx *Tx) (store.Result, error) {
 
 // failedClaimChecks returns what keeps the agent from taking c themself. Limits apply only if they
 // bind the agent (BindsPeople).
-func failedClaimChecks(s *store.State, c store.Conversation, agent store.Agent) agentChecks {
+func failedClaimChecks(s *store.State, c store.Conversation, agent store.Agent) agentCheckSet {
 	inbox, _ := s.Inboxes.Get(c.Inbox)
 	c.Status = store.StatusOpen // its status once taken
 	direct := directAssignment{route: routeClaim, conversation: &c, inbox: &inbox, team: c.Assignment.Team, agent: agent.Handle, waiveOptional: !agent.Limits.BindsManual}
@@ -240,21 +240,21 @@ type UnassignConversation struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
 	// null, the conversation must be unassigned.
-	IfAssignee Belief `json:"if_assignee" cbor:"20,keyasint,omitzero"`
+	IfAssignee OptionalExpectation `json:"if_assignee" cbor:"20,keyasint,omitzero"`
 	// Reject the request with `decision_changed` unless this is the id of the latest decision
 	// about the conversation.
 	IfDecision string `json:"if_decision" cbor:"21,keyasint,omitempty"`
 	// The reason, shown in the event history. At most 200 characters. Do not include personal data
 	// about the customer.
-	Reason Remark `json:"reason" cbor:"22,keyasint,omitempty"`
+	Reason DecisionReason `json:"reason" cbor:"22,keyasint,omitempty"`
 }
 
 // Validate implements Command.
 func (c UnassignConversation) Validate() error {
 	var check store.Validator
 	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	checkExpectations(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
-	checkRemark(&check, "/reason", c.Reason)
+	checkExpectations(&check, ExpectedTeam{}, c.IfAssignee.expectation(), c.IfDecision)
+	checkDecisionReason(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
@@ -280,7 +280,7 @@ func (c UnassignConversation) apply(tx *Tx) (store.Result, error) {
 	tx.callerReason = string(c.Reason)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	before := row.Assignment.Assignee
-	avoidAgent(tx.State, &row, row.Assignment.Offered)
+	deprioritizeAgent(tx.State, &row, row.Assignment.Offered)
 	tx.removeFromQueue(&row, team)
 	tx.setAssignment(&row,
 		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: row.Assignment.Team, Individual: true},

@@ -71,19 +71,19 @@ func (d *ReplyDesk) check(check *store.Validator, direction string) {
 }
 
 // resolve returns the reply target, and rejects an unknown team or inbox.
-func (d *ReplyDesk) resolve(tx *Tx) (store.ReplyTarget, error) {
+func (d *ReplyDesk) resolve(tx *Tx) (store.ReplyDestination, error) {
 	if d == nil {
-		return store.ReplyTarget{}, nil
+		return store.ReplyDestination{}, nil
 	}
 	team, isTeam := tx.Teams.ByID(d.Team)
 	inbox, isInbox := tx.Inboxes.ByID(d.Inbox)
 	switch {
 	case d.Inbox != "" && !isInbox:
-		return store.ReplyTarget{}, store.RejectUnknownReference("/replies_to/inbox", "inbox", string(d.Inbox))
+		return store.ReplyDestination{}, store.RejectUnknownReference("/replies_to/inbox", "inbox", string(d.Inbox))
 	case d.Inbox == "" && !isTeam:
-		return store.ReplyTarget{}, store.RejectUnknownReference("/replies_to/team", "team", string(d.Team))
+		return store.ReplyDestination{}, store.RejectUnknownReference("/replies_to/team", "team", string(d.Team))
 	default:
-		return store.ReplyTarget{Team: team.Handle, Inbox: inbox.Handle}, nil
+		return store.ReplyDestination{Team: team.Handle, Inbox: inbox.Handle}, nil
 	}
 }
 
@@ -182,7 +182,7 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 		tx.recordFirstWriter(&row)
 		tx.holdUntilReply(&row)
 	} else {
-		tx.routeNew(&row, inbox, c.Status)
+		tx.routeNewConversation(&row, inbox, c.Status)
 	}
 	result := tx.conversationResult(true)
 	result.Warnings = tx.replyRoutingWarnings(row)
@@ -191,7 +191,7 @@ func (c OpenConversation) apply(tx *Tx) (store.Result, error) {
 
 // applyDuplicate handles a request whose id already exists. An identical request gets the original
 // decision, and a different one is rejected with the fields that differ.
-func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk store.ReplyTarget) (store.Result, error) {
+func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk store.ReplyDestination) (store.Result, error) {
 	var differs []string
 	opening, known := tx.Records.At(old.Opening)
 	if inbox, _ := tx.Inboxes.Get(old.Inbox); inbox.ID != c.Inbox {
@@ -213,7 +213,7 @@ func (c OpenConversation) applyDuplicate(tx *Tx, old store.Conversation, desk st
 	if desk != old.RepliesTo {
 		differs = append(differs, "replies_to")
 	}
-	if !store.SameRow(c.Requires.OrZero(), old.Requires) { // tags are not compared: they can change later
+	if !store.IsSameRow(c.Requires.OrZero(), old.Requires) { // tags are not compared: they can change later
 		differs = append(differs, "requires")
 	}
 	if c.Status != "" && (c.Status == store.StatusPending.String()) != wasOpenedPending(opening) && known {

@@ -9,16 +9,16 @@ import (
 // snoozed. It then uses no turn and is in no queue. When it becomes open, route decides who gets
 // it.
 
-// routeNew routes a new conversation. The inbox's bot gets it first, in any inbox mode, and keeps
+// routeNewConversation routes a new conversation. The inbox's bot gets it first, in any inbox mode, and keeps
 // it until the handoff. status is the status that the caller requested; "" lets the inbox
 // decide.
-func (tx *Tx) routeNew(c *store.Conversation, inbox store.Inbox, status string) {
+func (tx *Tx) routeNewConversation(c *store.Conversation, inbox store.Inbox, status string) {
 	bot, there := botOf(tx.State, inbox)
 	switch {
 	case status != store.StatusOpen.String() && there:
-		tx.setNewPending(c, inbox, bot)
+		tx.setNewConversationPending(c, inbox, bot)
 	case status == store.StatusPending.String():
-		tx.setNewPending(c, inbox, 0)
+		tx.setNewConversationPending(c, inbox, 0)
 	default:
 		if status == "" && inbox.Rules.Bot != 0 {
 			tx.notes = append(tx.notes, store.BotAbsent)
@@ -27,8 +27,8 @@ func (tx *Tx) routeNew(c *store.Conversation, inbox store.Inbox, status string) 
 	}
 }
 
-// setNewPending makes a new conversation pending, assigned to bot or, if bot is 0, to no one.
-func (tx *Tx) setNewPending(c *store.Conversation, inbox store.Inbox, bot store.AgentHandle) {
+// setNewConversationPending makes a new conversation pending, assigned to bot or, if bot is 0, to no one.
+func (tx *Tx) setNewConversationPending(c *store.Conversation, inbox store.Inbox, bot store.AgentHandle) {
 	tx.subject = c.Handle
 	c.Status = store.StatusPending
 	tx.setPending(c, inbox, bot, store.ConversationOpened)

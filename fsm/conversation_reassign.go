@@ -10,27 +10,29 @@ import (
 // A reassignment is a requested reassignment with its preconditions.
 type reassignment struct {
 	to         store.Agent // the new assignee; zero: no specific agent
-	ifAssignee Expectation
+	ifAssignee ExpectedAssignee
 	ifDecision string // id of the latest decision the caller has seen; "": not given
 	idle       bool   // the request would change nothing
 }
 
-// A Belief is an Expectation for commands that gained the field later. Its zero value is omitted
+// An OptionalExpectation is an ExpectedAssignee for commands that gained the field later. Its zero value is omitted
 // from the log.
-type Belief struct {
+type OptionalExpectation struct {
 	Set   bool          `cbor:"1,keyasint,omitempty"`
 	Agent store.AgentID `cbor:"2,keyasint,omitempty"`
 }
 
 // UnmarshalJSON accepts an agent id, or null for unassigned.
-func (b *Belief) UnmarshalJSON(data []byte) error {
-	var e Expectation
+func (b *OptionalExpectation) UnmarshalJSON(data []byte) error {
+	var e ExpectedAssignee
 	err := e.UnmarshalJSON(data)
-	*b = Belief{e.Set, e.Agent}
+	*b = OptionalExpectation{e.Set, e.Agent}
 	return err
 }
 
-func (b Belief) expectation() Expectation { return Expectation{Set: b.Set, Agent: b.Agent} }
+func (b OptionalExpectation) expectation() ExpectedAssignee {
+	return ExpectedAssignee{Set: b.Set, Agent: b.Agent}
+}
 
 // rejectReassignment rejects a reassignment if the caller lacks permission, a precondition fails,
 // or it would override a person's decision that the caller has not acknowledged.
@@ -75,10 +77,10 @@ func (tx *Tx) authorizeReassignment(row store.Conversation, to store.Agent) erro
 	return nil
 }
 
-// isReassignmentBarred reports whether the inbox's reassign setting forbids the caller to move row
+// isReassignmentForbidden reports whether the inbox's reassign setting forbids the caller to move row
 // to an agent, or to no one if to is 0. It guards requests that move a conversation as a side
 // effect.
-func (tx *Tx) isReassignmentBarred(row store.Conversation, to store.AgentHandle) bool {
+func (tx *Tx) isReassignmentForbidden(row store.Conversation, to store.AgentHandle) bool {
 	inbox, _ := tx.Inboxes.Get(row.Inbox)
 	agent, _ := tx.Agents.Get(to)
 	if !tx.Has(feature.ReassignGuardsSideEffects) || inbox.Rules.Reassign != store.ReassignSupervisors {
@@ -89,7 +91,7 @@ func (tx *Tx) isReassignmentBarred(row store.Conversation, to store.AgentHandle)
 
 // isOfferedToColleague reports whether the caller is a peer of an agent who has an open offer of row.
 func (tx *Tx) isOfferedToColleague(row store.Conversation) bool {
-	offer, open := tx.Offers.OpenOfConversation(row.Handle)
+	offer, open := tx.Offers.OpenOfferOfConversation(row.Handle)
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	return open && tx.isCalledByPeerOf(team, offer.Agent)
 }
@@ -183,9 +185,9 @@ func (tx *Tx) cancelHoldAlert(c store.Conversation) {
 }
 
 // cancelHoldAlertOnDecision cancels the alert if rec is a decision that ends a hold.
-func (tx *Tx) cancelHoldAlertOnDecision(rec *store.Record, about *store.Conversation) {
+func (tx *Tx) cancelHoldAlertOnDecision(rec *store.Record, conversation *store.Conversation) {
 	if d := rec.Decision; d != nil && d.PreviousState != nil && d.PreviousState.State == store.StateHeld {
-		old, _ := tx.Conversations.Get(about.Handle)
+		old, _ := tx.Conversations.Get(conversation.Handle)
 		tx.cancelHoldAlert(old)
 	}
 }

@@ -101,12 +101,12 @@ func (d *contentionFixture) step(t *rapid.T) {
 	person := actor[0] == 'a'
 	to := rapid.SampledFrom([]store.AgentID{"a", "b", "c"}).Draw(t, "to")
 	var ifDecision string
-	expect := Expectation{}
+	expect := ExpectedAssignee{}
 	switch rapid.SampledFrom([]string{"decision", "assignee", "nothing"}).Draw(t, "shows") {
 	case "decision":
 		ifDecision = believed.decision
 	case "assignee":
-		expect = Expectation{Set: true, Agent: believed.assignee}
+		expect = ExpectedAssignee{Set: true, Agent: believed.assignee}
 	}
 	shown := ifDecision != "" || expect.Agent != ""
 	stale := ifDecision != "" && ifDecision != now.decision || expect.Set && expect.Agent != now.assignee
@@ -128,7 +128,7 @@ func (d *contentionFixture) step(t *rapid.T) {
 		c, idle = AssignConversation{Conversation: id, Agent: to, IfAssignee: expect, IfDecision: ifDecision}, now.assignee == to
 	case "unassign":
 		next.assignee, next.held = "", true
-		c, idle = UnassignConversation{Conversation: id, IfAssignee: Belief{expect.Set, expect.Agent}, IfDecision: ifDecision}, now.held
+		c, idle = UnassignConversation{Conversation: id, IfAssignee: OptionalExpectation{expect.Set, expect.Agent}, IfDecision: ifDecision}, now.held
 	}
 	d.checkOutcome(t, id, next, d.apply(t, actor, c), stale || now.person && !person && !shown && !idle, idle)
 }
@@ -158,17 +158,17 @@ var lostRejection = store.Rejection{Reason: store.DecidedByPerson, Detail: "no",
 
 func init() {
 	samples = append(samples,
-		TransferConversation{Conversation: "c1", Team: "support", IfTeam: TeamExpectation{Set: true, Team: "sales"},
-			IfAssignee: Expectation{Set: true, Agent: "uk"}, IfDecision: "1042.0", Reason: "wrong_team"},
-		RemoveFromTeam{Conversation: "c1", IfTeam: TeamExpectation{Set: true, Team: "sales"},
-			IfAssignee: Expectation{Set: true, Agent: "uk"}, IfDecision: "1042.0", Reason: "wrong_team"},
+		TransferConversation{Conversation: "c1", Team: "support", IfTeam: ExpectedTeam{Set: true, Team: "sales"},
+			IfAssignee: ExpectedAssignee{Set: true, Agent: "uk"}, IfDecision: "1042.0", Reason: "wrong_team"},
+		RemoveFromTeam{Conversation: "c1", IfTeam: ExpectedTeam{Set: true, Team: "sales"},
+			IfAssignee: ExpectedAssignee{Set: true, Agent: "uk"}, IfDecision: "1042.0", Reason: "wrong_team"},
 		UndoDecision{"1042.0", "mistake"},
 	)
 	maps.Copy(laterSamples, map[string]Command{
 		"entry with conversation.assign, handover": AssignConversation{Conversation: "c1", Agent: "uk", IfDecision: "1042.0", Team: "sales", Reason: "vip"},
-		"entry with conversation.unassign, beliefs": UnassignConversation{Conversation: "c1", IfAssignee: Belief{Set: true, Agent: "uk"},
+		"entry with conversation.unassign, beliefs": UnassignConversation{Conversation: "c1", IfAssignee: OptionalExpectation{Set: true, Agent: "uk"},
 			IfDecision: "1042.0", Reason: "vip"},
-		"entry with conversation.requeue, beliefs": RequeueConversation{Conversation: "c1", IfAssignee: Belief{Set: true, Agent: "uk"},
+		"entry with conversation.requeue, beliefs": RequeueConversation{Conversation: "c1", IfAssignee: OptionalExpectation{Set: true, Agent: "uk"},
 			IfDecision: "1042.0", Reason: "vip"},
 		"entry with conversation.claim, beliefs": ClaimConversation{Conversation: "c1", Agent: "uk", IfDecision: "1042.0"},
 		"entry with team.put, handover":          PutTeam{ID: "sales", Name: "Sales", AutoAssign: new(bool), HeldAlertSeconds: new(uint32(60))},

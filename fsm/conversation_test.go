@@ -27,7 +27,7 @@ func TestUndoWakesSnoozedConversation(t *testing.T) {
 		t.Errorf("%d wait in the queue, want 1", q.Waiting)
 	}
 	h.mustApply(setAvailable(1))
-	if _, waits := h.queue(); waits || h.state.OpenCount(agentHandleOf(h, 1)) != 1 {
+	if _, waits := h.queue(); waits || h.state.OpenConversationCount(agentHandleOf(h, 1)) != 1 {
 		t.Error("it was not given to who came")
 	}
 }
@@ -67,7 +67,7 @@ func TestHoldAlertOfSnoozedConversation(t *testing.T) {
 	h.mustApply(UnassignConversation{Conversation: "c"}, SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + 1000*minute)})
 	entries := 0
 	for end := h.nowMs + 500*minute; ; entries++ {
-		due, ok := h.state.NextDue()
+		due, ok := h.state.NextDueTime()
 		if !ok || due > end {
 			break
 		}

@@ -20,32 +20,32 @@ type TransferConversation struct {
 	Team store.TeamID `json:"team" cbor:"2,keyasint"`
 	// Reject the request with `team_changed` unless the conversation is in this team. With null,
 	// it must be in no team.
-	IfTeam TeamExpectation `json:"if_team" cbor:"3,keyasint"`
+	IfTeam ExpectedTeam `json:"if_team" cbor:"3,keyasint"`
 	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
 	// null, the conversation must be unassigned.
-	IfAssignee Expectation `json:"if_assignee" cbor:"4,keyasint"`
+	IfAssignee ExpectedAssignee `json:"if_assignee" cbor:"4,keyasint"`
 	// Reject the request with `decision_changed` unless this is the id of the latest decision
 	// about the conversation.
 	IfDecision string `json:"if_decision" cbor:"5,keyasint,omitempty"`
 	// The reason, shown in the event history. At most 200 characters. Do not include personal data
 	// about the customer.
-	Reason Remark `json:"reason" cbor:"6,keyasint,omitempty"`
+	Reason DecisionReason `json:"reason" cbor:"6,keyasint,omitempty"`
 	// Take the conversation from its assignee even if they are a member of the team, or if it is
 	// already in that team. The rotation returns it to them only if no other member is eligible.
 	// A bot keeps a pending conversation.
 	Reassign bool `json:"reassign" cbor:"7,keyasint,omitempty" since:"7"`
 }
 
-// A TeamExpectation is the team that a client expects; "" means no team. The zero value expects
+// An ExpectedTeam is the team that a client expects; "" means no team. The zero value expects
 // nothing.
-type TeamExpectation struct {
+type ExpectedTeam struct {
 	_    struct{} `cbor:",toarray"`
 	Set  bool
 	Team store.TeamID
 }
 
 // UnmarshalJSON accepts a team id, or null for no team.
-func (e *TeamExpectation) UnmarshalJSON(data []byte) error {
+func (e *ExpectedTeam) UnmarshalJSON(data []byte) error {
 	e.Set, e.Team = true, ""
 	if string(data) == "null" {
 		return nil
@@ -64,11 +64,11 @@ func (c TransferConversation) Validate() error {
 	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	check.CheckID("/team", string(c.Team))
 	checkExpectations(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
-	checkRemark(&check, "/reason", c.Reason)
+	checkDecisionReason(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
-func checkExpectations(check *store.Validator, team TeamExpectation, assignee Expectation, decision string) {
+func checkExpectations(check *store.Validator, team ExpectedTeam, assignee ExpectedAssignee, decision string) {
 	if team.Team != "" {
 		check.CheckID("/if_team", string(team.Team))
 	}
@@ -107,7 +107,7 @@ func (c TransferConversation) apply(tx *Tx) (store.Result, error) {
 	return result, nil
 }
 
-func (e TeamExpectation) rejectMismatch(tx *Tx, row store.Conversation) error {
+func (e ExpectedTeam) rejectMismatch(tx *Tx, row store.Conversation) error {
 	team, _ := tx.Teams.Get(row.Assignment.Team)
 	if !e.Set || e.Team == team.ID {
 		return nil
@@ -142,7 +142,7 @@ func (tx *Tx) transferToTeam(c *store.Conversation, team store.Team, reassign bo
 	case team.ByHand, c.Status != store.StatusOpen:
 		tx.leaveInManualTeam(c, team, decisionContext{trigger: store.ConversationTransferred, event: store.ConversationTransferred})
 	default:
-		avoidAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
+		deprioritizeAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
 		tx.routeToTeamAt(c, tx.assignmentAfterTransfer(was, team.Handle), store.ConversationTransferred)
 	}
 }
@@ -164,16 +164,16 @@ type RemoveFromTeam struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// Reject the request with `team_changed` unless the conversation is in this team. With null,
 	// it must be in no team.
-	IfTeam TeamExpectation `json:"if_team" cbor:"2,keyasint"`
+	IfTeam ExpectedTeam `json:"if_team" cbor:"2,keyasint"`
 	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
 	// null, the conversation must be unassigned.
-	IfAssignee Expectation `json:"if_assignee" cbor:"3,keyasint"`
+	IfAssignee ExpectedAssignee `json:"if_assignee" cbor:"3,keyasint"`
 	// Reject the request with `decision_changed` unless this is the id of the latest decision
 	// about the conversation.
 	IfDecision string `json:"if_decision" cbor:"4,keyasint,omitempty"`
 	// The reason, shown in the event history. At most 200 characters. Do not include personal data
 	// about the customer.
-	Reason Remark `json:"reason" cbor:"5,keyasint,omitempty"`
+	Reason DecisionReason `json:"reason" cbor:"5,keyasint,omitempty"`
 }
 
 // Validate implements Command.
@@ -181,7 +181,7 @@ func (c RemoveFromTeam) Validate() error {
 	var check store.Validator
 	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
 	checkExpectations(&check, c.IfTeam, c.IfAssignee, c.IfDecision)
-	checkRemark(&check, "/reason", c.Reason)
+	checkDecisionReason(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
@@ -225,21 +225,21 @@ type RequeueConversation struct {
 	Conversation store.ConversationID `json:"conversation" cbor:"1,keyasint"`
 	// Reject the request with `assignee_changed` unless this agent is the current assignee. With
 	// null, the conversation must be unassigned.
-	IfAssignee Belief `json:"if_assignee" cbor:"20,keyasint,omitzero"`
+	IfAssignee OptionalExpectation `json:"if_assignee" cbor:"20,keyasint,omitzero"`
 	// Reject the request with `decision_changed` unless this is the id of the latest decision
 	// about the conversation.
 	IfDecision string `json:"if_decision" cbor:"21,keyasint,omitempty"`
 	// The reason, shown in the event history. At most 200 characters. Do not include personal data
 	// about the customer.
-	Reason Remark `json:"reason" cbor:"22,keyasint,omitempty"`
+	Reason DecisionReason `json:"reason" cbor:"22,keyasint,omitempty"`
 }
 
 // Validate implements Command.
 func (c RequeueConversation) Validate() error {
 	var check store.Validator
 	check.CheckIDUpTo("/conversation", string(c.Conversation), store.MaxLongIDBytes)
-	checkExpectations(&check, TeamExpectation{}, c.IfAssignee.expectation(), c.IfDecision)
-	checkRemark(&check, "/reason", c.Reason)
+	checkExpectations(&check, ExpectedTeam{}, c.IfAssignee.expectation(), c.IfDecision)
+	checkDecisionReason(&check, "/reason", c.Reason)
 	return check.Err()
 }
 
@@ -265,7 +265,7 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, err
 	}
 	tx.unsnooze(&row)
-	avoidAgent(tx.State, &row, row.Assignment.Offered)
+	deprioritizeAgent(tx.State, &row, row.Assignment.Offered)
 	tx.removeFromQueue(&row, store.Team{}) // withdraws any open offer
 	tx.callerReason = string(c.Reason)
 	tx.requeue(&row, store.ConversationRequeued)
@@ -274,9 +274,9 @@ func (c RequeueConversation) apply(tx *Tx) (store.Result, error) {
 	return result, nil
 }
 
-// avoidAgent makes the rotation prefer anyone else to the agent, if not 0, until c is assigned or
+// deprioritizeAgent makes the rotation prefer anyone else to the agent, if not 0, until c is assigned or
 // closed.
-func avoidAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) {
+func deprioritizeAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) {
 	if s.Has(feature.AvoidPreviousAgent) && agent != 0 {
 		c.GaveUp = agent
 	}
@@ -287,7 +287,7 @@ func avoidAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) 
 func (tx *Tx) requeue(c *store.Conversation, event store.EventType) {
 	tx.subject = c.Handle
 	inbox, had := servingInbox(tx.State, *c), c.Assignment.Assignee
-	avoidAgent(tx.State, c, had)
+	deprioritizeAgent(tx.State, c, had)
 	switch {
 	case tx.closeRequeuedIfBlocked(c):
 	case tx.tryExplicitDestination(c, event):

@@ -16,7 +16,7 @@ type UndoDecision struct {
 	Decision string `json:"decision" cbor:"1,keyasint"`
 	// The reason, shown in the event history. At most 200 characters. Do not include personal data
 	// about the customer.
-	Reason Remark `json:"reason" cbor:"2,keyasint,omitempty"`
+	Reason DecisionReason `json:"reason" cbor:"2,keyasint,omitempty"`
 }
 
 // Validate implements Command.
@@ -26,7 +26,7 @@ func (c UndoDecision) Validate() error {
 		check.Add("/decision", "required", "a decision id is required, such as 1042.0")
 	}
 	checkDecisionID(&check, "/decision", c.Decision)
-	checkRemark(&check, "/reason", c.Reason)
+	checkDecisionReason(&check, "/reason", c.Reason)
 	return check.Err()
 }
 

@@ -16,7 +16,7 @@
 //  1. Apply decodes the entry's commands and fires the timers that are due. applyItem checks the
 //     idempotency key, and executeCommand validates and authorises the command (apply.go).
 //  2. The command, ReceiveMessage, calls findOrCreateContactByAny and newConversation (message.go).
-//  3. routeNew gives the conversation to the inbox's bot, if any (conversation_pending.go).
+//  3. routeNewConversation gives the conversation to the inbox's bot, if any (conversation_pending.go).
 //  4. Otherwise route tries the rules, the contact's owner and the other direct routes, and then
 //     routeByInboxMode (route.go).
 //  5. For a rotation inbox, routeToTeam sets the team and the position in its queue, and

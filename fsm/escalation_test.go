@@ -92,8 +92,8 @@ func TestChangedEscalationsApplyToOpenConversations(t *testing.T) {
 	}
 }
 
-// escalationLimits are those of the escalations of a team.
-func escalationLimits() []limitCase {
+// escalationLimitCases are those of the escalations of a team.
+func escalationLimitCases() []sizeLimitCase {
 	put := func(list ...EscalationSettings) Command {
 		return PutTeam{ID: "t-escalations", Name: "T", Escalations: list}
 	}
@@ -110,11 +110,11 @@ func escalationLimits() []limitCase {
 	priority := func(n int) Command {
 		return put(EscalationSettings{When: "no_reply", AfterSeconds: MinEscalationSeconds, Do: "priority", Priority: new(uint8(n))})
 	}
-	return []limitCase{
-		newLimitCase("escalations", MaxEscalations, many, "/escalations", "too_many"),
-		newLimitCase("escalation seconds", store.MaxSeconds, after, "/escalations/0/after_seconds", "out_of_range"),
+	return []sizeLimitCase{
+		newSizeLimitCase("escalations", MaxEscalations, many, "/escalations", "too_many"),
+		newSizeLimitCase("escalation seconds", store.MaxSeconds, after, "/escalations/0/after_seconds", "out_of_range"),
 		{"no escalation seconds", after(MinEscalationSeconds), after(MinEscalationSeconds - 1), "/escalations/0/after_seconds", "out_of_range"},
-		newLimitCase("escalation priority", store.MaxPriority, priority, "/escalations/0/priority", "out_of_range"),
+		newSizeLimitCase("escalation priority", store.MaxPriority, priority, "/escalations/0/priority", "out_of_range"),
 	}
 }
 
@@ -251,7 +251,7 @@ func TestEscalationsUnderRandomCommands(t *testing.T) {
 			var items []Item
 			for range drawUpTo(t, 5, "items") {
 				actor := drawFrom(t, []string{"agent:a", "agent:c", "system:crm"}, "actor")
-				c := w.drawAroundOffers(t)
+				c := w.drawOfferRelatedCommand(t)
 				switch drawUpTo(t, 8, "escalations") {
 				case 0, 1:
 					c = AddMessage{Conversation: w.drawConversationID(t), ID: w.newID(), Direction: drawFrom(t, []string{"inbound", "inbound", "outbound"}, "direction"), MintedID: store.ConversationID(w.newID())}

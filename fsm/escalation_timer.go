@@ -81,7 +81,7 @@ func escalationOf(s *store.State, c *store.Conversation, upTo store.RecordPositi
 	}
 	e := store.Escalation{Team: c.Assignment.Team, Given: countAssignmentsSinceOpen(s, upTo),
 		Seen: c.Messages.Unread == 0 && c.Messages.InboundMs != 0 || c.Messages.OutboundMs != 0 && c.Messages.OutboundMs >= c.Assignment.SinceMs}
-	if offer, open := s.Offers.OpenOfConversation(c.Handle); open {
+	if offer, open := s.Offers.OpenOfferOfConversation(c.Handle); open {
 		e.OfferedMs = offer.MadeMs
 	}
 	return e
@@ -171,7 +171,7 @@ func (tx *Tx) stepEscalationJob(c store.Job) {
 		tx.Chores.Delete(c)
 		return
 	}
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return
 	}
 	c.Resume = store.ConversationHandle(next) + 1

@@ -43,7 +43,7 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	old, known := tx.Groups.ByID(c.ID)
 	if !known {
 		old, _ = tx.Groups.ByIDIncludingRemoved(c.ID)
-		if err := tx.State.CheckGroupLimit(); err != nil {
+		if err := tx.State.CheckMaxGroups(); err != nil {
 			return store.Result{}, err
 		}
 	}
@@ -59,7 +59,7 @@ func (c PutGroup) apply(tx *Tx) (store.Result, error) {
 	if row.Handle == 0 {
 		row.Handle = store.GroupHandle(tx.NewSmallHandle())
 	}
-	if !store.SameRow(row, old) {
+	if !store.IsSameRow(row, old) {
 		tx.changeGroup(old, row)
 	}
 	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceGroup, Handle: uint64(row.Handle)}}, nil
@@ -217,7 +217,7 @@ func (tx *Tx) syncTeamsOfGroup(group store.GroupHandle, moved []store.AgentHandl
 	for _, handle := range teams {
 		team, _ := tx.Teams.Get(handle)
 		switch {
-		case tx.isOverSeatBudget() || tx.State.AwaitsMemberSync(handle):
+		case tx.isOverMembershipWorkBudget() || tx.State.AwaitsMemberSync(handle):
 			tx.startJob(store.SyncMembersJob(handle))
 		case budgeted && len(moved) == 1 && tx.syncMembership(team, moved[0]):
 		default:
@@ -266,7 +266,7 @@ func (tx *Tx) rejectGroupOverLimits(old, changed store.Group) error {
 				agent.ID, len(has), joins, changed.ID, store.MaxTeamsOfAgent)
 		}
 	}
-	return tx.State.CheckSeatLimit(more)
+	return tx.State.CheckMaxSeats(more)
 }
 
 // teamsOfAgent returns an agent's teams, sorted. If any team is waiting to be reseated, that

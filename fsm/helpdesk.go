@@ -119,7 +119,7 @@ func (c FollowAvailability) apply(tx *Tx) (store.Result, error) {
 		return result, nil
 	}
 	desk.Connector = connector.Handle
-	desk.Availabilities = withAvailability(desk.Availabilities, store.DeskAvailability{Agent: c.There, Status: c.Status})
+	desk.Availabilities = withHelpDeskAvailability(desk.Availabilities, store.DeskAvailability{Agent: c.There, Status: c.Status})
 	tx.HelpDesks.Put(desk)
 	silent := agent.LatestPresence == 0 // the agent has never had a presence in Rondo
 	if before == "" && c.Found && !silent {
@@ -133,8 +133,8 @@ func (c FollowAvailability) apply(tx *Tx) (store.Result, error) {
 
 // presenceFromHelpDesk returns the presence that results from a help desk status, or false if the
 // current presence stays.
-func (tx *Tx) presenceFromHelpDesk(connector store.Connector, was store.Presence, says string, silent bool) (store.Presence, bool) {
-	status, _ := rotation.ParseStatus(says)
+func (tx *Tx) presenceFromHelpDesk(connector store.Connector, was store.Presence, reportedStatus string, silent bool) (store.Presence, bool) {
+	status, _ := rotation.ParseStatus(reportedStatus)
 	by := "connector:" + string(connector.ID)
 	next := store.Presence{Status: status, Reason: connector.Name, By: by, Lease: was.Lease}
 	next.Lease.Awaiting = false
@@ -152,7 +152,7 @@ func (tx *Tx) presenceFromHelpDesk(connector store.Connector, was store.Presence
 	}
 }
 
-func withAvailability(old []store.DeskAvailability, one store.DeskAvailability) []store.DeskAvailability {
+func withHelpDeskAvailability(old []store.DeskAvailability, one store.DeskAvailability) []store.DeskAvailability {
 	list := slices.Clone(old)
 	at, found := slices.BinarySearchFunc(list, one.Agent, store.CompareDeskAgentID)
 	switch {

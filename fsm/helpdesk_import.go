@@ -105,7 +105,7 @@ type NoteImport struct {
 	// The outcomes of this page's conversations.
 	Counts store.ImportCounts `json:"counts" cbor:"5,keyasint,omitzero"`
 	// This page's conversations per help desk agent.
-	Shares []store.DeskShare `json:"shares" cbor:"6,keyasint,omitempty"`
+	Shares []store.DeskAgentConversationCount `json:"shares" cbor:"6,keyasint,omitempty"`
 	// Why the last rejected conversation was rejected.
 	Detail string `json:"detail" cbor:"7,keyasint,omitempty"`
 }
@@ -139,7 +139,7 @@ func (c NoteImport) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.Superseded, "another import is running for connector %q, or this page was already reported", c.Connector)
 	}
 	next := *row.Import
-	next.Page, next.Counts, next.Shares = c.Next, next.Counts.Plus(c.Counts), mergeDeskShares(next.Shares, c.Shares)
+	next.Page, next.Counts, next.Shares = c.Next, next.Counts.Plus(c.Counts), mergeDeskAgentCounts(next.Shares, c.Shares)
 	if c.Detail != "" {
 		next.Detail = c.Detail
 	}
@@ -151,10 +151,10 @@ func (c NoteImport) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-func mergeDeskShares(old, more []store.DeskShare) []store.DeskShare {
+func mergeDeskAgentCounts(old, more []store.DeskAgentConversationCount) []store.DeskAgentConversationCount {
 	list := slices.Clone(old)
 	for _, s := range more {
-		at, found := slices.BinarySearchFunc(list, s.Agent, func(one store.DeskShare, agent string) int { return strings.Compare(one.Agent, agent) })
+		at, found := slices.BinarySearchFunc(list, s.Agent, func(one store.DeskAgentConversationCount, agent string) int { return strings.Compare(one.Agent, agent) })
 		switch {
 		case found:
 			list[at].Conversations += s.Conversations
@@ -327,12 +327,12 @@ func (c ImportConversation) createPending(tx *Tx, inbox store.Inbox) store.Conve
 	row := tx.newConversation(c.MintedID, inbox, tx.findOrCreateContactByAny(c.From, c.Also, c.MintedContact))
 	row.Attributes, _ = MergeAttributes(nil, c.Attributes)
 	if c.There == "" {
-		tx.routeNew(&row, inbox, store.StatusOpen.String())
+		tx.routeNewConversation(&row, inbox, store.StatusOpen.String())
 		return row
 	}
 	row.Messages.OutboundMs = tx.NowMs // so that no escalation takes it from an agent who replied long ago
 	row.Response = store.ResponseWait{}
-	tx.setNewPending(&row, inbox, 0)
+	tx.setNewConversationPending(&row, inbox, 0)
 	return row
 }
 

@@ -7,17 +7,17 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// startMirroring starts syncing a conversation with the help desk conversation remote. An existing
+// startHelpDeskSync starts syncing a conversation with the help desk conversation remote. An existing
 // row for the same remote id is kept.
-func (tx *Tx) startMirroring(connector store.Connector, remote string, about store.Conversation) {
-	row, known := tx.Mirrors.Get(store.DeskSyncKey{Conversation: about.Handle, Connector: connector.Handle})
-	if remote == "" || connector.AssignmentSyncMode() == "" || about.Lead || about.Status == store.StatusClosed || known && row.Remote == remote {
+func (tx *Tx) startHelpDeskSync(connector store.Connector, remote string, conversation store.Conversation) {
+	row, known := tx.Mirrors.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
+	if remote == "" || connector.AssignmentSyncMode() == "" || conversation.Lead || conversation.Status == store.StatusClosed || known && row.Remote == remote {
 		return
 	}
-	row = store.DeskSync{Conversation: about.Handle, Connector: connector.Handle, Remote: remote}
-	tx.requestSync(&row)
-	tx.recordFirstAssignee(&row, about)
-	if at, due := tx.recentAssignmentMessage(about); due {
+	row = store.DeskSync{Conversation: conversation.Handle, Connector: connector.Handle, Remote: remote}
+	tx.requestHelpDeskSync(&row)
+	tx.recordFirstAssignee(&row, conversation)
+	if at, due := tx.recentAssignmentMessage(conversation); due {
 		tx.scheduleAssignmentMessage(&row, connector, at)
 	}
 	tx.Mirrors.Put(row)
@@ -25,79 +25,79 @@ func (tx *Tx) startMirroring(connector store.Connector, remote string, about sto
 
 // recentAssignmentMessage returns a recent assignment.message_due record for the current assignee,
 // which could not be sent because the conversation was not linked yet.
-func (tx *Tx) recentAssignmentMessage(about store.Conversation) (store.RecordPosition, bool) {
+func (tx *Tx) recentAssignmentMessage(conversation store.Conversation) (store.RecordPosition, bool) {
 	const nearest = 8 // how many records to search back
-	at := about.Latest
+	at := conversation.Latest
 	for range nearest {
 		rec, ok := tx.Records.At(at)
 		switch {
 		case !ok || rec.TimeMs < tx.NowMs-store.LinkGraceMs:
 			return 0, false
 		case rec.Event == store.AssignmentMessageDue:
-			return at, rec.Agent == about.CurrentAssignee()
+			return at, rec.Agent == conversation.CurrentAssignee()
 		}
 		at = rec.Previous
 	}
 	return 0, false
 }
 
-// stopMirroring stops syncing a conversation whose link has moved to another conversation.
-func (tx *Tx) stopMirroring(old store.ConversationLink) {
+// stopHelpDeskSync stops syncing a conversation whose link has moved to another conversation.
+func (tx *Tx) stopHelpDeskSync(old store.ConversationLink) {
 	if row, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: old.Conversation, Connector: old.Connector}); ok && row.Remote == old.Remote {
 		row.DueMs, row.Message = 0, 0
 		tx.Mirrors.Put(row)
 	}
 }
 
-// requestSync requests a sync. The caller stores the row.
-func (tx *Tx) requestSync(m *store.DeskSync) {
+// requestHelpDeskSync requests a sync. The caller stores the row.
+func (tx *Tx) requestHelpDeskSync(m *store.DeskSync) {
 	m.DueMs, m.Asked, m.Attempts = max(tx.NowMs, 1), tx.Seq, 0
 }
 
 // scheduleAssignmentMessage schedules the assignment message for the record at, if the connector
 // sends them.
 func (tx *Tx) scheduleAssignmentMessage(m *store.DeskSync, connector store.Connector, at store.RecordPosition) {
-	if !connector.SendsThroughDesk() || claimedByChannel(tx.State, m.Conversation, at) {
+	if !connector.SendsAssignmentMessagesViaHelpDesk() || claimedByChannel(tx.State, m.Conversation, at) {
 		return
 	}
 	m.Message, m.MessageMs = at, tx.NowMs
-	tx.requestSync(m)
+	tx.requestHelpDeskSync(m)
 }
 
 // recordFirstAssignee records the conversation's first assignee in the cluster. A claim does not count,
 // because it uses no turn.
-func (tx *Tx) recordFirstAssignee(m *store.DeskSync, about store.Conversation) {
-	agent := cmp.Or(about.CurrentAssignee(), about.Assignment.Offered)
+func (tx *Tx) recordFirstAssignee(m *store.DeskSync, conversation store.Conversation) {
+	agent := cmp.Or(conversation.CurrentAssignee(), conversation.Assignment.Offered)
 	if m.First != 0 || agent == 0 {
 		return
 	}
-	if rec, ok := tx.Records.At(about.Decided); ok && rec.Decision != nil && rec.Decision.Kind != store.DecidedClaim {
-		m.First, m.FirstAt = agent, about.Decided
+	if rec, ok := tx.Records.At(conversation.Decided); ok && rec.Decision != nil && rec.Decision.Kind != store.DecidedClaim {
+		m.First, m.FirstAt = agent, conversation.Decided
 	}
 }
 
 // scheduleHelpDeskSync is called for every record about a conversation. It requests a sync with each
 // linked help desk if the assignee changed or an assignment message is due. Closed conversations
 // are not synced.
-func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, about *store.Conversation) {
+func (tx *Tx) scheduleHelpDeskSync(rec *store.Record, conversation *store.Conversation) {
 	greets := rec.Event == store.AssignmentMessageDue
-	if rec.Decision == nil && !greets || tx.Mirrors.Len() == 0 || about.Status == store.StatusClosed {
+	if rec.Decision == nil && !greets || tx.Mirrors.Len() == 0 || conversation.Status == store.StatusClosed {
 		return
 	}
-	for row := range tx.Mirrors.OfConversation(about.Handle) {
+	for row := range tx.Mirrors.OfConversation(conversation.Handle) {
 		connector, _ := tx.Connectors.Get(row.Connector)
 		link, _ := tx.Links.ByRemoteID(row.Connector, row.Remote)
-		if connector.AssignmentSyncMode() == "" || link.Conversation != about.Handle { // sync is off, or the link has moved on
+		if connector.AssignmentSyncMode() == "" || link.Conversation != conversation.Handle { // sync is off, or the link has moved on
 			continue
 		}
 		before := row
-		tx.recordFirstAssignee(&row, *about)
-		known := row.Looked && row.Agent == about.CurrentAssignee() || !row.Looked && about.CurrentAssignee() == 0
+		tx.recordFirstAssignee(&row, *conversation)
+		known := row.Looked && row.Agent == conversation.CurrentAssignee() || !row.Looked && conversation.CurrentAssignee() == 0
 		switch {
 		case greets:
-			tx.scheduleAssignmentMessage(&row, connector, about.Latest)
+			tx.scheduleAssignmentMessage(&row, connector, conversation.Latest)
 		case !known:
-			tx.requestSync(&row)
+			tx.requestHelpDeskSync(&row)
 		}
 		if row != before {
 			tx.Mirrors.Put(row)
@@ -135,12 +135,12 @@ func (c LookAtDesk) apply(tx *Tx) (store.Result, error) {
 		return store.Result{}, store.Reject(store.NotFound, "no conversation is linked to %q at connector %q", c.Remote, c.Connector)
 	}
 	conversation, _ := tx.Conversations.Get(link.Conversation)
-	tx.startMirroring(connector, c.Remote, conversation)
+	tx.startHelpDeskSync(connector, c.Remote, conversation)
 	row, ok := tx.Mirrors.Get(store.DeskSyncKey{Conversation: conversation.Handle, Connector: connector.Handle})
 	if !ok || row.Looked && row.RemoteAssignee == c.Assignee || conversation.Status == store.StatusClosed || connector.AssignmentSyncMode() == "" {
 		return store.Result{}, nil
 	}
-	tx.requestSync(&row)
+	tx.requestHelpDeskSync(&row)
 	tx.Mirrors.Put(row)
 	return store.Result{}, nil
 }
@@ -213,7 +213,7 @@ func (c NoteMirror) apply(tx *Tx) (store.Result, error) {
 	c.scheduleNextSync(tx, &row, conversation)
 	tx.Mirrors.Put(row)
 	if link, _ := tx.Links.ByRemoteID(connector.Handle, row.Remote); link.Conversation != conversation.Handle {
-		tx.stopMirroring(store.ConversationLink{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
+		tx.stopHelpDeskSync(store.ConversationLink{Connector: connector.Handle, Remote: row.Remote, Conversation: conversation.Handle})
 	}
 	return store.Result{}, nil
 }

@@ -18,8 +18,8 @@ func init() {
 	laterSamples["later entry of mirror.note, over"] = NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Over: 5, SentAs: "900"}}
 }
 
-// newMirrorHarness has a conversation that ann has, and that a help desk has, too.
-func newMirrorHarness(t *testing.T, assignments string) *harness {
+// newHelpDeskSyncHarness has a conversation that ann has, and that a help desk has, too.
+func newHelpDeskSyncHarness(t *testing.T, assignments string) *harness {
 	h := newConnectorHarness(t)
 	h.mustApply(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: assignments}},
 		PutAgent{ID: "ann", Name: "Ann"}, PutAgent{ID: "bob", Name: "Bob"},
@@ -40,7 +40,7 @@ func (h *harness) mirror() store.DeskSync {
 // TestHelpDeskSyncScheduling: what changes hands is, until the leader has made both sides equal, and
 // what changed since it looked stays due.
 func TestHelpDeskSyncScheduling(t *testing.T) {
-	h := newMirrorHarness(t, store.AssignmentsWrite)
+	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	note := func(asked uint64, agent store.AgentID) {
 		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: asked, Looked: true, There: "7", Agent: agent})
 	}
@@ -84,7 +84,7 @@ func TestHelpDeskSyncScheduling(t *testing.T) {
 
 // TestHelpDeskFailuresBackOff and end.
 func TestHelpDeskFailuresBackOff(t *testing.T) {
-	h := newMirrorHarness(t, store.AssignmentsWrite)
+	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	last := int64(0)
 	for range store.MaxDeskSyncAttempts {
 		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: h.mirror().Asked, Reason: "server_error", Again: true})
@@ -102,7 +102,7 @@ func TestHelpDeskFailuresBackOff(t *testing.T) {
 
 // TestMessagesAreClaimedOnce: of two leaders one sends.
 func TestMessagesAreClaimedOnce(t *testing.T) {
-	h := newMirrorHarness(t, store.AssignmentsWrite)
+	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	row := h.mirror()
 	row.Message = 77
 	h.state.Mirrors.Put(row)
@@ -119,7 +119,7 @@ func TestMessagesAreClaimedOnce(t *testing.T) {
 
 // TestMirrorKeepsFirstAssignees: whose turn it was first on both sides stays, whoever has it later.
 func TestMirrorKeepsFirstAssignees(t *testing.T) {
-	h := newMirrorHarness(t, store.AssignmentsCompare)
+	h := newHelpDeskSyncHarness(t, store.AssignmentsCompare)
 	there := func(id string) {
 		h.mustApply(NoteMirror{Connector: "cw", Conversation: "c1", Asked: h.mirror().Asked, Looked: true, There: id, Agent: "ann"})
 	}
@@ -135,7 +135,7 @@ func TestMirrorKeepsFirstAssignees(t *testing.T) {
 
 // TestSnapshotsHoldHelpDesks, and what is due there.
 func TestSnapshotsHoldHelpDesks(t *testing.T) {
-	h := newMirrorHarness(t, store.AssignmentsWrite)
+	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	h.mustApply(NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann", Email: "ann@example.com"}}, CaughtMs: 5})
 	back, err := store.ReadSnapshot(bytes.NewReader(snapshotBytes(t, h.state)))
 	if err != nil {
@@ -156,7 +156,7 @@ func TestSnapshotsHoldHelpDesks(t *testing.T) {
 // TestMirrorsAreDeletedWithLinks: an erased customer leaves none, and what is a later conversation
 // there is not written to for the old one.
 func TestMirrorsAreDeletedWithLinks(t *testing.T) {
-	h := newMirrorHarness(t, store.AssignmentsWrite)
+	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	h.mustApply(OpenConversation{ID: "c2", Inbox: "support", From: &store.Sender{Address: "+1556"}, MintedContact: "p2"},
 		LinkConversation{Connector: "cw", Remote: "51", Conversation: "c2"})
 	of := func(id store.ConversationID) []store.DeskSync {
@@ -196,7 +196,7 @@ func init() {
 	samples = append(samples,
 		ImportDesk{Connector: "cw", DryRun: true, ShareOut: true},
 		StopImport{Connector: "cw", Detail: "the page is gone"},
-		NoteImport{Connector: "cw", Run: 3, Page: "0.1", Next: "0.2", Counts: store.ImportCounts{Opened: 1, Given: 2, Kept: 3, Left: 4, Refused: 5}, Shares: []store.DeskShare{{Agent: "7", Conversations: 9}}, Detail: "why"},
+		NoteImport{Connector: "cw", Run: 3, Page: "0.1", Next: "0.2", Counts: store.ImportCounts{Opened: 1, Given: 2, Kept: 3, Left: 4, Refused: 5}, Shares: []store.DeskAgentConversationCount{{Agent: "7", Conversations: 9}}, Detail: "why"},
 		ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Ann"}, Also: []store.Sender{{Address: "cw:3:9"}},
 			There: "7", Agent: "ann", ShareOut: true, MintedContact: "p1", MintedID: "c1"},
 	)
@@ -323,15 +323,15 @@ func TestImportProgress(t *testing.T) {
 		return *row.Import
 	}
 	h.mustApply(ImportDesk{Connector: "cw"})
-	first := NoteImport{Connector: "cw", Run: at().Run, Next: "0.2", Counts: store.ImportCounts{Opened: 2}, Shares: []store.DeskShare{{Agent: "7", Conversations: 1}, {Agent: "", Conversations: 1}}}
+	first := NoteImport{Connector: "cw", Run: at().Run, Next: "0.2", Counts: store.ImportCounts{Opened: 2}, Shares: []store.DeskAgentConversationCount{{Agent: "7", Conversations: 1}, {Agent: "", Conversations: 1}}}
 	h.mustApply(first)
 	_ = h.mustReject(first)
 	h.mustApply(ImportDesk{Connector: "cw"})
 	if at().Page != "0.2" {
 		t.Error("asked for again, an import that is under way begins anew")
 	}
-	h.mustApply(NoteImport{Connector: "cw", Run: at().Run, Page: "0.2", Counts: store.ImportCounts{Opened: 1, Kept: 1}, Shares: []store.DeskShare{{Agent: "7", Conversations: 2}}})
-	if i := at(); i.EndedMs == 0 || i.Counts != (store.ImportCounts{Opened: 3, Kept: 1}) || !slices.Equal(i.Shares, []store.DeskShare{{Agent: "", Conversations: 1}, {Agent: "7", Conversations: 3}}) {
+	h.mustApply(NoteImport{Connector: "cw", Run: at().Run, Page: "0.2", Counts: store.ImportCounts{Opened: 1, Kept: 1}, Shares: []store.DeskAgentConversationCount{{Agent: "7", Conversations: 2}}})
+	if i := at(); i.EndedMs == 0 || i.Counts != (store.ImportCounts{Opened: 3, Kept: 1}) || !slices.Equal(i.Shares, []store.DeskAgentConversationCount{{Agent: "", Conversations: 1}, {Agent: "7", Conversations: 3}}) {
 		t.Errorf("it ended as %+v", i)
 	}
 	h.mustApply(ImportDesk{Connector: "cw", DryRun: true}, StopImport{Connector: "cw"})

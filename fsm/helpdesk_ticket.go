@@ -85,7 +85,7 @@ func FindTicket(s *store.State, connector store.ConnectorHandle, remote string) 
 		return link, row, false
 	}
 	row, own = s.Conversations.Get(link.Conversation)
-	link.Status = cmp.Or(link.Status, assumedStatus(row))
+	link.Status = cmp.Or(link.Status, defaultTicketStatus(row))
 	if m, synced := s.Mirrors.Get(store.DeskSyncKey{Conversation: row.Handle, Connector: connector}); synced && m.Remote == remote {
 		return link, row, own
 	} else if other, _ := s.Links.ByRemoteID(connector, m.Remote); synced && other.Conversation == row.Handle {
@@ -97,8 +97,8 @@ func FindTicket(s *store.State, connector store.ConnectorHandle, remote string) 
 	return link, row, own
 }
 
-// assumedStatus returns the status to assume for a ticket that has not reported one.
-func assumedStatus(c store.Conversation) string {
+// defaultTicketStatus returns the status to assume for a ticket that has not reported one.
+func defaultTicketStatus(c store.Conversation) string {
 	if c.Status == store.StatusClosed {
 		return TicketClosed
 	}
@@ -186,9 +186,9 @@ func (x *ticketTx) routeNewTicket(inbox store.Inbox) {
 		x.row.Assignment.Team = inbox.Team
 		x.adoptAssignee(store.ConversationOpened, false)
 	case x.Status == TicketOpen:
-		x.tx.routeNew(&x.row, inbox, "")
+		x.tx.routeNewConversation(&x.row, inbox, "")
 	default:
-		x.tx.setNewPending(&x.row, inbox, 0)
+		x.tx.setNewConversationPending(&x.row, inbox, 0)
 	}
 }
 
@@ -199,7 +199,7 @@ func (x *ticketTx) linkConversation() {
 	}
 	x.link = store.ConversationLink{Connector: x.connector.Handle, Remote: x.Remote, Conversation: x.row.Handle, Seq: x.tx.Seq}
 	x.storeLink()
-	x.tx.startMirroring(x.connector, x.Remote, x.row)
+	x.tx.startHelpDeskSync(x.connector, x.Remote, x.row)
 	if x.There != "" {
 		x.markSynced()
 	}
@@ -270,7 +270,7 @@ func (x *ticketTx) requestVerification() {
 	if m.Remote != x.Remote {
 		m = store.DeskSync{Conversation: x.row.Handle, Connector: x.connector.Handle, Remote: x.Remote}
 	}
-	x.tx.requestSync(&m)
+	x.tx.requestHelpDeskSync(&m)
 	if x.deleted {
 		m.DueMs += deletedLagMs
 	}

@@ -35,13 +35,13 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 	}
 	current := x.Status != "" && (c.Read || !x.isOutdated())
 	if !x.ownsConversation {
-		if current && x.takeOverTicket() {
+		if current && x.openConversationForTicket() {
 			return tx.conversationResult(true), nil
 		}
 		return store.Result{}, nil
 	}
 	if current {
-		if x.relocateTicket() {
+		if x.updateAttributesAndInbox() {
 			return tx.conversationResult(true), nil
 		}
 		x.applyStatusChange(c.Assigns)
@@ -52,10 +52,10 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 	return tx.conversationResult(false), nil
 }
 
-// takeOverTicket opens a conversation for an unresolved ticket that has none of its own. A ticket that
+// openConversationForTicket opens a conversation for an unresolved ticket that has none of its own. A ticket that
 // had one, until its contact was erased, gets another only when the customer writes; its old
 // conversation still closes with it.
-func (x *ticketTx) takeOverTicket() (opened bool) {
+func (x *ticketTx) openConversationForTicket() (opened bool) {
 	linked := x.link.Conversation != 0
 	if first, had := x.tx.Conversations.ByID(x.FirstID); had && !linked {
 		if x.row = first; x.Status == TicketClosed {
@@ -76,9 +76,9 @@ func (x *ticketTx) takeOverTicket() (opened bool) {
 	return false
 }
 
-// relocateTicket updates the conversation's attributes. If the ticket has moved to a group or team
+// updateAttributesAndInbox updates the conversation's attributes. If the ticket has moved to a group or team
 // that maps to another inbox, the conversation is closed and continues as a new one there.
-func (x *ticketTx) relocateTicket() (moved bool) {
+func (x *ticketTx) updateAttributesAndInbox() (moved bool) {
 	merged, changed := MergeAttributes(x.row.Attributes, x.Attributes)
 	if !changed {
 		return false
@@ -112,7 +112,7 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 	switch {
 	case closed && (x.Status == TicketClosed || !x.mayReopenTicket()):
 	case x.Status == TicketPending:
-		x.leaveToDeskBot()
+		x.leaveToHelpDeskBot()
 	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != TicketOpen, closed && x.hasUnknownAssignee():
 		x.assignTicket()
 	case x.Status == TicketClosed:
@@ -156,8 +156,8 @@ func (x *ticketTx) assignTicket() {
 	x.markSynced()
 }
 
-// leaveToDeskBot makes the conversation pending and unassigned while the help desk's bot has the ticket.
-func (x *ticketTx) leaveToDeskBot() {
+// leaveToHelpDeskBot makes the conversation pending and unassigned while the help desk's bot has the ticket.
+func (x *ticketTx) leaveToHelpDeskBot() {
 	tx, c := x.tx, &x.row
 	if c.Status != store.StatusPending {
 		event := store.ConversationUnassigned
@@ -254,7 +254,7 @@ func (c ReceiveTicketMessage) open(x *ticketTx, sent message) store.Result {
 	switch {
 	case !c.Outbound:
 		tx.message = sent
-		tx.markInbound(&x.row.Messages)
+		tx.recordInboundMessageStats(&x.row.Messages)
 		x.routeNewTicket(inbox)
 	case x.There == "":
 		tx.startOutbound(&x.row, sent)
@@ -307,14 +307,14 @@ func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 	}
 	switch {
 	case kept && x.AtMs <= x.link.AtMs+sameActionMs: // the customer reopened it, so the assignee must be eligible
-		x.matchReopening()
+		x.markReturningIfReopened()
 		tx.message = sent
-		tx.markInbound(&c.Messages)
+		tx.recordInboundMessageStats(&c.Messages)
 		tx.route(c, inbox, store.MessageReceived)
 		return
 	case x.isOutdated() && before != TicketOpen:
 		tx.message = sent
-		tx.markInbound(&c.Messages)
+		tx.recordInboundMessageStats(&c.Messages)
 		tx.appendWithoutRouting(c)
 	case x.isOutdated():
 		x.deliverToTicket(inbox, sent)
@@ -330,9 +330,9 @@ func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 	}
 }
 
-// matchReopening treats the customer as returning if this message is what reopened the ticket.
+// markReturningIfReopened treats the customer as returning if this message is what reopened the ticket.
 // A help desk reports the message and the new status in either order.
-func (x *ticketTx) matchReopening() {
+func (x *ticketTx) markReturningIfReopened() {
 	if x.link.ReopenedMs == 0 {
 		return
 	}
@@ -349,7 +349,7 @@ func (x *ticketTx) matchReopening() {
 }
 
 func (x *ticketTx) deliverToTicket(inbox store.Inbox, sent message) {
-	x.matchReopening()
+	x.markReturningIfReopened()
 	x.tx.message = sent
 	x.tx.deliverInbound(&x.row, inbox, nil)
 }

@@ -26,8 +26,8 @@ const baselinesRetained = 8
 
 var baselineJob = store.Job{Kind: store.JobBaseline}
 
-// startBaseline starts a baseline.
-func (tx *Tx) startBaseline() {
+// startEventBaseline starts a baseline.
+func (tx *Tx) startEventBaseline() {
 	tx.Baseline = store.BaselineProgress{}
 	tx.startJob(baselineJob)
 }
@@ -36,7 +36,7 @@ func (tx *Tx) startBaseline() {
 // commands. Only entries with commands call it, so that an idle cluster's history can expire.
 func (tx *Tx) startBaselineIfDue() {
 	if tx.Has(feature.RoutingBaselines) && isBaselineDue(tx.State) && tx.Chores.Find(baselineJob.Key()) == nil {
-		tx.startBaseline()
+		tx.startEventBaseline()
 		tx.stepBaselineJob(baselineJob)
 	}
 }
@@ -75,7 +75,7 @@ var baselineStages = [...]func(tx *Tx, b *store.Baseline, from uint64, room int)
 
 // stepBaselineJob writes one part of the baseline, and leaves the next to a later entry.
 func (tx *Tx) stepBaselineJob(job store.Job) (more bool) {
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return false
 	}
 	at := &tx.Baseline
@@ -133,7 +133,7 @@ func addAgentToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uin
 // conversations.
 func addConversationsToBaseline(tx *Tx, b *store.Baseline, from uint64, room int) (next uint64, size int) {
 	const leastItemBytes = 20
-	unclosed := store.ConversationFilter{Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
+	unclosed := store.ConversationFilter{Status: store.NewValueSetFilter(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
 	selection := tx.State.SelectConversations(unclosed, store.ConversationHandle(max(from, 1)-1), false, math.MaxInt32)
 	b.Conversations = slices.Grow(b.Conversations, min(room/leastItemBytes, tx.Conversations.Len()))
 	var w store.CodeWriter
@@ -173,17 +173,17 @@ func addTeamToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint
 			Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, LastTurn: m.LastTurn})
 	}
 	size = len(store.Encode(item))
-	totals := totalsOf(tx.State, members)
+	totals := baselineTotalsOf(tx.State, members)
 	for _, total := range totals {
 		size += len(store.Encode(total))
 	}
-	absences := absencesOf(tx.State, team, members)
+	absences := baselineAbsencesOf(tx.State, team, members)
 	for _, absence := range absences {
 		size += len(store.Encode(absence))
 	}
 	whole := item
 	whole.Ring = slices.Clone(item.Ring)
-	if size += addRingState(tx.State, &whole, team, members, maxTeamBytes-size); size > maxTeamBytes || len(b.Absences)+len(absences) > store.MaxDecodedElements {
+	if size += addRingStateToBaseline(tx.State, &whole, team, members, maxTeamBytes-size); size > maxTeamBytes || len(b.Absences)+len(absences) > store.MaxDecodedElements {
 		item.Partial = true
 	} else {
 		item, b.Totals, b.Absences = whole, append(b.Totals, totals...), append(b.Absences, absences...)
@@ -192,7 +192,7 @@ func addTeamToBaseline(tx *Tx, b *store.Baseline, from uint64, _ int) (next uint
 	return uint64(team.Handle) + 1, configurationBytes + size
 }
 
-func totalsOf(s *store.State, members []store.Member) (totals []store.BaselineTotal) {
+func baselineTotalsOf(s *store.State, members []store.Member) (totals []store.BaselineTotal) {
 	for _, m := range members {
 		total := store.BaselineTotal{Team: m.Team, Agent: m.Agent, FromMs: m.Total.FromMs, Level: m.Total.Level, MoreSkips: m.MoreSkips}
 		if CreditedTurns(s, m) > 0 {
@@ -209,7 +209,7 @@ func totalsOf(s *store.State, members []store.Member) (totals []store.BaselineTo
 	return totals
 }
 
-func absencesOf(s *store.State, team store.Team, members []store.Member) (absences []store.BaselineAbsence) {
+func baselineAbsencesOf(s *store.State, team store.Team, members []store.Member) (absences []store.BaselineAbsence) {
 	for _, m := range members {
 		if m.MissedTurn {
 			absences = append(absences, store.BaselineAbsence{Team: team.Handle, Member: store.BaselineMember{Agent: m.Agent}})
@@ -218,26 +218,26 @@ func absencesOf(s *store.State, team store.Team, members []store.Member) (absenc
 	for former := range s.FormerMembers.OfTeam(team.Handle) {
 		m := former.Member
 		absences = append(absences, store.BaselineAbsence{Team: team.Handle, LeftMs: former.LeftMs, Total: m.Total, Skips: m.PendingSkips(),
-			Member: store.BaselineMember{Agent: m.Agent, Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, GivenMs: chargedTimes(m)}})
+			Member: store.BaselineMember{Agent: m.Agent, Draining: m.Draining, Allowance: m.Allowance, AllowanceMs: m.AllowanceMs, GivenMs: rateLimitChargeTimes(m)}})
 	}
 	return absences
 }
 
-func chargedTimes(m store.Member) (times []int64) {
+func rateLimitChargeTimes(m store.Member) (times []int64) {
 	for n := range len(m.AssignmentTimes) / store.AssignmentTimeBytes {
 		times = append(times, store.AssignmentTimeAt(m.AssignmentTimes, n))
 	}
 	return times
 }
 
-// addRingState adds a team's rate windows, cursors and credits, and returns their size. It stops once
+// addRingStateToBaseline adds a team's rate windows, cursors and credits, and returns their size. It stops once
 // that exceeds room.
-func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, members []store.Member, room int) (size int) {
+func addRingStateToBaseline(s *store.State, item *store.BaselineTeam, team store.Team, members []store.Member, room int) (size int) {
 	for i, m := range members {
 		if size += len(m.AssignmentTimes) / store.AssignmentTimeBytes * (store.AssignmentTimeBytes + 1); size > room {
 			return size
 		}
-		item.Ring[i].GivenMs = chargedTimes(m)
+		item.Ring[i].GivenMs = rateLimitChargeTimes(m)
 	}
 	for row := range s.Cursors.From(store.CursorKey{Team: team.Handle}) {
 		if row.Team != team.Handle || size > room {
@@ -250,7 +250,7 @@ func addRingState(s *store.State, item *store.BaselineTeam, team store.Team, mem
 		if size > room {
 			break
 		}
-		offer, open := s.Offers.OpenOfAgent(row.Agent)
+		offer, open := s.Offers.OpenOfferOfAgent(row.Agent)
 		credit := store.BaselineCredit{Agent: row.Agent, Seq: row.Seq, ExpiresMs: row.ExpiresMs, Refund: !row.Decision.IsZero(),
 			Offered: open && offer.Team == row.Team && offer.Credit == row.Seq, Inbox: row.Inbox, Restriction: row.Restriction}
 		item.Credits, size = append(item.Credits, credit), size+len(store.Encode(credit))

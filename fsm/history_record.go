@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// numberRecord gives a record its Number.
-func (tx *Tx) numberRecord(rec *store.Record) {
+// assignRecordNumber gives a record its Number.
+func (tx *Tx) assignRecordNumber(rec *store.Record) {
 	if tx.Has(feature.CheckableHistory) {
 		tx.Events++
 		rec.Number = tx.Events
@@ -74,7 +74,7 @@ func (tx *Tx) fillRecordRouting(rec *store.Record, c *store.Conversation) {
 // those with a planned skip.
 func withPausedMembers(s *store.State, team store.Team, c *store.Conversation, ch turnPick) turnPick {
 	if ch.Found && s.Has(feature.CheckableHistory) && (lacksCursor(s, ch.cursor) || s.Members.Skipping.Len() > 0) {
-		ch.paused = s.PausedMembers(c.PolicyOverride().ApplyTo(team), c, lacksCursor(s, ch.cursor))
+		ch.paused = s.PausedMembersFor(c.PolicyOverride().ApplyTo(team), c, lacksCursor(s, ch.cursor))
 	}
 	return ch
 }
@@ -94,8 +94,8 @@ func (tx *Tx) storeRecord(rec *store.Record) (store.RecordPosition, []byte) {
 	return tx.Records.Add(rec)
 }
 
-// Redact returns a record that was read from an older state without the text that s hides.
-func Redact(s *store.State, rec store.Record) store.Record {
+// RedactRecord returns a record that was read from an older state without the text that s hides.
+func RedactRecord(s *store.State, rec store.Record) store.Record {
 	s.Records.CompleteRecord(&rec)
 	return rec
 }

@@ -257,7 +257,7 @@ func TestArchivedRevisions(t *testing.T) {
 	for _, s := range []*store.State{h.state, restored} {
 		for _, r := range want {
 			rec, _ := s.Records.ByID(r.Event)
-			if got, ok := s.Revisions.ReportedBy(rec); !ok || !bytes.Equal(store.Encode(got), store.Encode(r)) {
+			if got, ok := s.Revisions.ForChangeEvent(rec); !ok || !bytes.Equal(store.Encode(got), store.Encode(r)) {
 				t.Fatalf("revision %d has changed, or is gone", r.Revision)
 			}
 		}

@@ -16,8 +16,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// chainErrors returns what each reader says of s. A snapshot of s has a valid checksum.
-func chainErrors(t *testing.T, s *store.State) map[string]error {
+// hashChainErrorsByReader returns what each reader says of s. A snapshot of s has a valid checksum.
+func hashChainErrorsByReader(t *testing.T, s *store.State) map[string]error {
 	t.Helper()
 	data := snapshotBytes(t, s)
 	_, read := store.ReadSnapshot(bytes.NewReader(data))
@@ -56,7 +56,7 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 		if h.state.Deleted.Segments != deleted {
 			t.Fatalf("%d segments are deleted, want %d", h.state.Deleted.Segments, deleted)
 		}
-		for reader, err := range chainErrors(t, h.state) {
+		for reader, err := range hashChainErrorsByReader(t, h.state) {
 			if err != nil {
 				t.Errorf("%d deleted segments, intact: %s: %v", deleted, reader, err)
 			}
@@ -65,7 +65,7 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 			s := h.state.Clone()
 			s.Records.Full = slices.Clone(s.Records.Full)
 			alterations[name](s)
-			for reader, err := range chainErrors(t, s) {
+			for reader, err := range hashChainErrorsByReader(t, s) {
 				if !errors.Is(err, store.ErrChain) {
 					t.Errorf("%d deleted segments, %s: %s: %v", deleted, name, reader, err)
 				}
@@ -76,8 +76,8 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 	}
 }
 
-// TestChangedSince compares with what a reader of every record would say.
-func TestChangedSince(t *testing.T) {
+// TestRecordsChangedSince compares with what a reader of every record would say.
+func TestRecordsChangedSince(t *testing.T) {
 	h := newHarness(t)
 	type change struct{ index, revision uint64 }
 	var changes []change
@@ -98,9 +98,9 @@ func TestChangedSince(t *testing.T) {
 	}
 }
 
-// TestHappenedSince finds a rare event behind a record, among many and after some were forgotten,
+// TestHasEventSince finds a rare event behind a record, among many and after some were forgotten,
 // and says what a look at each record says.
-func TestHappenedSince(t *testing.T) {
+func TestHasEventSince(t *testing.T) {
 	h := newHarness(t)
 	h.createMarkedContacts()
 	before := h.state.Records.NewestRecordID()
@@ -161,7 +161,7 @@ func TestCompressedHistoryReadsBack(t *testing.T) {
 		h.apply(items...)
 		written = append(written, h.lastRecords()...)
 		if round%40 == 39 {
-			checkReaders(t, h.state, written, random)
+			checkRecordReaders(t, h.state, written, random)
 		}
 	}
 	if r := &h.state.Records; len(r.Full) < 2 || r.Full[1].Blocks == nil {
@@ -175,20 +175,20 @@ func TestCompressedHistoryReadsBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	checkReaders(t, h.state, written, random)
-	checkReaders(t, restored, written, random)
+	checkRecordReaders(t, h.state, written, random)
+	checkRecordReaders(t, restored, written, random)
 }
 
-func checkReaders(t *testing.T, s *store.State, written []store.Record, random *rand.Rand) {
+func checkRecordReaders(t *testing.T, s *store.State, written []store.Record, random *rand.Rand) {
 	t.Helper()
 	r := &s.Records
 	gone, _ := slices.BinarySearchFunc(written, s.Deleted.Last.Next(), func(rec store.Record, id store.RecordID) int { return rec.ID.Compare(id) })
 	want := written[gone:]
-	if !slices.EqualFunc(slices.Collect(r.From(store.RecordID{})), want, store.SameRow) {
+	if !slices.EqualFunc(slices.Collect(r.From(store.RecordID{})), want, store.IsSameRow) {
 		t.Fatalf("entry %d: the history differs from the %d records written", s.Index, len(want))
 	}
 	for i, rec := range written {
-		if found, ok := r.ByID(rec.ID); ok != (i >= gone) || ok && !store.SameRow(found, rec) {
+		if found, ok := r.ByID(rec.ID); ok != (i >= gone) || ok && !store.IsSameRow(found, rec) {
 			t.Fatalf("entry %d: ByID(%s) returns %s, %t", s.Index, rec.ID, found.ID, ok)
 		}
 	}
@@ -213,7 +213,7 @@ func checkReaders(t *testing.T, s *store.State, written []store.Record, random *
 
 func startsWith(records iter.Seq[store.Record], want []store.Record) bool {
 	for rec := range records {
-		if len(want) == 0 || !store.SameRow(rec, want[0]) {
+		if len(want) == 0 || !store.IsSameRow(rec, want[0]) {
 			break
 		}
 		want = want[1:]
@@ -293,8 +293,8 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 	}
 }
 
-// searchPassedOver returns what a search finds, a page of `most` records at a time.
-func searchPassedOver(s *store.State, q store.SkipSearch) (list []string, pages int) {
+// searchSkipped returns what a search finds, a page of `most` records at a time.
+func searchSkipped(s *store.State, q store.SkippedAgentSearch) (list []string, pages int) {
 	for {
 		pages++
 		q.From = q.Each(s, func(rec store.Record, p store.SkippedMember) { list = append(list, fmt.Sprint(rec.ID, p.Verdict)) })
@@ -305,7 +305,7 @@ func searchPassedOver(s *store.State, q store.SkipSearch) (list []string, pages 
 }
 
 // searchPassedOverNaively is the naive search.
-func searchPassedOverNaively(s *store.State, q store.SkipSearch) (list []string) {
+func searchPassedOverNaively(s *store.State, q store.SkippedAgentSearch) (list []string) {
 	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.Decision == nil || rec.TimeMs < q.SinceMs || q.UntilMs > 0 && rec.TimeMs >= q.UntilMs {
 			continue
@@ -339,23 +339,23 @@ func TestPassedOverSearch(t *testing.T) {
 	restored := restoreSnapshot(t, snapshotBytes(t, h.state))
 	for i := range 4 {
 		row, _ := h.state.Agents.ByID(agentID(i))
-		for _, q := range []store.SkipSearch{
+		for _, q := range []store.SkippedAgentSearch{
 			{SinceMs: 0}, {SinceMs: moments[100]}, {SinceMs: moments[100] + 1}, {SinceMs: moments[99], UntilMs: moments[400]},
 			{SinceMs: moments[len(moments)-1]}, {SinceMs: h.nowMs + 1}, {UntilMs: moments[0]},
 		} {
 			q.Agent = row.Handle
 			want := searchPassedOverNaively(h.state, q)
 			for _, q.Limit = range []int{50, 100_000} {
-				if got, _ := searchPassedOver(h.state, q); !slices.Equal(got, want) {
+				if got, _ := searchSkipped(h.state, q); !slices.Equal(got, want) {
 					t.Errorf("%+v finds %d, not %d", q, len(got), len(want))
 				}
-				if got, pages := searchPassedOver(restored, q); !slices.Equal(got, want) || q.Limit > 10_000 && pages != 1 {
+				if got, pages := searchSkipped(restored, q); !slices.Equal(got, want) || q.Limit > 10_000 && pages != 1 {
 					t.Errorf("%+v finds %d, not %d, in %d pages after a restore", q, len(got), len(want), pages)
 				}
 			}
 		}
 	}
-	if want := searchPassedOverNaively(h.state, store.SkipSearch{Agent: 0}); len(want) > 0 {
+	if want := searchPassedOverNaively(h.state, store.SkippedAgentSearch{Agent: 0}); len(want) > 0 {
 		t.Errorf("nobody was passed over: %v", want)
 	}
 }

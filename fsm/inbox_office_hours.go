@@ -67,7 +67,7 @@ func (tx *Tx) routeHeldOutsideHours(inbox store.Inbox, trigger store.EventType) 
 		if !ok {
 			return
 		}
-		if !tx.takeStep() {
+		if !tx.spendBudgetStep() {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerHours, Ref: uint64(inbox.Handle)})
 			return
 		}

@@ -98,14 +98,14 @@ func TestOwnerBacklogSpansEntries(t *testing.T) {
 	if !ownsContacts(h.state, agent.Handle) {
 		t.Error("she owns a contact")
 	}
-	if got := h.state.OpenCount(agent.Handle); got != StepsPerEntry {
+	if got := h.state.OpenConversationCount(agent.Handle); got != StepsPerEntry {
 		t.Fatalf("one entry gave her %d, want its %d steps", got, StepsPerEntry)
 	}
-	if due, ok := h.state.NextDue(); !ok || due > h.nowMs {
+	if due, ok := h.state.NextDueTime(); !ok || due > h.nowMs {
 		t.Fatalf("the rest is due at %d, want now, %d", due, h.nowMs)
 	}
 	h.apply()
-	if got := h.state.OpenCount(agent.Handle); got != many {
+	if got := h.state.OpenConversationCount(agent.Handle); got != many {
 		t.Fatalf("she has %d, want %d", got, many)
 	}
 	checkIndexes(t, h.state)
@@ -173,7 +173,7 @@ func TestBacklogIsRoutedWhenOfficeOpens(t *testing.T) {
 	if got := h.conversation("late").Assignment; got.Cause != store.CauseOutsideHours {
 		t.Errorf("what came while others waited is %s (%s)", got.State, got.Cause)
 	}
-	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
+	for due, ok := h.state.NextDueTime(); ok && due <= h.nowMs; due, ok = h.state.NextDueTime() {
 		h.apply()
 		look()
 	}
@@ -208,7 +208,7 @@ func TestShiftPresenceChangesInBatches(t *testing.T) {
 		t.Fatalf("%d follow in one entry", got)
 	}
 	h.nowMs += 1000 // it ends before all have begun
-	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
+	for due, ok := h.state.NextDueTime(); ok && due <= h.nowMs; due, ok = h.state.NextDueTime() {
 		before := there()
 		h.apply()
 		if got := there(); got-before > StepsPerEntry || before-got > StepsPerEntry {
@@ -231,11 +231,11 @@ func TestScheduleQueriesForRules(t *testing.T) {
 	h.mustApply(put)
 	row, _ := h.state.Schedules.ByID("office")
 	ask := func() string {
-		said := []string{fmt.Sprint(h.state.IsScheduleOpen(row.Handle))}
+		observed := []string{fmt.Sprint(h.state.IsScheduleOpen(row.Handle))}
 		for i := range 3 {
-			said = append(said, fmt.Sprint(h.state.IsOnShift(row.Handle, h.agentHandle(i))))
+			observed = append(observed, fmt.Sprint(h.state.IsOnShift(row.Handle, h.agentHandle(i))))
 		}
-		return strings.Join(said, " ")
+		return strings.Join(observed, " ")
 	}
 	if got := ask(); got != "false false false false" {
 		t.Errorf("before it begins: %s", got)

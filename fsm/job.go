@@ -16,7 +16,7 @@ var jobHandlers = [...]func(*Tx, store.Job) (more bool){
 	store.JobRule:        func(tx *Tx, c store.Job) bool { tx.stepRuleJob(c); return tx.steps > 0 },
 	store.JobReplyTimers: func(tx *Tx, c store.Job) bool { tx.stepReplyTimersJob(c); return tx.steps > 0 },
 	store.JobDisowned:    func(tx *Tx, c store.Job) bool { tx.stepOrphanedRunsJob(c); return tx.steps > 0 },
-	store.JobCalls:       func(tx *Tx, c store.Job) bool { tx.stepResumeCallsJob(c); return tx.steps > 0 },
+	store.JobCalls:       func(tx *Tx, c store.Job) bool { tx.stepResumeOutgoingJob(c); return tx.steps > 0 },
 	store.JobEscalate:    func(tx *Tx, c store.Job) bool { tx.stepEscalationJob(c); return tx.steps > 0 },
 	store.JobDeadlines:   (*Tx).stepDeadlineJob,
 
@@ -80,7 +80,7 @@ func (tx *Tx) advanceJob(c store.Job, next store.Conversation, found bool) (more
 		tx.Chores.Delete(c)
 		return true
 	}
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return false
 	}
 	c.Resume = next.Handle + 1

@@ -18,7 +18,7 @@ import (
 // newLead returns a lead that is not stored yet. A requeue returns it to team, which may be 0.
 func (tx *Tx) newLead(id store.ConversationID, contact store.Contact, team store.TeamHandle, keepOpen bool) store.Conversation {
 	lead := tx.newConversation(id, store.Inbox{}, contact)
-	lead.Lead, lead.KeepOpen, lead.RepliesTo = true, keepOpen, store.ReplyTarget{Team: team}
+	lead.Lead, lead.KeepOpen, lead.RepliesTo = true, keepOpen, store.ReplyDestination{Team: team}
 	if keepOpen {
 		lead.Messages.SinceMs = tx.NowMs // the contact waits for a reply, so no_reply applies
 	}
@@ -107,7 +107,7 @@ func (tx *Tx) openLeadByStep(a *store.AssignStep, exec *ruleExecution, in store.
 // if there is none, of its account. It reports false if the caller must continue routing.
 func (tx *Tx) tryOwnersForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.EventType) bool {
 	if owner := ownerOf(tx.State, tx.State.ContactOf(*lead)); owner != 0 {
-		return tx.tryContactOwner(lead, inboxSettingsForLead(tx.State, team, form), owner, event)
+		return tx.tryAssignToContactOwner(lead, inboxSettingsForLead(tx.State, team, form), owner, event)
 	}
 	return tx.tryAccountOwnerForLead(lead, team, form, event)
 }
@@ -122,9 +122,9 @@ func isRepeatedFormLead(exec *ruleExecution, c *store.Conversation) bool {
 	return again && exec.run.Waits == 0 && placed && c.Status == store.StatusOpen && uint64(c.Handle) < uint64(exec.run.Handle) // both are minted from one counter
 }
 
-// adoptLead makes c the form's lead, if it is an open lead that a form's run is about to route.
+// useAsFormLead makes c the form's lead, if it is an open lead that a form's run is about to route.
 // Otherwise the contact's conversations would follow it to the new owner.
-func (tx *Tx) adoptLead(exec *ruleExecution, c *store.Conversation) {
+func (tx *Tx) useAsFormLead(exec *ruleExecution, c *store.Conversation) {
 	if tx.Has(feature.LeadForEveryForm) && exec.run.FromForm && c.ClosesOnAssignment() && c.Status == store.StatusOpen && !c.FromForm {
 		c.FromForm = true
 		tx.Conversations.Put(*c)

@@ -180,7 +180,7 @@ type formSubmission struct {
 
 // requireLeadForForm makes runRules check that r's form has a lead. Call it when r stops waiting.
 func (tx *Tx) requireLeadForForm(r store.RuleRun) {
-	if r.DelaysLead() {
+	if r.MayStillOpenLead() {
 		tx.rules.forms = append(tx.rules.forms, formSubmission{r.Contact, r.Form, r.FormInbox, r.StartedSeq})
 	}
 }
@@ -192,7 +192,7 @@ func (tx *Tx) openMissingLeads() {
 	tx.rules.forms = nil
 	for _, form := range forms {
 		row, ok := tx.Contacts.Get(form.contact)
-		contact := tx.State.MergeSurvivor(row)
+		contact := tx.State.SurvivingContact(row)
 		if !ok || contact.ErasedMs != 0 || contact.Blocked || form.hasLead(tx.State, contact.Handle) {
 			continue
 		}
@@ -204,22 +204,22 @@ func (tx *Tx) openMissingLeads() {
 		lead := tx.newLead(generateLeadID(tx.State), contact, team, keepOpen)
 		lead.FromForm, tx.subject, tx.triggerOverride = keepOpen, lead.Handle, store.FormSubmitted
 		if !keepOpen {
-			tx.recordSubmission(&lead)
+			tx.recordFormAsClosedLead(&lead)
 		} else if !tx.tryOwnersForLead(&lead, team, form.inbox, store.ConversationOpened) {
 			tx.leaveUnassigned(&lead, team, store.CauseNoRule, store.ConversationOpened)
 		}
 	}
 }
 
-// recordSubmission opens and closes a lead that nobody is to work.
-func (tx *Tx) recordSubmission(lead *store.Conversation) {
+// recordFormAsClosedLead opens and closes a lead that nobody is to work.
+func (tx *Tx) recordFormAsClosedLead(lead *store.Conversation) {
 	lead.Response = store.ResponseWait{}
 	tx.leaveUnassigned(lead, 0, store.CauseNoRule, store.ConversationOpened)
 	lead.Assignment = store.Assignment{Cause: store.CauseNoRule, SinceMs: tx.NowMs}
 	tx.closeLead(lead)
 }
 
-// isSubmissionRecord reports whether c is a lead from recordSubmission.
+// isSubmissionRecord reports whether c is a lead from recordFormAsClosedLead.
 func isSubmissionRecord(c *store.Conversation) bool {
 	return c.ClosesOnAssignment() && c.Assignment.Cause == store.CauseNoRule
 }
@@ -234,7 +234,7 @@ func LeadChangedSince(s *store.State, contact store.ContactHandle, seq uint64) (
 // hasLead reports whether the contact has a lead for the submission, or a waiting run may open one.
 func (f formSubmission) hasLead(s *store.State, contact store.ContactHandle) bool {
 	for run := range s.Runs.OfSubject(0, contact) {
-		if run.DelaysLead() {
+		if run.MayStillOpenLead() {
 			return true
 		}
 	}

@@ -337,7 +337,7 @@ func TestLeadAfterARuleHasWaited(t *testing.T) {
 		h := newSalesHarness(t, PutTeam{})
 		h.publishRule("r", store.OnFormSubmitted, store.Step{Wait: &store.WaitStep{Seconds: 60}}, store.Step{Branch: &store.BranchStep{If: pro, Then: []store.Step{assignToSalesStep(true)}}})
 		if tag == "pro" { // the form's inbox still applies after the wait
-			h.mustApply(companyInboxWith(""), PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(1)})
+			h.mustApply(putAccountRoutingInbox(""), PutAccount{ID: "e", Domains: []string{"example.com"}, Owner: agentID(1)})
 		}
 		if leads := h.submitForm(tag); len(leads) != 0 {
 			t.Fatalf("a lead while the rule waits: %+v", leads)
@@ -376,7 +376,7 @@ func TestRecordedFormsDoNotHideAResponse(t *testing.T) {
 		s.Conversations.Put(store.Conversation{Handle: handle, Contact: 1, Lead: true, Status: store.StatusClosed, Assignment: store.Assignment{Cause: store.CauseNoRule}})
 	}
 	s.Conversations.Put(store.Conversation{Handle: 100, Contact: 1, Inbox: 1, Status: store.StatusClosed, Assignment: store.Assignment{Assignee: 7}, Messages: store.MessageStats{OutboundMs: 1}})
-	if !hasResponded(s, contact) {
+	if !hasOwnerWrittenToContact(s, contact) {
 		t.Error("the owner's response was not found")
 	}
 }

@@ -10,7 +10,7 @@ import (
 // legacyEndTimedPresence is endTimedPresence, which did not restore the previous status.
 func (tx *Tx) legacyEndTimedPresence(agent store.Agent) {
 	if follows, on := shiftStatus(tx.State, agent.Handle); follows && !on {
-		tx.setPresence(agent, tx.offDutyPresence(agent.Presence.Lease), "")
+		tx.setPresence(agent, tx.offShiftPresence(agent.Presence.Lease), "")
 		return
 	}
 	if agent.Presence.Lease.PeriodMs > 0 {

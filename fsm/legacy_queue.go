@@ -20,14 +20,14 @@ func (tx *Tx) legacyServeQueueForAgent(team store.Team, agent store.AgentHandle,
 		return
 	}
 	if agent == 0 {
-		tx.serveLines(team, trigger, map[store.QueueLine]bool{})
+		tx.serveQueueLines(team, trigger, map[store.QueueLine]bool{})
 		return
 	}
 	if team.Rotation.OfferMs > 0 && !q.Unserved && !hasQueuedOverrides(tx.State, team.Handle) && tx.serveOfferQueueFast(team, agent, trigger) {
 		return
 	}
 	stuck, hers := map[store.QueueLine]bool{}, q.Unserved
-	for head := range store.LineHeads(tx.Conversations.Lines, team.Handle) {
+	for head := range store.QueueLineHeads(tx.Conversations.Lines, team.Handle) {
 		c, _ := tx.Conversations.Get(head.Handle)
 		if isEligibleFor(tx.State, team, &c, agent) {
 			hers = true
@@ -36,17 +36,17 @@ func (tx *Tx) legacyServeQueueForAgent(team store.Team, agent store.AgentHandle,
 		}
 	}
 	if hers {
-		tx.serveLines(team, trigger, stuck)
+		tx.serveQueueLines(team, trigger, stuck)
 	}
 }
 
-// serveLines serves all lines except those in stuck, which have no eligible member. Taking a
+// serveQueueLines serves all lines except those in stuck, which have no eligible member. Taking a
 // turn never makes a member eligible, so a stuck line stays stuck.
-func (tx *Tx) serveLines(team store.Team, trigger store.EventType, stuck map[store.QueueLine]bool) {
+func (tx *Tx) serveQueueLines(team store.Team, trigger store.EventType, stuck map[store.QueueLine]bool) {
 	for {
 		c, ch, ok := tx.nextInServableLine(team, stuck)
-		if more := ok && !tx.takeStep(); !ok || more {
-			tx.setUnserved(team.Handle, more)
+		if more := ok && !tx.spendBudgetStep(); !ok || more {
+			tx.setQueueNeedsServing(team.Handle, more)
 			return
 		}
 		fired := tx.firedEarly
@@ -62,7 +62,7 @@ func (tx *Tx) nextInServableLine(team store.Team, stuck map[store.QueueLine]bool
 	if !tx.Members.HasEligible(team.Handle) && !hasQueuedOverrides(tx.State, team.Handle) {
 		return store.Conversation{}, turnPick{}, false
 	}
-	heads := slices.SortedFunc(store.LineHeads(tx.Conversations.Lines, team.Handle), func(a, b store.LineKey) int { return a.QueueKey.Compare(b.QueueKey) })
+	heads := slices.SortedFunc(store.QueueLineHeads(tx.Conversations.Lines, team.Handle), func(a, b store.QueueLineKey) int { return a.QueueKey.Compare(b.QueueKey) })
 	for _, head := range heads {
 		if stuck[head.QueueLine] {
 			continue
@@ -94,7 +94,7 @@ func (tx *Tx) serveOfferQueueFast(team store.Team, agent store.AgentHandle, trig
 			continue
 		}
 		ch := pickNext(tx.State, team, &c)
-		if !ch.Found || store.AgentHandle(ch.Next.Agent) != agent || team.Rotation.ExcludesByTag(c) || !tx.takeStep() {
+		if !ch.Found || store.AgentHandle(ch.Next.Agent) != agent || team.Rotation.ExcludesByTag(c) || !tx.spendBudgetStep() {
 			return false
 		}
 		tx.serveEarliest(team, c, ch, trigger)

@@ -8,7 +8,7 @@ import (
 // How direct assignments differed at earlier feature levels, for replaying those entries.
 
 // legacySkippedChecks returns the checks that a route does not make yet at the state's level.
-func legacySkippedChecks(s *store.State, route directRoute) agentChecks {
+func legacySkippedChecks(s *store.State, route directAssignmentKind) agentCheckSet {
 	switch route {
 	case routeFallback:
 		return failIf(!s.Has(feature.FallbackChecksAccess), checkAccessList)
@@ -24,7 +24,7 @@ func legacySkippedChecks(s *store.State, route directRoute) agentChecks {
 }
 
 // legacyIgnoresQueue reports whether a route does not let held-back conversations go first yet.
-func legacyIgnoresQueue(s *store.State, route directRoute) bool {
+func legacyIgnoresQueue(s *store.State, route directAssignmentKind) bool {
 	return !s.Has(feature.AllRoutesYieldToQueue) && (route == routeWriter || route == routeTransferred || route == routeMoved)
 }
 

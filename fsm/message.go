@@ -145,8 +145,8 @@ func (c ReceiveMessage) apply(tx *Tx) (store.Result, error) {
 	}
 	row := tx.newConversation(c.MintedID, inbox, contact)
 	row.Tags, row.Requires, row.Attributes = store.SortedTags(c.Tags), c.Requires.OrZero(), store.SortedAttributes(c.Attributes)
-	tx.markInbound(&row.Messages)
-	tx.routeNew(&row, inbox, "")
+	tx.recordInboundMessageStats(&row.Messages)
+	tx.routeNewConversation(&row, inbox, "")
 	tx.linkAwaitedConversations(contact)
 	return tx.conversationResult(true), nil
 }
@@ -190,9 +190,9 @@ func (tx *Tx) appendWithoutRouting(c *store.Conversation) {
 	tx.Conversations.Put(*c)
 }
 
-// markInbound calls heard for the current command's message, and notes whether it is the customer's
+// recordInboundMessageStats calls heard for the current command's message, and notes whether it is the customer's
 // first.
-func (tx *Tx) markInbound(t *store.MessageStats) {
+func (tx *Tx) recordInboundMessageStats(t *store.MessageStats) {
 	tx.isFirstInbound = t.InboundMs == 0
 	t.RecordInbound(tx.NowMs)
 }
@@ -215,7 +215,7 @@ func (tx *Tx) deliverInbound(c *store.Conversation, inbox store.Inbox, tags []st
 	} else if c.Direction == store.Outbound && c.Messages.InboundMs == 0 {
 		c.Response = newResponseWait(tx.State)
 	}
-	tx.markInbound(&c.Messages)
+	tx.recordInboundMessageStats(&c.Messages)
 	if c.SleepsOn {
 		c.Tags, tx.subject = withTags(*c, tags), c.Handle
 		tx.appendWithoutRouting(c)

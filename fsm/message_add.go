@@ -92,8 +92,8 @@ func (c AddMessage) apply(tx *Tx) (store.Result, error) {
 		return tx.conversationResult(false), nil
 	}
 	next := tx.newConversation(c.MintedID, inbox, tx.State.ContactOf(row))
-	tx.markInbound(&next.Messages)
-	tx.routeNew(&next, inbox, "")
+	tx.recordInboundMessageStats(&next.Messages)
+	tx.routeNewConversation(&next, inbox, "")
 	tx.linkAwaitedConversations(tx.State.ContactOf(next))
 	return tx.conversationResult(true), nil
 }

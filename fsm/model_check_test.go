@@ -24,18 +24,18 @@ type invariantChecker struct {
 	lines      map[store.TeamHandle][]store.ConversationHandle // who waits, as the records tell
 	aged       map[store.ConversationHandle]bool               // who waits, but not behind all others
 	threads    map[store.ConversationHandle][]store.RecordID   // all records about it, oldest first
-	fairness   map[string]map[[2]*modelMember]*turnDistance    // by ring
+	fairness   map[string]map[[2]*modelMember]*turnCountDrift  // by ring
 	links      map[uint64][32]byte                             // the chain after each entry
 }
 
-// A turnDistance is how far the turns of two have drifted apart since both could
+// A turnCountDrift is how far the turns of two have drifted apart since both could
 // be picked, and the least and the most it has been.
-type turnDistance struct{ now, least, most int }
+type turnCountDrift struct{ now, least, most int }
 
 func newInvariantChecker() *invariantChecker {
 	return &invariantChecker{
 		lines: map[store.TeamHandle][]store.ConversationHandle{}, aged: map[store.ConversationHandle]bool{}, threads: map[store.ConversationHandle][]store.RecordID{},
-		fairness: map[string]map[[2]*modelMember]*turnDistance{}, links: map[uint64][32]byte{},
+		fairness: map[string]map[[2]*modelMember]*turnCountDrift{}, links: map[uint64][32]byte{},
 	}
 }
 
@@ -51,12 +51,12 @@ func (w *invariantChecker) beforeEntry(t *rapid.T, s *store.State) {
 // that entry and d the model after it.
 func (w *invariantChecker) checkAfterEntry(t *rapid.T, s *store.State, index uint64, e Entry, d *model) {
 	if w.bytes != nil {
-		w.checkCopies(t, s, index, e)
+		w.checkClonesAndRestores(t, s, index, e)
 		checkAssignmentEvents(t, w.clone, s)
 	}
 	w.checkRecords(t, s, index)
 	if index%8 == 0 {
-		w.checkChain(t, s)
+		w.checkHashChain(t, s)
 	}
 	checkQueues(t, s)
 	checkTimers(t, s)
@@ -73,9 +73,9 @@ func rapidSnapshotBytes(t *rapid.T, s *store.State) []byte {
 	return b.Bytes()
 }
 
-// checkCopies: the clone made before has not moved, and whoever was restored from
+// checkClonesAndRestores: the clone made before has not moved, and whoever was restored from
 // its snapshot goes the same way, to the byte.
-func (w *invariantChecker) checkCopies(t *rapid.T, s *store.State, index uint64, e Entry) {
+func (w *invariantChecker) checkClonesAndRestores(t *rapid.T, s *store.State, index uint64, e Entry) {
 	if !bytes.Equal(rapidSnapshotBytes(t, w.clone), w.bytes) || dumpDerivedState(w.clone) != w.indexes {
 		t.Fatalf("entry %d changed a clone that was made before it", index)
 	}
@@ -156,7 +156,7 @@ func (w *invariantChecker) checkQueueOrder(t *rapid.T, s *store.State, rec store
 		}
 		for _, earlier := range queue[:at] {
 			other, _ := s.Conversations.Get(earlier)
-			if rec.Decision.FallbackStep == nil && other.Inbox == c.Inbox && store.SameRow(other.Requires, c.Requires) && rec.Event != store.ConversationUntagged {
+			if rec.Decision.FallbackStep == nil && other.Inbox == c.Inbox && store.IsSameRow(other.Requires, c.Requires) && rec.Event != store.ConversationUntagged {
 				t.Fatalf("record %s overtakes %s: %+v", rec.ID, other.ID, rec)
 			}
 		}
@@ -172,8 +172,8 @@ func (w *invariantChecker) checkQueueOrder(t *rapid.T, s *store.State, rec store
 	w.lines[rec.Team] = append(w.lines[rec.Team], rec.Conversation)
 }
 
-// checkChain computes the chain anew from the packed records alone.
-func (w *invariantChecker) checkChain(t *rapid.T, s *store.State) {
+// checkHashChain computes the chain anew from the packed records alone.
+func (w *invariantChecker) checkHashChain(t *rapid.T, s *store.State) {
 	var link [32]byte
 	sum := sha256.New()
 	open := uint64(0)
@@ -233,7 +233,7 @@ func checkQueues(t *rapid.T, s *store.State) {
 			t.Fatalf("team %d counts %d who wait, there are %d, %d in the index", q.Team, q.Waiting, waiting[q.Team], indexed)
 		}
 		delete(waiting, q.Team)
-		due, ok := s.NextDue()
+		due, ok := s.NextDueTime()
 		if q.Unserved {
 			if !ok || due != 0 {
 				t.Fatalf("team %d is unserved and the next entry is due at %d, %v", q.Team, due, ok)
@@ -274,7 +274,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 	}
 	for a := range s.Agents.All() {
 		if a.Plan.FromMs != 0 {
-			want[a.PlanTimer()] = true
+			want[a.PlannedPresenceTimer()] = true
 		}
 		if a.Presence.UntilMs != 0 {
 			want[store.Timer{DueMs: a.Presence.UntilMs, Kind: store.TimerUntil, Agent: a.Handle}] = true
@@ -299,7 +299,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 			t.Fatalf("a dwell that cannot be: %+v", m)
 		}
 		if m.SettledMs != 0 {
-			want[m.SettledTimer()] = true
+			want[m.DwellTimer()] = true
 		}
 	}
 	got := map[store.Timer]bool{}
@@ -313,7 +313,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 	if !reflect.DeepEqual(got, want) {
 		t.Fatalf("timers:\ngot  %v\nwant %v", got, want)
 	}
-	first, ok := s.NextDue()
+	first, ok := s.NextDueTime()
 	for timer := range want {
 		if !ok || first > timer.DueMs {
 			t.Fatalf("the next entry is due at %d, %v, and a timer at %d", first, ok, timer.DueMs)
@@ -369,7 +369,7 @@ func (w *invariantChecker) checkFairness(t *rapid.T, d *model) {
 		if !turn.even {
 			continue
 		}
-		pairs := map[[2]*modelMember]*turnDistance{}
+		pairs := map[[2]*modelMember]*turnCountDrift{}
 		for _, a := range turn.eligible {
 			for _, b := range turn.eligible {
 				if a.agent.born >= b.agent.born {
@@ -377,7 +377,7 @@ func (w *invariantChecker) checkFairness(t *rapid.T, d *model) {
 				}
 				distance := w.fairness[turn.ring][[2]*modelMember{a, b}]
 				if distance == nil {
-					distance = &turnDistance{}
+					distance = &turnCountDrift{}
 				}
 				switch turn.picked {
 				case a:

@@ -66,8 +66,8 @@ func (w *modelRun) drawAgent(t *rapid.T, id store.AgentID) modelRequest {
 	return w.agentRequest(id, name, languages, skills)
 }
 
-// drawResort prefers a team whose order has grown stale.
-func (w *modelRun) drawResort(t *rapid.T, id store.TeamID) modelRequest {
+// drawRingResort prefers a team whose order has grown stale.
+func (w *modelRun) drawRingResort(t *rapid.T, id store.TeamID) modelRequest {
 	stale := func(team *modelTeam) bool {
 		renamed := func(m *modelMember) bool { return m.rank != sortText(m.agent.name) }
 		return team.rules.order == "name" && slices.ContainsFunc(team.members, renamed)

@@ -343,12 +343,12 @@ func (t *modelTeam) membersByLongestWait(c *modelConversation) []*modelMember {
 
 // turnByWait takes a turn without a cursor, and reports whether it was in the shared ring.
 func (d *model) turnByWait(t *modelTeam, c *modelConversation, next *modelMember, eligible []*modelMember) bool {
-	plain, place := t.ringOf(c.inbox.id, ""), modelCursor{rank: next.rank, agent: next.agent}
+	plain, position := t.ringOf(c.inbox.id, ""), modelCursor{rank: next.rank, agent: next.agent}
 	weights, total := map[*modelMember]int64{}, int64(0)
 	for _, m := range eligible {
 		switch {
 		case t.rules.strategy == "weighted":
-			weights[m], place.slot.of = int64(modelWeight(m.agent.id)), modelWeight(next.agent.id)
+			weights[m], position.slot.of = int64(modelWeight(m.agent.id)), modelWeight(next.agent.id)
 		case t.rules.strategy != "least_open" || d.load(m) == d.load(next):
 			weights[m] = 1
 		}
@@ -365,7 +365,7 @@ func (d *model) turnByWait(t *modelTeam, c *modelConversation, next *modelMember
 		t.balances[plain] = balances
 	}
 	if !shares {
-		t.cursors[t.ringName(c)] = place
+		t.cursors[t.ringName(c)] = position
 	}
 	return shares
 }

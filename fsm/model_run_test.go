@@ -43,7 +43,7 @@ func TestStateAgainstModel(t *testing.T) {
 				w.drawEntry(t)
 			}
 		}
-		w.checker.checkChain(t, w.state)
+		w.checker.checkHashChain(t, w.state)
 	})
 	t.Log(met)
 }
@@ -244,7 +244,7 @@ func (w *modelRun) drawConfiguration(t *rapid.T) modelRequest {
 	case 1, 2:
 		return w.newRequest(PutMember{Team: team, Agent: agent, Weight: new(uint32(modelWeight(string(agent))))}, func(d *model) string { return d.putMember(string(team), string(agent)) })
 	case 8, 9:
-		return w.drawResort(t, team)
+		return w.drawRingResort(t, team)
 	case 3:
 		return w.newRequest(DeleteMember{Team: team, Agent: agent}, func(d *model) string { return d.deleteMember(string(team), string(agent)) })
 	case 4:
@@ -272,7 +272,7 @@ func (w *modelRun) drawManualAction(t *rapid.T) modelRequest {
 		c, expected := AssignConversation{Conversation: id, Agent: agent}, (*string)(nil)
 		if drawUpTo(t, 1, "expects") == 1 {
 			who := drawFrom(t, append(agentPool[:3:3], ""), "expected")
-			c.IfAssignee, expected = Expectation{Set: true, Agent: who}, new(string(who))
+			c.IfAssignee, expected = ExpectedAssignee{Set: true, Agent: who}, new(string(who))
 		}
 		return w.newRequest(c, func(d *model) string { return d.assign(string(id), string(agent), expected) })
 	case 10:
@@ -316,7 +316,7 @@ func (w *modelRun) drawEntry(t *rapid.T) {
 
 // tick is the leader who proposes nothing at the moment something is due.
 func (w *modelRun) tick(t *rapid.T) {
-	due, ok := w.state.NextDue()
+	due, ok := w.state.NextDueTime()
 	if !ok {
 		return
 	}

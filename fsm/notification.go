@@ -215,7 +215,7 @@ func (p NoticePreferences) byKind() []*ChannelPreferences {
 func (p NoticePreferences) mutedBits() (set uint64) {
 	for i, of := range p.byKind() {
 		if of != nil {
-			set |= uint64(of.disabledChannels()) << store.MutedShift(store.NoticeKind(i+1))
+			set |= uint64(of.disabledChannels()) << store.MutedBitOffset(store.NoticeKind(i+1))
 		}
 	}
 	return set
@@ -225,7 +225,7 @@ func (p NoticePreferences) mutedBits() (set uint64) {
 func (p NoticePreferences) optedInBits() (set uint64) {
 	for i, of := range p.byKind() {
 		if of != nil {
-			set |= uint64(of.enabledChannels()>>store.ChannelsWidth) << store.OptInShift(store.NoticeKind(i+1))
+			set |= uint64(of.enabledChannels()>>store.ChannelsWidth) << store.OptInBitOffset(store.NoticeKind(i+1))
 		}
 	}
 	return set

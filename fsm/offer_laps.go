@@ -7,9 +7,9 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// addOffered adds the agent to c.Asked. If the list exceeds MaxMembers, agents who have left the
+// addOfferedAgent adds the agent to c.Asked. If the list exceeds MaxMembers, agents who have left the
 // team are dropped.
-func addOffered(s *store.State, c *store.Conversation, agent store.AgentHandle) {
+func addOfferedAgent(s *store.State, c *store.Conversation, agent store.AgentHandle) {
 	at, found := slices.BinarySearch(c.OfferedTo, agent)
 	if found {
 		return
@@ -23,9 +23,9 @@ func addOffered(s *store.State, c *store.Conversation, agent store.AgentHandle) 
 	}
 }
 
-// allDeclined reports whether a turn found no one because every candidate has had an offer in
+// wereAllCandidatesOffered reports whether a turn found no one because every candidate has had an offer in
 // this lap. A member who is busy with another offer is still a candidate.
-func allDeclined(turn rotation.Turn) bool {
+func wereAllCandidatesOffered(turn rotation.Turn) bool {
 	declined := false
 	for _, c := range turn.Counts {
 		declined = declined || c.Verdict == rotation.Declined
@@ -66,7 +66,7 @@ func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	c.OfferedTo, c.Assignment.AgainMs, c.Revision = nil, 0, tx.Seq
 	tx.Conversations.Put(c)
-	if q, _ := tx.Queues.Get(team.Handle); q.Unserved || !isHeadOfLine(tx.State, c) {
+	if q, _ := tx.Queues.Get(team.Handle); q.Unserved || !isHeadOfQueueLine(tx.State, c) {
 		return // it is served with the rest of the queue, in order
 	}
 	o := decisionContext{trigger: store.QueueResumed, event: store.ConversationAssigned}
@@ -84,9 +84,9 @@ func (tx *Tx) startOfferLap(handle store.ConversationHandle) {
 	}
 }
 
-// isHeadOfLine reports whether the queued conversation c is first in its line.
-func isHeadOfLine(s *store.State, c store.Conversation) bool {
-	head, ok := s.Conversations.Lines.Next(store.LineKey{QueueLine: c.QueueLine(), QueueKey: store.QueueKey{Team: c.Assignment.Team}})
+// isHeadOfQueueLine reports whether the queued conversation c is first in its line.
+func isHeadOfQueueLine(s *store.State, c store.Conversation) bool {
+	head, ok := s.Conversations.Lines.Next(store.QueueLineKey{QueueLine: c.QueueLine(), QueueKey: store.QueueKey{Team: c.Assignment.Team}})
 	return ok && head.Handle == c.Handle
 }
 
@@ -97,7 +97,7 @@ const maxLapScans = 64
 // endOfferLaps ends the laps that were waiting only for v's agent. The agent's other offer has ended,
 // and the agent is now ineligible, for example at capacity or away. Conversations that everyone
 // else has declined go to the fallback immediately.
-func (tx *Tx) endOfferLaps(v vacancy) {
+func (tx *Tx) endOfferLaps(v freedSlot) {
 	if tx.Queues.Len() == 0 {
 		return
 	}
@@ -108,7 +108,7 @@ func (tx *Tx) endOfferLaps(v vacancy) {
 			continue
 		}
 		for _, conversation := range conversationsWithFinishedLap(tx.State, team, v.Agent) {
-			if !tx.takeStep() {
+			if !tx.spendBudgetStep() {
 				return
 			}
 			tx.endOfferLap(team, conversation, v.trigger)
@@ -120,7 +120,7 @@ func (tx *Tx) endOfferLaps(v vacancy) {
 // offered to.
 func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.AgentHandle) (list []store.ConversationHandle) {
 	looks := maxLapScans
-	for head := range store.LineHeads(s.Conversations.Declined, team.Handle) {
+	for head := range store.QueueLineHeads(s.Conversations.Declined, team.Handle) {
 		c, _ := s.Conversations.Get(head.Handle)
 		if c.WasOffered(agent) || c.Assignment.Cause == store.CauseDeclined {
 			continue
@@ -128,7 +128,7 @@ func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.A
 		if looks--; looks < 0 {
 			break
 		}
-		if ch := pickNext(s, team, &c); ch.Found || !allDeclined(ch.Turn) {
+		if ch := pickNext(s, team, &c); ch.Found || !wereAllCandidatesOffered(ch.Turn) {
 			continue
 		}
 		for at := range s.Conversations.Lines.From(head) {
@@ -144,7 +144,7 @@ func conversationsWithFinishedLap(s *store.State, team store.Team, agent store.A
 func (tx *Tx) endOfferLap(team store.Team, handle store.ConversationHandle, trigger store.EventType) {
 	c, _ := tx.Conversations.Get(handle)
 	ch := pickNext(tx.State, team, &c)
-	if c.Assignment.State != store.StateWaiting || c.Assignment.Team != team.Handle || ch.Found || !allDeclined(ch.Turn) {
+	if c.Assignment.State != store.StateWaiting || c.Assignment.Team != team.Handle || ch.Found || !wereAllCandidatesOffered(ch.Turn) {
 		return
 	}
 	o := decisionContext{trigger: trigger, event: store.ConversationAssigned, allDeclined: true}

@@ -61,7 +61,7 @@ func TestEndedOffersExpire(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
 	h.mustApply(setAvailable(0), openCommand("c"))
-	offer, open := h.state.Offers.OpenOfAgent(h.agentHandle(0))
+	offer, open := h.state.Offers.OpenOfferOfAgent(h.agentHandle(0))
 	if !open {
 		t.Fatal("nobody was asked")
 	}
@@ -131,7 +131,7 @@ func newOfferHarness(t testing.TB, n int, rotation store.RotationSettings) *harn
 // offerOf returns the open offer of agent i.
 func (h *harness) offerOf(i int) store.Offer {
 	h.t.Helper()
-	offer, ok := h.state.Offers.OpenOfAgent(h.agentHandle(i))
+	offer, ok := h.state.Offers.OpenOfferOfAgent(h.agentHandle(i))
 	if !ok || offer.WithdrawalReason != store.NotWithdrawn {
 		h.t.Fatalf("%s is not asked: %+v", agentID(i), offer)
 	}
@@ -286,7 +286,7 @@ func BenchmarkOfferLines(b *testing.B) {
 			draw := rand.New(rand.NewPCG(1, 2))
 			for _, c := range slices.Collect(h.state.Conversations.All()) {
 				for range 6 {
-					addOffered(h.state, &c, h.agentHandle(draw.IntN(500)))
+					addOfferedAgent(h.state, &c, h.agentHandle(draw.IntN(500)))
 				}
 				c.Assignment.AgainMs = h.nowMs + 3_600_000
 				h.state.Conversations.Put(c)
@@ -297,7 +297,7 @@ func BenchmarkOfferLines(b *testing.B) {
 			}
 			i := 0
 			for b.Loop() {
-				offer, _ := h.state.Offers.OpenOfAgent(h.agentHandle(i % 200))
+				offer, _ := h.state.Offers.OpenOfferOfAgent(h.agentHandle(i % 200))
 				h.mustApply(DeclineOffer{offer.Handle, ""})
 				i++
 			}
@@ -332,7 +332,7 @@ func TestPauseAfterMissedOffers(t *testing.T) {
 		for i, letter := range c.script {
 			id := store.ConversationID(fmt.Sprint("c", i))
 			h.mustApply(openCommand(string(id)))
-			offer, _ := h.state.Offers.OpenOfConversation(h.conversation(id).Handle)
+			offer, _ := h.state.Offers.OpenOfferOfConversation(h.conversation(id).Handle)
 			switch letter {
 			case 'm':
 				h.nowMs += 5000
@@ -374,17 +374,17 @@ func TestHeartbeatDoesNotEndAPause(t *testing.T) {
 	}
 }
 
-func offerLimits() []limitCase {
+func offerLimitCases() []sizeLimitCase {
 	offers := func(n int) Command {
 		return PutTeam{ID: "t-offers", Name: "T", Rotation: &store.RotationSettings{OfferSeconds: uint32Ptr(uint32(n))}}
 	}
-	return []limitCase{
-		newLimitCase("offer", store.MaxOfferSeconds, offers, "/rotation/offer_seconds", "out_of_range"),
+	return []sizeLimitCase{
+		newSizeLimitCase("offer", store.MaxOfferSeconds, offers, "/rotation/offer_seconds", "out_of_range"),
 		{"short offer", offers(store.MinOfferSeconds), offers(store.MinOfferSeconds - 1), "/rotation/offer_seconds", "out_of_range"},
-		newLimitCase("missed offers", store.MaxMissedOffers, func(n int) Command {
+		newSizeLimitCase("missed offers", store.MaxMissedOffers, func(n int) Command {
 			return PutTeam{ID: "t-offers", Name: "T", Rotation: &store.RotationSettings{PauseAfterMissed: uint32(n)}}
 		}, "/rotation/pause_after_missed", "out_of_range"),
-		newLimitCase("offer pause", store.MaxSeconds, func(n int) Command {
+		newSizeLimitCase("offer pause", store.MaxSeconds, func(n int) Command {
 			return PutTeam{ID: "t-offers", Name: "T", Rotation: &store.RotationSettings{OfferPauseSeconds: uint32Ptr(uint32(n))}}
 		}, "/rotation/offer_pause_seconds", "out_of_range"),
 	}

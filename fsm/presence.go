@@ -185,7 +185,7 @@ const MaxDwellSeconds = 3600
 //
 // It also maintains the member's timer. The caller stores the row.
 func (tx *Tx) isInDwellTime(team store.Team, row *store.Member, agent store.Agent) bool {
-	tx.Timers.Delete(row.SettledTimer())
+	tx.Timers.Delete(row.DwellTimer())
 	was := row.Verdict
 	row.SettledMs = 0
 	if team.DwellMs == 0 || team.Rotation.AssignTo == rotation.AssignToAnyone || was.IsPresent() {
@@ -196,6 +196,6 @@ func (tx *Tx) isInDwellTime(team store.Team, row *store.Member, agent store.Agen
 		return false
 	}
 	row.SettledMs = due
-	tx.Timers.Put(row.SettledTimer())
+	tx.Timers.Put(row.DwellTimer())
 	return true
 }

@@ -52,9 +52,9 @@ func (tx *Tx) presenceAfterAbsence(agent store.Agent) store.Presence {
 	follows, on := shiftStatusAt(tx.State, agent.Handle, tx.NowMs)
 	switch {
 	case follows && !on:
-		return tx.offDutyPresence(lease)
+		return tx.offShiftPresence(lease)
 	case on && len(before) > 0 && before[0].Reason == ReasonShift: // the agent's shift starts at this moment
-		return tx.onDutyPresence(lease)
+		return tx.onShiftPresence(lease)
 	case len(before) == 0 && lease.PeriodMs > 0:
 		return tx.presenceAwaitingHeartbeat(lease, ReasonUntilPassed)
 	case len(before) == 0:

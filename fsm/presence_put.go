@@ -149,10 +149,10 @@ func (tx *Tx) replacePresencePlan(agent store.Agent, plan store.PlannedPresence)
 	if plan.FromMs == 0 {
 		event = store.PlanCancelled
 	}
-	tx.Timers.Delete(agent.PlanTimer())
+	tx.Timers.Delete(agent.PlannedPresenceTimer())
 	agent.Plan, agent.Revision = plan, tx.Seq
 	if plan.FromMs > 0 {
-		tx.Timers.Put(agent.PlanTimer())
+		tx.Timers.Put(agent.PlannedPresenceTimer())
 	}
 	tx.Agents.Put(agent)
 	tx.emit(store.Record{Event: event, Agent: agent.Handle, Status: plan.Status,

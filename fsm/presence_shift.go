@@ -14,7 +14,7 @@ const ReasonShift = "shift"
 // diffShifts compares two states of a schedule. A deleted shift does not count as ended, so
 // its agents keep their presence.
 func (tx *Tx) diffShifts(was, row store.Schedule) (t store.ShiftChange) {
-	before, after := was.AnnouncedShiftNames(), row.AnnouncedShiftNames()
+	before, after := was.AppliedShiftNames(), row.AppliedShiftNames()
 	for i, shift := range row.Hours.Shifts {
 		begun, on := slices.Contains(before, shift.Name), slices.Contains(after, shift.Name)
 		switch {
@@ -47,7 +47,7 @@ func (tx *Tx) syncPresenceWithShifts(row store.Schedule, t store.ShiftChange, la
 		if handle <= rest.Agent {
 			continue
 		}
-		if !tx.takeStep() {
+		if !tx.spendBudgetStep() {
 			tx.Timers.Put(rest)
 			return
 		}
@@ -68,7 +68,7 @@ func (tx *Tx) syncPresenceWithShifts(row store.Schedule, t store.ShiftChange, la
 // the ShiftChange.
 func (tx *Tx) continueShiftSync(t store.Timer) {
 	if t.Ref == 0 {
-		tx.syncPresenceWithDuty(t.Agent)
+		tx.syncPresenceWithShift(t.Agent)
 		return
 	}
 	row, _ := tx.Schedules.Get(store.ScheduleHandle(t.Ref))
@@ -79,7 +79,7 @@ func (tx *Tx) syncAgentWithShift(row store.Schedule, t store.ShiftChange, handle
 	begins := false
 	for i := range row.Hours.Shifts {
 		bit := uint32(1) << (1 + i)
-		begins = begins || row.Horizon.On&t.Began&bit != 0 && row.AnnouncedShift(i).HasAgent(tx.State, handle)
+		begins = begins || row.Horizon.On&t.Began&bit != 0 && row.AppliedShift(i).HasAgent(tx.State, handle)
 	}
 	agent, _ := tx.Agents.Get(handle)
 	_, on := shiftStatus(tx.State, handle)
@@ -104,22 +104,22 @@ func (tx *Tx) setShiftPresence(agent store.Agent, begins, on bool) {
 func (tx *Tx) followShift(agent store.Agent, begins, on bool) {
 	switch was := agent.Presence; {
 	case begins && was.Status != rotation.StatusAvailable:
-		tx.setPresence(agent, tx.onDutyPresence(was.Lease), "")
+		tx.setPresence(agent, tx.onShiftPresence(was.Lease), "")
 	case !begins && !on && was.Status != rotation.StatusUnavailable:
-		tx.setPresence(agent, tx.offDutyPresence(was.Lease), "")
+		tx.setPresence(agent, tx.offShiftPresence(was.Lease), "")
 	}
 }
 
-// onDutyPresence returns the presence of an agent whose shift is active. An agent with a lease
+// onShiftPresence returns the presence of an agent whose shift is active. An agent with a lease
 // becomes available only with a heartbeat.
-func (tx *Tx) onDutyPresence(lease store.Lease) store.Presence {
+func (tx *Tx) onShiftPresence(lease store.Lease) store.Presence {
 	if lease.PeriodMs > 0 {
 		return tx.presenceAwaitingHeartbeat(lease, ReasonShift)
 	}
 	return store.Presence{Status: rotation.StatusAvailable, Reason: ReasonShift, By: tx.actor}
 }
 
-func (tx *Tx) offDutyPresence(lease store.Lease) store.Presence {
+func (tx *Tx) offShiftPresence(lease store.Lease) store.Presence {
 	lease.Awaiting = false
 	return store.Presence{Status: rotation.StatusUnavailable, Reason: ReasonShift, By: tx.actor, Lease: lease}
 }
@@ -157,9 +157,9 @@ func (tx *Tx) syncPresenceAfterShiftEdit(was, row store.Schedule) {
 	}
 	var before []store.AgentHandle
 	if was.Presence {
-		before = was.AnnouncedRoster().Handles(tx.State, nil)
+		before = was.AppliedRoster().Handles(tx.State, nil)
 	}
-	tx.syncChangedDuties(before, row.AnnouncedRoster().Handles(tx.State, nil))
+	tx.syncPresenceOfShiftChanges(before, row.AppliedRoster().Handles(tx.State, nil))
 }
 
 // syncPresenceAfterGroupEdit is like syncPresenceAfterShiftEdit for the running shifts of a group
@@ -171,12 +171,12 @@ func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHan
 	}
 	running := false
 	for _, row := range slices.Collect(tx.Schedules.AscendByID("")) {
-		roster := row.AnnouncedRoster()
+		roster := row.AppliedRoster()
 		if old.Handle == 0 || !slices.Contains(roster, store.RosterEntry{Group: old.Handle}) {
 			continue
 		}
 		if running = true; row.Presence {
-			tx.syncChangedDuties(roster.Handles(tx.State, &old), roster.Handles(tx.State, nil))
+			tx.syncPresenceOfShiftChanges(roster.Handles(tx.State, &old), roster.Handles(tx.State, nil))
 		}
 	}
 	if running {
@@ -185,13 +185,13 @@ func (tx *Tx) syncPresenceAfterGroupEdit(old store.Group, moved []store.AgentHan
 	}
 }
 
-// syncChangedDuties updates the agents who are in only one of two sorted lists of agents on duty.
+// syncPresenceOfShiftChanges updates the agents who are in only one of two sorted lists of agents on duty.
 // Those who leave come first, so that they get nothing from the queues. If the entry runs out of
 // steps, each remaining agent gets a timer.
-func (tx *Tx) syncChangedDuties(before, after []store.AgentHandle) {
+func (tx *Tx) syncPresenceOfShiftChanges(before, after []store.AgentHandle) {
 	follow := func(agent store.AgentHandle) {
-		if tx.takeStep() {
-			tx.syncPresenceWithDuty(agent)
+		if tx.spendBudgetStep() {
+			tx.syncPresenceWithShift(agent)
 		} else {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerShift, Agent: agent})
 		}
@@ -211,8 +211,8 @@ func (tx *Tx) syncChangedDuties(before, after []store.AgentHandle) {
 	}
 }
 
-// syncPresenceWithDuty sets an agent's presence by whether they are on shift now.
-func (tx *Tx) syncPresenceWithDuty(handle store.AgentHandle) {
+// syncPresenceWithShift sets an agent's presence by whether they are on shift now.
+func (tx *Tx) syncPresenceWithShift(handle store.AgentHandle) {
 	if agent, _ := tx.Agents.Get(handle); !agent.Removed {
 		_, on := shiftStatus(tx.State, handle)
 		tx.setShiftPresence(agent, on, on)

@@ -86,14 +86,14 @@ func TestAwayRequeueRunsInBatches(t *testing.T) {
 		agents[i], _ = h.state.Agents.ByID(agentID(i))
 	}
 	entries := 0
-	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
-		before := h.state.OpenCount(agents[1].Handle)
+	for due, ok := h.state.NextDueTime(); ok && due <= h.nowMs; due, ok = h.state.NextDueTime() {
+		before := h.state.OpenConversationCount(agents[1].Handle)
 		h.apply()
-		if entries++; h.state.OpenCount(agents[1].Handle)-before > StepsPerEntry {
+		if entries++; h.state.OpenConversationCount(agents[1].Handle)-before > StepsPerEntry {
 			t.Fatal("an entry did more than its steps")
 		}
 	}
-	if left := h.state.OpenCount(agents[0].Handle); left != 0 || entries < 2 {
+	if left := h.state.OpenConversationCount(agents[0].Handle); left != 0 || entries < 2 {
 		t.Errorf("%d are left with her after %d entries", left, entries)
 	}
 	losses := 0
@@ -115,7 +115,7 @@ func TestReturningAgentKeepsRemainingConversations(t *testing.T) {
 	h.mustApply(setAvailable(1), PutPresence{Agent: agentID(0), Status: "away"}, setAvailable(0))
 	h.apply()
 	agent, _ := h.state.Agents.ByID(agentID(0))
-	if h.state.OpenCount(agent.Handle) != 1 || h.timerCount() != 0 {
+	if h.state.OpenConversationCount(agent.Handle) != 1 || h.timerCount() != 0 {
 		t.Error("she was back before anything was given away, and lost it")
 	}
 }
@@ -134,8 +134,8 @@ func TestForgedPageTokenShowsNothing(t *testing.T) {
 	}
 }
 
-// TestPlanLimits: a year is the most, and in the millisecond of now is too late.
-func TestPlanLimits(t *testing.T) {
+// TestPlannedPresenceTimeLimits: a year is the most, and in the millisecond of now is too late.
+func TestPlannedPresenceTimeLimits(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
 	at := func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }

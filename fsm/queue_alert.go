@@ -42,7 +42,7 @@ func (tx *Tx) emitQueueAlert(team store.Team) {
 func OldestQueuedSince(s *store.State, attended bool) (sinceMs int64, ok bool) {
 	for q := range s.Queues.All() {
 		oldest, waits := s.Conversations.Ages.Next(store.QueueAgeKey{Team: q.Team})
-		if !waits || oldest.Team != q.Team || ok && oldest.SinceMs >= sinceMs || attended && !s.IsTeamAttended(q.Team) {
+		if !waits || oldest.Team != q.Team || ok && oldest.SinceMs >= sinceMs || attended && !s.HasMemberAtWork(q.Team) {
 			continue
 		}
 		sinceMs, ok = oldest.SinceMs, true
@@ -74,8 +74,8 @@ func (tx *Tx) markTeamUnstaffed(team store.Team, standIn store.AgentHandle) {
 	}
 }
 
-// markTeamStaffed ends the episode. It rereads the team, because callers hold stale rows.
-func (tx *Tx) markTeamStaffed(handle store.TeamHandle) {
+// endUnstaffedEpisode ends the episode. It rereads the team, because callers hold stale rows.
+func (tx *Tx) endUnstaffedEpisode(handle store.TeamHandle) {
 	if team, _ := tx.Teams.Get(handle); team.Unattended {
 		team.Unattended = false
 		tx.Teams.Put(team)

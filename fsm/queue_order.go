@@ -53,7 +53,7 @@ func (tx *Tx) assignmentAfterTransfer(was store.Assignment, team store.TeamHandl
 func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) store.Assignment {
 	if tx.Has(feature.StrictQueueOrder) && c.Status == store.StatusOpen {
 		next.QueueSeq = cmp.Or(next.QueueSeq, c.Assignment.QueueSeq, tx.Seq)
-		next.Company = companyFor(tx.State, c, next.Cause)
+		next.Company = reservationCompanyHashes(tx.State, c, next.Cause)
 	}
 	return next
 }
@@ -66,7 +66,7 @@ func (tx *Tx) reservedAssignment(c *store.Conversation, next store.Assignment) s
 // hasSharedLimits reports whether an assignment in team can keep the agent from taking a conversation
 // elsewhere. If not, the order across teams does not matter.
 func hasSharedLimits(s *store.State, team store.Team) bool {
-	return s.Has(feature.QueueOrderAcrossTeams) && (!s.HasNoLimits() || team.Rotation.OfferMs > 0 || hasAnyQueuedOverride(s))
+	return s.Has(feature.QueueOrderAcrossTeams) && (!s.HasNoCapacityLimits() || team.Rotation.OfferMs > 0 || hasAnyQueuedOverride(s))
 }
 
 // serveEarliest makes one assignment from the queues: c, for which ch is the choice in team, or a
@@ -89,7 +89,7 @@ func (tx *Tx) serveEarliest(team store.Team, c store.Conversation, ch turnPick, 
 		return
 	}
 	if tx.applyPendingContactJobs(c) || !team.Rotation.ExcludesByTag(c) && tx.tryAccountOwnerForQueued(team, c, trigger) ||
-		tx.swapForHeldBack(team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
+		tx.swapForHeldBackConversation(team, &c, store.AgentHandle(ch.Next.Agent), trigger) {
 		return
 	}
 	tx.removeFromQueue(&c, team)
@@ -116,7 +116,7 @@ func (tx *Tx) firstQueuedAhead(own store.Team, c *store.Conversation, agent stor
 			continue
 		}
 		team, _ := tx.Teams.Get(handle)
-		search, possible := searchEligible(tx.State, team, agent)
+		search, possible := newEligibleLineSearch(tx.State, team, agent)
 		if !possible || handle != own.Handle && !hasSharedLimits(tx.State, own) && !hasSharedLimits(tx.State, team) {
 			continue
 		}
@@ -157,11 +157,11 @@ func (tx *Tx) wouldOvertake(team store.Team, c store.Conversation, agent store.A
 // command has freed, before the queues are served. Only a policy override sees such a slot.
 func (tx *Tx) wouldTakeFreedSlot(c *store.Conversation, agent store.AgentHandle) bool {
 	return tx.Has(feature.QueueOrderAcrossTeams) && c.PolicyOverride() != store.PolicyOverride{} && tx.Queues.Len() > 0 &&
-		slices.ContainsFunc(tx.vacancies, func(v vacancy) bool { return v.Agent == agent })
+		slices.ContainsFunc(tx.vacancies, func(v freedSlot) bool { return v.Agent == agent })
 }
 
 // serveQueueLater marks a team's queue, if it has one, to be served at the end of the entry.
-func (tx *Tx) serveQueueLater(team store.TeamHandle) { tx.setUnserved(team, true) }
+func (tx *Tx) serveQueueLater(team store.TeamHandle) { tx.setQueueNeedsServing(team, true) }
 
 // serveQueueAfterTimer is serveQueueForAgent after a member's dwell time, rate window or drain
 // interval has ended. It first applies the agent's timers that are also due in other teams, so that

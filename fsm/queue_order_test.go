@@ -301,7 +301,9 @@ func TestLineSearchAgreesWithScan(t *testing.T) {
 		h.apply(h.item([]Command{PutPriority{id, new(uint8(random.IntN(3)))}, CloseConversation{id},
 			OpenConversation{ID: id + "+", Inbox: "i", Contact: "p", Requires: new(h.conversation(id).Requires)}}[i%3]))
 		agent, without := h.agentHandle(2+i%6), h.conversation(store.ConversationID(fmt.Sprint("q", random.IntN(300)))).Handle
-		takes := func(c *store.Conversation, agent store.AgentHandle) bool { return criteriaOf(h.state, c).allows(agent) }
+		takes := func(c *store.Conversation, agent store.AgentHandle) bool {
+			return assigneeCriteriaOf(h.state, c).allows(agent)
+		}
 		var got, want []store.ConversationID
 		seen := map[store.QueueLine]bool{}
 		for c := range h.state.Conversations.Queue(team.Handle) {
@@ -309,7 +311,7 @@ func TestLineSearchAgreesWithScan(t *testing.T) {
 				want, seen[line] = append(want, c.ID), true
 			}
 		}
-		lineSearch{team: team.Handle, agent: agent, without: without, canTake: takes}.forEachHead(h.state, func(c *store.Conversation) bool {
+		queueLineSearch{team: team.Handle, agent: agent, without: without, canTake: takes}.forEachHead(h.state, func(c *store.Conversation) bool {
 			got = append(got, c.ID)
 			return true
 		})

@@ -19,7 +19,7 @@ func (tx *Tx) serveReservations(agent store.AgentHandle, event store.EventType) 
 		switch {
 		case !ok:
 			return
-		case !tx.takeStep():
+		case !tx.spendBudgetStep():
 			tx.scheduleReservationReview(&c)
 			return
 		case done == nil:
@@ -138,10 +138,10 @@ func (tx *Tx) releaseObsoleteReservations(agent store.AgentHandle) {
 		at = next
 		c, _ := tx.Conversations.Get(at.Handle)
 		if !isReservationObsoleteFor(tx.State, &c, agent) {
-			tx.refreshCompany(c)
+			tx.refreshCompanyHashes(c)
 			continue
 		}
-		if !tx.takeStep() {
+		if !tx.spendBudgetStep() {
 			tx.Timers.Put(store.Timer{DueMs: tx.NowMs, Kind: store.TimerOwner, Agent: agent})
 			return
 		}
@@ -159,7 +159,7 @@ func (tx *Tx) releaseObsoleteAmong(agent store.AgentHandle, affected func() []st
 	for _, handle := range affected() {
 		switch c, _ := tx.Conversations.Get(handle); {
 		case c.Assignment.ReservedFor != agent || !isReservationObsolete(tx.State, &c):
-		case tx.takeStep():
+		case tx.spendBudgetStep():
 			tx.rerouteReservation(&c)
 		default:
 			tx.scheduleReservationReview(&c)
@@ -275,7 +275,7 @@ func (tx *Tx) reviewReservationsOf(contact store.ContactHandle) {
 			return
 		}
 		c, _ := tx.Conversations.Get(key.Handle)
-		if tx.refreshCompany(c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.ReservedFor != 0 {
+		if tx.refreshCompanyHashes(c); c.Assignment.Cause == store.CauseAccountOwnerAbsent && c.Assignment.ReservedFor != 0 {
 			tx.scheduleReservationReview(&c)
 		}
 	}
@@ -307,20 +307,20 @@ func (tx *Tx) reviewAccountReservations(row, old store.Contact) {
 	}
 }
 
-// companyFor returns Assignment.Company for c, which is reserved for a cause.
-func companyFor(s *store.State, c *store.Conversation, cause store.AssignmentCause) string {
+// reservationCompanyHashes returns Assignment.Company for c, which is reserved for a cause.
+func reservationCompanyHashes(s *store.State, c *store.Conversation, cause store.AssignmentCause) string {
 	if cause != store.CauseAccountOwnerAbsent && (cause != store.CauseOwnerWrapUp || s.Inboxes.ByCompany.Len() == 0) {
 		return ""
 	}
 	return s.ContactCompanyHashes(new(s.ContactOf(*c)))
 }
 
-// refreshCompany updates Assignment.Company after the contact or the company field has changed.
-func (tx *Tx) refreshCompany(c store.Conversation) {
+// refreshCompanyHashes updates Assignment.Company after the contact or the company field has changed.
+func (tx *Tx) refreshCompanyHashes(c store.Conversation) {
 	if !tx.Has(feature.NarrowReservationReview) || !c.IsReserved() {
 		return
 	}
-	if company := companyFor(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {
+	if company := reservationCompanyHashes(tx.State, &c, c.Assignment.Cause); company != c.Assignment.Company {
 		c.Assignment.Company = company
 		tx.Conversations.Put(c)
 	}

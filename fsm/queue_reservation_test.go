@@ -53,7 +53,7 @@ func TestReservationsAreServedInBatches(t *testing.T) {
 	for round := 0; ; round++ {
 		served := h.lastAssignedIDs()
 		order = append(order, served...)
-		due, more := h.state.NextDue()
+		due, more := h.state.NextDueTime()
 		more = more && due <= h.nowMs
 		if len(served) > StepsPerEntry || len(served) == 0 && more || round > 5 {
 			t.Fatalf("round %d gave her %d, and the next one is due: %v", round, len(served), more)
@@ -82,10 +82,10 @@ func TestReservationForAgentAtLimit(t *testing.T) {
 	}
 }
 
-// TestReservedAgain: what does not wait for an owner any more, and then waits for the
+// TestConversationReservedForOwnerAgain: what does not wait for an owner any more, and then waits for the
 // same agent as the default assignee of the inbox, comes to an end. So it does as
 // often as the inbox changes.
-func TestReservedAgain(t *testing.T) {
+func TestConversationReservedForOwnerAgain(t *testing.T) {
 	h := newOwnerHarness(t, 1)
 	toAgent := func(i int) Command {
 		return PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "default_assignee", Team: "t", Agent: agentID(i), WhenOwnerAbsent: "wait"}}

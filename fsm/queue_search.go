@@ -12,8 +12,8 @@ import (
 // goes through the heads of the lines in queue order, so that it can stop at the first match, and
 // passes the lines that do not match without reading their rows.
 
-// A lineSearch looks for the lines of a team's queue that an agent can take.
-type lineSearch struct {
+// A queueLineSearch looks for the lines of a team's queue that an agent can take.
+type queueLineSearch struct {
 	team    store.TeamHandle
 	agent   store.AgentHandle        // 0: any member
 	without store.ConversationHandle // treated as not queued
@@ -24,14 +24,14 @@ type lineSearch struct {
 	canTake func(c *store.Conversation, agent store.AgentHandle) bool
 }
 
-// unfilteredHeads is how many heads a search reads before it is worth building a lineFilter.
+// unfilteredHeads is how many heads a search reads before it is worth building a queueLineFilter.
 const unfilteredHeads = 4
 
 // forEachHead calls do with the heads that the agent can take, in queue order, until do returns
 // false. For any member, it may also pass heads that no member can take.
-func (q lineSearch) forEachHead(s *store.State, do func(*store.Conversation) bool) {
-	filter, read := lineFilter{lineSearch: q}, 0
-	s.Conversations.EachLineHead(q.team, q.without, func(head store.LineHead) bool {
+func (q queueLineSearch) forEachHead(s *store.State, do func(*store.Conversation) bool) {
+	filter, read := queueLineFilter{queueLineSearch: q}, 0
+	s.Conversations.EachLineHead(q.team, q.without, func(head store.QueueLineHead) bool {
 		if q.before.Handle != 0 && !head.Precedes(q.before) {
 			return false
 		}
@@ -44,7 +44,7 @@ func (q lineSearch) forEachHead(s *store.State, do func(*store.Conversation) boo
 }
 
 // first returns the first head that each would pass on.
-func (q lineSearch) first(s *store.State) (first store.Conversation, found bool) {
+func (q queueLineSearch) first(s *store.State) (first store.Conversation, found bool) {
 	q.forEachHead(s, func(c *store.Conversation) bool {
 		first, found = *c, true
 		return false
@@ -53,7 +53,7 @@ func (q lineSearch) first(s *store.State) (first store.Conversation, found bool)
 }
 
 // agents yields the agents for whom the search looks.
-func (q lineSearch) agents(s *store.State) iter.Seq[store.AgentHandle] {
+func (q queueLineSearch) agents(s *store.State) iter.Seq[store.AgentHandle] {
 	return func(yield func(store.AgentHandle) bool) {
 		if q.agent != 0 {
 			yield(q.agent)
@@ -68,23 +68,23 @@ func (q lineSearch) agents(s *store.State) iter.Seq[store.AgentHandle] {
 	}
 }
 
-// A lineFilter rules out lines by their heads' index entries. It asks once for each kind of line
+// A queueLineFilter rules out lines by their heads' index entries. It asks once for each kind of line
 // which agents could take it.
-type lineFilter struct {
-	lineSearch
-	byKind    map[store.LineKind][]store.AbilitySet
-	kind      store.LineKind     // of the previous head
-	abilities []store.AbilitySet // byKind[kind]
+type queueLineFilter struct {
+	queueLineSearch
+	byKind    map[store.QueueLineKind][]store.AbilitySet
+	kind      store.QueueLineKind // of the previous head
+	abilities []store.AbilitySet  // byKind[kind]
 }
 
-func (f *lineFilter) admits(s *store.State, head *store.LineHead) bool {
+func (f *queueLineFilter) admits(s *store.State, head *store.QueueLineHead) bool {
 	if f.byKind == nil || head.Kind != f.kind {
 		f.kind, f.abilities = head.Kind, f.abilitiesFor(s, head.Kind)
 	}
 	return slices.ContainsFunc(f.abilities, func(a store.AbilitySet) bool { return a.MayMeetRequirement(head) })
 }
 
-func (f *lineFilter) abilitiesFor(s *store.State, kind store.LineKind) []store.AbilitySet {
+func (f *queueLineFilter) abilitiesFor(s *store.State, kind store.QueueLineKind) []store.AbilitySet {
 	takers, known := f.byKind[kind]
 	if known {
 		return takers
@@ -96,23 +96,23 @@ func (f *lineFilter) abilitiesFor(s *store.State, kind store.LineKind) []store.A
 		}
 	}
 	if f.byKind == nil {
-		f.byKind = map[store.LineKind][]store.AbilitySet{}
+		f.byKind = map[store.QueueLineKind][]store.AbilitySet{}
 	}
 	f.byKind[kind] = takers
 	return takers
 }
 
-// searchEligible returns a search for what a member of team, or any member if agent is 0, can be
+// newEligibleLineSearch returns a search for what a member of team, or any member if agent is 0, can be
 // assigned now. It returns false if there can be nothing.
-func searchEligible(s *store.State, team store.Team, agent store.AgentHandle) (lineSearch, bool) {
+func newEligibleLineSearch(s *store.State, team store.Team, agent store.AgentHandle) (queueLineSearch, bool) {
 	eligible := func(agent store.AgentHandle) bool {
 		m, member := s.Members.Lookup(team.Handle, agent)
 		return member && m.Verdict == rotation.Eligible
 	}
 	if team.ByHand || !hasQueuedOverrides(s, team.Handle) && (agent != 0 && !eligible(agent) || !s.Members.HasEligible(team.Handle)) {
-		return lineSearch{}, false
+		return queueLineSearch{}, false
 	}
-	return lineSearch{team: team.Handle, agent: agent, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
+	return queueLineSearch{team: team.Handle, agent: agent, canTake: func(c *store.Conversation, agent store.AgentHandle) bool {
 		return (c.PolicyOverride() != store.PolicyOverride{} || eligible(agent)) && isEligibleFor(s, team, c, agent)
 	}}, true
 }

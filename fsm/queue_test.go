@@ -72,7 +72,7 @@ func TestQueueAlertFollowsOldestConversation(t *testing.T) {
 
 	var alerts []int64
 	for range 10 {
-		due, ok := h.state.NextDue()
+		due, ok := h.state.NextDueTime()
 		if !ok || due > start+30_000 {
 			break
 		}
@@ -202,9 +202,9 @@ func TestTimersAreDeletedWithMember(t *testing.T) {
 	}
 }
 
-// TestWaitingSince: what has waited longest is found among all teams, and where somebody
+// TestOldestQueuedSince: what has waited longest is found among all teams, and where somebody
 // has to be at work, an agent who is full is at work and one who is away is not.
-func TestWaitingSince(t *testing.T) {
+func TestOldestQueuedSince(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
 	want := func(what string, attended bool, sinceMs int64) {

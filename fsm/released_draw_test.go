@@ -96,7 +96,7 @@ func (d routingGenerator) command(t *rapid.T, me store.AgentID) Command {
 				&store.Requirement{Skills: []store.SkillNeed{{Skill: "law", Level: 3, Relax: []store.RelaxStep{{AfterSeconds: 20, Level: 1}}}}}))}
 	case roll < 42:
 		agent, _ := d.state.Agents.ByID(me)
-		if offer, open := d.state.Offers.OpenOfAgent(agent.Handle); open {
+		if offer, open := d.state.Offers.OpenOfferOfAgent(agent.Handle); open {
 			return anyOf[Command](d, AcceptOffer{offer.Handle}, DeclineOffer{Offer: offer.Handle})
 		}
 		for c := range d.state.Conversations.All() {

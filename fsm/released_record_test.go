@@ -46,7 +46,7 @@ func TestRecordLogs(t *testing.T) {
 		logs = append(logs, r.Logs...)
 		var names []string
 		var items []Item
-		eachVariant(t, logs, func(v variant) {
+		eachCommandVariant(t, logs, func(v variant) {
 			if it := v.item(); max(v.level, it.RequiredFeatureLevel()) == level {
 				names, items = append(names, v.name()), append(items, it)
 			}
@@ -85,7 +85,7 @@ func transcriptLogs(t *testing.T, level uint32, recorded []recordedLog) (logs []
 }
 
 // sampleLog returns the samples of the wire format that need exactly this level, and a comparison
-// of each such condition field. They let eachVariant reach every field.
+// of each such condition field. They let eachCommandVariant reach every field.
 func sampleLog(level uint32) recordedLog {
 	commands := slices.Clone(samples)
 	for _, name := range slices.Sorted(maps.Keys(laterSamples)) {

@@ -29,7 +29,7 @@ func TestReleasedValues(t *testing.T) {
 			accepted[name] = level
 		}
 	}
-	eachVariant(t, logs, func(v variant) {
+	eachCommandVariant(t, logs, func(v variant) {
 		if v.command.Validate() != nil {
 			return
 		}
@@ -66,10 +66,10 @@ type variant struct {
 func (v variant) name() string { return fmt.Sprintf("%s = %.60s", v.field, fmt.Sprint(v.value)) }
 func (v variant) item() Item   { return NewItem(v.command, "", "", store.IdempotencyKey{}) }
 
-// eachVariant varies each field of each kind of command, in the first command where it is set and in
+// eachCommandVariant varies each field of each kind of command, in the first command where it is set and in
 // the first where it is not. The variant is valid only during the call.
-func eachVariant(t *testing.T, logs []recordedLog, try func(variant)) {
-	words, seen := sourceWords(t), map[string]bool{}
+func eachCommandVariant(t *testing.T, logs []recordedLog, try func(variant)) {
+	words, seen := sourceStringLiterals(t), map[string]bool{}
 	for _, log := range logs {
 		for _, e := range log.Entries {
 			for _, it := range e.Items {
@@ -163,9 +163,9 @@ func valuesFor(field reflect.Value, words []string, accepts func(string) bool) (
 	return values
 }
 
-// sourceWords returns every string literal of the state machine that could be an enum value, so that
+// sourceStringLiterals returns every string literal of the state machine that could be an enum value, so that
 // a new one is tried without being listed anywhere.
-func sourceWords(t *testing.T) (words []string) {
+func sourceStringLiterals(t *testing.T) (words []string) {
 	literal := regexp.MustCompile(`[^:]"([a-z][a-z0-9_.]*)"`)
 	for _, directory := range []string{".", "store", "../rotation"} {
 		for _, path := range store.Must(filepath.Glob(directory + "/*.go")) {

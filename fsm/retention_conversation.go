@@ -82,7 +82,7 @@ const (
 
 // deleteExpiredConversations runs the next batch of a round, if it is due.
 func (tx *Tx) deleteExpiredConversations() {
-	if due, ok := tx.State.ConversationRetentionDue(); !ok || due > tx.NowMs {
+	if due, ok := tx.State.NextConversationRetentionRun(); !ok || due > tx.NowMs {
 		return
 	}
 	lifeMs := tx.Settings.Retention.LifetimeMs()
@@ -201,7 +201,7 @@ func (tx *Tx) storeTombstone(c store.Conversation) {
 func (tx *Tx) expireTombstones() {
 	for {
 		oldest, ok := tx.Tombstones.Ends.Next(store.TombstoneAgeKey{})
-		if !ok || oldest.Latest >= tx.Deleted.FirstRetained() || !tx.takeStep() {
+		if !ok || oldest.Latest >= tx.Deleted.FirstRetained() || !tx.spendBudgetStep() {
 			return
 		}
 		tx.Tombstones.Delete(oldest.Handle)

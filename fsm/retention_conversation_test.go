@@ -34,7 +34,7 @@ func (h *harness) runRetentionRound() (entries int) {
 		if h.state.RetentionProgress.Handle == 0 {
 			return entries
 		}
-		if due, ok := h.state.NextDue(); !ok || due > next || next != h.nowMs+retentionPauseMs {
+		if due, ok := h.state.NextDueTime(); !ok || due > next || next != h.nowMs+retentionPauseMs {
 			h.t.Fatalf("the next entry is due at %d, %v, and the round goes on at %d; it is %d", due, ok, next, h.nowMs)
 		}
 		h.nowMs = next
@@ -69,7 +69,7 @@ func TestPutRetention(t *testing.T) {
 		t.Errorf("put twice: %+v, and it was %+v", again, put)
 	}
 	h.mustApply(PutRetention{})
-	if _, due := h.state.ConversationRetentionDue(); due || h.state.Settings.Retention.ClosedDays != 0 {
+	if _, due := h.state.NextConversationRetentionRun(); due || h.state.Settings.Retention.ClosedDays != 0 {
 		t.Error("they are kept for ever, and an entry is due for them")
 	}
 }
@@ -207,9 +207,9 @@ func deletableIDs(s *store.State) (ids []store.ConversationID) {
 	return ids
 }
 
-// TestForgetArchived: where copies are to be kept, nothing goes by itself, and of what was copied
+// TestDeleteArchivedConversations: where copies are to be kept, nothing goes by itself, and of what was copied
 // goes what has not changed since and may still leave.
-func TestForgetArchived(t *testing.T) {
+func TestDeleteArchivedConversations(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
 	for _, id := range []store.ConversationID{"open", "b", "a", "tagged", "noted", "young"} {
@@ -224,7 +224,7 @@ func TestForgetArchived(t *testing.T) {
 	if kept := h.state.Settings.Retention; !kept.Archived {
 		t.Fatalf("copies are not meant when nothing is said: %+v", kept)
 	}
-	if _, due := h.state.ConversationRetentionDue(); due {
+	if _, due := h.state.NextConversationRetentionRun(); due {
 		t.Error("an entry is due for what the leader has to copy first")
 	}
 	h.nowMs += 7*store.DayMs - 1

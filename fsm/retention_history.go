@@ -100,10 +100,10 @@ func measureEntryRecords(data []byte, index uint64) (last store.RecordID, size i
 // records, while the chain hash covers all existing ones.
 func (tx *Tx) deleteExpiredRecords() {
 	for range store.DeleteBatchSize {
-		due, early, ok := tx.State.SurplusRecordsDue()
+		due, early, ok := tx.State.OversizeHistoryDeletionTime()
 		tooLarge := ok && (early || due <= tx.NowMs)
-		expiry, expires := tx.State.HistoryDue()
-		if !tooLarge && (!expires || expiry > tx.NowMs) || !tx.takeStep() {
+		expiry, expires := tx.State.NextHistoryRetentionTime()
+		if !tooLarge && (!expires || expiry > tx.NowMs) || !tx.spendBudgetStep() {
 			return
 		}
 		before := tx.Records

@@ -62,7 +62,7 @@ func TestRecordsAreBounded(t *testing.T) {
 		t.Fatalf("%d segments are forgotten on the day they were written", f.Segments)
 	}
 	wrote := h.nowMs
-	if due, ok := h.state.RecordsDue(); !ok || due != wrote+store.KeyLifetimeMs+1 {
+	if due, ok := h.state.NextRecordDeletionTime(); !ok || due != wrote+store.KeyLifetimeMs+1 {
 		t.Errorf("records are due at %d, %v, want %d", due, ok, wrote+store.KeyLifetimeMs+1)
 	}
 	all := slices.Collect(h.state.Records.From(store.RecordID{}))
@@ -93,7 +93,7 @@ func TestRecordsAreBounded(t *testing.T) {
 	if got := slices.Collect(view.Records.From(store.RecordID{})); len(got) != len(all) {
 		t.Errorf("a view made before has %d records, of %d", len(got), len(all))
 	}
-	if _, ok := h.state.RecordsDue(); ok {
+	if _, ok := h.state.NextRecordDeletionTime(); ok {
 		t.Error("something is due though the records are within their limit")
 	}
 }
@@ -153,7 +153,7 @@ func TestRecordDeletionRunsInBatches(t *testing.T) {
 	h.fillSegments(2*store.DeleteBatchSize + 4)
 	h.state.Settings.RecordBytes = 1
 	for want := uint64(store.DeleteBatchSize); want <= 2*store.DeleteBatchSize; want += store.DeleteBatchSize {
-		if due, ok := h.state.NextDue(); !ok || due != 0 {
+		if due, ok := h.state.NextDueTime(); !ok || due != 0 {
 			t.Fatalf("the next entry is due at %d, %v", due, ok)
 		}
 		h.apply()
@@ -197,7 +197,7 @@ func init() {
 
 // catchUpHistory applies entries while the state asks for one.
 func (h *harness) catchUpHistory() {
-	for due, ok := h.state.NextDue(); ok && due <= h.nowMs; due, ok = h.state.NextDue() {
+	for due, ok := h.state.NextDueTime(); ok && due <= h.nowMs; due, ok = h.state.NextDueTime() {
 		before := h.state.Deleted.Segments
 		if h.apply(); h.state.Deleted.Segments > before+store.DeleteBatchSize {
 			h.t.Fatalf("one entry deleted %d segments", h.state.Deleted.Segments-before)
@@ -265,7 +265,7 @@ func checkHistory(t *testing.T, s *store.State, written []store.Record) []store.
 	verifyChain(t, s)
 	kept := slices.Collect(s.Records.From(store.RecordID{}))
 	want := slices.DeleteFunc(written, func(rec store.Record) bool { return s.Settings.History.ExpiresMs(rec.TimeMs) <= s.NowMs })
-	if len(kept) < len(want) || !slices.EqualFunc(kept[:len(want)], want, store.SameRow) || kept[0].TimeMs < s.NowMs-7*store.DayMs-store.ExpiryStepMs {
+	if len(kept) < len(want) || !slices.EqualFunc(kept[:len(want)], want, store.IsSameRow) || kept[0].TimeMs < s.NowMs-7*store.DayMs-store.ExpiryStepMs {
 		t.Fatalf("%d records are kept from %s on, want %d and the new ones", len(kept), kept[0].ID, len(want))
 	}
 	texts, about := 0, 0

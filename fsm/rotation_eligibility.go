@@ -19,7 +19,7 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 	row := m
 	switch {
 	case agent.Pending || agent.Suspended || rotation.Judge(agent.Presence.Status, team.Rotation.AssignTo) != rotation.Eligible:
-		tx.Timers.Delete(row.SettledTimer())
+		tx.Timers.Delete(row.DwellTimer())
 		row.SettledMs = 0
 		tx.resetRateTimer(&row, team) // the rate window still matters for policy overrides
 	case tx.isInDwellTime(team, &row, agent):
@@ -33,7 +33,7 @@ func (tx *Tx) updateEligibility(team store.Team, m store.Member, agent store.Age
 	row.Verdict = tx.State.MemberVerdict(team, agent, row, store.PolicyOverride{})
 	row = tx.updateReturnCredit(team, m, row)
 	if row.Verdict.IsPresent() && !m.Verdict.IsPresent() {
-		tx.markTeamStaffed(team.Handle)
+		tx.endUnstaffedEpisode(team.Handle)
 	}
 	if row != m {
 		tx.Members.Put(row)
@@ -61,7 +61,7 @@ func (tx *Tx) recheckMember(t store.Timer, trigger store.EventType) {
 // isEligibleFor reports whether the agent is eligible for c. Unless c has a policy override, the
 // caller must have checked the agent's stored verdict.
 func isEligibleFor(s *store.State, team store.Team, c *store.Conversation, agent store.AgentHandle) bool {
-	if c.WasOffered(agent) || !criteriaOf(s, c).allowsWithCapacity(agent) {
+	if c.WasOffered(agent) || !assigneeCriteriaOf(s, c).allowsWithCapacity(agent) {
 		return false
 	}
 	if c.PolicyOverride() == (store.PolicyOverride{}) {
@@ -161,8 +161,8 @@ type assigneeCriteria struct {
 	isAtCapacity func(agent store.AgentHandle) bool // reports whether an agent is at the inbox's capacity; nil if there is no limit
 }
 
-// criteriaOf returns the demand of a conversation. All sources of demands are combined here.
-func criteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
+// assigneeCriteriaOf returns the demand of a conversation. All sources of demands are combined here.
+func assigneeCriteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
 	serving, requires := servingInbox(s, *c), c.EffectiveRequirement()
 	d := assigneeCriteria{state: s, isAtCapacity: atCapacityFunc(s, c, serving)}
 	if requires.IsZero() && !serving.RestrictsAgents() {
@@ -170,15 +170,15 @@ func criteriaOf(s *store.State, c *store.Conversation) assigneeCriteria {
 	}
 	needs := requires.Parts()
 	if serving.RestrictsAgents() {
-		needs = append(needs, needOfInbox(s, serving))
+		needs = append(needs, inboxListCriterion(s, serving))
 	}
 	store.SortRequirementParts(needs)
 	d.text, d.needs = store.FormatRequirementParts(needs), needs
 	return d
 }
 
-// needOfInbox returns the need that the assignee is allowed by the inbox's lists.
-func needOfInbox(s *store.State, inbox store.Inbox) store.RequirementPart {
+// inboxListCriterion returns the need that the assignee is allowed by the inbox's lists.
+func inboxListCriterion(s *store.State, inbox store.Inbox) store.RequirementPart {
 	return store.RequirementPart{Name: "inbox", Value: string(inbox.ID), Verdict: rotation.NoAccess, Met: func(a *store.Agent) bool { return s.InboxAllowsAgent(inbox, a.Handle) }}
 }
 

@@ -22,7 +22,7 @@ func (tx *Tx) addToTotal(handle store.TeamHandle, d *store.Decision) {
 	if !member {
 		return
 	}
-	m.Total = tx.State.TeamScoreboard(team).TotalOf(m)
+	m.Total = tx.State.TeamTotalsReader(team).TotalOf(m)
 	m.Total.Count++
 	if offer, _ := tx.Offers.Get(tx.offer); !d.UsedCredit() && (d.Kind != store.DecidedOffer || offer.Credit == 0) {
 		m.Total.Level++
@@ -54,7 +54,7 @@ func (tx *Tx) resetTotalsIfChanged(old, row store.Team) {
 // withTurnCounted returns m with one more turn in their level, if the team keeps totals.
 func withTurnCounted(s *store.State, team store.Team, m store.Member) store.Member {
 	if team.Rotation.Strategy == store.FewestGiven {
-		m.Total = s.TeamScoreboard(team).TotalOf(m)
+		m.Total = s.TeamTotalsReader(team).TotalOf(m)
 		m.Total.Level++
 	}
 	return m
@@ -94,25 +94,25 @@ func (ch *turnPick) markFewestGiven() {
 //   - leaving a team keeps a member's counts (saveFormerMemberCounts);
 //   - only a missed turn earns a credit on return (markMissedTurns);
 //   - a peer starts no colleague's wrap-up (startWrapUp) and adds nothing to their total (addQuotaNotes);
-//   - a peer withdraws no colleague's offer where only supervisors reassign (rejectPeerAction);
+//   - a peer withdraws no colleague's offer where only supervisors reassign (rejectActionAffectingColleagues);
 //   - an owner whom an agent chose owns no account where only supervisors reassign (ownerChosenByAgent).
 
-// actingPeer returns the caller if they are an agent with no authority over the team's other
+// callerIfPlainMember returns the caller if they are an agent with no authority over the team's other
 // members, and otherwise 0.
-func (tx *Tx) actingPeer(team store.Team) store.AgentHandle {
-	if by := tx.caller().Agent; isPeer(tx.State, team, by) {
+func (tx *Tx) callerIfPlainMember(team store.Team) store.AgentHandle {
+	if by := tx.caller().Agent; isPlainTeamMember(tx.State, team, by) {
 		return by.Handle
 	}
 	return 0
 }
 
-func isPeer(s *store.State, team store.Team, by store.Agent) bool {
+func isPlainTeamMember(s *store.State, team store.Team, by store.Agent) bool {
 	return s.Has(feature.PeerActionsLimited) && by.Handle != 0 && by.Handle != store.NoAgent && by.Kind != store.Bot && by.Role == store.RoleAgent && !store.SupervisesTeam(team, by)
 }
 
 // isCalledByPeerOf reports whether the caller is a peer other than the agent.
 func (tx *Tx) isCalledByPeerOf(team store.Team, agent store.AgentHandle) bool {
-	peer := tx.actingPeer(team)
+	peer := tx.callerIfPlainMember(team)
 	return peer != 0 && peer != agent
 }
 
@@ -133,13 +133,13 @@ func (tx *Tx) addQuotaNotes(d *store.Decision, c *store.Conversation) {
 	if evens && team.Rotation.Totals.CountsDecision(d) && (slices.Contains(c.FormerAssignees, d.Assignee) || !d.IsAutomatic() && tx.isCalledByPeerOf(team, d.Assignee)) {
 		d.Notes = append(d.Notes, store.NotInTotal)
 	}
-	if agent, _ := tx.Agents.Get(d.Assignee); agent.Limits.BindsManual && team.Rate.LimitFor(d.Assignee) > 0 && tx.isClaim(d) {
+	if agent, _ := tx.Agents.Get(d.Assignee); agent.Limits.BindsManual && team.Rate.LimitFor(d.Assignee) > 0 && tx.isClaimOrSelfAssignment(d) {
 		d.Notes = append(d.Notes, store.ClaimUsesQuota)
 	}
 }
 
-// isClaim reports whether d is a claim, or an agent's assignment to themself.
-func (tx *Tx) isClaim(d *store.Decision) bool {
+// isClaimOrSelfAssignment reports whether d is a claim, or an agent's assignment to themself.
+func (tx *Tx) isClaimOrSelfAssignment(d *store.Decision) bool {
 	if d.Kind != store.DecidedManual && d.Kind != store.DecidedTransfer {
 		return d.Kind == store.DecidedClaim
 	}
@@ -153,13 +153,13 @@ func (tx *Tx) ownerChosenByAgent(row, old store.Contact) bool {
 	switch {
 	case row.Owner == 0:
 		return false
-	case tx.actingPeer(store.Team{}) == 0:
+	case tx.callerIfPlainMember(store.Team{}) == 0:
 		return old.OwnerByAgent && row.Owner == old.Owner
 	case row.Owner != old.Owner || old.OwnerByAgent:
 		return true
 	}
 	before := tx.State.AccountMemberships(&old, nil)
-	return slices.ContainsFunc(tx.State.AccountMemberships(&row, nil), func(m store.AccountMembership) bool { return !slices.ContainsFunc(before, m.SameAccount) })
+	return slices.ContainsFunc(tx.State.AccountMemberships(&row, nil), func(m store.AccountMembership) bool { return !slices.ContainsFunc(before, m.IsSameAccount) })
 }
 
 // saveFormerMemberCounts stores what a leaving member must not lose by rejoining.
@@ -210,7 +210,7 @@ func (tx *Tx) restoreFormerMemberCounts(team store.Team, m store.Member) store.M
 // twice in one lap; PutMember therefore debits one turn.
 func (tx *Tx) rejoinsMidLap(team store.Team, agent store.AgentHandle) bool {
 	former, found := tx.FormerMembers.Lookup(team.Handle, agent)
-	if !found || len(team.Weights) == 0 || tx.actingPeer(team) != agent {
+	if !found || len(team.Weights) == 0 || tx.callerIfPlainMember(team) != agent {
 		return false
 	}
 	for cursor := range tx.Cursors.OfTeam(team.Handle) {

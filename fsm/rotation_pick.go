@@ -44,12 +44,12 @@ func pickNextExcept(s *store.State, team store.Team, c *store.Conversation, excl
 	if s.Members.Skipping.Len() == 0 {
 		return ch
 	}
-	return pickPastSkips(s, team, c, excluded, ch)
+	return pickAfterPlannedSkips(s, team, c, excluded, ch)
 }
 
 // pickNextSkipping is like pickNextExcept, but treats the agents in out as skipping this turn.
 func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, out []uint32) turnPick {
-	demand := criteriaOf(s, c)
+	demand := assigneeCriteriaOf(s, c)
 	team = c.PolicyOverride().ApplyTo(team)
 	ch := turnPick{kind: store.DecidedRotation, cursor: cursorFor(s, team, c, demand)}
 	if team.Rotation.Strategy == store.LeastOpen {
@@ -91,7 +91,7 @@ func pickNextSkipping(s *store.State, team store.Team, c *store.Conversation, ex
 
 // cursorOf returns the cursor of the ring that serves c, or a new cursor if none is stored.
 func cursorOf(s *store.State, team store.Team, c *store.Conversation) store.Cursor {
-	return cursorFor(s, team, c, criteriaOf(s, c))
+	return cursorFor(s, team, c, assigneeCriteriaOf(s, c))
 }
 
 // cursorFor is cursorOf for a caller that already has the demand of c.
@@ -122,7 +122,7 @@ func (tx *Tx) consumeTurn(team store.Team, ch turnPick) {
 		tx.Members.Put(m)
 		cursor.Rank = m.Rank
 	}
-	tx.Cursors.PutAdvanced(cursor)
+	tx.Cursors.PutAfterTurn(cursor)
 }
 
 // afterJoins exceeds every position, so a member who takes a turn ranks after members who join
@@ -145,21 +145,21 @@ type turnCandidate struct {
 	balance int64
 }
 
-// A waitOrder orders a team's claimants by balance, then by their last turn, then by the ring.
-type waitOrder struct {
+// A longestWaitOrder orders a team's claimants by balance, then by their last turn, then by the ring.
+type longestWaitOrder struct {
 	members store.Members
 	team    store.TeamHandle
 }
 
-func (o *waitOrder) compare(a, b turnCandidate) int {
+func (o *longestWaitOrder) compare(a, b turnCandidate) int {
 	if a.balance != b.balance {
 		return cmp.Compare(b.balance, a.balance)
 	}
 	return cmp.Or(o.members.LookupRef(o.team, a.agent).LastTurn.Compare(o.members.LookupRef(o.team, b.agent).LastTurn), cmp.Compare(a.order, b.order))
 }
 
-// turnPicking returns the turn that picks next. It sorts only the skipped members that a turn lists.
-func (o *waitOrder) turnPicking(claimants []turnCandidate, next turnCandidate) rotation.Turn {
+// buildTurn returns the turn that picks next. It sorts only the skipped members that a turn lists.
+func (o *longestWaitOrder) buildTurn(claimants []turnCandidate, next turnCandidate) rotation.Turn {
 	listed := make([]turnCandidate, 0, rotation.PassedOverLimit+1)
 	var counted [256]uint32
 	for _, c := range claimants {
@@ -201,7 +201,7 @@ func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox sto
 		ch.Turn = rotation.RoundRobin(ring, rotation.Key{}) // lists the skipped members from the top
 		return
 	}
-	ch.usesSharedRing = !s.Cursors.HasRoom(ch.cursor)
+	ch.usesSharedRing = !s.Cursors.HasRoomForRestrictedCursor(ch.cursor)
 	weighted := team.Rotation.Strategy == store.Weighted
 	var shared store.Cursor
 	if ch.usesSharedRing || weighted { // waiting times ignore weights
@@ -211,7 +211,7 @@ func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox sto
 	if team.Rotation.Strategy.PicksLowest() {
 		score = s.ScoreFunc(team, inbox)
 	}
-	order, claimants := waitOrder{s.Members, team.Handle}, make([]turnCandidate, 0, team.Members)
+	order, claimants := longestWaitOrder{s.Members, team.Handle}, make([]turnCandidate, 0, team.Members)
 	var next turnCandidate
 	var nextKey rotation.Key
 	for seat := range ring.After(from) {
@@ -229,7 +229,7 @@ func (ch *turnPick) pickByLongestWait(s *store.State, team store.Team, inbox sto
 		}
 		claimants = append(claimants, c)
 	}
-	ch.Turn = order.turnPicking(claimants, next)
+	ch.Turn = order.buildTurn(claimants, next)
 	if ch.Next = nextKey; weighted {
 		ch.Slot = rotation.Slot{Of: uint32(next.weight)}
 	}

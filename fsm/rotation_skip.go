@@ -104,9 +104,9 @@ func (c UnskipTurn) isAllowed(tx *Tx, by store.Agent) bool {
 func (c SkipTurn) target(s *store.State) Target   { return ResortRotation{c.Team}.target(s) }
 func (c UnskipTurn) target(s *store.State) Target { return ResortRotation{c.Team}.target(s) }
 
-// pickPastSkips passes the turn on until it reaches a member who is not skipping. If there is none,
+// pickAfterPlannedSkips passes the turn on until it reaches a member who is not skipping. If there is none,
 // the first choice stands.
-func pickPastSkips(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, first turnPick) turnPick {
+func pickAfterPlannedSkips(s *store.State, team store.Team, c *store.Conversation, excluded store.AgentHandle, first turnPick) turnPick {
 	skips := func(agent uint32) bool {
 		m, _ := s.Members.Lookup(team.Handle, store.AgentHandle(agent))
 		return m.Skips

@@ -13,13 +13,13 @@ import (
 )
 
 func TestNewRingStartsWithLongestWait(t *testing.T) {
-	setup := givenThree + teamLine("t", "abc", "")
+	setup := givenThree + teamTranscriptLine("t", "abc", "")
 	for _, id := range []string{"x", "y", "z"} {
 		setup += fmt.Sprintf(`> inbox.put {"id":%q,"name":"I","access":[{"agent":"a"},{"agent":"b"},{"agent":"c"}],"assignment":{"mode":"rotation","team":"t"}}`+"\n", id)
 	}
-	requireChangedAtLevel6(t, "access lists", setup+openLine("x", "x", 0)+openLine("y", "y", 0)+openLine("z", "z", 0), "x:a y:a z:a", "x:a y:b z:c")
+	requireChangedAtLevel6(t, "access lists", setup+openTranscriptLine("x", "x", 0)+openTranscriptLine("y", "y", 0)+openTranscriptLine("z", "z", 0), "x:a y:a z:a", "x:a y:b z:c")
 	requireChangedAtLevel6(t, "between unrestricted turns",
-		setup+openLine("c1", "t", 0)+openLine("x", "x", 0)+openLine("c2", "t", 0)+openLine("c3", "t", 0)+openLine("y", "y", 0)+openLine("x2", "x", 0),
+		setup+openTranscriptLine("c1", "t", 0)+openTranscriptLine("x", "x", 0)+openTranscriptLine("c2", "t", 0)+openTranscriptLine("c3", "t", 0)+openTranscriptLine("y", "y", 0)+openTranscriptLine("x2", "x", 0),
 		"c1:a x:a c2:b c3:c y:a x2:b", "c1:a x:b c2:b c3:c y:a x2:c")
 }
 
@@ -111,7 +111,7 @@ func TestSkipInSharedRing(t *testing.T) {
 	}
 }
 
-func rotationLimits() []limitCase {
+func rotationLimitCases() []sizeLimitCase {
 	tags := func(n int) (list []string) {
 		for i := range n {
 			list = append(list, fmt.Sprint("tag", i))
@@ -129,17 +129,17 @@ func rotationLimits() []limitCase {
 	for range store.MaxFallbackSteps {
 		beyond += "/then"
 	}
-	return []limitCase{
-		newLimitCase("tags", store.MaxTags, func(n int) Command {
+	return []sizeLimitCase{
+		newSizeLimitCase("tags", store.MaxTags, func(n int) Command {
 			return OpenConversation{ID: "c-tags", Inbox: "i", Contact: "p", Tags: tags(n)}
 		}, "/tags", "too_many"),
-		newLimitCase("message tags", store.MaxTags, func(n int) Command {
+		newSizeLimitCase("message tags", store.MaxTags, func(n int) Command {
 			return ReceiveMessage{Inbox: "i", ID: "m-tags", From: store.Sender{Address: "+7"}, MintedContact: "p-7", MintedID: "m7", Tags: tags(n)}
 		}, "/tags", "too_many"),
-		newLimitCase("excluded tags", store.MaxTags, func(n int) Command {
+		newSizeLimitCase("excluded tags", store.MaxTags, func(n int) Command {
 			return PutTeam{ID: "t-tags", Name: "T", Rotation: &store.RotationSettings{ExcludeTags: tags(n)}}
 		}, "/rotation/exclude_tags", "too_many"),
-		newLimitCase("fallback steps", store.MaxFallbackSteps, func(n int) Command {
+		newSizeLimitCase("fallback steps", store.MaxFallbackSteps, func(n int) Command {
 			return PutTeam{ID: "t-steps", Name: "T", Rotation: &store.RotationSettings{Fallback: chain(n)}}
 		}, beyond, "too_many"),
 	}
@@ -223,7 +223,7 @@ func testRefundLimit(t *testing.T, level uint32, limit int) {
 	batch = batch[:0]
 	for rec := range h.state.Records.From(store.RecordID{}) {
 		if rec.Decision != nil {
-			batch = append(batch, RefundDecision{Decision: rec.ID.String(), Reason: wideText(store.MaxReasonRunes)})
+			batch = append(batch, RefundDecision{Decision: rec.ID.String(), Reason: fourByteRuneText(store.MaxReasonRunes)})
 		}
 	}
 	last := batch[len(batch)-1]
@@ -231,7 +231,7 @@ func testRefundLimit(t *testing.T, level uint32, limit int) {
 	if r := h.mustReject(last); r.Reason != store.TooManyRefunds {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	if r := h.mustReject(RefundDecision{Decision: "1.0", Reason: wideText(store.MaxReasonRunes + 1)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/reason" {
+	if r := h.mustReject(RefundDecision{Decision: "1.0", Reason: fourByteRuneText(store.MaxReasonRunes + 1)}); len(r.Fields) != 1 || r.Fields[0].Pointer != "/reason" {
 		t.Errorf("a long reason is refused for %s %+v", r.Reason, r.Fields)
 	}
 	h.mustApply(openCommand("takes-one"))

@@ -51,10 +51,10 @@ func (tx *Tx) routeDuringOfficeHours(c *store.Conversation, inbox store.Inbox, e
 	owner := ownerOf(tx.State, contact)
 	switch {
 	case tx.tryExplicitDestination(c, event):
-	case tx.tryFirstWriter(c, inbox, event):
-	case owner != 0 && (event != store.ConversationReopened || !tx.isReopenerBarred(*c, owner)) && tx.tryContactOwner(c, inbox, owner, event):
-	case inbox.SameCompany != nil && tx.tryAccountOwner(c, inbox, event):
-	case inbox.Rules.LastAssignee && tx.tryLastAssignee(c, inbox, event):
+	case tx.tryAssignToFirstWriter(c, inbox, event):
+	case owner != 0 && (event != store.ConversationReopened || !tx.isReopenerBarred(*c, owner)) && tx.tryAssignToContactOwner(c, inbox, owner, event):
+	case inbox.SameCompany != nil && tx.tryAssignToAccountOwner(c, inbox, event):
+	case inbox.Rules.LastAssignee && tx.tryAssignToLastAssignee(c, inbox, event):
 	case inbox.Mode == store.ModeRotation && inbox.Rules.HoldUnknown && !contact.Known:
 		tx.leaveUnassigned(c, inbox.Team, store.CauseUnknownSender, event)
 	case inbox.Mode == store.ModeRotation && inbox.Rules.KnownWithoutOwner == store.KnownToTeamInbox && contact.Known && owner == 0:
@@ -87,7 +87,7 @@ func (tx *Tx) routeToDefaultAssignee(c *store.Conversation, inbox store.Inbox, e
 	switch {
 	case direct.failedChecks(tx.State)&checkNotExcluded != 0:
 		tx.leaveUnassigned(c, inbox.Team, store.CauseAgentExcluded, event)
-	case tx.tryDeputy(c, inbox, agent, event):
+	case tx.tryAssignToDeputy(c, inbox, agent, event):
 	case direct.failedChecks(tx.State)&checkNotSuspended != 0:
 		tx.leaveUnassigned(c, inbox.Team, store.CauseAgentSuspended, event)
 	case direct.failedChecksInOrder(tx) != 0:
@@ -160,14 +160,14 @@ func (tx *Tx) tryExplicitDestination(c *store.Conversation, event store.EventTyp
 	return true
 }
 
-// tryLastAssignee assigns c to the assignee of the contact's last conversation in the inbox, if
+// tryAssignToLastAssignee assigns c to the assignee of the contact's last conversation in the inbox, if
 // that agent is eligible now.
-func (tx *Tx) tryLastAssignee(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
+func (tx *Tx) tryAssignToLastAssignee(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
 	last, ok := tx.lastAssignee(*c)
 	if !ok {
 		return false
 	}
-	if !tx.isAvailableForTeam(inbox.Team, last) && tx.tryDeputy(c, inbox, last, event) {
+	if !tx.isAvailableForTeam(inbox.Team, last) && tx.tryAssignToDeputy(c, inbox, last, event) {
 		return true
 	}
 	direct := directAssignment{route: routeLastAssignee, conversation: c, team: inbox.Team, agent: last}
@@ -231,7 +231,7 @@ func (tx *Tx) reopen(c *store.Conversation) {
 		next.State, next.SinceMs = store.StateAssigned, tx.NowMs
 		tx.setAssignment(c, next,
 			store.Decision{Kind: store.DecidedLastAssignee, Trigger: store.ConversationReopened, PreviousAssignee: next.Assignee}, store.ConversationReopened)
-	case tx.tryReopener(c):
+	case tx.tryAssignToReopener(c):
 	default:
 		tx.route(c, inbox, store.ConversationReopened)
 	}
@@ -313,10 +313,10 @@ func (tx *Tx) deferToRules(c *store.Conversation, inbox store.Inbox, event store
 	}
 	left := *c // c as the rules will see it
 	left.Assignment = store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: tx.NowMs, Team: inbox.Team}
-	about := store.ConditionContext{State: tx.State, Conversation: &left, Contact: tx.State.ContactOf(*c)}
+	facts := store.ConditionContext{State: tx.State, Conversation: &left, Contact: tx.State.ContactOf(*c)}
 	var missed []store.UnmatchedRule
 	for _, on := range tx.triggersOf(c, event) {
-		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact}, about)
+		rule, before, ok := matchRuleWithFacts(tx.State, triggerFiring{triggerName: on, conversation: c.Handle, contact: c.Contact}, facts)
 		missed = append(missed, before...)
 		missed = missed[:min(len(missed), MaxMissed)]
 		if ok {

@@ -11,16 +11,16 @@ import (
 // each route checks, and failedChecks is the only function that runs those checks. For the
 // members of a rotation, see rotation_eligibility.go.
 
-// An agentChecks is a set of conditions that a named agent can fail.
-type agentChecks uint16
+// An agentCheckSet is a set of conditions that a named agent can fail.
+type agentCheckSet uint16
 
 const (
-	checkAccess      agentChecks = 1 << iota // is on the inbox's access list, or is an admin
-	checkAdminAccess                         // is on that list, if an admin
-	checkInboxMember                         // passes the inbox's members list
-	checkTeamMember                          // is a member of the conversation's team, if it has one
-	checkNotExcluded                         // is not in the conversation's requires.not
-	checkSkills                              // has the required language, region and skills
+	checkAccess      agentCheckSet = 1 << iota // is on the inbox's access list, or is an admin
+	checkAdminAccess                           // is on that list, if an admin
+	checkInboxMember                           // passes the inbox's members list
+	checkTeamMember                            // is a member of the conversation's team, if it has one
+	checkNotExcluded                           // is not in the conversation's requires.not
+	checkSkills                                // has the required language, region and skills
 	checkOnboarded
 	checkAvailable // the team's rotation accepts their status, and they have no open offer
 	checkCapacity
@@ -33,11 +33,11 @@ const (
 	checkLimits     = checkCapacity | checkQuota | checkWrapUp
 )
 
-// A directRoute is a way for a conversation to reach a named agent.
-type directRoute uint8
+// A directAssignmentKind is a way for a conversation to reach a named agent.
+type directAssignmentKind uint8
 
 const (
-	routeOwner directRoute = iota
+	routeOwner directAssignmentKind = iota
 	routeAccountOwner
 	routeNewOwner // the contact's owner has changed, and its conversations follow
 	routeLastAssignee
@@ -56,9 +56,9 @@ const (
 
 // routeChecks is a row of directRoutes. A route waives every check that is in neither set.
 type routeChecks struct {
-	always   agentChecks
-	optional agentChecks // a setting decides; see directAssignment.waiveOptional
-	mayHold  bool        // the agent may have the conversation already, so limits that it counts towards are ignored
+	always   agentCheckSet
+	optional agentCheckSet // a setting decides; see directAssignment.waiveOptional
+	mayHold  bool          // the agent may have the conversation already, so limits that it counts towards are ignored
 }
 
 // directRoutes is the table in the manual's section "Checks for a named agent". A test compares them.
@@ -81,7 +81,7 @@ var directRoutes = [directRouteCount]routeChecks{
 
 // A directAssignment is a proposal to give a conversation to a named agent.
 type directAssignment struct {
-	route         directRoute
+	route         directAssignmentKind
 	conversation  *store.Conversation
 	inbox         *store.Inbox     // whose access list applies; nil: the serving inbox
 	team          store.TeamHandle // in which the agent would have the conversation
@@ -91,7 +91,7 @@ type directAssignment struct {
 
 // failedChecks returns the checks of the route that the agent fails. The agent may take the
 // conversation if there are none.
-func (a directAssignment) failedChecks(s *store.State) agentChecks {
+func (a directAssignment) failedChecks(s *store.State) agentCheckSet {
 	required := directRoutes[a.route].always | checkNotSuspended
 	if !a.waiveOptional {
 		required |= directRoutes[a.route].optional
@@ -102,7 +102,7 @@ func (a directAssignment) failedChecks(s *store.State) agentChecks {
 
 // failedChecksInOrder is failedChecks for a conversation that must not take a slot from a queued
 // one. If the agent passes, it serves those first and checks the limits again.
-func (a directAssignment) failedChecksInOrder(tx *Tx) agentChecks {
+func (a directAssignment) failedChecksInOrder(tx *Tx) agentCheckSet {
 	failed := a.failedChecks(tx.State)
 	if failed == 0 && !legacyIgnoresQueue(tx.State, a.route) && tx.yieldToHeldBack(a.team, a.conversation, a.agent) {
 		return a.failedChecks(tx.State) & checkLimits
@@ -111,7 +111,7 @@ func (a directAssignment) failedChecksInOrder(tx *Tx) agentChecks {
 }
 
 // failedStaticChecks runs the checks that depend only on configuration.
-func (a directAssignment) failedStaticChecks(s *store.State, required agentChecks) (failed agentChecks) {
+func (a directAssignment) failedStaticChecks(s *store.State, required agentCheckSet) (failed agentCheckSet) {
 	serving := servingInbox(s, *a.conversation)
 	agent, _ := s.Agents.Get(a.agent)
 	if !s.AgentHasAccess(*cmp.Or(a.inbox, &serving), a.agent) {
@@ -123,13 +123,13 @@ func (a directAssignment) failedStaticChecks(s *store.State, required agentCheck
 	return failed | failIf(!s.InboxAllowsAgent(serving, a.agent), checkInboxMember) |
 		failIf(a.team != 0 && !member, checkTeamMember) |
 		failIf(s.ExcludesAgent(a.conversation, a.agent), checkNotExcluded) |
-		failIf(required&checkSkills != 0 && !criteriaOf(s, a.conversation).allows(a.agent), checkSkills) |
+		failIf(required&checkSkills != 0 && !assigneeCriteriaOf(s, a.conversation).allows(a.agent), checkSkills) |
 		failIf(agent.Pending, checkOnboarded) | failIf(agent.Suspended, checkNotSuspended)
 }
 
 // failedPresenceChecks checks availability. A member's verdict may name a limit that the route
 // waives.
-func (a directAssignment) failedPresenceChecks(s *store.State, required agentChecks) agentChecks {
+func (a directAssignment) failedPresenceChecks(s *store.State, required agentCheckSet) agentCheckSet {
 	if required&checkAvailable == 0 || isAvailableIn(s, a.team, a.agent) {
 		return 0
 	}
@@ -141,8 +141,8 @@ func (a directAssignment) failedPresenceChecks(s *store.State, required agentChe
 	return failIf(limit&^directRoutes[a.route].always == 0, checkAvailable)
 }
 
-func (a directAssignment) failedLimitChecks(s *store.State, required agentChecks) (failed agentChecks) {
-	if required&checkLimits == 0 || s.HasNoLimits() {
+func (a directAssignment) failedLimitChecks(s *store.State, required agentCheckSet) (failed agentCheckSet) {
+	if required&checkLimits == 0 || s.HasNoCapacityLimits() {
 		return 0
 	}
 	c, mayHold := a.conversation, directRoutes[a.route].mayHold
@@ -158,7 +158,7 @@ func (a directAssignment) failedLimitChecks(s *store.State, required agentChecks
 	return failed | failIf(member && s.IsRateLimited(m), checkQuota) | failIf(s.IsInWrapUp(a.agent), checkWrapUp)
 }
 
-func failIf(condition bool, check agentChecks) agentChecks {
+func failIf(condition bool, check agentCheckSet) agentCheckSet {
 	if condition {
 		return check
 	}

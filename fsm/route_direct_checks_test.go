@@ -133,7 +133,7 @@ var directRouteCases = [directRouteCount]struct {
 // directCheckCases makes z fail each check, and no other.
 var directCheckCases = []struct {
 	column string // in the manual
-	check  agentChecks
+	check  agentCheckSet
 	fail   func(*directRouteFixture)
 }{
 	{"Access list", checkAccess, func(s *directRouteFixture) { s.inbox.Access = []RosterEntry{{Agent: "ann"}, {Agent: "bob"}} }},
@@ -160,8 +160,8 @@ var directCheckCases = []struct {
 	}},
 }
 
-// reachesDirectly reports whether z gets the conversation without a turn.
-func reachesDirectly(t *testing.T, level uint32, route directRoute, strict bool, check agentChecks, fail func(*directRouteFixture)) bool {
+// isAssignedWithoutTurn reports whether z gets the conversation without a turn.
+func isAssignedWithoutTurn(t *testing.T, level uint32, route directAssignmentKind, strict bool, check agentCheckSet, fail func(*directRouteFixture)) bool {
 	s := newDirectRouteFixture(t, level, strict)
 	if check == checkNotExcluded {
 		s.requires.Not = []store.AgentID{"z"}
@@ -213,12 +213,12 @@ func TestDirectRoutesMakeTheirChecks(t *testing.T) {
 				t.Errorf("directRoutes has %+v, but the manual says %+v", row, documented)
 			}
 			for _, strict := range []bool{false, true} {
-				if !reachesDirectly(t, store.MaxFeatureLevel, route, strict, 0, func(*directRouteFixture) {}) {
+				if !isAssignedWithoutTurn(t, store.MaxFeatureLevel, route, strict, 0, func(*directRouteFixture) {}) {
 					t.Fatal("an agent who passes every check does not get the conversation")
 				}
 				for _, c := range directCheckCases {
 					want := c.check&(documented.always|failIf(strict, documented.optional)) == 0
-					if got := reachesDirectly(t, store.MaxFeatureLevel, route, strict, c.check, c.fail); got != want {
+					if got := isAssignedWithoutTurn(t, store.MaxFeatureLevel, route, strict, c.check, c.fail); got != want {
 						t.Errorf("%s (%b), strict %t: assigned is %t, want %t", c.column, c.check, strict, got, want)
 					}
 				}
@@ -229,8 +229,8 @@ func TestDirectRoutesMakeTheirChecks(t *testing.T) {
 
 func TestDirectChecksOfOlderLevels(t *testing.T) {
 	for _, c := range directCheckCases {
-		if c.check == checkAccess && !reachesDirectly(t, 9, routeFallback, true, c.check, c.fail) ||
-			c.check == checkQuota && !reachesDirectly(t, 9, routeClaim, true, c.check, c.fail) {
+		if c.check == checkAccess && !isAssignedWithoutTurn(t, 9, routeFallback, true, c.check, c.fail) ||
+			c.check == checkQuota && !isAssignedWithoutTurn(t, 9, routeClaim, true, c.check, c.fail) {
 			t.Errorf("feature level 9 checks %s", c.column)
 		}
 	}

@@ -116,7 +116,7 @@ func (tx *Tx) endFallbackChain(c *store.Conversation, step store.NumberedFallbac
 }
 
 // failedFallbackChecks returns what keeps the step's agent, if it has one, from taking c.
-func failedFallbackChecks(s *store.State, c *store.Conversation, step store.NumberedFallbackStep) agentChecks {
+func failedFallbackChecks(s *store.State, c *store.Conversation, step store.NumberedFallbackStep) agentCheckSet {
 	if step.To != store.FallbackAgent {
 		return 0
 	}
@@ -162,7 +162,7 @@ func (tx *Tx) restartFallbackChain(c *store.Conversation) {
 func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.EventType) {
 	for paid := true; ; paid = false {
 		handle, dueMs, ok := nextDueFallback(tx.State, chain)
-		if !ok || dueMs > tx.NowMs || !paid && !tx.takeStep() {
+		if !ok || dueMs > tx.NowMs || !paid && !tx.spendBudgetStep() {
 			return
 		}
 		c, _ := tx.Conversations.Get(handle)
@@ -209,7 +209,7 @@ func nextDueFallback(s *store.State, chain store.TeamHandle) (handle store.Conve
 // slots and resets the timers of changed fallback chains.
 func (tx *Tx) finishUnitOfWork() {
 	tx.withdrawMarkedOffers()
-	tx.fillVacancies()
+	tx.fillFreedSlots()
 	for _, chain := range tx.fallbackChains {
 		_, dueMs, ok := nextDueFallback(tx.State, chain)
 		old, armed := tx.Timers.OfFallback(chain)

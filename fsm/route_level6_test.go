@@ -38,26 +38,26 @@ const (
 	limitOfA   = `> agent.put {"id":"a","name":"A","limits":{"open":1}}` + "\n"
 )
 
-// teamLine returns the lines that create a team of the agents in members, such as "ab", and an
+// teamTranscriptLine returns the lines that create a team of the agents in members, such as "ab", and an
 // inbox with the same id that routes to it. settings are further JSON fields of the team.
-func teamLine(id, members, settings string) string {
+func teamTranscriptLine(id, members, settings string) string {
 	var list []string
 	for _, m := range members {
 		list = append(list, fmt.Sprintf(`{"agent":"%c"}`, m))
 	}
-	return fmt.Sprintf(`> team.put {"id":%q,"name":"T","members":[%s]%s}`+"\n", id, strings.Join(list, ","), settings) + inboxLine(id, id, "")
+	return fmt.Sprintf(`> team.put {"id":%q,"name":"T","members":[%s]%s}`+"\n", id, strings.Join(list, ","), settings) + inboxTranscriptLine(id, id, "")
 }
 
-// inboxLine returns the line that puts an inbox. settings are further fields of its assignment.
-func inboxLine(id, team, settings string) string {
+// inboxTranscriptLine returns the line that puts an inbox. settings are further fields of its assignment.
+func inboxTranscriptLine(id, team, settings string) string {
 	return fmt.Sprintf(`> inbox.put {"id":%q,"name":"I","assignment":{"mode":"rotation","team":%q%s}}`+"\n", id, team, settings)
 }
 
-func openLine(id, inbox string, priority int) string {
+func openTranscriptLine(id, inbox string, priority int) string {
 	return fmt.Sprintf(`> conversation.open {"id":%q,"inbox":%q,"contact":"p","priority":%d}`+"\n", id, inbox, priority)
 }
 
-func statusLine(agent, status string) string {
+func statusTranscriptLine(agent, status string) string {
 	return fmt.Sprintf(`> agent.presence {"agent":%q,"status":%q}`+"\n", agent, status)
 }
 
@@ -68,66 +68,68 @@ func conversationCommandLine(command, id string) string {
 
 func TestOrderAcrossTeams(t *testing.T) {
 	const limit = `> agent.put {"id":"a","name":"A","limits":{"open":2}}` + "\n"
-	away, back := givenThree+statusLine("a", "away"), statusLine("a", "available")
-	two := func(settings string) string { return teamLine("t", "a", settings) + teamLine("u", "a", settings) }
-	queued := openLine("high", "t", 9) + openLine("mid", "u", 8) + openLine("low", "t", 0)
+	away, back := givenThree+statusTranscriptLine("a", "away"), statusTranscriptLine("a", "available")
+	two := func(settings string) string {
+		return teamTranscriptLine("t", "a", settings) + teamTranscriptLine("u", "a", settings)
+	}
+	queued := openTranscriptLine("high", "t", 9) + openTranscriptLine("mid", "u", 8) + openTranscriptLine("low", "t", 0)
 	const before, after = "high:a mid:waiting low:a", "high:a mid:a low:waiting"
 
 	requireChangedAtLevel6(t, "return", away+limit+two("")+queued+back, before, after)
-	requireChangedAtLevel6(t, "age", away+limit+two("")+openLine("high", "t", 0)+openLine("mid", "u", 0)+openLine("low", "t", 0)+back, before, after)
+	requireChangedAtLevel6(t, "age", away+limit+two("")+openTranscriptLine("high", "t", 0)+openTranscriptLine("mid", "u", 0)+openTranscriptLine("low", "t", 0)+back, before, after)
 	requireChangedAtLevel6(t, "dwell", away+limit+two(`,"dwell_seconds":5`)+queued+back+"+6s\n", before, after)
 	requireChangedAtLevel6(t, "drain interval", away+`> agent.put {"id":"a","name":"A","limits":{"open":3}}`+"\n"+two(`,"rotation":{"drain_burst":1}`)+
-		queued+openLine("next", "u", 7)+back+"+61s\n", "high:a mid:a low:a next:waiting", "high:a mid:a low:waiting next:a")
-	requireChangedAtLevel6(t, "offers", away+two(`,"rotation":{"offer_seconds":30}`)+openLine("low", "t", 0)+openLine("high", "u", 9)+back,
+		queued+openTranscriptLine("next", "u", 7)+back+"+61s\n", "high:a mid:a low:a next:waiting", "high:a mid:a low:waiting next:a")
+	requireChangedAtLevel6(t, "offers", away+two(`,"rotation":{"offer_seconds":30}`)+openTranscriptLine("low", "t", 0)+openTranscriptLine("high", "u", 9)+back,
 		"low:a high:waiting", "low:waiting high:a")
 	requireChangedAtLevel6(t, "group", givenThree+limit+`> group.put {"id":"g","name":"G"}
 > team.put {"id":"t","name":"T","members":[{"group":"g"}]}
 > team.put {"id":"u","name":"U","members":[{"group":"g"}]}
-`+inboxLine("t", "t", "")+inboxLine("u", "u", "")+queued+`> group.put {"id":"g","name":"G","members":[{"agent":"a"}]}`, before, after)
-	requireChangedAtLevel6(t, "reserved", away+limit+teamLine("t", "a", "")+inboxLine("u", "t", `,"when_owner_absent":"wait"`)+`> contact.put {"id":"q","name":"Q","owner":"a"}
+`+inboxTranscriptLine("t", "t", "")+inboxTranscriptLine("u", "u", "")+queued+`> group.put {"id":"g","name":"G","members":[{"agent":"a"}]}`, before, after)
+	requireChangedAtLevel6(t, "reserved", away+limit+teamTranscriptLine("t", "a", "")+inboxTranscriptLine("u", "t", `,"when_owner_absent":"wait"`)+`> contact.put {"id":"q","name":"Q","owner":"a"}
 > conversation.open {"id":"old","inbox":"u","contact":"q"}
 > conversation.open {"id":"urgent","inbox":"u","contact":"q","priority":9}
-`+openLine("mid", "t", 8)+openLine("low", "t", 0)+back, "old:manual urgent:manual mid:a low:a", "old:manual urgent:a mid:a low:waiting")
+`+openTranscriptLine("mid", "t", 8)+openTranscriptLine("low", "t", 0)+back, "old:manual urgent:manual mid:a low:a", "old:manual urgent:a mid:a low:waiting")
 }
 
 const rateOfOne = `,"rate":{"limit":1,"window_seconds":3600}`
 
 func TestLeadsCountAgainstRate(t *testing.T) {
-	requireChangedAtLevel6(t, "leads", givenThree+teamLine("t", "a", rateOfOne)+`> contact.assign {"contact":"p","team":"t"}
+	requireChangedAtLevel6(t, "leads", givenThree+teamTranscriptLine("t", "a", rateOfOne)+`> contact.assign {"contact":"p","team":"t"}
 > contact.assign {"contact":"q","team":"t"}`, "lead:a lead:a", "lead:a lead:waiting")
 }
 
 func TestRateHoldsForAbsentAgents(t *testing.T) {
-	away, both := givenThree+statusLine("a", "away"), openLine("c1", "t", 0)+openLine("c2", "t", 0)
-	requireChangedAtLevel6(t, "fallback", away+teamLine("t", "a", rateOfOne+`,"rotation":{"fallback":{"to":"agent","agent":"a"}}`)+both, "c1:a c2:a", "c1:a c2:waiting")
-	requireChangedAtLevel6(t, "owner", away+teamLine("t", "a", rateOfOne)+inboxLine("t", "t", `,"when_owner_absent":"keep"`)+
+	away, both := givenThree+statusTranscriptLine("a", "away"), openTranscriptLine("c1", "t", 0)+openTranscriptLine("c2", "t", 0)
+	requireChangedAtLevel6(t, "fallback", away+teamTranscriptLine("t", "a", rateOfOne+`,"rotation":{"fallback":{"to":"agent","agent":"a"}}`)+both, "c1:a c2:a", "c1:a c2:waiting")
+	requireChangedAtLevel6(t, "owner", away+teamTranscriptLine("t", "a", rateOfOne)+inboxTranscriptLine("t", "t", `,"when_owner_absent":"keep"`)+
 		`> contact.put {"id":"p","name":"P","owner":"a"}`+"\n"+both, "c1:a c2:a", "c1:a c2:manual")
 }
 
 func TestRulesRespectLimits(t *testing.T) {
 	rule := func(assign string) string {
-		return `! r {"on":{"on":"conversation_opened"},"steps":[{"assign":` + assign + "}]}\n" + openLine("c1", "t", 0) + openLine("c2", "t", 0)
+		return `! r {"on":{"on":"conversation_opened"},"steps":[{"assign":` + assign + "}]}\n" + openTranscriptLine("c1", "t", 0) + openTranscriptLine("c2", "t", 0)
 	}
-	requireChangedAtLevel6(t, "capacity", givenThree+limitOfA+teamLine("t", "b", "")+rule(`{"agent":"a","otherwise":[{"assign":{"agent":"c"}}]}`), "c1:a c2:a", "c1:a c2:c")
-	requireChangedAtLevel6(t, "rate", givenThree+teamLine("t", "ab", rateOfOne)+rule(`{"agent":"a"}`), "c1:a c2:a", "c1:a c2:b")
-	requireChangedAtLevel6(t, "switched off", givenThree+limitOfA+teamLine("t", "b", `,"rotation":{"respect_capacity":false}`)+rule(`{"agent":"a"}`), "c1:a c2:a", "c1:a c2:a")
+	requireChangedAtLevel6(t, "capacity", givenThree+limitOfA+teamTranscriptLine("t", "b", "")+rule(`{"agent":"a","otherwise":[{"assign":{"agent":"c"}}]}`), "c1:a c2:a", "c1:a c2:c")
+	requireChangedAtLevel6(t, "rate", givenThree+teamTranscriptLine("t", "ab", rateOfOne)+rule(`{"agent":"a"}`), "c1:a c2:a", "c1:a c2:b")
+	requireChangedAtLevel6(t, "switched off", givenThree+limitOfA+teamTranscriptLine("t", "b", `,"rotation":{"respect_capacity":false}`)+rule(`{"agent":"a"}`), "c1:a c2:a", "c1:a c2:a")
 }
 
 func TestDeputyRespectsLimitsOfCurrentTeam(t *testing.T) {
 	requireChangedAtLevel6(t, "fallback", givenThree+`> agent.presence {"agent":"a","status":"away","deputy":"b"}`+"\n"+
-		teamLine("u", "a", `,"capacity":{"open":1},"rotation":{"fallback":{"to":"agent","agent":"a"}}`)+
-		teamLine("t", "a", `,"rotation":{"fallback":{"to":"team","team":"u"}}`)+openLine("c1", "t", 0)+openLine("c2", "t", 0), "c1:b c2:b", "c1:b c2:a")
+		teamTranscriptLine("u", "a", `,"capacity":{"open":1},"rotation":{"fallback":{"to":"agent","agent":"a"}}`)+
+		teamTranscriptLine("t", "a", `,"rotation":{"fallback":{"to":"team","team":"u"}}`)+openTranscriptLine("c1", "t", 0)+openTranscriptLine("c2", "t", 0), "c1:b c2:b", "c1:b c2:a")
 }
 
 func TestMovesRespectCapacity(t *testing.T) {
-	setup := givenThree + teamLine("t", "a", "") + teamLine("u", "ab", `,"capacity":{"open":1}`) + openLine("c1", "u", 0) + openLine("c2", "t", 0)
+	setup := givenThree + teamTranscriptLine("t", "a", "") + teamTranscriptLine("u", "ab", `,"capacity":{"open":1}`) + openTranscriptLine("c1", "u", 0) + openTranscriptLine("c2", "t", 0)
 	requireChangedAtLevel6(t, "transfer", setup+`> conversation.transfer {"conversation":"c2","team":"u"}`, "c1:a c2:a", "c1:a c2:b")
 	requireChangedAtLevel6(t, "inbox", setup+`! r {"on":{"on":"tag_applied"},"steps":[{"move":{"inbox":"u"}}]}
 > conversation.tag_put {"conversation":"c2","tag":"x"}`, "c1:a c2:a", "c1:a c2:b")
 }
 
 func TestNewOwnerRespectsCapacity(t *testing.T) {
-	setup := givenThree + limitOfA + teamLine("t", "b", "") + teamLine("u", "a", "") + openLine("c1", "t", 0) + openLine("c2", "t", 0)
+	setup := givenThree + limitOfA + teamTranscriptLine("t", "b", "") + teamTranscriptLine("u", "a", "") + openTranscriptLine("c1", "t", 0) + openTranscriptLine("c2", "t", 0)
 	requireChangedAtLevel6(t, "lead", setup+`> contact.assign {"contact":"p","team":"u"}`, "c1:a c2:a lead:a", "c1:a c2:b lead:a")
 	requireChangedAtLevel6(t, "merge", setup+`> contact.put {"id":"q","name":"Q","owner":"a"}
 > contact.merge {"contact":"q","from":"p"}`, "c1:a c2:a", "c1:a c2:b")
@@ -135,49 +137,49 @@ func TestNewOwnerRespectsCapacity(t *testing.T) {
 }
 
 func TestRefundReturnsRateAllowance(t *testing.T) {
-	setup := givenThree + teamLine("t", "a", rateOfOne)
-	both := setup + openLine("c1", "t", 0) + openLine("c2", "t", 0) + openLine("c3", "t", 0)
+	setup := givenThree + teamTranscriptLine("t", "a", rateOfOne)
+	both := setup + openTranscriptLine("c1", "t", 0) + openTranscriptLine("c2", "t", 0) + openTranscriptLine("c3", "t", 0)
 	requireChangedAtLevel6(t, "refund", both+`> decision.refund {"decision":"5.0"}`, "c1:a c2:waiting c3:waiting", "c1:a c2:a c3:waiting")
 	requireChangedAtLevel6(t, "undo", both+`> decision.undo {"decision":"5.0"}`, "c1:held c2:waiting c3:waiting", "c1:held c2:a c3:waiting")
-	requireChangedAtLevel6(t, "undo does not repeat the decision", setup+statusLine("a", "away")+openLine("c1", "t", 0)+statusLine("a", "available")+
+	requireChangedAtLevel6(t, "undo does not repeat the decision", setup+statusTranscriptLine("a", "away")+openTranscriptLine("c1", "t", 0)+statusTranscriptLine("a", "available")+
 		`> decision.undo {"decision":"7.1"}`, "c1:waiting", "c1:held")
 }
 
 func TestRequeueAvoidsPreviousAssignee(t *testing.T) {
-	both := openLine("c1", "t", 0) + openLine("c2", "t", 0)
-	setup, requeue := givenThree+teamLine("t", "ab", "")+both, conversationCommandLine("conversation.requeue", "c1")
+	both := openTranscriptLine("c1", "t", 0) + openTranscriptLine("c2", "t", 0)
+	setup, requeue := givenThree+teamTranscriptLine("t", "ab", "")+both, conversationCommandLine("conversation.requeue", "c1")
 	const before, after = "c1:a c2:b", "c1:b c2:b"
 
 	requireChangedAtLevel6(t, "requeue", setup+requeue, before, after)
-	requireChangedAtLevel6(t, "no one else", setup+statusLine("b", "away")+requeue, before, before)
+	requireChangedAtLevel6(t, "no one else", setup+statusTranscriptLine("b", "away")+requeue, before, before)
 	requireChangedAtLevel6(t, "refunded", setup+`> decision.refund {"decision":"5.0"}`+"\n"+requeue, before, after)
 	requireChangedAtLevel6(t, "held first", setup+conversationCommandLine("conversation.unassign", "c1")+requeue, before, after)
-	requireChangedAtLevel6(t, "queued first", setup+statusLine("a", "away")+statusLine("b", "away")+requeue+teamLine("t", "ab", `,"rotation":{"assign_to":"anyone"}`), before, after)
-	requireChangedAtLevel6(t, "least open", givenThree+teamLine("t", "ab", `,"rotation":{"strategy":"least_open"}`)+both+requeue, before, after)
-	requireChangedAtLevel6(t, "offers", setup+teamLine("t", "ab", `,"rotation":{"offer_seconds":30}`)+requeue, before, after)
-	requireChangedAtLevel6(t, "rule", setup+teamLine("u", "ab", "")+`! r {"on":{"on":"tag_applied"},"steps":[{"assign":{"team":"u"}}]}
+	requireChangedAtLevel6(t, "queued first", setup+statusTranscriptLine("a", "away")+statusTranscriptLine("b", "away")+requeue+teamTranscriptLine("t", "ab", `,"rotation":{"assign_to":"anyone"}`), before, after)
+	requireChangedAtLevel6(t, "least open", givenThree+teamTranscriptLine("t", "ab", `,"rotation":{"strategy":"least_open"}`)+both+requeue, before, after)
+	requireChangedAtLevel6(t, "offers", setup+teamTranscriptLine("t", "ab", `,"rotation":{"offer_seconds":30}`)+requeue, before, after)
+	requireChangedAtLevel6(t, "rule", setup+teamTranscriptLine("u", "ab", "")+`! r {"on":{"on":"tag_applied"},"steps":[{"assign":{"team":"u"}}]}
 > conversation.tag_put {"conversation":"c1","tag":"x"}`, before, after)
-	requireChangedAtLevel6(t, "transfer and fallback", setup+teamLine("u", "", `,"rotation":{"fallback":{"to":"team","team":"t"}}`)+
+	requireChangedAtLevel6(t, "transfer and fallback", setup+teamTranscriptLine("u", "", `,"rotation":{"fallback":{"to":"team","team":"t"}}`)+
 		`> conversation.transfer {"conversation":"c1","team":"u"}`, before, after)
-	requireChangedAtLevel6(t, "escalation", givenThree+teamLine("u", "ab", "")+
-		teamLine("t", "a", `,"escalations":[{"when":"no_acceptance","after_seconds":5,"do":"team","team":"u"}]`)+openLine("c1", "t", 0)+"+6s", "c1:a", "c1:b")
-	requireChangedAtLevel6(t, "deputy of the default assignee", givenThree+teamLine("t", "b", "")+openLine("c1", "t", 0)+`> agent.presence {"agent":"a","status":"away","deputy":"b"}
+	requireChangedAtLevel6(t, "escalation", givenThree+teamTranscriptLine("u", "ab", "")+
+		teamTranscriptLine("t", "a", `,"escalations":[{"when":"no_acceptance","after_seconds":5,"do":"team","team":"u"}]`)+openTranscriptLine("c1", "t", 0)+"+6s", "c1:a", "c1:b")
+	requireChangedAtLevel6(t, "deputy of the default assignee", givenThree+teamTranscriptLine("t", "b", "")+openTranscriptLine("c1", "t", 0)+`> agent.presence {"agent":"a","status":"away","deputy":"b"}
 > inbox.put {"id":"t","name":"I","assignment":{"mode":"default_assignee","agent":"a"}}
 > agent.release {"agent":"b","to":"requeue"}
 `+`& agent.presence {"agent":"b","status":"available"}`, "c1:b", "c1:manual")
 }
 
 func TestMergeLeavesOneLead(t *testing.T) {
-	requireChangedAtLevel6(t, "two leads", givenThree+statusLine("a", "away")+teamLine("t", "a", "")+`> contact.assign {"contact":"q","team":"t"}
+	requireChangedAtLevel6(t, "two leads", givenThree+statusTranscriptLine("a", "away")+teamTranscriptLine("t", "a", "")+`> contact.assign {"contact":"q","team":"t"}
 > contact.assign {"contact":"p","team":"t"}
 > contact.merge {"contact":"p","from":"q"}
-`+statusLine("a", "available"), "lead:a lead:a", "lead:a lead:closed")
+`+statusTranscriptLine("a", "available"), "lead:a lead:a", "lead:a lead:closed")
 }
 
 func TestBlockingClosesWaitingWork(t *testing.T) {
-	setup := givenThree + teamLine("t", "a", "") + openLine("c1", "t", 0) + statusLine("a", "away") + openLine("c2", "t", 0) +
+	setup := givenThree + teamTranscriptLine("t", "a", "") + openTranscriptLine("c1", "t", 0) + statusTranscriptLine("a", "away") + openTranscriptLine("c2", "t", 0) +
 		`> contact.assign {"contact":"p","team":"t"}` + "\n"
-	back := "\n" + statusLine("a", "available")
+	back := "\n" + statusTranscriptLine("a", "available")
 	const before, after = "c1:a c2:a lead:a", "c1:a c2:closed lead:closed"
 	requireChangedAtLevel6(t, "block", setup+`> contact.put {"id":"p","name":"P","blocked":true}`+back, before, after)
 	requireChangedAtLevel6(t, "merge", setup+`> contact.put {"id":"q","name":"Q","blocked":true}
@@ -185,17 +187,17 @@ func TestBlockingClosesWaitingWork(t *testing.T) {
 }
 
 func TestQueuedWorkFollowsNewOwner(t *testing.T) {
-	setup := "given agents A, B unavailable\nand a contact P\nand a contact Q\n" + teamLine("t", "ab", "")
+	setup := "given agents A, B unavailable\nand a contact P\nand a contact Q\n" + teamTranscriptLine("t", "ab", "")
 	const lead = `> contact.assign {"contact":"p","team":"t"}` + "\n"
 	rest := `> conversation.open {"id":"c2","inbox":"t","contact":"q"}
 > team.put {"id":"t","name":"T","members":[{"agent":"a"},{"agent":"b"}],"rotation":{"assign_to":"anyone"}}`
-	requireChangedAtLevel6(t, "conversation", setup+lead+openLine("c1", "t", 0)+rest, "lead:a c1:a c2:a", "lead:a c1:a c2:b")
-	requireChangedAtLevel6(t, "lead", setup+inboxLine("t", "t", `,"set_owner":"first_assignee"`)+openLine("c1", "t", 0)+lead+rest, "c1:b lead:b c2:a", "c1:a lead:a c2:b")
+	requireChangedAtLevel6(t, "conversation", setup+lead+openTranscriptLine("c1", "t", 0)+rest, "lead:a c1:a c2:a", "lead:a c1:a c2:b")
+	requireChangedAtLevel6(t, "lead", setup+inboxTranscriptLine("t", "t", `,"set_owner":"first_assignee"`)+openTranscriptLine("c1", "t", 0)+lead+rest, "c1:b lead:b c2:a", "c1:a lead:a c2:b")
 }
 
 func TestReassignSettingCannotBeBypassed(t *testing.T) {
 	setup := func(settings string) string {
-		return givenThree + teamLine("t", "ac", settings) + inboxLine("t", "t", `,"reassign":"supervisors","set_owner":"first_assignee"`) + openLine("c1", "t", 0)
+		return givenThree + teamTranscriptLine("t", "ac", settings) + inboxTranscriptLine("t", "t", `,"reassign":"supervisors","set_owner":"first_assignee"`) + openTranscriptLine("c1", "t", 0)
 	}
 	const take = `> @agent:b contact.put {"id":"p","name":"P","owner":"b"}`
 	closeAndReopen := conversationCommandLine("@agent:b conversation.close", "c1") + conversationCommandLine("@agent:b conversation.reopen", "c1")
@@ -203,22 +205,22 @@ func TestReassignSettingCannotBeBypassed(t *testing.T) {
 	requireChangedAtLevel6(t, "new owner", setup("")+take, "c1:b", "c1:a")
 	requireChangedAtLevel6(t, "no owner", setup("")+`> @agent:b contact.put {"id":"p","name":"P"}`, "c1:c", "c1:a")
 	requireChangedAtLevel6(t, "supervisor", setup(`,"supervisors":[{"agent":"b"}]`)+take, "c1:b", "c1:b")
-	requireChangedAtLevel6(t, "lead", setup("")+teamLine("u", "b", "")+`> contact.put {"id":"p","name":"P","conversations":"none"}
+	requireChangedAtLevel6(t, "lead", setup("")+teamTranscriptLine("u", "b", "")+`> contact.put {"id":"p","name":"P","conversations":"none"}
 > @agent:b contact.assign {"contact":"p","team":"u"}`, "c1:b lead:b", "c1:a lead:b")
-	requireChangedAtLevel6(t, "reopen", setup("")+statusLine("a", "away")+closeAndReopen, "c1:b", "c1:c")
+	requireChangedAtLevel6(t, "reopen", setup("")+statusTranscriptLine("a", "away")+closeAndReopen, "c1:b", "c1:c")
 	requireChangedAtLevel6(t, "unassign on close", setup(`,"unassign_on_close":true`)+closeAndReopen, "c1:b", "c1:a")
 
 	const own = `> @agent:b contact.put {"id":"p","name":"P","owner":"b","conversations":"none"}` + "\n"
 	snooze := `> @agent:b conversation.snooze {"conversation":"c1","until":"2026-11-21T12:00:00Z"}` + "\n"
-	requireChangedAtLevel6(t, "owner reopens", setup("")+statusLine("a", "in_break")+own+closeAndReopen, "c1:b", "c1:c")
-	requireChangedAtLevel6(t, "owner wakes", setup("")+statusLine("a", "in_break")+own+snooze+conversationCommandLine("@agent:b conversation.reopen", "c1"), "c1:b", "c1:c")
+	requireChangedAtLevel6(t, "owner reopens", setup("")+statusTranscriptLine("a", "in_break")+own+closeAndReopen, "c1:b", "c1:c")
+	requireChangedAtLevel6(t, "owner wakes", setup("")+statusTranscriptLine("a", "in_break")+own+snooze+conversationCommandLine("@agent:b conversation.reopen", "c1"), "c1:b", "c1:c")
 	requireChangedAtLevel6(t, "owner reopens after unassign on close", setup(`,"unassign_on_close":true`)+own+closeAndReopen, "c1:b", "c1:c")
-	requireChangedAtLevel6(t, "an application reopens", setup("")+statusLine("a", "in_break")+own+
+	requireChangedAtLevel6(t, "an application reopens", setup("")+statusTranscriptLine("a", "in_break")+own+
 		conversationCommandLine("conversation.close", "c1")+conversationCommandLine("conversation.reopen", "c1"), "c1:b", "c1:b")
 }
 
 func TestManualReopenStaysUnassigned(t *testing.T) {
-	requireChangedAtLevel6(t, "no automatic assignment", givenThree+teamLine("t", "ab", `,"unassign_on_close":true,"auto_assign":false`)+openLine("c1", "t", 0)+
+	requireChangedAtLevel6(t, "no automatic assignment", givenThree+teamTranscriptLine("t", "ab", `,"unassign_on_close":true,"auto_assign":false`)+openTranscriptLine("c1", "t", 0)+
 		`> conversation.claim {"conversation":"c1","agent":"a"}`+"\n"+conversationCommandLine("conversation.close", "c1")+conversationCommandLine("@agent:b conversation.reopen", "c1"), "c1:b", "c1:manual")
 }
 
@@ -239,11 +241,11 @@ func TestWeightsWithOffersWarn(t *testing.T) {
 
 func TestDrainLimitCostsNoSlot(t *testing.T) {
 	setup := func(limit int) string {
-		return givenThree + statusLine("a", "away") + fmt.Sprintf(`> agent.put {"id":"a","name":"A","limits":{"open":%d}}`+"\n", limit) +
-			teamLine("t", "a", "") + teamLine("u", "a", "") +
-			openLine("h1", "t", 8) + openLine("h2", "t", 8) + openLine("h3", "t", 8) + openLine("h4", "t", 8) + openLine("h5", "t", 8)
+		return givenThree + statusTranscriptLine("a", "away") + fmt.Sprintf(`> agent.put {"id":"a","name":"A","limits":{"open":%d}}`+"\n", limit) +
+			teamTranscriptLine("t", "a", "") + teamTranscriptLine("u", "a", "") +
+			openTranscriptLine("h1", "t", 8) + openTranscriptLine("h2", "t", 8) + openTranscriptLine("h3", "t", 8) + openTranscriptLine("h4", "t", 8) + openTranscriptLine("h5", "t", 8)
 	}
-	back, low := statusLine("a", "available"), openLine("low", "u", 0)
+	back, low := statusTranscriptLine("a", "available"), openTranscriptLine("low", "u", 0)
 	const (
 		burst   = "h1:a h2:a h3:a "
 		before  = burst + "h4:waiting h5:waiting low:a"
@@ -251,7 +253,7 @@ func TestDrainLimitCostsNoSlot(t *testing.T) {
 		kept    = burst + "h4:a h5:waiting low:manual"
 		ofOwner = `> contact.put {"id":"q","name":"Q","owner":"a"}` + "\n" + `> conversation.open {"id":"low","inbox":"u","contact":"q"}` + "\n"
 	)
-	waits := inboxLine("u", "u", `,"when_owner_absent":"wait"`)
+	waits := inboxTranscriptLine("u", "u", `,"when_owner_absent":"wait"`)
 
 	requireChangedAtLevel6(t, "queued", setup(4)+low+back, before, queued)
 	requireChangedAtLevel6(t, "arrival", setup(4)+back+low, before, queued)
@@ -261,25 +263,25 @@ func TestDrainLimitCostsNoSlot(t *testing.T) {
 	requireChangedAtLevel6(t, "rule", setup(4)+back+`! r {"on":{"on":"conversation_opened"},"steps":[{"assign":{"agent":"a"}}]}`+"\n"+low, before, queued)
 	requireChangedAtLevel6(t, "not the last slot", setup(5)+back+low, before, burst+"h4:a h5:a low:waiting")
 	requireChangedAtLevel6(t, "slots for all", setup(6)+back+low, before, before)
-	requireChangedAtLevel6(t, "higher priority", setup(4)+back+openLine("low", "u", 9), before, before)
-	requireChangedAtLevel6(t, "uses the other team's allowance", setup(5)+teamLine("u", "a", `,"rotation":{"drain_burst":1}`)+low+back, before, queued)
+	requireChangedAtLevel6(t, "higher priority", setup(4)+back+openTranscriptLine("low", "u", 9), before, before)
+	requireChangedAtLevel6(t, "uses the other team's allowance", setup(5)+teamTranscriptLine("u", "a", `,"rotation":{"drain_burst":1}`)+low+back, before, queued)
 }
 
 func TestRecipientOfOfferIsAvoided(t *testing.T) {
-	setup := givenThree + teamLine("t", "a", `,"rotation":{"offer_seconds":30}`) + teamLine("u", "ab", "") + openLine("c1", "t", 0)
+	setup := givenThree + teamTranscriptLine("t", "a", `,"rotation":{"offer_seconds":30}`) + teamTranscriptLine("u", "ab", "") + openTranscriptLine("c1", "t", 0)
 	rule := func(step string) string {
 		return `! r {"on":{"on":"tag_applied"},"steps":[` + step + "]}\n" + `> conversation.tag_put {"conversation":"c1","tag":"x"}` + "\n"
 	}
 	const transfer = `> conversation.transfer {"conversation":"c1","team":"u"}`
 	// The agent is still marked as offered while the offer is withdrawn, so the conversation is made to wait.
-	closed, opened := teamLine("u", "", ""), "\n"+teamLine("u", "ab", "")
+	closed, opened := teamTranscriptLine("u", "", ""), "\n"+teamTranscriptLine("u", "ab", "")
 	requireChangedAtLevel6(t, "transfer", setup+closed+transfer+opened, "c1:a", "c1:b")
 	requireChangedAtLevel6(t, "rule", setup+closed+rule(`{"assign":{"team":"u"}}`)+opened, "c1:a", "c1:b")
 	requireChangedAtLevel6(t, "unassign", setup+conversationCommandLine("conversation.unassign", "c1")+transfer, "c1:a", "c1:b")
 }
 
 func TestRequeueClosesConversationOfBlockedContact(t *testing.T) {
-	setup := givenThree + teamLine("t", "abc", "") + openLine("c1", "t", 0) + `> contact.put {"id":"p","name":"P","blocked":true}` + "\n"
+	setup := givenThree + teamTranscriptLine("t", "abc", "") + openTranscriptLine("c1", "t", 0) + `> contact.put {"id":"p","name":"P","blocked":true}` + "\n"
 	const next = `> conversation.open {"id":"c2","inbox":"t","contact":"q"}`
 	requireChangedAtLevel6(t, "requeue", setup+conversationCommandLine("conversation.requeue", "c1")+next, "c1:b c2:c", "c1:closed c2:b")
 	requireChangedAtLevel6(t, "release", setup+`> agent.release {"agent":"a","to":"requeue"}`+"\n"+next, "c1:b c2:c", "c1:closed c2:b")
@@ -294,8 +296,8 @@ func TestMergeCostsNoExtraTurn(t *testing.T) {
 		{"last assignee", `,"last_assignee":true`, "", "c1:a c2:b"},
 		{"owner", "", owner, "c1:c c2:c"},
 	} {
-		setup, serve := givenThree+teamLine("t", "", "")+inboxLine("t", "t", c.settings)+openLine("c1", "t", 0), teamLine("t", "ab", "")
-		requireChangedAtLevel6(t, c.name+", one contact", setup+openLine("c2", "t", 0)+c.then+serve, c.want, c.want)
+		setup, serve := givenThree+teamTranscriptLine("t", "", "")+inboxTranscriptLine("t", "t", c.settings)+openTranscriptLine("c1", "t", 0), teamTranscriptLine("t", "ab", "")
+		requireChangedAtLevel6(t, c.name+", one contact", setup+openTranscriptLine("c2", "t", 0)+c.then+serve, c.want, c.want)
 		requireChangedAtLevel6(t, c.name+", merged", setup+second+c.then+merge+serve, c.want, c.want)
 	}
 }

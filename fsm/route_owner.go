@@ -12,9 +12,9 @@ import (
 // and the inbox is set to wait, the conversation is held in the team inbox, where anyone may
 // claim it, until the owner returns.
 
-// tryContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the
+// tryAssignToContactOwner assigns c to its contact's owner or the owner's deputy, or holds it for the
 // owner. It reports false if c should be routed as if there were no owner.
-func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.EventType) bool {
+func (tx *Tx) tryAssignToContactOwner(c *store.Conversation, inbox store.Inbox, owner store.AgentHandle, event store.EventType) bool {
 	direct := directAssignment{route: routeOwner, conversation: c, inbox: &inbox, team: inbox.Team, agent: owner}
 	failed := direct.failedChecks(tx.State)
 	if failed&checkNotExcluded != 0 {
@@ -26,7 +26,7 @@ func (tx *Tx) tryContactOwner(c *store.Conversation, inbox store.Inbox, owner st
 	}
 	access, rule := failed&checkAccessList == 0, inbox.Rules.WhenOwnerAbsent
 	switch {
-	case !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryDeputy(c, inbox, owner, event):
+	case !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryAssignToDeputy(c, inbox, owner, event):
 		return true
 	case failed&checkNotSuspended != 0: // a suspension has no end to wait for
 		tx.notes = append(tx.notes, store.OwnerAbsent)
@@ -132,9 +132,9 @@ func (o accountOwner) decision(s *store.State, trigger store.EventType, before s
 	return d
 }
 
-// tryAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
+// tryAssignToAccountOwner assigns c to the owner of its contact's account or to that owner's deputy, or
 // reserves it for the owner. It reports false if the caller must continue routing.
-func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
+func (tx *Tx) tryAssignToAccountOwner(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
 	account, belongs := accountOwnerOf(tx.State, c, inbox)
 	owner, records := account.agent, tx.records
 	if owner == 0 {
@@ -143,7 +143,7 @@ func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event st
 		}
 		return false
 	}
-	if !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryDeputy(c, inbox, owner, event) {
+	if !tx.isAvailableForTeam(inbox.Team, owner) && tx.tryAssignToDeputy(c, inbox, owner, event) {
 		return true
 	}
 	rule := inbox.Rules.WhenOwnerAbsent
@@ -153,7 +153,7 @@ func (tx *Tx) tryAccountOwner(c *store.Conversation, inbox store.Inbox, event st
 	case failed == 0:
 		if tx.Has(feature.AccountOwnerRechecked) && tx.records != records { // the work served ahead of c may have changed an owner
 			own := ownerOf(tx.State, tx.State.ContactOf(*c))
-			return own != 0 && tx.tryContactOwner(c, inbox, own, event) || tx.tryAccountOwner(c, inbox, event)
+			return own != 0 && tx.tryAssignToContactOwner(c, inbox, own, event) || tx.tryAssignToAccountOwner(c, inbox, event)
 		}
 		tx.setAssignment(c,
 			store.Assignment{State: store.StateAssigned, SinceMs: tx.NowMs, Team: inbox.Team, Assignee: owner},
@@ -186,7 +186,7 @@ func reservedAccountOwner(s *store.State, c *store.Conversation) accountOwner {
 // awaitsAccountOwner reports whether c, which was reserved for its account's owner, would still go
 // to the agent in that role.
 func awaitsAccountOwner(s *store.State, c *store.Conversation, agent store.AgentHandle) bool {
-	return reservedAccountOwner(s, c).agent == agent && criteriaOf(s, c).allows(agent)
+	return reservedAccountOwner(s, c).agent == agent && assigneeCriteriaOf(s, c).allows(agent)
 }
 
 // addNote adds a note to the next decision once, although several rule steps may try the same route.
@@ -206,7 +206,7 @@ func inboxSettingsForLead(s *store.State, team store.TeamHandle, form store.Inbo
 	return settings
 }
 
-// tryAccountOwnerForLead is tryAccountOwner for a lead that is bound for team. It uses the settings
+// tryAccountOwnerForLead is tryAssignToAccountOwner for a lead that is bound for team. It uses the settings
 // of the form's inbox if that routes by account, and otherwise of the team's oldest inbox that
 // does.
 func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHandle, form store.InboxHandle, event store.EventType) bool {
@@ -217,7 +217,7 @@ func (tx *Tx) tryAccountOwnerForLead(lead *store.Conversation, team store.TeamHa
 	if key, ok := tx.Inboxes.ByCompany.Next(store.CompanyInboxKey{Team: team}); inbox.SameCompany == nil && ok && key.Team == team {
 		inbox = inboxSettingsForLead(tx.State, team, key.Inbox)
 	}
-	return tx.tryAccountOwner(lead, inbox, event)
+	return tx.tryAssignToAccountOwner(lead, inbox, event)
 }
 
 // tryAccountOwnerForQueued assigns c, which is next to be served from team's queue, to the owner
@@ -233,7 +233,7 @@ func (tx *Tx) tryAccountOwnerForQueued(team store.Team, c store.Conversation, tr
 	m, member := tx.Members.Lookup(team.Handle, owner)
 	direct := directAssignment{route: routeAccountOwner, conversation: &c, team: team.Handle, agent: owner}
 	if !member || m.Verdict != rotation.Eligible || !isEligibleFor(tx.State, team, &c, owner) || direct.failedChecks(tx.State) != 0 ||
-		tx.wouldOvertake(team, c, owner) || tx.firstHeldBack(team.Handle, &c, owner) != 0 {
+		tx.wouldOvertake(team, c, owner) || tx.firstHeldBackConversation(team.Handle, &c, owner) != 0 {
 		return false
 	}
 	if _, reserved := tx.firstReservedAhead(team, &c, owner); reserved {
@@ -254,9 +254,9 @@ func (tx *Tx) tryAccountOwnerForQueued(team store.Team, c store.Conversation, tr
 // maxDeputies limits the length of a chain of deputies.
 const maxDeputies = 8
 
-// tryDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
+// tryAssignToDeputy assigns c to the absent agent's deputy. It reports false if there is no eligible
 // deputy, and the caller continues routing.
-func (tx *Tx) tryDeputy(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.EventType) bool {
+func (tx *Tx) tryAssignToDeputy(c *store.Conversation, inbox store.Inbox, absent store.AgentHandle, event store.EventType) bool {
 	deputy := tx.deputyOf(c, inbox, absent)
 	for deputy != 0 && tx.yieldToHeldBackIfEnabled(inbox.Team, c, deputy) {
 		deputy = tx.deputyOf(c, inbox, absent)

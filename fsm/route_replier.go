@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func (a InboxAssignment) answeringSettings() store.ReplySettings {
+func (a InboxAssignment) replySettings() store.ReplySettings {
 	to, _ := store.EnumValue(store.ReplyRoutingNames, a.ReplyGoesTo)
 	return store.ReplySettings{OnlyAnswers: a.AnsweringTakes != nil && !*a.AnsweringTakes, ReplyGoesTo: store.ReplyRouting(to)}
 }
@@ -62,9 +62,9 @@ func belongsToTeamOrInbox(s *store.State, inbox store.Inbox, team store.Team, ag
 	return member
 }
 
-// tryReopener assigns a closed conversation to the agent who reopens it. It is used when the
+// tryAssignToReopener assigns a closed conversation to the agent who reopens it. It is used when the
 // previous assignee is unavailable.
-func (tx *Tx) tryReopener(c *store.Conversation) bool {
+func (tx *Tx) tryAssignToReopener(c *store.Conversation) bool {
 	by, known := actingAgent(tx.State, tx.actor)
 	if !tx.Has(feature.AssignToReopener) {
 		return false
@@ -92,7 +92,7 @@ func (tx *Tx) isReopenerBarred(c store.Conversation, agent store.AgentHandle) bo
 	if rec, ok := tx.State.NewestDecision(c); ok && rec.Decision.Cause == store.CauseClosed {
 		c.Assignment.Assignee = rec.Decision.PreviousAssignee // so that unassign_on_close is no way around the setting
 	}
-	return tx.isReassignmentBarred(c, agent)
+	return tx.isReassignmentForbidden(c, agent)
 }
 
 // reopensUnassigned reports whether c's team unassigns on close and c is not assigned
@@ -111,9 +111,9 @@ func (tx *Tx) recordFirstWriter(c *store.Conversation) {
 	}
 }
 
-// tryFirstWriter assigns the reply to an outbound conversation to its first writer, if the inbox is
+// tryAssignToFirstWriter assigns the reply to an outbound conversation to its first writer, if the inbox is
 // set to do so and the writer is eligible. It is tried only once.
-func (tx *Tx) tryFirstWriter(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
+func (tx *Tx) tryAssignToFirstWriter(c *store.Conversation, inbox store.Inbox, event store.EventType) bool {
 	writer := c.Writer
 	if writer == 0 || inbox.Rules.ReplyGoesTo != store.ReplyToWriter {
 		return false

@@ -39,8 +39,8 @@ func nextRelaxStep(c *store.Conversation) (seconds uint32) {
 	return seconds
 }
 
-// setRelaxed sets the wait up to which c's steps apply. The caller stores c.
-func setRelaxed(c *store.Conversation, seconds uint32) {
+// setRelaxationWait sets the wait up to which c's steps apply. The caller stores c.
+func setRelaxationWait(c *store.Conversation, seconds uint32) {
 	if c.Relaxation != nil {
 		c.Relaxation = &store.Relaxation{Seconds: seconds, DueMs: c.Relaxation.DueMs}
 	}
@@ -77,7 +77,7 @@ func (tx *Tx) relaxRequirements(t store.Timer) {
 	if c.Assignment.State != store.StateWaiting || c.Relaxation.OrZero().DueMs != t.DueMs {
 		return
 	}
-	setRelaxed(&c, nextRelaxStep(&c))
+	setRelaxationWait(&c, nextRelaxStep(&c))
 	c.Revision = tx.Seq
 	tx.emit(store.Record{Event: store.RequirementRelaxed}, &c)
 	tx.Conversations.Put(c)

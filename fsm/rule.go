@@ -71,7 +71,7 @@ func (c PutRule) apply(tx *Tx) (store.Result, error) {
 	if c.Place != nil {
 		row.Position = *c.Place
 	}
-	if !known || !store.SameRow(row, old) {
+	if !known || !store.IsSameRow(row, old) {
 		tx.storeRule(row, store.RuleChanged)
 	}
 	return store.Result{Created: !known, Subject: store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}}, nil
@@ -190,8 +190,8 @@ func (c OrderRules) apply(tx *Tx) (store.Result, error) {
 	}
 	moved := false
 	for i, row := range order {
-		if place := uint32(i + 1); row.Position != place {
-			row.Position, row.Revision, moved = place, tx.Seq, true
+		if position := uint32(i + 1); row.Position != position {
+			row.Position, row.Revision, moved = position, tx.Seq, true
 			tx.Rules.Put(row)
 			tx.saveRevision(store.ResourceRef{Kind: store.ResourceRule, Handle: uint64(row.Handle)}, store.RecordID{})
 		}

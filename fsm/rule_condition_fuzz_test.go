@@ -13,7 +13,7 @@ import (
 // panic, and what was checked survives the log.
 func FuzzConditionJSON(f *testing.F) {
 	h := newConditionHarness(f)
-	about := h.factsOf("c2")
+	facts := h.factsOf("c2")
 	f.Add([]byte(`{"all":[{"field":"contact.tags","op":"has","value":"vip"},{"not":{"any":[{"field":"form","op":"set"}]}}]}`))
 	f.Add([]byte(`{"field":"contact.field.a","of":"b","op":"in","values":["",""]}`))
 	f.Add([]byte(`{"all":[],"any":[{}],"not":{}}`))
@@ -24,8 +24,8 @@ func FuzzConditionJSON(f *testing.F) {
 		}
 		var check store.Validator
 		c.Check(&check, "/when")
-		met, failed := c.Evaluate(about)
-		c.NodeAt(failed).ExplainFailure(&about)
+		met, failed := c.Evaluate(facts)
+		c.NodeAt(failed).ExplainFailure(&facts)
 		var again store.Condition
 		if len(check.Fields) > 0 {
 			return
@@ -33,7 +33,7 @@ func FuzzConditionJSON(f *testing.F) {
 		if err := store.DecMode.Unmarshal(store.Encode(c), &again); err != nil {
 			t.Fatalf("what was checked cannot be read: %v", err)
 		}
-		if met2, failed2 := again.Evaluate(about); met2 != met || failed2 != failed {
+		if met2, failed2 := again.Evaluate(facts); met2 != met || failed2 != failed {
 			t.Fatalf("%v at %q became %v at %q", met, failed, met2, failed2)
 		}
 	})
@@ -128,7 +128,7 @@ func negateAll(list []store.Condition) (all []store.Condition) {
 // TestConditionsMatchNaiveEvaluation draws trees, and what fails must be what is named.
 func TestConditionsMatchNaiveEvaluation(t *testing.T) {
 	h := newConditionHarness(t)
-	about := h.factsOf("c2")
+	facts := h.factsOf("c2")
 	fields := map[string]any{"contact.tags": []string{"gold", "vip"}, "conversation.tags": []string{"billing"}, "contact.language": "es", "contact.region": "US-CA",
 		"conversation.inbox": "sms", "contact.field.plan": "pro", "contact.field.none": ""}
 	names := []string{"contact.tags", "conversation.tags", "contact.language", "contact.region", "conversation.inbox", "contact.field.plan", "contact.field.none"}
@@ -170,7 +170,7 @@ func TestConditionsMatchNaiveEvaluation(t *testing.T) {
 	held := 0
 	for range 5000 {
 		c := draw(5)
-		met, failed := c.Evaluate(about)
+		met, failed := c.Evaluate(facts)
 		if met != evaluateNaively(c, fields) {
 			data, _ := json.Marshal(c)
 			t.Fatalf("%s: %v", data, met)

@@ -54,7 +54,7 @@ func (h *harness) factsOf(id store.ConversationID) store.ConditionContext {
 // node fails.
 func TestConditionEvaluation(t *testing.T) {
 	h := newConditionHarness(t)
-	about := h.factsOf("c2")
+	facts := h.factsOf("c2")
 	for _, test := range []struct{ condition, failed string }{
 		{`{"field":"contact.tags","op":"has","value":"vip"}`, "met"},
 		{`{"field":"contact.tags","op":"has_not","value":"vip"}`, ""},
@@ -99,7 +99,7 @@ func TestConditionEvaluation(t *testing.T) {
 		{`{"field":"contact.shoe_size","op":"is","value":"43"}`, ""},
 		{`{"field":"contact.tags","op":"resembles","value":"vip"}`, ""},
 	} {
-		met, failed := parseCondition(t, test.condition).Evaluate(about)
+		met, failed := parseCondition(t, test.condition).Evaluate(facts)
 		if met {
 			failed = "met"
 		}
@@ -252,14 +252,14 @@ func TestConditionOnQualifiedContact(t *testing.T) {
 // BenchmarkCondition is a tree of ten nodes that holds, so that all are looked at.
 func BenchmarkCondition(b *testing.B) {
 	h := newConditionHarness(b)
-	about := h.factsOf("c2")
+	facts := h.factsOf("c2")
 	c := parseCondition(b, `{"all":[{"field":"contact.vip","op":"is","value":"true"},{"field":"contact.tags","op":"has_any","values":["lead","gold"]},
 		{"not":{"field":"contact.language","op":"in","values":["en","fr"]}},{"any":[{"field":"conversation.inbox","op":"is","value":"chat"},
 		{"field":"conversation.priority","op":"at_least","value":"5"}]},{"field":"team.queue_length","of":"night","op":"more_than","value":"1"},
 		{"field":"contact.field.plan","op":"is","value":"pro"},{"field":"contact.new","op":"is","value":"true"}]}`)
 	b.ReportAllocs()
 	for b.Loop() {
-		if met, failed := c.Evaluate(about); !met {
+		if met, failed := c.Evaluate(facts); !met {
 			b.Fatal(failed)
 		}
 	}
@@ -269,7 +269,7 @@ func BenchmarkCondition(b *testing.B) {
 // in an index allocates.
 func TestConditionsAllocateNothing(t *testing.T) {
 	h := newConditionHarness(t)
-	about := h.factsOf("c2")
+	facts := h.factsOf("c2")
 	for i := range store.ConditionFields {
 		f := store.ConditionFields[i]
 		c := &store.Condition{Field: f.Name, Op: f.Operators()[0], Value: "1"}
@@ -280,7 +280,7 @@ func TestConditionsAllocateNothing(t *testing.T) {
 		if f.Of != "" || f.Number == store.ContactNew || f.Number == store.ContactReturning {
 			limit = 16 // a search in an index or two
 		}
-		if n := testing.AllocsPerRun(100, func() { c.IsMet(&about) }); n > limit {
+		if n := testing.AllocsPerRun(100, func() { c.IsMet(&facts) }); n > limit {
 			t.Errorf("%s: %v allocations", f.Name, n)
 		}
 	}

@@ -20,30 +20,30 @@ type RuleTrial struct {
 // DryRunRule reports whether the body would match if its trigger fired now. It changes nothing, and is
 // safe for concurrent use on a read view.
 func DryRunRule(b store.RuleBody, s *store.State, q RuleTrial) store.RuleTrialResult {
-	about := q.facts(s)
+	facts := q.facts(s)
 	if b.On.On == store.OnFormSubmitted {
-		return tryFormRule(b, s, q, about)
+		return tryFormRule(b, s, q, facts)
 	}
-	switch missed := b.On.UnmatchedFilter(s, about.Conversation, about.Conversation != nil); missed {
+	switch missed := b.On.UnmatchedFilter(s, facts.Conversation, facts.Conversation != nil); missed {
 	case "":
 	case "inbox":
-		return store.RuleTrialResult{Pointer: "/on/inbox", Explanation: fmt.Sprintf("the rule applies only to inbox %s; %s", b.On.Inbox, about.DescribeField("conversation.inbox", ""))}
+		return store.RuleTrialResult{Pointer: "/on/inbox", Explanation: fmt.Sprintf("the rule applies only to inbox %s; %s", b.On.Inbox, facts.DescribeField("conversation.inbox", ""))}
 	case "team":
-		return store.RuleTrialResult{Pointer: "/on/team", Explanation: fmt.Sprintf("the rule applies only to team %s; %s", b.On.Team, about.DescribeField("conversation.team", ""))}
+		return store.RuleTrialResult{Pointer: "/on/team", Explanation: fmt.Sprintf("the rule applies only to team %s; %s", b.On.Team, facts.DescribeField("conversation.team", ""))}
 	default:
 		if b.On.On == store.OnCustomerSilent {
 			return store.RuleTrialResult{Pointer: "/on/" + missed, Explanation: fmt.Sprintf("the customer has not been silent for %d seconds since a reply", b.On.ForSeconds)}
 		}
 		return store.RuleTrialResult{Pointer: "/on/" + missed, Explanation: fmt.Sprintf("the customer has not been waiting %d seconds for a reply", b.On.ForSeconds)}
 	}
-	return b.EvaluateCondition(&about)
+	return b.EvaluateCondition(&facts)
 }
 
 // tryFormRule is Try for form_submitted. A form opens no conversation, so the trial uses the contact
 // and its newest conversation, and matches the inbox filter against the form's inbox.
 func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.ConditionContext) store.RuleTrialResult {
-	about := firingForContact(s, given.Contact, store.FormSubmitted).facts(s)
-	about.Form = q.Form
+	facts := firingForContact(s, given.Contact, store.FormSubmitted).facts(s)
+	facts.Form = q.Form
 	by := q.Inbox
 	if c, ok := s.Conversations.Get(q.Conversation); ok {
 		by = c.Inbox
@@ -52,25 +52,25 @@ func tryFormRule(b store.RuleBody, s *store.State, q RuleTrial, given store.Cond
 		row, _ := s.Inboxes.Get(by)
 		return store.RuleTrialResult{Pointer: "/on/inbox", Explanation: fmt.Sprintf("the rule applies only to inbox %s; the form's inbox would be %s", b.On.Inbox, cmp.Or(string(row.ID), "none"))}
 	}
-	return b.EvaluateCondition(&about)
+	return b.EvaluateCondition(&facts)
 }
 
 func (q RuleTrial) facts(s *store.State) store.ConditionContext {
-	about := triggerFiring{conversation: q.Conversation, contact: q.Contact}.facts(s)
-	about.Form = q.Form
-	if inbox, ok := s.Inboxes.Get(q.Inbox); ok && about.Conversation == nil {
-		about.Conversation = &store.Conversation{
-			Handle: store.ConversationHandle(s.LastHandle + 1), Inbox: inbox.Handle, Contact: about.Contact.Handle, OpenedMs: s.NowMs,
+	facts := triggerFiring{conversation: q.Conversation, contact: q.Contact}.facts(s)
+	facts.Form = q.Form
+	if inbox, ok := s.Inboxes.Get(q.Inbox); ok && facts.Conversation == nil {
+		facts.Conversation = &store.Conversation{
+			Handle: store.ConversationHandle(s.LastHandle + 1), Inbox: inbox.Handle, Contact: facts.Contact.Handle, OpenedMs: s.NowMs,
 			Assignment: store.Assignment{State: store.StateManual, Cause: store.CauseRule, SinceMs: s.NowMs, Team: inbox.Team},
 		}
 	}
-	return about
+	return facts
 }
 
 // StepOutlineNumber returns the outline number of a step, such as "2.1" for the first step nested in the
 // second. n is the step's index in the program, as stored in runs and events. place is "" if n
 // is past the last step. kept is false if the published version is no longer stored.
-func StepOutlineNumber(s *store.State, rule store.RuleHandle, edition uint64, n uint16) (place string, kept bool) {
+func StepOutlineNumber(s *store.State, rule store.RuleHandle, edition uint64, n uint16) (outline string, kept bool) {
 	row, kept := s.Editions.Get(store.RuleVersionKey{Rule: rule, Version: edition})
 	if !kept {
 		return "", false

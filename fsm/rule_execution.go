@@ -55,7 +55,7 @@ func (tx *Tx) newExecution(rule store.Rule, f triggerFiring) *ruleExecution {
 	}
 	if f.conversation == 0 {
 		row, _ := tx.Contacts.Get(f.contact)
-		exec.run.Contact = tx.State.MergeSurvivor(row).Handle
+		exec.run.Contact = tx.State.SurvivingContact(row).Handle
 	}
 	return exec
 }
@@ -190,7 +190,7 @@ func (exec *ruleExecution) contact(tx *Tx) (store.Contact, bool) {
 		return contact, contact.ErasedMs == 0
 	}
 	row, ok := tx.Contacts.Get(exec.run.Contact)
-	row = tx.State.MergeSurvivor(row)
+	row = tx.State.SurvivingContact(row)
 	return row, ok && row.ErasedMs == 0
 }
 
@@ -211,9 +211,9 @@ func (exec *ruleExecution) suspend(tx *Tx) {
 		exec.end(tx, OutcomeTooManySteps)
 		return
 	}
-	c, about := exec.conversation(tx)
+	c, hasConversation := exec.conversation(tx)
 	exec.run.Pending = *exec.pending
-	exec.run.Pending.Left = about && c.AwaitsRule()
+	exec.run.Pending.Left = hasConversation && c.AwaitsRule()
 	exec.run.Pending.SinceSeq = tx.Seq
 	exec.run.At, exec.run.By = uint16(exec.nextStep), exec.principal
 	tx.Runs.Put(exec.run)

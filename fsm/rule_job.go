@@ -68,7 +68,7 @@ func (tx *Tx) stepRuleJob(c store.Job) {
 		tx.Chores.Delete(c)
 		return
 	}
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return
 	}
 	c.Resume = store.ConversationHandle(next) + 1
@@ -113,12 +113,12 @@ func (tx *Tx) fireScheduleTriggers(was, row store.Schedule) {
 	if !tx.Rules.HasTrigger(store.OnShiftEnded) {
 		return
 	}
-	on := row.AnnouncedShiftNames()
+	on := row.AppliedShiftNames()
 	for i, shift := range was.Hours.Shifts {
 		if was.Horizon.On>>(1+i)&1 == 0 || slices.Contains(on, shift.Name) && !tx.shiftChangedAgents(was, row, shift.Name) {
 			continue
 		}
-		for _, agent := range was.AnnouncedShift(i).Agents.Expand(tx.State) {
+		for _, agent := range was.AppliedShift(i).Agents.Expand(tx.State) {
 			if !tx.State.IsOnShift(row.Handle, agent.Handle) {
 				tx.startShiftEndTriggerJob(row.Handle, shift.Name, agent.Handle)
 			}

@@ -16,7 +16,7 @@ func (h *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
 		if rounds > 50 {
 			t.Fatal("it does not end")
 		}
-		if due, ok := h.state.NextDue(); !ok || due != 0 {
+		if due, ok := h.state.NextDueTime(); !ok || due != 0 {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", rounds, due, ok)
 		}
 		replica := restoreSnapshot(t, snapshotBytes(t, h.state))

@@ -131,7 +131,7 @@ func TestStepsOfAnEntryAreBounded(t *testing.T) {
 			t.Fatalf("%d runs of %d steps in one entry", got, MaxStepsOfRun)
 		}
 		entries++
-		if due, ok := h.state.NextDue(); h.state.Runs.Len() > 0 && (!ok || due > h.nowMs) {
+		if due, ok := h.state.NextDueTime(); h.state.Runs.Len() > 0 && (!ok || due > h.nowMs) {
 			t.Fatal("runs are due, and nobody is told")
 		}
 	}
@@ -195,7 +195,7 @@ func TestRulesAreLimited(t *testing.T) {
 }
 
 func TestRuleFormLimits(t *testing.T) {
-	at := func(place uint32) PutRule { c := ruleWithID("r"); c.Place = &place; return c }
+	at := func(position uint32) PutRule { c := ruleWithID("r"); c.Place = &position; return c }
 	long := func(n int) PutRule {
 		c := ruleWithID("r")
 		c.Steps = []store.Step{{SendMessage: &store.MessageStep{Template: strings.Repeat("x", n)}}}
@@ -277,7 +277,7 @@ func (h *harness) runUntilRunEnds(event store.EventType) (notified int, outcome 
 				return notified, rec.Outcome
 			}
 		}
-		due, ok := h.state.NextDue()
+		due, ok := h.state.NextDueTime()
 		if !ok {
 			break
 		}

@@ -41,36 +41,36 @@ func matchRule(s *store.State, f triggerFiring) (rule store.Rule, missed []store
 }
 
 // matchRuleWithFacts is matchRule for a caller that already has the facts.
-func matchRuleWithFacts(s *store.State, f triggerFiring, about store.ConditionContext) (rule store.Rule, missed []store.UnmatchedRule, ok bool) {
+func matchRuleWithFacts(s *store.State, f triggerFiring, facts store.ConditionContext) (rule store.Rule, missed []store.UnmatchedRule, ok bool) {
 	for row := range s.Rules.PublishedFor(f.triggerName) {
-		if !triggerMatches(row.Live.On, s, f, about.Conversation) || f.rule != 0 && f.rule != row.Handle || f.Seconds != 0 && (f.Seconds != row.Live.On.ForSeconds || f.Clock != row.Live.On.Clock(s)) {
+		if !triggerMatches(row.Live.On, s, f, facts.Conversation) || f.rule != 0 && f.rule != row.Handle || f.Seconds != 0 && (f.Seconds != row.Live.On.ForSeconds || f.Clock != row.Live.On.Clock(s)) {
 			continue
 		}
-		if !publisherSees(s, row.Handle, row.Version, about.Conversation) {
+		if !publisherSeesConversation(s, row.Handle, row.Version, facts.Conversation) {
 			continue
 		}
-		if row.Live.When.IsMet(&about) {
+		if row.Live.When.IsMet(&facts) {
 			return row, missed, true
 		}
 		if len(missed) < MaxMissed {
-			missed = append(missed, store.UnmatchedRule{Rule: row.Handle, Failed: string(row.Live.When.AppendFailedPointer(&about, nil))})
+			missed = append(missed, store.UnmatchedRule{Rule: row.Handle, Failed: string(row.Live.When.AppendFailedPointer(&facts, nil))})
 		}
 	}
 	return store.Rule{}, missed, false
 }
 
 func (f triggerFiring) facts(s *store.State) store.ConditionContext {
-	about := store.ConditionContext{State: s, Agent: f.agent, Form: f.form}
+	facts := store.ConditionContext{State: s, Agent: f.agent, Form: f.form}
 	if f.ofForm && f.conversation == 0 {
 		f.conversation = newestUnclosedOf(s, f.contact) // conditions may read what steps must not change
 	}
 	if c, ok := s.Conversations.Get(f.conversation); ok {
-		about.Conversation = &c
-		about.Contact = s.ContactOf(c)
+		facts.Conversation = &c
+		facts.Contact = s.ContactOf(c)
 	} else if row, ok := s.Contacts.Get(f.contact); ok {
-		about.Contact = s.MergeSurvivor(row)
+		facts.Contact = s.SurvivingContact(row)
 	}
-	return about
+	return facts
 }
 
 // triggerMatches reports whether a firing matches the trigger. c is the firing's conversation, which may

@@ -79,7 +79,7 @@ func (tx *Tx) fireNoReplyTriggers(handle store.ConversationHandle) {
 // already passed triggers immediately, unless a longer one was already triggered in the same
 // wait.
 func (tx *Tx) startReplyTimersJob(row, old store.Rule) {
-	if now := row.ReplyTimeout(); now != 0 && (now != old.ReplyTimeout() || row.Live.On.Hours != old.Live.On.Hours || row.Live.On.On != old.Live.On.On) {
+	if now := row.NoReplyTimeout(); now != 0 && (now != old.NoReplyTimeout() || row.Live.On.Hours != old.Live.On.Hours || row.Live.On.On != old.Live.On.On) {
 		tx.startJob(store.Job{Kind: store.JobReplyTimers, Trigger: store.RuleIsPublished})
 	}
 }
@@ -92,7 +92,7 @@ func (tx *Tx) stepReplyTimersJob(c store.Job) {
 		tx.Chores.Delete(c)
 		return
 	}
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return
 	}
 	c.Inbox, c.Resume = inbox, handle+1

@@ -147,12 +147,12 @@ func (tx *Tx) publishRule(row store.Rule, body store.RuleBody) error {
 		return err
 	}
 	before := row.Version
-	if row.Live == nil || !store.SameRow(*row.Live, body) {
+	if row.Live == nil || !store.IsSameRow(*row.Live, body) {
 		row.Live, row.Version = &body, tx.Seq
 		tx.Editions.Put(store.RuleVersion{Rule: row.Handle, Version: row.Version, Body: body, Publisher: tx.publisherScope()})
 	}
 	row.State = store.RulePublished
-	if old, _ := tx.Rules.Get(row.Handle); store.SameRow(row, old) {
+	if old, _ := tx.Rules.Get(row.Handle); store.IsSameRow(row, old) {
 		return nil
 	}
 	tx.storeRule(row, store.RuleIsPublished)
@@ -204,7 +204,7 @@ func (tx *Tx) stepOrphanedRunsJob(c store.Job) {
 		tx.Chores.Delete(c)
 		return
 	}
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return
 	}
 	tx.beginTimerWork()
@@ -287,8 +287,8 @@ func (tx *Tx) setRulePublisher(handle store.RuleHandle) {
 	}
 }
 
-// publisherSees reports whether an edition may run on a conversation, which may be nil.
-func publisherSees(s *store.State, rule store.RuleHandle, number uint64, c *store.Conversation) bool {
+// publisherSeesConversation reports whether an edition may run on a conversation, which may be nil.
+func publisherSeesConversation(s *store.State, rule store.RuleHandle, number uint64, c *store.Conversation) bool {
 	if c == nil || !s.Settings.Access {
 		return true
 	}
@@ -315,5 +315,5 @@ func (tx *Tx) hasPublisherLostAccess(exec *ruleExecution) bool {
 		return false
 	}
 	c, ok := exec.conversation(tx)
-	return ok && !publisherSees(tx.State, exec.run.Rule, exec.run.Version, &c)
+	return ok && !publisherSeesConversation(tx.State, exec.run.Rule, exec.run.Version, &c)
 }

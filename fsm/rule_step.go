@@ -40,15 +40,15 @@ func (exec *ruleExecution) requireContact(tx *Tx) (store.Contact, error) {
 	return contact, nil
 }
 
-// tagsContact reports whether the step tags the contact: either explicitly, or by default because
+// isContactTagStep reports whether the step tags the contact: either explicitly, or by default because
 // the run has no conversation.
-func tagsContact(s *store.TagStep, exec *ruleExecution) bool {
+func isContactTagStep(s *store.TagStep, exec *ruleExecution) bool {
 	return s.Of == store.OfTheContact || s.Of == "" && exec.run.Conversation == 0
 }
 
 func runAddTagStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.AddTag
-	if tagsContact(s, exec) {
+	if isContactTagStep(s, exec) {
 		contact, err := exec.requireContact(tx)
 		if err != nil {
 			return err
@@ -64,7 +64,7 @@ func runAddTagStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 
 func runRemoveTagStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.RemoveTag
-	if tagsContact(s, exec) {
+	if isContactTagStep(s, exec) {
 		contact, err := exec.requireContact(tx)
 		if err != nil {
 			return err
@@ -153,7 +153,7 @@ func runRequeueStep(tx *Tx, exec *ruleExecution, _ store.Instruction) error {
 	if err != nil {
 		return err
 	}
-	tx.adoptLead(exec, &c)
+	tx.useAsFormLead(exec, &c)
 	return tx.applyStepCommand(RequeueConversation{Conversation: c.ID}, store.AlreadyWaiting)
 }
 
@@ -281,7 +281,7 @@ func (tx *Tx) moveToInbox(c *store.Conversation, inbox store.Inbox) {
 	was := c.Assignment
 	team, _ := tx.Teams.Get(was.Team)
 	tx.removeFromQueue(c, team)
-	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, store.ReplyTarget{}
+	c.Inbox, c.Home, c.RepliesTo = inbox.Handle, 0, store.ReplyDestination{}
 	stays := c.Status != store.StatusOpen || slices.Contains([]store.AssignmentState{store.StateOutbound, store.StateHeld}, was.State) || c.AwaitsRule()
 	if was.Assignee != 0 {
 		stays = tx.canAssigneeKeep(routeMoved, *c, inbox.Team)
@@ -304,7 +304,7 @@ func (tx *Tx) moveToInbox(c *store.Conversation, inbox store.Inbox) {
 // runNotifyStep sends the rule's notification. Agents who cannot see the inbox are not notified.
 func runNotifyStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	s := in.Step.Notify
-	c, about := exec.conversation(tx)
+	c, hasConversation := exec.conversation(tx)
 	rec := store.Record{Event: store.RuleNotified, Contact: exec.run.Contact}
 	switch {
 	case s.Agent != "":
@@ -313,7 +313,7 @@ func runNotifyStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 			return store.Reject(store.NotFound, "there is no agent %q", s.Agent)
 		}
 		inbox, _ := tx.Inboxes.Get(c.Inbox)
-		if about && c.CurrentAssignee() != agent.Handle && !tx.State.MayFollowInInbox(inbox, agent.Handle) {
+		if hasConversation && c.CurrentAssignee() != agent.Handle && !tx.State.MayFollowInInbox(inbox, agent.Handle) {
 			return store.Reject(store.NoAccess, "agent %q has no access to inbox %q", agent.ID, inbox.ID)
 		}
 		rec.Agent = agent.Handle
@@ -328,7 +328,7 @@ func runNotifyStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 		}
 		rec.Team = team.Handle
 	}
-	if !about {
+	if !hasConversation {
 		tx.emit(rec, nil)
 		return nil
 	}
@@ -367,9 +367,9 @@ func runSendMessageStep(tx *Tx, exec *ruleExecution, in store.Instruction) error
 	return nil
 }
 
-// templateOf returns the template of an assignment message: that of the rule step that requested
+// assignmentMessageTemplate returns the template of an assignment message: that of the rule step that requested
 // it, if that published version is still stored, otherwise the team's.
-func templateOf(s *store.State, rec store.Record, team store.Team) string {
+func assignmentMessageTemplate(s *store.State, rec store.Record, team store.Team) string {
 	if edition, ok := s.Editions.Get(store.RuleVersionKey{Rule: rec.Rule, Version: rec.Version}); ok && rec.Rule != 0 {
 		p := store.NewRuleProgram(edition.Body.Steps)
 		if at := int(rec.Step); at < len(p) && p[at].Step.SendMessage != nil && p[at].Step.SendMessage.Template != "" {

@@ -18,7 +18,7 @@ func runAssignStep(tx *Tx, exec *ruleExecution, in store.Instruction) error {
 	if !ok {
 		return tx.runAssignStepForContact(a, exec, in)
 	}
-	tx.adoptLead(exec, &c)
+	tx.useAsFormLead(exec, &c)
 	tx.subject, tx.triggerOverride = c.Handle, exec.run.Trigger
 	switch {
 	case exec.trigger.named && !a.Nobody: // an explicit team or inbox takes precedence over rules
@@ -63,7 +63,7 @@ func overridesOwner(s *store.State, exec *ruleExecution) bool {
 func (tx *Tx) tryOwnersBeforeRule(c *store.Conversation) bool {
 	owner := ownerOf(tx.State, tx.State.ContactOf(*c))
 	inbox, _ := tx.Inboxes.Get(c.Inbox)
-	return owner != 0 && tx.tryContactOwner(c, inbox, owner, store.ConversationAssigned) || tx.tryAccountOwner(c, inbox, store.ConversationAssigned)
+	return owner != 0 && tx.tryAssignToContactOwner(c, inbox, owner, store.ConversationAssigned) || tx.tryAssignToAccountOwner(c, inbox, store.ConversationAssigned)
 }
 
 // applyAssignStep applies the step to c, which is open, snoozed or a lead that is not stored yet.
@@ -140,7 +140,7 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 		return !team.Rotation.ExcludesByTag(c) && pickNext(s, team, &c).Found
 	}
 	c.Relaxation = &store.Relaxation{Seconds: store.MaxRelaxSeconds}
-	demand := criteriaOf(s, &c)
+	demand := assigneeCriteriaOf(s, &c)
 	for m := range s.Members.From(store.MemberKey{Team: team.Handle}) {
 		if m.Team != team.Handle {
 			return false
@@ -157,7 +157,7 @@ func assignStepAllowsTeam(a *store.AssignStep, s *store.State, c store.Conversat
 func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team store.Team, event store.EventType) {
 	was, next := c.Assignment, *c
 	recordStepConstraints(tx.State, &next, a, team)
-	if was.IsQueued() && was.Team == team.Handle && c.PolicyOverride() == next.PolicyOverride() && store.SameRow(c.StatedRequirement(), next.StatedRequirement()) {
+	if was.IsQueued() && was.Team == team.Handle && c.PolicyOverride() == next.PolicyOverride() && store.IsSameRow(c.StatedRequirement(), next.StatedRequirement()) {
 		tx.Conversations.Put(next) // keeps its position in the queue
 		return
 	}
@@ -166,7 +166,7 @@ func (tx *Tx) assignStepToTeam(a *store.AssignStep, c *store.Conversation, team 
 	tx.unsnooze(&next)
 	next.Assignment = c.Assignment
 	*c = next
-	avoidAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
+	deprioritizeAgent(tx.State, c, cmp.Or(was.Assignee, was.Offered))
 	tx.routeToTeamAt(c, tx.assignmentAfterTransfer(was, team.Handle), event)
 }
 
@@ -188,7 +188,7 @@ func (tx *Tx) unassignAndHold(c *store.Conversation) {
 	}
 	team, _ := tx.Teams.Get(c.Assignment.Team)
 	before := c.Assignment.Assignee
-	avoidAgent(tx.State, c, c.Assignment.Offered)
+	deprioritizeAgent(tx.State, c, c.Assignment.Offered)
 	tx.removeFromQueue(c, team)
 	tx.setAssignment(c,
 		store.Assignment{State: store.StateHeld, Cause: store.CauseUnassigned, SinceMs: tx.NowMs, Team: c.Assignment.Team},

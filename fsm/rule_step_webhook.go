@@ -105,7 +105,7 @@ func (tx *Tx) saveWebhookValues(s store.WebhookStep, run *store.RuleRun, values 
 		value, notified := values[wanted.Value]
 		_, had := fields[wanted.Name]
 		switch {
-		case !notified || !fitsField(wanted.Name, value) || !had && len(fields) >= store.MaxAttributes:
+		case !notified || !fitsContactField(wanted.Name, value) || !had && len(fields) >= store.MaxAttributes:
 		case value == "":
 			delete(fields, wanted.Name)
 		default:
@@ -117,7 +117,7 @@ func (tx *Tx) saveWebhookValues(s store.WebhookStep, run *store.RuleRun, values 
 	tx.putContact(row, contact)
 }
 
-func fitsField(name, value string) bool {
+func fitsContactField(name, value string) bool {
 	var check store.Validator
 	check.CheckID("", name)
 	return check.Err() == nil && FitsWebhookValue(value)
@@ -162,7 +162,7 @@ func (tx *Tx) handleWebhookTimer(handle store.RunHandle) bool {
 	case !ok || run.Pending.For != store.PendingWebhook:
 		return false
 	case tx.Settings.Outgoing.IsPaused():
-		tx.holdRun(run)
+		tx.suspendRunWhilePaused(run)
 	case run.Pending.Paused:
 		tx.beginWebhookStep(step, &run)
 		tx.Runs.Put(run)

@@ -300,8 +300,8 @@ func TestStepOutlineNumber(t *testing.T) {
 	if got, want := strings.Join(places, " "), "1 2 2.1 2.2 2.2.1 2.3 3 "; got != want {
 		t.Errorf("places are %q, want %q", got, want)
 	}
-	if place, kept := StepOutlineNumber(store.NewState(), 1, 1, 0); place != "" || kept {
-		t.Errorf("of an edition that is not kept: %q, %t", place, kept)
+	if outline, kept := StepOutlineNumber(store.NewState(), 1, 1, 0); outline != "" || kept {
+		t.Errorf("of an edition that is not kept: %q, %t", outline, kept)
 	}
 }
 

@@ -350,7 +350,7 @@ func (c PutSchedule) apply(tx *Tx) (store.Result, error) {
 	if row.Handle == 0 {
 		row.Handle = store.ScheduleHandle(tx.NewSmallHandle())
 	}
-	if !store.SameRow(row, old) {
+	if !store.IsSameRow(row, old) {
 		tx.changeSchedule(row)
 		row.Revision = tx.Seq
 		tx.storeScheduleHorizon(old, row, c.Ahead)

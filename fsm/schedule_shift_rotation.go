@@ -19,7 +19,7 @@ func (tx *Tx) shiftChangedAgents(was, row store.Schedule, name string) bool {
 	}
 	goesRound := func(s store.ShiftAssignment) bool { return int(s.Shift) == after }
 	return (tx.Has(feature.ShiftEditsApplyAtOnce) || slices.ContainsFunc(row.Horizon.Stints, goesRound)) &&
-		!slices.Equal(was.AnnouncedShift(before).Agents, row.AnnouncedShift(after).Agents)
+		!slices.Equal(was.AppliedShift(before).Agents, row.AppliedShift(after).Agents)
 }
 
 // preserveShiftRotations sets the TurnOffset of each of shifts, so that it continues its rotation
@@ -52,7 +52,7 @@ func turnOffset(was store.Schedule, i int, shift store.ShiftRow, nowMs int64) ui
 	if slices.Equal(shift.Agents, old.Agents) {
 		return old.TurnOffset
 	}
-	turn, known := was.CurrentTurn(i, nowMs)
+	turn, known := was.CurrentShiftTurn(i, nowMs)
 	if running := was.Horizon.StateAt(nowMs)>>(1+i)&1 == 1; !known || turn < 0 && !running {
 		return 0
 	}
@@ -72,7 +72,7 @@ func successorInRoster(list, old store.Roster, at int) (entry int, ok bool) {
 	for i, p := range old {
 		places[i] = slices.Index(list, p)
 	}
-	kept := slices.DeleteFunc(slices.Clone(places), func(place int) bool { return place < 0 })
+	kept := slices.DeleteFunc(slices.Clone(places), func(position int) bool { return position < 0 })
 	if len(kept) == 0 || !slices.IsSorted(kept) {
 		return 0, false
 	}

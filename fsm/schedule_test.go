@@ -88,7 +88,7 @@ func TestHorizonAppliesFromCurrentTime(t *testing.T) {
 	if len(row.Horizon.Transitions) != 1 || row.Horizon.FromMs != now {
 		t.Errorf("kept %+v", row.Horizon)
 	}
-	if due, ok := h.state.NextDue(); !ok || due != now+1000 {
+	if due, ok := h.state.NextDueTime(); !ok || due != now+1000 {
 		t.Errorf("the next is due at %d", due-now)
 	}
 }
@@ -177,7 +177,7 @@ func TestExtendSchedule(t *testing.T) {
 	}
 	other.Zones = "2"
 	h.mustApply(ExtendSchedule{"office", row.Revision, other})
-	if due, _ := h.state.NextDue(); due != now+5000 || h.state.Timers.Len() != 1 {
+	if due, _ := h.state.NextDueTime(); due != now+5000 || h.state.Timers.Len() != 1 {
 		t.Errorf("the next is due at %d, of %d timers", due-now, h.state.Timers.Len())
 	}
 }
@@ -274,12 +274,12 @@ func TestShiftRotationOnDate(t *testing.T) {
 	} {
 		shift := store.ShiftRow{Hours: store.HoursRow{Days: test.days}, Rotate: test.rotate, FirstDate: int32(date(test.first))}
 		for i, want := range test.turns {
-			if got := shift.TurnOn(date(test.from) + i); got != want {
+			if got := shift.TurnNumberOnDate(date(test.from) + i); got != want {
 				t.Errorf("%v from %s: %d days after %s it is turn %d, not %d", test.rotate, test.first, i, test.from, got, want)
 			}
 		}
 	}
-	if at := date("1970-01-05"); at != store.FirstMonday || (store.ShiftRow{Rotate: store.RotateWeekly}).TurnOn(date("2027-01-04"))-(store.ShiftRow{Rotate: store.RotateWeekly}).TurnOn(date("2027-01-03")) != 1 {
+	if at := date("1970-01-05"); at != store.FirstMonday || (store.ShiftRow{Rotate: store.RotateWeekly}).TurnNumberOnDate(date("2027-01-04"))-(store.ShiftRow{Rotate: store.RotateWeekly}).TurnNumberOnDate(date("2027-01-03")) != 1 {
 		t.Error("weeks begin on a Monday unless somebody says otherwise")
 	}
 }
@@ -301,7 +301,7 @@ func scheduleWithTransitions(h *harness, id store.ScheduleID, flips ...int64) Pu
 func (h *harness) advanceBy(ms int64) {
 	h.t.Helper()
 	for end := h.nowMs + ms; ; {
-		due, ok := h.state.NextDue()
+		due, ok := h.state.NextDueTime()
 		if !ok || due > end {
 			h.nowMs = end
 			h.apply()

@@ -15,13 +15,13 @@ const (
 )
 
 var (
-	remarkType    = reflect.TypeFor[Remark]()
+	remarkType    = reflect.TypeFor[DecisionReason]()
 	conditionType = reflect.TypeFor[store.Condition]()
 )
 
 // RequiredFeatureLevel returns the feature level that must be active before the item can be written to the log.
 func (it Item) RequiredFeatureLevel() uint32 {
-	at, known := searchKind(it.Kind)
+	at, known := findRegistrationIndex(it.Kind)
 	if !known {
 		return store.MaxFeatureLevel + 1
 	}
@@ -60,7 +60,7 @@ func levelRequiredBy(v reflect.Value) (need uint32) {
 	switch v.Kind() {
 	case reflect.String:
 		if v.Type() == remarkType {
-			need = Remark(v.String()).requiredLevel()
+			need = DecisionReason(v.String()).requiredLevel()
 		}
 	case reflect.Pointer, reflect.Interface:
 		if !v.IsNil() {

@@ -123,7 +123,7 @@ func wireCatalog(t *testing.T) map[string]uint32 {
 	for _, c := range every {
 		collectEnumValues(c, add)
 	}
-	for _, list := range [][]string{store.TriggerNames(), store.ConditionFieldNames(), store.GreetingPlaceholderNames()} {
+	for _, list := range [][]string{store.TriggerNames(), store.ConditionFieldNames(), store.TemplatePlaceholderNames()} {
 		for _, word := range list {
 			add("word of rules "+word, max(store.FirstFeatureLevel, gatedEnumValues["word of rules "+word]))
 		}
@@ -175,7 +175,7 @@ func collectFields(t *testing.T, typ reflect.Type, at string, since uint32, add 
 // collectEnumValues adds the words that the fields of a command take: those that its check
 // lists when it meets another.
 func collectEnumValues(c Command, add func(string, uint32)) {
-	at, _ := searchKind(kindOf(c))
+	at, _ := findRegistrationIndex(kindOf(c))
 	since := registrations[at].since
 	forEachSettableString(reflect.ValueOf(&c).Elem(), func(set func(string), field reflect.StructField) {
 		since := max(since, fieldLevel(field))

@@ -57,7 +57,7 @@ func (tx *Tx) updateResponseWait(rec *store.Record, c *store.Conversation) {
 	} else if rec.Decision != nil || rec.Event == store.ConversationReopened || reprioritized {
 		tx.setDeadline(c) // the team, inbox or priority may have changed
 	}
-	if by, answered := responder(tx.State, rec, c); answered {
+	if by, answered := respondingAgent(tx.State, rec, c); answered {
 		tx.recordResponse(c, by)
 	} else if r.IsWaiting() && (c.Status == store.StatusClosed || c.Status == store.StatusPending) {
 		tx.pauseResponseClock(c)
@@ -84,9 +84,9 @@ func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 	tx.setDeadline(c)
 }
 
-// responder reports whether rec is a response, and returns the agent to credit. A program is
+// respondingAgent reports whether rec is a response, and returns the agent to credit. A program is
 // assumed to write for the assignee, or for the bot while the conversation is pending.
-func responder(s *store.State, rec *store.Record, c *store.Conversation) (store.AgentHandle, bool) {
+func respondingAgent(s *store.State, rec *store.Record, c *store.Conversation) (store.AgentHandle, bool) {
 	if c.ClosesOnAssignment() {
 		return c.Assignment.Assignee, rec.Decision != nil && c.Assignment.Assignee != 0
 	}
@@ -108,7 +108,7 @@ func (tx *Tx) recordResponse(c *store.Conversation, by store.AgentHandle) {
 	}
 	if tx.recordBreachIfLate(c); !r.Breached {
 		tx.Timers.Delete(deadlineTimer(c))
-		tx.emitSideRecord(outcomeRecord(tx.State, store.ServiceLevelMet, by, c), c)
+		tx.emitAuxiliaryRecord(serviceLevelOutcomeRecord(tx.State, store.ServiceLevelMet, by, c), c)
 	}
 	r.EndedMs = tx.NowMs
 }
@@ -152,19 +152,19 @@ func (tx *Tx) recordBreachIfLate(c *store.Conversation) {
 	if c.Response.IsRunning() && tx.NowMs > c.Response.DueMs {
 		tx.Timers.Delete(deadlineTimer(c))
 		c.Response.Breached = true
-		tx.emitSideRecord(outcomeRecord(tx.State, store.ServiceLevelBreached, c.CurrentAssignee(), c), c)
+		tx.emitAuxiliaryRecord(serviceLevelOutcomeRecord(tx.State, store.ServiceLevelBreached, c.CurrentAssignee(), c), c)
 	}
 }
 
-// outcomeRecord returns the record of a wait's outcome, which says which time of the target applied.
-func outcomeRecord(s *store.State, event store.EventType, agent store.AgentHandle, c *store.Conversation) store.Record {
+// serviceLevelOutcomeRecord returns the record of a wait's outcome, which says which time of the target applied.
+func serviceLevelOutcomeRecord(s *store.State, event store.EventType, agent store.AgentHandle, c *store.Conversation) store.Record {
 	times := ServiceLevelOf(s, c.Inbox, c.Assignment.Team).TargetFor(c.Priority)
 	return store.Record{Event: event, Agent: agent, LaterReply: c.Response.Later, EventDetails: store.EventDetails{Priority: times.Priority}}
 }
 
-// emitSideRecord emits a record that is neither the command's message nor the trigger of later
+// emitAuxiliaryRecord emits a record that is neither the command's message nor the trigger of later
 // decisions.
-func (tx *Tx) emitSideRecord(rec store.Record, c *store.Conversation) {
+func (tx *Tx) emitAuxiliaryRecord(rec store.Record, c *store.Conversation) {
 	sent, notified := tx.message, tx.lastEvent
 	tx.message = message{}
 	tx.emit(rec, c)
@@ -183,7 +183,7 @@ func (tx *Tx) handleDeadlineTimer(handle store.ConversationHandle) {
 
 // startDeadlineJobIfChanged starts JobDeadlines if a change of target moves deadlines.
 func (tx *Tx) startDeadlineJobIfChanged(was, now store.ServiceLevel, trigger store.EventType) {
-	if !was.SameDeadlines(now) {
+	if !was.HasSameDeadlines(now) {
 		tx.startJob(store.Job{Kind: store.JobDeadlines, Trigger: trigger})
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-func TestBreachNotifies(t *testing.T) {
+func TestServiceLevelBreachNotifies(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
 	team := PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}}, Supervisors: []ListedAgent{{agentID(1)}},
@@ -152,7 +152,7 @@ func TestDeadlinesFollowThePriority(t *testing.T) {
 	wantSeconds(50, 2000)
 }
 
-func TestInvalidTargets(t *testing.T) {
+func TestInvalidServiceLevelTargets(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
 	for pointer, spoil := range map[string]func(*ServiceLevelSettings){

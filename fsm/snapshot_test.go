@@ -190,9 +190,9 @@ func TestRecordsOverManySegments(t *testing.T) {
 	}
 }
 
-// TestPeekID: ids of every size are seen without unpacking, and what is no record
+// TestPeekRecordID: ids of every size are seen without unpacking, and what is no record
 // is left to the decoder.
-func TestPeekID(t *testing.T) {
+func TestPeekRecordID(t *testing.T) {
 	for _, n := range []uint64{0, 1, 23, 24, 255, 256, 1<<16 - 1, 1 << 16, 1<<32 - 1, 1 << 32, 1<<64 - 1} {
 		for _, rec := range []store.Record{{ID: store.RecordID{Index: n, N: uint32(n)}}, {ID: store.RecordID{Index: 1, N: uint32(n)}, Seq: n, Decision: &store.Decision{}}} {
 			packed := store.Encode(rec)
@@ -426,8 +426,8 @@ func TestScanCountsWhatReadRestores(t *testing.T) {
 	}
 }
 
-// TestRefound: another cluster, without the machines of the old one, with all else.
-func TestRefound(t *testing.T) {
+// TestResetAsNewCluster: another cluster, without the machines of the old one, with all else.
+func TestResetAsNewCluster(t *testing.T) {
 	s := newFullHarness(t).state
 	other := s.Clone()
 	ResetAsNewCluster(other, "another")

@@ -64,7 +64,9 @@ var filters = map[string]func(w *store.ConversationFilter, draw intGenerator){
 	"assignee": func(w *store.ConversationFilter, draw intGenerator) {
 		w.Assignee = drawSubset[store.AgentHandle](draw, 0, 5)
 	},
-	"nobody": func(w *store.ConversationFilter, _ intGenerator) { w.Assignee = store.OneOf[store.AgentHandle](0) },
+	"nobody": func(w *store.ConversationFilter, _ intGenerator) {
+		w.Assignee = store.NewValueSetFilter[store.AgentHandle](0)
+	},
 	"team": func(w *store.ConversationFilter, draw intGenerator) {
 		w.Team = drawSubset[store.TeamHandle](draw, 1, 4)
 	},
@@ -84,22 +86,26 @@ var filters = map[string]func(w *store.ConversationFilter, draw intGenerator){
 		w.State = drawSubset[store.AssignmentState](draw, 0, 6)
 	},
 	"tag": func(w *store.ConversationFilter, draw intGenerator) {
-		w.Tags = append(w.Tags, store.OneOf([]string{"red", "green", "blue"}[draw(3):]...))
+		w.Tags = append(w.Tags, store.NewValueSetFilter([]string{"red", "green", "blue"}[draw(3):]...))
 	},
 	"priority": func(w *store.ConversationFilter, draw intGenerator) { w.Priority = drawSubset[uint8](draw, 0, 4) },
-	"unread":   func(w *store.ConversationFilter, draw intGenerator) { w.Unread = store.OneOf(uint8(draw(2))) },
-	"outbound": func(w *store.ConversationFilter, draw intGenerator) { w.Outbound = store.OneOf(uint8(draw(2))) },
-	"lead":     func(w *store.ConversationFilter, draw intGenerator) { w.Lead = store.OneOf(uint8(draw(2))) },
-	"from":     func(w *store.ConversationFilter, draw intGenerator) { w.OpenedFromMs = int64(900 + draw(800)) },
-	"before":   func(w *store.ConversationFilter, draw intGenerator) { w.OpenedBeforeMs = int64(900 + draw(800)) },
+	"unread": func(w *store.ConversationFilter, draw intGenerator) {
+		w.Unread = store.NewValueSetFilter(uint8(draw(2)))
+	},
+	"outbound": func(w *store.ConversationFilter, draw intGenerator) {
+		w.Outbound = store.NewValueSetFilter(uint8(draw(2)))
+	},
+	"lead":   func(w *store.ConversationFilter, draw intGenerator) { w.Lead = store.NewValueSetFilter(uint8(draw(2))) },
+	"from":   func(w *store.ConversationFilter, draw intGenerator) { w.OpenedFromMs = int64(900 + draw(800)) },
+	"before": func(w *store.ConversationFilter, draw intGenerator) { w.OpenedBeforeMs = int64(900 + draw(800)) },
 }
 
-func drawSubset[T ~uint8 | ~uint32 | ~uint64](draw intGenerator, minimum, beyond int) store.AnyOf[T] {
+func drawSubset[T ~uint8 | ~uint32 | ~uint64](draw intGenerator, minimum, beyond int) store.ValueSetFilter[T] {
 	var list []T
 	for range 1 + draw(3) {
 		list = append(list, T(minimum+draw(beyond-minimum)))
 	}
-	return store.OneOf(list...)
+	return store.NewValueSetFilter(list...)
 }
 
 // filterNaively are all rows that are asked for, found the long way: by fields, without
@@ -313,7 +319,7 @@ func TestPagesOfDisjointFilters(t *testing.T) {
 		c.ID = store.ConversationID(fmt.Sprint("c", c.Handle))
 		s.Conversations.Put(c)
 	}
-	w := store.ConversationFilter{Tags: []store.AnyOf[string]{store.OneOf("even"), store.OneOf("odd")}}
+	w := store.ConversationFilter{Tags: []store.ValueSetFilter[string]{store.NewValueSetFilter("even"), store.NewValueSetFilter("odd")}}
 	looked, count := 0, 0
 	begin := readerByOpened(s, w, false, limit)
 	if got := readAllPages(t, 10, func(last rowReader) rowReader {
@@ -367,41 +373,41 @@ var rareRowCases = map[string]struct {
 	rare, common func(*store.Conversation)
 	where        store.ConversationFilter
 }{
-	"open":       {makeCurrent, makeClosed, store.ConversationFilter{Status: store.OneOf(store.StatusOpen)}},
-	"closed":     {makeClosed, makeCurrent, store.ConversationFilter{Status: store.OneOf(store.StatusClosed)}},
-	"not open":   {makeClosed, makeCurrent, store.ConversationFilter{Status: store.OneOf(store.StatusClosed, store.StatusPending, store.StatusSnoozed)}},
-	"snoozed":    {func(c *store.Conversation) { c.Status = store.StatusSnoozed }, makeCurrent, store.ConversationFilter{Status: store.OneOf(store.StatusSnoozed)}},
-	"waiting":    {makeQueued, makeClosed, store.ConversationFilter{State: store.OneOf(store.StateWaiting)}},
-	"assigned":   {makeCurrent, makeQueued, store.ConversationFilter{State: store.OneOf(store.StateAssigned)}},
-	"nobody's":   {makeQueued, makeClosed, store.ConversationFilter{Assignee: store.OneOf[store.AgentHandle](0)}},
-	"somebody's": {func(c *store.Conversation) { makeClosed(c); c.Assignment.Assignee = 2 }, makeClosed, store.ConversationFilter{Assignee: store.OneOf[store.AgentHandle](2)}},
-	"team":       {func(c *store.Conversation) { makeClosed(c); c.Assignment.Team = 2 }, makeClosed, store.ConversationFilter{Team: store.OneOf[store.TeamHandle](2)}},
-	"inbox":      {func(c *store.Conversation) { c.Inbox = 2 }, makeClosed, store.ConversationFilter{Inbox: store.OneOf[store.InboxHandle](2)}},
-	"contact":    {makeClosed, makeClosed, store.ConversationFilter{Contact: store.OneOf[store.ContactHandle](1, 2, 3, 4, 5, 6)}},
-	"owner":      {makeClosed, makeClosed, store.ConversationFilter{Owner: store.OneOf[store.AgentHandle](9)}},
-	"tag":        {func(c *store.Conversation) { c.Tags = []string{"vip"} }, makeClosed, store.ConversationFilter{Tags: []store.AnyOf[string]{store.OneOf("vip")}}},
-	"urgent":     {func(c *store.Conversation) { c.Priority = 9 }, makeClosed, store.ConversationFilter{Priority: store.OneOf[uint8](9)}},
-	"not urgent": {func(c *store.Conversation) { c.Priority = 0 }, func(c *store.Conversation) { makeClosed(c); c.Priority = 9 }, store.ConversationFilter{Priority: store.OneOf[uint8](0)}},
-	"unread":     {func(c *store.Conversation) { c.Messages.Unread = 1 }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Unread: store.OneOf[uint8](1)}}},
-	"read":       {func(c *store.Conversation) { c.Messages.Unread = 0 }, func(c *store.Conversation) { c.Messages.Unread = 2 }, store.ConversationFilter{FlagFilter: store.FlagFilter{Unread: store.OneOf[uint8](0)}}},
-	"outbound":   {func(c *store.Conversation) { c.Direction = store.Outbound }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Outbound: store.OneOf[uint8](1)}}},
-	"inbound":    {func(c *store.Conversation) { c.Direction = store.Inbound }, func(c *store.Conversation) { c.Direction = store.Outbound }, store.ConversationFilter{FlagFilter: store.FlagFilter{Outbound: store.OneOf[uint8](0)}}},
-	"leads":      {func(c *store.Conversation) { c.Lead = true }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Lead: store.OneOf[uint8](1)}}},
-	"no leads":   {func(c *store.Conversation) { c.Lead = false }, func(c *store.Conversation) { c.Lead = true }, store.ConversationFilter{FlagFilter: store.FlagFilter{Lead: store.OneOf[uint8](0)}}},
+	"open":       {makeCurrent, makeClosed, store.ConversationFilter{Status: store.NewValueSetFilter(store.StatusOpen)}},
+	"closed":     {makeClosed, makeCurrent, store.ConversationFilter{Status: store.NewValueSetFilter(store.StatusClosed)}},
+	"not open":   {makeClosed, makeCurrent, store.ConversationFilter{Status: store.NewValueSetFilter(store.StatusClosed, store.StatusPending, store.StatusSnoozed)}},
+	"snoozed":    {func(c *store.Conversation) { c.Status = store.StatusSnoozed }, makeCurrent, store.ConversationFilter{Status: store.NewValueSetFilter(store.StatusSnoozed)}},
+	"waiting":    {makeQueued, makeClosed, store.ConversationFilter{State: store.NewValueSetFilter(store.StateWaiting)}},
+	"assigned":   {makeCurrent, makeQueued, store.ConversationFilter{State: store.NewValueSetFilter(store.StateAssigned)}},
+	"nobody's":   {makeQueued, makeClosed, store.ConversationFilter{Assignee: store.NewValueSetFilter[store.AgentHandle](0)}},
+	"somebody's": {func(c *store.Conversation) { makeClosed(c); c.Assignment.Assignee = 2 }, makeClosed, store.ConversationFilter{Assignee: store.NewValueSetFilter[store.AgentHandle](2)}},
+	"team":       {func(c *store.Conversation) { makeClosed(c); c.Assignment.Team = 2 }, makeClosed, store.ConversationFilter{Team: store.NewValueSetFilter[store.TeamHandle](2)}},
+	"inbox":      {func(c *store.Conversation) { c.Inbox = 2 }, makeClosed, store.ConversationFilter{Inbox: store.NewValueSetFilter[store.InboxHandle](2)}},
+	"contact":    {makeClosed, makeClosed, store.ConversationFilter{Contact: store.NewValueSetFilter[store.ContactHandle](1, 2, 3, 4, 5, 6)}},
+	"owner":      {makeClosed, makeClosed, store.ConversationFilter{Owner: store.NewValueSetFilter[store.AgentHandle](9)}},
+	"tag":        {func(c *store.Conversation) { c.Tags = []string{"vip"} }, makeClosed, store.ConversationFilter{Tags: []store.ValueSetFilter[string]{store.NewValueSetFilter("vip")}}},
+	"urgent":     {func(c *store.Conversation) { c.Priority = 9 }, makeClosed, store.ConversationFilter{Priority: store.NewValueSetFilter[uint8](9)}},
+	"not urgent": {func(c *store.Conversation) { c.Priority = 0 }, func(c *store.Conversation) { makeClosed(c); c.Priority = 9 }, store.ConversationFilter{Priority: store.NewValueSetFilter[uint8](0)}},
+	"unread":     {func(c *store.Conversation) { c.Messages.Unread = 1 }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Unread: store.NewValueSetFilter[uint8](1)}}},
+	"read":       {func(c *store.Conversation) { c.Messages.Unread = 0 }, func(c *store.Conversation) { c.Messages.Unread = 2 }, store.ConversationFilter{FlagFilter: store.FlagFilter{Unread: store.NewValueSetFilter[uint8](0)}}},
+	"outbound":   {func(c *store.Conversation) { c.Direction = store.Outbound }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Outbound: store.NewValueSetFilter[uint8](1)}}},
+	"inbound":    {func(c *store.Conversation) { c.Direction = store.Inbound }, func(c *store.Conversation) { c.Direction = store.Outbound }, store.ConversationFilter{FlagFilter: store.FlagFilter{Outbound: store.NewValueSetFilter[uint8](0)}}},
+	"leads":      {func(c *store.Conversation) { c.Lead = true }, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{Lead: store.NewValueSetFilter[uint8](1)}}},
+	"no leads":   {func(c *store.Conversation) { c.Lead = false }, func(c *store.Conversation) { c.Lead = true }, store.ConversationFilter{FlagFilter: store.FlagFilter{Lead: store.NewValueSetFilter[uint8](0)}}},
 	"old":        {makeClosed, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{OpenedBeforeMs: 1006}}},
 
 	// Those of the built-in views that have more than one.
-	"unassigned": {makeQueued, makeClosed, store.ConversationFilter{Assignee: store.OneOf[store.AgentHandle](0), Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateWaiting, store.StateHeld, store.StateManual)}},
+	"unassigned": {makeQueued, makeClosed, store.ConversationFilter{Assignee: store.NewValueSetFilter[store.AgentHandle](0), Status: store.NewValueSetFilter(store.StatusOpen), State: store.NewValueSetFilter(store.StateWaiting, store.StateHeld, store.StateManual)}},
 	"replies": {func(c *store.Conversation) { c.Direction, c.Assignment.State = store.Outbound, store.StateOutbound }, makeClosed,
-		store.ConversationFilter{Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateOutbound)}},
-	"held": {func(c *store.Conversation) { makeQueued(c); c.Assignment.State = store.StateHeld }, makeClosed, store.ConversationFilter{Status: store.OneOf(store.StatusOpen), State: store.OneOf(store.StateHeld)}},
-	"following": {makeCurrent, makeCurrent, store.ConversationFilter{Contact: store.OneOf[store.ContactHandle](1, 2, 3, 4, 5, 6, 7, 8, 9),
-		Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}},
-	"following much": {makeCurrent, makeCurrent, store.ConversationFilter{Contact: contactsUpTo(300), Status: store.OneOf(store.StatusOpen), FlagFilter: store.FlagFilter{OpenedBeforeMs: 1006}}},
+		store.ConversationFilter{Status: store.NewValueSetFilter(store.StatusOpen), State: store.NewValueSetFilter(store.StateOutbound)}},
+	"held": {func(c *store.Conversation) { makeQueued(c); c.Assignment.State = store.StateHeld }, makeClosed, store.ConversationFilter{Status: store.NewValueSetFilter(store.StatusOpen), State: store.NewValueSetFilter(store.StateHeld)}},
+	"following": {makeCurrent, makeCurrent, store.ConversationFilter{Contact: store.NewValueSetFilter[store.ContactHandle](1, 2, 3, 4, 5, 6, 7, 8, 9),
+		Status: store.NewValueSetFilter(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}},
+	"following much": {makeCurrent, makeCurrent, store.ConversationFilter{Contact: contactsUpTo(300), Status: store.NewValueSetFilter(store.StatusOpen), FlagFilter: store.FlagFilter{OpenedBeforeMs: 1006}}},
 }
 
-func contactsUpTo(n store.ContactHandle) store.AnyOf[store.ContactHandle] {
-	list := store.AnyOf[store.ContactHandle]{}
+func contactsUpTo(n store.ContactHandle) store.ValueSetFilter[store.ContactHandle] {
+	list := store.ValueSetFilter[store.ContactHandle]{}
 	for h := range n {
 		list = append(list, h+1)
 	}

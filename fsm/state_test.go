@@ -101,7 +101,7 @@ func TestOldConversationsArePacked(t *testing.T) {
 				t.Errorf("%s is packed: %v", id, packed)
 			}
 		}
-		if !store.SameRow(h.conversation("a"), before) || dumpDerivedState(s) != dumpDerivedState(h.state) || !bytes.Equal(snapshotBytes(t, s), snapshotBytes(t, h.state)) {
+		if !store.IsSameRow(h.conversation("a"), before) || dumpDerivedState(s) != dumpDerivedState(h.state) || !bytes.Equal(snapshotBytes(t, s), snapshotBytes(t, h.state)) {
 			t.Error("packing changed the state")
 		}
 	}
@@ -136,7 +136,7 @@ func TestOldContactsArePacked(t *testing.T) {
 		want := contact(i)
 		byHandle, _ := table.Get(want.Handle)
 		byID, _ := table.ByID(want.ID)
-		if !store.SameRow(byHandle, want) || !store.SameRow(byID, want) || !table.Addresses.Has(store.ContactAddressKey{Address: want.Addresses[0], Handle: want.Handle}) {
+		if !store.IsSameRow(byHandle, want) || !store.IsSameRow(byID, want) || !table.Addresses.Has(store.ContactAddressKey{Address: want.Addresses[0], Handle: want.Handle}) {
 			t.Fatalf("contact %d is %+v by handle and %+v by id", i, byHandle, byID)
 		}
 	}
@@ -158,7 +158,7 @@ func TestRecordLookupsAgree(t *testing.T) {
 	r, emitted := &h.state.Records, map[uint64]bool{}
 	for rec := range r.From(store.RecordID{}) {
 		emitted[rec.Seq] = true
-		if found, ok := r.ByID(rec.ID); !ok || !store.SameRow(found, rec) {
+		if found, ok := r.ByID(rec.ID); !ok || !store.IsSameRow(found, rec) {
 			t.Fatalf("record %v was not found", rec.ID)
 		}
 		if _, ok := r.ByID(store.RecordID{Index: rec.ID.Index, N: 99}); ok {

@@ -28,7 +28,7 @@ func (w *stressRun) drawOffer(t *rapid.T) Command {
 	if drawUpTo(t, 1, "answer") == 0 {
 		return AcceptOffer{offer}
 	}
-	return DeclineOffer{offer, Remark(drawFrom(t, []string{"", "busy"}, "reason"))}
+	return DeclineOffer{offer, DecisionReason(drawFrom(t, []string{"", "busy"}, "reason"))}
 }
 
 // TestOffersUnderRandomCommands: in teams that offer, with people who come and go, limits, rates,
@@ -62,7 +62,7 @@ func TestOffersUnderRandomCommands(t *testing.T) {
 			var items []Item
 			for range drawUpTo(t, 5, "items") {
 				actor := drawFrom(t, []string{"agent:a", "agent:c", "system:crm"}, "actor")
-				items = append(items, w.item(actor, w.drawAroundOffers(t)))
+				items = append(items, w.item(actor, w.drawOfferRelatedCommand(t)))
 			}
 			w.apply(t, items)
 		}
@@ -79,8 +79,8 @@ func TestOffersUnderRandomCommands(t *testing.T) {
 	})
 }
 
-// drawAroundOffers draws what matters to offers: half of it is arrivals and answers.
-func (w *stressRun) drawAroundOffers(t *rapid.T) Command {
+// drawOfferRelatedCommand draws what matters to offers: half of it is arrivals and answers.
+func (w *stressRun) drawOfferRelatedCommand(t *rapid.T) Command {
 	switch drawUpTo(t, 11, "around") {
 	case 0, 1, 2:
 		return OpenConversation{ID: store.ConversationID(w.newID()), Inbox: drawFrom(t, []store.InboxID{"i", "i", "k"}, "inbox"), Contact: drawFrom(t, []store.ContactID{"p", "q"}, "contact"),

@@ -13,10 +13,10 @@ import (
 func (w *stressRun) checkRules(t *rapid.T) {
 	s := w.state
 	busy := s.Chores.Len() > 0
-	if due, ok := s.NextDue(); ok && due <= s.NowMs {
+	if due, ok := s.NextDueTime(); ok && due <= s.NowMs {
 		busy = true
 	}
-	checkEditions(t, s)
+	checkRuleVersions(t, s)
 	w.checkRuns(t, busy)
 	checkRuleTimers(t, s, busy)
 	for c := range s.Conversations.All() {
@@ -26,16 +26,16 @@ func (w *stressRun) checkRules(t *rapid.T) {
 	}
 }
 
-// checkEditions: each rule in force has what it says, and nothing else is kept but
+// checkRuleVersions: each rule in force has what it says, and nothing else is kept but
 // what runs began with.
-func checkEditions(t *rapid.T, s *store.State) {
+func checkRuleVersions(t *rapid.T, s *store.State) {
 	wanted := map[store.RuleVersionKey]bool{}
 	for rule := range s.Rules.InOrder() {
 		if rule.Live == nil {
 			continue
 		}
 		key := store.RuleVersionKey{Rule: rule.Handle, Version: rule.Version}
-		if kept, ok := s.Editions.Get(key); !ok || !store.SameRow(kept.Body, *rule.Live) {
+		if kept, ok := s.Editions.Get(key); !ok || !store.IsSameRow(kept.Body, *rule.Live) {
 			t.Fatalf("what is kept of rule %s as edition %d is not what is in force", rule.ID, rule.Version)
 		}
 		wanted[key] = true
@@ -227,13 +227,13 @@ func (w *stressRun) drawRuleTriggeringCommand(t *rapid.T) Command {
 	case 4:
 		return EndRun{run.Handle}
 	case 5, 6, 7:
-		answer := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.Call, 1), Try: max(run.Pending.Attempts, 1)}, OK: drawUpTo(t, 1, "ok") == 0, Status: 200}
-		if answer.OK {
-			answer.Values = map[string]string{"data.f": secret}
+		webhookResult := AnswerRun{WebhookTry: store.WebhookTry{Run: run.Handle, Call: max(run.Pending.Call, 1), Try: max(run.Pending.Attempts, 1)}, OK: drawUpTo(t, 1, "ok") == 0, Status: 200}
+		if webhookResult.OK {
+			webhookResult.Values = map[string]string{"data.f": secret}
 		} else {
-			answer.Failure = drawFrom(t, WebhookFailures(), "failure")
+			webhookResult.Failure = drawFrom(t, WebhookFailures(), "failure")
 		}
-		return answer
+		return webhookResult
 	case 8, 9:
 		return PutContactTag{drawContactID(t), "vip"}
 	case 10:

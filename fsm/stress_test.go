@@ -153,7 +153,7 @@ func (w *stressRun) drawEntry(t *rapid.T) (items []Item) {
 
 func (w *stressRun) apply(t *rapid.T, items []Item) {
 	entry := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: w.nowMs, Items: items}
-	due, ok := w.state.NextDue()
+	due, ok := w.state.NextDueTime()
 	idle := !ok || due > w.nowMs
 	before := w.state.Clone()
 	was, wasIndexes := rapidSnapshotBytes(t, before), dumpDerivedState(before)
@@ -189,7 +189,7 @@ func (w *stressRun) apply(t *rapid.T, items []Item) {
 			w.coverage[items[i].Kind.Name()]++
 		}
 	}
-	checkReplays(t, w.state, items, out)
+	checkRejectionReplays(t, w.state, items, out)
 	checkQueues(t, w.state)
 	checkHoldAlerts(t, w.state)
 	checkOpenOffers(t, w.state)
@@ -260,7 +260,7 @@ func (w *stressRun) drainAndCheckErasure(t *rapid.T) {
 	for range 20 {
 		w.apply(t, nil)
 	}
-	if due, ok := w.state.NextDue(); ok && due == 0 {
+	if due, ok := w.state.NextDueTime(); ok && due == 0 {
 		t.Fatal("it does not come to an end")
 	}
 	for rec := range w.state.Records.From(store.RecordID{}) {

@@ -97,7 +97,7 @@ func (tx *Tx) rejectMemberOverLimits(team store.Team, agent store.Agent, seated 
 	if err := tx.rejectAtTeamLimit(team.Handle, agent, len(tx.State.TeamsAwaitingMemberSync()) > 0); err != nil {
 		return err
 	}
-	return tx.State.CheckSeatLimit(1)
+	return tx.State.CheckMaxSeats(1)
 }
 
 // DeleteMember removes one member from a team. The other members' turns are unaffected.
@@ -145,7 +145,7 @@ func (tx *Tx) removeFromRoster(team store.Team, agent store.AgentHandle) store.T
 	team.Weights = team.WeightsWith(agent, new(uint32(1)))
 	if team.Roster != nil {
 		roster := team.Roster.WithoutAgent(agent)
-		if !tx.isOverSeatBudget() {
+		if !tx.isOverMembershipWorkBudget() {
 			return tx.replaceTeamRoster(was, team, roster, store.ExpandRoster(tx.State, roster))
 		}
 		team.Roster = roster
@@ -219,7 +219,7 @@ type TeamMember struct {
 }
 
 func checkTeamMembers(c *store.Validator, list []TeamMember) {
-	checkRoster(c, "/members", entriesOf(list), store.MaxMembers)
+	checkRoster(c, "/members", rosterEntriesOf(list), store.MaxMembers)
 	for i := range list[:min(len(list), store.MaxMembers)] {
 		checkWeight(c, fmt.Sprintf("/members/%d/weight", i), list[i].Weight)
 	}
@@ -231,7 +231,7 @@ func checkWeight(c *store.Validator, pointer string, n *uint32) {
 	}
 }
 
-func entriesOf(list []TeamMember) []RosterEntry {
+func rosterEntriesOf(list []TeamMember) []RosterEntry {
 	var entries []RosterEntry
 	for _, m := range list {
 		entries = append(entries, RosterEntry{Agent: m.Agent, Group: m.Group})
@@ -239,8 +239,8 @@ func entriesOf(list []TeamMember) []RosterEntry {
 	return entries
 }
 
-// weightings returns the weights other than 1, in list order. The list's references must exist.
-func weightings(s *store.State, list []TeamMember) (weights []store.RosterWeight) {
+// nonDefaultWeights returns the weights other than 1, in list order. The list's references must exist.
+func nonDefaultWeights(s *store.State, list []TeamMember) (weights []store.RosterWeight) {
 	for _, m := range list {
 		agent, _ := s.Agents.ByID(m.Agent)
 		group, _ := s.Groups.ByID(m.Group)

@@ -103,7 +103,7 @@ func (tx *Tx) replaceTeamRoster(old, row store.Team, roster store.Roster, agents
 	}
 	row.Members = uint32(len(agents))
 	tx.Chores.Delete(store.SyncMembersJob(row.Handle))
-	if !tx.setMembers(row, old.Rotation.Order, agents) && store.SameRow(row, old) {
+	if !tx.setMembers(row, old.Rotation.Order, agents) && store.IsSameRow(row, old) {
 		return row
 	}
 	listing := make([]store.AgentHandle, len(agents))
@@ -211,7 +211,7 @@ func (tx *Tx) syncMembership(team store.Team, handle store.AgentHandle) (done bo
 
 // addMember seats an agent whom the given entry of the team's roster includes.
 func (tx *Tx) addMember(team store.Team, agent store.Agent, entry int) {
-	listing, rank := listedMembers(tx.State, team), store.RosterRank(entry, agent)
+	listing, rank := membersInListOrder(tx.State, team), store.RosterRank(entry, agent)
 	at := indexInListing(tx.State, team, listing, store.NameKey{Key: rank, Handle: agent.Handle})
 	if team.Rotation.Order != store.OrderList {
 		rank = tx.rankOf(team.Rotation.Order, agent, uint32(at))
@@ -231,7 +231,7 @@ func (tx *Tx) addMember(team store.Team, agent store.Agent, entry int) {
 func (tx *Tx) removeMember(team store.Team, agent store.AgentHandle) store.Team {
 	var listing []store.AgentHandle
 	if tx.Has(feature.SeatBudget) {
-		listing = slices.DeleteFunc(slices.Clone(listedMembers(tx.State, team)), func(h store.AgentHandle) bool { return h == agent })
+		listing = slices.DeleteFunc(slices.Clone(membersInListOrder(tx.State, team)), func(h store.AgentHandle) bool { return h == agent })
 	}
 	tx.deleteMemberRow(team.Handle, agent)
 	team.Members--
@@ -242,23 +242,23 @@ func (tx *Tx) removeMember(team store.Team, agent store.AgentHandle) store.Team 
 
 // MemberPositions returns a function that gives a member's place in the team's listing, from 0.
 func MemberPositions(s *store.State, team store.Team) func(store.Member) uint32 {
-	if !s.HasNoPositions(team) {
+	if !s.IgnoresMemberPositions(team) {
 		return func(m store.Member) uint32 { return m.Position }
 	}
 	places := make(map[store.AgentHandle]uint32, team.Members)
-	for i, agent := range listedMembers(s, team) {
+	for i, agent := range membersInListOrder(s, team) {
 		places[agent] = uint32(i)
 	}
 	return func(m store.Member) uint32 { return places[m.Agent] }
 }
 
-// listedMembers returns the seated agents of a stored team, as listed. The caller must not modify
+// membersInListOrder returns the seated agents of a stored team, as listed. The caller must not modify
 // the slice.
-func listedMembers(s *store.State, team store.Team) []store.AgentHandle {
+func membersInListOrder(s *store.State, team store.Team) []store.AgentHandle {
 	if r, ok := s.Revisions.CurrentAt(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, s.Seq); ok && len(r.Seats) == int(team.Members) {
 		return r.Seats
 	}
-	return s.SeatedAgents(team)
+	return s.MembersInListOrder(team)
 }
 
 // indexInListing returns the index at which an agent with a RosterRank belongs in a listing.
@@ -278,8 +278,8 @@ func (tx *Tx) changeTeamListing(team store.Team, listing []store.AgentHandle) {
 	tx.seatBudget.listed = nil
 }
 
-// seatBudget is the work that an entry has done on seats.
-type seatBudget struct {
+// membershipWorkBudget is the work that an entry has done on seats.
+type membershipWorkBudget struct {
 	spent  int                 // of SeatsPerEntry
 	listed []store.AgentHandle // the seats of the team being changed, if known; see changeTeamListing
 	moved  store.AgentHandle   // the only agent who joins or leaves that team, if known; see ringOrder
@@ -287,14 +287,14 @@ type seatBudget struct {
 	several bool // a group is changing several teams, whose queues may compete for its members
 }
 
-func (tx *Tx) isOverSeatBudget() bool {
+func (tx *Tx) isOverMembershipWorkBudget() bool {
 	return tx.Has(feature.SeatBudget) && tx.seatBudget.spent >= store.SeatsPerEntry
 }
 
 // stepSyncMembersJob is JobSyncMembers. It reads the groups as they are now, so one job covers any
 // number of changes.
 func (tx *Tx) stepSyncMembersJob(job store.Job) (more bool) {
-	if tx.isOverSeatBudget() || !tx.takeStep() {
+	if tx.isOverMembershipWorkBudget() || !tx.spendBudgetStep() {
 		return false
 	}
 	tx.Chores.Delete(job)

@@ -120,7 +120,7 @@ func (s *transcriptRunner) advanceTime(d string) {
 	}
 	end := s.nowMs + step.Milliseconds()
 	for {
-		due, ok := s.state.NextDue()
+		due, ok := s.state.NextDueTime()
 		if !ok || due > end {
 			break
 		}
@@ -139,7 +139,7 @@ func (s *transcriptRunner) parseItem(line string) Item {
 		case '@':
 			actor = word[1:]
 		case '~':
-			via = store.ViaToken(store.TokenID(word[1:]))
+			via = store.ViaOfToken(store.TokenID(word[1:]))
 			if strings.HasPrefix(word[1:], store.ViaSession) {
 				via = word[1:]
 			}
@@ -151,7 +151,7 @@ func (s *transcriptRunner) parseItem(line string) Item {
 		line = rest
 	}
 	name, body, _ := strings.Cut(line, " ")
-	pointer, ok := ZeroCommand(name)
+	pointer, ok := NewCommandByName(name)
 	if !ok {
 		s.t.Fatalf("there is no command %q", name)
 	}
@@ -253,7 +253,7 @@ func (s *transcriptRunner) apply(items ...Item) {
 	checkRevisions(s.t, s.state)
 	checkAssignmentEvents(s.t, before, s.state)
 	s.checkRejections(before, outcomes)
-	checkReplays(s.t, s.state, items, outcomes)
+	checkRejectionReplays(s.t, s.state, items, outcomes)
 	s.print(index, outcomes)
 }
 

@@ -38,7 +38,7 @@ func (tx *Tx) teamWarnings(team store.Team) (w store.Warnings) {
 	if team.Rotation.Order == store.OrderLeastRecent && team.Rotation.Per == store.PerInbox {
 		w |= store.WarnTurnsByInbox
 	}
-	w |= tx.allOnwardAccessWarnings(team) | tx.weightWarnings(team)
+	w |= tx.allFallbackAccessWarnings(team) | tx.weightWarnings(team)
 	if team.Members == 0 {
 		for inbox := range tx.Inboxes.All() {
 			if inbox.Mode == store.ModeRotation && inbox.Team == team.Handle && !inbox.Removed {
@@ -61,7 +61,7 @@ func (tx *Tx) weightWarnings(team store.Team) store.Warnings {
 func (tx *Tx) inboxWarnings(inbox store.Inbox, team store.Team) (w store.Warnings) {
 	switch inbox.Mode {
 	case store.ModeRotation:
-		w = tx.inboxRotationWarnings(team, inbox) | tx.onwardAccessWarnings(team, inbox)
+		w = tx.inboxRotationWarnings(team, inbox) | tx.fallbackAccessWarnings(team, inbox)
 	case store.ModeDefaultAssignee:
 		agent, _ := tx.Agents.Get(inbox.Rules.DefaultAssignee)
 		if agent.Presence.Status != rotation.StatusAvailable {
@@ -242,19 +242,19 @@ func (tx *Tx) noEligibleMemberWarnings(handle store.ConversationHandle) store.Wa
 	}
 }
 
-// onwardAccessWarnings warns if a team's fallback or escalations lead to an agent without access to
+// fallbackAccessWarnings warns if a team's fallback or escalations lead to an agent without access to
 // the inbox, or to a team in which no member can take its conversations.
-func (tx *Tx) onwardAccessWarnings(team store.Team, inbox store.Inbox) store.Warnings {
+func (tx *Tx) fallbackAccessWarnings(team store.Team, inbox store.Inbox) store.Warnings {
 	if !tx.Has(feature.NoEligibleMemberWarnings) {
 		return 0
 	}
-	for _, direct := range onwardAgents(team) {
+	for _, direct := range fallbackAndEscalationAgents(team) {
 		direct.conversation, direct.inbox = &store.Conversation{}, &inbox
 		if tx.Has(feature.FallbackChecksAccess) && direct.failedChecks(tx.State)&checkAccessList != 0 {
 			return store.WarnOnwardNobody
 		}
 	}
-	for _, handle := range onwardTeams(team) {
+	for _, handle := range fallbackAndEscalationTeams(team) {
 		next, named := tx.Teams.Get(handle)
 		if named && teamIneligibilityCause(tx.State, next, store.Conversation{Inbox: inbox.Handle}) != store.CauseNone {
 			return store.WarnOnwardNobody
@@ -263,8 +263,8 @@ func (tx *Tx) onwardAccessWarnings(team store.Team, inbox store.Inbox) store.War
 	return 0
 }
 
-// onwardTeams returns the teams that a team's fallback and escalations lead to.
-func onwardTeams(team store.Team) (onward []store.TeamHandle) {
+// fallbackAndEscalationTeams returns the teams that a team's fallback and escalations lead to.
+func fallbackAndEscalationTeams(team store.Team) (onward []store.TeamHandle) {
 	for _, step := range team.Rotation.Steps() {
 		onward = append(onward, step.Team)
 	}
@@ -274,8 +274,8 @@ func onwardTeams(team store.Team) (onward []store.TeamHandle) {
 	return slices.DeleteFunc(onward, func(handle store.TeamHandle) bool { return handle == 0 })
 }
 
-// onwardAgents returns the agents that a team's fallback and escalations name, each with its route.
-func onwardAgents(team store.Team) (onward []directAssignment) {
+// fallbackAndEscalationAgents returns the agents that a team's fallback and escalations name, each with its route.
+func fallbackAndEscalationAgents(team store.Team) (onward []directAssignment) {
 	for _, step := range team.Rotation.Steps() {
 		onward = append(onward, directAssignment{route: routeFallback, agent: step.Agent})
 	}
@@ -285,14 +285,14 @@ func onwardAgents(team store.Team) (onward []directAssignment) {
 	return slices.DeleteFunc(onward, func(direct directAssignment) bool { return direct.agent == 0 })
 }
 
-// allOnwardAccessWarnings calls onwardAccessWarnings for every inbox that routes to team.
-func (tx *Tx) allOnwardAccessWarnings(team store.Team) (w store.Warnings) {
-	if len(onwardTeams(team)) == 0 && len(onwardAgents(team)) == 0 {
+// allFallbackAccessWarnings calls fallbackAccessWarnings for every inbox that routes to team.
+func (tx *Tx) allFallbackAccessWarnings(team store.Team) (w store.Warnings) {
+	if len(fallbackAndEscalationTeams(team)) == 0 && len(fallbackAndEscalationAgents(team)) == 0 {
 		return 0
 	}
 	for inbox := range tx.Inboxes.AscendByID("") {
 		if inbox.Team == team.Handle && inbox.Mode == store.ModeRotation {
-			w |= tx.onwardAccessWarnings(team, inbox)
+			w |= tx.fallbackAccessWarnings(team, inbox)
 		}
 	}
 	return w

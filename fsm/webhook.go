@@ -140,7 +140,7 @@ func (c PutWebhook) apply(tx *Tx) (store.Result, error) {
 	if old.Off != store.WebhookIsOn && row.Off == store.WebhookIsOn && known {
 		tx.resumeWebhook(&row)
 	}
-	if !store.SameRow(row, old) {
+	if !store.IsSameRow(row, old) {
 		row.Revision = tx.Seq
 		tx.Webhooks.Put(row)
 		tx.emit(store.Record{Event: store.WebhookChanged, EventDetails: webhookEventDetails(row)}, nil)

@@ -33,15 +33,15 @@ type DeliveryReport struct {
 	Done []store.RecordID `json:"done" cbor:"5,keyasint,omitempty"`
 	// The pending and failed deliveries to store.
 	Waiting []store.Delivery `json:"waiting" cbor:"6,keyasint,omitempty"`
-	DeliveryNews
+	DeliveryStats
 	// If set, disables the webhook for this reason.
 	Off store.WebhookDisabledReason `json:"off" cbor:"10,keyasint,omitempty"`
 	// The result of a test delivery.
 	Test store.WebhookTest `json:"test" cbor:"11,keyasint,omitzero"`
 }
 
-// DeliveryNews holds a webhook's delivery statistics since the last report.
-type DeliveryNews struct {
+// DeliveryStats holds a webhook's delivery statistics since the last report.
+type DeliveryStats struct {
 	// The number of events delivered since the last report.
 	Delivered uint32 `json:"delivered" cbor:"7,keyasint,omitempty"`
 	// The time of the last successful delivery, in Unix milliseconds.

@@ -16,7 +16,7 @@ func (PauseOutgoing) Validate() error { return nil }
 func (PauseOutgoing) isAllowed(*Tx, store.Agent) bool { return false }
 
 func (PauseOutgoing) apply(tx *Tx) (store.Result, error) {
-	tx.cancelResumeCallsJob()
+	tx.cancelResumeOutgoingJob()
 	if tx.Settings.Outgoing.IsPaused() {
 		return store.Result{}, nil
 	}
@@ -44,7 +44,7 @@ func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 	if held := tx.Settings.Outgoing; !held.IsPaused() && held.RestoredMs == 0 {
 		return store.Result{}, nil
 	}
-	tx.cancelResumeCallsJob()
+	tx.cancelResumeOutgoingJob()
 	job := store.Job{Kind: store.JobCalls, Trigger: store.OutgoingResumed}
 	if c.DropRestored {
 		job.Seq = tx.Settings.Outgoing.Restored
@@ -53,8 +53,8 @@ func (c ResumeOutgoing) apply(tx *Tx) (store.Result, error) {
 	return store.Result{}, nil
 }
 
-// cancelResumeCallsJob cancels an unfinished JobCalls from an earlier command.
-func (tx *Tx) cancelResumeCallsJob() {
+// cancelResumeOutgoingJob cancels an unfinished JobCalls from an earlier command.
+func (tx *Tx) cancelResumeOutgoingJob() {
 	for _, c := range slices.Collect(tx.Chores.All()) {
 		if c.Kind == store.JobCalls {
 			tx.Chores.Delete(c)
@@ -62,9 +62,9 @@ func (tx *Tx) cancelResumeCallsJob() {
 	}
 }
 
-// stepResumeCallsJob runs one step of JobCalls: it releases or drops the webhook call of the next
+// stepResumeOutgoingJob runs one step of JobCalls: it releases or drops the webhook call of the next
 // waiting run.
-func (tx *Tx) stepResumeCallsJob(c store.Job) {
+func (tx *Tx) stepResumeOutgoingJob(c store.Job) {
 	key, found := tx.Runs.Pending.Next(store.PendingRunKey{Waits: store.PendingWebhook, Run: store.RunHandle(c.Resume)})
 	if !found || key.Waits != store.PendingWebhook {
 		tx.beginTimerWork()
@@ -76,7 +76,7 @@ func (tx *Tx) stepResumeCallsJob(c store.Job) {
 		tx.runRules()
 		return
 	}
-	if !tx.takeStep() {
+	if !tx.spendBudgetStep() {
 		return
 	}
 	c.Resume = store.ConversationHandle(key.Run) + 1
@@ -98,9 +98,9 @@ func (tx *Tx) stepResumeCallsJob(c store.Job) {
 	tx.runRules()
 }
 
-// holdRun suspends a run at its webhook step until calls resume. The pending attempt is made then,
+// suspendRunWhilePaused suspends a run at its webhook step until calls resume. The pending attempt is made then,
 // or the next attempt if that one had failed.
-func (tx *Tx) holdRun(r store.RuleRun) {
+func (tx *Tx) suspendRunWhilePaused(r store.RuleRun) {
 	if r.Pending.Paused {
 		r.Pending.Paused = false
 		r.Pending.Attempts++
@@ -109,8 +109,8 @@ func (tx *Tx) holdRun(r store.RuleRun) {
 	tx.Runs.Put(r)
 }
 
-// HeldCalls counts the calls that are waiting during a pause.
-type HeldCalls struct {
+// PausedRequestCounts counts the calls that are waiting during a pause.
+type PausedRequestCounts struct {
 	All      int  // rule webhook calls and webhook events
 	Restored int  // of All, those already waiting when the backup was taken
 	Events   int  // of All, the webhook events
@@ -120,8 +120,8 @@ type HeldCalls struct {
 // maxHeldCallsCounted limits the records examined per webhook when counting its backlog.
 const maxHeldCallsCounted = 10_000
 
-// CountHeldCalls counts the waiting calls. It only reads view.
-func CountHeldCalls(view *store.State) (held HeldCalls) {
+// CountPausedRequests counts the waiting calls. It only reads view.
+func CountPausedRequests(view *store.State) (held PausedRequestCounts) {
 	held.Exact = true
 	if !view.Settings.Outgoing.IsPaused() {
 		return held

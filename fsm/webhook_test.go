@@ -23,7 +23,7 @@ func init() {
 		DropDeliveries{"crm", "7.1", true},
 		TestWebhook{"crm"},
 		ReportDeliveries{[]DeliveryReport{{Webhook: 3, Era: 8, From: store.RecordID{Index: 6, N: 1}, Position: store.RecordID{Index: 7, N: 2}, Done: []store.RecordID{{Index: 5, N: 1}}, Waiting: []store.Delivery{sampleDelivery},
-			DeliveryNews: DeliveryNews{4, 11, 12}, Off: store.OffSinceGone, Test: test}}, 5},
+			DeliveryStats: DeliveryStats{4, 11, 12}, Off: store.OffSinceGone, Test: test}}, 5},
 	)
 	maps.Copy(laterRows, map[string]any{
 		"webhooks": store.Webhook{Handle: 3, ID: "crm", Name: "CRM", URL: "https://crm.example.com/", EventFilter: store.EventFilter{Types: []store.EventType{store.ConversationOpened}, Inbox: 1, Team: 2}, Off: store.OffByPerson,
@@ -185,7 +185,7 @@ func TestDeliveryReportFromFormerLeader(t *testing.T) {
 	h.putWebhook("crm")
 	w := h.webhook("crm")
 	late := ReportDeliveries{[]DeliveryReport{{Webhook: w.Handle, Era: w.Epoch, From: w.Position, Position: store.RecordID{Index: 99, N: 0}, Waiting: []store.Delivery{{Event: store.RecordID{Index: 98, N: 0}}},
-		DeliveryNews: DeliveryNews{Delivered: 3}}}, h.state.Term}
+		DeliveryStats: DeliveryStats{Delivered: 3}}}, h.state.Term}
 	h.mustApply(BeginTerm{Node: "n2", Term: h.state.Term + 1, ClusterID: h.state.ClusterID})
 	h.mustApply(late)
 	if now := h.webhook("crm"); now.WebhookProgress != w.WebhookProgress || h.state.Deliveries.Len() != 0 {

@@ -37,7 +37,7 @@ var samples = []Command{
 		Attributes: map[string]string{"order": "42", "area": "uk"}, MintedContact: "p9", MintedID: "c9"},
 	ReceiveMessage{Inbox: "sms", ID: "SM1", Direction: "inbound", From: store.Sender{Address: "+15550111", Name: "Ann"}, SentAt: "2026-11-21T09:14:02Z",
 		MintedContact: "p9", MintedID: "c9"},
-	AssignConversation{Conversation: "c1", Agent: "uk", IfAssignee: Expectation{Set: true, Agent: "chris"}},
+	AssignConversation{Conversation: "c1", Agent: "uk", IfAssignee: ExpectedAssignee{Set: true, Agent: "chris"}},
 	UnassignConversation{Conversation: "c1"},
 	ClaimConversation{Conversation: "c1", Agent: "uk"},
 	RequeueConversation{Conversation: "c1"},
@@ -146,7 +146,7 @@ func goldenLines() (lines [][2]string) {
 		add("row of "+name, hex.EncodeToString(store.Encode(rows[name])))
 	}
 	for number, s := range sentence.Catalog() {
-		add(fmt.Sprint("arguments of sentence ", number), cmp.Or(sentence.VerbsOf(s.Text), "none"))
+		add(fmt.Sprint("arguments of sentence ", number), cmp.Or(sentence.FormatVerbsOf(s.Text), "none"))
 	}
 	enums := enumerations()
 	for _, name := range slices.Sorted(maps.Keys(enums)) {
@@ -244,7 +244,7 @@ func sampleRows() map[string]any {
 		"conversations, willed":    store.Conversation{Handle: 1, ID: "c1", ManualDecisions: store.ManualDecisions{ManualSeq: 36, PrioritizedSeq: 37, Rounds: 0}},
 		"conversations, waited":    store.Conversation{Handle: 1, ID: "c1", Messages: store.MessageStats{ReplyWait: store.ReplyWait{SinceMs: 5, TriggeredSeconds: 60, DueMs: 7}}},
 		"contacts, owned":          store.Contact{Handle: 1, ID: "p1", Revision: 3, Owner: 4},
-		"conversations, for an owner, of a desk": store.Conversation{Handle: 1, ID: "c1", RepliesTo: store.ReplyTarget{Team: 2, Inbox: 3},
+		"conversations, for an owner, of a desk": store.Conversation{Handle: 1, ID: "c1", RepliesTo: store.ReplyDestination{Team: 2, Inbox: 3},
 			Assignment: store.Assignment{State: store.StateManual, Cause: store.CauseOwnerAbsent, SinceMs: 5, ReservedFor: 7}},
 		"conversations": store.Conversation{Handle: 1, ID: "c1", Inbox: 2, Contact: 3, Direction: store.Outbound, Status: store.StatusClosed, Priority: 4,
 			Assignment: store.Assignment{State: store.StateWaiting, Cause: store.QueueAhead, SinceMs: 5, Team: 6, Assignee: 7, QueueSeq: 8}, OpenedMs: 9, ClosedMs: 10,

@@ -291,7 +291,7 @@ func TestAccessMatrix(t *testing.T) {
 					if found := markersIn(request, r, by.hidden); len(found) > 0 {
 						t.Errorf("%s as %s shows %v: %d %.300s", request, by.name, found, r.status, r.body)
 					}
-					if scoped && !rt.RequiredRight().IsScopable() && request == plain && r.status != http.StatusForbidden {
+					if scoped && !rt.RequiredPermission().IsScopable() && request == plain && r.status != http.StatusForbidden {
 						t.Errorf("%s is cluster-wide, and %s gets %d", request, by.name, r.status)
 					}
 					if !rt.IsWrite() || r.status >= 400 {
@@ -318,8 +318,8 @@ func TestAccessMatrix(t *testing.T) {
 	}
 }
 
-// TestEventsMatrix: the event history has no marker for a caller who must not see it.
-func TestEventsMatrix(t *testing.T) {
+// TestEventVisibilityByCaller: the event history has no marker for a caller who must not see it.
+func TestEventVisibilityByCaller(t *testing.T) {
 	c := newAccessFixture(t)
 	c.mustSend("admin", `PUT /v1/agents/last {"name":"Last"}`)
 	last := c.newestEventID()
@@ -350,7 +350,7 @@ func TestScopedSupervisor(t *testing.T) {
 	c := newAccessFixture(t)
 	clusterWide := []string{"/v1/rules/order", "/v1/criteria", "/v1/changes", "/v1/views/all", "/v1/contacts/"}
 	for _, rt := range routes {
-		if rt.Kind == rest.KindStream || rt.Kind == rest.KindBatch || !rt.RequiredRight().IsScopable() {
+		if rt.Kind == rest.KindStream || rt.Kind == rest.KindBatch || !rt.RequiredPermission().IsScopable() {
 			continue
 		}
 		for _, request := range c.requestsFor(rt, "a") {

@@ -257,9 +257,9 @@ func TestPermissionsPage(t *testing.T) {
 	}
 }
 
-// TestLimitedTokens: what is not within the limits of a token is not there for it, in lists,
+// TestScopedTokens: what is not within the limits of a token is not there for it, in lists,
 // by its id and in the stream of events.
-func TestLimitedTokens(t *testing.T) {
+func TestScopedTokens(t *testing.T) {
 	g := newSecuredAPI(t)
 	for _, step := range [][3]string{
 		{"PUT", "/v1/inboxes/chat", `{"name":"Chat"}`},

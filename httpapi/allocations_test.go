@@ -22,12 +22,12 @@ const (
 	maxRequestBytes       = 14_600
 )
 
-// keepPools makes allocation counts repeatable. A sync.Pool loses its buffers at a garbage
+// stabilizeSyncPools makes allocation counts repeatable. A sync.Pool loses its buffers at a garbage
 // collection and keeps them per CPU, so on a busy machine they are allocated again at random.
 //
 // The counts cover the whole process, and they vary after other tests have run in it. The short
 // run therefore skips them, and scripts/test --all gives them a process of their own.
-func keepPools(t *testing.T) {
+func stabilizeSyncPools(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
 	}
@@ -40,7 +40,7 @@ func keepPools(t *testing.T) {
 
 // TestRequestAllocations: see maxRequestAllocations.
 func TestRequestAllocations(t *testing.T) {
-	keepPools(t)
+	stabilizeSyncPools(t)
 	const calls = 1000
 	one := conversationOpener(t)
 	for range calls {
@@ -73,7 +73,7 @@ const pageBytes = 75_000
 
 // TestPageAllocations: see pageBytes.
 func TestPageAllocations(t *testing.T) {
-	keepPools(t)
+	stabilizeSyncPools(t)
 	const pages = 50
 	m := newFakeCluster(t)
 	setUpInboxWithTeam(t, m)

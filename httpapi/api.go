@@ -70,17 +70,17 @@ type Options struct {
 
 	Presets Presets // nil: no presets
 
-	Insight Insight // nil: no diagnostics
+	Insight DiagnosticsProvider // nil: no diagnostics
 
 	Trust
 }
 
 // Trust holds a node's identity provider, encryption keys and trusted peers.
 type Trust struct {
-	OpenID     *openid.Provider // single sign-on provider; nil: SSO is off
-	Keys       *keyring.Keyring // decrypt the secrets of external systems; nil: no keys
-	Neighbours Neighbours       // peers that may share the keys; nil: none
-	Authority  Authority        // admits new nodes; nil: this node cannot
+	OpenID     *openid.Provider     // single sign-on provider; nil: SSO is off
+	Keys       *keyring.Keyring     // decrypt the secrets of external systems; nil: no keys
+	Neighbours Neighbours           // peers that may share the keys; nil: none
+	Authority  CertificateAuthority // admits new nodes; nil: this node cannot
 
 	Hosts func() egress.Allowlist // the hosts that handlers may call; nil: none
 

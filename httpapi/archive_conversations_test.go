@@ -96,9 +96,9 @@ func TestArchiveConversations(t *testing.T) {
 	}
 }
 
-// TestArchiveWaits: a file is made when it is full, or when the first conversation has waited for
+// TestArchiveWaitsForFullBatch: a file is made when it is full, or when the first conversation has waited for
 // a day; and none where no copy is wanted.
-func TestArchiveWaits(t *testing.T) {
+func TestArchiveWaitsForFullBatch(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	doRequest(h, "PUT", "/v1/cluster/retention", `{"closed_days":8}`)
 	if list := jobs.ConversationsToArchive(m.View(0)); len(list) != 0 {
@@ -114,8 +114,8 @@ func TestArchiveWaits(t *testing.T) {
 	}
 }
 
-// TestArchiveFails: without a copy nothing is forgotten.
-func TestArchiveFails(t *testing.T) {
+// TestArchiveFailureKeepsConversations: without a copy nothing is forgotten.
+func TestArchiveFailureKeepsConversations(t *testing.T) {
 	m, h := newClusterWithExpiredConversations(t)
 	a := jobs.NewArchiver(jobs.Options{Cluster: m}, (&memoryArchive{fail: errors.New("the place is full")}).store)
 	if rest := a.RunOnce(t.Context()); rest != jobs.ArchiveRetry || remainingConversations(m) != "abc" {

@@ -93,9 +93,9 @@ func TestAudit(t *testing.T) {
 	}
 }
 
-// TestAuditKeys: a call that was repeated has the same key, and says so; what looks like an
+// TestAuditIdempotencyKeys: a call that was repeated has the same key, and says so; what looks like an
 // address is a hash.
-func TestAuditKeys(t *testing.T) {
+func TestAuditIdempotencyKeys(t *testing.T) {
 	g := newAuditedAPI(t)
 	for range 2 {
 		g.request("admin", "PUT", "/v1/contacts/ann@example.com", `{"name":"Ann"}`, rest.IdempotencyKeyHeader, "k1")
@@ -114,8 +114,8 @@ func TestAuditKeys(t *testing.T) {
 	}
 }
 
-// TestAuditPages: the pages of the log are all of it, each line once.
-func TestAuditPages(t *testing.T) {
+// TestAuditPagination: the pages of the log are all of it, each line once.
+func TestAuditPagination(t *testing.T) {
 	g := newAuditedAPI(t)
 	for i := range 12 {
 		g.mustRequest(t, "admin", "PUT", "/v1/agents/a"+strconv.Itoa(i), `{"name":"A"}`)

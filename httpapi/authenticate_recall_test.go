@@ -23,14 +23,14 @@ func (q *clusterWithoutQuorum) Read(ctx context.Context, stale bool, index uint6
 // that the node's record omits.
 func TestRevokedTokenStaysRevokedAfterARestart(t *testing.T) {
 	g := newSecuredAPI(t)
-	record := MonitorsOf(g.View(0))
+	record := MonitoringTokensOf(g.View(0))
 	for hash, id := range record {
 		if id == "operator" {
 			delete(record, hash)
 		}
 	}
 	var err error
-	g.handler, err = New(Options{Cluster: &clusterWithoutQuorum{g.fakeCluster}, Access: AccessOptions{Recall: func() Monitors { return record }}})
+	g.handler, err = New(Options{Cluster: &clusterWithoutQuorum{g.fakeCluster}, Access: AccessOptions{Recall: func() MonitoringTokens { return record }}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ func TestBackupRoutes(t *testing.T) {
 		return func(method, path, body string) testResponse { return doRequest(h, method, path, body) }
 	}
 	good, none := handler(scriptedBackups{}), handler(nil)
-	busy := handler(scriptedBackups{&MemberRefusal{Code: "backup_busy", Detail: "come again"}})
+	busy := handler(scriptedBackups{&OperatorRejection{Code: "backup_busy", Detail: "come again"}})
 	for _, c := range []struct {
 		ask                func(method, path, body string) testResponse
 		method, path, body string

@@ -27,7 +27,7 @@ type slowRequestCluster struct {
 func (c *slowRequestCluster) ProposeInOrder(ctx context.Context, items []fsm.Item, reported func(store.Outcome, uint64, error)) {
 	c.sequences = append(c.sequences, len(items))
 	if c.elsewhere {
-		c.apply(rest.NewNodeItem(fsm.PutContact{ID: "elsewhere", Name: "E"}, "system:other"))
+		c.apply(rest.NewNodeOriginatedItem(fsm.PutContact{ID: "elsewhere", Name: "E"}, "system:other"))
 	}
 	c.fakeCluster.ProposeInOrder(ctx, items, reported)
 }

@@ -483,8 +483,8 @@ func TestBatchDoesNotStarveOtherClients(t *testing.T) {
 	<-ended
 }
 
-// TestBatchRates: each line counts as a call, and the batch goes as fast as the caller may.
-func TestBatchRates(t *testing.T) {
+// TestBatchRateLimit: each line counts as a call, and the batch goes as fast as the caller may.
+func TestBatchRateLimit(t *testing.T) {
 	book := rest.NewRateLimiter(func() ratelimit.Rate { return ratelimit.Rate{PerSecond: 1, Burst: 10} }, nil)
 	let := 0
 	for range 100 {
@@ -505,8 +505,8 @@ func TestBatchRates(t *testing.T) {
 	}
 }
 
-// TestBatchRights: a line needs the right of its own call.
-func TestBatchRights(t *testing.T) {
+// TestBatchLinePermissions: a line needs the right of its own call.
+func TestBatchLinePermissions(t *testing.T) {
 	g := newSecuredAPI(t)
 	text := putContactLine("c", "C") + `{"method":"PUT","path":"/v1/inboxes/new","body":{"name":"N"}}`
 	for role, want := range map[string][2]int{"admin": {201, 201}, "agent": {200, 403}, "auditor": {403, 403}} {

@@ -85,7 +85,7 @@ func TestMembershipErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	for code, status := range map[string]int{"no_quorum": 409, "not_found": 404, "node_unreachable": 422, "other_cluster": 422, "brand_new": 409} {
-		o.err = &MemberRefusal{Code: code, Detail: "because"}
+		o.err = &OperatorRejection{Code: code, Detail: "because"}
 		if r := doRequest(h, "DELETE", "/v1/cluster/nodes/n4", ""); r.status != status || !strings.Contains(r.body, `"code":"`+code+`"`) || !strings.Contains(r.body, "because") {
 			t.Errorf("%s: %d %s", code, r.status, r.body)
 		}

@@ -60,7 +60,7 @@ func (p connectorFixture) testConnector(t *testing.T, connector, sample string) 
 // of it.
 func TestConnectorTestWithSamples(t *testing.T) {
 	for _, kind := range fsm.ConnectorKinds() {
-		if store.NotifierChannel(kind) != 0 {
+		if store.ChannelOfNotifierKind(kind) != 0 {
 			continue // see TestNotifierSendsATestMessage
 		}
 		if kind == fsm.IMAPKind || kind == fsm.Microsoft365Kind {

@@ -44,7 +44,7 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	p := newTicketFixture(t)
+	p := newConnectorFixtureAtMaxFeatureLevel(t)
 	p.mustPut(t, "/v1/connectors/mail", fmt.Sprintf(`{"name":"Mail","kind":"smtp","settings":{"server":%q,"security":"tls","from":"rondo@example.com","username":"rondo",
 		"console":"https://rondo.example.com","auth":"refresh_token","client_id":"app","token_url":%q},
 		"secrets":{"client_secret":"hush-0123456789abcdef","refresh_token":"first-0123456789abcdef"}}`, listener.Addr(), tokens.URL))
@@ -59,7 +59,7 @@ func TestTestMessageStoresTheRotatedRefreshToken(t *testing.T) {
 			t.Fatal(err)
 		}
 		connector, _ = p.View(0).Connectors.ByID("mail")
-		if got, err := ConnectorSecret(p.keys, connector, "refresh_token", p.nowMs); got != want {
+		if got, err := DecryptConnectorSecret(p.keys, connector, "refresh_token", p.nowMs); got != want {
 			t.Fatalf("the stored token is %q, want %q (%v); the test reported %+v", got, want, err, result.Missing)
 		}
 	}

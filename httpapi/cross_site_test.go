@@ -74,7 +74,7 @@ func TestConsoleBehindProxyThatRewritesHost(t *testing.T) {
 	}
 }
 
-func TestHostNames(t *testing.T) {
+func TestHostHeaderCheck(t *testing.T) {
 	const local, remote, foreign = "127.0.0.1:5000", "192.0.2.1:5000", "http://other.example:4600/v1/contacts"
 	private := Hosts{Private: true, Own: []string{"n1.internal:4600"}, IsProxy: func(a netip.Addr) bool { return a.String() == "127.0.0.2" }}
 	listed := Hosts{Allowed: []string{"Desk.example:8080"}}

@@ -13,9 +13,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/teams"
 )
 
-// FuzzDecode: no body makes the decoder panic, and what it accepts survives
+// FuzzDecodeRequestBody: no body makes the decoder panic, and what it accepts survives
 // being written and read again.
-func FuzzDecode(f *testing.F) {
+func FuzzDecodeRequestBody(f *testing.F) {
 	f.Add([]byte(`{"name":"T","members":[{"agent":"a"}],"rotation":{"fallback":{"to":"agent","agent":"b"},"drain_burst":0}}`))
 	f.Add([]byte(`{"name":"T","rotation":null,"members":null}`))
 	f.Add([]byte(`{"name":5,"members":[null,{"agent":1}],"rotation":{"drain_burst":4294967296}}`))

@@ -188,7 +188,7 @@ func (p connectorFixture) awaitRejection(t *testing.T, kind, reason string) {
 	}
 }
 
-func TestHandshake(t *testing.T) {
+func TestConnectorHandshake(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")
 	const ask = "/v1/connectors/whatsapp/deliveries?hub.mode=subscribe&hub.challenge=1158201444&hub.verify_token="
@@ -220,8 +220,8 @@ func TestContactWithoutPhoneNumber(t *testing.T) {
 	}
 }
 
-// TestNoLeader: the provider is told to try again, and loses nothing by it.
-func TestNoLeader(t *testing.T) {
+// TestDeliveryWithoutLeaderIsRetryable: the provider is told to try again, and loses nothing by it.
+func TestDeliveryWithoutLeaderIsRetryable(t *testing.T) {
 	p := newConnectorFixture(t)
 	p.putConnector(t, "whatsapp", "")
 	p.fail = unavailableError{"no_leader", rest.OutcomeRejected, 0}

@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newTicketFixture returns a cluster at the feature level that has tickets and mappings.
-func newTicketFixture(t *testing.T) connectorFixture {
+// newConnectorFixtureAtMaxFeatureLevel returns a cluster at the feature level that has tickets and mappings.
+func newConnectorFixtureAtMaxFeatureLevel(t *testing.T) connectorFixture {
 	t.Helper()
 	p := newConnectorFixture(t)
 	p.state.FeatureLevel = store.MaxFeatureLevel
@@ -37,7 +37,7 @@ func (p connectorFixture) mapInboxes(kind, mapping string) (status int, body str
 }
 
 func TestNumbersAreMapped(t *testing.T) {
-	p := newTicketFixture(t)
+	p := newConnectorFixtureAtMaxFeatureLevel(t)
 	p.mustPut(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
 	p.putConnector(t, "twilio", "")
 	for _, invalid := range []string{"sales", "+15550100=missing"} {
@@ -58,7 +58,7 @@ func TestNumbersAreMapped(t *testing.T) {
 
 // TestTicketsFollowTheirGroup uses webhooks alone, as a connector without API access does.
 func TestTicketsFollowTheirGroup(t *testing.T) {
-	p := newTicketFixture(t)
+	p := newConnectorFixtureAtMaxFeatureLevel(t)
 	p.mustPut(t, "/v1/inboxes/sales", `{"name":"Sales"}`)
 	p.putConnector(t, "zendesk", "")
 	p.mapInboxes("zendesk", "1, group:2=sales")
@@ -77,7 +77,7 @@ func TestTicketsFollowTheirGroup(t *testing.T) {
 
 func TestRepeatedDeliveryAfterErasure(t *testing.T) {
 	for kind, sample := range map[string]string{"email": "email-first.eml", "chatwoot": "chatwoot-incoming.json"} {
-		p := newTicketFixture(t)
+		p := newConnectorFixtureAtMaxFeatureLevel(t)
 		p.putConnector(t, kind, "")
 		p.wantDeliveryStatus(t, kind, deliverySample(t, sample), http.StatusOK)
 		for contact := range p.View(0).Contacts.All() {

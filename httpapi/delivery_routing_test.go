@@ -17,9 +17,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/integrations"
 )
 
-// TestSignedAddress: Twilio signs the address that was entered there, and a proxy may have called
+// TestTwilioSignedURLBehindProxy: Twilio signs the address that was entered there, and a proxy may have called
 // the node by another one.
-func TestSignedAddress(t *testing.T) {
+func TestTwilioSignedURLBehindProxy(t *testing.T) {
 	const path = "/v1/connectors/twilio/deliveries"
 	for name, c := range map[string]struct {
 		entered, setting, host string

@@ -197,10 +197,10 @@ func (s *eventScenario) applyCommand(line string) {
 	if strings.HasPrefix(line, "~") {
 		var token string
 		token, line, _ = strings.Cut(line[1:], " ")
-		via = store.ViaToken(store.TokenID(token))
+		via = store.ViaOfToken(store.TokenID(token))
 	}
 	name, body, _ := strings.Cut(line, " ")
-	pointer, ok := fsm.ZeroCommand(name)
+	pointer, ok := fsm.NewCommandByName(name)
 	if !ok {
 		s.errorf("there is no command %q", name)
 		return

@@ -12,9 +12,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// newIntegrationFixture returns a cluster with access control, a team of two, a contact, and the
+// newSecuredAPIWithIntegrationTokens returns a cluster with access control, a team of two, a contact, and the
 // tokens integration and scoped. Admins can allow public hosts.
-func newIntegrationFixture(t *testing.T) securedAPI {
+func newSecuredAPIWithIntegrationTokens(t *testing.T) securedAPI {
 	t.Helper()
 	g := newSecuredAPIWith(t, func(m *fakeCluster) http.Handler {
 		m.state.FeatureLevel = store.MaxFeatureLevel
@@ -37,7 +37,7 @@ func newIntegrationFixture(t *testing.T) securedAPI {
 }
 
 func TestAssignmentSubscription(t *testing.T) {
-	g := newIntegrationFixture(t)
+	g := newSecuredAPIWithIntegrationTokens(t)
 	after := g.newestEventID()
 	g.mustRequest(t, "integration", "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"kim"}`)
 	g.mustRequest(t, "integration", "PUT", "/v1/conversations/c1/tags/vip", "")
@@ -88,7 +88,7 @@ func TestAssignmentSubscription(t *testing.T) {
 }
 
 func TestTeamFilterFollowsATransferOut(t *testing.T) {
-	g := newIntegrationFixture(t)
+	g := newSecuredAPIWithIntegrationTokens(t)
 	g.mustRequest(t, "admin", "PUT", "/v1/contacts/lee", `{"name":"Lee"}`)
 	g.mustRequest(t, "admin", "PUT", "/v1/teams/care", `{"name":"Care","members":[{"agent":"ben"}]}`)
 	g.secrets["sales"] = g.secretOf(t, g.mustRequest(t, "admin", "PUT", "/v1/tokens/sales", `{"name":"X","role":"admin","teams":["sales"]}`))
@@ -124,7 +124,7 @@ func TestTeamFilterFollowsATransferOut(t *testing.T) {
 
 // The requests are made in order. No sender runs, so nothing is called.
 func TestWebhookOptionsAndHosts(t *testing.T) {
-	g := newIntegrationFixture(t)
+	g := newSecuredAPIWithIntegrationTokens(t)
 	const hook, hosts = "/v1/webhooks/crm", "/v1/cluster/hosts"
 	const base = `{"name":"CRM","url":"https://crm.example.com/a","inbox":"sms",`
 	for _, c := range []struct {

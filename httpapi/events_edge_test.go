@@ -243,9 +243,9 @@ func awaitDropped(t *testing.T, registry *prometheus.Registry) {
 	t.Fatal("the slow client was not dropped")
 }
 
-// TestEventsLimit: no more streams than there is room for; a place is free again
+// TestEventStreamLimit: no more streams than there is room for; a place is free again
 // when its stream has ended.
-func TestEventsLimit(t *testing.T) {
+func TestEventStreamLimit(t *testing.T) {
 	server := startEventServer(t, newFakeCluster(t), EventOptions{MaxStreams: 1})
 	first := openStream(t, server.URL+"/v1/events")
 	first.next()
@@ -272,8 +272,8 @@ func TestEventsLimit(t *testing.T) {
 	}
 }
 
-// TestEventsStop: streams end at once, whole, when the node begins to stop.
-func TestEventsStop(t *testing.T) {
+// TestEventStreamsEndOnShutdown: streams end at once, whole, when the node begins to stop.
+func TestEventStreamsEndOnShutdown(t *testing.T) {
 	stopping := make(chan struct{})
 	server := startEventServer(t, newFakeCluster(t), EventOptions{Stopping: stopping})
 	w := openStream(t, server.URL+"/v1/events")

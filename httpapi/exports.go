@@ -29,32 +29,32 @@ func RenderAssignment(view *store.State, rec store.Record, row store.Webhook) []
 
 // These types are declared and documented in internal/rest.
 type (
-	AccessOptions = rest.AccessOptions
-	AuditLog      = rest.AuditLog
-	BackupNote    = rest.BackupNote
-	Check         = rest.Check
-	Cluster       = rest.Cluster
-	Connection    = rest.Connection
-	DiskRoom      = rest.DiskRoom
-	Hosts         = rest.Hosts
-	KeyHolder     = rest.KeyHolder
-	Mark          = rest.Mark
-	Monitors      = rest.Monitors
-	Neighbours    = rest.Neighbours
-	NodeCheck     = rest.NodeCheck
-	NodeCondition = rest.NodeCondition
-	NodeLoss      = rest.NodeLoss
-	NodePace      = rest.NodePace
-	NodePlace     = rest.NodePlace
-	NodeProcess   = rest.NodeProcess
-	NodeStatus    = rest.NodeStatus
-	Probes        = rest.Probes
-	Proposer      = rest.Proposer
-	PurgeNote     = rest.PurgeNote
-	SnapshotNote  = rest.SnapshotNote
-	Unavailable   = rest.Unavailable
-	Upgrade       = rest.Upgrade
-	Viewer        = rest.Viewer
+	AccessOptions    = rest.AccessOptions
+	AuditLog         = rest.AuditLog
+	BackupNote       = rest.BackupNote
+	Check            = rest.Check
+	Cluster          = rest.Cluster
+	Connection       = rest.Connection
+	DiskRoom         = rest.DiskRoom
+	Hosts            = rest.Hosts
+	KeyHolder        = rest.KeyHolder
+	Mark             = rest.Mark
+	MonitoringTokens = rest.MonitoringTokens
+	Neighbours       = rest.Neighbours
+	NodeCheck        = rest.NodeCheck
+	NodeCondition    = rest.NodeCondition
+	NodeLoss         = rest.NodeLoss
+	NodePace         = rest.NodePace
+	NodeLocation     = rest.NodeLocation
+	NodeProcess      = rest.NodeProcess
+	NodeStatus       = rest.NodeStatus
+	Probes           = rest.Probes
+	Proposer         = rest.Proposer
+	PurgeNote        = rest.PurgeNote
+	SnapshotNote     = rest.SnapshotNote
+	Unavailable      = rest.Unavailable
+	Upgrade          = rest.Upgrade
+	Viewer           = rest.Viewer
 )
 
 // These constants are declared and documented in internal/rest.
@@ -70,43 +70,43 @@ const (
 // because its cluster predates the check, and may already be called by another name.
 func AcceptsAnyHost(v *store.State) bool { return rest.AcceptsAnyHost(v) }
 
-// ClientOf returns the client set by WithClient.
-func ClientOf(ctx context.Context) string { return rest.ClientOf(ctx) }
+// ClientIDOf returns the client set by WithClient.
+func ClientIDOf(ctx context.Context) string { return rest.ClientIDOf(ctx) }
 
-// IsOperator reports whether a Cluster call is made for an operator and should have priority.
-func IsOperator(ctx context.Context) bool { return rest.IsOperator(ctx) }
+// IsOperatorRequest reports whether a Cluster call is made for an operator and should have priority.
+func IsOperatorRequest(ctx context.Context) bool { return rest.IsOperatorRequest(ctx) }
 
-// IsSpare reports whether a request arrived on a spare connection.
-func IsSpare(ctx context.Context) bool { return rest.IsSpare(ctx) }
+// IsSpareConnection reports whether a request arrived on a spare connection.
+func IsSpareConnection(ctx context.Context) bool { return rest.IsSpareConnection(ctx) }
 
-// MarkOf returns the request's Mark.
-func MarkOf(ctx context.Context) Mark { return rest.MarkOf(ctx) }
+// RequestMarkOf returns the request's Mark.
+func RequestMarkOf(ctx context.Context) Mark { return rest.RequestMarkOf(ctx) }
 
-// Modest tags a client that holds no more than its fair share of connections.
-func Modest(ctx context.Context) context.Context { return rest.Modest(ctx) }
+// WithFairShareClient tags a client that holds no more than its fair share of connections.
+func WithFairShareClient(ctx context.Context) context.Context { return rest.WithFairShareClient(ctx) }
 
-// MonitorsOf returns the Monitors of a state.
-func MonitorsOf(v *store.State) Monitors { return rest.MonitorsOf(v) }
+// MonitoringTokensOf returns the MonitoringTokens of a state.
+func MonitoringTokensOf(v *store.State) MonitoringTokens { return rest.MonitoringTokensOf(v) }
 
-// NotePurge returns a PurgeNote, or nil if there was no purge.
-func NotePurge(index uint64, atMs int64) *PurgeNote { return rest.NotePurge(index, atMs) }
+// NewPurgeNote returns a PurgeNote, or nil if there was no purge.
+func NewPurgeNote(index uint64, atMs int64) *PurgeNote { return rest.NewPurgeNote(index, atMs) }
 
-// NoteSnapshot returns a SnapshotNote, or nil if index is 0.
-func NoteSnapshot(atMs int64, index uint64, bytes int64) *SnapshotNote {
-	return rest.NoteSnapshot(atMs, index, bytes)
+// NewSnapshotNote returns a SnapshotNote, or nil if index is 0.
+func NewSnapshotNote(atMs int64, index uint64, bytes int64) *SnapshotNote {
+	return rest.NewSnapshotNote(atMs, index, bytes)
 }
 
-// ProcessOf returns a NodeProcess.
-func ProcessOf(beganMs int64, newest *SnapshotNote, failing []NodeCheck) NodeProcess {
-	return rest.ProcessOf(beganMs, newest, failing)
+// NewNodeProcess returns a NodeProcess.
+func NewNodeProcess(beganMs int64, newest *SnapshotNote, failing []NodeCheck) NodeProcess {
+	return rest.NewNodeProcess(beganMs, newest, failing)
 }
 
 // Spare tags a connection that exceeds the connection limit.
 func Spare(ctx context.Context) context.Context { return rest.Spare(ctx) }
 
-// UpgradeOf builds an Upgrade.
-func UpgradeOf(finished bool, featureLevel uint32, waitsFor string, closesMs int64) Upgrade {
-	return rest.UpgradeOf(finished, featureLevel, waitsFor, closesMs)
+// NewUpgradeStatus builds an Upgrade.
+func NewUpgradeStatus(finished bool, featureLevel uint32, waitsFor string, closesMs int64) Upgrade {
+	return rest.NewUpgradeStatus(finished, featureLevel, waitsFor, closesMs)
 }
 
 // WithClient tags a context with the client's identity.
@@ -119,8 +119,8 @@ func WithConnection(ctx context.Context, c Connection) context.Context {
 	return rest.WithConnection(ctx, c)
 }
 
-// WithEncryption tags requests whose TLS was terminated before the server.
-func WithEncryption(ctx context.Context) context.Context { return rest.WithEncryption(ctx) }
+// WithUpstreamTLS tags requests whose TLS was terminated before the server.
+func WithUpstreamTLS(ctx context.Context) context.Context { return rest.WithUpstreamTLS(ctx) }
 
 // These types are declared and documented in internal/events.
 type (
@@ -135,18 +135,18 @@ const (
 
 // These types are declared and documented in internal/operator.
 type (
-	Authority       = operator.Authority
-	Backup          = operator.Backup
-	BackupPart      = operator.BackupPart
-	BackupRun       = operator.BackupRun
-	Backups         = operator.Backups
-	Insight         = operator.Insight
-	JoinCredentials = operator.JoinCredentials
-	JoinGossip      = operator.JoinGossip
-	MemberRefusal   = operator.MemberRefusal
-	NodeSetting     = operator.NodeSetting
-	Operator        = operator.Operator
-	SharedSettings  = operator.SharedSettings
+	CertificateAuthority = operator.CertificateAuthority
+	Backup               = operator.Backup
+	BackupPart           = operator.BackupPart
+	BackupRun            = operator.BackupRun
+	Backups              = operator.Backups
+	DiagnosticsProvider  = operator.DiagnosticsProvider
+	JoinCredentials      = operator.JoinCredentials
+	JoinGossip           = operator.JoinGossip
+	OperatorRejection    = operator.OperatorRejection
+	NodeSetting          = operator.NodeSetting
+	Operator             = operator.Operator
+	SharedSettings       = operator.SharedSettings
 )
 
 // These constants are declared and documented in internal/operator.
@@ -158,7 +158,9 @@ const (
 )
 
 // NewBackup returns a Backup created at the given time.
-func NewBackup(name, place string, at time.Time) Backup { return operator.NewBackup(name, place, at) }
+func NewBackup(name, location string, at time.Time) Backup {
+	return operator.NewBackup(name, location, at)
+}
 
 // Starting returns a handler to use instead of New's while a node loads its data, which takes
 // minutes for a large state.
@@ -169,25 +171,25 @@ func Starting(checks func() []Check, metrics http.Handler) http.Handler {
 // These types are declared and documented in internal/batch.
 type (
 	Preset          = batch.Preset
-	PresetNames     = batch.PresetNames
+	PresetArguments = batch.PresetArguments
 	PresetParameter = batch.PresetParameter
-	PresetThing     = batch.PresetThing
+	PresetResource  = batch.PresetResource
 	Presets         = batch.Presets
 )
 
-// CalendarAddress decrypts the URL of an agent's calendar.
-func CalendarAddress(keys *keyring.Keyring, agent store.Agent) (string, error) {
-	return integrations.CalendarAddress(keys, agent)
+// DecryptCalendarURL decrypts the URL of an agent's calendar.
+func DecryptCalendarURL(keys *keyring.Keyring, agent store.Agent) (string, error) {
+	return integrations.DecryptCalendarURL(keys, agent)
 }
 
-// ConnectorSecret decrypts the value of a connector's secret that is valid at nowMs.
-func ConnectorSecret(keys *keyring.Keyring, connector store.Connector, name string, nowMs int64) (string, error) {
-	return integrations.ConnectorSecret(keys, connector, name, nowMs)
+// DecryptConnectorSecret decrypts the value of a connector's secret that is valid at nowMs.
+func DecryptConnectorSecret(keys *keyring.Keyring, connector store.Connector, name string, nowMs int64) (string, error) {
+	return integrations.DecryptConnectorSecret(keys, connector, name, nowMs)
 }
 
-// ConnectorVault returns the store for connectors' rotated refresh tokens.
-func ConnectorVault(keys *keyring.Keyring, cluster leaderloop.Proposer) *oauth.RefreshTokenVault {
-	return integrations.ConnectorVault(keys, cluster)
+// NewRefreshTokenVault returns the store for connectors' rotated refresh tokens.
+func NewRefreshTokenVault(keys *keyring.Keyring, cluster leaderloop.Proposer) *oauth.RefreshTokenVault {
+	return integrations.NewRefreshTokenVault(keys, cluster)
 }
 
 // Missed returns a function that applies a missed delivery, fetched from the provider's API, in
@@ -196,9 +198,9 @@ func Missed(cluster ingest.Cluster) func(context.Context, store.Connector, []byt
 	return integrations.Missed(cluster)
 }
 
-// ReadAddresses adds the normal forms of its addresses to command.
-func ReadAddresses(v *store.State, command fsm.Command) fsm.Command {
-	return integrations.ReadAddresses(v, command)
+// WithNormalizedAddresses adds the normal forms of its addresses to command.
+func WithNormalizedAddresses(v *store.State, command fsm.Command) fsm.Command {
+	return integrations.WithNormalizedAddresses(v, command)
 }
 
 // RenderEvent encodes a record as GET /v1/events does.
@@ -206,12 +208,12 @@ func RenderEvent(view *store.State, rec store.Record) []byte {
 	return integrations.RenderEvent(view, rec)
 }
 
-// RenderSample encodes a webhook.test event.
-func RenderSample(view *store.State, row store.Webhook, id string, nowMs int64) []byte {
-	return integrations.RenderSample(view, row, id, nowMs)
+// RenderWebhookTestEvent encodes a webhook.test event.
+func RenderWebhookTestEvent(view *store.State, row store.Webhook, id string, nowMs int64) []byte {
+	return integrations.RenderWebhookTestEvent(view, row, id, nowMs)
 }
 
-// SendingNetwork returns the network for the leader's messages and for test messages.
-func SendingNetwork(keys *keyring.Keyring, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Allowlist) outbound.Transport {
-	return integrations.SendingNetwork(keys, cluster, client, hosts)
+// NewOutboundTransport returns the network for the leader's messages and for test messages.
+func NewOutboundTransport(keys *keyring.Keyring, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Allowlist) outbound.Transport {
+	return integrations.NewOutboundTransport(keys, cluster, client, hosts)
 }

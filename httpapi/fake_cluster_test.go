@@ -94,7 +94,7 @@ func (m *fakeCluster) advanceTime(d time.Duration) {
 	defer m.mu.Unlock()
 	end := m.nowMs + d.Milliseconds()
 	for {
-		due, ok := m.state.NextDue()
+		due, ok := m.state.NextDueTime()
 		if !ok || due > end {
 			break
 		}
@@ -266,7 +266,7 @@ func (m *fakeCluster) Changed() <-chan struct{} {
 func (m *fakeCluster) Nodes(context.Context) ([]NodeStatus, error) { return m.nodes, nil }
 func (m *fakeCluster) Health() []Check                             { return m.checks }
 func (m *fakeCluster) Alive() error                                { return m.dead }
-func (m *fakeCluster) Upgrade() Upgrade                            { return UpgradeOf(true, store.MaxFeatureLevel, "", 0) }
+func (m *fakeCluster) Upgrade() Upgrade                            { return NewUpgradeStatus(true, store.MaxFeatureLevel, "", 0) }
 
 // unavailableError is an Unavailable.
 type unavailableError struct {
@@ -281,7 +281,7 @@ func (t unavailableError) RetryAfter() time.Duration { return t.retry }
 
 func newHandler(t testing.TB, m *fakeCluster) http.Handler {
 	t.Helper()
-	h, err := New(Options{Cluster: m, Version: "test", Presets: onePreset{}, Trust: Trust{Keys: newTestKeys(t)}})
+	h, err := New(Options{Cluster: m, Version: "test", Presets: singlePresetSource{}, Trust: Trust{Keys: newTestKeys(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}

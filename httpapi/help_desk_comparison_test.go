@@ -10,7 +10,7 @@ import (
 )
 
 func TestComparisonListsATicketThatWasNeverSynced(t *testing.T) {
-	p := newTicketFixture(t)
+	p := newConnectorFixtureAtMaxFeatureLevel(t)
 	p.putConnector(t, "zendesk", "")
 	if r := doRequest(p, "PATCH", "/v1/connectors/zendesk", `{"settings":{"assignments":"write"}}`); r.status != 200 {
 		t.Fatal(r.body)

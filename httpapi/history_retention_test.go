@@ -35,10 +35,10 @@ func TestExpiredHistory(t *testing.T) {
 		}
 	}
 	v := m.View(0)
-	if reset := events.ResetTooOld(v, store.RecordID{Index: opening.ID.Index - 1}); reset == nil {
+	if reset := events.ResetIfPositionExpired(v, store.RecordID{Index: opening.ID.Index - 1}); reset == nil {
 		t.Error("a stream resumes at an expired event")
 	}
-	if reset := events.ResetTooOld(v, v.Records.NewestRecordID()); reset != nil {
+	if reset := events.ResetIfPositionExpired(v, v.Records.NewestRecordID()); reset != nil {
 		t.Errorf("a stream that has missed nothing is reset: %+v", reset)
 	}
 }

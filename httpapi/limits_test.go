@@ -168,8 +168,8 @@ func (panickingCluster) Propose(context.Context, fsm.Item) (store.Outcome, uint6
 	panic("a mistake")
 }
 
-// TestPanic: a mistake of ours costs one request, and the log says where it is.
-func TestPanic(t *testing.T) {
+// TestHandlerPanicFailsOneRequest: a mistake of ours costs one request, and the log says where it is.
+func TestHandlerPanicFailsOneRequest(t *testing.T) {
 	var log strings.Builder
 	h, err := New(Options{Cluster: panickingCluster{newFakeCluster(t)}, MaxInFlight: 1, Logger: hclog.New(&hclog.LoggerOptions{Output: &log})})
 	if err != nil {
@@ -233,7 +233,7 @@ func TestProbes(t *testing.T) {
 	m := newFakeCluster(t)
 	m.checks = []Check{{Name: "leader", OK: true, Detail: "leader is n1", Fails: Readiness}, {Name: "contact", OK: false, Detail: "heard from the leader 9s ago", Fails: Readiness}, {Name: "applied", OK: true, Detail: "", Fails: Readiness}}
 	m.nodes = []NodeStatus{{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Role: "voter", Leader: true, AppliedIndex: 7, PID: 123, Version: "1", Reachable: true,
-		NodeCondition: NodeCondition{Healthy: true, ClockSkewMs: -3, NodePlace: NodePlace{Zone: "a"}}}}
+		NodeCondition: NodeCondition{Healthy: true, ClockSkewMs: -3, NodeLocation: NodeLocation{Zone: "a"}}}}
 	h := newHandler(t, m)
 	for path, want := range map[string]string{
 		"/readyz":         "[-]contact heard from the leader 9s ago\nnot ready\n",

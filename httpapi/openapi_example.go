@@ -49,8 +49,8 @@ func exampleAPI(tempDir string) (http.Handler, error) {
 		}
 	}
 	c.nodes = []NodeStatus{{ID: "n1", HTTP: "127.0.0.1:4600", Cluster: "127.0.0.1:4601", Role: "voter", Leader: true, AppliedIndex: 9, PID: 4711, Version: "1.0.0", Reachable: true,
-		NodeCondition: NodeCondition{Healthy: true, NodePlace: NodePlace{Zone: "a", Region: "eu"}, NodePace: NodePace{Pace: new("keeps_up")}, DiskRoom: DiskRoom{Free: 48 << 30, Total: 64 << 30, SyncUs: 850},
-			NodeProcess: ProcessOf(c.nowMs, NoteSnapshot(c.nowMs, 7, 4096), []NodeCheck{}).WithBackups(6*3600, c.nowMs, "", "")}}}
+		NodeCondition: NodeCondition{Healthy: true, NodeLocation: NodeLocation{Zone: "a", Region: "eu"}, NodePace: NodePace{Pace: new("keeps_up")}, DiskRoom: DiskRoom{Free: 48 << 30, Total: 64 << 30, SyncUs: 850},
+			NodeProcess: NewNodeProcess(c.nowMs, NewSnapshotNote(c.nowMs, 7, 4096), []NodeCheck{}).WithBackups(6*3600, c.nowMs, "", "")}}}
 	return New(Options{Cluster: c, Version: "test", Operator: exampleOperator{}, Presets: examplePresets{}, Copies: Copies{Backups: exampleBackups{}},
 		Trust: Trust{Keys: keys, AdminHosts: func(*store.State) bool { return true }}, WebhookAllowed: func(string) bool { return true }})
 }
@@ -108,7 +108,7 @@ func (*exampleCluster) Changed() <-chan struct{}                      { return n
 func (*exampleCluster) Age() time.Duration                            { return 0 }
 func (*exampleCluster) Health() []Check                               { return nil }
 func (*exampleCluster) Alive() error                                  { return nil }
-func (*exampleCluster) Upgrade() Upgrade                              { return UpgradeOf(true, store.MaxFeatureLevel, "", 0) }
+func (*exampleCluster) Upgrade() Upgrade                              { return NewUpgradeStatus(true, store.MaxFeatureLevel, "", 0) }
 
 type exampleViewer struct{ state *store.State }
 
@@ -165,7 +165,7 @@ func (examplePresets) All() ([]Preset, error) {
 	return []Preset{{Name: "salesmsg", Title: "Round robin in an inbox", Parameters: []PresetParameter{{Name: "agent", About: "who gets it", Default: "ana"}}}}, nil
 }
 
-func (examplePresets) Things(_ string, of PresetNames) ([]PresetThing, error) {
+func (examplePresets) Things(_ string, of PresetArguments) ([]PresetResource, error) {
 	agent := "ana"
 	for _, pair := range of.Set {
 		var ok bool
@@ -173,11 +173,11 @@ func (examplePresets) Things(_ string, of PresetNames) ([]PresetThing, error) {
 			return nil, errors.New("unknown parameter " + pair)
 		}
 	}
-	subjects := []PresetThing{{Noun: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
+	subjects := []PresetResource{{Noun: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
 	for _, inbox := range of.Inboxes {
-		subjects = append(subjects, PresetThing{Noun: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
+		subjects = append(subjects, PresetResource{Noun: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
 	}
 	steps := []any{map[string]any{"assign": map[string]any{"agent": agent}}}
-	return append(subjects, PresetThing{Noun: "rule", ID: of.Team + ".old", Doc: nil},
-		PresetThing{Noun: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
+	return append(subjects, PresetResource{Noun: "rule", ID: of.Team + ".old", Doc: nil},
+		PresetResource{Noun: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
 }

@@ -102,9 +102,9 @@ func TestPagesAreBounded(t *testing.T) {
 	}
 }
 
-// TestLongHistory: the decisions of a conversation are found, the oldest first,
+// TestDecisionsOfLongConversation: the decisions of a conversation are found, the oldest first,
 // however many messages lie between and around them.
-func TestLongHistory(t *testing.T) {
+func TestDecisionsOfLongConversation(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)
@@ -151,9 +151,9 @@ func TestLongHistory(t *testing.T) {
 	}
 }
 
-// BenchmarkOpen is the path of an explicit open without a network or a cluster:
+// BenchmarkOpenWithoutCluster is the path of an explicit open without a network or a cluster:
 // decode, apply, view.
-func BenchmarkOpen(b *testing.B) {
+func BenchmarkOpenWithoutCluster(b *testing.B) {
 	m := newFakeCluster(b)
 	h := newHandler(b, m)
 	setUpTeamAndInbox(b, h)
@@ -166,7 +166,7 @@ func BenchmarkOpen(b *testing.B) {
 	}
 }
 
-// BenchmarkApply is the part of BenchmarkOpen that is not ours.
+// BenchmarkApply is the part of BenchmarkOpenWithoutCluster that is not ours.
 func BenchmarkApply(b *testing.B) {
 	m := newFakeCluster(b)
 	setUpTeamAndInbox(b, newHandler(b, m))

@@ -18,7 +18,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-func TestCheckPrefix(t *testing.T) {
+func TestCheckPathPrefix(t *testing.T) {
 	for prefix, valid := range map[string]bool{
 		"": true, "/": true, "/rondo": true, "/rondo/": true, "/tools/rondo-1.2": true,
 		"rondo": false, "//example.com": false, "/a/../b": false, "/a b": false, `/a"`: false, "/a;b": false, "https://example.com/a": false,
@@ -58,8 +58,8 @@ func TestMount(t *testing.T) {
 	}
 }
 
-// TestBehindPrefix uses the Go client and single sign-on through each kind of reverse proxy.
-func TestBehindPrefix(t *testing.T) {
+// TestBehindProxyPathPrefix uses the Go client and single sign-on through each kind of reverse proxy.
+func TestBehindProxyPathPrefix(t *testing.T) {
 	for _, c := range []struct{ name, strips, tells, known string }{
 		{"unchanged", "", "", "/rondo"},
 		{"stripped", "/rondo", "/rondo", "/rondo"},
@@ -111,7 +111,7 @@ func TestWebhookURLUnderPrefix(t *testing.T) {
 	const want = "http://example.com/rondo/v1/connectors/sms/deliveries"
 	Mount("/rondo", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		a := &rest.API{Auth: &rest.Authenticator{}}
-		if address, others := integrations.DeliveryAddress(a, store.Connector{ID: "sms"}, r); address != want || !slices.Contains(others, "https"+want[len("http"):]) {
+		if address, others := integrations.WebhookURL(a, store.Connector{ID: "sms"}, r); address != want || !slices.Contains(others, "https"+want[len("http"):]) {
 			t.Errorf("the URL is %s or one of %v", address, others)
 		}
 	})).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, want, nil))

@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-// onePreset wants a team, its inboxes and a rule.
-type onePreset struct{}
+// singlePresetSource wants a team, its inboxes and a rule.
+type singlePresetSource struct{}
 
-func (onePreset) All() ([]Preset, error) {
+func (singlePresetSource) All() ([]Preset, error) {
 	return []Preset{{Name: "salesmsg", Title: "Round robin in an inbox", Parameters: []PresetParameter{{Name: "agent", About: "who gets it", Default: "ana"}}}}, nil
 }
 
-func (onePreset) Things(_ string, of PresetNames) ([]PresetThing, error) {
+func (singlePresetSource) Things(_ string, of PresetArguments) ([]PresetResource, error) {
 	who := "ana"
 	for _, set := range of.Set {
 		name, value, _ := strings.Cut(set, "=")
@@ -23,13 +23,13 @@ func (onePreset) Things(_ string, of PresetNames) ([]PresetThing, error) {
 		}
 		who = value
 	}
-	subjects := []PresetThing{{Noun: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
+	subjects := []PresetResource{{Noun: "team", ID: of.Team, Doc: map[string]any{"unassign_on_close": true}}}
 	for _, inbox := range of.Inboxes {
-		subjects = append(subjects, PresetThing{Noun: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
+		subjects = append(subjects, PresetResource{Noun: "inbox", ID: inbox, Doc: map[string]any{"assignment": map[string]any{"mode": "rotation", "team": of.Team}}})
 	}
 	steps := []any{map[string]any{"assign": map[string]any{"agent": who}}}
-	return append(subjects, PresetThing{Noun: "rule", ID: of.Team + ".old", Doc: nil},
-		PresetThing{Noun: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
+	return append(subjects, PresetResource{Noun: "rule", ID: of.Team + ".old", Doc: nil},
+		PresetResource{Noun: "rule", ID: of.Team + ".new", Doc: map[string]any{"name": "New", "on": map[string]any{"on": "conversation_opened"}, "steps": steps}}), nil
 }
 
 // TestPresets: what a preset would change is sent as it is, and counts at once.

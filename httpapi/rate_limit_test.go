@@ -23,8 +23,8 @@ func fromAddress(address string, h http.Handler) http.Handler {
 	})
 }
 
-// newRateLimited is a guarded cluster, on a node with a limit of calls.
-func newRateLimited(t *testing.T, terms *ratelimit.Rate) (securedAPI, *prometheus.Registry) {
+// newRateLimitedAPI is a guarded cluster, on a node with a limit of calls.
+func newRateLimitedAPI(t *testing.T, terms *ratelimit.Rate) (securedAPI, *prometheus.Registry) {
 	t.Helper()
 	g, registry := newSecuredAPI(t), prometheus.NewRegistry()
 	h, err := New(Options{Cluster: g.fakeCluster, Registry: registry, Rates: func() ratelimit.Rate { return *terms }})
@@ -67,7 +67,7 @@ func rateLimitedCounts(t *testing.T, registry *prometheus.Registry) map[string]f
 func TestRateLimitIsPerToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		terms := ratelimit.Rate{PerSecond: 2, Burst: 10}
-		g, registry := newRateLimited(t, &terms)
+		g, registry := newRateLimitedAPI(t, &terms)
 		for range 5 {
 			if got := countStatuses(100, func() testResponse { return g.request("admin", "GET", "/v1/agents", "") }); got[200] > 10 || got[200]+got[429] != 100 {
 				t.Errorf("the flood: %v", got)
@@ -110,7 +110,7 @@ func TestRateLimitIsPerToken(t *testing.T) {
 
 // TestNeverRateLimited: operators, probes and heartbeats are answered however often they call.
 func TestNeverRateLimited(t *testing.T) {
-	g, _ := newRateLimited(t, &ratelimit.Rate{PerSecond: 1})
+	g, _ := newRateLimitedAPI(t, &ratelimit.Rate{PerSecond: 1})
 	for _, rt := range routes {
 		if rt.Path == "/v1/cluster/snapshot" || rt.Path == "/metrics" || rt.IsWrite() && rt.Kind != rest.KindHeartbeat {
 			continue // they need more than this node has, or change it
@@ -134,7 +134,7 @@ func (u unreadableBody) Read([]byte) (int, error) {
 
 func TestRateLimitAppliesBeforeTheBody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g, _ := newRateLimited(t, &ratelimit.Rate{PerSecond: 1})
+		g, _ := newRateLimitedAPI(t, &ratelimit.Rate{PerSecond: 1})
 		g.mustRequest(t, "admin", "PUT", "/v1/agents/x", `{"name":"X"}`)
 		r, w := httptest.NewRequest("PUT", "/v1/agents/x", unreadableBody{t}), httptest.NewRecorder()
 		r.Header.Set(rest.SecretHeader, "Bearer "+g.secrets["admin"])
@@ -148,7 +148,7 @@ func TestRateLimitAppliesBeforeTheBody(t *testing.T) {
 // limit of calls, too. A good token from there is let in, and so is a probe with a bad one.
 func TestInvalidTokensAreThrottled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g, _ := newRateLimited(t, &ratelimit.Rate{})
+		g, _ := newRateLimitedAPI(t, &ratelimit.Rate{})
 		there := fromAddress("10.0.0.1", g.handler)
 		invalid := func() testResponse {
 			return doRequest(there, "GET", "/v1/agents", "", rest.SecretHeader, "Bearer "+secret.New())

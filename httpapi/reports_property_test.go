@@ -43,7 +43,7 @@ func TestReportsAgreeWithTheEvents(t *testing.T) {
 			fromMs := int64(0)
 			for i := range 500 {
 				roster.playStep(i)
-				if playStep(h, m, random, i); i == 300 {
+				if sendRandomRequest(h, m, random, i); i == 300 {
 					fromMs = m.nowMs / 1000 * 1000
 					doRequest(h, "GET", "/v1/reports/waiting", "") // the ledger continues from here
 				}
@@ -102,8 +102,8 @@ func setUpHelpDesk(t *testing.T, h http.Handler, seed uint64, workingHours bool)
 	}
 }
 
-// playStep sends one random request, which may be rejected, and lets time pass.
-func playStep(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
+// sendRandomRequest sends one random request, which may be rejected, and lets time pass.
+func sendRandomRequest(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
 	one := func(words ...string) string { return words[random.IntN(len(words))] }
 	agent, inbox := one("a", "b", "c"), one("i", "i", "chat", "web", "m", "ruled")
 	recent := "/v1/conversations/none"
@@ -141,7 +141,7 @@ func playStep(h http.Handler, m *fakeCluster, random *rand.Rand, i int) {
 		doRequest(h, "PUT", "/v1/agents/"+agent+"/presence", `{"status":"`+one("available", "available", "away")+`"}`)
 	default:
 		for offer := range m.state.Offers.All() {
-			if current, open := m.state.Offers.OpenOfConversation(offer.Conversation); open && current.Handle == offer.Handle {
+			if current, open := m.state.Offers.OpenOfferOfConversation(offer.Conversation); open && current.Handle == offer.Handle {
 				doRequest(h, "POST", fmt.Sprint("/v1/offers/", render.ViewOffer(m.state, offer).ID, "/accept"), "")
 			}
 		}
@@ -186,7 +186,7 @@ func compareWithRecount(t *testing.T, h http.Handler, m *fakeCluster, fromMs int
 
 func assertSameFigures(t *testing.T, what string, got, want map[string]float64) {
 	t.Helper()
-	names := store.OneOf(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...)
+	names := store.NewValueSetFilter(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...)
 	for _, name := range names {
 		if got[name] != want[name] {
 			t.Errorf("%s: %s is %v, want %v", what, name, got[name], want[name])

@@ -29,8 +29,8 @@ type reportRecount struct {
 	outcomes     map[string]int     // the service level events that the times call for
 }
 
-// A stateAfter is a record with the conversation's state after it.
-type stateAfter struct {
+// A recordWithStateAfter is a record with the conversation's state after it.
+type recordWithStateAfter struct {
 	store.Record
 	pending, closed  bool
 	snoozed, withBot bool
@@ -120,8 +120,8 @@ func fromCustomer(rec store.Record) bool {
 }
 
 // requests splits a conversation's history where a customer comes with a request.
-func (r *reportRecount) requests(history []store.Record) (list [][]stateAfter) {
-	var at stateAfter
+func (r *reportRecount) requests(history []store.Record) (list [][]recordWithStateAfter) {
+	var at recordWithStateAfter
 	for i, rec := range history {
 		if isOutcome(rec) {
 			steps := list[len(list)-1]
@@ -160,7 +160,7 @@ func (r *reportRecount) requests(history []store.Record) (list [][]stateAfter) {
 }
 
 // replier returns the person who replied in a step.
-func (r *reportRecount) replier(at stateAfter) (store.AgentHandle, bool) {
+func (r *reportRecount) replier(at recordWithStateAfter) (store.AgentHandle, bool) {
 	if at.Event != store.MessageSent || at.Automatic {
 		return 0, false
 	}
@@ -171,10 +171,10 @@ func (r *reportRecount) replier(at stateAfter) (store.AgentHandle, bool) {
 	return at.person, !at.pending
 }
 
-func (at stateAfter) active() bool { return !at.pending && !at.closed }
+func (at recordWithStateAfter) active() bool { return !at.pending && !at.closed }
 
 // waitRestartMs returns when the customer last began to wait for a person.
-func waitRestartMs(steps []stateAfter) int64 {
+func waitRestartMs(steps []recordWithStateAfter) int64 {
 	for i := len(steps) - 1; i > 0; i-- {
 		if steps[i].active() && !steps[i-1].active() || !steps[i].closed && steps[i-1].closed {
 			return steps[i].TimeMs
@@ -183,11 +183,11 @@ func waitRestartMs(steps []stateAfter) int64 {
 	return steps[0].TimeMs
 }
 
-func (r *reportRecount) request(steps []stateAfter) {
+func (r *reportRecount) request(steps []recordWithStateAfter) {
 	first, last := steps[0], steps[len(steps)-1]
 	r.inbox = r.s.Inboxes.IDOf(first.Inbox)
-	assigned := slices.IndexFunc(steps, func(at stateAfter) bool { return at.person != 0 })
-	answered := slices.IndexFunc(steps, func(at stateAfter) bool { _, ok := r.replier(at); return ok })
+	assigned := slices.IndexFunc(steps, func(at recordWithStateAfter) bool { return at.person != 0 })
+	answered := slices.IndexFunc(steps, func(at recordWithStateAfter) bool { _, ok := r.replier(at); return ok })
 	if first.Inbox == 0 {
 		answered = assigned
 	}
@@ -228,14 +228,14 @@ func (r *reportRecount) request(steps []stateAfter) {
 	if abandoned {
 		r.wait(groups, "abandoned", waitRestartMs(steps), closed.TimeMs)
 	} else if last.closed && first.Inbox != 0 {
-		start := steps[slices.IndexFunc(steps, func(at stateAfter) bool { return !at.pending })].TimeMs
+		start := steps[slices.IndexFunc(steps, func(at recordWithStateAfter) bool { return !at.pending })].TimeMs
 		r.wait(append(groups, r.agent(first.TimeMs, last.person)...), "resolution", start, closed.TimeMs)
 	}
 }
 
 // timeByTeam adds up the time from fromMs to toMs by the team that had the request, and returns the
 // teams in the order in which they last had it.
-func (r *reportRecount) timeByTeam(steps []stateAfter, hours string, fromMs, toMs int64) (spentMs map[store.TeamHandle]int64, order []store.TeamHandle) {
+func (r *reportRecount) timeByTeam(steps []recordWithStateAfter, hours string, fromMs, toMs int64) (spentMs map[store.TeamHandle]int64, order []store.TeamHandle) {
 	spentMs = map[store.TeamHandle]int64{}
 	for i, at := range steps {
 		untilMs := int64(math.MaxInt64)
@@ -251,7 +251,7 @@ func (r *reportRecount) timeByTeam(steps []stateAfter, hours string, fromMs, toM
 }
 
 // teamOf returns the team in which the customer waited longest.
-func (r *reportRecount) teamOf(steps []stateAfter, answered int, closed stateAfter) (team store.TeamHandle) {
+func (r *reportRecount) teamOf(steps []recordWithStateAfter, answered int, closed recordWithStateAfter) (team store.TeamHandle) {
 	fromMs, toMs := waitRestartMs(steps), r.nowMs
 	if answered >= 0 {
 		if fromMs, toMs = waitRestartMs(steps[:answered+1]), steps[answered].TimeMs; steps[answered].pending {
@@ -260,7 +260,7 @@ func (r *reportRecount) teamOf(steps []stateAfter, answered int, closed stateAft
 	} else if closed.closed {
 		toMs = closed.TimeMs
 	}
-	if i := slices.IndexFunc(steps, func(at stateAfter) bool { return len(at.outcomes) > 0 }); i >= 0 {
+	if i := slices.IndexFunc(steps, func(at recordWithStateAfter) bool { return len(at.outcomes) > 0 }); i >= 0 {
 		toMs = steps[i].outcomes[0].TimeMs
 	}
 	spentMs, order := r.timeByTeam(steps, "always", min(fromMs, toMs), toMs)
@@ -273,7 +273,7 @@ func (r *reportRecount) teamOf(steps []stateAfter, answered int, closed stateAft
 }
 
 // waited adds a wait for an assignee: in parts for the teams, and whole for the other groups.
-func (r *reportRecount) waited(steps []stateAfter, fromMs, toMs int64) {
+func (r *reportRecount) waited(steps []recordWithStateAfter, fromMs, toMs int64) {
 	first, last := steps[0], steps[len(steps)-1]
 	spentMs, _ := r.timeByTeam(steps, r.hours.report, fromMs, cmp.Or(toMs, r.nowMs))
 	ofTeam := func(group string) bool { return strings.HasPrefix(group, "team ") }
@@ -285,7 +285,7 @@ func (r *reportRecount) waited(steps []stateAfter, fromMs, toMs int64) {
 }
 
 // serviceLevel counts a request's outcomes for its groups. Every request at the desk has a target.
-func (r *reportRecount) serviceLevel(steps []stateAfter, groups []string, abandoned bool) {
+func (r *reportRecount) serviceLevel(steps []recordWithStateAfter, groups []string, abandoned bool) {
 	count := func(groups []string, outcome string) {
 		r.count(groups, "service_level/"+outcome)
 		for _, group := range groups {
@@ -313,7 +313,7 @@ func (r *reportRecount) wasClosed(rec store.Record) bool {
 	return false
 }
 
-func (r *reportRecount) firstReply(steps []stateAfter, answered int, groups []string) {
+func (r *reportRecount) firstReply(steps []recordWithStateAfter, answered int, groups []string) {
 	cameMs, last := steps[0].TimeMs, steps[len(steps)-1]
 	owner, figures := last.person, []string{"first_reply"}
 	if steps[0].Inbox == 0 {
@@ -341,14 +341,14 @@ func (r *reportRecount) firstReply(steps []stateAfter, answered int, groups []st
 	r.count(r.agent(cameMs, owner), "came")
 }
 
-func (r *reportRecount) laterReplies(steps []stateAfter, answered int) {
+func (r *reportRecount) laterReplies(steps []recordWithStateAfter, answered int) {
 	for i := answered + 1; answered >= 0 && i < len(steps); i++ {
 		wrote := steps[i]
 		if !fromCustomer(wrote.Record) {
 			continue
 		}
 		groups := r.groups(wrote.TimeMs, wrote.Inbox, wrote.Team)
-		n := slices.IndexFunc(steps[i:], func(at stateAfter) bool { _, ok := r.replier(at); return ok || at.closed })
+		n := slices.IndexFunc(steps[i:], func(at recordWithStateAfter) bool { _, ok := r.replier(at); return ok || at.closed })
 		if n < 0 {
 			last := steps[len(steps)-1]
 			r.reply(groups, "next_reply", wrote.TimeMs, wrote.TimeMs, last, last.person, 0)
@@ -362,7 +362,7 @@ func (r *reportRecount) laterReplies(steps []stateAfter, answered int) {
 }
 
 // expectOutcome works out from the times alone whether the request met its target.
-func (r *reportRecount) expectOutcome(steps []stateAfter, answered int) {
+func (r *reportRecount) expectOutcome(steps []recordWithStateAfter, answered int) {
 	target, startMs := targetOf(r.inbox), int64(0)
 	if !r.hours.targets {
 		target.hours = "always"
@@ -391,7 +391,7 @@ func (r *reportRecount) expectOutcome(steps []stateAfter, answered int) {
 	}
 }
 
-func (r *reportRecount) reply(groups []string, figure string, countedMs, fromMs int64, at stateAfter, by store.AgentHandle, toMs int64) {
+func (r *reportRecount) reply(groups []string, figure string, countedMs, fromMs int64, at recordWithStateAfter, by store.AgentHandle, toMs int64) {
 	if r.wait(groups, figure, fromMs, toMs); by == at.person {
 		fromMs = max(fromMs, at.personMs)
 	}

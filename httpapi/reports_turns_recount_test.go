@@ -142,15 +142,15 @@ func (r *teamMutator) recount(fromMs int64, exercised map[string]bool) map[strin
 			if refunded[rec.ID] {
 				exercised["all /turns/refunded"] = true
 			} else if d.Turn {
-				c.take(team, string(s.Agents.IDOf(d.Assignee)), r.lineupOf(team, rec, exercised))
+				c.take(team, string(s.Agents.IDOf(d.Assignee)), r.teamSettingsAtTurn(team, rec, exercised))
 			}
 		}
 	}
 	return c.end()
 }
 
-// lineupOf returns the settings that applied to a turn.
-func (r *teamMutator) lineupOf(team string, rec store.Record, exercised map[string]bool) (then teamSettings) {
+// teamSettingsAtTurn returns the settings that applied to a turn.
+func (r *teamMutator) teamSettingsAtTurn(team string, rec store.Record, exercised map[string]bool) (then teamSettings) {
 	for _, one := range r.lineups[team] {
 		if one.after.Compare(rec.ID) < 0 {
 			then = one
@@ -183,7 +183,7 @@ func (r *teamMutator) compareTurns(fromMs int64, exercised map[string]bool) {
 		}
 	}
 	want := r.recount(fromMs, exercised)
-	for _, name := range store.OneOf(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...) {
+	for _, name := range store.NewValueSetFilter(slices.Concat(slices.Collect(maps.Keys(got)), slices.Collect(maps.Keys(want)))...) {
 		tolerance := 0.0051 // figures are rounded to hundredths
 		if strings.HasSuffix(name, "/taken_over") {
 			tolerance *= 6 // the sum of the rounded fair share and the rounded losses

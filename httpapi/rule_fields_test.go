@@ -14,8 +14,8 @@ type deepBody struct {
 	store.RuleBody
 }
 
-// TestDeepRules: the deepest rule can be read, and none is deep enough to hurt.
-func TestDeepRules(t *testing.T) {
+// TestRuleNestingDepthLimit: the deepest rule can be read, and none is deep enough to hurt.
+func TestRuleNestingDepthLimit(t *testing.T) {
 	s := strictjson.ShapeOf[deepBody]()
 	leaf := `{"field":"contact.language","op":"in","values":["es"]}`
 	when := strings.Repeat(`{"all":[`, store.MaxConditionDepth-1) + leaf + strings.Repeat("]}", store.MaxConditionDepth-1)

@@ -93,14 +93,14 @@ func byShift(list []teams.OnShiftView) map[string][]store.AgentID {
 	return on
 }
 
-func (p *shiftFixture) dutyAt(at time.Time) map[string][]store.AgentID {
+func (p *shiftFixture) agentsByShiftAt(at time.Time) map[string][]store.AgentID {
 	return byShift(p.stateAt(at).Shifts)
 }
 
 // check compares presence and routing with the agents that the state lists.
 func (p *shiftFixture) check(after string) {
 	p.t.Helper()
-	on := slices.Concat(slices.Collect(maps.Values(p.dutyAt(p.Now())))...)
+	on := slices.Concat(slices.Collect(maps.Values(p.agentsByShiftAt(p.Now())))...)
 	v := p.View(0)
 	row, _ := v.Schedules.ByID("s")
 	for _, id := range p.agents {
@@ -138,7 +138,7 @@ func (p *shiftFixture) wait() {
 		}
 		want = next.People
 	}
-	if got := p.dutyAt(p.Now()); complete && !maps.EqualFunc(got, byShift(want), slices.Equal) {
+	if got := p.agentsByShiftAt(p.Now()); complete && !maps.EqualFunc(got, byShift(want), slices.Equal) {
 		p.t.Fatalf("at %v: %v are on shift, but %v were announced", p.Now(), got, want)
 	}
 }
@@ -150,7 +150,7 @@ func (p *shiftFixture) cover() {
 	before := map[int]map[string][]store.AgentID{}
 	for h := 0; h < 24; h += 1 + p.rng.IntN(5) {
 		if hour(h).Hour() == h { // not skipped by daylight saving
-			before[h] = p.dutyAt(hour(h))
+			before[h] = p.agentsByShiftAt(hour(h))
 		}
 	}
 	from, agent, shift := p.rng.IntN(20), p.anyAgent(), p.anyShift().Name
@@ -162,7 +162,7 @@ func (p *shiftFixture) cover() {
 		if from <= h && h < to {
 			want[shift] = []store.AgentID{agent}
 		}
-		if got := p.dutyAt(hour(h)); !maps.EqualFunc(got, want, slices.Equal) {
+		if got := p.agentsByShiftAt(hour(h)); !maps.EqualFunc(got, want, slices.Equal) {
 			p.t.Fatalf("with a cover of %s from %d to %d, %v are on shift at %v, not %v", shift, from, to, got, hour(h), want)
 		}
 	}
@@ -174,7 +174,7 @@ func (p *shiftFixture) swap() {
 	dates := []string{today.Format(time.DateOnly), today.AddDate(0, 0, 1).Format(time.DateOnly)}
 	for i, date := range dates {
 		cover := fsm.ScheduleException{Date: dates[1-i], Shift: shift.Name}
-		for _, agent := range p.dutyAt(store.Must(time.ParseInLocation("2006-01-02 15:04", date+" "+shift.From, p.zone)))[shift.Name] {
+		for _, agent := range p.agentsByShiftAt(store.Must(time.ParseInLocation("2006-01-02 15:04", date+" "+shift.From, p.zone)))[shift.Name] {
 			cover.Agents = append(cover.Agents, fsm.RosterEntry{Agent: agent})
 		}
 		if len(cover.Agents) > 0 {
@@ -184,11 +184,11 @@ func (p *shiftFixture) swap() {
 	p.save()
 }
 
-// keepsDuty runs an edit that adds or removes agent, and checks that other agents keep their duty.
-func (p *shiftFixture) keepsDuty(agent store.AgentID, edit func()) {
-	before := p.dutyAt(p.Now())
+// wantOthersStayOnShift runs an edit that adds or removes agent, and checks that other agents keep their duty.
+func (p *shiftFixture) wantOthersStayOnShift(agent store.AgentID, edit func()) {
+	before := p.agentsByShiftAt(p.Now())
 	edit()
-	after := p.dutyAt(p.Now())
+	after := p.agentsByShiftAt(p.Now())
 	for name, was := range before {
 		others := slices.DeleteFunc(after[name], func(id store.AgentID) bool { return id == agent })
 		if len(was) > 0 && !slices.Contains(was, agent) && !slices.Equal(was, others) {
@@ -204,12 +204,12 @@ func (p *shiftFixture) toggle() {
 	} else {
 		shift.Agents = slices.Insert(shift.Agents, p.rng.IntN(len(shift.Agents)+1), entry)
 	}
-	p.keepsDuty(entry.Agent, p.save)
+	p.wantOthersStayOnShift(entry.Agent, p.save)
 }
 
 func (p *shiftFixture) removeAgent() {
 	agent := p.anyAgent()
-	p.keepsDuty(agent, func() { p.request("DELETE", "/v1/agents/"+string(agent), "", nil) })
+	p.wantOthersStayOnShift(agent, func() { p.request("DELETE", "/v1/agents/"+string(agent), "", nil) })
 	p.agents = slices.DeleteFunc(p.agents, func(id store.AgentID) bool { return id == agent })
 	named := func(e fsm.RosterEntry) bool { return e.Agent == agent }
 	for i := range p.put.Shifts {
@@ -291,7 +291,7 @@ func TestRotationContinuesFromTheCurrentTurn(t *testing.T) {
 		p.save()
 		var got []string
 		for week := range 4 {
-			got = append(got, string(p.dutyAt(p.Now().AddDate(0, 0, 3+7*week))["duty"][0]))
+			got = append(got, string(p.agentsByShiftAt(p.Now().AddDate(0, 0, 3+7*week))["duty"][0]))
 		}
 		if strings.Join(got, " ") != c.weekends {
 			t.Errorf("with %s the weekends go to %v, not %s", c.roster, got, c.weekends)
@@ -311,7 +311,7 @@ func TestExtraDaysAndGaps(t *testing.T) {
 	} {
 		saved := p.request("PUT", "/v1/schedules/s", `{"name":"S","zone":"UTC","weekly":[{`+weekdays+`}],"shifts":[{"name":"day",`+weekdays+`,"agents":[{"agent":"a0"}]}],"exceptions":[`+exceptions+`]}`, nil)
 		saturday := time.Date(2027, 1, 9, 11, 0, 0, 0, time.UTC)
-		got := fmt.Sprint(p.dutyAt(saturday)["day"])
+		got := fmt.Sprint(p.agentsByShiftAt(saturday)["day"])
 		if row, _ := p.View(0).Schedules.ByID("s"); row.IsOpenAt(saturday.UnixMilli()) {
 			got = "open " + got
 		}

@@ -269,8 +269,8 @@ func TestSignInWithoutControl(t *testing.T) {
 	b.mustRequest("PUT", "/v1/agents/ann/presence", `{"status":"available"}`)
 }
 
-// TestSessionEnds: without use after twelve hours, in use after seven days.
-func TestSessionEnds(t *testing.T) {
+// TestSessionExpiry: without use after twelve hours, in use after seven days.
+func TestSessionExpiry(t *testing.T) {
 	g, idle := newSignedInBrowser(t)
 	busy, _ := idle.signIn("ann", annsPassword)
 	lasted := map[string]time.Duration{}
@@ -280,7 +280,7 @@ func TestSessionEnds(t *testing.T) {
 				lasted[b.cookie] = at + 6*time.Hour
 			}
 		}
-		g.apply(rest.NewNodeItem(fsm.NoteSessions{Marks: []store.SessionID{store.SessionIDOf(secret.Hash(busy.cookie))}}, rest.NodePrincipal))
+		g.apply(rest.NewNodeOriginatedItem(fsm.NoteSessions{Marks: []store.SessionID{store.SessionIDOf(secret.Hash(busy.cookie))}}, rest.NodePrincipal))
 		g.advanceTime(6 * time.Hour)
 	}
 	if lasted[idle.cookie] != 12*time.Hour || lasted[busy.cookie] != 7*24*time.Hour {

@@ -128,7 +128,7 @@ func TestFiguresPerAgentCanBeSwitchedOff(t *testing.T) {
 	}
 }
 
-func TestPreviousPeriod(t *testing.T) {
+func TestReportPreviousPeriod(t *testing.T) {
 	h := newHandler(t, newClusterAtLatestLevel(t))
 	for query, want := range map[string]string{
 		"from=2026-11-01&to=2026-11-07":                    `"previous":{"from":"2026-10-25T00:00:00.000Z","to":"2026-11-01T00:00:00.000Z"`,

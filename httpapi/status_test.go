@@ -64,9 +64,9 @@ var (
 	documentedStatuses = []int{200, 201, 400, 401, 403, 404, 405, 409, 412, 413, 415, 422, 429, 503}
 )
 
-// TestStatusTable: each status that the API promises is the answer to a real
+// TestDocumentedHTTPStatuses: each status that the API promises is the answer to a real
 // request, in the shape that is promised for it.
-func TestStatusTable(t *testing.T) {
+func TestDocumentedHTTPStatuses(t *testing.T) {
 	m := newFakeCluster(t)
 	h := newHandler(t, m)
 	setUpTeamAndInbox(t, h)

@@ -10,16 +10,16 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// A quietCluster knows how new its view is from the reads that pass through it.
-type quietCluster struct {
+// A freshnessTrackingCluster knows how new its view is from the reads that pass through it.
+type freshnessTrackingCluster struct {
 	*fakeCluster
 	read  time.Time
 	asked int
 }
 
-func (q *quietCluster) Age() time.Duration { return time.Since(q.read) }
+func (q *freshnessTrackingCluster) Age() time.Duration { return time.Since(q.read) }
 
-func (q *quietCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
+func (q *freshnessTrackingCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*store.State, error) {
 	v, err := q.fakeCluster.Read(ctx, stale, minIndex)
 	if !stale {
 		q.asked++
@@ -36,7 +36,7 @@ func (q *quietCluster) Read(ctx context.Context, stale bool, minIndex uint64) (*
 func TestIdleNodeConfirmsStateBeforeAuthenticating(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newSecuredAPI(t)
-		q := &quietCluster{fakeCluster: g.fakeCluster, read: time.Now()}
+		q := &freshnessTrackingCluster{fakeCluster: g.fakeCluster, read: time.Now()}
 		h, err := New(Options{Cluster: q})
 		if err != nil {
 			t.Fatal(err)

@@ -7,14 +7,14 @@ package rotation
 // seats between the cursor and the pick.
 func LeastOpen(ring Ring, cursor Key, open func(agent uint32) uint32) Turn {
 	var best Key
-	least, found := uint32(0), false
+	lowest, found := uint32(0), false
 	for key := range ring.Eligible(cursor) {
 		n := open(key.Agent)
-		if found && n >= least {
+		if found && n >= lowest {
 			continue
 		}
-		best, least, found = key, n, true
-		if least == 0 {
+		best, lowest, found = key, n, true
+		if lowest == 0 {
 			break
 		}
 	}

@@ -96,11 +96,11 @@ func (f fraction) compare(other fraction) int { return cmp.Compare(f.n*other.of,
 func newLap(seats []Seat, cursor Key, slot Slot) lap {
 	l := lap{size: uint64(len(seats)), started: cursor != Key{}}
 	l.last, l.stillHere = slices.BinarySearchFunc(seats, cursor, func(s Seat, k Key) int { return s.Compare(k) })
-	place := uint64(2 * l.last) // between two seats
+	position := uint64(2 * l.last) // between two seats
 	if l.stillHere {
-		place++
+		position++
 	}
-	l.beyond = fraction{2*l.size*uint64(slot.N) + place, 2 * l.size * uint64(max(slot.Of, 1))}
+	l.beyond = fraction{2*l.size*uint64(slot.N) + position, 2 * l.size * uint64(max(slot.Of, 1))}
 	return l
 }
 

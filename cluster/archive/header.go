@@ -52,8 +52,8 @@ func HeaderOf(s *store.State) Header {
 	}
 }
 
-// ChainText returns the hash chain in hexadecimal.
-func (h Header) ChainText() string { return hex.EncodeToString(h.Chain[:]) }
+// HashChainHex returns the hash chain in hexadecimal.
+func (h Header) HashChainHex() string { return hex.EncodeToString(h.Chain[:]) }
 
 // checkMatches verifies the header against the state that follows it. Operators see the header's
 // chain, while the records are verified against the state's.

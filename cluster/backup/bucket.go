@@ -121,26 +121,26 @@ func (b *bucketStore) explainError(err error) error {
 	if b.hasRole {
 		keys = "the IAM role of this node (backup.s3_role)"
 	}
-	var said minio.ErrorResponse
-	if !errors.As(err, &said) {
+	var errorResponse minio.ErrorResponse
+	if !errors.As(err, &errorResponse) {
 		var failed *url.Error
 		if errors.As(err, &failed) {
 			return fmt.Errorf("%s is unreachable (%w): correct backup.s3_endpoint, or check the network", endpoint.Host, failed.Err)
 		}
 		return err
 	}
-	switch said.Code {
+	switch errorResponse.Code {
 	case "NoSuchKey":
 		return ErrNotFound
 	case "NoSuchBucket":
 		return fmt.Errorf("%s has no bucket %q: create it, or correct backup.to", endpoint.Host, b.name)
 	case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidTokenId", "ExpiredToken", "InvalidToken":
-		return fmt.Errorf("%s rejected the credentials (%s): correct %s", endpoint.Host, said.Code, keys)
+		return fmt.Errorf("%s rejected the credentials (%s): correct %s", endpoint.Host, errorResponse.Code, keys)
 	case "AccessDenied":
 		return fmt.Errorf("%s denied access to the bucket %q: grant list, read, write and delete permissions, or correct %s", endpoint.Host, b.name, keys)
 	}
-	if said.StatusCode == http.StatusNotFound && said.Key != "" && path.Base(said.Key) != "" {
+	if errorResponse.StatusCode == http.StatusNotFound && errorResponse.Key != "" && path.Base(errorResponse.Key) != "" {
 		return ErrNotFound
 	}
-	return fmt.Errorf("%s returned %s: %w", endpoint.Host, said.Code, err)
+	return fmt.Errorf("%s returned %s: %w", endpoint.Host, errorResponse.Code, err)
 }

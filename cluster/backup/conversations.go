@@ -27,9 +27,9 @@ const (
 
 var conversationsPattern = regexp.MustCompile(`^rondo-conversations-\d{8}T\d{6}Z-[0-9A-Za-z]+-\d+\.ndjson\.zst(\.age)?$`)
 
-// conversationsName returns the name of a file with conversations of s. Names sort by time.
-func conversationsName(at time.Time, s *store.State, encrypted bool) string {
-	name := fmt.Sprintf("%s%s-%s-%d%s", conversationsPrefix, at.UTC().Format(nameTimeLayout), shortCluster(s.ClusterID), s.Index, conversationsSuffix)
+// conversationArchiveName returns the name of a file with conversations of s. Names sort by time.
+func conversationArchiveName(at time.Time, s *store.State, encrypted bool) string {
+	name := fmt.Sprintf("%s%s-%s-%d%s", conversationsPrefix, at.UTC().Format(nameTimeLayout), shortClusterID(s.ClusterID), s.Index, conversationsSuffix)
 	if encrypted {
 		name += encryptedSuffix
 	}
@@ -56,7 +56,7 @@ func (k *Scheduler) ArchiveConversations(ctx context.Context, s *store.State, wr
 // archiveConversations finishes the files only when all destinations have one, so that retries for
 // a failing destination do not fill the others with duplicates.
 func (p *Plan) archiveConversations(ctx context.Context, s *store.State, write func(io.Writer) error) error {
-	name := conversationsName(time.Now(), s, len(p.Recipients) > 0)
+	name := conversationArchiveName(time.Now(), s, len(p.Recipients) > 0)
 	var files []*fileWriter
 	defer func() {
 		for _, f := range files {
@@ -102,9 +102,9 @@ func compressAndEncrypt(w io.Writer, to []age.Recipient, write func(io.Writer) e
 	return nil
 }
 
-// ArchiveError returns why conversation retention is blocked: archiving failed recently on this node,
+// ConversationArchiveError returns why conversation retention is blocked: archiving failed recently on this node,
 // or would fail if it were the leader.
-func (k *Scheduler) ArchiveError() error {
+func (k *Scheduler) ConversationArchiveError() error {
 	s := k.cluster.Latest()
 	if self, _ := s.Nodes.Announced(store.NodeID(k.node)); self.ReadReplica || !s.Settings.Retention.Archived {
 		return nil // the node is never the leader, or archiving is off

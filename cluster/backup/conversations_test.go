@@ -106,13 +106,13 @@ func TestArchiveConversationsFails(t *testing.T) {
 	h := newRetentionFixture(t)
 	good, later := t.TempDir(), filepath.Join(t.TempDir(), "later")
 	k := newTestScheduler(t, h)
-	says := func(what, want string) {
+	wantText := func(what, want string) {
 		t.Helper()
-		if err := k.ArchiveError(); err == nil != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if err := k.ConversationArchiveError(); err == nil != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", what, err, want)
 		}
 	}
-	says("before it leads, without a place", "backup.to")
+	wantText("before it leads, without a place", "backup.to")
 	if err := k.ArchiveConversations(t.Context(), h.State, conversationWriter()); !errors.Is(err, ErrNoDestinations) {
 		t.Errorf("without a place: %v", err)
 	}
@@ -122,7 +122,7 @@ func TestArchiveConversationsFails(t *testing.T) {
 			t.Errorf("without its folder: %v", err)
 		}
 	}
-	says("a place fails", "create the directory")
+	wantText("a place fails", "create the directory")
 	if left := listFileNames(t, k.plan.Load().Destinations[0]); len(left) != 0 {
 		t.Errorf("the other place has %q", left)
 	}
@@ -132,7 +132,7 @@ func TestArchiveConversationsFails(t *testing.T) {
 	if err := k.ArchiveConversations(t.Context(), h.State, conversationWriter("c1 2025-01-01 closed")); err != nil {
 		t.Error(err)
 	}
-	says("all is well", "")
+	wantText("all is well", "")
 	for _, p := range k.plan.Load().Destinations {
 		if has := listFileNames(t, p); len(has) != 2 {
 			t.Errorf("%s has %q", p, has)
@@ -140,5 +140,5 @@ func TestArchiveConversationsFails(t *testing.T) {
 	}
 	k.SetPlan(Plan{})
 	h.apply(fsm.PutRetention{ClosedDays: 7, Archive: fsm.ArchiveNone})
-	says("no copy is wanted", "")
+	wantText("no copy is wanted", "")
 }

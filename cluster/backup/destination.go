@@ -41,23 +41,23 @@ type objectStore interface {
 	discard(ctx context.Context, name string) error
 }
 
-// A renamer is a store in which a file is visible while it is being written. Files are written
+// A renamingStore is a store in which a file is visible while it is being written. Files are written
 // there under a temporary name. In other stores they appear whole, and get their name at once.
-type renamer interface {
+type renamingStore interface {
 	// rename durably replaces the file named to.
 	rename(ctx context.Context, from, to string) error
 }
 
 // stagingName returns the name under which to write a file; publish then gives it its own.
 func stagingName(files objectStore, name, suffix string) string {
-	if _, ok := files.(renamer); ok {
+	if _, ok := files.(renamingStore); ok {
 		return name + suffix
 	}
 	return name
 }
 
 func publish(ctx context.Context, files objectStore, staged, name string) error {
-	if r, ok := files.(renamer); ok {
+	if r, ok := files.(renamingStore); ok {
 		return r.rename(ctx, staged, name)
 	}
 	return nil
@@ -96,18 +96,18 @@ func (p *Destination) List(ctx context.Context) ([]Entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	return parseEntries(files), nil
+	return parseBackupNames(files), nil
 }
 
-// parseEntries finds the backups among files, the oldest first.
-func parseEntries(files []objectInfo) []Entry {
+// parseBackupNames finds the backups among files, the oldest first.
+func parseBackupNames(files []objectInfo) []Entry {
 	summed := map[string]bool{}
 	for _, f := range files {
 		summed[f.name] = true
 	}
 	var list []Entry
 	for _, f := range files {
-		if e, ok := parseEntry(f); ok {
+		if e, ok := parseBackupName(f); ok {
 			e.Verified = summed[f.name+checksumSuffix]
 			list = append(list, e)
 		}
@@ -141,7 +141,7 @@ func ListAll(ctx context.Context, destinations []*Destination) ([]LocatedEntry, 
 // Read opens a backup as a stream for package archive. An encrypted backup is decrypted with the
 // age identity in identityFile, which may otherwise be "". The caller closes the reader.
 func (p *Destination) Read(ctx context.Context, name, identityFile string) (io.ReadCloser, error) {
-	if _, ok := parseEntry(objectInfo{name: name}); !ok {
+	if _, ok := parseBackupName(objectInfo{name: name}); !ok {
 		return nil, fmt.Errorf("%q is not a backup name: see rondo backup list", name)
 	}
 	return p.read(ctx, name, identityFile)

@@ -114,15 +114,15 @@ func TestReadingAFolder(t *testing.T) {
 
 // TestInvalidDestinationsAreRejected are refused with what to write instead.
 func TestInvalidDestinationsAreRejected(t *testing.T) {
-	for location, says := range map[string]string{
+	for location, wantText := range map[string]string{
 		"backups":    "use an absolute path",
 		"":           "use an absolute path",
 		"s3://":      "has no bucket name",
 		"s3:///x":    "has no bucket name",
 		"s3://b/one": "backup.s3_endpoint",
 	} {
-		if _, err := Open(location, Options{S3: S3{Endpoint: "ftp://nowhere"}}); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", location, err, says)
+		if _, err := Open(location, Options{S3: S3{Endpoint: "ftp://nowhere"}}); err == nil || !strings.Contains(err.Error(), wantText) {
+			t.Errorf("%q: %v, want %q", location, err, wantText)
 		}
 	}
 	p, err := Open(filepath.Join(t.TempDir(), "missing"), Options{})

@@ -41,15 +41,15 @@ var namePattern = regexp.MustCompile(`^rondo-(\d{8}T\d{6}Z)-([0-9A-Za-z]+)-(\d+)
 
 // backupName returns the name of a backup. Names sort by time.
 func backupName(at time.Time, cluster string, index uint64, encrypted bool) string {
-	name := fmt.Sprintf("rondo-%s-%s-%d%s", at.UTC().Format(nameTimeLayout), shortCluster(cluster), index, snapshotSuffix)
+	name := fmt.Sprintf("rondo-%s-%s-%d%s", at.UTC().Format(nameTimeLayout), shortClusterID(cluster), index, snapshotSuffix)
 	if encrypted {
 		name += encryptedSuffix
 	}
 	return name
 }
 
-// shortCluster returns the part of a cluster id used in file names.
-func shortCluster(id string) string {
+// shortClusterID returns the part of a cluster id used in file names.
+func shortClusterID(id string) string {
 	var short []rune
 	for _, r := range id {
 		if r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
@@ -62,8 +62,8 @@ func shortCluster(id string) string {
 	return cmp.Or(string(short), "unknown")
 }
 
-// parseEntry parses a file name. ok is false unless it names a complete backup.
-func parseEntry(f objectInfo) (e Entry, ok bool) {
+// parseBackupName parses a file name. ok is false unless it names a complete backup.
+func parseBackupName(f objectInfo) (e Entry, ok bool) {
 	part := namePattern.FindStringSubmatch(f.name)
 	if part == nil {
 		return e, false

@@ -19,9 +19,9 @@ type Plan struct {
 	Recipients   []age.Recipient // empty disables encryption
 }
 
-// ParseRecipients reads the public keys that backups are encrypted to: age1... as age-keygen
+// ParseEncryptionRecipients reads the public keys that backups are encrypted to: age1... as age-keygen
 // prints it, or age1pq1... as age-keygen -pq does. These are the kinds that decrypt can read.
-func ParseRecipients(texts []string) ([]age.Recipient, error) {
+func ParseEncryptionRecipients(texts []string) ([]age.Recipient, error) {
 	var list []age.Recipient
 	for _, text := range texts {
 		parsed, err := age.ParseRecipients(strings.NewReader(text))
@@ -41,7 +41,7 @@ func ParseRecipients(texts []string) ([]age.Recipient, error) {
 // nextBackupDue reports whether a destination needs a backup now, and otherwise the time until it does.
 func (p *Plan) nextBackupDue(list []Entry, cluster string, now time.Time) (time.Duration, bool) {
 	slot := now.Truncate(p.Every)
-	cluster = shortCluster(cluster)
+	cluster = shortClusterID(cluster)
 	made := slices.ContainsFunc(list, func(e Entry) bool { return e.Verified && e.Cluster == cluster && !e.Time.Before(slot) })
 	return slot.Add(p.Every).Sub(now), !made
 }

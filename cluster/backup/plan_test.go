@@ -19,7 +19,7 @@ func TestRecipients(t *testing.T) {
 	hybridFile := filepath.Join(t.TempDir(), "identity.txt")
 	writeFile(t, hybridFile, []byte("# public key: "+hybrid.Recipient().String()+"\n"+hybrid.String()+"\n"))
 	for text, file := range map[string]string{classic.String(): classicFile, hybrid.Recipient().String(): hybridFile} {
-		to, err := ParseRecipients([]string{text})
+		to, err := ParseEncryptionRecipients([]string{text})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -32,13 +32,13 @@ func TestRecipients(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	for says, texts := range map[string][]string{
+	for wantText, texts := range map[string][]string{
 		"only post-quantum keys": {classic.String(), hybrid.Recipient().String()},
 		"SSH keys":               {"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5"},
 		"use a public key":       {hybrid.String()},
 	} {
-		if _, err := ParseRecipients(texts); err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), hybrid.String()[:24]) {
-			t.Errorf("got %v, want %q and no secret", err, says)
+		if _, err := ParseEncryptionRecipients(texts); err == nil || !strings.Contains(err.Error(), wantText) || strings.Contains(err.Error(), hybrid.String()[:24]) {
+			t.Errorf("got %v, want %q and no secret", err, wantText)
 		}
 	}
 }

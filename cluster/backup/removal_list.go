@@ -23,10 +23,10 @@ const (
 	removalsFormat = 1 // newer formats are rejected
 )
 
-// RemovalList lists the erasures and revocations since a destination's oldest backup. A restore
+// ErasureAndRevocationList lists the erasures and revocations since a destination's oldest backup. A restore
 // applies them again, which is idempotent and ignores unknown ids. It contains only ids and
 // times.
-type RemovalList struct {
+type ErasureAndRevocationList struct {
 	Format   int              `json:"format"`
 	UpToDate time.Time        `json:"up_to_date"` // time of the last write
 	Contacts []ErasedContact  `json:"contacts"`
@@ -52,18 +52,18 @@ type RevokedSecrets struct {
 
 // ReadRemovals returns the union of all nodes' removal lists. If there are none, the result is
 // empty and UpToDate is zero.
-func (p *Destination) ReadRemovals(ctx context.Context) (RemovalList, error) {
+func (p *Destination) ReadRemovals(ctx context.Context) (ErasureAndRevocationList, error) {
 	lists, err := p.readRemovalLists(ctx)
 	return mergeRemovals(slices.Collect(maps.Values(lists))...), err
 }
 
 // readRemovalLists returns the lists by the names of their files.
-func (p *Destination) readRemovalLists(ctx context.Context) (map[string]RemovalList, error) {
+func (p *Destination) readRemovalLists(ctx context.Context) (map[string]ErasureAndRevocationList, error) {
 	files, err := p.files.list(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	lists := map[string]RemovalList{}
+	lists := map[string]ErasureAndRevocationList{}
 	for _, f := range files {
 		if !strings.HasPrefix(f.name, removalsPrefix) || !strings.HasSuffix(f.name, removalsSuffix) {
 			continue
@@ -75,7 +75,7 @@ func (p *Destination) readRemovalLists(ctx context.Context) (map[string]RemovalL
 		if err != nil {
 			return nil, err
 		}
-		var list RemovalList
+		var list ErasureAndRevocationList
 		if err := json.Unmarshal(text, &list); err != nil {
 			return nil, fmt.Errorf("read %s in %s: %w; delete the file, and its node writes it again", f.name, p, err)
 		}
@@ -88,7 +88,7 @@ func (p *Destination) readRemovalLists(ctx context.Context) (map[string]RemovalL
 }
 
 // writeRemovalList replaces the list of one node.
-func (p *Destination) writeRemovalList(ctx context.Context, name string, list RemovalList) error {
+func (p *Destination) writeRemovalList(ctx context.Context, name string, list ErasureAndRevocationList) error {
 	text, err := json.MarshalIndent(list, "", " ")
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
@@ -108,8 +108,8 @@ func (p *Destination) writeRemovalList(ctx context.Context, name string, list Re
 }
 
 // Since returns the removals at or after at, which a backup of that time may still contain.
-func (r RemovalList) Since(at time.Time) RemovalList {
-	since := RemovalList{Format: r.Format, UpToDate: r.UpToDate}
+func (r ErasureAndRevocationList) Since(at time.Time) ErasureAndRevocationList {
+	since := ErasureAndRevocationList{Format: r.Format, UpToDate: r.UpToDate}
 	for _, c := range r.Contacts {
 		if !c.Time.Before(at) {
 			since.Contacts = append(since.Contacts, c)
@@ -126,8 +126,8 @@ func (r RemovalList) Since(at time.Time) RemovalList {
 // mergeRemovals merges lists into a deterministic order. For a contact the latest erasure wins, because
 // every earlier backup may contain the contact. For a token the earliest time wins, because its
 // secrets are invalid from then on.
-func mergeRemovals(lists ...RemovalList) RemovalList {
-	all := RemovalList{Format: removalsFormat, Contacts: []ErasedContact{}, Tokens: []RevokedSecrets{}}
+func mergeRemovals(lists ...ErasureAndRevocationList) ErasureAndRevocationList {
+	all := ErasureAndRevocationList{Format: removalsFormat, Contacts: []ErasedContact{}, Tokens: []RevokedSecrets{}}
 	contacts, tokens := map[string]ErasedContact{}, map[RevokedSecrets]RevokedSecrets{}
 	for _, r := range lists {
 		if r.UpToDate.After(all.UpToDate) {

@@ -33,7 +33,7 @@ func (p *Destination) UpdateRemovals(ctx context.Context, s *store.State, node s
 	all := mergeRemovals(slices.Collect(maps.Values(lists))...)
 	if len(backups) > 0 {
 		since := backups[0].Time.Add(-clockSkewMargin)
-		all = mergeRemovals(all, erasedContactsSince(s, since), revokedSecretsSince(s, since, all)).stillNeeded(since)
+		all = mergeRemovals(all, erasedContactsSince(s, since), revokedSecretsSince(s, since, all)).withoutObsoleteEntries(since)
 	} else {
 		all = mergeRemovals()
 	}
@@ -55,14 +55,14 @@ func (p *Destination) UpdateRemovals(ctx context.Context, s *store.State, node s
 	return backups, nil
 }
 
-func equalRemovals(a, b RemovalList) bool {
+func equalRemovals(a, b ErasureAndRevocationList) bool {
 	return slices.EqualFunc(a.Contacts, b.Contacts, func(a, b ErasedContact) bool { return a.ID == b.ID && a.Time.Equal(b.Time) }) &&
 		slices.EqualFunc(a.Tokens, b.Tokens, func(a, b RevokedSecrets) bool { return a.key() == b.key() && a.Time.Equal(b.Time) })
 }
 
-// stillNeeded drops the entries that no backup can still contain. Revoked tokens stay, because the
+// withoutObsoleteEntries drops the entries that no backup can still contain. Revoked tokens stay, because the
 // state has no revocation time.
-func (r RemovalList) stillNeeded(since time.Time) RemovalList {
+func (r ErasureAndRevocationList) withoutObsoleteEntries(since time.Time) ErasureAndRevocationList {
 	r.Contacts = slices.DeleteFunc(r.Contacts, func(c ErasedContact) bool { return c.Time.Before(since) })
 	r.Tokens = slices.DeleteFunc(r.Tokens, func(t RevokedSecrets) bool { return t.Revision == 0 && t.Time.Before(since) })
 	return r
@@ -70,7 +70,7 @@ func (r RemovalList) stillNeeded(since time.Time) RemovalList {
 
 // erasedContactsSince lists the contacts erased since the given time, including contacts merged into them,
 // which older backups still contain.
-func erasedContactsSince(s *store.State, since time.Time) (r RemovalList) {
+func erasedContactsSince(s *store.State, since time.Time) (r ErasureAndRevocationList) {
 	for row := range fsm.MergedOrErasedContacts(s.Contacts) {
 		end := row
 		for end.MergedInto != 0 {
@@ -84,7 +84,7 @@ func erasedContactsSince(s *store.State, since time.Time) (r RemovalList) {
 }
 
 // revokedSecretsSince lists the token secrets that are invalid or about to expire, except those in known.
-func revokedSecretsSince(s *store.State, since time.Time, known RemovalList) (r RemovalList) {
+func revokedSecretsSince(s *store.State, since time.Time, known ErasureAndRevocationList) (r ErasureAndRevocationList) {
 	noted := map[RevokedSecrets]bool{}
 	for _, t := range known.Tokens {
 		noted[t.key()] = true

@@ -36,7 +36,7 @@ func (h *stateFixture) apply(commands ...fsm.Command) {
 	}
 }
 
-func (r RemovalList) text() string {
+func (r ErasureAndRevocationList) text() string {
 	var lines []string
 	for _, c := range r.Contacts {
 		lines = append(lines, c.ID)
@@ -60,7 +60,7 @@ func TestUpdateRemovals(t *testing.T) {
 	h.apply(fsm.AnnounceNode{ID: "n1", HTTP: "a:1", Cluster: "a:2", Version: "1", Semantics: store.MaxFeatureLevel},
 		fsm.PutContact{ID: "ann", Name: "Ann"}, fsm.PutContact{ID: "ann2", Name: "Ann"}, fsm.PutContact{ID: "bob", Name: "Bob"},
 		fsm.PutToken{ID: "crm", Name: "CRM", Role: "admin", NewSecret: secret("a")}, fsm.PutToken{ID: "old", Name: "Old", Role: "admin", NewSecret: secret("b")})
-	note := func(node, want string) RemovalList {
+	note := func(node, want string) ErasureAndRevocationList {
 		t.Helper()
 		if _, err := p.UpdateRemovals(t.Context(), h.State, node); err != nil {
 			t.Fatal(err)
@@ -114,9 +114,9 @@ func TestUpdateRemovals(t *testing.T) {
 
 func (h *stateFixture) now() time.Time { return time.UnixMilli(h.NowMs).UTC() }
 
-// TestErasedTwice: after a restore, a caller can use the id of an erased contact again. If that
+// TestContactErasedAgainAfterRestore: after a restore, a caller can use the id of an erased contact again. If that
 // contact is erased too, restoring a backup from between the erasures must not bring it back.
-func TestErasedTwice(t *testing.T) {
+func TestContactErasedAgainAfterRestore(t *testing.T) {
 	p := newTestPlan(t, t.TempDir()).Destinations[0]
 	began := time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC)
 	for round, node := range []string{"n1", "n2"} {

@@ -20,7 +20,7 @@ type RetentionPolicy struct{ Last, Hourly, Daily, Weekly int }
 // cluster, such as those from before a restore, are deleted only once this cluster's backups
 // satisfy the whole rule, and only if they are older than all of those.
 func (r RetentionPolicy) SelectExpired(list []Entry, cluster string) (drop []Entry) {
-	cluster = shortCluster(cluster)
+	cluster = shortClusterID(cluster)
 	var own []Entry
 	for _, e := range list {
 		if e.Cluster == cluster {
@@ -28,23 +28,23 @@ func (r RetentionPolicy) SelectExpired(list []Entry, cluster string) (drop []Ent
 		}
 	}
 	// An unverified backup is kept like any other, but never takes the place of a verified one.
-	keep, _ := r.selectKept(own)
-	good, full := r.selectKept(slices.DeleteFunc(slices.Clone(own), func(e Entry) bool { return !e.Verified }))
+	keep, _ := r.selectRetained(own)
+	good, full := r.selectRetained(slices.DeleteFunc(slices.Clone(own), func(e Entry) bool { return !e.Verified }))
 	maps.Copy(keep, good)
 	for _, e := range list {
 		switch {
 		case e.Cluster == cluster && !keep[e.Name]:
 			drop = append(drop, e)
-		case e.Cluster != cluster && full && e.Time.Before(oldestKept(own, keep)):
+		case e.Cluster != cluster && full && e.Time.Before(oldestRetained(own, keep)):
 			drop = append(drop, e)
 		}
 	}
 	return drop
 }
 
-// selectKept selects among one cluster's backups. full reports whether every part of the rule is
+// selectRetained selects among one cluster's backups. full reports whether every part of the rule is
 // satisfied.
-func (r RetentionPolicy) selectKept(own []Entry) (keep map[string]bool, full bool) {
+func (r RetentionPolicy) selectRetained(own []Entry) (keep map[string]bool, full bool) {
 	keep, full = map[string]bool{}, true
 	for _, part := range []struct {
 		want   int
@@ -81,7 +81,7 @@ const (
 	week = 7 * day
 )
 
-func oldestKept(list []Entry, keep map[string]bool) time.Time {
+func oldestRetained(list []Entry, keep map[string]bool) time.Time {
 	i := slices.IndexFunc(list, func(e Entry) bool { return keep[e.Name] })
 	if i < 0 {
 		return time.Time{}
@@ -99,13 +99,13 @@ func (p *Destination) Prune(ctx context.Context, s *store.State, rule RetentionP
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", p, err)
 	}
-	dropped := rule.SelectExpired(parseEntries(files), s.ClusterID)
+	dropped := rule.SelectExpired(parseBackupNames(files), s.ClusterID)
 	var names []string
 	for _, e := range dropped {
 		names = append(names, e.Name, e.Name+checksumSuffix) // backup first: without its checksum file it would be listed as unverified
 	}
 	for _, f := range files {
-		if time.Since(f.changed) > abandonedAfter && isAbandoned(f.name, files) {
+		if time.Since(f.changed) > abandonedAfter && isOrphanedFile(f.name, files) {
 			names = append(names, f.name)
 		}
 	}
@@ -122,8 +122,8 @@ func (p *Destination) Prune(ctx context.Context, s *store.State, rule RetentionP
 	return dropped, nil
 }
 
-// isAbandoned reports whether Rondo wrote the file and it belongs to no backup.
-func isAbandoned(name string, files []objectInfo) bool {
+// isOrphanedFile reports whether Rondo wrote the file and it belongs to no backup.
+func isOrphanedFile(name string, files []objectInfo) bool {
 	if !strings.HasPrefix(name, "rondo-") {
 		return false
 	}

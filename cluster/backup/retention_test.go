@@ -23,19 +23,19 @@ func entriesAt(cluster string, times ...string) (list []Entry) {
 // TestRetentionPolicy: what is kept of a list, in words.
 func TestRetentionPolicy(t *testing.T) {
 	// 2026-12-21 is a Monday.
-	usual := []string{"12-05 00", "12-06 00", "12-07 00", "12-13 00", "12-20 18", "12-21 00", "12-21 12", "12-22 00", "12-22 12", "12-23 00", "12-23 06"}
+	defaultRetained := []string{"12-05 00", "12-06 00", "12-07 00", "12-13 00", "12-20 18", "12-21 00", "12-21 12", "12-22 00", "12-22 12", "12-23 00", "12-23 06"}
 	for _, c := range []struct {
 		about string
 		rule  RetentionPolicy
 		list  []Entry
 		keeps []string
 	}{
-		{"the newest", RetentionPolicy{Last: 2}, entriesAt("a", usual...), []string{"a 12-23 00", "a 12-23 06"}},
-		{"the last of each day", RetentionPolicy{Daily: 3}, entriesAt("a", usual...), []string{"a 12-21 12", "a 12-22 12", "a 12-23 06"}},
-		{"the last of each week, which ends on Sunday", RetentionPolicy{Weekly: 4}, entriesAt("a", usual...), []string{"a 12-06 00", "a 12-13 00", "a 12-20 18", "a 12-23 06"}},
-		{"what any part wants", RetentionPolicy{Last: 3, Daily: 2, Weekly: 2}, entriesAt("a", usual...), []string{"a 12-20 18", "a 12-22 12", "a 12-23 00", "a 12-23 06"}},
+		{"the newest", RetentionPolicy{Last: 2}, entriesAt("a", defaultRetained...), []string{"a 12-23 00", "a 12-23 06"}},
+		{"the last of each day", RetentionPolicy{Daily: 3}, entriesAt("a", defaultRetained...), []string{"a 12-21 12", "a 12-22 12", "a 12-23 06"}},
+		{"the last of each week, which ends on Sunday", RetentionPolicy{Weekly: 4}, entriesAt("a", defaultRetained...), []string{"a 12-06 00", "a 12-13 00", "a 12-20 18", "a 12-23 06"}},
+		{"what any part wants", RetentionPolicy{Last: 3, Daily: 2, Weekly: 2}, entriesAt("a", defaultRetained...), []string{"a 12-20 18", "a 12-22 12", "a 12-23 00", "a 12-23 06"}},
 		{"days without a backup do not count, so an outage drops nothing", RetentionPolicy{Daily: 2}, entriesAt("a", "01-02 00", "12-23 00"), []string{"a 01-02 00", "a 12-23 00"}},
-		{"fewer than it wants", RetentionPolicy{Last: 9, Daily: 9, Weekly: 9}, entriesAt("a", usual...), nil},
+		{"fewer than it wants", RetentionPolicy{Last: 9, Daily: 9, Weekly: 9}, entriesAt("a", defaultRetained...), nil},
 		{"none", RetentionPolicy{Last: 1}, nil, nil},
 		{"another cluster's, while this one's are few", RetentionPolicy{Last: 2}, slices.Concat(entriesAt("b", "12-01 00", "12-02 00"), entriesAt("a", "12-03 00")), nil},
 		{"another cluster's older ones, once this one's are enough", RetentionPolicy{Last: 2},

@@ -21,7 +21,7 @@ type Run struct {
 // A DestinationProgress is the progress of a run in one destination.
 type DestinationProgress struct {
 	Destination *Destination
-	Step        Phase // "" before the start and after success
+	Step        BackupPhase // "" before the start and after success
 	Bytes       int64
 	Good        bool
 	Err         error
@@ -77,7 +77,9 @@ func (r *Run) execute(ctx context.Context, k *Scheduler) error {
 			change(&r.Parts[i])
 		}
 		destination := r.Parts[i].Destination
-		onProgress := func(step Phase, bytes int64) { tell(func(p *DestinationProgress) { p.Step, p.Bytes = step, bytes }) }
+		onProgress := func(step BackupPhase, bytes int64) {
+			tell(func(p *DestinationProgress) { p.Step, p.Bytes = step, bytes })
+		}
 		var err error
 		if r.Verifies {
 			if err = destination.Verify(ctx, r.Name, "", onProgress); err != nil {
@@ -96,7 +98,7 @@ func (r *Run) execute(ctx context.Context, k *Scheduler) error {
 }
 
 // backUpAndPrune takes a backup and then applies the retention policy.
-func (k *Scheduler) backUpAndPrune(ctx context.Context, p *Destination, d PendingBackup, onProgress func(Phase, int64)) error {
+func (k *Scheduler) backUpAndPrune(ctx context.Context, p *Destination, d PendingBackup, onProgress func(BackupPhase, int64)) error {
 	d.OnProgress = onProgress
 	began := time.Now()
 	e, err := p.Write(ctx, d)

@@ -67,7 +67,7 @@ func (i *mockCredentialIssuer) listTwice(t *testing.T, bucket string) error {
 	return err
 }
 
-func TestRoleCredentials(t *testing.T) {
+func TestIAMRoleCredentials(t *testing.T) {
 	token := filepath.Join(t.TempDir(), "token")
 	writeFile(t, token, []byte("workload"))
 	for source, prepare := range map[string]func(*testing.T, *S3){
@@ -91,12 +91,12 @@ func TestRoleCredentials(t *testing.T) {
 	}
 }
 
-func TestRoleErrors(t *testing.T) {
+func TestIAMRoleErrors(t *testing.T) {
 	i := newMockCredentialIssuer(t, time.Hour)
-	want := func(bucket, says string) {
+	want := func(bucket, wantText string) {
 		t.Helper()
-		if err := i.listTwice(t, bucket); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%v\nwant %q", err, says)
+		if err := i.listTwice(t, bucket); err == nil || !strings.Contains(err.Error(), wantText) {
+			t.Errorf("%v\nwant %q", err, wantText)
 		}
 	}
 	i.options.Role = false

@@ -54,12 +54,12 @@ type Scheduler struct {
 	changed chan struct{} // signals a new plan
 
 	slot  chan struct{} // one backup at a time
-	board statusBoard
+	board statusTracker
 }
 
 // NewScheduler returns a Scheduler for the named node. It starts no goroutines; see TakeDueBackups and Watch.
 func NewScheduler(node string, c Cluster, p Plan, log hclog.Logger) *Scheduler {
-	k := &Scheduler{node: node, cluster: c, log: log, changed: make(chan struct{}, 1), slot: make(chan struct{}, 1), board: statusBoard{statuses: map[string]*DestinationStatus{}}}
+	k := &Scheduler{node: node, cluster: c, log: log, changed: make(chan struct{}, 1), slot: make(chan struct{}, 1), board: statusTracker{statuses: map[string]*DestinationStatus{}}}
 	k.plan.Store(&p)
 	return k
 }

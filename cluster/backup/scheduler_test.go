@@ -126,8 +126,8 @@ func TestStartBackup(t *testing.T) {
 	}
 	k.slot <- struct{}{} // until it is done
 	<-k.slot
-	if told, ok := k.LatestRun(run.Name); !ok || told.Ended.IsZero() || !told.Parts[0].Good || told.Parts[0].Bytes == 0 {
-		t.Errorf("it says %+v", told)
+	if latest, ok := k.LatestRun(run.Name); !ok || latest.Ended.IsZero() || !latest.Parts[0].Good || latest.Parts[0].Bytes == 0 {
+		t.Errorf("it says %+v", latest)
 	}
 	if _, err := k.StartVerify(t.Context(), t.Context(), "rondo-x"); !errors.Is(err, ErrNotFound) {
 		t.Errorf("a name that is not there: %v", err)

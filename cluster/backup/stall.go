@@ -13,9 +13,9 @@ import (
 // the backup itself.
 var ErrStalled = errors.New("the connection to the storage stalled")
 
-// A stallConn fails when no byte moves in either direction for timeout. A deadline for the
+// A stallTimeoutConn fails when no byte moves in either direction for timeout. A deadline for the
 // whole transfer would have to guess the size of the backup and the speed of the link.
-type stallConn struct {
+type stallTimeoutConn struct {
 	net.Conn
 	timeout time.Duration
 }
@@ -26,18 +26,20 @@ func dialWithStallTimeout(timeout time.Duration) func(context.Context, string, s
 		if err != nil {
 			return nil, err
 		}
-		return stallConn{conn, timeout}, nil
+		return stallTimeoutConn{conn, timeout}, nil
 	}
 }
 
 // Read implements net.Conn.
-func (c stallConn) Read(p []byte) (int, error) { return c.transferWithDeadline(c.Conn.Read, p) }
+func (c stallTimeoutConn) Read(p []byte) (int, error) { return c.transferWithDeadline(c.Conn.Read, p) }
 
 // Write implements net.Conn.
-func (c stallConn) Write(p []byte) (int, error) { return c.transferWithDeadline(c.Conn.Write, p) }
+func (c stallTimeoutConn) Write(p []byte) (int, error) {
+	return c.transferWithDeadline(c.Conn.Write, p)
+}
 
 // transferWithDeadline extends both deadlines, because net/http waits in Read for the whole of an upload.
-func (c stallConn) transferWithDeadline(transfer func([]byte) (int, error), p []byte) (int, error) {
+func (c stallTimeoutConn) transferWithDeadline(transfer func([]byte) (int, error), p []byte) (int, error) {
 	if err := c.SetDeadline(time.Now().Add(c.timeout)); err != nil {
 		return 0, err
 	}

@@ -26,7 +26,7 @@ func TestStalledDownload(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.readBack(t.Context(), newPendingBackup(t, 5).Name(), true, nil); !errors.Is(err, ErrStalled) {
+	if _, err := p.readBackAndVerify(t.Context(), newPendingBackup(t, 5).Name(), true, nil); !errors.Is(err, ErrStalled) {
 		t.Errorf("got %v, want a stalled download", err)
 	}
 }
@@ -37,7 +37,7 @@ func TestSlowUpload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		near, far := net.Pipe()
 		defer far.Close()
-		conn, response := stallConn{near, responseTimeout}, make(chan error, 1)
+		conn, response := stallTimeoutConn{near, responseTimeout}, make(chan error, 1)
 		go func() {
 			_, err := conn.Read(make([]byte, 1))
 			response <- err

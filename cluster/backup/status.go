@@ -93,7 +93,7 @@ func (k *Scheduler) refreshDestination(ctx context.Context, p *Destination) {
 	at.CheckedAt, at.RemovalListProblem, at.noted = time.Now(), "", s.Records.NewestRecordID()
 	at.rested, at.next = at.CheckedAt.Add(rest), at.CheckedAt.Add(max(rest, statusRefreshInterval))
 	for _, e := range list {
-		if e.Verified && e.Cluster == shortCluster(s.ClusterID) {
+		if e.Verified && e.Cluster == shortClusterID(s.ClusterID) {
 			at.Newest = e
 		}
 	}
@@ -102,8 +102,8 @@ func (k *Scheduler) refreshDestination(ctx context.Context, p *Destination) {
 // maxRetainedRuns is the number of recent runs kept for status queries.
 const maxRetainedRuns = 20
 
-// A statusBoard holds a Scheduler's status of destinations and runs.
-type statusBoard struct {
+// A statusTracker holds a Scheduler's status of destinations and runs.
+type statusTracker struct {
 	sync.Mutex
 	statuses    map[string]*DestinationStatus // by place
 	runs        []*Run                        // the newest last
@@ -111,7 +111,7 @@ type statusBoard struct {
 }
 
 // statusOf returns the status of a destination. The caller holds the lock.
-func (b *statusBoard) statusOf(p *Destination) *DestinationStatus {
+func (b *statusTracker) statusOf(p *Destination) *DestinationStatus {
 	s := b.statuses[p.String()]
 	if s == nil {
 		s = &DestinationStatus{}
@@ -121,7 +121,7 @@ func (b *statusBoard) statusOf(p *Destination) *DestinationStatus {
 	return s
 }
 
-func (b *statusBoard) recordSuccess(p *Destination, e Entry) {
+func (b *statusTracker) recordSuccess(p *Destination, e Entry) {
 	b.Lock()
 	defer b.Unlock()
 	s := b.statusOf(p)
@@ -130,7 +130,7 @@ func (b *statusBoard) recordSuccess(p *Destination, e Entry) {
 
 // isRefreshDue reports whether p should be checked, because its removal list may be stale or the last
 // check is old.
-func (b *statusBoard) isRefreshDue(p *Destination, c Cluster) bool {
+func (b *statusTracker) isRefreshDue(p *Destination, c Cluster) bool {
 	b.Lock()
 	at := *b.statusOf(p)
 	b.Unlock()
@@ -138,7 +138,7 @@ func (b *statusBoard) isRefreshDue(p *Destination, c Cluster) bool {
 	return !now.Before(at.next) || !now.Before(at.rested) && c.Latest().HasEventSince(at.noted, removalEvents...)
 }
 
-func (b *statusBoard) addRun(r *Run) *Run {
+func (b *statusTracker) addRun(r *Run) *Run {
 	b.Lock()
 	defer b.Unlock()
 	b.runs = append(b.runs[max(0, len(b.runs)+1-maxRetainedRuns):], r)
@@ -146,7 +146,7 @@ func (b *statusBoard) addRun(r *Run) *Run {
 }
 
 // latestRun returns the newest run of a backup.
-func (b *statusBoard) latestRun(name string) (Run, bool) {
+func (b *statusTracker) latestRun(name string) (Run, bool) {
 	b.Lock()
 	defer b.Unlock()
 	for _, r := range slices.Backward(b.runs) {
@@ -157,14 +157,14 @@ func (b *statusBoard) latestRun(name string) (Run, bool) {
 	return Run{}, false
 }
 
-func (b *statusBoard) cloneRun(r *Run) Run {
+func (b *statusTracker) cloneRun(r *Run) Run {
 	b.Lock()
 	defer b.Unlock()
 	return r.clone()
 }
 
 func (r *Run) clone() Run {
-	told := *r
-	told.Parts, told.pending = slices.Clone(r.Parts), PendingBackup{}
-	return told
+	clone := *r
+	clone.Parts, clone.pending = slices.Clone(r.Parts), PendingBackup{}
+	return clone
 }

@@ -113,8 +113,8 @@ func startServer(program string) error {
 			return nil
 		}
 		if ctx.Err() != nil {
-			said, _ := os.ReadFile(log)
-			return fmt.Errorf("SeaweedFS does not begin to serve: %w\n%s", err, said[max(0, len(said)-4000):])
+			output, _ := os.ReadFile(log)
+			return fmt.Errorf("SeaweedFS does not begin to serve: %w\n%s", err, output[max(0, len(output)-4000):])
 		}
 		time.Sleep(100 * time.Millisecond) //tidy:sleep another program starts
 	}

@@ -68,9 +68,9 @@ func incompleteUploads(t *testing.T, p *Destination) (keys []string) {
 	return keys
 }
 
-// TestStrictStorage: Object Lock rejects uploads without a checksum, and some storage cannot
+// TestUploadToObjectLockStorage: Object Lock rejects uploads without a checksum, and some storage cannot
 // copy. The object that is read back is the one that is kept, and its checksum file comes last.
-func TestStrictStorage(t *testing.T) {
+func TestUploadToObjectLockStorage(t *testing.T) {
 	requests := make(chan string, 100)
 	p := bucketBehindProxy(t, func(w http.ResponseWriter, r *http.Request) bool {
 		requests <- r.Method + " " + r.URL.Path[strings.LastIndex(r.URL.Path, "/")+1:]

@@ -21,13 +21,13 @@ import (
 // ErrDamaged means that a backup differs from what was written.
 var ErrDamaged = errors.New("the backup is damaged")
 
-// A Phase is a phase of a backup.
-type Phase string
+// A BackupPhase is a phase of a backup.
+type BackupPhase string
 
 // The steps of a backup.
 const (
-	Writing     Phase = "writing"
-	ReadingBack Phase = "reading_back"
+	Writing     BackupPhase = "writing"
+	ReadingBack BackupPhase = "reading_back"
 )
 
 // A PendingBackup is a backup that is to be written.
@@ -37,7 +37,7 @@ type PendingBackup struct {
 	Recipients []age.Recipient
 
 	// OnProgress, if not nil, receives the bytes processed in each step.
-	OnProgress func(step Phase, bytes int64)
+	OnProgress func(step BackupPhase, bytes int64)
 }
 
 // Name returns the backup's file name.
@@ -53,7 +53,7 @@ func (p *Destination) Write(ctx context.Context, d PendingBackup) (Entry, error)
 	err := f.write(ctx, len(d.Recipients) == 0, func(w io.Writer) error { return writeArchive(w, d) })
 	switch {
 	case errors.Is(err, errExists): // the same state, backed up in the same second
-		err = p.Verify(ctx, f.name, "", func(step Phase, bytes int64) {
+		err = p.Verify(ctx, f.name, "", func(step BackupPhase, bytes int64) {
 			if f.bytes = bytes; d.OnProgress != nil {
 				d.OnProgress(step, bytes)
 			}
@@ -65,7 +65,7 @@ func (p *Destination) Write(ctx context.Context, d PendingBackup) (Entry, error)
 		f.discard(ctx)
 		return Entry{}, fmt.Errorf("back up to %s: %w", p, err)
 	}
-	e, _ := parseEntry(objectInfo{name: f.name, bytes: f.bytes})
+	e, _ := parseBackupName(objectInfo{name: f.name, bytes: f.bytes})
 	e.Verified = true
 	return e, nil
 }
@@ -74,12 +74,12 @@ func (p *Destination) Write(ctx context.Context, d PendingBackup) (Entry, error)
 type fileWriter struct {
 	destination   *Destination
 	name, partial string // the same in a store that cannot rename
-	onProgress    func(Phase, int64)
+	onProgress    func(BackupPhase, int64)
 	started       bool // there may be something to clean up
 	fileDigest
 }
 
-func newFileWriter(p *Destination, name string, onProgress func(Phase, int64)) *fileWriter {
+func newFileWriter(p *Destination, name string, onProgress func(BackupPhase, int64)) *fileWriter {
 	partial := stagingName(p.files, name, "."+rand.Text()[:8]+partialSuffix) // two nodes may write the same one
 	return &fileWriter{destination: p, name: name, partial: partial, onProgress: onProgress}
 }
@@ -110,7 +110,7 @@ func (f *fileWriter) write(ctx context.Context, snapshot bool, write func(io.Wri
 	if err != nil {
 		return err
 	}
-	f.fileDigest, err = f.destination.readBack(ctx, f.partial, snapshot, f.onProgress)
+	f.fileDigest, err = f.destination.readBackAndVerify(ctx, f.partial, snapshot, f.onProgress)
 	if err == nil && f.sum != hex.EncodeToString(sent.sum.Sum(nil)) {
 		err = fmt.Errorf("the data read back differs from the data written: %w; check the disk or the storage, unless another node took the same backup in the same second", ErrDamaged)
 	}
@@ -175,8 +175,8 @@ type fileDigest struct {
 	bytes int64
 }
 
-// readBack reads a whole file and, if plain is set, verifies the snapshot in it.
-func (p *Destination) readBack(ctx context.Context, name string, plain bool, onProgress func(Phase, int64)) (fileDigest, error) {
+// readBackAndVerify reads a whole file and, if plain is set, verifies the snapshot in it.
+func (p *Destination) readBackAndVerify(ctx context.Context, name string, plain bool, onProgress func(BackupPhase, int64)) (fileDigest, error) {
 	body, err := p.files.open(ctx, name)
 	if err != nil {
 		return fileDigest{}, err
@@ -197,8 +197,8 @@ func (p *Destination) readBack(ctx context.Context, name string, plain bool, onP
 
 // Verify checks a backup against its checksum. It also verifies the snapshot if the backup is
 // unencrypted or identityFile is given.
-func (p *Destination) Verify(ctx context.Context, name, identityFile string, onProgress func(Phase, int64)) error {
-	e, ok := parseEntry(objectInfo{name: name})
+func (p *Destination) Verify(ctx context.Context, name, identityFile string, onProgress func(BackupPhase, int64)) error {
+	e, ok := parseBackupName(objectInfo{name: name})
 	if !ok {
 		return fmt.Errorf("%q is not a backup name: see rondo backup list", name)
 	}
@@ -206,7 +206,7 @@ func (p *Destination) Verify(ctx context.Context, name, identityFile string, onP
 	if err != nil {
 		return err
 	}
-	found, err := p.readBack(ctx, name, !e.Encrypted, onProgress)
+	found, err := p.readBackAndVerify(ctx, name, !e.Encrypted, onProgress)
 	if err == nil && want != "" && found.sum != want {
 		err = fmt.Errorf("its checksum does not match %s%s: %w", name, checksumSuffix, ErrDamaged)
 	}
@@ -255,8 +255,8 @@ func (p *Destination) readAll(ctx context.Context, name string) ([]byte, error) 
 type hashingCounter struct {
 	sum        hash.Hash
 	bytes      int64
-	step       Phase
-	onProgress func(Phase, int64)
+	step       BackupPhase
+	onProgress func(BackupPhase, int64)
 }
 
 // Write implements io.Writer.

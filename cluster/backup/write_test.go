@@ -70,9 +70,9 @@ func corruptFile(t *testing.T, p *Destination, name string, change func([]byte) 
 func TestWriteAndVerify(t *testing.T) {
 	key, to := newIdentityFile(t)
 	forEachDestination(t, func(t *testing.T, p *Destination) {
-		var steps []Phase
+		var steps []BackupPhase
 		plain := newPendingBackup(t, 5)
-		plain.OnProgress = func(s Phase, _ int64) { steps = append(steps, s) }
+		plain.OnProgress = func(s BackupPhase, _ int64) { steps = append(steps, s) }
 		for _, d := range []PendingBackup{plain, newPendingBackup(t, 6, to)} {
 			e, err := p.Write(t.Context(), d)
 			if err != nil {
@@ -103,10 +103,10 @@ func TestWriteAndVerify(t *testing.T) {
 func TestInterruptedWrite(t *testing.T) {
 	stopped := errors.New("the node stops")
 	forEachDestination(t, func(t *testing.T, p *Destination) {
-		for _, when := range []Phase{Writing, ReadingBack} {
+		for _, when := range []BackupPhase{Writing, ReadingBack} {
 			ctx, cancel := context.WithCancelCause(t.Context())
 			d := newPendingBackup(t, 5)
-			d.OnProgress = func(s Phase, _ int64) {
+			d.OnProgress = func(s BackupPhase, _ int64) {
 				if s == when {
 					cancel(stopped)
 				}
@@ -141,10 +141,10 @@ func TestReadBackDetectsCorruption(t *testing.T) {
 	_, to := newIdentityFile(t)
 	forEachDestination(t, func(t *testing.T, honest *Destination) {
 		p := &Destination{"liar", corruptingStore{honest.files}}
-		if r, ok := honest.files.(renamer); ok {
+		if r, ok := honest.files.(renamingStore); ok {
 			p.files = struct {
 				objectStore
-				renamer
+				renamingStore
 			}{p.files, r}
 		}
 		for _, d := range []PendingBackup{newPendingBackup(t, 5), newPendingBackup(t, 6, to)} {
@@ -155,9 +155,9 @@ func TestReadBackDetectsCorruption(t *testing.T) {
 	})
 }
 
-// TestPrune removes what the rule drops, and what was abandoned, and nothing that is not
+// TestPruneDeletesExpiredBackups removes what the rule drops, and what was abandoned, and nothing that is not
 // ours.
-func TestPrune(t *testing.T) {
+func TestPruneDeletesExpiredBackups(t *testing.T) {
 	dir := t.TempDir()
 	p, err := Open(dir, Options{})
 	if err != nil {

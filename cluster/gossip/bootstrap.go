@@ -43,8 +43,8 @@ type Decision struct {
 
 const seenHashBytes = 16
 
-// SeenHash is the hash of a list of servers: of their ids, in any order.
-func SeenHash(metas []Meta) []byte {
+// ServerListHash is the hash of a list of servers: of their ids, in any order.
+func ServerListHash(metas []Meta) []byte {
 	h := sha256.New()
 	for _, m := range sortedByID(metas) {
 		fmt.Fprintf(h, "%d:%s,", len(m.ID), m.ID)
@@ -60,8 +60,8 @@ func SeenHash(metas []Meta) []byte {
 // server in the list, so two overlapping lists cannot both be bootstrapped, however late gossip
 // is. A restart withdraws the promise.
 func HashToPublish(promised []byte, expect int, metas []Meta) (show, newPromise []byte) {
-	servers, _ := splitJoining(metas)
-	hash := SeenHash(servers)
+	servers, _ := splitFoundersFromJoiners(metas)
+	hash := ServerListHash(servers)
 	if len(servers) != expect || slices.ContainsFunc(metas, hasState) {
 		return hash, promised
 	}
@@ -80,10 +80,10 @@ func HashToPublish(promised []byte, expect int, metas []Meta) (show, newPromise 
 // and are partitioned; they then have different ids and reject each other.
 func Decide(self string, expect int, metas []Meta) Decision {
 	metas = sortedByID(metas)
-	if d, wait := waitForOthers(self, expect, metas); wait {
+	if d, wait := reasonsToDelayBootstrap(self, expect, metas); wait {
 		return d
 	}
-	metas, joining := splitJoining(metas)
+	metas, joining := splitFoundersFromJoiners(metas)
 	if reason := describeMisconfiguration(expect, metas); reason != "" {
 		return Decision{Verdict: Reject, Reason: reason}
 	}
@@ -94,7 +94,7 @@ func Decide(self string, expect int, metas []Meta) Decision {
 		}
 		return d
 	}
-	hash := SeenHash(metas)
+	hash := ServerListHash(metas)
 	for _, m := range metas {
 		switch {
 		case m.ClusterAddr == "":
@@ -112,9 +112,9 @@ func Decide(self string, expect int, metas []Meta) Decision {
 	return Decision{Verdict: Bootstrap, Reason: fmt.Sprintf("all %d expected servers agree on the list (%s)", expect, joinIDs(metas)), Voters: metas}
 }
 
-// DecideAlone returns the verdict for a node whose initial_voters lists only itself, given the other
+// DecideSingleNodeBootstrap returns the verdict for a node whose initial_voters lists only itself, given the other
 // visible nodes. The node bootstraps unless one of them has a cluster or is about to create one.
-func DecideAlone(peers []Meta) Decision {
+func DecideSingleNodeBootstrap(peers []Meta) Decision {
 	peers = sortedByID(peers)
 	if i := slices.IndexFunc(peers, hasState); i >= 0 {
 		return waitDecision("node %q has state: waiting to be contacted by its cluster", peers[i].ID)
@@ -126,8 +126,8 @@ func DecideAlone(peers []Meta) Decision {
 	return Decision{Verdict: Bootstrap, Reason: "no other node creates a cluster"}
 }
 
-// waitForOthers returns the reasons to wait that do not depend on the number of servers.
-func waitForOthers(self string, expect int, metas []Meta) (Decision, bool) {
+// reasonsToDelayBootstrap returns the reasons to wait that do not depend on the number of servers.
+func reasonsToDelayBootstrap(self string, expect int, metas []Meta) (Decision, bool) {
 	if expect <= 0 {
 		return waitDecision("bootstrap_expect is not set: waiting to be contacted by a cluster"), true
 	}
@@ -166,8 +166,8 @@ func describeMisconfiguration(expect int, metas []Meta) string {
 	return ""
 }
 
-// splitJoining separates the servers of a new cluster from the nodes that wait to be added to it.
-func splitJoining(metas []Meta) (servers, joining []Meta) {
+// splitFoundersFromJoiners separates the servers of a new cluster from the nodes that wait to be added to it.
+func splitFoundersFromJoiners(metas []Meta) (servers, joining []Meta) {
 	for _, m := range metas {
 		if m.Joining {
 			joining = append(joining, m)

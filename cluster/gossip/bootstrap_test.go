@@ -15,7 +15,7 @@ func agreeingServers(expect int, names ...string) []Meta {
 	for _, name := range names {
 		metas = append(metas, Meta{ID: name, ClusterAddr: name + ":4601", Expect: expect})
 	}
-	hash := SeenHash(metas)
+	hash := ServerListHash(metas)
 	for i := range metas {
 		metas[i].SeenHash = hash
 	}
@@ -32,7 +32,7 @@ func withChangedMeta(metas []Meta, id string, f func(*Meta)) []Meta {
 	return metas
 }
 
-func TestDecideAlone(t *testing.T) {
+func TestDecideSingleNodeBootstrap(t *testing.T) {
 	for name, c := range map[string]struct {
 		peers  []Meta
 		want   Verdict
@@ -46,7 +46,7 @@ func TestDecideAlone(t *testing.T) {
 		"a node that expects one":        {agreeingServers(1, "n2"), Reject, `node "n2" would create a cluster too`},
 		"a founder with a cluster":       {[]Meta{{ID: "n2", Founder: true, HasState: true}}, Wait, `node "n2" has state`},
 	} {
-		if got := DecideAlone(c.peers); got.Verdict != c.want || !strings.Contains(got.Reason, c.reason) {
+		if got := DecideSingleNodeBootstrap(c.peers); got.Verdict != c.want || !strings.Contains(got.Reason, c.reason) {
 			t.Errorf("%s: %v (%s), want %v (%s)", name, got.Verdict, got.Reason, c.want, c.reason)
 		}
 	}
@@ -54,7 +54,7 @@ func TestDecideAlone(t *testing.T) {
 
 func TestDecide(t *testing.T) {
 	three := agreeingServers(3, "n1", "n2", "n3")
-	joining := []Meta{{ID: "n0", ClusterAddr: "n0:4601", SeenHash: SeenHash(nil), Joining: true}}
+	joining := []Meta{{ID: "n0", ClusterAddr: "n0:4601", SeenHash: ServerListHash(nil), Joining: true}}
 	for name, c := range map[string]struct {
 		self   string
 		expect int
@@ -71,7 +71,7 @@ func TestDecide(t *testing.T) {
 		"not asked for":                {"n1", 0, three, Wait, "bootstrap_expect"},
 		"nobody visible":               {"n1", 3, nil, Wait, "itself"},
 		"self not visible":             {"n0", 3, three, Wait, "itself"},
-		"another list is shown":        {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.SeenHash = SeenHash(three[1:]) }), Wait, `"n3"`},
+		"another list is shown":        {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.SeenHash = ServerListHash(three[1:]) }), Wait, `"n3"`},
 		"own list not shown yet":       {"n1", 3, withChangedMeta(three, "n1", func(m *Meta) { m.SeenHash = nil }), Wait, `"n1"`},
 		"one has state":                {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.HasState = true }), Wait, `"n3" has state`},
 		"one has a cluster":            {"n1", 3, withChangedMeta(three, "n3", func(m *Meta) { m.ClusterID = "blue" }), Wait, `"n3" has state`},
@@ -108,7 +108,7 @@ func TestDecide(t *testing.T) {
 
 func TestRemedyNamesEveryNodeToRestart(t *testing.T) {
 	metas := agreeingServers(3, "n2", "n3", "n4")
-	metas[0].SeenHash = SeenHash(agreeingServers(3, "n1", "n2", "n3"))
+	metas[0].SeenHash = ServerListHash(agreeingServers(3, "n1", "n2", "n3"))
 	metas[1].SeenHash = metas[0].SeenHash
 	if d := Decide("n4", 3, metas); !strings.HasPrefix(d.Remedy, "restart n2, n3:") {
 		t.Errorf("%s; %s", d.Reason, d.Remedy)
@@ -116,7 +116,7 @@ func TestRemedyNamesEveryNodeToRestart(t *testing.T) {
 }
 
 func TestSeenHashTellsListsApart(t *testing.T) {
-	if string(SeenHash(agreeingServers(2, "a", "bc"))) == string(SeenHash(agreeingServers(2, "ab", "c"))) {
+	if string(ServerListHash(agreeingServers(2, "a", "bc"))) == string(ServerListHash(agreeingServers(2, "ab", "c"))) {
 		t.Error("names run into each other")
 	}
 }

@@ -79,8 +79,8 @@ func TestAdvertisedAddress(t *testing.T) {
 			}
 			continue
 		}
-		told, err := net.ResolveTCPAddr("tcp", g.Addr())
-		if err != nil || told.IP.IsUnspecified() || told.Port == 0 || c.want != "" {
+		advertised, err := net.ResolveTCPAddr("tcp", g.Addr())
+		if err != nil || advertised.IP.IsUnspecified() || advertised.Port == 0 || c.want != "" {
 			t.Errorf("bind %s, advertise %q: others are told %s (%v)", c.bind, c.advertise, g.Addr(), err)
 		}
 		if err := g.Close(); err != nil {
@@ -229,7 +229,7 @@ func TestForeignNodesCannotJoin(t *testing.T) {
 }
 
 func TestMetaPropagatesAndIsBounded(t *testing.T) {
-	want := Meta{ID: "n1", ClusterAddr: "10.0.0.1:4601", HTTPAddr: "10.0.0.1:4600", Expect: 3, HasState: true, ClusterID: "blue", SeenHash: SeenHash(nil), Joining: true, Founder: true}
+	want := Meta{ID: "n1", ClusterAddr: "10.0.0.1:4601", HTTPAddr: "10.0.0.1:4600", Expect: 3, HasState: true, ClusterID: "blue", SeenHash: ServerListHash(nil), Joining: true, Founder: true}
 	raw, err := want.encode()
 	if err != nil {
 		t.Fatal(err)

@@ -33,9 +33,9 @@ func TestFromPlainToKeys(t *testing.T) {
 	}
 }
 
-// TestChangedKeys: keys rotate in a running node, which then does not understand the old
+// TestGossipKeyRotation: keys rotate in a running node, which then does not understand the old
 // one any more. What needs a restart says so and changes nothing.
-func TestChangedKeys(t *testing.T) {
+func TestGossipKeyRotation(t *testing.T) {
 	n1 := startMember(t, "n1", Options{Keys: Keys{Secret: keyA}})
 	joins := func(k Keys) bool {
 		guest, err := Start(Options{NodeID: "n2", Bind: "127.0.0.1:0", Keys: k})

@@ -14,20 +14,20 @@ const dialTimeout = 3 * time.Second
 // ReachableMembers returns the members whose cluster ports still accept connections. It contacts no
 // other address.
 func ReachableMembers(ctx context.Context, members []Member) (alive []Member) {
-	answers := make([]bool, len(members))
+	responded := make([]bool, len(members))
 	var asked sync.WaitGroup
 	for i, m := range members {
 		asked.Go(func() {
 			dialer := net.Dialer{Timeout: dialTimeout}
 			if c, err := dialer.DialContext(ctx, "tcp", m.Address); err == nil {
-				answers[i] = true
+				responded[i] = true
 				_ = c.Close()
 			}
 		})
 	}
 	asked.Wait()
 	for i, m := range members {
-		if answers[i] {
+		if responded[i] {
 			alive = append(alive, m)
 		}
 	}

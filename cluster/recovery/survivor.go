@@ -18,13 +18,13 @@ import (
 // ErrNoState means that a data directory holds no cluster state.
 var ErrNoState = errors.New("there is nothing to recover")
 
-// A Survivor is the content of a stopped node's data directory.
+// A SurvivingNodeData is the content of a stopped node's data directory.
 //
 // As in Raft's own recovery, its state includes the whole log, even the last entries, which may
 // be uncommitted. That preserves every acknowledged write that reached this node. It contradicts
 // no response either: clients of an uncommitted entry were told that the outcome was unknown,
 // not that it failed.
-type Survivor struct {
+type SurvivingNodeData struct {
 	NodeID string
 	State  *store.State
 	Term   uint64 // of the last entry
@@ -47,7 +47,7 @@ type Member struct {
 
 // Read reads a stopped node's data directory. It returns storage.ErrLocked if the node is
 // running, ErrNoState, or a disk error.
-func Read(dir string) (s *Survivor, err error) {
+func Read(dir string) (s *SurvivingNodeData, err error) {
 	id, err := storage.NodeIDOf(dir)
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func Read(dir string) (s *Survivor, err error) {
 	if err != nil {
 		return nil, err
 	}
-	s = &Survivor{NodeID: id, State: store.NewState(), Doubt: disk.TailDoubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
+	s = &SurvivingNodeData{NodeID: id, State: store.NewState(), Doubt: disk.TailDoubt(), Quarantine: storage.CheckQuarantine(dir), dir: dir}
 	if err := errors.Join(s.read(disk), disk.Close(), storage.ChownToDirectoryOwner(dir)); err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func Read(dir string) (s *Survivor, err error) {
 	return s, err
 }
 
-func (s *Survivor) read(disk *storage.Disk) error {
+func (s *SurvivingNodeData) read(disk *storage.Disk) error {
 	members, err := s.readSnapshot(disk.Snapshots())
 	if err != nil {
 		return err
@@ -87,7 +87,7 @@ func (s *Survivor) read(disk *storage.Disk) error {
 }
 
 // readSnapshot loads the newest intact snapshot, as Raft does.
-func (s *Survivor) readSnapshot(snapshots raft.SnapshotStore) (members raft.Configuration, err error) {
+func (s *SurvivingNodeData) readSnapshot(snapshots raft.SnapshotStore) (members raft.Configuration, err error) {
 	list, err := snapshots.List()
 	if err != nil {
 		return members, fmt.Errorf("list the snapshots: %w", err)
@@ -109,7 +109,7 @@ func (s *Survivor) readSnapshot(snapshots raft.SnapshotStore) (members raft.Conf
 }
 
 // replayLog applies all log entries after the snapshot.
-func (s *Survivor) replayLog(logs raft.LogStore, members raft.Configuration) (raft.Configuration, error) {
+func (s *SurvivingNodeData) replayLog(logs raft.LogStore, members raft.Configuration) (raft.Configuration, error) {
 	first, errFirst := logs.FirstIndex()
 	last, errLast := logs.LastIndex()
 	if err := errors.Join(errFirst, errLast); err != nil {

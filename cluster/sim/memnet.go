@@ -135,8 +135,8 @@ func (n *Net) Heal() {
 	n.wakeDials()
 }
 
-// Delay sets the one-way latency between a and b. Bytes in flight keep their arrival time.
-func (n *Net) Delay(a, b string, d time.Duration) {
+// SetLatency sets the one-way latency between a and b. Bytes in flight keep their arrival time.
+func (n *Net) SetLatency(a, b string, d time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.delays[link{a, b}], n.delays[link{b, a}] = d, d
@@ -152,10 +152,10 @@ type Stream struct {
 // It is called on the goroutine that writes.
 type Lag func(s Stream, bytes int) time.Duration
 
-// SetLag delays connections individually, so that one overtakes another between the same
+// SetPerConnectionDelay delays connections individually, so that one overtakes another between the same
 // hosts. Bytes stay in order within a stream, and still arrive after their sender has closed
 // the connection. Nil removes the lag; bytes in flight keep their arrival time.
-func (n *Net) SetLag(lag Lag) {
+func (n *Net) SetPerConnectionDelay(lag Lag) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.lag = lag

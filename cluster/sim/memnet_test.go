@@ -110,14 +110,14 @@ func TestDeadlinesEndWaits(t *testing.T) {
 func TestDelayTakesItsTimeAndKeepsOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := NewNet()
-		n.Delay("a", "b", 100*time.Millisecond)
+		n.SetLatency("a", "b", 100*time.Millisecond)
 		begin := time.Now()
 		near, far := newTestConnPair(t, n)
 		if took := time.Since(begin); took != 200*time.Millisecond {
 			t.Fatalf("dialing took %s", took)
 		}
 		send(t, near, "1")
-		n.Delay("a", "b", 0)
+		n.SetLatency("a", "b", 0)
 		send(t, near, "2")
 		wantRead(t, far, "12")
 		if took := time.Since(begin); took != 300*time.Millisecond {
@@ -276,7 +276,7 @@ func TestLaggingConnectionIsOvertakenAndDeliversAfterClose(t *testing.T) {
 		n := NewNet()
 		l, err := n.Listen("b")
 		must(t, err)
-		n.SetLag(func(s Stream, _ int) time.Duration {
+		n.SetPerConnectionDelay(func(s Stream, _ int) time.Duration {
 			if s == (Stream{"a", "b", 1}) {
 				return 12 * time.Second
 			}

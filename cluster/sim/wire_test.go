@@ -172,9 +172,9 @@ func TestFramesInVirtualTime(t *testing.T) {
 			defer cancel()
 			return a.pool.Call(ctx, "b", wire.Frame{Kind: wire.Propose, Payload: []byte("hello")})
 		}
-		answer, err := call(time.Second)
-		if err != nil || string(answer.Payload) != "b hears a: hello" {
-			t.Fatalf("%q, %v", answer.Payload, err)
+		response, err := call(time.Second)
+		if err != nil || string(response.Payload) != "b hears a: hello" {
+			t.Fatalf("%q, %v", response.Payload, err)
 		}
 		// Idle, and still alive after an hour.
 		<-time.After(time.Hour)

@@ -24,7 +24,7 @@ type backingStores struct {
 // assembleDisk verifies the stored data, repairs the effects of a crash, and wraps the stores in
 // their decorators. Damage causes ErrCorrupt, at this start and at every later one.
 func assembleDisk(m backingStores, ident *diskIdentity, o Options) (*Disk, error) {
-	stable, end, err := openStable(m.raw.Stable)
+	stable, end, err := openStableStore(m.raw.Stable)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func assembleDisk(m backingStores, ident *diskIdentity, o Options) (*Disk, error
 	if err != nil {
 		return nil, err
 	}
-	doubt := openTailDoubt(m.group)
+	doubt := openSuspectedTailLoss(m.group)
 	wal, err := openWAL(m.raw.Logs, m.wal, m.walBytes, doubt, o.Logger)
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func assembleDisk(m backingStores, ident *diskIdentity, o Options) (*Disk, error
 	defer o.Progress.SetStep("")
 	intact, newest, err := snapshots.verifyAtStartup()
 	if err == nil { // bypass the guard, which starts a timer for every entry
-		err = checkLog(newChecksummedLog(m.raw.Logs, wal), intact, newest)
+		err = checkLogContinuity(newChecksummedLog(m.raw.Logs, wal), intact, newest)
 	}
 	if err == nil && end != (logEnd{}) {
 		err = stable.recordLogEnd(logEnd{})
@@ -68,13 +68,13 @@ func assembleDisk(m backingStores, ident *diskIdentity, o Options) (*Disk, error
 		return ignoreCrashed(recordLogEnd(stable, m.raw.Logs))
 	}
 	return &Disk{
-		tailDoubt: doubt, SnapshotHealth: snapshots, stores: stores, guard: guard,
+		suspectedTailLoss: doubt, SnapshotHealth: snapshots, stores: stores, guard: guard,
 		identity: ident, progress: o.Progress, release: sync.OnceValue(release),
 		Purger: &Purger{guardFiles(guard, m.group), guard, stores, wal, m.bolt, m.dropSnapshots},
 	}, nil
 }
 
-func recordLogEnd(stable *checksummedStable, logs raft.LogStore) error {
+func recordLogEnd(stable *checksummedStableStore, logs raft.LogStore) error {
 	end, err := logEndOf(checksummedLogs{logs})
 	if err != nil || end == (logEnd{}) {
 		return err

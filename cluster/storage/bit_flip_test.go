@@ -24,7 +24,7 @@ var (
 	flipCount = flag.Int("flips", 1000, "number of bits that TestBitFlips flips")
 )
 
-// smallWALBytes keeps a thousand starts quick, and goes around several times in writeHistory.
+// smallWALBytes keeps a thousand starts quick, and goes around several times in writeSampleRaftData.
 const smallWALBytes = 32 * walPageBytes
 
 // A dirContents is the content of the files of a data directory, by relative path.
@@ -51,15 +51,15 @@ func (d dirContents) write(t *testing.T, dir string) {
 	}
 }
 
-// writeHistory gives a directory what a node has after some time: entries of every kind, a
+// writeSampleRaftData gives a directory what a node has after some time: entries of every kind, a
 // truncated and a compacted log, votes and three snapshots. It returns the directory as a kill
 // and as a clean stop leave it.
-func writeHistory(t *testing.T, rng *rand.Rand) (afterKill, afterStop dirContents) {
+func writeSampleRaftData(t *testing.T, rng *rand.Rand) (afterKill, afterStop dirContents) {
 	t.Helper()
 	dir := t.TempDir()
 	d, err := openDir(dir, Options{NodeID: "n1"}, smallWALBytes)
 	must(t, err)
-	must(t, errors.Join(d.AdoptClusterID("c1"), d.recordDoubt("earlier"), d.ClearTailDoubt()))
+	must(t, errors.Join(d.AdoptClusterID("c1"), d.recordSuspicion("earlier"), d.ClearTailDoubt()))
 	var last uint64
 	appendSome := func(term uint64, records int) {
 		for range records {
@@ -151,8 +151,8 @@ func readRecoveredState(dir string) (r recoveredState, err error) {
 	return r, nil
 }
 
-// classifyRecovery compares what a damaged directory gives with what the intact one gave.
-func classifyRecovery(got recoveredState, err error, want recoveredState) string {
+// compareRecoveredState compares what a damaged directory gives with what the intact one gave.
+func compareRecoveredState(got recoveredState, err error, want recoveredState) string {
 	switch {
 	case errors.Is(err, ErrCorrupt):
 		return "refused"
@@ -183,9 +183,9 @@ func classifyRecovery(got recoveredState, err error, want recoveredState) string
 	return "harmless"
 }
 
-// liveBytes returns groups of offsets in a file that hold something. Each group is hit equally
+// usedByteOffsets returns groups of offsets in a file that hold something. Each group is hit equally
 // often, so that the few bytes of structure are not outnumbered by payload.
-func liveBytes(t *testing.T, path string, content []byte) [][]int {
+func usedByteOffsets(t *testing.T, path string, content []byte) [][]int {
 	t.Helper()
 	span := func(from, length int) (offsets []int) {
 		for i := range length {
@@ -237,7 +237,7 @@ func boltTree(t *testing.T, content []byte) (*boltFile, uint64) {
 	f := &boltFile{file: bytes.NewReader(content), size: uint64(len(content))}
 	root, err := f.readMetas()
 	must(t, err)
-	must(t, f.walk(root, boltSpan{buckets: true}))
+	must(t, f.walk(root, boltPageBounds{buckets: true}))
 	return f, root
 }
 
@@ -263,7 +263,7 @@ func TestBitFlips(t *testing.T) {
 		offsets []int
 	}
 	rng, dir := rand.New(rand.NewPCG(*flipSeed, 0)), filepath.Join(fastTempDir(t), "data")
-	afterKill, afterStop := writeHistory(t, rng)
+	afterKill, afterStop := writeSampleRaftData(t, rng)
 	var targets []target
 	for _, files := range []dirContents{afterKill, afterStop} {
 		files.write(t, dir)
@@ -272,7 +272,7 @@ func TestBitFlips(t *testing.T) {
 			t.Fatalf("the intact directory gives %d snapshots, %d entries, doubt %v: %v", len(want.snapshots), len(want.log), want.doubt, err)
 		}
 		for _, path := range slices.Sorted(maps.Keys(files)) {
-			for _, offsets := range liveBytes(t, path, files[path]) {
+			for _, offsets := range usedByteOffsets(t, path, files[path]) {
 				targets = append(targets, target{files, want, path, offsets})
 			}
 		}
@@ -285,10 +285,10 @@ func TestBitFlips(t *testing.T) {
 		target.files.write(t, dir)
 		target.files[target.path][at] ^= 1 << bit
 		got, err := readRecoveredState(dir)
-		outcome := classifyRecovery(got, err, target.want)
+		outcome := compareRecoveredState(got, err, target.want)
 		if outcome == "refused" { // restarting must not make the node forget the damage
 			got, err = readRecoveredState(dir)
-			if again := classifyRecovery(got, err, target.want); again != outcome {
+			if again := compareRecoveredState(got, err, target.want); again != outcome {
 				outcome = "WRONG: refused, and then " + again
 			}
 		}

@@ -43,7 +43,7 @@ func checkBolt(path string) error {
 	if err != nil {
 		return err
 	}
-	if err := f.walk(root, boltSpan{buckets: true}); err != nil {
+	if err := f.walk(root, boltPageBounds{buckets: true}); err != nil {
 		return err
 	}
 	// bbolt makes a file without buckets, and raft-boltdb adds both in transaction 2.
@@ -62,14 +62,14 @@ type boltFile struct {
 	buckets     []string
 }
 
-// A boltSpan is what the parent of a page says about it.
-type boltSpan struct {
+// A boltPageBounds is what the parent of a page says about it.
+type boltPageBounds struct {
 	first, limit []byte // the first key, and a key above the last; nil: any
 	buckets      bool   // its rows are buckets
 }
 
-// A boltRow is an element of a page: a key with either a child page or a value.
-type boltRow struct {
+// A boltPageElement is an element of a page: a key with either a child page or a value.
+type boltPageElement struct {
 	key, value []byte
 	child      uint64
 	flags      uint32
@@ -133,7 +133,7 @@ func (f *boltFile) readPage(id uint64) ([]byte, error) {
 	return f.read(id*f.pageSize, (end-id)*f.pageSize)
 }
 
-func (f *boltFile) walk(id uint64, span boltSpan) error {
+func (f *boltFile) walk(id uint64, span boltPageBounds) error {
 	page, err := f.readPage(id)
 	if err != nil {
 		return err
@@ -145,7 +145,7 @@ func (f *boltFile) walk(id uint64, span boltSpan) error {
 	for i, row := range rows {
 		switch {
 		case nativeEndian.Uint16(page[8:]) == boltBranch:
-			below := boltSpan{row.key, span.limit, span.buckets}
+			below := boltPageBounds{row.key, span.limit, span.buckets}
 			if i+1 < len(rows) {
 				below.limit = rows[i+1].key
 			}
@@ -160,15 +160,15 @@ func (f *boltFile) walk(id uint64, span boltSpan) error {
 	return nil
 }
 
-func (f *boltFile) checkBucket(row boltRow) error {
+func (f *boltFile) checkBucket(row boltPageElement) error {
 	f.buckets = append(f.buckets, string(row.key))
 	switch size := len(row.value); {
 	case size == boltBucket:
-		return f.walk(nativeEndian.Uint64(row.value), boltSpan{})
+		return f.walk(nativeEndian.Uint64(row.value), boltPageBounds{})
 	case size < boltBucket+boltPageHeader || nativeEndian.Uint64(row.value) != 0 || nativeEndian.Uint16(row.value[boltBucket+8:]) != boltLeaf:
 		return corruptError("the header of bucket %q is damaged", row.key)
 	}
-	if _, err := parseBoltRows(row.value[boltBucket:], boltSpan{}, 0); err != nil {
+	if _, err := parseBoltRows(row.value[boltBucket:], boltPageBounds{}, 0); err != nil {
 		return corruptError("bucket %q is damaged: %w", row.key, err)
 	}
 	return nil
@@ -178,13 +178,13 @@ func (f *boltFile) checkBucket(row boltRow) error {
 //
 // Invariants of bbolt that this relies on: keys and values follow the elements in order and
 // without gaps, so a wrong count, position or size shows. Unused bytes are zero.
-func parseBoltRows(page []byte, span boltSpan, slack uint64) ([]boltRow, error) {
+func parseBoltRows(page []byte, span boltPageBounds, slack uint64) ([]boltPageElement, error) {
 	kind, count, size := nativeEndian.Uint16(page[8:]), uint64(nativeEndian.Uint16(page[10:])), uint64(len(page))
 	used := boltPageHeader + count*boltElement
 	if kind != boltBranch && kind != boltLeaf || used > size {
 		return nil, fmt.Errorf("it has type %d and %d rows", kind, count)
 	}
-	rows := make([]boltRow, count)
+	rows := make([]boltPageElement, count)
 	for i := range rows {
 		at := uint64(boltPageHeader + i*boltElement)
 		element, row := page[at:], &rows[i]
@@ -211,7 +211,7 @@ func parseBoltRows(page []byte, span boltSpan, slack uint64) ([]boltRow, error) 
 	return rows, span.check(rows)
 }
 
-func (s boltSpan) check(rows []boltRow) error {
+func (s boltPageBounds) check(rows []boltPageElement) error {
 	if s.first != nil && (len(rows) == 0 || !bytes.Equal(rows[0].key, s.first)) {
 		return errors.New("its first key is not the one that its parent names")
 	}

@@ -165,7 +165,7 @@ func (w *freePageWiper) findLivePages() error {
 	if err != nil || w.live != nil && w.live.transaction == f.transaction {
 		return err
 	}
-	if err := f.walk(root, boltSpan{buckets: true}); err != nil {
+	if err := f.walk(root, boltPageBounds{buckets: true}); err != nil {
 		return err
 	}
 	w.live = f

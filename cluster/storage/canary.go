@@ -22,7 +22,7 @@ type diskCanary struct {
 }
 
 // startCanary starts a canary under g. It stops when a write fails.
-func startCanary(dir string, g *FailStopGuard, reserve *Reserve) *diskCanary {
+func startCanary(dir string, g *FailStopGuard, reserve *ReserveFile) *diskCanary {
 	c := &diskCanary{stop: make(chan struct{}), ended: make(chan struct{})}
 	go func() {
 		defer close(c.ended)

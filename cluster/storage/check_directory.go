@@ -11,8 +11,8 @@ import (
 // CopyAdvice says what to do with the data of a node that is kept out as a copy.
 const CopyAdvice = "keep its data directory until you have checked it for lost writes with rondo recover --missed (/manual/operate#if-a-machine-was-cloned)"
 
-// HasCluster reports whether data directory dir belongs to a cluster, or cannot be read.
-func HasCluster(dir string) bool {
+// BelongsToCluster reports whether data directory dir belongs to a cluster, or cannot be read.
+func BelongsToCluster(dir string) bool {
 	id, err := ClusterIDOf(dir)
 	return id != "" || err != nil
 }

@@ -72,9 +72,9 @@ func (s checksummedLogs) GetLog(index uint64, log *raft.Log) error {
 	return nil
 }
 
-// checkLog verifies that the log continues the snapshot that ends at index from (0: none)
+// checkLogContinuity verifies that the log continues the snapshot that ends at index from (0: none)
 // without a gap, and reaches at least the index through. RepairLog reads the entries before.
-func checkLog(logs raft.LogStore, from, through uint64) error {
+func checkLogContinuity(logs raft.LogStore, from, through uint64) error {
 	first, errFirst := logs.FirstIndex()
 	last, errLast := logs.LastIndex()
 	if err := errors.Join(errFirst, errLast); err != nil {

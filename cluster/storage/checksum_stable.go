@@ -11,7 +11,7 @@ import (
 
 const numberBytes = 8
 
-// checksummedStable stores every value followed by a checksum of key and value.
+// checksummedStableStore stores every value followed by a checksum of key and value.
 //
 // Releases without seals read only the first 8 bytes of a number. They take a sealed candidate
 // for another node, which only makes them deny a second vote in that term. Raft rewrites the
@@ -19,7 +19,7 @@ const numberBytes = 8
 //
 // Invariants: the term exists before any value is sealed. While the term is sealed, the vote's
 // two keys exist and are sealed. A missing key is therefore detected.
-type checksummedStable struct {
+type checksummedStableStore struct {
 	raw  raft.StableStore
 	busy chan struct{} // held while a number is written
 }
@@ -36,10 +36,10 @@ func stripChecksum(key string, stored []byte) (value []byte, ok bool) {
 	return value, slices.Equal(appendChecksum(key, value), stored)
 }
 
-// openStable verifies term and vote, and seals them if an older release or nobody wrote them.
+// openStableStore verifies term and vote, and seals them if an older release or nobody wrote them.
 // It returns where the log ended if the node was stopped cleanly; see recordLogEnd.
-func openStable(raw raft.StableStore) (s *checksummedStable, end logEnd, err error) {
-	s = &checksummedStable{raw: raw, busy: make(chan struct{}, 1)}
+func openStableStore(raw raft.StableStore) (s *checksummedStableStore, end logEnd, err error) {
+	s = &checksummedStableStore{raw: raw, busy: make(chan struct{}, 1)}
 	term, err := raw.Get([]byte(keyCurrentTerm))
 	switch {
 	case err != nil && !isNotFound(err):
@@ -64,7 +64,7 @@ func openStable(raw raft.StableStore) (s *checksummedStable, end logEnd, err err
 }
 
 // initEmpty writes term 0 and no vote, which Raft takes for a new node.
-func (s *checksummedStable) initEmpty() error {
+func (s *checksummedStableStore) initEmpty() error {
 	for _, key := range []string{keyLastVoteCand, keyLastVoteTerm} {
 		if _, err := s.raw.Get([]byte(key)); err == nil {
 			return corruptError("%s is missing from raft.db", keyCurrentTerm)
@@ -78,7 +78,7 @@ func (s *checksummedStable) initEmpty() error {
 }
 
 // addChecksums seals the vote, and then the term.
-func (s *checksummedStable) addChecksums(term []byte) error {
+func (s *checksummedStableStore) addChecksums(term []byte) error {
 	for _, key := range []string{keyLastVoteCand, keyLastVoteTerm} {
 		value, err := s.raw.Get([]byte(key))
 		if err != nil && !isNotFound(err) {
@@ -101,7 +101,7 @@ func (s *checksummedStable) addChecksums(term []byte) error {
 
 // recordLogEnd stores the end of the log for a stopped node, which has no journal to hold it. The
 // end is stored after the term, so that every release withdraws it by starting Raft.
-func (s *checksummedStable) recordLogEnd(end logEnd) error {
+func (s *checksummedStableStore) recordLogEnd(end logEnd) error {
 	s.busy <- struct{}{}
 	defer func() { <-s.busy }()
 	term, err := s.GetUint64([]byte(keyCurrentTerm))
@@ -114,11 +114,11 @@ func (s *checksummedStable) recordLogEnd(end logEnd) error {
 	return nil
 }
 
-func (s *checksummedStable) Set(key, value []byte) error {
+func (s *checksummedStableStore) Set(key, value []byte) error {
 	return s.raw.Set(key, appendChecksum(string(key), value))
 }
 
-func (s *checksummedStable) Get(key []byte) ([]byte, error) {
+func (s *checksummedStableStore) Get(key []byte) ([]byte, error) {
 	stored, err := s.raw.Get(key)
 	if err != nil {
 		return nil, err
@@ -130,13 +130,13 @@ func (s *checksummedStable) Get(key []byte) ([]byte, error) {
 	return value, nil
 }
 
-func (s *checksummedStable) SetUint64(key []byte, value uint64) error {
+func (s *checksummedStableStore) SetUint64(key []byte, value uint64) error {
 	s.busy <- struct{}{}
 	defer func() { <-s.busy }()
 	return s.Set(key, binary.BigEndian.AppendUint64(nil, value))
 }
 
-func (s *checksummedStable) GetUint64(key []byte) (uint64, error) {
+func (s *checksummedStableStore) GetUint64(key []byte) (uint64, error) {
 	value, err := s.Get(key)
 	switch {
 	case err != nil:

@@ -18,12 +18,12 @@ func corruptError(format string, args ...any) error {
 
 // recoverCorruptionPanic calls bbolt. A page that was damaged after checkBolt makes bbolt panic, or
 // fault on its memory map; both become an ErrCorrupt.
-func recoverCorruptionPanic(call func() error) (err error) {
+func recoverCorruptionPanic(operation func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if p := recover(); p != nil {
 			err = corruptError("raft.db cannot be read (%v)", p)
 		}
 	}()
-	return call()
+	return operation()
 }

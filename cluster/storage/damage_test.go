@@ -43,7 +43,7 @@ func wantOpenError(t *testing.T, dir, wantText string) {
 // TestLostRowsAreNoticed: a raft.db that is valid in itself, but lacks something, is refused.
 // A damaged page number that points to an earlier version of a page has this effect.
 func TestLostRowsAreNoticed(t *testing.T) {
-	afterKill, afterStop := writeHistory(t, rand.New(rand.NewPCG(1, 0)))
+	afterKill, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
 	afterStop.write(t, dir)
 	whole, err := readRecoveredState(dir)
@@ -126,7 +126,7 @@ func TestChecksumsDoNotAccumulate(t *testing.T) {
 // reads term and vote, truncates the log, appends, votes and takes a snapshot. None of that is
 // damage.
 func TestDowngradeAndUpgradeKeepDirectoryValid(t *testing.T) {
-	_, afterStop := writeHistory(t, rand.New(rand.NewPCG(1, 0)))
+	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
 	afterStop.write(t, dir)
 	var last uint64
@@ -164,7 +164,7 @@ func TestDowngradeAndUpgradeKeepDirectoryValid(t *testing.T) {
 
 // TestCorruptionWhileOpenStopsNode: damage to raft.db after the start stops the node without a panic.
 func TestCorruptionWhileOpenStopsNode(t *testing.T) {
-	_, afterStop := writeHistory(t, rand.New(rand.NewPCG(1, 0)))
+	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
 	for name, damage := range map[string]func(*os.File) error{
 		"zeroed": func(f *os.File) error {
@@ -191,7 +191,7 @@ func TestCorruptionWhileOpenStopsNode(t *testing.T) {
 // TestDamagedSnapshotIsWithdrawn: whichever file of the newest snapshot decays, the snapshot is
 // reported and no longer offered, and the next one removes it.
 func TestDamagedSnapshotIsWithdrawn(t *testing.T) {
-	_, afterStop := writeHistory(t, rand.New(rand.NewPCG(1, 0)))
+	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
 	for _, path := range slices.Sorted(maps.Keys(afterStop)) {
 		if !strings.Contains(path, "snapshots/3-") {

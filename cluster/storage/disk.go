@@ -73,7 +73,7 @@ func DecorateStores(raw Stores, o Options) (Stores, *FailStopGuard) {
 
 // Disk is a node's opened and decorated storage. It is safe for concurrent use.
 type Disk struct {
-	*tailDoubt
+	*suspectedTailLoss
 	SnapshotHealth
 	Purger   *Purger
 	stores   Stores
@@ -98,7 +98,7 @@ type Disk struct {
 //	groups/0/raft.db     log and votes (bolt)
 //	groups/0/journal     write-ahead log; exists while open (WAL)
 //	groups/0/doubt       whether the log may have lost its end (Disk.Doubt)
-//	groups/0/purged      how far deleted data has been purged (PurgeMark)
+//	groups/0/purged      how far deleted data has been purged (PurgeWatermark)
 //	groups/0/snapshots/  the last three snapshots
 //
 // It rejects a directory that another process holds (ErrLocked), that belongs to another node
@@ -150,7 +150,7 @@ func openLocked(dir string, o Options, walBytes int64, lock *dirLock) (*Disk, er
 	if err != nil {
 		return nil, err
 	}
-	reserve := &Reserve{path: filepath.Join(dir, reserveFile)}
+	reserve := &ReserveFile{path: filepath.Join(dir, reserveFile)}
 	bolt := &wipeableBolt{bolt: reserveBackedBolt{store, reserve}, path: filepath.Join(group, "raft.db")}
 	snapshots, err := openSnapshots(group, o.Logger)
 	if err != nil {
@@ -258,9 +258,9 @@ func openSnapshots(group string, logger hclog.Logger) (*raft.FileSnapshotStore, 
 	return store, nil
 }
 
-// SyncTime returns the duration of the latest canary write. It is 0 before the first one. For a
+// LastSyncDuration returns the duration of the latest canary write. It is 0 before the first one. For a
 // disk in memory it is the write delay.
-func (d *Disk) SyncTime() time.Duration { return d.syncTime() }
+func (d *Disk) LastSyncDuration() time.Duration { return d.syncTime() }
 
 // Logs returns the decorated log store.
 func (d *Disk) Logs() raft.LogStore { return d.stores.Logs }
@@ -284,9 +284,9 @@ func (d *Disk) ClusterID() string { return d.identity.currentClusterID() }
 // effect; a different id fails with ErrOtherCluster.
 func (d *Disk) AdoptClusterID(id string) error { return d.identity.adoptClusterID(id) }
 
-// HasState reports whether Raft has ever written to the disk. A node with state never
+// HasRaftState reports whether Raft has ever written to the disk. A node with state never
 // bootstraps.
-func (d *Disk) HasState() (bool, error) {
+func (d *Disk) HasRaftState() (bool, error) {
 	has, err := raft.HasExistingState(d.stores.Logs, d.stores.Stable, d.stores.Snapshots)
 	if err != nil {
 		return false, fmt.Errorf("look for Raft state: %w", err)

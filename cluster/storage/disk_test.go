@@ -45,7 +45,7 @@ func openMem(t *testing.T, mem *memdisk.Disk) *Disk {
 func TestDiskKeepsWhatWasWritten(t *testing.T) {
 	dir := t.TempDir()
 	d := openTestDisk(t, dir, "n1")
-	if has, err := d.HasState(); err != nil || has {
+	if has, err := d.HasRaftState(); err != nil || has {
 		t.Fatalf("new disk has state: %v, %v", has, err)
 	}
 	if err := d.Logs().StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogNoop}); err != nil {
@@ -68,7 +68,7 @@ func TestDiskKeepsWhatWasWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := openTestDisk(t, dir, "n1")
-	if has, err := again.HasState(); err != nil || !has {
+	if has, err := again.HasRaftState(); err != nil || !has {
 		t.Fatalf("state is lost: %v, %v", has, err)
 	}
 	if term, err := again.Stable().GetUint64([]byte(keyCurrentTerm)); err != nil || term != 7 {
@@ -242,7 +242,7 @@ func TestIdentityErrorsSayWhatToDo(t *testing.T) {
 
 func TestLogWithoutItsSnapshotSaysWhy(t *testing.T) {
 	const want = "no snapshot in groups/0/snapshots can be read"
-	if err := checkLog(raft.NewInmemStore(), 0, 1); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), want) {
+	if err := checkLogContinuity(raft.NewInmemStore(), 0, 1); !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }

@@ -85,7 +85,7 @@ func (l *guardedLogs) IsMonotonic() bool {
 	return ok && m.IsMonotonic()
 }
 
-type guardedStable struct {
+type guardedStableStore struct {
 	guard *FailStopGuard
 	raw   raft.StableStore
 }
@@ -97,14 +97,14 @@ type guardedStable struct {
 // That is safe: a node makes promises only through votes and entries, and both are rejected by
 // then.
 func GuardStable(g *FailStopGuard, raw raft.StableStore) raft.StableStore {
-	return &guardedStable{guard: g, raw: raw}
+	return &guardedStableStore{guard: g, raw: raw}
 }
 
-func (s *guardedStable) Set(key, val []byte) error {
+func (s *guardedStableStore) Set(key, val []byte) error {
 	return s.guard.write("save "+string(key), func() error { return s.raw.Set(key, val) })
 }
 
-func (s *guardedStable) SetUint64(key []byte, val uint64) error {
+func (s *guardedStableStore) SetUint64(key []byte, val uint64) error {
 	err := s.guard.write("save "+string(key), func() error { return s.raw.SetUint64(key, val) })
 	if string(key) == keyCurrentTerm && (s.guard.Failure() != nil || errors.Is(err, ErrClosed)) {
 		return nil
@@ -112,7 +112,7 @@ func (s *guardedStable) SetUint64(key []byte, val uint64) error {
 	return err
 }
 
-func (s *guardedStable) Get(key []byte) (val []byte, err error) {
+func (s *guardedStableStore) Get(key []byte) (val []byte, err error) {
 	err = s.guard.read("read "+string(key), func() (err error) {
 		val, err = s.raw.Get(key)
 		return err
@@ -120,7 +120,7 @@ func (s *guardedStable) Get(key []byte) (val []byte, err error) {
 	return val, err
 }
 
-func (s *guardedStable) GetUint64(key []byte) (val uint64, err error) {
+func (s *guardedStableStore) GetUint64(key []byte) (val uint64, err error) {
 	err = s.guard.read("read "+string(key), func() (err error) {
 		val, err = s.raw.GetUint64(key)
 		return err

@@ -113,16 +113,16 @@ func resetLogToNewestSnapshot(snapshots raft.SnapshotStore, logs raft.LogStore) 
 	if err := DeleteUpTo(logs, index); err != nil {
 		return 0, err
 	}
-	return index, putAnchor(logs, index, term)
+	return index, putSnapshotAnchorEntry(logs, index, term)
 }
 
-// putAnchor writes an empty entry at a snapshot's index, as the first entry of the log. Raft
+// putSnapshotAnchorEntry writes an empty entry at a snapshot's index, as the first entry of the log. Raft
 // looks only in the log for the previous entry when a leader's log diverges directly after the
 // snapshot.
 //
 // An anchor is never replicated, because Raft sends an entry only if it has the preceding one.
 // Index 1 is the exception: an anchor there would be sent instead of the first configuration.
-func putAnchor(logs raft.LogStore, index, term uint64) error {
+func putSnapshotAnchorEntry(logs raft.LogStore, index, term uint64) error {
 	if index == 1 {
 		return nil
 	}

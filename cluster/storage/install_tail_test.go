@@ -115,7 +115,7 @@ func TestSupersededEntriesAreNotReplicated(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a, b, f := newTailNode(t, "A", 4), newTailNode(t, "B", 5), newTailNode(t, "C", 1)
+			a, b, f := newLogTailTestNode(t, "A", 4), newLogTailTestNode(t, "B", 5), newLogTailTestNode(t, "C", 1)
 			must(t, a.disk.Logs().StoreLogs(makeEntries(2, 64, 1, "good")))
 			c.own(t, a.disk)
 			must(t, b.disk.Logs().DeleteRange(1, 1))
@@ -147,7 +147,7 @@ func TestSupersededEntriesAreNotReplicated(t *testing.T) {
 	}
 }
 
-type tailNode struct {
+type logTailTestNode struct {
 	id    string
 	disk  *Disk
 	fsm   *recordingFSM
@@ -155,17 +155,17 @@ type tailNode struct {
 	raft  *raft.Raft
 }
 
-func newTailNode(t *testing.T, id string, term uint64) *tailNode {
+func newLogTailTestNode(t *testing.T, id string, term uint64) *logTailTestNode {
 	t.Helper()
 	disk, err := OpenMem(memdisk.New(1), Options{NodeID: id})
 	must(t, err)
 	must(t, disk.Logs().StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(installConfiguration)}))
 	must(t, disk.Stable().SetUint64([]byte(keyCurrentTerm), term))
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(id))
-	return &tailNode{id: id, disk: disk, fsm: &recordingFSM{}, trans: trans}
+	return &logTailTestNode{id: id, disk: disk, fsm: &recordingFSM{}, trans: trans}
 }
 
-func (n *tailNode) start(t *testing.T) {
+func (n *logTailTestNode) start(t *testing.T) {
 	t.Helper()
 	c := raft.DefaultConfig()
 	c.LocalID, c.Logger = raft.ServerID(n.id), hclog.NewNullLogger()
@@ -177,7 +177,7 @@ func (n *tailNode) start(t *testing.T) {
 	t.Cleanup(func() { must(t, n.raft.Shutdown().Error()) })
 }
 
-func connectNodes(a, b *tailNode) {
+func connectNodes(a, b *logTailTestNode) {
 	a.trans.Connect(b.trans.LocalAddr(), b.trans)
 	b.trans.Connect(a.trans.LocalAddr(), a.trans)
 }
@@ -338,14 +338,14 @@ func TestSnapshotsBeforeTheAnchorAreNotListed(t *testing.T) {
 // TestLeadersFirstEntryHasTimestamp, also on the disk and on that of a follower: it is
 // what tells it from an anchor, and a node must not lose its log for it.
 func TestLeadersFirstEntryHasTimestamp(t *testing.T) {
-	a, b := newInstallNode(t, "A", boltStores(t)), newInstallNode(t, "B", boltStores(t))
+	a, b := newSnapshotInstallNode(t, "A", boltStores(t)), newSnapshotInstallNode(t, "B", boltStores(t))
 	connect(a, b)
 	a.start(t, "A", 1<<62)
 	b.start(t, "B", 1<<62)
 	leader := waitForLeader(t, a, b)
 	must(t, leader.raft.Barrier(testDeadline).Error())
 	waitUntil(t, "both have the entry", func() bool { return a.raft.LastIndex() >= 2 && b.raft.LastIndex() >= 2 })
-	for _, n := range []*installNode{a, b} {
+	for _, n := range []*snapshotInstallNode{a, b} {
 		var first raft.Log
 		must(t, n.stores.Logs.GetLog(2, &first))
 		if first.Type != raft.LogNoop || isAnchor(&first) {

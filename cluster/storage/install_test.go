@@ -63,7 +63,7 @@ func (oneByteSnapshot) Persist(s raft.SnapshotSink) error {
 }
 func (oneByteSnapshot) Release() {}
 
-type installNode struct {
+type snapshotInstallNode struct {
 	raft   *raft.Raft
 	fsm    *countingFSM
 	stores Stores
@@ -72,16 +72,16 @@ type installNode struct {
 
 var installConfiguration = raft.Configuration{Servers: []raft.Server{{ID: "A", Address: "A"}, {ID: "B", Address: "B"}, {ID: "C", Address: "C"}}}
 
-// newInstallNode has taken part in term 2, whose leader was C.
-func newInstallNode(t *testing.T, id string, stores Stores) *installNode {
+// newSnapshotInstallNode has taken part in term 2, whose leader was C.
+func newSnapshotInstallNode(t *testing.T, id string, stores Stores) *snapshotInstallNode {
 	t.Helper()
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(id))
 	must(t, stores.Logs.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(installConfiguration)}))
 	must(t, stores.Stable.SetUint64([]byte(keyCurrentTerm), 2))
-	return &installNode{fsm: &countingFSM{changed: make(chan struct{}, 1)}, stores: stores, trans: trans}
+	return &snapshotInstallNode{fsm: &countingFSM{changed: make(chan struct{}, 1)}, stores: stores, trans: trans}
 }
 
-func (n *installNode) start(t *testing.T, id string, trailing uint64) {
+func (n *snapshotInstallNode) start(t *testing.T, id string, trailing uint64) {
 	t.Helper()
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(id)
@@ -111,10 +111,10 @@ func boltStores(t *testing.T) Stores {
 	return Stores{Logs: bolt, Stable: bolt, Snapshots: snapshots}
 }
 
-// TestInstallLivelock shows a follower that is sent the same snapshot for ever,
+// TestSnapshotInstallLivelock shows a follower that is sent the same snapshot for ever,
 // and that RepairInstalls ends it: A and B have a snapshot at an index where C,
 // leader of an older term, holds entries it never replicated.
-func TestInstallLivelock(t *testing.T) {
+func TestSnapshotInstallLivelock(t *testing.T) {
 	for kind, stores := range map[string]func(*testing.T) Stores{
 		"inmem":   inmemStores,
 		"bolt":    boltStores,
@@ -123,24 +123,24 @@ func TestInstallLivelock(t *testing.T) {
 		for _, fix := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/decorated=%v", kind, fix), func(t *testing.T) {
 				t.Parallel()
-				testInstall(t, stores, fix)
+				testSnapshotInstall(t, stores, fix)
 			})
 		}
 	}
 }
 
-func testInstall(t *testing.T, stores func(*testing.T) Stores, fix bool) {
+func testSnapshotInstall(t *testing.T, stores func(*testing.T) Stores, fix bool) {
 	const tail, committed = 60, 30
 	cStores := stores(t)
 	if fix {
 		cStores.Snapshots = RepairInstalls(cStores.Snapshots, cStores.Logs)
 	}
-	a, b, c := newInstallNode(t, "A", inmemStores(t)), newInstallNode(t, "B", inmemStores(t)), newInstallNode(t, "C", cStores)
-	var wrong []*raft.Log
+	a, b, c := newSnapshotInstallNode(t, "A", inmemStores(t)), newSnapshotInstallNode(t, "B", inmemStores(t)), newSnapshotInstallNode(t, "C", cStores)
+	var conflicting []*raft.Log
 	for i := uint64(2); i <= tail; i++ {
-		wrong = append(wrong, &raft.Log{Index: i, Term: 2, Data: []byte("never replicated")})
+		conflicting = append(conflicting, &raft.Log{Index: i, Term: 2, Data: []byte("never replicated")})
 	}
-	must(t, c.stores.Logs.StoreLogs(wrong))
+	must(t, c.stores.Logs.StoreLogs(conflicting))
 	connect(a, b)
 	a.start(t, "A", 1)
 	b.start(t, "B", 1)
@@ -178,7 +178,7 @@ func testInstall(t *testing.T, stores func(*testing.T) Stores, fix bool) {
 	}
 }
 
-func connect(nodes ...*installNode) {
+func connect(nodes ...*snapshotInstallNode) {
 	for _, from := range nodes {
 		for _, to := range nodes {
 			if from != to {
@@ -188,7 +188,7 @@ func connect(nodes ...*installNode) {
 	}
 }
 
-func waitForLeader(t *testing.T, nodes ...*installNode) *installNode {
+func waitForLeader(t *testing.T, nodes ...*snapshotInstallNode) *snapshotInstallNode {
 	t.Helper()
 	deadline := time.After(testDeadline)
 	for {

@@ -25,7 +25,7 @@ type ClusterSeed struct {
 	// Write writes the snapshot. An error rolls back the operation.
 	Write func(io.Writer) error
 
-	// CheckUnchanged is an optional precondition that ReplaceDirectory checks after locking the directory. An
+	// CheckUnchanged is an optional precondition that ReplaceDataDirectory checks after locking the directory. An
 	// error leaves the directory unchanged.
 	CheckUnchanged func() error
 }
@@ -118,7 +118,7 @@ func (f ClusterSeed) initDirectory(dir string) error {
 
 // writeInitialState writes the term, the ids and the snapshot.
 func (f ClusterSeed) writeInitialState(group string, bolt raft.StableStore) error {
-	stable, _, err := openStable(bolt)
+	stable, _, err := openStableStore(bolt)
 	if err != nil {
 		return err
 	}

@@ -11,17 +11,17 @@ import (
 	"path/filepath"
 )
 
-// A PurgeMark says how far a disk is purged: it holds nothing that had been deleted from the state
+// A PurgeWatermark says how far a disk is purged: it holds nothing that had been deleted from the state
 // at Index, whose cluster time is AtMs. Index 0 means that there was no purge yet, and AtMs is
 // then when the node began to count towards the first one.
-type PurgeMark struct {
+type PurgeWatermark struct {
 	Index uint64 `cbor:"1,keyasint,omitempty"`
 	AtMs  int64  `cbor:"2,keyasint,omitempty"`
 }
 
 const purgeMarkFile = "purged"
 
-func (m PurgeMark) text() string {
+func (m PurgeWatermark) text() string {
 	text := fmt.Sprintf("%d %d", m.Index, m.AtMs)
 	return fmt.Sprintf("%s %08x", text, crc32.Checksum([]byte(text), castagnoli))
 }
@@ -39,19 +39,21 @@ type Purger struct {
 
 // Mark returns the stored mark, if there is one. A damaged mark reads as the zero mark, so the
 // next purge is due at once and replaces it.
-func (p *Purger) Mark() (m PurgeMark, found bool) {
+func (p *Purger) Mark() (m PurgeWatermark, found bool) {
 	text, err := p.files.ReadFile(purgeMarkFile)
 	if err == nil && text == "" {
-		return PurgeMark{}, false
+		return PurgeWatermark{}, false
 	}
 	if _, err := fmt.Sscanf(text, "%d %d", &m.Index, &m.AtMs); err != nil || m.text() != text {
-		return PurgeMark{}, true
+		return PurgeWatermark{}, true
 	}
 	return m, true
 }
 
-// SetMark stores a mark durably.
-func (p *Purger) SetMark(m PurgeMark) error { return p.files.WriteFile(purgeMarkFile, m.text()) }
+// SetWatermark stores a mark durably.
+func (p *Purger) SetWatermark(m PurgeWatermark) error {
+	return p.files.WriteFile(purgeMarkFile, m.text())
+}
 
 // Purge deletes the snapshots before index and the log through index, and overwrites what the
 // journal and raft.db still hold of deleted entries. The caller has verified the snapshot at index

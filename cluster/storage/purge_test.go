@@ -49,7 +49,7 @@ func wantLogContinuesSnapshots(t *testing.T, d *Disk, last uint64) {
 		t.Fatalf("%d snapshots, %v", len(list), err)
 	}
 	for _, s := range list {
-		must(t, errors.Join(d.VerifySnapshot(s.ID), checkLog(d.Logs(), s.Index, last)))
+		must(t, errors.Join(d.VerifySnapshot(s.ID), checkLogContinuity(d.Logs(), s.Index, last)))
 	}
 }
 
@@ -144,14 +144,14 @@ func TestDamagedPurgeMarkIsDue(t *testing.T) {
 	if _, found := p.Mark(); found {
 		t.Error("a new disk has a mark")
 	}
-	want := PurgeMark{12, 34}
-	must(t, p.SetMark(want))
+	want := PurgeWatermark{12, 34}
+	must(t, p.SetWatermark(want))
 	if got, found := p.Mark(); got != want || !found {
 		t.Errorf("the mark is %v, %v", got, found)
 	}
 	for _, text := range []string{"", "x", "9" + want.text()} {
 		must(t, os.WriteFile(filepath.Join(groupDir(dir), purgeMarkFile), []byte(text), fileMode))
-		if got, found := p.Mark(); got != (PurgeMark{}) || !found {
+		if got, found := p.Mark(); got != (PurgeWatermark{}) || !found {
 			t.Errorf("%q reads as %v, %v", text, got, found)
 		}
 	}

@@ -29,12 +29,12 @@ const cloneFile = "copy"
 // MarkAsClone durably records that the disk is a copy of a running node's disk, and how that is
 // known.
 func (d *Disk) MarkAsClone(evidence string) error {
-	return d.tailDoubt.files.WriteFile(cloneFile, evidence)
+	return d.suspectedTailLoss.files.WriteFile(cloneFile, evidence)
 }
 
 // CloneEvidence returns the evidence that MarkAsClone recorded, or "". An unreadable mark counts as one.
 func (d *Disk) CloneEvidence() string {
-	evidence, err := d.tailDoubt.files.ReadFile(cloneFile)
+	evidence, err := d.suspectedTailLoss.files.ReadFile(cloneFile)
 	if err != nil {
 		return err.Error()
 	}

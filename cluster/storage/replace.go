@@ -17,20 +17,20 @@ const (
 	keptPrefix  = "old-"
 )
 
-// ErrInterrupted means that a ReplaceDirectory of the data directory was interrupted.
+// ErrInterrupted means that a ReplaceDataDirectory of the data directory was interrupted.
 var ErrInterrupted = errors.New("the creation of a new cluster was interrupted")
 
 // movedEntries lists the parts of a data directory that belong to one cluster. The node id is moved out
 // first and moved in last, because Open rejects the directory without it.
 var movedEntries = []string{nodeIDFile, clusterIDFile, "groups"}
 
-// ReplaceDirectory is like InitDirectory, but dir may already hold a node's state. That state is moved to the
+// ReplaceDataDirectory is like InitDirectory, but dir may already hold a node's state. That state is moved to the
 // subdirectory kept ("" if there was none), which is never deleted automatically.
 //
-// All moves stay within dir, which may be a mount point with an unwritable parent. Call ReplaceDirectory
-// offline, from one process. After a crash, Open rejects the directory and FinishReplace
+// All moves stay within dir, which may be a mount point with an unwritable parent. Call ReplaceDataDirectory
+// offline, from one process. After a crash, Open rejects the directory and FinishDirectoryReplacement
 // completes the operation.
-func ReplaceDirectory(dir string, f ClusterSeed) (kept string, err error) {
+func ReplaceDataDirectory(dir string, f ClusterSeed) (kept string, err error) {
 	if err := f.validate(); err != nil {
 		return "", err
 	}
@@ -109,9 +109,9 @@ func (f ClusterSeed) stage(founding, kept string) error {
 	return f.initDirectory(founding)
 }
 
-// FinishReplace completes a ReplaceDirectory that was interrupted after the new state was staged. It
+// FinishDirectoryReplacement completes a ReplaceDataDirectory that was interrupted after the new state was staged. It
 // returns the directory of the old state, and whether there was anything to complete.
-func FinishReplace(dir string) (kept string, finished bool, err error) {
+func FinishDirectoryReplacement(dir string) (kept string, finished bool, err error) {
 	if !isReplaceInterrupted(dir) {
 		return "", false, nil
 	}

@@ -39,7 +39,7 @@ func TestInterruptedReplaceIsFinished(t *testing.T) {
 		if _, err := Open(dir, Options{NodeID: "n1"}); !errors.Is(err, ErrInterrupted) {
 			t.Errorf("cut off after %d moves, it is opened: %v", cut, err)
 		}
-		kept, finished, err := FinishReplace(dir)
+		kept, finished, err := FinishDirectoryReplacement(dir)
 		if err != nil || !finished || kept != "old-1" {
 			t.Errorf("cut off after %d moves: %q, %v, %v", cut, kept, finished, err)
 		}
@@ -48,7 +48,7 @@ func TestInterruptedReplaceIsFinished(t *testing.T) {
 				t.Errorf("cut off after %d moves, %s is of %q: %v", cut, at, id, err)
 			}
 		}
-		if _, again, err := FinishReplace(dir); again || err != nil {
+		if _, again, err := FinishDirectoryReplacement(dir); again || err != nil {
 			t.Errorf("it is finished twice: %v", err)
 		}
 	}

@@ -19,9 +19,9 @@ type Space struct {
 	Known       bool // false if the platform or disk does not report it
 }
 
-// A Reserve is a ballast file that is deleted when the volume is nearly full, so that operator
+// A ReserveFile is a ballast file that is deleted when the volume is nearly full, so that operator
 // commands can still be written. Only one goroutine may call Allocate; any may call Release.
-type Reserve struct {
+type ReserveFile struct {
 	path  string
 	bytes uint64
 }
@@ -29,16 +29,16 @@ type Reserve struct {
 const reserveFile = "reserve"
 
 // IsAllocated reports whether the reserve file exists.
-func (r *Reserve) IsAllocated() bool {
+func (r *ReserveFile) IsAllocated() bool {
 	info, err := os.Stat(r.path)
 	return err == nil && uint64(info.Size()) >= r.bytes
 }
 
 // Bytes is how large the reserve is when it is held.
-func (r *Reserve) Bytes() uint64 { return r.bytes }
+func (r *ReserveFile) Bytes() uint64 { return r.bytes }
 
 // Allocate allocates the reserve's blocks, on any file system. On error it leaves nothing behind.
-func (r *Reserve) Allocate() error {
+func (r *ReserveFile) Allocate() error {
 	if r.bytes == 0 || r.IsAllocated() {
 		return nil
 	}
@@ -65,7 +65,7 @@ func writeZeros(f *os.File, bytes uint64) error {
 }
 
 // Release frees the reserve's space.
-func (r *Reserve) Release() error {
+func (r *ReserveFile) Release() error {
 	if err := os.Remove(r.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("release reserve: %w", err)
 	}
@@ -77,17 +77,17 @@ func (d *Disk) Space() (Space, error) { return d.space() }
 
 // Reserve returns the reserve file of this disk, which is not held yet; nil for a
 // disk in memory.
-func (d *Disk) Reserve(bytes uint64) *Reserve {
+func (d *Disk) Reserve(bytes uint64) *ReserveFile {
 	if d.dir == "" {
 		return nil
 	}
-	return &Reserve{filepath.Join(d.dir, reserveFile), bytes}
+	return &ReserveFile{filepath.Join(d.dir, reserveFile), bytes}
 }
 
 // A reserveBackedBolt wraps bolt to survive a suddenly full volume and to report damage as ErrCorrupt.
 type reserveBackedBolt struct {
 	*raftboltdb.BoltStore
-	reserve *Reserve
+	reserve *ReserveFile
 }
 
 func (b reserveBackedBolt) StoreLog(log *raft.Log) error { return b.StoreLogs([]*raft.Log{log}) }
@@ -133,7 +133,7 @@ func (b reserveBackedBolt) Get(key []byte) (value []byte, err error) {
 // retryAfterRelease calls write, and if the volume is full, releases the reserve and calls it again. The
 // volume can fill between two polls of its free space. A write that failed for lack of space
 // changed nothing, so it is safe to retry, unlike a sync (see FailStopGuard).
-func (r *Reserve) retryAfterRelease(write func() error) error {
+func (r *ReserveFile) retryAfterRelease(write func() error) error {
 	err := write()
 	var failed *fs.PathError
 	if !errors.As(err, &failed) || failed.Op != "write" || !isOutOfSpace(failed) || os.Remove(r.path) != nil {

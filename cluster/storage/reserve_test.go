@@ -30,7 +30,7 @@ func TestFullDiskReleasesReserve(t *testing.T) {
 		"a write that failed for good": {held: true, results: []error{broken}, want: broken, left: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			reserve := &Reserve{filepath.Join(t.TempDir(), reserveFile), 1 << 10}
+			reserve := &ReserveFile{filepath.Join(t.TempDir(), reserveFile), 1 << 10}
 			if test.held {
 				must(t, reserve.Allocate())
 			}

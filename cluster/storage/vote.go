@@ -20,11 +20,11 @@ const (
 // The decorator clears the candidate before writing a new term. A cleared candidate reads as
 // "not voted", so the log check applies. Clearing is safe because Raft has already saved the
 // higher CurrentTerm and rejects requests for the old term.
-func AtomicVotes(raw raft.StableStore) raft.StableStore { return &atomicVotes{raw} }
+func AtomicVotes(raw raft.StableStore) raft.StableStore { return &atomicVoteStore{raw} }
 
-type atomicVotes struct{ raft.StableStore }
+type atomicVoteStore struct{ raft.StableStore }
 
-func (s *atomicVotes) SetUint64(key []byte, val uint64) error {
+func (s *atomicVoteStore) SetUint64(key []byte, val uint64) error {
 	if string(key) == keyLastVoteTerm {
 		if err := s.clearCandidate(val); err != nil {
 			return err
@@ -35,7 +35,7 @@ func (s *atomicVotes) SetUint64(key []byte, val uint64) error {
 
 // clearCandidate clears the candidate, unless the stored vote is for the same term, where clearing would
 // allow a second vote.
-func (s *atomicVotes) clearCandidate(term uint64) error {
+func (s *atomicVoteStore) clearCandidate(term uint64) error {
 	last, err := s.GetUint64([]byte(keyLastVoteTerm))
 	if err != nil && !isNotFound(err) {
 		return fmt.Errorf("read the previous vote: %w", err)
@@ -55,7 +55,7 @@ func (s *atomicVotes) clearCandidate(term uint64) error {
 
 // Get returns nil for a cleared candidate, however the store represents an empty value, because
 // Raft treats any non-nil value as a vote.
-func (s *atomicVotes) Get(key []byte) ([]byte, error) {
+func (s *atomicVoteStore) Get(key []byte) ([]byte, error) {
 	val, err := s.StableStore.Get(key)
 	if err == nil && len(val) == 0 {
 		return nil, nil

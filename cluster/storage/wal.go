@@ -120,7 +120,7 @@ func (j *WAL) StoreLogs(logs []*raft.Log) error {
 	}
 	j.writing <- struct{}{}
 	defer func() { <-j.writing }()
-	pages := pagesFor(logs)
+	pages := recordPageCount(logs)
 	if pages > j.ring.maxRecordPages() || len(logs) > maxBacklogEntries {
 		return j.withWALFlushed(func() error { return j.bolt.StoreLogs(logs) })
 	}

@@ -39,15 +39,15 @@ const (
 )
 
 func putWALMarker(bolt raft.LogStore, m walMarker) error {
-	about := binary.BigEndian.AppendUint64(append([]byte{walFormat}, m.generation[:]...), uint64(m.pages))
-	if err := bolt.StoreLog(&raft.Log{Index: markerIndex, Type: raft.LogCommand, Data: walMarkerData(about), Extensions: about}); err != nil {
+	markerData := binary.BigEndian.AppendUint64(append([]byte{walFormat}, m.generation[:]...), uint64(m.pages))
+	if err := bolt.StoreLog(&raft.Log{Index: markerIndex, Type: raft.LogCommand, Data: walMarkerData(markerData), Extensions: markerData}); err != nil {
 		return fmt.Errorf("write the journal mark: %w", err)
 	}
 	return nil
 }
 
-func walMarkerData(about []byte) []byte {
-	return binary.BigEndian.AppendUint32([]byte(markerText), crc32.Checksum(about, castagnoli))
+func walMarkerData(markerData []byte) []byte {
+	return binary.BigEndian.AppendUint32([]byte(markerText), crc32.Checksum(markerData, castagnoli))
 }
 
 func deleteWALMarker(bolt raft.LogStore) error {
@@ -65,17 +65,17 @@ func findWALMarker(bolt raft.LogStore) (m walMarker, found bool, err error) {
 	case err != nil:
 		return m, false, fmt.Errorf("look for a journal: %w", err)
 	}
-	about := l.Extensions
+	markerData := l.Extensions
 	m.framed = string(l.Data) != markerText
 	switch {
-	case m.framed && !bytes.Equal(l.Data, walMarkerData(about)):
+	case m.framed && !bytes.Equal(l.Data, walMarkerData(markerData)):
 		return m, false, corruptError("the entry of raft.db that names the journal fails its checksum")
-	case len(about) > 0 && about[0] > walFormat:
-		return m, false, fmt.Errorf("%w: the journal has format %d, and this binary supports %d: start the version that ran last", ErrNewer, about[0], walFormat)
-	case len(about) != 1+len(m.generation)+8:
+	case len(markerData) > 0 && markerData[0] > walFormat:
+		return m, false, fmt.Errorf("%w: the journal has format %d, and this binary supports %d: start the version that ran last", ErrNewer, markerData[0], walFormat)
+	case len(markerData) != 1+len(m.generation)+8:
 		return m, false, corruptError("the entry of raft.db that names the journal is incomplete")
 	}
-	copy(m.generation[:], about[1:])
-	m.pages = int64(binary.BigEndian.Uint64(about[1+len(m.generation):]))
+	copy(m.generation[:], markerData[1:])
+	m.pages = int64(binary.BigEndian.Uint64(markerData[1+len(m.generation):]))
 	return m, true, nil
 }

@@ -11,8 +11,8 @@ const walFileName = "journal"
 
 // openWAL replays a journal left by a crash into bolt and starts a new one. If there is no
 // space for a journal it returns nil, and bolt is used directly.
-func openWAL(bolt raft.LogStore, files walStorage, size int64, doubt *tailDoubt, logger hclog.Logger) (*WAL, error) {
-	entries, err := replayWAL(bolt, files, doubt.recordDoubt)
+func openWAL(bolt raft.LogStore, files walStorage, size int64, doubt *suspectedTailLoss, logger hclog.Logger) (*WAL, error) {
+	entries, err := replayWAL(bolt, files, doubt.recordSuspicion)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func decorateStoresWithWAL(raw Stores, wal *WAL, o Options) (Stores, *FailStopGu
 
 // freeSpaceForReplay releases the reserve if a crash left a journal on a full disk, so that bolt has
 // space for the replay.
-func freeSpaceForReplay(dir string, reserve *Reserve, wal walPath) error {
+func freeSpaceForReplay(dir string, reserve *ReserveFile, wal walPath) error {
 	if !exists(string(wal)) {
 		return nil
 	}

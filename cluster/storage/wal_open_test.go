@@ -148,7 +148,7 @@ func (fullWALStorage) CreateWAL(int64) (walFile, error) {
 func TestNoSpaceForWAL(t *testing.T) {
 	mem := memdisk.New(1)
 	var log bytes.Buffer
-	wal, err := openWAL(mem.Logs(), fullWALStorage{mem}, memWALBytes, openTailDoubt(mem), hclog.New(&hclog.LoggerOptions{Output: &log}))
+	wal, err := openWAL(mem.Logs(), fullWALStorage{mem}, memWALBytes, openSuspectedTailLoss(mem), hclog.New(&hclog.LoggerOptions{Output: &log}))
 	must(t, err)
 	if wal != nil || !strings.Contains(log.String(), "no disk space for the write-ahead log") {
 		t.Fatalf("journal %v, log %q", wal, log.String())

@@ -86,8 +86,8 @@ func (g walGeneration) resembles(b []byte) bool {
 	return same >= len(g)*3/4
 }
 
-// pagesFor returns the number of pages in a record of these entries.
-func pagesFor(logs []*raft.Log) int64 {
+// recordPageCount returns the number of pages in a record of these entries.
+func recordPageCount(logs []*raft.Log) int64 {
 	size := int64(recordHeader + trailerBytes)
 	for _, l := range logs {
 		size += int64(entryBytes + len(l.Data) + len(l.Extensions))
@@ -117,7 +117,7 @@ func (r walRecord) appendTo(b []byte) ([]byte, error) {
 	}
 	binary.BigEndian.PutUint32(b[checksumAt-4:], uint32(len(b)-recordHeader))
 	binary.BigEndian.PutUint32(b[checksumAt:], recordChecksum(b))
-	at := int(pagesFor(r.logs))*walPageBytes - trailerBytes
+	at := int(recordPageCount(r.logs))*walPageBytes - trailerBytes
 	b = append(b, make([]byte, at-len(b))...)
 	b = append(b, r.generation[:]...)
 	b = binary.BigEndian.AppendUint64(b, r.number)
@@ -154,7 +154,7 @@ func readRecord(b []byte, g walGeneration) (r walRecord, pages int, ok bool) {
 	}
 	r = walRecord{generation: g, number: binary.BigEndian.Uint64(b[16:]), flushed: binary.BigEndian.Uint64(b[24:])}
 	r.logs, ok = readEntries(whole[recordHeader:])
-	if pages = int(pagesFor(r.logs)); pages*walPageBytes <= len(b) {
+	if pages = int(recordPageCount(r.logs)); pages*walPageBytes <= len(b) {
 		if t, found := readTrailer(b[:pages*walPageBytes]); found && t.generation == g && t.number == r.number {
 			r.trailer = t
 			return r, pages, ok

@@ -119,7 +119,7 @@ func (r *walRing) writeFinalRecord() error {
 
 // writeRecord makes a record durable and returns where it begins.
 func (r *walRing) writeRecord(next walRecord) (at int64, err error) {
-	pages := pagesFor(next.logs)
+	pages := recordPageCount(next.logs)
 	at = r.startPageFor(pages)
 	next.trailer.following = r.sums[(at+pages)%r.pages]
 	if r.buffer, err = next.appendTo(r.buffer[:0]); err != nil {

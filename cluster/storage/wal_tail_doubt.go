@@ -13,18 +13,18 @@ const (
 	noDoubt = "none"
 )
 
-// tailDoubt records that the log may have lost acknowledged entries at its end. One disk cannot
+// suspectedTailLoss records that the log may have lost acknowledged entries at its end. One disk cannot
 // tell a torn write, which was never acknowledged, from a record that decayed afterwards; only
 // the other nodes can. The evidence is gone once the journal is replayed, so the doubt has a
 // file of its own and survives restarts.
-type tailDoubt struct {
+type suspectedTailLoss struct {
 	files  metadataFiles
 	reason atomic.Value  // string
 	busy   chan struct{} // held while the file is written
 }
 
-func openTailDoubt(f metadataFiles) *tailDoubt {
-	d := &tailDoubt{files: f, busy: make(chan struct{}, 1)}
+func openSuspectedTailLoss(f metadataFiles) *suspectedTailLoss {
+	d := &suspectedTailLoss{files: f, busy: make(chan struct{}, 1)}
 	reason, err := f.ReadFile(doubtFile)
 	switch {
 	case err != nil:
@@ -38,13 +38,13 @@ func openTailDoubt(f metadataFiles) *tailDoubt {
 
 // TailDoubt returns why this node may have lost acknowledged entries at the end of its log, or ""
 // if there is no reason to think so. It is cheap and may be called from any goroutine.
-func (d *tailDoubt) TailDoubt() string {
+func (d *suspectedTailLoss) TailDoubt() string {
 	reason, _ := d.reason.Load().(string)
 	return reason
 }
 
 // ClearTailDoubt durably records that the log is complete again. It does nothing without doubt.
-func (d *tailDoubt) ClearTailDoubt() error {
+func (d *suspectedTailLoss) ClearTailDoubt() error {
 	d.busy <- struct{}{}
 	defer func() { <-d.busy }()
 	if d.TailDoubt() == "" {
@@ -57,8 +57,8 @@ func (d *tailDoubt) ClearTailDoubt() error {
 	return nil
 }
 
-// recordDoubt durably records a doubt. It is called only while the disk is being opened.
-func (d *tailDoubt) recordDoubt(reason string) error {
+// recordSuspicion durably records a doubt. It is called only while the disk is being opened.
+func (d *suspectedTailLoss) recordSuspicion(reason string) error {
 	if err := d.files.WriteFile(doubtFile, reason); err != nil {
 		return fmt.Errorf("record the doubt about the log: %w", err)
 	}

@@ -41,7 +41,7 @@ func crashAfterManyWrites(t *testing.T, seed uint64) (left *memdisk.Disk, before
 	_ = d.Close() // reports the crash
 	s := scanFirstGeneration(left.Image.WAL)
 	to = (s.next+len(before)-1)%len(before) + 1
-	return left, before, to - int(pagesFor(s.lastRecord().logs))*walPageBytes, to, last
+	return left, before, to - int(recordPageCount(s.lastRecord().logs))*walPageBytes, to, last
 }
 
 // TestDamagedWALTailRaisesDoubt: every kind of damage to the last record raises a doubt, and a kill alone does not.

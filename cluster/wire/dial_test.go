@@ -28,7 +28,7 @@ func TestRaftDialRejectsWrongNode(t *testing.T) {
 	tb := newTestTransport(t, b)
 	go grantAllVotes(tb, stop)
 	ta := newTestTransport(t, newTestListener(t, Options{NodeID: "a", ClusterID: fixedClusterID("blue"), Find: fixedAddresses(b.Addr().String())}))
-	for call, c := range map[string]func(id raft.ServerID) error{
+	for rpcName, c := range map[string]func(id raft.ServerID) error{
 		"vote": func(id raft.ServerID) error {
 			return ta.RequestVote(id, tb.LocalAddr(), &raft.RequestVoteRequest{}, &raft.RequestVoteResponse{})
 		},
@@ -46,7 +46,7 @@ func TestRaftDialRejectsWrongNode(t *testing.T) {
 		},
 	} {
 		if err := c("c"); !errors.Is(err, ErrOtherNode) {
-			t.Errorf("%s: want ErrOtherNode, got %v", call, err)
+			t.Errorf("%s: want ErrOtherNode, got %v", rpcName, err)
 		}
 	}
 	if adopted.Load() {

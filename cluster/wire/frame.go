@@ -152,10 +152,10 @@ type outgoingFrame struct {
 	claim func() bool
 }
 
-// writeAll is the only writer of a frame connection, which avoids holding a mutex while blocked
+// runFrameWriter is the only writer of a frame connection, which avoids holding a mutex while blocked
 // on the peer. It writes the frames from out in batches, and a keepalive when idle. It returns
 // when ctx ends or a write fails.
-func writeAll(ctx context.Context, conn net.Conn, out <-chan outgoingFrame) error {
+func runFrameWriter(ctx context.Context, conn net.Conn, out <-chan outgoingFrame) error {
 	sign, err := encodeFrame(Frame{Kind: kindKeepalive})
 	if err != nil {
 		return err

@@ -69,12 +69,12 @@ func (p *heartbeatPacer) isRemote() bool {
 }
 
 // timeRPC runs an RPC that the node handles immediately, and records its round-trip time.
-func (p *heartbeatPacer) timeRPC(call func() error) error {
+func (p *heartbeatPacer) timeRPC(rpc func() error) error {
 	p.mu.Lock()
 	p.inFlight++
 	p.mu.Unlock()
 	start := time.Now()
-	err := call()
+	err := rpc()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.inFlight--
@@ -92,12 +92,12 @@ func (p *heartbeatPacer) timeRPC(call func() error) error {
 
 // sendHeartbeat sends a heartbeat. For a slow node it returns before the response, as long as earlier
 // responses arrive in time.
-func (p *heartbeatPacer) sendHeartbeat(term uint64, call func() error) error {
+func (p *heartbeatPacer) sendHeartbeat(term uint64, rpc func() error) error {
 	if !p.isSlow() {
-		return p.timeRPC(call)
+		return p.timeRPC(rpc)
 	}
 	if p.tryStartHeartbeat(term) {
-		go func() { _ = p.timeRPC(call) }() // the heartbeatPacer keeps the error
+		go func() { _ = p.timeRPC(rpc) }() // the heartbeatPacer keeps the error
 	}
 	pause := time.NewTimer(maxNearRTT)
 	defer pause.Stop()

@@ -36,7 +36,7 @@ type Options struct {
 	// id before returning. An error rejects the connection.
 	Adopt func(clusterID string) error
 	// Gate decides which peers Raft may talk to; nil admits all.
-	Gate Gate
+	Gate RaftConnectionGate
 	// Find returns candidate addresses of a node, most likely first. Wrong addresses are
 	// harmless, because the handshake verifies the node id. It is called concurrently, for each
 	// connection. It may be nil.
@@ -56,8 +56,8 @@ type Options struct {
 	HelloTimeout time.Duration
 }
 
-// A Gate controls Raft connections. Its methods are called concurrently and must not block.
-type Gate interface {
+// A RaftConnectionGate controls Raft connections. Its methods are called concurrently and must not block.
+type RaftConnectionGate interface {
 	// Blank reports whether Raft has never written to the local disk. The result is sent to the
 	// peer.
 	Blank() bool

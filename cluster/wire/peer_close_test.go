@@ -17,9 +17,9 @@ type lostPeerGate struct {
 
 func (g lostPeerGate) Lost(id string) { g.onLost(id) }
 
-// watchedPair is a server that tells of whom it lost, and a node that has called it
+// newPeerLossFixture is a server that tells of whom it lost, and a node that has called it
 // over Raft, by the connection it did that with.
-func watchedPair(t *testing.T, o Options) (lost <-chan string, client net.Conn) {
+func newPeerLossFixture(t *testing.T, o Options) (lost <-chan string, client net.Conn) {
 	t.Helper()
 	stop := make(chan struct{})
 	t.Cleanup(func() { close(stop) })
@@ -38,7 +38,7 @@ func watchedPair(t *testing.T, o Options) (lost <-chan string, client net.Conn) 
 	return reported, dials.conns[0]
 }
 
-func wantLost(t *testing.T, lost <-chan string) {
+func wantPeerReportedLost(t *testing.T, lost <-chan string) {
 	t.Helper()
 	select {
 	case id := <-lost:
@@ -54,14 +54,14 @@ func wantLost(t *testing.T, lost <-chan string) {
 // farewell that a process that is killed does not send.
 func TestPeerCloseIsReported(t *testing.T) {
 	t.Run("end of file", func(t *testing.T) {
-		lost, conn := watchedPair(t, Options{})
+		lost, conn := newPeerLossFixture(t, Options{})
 		if err := conn.Close(); err != nil {
 			t.Fatal(err)
 		}
-		wantLost(t, lost)
+		wantPeerReportedLost(t, lost)
 	})
 	t.Run("reset", func(t *testing.T) {
-		lost, conn := watchedPair(t, Options{})
+		lost, conn := newPeerLossFixture(t, Options{})
 		tcp, ok := conn.(*net.TCPConn)
 		if !ok {
 			t.Fatalf("%T is no TCP connection", conn)
@@ -69,14 +69,14 @@ func TestPeerCloseIsReported(t *testing.T) {
 		if err := errors.Join(tcp.SetLinger(0), tcp.Close()); err != nil {
 			t.Fatal(err)
 		}
-		wantLost(t, lost)
+		wantPeerReportedLost(t, lost)
 	})
 	t.Run("TLS", func(t *testing.T) {
-		lost, conn := watchedPair(t, Options{TLS: testTLS(t)})
+		lost, conn := newPeerLossFixture(t, Options{TLS: testTLS(t)})
 		if err := conn.Close(); err != nil {
 			t.Fatal(err)
 		}
-		wantLost(t, lost)
+		wantPeerReportedLost(t, lost)
 	})
 }
 

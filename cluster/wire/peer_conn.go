@@ -127,7 +127,7 @@ func (c *peerConn) run(ctx context.Context, conn net.Conn) error {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 	var writing sync.WaitGroup
-	writing.Go(func() { cancel(writeAll(ctx, conn, c.out)) })
+	writing.Go(func() { cancel(runFrameWriter(ctx, conn, c.out)) })
 	err := c.readLoop(conn)
 	cancel(err)
 	writing.Wait()

@@ -24,12 +24,12 @@ func TestSendWindowAdaptsToBandwidth(t *testing.T) {
 	all, took := makeEntries(72, 256<<10), time.Duration(0)
 	for left := all; len(left) > 0; {
 		now, bytes := b.limitEntries(left[:min(len(left), 64)])
-		call := rtt + time.Duration(bytes)*time.Second/perSecond
-		if call > 3*time.Second {
-			t.Fatalf("a call with %d entries takes %s", len(now), call)
+		rpcDuration := rtt + time.Duration(bytes)*time.Second/perSecond
+		if rpcDuration > 3*time.Second {
+			t.Fatalf("a call with %d entries takes %s", len(now), rpcDuration)
 		}
-		b.updateEstimate(bytes, call, nil)
-		left, took = left[len(now):], took+call
+		b.updateEstimate(bytes, rpcDuration, nil)
+		left, took = left[len(now):], took+rpcDuration
 	}
 	if best := time.Duration(72*256<<10) * time.Second / perSecond; took > best*3/2 {
 		t.Errorf("it took %s, and the link needs %s", took, best)

@@ -57,7 +57,7 @@ func (c *frameConn) serve(parent context.Context) error {
 		// Closing unblocks the reader.
 		defer c.conn.Close()
 		// The reader reports the cause.
-		_ = writeAll(ctx, c.conn, c.responses)
+		_ = runFrameWriter(ctx, c.conn, c.responses)
 	})
 	err := c.readLoop(ctx, &working)
 	cancel()

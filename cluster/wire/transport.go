@@ -31,7 +31,7 @@ type TransportConfig struct {
 // Entries are pipelined to distant nodes and sent one RPC at a time to nearby ones.
 type Transport struct {
 	*raft.NetworkTransport
-	links *linkTable
+	links *linkStatsTable
 	raft  func() *raft.Raft
 }
 
@@ -47,7 +47,7 @@ func NewTransport(layer raft.StreamLayer, c TransportConfig) Transport {
 	if c.Raft == nil {
 		c.Raft = func() *raft.Raft { return nil }
 	}
-	return Transport{raft: c.Raft, links: &linkTable{to: map[raft.ServerID]*linkStats{}}, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+	return Transport{raft: c.Raft, links: &linkStatsTable{to: map[raft.ServerID]*linkStats{}}, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: idAddressProvider{},
 		Logger:                c.Logger,
 		Stream:                layer,
@@ -149,8 +149,8 @@ func (t Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, requ
 	})
 }
 
-// linkTable holds the link statistics of each node.
-type linkTable struct {
+// linkStatsTable holds the link statistics of each node.
+type linkStatsTable struct {
 	mu sync.Mutex
 	to map[raft.ServerID]*linkStats
 }
@@ -160,7 +160,7 @@ type linkStats struct {
 	window     *sendWindow
 }
 
-func (l *linkTable) forNode(id raft.ServerID) *linkStats {
+func (l *linkStatsTable) forNode(id raft.ServerID) *linkStats {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.to[id] == nil {

@@ -212,8 +212,8 @@ func (w *monitoredCluster) startNode(t *testing.T, k int) {
 	w.servers[k].start(t, flags...)
 }
 
-// createTeam makes a team with one agent, an inbox and a contact, all called id.
-func (w *monitoredCluster) createTeam(t *testing.T, id string, limit int) {
+// createTeamWithInbox makes a team with one agent, an inbox and a contact, all called id.
+func (w *monitoredCluster) createTeamWithInbox(t *testing.T, id string, limit int) {
 	t.Helper()
 	n := w.servers[0]
 	for _, request := range []string{
@@ -238,13 +238,13 @@ func (w *monitoredCluster) openConversations(t *testing.T, team string, count in
 // triggerQueueAlerts: an agent is at work and has all that she may have, and one more comes. The
 // alert takes half a minute, in which other faults happen.
 func (w *monitoredCluster) triggerQueueAlerts(t *testing.T) {
-	w.createTeam(t, "full", 1)
+	w.createTeamWithInbox(t, "full", 1)
 	w.openConversations(t, "full", 2)
 }
 
 // triggerWebhookAlerts: the server that a rule calls is broken.
 func (w *monitoredCluster) triggerWebhookAlerts(t *testing.T) {
-	w.createTeam(t, "hook", 100)
+	w.createTeamWithInbox(t, "hook", 100)
 	n := w.servers[0]
 	n.requestWithRetry(t, "PUT", "/v1/rules/hook", `{"name":"Hook","on":{"on":"conversation_opened","inbox":"hook"},"steps":[{"webhook":{"url":"`+w.webhookAddress+`"}}]}`).want(t, http.StatusCreated, `{}`)
 	n.requestWithRetry(t, "POST", "/v1/rules/hook/publish", "").want(t, http.StatusOK, `{}`)

@@ -323,7 +323,7 @@ func (a apiResponse) raftIndex(t *testing.T) uint64 {
 }
 
 // The comparison that all these tests stand on must itself be able to fail.
-func TestDiffJSON(t *testing.T) {
+func TestJSONComparisonHelperFindsMismatches(t *testing.T) {
 	for _, c := range []struct{ got, want, wrong string }{
 		{`{"a":1,"b":null}`, `{"a":1}`, ""},
 		{`{"a":1}`, `{"a":1,"b":null}`, ".b is missing"},

@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// readErasureNotes returns what the nodes have noted beside the backups in a folder.
-func readErasureNotes(t *testing.T, dir string) (text string) {
+// readBackupRemovalLists returns what the nodes have noted beside the backups in a folder.
+func readBackupRemovalLists(t *testing.T, dir string) (text string) {
 	t.Helper()
 	lists, err := filepath.Glob(filepath.Join(dir, "rondo-removed-*.json"))
 	if err != nil {
@@ -26,10 +26,10 @@ func readErasureNotes(t *testing.T, dir string) (text string) {
 	return text
 }
 
-func awaitErasureNote(t *testing.T, dir, id string) {
+func awaitErasureInRemovalList(t *testing.T, dir, id string) {
 	t.Helper()
 	eventually(t, id+" is noted beside the backups", func() error {
-		if text := readErasureNotes(t, dir); !strings.Contains(text, `"`+id+`"`) {
+		if text := readBackupRemovalLists(t, dir); !strings.Contains(text, `"`+id+`"`) {
 			return errorText("they have noted " + text)
 		}
 		return nil
@@ -78,13 +78,13 @@ func TestBackups(t *testing.T) {
 		t.Errorf("it made %q, and there are %v", name, items)
 	}
 	all[0].requestWithRetry(t, "POST", "/v1/contacts/ann/erase", "").want(t, http.StatusOK, `{}`)
-	awaitErasureNote(t, dir, "ann")
+	awaitErasureInRemovalList(t, dir, "ann")
 	wantContains(t, all[1].runClusterCommand(t, 0, "status"), "The last verified backup is a minute old.")
 
 	left := all[0].killLeader(t, all)
 	left[0].requestWithRetry(t, "POST", "/v1/contacts/bob/erase", "").want(t, http.StatusOK, `{}`)
-	awaitErasureNote(t, dir, "bob")
-	if removed := readErasureNotes(t, dir); !strings.Contains(removed, `"ann"`) {
+	awaitErasureInRemovalList(t, dir, "bob")
+	if removed := readBackupRemovalLists(t, dir); !strings.Contains(removed, `"ann"`) {
 		t.Errorf("what was noted before the leader died is lost: %s", removed)
 	}
 

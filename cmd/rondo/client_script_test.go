@@ -35,7 +35,7 @@ func TestClientScripts(t *testing.T) {
 			env.Setenv("NOBODY", "http://"+nobody)
 			env.Setenv("HOOK", hook)
 			env.Setenv("TZ", "UTC")
-			setDutyDays(env)
+			setScheduleDateVariables(env)
 			return nil
 		},
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": expectExitCode, "grab": captureOutputToEnv},
@@ -44,9 +44,9 @@ func TestClientScripts(t *testing.T) {
 	})
 }
 
-// setDutyDays names days of three weeks to come, since a schedule knows nothing of the past.
+// setScheduleDateVariables names days of three weeks to come, since a schedule knows nothing of the past.
 // The first of them is one of d-ana, in the duty of schedules.txtar.
-func setDutyDays(env *testscript.Env) {
+func setScheduleDateVariables(env *testscript.Env) {
 	saturday := time.Date(2027, time.January, 9, 0, 0, 0, 0, time.UTC)
 	for time.Until(saturday) < 24*time.Hour || saturday.YearDay() == 1 { // New Year is closed there
 		saturday = saturday.AddDate(0, 0, 14)

@@ -14,7 +14,7 @@ func conformancePreset(name string) (conformance.Preset, error) {
 		return conformance.Preset{}, err
 	}
 	fill := func(team, inbox, admin string) (settings conformance.PresetSettings, err error) {
-		files, err := p.Fill(preset.Arguments{Team: team, Inboxes: []string{inbox}, Admin: admin})
+		files, err := p.Instantiate(preset.Arguments{Team: team, Inboxes: []string{inbox}, Admin: admin})
 		for _, thing := range files.Resources {
 			thing.Kind.RemoveNulls(thing.Doc)
 			switch {
@@ -31,5 +31,5 @@ func conformancePreset(name string) (conformance.Preset, error) {
 		}
 		return settings, err
 	}
-	return conformance.Preset{Name: p.Name, Cases: p.CaseIDs(), NeedsAdmin: p.NeedsAdmin(), Fill: fill}, nil
+	return conformance.Preset{Name: p.Name, Cases: p.CaseIDs(), NeedsAdmin: p.NeedsFallbackAgent(), Fill: fill}, nil
 }

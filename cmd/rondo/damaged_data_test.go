@@ -31,7 +31,7 @@ type dataDirFixture struct {
 // newDataDirFixture has two snapshots, and a log that continues the older one.
 func newDataDirFixture(t *testing.T, s *testServer) dataDirFixture {
 	t.Helper()
-	state := bigState(t, 3)
+	state := newLargeState(t, 3)
 	err := storage.InitDirectory(s.dataDir(), storage.ClusterSeed{
 		NodeID: "n1", ClusterID: "big", Address: s.clusterAddress, Index: state.Index, Term: state.Term,
 		Write: func(w io.Writer) error { return archive.Write(w, state) },
@@ -129,8 +129,8 @@ func (r dataDirFixture) writeFile(t *testing.T, file, content string) {
 
 func (r dataDirFixture) path(name string) string { return filepath.Join(r.data, name) }
 
-// rewriteLastCommand changes the newest command of the log as it lies on the disk.
-func (r dataDirFixture) rewriteLastCommand(t *testing.T, change func(data []byte) []byte) {
+// rewriteLastLogCommand changes the newest command of the log as it lies on the disk.
+func (r dataDirFixture) rewriteLastLogCommand(t *testing.T, change func(data []byte) []byte) {
 	t.Helper()
 	log, err := raftboltdb.NewBoltStore(filepath.Join(r.data, "groups", "0", "raft.db"))
 	if err != nil {
@@ -186,13 +186,13 @@ func TestStartFailsOnDamagedData(t *testing.T) {
 			r.addSnapshot(t, r.index+1, newer)
 		}, nil, 1, []string{"DIR", "snapshot 2-", "format is 9", archive.ErrNewer.Error()}},
 		{"log newer than the binary", func(t *testing.T, r dataDirFixture) {
-			r.rewriteLastCommand(t, func(data []byte) []byte { data[0] = 9; return data })
+			r.rewriteLastLogCommand(t, func(data []byte) []byte { data[0] = 9; return data })
 		}, nil, 1, []string{"DIR", "format 9", fsm.ErrNewer.Error()}},
 		{"entry that needs newer semantics", func(t *testing.T, r dataDirFixture) {
-			r.rewriteLastCommand(t, func([]byte) []byte { return fsm.EncodeEntry(fsm.Entry{MinSemantics: 99}) })
+			r.rewriteLastLogCommand(t, func([]byte) []byte { return fsm.EncodeEntry(fsm.Entry{MinSemantics: 99}) })
 		}, nil, 3, []string{"level 99", fmt.Sprint(" ", store.MaxFeatureLevel, ":")}},
 		{"bit flipped in the log", func(t *testing.T, r dataDirFixture) {
-			r.rewriteLastCommand(t, func(data []byte) []byte { data[len(data)-1] ^= 1; return data })
+			r.rewriteLastLogCommand(t, func(data []byte) []byte { data[len(data)-1] ^= 1; return data })
 		}, nil, 1, []string{"DIR", storage.ErrCorrupt.Error()}},
 		{"bit flipped in all snapshots", func(t *testing.T, r dataDirFixture) {
 			for _, file := range r.snapshotFiles(t) {

@@ -15,7 +15,7 @@ import (
 var curlLine = regexp.MustCompile(`(?m)^  curl -s (?:-X (\w+) )?(?:--json '([^']*)' )?http://127\.0\.0\.1:\d+(/\S+)$`)
 
 // What dev prints is what a newcomer does first, so it must work as it stands.
-func TestDevGreeting(t *testing.T) {
+func TestDevWelcomeCommandsWork(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t)
 	out := c.dev.stdout.String()

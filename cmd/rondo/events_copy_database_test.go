@@ -45,12 +45,12 @@ func TestEventsCopyDatabase(t *testing.T) {
 	reopen("0")
 
 	execSQL(t, look, "BEGIN; LOCK TABLE rondo_events")
-	usual := target.Timeout
+	defaultTimeout := target.Timeout
 	target.Timeout = 200 * time.Millisecond
 	if err := keep("1.0", "Jürgen"); err == nil || !strings.Contains(err.Error(), "did not finish") {
 		t.Errorf("behind a lock: %v", err)
 	}
-	target.Timeout = usual
+	target.Timeout = defaultTimeout
 	execSQL(t, look, "ROLLBACK")
 	reopen("0")
 

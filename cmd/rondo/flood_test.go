@@ -27,7 +27,7 @@ func floodSize() (places, requests int) {
 
 // During a flood every call is answered, operators' and probes' with 200, and what
 // was refused has not happened; clients that retry get on.
-func TestFlood(t *testing.T) {
+func TestRequestFloodIsAnswered(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	acquireClusterSlot(t)

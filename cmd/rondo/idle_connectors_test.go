@@ -86,7 +86,7 @@ func (s idleConnectorConfig) body(kind string, at *idleProvider) string {
 		secrets[name] = deskmock.Token
 	}
 	body := map[string]any{"name": kind, "kind": kind, "settings": settings, "secrets": secrets}
-	if store.NotifierChannel(kind) == 0 {
+	if store.ChannelOfNotifierKind(kind) == 0 {
 		body["inbox"] = "support"
 	}
 	text, _ := json.Marshal(body) // strings always encode
@@ -116,7 +116,7 @@ func TestIdleConnectorsAreQuiet(t *testing.T) {
 	providers, servers := map[string]*idleProvider{}, []string{}
 	for kind := range idleConnectorConfigs {
 		for id, status := range map[string]int{kind: http.StatusOK, kind + "-failing": http.StatusInternalServerError} {
-			if id == kind || store.NotifierChannel(kind) == 0 { // a cluster has one notifier of a kind
+			if id == kind || store.ChannelOfNotifierKind(kind) == 0 { // a cluster has one notifier of a kind
 				providers[id] = newIdleProvider(t, kind, status)
 				servers = append(servers, fmt.Sprintf("%q", providers[id].Listener.Addr()))
 			}

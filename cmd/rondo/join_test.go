@@ -79,14 +79,14 @@ func (j joinMachine) kill() {
 	}
 }
 
-// A printedToken is the JSON output of rondo init or rondo join-token create.
-type printedToken struct {
+// A joinTokenOutput is the JSON output of rondo init or rondo join-token create.
+type joinTokenOutput struct {
 	Token string
 	First string `json:"join_token"`
 	Link  string `json:"sign_in_link"`
 }
 
-func (j joinMachine) runForJoinToken(args ...string) (created printedToken) {
+func (j joinMachine) runForJoinToken(args ...string) (created joinTokenOutput) {
 	j.t.Helper()
 	out, _ := j.runRondo(0, append(args, "-o", "json")...)
 	if err := json.Unmarshal([]byte(out), &created); err != nil {

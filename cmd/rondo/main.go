@@ -38,7 +38,7 @@ func main() {
 		return
 	}
 	if !errors.Is(err, cli.ErrChanges) { // the dry run has already printed the changes
-		fmt.Fprintf(os.Stderr, "rondo: %s\n", cli.Printable(cli.ErrorWithHint(err)))
+		fmt.Fprintf(os.Stderr, "rondo: %s\n", cli.SanitizeForTerminal(cli.ErrorWithHint(err)))
 	}
 	if errors.Is(err, server.ErrFatal) {
 		os.Exit(exitFatal)

@@ -205,7 +205,7 @@ func TestLimitsCommand(t *testing.T) {
 	}
 	s.runClusterCommand(t, 0, strings.Fields(command)...)
 	s.requestWithRetry(t, http.MethodPost, "/v1/inboxes/i/messages", last).want(t, http.StatusOK, `{}`)
-	s.awaitNoAdvice(t, "WARNING")
+	s.awaitNoStatusAdvice(t, "WARNING")
 	s.stop(t)
 }
 

@@ -47,7 +47,7 @@ func wantAllCommandKinds(t *testing.T, log []logEntry, featureLevel int) {
 	seen[fsm.NewItem(fsm.RequestPurge{}, "", "", store.IdempotencyKey{}).Kind] = true
 	const kinds = 1 << 16
 	for kind := range fsm.Kind(kinds - 1) {
-		empty, known := fsm.ZeroCommand(kind.Name())
+		empty, known := fsm.NewCommandByName(kind.Name())
 		if !known || seen[kind] {
 			continue
 		}

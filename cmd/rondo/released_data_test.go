@@ -64,9 +64,9 @@ func (s *testServer) setClockTo(t *testing.T, recorded time.Time) {
 	s.skewClock(t, time.Until(recorded))
 }
 
-// TestReleasedData: a node opens the data directory of a release, and two empty nodes join it. Each
+// TestOpensDataDirectoryOfRelease: a node opens the data directory of a release, and two empty nodes join it. Each
 // responds to every request as the release did.
-func TestReleasedData(t *testing.T) {
+func TestOpensDataDirectoryOfRelease(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
@@ -90,9 +90,9 @@ func TestReleasedData(t *testing.T) {
 	}
 }
 
-// TestReleasedSnapshot: a snapshot that a release has saved founds the same cluster
+// TestRestoresSnapshotOfRelease: a snapshot that a release has saved founds the same cluster
 // with today's binary as with the release.
-func TestReleasedSnapshot(t *testing.T) {
+func TestRestoresSnapshotOfRelease(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
@@ -131,7 +131,7 @@ func wantSameResponses(t *testing.T, saved *store.State, want recordedResponses,
 	if len(want.ByPath) < 100 || len(want.Events) == 0 {
 		t.Fatalf("only %d responses and %d events are compared", len(want.ByPath), len(want.Events))
 	}
-	since := newBaseline(saved, want.Started)
+	since := newReleaseResponseBaseline(saved, want.Started)
 	addLaterEvent(t, nodes[0])
 	for _, n := range nodes {
 		if problems := since.diffResponse("/v1/events", want.Events, eventsUpTo(t, n, saved.Index)); len(problems) > 0 {
@@ -207,7 +207,7 @@ type baseline struct {
 	started time.Time // when the nodes started from that state, by their clocks
 }
 
-func newBaseline(saved *store.State, started time.Time) baseline {
+func newReleaseResponseBaseline(saved *store.State, started time.Time) baseline {
 	return baseline{saved.Index, saved.Seq, time.UnixMilli(saved.NowMs), started}
 }
 

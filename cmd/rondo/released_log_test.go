@@ -64,9 +64,9 @@ func releasedState(t *testing.T, r released.Release) *store.State {
 	return s
 }
 
-// TestReleasedLog: the log of a release leads to the state that the release had, with
+// TestReplaysLogOfRelease: the log of a release leads to the state that the release had, with
 // the same chain of records. A refusal may say the same in better words.
-func TestReleasedLog(t *testing.T) {
+func TestReplaysLogOfRelease(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {
@@ -115,7 +115,7 @@ func tableRows(t *testing.T, s *store.State, field int) (list []any) {
 	for row := range reflect.ValueOf(s).Elem().Field(field).MethodByName("All").Call(nil)[0].Seq() {
 		value := row.Interface()
 		if key, ok := value.(store.IdempotencyRow); ok {
-			value = withoutSentences(key)
+			value = withoutMessageTexts(key)
 		}
 		list = append(list, roundTripRow(t, value))
 	}
@@ -135,7 +135,7 @@ func roundTripRow(t *testing.T, row any) (found any) {
 	return found
 }
 
-func withoutSentences(row store.IdempotencyRow) store.IdempotencyRow {
+func withoutMessageTexts(row store.IdempotencyRow) store.IdempotencyRow {
 	if row.Rejection != nil {
 		r := *row.Rejection
 		r.Detail, r.Fields = "", nil

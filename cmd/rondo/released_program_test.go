@@ -29,10 +29,10 @@ func releasedBinary(t *testing.T, r released.Release) string {
 	return binary
 }
 
-// TestReleasedProgram: a program that was written for a release goes on working. Each
+// TestReleasedClientScriptStillWorks: a program that was written for a release goes on working. Each
 // call has the status that the release gave it, and each field of the release's
 // answer is there, with its type. There may be more. A first lap fills the cluster.
-func TestReleasedProgram(t *testing.T) {
+func TestReleasedClientScriptStillWorks(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	for _, r := range released.Releases {

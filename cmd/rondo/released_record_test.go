@@ -68,7 +68,7 @@ func recordResponses(t *testing.T, r released.Release, binary string) {
 	// A slow test reads later than the recorder did, and must still find the same responses.
 	time.Sleep(timeout) //tidy:sleep real processes must have no timer due for this long
 	for s, want := range map[*testServer]recordedResponses{opened: saved.Data, restored: saved.Snapshot} {
-		if err := newBaseline(state, want.Started).compareResponses(t, want.ByPath, s.nodeClient); err != nil {
+		if err := newReleaseResponseBaseline(state, want.Started).compareResponses(t, want.ByPath, s.nodeClient); err != nil {
 			t.Errorf("a timer fired during the recording; run the recorder again later: %v", err)
 		}
 		s.stop(t)
@@ -100,7 +100,7 @@ func settledResponses(t *testing.T, state *store.State, s *testServer) recordedR
 	eventually(t, "the responses stop changing", func() error {
 		got.ByPath = fetchAllResponses(t, s.nodeClient)
 		time.Sleep(3 * time.Second) //tidy:sleep a real process fires its overdue timers
-		return newBaseline(state, got.Started).compareResponses(t, got.ByPath, s.nodeClient)
+		return newReleaseResponseBaseline(state, got.Started).compareResponses(t, got.ByPath, s.nodeClient)
 	})
 	return got
 }

@@ -94,7 +94,7 @@ func (s *testServer) wantEventStreamLimit(t *testing.T, limit int) {
 
 // A terminal that closes does not end `rondo dev`: its nodes read their configuration
 // again.
-func TestDevHangup(t *testing.T) {
+func TestDevReloadsOnSIGHUP(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t, "--nodes", "1")
 	c.dev.signal(t, hangup)

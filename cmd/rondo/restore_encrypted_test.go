@@ -36,7 +36,7 @@ func TestRestoreEncrypted(t *testing.T) {
 		t.Errorf("it made %s", name)
 	}
 	eventually(t, "the list of what was removed", func() error {
-		if readErasureNotes(t, dir) == "" {
+		if readBackupRemovalLists(t, dir) == "" {
 			return errorText("there is none")
 		}
 		return nil

@@ -62,13 +62,13 @@ func rootCommand() *cobra.Command {
 		cli.UseUsageErrors(cmd)
 		root.AddCommand(cmd)
 	}
-	for _, cmd := range cluster.OutgoingCommands() {
+	for _, cmd := range cluster.PauseAndResumeCommands() {
 		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
 	calling := append(resource.Commands(replay.DevServers), manifest.Commands(replay.DevServers)...)
 	calling = append(calling, access.Commands(replay.DevServers)...)
 	calling = append(calling, join.TokenCommand(replay.DevServers))
-	for _, cmd := range append(calling, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffCommand(replay.DevServers), verify.Command(replay.DevServers)) {
+	for _, cmd := range append(calling, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffingCommand(replay.DevServers), verify.Command(replay.DevServers)) {
 		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
 	for _, cmd := range root.Commands() {
@@ -110,7 +110,7 @@ func rejectUnknownCommands(root *cobra.Command) {
 		if hint := unknownCommandHints[word]; hint != "" {
 			return cli.UsageErrorf("unknown command %q: %s", word, hint)
 		}
-		return cli.UnknownCommand(c, word)
+		return cli.UnknownCommandError(c, word)
 	}
 	root.Args = cobra.ArbitraryArgs
 	root.RunE = func(c *cobra.Command, args []string) error {
@@ -173,7 +173,7 @@ A node listens beyond loopback only if all its ports are encrypted, or with
 			}
 			return cli.UsageErrorf("configuration:\n%w", err)
 		}
-		sup := server.Supervision{Reload: hangup, Load: load, Wall: wallClock}
+		sup := server.SupervisorLink{Reload: hangup, Load: load, Wall: wallClock}
 		if supervised {
 			sup.Ready, sup.Alive = os.NewFile(3, "ready"), os.NewFile(4, "alive")
 		}

@@ -18,8 +18,8 @@ var plantedSecrets = map[string]string{
 	"the secret of webhooks": "whsec_UGxhbnRlZFNlY3JldEZvcldlYmhvb2tzMTIz", "the key of gossip": "cGxhbnRlZGdvc3NpcGtleQ==", "a token": "", "another token": "", "a password": "quince on toast at noon", "the secret of an invitation": "", "the secret of a session": "", "a token that nobody knows": "rondo_" + strings.Repeat("plant2me", 6) + "abcd",
 }
 
-// searchFragment is what is looked for of a planted word.
-func searchFragment(word string) string {
+// plantedWordFragment is what is looked for of a planted word.
+func plantedWordFragment(word string) string {
 	word = strings.TrimPrefix(strings.TrimPrefix(strings.TrimPrefix(word, "rondo_"), "whsec_"), "+")
 	return word[:min(len(word), 11)]
 }
@@ -100,10 +100,10 @@ func wantNoLeaks(t *testing.T, words, reported map[string]string) {
 	t.Helper()
 	for where, text := range reported {
 		for what, word := range words {
-			if len(searchFragment(word)) < 8 {
+			if len(plantedWordFragment(word)) < 8 {
 				t.Fatalf("%s is %q, which finds nothing", what, word)
 			}
-			for _, form := range []string{searchFragment(word), strings.ReplaceAll(searchFragment(word), " ", "%20"), strings.ReplaceAll(searchFragment(word), " ", "+"), strings.ReplaceAll(searchFragment(word), "@", "%40")} {
+			for _, form := range []string{plantedWordFragment(word), strings.ReplaceAll(plantedWordFragment(word), " ", "%20"), strings.ReplaceAll(plantedWordFragment(word), " ", "+"), strings.ReplaceAll(plantedWordFragment(word), "@", "%40")} {
 				if at := strings.Index(text, form); at >= 0 {
 					t.Errorf("%s stands in %s: %.300q", what, where, text[max(0, at-200):])
 					break

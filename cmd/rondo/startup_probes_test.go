@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// bigState takes a moment to load: so many contacts.
-func bigState(t *testing.T, contacts int) *store.State {
+// newLargeState takes a moment to load: so many contacts.
+func newLargeState(t *testing.T, contacts int) *store.State {
 	t.Helper()
 	s := store.NewState()
 	nowMs := time.Now().Add(-time.Hour).UnixMilli()
@@ -58,7 +58,7 @@ func TestAliveWhileLoading(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
 	acquireClusterSlot(t)
-	state := bigState(t, 150_000)
+	state := newLargeState(t, 150_000)
 	s := newSingleNodeServer(t, "n1")
 	err := storage.InitDirectory(s.dataDir(), storage.ClusterSeed{
 		NodeID: "n1", ClusterID: "big", Address: s.clusterAddress, Index: state.Index, Term: state.Term,

@@ -45,9 +45,9 @@ func TestAdviceOnVoters(t *testing.T) {
 	}
 	a.awaitHealthy(t, "1")
 
-	a.awaitAdvice(t, 0, "Region eu", "2 of 3")
+	a.awaitStatusAdvice(t, 0, "Region eu", "2 of 3")
 	startJoiningNode(t, d, fast)
-	a.awaitNoAdvice(t, "Region eu")
+	a.awaitNoStatusAdvice(t, "Region eu")
 	spare := a
 	eventually(t, "a node in eu has passed its vote on", func() error {
 		output := c.runClusterCommand(t, 0, "status")
@@ -65,15 +65,15 @@ func TestAdviceOnVoters(t *testing.T) {
 	spare.stop(t)
 
 	d.restart(t, fast, "--cluster-bootstrap-expect=0", "--read-replica=true")
-	c.awaitAdvice(t, 0, "remains a voter")
+	c.awaitStatusAdvice(t, 0, "remains a voter")
 	startJoiningNode(t, e, fast)
-	c.awaitNoAdvice(t, "remains a voter")
+	c.awaitNoStatusAdvice(t, "remains a voter")
 	c.awaitHealthy(t, "1")
 
 	e.stop(t)
 	e.skewClock(t, time.Minute)
 	e.start(t, fast)
-	c.awaitAdvice(t, 1, "NTP")
+	c.awaitStatusAdvice(t, 1, "NTP")
 	e.binary, e.env = "", e.env[:1]
 	e.restart(t, fast)
 	c.awaitHealthy(t, "1")
@@ -99,7 +99,7 @@ func TestAdviceOnBackups(t *testing.T) {
 	}
 	a.backUp(t)
 	a.awaitFindings(t, 0, "backups_verified=true:n1 backups_failing=false:n1")
-	a.awaitNoAdvice(t, "backup.to")
+	a.awaitNoStatusAdvice(t, "backup.to")
 }
 
 // TestAdviceOnSharedSettings follows the advice on settings that must be equal on all nodes.
@@ -112,9 +112,9 @@ func TestAdviceOnSharedSettings(t *testing.T) {
 	a, b := all[0], all[1]
 	a.start(t, "--cluster-bootstrap-expect=1", "--gossip-join=", allow)
 	startJoiningNode(t, b)
-	a.awaitAdvice(t, 1, "webhook_hosts differs")
+	a.awaitStatusAdvice(t, 1, "webhook_hosts differs")
 	b.restart(t, allow)
-	a.awaitNoAdvice(t, "webhook_hosts")
+	a.awaitNoStatusAdvice(t, "webhook_hosts")
 }
 
 // TestAdviceOnSecurity follows the advice on gossip keys, the secrets key and access control.
@@ -125,7 +125,7 @@ func TestAdviceOnSecurity(t *testing.T) {
 	s := newTestServers(t, 1)[0]
 	port := s.url[strings.LastIndex(s.url, ":"):]
 	s.start(t, "--http-advertise", "localhost"+port)
-	s.awaitNoAdvice(t, "WARNING")
+	s.awaitNoStatusAdvice(t, "WARNING")
 	s.requestWithRetry(t, http.MethodPut, "/v1/inboxes/i", `{"name":"I"}`).want(t, http.StatusCreated, `{}`)
 	s.requestWithRetry(t, http.MethodPut, "/v1/connectors/wa", `{"name":"WhatsApp","kind":"whatsapp","inbox":"i","secrets":{"app_secret":"secret"}}`).want(t, http.StatusCreated, `{}`)
 	s.stop(t)
@@ -137,15 +137,15 @@ func TestAdviceOnSecurity(t *testing.T) {
 	gossip := portAt(allocatePortRange(t), 0, 2)
 	exposed := []string{"--insecure-listen", "--http-advertise", "n1.localhost" + port, "--gossip-advertise", gossip, "--gossip-listen", strings.Replace(gossip, "127.0.0.1", "0.0.0.0", 1)}
 	s.start(t, exposed...)
-	s.awaitAdvice(t, 0, "rondo connector key --from FILE")
+	s.awaitStatusAdvice(t, 0, "rondo connector key --from FILE")
 	mustRunRondo(t, "connector", "key", "--from", saved, "--server", s.url)
-	s.awaitNoAdvice(t, "rondo connector key")
+	s.awaitNoStatusAdvice(t, "rondo connector key")
 
-	s.awaitAdvice(t, 0, "gossip.secret_key")
+	s.awaitStatusAdvice(t, 0, "gossip.secret_key")
 	s.restart(t, append(exposed, "--gossip-secret-key=AAAAAAAAAAAAAAAAAAAAAA==")...)
-	s.awaitNoAdvice(t, "gossip.secret_key")
+	s.awaitNoStatusAdvice(t, "gossip.secret_key")
 
-	s.awaitAdvice(t, 0, "WARNING", "rondo access start")
+	s.awaitStatusAdvice(t, 0, "WARNING", "rondo access start")
 	wantNoAdviceAfterAccessStart(t, s, "--server", s.url)
 }
 
@@ -213,19 +213,19 @@ func TestAdviceOnUpgrade(t *testing.T) {
 	})
 	b.useBinary("")
 	b.restart(t)
-	a.awaitAdvice(t, 0, "rondo cluster finish-upgrade")
+	a.awaitStatusAdvice(t, 0, "rondo cluster finish-upgrade")
 	wantContains(t, string(a.get(t, "/v1/cluster").raw), `"way_back_closes":"`)
 
-	a.awaitAdvice(t, 0, "http.allowed_hosts", `["localhost"]`)
+	a.awaitStatusAdvice(t, 0, "http.allowed_hosts", `["localhost"]`)
 	for _, s := range all {
 		s.restart(t, "--http-allowed-hosts=localhost", "--cluster-finish-upgrade=by_hand")
 	}
-	a.awaitNoAdvice(t, "http.allowed_hosts")
+	a.awaitNoStatusAdvice(t, "http.allowed_hosts")
 
-	a.awaitAdvice(t, 0, "rondo cluster finish-upgrade")
+	a.awaitStatusAdvice(t, 0, "rondo cluster finish-upgrade")
 	a.get(t, "/v1/cluster").want(t, http.StatusOK, `{"upgrade":{"finished":false,"way_back_closes":null}}`)
 	a.runClusterCommand(t, 0, "finish-upgrade")
-	a.awaitNoAdvice(t, "upgrade")
+	a.awaitNoStatusAdvice(t, "upgrade")
 	a.get(t, "/v1/cluster").want(t, http.StatusOK, fmt.Sprintf(`{"upgrade":{"finished":true,"semantics":%d}}`, store.MaxFeatureLevel))
 }
 
@@ -259,7 +259,7 @@ func TestAdviceOnWebhooks(t *testing.T) {
 	enable := func() {
 		status.Store(http.StatusNoContent)
 		mustRunRondo(t, "webhook", "set", "crm", "--off=false", "--server", s.url)
-		s.awaitNoAdvice(t, "--off=false")
+		s.awaitNoStatusAdvice(t, "--off=false")
 	}
 	s.start(t, webhookHostsFlag(endpoint.URL))
 	s.awaitReady(t)

@@ -14,9 +14,9 @@ import (
 	"github.com/rondohq/rondo/cluster/backup"
 )
 
-// awaitAdvice waits until rondo cluster status --check exits with wantCode and prints every name.
+// awaitStatusAdvice waits until rondo cluster status --check exits with wantCode and prints every name.
 // A name is a command, setting, link or id. Short tests assert the sentences around the names.
-func (s *testServer) awaitAdvice(t *testing.T, wantCode int, names ...string) {
+func (s *testServer) awaitStatusAdvice(t *testing.T, wantCode int, names ...string) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("status names %q", names), func() error { return s.checkStatusOutput(t, wantCode, names) })
 }
@@ -31,7 +31,7 @@ func (s *testServer) checkStatusOutput(t *testing.T, wantCode int, parts []strin
 }
 
 // awaitFindings waits until the cluster's health has all findings, which are separated by spaces,
-// and status prints the summary of that health. The other arguments are those of awaitAdvice.
+// and status prints the summary of that health. The other arguments are those of awaitStatusAdvice.
 func (s *testServer) awaitFindings(t *testing.T, wantCode int, findings string, names ...string) {
 	t.Helper()
 	eventually(t, "health has "+findings, func() error {
@@ -113,8 +113,8 @@ func (s *testServer) backUp(t *testing.T) {
 	})
 }
 
-// wantBackupsHeld checks that a backup is rejected as on hold, with a pointer to command.
-func (s *testServer) wantBackupsHeld(t *testing.T, command string) {
+// wantBackupsPaused checks that a backup is rejected as on hold, with a pointer to command.
+func (s *testServer) wantBackupsPaused(t *testing.T, command string) {
 	t.Helper()
 	code, _, problem := runRondo(t, "backup", "now", "--server", s.url)
 	if code != 1 || !strings.Contains(problem, backup.ErrPaused.Error()) || !strings.Contains(problem, command) {
@@ -122,8 +122,8 @@ func (s *testServer) wantBackupsHeld(t *testing.T, command string) {
 	}
 }
 
-// awaitNoAdvice waits until the cluster is healthy and status no longer says gone.
-func (s *testServer) awaitNoAdvice(t *testing.T, gone string) {
+// awaitNoStatusAdvice waits until the cluster is healthy and status no longer says gone.
+func (s *testServer) awaitNoStatusAdvice(t *testing.T, gone string) {
 	t.Helper()
 	eventually(t, "status no longer says "+gone, func() error {
 		if code, output, problem := runRondo(t, "cluster", "status", "--check", "--server", s.url); code != 0 || strings.Contains(output, gone) {
@@ -188,7 +188,7 @@ func TestAdviceOnNodes(t *testing.T) {
 	c.kill(t)
 	c.wipeDataDir(t)
 	startJoiningNode(t, c)
-	a.awaitAdvice(t, 1, "rondo cluster remove n3")
+	a.awaitStatusAdvice(t, 1, "rondo cluster remove n3")
 	c.stop(t)
 	a.runClusterCommand(t, 0, "remove", "n3", "--yes")
 	a.awaitFindings(t, 0, "do=add_nodes")
@@ -234,7 +234,7 @@ func TestAdviceOnTime(t *testing.T) {
 	s.start(t)
 	s.awaitFindings(t, 1, "failing=time", "400 days", "rondo cluster accept-time")
 	s.get(t, "/readyz")
-	s.wantBackupsHeld(t, "rondo cluster status")
+	s.wantBackupsPaused(t, "rondo cluster status")
 	s.runClusterCommand(t, 0, "accept-time")
 	s.awaitHealthy(t, "0")
 	s.requestWithRetry(t, http.MethodPut, "/v1/contacts/late", `{"name":"Late"}`).want(t, http.StatusCreated, `{}`)
@@ -242,7 +242,7 @@ func TestAdviceOnTime(t *testing.T) {
 
 	s.binary, s.env = "", nil
 	s.start(t)
-	s.awaitAdvice(t, 1, "/manual/backup-and-restore#undo-a-leap-in-time")
+	s.awaitStatusAdvice(t, 1, "/manual/backup-and-restore#undo-a-leap-in-time")
 	wantContains(t, string(s.get(t, "/metrics").raw), "rondo_cluster_time_offset_seconds 3.45")
 	s.backUp(t)
 	s.stop(t)
@@ -254,12 +254,12 @@ func TestAdviceOnTime(t *testing.T) {
 	s.requestWithRetry(t, http.MethodGet, "/v1/contacts/late", "").want(t, http.StatusNotFound, `{}`) // the price that the page states
 
 	s.awaitFindings(t, 0, "backups_failing=true:n1", "rondo resume")
-	s.wantBackupsHeld(t, "rondo resume")
+	s.wantBackupsPaused(t, "rondo resume")
 	id := s.clusterID(t)
 	if written, _ := filepath.Glob(filepath.Join(backups, "*"+id[:8]+"*")); len(written) > 0 {
 		t.Errorf("the restored cluster wrote %v", written)
 	}
-	s.awaitAdvice(t, 0, "rondo resume")
+	s.awaitStatusAdvice(t, 0, "rondo resume")
 	s.get(t, "/v1/cluster/health").want(t, http.StatusOK, `{"outgoing":{"paused":true}}`)
 	s.runManualSection(t, "Resume webhooks and backups", backups)
 	s.backUp(t)

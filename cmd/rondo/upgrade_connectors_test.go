@@ -30,7 +30,7 @@ func exerciseFailedItems(t *testing.T, servers []*testServer, status int) {
 	n := servers[0]
 	n.requestWithRetry(t, http.MethodPut, "/v1/inboxes/news", `{"name":"News"}`)
 	proposeAsNode(t, servers,
-		fsm.PutConnector{ID: "newsmail", Name: "News", Kind: fsm.IMAPKind, Inbox: "news", Sealed: []fsm.NamedSealed{{Name: "refresh_token", Sealed: store.EncryptedSecret{1}}}},
+		fsm.PutConnector{ID: "newsmail", Name: "News", Kind: fsm.IMAPKind, Inbox: "news", Sealed: []fsm.NamedEncryptedSecret{{Name: "refresh_token", Sealed: store.EncryptedSecret{1}}}},
 		fsm.RotateConnectorSecret{Connector: "newsmail", Name: "refresh_token", Old: store.EncryptedSecret{1}, New: store.EncryptedSecret{2}},
 		fsm.NoteFailedItem{Connector: "newsmail", Item: "email:1", Reason: "server_error"})
 	n.requestWithRetry(t, http.MethodPost, "/v1/connectors/newsmail/retry", `{}`).want(t, status, `{}`)

@@ -24,7 +24,7 @@ var gatedFeatures = []gatedFeature{
 	{2, exerciseAPITokens},
 	{2, exerciseSignIn},
 	{8, exerciseJoinTokens},
-	{3, exerciseCountrySetting},
+	{3, exercisePhoneRegionSetting},
 	{3, exerciseClaimLimits},
 	{4, exerciseChangeSets},
 	{4, exerciseOutgoingPause},
@@ -70,8 +70,8 @@ func createFeatureFixtures(t *testing.T, n *testServer) {
 	n.requestWithRetry(t, http.MethodPut, "/v1/teams/news", `{"name":"News","members":[{"agent":"news"}]}`)
 }
 
-// exerciseCountrySetting also has the leader read the addresses of contacts.
-func exerciseCountrySetting(t *testing.T, servers []*testServer, status int) {
+// exercisePhoneRegionSetting also has the leader read the addresses of contacts.
+func exercisePhoneRegionSetting(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	put := servers[0].requestWithRetry(t, http.MethodPut, "/v1/numbering", `{"phone_region":"DE"}`)
 	if status != http.StatusOK {

@@ -158,7 +158,7 @@ func (u *upgradeHarness) serverFlags() []string {
 // sent, and again when it leads.
 func (u *upgradeHarness) swapBinary(t *testing.T, k int, forward bool) {
 	t.Helper()
-	edited := u.beginEdits(t)
+	edited := u.startEditClients(t)
 	u.stopNode(t, k)
 	if forward {
 		u.servers[k].useBinary("")
@@ -223,7 +223,7 @@ func (u *upgradeHarness) wantRunning(t *testing.T) {
 func (u *upgradeHarness) sendAllEdits(t *testing.T) {
 	t.Helper()
 	for range *upgradeRounds {
-		u.beginEdits(t)()
+		u.startEditClients(t)()
 	}
 	up := u.runningServers()
 	proposeAsNode(t, up, nodeOnlyCommands(t, up[0].nodeClient, fmt.Sprintf(".lap%d", u.rounds-1))...)
@@ -236,9 +236,9 @@ func (u *upgradeHarness) runningServers() []*testServer {
 	return slices.DeleteFunc(slices.Clone(u.servers), func(s *testServer) bool { return s.process == nil })
 }
 
-// beginEdits sends the program through each node at once. What it returns waits for
+// startEditClients sends the program through each node at once. What it returns waits for
 // the end and checks the answers.
-func (u *upgradeHarness) beginEdits(t *testing.T) (wait func()) {
+func (u *upgradeHarness) startEditClients(t *testing.T) (wait func()) {
 	t.Helper()
 	var running sync.WaitGroup
 	up := u.runningServers()
@@ -281,7 +281,7 @@ func (u *upgradeHarness) awaitClients(t *testing.T, done <-chan struct{}) {
 }
 
 // runScriptOnce sends the whole program once and puts away what would become too much. Each call
-// must have the status that the release gave it; TestReleasedProgram looks at the rest,
+// must have the status that the release gave it; TestReleasedClientScriptStillWorks looks at the rest,
 // where the pages of lists are not full of others' things.
 func (u *upgradeHarness) runScriptOnce(ctx context.Context, p *scriptRunner, round int) error {
 	var problems []string

@@ -70,18 +70,18 @@ func (p modelledTree) sorted() []row {
 }
 
 // check compares all that can be read, from a place on and from the ends.
-func (p modelledTree) check(t *rapid.T, place uint64) {
+func (p modelledTree) check(t *rapid.T, position uint64) {
 	all := p.sorted()
 	if got := p.tree.Items(); !slices.Equal(got, all) || p.tree.Len() != len(all) {
 		t.Fatalf("the tree has %d rows, %v; want %d, %v", p.tree.Len(), got, len(all), all)
 	}
-	from := row{key: place}
-	at, found := slices.BinarySearchFunc(all, place, func(c row, key uint64) int { return int(c.key) - int(key) })
+	from := row{key: position}
+	at, found := slices.BinarySearchFunc(all, position, func(c row, key uint64) int { return int(c.key) - int(key) })
 	if got, ok := p.tree.Get(from); ok != found || ok && got != all[at] {
-		t.Fatalf("get %d: %v, %v", place, got, ok)
+		t.Fatalf("get %d: %v, %v", position, got, ok)
 	}
 	if got, ok := p.tree.Next(from); ok != (at < len(all)) || ok && got != all[at] {
-		t.Fatalf("next from %d: %v, %v", place, got, ok)
+		t.Fatalf("next from %d: %v, %v", position, got, ok)
 	}
 	falling := slices.Clone(all)
 	slices.Reverse(falling)
@@ -97,11 +97,11 @@ func (p modelledTree) check(t *rapid.T, place uint64) {
 		"descend": {func(each func(row) bool) { p.tree.Descend(from, each) }, falling[behind:]},
 		"reverse": {p.tree.Reverse, falling},
 	} {
-		for _, most := range []int{1, len(all) + 1} { // one is left at once, one goes to the end
+		for _, limit := range []int{1, len(all) + 1} { // one is left at once, one goes to the end
 			var got []row
-			walk.begin(func(c row) bool { got = append(got, c); return len(got) < most })
-			if want := walk.want[:min(most, len(walk.want))]; !slices.Equal(got, want) {
-				t.Fatalf("%s from %d: %v, want %v", name, place, got, want)
+			walk.begin(func(c row) bool { got = append(got, c); return len(got) < limit })
+			if want := walk.want[:min(limit, len(walk.want))]; !slices.Equal(got, want) {
+				t.Fatalf("%s from %d: %v, want %v", name, position, got, want)
 			}
 		}
 	}

@@ -76,7 +76,7 @@ func Format(format string, args ...any) Message {
 	for _, arg := range args {
 		verb := byte('%')
 		for verb == '%' {
-			_, verb, format = cutVerb(format)
+			_, verb, format = cutFormatVerb(format)
 		}
 		s.Stored.Args = append(s.Stored.Args, storedArgument(verb, arg))
 	}
@@ -100,8 +100,8 @@ func storedArgument(verb byte, arg any) Argument {
 	return Argument{Text: fmt.Sprintf("%s", arg)}
 }
 
-// cutVerb splits format around its first verb. verb is 0 if there is none.
-func cutVerb(format string) (before string, verb byte, after string) {
+// cutFormatVerb splits format around its first verb. verb is 0 if there is none.
+func cutFormatVerb(format string) (before string, verb byte, after string) {
 	before, after, _ = strings.Cut(format, "%")
 	if after == "" {
 		return before, 0, ""
@@ -109,10 +109,10 @@ func cutVerb(format string) (before string, verb byte, after string) {
 	return before, after[0], after[1:]
 }
 
-// VerbsOf returns the verbs of format, one letter per argument.
-func VerbsOf(format string) (verbs string) {
+// FormatVerbsOf returns the verbs of format, one letter per argument.
+func FormatVerbsOf(format string) (verbs string) {
 	for format != "" {
-		_, verb, after := cutVerb(format)
+		_, verb, after := cutFormatVerb(format)
 		if verb != 0 && verb != '%' {
 			verbs += string(rune(verb))
 		}
@@ -135,7 +135,7 @@ func (s Stored) render(wording map[uint16]string) (text string, ok bool) {
 	var out strings.Builder
 	args := s.Args
 	for format := cmp.Or(wording[s.Number], sentences[s.Number].Text); ; {
-		before, verb, after := cutVerb(format)
+		before, verb, after := cutFormatVerb(format)
 		format = after
 		out.WriteString(before)
 		switch {

@@ -24,7 +24,7 @@ func (handle) String() string { return "something else" }
 func TestStoredMessagesRenderTheSame(t *testing.T) {
 	for number, listed := range sentences[1:] {
 		var args []any
-		for _, verb := range VerbsOf(listed.Text) {
+		for _, verb := range FormatVerbsOf(listed.Text) {
 			switch verb {
 			case 'd':
 				args = append(args, handle(1042)) // whose String says something else

@@ -54,7 +54,7 @@ func newTestCompany(t *testing.T, seed uint64) *testCompany {
 // applyCommand applies a command that is written as in the API.
 func (w *testCompany) applyCommand(name, format string, args ...any) {
 	w.t.Helper()
-	zero, _ := fsm.ZeroCommand(name)
+	zero, _ := fsm.NewCommandByName(name)
 	decoder := json.NewDecoder(strings.NewReader(fmt.Sprintf(format, args...)))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(zero); err != nil {
@@ -65,7 +65,7 @@ func (w *testCompany) applyCommand(name, format string, args ...any) {
 		c.SortKey, c.Collation = cbor.ByteString(collation.Key(c.Name)), collation.Version
 	case *fsm.PutTeam:
 		if zone, err := hours.LoadZone(c.TimeZone); c.TimeZone != "" && err == nil {
-			c.Offsets = hours.Offsets(zone, w.NowMs)
+			c.Offsets = hours.ZoneOffsets(zone, w.NowMs)
 		}
 	case *fsm.PutSchedule:
 		c.Ahead = horizon.Expand(time.UTC, c.Hours(w.State), w.NowMs)

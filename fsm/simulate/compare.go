@@ -35,7 +35,7 @@ func (h *History) Compare(ctx context.Context, q CompareOptions, progress Progre
 		return nil, errorf("fixed_closing", "unsupported", "a call cannot end before it is answered; omit this setting")
 	}
 	q.Model.PatienceMs = cmp.Or(q.Model.PatienceMs, h.behavior.abandonAfterMs)
-	unchanged, drafted, err := h.replayBoth(ctx, q, nil, progress.Subrange(0, 0.7))
+	unchanged, drafted, err := h.replayDraftAndBaseline(ctx, q, nil, progress.Subrange(0, 0.7))
 	if err != nil {
 		return nil, err
 	}
@@ -52,10 +52,10 @@ func (h *History) Compare(ctx context.Context, q CompareOptions, progress Progre
 		if unchanged.counts.displaced > 0 {
 			unchanged = nil
 		}
-		if unchanged, drafted, err = h.replayBoth(ctx, q, unchanged, progress.Subrange(0.7, 1)); err != nil {
+		if unchanged, drafted, err = h.replayDraftAndBaseline(ctx, q, unchanged, progress.Subrange(0.7, 1)); err != nil {
 			return nil, err
 		}
-		c.addAlternative(m.columns(unchanged, drafted))
+		c.addAlternativeAssumption(m.columns(unchanged, drafted))
 	}
 	if !c.Fidelity.Trusted {
 		c.Verdict = VerdictNone
@@ -63,8 +63,8 @@ func (h *History) Compare(ctx context.Context, q CompareOptions, progress Progre
 	return c, nil
 }
 
-// replayBoth plays the draft, and the unchanged configuration unless its result is known.
-func (h *History) replayBoth(ctx context.Context, q CompareOptions, known *replayResult, progress ProgressFunc) (unchanged, drafted *replayResult, err error) {
+// replayDraftAndBaseline plays the draft, and the unchanged configuration unless its result is known.
+func (h *History) replayDraftAndBaseline(ctx context.Context, q CompareOptions, known *replayResult, progress ProgressFunc) (unchanged, drafted *replayResult, err error) {
 	half := 0.5
 	if q.Draft == nil {
 		half = 1
@@ -80,8 +80,8 @@ func (h *History) replayBoth(ctx context.Context, q CompareOptions, known *repla
 	return unchanged, drafted, err
 }
 
-// addAlternative adds the figures under the other assumption about closing, if they differ noticeably.
-func (c *Comparison) addAlternative(other Columns) {
+// addAlternativeAssumption adds the figures under the other assumption about closing, if they differ noticeably.
+func (c *Comparison) addAlternativeAssumption(other Columns) {
 	differs := compareFigures(c.Columns.Unchanged, other.Unchanged) != VerdictSame
 	if other.Draft != nil {
 		differs = differs || compareFigures(*c.Columns.Draft, *other.Draft) != VerdictSame
@@ -265,7 +265,7 @@ func (m figureCalculator) firstAssignment(o *outcome) (f Fate) {
 	return f
 }
 
-func listAssumptions(h *History, q CompareOptions, n deviationCounts) []Assumption {
+func listAssumptions(h *History, q CompareOptions, n replayDeviationCounts) []Assumption {
 	list := []Assumption{
 		{"times", 0, "Customers arrive, and agents come and go, when they really did."},
 		{"work", 0, "Accepting, replying and closing take as long after the assignment as they really did, regardless of the assignee and their workload."},

@@ -27,7 +27,7 @@ func TestUnchangedSimulationReproducesHistory(t *testing.T) {
 	var all simulate.Fidelity
 	for seed := *firstSeed; seed < *firstSeed+uint64(*seeds); seed++ {
 		w := newFullCompany(t, seed)
-		addSales(w)
+		addSalesFeatures(w)
 		w.runUntil(monday + day + 12*hour)
 		backup := w.State.Clone()
 		w.runUntil(monday + 4*day)

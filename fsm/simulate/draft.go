@@ -103,8 +103,8 @@ func missingResources(s, all *store.State, kinds []store.ResourceKind) (list []s
 // currentRevisions returns the present configuration of s, including removed resources.
 func currentRevisions(s *store.State) (list []store.Revision) {
 	for handle := range uint64(s.LastSmall) {
-		for _, noun := range []store.ResourceKind{store.ResourceAgent, store.ResourceGroup, store.ResourceSchedule, store.ResourceTeam, store.ResourceInbox, store.ResourceRule, store.ResourceAccount} {
-			if r, ok := s.CurrentRevision(store.ResourceRef{Kind: noun, Handle: handle + 1}); ok {
+		for _, resourceKind := range []store.ResourceKind{store.ResourceAgent, store.ResourceGroup, store.ResourceSchedule, store.ResourceTeam, store.ResourceInbox, store.ResourceRule, store.ResourceAccount} {
+			if r, ok := s.CurrentRevision(store.ResourceRef{Kind: resourceKind, Handle: handle + 1}); ok {
 				list = append(list, r)
 			}
 		}

@@ -169,8 +169,8 @@ func (l *ExternalLog) Between(fromMs, toMs int64) *ExternalLog {
 	return part
 }
 
-// A ModelFit is the pair of assumptions that reproduces a call log best.
-type ModelFit struct {
+// An AssumptionFit is the pair of assumptions that reproduces a call log best.
+type AssumptionFit struct {
 	WrapUpMs, GapMs int64
 	// Error is the mean difference per day between the real and the simulated share of calls that were
 	// answered in time, in points.
@@ -188,12 +188,12 @@ const maxFitCalls = 10_000
 
 // FitModel tries each pair of candidates on the first week of a call log, up to maxFitCalls. The rest of the
 // log is not looked at, so it can test the result.
-func (l *ExternalLog) FitModel(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64, progress ProgressFunc) (ModelFit, error) {
+func (l *ExternalLog) FitModel(ctx context.Context, wrapUpsMs, gapsMs []int64, withinMs int64, progress ProgressFunc) (AssumptionFit, error) {
 	if err := tooFewConversationsError(len(l.Cases)); err != nil {
-		return ModelFit{}, err
+		return AssumptionFit{}, err
 	}
 	firstDay := l.Cases[0].ArrivedMs / dayMs * dayMs
-	week, best := l.Between(firstDay, firstDay+7*dayMs), ModelFit{Error: math.Inf(1)}
+	week, best := l.Between(firstDay, firstDay+7*dayMs), AssumptionFit{Error: math.Inf(1)}
 	week.Cases = week.Cases[:min(len(week.Cases), maxFitCalls)]
 	patienceMs := week.PatienceMs()
 	tried, pairs := 0.0, float64(len(wrapUpsMs)*len(gapsMs))
@@ -207,7 +207,7 @@ func (l *ExternalLog) FitModel(ctx context.Context, wrapUpsMs, gapsMs []int64, w
 			if err != nil {
 				return best, err
 			}
-			if fit := (ModelFit{wrapUpMs, gapMs, dailyError(h, r, withinMs)}); fit.Error < best.Error {
+			if fit := (AssumptionFit{wrapUpMs, gapMs, dailyError(h, r, withinMs)}); fit.Error < best.Error {
 				best = fit
 			}
 			tried++

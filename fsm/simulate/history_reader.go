@@ -106,7 +106,7 @@ func (h *History) findFirstRecord(src HistorySource, progress ProgressFunc) (fir
 			return first, errorf("start", "too_little_history", "retention has deleted events that follow the older backup; start from a later backup")
 		}
 		h.origin, h.FromMs, from = StartBackup, max(h.FromMs, b.NowMs), store.RecordID{Index: b.Index + 1}
-	} else if from, err = findQuietStart(s, h.FromMs, progress); err != nil {
+	} else if from, err = findLeastBusyStart(s, h.FromMs, progress); err != nil {
 		return first, err
 	}
 	for rec := range s.Records.From(from) {

@@ -20,7 +20,7 @@ func openingInput(now *store.State, rec store.Record, row store.Conversation, id
 	switch {
 	case rec.Routing.State == store.StateOutbound:
 		open.Direction = store.Outbound.String()
-		if to := row.RepliesTo; to != (store.ReplyTarget{}) {
+		if to := row.RepliesTo; to != (store.ReplyDestination{}) {
 			open.RepliesTo = &fsm.ReplyDesk{Team: now.Teams.IDOf(to.Team), Inbox: now.Inboxes.IDOf(to.Inbox)}
 		}
 	case rec.Routing.Status == store.StatusPending && (rec.Decision == nil || rec.Decision.Kind != store.DecidedBot):

@@ -136,7 +136,7 @@ func (r *replay) newPlayerRegistry() playerRegistry {
 			c.byHandle[row.Handle], p.tenure.holder = p, r.State.Agents.IDOf(row.Assignment.Assignee)
 			p.tenure.restart(r.NowMs)
 			p.start(row.Handle)
-			if offer, open := r.State.Offers.OpenOfConversation(row.Handle); open {
+			if offer, open := r.State.Offers.OpenOfferOfConversation(row.Handle); open {
 				p.respondToOffer(offer.Handle)
 			}
 		}
@@ -215,13 +215,13 @@ func (p *trackPlayer) observe(rec *store.Record) {
 		p.tenure.lastMs = was.lastMs // work that has begun does not start again with another assignee
 	}
 	if p.spare != nil && p.outcome.assignedMs != 0 {
-		p.borrowHandling()
+		p.copyHandlingFromOtherTrack()
 	}
 	p.scheduleNextStep()
 }
 
-// borrowHandling gives a conversation that nobody really handled the first reply and the closing of another.
-func (p *trackPlayer) borrowHandling() {
+// copyHandlingFromOtherTrack gives a conversation that nobody really handled the first reply and the closing of another.
+func (p *trackPlayer) copyHandlingFromOtherTrack() {
 	spare, r := p.spare, p.run
 	p.spare = nil
 	r.counts.borrowed++

@@ -8,9 +8,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// findQuietStart returns where to begin a replay that is measured from fromMs: the entry in the day before
+// findLeastBusyStart returns where to begin a replay that is measured from fromMs: the entry in the day before
 // with the least work in flight, because queues, offers and timers cannot be rebuilt exactly.
-func findQuietStart(s *store.State, fromMs int64, progress ProgressFunc) (store.RecordID, error) {
+func findLeastBusyStart(s *store.State, fromMs int64, progress ProgressFunc) (store.RecordID, error) {
 	var scan store.RecordID
 	n := 0
 	for rec := range s.Records.Before(store.RecordID{}) {
@@ -23,11 +23,11 @@ func findQuietStart(s *store.State, fromMs int64, progress ProgressFunc) (store.
 			break
 		}
 	}
-	busy, least := inFlightSet{}, math.MaxInt
+	busy, minInFlight := inFlightSet{}, math.MaxInt
 	best, index := store.RecordID{Index: s.Index + 1}, uint64(0)
 	for rec := range s.Records.From(scan) {
-		if rec.ID.Index != index && rec.TimeMs >= fromMs-dayMs && len(busy) <= least {
-			best, least = rec.ID, len(busy)
+		if rec.ID.Index != index && rec.TimeMs >= fromMs-dayMs && len(busy) <= minInFlight {
+			best, minInFlight = rec.ID, len(busy)
 		}
 		if index = rec.ID.Index; rec.TimeMs >= fromMs {
 			break

@@ -22,11 +22,11 @@ type replay struct {
 	rescheduled map[store.AgentID]bool // agents whose shifts the draft changes
 	players     playerRegistry
 	calls       map[webhookCall]int // answers used
-	counts      deviationCounts
+	counts      replayDeviationCounts
 }
 
-// deviationCounts says where a run left the record.
-type deviationCounts struct {
+// replayDeviationCounts says where a run left the record.
+type replayDeviationCounts struct {
 	rejected  int // requests that the state machine rejected
 	dropped   int // people's decisions about an assignment that was not made
 	unknown   int // webhook calls without a recorded answer
@@ -37,7 +37,7 @@ type deviationCounts struct {
 // A replayResult is the outcome of each track in one run.
 type replayResult struct {
 	outcomes []outcome
-	counts   deviationCounts
+	counts   replayDeviationCounts
 }
 
 // runReplay replays the history. draft may be nil.

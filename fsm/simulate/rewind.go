@@ -21,9 +21,9 @@ func disableSideEffects(s *store.State) *store.State {
 	return s
 }
 
-// A rewinder rebuilds an earlier state from today's rows, revisions and records. It keeps the records and
+// A stateRewinder rebuilds an earlier state from today's rows, revisions and records. It keeps the records and
 // the handles, so that rows can be copied whole.
-type rewinder struct {
+type stateRewinder struct {
 	*timeline.Timeline
 
 	now       *store.State
@@ -41,7 +41,7 @@ func rewindState(now *store.State, first store.Record, period *historyReader, tr
 	s.Contacts, s.Conversations, s.Tombstones, s.Rules, s.Accounts = empty.Contacts, empty.Conversations, empty.Tombstones, empty.Rules, empty.Accounts
 	s.Timers, s.Chores, s.Notifications, s.Followers, s.ReplyPaths = empty.Timers, empty.Chores, empty.Notifications, empty.Followers, empty.ReplyPaths
 	s.NowMs, s.RetentionProgress = first.TimeMs-1, store.RetentionProgress{}
-	w := &rewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
+	w := &stateRewinder{Timeline: &timeline.Timeline{State: s, NowMs: s.NowMs}, now: now, first: first, translate: translate, deputies: period.deputies}
 	var teams, rules []store.Revision
 	for _, present := range currentRevisions(now) {
 		r, existed := revisionAt(now, store.ResourceRef{Kind: present.Kind, Handle: present.Handle}, first.Seq-1, false)
@@ -89,7 +89,7 @@ func hasRuleVersion(s *store.State, rule store.Rule) bool {
 
 // putResource stores the row of a revision. A resource that did not exist yet is stored as removed, so
 // that it gets its real handle when it is created.
-func (w *rewinder) putResource(r store.Revision, existed bool) error {
+func (w *stateRewinder) putResource(r store.Revision, existed bool) error {
 	s := w.State
 	switch r.Kind {
 	case store.ResourceAgent:
@@ -141,7 +141,7 @@ func withDecodedRow[R any](r store.Revision, use func(R)) error {
 	return err
 }
 
-func (w *rewinder) putSchedule(row store.Schedule, existed bool) {
+func (w *stateRewinder) putSchedule(row store.Schedule, existed bool) {
 	if row.Removed || !existed {
 		w.State.Schedules.Put(store.Schedule{Handle: row.Handle, ID: row.ID, Removed: true})
 		return
@@ -157,7 +157,7 @@ func (w *rewinder) putSchedule(row store.Schedule, existed bool) {
 }
 
 // withPresence adds an agent's presence to the row of a revision.
-func (w *rewinder) withPresence(row store.Agent) store.Agent {
+func (w *stateRewinder) withPresence(row store.Agent) store.Agent {
 	today, _ := w.now.Agents.Get(row.Handle)
 	p, found := store.Presence{}, false
 	if today.Presence.SinceMs < w.first.TimeMs { // retention may have deleted its record
@@ -186,7 +186,7 @@ func (w *rewinder) withPresence(row store.Agent) store.Agent {
 
 // putConversations copies the conversations that were open, and the earlier ones of the period's
 // contacts, which decide who their last assignee is.
-func (w *rewinder) putConversations(period *historyReader, progress ProgressFunc) error {
+func (w *stateRewinder) putConversations(period *historyReader, progress ProgressFunc) error {
 	wanted := map[store.ConversationHandle]bool{}
 	for handle := range period.open {
 		wanted[handle] = true
@@ -220,7 +220,7 @@ func (w *rewinder) putConversations(period *historyReader, progress ProgressFunc
 	return nil
 }
 
-func (w *rewinder) putConversation(c store.Conversation) {
+func (w *stateRewinder) putConversation(c store.Conversation) {
 	s, at := w.State, &c.Assignment
 	if _, copied := s.Contacts.Get(c.Contact); !copied {
 		s.Contacts.Put(contactAt(w.now, c.Contact, w.first.Seq-1))

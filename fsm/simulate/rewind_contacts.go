@@ -4,7 +4,7 @@ import "github.com/rondohq/rondo/fsm/store"
 
 // putContacts copies the period's contacts, and all that had an owner: those decide who owns an account,
 // and how a redistribution shares the others.
-func (w *rewinder) putContacts(period *historyReader, progress ProgressFunc) error {
+func (w *stateRewinder) putContacts(period *historyReader, progress ProgressFunc) error {
 	n, total := 0, w.now.Contacts.Len()
 	for today := range w.now.Contacts.All() {
 		if n++; n%recordsPerProgress == 0 {
@@ -25,7 +25,7 @@ func (w *rewinder) putContacts(period *historyReader, progress ProgressFunc) err
 
 // setReplyTimers sets the timers of no_reply and customer_silent rules. A deadline that has passed counts
 // as handled.
-func (w *rewinder) setReplyTimers() {
+func (w *stateRewinder) setReplyTimers() {
 	s, watched := w.State, false
 	for rule := range s.Rules.All() {
 		watched = watched || rule.Live != nil && (rule.Live.On.On == store.OnNoReply || rule.Live.On.On == store.OnCustomerSilent)

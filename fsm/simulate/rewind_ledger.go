@@ -20,7 +20,7 @@ type turnLedger struct {
 	teams    map[store.TeamHandle]*teamLedger
 	entries  []ledgerEntry // newest first
 	wrapUps  map[store.AgentHandle]bool
-	accounts map[seatKey]*memberAccount
+	accounts map[seatKey]*memberTurnTally
 
 	featureLevel uint32
 }
@@ -48,15 +48,15 @@ type teamLedger struct {
 	skippers                []store.AgentHandle // the members who have had a skip
 }
 
-type memberAccount struct {
+type memberTurnTally struct {
 	givenMs []int64
 	total   store.MemberTotal
 	skips   uint32
 	credits []store.TurnCredit // unspent, oldest first
 }
 
-func (w *rewinder) newTurnLedger() *turnLedger {
-	l := &turnLedger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, accounts: map[seatKey]*memberAccount{}}
+func (w *stateRewinder) newTurnLedger() *turnLedger {
+	l := &turnLedger{fromMs: w.NowMs, teams: map[store.TeamHandle]*teamLedger{}, wrapUps: map[store.AgentHandle]bool{}, accounts: map[seatKey]*memberTurnTally{}}
 	l.featureLevel = w.now.FeatureLevel
 	for team := range w.State.Teams.AscendByID("") {
 		t := &teamLedger{Team: team, rateFromMs: w.NowMs + 2, totalFromMs: w.NowMs + 2}
@@ -76,7 +76,7 @@ func (w *rewinder) newTurnLedger() *turnLedger {
 }
 
 // conditionHeldSince returns since when a condition has held for a team's configuration, but not before fromMs.
-func (w *rewinder) conditionHeldSince(team store.Team, fromMs int64, holds func(store.Team) bool) int64 {
+func (w *stateRewinder) conditionHeldSince(team store.Team, fromMs int64, holds func(store.Team) bool) int64 {
 	resource, sinceMs := store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(team.Handle)}, w.NowMs
 	for r, ok := w.now.Revisions.CurrentAt(resource, w.first.Seq-1); ok && sinceMs > fromMs; r, ok = w.now.Revisions.CurrentAt(resource, r.Revision-1) {
 		if row, err := store.DecodeRevisionRow[store.Team](r); err == nil && !holds(row) {
@@ -89,7 +89,7 @@ func (w *rewinder) conditionHeldSince(team store.Team, fromMs int64, holds func(
 
 // collectRecord takes the records before the start, newest first. It keeps only what settle needs, because a
 // quota can reach back a month.
-func (l *turnLedger) collectRecord(w *rewinder, rec *store.Record) {
+func (l *turnLedger) collectRecord(w *stateRewinder, rec *store.Record) {
 	t, d := l.teams[rec.Team], rec.Decision
 	switch rec.Event {
 	case store.WrapUpStarted, store.WrapUpEnded:
@@ -152,9 +152,9 @@ func ledgerEntryOf(totals store.TotalsSettings, rec *store.Record) ledgerEntry {
 	return e
 }
 
-func (l *turnLedger) accountOf(seat seatKey) *memberAccount {
+func (l *turnLedger) tallyOf(seat seatKey) *memberTurnTally {
 	if l.accounts[seat] == nil {
-		l.accounts[seat] = &memberAccount{}
+		l.accounts[seat] = &memberTurnTally{}
 	}
 	return l.accounts[seat]
 }
@@ -162,7 +162,7 @@ func (l *turnLedger) accountOf(seat seatKey) *memberAccount {
 // applyEntries adds up the entries, oldest first.
 func (l *turnLedger) applyEntries() {
 	for _, e := range slices.Backward(l.entries) {
-		m := l.accountOf(e.seatKey)
+		m := l.tallyOf(e.seatKey)
 		m.credits = slices.DeleteFunc(m.credits, func(c store.TurnCredit) bool {
 			return c.ExpiresMs < e.timeMs || e.event == store.CreditCancelled && c.Granted > 0
 		})
@@ -189,7 +189,7 @@ func (l *turnLedger) applyEntries() {
 	l.entries = nil
 }
 
-func (l *turnLedger) applyDecision(e ledgerEntry, m *memberAccount) {
+func (l *turnLedger) applyDecision(e ledgerEntry, m *memberTurnTally) {
 	t := l.teams[e.team]
 	if e.turn {
 		l.useSkips(t, e, m)
@@ -209,9 +209,9 @@ func (l *turnLedger) applyDecision(e ledgerEntry, m *memberAccount) {
 // useSkips uses up the skips of the members who came before the taker of a turn. A decision lists only those
 // between the cursor and the taker. The others came first by an older credit or a lower level, and are
 // assumed to have been eligible unless the decision says otherwise.
-func (l *turnLedger) useSkips(t *teamLedger, e ledgerEntry, taker *memberAccount) {
+func (l *turnLedger) useSkips(t *teamLedger, e ledgerEntry, taker *memberTurnTally) {
 	for _, agent := range t.skippers {
-		m, listed, eligible := l.accountOf(seatKey{e.team, agent}), false, true
+		m, listed, eligible := l.tallyOf(seatKey{e.team, agent}), false, true
 		if m == taker || m.skips == 0 {
 			continue
 		}
@@ -234,13 +234,13 @@ func (l *turnLedger) useSkips(t *teamLedger, e ledgerEntry, taker *memberAccount
 }
 
 // level returns a member's level within the team's catch-up limit.
-func (t *teamLedger) level(m *memberAccount) uint32 {
+func (t *teamLedger) level(m *memberTurnTally) uint32 {
 	limit := t.Rotation.Totals.MaxCatchUp()
 	return max(m.total.Level, max(t.highest, limit)-limit)
 }
 
 // raiseLevel adds one to a member's level, if the team counts from atMs or earlier.
-func (t *teamLedger) raiseLevel(m *memberAccount, atMs int64) {
+func (t *teamLedger) raiseLevel(m *memberTurnTally, atMs int64) {
 	if atMs >= t.totalFromMs {
 		m.total.Level = t.level(m) + 1
 		t.highest = max(t.highest, m.total.Level)
@@ -248,13 +248,13 @@ func (t *teamLedger) raiseLevel(m *memberAccount, atMs int64) {
 }
 
 // spendCredit uses one turn of the oldest credit of the kind that a note names.
-func (m *memberAccount) spendCredit(first store.DecisionNote) {
+func (m *memberTurnTally) spendCredit(first store.DecisionNote) {
 	m.spendCreditAt(slices.IndexFunc(m.credits, func(c store.TurnCredit) bool {
 		return first == store.WentFirstCredited && c.Granted > 0 || first == store.WentFirstRefunded && c.Granted == 0
 	}))
 }
 
-func (m *memberAccount) spendCreditAt(i int) {
+func (m *memberTurnTally) spendCreditAt(i int) {
 	switch {
 	case i < 0:
 	case m.credits[i].Granted > 1:
@@ -266,7 +266,7 @@ func (m *memberAccount) spendCreditAt(i int) {
 
 // restoreLimits gives a member what their verdict depends on.
 func (l *turnLedger) restoreLimits(m *store.Member) {
-	past := l.accountOf(seatKey{m.Team, m.Agent})
+	past := l.tallyOf(seatKey{m.Team, m.Agent})
 	var given []byte
 	for _, ms := range past.givenMs {
 		given = binary.BigEndian.AppendUint64(given, uint64(ms))
@@ -275,10 +275,10 @@ func (l *turnLedger) restoreLimits(m *store.Member) {
 }
 
 // restoreTotalsAndCredits gives a team's members their totals and credits.
-func (l *turnLedger) restoreTotalsAndCredits(w *rewinder, team store.Team) {
+func (l *turnLedger) restoreTotalsAndCredits(w *stateRewinder, team store.Team) {
 	s := w.State
 	for _, m := range s.MembersOf(team.Handle) {
-		past := l.accountOf(seatKey{m.Team, m.Agent})
+		past := l.tallyOf(seatKey{m.Team, m.Agent})
 		if m.Total = past.total; m.Total.Level > 0 {
 			m.Total.FromMs, _ = team.Zone.PeriodBounds(team.Rotation.Totals.Period(), w.NowMs)
 			s.Members.Put(m)

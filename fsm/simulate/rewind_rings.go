@@ -33,7 +33,7 @@ type pastTurns struct {
 }
 
 // restoreTeams gives the teams their members and the state of their rotations.
-func (w *rewinder) restoreTeams(teams []store.Revision, progress ProgressFunc) error {
+func (w *stateRewinder) restoreTeams(teams []store.Revision, progress ProgressFunc) error {
 	past, err := w.turnsBefore(progress)
 	if err != nil {
 		return err
@@ -74,7 +74,7 @@ func ringOf(s *store.State, rec *store.Record) (ringKey, bool) {
 	return key, true
 }
 
-func (w *rewinder) turnsBefore(progress ProgressFunc) (pastTurns, error) {
+func (w *stateRewinder) turnsBefore(progress ProgressFunc) (pastTurns, error) {
 	past := pastTurns{map[ringKey]store.Cursor{}, map[seatKey]store.Record{}, w.newTurnLedger()}
 	n := 0
 	for rec := range w.now.Records.Before(w.first.ID) {
@@ -105,14 +105,14 @@ func (w *rewinder) turnsBefore(progress ProgressFunc) (pastTurns, error) {
 	return past, nil
 }
 
-func (p pastTurns) restoreMembers(w *rewinder, team store.Team, r store.Revision) {
+func (p pastTurns) restoreMembers(w *stateRewinder, team store.Team, r store.Revision) {
 	members := w.State.MembersOf(team.Handle)
 	today, _ := w.now.Teams.Get(team.Handle)
 	var ranks []cbor.ByteString
 	for _, m := range members {
 		ranks = append(ranks, m.Rank)
 	}
-	waited := func(m store.Member) (seq uint64, place int) {
+	waited := func(m store.Member) (seq uint64, position int) {
 		if turn := p.lastTurn[seatKey{m.Team, m.Agent}]; turn.Seq > r.Revision {
 			return turn.Seq, int(turn.ID.N)
 		}
@@ -139,7 +139,7 @@ func (p pastTurns) restoreMembers(w *rewinder, team store.Team, r store.Revision
 	}
 }
 
-func (p pastTurns) restoreCursors(w *rewinder, team store.Team) {
+func (p pastTurns) restoreCursors(w *stateRewinder, team store.Team) {
 	restricted := false
 	for today := range w.now.Cursors.OfTeam(team.Handle) {
 		if today.UsedSeq < w.first.Seq { // it has not moved since, perhaps for longer than the history
@@ -176,7 +176,7 @@ const sharedRing = "*"
 
 // inferSlot finds which of the agent's turns in a weighted lap was the last. No record says so, but
 // only one of them leads to the turns that followed.
-func (w *rewinder) inferSlot(ring ringKey, cursor store.Cursor, weight uint32) (best rotation.Slot) {
+func (w *stateRewinder) inferSlot(ring ringKey, cursor store.Cursor, weight uint32) (best rotation.Slot) {
 	const compared = 64
 	var next []*store.Decision
 	n := 0

@@ -17,9 +17,9 @@ const salesTeam = `{"id":"sales","name":"Sales","members":[{"agent":"ida"},{"age
 
 var sellers, carers = strings.Fields("ida jon kai lea"), strings.Fields("max ned oli pia")
 
-// addSales adds open leads, forms, accounts, skill levels, quotas, even totals, corrections of turns, wrap-up,
+// addSalesFeatures adds open leads, forms, accounts, skill levels, quotas, even totals, corrections of turns, wrap-up,
 // silent customers, deputies and agents who leave.
-func addSales(w *testCompany) {
+func addSalesFeatures(w *testCompany) {
 	for i, id := range slices.Concat(sellers, carers) {
 		w.applyCommand("agent.put", `{"id":%q,"name":%q,"skills":["billing"],"skill_levels":{"billing":%d}}`, id, strings.ToUpper(id), 2+2*(i%4))
 		w.applyCommand("agent.presence", `{"agent":%q,"status":"available"}`, id)

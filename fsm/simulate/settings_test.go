@@ -93,7 +93,7 @@ func TestDraftedSuspension(t *testing.T) {
 	}
 }
 
-func TestDraftedTargets(t *testing.T) {
+func TestDraftedServiceLevelTargets(t *testing.T) {
 	w := newHourlyCompany(t, `,"service_level":{"within_seconds":600}`, func(after func(int64, string, string)) {
 		after(0, "conversation.open", `{"id":"c%d","inbox":"desk","contact":"customer","priority":9}`)
 		after(5, "conversation.message", `{"conversation":"c%[1]d","id":"a%[1]d","direction":"outbound"}`)

@@ -68,8 +68,8 @@ type Demand struct {
 	present      map[store.AgentID][]Span // when the members were available
 }
 
-// RecordedDemand reads a team's demand from a cluster's history. counts selects the conversations.
-func RecordedDemand(s *store.State, team store.Team, fromMs int64, counts func(store.InboxHandle) bool, progress ProgressFunc) (*Demand, error) {
+// ReadTeamDemand reads a team's demand from a cluster's history. counts selects the conversations.
+func ReadTeamDemand(s *store.State, team store.Team, fromMs int64, counts func(store.InboxHandle) bool, progress ProgressFunc) (*Demand, error) {
 	d := &Demand{state: s, team: team, fromMs: s.NowMs, toMs: s.NowMs, present: map[store.AgentID][]Span{}}
 	records := map[store.ConversationHandle][]store.Record{} // newest first, until the opening is found
 	n := 0

@@ -27,10 +27,10 @@ func (s *State) AgentIncludingRemoved(id AgentID) (Agent, bool) {
 // InboxesVisibleTo returns the inboxes whose conversations the agent may see, plus 0 for leads,
 // which have no inbox. Nil means all inboxes, as for admins or when no inbox is restricted. For
 // a removed inbox, its last access list applies.
-func (s *State) InboxesVisibleTo(by Agent) AnyOf[InboxHandle] {
+func (s *State) InboxesVisibleTo(by Agent) ValueSetFilter[InboxHandle] {
 	switch {
 	case by.Removed:
-		return AnyOf[InboxHandle]{}
+		return ValueSetFilter[InboxHandle]{}
 	case s.SeesAllInboxes(by):
 		return nil
 	}
@@ -43,8 +43,8 @@ func (s *State) SeesAllInboxes(by Agent) bool {
 }
 
 // InboxesMatching returns the admitted inboxes and 0, which stands for leads; nil if all are admitted.
-func (s *State) InboxesMatching(admits func(Inbox) bool) AnyOf[InboxHandle] {
-	seen, all := AnyOf[InboxHandle]{0}, true
+func (s *State) InboxesMatching(admits func(Inbox) bool) ValueSetFilter[InboxHandle] {
+	seen, all := ValueSetFilter[InboxHandle]{0}, true
 	for inbox := range s.Inboxes.All() {
 		if admits(inbox) {
 			seen = append(seen, inbox.Handle)

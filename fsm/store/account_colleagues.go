@@ -16,9 +16,9 @@ import (
 // company field or the public suffixes: it holds a hash of every field and of every parent domain,
 // and a lookup confirms each contact that it finds.
 
-// A colleagueKey is a key in that index. Sorting by owner lets a lookup skip all contacts of a removed
+// A companyContactKey is a key in that index. Sorting by owner lets a lookup skip all contacts of a removed
 // agent at once.
-type colleagueKey struct {
+type companyContactKey struct {
 	companyHash uint32
 	owner       AgentHandle
 	ownedSeq    uint64
@@ -26,11 +26,11 @@ type colleagueKey struct {
 }
 
 var colleagueKeys = newNumberPacking(
-	func(c colleagueKey) NumberKey {
+	func(c companyContactKey) NumberKey {
 		return NumberKey{packPair(c.companyHash, uint32(c.owner)), c.ownedSeq, uint64(c.contact)}
 	},
-	func(n NumberKey) colleagueKey {
-		return colleagueKey{highHalf[uint32](n.a), lowHalf[AgentHandle](n.a), n.b, ContactHandle(n.c)}
+	func(n NumberKey) companyContactKey {
+		return companyContactKey{highHalf[uint32](n.a), lowHalf[AgentHandle](n.a), n.b, ContactHandle(n.c)}
 	})
 
 // maxUnrelatedContacts limits how many contacts of other accounts one lookup examines per owner. They share
@@ -40,12 +40,12 @@ const maxUnrelatedContacts = 32
 // companyHash hashes a folded field value or, if field is "", a domain.
 func companyHash(field, value string) uint32 { return crc32.ChecksumIEEE([]byte(field + "=" + value)) }
 
-func (c *Contact) colleagueKeys() (keys []colleagueKey) {
+func (c *Contact) companyContactKeys() (keys []companyContactKey) {
 	if c == nil || c.Owner == 0 {
 		return nil
 	}
 	add := func(field, value string) {
-		keys = append(keys, colleagueKey{companyHash(field, value), c.Owner, c.OwnedSeq, c.Handle})
+		keys = append(keys, companyContactKey{companyHash(field, value), c.Owner, c.OwnedSeq, c.Handle})
 	}
 	for i := range c.Addresses {
 		for name := range domains.Parents(emailDomain(c.NormalizedAddress(i))) {
@@ -75,9 +75,9 @@ func (s *State) companyHashes(m AccountMembership) (traits []uint32) {
 
 // longestOwnedContact returns the account's contact that has had an owner for longest, ignoring removed
 // owners, or the zero value. It costs a few lookups for each distinct owner.
-func (s *State) longestOwnedContact(m AccountMembership) (first colleagueKey) {
+func (s *State) longestOwnedContact(m AccountMembership) (first companyContactKey) {
 	for _, trait := range s.companyHashes(m) {
-		for from := (colleagueKey{companyHash: trait}); ; {
+		for from := (companyContactKey{companyHash: trait}); ; {
 			key, ok := s.Contacts.colleagues.Next(from)
 			if !ok || key.companyHash != trait {
 				break
@@ -93,7 +93,7 @@ func (s *State) longestOwnedContact(m AccountMembership) (first colleagueKey) {
 
 // longerOwnedContact returns the first contact of the account with the trait and owner of from, unless best
 // has had an owner for longer.
-func (s *State) longerOwnedContact(m AccountMembership, from, best colleagueKey) colleagueKey {
+func (s *State) longerOwnedContact(m AccountMembership, from, best companyContactKey) companyContactKey {
 	looked := 0
 	for key := range s.Contacts.colleagues.From(from) {
 		if looked++; key.companyHash != from.companyHash || key.owner != from.owner || looked > maxUnrelatedContacts ||
@@ -101,14 +101,14 @@ func (s *State) longerOwnedContact(m AccountMembership, from, best colleagueKey)
 			break
 		}
 		row, _ := s.Contacts.Get(key.contact)
-		if !row.Blocked && !(m.IgnoreAgentChoices && row.OwnerByAgent) && slices.ContainsFunc(s.AccountMemberships(&row, nil), m.SameAccount) {
+		if !row.Blocked && !(m.IgnoreAgentChoices && row.OwnerByAgent) && slices.ContainsFunc(s.AccountMemberships(&row, nil), m.IsSameAccount) {
 			return key
 		}
 	}
 	return best
 }
 
-// SameAccount reports whether both are memberships of one account.
-func (m AccountMembership) SameAccount(other AccountMembership) bool {
+// IsSameAccount reports whether both are memberships of one account.
+func (m AccountMembership) IsSameAccount(other AccountMembership) bool {
 	return m.Saved.Handle == other.Saved.Handle && (m.Saved.Handle != 0 || m.By == other.By && m.Key == other.Key)
 }

@@ -67,8 +67,8 @@ func (s *State) ReservationsOfAccounts(accounts []AccountMembership) (handles []
 	return slices.Compact(handles)
 }
 
-// AccountsNamedBy returns the accounts that the domains, ids and names of the rows stand for now.
-func (s *State) AccountsNamedBy(rows ...Account) (accounts []AccountMembership) {
+// AccountsReferencedBy returns the accounts that the domains, ids and names of the rows stand for now.
+func (s *State) AccountsReferencedBy(rows ...Account) (accounts []AccountMembership) {
 	for _, row := range rows {
 		for _, domain := range row.Domains {
 			accounts = append(accounts, s.MembershipByDomain(domain))

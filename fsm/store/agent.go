@@ -89,7 +89,7 @@ func (t Agents) ByEmail(address string) (found Agent, ok bool) {
 		return found, false
 	}
 	for row := range t.AscendByID("") {
-		if !SameEmail(row.Email, address) {
+		if !IsSameEmail(row.Email, address) {
 			continue
 		}
 		if ok {
@@ -100,10 +100,10 @@ func (t Agents) ByEmail(address string) (found Agent, ok bool) {
 	return found, ok
 }
 
-// SameEmail reports whether two e-mail addresses differ at most in the case of ASCII letters.
+// IsSameEmail reports whether two e-mail addresses differ at most in the case of ASCII letters.
 // Unicode case folding would let the owner of one mailbox pass for the owner of another: it
 // equates U+017F with s, and the Kelvin sign with k.
-func SameEmail(a, b string) bool {
+func IsSameEmail(a, b string) bool {
 	if len(a) != len(b) {
 		return false
 	}

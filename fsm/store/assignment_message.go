@@ -37,8 +37,8 @@ var greetingPlaceholders = []struct {
 	{"conversation.id", func(g TemplateRows) string { return string(g.Conversation.ID) }},
 }
 
-// GreetingPlaceholder returns the function that fills the named template placeholder, or nil.
-func GreetingPlaceholder(name string) func(TemplateRows) string {
+// TemplatePlaceholder returns the function that fills the named template placeholder, or nil.
+func TemplatePlaceholder(name string) func(TemplateRows) string {
 	for _, f := range greetingPlaceholders {
 		if f.name == name {
 			return f.of
@@ -59,8 +59,8 @@ func CutPlaceholder(template string) (before, name, otherwise, after string, fou
 	return before, strings.TrimSpace(name), strings.TrimSpace(otherwise), after, true, whole
 }
 
-// CheckGreeting validates a template's length and placeholders.
-func CheckGreeting(c *Validator, pointer, template string) {
+// CheckMessageTemplate validates a template's length and placeholders.
+func CheckMessageTemplate(c *Validator, pointer, template string) {
 	if !utf8.ValidString(template) || utf8.RuneCountInString(template) > MaxGreetingRunes {
 		c.CheckText(pointer, template, MaxGreetingRunes)
 		return
@@ -72,15 +72,15 @@ func CheckGreeting(c *Validator, pointer, template string) {
 		case !found:
 		case !whole:
 			c.Add(pointer, "unclosed_field", "a placeholder opens with {{ but is not closed; use the form {{agent.name}}")
-		case GreetingPlaceholder(name) == nil:
-			c.Add(pointer, "unknown_field", "unknown placeholder %q; valid placeholders are %s", TruncateText(name), strings.Join(GreetingPlaceholderNames(), ", "))
+		case TemplatePlaceholder(name) == nil:
+			c.Add(pointer, "unknown_field", "unknown placeholder %q; valid placeholders are %s", TruncateText(name), strings.Join(TemplatePlaceholderNames(), ", "))
 		}
 		rest, more = after, found && whole
 	}
 }
 
-// GreetingPlaceholderNames returns the names of the template placeholders.
-func GreetingPlaceholderNames() []string {
+// TemplatePlaceholderNames returns the names of the template placeholders.
+func TemplatePlaceholderNames() []string {
 	var names []string
 	for _, f := range greetingPlaceholders {
 		names = append(names, f.name)

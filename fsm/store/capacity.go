@@ -61,9 +61,9 @@ func (c Capacity) WithoutAgent(agent AgentHandle) Capacity {
 	return c
 }
 
-// HasNoLimits reports whether no agent, team or inbox has a limit, which lets callers skip all
+// HasNoCapacityLimits reports whether no agent, team or inbox has a limit, which lets callers skip all
 // capacity checks.
-func (s *State) HasNoLimits() bool {
+func (s *State) HasNoCapacityLimits() bool {
 	return s.Agents.limited.Len() == 0 && s.Teams.Limited.Len() == 0 && s.Inboxes.Limited.Len() == 0
 }
 
@@ -94,7 +94,7 @@ func (s *State) CapacityLimit(at LoadKey) uint32 {
 // IsLimitReached reports whether the load under the key has reached its limit.
 func (s *State) IsLimitReached(at LoadKey) bool {
 	limit := s.CapacityLimit(at)
-	return limit > 0 && s.LoadOf(at) >= limit
+	return limit > 0 && s.OpenConversationLoad(at) >= limit
 }
 
 // isAtCapacity reports whether the agent has reached their own limit or the team's, and the team's
@@ -216,9 +216,9 @@ func (s loadCounters) StopRecording() {
 	s.Changes.recording, s.Changes.List = false, s.Changes.List[:0]
 }
 
-// LoadOf returns the agent's open conversations in the share's inbox or team, or overall if it
+// OpenConversationLoad returns the agent's open conversations in the share's inbox or team, or overall if it
 // has neither.
-func (s *State) LoadOf(at LoadKey) uint32 {
+func (s *State) OpenConversationLoad(at LoadKey) uint32 {
 	switch {
 	case at.Inbox != 0:
 		return s.Conversations.LoadCounters.inbox.Count(at.InboxKey())

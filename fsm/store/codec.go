@@ -79,5 +79,5 @@ func Decode(data []byte, v any) error {
 	return err
 }
 
-// SameRow reports whether two rows are deeply equal, by comparing their encodings.
-func SameRow[V any](a, b V) bool { return bytes.Equal(Encode(a), Encode(b)) }
+// IsSameRow reports whether two rows are deeply equal, by comparing their encodings.
+func IsSameRow[V any](a, b V) bool { return bytes.Equal(Encode(a), Encode(b)) }

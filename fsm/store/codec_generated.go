@@ -1831,7 +1831,7 @@ func readAttribute(r *CodeReader, v *Attribute) {
 	}
 }
 
-func writeReplyTarget(w *CodeWriter, v *ReplyTarget) {
+func writeReplyTarget(w *CodeWriter, v *ReplyDestination) {
 	at, fields := w.Begin(), 0
 	if v.Team != 0 {
 		fields++
@@ -1846,7 +1846,7 @@ func writeReplyTarget(w *CodeWriter, v *ReplyTarget) {
 	w.End(at, fields)
 }
 
-func readReplyTarget(r *CodeReader, v *ReplyTarget) {
+func readReplyTarget(r *CodeReader, v *ReplyDestination) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:

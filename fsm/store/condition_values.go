@@ -14,7 +14,7 @@ func (f *ConditionContext) fieldValue(field fieldNumber, name, of string) FieldV
 	case field < contactAddressField:
 		return f.contactField(field, name)
 	case field < conversationInbox:
-		return f.companyField(field)
+		return f.contactAddressOrAccountField(field)
 	case field < teamEligible:
 		return f.conversationField(field, name)
 	case field < agentStatus:
@@ -60,8 +60,8 @@ func (f *ConditionContext) contactField(field fieldNumber, name string) (found F
 	return found
 }
 
-// companyField returns a field that follows from the contact's addresses or company field.
-func (f *ConditionContext) companyField(field fieldNumber) (found FieldValue) {
+// contactAddressOrAccountField returns a field that follows from the contact's addresses or company field.
+func (f *ConditionContext) contactAddressOrAccountField(field fieldNumber) (found FieldValue) {
 	c := f.Contact
 	found.exists = c.Handle != 0
 	switch field {

@@ -57,7 +57,7 @@ type Contacts struct {
 	Merged             Index[MergedContactKey, Contact]
 	Ended              Index[ContactHandle, Contact] // merged or erased
 
-	colleagues Index[colleagueKey, Contact] // see account_colleagues.go
+	colleagues Index[companyContactKey, Contact] // see account_colleagues.go
 }
 
 // A MergedContactKey is a key in the index of merged contacts by surviving contact.
@@ -99,7 +99,7 @@ func (t Contacts) Put(row Contact) {
 	t.Ended.reindex(old, &row)
 	t.reindexProperties(old, &row)
 	t.reindexAddresses(old, &row)
-	reindexAll(t.colleagues, old.colleagueKeys(), row.colleagueKeys())
+	reindexAll(t.colleagues, old.companyContactKeys(), row.companyContactKeys())
 	if old == nil {
 		packOldRows(t.NamedTable, row.Handle, func(*Contact) bool { return true })
 	}
@@ -116,9 +116,9 @@ func (t ContactTraits) equal(other ContactTraits) bool {
 		t.Language == other.Language && t.Region == other.Region && t.Blocked == other.Blocked
 }
 
-// MergeSurvivor follows merges from row to the surviving contact. It stops after 16, so the result
+// SurvivingContact follows merges from row to the surviving contact. It stops after 16, so the result
 // may itself have been merged.
-func (s *State) MergeSurvivor(row Contact) Contact {
+func (s *State) SurvivingContact(row Contact) Contact {
 	const enough = 16
 	for range enough {
 		next, ok := s.Contacts.Get(row.MergedInto)
@@ -134,7 +134,7 @@ func (s *State) MergeSurvivor(row Contact) Contact {
 // contact.
 func (s *State) ContactOf(c Conversation) Contact {
 	row, _ := s.Contacts.Get(c.Contact)
-	return s.MergeSurvivor(row)
+	return s.SurvivingContact(row)
 }
 
 // MergedWith returns c with the data of from added. owner is c's owner, or 0 if there is none or the
@@ -163,8 +163,8 @@ func (c Contact) MergedWith(from Contact, owner AgentHandle) Contact {
 // therefore needs no slot.
 func (c *Conversation) ClosesOnAssignment() bool { return c.Lead && !c.KeepOpen }
 
-// DelaysLead reports whether r is a form's own run, which may still open the form's lead.
-func (r RuleRun) DelaysLead() bool { return r.FormInbox != 0 && r.Contact != 0 }
+// MayStillOpenLead reports whether r is a form's own run, which may still open the form's lead.
+func (r RuleRun) MayStillOpenLead() bool { return r.FormInbox != 0 && r.Contact != 0 }
 
 // A SetOwnerPolicy determines whether a conversation's assignee becomes the contact's owner.
 type SetOwnerPolicy uint8

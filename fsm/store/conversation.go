@@ -26,7 +26,7 @@ type Conversation struct {
 	Revision      uint64             `cbor:"14,keyasint"`           // Seq of the last change
 	Tags          []string           `cbor:"15,keyasint,omitempty"` // sorted
 	Requires      Requirement        `cbor:"16,keyasint,omitzero"`
-	RepliesTo     ReplyTarget        `cbor:"17,keyasint,omitzero"` // if outbound: where the reply is routed
+	RepliesTo     ReplyDestination   `cbor:"17,keyasint,omitzero"` // if outbound: where the reply is routed
 	Messages      MessageStats       `cbor:"18,keyasint,omitzero"`
 	UntilMs       int64              `cbor:"19,keyasint,omitempty"`           // if snoozed: when it wakes
 	Lead          bool               `cbor:"20,keyasint,omitempty"`           // a request for an owner of the contact; has no messages
@@ -98,9 +98,9 @@ type Assignment struct {
 // offered.
 func (a Assignment) IsQueued() bool { return a.State == StateWaiting || a.State == StateOffered }
 
-// A ReplyTarget is where the reply to an outbound conversation goes: a team or an inbox,
+// A ReplyDestination is where the reply to an outbound conversation goes: a team or an inbox,
 // never both.
-type ReplyTarget struct {
+type ReplyDestination struct {
 	Team  TeamHandle  `cbor:"1,keyasint,omitempty"`
 	Inbox InboxHandle `cbor:"2,keyasint,omitempty"`
 }

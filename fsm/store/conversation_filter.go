@@ -5,19 +5,19 @@ import (
 	"slices"
 )
 
-// AnyOf is a filter that matches any of its sorted values. A nil AnyOf matches everything, and
+// ValueSetFilter is a filter that matches any of its sorted values. A nil ValueSetFilter matches everything, and
 // an empty non-nil one matches nothing.
-type AnyOf[T cmp.Ordered] []T
+type ValueSetFilter[T cmp.Ordered] []T
 
-// OneOf returns a filter for the given values. With no values, it matches nothing.
-func OneOf[T cmp.Ordered](values ...T) AnyOf[T] {
-	list := append(make(AnyOf[T], 0, len(values)), values...)
+// NewValueSetFilter returns a filter for the given values. With no values, it matches nothing.
+func NewValueSetFilter[T cmp.Ordered](values ...T) ValueSetFilter[T] {
+	list := append(make(ValueSetFilter[T], 0, len(values)), values...)
 	slices.Sort(list)
 	return slices.Compact(list)
 }
 
 // Has reports whether v matches.
-func (a AnyOf[T]) Has(v T) bool {
+func (a ValueSetFilter[T]) Has(v T) bool {
 	if a == nil {
 		return true
 	}
@@ -26,38 +26,38 @@ func (a AnyOf[T]) Has(v T) bool {
 }
 
 // Intersect returns the intersection of two filters.
-func (a AnyOf[T]) Intersect(b AnyOf[T]) AnyOf[T] {
+func (a ValueSetFilter[T]) Intersect(b ValueSetFilter[T]) ValueSetFilter[T] {
 	switch {
 	case a == nil:
 		return b
 	case b == nil:
 		return a
 	}
-	return slices.DeleteFunc(append(make(AnyOf[T], 0, len(a)), a...), func(v T) bool { return !b.Has(v) })
+	return slices.DeleteFunc(append(make(ValueSetFilter[T], 0, len(a)), a...), func(v T) bool { return !b.Has(v) })
 }
 
 // A ConversationFilter is a conversation filter. All its fields must match, and the zero ConversationFilter matches
 // everything.
 type ConversationFilter struct {
-	Assignee AnyOf[AgentHandle] // 0: unassigned
-	Team     AnyOf[TeamHandle]
-	Inbox    AnyOf[InboxHandle]   // 0: no inbox, as for a lead
-	Contact  AnyOf[ContactHandle] // also used to filter by followed contacts
-	Owner    AnyOf[AgentHandle]   // the contact's owner; 0: none
-	Status   AnyOf[ConversationStatus]
-	State    AnyOf[AssignmentState]
-	Tags     []AnyOf[string] // each element must match one of the tags
-	Priority AnyOf[uint8]
+	Assignee ValueSetFilter[AgentHandle] // 0: unassigned
+	Team     ValueSetFilter[TeamHandle]
+	Inbox    ValueSetFilter[InboxHandle]   // 0: no inbox, as for a lead
+	Contact  ValueSetFilter[ContactHandle] // also used to filter by followed contacts
+	Owner    ValueSetFilter[AgentHandle]   // the contact's owner; 0: none
+	Status   ValueSetFilter[ConversationStatus]
+	State    ValueSetFilter[AssignmentState]
+	Tags     []ValueSetFilter[string] // each element must match one of the tags
+	Priority ValueSetFilter[uint8]
 	FlagFilter
 }
 
 // FlagFilter holds the flag and time filters of a ConversationFilter.
 type FlagFilter struct {
-	Unread   AnyOf[uint8]         // 1: has unread messages
-	Outbound AnyOf[uint8]         // 1: started by the company
-	Lead     AnyOf[uint8]         // 1: a lead, which has no messages
-	Deadline AnyOf[DeadlineState] // has no index
-	Replied  AnyOf[uint8]         // 1: a customer's message has been answered; has no index
+	Unread   ValueSetFilter[uint8]         // 1: has unread messages
+	Outbound ValueSetFilter[uint8]         // 1: started by the company
+	Lead     ValueSetFilter[uint8]         // 1: a lead, which has no messages
+	Deadline ValueSetFilter[DeadlineState] // has no index
+	Replied  ValueSetFilter[uint8]         // 1: a customer's message has been answered; has no index
 
 	ReturnedFromMs int64 // the earliest Talk.ReturnedMs; has no index
 

@@ -171,7 +171,7 @@ func (x *ConversationIterator) canUseIndex() bool {
 }
 
 // assigneePostings returns the posting lists of the agents' conversations. Agent 0 means unassigned.
-func (x *ConversationIterator) assigneePostings(agents AnyOf[AgentHandle]) []postingList {
+func (x *ConversationIterator) assigneePostings(agents ValueSetFilter[AgentHandle]) []postingList {
 	var lists []postingList
 	if agents.Has(0) {
 		agents = agents[1:]
@@ -224,11 +224,11 @@ func (x *ConversationIterator) contactFilterPostings() (lists []postingList, few
 
 // filteredContacts returns the contacts that the filter names, or those of the owners that it names. few
 // is false if there is no such filter or there are more than MaxMergedContacts.
-func (x *ConversationIterator) filteredContacts() (list AnyOf[ContactHandle], few bool) {
+func (x *ConversationIterator) filteredContacts() (list ValueSetFilter[ContactHandle], few bool) {
 	w := &x.where
 	list = w.Contact
 	if w.Owner != nil && !w.Owner.Has(0) && (list == nil || len(list) > MaxMergedContacts) {
-		list = AnyOf[ContactHandle]{}
+		list = ValueSetFilter[ContactHandle]{}
 		for _, owner := range w.Owner {
 			for key := range x.state.Contacts.Owners.From(OwnerKey{Owner: owner}) {
 				if key.Owner != owner || len(list) > MaxMergedContacts {

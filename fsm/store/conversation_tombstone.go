@@ -69,8 +69,8 @@ type RetentionProgress struct {
 	Left   uint64             `cbor:"4,keyasint,omitempty" since:"5"` // conversations deleted since the cluster was created
 }
 
-// ConversationRetentionDue returns the conversation retention deadline for NextDue.
-func (s *State) ConversationRetentionDue() (ms int64, ok bool) {
+// NextConversationRetentionRun returns the conversation retention deadline for NextDueTime.
+func (s *State) NextConversationRetentionRun() (ms int64, ok bool) {
 	r := s.Settings.Retention
 	return s.RetentionProgress.NextMs, r.ClosedDays != 0 && !r.Archived
 }

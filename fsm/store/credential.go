@@ -60,15 +60,17 @@ func (t Credentials) Put(row Credential) { t.Links.reindex(t.set(row.Agent, &row
 // Delete removes a row and its index entries.
 func (t Credentials) Delete(agent AgentHandle) { t.Links.reindex(t.Remove(agent), nil) }
 
-// KnowsOrigin reports whether the agent has signed in from place before.
-func (c Credential) KnowsOrigin(place SignInKey) bool { return slices.Contains(c.KnownOrigins, place) }
+// HasSignedInFrom reports whether the agent has signed in from place before.
+func (c Credential) HasSignedInFrom(origin SignInKey) bool {
+	return slices.Contains(c.KnownOrigins, origin)
+}
 
 // WithSignInFrom returns c with a sign-in from place recorded.
-func (c Credential) WithSignInFrom(place SignInKey) Credential {
-	if place == 0 || c.KnowsOrigin(place) {
+func (c Credential) WithSignInFrom(origin SignInKey) Credential {
+	if origin == 0 || c.HasSignedInFrom(origin) {
 		return c
 	}
-	c.KnownOrigins = append(slices.Clone(c.KnownOrigins), place)
+	c.KnownOrigins = append(slices.Clone(c.KnownOrigins), origin)
 	c.KnownOrigins = c.KnownOrigins[max(0, len(c.KnownOrigins)-MaxKnownOrigins):]
 	return c
 }

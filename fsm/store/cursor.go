@@ -65,8 +65,8 @@ func (t Cursors) OfTeam(team TeamHandle) iter.Seq[Cursor] {
 	}
 }
 
-// PutAdvanced stores a cursor that has just advanced, and enforces MaxRestrictions.
-func (t Cursors) PutAdvanced(row Cursor) {
+// PutAfterTurn stores a cursor that has just advanced, and enforces MaxRestrictions.
+func (t Cursors) PutAfterTurn(row Cursor) {
 	if row.Restriction != "" && t.Find(row.tableKey()) == nil {
 		t.evictIfFull(row.Team, row.Inbox)
 	}
@@ -129,8 +129,8 @@ func FindBalance(balances []Balance, agent AgentHandle) (at int, found bool) {
 	return at, at < len(balances) && balances[at].Agent == agent
 }
 
-// HasRoom reports whether a new restricted cursor can be stored beside the existing ones.
-func (t Cursors) HasRoom(row Cursor) bool {
+// HasRoomForRestrictedCursor reports whether a new restricted cursor can be stored beside the existing ones.
+func (t Cursors) HasRoomForRestrictedCursor(row Cursor) bool {
 	n := 0
 	for other := range t.From(CursorKey{Team: row.Team, Inbox: row.Inbox}) {
 		if other.Team != row.Team || other.Inbox != row.Inbox || n == MaxOwnRings {

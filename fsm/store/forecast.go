@@ -18,11 +18,11 @@ func (s *State) ForecastTurns(team Team, inbox InboxHandle, n int) []AgentHandle
 	}
 	cursor := s.CursorAt(at)
 	skips := map[uint32]uint32{} // the skips still to come
-	for agent := range s.Members.skippingIn(team.Handle) {
+	for agent := range s.Members.withPlannedSkips(team.Handle) {
 		m, _ := s.Members.Lookup(team.Handle, agent)
 		skips[uint32(agent)] = m.PendingSkips()
 	}
-	list := s.firstByCredit(team, cursor, n, skips)
+	list := s.membersFirstByCredit(team, cursor, n, skips)
 
 	load := map[uint32]uint32{}                    // predicted assignments so far
 	evens := team.Rotation.Strategy == FewestGiven // counts skipped turns, but not credits
@@ -72,8 +72,8 @@ func (s *State) ForecastTurns(team Team, inbox InboxHandle, n int) []AgentHandle
 	return list
 }
 
-// firstByCredit returns up to n members who go first because they have a credit.
-func (s *State) firstByCredit(team Team, cursor Cursor, n int, skips map[uint32]uint32) (list []AgentHandle) {
+// membersFirstByCredit returns up to n members who go first because they have a credit.
+func (s *State) membersFirstByCredit(team Team, cursor Cursor, n int, skips map[uint32]uint32) (list []AgentHandle) {
 	for credit := range s.Credits.UnspentOfTeam(team.Handle) {
 		m, seated := s.Members.Lookup(team.Handle, credit.Agent)
 		if len(list) == n || !seated || m.Verdict != rotation.Eligible || credit.ExpiresMs < s.NowMs || !credit.AppliesTo(cursor) {

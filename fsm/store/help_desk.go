@@ -61,10 +61,10 @@ func (d HelpDesk) AgentByID(id string) (DeskAgent, bool) {
 	return DeskAgent{}, false
 }
 
-// CounterpartOf returns the help desk account of an agent.
-func (d HelpDesk) CounterpartOf(agent Agent) (DeskAgent, bool) {
+// AccountOfAgent returns the help desk account of an agent.
+func (d HelpDesk) AccountOfAgent(agent Agent) (DeskAgent, bool) {
 	for _, a := range d.Agents {
-		if a.Email != "" && SameEmail(a.Email, agent.Email) {
+		if a.Email != "" && IsSameEmail(a.Email, agent.Email) {
 			return a, true
 		}
 	}
@@ -82,9 +82,9 @@ type DeskImport struct {
 	Stopped    bool   `cbor:"6,keyasint,omitempty"` // stopped early
 	Page       string `cbor:"7,keyasint,omitempty"` // the help desk's page token; "": the first page
 
-	Counts ImportCounts `cbor:"8,keyasint,omitzero"`
-	Shares []DeskShare  `cbor:"9,keyasint,omitempty"`  // sorted by agent; copy on write
-	Detail string       `cbor:"10,keyasint,omitempty"` // why the last conversation was rejected, or why the import stopped
+	Counts ImportCounts                 `cbor:"8,keyasint,omitzero"`
+	Shares []DeskAgentConversationCount `cbor:"9,keyasint,omitempty"`  // sorted by agent; copy on write
+	Detail string                       `cbor:"10,keyasint,omitempty"` // why the last conversation was rejected, or why the import stopped
 
 	NewAgents []string `cbor:"155,keyasint,omitempty" since:"8"` // see ImportDesk
 }
@@ -124,8 +124,8 @@ func (c ImportCounts) Plus(more ImportCounts) ImportCounts {
 	return ImportCounts{c.Opened + more.Opened, c.Given + more.Given, c.Kept + more.Kept, c.Left + more.Left, c.Refused + more.Refused}
 }
 
-// A DeskShare is how many conversations an agent has at a help desk.
-type DeskShare struct {
+// A DeskAgentConversationCount is how many conversations an agent has at a help desk.
+type DeskAgentConversationCount struct {
 	Agent string `json:"agent" cbor:"1,keyasint"` // id at the help desk; "": unassigned
 	// The number of the agent's conversations.
 	Conversations uint32 `json:"conversations" cbor:"2,keyasint"`

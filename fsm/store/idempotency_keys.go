@@ -52,12 +52,12 @@ func (t IdempotencyKeys) Get(hash KeyHash) (IdempotencyRow, bool) {
 func (t IdempotencyKeys) Put(row IdempotencyRow) {
 	t.Delete(row.Hash)
 	if !t.Log.add(&row) {
-		t.PutOutsideLog(row)
+		t.PutOutsideKeyLog(row)
 	}
 }
 
-// PutOutsideLog stores a row outside the key log.
-func (t IdempotencyKeys) PutOutsideLog(row IdempotencyRow) {
+// PutOutsideKeyLog stores a row outside the key log.
+func (t IdempotencyKeys) PutOutsideKeyLog(row IdempotencyRow) {
 	t.Expiry.reindex(t.others.set(row.Hash, &row), &row)
 }
 
@@ -86,7 +86,7 @@ func (t IdempotencyKeys) SnapshotRows() iter.Seq[any] {
 	return func(yield func(any) bool) {
 		row, more := new(IdempotencyRow), true
 		other := nextRow[NumberKey](t.others, KeyHash{})
-		t.Log.scan(func(slot *keySlot) bool {
+		t.Log.scan(func(slot *idempotencyKeySlot) bool {
 			if other != nil && bytes.Compare(other.Hash[:], slot.hash[:]) < 0 {
 				other, more = t.yieldOthersBetween(other.Hash, &slot.hash, yield)
 			}
@@ -146,7 +146,7 @@ func (in *snapshotReader) readKeys(s *State) {
 		if slot, fits := slotFromRow(&row); fits && row.ExpiresMs >= fromMs && row.ExpiresMs-fromMs <= math.MaxUint32 {
 			t.Log.push(slot)
 		} else {
-			t.PutOutsideLog(row)
+			t.PutOutsideKeyLog(row)
 		}
 	})
 	in.runAsync(func() { t.Log.sortAndIndexKeys(fromMs) })

@@ -15,34 +15,34 @@ import (
 // Invariants: expiry times never decrease from one slot to the next; a slot is live only while
 // the index refers to it; the oldest slot is live.
 type idempotencyKeyLog struct {
-	Full []*keyChunk
-	tail []keySlot // clipped in a clone, so that an append copies it
+	Full []*idempotencyKeyChunk
+	tail []idempotencyKeySlot // clipped in a clone, so that an append copies it
 
 	// Slots are numbered consecutively, and the numbers wrap around. base is the number of the
 	// first slot of the oldest chunk, and skip counts the deleted slots at the front of that chunk.
 	Base uint32
 	Skip int
 
-	index slotIndex
+	index keySlotIndex
 }
 
-// A slotIndex is a *btree.Map. State names no generic struct; see Index.
-type slotIndex interface {
+// A keySlotIndex is a *btree.Map. State names no generic struct; see Index.
+type keySlotIndex interface {
 	Len() int
-	Get(r slotRef) (_ struct{}, ok bool)
-	Next(from slotRef) (slotRef, struct{}, bool)
-	Ascend(from slotRef, bounded bool, each func(slotRef, struct{}) bool)
-	Set(r slotRef, _ struct{}) (_ struct{}, replaced bool)
-	Delete(r slotRef) (_ struct{}, removed bool)
+	Get(r keySlotRef) (_ struct{}, ok bool)
+	Next(from keySlotRef) (keySlotRef, struct{}, bool)
+	Ascend(from keySlotRef, bounded bool, each func(keySlotRef, struct{}) bool)
+	Set(r keySlotRef, _ struct{}) (_ struct{}, replaced bool)
+	Delete(r keySlotRef) (_ struct{}, removed bool)
 }
 
 // ChunkSlots is the number of slots in one chunk of a idempotencyKeyLog.
 const ChunkSlots = 1024
 
-type keyChunk [ChunkSlots]keySlot
+type idempotencyKeyChunk [ChunkSlots]idempotencyKeySlot
 
-// A keySlot is a IdempotencyRow without the parts that need pointers. It fills one cache line.
-type keySlot struct {
+// An idempotencyKeySlot is a IdempotencyRow without the parts that need pointers. It fills one cache line.
+type idempotencyKeySlot struct {
 	hash, request      KeyHash
 	ExpiresMs          int64
 	warnings           Warnings
@@ -62,39 +62,39 @@ func toUint40(n uint64) uint40 {
 func (n uint40) value() uint64 { return uint64(binary.LittleEndian.Uint32(n[:])) | uint64(n[4])<<32 }
 
 // slotFromRow converts a row, and reports whether a slot can hold all of it.
-func slotFromRow(k *IdempotencyRow) (keySlot, bool) {
-	slot := keySlot{k.Hash, k.Request, k.ExpiresMs, k.Warnings, 0, toUint40(k.Seq), toUint40(k.Index), toUint40(k.Subject.Handle), k.Subject.Kind, k.Created}
+func slotFromRow(k *IdempotencyRow) (idempotencyKeySlot, bool) {
+	slot := idempotencyKeySlot{k.Hash, k.Request, k.ExpiresMs, k.Warnings, 0, toUint40(k.Seq), toUint40(k.Index), toUint40(k.Subject.Handle), k.Subject.Kind, k.Created}
 	if !k.Decision.IsZero() {
 		slot.decision = uint16(k.Decision.N + 1)
 	}
 	return slot, k.Rejection == nil && len(k.Each) == 0 && (k.Seq|k.Index|k.Subject.Handle)>>40 == 0 && slot.decisionID() == k.Decision
 }
 
-func (s *keySlot) decisionID() RecordID {
+func (s *idempotencyKeySlot) decisionID() RecordID {
 	if s.decision == 0 {
 		return RecordID{}
 	}
 	return RecordID{s.index.value(), uint32(s.decision - 1)}
 }
 
-func (s *keySlot) Row() IdempotencyRow {
+func (s *idempotencyKeySlot) Row() IdempotencyRow {
 	return IdempotencyRow{Hash: s.hash, Request: s.request, ExpiresMs: s.ExpiresMs, Created: s.created, Subject: ResourceRef{s.kind, s.handle.value()},
 		Decision: s.decisionID(), Seq: s.seq.value(), Index: s.index.value(), Warnings: s.warnings}
 }
 
-// A slotRef is an index entry: the first 32 bits of a key's hash, then the number of its slot.
-type slotRef uint64
+// A keySlotRef is an index entry: the first 32 bits of a key's hash, then the number of its slot.
+type keySlotRef uint64
 
-func newSlotRef(hash KeyHash, number uint32) slotRef {
-	return slotRef(packPair(binary.BigEndian.Uint32(hash[:]), number))
+func newSlotRef(hash KeyHash, number uint32) keySlotRef {
+	return keySlotRef(packPair(binary.BigEndian.Uint32(hash[:]), number))
 }
 
-func (r slotRef) prefix() uint32 { return highHalf[uint32](uint64(r)) }
+func (r keySlotRef) prefix() uint32 { return highHalf[uint32](uint64(r)) }
 
-var slotRefOrder = &btree.Order[slotRef]{Find: findSlotRef, Less: func(a, b slotRef) bool { return a < b }}
+var slotRefOrder = &btree.Order[keySlotRef]{Find: findSlotRef, Less: func(a, b keySlotRef) bool { return a < b }}
 
 // findSlotRef counts the smaller keys, for the reason given at searchNumberKeys.
-func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
+func findSlotRef(keys []keySlotRef, key keySlotRef) (at int, found bool) {
 	for _, other := range keys {
 		if other < key {
 			at++
@@ -104,26 +104,28 @@ func findSlotRef(keys []slotRef, key slotRef) (at int, found bool) {
 }
 
 func newIdempotencyKeyLog() *idempotencyKeyLog {
-	return &idempotencyKeyLog{index: new(btree.NewMap[slotRef, struct{}](slotRefOrder, nil))}
+	return &idempotencyKeyLog{index: new(btree.NewMap[keySlotRef, struct{}](slotRefOrder, nil))}
 }
 
 func (l *idempotencyKeyLog) clone() *idempotencyKeyLog {
-	index := l.index.(*btree.Map[slotRef, struct{}]).Copy()
+	index := l.index.(*btree.Map[keySlotRef, struct{}]).Copy()
 	return &idempotencyKeyLog{slices.Clip(l.Full), slices.Clip(l.tail), l.Base, l.Skip, &index}
 }
 
 // endOffset returns the offset after the newest slot. Offsets count from the start of the oldest chunk.
 func (l *idempotencyKeyLog) endOffset() int { return len(l.Full)*ChunkSlots + len(l.tail) }
 
-func (l *idempotencyKeyLog) slotAt(offset int) *keySlot {
+func (l *idempotencyKeyLog) slotAt(offset int) *idempotencyKeySlot {
 	if chunk := offset / ChunkSlots; chunk < len(l.Full) {
 		return &l.Full[chunk][offset%ChunkSlots]
 	}
 	return &l.tail[offset%ChunkSlots]
 }
 
-func (l *idempotencyKeyLog) slot(r slotRef) *keySlot { return l.slotAt(int(uint32(r) - l.Base)) }
-func (l *idempotencyKeyLog) RefAt(offset int) slotRef {
+func (l *idempotencyKeyLog) slot(r keySlotRef) *idempotencyKeySlot {
+	return l.slotAt(int(uint32(r) - l.Base))
+}
+func (l *idempotencyKeyLog) RefAt(offset int) keySlotRef {
 	return newSlotRef(l.slotAt(offset).hash, l.Base+uint32(offset))
 }
 
@@ -133,14 +135,14 @@ func (l *idempotencyKeyLog) FirstExpiringAfter(ms int64) int {
 }
 
 // Oldest returns the slot that expires first, or nil.
-func (l *idempotencyKeyLog) Oldest() *keySlot {
+func (l *idempotencyKeyLog) Oldest() *idempotencyKeySlot {
 	if l.index.Len() == 0 {
 		return nil
 	}
 	return l.slotAt(l.Skip)
 }
 
-func (l *idempotencyKeyLog) find(hash KeyHash) (slotRef, bool) {
+func (l *idempotencyKeyLog) find(hash KeyHash) (keySlotRef, bool) {
 	from := newSlotRef(hash, 0)
 	for r, _, ok := l.index.Next(from); ok && r.prefix() == from.prefix(); r, _, ok = l.index.Next(r + 1) {
 		if l.slot(r).hash == hash {
@@ -167,18 +169,18 @@ func (l *idempotencyKeyLog) add(row *IdempotencyRow) bool {
 
 // push appends a slot without indexing it. A new log grows gradually, because most states in dry
 // runs and tests hold only a few keys.
-func (l *idempotencyKeyLog) push(slot keySlot) {
+func (l *idempotencyKeyLog) push(slot idempotencyKeySlot) {
 	if len(l.tail) == ChunkSlots {
-		l.Full, l.tail = append(l.Full, (*keyChunk)(l.tail)), make([]keySlot, 0, ChunkSlots)
+		l.Full, l.tail = append(l.Full, (*idempotencyKeyChunk)(l.tail)), make([]idempotencyKeySlot, 0, ChunkSlots)
 	}
 	if len(l.tail) == cap(l.tail) {
-		l.tail = append(make([]keySlot, 0, min(max(2*len(l.tail), 16), ChunkSlots)), l.tail...)
+		l.tail = append(make([]idempotencyKeySlot, 0, min(max(2*len(l.tail), 16), ChunkSlots)), l.tail...)
 	}
 	l.tail = append(l.tail, slot)
 }
 
 // Remove deletes a key, and frees the chunks that precede the oldest live slot.
-func (l *idempotencyKeyLog) Remove(r slotRef) {
+func (l *idempotencyKeyLog) Remove(r keySlotRef) {
 	l.index.Delete(r)
 	for l.Skip < l.endOffset() {
 		if _, live := l.index.Get(l.RefAt(l.Skip)); live {
@@ -193,10 +195,10 @@ func (l *idempotencyKeyLog) Remove(r slotRef) {
 }
 
 // scan calls each for every key in hash order, until each returns false.
-func (l *idempotencyKeyLog) scan(each func(*keySlot) bool) {
+func (l *idempotencyKeyLog) scan(each func(*idempotencyKeySlot) bool) {
 	// Slots are read in batches, so that the CPU can wait for their cache lines in parallel.
 	const batch = 64
-	refs, slots := make([]slotRef, 0, batch), make([]keySlot, 0, batch)
+	refs, slots := make([]keySlotRef, 0, batch), make([]idempotencyKeySlot, 0, batch)
 	more := true
 	flush := func() {
 		slots = slots[:0]
@@ -213,7 +215,7 @@ func (l *idempotencyKeyLog) scan(each func(*keySlot) bool) {
 			more = each(&slots[i])
 		}
 	}
-	l.index.Ascend(0, false, func(r slotRef, _ struct{}) bool {
+	l.index.Ascend(0, false, func(r keySlotRef, _ struct{}) bool {
 		if len(refs) >= batch && r.prefix() != refs[len(refs)-1].prefix() {
 			flush()
 		}

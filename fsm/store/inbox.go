@@ -231,9 +231,9 @@ func (p *InboxPeople) Roster(list InboxList) *Roster {
 
 // Equal reports whether both values are the same.
 func (i Inbox) Equal(other Inbox) bool {
-	return SameRow(i.SameCompany, other.SameCompany) && i.People.Equal(other.People) && i.Capacity.Equal(other.Capacity) && i.Handle == other.Handle && i.Name == other.Name && i.Channel == other.Channel && i.Mode == other.Mode &&
+	return IsSameRow(i.SameCompany, other.SameCompany) && i.People.Equal(other.People) && i.Capacity.Equal(other.Capacity) && i.Handle == other.Handle && i.Name == other.Name && i.Channel == other.Channel && i.Mode == other.Mode &&
 		i.Team == other.Team && i.Rules == other.Rules && i.Removed == other.Removed && i.PhoneRegion == other.PhoneRegion &&
-		i.ServiceLevel.Percent == other.ServiceLevel.Percent && i.ServiceLevel.SameDeadlines(other.ServiceLevel)
+		i.ServiceLevel.Percent == other.ServiceLevel.Percent && i.ServiceLevel.HasSameDeadlines(other.ServiceLevel)
 }
 
 // RejectUnknownReference returns the rejection for a reference to a resource that does not exist.

@@ -109,8 +109,8 @@ func (c Job) NextContactConversation(s *State) (Conversation, bool) {
 	return s.Conversations.Get(key.Handle)
 }
 
-// ReplyTimeout is the wait that triggers the live rule, or 0 if no wait does.
-func (r Rule) ReplyTimeout() uint32 {
+// NoReplyTimeout is the wait that triggers the live rule, or 0 if no wait does.
+func (r Rule) NoReplyTimeout() uint32 {
 	if r.Removed || r.State != RulePublished || r.Live == nil || !slices.Contains(WaitTriggers, r.Live.On.On) {
 		return 0
 	}

@@ -94,15 +94,15 @@ var (
 			return QueueKey{highHalf[TeamHandle](n.a), lowHalf[uint8](n.a), n.b, ConversationHandle(n.c)}
 		})
 	lineKeys = newTextPacking(
-		func(s LineKey) TextKey {
+		func(s QueueLineKey) TextKey {
 			text := binary.BigEndian.AppendUint32(make([]byte, 0, 64), uint32(s.desk))
 			text = append(appendText(text, s.requires), s.urgency)
 			text = binary.BigEndian.AppendUint64(text, s.seq)
 			return TextKey{packPair(uint32(s.Team), uint32(s.Inbox)), string(text), uint64(s.Handle)}
 		},
-		func(t TextKey) LineKey {
+		func(t TextKey) QueueLineKey {
 			requires, rest := cutText(t.text[4:])
-			return LineKey{
+			return QueueLineKey{
 				QueueLine{lowHalf[InboxHandle](t.head), InboxHandle(unpackUint32(t.text)), requires},
 				QueueKey{highHalf[TeamHandle](t.head), rest[0], unpackUint64(rest[1:]), ConversationHandle(t.tail)},
 			}

@@ -176,7 +176,7 @@ var accountOrders = []keyOrder{
 	indexKeyOrder(companyInboxKeys, func(a, b CompanyInboxKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox))
 	}),
-	indexKeyOrder(colleagueKeys, func(a, b colleagueKey) int {
+	indexKeyOrder(colleagueKeys, func(a, b companyContactKey) int {
 		return cmp.Or(cmp.Compare(a.companyHash, b.companyHash), cmp.Compare(a.owner, b.owner), cmp.Compare(a.ownedSeq, b.ownedSeq), cmp.Compare(a.contact, b.contact))
 	}),
 }
@@ -240,7 +240,7 @@ var conversationOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Handle, b.Handle))
 	}),
 	indexKeyOrder(queueKeys, compareQueueKeys),
-	builtIndexKeyOrder(func() Index[LineHead, Conversation] { return newQueueIndexes().heads }, func(a, b LineHead) int { return compareQueueKeys(a.QueueKey, b.QueueKey) }),
+	builtIndexKeyOrder(func() Index[QueueLineHead, Conversation] { return newQueueIndexes().heads }, func(a, b QueueLineHead) int { return compareQueueKeys(a.QueueKey, b.QueueKey) }),
 	indexKeyOrder(companyKeys, func(a, b companyKey) int {
 		return cmp.Or(cmp.Compare(a.companyHash, b.companyHash), cmp.Compare(a.handle, b.handle))
 	}),
@@ -249,7 +249,7 @@ var conversationOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Class.Team, b.Class.Team), cmp.Compare(a.Class.Inbox, b.Class.Inbox),
 			cmp.Compare(a.Class.Cause, b.Class.Cause), compareQueueKeys(a.Place, b.Place))
 	}),
-	indexKeyOrder(lineKeys, func(a, b LineKey) int {
+	indexKeyOrder(lineKeys, func(a, b QueueLineKey) int {
 		return cmp.Or(cmp.Compare(a.Team, b.Team), cmp.Compare(a.Inbox, b.Inbox), cmp.Compare(a.desk, b.desk),
 			strings.Compare(a.requires, b.requires), compareQueueKeys(a.QueueKey, b.QueueKey))
 	}),
@@ -352,14 +352,14 @@ var innerOrders = []keyOrder{
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.handle, b.handle), cmp.Compare(a.revision, b.revision))
 	}),
 	tableKeyOrder(hashKeys.keyPacking, func(a, b KeyHash) int { return bytes.Compare(a[:], b[:]) }),
-	newKeyOrder(func(refs []slotRef) (listed []slotRef) {
+	newKeyOrder(func(refs []keySlotRef) (listed []keySlotRef) {
 		l := newIdempotencyKeyLog()
 		for _, r := range refs {
 			l.index.Set(r, struct{}{})
 		}
-		l.index.Ascend(0, false, func(r slotRef, _ struct{}) bool { listed = append(listed, r); return true })
+		l.index.Ascend(0, false, func(r keySlotRef, _ struct{}) bool { listed = append(listed, r); return true })
 		return listed
-	}, cmp.Compare[slotRef]),
+	}, cmp.Compare[keySlotRef]),
 	indexKeyOrder(expiryKeys, func(a, b KeyExpiry) int { return cmp.Or(cmp.Compare(a.Ms, b.Ms), bytes.Compare(a.Hash[:], b.Hash[:])) }),
 	tableKeyOrder(timerKeys, func(a, b Timer) int {
 		return cmp.Or(cmp.Compare(a.DueMs, b.DueMs), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Team, b.Team), cmp.Compare(a.Agent, b.Agent), cmp.Compare(a.Ref, b.Ref))

@@ -183,8 +183,8 @@ func (t Members) DrainingIn(team TeamHandle) iter.Seq[AgentHandle] {
 	}
 }
 
-// skippingIn yields the team's members who skip their next turn.
-func (t Members) skippingIn(team TeamHandle) iter.Seq[AgentHandle] {
+// withPlannedSkips yields the team's members who skip their next turn.
+func (t Members) withPlannedSkips(team TeamHandle) iter.Seq[AgentHandle] {
 	return func(yield func(AgentHandle) bool) {
 		for key := range t.Skipping.From(MemberKey{Team: team}) {
 			if key.Team != team || !yield(key.agent) {
@@ -291,7 +291,7 @@ func (s *State) MemberVerdict(team Team, agent Agent, m Member, override PolicyO
 		return rotation.Settling
 	case s.HasOpenOffer(m.Agent):
 		return rotation.Offered
-	case s.isAtCapacity(team, m.Agent), override.FewerThan > 0 && s.LoadOf(LoadKey{Agent: m.Agent}) >= override.FewerThan:
+	case s.isAtCapacity(team, m.Agent), override.FewerThan > 0 && s.OpenConversationLoad(LoadKey{Agent: m.Agent}) >= override.FewerThan:
 		return rotation.AtCapacity
 	case m.HasReachedRateLimit(s, team):
 		return rotation.RateLimited

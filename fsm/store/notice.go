@@ -103,15 +103,15 @@ func (c NotificationChannels) Names() []string {
 
 // ChannelsFor returns the channels on which an agent wants notices of a kind.
 func (a Agent) ChannelsFor(kind NoticeKind) NotificationChannels {
-	chosen := NotificationChannels(a.OptedIn>>OptInShift(kind)<<ChannelsWidth) & optInChannels
-	return AllChannels&^NotificationChannels(a.Muted>>MutedShift(kind)) | chosen
+	chosen := NotificationChannels(a.OptedIn>>OptInBitOffset(kind)<<ChannelsWidth) & optInChannels
+	return AllChannels&^NotificationChannels(a.Muted>>MutedBitOffset(kind)) | chosen
 }
 
-// OptInShift returns the bit offset of a notice kind in the opt-in preferences.
-func OptInShift(kind NoticeKind) int { return optInWidth * (int(kind) - 1) }
+// OptInBitOffset returns the bit offset of a notice kind in the opt-in preferences.
+func OptInBitOffset(kind NoticeKind) int { return optInWidth * (int(kind) - 1) }
 
-// MutedShift returns the bit offset of a notice kind in the muted channels.
-func MutedShift(kind NoticeKind) int { return ChannelsWidth * (int(kind) - 1) }
+// MutedBitOffset returns the bit offset of a notice kind in the muted channels.
+func MutedBitOffset(kind NoticeKind) int { return ChannelsWidth * (int(kind) - 1) }
 
 // MaxSupervisorsNotified limits the supervisors and admins who are notified when a team has no
 // supervisor of its own.
@@ -120,7 +120,7 @@ const MaxSupervisorsNotified = 100
 // NoticesOf returns the notices to store with rec. about is the record's conversation, or nil.
 // It never includes the actor, a duplicate, or a follower or supervisor without access to the
 // inbox. It depends only on its arguments.
-func (s *State) NoticesOf(rec *Record, about *Conversation) []Notice {
+func (s *State) NoticesOf(rec *Record, conversation *Conversation) []Notice {
 	n := noticeBuilder{state: s, rec: noticeSource{rec.Event, rec.Actor, rec.Conversation, rec.Agent, rec.Team, rec.Inbox, rec.Decision, rec.Escalation, rec.Outcome}}
 	switch rec.Event {
 	case QueueWaiting, QueueAlert:
@@ -131,7 +131,7 @@ func (s *State) NoticesOf(rec *Record, about *Conversation) []Notice {
 	case ConversationEscalated:
 		n.notifyEscalation()
 	case ServiceLevelBreached:
-		n.notifyBreach(about)
+		n.notifyBreach(conversation)
 	case RuleNotified:
 		n.notifyRuleRecipients()
 	case OfferMade:
@@ -141,27 +141,27 @@ func (s *State) NoticesOf(rec *Record, about *Conversation) []Notice {
 			n.add(rec.Agent, NoticePaused)
 		}
 	}
-	if about == nil {
+	if conversation == nil {
 		return n.list
 	}
-	wrote := rec.isCustomerMessage(about)
-	n.notifyAssignees(about, wrote)
-	n.notifyUnattendedTeam(about)
-	n.notifyManualWork(about)
+	wrote := rec.isCustomerMessage(conversation)
+	n.notifyAssignees(conversation, wrote)
+	n.notifyUnattendedTeam(conversation)
+	n.notifyManualWork(conversation)
 	if wrote {
-		n.add(about.CurrentAssignee(), NoticeMessage)
-		n.notifyFollowers(about)
+		n.add(conversation.CurrentAssignee(), NoticeMessage)
+		n.notifyFollowers(conversation)
 	}
 	return n.list
 }
 
 // isCustomerMessage reports whether rec represents a message from the customer.
-func (rec *Record) isCustomerMessage(about *Conversation) bool {
+func (rec *Record) isCustomerMessage(conversation *Conversation) bool {
 	switch rec.Event {
 	case MessageReceived:
 		return !rec.Automatic
 	case ConversationOpened:
-		return about.Direction == Inbound && !about.Lead
+		return conversation.Direction == Inbound && !conversation.Lead
 	case ConversationReopened:
 		return rec.MessageID != ""
 	default:
@@ -199,13 +199,13 @@ type noticeSource struct {
 }
 
 // notifyAssignees notifies the new and the previous assignee.
-func (n *noticeBuilder) notifyAssignees(about *Conversation, customerWrote bool) {
+func (n *noticeBuilder) notifyAssignees(conversation *Conversation, customerWrote bool) {
 	d := n.rec.Decision
 	if d == nil || d.Cause == CauseRule {
 		return // notify once the rule has decided
 	}
 	again := n.rec.Event == ConversationReopened && !customerWrote
-	switch before := n.state.previousAssignee(d, about); {
+	switch before := n.state.previousAssignee(d, conversation); {
 	case d.Assignee != before || d.Assignee != d.PreviousAssignee:
 		n.add(d.Assignee, NoticeAssigned)
 		if d.Assignee != 0 {
@@ -238,12 +238,12 @@ func (n *noticeBuilder) isActor(agent AgentID) bool {
 	return isAgent && id == string(agent)
 }
 
-func (n *noticeBuilder) notifyFollowers(about *Conversation) {
+func (n *noticeBuilder) notifyFollowers(conversation *Conversation) {
 	if n.state.Followers.Len() == 0 {
 		return
 	}
-	inbox, _ := n.state.Inboxes.Get(about.Inbox)
-	for agent := range n.state.Followers.OfContact(n.state.ContactOf(*about).Handle) {
+	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
+	for agent := range n.state.Followers.OfContact(n.state.ContactOf(*conversation).Handle) {
 		if n.state.MayFollowInInbox(inbox, agent) {
 			n.add(agent, NoticeFollowed)
 		}
@@ -292,14 +292,14 @@ const MaxNotifiedOfWork = 100
 // notifyManualWork notifies agents of a conversation that has arrived for manual assignment. The recipients
 // are the team's members or, without a team, the agents that the inbox lists, if the inbox
 // allows them to take it. If there is no team and the inbox lists no one, no one is notified.
-func (n *noticeBuilder) notifyManualWork(about *Conversation) {
-	at, d := about.Assignment, n.rec.Decision
+func (n *noticeBuilder) notifyManualWork(conversation *Conversation) {
+	at, d := conversation.Assignment, n.rec.Decision
 	came := d != nil && at.State == StateManual && at.ReservedFor == 0 &&
 		(at.Cause == CauseMode || at.Cause == CauseTransferred || at.Cause == CauseNoRule || at.Cause == CauseAgentSuspended)
-	if !n.state.Has(feature.ManualWorkNotices) || !came || about.Status != StatusOpen || about.ClosesOnAssignment() {
+	if !n.state.Has(feature.ManualWorkNotices) || !came || conversation.Status != StatusOpen || conversation.ClosesOnAssignment() {
 		return
 	}
-	inbox, _ := n.state.Inboxes.Get(about.Inbox)
+	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
 	announced := 0
 	tell := func(agent AgentHandle) (more bool) {
 		if n.state.InboxAllowsAgent(inbox, agent) {

@@ -140,9 +140,9 @@ const (
 	SMTPKind  = "smtp"
 )
 
-// NotifierChannel returns the notification channel that a kind of connector serves, or 0 if the
+// ChannelOfNotifierKind returns the notification channel that a kind of connector serves, or 0 if the
 // kind is not a notifier.
-func NotifierChannel(kind string) NotificationChannels {
+func ChannelOfNotifierKind(kind string) NotificationChannels {
 	switch kind {
 	case SlackKind:
 		return ChannelSlack
@@ -156,7 +156,7 @@ func NotifierChannel(kind string) NotificationChannels {
 // NotifierChannels returns the channels for which a notifier exists.
 func (s *State) NotifierChannels() (set NotificationChannels) {
 	for c := range s.Connectors.Active() {
-		set |= NotifierChannel(c.Kind)
+		set |= ChannelOfNotifierKind(c.Kind)
 	}
 	return set
 }

@@ -98,8 +98,8 @@ func (t Offers) reindex(old, row *Offer) {
 	t.open.reindex(old, row)
 }
 
-// OpenOfAgent returns the open offer of an agent.
-func (t Offers) OpenOfAgent(agent AgentHandle) (Offer, bool) {
+// OpenOfferOfAgent returns the open offer of an agent.
+func (t Offers) OpenOfferOfAgent(agent AgentHandle) (Offer, bool) {
 	at, ok := t.OpenByAgent.Next(OfferKey{Owner: uint64(agent)})
 	if !ok || at.Owner != uint64(agent) {
 		return Offer{}, false
@@ -107,8 +107,8 @@ func (t Offers) OpenOfAgent(agent AgentHandle) (Offer, bool) {
 	return t.Get(at.Offer)
 }
 
-// OpenOfConversation returns the open offer of a conversation.
-func (t Offers) OpenOfConversation(conversation ConversationHandle) (Offer, bool) {
+// OpenOfferOfConversation returns the open offer of a conversation.
+func (t Offers) OpenOfferOfConversation(conversation ConversationHandle) (Offer, bool) {
 	at, ok := First(t.ByConversation.Descend(OfferKey{uint64(conversation), ^OfferHandle(0)}))
 	if !ok || at.Owner != uint64(conversation) {
 		return Offer{}, false
@@ -224,7 +224,7 @@ func (s *State) HasOpenOffer(agent AgentHandle) bool {
 	if s.Offers.OpenByAgent.Len() == 0 {
 		return false
 	}
-	_, open := s.Offers.OpenOfAgent(agent)
+	_, open := s.Offers.OpenOfferOfAgent(agent)
 	return open
 }
 
@@ -234,7 +234,7 @@ func (s *State) offerReachesRateLimit(m Member) bool {
 	if m.Verdict != rotation.Offered {
 		return false
 	}
-	offer, _ := s.Offers.OpenOfAgent(m.Agent)
+	offer, _ := s.Offers.OpenOfferOfAgent(m.Agent)
 	team, _ := s.Teams.Get(m.Team)
 	n, limit := s.RateLimitUsage(team, m), team.Rate.LimitFor(m.Agent)
 	return limit > 0 && (n >= limit || offer.Team == m.Team && n+1 >= limit)
@@ -251,11 +251,11 @@ func (h OfferHandle) String() string {
 	return strconv.FormatUint(uint64(h), 10)
 }
 
-// openFrom yields the open offers in order of creation, starting at from.
-func (t Offers) openFrom(from OfferHandle) iter.Seq[Offer] { return t.rowsOf(t.open.From(from)) }
+// openOffersFrom yields the open offers in order of creation, starting at from.
+func (t Offers) openOffersFrom(from OfferHandle) iter.Seq[Offer] { return t.rowsOf(t.open.From(from)) }
 
-// openOfTeam is openFrom for the offers of one team.
-func (t Offers) openOfTeam(team TeamHandle, from OfferHandle) iter.Seq[Offer] {
+// openOffersOfTeam is openOffersFrom for the offers of one team.
+func (t Offers) openOffersOfTeam(team TeamHandle, from OfferHandle) iter.Seq[Offer] {
 	return t.rowsOf(func(yield func(OfferHandle) bool) {
 		for at := range t.ofTeam.From(OfferKey{uint64(team), from}) {
 			if at.Owner != uint64(team) || !yield(at.Offer) {
@@ -286,18 +286,18 @@ func (w OfferFilter) matches(o Offer) bool {
 	return (w.Agent == 0 || o.Agent == w.Agent) && (w.Team == 0 || o.Team == w.Team) && (w.Conversation == 0 || o.Conversation == w.Conversation)
 }
 
-// OpenMatching yields the open offers that match w in order of creation, starting at from. It
+// OpenOffersMatching yields the open offers that match w in order of creation, starting at from. It
 // examines few others, because an agent or a conversation has at most one.
-func (t Offers) OpenMatching(w OfferFilter, from OfferHandle) iter.Seq[Offer] {
+func (t Offers) OpenOffersMatching(w OfferFilter, from OfferHandle) iter.Seq[Offer] {
 	switch {
 	case w.Agent != 0:
-		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OpenOfAgent(w.Agent) })
+		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OpenOfferOfAgent(w.Agent) })
 	case w.Conversation != 0:
-		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OpenOfConversation(w.Conversation) })
+		return w.yieldIfMatches(from, func() (Offer, bool) { return t.OpenOfferOfConversation(w.Conversation) })
 	case w.Team != 0:
-		return t.openOfTeam(w.Team, from)
+		return t.openOffersOfTeam(w.Team, from)
 	default:
-		return t.openFrom(from)
+		return t.openOffersFrom(from)
 	}
 }
 

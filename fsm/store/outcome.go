@@ -146,13 +146,13 @@ func (t IdempotencyKeys) StoredOutcome(k IdempotencyKey, nowMs int64) (StoredOut
 	}
 	return StoredOutcome{
 		Outcome: row.Outcome(),
-		AtMs:    row.ExpiresMs - k.Source.LifetimeMs(), ExpiresMs: row.ExpiresMs,
+		AtMs:    row.ExpiresMs - k.Source.KeyLifetimeMs(), ExpiresMs: row.ExpiresMs,
 	}, true
 }
 
-// LifetimeMs returns how long a key is kept: a day, so that clients can retry much later, or for a
+// KeyLifetimeMs returns how long a key is kept: a day, so that clients can retry much later, or for a
 // generated key only as long as its item can still arrive.
-func (s KeySource) LifetimeMs() int64 {
+func (s KeySource) KeyLifetimeMs() int64 {
 	if s == KeyGenerated {
 		return GeneratedKeyLifetimeMs
 	}

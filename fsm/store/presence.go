@@ -69,8 +69,8 @@ func (p Presence) LeaseExpiresMs(s *State) int64 {
 	return max(p.Lease.ExpiresMs, s.LeaseGraceMs+p.Lease.PeriodMs)
 }
 
-// PlanTimer returns the timer at which the agent's planned presence starts.
-func (a Agent) PlanTimer() Timer {
+// PlannedPresenceTimer returns the timer at which the agent's planned presence starts.
+func (a Agent) PlannedPresenceTimer() Timer {
 	return Timer{DueMs: a.Plan.FromMs, Kind: TimerPlan, Agent: a.Handle}
 }
 
@@ -167,18 +167,18 @@ func (s *State) RingPositionsOf(team Team, agent AgentHandle, budget int) (list 
 		if left -= int(team.Members); left < 0 {
 			return false
 		}
-		place := RingPosition{Inbox: cursor.Inbox}
+		position := RingPosition{Inbox: cursor.Inbox}
 		found := false
 		for seat := range s.Members.Ring(team.Handle).After(cursor.Key()) {
 			found = found || seat.Agent == uint32(agent)
 			if seat.Verdict != rotation.Eligible {
 				continue
 			}
-			if place.Eligible++; !found {
-				place.Ahead++
+			if position.Eligible++; !found {
+				position.Ahead++
 			}
 		}
-		list = append(list, place)
+		list = append(list, position)
 		return true
 	}
 	if team.Rotation.Per == PerTeam {
@@ -223,8 +223,8 @@ var AwayPolicyNames = []string{"keep", "next_message", "at_once"}
 
 func (w AwayPolicy) String() string { return enumName(AwayPolicyNames, int(w)) }
 
-// SettledTimer returns the timer that is due at the member's SettledMs.
-func (m Member) SettledTimer() Timer {
+// DwellTimer returns the timer that is due at the member's SettledMs.
+func (m Member) DwellTimer() Timer {
 	return Timer{DueMs: m.SettledMs, Kind: TimerSettled, Team: m.Team, Agent: m.Agent}
 }
 
@@ -241,7 +241,7 @@ func (r Schedule) AgentsChangingShift(s *State, t ShiftChange) []AgentHandle {
 		if on := r.Horizon.On&bit != 0; on && t.Began&bit == 0 || !on && t.Ended&bit == 0 {
 			continue
 		}
-		roster := r.AnnouncedShift(i).Agents
+		roster := r.AppliedShift(i).Agents
 		if t.Began&t.Ended&bit != 0 {
 			roster = slices.Concat(roster, r.earlierShiftAt(i, r.Horizon.FromMs, 1).Agents)
 		}

@@ -26,8 +26,10 @@ func (s *State) MembersOf(team TeamHandle) []Member {
 	return list
 }
 
-// OpenCount returns the number of open conversations assigned to an agent.
-func (s *State) OpenCount(agent AgentHandle) int { return int(s.Conversations.Load.Count(agent)) }
+// OpenConversationCount returns the number of open conversations assigned to an agent.
+func (s *State) OpenConversationCount(agent AgentHandle) int {
+	return int(s.Conversations.Load.Count(agent))
+}
 
 // RecordOf returns a record of a conversation by id. It checks the newest records and the
 // opening first, because they are requested most often.

@@ -51,9 +51,9 @@ func (t Queues) Delete(team TeamHandle) { t.Unserved.reindex(t.Remove(team), nil
 // queueIndexes holds the indexes of queued conversations.
 type queueIndexes struct {
 	Queues             Index[QueueKey, Conversation]            // by team, in serving order
-	Lines              Index[LineKey, Conversation]             // by team and line
-	Declined           Index[LineKey, Conversation]             // like Lines, but only those that were offered in this lap
-	heads              Index[LineHead, Conversation]            // the first of each line, by team, in serving order
+	Lines              Index[QueueLineKey, Conversation]        // by team and line
+	Declined           Index[QueueLineKey, Conversation]        // like Lines, but only those that were offered in this lap
+	heads              Index[QueueLineHead, Conversation]       // the first of each line, by team, in serving order
 	ByFallbackProgress Index[FallbackProgressKey, Conversation] // by fallback chain
 	Ages               Index[QueueAgeKey, Conversation]         // by team, oldest first
 	Overriding         Counter[TeamHandle, Conversation]
@@ -65,9 +65,9 @@ func newQueueIndexes() queueIndexes {
 			func(c *Conversation) (QueueKey, bool) { return c.QueueKey(), c.Assignment.State == StateWaiting }),
 		newMultiKeyIndex[Conversation](lineKeys), // these three are maintained by reindexLines
 		newMultiKeyIndex[Conversation](lineKeys),
-		&index[LineHead, NumberKey, LineSummary, Conversation]{keys: btree.NewMap[NumberKey, LineSummary](numbersOrder, nil),
-			split: func(h LineHead) (NumberKey, LineSummary) { return queueKeys.pack(h.QueueKey), h.LineSummary },
-			join:  func(n NumberKey, s LineSummary) LineHead { return LineHead{queueKeys.unpack(n), s} }},
+		&index[QueueLineHead, NumberKey, LineSummary, Conversation]{keys: btree.NewMap[NumberKey, LineSummary](numbersOrder, nil),
+			split: func(h QueueLineHead) (NumberKey, LineSummary) { return queueKeys.pack(h.QueueKey), h.LineSummary },
+			join:  func(n NumberKey, s LineSummary) QueueLineHead { return QueueLineHead{queueKeys.unpack(n), s} }},
 		newIndex(fallbackProgressKeys, func(c *Conversation) (FallbackProgressKey, bool) {
 			return FallbackProgressKey{c.Assignment.FallbackProgress, c.Handle}, c.Assignment.State == StateWaiting
 		}),
@@ -146,7 +146,7 @@ func (s *State) EstimatedWaitMs(team TeamHandle, position int) (int64, bool) {
 	}
 	old, _ := slices.BinarySearch(served, fromMs)
 	n := int64(len(served) - old)
-	if n < MinServed || served[len(served)-1] == fromMs || !s.IsTeamAttended(team) {
+	if n < MinServed || served[len(served)-1] == fromMs || !s.HasMemberAtWork(team) {
 		return 0, false
 	}
 	// The period ends at the latest assignment, so that reads a moment apart agree.
@@ -170,7 +170,7 @@ func (n *noticeBuilder) isFallbackToAbsent() bool {
 
 // notifyUnattendedTeam notifies the supervisors with access to the inbox, if the record starts an episode.
 // The state is still as it was before the record.
-func (n *noticeBuilder) notifyUnattendedTeam(about *Conversation) {
+func (n *noticeBuilder) notifyUnattendedTeam(conversation *Conversation) {
 	if !n.isFallbackToAbsent() {
 		return
 	}
@@ -178,7 +178,7 @@ func (n *noticeBuilder) notifyUnattendedTeam(about *Conversation) {
 	if team.Unattended {
 		return
 	}
-	inbox, _ := n.state.Inboxes.Get(about.Inbox)
+	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
 	n.notifySupervisors(team.Handle, NoticeWaiting, &inbox)
 }
 
@@ -295,7 +295,7 @@ type CustomerBacklog struct {
 func (s *State) CustomerBacklogs() iter.Seq[CustomerBacklog] {
 	b := s.Conversations.backlog
 	return func(yield func(CustomerBacklog) bool) {
-		for _, at := range OneOf(slices.Concat(b.unassigned.Keys(), b.running.Keys(), b.overdue.Keys(), b.open.Keys())...) {
+		for _, at := range NewValueSetFilter(slices.Concat(b.unassigned.Keys(), b.running.Keys(), b.overdue.Keys(), b.open.Keys())...) {
 			one := CustomerBacklog{Team: highHalf[TeamHandle](uint64(at)), Inbox: lowHalf[InboxHandle](uint64(at)),
 				Unassigned: int(b.unassigned.Count(at)), Running: int(b.running.Count(at)), Overdue: int(b.overdue.Count(at)), Open: int(b.open.Count(at))}
 			if oldest, ok := b.unassignedAge.Next(unassignedAgeKey{at, math.MinInt64, 0}); ok && oldest.source == at {

@@ -22,25 +22,25 @@ func (c *Conversation) QueueLine() QueueLine {
 	return QueueLine{c.Inbox, c.RepliesTo.Inbox, c.EffectiveRequirement().canonicalText() + c.PolicyOverride().canonicalText() + encodeOfferedAgents(c.OfferedTo)}
 }
 
-// A LineKey is a position in a line.
-type LineKey struct {
+// A QueueLineKey is a position in a line.
+type QueueLineKey struct {
 	QueueLine
 	QueueKey
 }
 
 // lineKey returns the position of c in its line, or false if c is nil or not queued.
-func (c *Conversation) lineKey() (LineKey, bool) {
+func (c *Conversation) lineKey() (QueueLineKey, bool) {
 	if c == nil || c.Assignment.State != StateWaiting {
-		return LineKey{}, false
+		return QueueLineKey{}, false
 	}
-	return LineKey{c.QueueLine(), c.QueueKey()}, true
+	return QueueLineKey{c.QueueLine(), c.QueueKey()}, true
 }
 
-// LineHeads yields the first conversation of each of a team's lines in index, in the order of the
+// QueueLineHeads yields the first conversation of each of a team's lines in index, in the order of the
 // lines. It costs one lookup per line.
-func LineHeads(index Index[LineKey, Conversation], team TeamHandle) iter.Seq[LineKey] {
-	return func(yield func(LineKey) bool) {
-		for from := (LineKey{QueueKey: QueueKey{Team: team}}); ; {
+func QueueLineHeads(index Index[QueueLineKey, Conversation], team TeamHandle) iter.Seq[QueueLineKey] {
+	return func(yield func(QueueLineKey) bool) {
+		for from := (QueueLineKey{QueueKey: QueueKey{Team: team}}); ; {
 			head, ok := index.Next(from)
 			if !ok || head.Team != team || !yield(head) {
 				return
@@ -50,29 +50,29 @@ func LineHeads(index Index[LineKey, Conversation], team TeamHandle) iter.Seq[Lin
 	}
 }
 
-// A LineHead is the first conversation of a line. It says enough about the line to rule out most
+// A QueueLineHead is the first conversation of a line. It says enough about the line to rule out most
 // agents who cannot take it, without reading the row.
-type LineHead struct {
+type QueueLineHead struct {
 	QueueKey
 	LineSummary
 }
 
 // A LineSummary is what the index of heads stores about a line.
 type LineSummary struct {
-	Kind  LineKind
+	Kind  QueueLineKind
 	needs [4]abilityHash // the first ones of the requirement; 0: no more
 }
 
-// A LineKind is what lines have in common that differ only in their requirements and offers.
-type LineKind struct {
+// A QueueLineKind is what lines have in common that differ only in their requirements and offers.
+type QueueLineKind struct {
 	inbox, desk InboxHandle
 	override    PolicyOverride
 }
 
 // SampleConversation returns a conversation of this kind in a team that requires nothing. An agent who cannot
 // take it cannot take any other of the kind.
-func (k LineKind) SampleConversation(team TeamHandle) *Conversation {
-	return &Conversation{Inbox: k.inbox, RepliesTo: ReplyTarget{Inbox: k.desk}, Assignment: Assignment{Team: team}, Constraints: &RuleConstraints{Override: k.override}}
+func (k QueueLineKind) SampleConversation(team TeamHandle) *Conversation {
+	return &Conversation{Inbox: k.inbox, RepliesTo: ReplyDestination{Inbox: k.desk}, Assignment: Assignment{Team: team}, Constraints: &RuleConstraints{Override: k.override}}
 }
 
 // An abilityHash is the hash of a language, region or skill, with a level in the low bits.
@@ -85,7 +85,7 @@ func hashAbility(name string, level uint8) abilityHash {
 }
 
 func (c *Conversation) lineSummary() LineSummary {
-	summary, n := LineSummary{Kind: LineKind{c.Inbox, c.RepliesTo.Inbox, c.PolicyOverride()}}, 0
+	summary, n := LineSummary{Kind: QueueLineKind{c.Inbox, c.RepliesTo.Inbox, c.PolicyOverride()}}, 0
 	for _, need := range c.EffectiveRequirement().Parts() {
 		if need.Name != "not" && n < len(summary.needs) {
 			name, digits, _ := strings.Cut(need.Value, ">=")
@@ -117,7 +117,7 @@ func AbilitySetOf(agent *Agent) AbilitySet {
 
 // MayMeetRequirement reports whether the agent may meet the requirement of a line. Invariant: it is true if
 // they do. It is seldom true otherwise.
-func (a AbilitySet) MayMeetRequirement(head *LineHead) bool {
+func (a AbilitySet) MayMeetRequirement(head *QueueLineHead) bool {
 	for _, need := range head.needs {
 		if need == 0 {
 			break
@@ -139,17 +139,17 @@ func (w queueIndexes) reindexLines(old, row *Conversation) {
 	if had {
 		w.Lines.Remove(before)
 		w.Declined.Remove(before)
-		if head, _ := w.heads.Next(LineHead{QueueKey: before.QueueKey}); head.QueueKey == before.QueueKey {
+		if head, _ := w.heads.Next(QueueLineHead{QueueKey: before.QueueKey}); head.QueueKey == before.QueueKey {
 			w.heads.Remove(head)
 			if next, ok := w.nextInLine(before); ok {
-				w.heads.Add(LineHead{next, head.LineSummary})
+				w.heads.Add(QueueLineHead{next, head.LineSummary})
 			}
 		}
 	}
 	if has {
-		if first, ok := w.nextInLine(LineKey{after.QueueLine, QueueKey{Team: after.Team}}); !ok || after.Precedes(first) {
-			w.heads.Remove(LineHead{QueueKey: first})
-			w.heads.Add(LineHead{after.QueueKey, row.lineSummary()})
+		if first, ok := w.nextInLine(QueueLineKey{after.QueueLine, QueueKey{Team: after.Team}}); !ok || after.Precedes(first) {
+			w.heads.Remove(QueueLineHead{QueueKey: first})
+			w.heads.Add(QueueLineHead{after.QueueKey, row.lineSummary()})
 		}
 		if w.Lines.Add(after); len(row.OfferedTo) > 0 {
 			w.Declined.Add(after)
@@ -158,7 +158,7 @@ func (w queueIndexes) reindexLines(old, row *Conversation) {
 }
 
 // nextInLine returns the first position of a line that is at or after from.
-func (w queueIndexes) nextInLine(from LineKey) (QueueKey, bool) {
+func (w queueIndexes) nextInLine(from QueueLineKey) (QueueKey, bool) {
 	next, ok := w.Lines.Next(from)
 	if !ok || next.Team != from.Team || next.QueueLine != from.QueueLine {
 		return QueueKey{}, false
@@ -168,15 +168,15 @@ func (w queueIndexes) nextInLine(from LineKey) (QueueKey, bool) {
 
 // EachLineHead calls do with the head of each of a team's lines in queue order, as if the conversation
 // without were not queued, until do returns false.
-func (t Conversations) EachLineHead(team TeamHandle, without ConversationHandle, do func(LineHead) bool) {
-	var successor LineHead // of without, until its position is reached
+func (t Conversations) EachLineHead(team TeamHandle, without ConversationHandle, do func(QueueLineHead) bool) {
+	var successor QueueLineHead // of without, until its position is reached
 	more := true
-	t.heads.Each(LineHead{QueueKey: QueueKey{Team: team}}, func(head LineHead) bool {
+	t.heads.Each(QueueLineHead{QueueKey: QueueKey{Team: team}}, func(head QueueLineHead) bool {
 		if head.Team != team {
 			return false
 		}
 		if successor.Handle != 0 && successor.Precedes(head.QueueKey) {
-			more, successor = do(successor), LineHead{}
+			more, successor = do(successor), QueueLineHead{}
 		}
 		if head.Handle != without {
 			more = more && do(head)

@@ -169,8 +169,8 @@ func (c *Conversation) RoutingInputs() RoutingInputs {
 	}
 }
 
-// PausedMembers returns the team's members that a record lists as paused for c.
-func (s *State) PausedMembers(team Team, c *Conversation, everyone bool) []AgentHandle {
+// PausedMembersFor returns the team's members that a record lists as paused for c.
+func (s *State) PausedMembersFor(team Team, c *Conversation, everyone bool) []AgentHandle {
 	var members []AgentHandle
 	stored := c.PolicyOverride() == PolicyOverride{} // the turn goes by the stored verdicts
 	if everyone {
@@ -182,7 +182,7 @@ func (s *State) PausedMembers(team Team, c *Conversation, everyone bool) []Agent
 			}
 		}
 	} else {
-		members = slices.Collect(s.Members.skippingIn(team.Handle))
+		members = slices.Collect(s.Members.withPlannedSkips(team.Handle))
 	}
 	return NilIfEmpty(slices.DeleteFunc(members, func(agent AgentHandle) bool {
 		m, _ := s.Members.Lookup(team.Handle, agent)

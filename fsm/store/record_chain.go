@@ -14,8 +14,8 @@ import (
 // ErrChain means that the event history was changed after it was written.
 var ErrChain = errors.New("the event history does not match its hash chain")
 
-// A chainVerifier recomputes the chain from segments that it is given in order.
-type chainVerifier struct {
+// A hashChainVerifier recomputes the chain from segments that it is given in order.
+type hashChainVerifier struct {
 	want    [32]byte
 	deleted RecordID  // records up to this one may remain in a segment, but nobody reads them
 	last    RecordID  // of the previous record
@@ -24,12 +24,12 @@ type chainVerifier struct {
 	err     error     // the first
 }
 
-// NewChainVerifier returns a verifier that recomputes the hash chain from the retained records.
-func NewChainVerifier(m Meta) *chainVerifier {
-	return &chainVerifier{want: m.Chain, deleted: m.Deleted.Last, link: m.Deleted.Chain}
+// NewHashChainVerifier returns a verifier that recomputes the hash chain from the retained records.
+func NewHashChainVerifier(m Meta) *hashChainVerifier {
+	return &hashChainVerifier{want: m.Chain, deleted: m.Deleted.Last, link: m.Deleted.Chain}
 }
 
-func (v *chainVerifier) Add(s SnapshotSegment) {
+func (v *hashChainVerifier) Add(s SnapshotSegment) {
 	for data := s.Data; len(data) > 0 && v.err == nil; {
 		id, size, ok := PeekNextRecord(data)
 		if !ok || id.Compare(v.last) <= 0 || len(data) == len(s.Data) && id != s.First {
@@ -48,13 +48,13 @@ func (v *chainVerifier) Add(s SnapshotSegment) {
 	}
 }
 
-func (v *chainVerifier) finishEntry() {
+func (v *hashChainVerifier) finishEntry() {
 	if v.entry != nil {
 		v.entry.Sum(v.link[:0])
 	}
 }
 
-func (v *chainVerifier) Finish() error {
+func (v *hashChainVerifier) Finish() error {
 	if v.finishEntry(); v.err == nil && v.link != v.want {
 		return fmt.Errorf("%w: the records hash to %x, but the stored chain is %x", ErrChain, v.link[:8], v.want[:8])
 	}

@@ -63,10 +63,10 @@ func (s *State) IsHistoryTruncated(row Conversation) bool {
 	return !ok
 }
 
-// SurplusRecordsDue reports whether the history is over its size limit (ok), when the oldest segment will
+// OversizeHistoryDeletionTime reports whether the history is over its size limit (ok), when the oldest segment will
 // have outlived every idempotency key (dueMs), and whether it must be deleted before then
 // (early).
-func (s *State) SurplusRecordsDue() (dueMs int64, early, ok bool) {
+func (s *State) OversizeHistoryDeletionTime() (dueMs int64, early, ok bool) {
 	limit := s.Settings.HistoryLimit()
 	size := uint64(s.Records.Bytes())
 	if size <= limit || len(s.Records.Full) == 0 {
@@ -76,9 +76,9 @@ func (s *State) SurplusRecordsDue() (dueMs int64, early, ok bool) {
 	return s.Records.RetainedSegment(1).FirstMs + KeyLifetimeMs + 1, size/2 > limit, true
 }
 
-// RecordsDue returns when the size limit next requires a deletion. See NextDue.
-func (s *State) RecordsDue() (ms int64, ok bool) {
-	due, early, ok := s.SurplusRecordsDue()
+// NextRecordDeletionTime returns when the size limit next requires a deletion. See NextDueTime.
+func (s *State) NextRecordDeletionTime() (ms int64, ok bool) {
+	due, early, ok := s.OversizeHistoryDeletionTime()
 	if early {
 		return 0, true
 	}
@@ -96,12 +96,12 @@ func (r *Records) DeleteOldestSegment(early bool) {
 		}
 	}
 	open := f.Last.Index
-	for place, rec := range r.PackedRecords() {
+	for segmentIndex, rec := range r.PackedRecords() {
 		if rec.ID.Compare(r.Deleted.Last) <= 0 {
 			continue
 		}
 		if rec.ID.Index != open {
-			if place > 0 {
+			if segmentIndex > 0 {
 				break
 			}
 			seal()

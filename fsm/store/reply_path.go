@@ -78,7 +78,7 @@ func (t ReplyPaths) DueOfConnector(connector ConnectorHandle) iter.Seq[ReplyPath
 // SendsReplies reports whether the connector is a channel that sends assignment messages.
 func (c Connector) SendsReplies() bool { return !c.Removed && c.Setting(MessageSetting) == MessageOn }
 
-// SendsThroughDesk reports whether the connector is a help desk that sends assignment messages.
-func (c Connector) SendsThroughDesk() bool {
+// SendsAssignmentMessagesViaHelpDesk reports whether the connector is a help desk that sends assignment messages.
+func (c Connector) SendsAssignmentMessagesViaHelpDesk() bool {
 	return c.AssignmentSyncMode() == AssignmentsWrite && c.Setting(MessageSetting) != MessageOff
 }

@@ -181,15 +181,15 @@ func (r ResponseWait) IsOverdue() bool { return r.IsWaiting() && r.Breached }
 
 // notifyBreach notifies the assignee of a breach or, if no person has the conversation, the team's
 // supervisors.
-func (n *noticeBuilder) notifyBreach(about *Conversation) {
-	if about.Response.Quiet {
+func (n *noticeBuilder) notifyBreach(conversation *Conversation) {
+	if conversation.Response.Quiet {
 		return
 	}
 	if assignee, _ := n.state.Agents.Get(n.rec.Agent); assignee.Handle != 0 && assignee.Kind != Bot {
 		n.add(assignee.Handle, NoticeBreached)
 		return
 	}
-	inbox, _ := n.state.Inboxes.Get(about.Inbox)
+	inbox, _ := n.state.Inboxes.Get(conversation.Inbox)
 	n.notifySupervisors(n.rec.Team, NoticeBreached, &inbox)
 }
 
@@ -218,8 +218,8 @@ func (t PriorityTarget) AllowedMs(later bool) int64 {
 	return t.WithinMs
 }
 
-// SameDeadlines reports whether both targets give every wait the same deadline.
-func (l ServiceLevel) SameDeadlines(other ServiceLevel) bool {
+// HasSameDeadlines reports whether both targets give every wait the same deadline.
+func (l ServiceLevel) HasSameDeadlines(other ServiceLevel) bool {
 	return l.WithinMs == other.WithinMs && l.NextWithinMs == other.NextWithinMs && l.Clock == other.Clock && slices.Equal(l.ByPriority, other.ByPriority)
 }
 
@@ -234,8 +234,8 @@ func (l ServiceLevel) TargetFor(priority uint8) PriorityTarget {
 	return times
 }
 
-// IsTeamAttended reports whether any member of the team is at work.
-func (s *State) IsTeamAttended(team TeamHandle) bool {
+// HasMemberAtWork reports whether any member of the team is at work.
+func (s *State) HasMemberAtWork(team TeamHandle) bool {
 	for seat := range s.Members.Ring(team).After(rotation.Key{}) {
 		if !seat.Verdict.IsAbsent() {
 			return true

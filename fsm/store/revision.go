@@ -114,9 +114,9 @@ func (t Revisions) storedAt(resource ResourceRef, seq uint64) (Revision, bool) {
 	return Revision{}, false
 }
 
-// ReportedBy returns the revision that a change event reports. There is none if the event predates
+// ForChangeEvent returns the revision that a change event reports. There is none if the event predates
 // feature level 6, or if the same command changed the resource again.
-func (t Revisions) ReportedBy(rec Record) (Revision, bool) {
+func (t Revisions) ForChangeEvent(rec Record) (Revision, bool) {
 	resource, changed := rec.ChangedResource()
 	if !changed {
 		return Revision{}, false
@@ -198,7 +198,7 @@ func (s *State) CurrentRevisionWithSeats(resource ResourceRef, listing []AgentHa
 		row, ok := s.Teams.Get(TeamHandle(resource.Handle))
 		row.Unattended, row.LastSuccessor = false, 0 // runtime state
 		if kept.Seats = listing; listing == nil {
-			kept.Seats = s.SeatedAgents(row)
+			kept.Seats = s.MembersInListOrder(row)
 		}
 		return kept.withRow(row, row.Revision), ok
 	case ResourceInbox:

@@ -18,21 +18,21 @@ const archivedRowBytes = 128
 
 // An ArchiveInfo describes how an archived revision is stored.
 type ArchiveInfo struct {
-	Until RecordID `cbor:"1,keyasint,omitzero" since:"6"`  // the event that displaced the revision
-	Depth uint8    `cbor:"2,keyasint,omitempty" since:"6"` // place in a run of spliced revisions; 0: stored in full
-	Row   Splice   `cbor:"3,keyasint,omitzero" since:"6"`
-	Seats Splice   `cbor:"4,keyasint,omitzero" since:"6"`
-	Ring  Splice   `cbor:"5,keyasint,omitzero" since:"6"`
+	Until RecordID       `cbor:"1,keyasint,omitzero" since:"6"`  // the event that displaced the revision
+	Depth uint8          `cbor:"2,keyasint,omitempty" since:"6"` // place in a run of spliced revisions; 0: stored in full
+	Row   SharedListEnds `cbor:"3,keyasint,omitzero" since:"6"`
+	Seats SharedListEnds `cbor:"4,keyasint,omitzero" since:"6"`
+	Ring  SharedListEnds `cbor:"5,keyasint,omitzero" since:"6"`
 }
 
-// A Splice is the number of elements at each end of a list that are taken from the successor.
-type Splice struct {
+// A SharedListEnds is the number of elements at each end of a list that are taken from the successor.
+type SharedListEnds struct {
 	Head uint32 `cbor:"1,keyasint,omitempty" since:"6"`
 	Tail uint32 `cbor:"2,keyasint,omitempty" since:"6"`
 }
 
 // trimSharedEnds returns list without the head and the tail that it shares with next.
-func trimSharedEnds[S ~[]E, E comparable](list, next S) (middle S, at Splice) {
+func trimSharedEnds[S ~[]E, E comparable](list, next S) (middle S, at SharedListEnds) {
 	head, tail, limit := 0, 0, min(len(list), len(next))
 	for head < limit && list[head] == next[head] {
 		head++
@@ -40,11 +40,11 @@ func trimSharedEnds[S ~[]E, E comparable](list, next S) (middle S, at Splice) {
 	for head+tail < limit && list[len(list)-1-tail] == next[len(next)-1-tail] {
 		tail++
 	}
-	return append(S(nil), list[head:len(list)-tail]...), Splice{uint32(head), uint32(tail)}
+	return append(S(nil), list[head:len(list)-tail]...), SharedListEnds{uint32(head), uint32(tail)}
 }
 
 // restoreSharedEnds is the inverse of trimSharedEnds.
-func restoreSharedEnds[S ~[]E, E any](middle, next S, at Splice) S {
+func restoreSharedEnds[S ~[]E, E any](middle, next S, at SharedListEnds) S {
 	return slices.Concat(next[:at.Head], middle, next[len(next)-int(at.Tail):])
 }
 

@@ -170,16 +170,16 @@ func (s *State) TeamsAwaitingMemberSync() (teams []TeamHandle) {
 // feature level 6 a team with groups does not maintain Member.Position: its newest revision
 // holds the order, and its ranks do not depend on other members.
 
-// HasNoPositions reports whether Member.Position is meaningless in a team.
-func (s *State) HasNoPositions(team Team) bool {
+// IgnoresMemberPositions reports whether Member.Position is meaningless in a team.
+func (s *State) IgnoresMemberPositions(team Team) bool {
 	return s.Has(feature.SeatBudget) && team.Roster != nil
 }
 
-// SeatedAgents computes the listing of a team from its seats.
-func (s *State) SeatedAgents(team Team) []AgentHandle {
+// MembersInListOrder computes the listing of a team from its seats.
+func (s *State) MembersInListOrder(team Team) []AgentHandle {
 	seats := s.MembersOf(team.Handle)
 	list := make([]AgentHandle, 0, len(seats))
-	if !s.HasNoPositions(team) {
+	if !s.IgnoresMemberPositions(team) {
 		slices.SortStableFunc(seats, func(a, b Member) int { return cmp.Compare(a.Position, b.Position) })
 		for _, m := range seats {
 			list = append(list, m.Agent)

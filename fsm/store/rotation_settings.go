@@ -207,7 +207,7 @@ func (s *State) ScoreFunc(team Team, inbox InboxHandle) func(agent uint32) uint3
 	}
 	return func(agent uint32) uint32 {
 		at.Agent = AgentHandle(agent)
-		return s.LoadOf(at)
+		return s.OpenConversationLoad(at)
 	}
 }
 

@@ -181,10 +181,10 @@ type ManualDecisions struct {
 }
 
 // After yields the rules that come after the given place and handle in evaluation order.
-func (t Rules) After(place uint32, handle RuleHandle) iter.Seq[Rule] {
+func (t Rules) After(position uint32, handle RuleHandle) iter.Seq[Rule] {
 	return func(yield func(Rule) bool) {
 		for row := range t.InOrder() {
-			if (RuleOrderKey{"", row.Position, row.Handle}).compare(RuleOrderKey{"", place, handle}) > 0 && !yield(row) {
+			if (RuleOrderKey{"", row.Position, row.Handle}).compare(RuleOrderKey{"", position, handle}) > 0 && !yield(row) {
 				return
 			}
 		}

@@ -137,7 +137,7 @@ func (m *MoveStep) checkStep(w *stepValidator, at string, _ int) {
 }
 
 func (m *MessageStep) checkStep(w *stepValidator, at string, _ int) {
-	CheckGreeting(w.check, at+"/template", m.Template)
+	CheckMessageTemplate(w.check, at+"/template", m.Template)
 }
 
 func (c *CommentStep) checkStep(w *stepValidator, at string, _ int) {

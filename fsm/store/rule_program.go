@@ -180,7 +180,7 @@ func (r RuleRun) LookupContact(s *State) (Contact, bool) {
 	if c, ok := s.Conversations.Get(r.Conversation); ok {
 		contact = s.ContactOf(c)
 	}
-	contact = s.MergeSurvivor(contact)
+	contact = s.SurvivingContact(contact)
 	return contact, contact.Handle != 0 && contact.ErasedMs == 0
 }
 

@@ -14,12 +14,12 @@ type RuleTrialResult struct {
 }
 
 // EvaluateCondition evaluates the body's condition for a trial.
-func (b RuleBody) EvaluateCondition(about *ConditionContext) RuleTrialResult {
-	if b.When.IsMet(about) {
+func (b RuleBody) EvaluateCondition(facts *ConditionContext) RuleTrialResult {
+	if b.When.IsMet(facts) {
 		return RuleTrialResult{Matches: true}
 	}
-	pointer := string(b.When.AppendFailedPointer(about, nil))
-	return RuleTrialResult{Pointer: "/when" + pointer, Explanation: b.When.NodeAt(pointer).ExplainFailure(about)}
+	pointer := string(b.When.AppendFailedPointer(facts, nil))
+	return RuleTrialResult{Pointer: "/when" + pointer, Explanation: b.When.NodeAt(pointer).ExplainFailure(facts)}
 }
 
 // NodeAt returns the node at a pointer that Condition.failed returned.

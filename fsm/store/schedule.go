@@ -213,8 +213,8 @@ func (r Schedule) Timer() Timer {
 	return at
 }
 
-// AnnouncedShiftNames returns the names of the active shifts as of the last applied transition.
-func (r Schedule) AnnouncedShiftNames() (names []string) {
+// AppliedShiftNames returns the names of the active shifts as of the last applied transition.
+func (r Schedule) AppliedShiftNames() (names []string) {
 	for i, shift := range r.Hours.Shifts {
 		if r.Horizon.On>>(1+i)&1 == 1 {
 			names = append(names, shift.Name)

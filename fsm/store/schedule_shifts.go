@@ -38,9 +38,9 @@ const ExtraTurn = math.MinInt32
 // FirstMonday is the default date that shift turns are counted from, in days since 1970-01-01.
 const FirstMonday = 4
 
-// TurnOn returns the turn number of a shift that starts on date. Weeks start on the weekday of
+// TurnNumberOnDate returns the turn number of a shift that starts on date. Weeks start on the weekday of
 // the date that turns are counted from. Days on which the shift does not run do not count.
-func (r ShiftRow) TurnOn(date int) int {
+func (r ShiftRow) TurnNumberOnDate(date int) int {
 	first := FirstMonday
 	if r.FirstDate != 0 {
 		first = int(r.FirstDate)
@@ -65,9 +65,9 @@ func (r ShiftRow) EntryAt(turn int32) int {
 	return ((int(turn)+int(r.TurnOffset))%n + n) % n
 }
 
-// CurrentTurn returns the turn of shift i at ms or, if the shift is not running, its next turn. It
+// CurrentShiftTurn returns the turn of shift i at ms or, if the shift is not running, its next turn. It
 // returns false if the horizon has none.
-func (r Schedule) CurrentTurn(i int, ms int64) (turn int32, ok bool) {
+func (r Schedule) CurrentShiftTurn(i int, ms int64) (turn int32, ok bool) {
 	ahead := r.Horizon.From(ms)
 	stints := ahead.Stints
 	turn = ExtraTurn
@@ -84,8 +84,8 @@ func (r Schedule) CurrentTurn(i int, ms int64) (turn int32, ok bool) {
 	return 0, false
 }
 
-// AnnouncedRoster returns the entries on duty in all active shifts, as of the last applied transition.
-func (r Schedule) AnnouncedRoster() (all Roster) {
+// AppliedRoster returns the entries on duty in all active shifts, as of the last applied transition.
+func (r Schedule) AppliedRoster() (all Roster) {
 	for shift := range r.ActiveShifts(r.Horizon.FromMs) {
 		all = append(all, shift.Agents...)
 	}
@@ -119,8 +119,8 @@ func (r Schedule) earlierShiftAt(i int, ms int64, back int) ShiftRow {
 	return shift
 }
 
-// AnnouncedShift is shiftAt as of the schedule's last announced change.
-func (r Schedule) AnnouncedShift(i int) ShiftRow { return r.shiftAt(i, r.Horizon.FromMs) }
+// AppliedShift is shiftAt as of the schedule's last announced change.
+func (r Schedule) AppliedShift(i int) ShiftRow { return r.shiftAt(i, r.Horizon.FromMs) }
 
 // ClockOfInbox is the clock that follows the schedule of the conversation's inbox. Clock 0 never
 // stops, and any other clock is a schedule's handle.

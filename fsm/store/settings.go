@@ -88,8 +88,8 @@ func (h HistoryRetention) ExpiresMs(recordMs int64) int64 {
 	return (recordMs + int64(h.Days)*DayMs + ExpiryStepMs - 1) / ExpiryStepMs * ExpiryStepMs
 }
 
-// HistoryDue returns the history retention deadline for NextDue.
-func (s *State) HistoryDue() (ms int64, ok bool) {
+// NextHistoryRetentionTime returns the history retention deadline for NextDueTime.
+func (s *State) NextHistoryRetentionTime() (ms int64, ok bool) {
 	oldest := s.Records.RetainedSegment(0)
 	return s.Settings.History.ExpiresMs(oldest.FirstMs), s.Settings.History.Days != 0 && oldest.blockCount() > 0
 }

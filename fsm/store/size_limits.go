@@ -34,23 +34,23 @@ func rejectIfTableFull[V any](s *State, plural string, limit, stored int, rows i
 	return Reject(LimitReached, "the cluster has %d %s, and the limit is %d; remove some that are no longer needed", n, plural, limit)
 }
 
-// CheckAgentLimit returns a rejection if the cluster has MaxAgents agents.
-func (s *State) CheckAgentLimit() error {
+// CheckMaxAgents returns a rejection if the cluster has MaxAgents agents.
+func (s *State) CheckMaxAgents() error {
 	return rejectIfTableFull(s, "agents", MaxAgents, s.Agents.Len(), s.Agents.All(), func(a Agent) bool { return a.Removed })
 }
 
-// CheckTeamLimit returns a rejection if the cluster has MaxTeams teams.
-func (s *State) CheckTeamLimit() error {
+// CheckMaxTeams returns a rejection if the cluster has MaxTeams teams.
+func (s *State) CheckMaxTeams() error {
 	return rejectIfTableFull(s, "teams", MaxTeams, s.Teams.Len(), s.Teams.All(), func(t Team) bool { return t.Removed })
 }
 
-// CheckInboxLimit returns a rejection if the cluster has MaxInboxes inboxes.
-func (s *State) CheckInboxLimit() error {
+// CheckMaxInboxes returns a rejection if the cluster has MaxInboxes inboxes.
+func (s *State) CheckMaxInboxes() error {
 	return rejectIfTableFull(s, "inboxes", MaxInboxes, s.Inboxes.Len(), s.Inboxes.All(), func(i Inbox) bool { return i.Removed })
 }
 
-// CheckGroupLimit returns a rejection if the cluster has MaxGroups groups.
-func (s *State) CheckGroupLimit() error {
+// CheckMaxGroups returns a rejection if the cluster has MaxGroups groups.
+func (s *State) CheckMaxGroups() error {
 	return rejectIfTableFull(s, "groups", MaxGroups, s.Groups.Len(), s.Groups.All(), func(g Group) bool { return g.Removed })
 }
 
@@ -67,8 +67,8 @@ func (s *State) SeatCountAfterSync(team Team) int {
 	return int(team.Members)
 }
 
-// CheckSeatLimit rejects growth beyond MaxSeats. Seats that jobs have yet to add count.
-func (s *State) CheckSeatLimit(more int) error {
+// CheckMaxSeats rejects growth beyond MaxSeats. Seats that jobs have yet to add count.
+func (s *State) CheckMaxSeats(more int) error {
 	if !s.Has(feature.SizeLimits) || more <= 0 || s.HasRoomForSeats(more) {
 		return nil
 	}

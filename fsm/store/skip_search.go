@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/peek"
 )
 
-// A SkipSearch finds the decisions that list an agent as skipped.
-type SkipSearch struct {
+// A SkippedAgentSearch finds the decisions that list an agent as skipped.
+type SkippedAgentSearch struct {
 	Agent   AgentHandle
 	SinceMs int64    // start of the time range, inclusive
 	UntilMs int64    // end of the time range, exclusive; 0: none
@@ -18,7 +18,7 @@ type SkipSearch struct {
 // Each calls found for each decision that skipped the agent, oldest first. It returns the id at
 // which to resume, or the zero id if the search is complete. Only matches are decoded: scanning
 // 100,000 records takes 20 ms, or 200 ms if all of them match.
-func (q SkipSearch) Each(s *State, found func(rec Record, passed SkippedMember)) (next RecordID) {
+func (q SkippedAgentSearch) Each(s *State, found func(rec Record, passed SkippedMember)) (next RecordID) {
 	r := &s.Records
 	looked := 0
 	from := r.RetainedSegment(uint64(q.startSegment(r))).First
@@ -53,8 +53,8 @@ func (q SkipSearch) Each(s *State, found func(rec Record, passed SkippedMember))
 
 // startSegment returns the index of the segment to start in: the last one that begins before the
 // search range, because it may hold the first match.
-func (q SkipSearch) startSegment(r *Records) int {
-	i, _ := slices.BinarySearchFunc(r.Full, q, func(s Segment, q SkipSearch) int {
+func (q SkippedAgentSearch) startSegment(r *Records) int {
+	i, _ := slices.BinarySearchFunc(r.Full, q, func(s Segment, q SkippedAgentSearch) int {
 		if s.FirstMs >= q.SinceMs && s.First.Compare(q.From) >= 0 {
 			return 1
 		}

@@ -91,12 +91,12 @@ func WriteTables(out *snapshotWriter, s *State, keys iter.Seq[any]) {
 	WriteRows(out, "editions", s.Editions.Len(), s.Editions.All())
 	WriteRows(out, "runs", s.Runs.Len(), s.Runs.All())
 	WriteRows(out, "offers", s.Offers.Len(), s.Offers.All())
-	writeLaterTables(out, s)
+	writeTablesAddedLater(out, s)
 }
 
-// writeLaterTables writes the tables added after the first release. Empty ones are omitted, so
+// writeTablesAddedLater writes the tables added after the first release. Empty ones are omitted, so
 // that older releases can read the snapshot.
-func writeLaterTables(out *snapshotWriter, s *State) {
+func writeTablesAddedLater(out *snapshotWriter, s *State) {
 	if s.Tokens.Len() > 0 {
 		WriteRows(out, "tokens", s.Tokens.Len(), s.Tokens.All())
 	}
@@ -242,7 +242,7 @@ func ReadSnapshotConcurrently(r io.Reader, runAsync func(build func()), wait fun
 	readRows(in, "editions", s.Editions.Put)
 	readRows(in, "runs", s.Runs.Put)
 	readRows(in, "offers", s.Offers.Put)
-	in.readLaterTables(s)
+	in.readTablesAddedLater(s)
 	chain := in.readRecords(s)
 	wait()
 	if in.err != nil {
@@ -254,8 +254,8 @@ func ReadSnapshotConcurrently(r io.Reader, runAsync func(build func()), wait fun
 	return s, nil
 }
 
-// readLaterTables reads the tables that came after the first release.
-func (in *snapshotReader) readLaterTables(s *State) {
+// readTablesAddedLater reads the tables that came after the first release.
+func (in *snapshotReader) readTablesAddedLater(s *State) {
 	readRows(in, "tokens", s.Tokens.Put)
 	readRows(in, "sessions", s.Sessions.Put)
 	readRows(in, "credentials", s.Credentials.Put)
@@ -279,8 +279,8 @@ func (in *snapshotReader) readLaterTables(s *State) {
 
 // readRecords reads the last table. Each segment is hashed and compressed aside while the next one is
 // read. Segments are not batched like rows, because a batch would hold them all uncompressed.
-func (in *snapshotReader) readRecords(s *State) *chainVerifier {
-	chain := NewChainVerifier(s.Meta)
+func (in *snapshotReader) readRecords(s *State) *hashChainVerifier {
+	chain := NewHashChainVerifier(s.Meta)
 	readRowBatches(in, lastTable, func(*struct{}) {
 		var segment SnapshotSegment
 		in.decodeNext(&segment)

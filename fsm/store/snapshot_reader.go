@@ -98,7 +98,7 @@ func (in *snapshotReader) wrapError(part string) error {
 
 // verify checks the trailing checksum, that nothing follows it, and the hash chain. chain must
 // have been given every segment.
-func (in *snapshotReader) verify(chain *chainVerifier) error {
+func (in *snapshotReader) verify(chain *hashChainVerifier) error {
 	in.hashConsumed()
 	rest, err := io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(in.buffer), in.source), sha256.Size+1))
 	switch {
@@ -189,7 +189,7 @@ func ScanSnapshot(r io.Reader) (Meta, []TableSize, error) {
 		return Meta{}, nil, err
 	}
 	var sizes []TableSize
-	chain := NewChainVerifier(header.Meta)
+	chain := NewHashChainVerifier(header.Meta)
 	for done := false; !done; {
 		var t SnapshotTable
 		in.decodeNext(&t)

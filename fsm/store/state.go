@@ -126,7 +126,7 @@ type Settings struct {
 
 	Regions PreferredRegions `cbor:"31,keyasint,omitzero" since:"5"`
 
-	RestrictAgents bool `cbor:"150,keyasint,omitempty" since:"10"` // see fsm.rejectPeerAction
+	RestrictAgents bool `cbor:"150,keyasint,omitempty" since:"10"` // see fsm.rejectActionAffectingColleagues
 
 	Retention ConversationRetention `cbor:"32,keyasint,omitzero" since:"5"`
 

@@ -111,9 +111,9 @@ func (t Timers) OfFallback(team TeamHandle) (Timer, bool) {
 	return Timer{DueMs: at.dueMs, Kind: TimerFallback, Team: team}, ok && at.team == team
 }
 
-// NextDue returns when the state next has work that no command triggers. The leader then
+// NextDueTime returns when the state next has work that no command triggers. The leader then
 // proposes an empty entry. 0 means immediately.
-func (s *State) NextDue() (ms int64, ok bool) {
+func (s *State) NextDueTime() (ms int64, ok bool) {
 	if s.Queues.Unserved.Len() > 0 || s.Chores.Len() > 0 || s.Offers.Stale.Len() > 0 {
 		return 0, true
 	}
@@ -130,13 +130,13 @@ func (s *State) NextDue() (ms int64, ok bool) {
 	if due, found := s.offerCleanupDue(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
-	if due, found := s.RecordsDue(); found && (!ok || due < ms) {
+	if due, found := s.NextRecordDeletionTime(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
-	if due, found := s.HistoryDue(); found && (!ok || due < ms) {
+	if due, found := s.NextHistoryRetentionTime(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
-	if due, found := s.ConversationRetentionDue(); found && (!ok || due < ms) {
+	if due, found := s.NextConversationRetentionRun(); found && (!ok || due < ms) {
 		ms, ok = due, true
 	}
 	return ms, ok

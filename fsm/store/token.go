@@ -111,8 +111,8 @@ func (t Tokens) Active() iter.Seq[Token] { return t.AscendByID("") }
 // viaToken is the prefix of the Via of requests made with a token. The token's id follows it.
 const viaToken = "token:"
 
-// ViaToken returns the Via of requests made with a token.
-func ViaToken(id TokenID) string { return viaToken + string(id) }
+// ViaOfToken returns the Via of requests made with a token.
+func ViaOfToken(id TokenID) string { return viaToken + string(id) }
 
 // TokenByVia returns the token that via names, if it is still valid. For a session, it returns an
 // equivalent token that acts as the agent.

@@ -90,14 +90,14 @@ type MemberTotal struct {
 	Level  uint32 `cbor:"3,keyasint,omitempty"` // before the catch-up limit is applied
 }
 
-// A scoreboard reads the totals of a team's members in the current period.
-type scoreboard struct {
+// A teamTotalsReader reads the totals of a team's members in the current period.
+type teamTotalsReader struct {
 	fromMs int64
 	floor  uint32 // the lowest level that the catch-up limit allows
 }
 
-// TeamScoreboard returns the totals of the team's members in the current period.
-func (s *State) TeamScoreboard(team Team) (b scoreboard) {
+// TeamTotalsReader returns the totals of the team's members in the current period.
+func (s *State) TeamTotalsReader(team Team) (b teamTotalsReader) {
 	b.fromMs, _ = team.Zone.PeriodBounds(team.Rotation.Totals.Period(), s.NowMs)
 	limit := team.Rotation.Totals.MaxCatchUp()
 	for m := range s.Members.From(MemberKey{Team: team.Handle}) {
@@ -111,7 +111,7 @@ func (s *State) TeamScoreboard(team Team) (b scoreboard) {
 	return b
 }
 
-func (b scoreboard) TotalOf(m Member) MemberTotal {
+func (b teamTotalsReader) TotalOf(m Member) MemberTotal {
 	if m.Total.FromMs != b.fromMs {
 		m.Total = MemberTotal{FromMs: b.fromMs}
 	}
@@ -121,7 +121,7 @@ func (b scoreboard) TotalOf(m Member) MemberTotal {
 
 // levelFunc returns a function that gives a member's level.
 func (s *State) levelFunc(team Team) func(agent uint32) uint32 {
-	board, handle := s.TeamScoreboard(team), team.Handle
+	board, handle := s.TeamTotalsReader(team), team.Handle
 	return func(agent uint32) uint32 {
 		m, _ := s.Members.Lookup(handle, AgentHandle(agent))
 		return board.TotalOf(m).Level
@@ -135,7 +135,7 @@ func (s *State) PeriodTotal(team Team, m Member) (uint32, bool) {
 		return 0, false
 	}
 	fromMs, _ := team.Zone.PeriodBounds(team.Rotation.Totals.Period(), s.NowMs)
-	return scoreboard{fromMs: fromMs}.TotalOf(m).Count, true
+	return teamTotalsReader{fromMs: fromMs}.TotalOf(m).Count, true
 }
 
 // UsedCredit reports whether the turn was taken on a credit, out of ring order.

@@ -142,7 +142,7 @@ func (b *batch) run(ctx context.Context) error {
 		}
 		at := b.client.chooseNode(&b.request, b.backoffUntil)
 		err = b.send(ctx, at)
-		var refused *Problem
+		var rejection *Problem
 		tlsErr := asUntrustedError(err)
 		if distrusted[at] = true; tlsErr == nil {
 			clear(distrusted)
@@ -154,18 +154,18 @@ func (b *batch) run(ctx context.Context) error {
 			return tlsErr
 		case errors.Is(err, errIterationStopped):
 			return err
-		case errors.As(err, &refused) && refused.Status == http.StatusNotFound && refused.Code == "no_route":
+		case errors.As(err, &rejection) && rejection.Status == http.StatusNotFound && rejection.Code == "no_route":
 			b.unbatched = true
 			continue
-		case refused != nil && !isTransientStatus(refused.Status):
+		case rejection != nil && !isTransientStatus(rejection.Status):
 			return err
-		case refused != nil:
-			recordRetryAfter(b.backoffUntil, at, refused)
+		case rejection != nil:
+			recordRetryAfter(b.backoffUntil, at, rejection)
 		}
 		b.client.current.CompareAndSwap(int64(at), int64((at+1)%len(b.client.servers)))
 		b.attempts++
 		if b.request.onRetry != nil {
-			b.request.onRetry(refused)
+			b.request.onRetry(rejection)
 		}
 		if cause := b.client.waitBeforeRetry(ctx, &b.request, b.attempts, b.backoffUntil); cause != nil {
 			return &UnansweredError{Call: b.pending[0].write.Method + " " + b.pending[0].write.Path, Key: b.pending[0].write.Key, Attempts: b.attempts, Last: cmp.Or(tlsErr, err), Cause: cause}
@@ -281,9 +281,9 @@ func (b *batch) sendUnbatched(ctx context.Context) error {
 	}
 	var body []byte
 	meta, err := b.client.Do(ctx, w.Method, w.Path, w.Body, &body, options...)
-	var refused *Problem
-	if errors.As(err, &refused) {
-		body = refused.Body
+	var rejection *Problem
+	if errors.As(err, &rejection) {
+		body = rejection.Body
 	} else if err != nil {
 		return err
 	}

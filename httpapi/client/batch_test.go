@@ -140,13 +140,13 @@ func TestBatchEndsOnErrorOrBreak(t *testing.T) {
 		}
 		break
 	}
-	var said []string
+	var messages []string
 	writes := []client.Write{{Method: "PUT", Path: "/v1/contacts/e"}, {Method: "PUT", Path: "/v1/contacts/e", Body: func() {}}, {Method: "PUT", Path: "/v1/contacts/e"}}
 	for result, err := range c.Batch(t.Context(), slices.Values(writes)) {
-		said = append(said, fmt.Sprint(result.Status, err))
+		messages = append(messages, fmt.Sprint(result.Status, err))
 	}
-	if len(said) != 2 || !strings.Contains(said[1], "write 2: encode the body") {
-		t.Errorf("a body that cannot be sent: %q", said)
+	if len(messages) != 2 || !strings.Contains(messages[1], "write 2: encode the body") {
+		t.Errorf("a body that cannot be sent: %q", messages)
 	}
 	free, err := freeAddress()
 	if err != nil {

@@ -26,9 +26,9 @@ func DryRun(ctx context.Context, c *Client) (dry *Client, end func(), err error)
 	for tries := 1; ; tries++ {
 		at := c.chooseNode(opening, backoffUntil)
 		dry, end, err = c.openDryRun(ctx, c.servers[at], opening)
-		var refused *Problem
+		var rejection *Problem
 		switch {
-		case errors.As(err, &refused) && !isTransientStatus(refused.Status):
+		case errors.As(err, &rejection) && !isTransientStatus(rejection.Status):
 			return nil, nil, err
 		case err == nil, errors.Is(err, ErrNoDryRun) && tries >= len(c.servers):
 			return dry, end, err

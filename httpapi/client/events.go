@@ -128,7 +128,7 @@ func (s *eventStream) readWithFailover(ctx context.Context) error {
 	pause, untrustedNodes := minStreamBackoff, 0
 	for at := int(s.client.current.Load()); ; at++ {
 		received, err := s.readFromNode(ctx, servers[at%len(servers)])
-		var refused *Problem
+		var rejection *Problem
 		tlsErr := asUntrustedError(err)
 		if untrustedNodes++; tlsErr == nil {
 			untrustedNodes = 0
@@ -138,7 +138,7 @@ func (s *eventStream) readWithFailover(ctx context.Context) error {
 			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case errors.As(err, &refused) && refused.Status < http.StatusInternalServerError && !isTransientStatus(refused.Status):
+		case errors.As(err, &rejection) && rejection.Status < http.StatusInternalServerError && !isTransientStatus(rejection.Status):
 			return err
 		case untrustedNodes == len(servers):
 			return tlsErr

@@ -45,7 +45,7 @@ func runWithRealNode(m *testing.M) (code int, err error) {
 	config.Cluster.InitialVoters = []server.VoterConfig{{ID: "n1", Address: config.Cluster.Listen}}
 	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- server.Run(ctx, config, "test", io.Discard, server.Supervision{}) }()
+	go func() { ended <- server.Run(ctx, config, "test", io.Discard, server.SupervisorLink{}) }()
 	defer func() {
 		stop()
 		err = errors.Join(err, <-ended)

@@ -72,7 +72,7 @@ const (
 	EffectRejected = "refused"  // the removal is rejected: too few healthy voters would remain
 )
 
-// LossEffects and RemovalEffects list the possible results of EffectOfLoss and EffectOfRemoval.
+// LossEffects and RemovalEffects list the possible results of EffectOfNodeLoss and EffectOfNodeRemoval.
 var (
 	LossEffects    = []string{EffectNone, EffectContinues, EffectNewLeader, EffectQuorumLost}
 	RemovalEffects = []string{EffectNone, EffectSpare, EffectNoSpare, EffectRejected}
@@ -144,8 +144,8 @@ func (n Node) countsForQuorum(all []Node) bool {
 	return n.Healthy || !hasLeader(all) && n.Reachable && !waits && !n.CannotVote
 }
 
-// Assess computes the health of a cluster.
-func Assess(nodes []Node) Health {
+// AssessClusterHealth computes the health of a cluster.
+func AssessClusterHealth(nodes []Node) Health {
 	o := Health{}
 	o.Voters, o.Healthy = countVoters(nodes)
 	o.FailureTolerance = max(0, o.Healthy-quorum(o.Voters))
@@ -212,8 +212,8 @@ func rejectsWork(nodes []Node) bool {
 	return full > 0 && capacity < quorum(voters)
 }
 
-// EffectOfLoss returns the effect of node id failing now.
-func EffectOfLoss(nodes []Node, id string) string {
+// EffectOfNodeLoss returns the effect of node id failing now.
+func EffectOfNodeLoss(nodes []Node, id string) string {
 	i := slices.IndexFunc(nodes, func(n Node) bool { return n.ID == id })
 	voters, healthy := countVoters(nodes)
 	switch {
@@ -227,9 +227,9 @@ func EffectOfLoss(nodes []Node, id string) string {
 	return EffectContinues
 }
 
-// EffectOfRemoval predicts the effect of removing node id permanently. Package cluster enforces the
+// EffectOfNodeRemoval predicts the effect of removing node id permanently. Package cluster enforces the
 // actual rule.
-func EffectOfRemoval(nodes []Node, id string) string {
+func EffectOfNodeRemoval(nodes []Node, id string) string {
 	i := slices.IndexFunc(nodes, func(n Node) bool { return n.ID == id })
 	if i < 0 || !nodes[i].Voter {
 		return EffectNone

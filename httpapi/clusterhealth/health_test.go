@@ -42,11 +42,11 @@ func TestStateAndFailureTolerance(t *testing.T) {
 		{"+--", StateStopped, 0, "The cluster has no quorum: 1 of 3 voters are available, and 2 are needed. Nothing is decided until it has one. Start n2 again. Start n3 again. Without a quorum no node can be removed", EffectQuorumLost, EffectRejected},
 	} {
 		list := parseNodes(test.nodes)
-		o := Assess(list)
+		o := AssessClusterHealth(list)
 		if text := o.Summary(list); o.State != test.state || o.FailureTolerance != test.mayFail || !strings.Contains(text, test.wantText) {
 			t.Errorf("%s: %+v says %q", test.nodes, o, text)
 		}
-		if lost, removed := EffectOfLoss(list, "n1"), EffectOfRemoval(list, "n1"); lost != test.lost || removed != test.removed {
+		if lost, removed := EffectOfNodeLoss(list, "n1"), EffectOfNodeRemoval(list, "n1"); lost != test.lost || removed != test.removed {
 			t.Errorf("%s without n1: %s, and removed %s", test.nodes, lost, removed)
 		}
 	}
@@ -55,10 +55,10 @@ func TestStateAndFailureTolerance(t *testing.T) {
 func TestLeaderlessCluster(t *testing.T) {
 	for spec, state := range map[string]string{"~~~": StateLeaderless, "~~-": StateLeaderless, "~--": StateStopped} {
 		list := parseNodes(spec)
-		if o := Assess(list); o.State != state || slices.ContainsFunc(o.Actions, func(d Action) bool { return d.Kind != ActionStartNode }) {
+		if o := AssessClusterHealth(list); o.State != state || slices.ContainsFunc(o.Actions, func(d Action) bool { return d.Kind != ActionStartNode }) {
 			t.Errorf("%s: %+v", spec, o)
 		}
-		if lost := EffectOfLoss(list, "n1"); lost == EffectNone {
+		if lost := EffectOfNodeLoss(list, "n1"); lost == EffectNone {
 			t.Errorf("%s: n1 counts for nothing", spec)
 		}
 	}
@@ -67,7 +67,7 @@ func TestLeaderlessCluster(t *testing.T) {
 func TestFullDisk(t *testing.T) {
 	list := parseNodes("+++")
 	list[1].DiskFull = true
-	if text := Assess(list).Summary(list); !strings.HasSuffix(text, "The disk of n2 is nearly full: free up space.") {
+	if text := AssessClusterHealth(list).Summary(list); !strings.HasSuffix(text, "The disk of n2 is nearly full: free up space.") {
 		t.Error(text)
 	}
 }
@@ -77,7 +77,7 @@ func TestNodeInDoubt(t *testing.T) {
 	for spec, state := range map[string]string{"~~~": StateLeaderless, "~~-": StateStopped} {
 		list := parseNodes(spec)
 		list[0].InDoubt = true
-		o := Assess(list)
+		o := AssessClusterHealth(list)
 		if text := o.Summary(list); o.State != state || strings.Contains(text, "remove it") || strings.Contains(text, "rondo recover") != (state == StateStopped) {
 			t.Errorf("%s: %s: %s", spec, o.State, text)
 		}
@@ -107,7 +107,7 @@ func TestProblemsImpairTheCluster(t *testing.T) {
 	} {
 		list := parseNodes(test.nodes)
 		test.change(list)
-		o := Assess(list)
+		o := AssessClusterHealth(list)
 		if text := o.Summary(list); o.State != test.state || o.AcceptsWork != test.accepts || !strings.Contains(text, test.wantText) || strings.Count(text, "A copy") > 1 {
 			t.Errorf("%s: %+v says %q", name, o, text)
 		}
@@ -118,7 +118,7 @@ func TestProblemsImpairTheCluster(t *testing.T) {
 func TestCopyDoesNotAdviseRecovery(t *testing.T) {
 	list := parseNodes("--~")
 	list[2].RecordFailedCheck("membership", "this node is a copy")
-	if text := Assess(list).Summary(list); strings.Contains(text, "recover") || strings.Contains(text, "Start") || !strings.Contains(text, "on another node") {
+	if text := AssessClusterHealth(list).Summary(list); strings.Contains(text, "recover") || strings.Contains(text, "Start") || !strings.Contains(text, "on another node") {
 		t.Error(text)
 	}
 }
@@ -139,7 +139,7 @@ func TestAdviceWording(t *testing.T) {
 	} {
 		list := parseNodes(test.nodes)
 		test.change(list)
-		if text := Assess(list).Summary(list); !strings.Contains(text, test.wantText) {
+		if text := AssessClusterHealth(list).Summary(list); !strings.Contains(text, test.wantText) {
 			t.Errorf("%s: got %q, want %q in it", test.nodes, text, test.wantText)
 		}
 	}

@@ -31,8 +31,8 @@ func TestVoterDistributionAdvice(t *testing.T) {
 		if got := voterDistribution(list).advice(); want == "" && got != "" || !strings.HasPrefix(got, want) {
 			t.Errorf("%s: %q, want %q", regions, got, want)
 		}
-		if want != "" && !strings.HasSuffix(Assess(list).Summary(list), voterDistribution(list).advice()) {
-			t.Errorf("%s: it is not said: %s", regions, Assess(list).Summary(list))
+		if want != "" && !strings.HasSuffix(AssessClusterHealth(list).Summary(list), voterDistribution(list).advice()) {
+			t.Errorf("%s: it is not said: %s", regions, AssessClusterHealth(list).Summary(list))
 		}
 	}
 }

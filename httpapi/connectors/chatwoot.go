@@ -54,15 +54,15 @@ type chatwootBody struct {
 	Type    looseString   `json:"message_type"`
 	Private bool          `json:"private"`
 	Time    looseString   `json:"created_at"`
-	chatwootWriters
+	chatwootSenders
 	Conversation chatwootConversation `json:"conversation"`
 	Attributes   struct {
 		Rule looseString `json:"automation_rule_id"`
 	} `json:"content_attributes"`
 }
 
-// chatwootWriters holds the sender and, on older servers, the customer.
-type chatwootWriters struct {
+// chatwootSenders holds the sender and, on older servers, the customer.
+type chatwootSenders struct {
 	Sender  chatwootParty `json:"sender"`
 	Contact chatwootParty `json:"contact"`
 }

@@ -50,8 +50,8 @@ func (e Event) Addresses(connector string) []string {
 	return list
 }
 
-// AccountInAddress returns the account that qualifies one of the connector's own addresses, or "".
-func AccountInAddress(connector, address string) string {
+// AccountIDFromAddress returns the account that qualifies one of the connector's own addresses, or "".
+func AccountIDFromAddress(connector, address string) string {
 	qualified, own := strings.CutPrefix(address, connector+":")
 	if account, _, found := strings.Cut(qualified, ":"); own && found && numericSource.MatchString(account) {
 		return account

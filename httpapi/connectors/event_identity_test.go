@@ -48,7 +48,7 @@ func TestCustomerAddresses(t *testing.T) {
 			t.Errorf("%+v is known by %q, not %q", c.event.Customer, got, c.want)
 		}
 		for _, own := range got {
-			if form := address.ForChannel(c.event.Channel, "DE").Normalize(own); form != own {
+			if form := address.NormalizerForChannel(c.event.Channel, "DE").Normalize(own); form != own {
 				t.Errorf("%q is read as %q", own, form)
 			}
 		}

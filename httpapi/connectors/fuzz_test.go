@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// FuzzReceive gives all channels anything: none may panic, and what they tell must fit the
+// FuzzReceiveDelivery gives all channels anything: none may panic, and what they tell must fit the
 // cluster.
-func FuzzReceive(f *testing.F) {
+func FuzzReceiveDelivery(f *testing.F) {
 	for name := range samples {
 		f.Add(readSample(f, name), "", "")
 	}

@@ -100,7 +100,7 @@ func TestZendeskAddresses(t *testing.T) {
 		t.Errorf("addresses: %s", got)
 	}
 	for address, want := range map[string]string{"desk:12:77": "12", "desk:77": "", "desk:zd:bot": "", "other:12:77": ""} {
-		if got := AccountInAddress("desk", address); got != want {
+		if got := AccountIDFromAddress("desk", address); got != want {
 			t.Errorf("the account in %q is %q, want %q", address, got, want)
 		}
 	}

@@ -31,9 +31,9 @@ func Receive(channel Channel, d Delivery, secrets Secrets) (ReceiveResult, error
 	return ReceiveResult{channel.Acknowledgement(), sanitizeEvents(events)}, nil
 }
 
-// ParseFetched parses a missed delivery that was retrieved through the provider's API and so needs no
+// ParseFetchedDelivery parses a missed delivery that was retrieved through the provider's API and so needs no
 // verification. Any error is a *Rejection.
-func ParseFetched(channel Channel, body []byte, at time.Time) ([]Event, error) {
+func ParseFetchedDelivery(channel Channel, body []byte, at time.Time) ([]Event, error) {
 	events, err := channel.ParseEvents(Delivery{Body: body, At: at})
 	if err != nil {
 		return nil, err //nolint:wrapcheck // a Rejection says all

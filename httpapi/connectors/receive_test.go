@@ -16,7 +16,7 @@ func signedForMeta(body string) Delivery {
 
 var metaSecrets = Secrets{"app_secret": {"right-secret"}, "verify_token": {"old-word", "word"}}
 
-func TestHandshake(t *testing.T) {
+func TestProviderHandshake(t *testing.T) {
 	greet := func(query string, secrets Secrets) (ReceiveResult, error) {
 		return Receive(Meta{}, Delivery{Method: http.MethodGet, Query: query}, secrets)
 	}

@@ -19,9 +19,9 @@ func IsAuthentic(channel Channel, d Delivery, secrets Secrets) bool {
 	return d.Method == http.MethodPost && channel.Verify(d, secrets) == nil
 }
 
-// PrepareRelay returns an authentic delivery as the provider would have sent it to target. The body
+// PrepareRelayedDelivery returns an authentic delivery as the provider would have sent it to target. The body
 // and the signature headers are unchanged, except for Twilio's signature, which covers the URL.
-func PrepareRelay(channel Channel, d Delivery, secrets Secrets, target string) Delivery {
+func PrepareRelayedDelivery(channel Channel, d Delivery, secrets Secrets, target string) Delivery {
 	target, login := CutCredentials(target)
 	out := d
 	out.Address, out.OtherAddresses, out.Query, out.Header = relayedURL(target, d.Query), nil, "", EndToEndHeaders(d.Header)

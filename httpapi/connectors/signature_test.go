@@ -166,15 +166,15 @@ func TestChatwootAcceptsSignatureOrToken(t *testing.T) {
 // secrets nor texts.
 func wantRejection(t *testing.T, err error, reason RejectionReason, named string) {
 	t.Helper()
-	var refusal *Rejection
-	if !errors.As(err, &refusal) {
+	var rejection *Rejection
+	if !errors.As(err, &rejection) {
 		t.Errorf("it is not refused, but: %v", err)
 		return
 	}
-	if refusal.Reason != reason || !strings.Contains(refusal.Detail, named) {
-		t.Errorf("%s: %s; it should be %s and name %q", refusal.Reason, refusal.Detail, reason, named)
+	if rejection.Reason != reason || !strings.Contains(rejection.Detail, named) {
+		t.Errorf("%s: %s; it should be %s and name %q", rejection.Reason, rejection.Detail, reason, named)
 	}
-	if strings.Contains(refusal.Detail, "-secret") || strings.Contains(refusal.Detail, "SECRET") {
-		t.Errorf("the refusal tells a secret: %s", refusal.Detail)
+	if strings.Contains(rejection.Detail, "-secret") || strings.Contains(rejection.Detail, "SECRET") {
+		t.Errorf("the refusal tells a secret: %s", rejection.Detail)
 	}
 }

@@ -66,10 +66,10 @@ func (Twilio) Verify(d Delivery, secrets Secrets) error {
 		}
 		return possible
 	})
-	var refusal *Rejection
-	if errors.As(err, &refusal) && refusal.Reason == WrongSignature {
+	var rejection *Rejection
+	if errors.As(err, &rejection) && rejection.Reason == WrongSignature {
 		return reject(WrongSignature, "%s; if it is correct, check the URL, which is also signed: this request arrived as %s, so enter exactly that "+
-			"at Twilio or, if a proxy rewrites it, set the connector's address to the URL entered at Twilio", refusal.Detail, d.Address)
+			"at Twilio or, if a proxy rewrites it, set the connector's address to the URL entered at Twilio", rejection.Detail, d.Address)
 	}
 	return err
 }

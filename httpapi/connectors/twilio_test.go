@@ -33,7 +33,7 @@ func TestTwilioSharedKeyAndRelayLogin(t *testing.T) {
 		if !c.valid {
 			continue
 		}
-		out := PrepareRelay(Twilio{}, d, secrets, "https://kim:p%40ss@old.example.com/sms")
+		out := PrepareRelayedDelivery(Twilio{}, d, secrets, "https://kim:p%40ss@old.example.com/sms")
 		user, password, _ := (&http.Request{Header: out.Header}).BasicAuth()
 		if want := encodeBase64(computeHMAC(c.algorithm, c.secret, target, "MessageSidSM1")); out.Address != target || out.Header.Get("X-Twilio-Signature") != want || user != "kim" || password != "p@ss" {
 			t.Errorf("%q is relayed to %s with %v", c.settings, out.Address, out.Header)

@@ -33,24 +33,24 @@ type whatsAppContact struct {
 }
 
 type whatsAppMessage struct {
-	ID         looseString `json:"id"`
-	From       looseString `json:"from"`
-	FromUserID looseString `json:"from_user_id"`
-	To         looseString `json:"to"`
-	ToUserID   looseString `json:"to_user_id"`
-	GroupID    looseString `json:"group_id"`
-	Time       looseString `json:"timestamp"` // seconds, and sometimes milliseconds
-	Type       looseString `json:"type"`
-	Text       optOut      `json:"text"`
+	ID         looseString  `json:"id"`
+	From       looseString  `json:"from"`
+	FromUserID looseString  `json:"from_user_id"`
+	To         looseString  `json:"to"`
+	ToUserID   looseString  `json:"to_user_id"`
+	GroupID    looseString  `json:"group_id"`
+	Time       looseString  `json:"timestamp"` // seconds, and sometimes milliseconds
+	Type       looseString  `json:"type"`
+	Text       isOptOutText `json:"text"`
 }
 
-// An optOut is all that is kept of a message's text: whether it is an opt-out keyword.
-type optOut bool
+// An isOptOutText is all that is kept of a message's text: whether it is an opt-out keyword.
+type isOptOutText bool
 
 // UnmarshalJSON implements json.Unmarshaler. It never fails.
-func (o *optOut) UnmarshalJSON(raw []byte) error {
+func (o *isOptOutText) UnmarshalJSON(raw []byte) error {
 	var content struct{ Body looseString }
-	*o = optOut(json.Unmarshal(raw, &content) == nil && IsOptOut(string(content.Body)))
+	*o = isOptOutText(json.Unmarshal(raw, &content) == nil && IsOptOut(string(content.Body)))
 	return nil
 }
 

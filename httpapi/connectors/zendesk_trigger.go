@@ -36,10 +36,10 @@ func (z Zendesk) parseTriggerBody(d Delivery) ([]Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	call := d.Header.Get("X-Zendesk-Webhook-Invocation-Id")
+	invocationID := d.Header.Get("X-Zendesk-Webhook-Invocation-Id")
 	signed := hashParts(d.Header.Get("X-Zendesk-Webhook-Signature-Timestamp"), string(d.Body))
 	e := Event{
-		ID: cmp.Or(call, signed), Location: Location{Channel: "zendesk", Group: string(body.Group), Brand: string(body.Brand), Conversation: z.conversation(body.Ticket)},
+		ID: cmp.Or(invocationID, signed), Location: Location{Channel: "zendesk", Group: string(body.Group), Brand: string(body.Brand), Conversation: z.conversation(body.Ticket)},
 		Customer: Person{ID: string(body.Requester), Email: string(body.Email), Phone: string(body.Phone)},
 	}
 	switch body.Kind {

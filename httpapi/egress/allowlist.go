@@ -19,8 +19,8 @@ type Allowlist struct {
 	exact     map[string]bool // host:port
 	wildcards []wildcard
 
-	public   *publicList   // see WithPublic; nil: none
-	resolver *net.Resolver // nil except in tests
+	public   *publicHostCache // see WithPublicHosts; nil: none
+	resolver *net.Resolver    // nil except in tests
 }
 
 type wildcard struct{ suffix, port string } // ".example.com"

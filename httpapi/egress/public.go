@@ -9,11 +9,11 @@ import (
 	"sync/atomic"
 )
 
-// WithPublic returns h, extended by the entries that list returns at each check. These come from
+// WithPublicHosts returns h, extended by the entries that list returns at each check. These come from
 // admins and not from the node's operator, so they are called only at public addresses. list must
 // be safe for concurrent use, and must not modify a slice that it has returned.
-func (h Allowlist) WithPublic(list func() []string) Allowlist {
-	h.public = &publicList{list: list}
+func (h Allowlist) WithPublicHosts(list func() []string) Allowlist {
+	h.public = &publicHostCache{list: list}
 	return h
 }
 
@@ -37,8 +37,8 @@ func ValidatePublicEntry(entry string) error {
 	return nil
 }
 
-// A publicList caches the parsed form of a changing list.
-type publicList struct {
+// A publicHostCache caches the parsed form of a changing list.
+type publicHostCache struct {
 	list   func() []string
 	parsed atomic.Pointer[parsedList]
 }
@@ -48,7 +48,7 @@ type parsedList struct {
 	hosts   Allowlist
 }
 
-func (p *publicList) hosts() Allowlist {
+func (p *publicHostCache) hosts() Allowlist {
 	entries := p.list()
 	if last := p.parsed.Load(); last != nil && slices.Equal(last.entries, entries) {
 		return last.hosts

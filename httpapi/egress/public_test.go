@@ -33,7 +33,7 @@ func TestPublicHostsHavePublicAddresses(t *testing.T) {
 		"127.0.0.1": false, "::1": false, "10.0.0.7": false, "::ffff:192.168.1.1": false, "169.254.169.254": false, "fe80::1": false,
 		"fd00:ec2::254": false, "100.100.100.200": false, "168.63.129.16": false, "64:ff9b::a00:7": false, "0.0.0.0": false,
 	} {
-		h := mustParseAllowlist(t).WithPublic(func() []string { return []string{"crm.example.com", ip} })
+		h := mustParseAllowlist(t).WithPublicHosts(func() []string { return []string{"crm.example.com", ip} })
 		for _, host := range []string{"crm.example.com", ip} {
 			if err := h.checkResolvedAddress(net.JoinHostPort(host, "443"), netip.MustParseAddr(ip)); (err == nil) != want {
 				t.Errorf("%s at %s: %v", host, ip, err)
@@ -93,7 +93,7 @@ func TestPublicHostThatResolvesToLoopback(t *testing.T) {
 		return err
 	}
 	list := []string{entry}
-	byAdmin := mustParseAllowlist(t).WithPublic(func() []string { return list })
+	byAdmin := mustParseAllowlist(t).WithPublicHosts(func() []string { return list })
 	if err := get(byAdmin); !byAdmin.Allows("http://"+entry) || !IsNotAllowed(err) || requests.Load() != 0 {
 		t.Errorf("allowed by an admin: %v, %d requests", err, requests.Load())
 	}

@@ -38,16 +38,16 @@ const (
 	deletePause     = 20 * time.Millisecond
 )
 
-// A StoreArchive durably and atomically stores the output of write, which describes conversations
+// A StoreArchiveFunc durably and atomically stores the output of write, which describes conversations
 // of v. It may call write more than once.
-type StoreArchive func(ctx context.Context, v *store.State, write func(io.Writer) error) error
+type StoreArchiveFunc func(ctx context.Context, v *store.State, write func(io.Writer) error) error
 
 // ArchiveConversations archives expired closed conversations and then deletes them, if the
 // retention settings ask for archiving. It works only while this node is the leader. If the
 // leader stops between the two steps, the next leader archives the same conversations again. It
 // uses the Cluster, Logger and Timeout of o, and returns when ctx ends. Each node runs it once,
 // in its own goroutine.
-func ArchiveConversations(ctx context.Context, o Options, node leaderloop.Node, keep StoreArchive) {
+func ArchiveConversations(ctx context.Context, o Options, node leaderloop.Node, keep StoreArchiveFunc) {
 	leaderloop.Run(ctx, node, leaderloop.Job{RunPass: NewArchiver(o, keep).RunOnce})
 }
 
@@ -56,7 +56,7 @@ type archiver struct {
 	cluster rest.Cluster
 	log     hclog.Logger
 	timeout time.Duration
-	store   StoreArchive
+	store   StoreArchiveFunc
 
 	// Archived lists the conversations in the last file that are not deleted yet. It stays valid
 	// across leader changes, because a conversation that has changed since is not deleted.
@@ -64,7 +64,7 @@ type archiver struct {
 }
 
 // NewArchiver returns the job that ArchiveConversations runs.
-func NewArchiver(o Options, keep StoreArchive) *archiver {
+func NewArchiver(o Options, keep StoreArchiveFunc) *archiver {
 	a := &archiver{cluster: o.Cluster, log: o.Logger, timeout: cmp.Or(o.Timeout, rest.DefaultTimeout), store: keep}
 	if a.log == nil {
 		a.log = hclog.NewNullLogger()
@@ -136,7 +136,7 @@ func (a *archiver) deleteArchived(ctx context.Context) (rest time.Duration) {
 func (a *archiver) propose(ctx context.Context, c fsm.Command) error {
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, rest.OperatorKey{}, true), a.timeout)
 	defer cancel()
-	out, _, err := a.cluster.Propose(ctx, rest.NewNodeItem(c, archiverActor))
+	out, _, err := a.cluster.Propose(ctx, rest.NewNodeOriginatedItem(c, archiverActor))
 	if err == nil && out.Rejection != nil {
 		err = out.Rejection
 	}

@@ -28,11 +28,11 @@ const (
 	extendAfterMs = 24 * 3600 * 1000
 )
 
-// KeepSchedules extends the precomputed horizon of each schedule while this node is the leader.
+// RunScheduleExtender extends the precomputed horizon of each schedule while this node is the leader.
 // It does so once a day, or within a minute if a schedule has no horizon or this binary has
 // newer time zone data. Failed proposals are retried. It uses the Cluster, Logger and Timeout of
 // o, and returns when ctx ends. Each node runs it once, in its own goroutine.
-func KeepSchedules(ctx context.Context, o Options, node leaderloop.Node) {
+func RunScheduleExtender(ctx context.Context, o Options, node leaderloop.Node) {
 	leaderloop.Run(ctx, node, leaderloop.Job{RunPass: NewScheduleExtender(o).RunOnce})
 }
 
@@ -44,7 +44,7 @@ type ScheduleExtender struct {
 	stuck   map[store.ScheduleID]uint64 // revisions with an unknown time zone, so that each is logged once
 }
 
-// NewScheduleExtender returns the job that KeepSchedules runs.
+// NewScheduleExtender returns the job that RunScheduleExtender runs.
 func NewScheduleExtender(o Options) *ScheduleExtender {
 	k := &ScheduleExtender{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout, stuck: map[store.ScheduleID]uint64{}}
 	if k.log == nil {
@@ -83,7 +83,7 @@ func (k *ScheduleExtender) ExtendDue(ctx context.Context, v *store.State) bool {
 			return false
 		}
 	}
-	for _, refresh := range hours.ZoneRefreshes(v) {
+	for _, refresh := range hours.ZoneRefreshCommands(v) {
 		if err := k.extend(ctx, refresh); err != nil {
 			k.log.Debug("time zone of a team is not refreshed yet", "team", refresh.Team, "error", err)
 			return false

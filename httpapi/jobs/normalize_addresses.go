@@ -24,11 +24,11 @@ const (
 	normalizeTimeSlice = 10 * time.Millisecond
 )
 
-// KeepAddresses normalises contact addresses while this node is the leader. It covers addresses
+// RunAddressNormalizer normalises contact addresses while this node is the leader. It covers addresses
 // that predate normalisation or were normalised with another region or older rules. Progress is
 // stored in the state, so the next leader resumes. It uses the Cluster, Logger and Timeout of o,
 // and returns when ctx ends. Each node runs it once, in its own goroutine.
-func KeepAddresses(ctx context.Context, o Options, node leaderloop.Node) {
+func RunAddressNormalizer(ctx context.Context, o Options, node leaderloop.Node) {
 	leaderloop.Run(ctx, node, leaderloop.Job{RunPass: NewAddressNormalizer(o).RunOnce})
 }
 
@@ -39,7 +39,7 @@ type addressNormalizer struct {
 	timeout time.Duration
 }
 
-// NewAddressNormalizer returns the job that KeepAddresses runs.
+// NewAddressNormalizer returns the job that RunAddressNormalizer runs.
 func NewAddressNormalizer(o Options) *addressNormalizer {
 	r := &addressNormalizer{cluster: o.Cluster, log: o.Logger, timeout: o.Timeout}
 	if r.log == nil {
@@ -61,7 +61,7 @@ func (r *addressNormalizer) RunOnce(ctx context.Context) (remainder time.Duratio
 	command := normalizeBatch(v, pass, time.Now().Add(normalizeTimeSlice))
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, rest.OperatorKey{}, true), r.timeout)
 	defer cancel()
-	out, _, err := r.cluster.Propose(ctx, rest.NewNodeItem(command, normalizerActor))
+	out, _, err := r.cluster.Propose(ctx, rest.NewNodeOriginatedItem(command, normalizerActor))
 	if err == nil && out.Rejection != nil {
 		err = out.Rejection // another leader made progress; the next call sees it
 	}
@@ -116,13 +116,13 @@ func normalizeBatch(v *store.State, pass store.AddressNormalization, until time.
 }
 
 // normalizeContact returns the normal forms of a contact's addresses, and whether any has changed.
-func normalizeContact(v *store.State, row store.Contact, pass store.AddressNormalization) (read fsm.ContactReadings, other bool) {
-	read = fsm.ContactReadings{Contact: row.Handle, Revision: row.Revision}
+func normalizeContact(v *store.State, row store.Contact, pass store.AddressNormalization) (read fsm.ContactNormalizedAddresses, other bool) {
+	read = fsm.ContactNormalizedAddresses{Contact: row.Handle, Revision: row.Revision}
 	for i, written := range row.Addresses {
 		known := row.NormalizedAddress(i)
 		form := address.Renormalize(written, known, address.Normalizer{Region: pass.Before}, address.Normalizer{Region: pass.Region})
 		if form != known && !row.Known {
-			form = address.Renormalize(written, known, address.Normalizer{Region: pass.Before}, contactAddressRules(v, row, pass))
+			form = address.Renormalize(written, known, address.Normalizer{Region: pass.Before}, contactAddressNormalizer(v, row, pass))
 		}
 		read.Normals = append(read.Normals, form)
 		other = other || form != known
@@ -130,12 +130,12 @@ func normalizeContact(v *store.State, row store.Contact, pass store.AddressNorma
 	return read, other
 }
 
-// contactAddressRules returns the parsing rules for a contact created by a message. They depend
+// contactAddressNormalizer returns the parsing rules for a contact created by a message. They depend
 // on its inbox, because digits may be a channel id.
-func contactAddressRules(v *store.State, row store.Contact, pass store.AddressNormalization) address.Normalizer {
+func contactAddressNormalizer(v *store.State, row store.Contact, pass store.AddressNormalization) address.Normalizer {
 	for handle := range v.Conversations.InboxesOf(row.Handle) {
 		if inbox, there := v.Inboxes.Get(handle); there {
-			return rest.AddressRules(inbox, pass.Region)
+			return rest.NewAddressNormalizer(inbox, pass.Region)
 		}
 	}
 	return address.Normalizer{Region: pass.Region}

@@ -74,13 +74,13 @@ func (d *limitedListener) Accept() (net.Conn, error) {
 			d.overflowConns <- c
 			continue
 		}
-		d.closeExcess(conn)
+		d.closeExcessConn(conn)
 	}
 }
 
-// closeExcess closes an excess connection without a response. It usually delays the close, because
+// closeExcessConn closes an excess connection without a response. It usually delays the close, because
 // a flooding client reconnects immediately.
-func (d *limitedListener) closeExcess(conn net.Conn) {
+func (d *limitedListener) closeExcessConn(conn net.Conn) {
 	select {
 	case d.closingSlots <- struct{}{}:
 		time.AfterFunc(retryAfter, func() {
@@ -173,7 +173,7 @@ type limitedConn struct {
 	listener        *limitedListener
 	client          string
 	overflow        bool // holds an overflow slot
-	withinFairShare bool // see httpapi.Modest
+	withinFairShare bool // see httpapi.WithFairShareClient
 	holdsTurn       atomic.Bool
 	closed          chan struct{} // closed when the connection is closed
 	once            sync.Once
@@ -190,7 +190,7 @@ func connContext(ctx context.Context, conn net.Conn) context.Context {
 		return ctx
 	}
 	if c.withinFairShare {
-		ctx = httpapi.Modest(ctx)
+		ctx = httpapi.WithFairShareClient(ctx)
 	}
 	return httpapi.WithConnection(httpapi.WithClient(ctx, c.client), c)
 }

@@ -72,7 +72,7 @@ func (p TrustedProxies) middleware(next http.Handler) http.Handler {
 			client := clientKey(p.clientAddress(peer.Addr().Unmap(), r.Header))
 			r = r.WithContext(httpapi.WithClient(r.Context(), client))
 			if strings.EqualFold(r.Header.Get("X-Forwarded-Proto"), "https") {
-				r = r.WithContext(httpapi.WithEncryption(r.Context()))
+				r = r.WithContext(httpapi.WithUpstreamTLS(r.Context()))
 			}
 		}
 		next.ServeHTTP(w, r)

@@ -73,7 +73,7 @@ func TestTrustedProxies(t *testing.T) {
 		{"both, and one is an invention", proxy, http.Header{"Forwarded": {"for=1.1.1.1"}, "X-Forwarded-For": {"192.0.2.7"}}, proxy},
 	} {
 		var got string
-		h := trusted.middleware(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = httpapi.ClientOf(r.Context()) }))
+		h := trusted.middleware(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = httpapi.ClientIDOf(r.Context()) }))
 		peer := netip.MustParseAddr(c.peer)
 		r := httptest.NewRequest("GET", "/", http.NoBody)
 		r.RemoteAddr, r.Header = netip.AddrPortFrom(peer, 4711).String(), c.header

@@ -70,7 +70,7 @@ func sendRequest(conn net.Conn) (body string, closes, responded bool) {
 }
 
 func echoSlotKind(w http.ResponseWriter, r *http.Request) {
-	if httpapi.IsSpare(r.Context()) {
+	if httpapi.IsSpareConnection(r.Context()) {
 		_, _ = io.WriteString(w, "spare")
 		return
 	}
@@ -81,11 +81,11 @@ func echoSlotKind(w http.ResponseWriter, r *http.Request) {
 // once each, beyond that there is nothing; and places come back.
 func TestLimitedListener(t *testing.T) {
 	address, f := startServer(t, echoSlotKind, Options{MaxConnections: 4, readHeaderTimeout: testTimeout, writeTimeout: testTimeout})
-	var usual []net.Conn
+	var regularConns []net.Conn
 	for range 4 {
-		usual = append(usual, dial(t, address))
+		regularConns = append(regularConns, dial(t, address))
 	}
-	for _, conn := range usual {
+	for _, conn := range regularConns {
 		if body, closes, _ := sendRequest(conn); body != "usual" || closes {
 			t.Errorf("within the limit: %q, closes %v", body, closes)
 		}
@@ -116,7 +116,7 @@ func TestLimitedListener(t *testing.T) {
 	if n, err := late.Read(make([]byte, 1)); n > 0 || err == nil || strings.Contains(err.Error(), "timeout") {
 		t.Errorf("one more is not closed: %d %v", n, err)
 	}
-	for _, conn := range append(silent, usual[0]) {
+	for _, conn := range append(silent, regularConns[0]) {
 		_ = conn.Close()
 	}
 	for started := time.Now(); ; { // the server learns of it in its own time

@@ -50,7 +50,7 @@ func benchBatch(ctx context.Context, arguments []string) error {
 			requests[i], lines[i] = append(requests[i], single), append(lines[i], streamed)
 		}
 	}
-	return printMixes(requests, lines)
+	return printClientMixResults(requests, lines)
 }
 
 // A clientMix is a combination of concurrent clients. A batch always goes to the leader.
@@ -94,8 +94,8 @@ func (m clientMix) measure(ctx context.Context, nodes *rondoProduct, t roundDura
 	return requests, lines, errors.Join(err, errStream, requireNoErrors(requests.errors))
 }
 
-// printMixes prints each mix's round with the median throughput.
-func printMixes(requests, lines [][]roundResult) error {
+// printClientMixResults prints each mix's round with the median throughput.
+func printClientMixResults(requests, lines [][]roundResult) error {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "\trequests/s\tp50 ms\tp99 ms\tlines/s\t")
 	for i, m := range clientMixes {

@@ -33,7 +33,7 @@ type etcd struct {
 
 // startEtcd builds the client and starts the servers with etcd's default settings.
 func startEtcd(ctx context.Context, dir string, port int) (*etcdServers, error) {
-	if err := requireFree(port, port+1, port+2, port+10, port+11, port+12); err != nil {
+	if err := requireFreePorts(port, port+1, port+2, port+10, port+11, port+12); err != nil {
 		return nil, err
 	}
 	version, err := exec.CommandContext(ctx, "etcd", "--version").Output()

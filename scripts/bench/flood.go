@@ -87,8 +87,8 @@ func measureDuringFlood(ctx context.Context, servers, flooded []string, connecti
 	if err != nil {
 		return err
 	}
-	r := runPoliteClient(ctx, servers, writes)
-	told := stop()
+	r := runLowRateClient(ctx, servers, writes)
+	report := stop()
 	after, err := highestRaftTerm(ctx, servers)
 	if err != nil {
 		return err
@@ -99,7 +99,7 @@ func measureDuringFlood(ctx context.Context, servers, flooded []string, connecti
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	fmt.Printf("\nresponses to the flooding client: %s\n", told)
+	fmt.Printf("\nresponses to the flooding client: %s\n", report)
 	return ctx.Err()
 }
 
@@ -135,9 +135,9 @@ func highestRaftTerm(ctx context.Context, servers []string) (newest int, err err
 	return newest, nil
 }
 
-// runPoliteClient sends five writes a second, rotating through the nodes, without waiting for earlier
+// runLowRateClient sends five writes a second, rotating through the nodes, without waiting for earlier
 // writes. Failed and late writes are counted in errors.
-func runPoliteClient(ctx context.Context, servers []string, writes int) (r roundResult) {
+func runLowRateClient(ctx context.Context, servers []string, writes int) (r roundResult) {
 	transport := &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(politeFrom)}}).DialContext}
 	defer transport.CloseIdleConnections()
 	c := &http.Client{Transport: transport, Timeout: politeDeadline}
@@ -206,9 +206,9 @@ func startFlood(ctx context.Context, connections int, servers []string) (stop fu
 	lines := bufio.NewReader(out)
 	stop = func() string {
 		_ = in.Close() // the process exits at the end of its input
-		told, _ := lines.ReadString('\n')
+		report, _ := lines.ReadString('\n')
 		_ = cmd.Wait()
-		return strings.TrimSpace(told)
+		return strings.TrimSpace(report)
 	}
 	if line, err := lines.ReadString('\n'); err != nil || line != "all\n" {
 		return nil, fmt.Errorf("the flood did not start: %q, %w, %s", line, err, stop())

@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// benchFollowers compares latency through a follower with latency at the leader, alternating on one
+// benchFollowerLatency compares latency through a follower with latency at the leader, alternating on one
 // cluster.
-func benchFollowers(ctx context.Context, arguments []string) error {
+func benchFollowerLatency(ctx context.Context, arguments []string) error {
 	flags := flag.NewFlagSet("followers", flag.ExitOnError)
 	length := flags.Duration("round", 2*time.Second, "duration of each measurement")
 	rounds := flags.Int("rounds", 5, "number of rounds; the median is reported")

@@ -25,7 +25,7 @@ func run(ctx context.Context, arguments []string) error {
 	}
 	commands := map[string]func(context.Context, []string) error{
 		"batch": benchBatch, "failover": benchFailover, "scale": benchScale, "reports": benchReports, "flood": benchFlood, "flooder": runFloodProcess,
-		"overload": benchOverload, "offer": runOpenLoopProcess, "watchers": benchWatchers, "screens": runStreamReaderProcess, "followers": benchFollowers, "wal": benchWAL,
+		"overload": benchOverload, "offer": runOpenLoopProcess, "watchers": benchEventStreamCost, "screens": runStreamReaderProcess, "followers": benchFollowerLatency, "wal": benchWAL,
 		"sustained": benchSustained,
 	}
 	command, known := commands[arguments[0]]

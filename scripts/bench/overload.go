@@ -114,7 +114,7 @@ func (o overloadOptions) measure(ctx context.Context, r *rondoProduct) (m overlo
 	if err != nil {
 		return m, err
 	}
-	if m.before, err = measurePeak(ctx, r); err != nil {
+	if m.before, err = measurePeakThroughput(ctx, r); err != nil {
 		return m, err
 	}
 	o.Server, o.PerSecond = r.targets[0], int(m.before.perSecond)*o.times
@@ -126,7 +126,7 @@ func (o overloadOptions) measure(ctx context.Context, r *rondoProduct) (m overlo
 		return m, fmt.Errorf("%d requests got no response or have an unknown outcome", m.got.Unknown)
 	}
 	m.got.CPU = (cpuTimeOf(r.serverPIDs()...) - before) / time.Duration(max(m.got.Assigned, 1))
-	if m.after, err = measurePeak(ctx, r); err != nil {
+	if m.after, err = measurePeakThroughput(ctx, r); err != nil {
 		return m, err
 	}
 	last, err := highestRaftTerm(ctx, nodes.servers)
@@ -137,7 +137,7 @@ func (o overloadOptions) measure(ctx context.Context, r *rondoProduct) (m overlo
 	return m, nil
 }
 
-func measurePeak(ctx context.Context, r *rondoProduct) (roundResult, error) {
+func measurePeakThroughput(ctx context.Context, r *rondoProduct) (roundResult, error) {
 	if err := r.prepare(ctx, peakConnections, peakDurations); err != nil {
 		return roundResult{}, err
 	}

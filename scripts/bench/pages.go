@@ -25,10 +25,10 @@ const (
 	readerAgents = 20 // see staff
 )
 
-// measurePages pages through three lists in turn, as the console does, until the server has run
+// measureListPaging pages through three lists in turn, as the console does, until the server has run
 // several garbage collections. A shorter run would either miss the collections or be dominated
 // by one.
-func measurePages(ctx context.Context, out io.Writer, api string) error {
+func measureListPaging(ctx context.Context, out io.Writer, api string) error {
 	lists := []*pagedList{
 		{name: "oldest first"},
 		{name: "most recently active first", query: "&sort=-activity"},
@@ -103,9 +103,9 @@ func countGarbageCollections(ctx context.Context, api string) (n int, err error)
 	return n, nil
 }
 
-// measureReaders runs many concurrent linearizable reads and reports how many log entries they
+// measureLinearizableReads runs many concurrent linearizable reads and reports how many log entries they
 // needed. Concurrent reads share an entry.
-func measureReaders(ctx context.Context, out io.Writer, api string) error {
+func measureLinearizableReads(ctx context.Context, out io.Writer, api string) error {
 	before, err := getWithIndex(ctx, api, "/v1/agents/bench-00")
 	if err != nil {
 		return err

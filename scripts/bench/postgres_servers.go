@@ -43,7 +43,7 @@ func postgresBinDir() string {
 }
 
 func startPostgres(ctx context.Context, dir string, port int) (*postgresServers, error) {
-	if err := requireFree(port, port+1, port+standbys); err != nil {
+	if err := requireFreePorts(port, port+1, port+standbys); err != nil {
 		return nil, err
 	}
 	s := &postgresServers{programs: postgresBinDir(), dir: filepath.Join(dir, "postgres"), port: port}

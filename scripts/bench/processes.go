@@ -77,9 +77,9 @@ func listProcesses() map[int]process {
 	return found
 }
 
-// requireFree returns an error if any of the ports is in use. Otherwise a server would fail to
+// requireFreePorts returns an error if any of the ports is in use. Otherwise a server would fail to
 // start, and requests would reach the wrong process.
-func requireFree(ports ...int) error {
+func requireFreePorts(ports ...int) error {
 	for _, port := range ports {
 		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
 		if err != nil {

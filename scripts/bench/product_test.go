@@ -44,7 +44,7 @@ func TestVerifyTurns(t *testing.T) {
 }
 
 // The picture is well-formed and holds every point within its axes.
-func TestPlot(t *testing.T) {
+func TestPlotSVG(t *testing.T) {
 	var found []productResult
 	for _, name := range []string{"A", "B"} {
 		for i, n := range []int{1, 64} {
@@ -77,19 +77,19 @@ func TestPlot(t *testing.T) {
 }
 
 // A port that somebody has is refused: calls would reach him, and not the product.
-func TestRequireFree(t *testing.T) {
+func TestRequireFreePorts(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	port := taken.Addr().(*net.TCPAddr).Port
-	if err := requireFree(port); err == nil || !strings.Contains(err.Error(), fmt.Sprintf("port %d is taken", port)) {
+	if err := requireFreePorts(port); err == nil || !strings.Contains(err.Error(), fmt.Sprintf("port %d is taken", port)) {
 		t.Errorf("a port that is taken: %v", err)
 	}
 	if err := taken.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := requireFree(port); err != nil {
+	if err := requireFreePorts(port); err != nil {
 		t.Errorf("the same, free again: %v", err)
 	}
 }

@@ -33,7 +33,7 @@ redis.call('HSET', 'given', ARGV[1], row)
 return row`
 
 func startRedis(ctx context.Context, dir string, port int) (*redis, error) {
-	if err := requireFree(port); err != nil {
+	if err := requireFreePorts(port); err != nil {
 		return nil, err
 	}
 	dir = filepath.Join(dir, "redis")

@@ -46,7 +46,7 @@ func (r *replicas) start(ctx context.Context, c *devCluster, dir string, o watch
 
 // add starts a replica and waits until it serves requests.
 func (r *replicas) add(ctx context.Context, c *devCluster, dir string, port int) error {
-	if err := requireFree(port, port+1); err != nil {
+	if err := requireFreePorts(port, port+1); err != nil {
 		return err
 	}
 	id, api, peer := fmt.Sprint("r", len(r.addresses)+1), fmt.Sprint("127.0.0.1:", port), fmt.Sprint("127.0.0.1:", port+1)

@@ -25,7 +25,7 @@ func benchReports(ctx context.Context, arguments []string) error {
 	if *n < perEntry || *n > 2_000_000 {
 		return fmt.Errorf("--conversations: %d is not a number from %d to 2,000,000 (more would exceed the event history limit)", *n, perEntry)
 	}
-	f, err := fillYear(ctx, *n)
+	f, err := newStateWithYearOfData(ctx, *n)
 	if err != nil {
 		return fmt.Errorf("fill the state: %w", err)
 	}
@@ -34,7 +34,7 @@ func benchReports(ctx context.Context, arguments []string) error {
 		runtime.NumCPU(), runtime.Version(), runtime.GOOS, runtime.GOARCH, *n, float64(f.state.Records.Bytes())/(1<<20))
 	out := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
 	all := report.Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
-	ledger := new(report.Ledger)
+	ledger := new(report.EventLedger)
 	var quiet, busy time.Duration
 	for _, step := range []struct {
 		name string
@@ -74,9 +74,9 @@ func benchReports(ctx context.Context, arguments []string) error {
 	return out.Flush()
 }
 
-// fillYear returns a state with n conversations over the last year, each assigned by rotation,
+// newStateWithYearOfData returns a state with n conversations over the last year, each assigned by rotation,
 // answered and closed.
-func fillYear(ctx context.Context, n int) (*stateBuilder, error) {
+func newStateWithYearOfData(ctx context.Context, n int) (*stateBuilder, error) {
 	const year = 365 * 24 * time.Hour
 	f := &stateBuilder{state: store.NewState(), nowMs: time.Now().Add(-year).UnixMilli()}
 	if err := f.createTeam(20); err != nil {

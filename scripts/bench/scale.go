@@ -49,7 +49,7 @@ func benchScale(ctx context.Context, arguments []string) error {
 		return err
 	}
 	debug.FreeOSMemory() // leave the memory to the server
-	if err := measureStart(ctx, out, dir, path, *portBase, *n); err != nil {
+	if err := measureStartupTime(ctx, out, dir, path, *portBase, *n); err != nil {
 		return err
 	}
 	return out.Flush()
@@ -58,7 +58,7 @@ func benchScale(ctx context.Context, arguments []string) error {
 // measureState fills a state, measures its memory, and writes and reads its snapshot.
 func measureState(ctx context.Context, out io.Writer, n, open int, path string) error {
 	before, began := liveHeapBytes(), time.Now()
-	f, err := fillState(ctx, n, open)
+	f, err := newStateWithConversations(ctx, n, open)
 	if err != nil {
 		return fmt.Errorf("fill the state: %w", err)
 	}
@@ -73,7 +73,7 @@ func measureState(ctx context.Context, out io.Writer, n, open int, path string) 
 	}
 	bare := liveHeapBytes() - before
 	fmt.Fprintf(out, "memory, keys expired\t%s\t%.0f bytes a conversation, so %.0f a key\n", formatMiB(bare), float64(bare)/float64(all), float64(full-bare)/float64(keys))
-	ledger := new(report.Ledger)
+	ledger := new(report.EventLedger)
 	ledger.TurnReport(f.state, report.Period{}) // reads the whole history
 	reports := liveHeapBytes() - before - bare
 	fmt.Fprintf(out, "memory of the report index\t%s\t%.0f bytes a conversation\n", formatMiB(reports), float64(reports)/float64(all))

@@ -18,9 +18,9 @@ import (
 // startTimeout is the timeout for the server to become ready.
 const startTimeout = 30 * time.Minute
 
-// measureStart restores the snapshot into a single-node cluster, as an operator would, and
+// measureStartupTime restores the snapshot into a single-node cluster, as an operator would, and
 // measures the time from starting the server to its first assignment.
-func measureStart(ctx context.Context, out io.Writer, dir, snapshot string, base, n int) error {
+func measureStartupTime(ctx context.Context, out io.Writer, dir, snapshot string, base, n int) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	binary := filepath.Join(dir, "rondo")
@@ -57,7 +57,7 @@ func measureStart(ctx context.Context, out io.Writer, dir, snapshot string, base
 		fmt.Fprintf(out, "rondo server, from start to /livez\t%s\t\n", formatSeconds(alive))
 		fmt.Fprintf(out, "rondo server, from start to ready\t%s\tfirst assignment acknowledged after %s\n", formatSeconds(ready), formatSeconds(first))
 		awaitIdle(server.Process.Pid) // the pages will still coincide with the loading of the history for reports
-		err = errors.Join(measurePages(ctx, out, api), measureReaders(ctx, out, api))
+		err = errors.Join(measureListPaging(ctx, out, api), measureLinearizableReads(ctx, out, api))
 		fmt.Fprintf(out, "rondo server, memory\t%s\tat most %s\n", procStatusField(server.Process.Pid, "VmRSS"), procStatusField(server.Process.Pid, "VmHWM"))
 	}
 	_ = server.Process.Signal(os.Interrupt) // it may already have exited

@@ -12,7 +12,7 @@ const keptBytes = 640
 func TestMemoryOfAConversation(t *testing.T) {
 	const conversations = 50_000
 	before := liveHeapBytes()
-	f, err := fillState(t.Context(), conversations, conversations/500)
+	f, err := newStateWithConversations(t.Context(), conversations, conversations/500)
 	if err == nil {
 		err = f.expireIdempotencyKeys()
 	}

@@ -35,9 +35,9 @@ type stateBuilder struct {
 	next  int // number of the next idempotency key
 }
 
-// fillState returns a state with n assigned conversations, all opened within the last day. All but
+// newStateWithConversations returns a state with n assigned conversations, all opened within the last day. All but
 // the last open ones are closed. Opening uses a client's idempotency key, and closing does not.
-func fillState(ctx context.Context, n, open int) (*stateBuilder, error) {
+func newStateWithConversations(ctx context.Context, n, open int) (*stateBuilder, error) {
 	f := &stateBuilder{state: store.NewState(), nowMs: time.Now().Add(-oneDay).UnixMilli()}
 	if err := f.createTeam(20); err != nil {
 		return nil, err

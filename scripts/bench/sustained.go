@@ -40,7 +40,7 @@ func benchSustained(ctx context.Context, arguments []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	if err := errors.Join(requireFree(o.portBase, o.portBase+1), buildRondo(ctx, dir)); err != nil {
+	if err := errors.Join(requireFreePorts(o.portBase, o.portBase+1), buildRondo(ctx, dir)); err != nil {
 		return err
 	}
 	node := &singleNode{dir: dir, port: o.portBase}

@@ -34,7 +34,7 @@ func benchWAL(ctx context.Context, arguments []string) error {
 	defer os.RemoveAll(dir)
 	var all []namedProduct
 	for i, name := range []string{"write-ahead log", "plain bolt"} {
-		c, err := startVariant(ctx, filepath.Join(dir, fmt.Sprint(i)), *base+50*i, i == 0)
+		c, err := startWALVariant(ctx, filepath.Join(dir, fmt.Sprint(i)), *base+50*i, i == 0)
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -54,15 +54,15 @@ func benchWAL(ctx context.Context, arguments []string) error {
 	return printResults(os.Stdout, found)
 }
 
-// startVariant builds and starts a cluster with or without the write-ahead log, and checks on
+// startWALVariant builds and starts a cluster with or without the write-ahead log, and checks on
 // disk that it got what it asked for.
-func startVariant(ctx context.Context, dir string, base int, withLog bool) (*devCluster, error) {
+func startWALVariant(ctx context.Context, dir string, base int, withLog bool) (*devCluster, error) {
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, err
 	}
 	var flags []string
 	if !withLog {
-		overlay, err := overlayWithoutLog(ctx, dir)
+		overlay, err := writeOverlayWithoutWAL(ctx, dir)
 		if err != nil {
 			return nil, err
 		}
@@ -88,10 +88,10 @@ func startVariant(ctx context.Context, dir string, base int, withLog bool) (*dev
 
 var newWALHeader = regexp.MustCompile(`(?m)^func newWAL\(.*\) \(\*WAL, error\) \{$`)
 
-// overlayWithoutLog writes a file for go build -overlay and returns its path. In that build
+// writeOverlayWithoutWAL writes a file for go build -overlay and returns its path. In that build
 // storage.newWAL returns no log, so a node writes straight to bolt, as it does on a disk
 // without room for one. The product needs no setting for this.
-func overlayWithoutLog(ctx context.Context, dir string) (string, error) {
+func writeOverlayWithoutWAL(ctx context.Context, dir string) (string, error) {
 	out, err := exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", "github.com/rondohq/rondo/cluster/storage").Output()
 	if err != nil {
 		return "", fmt.Errorf("find the sources of cluster/storage: %w", err)

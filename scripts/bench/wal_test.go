@@ -7,7 +7,7 @@ import (
 
 // The overlay edits source text, so it must still apply and compile after cluster/storage changes.
 func TestOverlayWithoutLog(t *testing.T) {
-	overlay, err := overlayWithoutLog(t.Context(), t.TempDir())
+	overlay, err := writeOverlayWithoutWAL(t.Context(), t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -43,9 +43,9 @@ func parseWatchOptions(arguments []string) (o watchOptions, err error) {
 	return o, errors.Join(err, validateRounds(o.rounds, o.round))
 }
 
-// benchWatchers measures the cost of event streams to writers. Each stream follows one agent, as the
+// benchEventStreamCost measures the cost of event streams to writers. Each stream follows one agent, as the
 // console does.
-func benchWatchers(ctx context.Context, arguments []string) error {
+func benchEventStreamCost(ctx context.Context, arguments []string) error {
 	o, err := parseWatchOptions(arguments)
 	if err != nil {
 		return err

@@ -136,7 +136,7 @@ func buildAndRun(ctx context.Context, o options, onlyBuild bool) (bool, error) {
 	case err != nil || onlyBuild:
 		return err == nil, err
 	case o.short:
-		return runShort(ctx, o)
+		return runShortMode(ctx, o)
 	default:
 		return runSeries(ctx, o)
 	}

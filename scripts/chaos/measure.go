@@ -149,11 +149,11 @@ const settleTime = 2 * time.Second
 func (m *measurement) runPhases(ctx context.Context) (*measure.RequestLog, error) {
 	var places []measure.ClientLocation
 	for region := range m.testbed.Regions.Count() {
-		place := measure.ClientLocation{Name: testbed.RegionName(region), Dial: m.testbed.Regions.Dialer(region)}
+		location := measure.ClientLocation{Name: testbed.RegionName(region), Dial: m.testbed.Regions.Dialer(region)}
 		for _, at := range m.testbed.Regions.Nodes(region) {
-			place.Nodes = append(place.Nodes, m.testbed.URL(at))
+			location.Nodes = append(location.Nodes, m.testbed.URL(at))
 		}
-		places = append(places, place)
+		places = append(places, location)
 	}
 	sending, enough := context.WithCancel(ctx)
 	defer enough()

@@ -13,15 +13,15 @@ import (
 
 // regionFaults maps the values of "chaos measure --fault" to their implementations.
 var regionFaults = map[string]func(context.Context, *measurement, *measure.RequestLog) error{
-	"lose-leader-region": loseLeaderRegion,
+	"lose-leader-region": isolateLeaderRegion,
 	"behind":             measureLaggingNode,
 	"farther":            doubleRoundTripTimes,
 }
 
 func faultNames() []string { return slices.Sorted(maps.Keys(regionFaults)) }
 
-// loseLeaderRegion isolates the leader's region with its clients, then heals the partition.
-func loseLeaderRegion(ctx context.Context, m *measurement, requests *measure.RequestLog) error {
+// isolateLeaderRegion isolates the leader's region with its clients, then heals the partition.
+func isolateLeaderRegion(ctx context.Context, m *measurement, requests *measure.RequestLog) error {
 	var names []string
 	for at := range m.nodes {
 		names = append(names, m.testbed.ID(at))

@@ -20,14 +20,14 @@ const (
 	tailLines = 10
 )
 
-// An exitWatch ends the set-up of a run when a node cannot start. It is safe for concurrent use.
-type exitWatch struct {
+// A startupExitWatcher ends the set-up of a run when a node cannot start. It is safe for concurrent use.
+type startupExitWatcher struct {
 	abort context.CancelCauseFunc
 	mu    sync.Mutex
 	exits map[string]int // by node
 }
 
-func (w *exitWatch) record(e history.Exit) {
+func (w *startupExitWatcher) record(e history.Exit) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.exits[e.Node]++; w.exits[e.Node] == maxExitsAtStart {

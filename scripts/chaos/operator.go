@@ -61,10 +61,10 @@ func (o clusterOperator) Remove(ctx context.Context, at int) error {
 }
 
 // sendViaOtherVoters sends a request about a node to each other voter in turn, until one accepts it.
-func (o clusterOperator) sendViaOtherVoters(ctx context.Context, about int, method, path, body string) error {
+func (o clusterOperator) sendViaOtherVoters(ctx context.Context, subjectNode int, method, path, body string) error {
 	var errs []error
 	for at := range o.testbed.Voters {
-		if at == about {
+		if at == subjectNode {
 			continue
 		}
 		err := send(ctx, method, o.testbed.URL(at)+path, []byte(body))

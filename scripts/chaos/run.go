@@ -124,7 +124,7 @@ func (c *chaosRun) execute(ctx context.Context) (err error) {
 	}
 	starting, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
-	watch := &exitWatch{abort: abort, exits: map[string]int{}}
+	watch := &startupExitWatcher{abort: abort, exits: map[string]int{}}
 	c.testbed, err = testbed.New(testbed.Options{Dir: c.dir, Binary: c.binary, ServeDisk: []string{self, "disk"}, Nodes: c.nodes,
 		Replicas: c.replicas, Spare: slices.Contains(c.nemeses, nemesis.Member), Stalls: slices.Contains(c.nemeses, nemesis.Delay),
 		Settings: c.serverFlags(), Links: apart,

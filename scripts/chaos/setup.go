@@ -78,13 +78,13 @@ func setUp(ctx context.Context, server string, c *history.Config) error {
 	if err != nil {
 		return err
 	}
-	c.Watching, c.Resolves = hasRoute(ctx, server+"/v1/events?after=0"), hasRoute(ctx, server+"/v1/operations/none")
-	c.Batches, c.Contacts = hasRoute(ctx, server+"/v1/batch"), hasRoute(ctx, server+"/v1/contacts")
+	c.Watching, c.Resolves = serverHasAPIRoute(ctx, server+"/v1/events?after=0"), serverHasAPIRoute(ctx, server+"/v1/operations/none")
+	c.Batches, c.Contacts = serverHasAPIRoute(ctx, server+"/v1/batch"), serverHasAPIRoute(ctx, server+"/v1/contacts")
 	return nil
 }
 
-// hasRoute reports whether the server has a route for address.
-func hasRoute(ctx context.Context, address string) bool {
+// serverHasAPIRoute reports whether the server has a route for address.
+func serverHasAPIRoute(ctx context.Context, address string) bool {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)

@@ -18,9 +18,9 @@ const (
 	shortTries   = 3 // for a run that is void, as it may be on a busy machine
 )
 
-// shortRuns returns the runs of --short. Together they have every kind in o.nemeses, whatever the
+// shortModeRuns returns the runs of --short. Together they have every kind in o.nemeses, whatever the
 // seed.
-func shortRuns(o options) (runs []options) {
+func shortModeRuns(o options) (runs []options) {
 	near, far := nemesis.SplitKinds(o.nemeses)
 	for _, kinds := range [][]string{near, far} {
 		if len(kinds) == 0 {
@@ -37,10 +37,10 @@ func shortRuns(o options) (runs []options) {
 	return runs
 }
 
-// runShort implements --short, and reports whether every run passed. A void run is repeated with the
+// runShortMode implements --short, and reports whether every run passed. A void run is repeated with the
 // next seed. A violation or a run that does not finish is never repeated.
-func runShort(ctx context.Context, o options) (bool, error) {
-	runs := shortRuns(o)
+func runShortMode(ctx context.Context, o options) (bool, error) {
+	runs := shortModeRuns(o)
 	for _, one := range runs {
 		for try := 1; ; try++ {
 			result, err := executeRun(ctx, one)

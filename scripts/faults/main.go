@@ -113,11 +113,11 @@ func classifyTestResult(out string, err error) (how string, _ error) {
 // firstFailureMessage returns the test's first failure message, or "" if the run was only void.
 func firstFailureMessage(lines []string) string {
 	for _, l := range lines {
-		_, said, ok := strings.Cut(l, "_test.go:")
-		_, said, _ = strings.Cut(said, ": ")
-		aside := strings.HasPrefix(said, "void: ") || strings.HasPrefix(said, "saved: ") || strings.Contains(said, " leader changes, ")
+		_, message, ok := strings.Cut(l, "_test.go:")
+		_, message, _ = strings.Cut(message, ": ")
+		aside := strings.HasPrefix(message, "void: ") || strings.HasPrefix(message, "saved: ") || strings.Contains(message, " leader changes, ")
 		if ok && !aside {
-			return said[:min(100, len(said))]
+			return message[:min(100, len(message))]
 		}
 	}
 	return ""

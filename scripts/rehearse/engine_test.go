@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// TestEngine loads the image into podman, runs its health check, and checks that data
+// TestImageRunsInPodman loads the image into podman, runs its health check, and checks that data
 // survives a restart.
-func TestEngine(t *testing.T) {
+func TestImageRunsInPodman(t *testing.T) {
 	skipIfShort(t)
 	for _, program := range []string{"podman", "runc"} {
 		if _, err := exec.LookPath(program); err != nil || os.Geteuid() != 0 {

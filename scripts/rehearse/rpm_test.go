@@ -34,12 +34,12 @@ func TestRPM(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("the rpm has\n%s\nand the deb\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
-	for query, says := range map[string]string{
+	for query, wantText := range map[string]string{
 		"--requires": "shadow-utils", "--configfiles": "/etc/rondo/rondo.toml", "--scripts": "useradd --system",
 		"--queryformat=[%{FILENAMES} %{FILEFLAGS:fflags} %{FILEMODES:perms} %{FILEGROUPNAME}\n]": "/etc/rondo/rondo.toml cn -rw-r----- rondo",
 	} {
-		if output := runTool(t, nil, "rpm", "--query", "--package", query, rpm); !strings.Contains(output, says) {
-			t.Errorf("rpm %s does not say %q:\n%s", query, says, output)
+		if output := runTool(t, nil, "rpm", "--query", "--package", query, rpm); !strings.Contains(output, wantText) {
+			t.Errorf("rpm %s does not say %q:\n%s", query, wantText, output)
 		}
 	}
 }

@@ -57,8 +57,8 @@ func TestConcurrentBuildsShareOneBinary(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if says, err := commandOutput(".", binary, "version"); err != nil || !strings.HasPrefix(says, "rondo ") {
-				t.Errorf("it says %q (%v)", says, err)
+			if output, err := commandOutput(".", binary, "version"); err != nil || !strings.HasPrefix(output, "rondo ") {
+				t.Errorf("it says %q (%v)", output, err)
 			}
 			if left, _ := filepath.Glob(filepath.Join(filepath.Dir(binary), "*")); len(left) != 2 {
 				t.Errorf("left behind: %v, want the binary and its lock", left)

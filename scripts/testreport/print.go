@@ -35,8 +35,8 @@ func (r *report) printPackage(p *packageResult, seconds float64, build []string,
 
 func printLines(out io.Writer, lines []string) {
 	for _, line := range lines {
-		said := strings.TrimSpace(line)
-		if strings.HasPrefix(line, "=== ") || strings.HasPrefix(line, "FAIL\t") || said == "FAIL" || said == "PASS" {
+		message := strings.TrimSpace(line)
+		if strings.HasPrefix(line, "=== ") || strings.HasPrefix(line, "FAIL\t") || message == "FAIL" || message == "PASS" {
 			continue // already in the package's summary line
 		}
 		fmt.Fprint(out, strings.TrimSuffix(line, "\n"), "\n")

@@ -152,7 +152,7 @@ func (r *report) handlePackageEvent(p *packageResult, e testEvent, out io.Writer
 	}
 	delete(r.packages, p.name)
 	r.void = slices.DeleteFunc(r.void, func(v *packageResult) bool { return v.name == p.name })
-	if p.isVoid() {
+	if p.abortedByRaceDetectorCrash() {
 		r.void = append(r.void, p)
 		fmt.Fprintf(out, "VOID %s %.1fs: the race detector crashed; the result of the rerun counts instead\n", p.name, e.Elapsed)
 		return
@@ -160,9 +160,9 @@ func (r *report) handlePackageEvent(p *packageResult, e testEvent, out io.Writer
 	r.printPackage(p, e.Elapsed, r.builds[e.FailedBuild], out)
 }
 
-// isVoid reports whether p was aborted by a crash of the race detector before any test had
+// abortedByRaceDetectorCrash reports whether p was aborted by a crash of the race detector before any test had
 // failed.
-func (p *packageResult) isVoid() bool {
+func (p *packageResult) abortedByRaceDetectorCrash() bool {
 	said := func(lines []string) bool {
 		return slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, raceDetectorCrash) })
 	}

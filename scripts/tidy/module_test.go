@@ -29,8 +29,8 @@ var pins = map[string]pinnedVersion{
 	"go.etcd.io/bbolt":                    {version: "v1.5.0", why: "raft-boltdb requires only v1.3.5"},
 }
 
-// checkPins reports pinned modules that are missing, replaced or at another version.
-func checkPins(t *sourceTree) []finding {
+// checkPinnedModules reports pinned modules that are missing, replaced or at another version.
+func checkPinnedModules(t *sourceTree) []finding {
 	i := slices.IndexFunc(t.files, func(f *sourceFile) bool { return f.path == "go.mod" })
 	if i < 0 {
 		return []finding{{"go.mod", 0, "the file is missing"}}
@@ -65,8 +65,8 @@ func checkPins(t *sourceTree) []finding {
 // topLevel lists the allowed top-level entries. Dot files are also allowed.
 var topLevel = []string{"cmd", "fsm", "cluster", "httpapi", "rotation", "deploy", "scripts", "go.mod", "go.sum", "README.md"}
 
-// checkTopLevel reports top-level entries that are not in topLevel.
-func checkTopLevel(t *sourceTree) []finding {
+// checkTopLevelEntries reports top-level entries that are not in topLevel.
+func checkTopLevelEntries(t *sourceTree) []finding {
 	var found []finding
 	seen := map[string]bool{}
 	for _, f := range t.files {
@@ -101,7 +101,7 @@ func checkMachinePaths(t *sourceTree) []finding {
 	return found
 }
 
-func TestCheckPins(t *testing.T) {
+func TestCheckPinnedModules(t *testing.T) {
 	source := func(old, new string) map[string]string {
 		var b strings.Builder
 		b.WriteString("module " + modulePath + "\n\nrequire (\n")
@@ -111,7 +111,7 @@ func TestCheckPins(t *testing.T) {
 		b.WriteString(")\n")
 		return singleFile("go.mod", strings.Replace(b.String(), old, new, 1))
 	}
-	wantFindings(t, checkPins, []ruleCase{
+	wantFindings(t, checkPinnedModules, []ruleCase{
 		{"newer raft", source("raft v1.7.3", "raft v1.7.4"), "hashicorp/raft v1.7.4 is pinned to v1.7.3"},
 		{"older bbolt", source("bbolt v1.5.0", "bbolt v1.4.0"), "bbolt v1.4.0 is pinned to v1.5.0"},
 		{"newer metrics", source("go-metrics v0.6.1", "go-metrics v0.7.0"), "go-metrics v0.7.0 is pinned to v0.6.1"},
@@ -124,7 +124,7 @@ func TestCheckPins(t *testing.T) {
 }
 
 func TestCheckTopLevel(t *testing.T) {
-	wantFindings(t, checkTopLevel, []ruleCase{
+	wantFindings(t, checkTopLevelEntries, []ruleCase{
 		{"folder", singleFile("internal/a.go", "package internal\n"), "internal: the top level is fixed"},
 		{"file", singleFile("Makefile", ""), "Makefile: the top level is fixed"},
 		{"as it is", map[string]string{"fsm/a.go": "package fsm\n", "go.mod": "", ".gitignore": "", ".ci/run": ""}, ""},

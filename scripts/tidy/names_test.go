@@ -16,9 +16,9 @@ var bannedNames = []string{"utils", "common", "helpers", "types", "models", "man
 
 const packageCommentLines = 3
 
-// checkNames reports packages, directories and Go files whose name contains a banned word, as in
+// checkBannedNames reports packages, directories and Go files whose name contains a banned word, as in
 // http_utils.go.
-func checkNames(t *sourceTree) []finding {
+func checkBannedNames(t *sourceTree) []finding {
 	var found []finding
 	advice := func(name string) string { return "the name " + name + " is too generic: name it after its contents" }
 	banned := func(name string) string {
@@ -52,13 +52,13 @@ func checkNames(t *sourceTree) []finding {
 func checkPackageComments(t *sourceTree) []finding {
 	var found []finding
 	for dir, files := range t.packages() {
-		most := 0
+		maxCount := 0
 		for _, f := range files {
 			if f.ast.Doc != nil && (f.isProduction() || areAllTestFiles(files)) {
-				most = max(most, t.line(f.ast.Doc.End())-t.line(f.ast.Doc.Pos())+1)
+				maxCount = max(maxCount, t.line(f.ast.Doc.End())-t.line(f.ast.Doc.Pos())+1)
 			}
 		}
-		if most < packageCommentLines {
+		if maxCount < packageCommentLines {
 			found = append(found, finding{dir, 0, "the package comment has fewer than three lines: describe the package's purpose, what is out of scope, and the order in which to read its files"})
 		}
 	}
@@ -177,7 +177,7 @@ func firstDifference(a, b []byte) int {
 	return 1 + bytes.Count(a[:min(len(a), len(b))], []byte("\n"))
 }
 
-func TestCheckNames(t *testing.T) {
+func TestCheckBannedNames(t *testing.T) {
 	cases := []ruleCase{
 		{"part of a file's name", singleFile("httpapi/http_utils.go", "package httpapi\n"), "httpapi/http_utils.go: the name utils is too generic"},
 		{"a test file", singleFile("httpapi/helpers_test.go", "package httpapi\n"), "the name helpers"},
@@ -189,7 +189,7 @@ func TestCheckNames(t *testing.T) {
 			ruleCase{"file " + name, singleFile("fsm/"+name+".go", "package fsm\n"), "the name " + name},
 			ruleCase{"folder " + name, singleFile("fsm/"+name+"/a.go", "package "+name+"\n"), "fsm/" + name + ": the name " + name})
 	}
-	wantFindings(t, checkNames, cases)
+	wantFindings(t, checkBannedNames, cases)
 }
 
 func TestCheckPackageComments(t *testing.T) {

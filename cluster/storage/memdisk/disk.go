@@ -57,10 +57,10 @@ type Image struct {
 	Entries   []*raft.Log // by index, gaps allowed
 	values    map[string][]byte
 	files     map[string]string
-	Snapshots []*Snapshot // newest first
-	WAL       []byte      // nil: there is none
-	tail      walWrite    // the newest record with entries in the journal
-	watcher   Watcher     // not copied
+	Snapshots []*Snapshot         // newest first
+	WAL       []byte              // nil: there is none
+	tail      walWrite            // the newest record with entries in the journal
+	watcher   DurableWriteWatcher // not copied
 
 	// See SetLogFormat. Not copied.
 	markerIndex  uint64

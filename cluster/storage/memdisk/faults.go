@@ -10,9 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A Watcher is notified of each durable write. It is called with the disk locked, so it must
+// A DurableWriteWatcher is notified of each durable write. It is called with the disk locked, so it must
 // neither block nor use the disk. Nil fields are skipped.
-type Watcher struct {
+type DurableWriteWatcher struct {
 	Term  func(uint64)
 	Entry func(*raft.Log) // may see an entry twice: in the journal, and then in the log
 }
@@ -26,7 +26,7 @@ func (i *Image) notifyStored(logs []*raft.Log) {
 }
 
 // Watch sets the watcher. The disk that Crash returns has none.
-func (d *Disk) Watch(w Watcher) { d.Inspect(func(i *Image) { i.watcher = w }) }
+func (d *Disk) Watch(w DurableWriteWatcher) { d.Inspect(func(i *Image) { i.watcher = w }) }
 
 // A slowSync is one slow sync. Writes that begin during it finish after it and in order, as
 // transactions of bolt do.
@@ -36,21 +36,21 @@ type slowSync struct {
 }
 
 // delay returns how long a write takes that begins now.
-func (s *slowSync) delay(usual time.Duration) time.Duration {
+func (s *slowSync) delay(defaultDelay time.Duration) time.Duration {
 	switch now := time.Now(); {
 	case s.next > 0:
 		s.until, s.next = now.Add(s.next), 0
 	case now.Before(s.until):
-		s.until = s.until.Add(usual)
+		s.until = s.until.Add(defaultDelay)
 	default:
-		return usual
+		return defaultDelay
 	}
 	return time.Until(s.until)
 }
 
-// SlowSync sets the duration of the next write. It does nothing during another slow sync, so
+// DelayNextWrite sets the duration of the next write. It does nothing during another slow sync, so
 // that slow syncs do not add up to a hung disk.
-func (d *Disk) SlowSync(takes time.Duration) {
+func (d *Disk) DelayNextWrite(takes time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if time.Now().After(d.stall.until) {
@@ -87,11 +87,11 @@ func (d *Disk) FlipBit(part Part, rng *rand.Rand) (where string) {
 		case PartEntry:
 			where = i.damageEntry(rng)
 		case PartTermOrVote:
-			where = i.damageStable(rng)
+			where = i.damageStableStore(rng)
 		case PartSnapshot, PartSnapshotMeta:
 			where = i.damageSnapshot(part, rng)
 		case PartWALTail:
-			where = i.damageTail(rng)
+			where = i.damageWALTail(rng)
 		}
 	})
 	return where
@@ -128,7 +128,7 @@ func (i *Image) damageEntry(rng *rand.Rand) string {
 	return fmt.Sprintf("the %s of entry %d", field, entry.Index)
 }
 
-func (i *Image) damageStable(rng *rand.Rand) string {
+func (i *Image) damageStableStore(rng *rand.Rand) string {
 	var keys []string
 	for key, value := range i.values {
 		if len(value) > 0 {
@@ -167,8 +167,8 @@ func (i *Image) damageSnapshot(part Part, rng *rand.Rand) string {
 	return fmt.Sprintf("the %s of snapshot %s", field, meta.ID)
 }
 
-// damageTail avoids zero bytes, because most of a record's page is padding that nothing reads.
-func (i *Image) damageTail(rng *rand.Rand) string {
+// damageWALTail avoids zero bytes, because most of a record's page is padding that nothing reads.
+func (i *Image) damageWALTail(rng *rand.Rand) string {
 	if len(i.tail.content) == 0 {
 		return ""
 	}

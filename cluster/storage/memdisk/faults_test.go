@@ -13,8 +13,8 @@ func TestWritesWaitBehindASlowSync(t *testing.T) {
 		d := New(1)
 		d.SetWriteDelay(time.Millisecond)
 		var terms []uint64
-		d.Watch(Watcher{Term: func(term uint64) { terms = append(terms, term) }})
-		d.SlowSync(time.Second)
+		d.Watch(DurableWriteWatcher{Term: func(term uint64) { terms = append(terms, term) }})
+		d.DelayNextWrite(time.Second)
 		var writing sync.WaitGroup
 		for term := range uint64(3) {
 			writing.Go(func() {

@@ -33,28 +33,28 @@ func hadAccessControl(dataDir string) bool {
 	return err == nil
 }
 
-// An accessRecord keeps accessControlFile current. Until a restarted node has caught up, its state is
+// An accessControlMarker keeps accessControlFile current. Until a restarted node has caught up, its state is
 // that of its last snapshot, which may predate a token or access control itself.
 //
 // Invariant: the file is written only from a state that has caught up, so it never goes back.
-type accessRecord struct {
+type accessControlMarker struct {
 	path   string
 	group  *cluster.Group
 	logger hclog.Logger
 
 	// Requests read these two without the lock, which is held while the disk syncs.
-	previous httpapi.Monitors // the file's content at startup
-	current  atomic.Bool      // the node has caught up since it started
+	previous httpapi.MonitoringTokens // the file's content at startup
+	current  atomic.Bool              // the node has caught up since it started
 
 	mu      sync.Mutex
-	stored  httpapi.Monitors // the file's content; nil if there is no file
-	failing bool             // the last write failed, and that was logged
+	stored  httpapi.MonitoringTokens // the file's content; nil if there is no file
+	failing bool                     // the last write failed, and that was logged
 }
 
-func openAccessRecord(dataDir string, group *cluster.Group, logger hclog.Logger) *accessRecord {
-	r := &accessRecord{path: filepath.Join(dataDir, accessControlFile), group: group, logger: logger}
+func openAccessControlMarker(dataDir string, group *cluster.Group, logger hclog.Logger) *accessControlMarker {
+	r := &accessControlMarker{path: filepath.Join(dataDir, accessControlFile), group: group, logger: logger}
 	if hadAccessControl(dataDir) {
-		r.stored = httpapi.Monitors{}
+		r.stored = httpapi.MonitoringTokens{}
 	}
 	text, _ := os.ReadFile(r.path) // an unreadable file admits no token
 	for line := range strings.Lines(string(text)) {
@@ -68,14 +68,14 @@ func openAccessRecord(dataDir string, group *cluster.Group, logger hclog.Logger)
 }
 
 // previousMonitors implements httpapi.AccessOptions.Recall.
-func (r *accessRecord) previousMonitors() httpapi.Monitors {
+func (r *accessControlMarker) previousMonitors() httpapi.MonitoringTokens {
 	if r.isCaughtUp() {
 		return nil
 	}
 	return r.previous
 }
 
-func (r *accessRecord) isCaughtUp() bool {
+func (r *accessControlMarker) isCaughtUp() bool {
 	if !r.current.Load() && r.group.CaughtUp() {
 		r.current.Store(true)
 	}
@@ -83,7 +83,7 @@ func (r *accessRecord) isCaughtUp() bool {
 }
 
 // updateLoop updates the file until ctx ends, because tokens also change through other nodes.
-func (r *accessRecord) updateLoop(ctx context.Context) {
+func (r *accessControlMarker) updateLoop(ctx context.Context) {
 	ticker := time.NewTicker(accessRecordInterval)
 	defer ticker.Stop()
 	for {
@@ -96,13 +96,13 @@ func (r *accessRecord) updateLoop(ctx context.Context) {
 	}
 }
 
-func (r *accessRecord) update() {
+func (r *accessControlMarker) update() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.isCaughtUp() {
 		return
 	}
-	now := httpapi.MonitorsOf(r.group.Latest())
+	now := httpapi.MonitoringTokensOf(r.group.Latest())
 	if (now == nil) == (r.stored == nil) && maps.Equal(now, r.stored) {
 		return
 	}
@@ -115,7 +115,7 @@ func (r *accessRecord) update() {
 	r.failing = err != nil
 }
 
-func (r *accessRecord) write(list httpapi.Monitors) error {
+func (r *accessControlMarker) write(list httpapi.MonitoringTokens) error {
 	if list == nil {
 		return os.RemoveAll(r.path)
 	}

@@ -17,7 +17,7 @@ import (
 type backend struct {
 	group        *cluster.Group
 	certificates portCertificates
-	host         *hostWarnings // nil: the host was not checked
+	host         *machineWarnings // nil: the host was not checked
 	draining     atomic.Bool
 }
 
@@ -58,11 +58,11 @@ func (b *backend) Read(ctx context.Context, stale bool, minIndex uint64) (*store
 // withRequestPriority copies the request's operator priority, client and request id into the context, so that
 // the cluster queues and logs the request as the API does.
 func withRequestPriority(ctx context.Context) context.Context {
-	ctx = cluster.WithClient(ctx, httpapi.ClientOf(ctx))
-	if mark := httpapi.MarkOf(ctx); mark != (httpapi.Mark{}) {
+	ctx = cluster.WithClient(ctx, httpapi.ClientIDOf(ctx))
+	if mark := httpapi.RequestMarkOf(ctx); mark != (httpapi.Mark{}) {
 		ctx = cluster.WithRequestTrace(ctx, cluster.RequestTrace(mark))
 	}
-	if httpapi.IsOperator(ctx) {
+	if httpapi.IsOperatorRequest(ctx) {
 		return cluster.WithOperator(ctx)
 	}
 	return ctx
@@ -71,7 +71,7 @@ func withRequestPriority(ctx context.Context) context.Context {
 // Upgrade implements httpapi.Cluster.
 func (b *backend) Upgrade() httpapi.Upgrade {
 	u := b.group.Upgrade()
-	return httpapi.UpgradeOf(u.Next == u.FeatureLevel && u.Behind == "", u.FeatureLevel, u.Behind, u.ClosesMs)
+	return httpapi.NewUpgradeStatus(u.Next == u.FeatureLevel && u.Behind == "", u.FeatureLevel, u.Behind, u.ClosesMs)
 }
 
 // Applied implements httpapi.Cluster.
@@ -127,17 +127,17 @@ func (b *backend) Nodes(ctx context.Context) ([]httpapi.NodeStatus, error) {
 			AppliedIndex: n.Applied, PID: n.PID, Version: n.Version, Reachable: n.Reachable,
 			NodeCondition: httpapi.NodeCondition{
 				Healthy: n.Healthy, Reason: n.Reason, LagEntries: n.Lag, LastContactMs: n.LastContact.Milliseconds(),
-				ClockSkewMs: n.Skew.Milliseconds(),
-				NodePlace:   httpapi.NodePlace{Zone: n.Zone, Region: n.Region, RoundTripUs: n.RoundTrip.Microseconds(), ReadReplica: n.ReadReplica},
-				NodePace:    replicationPace(n),
-				DiskRoom:    httpapi.DiskRoom{Full: n.DiskFull, Free: n.DiskFree, Total: n.DiskTotal, SyncUs: n.SyncUs},
-				NodeProcess: httpapi.ProcessOf(n.StartedMs,
-					httpapi.NoteSnapshot(n.Snapshot.AtMs, n.Snapshot.Index, n.Snapshot.Bytes), failingChecks(n.Failing)).
+				ClockSkewMs:  n.Skew.Milliseconds(),
+				NodeLocation: httpapi.NodeLocation{Zone: n.Zone, Region: n.Region, RoundTripUs: n.RoundTrip.Microseconds(), ReadReplica: n.ReadReplica},
+				NodePace:     replicationPace(n),
+				DiskRoom:     httpapi.DiskRoom{Full: n.DiskFull, Free: n.DiskFree, Total: n.DiskTotal, SyncUs: n.SyncUs},
+				NodeProcess: httpapi.NewNodeProcess(n.StartedMs,
+					httpapi.NewSnapshotNote(n.Snapshot.AtMs, n.Snapshot.Index, n.Snapshot.Bytes), failingChecks(n.Failing)).
 					WithBackups(n.Backups.EverySeconds, n.Backups.AtMs, n.Backups.Problem, n.Backups.RetentionBlocked),
 			},
 		})
 		list[len(list)-1].OpenGossip, list[len(list)-1].SharedSettings = n.OpenGossip, n.SharedSettings
-		list[len(list)-1].Purged = httpapi.NotePurge(n.Purged.Index, n.Purged.AtMs)
+		list[len(list)-1].Purged = httpapi.NewPurgeNote(n.Purged.Index, n.Purged.AtMs)
 		list[len(list)-1].AnyHost = n.DefaultHosts && httpapi.AcceptsAnyHost(b.group.Latest())
 	}
 	return list, nil
@@ -184,7 +184,7 @@ func (b *backend) Health() []httpapi.Check {
 // not be served even as stale.
 func probesFailedBy(c cluster.Check) httpapi.Probes {
 	switch {
-	case c.Advisory():
+	case c.IsAdvisory():
 		return httpapi.NoProbe
 	case c.Name == "membership", c.Name == "checkpoint":
 		return httpapi.AllProbes

@@ -83,7 +83,7 @@ func (b BackupConfig) plan() (backup.Plan, error) {
 	if err != nil {
 		return backup.Plan{}, err
 	}
-	recipients, err := backup.ParseRecipients(b.Recipients)
+	recipients, err := backup.ParseEncryptionRecipients(b.Recipients)
 	if err != nil {
 		return backup.Plan{}, fmt.Errorf("backup.recipients: %w", err)
 	}

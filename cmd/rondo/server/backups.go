@@ -44,7 +44,7 @@ func (s backupCluster) Held() string {
 	switch {
 	case s.group.Latest().Settings.Outgoing.RestoredMs != 0:
 		return "this cluster was restored from a backup; if it is not a rehearsal, run: rondo resume"
-	case !s.group.IsCurrent():
+	case !s.group.IsCaughtUpOrReadyLeader():
 		return "this node has not caught up with the cluster, or is not a member"
 	case !s.group.IsClockTrusted():
 		return "this node's clock is far ahead of cluster time; see rondo cluster status"
@@ -62,7 +62,7 @@ func setUpBackups(r *reloader, b *backend, registry *prometheus.Registry, logger
 	if err := registry.Register(&backupCollector{keeper}); err != nil {
 		return fmt.Errorf("register backup metrics: %w", err)
 	}
-	b.group.SetBackupStatusSource(func() cluster.BackupStatus { return backupStatusNote(keeper, backupCluster{b}.Held()) })
+	b.group.SetBackupStatusSource(func() cluster.BackupStatus { return backupStatusForPeers(keeper, backupCluster{b}.Held()) })
 	r.backups = &backupAdapter{keeper: keeper, destinations: func() ([]*backup.Destination, error) { return r.current.Load().Backup.OpenDestinations() }, stopping: context.Background()}
 	return nil
 }
@@ -165,7 +165,7 @@ func backupAPIError(err error) error {
 	case errors.Is(err, backup.ErrNotFound):
 		code = "not_found"
 	}
-	return &httpapi.MemberRefusal{Code: code, Detail: err.Error()}
+	return &httpapi.OperatorRejection{Code: code, Detail: err.Error()}
 }
 
 // backupCollector collects the backup metrics. Without destinations it exports only
@@ -175,10 +175,10 @@ type backupCollector struct{ *backup.Scheduler }
 var (
 	backupSuccess = prometheus.NewDesc("rondo_backup_last_success_timestamp_seconds",
 		"Unix time of the newest verified backup in a destination, as seen by this node (a directory may be local to it); 0 if there is none.", []string{"place"}, nil)
-	backupBytes    = prometheus.NewDesc("rondo_backup_bytes", "Size of the newest verified backup in a destination; 0 if there is none.", []string{"place"}, nil)
-	backupInterval = prometheus.NewDesc("rondo_backup_interval_seconds", "Interval of scheduled backups; 0 if this node has no destination.", nil, nil)
-	backupUnkept   = prometheus.NewDesc("rondo_retention_blocked", "1 while conversation retention is blocked because this node cannot archive conversations.", nil, nil)
-	backupFailures = prometheus.NewDesc("rondo_backup_failures_total", "Failed backups on this node, by destination.", []string{"place"}, nil)
+	backupBytes          = prometheus.NewDesc("rondo_backup_bytes", "Size of the newest verified backup in a destination; 0 if there is none.", []string{"place"}, nil)
+	backupInterval       = prometheus.NewDesc("rondo_backup_interval_seconds", "Interval of scheduled backups; 0 if this node has no destination.", nil, nil)
+	retentionBlockedDesc = prometheus.NewDesc("rondo_retention_blocked", "1 while conversation retention is blocked because this node cannot archive conversations.", nil, nil)
+	backupFailures       = prometheus.NewDesc("rondo_backup_failures_total", "Failed backups on this node, by destination.", []string{"place"}, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -186,37 +186,37 @@ func (f *backupCollector) Describe(to chan<- *prometheus.Desc) {
 	to <- backupSuccess
 	to <- backupBytes
 	to <- backupFailures
-	to <- backupUnkept
+	to <- retentionBlockedDesc
 	to <- backupInterval
 }
 
 // Collect implements prometheus.Collector.
 func (f *backupCollector) Collect(to chan<- prometheus.Metric) {
 	blocked := 0.0
-	if f.Scheduler.ArchiveError() != nil {
+	if f.Scheduler.ConversationArchiveError() != nil {
 		blocked = 1
 	}
-	to <- prometheus.MustNewConstMetric(backupUnkept, prometheus.GaugeValue, blocked)
+	to <- prometheus.MustNewConstMetric(retentionBlockedDesc, prometheus.GaugeValue, blocked)
 	standings, every := f.Statuses()
 	if len(standings) == 0 {
 		every = 0
 	}
 	to <- prometheus.MustNewConstMetric(backupInterval, prometheus.GaugeValue, every.Seconds())
 	for _, s := range standings {
-		place := s.Destination.String()
+		location := s.Destination.String()
 		if !s.CheckedAt.IsZero() { // unknown until the destination has been listed
 			at := max(0, s.Newest.Time.Unix())
-			to <- prometheus.MustNewConstMetric(backupSuccess, prometheus.GaugeValue, float64(at), place)
-			to <- prometheus.MustNewConstMetric(backupBytes, prometheus.GaugeValue, float64(s.Newest.Bytes), place)
+			to <- prometheus.MustNewConstMetric(backupSuccess, prometheus.GaugeValue, float64(at), location)
+			to <- prometheus.MustNewConstMetric(backupBytes, prometheus.GaugeValue, float64(s.Newest.Bytes), location)
 		}
-		to <- prometheus.MustNewConstMetric(backupFailures, prometheus.CounterValue, float64(s.Failures), place)
+		to <- prometheus.MustNewConstMetric(backupFailures, prometheus.CounterValue, float64(s.Failures), location)
 	}
 }
 
-// backupStatusNote returns the backup status that this node reports to other nodes.
-func backupStatusNote(k *backup.Scheduler, held string) cluster.BackupStatus {
+// backupStatusForPeers returns the backup status that this node reports to other nodes.
+func backupStatusForPeers(k *backup.Scheduler, held string) cluster.BackupStatus {
 	var note cluster.BackupStatus
-	if err := k.ArchiveError(); err != nil {
+	if err := k.ConversationArchiveError(); err != nil {
 		note.RetentionBlocked = err.Error()
 	}
 	standings, every := k.Statuses()

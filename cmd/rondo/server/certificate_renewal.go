@@ -31,8 +31,8 @@ import (
 // renewalCheckInterval is how often a running node checks whether its certificate is due.
 const renewalCheckInterval = time.Minute
 
-// renewedChainIfDue returns the node's next certificate chain in PEM format, or nil if none is due.
-func (c *Config) renewedChainIfDue(now time.Time) ([]byte, error) {
+// renewedCertificateChainIfDue returns the node's next certificate chain in PEM format, or nil if none is due.
+func (c *Config) renewedCertificateChainIfDue(now time.Time) ([]byte, error) {
 	t := c.Cluster.ClusterTLS
 	if t.CAKey == "" || t.CA == "" || t.Cert == "" || !t.isEnabled() {
 		return nil, nil
@@ -87,16 +87,16 @@ func (c *Config) certificateHosts() (hosts []string) {
 
 // renewCertificateIfDue replaces the node's certificate if it is due. The ports reload the file by themselves.
 func (c *Config) renewCertificateIfDue(now time.Time) error {
-	chain, err := c.renewedChainIfDue(now)
+	chain, err := c.renewedCertificateChainIfDue(now)
 	if chain == nil {
 		return err
 	}
 	return pki.WriteFile(c.Cluster.Cert, chain, pki.PublicFileMode)
 }
 
-// prepareIdentity gives a starting node a valid certificate, if it renews its own, and resolves its id.
+// prepareCertificateAndNodeID gives a starting node a valid certificate, if it renews its own, and resolves its id.
 // A failed renewal is left to runCertificateRenewal while the old certificate is still usable.
-func (c *Config) prepareIdentity() error {
+func (c *Config) prepareCertificateAndNodeID() error {
 	if err := c.renewCertificateIfDue(time.Now()); err != nil {
 		if _, unusable := c.Cluster.files().Read(time.Now()); unusable != nil {
 			return fmt.Errorf("renew the node's certificate: %w", err)
@@ -144,7 +144,7 @@ type joinAuthority struct {
 }
 
 // newJoinAuthority returns nil if the node cannot admit others.
-func newJoinAuthority(r *reloader, node *cluster.Node) httpapi.Authority {
+func newJoinAuthority(r *reloader, node *cluster.Node) httpapi.CertificateAuthority {
 	if c := r.initial; c.Cluster.CAKey == "" || c.Gossip.Listen == "" || !c.isFullyEncrypted() {
 		return nil
 	}
@@ -162,7 +162,7 @@ func (a joinAuthority) Pin() (string, error) {
 }
 
 // Clock implements httpapi.Authority.
-func (a joinAuthority) Clock() (time.Time, bool) { return a.node.Group().ClockTime() }
+func (a joinAuthority) Clock() (time.Time, bool) { return a.node.Group().MedianClockTime() }
 
 // Admit implements httpapi.Authority.
 func (a joinAuthority) Admit(request *x509.CertificateRequest) (httpapi.JoinCredentials, error) {

@@ -82,7 +82,7 @@ func TestRenewalAtStart(t *testing.T) {
 				tc.change(c)
 			}
 			before := string(must(os.ReadFile(c.Cluster.Cert)))
-			if err := errors.Join(c.Validate(), c.prepareIdentity()); err != nil {
+			if err := errors.Join(c.Validate(), c.prepareCertificateAndNodeID()); err != nil {
 				t.Fatal(err)
 			}
 			if renewed := string(must(os.ReadFile(c.Cluster.Cert))) != before; renewed != tc.due {
@@ -94,7 +94,7 @@ func TestRenewalAtStart(t *testing.T) {
 					t.Error(err)
 				}
 			}
-			if again, err := c.renewedChainIfDue(time.Now()); again != nil || err != nil || wire.CertificateNamesNode(leaf, "localhost") {
+			if again, err := c.renewedCertificateChainIfDue(time.Now()); again != nil || err != nil || wire.CertificateNamesNode(leaf, "localhost") {
 				t.Errorf("the certificate is still due, or is valid for another node id (%v)", err)
 			}
 		})

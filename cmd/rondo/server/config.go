@@ -325,8 +325,8 @@ func (d DiskConfig) check() (errs []error) {
 	return errs
 }
 
-func (d DiskConfig) spacePolicy() cluster.SpacePolicy {
-	return cluster.SpacePolicy{SoftBytes: uint64(d.SoftFreeMiB) << 20, SoftPercent: uint64(d.SoftFreePercent), ReserveBytes: uint64(d.ReserveMiB) << 20}
+func (d DiskConfig) spacePolicy() cluster.DiskSpacePolicy {
+	return cluster.DiskSpacePolicy{SoftBytes: uint64(d.SoftFreeMiB) << 20, SoftPercent: uint64(d.SoftFreePercent), ReserveBytes: uint64(d.ReserveMiB) << 20}
 }
 
 // checkAdvertised rejects wildcard addresses as advertised addresses. Gossip detects its own
@@ -370,7 +370,7 @@ func (c *Config) checkVoters() (errs []error) {
 	return errs
 }
 
-func (r RaftConfig) timing() cluster.Timing {
+func (r RaftConfig) timing() cluster.RaftTimeouts {
 	ms := func(n int) time.Duration { return time.Duration(n) * time.Millisecond }
-	return cluster.Timing{Heartbeat: ms(r.HeartbeatMs), Election: ms(r.ElectionMs), Lease: ms(r.LeaseMs), Commit: ms(r.CommitMs)}
+	return cluster.RaftTimeouts{Heartbeat: ms(r.HeartbeatMs), Election: ms(r.ElectionMs), Lease: ms(r.LeaseMs), Commit: ms(r.CommitMs)}
 }

@@ -32,8 +32,8 @@ func addErrorLocations(err error, file string, environ []string, flags *pflag.Fl
 	for i, configErr := range located {
 		key, _, _ := strings.Cut(configErr.Error(), " ")
 		key = strings.TrimRight(key, ",:")
-		if place := settingLocation(key, file, lines, environ, flags); place != "" {
-			located[i] = fmt.Errorf("%s: %w", place, configErr)
+		if location := settingLocation(key, file, lines, environ, flags); location != "" {
+			located[i] = fmt.Errorf("%s: %w", location, configErr)
 		}
 	}
 	return errors.Join(located...)

@@ -241,7 +241,7 @@ func TestUnsetFlagsKeepFileValues(t *testing.T) {
 }
 
 // A variable that is set to nothing is set: it takes away what the file says.
-func TestEmptyVariable(t *testing.T) {
+func TestEmptyEnvVariableOverridesFile(t *testing.T) {
 	file := writeConfigFile(t, "node_id = 'n1'\ndata_dir = '/a'\nzone = 'z'\n[gossip]\njoin = ['a:1']\n")
 	got, err := Load(file, []string{"RONDO_ZONE=", "RONDO_GOSSIP_JOIN="}, flagSet(t))
 	if err != nil || got.Zone != "" || len(got.Gossip.Join) != 0 {
@@ -249,7 +249,7 @@ func TestEmptyVariable(t *testing.T) {
 	}
 }
 
-func TestFileErrors(t *testing.T) {
+func TestConfigFileErrors(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"node_id = 'n1'\nnode_idd = 'n2'\n", `rondo.toml:2:1: unknown key "node_idd"`},
 		{"[http]\nlisten = '127.0.0.1:1'\nport = 5\n[raft]\nfast = true\n", "rondo.toml:3:1: unknown key \"http.port\"; rondo server --help lists all settings\n"},
@@ -276,7 +276,7 @@ func TestFileErrors(t *testing.T) {
 	}
 }
 
-func TestValueErrors(t *testing.T) {
+func TestConfigValueErrors(t *testing.T) {
 	_, err := Load("", []string{"RONDO_RAFT_LEASE_MS=soon", "RONDO_INSECURE_LISTEN=maybe"},
 		flagSet(t, "--cluster-bootstrap-expect", "three", "--cluster-initial-voters", "n1"))
 	for _, want := range []string{
@@ -388,7 +388,7 @@ func TestCheckReportsAllErrors(t *testing.T) {
 }
 
 // Whether a node is insecure is told by what it listens on, not by what it may.
-func TestBeyondLoopback(t *testing.T) {
+func TestListensBeyondLoopback(t *testing.T) {
 	for _, k := range []struct {
 		want   bool
 		change func(*Config)

@@ -24,7 +24,7 @@ func ConfigWarnings(c *Config) (list []Warning) {
 	}
 	// This is right if only this node has the setting, which package cluster decides from gossip.
 	others := slices.DeleteFunc(slices.Clone(c.Gossip.Join), func(joined string) bool { return c.isOwnGossipAddress(joined) })
-	if c.Gossip.Listen != "" && c.Cluster.BootstrapExpect == 1 && len(others) > 0 && !storage.HasCluster(c.DataDir) {
+	if c.Gossip.Listen != "" && c.Cluster.BootstrapExpect == 1 && len(others) > 0 && !storage.BelongsToCluster(c.DataDir) {
 		list = append(list, Warning{"cluster.bootstrap_expect", fmt.Sprintf("is 1, but gossip.join names other nodes (%s), so this node creates its own cluster "+
 			"unless it reaches one at startup; keep the setting on only one node, or set it to the number of nodes on all of them", strings.Join(others, ", "))})
 	}

@@ -10,7 +10,7 @@ type diagnostics struct {
 	lines  *logRingBuffer
 }
 
-var _ httpapi.Insight = diagnostics{}
+var _ httpapi.DiagnosticsProvider = diagnostics{}
 
 // Settings implements httpapi.Insight.
 func (i diagnostics) Settings() []httpapi.NodeSetting {

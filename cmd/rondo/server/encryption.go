@@ -90,7 +90,7 @@ func (e portCertificates) registerMetrics(registry *prometheus.Registry) error {
 		gauge := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "rondo_tls_certificate_expiry_timestamp_seconds", Help: "Unix time at which the TLS certificate of a port expires.",
 			ConstLabels: prometheus.Labels{"port": port},
-		}, func() float64 { return float64(source.Expires().Unix()) })
+		}, func() float64 { return float64(source.ExpiryTime().Unix()) })
 		if err := registry.Register(gauge); err != nil {
 			return fmt.Errorf("register the certificate expiry metric: %w", err)
 		}
@@ -121,7 +121,7 @@ func (e portCertificates) expiryWarnings(now time.Time) (list []string) {
 		if source == nil {
 			continue
 		}
-		if notice := expiryWarning(port, source.Expires(), now); notice != "" {
+		if notice := expiryWarning(port, source.ExpiryTime(), now); notice != "" {
 			list = append(list, notice)
 		}
 	}

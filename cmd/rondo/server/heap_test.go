@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestHeapPacing(t *testing.T) {
+func TestGCPercentAndHeapLimit(t *testing.T) {
 	const mib = 1 << 20
 	for _, test := range []struct {
 		live, scannable uint64

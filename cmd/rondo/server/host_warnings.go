@@ -49,22 +49,22 @@ func isMemoryTooLow(available, state uint64) bool {
 	return available > 0 && available < memoryNeeded(state)
 }
 
-// hostWarnings holds the problems found on the host. It is safe for concurrent use.
-type hostWarnings struct {
+// machineWarnings holds the problems found on the host. It is safe for concurrent use.
+type machineWarnings struct {
 	logger hclog.Logger
 
 	mu   sync.Mutex
 	list []string
 }
 
-func (h *hostWarnings) add(message string) {
+func (h *machineWarnings) add(message string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.list = append(h.list, message)
 }
 
 // summary returns the "machine" line of /readyz, or "" if there are no warnings.
-func (h *hostWarnings) summary() string {
+func (h *machineWarnings) summary() string {
 	if h == nil {
 		return ""
 	}
@@ -75,7 +75,7 @@ func (h *hostWarnings) summary() string {
 
 // runChecks runs the host checks while the node is already serving. A trial node (rondo dev) is not
 // warned about ephemeral storage or being a single node.
-func (h *hostWarnings) runChecks(ctx context.Context, c *Config, group *cluster.Group, trial bool) {
+func (h *machineWarnings) runChecks(ctx context.Context, c *Config, group *cluster.Group, trial bool) {
 	if sync, err := measureSyncLatency(c.DataDir); err == nil && isSlowSync(sync) {
 		h.logger.Warn("disk sync is slow, which delays every write: put data_dir on a dedicated SSD", "sync_ms", sync.Milliseconds(), "most_ms", slowSyncThreshold.Milliseconds(), "data_dir", c.DataDir)
 		h.add(fmt.Sprintf("slow disk (%d ms)", sync.Milliseconds()))
@@ -100,7 +100,7 @@ func (h *hostWarnings) runChecks(ctx context.Context, c *Config, group *cluster.
 }
 
 // runChecksAfterStartup runs the checks that need a loaded state and a leader.
-func (h *hostWarnings) runChecksAfterStartup(ctx context.Context, group *cluster.Group, trial bool) {
+func (h *machineWarnings) runChecksAfterStartup(ctx context.Context, group *cluster.Group, trial bool) {
 	ticker := time.NewTicker(time.Second)
 	defer ticker.Stop()
 	for !group.CaughtUp() {

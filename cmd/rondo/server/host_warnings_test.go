@@ -38,7 +38,7 @@ func TestHostWarningThresholds(t *testing.T) {
 	}
 }
 
-func TestMeasureSync(t *testing.T) {
+func TestMeasureSyncLatency(t *testing.T) {
 	dir := t.TempDir()
 	if took, err := measureSyncLatency(dir); err != nil || took <= 0 {
 		t.Errorf("%s %v", took, err)

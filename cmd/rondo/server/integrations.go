@@ -54,7 +54,7 @@ func (w WebhookConfig) parse(group *cluster.Group) (hosts egress.Allowlist, secr
 	if secret, err = webhook.ParseSecret(w.WebhookSecret); err != nil {
 		return hosts, secret, fmt.Errorf("webhook_secret: %w", err)
 	}
-	return hosts.WithPublic(func() []string {
+	return hosts.WithPublicHosts(func() []string {
 		if v := group.Latest(); w.allowsAdminHosts(v) {
 			return v.Settings.Egress.Hosts
 		}
@@ -93,7 +93,7 @@ func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keyring, regi
 	if err != nil {
 		return nil, err
 	}
-	group.SetSharedSettings(c.fingerprints())
+	group.SetSharedSettingFingerprints(c.fingerprints())
 	caller, err := webhook.New(webhook.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Hosts: hosts, Secret: secret, Registry: registry, Logger: logger.Named("webhook"),
 		CauseOf: func(seq uint64) webhook.Cause { return webhook.Cause(group.RequestTraceOf(seq)) },
@@ -103,7 +103,7 @@ func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keyring, regi
 	}
 	sender, err := deliver.New(deliver.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(caller.Hosts, nil), Hosts: caller.Hosts, DecryptSecret: keys.Open,
-		Render: httpapi.RenderEvent, RenderAssignment: httpapi.RenderAssignment, Sample: httpapi.RenderSample, Registry: registry, Logger: logger.Named("webhook"),
+		Render: httpapi.RenderEvent, RenderAssignment: httpapi.RenderAssignment, Sample: httpapi.RenderWebhookTestEvent, Registry: registry, Logger: logger.Named("webhook"),
 	})
 	if err != nil {
 		return nil, fmt.Errorf("prepare webhooks: %w", err)
@@ -119,7 +119,7 @@ func (h *integrations) applyConfig(w WebhookConfig, group *cluster.Group) error 
 	if err != nil {
 		return err
 	}
-	group.SetSharedSettings(w.fingerprints())
+	group.SetSharedSettingFingerprints(w.fingerprints())
 	h.caller.Reconfigure(hosts, secret)
 	h.helpDesks.SetHosts(hosts)
 	return nil
@@ -151,7 +151,7 @@ func (h *integrations) stopAndWait(stop func()) {
 func newCalendarSync(c Config, hosts func() egress.Allowlist, group *cluster.Group, keys *keyring.Keyring, logger hclog.Logger) *calendar.Syncer {
 	return calendar.New(calendar.Options{
 		Cluster: leaderAdapter{group, store.NodeID(c.NodeID)}, Client: egress.NewClient(hosts, nil), Logger: logger.Named("calendars"),
-		DecryptURL: func(agent store.Agent) (string, error) { return httpapi.CalendarAddress(keys, agent) },
+		DecryptURL: func(agent store.Agent) (string, error) { return httpapi.DecryptCalendarURL(keys, agent) },
 	})
 }
 
@@ -161,9 +161,9 @@ func newHelpDeskSync(c Config, hosts egress.Allowlist, group *cluster.Group, key
 	missed := httpapi.Missed(&backend{group: group})
 	return desksync.New(desksync.Options{
 		Cluster: at, Hosts: hosts, Logger: logger.Named("help-desks"),
-		Normalize: httpapi.ReadAddresses,
+		Normalize: httpapi.WithNormalizedAddresses,
 		DecryptSecret: func(connector store.Connector, name string) (string, error) {
-			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
+			return httpapi.DecryptConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 		Receive: missed,
 	})
@@ -173,10 +173,10 @@ func newHelpDeskSync(c Config, hosts egress.Allowlist, group *cluster.Group, key
 func newMailboxPoller(c Config, hosts func() egress.Allowlist, group *cluster.Group, keys *keyring.Keyring, registry *prometheus.Registry, logger hclog.Logger) *mailbox.Supervisor {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
 	keeper := mailbox.New(mailbox.Options{
-		Cluster: at, Hosts: hosts, Vault: httpapi.ConnectorVault(keys, at), Logger: logger.Named("mailboxes"),
-		Ingester: ingest.Ingester{Cluster: &backend{group: group}, Normalize: httpapi.ReadAddresses},
+		Cluster: at, Hosts: hosts, Vault: httpapi.NewRefreshTokenVault(keys, at), Logger: logger.Named("mailboxes"),
+		Ingester: ingest.Ingester{Cluster: &backend{group: group}, Normalize: httpapi.WithNormalizedAddresses},
 		DecryptSecret: func(connector store.Connector, name string) (string, error) {
-			return httpapi.ConnectorSecret(keys, connector, name, at.Latest().NowMs)
+			return httpapi.DecryptConnectorSecret(keys, connector, name, at.Latest().NowMs)
 		},
 	})
 	registry.MustRegister(keeper, retry.Collector(at.Latest))
@@ -187,5 +187,5 @@ func newMailboxPoller(c Config, hosts func() egress.Allowlist, group *cluster.Gr
 // is the leader.
 func newOutboundSender(c Config, hosts func() egress.Allowlist, group *cluster.Group, keys *keyring.Keyring, logger hclog.Logger) *outbound.Sender {
 	at := leaderAdapter{group, store.NodeID(c.NodeID)}
-	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Transport: httpapi.SendingNetwork(keys, at, egress.NewClient(hosts, nil), hosts)})
+	return outbound.New(outbound.Options{Cluster: at, Logger: logger.Named("outbound"), Transport: httpapi.NewOutboundTransport(keys, at, egress.NewClient(hosts, nil), hosts)})
 }

@@ -68,7 +68,7 @@ func (o *membershipAdapter) AcceptTime(ctx context.Context) error {
 func membershipAPIError(err error) error {
 	var no *cluster.MembershipError
 	if errors.As(err, &no) {
-		return &httpapi.MemberRefusal{Code: no.Code(), Detail: no.Error()}
+		return &httpapi.OperatorRejection{Code: no.Code(), Detail: no.Error()}
 	}
 	return err
 }

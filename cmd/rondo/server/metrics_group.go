@@ -25,11 +25,11 @@ func registerGroupMetrics(registry *prometheus.Registry, g *cluster.Group, c Con
 			return fmt.Errorf("register cluster metrics: %w", err)
 		}
 	}
-	return registerGroupGauges(registry, g)
+	return registerQueueAndSnapshotGauges(registry, g)
 }
 
-// registerGroupGauges registers gauges that are read from the group at each scrape.
-func registerGroupGauges(registry *prometheus.Registry, g *cluster.Group) error {
+// registerQueueAndSnapshotGauges registers gauges that are read from the group at each scrape.
+func registerQueueAndSnapshotGauges(registry *prometheus.Registry, g *cluster.Group) error {
 	ofSnapshot := func(value func(cluster.StoredSnapshot) float64) func() float64 {
 		return func() float64 {
 			s, ok := g.NewestSnapshot()

@@ -59,7 +59,7 @@ func (f *healthCollector) Collect(ch chan<- prometheus.Metric) {
 		gauge(checkOK, boolToFloat(check.OK), check.Name)
 	}
 	collectMemberGauges(g, gauge)
-	if offset, leads := f.group.TimeOffset(); leads {
+	if offset, leads := f.group.ClusterTimeOffset(); leads {
 		gauge(timeOffset, offset.Seconds())
 	}
 	if g.Disk.DiskTotal > 0 {

@@ -19,7 +19,7 @@ const ownerKeyFile = "owner.key"
 
 // accessOptions returns the node's access control options. If all ports use TLS and
 // insecure_listen is not set, other machines are rejected until access control is on.
-func accessOptions(c Config, record *accessRecord, logger hclog.Logger) httpapi.AccessOptions {
+func accessOptions(c Config, record *accessControlMarker, logger hclog.Logger) httpapi.AccessOptions {
 	return httpapi.AccessOptions{
 		OwnerKey: rotateOwnerKey(c.DataDir, logger), NearbyOnly: c.listensBeyondLoopback() && !c.InsecureListen, Hosts: servedHosts(c),
 		Tell: func(bool) { record.update() }, Recall: record.previousMonitors,

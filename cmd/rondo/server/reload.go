@@ -55,7 +55,7 @@ func (r *reloader) eventOptions(stopping context.Context) httpapi.EventOptions {
 }
 
 // run reloads the configuration on each signal until ctx ends.
-func (r *reloader) run(ctx context.Context, sup Supervision, group *cluster.Group, outgoing *integrations) {
+func (r *reloader) run(ctx context.Context, sup SupervisorLink, group *cluster.Group, outgoing *integrations) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -93,7 +93,7 @@ func (r *reloader) applyConfig(c Config, group *cluster.Group, outgoing *integra
 		}
 	}
 	r.logger.SetLevel(hclog.LevelFromString(c.LogLevel))
-	group.SetPolicies(c.Raft.snapshotPolicy(), c.Disk.spacePolicy())
+	group.SetSnapshotAndDiskPolicies(c.Raft.snapshotPolicy(), c.Disk.spacePolicy())
 	changed, waiting := r.changedSettings(&c)
 	r.current.Store(&c)
 	if len(waiting) > 0 {

@@ -34,8 +34,8 @@ const (
 // a log entry cannot be applied.
 var ErrFatal = errors.New("the node had to stop")
 
-// Supervision connects a node to its supervisor process. All fields are optional.
-type Supervision struct {
+// SupervisorLink connects a node to its supervisor process. All fields are optional.
+type SupervisorLink struct {
 	Ready io.Writer     // notified once the API is listening
 	Alive io.ReadCloser // the node stops at EOF
 
@@ -47,8 +47,8 @@ type Supervision struct {
 
 // Run runs a node until ctx ends, its supervisor exits, or a fatal error occurs. It returns nil
 // only after a graceful shutdown. It logs to log.
-func Run(ctx context.Context, c Config, version string, log io.Writer, sup Supervision) error {
-	if err := c.prepareIdentity(); err != nil {
+func Run(ctx context.Context, c Config, version string, log io.Writer, sup SupervisorLink) error {
+	if err := c.prepareCertificateAndNodeID(); err != nil {
 		return err
 	}
 	logger, lines := newLogger(&c, log)
@@ -73,7 +73,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 	if err != nil || node == nil {
 		return errors.Join(err, port.Close())
 	}
-	b, members, reload := &backend{group: node.Group(), certificates: certificates, host: &hostWarnings{logger: logger}}, newMembershipAdapter(c.NodeID, node.Group().Members), newReloader(c, logger)
+	b, members, reload := &backend{group: node.Group(), certificates: certificates, host: &machineWarnings{logger: logger}}, newMembershipAdapter(c.NodeID, node.Group().Members), newReloader(c, logger)
 	outgoing, err := newIntegrations(c, node.Group(), trusted.Keys, registry, logger)
 	auditLog, errAudit := openAudit(reload, node.Group(), registry, logger.Named("audit"))
 	if err := errors.Join(err, errAudit, setUpBackups(reload, b, registry, logger.Named("backup")), registerGroupMetrics(registry, node.Group(), c, version), certificates.registerMetrics(registry)); err != nil {
@@ -83,7 +83,7 @@ func Run(ctx context.Context, c Config, version string, log io.Writer, sup Super
 	reload.certificates, reload.setGossipKeys = certificates, func(k gossip.Keys) error { return node.SetGossipKeys(k) }
 	stopping, stopWaiting := context.WithCancel(context.Background())
 	defer stopWaiting()
-	access := openAccessRecord(c.DataDir, node.Group(), logger)
+	access := openAccessControlMarker(c.DataDir, node.Group(), logger)
 	go access.updateLoop(stopping)
 	handler, err := httpapi.New(httpapi.Options{
 		Cluster: b, Stopping: stopping, Logger: logger.Named("http"), Registry: registry, MetricsHandler: metricsHandler, Version: version, Operator: members,
@@ -139,17 +139,17 @@ func serveHTTPPort(c Config, certificates portCertificates, handler http.Handler
 // startBackgroundJobs starts the background jobs, which run until stopping ends. The leader extends
 // schedules, normalises contact addresses, applies conversation retention and sends webhook
 // requests and events. Every node reloads its configuration on request.
-func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integrations, reload *reloader, sup Supervision) {
+func startBackgroundJobs(stopping context.Context, b *backend, outgoing *integrations, reload *reloader, sup SupervisorLink) {
 	leader := leaderAdapter{b.group, store.NodeID(reload.initial.NodeID)}
-	go jobs.KeepSchedules(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
-	go jobs.KeepAddresses(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
+	go jobs.RunScheduleExtender(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("schedules")}, leader)
+	go jobs.RunAddressNormalizer(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("contacts")}, leader)
 	go jobs.ArchiveConversations(stopping, jobs.Options{Cluster: b, Logger: reload.logger.Named("retention")}, leader, reload.backups.keeper.ArchiveConversations)
 	go recordSharedSettings(stopping, leader, reload)
 	outgoing.start(stopping)
 	reload.backups.start(stopping, leader)
 	go reload.run(stopping, sup, b.group, outgoing)
 	go b.host.runChecks(stopping, &reload.initial, b.group, sup.Alive != nil)
-	go runCertificateRenewal(stopping, &reload.initial, b.group.Members.Standing, reload.logger.Named("tls"))
+	go runCertificateRenewal(stopping, &reload.initial, b.group.Members.CheckStillMember, reload.logger.Named("tls"))
 	go b.certificates.runExpiryWarnings(stopping, reload.logger.Named("tls"))
 }
 

@@ -221,9 +221,9 @@ func (s ConfigSource) read() (Config, error) {
 	return c, errors.Join(errs...)
 }
 
-// LoadOffline is Load for offline commands that work on a stopped node's data directory. It also
+// LoadConfigForOfflineCommand is Load for offline commands that work on a stopped node's data directory. It also
 // resolves node_id = "auto".
-func LoadOffline(file string, environ []string, flags *pflag.FlagSet) (Config, error) {
+func LoadConfigForOfflineCommand(file string, environ []string, flags *pflag.FlagSet) (Config, error) {
 	c, err := Load(file, environ, flags)
 	if err != nil {
 		return c, err

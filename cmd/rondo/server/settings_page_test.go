@@ -56,11 +56,11 @@ func settingRow(s setting, defaults *Config) string {
 	if slices.Contains(reloadable, s.key) {
 		reload = "yes"
 	}
-	about := markLiterals(s.usage)
-	if !strings.HasPrefix(about, "mTLS") && !strings.HasPrefix(about, "age ") {
-		about = strings.ToUpper(about[:1]) + about[1:]
+	description := markLiterals(s.usage)
+	if !strings.HasPrefix(description, "mTLS") && !strings.HasPrefix(description, "age ") {
+		description = strings.ToUpper(description[:1]) + description[1:]
 	}
-	return fmt.Sprintf("| `%s` `%s` | %s | %s | %s |\n", s.key, s.envName(), cmp.Or(value, "none"), reload, about)
+	return fmt.Sprintf("| `%s` `%s` | %s | %s | %s |\n", s.key, s.envName(), cmp.Or(value, "none"), reload, description)
 }
 
 func TestSettingsPage(t *testing.T) {

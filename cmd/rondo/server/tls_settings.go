@@ -68,7 +68,7 @@ func (c *Config) checkTLS() (errs []error) {
 	add := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	h, n := c.HTTP.HTTPTLS, c.Cluster.ClusterTLS
 	// A certificate that is due may have expired while the node was off. Run renews it first.
-	due, err := c.renewedChainIfDue(time.Now())
+	due, err := c.renewedCertificateChainIfDue(time.Now())
 	if err != nil {
 		return []error{err}
 	}

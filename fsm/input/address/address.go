@@ -98,16 +98,16 @@ func (r Normalizer) normalizeBare(text string) string {
 	if !strings.Contains(text, "@") {
 		return r.normalizePhone(text)
 	}
-	if number, isPhone := cutPhoneHost(text); isPhone {
+	if number, isPhone := phoneFromWhatsAppAddress(text); isPhone {
 		r.International = true
 		return r.normalizePhone(number)
 	}
 	return normalizeEmail(text)
 }
 
-// cutPhoneHost extracts the number from a WhatsApp address such as
+// phoneFromWhatsAppAddress extracts the number from a WhatsApp address such as
 // 4915123456789:12@s.whatsapp.net, where 12 is the device.
-func cutPhoneHost(text string) (number string, ok bool) {
+func phoneFromWhatsAppAddress(text string) (number string, ok bool) {
 	number, host, _ := strings.Cut(text, "@")
 	if host != "s.whatsapp.net" && host != "c.us" {
 		return "", false
@@ -140,11 +140,11 @@ func foldCase(r rune) rune {
 	if r < utf8.RuneSelf {
 		return unicode.ToLower(r)
 	}
-	least := r
+	smallest := r
 	for next := unicode.SimpleFold(r); next != r; next = unicode.SimpleFold(next) {
-		least = min(least, next)
+		smallest = min(smallest, next)
 	}
-	return unicode.ToLower(least)
+	return unicode.ToLower(smallest)
 }
 
 // stripInvisible removes directional marks, zero-width characters and surrounding whitespace.

@@ -84,7 +84,7 @@ func TestNormalize(t *testing.T) {
 // digits in a telephone number.
 func TestDigitsAreIDsOnNonPhoneChannels(t *testing.T) {
 	for kind, form := range map[string]string{"": "+4930123456789", "SMS": "+4930123456789", "telegram": "030123456789", "email": "030123456789"} {
-		if got := ForChannel(kind, "DE").Normalize("030123456789"); got != form {
+		if got := NormalizerForChannel(kind, "DE").Normalize("030123456789"); got != form {
 			t.Errorf("on %q: %q, want %q", kind, got, form)
 		}
 	}
@@ -153,8 +153,8 @@ func TestKnownRegion(t *testing.T) {
 	}
 }
 
-// FuzzForm: a form is its own, and bytes that are no text are left alone.
-func FuzzForm(f *testing.F) {
+// FuzzNormalize: a form is its own, and bytes that are no text are left alone.
+func FuzzNormalize(f *testing.F) {
 	for _, text := range []string{"+49 (0)151 234", "Ann <a@b>", "whatsapp:US.1", "a@b:c", "tel:\u0661", "\xff", "İ@x", "a:b:+1"} {
 		f.Add(text, "DE", true)
 	}
@@ -170,7 +170,7 @@ func FuzzForm(f *testing.F) {
 	})
 }
 
-func BenchmarkForm(b *testing.B) {
+func BenchmarkNormalize(b *testing.B) {
 	for name, text := range map[string]string{"plain": "+4915123456789", "spelled": "+49 (0)151 234-56789", "mail": "Ann.Smith@example.com"} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {

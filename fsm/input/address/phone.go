@@ -117,9 +117,9 @@ func IsKnownRegion(region string) bool {
 // phoneChannels are the channel kinds that identify people by phone number.
 var phoneChannels = []string{"", "sms", "mms", "rcs", "imessage", "whatsapp", "signal", "viber", "phone", "voice", "call"}
 
-// ForChannel returns the Normalizer for a channel kind, given the cluster's region. On channels
+// NormalizerForChannel returns the Normalizer for a channel kind, given the cluster's region. On channels
 // without phone numbers, digits are opaque ids.
-func ForChannel(kind, region string) Normalizer {
+func NormalizerForChannel(kind, region string) Normalizer {
 	kind = strings.ToLower(kind)
 	if !slices.Contains(phoneChannels, kind) {
 		region = ""

@@ -28,12 +28,12 @@ func Expand(zone *time.Location, h store.ScheduleHours, fromMs int64) store.Sche
 	for _, t := range turns {
 		ahead.Transitions = append(ahead.Transitions, store.ScheduleTransition{AtMs: t.AtMs, On: t.On})
 	}
-	return withStints(ahead, zone, h)
+	return withShiftAssignments(ahead, zone, h)
 }
 
-// withStints adds the staffing of shifts whose agents vary, and a transition wherever only the
+// withShiftAssignments adds the staffing of shifts whose agents vary, and a transition wherever only the
 // agents change.
-func withStints(ahead store.ScheduleHorizon, zone *time.Location, h store.ScheduleHours) store.ScheduleHorizon {
+func withShiftAssignments(ahead store.ScheduleHorizon, zone *time.Location, h store.ScheduleHours) store.ScheduleHorizon {
 	changes := make([]bool, len(h.Shifts))
 	for i := range h.Shifts {
 		changes[i] = h.HasVaryingAgents(i)
@@ -41,7 +41,7 @@ func withStints(ahead store.ScheduleHorizon, zone *time.Location, h store.Schedu
 	if !slices.Contains(changes, true) {
 		return ahead
 	}
-	own, covers := hourOverrideIndexes(h), coverIndexes(h)
+	own, covers := hourOverrideIndexes(h), shiftCoverIndexes(h)
 	last := map[uint8]store.ShiftAssignment{}
 	for _, s := range toHoursPlan(h).ShiftAssignments(zone, ahead.FromMs, ahead.UntilMs) {
 		if !changes[s.Shift] {
@@ -51,7 +51,7 @@ func withStints(ahead store.ScheduleHorizon, zone *time.Location, h store.Schedu
 		if s.Exception >= 0 {
 			by = own[s.Exception]
 		}
-		next := store.ShiftAssignment{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnOn(s.Date)), Cover: uint16(h.CoveringException(s.Shift, s.Date, by))}
+		next := store.ShiftAssignment{Shift: uint8(s.Shift), Turn: int32(h.Shifts[s.Shift].TurnNumberOnDate(s.Date)), Cover: uint16(h.CoveringException(s.Shift, s.Date, by))}
 		if s.Extra {
 			next.Turn = store.ExtraTurn
 		}
@@ -68,11 +68,11 @@ func withStints(ahead store.ScheduleHorizon, zone *time.Location, h store.Schedu
 		}
 		ahead.Stints = append(ahead.Stints, next)
 	}
-	return withHandovers(ahead)
+	return withShiftHandovers(ahead)
 }
 
-// withHandovers adds transitions at which only the agents change.
-func withHandovers(ahead store.ScheduleHorizon) store.ScheduleHorizon {
+// withShiftHandovers adds transitions at which only the agents change.
+func withShiftHandovers(ahead store.ScheduleHorizon) store.ScheduleHorizon {
 	flips := ahead.Transitions
 	for _, s := range ahead.Stints {
 		if s.AtMs > ahead.FromMs {
@@ -101,9 +101,9 @@ func hourOverrideIndexes(h store.ScheduleHours) (list []int) {
 	return list
 }
 
-// coverIndexes returns the indexes of the exceptions that are covers and nothing else, in rising
+// shiftCoverIndexes returns the indexes of the exceptions that are covers and nothing else, in rising
 // precedence: for a whole day, for some hours of all shifts, and for some hours of one.
-func coverIndexes(h store.ScheduleHours) (list []int) {
+func shiftCoverIndexes(h store.ScheduleHours) (list []int) {
 	var ranks [4][]int
 	for i, row := range h.Exceptions {
 		rank := min(len(row.Shift), 1)
@@ -131,7 +131,7 @@ func toHoursPlan(h store.ScheduleHours) (p hours.Plan) {
 	for _, row := range h.Shifts {
 		p.Shifts = append(p.Shifts, window(row.Hours))
 	}
-	for _, i := range coverIndexes(h) {
+	for _, i := range shiftCoverIndexes(h) {
 		row := h.Exceptions[i]
 		shift := slices.IndexFunc(h.Shifts, func(s store.ShiftRow) bool { return s.Name == row.Shift }) // hours.AllShifts if none is named
 		p.Covers = append(p.Covers, hours.Cover{Date: int(row.Date), Shift: shift, From: int(row.From), To: int(row.To), AllDay: row.Usual})

@@ -9,9 +9,9 @@ import (
 
 var ana = CalendarOwner{"Ana Ruiz", "ana@example.com", []string{"Ben Roth", "Ana Roth", "Ana", ""}}
 
-// TestAbsences are those that calendar programs write, as people in the zone of the agent read
+// TestReadAbsences are those that calendar programs write, as people in the zone of the agent read
 // them.
-func TestAbsences(t *testing.T) {
+func TestReadAbsences(t *testing.T) {
 	berlin, err := LoadZone("Europe/Berlin")
 	if err != nil {
 		t.Fatal(err)

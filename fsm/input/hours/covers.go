@@ -23,7 +23,7 @@ type Cover struct {
 
 // A coveredPeriod is the part of a cover that belongs to one shift. by indexes Plan.Covers.
 type coveredPeriod struct {
-	wallPeriod
+	wallClockPeriod
 	shift int
 	opens bool
 }
@@ -36,7 +36,7 @@ func (p Plan) coveredPeriods(exceptions map[int][]int, first, last int) (list []
 			continue
 		}
 		open := p.openPeriods(c.Date, exceptions[c.Date])
-		periods := []wallPeriod{newWallPeriod(c.Date, c.From, c.To, by)}
+		periods := []wallClockPeriod{newWallClockPeriod(c.Date, c.From, c.To, by)}
 		if c.AllDay {
 			runs := func(shift Window) bool { return len(p.shiftPeriods(shift, c.Date, exceptions[c.Date])) > 0 }
 			if periods = open; slices.ContainsFunc(p.Shifts, runs) {
@@ -45,10 +45,10 @@ func (p Plan) coveredPeriods(exceptions map[int][]int, first, last int) (list []
 		}
 		for _, period := range periods {
 			period.by = by
-			usual, extra := p.splitCover(c, period, exceptions)
-			list = append(list, usual...)
+			regular, extra := p.splitCover(c, period, exceptions)
+			list = append(list, regular...)
 			for _, s := range extra {
-				list = append(list, coveredPeriod{s, max(c.Shift, 0), len(p.Weekly) == 0 || len(open) == 0 && len(usual) == 0})
+				list = append(list, coveredPeriod{s, max(c.Shift, 0), len(p.Weekly) == 0 || len(open) == 0 && len(regular) == 0})
 			}
 		}
 	}
@@ -56,29 +56,29 @@ func (p Plan) coveredPeriods(exceptions map[int][]int, first, last int) (list []
 }
 
 // splitCover divides a period of a cover into the usual hours of the shifts that it covers, and the rest.
-func (p Plan) splitCover(c Cover, period wallPeriod, exceptions map[int][]int) (usual []coveredPeriod, extra []wallPeriod) {
-	extra = []wallPeriod{period}
+func (p Plan) splitCover(c Cover, period wallClockPeriod, exceptions map[int][]int) (regular []coveredPeriod, extra []wallClockPeriod) {
+	extra = []wallClockPeriod{period}
 	for i, shift := range p.Shifts {
 		if c.Shift != i && c.Shift != AllShifts {
 			continue
 		}
 		for date := c.Date - 1; date <= c.Date+1; date++ { // windows can cross midnight
 			for _, s := range p.shiftPeriods(shift, date, exceptions[date]) {
-				if cut := (wallPeriod{max(s.from, period.from), min(s.to, period.to), period.by}); cut.from < cut.to {
-					usual, extra = append(usual, coveredPeriod{wallPeriod: cut, shift: i}), subtractPeriod(extra, cut)
+				if cut := (wallClockPeriod{max(s.from, period.from), min(s.to, period.to), period.by}); cut.from < cut.to {
+					regular, extra = append(regular, coveredPeriod{wallClockPeriod: cut, shift: i}), subtractPeriod(extra, cut)
 				}
 			}
 		}
 	}
-	return usual, extra
+	return regular, extra
 }
 
 // subtractPeriod returns the parts of list outside gap.
-func subtractPeriod(list []wallPeriod, gap wallPeriod) (rest []wallPeriod) {
+func subtractPeriod(list []wallClockPeriod, gap wallClockPeriod) (rest []wallClockPeriod) {
 	for _, s := range list {
-		rest = append(rest, wallPeriod{s.from, min(s.to, gap.from), s.by}, wallPeriod{max(s.from, gap.to), s.to, s.by})
+		rest = append(rest, wallClockPeriod{s.from, min(s.to, gap.from), s.by}, wallClockPeriod{max(s.from, gap.to), s.to, s.by})
 	}
-	return slices.DeleteFunc(rest, func(s wallPeriod) bool { return s.from >= s.to })
+	return slices.DeleteFunc(rest, func(s wallClockPeriod) bool { return s.from >= s.to })
 }
 
 // A ShiftAssignment is an occurrence of a shift, or a part of one that has the same cover throughout.
@@ -104,10 +104,10 @@ func (p Plan) ShiftAssignments(zone *time.Location, fromMs, untilMs int64) (list
 	first, last, exceptions := DateOf(zone, fromMs)-daysBefore, DateOf(zone, untilMs)+1, p.exceptionsByDate()
 	covered := p.coveredPeriods(exceptions, first, last)
 	for i, shift := range p.Shifts {
-		var usual, covers []interval
+		var regular, covers []interval
 		for date := first; date <= last; date++ {
 			for _, s := range p.shiftPeriods(shift, date, exceptions[date]) {
-				usual = append(usual, interval{wallMinuteToUnixMs(zone, s.from), wallMinuteToUnixMs(zone, s.to), date, s.by})
+				regular = append(regular, interval{wallMinuteToUnixMs(zone, s.from), wallMinuteToUnixMs(zone, s.to), date, s.by})
 			}
 		}
 		for _, c := range covered {
@@ -115,7 +115,7 @@ func (p Plan) ShiftAssignments(zone *time.Location, fromMs, untilMs int64) (list
 				covers = append(covers, interval{fromMs: wallMinuteToUnixMs(zone, c.from), toMs: wallMinuteToUnixMs(zone, c.to), by: c.by})
 			}
 		}
-		list = append(list, shiftAssignmentsOf(i, usual, covers)...)
+		list = append(list, shiftAssignmentsOf(i, regular, covers)...)
 	}
 	list = slices.DeleteFunc(list, func(s ShiftAssignment) bool { return s.AtMs >= untilMs })
 	slices.SortStableFunc(list, func(a, b ShiftAssignment) int { return cmp.Compare(a.AtMs, b.AtMs) })
@@ -123,14 +123,14 @@ func (p Plan) ShiftAssignments(zone *time.Location, fromMs, untilMs int64) (list
 }
 
 // shiftAssignmentsOf returns a shift assignment for each start and end of an interval after which the shift is active.
-func shiftAssignmentsOf(shift int, usual, covers []interval) (list []ShiftAssignment) {
+func shiftAssignmentsOf(shift int, regular, covers []interval) (list []ShiftAssignment) {
 	var times []int64
-	for _, v := range slices.Concat(usual, covers) {
+	for _, v := range slices.Concat(regular, covers) {
 		times = append(times, v.fromMs, v.toMs)
 	}
 	slices.Sort(times)
 	for _, ms := range slices.Compact(times) {
-		occurrence, runs := lastIntervalAt(usual, ms)
+		occurrence, runs := lastIntervalAt(regular, ms)
 		if cover, covered := lastIntervalAt(covers, ms); runs || covered {
 			list = append(list, ShiftAssignment{ms, shift, !runs, occurrence.date, occurrence.by, cover.by})
 		}

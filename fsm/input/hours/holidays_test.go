@@ -161,7 +161,7 @@ func TestRepairFoldedUTF8(t *testing.T) {
 
 func TestBadCalendars(t *testing.T) {
 	event := "BEGIN:VEVENT\nDTSTART:20260101\nEND:VEVENT\n"
-	for file, says := range map[string]string{
+	for file, wantText := range map[string]string{
 		"":                                     "empty",
 		"<html>":                               "line 1: the line has no colon",
 		"hello: world":                         "BEGIN:VCALENDAR",
@@ -173,8 +173,8 @@ func TestBadCalendars(t *testing.T) {
 	} {
 		_, err := hours.ReadHolidays(file, hours.HolidayOptions{Zone: time.UTC, Last: parseDay("2100-01-01")})
 		var line *hours.LineError
-		if !errors.As(err, &line) || !strings.Contains(err.Error(), says) {
-			t.Errorf("%.40q: %v does not say %q", file, err, says)
+		if !errors.As(err, &line) || !strings.Contains(err.Error(), wantText) {
+			t.Errorf("%.40q: %v does not say %q", file, err, wantText)
 		}
 	}
 }

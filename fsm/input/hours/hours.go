@@ -101,8 +101,8 @@ type edge struct {
 	by   int
 }
 
-// A wallPeriod is a window on a specific date, in wall-clock minutes since 1970.
-type wallPeriod struct {
+// A wallClockPeriod is a window on a specific date, in wall-clock minutes since 1970.
+type wallClockPeriod struct {
 	from, to int
 	by       int // index of the exception that defines it; -1 if none
 }
@@ -112,7 +112,7 @@ const longest = 2
 
 func (p Plan) edges(zone *time.Location, fromMs, untilMs int64) (edges []edge) {
 	exceptions := p.exceptionsByDate()
-	add := func(bit int, s wallPeriod) {
+	add := func(bit int, s wallClockPeriod) {
 		from, to := wallMinuteToUnixMs(zone, s.from), wallMinuteToUnixMs(zone, s.to)
 		if from < to {
 			edges = append(edges, edge{from, bit, 1}, edge{to, bit, -1})
@@ -129,8 +129,8 @@ func (p Plan) edges(zone *time.Location, fromMs, untilMs int64) (edges []edge) {
 		}
 	}
 	for _, c := range p.coveredPeriods(exceptions, DateOf(zone, fromMs)-longest-1, DateOf(zone, untilMs)+1) {
-		if add(1+c.shift, c.wallPeriod); c.opens {
-			add(0, c.wallPeriod)
+		if add(1+c.shift, c.wallClockPeriod); c.opens {
+			add(0, c.wallClockPeriod)
 		}
 	}
 	return edges
@@ -146,7 +146,7 @@ func (p Plan) exceptionsByDate() map[int][]int {
 }
 
 // openPeriods returns the open periods that start on date.
-func (p Plan) openPeriods(date int, special []int) (list []wallPeriod) {
+func (p Plan) openPeriods(date int, special []int) (list []wallClockPeriod) {
 	windows := p.Weekly
 	if len(windows) == 0 {
 		windows = p.Shifts
@@ -154,30 +154,30 @@ func (p Plan) openPeriods(date int, special []int) (list []wallPeriod) {
 	if len(special) > 0 {
 		for _, i := range special {
 			if e := p.Exceptions[i]; !e.Closed {
-				list = append(list, newWallPeriod(date, e.From, e.To, i))
+				list = append(list, newWallClockPeriod(date, e.From, e.To, i))
 			}
 		}
 		return list
 	}
 	for _, w := range windows {
 		if w.startsOn(date) {
-			list = append(list, newWallPeriod(date, w.From, w.To, -1))
+			list = append(list, newWallClockPeriod(date, w.From, w.To, -1))
 		}
 	}
 	return list
 }
 
 // shiftPeriods returns the periods of shift that start on date.
-func (p Plan) shiftPeriods(shift Window, date int, special []int) (list []wallPeriod) {
+func (p Plan) shiftPeriods(shift Window, date int, special []int) (list []wallClockPeriod) {
 	if !shift.startsOn(date) {
 		return nil
 	}
-	whole := newWallPeriod(date, shift.From, shift.To, -1)
+	whole := newWallClockPeriod(date, shift.From, shift.To, -1)
 	if len(special) == 0 {
-		return []wallPeriod{whole}
+		return []wallClockPeriod{whole}
 	}
 	for _, s := range p.openPeriods(date, special) {
-		if cut := (wallPeriod{max(s.from, whole.from), min(s.to, whole.to), s.by}); cut.from < cut.to {
+		if cut := (wallClockPeriod{max(s.from, whole.from), min(s.to, whole.to), s.by}); cut.from < cut.to {
 			list = append(list, cut)
 		}
 	}
@@ -190,11 +190,11 @@ func (w Window) startsOn(date int) bool {
 	return w.Days>>(((date+thursday)%7+7)%7)&1 == 1
 }
 
-func newWallPeriod(date, from, to, by int) wallPeriod {
+func newWallClockPeriod(date, from, to, by int) wallClockPeriod {
 	if to <= from {
 		to += DayMinutes
 	}
-	return wallPeriod{date*DayMinutes + from, date*DayMinutes + to, by}
+	return wallClockPeriod{date*DayMinutes + from, date*DayMinutes + to, by}
 }
 
 // wallMinuteToUnixMs returns the first instant at which the zone's clocks show minute or later.

@@ -137,7 +137,7 @@ func TestDaylightSavingTransitions(t *testing.T) {
 
 // Samoa went from December 29th to the 31st in 2011: what belongs to the 30th
 // alone never happens, and a night that begins on the 29th ends with it.
-func TestSkippedDay(t *testing.T) {
+func TestDaySkippedByTimeZone(t *testing.T) {
 	zone := load(t, "Pacific/Apia")
 	from, until := parseUnixMs(t, "2011-12-29T12:00:00Z"), parseUnixMs(t, "2012-01-01T00:00:00Z")
 	plan := hours.Plan{Weekly: []hours.Window{{Days: 1 << 4, From: parseHourMinute("09:00"), To: parseHourMinute("17:00")}, {Days: 1 << 3, From: parseHourMinute("22:00"), To: parseHourMinute("06:00")}}}
@@ -164,7 +164,7 @@ var odd = []struct {
 	{"Pacific/Chatham", "2026-09-20T00:00:00Z"}, {"Europe/Dublin", "1968-10-20T00:00:00Z"},
 }
 
-func drawPlan(t *rapid.T, date int) hours.Plan {
+func drawHoursPlan(t *rapid.T, date int) hours.Plan {
 	// Near the hours at which clocks change, and at any other.
 	of := rapid.OneOf(rapid.IntRange(0, 4*60), rapid.IntRange(0, hours.DayMinutes-1), rapid.SampledFrom([]int{0, 60, 120, 150, 180, 23 * 60}))
 	to := rapid.OneOf(of, rapid.Just(hours.DayMinutes))
@@ -185,16 +185,16 @@ func drawPlan(t *rapid.T, date int) hours.Plan {
 // from any moment on.
 func TestExpandMatchesOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		place := rapid.SampledFrom(odd).Draw(t, "place")
-		zone := load(t, place.zone)
-		start, _ := time.Parse(time.RFC3339, place.from)
+		sample := rapid.SampledFrom(odd).Draw(t, "place")
+		zone := load(t, sample.zone)
+		start, _ := time.Parse(time.RFC3339, sample.from)
 		from := start.UnixMilli() + int64(rapid.IntRange(0, 3*24*60).Draw(t, "minute"))*minute
 		until := from + 15*24*60*minute
-		plan := drawPlan(t, hours.DateOf(zone, from))
+		plan := drawHoursPlan(t, hours.DateOf(zone, from))
 		on, turns := plan.Expand(zone, from, until)
 		wantOn, want := expandByMinute(t, plan, zone, from, until)
 		if on != wantOn || fmt.Sprint(turns) != fmt.Sprint(want) {
-			t.Fatalf("%s: %+v\ngot  %b %v\nwant %b %v", place.zone, plan, on, turns, wantOn, want)
+			t.Fatalf("%s: %+v\ngot  %b %v\nwant %b %v", sample.zone, plan, on, turns, wantOn, want)
 		}
 	})
 }
@@ -206,7 +206,7 @@ func TestExpandInPiecesMatchesWhole(t *testing.T) {
 		from := time.Date(2026, 10, 20, 0, 0, 0, 0, time.UTC).UnixMilli()
 		until := from + 10*24*60*minute
 		cut := from + rapid.Int64Range(1, until-from-1).Draw(t, "cut")
-		plan := drawPlan(t, hours.DateOf(zone, from))
+		plan := drawHoursPlan(t, hours.DateOf(zone, from))
 		_, whole := plan.Expand(zone, from, until)
 		_, first := plan.Expand(zone, from, cut+1) // a turn at the cut itself is in what holds from there
 		on, second := plan.Expand(zone, cut, until)

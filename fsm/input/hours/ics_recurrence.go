@@ -133,7 +133,7 @@ func parseAllDayRecurrence(rule string, begin contentLine, zone *time.Location) 
 		return nil, unsupportedRuleError(rule)
 	}
 	if until != nil {
-		options.Until = dateAt(lastDay(*until, begin, zone))
+		options.Until = dateAt(lastRecurrenceDay(*until, begin, zone))
 	}
 	if options.Freq >= rrule.WEEKLY && options.Count == 0 && until == nil {
 		return nil, fmt.Errorf("the recurrence rule %q has no end; use the weekly hours for anything that repeats every week", truncateForMessage(rule))
@@ -141,9 +141,9 @@ func parseAllDayRecurrence(rule string, begin contentLine, zone *time.Location) 
 	return options, nil
 }
 
-// lastDay returns the last date that UNTIL allows. For timed events UNTIL is in UTC, so it is
+// lastRecurrenceDay returns the last date that UNTIL allows. For timed events UNTIL is in UTC, so it is
 // converted to the event's zone.
-func lastDay(until icsTime, begin contentLine, zone *time.Location) int {
+func lastRecurrenceDay(until icsTime, begin contentLine, zone *time.Location) int {
 	if strings.Contains(begin.value, "T") {
 		if own, err := begin.zones.load(begin.param("TZID")); err == nil {
 			zone = own

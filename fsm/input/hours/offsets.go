@@ -8,12 +8,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// offsetYears is how far ahead Offsets looks.
+// offsetYears is how far ahead ZoneOffsets looks.
 const offsetYears = 40
 
-// Offsets lists a zone's UTC offsets for fsm.Zone. The list starts in the year before nowMs, so it
+// ZoneOffsets lists a zone's UTC offsets for fsm.Zone. The list starts in the year before nowMs, so it
 // covers the current week, and it is the same all year, so saving a team again changes nothing.
-func Offsets(zone *time.Location, nowMs int64) (list []store.ZoneOffset) {
+func ZoneOffsets(zone *time.Location, nowMs int64) (list []store.ZoneOffset) {
 	at := time.Date(time.UnixMilli(nowMs).UTC().Year()-1, time.December, 1, 0, 0, 0, 0, time.UTC).In(zone)
 	for end := at.AddDate(offsetYears, 0, 0); at.Before(end) && len(list) < fsm.MaxOffsets; {
 		if _, seconds := at.Zone(); len(list) == 0 || list[len(list)-1].Seconds != int32(seconds) {
@@ -32,9 +32,9 @@ func Offsets(zone *time.Location, nowMs int64) (list []store.ZoneOffset) {
 	return list
 }
 
-// ZoneRefreshes returns a command for each team whose stored offsets for the next ten years differ
+// ZoneRefreshCommands returns a command for each team whose stored offsets for the next ten years differ
 // from this binary's time zone data.
-func ZoneRefreshes(s *store.State) (due []fsm.RefreshZone) {
+func ZoneRefreshCommands(s *store.State) (due []fsm.RefreshZone) {
 	untilMs := time.UnixMilli(s.NowMs).AddDate(10, 0, 0).UnixMilli()
 	fresh := map[string]*store.TimeZone{}
 	for team := range s.Teams.AscendByID("") {
@@ -47,7 +47,7 @@ func ZoneRefreshes(s *store.State) (due []fsm.RefreshZone) {
 			if err != nil {
 				continue // a newer release knows it
 			}
-			fresh[name] = &store.TimeZone{Name: name, Offsets: Offsets(zone, s.NowMs)}
+			fresh[name] = &store.TimeZone{Name: name, Offsets: ZoneOffsets(zone, s.NowMs)}
 		}
 		if !slices.Equal(team.Zone.OffsetsBetween(s.NowMs, untilMs), fresh[name].OffsetsBetween(s.NowMs, untilMs)) {
 			due = append(due, fsm.RefreshZone{Team: team.ID, Zone: *fresh[name]})

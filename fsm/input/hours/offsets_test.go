@@ -17,7 +17,7 @@ func TestOffsetsGiveLocalDays(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		zone := &store.TimeZone{Offsets: Offsets(location, start.UnixMilli())}
+		zone := &store.TimeZone{Offsets: ZoneOffsets(location, start.UnixMilli())}
 		date := func(ms int64) int { return time.UnixMilli(ms).In(location).YearDay() }
 		for at := start; at.Year() < 2066; at = at.AddDate(0, 0, 1) {
 			today := date(at.UnixMilli())
@@ -40,13 +40,13 @@ func TestZoneRefreshes(t *testing.T) {
 	}
 	apply(fsm.PutTeam{ID: "outdated", Name: "T", TimeZone: "Europe/Berlin", Offsets: []store.ZoneOffset{{Seconds: 3600}}})
 	apply(fsm.PutTeam{ID: "current", Name: "T", TimeZone: "Asia/Tokyo", Offsets: []store.ZoneOffset{{Seconds: 9 * 3600}}})
-	due := ZoneRefreshes(s)
+	due := ZoneRefreshCommands(s)
 	if len(due) != 1 || due[0].Team != "outdated" {
 		t.Fatalf("due: %+v", due)
 	}
 	nowMs += 1000 * 24 * 3600 * 1000
 	apply(due[0])
-	if due = ZoneRefreshes(s); len(due) != 0 {
+	if due = ZoneRefreshCommands(s); len(due) != 0 {
 		t.Errorf("due again: %+v", due)
 	}
 }

@@ -103,14 +103,14 @@ func TestTemplatesOfSchedulesRun(t *testing.T) {
 
 // TestTemplatesOfRepliesRun: prompt-transfer and escalate, and what a reply spares.
 func TestTemplatesOfRepliesRun(t *testing.T) {
-	heard := fsm.ReceiveMessage{Inbox: "wa", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "q", MintedID: "c1"}
-	said := fsm.AddMessage{Conversation: "c1", ID: "m2", Direction: "outbound", MintedID: "c9"}
+	inbound := fsm.ReceiveMessage{Inbox: "wa", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "q", MintedID: "c1"}
+	outbound := fsm.AddMessage{Conversation: "c1", ID: "m2", Direction: "outbound", MintedID: "c9"}
 	for _, answered := range []bool{false, true} {
 		d := newTemplateFixture(t, "prompt-transfer", map[string]string{"team": "sales", "seconds": "60"})
-		d.applyCommands(heard)
+		d.applyCommands(inbound)
 		d.wantAssignee("new", "c1", "ana")
 		if answered {
-			d.applyCommands(said)
+			d.applyCommands(outbound)
 		}
 		d.advanceSeconds(59)
 		d.wantAssignee("in time", "c1", "ana")
@@ -120,10 +120,10 @@ func TestTemplatesOfRepliesRun(t *testing.T) {
 		d.wantAssignee("once", "c1", map[bool]store.AgentID{false: "ben", true: "ana"}[answered])
 
 		d = newTemplateFixture(t, "escalate", map[string]string{"team": "sales", "to": "vip", "seconds": "60"})
-		d.applyCommands(fsm.PutPresence{Agent: "ana", Status: "away"}, heard)
+		d.applyCommands(fsm.PutPresence{Agent: "ana", Status: "away"}, inbound)
 		d.wantAssignee("new", "c1", "ben")
 		if answered {
-			d.applyCommands(said)
+			d.applyCommands(outbound)
 		}
 		d.applyCommands(fsm.PutPresence{Agent: "ana", Status: "available"})
 		d.advanceSeconds(61)

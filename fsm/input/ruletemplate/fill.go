@@ -243,8 +243,8 @@ func (g placeholderValues) expandListItem(item any) (list []any) {
 	pairs, _ := g["$"+name].([]pair)
 	for _, p := range pairs {
 		with := placeholderValues{"$key": p.key, "$value": p.value}
-		for place, value := range g {
-			with[place] = value
+		for placeholder, value := range g {
+			with[placeholder] = value
 		}
 		list = append(list, with.fill(withoutKey(object, eachWord)))
 	}

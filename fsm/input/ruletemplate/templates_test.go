@@ -132,7 +132,7 @@ func fill(t *testing.T, name string, values map[string]string) (FilledRule, []Fi
 	return filled, fieldErrors
 }
 
-func TestFill(t *testing.T) {
+func TestFillSubstitutesTemplateParameters(t *testing.T) {
 	filled, _ := fill(t, "language-teams", map[string]string{"languages": "de=a,fr = b", "team": "c"})
 	text, _ := json.Marshal(filled.Document["steps"])
 	const want = `[{"branch":{"if":{"field":"contact.language","op":"is","value":"de"},"then":[{"assign":{"team":"a"}}]}},` +
@@ -190,7 +190,7 @@ func TestParameterValidation(t *testing.T) {
 	}
 }
 
-func TestParse(t *testing.T) {
+func TestParseTemplate(t *testing.T) {
 	for _, text := range []string{"name: a\ncolor: red\n", "name: a\nparameters: [{name: x, kind: thing}]\n"} {
 		if _, err := parse(text); err == nil {
 			t.Errorf("read %q", text)

@@ -53,36 +53,36 @@ func (s explainer) fullExplanation() string {
 	kind := s.templateKey()
 	how, known := kinds[kind]
 	if !known {
-		how = kindText{text: "Decided by " + humanizeValue(kind) + ": the assignee is {assignee}."}
+		how = decisionKindTemplate{text: "Decided by " + humanizeValue(kind) + ": the assignee is {assignee}."}
 	}
 	var text []string
-	opening, asked := "", RuleMatches(s.state, s.decision)
+	opening, asked := "", DescribeRuleMatches(s.state, s.decision)
 	if how.describe != nil {
 		how.text = how.describe(s)
 	}
 	if !how.alone {
 		off := s.withTriggerActor()
-		said := off.triggerTemplate()
-		opening = off.expandTemplate(said)
+		phrase := off.triggerTemplate()
+		opening = off.expandTemplate(phrase)
 		other := s.isFreedByOtherOffer()
-		if said == "{Answer}" && !other {
+		if phrase == "{Answer}" && !other {
 			opening = s.expandTemplate("{Conversation}:") + " " + opening // an offer's outcome does not name it
 		}
 		if other || !arrivals[s.decision.Trigger.String()] {
-			text = append(text, s.describePreviousState(strings.Contains(said, "onversation}")))
+			text = append(text, s.describePreviousState(strings.Contains(phrase, "onversation}")))
 		}
 	}
 	text = append(text, how.text)
 	text = append(text, s.leadOutcome())
 	for _, note := range s.decision.Notes {
-		said, known := note.Sentence()
+		phrase, known := note.Sentence()
 		if !known {
-			said = "Note: " + humanizeValue(note.String()) + "."
+			phrase = "Note: " + humanizeValue(note.String()) + "."
 		}
-		text = append(text, said)
+		text = append(text, phrase)
 	}
-	said := slices.ContainsFunc(text, func(t string) bool { return strings.Contains(t, "{before}") })
-	if before := s.decision.PreviousAssignee; before != 0 && before != s.decision.Assignee && !said {
+	phrase := slices.ContainsFunc(text, func(t string) bool { return strings.Contains(t, "{before}") })
+	if before := s.decision.PreviousAssignee; before != 0 && before != s.decision.Assignee && !phrase {
 		text = append(text, "The previous assignee was {before}.")
 	}
 	parts := slices.DeleteFunc([]string{opening, asked, s.expandTemplate(strings.Join(text, " "))}, func(t string) bool { return t == "" })

@@ -14,8 +14,8 @@ var arrivals = map[string]bool{
 	"offer.declined":          true, "offer.timed_out": true, "offer.withdrawn": true,
 }
 
-// A kindText is the template for one kind of decision.
-type kindText struct {
+// A decisionKindTemplate is the template for one kind of decision.
+type decisionKindTemplate struct {
 	text  string
 	alone bool // the template includes the trigger
 
@@ -23,7 +23,7 @@ type kindText struct {
 }
 
 // kinds holds the template for each kind of decision, keyed by its API name.
-var kinds = map[string]kindText{
+var kinds = map[string]decisionKindTemplate{
 	"":         {text: "The assignee is {assignee}."},
 	"rotation": {text: "{Step} {Team} uses round robin {order}{ring}. {Only} {Last} {Passed} {Next} and was assigned, using a turn."},
 	"least_open": {text: "{Step} {Team} assigns to the agent with the fewest open conversations and breaks ties by round robin " +

@@ -47,11 +47,11 @@ func describeEscalation(s explainer) string {
 	if step.Clock != 0 {
 		counted = " of office hours"
 	}
-	said := fmt.Sprintf("Escalation step %d of %s (%s %s%s)", s.rec.Escalation, teamName(s), escalationTriggerTexts[step.When.String()], formatDuration(step.AfterMs), counted)
+	phrase := fmt.Sprintf("Escalation step %d of %s (%s %s%s)", s.rec.Escalation, teamName(s), escalationTriggerTexts[step.When.String()], formatDuration(step.AfterMs), counted)
 	if why, known := escalationFailureTexts[s.rec.Outcome]; known {
-		return said + " had no effect: " + why + "."
+		return phrase + " had no effect: " + why + "."
 	}
-	return said + ": " + steps[step.Do.String()] + "."
+	return phrase + ": " + steps[step.Do.String()] + "."
 }
 
 // recordedEscalationStep returns the escalation step that the record refers to.

@@ -26,11 +26,11 @@ func (s explainer) eventEntry() string {
 	if how, known := eventTexts[event.String()]; known {
 		return how(s)
 	}
-	if said, known := s.briefEvent(event); known {
-		return said
+	if phrase, known := s.briefEvent(event); known {
+		return phrase
 	}
-	if said, known := event.Sentence(); known && said != "" {
-		return s.expandTemplate(said)
+	if phrase, known := event.Sentence(); known && phrase != "" {
+		return s.expandTemplate(phrase)
 	}
 	return capitalize(humanizeValue(strings.ReplaceAll(event.String(), ".", " "))) + "."
 }
@@ -68,11 +68,11 @@ var eventTexts = map[string]func(explainer) string{
 		return capitalize(s.runRuleName()) + " waits until " + formatTimestamp(s.rec.UntilMs) + " at the latest, then " + s.describeNextStep() + "."
 	},
 	"rule.ran": func(s explainer) string {
-		if said, known := outcomes[s.rec.Outcome]; known {
-			return capitalize(s.runRuleName()) + " " + said + "."
+		if phrase, known := outcomes[s.rec.Outcome]; known {
+			return capitalize(s.runRuleName()) + " " + phrase + "."
 		}
-		place, _ := s.ruleStepName()
-		return fmt.Sprintf("%s stopped at %s: %s.", capitalize(s.runRuleName()), place, humanizeValue(s.rec.Outcome))
+		stepName, _ := s.ruleStepName()
+		return fmt.Sprintf("%s stopped at %s: %s.", capitalize(s.runRuleName()), stepName, humanizeValue(s.rec.Outcome))
 	},
 	"conversation.escalated": describeEscalation,
 	"rule.notified": func(s explainer) string {
@@ -83,14 +83,14 @@ var eventTexts = map[string]func(explainer) string{
 // ruleStepName names the record's step by its position in the rule, or by its index among all steps
 // if that published version is no longer retained. end is true past the last step.
 func (s explainer) ruleStepName() (name string, end bool) {
-	place, kept := fsm.StepOutlineNumber(s.state, s.rec.Rule, s.rec.Version, s.rec.Step)
+	stepName, kept := fsm.StepOutlineNumber(s.state, s.rec.Rule, s.rec.Version, s.rec.Step)
 	switch {
 	case !kept:
 		return fmt.Sprintf("step %d overall", s.rec.Step+1), false
-	case place == "":
+	case stepName == "":
 		return "its end", true
 	default:
-		return "step " + place, false
+		return "step " + stepName, false
 	}
 }
 

@@ -73,26 +73,26 @@ func agentName(v *store.State, h store.AgentHandle) string {
 // start a sentence; an agent's name is never altered.
 func ActorName(v *store.State, principal string, begins bool) string {
 	kind, name, _ := strings.Cut(principal, ":")
-	said := kind + " " + name
+	phrase := kind + " " + name
 	switch {
 	case kind == "agent":
 		if row, ok := v.Agents.ByID(store.AgentID(name)); ok {
 			return agentName(v, row.Handle)
 		}
-		said = "agent " + name
+		phrase = "agent " + name
 	case kind == "rule":
-		said = ruleName(v, store.RuleID(name))
+		phrase = ruleName(v, store.RuleID(name))
 	case principal == "system:anonymous":
-		said = "an anonymous caller"
+		phrase = "an anonymous caller"
 	case principal == "system:timer":
-		said = "the system"
+		phrase = "the system"
 	case principal == "":
-		said = "someone"
+		phrase = "someone"
 	}
 	if begins {
-		said = capitalize(said)
+		phrase = capitalize(phrase)
 	}
-	return said
+	return phrase
 }
 
 // capitalize upper-cases the first letter of s, which must be ASCII.

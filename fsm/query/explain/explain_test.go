@@ -193,8 +193,8 @@ func eachEnumValue[E ~uint8](name func(E) string, look func(E, string)) {
 // TestEveryEnumValueHasText: whoever adds a kind, a reason, a note or an event adds
 // what people read of it, too. The first of most means that there is nothing to say.
 func TestEveryEnumValueHasText(t *testing.T) {
-	missing := func(where, word, said string) {
-		if word != "" && said == "" {
+	missing := func(where, word, phrase string) {
+		if word != "" && phrase == "" {
 			t.Errorf("there is nothing to say of %q: add a sentence in %s", word, where)
 		}
 	}

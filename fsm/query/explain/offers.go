@@ -27,8 +27,8 @@ func (s explainer) chosenAgent() store.AgentHandle {
 	return s.decision.Assignee
 }
 
-// followsTrigger reports whether the previous timeline entry is the decision's trigger.
-func (s explainer) followsTrigger() bool {
+// isPrecededByTrigger reports whether the previous timeline entry is the decision's trigger.
+func (s explainer) isPrecededByTrigger() bool {
 	before, ok := s.state.Records.At(s.rec.Previous)
 	return ok && before.Seq == s.rec.Seq && before.Event == s.decision.Trigger
 }
@@ -117,9 +117,9 @@ func (s explainer) describeWithdrawal() string {
 	if s.rec.Reason == store.WithdrawnDecided.String() {
 		return "superseded by another decision"
 	}
-	for why, said := range withdrawals {
+	for why, phrase := range withdrawals {
 		if why.String() == s.rec.Reason {
-			return said
+			return phrase
 		}
 	}
 	return humanizeValue(s.rec.Reason)

@@ -78,7 +78,7 @@ func TestExpiredOfferBelongsToItsConversation(t *testing.T) {
 func (d *fixture) openOffer(conversation store.ConversationID) store.OfferHandle {
 	d.t.Helper()
 	row, _ := d.state.Conversations.ByID(conversation)
-	offer, open := d.state.Offers.OpenOfConversation(row.Handle)
+	offer, open := d.state.Offers.OpenOfferOfConversation(row.Handle)
 	if !open {
 		d.t.Fatalf("%s is not offered", conversation)
 	}

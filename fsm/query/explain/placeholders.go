@@ -111,8 +111,8 @@ var queued = map[store.AssignmentCause]bool{store.NoOneAvailable: true, store.No
 
 func describeRingOrder(s explainer) string {
 	word := s.team.Rotation.Order.String()
-	if said, known := orders[word]; known {
-		return said
+	if phrase, known := orders[word]; known {
+		return phrase
 	}
 	return "by " + humanizeValue(word)
 }
@@ -125,8 +125,8 @@ func describeRing(s explainer) string {
 }
 
 func (s explainer) describeCause() string {
-	if said, known := s.decision.Cause.Sentence(); known {
-		return said
+	if phrase, known := s.decision.Cause.Sentence(); known {
+		return phrase
 	}
 	return "It is unassigned: " + humanizeValue(s.decision.Cause.String()) + "."
 }

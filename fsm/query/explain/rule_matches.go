@@ -13,8 +13,8 @@ import (
 // rulePrincipal is the prefix of a rule's principal.
 const rulePrincipal = "rule:"
 
-// RuleMatches describes which rule matched and which did not. It returns "" if no rule was evaluated.
-func RuleMatches(v *store.State, d *store.Decision) string {
+// DescribeRuleMatches describes which rule matched and which did not. It returns "" if no rule was evaluated.
+func DescribeRuleMatches(v *store.State, d *store.Decision) string {
 	var missed []string
 	for _, m := range d.UnmatchedRules {
 		row, _ := v.Rules.Get(m.Rule)

@@ -52,7 +52,7 @@ func (s explainer) listSkipped() (who string, n uint32) {
 // skipReason returns the skip reason. For a status that has not changed since, it adds when that
 // status began.
 func (s explainer) skipReason(p store.SkippedMember) string {
-	word, said := p.Verdict.String(), p.Verdict.Phrase()
+	word, phrase := p.Verdict.String(), p.Verdict.Phrase()
 	row, ok := s.state.Agents.Get(p.Agent)
 	if lacks := s.describeUnmetRequirements(row); word == "requirement" && lacks != "" {
 		return lacks
@@ -62,9 +62,9 @@ func (s explainer) skipReason(p store.SkippedMember) string {
 	}
 	if ok && statuses[word] && row.Presence.Status.String() == word && row.Presence.SinceMs <= s.rec.TimeMs {
 		if row.Presence.Reason == store.ReasonMissedOffers {
-			said = "paused after missed offers"
+			phrase = "paused after missed offers"
 		}
-		said += " since " + formatRelativeTo(row.Presence.SinceMs, s.rec.TimeMs)
+		phrase += " since " + formatRelativeTo(row.Presence.SinceMs, s.rec.TimeMs)
 	}
-	return said
+	return phrase
 }

@@ -10,15 +10,15 @@ import (
 // describeServiceLevel describes a target that was met or breached. If the target has several times, it
 // names the one that applied.
 func describeServiceLevel(s explainer) string {
-	said, _ := s.rec.Event.Sentence()
+	phrase, _ := s.rec.Event.Sentence()
 	if s.rec.LaterReply {
-		said = strings.TrimSuffix(said, ".") + " for later replies."
+		phrase = strings.TrimSuffix(phrase, ".") + " for later replies."
 	}
-	said = s.expandTemplate(said)
+	phrase = s.expandTemplate(phrase)
 	if times := s.recordedServiceLevel().TargetFor(s.rec.Priority); times.Priority != 0 {
-		said += fmt.Sprintf(" From priority %d, the target is %s.", times.Priority, formatDuration(times.AllowedMs(s.rec.LaterReply)))
+		phrase += fmt.Sprintf(" From priority %d, the target is %s.", times.Priority, formatDuration(times.AllowedMs(s.rec.LaterReply)))
 	}
-	return said
+	return phrase
 }
 
 // recordedServiceLevel returns the target of the record's inbox or team, as it was at the time.

@@ -20,8 +20,8 @@ func TestTimelineNamesTheTargetThatApplied(t *testing.T) {
 	d.applyAndExplain("system:anonymous", fsm.PutInbox{ID: "mail", Name: "Mail"})
 	var got []string
 	for rec := range d.state.Records.From(store.RecordID{}) {
-		if _, said, found := strings.Cut(TimelineEntry(d.state, rec), "answered within the service level "); found {
-			got = append(got, said)
+		if _, phrase, found := strings.Cut(TimelineEntry(d.state, rec), "answered within the service level "); found {
+			got = append(got, phrase)
 		}
 	}
 	want := []string{"target. From priority 5, the target is 10 minutes.", "target for later replies. From priority 5, the target is 20 minutes."}

@@ -18,11 +18,11 @@ const maxListed = 3
 func (s explainer) decisionEntry() string {
 	text := []string{s.briefTrigger(), s.briefOutcome() + ".", s.briefSkipped()}
 	for _, note := range s.decision.Notes {
-		said, known := briefNotes[note]
+		phrase, known := briefNotes[note]
 		if !known {
-			said = "Note: " + humanizeValue(note.String()) + "."
+			phrase = "Note: " + humanizeValue(note.String()) + "."
 		}
-		text = append(text, said)
+		text = append(text, phrase)
 	}
 	return strings.Join(append(text, s.briefUnmatchedRules(), s.actorReasonSentence()), " ")
 }
@@ -37,7 +37,7 @@ func (s explainer) byActorSuffix() string {
 
 // briefTrigger describes the trigger, unless the outcome or the previous entry shows it.
 func (s explainer) briefTrigger() string {
-	if kinds[s.templateKey()].alone || s.followsTrigger() || s.continuesEarlierEntry() {
+	if kinds[s.templateKey()].alone || s.isPrecededByTrigger() || s.continuesEarlierEntry() {
 		return ""
 	}
 	if s.isFreedByOtherOffer() {
@@ -48,8 +48,8 @@ func (s explainer) briefTrigger() string {
 	case store.FallbackDue, store.QueueResumed, store.AllowanceDue, store.WindowPassed:
 		return "" // a timer, which adds nothing to the outcome
 	}
-	if said, known := s.briefEvent(s.decision.Trigger); known {
-		return said
+	if phrase, known := s.briefEvent(s.decision.Trigger); known {
+		return phrase
 	}
 	return s.expandTemplate(s.triggerTemplate())
 }
@@ -74,8 +74,8 @@ func (s explainer) briefEvent(event store.EventType) (string, bool) {
 	case event == store.MessageReceived:
 		return "Message received.", true
 	}
-	said, known := briefEvents[event]
-	return said + s.byActorSuffix() + ".", known
+	phrase, known := briefEvents[event]
+	return phrase + s.byActorSuffix() + ".", known
 }
 
 // briefOutcome says who was assigned and how, or why nobody was.
@@ -145,8 +145,8 @@ func (s explainer) briefState() string {
 	if d.Cause == store.CauseRule && d.Rule != "" {
 		return "Passed to " + ruleName(s.state, store.RuleID(d.Rule))
 	}
-	if said, known := briefCauses[d.Cause]; known {
-		return s.expandTemplate(said)
+	if phrase, known := briefCauses[d.Cause]; known {
+		return s.expandTemplate(phrase)
 	}
 	return "Unassigned: " + humanizeValue(d.Cause.String())
 }

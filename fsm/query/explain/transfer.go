@@ -61,11 +61,11 @@ func (s explainer) triggerTemplate() string {
 	case changed && s.decision.PreviousAssignee != 0 && s.decision.Kind != store.DecidedOwner:
 		return "{Actor} changed the contact, which {had} no longer owns."
 	}
-	said, known := s.decision.Trigger.Sentence()
+	phrase, known := s.decision.Trigger.Sentence()
 	if !known {
-		said = "Triggered by " + humanizeValue(s.decision.Trigger.String()) + "."
+		phrase = "Triggered by " + humanizeValue(s.decision.Trigger.String()) + "."
 	}
-	return said
+	return phrase
 }
 
 // explainOwnerAssignment explains an assignment to the contact's owner.
@@ -95,9 +95,9 @@ func (s explainer) actorReasonSentence() string {
 	if s.rec.Reason == "" {
 		return ""
 	}
-	said := " Reason: " + isolateBidi(s.rec.Reason)
+	phrase := " Reason: " + isolateBidi(s.rec.Reason)
 	if strings.ContainsRune(".!?", rune(s.rec.Reason[len(s.rec.Reason)-1])) {
-		return said
+		return phrase
 	}
-	return said + "."
+	return phrase + "."
 }

@@ -54,8 +54,8 @@ type agentAction struct {
 	action Action
 }
 
-// actionLog collects the agents' actions from records.
-type actionLog struct {
+// agentActionLog collects the agents' actions from records.
+type agentActionLog struct {
 	list []agentAction // in record order
 
 	// recent and earlier hold the automatic assignments of the minute from recentMs, and of the one before.
@@ -65,7 +65,7 @@ type actionLog struct {
 	withdrewSeq uint64 // the latest command that withdrew a colleague's offer, which counts as one reassignment
 }
 
-func (l *actionLog) addRecord(s *store.State, rec *store.Record) {
+func (l *agentActionLog) addRecord(s *store.State, rec *store.Record) {
 	one, d := agentAction{ms: rec.TimeMs, inboxTeam: inboxTeam{rec.Inbox, rec.Team}}, rec.Decision
 	if rec.TimeMs >= l.recentMs+atOnceMs {
 		l.recent, l.earlier, l.recentMs = map[store.ConversationHandle]agentAction{}, l.recent, rec.TimeMs
@@ -90,7 +90,7 @@ func (l *actionLog) addRecord(s *store.State, rec *store.Record) {
 
 // actionOf returns what rec says that the agent did. The assignments that follow from a command have
 // its actor too, but are not the actor's doing.
-func (l *actionLog) actionOf(rec *store.Record, agent store.AgentHandle) (Action, bool) {
+func (l *agentActionLog) actionOf(rec *store.Record, agent store.AgentHandle) (Action, bool) {
 	d := rec.Decision
 	switch {
 	case agent == 0:

@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An Adjustment is a supervisor's correction of a member's turns.
-type Adjustment struct {
+// A TurnAdjustment is a supervisor's correction of a member's turns.
+type TurnAdjustment struct {
 	Ms     int64
 	Team   store.TeamHandle
 	Agent  store.AgentHandle
@@ -17,7 +17,7 @@ type Adjustment struct {
 	Actor  string
 }
 
-// AdjustmentKinds lists the values of Adjustment.Kind.
+// AdjustmentKinds lists the values of TurnAdjustment.Kind.
 var AdjustmentKinds = []string{"credit", "skip", "credit_cancelled", "skip_cancelled"}
 
 var adjustmentEvents = map[store.EventType]struct {
@@ -29,14 +29,14 @@ var adjustmentEvents = map[store.EventType]struct {
 }
 
 // addAdjustment adds the record with the given id, which is one of the events in adjusting.
-func (l *Ledger) addAdjustment(s *store.State, id store.RecordID) {
+func (l *EventLedger) addAdjustment(s *store.State, id store.RecordID) {
 	rec, _ := s.Records.ByID(id)
 	how := adjustmentEvents[rec.Event]
-	l.adjustments = append(l.adjustments, Adjustment{rec.TimeMs, rec.Team, rec.Agent, how.kind, how.sign * int(max(rec.Turns, 1)), rec.Reason, rec.Actor})
+	l.adjustments = append(l.adjustments, TurnAdjustment{rec.TimeMs, rec.Team, rec.Agent, how.kind, how.sign * int(max(rec.Turns, 1)), rec.Reason, rec.Actor})
 }
 
 // Phrase describes the adjustment, such as "3 turns credited (trade fair)".
-func (a Adjustment) Phrase() string {
+func (a TurnAdjustment) Phrase() string {
 	verb := map[string]string{"credit": "credited", "skip": "debited", "credit_cancelled": "of credit cancelled", "skip_cancelled": "of debit cancelled"}
 	phrase := pluralize(max(a.Turns, -a.Turns), "turn") + " " + verb[a.Kind]
 	if a.Reason == "" {

@@ -53,7 +53,7 @@ func (c *businessClock) openingsOf(handle store.InboxHandle) (list openings) {
 		of = inbox.Rules.Hours
 	}
 	schedule, _ := c.state.Schedules.Get(of)
-	for _, flip := range append(assumedOpenings(schedule, c.sinceMs), schedule.OpenTransitions()...) {
+	for _, flip := range append(extrapolatedOpeningHours(schedule, c.sinceMs), schedule.OpenTransitions()...) {
 		next := opening{atMs: flip.AtMs, open: flip.On&1 == 1}
 		if n := len(list); n > 0 {
 			next.atMs = max(next.atMs, list[n-1].atMs) // the horizon can overlap the past
@@ -64,9 +64,9 @@ func (c *businessClock) openingsOf(handle store.InboxHandle) (list openings) {
 	return list
 }
 
-// assumedOpenings applies a schedule's current hours to the time from sinceMs until its recorded
+// extrapolatedOpeningHours applies a schedule's current hours to the time from sinceMs until its recorded
 // openings start, which is at its creation at the earliest.
-func assumedOpenings(schedule store.Schedule, sinceMs int64) (list []store.ScheduleTransition) {
+func extrapolatedOpeningHours(schedule store.Schedule, sinceMs int64) (list []store.ScheduleTransition) {
 	recorded := schedule.OpenTransitions()
 	zone, err := hours.LoadZone(schedule.Zone)
 	if err != nil || len(recorded) == 0 {

@@ -12,10 +12,10 @@ import (
 // A case is one customer request. It starts with an inbound conversation or a lead, with the
 // reply to an outbound conversation, or with a message that reopens a closed conversation.
 
-// caseLog holds the customers' waits.
+// supportCaseLog holds the customers' waits.
 //
 // Invariant: list, laters and outcomes are in time order.
-type caseLog struct {
+type supportCaseLog struct {
 	list     []supportCase
 	laters   []laterReplyWait
 	outcomes []slaOutcome
@@ -102,9 +102,9 @@ func (c *supportCase) isAbandoned() bool {
 	return c.abandoned.hasEnded() && c.isClosed() && !c.waited.hasEnded()
 }
 
-// isParked reports whether the case has never been assigned to a person and does not wait for one,
+// isUnassignedAndNotWaiting reports whether the case has never been assigned to a person and does not wait for one,
 // because it is pending, snoozed or with a bot.
-func (c *supportCase) isParked(waits bool) bool {
+func (c *supportCase) isUnassignedAndNotWaiting(waits bool) bool {
 	return !c.waited.hasEnded() && (c.pending || !waits && !c.isClosed())
 }
 
@@ -139,7 +139,7 @@ func (c *supportCase) waitCreditedTo(wait interval, agent store.AgentHandle) rep
 }
 
 // addRecord updates the cases from rec.
-func (l *caseLog) addRecord(rec *store.Record, staff agentDirectory) {
+func (l *supportCaseLog) addRecord(rec *store.Record, staff agentDirectory) {
 	if rec.Conversation == 0 {
 		return
 	}
@@ -177,7 +177,7 @@ func (l *caseLog) addRecord(rec *store.Record, staff agentDirectory) {
 }
 
 // correctFromDeskMessage revises a case when a help desk's message shows what its previous record meant.
-func (l *caseLog) correctFromDeskMessage(rec *store.Record) {
+func (l *supportCaseLog) correctFromDeskMessage(rec *store.Record) {
 	if rec.Event == store.ConversationOpened && rec.MessageID == "" {
 		l.silentSeq = rec.Seq
 	}
@@ -197,7 +197,7 @@ func (l *caseLog) correctFromDeskMessage(rec *store.Record) {
 	}
 }
 
-func (l *caseLog) findCaseRef(handle store.ConversationHandle) (at int, known bool) {
+func (l *supportCaseLog) findCaseRef(handle store.ConversationHandle) (at int, known bool) {
 	if at = len(l.threads); at == 0 || l.threads[at-1].handle < handle {
 		return at, false
 	}
@@ -211,7 +211,7 @@ func isCustomerMessage(rec *store.Record) bool {
 
 // caseOf returns the case that rec belongs to and its number, after starting one if rec does. It
 // returns nil if there is none.
-func (l *caseLog) caseOf(rec *store.Record) (*supportCase, int) {
+func (l *supportCaseLog) caseOf(rec *store.Record) (*supportCase, int) {
 	at, known := l.findCaseRef(rec.Conversation)
 	opens := rec.Event == store.ConversationOpened
 	returns := rec.Event == store.ConversationReopened && isCustomerMessage(rec) || rec.Returned
@@ -244,7 +244,7 @@ func (l *caseLog) caseOf(rec *store.Record) (*supportCase, int) {
 }
 
 // caseByNumber returns a case, or nil if it has been forgotten.
-func (l *caseLog) caseByNumber(number int) *supportCase {
+func (l *supportCaseLog) caseByNumber(number int) *supportCase {
 	if number <= l.casesGone {
 		return nil
 	}
@@ -252,7 +252,7 @@ func (l *caseLog) caseByNumber(number int) *supportCase {
 }
 
 // detachLaterWait returns c's open wait for a later reply, or nil, and detaches it.
-func (l *caseLog) detachLaterWait(c *supportCase) *laterReplyWait {
+func (l *supportCaseLog) detachLaterWait(c *supportCase) *laterReplyWait {
 	number := c.later
 	if c.later = 0; number <= l.latersGone {
 		return nil
@@ -261,7 +261,7 @@ func (l *caseLog) detachLaterWait(c *supportCase) *laterReplyWait {
 }
 
 // addSLAOutcome records a service level event for the conversation's latest case.
-func (l *caseLog) addSLAOutcome(rec *store.Record) {
+func (l *supportCaseLog) addSLAOutcome(rec *store.Record) {
 	at, known := l.findCaseRef(rec.Conversation)
 	if !known {
 		return
@@ -275,7 +275,7 @@ func (l *caseLog) addSLAOutcome(rec *store.Record) {
 
 // closeCase ends a case. The customer has left if they were still waiting for a person, unless an agent
 // or a rule dismissed the conversation, as they do with spam.
-func (l *caseLog) closeCase(c *supportCase, number int, rec *store.Record, staff agentDirectory) {
+func (l *supportCaseLog) closeCase(c *supportCase, number int, rec *store.Record, staff agentDirectory) {
 	c.resolved.toMs, c.abandoned = rec.TimeMs, interval{}
 	_, byAgent := staff.named[rec.Actor]
 	if !c.waited.hasEnded() && !c.replied.hasEnded() && !c.pending && !c.isLead() && !byAgent && !strings.HasPrefix(rec.Actor, "rule:") {
@@ -289,7 +289,7 @@ func (l *caseLog) closeCase(c *supportCase, number int, rec *store.Record, staff
 
 // addReply ends the open wait for a reply, unless a bot wrote. As in fsm, a program is assumed to
 // write for the assignee, or for the bot while the conversation is pending.
-func (l *caseLog) addReply(c *supportCase, rec *store.Record, staff agentDirectory) {
+func (l *supportCaseLog) addReply(c *supportCase, rec *store.Record, staff agentDirectory) {
 	by, known := staff.named[rec.Actor]
 	switch {
 	case staff.bots[by], !known && c.pending:
@@ -329,7 +329,7 @@ func (c *supportCase) applyDecision(rec *store.Record, staff agentDirectory) {
 }
 
 // dropBefore drops what began before beforeMs, once that is the majority of the cases.
-func (l *caseLog) dropBefore(beforeMs int64) {
+func (l *supportCaseLog) dropBefore(beforeMs int64) {
 	old := firstIndexFrom(l.list, beforeMs)
 	if 2*old <= len(l.list) {
 		return

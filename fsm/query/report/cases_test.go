@@ -7,7 +7,7 @@ import (
 )
 
 func casesOf(records ...store.Record) []supportCase {
-	var l caseLog
+	var l supportCaseLog
 	for _, rec := range records {
 		rec.Conversation, rec.Inbox, rec.TimeMs = 1, 1, int64(rec.Seq)*1000
 		l.addRecord(&rec, agentDirectory{})

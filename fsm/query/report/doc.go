@@ -1,7 +1,7 @@
 // Package report computes the reports: how many turns each agent took compared with a fair share,
 // how long customers waited, and the current state of each team.
 //
-// A Ledger reads the event history once, in order, and keeps a compact summary, so a report over
+// A EventLedger reads the event history once, in order, and keeps a compact summary, so a report over
 // a year does not scan every event. The summary is derived from the events alone, so a restarted
 // node rebuilds the same one. The caller supplies the access filter.
 //

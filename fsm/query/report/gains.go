@@ -7,12 +7,12 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A GainCause is a reason for turns above the fair share, or below it, other than being skipped.
-type GainCause uint8
+// A TurnDeviationCause is a reason for turns above the fair share, or below it, other than being skipped.
+type TurnDeviationCause uint8
 
 // The causes, in the order of GainLabels.
 const (
-	GainReturned GainCause = iota
+	GainReturned TurnDeviationCause = iota
 	GainCredited
 	GainRefunded // turns taken on a refund, less those that were refunded
 	GainOthersSkipped
@@ -23,7 +23,7 @@ const (
 	gainCount
 )
 
-// GainLabels holds the API name of each GainCause, and its phrases for a gain and for a loss.
+// GainLabels holds the API name of each TurnDeviationCause, and its phrases for a gain and for a loss.
 var GainLabels = [gainCount]struct{ Name, More, Fewer string }{
 	GainReturned:        {"returned", "by going first on return", "because others went first on return"},
 	GainCredited:        {"credited", "on credited turns", "because others had credited turns"},
@@ -43,7 +43,7 @@ func GainNames() (names []string) {
 	return names
 }
 
-// outOfOrderCounts counts the turns that were taken out of ring order, by their GainCause.
+// outOfOrderCounts counts the turns that were taken out of ring order, by their TurnDeviationCause.
 type outOfOrderCounts [GainOthersSkipped]int
 
 // creditGainCause returns the cause for which a decision went first, plus 1, or 0 if it did not.
@@ -56,10 +56,10 @@ func creditGainCause(d *store.Decision) uint8 {
 	return 0
 }
 
-// explainGains divides what each member of a team has gained among the causes. A turn out of order
+// attributeTurnDeviations divides what each member of a team has gained among the causes. A turn out of order
 // is a gain for its taker at everyone's expense. Others' skips explain at most what the others
 // lost, and an incomplete round at most one turn in each ring.
-func (l *teamTurns) explainGains() {
+func (l *teamTurns) attributeTurnDeviations() {
 	var lostByAll, withdrawnOfAll float64
 	var firstOfAll outOfOrderCounts
 	for _, m := range l.at {
@@ -75,7 +75,7 @@ func (l *teamTurns) explainGains() {
 			m.gains[cause] = float64(n) - float64(firstOfAll[cause])*m.fair/float64(max(l.turns, 1))
 			rest -= m.gains[cause]
 		}
-		explain := func(cause GainCause, limit float64) { // the part of rest between 0 and limit
+		explain := func(cause TurnDeviationCause, limit float64) { // the part of rest between 0 and limit
 			m.gains[cause] = min(max(rest, min(limit, 0)), max(limit, 0))
 			rest -= m.gains[cause]
 		}
@@ -92,7 +92,7 @@ func (l *teamTurns) explainGains() {
 	}
 }
 
-func (m *memberAccount) lostTurns() (turns float64) {
+func (m *memberTurnTally) lostTurns() (turns float64) {
 	for _, lost := range m.lost {
 		turns += lost.turns
 	}

@@ -11,18 +11,18 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A Ledger is a node's summary of the event history. It is safe for concurrent use.
-type Ledger struct {
+// An EventLedger is a node's summary of the event history. It is safe for concurrent use.
+type EventLedger struct {
 	mu    sync.RWMutex
 	read  store.RecordID // the last record read
 	index uint64         // Raft index of the state last read
 	slots []ringVisit
-	cases caseLog
+	cases supportCaseLog
 
-	adjustments []Adjustment // in record order
+	adjustments []TurnAdjustment // in record order
 	accounts    []accountAssignment
 	demands     []requirementEntry // in record order
-	actions     actionLog
+	actions     agentActionLog
 
 	wentFirst map[store.AgentHandle]uint8 // the slot.first of each agent's latest offer
 }
@@ -42,7 +42,7 @@ type ringVisit struct {
 }
 
 // Follow reads new records periodically until ctx ends, so that report requests do not have to.
-func (l *Ledger) Follow(ctx context.Context, view func() *store.State) {
+func (l *EventLedger) Follow(ctx context.Context, view func() *store.State) {
 	const pause = 20 * time.Second
 	soon := time.NewTicker(pause)
 	defer soon.Stop()
@@ -57,7 +57,7 @@ func (l *Ledger) Follow(ctx context.Context, view func() *store.State) {
 }
 
 // catchUp reads the records of s that the ledger has not seen.
-func (l *Ledger) catchUp(s *store.State) {
+func (l *EventLedger) catchUp(s *store.State) {
 	newest := s.Records.NewestRecordID()
 	l.mu.RLock()
 	done := newest.Compare(l.read) <= 0 && s.Index <= l.index
@@ -71,8 +71,8 @@ func (l *Ledger) catchUp(s *store.State) {
 		return // another goroutine has caught up
 	}
 	if _, there := s.Records.ByID(l.read); !there && !l.read.IsZero() && !s.Deleted.HasDeletedAfter(l.read) && l.read != s.Deleted.Last {
-		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = store.RecordID{}, nil, caseLog{}, nil, nil, nil // the cluster was restored from a snapshot
-		l.actions = actionLog{}
+		l.read, l.slots, l.cases, l.adjustments, l.accounts, l.demands = store.RecordID{}, nil, supportCaseLog{}, nil, nil, nil // the cluster was restored from a snapshot
+		l.actions = agentActionLog{}
 	}
 	staff := newAgentDirectory(s)
 	for rec := range s.Records.PartialRecords(l.read) {
@@ -83,14 +83,14 @@ func (l *Ledger) catchUp(s *store.State) {
 }
 
 // dropBefore drops entries that retention has deleted, once they are the majority.
-func (l *Ledger) dropBefore(beforeMs int64) {
+func (l *EventLedger) dropBefore(beforeMs int64) {
 	if old := l.firstVisitFrom(beforeMs); 2*old > len(l.slots) {
 		l.slots = dropFirst(l.slots, old)
 	}
 	if old := firstIndexFrom(l.demands, beforeMs); 2*old > len(l.demands) {
 		l.demands = dropFirst(l.demands, old)
 	}
-	l.adjustments = slices.DeleteFunc(l.adjustments, func(a Adjustment) bool { return a.Ms < beforeMs })
+	l.adjustments = slices.DeleteFunc(l.adjustments, func(a TurnAdjustment) bool { return a.Ms < beforeMs })
 	if n := len(l.accounts); n > 0 && l.accounts[n/2].ms < beforeMs {
 		l.accounts = dropFirst(l.accounts, n/2+1)
 	}
@@ -101,7 +101,7 @@ func (l *Ledger) dropBefore(beforeMs int64) {
 }
 
 // addRecord adds a record to the ledger.
-func (l *Ledger) addRecord(s *store.State, rec *store.Record, staff agentDirectory) {
+func (l *EventLedger) addRecord(s *store.State, rec *store.Record, staff agentDirectory) {
 	first := creditGainCause(rec.Decision)
 	if rec.Event == store.OfferMade { // the turn is taken on acceptance
 		if l.wentFirst == nil {
@@ -141,7 +141,7 @@ func (l *Ledger) addRecord(s *store.State, rec *store.Record, staff agentDirecto
 }
 
 // markRefunded marks a turn as refunded.
-func (l *Ledger) markRefunded(s *store.State, refund *store.Record) {
+func (l *EventLedger) markRefunded(s *store.State, refund *store.Record) {
 	rec, _ := s.Records.ByID(refund.Refunds)
 	for i := l.firstVisitFrom(rec.TimeMs); i < len(l.slots) && l.slots[i].ms == rec.TimeMs; i++ {
 		if at := &l.slots[i]; at.TookTurn && !at.refunded && at.Agent == refund.Agent && at.team == rec.Team {
@@ -152,7 +152,7 @@ func (l *Ledger) markRefunded(s *store.State, refund *store.Record) {
 }
 
 // firstVisitFrom returns the index of the first slot at or after ms.
-func (l *Ledger) firstVisitFrom(ms int64) int {
+func (l *EventLedger) firstVisitFrom(ms int64) int {
 	return sort.Search(len(l.slots), func(i int) bool { return l.slots[i].ms >= ms })
 }
 

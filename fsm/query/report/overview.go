@@ -50,7 +50,7 @@ type Overview struct {
 
 // Overview returns the state of the given teams at nowMs, with the service levels of the period.
 // It visits no conversations.
-func (l *Ledger) Overview(s *store.State, teams store.AnyOf[store.TeamHandle], period Period, nowMs int64) Overview {
+func (l *EventLedger) Overview(s *store.State, teams store.ValueSetFilter[store.TeamHandle], period Period, nowMs int64) Overview {
 	levels := l.serviceLevels(s, period)
 	o := Overview{All: LiveStats{Level: levels.All}, Inboxes: levels.Inboxes}
 	backlogs := map[store.TeamHandle]LiveStats{}

@@ -36,7 +36,7 @@ type requirementEntry struct {
 func (d requirementEntry) timeMs() int64 { return d.ms }
 
 // addRequirementEntry adds rec to the ledger if it is a step of relaxation or a restricted decision.
-func (l *Ledger) addRequirementEntry(rec *store.Record) {
+func (l *EventLedger) addRequirementEntry(rec *store.Record) {
 	entry, d := requirementEntry{ms: rec.TimeMs, inboxTeam: inboxTeam{rec.Inbox, rec.Team}}, rec.Decision
 	switch {
 	case rec.Event == store.RequirementRelaxed:

@@ -8,10 +8,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// BenchmarkYear measures reports over a year of a million conversations, once they were read.
-func BenchmarkYear(b *testing.B) {
+// BenchmarkReportOverYear measures reports over a year of a million conversations, once they were read.
+func BenchmarkReportOverYear(b *testing.B) {
 	const many = 1_000_000
-	var l Ledger
+	var l EventLedger
 	s := store.NewState()
 	for i := range many {
 		ms := int64(i) * 365 * 24 * 4 * quarterMs / many

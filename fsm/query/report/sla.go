@@ -48,8 +48,8 @@ func ratioInTenths(sum, n int) (float64, bool) {
 	return float64(10*sum/n) / 10, true
 }
 
-// targetCache caches the current target percentage of each inbox and team.
-type targetCache struct {
+// serviceLevelTargetCache caches the current target percentage of each inbox and team.
+type serviceLevelTargetCache struct {
 	state   *store.State
 	percent map[inboxTeam]int
 	had     map[revisionKey]bool // whether a revision of a team or inbox has a target
@@ -60,17 +60,17 @@ type revisionKey struct {
 	revision uint64
 }
 
-func newTargetCache(s *store.State) targetCache {
-	return targetCache{s, map[inboxTeam]int{}, map[revisionKey]bool{}}
+func newServiceLevelTargetCache(s *store.State) serviceLevelTargetCache {
+	return serviceLevelTargetCache{s, map[inboxTeam]int{}, map[revisionKey]bool{}}
 }
 
 // hadTargetAt reports whether an inbox or team had a target at the command seq.
-func (t targetCache) hadTargetAt(from inboxTeam, seq uint64) bool {
+func (t serviceLevelTargetCache) hadTargetAt(from inboxTeam, seq uint64) bool {
 	return t.hadTarget(store.ResourceRef{Kind: store.ResourceInbox, Handle: uint64(from.inbox)}, seq) ||
 		t.hadTarget(store.ResourceRef{Kind: store.ResourceTeam, Handle: uint64(from.team)}, seq)
 }
 
-func (t targetCache) hadTarget(owner store.ResourceRef, seq uint64) bool {
+func (t serviceLevelTargetCache) hadTarget(owner store.ResourceRef, seq uint64) bool {
 	revision, ok := t.state.Revisions.CurrentAt(owner, seq)
 	if !ok {
 		return false
@@ -92,7 +92,7 @@ func (t targetCache) hadTarget(owner store.ResourceRef, seq uint64) bool {
 
 // outcomesOf yields the outcomes of the cases of a period, each with its case. A customer who left
 // counts only if a target applied and had not been breached.
-func (l *caseLog) outcomesOf(period Period, targets targetCache) iter.Seq2[slaOutcome, *supportCase] {
+func (l *supportCaseLog) outcomesOf(period Period, targets serviceLevelTargetCache) iter.Seq2[slaOutcome, *supportCase] {
 	return func(yield func(slaOutcome, *supportCase) bool) {
 		for _, o := range l.outcomes[firstIndexFrom(l.outcomes, period.FromMs):] {
 			c := l.caseByNumber(o.number)
@@ -109,7 +109,7 @@ func (l *caseLog) outcomesOf(period Period, targets targetCache) iter.Seq2[slaOu
 	}
 }
 
-func (t targetCache) percentFor(from inboxTeam) int {
+func (t serviceLevelTargetCache) percentFor(from inboxTeam) int {
 	percent, known := t.percent[from]
 	if !known {
 		percent = int(fsm.ServiceLevelOf(t.state, from.inbox, from.team).Percent)
@@ -126,13 +126,13 @@ type ServiceLevels struct {
 }
 
 // serviceLevels returns the same service levels as Waiting, at a fraction of its cost.
-func (l *Ledger) serviceLevels(s *store.State, period Period) ServiceLevels {
+func (l *EventLedger) serviceLevels(s *store.State, period Period) ServiceLevels {
 	l.catchUp(s)
 	period = period.clipToRetained(s)
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	levels := ServiceLevels{Teams: map[store.TeamHandle]ServiceLevelStats{}, Inboxes: map[store.InboxHandle]ServiceLevelStats{}}
-	current := newTargetCache(s)
+	current := newServiceLevelTargetCache(s)
 	for o, c := range l.cases.outcomesOf(period, current) {
 		row := c.attributedTo(o.ms)
 		team, inbox, percent := levels.Teams[row.team], levels.Inboxes[row.inbox], current.percentFor(o.inboxTeam)

@@ -40,7 +40,7 @@ type TurnReport struct {
 
 	ToAccountOwners int // the sum of AsAccountOwner
 
-	Adjustments  []Adjustment // oldest first
+	Adjustments  []TurnAdjustment // oldest first
 	Requirements Requirements
 
 	// MembersSinceMs is the time from which team membership is known, or 0 if it is always
@@ -54,7 +54,7 @@ type TurnReport struct {
 // one proportional to their weight. When the rotation reaches a member, they either take a turn
 // or lose their accumulated credit to the skip reason, and the credit resets. The totals
 // therefore add up under any strategy.
-func (l *Ledger) TurnReport(s *store.State, period Period) TurnReport {
+func (l *EventLedger) TurnReport(s *store.State, period Period) TurnReport {
 	l.catchUp(s)
 	period = period.clipToRetained(s)
 	l.mu.RLock()
@@ -67,9 +67,9 @@ func (l *Ledger) TurnReport(s *store.State, period Period) TurnReport {
 		switch {
 		case !period.Counts(at.inbox, at.team):
 		case at.withdrawn:
-			count.teamAt(at.team, at.ms).accountOf(at.Agent).withdrawn++
+			count.teamAt(at.team, at.ms).tallyOf(at.Agent).withdrawn++
 		case at.refunded:
-			count.teamAt(at.team, at.ms).accountOf(at.Agent).first[GainRefunded]--
+			count.teamAt(at.team, at.ms).tallyOf(at.Agent).first[GainRefunded]--
 		default:
 			count.teamAt(at.team, at.ms).addVisit(at)
 		}
@@ -114,7 +114,7 @@ type teamTurns struct {
 	due     turnsDue
 	turns   int
 	makesUp bool // a skipped member catches up later
-	at      map[store.AgentHandle]*memberAccount
+	at      map[store.AgentHandle]*memberTurnTally
 }
 
 // A turnsDue is the turns due so far to one member. A rule can choose the strategy for each
@@ -124,8 +124,8 @@ type turnsDue struct {
 	weighted float64 // from weighted turns, for a member of weight 1
 }
 
-// A memberAccount is the running account of one member.
-type memberAccount struct {
+// A memberTurnTally is the running account of one member.
+type memberTurnTally struct {
 	weight    float64  // 0 if not currently a member
 	seen      turnsDue // lap.due at the last settlement
 	open      float64  // credit accumulated since the rotation last reached the member
@@ -148,7 +148,7 @@ type loss struct {
 func (t *turnCounter) teamAt(team store.TeamHandle, ms int64) *teamTurns {
 	l := t.teams[team]
 	if l == nil {
-		l = &teamTurns{at: map[store.AgentHandle]*memberAccount{}, cursors: map[store.InboxHandle]bool{}}
+		l = &teamTurns{at: map[store.AgentHandle]*memberTurnTally{}, cursors: map[store.InboxHandle]bool{}}
 		var whole bool
 		if l.rings, whole = t.state.RingRevisions(team); !whole && l.rings[0].SinceMs > ms {
 			t.membersSinceMs = max(t.membersSinceMs, l.rings[0].SinceMs)
@@ -173,22 +173,22 @@ func (l *teamTurns) setMembers(ring store.RingRevision) {
 	}
 	l.members, l.weight = float64(len(ring.Seats)), 0
 	for _, seat := range ring.Seats {
-		l.accountOf(seat.Agent).weight = float64(seat.Weight)
+		l.tallyOf(seat.Agent).weight = float64(seat.Weight)
 		l.weight += float64(seat.Weight)
 	}
 }
 
-func (l *teamTurns) accountOf(agent store.AgentHandle) *memberAccount {
+func (l *teamTurns) tallyOf(agent store.AgentHandle) *memberTurnTally {
 	m := l.at[agent]
 	if m == nil {
-		m = &memberAccount{seen: l.due, lost: map[string]*loss{}}
+		m = &memberTurnTally{seen: l.due, lost: map[string]*loss{}}
 		l.at[agent] = m
 	}
 	return m
 }
 
 // accrueFairShare credits the member with the share due so far.
-func (m *memberAccount) accrueFairShare(now turnsDue) {
+func (m *memberTurnTally) accrueFairShare(now turnsDue) {
 	if m.weight > 0 {
 		m.open += now.even - m.seen.even + (now.weighted-m.seen.weighted)*m.weight
 	}
@@ -197,7 +197,7 @@ func (m *memberAccount) accrueFairShare(now turnsDue) {
 
 // addVisit accounts for the rotation reaching a member.
 func (l *teamTurns) addVisit(at ringVisit) {
-	m := l.accountOf(at.Agent)
+	m := l.tallyOf(at.Agent)
 	if m.weight == 0 { // the membership is not recorded, but the slot proves it
 		m.accrueFairShare(l.due)
 		m.weight = 1
@@ -230,7 +230,7 @@ func (l *teamTurns) addVisit(at ringVisit) {
 	m.open = 0
 }
 
-func (m *memberAccount) lossOf(p store.SkippedMember) *loss {
+func (m *memberTurnTally) lossOf(p store.SkippedMember) *loss {
 	reason := p.Verdict.String()
 	if m.lost[reason] == nil {
 		m.lost[reason] = &loss{SkippedMember: p}
@@ -238,9 +238,9 @@ func (m *memberAccount) lossOf(p store.SkippedMember) *loss {
 	return m.lost[reason]
 }
 
-// closeAccount closes a member's account. If the member was skipped last time, the remaining credit is
+// finishTally closes a member's account. If the member was skipped last time, the remaining credit is
 // lost to the same reason.
-func (m *memberAccount) closeAccount(now turnsDue) {
+func (m *memberTurnTally) finishTally(now turnsDue) {
 	m.accrueFairShare(now)
 	m.fair += m.open
 	if m.last != nil {
@@ -252,13 +252,13 @@ func (m *memberAccount) closeAccount(now turnsDue) {
 // buildReport sums each agent's accounts across teams.
 func (t *turnCounter) buildReport() TurnReport {
 	result := TurnReport{MembersSinceMs: t.membersSinceMs}
-	all := map[store.AgentHandle]*memberAccount{}
+	all := map[store.AgentHandle]*memberTurnTally{}
 	for _, l := range t.teams {
 		result.Turns += l.turns
 		for _, m := range l.at {
-			m.closeAccount(l.due)
+			m.finishTally(l.due)
 		}
-		l.explainGains()
+		l.attributeTurnDeviations()
 		for agent, m := range l.at {
 			sum := all[agent]
 			if sum == nil {
@@ -286,7 +286,7 @@ func (t *turnCounter) buildReport() TurnReport {
 	return result
 }
 
-func (m *memberAccount) toAgentTurns(agent store.AgentHandle) AgentTurns {
+func (m *memberTurnTally) toAgentTurns(agent store.AgentHandle) AgentTurns {
 	share := AgentTurns{Agent: agent, Turns: m.taken, Fair: toHundredths(m.fair)}
 	share.Gained = 100*share.Turns - share.Fair
 	for reason, lost := range m.lost {
@@ -296,7 +296,7 @@ func (m *memberAccount) toAgentTurns(agent store.AgentHandle) AgentTurns {
 	}
 	share.Gains[GainIncompleteRound] = share.Gained // it takes the rounding error
 	for cause, turns := range m.gains {
-		if GainCause(cause) != GainIncompleteRound {
+		if TurnDeviationCause(cause) != GainIncompleteRound {
 			share.Gains[cause] = toHundredths(turns)
 			share.Gains[GainIncompleteRound] -= share.Gains[cause]
 		}

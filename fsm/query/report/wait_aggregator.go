@@ -15,7 +15,7 @@ import (
 type waitAggregator struct {
 	WaitQuery
 	clock   businessClock
-	targets targetCache
+	targets serviceLevelTargetCache
 	groups  []Figures
 	teams   map[store.TeamHandle]uint32
 	inboxes map[store.InboxHandle]uint32
@@ -25,13 +25,13 @@ type waitAggregator struct {
 	hour, day uint32
 	days      map[time.Time]uint32 // by noon of the day
 
-	groupSets []groupSet
+	groupSets []waitGroupSet
 	samples   [spanCount][]uint64 // seconds in the high bits, the number of a place in the low bits
 	waiting   []WaitingConversation
 }
 
-// A groupSet lists the groups that a wait counts for. noGroup ends the list early.
-type groupSet [5]uint32
+// A waitGroupSet lists the groups that a wait counts for. noGroup ends the list early.
+type waitGroupSet [5]uint32
 
 const (
 	noGroup   = 0
@@ -59,7 +59,7 @@ func (f *Figures) span(which int) *DurationStats {
 
 func newWaitAggregator(s *store.State, q WaitQuery) *waitAggregator {
 	return &waitAggregator{
-		WaitQuery: q, clock: businessClock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newTargetCache(s),
+		WaitQuery: q, clock: businessClock{state: s, handle: q.Clock, nowMs: q.NowMs, hours: map[store.InboxHandle]openings{}}, targets: newServiceLevelTargetCache(s),
 		groups: make([]Figures, hoursAt+weekHours),
 		teams:  map[store.TeamHandle]uint32{}, inboxes: map[store.InboxHandle]uint32{}, agents: map[store.AgentHandle]uint32{},
 		quarter: -1, days: map[time.Time]uint32{},
@@ -81,7 +81,7 @@ func (m *waitAggregator) newGroup() uint32 {
 	return uint32(len(m.groups) - 1)
 }
 
-func (m *waitAggregator) newGroupSet(p groupSet) uint32 {
+func (m *waitAggregator) newGroupSet(p waitGroupSet) uint32 {
 	m.groupSets = append(m.groupSets, p)
 	return uint32(len(m.groupSets) - 1)
 }
@@ -89,17 +89,17 @@ func (m *waitAggregator) newGroupSet(p groupSet) uint32 {
 // groupSetOf returns the number of the place of a wait that began at ms.
 func (m *waitAggregator) groupSetOf(from inboxTeam, ms int64) uint32 {
 	p := m.groupsExceptTeam(from.inbox, ms)
-	return m.newGroupSet(groupSet{groupOf(m, m.teams, from.team), p[0], p[1], p[2], p[3]})
+	return m.newGroupSet(waitGroupSet{groupOf(m, m.teams, from.team), p[0], p[1], p[2], p[3]})
 }
 
 // groupsExceptTeam returns the groups of a wait that began at ms, other than its team.
-func (m *waitAggregator) groupsExceptTeam(inbox store.InboxHandle, ms int64) groupSet {
+func (m *waitAggregator) groupsExceptTeam(inbox store.InboxHandle, ms int64) waitGroupSet {
 	if quarter := ms / quarterMs; quarter != m.quarter {
 		t := time.UnixMilli(ms).In(m.Zone)
 		m.quarter, m.hour = quarter, hoursAt+uint32((int(t.Weekday())+6)%7*24+t.Hour())
 		m.day = groupOf(m, m.days, time.Date(t.Year(), t.Month(), t.Day(), 12, 0, 0, 0, time.UTC))
 	}
-	p := groupSet{allGroup, m.hour, m.day}
+	p := waitGroupSet{allGroup, m.hour, m.day}
 	if inbox != 0 {
 		p[3] = groupOf(m, m.inboxes, inbox)
 	}
@@ -114,7 +114,7 @@ func (m *waitAggregator) groupSetOfAgent(agent store.AgentHandle) (uint32, bool)
 	}
 	at, known := m.agents[agent]
 	if !known {
-		at = m.newGroupSet(groupSet{m.newGroup()})
+		at = m.newGroupSet(waitGroupSet{m.newGroup()})
 		m.agents[agent] = at
 	}
 	return at, true
@@ -171,7 +171,7 @@ func (m *waitAggregator) addTransferredSample(c *supportCase, wait interval) {
 		}
 	}
 	for team, ms := range spentMs {
-		m.addDurationSample(waited, m.newGroupSet(groupSet{groupOf(m, m.teams, team)}), ms, wait.hasEnded() || team != c.now.team)
+		m.addDurationSample(waited, m.newGroupSet(waitGroupSet{groupOf(m, m.teams, team)}), ms, wait.hasEnded() || team != c.now.team)
 	}
 	if len(spentMs) > 0 {
 		m.addDurationSample(waited, m.newGroupSet(m.groupsExceptTeam(c.inbox, c.arrivedMs)), sumMs, wait.hasEnded() || !m.Counts(c.inbox, c.now.team))
@@ -193,7 +193,7 @@ func (m *waitAggregator) addCase(s *store.State, c *supportCase) {
 	if !m.Counts(from.inbox, from.team) {
 		return
 	}
-	at, aside := m.groupSetOf(from, c.arrivedMs), c.isParked(waiting != nil)
+	at, aside := m.groupSetOf(from, c.arrivedMs), c.isUnassignedAndNotWaiting(waiting != nil)
 	if m.eachGroup(at, func(f *Figures) { f.countCase(c, aside) }); aside {
 		return
 	}
@@ -315,23 +315,23 @@ func (m *waitAggregator) buildReport() WaitReport {
 	}
 	t := WaitReport{All: m.groups[allGroup]}
 	for _, team := range slices.Sorted(maps.Keys(m.teams)) {
-		t.Teams = append(t.Teams, TeamTimes{team, m.groups[m.teams[team]]})
+		t.Teams = append(t.Teams, TeamWaitTimes{team, m.groups[m.teams[team]]})
 	}
 	for _, inbox := range slices.Sorted(maps.Keys(m.inboxes)) {
-		t.Inboxes = append(t.Inboxes, InboxTimes{inbox, m.groups[m.inboxes[inbox]]})
+		t.Inboxes = append(t.Inboxes, InboxWaitTimes{inbox, m.groups[m.inboxes[inbox]]})
 	}
 	for _, agent := range slices.Sorted(maps.Keys(m.agents)) {
-		t.Agents = append(t.Agents, AgentTimes{agent, m.groups[m.groupSets[m.agents[agent]][0]]})
+		t.Agents = append(t.Agents, AgentWaitTimes{agent, m.groups[m.groupSets[m.agents[agent]][0]]})
 	}
 	for i := range weekHours {
 		if f := m.groups[hoursAt+i]; f != (Figures{}) {
-			t.Hours = append(t.Hours, HourTimes{time.Weekday((i/24 + 1) % 7), i % 24, f})
+			t.Hours = append(t.Hours, HourWaitTimes{time.Weekday((i/24 + 1) % 7), i % 24, f})
 		}
 	}
 	for _, noon := range slices.SortedFunc(maps.Keys(m.days), time.Time.Compare) {
-		t.Days = append(t.Days, DayTimes{noon, m.groups[m.days[noon]]})
+		t.Days = append(t.Days, DayWaitTimes{noon, m.groups[m.days[noon]]})
 	}
 	slices.SortStableFunc(m.waiting, func(a, b WaitingConversation) int { return cmp.Compare(a.SinceMs, b.SinceMs) })
-	t.Waiting = m.waiting[:min(len(m.waiting), mostWaiting)]
+	t.Waiting = m.waiting[:min(len(m.waiting), maxWaitingListed)]
 	return t
 }

@@ -42,42 +42,42 @@ type Figures struct {
 // WaitReport is the waiting-time report of a period.
 type WaitReport struct {
 	All     Figures
-	Teams   []TeamTimes  // in handle order; handle 0 means no team
-	Inboxes []InboxTimes // in handle order
-	Agents  []AgentTimes // in handle order
-	Hours   []HourTimes  // by hour of arrival, starting on Monday; empty hours are omitted
-	Days    []DayTimes   // by day of arrival; empty days are omitted
+	Teams   []TeamWaitTimes  // in handle order; handle 0 means no team
+	Inboxes []InboxWaitTimes // in handle order
+	Agents  []AgentWaitTimes // in handle order
+	Hours   []HourWaitTimes  // by hour of arrival, starting on Monday; empty hours are omitted
+	Days    []DayWaitTimes   // by day of arrival; empty days are omitted
 
 	Waiting []WaitingConversation // conversations waiting now, longest first
 }
 
-// TeamTimes holds the figures of a team; see supportCase.attributedTo.
-type TeamTimes struct {
+// TeamWaitTimes holds the figures of a team; see supportCase.attributedTo.
+type TeamWaitTimes struct {
 	Team store.TeamHandle
 	Figures
 }
 
-// InboxTimes holds the figures of the inbox in which a conversation arrived.
-type InboxTimes struct {
+// InboxWaitTimes holds the figures of the inbox in which a conversation arrived.
+type InboxWaitTimes struct {
 	Inbox store.InboxHandle
 	Figures
 }
 
-// AgentTimes holds the figures of one agent: Arrived, the replies, Resolved and Level.
-type AgentTimes struct {
+// AgentWaitTimes holds the figures of one agent: Arrived, the replies, Resolved and Level.
+type AgentWaitTimes struct {
 	Agent store.AgentHandle
 	Figures
 }
 
-// HourTimes holds the figures of one hour of the week.
-type HourTimes struct {
+// HourWaitTimes holds the figures of one hour of the week.
+type HourWaitTimes struct {
 	Day  time.Weekday
 	Hour int
 	Figures
 }
 
-// DayTimes holds the figures of one day.
-type DayTimes struct {
+// DayWaitTimes holds the figures of one day.
+type DayWaitTimes struct {
 	Date time.Time // noon of that day
 	Figures
 }
@@ -88,8 +88,8 @@ type WaitingConversation struct {
 	SinceMs      int64
 }
 
-// mostWaiting is the maximum length of Times.Waiting.
-const mostWaiting = 20
+// maxWaitingListed is the maximum length of Times.Waiting.
+const maxWaitingListed = 20
 
 // A WaitQuery selects the cases of a waiting-time report, and how they are measured.
 type WaitQuery struct {
@@ -102,7 +102,7 @@ type WaitQuery struct {
 }
 
 // WaitReport computes the waiting-time report.
-func (l *Ledger) WaitReport(s *store.State, q WaitQuery) WaitReport {
+func (l *EventLedger) WaitReport(s *store.State, q WaitQuery) WaitReport {
 	l.catchUp(s)
 	keptMs := RetainedSince(s)
 	q.Period = q.clipToRetained(s)

@@ -46,7 +46,7 @@ func (j assigneeChecker) checkRotation(pointer string, id store.TeamID) (members
 	if team.ByHand {
 		j.addWarning(TeamByHand, pointer, "team %q does not assign automatically, so agents must claim conversations from this rule: enable auto_assign on the team, or choose another team", id)
 	}
-	if ids := j.idleInboxes(team); len(ids) > 0 {
+	if ids := j.inboxesIfNoneRotates(team); len(ids) > 0 {
 		j.addWarning(TeamNotInRotation, pointer, "no inbox of team %q is in rotation mode (%s), but this rule still assigns by rotation: turn the rotation on, or choose another team", id, abbreviateIDs(ids))
 	}
 	return true
@@ -60,9 +60,9 @@ func (j assigneeChecker) checkWeightsWithOffers(pointer string, step store.Assig
 	}
 }
 
-// idleInboxes returns a team's inboxes if none of them is in rotation mode. A team without
+// inboxesIfNoneRotates returns a team's inboxes if none of them is in rotation mode. A team without
 // inboxes is normal: only rules assign to it.
-func (j assigneeChecker) idleInboxes(team store.Team) (ids []string) {
+func (j assigneeChecker) inboxesIfNoneRotates(team store.Team) (ids []string) {
 	for inbox := range j.state.Inboxes.AscendByID("") {
 		switch {
 		case inbox.Team != team.Handle:
@@ -114,7 +114,7 @@ func (j assigneeChecker) checkEligibleMembers(at stepLocation, pointer string, s
 		j.addWarning(NobodyEligible, pointer, "no member of team %q %s, so the otherwise steps always run: change the members or the step's requirements", team.ID, why)
 		return
 	}
-	if step.Match = fixedMatchEntries(step.Match, requiredAt(at, step)); j.anybodyMayTake(at, step, inbox, team) { // a contact may lack the matched attribute
+	if step.Match = fixedMatchEntries(step.Match, requirementsAtStep(at, step)); j.anybodyMayTake(at, step, inbox, team) { // a contact may lack the matched attribute
 		j.addWarning(NobodyEligible, pointer, "no member of team %q %s, so conversations from contacts with that attribute wait indefinitely: change the members or the step's requirements", team.ID, why)
 		return
 	}
@@ -140,15 +140,15 @@ func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, 
 	switch {
 	case inboxes > 0 && !served && len(barred) == 0:
 		j.addWarning(NobodyEligible, pointer, "no member of team %q has access to any inbox: give the team access to one, or choose another team", team.ID)
-	case len(barred) > 0 && (!served || len(step.Otherwise) == 0 && j.describeFallback(team) == "" && !slices.ContainsFunc(at.given, limitsInboxes)):
+	case len(barred) > 0 && (!served || len(step.Otherwise) == 0 && j.describeFallback(team) == "" && !slices.ContainsFunc(at.given, mayRestrictInboxes)):
 		j.addWarning(NobodyEligible, pointer, "the member list (Manage Members) of inbox %s excludes every member of team %q, so this step cannot assign conversations from there: change that list, or restrict the trigger to another inbox", abbreviateIDs(barred), team.ID)
 	}
 }
 
-// limitsInboxes reports whether a condition may keep some inboxes' conversations from a step.
-func limitsInboxes(c store.Condition) bool {
-	return c.Field == fieldInbox || c.Field == "conversation.channel" || c.Not != nil && limitsInboxes(*c.Not) ||
-		slices.ContainsFunc(c.All, limitsInboxes) || slices.ContainsFunc(c.Any, limitsInboxes)
+// mayRestrictInboxes reports whether a condition may keep some inboxes' conversations from a step.
+func mayRestrictInboxes(c store.Condition) bool {
+	return c.Field == fieldInbox || c.Field == "conversation.channel" || c.Not != nil && mayRestrictInboxes(*c.Not) ||
+		slices.ContainsFunc(c.All, mayRestrictInboxes) || slices.ContainsFunc(c.Any, mayRestrictInboxes)
 }
 
 // fixedMatchEntries returns the entries of match whose value the rule fixes for every contact.
@@ -175,7 +175,7 @@ func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox s
 	if !ok || agent.Pending || agent.Suspended || !j.state.InboxAllowsPick(inbox, handle) {
 		return false
 	}
-	required := requiredAt(at, step)
+	required := requirementsAtStep(at, step)
 	if !required.IsMetBy(agent) {
 		return false
 	}
@@ -183,9 +183,9 @@ func (j assigneeChecker) mayTake(at stepLocation, step store.AssignStep, inbox s
 		(!slices.Contains(step.Match, "region") || required.Region != "" || len(agent.Regions) > 0)
 }
 
-// requiredAt returns the requirements that always apply at a step: its own, and the matched
+// requirementsAtStep returns the requirements that always apply at a step: its own, and the matched
 // attributes whose value is known there.
-func requiredAt(at stepLocation, step store.AssignStep) (r store.Requirement) {
+func requirementsAtStep(at stepLocation, step store.AssignStep) (r store.Requirement) {
 	if step.Requires != nil {
 		r = step.Requires.FullyRelaxed()
 	}
@@ -201,7 +201,7 @@ func requiredAt(at stepLocation, step store.AssignStep) (r store.Requirement) {
 // describeUnmetRequirements describes the requirements that no member meets.
 func (j assigneeChecker) describeUnmetRequirements(at stepLocation, step store.AssignStep, inbox store.Inbox) string {
 	var parts []string
-	r := requiredAt(at, step)
+	r := requirementsAtStep(at, step)
 	for _, part := range []struct{ name, value string }{{"language", r.Language}, {"region", r.Region}, {"skill", r.Skill}} {
 		if part.value != "" {
 			parts = append(parts, part.name+" "+part.value)
@@ -215,20 +215,20 @@ func (j assigneeChecker) describeUnmetRequirements(at stepLocation, step store.A
 	if len(r.Not) > 0 {
 		parts = append(parts, "an id that requires.not does not exclude")
 	}
-	says := ""
+	description := ""
 	if len(parts) > 0 {
-		says = "has " + strings.Join(parts, " and ")
+		description = "has " + strings.Join(parts, " and ")
 	}
 	if inbox.Handle != 0 && len(inbox.People.Access)+len(inbox.People.Members) > 0 {
-		if says != "" {
-			says += " and "
+		if description != "" {
+			description += " and "
 		}
-		says += fmt.Sprintf("has access to inbox %q", inbox.ID)
+		description += fmt.Sprintf("has access to inbox %q", inbox.ID)
 		if len(inbox.People.Members) > 0 {
-			says += " and is one of its members (Manage Members)"
+			description += " and is one of its members (Manage Members)"
 		}
 	}
-	return says
+	return description
 }
 
 // checkNamedAgents checks that the agents named in a rule are onboarded and have access to the inbox.

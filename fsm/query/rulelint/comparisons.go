@@ -25,8 +25,8 @@ var textFields = func() map[string]store.ConditionField {
 
 func textField(c *store.Condition) (store.ConditionField, bool) {
 	name := c.Field
-	if noun, kind, own := cutField(name); own != "" {
-		name = noun + "." + kind + "."
+	if resource, kind, own := cutField(name); own != "" {
+		name = resource + "." + kind + "."
 	}
 	field, ok := textFields[name]
 	return field, ok
@@ -58,8 +58,8 @@ func isTimeIndependent(c *store.Condition) bool {
 	return text && (!bounds[c.Op].date || !strings.HasPrefix(c.Value, "now") && !strings.HasPrefix(c.Value, "today"))
 }
 
-// evaluationDecides reports whether evaluating other on the operands of c covers every text that c accepts.
-func evaluationDecides(c, other *store.Condition) bool {
+// isDecidableByEvaluation reports whether evaluating other on the operands of c covers every text that c accepts.
+func isDecidableByEvaluation(c, other *store.Condition) bool {
 	return isOneOf(c.Op) && isTimeIndependent(other) && (!c.AnyCase || other.AnyCase || isMultiValued(c))
 }
 
@@ -85,7 +85,7 @@ func evaluatedImplies(b, a *store.Condition) bool {
 	if ofA, ofB, ok := boundsOf(a, b); ok {
 		return ofA == ofB && valueMatcher(a)(b.Value)
 	}
-	return evaluationDecides(b, a) && (!isMultiValued(a) || !isNegated(a)) && allSatisfy(operands(b), valueMatcher(a))
+	return isDecidableByEvaluation(b, a) && (!isMultiValued(a) || !isNegated(a)) && allSatisfy(operands(b), valueMatcher(a))
 }
 
 // evaluatedContradict is leafContradict for two comparisons of one field.
@@ -96,7 +96,7 @@ func evaluatedContradict(x, y *store.Condition) bool {
 	if ofX, ofY, ok := boundsOf(x, y); ok {
 		return ofX != ofY && !valueMatcher(y)(x.Value)
 	}
-	return evaluationDecides(x, y) && (!isMultiValued(y) || isNegated(y)) && allSatisfy(operands(x), func(text string) bool { return !valueMatcher(y)(text) })
+	return isDecidableByEvaluation(x, y) && (!isMultiValued(y) || isNegated(y)) && allSatisfy(operands(x), func(text string) bool { return !valueMatcher(y)(text) })
 }
 
 // checkFreeMailDomains finds comparisons of the account with a domain that never forms one.

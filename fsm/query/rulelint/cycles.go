@@ -84,11 +84,11 @@ func checkRuleCycles(j *linter) {
 		if path == nil {
 			continue
 		}
-		says := strings.Join(append([]string{string(j.id)}, path...), " -> ")
+		description := strings.Join(append([]string{string(j.id)}, path...), " -> ")
 		if sure {
-			j.addError(RuleCycle, first.pointer, "these rules trigger each other endlessly: %s; remove one of these steps, or add a wait before it", says)
+			j.addError(RuleCycle, first.pointer, "these rules trigger each other endlessly: %s; remove one of these steps, or add a wait before it", description)
 		} else {
-			j.addWarning(RuleCycle, first.pointer, "these rules may trigger each other in a loop until the limit stops them: %s; add a wait before one of these steps", says)
+			j.addWarning(RuleCycle, first.pointer, "these rules may trigger each other in a loop until the limit stops them: %s; add a wait before one of these steps", description)
 		}
 	}
 }

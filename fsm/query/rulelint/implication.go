@@ -229,8 +229,8 @@ func integerRange(c *store.Condition) (low, high int64, ok bool) {
 }
 
 // cutField splits a field name such as contact.field.plan.
-func cutField(field string) (noun, name, rest string) {
-	noun, name, _ = strings.Cut(field, ".")
+func cutField(field string) (resource, name, rest string) {
+	resource, name, _ = strings.Cut(field, ".")
 	name, rest, _ = strings.Cut(name, ".")
-	return noun, name, rest
+	return resource, name, rest
 }

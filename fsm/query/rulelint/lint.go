@@ -76,7 +76,7 @@ func CheckRule(s *store.State, id store.RuleID, body store.RuleBody, env Environ
 		j.handle, j.position = row.Handle, row.Position
 	}
 	for _, ask := range []func(*linter){
-		checkReferences, checkTimeZones, checkTargetTeams, checkNamedAgents, checkFallbackCycles, checkRuleCycles, checkControlFlow, checkConditions, checkFreeMailDomains, checkShadowedRules, checkSnoozes, checkSelfTriggering, checkWebhookURLs, checkAssignmentMessages, checkEvenIfOwned, checkShiftCoverage,
+		checkReferences, checkTimeZones, checkTargetTeams, checkNamedAgents, checkFallbackCycles, checkRuleCycles, checkControlFlow, checkConditions, checkFreeMailDomains, checkShadowedRules, checkWaitsOutlastingSnooze, checkSelfTriggering, checkWebhookURLs, checkAssignmentMessages, checkEvenIfOwned, checkShiftCoverage,
 	} {
 		ask(j)
 	}

@@ -187,7 +187,7 @@ func TestMinorRuleMistakes(t *testing.T) {
 }
 
 // Findings are bounded, errors come first, and each says something to do.
-func TestFindings(t *testing.T) {
+func TestFindingsAreBoundedAndOrdered(t *testing.T) {
 	l := newFixture(t)
 	steps := strings.Repeat(`{"follow":{"agent":"ben"}},`, MaxFindings+10)
 	found := CheckRule(l.state, "new", parseBody(t, onOpenedRule(steps+assignStepJSON("no"))), Environment{})

@@ -57,7 +57,7 @@ func parse(t *testing.T, text string) *store.Condition {
 
 // Whenever the first holds, so does the second; never the other way round, unless
 // they say the same.
-func TestImplies(t *testing.T) {
+func TestConditionImplication(t *testing.T) {
 	for _, pair := range [][2]string{
 		{"contact.language is de", "contact.language in de,en"},
 		{"contact.language in de,en", "contact.language in de,en,fr"},
@@ -88,7 +88,7 @@ func TestImplies(t *testing.T) {
 	}
 }
 
-func TestImpliesNot(t *testing.T) {
+func TestConditionNonImplication(t *testing.T) {
 	for _, pair := range [][2]string{
 		{"contact.language is de", "contact.region is de"},
 		{"contact.language starts_with d", "contact.language is de"},
@@ -107,7 +107,7 @@ func TestImpliesNot(t *testing.T) {
 	}
 }
 
-func TestContradict(t *testing.T) {
+func TestConditionContradiction(t *testing.T) {
 	for _, pair := range [][2]string{
 		{"contact.language is de", "contact.language is en"},
 		{"contact.language in de,en", "contact.language in fr,it"},

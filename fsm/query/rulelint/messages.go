@@ -22,7 +22,7 @@ func checkAssignmentMessages(j *linter) {
 		}
 		inbox, _ := at.givenValue(fieldInbox)
 		const otherwise = "unless your application sends it for the event assignment.message_due"
-		switch obstacles, sends := j.sendObstacles(store.InboxID(inbox)); {
+		switch obstacles, sends := j.reasonsCannotSend(store.InboxID(inbox)); {
 		case len(obstacles) > 0:
 			j.addWarning(MessageNotSent, at.pointer+"/send_assignment_message", "the message will not reach every customer %s: %s", otherwise, strings.Join(obstacles, "; "))
 		case !sends:
@@ -31,10 +31,10 @@ func checkAssignmentMessages(j *linter) {
 	})
 }
 
-// sendObstacles lists why the connectors of an inbox, or of all inboxes if only is "", cannot send
+// reasonsCannotSend lists why the connectors of an inbox, or of all inboxes if only is "", cannot send
 // assignment messages, and reports whether any connector can. A help desk that only links
 // conversations sends on behalf of the other connectors of its inbox.
-func (j *linter) sendObstacles(only store.InboxID) (obstacles []string, sends bool) {
+func (j *linter) reasonsCannotSend(only store.InboxID) (obstacles []string, sends bool) {
 	covered := map[store.InboxHandle]bool{}
 	for c := range j.state.Connectors.Active() {
 		for _, inbox := range inboxesOf(c) {

@@ -103,7 +103,7 @@ func activeBody(row store.Rule) *store.RuleBody {
 
 // checkComparison checks the subject and the values of a comparison.
 func (j referenceChecker) checkComparison(c *store.Condition, pointer string) {
-	switch noun, _, _ := cutField(c.Field); noun {
+	switch resource, _, _ := cutField(c.Field); resource {
 	case "team":
 		j.checkTeam(pointer+"/of", store.TeamID(c.Of))
 	case "agent":
@@ -112,29 +112,29 @@ func (j referenceChecker) checkComparison(c *store.Condition, pointer string) {
 		j.checkSchedule(pointer+"/of", store.ScheduleID(c.Of))
 	}
 	for _, v := range operands(c) {
-		if noun, gone := j.isUnknownID(c, v); gone {
-			j.addWarning(ValueUnknown, pointer, "%s %q does not exist, so this value never matches: remove or replace it", noun, v)
+		if resource, gone := j.isUnknownID(c, v); gone {
+			j.addWarning(ValueUnknown, pointer, "%s %q does not exist, so this value never matches: remove or replace it", resource, v)
 		}
 	}
 }
 
 // isUnknownID reports whether value is an id that does not exist.
-func (j referenceChecker) isUnknownID(c *store.Condition, value string) (noun string, gone bool) {
+func (j referenceChecker) isUnknownID(c *store.Condition, value string) (resource string, gone bool) {
 	ok := true
 	switch c.Field {
 	case fieldInbox:
-		noun = "inbox"
+		resource = "inbox"
 		_, ok = j.state.Inboxes.ByID(store.InboxID(value))
 	case fieldTeam:
-		noun = "team"
+		resource = "team"
 		_, ok = j.state.Teams.ByID(store.TeamID(value))
 	case fieldOwner, fieldAssignee:
-		noun = "agent"
+		resource = "agent"
 		_, ok = j.state.Agents.ByID(store.AgentID(value))
 	case fieldShift:
-		noun = "shift"
+		resource = "shift"
 		row, known := j.scheduleOf(store.ScheduleID(c.Of))
 		ok = !known || row.hasShift(value)
 	}
-	return noun, !ok
+	return resource, !ok
 }

@@ -52,7 +52,7 @@ func checkTimeZones(j *linter) {
 	})
 	j.eachCondition(func(c *store.Condition, pointer string) {
 		eachComparison(c, pointer, func(c *store.Condition, pointer string) {
-			if noun, _, _ := cutField(c.Field); noun == "schedule" {
+			if resource, _, _ := cutField(c.Field); resource == "schedule" {
 				judgeZone(pointer+"/of", store.ScheduleID(c.Of))
 			}
 		})
@@ -182,12 +182,12 @@ func describeGaps(gaps []Span, row Schedule) string {
 		seen[describeGap(g, row, weekly)]++
 	}
 	for _, g := range gaps {
-		says := describeGap(g, row, weekly)
-		if seen[says] < weeks {
-			says = describeGap(g, row, dated)
+		description := describeGap(g, row, weekly)
+		if seen[description] < weeks {
+			description = describeGap(g, row, dated)
 		}
-		if !slices.Contains(parts, says) {
-			parts = append(parts, says)
+		if !slices.Contains(parts, description) {
+			parts = append(parts, description)
 		}
 	}
 	if len(parts) > enough {

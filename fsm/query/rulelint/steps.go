@@ -6,8 +6,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// checkSnoozes finds waits that outlast the preceding snooze.
-func checkSnoozes(j *linter) { j.checkWaitsAfterSnooze(j.body.Steps, "/steps") }
+// checkWaitsOutlastingSnooze finds waits that outlast the preceding snooze.
+func checkWaitsOutlastingSnooze(j *linter) { j.checkWaitsAfterSnooze(j.body.Steps, "/steps") }
 
 func (j *linter) checkWaitsAfterSnooze(steps []store.Step, pointer string) {
 	left := uint32(0) // seconds left of the last snooze; 0 if none

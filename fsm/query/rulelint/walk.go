@@ -44,21 +44,21 @@ func walkSteps(steps []store.Step, list stepLocation, visit func(store.Step, ste
 	}
 }
 
-// A sublist is a list of steps nested in a step.
-type sublist struct {
+// A nestedStepList is a list of steps nested in a step.
+type nestedStepList struct {
 	pointer string
 	steps   []store.Step
 	when    *store.Condition // true whenever these steps run; nil if unknown
 }
 
-func nestedLists(s store.Step) []sublist {
+func nestedLists(s store.Step) []nestedStepList {
 	switch {
 	case s.Branch != nil:
-		return []sublist{{"/branch/then", s.Branch.Then, s.Branch.If}, {"/branch/else", s.Branch.Else, nil}}
+		return []nestedStepList{{"/branch/then", s.Branch.Then, s.Branch.If}, {"/branch/else", s.Branch.Else, nil}}
 	case s.Assign != nil:
-		return []sublist{{"/assign/otherwise", s.Assign.Otherwise, nil}}
+		return []nestedStepList{{"/assign/otherwise", s.Assign.Otherwise, nil}}
 	case s.Webhook != nil:
-		return []sublist{{"/webhook/otherwise", s.Webhook.Otherwise, nil}}
+		return []nestedStepList{{"/webhook/otherwise", s.Webhook.Otherwise, nil}}
 	default:
 		return nil
 	}

@@ -141,14 +141,14 @@ func (w Warning) Message() string {
 	if w.In > 0 {
 		reached, deletes = "will be reached "+when, "will delete the oldest events "+when
 	}
-	says := fmt.Sprintf("The idempotency key limit %s (%d of %d keys). At the limit, new messages are rejected.", reached, w.Used, w.Max)
+	message := fmt.Sprintf("The idempotency key limit %s (%d of %d keys). At the limit, new messages are rejected.", reached, w.Used, w.Max)
 	flag, mib := "--idempotency-keys", w.Suggested*keyBytes>>20+1
 	if w.Limit == History {
-		says = fmt.Sprintf("The size limit of the event history %s (%d of %d MiB used; the last 24 hours may use twice the limit).", deletes, w.Used, w.Max)
+		message = fmt.Sprintf("The size limit of the event history %s (%d of %d MiB used; the last 24 hours may use twice the limit).", deletes, w.Used, w.Max)
 		flag, mib = "--history-mib", w.Suggested
 	}
 	if w.Suggested <= w.Max {
-		return says + " The limit is already at its maximum."
+		return message + " The limit is already at its maximum."
 	}
-	return fmt.Sprintf("%s If every node has %d MiB of memory for the higher limit, run: rondo cluster limits %s %d", says, mib, flag, w.Suggested)
+	return fmt.Sprintf("%s If every node has %d MiB of memory for the higher limit, run: rondo cluster limits %s %d", message, mib, flag, w.Suggested)
 }

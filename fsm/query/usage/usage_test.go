@@ -50,11 +50,11 @@ func (w *fixture) apply(afterMs int64, commands ...fsm.Command) {
 	}
 }
 
-func (w *fixture) wantWarning(limit string, minimum, maximum time.Duration, says string) {
+func (w *fixture) wantWarning(limit string, minimum, maximum time.Duration, wantText string) {
 	w.t.Helper()
 	list := Warnings(w.State)
-	if len(list) != 1 || list[0].Limit != limit || list[0].In < minimum || list[0].In > maximum || !strings.Contains(list[0].Message(), says) {
-		w.t.Fatalf("got %+v, want %s in %s to %s, saying %q", list, limit, minimum, maximum, says)
+	if len(list) != 1 || list[0].Limit != limit || list[0].In < minimum || list[0].In > maximum || !strings.Contains(list[0].Message(), wantText) {
+		w.t.Fatalf("got %+v, want %s in %s to %s, saying %q", list, limit, minimum, maximum, wantText)
 	}
 }
 

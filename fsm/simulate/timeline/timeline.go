@@ -72,7 +72,7 @@ func (t *Timeline) RunUntil(ctx context.Context, endMs int64) error {
 }
 
 func (t *Timeline) nextTick() (ms int64, ok bool) {
-	due, ok := t.State.NextDue()
+	due, ok := t.State.NextDueTime()
 	if !ok || due <= t.State.NowMs {
 		return t.NowMs, ok
 	}

@@ -208,19 +208,19 @@ func TestLostLinesAreCountedAndLogged(t *testing.T) {
 	if err := os.WriteFile(dir, nil, 0o600); err != nil { // a file where the folder should be
 		t.Fatal(err)
 	}
-	var said lockedBuffer
+	var output lockedBuffer
 	var full atomic.Bool
 	registry := prometheus.NewRegistry()
 	l := openTestLog(t, dir, func(o *Options) {
-		o.Logger, o.Registry = hclog.New(&hclog.LoggerOptions{Output: &said}), registry
+		o.Logger, o.Registry = hclog.New(&hclog.LoggerOptions{Output: &output}), registry
 		o.HasDiskSpace = func() bool { return !full.Load() }
 	})
 	for range 5 {
 		l.Write(entryWithKey("lost"))
 	}
 	l.Flush()
-	if lost := counterValue(t, l.metrics.lost.WithLabelValues(lostDisk)); lost != 5 || strings.Count(said.String(), "audit log lines were lost") != 1 || !strings.Contains(said.String(), "new=5") {
-		t.Errorf("%v lines are lost, and the log says\n%s", lost, &said)
+	if lost := counterValue(t, l.metrics.lost.WithLabelValues(lostDisk)); lost != 5 || strings.Count(output.String(), "audit log lines were lost") != 1 || !strings.Contains(output.String(), "new=5") {
+		t.Errorf("%v lines are lost, and the log says\n%s", lost, &output)
 	}
 	if err := os.Remove(dir); err != nil {
 		t.Fatal(err)

@@ -60,7 +60,7 @@ func Load(path string) (*Keyring, error) {
 		return nil, fmt.Errorf("read the encryption key file: %w", err)
 	}
 	defer func() { _ = file.Close() }()
-	if about, err := file.Stat(); err == nil && about.Mode().Perm()&0o077 != 0 {
+	if fileInfo, err := file.Stat(); err == nil && fileInfo.Mode().Perm()&0o077 != 0 {
 		return nil, fmt.Errorf("%s is accessible to other users: run chmod 600 %s", path, path)
 	}
 	var text bytes.Buffer

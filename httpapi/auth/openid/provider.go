@@ -128,10 +128,10 @@ func (p *Provider) FinishLogin(ctx context.Context, secret, state, code string) 
 	}
 	config := p.oauthConfig(issuer)
 	token, err := config.Exchange(ctx, code, oauth2.VerifierOption(deriveFromSecret(secret, "verifier")))
-	var refused *oauth2.RetrieveError
+	var retrieveErr *oauth2.RetrieveError
 	switch {
-	case errors.As(err, &refused) && refused.Response.StatusCode < http.StatusInternalServerError:
-		return Identity{}, fmt.Errorf("the issuer rejects the code: %s %s", refused.Response.Status, refused.ErrorCode)
+	case errors.As(err, &retrieveErr) && retrieveErr.Response.StatusCode < http.StatusInternalServerError:
+		return Identity{}, fmt.Errorf("the issuer rejects the code: %s %s", retrieveErr.Response.Status, retrieveErr.ErrorCode)
 	case err != nil:
 		return Identity{}, fmt.Errorf("%w: exchange the code: %w", ErrIssuerUnavailable, err)
 	}

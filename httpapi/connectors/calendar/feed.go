@@ -53,13 +53,13 @@ func (f *feed) fetch(ctx context.Context, s *Syncer) {
 		return
 	}
 	body, err := downloadFeed(ctx, s.Client, address)
-	var refused *fetchError
+	var fetchErr *fetchError
 	switch {
 	case ctx.Err() != nil:
 		f.nextFetch = time.Time{}
 		return
-	case errors.As(err, &refused):
-		f.reason, f.detail = refused.reason, refused.detail
+	case errors.As(err, &fetchErr):
+		f.reason, f.detail = fetchErr.reason, fetchErr.detail
 		return
 	}
 	zone, err := hours.LoadZone(f.agent.Calendar.Zone)

@@ -23,9 +23,9 @@ const (
 type account struct {
 	connector store.Connector
 	desk      helpdesk.Desk
-	err       error                   // why there is no client
-	sealed    bool                    // a secret could not be decrypted
-	archive   helpdesk.MessageArchive // nil if the provider retries its webhooks
+	err       error                         // why there is no client
+	sealed    bool                          // a secret could not be decrypted
+	archive   helpdesk.MissedMessageFetcher // nil if the provider retries its webhooks
 	items     *retry.Tracker
 
 	mu               sync.Mutex
@@ -40,11 +40,11 @@ type account struct {
 	warnedAt       time.Time // last warning about a single conversation
 	adopted        bool      // adopt has queued the conversations that need a sync
 	retries        []string  // the failed tickets that are to be retried now
-	lastRetried    string    // the last ticket that queueFailed chose
+	lastRetried    string    // the last ticket that queueFailedTickets chose
 
 	// Only reconciliation uses these, and one runs at a time.
 	lastAudited string               // the last ticket of the previous audit
-	openPage    string               // see reopenListed
+	openPage    string               // see reopenUnresolvedTickets
 	declined    map[string]time.Time // see reconcileTicket
 }
 

@@ -46,15 +46,15 @@ func (s *Syncer) listAgents(ctx context.Context, a *account) {
 	adopted, recovered := a.adopted, a.agentsListedAt.IsZero()
 	a.agentsListedAt, a.adopted = time.Now(), true
 	a.mu.Unlock()
-	a.queueFailed(s.Cluster.Latest(), recovered)
+	a.queueFailedTickets(s.Cluster.Latest(), recovered)
 	if !adopted {
-		s.queueUnsynced(ctx, a)
+		s.queueUnsyncedConversations(ctx, a)
 	}
 }
 
-// queueUnsynced queues the open conversations that were linked before the connector had API access, or
+// queueUnsyncedConversations queues the open conversations that were linked before the connector had API access, or
 // that compare mode has left with different assignees.
-func (s *Syncer) queueUnsynced(ctx context.Context, a *account) {
+func (s *Syncer) queueUnsyncedConversations(ctx context.Context, a *account) {
 	view := s.Cluster.Latest()
 	for link := range view.Links.OfConnector(a.connector.Handle) {
 		row, _ := view.Conversations.Get(link.Conversation)
@@ -84,7 +84,7 @@ func hasUnexplainedMismatch(view *store.State, c store.Connector, m store.DeskSy
 		return m.RemoteAssignee != "" && row.Assignment.State != store.StateHeld
 	}
 	agent, _ := view.Agents.Get(row.Assignment.Assignee)
-	wanted, hasAccount := desk.CounterpartOf(agent)
+	wanted, hasAccount := desk.AccountOfAgent(agent)
 	return hasAccount && wanted.ID != m.RemoteAssignee
 }
 

@@ -21,7 +21,7 @@ func isMessageExpired(m store.DeskSync) bool {
 func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.NoteMirror) error {
 	switch {
 	case v.Sending != 0:
-		v.abandonUnsureMessage(ctx, note, v.Sending, retry.LeaderChanged)
+		v.abandonPossiblySentMessage(ctx, note, v.Sending, retry.LeaderChanged)
 	case v.Reason == MessageUnsure && note.Reason == "" && note.Agent == v.agent.ID && v.Agent == v.agent.Handle:
 		note.Reason, note.Detail = v.Reason, v.Detail // a further sync does not resolve the uncertainty
 	}
@@ -38,7 +38,7 @@ func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.N
 	reassigned := rec.Agent != 0 && rec.Agent != v.agent.Handle
 	if !due || reassigned || stale {
 		if due && !reassigned {
-			v.items.RecordFailure(ctx, retry.Item{ID: store.MessageItemID(v.Message), Conversation: v.conversation.ID}, retry.ExpiredMessage(), time.Now())
+			v.items.RecordFailure(ctx, retry.Item{ID: store.MessageItemID(v.Message), Conversation: v.conversation.ID}, retry.ExpiredMessageFailure(), time.Now())
 		}
 		note.Over = v.Message
 		return nil
@@ -53,17 +53,17 @@ func (v conversationSync) sendAssignmentMessage(ctx context.Context, note *fsm.N
 		}
 		return nil
 	case f.Uncertain:
-		v.abandonUnsureMessage(ctx, note, v.Message, f.Error())
+		v.abandonPossiblySentMessage(ctx, note, v.Message, f.Error())
 		return nil
 	}
 	note.Unsent = v.Message
 	return f
 }
 
-// abandonUnsureMessage abandons a message that may have been sent.
-func (v conversationSync) abandonUnsureMessage(ctx context.Context, note *fsm.NoteMirror, message store.RecordPosition, reason string) {
+// abandonPossiblySentMessage abandons a message that may have been sent.
+func (v conversationSync) abandonPossiblySentMessage(ctx context.Context, note *fsm.NoteMirror, message store.RecordPosition, reason string) {
 	note.Over = message
-	f := retry.UnsureMessage(reason)
+	f := retry.PossiblySentFailure(reason)
 	note.Reason, note.Detail = MessageUnsure, f.Detail
 	v.items.RecordFailure(ctx, retry.Item{ID: store.MessageItemID(message), Conversation: v.conversation.ID}, f, time.Now())
 	if v.shouldWarn() {

@@ -141,7 +141,7 @@ func (s *simulation) deliverRandomWebhook() {
 func (s *simulation) receiveWebhook(body []byte) {
 	connector, _ := s.Latest().Connectors.ByID("desk")
 	channel, _ := ingest.ChannelOf(connector)
-	events, err := connectors.ParseFetched(channel, body, time.Now())
+	events, err := connectors.ParseFetchedDelivery(channel, body, time.Now())
 	if err == nil {
 		err = ingest.Ingester{Cluster: s, Normalize: func(_ *store.State, c fsm.Command) fsm.Command { return c }}.Ingest(context.Background(), connector, events)
 	}

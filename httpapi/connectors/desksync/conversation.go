@@ -98,7 +98,7 @@ func (v conversationSync) assigneeDeskAccount() (wanted store.DeskAgent, hasAcco
 	if v.agent.Handle == 0 {
 		return wanted, true
 	}
-	return v.team.CounterpartOf(v.agent)
+	return v.team.AccountOfAgent(v.agent)
 }
 
 // agentFor returns the agent who has the help desk account there.

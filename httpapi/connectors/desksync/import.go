@@ -73,7 +73,7 @@ type pageImport struct {
 // importConversation imports one conversation. done is false if the outcome is unknown.
 func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Conversation, e connectors.Event) (done bool) {
 	view := p.Cluster.Latest()
-	if ingest.IsExcluded(view, p.connector, e) {
+	if ingest.IsExcludedByMapping(view, p.connector, e) {
 		return true
 	}
 	p.countByAssignee[atDesk.Assignee]++
@@ -113,8 +113,8 @@ func (p *pageImport) countRejection(reason string) {
 
 func (p *pageImport) progressCommand() fsm.NoteImport {
 	for agent, n := range p.countByAssignee {
-		p.note.Shares = append(p.note.Shares, store.DeskShare{Agent: agent, Conversations: n})
+		p.note.Shares = append(p.note.Shares, store.DeskAgentConversationCount{Agent: agent, Conversations: n})
 	}
-	slices.SortFunc(p.note.Shares, func(a, b store.DeskShare) int { return strings.Compare(a.Agent, b.Agent) })
+	slices.SortFunc(p.note.Shares, func(a, b store.DeskAgentConversationCount) int { return strings.Compare(a.Agent, b.Agent) })
 	return p.note
 }

@@ -17,10 +17,10 @@ func (v conversationSync) legacyApplyDeskAssignee(ctx context.Context, note *fsm
 		note.Reason, note.Detail = NoMatchingAgent, v.describeUnknownAssignee(atDesk)
 		return nil
 	}
-	holder := fsm.Expectation{Set: true, Agent: v.agent.ID}
+	holder := fsm.ExpectedAssignee{Set: true, Agent: v.agent.ID}
 	var command fsm.Command = fsm.AssignConversation{Conversation: v.conversation.ID, Agent: agent.ID, IfAssignee: holder}
 	if atDesk == "" {
-		command = fsm.UnassignConversation{Conversation: v.conversation.ID, IfAssignee: fsm.Belief{Set: true, Agent: v.agent.ID}}
+		command = fsm.UnassignConversation{Conversation: v.conversation.ID, IfAssignee: fsm.OptionalExpectation{Set: true, Agent: v.agent.ID}}
 	}
 	rejection, done := v.propose(ctx, command, v.actor())
 	if !done {

@@ -35,31 +35,31 @@ const (
 	idleAdvance = time.Hour
 )
 
-// CaughtUpMs returns the time up to which a connector's missed messages have been fetched, or 0.
-func CaughtUpMs(view *store.State, connector store.ConnectorHandle) int64 {
+// MissedMessagesFetchedUntilMs returns the time up to which a connector's missed messages have been fetched, or 0.
+func MissedMessagesFetchedUntilMs(view *store.State, connector store.ConnectorHandle) int64 {
 	desk, _ := view.HelpDesks.Get(connector)
 	ms, _ := strconv.ParseInt(view.PollCursors.ByStream(connector, missedStream).Position, 10, 64) // 0 without a cursor
 	return max(ms, desk.CaughtUpMs)
 }
 
-// fetchMissed fetches messages whose webhook was lost. It resumes from the position stored in
+// fetchMissedMessages fetches messages whose webhook was lost. It resumes from the position stored in
 // the state: a polling cursor or, for a help desk and below feature.PollCursors,
 // fsm.HelpDesk.CaughtMs.
-func (s *Syncer) fetchMissed(ctx context.Context, a *account) {
+func (s *Syncer) fetchMissedMessages(ctx context.Context, a *account) {
 	began, view := time.Now(), s.Cluster.Latest()
 	cursor := leaderloop.OpenCursor(s.Cluster, a.connector, missedStream)
 	connector, _ := view.Connectors.Get(a.connector.Handle)
-	caughtMs, found := CaughtUpMs(view, connector.Handle), false
+	caughtMs, found := MissedMessagesFetchedUntilMs(view, connector.Handle), false
 	receive := func(body []byte) error {
 		found = true
 		return s.Receive(ctx, a.connector, body)
 	}
-	waiting, err := a.fetchSkipped(ctx, view, receive)
+	waiting, err := a.retrySkippedTickets(ctx, view, receive)
 	if sinceMs := cmp.Or(caughtMs, connector.Stats.EventMs); err == nil && sinceMs != 0 { // at 0, the webhook never worked, so nothing was missed
 		since := time.UnixMilli(sinceMs).Add(-fetchOverlap)
 		err = a.archive.FetchMissed(ctx, since, receive)
-		if skipped, some := errors.AsType[helpdesk.SkippedError](err); some {
-			err = a.storeSkipped(ctx, skipped, waiting, since)
+		if skipped, some := errors.AsType[helpdesk.SkippedTicketsError](err); some {
+			err = a.storeSkippedTickets(ctx, skipped, waiting, since)
 		}
 	}
 	f, failed := errors.AsType[*provider.Failure](err)
@@ -94,11 +94,11 @@ func (s *Syncer) fetchMissed(ctx context.Context, a *account) {
 	a.scheduleFetch(fetchInterval)
 }
 
-// storeSkipped stores the tickets whose missed messages keep failing, except those that are
+// storeSkippedTickets stores the tickets whose missed messages keep failing, except those that are
 // waiting already. Each item's id holds the ticket and the time to resume from, in Unix seconds.
 //
 // Invariant: it returns nil, which lets the position move on, only if every ticket is stored.
-func (a *account) storeSkipped(ctx context.Context, skipped helpdesk.SkippedError, waiting map[string]bool, since time.Time) (err error) {
+func (a *account) storeSkippedTickets(ctx context.Context, skipped helpdesk.SkippedTicketsError, waiting map[string]bool, since time.Time) (err error) {
 	for remote, f := range skipped {
 		f.Scope, f.Recovery = provider.ScopeItem, provider.NeedsOperator // so that it is stored at once; the attempts were counted for missedItem
 		item := retry.Item{ID: store.ItemID(fmt.Sprint(missedItem, "/", remote, "/", since.Unix()))}
@@ -109,9 +109,9 @@ func (a *account) storeSkipped(ctx context.Context, skipped helpdesk.SkippedErro
 	return err
 }
 
-// fetchSkipped retries the tickets that storeSkipped has stored, and returns those that still fail.
-func (a *account) fetchSkipped(ctx context.Context, view *store.State, receive func([]byte) error) (waiting map[string]bool, err error) {
-	archive, byTicket := a.archive.(helpdesk.TicketArchive)
+// retrySkippedTickets retries the tickets that storeSkippedTickets has stored, and returns those that still fail.
+func (a *account) retrySkippedTickets(ctx context.Context, view *store.State, receive func([]byte) error) (waiting map[string]bool, err error) {
+	archive, byTicket := a.archive.(helpdesk.TicketMessageFetcher)
 	waiting = map[string]bool{}
 	for row := range view.FailedItems.OfConnector(a.connector.Handle) {
 		suffix, skipped := strings.CutPrefix(string(row.ID), string(missedItem)+"/")
@@ -119,7 +119,7 @@ func (a *account) fetchSkipped(ctx context.Context, view *store.State, receive f
 			continue
 		}
 		remote, seconds, _ := strings.Cut(suffix, "/")
-		since, _ := strconv.ParseInt(seconds, 10, 64) // storeSkipped wrote it
+		since, _ := strconv.ParseInt(seconds, 10, 64) // storeSkippedTickets wrote it
 		var err error
 		if !row.Dismissed {
 			err = archive.FetchMissedIn(ctx, remote, time.Unix(since, 0), receive)

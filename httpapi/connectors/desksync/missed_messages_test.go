@@ -46,7 +46,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 				Receive: func(context.Context, store.Connector, []byte) error { received.Add(1); return nil },
 			})
 			before := c.Latest().Index
-			s.fetchMissed(t.Context(), s.accountFor(connector))
+			s.fetchMissedMessages(t.Context(), s.accountFor(connector))
 			if made, got, entries := twilio.Requests.Swap(0), received.Swap(0), c.Latest().Index-before; made != wantRequests || got != wantReceived || entries != wantEntries {
 				t.Errorf("%d requests, %d messages and %d log entries; want %d, %d and %d", made, got, entries, wantRequests, wantReceived, wantEntries)
 			}
@@ -65,7 +65,7 @@ func TestTwilioResumesFromItsCursor(t *testing.T) {
 func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		advanceClock(time.Hour)
 		connector, _ := c.Latest().Connectors.ByID("cw")
 		c.mustApply(fsm.NoteHelpDesk{Connector: "cw", CaughtMs: time.Now().UnixMilli()})
@@ -83,12 +83,12 @@ func TestSkippedTicketKeepsItsMissedMessages(t *testing.T) {
 		})
 		fetch := func() {
 			advanceClock(fetchInterval)
-			s.fetchMissed(t.Context(), s.accountFor(connector))
+			s.fetchMissedMessages(t.Context(), s.accountFor(connector))
 		}
 		for range retry.ShowAfterAttempts + 1 {
 			fetch()
 		}
-		if got := c.failedItems(); len(got) != 1 || CaughtUpMs(c.Latest(), connector.Handle) != time.Now().UnixMilli() || messages != 0 {
+		if got := c.failedItems(); len(got) != 1 || MissedMessagesFetchedUntilMs(c.Latest(), connector.Handle) != time.Now().UnixMilli() || messages != 0 {
 			t.Fatalf("the position must move on past one stored ticket; the failed items are %q after %d messages", got, messages)
 		}
 		desk.WithLock(func() { desk.ticket.Forbidden = false })

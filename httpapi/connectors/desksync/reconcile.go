@@ -71,13 +71,13 @@ func (s *Syncer) reconcile(ctx context.Context, a *account) {
 	a.declined = declined
 	if !complete || stored.Advance(ctx, cursor.String()) == nil {
 		s.auditOpenTickets(ctx, a)
-		s.reopenListed(ctx, a)
+		s.reopenUnresolvedTickets(ctx, a)
 	}
 }
 
-// reopenListed syncs the tickets that Rondo takes for closed although the help desk lists them as
+// reopenUnresolvedTickets syncs the tickets that Rondo takes for closed although the help desk lists them as
 // unresolved. No change announces those. It continues where the last reconciliation stopped.
-func (s *Syncer) reopenListed(ctx context.Context, a *account) {
+func (s *Syncer) reopenUnresolvedTickets(ctx context.Context, a *account) {
 	for range maxOpenPages {
 		list, next, err := a.desk.ListOpen(ctx, a.openPage)
 		if a.openPage = next; s.shouldStopAfter(ctx, a, err) {
@@ -140,7 +140,7 @@ func (s *Syncer) reconcileTicket(ctx context.Context, a *account, atDesk helpdes
 	ticket := ingest.TicketFromListing(view, s.Normalize, a.connector, a.eventFor(atDesk))
 	link, row, own := fsm.FindTicket(view, a.connector.Handle, ticket.Remote)
 	if own {
-		if !hasDrifted(view, link, row, ticket, atDesk.Assignee) {
+		if !isTicketOutOfSync(view, link, row, ticket, atDesk.Assignee) {
 			return true
 		}
 		ticket.Status, ticket.Attributes, ticket.Customer = "", nil, nil // a list may lag, so this only asks for a sync
@@ -164,9 +164,9 @@ func (s *Syncer) reconcileTicket(ctx context.Context, a *account, atDesk helpdes
 	return done || rejection != nil
 }
 
-// hasDrifted reports whether a ticket has changed since its conversation followed it, or whether
+// isTicketOutOfSync reports whether a ticket has changed since its conversation followed it, or whether
 // its unknown assignee has become an agent since.
-func hasDrifted(view *store.State, link store.ConversationLink, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
+func isTicketOutOfSync(view *store.State, link store.ConversationLink, row store.Conversation, ticket fsm.Ticket, assignee string) bool {
 	m, _ := view.DeskSyncByRemoteID(link.Connector, link.Remote)
 	_, moved := fsm.MergeAttributes(row.Attributes, ticket.Attributes)
 	switch {

@@ -16,7 +16,7 @@ import (
 
 const (
 	// maxQuickRetries is how often a ticket is retried with the backoff in its store.DeskSync, which
-	// takes five minutes. queueFailed retries it from then on.
+	// takes five minutes. queueFailedTickets retries it from then on.
 	maxQuickRetries = 6
 
 	// MaxRetried limits the failed tickets that are retried every five minutes, so that they
@@ -62,13 +62,13 @@ func needsRetry(view *store.State, m store.DeskSync) bool {
 	}
 	desk, _ := view.HelpDesks.Get(m.Connector)
 	agent, _ := view.Agents.Get(m.Agent)
-	_, hasAccount := desk.CounterpartOf(agent)
+	_, hasAccount := desk.AccountOfAgent(agent)
 	return hasAccount
 }
 
-// queueFailed queues the next MaxRetried failed tickets, or all of them if the leader or the
+// queueFailedTickets queues the next MaxRetried failed tickets, or all of them if the leader or the
 // connector has changed or the help desk has recovered.
-func (a *account) queueFailed(view *store.State, all bool) {
+func (a *account) queueFailedTickets(view *store.State, all bool) {
 	var remotes []string
 	for m := range view.Mirrors.NewestOfConnector(a.connector.Handle) {
 		if needsRetry(view, m) {
@@ -92,8 +92,8 @@ func (a *account) queueFailed(view *store.State, all bool) {
 	a.retries = remotes
 }
 
-// queueRequested makes the items due that an operator has asked to retry.
-func (a *account) queueRequested(view *store.State) {
+// queueRequestedRetries makes the items due that an operator has asked to retry.
+func (a *account) queueRequestedRetries(view *store.State) {
 	ids := a.items.TakeRetryRequests(view)
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -135,7 +135,7 @@ func (s *Syncer) startRetries(ctx context.Context, a *account, view *store.State
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.retries == nil { // otherwise queueFailed has chosen again
+	if a.retries == nil { // otherwise queueFailedTickets has chosen again
 		a.retries = queue
 	}
 }

@@ -30,7 +30,7 @@ func advanceClock(d time.Duration) {
 // withForbiddenTicket returns a conversation whose assignment the help desk has rejected for over an hour.
 func withForbiddenTicket(t *testing.T) (*testCluster, *chatwootFixture) {
 	t.Helper()
-	c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+	c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 	c.waitUntilSynced()
 	desk.WithLock(func() { desk.ticket.Forbidden = true })
 	c.mustApply(assignCommand("chris"))
@@ -80,7 +80,7 @@ func TestDismissedTicketWaitsForItsNextChange(t *testing.T) {
 func TestAgentWhoGetsAnAccountIsWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("fay"))
 		c.waitUntilSynced()
 		c.mustApply(fsm.PutAgent{ID: "fay", Name: "Fay", Email: "eve@example.com"})
@@ -94,7 +94,7 @@ func TestOneNotFoundDoesNotCloseAConversation(t *testing.T) {
 	gone := deskmock.Fault{Status: http.StatusNotFound}
 	for _, faults := range [][]deskmock.Fault{{gone}, {gone, gone, gone}} {
 		synctest.Test(t, func(t *testing.T) {
-			c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+			c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 			advanceClock(time.Minute)
 			desk.injectFaults(faults...)
 			c.mustApply(assignCommand("chris"))
@@ -107,7 +107,7 @@ func TestOneNotFoundDoesNotCloseAConversation(t *testing.T) {
 func TestWronglyClosedConversationIsReopened(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		advanceClock(time.Minute)
 		desk.WithLock(func() { desk.ticket.Status, desk.ticket.Updated = deskmock.Deleted, time.Now().Add(-time.Hour) })
 		c.mustApply(assignCommand("chris"))
@@ -129,7 +129,7 @@ func TestRetriesTakeTurns(t *testing.T) {
 		view.FailedItems.Put(store.FailedItem{ID: ticketItem(strconv.Itoa(i))})
 	}
 	for range 2 {
-		if a.queueFailed(view, false); len(a.retries) != MaxRetried {
+		if a.queueFailedTickets(view, false); len(a.retries) != MaxRetried {
 			t.Errorf("%d tickets are retried at once", len(a.retries))
 		}
 		for _, remote := range a.retries {

@@ -113,11 +113,11 @@ func (s *Syncer) startDueTasks(ctx context.Context) (delay time.Duration) {
 	nowMs := max(view.NowMs, time.Now().UnixMilli())
 	for connector := range view.Connectors.Active() {
 		a := s.accountFor(connector)
-		if a.queueRequested(view); a.isBackingOff() {
+		if a.queueRequestedRetries(view); a.isBackingOff() {
 			continue
 		}
 		if s.Receive != nil && a.isFetchDue() {
-			s.startTask(taskKey{connector: connector.Handle, missed: true}, func() { s.fetchMissed(ctx, a) })
+			s.startTask(taskKey{connector: connector.Handle, missed: true}, func() { s.fetchMissedMessages(ctx, a) })
 		}
 		if desk, _ := view.HelpDesks.Get(connector.Handle); desk.IsImporting() {
 			s.startTask(taskKey{connector: connector.Handle, imported: true}, func() { s.importPage(ctx, a) })

@@ -49,9 +49,9 @@ func (s *chatwootFixture) injectFaults(faults ...deskmock.Fault) {
 
 var lostWrite = deskmock.Fault{Method: http.MethodPost, Lost: true}
 
-// newConnectedFixture returns a cluster with a conversation that nobody has, which is 51 at a help
+// newClusterWithLinkedTicket returns a cluster with a conversation that nobody has, which is 51 at a help
 // desk.
-func newConnectedFixture(t *testing.T, assignments string) (*testCluster, *chatwootFixture) {
+func newClusterWithLinkedTicket(t *testing.T, assignments string) (*testCluster, *chatwootFixture) {
 	t.Helper()
 	desk := &chatwootFixture{Desk: deskmock.New("chatwoot")}
 	desk.ticket = desk.CreateTicket(deskmock.Ticket{ID: 51, Customer: 70, Source: 5})
@@ -83,16 +83,16 @@ func newConnectedFixture(t *testing.T, assignments string) (*testCluster, *chatw
 // waitForSyncResult waits until nothing is due or something has failed, and returns how the two stand.
 func (c *testCluster) waitForSyncResult() store.DeskSync {
 	c.t.Helper()
-	return c.waitForMirror(func(m store.DeskSync) bool { return m.DueMs == 0 || m.Reason != "" })
+	return c.waitForSyncState(func(m store.DeskSync) bool { return m.DueMs == 0 || m.Reason != "" })
 }
 
 // waitUntilSynced waits until nothing is due.
 func (c *testCluster) waitUntilSynced() store.DeskSync {
 	c.t.Helper()
-	return c.waitForMirror(func(m store.DeskSync) bool { return m.DueMs == 0 })
+	return c.waitForSyncState(func(m store.DeskSync) bool { return m.DueMs == 0 })
 }
 
-func (c *testCluster) waitForMirror(done func(store.DeskSync) bool) store.DeskSync {
+func (c *testCluster) waitForSyncState(done func(store.DeskSync) bool) store.DeskSync {
 	c.t.Helper()
 	for end := time.Now().Add(timeout); time.Now().Before(end); time.Sleep(5 * time.Millisecond) { //tidy:sleep virtual time
 		view := c.Latest()
@@ -135,7 +135,7 @@ func wantAssignees(t *testing.T, c *testCluster, desk *chatwootFixture, inRondo 
 func TestAssignmentsAreWritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "7", 1)
 		c.mustApply(assignCommand("dana"))
@@ -155,7 +155,7 @@ func TestAssignmentsAreWritten(t *testing.T) {
 func TestDeskReassignmentIsApplied(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "7", 1)
 		desk.assign("8")
@@ -177,7 +177,7 @@ func TestDeskReassignmentIsApplied(t *testing.T) {
 func TestEchoOfOwnWriteIsIgnored(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "7", 1)
 		c.mustApply(assignCommand("dana"))
@@ -192,7 +192,7 @@ func TestEchoOfOwnWriteIsIgnored(t *testing.T) {
 func TestSyncResumesAfterDeskFailure(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "7", 1)
 		desk.injectFaults(deskmock.Fault{Status: http.StatusUnauthorized, Lasting: true})
@@ -235,7 +235,7 @@ func (c *testCluster) settings() map[string]string {
 func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "7", 1)
 		desk.injectFaults(lostWrite, lostWrite) // of the assignment, and of the message
@@ -273,7 +273,7 @@ func TestLostResponsesDoNotRepeatMessages(t *testing.T) {
 func TestUnsureMessageStaysKnown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.waitForSyncResult()
 		desk.assign("7")
 		desk.injectFaults(lostWrite) // only the message is written
@@ -297,7 +297,7 @@ func TestUnsureMessageStaysKnown(t *testing.T) {
 func TestAssigneeWithoutDeskAccountIsReported(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("fay"))
 		if m := c.waitForSyncResult(); m.Reason != NoDeskAccount {
 			t.Errorf("it says %q, %q", m.Reason, m.Detail)
@@ -310,7 +310,7 @@ func TestAssigneeWithoutDeskAccountIsReported(t *testing.T) {
 func TestCompareModeChangesNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsCompare)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsCompare)
 		desk.assign("8")
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "8", 0)
@@ -324,7 +324,7 @@ func TestCompareModeChangesNothing(t *testing.T) {
 func TestNoRequestsWhilePaused(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.mustApply(assignCommand("chris"))
 		wantAssignees(t, c, desk, "chris", "7", 1)
 		c.mustApply(fsm.PauseOutgoing{}, assignCommand("dana"))
@@ -344,7 +344,7 @@ func TestNoRequestsWhilePaused(t *testing.T) {
 func TestMissedMessagesAreFetched(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.waitForSyncResult()
 		c.mustApply(fsm.NoteConnectors{Notes: []fsm.ConnectorNote{{ID: "cw", Event: true}}})
 		desk.WithLock(func() {
@@ -359,7 +359,7 @@ func TestMissedMessagesAreFetched(t *testing.T) {
 		s := New(Options{Cluster: c, Hosts: hosts, Transport: desk.transport, DecryptSecret: func(store.Connector, string) (string, error) { return "tok", nil },
 			Receive: func(_ context.Context, _ store.Connector, body []byte) error { got <- string(body); return nil }})
 		connector, _ := view.Connectors.ByID("cw")
-		s.fetchMissed(t.Context(), s.accountFor(connector))
+		s.fetchMissedMessages(t.Context(), s.accountFor(connector))
 		if body := <-got; !strings.Contains(body, `"id":"77"`) || len(got) != 1 || !strings.Contains(<-got, "conversation_updated") {
 			t.Errorf("it brought %s and %d more, want message 77 and who has the conversation", body, len(got))
 		}
@@ -375,7 +375,7 @@ func TestMissedMessagesAreFetched(t *testing.T) {
 func TestMessageOfOverruledAssignment(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		c, desk := newConnectedFixture(t, store.AssignmentsWrite)
+		c, desk := newClusterWithLinkedTicket(t, store.AssignmentsWrite)
 		c.waitUntilSynced()
 		desk.assign("9")
 		c.mustApply(assignCommand("chris"))

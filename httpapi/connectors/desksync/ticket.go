@@ -37,7 +37,7 @@ func (a *account) learnZendeskAccountID(view *store.State) {
 		row, _ := view.Conversations.Get(link.Conversation)
 		contact, _ := view.Contacts.Get(row.Contact)
 		for _, address := range contact.Addresses {
-			if number := connectors.AccountInAddress(string(a.connector.ID), address); number != "" {
+			if number := connectors.AccountIDFromAddress(string(a.connector.ID), address); number != "" {
 				a.mu.Lock()
 				a.zendeskAccountID = number
 				a.mu.Unlock()

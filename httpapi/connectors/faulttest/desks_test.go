@@ -13,14 +13,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/ingest"
 )
 
-// A deskProvider expects each ticket to be assigned and its customer greeted.
-type deskProvider struct {
+// A helpDeskProvider expects each ticket to be assigned and its customer greeted.
+type helpDeskProvider struct {
 	*deskmock.Desk
 	w *testCluster
 }
 
-func newDeskProvider(w *testCluster) mockProvider {
-	d := deskProvider{deskmock.New(w.kind), w}
+func newHelpDeskProvider(w *testCluster) mockProvider {
+	d := helpDeskProvider{deskmock.New(w.kind), w}
 	w.serve = func(r *http.Request) (int, string) {
 		response := httptest.NewRecorder()
 		if r.URL.Path == "/oauth/tokens" {
@@ -36,12 +36,12 @@ func newDeskProvider(w *testCluster) mockProvider {
 	return d
 }
 
-func (d deskProvider) settings() map[string]string {
+func (d helpDeskProvider) settings() map[string]string {
 	return map[string]string{"site": "https://desk.example", "api": "https://desk.example", "account": "3", "client_id": "rondo", "assignments": "write"}
 }
 
 // addItem loses the webhook of every fourth ticket.
-func (d deskProvider) addItem(n int, bad bool) {
+func (d helpDeskProvider) addItem(n int, bad bool) {
 	var webhook []byte
 	d.w.withLock(func() {
 		d.OnWebhook = func(body []byte) { webhook = body }
@@ -57,14 +57,14 @@ func (d deskProvider) addItem(n int, bad bool) {
 
 func (w *testCluster) receive(ctx context.Context, c store.Connector, body []byte) error {
 	channel, _ := ingest.ChannelOf(c)
-	events, err := connectors.ParseFetched(channel, body, time.Now())
+	events, err := connectors.ParseFetchedDelivery(channel, body, time.Now())
 	if err != nil {
 		return err
 	}
 	return w.ingester().Ingest(ctx, c, events)
 }
 
-func (d deskProvider) repairBadItem() {
+func (d helpDeskProvider) repairBadItem() {
 	d.w.withLock(func() {
 		for _, ticket := range d.Tickets {
 			ticket.Forbidden = false
@@ -73,7 +73,7 @@ func (d deskProvider) repairBadItem() {
 }
 
 // timesDone counts the greetings, or returns -1 unless both sides agree on the assignee.
-func (d deskProvider) timesDone(n int) (greetings int) {
+func (d helpDeskProvider) timesDone(n int) (greetings int) {
 	d.w.withLock(func() {
 		for _, sent := range d.Sent {
 			if sent == fmt.Sprint(n, ": Chris is here") {

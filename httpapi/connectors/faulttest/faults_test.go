@@ -70,7 +70,7 @@ func (m killableLeader) Propose(ctx context.Context, it fsm.Item) (store.Outcome
 }
 
 var providers = map[string]func(*testCluster) mockProvider{
-	"chatwoot": newDeskProvider, "intercom": newDeskProvider, "zendesk": newDeskProvider,
+	"chatwoot": newHelpDeskProvider, "intercom": newHelpDeskProvider, "zendesk": newHelpDeskProvider,
 	"whatsapp": newChannelProvider, "twilio": newChannelProvider, "telegram": newChannelProvider,
 	store.SlackKind: newNotifierProvider, store.SMTPKind: newNotifierProvider,
 	fsm.IMAPKind: newMailbox, fsm.Microsoft365Kind: newMailbox,
@@ -117,7 +117,7 @@ func runFaultScenario(t *testing.T, kind string, seed uint64) {
 	if !w.isListedAsFailed(bad) {
 		t.Error("the bad item is not shown")
 	}
-	if c, _ := w.Latest().Connectors.ByID("it"); kind == "chatwoot" && time.Since(time.UnixMilli(desksync.CaughtUpMs(w.Latest(), c.Handle))) > recoveryTime {
+	if c, _ := w.Latest().Connectors.ByID("it"); kind == "chatwoot" && time.Since(time.UnixMilli(desksync.MissedMessagesFetchedUntilMs(w.Latest(), c.Handle))) > recoveryTime {
 		t.Error("the bad item holds back the position of missed messages")
 	}
 	s.repairBadItem()
@@ -142,7 +142,7 @@ func (w *testCluster) wantEachDoneOnce(s mockProvider, items, bad int) {
 	for n := 1; n <= items; n++ {
 		switch done := s.timesDone(n); {
 		case n == bad || done == 1:
-		case done == 0 && w.isUnsure(n), done > 1 && store.NotifierChannel(w.kind) != 0:
+		case done == 0 && w.isListedAsPossiblySent(n), done > 1 && store.ChannelOfNotifierKind(w.kind) != 0:
 			exceptions++
 		default:
 			w.t.Errorf("item %d was done %d times", n, done)
@@ -158,8 +158,8 @@ func (w *testCluster) wantEachDoneOnce(s mockProvider, items, bad int) {
 	}
 }
 
-// isUnsure reports whether an item's assignment message is listed as one that may have been sent.
-func (w *testCluster) isUnsure(n int) bool {
+// isListedAsPossiblySent reports whether an item's assignment message is listed as one that may have been sent.
+func (w *testCluster) isListedAsPossiblySent(n int) bool {
 	conversation := conversationOf(w.Latest(), n)
 	return w.countItems(func(i store.FailedItem) bool {
 		return i.Conversation == conversation.Handle && i.Reason == string(provider.MessageUnsure)
@@ -177,7 +177,7 @@ func (w *testCluster) isListedAsFailed(bad int) bool {
 	retried -= w.countItems(func(i store.FailedItem) bool { // Chatwoot lists the ticket's missed messages separately
 		return strings.HasPrefix(string(i.ID), fmt.Sprint("request:missed_messages/", bad, "/"))
 	})
-	return retried == 1 || retried == 0 && w.isUnsure(bad)
+	return retried == 1 || retried == 0 && w.isListedAsPossiblySent(bad)
 }
 
 func (w *testCluster) countItems(matches func(store.FailedItem) bool) int {
@@ -205,9 +205,9 @@ func newTestCluster(t *testing.T, kind string) (*testCluster, mockProvider) {
 	s := providers[kind](w)
 	put := fsm.PutConnector{ID: "it", Name: "It", Kind: kind, Settings: s.settings()}
 	for _, name := range []string{"access_token", "auth_token", "bot_token"} {
-		put.Sealed = append(put.Sealed, fsm.NamedSealed{Name: name, Sealed: store.EncryptedSecret{1}})
+		put.Sealed = append(put.Sealed, fsm.NamedEncryptedSecret{Name: name, Sealed: store.EncryptedSecret{1}})
 	}
-	if store.NotifierChannel(kind) == 0 {
+	if store.ChannelOfNotifierKind(kind) == 0 {
 		put.Inbox = "support"
 	}
 	w.mustApply(put)

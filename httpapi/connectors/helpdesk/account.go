@@ -90,7 +90,7 @@ func (a Account) Desk(client *http.Client) (Desk, error) {
 
 // Archive returns the client for fetching missed messages, or nil if the provider retries its
 // webhooks.
-func (a Account) Archive(client *http.Client) MessageArchive {
+func (a Account) Archive(client *http.Client) MissedMessageFetcher {
 	if len(a.MissingRequirements()) > 0 {
 		return nil
 	}

@@ -94,7 +94,7 @@ func (a *API) sendOnce(ctx context.Context, r request) error {
 	}
 	response, err := a.client.Do(req)
 	if err != nil {
-		return provider.Unreachable(err)
+		return provider.UnreachableFailure(err)
 	}
 	defer func() { _ = response.Body.Close() }() // the body has been read as far as needed
 	a.applyRateLimit(response)

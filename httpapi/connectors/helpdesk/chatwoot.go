@@ -24,8 +24,8 @@ type Chatwoot struct {
 }
 
 var (
-	_ Desk           = Chatwoot{}
-	_ MessageArchive = Chatwoot{}
+	_ Desk                 = Chatwoot{}
+	_ MissedMessageFetcher = Chatwoot{}
 )
 
 // getRequest spells the token's header with hyphens. Chatwoot reads both spellings, and proxies such
@@ -244,10 +244,10 @@ type chatwootMessage struct {
 	Attributes json.RawMessage `json:"content_attributes,omitempty"`
 }
 
-// FetchMissed implements MessageArchive.
+// FetchMissed implements MissedMessageFetcher.
 func (c Chatwoot) FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error {
 	active, err := c.listActiveSince(ctx, since)
-	skipped := SkippedError{}
+	skipped := SkippedTicketsError{}
 	for _, conversation := range active {
 		missed := c.fetchMissedMessages(ctx, conversation, since, receive)
 		if f, failed := errors.AsType[*provider.Failure](missed); failed && f.MayConcernItem() {
@@ -263,7 +263,7 @@ func (c Chatwoot) FetchMissed(ctx context.Context, since time.Time, receive func
 	return err
 }
 
-// FetchMissedIn implements TicketArchive.
+// FetchMissedIn implements TicketMessageFetcher.
 func (c Chatwoot) FetchMissedIn(ctx context.Context, ticket string, since time.Time, receive func(body []byte) error) error {
 	var listed chatwootConversation
 	if err := c.API.read(ctx, c.getRequest("/conversations/"+escapeSegment(ticket), &listed)); err != nil {

@@ -100,26 +100,26 @@ func TestChatwootChangedIsCompleteOrEmpty(t *testing.T) {
 	}
 }
 
-// TestChatwootMissed checks that exactly the messages of the last 30 seconds are fetched.
-func TestChatwootMissed(t *testing.T) {
+// TestChatwootFetchesMissedMessages checks that exactly the messages of the last 30 seconds are fetched.
+func TestChatwootFetchesMissedMessages(t *testing.T) {
 	desk := Chatwoot{API: newTestAPI(t, provider.Chatwoot, busyChatwoot()), Account: "3", Token: deskmock.Token}
 	var ids []int
 	changes := 0
 	err := desk.FetchMissed(t.Context(), time.Unix(chatwootNow-30, 0), func(body []byte) error {
-		var told struct {
+		var response struct {
 			Event   string `json:"event"`
 			ID      string `json:"id"`
 			Content any    `json:"content"`
 		}
-		err := json.Unmarshal(body, &told)
-		if err == nil && told.Event == "conversation_updated" {
+		err := json.Unmarshal(body, &response)
+		if err == nil && response.Event == "conversation_updated" {
 			changes++ // who has it now
 			return nil
 		}
-		if err != nil || told.Event != "message_created" || told.Content != nil {
+		if err != nil || response.Event != "message_created" || response.Content != nil {
 			t.Errorf("%s: %v", body, err)
 		}
-		number, err := strconv.Atoi(told.ID)
+		number, err := strconv.Atoi(response.ID)
 		ids = append(ids, number)
 		return err
 	})

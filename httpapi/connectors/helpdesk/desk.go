@@ -40,24 +40,24 @@ type Desk interface {
 	SendMessage(ctx context.Context, conversation, text string) (id string, err error)
 }
 
-// A MessageArchive fetches messages whose webhook was lost.
-type MessageArchive interface {
+// A MissedMessageFetcher fetches messages whose webhook was lost.
+type MissedMessageFetcher interface {
 	// FetchMissed calls got with a webhook body for each message after since, in order within each
-	// conversation. Some may have been delivered already. A TicketArchive continues past the
-	// tickets that it cannot read, and then returns SkippedError.
+	// conversation. Some may have been delivered already. A TicketMessageFetcher continues past the
+	// tickets that it cannot read, and then returns SkippedTicketsError.
 	FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error
 }
 
-// A TicketArchive is a MessageArchive that reads each ticket's messages separately.
-type TicketArchive interface {
+// A TicketMessageFetcher is a MissedMessageFetcher that reads each ticket's messages separately.
+type TicketMessageFetcher interface {
 	// FetchMissedIn is FetchMissed for one ticket.
 	FetchMissedIn(ctx context.Context, ticket string, since time.Time, receive func(body []byte) error) error
 }
 
-// SkippedError holds why the messages of some tickets could not be read, by ticket id.
-type SkippedError map[string]*provider.Failure
+// SkippedTicketsError holds why the messages of some tickets could not be read, by ticket id.
+type SkippedTicketsError map[string]*provider.Failure
 
-func (s SkippedError) Error() string {
+func (s SkippedTicketsError) Error() string {
 	return fmt.Sprintf("the messages of %d tickets cannot be read", len(s))
 }
 

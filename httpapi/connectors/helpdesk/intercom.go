@@ -51,25 +51,25 @@ func (c Intercom) tokenOwner(ctx context.Context) (intercomAdmin, error) {
 	if known, ok := c.API.cache.Load(c.Token); ok {
 		return known.(intercomAdmin), nil
 	}
-	var told intercomAdmin
-	if err := c.API.read(ctx, c.request(http.MethodGet, "/me", nil, &told)); err != nil {
-		return told, err
+	var response intercomAdmin
+	if err := c.API.read(ctx, c.request(http.MethodGet, "/me", nil, &response)); err != nil {
+		return response, err
 	}
-	c.API.cache.Store(c.Token, told)
-	return told, nil
+	c.API.cache.Store(c.Token, response)
+	return response, nil
 }
 
 // Agents implements Desk. An agent who is not away counts as available, because the API does not
 // show who is signed in.
 func (c Intercom) Agents(ctx context.Context) ([]Agent, error) {
-	var told struct {
+	var response struct {
 		List []intercomAdmin `json:"admins"`
 	}
-	if err := c.API.read(ctx, c.request(http.MethodGet, "/admins", nil, &told)); err != nil {
+	if err := c.API.read(ctx, c.request(http.MethodGet, "/admins", nil, &response)); err != nil {
 		return nil, err
 	}
-	list := make([]Agent, 0, len(told.List))
-	for _, a := range told.List {
+	list := make([]Agent, 0, len(response.List))
+	for _, a := range response.List {
 		if a.Type == "team" {
 			continue
 		}
@@ -152,7 +152,7 @@ func (c Intercom) search(ctx context.Context, filter map[string]any, page string
 	if page != "" {
 		paging["starting_after"] = page
 	}
-	var told struct {
+	var response struct {
 		List  []intercomConversation `json:"conversations"`
 		Pages struct {
 			Next struct {
@@ -161,13 +161,13 @@ func (c Intercom) search(ctx context.Context, filter map[string]any, page string
 		} `json:"pages"`
 	}
 	query := map[string]any{"query": filter, "pagination": paging}
-	if err := c.API.read(ctx, c.request(http.MethodPost, "/conversations/search", query, &told)); err != nil {
+	if err := c.API.read(ctx, c.request(http.MethodPost, "/conversations/search", query, &response)); err != nil {
 		return nil, "", err
 	}
-	for _, one := range told.List {
+	for _, one := range response.List {
 		list = append(list, one.toConversation(owner.App.ID))
 	}
-	return list, told.Pages.Next.After, nil
+	return list, response.Pages.Next.After, nil
 }
 
 func emptyIfZero(agent looseID) string {
@@ -183,9 +183,9 @@ func (c Intercom) Conversation(ctx context.Context, id string) (Conversation, er
 	if err != nil {
 		return Conversation{}, err
 	}
-	var told intercomConversation
-	err = c.API.sendAuthorized(ctx, c.request(http.MethodGet, "/conversations/"+escapeSegment(id), nil, &told))
-	return told.toConversation(owner.App.ID), err
+	var response intercomConversation
+	err = c.API.sendAuthorized(ctx, c.request(http.MethodGet, "/conversations/"+escapeSegment(id), nil, &response))
+	return response.toConversation(owner.App.ID), err
 }
 
 // Assign implements Desk.
@@ -223,7 +223,7 @@ func (c Intercom) SendMessage(ctx context.Context, conversation, text string) (s
 	if err != nil {
 		return "", err
 	}
-	var told struct {
+	var response struct {
 		Parts struct {
 			List []struct {
 				ID looseID `json:"id"`
@@ -231,8 +231,8 @@ func (c Intercom) SendMessage(ctx context.Context, conversation, text string) (s
 		} `json:"conversation_parts"`
 	}
 	body := map[string]any{"message_type": "comment", "type": "admin", "body": text, "admin_id": string(owner.ID)}
-	err = c.API.send(ctx, c.request(http.MethodPost, "/conversations/"+escapeSegment(conversation)+"/reply", body, &told))
-	if list := told.Parts.List; len(list) > 0 {
+	err = c.API.send(ctx, c.request(http.MethodPost, "/conversations/"+escapeSegment(conversation)+"/reply", body, &response))
+	if list := response.Parts.List; len(list) > 0 {
 		return string(list[len(list)-1].ID), err
 	}
 	return "", err

@@ -82,18 +82,18 @@ func (c Chatwoot) Sources(ctx context.Context) ([]Source, error) {
 
 // Sources implements Desk.
 func (c Intercom) Sources(ctx context.Context) ([]Source, error) {
-	var told struct {
+	var response struct {
 		List []namedItem `json:"teams"`
 	}
-	err := c.API.read(ctx, c.request(http.MethodGet, "/teams", nil, &told))
-	return appendSources(nil, "team", told.List), err
+	err := c.API.read(ctx, c.request(http.MethodGet, "/teams", nil, &response))
+	return appendSources(nil, "team", response.List), err
 }
 
 // Sources implements Desk.
 func (z Zendesk) Sources(ctx context.Context) (list []Source, err error) {
 	for _, kind := range []string{"group", "brand"} {
 		for page, n := "", 0; n == 0 || page != "" && n < maxSourcePages; n++ {
-			var told struct {
+			var response struct {
 				zendeskPage
 				Groups []namedItem `json:"groups"`
 				Brands []namedItem `json:"brands"`
@@ -102,11 +102,11 @@ func (z Zendesk) Sources(ctx context.Context) (list []Source, err error) {
 			if kind == "group" {
 				query.Set("exclude_deleted", "true")
 			}
-			err := z.API.read(ctx, z.request(http.MethodGet, "/api/v2/"+kind+"s.json"+zendeskQuery(page, query), nil, &told))
+			err := z.API.read(ctx, z.request(http.MethodGet, "/api/v2/"+kind+"s.json"+zendeskQuery(page, query), nil, &response))
 			if err != nil && (kind == "group" || !isFeatureUnavailable(err)) {
 				return nil, err
 			}
-			list, page = appendSources(list, kind, append(told.Groups, told.Brands...)), told.nextCursor()
+			list, page = appendSources(list, kind, append(response.Groups, response.Brands...)), response.nextCursor()
 		}
 	}
 	return list, nil
@@ -115,20 +115,20 @@ func (z Zendesk) Sources(ctx context.Context) (list []Source, err error) {
 func (t Twilio) sources(ctx context.Context) (list []Source, err error) {
 	path := "/2010-04-01/Accounts/" + escapeSegment(t.Account) + "/IncomingPhoneNumbers.json?PageSize=100"
 	for n := 0; path != "" && n < maxSourcePages; n++ {
-		var told struct {
+		var response struct {
 			List []struct {
 				Number string `json:"phone_number"`
 				Name   string `json:"friendly_name"`
 			} `json:"incoming_phone_numbers"`
 			Next string `json:"next_page_uri"`
 		}
-		if err := t.API.read(ctx, t.request(path, &told)); err != nil {
+		if err := t.API.read(ctx, t.request(path, &response)); err != nil {
 			return nil, err
 		}
-		for _, number := range told.List {
+		for _, number := range response.List {
 			list = append(list, Source{"number", number.Number, number.Name})
 		}
-		path = told.Next
+		path = response.Next
 	}
 	return list, nil
 }
@@ -136,7 +136,7 @@ func (t Twilio) sources(ctx context.Context) (list []Source, err error) {
 func (a Account) whatsAppNumbers(ctx context.Context, api *API) (list []Source, err error) {
 	query := url.Values{"limit": {"100"}} // Meta's maximum
 	for range maxSourcePages {
-		var told struct {
+		var response struct {
 			List []struct {
 				Number string `json:"display_phone_number"`
 				Name   string `json:"verified_name"`
@@ -149,17 +149,17 @@ func (a Account) whatsAppNumbers(ctx context.Context, api *API) (list []Source, 
 			} `json:"paging"`
 		}
 		path := "/" + escapeSegment(a.Setting("business_account")) + "/phone_numbers?" + query.Encode()
-		if err := api.read(ctx, request{path: path, into: &told, header: http.Header{"Authorization": {"Bearer " + a.Secret("access_token")}}}); err != nil {
+		if err := api.read(ctx, request{path: path, into: &response, header: http.Header{"Authorization": {"Bearer " + a.Secret("access_token")}}}); err != nil {
 			return nil, err
 		}
-		for _, number := range told.List {
+		for _, number := range response.List {
 			digits := strings.Join(strings.FieldsFunc(number.Number, func(r rune) bool { return r < '0' || r > '9' }), "")
 			list = append(list, Source{"number", "+" + digits, number.Name})
 		}
-		if told.Paging.Next == "" {
+		if response.Paging.Next == "" {
 			break
 		}
-		query.Set("after", told.Paging.Cursors.After)
+		query.Set("after", response.Paging.Cursors.After)
 	}
 	return list, nil
 }

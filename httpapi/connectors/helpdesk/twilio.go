@@ -22,7 +22,7 @@ type Twilio struct {
 	Numbers []string
 }
 
-var _ MessageArchive = Twilio{}
+var _ MissedMessageFetcher = Twilio{}
 
 func (t Twilio) request(path string, into any) request {
 	login := base64.StdEncoding.EncodeToString([]byte(t.Account + ":" + t.Token))
@@ -44,7 +44,7 @@ type twilioMessage struct {
 	Body      string `json:"body"`
 }
 
-// FetchMissed implements MessageArchive. Twilio lists messages newest first, and filters by date
+// FetchMissed implements MissedMessageFetcher. Twilio lists messages newest first, and filters by date
 // but not by time, so paging stops at the first older message.
 func (t Twilio) FetchMissed(ctx context.Context, since time.Time, receive func(body []byte) error) error {
 	for _, number := range t.Numbers {
@@ -59,15 +59,15 @@ func (t Twilio) fetchMissedForNumber(ctx context.Context, number string, since t
 	query := url.Values{"To": {number}, "DateSent>": {since.UTC().Format(time.DateOnly)}, "PageSize": {"200"}}
 	var missed []twilioMessage
 	for path := t.accountPath() + "?" + query.Encode(); path != ""; {
-		var told struct {
+		var response struct {
 			List []twilioMessage `json:"messages"`
 			Next string          `json:"next_page_uri"`
 		}
-		if err := t.API.read(ctx, t.request(path, &told)); err != nil {
+		if err := t.API.read(ctx, t.request(path, &response)); err != nil {
 			return err
 		}
-		path = told.Next
-		for _, m := range told.List {
+		path = response.Next
+		for _, m := range response.List {
 			if m.Direction != "inbound" {
 				continue // the order is by date_sent, which can be long after the creation of an outgoing message
 			}

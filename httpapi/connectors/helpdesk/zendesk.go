@@ -73,20 +73,20 @@ func zendeskQuery(page string, of url.Values) string {
 func (z Zendesk) Agents(ctx context.Context) (list []Agent, err error) {
 	states, unavailable := z.fetchAvailabilities(ctx)
 	for page, more := "", true; more; more = page != "" {
-		var told struct {
+		var response struct {
 			zendeskPage
 			Users []zendeskUser `json:"users"`
 		}
 		query := zendeskQuery(page, url.Values{"role[]": {"agent", "admin"}})
-		if err := z.API.read(ctx, z.request(http.MethodGet, "/api/v2/users.json"+query, nil, &told)); err != nil {
+		if err := z.API.read(ctx, z.request(http.MethodGet, "/api/v2/users.json"+query, nil, &response)); err != nil {
 			return nil, err
 		}
-		for _, u := range told.Users {
+		for _, u := range response.Users {
 			if !u.Suspended {
 				list = append(list, Agent{string(u.ID), u.Name, u.Email, states[u.ID]})
 			}
 		}
-		page = told.nextCursor()
+		page = response.nextCursor()
 	}
 	return list, unavailable
 }
@@ -119,13 +119,13 @@ func (t zendeskTicket) conversation() Conversation {
 
 // search returns a page of tickets. Zendesk's search index may lag by a few minutes.
 func (z Zendesk) search(ctx context.Context, query, page string) (list []zendeskTicket, next string, err error) {
-	var told struct {
+	var response struct {
 		zendeskPage
 		Tickets []zendeskTicket `json:"results"`
 	}
 	path := "/api/v2/search/export.json" + zendeskQuery(page, url.Values{"query": {query}, "filter[type]": {"ticket"}})
-	err = z.API.read(ctx, z.request(http.MethodGet, path, nil, &told))
-	return told.Tickets, told.nextCursor(), err
+	err = z.API.read(ctx, z.request(http.MethodGet, path, nil, &response))
+	return response.Tickets, response.nextCursor(), err
 }
 
 // ListOpen implements Desk.
@@ -172,14 +172,14 @@ func (z Zendesk) fetchRequesters(ctx context.Context, tickets []zendeskTicket) (
 	if len(wanted) == 0 {
 		return known, nil
 	}
-	var told struct {
+	var response struct {
 		Users []zendeskUser `json:"users"`
 	}
 	query := url.Values{"ids": {strings.Join(wanted, ",")}}
-	if err := z.API.read(ctx, z.request(http.MethodGet, "/api/v2/users/show_many.json?"+query.Encode(), nil, &told)); err != nil {
+	if err := z.API.read(ctx, z.request(http.MethodGet, "/api/v2/users/show_many.json?"+query.Encode(), nil, &response)); err != nil {
 		return nil, err
 	}
-	for _, u := range told.Users {
+	for _, u := range response.Users {
 		known[u.ID] = u
 	}
 	return known, nil
@@ -187,11 +187,11 @@ func (z Zendesk) fetchRequesters(ctx context.Context, tickets []zendeskTicket) (
 
 // Conversation implements Desk.
 func (z Zendesk) Conversation(ctx context.Context, id string) (Conversation, error) {
-	var told struct {
+	var response struct {
 		Ticket zendeskTicket `json:"ticket"`
 	}
-	err := z.API.sendAuthorized(ctx, z.request(http.MethodGet, zendeskTicketPath(id), nil, &told))
-	return told.Ticket.conversation(), err
+	err := z.API.sendAuthorized(ctx, z.request(http.MethodGet, zendeskTicketPath(id), nil, &response))
+	return response.Ticket.conversation(), err
 }
 
 // Assign implements Desk. The update is conditional on the version that was read. It is repeated
@@ -219,7 +219,7 @@ func (z Zendesk) Assign(ctx context.Context, seen Conversation, agent string) er
 
 // SendMessage implements Desk. The response lists the update's events, one of which is the comment.
 func (z Zendesk) SendMessage(ctx context.Context, conversation, text string) (string, error) {
-	var told struct {
+	var response struct {
 		Audit struct {
 			Events []struct {
 				ID   looseID `json:"id"`
@@ -228,8 +228,8 @@ func (z Zendesk) SendMessage(ctx context.Context, conversation, text string) (st
 		} `json:"audit"`
 	}
 	comment := map[string]any{"comment": map[string]any{"body": text, "public": true}}
-	err := z.API.send(ctx, z.updateRequest(conversation, comment, &told))
-	for _, event := range told.Audit.Events {
+	err := z.API.send(ctx, z.updateRequest(conversation, comment, &response))
+	for _, event := range response.Audit.Events {
 		if event.Type == "Comment" {
 			return string(event.ID), err
 		}

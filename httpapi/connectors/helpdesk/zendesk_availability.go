@@ -66,8 +66,8 @@ func (p zendeskAvailabilityPage) linkCursor() string {
 func (z Zendesk) fetchAvailabilities(ctx context.Context) (map[looseID]string, error) {
 	states, api := map[looseID]string{}, &API{client: z.API.client, base: z.API.base, errors: z.API.errors, tokens: z.API.tokens}
 	for page, more := "", true; more; more = page != "" {
-		var told zendeskAvailabilityPage
-		err := api.sendAuthorized(ctx, z.request(http.MethodGet, "/api/v2/agent_availabilities"+zendeskQuery(page, url.Values{}), nil, &told))
+		var response zendeskAvailabilityPage
+		err := api.sendAuthorized(ctx, z.request(http.MethodGet, "/api/v2/agent_availabilities"+zendeskQuery(page, url.Values{}), nil, &response))
 		if f, failed := errors.AsType[*provider.Failure](err); failed {
 			if f.Reason == provider.NotFound && f.IsPersistent() {
 				break // Zendesk itself says that the account does not have this API
@@ -78,8 +78,8 @@ func (z Zendesk) fetchAvailabilities(ctx context.Context) (map[looseID]string, e
 			f.Scope = provider.ScopeMethod
 			return states, f
 		}
-		told.addTo(states)
-		page = told.linkCursor()
+		response.addTo(states)
+		page = response.linkCursor()
 	}
 	return states, nil
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors"
 )
 
-// IsRecorded reports whether the event history since the given time contains the event's message.
+// IsMessageRecorded reports whether the event history since the given time contains the event's message.
 // Unlike an idempotency key, this still works after a day, so a poller can safely read a message
 // again after a long outage.
-func IsRecorded(t Ingester, c store.Connector, e connectors.Event, since time.Time) bool {
+func IsMessageRecorded(t Ingester, c store.Connector, e connectors.Event, since time.Time) bool {
 	v, key := t.View(0), e.DeduplicationKey(string(c.ID))
 	var rows []store.Conversation
 	if row, linked := linkedConversation(v, c, e); linked {
@@ -38,9 +38,9 @@ func IsRecorded(t Ingester, c store.Connector, e connectors.Event, since time.Ti
 	return false
 }
 
-// RecordedKeys returns the keys of the connector's messages since the given time. Unlike IsRecorded,
+// RecordedMessageKeys returns the keys of the connector's messages since the given time. Unlike IsMessageRecorded,
 // it finds those of erased contacts and deleted conversations, at the cost of reading all events.
-func RecordedKeys(v *store.State, c store.Connector, since time.Time) map[string]bool {
+func RecordedMessageKeys(v *store.State, c store.Connector, since time.Time) map[string]bool {
 	keys, prefix := map[string]bool{}, string(c.ID)+":"
 	for rec := range v.Records.Before(store.RecordID{}) {
 		if rec.TimeMs < since.UnixMilli() {

@@ -30,8 +30,8 @@ func withMappedInbox(v *store.State, c store.Connector, e connectors.Event) (map
 	return c, included
 }
 
-// IsExcluded reports whether the connector's mapping makes it ignore e.
-func IsExcluded(v *store.State, c store.Connector, e connectors.Event) bool {
+// IsExcludedByMapping reports whether the connector's mapping makes it ignore e.
+func IsExcludedByMapping(v *store.State, c store.Connector, e connectors.Event) bool {
 	_, included := withMappedInbox(v, c, e)
 	return !included
 }

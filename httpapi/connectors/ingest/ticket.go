@@ -46,7 +46,7 @@ func (t Ingester) ticketOf(v *store.State, c store.Connector, e connectors.Event
 	}
 	if e.Ticket.Status != "" && !c.Links {
 		ticket.Attributes = e.Attributes(c.Kind)
-		if linksToSibling(v, c, ticket) {
+		if isLinkedToOtherTicket(v, c, ticket) {
 			ticket.Attributes[fsm.URLAttribute] = ticket.URL
 		}
 	}
@@ -65,9 +65,9 @@ func (t Ingester) ticketOf(v *store.State, c store.Connector, e connectors.Event
 	return ticket, true
 }
 
-// linksToSibling reports whether the ticket's conversation has the URL of another ticket. One
+// isLinkedToOtherTicket reports whether the ticket's conversation has the URL of another ticket. One
 // that was shared below feature.HelpDeskTickets has the oldest ticket's URL, but follows the newest.
-func linksToSibling(v *store.State, c store.Connector, ticket fsm.Ticket) bool {
+func isLinkedToOtherTicket(v *store.State, c store.Connector, ticket fsm.Ticket) bool {
 	_, row, own := fsm.FindTicket(v, c.Handle, ticket.Remote)
 	base, known := strings.CutSuffix(ticket.URL, "/"+ticket.Remote)
 	return own && known && slices.ContainsFunc(row.Attributes, func(a store.Attribute) bool {

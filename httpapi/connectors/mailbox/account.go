@@ -31,8 +31,8 @@ const (
 // IsPolled reports whether a kind of connector reads a mailbox.
 func IsPolled(kind string) bool { return kind == fsm.IMAPKind || kind == fsm.Microsoft365Kind }
 
-// RequiredValues returns the settings and secrets without which a mailbox cannot be read.
-func RequiredValues(kind string, setting func(name string) string) (settings, secrets []string) {
+// RequiredSettingsAndSecrets returns the settings and secrets without which a mailbox cannot be read.
+func RequiredSettingsAndSecrets(kind string, setting func(name string) string) (settings, secrets []string) {
 	if kind == fsm.Microsoft365Kind {
 		return []string{"mailbox", "tenant", "client_id"}, []string{"client_secret"}
 	}
@@ -40,7 +40,7 @@ func RequiredValues(kind string, setting func(name string) string) (settings, se
 	if user := setting("username"); user != "" && !strings.Contains(user, "@") {
 		settings = append(settings, "own")
 	}
-	more, secrets := oauth.RequiredValues(setting("auth"))
+	more, secrets := oauth.RequiredSettingsAndSecrets(setting("auth"))
 	return append(settings, more...), secrets
 }
 
@@ -119,7 +119,7 @@ func pollInterval(c store.Connector) time.Duration {
 
 // newSource returns the source for a connector, without connecting to it.
 func (sup *Supervisor) newSource(c store.Connector) (mailSource, error) {
-	settings, names := RequiredValues(c.Kind, c.Setting)
+	settings, names := RequiredSettingsAndSecrets(c.Kind, c.Setting)
 	for _, name := range settings {
 		if c.Setting(name) == "" {
 			return nil, newPollError(reasonNotConfigured, "the setting %s is missing; enter it", name)

@@ -8,7 +8,7 @@
 //
 // Three checks keep an email that is read again from counting twice: the position remembers the
 // last hour's emails and those that left no record, the event history remembers the others
-// (ingest.IsRecorded), and idempotency keys cover two leaders that overlap.
+// (ingest.IsMessageRecorded), and idempotency keys cover two leaders that overlap.
 //
 // An email that the server keeps failing to send delays the others for three attempts (unreadable.go).
 //

@@ -94,7 +94,7 @@ func unreachableError(host string, err error) *pollError {
 		return newPollError(reasonConnection, "%s does not use TLS; check the port and, for IMAP on port 143, set tls to starttls", host)
 	}
 	f := newPollError(reasonConnection, "the connection to %s failed; check the host, the port and the firewall", host).withCause(cause)
-	f.mayConcernItem = provider.Unreachable(err).Uncertain // some servers hang up on an email that they cannot read
+	f.mayConcernItem = provider.UnreachableFailure(err).Uncertain // some servers hang up on an email that they cannot read
 	return f
 }
 

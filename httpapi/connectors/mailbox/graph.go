@@ -125,14 +125,14 @@ func itemsOf(messages []graphMessage) (items []mailItem) {
 			continue
 		}
 		var header bytes.Buffer
-		writeField(&header, "From", addressList(m.From))
-		writeField(&header, "Sender", addressList(m.Sender))
-		writeField(&header, "Reply-To", addressList(m.ReplyTo...))
-		writeField(&header, "To", addressList(m.To...))
-		writeField(&header, "Cc", addressList(m.Cc...))
-		writeField(&header, "Date", cmp.Or(m.Sent, m.Received).UTC().Format(time.RFC1123Z))
-		writeField(&header, "Message-ID", cmp.Or(m.InternetID, m.ID))
-		writeField(&header, "References", "<"+m.Thread+">")
+		writeHeaderField(&header, "From", addressList(m.From))
+		writeHeaderField(&header, "Sender", addressList(m.Sender))
+		writeHeaderField(&header, "Reply-To", addressList(m.ReplyTo...))
+		writeHeaderField(&header, "To", addressList(m.To...))
+		writeHeaderField(&header, "Cc", addressList(m.Cc...))
+		writeHeaderField(&header, "Date", cmp.Or(m.Sent, m.Received).UTC().Format(time.RFC1123Z))
+		writeHeaderField(&header, "Message-ID", cmp.Or(m.InternetID, m.ID))
+		writeHeaderField(&header, "References", "<"+m.Thread+">")
 		items = append(items, mailItem{id: m.ID, Mail: connectors.Mail{Header: header.Bytes(), Received: m.Received, URL: m.WebLink}})
 	}
 	return items
@@ -148,8 +148,8 @@ func addressList(recipients ...graphRecipient) string {
 	return strings.Join(list, ", ")
 }
 
-// writeField unfolds the value, so that it cannot add a field.
-func writeField(header *bytes.Buffer, name, value string) {
+// writeHeaderField unfolds the value, so that it cannot add a field.
+func writeHeaderField(header *bytes.Buffer, name, value string) {
 	fmt.Fprintf(header, "%s: %s\r\n", name, fsm.SanitizeText(value, maxHeaderBytes))
 }
 
@@ -175,7 +175,7 @@ func (g *graphSource) completeHeader(ctx context.Context, it *mailItem) error {
 	header := bytes.NewBuffer(slices.Clip(it.Header))
 	for _, field := range message.Headers {
 		if slices.Contains(markers, strings.ToLower(field.Name)) {
-			writeField(header, field.Name, field.Value)
+			writeHeaderField(header, field.Name, field.Value)
 		}
 	}
 	it.Header = header.Bytes()

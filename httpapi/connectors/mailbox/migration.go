@@ -24,7 +24,7 @@ func correctArrivalTimes(channel connectors.Mailbox, at mailboxPosition, from fo
 	if from.Validity != 0 && mark.Validity != from.Validity {
 		mark.Reset = now.Unix()
 	}
-	migrated := (found.scanned || now.Sub(time.Unix(mark.Reset, 0)) < maxMigration) && isRedated(channel, at, found.items)
+	migrated := (found.scanned || now.Sub(time.Unix(mark.Reset, 0)) < maxMigration) && wereArrivalTimesReset(channel, at, found.items)
 	slices.SortStableFunc(found.items, func(a, b mailItem) int { return a.Received.Compare(b.Received) })
 	for _, it := range found.items {
 		it.arrived = it.Received
@@ -40,10 +40,10 @@ func correctArrivalTimes(channel connectors.Mailbox, at mailboxPosition, from fo
 	return items
 }
 
-// isRedated reports whether a migration has reset the arrival times. One Date field cannot decide,
+// wereArrivalTimesReset reports whether a migration has reset the arrival times. One Date field cannot decide,
 // because some senders' clocks are wrong. The evidence is a known email with a new arrival time, or
 // many old dates at once.
-func isRedated(channel connectors.Mailbox, at mailboxPosition, items []mailItem) bool {
+func wereArrivalTimesReset(channel connectors.Mailbox, at mailboxPosition, items []mailItem) bool {
 	old := 0
 	for _, it := range items {
 		e := channel.Event(it.Mail)

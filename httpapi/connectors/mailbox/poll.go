@@ -184,7 +184,7 @@ func (p *poller) listNewMail(ctx context.Context, at mailboxPosition, added time
 		}
 		all.unreadable = slices.Concat(all.unreadable, waiting, failed)
 		for _, it := range correctArrivalTimes(p.channel, at, from, &found) {
-			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isUntraceable(p.channel, at, it)) {
+			if it.Sent = f.sent; !it.arrived.Before(since) && (!found.scanned || !isTooOldToDeduplicate(p.channel, at, it)) {
 				all.items = append(all.items, it)
 			}
 		}
@@ -197,10 +197,10 @@ func (p *poller) listNewMail(ctx context.Context, at mailboxPosition, added time
 	return all, nil
 }
 
-// isUntraceable reports whether a scan must skip an old email, because nothing would show that it
+// isTooOldToDeduplicate reports whether a scan must skip an old email, because nothing would show that it
 // was read. It may have been in Dropped. Or it is a reply, which was recorded as a customer's email,
 // under another key, if the setting own did not list its sender yet.
-func isUntraceable(channel connectors.Mailbox, at mailboxPosition, it mailItem) bool {
+func isTooOldToDeduplicate(channel connectors.Mailbox, at mailboxPosition, it mailItem) bool {
 	return it.arrived.Unix() < at.Floor && (it.arrived.Unix() <= at.Forgotten || channel.Event(it.Mail).Kind == connectors.AgentReply)
 }
 
@@ -216,7 +216,7 @@ func (p *poller) commitItems(ctx context.Context, at mailboxPosition, items []ma
 		if known(e, it) {
 			continue
 		}
-		if err := p.completeOrSkip(ctx, &it); err != nil {
+		if err := p.completeHeaderOrSkip(ctx, &it); err != nil {
 			return nil, nil, err
 		}
 		e = p.channel.Event(it.Mail)
@@ -262,7 +262,7 @@ func (p *poller) isInHistory(e connectors.Event, it mailItem) bool {
 	if e.At.Before(since) {
 		since = e.At
 	}
-	return e.Kind != connectors.Unknown && ingest.IsRecorded(p.Ingester, p.connector, e, since.Add(-24*time.Hour))
+	return e.Kind != connectors.Unknown && ingest.IsMessageRecorded(p.Ingester, p.connector, e, since.Add(-24*time.Hour))
 }
 
 // movedBackPredicate returns a test for old mail that may have been read before, and was moved back
@@ -280,7 +280,7 @@ func (p *poller) movedBackPredicate(at mailboxPosition) func(connectors.Event, m
 			return true
 		}
 		if keys == nil {
-			keys = ingest.RecordedKeys(v, p.connector, since)
+			keys = ingest.RecordedMessageKeys(v, p.connector, since)
 		}
 		return keys[e.DeduplicationKey(string(p.connector.ID))]
 	}

@@ -85,9 +85,9 @@ func (p *poller) clearResolvedSkips(ctx context.Context, stillUnreadable []store
 	}
 }
 
-// completeOrSkip adds an email's remaining header fields. If that keeps failing for this email, it
+// completeHeaderOrSkip adds an email's remaining header fields. If that keeps failing for this email, it
 // is assigned from its listing alone, and reported.
-func (p *poller) completeOrSkip(ctx context.Context, it *mailItem) error {
+func (p *poller) completeHeaderOrSkip(ctx context.Context, it *mailItem) error {
 	id := store.NewItemID(store.ItemEmail, shortHash(it.id))
 	err := p.source.completeHeader(ctx, it)
 	f, failed := errors.AsType[*pollError](err)

@@ -36,8 +36,8 @@ func MicrosoftTokenURL(tenant string) string {
 	return "https://login.microsoftonline.com/" + url.PathEscape(tenant) + "/oauth2/v2.0/token"
 }
 
-// RequiredValues returns the settings and secrets that a value of auth needs, besides the user name.
-func RequiredValues(auth string) (settings, secrets []string) {
+// RequiredSettingsAndSecrets returns the settings and secrets that a value of auth needs, besides the user name.
+func RequiredSettingsAndSecrets(auth string) (settings, secrets []string) {
 	switch auth {
 	case AuthServiceAccount:
 		return nil, []string{"service_account"}
@@ -84,7 +84,7 @@ func (t MailTokens) Host() string {
 	return u.Host
 }
 
-// Tokens returns the tokens for the account's setting auth. secrets holds those that RequiredValues
+// Tokens returns the tokens for the account's setting auth. secrets holds those that RequiredSettingsAndSecrets
 // names.
 func (a MailAccount) Tokens(client *http.Client, secrets map[string]string) (MailTokens, error) {
 	setting := a.Connector.Setting

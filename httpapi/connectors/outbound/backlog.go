@@ -56,7 +56,7 @@ type backlogPosition struct {
 // loadBacklog resumes from a stored position. Without one, it starts at the connector's last
 // change.
 func loadBacklog(view *store.State, c store.Connector, stored string, now time.Time) *notificationBacklog {
-	b := &notificationBacklog{channel: store.NotifierChannel(c.Kind), recipients: map[store.AgentHandle]*recipientQueue{}}
+	b := &notificationBacklog{channel: store.ChannelOfNotifierKind(c.Kind), recipients: map[store.AgentHandle]*recipientQueue{}}
 	var p backlogPosition
 	if json.Unmarshal([]byte(stored), &p) != nil {
 		for rec := range view.Records.Before(store.RecordID{}) {
@@ -140,8 +140,8 @@ func (b *notificationBacklog) add(rec store.Record, wanted func(store.AgentHandl
 	}
 }
 
-// hasNotifications reports whether a round has anything to read or to send.
-func (o *connectorState) hasNotifications(view *store.State, now time.Time) bool {
+// hasUnreadEventsOrDueNotifications reports whether a round has anything to read or to send.
+func (o *connectorState) hasUnreadEventsOrDueNotifications(view *store.State, now time.Time) bool {
 	return o.backlog == nil || o.backlog.read != view.Records.NewestRecordID() || len(o.dueAgents(view, now)) > 0
 }
 

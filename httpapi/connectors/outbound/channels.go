@@ -57,7 +57,7 @@ func apiBaseURL(c store.Connector, defaultURL string) string {
 func WhyCannotSend(c store.Connector, nowMs int64, allowed func(url string) bool) string {
 	ch, isChannel := channels[c.Kind]
 	switch {
-	case c.SendsThroughDesk():
+	case c.SendsAssignmentMessagesViaHelpDesk():
 		return ""
 	case c.Setting(store.MessageSetting) == store.MessageOff:
 		return "has assignment_message=off"

@@ -84,7 +84,7 @@ func consoleLink(c store.Connector, route ...string) string {
 	return strings.TrimRight(base.String(), "/") + "/#/" + strings.Join(parts, "/")
 }
 
-func testDigest(c store.Connector) digest {
+func newTestMessageDigest(c store.Connector) digest {
 	w := translationFor(c)
 	return digest{w.test, []digestLine{{w.test, consoleLink(c, "inbox")}}, w.open}
 }
@@ -116,10 +116,10 @@ func buildDigest(view *store.State, c store.Connector, notifications []notificat
 
 func (w translation) formatLine(view *store.State, c store.Connector, n notification) digestLine {
 	l := digestLine{cmp.Or(w.kinds[n.Kind.String()], w.other), consoleLink(c, "inbox")}
-	conversation, about := view.Conversations.Get(n.rec.Conversation)
+	conversation, hasConversation := view.Conversations.Get(n.rec.Conversation)
 	team, ofTeam := view.Teams.Get(n.rec.Team)
 	switch {
-	case about:
+	case hasConversation:
 		inbox, _ := view.Inboxes.Get(conversation.Inbox)
 		name := cmp.Or(view.CustomerName(conversation), w.unnamed+" "+string(conversation.ID))
 		l.text += ": " + sanitizeName(name) + " (" + sanitizeName(cmp.Or(inbox.Name, string(inbox.ID))) + ")"

@@ -37,7 +37,7 @@ func sendDigest(ctx context.Context, via notifier, to store.Agent, d digest) *pr
 
 // SendTest sends a test message from a notifier to an agent, whatever the agent's preferences.
 func (n Transport) SendTest(ctx context.Context, c store.Connector, to store.Agent) *provider.Failure {
-	return sendDigest(ctx, n.newNotifier(c, time.Now), to, testDigest(c))
+	return sendDigest(ctx, n.newNotifier(c, time.Now), to, newTestMessageDigest(c))
 }
 
 // sendNotifications is one round of notifications.

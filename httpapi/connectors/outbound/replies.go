@@ -17,10 +17,10 @@ import (
 // free text, less a margin for clock skew.
 const replyWindow = 24*time.Hour - time.Minute
 
-// dueReplies returns the messages that are not backing off, or have been dismissed.
-func (o *connectorState) dueReplies(view *store.State, now time.Time, limit int) (due []store.ReplyPath) {
+// dueAssignmentMessages returns the messages that are not backing off, or have been dismissed.
+func (o *connectorState) dueAssignmentMessages(view *store.State, now time.Time, limit int) (due []store.ReplyPath) {
 	for path := range view.ReplyPaths.DueOfConnector(o.connector.Handle) {
-		if !o.isReady(view, store.MessageItemID(path.Due), now) || o.items.IsHeld(path.Address.To, now) {
+		if !o.isReady(view, store.MessageItemID(path.Due), now) || o.items.IsDelayed(path.Address.To, now) {
 			continue
 		}
 		if due = append(due, path); len(due) == limit {
@@ -44,22 +44,22 @@ func (o *connectorState) obsoleteItems(view *store.State, now time.Time) (rows [
 	return rows
 }
 
-// sendDueReplies is one round of assignment messages.
-func (s *Sender) sendDueReplies(ctx context.Context, o *connectorState) {
+// sendDueAssignmentMessages is one round of assignment messages.
+func (s *Sender) sendDueAssignmentMessages(ctx context.Context, o *connectorState) {
 	view := s.Cluster.Latest()
 	for _, row := range o.obsoleteItems(view, s.Now()) {
 		if row.Sending {
-			o.items.RecordFailure(ctx, retry.Item{ID: row.ID}, retry.UnsureMessage(retry.LeaderChanged), s.Now())
+			o.items.RecordFailure(ctx, retry.Item{ID: row.ID}, retry.PossiblySentFailure(retry.LeaderChanged), s.Now())
 		} else {
 			o.items.RecordSuccess(ctx, row.ID)
 		}
 	}
-	due := o.dueReplies(view, s.Now(), maxPerRound)
-	s.sendAll(ctx, o, len(due), func(i int) (bool, *provider.Failure) { return s.sendReply(ctx, o, due[i].Conversation) })
+	due := o.dueAssignmentMessages(view, s.Now(), maxPerRound)
+	s.sendAll(ctx, o, len(due), func(i int) (bool, *provider.Failure) { return s.sendAssignmentMessage(ctx, o, due[i].Conversation) })
 }
 
-// sendReply sends or drops the message that is due in a conversation.
-func (s *Sender) sendReply(ctx context.Context, o *connectorState, handle store.ConversationHandle) (tried bool, f *provider.Failure) {
+// sendAssignmentMessage sends or drops the message that is due in a conversation.
+func (s *Sender) sendAssignmentMessage(ctx context.Context, o *connectorState, handle store.ConversationHandle) (tried bool, f *provider.Failure) {
 	view, c := s.Cluster.Latest(), o.connector
 	path, _ := view.ReplyPaths.Get(handle)
 	if path.Due == 0 || path.Connector != c.Handle || view.Settings.Outgoing.IsPaused() {
@@ -84,7 +84,7 @@ func (s *Sender) sendReply(ctx context.Context, o *connectorState, handle store.
 	}
 	secret, f := s.requiredSecret(c, ch.secret)
 	if reason := WhyCannotSend(c, view.NowMs, func(string) bool { return true }); f == nil && reason != "" {
-		f = provider.Misconfigured("the connector " + reason)
+		f = provider.MisconfiguredFailure("the connector " + reason)
 	}
 	if f != nil {
 		return true, f
@@ -98,7 +98,7 @@ func (s *Sender) sendReply(ctx context.Context, o *connectorState, handle store.
 		o.items.RecordSuccess(ctx, item.ID)
 		return true, nil
 	case f.Uncertain:
-		o.items.RecordFailure(ctx, item, retry.UnsureMessage(f.Error()), s.Now())
+		o.items.RecordFailure(ctx, item, retry.PossiblySentFailure(f.Error()), s.Now())
 		f.Detail = "an assignment message may not have reached the customer and will not be resent"
 	case f.Recovery == provider.Final || claim(fsm.ReleaseReply):
 		o.items.RecordFailure(ctx, item, f, s.Now())
@@ -112,7 +112,7 @@ func (s *Sender) sendReply(ctx context.Context, o *connectorState, handle store.
 func expiryFailure(now time.Time, dueMs int64, path store.ReplyPath, ch replyChannel) *provider.Failure {
 	switch {
 	case now.Sub(time.UnixMilli(dueMs)) > retry.MessageTTL:
-		return retry.ExpiredMessage()
+		return retry.ExpiredMessageFailure()
 	case ch.windowed(path.Address) && now.Sub(time.UnixMilli(path.WroteMs)) > replyWindow:
 		return &provider.Failure{Reason: provider.WindowClosed, Recovery: provider.Final, Detail: "an assignment message was not sent because the customer last wrote more than 24 hours ago"}
 	default:

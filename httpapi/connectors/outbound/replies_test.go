@@ -18,7 +18,7 @@ func newChannelFixture(t *testing.T, kind, from, to string) *fixture {
 	t.Helper()
 	f := newFixture(t)
 	f.mustApply(fsm.PutConnector{
-		ID: "out", Name: "Out", Kind: kind, Inbox: "support", Sealed: []fsm.NamedSealed{{Name: channels[kind].secret, Sealed: store.EncryptedSecret{1}}},
+		ID: "out", Name: "Out", Kind: kind, Inbox: "support", Sealed: []fsm.NamedEncryptedSecret{{Name: channels[kind].secret, Sealed: store.EncryptedSecret{1}}},
 		Settings: map[string]string{APISetting: f.api, "account": "AC1", store.MessageSetting: store.MessageOn},
 	})
 	f.respondWithSuccess(kind)
@@ -167,7 +167,7 @@ func (f *fixture) outboundConnector() store.Connector {
 	return c
 }
 
-func TestReplyWindow(t *testing.T) {
+func TestAssignmentMessageSendWindow(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		kind, from, to string

@@ -36,7 +36,7 @@ func (n Transport) sendRequest(ctx context.Context, c providerRequest, table pro
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, c.method, c.url, strings.NewReader(c.body))
 	if err != nil {
-		return nil, provider.Misconfigured("the API's address or a secret contains invalid characters")
+		return nil, provider.MisconfiguredFailure("the API's address or a secret contains invalid characters")
 	}
 	for name, value := range map[string]string{"Authorization": c.authorization, "Content-Type": c.contentType, "Accept": jsonType, "User-Agent": "rondo-connector/1"} {
 		if value != "" {
@@ -45,7 +45,7 @@ func (n Transport) sendRequest(ctx context.Context, c providerRequest, table pro
 	}
 	response, err := n.Client.Do(request)
 	if err != nil {
-		return nil, provider.Unreachable(err)
+		return nil, provider.UnreachableFailure(err)
 	}
 	defer func() { _ = response.Body.Close() }()
 	body, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a truncated body is not valid JSON
@@ -61,9 +61,9 @@ func (n Transport) sendRequest(ctx context.Context, c providerRequest, table pro
 func (n Transport) requiredSecret(c store.Connector, name string) (string, *provider.Failure) {
 	switch text, err := n.DecryptSecret(c, name); {
 	case err != nil:
-		return "", provider.Misconfigured("cannot decrypt " + name + "; run rondo connector key")
+		return "", provider.MisconfiguredFailure("cannot decrypt " + name + "; run rondo connector key")
 	case text == "":
-		return "", provider.Misconfigured("set the secret " + name)
+		return "", provider.MisconfiguredFailure("set the secret " + name)
 	default:
 		return text, nil
 	}

@@ -112,7 +112,7 @@ func (s *Sender) startDueRounds(ctx context.Context) (rest time.Duration) {
 		return c.Removed && !o.busy
 	})
 	for c := range view.Connectors.Active() {
-		notifies := store.NotifierChannel(c.Kind) != 0
+		notifies := store.ChannelOfNotifierKind(c.Kind) != 0
 		if !notifies && !c.SendsReplies() {
 			continue
 		}
@@ -122,10 +122,10 @@ func (s *Sender) startDueRounds(ctx context.Context) (rest time.Duration) {
 		}
 		switch {
 		case o.busy || now.Before(o.backoffUntil):
-		case notifies && o.hasNotifications(view, now):
+		case notifies && o.hasUnreadEventsOrDueNotifications(view, now):
 			s.startRound(o, func() { s.sendNotifications(ctx, o) })
-		case !notifies && len(o.dueReplies(view, now, 1))+len(o.obsoleteItems(view, now)) > 0:
-			s.startRound(o, func() { s.sendDueReplies(ctx, o) })
+		case !notifies && len(o.dueAssignmentMessages(view, now, 1))+len(o.obsoleteItems(view, now)) > 0:
+			s.startRound(o, func() { s.sendDueAssignmentMessages(ctx, o) })
 		}
 	}
 	return 0

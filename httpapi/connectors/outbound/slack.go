@@ -81,7 +81,7 @@ func (s *slackNotifier) callAPI(ctx context.Context, c providerRequest) (user st
 		return "", f
 	}
 	method, _, _ := strings.Cut(c.url, "?")
-	if s.limits.IsHeld(method, s.now()) {
+	if s.limits.IsDelayed(method, s.now()) {
 		return "", &provider.Failure{Reason: provider.RateLimited, Scope: provider.ScopeMethod}
 	}
 	c.url, c.authorization = apiBaseURL(s.connector, slackAPI)+"/"+c.url, "Bearer "+token

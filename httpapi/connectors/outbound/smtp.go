@@ -32,7 +32,7 @@ const (
 	SecuritySetting = "security" // StartTLS (the default), ImplicitTLS or NoTLS
 	FromSetting     = "from"
 	UserSetting     = "username" // "": no authentication
-	AuthSetting     = "auth"     // see oauth.RequiredValues
+	AuthSetting     = "auth"     // see oauth.RequiredSettingsAndSecrets
 	PasswordSecret  = "password"
 )
 
@@ -59,7 +59,7 @@ func (*smtpNotifier) minInterval() time.Duration { return time.Minute }
 func (m *smtpNotifier) send(ctx context.Context, to store.Agent, d digest) *provider.Failure {
 	from, err := mail.ParseAddress(m.connector.Setting(FromSetting))
 	if err != nil || m.connector.Setting(ServerSetting) == "" {
-		return provider.Misconfigured("set the settings server and from")
+		return provider.MisconfiguredFailure("set the settings server and from")
 	}
 	recipient, err := mail.ParseAddress(to.Email)
 	if err != nil {
@@ -103,7 +103,7 @@ func (m *smtpNotifier) connect(ctx context.Context, localName string) (*smtp.Cli
 	}
 	raw, err := dial(ctx, server)
 	if err != nil {
-		return nil, provider.Unreachable(err)
+		return nil, provider.UnreachableFailure(err)
 	}
 	context.AfterFunc(ctx, func() { _ = raw.Close() })
 	config := cmp.Or(m.TLS, &tls.Config{MinVersion: tls.VersionTLS12}).Clone()
@@ -118,7 +118,7 @@ func (m *smtpNotifier) connect(ctx context.Context, localName string) (*smtp.Cli
 	}
 	if err == nil && security == StartTLS {
 		if offered, _ := client.Extension("STARTTLS"); !offered {
-			return nil, provider.Misconfigured("the server does not offer STARTTLS; use its submission port (usually 587), or security=tls with port 465")
+			return nil, provider.MisconfiguredFailure("the server does not offer STARTTLS; use its submission port (usually 587), or security=tls with port 465")
 		}
 		err = client.StartTLS(config)
 	}
@@ -132,7 +132,7 @@ func (m *smtpNotifier) connect(ctx context.Context, localName string) (*smtp.Cli
 func smtpFailure(err error, step string) *provider.Failure {
 	reply, replied := errors.AsType[*textproto.Error](err)
 	if !replied {
-		return provider.Unreachable(err)
+		return provider.UnreachableFailure(err)
 	}
 	return provider.SMTP.ClassifyCode(reply.Code, step, fsm.SanitizeText(sanitizeName(reply.Msg), store.MaxNameRunes))
 }

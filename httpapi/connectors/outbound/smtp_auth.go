@@ -17,7 +17,7 @@ func (m *smtpNotifier) authenticate(ctx context.Context, client *smtp.Client) *p
 		return nil
 	}
 	if _, secure := client.TLSConnectionState(); !secure {
-		return provider.Misconfigured("a password or token is never sent without TLS; remove username, or set security to starttls or tls")
+		return provider.MisconfiguredFailure("a password or token is never sent without TLS; remove username, or set security to starttls or tls")
 	}
 	if method == oauth.AuthPassword {
 		password, f := m.requiredSecret(m.connector, PasswordSecret)
@@ -26,7 +26,7 @@ func (m *smtpNotifier) authenticate(ctx context.Context, client *smtp.Client) *p
 		}
 		return signIn(client, &passwordAuth{user: user, password: password}, "check username and password, or set auth if the server requires OAuth")
 	}
-	tokens, f := m.openTokens()
+	tokens, f := m.sharedTokenSource()
 	if f != nil {
 		return f
 	}
@@ -54,17 +54,17 @@ func signIn(client *smtp.Client, auth smtp.Auth, advice string) *provider.Failur
 	return f
 }
 
-// openTokens returns the source of access tokens, which all sessions share.
-func (m *smtpNotifier) openTokens() (tokens oauth.MailTokens, f *provider.Failure) {
+// sharedTokenSource returns the source of access tokens, which all sessions share.
+func (m *smtpNotifier) sharedTokenSource() (tokens oauth.MailTokens, f *provider.Failure) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.tokens.TokenSource != nil {
 		return m.tokens, nil
 	}
-	settings, names := oauth.RequiredValues(m.connector.Setting(AuthSetting))
+	settings, names := oauth.RequiredSettingsAndSecrets(m.connector.Setting(AuthSetting))
 	for _, name := range append(settings, UserSetting) {
 		if m.connector.Setting(name) == "" {
-			return tokens, provider.Misconfigured("set the setting " + name)
+			return tokens, provider.MisconfiguredFailure("set the setting " + name)
 		}
 	}
 	secrets := map[string]string{}
@@ -76,9 +76,9 @@ func (m *smtpNotifier) openTokens() (tokens oauth.MailTokens, f *provider.Failur
 	tokens, err := oauth.MailAccount{Connector: m.connector, DecryptSecret: m.DecryptSecret, Vault: m.Vault}.Tokens(m.Client, secrets)
 	switch {
 	case err != nil:
-		return tokens, provider.Misconfigured(err.Error())
+		return tokens, provider.MisconfiguredFailure(err.Error())
 	case tokens.TokenSource == nil:
-		return tokens, provider.Misconfigured("this version does not know the value of auth; correct it")
+		return tokens, provider.MisconfiguredFailure("this version does not know the value of auth; correct it")
 	}
 	m.tokens = tokens
 	return tokens, nil

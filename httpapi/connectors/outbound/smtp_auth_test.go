@@ -42,7 +42,7 @@ func newOAuthFixture(t *testing.T, auth string) (*fixture, *mailServer) {
 	for _, s := range f.outboundConnector().Settings {
 		settings[s.Name] = s.Value
 	}
-	f.mustApply(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: settings, Sealed: []fsm.NamedSealed{
+	f.mustApply(fsm.PutConnector{ID: "out", Name: "Mail", Kind: store.SMTPKind, Settings: settings, Sealed: []fsm.NamedEncryptedSecret{
 		{Name: "client_secret", Sealed: store.EncryptedSecret("hush")}, {Name: "refresh_token", Sealed: store.EncryptedSecret("r0")},
 	}})
 	f.network.DecryptSecret = func(c store.Connector, name string) (string, error) { return string(c.SecretsAt(name, 0)[0]), nil }

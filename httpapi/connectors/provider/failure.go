@@ -91,14 +91,14 @@ func (f *Failure) Error() string {
 	return text
 }
 
-// Misconfigured describes a setting or secret with which no request can be made.
-func Misconfigured(detail string) *Failure {
+// MisconfiguredFailure describes a setting or secret with which no request can be made.
+func MisconfiguredFailure(detail string) *Failure {
 	return &Failure{Reason: NotConfigured, Scope: ScopeConnector, Recovery: NeedsOperator, Detail: detail}
 }
 
-// Unreachable describes a transport error without its text, which can contain a URL with a
+// UnreachableFailure describes a transport error without its text, which can contain a URL with a
 // token. If no connection was established, the request certainly had no effect.
-func Unreachable(err error) *Failure {
+func UnreachableFailure(err error) *Failure {
 	f := &Failure{Reason: Connection, Scope: ScopeConnector}
 	var certificate *tls.CertificateVerificationError
 	var dialling *net.OpError
@@ -124,7 +124,7 @@ func TokenFailure(err error, check string) *Failure {
 	response, answered := errors.AsType[*oauth.Error](err)
 	switch {
 	case !answered:
-		f := Unreachable(err)
+		f := UnreachableFailure(err)
 		f.Uncertain = false
 		return f
 	case response.IsPermanent():

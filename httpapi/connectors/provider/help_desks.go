@@ -20,26 +20,26 @@ const (
 
 // Chatwoot classifies the errors of Chatwoot's API, whose messages serve as codes. It responds
 // with 401 to a valid token that may not see one conversation.
-var Chatwoot = ErrorTable{name: "Chatwoot", parse: parseDeskError, rules: []errorRule{
+var Chatwoot = ErrorTable{name: "Chatwoot", parse: parseHelpDeskError, rules: []errorRule{
 	{matchStatusAndCode(http.StatusNotFound, "Resource could not be found"), NotFound, ScopeItem, Final, checkAccount, chatwootErrors},
 	{matchCode("You are not authorized to do this action"), Forbidden, ScopeItem, NeedsOperator, "use an administrator's token, or add its owner to the inbox", chatwootErrors},
 	{matchProviderStatus(http.StatusUnprocessableEntity), Rejected, ScopeItem, NeedsOperator, "", chatwootErrors},
 }}
 
 // Intercom classifies the errors of Intercom's API.
-var Intercom = ErrorTable{name: "Intercom", parse: parseDeskError, rules: []errorRule{
+var Intercom = ErrorTable{name: "Intercom", parse: parseHelpDeskError, rules: []errorRule{
 	{matchStatusAndCode(http.StatusNotFound, "not_found", "conversation_not_found"), NotFound, ScopeItem, Final, checkAccount, intercomErrors},
 	{matchProviderStatus(http.StatusBadRequest, http.StatusUnprocessableEntity), Rejected, ScopeItem, NeedsOperator, "", intercomErrors},
 }}
 
 // Zendesk classifies the errors of Zendesk's API.
-var Zendesk = ErrorTable{name: "Zendesk", parse: parseDeskError, rules: []errorRule{
+var Zendesk = ErrorTable{name: "Zendesk", parse: parseHelpDeskError, rules: []errorRule{
 	{matchStatusAndCode(http.StatusNotFound, "RecordNotFound"), NotFound, ScopeItem, Final, checkAccount, zendeskErrors},
 	{matchProviderStatus(http.StatusBadRequest, http.StatusUnprocessableEntity), Rejected, ScopeItem, NeedsOperator, "", rfc9110},
 }}
 
-// parseDeskError reads a JSON error. Each help desk, and each of its APIs, uses different members.
-func parseDeskError(body []byte) errorResponse {
+// parseHelpDeskError reads a JSON error. Each help desk, and each of its APIs, uses different members.
+func parseHelpDeskError(body []byte) errorResponse {
 	var members map[string]any
 	if json.Unmarshal(body, &members) != nil {
 		return errorResponse{}

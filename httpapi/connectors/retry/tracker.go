@@ -40,14 +40,14 @@ func Backoff(previousFailures int, f *provider.Failure) time.Duration {
 	return max(min(FirstBackoff<<min(previousFailures, 10), MaxBackoff), min(f.RetryAfter, MaxRequestedWait))
 }
 
-// ExpiredMessage is the failure of an assignment message that is older than MessageTTL.
-func ExpiredMessage() *provider.Failure {
+// ExpiredMessageFailure is the failure of an assignment message that is older than MessageTTL.
+func ExpiredMessageFailure() *provider.Failure {
 	return &provider.Failure{Reason: provider.Expired, Recovery: provider.Final, Detail: "an assignment message was dropped because it could not be sent within an hour"}
 }
 
-// UnsureMessage is the failure of an assignment message that may have been sent. A duplicate is
+// PossiblySentFailure is the failure of an assignment message that may have been sent. A duplicate is
 // worse than a missing message.
-func UnsureMessage(reason string) *provider.Failure {
+func PossiblySentFailure(reason string) *provider.Failure {
 	return &provider.Failure{Reason: provider.MessageUnsure, Recovery: provider.Final, Detail: "the assignment message may not have reached the customer and will not be resent: " + reason}
 }
 
@@ -99,8 +99,8 @@ func (t *Tracker) Hold(name string, f *provider.Failure, now time.Time) {
 	t.holds[name] = now.Add(Backoff(0, f))
 }
 
-// IsHeld reports whether a recipient or method is being delayed.
-func (t *Tracker) IsHeld(name string, now time.Time) bool {
+// IsDelayed reports whether a recipient or method is being delayed.
+func (t *Tracker) IsDelayed(name string, now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return now.Before(t.holds[name])

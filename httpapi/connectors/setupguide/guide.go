@@ -74,7 +74,7 @@ func ForKind(kind string) (Guide, bool) {
 	if mailbox.IsPolled(kind) {
 		return g.forMailbox(nil), true
 	}
-	if store.NotifierChannel(kind) == 0 {
+	if store.ChannelOfNotifierKind(kind) == 0 {
 		g.Values = slices.Concat(g.Values, commonValues, inboxMap(kind))
 	}
 	return g, true
@@ -107,9 +107,9 @@ func (g Guide) WithSettings(settings map[string]string) Guide {
 	return g
 }
 
-// Unsigned returns the variant of the guide for a server that sends a token instead of a
+// WithTokenInsteadOfSignature returns the variant of the guide for a server that sends a token instead of a
 // signature. ok is false if the kind has no such variant.
-func (g Guide) Unsigned() (unsigned Guide, ok bool) {
+func (g Guide) WithTokenInsteadOfSignature() (unsigned Guide, ok bool) {
 	if _, ok := g.Value(tokenName, true); !ok {
 		return g, false
 	}

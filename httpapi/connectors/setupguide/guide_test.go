@@ -24,7 +24,7 @@ func TestEveryKindHasGuide(t *testing.T) {
 				t.Errorf("%s: nobody learns what %s is", kind, v.Name)
 			}
 		}
-		if store.NotifierChannel(kind) != 0 {
+		if store.ChannelOfNotifierKind(kind) != 0 {
 			continue // it receives no deliveries
 		}
 		channel, err := ingest.NewChannel(kind, func(string) string { return `{"where":{"id":"/id","phone":"/from"}}` })
@@ -77,7 +77,7 @@ func TestGenericGuideFollowsMapping(t *testing.T) {
 func TestStepsNameSuppliedSecrets(t *testing.T) {
 	telegram, _ := ForKind("telegram")
 	chatwoot, _ := ForKind("chatwoot")
-	unsigned, _ := chatwoot.Unsigned()
+	unsigned, _ := chatwoot.WithTokenInsteadOfSignature()
 	for want, guide := range map[string]Guide{"secret_token=YOUR_SECRET_TOKEN": telegram, "/in?token=YOUR_TOKEN": unsigned, "/in": chatwoot} {
 		if steps := guide.StepsWith("https://x.example/in", nil); !slices.ContainsFunc(steps, func(s Step) bool { return strings.HasSuffix(s.Enter, want) }) {
 			t.Errorf("no step ends with %q: %+v", want, steps)

@@ -54,7 +54,7 @@ var mailboxValues = []Value{
 
 // forMailbox marks the values that the chosen way of signing in needs.
 func (g Guide) forMailbox(settings map[string]string) Guide {
-	names, secrets := mailbox.RequiredValues(g.Kind, func(name string) string { return settings[name] })
+	names, secrets := mailbox.RequiredSettingsAndSecrets(g.Kind, func(name string) string { return settings[name] })
 	g.Values = slices.Clone(g.Values)
 	for i, v := range g.Values {
 		g.Values[i].Requirement = Optional

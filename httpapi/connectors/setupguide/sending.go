@@ -64,7 +64,7 @@ func (g Guide) forSMTP(auth string) Guide {
 	if auth == "" || auth == oauth.AuthPassword {
 		return g
 	}
-	settings, secrets := oauth.RequiredValues(auth)
+	settings, secrets := oauth.RequiredSettingsAndSecrets(auth)
 	g.Values = slices.Clone(g.Values)
 	for i, v := range g.Values {
 		if v.Name == outbound.UserSetting || slices.Contains(settings, v.Name) || slices.Contains(secrets, v.Name) {

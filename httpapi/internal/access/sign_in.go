@@ -129,7 +129,7 @@ func signIn(a *rest.API, c *rest.Request) (rest.Response, error) {
 // verifyPassword compares a password with a hash. The attempt is first counted cluster-wide, and is
 // rejected if its marks are being throttled.
 func verifyPassword(ctx context.Context, a *rest.API, v *store.State, marks fsm.TryMarks, hash, typed string) (right bool, err error) {
-	if pause := marks.PauseMs(v); pause > 0 {
+	if pause := marks.BackoffMs(v); pause > 0 {
 		return false, signInThrottledProblem(pause)
 	}
 	if _, err := rest.ProposeVerified(ctx, a, fsm.TrySignIn{TryMarks: marks}, rest.NodePrincipal); err != nil {

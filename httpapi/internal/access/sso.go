@@ -184,11 +184,11 @@ func ssoSignInCommand(a *rest.API, c *rest.Request, person openid.Identity) (fsm
 func createSSOAgent(a *rest.API, c *rest.Request, v *store.State, person openid.Identity) (store.AgentID, error) {
 	id := strings.ToLower(person.Email)
 	for other := range v.Agents.AscendByID("") {
-		if store.SameEmail(other.Email, person.Email) {
+		if store.IsSameEmail(other.Email, person.Email) {
 			return "", errNoAgent // several agents have the address
 		}
 	}
-	if _, ever := v.AgentIncludingRemoved(store.AgentID(id)); ever || !a.Auth.SSO.CreatesAgents || !rest.IsValidAgentID(id) || !store.SameEmail(id, person.Email) {
+	if _, ever := v.AgentIncludingRemoved(store.AgentID(id)); ever || !a.Auth.SSO.CreatesAgents || !rest.IsValidAgentID(id) || !store.IsSameEmail(id, person.Email) {
 		return "", errNoAgent
 	}
 	command := fsm.PutAgent{ID: store.AgentID(id), Name: person.Name, Email: person.Email, Role: person.Role}

@@ -102,8 +102,8 @@ func (p *changeSetPart) Propose(a *rest.API, c *rest.Request, command fsm.Comman
 
 func (p *changeSetPart) CurrentState() *store.State { return p.scratch }
 
-// partOf returns the change of a request that toRequest built.
-func partOf(c *rest.Request) *changeSetPart { return c.Sandbox.(*changeSetPart) }
+// changeSetPartOf returns the change of a request that toRequest built.
+func changeSetPartOf(c *rest.Request) *changeSetPart { return c.Sandbox.(*changeSetPart) }
 
 func notAllowedInChangeSet(rt *rest.Route) *rest.Problem {
 	return rest.ValidationProblem(strictjson.QueryError("path", "unsupported", fmt.Sprintf("%s %s is not allowed in a change set; send it separately", rt.Method, rt.Path)))
@@ -125,7 +125,7 @@ func applyChangeSet(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, fmt.Errorf("canonicalise change set: %w", err)
 	}
-	c.Amends = fsm.AmendmentOf("", canonical, 0)
+	c.Amends = fsm.PatchMarkerOf("", canonical, 0)
 	return rest.RetryOnConflict(func() (rest.Response, error) { return set.attempt(a, c) })
 }
 
@@ -181,7 +181,7 @@ func (s changeSet) attempt(a *rest.API, c *rest.Request) (rest.Response, error) 
 		if err = CollectCommand(a, calls[i]); err != nil {
 			return rest.Response{}, ErrorInChange(i, err)
 		}
-		command.Changes = append(command.Changes, *partOf(calls[i]).change)
+		command.Changes = append(command.Changes, *changeSetPartOf(calls[i]).change)
 	}
 	d, err := a.Propose(c, command)
 	if err != nil {
@@ -250,9 +250,9 @@ func (one ChangeRequest) precondition() (fsm.Precondition, error) {
 // renderChangeResult runs the handler a second time to render the outcome of its command.
 func renderChangeResult(a *rest.API, c *rest.Request, all rest.Applied, i int) changeResultView {
 	result := all.Each[i]
-	partOf(c).scratch = all.State
-	partOf(c).done = &rest.Applied{Outcome: store.Outcome{Result: result, Seq: all.Seq, Index: all.Index, Replayed: all.Replayed}, State: all.State}
-	view := changeResultView{Status: rest.SuccessStatus(partOf(c).done.Outcome)}
+	changeSetPartOf(c).scratch = all.State
+	changeSetPartOf(c).done = &rest.Applied{Outcome: store.Outcome{Result: result, Seq: all.Seq, Index: all.Index, Replayed: all.Replayed}, State: all.State}
+	view := changeResultView{Status: rest.SuccessStatus(changeSetPartOf(c).done.Outcome)}
 	if got, err := c.Route.Handler(a, c); err == nil {
 		view.Status, view.Body = got.Status, got.Body
 	}

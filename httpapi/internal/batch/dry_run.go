@@ -38,7 +38,7 @@ var (
 )
 
 // dryRunRoute returns the route and path variables of a line of a dry run.
-func dryRunRoute(routes *rest.RouteIndex, method, path string) (*rest.Route, map[string]string, error) {
+func dryRunRoute(routes *rest.NestedRequestRouter, method, path string) (*rest.Route, map[string]string, error) {
 	if method == http.MethodGet {
 		if rt, variables := routes.FindReadRoute(path, dryRunReads); rt != nil {
 			return rt, variables, nil

@@ -39,7 +39,7 @@ type Presets interface {
 
 	// Things returns the resources that a preset configures for the given names. Its error is
 	// shown to the client.
-	Things(name string, of PresetNames) ([]PresetThing, error)
+	Things(name string, of PresetArguments) ([]PresetResource, error)
 }
 
 // A Preset is a named, complete configuration.
@@ -58,8 +58,8 @@ type PresetParameter struct {
 	Default string `json:"default"` // The default value; empty if there is none.
 }
 
-// PresetNames are the arguments that a preset is applied to.
-type PresetNames struct {
+// PresetArguments are the arguments that a preset is applied to.
+type PresetArguments struct {
 	Team    string
 	Inboxes []string
 	Members string // comma-separated; "": unchanged
@@ -67,9 +67,9 @@ type PresetNames struct {
 	Set     []string // NAME=VALUE
 }
 
-// A PresetThing is a team, inbox or rule as a preset configures it. A rule with a nil Doc is
+// A PresetResource is a team, inbox or rule as a preset configures it. A rule with a nil Doc is
 // paused, if an earlier preset published it.
-type PresetThing struct {
+type PresetResource struct {
 	Noun, ID string
 	Doc      map[string]any
 }
@@ -130,7 +130,7 @@ func getPreset(a *rest.API, c *rest.Request) (rest.Response, error) {
 	split := func(name string) []string {
 		return slices.DeleteFunc(strings.Split(c.Query[name], ","), func(word string) bool { return word == "" })
 	}
-	subjects, err := stateOf(a).presets.Things(view.Name, PresetNames{
+	subjects, err := stateOf(a).presets.Things(view.Name, PresetArguments{
 		Team: c.Query["team"], Inboxes: split("inboxes"), Members: c.Query["members"], Admin: c.Query["admin"], Set: split("set"),
 	})
 	if err != nil {
@@ -147,7 +147,7 @@ func getPreset(a *rest.API, c *rest.Request) (rest.Response, error) {
 }
 
 // changes returns the requests that bring the resource from state v to its desired state.
-func (t PresetThing) changes(v *store.State) []plannedChange {
+func (t PresetResource) changes(v *store.State) []plannedChange {
 	path := "/v1/" + t.Noun + "s/" + t.ID
 	switch t.Noun {
 	case "rule":

@@ -12,7 +12,7 @@ type nodeState struct {
 	presets          Presets      // nil: no presets
 }
 
-func stateOf(a *rest.API) *nodeState { return rest.StateOf[nodeState](a) }
+func stateOf(a *rest.API) *nodeState { return rest.PackageStateOf[nodeState](a) }
 
 // SetUp must be called once, before a serves requests. presets may be nil.
 func SetUp(a *rest.API, presets Presets) { stateOf(a).presets = presets }

@@ -60,7 +60,7 @@ func newBatchStream(a *rest.API, w http.ResponseWriter, r *http.Request, rt *res
 
 // run processes all lines and returns the reason the batch ended.
 func (s *batchStream) run() error {
-	ctx, cancel := context.WithCancelCause(context.WithValue(s.request.Context(), rest.MarkKey{}, rest.RequestMark(s.request)))
+	ctx, cancel := context.WithCancelCause(context.WithValue(s.request.Context(), rest.RequestMarkKey{}, rest.RequestMark(s.request)))
 	defer cancel(nil)
 	if err := s.writeHeader(); err != nil {
 		return err
@@ -151,7 +151,7 @@ func (s *batchStream) processChunk(ctx context.Context, texts []rawBatchLine) er
 	}
 	t := batchSequence{lines: make([]*batchLine, 0, len(lines)), items: make([]fsm.Item, 0, len(lines)), contention: &s.contention}
 	for i, l := range lines {
-		err := s.runUntilProposal(ctx, &t, l)
+		err := s.runLineUntilProposal(ctx, &t, l)
 		if err == nil && i == len(lines)-1 {
 			err = t.proposeAll(ctx, s.api)
 		}
@@ -176,9 +176,9 @@ func (s *batchStream) processChunk(ctx context.Context, texts []rawBatchLine) er
 // errRejectedLine ends a batch with stop_on_refusal.
 var errRejectedLine = errors.New("a line was rejected")
 
-// runUntilProposal runs a line until it proposes its command. If the caller is rate limited, the
+// runLineUntilProposal runs a line until it proposes its command. If the caller is rate limited, the
 // earlier lines are proposed first.
-func (s *batchStream) runUntilProposal(ctx context.Context, t *batchSequence, l *batchLine) error {
+func (s *batchStream) runLineUntilProposal(ctx context.Context, t *batchSequence, l *batchLine) error {
 	err := t.enterLane(ctx, s)
 	for err == nil {
 		wait := s.api.RateLimiter.BatchLineDelay(ctx, s.principal)

@@ -21,7 +21,7 @@ import (
 type contactFilter struct {
 	store.ContactFilter
 	unownedIn *store.State // if set, only contacts that have no owner, or one who is deleted in this state
-	followed  store.AnyOf[store.ContactHandle]
+	followed  store.ValueSetFilter[store.ContactHandle]
 }
 
 func (w contactFilter) matches(row store.Contact) bool {
@@ -76,7 +76,7 @@ func parseContactFilter(v *store.State, q rest.QueryParams) (w contactFilter, fi
 		if !ok {
 			return w, true, rest.UnknownFilterError(v, "follower", "agent", id)
 		}
-		w.followed, filtered = store.OneOf(slices.Collect(v.Followers.FollowedBy(row.Handle, 0))...), true
+		w.followed, filtered = store.NewValueSetFilter(slices.Collect(v.Followers.FollowedBy(row.Handle, 0))...), true
 	}
 	return w, filtered, nil
 }
@@ -149,7 +149,7 @@ type contactSearch struct {
 
 // ParseContactSearch parses the text of a contact search.
 func ParseContactSearch(v *store.State, text string) contactSearch {
-	how := rest.InboxAddressRules(v, "")
+	how := rest.InboxAddressNormalizer(v, "")
 	s := contactSearch{fold.Text(strings.TrimSpace(text)), append([]string{how.Normalize(text)}, how.NormalizedPrefixes(text)...)}
 	if s.text != s.addresses[0] {
 		s.addresses = append(s.addresses, s.text)

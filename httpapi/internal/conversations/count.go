@@ -61,7 +61,7 @@ func countConversationList(c *rest.Request, v *store.State, list ConversationLis
 	if by == filter.Assignee && v.Settings.Reports.HideAgents {
 		return countView{}, rest.ValidationProblem(strictjson.QueryError("group_by", "unknown_value", "figures per agent are switched off in the report settings; group by inbox or team"))
 	}
-	where, err := ResolveFilters(c, v, list)
+	where, err := ResolveConversationFilters(c, v, list)
 	if err != nil {
 		return countView{}, err
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
-// FuzzScan: what the scan takes for JSON is what encoding/json takes for JSON,
+// FuzzStrictJSONScan: what the scan takes for JSON is what encoding/json takes for JSON,
 // and what it has no fault with is decoded without one.
-func FuzzScan(f *testing.F) {
+func FuzzStrictJSONScan(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, ` {"id":"c1","inbox":"sms","contact":"p","attributes":{"a":"b"},"from":{"address":"+1"}} `,
 		`{"id":null,"from":null,"attributes":null}`, `{"id":"\ud83d\ude00\u0000\/"}`, `{"a":[1,-0.5e+7,true,false,null,"x",{}]}`,

@@ -13,9 +13,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
-// ResolveFilters resolves a list's filters and narrows them to what the caller may see. An agent
+// ResolveConversationFilters resolves a list's filters and narrows them to what the caller may see. An agent
 // sees the inboxes they can access and, if they ask only for those, their own conversations.
-func ResolveFilters(c *rest.Request, v *store.State, list ConversationList) (store.ConversationFilter, error) {
+func ResolveConversationFilters(c *rest.Request, v *store.State, list ConversationList) (store.ConversationFilter, error) {
 	r, err := newFilterResolver(c, v)
 	if err != nil {
 		return store.ConversationFilter{}, err
@@ -77,21 +77,21 @@ func (r *filterResolver) addField(w *store.ConversationFilter, field string, val
 	case filter.Owner:
 		w.Owner, err = r.agents(field, values, true)
 	case filter.Follower:
-		err = r.addFollowed(w, values)
+		err = r.restrictToFollowedContacts(w, values)
 	case filter.Team:
 		w.Team, err = resolveHandles(r, field, "team", values, func(id string) (store.TeamHandle, bool) {
 			row, ok := v.Teams.ByID(store.TeamID(id))
 			return row.Handle, ok || id == filter.None // a team with that id takes precedence
 		})
 	case filter.Inbox:
-		var inboxes store.AnyOf[store.InboxHandle]
+		var inboxes store.ValueSetFilter[store.InboxHandle]
 		inboxes, err = resolveHandles(r, field, "inbox", values, func(id string) (store.InboxHandle, bool) {
 			row, ok := v.Inboxes.ByID(store.InboxID(id))
 			return row.Handle, ok
 		})
 		w.Inbox = w.Inbox.Intersect(inboxes)
 	case filter.Contact:
-		var contacts store.AnyOf[store.ContactHandle]
+		var contacts store.ValueSetFilter[store.ContactHandle]
 		contacts, err = resolveHandles(r, field, "contact", values, func(id string) (store.ContactHandle, bool) {
 			row, ok := v.Contacts.ByID(store.ContactID(id))
 			return row.Handle, ok
@@ -100,7 +100,7 @@ func (r *filterResolver) addField(w *store.ConversationFilter, field string, val
 	case filter.Source:
 		w.Inbox = w.Inbox.Intersect(inboxesOfKind(v, values))
 	case filter.Tag:
-		w.Tags = append(w.Tags, store.OneOf(values...))
+		w.Tags = append(w.Tags, store.NewValueSetFilter(values...))
 	case filter.OpenedAfter, filter.OpenedBefore, filter.ReturnedAfter:
 		err = r.addAgeBound(w, field, values[0])
 	default:
@@ -112,37 +112,37 @@ func (r *filterResolver) addField(w *store.ConversationFilter, field string, val
 // addPlainFilter adds a field with enum or numeric values, which the filter parser has already
 // validated.
 func addPlainFilter(w *store.ConversationFilter, field string, values []string) {
-	yes := func(word string) store.AnyOf[uint8] {
+	yes := func(word string) store.ValueSetFilter[uint8] {
 		var list []uint8
 		for _, value := range values {
 			list = append(list, map[bool]uint8{true: 1}[value == word])
 		}
-		return store.OneOf(list...)
+		return store.NewValueSetFilter(list...)
 	}
 	switch field {
 	case filter.Status:
-		w.Status = store.AnyOf[store.ConversationStatus]{}
+		w.Status = store.ValueSetFilter[store.ConversationStatus]{}
 		for _, value := range values {
 			status, _ := store.ParseConversationStatus(value)
 			w.Status = append(w.Status, status)
 		}
 		slices.Sort(w.Status)
 	case filter.State:
-		w.State = store.AnyOf[store.AssignmentState]{}
+		w.State = store.ValueSetFilter[store.AssignmentState]{}
 		for _, value := range values {
 			state, _ := store.ParseAssignmentState(value)
 			w.State = append(w.State, state)
 		}
 		slices.Sort(w.State)
 	case filter.Priority:
-		w.Priority = store.AnyOf[uint8]{}
+		w.Priority = store.ValueSetFilter[uint8]{}
 		for _, value := range values {
 			w.Priority = append(w.Priority, value[0]-'0')
 		}
 	case filter.SLA:
 		states := map[string]store.DeadlineState{"due": store.DeadlineDue, "breached": store.DeadlineBreached, "missed": store.DeadlineMissed, "met": store.DeadlineMet}
 		for _, value := range values {
-			w.Deadline = store.OneOf(append(w.Deadline, states[value])...)
+			w.Deadline = store.NewValueSetFilter(append(w.Deadline, states[value])...)
 		}
 	case filter.Replied:
 		w.Replied = yes("true")
@@ -156,7 +156,7 @@ func addPlainFilter(w *store.ConversationFilter, field string, values []string) 
 }
 
 // agents resolves agent ids and `me`. It also accepts `none` if nobody is true.
-func (r *filterResolver) agents(field string, values []string, nobody bool) (store.AnyOf[store.AgentHandle], error) {
+func (r *filterResolver) agents(field string, values []string, nobody bool) (store.ValueSetFilter[store.AgentHandle], error) {
 	if slices.Contains(values, filter.Me) && r.me.Handle == 0 {
 		return nil, rest.ValidationProblem(strictjson.QueryError(field, "unexpected", "`me` needs an agent; send the header Rondo-Actor: agent:ID, or set as=ID"))
 	}
@@ -175,8 +175,8 @@ func (r *filterResolver) agents(field string, values []string, nobody bool) (sto
 	})
 }
 
-// addFollowed restricts w to the contacts that the given agents follow.
-func (r *filterResolver) addFollowed(w *store.ConversationFilter, values []string) error {
+// restrictToFollowedContacts restricts w to the contacts that the given agents follow.
+func (r *filterResolver) restrictToFollowedContacts(w *store.ConversationFilter, values []string) error {
 	agents, err := r.agents(filter.Follower, values, false)
 	if err != nil {
 		return err
@@ -185,7 +185,7 @@ func (r *filterResolver) addFollowed(w *store.ConversationFilter, values []strin
 	for _, agent := range agents {
 		contacts = slices.AppendSeq(contacts, r.v.Followers.FollowedBy(agent, 0))
 	}
-	w.Contact = w.Contact.Intersect(store.OneOf(contacts...))
+	w.Contact = w.Contact.Intersect(store.NewValueSetFilter(contacts...))
 	return nil
 }
 
@@ -208,7 +208,7 @@ func (r *filterResolver) addAgeBound(w *store.ConversationFilter, field, value s
 }
 
 // resolveHandles resolves ids to handles.
-func resolveHandles[H cmp.Ordered](r *filterResolver, field, resourceKind string, values []string, find func(id string) (H, bool)) (store.AnyOf[H], error) {
+func resolveHandles[H cmp.Ordered](r *filterResolver, field, resourceKind string, values []string, find func(id string) (H, bool)) (store.ValueSetFilter[H], error) {
 	var list []H
 	for _, id := range values {
 		handle, ok := find(id)
@@ -219,19 +219,19 @@ func resolveHandles[H cmp.Ordered](r *filterResolver, field, resourceKind string
 			return nil, rest.UnknownFilterError(r.v, field, resourceKind, id)
 		}
 	}
-	return store.OneOf(list...), nil
+	return store.NewValueSetFilter(list...), nil
 }
 
 // inboxesOfKind returns the inboxes with the given channel kinds. It includes deleted inboxes,
 // whose conversations remain.
-func inboxesOfKind(v *store.State, kinds []string) store.AnyOf[store.InboxHandle] {
+func inboxesOfKind(v *store.State, kinds []string) store.ValueSetFilter[store.InboxHandle] {
 	var list []store.InboxHandle
 	for inbox := range v.Inboxes.All() {
 		if slices.Contains(kinds, inbox.Channel.Kind) {
 			list = append(list, inbox.Handle)
 		}
 	}
-	return store.OneOf(list...)
+	return store.NewValueSetFilter(list...)
 }
 
 // A builtInView is a built-in view, which has no row in the state.

@@ -72,7 +72,7 @@ func listByIDPrefix(c *rest.Request, v *store.State, q string, list Conversation
 	if q == "" || len(q) > store.MaxLongIDBytes {
 		return rest.Response{}, rest.ValidationProblem(strictjson.QueryError("q", "out_of_range", fmt.Sprintf("must be an id prefix of 1 to %d characters", store.MaxLongIDBytes)))
 	}
-	where, err := ResolveFilters(c, v, list)
+	where, err := ResolveConversationFilters(c, v, list)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -119,7 +119,7 @@ func listConversationPage(c *rest.Request, v *store.State, list ConversationList
 	if err != nil {
 		return rest.Response{}, err
 	}
-	where, err := ResolveFilters(c, v, list)
+	where, err := ResolveConversationFilters(c, v, list)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -139,8 +139,8 @@ func listConversationPage(c *rest.Request, v *store.State, list ConversationList
 		}
 		return rest.OKResponse(v, readConversationPage(v, l, rows, rows.position))
 	}
-	rows, place := newConversationReader(v, where, sort, after)
-	return rest.OKResponse(v, readConversationPage(v, l, rows, place))
+	rows, position := newConversationReader(v, where, sort, after)
+	return rest.OKResponse(v, readConversationPage(v, l, rows, position))
 }
 
 // A conversationReader is a conversation cursor from package fsm.
@@ -193,19 +193,19 @@ func newConversationReader(v *store.State, w store.ConversationFilter, sort stri
 
 // readConversationPage collects one page. It sets a next page token unless it is certain that nothing
 // follows.
-func readConversationPage(v *store.State, l rest.ListQuery, rows conversationReader, place func() []uint64) *render.EncodedList {
+func readConversationPage(v *store.State, l rest.ListQuery, rows conversationReader, position func() []uint64) *render.EncodedList {
 	list, shown := render.NewEncodedList(), new(render.ConversationView)
 	end := func(at []uint64) {
 		token := l.NumericToken(at...).String()
 		list.Next = &token
 	}
-	at := place()
+	at := position()
 	for {
 		row, ok := rows.Next()
 		switch {
 		case !ok && rows.HitStepLimit():
 			if list.Count < l.Limit {
-				at = place()
+				at = position()
 			}
 			end(at)
 			return list
@@ -217,11 +217,11 @@ func readConversationPage(v *store.State, l rest.ListQuery, rows conversationRea
 		}
 		*shown = render.ViewConversation(v, row)
 		list.Add(shown)
-		at = place()
+		at = position()
 	}
 }
 
-func queueRows(v *store.State, teams store.AnyOf[store.TeamHandle], after []uint64) func(func(store.Conversation) bool) {
+func queueRows(v *store.State, teams store.ValueSetFilter[store.TeamHandle], after []uint64) func(func(store.Conversation) bool) {
 	if len(teams) == 0 {
 		return func(func(store.Conversation) bool) {}
 	}

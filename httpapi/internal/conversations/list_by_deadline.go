@@ -42,9 +42,9 @@ func selectByDeadline(v *store.State, w store.ConversationFilter, after []uint64
 		r.at = deadlinePosition{after[0], store.ConversationHandle(after[1])}
 	}
 	others := w
-	others.Deadline = w.Deadline.Intersect(store.OneOf(0, store.DeadlineMissed, store.DeadlineMet))
+	others.Deadline = w.Deadline.Intersect(store.NewValueSetFilter(0, store.DeadlineMissed, store.DeadlineMet))
 	if len(others.Deadline) == 0 {
-		others.Assignee = store.OneOf[store.AgentHandle]() // also matches nothing, but needs no scan
+		others.Assignee = store.NewValueSetFilter[store.AgentHandle]() // also matches nothing, but needs no scan
 	}
 	if r.at.dueMs == noDeadline {
 		r.others = v.SelectConversations(others, r.at.handle, false, maxDeadlineSteps)
@@ -52,8 +52,8 @@ func selectByDeadline(v *store.State, w store.ConversationFilter, after []uint64
 	}
 	r.others = v.SelectConversations(others, 0, false, maxDeadlineSteps)
 
-	w.Deadline = w.Deadline.Intersect(store.OneOf(store.DeadlineDue, store.DeadlineBreached))
-	w.Status = w.Status.Intersect(store.OneOf(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
+	w.Deadline = w.Deadline.Intersect(store.NewValueSetFilter(store.DeadlineDue, store.DeadlineBreached))
+	w.Status = w.Status.Intersect(store.NewValueSetFilter(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
 	rows := v.SelectConversations(w, 0, false, maxDeadlineSteps)
 	for row, ok := rows.Next(); ok; row, ok = rows.Next() {
 		if at := (deadlinePosition{uint64(row.Response.DueMs), row.Handle}); at.compare(r.at) > 0 {

@@ -101,7 +101,7 @@ func listOffers(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	return rest.OKResponse(v, rest.BuildPage(l.Limit, rest.PageSource[store.Offer]{
-		Rows:  v.Offers.OpenMatching(where, from),
+		Rows:  v.Offers.OpenOffersMatching(where, from),
 		Keep:  func(row store.Offer) bool { return canSeeOffer(c, v, row) },
 		Token: func(row store.Offer) rest.PageToken { return l.NumericToken(uint64(row.Handle)) },
 		View:  func(row store.Offer) (any, int) { return render.ViewOffer(v, row), 0 },
@@ -142,7 +142,7 @@ func acceptOffer(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return answerOffer(a, c, command)
+	return acceptOrDeclineOffer(a, c, command)
 }
 
 func declineOffer(a *rest.API, c *rest.Request) (rest.Response, error) {
@@ -150,7 +150,7 @@ func declineOffer(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return answerOffer(a, c, command)
+	return acceptOrDeclineOffer(a, c, command)
 }
 
 // setOfferFromPath sets the offer from the path. The body may repeat the same value.
@@ -160,12 +160,12 @@ func setOfferFromPath(c *rest.Request, field *store.OfferHandle) {
 		c.FieldErrors = append(c.FieldErrors, strictjson.BodyError("/offer", "differs", fmt.Sprintf("is %s in the body but %q in the path; omit it from the body", *field, strictjson.TruncateInput(c.Path["id"]))))
 	}
 	if *field = handle; !named {
-		*field = 1 // placeholder, so that answerOffer reports a bad id instead of a missing one
+		*field = 1 // placeholder, so that acceptOrDeclineOffer reports a bad id instead of a missing one
 	}
 }
 
-// answerOffer proposes an accept or decline. If the offer has ended, the problem includes it.
-func answerOffer(a *rest.API, c *rest.Request, command fsm.Command) (rest.Response, error) {
+// acceptOrDeclineOffer proposes an accept or decline. If the offer has ended, the problem includes it.
+func acceptOrDeclineOffer(a *rest.API, c *rest.Request, command fsm.Command) (rest.Response, error) {
 	handle, named := offerFromPath(c)
 	if !named {
 		return rest.Response{}, rest.NewProblem(http.StatusNotFound, string(store.NotFound), rest.Rejections[store.NotFound].Title,

@@ -58,7 +58,7 @@ func PreviewInbox(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, err
 	}
 	defer leave()
-	command, _ = rest.WithNormalForms(scratch, command).(fsm.OpenConversation)
+	command, _ = rest.WithNormalizedAddresses(scratch, command).(fsm.OpenConversation)
 	by := c.Principal.Caller(scratch)
 	contact := previewContact(scratch, command)
 	hint, named := existingConversationHint(scratch, by, command.Inbox, contact), contact.Handle != 0 && by.SeesContact(scratch, contact.Handle)

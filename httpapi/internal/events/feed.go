@@ -195,9 +195,9 @@ func (f *EventFeed) publishNewEvents(ctx context.Context, v *store.State) bool {
 func (f *EventFeed) FollowedEvents(n *EventBatch) (places []int, groups int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for agent, about := range n.About {
+	for agent, eventIndexes := range n.About {
 		if agent != 0 && f.screens[agent] > 0 && n.events != nil {
-			places = append(places, about...)
+			places = append(places, eventIndexes...)
 		}
 	}
 	slices.Sort(places)

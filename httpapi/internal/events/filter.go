@@ -202,8 +202,8 @@ type ResetView struct {
 
 const resetAdvice = "reload your data (GET /v1/conversations, /v1/agents, ...); this stream continues "
 
-// ResetTooOld returns nil if all events after position are retained.
-func ResetTooOld(v *store.State, position store.RecordID) *streamReset {
+// ResetIfPositionExpired returns nil if all events after position are retained.
+func ResetIfPositionExpired(v *store.State, position store.RecordID) *streamReset {
 	if position.IsZero() || !v.Deleted.HasDeletedAfter(position) {
 		return nil
 	}
@@ -215,8 +215,8 @@ func ResetTooOld(v *store.State, position store.RecordID) *streamReset {
 	return &streamReset{v.Deleted.Last, ResetView{"too_old", formatPosition(position), render.OrNull(oldest.String()), gone}}
 }
 
-// resetUnknown returns the reset for an id that this cluster cannot have issued.
-func resetUnknown(v *store.State, requested store.RecordID) *streamReset {
+// resetForUnknownID returns the reset for an id that this cluster cannot have issued.
+func resetForUnknownID(v *store.State, requested store.RecordID) *streamReset {
 	return &streamReset{v.Records.NewestRecordID(), ResetView{"unknown", formatPosition(requested), render.OrNull(v.Records.OldestRecordID().String()),
 		"this cluster has never reached " + formatPosition(requested) + " (is it another cluster, or was it restored from a snapshot?): " + resetAdvice + "with new events"}}
 }

@@ -14,7 +14,7 @@ type nodeState struct{ server *eventServer }
 // SetUp must be called once, before a serves requests. registry may be nil.
 func SetUp(a *rest.API, o EventOptions, registry *prometheus.Registry) error {
 	server := newEventServer(a, o)
-	rest.StateOf[nodeState](a).server = server
+	rest.PackageStateOf[nodeState](a).server = server
 	return rest.RegisterMetrics(registry, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rondo_event_streams_open",
 		Help: "Open event streams.",
@@ -23,5 +23,5 @@ func SetUp(a *rest.API, o EventOptions, registry *prometheus.Registry) error {
 
 // ServeStream streams events to an admitted caller until the client disconnects.
 func ServeStream(a *rest.API, w http.ResponseWriter, r *http.Request, rt *rest.Route, by rest.Principal) {
-	rest.StateOf[nodeState](a).server.serve(w, r, rt, by)
+	rest.PackageStateOf[nodeState](a).server.serve(w, r, rt, by)
 }

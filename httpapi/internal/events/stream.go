@@ -112,7 +112,7 @@ func newEventServer(a *rest.API, o EventOptions) *eventServer {
 // serve streams events until the client disconnects.
 func (e *eventServer) serve(w http.ResponseWriter, r *http.Request, rt *rest.Route, by rest.Principal) {
 	rest.NotifyJudged(r.Context())
-	if rest.IsSpare(r.Context()) {
+	if rest.IsSpareConnection(r.Context()) {
 		e.api.RejectRequest(w, r, rt, by, rest.TooManyConnectionsProblem())
 		return
 	}
@@ -173,7 +173,7 @@ func (e *eventServer) begin(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 		return nil, err
 	}
 	filter, err := ParseEventFilter(v, by, q)
-	if given && after.Index > v.Index || dependsOnState(err) {
+	if given && after.Index > v.Index || maySucceedWithNewerState(err) {
 		// The client may have come from a node that is further ahead. A linearizable read
 		// includes everything that any node has shown or acknowledged.
 		if v, err = e.api.Cluster.Read(ctx, false, 0); err != nil {
@@ -189,15 +189,15 @@ func (e *eventServer) begin(w http.ResponseWriter, r *http.Request, rt *rest.Rou
 	case !given:
 		s.position = v.Records.NewestRecordID()
 	case after.Index > v.Index:
-		s.lost = resetUnknown(v, after)
+		s.lost = resetForUnknownID(v, after)
 		s.position = v.Records.NewestRecordID()
 	}
 	s.writer = newEventWriter(w, r, v.Index, e.options.Timeout)
 	return s, nil
 }
 
-// dependsOnState reports whether err might not occur with a newer state.
-func dependsOnState(err error) bool {
+// maySucceedWithNewerState reports whether err might not occur with a newer state.
+func maySucceedWithNewerState(err error) bool {
 	p := new(rest.Problem)
 	return errors.As(err, &p) && p.Index != 0
 }
@@ -343,7 +343,7 @@ func (s *eventStream) bufferEvents(n *EventBatch, to streamViewer) (done bool) {
 		s.position = n.last
 		return true
 	}
-	if lost := ResetTooOld(n.view, s.position); lost != nil {
+	if lost := ResetIfPositionExpired(n.view, s.position); lost != nil {
 		s.writer.writeReset(lost)
 		s.position, s.sentUpTo = lost.position, lost.position
 	}

@@ -119,8 +119,8 @@ func encryptCalendarURL(a *rest.API, c fsm.PutCalendar) (fsm.PutCalendar, error)
 // other.
 func calendarSecretContext(agent store.AgentID) string { return "agent/" + string(agent) + "/calendar" }
 
-// CalendarAddress decrypts the URL of an agent's calendar.
-func CalendarAddress(keys *keyring.Keyring, agent store.Agent) (string, error) {
+// DecryptCalendarURL decrypts the URL of an agent's calendar.
+func DecryptCalendarURL(keys *keyring.Keyring, agent store.Agent) (string, error) {
 	text, err := keys.Open(calendarSecretContext(agent.ID), agent.Calendar.Address)
 	if err != nil {
 		return "", fmt.Errorf("decrypt calendar URL of agent %s: %w", agent.ID, err)

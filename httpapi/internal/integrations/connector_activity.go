@@ -74,7 +74,7 @@ func (h *connectorActivity) flushAfter(a *rest.API, wait time.Duration) {
 func proposeConnectorNotes(a *rest.API, list []fsm.ConnectorNote) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(a.Stopping), a.Timeout)
 	defer cancel()
-	if _, _, err := a.Cluster.Propose(ctx, rest.NewNodeItem(fsm.NoteConnectors{Notes: list}, rest.NodePrincipal)); err != nil {
+	if _, _, err := a.Cluster.Propose(ctx, rest.NewNodeOriginatedItem(fsm.NoteConnectors{Notes: list}, rest.NodePrincipal)); err != nil {
 		a.Log.Debug("failed to record connector activity", "error", err)
 	}
 }

@@ -90,14 +90,14 @@ func testConnector(a *rest.API, c *rest.Request) (rest.Response, error) {
 	address, _ := publicWebhookURL(a, connector.ID, connector.Setting(ingest.AddressSetting), c.HTTPRequest)
 	t := ConnectorTest{API: a, Request: c, Connector: connector, View: &view}
 	switch {
-	case store.NotifierChannel(connector.Kind) != 0:
+	case store.ChannelOfNotifierKind(connector.Kind) != 0:
 		err = CheckNotifier(t, v, requested.Agent)
 	case requested.Agent != "":
 		err = rest.ValidationProblem(strictjson.BodyError("/agent", "unexpected", "only slack and smtp connectors send a test message to an agent; omit it"))
 	default:
 		err = t.run(address, requested.Sample)
-		checkSending(t)
-		checkMapping(t, v)
+		checkCanSend(t)
+		checkMappedInboxesExist(t, v)
 	}
 	if err != nil {
 		return rest.Response{}, err
@@ -154,8 +154,8 @@ func (t ConnectorTest) run(address, sample string) error {
 	return t.applyEvents(received.Events)
 }
 
-// checkMapping reports mapped inboxes that have been deleted.
-func checkMapping(t ConnectorTest, v *store.State) {
+// checkMappedInboxesExist reports mapped inboxes that have been deleted.
+func checkMappedInboxesExist(t ConnectorTest, v *store.State) {
 	mapping, _ := connectors.ParseInboxMap(t.Connector.Kind, t.Connector.Setting(connectors.InboxMapSetting))
 	own, _ := v.Inboxes.Get(t.Connector.Inbox)
 	for _, id := range mapping.Inboxes(own.ID) {
@@ -240,7 +240,7 @@ func (t ConnectorTest) applyEvents(events []connectors.Event) error {
 
 func (t ConnectorTest) explainNothingOpened(v *store.State, events []connectors.Event) string {
 	switch {
-	case len(events) > 0 && events[0].Kind != connectors.Unknown && ingest.IsExcluded(v, t.Connector, events[0]):
+	case len(events) > 0 && events[0].Kind != connectors.Unknown && ingest.IsExcludedByMapping(v, t.Connector, events[0]):
 		return "The delivery would be ignored, because the connector's setting only_inboxes does not include its source."
 	case t.Connector.Links:
 		return "No conversation would be opened. This connector only links help desk conversations to those opened by another connector."

@@ -19,7 +19,7 @@ type pollingView struct {
 	Folders  []string         `json:"folders"`   // The folders that are read, with the sent folder last if there is one.
 }
 
-func viewPolling(v *store.State, c store.Connector) *pollingView {
+func viewMailboxPolling(v *store.State, c store.Connector) *pollingView {
 	if !mailbox.IsPolled(c.Kind) || c.Removed {
 		return nil
 	}
@@ -32,7 +32,7 @@ func viewPolling(v *store.State, c store.Connector) *pollingView {
 func testMailbox(t ConnectorTest, channel connectors.Mailbox, sample string) error {
 	now := time.Now()
 	guide, _ := setupguide.ForKind(t.Connector.Kind)
-	settings, secrets := mailbox.RequiredValues(t.Connector.Kind, t.Connector.Setting)
+	settings, secrets := mailbox.RequiredSettingsAndSecrets(t.Connector.Kind, t.Connector.Setting)
 	for _, name := range settings {
 		if value, _ := guide.Value(name, false); t.Connector.Setting(name) == "" {
 			t.addProblem(string(connectors.NotConfigured), name, "%s is not set: enter %s", name, value.Where)

@@ -33,11 +33,11 @@ func NewEgressClient(hosts func() egress.Allowlist) egressClient {
 	return egressClient{hosts: hosts, client: egress.NewClient(hosts, nil)}
 }
 
-// SendingNetwork returns the network for the leader's messages and for test messages. Both must
+// NewOutboundTransport returns the network for the leader's messages and for test messages. Both must
 // store a rotated refresh token, because the provider may revoke the one that they used.
-func SendingNetwork(keys *keyring.Keyring, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Allowlist) outbound.Transport {
-	return outbound.Transport{Client: client, Hosts: hosts, Vault: ConnectorVault(keys, cluster), DecryptSecret: func(c store.Connector, name string) (string, error) {
-		return ConnectorSecret(keys, c, name, cluster.Latest().NowMs)
+func NewOutboundTransport(keys *keyring.Keyring, cluster leaderloop.Proposer, client *http.Client, hosts func() egress.Allowlist) outbound.Transport {
+	return outbound.Transport{Client: client, Hosts: hosts, Vault: NewRefreshTokenVault(keys, cluster), DecryptSecret: func(c store.Connector, name string) (string, error) {
+		return DecryptConnectorSecret(keys, c, name, cluster.Latest().NowMs)
 	}}
 }
 
@@ -56,15 +56,15 @@ type sendFailureView struct {
 
 func viewSendFailure(v *store.State, c store.Connector) *sendFailureView {
 	status := v.PollCursors.ByStream(c.Handle, outbound.StatusStream)
-	if status.Reason == "" || !c.SendsReplies() && store.NotifierChannel(c.Kind) == 0 {
+	if status.Reason == "" || !c.SendsReplies() && store.ChannelOfNotifierKind(c.Kind) == 0 {
 		return nil
 	}
 	return &sendFailureView{status.Reason, status.Detail, render.FormatTimestamp(status.FailedMs)}
 }
 
-// checkSending adds what keeps a channel from relaying deliveries or sending assignment
+// checkCanSend adds what keeps a channel from relaying deliveries or sending assignment
 // messages to the result of a test.
-func checkSending(t ConnectorTest) {
+func checkCanSend(t ConnectorTest) {
 	if why := whyRelayFails(t.API, t.Connector); why != "" {
 		t.addProblem(CodeRelayFailed, "relay_url", "%s", why)
 	}
@@ -101,7 +101,7 @@ func CheckNotifier(t ConnectorTest, v *store.State, to store.AgentID) error {
 		t.View.Explanation = "The settings are complete. Name an agent to send a test message."
 		return nil
 	}
-	network := SendingNetwork(t.Keys, leaderProposer{t.Cluster}, StateOf(t.API).Egress.client, StateOf(t.API).Egress.hosts)
+	network := NewOutboundTransport(t.Keys, leaderProposer{t.Cluster}, StateOf(t.API).Egress.client, StateOf(t.API).Egress.hosts)
 	network.TLS = StateOf(t.API).Egress.SmtpTLS
 	if f := network.SendTest(t.Request.Ctx, t.Connector, agent); f != nil {
 		t.addProblem("not_sent", "", "%s", f.Error())

@@ -20,7 +20,7 @@ import (
 const sourcesTimeout = 4 * time.Second
 
 // connectorSourcesRoute needs the write permission because it spends the provider's rate limit.
-var connectorSourcesRoute = rest.Route{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/sources", Permission: "connectors.write", Action: rest.ReadAction[sourcesView](getSources), RouteDoc: rest.RouteDoc{
+var connectorSourcesRoute = rest.Route{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/sources", Permission: "connectors.write", Action: rest.ReadAction[sourcesView](getConnectorSources), RouteDoc: rest.RouteDoc{
 	ID: "listConnectorSources", Summary: "List a provider's inboxes",
 	Description: "Asks the provider for the inboxes, groups, brands, teams or numbers of the account. Choose from them in the " +
 		"connector's `only_inboxes` setting. If the provider cannot be asked, `reason` and `detail` say why.",
@@ -42,7 +42,7 @@ type sourceView struct {
 	Inbox  *string `json:"inbox"`  // The id of the inbox that its own entry, or an entry for everything, maps it to; null if there is neither.
 }
 
-func getSources(a *rest.API, c *rest.Request) (rest.Response, error) {
+func getConnectorSources(a *rest.API, c *rest.Request) (rest.Response, error) {
 	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
 		return rest.Response{}, err
@@ -70,7 +70,7 @@ func fetchSources(ctx context.Context, a *rest.API, v *store.State, connector st
 	}
 	secrets := map[string]string{}
 	for _, s := range connector.Secrets {
-		if secrets[s.Name], err = ConnectorSecret(a.Keys, connector, s.Name, time.Now().UnixMilli()); err != nil {
+		if secrets[s.Name], err = DecryptConnectorSecret(a.Keys, connector, s.Name, time.Now().UnixMilli()); err != nil {
 			return nil, codeNoKey, errors.New("this node cannot decrypt the connector's secrets; ask another node, or run rondo connector key")
 		}
 	}

@@ -119,7 +119,7 @@ func viewConnector(v *store.State, row store.Connector) connectorView {
 		Address: connectorWebhookPath(row.ID), AddressFrom: AddressFromNode,
 		Revision: row.Revision,
 	}
-	view.Polling = viewPolling(v, row)
+	view.Polling = viewMailboxPolling(v, row)
 	for _, s := range row.Settings {
 		view.Settings[s.Name] = s.Value
 	}
@@ -161,7 +161,7 @@ func encryptConnectorSecrets(a *rest.API, c *fsm.PutConnector) error {
 	ctx, cancel := context.WithTimeout(a.Stopping, a.Timeout)
 	defer cancel()
 	for _, name := range slices.Sorted(maps.Keys(c.Secrets)) {
-		named := fsm.NamedSealed{Name: name}
+		named := fsm.NamedEncryptedSecret{Name: name}
 		if text := c.Secrets[name]; text != "" {
 			var err error
 			if named.Sealed, err = a.EncryptSecret(ctx, connectorSecretContext(c.ID, name), text); err != nil {

@@ -156,11 +156,11 @@ func admitDelivery(a *rest.API, w http.ResponseWriter, r *http.Request) (c store
 			return c, nil, &deliveryRejection{http.StatusNotFound, "not_found", "connector not found; use the URL printed by rondo connector show"}
 		}
 	}
-	if store.NotifierChannel(c.Kind) != 0 {
+	if store.ChannelOfNotifierKind(c.Kind) != 0 {
 		return store.Connector{}, nil, &deliveryRejection{http.StatusNotFound, "not_found", "this connector only sends notifications, and has no webhook URL"}
 	}
 	if r.ContentLength < 0 || r.ContentLength > rest.SmallBodyBytes {
-		leave, err := a.Lanes.EnterLarge()
+		leave, err := a.Lanes.TryAcquireLargeBodySlot()
 		if err != nil {
 			return c, nil, retryableRejection(err)
 		}
@@ -212,7 +212,7 @@ func processDelivery(a *rest.API, r *http.Request, c store.Connector, body []byt
 	if err != nil {
 		return nil, &deliveryRejection{http.StatusServiceUnavailable, rest.CodeNoSecretKey, "cannot decrypt the secrets: " + err.Error()}
 	}
-	address, others := DeliveryAddress(a, c, r)
+	address, others := WebhookURL(a, c, r)
 	d := connectors.Delivery{Method: r.Method, Address: address, OtherAddresses: others, Query: r.URL.RawQuery, Header: r.Header, Body: body, At: time.Now()}
 	relayed, rejection := relayDelivery(r.Context(), a, c, channel, d, secrets)
 	if rejection != nil {
@@ -261,7 +261,7 @@ func commitEvents(a *rest.API, r *http.Request, c store.Connector, events []conn
 }
 
 func newIngester(a *rest.API) ingest.Ingester {
-	return ingest.Ingester{Cluster: a.Cluster, Normalize: rest.WithNormalForms}
+	return ingest.Ingester{Cluster: a.Cluster, Normalize: rest.WithNormalizedAddresses}
 }
 
 // decryptSecrets decrypts the currently valid secret values.

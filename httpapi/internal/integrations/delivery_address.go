@@ -8,10 +8,10 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/rest"
 )
 
-// DeliveryAddress returns the connector's webhook URL. If none is configured, others lists the
+// WebhookURL returns the connector's webhook URL. If none is configured, others lists the
 // URLs the provider may have called, based on proxy headers. Some providers sign the URL. The
 // headers need not be trusted, because the signature is still verified.
-func DeliveryAddress(a *rest.API, c store.Connector, r *http.Request) (address string, others []string) {
+func WebhookURL(a *rest.API, c store.Connector, r *http.Request) (address string, others []string) {
 	address, from := publicWebhookURL(a, c.ID, c.Setting(ingest.AddressSetting), r)
 	if from == AddressFromSetting {
 		return address, nil

@@ -20,10 +20,10 @@ type deliveryMetrics struct {
 	deliveries *prometheus.CounterVec
 	arrived    *prometheus.CounterVec
 	unread     *prometheus.CounterVec
-	types      *unknownTypes
+	types      *unknownEventTypeLabels
 }
 
-type unknownTypes struct {
+type unknownEventTypeLabels struct {
 	mu    sync.Mutex
 	known map[[2]string]bool // kind of connector and type
 }
@@ -42,7 +42,7 @@ func newDeliveryMetrics() *deliveryMetrics {
 			Name: "rondo_connector_unknown_events_total",
 			Help: "Provider events that this version does not recognise, by connector kind and the provider's event type (other after 50 distinct types).",
 		}, []string{"kind", "type"}),
-		types: &unknownTypes{known: map[[2]string]bool{}},
+		types: &unknownEventTypeLabels{known: map[[2]string]bool{}},
 	}
 }
 
@@ -66,7 +66,7 @@ func (m *deliveryMetrics) countProviderEvent(c store.Connector, e connectors.Eve
 
 // labelFor returns the label value for a type: the type itself, or otherTypes once the limit is
 // reached.
-func (t *unknownTypes) labelFor(kind, word string) string {
+func (t *unknownEventTypeLabels) labelFor(kind, word string) string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	key := [2]string{kind, word}

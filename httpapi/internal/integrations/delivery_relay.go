@@ -58,7 +58,7 @@ func (p *providerResponse) send(w http.ResponseWriter) int {
 // relayDelivery passes a delivery on. The response is nil if the connector does not relay, if
 // the delivery is not authentic, or if the other system did not respond.
 func relayDelivery(ctx context.Context, a *rest.API, c store.Connector, channel connectors.Channel, d connectors.Delivery, secrets connectors.Secrets) (*providerResponse, *deliveryRejection) {
-	target, err := ConnectorSecret(a.Keys, c, connectors.RelaySecret, d.At.UnixMilli())
+	target, err := DecryptConnectorSecret(a.Keys, c, connectors.RelaySecret, d.At.UnixMilli())
 	switch {
 	case err != nil:
 		return nil, &deliveryRejection{http.StatusServiceUnavailable, rest.CodeNoSecretKey, "cannot decrypt the secrets: " + err.Error()}
@@ -75,7 +75,7 @@ func relayDelivery(ctx context.Context, a *rest.API, c store.Connector, channel 
 	default:
 		return nil, retryableRejection(rest.TooBusyProblem(rest.MaxRelays, "relayed deliveries"))
 	}
-	d = connectors.PrepareRelay(channel, d, secrets, target)
+	d = connectors.PrepareRelayedDelivery(channel, d, secrets, target)
 	d.Header.Add("Via", via)
 	response, why := postRelayed(ctx, StateOf(a).Egress.client, d)
 	switch {
@@ -118,7 +118,7 @@ func postRelayed(ctx context.Context, client *http.Client, d connectors.Delivery
 
 // whyRelayFails returns what keeps a connector's relay from working on this node, or "".
 func whyRelayFails(a *rest.API, c store.Connector) string {
-	target, err := ConnectorSecret(a.Keys, c, connectors.RelaySecret, time.Now().UnixMilli())
+	target, err := DecryptConnectorSecret(a.Keys, c, connectors.RelaySecret, time.Now().UnixMilli())
 	if err != nil || target == "" {
 		return ""
 	}

@@ -61,13 +61,13 @@ type assigneePair struct {
 }
 
 func (s assigneePair) isSame() bool {
-	return s.here.Email != "" && store.SameEmail(s.here.Email, s.there.Email) || s.here.Handle == 0 && s.there.ID == ""
+	return s.here.Email != "" && store.IsSameEmail(s.here.Email, s.there.Email) || s.here.Handle == 0 && s.there.ID == ""
 }
 
 // account returns the assignee's email address or id in the help desk.
 func (s assigneePair) account() string { return cmp.Or(s.there.Email, s.there.ID) }
 
-func getComparison(a *rest.API, c *rest.Request) (rest.Response, error) {
+func getAssigneeComparison(a *rest.API, c *rest.Request) (rest.Response, error) {
 	v, connector, err := connectorFromPath(a, c)
 	if err != nil {
 		return rest.Response{}, err
@@ -92,7 +92,7 @@ func getComparison(a *rest.API, c *rest.Request) (rest.Response, error) {
 			view.Items = append(view.Items, viewDifference(v, m, s))
 		}
 	}
-	view.Turns = sortedTurns(turns)
+	view.Turns = sortedComparedTurns(turns)
 	return rest.OKResponse(v, view)
 }
 
@@ -140,7 +140,7 @@ func (s assigneePair) count(turns map[string]*comparedTurnsView) {
 	}
 }
 
-func sortedTurns(turns map[string]*comparedTurnsView) []comparedTurnsView {
+func sortedComparedTurns(turns map[string]*comparedTurnsView) []comparedTurnsView {
 	list := make([]comparedTurnsView, 0, len(turns))
 	for _, row := range turns {
 		list = append(list, *row)

@@ -109,7 +109,7 @@ func viewImport(v *store.State, connector store.Connector) importView {
 	return view
 }
 
-// ReadAddresses adds the normal forms of its addresses to command.
-func ReadAddresses(v *store.State, command fsm.Command) fsm.Command {
-	return rest.WithNormalForms(v, command)
+// WithNormalizedAddresses adds the normal forms of its addresses to command.
+func WithNormalizedAddresses(v *store.State, command fsm.Command) fsm.Command {
+	return rest.WithNormalizedAddresses(v, command)
 }

@@ -26,7 +26,7 @@ var helpDeskRoutes = []rest.Route{
 		Description: "Matches the help desk's accounts to agents by email address, and reports whether its API is reachable. The list can be up to five minutes old.",
 		ExamplePath: "/v1/connectors/whatsapp/agents",
 	}},
-	{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/comparison", Permission: "connectors.read", Action: rest.ReadAction[comparisonView](getComparison), RouteDoc: rest.RouteDoc{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/connectors/{id}/comparison", Permission: "connectors.read", Action: rest.ReadAction[comparisonView](getAssigneeComparison), RouteDoc: rest.RouteDoc{
 		ID: "compareHelpDesk", Summary: "Compare assignments with a help desk",
 		Description: "Covers the newest 10,000 conversations that exist in both systems. If the connector's `assignments` setting " +
 			"is `compare`, neither system is changed and the first assignees are compared, which shows how Rondo would " +
@@ -83,7 +83,7 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	desk, _ := v.HelpDesks.Get(connector.Handle)
 	view := helpDeskView{
-		Connector: connector.ID, Calls: "off", Reason: render.OrNull(desk.Reason), Detail: render.OrNull(desk.Detail), FailedAt: render.FormatTimestamp(desk.FailedMs), ListedAt: render.FormatTimestamp(desk.AgentsFetchedMs), CaughtAt: render.FormatTimestamp(desksync.CaughtUpMs(v, connector.Handle)),
+		Connector: connector.ID, Calls: "off", Reason: render.OrNull(desk.Reason), Detail: render.OrNull(desk.Detail), FailedAt: render.FormatTimestamp(desk.FailedMs), ListedAt: render.FormatTimestamp(desk.AgentsFetchedMs), CaughtAt: render.FormatTimestamp(desksync.MissedMessagesFetchedUntilMs(v, connector.Handle)),
 		Matched: []matchedAgentView{}, OnlyThere: []deskAgentView{}, OnlyHere: []store.AgentID{},
 	}
 	if does := connector.AssignmentSyncMode(); does != "" {
@@ -112,9 +112,9 @@ func getHelpDesk(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return rest.OKResponse(v, view)
 }
 
-// ConnectorSecret decrypts the value of a connector's secret that is valid at nowMs. It returns
+// DecryptConnectorSecret decrypts the value of a connector's secret that is valid at nowMs. It returns
 // "" if there is none.
-func ConnectorSecret(keys *keyring.Keyring, connector store.Connector, name string, nowMs int64) (string, error) {
+func DecryptConnectorSecret(keys *keyring.Keyring, connector store.Connector, name string, nowMs int64) (string, error) {
 	list := connector.SecretsAt(name, nowMs)
 	if len(list) == 0 {
 		return "", nil
@@ -126,8 +126,8 @@ func ConnectorSecret(keys *keyring.Keyring, connector store.Connector, name stri
 	return text, nil
 }
 
-// ConnectorVault returns the store for connectors' rotated refresh tokens.
-func ConnectorVault(keys *keyring.Keyring, cluster leaderloop.Proposer) *oauth.RefreshTokenVault {
+// NewRefreshTokenVault returns the store for connectors' rotated refresh tokens.
+func NewRefreshTokenVault(keys *keyring.Keyring, cluster leaderloop.Proposer) *oauth.RefreshTokenVault {
 	return &oauth.RefreshTokenVault{Cluster: cluster, Seal: func(id store.ConnectorID, name, text string) (store.EncryptedSecret, error) {
 		return keys.Seal(connectorSecretContext(id, name), text)
 	}}
@@ -136,13 +136,13 @@ func ConnectorVault(keys *keyring.Keyring, cluster leaderloop.Proposer) *oauth.R
 // Missed returns a function that applies a missed delivery, fetched from the provider's API, in
 // the same way as one that arrived.
 func Missed(cluster ingest.Cluster) func(context.Context, store.Connector, []byte) error {
-	taker := ingest.Ingester{Cluster: cluster, Normalize: rest.WithNormalForms}
+	taker := ingest.Ingester{Cluster: cluster, Normalize: rest.WithNormalizedAddresses}
 	return func(ctx context.Context, c store.Connector, body []byte) error {
 		channel, err := ingest.ChannelOf(c)
 		if err != nil {
 			return fmt.Errorf("parse missed delivery of connector %s: %w", c.ID, err)
 		}
-		events, err := connectors.ParseFetched(channel, body, time.Now())
+		events, err := connectors.ParseFetchedDelivery(channel, body, time.Now())
 		if err != nil {
 			return fmt.Errorf("parse missed delivery of connector %s: %w", c.ID, err)
 		}

@@ -15,7 +15,7 @@ type nodeState struct {
 }
 
 // StateOf returns what this package keeps for the node of a.
-func StateOf(a *rest.API) *nodeState { return rest.StateOf[nodeState](a) }
+func StateOf(a *rest.API) *nodeState { return rest.PackageStateOf[nodeState](a) }
 
 // SetUp must be called once, before a serves requests. hosts returns the hosts that
 // handlers may call. hosts and registry may be nil.

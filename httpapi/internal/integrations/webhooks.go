@@ -26,7 +26,7 @@ var webhookResource = rest.Resource[store.WebhookID, store.WebhookHandle, store.
 	},
 	Key:          func(row store.Webhook) (store.WebhookID, store.WebhookHandle) { return row.ID, row.Handle },
 	View:         viewWebhook,
-	CommandInput: rest.NewCommandInput(suggestTypes),
+	CommandInput: rest.NewCommandInput(reportUnknownEventTypes),
 	Computed:     []string{"secret", "secrets", "off_because", "deliveries", "warnings"},
 	Prepare:      prepareWebhookUpdate,
 }
@@ -148,7 +148,7 @@ func viewWebhook(v *store.State, row store.Webhook) webhookView {
 	if row.Removed {
 		return view
 	}
-	if missesAssignments(row.EventFilter) {
+	if filterMissesAssignments(row.EventFilter) {
 		view.Warnings = append(view.Warnings, render.WarningView{Code: "misses_assignments", Detail: missesAssignmentsText})
 	}
 	waits := v.WebhookBacklogOf(row, maxCountedDeliveries)
@@ -160,14 +160,14 @@ func viewWebhook(v *store.State, row store.Webhook) webhookView {
 const missesAssignmentsText = "conversation.assigned misses immediate assignments, which arrive as conversation.opened and other types; " +
 	"subscribe to assignment.changed to receive every assignment (/manual/events#detect-assignments)"
 
-// missesAssignments reports whether a filter was probably meant to select every assignment, and
+// filterMissesAssignments reports whether a filter was probably meant to select every assignment, and
 // does not.
-func missesAssignments(w store.EventFilter) bool {
+func filterMissesAssignments(w store.EventFilter) bool {
 	return !w.Assignments && slices.Contains(w.Types, store.ConversationAssigned) && !slices.Contains(w.Types, store.ConversationOpened)
 }
 
-// suggestTypes reports unknown event types ahead of the command's own check, which lists every type.
-func suggestTypes(c *rest.Request, put *fsm.PutWebhook) {
+// reportUnknownEventTypes reports unknown event types ahead of the command's own check, which lists every type.
+func reportUnknownEventTypes(c *rest.Request, put *fsm.PutWebhook) {
 	if len(put.Types) > int(store.EventCount) {
 		return // the command's check reports the length
 	}
@@ -324,8 +324,8 @@ func RenderEvent(view *store.State, rec store.Record) []byte {
 	return render.MarshalView(render.ViewEvent(view, rec))
 }
 
-// RenderSample encodes a webhook.test event.
-func RenderSample(view *store.State, row store.Webhook, id string, nowMs int64) []byte {
+// RenderWebhookTestEvent encodes a webhook.test event.
+func RenderWebhookTestEvent(view *store.State, row store.Webhook, id string, nowMs int64) []byte {
 	subjects := render.EventResources{Webhook: render.OrNull(row.ID)}
 	return render.MarshalView(render.EventView{
 		SpecVersion: "1.0", ID: id, Source: render.EventSource(view), Type: "webhook.test", Time: render.FormatTimestamp(nowMs), Subject: subjects.Subject(),

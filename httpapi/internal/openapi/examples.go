@@ -50,13 +50,13 @@ func exampleRoutes(routes []rest.Route) []*rest.Route {
 			list = append(list, &routes[i])
 		}
 	}
-	place := func(rt *rest.Route) int {
+	orderOf := func(rt *rest.Route) int {
 		if at := slices.Index(exampleOrder, rt.Method+" "+rt.Path); at >= 0 {
 			return at
 		}
 		return len(exampleOrder)
 	}
-	slices.SortStableFunc(list, func(a, b *rest.Route) int { return place(a) - place(b) })
+	slices.SortStableFunc(list, func(a, b *rest.Route) int { return orderOf(a) - orderOf(b) })
 	return list
 }
 

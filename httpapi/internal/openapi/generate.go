@@ -227,8 +227,8 @@ func (g *generator) requestBody(rt *rest.Route) *yaml.Node {
 func onlyPathFields(schema *yaml.Node) bool {
 	properties := lookupKey(schema, "properties")
 	return !slices.ContainsFunc(mapKeys(properties), func(name string) bool {
-		about := lookupKey(properties, name, "description")
-		return about == nil || about.Value != setByPathText
+		description := lookupKey(properties, name, "description")
+		return description == nil || description.Value != setByPathText
 	})
 }
 
@@ -303,7 +303,7 @@ func errorCodesByStatus(rt *rest.Route, list []store.RejectionReason) map[int][]
 	for _, r := range list {
 		status := rest.Rejections[r].Status
 		var p *rest.Problem
-		if rt.Kind == rest.KindAdmin && errors.As(operator.MembershipProblem(&operator.MemberRefusal{Code: string(r)}), &p) {
+		if rt.Kind == rest.KindAdmin && errors.As(operator.MembershipProblem(&operator.OperatorRejection{Code: string(r)}), &p) {
 			status = p.Body.Status
 		}
 		by[status] = append(by[status], string(r))

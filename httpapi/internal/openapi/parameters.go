@@ -61,7 +61,7 @@ func (g *generator) parameters(rt *rest.Route) []*yaml.Node {
 
 // supportsPreconditions reports whether a route supports If-Match and If-None-Match.
 func supportsPreconditions(rt *rest.Route) bool {
-	return rt.Kind == rest.KindWrite && rt.BodyType != nil && rt.BodyType.Implements(rest.TypeOf[fsm.Targeted]())
+	return rt.Kind == rest.KindWrite && rt.BodyType != nil && rt.BodyType.Implements(rest.TypeOf[fsm.TargetedCommand]())
 }
 
 const lastEventHeader = "Last-Event-ID"

@@ -37,8 +37,8 @@ func (g *generator) patchSchema(name string) *yaml.Node {
 		}
 		setKey(properties, field, p)
 	}
-	about := "A JSON merge patch. It has the fields of " + name + ", all optional."
-	return g.component(strings.TrimPrefix(name, "Put")+"Patch", yamlMap("type", "object", "description", about, "additionalProperties", false, "properties", properties))
+	description := "A JSON merge patch. It has the fields of " + name + ", all optional."
+	return g.component(strings.TrimPrefix(name, "Put")+"Patch", yamlMap("type", "object", "description", description, "additionalProperties", false, "properties", properties))
 }
 
 // referencedComponent returns the name of the component that n refers to, or "" if n is not a

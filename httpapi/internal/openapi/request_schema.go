@@ -327,7 +327,7 @@ func (p *prober) object(g *generator, pointer string, s *strictjson.Shape, typ s
 		return componentRef("schemas", g.inputName(typ))
 	}
 	p.begun[typ] = true
-	about, fields := g.comments.of(typ)
+	description, fields := g.comments.of(typ)
 	properties := yamlMap()
 	var required []string
 	order := s.FieldNames()
@@ -351,7 +351,7 @@ func (p *prober) object(g *generator, pointer string, s *strictjson.Shape, typ s
 	for _, name := range droppedFields[typ] {
 		setKey(properties, name, yamlMap("description", "Accepted with a warning, but not stored. Omit this field."))
 	}
-	schema := yamlMap("type", "object", "description", about, "additionalProperties", false, "required", required, "properties", properties)
+	schema := yamlMap("type", "object", "description", description, "additionalProperties", false, "required", required, "properties", properties)
 	return g.component(g.inputName(typ), schema)
 }
 

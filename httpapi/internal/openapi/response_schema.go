@@ -203,12 +203,12 @@ func (g *generator) fields(t reflect.Type, properties *yaml.Node, required []str
 		if name == "" || name == "-" {
 			continue
 		}
-		place := t.String() + "." + name
+		fieldPath := t.String() + "." + name
 		schema := g.responseSchema(f.Type)
-		if neverNull[place] {
+		if neverNull[fieldPath] {
 			schema = notNull(schema)
 		}
-		if words := fieldEnums[place]; words != nil {
+		if words := fieldEnums[fieldPath]; words != nil {
 			inner := schema
 			if element := lookupKey(schema, "items"); element != nil {
 				inner = element

@@ -163,7 +163,7 @@ func (g *generator) errorCodes(rt *rest.Route) map[int][]string {
 
 // supportsCSV reports whether a route can also respond with CSV.
 func supportsCSV(rt *rest.Route) bool {
-	return rt.ResponseType != nil && rt.ResponseType.Implements(rest.TypeOf[reports.Tabular]())
+	return rt.ResponseType != nil && rt.ResponseType.Implements(rest.TypeOf[reports.CSVRenderable]())
 }
 
 const codeKeyExpired = "key_expired"
@@ -180,42 +180,42 @@ func sortStatuses(all *yaml.Node) {
 
 // successText describes one of a route's success statuses.
 func successText(rt *rest.Route, status int) string {
-	about := map[int]string{200: "Success.", 201: "Created.", 202: "Started. The work continues in the background.", 303: "Redirects to the URL in `Location`.", 503: "The check failed."}[status]
+	description := map[int]string{200: "Success.", 201: "Created.", 202: "Started. The work continues in the background.", 303: "Redirects to the URL in `Location`.", 503: "The check failed."}[status]
 	if status == http.StatusOK && slices.Contains(rt.Statuses, http.StatusCreated) {
-		about = "The resource already existed, or this is the stored response to an earlier request with the same idempotency key."
+		description = "The resource already existed, or this is the stored response to an earlier request with the same idempotency key."
 		if rt.Method == http.MethodPut {
-			about = "The existing resource was replaced."
+			description = "The existing resource was replaced."
 		}
 		if rt.Kind == rest.KindMessage {
-			about = "Added to an existing conversation."
+			description = "Added to an existing conversation."
 		}
 	}
-	return about
+	return description
 }
 
 func (g *generator) success(rt *rest.Route, status int, s exampleExchange) *yaml.Node {
-	about := successText(rt, status)
+	description := successText(rt, status)
 	typ := rt.ResponseType
 	switch typ {
 	case rest.TypeOf[string]():
-		text := yamlMap("description", about, "content", yamlMap("text/plain", yamlMap("schema", yamlMap("type", "string"))))
+		text := yamlMap("description", description, "content", yamlMap("text/plain", yamlMap("schema", yamlMap("type", "string"))))
 		if status == http.StatusServiceUnavailable {
 			setKey(text, "headers", headerRefs("Retry-After"))
 		}
 		return text
 	case rest.TypeOf[operator.SnapshotDownload]():
-		return yamlMap("description", about+" The file contains checksums. A truncated download is not a valid snapshot.", "headers", headerRefs("Rondo-Index"),
+		return yamlMap("description", description+" The file contains checksums. A truncated download is not a valid snapshot.", "headers", headerRefs("Rondo-Index"),
 			"content", yamlMap("application/octet-stream", yamlMap("schema", yamlMap("type", "string", "format", "binary"))))
 	case rest.TypeOf[operator.ProfileFile]():
-		return yamlMap("description", about, "content", yamlMap("application/octet-stream", yamlMap("schema", yamlMap("type", "string", "format", "binary"))))
+		return yamlMap("description", description, "content", yamlMap("application/octet-stream", yamlMap("schema", yamlMap("type", "string", "format", "binary"))))
 	case rest.TypeOf[render.EventView]():
 		return g.streamResponse()
 	case rest.TypeOf[batch.BatchResult]():
 		return yamlMap("description", "One result line for each request line, in the same order.", "content", yamlMap(rest.ContentTypeNDJSON, yamlMap("schema", g.responseSchema(typ))))
 	case rest.TypeOf[rest.HTMLPage]():
-		return yamlMap("description", about, "content", yamlMap("text/html", yamlMap("schema", yamlMap("type", "string"))))
+		return yamlMap("description", description, "content", yamlMap("text/html", yamlMap("schema", yamlMap("type", "string"))))
 	case rest.TypeOf[rest.RawBody]():
-		return yamlMap("description", about, "content", yamlMap("application/yaml", yamlMap("schema", yamlMap("type", "object"))))
+		return yamlMap("description", description, "content", yamlMap("application/yaml", yamlMap("schema", yamlMap("type", "object"))))
 	}
 	var media *yaml.Node
 	if rt.IsList {
@@ -250,7 +250,7 @@ func (g *generator) success(rt *rest.Route, status int, s exampleExchange) *yaml
 	if typ == rest.TypeOf[audit.Entry]() {
 		setKey(content, rest.ContentTypeNDJSON, yamlMap("schema", g.responseSchema(typ)))
 	}
-	return yamlMap("description", about, "headers", headerRefs(carried...), "content", content)
+	return yamlMap("description", description, "headers", headerRefs(carried...), "content", content)
 }
 
 // streamResponse describes the response of the event stream.
@@ -296,8 +296,8 @@ func (g *generator) errorResponse(status int, codes []string) *yaml.Node {
 }
 
 // problemNode describes an error response. x-codes lists its codes in machine-readable form.
-func problemNode(about string, codes []string, carried ...string) *yaml.Node {
-	return yamlMap("description", about, "headers", headerRefs(carried...),
+func problemNode(description string, codes []string, carried ...string) *yaml.Node {
+	return yamlMap("description", description, "headers", headerRefs(carried...),
 		"content", yamlMap("application/problem+json", yamlMap("schema", componentRef("schemas", "Problem"))), "x-codes", codes)
 }
 

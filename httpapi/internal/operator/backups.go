@@ -40,7 +40,7 @@ var backupRoutes = []rest.Route{
 }
 
 // Backups creates, verifies and lists a node's backups. It must be safe for concurrent use. Its
-// errors are a *MemberRefusal, an Unavailable, or an internal error.
+// errors are a *OperatorRejection, an Unavailable, or an internal error.
 type Backups interface {
 	// List returns the backups in all destinations, oldest first.
 	List(ctx context.Context) ([]Backup, error)
@@ -66,8 +66,8 @@ type Backup struct {
 }
 
 // NewBackup returns a Backup created at the given time.
-func NewBackup(name, place string, at time.Time) Backup {
-	return Backup{Name: name, Place: place, At: render.FormatTimestamp(at.UnixMilli())}
+func NewBackup(name, location string, at time.Time) Backup {
+	return Backup{Name: name, Place: location, At: render.FormatTimestamp(at.UnixMilli())}
 }
 
 // States of a BackupRun and its parts. A part can also be writing or reading_back.
@@ -100,7 +100,7 @@ const destinationTimeout = 8 * time.Second
 // requireBackups returns the node's Backups, or a problem if it has none.
 func requireBackups(a *rest.API) (Backups, error) {
 	if stateOf(a).Backups == nil {
-		return nil, MembershipProblem(&MemberRefusal{"no_backups", "backups are not configured on this node"})
+		return nil, MembershipProblem(&OperatorRejection{"no_backups", "backups are not configured on this node"})
 	}
 	return stateOf(a).Backups, nil
 }
@@ -165,7 +165,7 @@ func getBackupRun(a *rest.API, c *rest.Request) (rest.Response, error) {
 
 // backupProblem converts an error from Backups to a problem.
 func backupProblem(err error) error {
-	var no *MemberRefusal
+	var no *OperatorRejection
 	if errors.As(err, &no) {
 		return MembershipProblem(err)
 	}

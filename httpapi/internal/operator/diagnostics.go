@@ -16,8 +16,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/strictjson"
 )
 
-// An Insight provides a node's diagnostics. It must be safe for concurrent use.
-type Insight interface {
+// A DiagnosticsProvider provides a node's diagnostics. It must be safe for concurrent use.
+type DiagnosticsProvider interface {
 	// Settings returns the effective settings, with secrets masked.
 	Settings() []NodeSetting
 
@@ -59,8 +59,8 @@ var diagnosticRoutes = []rest.Route{
 // A ProfileFile is a response for go tool pprof.
 type ProfileFile struct{}
 
-// requireInsight returns the node's Insight, or a problem if it has none.
-func requireInsight(a *rest.API) (Insight, error) {
+// requireDiagnostics returns the node's Insight, or a problem if it has none.
+func requireDiagnostics(a *rest.API) (DiagnosticsProvider, error) {
 	if stateOf(a).Insight == nil {
 		return nil, rest.NewProblem(http.StatusNotFound, "no_insight", "Not available", "this node was started without diagnostics")
 	}
@@ -68,7 +68,7 @@ func requireInsight(a *rest.API) (Insight, error) {
 }
 
 func getNodeSettings(a *rest.API, _ *rest.Request) (rest.Response, error) {
-	in, err := requireInsight(a)
+	in, err := requireDiagnostics(a)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -80,7 +80,7 @@ func getNodeSettings(a *rest.API, _ *rest.Request) (rest.Response, error) {
 }
 
 func getNodeLog(a *rest.API, _ *rest.Request) (rest.Response, error) {
-	in, err := requireInsight(a)
+	in, err := requireDiagnostics(a)
 	if err != nil {
 		return rest.Response{}, err
 	}

@@ -49,10 +49,10 @@ func getHealth(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	o := clusterhealth.Assess(known)
+	o := clusterhealth.AssessClusterHealth(known)
 	v := a.Cluster.View(0)
 	view := healthView{State: o.State, Says: o.Summary(known), Voters: o.Voters, Healthy: o.Healthy, MayFail: o.FailureTolerance, ToDo: []operatorActionView{}, Nodes: nodes,
-		Accepts: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: troubledWebhooks(v), Limits: limitWarnings(v)}
+		Accepts: o.AcceptsWork, Outgoing: viewOutgoing(v), Webhooks: unhealthyWebhooks(v), Limits: limitWarnings(v)}
 	for _, d := range o.Actions {
 		view.ToDo = append(view.ToDo, operatorActionView{d.Kind, render.OrNull(d.Node), d.Describe(known)})
 	}
@@ -79,7 +79,7 @@ func nodesWithLossImpact(a *rest.API, c *rest.Request) ([]rest.NodeStatus, []clu
 		if nodes[i].Failing == nil {
 			nodes[i].Failing = []rest.NodeCheck{}
 		}
-		nodes[i].IfLost, nodes[i].IfRemoved = clusterhealth.EffectOfLoss(known, nodes[i].ID), clusterhealth.EffectOfRemoval(known, nodes[i].ID)
+		nodes[i].IfLost, nodes[i].IfRemoved = clusterhealth.EffectOfNodeLoss(known, nodes[i].ID), clusterhealth.EffectOfNodeRemoval(known, nodes[i].ID)
 	}
 	return nodes, known, nil
 }
@@ -102,8 +102,8 @@ type webhookTroubleView struct {
 	Since   render.Timestamp `json:"since"` // When deliveries began to fail or, for `missed`, when the latest event was missed.
 }
 
-// troubledWebhooks returns the webhooks that need attention, sorted by id.
-func troubledWebhooks(v *store.State) []webhookTroubleView {
+// unhealthyWebhooks returns the webhooks that need attention, sorted by id.
+func unhealthyWebhooks(v *store.State) []webhookTroubleView {
 	list := []webhookTroubleView{}
 	for row := range v.Webhooks.AscendByID("") {
 		switch {

@@ -9,9 +9,9 @@ import (
 	"github.com/rondohq/rondo/httpapi/internal/render"
 )
 
-// TestTroubledWebhooks: the health of the cluster names webhooks that somebody should look at,
+// TestHealthListsUnhealthyWebhooks: the health of the cluster names webhooks that somebody should look at,
 // and no others.
-func TestTroubledWebhooks(t *testing.T) {
+func TestHealthListsUnhealthyWebhooks(t *testing.T) {
 	const now = int64(1_800_000_000_000)
 	v := store.NewState()
 	v.NowMs = now
@@ -29,7 +29,7 @@ func TestTroubledWebhooks(t *testing.T) {
 		v.Webhooks.Put(row)
 	}
 	var got []string
-	for _, trouble := range troubledWebhooks(v) {
+	for _, trouble := range unhealthyWebhooks(v) {
 		got = append(got, fmt.Sprintf("%s: %s since %s", trouble.Webhook, trouble.Trouble, *trouble.Since))
 	}
 	var want []string

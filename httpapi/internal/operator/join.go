@@ -43,8 +43,8 @@ var joinRoutes = []rest.Route{
 	}},
 }
 
-// An Authority is the cluster's certificate authority (CA). It must be safe for concurrent use.
-type Authority interface {
+// A CertificateAuthority is the cluster's certificate authority (CA). It must be safe for concurrent use.
+type CertificateAuthority interface {
 	// Pin returns the SHA-256 of the CA's public key, in hex.
 	Pin() (string, error)
 

@@ -12,7 +12,7 @@ import (
 )
 
 // An Operator changes cluster membership. It must be safe for concurrent use. Its errors are a
-// *MemberRefusal, an Unavailable, or an internal error. Every change is idempotent.
+// *OperatorRejection, an Unavailable, or an internal error. Every change is idempotent.
 type Operator interface {
 	// AddNode adds the node at a cluster address and returns its id. If id is not empty, the
 	// node must have that id.
@@ -36,10 +36,10 @@ type Operator interface {
 	AcceptTime(ctx context.Context) error
 }
 
-// A MemberRefusal is a rejected membership change or other operator request.
-type MemberRefusal struct{ Code, Detail string }
+// An OperatorRejection is a rejected membership change or other operator request.
+type OperatorRejection struct{ Code, Detail string }
 
-func (r *MemberRefusal) Error() string { return r.Detail }
+func (r *OperatorRejection) Error() string { return r.Detail }
 
 // membershipStatuses maps codes to their HTTP status, where it is not 409.
 var membershipStatuses = map[string]int{
@@ -80,7 +80,7 @@ var MembershipTitles = map[string]string{
 
 // MembershipProblem converts an Operator error to a problem.
 func MembershipProblem(err error) error {
-	var no *MemberRefusal
+	var no *OperatorRejection
 	if !errors.As(err, &no) {
 		return fmt.Errorf("change the membership: %w", err)
 	}

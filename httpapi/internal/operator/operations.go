@@ -102,8 +102,8 @@ func canSeeKey(v *store.State, by fsm.Caller, key store.IdempotencyKey) bool {
 	if key.Source != store.KeyMessage || by.IsUnrestricted() {
 		return true
 	}
-	place, id := rest.MessageKeyScope(key)
-	if place == "conversation" {
+	scopeParameter, id := rest.MessageKeyScope(key)
+	if scopeParameter == "conversation" {
 		row, _ := fsm.ConversationOrTombstoneByID(v, store.ConversationID(id))
 		return by.SeesConversation(v, row)
 	}
@@ -181,14 +181,14 @@ const CodeOperationUnknown = "operation_unknown"
 // the request will never be applied.
 func unknownOperationProblem(v *store.State, key store.IdempotencyKey) *rest.Problem {
 	detail := fmt.Sprintf("no request with idempotency key %q was found, but it may still arrive; resend it with the same key", strictjson.TruncateInput(key.Text))
-	place, scope := rest.MessageKeyScope(key)
+	scopeParameter, scope := rest.MessageKeyScope(key)
 	switch key.Source {
 	case store.KeyMessage:
-		if place == "form_inbox" {
+		if scopeParameter == "form_inbox" {
 			detail = fmt.Sprintf("no form %q was found in inbox %q, but it may still arrive; send it again", strictjson.TruncateInput(key.Text), strictjson.TruncateInput(scope))
 			break
 		}
-		detail = fmt.Sprintf("no message %q was found in %s %q, but it may still arrive; send it again", strictjson.TruncateInput(key.Text), place, strictjson.TruncateInput(scope))
+		detail = fmt.Sprintf("no message %q was found in %s %q, but it may still arrive; send it again", strictjson.TruncateInput(key.Text), scopeParameter, strictjson.TruncateInput(scope))
 	case store.KeyGenerated:
 		detail += fmt.Sprintf("; a generated key is valid for only %s, so check the resource itself if the request is older", rest.MaxGeneratedKeyAge)
 	default:

@@ -37,7 +37,7 @@ type outgoingView struct {
 }
 
 func viewOutgoing(v *store.State) outgoingView {
-	o, held := v.Settings.Outgoing, fsm.CountHeldCalls(v)
+	o, held := v.Settings.Outgoing, fsm.CountPausedRequests(v)
 	return outgoingView{o.IsPaused(), render.FormatTimestamp(o.PausedMs), render.FormatTimestamp(o.RestoredMs), held.All, held.Exact, held.Events, held.Restored}
 }
 

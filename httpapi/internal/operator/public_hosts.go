@@ -93,7 +93,7 @@ func AllowsHost(a *rest.API, target string) bool {
 		return true
 	}
 	v := a.Cluster.View(0)
-	return usesAdminHosts(a, v) && egress.Allowlist{}.WithPublic(func() []string { return v.Settings.Egress.Hosts }).Allows(target)
+	return usesAdminHosts(a, v) && egress.Allowlist{}.WithPublicHosts(func() []string { return v.Settings.Egress.Hosts }).Allows(target)
 }
 
 // WhyNotAllowed names the shortest way to allow a URL's host.

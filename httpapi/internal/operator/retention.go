@@ -115,7 +115,7 @@ func requireBackupsOnVoters(a *rest.API, c *rest.Request) error {
 	if len(without) == 0 {
 		return nil
 	}
-	return MembershipProblem(&MemberRefusal{"no_backups", "expired conversations cannot be archived while " + strings.Join(without, " or ") +
+	return MembershipProblem(&OperatorRejection{"no_backups", "expired conversations cannot be archived while " + strings.Join(without, " or ") +
 		` is the leader; set backup.to on that node, or set archive to "none" to delete without archiving`})
 }
 

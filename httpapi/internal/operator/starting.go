@@ -23,7 +23,7 @@ func Starting(checks func() []rest.Check, metrics http.Handler) http.Handler {
 		header.Set("X-Content-Type-Options", "nosniff")
 		switch {
 		case r.URL.Path == "/livez":
-			writeStarting(w, http.StatusOK, "text/plain; charset=utf-8", "ok\n")
+			writePlainResponse(w, http.StatusOK, "text/plain; charset=utf-8", "ok\n")
 		case r.URL.Path == "/metrics" && metrics != nil:
 			metrics.ServeHTTP(w, r)
 		case r.URL.Path == "/readyz", r.URL.Path == "/servez":
@@ -36,7 +36,7 @@ func Starting(checks func() []rest.Check, metrics http.Handler) http.Handler {
 				lines.WriteString(c.FormatLine())
 			}
 			header.Set("Retry-After", "1")
-			writeStarting(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", lines.String()+verdict)
+			writePlainResponse(w, http.StatusServiceUnavailable, "text/plain; charset=utf-8", lines.String()+verdict)
 		default:
 			var doing []string
 			for _, c := range checks() {
@@ -52,13 +52,13 @@ func Starting(checks func() []rest.Check, metrics http.Handler) http.Handler {
 				http.Error(w, err.Error(), http.StatusInternalServerError)
 				return
 			}
-			writeStarting(w, http.StatusServiceUnavailable, "application/problem+json", string(body)+"\n")
+			writePlainResponse(w, http.StatusServiceUnavailable, "application/problem+json", string(body)+"\n")
 		}
 	}))
 }
 
-// writeStarting sends a response, ignoring write errors.
-func writeStarting(w http.ResponseWriter, status int, contentType, text string) {
+// writePlainResponse sends a response, ignoring write errors.
+func writePlainResponse(w http.ResponseWriter, status int, contentType, text string) {
 	w.Header().Set("Content-Type", contentType)
 	w.WriteHeader(status)
 	_, _ = w.Write([]byte(text))

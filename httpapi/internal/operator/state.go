@@ -13,8 +13,8 @@ type Config struct {
 	Operator      Operator
 	Backups       Backups
 	WriteSnapshot func(io.Writer, *store.State) error
-	Insight       Insight
-	Authority     Authority
+	Insight       DiagnosticsProvider
+	Authority     CertificateAuthority
 	OpenAPI       string // the document to serve
 }
 
@@ -24,7 +24,7 @@ type nodeState struct {
 	exports *snapshotExporter // nil: no snapshot downloads
 }
 
-func stateOf(a *rest.API) *nodeState { return rest.StateOf[nodeState](a) }
+func stateOf(a *rest.API) *nodeState { return rest.PackageStateOf[nodeState](a) }
 
 // SetUp must be called once, before a serves requests.
 func SetUp(a *rest.API, config Config) {

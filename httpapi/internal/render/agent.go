@@ -65,7 +65,7 @@ func ViewAgent(v *store.State, row store.Agent) AgentView {
 		ID: row.ID, Name: row.Name, Kind: row.Kind.String(), profileView: viewProfile(row), Groups: agentGroupIDs(v, row.Handle),
 		Limits:   viewLimits(row.Limits),
 		Presence: ViewPresence(v, row),
-		Teams:    agentTeamIDs(v, row.Handle), Open: v.OpenCount(row.Handle), Revision: row.Revision,
+		Teams:    agentTeamIDs(v, row.Handle), Open: v.OpenConversationCount(row.Handle), Revision: row.Revision,
 	}
 }
 

@@ -89,7 +89,7 @@ func ViewConversation(v *store.State, row store.Conversation) ConversationView {
 		Direction: row.Direction.String(), Status: row.Status.String(),
 		Team: TeamIDOrNull(v, row.Assignment.Team), Assignee: AgentIDOrNull(v, row.Assignment.Assignee),
 		OpenedAt: FormatTimestamp(row.OpenedMs), ClosedAt: FormatTimestamp(row.ClosedMs),
-		RepliesTo: viewReplyTarget(v, row), Escalated: viewEscalated(v, row),
+		RepliesTo: viewReplyDestination(v, row), Escalated: viewEscalationProgress(v, row),
 		Attributes: attributes, Priority: row.Priority, Tags: OrEmpty(row.Tags), Requires: viewRequirement(row.Requires, row.Relaxation), Followers: followerIDs(v, row.Contact),
 		conversationActivity: viewConversationActivity(row),
 		conversationWait:     ViewConversationWait(v, &row),

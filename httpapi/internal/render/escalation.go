@@ -83,8 +83,8 @@ func viewEscalations(v *store.State, steps []store.EscalationStep) []escalationV
 	return list
 }
 
-// viewEscalated returns nil if no step has run and none is due.
-func viewEscalated(v *store.State, row store.Conversation) *escalatedView {
+// viewEscalationProgress returns nil if no step has run and none is due.
+func viewEscalationProgress(v *store.State, row store.Conversation) *escalatedView {
 	if row.Escalation == nil {
 		return nil
 	}

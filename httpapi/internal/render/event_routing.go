@@ -172,7 +172,7 @@ type groupRouting struct {
 
 // viewConfiguration renders the revision that rec reports, so records need no copy of it.
 func viewConfiguration(v *store.State, rec store.Record) *eventConfiguration {
-	r, ok := v.Revisions.ReportedBy(rec)
+	r, ok := v.Revisions.ForChangeEvent(rec)
 	if !ok {
 		return nil
 	}

@@ -125,9 +125,9 @@ func viewSameCompany(how *store.SameCompany) *sameCompanyView {
 	return &sameCompanyView{how.By, OrEmpty(how.Except)}
 }
 
-func viewReplyTarget(v *store.State, row store.Conversation) *replyTargetView {
+func viewReplyDestination(v *store.State, row store.Conversation) *replyTargetView {
 	desk := row.RepliesTo
-	if desk == (store.ReplyTarget{}) || row.Lead {
+	if desk == (store.ReplyDestination{}) || row.Lead {
 		return nil
 	}
 	return &replyTargetView{TeamIDOrNull(v, desk.Team), InboxIDOrNull(v, desk.Inbox)}

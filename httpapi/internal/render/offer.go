@@ -81,7 +81,7 @@ func viewOpenOffer(v *store.State, row store.Conversation) *offerTerms {
 	if row.Assignment.State != store.StateOffered {
 		return nil
 	}
-	offer, ok := v.Offers.OpenOfConversation(row.Handle)
+	offer, ok := v.Offers.OpenOfferOfConversation(row.Handle)
 	if !ok {
 		return nil
 	}

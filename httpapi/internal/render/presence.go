@@ -29,14 +29,14 @@ func (p *PresenceView) Redact(r *Redaction) {
 	if r.By.SeesAbsenceReason(r.View, p.of) {
 		return
 	}
-	p.Reason = publicReason(p.Reason)
+	p.Reason = systemPresenceReasonOnly(p.Reason)
 	if p.Planned != nil {
 		p.Planned.Reason = nil
 	}
 }
 
-// publicReason keeps only the reasons that Rondo itself gives, which say nothing about the person.
-func publicReason(reason *string) *string {
+// systemPresenceReasonOnly keeps only the reasons that Rondo itself gives, which say nothing about the person.
+func systemPresenceReasonOnly(reason *string) *string {
 	switch StringOrDefault(reason, "") {
 	case fsm.ReasonLeaseExpired, fsm.ReasonHeartbeat, fsm.ReasonUntilPassed, fsm.ReasonShift, store.ReasonMissedOffers:
 		return reason
@@ -96,7 +96,7 @@ type PresenceSpan struct {
 // Redact implements Redactor.
 func (p *PresenceSpan) Redact(r *Redaction) {
 	if !r.By.SeesAbsenceReason(r.View, p.of) {
-		p.Reason = publicReason(p.Reason)
+		p.Reason = systemPresenceReasonOnly(p.Reason)
 	}
 }
 

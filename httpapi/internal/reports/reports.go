@@ -78,7 +78,7 @@ type reportRequest struct {
 	about report.Period
 	zone  *time.Location
 	shown reportPeriod
-	teams store.AnyOf[store.TeamHandle] // the teams that were asked for and that the caller may see
+	teams store.ValueSetFilter[store.TeamHandle] // the teams that were asked for and that the caller may see
 	nowMs int64
 }
 
@@ -100,11 +100,11 @@ func parseReportRequest(a *rest.API, c *rest.Request) (r reportRequest, err erro
 	if r.view, err = a.ReadState(c); err != nil {
 		return r, err
 	}
-	where, err := conversations.ResolveFilters(c, r.view, conversations.ConversationList{Filters: []filter.Filter{f}})
+	where, err := conversations.ResolveConversationFilters(c, r.view, conversations.ConversationList{Filters: []filter.Filter{f}})
 	if err != nil {
 		return r, err
 	}
-	r.teams, r.nowMs = where.Team, rest.CurrentMs(a.Cluster, r.view)
+	r.teams, r.nowMs = where.Team, rest.ClusterNowMs(a.Cluster, r.view)
 	r.about.Counts = func(inbox store.InboxHandle, team store.TeamHandle) bool {
 		return where.Inbox.Has(inbox) && where.Team.Has(team)
 	}
@@ -116,10 +116,10 @@ func parseReportRequest(a *rest.API, c *rest.Request) (r reportRequest, err erro
 
 // parsePeriod parses the from and to parameters.
 func (r *reportRequest) parsePeriod(c *rest.Request) (err error) {
-	if r.about.FromMs, err = dayOrTime(c.Query, "from", time.UnixMilli(r.nowMs).In(r.zone), 0); err != nil {
+	if r.about.FromMs, err = parseDateOrTimeParameter(c.Query, "from", time.UnixMilli(r.nowMs).In(r.zone), 0); err != nil {
 		return err
 	}
-	if r.about.ToMs, err = dayOrTime(c.Query, "to", time.UnixMilli(r.nowMs).In(r.zone), 1); err != nil {
+	if r.about.ToMs, err = parseDateOrTimeParameter(c.Query, "to", time.UnixMilli(r.nowMs).In(r.zone), 1); err != nil {
 		return err
 	}
 	r.shown = r.periodOf(r.about.FromMs, r.about.ToMs)
@@ -172,9 +172,9 @@ func defaultZone(v *store.State, where store.ConversationFilter) *time.Location 
 	return time.UTC
 }
 
-// dayOrTime returns a parameter in Unix milliseconds, or 0 if it is absent. A date means its
+// parseDateOrTimeParameter returns a parameter in Unix milliseconds, or 0 if it is absent. A date means its
 // midnight in the zone of now, plus later days. An age is counted back from now.
-func dayOrTime(q rest.QueryParams, name string, now time.Time, later int) (int64, error) {
+func parseDateOrTimeParameter(q rest.QueryParams, name string, now time.Time, later int) (int64, error) {
 	text, given := q[name]
 	if !given {
 		return 0, nil
@@ -189,11 +189,11 @@ func dayOrTime(q rest.QueryParams, name string, now time.Time, later int) (int64
 	return max(at.UnixMilli(), 1), nil
 }
 
-// A Tabular response can also be rendered as CSV.
-type Tabular interface{ table() report.Table }
+// A CSVRenderable response can also be rendered as CSV.
+type CSVRenderable interface{ table() report.Table }
 
 // reportResponse responds with a report, as JSON or CSV.
-func reportResponse(c *rest.Request, v *store.State, name string, view Tabular) (rest.Response, error) {
+func reportResponse(c *rest.Request, v *store.State, name string, view CSVRenderable) (rest.Response, error) {
 	requested, given := c.Query["format"]
 	if given && requested != "csv" || !given && !strings.Contains(c.HTTPRequest.Header.Get("Accept"), ContentTypeCSV) {
 		return rest.OKResponse(v, view)

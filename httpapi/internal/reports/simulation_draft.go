@@ -22,20 +22,20 @@ import (
 // A simulation replays revisions as commands. Like PATCH, it gets each from the resource's view, so
 // every field that PUT accepts carries over.
 
-// A replayable converts the revisions of one kind of resource.
-type replayable struct {
+// A revisionConverter converts the revisions of one kind of resource.
+type revisionConverter struct {
 	body    func(v *store.State, r store.Revision) (map[string]any, error) // the body of a PUT
 	command func(body []byte) (fsm.Command, error)
 }
 
-var replayables = map[store.ResourceKind]replayable{
-	store.ResourceAgent: newReplayable(&teams.AgentResource), store.ResourceGroup: newReplayable(&teams.GroupResource), store.ResourceTeam: newReplayable(&teams.TeamResource),
-	store.ResourceInbox: newReplayable(&teams.InboxResource), store.ResourceSchedule: newReplayable(&teams.ScheduleResource), store.ResourceContact: newReplayable(&contacts.ContactResource),
-	store.ResourceAccount: newReplayable(&contacts.AccountResource),
+var replayables = map[store.ResourceKind]revisionConverter{
+	store.ResourceAgent: newRevisionConverter(&teams.AgentResource), store.ResourceGroup: newRevisionConverter(&teams.GroupResource), store.ResourceTeam: newRevisionConverter(&teams.TeamResource),
+	store.ResourceInbox: newRevisionConverter(&teams.InboxResource), store.ResourceSchedule: newRevisionConverter(&teams.ScheduleResource), store.ResourceContact: newRevisionConverter(&contacts.ContactResource),
+	store.ResourceAccount: newRevisionConverter(&contacts.AccountResource),
 }
 
-func newReplayable[ID ~string, H ~uint32 | ~uint64, R any, V rest.Versioned, P fsm.Command](n *rest.Resource[ID, H, R, V, P]) replayable {
-	return replayable{
+func newRevisionConverter[ID ~string, H ~uint32 | ~uint64, R any, V rest.Versioned, P fsm.Command](n *rest.Resource[ID, H, R, V, P]) revisionConverter {
+	return revisionConverter{
 		body: func(v *store.State, r store.Revision) (map[string]any, error) {
 			view, err := n.Revisable().View(v, r)
 			if err != nil {
@@ -68,15 +68,15 @@ func revisionTranslator(v *store.State, patches map[store.ResourceRef]map[string
 		}
 		command, err := n.command(render.MarshalView(strictjson.ApplyMergePatch(body, patches[store.ResourceRef{Kind: r.Kind, Handle: r.Handle}])))
 		if put, isTeam := command.(fsm.PutTeam); isTeam && put.TimeZone != "" {
-			return withOffsets(put, r, v.NowMs)
+			return withUTCOffsets(put, r, v.NowMs)
 		}
 		return command, err
 	}
 }
 
-// withOffsets adds the UTC offsets, which no view shows. Those of the revision come first, because
+// withUTCOffsets adds the UTC offsets, which no view shows. Those of the revision come first, because
 // the cluster decided by them, whatever this binary's time zone data says.
-func withOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command, error) {
+func withUTCOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command, error) {
 	if row, err := store.DecodeRevisionRow[store.Team](r); err == nil && row.Zone != nil && row.Zone.Name == put.TimeZone {
 		put.Offsets = row.Zone.Offsets
 		return put, nil
@@ -85,7 +85,7 @@ func withOffsets(put fsm.PutTeam, r store.Revision, nowMs int64) (fsm.Command, e
 	if err != nil {
 		return nil, err
 	}
-	put.Offsets = hours.Offsets(zone, cmp.Or(r.TimeMs, nowMs))
+	put.Offsets = hours.ZoneOffsets(zone, cmp.Or(r.TimeMs, nowMs))
 	return put, nil
 }
 

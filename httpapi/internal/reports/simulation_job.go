@@ -77,7 +77,7 @@ func (j *jobRunner) poll(a *rest.API, c *rest.Request, prepare func() (jobFunc, 
 
 // join returns the request's job. A caller's new request replaces their previous one.
 func (j *jobRunner) join(a *rest.API, c *rest.Request, prepare func() (jobFunc, error)) (*simulationJob, error) {
-	caller, request := fmt.Sprintln(c.Principal.Name, c.Principal.Via, rest.ClientOf(c.Ctx)), c.Route.Path+string(c.Body)
+	caller, request := fmt.Sprintln(c.Principal.Name, c.Principal.Via, rest.ClientIDOf(c.Ctx)), c.Route.Path+string(c.Body)
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	previous := j.current

@@ -162,7 +162,7 @@ func prepareSimulation(a *rest.API, c *rest.Request, requested simulationRequest
 		return nil, err
 	}
 	var d durationParser
-	nowMs, translate := rest.CurrentMs(a.Cluster, v), revisionTranslator(v, nil)
+	nowMs, translate := rest.ClusterNowMs(a.Cluster, v), revisionTranslator(v, nil)
 	source := simulate.HistorySource{State: v, Translate: translate, MaxRecords: maxJobRecords,
 		FromMs: d.instant("since", cmp.Or(requested.Since, "7d"), nowMs), ToMs: d.instant("until", cmp.Or(requested.Until, "0s"), nowMs)}
 	q := simulate.CompareOptions{Translate: translate, Model: d.model(requested.peopleSettings), WithinMs: d.ms("within_seconds", requested.WithinSeconds, 120), Team: requested.Team}
@@ -226,7 +226,7 @@ func prepareStaffing(a *rest.API, c *rest.Request, requested staffingRequest) (j
 	if !known || !where.Team.Has(team.Handle) {
 		return nil, rest.ValidationProblem(strictjson.BodyError("/team", "unknown_team", fmt.Sprintf("there is no team %q that you can see", strictjson.TruncateInput(string(requested.Team)))))
 	}
-	q, err := requested.toQuestion(defaultZone(v, store.ConversationFilter{Team: store.OneOf(team.Handle)}))
+	q, err := requested.toStaffingOptions(defaultZone(v, store.ConversationFilter{Team: store.NewValueSetFilter(team.Handle)}))
 	if err != nil {
 		return nil, err
 	}
@@ -244,7 +244,7 @@ func prepareStaffing(a *rest.API, c *rest.Request, requested staffingRequest) (j
 	}, nil
 }
 
-func (r staffingRequest) toQuestion(zone *time.Location) (simulate.StaffingOptions, error) {
+func (r staffingRequest) toStaffingOptions(zone *time.Location) (simulate.StaffingOptions, error) {
 	var d durationParser
 	percent := *cmp.Or(r.Percent, new(uint32(80)))
 	q := simulate.StaffingOptions{Zone: zone, Model: d.model(r.peopleSettings), WorkMs: d.ms("work_seconds", &r.WorkSeconds, 0),

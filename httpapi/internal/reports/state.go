@@ -13,11 +13,11 @@ import (
 
 // nodeState is what this package derives from the event history on one node.
 type nodeState struct {
-	ledger report.Ledger // source data for reports
-	jobs   jobRunner     // simulations
+	ledger report.EventLedger // source data for reports
+	jobs   jobRunner          // simulations
 }
 
-func stateOf(a *rest.API) *nodeState { return rest.StateOf[nodeState](a) }
+func stateOf(a *rest.API) *nodeState { return rest.PackageStateOf[nodeState](a) }
 
 // SetUp must be called once, before a serves requests. It follows the event history until
 // the node stops. offline is nil on a node, and registry may be nil.
@@ -58,5 +58,5 @@ func (o *OfflineHistory) demand(v *store.State, team store.Team, counts func(sto
 	if o != nil && o.Log != nil {
 		return o.Log.Demand(), nil
 	}
-	return simulate.RecordedDemand(v, team, v.NowMs-staffingWeeks*7*daySeconds*1000, counts, pace)
+	return simulate.ReadTeamDemand(v, team, v.NowMs-staffingWeeks*7*daySeconds*1000, counts, pace)
 }

@@ -16,42 +16,42 @@ import (
 // This file chooses the default region for phone numbers without a country code, and adds normal
 // forms to commands and searches.
 
-// InboxAddressRules returns the address parsing rules of an inbox. If there is no such inbox, it
+// InboxAddressNormalizer returns the address parsing rules of an inbox. If there is no such inbox, it
 // returns the cluster's default, which applies to contacts created through the API.
-func InboxAddressRules(v *store.State, id store.InboxID) address.Normalizer {
+func InboxAddressNormalizer(v *store.State, id store.InboxID) address.Normalizer {
 	region := v.Settings.Numbering.Region
 	inbox, there := v.Inboxes.ByID(id)
 	if !there {
 		return address.Normalizer{Region: region}
 	}
-	return AddressRules(inbox, region)
+	return NewAddressNormalizer(inbox, region)
 }
 
-// AddressRules is like InboxAddressRules, given the inbox and the cluster's default region.
-func AddressRules(inbox store.Inbox, region string) address.Normalizer {
-	how := address.ForChannel(inbox.Channel.Kind, region)
+// NewAddressNormalizer is like InboxAddressNormalizer, given the inbox and the cluster's default region.
+func NewAddressNormalizer(inbox store.Inbox, region string) address.Normalizer {
+	how := address.NormalizerForChannel(inbox.Channel.Kind, region)
 	how.Region = cmp.Or(inbox.PhoneRegion, how.Region)
 	return how
 }
 
-// WithNormalForms adds the normal forms of its addresses to command, if the feature level
+// WithNormalizedAddresses adds the normal forms of its addresses to command, if the feature level
 // allows.
-func WithNormalForms(v *store.State, command fsm.Command) fsm.Command {
+func WithNormalizedAddresses(v *store.State, command fsm.Command) fsm.Command {
 	if !v.Has(feature.NormalizedAddresses) {
 		return command
 	}
 	return fsm.WithNormalizedAddresses(command, func(inbox store.InboxID, written string) string {
-		return InboxAddressRules(v, inbox).Normalize(written)
+		return InboxAddressNormalizer(v, inbox).Normalize(written)
 	})
 }
 
-// NormalizeCommandAddresses applies WithNormalForms to a command before it is proposed.
+// NormalizeCommandAddresses applies WithNormalizedAddresses to a command before it is proposed.
 func (a *API) NormalizeCommandAddresses(command fsm.Command) fsm.Command {
 	switch command.(type) {
 	case fsm.ReceiveMessage, fsm.OpenConversation, fsm.SubmitForm, fsm.PutContact:
 		v, release := a.Cluster.Borrow(0)
 		defer release()
-		return WithNormalForms(v, command)
+		return WithNormalizedAddresses(v, command)
 	default: // other commands have no addresses, so skip borrowing the state
 		return command
 	}
@@ -60,7 +60,7 @@ func (a *API) NormalizeCommandAddresses(command fsm.Command) fsm.Command {
 // FindContactByAddress returns the contact that has the address in any format. A string of digits
 // is also tried as a channel id.
 func FindContactByAddress(v *store.State, written string) (store.Contact, bool) {
-	from := store.Sender{Address: written, Normal: InboxAddressRules(v, "").Normalize(written)}
+	from := store.Sender{Address: written, Normal: InboxAddressNormalizer(v, "").Normalize(written)}
 	if row, found := v.Contacts.BySender(from); found {
 		return row, true
 	}

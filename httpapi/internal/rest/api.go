@@ -22,7 +22,7 @@ type API struct {
 	Version  string
 	Timeout  time.Duration
 	Stopping context.Context // the node's lifetime, not a request's
-	Routes   *RouteIndex
+	Routes   *NestedRequestRouter
 
 	Auth           *Authenticator
 	RateLimiter    *rateLimiter
@@ -37,7 +37,7 @@ type API struct {
 	WebhookAllowed func(url string) bool   // nil: no URL is allowed
 	AdminHosts     func(*store.State) bool // whether the hosts that admins allow are called; nil: no
 
-	states sync.Map // by reflect.Type; see StateOf
+	states sync.Map // by reflect.Type; see PackageStateOf
 }
 
 // Config configures NewAPI. The fields are documented on httpapi.Options, which also supplies
@@ -48,7 +48,7 @@ type Config struct {
 	Version  string
 	Timeout  time.Duration
 	Stopping context.Context
-	Routes   *RouteIndex
+	Routes   *NestedRequestRouter
 
 	MaxInFlight, MaxOperators, MaxWaiting int
 
@@ -70,7 +70,7 @@ type Config struct {
 func NewAPI(o Config) (*API, error) {
 	a := &API{
 		Cluster: o.Cluster, Log: o.Logger, Version: o.Version, Timeout: o.Timeout, Stopping: o.Stopping, Routes: o.Routes,
-		Lanes: newLanes(o), previews: make(chan struct{}, MaxPreviews), MetricsHandler: o.MetricsHandler,
+		Lanes: newConcurrencyLanes(o), previews: make(chan struct{}, MaxPreviews), MetricsHandler: o.MetricsHandler,
 		Peers: NewPeers(o.Neighbours, o.Keys), WebhookAllowed: o.WebhookAllowed, AdminHosts: o.AdminHosts,
 	}
 	a.Auth, a.Auditor = NewAuthenticator(a, o.Access), newAuditor(a, o.Audit)
@@ -85,9 +85,9 @@ func NewAPI(o Config) (*API, error) {
 	return a, nil
 }
 
-// StateOf returns the state that a resource package keeps for a. Each package has a private type
+// PackageStateOf returns the state that a resource package keeps for a. Each package has a private type
 // T, which starts as the zero value. It is safe for concurrent use.
-func StateOf[T any](a *API) *T {
+func PackageStateOf[T any](a *API) *T {
 	state, ok := a.states.Load(TypeOf[T]())
 	if !ok {
 		state, _ = a.states.LoadOrStore(TypeOf[T](), new(T))

@@ -44,9 +44,11 @@ func newAuditor(a *API, log AuditLog) *Auditor {
 	return &Auditor{a, log, make(chan struct{}, MaxAuditStreams)}
 }
 
-// hasSignedIn reports whether the request started a session. Any method can do so: the SSO
+// didStartSession reports whether the request started a session. Any method can do so: the SSO
 // callback is a GET.
-func hasSignedIn(p Principal) bool { return p.Session == nil && strings.HasPrefix(p.Via, "session:") }
+func didStartSession(p Principal) bool {
+	return p.Session == nil && strings.HasPrefix(p.Via, "session:")
+}
 
 // isAudited reports whether a response is recorded. Changes, sign-ins, snapshot downloads and
 // denied requests are. Rate-limited requests are not, because they were never processed.
@@ -60,7 +62,7 @@ func (c *Request) isAudited(status int) bool {
 	case http.StatusTooManyRequests:
 		return false
 	}
-	return c.Route.IsWrite() || hasSignedIn(c.Principal)
+	return c.Route.IsWrite() || didStartSession(c.Principal)
 }
 
 // Record records a completed request.
@@ -70,7 +72,7 @@ func (u *Auditor) Record(header http.Header, r *http.Request, c *Request, got Re
 	}
 	v := u.API.Auth.View()
 	e := audit.Entry{Outcome: c.auditOutcome(got), Status: got.Status, Request: audit.Request{Method: c.Route.Method, Route: c.Route.Path, Replayed: got.Replayed, Change: c.AuditDetail},
-		Caller: audit.Caller{Actor: auditActor(v, c.Principal.Name), Via: c.Principal.Via, Address: fullAddress(r)}}
+		Caller: audit.Caller{Actor: auditActor(v, c.Principal.Name), Via: c.Principal.Via, Address: remoteAddress(r)}}
 	if p, ok := got.Body.(*Problem); ok {
 		e.Code = p.Body.Code
 	}
@@ -107,7 +109,7 @@ func concealPathVariables(salt string, vars map[string]string) map[string]string
 
 func (c *Request) auditOutcome(got Response) string {
 	switch {
-	case c.Route.Path == openid.CallbackPath && !hasSignedIn(c.Principal): // a failed SSO sign-in is also a redirect
+	case c.Route.Path == openid.CallbackPath && !didStartSession(c.Principal): // a failed SSO sign-in is also a redirect
 		return audit.OutcomeRejected
 	case got.Status < http.StatusBadRequest:
 		return audit.OutcomeDone
@@ -127,10 +129,10 @@ func auditActor(v *store.State, name string) string {
 	return kind + ":" + audit.RedactID(v.ClusterID, id)
 }
 
-// fullAddress returns the address a request came from. Behind a proxy only the client key is
+// remoteAddress returns the address a request came from. Behind a proxy only the client key is
 // known: an IP address, or the network for IPv6.
-func fullAddress(r *http.Request) string {
-	client := ClientOf(r.Context())
+func remoteAddress(r *http.Request) string {
+	client := ClientIDOf(r.Context())
 	if client != "" && !strings.Contains(client, "/") {
 		return client // already a single address
 	}

@@ -52,19 +52,19 @@ type AccessOptions struct {
 
 	// Recall, if set, returns the node's record from its previous run while its state may be older
 	// than that, and otherwise nil. A restarted node cannot replay its log without a quorum.
-	Recall func() Monitors
+	Recall func() MonitoringTokens
 }
 
-// Monitors lists the tokens that may use the monitoring routes (route.monitors), by the hashes of
+// MonitoringTokens lists the tokens that may use the monitoring routes (route.monitors), by the hashes of
 // their secrets. A nil list means that access control is off.
-type Monitors map[store.SecretHash]store.TokenID
+type MonitoringTokens map[store.SecretHash]store.TokenID
 
-// MonitorsOf returns the Monitors of a state.
-func MonitorsOf(v *store.State) Monitors {
+// MonitoringTokensOf returns the MonitoringTokens of a state.
+func MonitoringTokensOf(v *store.State) MonitoringTokens {
 	if !v.Settings.Access {
 		return nil
 	}
-	list := Monitors{}
+	list := MonitoringTokens{}
 	for token := range v.Tokens.Active() {
 		if fsm.CheckPermission(v, "", token, "cluster.read") == nil && fsm.CheckPermission(v, "", token, "metrics.read") == nil {
 			for _, s := range token.Secrets {
@@ -86,7 +86,7 @@ type Authenticator struct {
 
 	mu               sync.Mutex
 	state            *store.State
-	recalled         Monitors // see Recall; read before state, so that a nil list never comes with an outdated state
+	recalled         MonitoringTokens // see Recall; read before state, so that a nil list never comes with an outdated state
 	at               time.Time
 	useRecordedAt    map[string]time.Time          // when use of a token or session was last recorded, by Via
 	anonymousClients map[anonymousClient]time.Time // latest request of each caller without a token
@@ -114,7 +114,7 @@ func (d *Authenticator) IsAccessControlled() bool {
 }
 
 // ViewAndMonitors returns the view, and the result of Recall that belongs to it.
-func (d *Authenticator) ViewAndMonitors() (*store.State, Monitors) {
+func (d *Authenticator) ViewAndMonitors() (*store.State, MonitoringTokens) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if now := time.Now(); d.state == nil || now.Sub(d.at) > maxAuthViewAge {
@@ -179,7 +179,7 @@ func (d *Authenticator) recordUse(v *store.State, p Principal) {
 	go func() {
 		ctx, cancel := context.WithTimeout(d.api.Stopping, d.api.Timeout)
 		defer cancel()
-		if _, _, err := d.api.Cluster.Propose(ctx, NewNodeItem(note, NodePrincipal)); err != nil {
+		if _, _, err := d.api.Cluster.Propose(ctx, NewNodeOriginatedItem(note, NodePrincipal)); err != nil {
 			d.api.Log.Debug("failed to record use of a token or session", "of", p.Via, "error", err)
 		}
 	}()
@@ -188,9 +188,9 @@ func (d *Authenticator) recordUse(v *store.State, p Principal) {
 // NodePrincipal is the actor of commands that nodes propose themselves.
 const NodePrincipal = "system:node"
 
-// NewNodeItem wraps a command that originates on this node in an item with a generated idempotency
+// NewNodeOriginatedItem wraps a command that originates on this node in an item with a generated idempotency
 // key.
-func NewNodeItem(c fsm.Command, principal string) fsm.Item {
+func NewNodeOriginatedItem(c fsm.Command, principal string) fsm.Item {
 	return fsm.NewItem(c, principal, "", store.IdempotencyKey{Source: store.KeyGenerated, Text: GeneratedKeyPrefix + uuid.NewString()})
 }
 

@@ -92,8 +92,8 @@ type Upgrade struct {
 	Closes    render.Timestamp `json:"way_back_closes"` // When the upgrade finishes automatically, ruling out a downgrade; null if it must be finished manually.
 }
 
-// UpgradeOf builds an Upgrade. An empty waitsFor and a zero closesMs become null.
-func UpgradeOf(finished bool, featureLevel uint32, waitsFor string, closesMs int64) Upgrade {
+// NewUpgradeStatus builds an Upgrade. An empty waitsFor and a zero closesMs become null.
+func NewUpgradeStatus(finished bool, featureLevel uint32, waitsFor string, closesMs int64) Upgrade {
 	return Upgrade{finished, featureLevel, render.OrNull(waitsFor), render.FormatTimestamp(closesMs)}
 }
 
@@ -133,8 +133,8 @@ func (c Check) FormatLine() string {
 // A virtualClock is a Cluster that does not run on the system's time.
 type virtualClock interface{ Now() time.Time }
 
-// CurrentMs returns the end of ongoing waits. The state's own clock stands still between entries.
-func CurrentMs(cluster Cluster, v *store.State) int64 {
+// ClusterNowMs returns the end of ongoing waits. The state's own clock stands still between entries.
+func ClusterNowMs(cluster Cluster, v *store.State) int64 {
 	now := time.Now
 	if virtual, ok := cluster.(virtualClock); ok {
 		now = virtual.Now

@@ -21,8 +21,8 @@ func WithClient(ctx context.Context, client string) context.Context {
 	return context.WithValue(ctx, clientKey{}, client)
 }
 
-// ClientOf returns the client set by WithClient. It also works inside the methods of Cluster.
-func ClientOf(ctx context.Context) string {
+// ClientIDOf returns the client set by WithClient. It also works inside the methods of Cluster.
+func ClientIDOf(ctx context.Context) string {
 	client, _ := ctx.Value(clientKey{}).(string)
 	return client
 }
@@ -85,8 +85,8 @@ func (v ConnectionInfo) IsTrusted() bool { return v.Encrypted || v.Local }
 
 type encryptedKey struct{}
 
-// WithEncryption tags requests whose TLS was terminated before the server.
-func WithEncryption(ctx context.Context) context.Context {
+// WithUpstreamTLS tags requests whose TLS was terminated before the server.
+func WithUpstreamTLS(ctx context.Context) context.Context {
 	return context.WithValue(ctx, encryptedKey{}, true)
 }
 
@@ -100,7 +100,7 @@ func wasEncrypted(ctx context.Context) bool {
 
 // clientAddress returns the client set by WithClient, or else the peer's IP address.
 func clientAddress(r *http.Request) string {
-	if client := ClientOf(r.Context()); client != "" {
+	if client := ClientIDOf(r.Context()); client != "" {
 		return client
 	}
 	from, err := netip.ParseAddrPort(r.RemoteAddr)
@@ -138,28 +138,32 @@ func secretInCookie(r *http.Request) string {
 	return ""
 }
 
-type spareKey struct{}
+type spareConnectionKey struct{}
 
 // Spare tags a connection that exceeds the connection limit. The server reserves a few such
 // connections so that operators and probes always get through, and other clients get an error
 // that explains why they do not. For ordinary connections, see Options.MaxInFlight.
-func Spare(ctx context.Context) context.Context { return context.WithValue(ctx, spareKey{}, true) }
+func Spare(ctx context.Context) context.Context {
+	return context.WithValue(ctx, spareConnectionKey{}, true)
+}
 
-// IsSpare reports whether a request arrived on a spare connection.
-func IsSpare(ctx context.Context) bool {
-	marked, _ := ctx.Value(spareKey{}).(bool)
+// IsSpareConnection reports whether a request arrived on a spare connection.
+func IsSpareConnection(ctx context.Context) bool {
+	marked, _ := ctx.Value(spareConnectionKey{}).(bool)
 	return marked
 }
 
-type modestKey struct{}
+type fairShareClientKey struct{}
 
-// Modest tags a client that holds no more than its fair share of connections. On a spare
+// WithFairShareClient tags a client that holds no more than its fair share of connections. On a spare
 // connection it is served normally, except that the connection closes after the response and
 // cannot carry a stream.
-func Modest(ctx context.Context) context.Context { return context.WithValue(ctx, modestKey{}, true) }
+func WithFairShareClient(ctx context.Context) context.Context {
+	return context.WithValue(ctx, fairShareClientKey{}, true)
+}
 
-func isModest(ctx context.Context) bool {
-	marked, _ := ctx.Value(modestKey{}).(bool)
+func isFairShareClient(ctx context.Context) bool {
+	marked, _ := ctx.Value(fairShareClientKey{}).(bool)
 	return marked
 }
 

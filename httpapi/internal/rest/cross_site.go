@@ -22,7 +22,7 @@ var SameOrigin = http.NewCrossOriginProtection()
 // rejectCrossSite rejects a write that a page of another origin made a browser send. proven
 // says that the request's credentials are valid.
 func rejectCrossSite(r *http.Request, hosts Hosts, proven bool) error {
-	if isFromNodePage(r.Context()) || SameOrigin.Check(r) == nil || proven && hasBearerToken(r) || isProxiedPage(r, hosts) {
+	if isFromPeerConsole(r.Context()) || SameOrigin.Check(r) == nil || proven && hasBearerToken(r) || isConsoleBehindProxy(r, hosts) {
 		return nil
 	}
 	return NewProblem(http.StatusForbidden, CodeCrossOrigin, "Cross-site request",
@@ -37,10 +37,10 @@ func hasBearerToken(r *http.Request) bool {
 	return strings.EqualFold(scheme, "Bearer") && secret.HasValidFormat(strings.TrimSpace(text))
 }
 
-// isProxiedPage recognizes the console behind a proxy that rewrites Host. Over plain HTTP
+// isConsoleBehindProxy recognizes the console behind a proxy that rewrites Host. Over plain HTTP
 // browsers omit Sec-Fetch-Site, which leaves only Origin to compare. A page of another origin
 // cannot set X-Forwarded-Host without a CORS preflight.
-func isProxiedPage(r *http.Request, hosts Hosts) bool {
+func isConsoleBehindProxy(r *http.Request, hosts Hosts) bool {
 	origin, err := url.Parse(r.Header.Get("Origin"))
 	if err != nil || origin.Host == "" || r.Header.Get("Sec-Fetch-Site") != "" {
 		return false

@@ -35,8 +35,8 @@ const peerTimeout = 2 * time.Second
 
 // EncryptSecret encrypts an external system's secret. The cluster's first secret triggers key
 // generation.
-func (n *Peers) EncryptSecret(ctx context.Context, place, text string) (store.EncryptedSecret, error) {
-	sealed, err := n.Keys.Seal(place, text)
+func (n *Peers) EncryptSecret(ctx context.Context, scope, text string) (store.EncryptedSecret, error) {
+	sealed, err := n.Keys.Seal(scope, text)
 	if !errors.Is(err, keyring.ErrNoKey) {
 		return sealed, err
 	}
@@ -46,7 +46,7 @@ func (n *Peers) EncryptSecret(ctx context.Context, place, text string) (store.En
 	if err := n.DistributeKeys(ctx); err != nil {
 		return nil, err
 	}
-	return n.Keys.Seal(place, text)
+	return n.Keys.Seal(scope, text)
 }
 
 // DistributeKeys copies every node's encryption keys to all reachable nodes, generating one if

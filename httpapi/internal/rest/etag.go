@@ -107,7 +107,7 @@ func parseETags(header, list string) (revisions []uint64, err error) {
 // between this read and the write. A retry must use the same revision as the original request. The
 // idempotency key accepts no other, so the caller finds it by trying each in turn.
 func (a *API) resolvePreconditions(c *Request, command fsm.Command) (demands []fsm.Precondition, err error) {
-	about, ok := command.(fsm.Targeted)
+	targeted, ok := command.(fsm.TargetedCommand)
 	if len(c.ifMatch) == 0 && len(c.ifNoneMatch) == 0 || !ok {
 		return []fsm.Precondition{c.Precondition}, nil
 	}
@@ -115,7 +115,7 @@ func (a *API) resolvePreconditions(c *Request, command fsm.Command) (demands []f
 	if err != nil {
 		return nil, fmt.Errorf("read the revision: %w", err)
 	}
-	now := fsm.TargetOf(v, about)
+	now := fsm.TargetOf(v, targeted)
 	if _, known := v.Keys.StoredOutcome(c.Key, v.NowMs); !known && now.Exists && slices.Contains(c.ifNoneMatch, now.Revision) {
 		return nil, RejectionProblem(&store.Rejection{
 			Reason: store.RevisionMismatch, Revision: now.Revision, Detail: fmt.Sprintf("%s %q has revision %d, which matches If-None-Match", now.Noun, now.ID, now.Revision),
@@ -139,7 +139,7 @@ func (a *API) resolvePreconditions(c *Request, command fsm.Command) (demands []f
 // cannot have one.
 func (c *Request) WithPrecondition(it fsm.Item, command fsm.Command) (fsm.Item, error) {
 	it.If, it.Amends = c.Precondition, c.Amends
-	if _, ok := command.(fsm.Targeted); ok || !c.Preconditions.isConditional() {
+	if _, ok := command.(fsm.TargetedCommand); ok || !c.Preconditions.isConditional() {
 		return it, nil
 	}
 	header := IfMatchHeader

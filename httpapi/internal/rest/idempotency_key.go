@@ -129,8 +129,8 @@ func (u *inFlightKeys) Has(key store.IdempotencyKey) bool {
 func operationPath(key store.IdempotencyKey) string {
 	path := "/v1/operations/" + url.PathEscape(key.Text)
 	if key.Source == store.KeyMessage {
-		place, scope := MessageKeyScope(key)
-		path += "?" + place + "=" + url.QueryEscape(scope)
+		scopeParameter, scope := MessageKeyScope(key)
+		path += "?" + scopeParameter + "=" + url.QueryEscape(scope)
 	}
 	return path
 }

@@ -48,7 +48,7 @@ const (
 	MaxRelays     = 256 // concurrent, per node
 )
 
-func newLanes(o Config) lanes {
+func newConcurrencyLanes(o Config) lanes {
 	lane := func(limit int) *fairqueue.Queue {
 		return fairqueue.New(max(limit/laneConcurrencyDivisor, 1), limit, o.Timeout)
 	}
@@ -73,11 +73,11 @@ func (l lanes) laneFor(rt *Route) *fairqueue.Queue {
 	}
 }
 
-// OperatorKey is the context key that IsOperator reads.
+// OperatorKey is the context key that IsOperatorRequest reads.
 type OperatorKey struct{}
 
-// IsOperator reports whether a Cluster call is made for an operator and should have priority.
-func IsOperator(ctx context.Context) bool {
+// IsOperatorRequest reports whether a Cluster call is made for an operator and should have priority.
+func IsOperatorRequest(ctx context.Context) bool {
 	marked, _ := ctx.Value(OperatorKey{}).(bool)
 	return marked
 }
@@ -88,10 +88,10 @@ func (l lanes) Precheck(ctx context.Context, rt *Route) error {
 	if lane == nil || lane == l.operators {
 		return nil
 	}
-	if IsSpare(ctx) && !isModest(ctx) {
+	if IsSpareConnection(ctx) && !isFairShareClient(ctx) {
 		return TooManyConnectionsProblem()
 	}
-	if lane.IsFull(ClientOf(ctx)) {
+	if lane.IsFull(ClientIDOf(ctx)) {
 		return l.fullProblem(lane)
 	}
 	return nil
@@ -106,9 +106,9 @@ func (l lanes) fullProblem(lane *fairqueue.Queue) *Problem {
 	return p
 }
 
-// EnterLarge takes a slot for a large body without blocking. On success, the caller must call
+// TryAcquireLargeBodySlot takes a slot for a large body without blocking. On success, the caller must call
 // leave.
-func (l lanes) EnterLarge() (leave func(), err error) {
+func (l lanes) TryAcquireLargeBodySlot() (leave func(), err error) {
 	select {
 	case l.large <- struct{}{}:
 		return func() { <-l.large }, nil
@@ -120,7 +120,7 @@ func (l lanes) EnterLarge() (leave func(), err error) {
 // Enter waits for a slot in the route's lane. On success, the caller must call leave.
 func (l lanes) Enter(ctx context.Context, rt *Route) (leave func(), err error) {
 	NotifyJudged(ctx)
-	lane, client := l.laneFor(rt), ClientOf(ctx)
+	lane, client := l.laneFor(rt), ClientIDOf(ctx)
 	if lane == nil {
 		return func() {}, nil
 	}

@@ -68,19 +68,19 @@ func hostname(address string) string {
 	return (&url.URL{Host: address}).Hostname()
 }
 
-type nodePageKey struct{}
+type peerConsoleKey struct{}
 
-// isFromNodePage reports whether the request came from another node's page.
-func isFromNodePage(ctx context.Context) bool {
-	marked, _ := ctx.Value(nodePageKey{}).(bool)
+// isFromPeerConsole reports whether the request came from another node's page.
+func isFromPeerConsole(ctx context.Context) bool {
+	marked, _ := ctx.Value(peerConsoleKey{}).(bool)
 	return marked
 }
 
-// AllowNodePagesCORS adds CORS headers for the other nodes' pages.
-func (a *API) AllowNodePagesCORS(next http.Handler) http.Handler {
+// AllowPeerConsoleCORS adds CORS headers for the other nodes' pages.
+func (a *API) AllowPeerConsoleCORS(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		origin := r.Header.Get("Origin")
-		if origin == "" || !isNodePage(a.Auth.View(), r, origin) {
+		if origin == "" || !isClusterNodeOrigin(a.Auth.View(), r, origin) {
 			next.ServeHTTP(w, r)
 			return
 		}
@@ -96,12 +96,12 @@ func (a *API) AllowNodePagesCORS(next http.Handler) http.Handler {
 			w.WriteHeader(http.StatusNoContent)
 			return
 		}
-		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), nodePageKey{}, true)))
+		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), peerConsoleKey{}, true)))
 	})
 }
 
-// isNodePage reports whether origin belongs to a node of the cluster.
-func isNodePage(v *store.State, r *http.Request, origin string) bool {
+// isClusterNodeOrigin reports whether origin belongs to a node of the cluster.
+func isClusterNodeOrigin(v *store.State, r *http.Request, origin string) bool {
 	address, ok := strings.CutPrefix(origin, schemeOf(r)+"://")
 	if !ok {
 		return false

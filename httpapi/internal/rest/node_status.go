@@ -47,8 +47,8 @@ type SnapshotNote struct {
 	Bytes int64            `json:"bytes"` // The size in bytes.
 }
 
-// NoteSnapshot returns a SnapshotNote, or nil if index is 0.
-func NoteSnapshot(atMs int64, index uint64, bytes int64) *SnapshotNote {
+// NewSnapshotNote returns a SnapshotNote, or nil if index is 0.
+func NewSnapshotNote(atMs int64, index uint64, bytes int64) *SnapshotNote {
 	if index == 0 {
 		return nil
 	}
@@ -68,15 +68,15 @@ type NodeCondition struct {
 	LagEntries    uint64 `json:"lag_entries"`     // The replication lag in entries, relative to the newest entry on any node.
 	LastContactMs int64  `json:"last_contact_ms"` // The time since the node last heard from the leader; 0 for the leader.
 	ClockSkewMs   int64  `json:"clock_skew_ms"`   // How far the node's clock is ahead.
-	NodePlace
+	NodeLocation
 	NodePace
 	DiskRoom
 	NodeProcess
 	NodeLoss
 }
 
-// A NodePlace is a node's location.
-type NodePlace struct {
+// A NodeLocation is a node's location.
+type NodeLocation struct {
 	Zone   string `json:"zone"`   // The configured zone.
 	Region string `json:"region"` // The configured region.
 	// The round-trip time from the responding node, in microseconds; 0 if unknown or if it is
@@ -130,15 +130,15 @@ type BackupNote struct {
 }
 
 // WithBackups returns p with the node's backup status.
-func (p NodeProcess) WithBackups(everySeconds, atMs int64, problem, unkept string) NodeProcess {
-	if everySeconds != 0 || unkept != "" {
-		p.Backups = &BackupNote{everySeconds, render.FormatTimestamp(atMs), problem, unkept}
+func (p NodeProcess) WithBackups(everySeconds, atMs int64, problem, archiveError string) NodeProcess {
+	if everySeconds != 0 || archiveError != "" {
+		p.Backups = &BackupNote{everySeconds, render.FormatTimestamp(atMs), problem, archiveError}
 	}
 	return p
 }
 
-// ProcessOf returns a NodeProcess. beganMs is 0 if the node does not report its start time.
-func ProcessOf(beganMs int64, newest *SnapshotNote, failing []NodeCheck) NodeProcess {
+// NewNodeProcess returns a NodeProcess. beganMs is 0 if the node does not report its start time.
+func NewNodeProcess(beganMs int64, newest *SnapshotNote, failing []NodeCheck) NodeProcess {
 	return NodeProcess{StartedMs: render.FormatTimestamp(beganMs), Snapshot: newest, Failing: failing}
 }
 
@@ -149,8 +149,8 @@ type PurgeNote struct {
 	AtMs  render.Timestamp `json:"at"`    // The cluster time at that index.
 }
 
-// NotePurge returns a PurgeNote, or nil if there was no purge.
-func NotePurge(index uint64, atMs int64) *PurgeNote {
+// NewPurgeNote returns a PurgeNote, or nil if there was no purge.
+func NewPurgeNote(index uint64, atMs int64) *PurgeNote {
 	if index == 0 {
 		return nil
 	}

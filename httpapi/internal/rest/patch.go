@@ -80,7 +80,7 @@ func (n Patchable) attempt(a *API, c *Request, requested map[string]any, canonic
 		return Response{}, err
 	}
 	if _, known := v.Keys.StoredOutcome(c.Key, v.NowMs); known {
-		c.Amends = fsm.AmendmentOf(id, canonical, 0)
+		c.Amends = fsm.PatchMarkerOf(id, canonical, 0)
 		return n.again(a, c)
 	}
 	shown, ok := n.view(v, id)
@@ -90,7 +90,7 @@ func (n Patchable) attempt(a *API, c *Request, requested map[string]any, canonic
 	if c.Body, err = PatchedBody(n.Shape, shown, requested); err != nil {
 		return Response{}, err
 	}
-	c.Amends = fsm.AmendmentOf(id, canonical, shown.RevisionNumber())
+	c.Amends = fsm.PatchMarkerOf(id, canonical, shown.RevisionNumber())
 	return n.put(a, c)
 }
 

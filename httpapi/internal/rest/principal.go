@@ -54,12 +54,12 @@ func (a *API) Authenticate(r *http.Request, rt *Route) (Principal, error) {
 	}
 	switch {
 	case err != nil:
-		return p, cmp.Or(a.RateLimiter.RecordInvalidToken(ClientOf(r.Context())), err)
+		return p, cmp.Or(a.RateLimiter.RecordInvalidToken(ClientIDOf(r.Context())), err)
 	case shown == "":
 		if stated != "" {
 			p.Name, p.Via = stated, render.ViaAsserted
 		}
-		open := rt.RequiredRight().IsPublic()
+		open := rt.RequiredPermission().IsPublic()
 		if !controlled {
 			if a.Auth.NearbyOnly && !p.Local && !open {
 				return p, ForbiddenProblem("access control is off, so this node accepts only requests from its own machine; run rondo access start there, then send a token")
@@ -88,7 +88,7 @@ func (a *API) Authenticate(r *http.Request, rt *Route) (Principal, error) {
 func (a *API) authenticateSecret(p Principal, rt *Route) (Principal, error) {
 	v, recalled := a.Auth.ViewAndMonitors()
 	if id, ok := recalled[p.Hash]; ok && rt.isMonitoring() {
-		p.Token, p.Via = &store.Token{ID: id, TokenScope: store.TokenScope{Role: store.RoleOperator}}, store.ViaToken(id)
+		p.Token, p.Via = &store.Token{ID: id, TokenScope: store.TokenScope{Role: store.RoleOperator}}, store.ViaOfToken(id)
 		err := p.resolveName(v)
 		return p, err
 	}
@@ -150,7 +150,7 @@ func (p *Principal) resolveName(v *store.State) error {
 // lookUpSecret looks up the token or session for the presented secret.
 func (p *Principal) lookUpSecret(v *store.State) bool {
 	if token, ok := v.Tokens.BySecret(p.Hash); ok {
-		p.Token, p.Via = &token, store.ViaToken(token.ID)
+		p.Token, p.Via = &token, store.ViaOfToken(token.ID)
 		return true
 	}
 	session, ok := v.Sessions.BySecret(p.Hash)
@@ -172,7 +172,7 @@ func (a *API) sessionPrincipal(r *http.Request, v *store.State, p Principal, coo
 		}
 		var err error
 		if v, err = a.Auth.ConfirmedState(FreshnessCheckTimeout); !p.lookUpSecret(v) {
-			if err != nil && a.Auth.IsAccessControlled() && !rt.RequiredRight().IsPublic() {
+			if err != nil && a.Auth.IsAccessControlled() && !rt.RequiredPermission().IsPublic() {
 				return p, true, unconfirmedSecretProblem()
 			}
 			return p, false, nil
@@ -185,7 +185,7 @@ func (a *API) sessionPrincipal(r *http.Request, v *store.State, p Principal, coo
 // Authorize rejects a route whose permission the principal lacks. Apply checks each command
 // again, against the state at that point of the log.
 func (p Principal) Authorize(v *store.State, rt *Route) error {
-	switch right := rt.RequiredRight(); {
+	switch right := rt.RequiredPermission(); {
 	case !v.Settings.Access || p.Via == fsm.ViaOwner:
 	case p.Token != nil:
 		if r := fsm.CheckPermission(v, p.Name, *p.Token, right.Permission); r != nil {
@@ -324,7 +324,7 @@ func GenerateSecret(n *fsm.NewSecret) (made string) {
 // ProposeVerified proposes a command that this node has verified, as the given principal, and returns
 // the resulting state.
 func ProposeVerified(ctx context.Context, a *API, command fsm.Command, principal string) (*store.State, error) {
-	out, index, err := a.Cluster.Propose(ctx, NewNodeItem(command, principal))
+	out, index, err := a.Cluster.Propose(ctx, NewNodeOriginatedItem(command, principal))
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("propose authentication command: %w", err)

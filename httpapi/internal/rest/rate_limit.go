@@ -81,7 +81,7 @@ func rateLimitKey(ctx context.Context, by Principal) (who, whose string) {
 	if by.Token != nil {
 		return by.Via, "token"
 	}
-	return ClientOf(ctx), "address"
+	return ClientIDOf(ctx), "address"
 }
 
 // BatchLineDelay counts a batch line as one request. It returns 0 if the line may proceed, or else

@@ -230,7 +230,7 @@ func (c *Request) waitOutsideLane(wait func() error) error {
 	default:
 		return TooBusyProblem(cap(c.Lanes.waiting), "waiting requests")
 	}
-	lane, client := c.Lanes.laneFor(c.Route), ClientOf(c.Ctx)
+	lane, client := c.Lanes.laneFor(c.Route), ClientIDOf(c.Ctx)
 	lane.Release(client)
 	defer func() {
 		<-c.Lanes.waiting

@@ -54,9 +54,9 @@ func TestEveryReasonHasAStatus(t *testing.T) {
 	}
 }
 
-// TestUnknownReason: a state of a newer version may refuse for reasons that this
+// TestUnknownRejectionReason: a state of a newer version may refuse for reasons that this
 // binary has no words for.
-func TestUnknownReason(t *testing.T) {
+func TestUnknownRejectionReason(t *testing.T) {
 	p := RejectionProblem(&store.Rejection{Reason: "moon_phase", Detail: "the moon is full"}, store.IdempotencyKey{})
 	if p.Body.Status != http.StatusConflict || p.Body.Code != "moon_phase" || p.Body.Detail != "the moon is full" {
 		t.Errorf("%+v", p.Body)

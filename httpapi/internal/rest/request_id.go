@@ -26,12 +26,12 @@ type Mark struct {
 	Trace   string // traceparent; "": none
 }
 
-// MarkKey is the context key that MarkOf reads.
-type MarkKey struct{}
+// RequestMarkKey is the context key that RequestMarkOf reads.
+type RequestMarkKey struct{}
 
-// MarkOf returns the request's Mark. It works inside the methods of Cluster.
-func MarkOf(ctx context.Context) Mark {
-	m, _ := ctx.Value(MarkKey{}).(Mark)
+// RequestMarkOf returns the request's Mark. It works inside the methods of Cluster.
+func RequestMarkOf(ctx context.Context) Mark {
+	m, _ := ctx.Value(RequestMarkKey{}).(Mark)
 	return m
 }
 

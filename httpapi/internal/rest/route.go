@@ -42,8 +42,8 @@ func (rt *Route) IsWrite() bool {
 	return rt.Kind == KindWrite || rt.Kind == KindMessage || rt.Kind == KindAdmin || rt.Kind == KindSignIn || rt.Kind == KindBatch
 }
 
-// RequiredRight returns the route's permission. No one has an unknown or missing permission.
-func (rt *Route) RequiredRight() fsm.PermissionInfo {
+// RequiredPermission returns the route's permission. No one has an unknown or missing permission.
+func (rt *Route) RequiredPermission() fsm.PermissionInfo {
 	return fsm.PermissionInfoOf(fsm.Permission(rt.Permission))
 }
 

@@ -14,15 +14,15 @@ type routeKey struct {
 	parts            int
 }
 
-// A RouteIndex finds the route of a request that is nested in another one, as in a batch.
-type RouteIndex struct {
+// A NestedRequestRouter finds the route of a request that is nested in another one, as in a batch.
+type NestedRequestRouter struct {
 	reads  []*Route
 	writes map[routeKey][]*Route
 }
 
-// NewRouteIndex indexes a route table, which must not change afterwards.
-func NewRouteIndex(routes []Route) *RouteIndex {
-	x := &RouteIndex{writes: map[routeKey][]*Route{}}
+// NewNestedRequestRouter indexes a route table, which must not change afterwards.
+func NewNestedRequestRouter(routes []Route) *NestedRequestRouter {
+	x := &NestedRequestRouter{writes: map[routeKey][]*Route{}}
 	for i, rt := range routes {
 		if parts := strings.Split(rt.Path, "/"); len(parts) > 2 && slices.Contains(WriteMethods, rt.Method) {
 			at := routeKey{rt.Method, parts[2], len(parts)}
@@ -35,7 +35,7 @@ func NewRouteIndex(routes []Route) *RouteIndex {
 }
 
 // FindWriteRoute returns the write route for an escaped path, and the path variables.
-func (x *RouteIndex) FindWriteRoute(method, path string) (*Route, map[string]string) {
+func (x *NestedRequestRouter) FindWriteRoute(method, path string) (*Route, map[string]string) {
 	parts := strings.Split(path, "/")
 	if len(parts) < 3 {
 		return nil, nil
@@ -73,7 +73,7 @@ func matchPathPattern(pattern string, parts []string) (map[string]string, bool) 
 
 // FindReadRoute returns the GET route for an escaped path, and the path variables. It considers
 // only the routes with one of the given path patterns.
-func (x *RouteIndex) FindReadRoute(path string, patterns []string) (*Route, map[string]string) {
+func (x *NestedRequestRouter) FindReadRoute(path string, patterns []string) (*Route, map[string]string) {
 	parts := strings.Split(path, "/")
 	for _, rt := range x.reads {
 		if slices.Contains(patterns, rt.Path) && strings.Count(rt.Path, "/")+1 == len(parts) {

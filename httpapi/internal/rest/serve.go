@@ -121,7 +121,7 @@ func (a *API) runInLane(w http.ResponseWriter, r *http.Request, c *Request) (Res
 	defer leave()
 	ctx, cancel := context.WithTimeout(r.Context(), a.Timeout+c.Freshness.Wait)
 	defer cancel()
-	c.Ctx = context.WithValue(ctx, MarkKey{}, RequestMark(r))
+	c.Ctx = context.WithValue(ctx, RequestMarkKey{}, RequestMark(r))
 	if a.Lanes.laneFor(c.Route) == a.Lanes.operators {
 		c.Ctx = context.WithValue(c.Ctx, OperatorKey{}, true)
 	}
@@ -173,7 +173,7 @@ func (a *API) parseRequest(w http.ResponseWriter, r *http.Request, c *Request, b
 // readRequestBody reads the request body.
 func (a *API) readRequestBody(w http.ResponseWriter, r *http.Request, c *Request, buffer *bytes.Buffer) (err error) {
 	if r.ContentLength < 0 || r.ContentLength > SmallBodyBytes {
-		leave, err := a.Lanes.EnterLarge()
+		leave, err := a.Lanes.TryAcquireLargeBodySlot()
 		if err != nil {
 			return err
 		}

@@ -40,7 +40,7 @@ func getRuleActivity(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	return rest.OKResponse(v, rest.StateOf[ruleActivity](a).countUpTo(v))
+	return rest.OKResponse(v, rest.PackageStateOf[ruleActivity](a).countRunsUpTo(v))
 }
 
 // A ruleActivity counts rule runs. The zero value is ready to use.
@@ -56,7 +56,7 @@ type ruleRunCount struct {
 	lastMs int64
 }
 
-func (r *ruleActivity) countUpTo(v *store.State) ruleActivityView {
+func (r *ruleActivity) countRunsUpTo(v *store.State) ruleActivityView {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	newest := v.Records.NewestRecordID()

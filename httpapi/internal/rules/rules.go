@@ -230,8 +230,8 @@ func listRules(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	return rest.ListByNumberPair(v, l, rest.PageSource[store.Rule]{Rows: v.Rules.InOrder(), Keep: keep, View: ruleResource.ItemRenderer(v)},
 		func(row store.Rule) (uint64, uint64) { return uint64(row.Position), uint64(row.Handle) },
-		func(place, handle uint64) iter.Seq[store.Rule] {
-			return v.Rules.After(uint32(min(place, fsm.MaxRulePlace)), store.RuleHandle(handle)) //nolint:gosec // a token of ours; any number is a place in the order
+		func(position, handle uint64) iter.Seq[store.Rule] {
+			return v.Rules.After(uint32(min(position, fsm.MaxRulePlace)), store.RuleHandle(handle)) //nolint:gosec // a token of ours; any number is a place in the order
 		})
 }
 
@@ -263,7 +263,7 @@ func diffRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 		return rest.Response{}, rest.NotFoundError(v, "rule", c.Path["id"])
 	}
 	rule := viewRule(v, row)
-	changes, err := changesFromLive(rule.Live, rule.ruleBodyView)
+	changes, err := diffFromPublished(rule.Live, rule.ruleBodyView)
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -274,8 +274,8 @@ func diffRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	return rest.OKResponse(v, view)
 }
 
-// changesFromLive returns the differences between the published version and then.
-func changesFromLive(live *ruleBodyView, then ruleBodyView) ([]explain.Change, error) {
+// diffFromPublished returns the differences between the published version and then.
+func diffFromPublished(live *ruleBodyView, then ruleBodyView) ([]explain.Change, error) {
 	before, err := toJSONObject(live)
 	if err != nil {
 		return nil, err

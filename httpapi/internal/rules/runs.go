@@ -61,8 +61,8 @@ func viewRun(v *store.State, row store.RuleRun) runView {
 		For: row.Pending.For.String(), Until: render.FormatTimestamp(row.Pending.DueMs), Schedule: render.OrNull(schedule.ID),
 		Step: row.At, Left: row.Pending.Left,
 	}
-	if place, _ := fsm.StepOutlineNumber(v, row.Rule, row.Version, row.At); place != "" {
-		view.Place = &place
+	if outline, _ := fsm.StepOutlineNumber(v, row.Rule, row.Version, row.At); outline != "" {
+		view.Place = &outline
 	}
 	if row.Pending.For == store.PendingWebhook {
 		view.Tries = &row.Pending.Attempts

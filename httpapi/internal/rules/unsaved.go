@@ -48,7 +48,7 @@ func lintUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	found := rulelint.CheckRule(v, written.ID, written.RuleBody, lintEnvironment(a, v))
 	row, _ := v.Rules.ByID(written.ID)
-	changes, err := changesFromLive(viewRule(v, row).Live, viewRuleBody(written.RuleBody))
+	changes, err := diffFromPublished(viewRule(v, row).Live, viewRuleBody(written.RuleBody))
 	if err != nil {
 		return rest.Response{}, err
 	}
@@ -83,7 +83,7 @@ func testUnsavedRule(a *rest.API, c *rest.Request) (rest.Response, error) {
 	if err != nil {
 		return rest.Response{}, err
 	}
-	where, err := conversations.ResolveFilters(c, v, conversations.ConversationList{})
+	where, err := conversations.ResolveConversationFilters(c, v, conversations.ConversationList{})
 	if err != nil {
 		return rest.Response{}, err
 	}

@@ -31,7 +31,7 @@ var AgentResource = rest.Resource[store.AgentID, store.AgentHandle, store.Agent,
 	CommandInput: rest.NewCommandInput(SetNameSortKey),
 	Computed:     []string{"presence", "groups", "teams", "open"},
 	SetWarnings:  func(view *render.AgentView, warnings []render.WarningView) { view.Warnings = warnings },
-	Prepare:      omitNotSuspended,
+	Prepare:      dropSuspendedFalse,
 }
 
 var agentRoutes = append([]rest.Route{
@@ -67,7 +67,7 @@ var agentRoutes = append([]rest.Route{
 		Description: "Returns each presence period and who set it, newest first. `truncated` is true if older periods are no longer retained.",
 		ExamplePath: "/v1/agents/mallory/presence/history",
 	}},
-	{Kind: rest.KindRead, Method: "GET", Path: "/v1/agents/{id}/inbox-summary", Permission: "agents.read", Query: []string{"since"}, Action: rest.ReadAction[summaryView](getSummary), RouteDoc: rest.RouteDoc{
+	{Kind: rest.KindRead, Method: "GET", Path: "/v1/agents/{id}/inbox-summary", Permission: "agents.read", Query: []string{"since"}, Action: rest.ReadAction[summaryView](getAwaySummary), RouteDoc: rest.RouteDoc{
 		ID: "getInboxSummary", Summary: "Get an agent's inbox summary",
 		Description: "Summarises what a returning agent missed: conversations still assigned to them, conversations taken over and " +
 			"by whom, customers who wrote, and the agent's position in each rotation. Each section has at most 50 items, " +
@@ -166,9 +166,9 @@ func SetNameSortKey(_ *rest.Request, p *fsm.PutAgent) {
 	}
 }
 
-// omitNotSuspended lets a client send back the `suspended: false` that it has read while the cluster
+// dropSuspendedFalse lets a client send back the `suspended: false` that it has read while the cluster
 // is at a feature level that rejects the field.
-func omitNotSuspended(a *rest.API, put *fsm.PutAgent) error {
+func dropSuspendedFalse(a *rest.API, put *fsm.PutAgent) error {
 	v := a.Cluster.View(0)
 	if row, _ := v.Agents.ByID(put.ID); !v.Has(feature.AgentSuspension) && !row.Suspended && put.Suspended != nil && !*put.Suspended {
 		put.Suspended = nil

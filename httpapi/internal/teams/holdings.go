@@ -70,7 +70,7 @@ func getHoldings(a *rest.API, c *rest.Request) (rest.Response, error) {
 			break
 		}
 	}
-	unclosed := store.ConversationFilter{Assignee: store.OneOf(agent.Handle), Status: store.OneOf(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
+	unclosed := store.ConversationFilter{Assignee: store.NewValueSetFilter(agent.Handle), Status: store.NewValueSetFilter(store.StatusOpen, store.StatusPending, store.StatusSnoozed)}
 	rows := v.SelectConversations(by.RestrictQuery(v, unclosed), 0, false, conversations.StepsPerCount*conversations.MaxUpTo)
 	row, more := rows.Next()
 	for ; more && view.Conversations+view.Leads < conversations.MaxUpTo; row, more = rows.Next() {

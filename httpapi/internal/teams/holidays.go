@@ -126,7 +126,7 @@ func applyHolidays(a *rest.API, c *rest.Request, body holidaysBody) (rest.Respon
 	if err != nil {
 		return rest.Response{}, fmt.Errorf("canonicalise request: %w", err)
 	}
-	c.Amends = fsm.AmendmentOf(string(row.ID), canonical, row.Revision)
+	c.Amends = fsm.PatchMarkerOf(string(row.ID), canonical, row.Revision)
 	d, err := ScheduleResource.Propose(a, c, command)
 	if err != nil {
 		return rest.Response{}, err

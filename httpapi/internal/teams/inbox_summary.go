@@ -80,8 +80,8 @@ type ringPositionView struct {
 	Eligible int          `json:"eligible"` // The number of eligible agents.
 }
 
-// getSummary reports what happened since the agent last left, or since a given time.
-func getSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
+// getAwaySummary reports what happened since the agent last left, or since a given time.
+func getAwaySummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	v, row, err := AgentFromPath(a, c)
 	if err != nil {
 		return rest.Response{}, err
@@ -94,7 +94,7 @@ func getSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 	}
 	by := c.Principal.Caller(v)
 	view := summaryView{Agent: row.ID, Since: render.FormatTimestamp(sinceMs), Now: render.FormatTimestamp(v.NowMs), Taken: summarizeReassigned(v, by, row, sinceMs), Rings: summarizeRings(v, row)}
-	if offer, ok := v.Offers.OpenOfAgent(row.Handle); ok {
+	if offer, ok := v.Offers.OpenOfferOfAgent(row.Handle); ok {
 		shown := render.ViewOffer(v, offer)
 		view.Offer = &shown
 	}
@@ -117,23 +117,23 @@ func summarizeAssigned(v *store.State, by fsm.Caller, agent store.Agent, sinceMs
 		if yours.Count++; yours.Count <= maxSummaryItems {
 			yours.Items = append(yours.Items, row.ID)
 		}
-		heard, lastMs := newMessagesView{Conversation: row.ID}, int64(0)
+		newMessages, lastMs := newMessagesView{Conversation: row.ID}, int64(0)
 		for rec := range v.ConversationHistory(row) {
 			if looks--; looks < 0 || rec.TimeMs < sinceMs {
 				break
 			}
 			if rec.MessageID != "" {
 				lastMs = max(lastMs, rec.TimeMs)
-				heard.Messages++
+				newMessages.Messages++
 			}
 		}
-		if heard.Messages == 0 {
+		if newMessages.Messages == 0 {
 			continue
 		}
 		if wrote.Count++; wrote.Count <= maxSummaryItems {
 			contact, _ := v.Contacts.Get(row.Contact)
-			heard.Contact, heard.At = render.OrNull(contact.ID), render.FormatTimestamp(lastMs)
-			wrote.Items = append(wrote.Items, heard)
+			newMessages.Contact, newMessages.At = render.OrNull(contact.ID), render.FormatTimestamp(lastMs)
+			wrote.Items = append(wrote.Items, newMessages)
 		}
 	}
 	yours.Cut = yours.Cut || yours.Count > maxSummaryItems

@@ -29,7 +29,7 @@ var ScheduleResource = rest.Resource[store.ScheduleID, store.ScheduleHandle, sto
 	CommandInput: rest.NewCommandInput[fsm.PutSchedule](),
 	Computed:     []string{"open", "on_shift", "known_until", "zones"},
 	SetWarnings:  func(view *scheduleView, warnings []render.WarningView) { view.Warnings = warnings },
-	WarnOfRow:    warnOfGaps,
+	WarnOfRow:    warnOfShiftGaps,
 	Prepare:      AddScheduleHorizon,
 }
 
@@ -112,8 +112,8 @@ func AddScheduleHorizon(a *rest.API, put *fsm.PutSchedule) error {
 	return nil
 }
 
-// warnOfGaps warns if a schedule with shifts is open with nobody on shift within its horizon.
-func warnOfGaps(v *store.State, row store.Schedule) []render.WarningView {
+// warnOfShiftGaps warns if a schedule with shifts is open with nobody on shift within its horizon.
+func warnOfShiftGaps(v *store.State, row store.Schedule) []render.WarningView {
 	zone, err := hours.LoadZone(row.Zone)
 	if err != nil || len(row.Hours.Shifts) == 0 {
 		return nil

@@ -82,7 +82,7 @@ func getSkipSummary(a *rest.API, c *rest.Request) (rest.Response, error) {
 		token := rest.PageToken{Mark: SkipPageMark, Parts: []string{next.String()}}.String()
 		view.NextPageToken = &token
 	}
-	view.Truncated = mayHaveExpiredSince(v, search.SinceMs)
+	view.Truncated = recordsMayHaveExpiredSince(v, search.SinceMs)
 	return rest.OKResponse(v, view)
 }
 
@@ -101,8 +101,8 @@ func (t *skipCounts) count(rec store.Record, p store.SkippedMember, team *string
 const SkipPageMark = "passed"
 
 // parseSkipSearch parses the search parameters.
-func parseSkipSearch(c *rest.Request) (store.SkipSearch, error) {
-	search := store.SkipSearch{Limit: maxSkipRecordsScanned}
+func parseSkipSearch(c *rest.Request) (store.SkippedAgentSearch, error) {
+	search := store.SkippedAgentSearch{Limit: maxSkipRecordsScanned}
 	var err error
 	if search.SinceMs, err = c.Query.Timestamp("since"); err != nil {
 		return search, err
@@ -120,8 +120,8 @@ func parseSkipSearch(c *rest.Request) (store.SkipSearch, error) {
 	return search, nil
 }
 
-// mayHaveExpiredSince reports whether records at or after ms may have expired.
-func mayHaveExpiredSince(v *store.State, ms int64) bool {
+// recordsMayHaveExpiredSince reports whether records at or after ms may have expired.
+func recordsMayHaveExpiredSince(v *store.State, ms int64) bool {
 	if !v.Deleted.HasAny() {
 		return false
 	}

@@ -113,7 +113,7 @@ func addUTCOffsets(a *rest.API, put *fsm.PutTeam) error {
 	if err != nil {
 		return err
 	}
-	put.Offsets = hours.Offsets(zone, a.Cluster.View(0).NowMs)
+	put.Offsets = hours.ZoneOffsets(zone, a.Cluster.View(0).NowMs)
 	return nil
 }
 

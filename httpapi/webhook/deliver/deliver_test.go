@@ -406,7 +406,7 @@ func TestNothingIsSentWhilePaused(t *testing.T) {
 		if n := r.attemptCount(); n != 0 {
 			t.Errorf("%d calls while they are paused", n)
 		}
-		if held := fsm.CountHeldCalls(d.Latest()); held != (fsm.HeldCalls{All: 2, Restored: 1, Events: 2, Exact: true}) {
+		if held := fsm.CountPausedRequests(d.Latest()); held != (fsm.PausedRequestCounts{All: 2, Restored: 1, Events: 2, Exact: true}) {
 			t.Errorf("%+v wait", held)
 		}
 		d.mustApply(fsm.ResumeOutgoing{DropRestored: true})

@@ -29,7 +29,7 @@ type cachedEvent struct {
 // renderedBody returns the rendered body. view must include the record.
 func (e *cachedEvent) renderedBody(view *store.State, render func(*store.State, store.Record) []byte) []byte {
 	if store.IsErased(&view.Contacts, e.Contact) { // the event may have been read, and rendered, before the erasure
-		return render(view, fsm.Redact(view, e.Record))
+		return render(view, fsm.RedactRecord(view, e.Record))
 	}
 	e.once.Do(func() { e.body = render(view, e.Record) })
 	return e.body

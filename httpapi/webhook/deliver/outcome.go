@@ -12,7 +12,7 @@ func (c *webhookState) recordSuccess(l *activeDelivery, nowMs int64) {
 	c.news.Delivered++
 	c.deliveredMs = nowMs
 	if c.failingMs != 0 && nowMs-c.failingMs >= probeIntervalMs {
-		c.probeAll(nowMs)
+		c.retryAllEarly(nowMs)
 	}
 	c.failingMs = 0
 	c.completeDelivery(l)
@@ -21,12 +21,12 @@ func (c *webhookState) recordSuccess(l *activeDelivery, nowMs int64) {
 // recordTestSuccess retries all deliveries immediately, because the receiver has accepted a test event.
 // While deliveries remain, only delivering one of them ends the outage.
 func (c *webhookState) recordTestSuccess(nowMs int64) {
-	if c.probeAll(nowMs); len(c.deliveries) == 0 {
+	if c.retryAllEarly(nowMs); len(c.deliveries) == 0 {
 		c.failingMs = 0
 	}
 }
 
-func (c *webhookState) probeAll(nowMs int64) {
+func (c *webhookState) retryAllEarly(nowMs int64) {
 	for _, l := range c.deliveries {
 		l.scheduleProbe(nowMs)
 	}

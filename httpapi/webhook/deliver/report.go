@@ -31,7 +31,7 @@ type unreportedProgress struct {
 	dirty      map[store.RecordID]bool // deliveries whose row is out of date
 	done       []store.RecordID        // rows to delete
 	dead       []store.Delivery
-	news       fsm.DeliveryNews
+	news       fsm.DeliveryStats
 	reportedMs int64
 	scanned    int // records scanned
 	reporting  bool
@@ -86,7 +86,7 @@ func (c *webhookState) isReportDue(nowMs int64) bool {
 func (c *webhookState) takeReport(nowMs int64) fsm.DeliveryReport {
 	r := fsm.DeliveryReport{
 		Webhook: c.webhook, Era: c.era, From: c.from, Position: c.head, Done: c.done, Waiting: c.dead,
-		DeliveryNews: fsm.DeliveryNews{Delivered: c.news.Delivered, DeliveredMs: c.deliveredMs, FailingMs: c.failingMs}, Off: c.off, Test: c.tested,
+		DeliveryStats: fsm.DeliveryStats{Delivered: c.news.Delivered, DeliveredMs: c.deliveredMs, FailingMs: c.failingMs}, Off: c.off, Test: c.tested,
 	}
 	for _, l := range c.deliveriesInOrder() {
 		if c.dirty[l.Event] {

@@ -79,7 +79,7 @@ func (s *Sender) renderBody(view *store.State, row store.Webhook, e *cachedEvent
 		if row.Format.Details {
 			view = s.Cluster.Latest() // the sender's view can predate an erasure
 		}
-		return s.RenderAssignment(view, fsm.Redact(view, e.Record), row)
+		return s.RenderAssignment(view, fsm.RedactRecord(view, e.Record), row)
 	}
 	return e.renderedBody(view, s.Render)
 }

@@ -137,7 +137,7 @@ func (s *Sender) startDueRequests(ctx context.Context, view *store.State, row st
 	if nowMs < c.retryAfterMs {
 		return
 	}
-	c.probeOldest(nowMs)
+	c.retryOldestEarly(nowMs)
 	for c.sending < MaxRequests {
 		next := c.nextDue(nowMs)
 		if next == nil {

@@ -119,7 +119,7 @@ func (c *webhookState) nextDue(nowMs int64) *activeDelivery {
 // scanForNextEvent finds the next subscribed event that is not blocked. more reports that records
 // remain to be scanned.
 func (c *webhookState) scanForNextEvent(read *eventCache, view *store.State, row store.Webhook) (found, more bool) {
-	if len(c.deliveries) >= fsm.MaxDeliveries && !c.makeRoom() {
+	if len(c.deliveries) >= fsm.MaxDeliveries && !c.evictOldestDelivery() {
 		return false, false
 	}
 	looked := 0
@@ -155,9 +155,9 @@ func (c *webhookState) addDelivery(f queuedEvent, conversation store.Conversatio
 	return l
 }
 
-// makeRoom gives up the oldest delivery if other events are being delivered, so that it cannot
+// evictOldestDelivery gives up the oldest delivery if other events are being delivered, so that it cannot
 // block them. If the receiver fails every event, nothing is given up.
-func (c *webhookState) makeRoom() bool {
+func (c *webhookState) evictOldestDelivery() bool {
 	failing := slices.DeleteFunc(c.deliveriesInOrder(), func(l *activeDelivery) bool { return l.sending || l.Failure == "" || l.FirstMs > c.deliveredMs })
 	if len(failing) == 0 {
 		return false
@@ -166,9 +166,9 @@ func (c *webhookState) makeRoom() bool {
 	return true
 }
 
-// probeOldest retries the oldest delivery early, if the receiver is failing and has not been tried
+// retryOldestEarly retries the oldest delivery early, if the receiver is failing and has not been tried
 // recently.
-func (c *webhookState) probeOldest(nowMs int64) {
+func (c *webhookState) retryOldestEarly(nowMs int64) {
 	if c.failingMs == 0 || c.sending > 0 || nowMs-c.lastTryMs < probeIntervalMs {
 		return
 	}

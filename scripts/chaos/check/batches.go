@@ -25,8 +25,8 @@ func checkBatches(e *indexedRun) *Check {
 		if op.Tries.Unknown > 0 {
 			retried++
 		}
-		if wrong := batchViolation(op, e.eventsCausedBy(op)); wrong != "" {
-			check.addViolation("batch %s %s", op.Actor, wrong)
+		if violation := batchViolation(op, e.eventsCausedBy(op)); violation != "" {
+			check.addViolation("batch %s %s", op.Actor, violation)
 		}
 	}
 	check.Examined = fmt.Sprintf("%d batches with %d lines, %d retried", batches, lines, retried)

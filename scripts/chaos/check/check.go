@@ -69,9 +69,9 @@ func (v Verdict) String() string {
 // CheckRun runs all checkers on a history.
 func CheckRun(run *history.Run) Verdict {
 	e, unreadable := indexRun(run)
-	v := Verdict{Void: voidReasons(run)}
+	v := Verdict{Void: inconclusiveReasons(run)}
 	v.Checks = append(v.Checks, unreadable, checkNoLostWrites(e), checkNoDuplicateWrites(e), checkRealTimeOrder(e), checkNoStaleReads(e), checkMonotonicEvents(e),
-		checkRing(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodesConverged(run), checkLeaders(run), checkSnapshots(run), checkServers(run),
-		checkKeys(run, "register", false, checkRegister), checkKeys(run, "append", true, checkList), checkWithVerifier(run))
+		checkRotationAgainstModel(e), checkOffers(e), checkBatches(e), checkEvents(e), checkNodesConverged(run), checkOneLeaderPerTerm(run), checkSnapshotInstallOrder(run), checkNoPanicsAndRecovery(run),
+		checkRegistersAndLists(run, "register", false, checkRegister), checkRegistersAndLists(run, "append", true, checkList), checkWithVerifier(run))
 	return v
 }

@@ -409,7 +409,7 @@ func TestNodeMayExitOnDiskFault(t *testing.T) {
 	}
 }
 
-func TestVoidRuns(t *testing.T) {
+func TestInconclusiveRuns(t *testing.T) {
 	for _, test := range []struct {
 		what, says string
 		doctor     func(*history.Run)

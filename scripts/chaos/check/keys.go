@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// checkKeys runs checkKey on the history of each list, or of each register.
-func checkKeys(run *history.Run, name string, lists bool, checkKey func(*Check, int, []history.KeyOp)) *Check {
+// checkRegistersAndLists runs checkKey on the history of each list, or of each register.
+func checkRegistersAndLists(run *history.Run, name string, lists bool, checkKey func(*Check, int, []history.KeyOp)) *Check {
 	check := &Check{Name: name}
 	if !run.Config.Contacts {
 		check.Off = "this binary has no /v1/contacts"
@@ -100,8 +100,8 @@ func checkList(check *Check, key int, ops []history.KeyOp) {
 		}
 	}
 	for _, read := range reads {
-		if wrong := listReadViolation(read, order, ops); wrong != "" {
-			check.addViolation("list %d: the read on %s at %.3f s returned %v: %s", key, read.Node, float64(read.BeginUs)/1e6, read.Read, wrong)
+		if violation := listReadViolation(read, order, ops); violation != "" {
+			check.addViolation("list %d: the read on %s at %.3f s returned %v: %s", key, read.Node, float64(read.BeginUs)/1e6, read.Read, violation)
 		}
 	}
 }

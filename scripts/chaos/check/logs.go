@@ -42,8 +42,8 @@ func leadersByTerm(run *history.Run) map[uint64][]string {
 	return leaders
 }
 
-// checkLeaders checks election safety: no term has two leaders.
-func checkLeaders(run *history.Run) *Check {
+// checkOneLeaderPerTerm checks election safety: no term has two leaders.
+func checkOneLeaderPerTerm(run *history.Run) *Check {
 	leaders := leadersByTerm(run)
 	check := &Check{Name: "leaders", Examined: fmt.Sprintf("%d terms in %d logs", len(leaders), len(run.Logs))}
 	for _, term := range slices.Sorted(maps.Keys(leaders)) {
@@ -54,10 +54,10 @@ func checkLeaders(run *history.Run) *Check {
 	return check
 }
 
-// checkSnapshots checks that a running node installs only snapshots newer than the last one it
+// checkSnapshotInstallOrder checks that a running node installs only snapshots newer than the last one it
 // installed. Any other would roll its state back. The check reads the server logs, because the
 // node replays its Raft log so quickly that clients rarely observe the rollback.
-func checkSnapshots(run *history.Run) *Check {
+func checkSnapshotInstallOrder(run *history.Run) *Check {
 	check := &Check{Name: "snapshots"}
 	installed := 0
 	for _, machine := range slices.Sorted(maps.Keys(run.Logs)) {
@@ -84,10 +84,10 @@ func checkSnapshots(run *history.Run) *Check {
 // restart fails.
 const excuseUs = 15e6
 
-// checkServers checks that no server panicked and that the cluster recovered after the last
+// checkNoPanicsAndRecovery checks that no server panicked and that the cluster recovered after the last
 // fault. A server may exit only if its disk was failing, or if its files were damaged and its
 // error names the repair.
-func checkServers(run *history.Run) *Check {
+func checkNoPanicsAndRecovery(run *history.Run) *Check {
 	check := &Check{Name: "servers", Examined: fmt.Sprintf("%d unexpected exits", len(run.Exits))}
 	for _, machine := range slices.Sorted(maps.Keys(run.Logs)) {
 		if at := slices.IndexFunc(run.Logs[machine], panicLine.MatchString); at >= 0 {

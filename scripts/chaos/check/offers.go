@@ -42,15 +42,15 @@ func checkOffers(e *indexedRun) *Check {
 			ended[r.Offer] = r.Type
 		}
 	}
-	checkMembers(e, check)
+	checkFinalTeamMembership(e, check)
 	check.Examined = fmt.Sprintf("%d offers, %d accepted, %d declined, %d timed out, %d withdrawn; %d escalations, %d rule runs",
 		counts[typeOffered], counts[typeAccepted], counts[typeDeclined], counts[typeTimedOut], counts[typeWithdrawn], counts[typeEscalated], counts[typeRuleRan])
 	return check
 }
 
-// checkMembers checks that each agent's final membership matches the last acknowledged change.
+// checkFinalTeamMembership checks that each agent's final membership matches the last acknowledged change.
 // Only one client at a time changes an agent's membership, so the last change is well defined.
-func checkMembers(e *indexedRun, check *Check) {
+func checkFinalTeamMembership(e *indexedRun, check *Check) {
 	last := map[string]*history.Op{}
 	for i := range e.Ops {
 		op := &e.Ops[i]

@@ -29,7 +29,7 @@ func visitInRealTimeOrder(ops []history.Op, finished, begun func(*history.Op)) {
 }
 
 // checkRealTimeOrder checks real-time order: a write invoked after another was acknowledged comes
-// later in the log. checkRing replays the log on a sequential model, so together they check that
+// later in the log. checkRotationAgainstModel replays the log on a sequential model, so together they check that
 // writes are linearizable.
 func checkRealTimeOrder(e *indexedRun) *Check {
 	check := &Check{Name: "reordered"}

@@ -24,8 +24,8 @@ type reportFunc func(format string, args ...any)
 
 // compareDecision returns the differences between a decision and the current model.
 func (m *rotationModel) compareDecision(r *history.Record) []string {
-	var wrong []string
-	report := func(format string, args ...any) { wrong = append(wrong, fmt.Sprintf(format, args...)) }
+	var differences []string
+	report := func(format string, args ...any) { differences = append(differences, fmt.Sprintf(format, args...)) }
 	d := m.conversations[r.Conversation]
 	if d == nil {
 		d = &conversationModel{}
@@ -59,7 +59,7 @@ func (m *rotationModel) compareDecision(r *history.Record) []string {
 	if r.Type == typeReopened && r.Decision.Kind != kindLast && m.mayKeepAssignee(r, d.assignee) && !d.loose {
 		report("reopened, but not returned to %s, who could have kept it", d.assignee)
 	}
-	return wrong
+	return differences
 }
 
 // mayKeepAssignee reports whether a reopened conversation returns to agent, its last assignee. The agent

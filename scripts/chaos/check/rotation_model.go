@@ -43,10 +43,10 @@ type stateChange struct {
 
 const available = "available"
 
-// checkRing replays all decisions on the model and reports each difference: the wrong agent's
+// checkRotationAgainstModel replays all decisions on the model and reports each difference: the wrong agent's
 // turn, wrong skipped agents or skip reasons, a conversation that overtook the queue, or a claim
 // of an assigned conversation.
-func checkRing(e *indexedRun) *Check {
+func checkRotationAgainstModel(e *indexedRun) *Check {
 	check := &Check{Name: "ring"}
 	m := newRotationModel(e)
 	var changes []stateChange
@@ -76,14 +76,14 @@ func checkRing(e *indexedRun) *Check {
 			m.applyStateChange(changes[0])
 			changes = changes[1:]
 		}
-		wrong := m.compareDecision(r)
+		differences := m.compareDecision(r)
 		// A change in the same millisecond may have come before or after the decision.
-		for len(wrong) > 0 && len(changes) > 0 && changes[0].atMs == r.AtMs {
+		for len(differences) > 0 && len(changes) > 0 && changes[0].atMs == r.AtMs {
 			m.applyStateChange(changes[0])
 			changes = changes[1:]
-			wrong = m.compareDecision(r)
+			differences = m.compareDecision(r)
 		}
-		for _, text := range wrong {
+		for _, text := range differences {
 			check.addViolation("%s (%s, %s): %s", r.ID, r.Conversation, r.Decision.Kind, text)
 		}
 		m.applyDecision(r)

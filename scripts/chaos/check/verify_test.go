@@ -51,7 +51,7 @@ func TestRequeueSkipsTheAssignee(t *testing.T) {
 			s.numberEvents()
 		}
 		e, _ := indexRun(s.buildRun())
-		if c := checkRing(e); (c.Violations == 0) != test.ok {
+		if c := checkRotationAgainstModel(e); (c.Violations == 0) != test.ok {
 			t.Errorf("%s: violations are %q", name, c.First)
 		}
 	}

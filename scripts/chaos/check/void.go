@@ -37,8 +37,8 @@ func CountOverlappingFaults(run *history.Run) (n int) {
 	return n
 }
 
-// voidReasons returns the reasons why a run is void.
-func voidReasons(run *history.Run) []string {
+// inconclusiveReasons returns the reasons why a run is void.
+func inconclusiveReasons(run *history.Run) []string {
 	var list []string
 	minimum := func(usEach float64) int { return max(1, int(float64(run.Config.ForUs)/usEach)) }
 	if rate := OpsPerSecond(run); rate < float64(run.Config.Rate) {
@@ -122,20 +122,20 @@ func tooFewFaults(run *history.Run, minimum int) (list []string) {
 		}
 	}
 	for _, kind := range run.Config.Nemeses {
-		least := max(1, minimum*2/max(2, len(run.Config.Nemeses)))
-		if kinds[kind] < least {
-			list = append(list, fmt.Sprintf("%d faults of kind %s, need %d", kinds[kind], kind, least))
+		required := max(1, minimum*2/max(2, len(run.Config.Nemeses)))
+		if kinds[kind] < required {
+			list = append(list, fmt.Sprintf("%d faults of kind %s, need %d", kinds[kind], kind, required))
 		}
 	}
 	if len(run.Config.Nemeses) < 2 {
 		return list
 	}
-	least := int(float64(run.Config.ForUs) / usPerOverlap)
-	if n := CountOverlappingFaults(run); n < least {
-		list = append(list, fmt.Sprintf("%d faults overlapped, need %d", n, least))
+	required := int(float64(run.Config.ForUs) / usPerOverlap)
+	if n := CountOverlappingFaults(run); n < required {
+		list = append(list, fmt.Sprintf("%d faults overlapped, need %d", n, required))
 	}
-	if run.Config.Lines && metLines < least {
-		list = append(list, fmt.Sprintf("%d faults between regions overlapped, need %d", metLines, least))
+	if run.Config.Lines && metLines < required {
+		list = append(list, fmt.Sprintf("%d faults between regions overlapped, need %d", metLines, required))
 	}
 	return list
 }

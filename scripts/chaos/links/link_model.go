@@ -98,11 +98,11 @@ func (t *linkModel) isDropped(from, to int) bool {
 
 // bandwidthMbit returns the current bandwidth of a region's link, or 0 if it is unlimited.
 func (t *linkModel) bandwidthMbit(region int) float64 {
-	least := t.Mbit
+	minMbit := t.Mbit
 	for _, s := range t.faults[region] {
-		if s.Mbit > 0 && (least == 0 || s.Mbit < least) {
-			least = s.Mbit
+		if s.Mbit > 0 && (minMbit == 0 || s.Mbit < minMbit) {
+			minMbit = s.Mbit
 		}
 	}
-	return least
+	return minMbit
 }

@@ -47,7 +47,7 @@ func TestParseRoundTripTimes(t *testing.T) {
 func TestDelayAndOrder(t *testing.T) {
 	w := threeRegionModel(t, nil)
 	now, last := time.Now(), time.Time{}
-	least, most := time.Hour, time.Duration(0)
+	shortest, longest := time.Hour, time.Duration(0)
 	for range 10_000 {
 		now = now.Add(100 * time.Microsecond)
 		at, ok := w.arrivalTime(now, 0, 2, packetBytes)
@@ -55,10 +55,10 @@ func TestDelayAndOrder(t *testing.T) {
 			t.Fatalf("a packet was lost or overtook another: %v after %v", at, last)
 		}
 		last = at
-		least, most = min(least, at.Sub(now)), max(most, at.Sub(now))
+		shortest, longest = min(shortest, at.Sub(now)), max(longest, at.Sub(now))
 	}
-	if least < 72*time.Millisecond || most > 88*time.Millisecond || most-least < 4*time.Millisecond {
-		t.Errorf("packets took %v to %v, want 80 ms with 10 %% jitter", least, most)
+	if shortest < 72*time.Millisecond || longest > 88*time.Millisecond || longest-shortest < 4*time.Millisecond {
+		t.Errorf("packets took %v to %v, want 80 ms with 10 %% jitter", shortest, longest)
 	}
 	w.rttFactor = 2
 	if at, _ := w.arrivalTime(now, 0, 1, packetBytes); at.Sub(now) < 36*time.Millisecond || at.Sub(now) > 44*time.Millisecond {

@@ -61,7 +61,7 @@ func serveDisk(t *testing.T, dir string) (*Client, func()) {
 	cmd.Stderr = os.Stderr
 	alive, err := cmd.StdinPipe()
 	must(t, err)
-	said, err := cmd.StdoutPipe()
+	stdout, err := cmd.StdoutPipe()
 	must(t, err)
 	must(t, cmd.Start())
 	ended := false
@@ -75,10 +75,10 @@ func serveDisk(t *testing.T, dir string) (*Client, func()) {
 		}
 	}
 	t.Cleanup(end)
-	if line, err := bufio.NewReader(said).ReadString('\n'); line != "ready\n" {
+	if line, err := bufio.NewReader(stdout).ReadString('\n'); line != "ready\n" {
 		t.Fatalf("the disk said %q: %v", line, err)
 	}
-	go func() { _, _ = io.Copy(io.Discard, said) }()
+	go func() { _, _ = io.Copy(io.Discard, stdout) }()
 	c, err := Dial(pathsIn(dir).Control)
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })

@@ -58,7 +58,7 @@ func (n *directoryUndoLog) mkdir(path string, mode uint32) error {
 }
 
 func (n *directoryUndoLog) unlink(path string) error {
-	limbo := n.newLimboPath()
+	limbo := n.newTrashPath()
 	if err := os.Rename(path, limbo); err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (n *directoryUndoLog) rmdir(path string) error {
 func (n *directoryUndoLog) rename(from, to string) error {
 	limbo := ""
 	if st, err := os.Lstat(to); err == nil && st.Mode().IsRegular() {
-		limbo = n.newLimboPath()
+		limbo = n.newTrashPath()
 		if err := os.Link(to, limbo); err != nil {
 			return err
 		}
@@ -105,7 +105,7 @@ func (n *directoryUndoLog) rename(from, to string) error {
 	return n.recordChange(undo, limbo, filepath.Dir(from), filepath.Dir(to))
 }
 
-func (n *directoryUndoLog) newLimboPath() string {
+func (n *directoryUndoLog) newTrashPath() string {
 	n.minted++
 	return filepath.Join(n.limbo, strconv.Itoa(n.minted))
 }
@@ -136,15 +136,15 @@ func (n *directoryUndoLog) markDirSynced(inode uint64) error {
 			kept = append(kept, op)
 			continue
 		}
-		errs = append(errs, n.deleteFromLimbo(op.limbo))
+		errs = append(errs, n.deleteFromTrash(op.limbo))
 	}
 	clear(n.ops[len(kept):])
 	n.ops = kept
 	return errors.Join(errs...)
 }
 
-// deleteFromLimbo deletes a file from limbo, and its undo log if that was its last link.
-func (n *directoryUndoLog) deleteFromLimbo(limbo string) error {
+// deleteFromTrash deletes a file from limbo, and its undo log if that was its last link.
+func (n *directoryUndoLog) deleteFromTrash(limbo string) error {
 	if limbo == "" {
 		return nil
 	}

@@ -153,18 +153,18 @@ func (c *Request) execute(client *http.Client, method, address, body string) err
 		return err
 	}
 	c.Status = resp.StatusCode
-	var said struct {
+	var responseBody struct {
 		Code     string          `json:"code"`
 		Decision json.RawMessage `json:"decision"` // an object, or an id in an error response
 	}
-	if err := json.Unmarshal(data, &said); err != nil {
+	if err := json.Unmarshal(data, &responseBody); err != nil {
 		return err
 	}
-	c.Code = said.Code
+	c.Code = responseBody.Code
 	var decision struct {
 		ID string `json:"id"`
 	}
-	if json.Unmarshal(said.Decision, &decision) == nil {
+	if json.Unmarshal(responseBody.Decision, &decision) == nil {
 		c.Event = decision.ID
 	}
 	return nil

@@ -24,7 +24,7 @@ func (c *RequestLog) StatsFor(location int, kind string, from, to time.Duration)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := Stats{Failed: map[string]int{}}
-	answers := []time.Duration{from}
+	responseTimes := []time.Duration{from}
 	for _, request := range c.done {
 		if request.Location != location || request.Kind != kind || request.Begin < from || request.Begin >= to {
 			continue
@@ -36,7 +36,7 @@ func (c *RequestLog) StatsFor(location int, kind string, from, to time.Duration)
 		}
 		f.Succeeded++
 		f.Latencies = append(f.Latencies, request.End-request.Begin)
-		answers = append(answers, request.End)
+		responseTimes = append(responseTimes, request.End)
 		if kind != Write {
 			continue
 		}
@@ -46,10 +46,10 @@ func (c *RequestLog) StatsFor(location int, kind string, from, to time.Duration)
 			f.Unseen++
 		}
 	}
-	slices.Sort(answers)
-	answers = append(answers, max(to, answers[len(answers)-1]))
-	for i := range answers[1:] {
-		f.Gap = max(f.Gap, answers[i+1]-answers[i])
+	slices.Sort(responseTimes)
+	responseTimes = append(responseTimes, max(to, responseTimes[len(responseTimes)-1]))
+	for i := range responseTimes[1:] {
+		f.Gap = max(f.Gap, responseTimes[i+1]-responseTimes[i])
 	}
 	slices.Sort(f.Latencies)
 	slices.Sort(f.Seen)

@@ -28,8 +28,8 @@ func TestStats(t *testing.T) {
 	if f.Succeeded != 3 || f.FormatFailures() != "1 × 503 no_leader, after up to 0.4 s" {
 		t.Errorf("%d were answered, and of the others %q", f.Succeeded, f.FormatFailures())
 	}
-	if half, most := f.Latencies.Quantile(0.5), f.Latencies.Quantile(1); half != 200*ms || most != 400*ms {
-		t.Errorf("half took %v, and none longer than %v; want 200 and 400 ms", half, most)
+	if half, upperQuantile := f.Latencies.Quantile(0.5), f.Latencies.Quantile(1); half != 200*ms || upperQuantile != 400*ms {
+		t.Errorf("half took %v, and none longer than %v; want 200 and 400 ms", half, upperQuantile)
 	}
 	if f.Gap != 600*ms {
 		t.Errorf("the longest gap is %v, want the 600 ms from 300 to 900", f.Gap)

@@ -41,7 +41,7 @@ type dataDirFaults struct{ faultGenerator }
 func (s dataDirFaults) damage() *fault {
 	who, at := s.pickNodeToDamage()
 	if at < s.Testbed.Voters && s.random.IntN(3) == 0 {
-		return s.damageLastCopy(who, at)
+		return s.corruptOnlyCopyOfLogTail(who, at)
 	}
 	f := &fault{description: "kill and damage " + who, nodes: []int{at}, duration: randomBetween(s.random, 200*time.Millisecond, time.Second)}
 	stop := func() error { return s.Testbed.Kill(at) }
@@ -57,10 +57,10 @@ func (s dataDirFaults) damage() *fault {
 	return f
 }
 
-// damageLastCopy corrupts the end of a node's log while the rest of a quorum lacks those
+// corruptOnlyCopyOfLogTail corrupts the end of a node's log while the rest of a quorum lacks those
 // entries, and starts that quorum first. Acknowledged writes are lost if the damaged node helps
 // to elect a leader.
-func (s dataDirFaults) damageLastCopy(who string, at int) *fault {
+func (s dataDirFaults) corruptOnlyCopyOfLogTail(who string, at int) *fault {
 	f := &fault{description: "damage the write-ahead log of " + who + " while others lag", nodes: s.allNodes()[:s.Testbed.Voters],
 		duration: randomBetween(s.random, 2*time.Second, 3*time.Second)}
 	f.inject = func() error {
@@ -126,11 +126,11 @@ func (s dataDirFaults) restart(f *fault, at int) error {
 		return nil
 	}
 	f.record.Outcome = strings.TrimPrefix(f.record.Outcome+": it stopped and was replaced", ": ")
-	return s.lateRepair(at).heal()
+	return s.replaceDamagedNode(at).heal()
 }
 
-// lateRepair replaces a damaged node that has exited.
-func (s dataDirFaults) lateRepair(at int) *fault {
+// replaceDamagedNode replaces a damaged node that has exited.
+func (s dataDirFaults) replaceDamagedNode(at int) *fault {
 	f := &fault{description: "replace the damaged node", nodes: []int{at}, inject: func() error { return nil }}
 	f.record.Missed = true // a repair does not count as a fault
 	f.heal = func() error {

@@ -36,13 +36,13 @@ var (
 	Kinds     = append([]string{Kill, Pause, Freeze, Partition, Power, Disk, Clock, Binary, Delay, Sync, Damage, Rollback, Member}, LinkKinds...)
 )
 
-// breaksReleases reports whether releases up to 12b1303 are known to fail under a kind of
+// breaksOldReleases reports whether releases up to 12b1303 are known to fail under a kind of
 // fault. Such a kind never shares a run with Binary: a violation would say nothing about
 // the binary under test.
-func breaksReleases(kind string) bool { return kind == Delay || kind == Sync || kind == Damage }
+func breaksOldReleases(kind string) bool { return kind == Delay || kind == Sync || kind == Damage }
 
 func hasConflict(kinds []string) bool {
-	return slices.Contains(kinds, Binary) && slices.ContainsFunc(kinds, breaksReleases)
+	return slices.Contains(kinds, Binary) && slices.ContainsFunc(kinds, breaksOldReleases)
 }
 
 // ParseKinds parses a comma-separated list of fault kinds. "all" selects every kind, but includes
@@ -93,7 +93,7 @@ func KindsForSeed(kinds []string, runs int, seed uint64) []string {
 		}
 		return slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool {
 			if seed%4 == 0 {
-				return breaksReleases(kind)
+				return breaksOldReleases(kind)
 			}
 			return kind == Binary
 		})

@@ -130,7 +130,7 @@ func (s *scheduler) startNextFault(lasting context.Context) bool {
 	const draws = 20
 	for at, kind := range s.deck {
 		// These take many seconds and cannot be cut short.
-		if s.decks > 1 && (risksData(kind) || kind == Delay) && time.Until(s.deadline) < 3*minFaultDuration {
+		if s.decks > 1 && (mayDestroyLog(kind) || kind == Delay) && time.Until(s.deadline) < 3*minFaultDuration {
 			continue
 		}
 		for range draws {
@@ -150,7 +150,7 @@ func (s *scheduler) startNextFault(lasting context.Context) bool {
 // startRepair starts replacing a damaged node that exited after its fault had ended.
 func (s *scheduler) startRepair(lasting context.Context) bool {
 	at, ok := s.damaged.node(s.Testbed)
-	return ok && s.damaged.hasExited(s.Testbed) && s.startFault(lasting, Damage, dataDirFaults{s.fork()}.lateRepair(at))
+	return ok && s.damaged.hasExited(s.Testbed) && s.startFault(lasting, Damage, dataDirFaults{s.fork()}.replaceDamagedNode(at))
 }
 
 // conflictsWithActive reports whether f would undo or wait for an active fault, or whether the two together
@@ -169,14 +169,14 @@ func (s *scheduler) conflictsWithActive(f *fault) bool {
 	})
 }
 
-// risksData reports whether a fault kind can destroy a node's copy of the log.
-func risksData(kind string) bool { return kind == Damage || kind == Rollback || kind == Member }
+// mayDestroyLog reports whether a fault kind can destroy a node's copy of the log.
+func mayDestroyLog(kind string) bool { return kind == Damage || kind == Rollback || kind == Member }
 
 // areMutuallyExclusive reports whether two kinds must never overlap, whichever nodes they hit. Invariant: at
 // most one copy of the log is at risk at a time. A power loss counts, because a node with a torn
 // write may need a response from every voter before it votes again.
 func areMutuallyExclusive(a, b string) bool {
-	return a == Rollback || risksData(a) && (risksData(b) || b == Power) || a == Sync && b == Partition // both change the packet filter
+	return a == Rollback || mayDestroyLog(a) && (mayDestroyLog(b) || b == Power) || a == Sync && b == Partition // both change the packet filter
 }
 
 // isNetworkFault reports whether a fault kind affects only the network.

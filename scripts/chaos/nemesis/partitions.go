@@ -62,13 +62,13 @@ func (s partitionFaults) isolate(side []int) error {
 // ring). With five voters, each reaches its two neighbours. With three, one link is cut.
 func (s partitionFaults) majoritiesRing() error {
 	n := s.Testbed.Voters
-	place := s.random.Perm(n)
+	positions := s.random.Perm(n)
 	if n == 3 {
-		return errors.Join(s.Testbed.DropPacketsTo(place[0], place[1]), s.Testbed.DropPacketsTo(place[1], place[0]))
+		return errors.Join(s.Testbed.DropPacketsTo(positions[0], positions[1]), s.Testbed.DropPacketsTo(positions[1], positions[0]))
 	}
 	var errs []error
-	for i, at := range place {
-		near := []int{at, place[(i+1)%n], place[(i+n-1)%n]}
+	for i, at := range positions {
+		near := []int{at, positions[(i+1)%n], positions[(i+n-1)%n]}
 		errs = append(errs, s.Testbed.DropPacketsTo(at, s.otherNodes(near...)...))
 	}
 	return errors.Join(errs...)

@@ -48,7 +48,7 @@ func (b *Testbed) buildNetwork(servers int, o Options) error {
 	if err := b.startRelay(lines); err != nil || !o.Stalls {
 		return err
 	}
-	return tuneForStalls(b.network)
+	return tuneTCPForStalls(b.network)
 }
 
 // startRelay connects every machine to the relay, and routes traffic between regions through it.

@@ -48,10 +48,10 @@ func (b *Testbed) reroute(verb string) error {
 	return errors.Join(errs...)
 }
 
-// tuneForStalls sets up TCP in the namespaces of the testbed. Packets may arrive by either
+// tuneTCPForStalls sets up TCP in the namespaces of the testbed. Packets may arrive by either
 // route while routes change. A send buffer holds a whole snapshot, so the kernel still
 // delivers one after its sender has timed out.
-func tuneForStalls(n network) error {
+func tuneTCPForStalls(n network) error {
 	settings := map[string]string{"conf/all/rp_filter": "0", "conf/" + device + "/rp_filter": "0", "tcp_wmem": "4096 1048576 4194304"}
 	for at := range n.count {
 		for name, value := range settings {

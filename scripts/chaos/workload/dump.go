@@ -85,8 +85,8 @@ func (r *rejectionError) Error() string { return r.text }
 func getWithRetries(ctx context.Context, address string) ([]byte, error) {
 	for {
 		data, err := getOnce(ctx, address)
-		var refused *rejectionError
-		if err == nil || errors.As(err, &refused) {
+		var rejection *rejectionError
+		if err == nil || errors.As(err, &rejection) {
 			return data, err
 		}
 		select {

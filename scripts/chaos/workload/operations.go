@@ -99,8 +99,8 @@ var writeMix = []struct {
 	{87, requeueConversation},
 	{91, changePresence},
 	{96, respondToOffer},
-	{98, changeMember},
-	{99, changeRule},
+	{98, toggleTeamMembership},
+	{99, toggleRulePause},
 	{100, changeEscalations},
 }
 

@@ -63,8 +63,8 @@ func (c *client) getUnrecorded(path string, into any) bool {
 	return err == nil && json.Unmarshal(data, into) == nil
 }
 
-// changeMember removes an agent from the desk, or adds them back.
-func changeMember(c *client) {
+// toggleTeamMembership removes an agent from the desk, or adds them back.
+func toggleTeamMembership(c *client) {
 	members := c.load.state.members
 	m := members[c.random.IntN(len(members))]
 	if !m.mu.TryLock() {
@@ -89,8 +89,8 @@ func changeMember(c *client) {
 	}
 }
 
-// changeRule pauses or resumes the desk's rule.
-func changeRule(c *client) {
+// toggleRulePause pauses or resumes the desk's rule.
+func toggleRulePause(c *client) {
 	verb := []string{"pause", "resume"}[c.random.IntN(2)]
 	op := c.load.beginOp(c.number, history.Rule, history.OpArguments{Status: verb})
 	c.perform(op, request{method: http.MethodPost, path: "/v1/rules/" + TeamRule + "/" + verb, body: map[string]string{}})

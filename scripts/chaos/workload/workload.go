@@ -69,9 +69,9 @@ func New(o Options) *Workload {
 	if o.Config.Contacts {
 		l.keyspaces = newKeyspaces()
 	}
-	for _, place := range o.Locations {
+	for _, location := range o.Locations {
 		l.httpClients = append(l.httpClients, &http.Client{Transport: &http.Transport{
-			DialContext:         place.Dial,
+			DialContext:         location.Dial,
 			MaxIdleConnsPerHost: o.Writers + o.Readers,
 			DisableCompression:  true,
 		}})

@@ -76,8 +76,8 @@ func (t *caseConversations) setLastBatch(responses []jsonObject) {
 	}
 }
 
-// conversationLabel returns the number by which the case refers to a conversation id.
-func (t *caseConversations) conversationLabel(id string) string {
+// conversationNumber returns the number by which the case refers to a conversation id.
+func (t *caseConversations) conversationNumber(id string) string {
 	if i := slices.Index(t.ids, id); i >= 0 {
 		return strconv.Itoa(i + 1)
 	}

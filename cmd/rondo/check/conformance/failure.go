@@ -71,21 +71,21 @@ func newFailure(ctx context.Context, w *caseState, c *Case, s step, err error) *
 
 // formatDecision formats a decision as one line.
 func (w *idMapper) formatDecision(d jsonObject) string {
-	says := fmt.Sprintf("%s %s %s at %s", d.stringAt("id"), d.stringAt("at"), d.stringAt("kind"), d.stringAt("trigger"))
+	description := fmt.Sprintf("%s %s %s at %s", d.stringAt("id"), d.stringAt("at"), d.stringAt("kind"), d.stringAt("trigger"))
 	if reason := d.stringAt("reason"); reason != "" {
-		says += " because " + reason
+		description += " because " + reason
 	}
-	says += ", to " + w.agentName(d.stringAt("assignee"))
+	description += ", to " + w.agentName(d.stringAt("assignee"))
 	if passed := w.formatSkipped(d); len(passed) > 0 {
-		says += "; skipped " + strings.Join(passed, ", ")
+		description += "; skipped " + strings.Join(passed, ", ")
 	}
 	if d.valueAt("consumed_turn") == true {
-		says += fmt.Sprintf("; took the turn after %s", w.agentName(d.stringAt("cursor_before")))
+		description += fmt.Sprintf("; took the turn after %s", w.agentName(d.stringAt("cursor_before")))
 	}
 	if restriction := d.stringAt("restriction"); restriction != "" {
-		says += "; only " + restriction
+		description += "; only " + restriction
 	}
-	return says
+	return description
 }
 
 // formatSkipped formats each skipped agent as "B: away".

@@ -94,12 +94,12 @@ func (f *appliedPreset) initialBody(path string, first jsonObject) jsonObject {
 
 // inboxAssignment returns an inbox's assignment settings: the preset's for rotation, and the case's for
 // other modes.
-func (f *appliedPreset) inboxAssignment(said jsonObject) jsonObject {
-	if f == nil || said["mode"] != "rotation" {
-		return said
+func (f *appliedPreset) inboxAssignment(fromCase jsonObject) jsonObject {
+	if f == nil || fromCase["mode"] != "rotation" {
+		return fromCase
 	}
 	settings, _ := f.inbox["assignment"].(jsonObject)
-	return mergeObjects(settings, said)
+	return mergeObjects(settings, fromCase)
 }
 
 // hasRingPerInbox reports whether the preset gives each inbox its own ring. If so, steps that name no

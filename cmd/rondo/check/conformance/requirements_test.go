@@ -34,8 +34,8 @@ var (
 	testName        = regexp.MustCompile(`^([a-z/]+):(Test\w+)$`)
 )
 
-// validateEvidence says what is wrong with one entry of the table; "" is nothing.
-func validateEvidence(t *testing.T, cases map[string]*Case, entry string) string {
+// validateRequirementEvidence says what is wrong with one entry of the table; "" is nothing.
+func validateRequirementEvidence(t *testing.T, cases map[string]*Case, entry string) string {
 	t.Helper()
 	if subject, later := strings.CutPrefix(entry, "later: "); later {
 		if !slices.Contains(laterSubjects, subject) {
@@ -93,8 +93,8 @@ func TestEveryRequirementHasEvidence(t *testing.T) {
 		}
 		rows = append(rows, m[1])
 		for entry := range strings.SplitSeq(m[2], ", ") {
-			if wrong := validateEvidence(t, cases, entry); wrong != "" {
-				t.Errorf("%s: %s", m[1], wrong)
+			if problem := validateRequirementEvidence(t, cases, entry); problem != "" {
+				t.Errorf("%s: %s", m[1], problem)
 			}
 		}
 	}
@@ -121,7 +121,7 @@ func TestInvalidEvidenceIsRejected(t *testing.T) {
 		"fsm/testdata/nothing.txt": "there is no file fsm/testdata/nothing.txt",
 		"fsm/testdata":             "there is no file fsm/testdata",
 	} {
-		if got := validateEvidence(t, cases, entry); got != want && (want == "" || !strings.HasPrefix(got, want)) {
+		if got := validateRequirementEvidence(t, cases, entry); got != want && (want == "" || !strings.HasPrefix(got, want)) {
 			t.Errorf("%q: %q, want %q", entry, got, want)
 		}
 	}

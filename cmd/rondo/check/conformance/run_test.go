@@ -117,8 +117,8 @@ func TestKeepOptionAndUnexpectedRejection(t *testing.T) {
 		t.Errorf("K88 failed with %+v, want at the refusal", rejection)
 	}
 	closed := 0
-	for _, call := range c.requests {
-		if strings.HasSuffix(call, "/close") {
+	for _, request := range c.requests {
+		if strings.HasSuffix(request, "/close") {
 			closed++
 		}
 	}

@@ -13,7 +13,7 @@ var capacitySteps = []stepDefinition{
 	{pattern: `(team|inbox) {name} gives (each|{list}) at most {n}`, run: setTeamOrInboxCapacity},
 	{pattern: `team {name} gives each at most {n} within {n} seconds`, run: setRateLimit},
 	{pattern: `team {name} has no limits`, run: removeLimits},
-	{isAssertion: true, pattern: `team {name} gave {name} at most {n} within any {n} seconds`, run: assertRateInEveryWindow},
+	{isAssertion: true, pattern: `team {name} gave {name} at most {n} within any {n} seconds`, run: assertRateLimitInEveryWindow},
 }
 
 // setAgentCapacity sets the capacity of an existing agent.
@@ -57,9 +57,9 @@ func removeLimits(ctx context.Context, w *caseState, a []string) error {
 	return w.put(ctx, path, body)
 }
 
-// assertRateInEveryWindow checks a rate limit over every sliding window, using the cluster's timestamps.
-func assertRateInEveryWindow(ctx context.Context, w *caseState, a []string) error {
-	times, err := turnTimes(ctx, w, a[0], a[1])
+// assertRateLimitInEveryWindow checks a rate limit over every sliding window, using the cluster's timestamps.
+func assertRateLimitInEveryWindow(ctx context.Context, w *caseState, a []string) error {
+	times, err := agentTurnTimestamps(ctx, w, a[0], a[1])
 	if err != nil {
 		return err
 	}

@@ -90,7 +90,7 @@ func requestOwnerByRotation(ctx context.Context, w *caseState, a []string) error
 
 func followOrUnfollow(ctx context.Context, w *caseState, a []string) error {
 	var path string
-	if contact, ok := cutContact(a[2]); ok {
+	if contact, ok := cutContactName(a[2]); ok {
 		path = w.resourcePath("contacts", contact)
 	} else {
 		id, err := w.conversationID(a[2])

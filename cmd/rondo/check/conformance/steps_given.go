@@ -17,15 +17,15 @@ var givenSteps = []stepDefinition{
 	{pattern: `team {name} sets {word} to {word}`, run: setRotation},
 	{pattern: `team {name} falls back to (its inbox|agent|team)(?: {name})?`, run: setFallback},
 	{pattern: `team {name} adds {name}`, run: addMember},
-	{pattern: `team {name} lets people join`, run: allowJoining},
+	{pattern: `team {name} lets people join`, run: allowSelfJoiningTeam},
 	{pattern: `team {name} drops {name}(?:, (keep|requeue) their conversations)?`, run: removeMember},
 	{pattern: `inbox {name} assigns by rotation to {name}`, run: setAssignmentModeStep("rotation", "team", "teams")},
 	{pattern: `inbox {name} assigns everything to {name}`, run: setAssignmentModeStep("default_assignee", "agent", "agents")},
 	{pattern: `inbox {name} is manual(?: for {name})?`, run: setAssignmentModeStep("manual", "team", "teams")},
-	{pattern: `inbox {name} sets {word} to {word}`, run: setAssignment},
+	{pattern: `inbox {name} sets {word} to {word}`, run: setInboxAssignment},
 	{pattern: `inbox {name} is open to {list}`, run: setInboxListStep("access")},
 	{pattern: `inbox {name} is worked by {list}`, run: setInboxListStep("members")},
-	{pattern: `{name} (gets|loses) access to inbox {name}`, run: changeAccess},
+	{pattern: `{name} (gets|loses) access to inbox {name}`, run: changeInboxAccess},
 	{pattern: `a contact {name}(?: owned by {name})?`, run: givenContact},
 }
 
@@ -160,7 +160,7 @@ func addMember(ctx context.Context, w *caseState, a []string) error {
 	return err
 }
 
-func allowJoining(ctx context.Context, w *caseState, a []string) error {
+func allowSelfJoiningTeam(ctx context.Context, w *caseState, a []string) error {
 	path := w.resourcePath("teams", a[0])
 	body := w.lastBody(path, jsonObject{"name": a[0]})
 	body["self_join"] = true
@@ -196,7 +196,7 @@ func setAssignmentModeStep(mode, field, kind string) func(context.Context, *case
 	}
 }
 
-func setAssignment(ctx context.Context, w *caseState, a []string) error {
+func setInboxAssignment(ctx context.Context, w *caseState, a []string) error {
 	path := w.resourcePath("inboxes", a[0])
 	body := w.lastBody(path, jsonObject{"name": a[0]})
 	body["assignment"] = withField(body["assignment"], a[1], parseSettingValue(a[2]))
@@ -212,7 +212,7 @@ func setInboxListStep(field string) func(context.Context, *caseState, []string) 
 	}
 }
 
-func changeAccess(ctx context.Context, w *caseState, a []string) error {
+func changeInboxAccess(ctx context.Context, w *caseState, a []string) error {
 	method := http.MethodPut
 	if a[1] == "loses" {
 		method = http.MethodDelete

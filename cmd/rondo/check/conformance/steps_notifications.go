@@ -178,7 +178,7 @@ func eventIDBeforeConversation(ctx context.Context, w *caseState, conversation s
 func readEvents(ctx context.Context, w *caseState, after string, filter url.Values, show func(client.Event) (last bool, err error)) error {
 	ctx, cancel := context.WithTimeout(ctx, eventTimeout)
 	defer cancel()
-	var wrong error = &mismatchError{"an event with " + filter.Encode(), "none within " + eventTimeout.String()}
+	var mismatch error = &mismatchError{"an event with " + filter.Encode(), "none within " + eventTimeout.String()}
 	c, err := w.clusterClient.clientFor(runnerActor)
 	if err != nil {
 		return err
@@ -194,5 +194,5 @@ func readEvents(ctx context.Context, w *caseState, after string, filter url.Valu
 			return err
 		}
 	}
-	return wrong
+	return mismatch
 }

@@ -56,7 +56,7 @@ func TestNotificationAssertions(t *testing.T) {
 		"/v1/agents/k.a/notifications": map[string]any{"items": newest},
 		"/v1/agents/k.b/notifications": map[string]any{"items": append(newest, newest[2])},
 	})
-	for line, wrong := range map[string]string{
+	for line, wantMismatch := range map[string]string{
 		"A was notified about conversation 1: assigned, reassigned": "",
 		"A was notified about it: assigned":                         "",
 		"A was notified about conversation 1: assigned":             "got assigned, reassigned",
@@ -67,8 +67,8 @@ func TestNotificationAssertions(t *testing.T) {
 		"B was notified about conversation 1: assigned, reassigned": "expected each notification once",
 	} {
 		err := runStepLine(t, w, line)
-		if wrong == "" && err != nil || wrong != "" && (err == nil || !strings.Contains(err.Error(), wrong)) {
-			t.Errorf("%q: %v, want %q", line, err, wrong)
+		if wantMismatch == "" && err != nil || wantMismatch != "" && (err == nil || !strings.Contains(err.Error(), wantMismatch)) {
+			t.Errorf("%q: %v, want %q", line, err, wantMismatch)
 		}
 	}
 }

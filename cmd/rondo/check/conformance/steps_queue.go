@@ -93,7 +93,7 @@ func assertAssignmentOrder(ctx context.Context, w *caseState, a []string) error 
 	}
 	var got []string
 	for _, d := range list {
-		got = append(got, w.conversationLabel(d.stringAt("conversation"))+" to "+w.agentName(d.stringAt("assignee")))
+		got = append(got, w.conversationNumber(d.stringAt("conversation"))+" to "+w.agentName(d.stringAt("assignee")))
 	}
 	return expectList(splitNames(a[1]), got)
 }
@@ -106,7 +106,7 @@ func assertConversationList(ctx context.Context, w *caseState, numbers string, q
 	}
 	var got []string
 	for _, id := range stringsAt(items, "id") {
-		got = append(got, w.conversationLabel(id))
+		got = append(got, w.conversationNumber(id))
 	}
 	return expectList(splitNames(numbers), got)
 }
@@ -136,7 +136,7 @@ func assertOldestAssignedFirst(ctx context.Context, w *caseState, a []string) er
 	}
 	var got []int
 	for _, d := range list {
-		n, err := strconv.Atoi(w.conversationLabel(d.stringAt("conversation")))
+		n, err := strconv.Atoi(w.conversationNumber(d.stringAt("conversation")))
 		if err != nil {
 			return fmt.Errorf("team %s assigned %s, which does not belong to this case", a[0], d.stringAt("conversation"))
 		}
@@ -151,7 +151,7 @@ func assertOldestAssignedFirst(ctx context.Context, w *caseState, a []string) er
 // assertDrainRate checks, using the cluster's timestamps, for an initial burst followed by one
 // assignment per interval, counted from the start of the burst.
 func assertDrainRate(ctx context.Context, w *caseState, a []string) error {
-	times, err := turnTimes(ctx, w, a[0], a[1])
+	times, err := agentTurnTimestamps(ctx, w, a[0], a[1])
 	if err != nil {
 		return err
 	}
@@ -180,14 +180,14 @@ func assertEvenDistribution(_ context.Context, w *caseState, a []string) error {
 			counts[w.agentName(response.stringAt("conversation.assignee"))]++
 		}
 	}
-	least, limit := len(w.caseConversations.batch), 0
+	minCount, limit := len(w.caseConversations.batch), 0
 	var got []string
 	for _, name := range splitNames(a[1]) {
-		least, limit = min(least, counts[name]), max(limit, counts[name])
+		minCount, limit = min(minCount, counts[name]), max(limit, counts[name])
 		got = append(got, fmt.Sprintf("%s %d", name, counts[name]))
 		delete(counts, name)
 	}
-	if limit-least > parseNumber(a[0]) || limit == 0 || len(counts) > 0 {
+	if limit-minCount > parseNumber(a[0]) || limit == 0 || len(counts) > 0 {
 		return &mismatchError{"at most " + a[0] + " between any two of them, and nobody else", fmt.Sprint(strings.Join(got, ", "), ", others ", counts)}
 	}
 	return nil
@@ -258,8 +258,8 @@ func (w *caseState) compareEvent(e client.Event, want string) error {
 	return expectList(expected, got)
 }
 
-// turnTimes returns the cluster timestamps of an agent's turns in a team.
-func turnTimes(ctx context.Context, w *caseState, team, agent string) (times []time.Time, err error) {
+// agentTurnTimestamps returns the cluster timestamps of an agent's turns in a team.
+func agentTurnTimestamps(ctx context.Context, w *caseState, team, agent string) (times []time.Time, err error) {
 	list, err := listTurnDecisions(ctx, w, team)
 	if err != nil {
 		return nil, err

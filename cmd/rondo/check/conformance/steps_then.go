@@ -237,7 +237,7 @@ func assertOneClaimWon(ctx context.Context, w *caseState, a []string) error {
 func assertOpenedCount(_ context.Context, w *caseState, a []string) error {
 	var ids []string
 	for _, response := range w.caseConversations.batch {
-		ids = append(ids, w.conversationLabel(response.stringAt("conversation.id")))
+		ids = append(ids, w.conversationNumber(response.stringAt("conversation.id")))
 	}
 	slices.Sort(ids)
 	n := parseNumber(a[0])

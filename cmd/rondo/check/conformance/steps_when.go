@@ -125,13 +125,13 @@ func (w *caseState) messageBody(who string) jsonObject {
 		w.registerID("contacts", "the same number", fmt.Sprint("unknown", w.caseConversations.numbers))
 		who = "the same number"
 	}
-	if contact, ok := cutContact(who); ok {
+	if contact, ok := cutContactName(who); ok {
 		who = contact
 	}
 	return jsonObject{"id": w.prefix + "m" + strconv.Itoa(w.caseConversations.numbers), "direction": "inbound", "from": jsonObject{"address": w.contactAddress(who)}}
 }
 
-func cutContact(who string) (string, bool) {
+func cutContactName(who string) (string, bool) {
 	const word = "contact "
 	if len(who) > len(word) && who[:len(word)] == word {
 		return who[len(word):], true

@@ -87,17 +87,17 @@ func CheckHistory(h History) *Findings {
 	ring := newCheck(RingOrder, "ring order obeyed at every step")
 	rotationEvents := checkEvents(Timeline{History: h, Strategy: RoundRobin}, f, ring)
 	f.Checks = []*Check{
-		checkDecided(h, f).addVerifierViolations(f.Verified, verify.CheckOnce),
-		checkOrder(h).addVerifierViolations(f.Verified, verify.CheckOrder),
+		checkTicketsDecidedOnce(h, f).addVerifierViolations(f.Verified, verify.CheckOnce),
+		checkDecisionOrder(h).addVerifierViolations(f.Verified, verify.CheckOrder),
 		ring.addVerifierViolations(f.Verified, verify.CheckTurns, verify.CheckQueue, verify.CheckLimits, verify.CheckReturn).markIfNoEvents(f),
 		checkFairness(h, rotationEvents, f),
 	}
 	return f
 }
 
-// checkDecided verifies that every ticket was decided exactly once and ended up with the chosen
+// checkTicketsDecidedOnce verifies that every ticket was decided exactly once and ended up with the chosen
 // agent.
-func checkDecided(h History, f *Findings) *Check {
+func checkTicketsDecidedOnce(h History, f *Findings) *Check {
 	check := newCheck(DecidedOnce, "every ticket decided exactly once")
 	known := make(map[string]bool, len(h.Tickets))
 	for _, t := range h.Tickets {
@@ -172,9 +172,9 @@ func checkTicket(check *Check, t Ticket, decisions []Decision, f *Findings) {
 	}
 }
 
-// checkOrder verifies that decisions are strictly ordered, and that each falls between its
+// checkDecisionOrder verifies that decisions are strictly ordered, and that each falls between its
 // request and its response.
-func checkOrder(h History) *Check {
+func checkDecisionOrder(h History) *Check {
 	check := newCheck(StrictOrder, "strictly increasing order")
 	var last decisionPosition
 	for i, d := range h.Decisions {

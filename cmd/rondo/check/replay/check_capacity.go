@@ -6,24 +6,24 @@ import (
 	"slices"
 )
 
-// An openInterval is the range of steps in which an agent held a ticket, from its assignment to its
+// A ticketHoldInterval is the range of steps in which an agent held a ticket, from its assignment to its
 // closing. until is -1 if the ticket was never closed.
-type openInterval struct{ from, until int }
+type ticketHoldInterval struct{ from, until int }
 
-// openIntervalsByAgent returns each agent's tenures, using only decisions and closings.
-func openIntervalsByAgent(c Timeline, list []decisionWithStep) map[string][]openInterval {
+// holdIntervalsByAgent returns each agent's tenures, using only decisions and closings.
+func holdIntervalsByAgent(c Timeline, list []decisionWithStep) map[string][]ticketHoldInterval {
 	closed := map[string]int{}
 	for k, step := range c.Steps {
 		if step.Kind == Close {
 			closed[step.Of] = k
 		}
 	}
-	byAgent := map[string][]openInterval{}
+	byAgent := map[string][]ticketHoldInterval{}
 	for _, d := range list {
 		if d.Assignee == "" {
 			continue
 		}
-		t := openInterval{d.step, -1}
+		t := ticketHoldInterval{d.step, -1}
 		if k, ok := closed[d.Conversation]; ok {
 			t.until = k
 		}
@@ -34,7 +34,7 @@ func openIntervalsByAgent(c Timeline, list []decisionWithStep) map[string][]open
 
 // maxOverlap returns the maximum number of overlapping tenures and the first step that reaches
 // it. A slot freed by a step can be reused in the same step.
-func maxOverlap(list []openInterval) (peak, step int) {
+func maxOverlap(list []ticketHoldInterval) (peak, step int) {
 	type edge struct{ step, by int }
 	var edges []edge
 	for _, t := range list {
@@ -63,7 +63,7 @@ func checkCapacity(c Timeline, list []decisionWithStep) *Check {
 	if c.Capacity > 0 {
 		check.Promise = fmt.Sprintf("no agent has more than %s open", formatThousands(int64(c.Capacity)))
 	}
-	byAgent, peak := openIntervalsByAgent(c, list), 0
+	byAgent, peak := holdIntervalsByAgent(c, list), 0
 	for _, agent := range c.Ring {
 		n, at := maxOverlap(byAgent[agent])
 		peak = max(peak, n)

@@ -25,7 +25,7 @@ type rotationEvent struct {
 func fetchEvents(ctx context.Context, p *replayer) (events []*verify.Event, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.options.GiveUpAfter)
 	defer cancel()
-	err = verify.ReadCluster(ctx, p.client, strconv.FormatUint(p.startIndex, 10), func(e *verify.Event) {
+	err = verify.StreamClusterEvents(ctx, p.client, strconv.FormatUint(p.startIndex, 10), func(e *verify.Event) {
 		if e.Data.Conversation != "" && e.Data.Team != p.team {
 			e.Type, e.Data = "other", verify.Data{Number: e.Data.Number, Seq: e.Data.Seq}
 		}

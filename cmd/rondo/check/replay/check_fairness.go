@@ -2,11 +2,11 @@ package replay
 
 import "fmt"
 
-// A pairWindow tracks two agents during a window in which both are eligible: the difference between
+// A fairnessPairWindow tracks two agents during a window in which both are eligible: the difference between
 // their turn counts, and its minimum and maximum so far. Every sub-window is fair if and only if
 // maximum - minimum is at most one, so the check is linear in the number of decisions instead of
 // quadratic.
-type pairWindow struct {
+type fairnessPairWindow struct {
 	difference, min, max int32
 	reported             bool
 }
@@ -16,7 +16,7 @@ type pairWindow struct {
 func checkFairness(h History, rotationEvents []rotationEvent, f *Findings) *Check {
 	check := newCheck(WindowFairness, "windowed fairness")
 	n := len(h.Ring)
-	pairs := make([]pairWindow, n*(n-1)/2)
+	pairs := make([]fairnessPairWindow, n*(n-1)/2)
 	eligible := make([]bool, n)
 	present := 0
 	windows, widest := 0, int32(0)
@@ -30,7 +30,7 @@ func checkFairness(h History, rotationEvents []rotationEvent, f *Findings) *Chec
 			}
 			share.setAvailable(m.agent, m.available)
 			if m.available {
-				windows += openWindows(pairs, eligible, m.agent)
+				windows += startFairnessWindows(pairs, eligible, m.agent)
 			}
 			continue
 		}
@@ -53,13 +53,13 @@ func pairIndex(a, b int) (int, int32) {
 	return b*(b-1)/2 + a, -1
 }
 
-// openWindows starts the windows of an agent who has become eligible, and returns their number.
-func openWindows(pairs []pairWindow, eligible []bool, agent int) int {
+// startFairnessWindows starts the windows of an agent who has become eligible, and returns their number.
+func startFairnessWindows(pairs []fairnessPairWindow, eligible []bool, agent int) int {
 	opened := 0
 	for other, is := range eligible {
 		if is && other != agent {
 			at, _ := pairIndex(agent, other)
-			pairs[at] = pairWindow{}
+			pairs[at] = fairnessPairWindow{}
 			opened++
 		}
 	}
@@ -68,7 +68,7 @@ func openWindows(pairs []pairWindow, eligible []bool, agent int) int {
 
 // countTurnInWindows counts a turn in all of the agent's windows and returns the largest resulting
 // difference.
-func countTurnInWindows(check *Check, ring []string, pairs []pairWindow, eligible []bool, agent int) int32 {
+func countTurnInWindows(check *Check, ring []string, pairs []fairnessPairWindow, eligible []bool, agent int) int32 {
 	widest := int32(0)
 	for other, is := range eligible {
 		if !is || other == agent {

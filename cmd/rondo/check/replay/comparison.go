@@ -72,7 +72,7 @@ func newStrategyReport(c *strategyRun) StrategyReport {
 	list, findings := c.timeline.decisionsWithSteps(), CheckTimeline(c.timeline)
 	s := StrategyReport{Strategy: c.strategy, OK: findings.OK(), Team: c.team, Inbox: c.inbox, Seconds: round(c.duration.Seconds(), 3),
 		Outcome: measureWaits(c.timeline, list), Checks: findings.Checks, Verified: findings.Verified}
-	had := openIntervalsByAgent(c.timeline, list)
+	had := holdIntervalsByAgent(c.timeline, list)
 	for i, a := range c.plan.Agents {
 		peak, _ := maxOverlap(had[a.ID])
 		row := AgentWorkload{ID: a.ID, Name: a.Name, Assigned: len(had[a.ID]), MostOpen: peak}

@@ -31,7 +31,7 @@ type fakeCluster struct {
 	loseResponse func(n int) bool                     // of the n-th write: its response
 	reject       func(n int) int                      // its status instead of doing it; 0 does it
 	corrupt      func(path string, items []any) []any // what lists say
-	observe      func(call string)                    // each changing call when it comes: method, path and id
+	observe      func(requestLine string)             // each changing call when it comes: method, path and id
 }
 
 type fakeResponse struct {
@@ -88,8 +88,8 @@ func (f *fakeCluster) respond(r *http.Request, body map[string]any) (response fa
 	}
 	f.changes++
 	n := f.changes
-	call := fmt.Sprint(r.Method, " ", r.URL.Path, " ", body["id"])
-	f.observe(call)
+	requestLine := fmt.Sprint(r.Method, " ", r.URL.Path, " ", body["id"])
+	f.observe(requestLine)
 	key := r.Header.Get("Idempotency-Key")
 	if key == "" {
 		return fakeResponse{400, problemBody("key_missing")}, false, false
@@ -102,7 +102,7 @@ func (f *fakeCluster) respond(r *http.Request, body map[string]any) (response fa
 	}
 	response = f.handleWrite(r, body)
 	f.responses[key] = response
-	f.log = append(f.log, call)
+	f.log = append(f.log, requestLine)
 	return response, false, f.loseResponse(n)
 }
 
@@ -135,17 +135,17 @@ func (f *fakeCluster) handleWrite(r *http.Request, body map[string]any) fakeResp
 	return fakeResponse{404, problemBody("no_such_route")}
 }
 
-func (f *fakeCluster) handlePut(noun, id string, body map[string]any) fakeResponse {
+func (f *fakeCluster) handlePut(resource, id string, body map[string]any) fakeResponse {
 	status := 201
-	if f.created[noun+id] {
+	if f.created[resource+id] {
 		status = 200
 	}
-	f.created[noun+id] = true
+	f.created[resource+id] = true
 	f.names[id], _ = body["name"].(string)
 	if limits, ok := body["limits"].(map[string]any); ok {
 		f.limits[id] = int(limits["open"].(float64))
 	}
-	if noun == "teams" {
+	if resource == "teams" {
 		f.putTeam(id, body)
 	}
 	return fakeResponse{status, map[string]any{"id": id}}

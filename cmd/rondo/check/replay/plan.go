@@ -77,7 +77,7 @@ func NewPlan(log *Log, prefix string) (*Plan, error) {
 	}
 	p.addPresence(log, agents)
 	tickets := p.addTickets(log)
-	p.countTakenTickets(log, agents, tickets)
+	p.countTicketsTakenPerAgent(log, agents, tickets)
 	slices.SortFunc(p.Steps, func(a, b Step) int {
 		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Of, b.Of))
 	})
@@ -199,8 +199,8 @@ func contactPhoneNumber(prefix string, n int) string {
 	return fmt.Sprintf("+1%06d%08d", h.Sum32()%1_000_000, n)
 }
 
-// countTakenTickets counts the tickets that each agent took first in the log.
-func (p *Plan) countTakenTickets(log *Log, agents, tickets map[string]int) {
+// countTicketsTakenPerAgent counts the tickets that each agent took first in the log.
+func (p *Plan) countTicketsTakenPerAgent(log *Log, agents, tickets map[string]int) {
 	taken := make([]bool, len(p.Tickets))
 	for _, e := range log.Events {
 		at := tickets[e.Case]

@@ -94,11 +94,11 @@ func TestReplaySurvivesLostResponses(t *testing.T) {
 		t.Errorf("progress %q", progress)
 	}
 	seen := map[string]bool{}
-	for _, call := range f.log {
-		if seen[call] && !strings.Contains(call, "/presence") { // people come and go every day
-			t.Errorf("%s was done twice", call)
+	for _, requestLine := range f.log {
+		if seen[requestLine] && !strings.Contains(requestLine, "/presence") { // people come and go every day
+			t.Errorf("%s was done twice", requestLine)
 		}
-		seen[call] = true
+		seen[requestLine] = true
 	}
 	body := f.bodies["r1-case-1"]
 	if body["inbox"] != "r1-inbox" || body["direction"] != "inbound" || body["from"].(map[string]any)["name"] != "Case 1" ||
@@ -127,13 +127,13 @@ func TestPresenceIsABarrier(t *testing.T) {
 		}
 	}
 	now, tickets := 0, 0
-	f.observe = func(call string) {
-		if strings.Contains(call, "/presence") {
+	f.observe = func(requestLine string) {
+		if strings.Contains(requestLine, "/presence") {
 			now++
-		} else if strings.HasPrefix(call, "POST") {
+		} else if strings.HasPrefix(requestLine, "POST") {
 			tickets++
-			if want, ok := position[call]; !ok || want != now {
-				t.Errorf("%s came after %d changes of presence, want %d", call, now, want)
+			if want, ok := position[requestLine]; !ok || want != now {
+				t.Errorf("%s came after %d changes of presence, want %d", requestLine, now, want)
 			}
 		}
 	}

@@ -147,15 +147,15 @@ func (p *replayer) sendTicketStep(ctx context.Context, c *client.Client, step St
 	return nil
 }
 
-type fromBody struct {
+type senderBody struct {
 	Address string `json:"address"`
 	Name    string `json:"name"`
 }
 
-type openBody struct {
+type openConversationBody struct {
 	ID         string            `json:"id"`
 	Inbox      string            `json:"inbox"`
-	From       fromBody          `json:"from"`
+	From       senderBody        `json:"from"`
 	Direction  string            `json:"direction"`
 	Attributes map[string]string `json:"attributes"`
 }
@@ -163,7 +163,7 @@ type openBody struct {
 // openTicket creates a ticket and stores the response.
 func (p *replayer) openTicket(ctx context.Context, c *client.Client, of int) error {
 	plan, ticket := p.plan.Tickets[of], &p.tickets[of]
-	body := openBody{ID: plan.ID, Inbox: p.inbox, From: fromBody{plan.Address, plan.Case},
+	body := openConversationBody{ID: plan.ID, Inbox: p.inbox, From: senderBody{plan.Address, plan.Case},
 		Direction: "inbound", Attributes: plan.Attributes}
 	var response struct {
 		Decision Decision `json:"decision"`

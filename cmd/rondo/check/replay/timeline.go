@@ -64,8 +64,8 @@ func CheckTimeline(c Timeline) *Findings {
 	rotationEvents := checkEvents(c, f, turns)
 	queue.Examined = formatCount(f.Verified.Check(verify.CheckQueue).Checked, "turn")
 	f.Checks = []*Check{
-		checkDecided(c.History, f).addVerifierViolations(f.Verified, verify.CheckOnce),
-		checkOrder(c.History).addVerifierViolations(f.Verified, verify.CheckOrder),
+		checkTicketsDecidedOnce(c.History, f).addVerifierViolations(f.Verified, verify.CheckOnce),
+		checkDecisionOrder(c.History).addVerifierViolations(f.Verified, verify.CheckOrder),
 		turns.addVerifierViolations(f.Verified, verify.CheckTurns, verify.CheckReturn).markIfNoEvents(f),
 		queue.addVerifierViolations(f.Verified, verify.CheckQueue).markIfNoEvents(f),
 		checkCapacity(c, c.decisionsWithSteps()).addVerifierViolations(f.Verified, verify.CheckLimits),

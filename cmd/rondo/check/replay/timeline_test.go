@@ -189,11 +189,11 @@ func TestEveryCheckOfATimelineCanFail(t *testing.T) {
 // every step.
 func TestCapacityAgainstEveryStep(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var list []openInterval
+		var list []ticketHoldInterval
 		for range rapid.IntRange(0, 12).Draw(t, "tenures") {
 			from := rapid.IntRange(0, 20).Draw(t, "from")
 			until := rapid.SampledFrom([]int{-1, from + 1, from + 3, from + 9}).Draw(t, "until")
-			list = append(list, openInterval{from, until})
+			list = append(list, ticketHoldInterval{from, until})
 		}
 		want := 0
 		for step := range 40 {

@@ -56,7 +56,7 @@ func Command(defaults []string) *cobra.Command {
 		add := withProgress(cmd.ErrOrStderr(), v)
 		var err error
 		if len(paths) == 0 {
-			err = readLive(cmd.Context(), o, add)
+			err = readEventsFromCluster(cmd.Context(), o, add)
 		} else {
 			err = readPaths(cmd, paths, add)
 		}
@@ -72,8 +72,8 @@ func Command(defaults []string) *cobra.Command {
 	return cmd
 }
 
-// readLive applies --timeout to the wait for each event, because a history can be of any length.
-func readLive(ctx context.Context, o *cli.Options, add func(*Event)) error {
+// readEventsFromCluster applies --timeout to the wait for each event, because a history can be of any length.
+func readEventsFromCluster(ctx context.Context, o *cli.Options, add func(*Event)) error {
 	c, err := o.Client()
 	if err != nil {
 		return err
@@ -82,7 +82,7 @@ func readLive(ctx context.Context, o *cli.Options, add func(*Event)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	watchdog := time.AfterFunc(o.Timeout, cancel)
-	err = ReadCluster(ctx, c, "0", func(e *Event) {
+	err = StreamClusterEvents(ctx, c, "0", func(e *Event) {
 		watchdog.Reset(o.Timeout)
 		add(e)
 	})
@@ -103,7 +103,7 @@ func readPaths(cmd *cobra.Command, paths []string, add func(*Event)) error {
 		if path == "-" {
 			err = Read(cmd.Context(), cmd.InOrStdin(), counted)
 		} else {
-			err = ReadPath(cmd.Context(), path, counted)
+			err = ReadEventsFromPath(cmd.Context(), path, counted)
 		}
 		if err != nil {
 			return cli.UsageErrorf("%w", err)

@@ -96,7 +96,7 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 	d := e.Data.Decision
 	v.checkDecisionContinuity(e, c)
 	v.recordPreviousAssignees(e, c, previous)
-	if d.movesRing() || d.Kind == "fallback" || c.State == "waiting" && d.Reason != "queue_ahead" {
+	if d.advancesRingCursor() || d.Kind == "fallback" || c.State == "waiting" && d.Reason != "queue_ahead" {
 		v.checkTurn(e, c)
 	}
 	var to *agent
@@ -106,10 +106,10 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 		v.checkDrainDelayedPriority(e, c, to)
 		v.checkDirectRequirements(e, c, to)
 	}
-	if to != nil && (d.movesRing() || v.takesSlotDirectly(e, c, to)) {
+	if to != nil && (d.advancesRingCursor() || v.takesSlotDirectly(e, c, to)) {
 		arrival := *c
 		arrival.QueuedAt = v.queuePosition(e, c, previous)
-		v.checkOvertaking(e, &arrival, to)
+		v.checkQueueOvertaking(e, &arrival, to)
 	}
 
 	v.countDecisionInTotal(d, c)
@@ -138,7 +138,7 @@ func (v *Verifier) checkDecisionContinuity(e *Event, c *conversation) {
 		v.addViolation(CheckOnce, e, "previous_assignee is %s, but the assignee was %s", agentOrNobody(d.PreviousAssignee), agentOrNobody(c.assignee))
 	case d.recipient() != "" && (c.Status == "closed" || c.State == "waiting"):
 		v.addViolation(CheckOnce, e, "it goes to %s, but is %s and %s", d.recipient(), c.Status, c.State)
-	case d.ConsumedTurn != (accepts || d.movesRing() && d.Assignee != ""):
+	case d.ConsumedTurn != (accepts || d.advancesRingCursor() && d.Assignee != ""):
 		v.addViolation(CheckOnce, e, "consumed_turn is %t for a decision of kind %s for %s", d.ConsumedTurn, d.Kind, agentOrNobody(d.Assignee))
 	case accepts && c.fullHistory && d.Assignee != c.offeredTo:
 		v.addViolation(CheckOnce, e, "%s accepted, but it was offered to %s", d.Assignee, agentOrNobody(c.offeredTo))

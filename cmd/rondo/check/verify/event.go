@@ -110,9 +110,9 @@ type Skip struct {
 // recipient returns the agent who was assigned or offered the conversation.
 func (d *Decision) recipient() string { return cmp.Or(d.Assignee, d.OfferedTo) }
 
-// movesRing reports whether the rotation picked the recipient. The turn of an offer is picked when
+// advancesRingCursor reports whether the rotation picked the recipient. The turn of an offer is picked when
 // the offer is made, not when it is accepted.
-func (d *Decision) movesRing() bool {
+func (d *Decision) advancesRingCursor() bool {
 	return d.OfferedTo != "" || d.Kind == "rotation" || d.Kind == "least_open" || d.ConsumedTurn && d.Kind != "offer"
 }
 

@@ -185,7 +185,7 @@ func TestGreedyMovesCoverTheAgentRole(t *testing.T) {
 		}
 	}
 	for kind := range fsm.Kind(1000) {
-		pointer, known := fsm.ZeroCommand(kind.Name())
+		pointer, known := fsm.NewCommandByName(kind.Name())
 		if !known || sent[kind.Name()] {
 			continue
 		}

@@ -90,7 +90,7 @@ func (g *greedyScenario) oneIn(n int) bool { return g.IntN(n) == 0 }
 
 // usePreset takes the team's and the inbox's settings from p, and returns the commands for its rules.
 func (g *greedyScenario) usePreset(p preset.Preset) (rules []fsm.Command) {
-	filled, err := p.Fill(preset.Arguments{Team: "t", Inboxes: []string{"i"}, Admin: "boss"})
+	filled, err := p.Instantiate(preset.Arguments{Team: "t", Inboxes: []string{"i"}, Admin: "boss"})
 	if err != nil {
 		g.t.Fatal(err)
 	}
@@ -169,7 +169,7 @@ func (g *greedyScenario) acceptAllOffers() {
 
 func (g *greedyScenario) offerOf(id store.AgentID) (store.Offer, bool) {
 	agent, _ := g.state.Agents.ByID(id)
-	return g.state.Offers.OpenOfAgent(agent.Handle)
+	return g.state.Offers.OpenOfferOfAgent(agent.Handle)
 }
 
 func (g *greedyScenario) acceptOffers(agents ...store.AgentID) {
@@ -262,7 +262,7 @@ func TestGreedyAgent(t *testing.T) {
 
 func (g *greedyScenario) reportedShare() report.AgentTurns {
 	all := report.Period{ToMs: math.MaxInt64, Counts: func(store.InboxHandle, store.TeamHandle) bool { return true }}
-	for _, share := range new(report.Ledger).TurnReport(g.state, all).Agents {
+	for _, share := range new(report.EventLedger).TurnReport(g.state, all).Agents {
 		if g.state.Agents.IDOf(share.Agent) == greedy {
 			return share
 		}

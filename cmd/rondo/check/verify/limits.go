@@ -132,13 +132,15 @@ func (v *Verifier) applyRateChange(t, before *team) {
 	}
 }
 
-func (d *Decision) followsOwner() bool { return d.Kind == "owner" && d.Trigger == "contact.changed" }
+func (d *Decision) isOwnerAssignment() bool {
+	return d.Kind == "owner" && d.Trigger == "contact.changed"
+}
 
 // isChosenByPerson reports whether a decision is exempt from limits and from the order of the queues.
 func (v *Verifier) isChosenByPerson(e *Event) bool {
 	d := e.Data.Decision
 	_, automatic := v.newOwners[e.Data.Contact]
-	return d.followsOwner() && !automatic || slices.Contains([]string{"claim", "manual", "undo", "bot"}, d.Kind) ||
+	return d.isOwnerAssignment() && !automatic || slices.Contains([]string{"claim", "manual", "undo", "bot"}, d.Kind) ||
 		d.Kind == "transfer" && e.Type == "conversation.assigned" || slices.Contains(d.Notes, "ticket_reopened")
 }
 
@@ -164,13 +166,13 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 		}
 	}
 	t := v.team(c.team)
-	fresh := !d.followsOwner() && d.Kind != "transfer" && a.id != d.PreviousAssignee
+	fresh := !d.isOwnerAssignment() && d.Kind != "transfer" && a.id != d.PreviousAssignee
 	noWork := d.Kind == "owner" && c.closesOnAssignment() && c.team == ""         // a form only reaches its contact's owner
 	if fresh && a.wrapsUp && !noWork && (d.Kind != "offer" || d.Assignee == "") { // an open offer can still be accepted
 		v.addViolation(CheckLimits, e, "%s was in wrap-up", a.id)
 	}
 	if m := t.members[a.id]; m != nil && !t.replaced && t.config.Rate.limitFor(a.id) > 0 && fresh {
-		why = cmp.Or(why, v.checkRate(e, m))
+		why = cmp.Or(why, v.checkRateLimit(e, m))
 	}
 	if c.team != "" {
 		why = cmp.Or(t.unknownConfigReason(), why)
@@ -178,7 +180,7 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 	v.countCheck(CheckLimits, why)
 }
 
-func (v *Verifier) checkRate(e *Event, m *member) uncheckableReason {
+func (v *Verifier) checkRateLimit(e *Event, m *member) uncheckableReason {
 	d, rate := e.Data.Decision, m.team.config.Rate
 	accepted := d.Kind == "offer" && d.Assignee != "" // the limit applied when the offer was made
 	if n := m.rateChargesAt(v.nowMs); n >= rate.limitFor(m.id) && !accepted {
@@ -197,9 +199,9 @@ func (v *Verifier) checkRate(e *Event, m *member) uncheckableReason {
 	return ""
 }
 
-// A newOwner is a lead or merge that has just given a contact an owner. The conversations that
+// An ownerGrant is a lead or merge that has just given a contact an owner. The conversations that
 // follow that owner are assigned automatically, unlike those that follow an owner set by a request.
-type newOwner struct {
+type ownerGrant struct {
 	seq uint64
 	ms  int64
 }
@@ -207,8 +209,8 @@ type newOwner struct {
 func (v *Verifier) trackNewOwners(e *Event) {
 	switch d := &e.Data; {
 	case e.Type == "contact.merged", d.Decision != nil && d.Decision.Assignee != "" && d.Decision.Trigger != "contact.changed" && d.Routing != nil && d.Routing.closesOnAssignment():
-		maps.DeleteFunc(v.newOwners, func(_ string, o newOwner) bool { return o.ms < v.firedMs })
-		v.newOwners[d.Contact] = newOwner{d.Seq, v.nowMs}
+		maps.DeleteFunc(v.newOwners, func(_ string, o ownerGrant) bool { return o.ms < v.firedMs })
+		v.newOwners[d.Contact] = ownerGrant{d.Seq, v.nowMs}
 	case e.Type == "contact.changed" && v.newOwners[d.Contact].seq != d.Seq:
 		delete(v.newOwners, d.Contact)
 	}

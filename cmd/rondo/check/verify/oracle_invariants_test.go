@@ -50,9 +50,9 @@ func (l *randomWorkload) checkInvariants(seen featureCounts) {
 		}
 	}
 	if l.IntN(3) == 0 {
-		oneOf(l, l.probeForm, l.probeForm, l.probeRequeue, l.probeClose, l.probeMessage, l.probeMessage, l.debitTurns)(seen)
+		oneOf(l, l.checkFormEffects, l.checkFormEffects, l.checkRequeueEffects, l.checkCloseEffects, l.checkMessageEffects, l.checkMessageEffects, l.debitTurns)(seen)
 	} else if l.IntN(60) == 0 {
-		l.probeAgentDeletion(seen)
+		l.checkAgentDeletionEffects(seen)
 	}
 }
 
@@ -127,8 +127,8 @@ func (l *randomWorkload) auditTimers(c store.Conversation) {
 
 func (l *randomWorkload) accepts(c fsm.Command) bool { return l.apply(c)[0].Rejection == nil }
 
-// probeForm: every form has a lead, and the contact's assigned conversations stay as they are.
-func (l *randomWorkload) probeForm(seen featureCounts) {
+// checkFormEffects: every form has a lead, and the contact's assigned conversations stay as they are.
+func (l *randomWorkload) checkFormEffects(seen featureCounts) {
 	c, _ := l.state.Conversations.ByID(l.randomConversation())
 	contact, _ := l.state.Contacts.Get(c.Contact)
 	if len(contact.Addresses) == 0 || contact.Blocked {
@@ -160,8 +160,8 @@ func (l *randomWorkload) probeForm(seen featureCounts) {
 	}
 }
 
-// probeRequeue: ownership that came with an open lead follows the lead.
-func (l *randomWorkload) probeRequeue(seen featureCounts) {
+// checkRequeueEffects: ownership that came with an open lead follows the lead.
+func (l *randomWorkload) checkRequeueEffects(seen featureCounts) {
 	contact, _ := l.state.Contacts.ByID(l.contactWithOpenLead())
 	lead, _ := l.state.Conversations.LatestInInbox(contact.Handle, 0)
 	if !lead.MadeOwner || lead.Assignment.Assignee != contact.Owner || !l.accepts(fsm.RequeueConversation{Conversation: lead.ID}) {
@@ -177,8 +177,8 @@ func (l *randomWorkload) probeRequeue(seen featureCounts) {
 	l.fail("the owner of %s did not follow %s", contact.ID, lead.ID)
 }
 
-// probeClose: closing a conversation starts its team's wrap-up time, and shortens none.
-func (l *randomWorkload) probeClose(seen featureCounts) {
+// checkCloseEffects: closing a conversation starts its team's wrap-up time, and shortens none.
+func (l *randomWorkload) checkCloseEffects(seen featureCounts) {
 	c, _ := l.state.Conversations.ByID(l.randomConversation())
 	team, _ := l.state.Teams.Get(c.Assignment.Team)
 	previous, assigned := l.state.Agents.Get(c.Assignment.Assignee)
@@ -191,7 +191,7 @@ func (l *randomWorkload) probeClose(seen featureCounts) {
 	}
 }
 
-func (l *randomWorkload) probeMessage(featureCounts) {
+func (l *randomWorkload) checkMessageEffects(featureCounts) {
 	l.apply(fsm.AddMessage{Conversation: l.randomConversation(), ID: string(l.newConversationID()), Direction: oneOf(l, "outbound", "outbound", "inbound"), MintedID: l.newConversationID()})
 }
 
@@ -199,9 +199,9 @@ func (l *randomWorkload) debitTurns(featureCounts) {
 	l.apply(fsm.SkipTurn{Team: l.randomTeam(), Agent: l.randomAgent(), Turns: l.randomLimit(3)})
 }
 
-// probeAgentDeletion: a deleted agent's successors own every contact that no lead takes elsewhere, and the
+// checkAgentDeletionEffects: a deleted agent's successors own every contact that no lead takes elsewhere, and the
 // agent keeps no account or open conversation.
-func (l *randomWorkload) probeAgentDeletion(seen featureCounts) {
+func (l *randomWorkload) checkAgentDeletionEffects(seen featureCounts) {
 	leaver, _ := l.state.Agents.ByID(l.randomAgent())
 	team, _ := l.state.Teams.ByID(l.randomTeam())
 	owned := slices.Collect(fsm.ContactsOwnedBy(l.state, leaver.Handle))

@@ -8,8 +8,8 @@ type missedOffers struct {
 	missedKnown bool // the events include the start of the series
 }
 
-// A duePause is the offer that expired in the current command.
-type duePause struct {
+// A pendingAutoPause is the offer that expired in the current command.
+type pendingAutoPause struct {
 	event *Event
 	agent *agent
 	must  bool // it completes the series
@@ -24,25 +24,25 @@ func (v *Verifier) countMissedOffers(e *Event, a *agent) {
 		a.missedOffers = missedOffers{missedKnown: true}
 	case e.Type != "offer.timed_out":
 	case config == nil || a.status == "":
-		a.missedKnown, v.pause = false, duePause{agent: a, may: true}
+		a.missedKnown, v.pause = false, pendingAutoPause{agent: a, may: true}
 	case config.Rotation.PauseAfterMissed == 0 || a.status == "away":
-		v.pause = duePause{agent: a}
+		v.pause = pendingAutoPause{agent: a}
 	default:
 		a.missed++
 		complete := a.missed >= config.Rotation.PauseAfterMissed
-		v.pause = duePause{new(*e), a, complete, complete || !a.missedKnown}
+		v.pause = pendingAutoPause{new(*e), a, complete, complete || !a.missedKnown}
 	}
 }
 
-// checkPause checks a change of a's status in the command in which their offer expired.
-func (v *Verifier) checkPause(e *Event, a *agent) {
+// checkAutoPause checks a change of a's status in the command in which their offer expired.
+func (v *Verifier) checkAutoPause(e *Event, a *agent) {
 	if v.pause.agent != a || e.Data.Status != "away" {
 		return
 	}
 	if !v.pause.may {
 		v.addViolation(CheckLimits, e, "%s was paused after %d missed offers, which is not the team's pause_after_missed", a.id, a.missed)
 	}
-	v.pause = duePause{}
+	v.pause = pendingAutoPause{}
 }
 
 // checkDuePauseApplied checks that a pause that was due has been made. It waits for the next command, because

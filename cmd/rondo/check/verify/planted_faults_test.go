@@ -64,7 +64,7 @@ func clusterWithValidHistory(t testing.TB, level uint32) *testCluster {
 	c.createStaffedTeam(fsm.PutTeam{ID: "offer", Rotation: &store.RotationSettings{OfferSeconds: new(uint32(60))}}, "jon", "kim")
 	c.openConversations(0, "offer1")
 	jon, _ := c.state.Agents.ByID("jon")
-	offer, _ := c.state.Offers.OpenOfAgent(jon.Handle)
+	offer, _ := c.state.Offers.OpenOfferOfAgent(jon.Handle)
 	c.mustApply(fsm.AcceptOffer{Offer: offer.Handle})
 	c.openConversations(0, "rr6", "rr7", "rr8")
 	return c
@@ -84,13 +84,13 @@ func clusterWithTotals(t *testing.T) *testCluster {
 type history []*Event
 
 // lastEvent returns the last event of a type about a conversation, team or agent.
-func (h history) lastEvent(kind, about string) *Event {
+func (h history) lastEvent(kind, subject string) *Event {
 	for _, e := range slices.Backward(h) {
-		if d := e.Data; strings.HasSuffix(e.Type, kind) && (d.Conversation == about || d.Conversation == "" && (d.Team == about || d.Agent == about || d.Inbox == about)) {
+		if d := e.Data; strings.HasSuffix(e.Type, kind) && (d.Conversation == subject || d.Conversation == "" && (d.Team == subject || d.Agent == subject || d.Inbox == subject)) {
 			return e
 		}
 	}
-	panic("no " + kind + " of " + about)
+	panic("no " + kind + " of " + subject)
 }
 
 func (h history) openedEvent(conversation string) *Event { return h.lastEvent("opened", conversation) }

@@ -117,7 +117,7 @@ func (v *Verifier) queuePosition(e *Event, c, previous *conversation) uint64 {
 	switch d := e.Data.Decision; {
 	case c.QueuedAt != 0:
 		return c.QueuedAt
-	case d.Trigger == "conversation.escalated" && !d.movesRing(), v.has(strictQueueOrder) && !previous.fullHistory && !previous.decided:
+	case d.Trigger == "conversation.escalated" && !d.advancesRingCursor(), v.has(strictQueueOrder) && !previous.fullHistory && !previous.decided:
 		return 0
 	case previous.State == "waiting" || previous.State == "offered" || v.has(strictQueueOrder) && previous.QueuedAt != 0:
 		return cmp.Or(previous.QueuedAt, e.Data.Seq)
@@ -134,8 +134,8 @@ func (v *Verifier) takesSlotDirectly(e *Event, c *conversation, a *agent) bool {
 	return v.has(strictQueueOrder) && v.isDirectAssignment(e, c) && !c.closesOnAssignment() && c.countedFor != a
 }
 
-// checkOvertaking checks that no conversation ahead of c was waiting for the agent who got c.
-func (v *Verifier) checkOvertaking(e *Event, c *conversation, a *agent) {
+// checkQueueOvertaking checks that no conversation ahead of c was waiting for the agent who got c.
+func (v *Verifier) checkQueueOvertaking(e *Event, c *conversation, a *agent) {
 	var why uncheckableReason
 	if c.team != "" && v.team(c.team).config == nil || a.createdSeq == 0 || v.loadingBaseline { // the agent may be in teams that are unknown
 		why = missingStart
@@ -143,7 +143,7 @@ func (v *Verifier) checkOvertaking(e *Event, c *conversation, a *agent) {
 	lastSlot := takesLastSlot(c, a) && e.Data.Decision.Trigger != "conversation.escalated" // see checkDrainDelayedPriority
 	var other *queueOvertake
 	for _, m := range a.teams {
-		sameQueue := m.team.id == c.team && e.Data.Decision.movesRing()
+		sameQueue := m.team.id == c.team && e.Data.Decision.advancesRingCursor()
 		w, known := v.firstQueuedFor(m, c, lastSlot && !sameQueue)
 		switch {
 		case w != nil && sameQueue:
@@ -208,25 +208,25 @@ func (v *Verifier) endCommand(whole bool) {
 		}
 	}
 	if whole {
-		v.checkIdleSlots()
+		v.checkUnusedCapacity()
 	}
 	for _, a := range v.touched {
 		a.touched, a.answered, a.freed = false, false, a.freed[:0]
 	}
-	v.overtakers, v.touched, v.pause = nil, v.touched[:0], duePause{}
+	v.overtakers, v.touched, v.pause = nil, v.touched[:0], pendingAutoPause{}
 }
 
-// An idleSlot is a member who was eligible for a queued conversation at the end of a command. That
+// An unusedCapacity is a member who was eligible for a queued conversation at the end of a command. That
 // is allowed for a moment, because one log entry serves only so much of a long queue.
-type idleSlot struct {
+type unusedCapacity struct {
 	event   Event
 	member  *member
 	waiting *conversation
 }
 
-// checkIdleSlots reports the idle slots that have lasted, and looks for new ones.
-func (v *Verifier) checkIdleSlots() {
-	v.idle = slices.DeleteFunc(v.idle, func(s idleSlot) bool {
+// checkUnusedCapacity reports the idle slots that have lasted, and looks for new ones.
+func (v *Verifier) checkUnusedCapacity() {
+	v.idle = slices.DeleteFunc(v.idle, func(s unusedCapacity) bool {
 		if w, _ := v.firstQueuedFor(s.member, nil, false); w != s.waiting || s.member.team.members[s.member.id] != s.member {
 			return true
 		}
@@ -239,8 +239,8 @@ func (v *Verifier) checkIdleSlots() {
 	for _, a := range v.touched {
 		for _, m := range a.teams {
 			w, _ := v.firstQueuedFor(m, nil, false)
-			if w != nil && !slices.ContainsFunc(v.idle, func(s idleSlot) bool { return s.waiting == w }) {
-				v.idle = append(v.idle, idleSlot{v.last, m, w})
+			if w != nil && !slices.ContainsFunc(v.idle, func(s unusedCapacity) bool { return s.waiting == w }) {
+				v.idle = append(v.idle, unusedCapacity{v.last, m, w})
 			}
 		}
 	}

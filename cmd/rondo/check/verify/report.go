@@ -88,11 +88,11 @@ type Violation struct {
 }
 
 func (v Violation) String() string {
-	about := v.Type
+	subject := v.Type
 	if v.Conversation != "" {
-		about += ", " + v.Conversation
+		subject += ", " + v.Conversation
 	}
-	return fmt.Sprintf("event %s (%s): %s", v.Event, about, v.Detail)
+	return fmt.Sprintf("event %s (%s): %s", v.Event, subject, v.Detail)
 }
 
 func newChecks() []*Check {

@@ -60,7 +60,7 @@ func (v *Verifier) checkDirectRequirements(e *Event, c *conversation, a *agent) 
 		v.countCheck(CheckTurns, v.checkAccountOwner(e))
 	}
 	switch {
-	case a.config != nil && a.config.Suspended && !d.movesRing(): // checkTurn covers the rotation
+	case a.config != nil && a.config.Suspended && !d.advancesRingCursor(): // checkTurn covers the rotation
 		v.addViolation(CheckTurns, e, "it went to %s, who is suspended", a.id)
 	case d.Kind == "account_owner" && a.config != nil && !c.requires.isMetBy(a):
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but does not meet %q", a.id, c.requires.restrictionText())

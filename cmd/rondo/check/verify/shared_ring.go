@@ -18,7 +18,7 @@ const (
 func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 	t, key := x.t, x.key
 	cursorless := key.restriction != "" && t.cursors[key] == nil && x.d.CursorBefore == ""
-	x.shared = cursorless && x.d.movesRing()
+	x.shared = cursorless && x.d.advancesRingCursor()
 	if t.ordersByRecency() && slices.ContainsFunc(t.ring, func(m *member) bool { return m.createdSeq == 0 }) {
 		return nil, false
 	}
@@ -31,7 +31,7 @@ func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 	positions := t.cursorPositions(key)
 	for _, from := range positions {
 		if from.agent == x.d.CursorBefore {
-			orders = append(orders, t.slotsAfter(key, from, x.strategy == "weighted" && x.d.movesRing()))
+			orders = append(orders, t.slotsAfter(key, from, x.strategy == "weighted" && x.d.advancesRingCursor()))
 		}
 	}
 	return orders, positions != nil
@@ -40,10 +40,10 @@ func (x *turnCheck) possibleOrders() (orders [][]ringSlot, known bool) {
 // slotsInSkipOrder returns the members in the order in which the decision skips them. If everyone is
 // skipped in a ring without a cursor, any order is right.
 func (x *turnCheck) slotsInSkipOrder() []ringSlot {
-	place := func(s ringSlot) uint { // those who are not listed come last
+	positionOf := func(s ringSlot) uint { // those who are not listed come last
 		return uint(slices.IndexFunc(x.d.Skipped, func(skip Skip) bool { return skip.Agent == s.id }))
 	}
-	return slices.SortedStableFunc(slices.Values(x.t.slotsAfter(x.key, ringPosition{}, false)), func(a, b ringSlot) int { return cmp.Compare(place(a), place(b)) })
+	return slices.SortedStableFunc(slices.Values(x.t.slotsAfter(x.key, ringPosition{}, false)), func(a, b ringSlot) int { return cmp.Compare(positionOf(a), positionOf(b)) })
 }
 
 // cursorPositions returns the positions that a ring may be at, or nil if they are unknown.

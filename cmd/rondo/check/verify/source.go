@@ -22,9 +22,9 @@ import (
 // lineMaxBytes limits one event. The largest, a team of 2,000, has under 1 MiB.
 const lineMaxBytes = 4 << 20
 
-// ReadCluster passes to add the events after the given id ("0" for all), up to the decision that
+// StreamClusterEvents passes to add the events after the given id ("0" for all), up to the decision that
 // is the newest when it is called.
-func ReadCluster(ctx context.Context, c *client.Client, after string, add func(*Event), options ...client.EventOption) error {
+func StreamClusterEvents(ctx context.Context, c *client.Client, after string, add func(*Event), options ...client.EventOption) error {
 	last, found, err := newestDecision(ctx, c)
 	if err != nil || !found {
 		return err
@@ -68,8 +68,8 @@ func newestDecision(ctx context.Context, c *client.Client) (id EventID, found bo
 	}
 }
 
-// ReadPath passes to add the events in a file, or in a directory written by `rondo events copy`.
-func ReadPath(ctx context.Context, path string, add func(*Event)) error {
+// ReadEventsFromPath passes to add the events in a file, or in a directory written by `rondo events copy`.
+func ReadEventsFromPath(ctx context.Context, path string, add func(*Event)) error {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		return readFile(ctx, path, add)
 	}

@@ -130,7 +130,7 @@ func (v *Verifier) configureAgent(a *agent, c *Configuration) {
 	if c.Created || c.Removed {
 		a.missedOffers = missedOffers{missedKnown: true}
 	}
-	v.updateAttendance(a)
+	v.updateAbsences(a)
 }
 
 func (v *Verifier) changePresence(a *agent, status string) {
@@ -138,7 +138,7 @@ func (v *Verifier) changePresence(a *agent, status string) {
 		a.missedOffers = missedOffers{missedKnown: a.status != ""}
 		a.status, a.sinceMs = status, v.nowMs
 	}
-	v.updateAttendance(a)
+	v.updateAbsences(a)
 }
 
 func (v *Verifier) configureInbox(id string, c *Configuration) {
@@ -188,18 +188,18 @@ func (v *Verifier) configureTeam(t *team, c *Configuration, resorted bool) {
 	}
 	for _, m := range t.ring {
 		m.dwelt = m.dwelt || old.members[m.id] != nil && old.config.DwellSeconds > 0
-		v.updateMemberAttendance(m)
+		v.updateMemberAbsence(m)
 	}
 }
 
-func (v *Verifier) updateAttendance(a *agent) {
+func (v *Verifier) updateAbsences(a *agent) {
 	for _, m := range a.teams {
-		v.updateMemberAttendance(m)
+		v.updateMemberAbsence(m)
 	}
 }
 
-// updateMemberAttendance notices that a member has left or returned.
-func (v *Verifier) updateMemberAttendance(m *member) {
+// updateMemberAbsence notices that a member has left or returned.
+func (v *Verifier) updateMemberAbsence(m *member) {
 	v.markTouched(m.agent)
 	if m.config == nil || m.status == "" {
 		return

@@ -11,8 +11,8 @@ type timedPresenceChange struct {
 	dueMs int64
 }
 
-// An earlyReturn is a conversation that went back to an agent at their comeback.
-type earlyReturn struct {
+// A reassignmentOnReturn is a conversation that went back to an agent at their comeback.
+type reassignmentOnReturn struct {
 	event        *Event
 	conversation conversation // as it was before
 	dueMs        int64
@@ -34,7 +34,7 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 		return
 	}
 	v.comeback = timedPresenceChange{d.Seq, dueMs}
-	v.returns = slices.DeleteFunc(v.returns, func(r earlyReturn) bool {
+	v.returns = slices.DeleteFunc(v.returns, func(r reassignmentOnReturn) bool {
 		t := v.team(r.conversation.team)
 		m := t.members[a.id]
 		if r.dueMs != dueMs || t.unknownConfigReason() != "" || m == nil || m.skips > 0 || a.id == r.conversation.avoid {
@@ -51,6 +51,6 @@ func (v *Verifier) trackPresenceTimers(e *Event, a *agent) {
 // trackEarlyReturn notes a turn that gives c back to an agent at their comeback.
 func (v *Verifier) trackEarlyReturn(e *Event, c *conversation) {
 	if v.has(simultaneousTimers) && e.Data.Seq == v.comeback.seq && e.Data.Decision.recipient() == c.avoid {
-		v.returns = append(v.returns, earlyReturn{e, *c, v.comeback.dueMs})
+		v.returns = append(v.returns, reassignmentOnReturn{e, *c, v.comeback.dueMs})
 	}
 }

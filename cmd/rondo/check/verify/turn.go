@@ -37,13 +37,13 @@ type pickResult struct {
 func (v *Verifier) checkTurn(e *Event, c *conversation) {
 	d, t := e.Data.Decision, v.team(c.team)
 	if t.unknownConfigReason() != "" {
-		if d.movesRing() {
+		if d.advancesRingCursor() {
 			t.forgetRingState(v.nowMs)
 		}
 		v.countCheck(CheckTurns, t.unknownConfigReason())
 		return
 	}
-	if !t.config.AutoAssign && !d.movesRing() {
+	if !t.config.AutoAssign && !d.advancesRingCursor() {
 		return
 	}
 	if want, known := v.restrictionName(c); known && want != d.Restriction {
@@ -56,7 +56,7 @@ func (v *Verifier) checkTurn(e *Event, c *conversation) {
 		v.addViolation(check, e, "%s", mismatch)
 	}
 	v.countCheck(CheckTurns, x.uncheckable)
-	if d.movesRing() {
+	if d.advancesRingCursor() {
 		if c.avoid != "" {
 			v.countCheck(CheckReturn, x.uncheckable)
 			v.trackEarlyReturn(e, c)
@@ -218,13 +218,13 @@ func (x *turnCheck) canPick(m *member) bool {
 		return true
 	}
 	at := slices.IndexFunc(x.d.Skipped, func(skip Skip) bool { return skip.Agent == m.id })
-	eligible := m.id == x.d.recipient() && x.d.movesRing()
+	eligible := m.id == x.d.recipient() && x.d.advancesRingCursor()
 	switch {
 	case at >= 0 && x.d.Skipped[at].Reason == "skipping" && !m.fullHistory && m.skips == 0: // it may have been planned earlier
 		eligible = false
 	case at >= 0:
 		eligible = parseSkipReason(x.d.Skipped[at].Reason)&(skipBusier|skipAhead|skipPlanned) != 0
-	case x.d.movesRing() && (x.shared || m.skips > 0):
+	case x.d.advancesRingCursor() && (x.shared || m.skips > 0):
 		eligible = eligible || !slices.Contains(x.c.Paused, m.id)
 	}
 	switch {
@@ -240,11 +240,11 @@ func (x *turnCheck) canPick(m *member) bool {
 func (x *turnCheck) compareWithDecision(p pickResult) (check, mismatch string) {
 	d, got := x.d, x.d.recipient()
 	switch {
-	case !d.movesRing() && p.member != nil:
+	case !d.advancesRingCursor() && p.member != nil:
 		return CheckQueue, fmt.Sprintf("the rotation found nobody, although %s could take it", p.id)
-	case !d.movesRing() && d.CursorAfter != d.CursorBefore:
+	case !d.advancesRingCursor() && d.CursorAfter != d.CursorBefore:
 		return CheckTurns, fmt.Sprintf("the cursor moved to %s without a turn", agentOrNobody(d.CursorAfter))
-	case !d.movesRing():
+	case !d.advancesRingCursor():
 		return CheckTurns, x.compareSkips(p.passed)
 	case p.member != nil && p.id != got && got == x.c.avoid:
 		return CheckReturn, fmt.Sprintf("it went back to %s, although %s could take it", got, p.id)

@@ -63,15 +63,15 @@ type clusterState struct {
 	conversations map[string]*conversation   // those that are not closed
 
 	owners    map[ownedResource]string // "": it has had an owner, and has none that counts now
-	newOwners map[string]newOwner      // by contact
+	newOwners map[string]ownerGrant    // by contact
 
 	// What later events must settle.
 	touched    []*agent // whose eligibility the current command may have changed
 	overtakers []queueOvertake
-	idle       []idleSlot
+	idle       []unusedCapacity
 	comeback   timedPresenceChange // the newest
-	returns    []earlyReturn
-	pause      duePause
+	returns    []reassignmentOnReturn
+	pause      pendingAutoPause
 }
 
 // New returns a verifier for a history that may start anywhere.
@@ -82,7 +82,7 @@ func New() *Verifier {
 func newClusterState() clusterState {
 	return clusterState{agents: map[string]*agent{}, teams: map[string]*team{}, inboxes: map[string]*inbox{},
 		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{},
-		owners: map[ownedResource]string{}, newOwners: map[string]newOwner{}}
+		owners: map[ownedResource]string{}, newOwners: map[string]ownerGrant{}}
 }
 
 // isReset reports whether e is the cluster's notice that retention deleted events.
@@ -179,7 +179,7 @@ func (v *Verifier) applyEvent(e *Event) {
 	case "agent.changed", "agent.removed":
 		v.configureAgent(v.agent(d.Agent), d.Configuration)
 	case "agent.presence_changed":
-		v.checkPause(e, v.agent(d.Agent))
+		v.checkAutoPause(e, v.agent(d.Agent))
 		v.changePresence(v.agent(d.Agent), d.Status)
 		v.trackPresenceTimers(e, v.agent(d.Agent))
 	case "agent.presence_planned":

@@ -14,7 +14,7 @@ func (l *randomWorkload) addPeriods(t *fsm.PutTeam) {
 		if err != nil {
 			l.t.Fatal(err)
 		}
-		t.Offsets = hours.Offsets(zone, l.nowMs)
+		t.Offsets = hours.ZoneOffsets(zone, l.nowMs)
 	}
 	period := func() string { return oneOf(l, "day", "day", "week", "month") }
 	if l.IntN(2) == 0 {

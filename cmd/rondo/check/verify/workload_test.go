@@ -107,7 +107,7 @@ func (l *randomWorkload) newConversationID() store.ConversationID {
 func (l *randomWorkload) randomConversation() store.ConversationID {
 	if l.IntN(2) == 0 {
 		agent, _ := l.state.Agents.ByID(l.randomAgent())
-		open := store.ConversationFilter{Assignee: store.AnyOf[store.AgentHandle]{agent.Handle}, Status: store.AnyOf[store.ConversationStatus]{store.StatusOpen}}
+		open := store.ConversationFilter{Assignee: store.ValueSetFilter[store.AgentHandle]{agent.Handle}, Status: store.ValueSetFilter[store.ConversationStatus]{store.StatusOpen}}
 		if c, found := l.state.SelectConversations(open, 0, false, 1000).Next(); found {
 			return c.ID
 		}
@@ -287,7 +287,7 @@ func (l *randomWorkload) randomCommand() fsm.Command {
 		return fsm.PutPresence{Agent: l.randomAgent(), Status: status}
 	case roll < 70:
 		agent, _ := l.state.Agents.ByID(l.randomAgent())
-		if offer, open := l.state.Offers.OpenOfAgent(agent.Handle); open {
+		if offer, open := l.state.Offers.OpenOfferOfAgent(agent.Handle); open {
 			return oneOf[fsm.Command](l, fsm.AcceptOffer{Offer: offer.Handle}, fsm.AcceptOffer{Offer: offer.Handle}, fsm.DeclineOffer{Offer: offer.Handle})
 		}
 		return l.randomCommand()

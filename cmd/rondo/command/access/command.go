@@ -51,7 +51,7 @@ func Commands(defaults []string) []*cobra.Command {
 		Example: "  rondo access status\n  rondo access start\n  rondo access start --data-dir /var/lib/rondo",
 	}
 	o.AddFlags(access)
-	access.AddCommand(c.statusCommand(), c.startCommand(), c.stopCommand(), c.setCommand())
+	access.AddCommand(c.statusCommand(), c.startCommand(), c.disableAccessControlCommand(), c.setCommand())
 	list := []*cobra.Command{access, loginCommand(defaults), logoutCommand(defaults)}
 	for _, cmd := range list {
 		cli.UseClientExitCodes(cmd)
@@ -175,7 +175,7 @@ func (c command) startCommand() *cobra.Command {
 	cmd.Flags().StringVar(&dataDir, "data-dir", "", "the node's data directory, to authenticate with its owner key")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := useOwnerKey(dataDir); err != nil {
+		if err := authenticateWithOwnerKey(dataDir); err != nil {
 			return err
 		}
 		p := c.options.Printer(cmd)
@@ -215,12 +215,12 @@ func (c command) warnAboutAnonymousClients(ctx context.Context, api *client.Clie
 	return showAnonymousClients(&beside, anonymous)
 }
 
-func (c command) stopCommand() *cobra.Command {
+func (c command) disableAccessControlCommand() *cobra.Command {
 	var dataDir string
 	cmd := &cobra.Command{Use: "stop", Short: "Disable access control; anyone who can reach a node gets full access", Args: cobra.NoArgs}
 	cmd.Flags().StringVar(&dataDir, "data-dir", "", "the node's data directory, to authenticate with its owner key")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		if err := useOwnerKey(dataDir); err != nil {
+		if err := authenticateWithOwnerKey(dataDir); err != nil {
 			return err
 		}
 		return c.options.WithClient(cmd.Context(), func(ctx context.Context, api *client.Client) error {
@@ -233,8 +233,8 @@ func (c command) stopCommand() *cobra.Command {
 	return cmd
 }
 
-// useOwnerKey makes this process authenticate with the owner key in dataDir.
-func useOwnerKey(dataDir string) error {
+// authenticateWithOwnerKey makes this process authenticate with the owner key in dataDir.
+func authenticateWithOwnerKey(dataDir string) error {
 	if dataDir == "" {
 		return nil
 	}

@@ -180,9 +180,9 @@ func followEntries(ctx context.Context, o *cli.Options, query url.Values, show f
 			if err != nil && sources == nil {
 				return err
 			}
-			sources, refreshedAt = addNewSources(sources, newNodeIterators(nodes, query)), time.Now()
+			sources, refreshedAt = addIteratorsForNewNodes(sources, newNodeIterators(nodes, query)), time.Now()
 		}
-		if err := mergeByTime(ctx, sources, show); err != nil && errors.As(err, new(*printError)) {
+		if err := mergeByTime(ctx, sources, show); err != nil && errors.As(err, new(*outputError)) {
 			return err
 		}
 		for _, s := range sources {
@@ -197,9 +197,9 @@ func followEntries(ctx context.Context, o *cli.Options, query url.Values, show f
 	}
 }
 
-// addNewSources adds new nodes to have. Nodes that are no longer listed are kept, because they may
+// addIteratorsForNewNodes adds new nodes to have. Nodes that are no longer listed are kept, because they may
 // return.
-func addNewSources(have, now []*nodeIterator) []*nodeIterator {
+func addIteratorsForNewNodes(have, now []*nodeIterator) []*nodeIterator {
 	for _, s := range now {
 		if slices.ContainsFunc(have, func(o *nodeIterator) bool { return o.node.ID == s.node.ID && o.node.URL == s.node.URL }) {
 			s.node.Client.Close()

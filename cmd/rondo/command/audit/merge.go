@@ -95,8 +95,8 @@ func (s *nodeIterator) reportReachability(logf func(string, ...any)) {
 	s.unreachable = s.err != nil
 }
 
-// A printError wraps an error from printing an entry.
-type printError struct{ error }
+// An outputError wraps an error from printing an entry.
+type outputError struct{ error }
 
 // mergeByTime prints the entries of all nodes in time order. Its error names the nodes whose entries
 // are missing.
@@ -118,7 +118,7 @@ func mergeByTime(ctx context.Context, sources []*nodeIterator, show func(json.Ra
 			break
 		}
 		if err := show(first.popEntry()); err != nil {
-			return &printError{err}
+			return &outputError{err}
 		}
 	}
 	var errs []error

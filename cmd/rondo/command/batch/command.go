@@ -174,5 +174,5 @@ func showResult(out *cli.Printer, result client.Result, rejection error) error {
 	if rejection == nil {
 		return nil
 	}
-	return out.Text(fmt.Sprintf("line %d: %s: %s\n", result.Line, out.Colourize(cli.Red, "rejected"), cli.Printable(rejection.Error()))) //nolint:wrapcheck // likewise
+	return out.Text(fmt.Sprintf("line %d: %s: %s\n", result.Line, out.Colourize(cli.Red, "rejected"), cli.SanitizeForTerminal(rejection.Error()))) //nolint:wrapcheck // likewise
 }

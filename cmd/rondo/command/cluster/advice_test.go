@@ -18,7 +18,7 @@ func TestAdviceWording(t *testing.T) {
 		{webhook("missed"), "For details, run: rondo webhook show crm."},
 		{secretsKeyStatuses{{"n1", "holds"}, {"n2", "lacks"}}.missingKeyWarning(), "The secrets key is missing on n2. Other nodes serve the requests that need it. To copy it, run: rondo connector key."},
 		{secretsKeyStatuses{{"n1", "lacks"}}.missingKeyWarning(), "from a copy, run: rondo connector key --from FILE."},
-		{outgoingStatus{Paused: true}.statusHint(), "To send them, run: rondo resume."},
+		{outgoingRequestsStatus{Paused: true}.statusHint(), "To send them, run: rondo resume."},
 		{clusterInfo{LocalOnly: true}.openAccessWarning(exposed), "To admit others, run: rondo access start"},
 		{clusterInfo{}.openAccessWarning(exposed), "WARNING: access control is off and the cluster is reachable from other machines: every client has full access. To enable it, run: rondo access start"},
 		{gossipWarning(exposed), "gossip without a key is accepted from other machines by n1."},

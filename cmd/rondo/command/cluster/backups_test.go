@@ -17,7 +17,7 @@ func TestBackupsHint(t *testing.T) {
 		return n
 	}
 	without, dead := nodeStatus{ID: "n3", Reachable: true}, nodeStatus{ID: "n4"}
-	unkept := func(id string, every int64) nodeStatus {
+	withArchiveError := func(id string, every int64) nodeStatus {
 		n := nodeStatus{ID: id, Reachable: true}
 		n.Backups = &backupStatus{EverySeconds: every, LastAt: now, RetentionProblem: "no room"}
 		return n
@@ -32,9 +32,9 @@ func TestBackupsHint(t *testing.T) {
 		{"The last verified backup is 5 hours old.", []nodeStatus{node("n1", 30, ""), node("n2", 5, ""), dead}},
 		{"WARNING: the last verified backup is 13 hours old, and one is due every 6 hours.\nBackups are failing on n1: /b: no space left", []nodeStatus{node("n1", 13, "/b: no space left")}},
 		{"The last verified backup is 1 hour old. No backups are taken while n3 is the leader: set backup.to on every node.", []nodeStatus{node("n1", 1, ""), without}},
-		{stay + "n1 is the leader: no room\n" + stay + "n2 is the leader: no room", []nodeStatus{unkept("n1", 0), unkept("n2", 0)}},
+		{stay + "n1 is the leader: no room\n" + stay + "n2 is the leader: no room", []nodeStatus{withArchiveError("n1", 0), withArchiveError("n2", 0)}},
 		{"The last verified backup is a minute old. No backups are taken while n2 is the leader: set backup.to on every node.\n" + stay + "n1 is the leader: no room\n" + stay + "n2 is the leader: no room",
-			[]nodeStatus{unkept("n1", 3600), unkept("n2", 0)}},
+			[]nodeStatus{withArchiveError("n1", 3600), withArchiveError("n2", 0)}},
 	} {
 		if got := backupsHint(c.nodes, now); got != c.want {
 			t.Errorf("said %q, want %q", got, c.want)

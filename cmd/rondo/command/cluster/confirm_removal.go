@@ -88,7 +88,7 @@ func removalText(nodes []nodeStatus, id, address string) string {
 			next = n.ID
 		}
 	}
-	if cmp.Or(nodes[gone].IfRemoved, clusterhealth.EffectOfRemoval(toHealthNodes(nodes), nodes[gone].ID)) != clusterhealth.EffectNoSpare {
+	if cmp.Or(nodes[gone].IfRemoved, clusterhealth.EffectOfNodeRemoval(toHealthNodes(nodes), nodes[gone].ID)) != clusterhealth.EffectNoSpare {
 		return "" // a failure is still tolerated, or the cluster rejects the removal
 	}
 	message := fmt.Sprintf("Without %s the cluster cannot tolerate another failure: %d of %d voters remain healthy, and the quorum needs all of them.", nodes[gone].ID, healthy, voters)

@@ -19,7 +19,7 @@ type clusterHealth struct {
 	State, Says string
 	MayFail     uint            `json:"may_fail"`
 	Nodes       json.RawMessage // the node list that State is based on
-	Outgoing    outgoingStatus
+	Outgoing    outgoingRequestsStatus
 	Webhooks    unhealthyWebhooks
 	Limits      limitWarnings
 }
@@ -38,7 +38,7 @@ func (h *clusterHealth) fetch(ctx context.Context, c *client.Client) error {
 func (h *clusterHealth) computeIfMissing(nodes []nodeStatus) {
 	if h.State == "" {
 		known := toHealthNodes(nodes)
-		o := clusterhealth.Assess(known)
+		o := clusterhealth.AssessClusterHealth(known)
 		h.State, h.Says, h.MayFail = o.State, o.Summary(known), uint(o.FailureTolerance)
 	}
 }
@@ -61,7 +61,7 @@ func toHealthNodes(nodes []nodeStatus) []clusterhealth.Node {
 // tolerates mayFail failures. It also judges the nodes itself, because an older release calls a
 // cluster with full disks healthy.
 func (h *clusterHealth) checkHealthy(nodes []nodeStatus, mayFail uint) error {
-	problems := unequalSettings(nodes)
+	problems := mismatchedSettings(nodes)
 	leads := false
 	for _, n := range toHealthNodes(nodes) {
 		leads = leads || n.IsLeader

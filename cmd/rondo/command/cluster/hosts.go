@@ -29,7 +29,7 @@ the nodes' configuration can allow a loopback, private or link-local address.`,
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		var now cli.Hosts
 		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) (err error) {
-			now, err = cli.ChangeHosts(ctx, c, allow, remove)
+			now, err = cli.UpdatePublicHosts(ctx, c, allow, remove)
 			return err
 		}); err != nil {
 			return err
@@ -51,9 +51,9 @@ the nodes' configuration can allow a loopback, private or link-local address.`,
 	return cmd
 }
 
-// unequalSettings names each setting that must be equal on all nodes and is not, with the groups of
+// mismatchedSettings names each setting that must be equal on all nodes and is not, with the groups of
 // nodes that agree. It skips nodes that report nothing, and read replicas, which never lead.
-func unequalSettings(nodes []nodeStatus) (problems []string) {
+func mismatchedSettings(nodes []nodeStatus) (problems []string) {
 	groups := map[string]map[string][]string{} // node ids, by setting and fingerprint
 	for _, n := range nodes {
 		if n.ReadReplica {
@@ -78,9 +78,9 @@ func unequalSettings(nodes []nodeStatus) (problems []string) {
 	return problems
 }
 
-// settingsWarning explains the problems of unequalSettings, or returns "".
+// settingsWarning explains the problems of mismatchedSettings, or returns "".
 func settingsWarning(nodes []nodeStatus) string {
-	problems := unequalSettings(nodes)
+	problems := mismatchedSettings(nodes)
 	if len(problems) == 0 {
 		return ""
 	}

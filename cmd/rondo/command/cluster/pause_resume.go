@@ -16,8 +16,8 @@ import (
 
 var errLeftPaused = errors.New("nothing was changed: outgoing requests are still paused")
 
-// outgoingStatus is the status of outgoing requests in GET /v1/cluster/health.
-type outgoingStatus struct {
+// outgoingRequestsStatus is the status of outgoing requests in GET /v1/cluster/health.
+type outgoingRequestsStatus struct {
 	Paused   bool
 	Since    string
 	Backup   string `json:"restored_from"`
@@ -28,7 +28,7 @@ type outgoingStatus struct {
 }
 
 // pauseWarning describes the paused requests, or returns "" if nothing is paused.
-func (o outgoingStatus) pauseWarning() string {
+func (o outgoingRequestsStatus) pauseWarning() string {
 	if !o.Paused {
 		return ""
 	}
@@ -47,7 +47,7 @@ func (o outgoingStatus) pauseWarning() string {
 }
 
 // statusHint returns the line for `rondo cluster status`.
-func (o outgoingStatus) statusHint() string {
+func (o outgoingRequestsStatus) statusHint() string {
 	if !o.Paused {
 		return ""
 	}
@@ -64,8 +64,8 @@ func formatRequestCount(n int, one, many string) string {
 	return fmt.Sprintf("%d requests %s", n, many)
 }
 
-// OutgoingCommands returns `rondo pause` and `rondo resume`.
-func OutgoingCommands() []*cobra.Command {
+// PauseAndResumeCommands returns `rondo pause` and `rondo resume`.
+func PauseAndResumeCommands() []*cobra.Command {
 	o := newOptions()
 	list := []*cobra.Command{o.pauseCommand(), o.resumeCommand()}
 	for _, cmd := range list {
@@ -108,7 +108,7 @@ the backup. On a terminal the command asks for confirmation, unless you pass --y
 	addYesFlag(cmd, &yes)
 	cmd.Flags().BoolVar(&drop, "drop-restored", false, "discard the requests that were already queued when the backup was taken")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		var health struct{ Outgoing outgoingStatus }
+		var health struct{ Outgoing outgoingRequestsStatus }
 		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodGet, "/v1/cluster/health", nil, &health)
 			return err
@@ -118,7 +118,7 @@ the backup. On a terminal the command asks for confirmation, unless you pass --y
 		if queued := health.Outgoing; queued.Paused && o.format == formatText {
 			fmt.Fprintln(cmd.ErrOrStderr(), queued.pauseWarning())
 			if !yes && o.canPrompt() {
-				if err := askSendOrDrop(cmd, queued, &drop); err != nil {
+				if err := askSendOrDropHeldRequests(cmd, queued, &drop); err != nil {
 					return err
 				}
 			}
@@ -128,8 +128,8 @@ the backup. On a terminal the command asks for confirmation, unless you pass --y
 	return cmd
 }
 
-// askSendOrDrop asks whether to send or drop the queued requests.
-func askSendOrDrop(cmd *cobra.Command, queued outgoingStatus, drop *bool) error {
+// askSendOrDropHeldRequests asks whether to send or drop the queued requests.
+func askSendOrDropHeldRequests(cmd *cobra.Command, queued outgoingRequestsStatus, drop *bool) error {
 	question := "Send them now? [y/N] "
 	switch {
 	case *drop:

@@ -15,8 +15,8 @@ import (
 
 const purgePollInterval = 500 * time.Millisecond
 
-// purgePoint is the point in the Raft log that a purge covers.
-type purgePoint struct {
+// purgeLogPosition is the point in the Raft log that a purge covers.
+type purgeLogPosition struct {
 	Index uint64 `json:"index"`
 	At    string `json:"at"`
 }
@@ -38,7 +38,7 @@ returns. Backups, the audit log and copies of events are not purged.`,
 	}
 	cmd.Flags().DurationVar(&wait, "wait", 10*time.Minute, "how long to wait for the nodes; 0 only makes the request")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		var point purgePoint
+		var point purgeLogPosition
 		var raw []byte
 		if err := o.withClient(cmd.Context(), func(ctx context.Context, c *client.Client) error {
 			_, err := c.Do(ctx, http.MethodPost, "/v1/cluster/purge", nil, &raw)
@@ -96,7 +96,7 @@ func listUnpurgedNodes(ctx context.Context, o *options, index uint64) (busy, dow
 		Items []struct {
 			ID        string
 			Reachable bool
-			Purged    purgePoint
+			Purged    purgeLogPosition
 		}
 	}
 	err = o.withClient(ctx, func(ctx context.Context, c *client.Client) error {

@@ -43,11 +43,11 @@ var warningChecks = []configCheck{
 	{"certificate_ends", checkCertificateExpiry, "%s expires on %s; replace the file before then (rondo tls node), and the running node will reload it"},
 	{"certificate_name", checkCertificateName, "%s is not valid for %q, the host that clients use for this node; create a certificate that includes it (rondo tls node %s --host %[2]s)"},
 
-	{"even_voters", checkEvenVoters, "%s gives a cluster of %d nodes, which tolerates no more failures than one of %d; use an odd number"},
+	{"even_voters", checkEvenVoterCount, "%s gives a cluster of %d nodes, which tolerates no more failures than one of %d; use an odd number"},
 	{"quorum_bootstrap", checkBootstrapQuorum, "%s is set, so nodes whose data directories are lost or not mounted can create a second cluster; remove it after the first start"},
 	{"startup_warning", checkStartupWarnings, "%s %s"},
 	{"impatient", checkShortHeartbeat, "%s is %d, so a disk or network pause of that length triggers an election; use 300 or more, the same on all nodes"},
-	{"short_lease", checkShortLease, "%s is %d, but the leader may hear from followers only every %d ms and will repeatedly step down; set it to half of raft.heartbeat_ms"},
+	{"short_lease", checkShortLeaderLease, "%s is %d, but the leader may hear from followers only every %d ms and will repeatedly step down; set it to half of raft.heartbeat_ms"},
 
 	{"data_dir_relative", checkRelativeDataDir, "%s is %q, which depends on the working directory; use an absolute path"},
 	{"data_dir_missing", checkMissingDataDir, "%s: %s does not exist, so the node would start empty; mount its volume, or create it for a new node (mkdir -p -m 700 %[2]s)"},
@@ -82,8 +82,8 @@ func (n nodeConfig) runChecks(checks []configCheck) (list []string) {
 	for _, a := range checks {
 		for _, h := range a.run(n) {
 			message := fmt.Sprintf(a.message, append([]any{h.key}, h.args...)...)
-			if place := n.source.LocationOf(h.key); place != "" {
-				message = place + ": " + message
+			if location := n.source.LocationOf(h.key); location != "" {
+				message = location + ": " + message
 			}
 			list = append(list, message)
 		}

@@ -15,10 +15,10 @@ import (
 )
 
 // portInUseCheck is the only obstacle that depends on what else runs on the machine.
-var portInUseCheck = configCheck{"port_in_use", checkBusyPorts, "%s is %q, but another program is listening on that port; stop the program, or use another port"}
+var portInUseCheck = configCheck{"port_in_use", checkPortsInUse, "%s is %q, but another program is listening on that port; stop the program, or use another port"}
 
-// checkBusyPorts finds the listen addresses that are held by a process other than the node itself.
-func checkBusyPorts(n nodeConfig) (findings []finding) {
+// checkPortsInUse finds the listen addresses that are held by a process other than the node itself.
+func checkPortsInUse(n nodeConfig) (findings []finding) {
 	for _, l := range []struct{ key, network, address string }{
 		{"http.listen", "tcp", n.HTTP.Listen},
 		{"cluster.listen", "tcp", n.Cluster.Listen},

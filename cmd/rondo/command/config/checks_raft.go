@@ -11,7 +11,7 @@ const (
 	minHeartbeatMs = 100
 )
 
-func checkEvenVoters(n nodeConfig) (findings []finding) {
+func checkEvenVoterCount(n nodeConfig) (findings []finding) {
 	if count := n.Cluster.BootstrapExpect; count > 0 && count%2 == 0 {
 		findings = append(findings, finding{"cluster.bootstrap_expect", []any{count, count - 1}})
 	}
@@ -42,7 +42,7 @@ func checkShortHeartbeat(n nodeConfig) []finding {
 	return newFinding("raft.heartbeat_ms", n.Raft.HeartbeatMs)
 }
 
-func checkShortLease(n nodeConfig) []finding {
+func checkShortLeaderLease(n nodeConfig) []finding {
 	silence := maxJitterFactor * min(n.Raft.CommitMs, n.Raft.HeartbeatMs/heartbeatsPerTimeout)
 	if n.Raft.LeaseMs > silence {
 		return nil

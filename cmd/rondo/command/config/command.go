@@ -70,7 +70,7 @@ func checkCommand() *cobra.Command {
 		if len(failures)+len(warnings) == 0 {
 			fmt.Fprintf(&b, "%s is valid\n", args[0])
 		}
-		if _, err := fmt.Fprint(cmd.OutOrStdout(), cli.Printable(b.String())); err != nil {
+		if _, err := fmt.Fprint(cmd.OutOrStdout(), cli.SanitizeForTerminal(b.String())); err != nil {
 			return fmt.Errorf("write the findings: %w", err)
 		}
 		switch {
@@ -99,11 +99,11 @@ func showCommand() *cobra.Command {
 		}
 		var rows [][]cli.Cell
 		for _, v := range s.Values(c) {
-			place := cli.Cell{Text: v.Location}
+			location := cli.Cell{Text: v.Location}
 			if v.Location == "" {
-				place.Text = "default"
+				location.Text = "default"
 			}
-			rows = append(rows, []cli.Cell{{Text: v.Key}, {Text: v.Text}, place})
+			rows = append(rows, []cli.Cell{{Text: v.Key}, {Text: v.Text}, location})
 		}
 		return cli.WriteTable(cmd.OutOrStdout(), []string{"SETTING", "VALUE", "SOURCE"}, rows, 0, false)
 	}

@@ -32,13 +32,13 @@ send notifications to agents, and have no inbox.
 In scripts, pass the values with --setting and --secret. Secrets that you enter at
 the provider, such as Meta's verify token, are generated and shown once.`
 
-// An addOperation holds the state of `rondo connector add`.
-type addOperation struct {
+// An addConnectorOperation holds the state of `rondo connector add`.
+type addConnectorOperation struct {
 	o   *cli.Options
 	cmd *cobra.Command
 
 	connectorSpec
-	valueFlags
+	settingAndSecretFlags
 	unsigned  bool
 	guide     setupguide.Guide
 	generated map[string]string // generated secrets to enter at the provider
@@ -57,10 +57,10 @@ type connectorSpec struct {
 
 func (c connectorSpec) path() string { return "/v1/connectors/" + url.PathEscape(c.id) }
 
-func (c connectorSpec) sendsNotifications() bool { return store.NotifierChannel(c.Kind) != 0 }
+func (c connectorSpec) sendsNotifications() bool { return store.ChannelOfNotifierKind(c.Kind) != 0 }
 
 func addCommand(o *cli.Options) *cobra.Command {
-	a := &addOperation{o: o, generated: map[string]string{}}
+	a := &addConnectorOperation{o: o, generated: map[string]string{}}
 	links, address := false, ""
 	kinds := fsm.ConnectorKinds()
 	cmd := &cobra.Command{
@@ -93,7 +93,7 @@ func addCommand(o *cli.Options) *cobra.Command {
 }
 
 // parseArgs parses and validates the command line.
-func (a *addOperation) parseArgs(address string) (err error) {
+func (a *addConnectorOperation) parseArgs(address string) (err error) {
 	var known bool
 	if a.guide, known = setupguide.ForKind(a.Kind); !known {
 		return cli.UsageErrorf("unknown connector kind %q: use %s", a.Kind, strings.Join(fsm.ConnectorKinds(), ", "))
@@ -108,7 +108,7 @@ func (a *addOperation) parseArgs(address string) (err error) {
 		return err
 	}
 	if a.unsigned {
-		if a.guide, known = a.guide.Unsigned(); !known {
+		if a.guide, known = a.guide.WithTokenInsteadOfSignature(); !known {
 			return cli.UsageErrorf("--unsigned is not supported: %s signs its requests, and the signature is required", a.guide.Provider)
 		}
 	}
@@ -137,7 +137,7 @@ func deliveryURL(address, id string) string {
 	return strings.TrimRight(address, "/") + connectorSpec{id: id}.path() + "/deliveries"
 }
 
-func (a *addOperation) run() error {
+func (a *addConnectorOperation) run() error {
 	if err := a.checkIDAndInbox(); err != nil {
 		return err
 	}
@@ -171,7 +171,7 @@ func (a *addOperation) run() error {
 }
 
 // checkIDAndInbox checks that the id is free and resolves the inbox, before the user types any secret.
-func (a *addOperation) checkIDAndInbox() error {
+func (a *addConnectorOperation) checkIDAndInbox() error {
 	var inboxes struct{ Items []struct{ ID string } }
 	err := a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		var problem *client.Problem
@@ -211,7 +211,7 @@ func (a *addOperation) checkIDAndInbox() error {
 }
 
 // fillMissingValues generates or prompts for the missing values.
-func (a *addOperation) fillMissingValues() error {
+func (a *addConnectorOperation) fillMissingValues() error {
 	for i := 0; i < len(a.guide.Values); i++ {
 		if i > 0 {
 			a.guide = a.guide.WithSettings(a.Settings) // earlier values can determine which others are required
@@ -238,7 +238,7 @@ func (a *addOperation) fillMissingValues() error {
 }
 
 // promptUntilValid prompts for a value until it is valid.
-func (a *addOperation) promptUntilValid(v setupguide.Value) (string, error) {
+func (a *addConnectorOperation) promptUntilValid(v setupguide.Value) (string, error) {
 	if !canPrompt() {
 		if v.Secret {
 			return "", cli.UsageErrorf("--secret %s=FILE is required: enter %s", v.Name, v.Where)
@@ -268,7 +268,7 @@ func promptForValue(cmd *cobra.Command, v setupguide.Value) (string, error) {
 	return promptLine(cmd, message+": ")
 }
 
-func (a *addOperation) putConnector() (response cli.Doc, err error) {
+func (a *addConnectorOperation) putConnector() (response cli.Doc, err error) {
 	var raw []byte
 	err = a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodPut, a.path(), a.connectorSpec, &raw, client.IfMatch(0))
@@ -282,7 +282,7 @@ func (a *addOperation) putConnector() (response cli.Doc, err error) {
 
 // showWithGeneratedSecrets prints the response in a machine-readable format, adding the generated secrets, which
 // cannot be retrieved later.
-func (a *addOperation) showWithGeneratedSecrets(p *cli.Printer, response cli.Doc) error {
+func (a *addConnectorOperation) showWithGeneratedSecrets(p *cli.Printer, response cli.Doc) error {
 	if p.Format == cli.FormatName {
 		return p.Line("%s", a.id)
 	}

@@ -41,13 +41,13 @@ func awaitMailboxPoll(ctx context.Context, o *cli.Options, path string) (folders
 }
 
 // printMailboxSteps prints the result of a new mailbox's first poll, and the next steps.
-func (a *addOperation) printMailboxSteps(p *cli.Printer) error {
+func (a *addConnectorOperation) printMailboxSteps(p *cli.Printer) error {
 	if err := p.Line("connector %s delivers new mail to inbox %s", a.id, a.Inbox); err != nil {
 		return err
 	}
 	folders, err := awaitMailboxPoll(a.cmd.Context(), a.o, a.path())
 	if err == nil && len(folders) > 0 {
-		err = p.Text(cli.Printable("Connected. Folders: " + strings.Join(folders, ", ") + "\n"))
+		err = p.Text(cli.SanitizeForTerminal("Connected. Folders: " + strings.Join(folders, ", ") + "\n"))
 	}
 	if err != nil {
 		return err

@@ -22,7 +22,7 @@ With -f, the file creates or replaces the connector. Secrets that it does not
 mention are kept, and flags override the file.`
 
 func setCommand(o *cli.Options) *cobra.Command {
-	var g valueFlags
+	var g settingAndSecretFlags
 	var name, inbox, address, file string
 	opens := true
 	cmd := &cobra.Command{
@@ -83,7 +83,7 @@ func setCommand(o *cli.Options) *cobra.Command {
 }
 
 // settingsPatch returns the --setting values as a patch, in which null removes a setting.
-func (f *valueFlags) settingsPatch() (cli.Doc, error) {
+func (f *settingAndSecretFlags) settingsPatch() (cli.Doc, error) {
 	values, err := f.readSettings()
 	doc := cli.Doc{}
 	for name, value := range values {

@@ -23,11 +23,11 @@ func showDoc(p *cli.Printer, doc cli.Doc) error {
 }
 
 // printSetupSteps prints the setup steps for the provider.
-func (a *addOperation) printSetupSteps(p *cli.Printer, response cli.Doc) error {
+func (a *addConnectorOperation) printSetupSteps(p *cli.Printer, response cli.Doc) error {
 	address := cli.FormatValue(response["address"])
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s delivers messages to inbox %s\n\nAt %s:\n", a.id, a.Inbox, a.guide.Provider)
-	writeSteps(&b, a.guide.StepsWith(address, a.generated))
+	writeSetupSteps(&b, a.guide.StepsWith(address, a.generated))
 	if len(a.generated) > 0 {
 		b.WriteString("Generated secrets will not be shown again.\n")
 	}
@@ -35,24 +35,24 @@ func (a *addOperation) printSetupSteps(p *cli.Printer, response cli.Doc) error {
 		fmt.Fprintf(&b, "\nThis is the node's own address, which %s must be able to reach over HTTPS. If the cluster\nhas a different "+
 			"public URL, set it and use that instead: rondo connector set %s --address https://rondo.example.com\n", a.guide.Provider, a.id)
 	}
-	return p.Text(cli.Printable(b.String()))
+	return p.Text(cli.SanitizeForTerminal(b.String()))
 }
 
 // printNotifierSteps prints the remaining steps for a connector that sends notifications.
-func (a *addOperation) printNotifierSteps(p *cli.Printer) error {
+func (a *addConnectorOperation) printNotifierSteps(p *cli.Printer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "connector %s sends notifications to agents\n\nAt %s:\n", a.id, a.guide.Provider)
-	writeSteps(&b, a.guide.Steps)
+	writeSetupSteps(&b, a.guide.Steps)
 	host, channel := "slack.com", "slack"
 	if a.Kind == store.SMTPKind {
 		host, channel = a.Settings["server"], "email"
 	}
 	fmt.Fprintf(&b, "\nNext: add %s to webhook_hosts on every node, then run:\n  rondo connector test %s --agent AGENT\n"+
 		"  rondo notification preferences AGENT --on offered:%[3]s --on assigned:%[3]s\n", host, a.id, channel)
-	return p.Text(cli.Printable(b.String()))
+	return p.Text(cli.SanitizeForTerminal(b.String()))
 }
 
-func writeSteps(b *strings.Builder, steps []setupguide.Step) {
+func writeSetupSteps(b *strings.Builder, steps []setupguide.Step) {
 	for i, step := range steps {
 		fmt.Fprintf(b, "  %d. %s\n", i+1, step.Do)
 		if step.Enter != "" {
@@ -62,7 +62,7 @@ func writeSteps(b *strings.Builder, steps []setupguide.Step) {
 }
 
 // promptForRevealedSecrets prompts for secrets that the provider reveals only after it has the URL.
-func (a *addOperation) promptForRevealedSecrets(p *cli.Printer) error {
+func (a *addConnectorOperation) promptForRevealedSecrets(p *cli.Printer) error {
 	for _, v := range a.guide.Values {
 		if v.Requirement != setupguide.ShownByProvider || a.Secrets[v.Name] != "" {
 			continue
@@ -90,7 +90,7 @@ func (a *addOperation) promptForRevealedSecrets(p *cli.Printer) error {
 
 // testAndPrintNextSteps tests the new connector and prints the next steps. Missing values are not an error,
 // because the connector has been created.
-func (a *addOperation) testAndPrintNextSteps(p *cli.Printer) error {
+func (a *addConnectorOperation) testAndPrintNextSteps(p *cli.Printer) error {
 	var t testResult
 	if err := a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodPost, a.path()+"/test", cli.Doc{}, &t)

@@ -13,7 +13,7 @@ import (
 
 // chooseSources lists the provider's inboxes after a connector was added without a mapping, and
 // at a terminal asks which of them to take.
-func (a *addOperation) chooseSources(p *cli.Printer) error {
+func (a *addConnectorOperation) chooseSources(p *cli.Printer) error {
 	setting, mappable := a.guide.Value(connectors.InboxMapSetting, false)
 	if !mappable || a.Settings[setting.Name] != "" {
 		return nil
@@ -36,10 +36,10 @@ func (a *addOperation) chooseSources(p *cli.Printer) error {
 	example := sources.Items[0].Source + "=" + a.Inbox
 	if !canPrompt() {
 		fmt.Fprintf(&b, "To take only a part, run: rondo connector set %s --setting %s=%s\n", a.id, setting.Name, example)
-		return p.Text(cli.Printable(b.String()))
+		return p.Text(cli.SanitizeForTerminal(b.String()))
 	}
 	for prompt := b.String(); ; {
-		text, err := promptLine(a.cmd, cli.Printable(prompt+"To take only some, list them with commas, such as "+example+". Press Enter to take all: "))
+		text, err := promptLine(a.cmd, cli.SanitizeForTerminal(prompt+"To take only some, list them with commas, such as "+example+". Press Enter to take all: "))
 		if err != nil || text == "" {
 			return err
 		}
@@ -50,7 +50,7 @@ func (a *addOperation) chooseSources(p *cli.Printer) error {
 	}
 }
 
-func (a *addOperation) patchConnector(body cli.Doc) error {
+func (a *addConnectorOperation) patchConnector(body cli.Doc) error {
 	return a.o.WithClient(a.cmd.Context(), func(ctx context.Context, c *client.Client) error {
 		_, err := c.Do(ctx, http.MethodPatch, a.path(), body, nil)
 		return err

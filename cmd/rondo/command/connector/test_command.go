@@ -111,5 +111,5 @@ func (t testResult) describeAssignment() string {
 			who += "Unrecognised event type: " + *e.Type + "\n"
 		}
 	}
-	return cli.Printable(who + t.Explanation + "\n")
+	return cli.SanitizeForTerminal(who + t.Explanation + "\n")
 }

@@ -9,16 +9,16 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// valueFlags holds the values of --setting and --secret.
-type valueFlags struct{ settings, secrets []string }
+// settingAndSecretFlags holds the values of --setting and --secret.
+type settingAndSecretFlags struct{ settings, secrets []string }
 
-func (f *valueFlags) addFlags(cmd *cobra.Command) {
+func (f *settingAndSecretFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&f.settings, "setting", nil, "setting as NAME=VALUE or NAME=@FILE (repeatable)")
 	cmd.Flags().StringArrayVar(&f.secrets, "secret", nil, "secret as NAME=FILE, NAME=env:VARIABLE, NAME=- (standard input), or NAME to be prompted (repeatable)")
 }
 
 // readSettings parses --setting.
-func (f *valueFlags) readSettings() (map[string]string, error) {
+func (f *settingAndSecretFlags) readSettings() (map[string]string, error) {
 	values := map[string]string{}
 	for _, pair := range f.settings {
 		name, value, ok := strings.Cut(pair, "=")
@@ -39,7 +39,7 @@ func (f *valueFlags) readSettings() (map[string]string, error) {
 
 // readSecrets reads the secrets that --secret refers to. Secrets are never accepted as
 // arguments, which are visible in the process list.
-func (f *valueFlags) readSecrets(cmd *cobra.Command) (map[string]string, error) {
+func (f *settingAndSecretFlags) readSecrets(cmd *cobra.Command) (map[string]string, error) {
 	values := map[string]string{}
 	for _, pair := range f.secrets {
 		name, source, sourced := strings.Cut(pair, "=")
@@ -50,7 +50,7 @@ func (f *valueFlags) readSecrets(cmd *cobra.Command) (map[string]string, error) 
 		case !sourced:
 			value, err = promptSecret(cmd, name+": ")
 		case source == "-":
-			value, err = cli.ReadValue(cmd.InOrStdin())
+			value, err = cli.ReadSingleValue(cmd.InOrStdin())
 		case source != "":
 			value, err = cli.ReadSecret(source)
 		}
@@ -65,7 +65,7 @@ func (f *valueFlags) readSecrets(cmd *cobra.Command) (map[string]string, error) 
 // readInput reads a file; - is standard input.
 func readInput(cmd *cobra.Command, file string) (string, error) {
 	if file == "-" {
-		return cli.ReadValue(cmd.InOrStdin())
+		return cli.ReadSingleValue(cmd.InOrStdin())
 	}
 	return cli.ReadValueFile(file)
 }

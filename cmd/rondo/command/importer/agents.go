@@ -14,7 +14,7 @@ import (
 // An agentImporter creates and updates agents, one row at a time.
 type agentImporter struct {
 	byEmail map[string]string // agent ids by addressKey
-	ledger  importLedger
+	ledger  importedRecordTracker
 }
 
 func newAgentImporter(r *nameIndex) *agentImporter { return &agentImporter{byEmail: r.byEmail} }
@@ -49,7 +49,7 @@ func (t *agentImporter) importRow(ctx context.Context, to importTarget, r row) (
 	setCustomFields(doc, r, existing, "")
 	a, err := putPerson(ctx, to, manifest.Resource{Kind: catalog.Agent, ID: id, Doc: doc}, wanted.Name)
 	if err == nil {
-		t.ledger.record(id, ledgerEntry{line: r.line, row: r.contentKey()})
+		t.ledger.record(id, lastImportedRow{line: r.line, row: r.contentKey()})
 		if key := addressKey(wanted.Email); key != "" && t.byEmail[key] == "" {
 			t.byEmail[key] = id
 		}

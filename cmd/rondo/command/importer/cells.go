@@ -21,8 +21,8 @@ var (
 	noAddress = regexp.MustCompile(`^(?i:no|no[ -]?(e-?mail|phone|number)|[-+0x(). ]+|(no[-_.]?e?-?mail|none|n/a|unknown|keine)@\S+)$`)
 )
 
-// isPlaceholder reports whether a cell of the column is empty or stands for an empty value.
-func isPlaceholder(column, cell string) bool {
+// isEmptyValue reports whether a cell of the column is empty or stands for an empty value.
+func isEmptyValue(column, cell string) bool {
 	switch {
 	case placeholder.MatchString(cell):
 		return true
@@ -130,7 +130,7 @@ func parseAddresses(r row) ([]string, error) {
 			switch err := checkAddress(column, address); {
 			case err != nil:
 				return nil, err
-			case isPlaceholder(column, address), slices.Contains(all, address):
+			case isEmptyValue(column, address), slices.Contains(all, address):
 			case strings.HasPrefix(strings.ToLower(address), "/o="): // Outlook's internal name of an Exchange mailbox
 			case column == "email" && !strings.Contains(address, "@"):
 				return nil, cli.UsageErrorf("email is %q: use the form ann@example.com, or empty the cell", address)

@@ -217,14 +217,14 @@ func (l *columnLayout) extractRow(from sheet.Row) row {
 				text = floatID.ReplaceAllString(text, "$1")
 			}
 			if name == "from" && sheet.NormalizeName(l.header[at]) == "associatedcontact" {
-				text = firstWithEmail(text)
+				text = firstContactWithEmail(text)
 			}
 			if name == "from" && text != "" {
 				r.senders = append(r.senders, text)
 			}
 			label, labelled := l.labels[at]
 			switch {
-			case isPlaceholder(name, text), labelled && strings.Contains(strings.ToLower(from.Cells[label]), "fax"):
+			case isEmptyValue(name, text), labelled && strings.Contains(strings.ToLower(from.Cells[label]), "fax"):
 			case name == "from" || name == "company" || r.cells[name] == "":
 				r.cells[name] = cmp.Or(r.cells[name], text)
 			default:

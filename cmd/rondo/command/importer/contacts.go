@@ -21,7 +21,7 @@ var addressColumns = []string{"addresses", "phone", "mobile", "whatsapp", "email
 // A contactImporter creates and updates contacts.
 type contactImporter struct {
 	index  *nameIndex
-	ledger importLedger
+	ledger importedRecordTracker
 	dry    bool
 }
 
@@ -70,7 +70,7 @@ func (t *contactImporter) importRow(ctx context.Context, to importTarget, r row)
 	generated := thing.New || earlier.generated
 	a, err := putPerson(ctx, to, thing, wanted.Name)
 	if err == nil {
-		t.ledger.record(thing.ID, ledgerEntry{line: r.line, record: cmp.Or(r.cells["record id"], earlier.record), generated: generated})
+		t.ledger.record(thing.ID, lastImportedRow{line: r.line, record: cmp.Or(r.cells["record id"], earlier.record), generated: generated})
 	}
 	if generated && t.dry || thing.New && err != nil { // no contact will ever have this id
 		a.ID = ""

@@ -21,8 +21,8 @@ import (
 type conversationImporter struct {
 	index    *nameIndex
 	inbox    string
-	statuses statusMap
-	ledger   importLedger // by the addressKey of the sender
+	statuses openByStatus
+	ledger   importedRecordTracker // by the addressKey of the sender
 }
 
 func newConversationImporter(r *nameIndex, inbox string, statusFlags []string) (o *conversationImporter, err error) {
@@ -63,9 +63,9 @@ func conversationID(r row) string {
 // namedAddress matches HubSpot's form of a contact: Ann Lee (ann@example.com).
 var namedAddress = regexp.MustCompile(`^(.*?)\(([^() ]+@[^() ]+)\)`)
 
-// firstWithEmail returns the first of HubSpot's associated contacts that has an email address. The
+// firstContactWithEmail returns the first of HubSpot's associated contacts that has an email address. The
 // others are only names, and as an address a name would join all namesakes.
-func firstWithEmail(cell string) string {
+func firstContactWithEmail(cell string) string {
 	for contact := range strings.SplitSeq(cell, ";") {
 		if strings.Contains(contact, "@") {
 			return strings.TrimSpace(contact)
@@ -136,7 +136,7 @@ func (o *conversationImporter) importRow(ctx context.Context, to importTarget, r
 	}
 	a, err := plan.execute(ctx, to.Client, "import-"+r.computeFingerprint(conversationColumns).String())
 	if err == nil && plan.sender.Name != "" {
-		o.ledger.record(addressKey(plan.sender.Addresses[0]), ledgerEntry{line: r.line, name: plan.sender.Name})
+		o.ledger.record(addressKey(plan.sender.Addresses[0]), lastImportedRow{line: r.line, name: plan.sender.Name})
 	}
 	return a.withNote(plan.note), err
 }

@@ -35,8 +35,8 @@ type helpDeskImport struct {
 	agents    bool // first create agents who exist only in the help desk
 }
 
-// DeskCommand returns `rondo connector import`. complete completes the name of the connector.
-func DeskCommand(o *cli.Options, complete cobra.CompletionFunc) *cobra.Command {
+// HelpDeskImportCommand returns `rondo connector import`. complete completes the name of the connector.
+func HelpDeskImportCommand(o *cli.Options, complete cobra.CompletionFunc) *cobra.Command {
 	d := helpDeskImport{Options: o}
 	cmd := &cobra.Command{
 		Use: "import CONNECTOR", Short: "Import a help desk's open conversations and their assignees", Long: deskHelp, Args: cobra.ExactArgs(1), ValidArgsFunction: complete,
@@ -178,14 +178,14 @@ func (d helpDeskImport) createAgents(ctx context.Context, c *client.Client, out 
 		}
 		switch conflict := new(cli.UsageError); {
 		case errors.As(err, &conflict):
-			fmt.Fprintf(out.Err, "import: no agent for %s, because its id is taken or cannot be derived: create one with rondo agent create ID --email %[1]s\n", cli.Printable(user.Email))
+			fmt.Fprintf(out.Err, "import: no agent for %s, because its id is taken or cannot be derived: create one with rondo agent create ID --email %[1]s\n", cli.SanitizeForTerminal(user.Email))
 		case err != nil:
 			return fmt.Errorf("create an agent for %s: %w", user.Email, err)
 		default:
 			if d.dry {
 				pending[user.ID] = a.ID
 			}
-			fmt.Fprintf(out.Err, "import: agent %s %s%s: %s\n", a.ID, would, a.Outcome, cli.Printable(user.Email))
+			fmt.Fprintf(out.Err, "import: agent %s %s%s: %s\n", a.ID, would, a.Outcome, cli.SanitizeForTerminal(user.Email))
 		}
 	}
 	return nil

@@ -46,7 +46,7 @@ func (p *progressReporter) report(state helpDeskImportStatus) {
 	if state.Fails != p.fails {
 		p.fails = state.Fails
 		if state.Fails != "" {
-			fmt.Fprintf(p.out.Err, "import: a request to the help desk failed and will be retried: %s\n", cli.Printable(state.Fails))
+			fmt.Fprintf(p.out.Err, "import: a request to the help desk failed and will be retried: %s\n", cli.SanitizeForTerminal(state.Fails))
 		}
 	}
 	if now := time.Now(); now.After(p.next) {
@@ -88,7 +88,7 @@ func showHelpDeskImport(p *cli.Printer, raw []byte, pending map[string]string) e
 	if err := p.Table([]string{"AGENT", "HELP DESK USER", "CONVERSATIONS"}, rows); err != nil {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
-	return p.Text(cli.Printable(importSummary(state, unmatched))) //nolint:wrapcheck // likewise
+	return p.Text(cli.SanitizeForTerminal(importSummary(state, unmatched))) //nolint:wrapcheck // likewise
 }
 
 func importSummary(s helpDeskImportStatus, unmatched int) string {

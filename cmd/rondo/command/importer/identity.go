@@ -28,27 +28,27 @@ type person struct {
 	deleted   bool   // the id was a deleted agent's; the other fields are empty
 }
 
-// A similarity is the result of comparing one attribute of two people.
-type similarity int
+// An attributeMatch is the result of comparing one attribute of two people.
+type attributeMatch int
 
 const (
-	unknown   similarity = iota // at least one of them lacks the attribute
-	different                   // they have nothing in common
-	similar                     // one name is part of the other, such as Ann and Ann Lee
+	unknown   attributeMatch = iota // at least one of them lacks the attribute
+	different                       // they have nothing in common
+	similar                         // one name is part of the other, such as Ann and Ann Lee
 	same
 )
 
 // compareEmails compares the email addresses.
-func (p person) compareEmails(other person) similarity {
+func (p person) compareEmails(other person) attributeMatch {
 	return compareSets(p.addressKeys(true), other.addressKeys(true))
 }
 
 // compareAddresses compares all addresses.
-func (p person) compareAddresses(other person) similarity {
+func (p person) compareAddresses(other person) attributeMatch {
 	return compareSets(p.addressKeys(false), other.addressKeys(false))
 }
 
-func compareSets(a, b []string) similarity {
+func compareSets(a, b []string) attributeMatch {
 	switch {
 	case len(a) == 0 || len(b) == 0:
 		return unknown
@@ -92,8 +92,8 @@ func (p person) String() string {
 	return fmt.Sprintf("%s (%s)", p.ID, p.Name)
 }
 
-// A ledgerEntry is the last row of this import that was applied to a record.
-type ledgerEntry struct {
+// A lastImportedRow is the last row of this import that was applied to a record.
+type lastImportedRow struct {
 	line      int
 	record    string // the row's record id
 	name      string
@@ -102,23 +102,23 @@ type ledgerEntry struct {
 }
 
 // describeRow names the row in an error message, or is "" if there is none.
-func (e ledgerEntry) describeRow() string {
+func (e lastImportedRow) describeRow() string {
 	if e.line == 0 {
 		return ""
 	}
 	return fmt.Sprintf(" from line %d", e.line)
 }
 
-// An importLedger remembers which records this import has touched. It is safe for concurrent use.
-type importLedger struct{ entries sync.Map }
+// An importedRecordTracker remembers which records this import has touched. It is safe for concurrent use.
+type importedRecordTracker struct{ entries sync.Map }
 
-func (l *importLedger) get(id string) ledgerEntry {
+func (l *importedRecordTracker) get(id string) lastImportedRow {
 	value, _ := l.entries.Load(id)
-	e, _ := value.(ledgerEntry)
+	e, _ := value.(lastImportedRow)
 	return e
 }
 
-func (l *importLedger) record(id string, e ledgerEntry) { l.entries.Store(id, e) }
+func (l *importedRecordTracker) record(id string, e lastImportedRow) { l.entries.Store(id, e) }
 
 // fetchPerson returns the agent or contact with an id, or a person without an id if there is none.
 func fetchPerson(ctx context.Context, c *client.Client, collection, id string) (p person, err error) {

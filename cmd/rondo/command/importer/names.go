@@ -62,7 +62,7 @@ func isNameSuffix(words []string) bool {
 func (p person) hasFullName() bool { return len(p.nameWords()) > 1 }
 
 // compareNames compares the names, in any word order.
-func (p person) compareNames(other person) similarity {
+func (p person) compareNames(other person) attributeMatch {
 	a, b := p.nameWords(), other.nameWords()
 	within := func(part, whole []string) bool {
 		return !slices.ContainsFunc(part, func(word string) bool { return !slices.Contains(whole, word) })
@@ -72,7 +72,7 @@ func (p person) compareNames(other person) similarity {
 		return unknown
 	case within(a, b) && within(b, a):
 		return same
-	case differInGeneration(a, b):
+	case differInNameSuffix(a, b):
 		return different
 	case within(a, b) || within(b, a):
 		return similar
@@ -93,7 +93,7 @@ func (p person) isRenamedTo(other person) bool {
 	isTitle := func(word string) bool { return slices.Contains(titles, word) }
 	a, b := slices.DeleteFunc(p.nameWords(), isTitle), slices.DeleteFunc(other.nameWords(), isTitle)
 	given := min(len(a), len(b)) - 1
-	if given < 1 || !slices.ContainsFunc(p.addressKeys(true), personal) || differInGeneration(a, b) {
+	if given < 1 || !slices.ContainsFunc(p.addressKeys(true), personal) || differInNameSuffix(a, b) {
 		return false
 	}
 	first, size := utf8.DecodeRuneInString(a[0])
@@ -103,6 +103,6 @@ func (p person) isRenamedTo(other person) bool {
 	return slices.Equal(a[:given], b[:given]) && a[len(a)-1] != b[len(b)-1]
 }
 
-func differInGeneration(a, b []string) bool {
+func differInNameSuffix(a, b []string) bool {
 	return slices.ContainsFunc(generations, func(word string) bool { return slices.Contains(a, word) != slices.Contains(b, word) })
 }

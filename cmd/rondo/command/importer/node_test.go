@@ -105,7 +105,7 @@ func (n *testNode) run(stdin string, args ...string) (string, error) {
 	options := cli.New([]string{n.url})
 	connector := &cobra.Command{Use: "connector"}
 	options.AddFlags(connector)
-	connector.AddCommand(DeskCommand(options, nil))
+	connector.AddCommand(HelpDeskImportCommand(options, nil))
 	root.AddCommand(connector)
 	var out strings.Builder
 	root.SetIn(strings.NewReader(stdin))

@@ -24,7 +24,7 @@ type row struct {
 	line       int
 	cells      map[string]string // non-empty cells only
 	duplicates uint32            // number of identical earlier rows
-	ticket     *orderTicket
+	ticket     *rowOrderToken
 
 	senders []string // all addresses of a conversation's customer; the from cell has the first
 }

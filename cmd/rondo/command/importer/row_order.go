@@ -6,29 +6,29 @@ import "slices"
 // The dealer separates rows that share an id or address. Rows that reach one contact through
 // different addresses are known only after their lookups, and are ordered by turns.
 
-// An orderTicket is a row's position in the file. Invariant: rows claim in file order, so holders needs
+// A rowOrderToken is a row's position in the file. Invariant: rows claim in file order, so holders needs
 // no lock.
-type orderTicket struct {
+type rowOrderToken struct {
 	previous <-chan struct{}          // closed when the previous row has claimed
 	claimed  chan struct{}            // closed when this row has claimed
 	finished chan struct{}            // closed when this row has been imported
 	holders  map[string]chan struct{} // the finished channel of the last row that claimed each id
 }
 
-// firstOrderTicket returns the turn before the first row.
-func firstOrderTicket() *orderTicket {
-	t := &orderTicket{claimed: make(chan struct{}), holders: map[string]chan struct{}{}}
+// firstRowOrderToken returns the turn before the first row.
+func firstRowOrderToken() *rowOrderToken {
+	t := &rowOrderToken{claimed: make(chan struct{}), holders: map[string]chan struct{}{}}
 	close(t.claimed)
 	return t
 }
 
-func (t *orderTicket) next() *orderTicket {
-	return &orderTicket{t.claimed, make(chan struct{}), make(chan struct{}), t.holders}
+func (t *rowOrderToken) next() *rowOrderToken {
+	return &rowOrderToken{t.claimed, make(chan struct{}), make(chan struct{}), t.holders}
 }
 
 // claim waits until all earlier rows that claimed one of the ids are imported. If there were any,
 // the row's lookups may be stale. A row claims at most once.
-func (t *orderTicket) claim(ids ...string) (stale bool) {
+func (t *rowOrderToken) claim(ids ...string) (stale bool) {
 	<-t.previous
 	var earlier []chan struct{}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
@@ -45,7 +45,7 @@ func (t *orderTicket) claim(ids ...string) (stale bool) {
 }
 
 // finish lets later rows proceed. It must be called once for every turn.
-func (t *orderTicket) finish() {
+func (t *rowOrderToken) finish() {
 	select {
 	case <-t.claimed:
 	default:

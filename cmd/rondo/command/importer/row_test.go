@@ -47,7 +47,7 @@ func TestSpreadsheetArtifactsAreIgnored(t *testing.T) {
 }
 
 // A row is known again whatever stands around it, and told from one that says the same.
-func TestFingerprint(t *testing.T) {
+func TestRowFingerprint(t *testing.T) {
 	at := &columnLayout{cellIndexes: map[string][]int{"id": {0}, "name": {1}}}
 	columns := []sheet.Column{{Name: "id"}, {Name: "name"}}
 	one := at.extractRow(sheet.Row{Line: 2, Cells: []string{"", " Ann "}})

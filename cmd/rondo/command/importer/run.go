@@ -83,8 +83,8 @@ func (s importSource) run(cmd *cobra.Command, c *client.Client, out *cli.Printer
 		}
 		defer file.Close()
 		in.Reader = file
-		if about, err := file.Stat(); err == nil {
-			in.size = about.Size()
+		if fileInfo, err := file.Stat(); err == nil {
+			in.size = fileInfo.Size()
 		}
 	}
 	columns, err := newColumnLayout(t.columns(), s.maps)
@@ -143,7 +143,7 @@ func rootCause(printErr, read, ended error) error {
 func (s importSource) dispatchRows(ctx context.Context, table *sheet.Reader, columns *columnLayout, t rowImporter, jobs, order chan<- rowJob) error {
 	var pending sync.WaitGroup
 	occurrences, inFlight := map[fingerprint]uint32{}, map[string]bool{}
-	for position := firstOrderTicket(); ; {
+	for position := firstRowOrderToken(); ; {
 		from, err := table.Next()
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -322,9 +322,9 @@ func (s importSource) printResult(out *cli.Printer, a rowResult) error {
 	if s.dry && (a.Outcome == created || a.Outcome == changed) {
 		message += "would be "
 	}
-	message = cli.Printable(message) + out.Colourize(colour, cmp.Or(outcomeLabels[a.Outcome], a.Outcome))
+	message = cli.SanitizeForTerminal(message) + out.Colourize(colour, cmp.Or(outcomeLabels[a.Outcome], a.Outcome))
 	if a.Detail != "" {
-		message += ": " + cli.Printable(a.Detail)
+		message += ": " + cli.SanitizeForTerminal(a.Detail)
 	}
 	return out.Text(message + "\n")
 }

@@ -23,8 +23,8 @@ var (
 	}
 )
 
-// statusMap maps each known status, by its statusKey, to whether it is open.
-type statusMap map[string]bool
+// openByStatus maps each known status, by its statusKey, to whether it is open.
+type openByStatus map[string]bool
 
 // statusKey keeps a status that has only symbols, such as a tick.
 func statusKey(status string) string {
@@ -32,8 +32,8 @@ func statusKey(status string) string {
 }
 
 // parseStatusFlags returns the built-in statuses and those of the --status flags.
-func parseStatusFlags(flags []string) (statusMap, error) {
-	known := statusMap{}
+func parseStatusFlags(flags []string) (openByStatus, error) {
+	known := openByStatus{}
 	for _, status := range slices.Concat(openStatuses, closedStatuses) {
 		known[status] = slices.Contains(openStatuses, status)
 	}
@@ -49,7 +49,7 @@ func parseStatusFlags(flags []string) (statusMap, error) {
 
 // isOpen interprets a status cell. It never guesses, because opening a finished conversation puts
 // it in front of an agent.
-func (s statusMap) isOpen(cell string) (bool, error) {
+func (s openByStatus) isOpen(cell string) (bool, error) {
 	open, known := s[statusKey(cell)]
 	if cell != "" && !known {
 		return false, cli.UsageErrorf("status is %q, which is not known: use --status %q or --status %q", cell, cell+"=open", cell+"=closed")

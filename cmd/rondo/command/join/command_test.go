@@ -102,7 +102,7 @@ func TestTokenIsNotSentToAnotherCluster(t *testing.T) {
 
 func TestJoinErrorWording(t *testing.T) {
 	for _, test := range []struct{ got, want string }{
-		{sameCAError("n3").Error(), "node n3 of another cluster with the same CA"},
+		{notMemberWithSameCAError("n3").Error(), "node n3 of another cluster with the same CA"},
 		{fsm.UseJoinToken{}.Rejection(store.NewState()).Detail, "the join token has expired, was revoked or belongs to another cluster; create a new one on a node: rondo join-token create"},
 	} {
 		if !strings.Contains(test.got, test.want) {

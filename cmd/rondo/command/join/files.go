@@ -183,11 +183,11 @@ func (m *localMachine) mergedConfig(c httpapi.JoinCredentials) ([]byte, error) {
 		}
 	}
 	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.previousConfig.HTTP.AllowedHosts, m.hosts, c.Hosts))))
-	set("http", tomlTable{"listen": m.addressAt(0), "tls_cert": m.tlsPath(nodeFile), "tls_key": m.tlsPath(nodeKeyFile), "allowed_hosts": hosts}, "tls", "tls_client_ca")
+	set("http", tomlTable{"listen": m.addressAtPortOffset(0), "tls_cert": m.tlsPath(nodeFile), "tls_key": m.tlsPath(nodeKeyFile), "allowed_hosts": hosts}, "tls", "tls_client_ca")
 	set("cluster", tomlTable{
-		"listen": m.addressAt(1), "tls": "required", "tls_cert": m.tlsPath(nodeFile), "tls_key": m.tlsPath(nodeKeyFile), "tls_ca": m.tlsPath(caFile), "tls_ca_key": m.tlsPath(caKeyFile),
+		"listen": m.addressAtPortOffset(1), "tls": "required", "tls_cert": m.tlsPath(nodeFile), "tls_key": m.tlsPath(nodeKeyFile), "tls_ca": m.tlsPath(caFile), "tls_ca_key": m.tlsPath(caKeyFile),
 	}, "bootstrap_expect", "initial_voters")
-	set("gossip", tomlTable{"listen": m.addressAt(2), "join": c.Gossip.Join, "label": c.Gossip.Label, "secret_key": c.Gossip.SecretKey, "accept_keys": c.Gossip.AcceptKeys}, "encrypt")
+	set("gossip", tomlTable{"listen": m.addressAtPortOffset(2), "join": c.Gossip.Join, "label": c.Gossip.Label, "secret_key": c.Gossip.SecretKey, "accept_keys": c.Gossip.AcceptKeys}, "encrypt")
 	text, err := toml.Marshal(file)
 	if err != nil {
 		return nil, fmt.Errorf("encode the configuration: %w", err)

@@ -36,7 +36,7 @@ which the first admin sets a password.
 
 type initOptions struct {
 	localMachine
-	tokenLimits
+	joinTokenLimits
 	admin, caCert, caKey, output string
 }
 
@@ -63,7 +63,7 @@ func InitCommand() *cobra.Command {
   rondo init --config n1/rondo.toml --address 127.0.0.1 --node-id n1`,
 	}
 	o.localMachine.addFlags(cmd, "its only one")
-	o.tokenLimits.addTokenFlags(cmd, 2)
+	o.joinTokenLimits.addTokenFlags(cmd, 2)
 	f := cmd.Flags()
 	f.StringVar(&o.admin, "admin", "admin", "agent id of the first admin")
 	f.StringVar(&o.caCert, "ca-cert", "", "certificate of your own CA (PEM file), instead of a new one")
@@ -100,7 +100,7 @@ func (o *initOptions) validate() error {
 	case o.output != "text" && o.output != "json":
 		return cli.UsageErrorf("--output is %q: use text or json", o.output)
 	}
-	return o.tokenLimits.validate()
+	return o.joinTokenLimits.validate()
 }
 
 // createCluster sets up the node and its cluster, and leaves the node stopped.
@@ -157,7 +157,7 @@ func (o *initOptions) createCredentials() (own pki.KeyPair, c httpapi.JoinCreden
 	return own, httpapi.JoinCredentials{
 		Certificate: string(pki.EncodeCertificates(own.Certificate, ca.Certificate)), CA: string(pki.EncodeCertificates(ca.Certificate)), CAKey: string(caKey),
 		// Without any address to join, a node would not look for its peers at their last known hosts.
-		Gossip: httpapi.JoinGossip{Join: []string{o.addressAt(2)}, Label: server.Defaults().Gossip.Label, SecretKey: base64.StdEncoding.EncodeToString(gossipKey)},
+		Gossip: httpapi.JoinGossip{Join: []string{o.addressAtPortOffset(2)}, Label: server.Defaults().Gossip.Label, SecretKey: base64.StdEncoding.EncodeToString(gossipKey)},
 	}, err
 }
 
@@ -175,7 +175,7 @@ func (o *initOptions) bootstrapCluster(ctx context.Context) (initResult, error) 
 	}
 	var log bytes.Buffer
 	p, err := o.spawn(func(cmd *exec.Cmd) { cmd.Stderr, cmd.ExtraFiles = &log, []*os.File{ready, alive} },
-		"--config", o.draftConfigPath(), "--supervised", "--cluster-initial-voters", o.id+"="+o.addressAt(1), "--gossip-join=", "--backup-to=")
+		"--config", o.draftConfigPath(), "--supervised", "--cluster-initial-voters", o.id+"="+o.addressAtPortOffset(1), "--gossip-join=", "--backup-to=")
 	if err := errors.Join(err, ready.Close(), alive.Close()); err != nil {
 		return initResult{}, errors.Join(err, held.Close())
 	}
@@ -207,8 +207,8 @@ func (o *initOptions) enableAccessControl(ctx context.Context, api *client.Clien
 			return initResult{}, fmt.Errorf("%s %s: %w", r.method, r.path, err)
 		}
 	}
-	token, err := o.tokenLimits.createToken(ctx, api, "init", o.addressAt(0))
-	site := "https://" + o.addressAt(0)
+	token, err := o.joinTokenLimits.createToken(ctx, api, "init", o.addressAtPortOffset(0))
+	site := "https://" + o.addressAtPortOffset(0)
 	return initResult{o.id, site, o.tlsPath(caFile), token.JoinCommand, token.Token, site + "/set-password#" + link, token.ExpiresAt}, err
 }
 

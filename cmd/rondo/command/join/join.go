@@ -128,7 +128,7 @@ func (o *joinOptions) setUp(ctx context.Context) error {
 			return fmt.Errorf("this machine is node %s of another cluster. To stop that node and move its data aside, add --replace. Nothing was changed", o.previousConfig.NodeID)
 		}
 		if o.isInOtherCluster(ctx) {
-			return sameCAError(o.previousConfig.NodeID)
+			return notMemberWithSameCAError(o.previousConfig.NodeID)
 		}
 		o.id = o.previousConfig.NodeID
 		o.logf("This machine is already set up as node %s, so its settings stay as they are.", o.id)
@@ -183,8 +183,8 @@ func (o *joinOptions) isInOtherCluster(ctx context.Context) bool {
 	return errors.Is(err, wire.ErrOtherCluster)
 }
 
-// sameCAError is the error for a machine whose node trusts the cluster's CA but is not its member.
-func sameCAError(nodeID string) error {
+// notMemberWithSameCAError is the error for a machine whose node trusts the cluster's CA but is not its member.
+func notMemberWithSameCAError(nodeID string) error {
 	return fmt.Errorf("this machine is node %s of another cluster with the same CA, such as the one before a restore or recovery. "+
 		"Starting it could cause split brain. To stop that node and move its data aside, add --replace. Nothing was changed", nodeID)
 }

@@ -92,11 +92,11 @@ func (m *localMachine) resolveFlags(cmd *cobra.Command) (err error) {
 	if err := m.previousConfig.LoadFile(m.config); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return cli.UsageErrorf("configuration:\n%w", err)
 	}
-	usual := filepath.Join(filepath.Dir(m.config), "data")
+	defaultDir := filepath.Join(filepath.Dir(m.config), "data")
 	if m.isPackageInstall() {
-		usual, m.owner = packageDataDir, serviceUser()
+		defaultDir, m.owner = packageDataDir, serviceUser()
 	}
-	if m.dataDir, err = filepath.Abs(cmp.Or(m.dataDir, m.previousConfig.DataDir, usual)); err != nil {
+	if m.dataDir, err = filepath.Abs(cmp.Or(m.dataDir, m.previousConfig.DataDir, defaultDir)); err != nil {
 		return cli.UsageErrorf("--data-dir: %w", err)
 	}
 	if m.id == "" {
@@ -143,8 +143,8 @@ func serviceUser() *fileOwner {
 	return &fileOwner{uid, gid}
 }
 
-// addressAt returns the address of the API (0), the cluster port (1) or gossip (2).
-func (m *localMachine) addressAt(offset int) string {
+// addressAtPortOffset returns the address of the API (0), the cluster port (1) or gossip (2).
+func (m *localMachine) addressAtPortOffset(offset int) string {
 	return net.JoinHostPort(m.address, strconv.Itoa(m.port+offset))
 }
 
@@ -189,7 +189,7 @@ func (m *localMachine) checkPorts(free bool) error {
 	}
 	err = l.Close()
 	for offset := 0; free && offset < 3 && err == nil; offset++ {
-		if l, err = net.Listen("tcp", m.addressAt(offset)); err != nil {
+		if l, err = net.Listen("tcp", m.addressAtPortOffset(offset)); err != nil {
 			return fmt.Errorf("%w: stop the program that uses the port, or choose another --port", err)
 		}
 		err = l.Close()

@@ -255,6 +255,6 @@ func probeReadiness(ctx context.Context, o client.Options) (ready bool, checks s
 		return false, "", fmt.Errorf("probe the node: %w", err)
 	}
 	defer response.Body.Close()
-	checks, err = cli.ReadValue(response.Body)
+	checks, err = cli.ReadSingleValue(response.Body)
 	return response.StatusCode == http.StatusOK, strings.TrimSuffix(strings.TrimSpace(checks), "\nnot ready"), err
 }

@@ -29,18 +29,18 @@ const tokenHelp = `Manage the tokens with which machines join the cluster (rondo
 expires and is limited in uses. Anyone who has one can become a node and read all
 data, so only admins can create them.`
 
-// tokenLimits are the limits of a join token.
-type tokenLimits struct {
+// joinTokenLimits are the limits of a join token.
+type joinTokenLimits struct {
 	uses int
 	ttl  time.Duration
 }
 
-func (t *tokenLimits) addTokenFlags(cmd *cobra.Command, uses int) {
+func (t *joinTokenLimits) addTokenFlags(cmd *cobra.Command, uses int) {
 	cmd.Flags().IntVar(&t.uses, "uses", uses, "number of machines that can join with the token")
 	cmd.Flags().DurationVar(&t.ttl, "ttl", time.Hour, "lifetime of the join token")
 }
 
-func (t tokenLimits) validate() error {
+func (t joinTokenLimits) validate() error {
 	switch {
 	case t.uses < 1 || t.uses > fsm.MaxJoinUses:
 		return cli.UsageErrorf("--uses is %d: use 1 to %d", t.uses, fsm.MaxJoinUses)
@@ -63,7 +63,7 @@ type joinToken struct {
 
 // createToken creates a join token for the node at address. The secret is generated here, so that it
 // is not lost with a response.
-func (t tokenLimits) createToken(ctx context.Context, api *client.Client, id, address string) (token joinToken, err error) {
+func (t joinTokenLimits) createToken(ctx context.Context, api *client.Client, id, address string) (token joinToken, err error) {
 	newSecret := secret.New()
 	body := map[string]any{"id": id, "uses": t.uses, "ttl_seconds": int(t.ttl.Seconds()), "secret_sha256": secret.HexHash(newSecret)}
 	if _, err := api.Do(ctx, http.MethodPost, tokensPath, body, &token); err != nil {
@@ -88,7 +88,7 @@ func TokenCommand(defaults []string) *cobra.Command {
 }
 
 func createTokenCommand(o *cli.Options) *cobra.Command {
-	var t tokenLimits
+	var t joinTokenLimits
 	cmd := &cobra.Command{Use: "create [ID]", Short: "Create a join token, and print the join command", Args: cobra.MaximumNArgs(1)}
 	t.addTokenFlags(cmd, 1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

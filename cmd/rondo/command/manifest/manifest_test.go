@@ -67,7 +67,7 @@ func TestApplyChangesOnlyWhatIsNamed(t *testing.T) {
 	}
 }
 
-func TestPrune(t *testing.T) {
+func TestApplyPrunesUnlistedResources(t *testing.T) {
 	f, run := startFakeCluster(t)
 	if _, err := run(sampleManifest, "apply", "-f", "-"); err != nil {
 		t.Fatal(err)

@@ -159,7 +159,7 @@ func (p *parser) parseResource(file string, n *catalog.Resource, id string, key,
 		p.addError(file+":"+strconv.Itoa(lineOf(body, s.Pointer)), "%s: %s: %s", name, cli.DottedPath(s.Pointer), s.Message)
 	}
 	if n == catalog.Connector {
-		compactMapping(doc)
+		compactConnectorMapping(doc)
 	}
 	p.Resources = append(p.Resources, Resource{Kind: n, ID: id, Doc: doc, Where: where, file: file, body: body})
 }

@@ -15,7 +15,7 @@ func diffField(f catalog.Field, have, want any) []FieldChange {
 		return []FieldChange{{f.Pointer, formatFieldValue(f, have), formatFieldValue(f, want)}}
 	}
 	var list []FieldChange
-	gone, come := subtractParts(before, after), subtractParts(after, before)
+	gone, come := multisetDifference(before, after), multisetDifference(after, before)
 	for _, part := range gone {
 		becomes := "-"
 		i := slices.IndexFunc(come, func(p catalog.HoursItem) bool { return p.Name == part.Name && p.Name != "" })
@@ -31,8 +31,8 @@ func diffField(f catalog.Field, have, want any) []FieldChange {
 	return list
 }
 
-// subtractParts returns the multiset difference of list and other.
-func subtractParts(list, other []catalog.HoursItem) (rest []catalog.HoursItem) {
+// multisetDifference returns the multiset difference of list and other.
+func multisetDifference(list, other []catalog.HoursItem) (rest []catalog.HoursItem) {
 	other = slices.Clone(other)
 	for _, part := range list {
 		if i := slices.Index(other, part); i >= 0 {

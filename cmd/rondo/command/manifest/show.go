@@ -24,7 +24,7 @@ func (s Step) show(p *cli.Printer, verb string) error {
 	text := p.Colourize(mark.colour, mark.sign+" "+s.resource.label()+" "+verb) + "\n"
 	for _, f := range s.Fields {
 		if s.Operation == Create {
-			text += fmt.Sprintf("    %s: %s\n", cli.DottedPath(f.Pointer), cli.Printable(f.After))
+			text += fmt.Sprintf("    %s: %s\n", cli.DottedPath(f.Pointer), cli.SanitizeForTerminal(f.After))
 			continue
 		}
 		text += p.FormatChange(f.Pointer, f.Before, f.After)

@@ -74,8 +74,8 @@ func (p *Plan) validateStep(s Step) error {
 	return nil
 }
 
-// compactMapping compacts a connector's JSON mapping to the single-line form that the cluster stores.
-func compactMapping(connector cli.Doc) {
+// compactConnectorMapping compacts a connector's JSON mapping to the single-line form that the cluster stores.
+func compactConnectorMapping(connector cli.Doc) {
 	const pointer = "/settings/" + ingest.MappingSetting
 	mapping, _ := cli.Get(connector, pointer)
 	text, _ := mapping.(string)

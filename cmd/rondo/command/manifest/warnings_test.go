@@ -19,10 +19,10 @@ func TestWarningsAreDeduplicated(t *testing.T) {
 	w.add(Step{resource: Resource{Kind: catalog.Team, ID: "care"}}, response("team_empty", "it has no members"))
 	w.add(Step{resource: Resource{Kind: catalog.Inbox, ID: "sms"}}, response("owner_absent", "she is away"))
 	w.add(Step{resource: Resource{Kind: catalog.Inbox, ID: "web"}}, cli.Doc{})
-	var told bytes.Buffer
-	w.print(&cli.Printer{Err: &told})
+	var output bytes.Buffer
+	w.print(&cli.Printer{Err: &output})
 	const want = "warning: team sales, team care: it has no members (team_empty)\nwarning: inbox sms: she is away (owner_absent)\n"
-	if told.String() != want {
-		t.Errorf("it says\n%s\nwant\n%s", told.String(), want)
+	if output.String() != want {
+		t.Errorf("it says\n%s\nwant\n%s", output.String(), want)
 	}
 }

@@ -170,15 +170,15 @@ func applyCommand(o *cli.Options) *cobra.Command {
 			return err
 		case names.Team == "":
 			return cli.UsageErrorf("--team is required")
-		case p.NeedsAdmin() && names.Admin == "":
+		case p.NeedsFallbackAgent() && names.Admin == "":
 			return cli.UsageErrorf("preset %s needs a fallback agent: specify one with --admin", p.Name)
-		case !p.NeedsAdmin() && names.Admin != "":
+		case !p.NeedsFallbackAgent() && names.Admin != "":
 			return cli.UsageErrorf("preset %s has no fallback agent: remove --admin", p.Name)
 		}
 		if names.Set, err = parseSetFlags(sets); err != nil {
 			return err
 		}
-		files, err := p.Fill(names)
+		files, err := p.Instantiate(names)
 		if err != nil {
 			return err
 		}

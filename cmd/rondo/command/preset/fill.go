@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// NeedsAdmin reports whether the preset needs a fallback agent (Arguments.Admin).
-func (p Preset) NeedsAdmin() bool { return strings.Contains(p.Settings(), adminPlaceholder) }
+// NeedsFallbackAgent reports whether the preset needs a fallback agent (Arguments.Admin).
+func (p Preset) NeedsFallbackAgent() bool { return strings.Contains(p.Settings(), adminPlaceholder) }
 
 // Arguments holds the values of a preset's placeholders and parameters.
 type Arguments struct {
@@ -25,10 +25,10 @@ type Arguments struct {
 	Set     map[string]string // parameters that override their defaults
 }
 
-// Fill substitutes names into the preset and returns the resources for package manifest. Rules
+// Instantiate substitutes names into the preset and returns the resources for package manifest. Rules
 // that any preset would create for the same names, but that this one does not need, are paused
 // if they exist. Invalid input yields a usage error that names the parameter.
-func (p Preset) Fill(names Arguments) (manifest.Files, error) {
+func (p Preset) Instantiate(names Arguments) (manifest.Files, error) {
 	filled := manifest.Files{Kinds: map[*catalog.Resource]bool{}}
 	names, err := p.applyParameterDefaults(names)
 	if err != nil {

@@ -37,7 +37,7 @@ func TestPresetsAreValid(t *testing.T) {
 	var names []string
 	for _, p := range all {
 		names = append(names, p.Name)
-		files, err := p.Fill(Arguments{Team: "t", Inboxes: []string{"i", "j"}, Members: "a, group:g", Admin: "boss", Set: sampleParameters[p.Name]})
+		files, err := p.Instantiate(Arguments{Team: "t", Inboxes: []string{"i", "j"}, Members: "a, group:g", Admin: "boss", Set: sampleParameters[p.Name]})
 		resources := slices.DeleteFunc(files.Resources, func(resource manifest.Resource) bool { return resource.UpdateOnly })
 		if err != nil || len(resources) != 3+countRules(p, 2) {
 			t.Fatalf("%s: %v, %d things", p.Name, err, len(resources))
@@ -108,7 +108,7 @@ func TestPresetsSetTheSameFields(t *testing.T) {
 	}
 	var want []string
 	for _, p := range all {
-		files, err := p.Fill(Arguments{Team: "t", Inboxes: []string{"i"}, Members: "a", Admin: "boss"})
+		files, err := p.Instantiate(Arguments{Team: "t", Inboxes: []string{"i"}, Members: "a", Admin: "boss"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -142,7 +142,7 @@ func TestMembersAreOmittedWithoutFlag(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := p.Fill(Arguments{Team: "t", Admin: "boss"})
+	files, err := p.Instantiate(Arguments{Team: "t", Admin: "boss"})
 	if err != nil {
 		t.Fatal(err)
 	}

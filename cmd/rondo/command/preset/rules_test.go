@@ -58,7 +58,7 @@ func TestPromptTransfer(t *testing.T) {
 		{map[string]string{"transfer_seconds": "300", "hours": "night"}, step("night")},
 		{map[string]string{"transfer_seconds": "300", "hours": ""}, step(nil)},
 	} {
-		files, err := p.Fill(Arguments{Team: "t", Set: c.set})
+		files, err := p.Instantiate(Arguments{Team: "t", Set: c.set})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,7 +75,7 @@ func TestRulesWithEmptyParametersAreOmitted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := p.Fill(Arguments{Team: "t", Inboxes: []string{"i"}, Set: map[string]string{"tag": "hot"}})
+	files, err := p.Instantiate(Arguments{Team: "t", Inboxes: []string{"i"}, Set: map[string]string{"tag": "hot"}})
 	if err != nil {
 		t.Fatal(err)
 	}

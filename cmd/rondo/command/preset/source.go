@@ -19,7 +19,7 @@ func (Source) All() ([]httpapi.Preset, error) {
 	}
 	list := make([]httpapi.Preset, 0, len(all))
 	for _, p := range all {
-		shown := httpapi.Preset{Name: p.Name, Title: p.Title, Description: p.Description, NeedsAdmin: p.NeedsAdmin(), Parameters: []httpapi.PresetParameter{}}
+		shown := httpapi.Preset{Name: p.Name, Title: p.Title, Description: p.Description, NeedsAdmin: p.NeedsFallbackAgent(), Parameters: []httpapi.PresetParameter{}}
 		for _, parameter := range p.Parameters {
 			shown.Parameters = append(shown.Parameters, httpapi.PresetParameter{Name: parameter.Name, About: parameter.About, Default: parameter.Default})
 		}
@@ -29,25 +29,25 @@ func (Source) All() ([]httpapi.Preset, error) {
 }
 
 // Things implements httpapi.Presets.
-func (Source) Things(name string, of httpapi.PresetNames) ([]httpapi.PresetThing, error) {
+func (Source) Things(name string, of httpapi.PresetArguments) ([]httpapi.PresetResource, error) {
 	p, err := ByName(name)
 	if err != nil {
 		return nil, err
 	}
-	if p.NeedsAdmin() && of.Admin == "" {
+	if p.NeedsFallbackAgent() && of.Admin == "" {
 		return nil, cli.UsageErrorf("this preset needs a fallback agent: specify admin")
 	}
 	set, err := parseSetFlags(of.Set)
 	if err != nil {
 		return nil, err
 	}
-	files, err := p.Fill(Arguments{Team: of.Team, Inboxes: of.Inboxes, Members: of.Members, Admin: of.Admin, Set: set})
+	files, err := p.Instantiate(Arguments{Team: of.Team, Inboxes: of.Inboxes, Members: of.Members, Admin: of.Admin, Set: set})
 	if err != nil {
 		return nil, err
 	}
-	resources := make([]httpapi.PresetThing, 0, len(files.Resources))
+	resources := make([]httpapi.PresetResource, 0, len(files.Resources))
 	for _, wanted := range files.Resources {
-		resource := httpapi.PresetThing{Noun: wanted.Kind.Name, ID: wanted.ID, Doc: wanted.Doc}
+		resource := httpapi.PresetResource{Noun: wanted.Kind.Name, ID: wanted.ID, Doc: wanted.Doc}
 		if rate, _ := resource.Doc["rate"].(cli.Doc); rate != nil && rate["limit"] == nil {
 			resource.Doc["rate"] = nil // a rate limit without a limit is invalid
 		}
@@ -60,6 +60,8 @@ func (Source) Things(name string, of httpapi.PresetNames) ([]httpapi.PresetThing
 		resources = append(resources, resource)
 	}
 	order := []string{catalog.Team.Name, catalog.Inbox.Name, catalog.Rule.Name}
-	slices.SortStableFunc(resources, func(a, b httpapi.PresetThing) int { return slices.Index(order, a.Noun) - slices.Index(order, b.Noun) })
+	slices.SortStableFunc(resources, func(a, b httpapi.PresetResource) int {
+		return slices.Index(order, a.Noun) - slices.Index(order, b.Noun)
+	})
 	return resources, nil
 }

@@ -13,7 +13,7 @@ func TestSourceProvidesTeamInboxAndRules(t *testing.T) {
 		t.Fatal(len(all), err)
 	}
 	for _, p := range all {
-		names := httpapi.PresetNames{Team: "sales", Inboxes: []string{"sms"}, Members: "ana,group:night"}
+		names := httpapi.PresetArguments{Team: "sales", Inboxes: []string{"sms"}, Members: "ana,group:night"}
 		if p.NeedsAdmin {
 			if _, err := (Source{}).Things(p.Name, names); err == nil {
 				t.Errorf("%s needs no admin", p.Name)

@@ -12,7 +12,7 @@ import (
 
 // printMissedEvents prints an old node's events after a log index. If after is the last entry of the
 // recovered node, these are the events that the new cluster lacks.
-func printMissedEvents(out io.Writer, s *recovery.Survivor, after uint64) error {
+func printMissedEvents(out io.Writer, s *recovery.SurvivingNodeData, after uint64) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	missed := 0
 	for r := range s.State.Records.From(store.RecordID{Index: after + 1}) {

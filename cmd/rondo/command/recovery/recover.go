@@ -72,7 +72,7 @@ func RecoverCommand() *cobra.Command {
 			return cli.UsageErrorf("--yes requires --old-nodes-are-off: only you can confirm that the old nodes are shut down")
 		}
 		o.config = resolveConfigPath(o.config)
-		config, err := server.LoadOffline(o.config, os.Environ(), cmd.Flags())
+		config, err := server.LoadConfigForOfflineCommand(o.config, os.Environ(), cmd.Flags())
 		if err != nil {
 			return cli.UsageErrorf("configuration:\n%w", err)
 		}
@@ -82,7 +82,7 @@ func RecoverCommand() *cobra.Command {
 }
 
 func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Reader, out io.Writer) error {
-	if kept, finished, err := storage.FinishReplace(c.DataDir); err != nil || finished {
+	if kept, finished, err := storage.FinishDirectoryReplacement(c.DataDir); err != nil || finished {
 		return errors.Join(err, fmt.Errorf("an interrupted restore or recovery has now been completed (the previous state is saved in %s): start the node", filepath.Join(c.DataDir, kept)))
 	}
 	s, err := recovery.Read(c.DataDir)
@@ -93,7 +93,7 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 		return printMissedEvents(out, s, o.missed)
 	}
 	r := reportWriter{out: out}
-	r.printSurvivor(s)
+	r.printSurvivingNodeData(s)
 	if r.err != nil || o.inspectOnly {
 		return r.err
 	}
@@ -124,8 +124,8 @@ func (o *recoverOptions) recover(ctx context.Context, c server.Config, in io.Rea
 	return r.err
 }
 
-// printSurvivor prints what the node has and what may be lost.
-func (r *reportWriter) printSurvivor(s *recovery.Survivor) {
+// printSurvivingNodeData prints what the node has and what may be lost.
+func (r *reportWriter) printSurvivingNodeData(s *recovery.SurvivingNodeData) {
 	r.printRow("node", "%s of cluster %s", s.NodeID, s.State.ClusterID)
 	r.printRow("last entry", "%d of term %d, at %s (%s ago)", s.Last, s.Term, formatTimestamp(s.State.NowMs), formatAge(s.State.NowMs))
 	r.printRow("contains", "%s", cli.FormatCount(s.State.Conversations.Len(), "conversation"))
@@ -156,7 +156,7 @@ func nodesStillReachableError(alive []recovery.Member) error {
 
 // confirmOldNodesOff requires the operator to confirm that the old nodes are shut down, which cannot be
 // verified.
-func (o *recoverOptions) confirmOldNodesOff(in io.Reader, out io.Writer, s *recovery.Survivor) error {
+func (o *recoverOptions) confirmOldNodesOff(in io.Reader, out io.Writer, s *recovery.SurvivingNodeData) error {
 	if o.othersAreOff && (o.yes || !o.canPrompt()) || len(s.Others) == 0 && o.yes {
 		return nil
 	}

@@ -28,11 +28,11 @@ func addServerFlags(cmd *cobra.Command) *pflag.FlagSet {
 // resolveConfigPath returns given if it is set, and otherwise the local node's configuration file if that
 // exists.
 func resolveConfigPath(given string) string {
-	usual := cmp.Or(os.Getenv(credentials.NodeConfigEnv), credentials.PackagedConfig)
-	if _, err := os.Stat(usual); given != "" || err != nil {
+	defaultPath := cmp.Or(os.Getenv(credentials.NodeConfigEnv), credentials.PackagedConfig)
+	if _, err := os.Stat(defaultPath); given != "" || err != nil {
 		return given
 	}
-	return usual
+	return defaultPath
 }
 
 const configUsage = "the node's TOML file (" + credentials.NodeConfigEnv + "; default " + credentials.PackagedConfig + ", if it exists)"

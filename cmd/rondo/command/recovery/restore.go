@@ -66,7 +66,7 @@ func RestoreCommand() *cobra.Command {
 	f.BoolVar(&o.replace, "replace", false, "replace the existing state in the data directory, keeping a copy of it")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		o.config = resolveConfigPath(o.config)
-		config, err := server.LoadOffline(o.config, os.Environ(), cmd.Flags())
+		config, err := server.LoadConfigForOfflineCommand(o.config, os.Environ(), cmd.Flags())
 		if err != nil && !o.list {
 			return cli.UsageErrorf("configuration:\n%w", err)
 		}
@@ -98,7 +98,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		return err
 	}
 	s := loaded.state
-	removed, err := o.readRemovals(ctx, loaded)
+	removed, err := o.readErasuresAndRevocations(ctx, loaded)
 	if err != nil {
 		return err
 	}
@@ -116,7 +116,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 		s.Nodes.Put(row)
 	}
 	address := cmp.Or(c.Cluster.Advertise, c.Cluster.Listen)
-	kept, err := storage.ReplaceDirectory(c.DataDir, storage.ClusterSeed{
+	kept, err := storage.ReplaceDataDirectory(c.DataDir, storage.ClusterSeed{
 		NodeID: c.NodeID, ClusterID: s.ClusterID, Address: address, Index: s.Index, Term: s.Term,
 		Write: func(w io.Writer) error { return archive.Write(w, s) },
 	})
@@ -139,7 +139,7 @@ func (o *restoreOptions) restore(ctx context.Context, c server.Config, out, prog
 
 // checkDataDirReplaceable fails early if the data directory has existing state and --replace is not set.
 func (o *restoreOptions) checkDataDirReplaceable(dir string) error {
-	if kept, finished, err := storage.FinishReplace(dir); err != nil || finished {
+	if kept, finished, err := storage.FinishDirectoryReplacement(dir); err != nil || finished {
 		return errors.Join(err, fmt.Errorf("an interrupted restore or recovery of %s has now been completed (the previous state is saved in %s): start "+
 			"the node, or use --replace to restore again", dir, filepath.Join(dir, kept)))
 	}

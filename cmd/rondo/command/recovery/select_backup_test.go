@@ -13,7 +13,7 @@ import (
 )
 
 func TestChoosingACluster(t *testing.T) {
-	place, err := backup.Open(t.TempDir(), backup.Options{})
+	destination, err := backup.Open(t.TempDir(), backup.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +31,7 @@ func TestChoosingACluster(t *testing.T) {
 		{backupSource{input: strings.NewReader("bbbbbbbb\n")}, 1, ""},
 		{backupSource{input: strings.NewReader("")}, 0, "Nothing was changed"},
 	} {
-		c.source.location = place
+		c.source.location = destination
 		got, err := c.source.selectClusterBackups(slices.Clone(list), io.Discard)
 		if len(got) != c.count || (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {
 			t.Errorf("%+v: %v, %v", c.source, got, err)

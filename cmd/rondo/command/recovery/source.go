@@ -60,16 +60,16 @@ func (s *backupSource) open(c server.Config) error {
 // openFile treats a file inside a backup location as one of its backups, so that the list of
 // removals is found and encrypted files can be read.
 func (s *backupSource) openFile(path string, c server.Config) error {
-	place, err := backup.Open(filepath.Dir(path), c.Backup.Options())
+	destination, err := backup.Open(filepath.Dir(path), c.Backup.Options())
 	if err != nil {
 		return err
 	}
-	list, err := place.List(context.Background())
+	list, err := destination.List(context.Background())
 	if err != nil {
 		return err
 	}
 	if slices.ContainsFunc(list, func(e backup.Entry) bool { return e.Name == filepath.Base(path) }) {
-		s.location, s.name = place, filepath.Base(path)
+		s.location, s.name = destination, filepath.Base(path)
 	}
 	return nil
 }
@@ -84,13 +84,13 @@ func (s *backupSource) openConfigured(c server.Config) error {
 		return cli.UsageErrorf("specify a snapshot file, a backup directory or s3://bucket/prefix (backup.to is not set in the configuration)")
 	}
 	var failures []error
-	for _, place := range places {
-		list, err := place.List(context.Background())
+	for _, destination := range places {
+		list, err := destination.List(context.Background())
 		if err == nil && len(list) > 0 {
-			s.location = place
+			s.location = destination
 			return nil
 		}
-		failures = append(failures, cmp.Or(err, fmt.Errorf("%s has no backups", place)))
+		failures = append(failures, cmp.Or(err, fmt.Errorf("%s has no backups", destination)))
 	}
 	return errors.Join(failures...)
 }
@@ -173,8 +173,8 @@ type removals struct {
 	upTo  time.Time // the list is complete up to this time
 }
 
-// readRemovals reads the list of removals that is stored with the backups.
-func (o *restoreOptions) readRemovals(ctx context.Context, loaded loadedBackup) (removals, error) {
+// readErasuresAndRevocations reads the list of removals that is stored with the backups.
+func (o *restoreOptions) readErasuresAndRevocations(ctx context.Context, loaded loadedBackup) (removals, error) {
 	if o.location == nil || o.withoutRemovals {
 		return removals{}, nil
 	}
@@ -198,7 +198,7 @@ func (o *restoreOptions) readRemovals(ctx context.Context, loaded loadedBackup) 
 }
 
 // describe describes the removals that were reapplied.
-func (r removals) describe(changed fsm.Restoration) string {
+func (r removals) describe(changed fsm.RestoreSummary) string {
 	if !r.known {
 		return "nothing: there is no list of later erasures and revocations. Reapply them manually before you allow access"
 	}

@@ -57,11 +57,11 @@ func Command(defaults []string) *cobra.Command {
 	o.AddFlags(cmd)
 	cmd.PersistentFlags().Lookup("output").Usage = "output format: table, json, yaml or csv"
 	by := ""
-	waiting := reportSubcommand(o, "waiting", func(p *cli.Printer, raw []byte) error { return showWaiting(p, raw, by) }, periodFlags, waitingFlags)
+	waiting := reportSubcommand(o, "waiting", func(p *cli.Printer, raw []byte) error { return showWaitingTimeReport(p, raw, by) }, periodFlags, waitingFlags)
 	waiting.Short, waiting.Long, waiting.Example = "Show customer waiting times", waitingHelp, waitingExamples
 	waiting.Flags().StringVar(&by, "by", "", "group by "+strings.Join(groupings, ", ")+" (default: team and inbox)")
 	_ = waiting.RegisterFlagCompletionFunc("by", cobra.FixedCompletions(groupings, cobra.ShellCompDirectiveNoFileComp))
-	turns := reportSubcommand(o, "turns", showTurns, periodFlags)
+	turns := reportSubcommand(o, "turns", showTurnsReport, periodFlags)
 	turns.Short, turns.Long, turns.Example = "Show each agent's turns and fair share", turnsHelp, turnsExamples
 	overview := reportSubcommand(o, "overview", showOverview)
 	overview.Short, overview.Long, overview.Example = "Show the current state of every team", overviewHelp, overviewExamples

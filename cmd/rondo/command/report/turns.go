@@ -25,7 +25,7 @@ type turnsReport struct {
 	Relaxations, Relaxed int
 }
 
-func showTurns(p *cli.Printer, raw []byte) error {
+func showTurnsReport(p *cli.Printer, raw []byte) error {
 	var r turnsReport
 	if err := decodeReport(raw, &r); err != nil {
 		return err

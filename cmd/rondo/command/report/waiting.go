@@ -12,12 +12,12 @@ import (
 // groupings are the values of --by.
 var groupings = []string{"team", "inbox", "agent", "hour", "day"}
 
-type waitingReport struct {
+type waitingTimeReport struct {
 	period
 	PerAgent                            *bool `json:"per_agent"` // nil from a node of an earlier release
 	All                                 waitingStats
 	Teams, Inboxes, Agents, Hours, Days []waitingGroup
-	Previous                            *waitingReport
+	Previous                            *waitingTimeReport
 }
 
 // A waitingGroup holds the figures of one team, inbox, agent, hour or day.
@@ -60,11 +60,11 @@ func (l serviceLevel) String() string {
 	}
 }
 
-func showWaiting(p *cli.Printer, raw []byte, by string) error {
+func showWaitingTimeReport(p *cli.Printer, raw []byte, by string) error {
 	if by != "" && !slices.Contains(groupings, by) {
 		return cli.UsageErrorf("--by is %q: use %s", by, strings.Join(groupings, ", "))
 	}
-	var r waitingReport
+	var r waitingTimeReport
 	if err := decodeReport(raw, &r); err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func showWaiting(p *cli.Printer, raw []byte, by string) error {
 	return r.Previous.show(p, "Conversations in the previous period", by)
 }
 
-func (r waitingReport) show(p *cli.Printer, title, by string) error {
+func (r waitingTimeReport) show(p *cli.Printer, title, by string) error {
 	if err := r.printHeading(p, fmt.Sprintf("%s: %d", title, r.All.Came)); err != nil || len(r.Teams) == 0 && r.All.Came == 0 {
 		return err
 	}

@@ -360,11 +360,11 @@ func showItems(columns []catalog.Column) func(*cli.Printer, []byte) error {
 func showExplanation(p *cli.Printer, raw []byte) error {
 	trimmed := bytes.TrimSpace(raw)
 	if len(trimmed) == 0 || trimmed[0] != '{' {
-		return p.Text(cli.Printable(string(trimmed)) + "\n")
+		return p.Text(cli.SanitizeForTerminal(string(trimmed)) + "\n")
 	}
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		if text, ok := doc["explanation"].(string); ok {
-			return p.Text(cli.Printable(text) + "\n")
+			return p.Text(cli.SanitizeForTerminal(text) + "\n")
 		}
 		items, ok := doc["items"].([]any)
 		if !ok {
@@ -372,7 +372,7 @@ func showExplanation(p *cli.Printer, raw []byte) error {
 		}
 		for _, item := range items {
 			text, _ := cli.Get(item, "/explanation")
-			if err := p.Text(cli.Printable(cli.FormatValue(text)) + "\n"); err != nil {
+			if err := p.Text(cli.SanitizeForTerminal(cli.FormatValue(text)) + "\n"); err != nil {
 				return err
 			}
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// readCalendarAddress reads the feed URL from standard input. The URL is a secret, and an
+// readCalendarURL reads the feed URL from standard input. The URL is a secret, and an
 // argument would be saved in the shell history.
-func readCalendarAddress(body cli.Doc) error {
+func readCalendarURL(body cli.Doc) error {
 	if cli.IsInteractive() {
 		fmt.Fprint(os.Stderr, "Secret URL of the calendar feed (iCal): ")
 	}

@@ -97,7 +97,7 @@ func askSuccessor(cmd *cobra.Command, in *bufio.Reader, o *cli.Options, agent st
 	var h holdings
 	known := getWithTimeout(cmd.Context(), o, "/v1/agents/"+url.PathEscape(agent)+"/holdings", &h) == nil
 	if known && h.Contacts+h.Accounts+len(h.References) > 0 {
-		fmt.Fprint(cmd.ErrOrStderr(), cli.Printable(h.text()))
+		fmt.Fprint(cmd.ErrOrStderr(), cli.SanitizeForTerminal(h.text()))
 	}
 	if h.Contacts+h.Accounts == 0 || hasSuccessor(cmd) {
 		return nil
@@ -140,7 +140,7 @@ func (d agentDeletion) askConversationHandling(cmd *cobra.Command, in *bufio.Rea
 	if d.conversationCount != "no conversations" {
 		question = fmt.Sprintf("%s still has %s. Choose what to do:\n  r  requeue\n  k  keep assigned\nDelete %s? [r/k/N] ", agent, d.conversationCount, agent)
 	}
-	fmt.Fprint(cmd.ErrOrStderr(), cli.Printable(question))
+	fmt.Fprint(cmd.ErrOrStderr(), cli.SanitizeForTerminal(question))
 	response, _ := in.ReadString('\n') // EOF means no
 	switch strings.ToLower(strings.TrimSpace(response)) {
 	case "k", "keep":
@@ -159,15 +159,15 @@ func (d agentDeletion) show(p *cli.Printer, raw []byte) error {
 	case d.conversationCount == "no conversations":
 		return p.Line("the agent had no active conversations")
 	case d.keepsConversations:
-		return p.Line("still assigned: %s", orUnknown(d.conversationCount))
+		return p.Line("still assigned: %s", describeAgentConversations(d.conversationCount))
 	case d.redistributesContacts:
-		return p.Line("passed to the new owners or requeued: %s", orUnknown(d.conversationCount))
+		return p.Line("passed to the new owners or requeued: %s", describeAgentConversations(d.conversationCount))
 	default:
-		return p.Line("requeued: %s", orUnknown(d.conversationCount))
+		return p.Line("requeued: %s", describeAgentConversations(d.conversationCount))
 	}
 }
 
-func orUnknown(has string) string {
+func describeAgentConversations(has string) string {
 	if has == "" {
 		return "the agent's conversations"
 	}

@@ -14,7 +14,7 @@ var (
 	toTeamField  = catalog.Field{Pointer: "/to_team", Kind: catalog.Text, Flag: "to-team", Help: "team whose members share the contacts", CompletesFrom: "teams"}
 
 	holdingsAction = action{use: "holdings AGENT", short: "Show what an agent owns and which settings refer to them, even after deletion",
-		args: []string{"agents"}, route: "GET /v1/agents/{0}/holdings", show: showHoldings}
+		args: []string{"agents"}, route: "GET /v1/agents/{0}/holdings", show: showOwnedResources}
 	redistributeAction = action{use: "redistribute AGENT", short: "Pass an agent's contacts and conversations to a colleague or a team",
 		args: []string{"agents"}, route: "POST /v1/agents/{0}/redistribute", fields: []catalog.Field{toAgentField, toTeamField, conversationsField("/conversations")},
 		show: func(p *cli.Printer, raw []byte) error {
@@ -36,7 +36,7 @@ type holdings struct {
 	}
 }
 
-func showHoldings(p *cli.Printer, raw []byte) error {
+func showOwnedResources(p *cli.Printer, raw []byte) error {
 	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
@@ -44,7 +44,7 @@ func showHoldings(p *cli.Printer, raw []byte) error {
 	if err := json.Unmarshal(raw, &h); err != nil {
 		return fmt.Errorf("decode the holdings: %w", err)
 	}
-	return p.Text(cli.Printable(h.text()))
+	return p.Text(cli.SanitizeForTerminal(h.text()))
 }
 
 func (h holdings) text() string {

@@ -16,9 +16,9 @@ var skippedColumns = []catalog.Column{
 	catalog.TextColumn("TEAM", "/team"), catalog.TextColumn("ASSIGNEE", "/assignee"), catalog.TextColumn("DECISION", "/decision"),
 }
 
-// showSkipped prints how often an agent was skipped, by reason and team, followed by the
+// showSkipSummary prints how often an agent was skipped, by reason and team, followed by the
 // latest decisions.
-func showSkipped(p *cli.Printer, raw []byte) error {
+func showSkipSummary(p *cli.Printer, raw []byte) error {
 	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
@@ -53,7 +53,7 @@ func showSkipped(p *cli.Printer, raw []byte) error {
 	if token := doc["next_page_token"]; token != nil {
 		fmt.Fprintf(&b, "  more results exist; continue with --page-token %s\n", cli.FormatValue(token))
 	}
-	if err := p.Text(cli.Printable(b.String())); err != nil || len(decisions) == 0 {
+	if err := p.Text(cli.SanitizeForTerminal(b.String())); err != nil || len(decisions) == 0 {
 		return err
 	}
 	return printTable(p, skippedColumns, decisions)

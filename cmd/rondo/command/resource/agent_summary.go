@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// showSummary prints what an agent missed while away.
-func showSummary(p *cli.Printer, raw []byte) error {
+// showAwaySummary prints what an agent missed while away.
+func showAwaySummary(p *cli.Printer, raw []byte) error {
 	if done, err := p.PrintIfStructured(raw); done {
 		return err
 	}
@@ -45,7 +45,7 @@ func showSummary(p *cli.Printer, raw []byte) error {
 			fmt.Fprintf(&b, "%s  turns before yours: %s (%s eligible)\n", where, at("ahead"), at("eligible"))
 		}
 	}
-	return p.Text(cli.Printable(b.String()))
+	return p.Text(cli.SanitizeForTerminal(b.String()))
 }
 
 // fieldFormatter returns a function that formats the fields of v by name.

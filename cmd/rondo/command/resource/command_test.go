@@ -236,7 +236,7 @@ const sampleRing = `{"team":"sales","strategy":"round_robin","order":"name","per
 {"agent":"cleo","eligible":true,"reason":null,"draining":true,"allowance":2}],
 "next":["cleo","ana","cleo"],"waiting":{"count":3,"oldest_since":null,"alerted":false}}`
 
-func TestRotationOutput(t *testing.T) {
+func TestRotationCommandOutput(t *testing.T) {
 	out, _, err := runCommand(t, 200, sampleRing, "team", "rotation", "sales")
 	want := `sales: strategy round_robin, order name, one rotation for all inboxes.
 The order is out of date because a member was renamed: rondo team resort sales

@@ -11,9 +11,9 @@ import (
 
 // helpDeskActions are the actions for help desk connectors.
 var helpDeskActions = []action{
-	{use: "sources CONNECTOR", short: "List the provider's inboxes, groups, brands, teams or numbers, and where each is mapped", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/sources", show: showSources},
+	{use: "sources CONNECTOR", short: "List the provider's inboxes, groups, brands, teams or numbers, and where each is mapped", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/sources", show: showConnectorSources},
 	{use: "match CONNECTOR", short: "Show how agents are matched to help desk users, and who is unmatched", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/agents", show: showHelpDesk},
-	{use: "compare CONNECTOR", short: "Compare Rondo's assignments with the help desk's, and explain differences", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/comparison", show: showComparison},
+	{use: "compare CONNECTOR", short: "Compare Rondo's assignments with the help desk's, and explain differences", args: []string{"connectors"}, route: "GET /v1/connectors/{0}/comparison", show: showHelpDeskComparison},
 }
 
 var turnColumns = []catalog.Column{
@@ -44,13 +44,13 @@ func itemsAt(doc cli.Doc, pointer string) (docs []cli.Doc) {
 	return docs
 }
 
-func showSources(p *cli.Printer, raw []byte) error {
+func showConnectorSources(p *cli.Printer, raw []byte) error {
 	doc, done, err := decodeOrPrintDoc(p, raw)
 	if done {
 		return err
 	}
 	if doc["reason"] != nil {
-		return fmt.Errorf("cannot list the provider's inboxes: %s", cli.Printable(cli.FormatValue(doc["detail"])))
+		return fmt.Errorf("cannot list the provider's inboxes: %s", cli.SanitizeForTerminal(cli.FormatValue(doc["detail"])))
 	}
 	columns := []catalog.Column{catalog.TextColumn("SOURCE", "/source"), catalog.TextColumn("NAME", "/name"), catalog.TextColumn("INBOX", "/inbox")}
 	return printTable(p, columns, itemsAt(doc, "/items"))
@@ -78,7 +78,7 @@ func showHelpDesk(p *cli.Printer, raw []byte) error {
 	for _, agent := range listAt(doc, "/only_here") {
 		fmt.Fprintf(&b, "  only in Rondo: %s\n", cli.FormatValue(agent))
 	}
-	return p.Text(cli.Printable(b.String())) //nolint:wrapcheck // it says where it could not write
+	return p.Text(cli.SanitizeForTerminal(b.String())) //nolint:wrapcheck // it says where it could not write
 }
 
 func textOf(v any) string {
@@ -91,7 +91,7 @@ func textOf(v any) string {
 // maxExplanations is the maximum number of differences to explain.
 const maxExplanations = 10
 
-func showComparison(p *cli.Printer, raw []byte) error {
+func showHelpDeskComparison(p *cli.Printer, raw []byte) error {
 	doc, done, err := decodeOrPrintDoc(p, raw)
 	if done {
 		return err
@@ -100,7 +100,7 @@ func showComparison(p *cli.Printer, raw []byte) error {
 	if p.Format == cli.FormatName {
 		return printTable(p, differenceColumns, items)
 	}
-	if err := p.Text(cli.Printable(summariseAgreement(doc))); err != nil || doc["compared"] == nil || cli.FormatValue(doc["compared"]) == "0" {
+	if err := p.Text(cli.SanitizeForTerminal(summariseAssigneeAgreement(doc))); err != nil || doc["compared"] == nil || cli.FormatValue(doc["compared"]) == "0" {
 		return err //nolint:wrapcheck // it says where it could not write
 	}
 	if err := printTable(p, turnColumns, itemsAt(doc, "/turns")); err != nil || len(items) == 0 {
@@ -112,11 +112,11 @@ func showComparison(p *cli.Printer, raw []byte) error {
 	if err := printTable(p, differenceColumns, items); err != nil {
 		return err
 	}
-	return p.Text(cli.Printable(explainDifferences(items))) //nolint:wrapcheck // likewise
+	return p.Text(cli.SanitizeForTerminal(explainDifferences(items))) //nolint:wrapcheck // likewise
 }
 
-// summariseAgreement summarises how often Rondo and the help desk agree.
-func summariseAgreement(doc cli.Doc) string {
+// summariseAssigneeAgreement summarises how often Rondo and the help desk agree.
+func summariseAssigneeAgreement(doc cli.Doc) string {
 	var b strings.Builder
 	same, compared := intField(doc, "same"), intField(doc, "compared")
 	switch {

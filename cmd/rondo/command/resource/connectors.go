@@ -38,7 +38,7 @@ func connectorCommand(defaults []string) *cobra.Command {
 	o.AddFlags(cmd)
 	cmd.AddCommand(listCommand(o, catalog.Connector), showCommand(o, catalog.Connector), editCommand(o, catalog.Connector), revisionsCommand(o, catalog.Connector), diffCommand(o, catalog.Connector), key.Command(o))
 	cmd.AddCommand(connector.Commands(o)...)
-	cmd.AddCommand(importer.DeskCommand(o, completeArgs(o, "connectors")))
+	cmd.AddCommand(importer.HelpDeskImportCommand(o, completeArgs(o, "connectors")))
 	cmd.AddCommand(dismissItemsCommand(o))
 	for _, a := range slices.Concat([]action{removeConnector}, failedItemActions, helpDeskActions) {
 		addAction(cmd, o, a)

@@ -125,7 +125,7 @@ func (m *duplicateMerger) mergeSet(ctx context.Context, duplicate cli.Doc) error
 		var problem *client.Problem
 		switch {
 		case errors.As(err, &problem) && slices.Contains([]int{http.StatusNotFound, http.StatusConflict, http.StatusUnprocessableEntity}, problem.Status):
-			fmt.Fprintf(m.p.Err, "%s was not merged into %s: %s\n", cli.Printable(id), cli.Printable(keep), cli.Printable(problem.Detail))
+			fmt.Fprintf(m.p.Err, "%s was not merged into %s: %s\n", cli.SanitizeForTerminal(id), cli.SanitizeForTerminal(keep), cli.SanitizeForTerminal(problem.Detail))
 			m.rejected[id] = true
 			if m.firstRejection == nil {
 				m.firstRejection = err

@@ -55,7 +55,7 @@ var contactActions = []action{
 	{use: "merge CONTACT OTHER", short: "Merge OTHER into CONTACT", args: []string{"contacts", "contacts"}, route: "POST /v1/contacts/{0}/merge",
 		fields: []catalog.Field{argField(1, "/from")}, show: showStateSummary(catalog.Contact)},
 	{use: "erase CONTACT", short: "Permanently erase a contact's name, addresses, tags and fields", args: []string{"contacts"}, route: "POST /v1/contacts/{0}/erase",
-		fields: []catalog.Field{yesField}, show: showErased},
+		fields: []catalog.Field{yesField}, show: showErasedContact},
 	{use: "tag CONTACT TAG", short: "Add a tag to a contact", args: []string{"contacts", ""}, route: "PUT /v1/contacts/{0}/tags/{1}", show: showStateSummary(catalog.Contact)},
 	{use: "untag CONTACT TAG", short: "Remove a tag from a contact", args: []string{"contacts", ""}, route: "DELETE /v1/contacts/{0}/tags/{1}", show: showStateSummary(catalog.Contact)},
 	{use: "follow CONTACT AGENT", short: "Notify an agent of a contact's messages", args: []string{"contacts", "agents"}, route: "PUT /v1/contacts/{0}/followers/{1}", show: showStateSummary(catalog.Contact)},
@@ -66,7 +66,7 @@ var contactActions = []action{
 	{use: "unblock CONTACT", short: "Unblock a contact", args: []string{"contacts"}, route: "PATCH /v1/contacts/{0}", body: cli.Doc{"blocked": false}, show: showStateSummary(catalog.Contact)},
 }
 
-func showErased(p *cli.Printer, raw []byte) error {
+func showErasedContact(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error { return p.Line("%s erased", resourceID(doc)) })
 }
 

@@ -89,8 +89,8 @@ var conversationActions = []action{
 	{use: "priority CONVERSATION NUMBER", short: "Set a conversation's priority, from 0 (default) to 9", args: []string{"conversations", ""}, route: "PUT /v1/conversations/{0}/priority", fields: []catalog.Field{numberArgField(1, "/priority")}, show: showAction},
 	noteAction,
 	{use: "read CONVERSATION", short: "Mark a conversation as read", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/read", show: showAction},
-	{use: "follow CONVERSATION AGENT", short: "Notify an agent of messages from the conversation's contact", args: []string{"conversations", "agents"}, route: "PUT /v1/conversations/{0}/followers/{1}", show: showFollowed},
-	{use: "unfollow CONVERSATION AGENT", short: "Stop notifying an agent of messages from the conversation's contact", args: []string{"conversations", "agents"}, route: "DELETE /v1/conversations/{0}/followers/{1}", show: showFollowed},
+	{use: "follow CONVERSATION AGENT", short: "Notify an agent of messages from the conversation's contact", args: []string{"conversations", "agents"}, route: "PUT /v1/conversations/{0}/followers/{1}", show: showContactFollowers},
+	{use: "unfollow CONVERSATION AGENT", short: "Stop notifying an agent of messages from the conversation's contact", args: []string{"conversations", "agents"}, route: "DELETE /v1/conversations/{0}/followers/{1}", show: showContactFollowers},
 	sendAction,
 	{use: "unassign CONVERSATION", short: "Unassign a conversation and put it on hold", args: []string{"conversations"}, route: "DELETE /v1/conversations/{0}/assignee", show: showAction},
 	{use: "requeue CONVERSATION", short: "Return a conversation to its team's queue", args: []string{"conversations"}, route: "POST /v1/conversations/{0}/requeue", show: showAction, waits: true},
@@ -143,11 +143,11 @@ var decisionActions = []action{
 	{use: "undo DECISION", short: "Undo a decision: restore the previous assignee and refund the turn", args: []string{"decisions"}, route: "POST /v1/decisions/{0}/undo",
 		fields: []catalog.Field{reasonField}, show: showAction},
 	{use: "refund DECISION", short: "Refund the turn that a decision used", args: []string{"decisions"}, route: "POST /v1/decisions/{0}/refund",
-		fields: []catalog.Field{reasonField}, show: showRefunded},
+		fields: []catalog.Field{reasonField}, show: showRefundedTurn},
 }
 
-// showRefunded prints whose turn was refunded.
-func showRefunded(p *cli.Printer, raw []byte) error {
+// showRefundedTurn prints whose turn was refunded.
+func showRefundedTurn(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		id, _ := cli.Get(doc, "/decision/id")
 		agent, _ := cli.Get(doc, "/decision/assignee")
@@ -166,7 +166,7 @@ func showPreview(p *cli.Printer, raw []byte) error {
 		if !ok {
 			text = describeConversation(p, doc)
 		}
-		return p.Text(cli.Printable(text) + "\n")
+		return p.Text(cli.SanitizeForTerminal(text) + "\n")
 	})
 }
 

@@ -47,7 +47,7 @@ func showTimeline(p *cli.Printer, raw []byte) error {
 		for _, m := range timestamps {
 			at, _ := cli.Get(m, "/at")
 			sentence, _ := cli.Get(m, "/sentence")
-			if err := p.Line("%s  %s", cli.FormatValue(at), cli.Printable(cli.FormatValue(sentence))); err != nil {
+			if err := p.Line("%s  %s", cli.FormatValue(at), cli.SanitizeForTerminal(cli.FormatValue(sentence))); err != nil {
 				return err
 			}
 		}

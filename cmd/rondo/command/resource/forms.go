@@ -31,11 +31,11 @@ var submitFormAction = action{
 		{Pointer: "/language", Kind: catalog.Text, Flag: "language", Help: "contact's language"},
 		{Pointer: "/region", Kind: catalog.Text, Flag: "region", Help: "contact's region"},
 		tagsField,
-	}, completeBody: generateMessageID, show: showSubmitted,
+	}, completeBody: generateMessageID, show: showFormSubmission,
 }
 
-// showSubmitted prints the contact, any decision that a rule made immediately, and the lead.
-func showSubmitted(p *cli.Printer, raw []byte) error {
+// showFormSubmission prints the contact, any decision that a rule made immediately, and the lead.
+func showFormSubmission(p *cli.Printer, raw []byte) error {
 	return showDoc(p, raw, func(doc cli.Doc) error {
 		contact, _ := doc["contact"].(cli.Doc)
 		if p.Format == cli.FormatName {

@@ -215,7 +215,7 @@ func formatNotifications(p *cli.Printer, e client.Event, agent string) ([]string
 	list, err := notificationsInEvent(e, agent)
 	var lines []string
 	for _, n := range list {
-		lines = append(lines, cli.Printable(n.formatLine()))
+		lines = append(lines, cli.SanitizeForTerminal(n.formatLine()))
 	}
 	return lines, err
 }

@@ -39,11 +39,11 @@ func (w *watcher) fetchOffers(ctx context.Context) ([]cli.Doc, error) {
 	}
 	docs := listItems(list)
 	for _, d := range docs {
-		about, err := getDoc(ctx, w.client, "/v1/conversations/"+url.PathEscape(cli.FormatValue(d["conversation"])))
+		conversation, err := getDoc(ctx, w.client, "/v1/conversations/"+url.PathEscape(cli.FormatValue(d["conversation"])))
 		if err != nil && !isNotFound(err) {
 			return docs, err
 		}
-		d["contact"], d["inbox"] = about["contact"], about["inbox"]
+		d["contact"], d["inbox"] = conversation["contact"], conversation["inbox"]
 	}
 	return docs, err
 }

@@ -33,7 +33,7 @@ func TestWatchShowsOffers(t *testing.T) {
 func TestSecondsLeftOnScreen(t *testing.T) {
 	offer := cli.Doc{"id": "42", "conversation": "c9", "customer": "Pia", "seconds_left": json.Number("30")}
 	for ago, limit := range map[time.Duration]int{0: 30, 12 * time.Second: 18, time.Hour: 0} {
-		d := agentSnapshot{Agent: "ann", Offers: []cli.Doc{offer}, offersFetchedAt: time.Now().Add(-ago)}
+		d := agentWorkSnapshot{Agent: "ann", Offers: []cli.Doc{offer}, offersFetchedAt: time.Now().Add(-ago)}
 		for range maxWatchedItems {
 			d.Conversations = append(d.Conversations, cli.Doc{"id": "c1"})
 		}

@@ -13,9 +13,9 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// runRule runs a command of `rondo rule` against a server that answers each call as
+// runRuleCommand runs a command of `rondo rule` against a server that answers each call as
 // it says.
-func runRule(t *testing.T, responses map[string]string, args ...string) (out string, requests []string, err error) {
+func runRuleCommand(t *testing.T, responses map[string]string, args ...string) (out string, requests []string, err error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -49,12 +49,12 @@ func TestLintCommand(t *testing.T) {
 		{"warning", "lint vip", "warning /steps/0: nobody is in it (team_empty)\n", ""},
 		{"error", "lint vip --live", "no problems found in rule vip\n", ""},
 	} {
-		out, _, err := runRule(t, response(test.severity), strings.Fields(test.args)...)
+		out, _, err := runRuleCommand(t, response(test.severity), strings.Fields(test.args)...)
 		if out != test.want || (err == nil) != (test.err == "") || err != nil && err.Error() != test.err {
 			t.Errorf("%s: %q, %v", test.args, out, err)
 		}
 	}
-	if out, _, err := runRule(t, response("error"), "lint", "vip", "-o", "json"); err == nil || !strings.Contains(out, `"pointer"`) {
+	if out, _, err := runRuleCommand(t, response("error"), "lint", "vip", "-o", "json"); err == nil || !strings.Contains(out, `"pointer"`) {
 		t.Errorf("as JSON: %q, %v", out, err)
 	}
 }
@@ -70,10 +70,10 @@ func TestTemplateCommands(t *testing.T) {
 		"PUT /v1/rules/r":                       `{"id":"r","state":"draft"}`,
 		"POST /v1/rules/r/publish":              `{"id":"r","state":"published"}`,
 	}
-	if out, _, err := runRule(t, responses, "template", "list"); err != nil || !strings.Contains(out, "VIP") {
+	if out, _, err := runRuleCommand(t, responses, "template", "list"); err != nil || !strings.Contains(out, "VIP") {
 		t.Errorf("list: %q, %v", out, err)
 	}
-	out, _, err := runRule(t, responses, "template", "show", "vip")
+	out, _, err := runRuleCommand(t, responses, "template", "show", "vip")
 	for _, part := range []string{"It is urgent.", "Requires: A tag.", "who (team; required)", "how (priority; default 3)"} {
 		if err != nil || !strings.Contains(out, part) {
 			t.Errorf("show: %q, %v", out, err)
@@ -81,7 +81,7 @@ func TestTemplateCommands(t *testing.T) {
 	}
 	use := func(want []string, args ...string) {
 		t.Helper()
-		_, requests, err := runRule(t, responses, append([]string{"template", "use", "vip", "--id", "r"}, args...)...)
+		_, requests, err := runRuleCommand(t, responses, append([]string{"template", "use", "vip", "--id", "r"}, args...)...)
 		if err != nil || strings.Join(requests[1:], "\n") != strings.Join(want, "\n") {
 			t.Errorf("%v: %q, %v", args, requests, err)
 		}
@@ -89,7 +89,7 @@ func TestTemplateCommands(t *testing.T) {
 	use([]string{`PUT /v1/rules/r * {"name":"VIP","steps":[]}`}, "--set", "team=a=")
 	use([]string{`PUT /v1/rules/r  {"name":"Mine","steps":[]}`, `POST /v1/rules/r/publish`}, "--set", "team=a=", "--name", "Mine", "--replace", "--publish")
 	for _, args := range [][]string{{"vip", "--set", "team=a"}, {"vip", "--id", "r"}, {"vip", "--id", "r", "--set", "team"}, {"vip", "--id", "r", "--set", "team=a", "--set", "team=b"}} {
-		if _, requests, err := runRule(t, responses, append([]string{"template", "use"}, args...)...); err == nil || len(requests) > 1 {
+		if _, requests, err := runRuleCommand(t, responses, append([]string{"template", "use"}, args...)...); err == nil || len(requests) > 1 {
 			t.Errorf("%v was taken: %v", args, requests)
 		}
 	}

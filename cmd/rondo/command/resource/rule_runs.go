@@ -39,14 +39,14 @@ func listRunsCommand(o *cli.Options) *cobra.Command {
 	return cmd
 }
 
-// showRun describes a run and what it is waiting for.
-func showRun(p *cli.Printer, raw []byte) error {
+// showRuleRun describes a run and what it is waiting for.
+func showRuleRun(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		var b strings.Builder
 		fmt.Fprintf(&b, "Run %s of rule %s (version %s)", resourceID(doc), cli.FormatValue(doc["rule"]), cli.FormatValue(doc["rule_revision"]))
-		for _, about := range []string{"conversation", "contact"} {
-			if doc[about] != nil {
-				fmt.Fprintf(&b, ", %s %s", about, cli.FormatValue(doc[about]))
+		for _, subject := range []string{"conversation", "contact"} {
+			if doc[subject] != nil {
+				fmt.Fprintf(&b, ", %s %s", subject, cli.FormatValue(doc[subject]))
 			}
 		}
 		fmt.Fprintf(&b, "\ntriggered by %s (%s)\nwaiting for %s", cli.FormatValue(doc["because"]), cli.FormatValue(doc["actor"]), strings.ReplaceAll(cli.FormatValue(doc["waits_for"]), "_", " "))
@@ -67,11 +67,11 @@ func showRun(p *cli.Printer, raw []byte) error {
 		if doc["left"] == true {
 			b.WriteString("the conversation is waiting for this run; any agent can claim it in the meantime\n")
 		}
-		return p.Text(cli.Printable(b.String()))
+		return p.Text(cli.SanitizeForTerminal(b.String()))
 	})
 }
 
-func showRunEnd(p *cli.Printer, raw []byte) error {
+func showRuleRunEnd(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		return p.Line("run %s: %s", resourceID(doc), cli.FormatValue(doc["outcome"]))
 	})

@@ -86,7 +86,7 @@ func showTemplate(p *cli.Printer, raw []byte) error {
 			}
 			fmt.Fprintf(&b, "  %-12s %s (%s; %s)\n", cli.FormatValue(parameter["name"]), cli.FormatValue(parameter["about"]), cli.FormatValue(parameter["kind"]), message)
 		}
-		return p.Text(cli.Printable(b.String()))
+		return p.Text(cli.SanitizeForTerminal(b.String()))
 	})
 }
 

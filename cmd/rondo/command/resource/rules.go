@@ -30,8 +30,8 @@ var ruleActions = []action{
 	{use: "resume RULE", short: "Resume a paused rule", args: []string{"rules"}, route: "POST /v1/rules/{0}/resume", show: showRuleState},
 	{use: "rollback RULE REVISION", short: "Restore and publish an earlier revision", args: []string{"rules", ""},
 		fields: []catalog.Field{{Pointer: "{1}/revision", Kind: catalog.Number}}, route: "POST /v1/rules/{0}/rollback", show: showRuleState},
-	{parent: "runs", use: "show RUN", short: "Show a run and what it is waiting for", args: []string{""}, route: "GET /v1/runs/{0}", show: showRun},
-	{parent: "runs", use: "end RUN", short: "Stop a run; completed steps are not undone", args: []string{""}, route: "DELETE /v1/runs/{0}", show: showRunEnd},
+	{parent: "runs", use: "show RUN", short: "Show a run and what it is waiting for", args: []string{""}, route: "GET /v1/runs/{0}", show: showRuleRun},
+	{parent: "runs", use: "end RUN", short: "Stop a run; completed steps are not undone", args: []string{""}, route: "DELETE /v1/runs/{0}", show: showRuleRunEnd},
 	{use: "delete RULE", short: "Delete a rule and stop its runs", args: []string{"rules"}, route: "DELETE /v1/rules/{0}", show: showDeleted},
 }
 
@@ -123,6 +123,6 @@ func customiseRuleShow(o *cli.Options, cmd *cobra.Command) {
 			return err
 		}
 		p := o.Printer(cmd)
-		return showDocOrName(p, raw, func(doc cli.Doc) error { return p.Text(cli.Printable(formatRule(doc))) })
+		return showDocOrName(p, raw, func(doc cli.Doc) error { return p.Text(cli.SanitizeForTerminal(formatRule(doc))) })
 	}
 }

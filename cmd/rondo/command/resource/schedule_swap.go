@@ -20,7 +20,7 @@ import (
 // An agentShift is one agent's shift on one date.
 type agentShift struct{ agent, date string }
 
-func swapCommand(o *cli.Options) *cobra.Command {
+func swapShiftCommand(o *cli.Options) *cobra.Command {
 	var shift string
 	cmd := &cobra.Command{Use: "swap SCHEDULE AGENT DATE AGENT DATE", Short: "Swap two agents' shifts on two dates", Args: cobra.ExactArgs(5),
 		Long: `Swap two agents' shifts: the second agent works the first date, and the first

@@ -50,9 +50,9 @@ type activeShift struct{ name, agents string }
 // openKey is the key of the office hours in week.spans. It is not a valid shift name.
 const openKey = ""
 
-// fetchWeek fetches the coming week. The node computes the transitions, because its time zone data
+// fetchScheduleWeek fetches the coming week. The node computes the transitions, because its time zone data
 // is authoritative and may differ from the CLI's.
-func fetchWeek(cmd *cobra.Command, o *cli.Options, path string, schedule cli.Doc) (scheduleWeek, error) {
+func fetchScheduleWeek(cmd *cobra.Command, o *cli.Options, path string, schedule cli.Doc) (scheduleWeek, error) {
 	w := scheduleWeek{spans: map[string][]timeSpan{}, zone: time.UTC}
 	zone, err := hours.LoadZone(cli.FormatValue(schedule["zone"]))
 	if err == nil {

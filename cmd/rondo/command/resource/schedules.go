@@ -30,7 +30,7 @@ var scheduleActions = []action{
 }
 
 func scheduleCommands(o *cli.Options) []*cobra.Command {
-	return []*cobra.Command{holidaysCommand(o), swapCommand(o)}
+	return []*cobra.Command{holidaysCommand(o), swapShiftCommand(o)}
 }
 
 // customiseScheduleCommands customises the generic commands for schedules.
@@ -50,11 +50,11 @@ func showSchedule(cmd *cobra.Command, o *cli.Options, id string) error {
 	}
 	p := o.Printer(cmd)
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
-		week, err := fetchWeek(cmd, o, path, doc)
+		week, err := fetchScheduleWeek(cmd, o, path, doc)
 		if err != nil {
 			return err
 		}
-		return p.Text(cli.Printable(formatSchedule(doc, week)))
+		return p.Text(cli.SanitizeForTerminal(formatSchedule(doc, week)))
 	})
 }
 

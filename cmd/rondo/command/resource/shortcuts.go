@@ -31,10 +31,10 @@ var shortcuts = map[*catalog.Resource]shortcut{
 	catalog.Webhook: {flag: "allow-host", help: "also allow the URL's public host for the whole cluster", alsoSet: true, run: writeWebhookAllowingHost},
 }
 
-type writeFunc = func(context.Context, *client.Client, *[]byte) (*client.Meta, error)
+type resourceWriteFunc = func(context.Context, *client.Client, *[]byte) (*client.Meta, error)
 
 // wrap returns write, combined with the shortcut.
-func (s shortcut) wrap(write writeFunc, doc cli.Doc, notes io.Writer) writeFunc {
+func (s shortcut) wrap(write resourceWriteFunc, doc cli.Doc, notes io.Writer) resourceWriteFunc {
 	return func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		return s.run(ctx, c, doc, notes, func(c *client.Client) (*client.Meta, error) { return write(ctx, c, raw) })
 	}
@@ -44,7 +44,7 @@ func (s shortcut) wrap(write writeFunc, doc cli.Doc, notes io.Writer) writeFunc 
 type resourceWrite = func(*client.Client) (*client.Meta, error)
 
 // withCreateAgentsHint returns write, with a hint for members that do not exist.
-func withCreateAgentsHint(write writeFunc) writeFunc {
+func withCreateAgentsHint(write resourceWriteFunc) resourceWriteFunc {
 	return func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 		meta, err := write(ctx, c, raw)
 		var problem *client.Problem
@@ -163,7 +163,7 @@ func allowHost(ctx context.Context, c *client.Client, webhook cli.Doc, notes io.
 	if err != nil || target.Host == "" {
 		return cli.UsageErrorf("specify the endpoint with --url, such as https://crm.example.com/rondo")
 	}
-	if _, err := cli.ChangeHosts(ctx, c, []string{target.Host}, nil); err != nil {
+	if _, err := cli.UpdatePublicHosts(ctx, c, []string{target.Host}, nil); err != nil {
 		return err
 	}
 	fmt.Fprintf(notes, "host %s is allowed\n", target.Host)

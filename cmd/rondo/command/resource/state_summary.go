@@ -22,13 +22,13 @@ func summariseState(n *catalog.Resource, doc cli.Doc) string {
 	at := fieldFormatter(doc)
 	switch n {
 	case catalog.Agent:
-		return strings.ReplaceAll(at("presence/status"), "_", " ") + ", " + orNone(at("teams"), "in no team", "in ")
+		return strings.ReplaceAll(at("presence/status"), "_", " ") + ", " + prefixedOrPlaceholder(at("teams"), "in no team", "in ")
 	case catalog.Group, catalog.Team:
-		return orNone(at("members"), "no members", "")
+		return prefixedOrPlaceholder(at("members"), "no members", "")
 	case catalog.Inbox:
 		return summariseInbox(at)
 	case catalog.Contact:
-		message := orNone(at("owner"), "no owner", "owned by ")
+		message := prefixedOrPlaceholder(at("owner"), "no owner", "owned by ")
 		for _, part := range []struct{ field, before string }{{"tags", "tags "}, {"followers", "followed by "}} {
 			if text := at(part.field); text != "-" {
 				message += "; " + part.before + text
@@ -48,9 +48,9 @@ func summariseState(n *catalog.Resource, doc cli.Doc) string {
 		}
 		return open + " (" + at("zone") + ")"
 	case catalog.Account:
-		return orNone(at("owner"), "owned by the owner of its first contact", "owned by ")
+		return prefixedOrPlaceholder(at("owner"), "owned by the owner of its first contact", "owned by ")
 	case catalog.View:
-		return orNone(at("filter"), "all conversations", "")
+		return prefixedOrPlaceholder(at("filter"), "all conversations", "")
 	case catalog.Webhook:
 		return summariseWebhook(at)
 	default:
@@ -74,16 +74,16 @@ func summariseInbox(at func(string) string) string {
 	return message
 }
 
-func orNone(text, none, before string) string {
+func prefixedOrPlaceholder(text, none, before string) string {
 	if text == "-" {
 		return none
 	}
 	return before + text
 }
 
-// showWritten prints the result of create or set: a summary of the resource and the values of
+// showWriteResult prints the result of create or set: a summary of the resource and the values of
 // the fields in flagValues.
-func showWritten(n *catalog.Resource, created *bool, flagValues map[string]any) func(*cli.Printer, []byte) error {
+func showWriteResult(n *catalog.Resource, created *bool, flagValues map[string]any) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
 		return showDocOrName(p, raw, func(doc cli.Doc) error {
 			verb := ""
@@ -112,8 +112,8 @@ func showWritten(n *catalog.Resource, created *bool, flagValues map[string]any) 
 	}
 }
 
-// showPatched is showWritten for fields given as JSON pointers.
-func showPatched(n *catalog.Resource, pointers []string) func(*cli.Printer, []byte) error {
+// showPatchResult is showWriteResult for fields given as JSON pointers.
+func showPatchResult(n *catalog.Resource, pointers []string) func(*cli.Printer, []byte) error {
 	return func(p *cli.Printer, raw []byte) error {
 		return showDocOrName(p, raw, func(doc cli.Doc) error {
 			slices.Sort(pointers)
@@ -130,11 +130,11 @@ func showPatched(n *catalog.Resource, pointers []string) func(*cli.Printer, []by
 	}
 }
 
-// showFollowed prints the followers of a conversation's contact.
-func showFollowed(p *cli.Printer, raw []byte) error {
+// showContactFollowers prints the followers of a conversation's contact.
+func showContactFollowers(p *cli.Printer, raw []byte) error {
 	return showDocOrName(p, raw, func(doc cli.Doc) error {
 		followers, _ := cli.Get(doc, "/conversation/followers")
-		return p.Line("%s: %s", resourceID(doc), orNone(cli.FormatValue(followers), "no followers", "followed by "))
+		return p.Line("%s: %s", resourceID(doc), prefixedOrPlaceholder(cli.FormatValue(followers), "no followers", "followed by "))
 	})
 }
 

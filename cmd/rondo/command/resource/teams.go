@@ -212,7 +212,7 @@ func (r *ringView) footer() string {
 	if len(r.next) == 0 && r.field("/per") == "inbox" {
 		message += "Each inbox has its own rotation: use --inbox to show it.\n"
 	}
-	return cli.Printable(message)
+	return cli.SanitizeForTerminal(message)
 }
 
 func inboxSuffix(inbox any) string {

@@ -54,9 +54,9 @@ func tokenCommand(defaults []string) *cobra.Command {
 	o.AddFlags(cmd)
 	cmd.AddCommand(listCommand(o, catalog.Token), showCommand(o, catalog.Token))
 	for _, a := range []action{
-		withNewSecret(action{use: "create TOKEN", short: "Create a token and show its secret once", args: []string{""}, route: "PUT /v1/tokens/{0}", fields: tokenFields}),
+		withGeneratedSecret(action{use: "create TOKEN", short: "Create a token and show its secret once", args: []string{""}, route: "PUT /v1/tokens/{0}", fields: tokenFields}),
 		{use: "set TOKEN", short: "Change a token's permissions, keeping its secret", args: []string{"tokens"}, route: "PATCH /v1/tokens/{0}", fields: tokenFields[1:], completeBody: requireNonEmptyBody, show: showStateSummary(catalog.Token)},
-		withNewSecret(action{use: "exchange TOKEN", short: "Rotate a token's secret, with a grace period (alias: rotate)", args: []string{"tokens"}, route: "POST /v1/tokens/{0}/exchange",
+		withGeneratedSecret(action{use: "exchange TOKEN", short: "Rotate a token's secret, with a grace period (alias: rotate)", args: []string{"tokens"}, route: "POST /v1/tokens/{0}/exchange",
 			fields: []catalog.Field{{Pointer: "/keep_seconds", Kind: catalog.Number, Flag: "keep", Help: "grace period for the old secret in seconds; 0 revokes it immediately (default: one day)"}}}),
 		{use: "revoke TOKEN", short: "Revoke a token; takes effect on every node within a second", args: []string{"tokens"}, route: "DELETE /v1/tokens/{0}", show: showDeleted},
 	} {
@@ -73,9 +73,9 @@ func requireNonEmptyBody(body cli.Doc) error {
 	return nil
 }
 
-// withNewSecret makes an action generate a secret, send only its hash, and print it. The secret
+// withGeneratedSecret makes an action generate a secret, send only its hash, and print it. The secret
 // never leaves the machine, and the request can be retried if the response is lost.
-func withNewSecret(a action) action {
+func withGeneratedSecret(a action) action {
 	newSecret := secret.New()
 	a.completeBody = func(body cli.Doc) error {
 		body["secret_sha256"] = secret.HexHash(newSecret)

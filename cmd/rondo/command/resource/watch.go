@@ -54,8 +54,8 @@ func inboxCommands(o *cli.Options) []*cobra.Command {
 	return []*cobra.Command{cmd}
 }
 
-// An agentSnapshot is a snapshot of an agent's work.
-type agentSnapshot struct {
+// An agentWorkSnapshot is a snapshot of an agent's work.
+type agentWorkSnapshot struct {
 	Agent               string    `json:"agent"`
 	Presence            string    `json:"presence"`
 	Teams               []string  `json:"teams"`
@@ -72,7 +72,7 @@ type agentSnapshot struct {
 
 // A watchDisplay displays successive snapshots. It is not safe for concurrent use.
 type watchDisplay interface {
-	showSnapshot(d agentSnapshot) error
+	showSnapshot(d agentWorkSnapshot) error
 	showError(message string) // shows an error; "" clears it
 	redraw() error            // redraws, in case the terminal was resized
 	close()
@@ -183,10 +183,10 @@ func (w *watcher) streamEvents(ctx context.Context, teams []string, changes chan
 }
 
 // fetchSnapshot fetches a complete snapshot.
-func (w *watcher) fetchSnapshot(ctx context.Context) (agentSnapshot, error) {
+func (w *watcher) fetchSnapshot(ctx context.Context) (agentWorkSnapshot, error) {
 	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
-	d := agentSnapshot{Agent: w.agent, Teams: []string{}, Waiting: "0", Queue: []cli.Doc{}}
+	d := agentWorkSnapshot{Agent: w.agent, Teams: []string{}, Waiting: "0", Queue: []cli.Doc{}}
 	agent, err := getDoc(ctx, w.client, "/v1/agents/"+url.PathEscape(w.agent))
 	if err != nil {
 		return d, err
@@ -223,7 +223,7 @@ func (w *watcher) fetchSnapshot(ctx context.Context) (agentSnapshot, error) {
 }
 
 // fetchQueue fetches the queued conversations of the agent's teams.
-func (w *watcher) fetchQueue(ctx context.Context, d *agentSnapshot) (err error) {
+func (w *watcher) fetchQueue(ctx context.Context, d *agentWorkSnapshot) (err error) {
 	if len(d.Teams) == 0 {
 		return nil
 	}
@@ -275,7 +275,7 @@ type jsonDisplay struct {
 	last    string
 }
 
-func (j *jsonDisplay) showSnapshot(d agentSnapshot) error {
+func (j *jsonDisplay) showSnapshot(d agentWorkSnapshot) error {
 	text, err := json.Marshal(d)
 	if err != nil {
 		return fmt.Errorf("encode the view: %w", err)
@@ -294,6 +294,6 @@ func (j *jsonDisplay) close()                   {}
 // printToStderr prints a message to standard error.
 func printToStderr(p *cli.Printer, message string) {
 	if message != "" {
-		fmt.Fprintf(p.Err, "%s\n", cli.Printable(message))
+		fmt.Fprintf(p.Err, "%s\n", cli.SanitizeForTerminal(message))
 	}
 }

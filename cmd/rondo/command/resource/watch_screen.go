@@ -19,7 +19,7 @@ type lineDisplay struct {
 	offered string          // id of the last offer printed
 }
 
-func (l *lineDisplay) showSnapshot(d agentSnapshot) error {
+func (l *lineDisplay) showSnapshot(d agentWorkSnapshot) error {
 	first := l.last == ""
 	clock := time.Now().Format(time.TimeOnly)
 	if line := d.headline(); line != l.last {
@@ -57,7 +57,7 @@ func (l *lineDisplay) redraw() error            { return nil }
 func (l *lineDisplay) close()                   {}
 
 // headline summarises the counts in one line.
-func (s *agentSnapshot) headline() string {
+func (s *agentWorkSnapshot) headline() string {
 	return fmt.Sprintf("%s is %s: %s open, %s of them unread; %s waiting; unread notifications: %s",
 		s.Agent, s.Presence, s.Open, s.Unread, s.Waiting, s.UnreadNotifications)
 }
@@ -77,7 +77,7 @@ const (
 type fullScreenDisplay struct {
 	printer   *cli.Printer
 	file      *os.File
-	snapshot  agentSnapshot
+	snapshot  agentWorkSnapshot
 	errorText string // current error, shown until a refresh succeeds
 	since     time.Time
 	last      string
@@ -89,7 +89,7 @@ func newFullScreenDisplay(p *cli.Printer) *fullScreenDisplay {
 	return s
 }
 
-func (s *fullScreenDisplay) showSnapshot(d agentSnapshot) error {
+func (s *fullScreenDisplay) showSnapshot(d agentWorkSnapshot) error {
 	s.snapshot = d
 	return s.redraw()
 }
@@ -163,7 +163,7 @@ func watchOfferColumns(read time.Time) []catalog.Column {
 
 // renderSnapshot renders a snapshot to fit columns and rows. Open conversations get half of the free
 // rows.
-func renderSnapshot(d agentSnapshot, errorText string, columns, rows int, coloured bool) string {
+func renderSnapshot(d agentWorkSnapshot, errorText string, columns, rows int, coloured bool) string {
 	var b bytes.Buffer
 	line := func(text string, colour cli.Colour) {
 		_ = cli.WriteTable(&b, []string{""}, [][]cli.Cell{{{Text: text, Colour: colour}}}, columns, coloured) // writing to a buffer cannot fail

@@ -213,7 +213,7 @@ func TestWatchOfMissingAgent(t *testing.T) {
 func TestScreenDoesNotFlicker(t *testing.T) {
 	var out bytes.Buffer
 	s := newFullScreenDisplay(&cli.Printer{Out: &out, Columns: 60})
-	d := agentSnapshot{Agent: "ann", Presence: "available", Open: "1", Unread: "1", Waiting: "0", UnreadNotifications: "0", Teams: []string{"sales"},
+	d := agentWorkSnapshot{Agent: "ann", Presence: "available", Open: "1", Unread: "1", Waiting: "0", UnreadNotifications: "0", Teams: []string{"sales"},
 		Conversations: []cli.Doc{{"id": "c1", "customer": strings.Repeat("p", 90), "inbox": "sms\x1b[31m", "unread": "2"}}}
 	if err := s.showSnapshot(d); err != nil {
 		t.Fatal(err)
@@ -251,7 +251,7 @@ func TestScreenDoesNotFlicker(t *testing.T) {
 
 // However much there is, a picture is no higher than its terminal.
 func TestScreenFitsTerminal(t *testing.T) {
-	d := agentSnapshot{Agent: "ann", Teams: []string{"sales"}}
+	d := agentWorkSnapshot{Agent: "ann", Teams: []string{"sales"}}
 	for i := range maxWatchedItems {
 		doc := cli.Doc{"id": fmt.Sprint("c", i)}
 		d.Conversations, d.Queue, d.Notifications = append(d.Conversations, doc), append(d.Queue, doc), append(d.Notifications, doc)

@@ -135,7 +135,7 @@ func (w *writeOperation) run(cmd *cobra.Command, args []string) error {
 	} else if w.kind == catalog.Team && w.create {
 		write = withCreateAgentsHint(write)
 	}
-	if err = sendWrite(cmd, w.o, showWritten(w.kind, &created, flagValues), write); whole != nil {
+	if err = sendWrite(cmd, w.o, showWriteResult(w.kind, &created, flagValues), write); whole != nil {
 		return err // errors in a file keep their JSON pointers
 	}
 	return rewriteErrorWithFlags(err, append([]catalog.Field{argField(0, "/id")}, w.kind.Fields...), cmd.Use)
@@ -313,7 +313,7 @@ func editCommand(o *cli.Options, n *catalog.Resource) *cobra.Command {
 			return err
 		}
 		path := n.Path() + "/" + url.PathEscape(args[0])
-		return sendWrite(cmd, o, showPatched(n, changedPointers(sets, unsets)), func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
+		return sendWrite(cmd, o, showPatchResult(n, changedPointers(sets, unsets)), func(ctx context.Context, c *client.Client, raw *[]byte) (*client.Meta, error) {
 			return c.Do(ctx, http.MethodPatch, path, patch, raw, o.IdempotencyOptions()...)
 		})
 	}

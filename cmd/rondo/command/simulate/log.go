@@ -30,7 +30,7 @@ func (s *historySource) historyFromLog(cmd *cobra.Command, withinSeconds int64) 
 	if err != nil {
 		return nil, cli.UsageErrorf("%s: %w", s.log, err)
 	}
-	if log, err = sliceLog(log, s.since, s.until); err != nil {
+	if log, err = limitLogToPeriod(log, s.since, s.until); err != nil {
 		return nil, err
 	}
 	if fixed := cmd.Flags().Changed("wrap-up"); log.Calls && (!fixed || s.gap == 0) {
@@ -44,27 +44,27 @@ func (s *historySource) historyFromLog(cmd *cobra.Command, withinSeconds int64) 
 		meter := newProgressMeter(cmd.ErrOrStderr(), "Fitting")
 		fit, err := log.FitModel(cmd.Context(), wrapUps, gaps, withinSeconds*1000, func(done float64) error { meter.show(done); return nil })
 		if meter.clear(); err != nil {
-			return nil, logError(cmd, err)
+			return nil, eventLogError(cmd, err)
 		}
 		s.wrapUp, s.gap = time.Duration(fit.WrapUpMs)*time.Millisecond, time.Duration(fit.GapMs)*time.Millisecond
 		fmt.Fprintf(cmd.ErrOrStderr(), "Fitted to the first week, up to 10,000 calls: --wrap-up %s --absence-gap %s. A day's share in time is off by %.1f points on average.\n", s.wrapUp, s.gap, fit.Error)
 	}
 	h, err := log.History(s.gap.Milliseconds())
 	if err != nil {
-		return nil, logError(cmd, err)
+		return nil, eventLogError(cmd, err)
 	}
 	return h, nil
 }
 
-func logError(cmd *cobra.Command, err error) error {
+func eventLogError(cmd *cobra.Command, err error) error {
 	if cmd.Context().Err() != nil {
 		return errCancelled
 	}
 	return &cli.UsageError{Err: err}
 }
 
-// sliceLog returns a part of a log. Ages count back from its last arrival.
-func sliceLog(log *simulate.ExternalLog, since, until string) (*simulate.ExternalLog, error) {
+// limitLogToPeriod returns a part of a log. Ages count back from its last arrival.
+func limitLogToPeriod(log *simulate.ExternalLog, since, until string) (*simulate.ExternalLog, error) {
 	bounds := [2]int64{math.MinInt64, math.MaxInt64}
 	for i, text := range []string{since, until} {
 		if text == "" {
@@ -80,7 +80,7 @@ func sliceLog(log *simulate.ExternalLog, since, until string) (*simulate.Externa
 }
 
 // readLog reads a call log if the file has its columns, and otherwise an event log.
-func (o logOptions) readLog() (*simulate.ExternalLog, error) {
+func (o eventLogOptions) readLog() (*simulate.ExternalLog, error) {
 	f, err := os.Open(o.log)
 	if err != nil {
 		return nil, fmt.Errorf("open the log: %w", errors.Unwrap(err))

@@ -34,8 +34,8 @@ type pageTable struct {
 
 var waitClasses = []string{"At once", "Up to 1m", "Up to 5m", "Up to 15m", "Up to 1h", "Up to 4h", "Longer", "Never"}
 
-// writePage writes one HTML page that loads nothing else and has no scripts.
-func writePage(out io.Writer, c *simulate.Comparison, plan *manifest.Plan) error {
+// writeHTMLReport writes one HTML page that loads nothing else and has no scripts.
+func writeHTMLReport(out io.Writer, c *simulate.Comparison, plan *manifest.Plan) error {
 	head := columnHeadings(c.Columns)
 	page := map[string]any{
 		"Result": c, "Steps": plan.Steps, "Fidelity": fidelityText(c.Fidelity), "Verdict": verdictText(c), "Period": periodText(c), "Head": head,

@@ -128,7 +128,7 @@ func runSimulation(cmd *cobra.Command, src *historySource, request simulationReq
 		return fmt.Errorf("decode the response: %w", err)
 	}
 	if page {
-		return writePage(out.Out, &result, plan)
+		return writeHTMLReport(out.Out, &result, plan)
 	}
 	return showComparison(out, &result)
 }

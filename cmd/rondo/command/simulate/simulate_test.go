@@ -89,7 +89,7 @@ func TestOutput(t *testing.T) {
 			t.Error("the page contains a name as markup, or loads something")
 		}
 	}
-	out, err := execute(t.Context(), StaffCommand(nil), "", append(args, "support")...)
+	out, err := execute(t.Context(), StaffingCommand(nil), "", append(args, "support")...)
 	if err != nil || !strings.Contains(out, "\n09:00  2 ") || !strings.Contains(out, "Erlang C") {
 		t.Errorf("staff: %v\n%s", err, out)
 	}
@@ -154,7 +154,7 @@ func TestDemoCompanyFromABackup(t *testing.T) {
 }
 
 func TestEncryptedBackup(t *testing.T) {
-	log, err := logOptions{log: writeCallLog(t)}.readLog()
+	log, err := eventLogOptions{log: writeCallLog(t)}.readLog()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -206,12 +206,12 @@ func TestHelpDeskLogAgreesWithReplay(t *testing.T) {
 // The calls are from the Technion's "Anonymous Bank" data set, by Ilan Guedj and Avishai Mandelbaum.
 func TestBankCallsPredictTheSecondWeek(t *testing.T) {
 	const secondWeek = "1999-02-08T00:00:00Z"
-	log, err := logOptions{log: realDataPath(t, "bank-calls.csv")}.readLog()
+	log, err := eventLogOptions{log: realDataPath(t, "bank-calls.csv")}.readLog()
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, _ := sliceLog(log, "", secondWeek)
-	fit := simulate.ModelFit{WrapUpMs: 30_000, GapMs: 300_000}
+	first, _ := limitLogToPeriod(log, "", secondWeek)
+	fit := simulate.AssumptionFit{WrapUpMs: 30_000, GapMs: 300_000}
 	if *validate {
 		if fit, err = first.FitModel(t.Context(), simulate.WrapUpsMs, simulate.GapsMs, 120_000, nil); err != nil {
 			t.Fatal(err)
@@ -226,8 +226,8 @@ func TestBankCallsPredictTheSecondWeek(t *testing.T) {
 	}
 }
 
-// BenchmarkCalls simulates a log of b.N calls once. Its 100 agents are busy enough for calls to wait.
-func BenchmarkCalls(b *testing.B) {
+// BenchmarkSimulateCallLog simulates a log of b.N calls once. Its 100 agents are busy enough for calls to wait.
+func BenchmarkSimulateCallLog(b *testing.B) {
 	log, began := bytes.NewBufferString("arrived,wait_seconds,handle_seconds,agent\n"), time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	for i := range max(b.N, simulate.MinConversations) {
 		fmt.Fprintf(log, "%s,0,%d,agent-%d\n", began.Add(time.Duration(i)*6*time.Second).Format(time.RFC3339), 540+i*37%60, i%100)
@@ -239,8 +239,8 @@ func BenchmarkCalls(b *testing.B) {
 	}
 }
 
-// BenchmarkWeek simulates b.N conversations of 100 agents once. Each is opened, answered and closed.
-func BenchmarkWeek(b *testing.B) {
+// BenchmarkSimulateWeek simulates b.N conversations of 100 agents once. Each is opened, answered and closed.
+func BenchmarkSimulateWeek(b *testing.B) {
 	s, err := company.Build(b.Context(), 0, time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC))
 	if err != nil {
 		b.Fatal(err)

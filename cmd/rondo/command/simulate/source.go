@@ -29,7 +29,7 @@ import (
 // A historySource is where the history comes from: a cluster, unless a backup or a log is named.
 type historySource struct {
 	*cli.Options
-	logOptions
+	eventLogOptions
 
 	backup, start, identity string
 	since, until            string // the part of a log
@@ -43,7 +43,7 @@ type behaviourAssumptions struct {
 	PatienceSeconds *int64 `json:"patience_seconds,omitempty"`
 }
 
-type logOptions struct {
+type eventLogOptions struct {
 	log    string
 	format replay.Format
 	zone   string

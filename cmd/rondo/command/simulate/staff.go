@@ -41,8 +41,8 @@ type staffingRequest struct {
 	behaviourAssumptions
 }
 
-// StaffCommand returns `rondo staff`.
-func StaffCommand(defaults []string) *cobra.Command {
+// StaffingCommand returns `rondo staff`.
+func StaffingCommand(defaults []string) *cobra.Command {
 	cmd := &cobra.Command{Use: "staff TEAM", Short: "Estimate how many agents a team needs in each hour of the week", Long: staffHelp, Example: staffExample, Args: cobra.ExactArgs(1)}
 	src := newSource(cmd, defaults, "output format: table, json or yaml")
 	var request staffingRequest
@@ -98,12 +98,12 @@ func runStaffing(cmd *cobra.Command, src *historySource, request staffingRequest
 	return w.err
 }
 
-func goalText(g simulate.Goal) string {
+func staffingGoalText(g simulate.Goal) string {
 	return fmt.Sprintf("%d%% of conversations within %s", g.Percent, formatDuration(g.WithinSeconds))
 }
 
 func (w *reportWriter) showWeek(s *simulate.Staffing) {
-	w.printLine("Agents that %s needs to assign %s (%s):", s.Team, goalText(s.Goal), s.Zone)
+	w.printLine("Agents that %s needs to assign %s (%s):", s.Team, staffingGoalText(s.Goal), s.Zone)
 	w.printLine("")
 	var rows [][]cli.Cell
 	for hour := range 24 {
@@ -139,7 +139,7 @@ func (w *reportWriter) showConfirmation(s *simulate.Staffing) {
 	day := slices.Index(simulate.Weekdays, c.Day)
 	h, name := s.Hours[24*day+c.Hour], time.Weekday((day+1)%7).String()
 	w.printLine("%s at %02d:00 (%s): %.1f conversations on average, over %s.", name, c.Hour, s.Zone, h.Arrivals, cli.FormatCount(h.Weeks, "week"))
-	w.printLine("Erlang's formula needs %s to assign %s.", cli.FormatCount(h.Needed, "agent"), goalText(s.Goal))
+	w.printLine("Erlang's formula needs %s to assign %s.", cli.FormatCount(h.Needed, "agent"), staffingGoalText(s.Goal))
 	w.printLine("")
 	for _, t := range c.Trials {
 		w.printLine("%d %s the goal on %d of %d %ss (%.1f%% in time overall).", t.Agents, cli.Pluralize(t.Agents, "meets", "meet"), t.Met, c.Runs, name, t.WithinPercent)

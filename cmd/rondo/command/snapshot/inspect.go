@@ -81,7 +81,7 @@ func inspect(path string, o inspectOptions, out io.Writer) error {
 func writeJSON(out io.Writer, path string, bytes int64, h archive.Header, sizes []store.TableSize, restored bool) error {
 	d := snapshotInfo{
 		File: path, Bytes: bytes, Format: h.Format, ClusterID: h.ClusterID, FeatureLevel: h.FeatureLevel,
-		Chain: h.ChainText(), Tables: []tableInfo{}, Restored: restored,
+		Chain: h.HashChainHex(), Tables: []tableInfo{}, Restored: restored,
 		Index: h.Index, Term: h.Term, Seq: h.Seq, Time: formatHeaderTime(h),
 	}
 	for _, s := range sizes {
@@ -103,7 +103,7 @@ func printSnapshotInfo(out io.Writer, h archive.Header, sizes []store.TableSize,
 		format = "0 (legacy snapshot without a header)"
 	}
 	fmt.Fprintf(out, "format         %s\ncluster        %s\nindex          %d\nterm           %d\ntime           %s\nsemantics      %d\nchain          %s\nsize           %s (%d bytes)\n",
-		format, h.ClusterID, h.Index, h.Term, formatHeaderTime(h), h.FeatureLevel, h.ChainText(), formatBytes(bytes), bytes)
+		format, h.ClusterID, h.Index, h.Term, formatHeaderTime(h), h.FeatureLevel, h.HashChainHex(), formatBytes(bytes), bytes)
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "table\trows\tunpacked\t")
 	for _, s := range sizes {

@@ -62,7 +62,7 @@ func (d *certDir) caCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := d.writePair(caName, pair); err != nil {
+			if err := d.writeCertificateAndKey(caName, pair); err != nil {
 				return err
 			}
 			return printf(cmd.OutOrStdout(), `%s is the CA certificate, valid until %s. Keep its private key, %s, away from the nodes.
@@ -154,7 +154,7 @@ func (d *certDir) issueCertificate(name string, template *x509.Certificate) (pki
 	if err != nil {
 		return pki.KeyPair{}, err
 	}
-	return pair, d.writePair(name, pair)
+	return pair, d.writeCertificateAndKey(name, pair)
 }
 
 // checkName rejects names that are unsafe as file names or would overwrite the CA's files.

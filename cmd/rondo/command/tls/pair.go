@@ -19,9 +19,9 @@ const (
 
 const privateDirMode = 0o700
 
-// writePair stores a certificate and its private key, each atomically. Existing files are replaced
+// writeCertificateAndKey stores a certificate and its private key, each atomically. Existing files are replaced
 // only with --force.
-func (d *certDir) writePair(name string, pair pki.KeyPair) error {
+func (d *certDir) writeCertificateAndKey(name string, pair pki.KeyPair) error {
 	for _, ext := range []string{certificateExt, keyExt} {
 		switch _, err := os.Lstat(d.path(name, ext)); {
 		case err == nil && !d.force:

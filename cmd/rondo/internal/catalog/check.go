@@ -107,7 +107,7 @@ func (f Field) check(pointer string, value any, errs *[]ValidationError) {
 	case Mapping:
 		checkMapping(pointer, value, addError)
 	case Counts:
-		checkCounts(pointer, value, addError)
+		checkCountsByAgent(pointer, value, addError)
 	case List, Members, Agents:
 		list, ok := value.([]any)
 		if !ok {
@@ -119,7 +119,7 @@ func (f Field) check(pointer string, value any, errs *[]ValidationError) {
 	case Escalations:
 		checkEscalations(pointer, value, addError)
 	case Targets:
-		checkTargets(pointer, value, addError)
+		checkPriorityTargets(pointer, value, addError)
 	case FallbackChain:
 		checkFallbackChain(pointer, value, 1, addError)
 	case WeeklyHours, DatedHours, Shifts:

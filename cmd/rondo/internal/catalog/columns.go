@@ -138,11 +138,11 @@ var conversationColumns = []Column{
 	TextColumn("ID", "/id"), TextColumn("INBOX", "/inbox"), TextColumn("CONTACT", "/contact"), TextColumn("STATUS", "/status"),
 	colouredColumn("STATE", "/assignment/state", stateColours), TextColumn("REASON", "/assignment/reason"),
 	TextColumn("TEAM", "/team"), TextColumn("ASSIGNEE", "/assignee"), TextColumn("UNREAD", "/unread"), TimestampColumn("OPENED", "/opened_at"), TextColumn("TAGS", "/tags"),
-	{"TIME LEFT", func(d cli.Doc) cli.Cell { return timeLeftCell(d, time.Now()) }},
+	{"TIME LEFT", func(d cli.Doc) cli.Cell { return replyDeadlineCell(d, time.Now()) }},
 }
 
-// timeLeftCell shows how a conversation stands against the deadline for its reply.
-func timeLeftCell(d cli.Doc, now time.Time) cli.Cell {
+// replyDeadlineCell shows how a conversation stands against the deadline for its reply.
+func replyDeadlineCell(d cli.Doc, now time.Time) cli.Cell {
 	level, _ := d["service_level"].(map[string]any)
 	text, _ := level["deadline"].(string)
 	deadline, err := time.Parse(time.RFC3339, text)

@@ -16,7 +16,7 @@ func TestTimeLeft(t *testing.T) {
 		"met":                map[string]any{"deadline": soon, "ended_at": past},
 		"missed":             map[string]any{"deadline": past, "ended_at": soon, "breached": true},
 	} {
-		if got := timeLeftCell(cli.Doc{"service_level": level}, time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)).Text; got != want {
+		if got := replyDeadlineCell(cli.Doc{"service_level": level}, time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)).Text; got != want {
 			t.Errorf("%v: got %q, want %q", level, got, want)
 		}
 	}

@@ -52,8 +52,8 @@ func (f Field) memberUsage() string {
 	return "use comma-separated agent ids"
 }
 
-// parseCounts reads "ana=3,bob=5".
-func parseCounts(flag string, pairs []string) (any, error) {
+// parseCountsByAgent reads "ana=3,bob=5".
+func parseCountsByAgent(flag string, pairs []string) (any, error) {
 	doc := cli.Doc{}
 	for _, pair := range pairs {
 		id, n, ok := strings.Cut(pair, "=")
@@ -65,7 +65,7 @@ func parseCounts(flag string, pairs []string) (any, error) {
 	return doc, nil
 }
 
-func checkCounts(pointer string, value any, addError func(at, message string)) {
+func checkCountsByAgent(pointer string, value any, addError func(at, message string)) {
 	counts, ok := value.(cli.Doc)
 	if !ok {
 		addError(pointer, "must be an object that maps ids to integers")

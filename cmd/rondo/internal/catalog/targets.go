@@ -12,8 +12,8 @@ import (
 // targetFields are the fields of an entry of service_level.by_priority, in the order of the flag.
 var targetFields = []string{"priority", "within_seconds", "next_within_seconds"}
 
-// parseTargets parses entries such as "9=900", or "9=900/1800" with a time for later replies.
-func parseTargets(flag string, entries []string) (any, error) {
+// parsePriorityTargets parses entries such as "9=900", or "9=900/1800" with a time for later replies.
+func parsePriorityTargets(flag string, entries []string) (any, error) {
 	list := []any{}
 	for _, entry := range entries {
 		priority, seconds, _ := strings.Cut(entry, "=")
@@ -30,8 +30,8 @@ func parseTargets(flag string, entries []string) (any, error) {
 	return list, nil
 }
 
-// formatTargets formats entries in flag syntax, lowest priority first, or "-" if there are none.
-func formatTargets(v any) string {
+// formatPriorityTargets formats entries in flag syntax, lowest priority first, or "-" if there are none.
+func formatPriorityTargets(v any) string {
 	list, _ := v.([]any)
 	if len(list) == 0 {
 		return "-"
@@ -49,16 +49,16 @@ func formatTargets(v any) string {
 	return strings.Join(entries, ",")
 }
 
-// normalizeTargets returns a form in which the order of the entries does not matter, or nil if there are none.
-func normalizeTargets(v any) any {
+// normalizePriorityTargets returns a form in which the order of the entries does not matter, or nil if there are none.
+func normalizePriorityTargets(v any) any {
 	if list, _ := v.([]any); len(list) == 0 {
 		return nil
 	}
-	return formatTargets(v)
+	return formatPriorityTargets(v)
 }
 
-// checkTargets checks the structure of the entries. The cluster validates their values.
-func checkTargets(pointer string, value any, addError func(at, message string)) {
+// checkPriorityTargets checks the structure of the entries. The cluster validates their values.
+func checkPriorityTargets(pointer string, value any, addError func(at, message string)) {
 	list, ok := value.([]any)
 	if !ok {
 		addError(pointer, "must be a list, such as [{priority: 9, within_seconds: 900}]")

@@ -44,15 +44,15 @@ func (f Field) Parse(text string) (any, error) {
 		}
 		return list, nil
 	case Mapping:
-		return parsePairs(f.Flag, splitPairs(text))
+		return parsePairs(f.Flag, splitKeyValuePairs(text))
 	case Counts:
-		return parseCounts(f.Flag, splitWords(text))
+		return parseCountsByAgent(f.Flag, splitWords(text))
 	case Skills:
 		return parseSkills(f.Flag, splitWords(text))
 	case Escalations:
 		return parseEscalations(f.Flag, text)
 	case Targets:
-		return parseTargets(f.Flag, splitWords(text))
+		return parsePriorityTargets(f.Flag, splitWords(text))
 	case FallbackChain:
 		return parseFallbackChain(strings.Split(text, ">"))
 	case Time:
@@ -95,8 +95,8 @@ func splitWords(text string) []string {
 // nextPair matches the separator before a NAME=VALUE pair, and the name.
 var nextPair = regexp.MustCompile(`[, ]+[^, =]*=`)
 
-// splitPairs splits text only where a new pair starts, so that a value can contain spaces and commas.
-func splitPairs(text string) (list []string) {
+// splitKeyValuePairs splits text only where a new pair starts, so that a value can contain spaces and commas.
+func splitKeyValuePairs(text string) (list []string) {
 	from := 0
 	for _, at := range append(nextPair.FindAllStringIndex(text, -1), []int{len(text)}) {
 		if pair := strings.Trim(text[from:at[0]], ", "); pair != "" {
@@ -211,7 +211,7 @@ func (f Field) normalize(v any) any {
 	case Escalations:
 		return normalizeEscalations(v)
 	case Targets:
-		return normalizeTargets(v)
+		return normalizePriorityTargets(v)
 	case FallbackChain:
 		return normalizeFallbackChain(v)
 	case WeeklyHours, DatedHours, Shifts:
@@ -263,7 +263,7 @@ func (f Field) Format(v any) string {
 	case Escalations:
 		return formatEscalations(v)
 	case Targets:
-		return formatTargets(v)
+		return formatPriorityTargets(v)
 	case FallbackChain:
 		return formatFallbackChain(v)
 	case WeeklyHours, DatedHours, Shifts:

@@ -233,7 +233,7 @@ func installUsageErrors(cmd *cobra.Command) {
 			if len(args) == 0 {
 				return c.Help()
 			}
-			return UnknownCommand(c, args[0])
+			return UnknownCommandError(c, args[0])
 		}
 	}
 	if check := cmd.Args; check != nil {
@@ -252,8 +252,8 @@ func installUsageErrors(cmd *cobra.Command) {
 	}
 }
 
-// UnknownCommand returns the error for an unknown subcommand of c.
-func UnknownCommand(c *cobra.Command, word string) error {
+// UnknownCommandError returns the error for an unknown subcommand of c.
+func UnknownCommandError(c *cobra.Command, word string) error {
 	c.SuggestionsMinimumDistance = 2
 	message := fmt.Sprintf("unknown command %q for %q", word, c.CommandPath())
 	if near := c.SuggestionsFor(word); len(near) > 0 {

@@ -16,9 +16,9 @@ type Hosts struct {
 	Revision uint64   `json:"revision"`
 }
 
-// ChangeHosts adds and removes public hosts, and returns the resulting list. It writes only if the
+// UpdatePublicHosts adds and removes public hosts, and returns the resulting list. It writes only if the
 // list changes, and never overwrites a concurrent change.
-func ChangeHosts(ctx context.Context, c *client.Client, allow, remove []string) (Hosts, error) {
+func UpdatePublicHosts(ctx context.Context, c *client.Client, allow, remove []string) (Hosts, error) {
 	const path = "/v1/cluster/hosts"
 	var hosts Hosts
 	if _, err := c.Do(ctx, http.MethodGet, path, nil, &hosts); err != nil {

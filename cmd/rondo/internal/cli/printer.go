@@ -86,7 +86,7 @@ func (p *Printer) Text(text string) error {
 
 // Line writes one line, replacing control characters.
 func (p *Printer) Line(format string, args ...any) error {
-	return p.Text(oneLine(fmt.Sprintf(format, args...)) + "\n")
+	return p.Text(printableLine(fmt.Sprintf(format, args...)) + "\n")
 }
 
 // Colourize colours text if colour is enabled.
@@ -115,7 +115,7 @@ func (p *Printer) PrintWarnings(response Doc) {
 // Warning prints one warning to standard error.
 func (p *Printer) Warning(detail, code string) {
 	// Best effort: the result itself goes to standard output.
-	fmt.Fprintf(p.Err, "%s %s (%s)\n", p.Colourize(Yellow, "warning:"), oneLine(detail), oneLine(code))
+	fmt.Fprintf(p.Err, "%s %s (%s)\n", p.Colourize(Yellow, "warning:"), printableLine(detail), printableLine(code))
 }
 
 // Fields prints an object as name and value rows, with dotted names for nested fields.
@@ -177,8 +177,8 @@ func flattenFields(raw []byte) ([]flatField, error) {
 
 // FormatChange returns one line of a diff: the field with its old and new values.
 func (p *Printer) FormatChange(pointer, before, after string) string {
-	return fmt.Sprintf("    %s: %s -> %s\n", oneLine(DottedPath(pointer)),
-		p.Colourize(Red, oneLine(before)), p.Colourize(Green, oneLine(after)))
+	return fmt.Sprintf("    %s: %s -> %s\n", printableLine(DottedPath(pointer)),
+		p.Colourize(Red, printableLine(before)), p.Colourize(Green, printableLine(after)))
 }
 
 // DottedPath converts a JSON pointer to dotted form, such as rotation.order.

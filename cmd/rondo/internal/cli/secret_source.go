@@ -36,11 +36,11 @@ func ReadValueFile(file string) (string, error) {
 		return "", err //nolint:wrapcheck // the caller says of which value
 	}
 	defer f.Close()
-	return ReadValue(f)
+	return ReadSingleValue(f)
 }
 
-// ReadValue reads one value until EOF.
-func ReadValue(in io.Reader) (string, error) {
+// ReadSingleValue reads one value until EOF.
+func ReadSingleValue(in io.Reader) (string, error) {
 	text, err := io.ReadAll(io.LimitReader(in, maxValueBytes+1))
 	if err != nil {
 		return "", fmt.Errorf("read the value: %w", err)

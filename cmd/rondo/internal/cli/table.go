@@ -46,7 +46,7 @@ func WriteTable(out io.Writer, header []string, rows [][]Cell, columns int, colo
 	}
 	for _, row := range rows {
 		for i, cell := range row {
-			row[i].Text = oneLine(cell.Text)
+			row[i].Text = printableLine(cell.Text)
 			widths[i] = max(widths[i], textWidth(row[i].Text))
 		}
 	}

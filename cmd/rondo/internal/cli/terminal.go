@@ -15,9 +15,9 @@ func isDirectionMark(r rune) bool { return r >= 0x61c && unicode.Is(unicode.Bidi
 
 func isLineSeparator(r rune) bool { return r == '\u2028' || r == '\u2029' }
 
-// Printable removes direction marks from s, and replaces line separators and all control
+// SanitizeForTerminal removes direction marks from s, and replaces line separators and all control
 // characters except newlines with spaces.
-func Printable(s string) string {
+func SanitizeForTerminal(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
 		case isDirectionMark(r):
@@ -29,8 +29,8 @@ func Printable(s string) string {
 	}, strings.ToValidUTF8(s, "?"))
 }
 
-// oneLine is like Printable, but also replaces newlines.
-func oneLine(s string) string { return strings.ReplaceAll(Printable(s), "\n", " ") }
+// printableLine is like SanitizeForTerminal, but also replaces newlines.
+func printableLine(s string) string { return strings.ReplaceAll(SanitizeForTerminal(s), "\n", " ") }
 
 // needsEscape reports whether r is harmful in a terminal, and is left as it is by JSON encoders.
 func needsEscape(r rune) bool {

@@ -89,7 +89,7 @@ func localNodeFromConfig(config []byte) *LocalNode {
 // dialAddress returns an address to connect to, given a listen address that may be a wildcard.
 func dialAddress(listen, advertise string) string {
 	host, port, err := net.SplitHostPort(listen)
-	if address, wrong := netip.ParseAddr(host); err == nil && (host == "" || wrong == nil && address.IsUnspecified()) {
+	if address, parseErr := netip.ParseAddr(host); err == nil && (host == "" || parseErr == nil && address.IsUnspecified()) {
 		return cmp.Or(advertise, net.JoinHostPort("127.0.0.1", port))
 	}
 	return listen

@@ -27,13 +27,13 @@ func copyStream(t *testing.T, target Target, blocks string) (output string, err 
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	told := false
+	reported := false
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		if told { // the copier has kept all that came before it asks again
+		if reported { // the copier has kept all that came before it asks again
 			cancel()
 			return
 		}
-		told = true
+		reported = true
 		fmt.Fprint(w, blocks)
 	}))
 	defer node.Close()

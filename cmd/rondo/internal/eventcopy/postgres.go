@@ -221,7 +221,7 @@ const positionDigits = 10
 func eventPosition(id string) (pgtype.Numeric, error) {
 	entry, number, _ := strings.Cut(id, ".")
 	n, err := strconv.ParseUint("0"+number, 10, 32)
-	if _, wrong := strconv.ParseUint(entry, 10, 64); err != nil || wrong != nil {
+	if _, parseErr := strconv.ParseUint(entry, 10, 64); err != nil || parseErr != nil {
 		return pgtype.Numeric{}, fmt.Errorf("invalid event id %q", id)
 	}
 	digits, _ := new(big.Int).SetString(fmt.Sprintf("%s%0*d", entry, positionDigits, n), 10)

@@ -39,14 +39,14 @@ func (o Options) openArchive(in io.Reader, columns []Column, nested bool) (*Read
 	}
 	var tables []table
 	switch {
-	case findPart(archive, workbookPart) != nil:
+	case findWorkbookPart(archive, workbookPart) != nil:
 		if tables, err = listWorksheets(archive, columns); err != nil {
 			return nil, fmt.Errorf("read the workbook: %w", err)
 		}
 	case !nested:
 		for _, f := range archive.File {
 			if isTableFile(f.Name) {
-				tables = append(tables, table{name: f.Name, open: func() (*Reader, error) { return o.openEntry(f, columns) }})
+				tables = append(tables, table{name: f.Name, open: func() (*Reader, error) { return o.openZipEntry(f, columns) }})
 			}
 		}
 	}
@@ -87,7 +87,7 @@ func isTableFile(name string) bool {
 	return slices.Contains([]string{".csv", ".tsv", ".xlsx"}, strings.ToLower(path.Ext(name))) && !strings.HasPrefix(path.Base(name), ".")
 }
 
-func (o Options) openEntry(f *zip.File, columns []Column) (*Reader, error) {
+func (o Options) openZipEntry(f *zip.File, columns []Column) (*Reader, error) {
 	in, err := f.Open()
 	if err != nil {
 		return nil, fmt.Errorf("unpack %q: %w", f.Name, err)

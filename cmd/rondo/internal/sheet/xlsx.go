@@ -31,8 +31,8 @@ type workbook struct {
 	from1904 bool     // dates count from 1904 instead of 1900
 }
 
-// findPart returns a part by name, or nil. Part names are case-insensitive.
-func findPart(archive *zip.Reader, name string) *zip.File {
+// findWorkbookPart returns a part by name, or nil. Part names are case-insensitive.
+func findWorkbookPart(archive *zip.Reader, name string) *zip.File {
 	at := slices.IndexFunc(archive.File, func(f *zip.File) bool { return strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), name) })
 	if at < 0 {
 		return nil
@@ -40,15 +40,15 @@ func findPart(archive *zip.Reader, name string) *zip.File {
 	return archive.File[at]
 }
 
-// A xmlPart reads XML tokens in bounded memory: it keeps no stack of open elements, and limits the
+// A workbookPartReader reads XML tokens in bounded memory: it keeps no stack of open elements, and limits the
 // size of a token.
-type xmlPart struct {
+type workbookPartReader struct {
 	decoder *xml.Decoder
 	in      *io.LimitedReader
 }
 
-func openPart(archive *zip.Reader, name string) (*xmlPart, error) {
-	f := findPart(archive, name)
+func openWorkbookPart(archive *zip.Reader, name string) (*workbookPartReader, error) {
+	f := findWorkbookPart(archive, name)
 	if f == nil {
 		return nil, fmt.Errorf("%q is missing", name)
 	}
@@ -56,7 +56,7 @@ func openPart(archive *zip.Reader, name string) (*xmlPart, error) {
 	if err != nil {
 		return nil, fmt.Errorf("unpack %q: %w", name, err)
 	}
-	p := &xmlPart{in: &io.LimitedReader{R: in}}
+	p := &workbookPartReader{in: &io.LimitedReader{R: in}}
 	p.decoder = xml.NewDecoder(p.in)
 	return p, nil
 }
@@ -64,7 +64,7 @@ func openPart(archive *zip.Reader, name string) (*xmlPart, error) {
 // errTooLong reports a token or cell above maxTokenBytes.
 var errTooLong = fmt.Errorf("a value is longer than %d MiB", maxTokenBytes>>20)
 
-func (p *xmlPart) nextToken() (xml.Token, error) {
+func (p *workbookPartReader) nextToken() (xml.Token, error) {
 	p.in.N = maxTokenBytes
 	token, err := p.decoder.RawToken()
 	if p.in.N <= 0 {
@@ -74,8 +74,8 @@ func (p *xmlPart) nextToken() (xml.Token, error) {
 }
 
 // eachElement calls visit for each start tag in a part.
-func eachElement(archive *zip.Reader, name string, visit func(*xmlPart, xml.StartElement) error) error {
-	p, err := openPart(archive, name)
+func eachElement(archive *zip.Reader, name string, visit func(*workbookPartReader, xml.StartElement) error) error {
+	p, err := openWorkbookPart(archive, name)
 	for err == nil {
 		var token xml.Token
 		if token, err = p.nextToken(); errors.Is(err, io.EOF) {
@@ -90,7 +90,7 @@ func eachElement(archive *zip.Reader, name string, visit func(*xmlPart, xml.Star
 
 // findElements returns the start tags of a part that have one of the names, in order.
 func findElements(archive *zip.Reader, name string, wanted ...string) (list []xml.StartElement, err error) {
-	err = eachElement(archive, name, func(p *xmlPart, e xml.StartElement) error {
+	err = eachElement(archive, name, func(p *workbookPartReader, e xml.StartElement) error {
 		if slices.Contains(wanted, e.Name.Local) {
 			list = append(list, e)
 		}
@@ -113,7 +113,7 @@ func attribute(e xml.StartElement, name string) string {
 
 // readText returns the value of the cell or shared string that ends with the tag end. It omits
 // formulas and phonetic guides.
-func (p *xmlPart) readText(end string) (string, error) {
+func (p *workbookPartReader) readText(end string) (string, error) {
 	var b strings.Builder
 	inValue, phonetic := false, false
 	for b.Len() <= maxTokenBytes {
@@ -176,11 +176,11 @@ func listWorksheets(archive *zip.Reader, columns []Column) ([]table, error) {
 }
 
 func (w *workbook) readSharedStrings(archive *zip.Reader, name string) error {
-	if findPart(archive, name) == nil { // all strings are inline
+	if findWorkbookPart(archive, name) == nil { // all strings are inline
 		return nil
 	}
 	size := 0
-	return eachElement(archive, name, func(p *xmlPart, e xml.StartElement) error {
+	return eachElement(archive, name, func(p *workbookPartReader, e xml.StartElement) error {
 		if e.Name.Local != "si" {
 			return nil
 		}
@@ -194,7 +194,7 @@ func (w *workbook) readSharedStrings(archive *zip.Reader, name string) error {
 }
 
 func (w *workbook) readFormats(archive *zip.Reader, name string) error {
-	if findPart(archive, name) == nil {
+	if findWorkbookPart(archive, name) == nil {
 		return nil
 	}
 	list, err := findElements(archive, name, "numFmt", "cellXfs", "xf")

@@ -18,7 +18,7 @@ const (
 // sheetRows streams the non-empty rows of a worksheet.
 type sheetRows struct {
 	book  *workbook
-	part  *xmlPart
+	part  *workbookPartReader
 	line  int
 	width int  // cells beyond it, such as notes beside the table, are ignored
 	ended bool // the end tag of the cells has been read
@@ -26,7 +26,7 @@ type sheetRows struct {
 
 // openSheet locates the header of a worksheet.
 func (w *workbook) openSheet(archive *zip.Reader, name, target string, columns []Column) (*Reader, error) {
-	p, err := openPart(archive, target)
+	p, err := openWorkbookPart(archive, target)
 	if err != nil {
 		return nil, fmt.Errorf("sheet %q: %w", name, err)
 	}

@@ -59,8 +59,8 @@ func (s *Source) Current() *Credentials {
 	return r
 }
 
-// Expires returns the expiry time of the current certificate.
-func (s *Source) Expires() time.Time { return s.Current().Certificate.Leaf.NotAfter }
+// ExpiryTime returns the expiry time of the current certificate.
+func (s *Source) ExpiryTime() time.Time { return s.Current().Certificate.Leaf.NotAfter }
 
 // statAll returns the metadata used to detect changes, with nil for a missing file.
 func (f Files) statAll() (seen [3]os.FileInfo) {
