@@ -1453,7 +1453,7 @@ func writeConversation(w *CodeWriter, v *Conversation) {
 	if v.RepliesTo.Team != 0 || v.RepliesTo.Inbox != 0 {
 		fields++
 		w.Field(17)
-		writeReplyTarget(w, &v.RepliesTo)
+		writeReplyDestination(w, &v.RepliesTo)
 	}
 	if v.Messages.Unread != 0 || v.Messages.InboundMs != 0 || v.Messages.OutboundMs != 0 || v.Messages.FirstReplyMs != 0 || v.Messages.ReplyWait.SinceMs != 0 || v.Messages.ReplyWait.TriggeredSeconds != 0 || v.Messages.ReplyWait.DueMs != 0 || v.Messages.ReplyWait.TriggeredByClock != nil || v.Messages.ReturnedMs != 0 {
 		fields++
@@ -1634,7 +1634,7 @@ func readConversation(r *CodeReader, v *Conversation) {
 		case 16:
 			readRequirement(r, &v.Requires)
 		case 17:
-			readReplyTarget(r, &v.RepliesTo)
+			readReplyDestination(r, &v.RepliesTo)
 		case 18:
 			readMessageStats(r, &v.Messages)
 		case 19:
@@ -1831,7 +1831,7 @@ func readAttribute(r *CodeReader, v *Attribute) {
 	}
 }
 
-func writeReplyTarget(w *CodeWriter, v *ReplyDestination) {
+func writeReplyDestination(w *CodeWriter, v *ReplyDestination) {
 	at, fields := w.Begin(), 0
 	if v.Team != 0 {
 		fields++
@@ -1846,7 +1846,7 @@ func writeReplyTarget(w *CodeWriter, v *ReplyDestination) {
 	w.End(at, fields)
 }
 
-func readReplyTarget(r *CodeReader, v *ReplyDestination) {
+func readReplyDestination(r *CodeReader, v *ReplyDestination) {
 	for f := r.Fields(); r.Next(&f); {
 		switch f.Number {
 		case 1:

@@ -27,10 +27,12 @@ var pureImports = []string{
 }
 
 // The only pure files that may use reflection. registryFile creates an empty command of a
-// registered kind, and featureLevelFile reads the feature level of each field.
+// registered kind, featureLevelFile reads the feature level of each field, and settingsFile visits
+// the fields of the plain team settings in their declared order.
 const (
 	registryFile     = "fsm/command.go"
 	featureLevelFile = "fsm/semantics.go"
+	settingsFile     = "fsm/store/team_settings.go"
 )
 
 // impureTime lists the names in package time that depend on the clock or the local time zone.
@@ -76,7 +78,7 @@ func checkPureImports(t *sourceTree) []finding {
 			_, ours := moduleDirOf(name)
 			switch {
 			case ours || slices.Contains(pureImports, name):
-			case name == "reflect" && (f.path == registryFile || f.path == featureLevelFile):
+			case name == "reflect" && (f.path == registryFile || f.path == featureLevelFile || f.path == settingsFile):
 			case name == "reflect":
 				found = append(found, t.findingAt(f, spec.Pos(), "reflect is for the registry (%s) only: use concrete types or a type parameter", registryFile))
 			case name == "maps" && t.useDirective(f, spec.Pos(), "ordered"):
