@@ -100,17 +100,6 @@ func (t Followers) FollowedBy(agent AgentHandle, contact ContactHandle) iter.Seq
 	}
 }
 
-// followedByDescending is like FollowedBy, in descending order.
-func (t Followers) followedByDescending(agent AgentHandle, contact ContactHandle) iter.Seq[ContactHandle] {
-	return func(yield func(ContactHandle) bool) {
-		for key := range t.ofAgent.Descend(agentFollowKey{agent, contact}) {
-			if key.agent != agent || !yield(key.contact) {
-				return
-			}
-		}
-	}
-}
-
 // CountOfContact returns the number of a contact's followers.
 func (t Followers) CountOfContact(contact ContactHandle) (n int) {
 	for range t.OfContact(contact) {
