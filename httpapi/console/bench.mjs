@@ -1,7 +1,9 @@
-// Measures the cold load time of each daily screen: npm run bench. scripts/bench/README.md describes the method.
+// Measures the cold load time of each daily screen, and the requests of an open tab: npm run bench. scripts/bench/README.md describes the method.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { callApi, openPage, servesOtherConsole, startBrowser, startNodes } from "./test/cluster.mjs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { callApi, openPage, sendCustomerMessage, servesOtherConsole, startBrowser, startNodes, waitUntilSettled } from "./test/cluster.mjs";
+import { createDesk } from "./test/desk.mjs";
 
 const agents = process.env.RONDO_BENCH_AGENTS ?? "500";
 const loadCount = 5;
@@ -74,5 +76,58 @@ test(`load times with ${agents} agents`, async () => {
       times.push(await measureLoadTime(browser, `${node.url}/#/${route}`, selectors, as));
     }
     printRow(name, median(times), Math.max(...times), median(baseline));
+  }
+});
+
+const conversationsPerSecond = 20;
+const trafficSeconds = 20;
+const teamSize = 20;
+
+/** Creates available agents in teams of 20, each team with an inbox of the same id. Returns the teams' ids. */
+async function createTeams(node) {
+  const teams = Array.from({ length: Math.ceil(agents / teamSize) }, (_, n) => `team${n}`);
+  for (const team of teams) {
+    const people = Array.from({ length: teamSize }, (_, n) => `${team}-${n}`);
+    await createDesk(node, team, people);
+  }
+  return teams;
+}
+
+/** Opens conversations at a steady rate, and closes each one two seconds later. */
+async function sendTraffic(node, inboxes) {
+  const start = Date.now();
+  const handle = async (n) => {
+    await sleep(start + (n * 1000) / conversationsPerSecond - Date.now());
+    const { conversation } = await sendCustomerMessage(node, `Customer ${n}`, inboxes[n % inboxes.length]);
+    await sleep(2000);
+    await callApi(node, "POST", `/conversations/${conversation.id}/close`, {});
+  };
+  await Promise.all(Array.from({ length: conversationsPerSecond * trafficSeconds }, (_, n) => handle(n)));
+}
+
+test(`requests of an open tab with ${agents} agents`, async () => {
+  const [node] = (await startNodes("--nodes", "1")).nodes;
+  const teams = await createTeams(node);
+  const browser = await startBrowser();
+  const tabs = [];
+  for (const [name, route, as] of [
+    ["Inbox", "inbox", "team0-0"],
+    ["Conversations", "conversations"],
+    ["Overview", "now"],
+  ]) {
+    const page = await openPage(browser, `${node.url}/#/${route}`, { as, countsRequests: true, viewport: { width: 1360, height: 850 } });
+    await waitUntilSettled(page);
+    tabs.push({ name, page, requests: [] });
+  }
+  for (const { page, requests } of tabs) page.on("request", (request) => requests.push(new URL(request.url()).pathname));
+  const start = Date.now();
+  await sendTraffic(node, teams);
+  const perMinute = (count) => Math.round((count * 60_000) / (Date.now() - start));
+  console.log(`${agents} agents, ${conversationsPerSecond} conversations a second. Per minute:`);
+  printRow("Screen", "requests", "all agents", "all rotations");
+  for (const { name, page, requests } of tabs) {
+    const count = (path) => perMinute(requests.filter((request) => request === path).length);
+    printRow(name, perMinute(requests.length), count("/v1/agents"), count("/v1/rotations"));
+    assert.deepEqual(page.pageErrors, []);
   }
 });

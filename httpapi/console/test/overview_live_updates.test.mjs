@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { callApi, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
+import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startCluster, waitUntilSettled } from "./cluster.mjs";
+import { createDesk } from "./desk.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
@@ -38,6 +39,12 @@ test("a decision is on the screen within 200 ms, and the leader may die", async 
   const names = (await decisionLines(page)).filter((name) => /^(Before|After) \d$/.test(name));
   const expected = ["After 5", "After 4", "After 3", "After 2", "After 1", "Before 5", "Before 4", "Before 3", "Before 2", "Before 1"];
   assert.deepEqual(names, expected, "each decision stands there once, in order");
+  await page.locator(".me [aria-haspopup]").last().click();
+  const manual = await page.locator("a[href$='/manual/']").first().getAttribute("href");
+  assert.ok(
+    cluster.others.some(({ url }) => manual === `${url}/manual/`),
+    `${manual} is not on a live node`,
+  );
   assert.deepEqual(page.pageErrors, []);
 });
 
@@ -119,6 +126,58 @@ test("no name round the ring stands on another one, or leaves the picture", asyn
       assert.deepEqual(await page.evaluate(findOverlappingLabels), [], `${count} people in ${page.viewportSize().width} pixels`);
     }
   }
+});
+
+test("a write is shown from its response, and loads that fail are announced and retried", async () => {
+  const [, node] = cluster.others;
+  const { conversation } = await sendCustomerMessage(node, "Offline Olga", await createDesk(node, "Offline", ["Otto"]));
+  const page = await openPage(browser, `${node.url}/#/story/${conversation.id}`);
+  const close = page.getByRole("button", { name: /^Close/ });
+  await close.waitFor();
+  const fail = (route) => route.fulfill({ status: 408 });
+  await page.route("**/story?*", fail);
+  await close.click();
+  await page.getByRole("button", { name: /^Reopen/ }).waitFor();
+  await page.locator("#banner:not(:empty)").waitFor();
+  await page.unroute("**/story?*", fail);
+  await page.locator("#banner:empty").waitFor({ state: "attached" });
+});
+
+test("undo does not overwrite a colleague's later change, and names the assignee", async () => {
+  const [, node] = cluster.others;
+  const { conversation } = await sendCustomerMessage(node, "Undo Uma", await createDesk(node, "Undo", ["Abe", "Bea", "Cho"]));
+  const page = await openPage(browser, `${node.url}/#/story/${conversation.id}`, { as: "bea" });
+  await page.getByRole("button", { name: "Take over" }).click();
+  const undo = page.locator("#toast").getByRole("button", { name: "Undo" });
+  await undo.hover();
+  await callApi(node, "PUT", `/conversations/${conversation.id}/assignee`, { agent: "cho" }, { "Rondo-Actor": "agent:bea" });
+  await undo.click();
+  await page.getByText("Nothing was changed, because this conversation is now assigned to Cho.").waitFor();
+  assert.equal((await callApi(node, "GET", `/conversations/${conversation.id}`)).assignee, "cho");
+});
+
+test("an event about one conversation updates its agent's load without reloading all agents or rotations", async () => {
+  const [, node] = cluster.others;
+  const inbox = await createDesk(node, "Load", ["Aaa"]);
+  const page = await openPage(browser, `${node.url}/#/people`, { countsRequests: true });
+  const load = () => page.locator("tr", { hasText: "Aaa" }).locator(".load").textContent();
+  await eventually(load, "0");
+  await waitUntilSettled(page);
+  const lists = [];
+  page.on("request", (request) => /\/v1\/(agents|rotations)\?/.test(request.url()) && lists.push(request.url()));
+  const { conversation } = await sendCustomerMessage(node, "Load Lou", inbox);
+  await eventually(load, "1");
+  await callApi(node, "POST", `/conversations/${conversation.id}/close`, {});
+  await eventually(load, "0");
+  assert.deepEqual(lists, []);
+});
+
+test("a node that hangs is announced, and the page moves to another", async () => {
+  const page = await openPage(browser, `${cluster.others[0].url}/#/now`, { countsRequests: true });
+  await waitUntilSettled(page);
+  await page.route(`${cluster.others[0].url}/livez`, () => {});
+  await page.getByText("Updates are delayed").waitFor();
+  await page.getByText(`Reconnected to ${new URL(cluster.others[1].url).host}`).waitFor();
 });
 
 /** The names that stand on another one, or beside the picture. */

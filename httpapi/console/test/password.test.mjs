@@ -55,3 +55,29 @@ test("an invited agent is told the id to sign in with, and lands in their inbox"
   assert.equal(await page.getByText("Settings", { exact: true }).count(), 0);
   assert.deepEqual(page.pageErrors, []);
 });
+
+test("a session that ends during an edit says so, and the draft is there after signing in again", async () => {
+  const password = "a password for sam";
+  await callApi(node, "PUT", "/agents/sam", { name: "Sam", role: "supervisor" }, admin);
+  const { path } = await callApi(node, "POST", "/agents/sam/invite", {}, admin);
+  await callApi(node, "POST", "/password", { secret: path.split("#")[1], password });
+  const page = await openPage(browser, `${node.url}/#/teams`);
+  const signIn = async () => {
+    await page.locator("[name=name]").fill("sam");
+    await page.locator("[name=password]").fill(password);
+    await page.keyboard.press("Enter");
+  };
+  await signIn();
+  await page.locator("main a[href='#/teams/sales']").first().click();
+  const method = page.getByLabel("Assignment method");
+  await method.selectOption("least_open");
+  await callApi(node, "DELETE", "/agents/sam/sessions", undefined, admin);
+  await page.locator("#banner", { hasText: "Your session has ended" }).waitFor();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.locator(".save").getByText("Sign in and try again.").waitFor();
+  await page.locator("#banner").getByRole("button", { name: "Sign in" }).click();
+  await signIn();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await eventually(async () => (await callApi(node, "GET", "/teams/sales", undefined, admin)).rotation.strategy, "least_open");
+  assert.deepEqual(page.pageErrors, []);
+});

@@ -61,7 +61,7 @@ test("a save that is refused says why beside its field, and changes nothing", as
   await page.getByLabel("Accept timeout").fill("2");
   await page.getByLabel("Assignment method").selectOption("least_open");
   await page.getByRole("button", { name: "Save" }).click();
-  await page.locator(".setting", { hasText: "it must be from 5 to 3600" }).waitFor();
+  await page.locator(".setting", { hasText: "Enter a duration from 5" }).waitFor();
   const { rotation } = await callApi(cluster.leader, "GET", "/teams/first-team");
   assert.deepEqual([rotation.offer_seconds, rotation.strategy], [0, "round_robin"]);
 });

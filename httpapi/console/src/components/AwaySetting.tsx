@@ -14,16 +14,21 @@ export async function setPresence(
   more: { reason?: string | null; until?: string | null } = {},
 ): Promise<void> {
   const { presence } = agent;
-  const change = (body: { status: Status; reason?: string | null; until?: string | null }, undo?: () => void) =>
+  const change = (
+    body: { status: Status; reason?: string | null; until?: string | null },
+    feedback: { undo?: (changed: Agent) => void; seenRevision?: number },
+  ) =>
     runAction(
       "PUT /v1/agents/{id}/presence",
       { path: { id: agent.id }, body },
       {
         successMessage: interpolate(t.setup.became[body.status] ?? "", { agent: agentName(agent.id) }),
-        ...(undo && { undo }),
+        ...feedback,
       },
     );
-  await change({ status, ...more }, () => void change({ status: presence.status, reason: presence.reason, until: presence.until }));
+  const undo = ({ revision }: Agent) =>
+    void change({ status: presence.status, reason: presence.reason, until: presence.until }, { seenRevision: revision });
+  await change({ status, ...more }, { undo });
 }
 
 /** A colleague who was unavailable before going away stays so, because nothing shows that they are at work. */

@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { formatError, getFieldErrors } from "../data/draft";
+import { useTextDraft } from "../data/textDraft";
 import { Icon } from "./Icon";
 
 /** The button label of the form that should receive the focus. */
@@ -27,7 +28,7 @@ interface Props {
 
 /** A form that creates a resource from a name. */
 export function CreateForm({ name, field, defaultName = "", create, children }: Props) {
-  const [text, setText] = useState("");
+  const [text, setText] = useTextDraft(`create ${name}`);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>();
   const input = useRef<HTMLInputElement>(null);

@@ -2,6 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { actorName } from "../data/directory";
 import type { Draft } from "../data/draft";
+import { summarizeFieldErrors } from "../data/errors";
 import { showToast } from "../shell/toast";
 import { interpolate, t } from "../texts";
 import { CopyAsCommandMenu } from "./CopyAsCommandMenu";
@@ -75,7 +76,7 @@ export function SaveBar<F extends object>({
           ))}
         </div>
         {notice}
-        <p role="alert">{errorMessage || (requested === missingInput && requested)}</p>
+        <p role="alert">{summarizeFieldErrors(draft.fieldErrors, names) || errorMessage || (requested === missingInput && requested)}</p>
       </div>
       {changed.length > 0 && <CopyAsCommandMenu request={draft.change()} />}
       <button type="button" class="button plain" onClick={discard}>

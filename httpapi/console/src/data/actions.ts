@@ -3,12 +3,13 @@ import { showToast } from "../shell/toast";
 import { interpolate, t } from "../texts";
 import { api } from "./api";
 import { agentName } from "./directory";
+import { describeProblem, formatError } from "./errors";
 import { writeRequest } from "./writeRequest";
 
 interface ActionFeedback<N extends CallName> {
   /** The toast shown if the write changed something. A function derives it from the response, and can report no change. */
   successMessage?: string | ((response: Calls[N]["answer"]) => string | { unchanged: string });
-  /** Undoes the change. It receives the response. */
+  /** Undoes the change. It must be conditional on the response, so that it cannot overwrite a later change. */
   undo?: (response: Calls[N]["answer"]) => void;
   /** The expected revision. The write is rejected if the resource has changed since. */
   seenRevision?: number;
@@ -36,7 +37,7 @@ export async function runAction<N extends CallName>(name: N, args: Given<N>, fee
     }
   } catch (error) {
     if (!(error instanceof NoAnswer && error.outcome === "committed")) {
-      showToast(describeError(error));
+      showToast(error instanceof Refusal ? describeRejection(error.problem) : formatError(error));
       return false;
     }
   }
@@ -47,15 +48,12 @@ export async function runAction<N extends CallName>(name: N, args: Given<N>, fee
   return true;
 }
 
-function describeError(error: unknown): string {
-  if (error instanceof Refusal) return describeRejection(error.problem);
-  return error instanceof NoAnswer && error.outcome === "unknown" ? t.actions.unknown : t.actions.failed;
-}
-
-/** Returns the message for a rejection. If another agent claimed first, it names that agent. */
+/** Returns the message for a rejection. If another agent has the conversation, it names that agent. */
 export function describeRejection(problem: Problem): string {
   if (problem.code === "already_assigned" && problem.assignee)
     return interpolate(t.actions.tooLate, { agent: agentName(problem.assignee) });
   if (problem.code === "offer_ended") return t.actions.offerEnded;
-  return problem.errors?.[0]?.detail ?? problem.detail;
+  if (problem.code === "assignee_changed" && problem.assignee)
+    return interpolate(t.errors.reassigned, { agent: agentName(problem.assignee) });
+  return describeProblem(problem);
 }

@@ -1,5 +1,5 @@
 import { signal } from "@preact/signals";
-import { Refusal, Rondo, type Self, type Trouble } from "../../client/rondo";
+import { type Answer, type CallName, type Given, Refusal, Rondo, type Self, type Trouble, type Wishes } from "../../client/rondo";
 import { baseUrl } from "./baseUrl";
 import { keepsPermissions, viewAs, viewedAgentId } from "./viewAs";
 import { logWrite } from "./writeLog";
@@ -12,7 +12,51 @@ export const connectionProblem = signal<Trouble | undefined>(undefined);
 /** The operations of an agent's own work. Only these are sent as the selected agent if the user keeps their permissions. */
 const agentOperations = /^\w+ \/v1\/(self|views|offers|conversations|batch)\b/;
 
-export const api = new Rondo({
+/** Whether the session has ended while the user was editing. */
+export const sessionEnded = signal(false);
+
+/** The base URL of the node that is responding. Build links and downloads from it, because the page's own node may be down. */
+export const liveNode = signal(baseUrl);
+
+/** A write that has changed something. */
+export interface CompletedWrite {
+  name: string;
+  /** The body of the response. */
+  data: unknown;
+  /** The log index of the write, or 0 if it is unknown. */
+  index: number;
+}
+
+const writeListeners = new Set<(write: CompletedWrite) => void>();
+
+/** Calls a listener after each of this tab's writes. Returns a function that unsubscribes. */
+export function subscribeToWrites(listener: (write: CompletedWrite) => void): () => void {
+  writeListeners.add(listener);
+  return () => void writeListeners.delete(listener);
+}
+
+/** Updates the screen from the response to a write. `api.call` does this by itself, but `api.batch` does not. */
+export function announceWrite(write: CompletedWrite): void {
+  for (const listener of writeListeners) listener(write);
+}
+
+const readOnlyOperations = /^GET |\/(preview|lint|try|test|simulations|staffing|heartbeats?)$/;
+
+class ConsoleClient extends Rondo {
+  override leave(node: string): void {
+    super.leave(node);
+    liveNode.value = this.node;
+  }
+
+  override async call<N extends CallName>(name: N, args: Given<N>, options?: Wishes): Promise<Answer<N>> {
+    const response = await super.call(name, args, options);
+    const dryRun = readOnlyOperations.test(name) || (args.query && "dry_run" in args.query && args.query.dry_run);
+    if (!response.eventless && !dryRun) announceWrite({ name, data: response.data, index: response.index });
+    return response;
+  }
+}
+
+export const api = new ConsoleClient({
   nodes: [baseUrl, ...otherNodes.split(" ").filter((origin) => origin.startsWith("http"))],
   actor: (name) =>
     currentUser.value?.controlled || !viewedAgentId.value || (keepsPermissions && !agentOperations.test(name ?? ""))
@@ -38,6 +82,18 @@ export function reloadPage(): void {
   else location.assign(`${api.node}/${location.hash}`);
 }
 
+let leaving = false;
+/** Whether the page is being replaced by the sign-in page. */
+export const isLeavingToSignIn = () => leaving;
+
+/** Opens the sign-in page, which leads back to the current screen. */
+export function goToSignIn(): void {
+  if (leaving) return;
+  leaving = true;
+  sessionStorage.setItem("rondo.back", location.hash);
+  location.assign(`${api.node}/sign-in`);
+}
+
 /** Loads the current user. If sign-in is required, redirects to the sign-in page. */
 export async function loadCurrentUser(): Promise<boolean> {
   try {
@@ -47,15 +103,16 @@ export async function loadCurrentUser(): Promise<boolean> {
   } catch (error) {
     if (!(error instanceof Refusal)) throw error;
     if (error.problem.status !== 401) throw error;
-    sessionStorage.setItem("rondo.back", location.hash);
-    location.assign(`${baseUrl}/sign-in`);
+    goToSignIn();
     return false;
   }
 }
 
 export async function signOut(): Promise<void> {
   if (currentUser.value?.controlled) {
-    await api.call("POST /v1/sign-out", { body: {} } as never);
-    location.assign(`${baseUrl}/sign-in`);
+    if (!sessionEnded.value) await api.call("POST /v1/sign-out", { body: {} } as never);
+    leaving = true;
+    sessionStorage.clear(); // drafts and the screen to return to
+    location.assign(`${api.node}/sign-in`);
   } else viewAs("");
 }

@@ -6,10 +6,17 @@ import { createLiveSignal, type EventFilter, type ReadFreshness } from "./live";
 // The work that waits for the current agent. The frame shows it on every screen.
 
 /** Keeps a value up to date if the user is an agent with the permission, and otherwise holds `fallback`. */
-function liveForAgent<T>(permission: string, fallback: T, read: (freshness: ReadFreshness) => Promise<T>, isRelevant: EventFilter) {
+function liveForAgent<T>(
+  permission: string,
+  fallback: T,
+  read: (freshness: ReadFreshness) => Promise<T>,
+  isRelevant: EventFilter,
+  throttleMs = 0,
+) {
   const found = createLiveSignal(
     async (freshness) => (currentAgentId() && hasPermission(permission) ? read(freshness) : fallback),
     isRelevant,
+    throttleMs,
   );
   return computed(() => found.value.value ?? fallback);
 }
@@ -20,7 +27,7 @@ export const myOffers = liveForAgent(
   "conversations.claim",
   [],
   async (freshness) => (await api.call("GET /v1/offers", { query: { agent: currentAgentId(), ...freshness } })).data.items,
-  (event) => event.type.startsWith("offer."),
+  ({ type, data }) => type.startsWith("offer.") && (data.agent === null || data.agent === currentAgentId()) && "urgent",
 );
 
 /** The number of the agent's open conversations that have unread messages. */
@@ -29,7 +36,11 @@ export const unreadConversations = liveForAgent(
   0,
   async (freshness) =>
     (await api.call("GET /v1/views/counts", { query: { ids: "mine", unread: ["true"], ...freshness } })).data.items[0]?.count ?? 0,
-  (event) => event.data.conversation !== null || event.type.startsWith("contact."),
+  ({ type, data: { conversation, decision } }) =>
+    decision
+      ? [decision.assignee, decision.previous_assignee].includes(currentAgentId()) || type === "conversation.reopened"
+      : conversation !== null || type.startsWith("contact."),
+  1000,
 );
 
 export const unreadNotifications = liveForAgent(

@@ -19,6 +19,6 @@ export function useConversationCount(filter: ConversationFilter, groupBy?: "team
         ? (await api.call("GET /v1/conversations/count", { query: { ...query, ...freshness } })).data
         : undefined,
     affectsConversations,
-    2 * listThrottleMs,
+    listThrottleMs,
   ).value;
 }

@@ -1,6 +1,7 @@
 import { effect, type Signal, signal } from "@preact/signals";
-import { type Customer, NoAnswer } from "../../client/rondo";
+import type { Customer } from "../../client/rondo";
 import { api, hasPermission } from "./api";
+import { isTransient } from "./live";
 import { deliveredIndex, subscribeToEvents } from "./stream";
 
 // Customer names by conversation. Screens request them one at a time, and the lookups are batched.
@@ -9,6 +10,7 @@ const pendingIds: string[] = [];
 
 const maxBatchSize = 200;
 const timeout = 2_000;
+const retryMs = 2_000;
 
 async function fetchPendingCustomers(): Promise<void> {
   const ids = pendingIds.splice(0, maxBatchSize);
@@ -21,7 +23,7 @@ async function fetchPendingCustomers(): Promise<void> {
       if (row) row.value = customer;
     }
   } catch (error) {
-    if (error instanceof NoAnswer) for (const id of ids) requestCustomer(id);
+    if (isTransient(error)) setTimeout(() => ids.forEach(requestCustomer), retryMs);
   }
 }
 

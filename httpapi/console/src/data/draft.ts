@@ -1,23 +1,18 @@
-import { type Signal, signal } from "@preact/signals";
 import { useEffect, useState } from "preact/hooks";
-import { NoAnswer, Refusal } from "../../client/rondo";
+import { Refusal } from "../../client/rondo";
 import { t } from "../texts";
+import { isLeavingToSignIn } from "./api";
+import { applyEdits, type DraftEdits, type FieldMergers, formKeys, withoutSecrets } from "./edits";
+import { formatError, getFieldErrors } from "./errors";
 import { isEqual } from "./merge";
 import { subscribeToEvents } from "./stream";
+import { storedDraft } from "./textDraft";
 import type { WriteRequest } from "./writeRequest";
+
+export { formatError, getFieldErrors };
 
 // Unsaved form state. A draft stores only the edited fields, so other users' changes to the remaining fields
 // appear immediately. If two users edit the same field, both values are shown and the user who saves chooses.
-
-interface DraftEdits<F> {
-  /** The whole form at the time of the first edit. */
-  start: F;
-  /** The original values of the edited fields. */
-  from: Partial<F>;
-  mine: Partial<F>;
-}
-
-type FieldMergers<F> = { [K in keyof F]?: (from: F[K], mine: F[K], theirs: F[K]) => F[K] };
 
 export interface DraftSource<R, F> {
   /** The resource's path under /v1, such as teams/sales. */
@@ -56,45 +51,21 @@ export interface Draft<F> {
   fieldErrors: Record<string, string>;
 }
 
-// Drafts outlive their screen, so edits survive navigation.
-const editsBySubject = new Map<string, Signal<DraftEdits<object> | undefined>>();
+/** The subjects of the forms that this page has shown. */
+const subjects = new Set<string>();
 
+function getEdits<F extends object>(subject: string) {
+  subjects.add(subject);
+  return storedDraft<DraftEdits<F>>(`form ${subject}`, withoutSecrets);
+}
+
+// Drafts are deleted with the tab, and a page cannot tell closing from reloading.
 addEventListener("beforeunload", (event) => {
-  if ([...editsBySubject.values()].some((changes) => changes.value)) event.preventDefault();
+  if (!isLeavingToSignIn() && [...subjects].some((subject) => getEdits(subject)[0].value)) event.preventDefault();
 });
 
-function getEdits<F extends object>(subject: string): Signal<DraftEdits<F> | undefined> {
-  let changes = editsBySubject.get(subject);
-  if (!changes) {
-    changes = signal(undefined);
-    editsBySubject.set(subject, changes);
-  }
-  return changes as unknown as Signal<DraftEdits<F> | undefined>;
-}
-
 /** Discards the draft of a deleted resource. */
-export const discardDraft = (subject: string) => void editsBySubject.delete(subject);
-
-const formKeys = <F extends object>(form: F) => Object.keys(form) as Array<keyof F>;
-
-/** Applies the local edits on top of the current state. */
-export function applyEdits<F extends object>(current: F, changes: DraftEdits<F> | undefined, fieldMergers: FieldMergers<F>) {
-  const form = { ...current };
-  const conflicts: Partial<F> = {};
-  if (!changes) return { form, clashes: conflicts, others: [] };
-  for (const key of formKeys(changes.mine)) {
-    const [from, mine] = [changes.from[key] as F[typeof key], changes.mine[key] as F[typeof key]];
-    const merge = fieldMergers[key];
-    const touched = !isEqual(from, current[key]);
-    form[key] = touched && merge ? merge(from, mine, current[key]) : mine;
-    if (touched && !merge && !isEqual(mine, current[key])) conflicts[key] = current[key];
-  }
-  return {
-    form,
-    clashes: conflicts,
-    others: formKeys(current).filter((key) => !(key in conflicts) && !isEqual(changes.start[key], current[key])),
-  };
-}
+export const discardDraft = (subject: string) => getEdits(subject)[1](undefined);
 
 export function useDraft<R extends { revision: number }, F extends object>(source: DraftSource<R, F>): Draft<F> {
   const { subject, toForm, fieldMergers = {} } = source;
@@ -112,19 +83,19 @@ export function useDraft<R extends { revision: number }, F extends object>(sourc
     [subject],
   );
   const row = answered?.subject === subject && answered.row.revision > source.row.revision ? answered.row : source.row;
-  const changes = getEdits<F>(subject);
+  const [changes, storeChanges] = getEdits<F>(subject);
   const current = toForm(row);
-  const { form, clashes, others } = applyEdits(current, changes.value, fieldMergers);
+  const { form, conflicts, changedByOthers } = applyEdits(current, changes.value, fieldMergers);
   const changed = formKeys(current).filter((key) => !isEqual(form[key], current[key]));
 
   // Another user made the same change, so there is nothing left to save.
   const done = changes.value !== undefined && !changed.length;
   useEffect(() => {
-    if (done) changes.value = undefined;
+    if (done) storeChanges(undefined);
   }, [done]);
 
   const keep = (next: DraftEdits<F>) => {
-    changes.value = formKeys(next.mine).some((key) => !isEqual(next.mine[key], current[key])) ? next : undefined;
+    storeChanges(formKeys(next.mine).some((key) => !isEqual(next.mine[key], current[key])) ? next : undefined);
     setRejection(undefined);
     setLate(false);
   };
@@ -134,7 +105,7 @@ export function useDraft<R extends { revision: number }, F extends object>(sourc
     keep({ start: old.start, from: { ...old.from, ...from }, mine: { ...old.mine, ...change } });
   };
   const discard = () => {
-    changes.value = undefined;
+    storeChanges(undefined);
     setRejection(undefined);
     setLate(false);
   };
@@ -146,7 +117,7 @@ export function useDraft<R extends { revision: number }, F extends object>(sourc
       const saved = await saveWithConflictRetry(source, row, form, changed);
       setAnswered({ subject, row: saved.row });
       setLate(!saved.done);
-      if (saved.done) changes.value = undefined;
+      if (saved.done) storeChanges(undefined);
       return saved.done;
     } catch (error) {
       setRejection({ subject, error });
@@ -160,9 +131,9 @@ export function useDraft<R extends { revision: number }, F extends object>(sourc
     form,
     set,
     changed,
-    changedByOthers: others,
+    changedByOthers,
     changedBy: by,
-    conflicts: clashes,
+    conflicts,
     discardField: (field) => set({ [field]: current[field] } as Partial<F>),
     discard,
     save,
@@ -192,16 +163,4 @@ async function saveWithConflictRetry<R extends { revision: number }, F>(
       if (!isEqual(source.toForm(row), source.toForm(seen))) return { done: false, row };
     }
   }
-}
-
-export function formatError(error: unknown): string {
-  if (!error) return "";
-  if (error instanceof Refusal) return error.problem.errors?.map((fieldError) => fieldError.detail).join(". ") || error.problem.detail;
-  return error instanceof NoAnswer && error.outcome === "unknown" ? t.actions.unknown : t.actions.failed;
-}
-
-/** Returns the validation errors by JSON pointer, such as /members/0. */
-export function getFieldErrors(error: unknown): Record<string, string> {
-  const fieldErrors = error instanceof Refusal ? (error.problem.errors ?? []) : [];
-  return Object.fromEntries(fieldErrors.map((fieldError) => [fieldError.pointer ?? "", fieldError.detail]));
 }

@@ -20,3 +20,38 @@ export function mergeLists<T>(idOf: (row: T) => string) {
     return ids.flatMap((id) => (isEqual(here.get(id), before.get(id)) ? there.get(id) : here.get(id)) ?? []);
   };
 }
+
+/** A stored resource, such as a conversation or a rule. */
+export interface Row {
+  id: string;
+  revision: number;
+}
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value?.constructor === Object;
+const isRow = (value: unknown): value is Row => isObject(value) && typeof value.id === "string" && typeof value.revision === "number";
+
+/** Returns the resources in a response: the response itself, or its fields or items. */
+export function findRows(response: unknown): Row[] {
+  if (isRow(response)) return [response];
+  return typeof response === "object" && response ? Object.values(response).filter(isRow) : [];
+}
+
+/** A team and an inbox can have the same id, so the fields tell the kind. Only responses to writes have warnings. */
+const isSameKind = (shown: Row, row: Row) => Object.keys(shown).every((key) => key === "warnings" || key in row);
+
+/** Returns loaded data with newer versions of the resources in it. Parts without any keep their identity. */
+export function replaceRows<T>(data: T, rows: Row[]): T {
+  const byId = new Map(rows.map((row) => [row.id, row]));
+  const replace = (value: unknown, depth: number): unknown => {
+    if (isRow(value)) {
+      const row = byId.get(value.id);
+      return row && row.revision > value.revision && isSameKind(value, row) ? row : value;
+    }
+    if (depth === 0 || !(Array.isArray(value) || isObject(value))) return value;
+    const before = Object.values(value);
+    const after = before.map((part) => replace(part, depth - 1));
+    if (after.every((part, index) => part === before[index])) return value;
+    return Array.isArray(value) ? after : Object.fromEntries(Object.keys(value).map((key, index) => [key, after[index]]));
+  };
+  return rows.length ? (replace(data, 3) as T) : data;
+}

@@ -1,8 +1,10 @@
-import { signal } from "@preact/signals";
+import { effect, signal } from "@preact/signals";
 import { type Event, isBehind } from "../../client/rondo";
-import { api, currentUser } from "./api";
+import { api, currentUser, sessionEnded, subscribeToWrites } from "./api";
 import { baseUrl } from "./baseUrl";
 import { syncClock } from "./clock";
+import { handleSessionEnd, resumeSession } from "./session";
+import { watchForStall } from "./stall";
 
 // Tabs of the same user share one event stream, because browsers limit connections per host. One tab reads the
 // stream and broadcasts to the others. When it closes, another tab resumes after the last event it received.
@@ -12,6 +14,8 @@ type StreamMessage =
   | { kind: "position"; id: string }
   | { kind: "reset"; id: string }
   | { kind: "state"; state: StreamState }
+  | { kind: "stalled"; node: string }
+  | { kind: "signedOut" }
   | { kind: "hello" };
 
 export interface StreamState {
@@ -31,8 +35,24 @@ let position: string | undefined;
 const listeners = new Set<(event: Event) => void>();
 const resetListeners = new Set<() => void>();
 
-/** The min_index that makes a read at least as recent as the delivered events. */
-export const deliveredIndex = () => Number.parseInt(position ?? "0", 10);
+/** The log index of this tab's last write. */
+let writtenIndex = 0;
+subscribeToWrites(({ index }) => {
+  writtenIndex = Math.max(writtenIndex, index);
+});
+
+export const eventIndex = (event: Event) => Number.parseInt(event.id, 10);
+
+/** Reports whether an event is no newer than this tab's last write, so that the user is waiting for its effect. */
+export const isAwaited = (event: Event) => eventIndex(event) <= writtenIndex;
+
+/** The min_index that makes a read at least as recent as the delivered events and this tab's writes. */
+export const deliveredIndex = () => Math.max(Number.parseInt(position ?? "0", 10), writtenIndex);
+
+/** When the stream last delivered something. */
+let heardAt = 0;
+/** Ends the current connection, if this tab reads the stream. */
+let connection: AbortController | undefined;
 
 /** Calls a listener with each event, once and in order. Returns a function that unsubscribes. */
 export function subscribeToEvents(listener: (event: Event) => void, onReset: () => void): () => void {
@@ -55,6 +75,7 @@ export const streamStarted = new Promise<void>((done) => {
 });
 
 function handleMessage(message: StreamMessage): void {
+  if (message.kind === "event" || message.kind === "position") heardAt = Date.now();
   switch (message.kind) {
     case "event":
       if (position && !isBehind(message.event.id, position)) return;
@@ -68,10 +89,18 @@ function handleMessage(message: StreamMessage): void {
       return;
     case "reset":
       position = message.id; // after a restore, the position can move backwards
+      writtenIndex = 0;
       for (const onReset of resetListeners) onReset();
       return;
     case "state":
+      if (!message.state.node) api.leave(message.state.before); // another tab may have noticed the failure
       streamState.value = message.state;
+      return;
+    case "stalled":
+      if (message.node === streamState.value.node) connection?.abort();
+      return;
+    case "signedOut":
+      handleSessionEnd();
   }
 }
 
@@ -83,6 +112,7 @@ export function startStream(): void {
     handleMessage(message);
   };
   channel.onmessage = ({ data }: MessageEvent<StreamMessage>) => {
+    if (data.kind === "hello" || data.kind === "state") void resumeSession();
     if (data.kind !== "hello") handleMessage(data);
     else if (ownsStream && position) {
       channel.postMessage({ kind: "state", state: streamState.value } satisfies StreamMessage);
@@ -94,24 +124,38 @@ export function startStream(): void {
     await followStream(broadcast);
     ownsStream = false;
   };
-  // The Web Locks API is available only over HTTPS and on localhost.
-  if (navigator.locks) void navigator.locks.request(name, read);
-  else void read();
+  effect(() => {
+    if (sessionEnded.value) return;
+    // The Web Locks API is available only over HTTPS and on localhost.
+    queueMicrotask(() => void (navigator.locks ? navigator.locks.request(name, read) : read()));
+  });
   channel.postMessage({ kind: "hello" } satisfies StreamMessage);
+  addEventListener("focus", resumeSession);
+  watchForStall(
+    () => ({ node: sessionEnded.value ? "" : streamState.value.node, heardAt }),
+    (node) => broadcast({ kind: "stalled", node }),
+  );
 }
 
-function followStream(broadcast: (message: StreamMessage) => void): Promise<void> {
+/** Reads the stream until a node rejects the request. */
+async function followStream(broadcast: (message: StreamMessage) => void): Promise<void> {
   const state = (change: Partial<StreamState>) => broadcast({ kind: "state", state: { ...streamState.value, ...change } });
-  return api.follow(
-    {
-      onEvent: (event) => broadcast({ kind: "event", event }),
-      onPosition: (id) => broadcast({ kind: "position", id }),
-      onReset: (_, id) => broadcast({ kind: "reset", id }),
-      onOpen: (node) => state({ node, lostAt: undefined }),
-      onLost: (node) => state({ node: "", lostAt: streamState.value.lostAt ?? Date.now(), before: node }),
-      onRefused: (problem) => problem.status === 401 && location.reload(), // reloading redirects to the sign-in page
-    },
-    new AbortController().signal,
-    position,
-  );
+  const onLost = (node: string) => state({ node: "", lostAt: streamState.value.lostAt ?? Date.now(), before: node });
+  while (!sessionEnded.value) {
+    connection = new AbortController();
+    await api.follow(
+      {
+        onEvent: (event) => broadcast({ kind: "event", event }),
+        onPosition: (id) => broadcast({ kind: "position", id }),
+        onReset: (_, id) => broadcast({ kind: "reset", id }),
+        onOpen: (node) => state({ node, lostAt: undefined }),
+        onLost,
+        onRefused: (problem) => problem.status === 401 && broadcast({ kind: "signedOut" }),
+      },
+      connection.signal,
+      position,
+    );
+    if (!connection.signal.aborted) return;
+    onLost(streamState.value.node);
+  }
 }

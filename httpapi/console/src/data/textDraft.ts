@@ -7,8 +7,14 @@ import { baseUrl } from "./baseUrl";
 
 const drafts = new Map<string, Signal<unknown>>();
 
-/** Returns the current user's draft under a key, and a function that replaces it. Storing undefined deletes it. */
-export function storedDraft<T>(key: string): [Signal<T | undefined>, (value: T | undefined) => void] {
+/** Whether a draft that this page has shown is unsent. */
+export const hasDrafts = () => [...drafts.values()].some((draft) => draft.peek() !== undefined);
+
+/**
+ * Returns the current user's draft under a key, and a function that replaces it. Storing undefined deletes it.
+ * `redact` removes the parts that must stay in memory.
+ */
+export function storedDraft<T>(key: string, redact = (value: T) => value): [Signal<T | undefined>, (value: T | undefined) => void] {
   const storageKey = `rondo.draft ${baseUrl} ${currentUser.peek()?.actor} ${key}`;
   const draft = drafts.get(storageKey) ?? signal(JSON.parse(sessionStorage.getItem(storageKey) ?? "null") ?? undefined);
   drafts.set(storageKey, draft);
@@ -16,7 +22,7 @@ export function storedDraft<T>(key: string): [Signal<T | undefined>, (value: T |
     draft.value = value;
     try {
       if (value === undefined) sessionStorage.removeItem(storageKey);
-      else sessionStorage.setItem(storageKey, JSON.stringify(value));
+      else sessionStorage.setItem(storageKey, JSON.stringify(redact(value)));
     } catch {
       // The storage is full. The draft still lasts until the page is reloaded.
     }

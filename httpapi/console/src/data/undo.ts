@@ -1,16 +1,17 @@
-import type { Conversation, Decision } from "../../client/rondo";
+import type { Conversation, ConversationChange, Decision } from "../../client/rondo";
 import { t } from "../texts";
 import { runAction } from "./actions";
 import { teams } from "./directory";
 import { canSupervise, canSuperviseTeam } from "./roles";
 
-/** Restores the previous assignee after a change that used no turn. */
-export function restoreAssignee({ id, assignee, assignment }: Conversation): void {
+/** Restores the previous assignee after a change that used no turn, unless the conversation has been reassigned since. */
+export function restoreAssignee({ id, assignee, assignment }: Conversation, { conversation, decision }: ConversationChange): void {
   const path = { id };
+  const body = { if_assignee: conversation?.assignee ?? null, ...(decision && { if_decision: decision.id }) };
   const after = { successMessage: t.actions.undone };
-  if (assignee) void runAction("PUT /v1/conversations/{id}/assignee", { path, body: { agent: assignee } }, after);
-  else if (assignment.state === "waiting") void runAction("POST /v1/conversations/{id}/requeue", { path, body: {} }, after);
-  else void runAction("DELETE /v1/conversations/{id}/assignee", { path, body: {} }, after);
+  if (assignee) void runAction("PUT /v1/conversations/{id}/assignee", { path, body: { ...body, agent: assignee } }, after);
+  else if (assignment.state === "waiting") void runAction("POST /v1/conversations/{id}/requeue", { path, body }, after);
+  else void runAction("DELETE /v1/conversations/{id}/assignee", { path, body }, after);
 }
 
 /** Undoing a decision also refunds the turn, so only the team's supervisors may do it. */

@@ -1,15 +1,18 @@
 import { useEffect, useRef } from "preact/hooks";
 import { runAction } from "../data/actions";
-import { connectionProblem, currentAgentId, hasPermission } from "../data/api";
+import { connectionProblem, currentAgentId, goToSignIn, hasPermission, liveNode, sessionEnded } from "../data/api";
+import { baseUrl } from "../data/baseUrl";
 import { secondTick } from "../data/clock";
 import { agents } from "../data/directory";
+import { hasStaleData } from "../data/live";
+import { nodeStalled } from "../data/stall";
 import { streamState } from "../data/stream";
 import { interpolate, t } from "../texts";
 import { formatDuration } from "../texts/times";
 import { showToast } from "./toast";
 
-/** The delay before the banner appears. An election is normally over sooner. */
-const bannerDelayMs = 1500;
+/** The delay before the banner appears. It is checked every second, so the banner is up within two. */
+const bannerDelayMs = 1000;
 
 /** Warns when data may be stale or the user is paused, and reports a failover to another node. */
 export function StatusBanner() {
@@ -24,10 +27,25 @@ export function StatusBanner() {
   const since = lostAt ?? connectionProblem.value?.since;
   const text = lostAt ? t.shell.noNode : t.shell.noLeader;
   const shown = since !== undefined && Date.now() - since > bannerDelayMs;
+  const stale = hasStaleData.value || nodeStalled.value;
+  const warning = shown ? interpolate(text, { time: formatDuration(Date.now() - since) }) : stale && t.errors.stale;
   return (
     <div id="banner" role="status">
-      {shown ? interpolate(text, { time: formatDuration(Date.now() - since) }) : <PausedBanner />}
+      {sessionEnded.value ? <SessionEndedBanner /> : warning || <PausedBanner />}
     </div>
+  );
+}
+
+/** Drafts are stored per origin, so another node's sign-in page opens in a new tab, and this page continues afterwards. */
+function SessionEndedBanner() {
+  const signIn = () => (liveNode.value === baseUrl ? goToSignIn() : window.open(`${liveNode.value}/sign-in`, "_blank", "noopener"));
+  return (
+    <p class="row wrap">
+      {t.errors.sessionEnded}
+      <button type="button" class="button" onClick={signIn}>
+        {t.errors.signIn}
+      </button>
+    </p>
   );
 }
 

@@ -2,8 +2,7 @@ import { useState } from "preact/hooks";
 import { Avatar, StatusIcon } from "../components/Avatar";
 import { Icon } from "../components/Icon";
 import { Menu } from "../components/Menu";
-import { currentAgentId, currentUser, hasPermission, signOut } from "../data/api";
-import { baseUrl } from "../data/baseUrl";
+import { currentAgentId, currentUser, hasPermission, liveNode, signOut } from "../data/api";
 import { agentName, agents } from "../data/directory";
 import { matchesSearch } from "../data/search";
 import { viewAs } from "../data/viewAs";
@@ -41,7 +40,7 @@ export function UserMenu() {
             {agent && hasPermission("agents.presence") && <MyStatus agent={agent} onClose={close} />}
             {currentUser.value?.signed_in && <p class="small dim">{interpolate(t.frame.signInId, { id: currentAgentId() })}</p>}
             {currentUser.value?.signed_in && (
-              <button type="button" onClick={() => location.assign(`${baseUrl}/change-password`)}>
+              <button type="button" onClick={() => location.assign(`${liveNode.value}/change-password`)}>
                 <Icon name="door" />
                 {t.shell.changePassword}
               </button>
@@ -55,7 +54,7 @@ export function UserMenu() {
               <ViewAsPicker />
             )}
             <hr />
-            <a href={`${baseUrl}/manual/`} target="_blank" rel="noopener" onClick={close}>
+            <a href={`${liveNode.value}/manual/`} target="_blank" rel="noopener" onClick={close}>
               <Icon name="book" />
               {t.shell.manual}
             </a>

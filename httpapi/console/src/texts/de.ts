@@ -4,6 +4,7 @@ import { cluster } from "./cluster.de";
 import { clusterLimits } from "./clusterLimits.de";
 import { connections } from "./connections.de";
 import type { Texts } from "./en";
+import { errors } from "./errors.de";
 import { frame } from "./frame.de";
 import type { SomeLabels } from "./labels";
 import { leads } from "./leads.de";
@@ -245,6 +246,7 @@ export const de: Texts = {
     all: "Alles kopieren",
   },
 
+  errors,
   actions: {
     unchanged: "Es wurde nichts geändert, weil dies bereits der Fall war.",
     undo: "Rückgängig",

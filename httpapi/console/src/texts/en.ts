@@ -23,6 +23,7 @@ import { accounts } from "./accounts.en";
 import { cluster } from "./cluster.en";
 import { clusterLimits } from "./clusterLimits.en";
 import { connections } from "./connections.en";
+import { errors } from "./errors.en";
 import { frame } from "./frame.en";
 import type { Labels, SomeLabels } from "./labels";
 import { leads } from "./leads.en";
@@ -261,6 +262,7 @@ export const en = {
     all: "Copy all",
   },
 
+  errors,
   actions: {
     undo: "Undo",
     unchanged: "Nothing changed, because this was already the case.",

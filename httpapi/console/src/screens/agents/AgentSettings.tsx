@@ -7,8 +7,7 @@ import { EditableTitle } from "../../components/EditableTitle";
 import { InlineLabel, NumberField, Select, SettingRow, Switch } from "../../components/formControls";
 import { SaveBar } from "../../components/SaveBar";
 import { runAction } from "../../data/actions";
-import { api, currentAgentId, currentUser, hasPermission } from "../../data/api";
-import { baseUrl } from "../../data/baseUrl";
+import { api, currentAgentId, currentUser, hasPermission, liveNode } from "../../data/api";
 import { clusterNow } from "../../data/clock";
 import { agentLoadUrl } from "../../data/conversationFilter";
 import { teamName } from "../../data/directory";
@@ -179,7 +178,7 @@ function AccountActions({ agent }: { agent: Agent }) {
   const invite = async () => {
     try {
       const response = await api.call("POST /v1/agents/{id}/invite", { path: { id: agent.id }, body: {} });
-      setLink(response.data.path ? baseUrl + response.data.path : "");
+      setLink(response.data.path ? liveNode.value + response.data.path : "");
     } catch (error) {
       setLink(formatError(error));
     }

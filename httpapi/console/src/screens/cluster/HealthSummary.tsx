@@ -1,7 +1,6 @@
 import type { Cluster, ClusterHealth } from "../../../client/rondo";
 import { runAction } from "../../data/actions";
-import { hasPermission } from "../../data/api";
-import { baseUrl } from "../../data/baseUrl";
+import { hasPermission, liveNode } from "../../data/api";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { formatClockTime } from "../../texts/times";
@@ -30,7 +29,7 @@ export function HealthSummary({ health, cluster, lost }: Props) {
           health?.to_do.map((action) => <li key={action.do + action.node + action.says}>{describeRecommendedAction(action, health)}</li>)}
         {health && health.state !== "well" && (
           <li>
-            <a class="link" href={`${baseUrl}/manual/runbook`} target="_blank" rel="noopener">
+            <a class="link" href={`${liveNode.value}/manual/runbook`} target="_blank" rel="noopener">
               {t.cluster.runbook}
             </a>
           </li>

@@ -2,8 +2,7 @@ import { useState } from "preact/hooks";
 import { CreateForm } from "../../components/CreateForm";
 import { InlineLabel, Select } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
-import { api } from "../../data/api";
-import { baseUrl } from "../../data/baseUrl";
+import { api, liveNode } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
 import { inboxes } from "../../data/directory";
 import { routeUrl } from "../../shell/route";
@@ -19,7 +18,7 @@ export function NewConnector() {
   const [selected, setInbox] = useState<string>();
   const inbox = selected ?? all.find((inbox) => inbox.channel.kind === kind)?.id ?? all[0]?.id ?? "";
   const create = async (name: string) => {
-    const body = isNotifier(kind) ? { name, kind, settings: { console: baseUrl } } : { name, kind, inbox };
+    const body = isNotifier(kind) ? { name, kind, settings: { console: liveNode.value } } : { name, kind, inbox };
     const update = (id: string) => api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true });
     const { data } = await createWithUniqueId(name, update);
     await generateVerifyToken(data).catch(() => undefined); // the connector's page offers a retry and shows the error

@@ -1,5 +1,5 @@
 import type { Connector } from "../../../client/rondo";
-import { baseUrl } from "../../data/baseUrl";
+import { liveNode } from "../../data/api";
 
 export type Provider = Connector["kind"];
 
@@ -78,7 +78,7 @@ type DeliveryUrlSource = Pick<Connector, "id" | "kind" | "settings" | "address" 
 /** Returns the URL for the provider: the configured one, or one derived from this page's URL. */
 export function deliveryUrl({ id, settings, address, address_from: from }: DeliveryUrlSource): string {
   if (settings.address) return completeDeliveryUrl(settings.address, id);
-  return from === "sign_in" ? address : baseUrl + deliveryPath(id);
+  return from === "sign_in" ? address : liveNode.value + deliveryPath(id);
 }
 
 /** Returns the values to enter at the provider, in order. undefined means that the token can no longer be shown. */

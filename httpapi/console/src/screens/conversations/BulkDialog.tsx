@@ -40,7 +40,7 @@ function useBulkAction({ action, selection, filter }: Props) {
       const rows = matches.filter((row) => selection.has(row.id));
       let results: BulkResult[] = [];
       update({ phase: "running", total: rows.length });
-      await runBulkAction(action, rows, filter.assignee !== undefined, stop.signal, (more) => {
+      await runBulkAction(action, rows, stop.signal, (more) => {
         results = results.concat(more);
         update({ results });
       });

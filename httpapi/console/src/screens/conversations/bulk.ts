@@ -1,6 +1,6 @@
 import { type Calls, type Conversation, Refusal, type Write, type Written } from "../../../client/rondo";
 import { describeRejection } from "../../data/actions";
-import { api, currentAgentId } from "../../data/api";
+import { announceWrite, api, currentAgentId } from "../../data/api";
 import { describeAssignment, isUnchanged } from "../../data/conversationChange";
 import { type ConversationFilter, toApiQuery, toSortQuery } from "../../data/conversationFilter";
 import type { RequestDescription } from "../../data/requestDescription";
@@ -52,12 +52,12 @@ const stopTimeoutMs = 3000;
 
 /**
  * Applies an action and reports the results of each batch. Every request has an idempotency key, which the client reuses
- * after a failover. In a list by assignee, a conversation that someone else has reassigned meanwhile is not moved.
+ * after a failover. A conversation is not moved if its assignee has changed since the user saw it, and is left alone by
+ * the other actions if anything about it has changed.
  */
 export async function runBulkAction(
   action: BulkAction,
   rows: Conversation[],
-  byAssignee: boolean,
   stop: AbortSignal,
   report: (results: BulkResult[]) => void,
 ): Promise<void> {
@@ -66,34 +66,39 @@ export async function runBulkAction(
   let from = 0;
   for (let going = true; going && from < rows.length && !stop.aborted; from += batchSize) {
     const batch = rows.slice(from, from + batchSize);
-    const requests = batch.map((row) =>
-      action.request(row, byAssignee || (!currentAgentId() && row.assignee) ? { if_assignee: row.assignee } : {}),
-    );
+    const requests = batch.map((row) => action.request(row, { if_assignee: row.assignee }));
     const results = batch.map((row): BulkResult => ({ id: row.id, row, outcome: "unknown", detail: t.lists.bulk.noResponse }));
-    const writes = requests.map((request, index) => toBatchWrite(request, action.moves ? batch[index] : undefined));
+    const writes = requests.map((request, index) => toBatchWrite(request, expectedRevision(action, batch[index])));
+    const changed: unknown[] = [];
     try {
       for await (const written of api.batch(writes, { signal: giveUp.signal })) {
         const result = results[written.line - 1];
         if (result) Object.assign(result, classifyOutcome(result.row, written));
+        changed.push((written.body as { conversation?: Conversation } | undefined)?.conversation);
       }
     } catch (error) {
       going = false;
-      if (error instanceof Refusal) for (const result of results) if (result.outcome === "unknown") result.detail = error.message;
+      if (error instanceof Refusal)
+        for (const result of results) if (result.outcome === "unknown") result.detail = describeRejection(error.problem);
     }
+    announceWrite({ name: "POST /v1/batch", data: changed, index: 0 });
     logWrites(requests.filter((_, index) => results[index]?.outcome === "changed"));
     report(results);
   }
   report(rows.slice(from).map((row) => ({ id: row.id, row, outcome: "skipped", detail: "" })));
 }
 
-function toBatchWrite({ name, address, body }: RequestDescription, moved: Conversation | undefined): Write {
+function expectedRevision({ moves }: BulkAction, row: Conversation | undefined): number | undefined {
   // A user who is no agent counts as automation, which may override a manual unassignment only by naming its revision.
-  const acknowledges = !currentAgentId() && moved?.assignment.state === "held";
+  return !moves || (!currentAgentId() && row?.assignment.state === "held") ? row?.revision : undefined;
+}
+
+function toBatchWrite({ name, address, body }: RequestDescription, revision: number | undefined): Write {
   return {
     method: name.split(" ")[0] as Write["method"],
     path: address,
     ...(body !== undefined && { body: body as Record<string, unknown> }),
-    ...(acknowledges && { if_match: String(moved.revision) }),
+    ...(revision !== undefined && { if_match: String(revision) }),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Offer } from "../../../client/rondo";
 import { api, currentAgentId } from "../../data/api";
 import { myOffers } from "../../data/attention";
-import { rings, teamName } from "../../data/directory";
+import { agents, rings, teamName } from "../../data/directory";
 import { useLive } from "../../data/live";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
@@ -63,9 +63,10 @@ function AgentInbox({ tab, selected }: { tab: string; selected: string }) {
 
 /** Describes the agent's position in each of their teams. */
 function describeRotationPositions(agent: string, offers: Offer[]): string {
-  const places = [...rings.value.values()].flatMap((ring) => {
-    const member = ring.members.find((member) => member.agent === agent);
-    if (!member) return [];
+  const places = (agents.value.get(agent)?.teams ?? []).flatMap((team) => {
+    const ring = rings.value.get(team);
+    const member = ring?.members.find((member) => member.agent === agent);
+    if (!ring || !member) return [];
     const position = [...new Set(ring.next)].indexOf(agent);
     const isOffered = member.reason === "offered" || offers.some((offer) => offer.team === ring.team);
     const text = isOffered

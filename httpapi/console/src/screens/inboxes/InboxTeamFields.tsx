@@ -126,20 +126,22 @@ const addTeamMember = (team: Team, agent: string) =>
     { path: { id: team.id, agent }, body: {} },
     {
       successMessage: interpolate(t.inboxes.joined, { agent: participantName({ agent }), team: team.name }),
-      undo: () => void runAction("DELETE /v1/teams/{id}/members/{agent}", { path: { id: team.id, agent }, body: {} }),
+      undo: ({ revision }) =>
+        void runAction("DELETE /v1/teams/{id}/members/{agent}", { path: { id: team.id, agent }, body: {} }, { seenRevision: revision }),
     },
   );
 
 /** Two team settings. They apply immediately, because the save bar saves only the inbox. */
 function TeamQuickSettings({ team }: { team: Team }) {
   const { assign_to, fallback } = team.rotation;
-  const change = (rotation: Partial<Team["rotation"]>, undo?: Partial<Team["rotation"]>) =>
+  const change = (rotation: Partial<Team["rotation"]>, undo?: Partial<Team["rotation"]>, seenRevision?: number) =>
     runAction(
       "PATCH /v1/teams/{id}",
       { path: { id: team.id }, body: { rotation } },
       {
         successMessage: interpolate(t.inboxes.teamChanged, { team: team.name }),
-        ...(undo && { undo: () => void change(undo) }),
+        ...(undo && { undo: ({ revision }) => void change(undo, undefined, revision) }),
+        ...(seenRevision !== undefined && { seenRevision }),
       },
     );
   const hint = interpolate(t.inboxes.ofTeam, { team: team.name });

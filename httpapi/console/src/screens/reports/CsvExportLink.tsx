@@ -1,11 +1,11 @@
 import { Icon } from "../../components/Icon";
-import { baseUrl } from "../../data/baseUrl";
+import { liveNode } from "../../data/api";
 import { interpolate, t } from "../../texts";
 import { formatClockTime } from "../../texts/times";
 
 /** The link that exports a report as CSV. */
 export function CsvExportLink({ report, query }: { report: "turns" | "waiting"; query: Record<string, string> }) {
-  const address = `${baseUrl}/v1/reports/${report}?${new URLSearchParams({ ...query, format: "csv" })}`;
+  const address = `${liveNode.value}/v1/reports/${report}?${new URLSearchParams({ ...query, format: "csv" })}`;
   return (
     <a class="button" href={address} download={`${report}.csv`}>
       <Icon name="down" />

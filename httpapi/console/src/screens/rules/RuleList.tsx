@@ -2,7 +2,10 @@ import { useRef, useState } from "preact/hooks";
 import type { Rule, Template } from "../../../client/rondo";
 import { moveItem, useReorder } from "../../components/useReorder";
 import { runAction } from "../../data/actions";
+import { api } from "../../data/api";
+import { formatError } from "../../data/errors";
 import { isEqual } from "../../data/merge";
+import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 import { canEditRules } from "./actions";
 import { RuleRow } from "./RuleRow";
@@ -65,8 +68,16 @@ function saveOrderDebounced(next: string[], before: string[], message: string, d
   clearTimeout(timer);
   timer = window.setTimeout(async () => {
     if (!isEqual(next, before)) {
-      const undo = () => void runAction("PUT /v1/rules/order", order(before));
-      await runAction("PUT /v1/rules/order", order(next), { successMessage: message, undo });
+      // The order has no revision, so the undo compares it with the live list.
+      const undo = async () => {
+        const current = (await api.all("GET /v1/rules", {})).items.map((rule) => rule.id);
+        if (isEqual(current, next)) await runAction("PUT /v1/rules/order", order(before));
+        else showToast(t.errors.requests.revision_mismatch);
+      };
+      await runAction("PUT /v1/rules/order", order(next), {
+        successMessage: message,
+        undo: () => void undo().catch((error) => showToast(formatError(error))),
+      });
     }
     done();
   }, 600);

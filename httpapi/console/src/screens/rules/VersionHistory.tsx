@@ -70,6 +70,8 @@ function rollBack(rule: Rule, revision: number): Promise<boolean> {
   const { edition } = rule;
   return runAction("POST /v1/rules/{id}/rollback", to(revision), {
     successMessage: interpolate(t.rules.rolledBack, { rule: rule.name }),
-    ...(edition !== null && { undo: () => void runAction("POST /v1/rules/{id}/rollback", to(edition)) }),
+    ...(edition !== null && {
+      undo: (changed) => void runAction("POST /v1/rules/{id}/rollback", to(edition), { seenRevision: changed.revision }),
+    }),
   });
 }

@@ -13,7 +13,7 @@ export const canEditRules = () => canSupervise() && hasPermission("rules.write")
 const rulePathArgs = ({ id }: Rule) => ({ path: { id } });
 
 export function pauseRule(rule: Rule): Promise<boolean> {
-  const undo = () => void runAction("POST /v1/rules/{id}/resume", rulePathArgs(rule));
+  const undo = ({ revision }: Rule) => void runAction("POST /v1/rules/{id}/resume", rulePathArgs(rule), { seenRevision: revision });
   return runAction("POST /v1/rules/{id}/pause", rulePathArgs(rule), {
     successMessage: interpolate(t.rules.paused, { rule: rule.name }),
     undo,
@@ -21,7 +21,7 @@ export function pauseRule(rule: Rule): Promise<boolean> {
 }
 
 export function resumeRule(rule: Rule): Promise<boolean> {
-  const undo = () => void runAction("POST /v1/rules/{id}/pause", rulePathArgs(rule));
+  const undo = ({ revision }: Rule) => void runAction("POST /v1/rules/{id}/pause", rulePathArgs(rule), { seenRevision: revision });
   return runAction("POST /v1/rules/{id}/resume", rulePathArgs(rule), {
     successMessage: interpolate(t.rules.resumed, { rule: rule.name }),
     undo,

@@ -1,6 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { Refusal, type Template } from "../../../client/rondo";
 import { api } from "../../data/api";
+import { describeFieldError } from "../../data/errors";
 import type { ParameterValues } from "./ParameterField";
 
 interface FilledTemplate {
@@ -29,7 +30,7 @@ export function useFilledTemplate(template: Template, values: ParameterValues): 
       .then(({ data }) => setState({ filled: data, fieldErrors: {}, of: text }))
       .catch((error: unknown) => {
         if (!(error instanceof Refusal)) return;
-        const fieldErrors = (error.problem.errors ?? []).map(({ parameter, detail }) => [parameter ?? "", detail]);
+        const fieldErrors = (error.problem.errors ?? []).map((fault) => [fault.parameter ?? "", describeFieldError(fault)]);
         setState((old) => ({ ...old, fieldErrors: Object.fromEntries(fieldErrors), of: text }));
       });
     return () => over.abort();

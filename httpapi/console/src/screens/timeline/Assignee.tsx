@@ -26,7 +26,7 @@ export const assignManually = (row: Conversation, agent: string) =>
     { path: { id: row.id }, body: { agent } },
     {
       successMessage: toastForChange(row, interpolate(t.actions.assigned, { agent: agentName(agent), customer: customerName(row.id) })),
-      undo: () => restoreAssignee(row),
+      undo: (change) => restoreAssignee(row, change),
     },
   );
 
@@ -50,7 +50,10 @@ export function Assignee({ row }: { row: Conversation }) {
     void runAction(
       "DELETE /v1/conversations/{id}/assignee",
       { path: { id: row.id }, body: { if_assignee: assignee } },
-      { successMessage: interpolate(t.actions.unassigned, { customer: customerName(row.id) }), undo: () => restoreAssignee(row) },
+      {
+        successMessage: interpolate(t.actions.unassigned, { customer: customerName(row.id) }),
+        undo: (change) => restoreAssignee(row, change),
+      },
     );
   return (
     <span class="row">

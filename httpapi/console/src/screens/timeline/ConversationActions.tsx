@@ -1,4 +1,4 @@
-import type { Conversation } from "../../../client/rondo";
+import type { Conversation, ConversationChange } from "../../../client/rondo";
 import { Icon } from "../../components/Icon";
 import { runAction } from "../../data/actions";
 import { currentAgentId, hasPermission } from "../../data/api";
@@ -32,7 +32,7 @@ function ClaimButton({ row }: { row: Conversation }) {
     void runAction(
       "POST /v1/conversations/{id}/claim",
       { path: { id: row.id }, body: { agent: currentAgentId() } },
-      { successMessage: interpolate(t.actions.yours, { customer: customerName(row.id) }), undo: () => restoreAssignee(row) },
+      { successMessage: interpolate(t.actions.yours, { customer: customerName(row.id) }), undo: (change) => restoreAssignee(row, change) },
     );
   return (
     <button type="button" class="button main" data-key="c" onClick={claim}>
@@ -54,7 +54,7 @@ function TakeOverButton({ row }: { row: Conversation }) {
     void runAction(
       "PUT /v1/conversations/{id}/assignee",
       { path: { id: row.id }, body: { agent: currentAgentId(), if_assignee: row.assignee } },
-      { successMessage: interpolate(t.actions.yours, { customer: customerName(row.id) }), undo: () => restoreAssignee(row) },
+      { successMessage: interpolate(t.actions.yours, { customer: customerName(row.id) }), undo: (change) => restoreAssignee(row, change) },
     );
   return (
     <button type="button" class="button" onClick={take}>
@@ -80,13 +80,15 @@ function FollowButton({ row }: { row: Conversation }) {
 
 function CloseButton({ row }: { row: Conversation }) {
   const path = { id: row.id };
-  const reopen = () => void runAction("POST /v1/conversations/{id}/reopen", { path }, { successMessage: t.actions.reopened });
+  const reopen = (seen: Conversation) =>
+    void runAction("POST /v1/conversations/{id}/reopen", { path }, { successMessage: t.actions.reopened, seenRevision: seen.revision });
+  const undo = ({ conversation }: ConversationChange) => reopen(conversation ?? row);
   const successMessage = interpolate(t.actions.closed, { customer: customerName(row.id) });
   const close = () =>
-    void runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && { undo: reopen }) });
+    void runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && { undo }) });
   const open = row.status !== "closed";
   return (
-    <button type="button" class="button" data-key="e" onClick={open ? close : reopen}>
+    <button type="button" class="button" data-key="e" onClick={open ? close : () => reopen(row)}>
       <Icon name={open ? "done" : "pass"} />
       {open ? t.actions.close : t.actions.reopen} <kbd>E</kbd>
     </button>

@@ -1,0 +1,54 @@
+import { type Fault, NoAnswer, type Problem, Refusal } from "../../client/rondo";
+import { interpolate, t } from "../texts";
+import { formatDuration } from "../texts/times";
+
+const toSentence = (detail: string) => detail.replace(/^./, (letter) => letter.toUpperCase()).replace(/[^.?!]$/, "$&.");
+
+/**
+ * Returns the message for a validation error, chosen by its code. The API states limits and the rejected value only in
+ * `detail`, so they are taken from there. Without them, the message is more general.
+ */
+export function describeFieldError({ code, detail, pointer = "" }: Fault): string {
+  const { fields, limits } = t.errors;
+  const isDuration = pointer.endsWith("_seconds");
+  const format = (n: string) => (isDuration ? formatDuration(Number(n) * 1000) : Number(n).toLocaleString(t.language));
+  const [, min, max] = /\b(?:from|use) (\d+)(?: \(\w+\))? to (\d+)/.exec(detail) ?? [];
+  if (min && max && ["out_of_range", "range", "required"].includes(code))
+    return interpolate(isDuration ? limits.duration : limits.number, { min: format(min), max: format(max) });
+  const limit = /\b(?:at most|maximum is) (\d+)(?: are allowed|,)/.exec(detail)?.[1];
+  const tooMuch = limits.atMost[code];
+  if (limit && tooMuch) return interpolate(tooMuch, { max: format(limit) });
+  const value = /"([^"]*)"/.exec(detail)?.[1];
+  const text = fields[code];
+  const usable = text && (value !== undefined || !text.includes("{value}"));
+  return interpolate(usable ? text : t.errors.invalid, { value: value ?? "", detail: toSentence(detail) });
+}
+
+/** Returns the message for a rejected request. */
+export function describeProblem({ status, code, detail, errors }: Problem): string {
+  if (status === 401) return t.errors.signedOut;
+  if (errors?.length) return [...new Set(errors.map(describeFieldError))].join(" ");
+  return interpolate(t.errors.requests[code] ?? t.errors.rejected, { detail: toSentence(detail) });
+}
+
+/** Returns the message for a failed request, or "" if there is no error. */
+export function formatError(error: unknown): string {
+  if (!error) return "";
+  if (error instanceof Refusal) return describeProblem(error.problem);
+  return error instanceof NoAnswer && error.outcome === "unknown" ? t.actions.unknown : t.actions.failed;
+}
+
+/** Returns the validation errors by JSON pointer, such as /members/0. */
+export function getFieldErrors(error: unknown): Record<string, string> {
+  const fieldErrors = error instanceof Refusal ? error.fields : [];
+  return Object.fromEntries(fieldErrors.map((fieldError) => [fieldError.pointer ?? "", describeFieldError(fieldError)]));
+}
+
+/** Lists validation errors with the labels of their fields. The innermost part of a pointer that has a label names the field. */
+export function summarizeFieldErrors(fieldErrors: Record<string, string>, labels: Record<string, string>): string {
+  const lines = Object.entries(fieldErrors).map(([pointer, text]) => {
+    const label = labels[pointer.split("/").findLast((part) => Object.hasOwn(labels, part)) ?? ""];
+    return label ? `${label}: ${text}` : text;
+  });
+  return [...new Set(lines)].join(" ");
+}

@@ -1,0 +1,33 @@
+import { signal } from "@preact/signals";
+import { staleAfterMs } from "./refresher";
+
+// A node that hangs keeps the event stream open, which looks like a quiet period until a keep-alive is missed.
+// A visible tab therefore probes the stream's node whenever it has heard nothing for a second.
+
+/** Whether the stream's node has been silent for too long. */
+export const nodeStalled = signal(false);
+
+const quietMs = staleAfterMs / 2;
+const giveUpMs = 5000;
+
+/** Watches the stream's node, which is "" while disconnected. Calls `giveUp` if it does not respond. */
+export async function watchForStall(current: () => { node: string; heardAt: number }, giveUp: (node: string) => void): Promise<never> {
+  for (let pause = quietMs; ; ) {
+    await new Promise((done) => setTimeout(done, pause));
+    const { node, heardAt } = current();
+    pause = Math.min(quietMs, heardAt + quietMs - Date.now());
+    if (pause > 0) continue;
+    pause = quietMs;
+    if (!node || document.hidden) continue;
+    const isSilent = () => current().node === node && current().heardAt === heardAt;
+    const notice = setTimeout(() => {
+      nodeStalled.value = isSilent();
+    }, staleAfterMs - quietMs);
+    // Only silence counts: a node that is down also ends the stream.
+    const timeout = AbortSignal.timeout(giveUpMs);
+    await fetch(`${node}/livez`, { mode: "no-cors", credentials: "omit", cache: "no-store", signal: timeout }).catch(() => undefined);
+    clearTimeout(notice);
+    if (timeout.aborted && isSilent()) giveUp(node);
+    nodeStalled.value = false;
+  }
+}
