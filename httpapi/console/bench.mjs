@@ -93,41 +93,51 @@ async function createTeams(node) {
   return teams;
 }
 
-/** Opens conversations at a steady rate, and closes each one two seconds later. */
+/** Each sender opens a conversation every second, and closes its previous one. Returns the number opened in time. */
 async function sendTraffic(node, inboxes) {
   const start = Date.now();
-  const handle = async (n) => {
-    await sleep(start + (n * 1000) / conversationsPerSecond - Date.now());
-    const { conversation } = await sendCustomerMessage(node, `Customer ${n}`, inboxes[n % inboxes.length]);
-    await sleep(2000);
-    await callApi(node, "POST", `/conversations/${conversation.id}/close`, {});
+  let opened = 0;
+  const send = async (_, sender) => {
+    let previous;
+    for (let second = 0; second < trafficSeconds && Date.now() < start + trafficSeconds * 1000; second++) {
+      await sleep(start + 1000 * (second + sender / conversationsPerSecond) - Date.now());
+      const { conversation } = await sendCustomerMessage(node, `Customer ${++opened}`, inboxes[opened % inboxes.length]);
+      if (previous) await callApi(node, "POST", `/conversations/${previous.id}/close`, {});
+      previous = conversation;
+    }
   };
-  await Promise.all(Array.from({ length: conversationsPerSecond * trafficSeconds }, (_, n) => handle(n)));
+  await Promise.all(Array.from({ length: conversationsPerSecond }, send));
+  return opened;
+}
+
+/** Runs in the page, and records its requests from now on. */
+function recordRequests() {
+  window.recorded = [];
+  const record = ({ name, decodedBodySize }) => window.recorded.push({ path: new URL(name).pathname, bytes: decodedBodySize });
+  new PerformanceObserver((list) => list.getEntries().forEach(record)).observe({ type: "resource" });
 }
 
 test(`requests of an open tab with ${agents} agents`, async () => {
   const [node] = (await startNodes("--nodes", "1")).nodes;
   const teams = await createTeams(node);
   const browser = await startBrowser();
-  const tabs = [];
+  console.log(`${agents} agents, ${conversationsPerSecond} conversations a second. Per minute:`);
+  printRow("Screen", "opened", "requests", "agent pages", "rotations", "KB");
   for (const [name, route, as] of [
     ["Inbox", "inbox", "team0-0"],
-    ["Conversations", "conversations"],
     ["Overview", "now"],
   ]) {
     const page = await openPage(browser, `${node.url}/#/${route}`, { as, countsRequests: true, viewport: { width: 1360, height: 850 } });
     await waitUntilSettled(page);
-    tabs.push({ name, page, requests: [] });
-  }
-  for (const { page, requests } of tabs) page.on("request", (request) => requests.push(new URL(request.url()).pathname));
-  const start = Date.now();
-  await sendTraffic(node, teams);
-  const perMinute = (count) => Math.round((count * 60_000) / (Date.now() - start));
-  console.log(`${agents} agents, ${conversationsPerSecond} conversations a second. Per minute:`);
-  printRow("Screen", "requests", "all agents", "all rotations");
-  for (const { name, page, requests } of tabs) {
-    const count = (path) => perMinute(requests.filter((request) => request === path).length);
-    printRow(name, perMinute(requests.length), count("/v1/agents"), count("/v1/rotations"));
+    await page.evaluate(recordRequests);
+    const start = Date.now();
+    const opened = await sendTraffic(node, teams);
+    const requests = await page.evaluate(() => window.recorded);
+    const count = (path) => requests.filter((request) => request.path === path).length;
+    const kilobytes = requests.reduce((sum, { bytes }) => sum + bytes / 1000, 0);
+    const figures = [opened, requests.length, count("/v1/agents"), count("/v1/rotations"), kilobytes];
+    printRow(name, ...figures.map((figure) => Math.round((figure * 60_000) / (Date.now() - start))));
     assert.deepEqual(page.pageErrors, []);
+    await page.context().close();
   }
 });

@@ -19,6 +19,14 @@ test("the console speaks the language of who looks", async () => {
   assert.deepEqual(page.pageErrors, []);
 });
 
+test("a validation error is German, at its field, and the save bar names the field", async () => {
+  const page = await openPage(browser, `${cluster.nodes[0].url}/#/people/chris`, { locale: "de-AT" });
+  await page.getByLabel("E-Mail").first().fill("chris@");
+  await page.getByRole("button", { name: "Speichern", exact: true }).click();
+  await page.locator(".setting", { hasText: "Geben Sie eine E-Mail-Adresse ein" }).waitFor();
+  assert.match(await page.locator(".save [role=alert]").textContent(), /^E-Mail.*: Geben Sie eine E-Mail-Adresse ein/);
+});
+
 test("a timeline shows local times only", async () => {
   const [node] = cluster.nodes;
   const { id } = (await sendCustomerMessage(node, "Bob Ray")).conversation;

@@ -58,6 +58,23 @@ test("what people write stays text", async () => {
   assert.deepEqual(page.pageErrors, []);
 });
 
+// This runs before any offers exist, because their timeouts change many agents at once.
+test("an event about one conversation updates its agent's load without reloading all agents or rotations", async () => {
+  const [, node] = cluster.others;
+  const inbox = await createDesk(node, "Load", ["Aaa"]);
+  const page = await openPage(browser, `${node.url}/#/people`, { countsRequests: true });
+  const load = () => page.locator("tr", { hasText: "Aaa" }).locator(".load").textContent();
+  await eventually(load, "0");
+  await waitUntilSettled(page);
+  const lists = [];
+  page.on("request", (request) => /\/v1\/(agents|rotations)\?/.test(request.url()) && lists.push(request.url()));
+  const { conversation } = await sendCustomerMessage(node, "Load Lou", inbox);
+  await eventually(load, "1");
+  await callApi(node, "POST", `/conversations/${conversation.id}/close`, {});
+  await eventually(load, "0");
+  assert.deepEqual(lists, []);
+});
+
 test("while everybody is asked the ring says so", async () => {
   const [, node] = cluster.others;
   const { members } = await callApi(node, "GET", "/teams/support");
@@ -154,22 +171,6 @@ test("undo does not overwrite a colleague's later change, and names the assignee
   await undo.click();
   await page.getByText("Nothing was changed, because this conversation is now assigned to Cho.").waitFor();
   assert.equal((await callApi(node, "GET", `/conversations/${conversation.id}`)).assignee, "cho");
-});
-
-test("an event about one conversation updates its agent's load without reloading all agents or rotations", async () => {
-  const [, node] = cluster.others;
-  const inbox = await createDesk(node, "Load", ["Aaa"]);
-  const page = await openPage(browser, `${node.url}/#/people`, { countsRequests: true });
-  const load = () => page.locator("tr", { hasText: "Aaa" }).locator(".load").textContent();
-  await eventually(load, "0");
-  await waitUntilSettled(page);
-  const lists = [];
-  page.on("request", (request) => /\/v1\/(agents|rotations)\?/.test(request.url()) && lists.push(request.url()));
-  const { conversation } = await sendCustomerMessage(node, "Load Lou", inbox);
-  await eventually(load, "1");
-  await callApi(node, "POST", `/conversations/${conversation.id}/close`, {});
-  await eventually(load, "0");
-  assert.deepEqual(lists, []);
 });
 
 test("a node that hangs is announced, and the page moves to another", async () => {

@@ -11,8 +11,12 @@ const pendingIds: string[] = [];
 const maxBatchSize = 200;
 const timeout = 2_000;
 const retryMs = 2_000;
+/** In a busy feed, the lookups within this time share a request. */
+const minIntervalMs = 200;
+let fetchedAt = Number.NEGATIVE_INFINITY;
 
 async function fetchPendingCustomers(): Promise<void> {
+  fetchedAt = performance.now();
   const ids = pendingIds.splice(0, maxBatchSize);
   if (pendingIds.length) queueMicrotask(fetchPendingCustomers);
   const query = { conversations: ids.join(","), consistency: "stale", min_index: deliveredIndex() } as const;
@@ -28,7 +32,9 @@ async function fetchPendingCustomers(): Promise<void> {
 }
 
 function requestCustomer(conversation: string): void {
-  if (!pendingIds.length) queueMicrotask(fetchPendingCustomers);
+  const pause = fetchedAt + minIntervalMs - performance.now();
+  if (!pendingIds.length && pause > 0) setTimeout(fetchPendingCustomers, pause);
+  else if (!pendingIds.length) queueMicrotask(fetchPendingCustomers);
   pendingIds.push(conversation);
 }
 

@@ -46,7 +46,7 @@ export const errors: Texts["errors"] = {
     unknown_field: "Das Feld „{value}“ ist unbekannt.",
     unknown_agent: "Den Agenten „{value}“ gibt es nicht.",
     unknown_team: "Das Team „{value}“ gibt es nicht.",
-    unknown_inbox: "Den Posteingang „{value}“ gibt es nicht.",
+    unknown_inbox: "Das Postfach „{value}“ gibt es nicht.",
     unknown_schedule: "Den Zeitplan „{value}“ gibt es nicht.",
     unknown_shift: "Die Schicht „{value}“ gibt es nicht.",
     unknown_rule: "Die Regel „{value}“ gibt es nicht.",
@@ -60,6 +60,6 @@ export const errors: Texts["errors"] = {
     not_permitted: "Dafür fehlt Ihnen die Berechtigung. Wenden Sie sich an die Teamleitung oder einen Administrator.",
     not_found: "Der Eintrag wurde nicht gefunden. Möglicherweise wurde er gelöscht.",
     at_capacity: "Die Kapazität des Agenten ist ausgeschöpft.",
-    no_access: "Der Agent hat keinen Zugriff auf diesen Posteingang.",
+    no_access: "Der Agent hat keinen Zugriff auf dieses Postfach.",
   },
 };
