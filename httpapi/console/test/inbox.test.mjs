@@ -32,7 +32,12 @@ test("S4.3 of two agents who claim at once, one gets the conversation and the ot
   const id = await createUnassignedConversation("Ann Lee");
   const pages = await Promise.all(["chris", "mallory"].map((as) => openScreenAs(as, `inbox/team/${id}`)));
   await Promise.all(pages.map((page) => claimButton(page).waitFor()));
+  // Both requests are held until both have clicked, because the first claim removes the other agent's button.
+  const claims = [];
+  for (const page of pages) await page.route("**/claim", (route) => void claims.push(route));
   await Promise.all(pages.map((page) => claimButton(page).click()));
+  await eventually(() => claims.length, 2);
+  await Promise.all(claims.map(async (route) => route.fulfill({ response: await route.fetch() })));
   const { assignee } = await callApi(node, "GET", `/conversations/${id}`);
   const [winner, loser] = assignee === "chris" ? pages : pages.toReversed();
   await winner.getByText("Ann Lee assigned to you.").waitFor();

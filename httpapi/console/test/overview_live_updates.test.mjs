@@ -155,7 +155,10 @@ test("a write is shown from its response, and loads that fail are announced and 
   await page.route("**/story?*", fail);
   await close.click();
   await page.getByRole("button", { name: /^Reopen/ }).waitFor();
-  await page.locator("#banner:not(:empty)").waitFor();
+  await page
+    .locator("#banner")
+    .getByText(/Updates are delayed|retried automatically/)
+    .waitFor();
   await page.unroute("**/story?*", fail);
   await page.locator("#banner:empty").waitFor({ state: "attached" });
 });

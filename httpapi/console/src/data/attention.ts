@@ -27,7 +27,8 @@ export const myOffers = liveForAgent(
   "conversations.claim",
   [],
   async (freshness) => (await api.call("GET /v1/offers", { query: { agent: currentAgentId(), ...freshness } })).data.items,
-  ({ type, data }) => type.startsWith("offer.") && (data.agent === null || data.agent === currentAgentId()) && "urgent",
+  ({ type, data }) => type.startsWith("offer.") && (data.agent === currentAgentId() ? "urgent" : true),
+  1000,
 );
 
 /** The number of the agent's open conversations that have unread messages. */

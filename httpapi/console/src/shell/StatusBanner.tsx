@@ -28,7 +28,9 @@ export function StatusBanner() {
   const text = lostAt ? t.shell.noNode : t.shell.noLeader;
   const shown = since !== undefined && Date.now() - since > bannerDelayMs;
   const stale = hasStaleData.value || nodeStalled.value;
-  const warning = shown ? interpolate(text, { time: formatDuration(Date.now() - since) }) : stale && t.errors.stale;
+  const warning = shown
+    ? interpolate(text, { time: formatDuration(Date.now() - since) })
+    : stale && <p class="delayed">{t.errors.stale}</p>;
   return (
     <div id="banner" role="status">
       {sessionEnded.value ? <SessionEndedBanner /> : warning || <PausedBanner />}
