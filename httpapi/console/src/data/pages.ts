@@ -11,7 +11,7 @@ export type { PagedRows };
 type PageFetcher<T> = (token: string | undefined, freshness: ReadFreshness) => Promise<PageResponse<T>>;
 
 /** Keeps a paginated list up to date while a component is mounted. `queryKey` identifies the query. */
-export function usePages<T extends { id: string }>(queryKey: string, readPage: PageFetcher<T>, isRelevant: EventFilter, throttleMs = 0) {
+export function usePages<T extends { id: string }>(queryKey: string, readPage: PageFetcher<T>, isRelevant: EventFilter, throttleMs = 1000) {
   const list = useMemo(
     () =>
       new PagedList((token) => readPage(token, currentFreshness()), signal<LiveData<PagedRows<T>>>({ value: undefined, error: undefined })),

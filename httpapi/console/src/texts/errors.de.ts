@@ -31,6 +31,8 @@ export const errors: Texts["errors"] = {
     duplicate: "Ein Eintrag ist doppelt vorhanden. Entfernen Sie einen davon.",
     email: "Geben Sie eine E-Mail-Adresse ein, etwa anna@example.com.",
     domain: "Geben Sie den Teil einer E-Mail-Adresse nach dem @ ein, etwa example.com.",
+    free_mail:
+      "„{value}“ ist eine Freemail-Domain oder ein öffentliches Suffix. Gehört sie einer Firma, ändern Sie zuerst die Einstellungen.",
     country: "Geben Sie einen Ländercode aus zwei Buchstaben ein, etwa DE.",
     date: "Geben Sie ein gültiges Datum ein.",
     time_of_day: "Geben Sie eine Uhrzeit ein, etwa 09:00.",

@@ -33,6 +33,7 @@ export const errors = {
     duplicate: "An entry is listed twice. Remove one.",
     email: "Enter an email address, such as ann@example.com.",
     domain: "Enter the part of an email address after the @, such as example.com.",
+    free_mail: "“{value}” is a free-mail domain or a public suffix. If it belongs to one company, change the account settings first.",
     country: "Enter a two-letter country code, such as DE.",
     date: "Enter a valid date.",
     time_of_day: "Enter a time of day, such as 09:00.",
