@@ -2,6 +2,7 @@ import type { Badge } from "../../../client/rondo";
 import { scrollToSelectedTab } from "../../components/scrollToSelectedTab";
 import { api } from "../../data/api";
 import { unreadNotifications } from "../../data/attention";
+import { listThrottleMs } from "../../data/counts";
 import { useLive } from "../../data/live";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
@@ -44,6 +45,7 @@ function useCounts(lists: InboxList[]): Map<string, string> | undefined {
       return new Map(found.flat());
     },
     (event) => event.data.conversation !== null || event.type.startsWith("contact."),
+    listThrottleMs,
   ).value;
 }
 
