@@ -176,9 +176,9 @@ for (const width of [360, 390, 412])
 test("what one may do with a new rule is in one line, on a phone, too", async () => {
   const page = await openPage(browser, `${node.url}/#/rules/new/least-open`, { viewport: { width: 390, height: 740 } });
   const top = async (name) => (await page.getByRole("button", { name, exact: true }).boundingBox()).y;
-  const inOneLine = async () => assert.equal(await top("Save"), await top("Save and Publish"));
+  const inOneLine = async () => assert.equal(await top("Save"), await top("Save and publish"));
   await inOneLine();
-  await page.getByRole("button", { name: "Save and Publish" }).click();
+  await page.getByRole("button", { name: "Save and publish" }).click();
   await page.getByText("Required: Team.").waitFor();
   await inOneLine();
 });

@@ -136,7 +136,7 @@ test("the page links to where the agent replies, or says that there is no link",
 
 test("S4.8 S4.9 S4.10 S4.12 a conversation is reassigned by name, taken over and unassigned", async () => {
   await goTo(`story/${bob.id}`);
-  await pickAgent("Assigned To Mallory Quinn", "chris");
+  await pickAgent("Assigned to Mallory Quinn", "chris");
   await button("Unassign Chris Alder").waitFor();
   assert.equal(await page.getByRole("button", { name: "Claim" }).count(), 0);
   await button("Take over").click();
@@ -183,7 +183,7 @@ test("a name with a directional override does not reverse the text around it", a
   const { conversation } = await sendCustomerMessage(node, "\u2069\u202eEve");
   await goTo(`story/${conversation.id}`);
   await page.getByRole("heading", { name: "Eve" }).waitFor();
-  await pickAgent("Assigned To", "dmitri");
+  await pickAgent("Assigned to", "dmitri");
   for (const [place, value] of [
     [page.locator("#toast p", { hasText: "Dmitri" }), "assigned"],
     [page.locator(".story p", { hasText: "Dmitri" }), "Lead"],

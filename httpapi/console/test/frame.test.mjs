@@ -79,7 +79,7 @@ test("choosing whose inbox to see keeps the user's permissions", async () => {
   await page.getByRole("button", { name: "Chris Alder" }).click();
   await page.locator(".long-list li", { hasText: "Pia Quast" }).waitFor();
   await openFromMenu(page, "Rules");
-  await page.getByRole("link", { name: "Use Template" }).first().waitFor();
+  await page.getByRole("link", { name: "Use template" }).first().waitFor();
   await openFromMenu(page, "Inboxes");
   await page.getByRole("link", { name: "Web chat" }).click();
   await page.getByLabel("Assign unknown chat").click();

@@ -54,7 +54,7 @@ test("letters lead through the inbox: next, claim, close, and open again", async
   await page.locator("article h1", { hasText: "Bob Ray" }).waitFor();
   await keyboard.press("c");
   await page.getByText("Bob Ray assigned to you.").waitFor();
-  await page.getByRole("button", { name: "Assigned To Mallory Quinn" }).waitFor();
+  await page.getByRole("button", { name: "Assigned to Mallory Quinn" }).waitFor();
   await keyboard.press("e");
   await page.getByText("Conversation with Bob Ray closed.").waitFor();
   await page.getByRole("button", { name: "Reopen" }).waitFor();

@@ -41,8 +41,8 @@ test("S1.9 S1.10 S1.11 round robin is turned on for an inbox, with selected memb
   const steps = createClickCounter(page);
   await steps.click("Inboxes");
   await steps.click("Main number");
-  await steps.click("Round Robin Assignment");
-  await steps.click("Manage Members");
+  await steps.click("Round robin assignment");
+  await steps.click("Manage members");
   await steps.click("UK Team"); // who is ticked already is left out by it
   await steps.click("Save");
   await waitUntilSaved(page);
@@ -60,7 +60,7 @@ test("S1.12 a default assignee turns round robin off", async () => {
   await steps.click("Inboxes");
   await steps.click("Second number");
   await page.getByText("This turns round robin off.").waitFor();
-  await steps.click("Default Assignee");
+  await steps.click("Default assignee");
   await steps.click("Select an agent", page.getByRole("main"));
   await steps.click("Mallory Quinn", page.getByRole("dialog"));
   await page.getByRole("dialog").waitFor({ state: "hidden" });
@@ -101,7 +101,7 @@ test("S4.9 S4.12 a conversation is assigned by name and unassigned", async () =>
   const page = await openScreenAs("inbox/all", "mallory");
   const steps = createClickCounter(page);
   await steps.click("Kim Lund");
-  await steps.click("Assigned To", page.locator("article"));
+  await steps.click("Assigned to", page.locator("article"));
   await steps.type("farah");
   await steps.click("Farah Aziz", page.getByRole("dialog"));
   assert.equal(steps.taken, 4);
@@ -138,7 +138,7 @@ test("S4.1 S4.2 S4.4 the inbox lists an agent's own, a team's and a colleague's 
   const steps = createClickCounter(page);
   const rows = page.locator(".long-list li");
   await steps.click("All");
-  await steps.click("Assigned To");
+  await steps.click("Assigned to");
   await steps.click("UK Team", page.getByRole("dialog"));
   assert.equal(steps.taken, 3);
   await page.waitForFunction(() => {
@@ -162,7 +162,7 @@ test("S5.1 S5.2 S5.9 S5.13 an inbox gets an access list, available agents only a
   await steps.click("Inboxes");
   await page.locator(".rows").getByText("WhatsApp", { exact: true }).first().click();
   steps.taken++;
-  await steps.click("Manage Members");
+  await steps.click("Manage members");
   await steps.click("UK Team");
   await steps.click("Assign to available agents only");
   await page.getByLabel("If no agent is available").selectOption({ label: "Assign to Mallory Quinn" });
@@ -209,7 +209,7 @@ test("S1.10 choosing another team clears the selected members, and an inbox that
   const id = await createDesk(node, "Old", ["Olga", "Otto"]);
   await createDesk(node, "New", ["Nina"]);
   const page = await openScreenAs(`inboxes/${id}`);
-  await page.getByText("Manage Members").click();
+  await page.getByText("Manage members").click();
   await page.getByRole("checkbox", { name: "Otto" }).uncheck();
   await saveChanges(page);
   await page.getByText("1 of 2 take turns").waitFor();
@@ -221,7 +221,7 @@ test("S1.10 choosing another team clears the selected members, and an inbox that
   await page.getByText("No member of New takes turns here").waitFor();
   const { conversation } = await sendCustomerMessage(node, "Stuck", id);
   await page.goto(`${node.url}/#/story/${conversation.id}`);
-  await page.getByText("Manage Members excludes every member").waitFor();
+  await page.getByText("Manage members excludes every member").waitFor();
 });
 
 test("S2.6 an agent who returns waits for their turn", async () => {
@@ -273,7 +273,7 @@ test("S4.6 S4.10 S4.11 reassigning notifies the new and the previous assignee", 
     openScreenAs("now", "hugo"),
     openScreenAs(`story/${conversation.id}`),
   ]);
-  await admin.getByRole("button", { name: "Assigned To Hana" }).first().click();
+  await admin.getByRole("button", { name: "Assigned to Hana" }).first().click();
   await admin.getByRole("dialog").getByRole("button", { name: "Hugo" }).click();
   await hugo.getByRole("link", { name: "1 notification" }).click();
   await hugo.getByText("Uma Vance was assigned to you").waitFor();
@@ -303,14 +303,14 @@ test("S5.3 S5.4 S5.5 unknown senders are assigned only while the switch is on", 
   }
 });
 
-test("S5.2 S5.7 S5.8 access is given to agents and groups, and Manage Members lists only agents with access", async () => {
+test("S5.2 S5.7 S5.8 access is given to agents and groups, and Manage members lists only agents with access", async () => {
   const id = await createDesk(node, "Access", ["Ada", "Alf", "Amy"]);
   await callApi(node, "PUT", "/groups/seniors", { name: "Seniors", members: [{ agent: "amy" }] });
   const page = await openScreenAs(`inboxes/${id}`);
   await page.getByRole("button", { name: /^Inbox access/ }).click();
   for (const name of ["Ada", "Seniors Group"]) await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
   await page.keyboard.press("Escape");
-  await page.getByText("Manage Members").click();
+  await page.getByText("Manage members").click();
   assert.deepEqual(await page.locator(".ticks li bdi").allTextContents(), ["Ada", "Amy"]);
   await page.getByText("1 member without inbox access is not listed.").waitFor();
   await saveChanges(page);

@@ -45,7 +45,7 @@ test("credits and debits apply at once, and the report gives their reasons", asy
   await page.getByLabel("Number of turns").fill("2");
   await page.getByRole("button", { name: "Debit turns" }).click();
   await page.getByRole("button", { name: "Cancel for Cy: skips 2 turns" }).click();
-  await page.getByText("Pending turns cancelled.").waitFor();
+  await page.getByText("Pending turns canceled.").waitFor();
   await page.locator("details", { hasText: "Credit or debit turns" }).getByRole("combobox").selectOption("dee");
   await page.getByLabel("Reason").fill("<b>no-shows</b>");
   await page.getByRole("button", { name: "Credit turns" }).click();

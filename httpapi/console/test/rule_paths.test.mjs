@@ -20,11 +20,11 @@ const page = await openPage(browser, leader.url);
 async function useTemplate(template) {
   await openFromMenu(page, "Rules");
   const row = page.getByRole("listitem").filter({ has: page.getByText(template, { exact: true }) });
-  await row.getByRole("link", { name: "Use Template" }).click();
+  await row.getByRole("link", { name: "Use template" }).click();
 }
 
 async function publish() {
-  await page.getByRole("button", { name: "Save and Publish" }).click();
+  await page.getByRole("button", { name: "Save and publish" }).click();
   await page.getByText("Live", { exact: true }).and(page.locator("header *")).waitFor();
   await page.getByText("is now live").waitFor();
   assert.deepEqual(page.pageErrors, []);
@@ -65,7 +65,7 @@ async function fetchCustomerMessages(conversation) {
 }
 
 test("S2.8 S3.6 a rule assigns new conversations to a team by round robin", async () => {
-  assert.ok((await publishFromTemplate("Assignment: Round Robin", "Sales")) <= 4);
+  assert.ok((await publishFromTemplate("Round robin", "Sales")) <= 4);
   for (const name of ["Ann Lee", "Bob Ray"]) {
     const expected = await nextAgent("sales");
     const { conversation } = await sendCustomerMessage(leader, name, "chat"); // whose team is another one
@@ -75,7 +75,7 @@ test("S2.8 S3.6 a rule assigns new conversations to a team by round robin", asyn
 
 test("S2.14 S2.16 qualified leads are assigned to a team, and the rule shows the criteria", async () => {
   await callApi(leader, "PUT", "/criteria", { qualified: { field: "contact.tags", op: "has", value: "lead" } });
-  const clicks = await publishFromTemplate("Qualified Leads", "Sales", async (page) => {
+  const clicks = await publishFromTemplate("Qualified leads", "Sales", async (page) => {
     const meaning = page.getByRole("region", { name: "Qualification criteria" });
     assert.equal(await meaning.getByLabel("Value").inputValue(), "lead");
     return 0;
@@ -89,7 +89,7 @@ test("S2.14 S2.16 qualified leads are assigned to a team, and the rule shows the
 });
 
 test("S2.11 S2.12 replies to an auto message are assigned to a team", async () => {
-  const clicks = await publishFromTemplate("Assignment: Round Robin", "Sales", async (page) => {
+  const clicks = await publishFromTemplate("Round robin", "Sales", async (page) => {
     await page.getByLabel("When").selectOption({ label: "a customer replies to an auto message" });
     return 1;
   });
@@ -104,7 +104,7 @@ test("S2.11 S2.12 replies to an auto message are assigned to a team", async () =
 });
 
 test("S3.4 S3.11 the Round Robin template assigns a lead and sends the assignment message", async () => {
-  assert.ok((await publishFromTemplate("Assignment: Round Robin", "Sales")) <= 4);
+  assert.ok((await publishFromTemplate("Round robin", "Sales")) <= 4);
   const expected = await nextAgent("sales");
   const { conversation } = await sendCustomerMessage(leader, "Finn Orr", "chat");
   assert.equal(conversation.assignee, expected);
@@ -113,7 +113,7 @@ test("S3.4 S3.11 the Round Robin template assigns a lead and sends the assignmen
 });
 
 test("S3.13 the Online Only template assigns to available agents and sends the assignment message", async () => {
-  assert.ok((await publishFromTemplate("Assignment: Round Robin + Online Only", "Sales")) <= 4);
+  assert.ok((await publishFromTemplate("Round robin, online only", "Sales")) <= 4);
   const [away, expected] = (await get("/teams/sales/rotation")).next;
   await callApi(leader, "PUT", `/agents/${away}/presence`, { status: "away" });
   const { conversation } = await sendCustomerMessage(leader, "Gia Holt", "chat");
@@ -128,7 +128,7 @@ test("S2.19 S3.9 the Round Robin template skips away agents and ignores capacity
   await callApi(leader, "PUT", "/agents/pia/presence", { status: "in_break" });
   await page.goto(`${leader.url}/#/teams/${id}`);
   await page.getByRole("switch", { name: "Pat is away" }).click();
-  await publishFromTemplate("Assignment: Round Robin", "Plain", () => page.getByText("all except away agents").waitFor());
+  await publishFromTemplate("Round robin", "Plain", () => page.getByText("all except away agents").waitFor());
   assert.deepEqual(await assignNewCustomers(leader, "chat", 4), ["pam", "pia", "pam", "pia"]);
 });
 
@@ -147,7 +147,7 @@ test("a rule's sentence always says which agents it includes", async () => {
 test("S3.11 S3.14 a lead who had to wait gets the edited assignment message", async () => {
   await createDesk(leader, "Night", ["Noa"]);
   await callApi(leader, "PUT", "/agents/noa/presence", { status: "unavailable" });
-  await publishFromTemplate("Assignment: Round Robin + Online Only", "Night", () =>
+  await publishFromTemplate("Round robin, online only", "Night", () =>
     page.getByRole("textbox", { name: "Assignment message" }).fill("Hello {{contact.name}}, this is {{agent.name}}."),
   );
   const { conversation } = await sendCustomerMessage(leader, "Lee", "chat");
@@ -158,7 +158,7 @@ test("S3.11 S3.14 a lead who had to wait gets the edited assignment message", as
 });
 
 test("S3.12 a saved rule applies only once it is published, and the list of inboxes then names it", async () => {
-  await useTemplate("Assignment: Round Robin");
+  await useTemplate("Round robin");
   await select("Team", "Sales");
   await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByText("This draft is not published yet.").waitFor();
@@ -167,12 +167,12 @@ test("S3.12 a saved rule applies only once it is published, and the list of inbo
   await page.getByText("This draft is not published yet.").waitFor({ state: "hidden" });
   assert.equal((await openConversation()).team, "sales");
   await openFromMenu(page, "Inboxes");
-  await page.getByRole("listitem").filter({ hasText: "Web chat" }).getByText("The rule “Assignment: Round Robin” applies first").waitFor();
+  await page.getByRole("listitem").filter({ hasText: "Web chat" }).getByText("The rule “Round robin” applies first").waitFor();
 });
 
 test("S1.10 a rule warns if an inbox's selected members exclude its team", async () => {
   const id = await createDesk(leader, "Picky", ["Kai", "Kim"], { inbox: { members: [{ agent: "kai" }] } });
-  await useTemplate("Assignment: Round Robin");
+  await useTemplate("Round robin");
   await select("Team", "Sales");
   await page.getByText(`(Manage Members) of inbox ${id} excludes every member of team "sales"`).waitFor();
   await callApi(leader, "DELETE", `/inboxes/${id}`);
@@ -181,7 +181,7 @@ test("S1.10 a rule warns if an inbox's selected members exclude its team", async
 test("S2.15 the qualification criteria are saved with a new rule, and with a changed one", async () => {
   await callApi(leader, "PUT", "/criteria", { qualified: null });
   const criteria = page.getByRole("region", { name: "Qualification criteria" });
-  await publishFromTemplate("Qualified Leads", "Sales", async () => {
+  await publishFromTemplate("Qualified leads", "Sales", async () => {
     await criteria.getByRole("button", { name: "Add condition" }).click();
     assert.equal(await page.locator(".save").count(), 1);
   });
@@ -197,9 +197,9 @@ test("S2.15 the qualification criteria are saved with a new rule, and with a cha
 });
 
 for (const [name, template, field, key, of] of [
-  ["S3.15 language", "Assignment: A Team for Each Language", "Teams by language", "de", (language) => openConversation({ language })],
-  ["S4.17 lead source", "Assignment: By Source", "Teams by source", "ads", (source) => openConversation({}, { attributes: { source } })],
-  ["S4.20 region", "Assignment: By Region", "Teams by region", "eu", (region) => openConversation({ region })],
+  ["S3.15 language", "A team for each language", "Teams by language", "de", (language) => openConversation({ language })],
+  ["S4.17 lead source", "By source", "Teams by source", "ads", (source) => openConversation({}, { attributes: { source } })],
+  ["S4.20 region", "By region", "Teams by region", "eu", (region) => openConversation({ region })],
 ])
   test(`${name} selects the team, which then takes turns`, async () => {
     await useTemplate(template);
@@ -213,7 +213,7 @@ for (const [name, template, field, key, of] of [
   });
 
 test("S4.18 a tag selects the team", async () => {
-  await publishFromTemplate("A Tag Chooses the Team", "Sales", () => page.getByLabel("Tag", { exact: true }).fill("upgrade"));
+  await publishFromTemplate("A tag chooses the team", "Sales", () => page.getByLabel("Tag", { exact: true }).fill("upgrade"));
   const { id, team } = await openConversation();
   assert.equal(team, "support");
   const expected = await nextAgent("sales");
@@ -230,26 +230,26 @@ test("S4.19 the time of day selects the agents who are on shift", async () => {
     { name: "later", days, from: hour(2), to: hour(6), agents: [{ agent: "eli" }] },
   ];
   await callApi(leader, "PUT", "/schedules/rota", { name: "Rota", zone: "UTC", shifts });
-  await publishFromTemplate("Assignment: By Shift", "Shifts", () => select("Schedule", "Rota"));
+  await publishFromTemplate("By shift", "Shifts", () => select("Schedule", "Rota"));
   assert.deepEqual(await assignNewCustomers(leader, "chat", 2), ["lev", "lev"]);
 });
 
 test("S4.21 a rule assigns to a specific agent", async () => {
-  await publishFromTemplate("Dedicated Agent", "Sales", () => select("Agent", "Mallory Quinn"));
+  await publishFromTemplate("Dedicated agent", "Sales", () => select("Agent", "Mallory Quinn"));
   assert.deepEqual(await assignNewCustomers(leader, "sms", 2), ["mallory", "mallory"]);
 });
 
 test("S4.21 a rule assigns to the agent in a contact field, whose id is on their page", async () => {
   await page.goto(`${leader.url}/#/people/mallory`);
   const id = await page.getByText("Id:").locator("code").textContent();
-  await publishFromTemplate("Agent from a Field", "Sales", () => page.getByLabel("Field", { exact: true }).fill("rep"));
+  await publishFromTemplate("Agent from a field", "Sales", () => page.getByLabel("Field", { exact: true }).fill("rep"));
   const withRep = async () => (await openConversation({ fields: { rep: id } }, { inbox: "sms" })).assignee;
   assert.deepEqual([await withRep(), await withRep()], ["mallory", "mallory"]);
   assert.equal((await openConversation()).team, "sales");
 });
 
 test("S4.22 a form triggers a rule", async () => {
-  await publishFromTemplate("Leads from a Form", "Sales", () => page.getByLabel("Form", { exact: true }).fill("demo"));
+  await publishFromTemplate("Leads from a form", "Sales", () => page.getByLabel("Form", { exact: true }).fill("demo"));
   const expected = await nextAgent("sales");
   const from = { address: "form@example.com", name: "Fern Dale" };
   await callApi(leader, "POST", "/inboxes/chat/forms", { id: "f1", form: "demo", from });

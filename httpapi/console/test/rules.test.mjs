@@ -24,14 +24,14 @@ test("VIPs on WhatsApp go round robin to Sales, and to one person if nobody is t
   await update("/inboxes/whatsapp", { name: "WhatsApp", channel: { kind: "whatsapp" }, assignment: { mode: "rotation", team: "support" } });
   await update("/contacts/vera", { name: "Vera", addresses: ["+15557001"], tags: ["vip"] });
   const page = await openPage(browser, `${url}/#/rules`);
-  await page.getByRole("link", { name: /^Use Template.*: Round Robin$/ }).click();
+  await page.getByRole("link", { name: /^Use template.*: Round robin$/ }).click();
   await page.getByLabel("Team", { exact: true }).selectOption("Sales");
   await page.getByLabel("Inbox", { exact: true }).selectOption("WhatsApp");
-  await page.getByRole("button", { name: "Customise" }).click();
+  await page.getByRole("button", { name: "Customize" }).click();
   await page.getByRole("button", { name: "Add condition" }).click(); // it asks for VIPs unless one says otherwise
   await page.getByRole("button", { name: "Add fallback" }).first().click();
   await page.getByLabel("Assignee").nth(1).selectOption("Ana Ruiz");
-  await page.getByRole("button", { name: "Save and Publish" }).click();
+  await page.getByRole("button", { name: "Save and publish" }).click();
   await page.getByText("is now live").waitFor();
 
   const from = { address: "+15557001" };
@@ -60,7 +60,7 @@ test("what is wrong stands beside its field as one types, and keeps the rule fro
   await page.getByLabel("Assignee").selectOption("Empty");
   await page.locator(".rule-steps li .rule-finding", { hasText: "empty" }).waitFor();
   await page.getByText("This rule cannot be published:").waitFor();
-  await page.getByRole("button", { name: "Save and Publish" }).click({ force: true });
+  await page.getByRole("button", { name: "Save and publish" }).click({ force: true });
   assert.equal((await get("/rules/wrong")).revision, (await get("/rules/wrong/revisions")).items.at(-1).revision, "nothing was saved");
   await page.getByLabel("Assignee").selectOption("Sales");
   await page.getByText("This rule cannot be published:").waitFor({ state: "hidden" });
@@ -87,7 +87,7 @@ test("one sees what publishing changes, and goes back to what was in force", asy
   await page.getByLabel("Assignee").selectOption("Support");
   await page.getByText("1 change to publish").click();
   await page.locator("del", { hasText: "Sales" }).waitFor();
-  await page.getByRole("button", { name: "Save and Publish" }).click();
+  await page.getByRole("button", { name: "Save and publish" }).click();
   await page.getByText("Back is now live").waitFor();
   assert.equal((await get("/rules/back")).live.steps[0].assign.team, "support");
   const before = page.getByRole("listitem").filter({ has: page.getByRole("button", { name: "Roll back" }) });

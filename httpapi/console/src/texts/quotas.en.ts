@@ -45,7 +45,7 @@ export const quotas = {
     debited: "{agent} will skip turns.",
     cancel: "Cancel",
     cancelOf: "Cancel for {agent}: {what}",
-    cancelled: "Pending turns cancelled.",
+    cancelled: "Pending turns canceled.",
   },
   requirements: {
     title: "Skills and other requirements",
@@ -65,8 +65,8 @@ export const quotas = {
     kinds: {
       credit: "credit",
       skip: "debit",
-      credit_cancelled: "credit cancelled",
-      skip_cancelled: "debit cancelled",
+      credit_cancelled: "credit canceled",
+      skip_cancelled: "debit canceled",
     } satisfies Record<TurnAdjustment["kind"], string>,
   },
 };

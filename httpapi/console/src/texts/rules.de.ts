@@ -13,7 +13,7 @@ export const rules: Texts["rules"] = {
   use: "Vorlage verwenden",
   useWhich: ": {template}",
   fillIn: "Füllen Sie die Pflichtfelder aus, um die Regel anzuzeigen und zu testen.",
-  customise: "Anpassen",
+  customize: "Anpassen",
   anything: "Beliebig",
   choose: "Auswählen",
   save: "Speichern",
@@ -341,42 +341,42 @@ export const rules: Texts["rules"] = {
 
   templates: {
     "round-robin": {
-      title: "Zuweisung: Round Robin",
+      title: "Round Robin",
       sentence:
         "Jede neue Konversation wird dem nächsten Agenten im Team zugewiesen, unabhängig von der Auslastung. Abwesende Agenten werden übersprungen.",
     },
     "round-robin-online": {
-      title: "Zuweisung: Round Robin + nur online",
+      title: "Round Robin + nur online",
       sentence: "Jede neue Konversation wird dem nächsten verfügbaren Agenten im Team zugewiesen. Ist niemand verfügbar, wartet sie.",
     },
     "least-open": {
-      title: "Zuweisung: Wenigste offene Konversationen",
+      title: "Wenigste offene Konversationen",
       sentence:
         "Jede neue Konversation geht an den verfügbaren Agenten mit der geringsten Zahl offener Konversationen, bei Gleichstand per Round Robin.",
     },
     "by-shift": {
-      title: "Zuweisung: Nach Schicht",
+      title: "Nach Schicht",
       sentence: "Neue Konversationen werden per Round Robin an die Agenten im Dienst verteilt. Zwischen den Schichten warten sie.",
     },
     "office-hours": {
-      title: "Zuweisung: Geschäftszeiten",
+      title: "Geschäftszeiten",
       sentence:
         "Konversationen, die außerhalb der Geschäftszeiten eingehen, werden bei Öffnung per Round Robin verteilt. Agenten können sie vorher übernehmen.",
     },
     "by-language": {
-      title: "Zuweisung: Nach Sprache",
+      title: "Nach Sprache",
       sentence: "Neue Konversationen gehen per Round Robin an Agenten, die die Sprache des Kunden sprechen, andernfalls an das ganze Team.",
     },
     "language-teams": {
-      title: "Zuweisung: Ein Team pro Sprache",
+      title: "Ein Team pro Sprache",
       sentence: "Die Sprache des Kunden bestimmt das Team. Alle übrigen Konversationen gehen an ein Standardteam.",
     },
     "by-region": {
-      title: "Zuweisung: Nach Region",
+      title: "Nach Region",
       sentence: "Die Region des Kunden bestimmt das Team. Alle übrigen Konversationen gehen an ein Standardteam.",
     },
     "by-source": {
-      title: "Zuweisung: Nach Quelle",
+      title: "Nach Quelle",
       sentence: "Die Quelle, z. B. eine Werbeanzeige, bestimmt das Team. Alle übrigen Konversationen gehen an ein Standardteam.",
     },
     vip: {

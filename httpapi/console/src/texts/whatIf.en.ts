@@ -49,7 +49,7 @@ export const whatIf = {
     too_little_history: "There is too little history. A simulation needs at least 10 conversations.",
     too_much_history: "There is too much history to simulate on a node. Run rondo simulate on a backup instead.",
     too_busy: "Someone else is running a simulation. Try again in a minute.",
-    cancelled: "This simulation was cancelled because you started another.",
+    cancelled: "This simulation was canceled because you started another.",
   } as Record<string, string>,
 
   staffing: {

@@ -16,7 +16,7 @@ import { templateDescription, templateTitle } from "./Templates";
 import { useFilledTemplate } from "./useFilledTemplate";
 
 /**
- * Creates a rule from a template. It shows the template's parameters and a summary of the rule. "Customise"
+ * Creates a rule from a template. It shows the template's parameters and a summary of the rule. "Customize"
  * switches to the full editor.
  */
 export function NewRule({ template }: { template: Template }) {
@@ -69,7 +69,7 @@ export function NewRule({ template }: { template: Template }) {
               {body && (
                 <button type="button" class="button plain" onClick={() => setOwn(body)}>
                   <Icon name="plus" />
-                  {t.rules.customise}
+                  {t.rules.customize}
                 </button>
               )}
             </>
