@@ -42,7 +42,7 @@ test("a saved account gets its colleagues' conversations", async () => {
     "ada",
   );
 
-  await goTo("inboxes/firms");
+  await goTo("inboxes/firms/routing");
   await page.getByLabel("Assign colleagues to the account owner").selectOption("domain");
   await button("Save").click();
   await waitUntilEqual(

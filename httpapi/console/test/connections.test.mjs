@@ -42,11 +42,10 @@ const deliverWebhook = (address, body, secret) =>
 
 test("WhatsApp is connected, and the first message finds somebody", async () => {
   const page = await openPage(browser, `${node.url}/#/connections`, { permissions });
-  const comes = page.locator("section", { hasText: "Connectors" });
-  await comes.getByText("No connectors yet").waitFor();
-  await comes.getByLabel("Provider").selectOption({ label: "WhatsApp, Messenger, Instagram" });
-  await comes.getByLabel("Inbox").selectOption({ label: "SMS" });
-  await comes.getByRole("button", { name: "Create connector" }).click();
+  await page.getByText("No connectors yet").waitFor();
+  await callApi(node, "PUT", "/connectors/whatsapp", { name: "WhatsApp", kind: "whatsapp", inbox: "sms" });
+  await page.goto(`${node.url}/#/connections/in/whatsapp`);
+  await page.getByRole("button", { name: "Generate token" }).click();
 
   await page.getByText("No deliveries received yet.").waitFor();
   const enter = async (secret) => {
@@ -94,11 +93,52 @@ test("WhatsApp is connected, and the first message finds somebody", async () => 
   assert.deepEqual(page.pageErrors, []);
 });
 
+test("the wizard connects a number, and shows its first message arriving", async () => {
+  const page = await openPage(browser, `${node.url}/#/inboxes`, { permissions });
+  const assertPlainWords = async () => assert.doesNotMatch(await page.locator("main").innerText(), /cluster|\bnodes?\b/i);
+  await page.getByRole("link", { name: "Connect a channel" }).click();
+  await page.getByRole("link", { name: "WhatsApp Business" }).click();
+  await page.getByLabel("App Secret").fill("the-wizard-secret");
+  await assertPlainWords();
+  await page.getByRole("button", { name: "Continue" }).click();
+  await page.getByRole("radio", { name: /^Agents that I select/ }).check();
+  await page.getByRole("button", { name: /Select agents/ }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Mallory Quinn" }).click();
+  await page.keyboard.press("Escape");
+  await page.getByLabel("Channel name").fill("Hotline");
+  assert.doesNotMatch(await page.evaluate(() => JSON.stringify(sessionStorage)), /the-wizard-secret/);
+  await page.getByRole("button", { name: "Connect", exact: true }).click();
+
+  await page.getByText("Waiting for your message").waitFor();
+  await assertPlainWords();
+  assert.match(await copyWithButton(page, "Copy request"), /\/v1\/connectors\/hotline\/deliveries reachable from the internet/);
+  const address = await copyWithButton(page, "Copy callback URL");
+  const token = await copyWithButton(page, "Copy verify token");
+  assert.equal(await (await fetch(`${address}?hub.mode=subscribe&hub.challenge=7&hub.verify_token=${token}`)).text(), "7");
+  assert.equal((await deliverWebhook(address, metaMessagePayload("wamid.2", "4915550002", "Bo Test"), "the-wizard-secret")).status, 200);
+  await page.getByText("A message from Bo Test arrived.").waitFor();
+  await page.getByText("Assigned to Mallory Quinn.").waitFor();
+  await page.getByLabel("Public address").fill("rondo.example.com");
+  await page.getByRole("button", { name: "Use this address" }).click();
+  await page.getByText("https://rondo.example.com/v1/connectors/hotline/deliveries").waitFor();
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("the wizard returns to rejected credentials, and leaves nothing behind", async () => {
+  const page = await openPage(browser, `${node.url}/#/connect/generic`);
+  await page.getByLabel("Field mapping").fill("not JSON");
+  await page.getByRole("button", { name: "Continue" }).click();
+  await page.getByLabel("Channel name").fill("Rejected");
+  await page.getByRole("combobox").selectOption("sales");
+  await page.getByRole("button", { name: "Connect", exact: true }).click();
+  await page.locator("label", { hasText: "Field mapping" }).locator(".late").waitFor();
+  assert.equal(await page.getByLabel("Field mapping").inputValue(), "not JSON");
+  assert.ok((await callApi(node, "GET", "/inboxes")).items.every(({ name }) => name !== "Rejected"));
+});
+
 test("a mailbox shows the values that its sign-in needs, and why it cannot be read", async () => {
-  const page = await openPage(browser, `${node.url}/#/connections`);
-  const connectors = page.locator("section", { hasText: "Connectors" });
-  await connectors.getByLabel("Provider").selectOption({ label: "Email: IMAP, Gmail" });
-  await connectors.getByRole("button", { name: "Create connector" }).click();
+  await callApi(node, "PUT", "/connectors/mailbox", { name: "Mailbox", kind: "imap", inbox: "sms" });
+  const page = await openPage(browser, `${node.url}/#/connections/in/mailbox`);
   await page.getByText("The setup is incomplete.").waitFor();
 
   const unlisted = new URL(node.url).host;
@@ -106,7 +146,7 @@ test("a mailbox shows the values that its sign-in needs, and why it cannot be re
   await page.getByLabel("User name").fill("support@example.com");
   await page.getByLabel("Sign-in method").selectOption({ label: "Google service account" });
   await page.getByLabel("Service account key").waitFor();
-  await page.getByText(`on every node: ${unlisted}, oauth2.googleapis.com`).waitFor();
+  await page.getByText(`Allowed hosts: ${unlisted}, oauth2.googleapis.com`).waitFor();
   await page.getByLabel("Sign-in method").selectOption({ label: "Password" });
   await page.getByRole("button", { name: /^Save/ }).last().click();
   await page.getByText("Changes saved.").waitFor();

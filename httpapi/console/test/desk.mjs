@@ -36,3 +36,12 @@ export async function saveChanges(page) {
 /** Opens a screen from the menu. */
 export const openFromMenu = (page, name) =>
   page.getByRole("navigation", { name: "Console" }).getByRole("link", { name, exact: true }).click();
+
+/** Opens a tab of a settings form. */
+export const openTab = (page, name) => page.getByRole("navigation", { name: "Settings sections" }).getByRole("link", { name }).click();
+
+/** Enters a duration. `unit` is seconds, minutes, hours or days. */
+export async function fillDuration(page, name, amount, unit) {
+  await page.getByRole("combobox", { name: `Unit for ${name}`, exact: true }).selectOption(unit);
+  await page.getByRole("spinbutton", { name, exact: true }).fill(String(amount));
+}

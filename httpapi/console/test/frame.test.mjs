@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
-import { createDesk, openFromMenu, saveChanges } from "./desk.mjs";
+import { createDesk, openFromMenu, openTab, saveChanges } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
@@ -19,7 +19,7 @@ test("each role lands on its screen, and sees only the settings that it can use"
   const all = await navEntries(supervisor);
   const daily = all.slice(0, all.indexOf("Settings"));
   assert.deepEqual(daily, ["Inbox", "Overview", "Conversations", "Contacts", "Agents", "Reports"]);
-  for (const setting of ["Teams", "Inboxes", "Rules", "Schedules"]) assert.ok(all.indexOf(setting) > daily.length, setting);
+  for (const setting of ["Teams", "Channels", "Rules", "Schedules"]) assert.ok(all.indexOf(setting) > daily.length, setting);
   const ofAgents = daily.filter((name) => name !== "Reports");
   assert.deepEqual(await navEntries(agent), ofAgents);
   assert.deepEqual(await navEntries(lead), [...ofAgents, "Settings", "Teams"]);
@@ -79,9 +79,10 @@ test("choosing whose inbox to see keeps the user's permissions", async () => {
   await page.getByRole("button", { name: "Chris Alder" }).click();
   await page.locator(".long-list li", { hasText: "Pia Quast" }).waitFor();
   await openFromMenu(page, "Rules");
-  await page.getByRole("link", { name: "Use template" }).first().waitFor();
-  await openFromMenu(page, "Inboxes");
+  await page.getByRole("link", { name: "New rule" }).waitFor();
+  await openFromMenu(page, "Channels");
   await page.getByRole("link", { name: "Web chat" }).click();
+  await openTab(page, "Routing");
   await page.getByLabel("Assign unknown chat").click();
   await saveChanges(page);
   assert.equal((await callApi(node, "GET", "/inboxes/chat")).assignment.assign_unknown, false);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
+import { fillDuration } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
@@ -39,10 +40,10 @@ test("teams in trouble come first, columns sort, and a row opens the team's own 
 });
 
 test("a target set in the team's form shows as time left, and the inbox's target overrides it", async () => {
-  const page = await openPage(browser, `${node.url}/#/teams/weekend`);
+  const page = await openPage(browser, `${node.url}/#/teams/weekend/service-level`);
   const save = async (seconds, path) => {
     await page.getByRole("switch", { name: /^Service level target/ }).click();
-    await page.getByLabel("First reply within").fill(String(seconds));
+    await fillDuration(page, "First reply within", seconds, "seconds");
     await page.getByRole("button", { name: "Save", exact: true }).click();
     const saved = { percent: 80, within_seconds: seconds, hours: "always" };
     await eventually(async () => (await callApi(node, "GET", path)).service_level, saved);
@@ -50,7 +51,7 @@ test("a target set in the team's form shows as time left, and the inbox's target
   };
   await save(3600, "/teams/weekend");
   await page.getByRole("row", { name: /Ann Early.* \d+\smin left/ }).waitFor();
-  await page.goto(`${node.url}/#/inboxes/weekend`);
+  await page.goto(`${node.url}/#/inboxes/weekend/service-level`);
   await save(1, "/inboxes/weekend");
   await page.getByRole("row", { name: /Ann Early.* overdue/ }).waitFor();
   await page.locator(".live-figures div", { hasText: "Service level today" }).getByText("0%", { exact: true }).waitFor();

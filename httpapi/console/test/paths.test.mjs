@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
-import { assignNewCustomers, createDesk, openFromMenu, saveChanges } from "./desk.mjs";
+import { assignNewCustomers, createDesk, openFromMenu, openTab, saveChanges } from "./desk.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
@@ -39,14 +39,13 @@ test("S1.9 S1.10 S1.11 round robin is turned on for an inbox, with selected memb
   await putInbox("main", "Main number", "sms", { mode: "manual" });
   const page = await openScreenAs("now");
   const steps = createClickCounter(page);
-  await steps.click("Inboxes");
+  await steps.click("Channels");
   await steps.click("Main number");
   await steps.click("Round robin assignment");
-  await steps.click("Manage members");
   await steps.click("UK Team"); // who is ticked already is left out by it
   await steps.click("Save");
   await waitUntilSaved(page);
-  assert.equal(steps.taken, 6); // there it takes 8
+  assert.equal(steps.taken, 5); // there it takes 8
   const received = [];
   for (const name of ["Ann", "Bob", "Cem", "Dia"]) received.push(await fetchAssignee(await sendCustomerMessage(node, name, "main")));
   assert.deepEqual(received, ["chris", "mallory", "chris", "mallory"]);
@@ -57,7 +56,7 @@ test("S1.12 a default assignee turns round robin off", async () => {
   await putInbox("second", "Second number", "sms", { mode: "rotation", team: "sales" });
   const page = await openScreenAs("now");
   const steps = createClickCounter(page);
-  await steps.click("Inboxes");
+  await steps.click("Channels");
   await steps.click("Second number");
   await page.getByText("This turns round robin off.").waitFor();
   await steps.click("Default assignee");
@@ -159,11 +158,11 @@ test("S5.1 S5.2 S5.9 S5.13 an inbox gets an access list, available agents only a
   await callApi(node, "PATCH", "/agents/mallory", { role: "admin" });
   const page = await openScreenAs("now");
   const steps = createClickCounter(page);
-  await steps.click("Inboxes");
+  await steps.click("Channels");
   await page.locator(".rows").getByText("WhatsApp", { exact: true }).first().click();
   steps.taken++;
-  await steps.click("Manage members");
   await steps.click("UK Team");
+  await steps.click("Routing");
   await steps.click("Assign to available agents only");
   await page.getByLabel("If no agent is available").selectOption({ label: "Assign to Mallory Quinn" });
   steps.taken++;
@@ -209,7 +208,6 @@ test("S1.10 choosing another team clears the selected members, and an inbox that
   const id = await createDesk(node, "Old", ["Olga", "Otto"]);
   await createDesk(node, "New", ["Nina"]);
   const page = await openScreenAs(`inboxes/${id}`);
-  await page.getByText("Manage members").click();
   await page.getByRole("checkbox", { name: "Otto" }).uncheck();
   await saveChanges(page);
   await page.getByText("1 of 2 take turns").waitFor();
@@ -246,7 +244,7 @@ test("S2.7 an agent joins and leaves a team that allows it", async () => {
   const id = await createDesk(node, "Open", ["Jay", "Joy"]);
   await createDesk(node, "Closed", ["Jan"]);
   const admin = await openScreenAs(`teams/${id}`);
-  await admin.getByText("Advanced settings").click();
+  await openTab(admin, "Advanced");
   await admin.getByLabel("Let agents join and leave this team").click();
   await saveChanges(admin);
   assert.deepEqual(await assignNewCustomers(node, id, 1), ["jay"]);
@@ -295,7 +293,7 @@ test("S4.1 the count of Mine leaves out snoozed conversations, as its list does"
 
 test("S5.3 S5.4 S5.5 unknown senders are assigned only while the switch is on", async () => {
   const id = await createDesk(node, "Unknown", ["Ulf"]);
-  const page = await openScreenAs(`inboxes/${id}`);
+  const page = await openScreenAs(`inboxes/${id}/routing`);
   for (const assignee of [null, "ulf"]) {
     await page.getByLabel("Assign unknown chat").click();
     await saveChanges(page);
@@ -306,11 +304,11 @@ test("S5.3 S5.4 S5.5 unknown senders are assigned only while the switch is on", 
 test("S5.2 S5.7 S5.8 access is given to agents and groups, and Manage members lists only agents with access", async () => {
   const id = await createDesk(node, "Access", ["Ada", "Alf", "Amy"]);
   await callApi(node, "PUT", "/groups/seniors", { name: "Seniors", members: [{ agent: "amy" }] });
-  const page = await openScreenAs(`inboxes/${id}`);
+  const page = await openScreenAs(`inboxes/${id}/routing`);
   await page.getByRole("button", { name: /^Inbox access/ }).click();
   for (const name of ["Ada", "Seniors Group"]) await page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
   await page.keyboard.press("Escape");
-  await page.getByText("Manage members").click();
+  await openTab(page, "General");
   assert.deepEqual(await page.locator(".ticks li bdi").allTextContents(), ["Ada", "Amy"]);
   await page.getByText("1 member without inbox access is not listed.").waitFor();
   await saveChanges(page);
@@ -321,10 +319,13 @@ test("S5.9 S5.13 only available agents take turns, and the admin gets the rest",
   const id = await createDesk(node, "Cases", ["A", "B", "C", "D"], { team: { rotation: { assign_to: "anyone" } } });
   await callApi(node, "PUT", "/agents/boss", { name: "Boss", role: "admin" });
   const page = await openScreenAs("now");
-  await openFromMenu(page, "Inboxes");
+  await openFromMenu(page, "Channels");
   await page.getByRole("link", { name: "Cases line" }).click();
+  await openTab(page, "Routing");
   await page.getByLabel("Assign to available agents only").click();
   await page.getByLabel("If no agent is available").selectOption({ label: "Assign to Boss" });
+  assert.equal((await callApi(node, "GET", `/teams/${id}`)).rotation.assign_to, "anyone", "nothing applies before Save");
+  await saveChanges(page);
   await eventually(async () => {
     const { assign_to, fallback } = (await callApi(node, "GET", `/teams/${id}`)).rotation;
     return [assign_to, fallback.agent];

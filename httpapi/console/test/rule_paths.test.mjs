@@ -19,8 +19,7 @@ const page = await openPage(browser, leader.url);
 
 async function useTemplate(template) {
   await openFromMenu(page, "Rules");
-  const row = page.getByRole("listitem").filter({ has: page.getByText(template, { exact: true }) });
-  await row.getByRole("link", { name: "Use template" }).click();
+  await page.locator(".tiles").getByRole("link", { name: template, exact: true }).click();
 }
 
 async function publish() {
@@ -88,9 +87,10 @@ test("S2.14 S2.16 qualified leads are assigned to a team, and the rule shows the
   assert.equal((await get(`/conversations/${conversation.id}`)).assignee, expected);
 });
 
-test("S2.11 S2.12 replies to an auto message are assigned to a team", async () => {
+test("S2.11 S2.12 replies to an outbound message are assigned to a team", async () => {
   const clicks = await publishFromTemplate("Round robin", "Sales", async (page) => {
-    await page.getByLabel("When").selectOption({ label: "a customer replies to an auto message" });
+    await page.getByLabel("When").selectOption({ label: "a customer replies to an outbound message" });
+    await page.getByText("Replies to automatic messages do not count.").waitFor();
     return 1;
   });
   assert.ok(clicks <= 5);
@@ -166,14 +166,33 @@ test("S3.12 a saved rule applies only once it is published, and the list of inbo
   await page.getByRole("button", { name: "Publish", exact: true }).click();
   await page.getByText("This draft is not published yet.").waitFor({ state: "hidden" });
   assert.equal((await openConversation()).team, "sales");
-  await openFromMenu(page, "Inboxes");
+  await openFromMenu(page, "Channels");
   await page.getByRole("listitem").filter({ hasText: "Web chat" }).getByText("The rule “Round robin” applies first").waitFor();
+});
+
+test("a rule is built without a template, and lists its runs", async () => {
+  await openFromMenu(page, "Rules");
+  await page.getByRole("link", { name: "New rule" }).click();
+  await page.getByRole("button", { name: "Add step" }).click();
+  await page
+    .getByRole("dialog")
+    .getByRole("button", { name: /^Close/ })
+    .click();
+  await publish();
+  await sendCustomerMessage(leader, "Early Bird");
+  await page.getByText("Recent runs", { exact: true }).click();
+  const runs = page.locator(".rule-runs li");
+  await runs.filter({ hasText: "Early Bird Completed" }).waitFor();
+  await sendCustomerMessage(leader, "Late Riser");
+  await runs.getByText("Late Riser").waitFor();
+  assert.deepEqual(await runs.getByRole("link").allTextContents(), ["Late Riser", "Early Bird"]);
 });
 
 test("S1.10 a rule warns if an inbox's selected members exclude its team", async () => {
   const id = await createDesk(leader, "Picky", ["Kai", "Kim"], { inbox: { members: [{ agent: "kai" }] } });
   await useTemplate("Round robin");
   await select("Team", "Sales");
+  await page.getByText("no member of the team can be assigned").click();
   await page.getByText(`(Manage Members) of inbox ${id} excludes every member of team "sales"`).waitFor();
   await callApi(leader, "DELETE", `/inboxes/${id}`);
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, openPage, startBrowser, startNodes } from "./cluster.mjs";
+import { fillDuration, openTab } from "./desk.mjs";
 
 const cluster = await startNodes();
 const browser = await startBrowser();
@@ -23,6 +24,9 @@ test("keys alone lead from an empty cluster to the first assignment", async () =
     await keyboard.type(name);
     await keyboard.press("Enter");
   }
+  await page.reload(); // the names are not saved yet, and must survive
+  await page.getByRole("button", { name: "Remove Chloé" }).waitFor();
+  await page.waitForFunction(() => document.activeElement?.tagName === "INPUT");
   const focused = () => page.evaluate(() => document.activeElement?.textContent);
   for (let n = 0; n < 20 && (await focused()) !== "Send a test message"; n++) await keyboard.press("Tab");
   await keyboard.press("Enter");
@@ -56,14 +60,28 @@ test("two people who change a team at once lose nothing, and see each other's ch
   assert.deepEqual([...item.pageErrors, ...two.pageErrors], []);
 });
 
-test("a save that is refused says why beside its field, and changes nothing", async () => {
+test("a save that is refused opens the tab of its field, says why there, and changes nothing", async () => {
   const page = await openPage(browser, `${url}/#/teams/first-team`);
-  await page.getByLabel("Accept timeout").fill("2");
+  await openTab(page, "Advanced");
+  await fillDuration(page, "Accept timeout", 2, "seconds");
+  await openTab(page, "General");
   await page.getByLabel("Assignment method").selectOption("least_open");
   await page.getByRole("button", { name: "Save" }).click();
   await page.locator(".setting", { hasText: "Enter a duration from 5" }).waitFor();
+  await page.getByRole("link", { name: "Advanced Error" }).waitFor();
   const { rotation } = await callApi(cluster.leader, "GET", "/teams/first-team");
   assert.deepEqual([rotation.offer_seconds, rotation.strategy], [0, "round_robin"]);
+});
+
+test("a team's history says who changed what", async () => {
+  const change = { members: [{ agent: "chloe" }, { agent: "ana" }], rotation: { alert_after_seconds: 7200 } };
+  await callApi(cluster.leader, "PATCH", "/teams/first-team", change, { "Rondo-Actor": "agent:ben" });
+  const page = await openPage(browser, `${url}/#/teams/first-team/history`);
+  const entries = page.locator(".change-history > li");
+  assert.match(await entries.first().innerText(), /^Ben\s.*Alert supervisors after a wait of: 5\smin → 2\sh$/s);
+  await entries.getByText("Members: removed Ben").waitFor();
+  await entries.getByText("Eligible agents: Available agents only → All except away agents").waitFor();
+  assert.deepEqual(page.pageErrors, []);
 });
 
 test("a week is painted, and typed", async () => {
@@ -90,10 +108,11 @@ test("a week is painted, and typed", async () => {
 
 test("a team is set up like another product, with its inbox and rules, in one change", async () => {
   const page = await openPage(browser, `${url}/#/teams/first-team`);
-  await page.getByLabel("Apply a preset").selectOption("saleshiker");
+  await openTab(page, "Presets");
+  await page.getByLabel("Apply a preset").selectOption({ label: "SalesHiker" });
   await page.getByLabel("Fallback agent").selectOption("ana");
-  await page.getByRole("button", { name: "Save" }).click();
-  await page.getByText("Preset saleshiker applied.").waitFor();
+  await page.getByRole("button", { name: "Apply preset" }).click();
+  await page.getByText("Preset SalesHiker applied.").waitFor();
   const { rotation } = await callApi(cluster.leader, "GET", "/teams/first-team");
   const [inbox] = (await callApi(cluster.leader, "GET", "/inboxes")).items;
   assert.deepEqual([rotation.fallback.agent, rotation.per, inbox.assignment.when_owner_absent], ["ana", "inbox", "keep"]);

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
-import { createDesk, saveChanges } from "./desk.mjs";
+import { createDesk, fillDuration, openTab, saveChanges } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
 
 test("an agent who misses an offer is paused, and resumes with one click", async () => {
   const id = await createDesk(node, "Calls", ["Pia"], { team: { rotation: { offer_seconds: 5 } } });
-  const page = await openPage(browser, `${node.url}/#/teams/${id}`);
+  const page = await openPage(browser, `${node.url}/#/teams/${id}/advanced`);
   await page.getByLabel("Pause after missed offers").fill("1");
   await saveChanges(page);
   await sendCustomerMessage(node, "Caller", id);
@@ -22,11 +22,12 @@ test("an agent who misses an offer is paused, and resumes with one click", async
 test("the forms save a reopen period, a suspension and further targets", async () => {
   const id = await createDesk(node, "Mail", ["Sam"], { inbox: { service_level: { within_seconds: 3600 } } });
   const page = await openPage(browser, `${node.url}/#/inboxes/${id}`);
-  await page.getByText("Advanced settings").click();
+  await openTab(page, "Advanced");
   await page.getByLabel("Reopen period").selectOption({ label: "Never reopen" });
-  await page.getByLabel("Later replies within").fill("7200");
+  await openTab(page, "Service level");
+  await fillDuration(page, "Later replies within", 2, "hours");
   await page.getByRole("button", { name: "Add priority" }).click();
-  await page.getByLabel(/^First reply(?! within)/).fill("900");
+  await fillDuration(page, "First reply", 15, "minutes");
   await saveChanges(page);
   const { assignment, service_level: level } = await callApi(node, "GET", `/inboxes/${id}`);
   assert.deepEqual(

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
-import { assignNewCustomers, createDesk } from "./desk.mjs";
+import { assignNewCustomers, createDesk, fillDuration } from "./desk.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
@@ -15,7 +15,7 @@ const tryChanges = async (page) => {
 const cells = (dialog, name) => dialog.getByRole("row", { name }).first().getByRole("cell").allTextContents();
 
 test("a team's unsaved capacity is tried on last week, and stays unsaved", async () => {
-  const page = await openPage(browser, `${node.url}/#/teams/${team}`);
+  const page = await openPage(browser, `${node.url}/#/teams/${team}/limits`);
   await page.getByLabel(/^Capacity/).fill("2");
   const dialog = await tryChanges(page);
   await dialog.getByText("Customers would have waited longer.").waitFor();
@@ -25,9 +25,10 @@ test("a team's unsaved capacity is tried on last week, and stays unsaved", async
   await page.getByRole("button", { name: "Discard" }).click();
   assert.equal((await callApi(node, "GET", `/teams/${team}`)).capacity.open, null);
 
+  await page.goto(`${node.url}/#/reports/staffing/${team}`);
   await page.getByRole("button", { name: "Estimate" }).click();
   await page.getByText("The team has no capacity").waitFor();
-  await page.getByLabel("Work each (minutes)").fill("10");
+  await fillDuration(page, "Work per conversation", 10, "minutes");
   await page.getByRole("button", { name: "Estimate" }).click();
   await page.getByText("The history does not cover a whole week yet.").waitFor();
   assert.equal(await page.locator(".staffing .staffed").count(), 168);

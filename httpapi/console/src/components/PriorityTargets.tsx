@@ -1,5 +1,6 @@
 import type { ServiceLevel } from "../../client/rondo";
 import { interpolate, t } from "../texts";
+import { DurationField } from "./DurationField";
 import { InlineLabel, NumberField, SettingButtonRow } from "./formControls";
 
 type Entry = NonNullable<ServiceLevel["by_priority"]>[number];
@@ -38,20 +39,18 @@ export function PriorityTargets({ level, onChange, fieldErrors }: Props) {
             <NumberField value={entry.priority} onChange={(n) => change(at, { priority: n ?? 0 })} min={1} max={9} />
           </InlineLabel>
           <InlineLabel name={t.sla.firstReply}>
-            <NumberField
-              value={entry.within_seconds}
-              onChange={(n) => change(at, { within_seconds: n ?? 0 })}
-              min={1}
-              unit={t.setup.seconds}
+            <DurationField
+              name={t.sla.firstReply}
+              seconds={entry.within_seconds}
+              onChange={(within_seconds) => change(at, { within_seconds })}
             />
           </InlineLabel>
           <InlineLabel name={t.sla.laterReplies}>
-            <NumberField
-              value={entry.next_within_seconds}
-              onChange={(next_within_seconds) => change(at, { next_within_seconds })}
-              min={1}
-              placeholder="–"
-              unit={t.setup.seconds}
+            <DurationField
+              name={t.sla.laterReplies}
+              seconds={entry.next_within_seconds ?? 0}
+              onChange={(seconds) => change(at, { next_within_seconds: seconds || null })}
+              placeholder={t.setup.off}
             />
           </InlineLabel>
           <button

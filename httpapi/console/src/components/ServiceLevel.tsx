@@ -1,6 +1,7 @@
 import type { LevelFigure, ServiceLevel } from "../../client/rondo";
 import { useSchedules } from "../data/schedules";
 import { interpolate, t } from "../texts";
+import { DurationField } from "./DurationField";
 import { NumberField, Select, SettingRow, Switch } from "./formControls";
 import { PriorityTargets } from "./PriorityTargets";
 
@@ -20,7 +21,7 @@ interface Props {
 export function ServiceLevelFields({ value, onChange, fieldErrors, hint }: Props) {
   const hours = useClockOptions(value?.hours);
   return (
-    <section class="part">
+    <section>
       <SettingRow name={t.sla.target} hint={hint}>
         <Switch checked={value !== null} onChange={(on) => onChange(on ? defaultTarget : null)} />
       </SettingRow>
@@ -29,29 +30,19 @@ export function ServiceLevelFields({ value, onChange, fieldErrors, hint }: Props
           <SettingRow name={t.sla.share} error={fieldErrors["/service_level/percent"]}>
             <NumberField value={value.percent} onChange={(n) => onChange({ ...value, percent: n ?? 0 })} min={1} max={100} unit="%" />
           </SettingRow>
-          <SettingRow
-            name={t.sla.within}
-            hint={formatExactDuration(value.within_seconds)}
-            error={fieldErrors["/service_level/within_seconds"]}
-          >
-            <NumberField
-              value={value.within_seconds}
-              onChange={(n) => onChange({ ...value, within_seconds: n ?? 0 })}
-              min={1}
-              unit={t.setup.seconds}
+          <SettingRow name={t.sla.within} error={fieldErrors["/service_level/within_seconds"]}>
+            <DurationField
+              name={t.sla.within}
+              seconds={value.within_seconds}
+              onChange={(within_seconds) => onChange({ ...value, within_seconds })}
             />
           </SettingRow>
-          <SettingRow
-            name={t.sla.next}
-            hint={formatExactDuration(value.next_within_seconds ?? 0)}
-            error={fieldErrors["/service_level/next_within_seconds"]}
-          >
-            <NumberField
-              value={value.next_within_seconds ?? null}
-              onChange={(next_within_seconds) => onChange({ ...value, next_within_seconds })}
-              min={1}
-              placeholder="–"
-              unit={t.setup.seconds}
+          <SettingRow name={t.sla.next} error={fieldErrors["/service_level/next_within_seconds"]}>
+            <DurationField
+              name={t.sla.next}
+              seconds={value.next_within_seconds ?? 0}
+              onChange={(seconds) => onChange({ ...value, next_within_seconds: seconds || null })}
+              placeholder={t.setup.off}
             />
           </SettingRow>
           <SettingRow name={t.sla.hours} error={fieldErrors["/service_level/hours"]}>

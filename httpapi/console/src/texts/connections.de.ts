@@ -10,12 +10,11 @@ export const connections: Texts["connections"] = {
   in: {
     title: "Konnektoren",
     description: "Empfangen Sie Nachrichten aus WhatsApp, per E-Mail, aus Ihrem Helpdesk und von weiteren Anbietern.",
-    none: "Es gibt noch keine Konnektoren. Wählen Sie einen Anbieter aus, um die Anleitung zur Einrichtung zu sehen.",
+    none: "Es gibt noch keine Konnektoren. Verbinden Sie einen Kanal, oder richten Sie hier Benachrichtigungen für Agenten ein.",
     name: "Name",
-    create: "Konnektor erstellen",
+    create: "Benachrichtigungen einrichten",
     provider: "Anbieter",
     inbox: "Postfach",
-    noInbox: "Ein Konnektor liefert Nachrichten an ein Postfach. Erstellen Sie zuerst eines unter",
     notFound: "Dieser Konnektor existiert nicht mehr.",
     last: "Die letzte Zustellung ist vor {time} eingegangen.",
     never: "Es sind noch keine Zustellungen eingegangen.",
@@ -27,8 +26,8 @@ export const connections: Texts["connections"] = {
       wrong_signature: "Die Signatur war ungültig.",
       late: "Die Signatur war abgelaufen.",
       unreadable: "Die Payload konnte nicht verarbeitet werden.",
-      no_secret_key: "Kein Knoten konnte die Secrets des Konnektors entschlüsseln.",
-      not_committed: "Der Cluster war vorübergehend nicht verfügbar.",
+      no_secret_key: "Rondo konnte die gespeicherten Zugangsdaten nicht entschlüsseln.",
+      not_committed: "Rondo war vorübergehend nicht verfügbar.",
       body_too_large: "Die Payload war zu groß.",
       body_incomplete: "Die Payload war unvollständig.",
       relay_failed: "Die Weiterleitung an Ihr bisheriges System ist fehlgeschlagen.",
@@ -37,7 +36,7 @@ export const connections: Texts["connections"] = {
       wrong_method: "Wählen Sie in den Webhook-Einstellungen des Anbieters POST aus.",
       wrong_signature:
         "Prüfen Sie, ob das Secret mit dem des Anbieters übereinstimmt und ob dort genau die hier angezeigte URL eingetragen ist.",
-      late: "Prüfen Sie die Systemzeit aller Knoten.",
+      late: "Bitten Sie Ihren IT-Betrieb, die Systemzeit der Rondo-Server zu prüfen.",
       not_committed: "Die meisten Anbieter wiederholen die Zustellung automatisch.",
     },
     fine: "Eine spätere Zustellung war erfolgreich.",
@@ -79,11 +78,11 @@ export const connections: Texts["connections"] = {
     steps: "Einrichtung",
     stepsAgain: "Einrichtung prüfen oder Secret ändern",
     where: {
-      whatsapp: "Öffnen Sie im selben Dashboard WhatsApp > Konfiguration und geben Sie Folgendes ein:",
+      whatsapp: "Öffnen Sie in Ihrer App auf developers.facebook.com WhatsApp > Konfiguration und geben Sie Folgendes ein:",
       twilio:
         "Öffnen Sie in der Twilio Console Ihre Telefonnummer. Wählen Sie unter „A message comes in“ Webhook und HTTP POST aus und geben Sie genau diese URL ein:",
       chatwoot: "Öffnen Sie in Chatwoot Einstellungen > Integrationen > Webhooks und fügen Sie einen Webhook mit dieser URL hinzu:",
-      intercom: "Öffnen Sie in derselben App den Bereich Webhooks und geben Sie diese Endpunkt-URL ein:",
+      intercom: "Öffnen Sie in Ihrer App im Intercom Developer Hub den Bereich Webhooks und geben Sie diese Endpunkt-URL ein:",
       zendesk:
         "Öffnen Sie im Zendesk Admin Center Apps und Integrationen > Webhooks und erstellen Sie einen Webhook mit dieser Endpunkt-URL:",
       email: "Konfigurieren Sie Ihren Mailserver so, dass er jede E-Mail unverändert per POST mit diesem Header an diese URL sendet:",
@@ -118,8 +117,8 @@ export const connections: Texts["connections"] = {
       header: "Header kopieren",
       command: "Befehl kopieren",
     },
-    public: "Der Anbieter muss diese URL aus dem Internet erreichen können. Geben Sie andernfalls die öffentliche URL Ihres Clusters ein:",
-    notPublic: "Der Anbieter benötigt eine aus dem Internet erreichbare HTTPS-URL. Geben Sie die öffentliche URL Ihres Clusters ein:",
+    public: "Der Anbieter muss diese URL aus dem Internet erreichen können. Geben Sie andernfalls die öffentliche URL von Rondo ein:",
+    notPublic: "Der Anbieter benötigt eine aus dem Internet erreichbare HTTPS-URL. Geben Sie die öffentliche URL von Rondo ein:",
     tokenNeeded: "Der Anbieter authentifiziert sich mit einem Verifizierungstoken.",
     tokenHidden: "Das Verifizierungstoken ist festgelegt und kann nicht erneut angezeigt werden.",
 
@@ -127,7 +126,7 @@ export const connections: Texts["connections"] = {
       api: "Geben Sie Folgendes ein, um Konversationen im Helpdesk zuzuweisen und verpasste Nachrichten abzurufen:",
       token: "Wenn Sie statt eines OAuth-Clients ein vorhandenes API-Token verwenden, geben Sie Folgendes ein:",
       fetch:
-        "Twilio wiederholt Zustellungen nicht. Um nach einem Ausfall verpasste Nachrichten abzurufen, tragen Sie api.twilio.com auf jedem Knoten in „webhook_hosts“ ein und geben Sie Folgendes an:",
+        "Twilio wiederholt Zustellungen nicht. Um nach einem Ausfall verpasste Nachrichten abzurufen, erlauben Sie api.twilio.com unter Verbindungen > Erlaubte Hosts und geben Sie Folgendes an:",
       own: "Nachrichten von Ihren eigenen Adressen gelten als Antworten von Agenten:",
       mapping:
         "Ordnen Sie die Felder der Payload zu. Wenn der Anbieter seine Anfragen signiert, ergänzen Sie „signature“ mit einem „header“:",
@@ -148,7 +147,7 @@ export const connections: Texts["connections"] = {
     stands: {
       ...mailboxFields.stands,
       app_secret: "Öffnen Sie Ihre App auf developers.facebook.com und dort App-Einstellungen > Allgemeines.",
-      relay_url: "Tragen Sie den Host auf jedem Knoten in „webhook_hosts“ ein.",
+      relay_url: "Erlauben Sie den Host unter Verbindungen > Erlaubte Hosts.",
       "whatsapp.access_token": "Verwenden Sie das Token eines Systemnutzers mit der Berechtigung whatsapp_business_messaging.",
       "telegram.bot_token": "BotFather zeigt das Token beim Erstellen des Bots an.",
       "slack.bot_token": "Verwenden Sie das Bot User OAuth Token. Sie finden es unter OAuth & Permissions.",

@@ -13,12 +13,11 @@ export const connections = {
   in: {
     title: "Connectors",
     description: "Receive messages from WhatsApp, email, your help desk and other providers.",
-    none: "No connectors yet. Select a provider to see its setup instructions.",
+    none: "No connectors yet. Connect a channel, or set up notifications for agents here.",
     name: "Name",
-    create: "Create connector",
+    create: "Set up notifications",
     provider: "Provider",
     inbox: "Inbox",
-    noInbox: "A connector delivers messages to an inbox. Create one first under",
     notFound: "This connector no longer exists.",
     last: "Last delivery received {time} ago.",
     never: "No deliveries received yet.",
@@ -31,8 +30,8 @@ export const connections = {
       wrong_signature: "The signature was invalid.",
       late: "The signature had expired.",
       unreadable: "The payload could not be parsed.",
-      no_secret_key: "No node could decrypt the connector’s secrets.",
-      not_committed: "The cluster was temporarily unavailable.",
+      no_secret_key: "Rondo could not decrypt the saved credentials.",
+      not_committed: "Rondo was temporarily unavailable.",
       body_too_large: "The payload was too large.",
       body_incomplete: "The payload was incomplete.",
       relay_failed: "It could not be relayed to your current system.",
@@ -41,7 +40,7 @@ export const connections = {
     cures: {
       wrong_method: "Select POST in the provider’s webhook settings.",
       wrong_signature: "Check that the secret here matches the provider’s, and that the provider uses exactly the URL shown here.",
-      late: "Check that the clocks on all nodes are correct.",
+      late: "Ask your operator to check the clocks of Rondo’s servers.",
       not_committed: "Most providers retry automatically.",
     } as Labels,
     fine: "A later delivery succeeded.",
@@ -85,11 +84,11 @@ export const connections = {
     stepsAgain: "Review setup or change a secret",
     /** Where to enter the connector's URL at each provider. */
     where: {
-      whatsapp: "In the same dashboard, go to WhatsApp > Configuration and enter:",
+      whatsapp: "In your app at developers.facebook.com, go to WhatsApp > Configuration and enter:",
       twilio:
         "In the Twilio Console, open your phone number. Under “A message comes in”, select Webhook and HTTP POST, and enter this exact URL:",
       chatwoot: "In Chatwoot, go to Settings > Integrations > Webhooks and add a webhook with this URL:",
-      intercom: "In the same app, go to Webhooks and enter this endpoint URL:",
+      intercom: "In your app in the Intercom Developer Hub, go to Webhooks and enter this endpoint URL:",
       zendesk: "In Zendesk Admin Center, go to Apps and integrations > Webhooks and create a webhook with this endpoint URL:",
       email: "Configure your mail server to POST each raw email to this URL with this header:",
       imap: "",
@@ -124,8 +123,8 @@ export const connections = {
       header: "Copy header",
       command: "Copy command",
     } as Labels,
-    public: "The provider must be able to reach this URL from the internet. If it cannot, enter your cluster’s public URL:",
-    notPublic: "The provider requires an HTTPS URL that is reachable from the internet. Enter your cluster’s public URL:",
+    public: "The provider must be able to reach this URL from the internet. If it cannot, enter Rondo’s public URL:",
+    notPublic: "The provider requires an HTTPS URL that is reachable from the internet. Enter Rondo’s public URL:",
     tokenNeeded: "The provider authenticates with a verification token.",
     tokenHidden: "The verification token is set and cannot be shown again.",
 
@@ -133,7 +132,7 @@ export const connections = {
       api: "To assign conversations in the help desk and fetch missed messages, enter:",
       token: "If you use an existing API token instead of an OAuth client, enter:",
       fetch:
-        "Twilio does not retry deliveries. To fetch messages missed during an outage, add api.twilio.com to “webhook_hosts” on every node and enter:",
+        "Twilio does not retry deliveries. To fetch messages missed during an outage, allow api.twilio.com under Connections > Allowed hosts and enter:",
       own: "Messages from your own addresses are treated as agent replies:",
       mapping: "Map the fields of the provider’s payload. If the provider signs its requests, add “signature” with a “header”:",
     },
@@ -154,7 +153,7 @@ export const connections = {
     stands: {
       ...mailboxFields.stands,
       app_secret: "Open your app at developers.facebook.com and go to App settings > Basic.",
-      relay_url: "Add its host to “webhook_hosts” on every node.",
+      relay_url: "Allow its host under Connections > Allowed hosts.",
       "whatsapp.access_token": "Use a system user’s token with the permission whatsapp_business_messaging.",
       "telegram.bot_token": "BotFather shows it when you create the bot.",
       "slack.bot_token": "Use the Bot User OAuth Token, found under OAuth & Permissions.",

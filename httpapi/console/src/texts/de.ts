@@ -2,9 +2,11 @@ import type { Event } from "../../client/rondo";
 import { accounts } from "./accounts.de";
 import { cluster } from "./cluster.de";
 import { clusterLimits } from "./clusterLimits.de";
+import { connect } from "./connect.de";
 import { connections } from "./connections.de";
 import type { Texts } from "./en";
 import { errors } from "./errors.de";
+import { forms } from "./forms.de";
 import { frame } from "./frame.de";
 import type { SomeLabels } from "./labels";
 import { leads } from "./leads.de";
@@ -570,11 +572,11 @@ export const de: Texts = {
       alert_after_seconds: "Teamleitung benachrichtigen ab einer Wartezeit von",
     },
     hints: {
-      offer_seconds: "So lange kann ein Agent ein Angebot annehmen. Geben Sie 0 ein, um direkt zuzuweisen.",
+      offer_seconds: "So lange kann ein Agent ein Angebot annehmen. Lassen Sie das Feld leer, um direkt zuzuweisen.",
       pause_after_missed: "Lässt ein Agent so viele Angebote in Folge verfallen, gilt er als abwesend. Bei 0 wird niemand pausiert.",
       supervisors: "Die Teamleitung kann dieses Team unabhängig von ihrer Rolle bearbeiten.",
       auto_assign: "Wenn diese Option deaktiviert ist, müssen Konversationen übernommen oder manuell zugewiesen werden.",
-      alert_after_seconds: "Geben Sie 0 ein, um die Benachrichtigung zu deaktivieren.",
+      alert_after_seconds: "Lassen Sie das Feld leer, um die Benachrichtigung zu deaktivieren.",
       assignment_message: "Ihr Kanal sendet diese Nachricht an den Kunden. Sie können {{agent.name}} und {{contact.name}} verwenden.",
     },
     options: {
@@ -605,15 +607,15 @@ export const de: Texts = {
   details,
 
   inboxes: {
-    title: "Postfächer",
-    description: "Legen Sie fest, wie Konversationen aus den einzelnen Kanälen zugewiesen werden.",
+    title: "Kanäle",
+    description: "Jeder Kanal liefert an ein Postfach, das bestimmt, wer antwortet.",
     name: "Name des Postfachs",
     create: "Postfach erstellen",
-    none: "Es gibt noch keine Postfächer. Geben Sie einen Namen ein, um Ihr erstes Postfach zu erstellen.",
+    none: "Es gibt noch keine Kanäle. Verbinden Sie einen Kanal, oder erstellen Sie ein Postfach für Nachrichten, die Sie über die API senden.",
     notFound: "Dieses Postfach existiert nicht mehr.",
     readOnly: "Nur Administratoren können Postfächer bearbeiten.",
     takes: { rotation: "Round Robin in {team}", manual: "Manuelle Zuweisung", default_assignee: "Zuweisung an {agent}" },
-    assignment: "Zuweisung von Konversationen",
+    assignment: "Wer antwortet",
     modes: {
       rotation: { name: "Round Robin", description: "Jede neue Konversation wird dem nächsten Agenten eines Teams zugewiesen." },
       default_assignee: {
@@ -638,14 +640,11 @@ export const de: Texts = {
     ruleFirst: "Die Regel „{rule}“ hat Vorrang",
     rulesFirst: (n) => `${n} Regeln haben Vorrang`,
     atLeastOne: "Round Robin erfordert mindestens ein Mitglied. Wählen Sie „Manuelle Zuweisung“, um es zu deaktivieren.",
-    addTo: "Zu {team} hinzufügen",
-    joined: "{agent} wurde zu {team} hinzugefügt. Falls dieses Postfach nur ausgewählte Mitglieder nutzt, ergänzen Sie die Auswahl.",
     toTeam: "Teameinstellungen",
     noTeam: "Round Robin erfordert ein Team. Erstellen Sie zuerst ein Team.",
     onlyAvailable: "Nur verfügbaren Agenten zuweisen",
     ifNobody: "Wenn kein Agent verfügbar ist",
-    ofTeam: "Diese Einstellung gilt sofort für alle Postfächer von {team}.",
-    teamChanged: "Die Einstellungen von {team} wurden aktualisiert.",
+    ofTeam: "Diese Einstellung gilt für alle Postfächer von {team}.",
     assignmentPreview: "Zuweisungsvorschau",
     untilClaimed: "Wartet auf Übernahme",
     wouldWait: "Würde warten",
@@ -670,7 +669,7 @@ export const de: Texts = {
       access: "Zugriff auf das Postfach",
       members: "Mitglieder",
       open: "Kapazität pro Agent in diesem Postfach",
-      mode: "Zuweisung von Konversationen",
+      mode: "Wer antwortet",
       team: "Team",
       agent: "Standardbearbeiter",
       assign_unknown: "Unbekannte Absender zuweisen",
@@ -871,7 +870,9 @@ export const de: Texts = {
   },
 
   cluster,
+  connect,
   connections,
+  forms,
   sending,
   sources,
   mailboxes,

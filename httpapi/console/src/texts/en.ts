@@ -22,8 +22,10 @@ import { reasons } from "../data/routing.json";
 import { accounts } from "./accounts.en";
 import { cluster } from "./cluster.en";
 import { clusterLimits } from "./clusterLimits.en";
+import { connect } from "./connect.en";
 import { connections } from "./connections.en";
 import { errors } from "./errors.en";
+import { forms } from "./forms.en";
 import { frame } from "./frame.en";
 import type { Labels, SomeLabels } from "./labels";
 import { leads } from "./leads.en";
@@ -93,7 +95,7 @@ export const en = {
       people: "people teammates status away break languages skills",
       reports: "statistics fairness waiting times",
       teams: "members order rotation",
-      inboxes: "channels",
+      inboxes: "inboxes",
       connections: "providers integrations connectors webhooks",
       rules: "automation routing templates",
       schedules: "shifts hours holidays",
@@ -555,11 +557,11 @@ export const en = {
       alert_after_seconds: "Alert supervisors after a wait of",
     },
     hints: {
-      offer_seconds: "How long an agent has to accept an offer. Enter 0 to assign without an offer.",
+      offer_seconds: "How long an agent has to accept an offer. Leave it empty to assign without an offer.",
       pause_after_missed: "An agent who lets this many offers in a row expire is set to away. Enter 0 to pause no one.",
       supervisors: "Supervisors of this team can edit it regardless of their role.",
       auto_assign: "When this is off, conversations must be claimed or assigned manually.",
-      alert_after_seconds: "Enter 0 to turn off alerts.",
+      alert_after_seconds: "Leave it empty to turn off alerts.",
       assignment_message: "Your channel sends this to the customer. You can use {{agent.name}} and {{contact.name}}.",
     },
     options: {
@@ -609,11 +611,11 @@ export const en = {
   details,
 
   inboxes: {
-    title: "Inboxes",
-    description: "Choose how conversations from each channel are assigned.",
+    title: "Channels",
+    description: "Each channel delivers to an inbox, which decides who answers.",
     name: "Inbox name",
     create: "Create inbox",
-    none: "No inboxes yet. Enter a name to create your first inbox.",
+    none: "No channels yet. Connect one, or create an inbox for messages that you send through the API.",
     notFound: "This inbox no longer exists.",
     readOnly: "Only admins can edit inboxes.",
     takes: {
@@ -621,7 +623,7 @@ export const en = {
       manual: "Manual assignment",
       default_assignee: "Assigned to {agent}",
     } satisfies Record<InboxAssignment["mode"], string>,
-    assignment: "Conversation assignment",
+    assignment: "Who answers",
     modes: {
       rotation: { name: "Round robin assignment", description: "Assign each new conversation to the next agent in a team." },
       default_assignee: {
@@ -642,14 +644,11 @@ export const en = {
     ruleFirst: "The rule “{rule}” applies first",
     rulesFirst: (n: number) => `${n} rules apply first`,
     atLeastOne: "Round robin needs at least one member. To turn it off, select Manual assignment.",
-    addTo: "Add to {team}",
-    joined: "{agent} added to {team}. If this inbox uses only selected members, select them too.",
     toTeam: "Team settings",
     noTeam: "Round robin requires a team. Create a team first.",
     onlyAvailable: "Assign to available agents only",
     ifNobody: "If no agent is available",
-    ofTeam: "Applies immediately to all inboxes of {team}.",
-    teamChanged: "Settings of {team} updated.",
+    ofTeam: "Applies to all inboxes of {team}.",
     assignmentPreview: "Assignment preview",
     untilClaimed: "Unassigned until claimed",
     wouldWait: "Would wait",
@@ -675,7 +674,7 @@ export const en = {
       access: "Inbox access",
       members: "Members",
       open: "Capacity per agent in this inbox",
-      mode: "Conversation assignment",
+      mode: "Who answers",
       team: "Team",
       agent: "Default assignee",
       assign_unknown: "Assign unknown chat",
@@ -887,7 +886,9 @@ export const en = {
   },
 
   cluster,
+  connect,
   connections,
+  forms,
   sending,
   sources,
   mailboxes,

@@ -11,7 +11,7 @@ export const mailboxes: Texts["mailboxes"] = {
   reasons: {
     not_set_up: "Die Einrichtung ist unvollständig.",
     no_secret_key: "Die Zugangsdaten des Konnektors können nicht entschlüsselt werden.",
-    not_allowed: "In „webhook_hosts“ fehlt ein Host.",
+    not_allowed: "Rondo darf den Mailserver noch nicht kontaktieren.",
     unauthorized: "Die Anmeldung am E-Mail-Konto ist fehlgeschlagen.",
     forbidden: "Die Leseberechtigung für das E-Mail-Konto fehlt.",
     not_found: "Das E-Mail-Konto oder der Ordner wurde nicht gefunden.",
@@ -32,7 +32,7 @@ export const mailboxes: Texts["mailboxes"] = {
   signIns: { password: "Passwort", service_account: "Google-Dienstkonto", refresh_token: "OAuth-2-Aktualisierungstoken" },
   register:
     "Erstellen Sie in Microsoft Entra eine App-Registrierung und erteilen Sie ihr mit Administratorzustimmung die Microsoft-Graph-Anwendungsberechtigung Mail.ReadBasic.All. Die Berechtigung gilt für alle E-Mail-Konten; das Handbuch beschreibt, wie Sie sie auf eines beschränken. Geben Sie dann ein:",
-  allow: "Tragen Sie diese Hosts auf jedem Knoten in „webhook_hosts“ ein: {hosts}",
+  allow: "Erlauben Sie diese Hosts unter Verbindungen > Erlaubte Hosts: {hosts}",
   options:
     "Optionale Einstellungen. E-Mails von Ihren eigenen Adressen und im Ordner für gesendete E-Mails gelten als Antworten von Agenten.",
 };

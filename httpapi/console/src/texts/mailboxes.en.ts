@@ -12,7 +12,7 @@ export const mailboxes = {
   reasons: {
     not_set_up: "The setup is incomplete.",
     no_secret_key: "The connector’s secrets cannot be decrypted.",
-    not_allowed: "A host is missing from “webhook_hosts”.",
+    not_allowed: "Rondo is not allowed to contact the mail server yet.",
     unauthorized: "Signing in to the mailbox failed.",
     forbidden: "The permission to read the mailbox is missing.",
     not_found: "The mailbox or folder was not found.",
@@ -33,7 +33,7 @@ export const mailboxes = {
   signIns: { password: "Password", service_account: "Google service account", refresh_token: "OAuth 2 refresh token" },
   register:
     "In Microsoft Entra, create an app registration and grant it the Microsoft Graph application permission Mail.ReadBasic.All with admin consent. This permission covers every mailbox; the manual explains how to restrict it to one. Then enter:",
-  allow: "Add these hosts to “webhook_hosts” on every node: {hosts}",
+  allow: "Allow these hosts under Connections > Allowed hosts: {hosts}",
   options: "Optional settings. Email from your own addresses and in the sent folder counts as an agent reply.",
 };
 

@@ -10,8 +10,6 @@ export const rules: Texts["rules"] = {
   notFound: "Diese Regel existiert nicht mehr.",
   readOnly: "Nur die Teamleitung kann Regeln bearbeiten.",
   fromTemplate: "Regel aus einer Vorlage erstellen",
-  use: "Vorlage verwenden",
-  useWhich: ": {template}",
   fillIn: "Füllen Sie die Pflichtfelder aus, um die Regel anzuzeigen und zu testen.",
   customize: "Anpassen",
   anything: "Beliebig",
@@ -159,7 +157,7 @@ export const rules: Texts["rules"] = {
   on: {
     conversation_opened: "eine Konversation eröffnet wird",
     first_inbound_message: "ein Kunde die erste Nachricht sendet",
-    reply_to_outbound: "ein Kunde auf eine automatische Nachricht antwortet",
+    reply_to_outbound: "ein Kunde auf eine ausgehende Nachricht antwortet",
     conversation_closed: "eine Konversation geschlossen wird",
     conversation_reopened: "eine Konversation wieder geöffnet wird",
     tag_applied: "ein Tag hinzugefügt wird",

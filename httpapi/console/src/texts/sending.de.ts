@@ -14,9 +14,9 @@ export const sending: Texts["sending"] = {
     send: "Zuweisungsnachricht an Kunden senden",
     hints: {
       whatsapp:
-        "Nur bei WhatsApp und bis 24 Stunden nach der letzten Nachricht des Kunden. Tragen Sie graph.facebook.com in „webhook_hosts“ ein.",
-      twilio: "Erfordert die Account SID und api.twilio.com in „webhook_hosts“. Twilio berechnet jede Nachricht.",
-      telegram: "Tragen Sie api.telegram.org in „webhook_hosts“ ein.",
+        "Nur bei WhatsApp und bis 24 Stunden nach der letzten Nachricht des Kunden. Erlauben Sie graph.facebook.com unter Verbindungen > Erlaubte Hosts.",
+      twilio: "Erfordert die Account SID und api.twilio.com unter Verbindungen > Erlaubte Hosts. Twilio berechnet jede Nachricht.",
+      telegram: "Erlauben Sie api.telegram.org unter Verbindungen > Erlaubte Hosts.",
     },
   },
   failing: "Der Versand schlägt seit {time} fehl.",

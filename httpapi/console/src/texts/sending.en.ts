@@ -16,9 +16,10 @@ export const sending = {
     title: "Assignment message",
     send: "Send the assignment message to customers",
     hints: {
-      whatsapp: "On WhatsApp only, within 24 hours of the customer’s last message. Add graph.facebook.com to “webhook_hosts”.",
-      twilio: "Needs the Account SID, and api.twilio.com in “webhook_hosts”. Twilio charges for each message.",
-      telegram: "Add api.telegram.org to “webhook_hosts”.",
+      whatsapp:
+        "On WhatsApp only, within 24 hours of the customer’s last message. Allow graph.facebook.com under Connections > Allowed hosts.",
+      twilio: "Needs the Account SID, and api.twilio.com under Connections > Allowed hosts. Twilio charges for each message.",
+      telegram: "Allow api.telegram.org under Connections > Allowed hosts.",
     } as Labels,
   },
   failing: "Sending has been failing for {time}.",

@@ -1,5 +1,6 @@
 import { hasPermission } from "../../data/api";
 import { t } from "../../texts";
+import { ConnectChannelLink } from "../connect/ConnectChannelLink";
 import { AllowedHosts } from "./AllowedHosts";
 import { ConnectorPage } from "./ConnectorPage";
 import { Connectors } from "./Connectors";
@@ -15,6 +16,7 @@ export function Connections({ rest: [direction, id] }: { rest: string[] }) {
       <header class="head">
         <h1>{t.connections.title}</h1>
         <p class="soft">{t.connections.description}</p>
+        <ConnectChannelLink />
       </header>
       {hasPermission("connectors.read") && <Connectors />}
       {hasPermission("webhooks.read") && <Webhooks />}

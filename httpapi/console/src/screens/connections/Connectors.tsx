@@ -1,11 +1,11 @@
 import type { Connector } from "../../../client/rondo";
 import { compareNames } from "../../components/ParticipantPicker";
 import { hasPermission } from "../../data/api";
-import { inboxes, inboxName } from "../../data/directory";
+import { inboxName } from "../../data/directory";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { ConnectorStatus } from "./ConnectorStatus";
-import { NewConnector } from "./NewConnector";
+import { NewNotifier } from "./NewNotifier";
 import { isNotifier } from "./providers";
 import { SendFailure } from "./Sending";
 import { useConnectors } from "./useConnectors";
@@ -25,7 +25,7 @@ export function Connectors() {
             <ConnectorRow key={connector.id} connector={connector} />
           ))}
       </ul>
-      {hasPermission("connectors.write") && (inboxes.value.size ? <NewConnector /> : <NoInbox />)}
+      {hasPermission("connectors.write") && <NewNotifier />}
     </section>
   );
 }
@@ -43,16 +43,5 @@ function ConnectorRow({ connector }: { connector: Connector }) {
       <SendFailure connector={connector} />
       {connector.failed_items > 0 && <p class="refused small late">{t.sending.items.count(connector.failed_items)}</p>}
     </li>
-  );
-}
-
-function NoInbox() {
-  return (
-    <p>
-      {t.connections.in.noInbox}{" "}
-      <a class="link" href={routeUrl("inboxes")}>
-        {t.inboxes.title}
-      </a>
-    </p>
   );
 }

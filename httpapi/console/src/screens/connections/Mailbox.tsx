@@ -16,12 +16,12 @@ export const imapAuthMethods = {
 
 type Settings = Connector["settings"];
 
-const authMethod = ({ auth }: Settings) => (auth === "service_account" || auth === "refresh_token" ? auth : "password");
+export const authMethod = ({ auth }: Settings) => (auth === "service_account" || auth === "refresh_token" ? auth : "password");
 
 export const parseHost = (url: string | undefined, defaults: string) => url?.split("/")[2] || defaults;
 
 /** Returns the hosts that the nodes must be allowed to call. */
-function requiredHosts(kind: Connector["kind"], settings: Settings): string[] {
+export function requiredHosts(kind: Connector["kind"], settings: Settings): string[] {
   if (kind !== "imap") return [parseHost(settings.token_url, "login.microsoftonline.com"), parseHost(settings.api, "graph.microsoft.com")];
   const server = settings.server || "imap.example.com";
   const { host } = imapAuthMethods[authMethod(settings)];

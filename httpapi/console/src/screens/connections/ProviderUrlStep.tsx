@@ -9,13 +9,11 @@ import { SecretStatus } from "./SecretField";
 import { SettingFields } from "./SettingFields";
 import { generateVerifyToken } from "./verifyToken";
 
-/** Shows the values to enter at the provider. */
+/** The setup step with the values for the provider, and the public URL that they are based on. */
 export function ProviderUrlStep({ connector, draft, reload }: SetupProps) {
   const texts = t.connections.in;
-  const { id, kind } = connector;
+  const { kind } = connector;
   const seen = { ...connector, settings: draft.form.settings };
-  const verifyToken = getNewSecret(`connectors/${id}`);
-  const entries = Object.entries(valuesForProvider(seen, verifyToken));
   const open = isPublicHttpsUrl(deliveryUrl(seen));
   const other = (
     <div>
@@ -27,18 +25,32 @@ export function ProviderUrlStep({ connector, draft, reload }: SetupProps) {
   return (
     <>
       {first && other}
-      <p>{texts.where[kind]}</p>
-      {entries.map(([name, text]) => text && <CopyableText key={name} name={texts.copies[name] ?? name} text={text} />)}
-      {entries.some(([, text]) => !text) && <GenerateTokenButton connector={connector} reload={reload} />}
-      {verifyToken && <p class="small">{texts.shownOnce}</p>}
-      {texts.afterwards[kind] && <p>{texts.afterwards[kind]}</p>}
+      <ProviderValues connector={seen} reload={reload} />
       {!first && other}
     </>
   );
 }
 
+/** Shows the values to enter at the provider. */
+export function ProviderValues({ connector, reload }: Pick<SetupProps, "connector" | "reload">) {
+  const texts = t.connections.in;
+  const { id, kind } = connector;
+  const verifyToken = getNewSecret(`connectors/${id}`);
+  const entries = Object.entries(valuesForProvider(connector, verifyToken));
+  return (
+    <>
+      {" "}
+      <p>{texts.where[kind]}</p>
+      {entries.map(([name, text]) => text && <CopyableText key={name} name={texts.copies[name] ?? name} text={text} />)}
+      {entries.some(([, text]) => !text) && <GenerateTokenButton connector={connector} reload={reload} />}
+      {verifyToken && <p class="small">{texts.shownOnce}</p>}
+      {texts.afterwards[kind] && <p>{texts.afterwards[kind]}</p>}
+    </>
+  );
+}
+
 /** Reports whether a provider can call a URL, which must be HTTPS and not local. */
-const isPublicHttpsUrl = (address: string) => /^https:\/\/(?!localhost\b|127\.|10\.|192\.168\.|\[)/.test(address);
+export const isPublicHttpsUrl = (address: string) => /^https:\/\/(?!localhost\b|127\.|10\.|192\.168\.|\[)/.test(address);
 
 /** A verification token cannot be shown again, so offer to generate a new one. */
 function GenerateTokenButton({ connector, reload }: Pick<SetupProps, "connector" | "reload">) {

@@ -15,8 +15,10 @@ const channels: Partial<Record<Connector["kind"], { secret?: string }>> = {
   telegram: { secret: "bot_token" },
 };
 
+export const hasSingleWebhook = (kind: Connector["kind"]) => kind in channels;
+
 /** Passes deliveries on to the system that received them before. It precedes the setup steps, which cut that system off. */
-export function RelaySettings({ connector, reload }: Omit<SetupProps, "draft">) {
+export function RelaySettings({ connector, reload, folded = false }: Omit<SetupProps, "draft"> & { folded?: boolean }) {
   const texts = t.sending.relay;
   if (!channels[connector.kind] && connector.kind !== "generic") return null;
   const on = connector.secrets_set.some((storedSecret) => storedSecret.name === "relay_url");
@@ -29,7 +31,7 @@ export function RelaySettings({ connector, reload }: Omit<SetupProps, "draft">) 
     reload();
   };
   return (
-    <details class="part relay" open={on || (!connector.last_event_at && connector.kind !== "generic")}>
+    <details class="part relay" open={on || (!folded && !connector.last_event_at && connector.kind !== "generic")}>
       <summary>{texts.title}</summary>
       <p>{on ? texts.on : texts.description}</p>
       <SecretField connector={connector} name="relay_url" reload={reload} />

@@ -1,16 +1,18 @@
-import type { Draft } from "../../data/draft";
 import { t } from "../../texts";
-import type { ConnectorForm } from "./form";
 import type { Provider } from "./providers";
+
+type Settings = { settings: Record<string, string> };
 
 interface Props {
   kind: Provider;
   names: string[];
-  draft: Draft<ConnectorForm>;
+  /** Requires every setting that has no default. */
+  required?: boolean;
+  draft: { form: Settings; set: (change: Settings) => void; fieldErrors: Record<string, string> };
 }
 
 /** A connector's text settings, with validation errors. */
-export function SettingFields({ kind, names, draft: { form, set, fieldErrors } }: Props) {
+export function SettingFields({ kind, names, required = false, draft: { form, set, fieldErrors } }: Props) {
   const texts = t.connections.in.settings;
   return (
     <>
@@ -19,6 +21,7 @@ export function SettingFields({ kind, names, draft: { form, set, fieldErrors } }
           value: form.settings[name] ?? "",
           placeholder: examples[`${kind}.${name}`] ?? examples[name] ?? "",
           spellcheck: false,
+          required: required && name !== "token_url",
           onInput: (event: { currentTarget: { value: string } }) =>
             set({ settings: { ...form.settings, [name]: event.currentTarget.value } }),
         };

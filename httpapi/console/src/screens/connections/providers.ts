@@ -43,7 +43,7 @@ export function setupSteps({ kind, settings }: Pick<Connector, "kind" | "setting
 
 export const isUrlStep = (step: SetupStep) => !step.about && !step.secret;
 
-function usesSignature(mapping = ""): boolean {
+export function usesSignature(mapping = ""): boolean {
   try {
     return !!JSON.parse(mapping)?.signature?.header;
   } catch {

@@ -1,36 +1,31 @@
-import type { Inbox } from "../../../client/rondo";
-import { CommaListField, findListError } from "../../components/CommaListField";
+import type { FallbackSettings, Inbox, RotationSettings } from "../../../client/rondo";
+import { ChangeHistory } from "../../components/ChangeHistory";
 import { DeleteButton } from "../../components/DeleteButton";
 import { EditableTitle } from "../../components/EditableTitle";
-import { NumberField, Select, SettingButtonRow, SettingRow, Switch } from "../../components/formControls";
-import { compareNames, ParticipantPicker, participantName, toggleParticipant } from "../../components/ParticipantPicker";
+import { fallbackText } from "../../components/FallbackSelect";
+import { FormTabs } from "../../components/FormTabs";
 import { SaveBar } from "../../components/SaveBar";
-import { formatExactDuration, formatTarget, ServiceLevelFields } from "../../components/ServiceLevel";
-import { api } from "../../data/api";
-import { agentName, agents, teamName, teams } from "../../data/directory";
-import { type Draft, useDraft } from "../../data/draft";
+import { formatTarget, ServiceLevelFields } from "../../components/ServiceLevel";
+import { agentName, teamName } from "../../data/directory";
 import { canAdminister } from "../../data/roles";
-import { useSchedules } from "../../data/schedules";
-import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
-import { findScreen } from "../../shell/screens";
 import { interpolate, t } from "../../texts";
 import { channelName } from "./channelName";
-import { fieldMergers, type InboxForm, toForm, toPatch } from "./form";
-import { InboxTeamFields } from "./InboxTeamFields";
+import type { InboxForm } from "./form";
+import { AdvancedSettings, AssignmentModeFields, AssignmentOptions, ChannelFields, formatReopenPeriod } from "./InboxFields";
 import { NextAssignmentPreview } from "./NextAssignmentPreview";
+import { type InboxAndTeamForm, useInboxDraft } from "./useInboxDraft";
 
 /** The settings of an inbox. */
 export function InboxSettings({ inbox }: { inbox: Inbox }) {
   const path = { id: inbox.id };
-  const draft = useDraft({
-    subject: `inboxes/${inbox.id}`,
-    row: inbox,
-    toForm,
-    fieldMergers,
-    read: async () => (await api.call("GET /v1/inboxes/{id}", { path })).data,
-    change: (form, changed) => writeRequest("PATCH /v1/inboxes/{id}", { path, body: toPatch(form, changed) }),
-  });
+  const draft = useInboxDraft(inbox);
+  const names = {
+    ...t.inboxes.fields,
+    same_company: t.accounts.sameCompany,
+    assign_to: t.teams.fields.assign_to,
+    fallback: t.inboxes.ifNobody,
+  };
   const canEdit = canAdminister();
   return (
     <>
@@ -43,36 +38,62 @@ export function InboxSettings({ inbox }: { inbox: Inbox }) {
         {!canEdit && <p class="soft">{t.inboxes.readOnly}</p>}
       </header>
       <div class="form">
-        <fieldset disabled={!canEdit}>
-          <AssignmentModeFields draft={draft} />
-          <AssignmentOptions draft={draft} />
-          <ServiceLevelFields
-            value={draft.form.service_level}
-            onChange={(service_level) => draft.set({ service_level })}
+        <div>
+          <FormTabs
+            disabled={!canEdit}
             fieldErrors={draft.fieldErrors}
-            hint={t.sla.ofInbox}
+            tabs={[
+              {
+                id: "",
+                content: (
+                  <>
+                    <ChannelFields draft={draft} />
+                    <AssignmentModeFields draft={draft} />
+                  </>
+                ),
+              },
+              { id: "routing", content: <AssignmentOptions draft={draft} /> },
+              {
+                id: "service-level",
+                content: (
+                  <ServiceLevelFields
+                    value={draft.form.service_level}
+                    onChange={(service_level) => draft.set({ service_level })}
+                    fieldErrors={draft.fieldErrors}
+                    hint={t.sla.ofInbox}
+                  />
+                ),
+              },
+              {
+                id: "advanced",
+                content: (
+                  <>
+                    <AdvancedSettings draft={draft} />
+                    {canEdit && (
+                      <p class="part">
+                        <DeleteButton
+                          name={t.inboxes.remove}
+                          question={interpolate(t.inboxes.confirmDelete, { inbox: inbox.name })}
+                          operation="DELETE /v1/inboxes/{id}"
+                          args={{ path }}
+                          successMessage={interpolate(t.setup.removed, { name: inbox.name })}
+                          subject={`inboxes/${inbox.id}`}
+                          redirectTo={routeUrl("inboxes")}
+                        />
+                      </p>
+                    )}
+                  </>
+                ),
+              },
+              {
+                id: "history",
+                standalone: true,
+                content: <ChangeHistory collection="inboxes" id={inbox.id} names={names} formatValue={formatFieldValue} />,
+              },
+            ]}
           />
-          <AdvancedSettings draft={draft} />
-          {canEdit && (
-            <p class="part">
-              <DeleteButton
-                name={t.inboxes.remove}
-                question={interpolate(t.inboxes.confirmDelete, { inbox: inbox.name })}
-                operation="DELETE /v1/inboxes/{id}"
-                args={{ path }}
-                successMessage={interpolate(t.setup.removed, { name: inbox.name })}
-                subject={`inboxes/${inbox.id}`}
-                redirectTo={routeUrl("inboxes")}
-              />
-            </p>
-          )}
-          <SaveBar
-            draft={draft}
-            names={{ ...t.inboxes.fields, same_company: t.accounts.sameCompany }}
-            missingInput={describeMissingInput(draft.form)}
-            formatValue={formatFieldValue}
-          />
-        </fieldset>
+          <SaveBar draft={draft} names={names} missingInput={describeMissingInput(draft.form)} formatValue={formatFieldValue} />
+        </div>
         <NextAssignmentPreview inbox={inbox} unsaved={draft.changed.length > 0} />
       </div>
     </>
@@ -84,201 +105,20 @@ function describeMissingInput({ mode, team, agent }: InboxForm): string {
   return mode === "default_assignee" && !agent ? t.inboxes.choose : "";
 }
 
-const day = 86_400;
-const reopenPeriods = [0, 900, 3600, 4 * 3600, day, 3 * day, 7 * day, 14 * day, 30 * day];
-
-function formatReopenPeriod(seconds: number): string {
-  if (seconds === 0) return t.inboxes.neverReopen;
-  return seconds % day === 0 ? t.span.days(seconds / day) : formatExactDuration(seconds);
-}
-
-function formatFieldValue(field: keyof InboxForm, value: unknown): string {
+function formatFieldValue(field: keyof InboxAndTeamForm, value: unknown): string {
   if (typeof value === "boolean") return value ? t.setup.on : t.setup.off;
   if (field === "service_level") return formatTarget(value as InboxForm["service_level"]);
   if (field === "reopen_within_seconds") return formatReopenPeriod(value as number);
   if (field === "same_company") return t.accounts.by[(value as InboxForm["same_company"])?.by ?? ""];
-  if (field === "team") return teamName(value as string);
+  if (field === "team") return teamName(value as string) || t.setup.nobody;
+  if (field === "kind") return channelName(value as string) || t.setup.nobody;
+  if (field === "open") return String(value ?? t.setup.noLimit);
+  if (field === "fallback") return fallbackText(value as FallbackSettings);
+  if (field === "assign_to") return t.teams.options.assign_to[value as RotationSettings["assign_to"]];
+  if (field === "reply_goes_to" || field === "set_owner")
+    return value === "writer" || value === "first_assignee" ? t.setup.on : t.setup.off;
   if (field === "agent" || field === "bot") return agentName(value as string) || t.setup.nobody;
   if (field === "mode") return t.inboxes.modes[value as InboxForm["mode"]].name;
   const options = (t.inboxes.options as Record<string, Record<string, string>>)[field];
   return options?.[String(value)] ?? String(value ?? "–");
-}
-
-interface SectionProps {
-  draft: Draft<InboxForm>;
-}
-
-function AssignmentModeFields({ draft }: SectionProps) {
-  const { form, set, fieldErrors } = draft;
-  const select = (mode: InboxForm["mode"]) => {
-    const team = form.team ?? [...teams.value.values()].sort((a, b) => compareNames(a.name, b.name))[0]?.id ?? null;
-    set({ mode, ...(mode === "rotation" && { team }), ...(mode !== "default_assignee" && { agent: null }) });
-  };
-  return (
-    <section>
-      <fieldset class="modes">
-        <legend>{t.inboxes.assignment}</legend>
-        {(["rotation", "default_assignee", "manual"] as const).map((mode) => (
-          <label key={mode} class="mode">
-            <input type="radio" name="mode" checked={form.mode === mode} onChange={() => select(mode)} />
-            <b>{t.inboxes.modes[mode].name}</b>
-            <span class="soft">{t.inboxes.modes[mode].description}</span>
-          </label>
-        ))}
-      </fieldset>
-      {form.mode === "rotation" && <InboxTeamFields draft={draft} />}
-      {form.mode === "default_assignee" && (
-        <SettingButtonRow name={t.inboxes.fields.agent} error={fieldErrors["/assignment/agent"]}>
-          <ParticipantPicker
-            name={t.inboxes.fields.agent}
-            selected={form.agent ? [{ agent: form.agent, group: null }] : []}
-            onSelect={(participant, on) => set({ agent: on ? participant.agent : null })}
-            agentsOnly
-            single
-            empty={t.inboxes.choose}
-          />
-        </SettingButtonRow>
-      )}
-    </section>
-  );
-}
-
-function AssignmentOptions({ draft }: SectionProps) {
-  const { form, set, fieldErrors } = draft;
-  const { fields, hints, options } = t.inboxes;
-  const schedules = useSchedules() ?? [];
-  const hours = { "": t.inboxes.always, ...Object.fromEntries(schedules.map((schedule) => [schedule.id, schedule.name])) };
-  if (form.hours) hours[form.hours as ""] ??= form.hours;
-  return (
-    <section class="part">
-      <SettingButtonRow name={fields.access} hint={hints.access} error={fieldErrors["/access"]}>
-        <ParticipantPicker
-          name={fields.access}
-          selected={form.access}
-          onSelect={(participant, on) => set({ access: toggleParticipant(form.access, participant, on) })}
-          empty={t.inboxes.everybody}
-        />
-      </SettingButtonRow>
-      {form.mode === "rotation" && (
-        <SettingRow name={fields.assign_unknown} hint={hints.assign_unknown}>
-          <Switch checked={form.assign_unknown} onChange={(assign_unknown) => set({ assign_unknown })} />
-        </SettingRow>
-      )}
-      <SettingRow name={fields.last_assignee}>
-        <Switch checked={form.last_assignee} onChange={(last_assignee) => set({ last_assignee })} />
-      </SettingRow>
-      <SameCompanyFields draft={draft} />
-      {(schedules.length > 0 || findScreen("schedules")) && (
-        <SettingRow
-          name={fields.hours}
-          error={fieldErrors["/assignment/hours"]}
-          hint={
-            findScreen("schedules") && (
-              <a class="link" href={form.hours ? routeUrl("schedules", form.hours) : routeUrl("schedules")}>
-                {t.inboxes.toHours}
-              </a>
-            )
-          }
-        >
-          <Select value={form.hours ?? ""} options={hours} onSelect={(id) => set({ hours: id || null })} />
-        </SettingRow>
-      )}
-      {form.hours && (
-        <SettingRow name={fields.outside_hours}>
-          <Select value={form.outside_hours} options={options.outside_hours} onSelect={(outside_hours) => set({ outside_hours })} />
-        </SettingRow>
-      )}
-    </section>
-  );
-}
-
-function SameCompanyFields({ draft: { form, set, fieldErrors } }: SectionProps) {
-  const texts = t.accounts;
-  const how = form.same_company;
-  return (
-    <>
-      <SettingRow name={texts.sameCompany} hint={how && form.set_owner === "never" && texts.sameCompanyHint}>
-        <Select
-          value={how?.by ?? ""}
-          options={texts.by}
-          onSelect={(by) => set({ same_company: by ? { by, except: how?.except ?? [] } : null })}
-        />
-      </SettingRow>
-      {how && how.by !== "field" && (
-        <SettingRow name={texts.except} error={findListError(fieldErrors, "/assignment/same_company")}>
-          <CommaListField values={how.except} onChange={(except) => set({ same_company: { ...how, except } })} />
-        </SettingRow>
-      )}
-    </>
-  );
-}
-
-function AdvancedSettings({ draft }: SectionProps) {
-  const { form, set, fieldErrors } = draft;
-  const { fields, options } = t.inboxes;
-  const kinds: Record<string, string> = { "": "–", ...t.inboxes.kinds };
-  if (form.kind) kinds[form.kind] = channelName(form.kind);
-  const bots = [...agents.value.values()].filter((agent) => agent.kind === "bot");
-  return (
-    <details class="part">
-      <summary>{t.setup.advanced}</summary>
-      <SettingRow name={fields.kind} error={fieldErrors["/channel/kind"]}>
-        <Select value={form.kind ?? ""} options={kinds} onSelect={(kind) => set({ kind: kind || null })} />
-      </SettingRow>
-      <SettingRow name={fields.address} error={fieldErrors["/channel/address"]}>
-        <input type="text" value={form.address ?? ""} onInput={(event) => set({ address: event.currentTarget.value || null })} />
-      </SettingRow>
-      <SettingRow name={fields.known_without_owner}>
-        <Select
-          value={form.known_without_owner}
-          options={options.known_without_owner}
-          onSelect={(known_without_owner) => set({ known_without_owner })}
-        />
-      </SettingRow>
-      <SettingRow name={fields.when_owner_absent}>
-        <Select
-          value={form.when_owner_absent}
-          options={options.when_owner_absent}
-          onSelect={(when_owner_absent) => set({ when_owner_absent })}
-        />
-      </SettingRow>
-      <SettingRow
-        name={fields.reopen_within_seconds}
-        hint={t.inboxes.hints.reopen_within_seconds}
-        error={fieldErrors["/assignment/reopen_within_seconds"]}
-      >
-        <Select
-          value={String(form.reopen_within_seconds)}
-          options={Object.fromEntries(
-            [...reopenPeriods, form.reopen_within_seconds].map((seconds) => [seconds, formatReopenPeriod(seconds)]),
-          )}
-          onSelect={(seconds) => set({ reopen_within_seconds: Number(seconds) })}
-        />
-      </SettingRow>
-      <SettingRow name={fields.answering_takes}>
-        <Switch checked={form.answering_takes} onChange={(answering_takes) => set({ answering_takes })} />
-      </SettingRow>
-      <SettingRow name={fields.reply_goes_to}>
-        <Switch checked={form.reply_goes_to === "writer"} onChange={(on) => set({ reply_goes_to: on ? "writer" : "inbox" })} />
-      </SettingRow>
-      <SettingRow name={fields.set_owner}>
-        <Switch checked={form.set_owner === "first_assignee"} onChange={(on) => set({ set_owner: on ? "first_assignee" : "never" })} />
-      </SettingRow>
-      <SettingRow name={fields.reassign}>
-        <Select value={form.reassign} options={options.reassign} onSelect={(reassign) => set({ reassign })} />
-      </SettingRow>
-      <SettingRow name={fields.open} error={fieldErrors["/capacity/open"]}>
-        <NumberField value={form.open} onChange={(open) => set({ open })} min={1} placeholder={t.setup.noLimit} />
-      </SettingRow>
-      {(bots.length > 0 || form.bot) && (
-        <SettingRow name={fields.bot} error={fieldErrors["/assignment/bot"]}>
-          <Select
-            value={form.bot ?? ""}
-            options={{ "": t.setup.nobody, ...Object.fromEntries(bots.map((bot) => [bot.id, participantName({ agent: bot.id })])) }}
-            onSelect={(bot) => set({ bot: bot || null })}
-          />
-        </SettingRow>
-      )}
-    </details>
-  );
 }

@@ -2,17 +2,16 @@ import type { Participant, Team } from "../../../client/rondo";
 import { Avatar } from "../../components/Avatar";
 import { FallbackSelect } from "../../components/FallbackSelect";
 import { Select, SettingRow, Switch } from "../../components/formControls";
-import { compareNames, ParticipantPicker, participantKey, participantName, toggleParticipant } from "../../components/ParticipantPicker";
-import { runAction } from "../../data/actions";
-import { teams } from "../../data/directory";
+import { compareNames, participantKey, participantName, toggleParticipant } from "../../components/ParticipantPicker";
+import { teamName, teams } from "../../data/directory";
 import type { Draft } from "../../data/draft";
 import { groups } from "../../data/groups";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
-import type { InboxForm } from "./form";
+import type { InboxAndTeamForm } from "./useInboxDraft";
 
-/** An inbox's team, the members who take turns in it, and team settings that apply to all its inboxes. */
-export function InboxTeamFields({ draft }: { draft: Draft<InboxForm> }) {
+/** An inbox's team, and the members who take turns in it. */
+export function InboxTeamFields({ draft }: { draft: Draft<InboxAndTeamForm> }) {
   const { form, set, fieldErrors } = draft;
   const team = teams.value.get(form.team ?? "");
   const all = [...teams.value.values()].sort((a, b) => compareNames(a.name, b.name));
@@ -33,15 +32,12 @@ export function InboxTeamFields({ draft }: { draft: Draft<InboxForm> }) {
           onSelect={(id) => set({ team: id, members: [] })} // the selection named members of the previous team
         />
       </SettingRow>
-      {team && (
-        <>
-          <MemberCheckboxes team={team} access={form.access} selected={form.members} onSelect={(members) => set({ members })} />
-          <TeamQuickSettings team={team} />
-        </>
-      )}
+      {team && <MemberCheckboxes team={team} access={form.access} selected={form.members} onSelect={(members) => set({ members })} />}
     </>
   );
 }
+
+const maxUnfoldedMembers = 12;
 
 interface MemberCheckboxesProps {
   team: Team;
@@ -75,7 +71,7 @@ function MemberCheckboxes({ team, access, selected, onSelect }: MemberCheckboxes
   };
   const last = rows.filter(isIn).length === 1;
   return (
-    <details class="ticks">
+    <details class="ticks" open={seats.length <= maxUnfoldedMembers}>
       <summary>
         {t.teams.members} <SelectionSummary team={team} serving={serving} />
       </summary>
@@ -98,13 +94,6 @@ function MemberCheckboxes({ team, access, selected, onSelect }: MemberCheckboxes
       {admitted.length < seats.length && <p class="small dim">{t.inboxes.withoutAccess(seats.length - admitted.length)}</p>}
       {last && <p class="small dim">{t.inboxes.atLeastOne}</p>}
       <p class="row wrap">
-        <ParticipantPicker
-          name={interpolate(t.inboxes.addTo, { team: team.name })}
-          button={interpolate(t.inboxes.addTo, { team: team.name })}
-          selected={seats}
-          onSelect={(participant, on) => participant.agent && on && void addTeamMember(team, participant.agent)}
-          agentsOnly
-        />
         <a class="link small" href={routeUrl("teams", team.id)}>
           {t.inboxes.toTeam}
         </a>
@@ -120,41 +109,18 @@ function SelectionSummary({ team, serving }: { team: Team; serving: number }) {
   return <span class="small dim">{t.inboxes.someOf(serving, team.seats.length)}</span>;
 }
 
-const addTeamMember = (team: Team, agent: string) =>
-  runAction(
-    "PUT /v1/teams/{id}/members/{agent}",
-    { path: { id: team.id, agent }, body: {} },
-    {
-      successMessage: interpolate(t.inboxes.joined, { agent: participantName({ agent }), team: team.name }),
-      undo: ({ revision }) =>
-        void runAction("DELETE /v1/teams/{id}/members/{agent}", { path: { id: team.id, agent }, body: {} }, { seenRevision: revision }),
-    },
-  );
-
-/** Two team settings. They apply immediately, because the save bar saves only the inbox. */
-function TeamQuickSettings({ team }: { team: Team }) {
-  const { assign_to, fallback } = team.rotation;
-  const change = (rotation: Partial<Team["rotation"]>, undo?: Partial<Team["rotation"]>, seenRevision?: number) =>
-    runAction(
-      "PATCH /v1/teams/{id}",
-      { path: { id: team.id }, body: { rotation } },
-      {
-        successMessage: interpolate(t.inboxes.teamChanged, { team: team.name }),
-        ...(undo && { undo: ({ revision }) => void change(undo, undefined, revision) }),
-        ...(seenRevision !== undefined && { seenRevision }),
-      },
-    );
-  const hint = interpolate(t.inboxes.ofTeam, { team: team.name });
+/** Two settings of the inbox's team, which apply to all its inboxes. */
+export function SharedTeamFields({ draft: { form, set, fieldErrors } }: { draft: Draft<InboxAndTeamForm> }) {
+  if (form.mode !== "rotation" || !form.team || !form.fallback) return null;
+  const hint = interpolate(t.inboxes.ofTeam, { team: teamName(form.team) });
+  const otherwise = teams.value.get(form.team)?.rotation.assign_to === "anyone" ? "anyone" : "not_away";
   return (
     <>
       <SettingRow name={t.inboxes.onlyAvailable} hint={hint}>
-        <Switch
-          checked={assign_to === "available"}
-          onChange={(on) => void change({ assign_to: on ? "available" : "not_away" }, { assign_to })}
-        />
+        <Switch checked={form.assign_to === "available"} onChange={(on) => set({ assign_to: on ? "available" : otherwise })} />
       </SettingRow>
-      <SettingRow name={t.inboxes.ifNobody} hint={hint}>
-        <FallbackSelect team={team.id} value={fallback} onSelect={(next) => void change({ fallback: next }, { fallback })} />
+      <SettingRow name={t.inboxes.ifNobody} hint={hint} error={fieldErrors["/rotation/fallback"]}>
+        <FallbackSelect team={form.team} value={form.fallback} onSelect={(fallback) => set({ fallback })} />
       </SettingRow>
     </>
   );

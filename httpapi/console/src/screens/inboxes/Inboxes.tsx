@@ -10,6 +10,7 @@ import { agentName, inboxes, teamName, teams } from "../../data/directory";
 import { canAdminister } from "../../data/roles";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
+import { ConnectChannelLink } from "../connect/ConnectChannelLink";
 import { channelName } from "./channelName";
 import { InboxSettings } from "./InboxSettings";
 import { OverridingRulesNotice, useAssigningRules } from "./OverridingRulesNotice";
@@ -31,6 +32,7 @@ function InboxList() {
       <header class="head">
         <h1>{t.inboxes.title}</h1>
         <p class="soft">{t.inboxes.description}</p>
+        <ConnectChannelLink />
       </header>
       <ul class="rows">
         {all.map((inbox) => (

@@ -7,24 +7,38 @@ import { compareNames } from "../../components/ParticipantPicker";
 import { Ring } from "../../components/Ring";
 import { agentName, agents, rings, teams } from "../../data/directory";
 import { formatError } from "../../data/draft";
+import { storedDraft, useTextDraft } from "../../data/textDraft";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { FirstTeam, type NewAgent } from "./firstTeam";
 
-const strategies = ["round_robin", "least_open"] as const;
+interface OnboardingDraft {
+  people: NewAgent[];
+  kind: string;
+  strategy: "round_robin" | "least_open";
+}
 
 /** Leaves out bots, and the admin account from `rondo init`, whose name is its id. */
 const takesTurns = (agent: Pick<Agent, "id" | "name" | "kind" | "role">) =>
   agent.kind !== "bot" && !(agent.role === "admin" && agent.name === agent.id);
 
+/** Returns the existing agents and the names in the draft. An agent may have been created or deleted since the draft was stored. */
+function restoreDraft(draft: OnboardingDraft | undefined): OnboardingDraft {
+  const existing = [...agents.value.values()].filter(takesTurns).map(({ id, name }) => ({ id, name }));
+  const unsaved = draft?.people.filter(({ id, name }) => !id && !existing.some((agent) => agent.name === name)) ?? [];
+  return { kind: "sms", strategy: "round_robin", ...draft, people: [...existing, ...unsaved] };
+}
+
 /** The first-run screen: add agents and send a test message. */
 export function OnboardingScreen() {
   const first = useRef(new FirstTeam()).current;
-  const [people, setPeople] = useState<NewAgent[]>(() =>
-    [...agents.value.values()].filter(takesTurns).map(({ id, name }) => ({ id, name })),
-  );
-  const [kind, setKind] = useState("sms");
-  const [strategy, setStrategy] = useState<(typeof strategies)[number]>("round_robin");
+  const [draft, storeDraft] = storedDraft<OnboardingDraft>("onboarding");
+  const [form, setForm] = useState(() => restoreDraft(draft.peek()));
+  const { people, kind, strategy } = form;
+  const change = (part: Partial<OnboardingDraft>) => {
+    setForm({ ...form, ...part });
+    if (!first.team) storeDraft({ ...form, ...part });
+  };
   const [message, setMessage] = useState<{ agent: string | null; count: number }>();
   const [error, setError] = useState("");
   const [busy, setBusy] = useState(false);
@@ -42,6 +56,7 @@ export function OnboardingScreen() {
     people.length > 0 &&
     attempt(async () => {
       await first.create({ people, team: t.onboarding.team, inbox: t.inboxes.kinds[kind] ?? kind, kind, strategy });
+      storeDraft(undefined);
       const count = (message?.count ?? 0) + 1;
       setMessage({ agent: await first.sendTestMessage(interpolate(t.onboarding.customer, { n: String(count) })), count });
     });
@@ -56,19 +71,19 @@ export function OnboardingScreen() {
       <section>
         <h1>{t.onboarding.who}</h1>
         <p class="soft">{t.onboarding.how}</p>
-        <AgentNamesField people={people} fixed={first.team !== ""} onChange={setPeople} />
+        <AgentNamesField people={people} fixed={first.team !== ""} onChange={(people) => change({ people })} />
         {!first.team && (
           <p class="soft sentence">
             <Interpolate
               text={t.onboarding.share}
               values={{
-                kind: <Select name={t.inboxes.fields.kind} value={kind} options={t.inboxes.kinds} onSelect={setKind} />,
+                kind: <Select name={t.inboxes.fields.kind} value={kind} options={t.inboxes.kinds} onSelect={(kind) => change({ kind })} />,
                 strategy: (
                   <Select
                     name={t.teams.fields.strategy}
                     value={strategy}
                     options={{ round_robin: t.teams.options.strategy.round_robin, least_open: t.teams.options.strategy.least_open }}
-                    onSelect={setStrategy}
+                    onSelect={(strategy) => change({ strategy })}
                   />
                 ),
               }}
@@ -103,7 +118,7 @@ export function OnboardingScreen() {
             <a class="link" href={routeUrl("teams", first.team)}>
               {t.onboarding.settings}
             </a>
-            <a class="link" href={routeUrl("connections")}>
+            <a class="link" href={routeUrl("connect")}>
               {t.onboarding.connect}
             </a>
           </p>
@@ -152,7 +167,7 @@ interface AgentNamesFieldProps {
 }
 
 function AgentNamesField({ people, fixed, onChange }: AgentNamesFieldProps) {
-  const [text, setText] = useState("");
+  const [text, setText] = useTextDraft("onboarding name");
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => {
     const frame = requestAnimationFrame(() => input.current?.focus()); // after Frame has focused the screen

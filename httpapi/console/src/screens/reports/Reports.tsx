@@ -9,11 +9,23 @@ import { t } from "../../texts";
 import { FairnessReport } from "./FairnessReport";
 import { parseReportRoute, toReportQuery } from "./period";
 import { ReportFilters } from "./ReportFilters";
+import { ReportTabs } from "./ReportTabs";
+import { StaffingEstimate } from "./StaffingEstimate";
 import { WaitTimeReport } from "./WaitTimeReport";
 
 /** The Reports screen: volume, service levels, wait times and assignment fairness. */
 export function Reports({ rest }: { rest: string[] }) {
   const [changes, setChanges] = useState(0);
+  if (rest[0] === "staffing")
+    return (
+      <>
+        <header class="head">
+          <h1>{t.reports.title}</h1>
+        </header>
+        <ReportTabs staffing />
+        <StaffingEstimate team={rest[1]} />
+      </>
+    );
   const reportParams = parseReportRoute(rest);
   const query = toReportQuery(reportParams, new Date(clusterNow()));
   return (
@@ -22,6 +34,7 @@ export function Reports({ rest }: { rest: string[] }) {
         <h1>{t.reports.title}</h1>
         {canAdminister() && hasPermission("cluster.write") && <PerAgentSwitch onChanged={() => setChanges(changes + 1)} />}
       </header>
+      <ReportTabs staffing={false} />
       <ReportFilters params={reportParams} />
       <div key={changes}>
         <WaitTimeReport query={query} hours={reportParams.hours} live={reportParams.period === "today"} />

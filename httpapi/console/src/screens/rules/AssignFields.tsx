@@ -1,10 +1,10 @@
 import type { AssignStep } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { Select, SettingRow, Switch } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { Interpolate } from "../../components/Interpolate";
 import { t } from "../../texts";
 import { AssignRequirements, withOption } from "./AssignRequirements";
-import { DurationField } from "./DurationField";
 import { InlineInput } from "./fields";
 import type { StepListComponent } from "./nestedSteps";
 import { resourceOptions } from "./resourceOptions";

@@ -5,7 +5,7 @@ import { SettingRow } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { t } from "../../texts";
 import { type Body, templateToRuleBody } from "./body";
-import { useRuleValidation } from "./findings";
+import { FindingText, useRuleValidation } from "./findings";
 import { NewRuleBar } from "./NewRuleBar";
 import { initialValues, ParameterField, parameterName } from "./ParameterField";
 import { CriteriaContext, QualificationCriteria, useCriteria } from "./QualificationCriteria";
@@ -61,10 +61,9 @@ export function NewRule({ template }: { template: Template }) {
               ))}
               <QualificationCriteria />
               {body && <RuleSentence body={body} setEvent={setEvent} />}
+              {body?.on.on === "reply_to_outbound" && <p class="small dim">{t.forms.rules.notAutomatic}</p>}
               {validation?.findings.map((finding) => (
-                <p key={finding.pointer + finding.detail} class={finding.severity === "error" ? "late" : "soft"}>
-                  {finding.detail}
-                </p>
+                <FindingText key={finding.pointer + finding.detail} finding={finding} />
               ))}
               {body && (
                 <button type="button" class="button plain" onClick={() => setOwn(body)}>

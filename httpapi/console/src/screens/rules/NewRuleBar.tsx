@@ -18,10 +18,11 @@ interface Props {
   /** The required field that is still empty, if any. */
   missingInput: string | undefined;
   validation: RuleValidation | undefined;
+  onSaved?: () => void;
 }
 
 /** Saves a new rule as a draft or publishes it. */
-export function NewRuleBar({ name, body, missingInput, validation }: Props) {
+export function NewRuleBar({ name, body, missingInput, validation, onSaved }: Props) {
   const criteria = useContext(CriteriaContext);
   const [busy, setBusy] = useState(false);
   const [waiting, setWaiting] = useState<{ publish: boolean }>();
@@ -34,7 +35,9 @@ export function NewRuleBar({ name, body, missingInput, validation }: Props) {
     if (missingInput || !body || (publish && errors.length)) return;
     setBusy(true);
     try {
-      if (await saveCriteria(criteria)) await saveNewRule(name, body, publish);
+      if (!(await saveCriteria(criteria))) return;
+      await saveNewRule(name, body, publish);
+      onSaved?.();
     } catch (error) {
       setError(formatError(error));
     } finally {

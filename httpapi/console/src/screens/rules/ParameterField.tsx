@@ -1,7 +1,7 @@
 import type { Parameter, Template } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { NumberField, Select } from "../../components/formControls";
 import { t } from "../../texts";
-import { DurationField } from "./DurationField";
 import { isResourceKind, resourceOptions, shiftOptions, soleResourceId } from "./resourceOptions";
 import { TeamPairs } from "./TeamPairs";
 

@@ -11,6 +11,7 @@ import { type RuleForm, toForm, toRuleBody } from "./body";
 import { useRuleValidation } from "./findings";
 import { PublishBar } from "./PublishBar";
 import { CriteriaContext, useCriteria } from "./QualificationCriteria";
+import { RecentRuns } from "./RecentRuns";
 import { RuleDryRun } from "./RuleDryRun";
 import { RuleFields } from "./RuleFields";
 import { RuleStateControl } from "./RuleRow";
@@ -80,6 +81,7 @@ export function RuleEditor({ rule }: { rule: Rule }) {
         </fieldset>
         <aside class="side">
           <RuleDryRun id={rule.id} name={form.name} body={body} />
+          {rule.live && <RecentRuns key={rule.id} rule={rule.id} />}
           <VersionHistory rule={rule} />
         </aside>
       </div>

@@ -1,10 +1,12 @@
 import { useRef, useState } from "preact/hooks";
 import type { Rule, Template } from "../../../client/rondo";
+import { Icon } from "../../components/Icon";
 import { moveItem, useReorder } from "../../components/useReorder";
 import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
 import { formatError } from "../../data/errors";
 import { isEqual } from "../../data/merge";
+import { routeUrl } from "../../shell/route";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
 import { canEditRules } from "./actions";
@@ -35,6 +37,12 @@ export function RuleList({ rules, templates }: { rules: Rule[]; templates: Templ
         <p class="soft">
           {t.rules.description} {!canEditRules() && t.rules.readOnly}
         </p>
+        {canEditRules() && (
+          <a class="button main end" href={routeUrl("rules", "new", "blank")}>
+            <Icon name="plus" />
+            {t.forms.rules.create}
+          </a>
+        )}
       </header>
       {!rules.length && <p class="soft">{t.rules.none}</p>}
       <ol ref={list} class="rows rules">

@@ -2,6 +2,7 @@ import { NotFound } from "../../components/NotFound";
 import { Loading } from "../../shell/Frame";
 import { t } from "../../texts";
 import { canEditRules } from "./actions";
+import { BlankRule } from "./BlankRule";
 import { rules, templates } from "./data";
 import { NewRule } from "./NewRule";
 import { RuleEditor } from "./RuleEditor";
@@ -14,6 +15,7 @@ export function Rules({ rest: [id, name] }: { rest: string[] }) {
   if (!all || !known) return <Loading title={t.rules.title} />;
   if (!id || (name && !canEditRules())) return <RuleList rules={all} templates={known} />;
   const gone = <NotFound key={id} backLink={["rules", t.rules.title]} text={t.rules.notFound} />;
+  if (name === "blank") return <BlankRule />;
   if (name) {
     const template = known.find((template) => template.name === name);
     return template ? <NewRule key={name} template={template} /> : gone;

@@ -1,11 +1,11 @@
 import type { ComponentChildren } from "preact";
 import type { Step } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { NumberField, Select } from "../../components/formControls";
 import { Interpolate } from "../../components/Interpolate";
 import { t } from "../../texts";
 import { AssignFields } from "./AssignFields";
 import { BranchFields } from "./BranchFields";
-import { DurationField } from "./DurationField";
 import { rules } from "./data";
 import { InlineInput, ResourceSelect } from "./fields";
 import { JsonField } from "./JsonField";

@@ -1,29 +1,53 @@
 import type { Template } from "../../../client/rondo";
+import { Tile, TileGroup } from "../../components/Tiles";
 import { routeUrl } from "../../shell/route";
-import { interpolate, t } from "../../texts";
+import { t } from "../../texts";
 
 export const templateTitle = ({ name, title }: Template) => t.rules.templates[name]?.title ?? title;
 export const templateDescription = ({ name, sentence }: Template) => t.rules.templates[name]?.sentence ?? sentence;
 
-/** Lists the rule templates. */
+const groups = {
+  share: ["round-robin", "round-robin-online", "least-open", "by-shift", "office-hours"],
+  customer: [
+    "by-language",
+    "language-teams",
+    "by-region",
+    "by-source",
+    "vip",
+    "new-and-returning",
+    "dedicated-agent",
+    "agent-from-field",
+    "tag-team",
+  ],
+  leads: ["qualified-leads", "form-leads"],
+  followUp: ["unassign-after-close", "prompt-transfer", "next-shift", "escalate"],
+};
+
+/** A newer node may have templates that are in no group. */
+const groupOf = ({ name }: Template) => Object.entries(groups).find(([, names]) => names.includes(name))?.[0] ?? "other";
+
+/** Lists the rule templates by purpose. */
 export function Templates({ templates }: { templates: Template[] }) {
   return (
     <section class="part">
       <h2>{t.rules.fromTemplate}</h2>
-      <ul class="rows templates">
-        {templates.map((template) => (
-          <li key={template.name}>
-            <span class="grow">
-              <b>{templateTitle(template)}</b>
-              <span class="soft rule-sentence">{templateDescription(template)}</span>
-            </span>
-            <a class="button" href={routeUrl("rules", "new", template.name)}>
-              {t.rules.use}
-              <span class="unseen">{interpolate(t.rules.useWhich, { template: templateTitle(template) })}</span>
-            </a>
-          </li>
-        ))}
-      </ul>
+      {Object.entries(t.forms.rules.groups).map(([group, title]) => {
+        const members = templates.filter((template) => groupOf(template) === group);
+        return (
+          members.length > 0 && (
+            <TileGroup key={group} title={title}>
+              {members.map((template) => (
+                <Tile
+                  key={template.name}
+                  href={routeUrl("rules", "new", template.name)}
+                  title={templateTitle(template)}
+                  description={templateDescription(template)}
+                />
+              ))}
+            </TileGroup>
+          )
+        );
+      })}
     </section>
   );
 }

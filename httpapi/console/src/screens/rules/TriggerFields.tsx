@@ -1,7 +1,7 @@
 import type { Trigger } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { InlineLabel, Select } from "../../components/formControls";
 import { t } from "../../texts";
-import { DurationField } from "./DurationField";
 import { schedules } from "./data";
 import { InlineInput, ResourceSelect } from "./fields";
 import { FindingList } from "./findings";
@@ -51,6 +51,7 @@ export function TriggerFields({ on, onChange }: Props) {
           <TriggerFilter member={member} on={on} onChange={onChange} />
         </InlineLabel>
       ))}
+      {on.on === "reply_to_outbound" && <p class="rule-finding small dim">{t.forms.rules.notAutomatic}</p>}
       <FindingList at="/on" />
     </div>
   );

@@ -3,9 +3,10 @@ import { useContext, useEffect, useState } from "preact/hooks";
 import type { Change, Finding } from "../../../client/rondo";
 import { Refusal } from "../../../client/rondo";
 import { api } from "../../data/api";
+import { t } from "../../texts";
 import type { Body } from "./body";
 
-type RuleFinding = Pick<Finding, "severity" | "pointer" | "detail">;
+type RuleFinding = Pick<Finding, "severity" | "pointer" | "detail"> & { code?: string };
 
 export interface RuleValidation {
   findings: RuleFinding[];
@@ -59,10 +60,22 @@ export function FindingList({ at }: { at: string }) {
   return (
     <>
       {found.map((found) => (
-        <p key={found.pointer + found.detail} class={found.severity === "error" ? "rule-finding late" : "rule-finding soft"}>
-          {found.detail}
-        </p>
+        <FindingText key={found.pointer + found.detail} finding={found} />
       ))}
     </>
+  );
+}
+
+/** Shows a finding. A warning is worded by its code, with the API's text as details. An error must name its exact cause, so it is shown in full. */
+export function FindingText({ finding: { severity, code = "", detail } }: { finding: RuleFinding }) {
+  const summary = severity === "warning" && t.forms.rules.warnings[code];
+  if (!summary) return <p class={severity === "error" ? "rule-finding late" : "rule-finding soft"}>{detail}</p>;
+  return (
+    <details class="rule-finding soft">
+      <summary>{summary}</summary>
+      <p class="small" lang="en">
+        {detail}
+      </p>
+    </details>
   );
 }

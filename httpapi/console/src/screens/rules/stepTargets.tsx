@@ -1,8 +1,8 @@
 import type { MoveStep, NotifyStep, WaitStep } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { Select } from "../../components/formControls";
 import { Interpolate } from "../../components/Interpolate";
 import { interpolate, t } from "../../texts";
-import { DurationField } from "./DurationField";
 import { resourceOptions } from "./resourceOptions";
 
 // Steps whose target can be one of several kinds. An option value such as team:sales encodes the kind and the

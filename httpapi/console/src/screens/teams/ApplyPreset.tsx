@@ -1,5 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Preset, PresetParameter, Team } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { Select, SettingRow, Switch } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
 import { runAction } from "../../data/actions";
@@ -7,6 +8,8 @@ import { api } from "../../data/api";
 import { agents, inboxes } from "../../data/directory";
 import { formatError } from "../../data/draft";
 import { interpolate, t } from "../../texts";
+
+const presetName = ({ name }: Preset) => t.forms.presets[name]?.name ?? name;
 
 /** Applies a preset, which reproduces another product's settings and rules, to a team and its inboxes. */
 export function ApplyPreset({ team }: { team: Team }) {
@@ -21,11 +24,11 @@ export function ApplyPreset({ team }: { team: Team }) {
   const preset = presets.find((preset) => preset.name === name);
   if (!presets.length) return null;
   return (
-    <section class="part">
-      <SettingRow name={t.teams.applyPreset} hint={preset?.title ?? t.teams.likeHint}>
+    <section>
+      <SettingRow name={t.teams.applyPreset} hint={preset ? (t.forms.presets[preset.name]?.description ?? preset.title) : t.teams.likeHint}>
         <Select
           value={name}
-          options={{ "": t.teams.presetNone, ...Object.fromEntries(presets.map((preset) => [preset.name, preset.name])) }}
+          options={{ "": t.teams.presetNone, ...Object.fromEntries(presets.map((preset) => [preset.name, presetName(preset)])) }}
           onSelect={setName}
         />
       </SettingRow>
@@ -57,7 +60,7 @@ function PresetForm({ preset, team, onClose }: PresetFormProps) {
       const done = await runAction(
         "POST /v1/changes",
         { body: { changes: data.changes } },
-        { successMessage: interpolate(t.teams.presetApplied, { preset: preset.name }) },
+        { successMessage: interpolate(t.teams.presetApplied, { preset: presetName(preset) }) },
       );
       if (done) onClose();
     } catch (error) {
@@ -89,10 +92,10 @@ function PresetForm({ preset, team, onClose }: PresetFormProps) {
       </p>
       <p class="row">
         <button type="button" class="button main" aria-disabled={preset.needs_admin && !admin} onClick={save}>
-          {t.setup.save}
+          {t.forms.applyPreset}
         </button>
         <button type="button" class="button plain" onClick={onClose}>
-          {t.setup.discard}
+          {t.forms.cancel}
         </button>
       </p>
     </>
@@ -108,9 +111,12 @@ interface PresetParameterProps {
 
 function PresetParameterField({ parameter, value = parameter.default, onChange }: PresetParameterProps) {
   const yes = parameter.default === "true" || parameter.default === "false";
+  const name = t.forms.presetParameters[parameter.name] ?? parameter.name;
   return (
-    <SettingRow name={parameter.name.replaceAll("_", " ")} hint={parameter.about}>
-      {yes ? (
+    <SettingRow name={name} hint={parameter.about}>
+      {/_(seconds|window)$/.test(parameter.name) ? (
+        <DurationField name={name} seconds={Number(value)} onChange={(seconds) => onChange(seconds ? String(seconds) : "")} />
+      ) : yes ? (
         <Switch checked={value === "true"} onChange={(on) => onChange(String(on))} />
       ) : (
         <input type="text" value={value} onInput={(event) => onChange(event.currentTarget.value)} />

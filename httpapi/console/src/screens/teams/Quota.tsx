@@ -1,6 +1,8 @@
 import type { Member, Rate, Team } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
 import { NumberField, Select, SettingRow, Switch } from "../../components/formControls";
 import { compareNames } from "../../components/ParticipantPicker";
+import { formatExactDuration } from "../../components/ServiceLevel";
 import { listTimeZones } from "../../components/timeZones";
 import { agentName } from "../../data/directory";
 import type { Draft } from "../../data/draft";
@@ -36,7 +38,7 @@ export function QuotaFields({ draft: { form, set, fieldErrors }, team }: { draft
   const zone = form.time_zone ?? "UTC";
   const ownZone = form.time_zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
   return (
-    <section class="part">
+    <>
       <SettingRow name={fields.rate} hint={hints.rate}>
         <Switch
           checked={form.rate !== null}
@@ -49,7 +51,7 @@ export function QuotaFields({ draft: { form, set, fieldErrors }, team }: { draft
           <Select value={zone} options={listTimeZones(zone)} onSelect={(time_zone) => set({ time_zone })} />
         </SettingRow>
       )}
-    </section>
+    </>
   );
 }
 
@@ -88,11 +90,10 @@ function RateFields({ rate, onChange, fieldErrors, seats }: RateProps) {
       </SettingRow>
       {!period && (
         <SettingRow name={t.quotas.windowLength} error={fieldErrors["/rate/window_seconds"]}>
-          <NumberField
-            value={rate.window_seconds || null}
-            onChange={(n) => onChange({ ...rate, window_seconds: n ?? 0 })}
-            min={1}
-            unit={t.setup.seconds}
+          <DurationField
+            name={t.quotas.windowLength}
+            seconds={rate.window_seconds}
+            onChange={(window_seconds) => onChange({ ...rate, window_seconds })}
           />
         </SettingRow>
       )}
@@ -123,7 +124,7 @@ function RateFields({ rate, onChange, fieldErrors, seats }: RateProps) {
 /** Describes a quota in a few words. */
 export const describeQuota = (rate: Rate | null) =>
   rate
-    ? `${rate.limit || t.quotas.individual} / ${rate.period ? t.quotas.periods[rate.period] : `${rate.window_seconds} ${t.setup.seconds}`}`
+    ? `${rate.limit || t.quotas.individual} / ${rate.period ? t.quotas.periods[rate.period] : formatExactDuration(rate.window_seconds)}`
     : t.setup.noLimit;
 
 /** Describes a member's use of their quota, and their total. */

@@ -12,7 +12,7 @@ export function TurnAdjustments({ team }: { team: Team }) {
   const [reason, setReason] = useState("");
   const members = rings.value.get(team.id)?.members ?? [];
   const agent = (members.find((member) => member.agent === selected) ?? members[0])?.agent;
-  if (!agent) return null;
+  if (!agent) return <p class="soft">{t.teams.empty}</p>;
   const texts = t.quotas.adjust;
   const send = async (what: "credit" | "skip", done: string) => {
     const args = { path: { id: team.id }, body: { agent, turns, reason: reason.trim() } };
@@ -20,8 +20,8 @@ export function TurnAdjustments({ team }: { team: Team }) {
       setReason("");
   };
   return (
-    <details class="part">
-      <summary>{texts.title}</summary>
+    <section>
+      <h2>{texts.title}</h2>
       <p class="soft">{texts.description}</p>
       <SettingRow name={texts.agent}>
         <Select
@@ -34,13 +34,13 @@ export function TurnAdjustments({ team }: { team: Team }) {
         <NumberField value={turns} onChange={(n) => setTurns(n ?? 1)} min={1} max={100} />
       </SettingRow>
       <SettingRow name={texts.reason}>
-        <input value={reason} maxLength={200} onInput={(event) => setReason(event.currentTarget.value)} />
+        <input type="text" value={reason} maxLength={200} onInput={(event) => setReason(event.currentTarget.value)} />
       </SettingRow>
-      <p class="row wrap">
-        <button type="button" class="button plain" onClick={() => send("credit", texts.credited)}>
+      <p class="add">
+        <button type="button" class="button" onClick={() => send("credit", texts.credited)}>
           {texts.credit}
         </button>
-        <button type="button" class="button plain" onClick={() => send("skip", texts.debited)}>
+        <button type="button" class="button" onClick={() => send("skip", texts.debited)}>
           {texts.debit}
         </button>
       </p>
@@ -52,7 +52,7 @@ export function TurnAdjustments({ team }: { team: Team }) {
           skips > 0 && <PendingAdjustment key={`-${agent}`} team={team.id} agent={agent} kind="skip" label={t.quotas.skips(skips)} />,
         ])}
       </ul>
-    </details>
+    </section>
   );
 }
 

@@ -1,9 +1,14 @@
 import { useState } from "preact/hooks";
 import type { Calls, StaffingHour, StaffingResult } from "../../../client/rondo";
+import { DurationField } from "../../components/DurationField";
+import { InlineLabel, Select } from "../../components/formControls";
+import { compareNames } from "../../components/ParticipantPicker";
 import { JobStatus, jobErrorCode } from "../../components/whatif/JobStatus";
 import { formatWait } from "../../components/whatif/SimulationComparison";
 import { api } from "../../data/api";
+import { teams } from "../../data/directory";
 import { useJob } from "../../data/job";
+import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 
 type StaffingRequest = Calls["POST /v1/staffing"]["body"];
@@ -13,34 +18,52 @@ const formatHour = (hour: number) => `${String(hour).padStart(2, "0")}:00`;
 const dayName = (day: string) => t.reports.days[days.indexOf(day)] ?? day;
 
 /** Estimates the agents that a team needs in each hour of the week, and draws them over its shifts. */
-export function StaffingEstimate({ team }: { team: string }) {
+export function StaffingEstimate({ team: requested }: { team: string | undefined }) {
+  const all = [...teams.value.values()].sort((a, b) => compareNames(a.name, b.name));
+  const team = all.find(({ id }) => id === requested) ?? all[0];
+  if (!team) return <p class="soft">{t.forms.noTeams}</p>;
+  return (
+    <>
+      <p class="add">
+        <InlineLabel name={t.inboxes.fields.team}>
+          <Select
+            value={team.id}
+            options={Object.fromEntries(all.map(({ id, name }) => [id, name]))}
+            onSelect={(id) => location.replace(routeUrl("reports", "staffing", id))}
+          />
+        </InlineLabel>
+      </p>
+      <TeamEstimate key={team.id} team={team.id} />
+    </>
+  );
+}
+
+function TeamEstimate({ team }: { team: string }) {
   const texts = t.whatIf.staffing;
+  const [within, setWithin] = useState(120);
+  const [work, setWork] = useState(0);
   const [request, setRequest] = useState<StaffingRequest>();
   const job = useJob(request && ((signal) => api.call("POST /v1/staffing", { body: request }, { signal })), [request]);
   const estimate = (event: SubmitEvent) => {
     event.preventDefault();
     const form = new FormData(event.currentTarget as HTMLFormElement);
-    const number = (name: string) => Number(form.get(name));
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-    setRequest({ team, zone, percent: number("percent"), within_seconds: number("within"), work_seconds: Math.round(60 * number("work")) });
+    setRequest({ team, zone, percent: Number(form.get("percent")), within_seconds: within, work_seconds: work });
   };
   return (
-    <section class="part staffing">
-      <h2>{texts.title}</h2>
+    <section class="staffing">
       <p class="soft">{texts.description}</p>
       <form class="add" onSubmit={estimate}>
         <label>
           {texts.percent}
           <input type="number" name="percent" min={1} max={99} defaultValue="80" required />
         </label>
-        <label>
-          {texts.within}
-          <input type="number" name="within" min={0} max={86400} defaultValue="120" required />
-        </label>
-        <label>
-          {texts.work}
-          <input type="number" name="work" min={0.1} max={1440} step={0.1} placeholder={texts.measured} />
-        </label>
+        <InlineLabel name={texts.within}>
+          <DurationField name={texts.within} seconds={within} onChange={setWithin} />
+        </InlineLabel>
+        <InlineLabel name={texts.work}>
+          <DurationField name={texts.work} seconds={work} onChange={setWork} placeholder={texts.measured} />
+        </InlineLabel>
         <button type="submit" class="button">
           {texts.estimate}
         </button>

@@ -1,0 +1,63 @@
+import { compareNames, ParticipantPicker } from "../../components/ParticipantPicker";
+import { agents, inboxes, teams } from "../../data/directory";
+import { routeUrl } from "../../shell/route";
+import { t } from "../../texts";
+import type { ChannelForm } from "./createChannel";
+
+/** Chooses who answers the new channel, and its name. */
+export function AnswerFields({ form, set }: { form: ChannelForm; set: (change: Partial<ChannelForm>) => void }) {
+  const texts = t.connect;
+  const offered = { team: teams.value.size > 0, agents: true, inbox: inboxes.value.size > 0 };
+  const { target } = form;
+  return (
+    <>
+      <fieldset class="modes" aria-label={texts.whoAnswers}>
+        {(["team", "agents", "inbox"] as const)
+          .filter((option) => offered[option])
+          .map((option) => (
+            <label key={option} class="mode">
+              <input type="radio" name="target" checked={target === option} onChange={() => set({ target: option })} />
+              <b>{texts.targets[option].name}</b>
+              <span class="soft">{texts.targets[option].description}</span>
+            </label>
+          ))}
+      </fieldset>
+      {target === "agents" ? (
+        <p class="row wrap">
+          <ParticipantPicker
+            name={texts.agents}
+            empty={texts.selectAgents}
+            selected={form.agents.map((agent) => ({ agent, group: null }))}
+            onSelect={({ agent }, on) =>
+              set({ agents: on && agent ? [...form.agents, agent] : form.agents.filter((other) => other !== agent) })
+            }
+            agentsOnly
+          />
+          {!agents.value.size && (
+            <a class="link" href={routeUrl("people")}>
+              {texts.addAgents}
+            </a>
+          )}
+        </p>
+      ) : (
+        <label>
+          {target === "team" ? t.inboxes.fields.team : t.connections.in.inbox}
+          <select required value={form[target]} onChange={(event) => set({ [target]: event.currentTarget.value })}>
+            <option value="">{t.rules.choose}</option>
+            {[...(target === "team" ? teams : inboxes).value.values()]
+              .sort((a, b) => compareNames(a.name, b.name))
+              .map(({ id, name }) => (
+                <option key={id} value={id}>
+                  {name}
+                </option>
+              ))}
+          </select>
+        </label>
+      )}
+      <label>
+        {texts.name}
+        <input type="text" required maxLength={200} value={form.name} onInput={(event) => set({ name: event.currentTarget.value })} />
+      </label>
+    </>
+  );
+}

@@ -1,0 +1,55 @@
+import { useState } from "preact/hooks";
+import type { Connector } from "../../../client/rondo";
+import { api, hasPermission } from "../../data/api";
+import { usePolled } from "../../data/poll";
+import { interpolate, t } from "../../texts";
+import { parseHost, requiredHosts } from "../connections/Mailbox";
+import { isHelpDesk } from "../connections/providers";
+import { OperatorRequest } from "./OperatorRequest";
+
+const pollIntervalMs = 10_000;
+
+function calledHosts({ kind, settings, polling }: Connector): string[] {
+  if (polling) return polling.reason === "not_allowed" ? requiredHosts(kind, settings) : [];
+  if (kind === "twilio") return [parseHost(settings.api, "api.twilio.com")];
+  return isHelpDesk(kind) ? [parseHost(settings.api ?? settings.site, "api.intercom.io")] : [];
+}
+
+/** Offers to allow the hosts that a connector calls. If the user cannot, it says what to ask the operator for. */
+export function HostPermission({ connector }: { connector: Connector }) {
+  const texts = t.connect.hosts;
+  const {
+    value: list,
+    error: loadError,
+    reload,
+  } = usePolled(async () => (await api.call("GET /v1/cluster/hosts", {})).data, pollIntervalMs);
+  const [error, setError] = useState<unknown>();
+  const missing = calledHosts(connector).filter((host) => !list?.allowed.includes(host));
+  if (!missing.length || (!list && !loadError)) return null;
+  const hosts = missing.join(", ");
+  const reason = interpolate(connector.polling ? texts.mailbox : connector.kind === "twilio" ? texts.twilio : texts.helpDesk, { hosts });
+  const allow = async ({ allowed, revision }: NonNullable<typeof list>) => {
+    await api
+      .call(
+        "PUT /v1/cluster/hosts",
+        { body: { allowed: [...allowed, ...missing] } },
+        revision ? { match: `"${revision}"` } : { create: true },
+      )
+      .catch(setError);
+    reload();
+  };
+  return (
+    <li>
+      {list?.enabled && hasPermission("access.write") && !error ? (
+        <>
+          <p>{reason}</p>
+          <button type="button" class="button" onClick={() => allow(list)}>
+            {interpolate(texts.allow, { hosts })}
+          </button>
+        </>
+      ) : (
+        <OperatorRequest reason={reason} request={interpolate(t.connect.operator.hosts, { hosts })} />
+      )}
+    </li>
+  );
+}

@@ -1,0 +1,150 @@
+import { useEffect, useState } from "preact/hooks";
+import type { Connector } from "../../../client/rondo";
+import { CreateForm } from "../../components/CreateForm";
+import { Icon } from "../../components/Icon";
+import { api } from "../../data/api";
+import { customerName } from "../../data/customers";
+import { agentName } from "../../data/directory";
+import { formatError } from "../../data/draft";
+import { useLive } from "../../data/live";
+import { subscribeToEvents } from "../../data/stream";
+import { routeUrl } from "../../shell/route";
+import { interpolate, t } from "../../texts";
+import { ConnectorStatus } from "../connections/ConnectorStatus";
+import { useClearSecretOnLeave } from "../connections/newSecret";
+import { isPublicHttpsUrl, ProviderValues } from "../connections/ProviderUrlStep";
+import { completeDeliveryUrl, deliveryUrl, usesSignature } from "../connections/providers";
+import { SecretField } from "../connections/SecretField";
+import { hasSingleWebhook, RelaySettings } from "../connections/Sending";
+import { useConnector } from "../connections/useConnectors";
+import { channels, isChannelProvider } from "./channels";
+import { HostPermission } from "./HostPermission";
+import { OperatorRequest } from "./OperatorRequest";
+import { WizardStep } from "./WizardStep";
+
+interface Props {
+  connector: Connector;
+  reload: () => void;
+}
+
+/** The last step: point the provider to Rondo, and watch a message arrive. */
+export function TestStep({ id }: { id: string }) {
+  const texts = t.connect;
+  const { value: connector, error, reload } = useConnector(id);
+  useClearSecretOnLeave();
+  if (!connector || !isChannelProvider(connector.kind))
+    return error ? <p class="late">{formatError(error)}</p> : <div class="grey-line" aria-busy="true" />;
+  const lateSecret = usesSignature(connector.settings.mapping) ? "signing_secret" : channels[connector.kind].lateSecret;
+  return (
+    <WizardStep step={3} title={texts.finish}>
+      <ol class="steps">
+        {!connector.polling && !isPublicHttpsUrl(deliveryUrl(connector)) && <PublicAddress connector={connector} reload={reload} />}
+        {!connector.polling && (
+          <li>
+            <ProviderValues connector={connector} reload={reload} />
+            {hasSingleWebhook(connector.kind) && (
+              <>
+                <p class="soft">{texts.replaces}</p>
+                <RelaySettings connector={connector} reload={reload} folded />
+              </>
+            )}
+          </li>
+        )}
+        {lateSecret && (
+          <li>
+            <SecretField connector={connector} name={lateSecret} reload={reload} />
+          </li>
+        )}
+        <HostPermission connector={connector} />
+        <li>
+          <p>{texts.providers[connector.kind].test}</p>
+          <Arrival connector={connector} reload={reload} />
+        </li>
+      </ol>
+      <p class="row wrap deeds">
+        <a class={connector.last_event_at ? "button main" : "button"} href={routeUrl("inboxes")}>
+          {connector.last_event_at ? texts.done : texts.later}
+        </a>
+        <a class="link" href={routeUrl("connections", "in", id)}>
+          {texts.moreSettings}
+        </a>
+      </p>
+    </WizardStep>
+  );
+}
+
+function PublicAddress({ connector: { id }, reload }: Props) {
+  const texts = t.connect;
+  const save = async (text: string) => {
+    const address = completeDeliveryUrl(text.includes("://") ? text : `https://${text}`, id);
+    await api.call("PATCH /v1/connectors/{id}", { path: { id }, body: { settings: { address } } });
+    reload();
+  };
+  return (
+    <li>
+      <OperatorRequest
+        reason={texts.operator.addressReason}
+        request={interpolate(texts.operator.address, { path: `/v1/connectors/${id}/deliveries` })}
+      />
+      <CreateForm name={texts.useAddress} field={texts.address} create={save} />
+    </li>
+  );
+}
+
+/** Waits for a message. The inbox may have other sources, so the connector must also have accepted a delivery. */
+function Arrival({ connector, reload }: Props) {
+  const [conversation, setConversation] = useState<string | null>(null);
+  useEffect(
+    () =>
+      subscribeToEvents(
+        ({ type, data }) => {
+          if ((type !== "conversation.opened" && type !== "message.received") || data.inbox !== connector.inbox) return;
+          setConversation(data.conversation);
+          reload();
+        },
+        () => undefined,
+      ),
+    [connector.inbox],
+  );
+  const { last_event_at: received, refusals, polling } = connector;
+  return (
+    <div class="arrival" role="status">
+      {conversation && received ? (
+        <ArrivedMessage id={conversation} />
+      ) : (
+        <>
+          <p class="row">
+            <Icon name="clock" />
+            <b>{t.connect.waiting}</b>
+          </p>
+          {(received || refusals.last_at || polling) && <ConnectorStatus connector={connector} full={polling?.reason !== "not_allowed"} />}
+        </>
+      )}
+    </div>
+  );
+}
+
+function ArrivedMessage({ id }: { id: string }) {
+  const texts = t.connect;
+  const { value: conversation } = useLive(
+    `arrived/${id}`,
+    async (query) => (await api.call("GET /v1/conversations/{id}", { path: { id }, query })).data,
+    ({ data }) => data.conversation === id,
+  );
+  return (
+    <>
+      <p class="row">
+        <Icon name="done" />
+        <b>{interpolate(texts.arrived, { customer: customerName(id) })}</b>
+      </p>
+      {conversation && (
+        <p>
+          {conversation.assignee ? interpolate(texts.assigned, { agent: agentName(conversation.assignee) }) : texts.unassigned}{" "}
+          <a class="link" href={routeUrl("story", id)}>
+            {texts.why}
+          </a>
+        </p>
+      )}
+    </>
+  );
+}

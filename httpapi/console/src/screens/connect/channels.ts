@@ -1,0 +1,63 @@
+import type { IconName } from "../../components/Icon";
+import { authMethod, imapAuthMethods } from "../connections/Mailbox";
+import type { Provider } from "../connections/providers";
+
+export type ChannelProvider = Exclude<Provider, "slack" | "smtp">;
+
+interface Channel {
+  group: "messaging" | "email" | "other";
+  icon: IconName;
+  /** The channel kind of a new inbox. */
+  kind: string;
+  /** The values that the wizard asks for. The connector's page has the optional ones. */
+  settings: string[];
+  secrets: string[];
+  /** The setting that holds the inbox's address. */
+  address?: string;
+  /** The secret that the provider reveals only after the webhook is created. */
+  lateSecret?: string;
+}
+
+export const channels: Record<ChannelProvider, Channel> = {
+  twilio: { group: "messaging", icon: "phone", kind: "sms", settings: ["numbers", "account"], secrets: ["auth_token"], address: "numbers" },
+  whatsapp: { group: "messaging", icon: "chat", kind: "whatsapp", settings: [], secrets: ["app_secret"] },
+  telegram: { group: "messaging", icon: "go", kind: "telegram", settings: [], secrets: [] },
+  imap: { group: "email", icon: "mail", kind: "email", settings: ["server", "username"], secrets: [], address: "username" },
+  microsoft365: {
+    group: "email",
+    icon: "mail",
+    kind: "email",
+    settings: ["mailbox", "tenant", "client_id"],
+    secrets: ["client_secret"],
+    address: "mailbox",
+  },
+  email: { group: "email", icon: "mail", kind: "email", settings: ["own"], secrets: [], address: "own" },
+  chatwoot: {
+    group: "other",
+    icon: "inbox",
+    kind: "chat",
+    settings: ["site", "account"],
+    secrets: ["api_token"],
+    lateSecret: "webhook_secret",
+  },
+  intercom: { group: "other", icon: "inbox", kind: "chat", settings: [], secrets: ["client_secret", "api_token"] },
+  zendesk: {
+    group: "other",
+    icon: "inbox",
+    kind: "email",
+    settings: ["site", "client_id"],
+    secrets: ["client_secret"],
+    lateSecret: "signing_secret",
+  },
+  generic: { group: "other", icon: "plug", kind: "chat", settings: ["mapping"], secrets: [] },
+};
+
+export const isChannelProvider = (name: string): name is ChannelProvider => Object.hasOwn(channels, name);
+
+/** Returns the names of the values to ask for. For IMAP, they depend on the sign-in method. */
+export function credentialNames(provider: ChannelProvider, entered: Record<string, string>): Pick<Channel, "settings" | "secrets"> {
+  const { settings, secrets } = channels[provider];
+  if (provider !== "imap") return { settings, secrets };
+  const signIn = imapAuthMethods[authMethod(entered)];
+  return { settings: [...settings, ...signIn.settings], secrets: signIn.secrets };
+}

@@ -1,0 +1,68 @@
+import { type Calls, type Connector, Refusal } from "../../../client/rondo";
+import { api } from "../../data/api";
+import { createWithUniqueId } from "../../data/createResource";
+import { generateVerifyToken } from "../connections/verifyToken";
+import { type ChannelProvider, channels, credentialNames } from "./channels";
+
+/** The wizard's input, without the secrets. */
+export interface ChannelForm {
+  name: string;
+  settings: Record<string, string>;
+  /** Who answers: an existing team, a new team of `agents`, or whoever answers an existing inbox. */
+  target: "team" | "agents" | "inbox";
+  team: string;
+  agents: string[];
+  inbox: string;
+}
+
+const pickEntered = (values: Record<string, string>, names: string[]) =>
+  Object.fromEntries(names.flatMap((name) => (values[name]?.trim() ? [[name, values[name].trim()]] : [])));
+
+/** Creates the connector, and its inbox and team if they are new. If the connector is rejected, they are deleted again. */
+export async function createChannel(provider: ChannelProvider, form: ChannelForm, secrets: Record<string, string>): Promise<Connector> {
+  const names = credentialNames(provider, form.settings);
+  const inbox = form.target === "inbox" ? form.inbox : await createInbox(provider, form);
+  const body = {
+    name: form.name,
+    kind: provider,
+    inbox,
+    settings: pickEntered(form.settings, [...names.settings, "auth"]),
+    secrets: pickEntered(secrets, names.secrets),
+  };
+  try {
+    // A change set cannot include a connector, so this is a separate request.
+    const { data } = await createWithUniqueId(form.name, (id) =>
+      api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true }),
+    );
+    await generateVerifyToken(data).catch(() => undefined); // the next step offers a retry and shows the error
+    return data;
+  } catch (error) {
+    if (error instanceof Refusal && form.target !== "inbox") {
+      await api.call("DELETE /v1/inboxes/{id}", { path: { id: inbox } });
+      if (form.target === "agents") await api.call("DELETE /v1/teams/{id}", { path: { id: inbox } });
+    }
+    throw error;
+  }
+}
+
+/** Creates the inbox and returns its id, which a new team shares. */
+function createInbox(provider: ChannelProvider, { name, settings, target, team, agents }: ChannelForm): Promise<string> {
+  const { kind, address: setting = "" } = channels[provider];
+  const address = settings[setting]?.split(",")[0]?.trim() || null;
+  const channel = { kind: address?.startsWith("whatsapp:") ? "whatsapp" : kind, address: address?.replace(/^whatsapp:/, "") ?? null };
+  return createWithUniqueId(name, async (id) => {
+    const assignment = { mode: "rotation", team: target === "team" ? team : id };
+    const changes: Calls["POST /v1/changes"]["body"]["changes"] = [
+      { method: "PUT", path: `/v1/inboxes/${id}`, body: { name, channel, assignment }, if_match: "0" },
+    ];
+    if (target === "agents")
+      changes.unshift({
+        method: "PUT",
+        path: `/v1/teams/${id}`,
+        body: { name, members: agents.map((agent) => ({ agent })) },
+        if_match: "0",
+      });
+    await api.call("POST /v1/changes", { body: { changes } });
+    return id;
+  });
+}

@@ -1,0 +1,26 @@
+import { useState } from "preact/hooks";
+import { CreateForm } from "../../components/CreateForm";
+import { InlineLabel, Select } from "../../components/formControls";
+import { api } from "../../data/api";
+import { baseUrl } from "../../data/baseUrl";
+import { createWithUniqueId } from "../../data/createResource";
+import { routeUrl } from "../../shell/route";
+import { t } from "../../texts";
+
+/** The form that creates a connector for notifications to agents. The connector's page has the remaining setup steps. */
+export function NewNotifier() {
+  const texts = t.connections.in;
+  const [kind, setKind] = useState<"slack" | "smtp">("slack");
+  const create = async (name: string) => {
+    const body = { name, kind, settings: { console: baseUrl } };
+    const { data } = await createWithUniqueId(name, (id) => api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true }));
+    location.hash = routeUrl("connections", "in", data.id);
+  };
+  return (
+    <CreateForm name={texts.create} field={texts.name} create={create} defaultName={texts.names[kind]}>
+      <InlineLabel name={texts.provider}>
+        <Select value={kind} options={{ slack: texts.kinds.slack, smtp: texts.kinds.smtp }} onSelect={setKind} />
+      </InlineLabel>
+    </CreateForm>
+  );
+}
