@@ -19,7 +19,7 @@ const page = await openPage(browser, leader.url);
 
 async function useTemplate(template) {
   await openFromMenu(page, "Rules");
-  await page.locator(".tiles").getByRole("link", { name: template, exact: true }).click();
+  await page.locator(".choice-tiles").getByRole("link", { name: template, exact: true }).click();
 }
 
 async function publish() {

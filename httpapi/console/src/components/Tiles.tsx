@@ -5,8 +5,8 @@ import { Icon, type IconName } from "./Icon";
 export function TileGroup({ title, children }: { title: string; children: ComponentChildren }) {
   return (
     <>
-      <h3 class="tiles-title">{title}</h3>
-      <ul class="tiles">{children}</ul>
+      <h3 class="choice-tiles-title">{title}</h3>
+      <ul class="choice-tiles">{children}</ul>
     </>
   );
 }

@@ -101,7 +101,7 @@ export const connect: Texts["connect"] = {
     ask: "Senden Sie diese Anfrage an die Person, die Rondo für Sie betreibt.",
     copy: "Anfrage kopieren",
     addressReason:
-      "Ihr Anbieter erreicht Rondo nicht unter der Adresse dieser Seite. Wenn Sie die öffentliche Adresse von Rondo kennen, geben Sie sie unten ein. Andernfalls benötigen Sie Unterstützung.",
+      "Ihr Anbieter erreicht Rondo nicht unter der Adresse dieser Seite. Wenn Sie die öffentliche Adresse von Rondo kennen, geben Sie sie unten ein. Andernfalls fragen Sie danach.",
     address: "Bitte machen Sie den Pfad {path} von Rondo per HTTPS aus dem Internet erreichbar, und senden Sie mir die Adresse.",
     hosts: "Bitte erlauben Sie Rondo, {hosts} zu kontaktieren (Einstellung „webhook_hosts“).",
     keyReason: "Rondo kann noch keine Zugangsdaten speichern.",

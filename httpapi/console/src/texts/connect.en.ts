@@ -99,7 +99,7 @@ export const connect = {
     ask: "Send this request to the person who runs Rondo for you.",
     copy: "Copy request",
     addressReason:
-      "Your provider cannot reach Rondo at this page’s address. If you know Rondo’s public address, enter it below. If not, you need help.",
+      "Your provider cannot reach Rondo at this page’s address. If you know Rondo’s public address, enter it below. If not, ask for it.",
     address: "Please make Rondo’s path {path} reachable from the internet over HTTPS, and send me its address.",
     hosts: "Please allow Rondo to contact {hosts} (setting “webhook_hosts”).",
     keyReason: "Rondo cannot store credentials yet.",
