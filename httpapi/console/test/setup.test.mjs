@@ -74,7 +74,8 @@ test("a save that is refused opens the tab of its field, says why there, and cha
 });
 
 test("a team's history says who changed what", async () => {
-  const change = { members: [{ agent: "chloe" }, { agent: "ana" }], rotation: { alert_after_seconds: 7200 } };
+  await callApi(cluster.leader, "PATCH", "/agents/ben", { role: "supervisor" });
+  const change = { rotation: { alert_after_seconds: 7200 } };
   await callApi(cluster.leader, "PATCH", "/teams/first-team", change, { "Rondo-Actor": "agent:ben" });
   const page = await openPage(browser, `${url}/#/teams/first-team/history`);
   const entries = page.locator(".change-history > li");

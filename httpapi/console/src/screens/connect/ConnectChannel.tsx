@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
-import { Refusal } from "../../../client/rondo";
+import { NoAnswer } from "../../../client/rondo";
 import { Tile, TileGroup } from "../../components/Tiles";
 import { teams } from "../../data/directory";
 import { formatError, getFieldErrors } from "../../data/draft";
@@ -118,13 +118,10 @@ function FormSteps({ provider }: { provider: ChannelProvider }) {
         ) : (
           <CredentialFields provider={provider} draft={{ form, set, fieldErrors }} secrets={secrets ?? {}} setSecrets={setSecrets} />
         )}
-        {error instanceof Refusal && error.problem.code === "no_secret_key" ? (
-          <OperatorRequest reason={texts.operator.keyReason} request={texts.operator.key} />
-        ) : (
-          <p class="wrong" role="alert">
-            {formatError(error)}
-          </p>
-        )}
+        <p class="wrong" role="alert">
+          {formatError(error)}
+        </p>
+        {error instanceof NoAnswer && <OperatorRequest reason={texts.operator.keyReason} request={texts.operator.key} />}
         <p class="row">
           <a class="button" href={answering ? firstUrl : routeUrl("connect")}>
             {texts.back}

@@ -1,4 +1,4 @@
-import { type Calls, type Connector, Refusal } from "../../../client/rondo";
+import { type Calls, type Connector, NoAnswer, Refusal } from "../../../client/rondo";
 import { api } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
 import { generateVerifyToken } from "../connections/verifyToken";
@@ -37,7 +37,8 @@ export async function createChannel(provider: ChannelProvider, form: ChannelForm
     await generateVerifyToken(data).catch(() => undefined); // the next step offers a retry and shows the error
     return data;
   } catch (error) {
-    if (error instanceof Refusal && form.target !== "inbox") {
+    const rejected = error instanceof Refusal || (error instanceof NoAnswer && error.outcome === "rejected");
+    if (rejected && form.target !== "inbox") {
       await api.call("DELETE /v1/inboxes/{id}", { path: { id: inbox } });
       if (form.target === "agents") await api.call("DELETE /v1/teams/{id}", { path: { id: inbox } });
     }
