@@ -25,7 +25,7 @@ async function listScreens(node) {
     ["Contacts", "contacts", [".long-table tbody tr"]],
     ["Contact", `contacts/${contact}`, ['.contact a[href^="#/story/"]']],
     ["Agents", "people", [".people tbody tr"]],
-    ["Inbox", "inbox", [".desk .list bdi"], assignee],
+    ["My conversations", "conversations?assignee=me", list, assignee],
     ["Reports, 28 days", "reports/month", [".plot canvas", ".breakdown tbody tr", ".turns-report tbody tr"]],
     ["Teams", "teams", ['.count-links a[href^="#/conversations"]']],
   ];

@@ -34,7 +34,7 @@ test("daily screens", async () => {
 
   const agent = await offerToBusyAgent(node);
   const [newest] = (await callApi(node, "GET", `/conversations?assignee=${agent}&status=open&state=assigned&sort=-opened_at`)).items;
-  const inbox = await openPage(browser, `${node.url}/#/inbox/mine/${newest.id}`, { ...settings, as: agent });
+  const inbox = await openPage(browser, `${node.url}/#/conversations/${newest.id}?assignee=me`, { ...settings, as: agent });
   await inbox.getByRole("button", { name: /^Accept/ }).waitFor();
   await inbox.getByText("Show rotation").first().click();
   await screenshot("inbox", inbox);

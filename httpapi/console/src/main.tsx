@@ -2,6 +2,7 @@ import { render } from "preact";
 import { currentAgentId, loadCurrentUser } from "./data/api";
 import { startStream, streamStarted } from "./data/stream";
 import { Frame } from "./shell/Frame";
+import { startHeartbeat } from "./shell/heartbeat";
 import { startNotifications } from "./shell/notifications";
 import { preloadScreens } from "./shell/preload";
 import { startShortcuts } from "./shell/shortcuts";
@@ -21,6 +22,7 @@ if (user && root) {
   startStream();
   startShortcuts();
   startNotifications();
+  startHeartbeat();
   // Data requests wait for the stream. Rendering and preloading come after them, so that they do not delay the requests.
   await Promise.race([streamStarted, new Promise((done) => setTimeout(done, 200))]);
   render(<Frame />, root);

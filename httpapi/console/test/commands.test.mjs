@@ -27,7 +27,7 @@ const runShell = (command) => execFileSync("sh", ["-c", prelude + command], { en
 
 test("what was done is copied as curl, and as a command", async () => {
   const { conversation } = await sendCustomerMessage(node, "Ann Lee");
-  const page = await openPage(browser, `${node.url}/#/story/${conversation.id}`, { as: "chris", permissions });
+  const page = await openPage(browser, `${node.url}/#/story/${conversation.id}`, { permissions });
   await page.getByRole("button", { name: "Close" }).click();
   await page.getByText("Conversation with Ann Lee closed.").waitFor();
   for (const name of ["Copy as curl", "Copy as CLI command"]) {

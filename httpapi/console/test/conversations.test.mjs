@@ -1,6 +1,8 @@
 // The Conversations list: filters, saved views, bulk actions and the counts that link to it.
+
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { callApi, openPage, rondoBinary, startBrowser, startCluster } from "./cluster.mjs";
 import { assertAccessible, expectRows, toggleFilterOption, waitUntilEqual } from "./lists.mjs";
@@ -32,7 +34,11 @@ const page = await openPage(browser, `${node.url}/#/conversations`, { as: "sam",
 const goTo = (route) => page.goto(`${node.url}/#/${route}`);
 const button = (name, within = page) => within.getByRole("button", { name, exact: true });
 const dialog = page.locator("dialog[open]");
-const tab = (name) => page.getByRole("navigation", { name: "Views" }).getByRole("link", { name, exact: true }).click();
+const tab = (name) =>
+  page
+    .getByRole("navigation", { name: "Views" })
+    .getByRole("link", { name: new RegExp(`^${name}( \\d+)?$`) })
+    .click();
 
 /** Waits for a bulk action to end with a summary, and closes its dialog. */
 async function waitForBulkSummary(summary) {
@@ -59,7 +65,7 @@ test("every filter works by click and as a link, and columns sort", async () => 
   for (const [facet, option, query, rows] of [
     ["Team", "Night", "team=night", ["Cem"]],
     ["Inbox", "Web form", "inbox=web", ["Cem"]],
-    ["Priority", "5", "priority=5", ["Bob"]],
+    ["Priority", "High (5)", "priority=5", ["Bob"]],
     ["Tag", "vip", "tag=vip", ["Ann"]],
     ["Older than", "1 h", "older_than=1h", []],
     ["Status", "Snoozed", "status=open,snoozed", ["Ann", "Bob", "Cem", "Dia", "Eva"]],
@@ -82,6 +88,30 @@ test("every filter works by click and as a link, and columns sort", async () => 
     .waitFor();
 });
 
+test("the search narrows the list, and the export holds the same rows with names", async () => {
+  await goTo("conversations");
+  const search = page.getByLabel("Search customers");
+  for (const [text, rows] of [
+    ["nobody", []],
+    [cem.id, ["Cem"]],
+    ["bo", ["Bob"]],
+  ]) {
+    await search.fill(text);
+    await expectRows(page, rows);
+  }
+  await api("PUT", `/conversations/${bob.id}/tags/+1`);
+  const [download] = await Promise.all([page.waitForEvent("download"), button("Export CSV").click()]);
+  const [header, ...rows] = readFileSync(await download.path(), "utf8")
+    .trim()
+    .split("\r\n");
+  assert.match(header, /^"Customer",.*"Assignee","Team","Priority"/);
+  assert.deepEqual(
+    rows.map((row) => row.split(",").slice(0, 7).join()),
+    [`"Bob","SMS","'+1","Open","Mallory Quinn","Sales","High (5)"`],
+  );
+  await api("DELETE", `/conversations/${bob.id}/tags/+1`);
+});
+
 test("S1.15 S1.17 outbound conversations have their own list, and are unassigned until the reply", async () => {
   await tab("Outbound");
   await expectRows(page, ["Dia"]);
@@ -99,7 +129,7 @@ test("S4.26 the list can be filtered by follower", async () => {
 
 test("S4.2 S4.3 a supervisor who takes no turns sees and claims the team's unassigned conversations", async () => {
   await goTo("inbox/team");
-  await page.locator(".long-list li", { hasText: "Cem" }).waitFor();
+  await page.locator(".conversations tbody tr", { hasText: "Cem" }).waitFor();
   await goTo("conversations");
   await tab("Unassigned");
   await page.getByRole("link", { name: "Cem" }).click();
@@ -163,7 +193,7 @@ test("bulk actions report a result for each row", async () => {
 
   await page.getByLabel("Select Dia").click();
   await button("Set priority").click();
-  await button("9 (highest)").click();
+  await button("Urgent (9)").click();
   await waitForBulkSummary("Changed: 1");
   assert.equal((await getConversation(dia.id)).priority, 9);
 
@@ -253,6 +283,8 @@ test("the list filters and sorts by service level, and a queued conversation sho
   await goTo("conversations?sla=breached");
   await expectRows(page, ["Customer of fast"]);
   await page.getByRole("cell", { name: /overdue$/ }).waitFor();
+  await goTo("conversations?priority=9&inbox=slow,fast");
+  await expectRows(page, ["Customer of fast", "Customer of slow"]); // without a sort order, the most urgent is first
   await tab("Reply due");
   await expectRows(page, ["Customer of fast", "Customer of slow"]);
   await page.getByRole("link", { name: "Customer of fast" }).click();
@@ -279,6 +311,29 @@ test("a long list needs few requests under live events, and a bulk action over a
     assert.ok(sent <= seconds + 3, `${sent} requests for ${path} in ${seconds} s`);
   }
   assert.ok((await page.locator("tbody tr").count()) < 50);
+
+  // Back restores a position beyond the first page, both from the detail pane and from another screen.
+  const list = page.locator(".conversations");
+  const scrollTop = () => list.evaluate((box) => box.scrollTop);
+  await waitUntilEqual(
+    () =>
+      list.evaluate((box) => {
+        box.scrollTop = 12_000;
+        return box.scrollTop;
+      }),
+    12_000,
+  );
+  await page.locator('[aria-rowindex="254"] a').click();
+  await page.getByText(`253 of ${many}`).waitFor();
+  await button("Next conversation").click();
+  await page.getByText(`254 of ${many}`).waitFor();
+  await page.goBack();
+  await page.locator(".pane").waitFor({ state: "detached" });
+  assert.equal(await scrollTop(), 12_000);
+  await page.getByRole("link", { name: "Teams", exact: true }).click();
+  await list.waitFor({ state: "detached" });
+  await page.goBack();
+  await waitUntilEqual(scrollTop, 12_000);
 
   await page.getByLabel("Select all rows").click();
   await button(`Select all ${many} that match`).click();

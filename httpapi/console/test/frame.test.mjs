@@ -2,23 +2,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
-import { createDesk, openFromMenu, openTab, saveChanges } from "./desk.mjs";
+import { assignNewCustomers, createDesk, openFromMenu, openTab, saveChanges } from "./desk.mjs";
+import { assertAccessible } from "./lists.mjs";
 
 const [node] = (await startNode()).nodes;
 const browser = await startBrowser();
 
 const openScreenAs = (as, screen = "") => openPage(browser, `${node.url}/#/${screen}`, { as });
 const heading = (page, name) => page.getByRole("heading", { name, level: 1, exact: true }).waitFor();
-const navEntries = (page) => page.locator("#console > nav > :is(a.to, .nav-heading)").allTextContents();
+const navEntries = (page) => page.locator("#console > nav > :is(a.to:not(.bell), .nav-heading)").allTextContents();
 
 test("each role lands on its screen, and sees only the settings that it can use", async () => {
   await createDesk(node, "Roles", ["Agnes", "Lea"], { team: { supervisors: [{ agent: "lea" }] } });
   await callApi(node, "PUT", "/agents/sue", { name: "Sue", role: "supervisor" });
   const [agent, lead, supervisor] = await Promise.all(["agnes", "lea", "sue"].map((as) => openScreenAs(as)));
-  await Promise.all([heading(agent, "Inbox"), heading(lead, "Inbox"), heading(supervisor, "Overview")]);
+  await Promise.all([heading(agent, "Conversations"), heading(lead, "Conversations"), heading(supervisor, "Overview")]);
   const all = await navEntries(supervisor);
   const daily = all.slice(0, all.indexOf("Settings"));
-  assert.deepEqual(daily, ["Inbox", "Overview", "Conversations", "Contacts", "Agents", "Reports"]);
+  assert.deepEqual(daily, ["Conversations", "Overview", "Contacts", "Agents", "Reports"]);
   for (const setting of ["Teams", "Channels", "Rules", "Schedules"]) assert.ok(all.indexOf(setting) > daily.length, setting);
   const ofAgents = daily.filter((name) => name !== "Reports");
   assert.deepEqual(await navEntries(agent), ofAgents);
@@ -54,8 +55,8 @@ test("S4.6 unread conversations are counted in the menu and the title until they
   await sendCustomerMessage(node, "Nat Orr", id);
   await eventually(() => page.title(), "(2) Agents · Rondo");
   await page.getByTitle("2 unread conversations").click();
-  await page.locator(".long-list li", { hasText: "Mia Noor" }).click();
-  await eventually(() => page.title(), "(1) Inbox · Rondo");
+  await page.getByRole("link", { name: "Mia Noor" }).click();
+  await eventually(() => page.title(), "(1) Conversations · Rondo");
   assert.equal(await page.locator(".nav-count").textContent(), "1");
 });
 
@@ -77,7 +78,7 @@ test("choosing whose inbox to see keeps the user's permissions", async () => {
   await sendCustomerMessage(node, "Pia Quast");
   const page = await openScreenAs("", "inbox");
   await page.getByRole("button", { name: "Chris Alder" }).click();
-  await page.locator(".long-list li", { hasText: "Pia Quast" }).waitFor();
+  await page.locator(".conversations tbody tr", { hasText: "Pia Quast" }).waitFor();
   await openFromMenu(page, "Rules");
   await page.getByRole("link", { name: "New rule" }).waitFor();
   await openFromMenu(page, "Channels");
@@ -92,5 +93,130 @@ test("the inbox shows the time left for the first reply", async () => {
   const id = await createDesk(node, "Timed", ["Tia"], { team: { service_level: { within_seconds: 1800 } } });
   await sendCustomerMessage(node, "Quinn Roe", id);
   const page = await openScreenAs("tia");
-  await page.locator(".long-list li .timeleft", { hasText: /\d+ min/ }).waitFor();
+  await page.locator(".conversations tbody .timeleft:visible", { hasText: /\d+ min/ }).waitFor();
+});
+
+const openCustomer = (page, name) => page.locator("article").getByRole("heading", { name, exact: true }).waitFor();
+const countOpen = async (agent) => (await callApi(node, "GET", `/conversations/count?assignee=${agent}&status=open`)).count;
+
+test("an agent handles 20 conversations by keyboard alone", async () => {
+  await assignNewCustomers(node, await createDesk(node, "Keys", ["Kay"]), 20);
+  await createDesk(node, "Aaa", ["Abby"]);
+  const page = await openPage(browser, node.url, { as: "kay", bypassCSP: true, reducedMotion: "reduce" });
+  const press = async (...keys) => {
+    for (const key of keys) await page.keyboard.press(key);
+  };
+  await page.getByText("20 conversations").waitFor();
+  await page.getByRole("link", { name: "Customer 1", exact: true }).waitFor();
+  await press("?");
+  await page.getByRole("dialog", { name: "Keyboard shortcuts" }).getByText("Write a note").waitFor();
+  await assertAccessible(page);
+  await press("Escape", "j", "Enter");
+  await openCustomer(page, "Customer 1");
+  await press("n");
+  await page.keyboard.type("Called back");
+  await press("Control+Enter");
+  await page.locator(".notes li").getByText("Called back", { exact: true }).waitFor();
+  await press("Escape", "p");
+  await page.getByRole("dialog").waitFor();
+  await press("ArrowDown", "ArrowDown", "ArrowUp");
+  const teams = await page.locator(".choices.teams button").allTextContents();
+  const focused = await page.locator(":focus").textContent();
+  assert.equal(focused, teams[(await page.getByLabel("Search teams").count()) ? 0 : 1]);
+  await press("Enter");
+  await openCustomer(page, "Customer 2");
+  await press("s");
+  await page.getByRole("dialog").waitFor();
+  await press("Enter");
+  for (let n = 3; n <= 20; n++) {
+    await openCustomer(page, `Customer ${n}`);
+    await press("e");
+  }
+  await page.getByText("No conversations are assigned to you.").waitFor();
+  assert.equal(await countOpen("kay"), 0);
+  assert.equal(await page.getByRole("button", { name: "Show as command" }).count(), 0, "commands are for admins");
+  await press("z");
+  await eventually(() => countOpen("kay"), 1);
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("an agent handles five conversations on a phone, ends wrap-up and takes a break", async () => {
+  await assignNewCustomers(node, await createDesk(node, "Phone", ["Pam"], { team: { wrap_up_seconds: 600 } }), 5);
+  const page = await openPage(browser, node.url, { as: "pam", viewport: { width: 360, height: 740 }, hasTouch: true });
+  await page.getByRole("link", { name: "Customer 1" }).tap();
+  for (let n = 1; n <= 5; n++) {
+    await openCustomer(page, `Customer ${n}`);
+    const tops = await page.locator(".conversation-actions > button").evaluateAll((all) => all.map((button) => button.offsetTop));
+    assert.equal(new Set(tops).size, 1, "the actions are in one row");
+    await page.getByRole("button", { name: "Close", exact: true }).tap();
+  }
+  await eventually(() => countOpen("pam"), 0);
+  await page
+    .getByRole("timer")
+    .getByText(/\d+ min/)
+    .waitFor();
+  await page.getByRole("button", { name: "End wrap-up" }).tap();
+  await page.getByRole("button", { name: "Your status: Available" }).tap();
+  await page.getByRole("button", { name: "On a break" }).tap();
+  await page.getByLabel("Reason").fill("Lunch");
+  await page.getByLabel("Duration").selectOption("1 h");
+  await page.getByRole("button", { name: "Save reason and duration" }).tap();
+  await eventually(async () => {
+    const { status, reason, until, wrap_up_until } = (await callApi(node, "GET", "/agents/pam")).presence;
+    return [status, reason, until !== null, wrap_up_until];
+  }, ["in_break", "Lunch", true, null]);
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("an offer does not move the page, and accepting it keeps the note being written", async () => {
+  const id = await createDesk(node, "Drafts", ["Dora"]);
+  const { conversation } = await sendCustomerMessage(node, "First", id);
+  await callApi(node, "PATCH", `/teams/${id}`, { rotation: { offer_seconds: 600 } });
+  const page = await openScreenAs("dora", `inbox/mine/${conversation.id}`);
+  const note = page.getByLabel("Internal note");
+  await note.fill("Wants 40 seats");
+  const top = async () => (await page.locator(".pane").boundingBox()).y;
+  const before = await top();
+  await sendCustomerMessage(node, "Second", id);
+  await page.getByText("New offer: Second").waitFor();
+  assert.equal(await top(), before);
+  await page.getByRole("button", { name: "Accept" }).click();
+  await openCustomer(page, "Second");
+  assert.equal(await note.inputValue(), "");
+  await page.goBack();
+  await openCustomer(page, "First");
+  assert.equal(await note.inputValue(), "Wants 40 seats");
+});
+
+test("a change of owner says which conversations stayed, and moves them on request", async () => {
+  const { conversation } = await sendCustomerMessage(node, "Olga Held", await createDesk(node, "Owners", ["Oda", "Oli", "Otto"]));
+  const path = `/conversations/${conversation.id}`;
+  await callApi(node, "PUT", `${path}/assignee`, { agent: "oli" });
+  const page = await openScreenAs("", `story/${conversation.id}`);
+  await page.getByRole("button", { name: /^Owner/ }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Otto" }).click();
+  await page.getByText("1 conversation did not move, because someone claimed or assigned it manually.").waitFor();
+  assert.equal((await callApi(node, "GET", path)).assignee, "oli");
+  await page.getByRole("button", { name: "Reassign anyway" }).click();
+  await eventually(async () => (await callApi(node, "GET", path)).assignee, "otto");
+});
+
+test("with automatic away, an open console sends heartbeats, and a change of status keeps the lease", async () => {
+  const id = await createDesk(node, "Leases", ["Lee", "Liv"]);
+  await callApi(node, "PUT", "/agents/liv/presence", { status: "away", reason: "Vacation", deputy: "lee" });
+  const presence = async (agent) => {
+    const { status, reason, deputy, lease_seconds } = (await callApi(node, "GET", `/agents/${agent}`)).presence;
+    return [status, reason, deputy, lease_seconds];
+  };
+  const [admin, agent] = await Promise.all([openScreenAs("", `teams/${id}`), openScreenAs("lee")]);
+  const heartbeat = agent.waitForResponse("**/agents/lee/heartbeat");
+  await admin.getByRole("button", { name: "Turn on", exact: true }).click();
+  assert.equal((await heartbeat).status(), 200);
+  await eventually(() => presence("liv"), ["away", "Vacation", "lee", 180]);
+  await agent.getByRole("button", { name: /^Your status/ }).click();
+  await agent.getByRole("button", { name: "On a break" }).click();
+  await eventually(() => presence("lee"), ["in_break", null, null, 180]);
+  await admin.getByText("On for 2 of 2 members.").waitFor();
+  await admin.getByRole("button", { name: "Turn off", exact: true }).click();
+  await eventually(() => presence("lee"), ["in_break", null, null, null]);
 });

@@ -46,17 +46,20 @@ test("S4.3 of two agents who claim at once, one gets the conversation and the ot
 });
 
 test("letters lead through the inbox: next, claim, close, and open again", async () => {
-  await createUnassignedConversation("Bob Ray");
+  const id = await createUnassignedConversation("Bob Ray");
   const page = await openScreenAs("mallory", "inbox/team");
   const { keyboard } = page;
-  await page.locator(".long-list li", { hasText: "Bob Ray" }).waitFor();
+  await page.locator(".conversations tbody tr", { hasText: "Bob Ray" }).waitFor();
   await keyboard.press("j");
+  await keyboard.press("Enter");
   await page.locator("article h1", { hasText: "Bob Ray" }).waitFor();
   await keyboard.press("c");
   await page.getByText("Bob Ray assigned to you.").waitFor();
   await page.getByRole("button", { name: "Assigned to Mallory Quinn" }).waitFor();
   await keyboard.press("e");
   await page.getByText("Conversation with Bob Ray closed.").waitFor();
+  await page.getByText("No conversations match these filters.").waitFor(); // it was the last one
+  await page.goto(`${node.url}/#/conversations/${id}`);
   await page.getByRole("button", { name: "Reopen" }).waitFor();
   await keyboard.press("e");
   await page.getByText("Conversation reopened.").waitFor();

@@ -71,7 +71,7 @@ function measureFrameTimes(box) {
 }
 
 for (const [name, screen, box, count] of [
-  ["conversations", "inbox/all", ".long-list", conversations],
+  ["conversations", "conversations", ".conversations", conversations],
   ["people", "people", ".many", people + 11],
 ])
   test(`${count} ${name} scroll, and all are reached`, async (t) => {

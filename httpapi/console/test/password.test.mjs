@@ -50,8 +50,8 @@ test("an invited agent is told the id to sign in with, and lands in their inbox"
   for (const field of ["password", "again"]) await page.locator(`[name=${field}]`).fill("a third long password");
   await page.getByRole("button", { name: "Set password" }).click();
   await page.getByText("To sign in again, use your id: mallory").waitFor();
-  await page.locator(".long-list li", { hasText: "Bob Ray" }).waitFor();
-  await eventually(() => page.title(), "(1) Inbox · Rondo");
+  await page.locator(".conversations tbody tr", { hasText: "Bob Ray" }).waitFor();
+  await eventually(() => page.title(), "(1) Conversations · Rondo");
   assert.equal(await page.getByText("Settings", { exact: true }).count(), 0);
   assert.deepEqual(page.pageErrors, []);
 });

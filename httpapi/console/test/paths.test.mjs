@@ -73,7 +73,7 @@ test("S1.12 a default assignee turns round robin off", async () => {
 test("S2.5 an agent sets themselves away", async () => {
   const page = await openScreenAs("inbox", "chris");
   const steps = createClickCounter(page);
-  await steps.click("Chris Alder");
+  await steps.press(/^Your status/);
   await steps.click("Away");
   assert.equal(steps.taken, 2);
   await page.getByText("Your status is now Away.").waitFor();
@@ -124,7 +124,7 @@ test("S4.24 S4.27 a follower is notified when the customer writes", async () => 
   const { contact } = await callApi(node, "GET", `/conversations/${written.conversation.id}`);
   const [address] = (await callApi(node, "GET", `/contacts/${contact}`)).addresses;
   await callApi(node, "POST", "/inboxes/sms/messages", { id: "follows", direction: "inbound", from: { address } });
-  await page.getByRole("link", { name: /^Notifications/ }).click();
+  await page.getByRole("link", { name: /notifications?$/i }).click();
   await page.getByText("sent a message (following)").waitFor();
   assert.deepEqual(page.pageErrors, []);
 });
@@ -135,17 +135,18 @@ test("S4.1 S4.2 S4.4 the inbox lists an agent's own, a team's and a colleague's 
   await callApi(node, "DELETE", `/conversations/${nobodys.conversation.id}/assignee`);
   const page = await openScreenAs("inbox", "mallory");
   const steps = createClickCounter(page);
-  const rows = page.locator(".long-list li");
-  await steps.click("All");
-  await steps.click("Assigned to");
+  const rows = page.locator(".conversations tbody tr");
+  await steps.click("All open");
+  await steps.press(/^Assignee/);
   await steps.click("UK Team", page.getByRole("dialog"));
   assert.equal(steps.taken, 3);
+  await page.keyboard.press("Escape");
   await page.waitForFunction(() => {
-    const texts = Array.from(document.querySelectorAll(".long-list li"), (row) => row.textContent);
+    const texts = Array.from(document.querySelectorAll(".conversations tbody tr"), (row) => row.textContent);
     return texts.length > 0 && texts.every((text) => text.includes("UK Team"));
   });
   await rows.filter({ hasText: "Mia Noor" }).waitFor();
-  await steps.click("Sales");
+  await steps.click("Sales", page.getByRole("navigation", { name: "Views" }));
   await rows.filter({ hasText: "Nat Orr" }).waitFor();
   await steps.click("Mine");
   await rows.filter({ hasText: "Nat Orr" }).waitFor({ state: "detached" });
@@ -288,7 +289,7 @@ test("S4.1 the count of Mine leaves out snoozed conversations, as its list does"
   await page.getByRole("link", { name: "Mine 2" }).waitFor();
   await callApi(node, "POST", `/conversations/${conversation.id}/snooze`, { until: new Date(Date.now() + 3_600_000).toISOString() });
   await page.getByRole("link", { name: "Mine 1" }).waitFor();
-  await eventually(() => page.locator(".long-list li").count(), 1);
+  await eventually(() => page.locator(".conversations tbody tr").count(), 1);
 });
 
 test("S5.3 S5.4 S5.5 unknown senders are assigned only while the switch is on", async () => {

@@ -16,7 +16,7 @@ test("who signs in sees the console, and stays in when the node dies", async () 
   await page.getByLabel("Your id or e-mail address").fill("mallory");
   await page.getByLabel("Password").fill(password);
   await page.getByRole("button", { name: "Sign in", exact: true }).click();
-  await page.locator("h1", { hasText: "Inbox" }).waitFor();
+  await page.locator("h1", { hasText: "Notifications" }).waitFor();
   await page.getByRole("button", { name: "Mallory Quinn" }).waitFor();
   await page.getByRole("link", { name: "Overview" }).click();
   await page.getByText("No decisions yet").waitFor();

@@ -20,7 +20,7 @@ export async function setPresence(
   ) =>
     runAction(
       "PUT /v1/agents/{id}/presence",
-      { path: { id: agent.id }, body },
+      { path: { id: agent.id }, body: { lease_seconds: presence.lease_seconds, ...body } },
       {
         successMessage: interpolate(t.setup.became[body.status] ?? "", { agent: agentName(agent.id) }),
         ...feedback,

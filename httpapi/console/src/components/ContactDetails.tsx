@@ -3,9 +3,9 @@ import { useEffect, useState } from "preact/hooks";
 import type { Contact, ContactPatch } from "../../client/rondo";
 import { runAction } from "../data/actions";
 import { api, hasPermission } from "../data/api";
-import { contactName } from "../data/contacts";
 import { agentName } from "../data/directory";
 import { useLive } from "../data/live";
+import { removeOwner, setOwner } from "../data/owner";
 import { routeUrlWithParams } from "../shell/route";
 import { interpolate, t } from "../texts";
 import { AgentSearch } from "./AgentSearch";
@@ -157,16 +157,6 @@ function InlineTextField({
 function OwnerPicker({ contact }: { contact: Contact }) {
   const [moves, setMoves] = useState(true);
   const texts = t.details;
-  const args = { path: { id: contact.id }, query: { conversations: moves ? "all" : "none" } } as const;
-  const customer = contactName(contact);
-  const set = (agent: string) =>
-    runAction(
-      "PUT /v1/contacts/{id}/owner",
-      { ...args, body: { agent } },
-      { successMessage: interpolate(texts.owned, { agent: agentName(agent), customer }) },
-    );
-  const remove = () =>
-    runAction("DELETE /v1/contacts/{id}/owner", { ...args, body: {} }, { successMessage: interpolate(texts.disowned, { customer }) });
   const button = (
     <>
       <span class="unseen">{texts.owner}: </span>
@@ -182,7 +172,7 @@ function OwnerPicker({ contact }: { contact: Contact }) {
             except={contact.owner}
             onSelect={(agent) => {
               close();
-              void set(agent);
+              void setOwner(contact, agent, moves);
             }}
           />
           <hr />
@@ -191,7 +181,7 @@ function OwnerPicker({ contact }: { contact: Contact }) {
               type="button"
               onClick={() => {
                 close();
-                void remove();
+                void removeOwner(contact, moves);
               }}
             >
               <Icon name="close" />

@@ -11,6 +11,22 @@ interface Props {
   children: (close: () => void) => ComponentChildren;
 }
 
+/** These controls use the arrow keys themselves, so only Tab reaches and leaves them. */
+const usesArrowKeys = "select, textarea, [type=number], [type=radio], [type^=date], [type=time], [list]";
+
+/** Moves the focus to the next or previous item of a menu on the Down and Up keys. */
+function moveFocus(event: KeyboardEvent): void {
+  const [menu, target] = [event.currentTarget as HTMLElement, event.target as HTMLElement];
+  const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+  if (!step || event.defaultPrevented || target.matches(usesArrowKeys) || target.closest("dialog") !== menu) return;
+  event.preventDefault();
+  const items = [...menu.querySelectorAll<HTMLElement>("a[href], button:enabled, input:enabled")].filter(
+    (item) => item.offsetParent && !item.matches(usesArrowKeys),
+  );
+  const index = items.indexOf(target);
+  items.at(index < 0 ? Math.min(step, 0) : (index + step) % items.length)?.focus();
+}
+
 /** A button that opens a popover. Escape or a click outside closes it. */
 export function Menu({ class: className = "button", name, button, hotkey, children }: Props) {
   const [open, setOpen] = useState(false);
@@ -42,12 +58,12 @@ export function Menu({ class: className = "button", name, button, hotkey, childr
         {button}
       </button>
       {open && (
-        // biome-ignore lint/a11y/useKeyWithClickEvents: Escape closes a dialog by itself
         <dialog
           ref={dialog}
           class="menu"
           aria-label={name}
           onClose={() => setOpen(false)}
+          onKeyDown={moveFocus}
           onClick={(event) => event.target === dialog.current && close()}
         >
           {children(close)}

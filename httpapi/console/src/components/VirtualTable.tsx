@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
-import { useEffect } from "preact/hooks";
+import { useEffect, useLayoutEffect } from "preact/hooks";
 import { Icon } from "./Icon";
+import { useScrollRestoration } from "./useScrollRestoration";
 import { useVirtualWindow } from "./useVirtualWindow";
 
 interface Props<T> {
@@ -11,12 +12,15 @@ interface Props<T> {
   more?: boolean;
   /** Called with the indexes of the visible rows. */
   onVisibleRange?: (first: number, last: number) => void;
+  /** The id of the row to scroll into view. */
+  currentId?: string;
   head: ComponentChildren;
   /** Renders the cells of a row. */
   children: (row: T, index: number) => ComponentChildren;
 }
 
 const rowHeight = 48; // must match the row height in lists.css
+const headerHeight = 36;
 
 /** A virtualised table with a fixed header. */
 export function VirtualTable<T extends { id: string }>({
@@ -24,15 +28,28 @@ export function VirtualTable<T extends { id: string }>({
   class: className = "",
   rows,
   more,
+  currentId,
   onVisibleRange,
   head,
   children,
 }: Props<T>) {
   const { box, look: measure, first, last } = useVirtualWindow<HTMLElement>(rows.length, rowHeight);
   useEffect(() => onVisibleRange?.(first, last), [first, last, rows]);
+  const savePosition = useScrollRestoration(box, name, rows.length, more ?? false);
+  const current = currentId ? rows.findIndex((row) => row.id === currentId) : -1;
+  useLayoutEffect(() => {
+    const list = box.current;
+    if (!list || current < 0) return;
+    const top = current * rowHeight;
+    list.scrollTop = Math.min(top, Math.max(list.scrollTop, top + headerHeight + rowHeight - list.clientHeight));
+  }, [currentId, current < 0]);
+  const onScroll = () => {
+    measure();
+    savePosition();
+  };
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrolling region must be reachable by keyboard
-    <section ref={box} class={`long-table ${className}`} onScroll={measure} tabIndex={0} aria-label={name}>
+    <section ref={box} class={`long-table ${className}`} onScroll={onScroll} tabIndex={0} aria-label={name}>
       <table
         aria-rowcount={more ? -1 : rows.length + 1}
         style={{ marginBlock: `${first * rowHeight}px ${(rows.length - last) * rowHeight}px` }}

@@ -1,5 +1,5 @@
 import type { Given, View } from "../../client/rondo";
-import { queryString, type RouteParams, routeUrlWithParams } from "../shell/route";
+import { queryString, type RouteParams, routeUrl } from "../shell/route";
 
 // The URL of the Conversations screen takes the API's filters, with two differences: `older_than`
 // stands for `opened_before`, and `status` defaults to open, so `status=all` removes that filter.
@@ -30,9 +30,11 @@ export type FilterName = (typeof filterNames)[number];
 export type ConversationFilter = Partial<Record<FilterName | "sort", string | undefined>>;
 type ConversationQuery = NonNullable<Given<"GET /v1/conversations">["query"]>;
 
-/** Builds the URL of the list of conversations that match a filter. */
-export const conversationsUrl = (filter: ConversationFilter & { view?: string | undefined; select?: "all" }) =>
-  routeUrlWithParams("conversations", filter);
+/** Builds the URL of the list of conversations that match a filter, optionally with one of them open beside it. */
+export const conversationsUrl = (
+  filter: ConversationFilter & Partial<Record<"view" | "q" | "select", string | undefined>>,
+  openId?: string,
+) => [openId ? routeUrl("conversations", openId) : routeUrl("conversations"), queryString(filter)].filter(Boolean).join("?");
 
 /** Builds the URL of the conversations that make up an agent's load. */
 export const agentLoadUrl = (assignee: string, team?: string) => conversationsUrl({ assignee, team });

@@ -8,7 +8,7 @@ export const writeLog = signal<RequestDescription[]>([]);
 const maxEntries = 200;
 
 /** Dry runs and background requests, which are left out of the script. */
-const unloggedOperations = /\/(preview|lint|try|simulations|staffing|read|sign-out)$/;
+const unloggedOperations = /\/(preview|lint|try|simulations|staffing|read|heartbeat|sign-out)$/;
 
 /** Secrets must never appear in the script. */
 const containsSecret = (body: unknown) => typeof body === "object" && body !== null && ("secret" in body || "secrets" in body);

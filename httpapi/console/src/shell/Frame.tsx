@@ -3,14 +3,17 @@ import { useEffect, useErrorBoundary, useRef } from "preact/hooks";
 import { currentAgentId, currentUser, reloadPage } from "../data/api";
 import { myOffers, unreadConversations, unreadNotifications } from "../data/attention";
 import { directoryStatus } from "../data/directory";
+import { canAdminister } from "../data/roles";
 import { interpolate, t } from "../texts";
 import { Navigation } from "./Navigation";
 import { Offers } from "./Offers";
 import { route } from "./route";
+import { ShortcutSheet } from "./ShortcutSheet";
 import { StatusBanner } from "./StatusBanner";
 import { findScreen, homeScreen, type Screen } from "./screens";
 import { Search } from "./search/Search";
 import { Toast } from "./toast";
+import { WrapUpBar } from "./WrapUpBar";
 
 export function Frame() {
   const [name = "", ...rest] = route.value;
@@ -33,13 +36,17 @@ export function Frame() {
       <StatusBanner />
       <Navigation current={screen} skip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
-        <Offers />
+        <div class="floating">
+          <Offers />
+          <WrapUpBar />
+        </div>
         <ErrorBoundary>
           <ActiveScreen screen={screen} rest={rest} />
         </ErrorBoundary>
       </main>
       <Search />
-      <Toast />
+      <ShortcutSheet />
+      <Toast showsCommand={canAdminister()} />
     </>
   );
 }

@@ -1,9 +1,11 @@
 import { Icon } from "../components/Icon";
 import { Logo } from "../components/MiniRing";
+import { currentAgentId } from "../data/api";
 import { unreadConversations, unreadNotifications } from "../data/attention";
 import { t } from "../texts";
 import { routeUrl } from "./route";
-import { findScreen, homeScreen, isSetting, type NavEntry, navigationEntries, phoneNavItemCount, type Screen } from "./screens";
+import { StatusMenu } from "./StatusMenu";
+import { findScreen, homeScreen, isSetting, type NavEntry, navigationEntries, navUrl, phoneNavItemCount, type Screen } from "./screens";
 import { SearchButton } from "./search/Search";
 import { UserMenu } from "./UserMenu";
 
@@ -33,23 +35,24 @@ export function Navigation({ current, skip }: { current: Screen | undefined; ski
       {settings.length > 0 && <p class="nav-heading roomy">{t.frame.settings}</p>}
       {settings.map(link)}
       <span class="grow roomy" />
-      {notifications > 0 && findScreen("inbox") && (
-        <a class="to roomy" href={routeUrl("inbox", "told")}>
+      {currentAgentId() && findScreen("notifications") && (
+        <a class="to roomy bell" href={routeUrl("notifications")} aria-current={current?.route === "notifications" ? "page" : undefined}>
           <Icon name="bell" />
-          <span class="cut">{t.frame.notifications(notifications)}</span>
+          <span class="cut">{notifications ? t.frame.notifications(notifications) : t.inbox.notifications}</span>
         </a>
       )}
+      <StatusMenu />
       <UserMenu />
     </nav>
   );
 }
 
 function NavLink({ entry, current, desktopOnly }: { entry: NavEntry; current: boolean; desktopOnly: boolean }) {
-  const unread = entry.route === "inbox" ? unreadConversations.value : 0;
+  const unread = entry.route === "conversations" ? unreadConversations.value : 0;
   return (
     <a
       class={desktopOnly ? "to roomy" : "to"}
-      href={routeUrl(entry.route)}
+      href={navUrl(entry)}
       aria-current={current ? "page" : undefined}
       title={unread ? t.frame.unread(unread) : undefined}
     >

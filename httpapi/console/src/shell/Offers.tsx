@@ -4,12 +4,12 @@ import { Menu } from "../components/Menu";
 import { runAction } from "../data/actions";
 import { myOffers } from "../data/attention";
 import { clusterNow, secondTick } from "../data/clock";
+import { conversationsUrl } from "../data/conversationFilter";
 import { customerName } from "../data/customers";
 import { agentName, rings, teamName } from "../data/directory";
 import { interpolate, t } from "../texts";
-import { routeUrl } from "./route";
 
-/** The current agent's open offers. They stay at the top of every screen. */
+/** The current agent's open offers. They float above every screen. */
 export function Offers() {
   const offers = myOffers.value;
   return (
@@ -33,7 +33,7 @@ function OfferCard({ offer }: { offer: Offer }) {
     const done = await runAction("POST /v1/offers/{id}/accept", { path, body: {} } as never, {
       successMessage: interpolate(t.actions.yours, { customer }),
     });
-    if (done && offer.conversation) location.hash = routeUrl("inbox", "mine", offer.conversation);
+    if (done && offer.conversation) location.hash = conversationsUrl({ assignee: "me" }, offer.conversation);
   };
   const decline = (reason: string) =>
     void runAction("POST /v1/offers/{id}/decline", { path, body: { reason } }, { successMessage: t.inbox.declined });
@@ -53,10 +53,10 @@ function OfferCard({ offer }: { offer: Offer }) {
       </button>
       <Menu
         name={t.inbox.decline}
-        hotkey="x"
+        hotkey="d"
         button={
           <>
-            {t.inbox.decline} <kbd>X</kbd>
+            {t.inbox.decline} <kbd>D</kbd>
           </>
         }
       >

@@ -2,20 +2,19 @@ import { useState } from "preact/hooks";
 import { Avatar, StatusIcon } from "../components/Avatar";
 import { Icon } from "../components/Icon";
 import { Menu } from "../components/Menu";
-import { currentAgentId, currentUser, hasPermission, liveNode, signOut } from "../data/api";
+import { currentAgentId, currentUser, liveNode, signOut } from "../data/api";
 import { agentName, agents } from "../data/directory";
+import { canAdminister } from "../data/roles";
 import { matchesSearch } from "../data/search";
 import { viewAs } from "../data/viewAs";
 import { interpolate, languages, setLanguage, t } from "../texts";
 import { MenuChoice } from "./MenuChoice";
-import { MyStatus } from "./MyStatus";
-import { NotificationSwitches } from "./NotificationSwitches";
 import { route, routeUrl } from "./route";
-import { isSetting, type NavEntry, navigationEntries, phoneNavItemCount } from "./screens";
-import { setShortcutsEnabled, shortcutsEnabled } from "./shortcuts";
+import { findScreen, isSetting, type NavEntry, navigationEntries, phoneNavItemCount } from "./screens";
+import { openShortcutSheet } from "./shortcuts";
 import { setTheme, theme, themes } from "./theme";
 
-/** The user menu: account, status and display settings. */
+/** The user menu: account and display settings. */
 export function UserMenu() {
   const agent = agents.value.get(currentAgentId());
   const name = agent?.name ?? currentUser.value?.name ?? t.shell.selectAgent;
@@ -30,14 +29,12 @@ export function UserMenu() {
             <span class="cut grow start roomy">{name}</span>
             <Icon name="more" />
             <span class="phone">{t.shell.more}</span>
-            {agent && <StatusIcon status={agent.presence.status} />}
           </>
         }
       >
         {(close) => (
           <>
             <OverflowNavigation onClose={close} />
-            {agent && hasPermission("agents.presence") && <MyStatus agent={agent} onClose={close} />}
             {currentUser.value?.signed_in && <p class="small dim">{interpolate(t.frame.signInId, { id: currentAgentId() })}</p>}
             {currentUser.value?.signed_in && (
               <button type="button" onClick={() => location.assign(`${liveNode.value}/change-password`)}>
@@ -58,16 +55,18 @@ export function UserMenu() {
               <Icon name="book" />
               {t.shell.manual}
             </a>
-            <button
-              type="button"
-              onClick={() => {
-                close();
-                location.hash = routeUrl("did");
-              }}
-            >
-              <Icon name="command" />
-              {t.copy.script}
-            </button>
+            {canAdminister() && (
+              <button
+                type="button"
+                onClick={() => {
+                  close();
+                  location.hash = routeUrl("did");
+                }}
+              >
+                <Icon name="command" />
+                {t.copy.script}
+              </button>
+            )}
             {agent && (
               <button
                 type="button"
@@ -80,15 +79,16 @@ export function UserMenu() {
                 {t.sending.preferences.open}
               </button>
             )}
-            {agent && <NotificationSwitches class="set" />}
-            <label class="set">
+            <button
+              type="button"
+              onClick={() => {
+                close();
+                openShortcutSheet();
+              }}
+            >
+              <Icon name="keyboard" />
               {t.userMenu.shortcuts}
-              <input
-                type="checkbox"
-                checked={shortcutsEnabled.value}
-                onChange={(event) => setShortcutsEnabled(event.currentTarget.checked)}
-              />
-            </label>
+            </button>
             <MenuChoice
               name={t.shell.theme}
               value={theme.value}
@@ -121,6 +121,12 @@ function OverflowNavigation({ onClose }: { onClose: () => void }) {
   return (
     <nav class="phone places" aria-label={t.shell.more}>
       {rest.filter((screen) => !isSetting(screen)).map(link)}
+      {currentAgentId() && findScreen("notifications") && (
+        <a class="to" href={routeUrl("notifications")} onClick={onClose}>
+          <Icon name="bell" />
+          {t.inbox.notifications}
+        </a>
+      )}
       {rest.some(isSetting) && <p class="small dim">{t.frame.settings}</p>}
       {rest.filter(isSetting).map(link)}
     </nav>

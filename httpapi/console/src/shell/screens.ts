@@ -2,6 +2,7 @@ import type { ComponentType } from "preact";
 import type { IconName } from "../components/Icon";
 import { currentUser, hasPermission } from "../data/api";
 import { isAgent } from "../data/roles";
+import { routeUrl } from "./route";
 
 /** A screen is a folder in src/screens whose screen.tsx exports a Screen. */
 export interface Screen {
@@ -14,7 +15,7 @@ export interface Screen {
    * The navigation entry. If omitted, the screen is not in the navigation. Entries from order 100 are listed under
    * Settings, and are hidden from agents unless `forAgent` reports that the agent can change something there.
    */
-  nav?: { icon: IconName; order: number; key: string; forAgent?: () => boolean };
+  nav?: { icon: IconName; order: number; key: string; forAgent?: () => boolean; href?: () => string };
   /** Set if the screen works without agents and teams, so it is shown even when they fail to load. */
   worksWithoutDirectory?: boolean;
   /** Set if the screen can be drawn while agents and teams are loading, so that its requests do not wait for them. */
@@ -30,9 +31,11 @@ const screens = () => Object.values(screenModules).map((module) => module.screen
 export const findScreen = (at: string) => screens().find((screen) => screen.route === at && hasPermission(screen.permission));
 
 /** The number of navigation items on a phone. The others are under "More". */
-export const phoneNavItemCount = 4;
+export const phoneNavItemCount = 3;
 
 export type NavEntry = Screen & Required<Pick<Screen, "nav">>;
+
+export const navUrl = ({ nav, route }: NavEntry) => nav.href?.() ?? routeUrl(route);
 
 export const isSetting = ({ nav }: NavEntry) => nav.order >= 100;
 
@@ -47,5 +50,5 @@ export const navigationEntries = (): NavEntry[] =>
     .filter((entry) => !isAgent() || isUsefulToAgent(entry))
     .sort((a, b) => a.nav.order - b.nav.order);
 
-/** Returns the screen on which the user lands: the inbox for agents, and the overview for other roles. */
+/** Returns the screen on which the user lands: their own conversations for agents, and the overview for other roles. */
 export const homeScreen = (): Screen | undefined => findScreen(isAgent() ? "inbox" : "now") ?? navigationEntries()[0];

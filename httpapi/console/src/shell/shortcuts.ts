@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { routeUrl } from "./route";
-import { navigationEntries } from "./screens";
+import { navigationEntries, navUrl } from "./screens";
 import { openSearch } from "./search/Search";
 
 // Single letters are shortcuts outside text fields. Users of speech input can turn them off.
@@ -15,19 +15,34 @@ export function setShortcutsEnabled(on: boolean): void {
   localStorage.setItem(storageKey, on ? "on" : "off");
 }
 
+export const shortcutSheetOpen = signal(false);
+
+export function openShortcutSheet(): void {
+  shortcutSheetOpen.value = true;
+}
+
 const registeredShortcuts = new Set<Record<string, () => void>>();
 
 /** Registers shortcuts while a component is mounted. */
 export function useShortcuts(keys: Record<string, () => void>): void {
-  useEffect(() => {
+  useLayoutEffect(() => {
     registeredShortcuts.add(keys);
     return () => void registeredShortcuts.delete(keys);
   });
 }
 
+function activateControl(event: KeyboardEvent): void {
+  const control = document.querySelector<HTMLElement>(`[data-key=${event.key}]`);
+  if (!control) return;
+  event.preventDefault(); // otherwise the letter is typed into the newly focused field
+  if (event.repeat) return; // a held key must not close one conversation after another
+  if (control instanceof HTMLTextAreaElement) control.focus();
+  else control.click();
+}
+
 let awaitsScreenKey = false; // the last key was g
 
-/** A letter clicks the button with that data-key. g followed by a letter opens a screen. */
+/** A letter clicks the button or focuses the field with that data-key. g followed by a letter opens a screen. */
 export function startShortcuts(): void {
   addEventListener("keydown", (event) => {
     const target = event.target as Element;
@@ -36,12 +51,18 @@ export function startShortcuts(): void {
       openSearch();
       return;
     }
-    if (!shortcutsEnabled.value || event.ctrlKey || event.metaKey || event.altKey || target.closest("input, select, textarea, dialog"))
+    if (event.ctrlKey || event.metaKey || event.altKey || target.closest("dialog")) return;
+    if (target.closest("input:not([type=checkbox]), select, textarea")) {
+      // Escape leaves a field of the detail pane, so that the letters are shortcuts again.
+      if (event.key === "Escape" && !event.isComposing) target.closest<HTMLElement>(".pane")?.focus({ preventScroll: true });
       return;
+    }
+    if (!shortcutsEnabled.value) return;
     if (awaitsScreenKey) {
       awaitsScreenKey = false;
       const to = navigationEntries().find((screen) => screen.nav.key === event.key);
-      if (to) location.hash = routeUrl(to.route);
+      if (to) location.hash = navUrl(to);
+      else if (event.key === "i") location.hash = routeUrl("inbox");
       return;
     }
     if (event.key === "/") {
@@ -49,9 +70,10 @@ export function startShortcuts(): void {
       openSearch();
       return;
     }
+    if (event.key === "?") openShortcutSheet();
     awaitsScreenKey = event.key === "g";
     const meant = [...registeredShortcuts].find((keys) => event.key in keys);
     if (meant) meant[event.key]?.();
-    else if (/^[a-z]$/.test(event.key)) document.querySelector<HTMLElement>(`main [data-key=${event.key}]`)?.click();
+    else if (/^[a-z]$/.test(event.key)) activateControl(event);
   });
 }

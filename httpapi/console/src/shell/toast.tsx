@@ -2,6 +2,7 @@ import { signal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { CopyAsCommandMenu } from "../components/CopyAsCommandMenu";
 import type { WriteRequest } from "../data/writeRequest";
+import { t } from "../texts";
 
 interface ToastMessage {
   text: ComponentChildren;
@@ -26,7 +27,7 @@ function dismissWhenIdle(): void {
   else currentToast.value = undefined;
 }
 
-export function Toast() {
+export function Toast({ showsCommand }: { showsCommand: boolean }) {
   const now = currentToast.value;
   const act = () => {
     now?.action?.run();
@@ -38,12 +39,12 @@ export function Toast() {
         <p role="status">
           {now?.text}
           {now?.action && (
-            <button type="button" class="link" onClick={act}>
+            <button type="button" class="link" data-key={now.action.name === t.actions.undo ? "z" : undefined} onClick={act}>
               {now.action.name}
             </button>
           )}
         </p>
-        {now?.change && <CopyAsCommandMenu key={now} request={now.change} />}
+        {showsCommand && now?.change && <CopyAsCommandMenu key={now} request={now.change} />}
       </div>
     </div>
   );

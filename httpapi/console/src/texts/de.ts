@@ -18,6 +18,7 @@ import { sending } from "./sending.de";
 import { sla } from "./sla.de";
 import { sources } from "./sources.de";
 import { whatIf } from "./whatIf.de";
+import { workspace } from "./workspace.de";
 
 const plural = (n: number, singular: string, pluralForm: string) =>
   n === 1 ? singular : pluralForm.replace("{n}", n.toLocaleString("de"));
@@ -348,33 +349,20 @@ export const de: Texts = {
   },
 
   inbox: {
-    title: "Posteingang",
-    selectAgent: "Wählen Sie einen Agenten aus, um dessen Posteingang anzuzeigen.",
+    selectAgent: "Wählen Sie einen Agenten aus, um dessen Konversationen anzuzeigen.",
     lists: "Ansichten",
     back: "Zurück zur Liste",
-    choose: "Wählen Sie eine Konversation aus, um Bearbeiter und Verlauf anzuzeigen.",
     nobody: "niemanden",
     unassigned: "Nicht zugewiesen",
     turn: "Sie sind an der Reihe",
     next: "Sie sind als Nächstes an der Reihe",
     position: (n) => `Sie sind auf Position ${n}`,
     inTeam: "{team}: {place}",
-    views: {
-      mine: "Meine",
-      teams: "Meine Teams",
-      team: "Nicht zugewiesen",
-      following: "Ich folge",
-      all: "Alle",
-    },
-    clearAssignee: "Bearbeiterfilter entfernen",
     notifications: "Benachrichtigungen",
     empty: {
       mine: "Ihnen sind keine Konversationen zugewiesen.",
-      team: "In Ihren Teams gibt es keine Konversationen ohne Zuweisung.",
-      waiting: "Derzeit warten keine Konversationen.",
       following: "Sie folgen noch keinem Kunden. Folgen Sie einem Kunden, um bei neuen Nachrichten benachrichtigt zu werden.",
     },
-    emptyView: "Diese Ansicht enthält keine Konversationen.",
     noView: "Die Ansicht wurde nicht gefunden.",
     asked: "Angebotene Konversation",
     newOffer: "Neues Angebot: {customer}",
@@ -605,6 +593,7 @@ export const de: Texts = {
   lists,
   contacts,
   details,
+  workspace,
 
   inboxes: {
     title: "Kanäle",

@@ -37,6 +37,7 @@ import { sending } from "./sending.en";
 import { sla } from "./sla.en";
 import { sources } from "./sources.en";
 import { whatIf } from "./whatIf.en";
+import { workspace } from "./workspace.en";
 
 const plural = (n: number, singular: string, pluralForm: string) =>
   n === 1 ? singular : pluralForm.replace("{n}", n.toLocaleString("en"));
@@ -332,11 +333,9 @@ export const en = {
   } satisfies Record<Notice["kind"], string> as Labels,
 
   inbox: {
-    title: "Inbox",
-    selectAgent: "Select an agent to view their inbox.",
+    selectAgent: "Select an agent to view their conversations.",
     lists: "Views",
     back: "Back to list",
-    choose: "Select a conversation to see its assignee and timeline.",
     /** Follows "Assigned to". */
     nobody: "no one",
     unassigned: "Unassigned",
@@ -345,23 +344,12 @@ export const en = {
     next: "you are next",
     position: (n: number) => `you are number ${n} in line`,
     inTeam: "{team}: {place}",
-    views: {
-      mine: "Mine",
-      teams: "My teams",
-      team: "Unassigned",
-      following: "Following",
-      all: "All",
-    },
-    clearAssignee: "Clear assignee filter",
     notifications: "Notifications",
     /** Empty states, by view. */
     empty: {
       mine: "No conversations are assigned to you.",
-      team: "Your teams have no unassigned conversations.",
-      waiting: "No conversations are waiting.",
       following: "You are not following any customers. Follow a customer to be notified of their messages.",
-    } as Labels,
-    emptyView: "No conversations in this view.",
+    },
     noView: "View not found.",
     asked: "Conversation offer",
     newOffer: "New offer: {customer}",
@@ -609,6 +597,7 @@ export const en = {
   lists,
   contacts,
   details,
+  workspace,
 
   inboxes: {
     title: "Channels",

@@ -41,8 +41,6 @@ export const lists: Texts["lists"] = {
   findTeam: "Teams suchen",
   me: "Ich",
   nobody: "Niemand",
-  highest: "9 (höchste)",
-  normal: "0 (normal)",
   states: {
     assigned: "Zugewiesen",
     waiting: "In Warteschlange",

@@ -45,8 +45,6 @@ export const lists = {
   findTeam: "Search teams",
   me: "Me",
   nobody: "None",
-  highest: "9 (highest)",
-  normal: "0 (normal)",
   states: {
     assigned: "Assigned",
     waiting: "Queued",

@@ -5,7 +5,7 @@ import { hasPermission } from "../../data/api";
 import { agentName, teamName } from "../../data/directory";
 import { describeRequest } from "../../data/requestDescription";
 import { interpolate, t } from "../../texts";
-import { priorityOptions } from "../timeline/priority";
+import { priorityLabel, priorityOptions } from "../timeline/priority";
 import { buildTransferRequest, TeamSearch } from "../timeline/TransferMenu";
 import type { BulkAction } from "./bulk";
 import { type Selection, selectionSize, type Total } from "./selection";
@@ -33,7 +33,7 @@ const actions = {
     request: ({ id }) => describeRequest(`${adds ? "PUT" : "DELETE"} /v1/conversations/{id}/tags/{tag}`, { path: { id, tag } }),
   }),
   priority: (priority: string): BulkAction => ({
-    title: interpolate(t.lists.bulk.titles.priority, { priority }),
+    title: interpolate(t.lists.bulk.titles.priority, { priority: priorityLabel(Number(priority)) }),
     request: ({ id }) => describeRequest("PUT /v1/conversations/{id}/priority", { path: { id }, body: { priority: Number(priority) } }),
   }),
   close: (): BulkAction => ({
@@ -44,8 +44,16 @@ const actions = {
 
 type StartBulkAction = (action: BulkAction) => void;
 
+interface Props {
+  selection: Selection;
+  total: Total | undefined;
+  start: StartBulkAction;
+  /** Shown while nothing is selected. */
+  children: ComponentChildren;
+}
+
 /** The number of matches or, while rows are selected, the actions. It keeps its height, so that the rows do not move. */
-export function BulkBar({ selection, total, start }: { selection: Selection; total: Total | undefined; start: StartBulkAction }) {
+export function BulkBar({ selection, total, start, children }: Props) {
   const size = selectionSize(selection, total);
   const texts = t.lists;
   const some = size.count > 0;
@@ -55,6 +63,7 @@ export function BulkBar({ selection, total, start }: { selection: Selection; tot
       <p aria-live={some ? "polite" : "off"}>
         {some ? <b>{texts.selected(size.count, size.exact)}</b> : total && texts.conversations(total.count, total.exact)}
       </p>
+      {!some && children}
       {some && total && size.count < total.count && (
         <button type="button" class="link" onClick={() => selection.select("all")}>
           {texts.selectMatching(total.count, total.exact)}

@@ -1,23 +1,28 @@
+import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Conversation } from "../../../client/rondo";
 import { StatusIcon } from "../../components/Avatar";
 import { TimeLeft } from "../../components/TimeLeft";
 import { ElapsedTime } from "../../components/time";
 import { SortHeader, VirtualTable } from "../../components/VirtualTable";
-import { hasPermission } from "../../data/api";
+import { currentAgentId, hasPermission } from "../../data/api";
 import type { ConversationFilter } from "../../data/conversationFilter";
 import { customerName } from "../../data/customers";
 import { agentName, agents, inboxName, teamName } from "../../data/directory";
-import { routeUrl } from "../../shell/route";
 import { useShortcuts } from "../../shell/shortcuts";
 import { interpolate, t } from "../../texts";
 import { formatFullTime } from "../../texts/times";
-import { describeState } from "../timeline/state";
+import { isUrgent, priorityLabel, priorityName } from "../timeline/priority";
+import { describeState, lastActivity } from "../timeline/state";
 import { canUseBulkActions } from "./BulkBar";
+import { paneUrl } from "./DetailPane";
 import type { Selection } from "./selection";
+import { sortOrder } from "./sortOrder";
 
 interface Props {
   rows: Conversation[];
   more: boolean;
+  /** The conversation in the detail pane, or "". Beside the pane, the table has fewer columns. */
+  openId: string;
   onVisibleRange: (first: number, last: number) => void;
   selection: Selection;
   filter: ConversationFilter;
@@ -32,17 +37,29 @@ function moveFocus(to: "nextElementSibling" | "previousElementSibling"): void {
 }
 
 /** The matching conversations. j and k move between rows, x selects one, and Enter opens it. */
-export function ConversationTable({ rows, more, onVisibleRange, selection, filter, onChange }: Props) {
+export function ConversationTable({ rows, more, openId, onVisibleRange, selection, filter, onChange }: Props) {
+  const toggleCurrent = () =>
+    openId
+      ? selection.toggle(
+          rows.findIndex((row) => row.id === openId),
+          false,
+        )
+      : focusedRow()?.querySelector("input")?.click();
+  // While the pane is open, j and k are its shortcuts.
   useShortcuts({
-    j: () => moveFocus("nextElementSibling"),
-    k: () => moveFocus("previousElementSibling"),
-    x: () => focusedRow()?.querySelector("input")?.click(),
+    ...(!openId && { j: () => moveFocus("nextElementSibling"), k: () => moveFocus("previousElementSibling") }),
+    x: toggleCurrent,
   });
+  const lastOpenId = useRef(openId);
+  useLayoutEffect(() => {
+    if (!openId && lastOpenId.current && !document.activeElement?.closest("input, a, button"))
+      document.querySelector<HTMLElement>(`.conversations a[data-id="${CSS.escape(lastOpenId.current)}"]`)?.focus({ preventScroll: true });
+    lastOpenId.current = openId;
+  }, [openId]);
   const { columns } = t.lists;
-  const isQueue = filter.state === "waiting" && filter.team && !filter.team.includes(",");
-  const sorting = { sort: filter.sort ?? (isQueue ? "queue" : "opened_at"), onChange: (sort: string) => onChange({ sort }) };
+  const sorting = { sort: sortOrder(filter), onChange: (sort: string) => onChange({ sort }) };
   const some = selection.rows.length > 0;
-  const pollIntervalMs = some && selection.rows.length === rows.length;
+  const allSelected = some && selection.rows.length === rows.length;
   const head = (
     <>
       {canUseBulkActions() && (
@@ -51,36 +68,57 @@ export function ConversationTable({ rows, more, onVisibleRange, selection, filte
             <span class="unseen">{t.lists.selectAll}</span>
             <input
               type="checkbox"
-              checked={pollIntervalMs}
-              indeterminate={some && !pollIntervalMs}
-              onChange={() => selection.select(pollIntervalMs ? [] : rows.map((row) => row.id))}
+              checked={allSelected}
+              indeterminate={some && !allSelected}
+              onChange={() => selection.select(allSelected ? [] : rows.map((row) => row.id))}
             />
           </label>
         </th>
       )}
       <th>{columns.customer}</th>
-      <th class="roomy state">{columns.status}</th>
-      <th class="who">{columns.assignee}</th>
-      <th class="roomy wide who">{columns.team}</th>
-      <SortHeader class="roomy short" name={columns.priority} orders={["-priority"]} {...sorting} />
-      <SortHeader class="roomy deadline" name={columns.deadline} orders={["deadline"]} {...sorting} />
-      <SortHeader class="roomy wide time" name={columns.activity} orders={["-activity", "activity"]} {...sorting} />
+      {!openId && (
+        <>
+          <th class="roomy state">{columns.status}</th>
+          <th class="who">{columns.assignee}</th>
+          <th class="roomy wide who">{columns.team}</th>
+          <SortHeader class="roomy short" name={columns.priority} orders={["-priority"]} {...sorting} />
+          <SortHeader class="roomy deadline" name={columns.deadline} orders={["deadline"]} {...sorting} />
+          <SortHeader class="roomy wide time" name={columns.activity} orders={["-activity", "activity"]} {...sorting} />
+        </>
+      )}
       <SortHeader class="time" name={columns.opened} orders={["opened_at", "-opened_at"]} {...sorting} />
     </>
   );
   return (
-    <VirtualTable name={t.lists.title} class="conversations" rows={rows} more={more} onVisibleRange={onVisibleRange} head={head}>
-      {(row, index) => <ConversationCells row={row} selected={selection.has(row.id)} toggle={(range) => selection.toggle(index, range)} />}
+    <VirtualTable
+      name={t.lists.title}
+      class="conversations"
+      rows={rows}
+      more={more}
+      currentId={openId}
+      onVisibleRange={onVisibleRange}
+      head={head}
+    >
+      {(row, index) => (
+        <ConversationCells row={row} openId={openId} selected={selection.has(row.id)} toggle={(range) => selection.toggle(index, range)} />
+      )}
     </VirtualTable>
   );
 }
 
 export const customerOfRow = (row: Conversation) => (hasPermission("contacts.read") ? customerName(row.id) : row.id);
 
-function ConversationCells({ row, selected, toggle }: { row: Conversation; selected: boolean; toggle: (range: boolean) => void }) {
+interface CellProps {
+  row: Conversation;
+  openId: string;
+  selected: boolean;
+  toggle: (range: boolean) => void;
+}
+
+function ConversationCells({ row, openId, selected, toggle }: CellProps) {
   const customer = customerOfRow(row);
   const marks = [row.direction === "outbound" && t.lists.directions.outbound, row.kind === "lead" && t.lists.kinds.lead];
-  const times = [row.opened_at, row.last_inbound_at, row.last_outbound_at, row.assignment.since, row.closed_at];
+  const assignee = openId && row.assignee !== currentAgentId() && (agentName(row.assignee) || t.inbox.unassigned);
   return (
     <>
       {canUseBulkActions() && (
@@ -95,12 +133,13 @@ function ConversationCells({ row, selected, toggle }: { row: Conversation; selec
           </label>
         </td>
       )}
-      <td>
-        <a class="cut" href={routeUrl("story", row.id)}>
+      <td class="customer">
+        <a class={row.unread ? "cut unread" : "cut"} href={paneUrl(row.id)} data-id={row.id} aria-current={row.id === openId || undefined}>
           <bdi>{customer}</bdi>
         </a>
         <span class="origin small dim">
-          <bdi class="cut">{[inboxName(row.inbox), ...marks].filter(Boolean).join(" · ")}</bdi>
+          {openId && <Priority priority={row.priority} />}
+          <bdi class="cut">{[assignee, inboxName(row.inbox), ...marks].filter(Boolean).join(" · ")}</bdi>
           {row.tags.map((tag) => (
             <span key={tag} class="tag">
               {tag}
@@ -108,6 +147,30 @@ function ConversationCells({ row, selected, toggle }: { row: Conversation; selec
           ))}
         </span>
       </td>
+      {openId ? (
+        <td class="small soft number">
+          {row.opened_at && <ElapsedTime at={row.opened_at} />}
+          <div>
+            <TimeLeft conversation={row} />
+          </div>
+        </td>
+      ) : (
+        <DetailCells row={row} />
+      )}
+    </>
+  );
+}
+
+const Priority = ({ priority }: { priority: number }) =>
+  priority > 0 ? (
+    <b class={isUrgent(priority) ? "priority urgent" : "priority"} title={priorityLabel(priority)}>
+      {priorityName(priority)}
+    </b>
+  ) : null;
+
+function DetailCells({ row }: { row: Conversation }) {
+  return (
+    <>
       <td class="roomy soft" title={describeState(row)}>
         {describeState(row)}
         {row.queue_position && (
@@ -123,11 +186,13 @@ function ConversationCells({ row, selected, toggle }: { row: Conversation; selec
       <td class="roomy wide soft">
         <bdi>{teamName(row.team)}</bdi>
       </td>
-      <td class="roomy">{row.priority > 0 && <b class="priority">{row.priority}</b>}</td>
+      <td class="roomy">
+        <Priority priority={row.priority} />
+      </td>
       <td class="roomy">
         <TimeLeft conversation={row} />
       </td>
-      <TimeAgoCell class="roomy wide" time={times.reduce((latest, time) => ((time ?? "") > (latest ?? "") ? time : latest))} />
+      <TimeAgoCell class="roomy wide" time={lastActivity(row)} />
       <TimeAgoCell class="" time={row.opened_at} />
     </>
   );

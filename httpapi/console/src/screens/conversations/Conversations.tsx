@@ -1,14 +1,9 @@
 import { useState } from "preact/hooks";
 import { NotFound } from "../../components/NotFound";
-import { api } from "../../data/api";
-import {
-  type ConversationFilter,
-  conversationsUrl,
-  fromViewFilter,
-  parseFilter,
-  toApiQuery,
-  toSortQuery,
-} from "../../data/conversationFilter";
+import { SearchField } from "../../components/SearchField";
+import { api, currentAgentId, currentUser } from "../../data/api";
+import { myOffers } from "../../data/attention";
+import { type ConversationFilter, conversationsUrl, fromViewFilter, parseFilter, toApiQuery } from "../../data/conversationFilter";
 import { affectsConversations, listThrottleMs, useConversationCount } from "../../data/counts";
 import { formatError } from "../../data/draft";
 import { useLive } from "../../data/live";
@@ -16,49 +11,94 @@ import { usePages } from "../../data/pages";
 import { Loading } from "../../shell/Frame";
 import { routeParams } from "../../shell/route";
 import { t } from "../../texts";
+import { AgentPicker } from "./AgentPicker";
 import { BulkBar } from "./BulkBar";
 import { BulkDialog } from "./BulkDialog";
 import type { BulkAction } from "./bulk";
 import { ConversationTable } from "./ConversationTable";
+import { DetailPane } from "./DetailPane";
+import { ExportButton } from "./ExportButton";
 import { Filters } from "./Filters";
+import { MyTeams } from "./MyTeams";
+import { describeRotationPositions } from "./rotationPositions";
+import { maxContacts, useSearchFilter } from "./search";
 import { useSelection } from "./selection";
-import { SavedViews, Shortcuts } from "./Views";
+import { toListQuery } from "./sortOrder";
+import { Tabs } from "./Tabs";
+import { SavedViews } from "./Views";
 
-/** The list of conversations. The URL holds its filter, or only the id of a saved view. */
-export function Conversations() {
+/** The list of conversations. The URL holds the open conversation, the search text, and the filter or the id of a saved view. */
+export function Conversations({ rest: [openId = ""] }: { rest: string[] }) {
   const views = useLive(
     "views",
     async (freshness) => (await api.all("GET /v1/views", { query: freshness })).items,
     (event) => /^(view|team)\./.test(event.type),
   );
-  const { view: id, ...args } = routeParams.value;
+  const { view: id, q = "", ...args } = routeParams.value;
   const view = views.value?.find((view) => view.id === id);
   const onlyView = id && !Object.keys(args).length;
   if (onlyView && !views.value && !views.error) return <Loading title={t.lists.title} />;
   if (onlyView && !view) return <NotFound key={id} backLink={["conversations", t.lists.title]} text={t.inbox.noView} />;
   const filter = onlyView && view ? fromViewFilter(view) : parseFilter(args);
   const set = (change: ConversationFilter) => {
-    location.hash = conversationsUrl({ ...filter, ...change, view: view?.id });
+    location.hash = conversationsUrl({ ...filter, ...change, view: view?.id, q });
   };
+  const search = (text: string) => location.replace(conversationsUrl({ ...routeParams.value, select: undefined, q: text }));
+  const needsAgent = filter.assignee === "me" && !currentAgentId() && !currentUser.value?.controlled;
   return (
-    <div class="list-screen">
+    <div class={openId ? "list-screen with-pane" : "list-screen"}>
       <header class="head">
         <h1>{t.lists.title}</h1>
+        <p class="soft small grow positions">{describeRotationPositions(currentAgentId(), myOffers.value)}</p>
+        {currentAgentId() && <MyTeams />}
         <SavedViews views={views.value ?? []} view={view} filter={filter} />
       </header>
-      <Shortcuts filter={view ? undefined : filter} />
-      <Filters filter={filter} onChange={set} />
-      <MatchingConversations filter={filter} onChange={set} />
+      <Tabs filter={view ? undefined : filter} />
+      {needsAgent ? (
+        <AgentPicker />
+      ) : (
+        <>
+          <Filters filter={filter} onChange={set}>
+            <SearchField name={t.workspace.search} value={q} onChange={search} />
+          </Filters>
+          <SearchResults text={q} filter={filter} openId={openId} onChange={set} />
+        </>
+      )}
     </div>
   );
 }
 
-function MatchingConversations({ filter, onChange }: { filter: ConversationFilter; onChange: (change: ConversationFilter) => void }) {
+interface ListProps {
+  filter: ConversationFilter;
+  /** The conversation in the detail pane, or "". */
+  openId: string;
+  onChange: (change: ConversationFilter) => void;
+}
+
+function SearchResults({ text, ...list }: ListProps & { text: string }) {
+  const { value: found, error } = useSearchFilter(text, list.filter);
+  if (!found) return error ? <LoadFailure error={error} /> : null;
+  if (!found.filter) return <p class="empty">{t.lists.empty}</p>;
+  return (
+    <>
+      {found.truncated && <p class="small soft">{t.workspace.searchTruncated(maxContacts)}</p>}
+      <MatchingConversations {...list} filter={found.filter} />
+    </>
+  );
+}
+
+const LoadFailure = ({ error }: { error: unknown }) => (
+  <p class="empty" role="alert">
+    {t.lists.failed} {formatError(error)}
+  </p>
+);
+
+function MatchingConversations({ filter, openId, onChange }: ListProps) {
   const queryKey = JSON.stringify(filter);
   const found = usePages(
     queryKey,
     async (token, freshness) => {
-      const query = { ...toApiQuery(filter), ...toSortQuery(filter), limit: 200, ...freshness, ...(token && { page_token: token }) };
+      const query = { ...toListQuery(filter), limit: 200, ...freshness, ...(token && { page_token: token }) };
       return (await api.call("GET /v1/conversations", { query })).data;
     },
     affectsConversations,
@@ -71,24 +111,32 @@ function MatchingConversations({ filter, onChange }: { filter: ConversationFilte
   const [action, setAction] = useState<BulkAction>();
   const total = found.value && !more ? { count: rows.length, exact: true } : count;
   return (
-    <>
-      <BulkBar selection={selection} total={total} start={setAction} />
-      <ConversationTable
-        key={queryKey}
-        rows={rows}
-        more={more}
-        onVisibleRange={found.look}
-        selection={selection}
-        filter={filter}
-        onChange={onChange}
-      />
-      {found.value && !more && !rows.length && <p class="empty">{t.lists.empty}</p>}
-      {!found.value && found.error && (
-        <p class="empty" role="alert">
-          {t.lists.failed} {formatError(found.error)}
-        </p>
-      )}
+    <div class="split">
+      <div class="list-column">
+        <BulkBar selection={selection} total={total} start={setAction}>
+          {rows.length > 0 && <ExportButton filter={filter} />}
+        </BulkBar>
+        <ConversationTable
+          key={queryKey}
+          rows={rows}
+          more={more}
+          openId={openId}
+          onVisibleRange={found.look}
+          selection={selection}
+          filter={filter}
+          onChange={onChange}
+        />
+        {found.value && !more && !rows.length && <p class="empty">{emptyText(filter)}</p>}
+        {!found.value && found.error && <LoadFailure error={found.error} />}
+      </div>
+      {openId && <DetailPane id={openId} rows={rows} total={total} filter={filter} />}
       {action && <BulkDialog action={action} selection={selection} total={total} filter={filter} done={() => setAction(undefined)} />}
-    </>
+    </div>
   );
+}
+
+function emptyText({ status, assignee, follower, sort: _, ...others }: ConversationFilter): string {
+  if (status !== "open" || Object.keys(others).length) return t.lists.empty;
+  if (assignee === "me" && !follower) return t.inbox.empty.mine;
+  return follower === "me" && !assignee ? t.inbox.empty.following : t.lists.empty;
 }

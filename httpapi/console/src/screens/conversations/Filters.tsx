@@ -1,3 +1,4 @@
+import type { ComponentChildren } from "preact";
 import { FilterMenu, type Option, toSortedOptions } from "../../components/FilterMenu";
 import { currentAgentId } from "../../data/api";
 import { contactName, useContact } from "../../data/contacts";
@@ -49,12 +50,20 @@ const facets: Record<Exclude<FilterName, "contact">, FacetConfig> = {
 /** Filters that come from links and saved views. They are shown only while they are set. */
 const hiddenFilters: FilterName[] = ["state", "owner", "source", "kind", "unread", "opened_after", "replied", "returned_after"];
 
-export function Filters({ filter, onChange }: { filter: ConversationFilter; onChange: (change: ConversationFilter) => void }) {
+interface Props {
+  filter: ConversationFilter;
+  onChange: (change: ConversationFilter) => void;
+  /** Shown before the filters. */
+  children: ComponentChildren;
+}
+
+export function Filters({ filter, onChange, children }: Props) {
   const shown = { ...filter, status: filter.status === "all" ? undefined : filter.status };
   const setter = (name: FilterName) => (value: string | undefined) =>
     onChange({ [name]: value ?? (name === "status" ? "all" : undefined) });
   return (
     <fieldset class="list-filters" aria-label={t.lists.filters}>
+      {children}
       {filterNames.map((name) =>
         name === "contact"
           ? filter.contact && <ContactFacet key={name} id={filter.contact} onChange={setter(name)} />

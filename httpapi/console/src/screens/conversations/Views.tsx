@@ -4,7 +4,6 @@ import { ConfirmButton } from "../../components/ContactActions";
 import { Icon } from "../../components/Icon";
 import { Menu } from "../../components/Menu";
 import { compareNames } from "../../components/ParticipantPicker";
-import { scrollToSelectedTab } from "../../components/scrollToSelectedTab";
 import { runAction } from "../../data/actions";
 import { api, currentAgentId, hasPermission } from "../../data/api";
 import {
@@ -12,7 +11,6 @@ import {
   conversationsUrl,
   fromViewFilter,
   isSameFilter,
-  parseFilter,
   toSortQuery,
   toViewFilter,
 } from "../../data/conversationFilter";
@@ -22,38 +20,6 @@ import { formatError } from "../../data/draft";
 import { canAdminister, canSupervise, canSuperviseTeam } from "../../data/roles";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
-
-const shortcuts = {
-  open: {},
-  unassigned: { assignee: "none" },
-  waiting: { state: "waiting,offered" },
-  urgent: { sla: "breached,due", sort: "deadline" },
-  mine: { assignee: "me" },
-  following: { follower: "me" },
-  outbound: { direction: "outbound" },
-  snoozed: { status: "snoozed" },
-  closed: { status: "closed", sort: "-activity" },
-} satisfies Record<keyof typeof t.lists.shortcuts, ConversationFilter>;
-
-/** Links to the most common filters. */
-export function Shortcuts({ filter }: { filter: ConversationFilter | undefined }) {
-  const usable = (Object.keys(shortcuts) as Array<keyof typeof shortcuts>).filter(
-    (key) => currentAgentId() || !Object.values<string>(shortcuts[key]).includes("me"),
-  );
-  return (
-    <nav class="tabs" ref={scrollToSelectedTab} aria-label={t.inbox.lists}>
-      {usable.map((key) => (
-        <a
-          key={key}
-          href={conversationsUrl(shortcuts[key])}
-          aria-current={filter && isSameFilter(filter, parseFilter(shortcuts[key])) ? "page" : undefined}
-        >
-          {t.lists.shortcuts[key]}
-        </a>
-      ))}
-    </nav>
-  );
-}
 
 function canEditView({ owner, team }: View): boolean {
   const shared = teams.value.get(team ?? "");

@@ -14,11 +14,12 @@ import { api } from "../../data/api";
 import { agentName, rings } from "../../data/directory";
 import { useDraft } from "../../data/draft";
 import { useOffers } from "../../data/offers";
-import { canAdminister, canSuperviseTeam } from "../../data/roles";
+import { canAdminister, canSupervise, canSuperviseTeam } from "../../data/roles";
 import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ApplyPreset } from "./ApplyPreset";
+import { AutoAway } from "./AutoAway";
 import { fieldMergers, type TeamForm, toForm, toPatch } from "./form";
 import { Members } from "./Members";
 import { describeQuota } from "./Quota";
@@ -70,6 +71,7 @@ export function TeamSettings({ team }: { team: Team }) {
                 content: (
                   <>
                     <AdvancedFields draft={draft} />
+{canSupervise() && <AutoAway team={team} />}
                     {canAdminister() && (
                       <p class="part">
                         <DeleteButton

@@ -21,7 +21,7 @@ export const canReassign = ({ inbox, team, assignee }: Conversation) =>
 
 /** Assigns a conversation manually, which uses no turn. */
 export const assignManually = (row: Conversation, agent: string) =>
-  void runAction(
+  runAction(
     "PUT /v1/conversations/{id}/assignee",
     { path: { id: row.id }, body: { agent } },
     {
@@ -73,7 +73,7 @@ export function Assignee({ row }: { row: Conversation }) {
             team={row.team}
             onSelect={(agent) => {
               close();
-              assignManually(row, agent);
+              void assignManually(row, agent);
             }}
           />
         )}

@@ -1,3 +1,4 @@
+import { useContext } from "preact/hooks";
 import type { Conversation, ConversationChange } from "../../../client/rondo";
 import { Icon } from "../../components/Icon";
 import { runAction } from "../../data/actions";
@@ -7,6 +8,7 @@ import { agents } from "../../data/directory";
 import { canUndoDecision, restoreAssignee } from "../../data/undo";
 import { interpolate, t } from "../../texts";
 import { canReassign } from "./Assignee";
+import { OnHandledContext } from "./handled";
 import { LeadActions } from "./Lead";
 import { SnoozeMenu } from "./SnoozeMenu";
 import { TransferMenu } from "./TransferMenu";
@@ -15,7 +17,7 @@ import { TransferMenu } from "./TransferMenu";
 export function ConversationActions({ row }: { row: Conversation }) {
   const open = row.status !== "closed";
   return (
-    <div class="row wrap end">
+    <div class="row wrap end conversation-actions">
       {currentAgentId() && open && !row.assignee && hasPermission("conversations.claim") && <ClaimButton row={row} />}
       {row.kind === "lead" && <LeadActions row={row} />}
       {currentAgentId() && open && canTakeOver(row) && <TakeOverButton row={row} />}
@@ -79,17 +81,20 @@ function FollowButton({ row }: { row: Conversation }) {
 }
 
 function CloseButton({ row }: { row: Conversation }) {
+  const onHandled = useContext(OnHandledContext);
   const path = { id: row.id };
   const reopen = (seen: Conversation) =>
     void runAction("POST /v1/conversations/{id}/reopen", { path }, { successMessage: t.actions.reopened, seenRevision: seen.revision });
   const undo = ({ conversation }: ConversationChange) => reopen(conversation ?? row);
   const successMessage = interpolate(t.actions.closed, { customer: customerName(row.id) });
   const close = () =>
-    void runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && { undo }) });
+    void runAction("POST /v1/conversations/{id}/close", { path }, { successMessage, ...(row.kind !== "lead" && { undo }) }).then(
+      (done) => done && onHandled(row, "close"),
+    );
   const open = row.status !== "closed";
   return (
     <button type="button" class="button" data-key="e" onClick={open ? close : () => reopen(row)}>
-      <Icon name={open ? "done" : "pass"} />
+      <Icon name={open ? "done" : "reopen"} />
       {open ? t.actions.close : t.actions.reopen} <kbd>E</kbd>
     </button>
   );

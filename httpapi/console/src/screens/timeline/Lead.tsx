@@ -1,3 +1,4 @@
+import { useContext } from "preact/hooks";
 import type { Conversation } from "../../../client/rondo";
 import { ConfirmButton } from "../../components/ContactActions";
 import { Icon } from "../../components/Icon";
@@ -9,11 +10,16 @@ import { formatError } from "../../data/draft";
 import { canSupervise } from "../../data/roles";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
+import { OnHandledContext } from "./handled";
 
 /** The two outcomes of a lead: it was worked, or it was junk. */
 export function LeadActions({ row }: { row: Conversation }) {
   const successMessage = interpolate(t.leads.worked, { customer: customerName(row.id) });
-  const work = () => void runAction("POST /v1/conversations/{id}/worked", { path: { id: row.id } }, { successMessage });
+  const onHandled = useContext(OnHandledContext);
+  const work = () =>
+    void runAction("POST /v1/conversations/{id}/worked", { path: { id: row.id } }, { successMessage }).then(
+      (done) => done && onHandled(row, "close"),
+    );
   return (
     <>
       {row.status === "open" && row.assignee && hasPermission("conversations.close") && (

@@ -4,12 +4,13 @@ import { Timestamp } from "../../components/time";
 import { runAction } from "../../data/actions";
 import { hasPermission } from "../../data/api";
 import { actorName } from "../../data/directory";
+import { useTextDraft } from "../../data/textDraft";
 import { t } from "../../texts";
 
 /** A conversation's internal notes, newest first. The server discards notes about an erased contact. */
 export function Notes({ row: { id }, timeline, erased }: { row: Conversation; timeline: Story; erased: boolean }) {
   const texts = t.details;
-  const [text, setText] = useState("");
+  const [text, setText] = useTextDraft(`note ${id}`);
   const [busy, setBusy] = useState(false);
   const add = async (event: Event) => {
     event.preventDefault();
@@ -30,6 +31,7 @@ export function Notes({ row: { id }, timeline, erased }: { row: Conversation; ti
           <textarea
             dir="auto"
             rows={2}
+            data-key="n"
             maxLength={2000}
             aria-label={texts.note}
             placeholder={texts.noteHint}

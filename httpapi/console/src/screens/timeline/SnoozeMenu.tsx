@@ -1,14 +1,17 @@
+import { useContext } from "preact/hooks";
 import type { Conversation } from "../../../client/rondo";
 import { Icon } from "../../components/Icon";
 import { Menu } from "../../components/Menu";
 import { runAction } from "../../data/actions";
 import { clusterNow } from "../../data/clock";
 import { t } from "../../texts";
+import { OnHandledContext } from "./handled";
 
 const minute = 60_000;
 
 /** Snoozes a conversation until a given time or the customer's next message. */
 export function SnoozeMenu({ row }: { row: Conversation }) {
+  const onHandled = useContext(OnHandledContext);
   const tomorrow = new Date();
   tomorrow.setDate(tomorrow.getDate() + 1);
   tomorrow.setHours(9, 0, 0, 0);
@@ -39,7 +42,7 @@ export function SnoozeMenu({ row }: { row: Conversation }) {
                 "POST /v1/conversations/{id}/snooze",
                 { path: { id: row.id }, body: { until: new Date(until).toISOString() } },
                 { successMessage: t.actions.snoozed },
-              );
+              ).then((done) => done && onHandled(row, "snooze"));
             }}
           >
             {name}

@@ -1,4 +1,4 @@
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import type { Conversation, Given } from "../../../client/rondo";
 import { AgentSearch } from "../../components/AgentSearch";
 import { Icon } from "../../components/Icon";
@@ -6,13 +6,14 @@ import { Menu } from "../../components/Menu";
 import { MiniRing } from "../../components/MiniRing";
 import { compareNames } from "../../components/ParticipantPicker";
 import { runAction } from "../../data/actions";
-import { currentUser } from "../../data/api";
+import { currentAgentId, currentUser } from "../../data/api";
 import { describeAssignment, toastForChange } from "../../data/conversationChange";
 import { rings, teamName, teams } from "../../data/directory";
 import { matchesSearch } from "../../data/search";
 import { canUndoDecision, undoDecision } from "../../data/undo";
 import { interpolate, t } from "../../texts";
 import { assignManually } from "./Assignee";
+import { OnHandledContext } from "./handled";
 
 type Transfer = "PUT /v1/conversations/{id}/team" | "POST /v1/conversations/{id}/requeue";
 
@@ -32,9 +33,9 @@ export function buildTransferRequest(
   return ["PUT /v1/conversations/{id}/team", { path, body: { team, ...expected, ...(reassign && { reassign }) } }];
 }
 
-function transferToTeam(row: Conversation, team: string): void {
+function transferToTeam(row: Conversation, team: string): Promise<boolean> {
   const successMessage = team === row.team ? t.lists.requeued : interpolate(t.actions.transferred, { team: teamName(team) });
-  void runAction(...buildTransferRequest(row, team), {
+  return runAction(...buildTransferRequest(row, team), {
     successMessage: (response) =>
       toastForChange(
         row,
@@ -46,13 +47,15 @@ function transferToTeam(row: Conversation, team: string): void {
 
 /** Transfers a conversation to a team, or to an agent without using a turn. */
 export function TransferMenu({ row }: { row: Conversation }) {
+  const onHandled = useContext(OnHandledContext);
+  const advance = (done: boolean) => done && onHandled(row, "transfer");
   return (
     <Menu
       name={t.actions.transfer}
       hotkey="p"
       button={
         <>
-          <Icon name="pass" />
+          <Icon name="transfer" />
           {t.actions.transfer} <kbd>P</kbd>
         </>
       }
@@ -63,7 +66,7 @@ export function TransferMenu({ row }: { row: Conversation }) {
           <TeamSearch
             onSelect={(team) => {
               close();
-              transferToTeam(row, team);
+              void transferToTeam(row, team).then(advance);
             }}
           />
           <hr />
@@ -73,7 +76,7 @@ export function TransferMenu({ row }: { row: Conversation }) {
             team={row.team}
             onSelect={(agent) => {
               close();
-              assignManually(row, agent);
+              void assignManually(row, agent).then((done) => advance(done && agent !== currentAgentId()));
             }}
           />
         </>

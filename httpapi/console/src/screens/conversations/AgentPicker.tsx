@@ -4,15 +4,12 @@ import { agents } from "../../data/directory";
 import { viewAs } from "../../data/viewAs";
 import { t } from "../../texts";
 
-/** Selects whose inbox to view while access control is off. The user keeps their permissions. */
-export function InboxAgentPicker() {
+/** Selects whose conversations to view while access control is off. The user keeps their permissions. */
+export function AgentPicker() {
   const all = [...agents.value.values()];
   return (
     <>
-      <header class="head">
-        <h1>{t.inbox.title}</h1>
-        {all.length > 0 && <p class="soft">{t.inbox.selectAgent}</p>}
-      </header>
+      {all.length > 0 && <p class="soft whose">{t.inbox.selectAgent}</p>}
       {all.length === 0 && <NoTeams />}
       <ul class="rows whose">
         {all.map((agent) => (

@@ -13,7 +13,7 @@ export function MyTeams() {
   if (!open.length || !hasPermission("teams.write")) return null;
   return (
     <Menu
-      class="button plain end"
+      class="button plain"
       name={t.frame.myTeams}
       button={
         <>

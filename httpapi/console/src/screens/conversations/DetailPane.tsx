@@ -1,0 +1,85 @@
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import type { Conversation as Row } from "../../../client/rondo";
+import { Icon } from "../../components/Icon";
+import { runAction } from "../../data/actions";
+import { currentAgentId, hasPermission } from "../../data/api";
+import { type ConversationFilter, conversationsUrl } from "../../data/conversationFilter";
+import { keepsPermissions } from "../../data/viewAs";
+import { route, routeParams } from "../../shell/route";
+import { useShortcuts } from "../../shell/shortcuts";
+import { t } from "../../texts";
+import { Conversation } from "../timeline/Conversation";
+import { type OnHandled, OnHandledContext } from "../timeline/handled";
+import type { Total } from "./selection";
+
+/** Builds the URL of the current list with a conversation open or, without an id, with none. */
+export const paneUrl = (id?: string) => conversationsUrl(routeParams.value, id);
+
+/** Replaces the history entry, so that Back leads to the list however many conversations the user has passed. */
+const show = (row: Row | undefined) => location.replace(paneUrl(row?.id));
+
+interface Props {
+  id: string;
+  rows: Row[];
+  total: Total | undefined;
+  filter: ConversationFilter;
+}
+
+/** The open conversation beside its list. Closing or snoozing it opens the next one. */
+export function DetailPane({ id, rows, total, filter }: Props) {
+  const index = rows.findIndex((row) => row.id === id);
+  // A conversation that leaves the list keeps its place, between the rows that were its neighbours.
+  const place = useRef(0);
+  if (index >= 0) place.current = index;
+  const [previous, next] = [rows[place.current - 1], rows[index < 0 ? place.current : index + 1]];
+
+  // The list is reloaded after a delay, so it may still hold conversations that are done, at these revisions or older ones.
+  const handled = useRef(new Map<string, number>());
+  const latestRows = useRef(rows);
+  latestRows.current = rows;
+  const advance: OnHandled = (done, action) => {
+    if (action === "transfer" && !filter.assignee) return;
+    handled.current.set(done.id, done.revision);
+    if (route.value[0] !== "conversations" || route.value[1] !== done.id) return; // the user has moved on
+    const remains = (row: Row) => row.id !== done.id && row.revision > (handled.current.get(row.id) ?? -1);
+    const [before, after] = [latestRows.current.slice(0, place.current), latestRows.current.slice(place.current)];
+    show(after.find(remains) ?? before.findLast(remains));
+  };
+
+  useShortcuts({ j: () => next && show(next), k: () => previous && show(previous), Escape: () => show(undefined) });
+  useEffect(() => markRead(rows[index]), [id, index >= 0]);
+  const pane = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    pane.current?.scrollTo(0, 0);
+    if (!document.activeElement?.closest(".pane-bar, dialog")) pane.current?.focus({ preventScroll: true });
+  }, [id]);
+
+  const step = (row: Row | undefined, icon: "up" | "down", name: string) => (
+    <button type="button" class="button icon-only" aria-label={name} title={name} disabled={!row} onClick={() => show(row)}>
+      <Icon name={icon} />
+    </button>
+  );
+  return (
+    <section ref={pane} class="pane" tabIndex={-1} aria-label={t.details.conversation}>
+      <div class="row pane-bar">
+        <a class="link soft" href={paneUrl()}>
+          {t.inbox.back}
+        </a>
+        <span class="small dim end">
+          {index >= 0 && total && t.workspace.position(t.lists.number(index + 1), t.lists.number(total.count, total.exact))}
+        </span>
+        {step(previous, "up", t.workspace.previous)}
+        {step(next, "down", t.workspace.next)}
+      </div>
+      <OnHandledContext.Provider value={advance}>
+        <Conversation key={id} id={id} />
+      </OnHandledContext.Provider>
+    </section>
+  );
+}
+
+/** Only the assignee's own visit counts as reading, not that of someone who looks at the assignee's conversations. */
+function markRead(row: Row | undefined): void {
+  if (row?.unread && row.assignee === currentAgentId() && !keepsPermissions && hasPermission("conversations.note"))
+    void runAction("POST /v1/conversations/{id}/read", { path: { id: row.id } });
+}

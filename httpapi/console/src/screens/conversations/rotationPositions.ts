@@ -1,0 +1,22 @@
+import type { Offer } from "../../../client/rondo";
+import { rings, teamName } from "../../data/directory";
+import { interpolate, t } from "../../texts";
+
+/** Describes the agent's position in each of their teams. */
+export function describeRotationPositions(agent: string, offers: Offer[]): string {
+  const places = [...rings.value.values()].flatMap((ring) => {
+    const member = ring.members.find((member) => member.agent === agent);
+    if (!member) return [];
+    const position = [...new Set(ring.next)].indexOf(agent);
+    const isOffered = member.reason === "offered" || offers.some((offer) => offer.team === ring.team);
+    const text = isOffered
+      ? t.inbox.turn
+      : position === 0
+        ? t.inbox.next
+        : position > 0
+          ? t.inbox.position(position + 1)
+          : (t.reason[member.reason ?? ""] ?? "");
+    return text ? [interpolate(t.inbox.inTeam, { team: teamName(ring.team), place: text })] : [];
+  });
+  return places.join(" · ");
+}

@@ -1,0 +1,54 @@
+import type { workspace as english } from "./workspace.en";
+
+const conversations = (n: number) => (n === 1 ? "1 Konversation wurde" : `${n} Konversationen wurden`);
+
+export const workspace: typeof english = {
+  search: "Kunden suchen",
+  searchTruncated: (n) => `Nur die ersten ${n} passenden Kunden sind enthalten. Geben Sie mehr ein, um die Suche einzugrenzen.`,
+  position: (n, all) => `${n} von ${all}`,
+  previous: "Vorherige Konversation",
+  next: "Nächste Konversation",
+  priorities: { urgent: "Dringend", high: "Hoch", medium: "Mittel", normal: "Normal" },
+  export: "CSV exportieren",
+  exporting: "Export läuft …",
+  exportFailed: "Der Export ist fehlgeschlagen.",
+  opened: "Eröffnet",
+
+  myStatus: "Ihr Status",
+  saveAbsence: "Grund und Dauer speichern",
+  wrapUp: "Nachbearbeitung",
+
+  owner: {
+    stayed: (n) => `${conversations(n)} nicht neu zugewiesen, weil jemand sie übernommen oder manuell zugewiesen hat.`,
+    mayStay: "Konversationen, die jemand übernommen oder manuell zugewiesen hat, wurden nicht neu zugewiesen.",
+    moveAnyway: "Trotzdem zuweisen",
+    moved: (n) => `${conversations(n)} {agent} zugewiesen.`,
+  },
+
+  autoAway: {
+    name: "Automatische Abwesenheit",
+    hint: (minutes) =>
+      `Mitglieder sind ${minutes} Minuten nach dem Schließen der Konsole in allen ihren Teams nicht verfügbar, bis sie die Konsole wieder öffnen.`,
+    state: (on, all) =>
+      on ? `Für ${on} von ${all} Mitgliedern aktiv. Aktivieren Sie die Funktion für neue Mitglieder erneut.` : "Derzeit deaktiviert.",
+    turnOn: "Aktivieren",
+    turnOff: "Deaktivieren",
+    turnedOn: "Die automatische Abwesenheit ist für alle Mitglieder aktiv.",
+    turnedOff: "Die automatische Abwesenheit ist für alle Mitglieder deaktiviert.",
+    failed: (n) => `Die automatische Abwesenheit wurde für ${n === 1 ? "1 Mitglied" : `${n} Mitglieder`} nicht geändert.`,
+  },
+
+  keys: {
+    enabled: "Kürzel mit einzelnen Tasten verwenden",
+    everywhere: "Auf jeder Seite",
+    control: "Strg",
+    open: "Konversation öffnen",
+    select: "Zeile auswählen",
+    note: "Notiz schreiben",
+    close: "Schließen oder wieder öffnen",
+    accept: "Angebot annehmen",
+    decline: "Angebot ablehnen",
+    menu: "Im Menü bewegen",
+    mine: "Meine Konversationen",
+  },
+};
