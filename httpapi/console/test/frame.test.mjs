@@ -119,10 +119,12 @@ test("an agent handles 20 conversations by keyboard alone", async () => {
   await page.locator(".notes li").getByText("Called back", { exact: true }).waitFor();
   await press("Escape", "p");
   await page.getByRole("dialog").waitFor();
-  await press("ArrowDown", "ArrowDown", "ArrowUp");
-  const teams = await page.locator(".choices.teams button").allTextContents();
-  const focused = await page.locator(":focus").textContent();
-  assert.equal(focused, teams[(await page.getByLabel("Search teams").count()) ? 0 : 1]);
+  if (await page.getByLabel("Search teams").count()) await press("ArrowDown");
+  const focused = () => page.locator(":focus").textContent();
+  await press("ArrowDown");
+  assert.notEqual(await focused(), "Aaa");
+  await press("ArrowUp");
+  assert.equal(await focused(), "Aaa");
   await press("Enter");
   await openCustomer(page, "Customer 2");
   await press("s");
@@ -153,7 +155,7 @@ test("an agent handles five conversations on a phone, ends wrap-up and takes a b
   await eventually(() => countOpen("pam"), 0);
   await page
     .getByRole("timer")
-    .getByText(/\d+ min/)
+    .getByText(/^\d+:\d\d$/)
     .waitFor();
   await page.getByRole("button", { name: "End wrap-up" }).tap();
   await page.getByRole("button", { name: "Your status: Available" }).tap();

@@ -30,6 +30,9 @@ export type FilterName = (typeof filterNames)[number];
 export type ConversationFilter = Partial<Record<FilterName | "sort", string | undefined>>;
 type ConversationQuery = NonNullable<Given<"GET /v1/conversations">["query"]>;
 
+/** The conversations that an agent can claim: neither offered to someone nor waiting for the customer's reply. */
+export const claimable: ConversationFilter = { assignee: "none", state: "waiting,held,manual" };
+
 /** Builds the URL of the list of conversations that match a filter, optionally with one of them open beside it. */
 export const conversationsUrl = (
   filter: ConversationFilter & Partial<Record<"view" | "q" | "select", string | undefined>>,

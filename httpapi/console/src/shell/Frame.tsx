@@ -36,10 +36,8 @@ export function Frame() {
       <StatusBanner />
       <Navigation current={screen} skip={() => main.current?.focus()} />
       <main ref={main} tabIndex={-1}>
-        <div class="floating">
-          <Offers />
-          <WrapUpBar />
-        </div>
+        <Offers />
+        <WrapUpBar />
         <ErrorBoundary>
           <ActiveScreen screen={screen} rest={rest} />
         </ErrorBoundary>

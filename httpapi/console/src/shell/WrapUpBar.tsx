@@ -1,6 +1,5 @@
 import type { Agent } from "../../client/rondo";
 import { Icon } from "../components/Icon";
-import { SecondsLeft } from "../components/time";
 import { runAction } from "../data/actions";
 import { currentAgentId, hasPermission } from "../data/api";
 import { clusterNow, secondTick } from "../data/clock";
@@ -19,13 +18,14 @@ export function WrapUpBar() {
   const id = currentAgentId();
   const presence = agents.value.get(id)?.presence;
   if (!presence || !isInWrapUp(presence)) return null;
+  const seconds = Math.ceil((Date.parse(presence.wrap_up_until ?? "") - clusterNow()) / 1000);
   const end = () => void runAction("DELETE /v1/agents/{id}/wrap-up", { path: { id } }, { successMessage: t.quotas.wrapUpEnded });
   return (
     <section class="wrap-up row" aria-label={t.workspace.wrapUp}>
       <Icon name="clock" />
       <b>{t.workspace.wrapUp}</b>
       <span class="grow" role="timer">
-        <SecondsLeft until={presence.wrap_up_until} />
+        {Math.floor(seconds / 60)}:{String(seconds % 60).padStart(2, "0")}
       </span>
       {hasPermission("agents.presence") && (
         <button type="button" class="button" data-key="w" onClick={end}>

@@ -4,7 +4,7 @@ export const frame: typeof english = {
   settings: "Einstellungen",
   goTo: "Zur Seite „{screen}“",
   newOffer: "Neues Angebot",
-  offerWaits: "Ein Angebot wartet. Sie können es annehmen oder ablehnen.",
+  offerWaits: "Ein Angebot wartet. Sie können es oben auf der Seite annehmen oder ablehnen.",
   unread: (n) => (n === 1 ? "1 ungelesene Konversation" : `${n} ungelesene Konversationen`),
   notifications: (n) => `${n} ungelesen`,
   signInId: "Ihre Kennung für die Anmeldung: {id}",

@@ -4,7 +4,7 @@ export const frame = {
   settings: "Settings",
   goTo: "Go to {screen}",
   newOffer: "New offer",
-  offerWaits: "An offer is waiting. Accept or decline it.",
+  offerWaits: "An offer is waiting. Accept or decline it at the top of the page.",
   unread: (n: number) => (n === 1 ? "1 unread conversation" : `${n} unread conversations`),
   notifications: (n: number) => (n === 1 ? "1 notification" : `${n} notifications`),
   signInId: "Your sign-in id: {id}",

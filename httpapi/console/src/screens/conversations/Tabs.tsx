@@ -1,13 +1,14 @@
 import { scrollToSelectedTab } from "../../components/scrollToSelectedTab";
-import { currentAgentId, currentUser } from "../../data/api";
-import { type ConversationFilter, conversationsUrl, isSameFilter, parseFilter } from "../../data/conversationFilter";
-import { useConversationCount } from "../../data/counts";
+import { api, currentAgentId, currentUser } from "../../data/api";
+import { type ConversationFilter, claimable, conversationsUrl, isSameFilter, parseFilter } from "../../data/conversationFilter";
+import { affectsConversations, listThrottleMs } from "../../data/counts";
 import { agents, teamName } from "../../data/directory";
+import { useLive } from "../../data/live";
 import { t } from "../../texts";
 
 const filters = {
   mine: { assignee: "me" },
-  unassigned: { assignee: "none" },
+  unassigned: claimable,
   open: {},
   waiting: { state: "waiting,offered" },
   urgent: { sla: "breached,due", sort: "deadline" },
@@ -24,16 +25,17 @@ const maxTeamTabs = 5;
 export function Tabs({ filter }: { filter: ConversationFilter | undefined }) {
   const agent = currentAgentId();
   const teams = agents.value.get(agent)?.teams ?? [];
-  const tab = (key: string, name: string, target: ConversationFilter, counted = false) => (
+  const counts = useCounts();
+  const tab = (key: string, name: string, target: ConversationFilter) => (
     <a key={key} href={conversationsUrl(target)} aria-current={filter && isSameFilter(filter, parseFilter(target)) ? "page" : undefined}>
-      {name} {counted && <Count filter={parseFilter(target)} />}
+      {name} <span class="small dim">{counts?.get(key)}</span>
     </a>
   );
-  const builtIn = (key: keyof typeof filters, counted = false) => tab(key, t.lists.shortcuts[key], filters[key], counted);
+  const builtIn = (key: keyof typeof filters) => tab(key, t.lists.shortcuts[key], filters[key]);
   return (
     <nav class="tabs" ref={scrollToSelectedTab} aria-label={t.inbox.lists}>
-      {(agent || !currentUser.value?.controlled) && builtIn("mine", Boolean(agent))}
-      {builtIn("unassigned", true)}
+      {(agent || !currentUser.value?.controlled) && builtIn("mine")}
+      {builtIn("unassigned")}
       {teams.length <= maxTeamTabs && teams.map((team) => tab(`team ${team}`, teamName(team), { ...filters.unassigned, team }))}
       {(["open", "waiting", "urgent", "following", "outbound", "snoozed", "closed"] as const).map(
         (key) => (agent || key !== "following") && builtIn(key),
@@ -42,7 +44,16 @@ export function Tabs({ filter }: { filter: ConversationFilter | undefined }) {
   );
 }
 
-function Count({ filter }: { filter: ConversationFilter }) {
-  const total = useConversationCount(filter);
-  return <span class="small dim">{total?.count ? t.lists.number(total.count, total.exact) : undefined}</span>;
+/** Counts Mine and Unassigned in one request. Their filters are those of the API's built-in views with the same ids. */
+function useCounts(): Map<string, string> | undefined {
+  return useLive(
+    "tab counts",
+    async (freshness) => {
+      const query = { ids: currentAgentId() ? "mine,unassigned" : "unassigned", ...freshness };
+      const { items } = (await api.call("GET /v1/views/counts", { query })).data;
+      return new Map(items.flatMap(({ id, count, exact }) => (count ? [[id, t.lists.number(count, exact)] as const] : [])));
+    },
+    affectsConversations,
+    listThrottleMs,
+  ).value;
 }

@@ -1,6 +1,6 @@
 import { useLayoutEffect } from "preact/hooks";
 import { currentAgentId, currentUser } from "../../data/api";
-import { type ConversationFilter, conversationsUrl } from "../../data/conversationFilter";
+import { type ConversationFilter, claimable, conversationsUrl } from "../../data/conversationFilter";
 import { agents } from "../../data/directory";
 import { routeUrl } from "../../shell/route";
 import type { Screen } from "../../shell/screens";
@@ -8,18 +8,17 @@ import { t } from "../../texts";
 
 /** Returns the filter of a built-in or saved view. */
 function filterOfView(view: string): ConversationFilter & { view?: string } {
-  const unassigned = { assignee: "none" };
   const builtIn = new Map<string, ConversationFilter>([
     ["mine", currentAgentId() || !currentUser.value?.controlled ? { assignee: "me" } : {}],
-    ["team", { ...unassigned, team: agents.value.get(currentAgentId())?.teams.join(",") }],
-    ["unassigned", unassigned],
+    ["team", { ...claimable, team: agents.value.get(currentAgentId())?.teams.join(",") }],
+    ["unassigned", claimable],
     ["outbound", { state: "outbound" }],
     ["following", { follower: "me" }],
     ["waiting", { state: "waiting" }],
     ["held", { state: "held" }],
     ["all", { status: "all", sort: "-opened_at" }],
   ]);
-  return view.startsWith("team=") ? { ...unassigned, team: view.slice("team=".length) } : (builtIn.get(view) ?? { view });
+  return view.startsWith("team=") ? { ...claimable, team: view.slice("team=".length) } : (builtIn.get(view) ?? { view });
 }
 
 function Redirect({ rest: [view, id] }: { rest: string[] }) {
