@@ -21,6 +21,8 @@ import "./shell/workspace.css";
 import "./screens/connections/connections.css";
 import "./screens/contacts/contacts.css";
 import "./screens/conversations/conversations.css";
+import "./screens/import/import.css";
+import "./components/formDialog.css";
 import "./screens/reports/reports.css";
 import "uplot/dist/uPlot.min.css";
 import "./screens/rules/rules.css";

@@ -52,6 +52,7 @@ const screens = [
   "contacts?show=accounts",
   `contacts/${contact}`,
   "person/chris",
+  "import/agents",
   "nowhere",
   "teams",
   "teams/sales",

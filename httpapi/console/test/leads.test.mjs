@@ -1,4 +1,4 @@
-// Working leads, and passing on the work of an agent who leaves.
+// Entering and working leads, adding and importing people, and passing on the work of an agent who is away or leaves.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
@@ -52,4 +52,157 @@ test("deleting an agent lists what they own, which can be redistributed then or 
   await page.getByLabel("Give contacts to").selectOption(`team:${team}`);
   await button(page, "Redistribute").click();
   await waitUntilEqual(field("/contacts/second", "owner"), "max");
+});
+
+test("a lead entered by hand is assigned with its note, and entering it again costs no turn", async () => {
+  const team = await createDesk(node, "Phone", ["Pam", "Pat"]);
+  const page = await openPage(browser, `${node.url}/#/now`, { as: "root" });
+  const dialog = page.getByRole("dialog", { name: "New lead" });
+  const enter = async (address, note) => {
+    await dialog.getByLabel("Name").fill("Cal Caller");
+    await dialog.getByLabel("Phone number or email").fill(address);
+    await dialog.getByRole("combobox").selectOption(team);
+    await dialog.getByLabel("Note").fill(note);
+    await button(dialog, "Create lead").click();
+    await page.waitForURL((url) => !url.hash.startsWith("#/contacts?"));
+    await page.getByText(note).first().waitFor();
+  };
+  await page.getByRole("button", { name: "Search" }).click();
+  await page.keyboard.type("new lead");
+  await page.getByRole("option", { name: /^New lead/ }).click();
+  await enter("+1 555 777 0101", "Wants a quote");
+  await page.goto(`${node.url}/#/contacts`);
+  await button(page, "New lead").click();
+  await enter("+15557770101", "Called again");
+  const { items } = await api("GET", `/conversations?team=${team}`);
+  assert.deepEqual(
+    items.map((lead) => [lead.kind, lead.assignee]),
+    [["lead", "pam"]],
+  );
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("a new agent joins teams at once, and time off has dates and a deputy", async () => {
+  await createDesk(node, "Late", ["Lia"]);
+  const page = await openPage(browser, `${node.url}/#/people`, { as: "root", timezoneId: "Asia/Tokyo" });
+  await page.getByLabel("Agent name").fill("Nia");
+  await button(page, "Teams: No team").click();
+  await button(page.getByRole("dialog"), "Late").click();
+  await page.keyboard.press("Escape");
+  await button(page, "Create agent").click();
+  await button(page, "Add to team").click();
+  await button(page.getByRole("dialog"), "Sales").click();
+  await waitUntilEqual(field("/agents/nia", "teams"), ["late", "sales"]);
+  const presence = field("/agents/nia", "presence");
+  assert.equal((await presence()).status, "available");
+
+  const day = (offset) => new Date(Date.now() + offset * 86_400_000).toISOString().slice(0, 10);
+  const addTimeOff = async (page, first, last) => {
+    await button(page, "Add time off").click();
+    if (first) await page.getByLabel("First day").fill(first);
+    await page.getByLabel("Last day").fill(last);
+    await page.getByRole("combobox", { name: /^Deputy/ }).selectOption("lia");
+    await button(page.getByRole("dialog"), "Save").click();
+    await page.locator(".time-off li", { hasText: "Deputy: Lia" }).waitFor();
+  };
+  const [first, last] = [day(10), day(14)];
+  await addTimeOff(page, first, last);
+  const { status, planned } = await presence();
+  assert.deepEqual(
+    [status, planned.deputy, Date.parse(planned.from), Date.parse(planned.until)],
+    ["available", "lia", Date.parse(`${first}T00:00+09:00`), Date.parse(`${last}T24:00+09:00`)],
+  );
+  await button(page, "Cancel time off").click();
+  await waitUntilEqual(async () => (await presence()).planned, null);
+
+  const own = await openPage(browser, `${node.url}/#/people/nia`, { as: "nia", timezoneId: "UTC" });
+  await addTimeOff(own, "", last);
+  const away = await presence();
+  assert.deepEqual([away.status, away.deputy, Date.parse(away.until)], ["away", "lia", Date.parse(`${last}T24:00Z`)]);
+  await button(own, "End now").click();
+  await waitUntilEqual(async () => (await presence()).status, "available");
+  assert.deepEqual([...page.pageErrors, ...own.pageErrors], []);
+});
+
+const importResults = (page) => () =>
+  page.locator(".import tbody tr").evaluateAll((rows) => rows.map(({ cells }) => `${cells[0].textContent} ${cells[2].textContent}`));
+
+test("agents are imported from pasted cells, after a preview that changes nothing", async () => {
+  await createDesk(node, "Hires", ["Una", "Val", "Wes"]);
+  await api("DELETE", "/agents/wes");
+  const page = await openPage(browser, `${node.url}/#/people`, { as: "root" });
+  await page.getByRole("link", { name: "Import agents" }).click();
+  const rows = [
+    "Name\tE-mail\tTeam\tSkills",
+    "Lee, Xia\txia@example.com\thires\tbilling, returns",
+    "Una\tuna@example.com\tHires\tN/A",
+    "Val\t\t\t",
+    "Yan\tyan@example.com\tNowhere\t",
+    "Xia Other\tXIA@example.com\t\t",
+    "Wes\t\t\t",
+    `${"Z".repeat(300)}\tzed@example.com\tHires\t`,
+  ];
+  await page.getByLabel("Or paste cells").fill(rows.join("\n"));
+  await button(page, "Show preview").click();
+  await waitUntilEqual(importResults(page), [
+    "5 Rejected",
+    "6 Rejected",
+    "7 Rejected",
+    "8 Rejected",
+    "2 New",
+    "3 To update",
+    "4 Unchanged",
+  ]);
+  await assert.rejects(api("GET", "/agents/xia"), /404/);
+  await button(page, "Import 2 rows").click();
+  await page.getByText("Rejected: 4 · Created: 1 · Updated: 1 · Unchanged: 1").waitFor();
+  const { name, teams, skills, presence } = await api("GET", "/agents/xia");
+  assert.deepEqual([name, teams, skills, presence.status], ["Lee, Xia", ["hires"], ["billing", "returns"], "available"]);
+  assert.equal((await api("GET", "/agents/una")).email, "una@example.com");
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("contacts are imported from CSV in each of Excel's encodings, and no one is overwritten", async () => {
+  await api("PUT", "/contacts/bea", { name: "Bea Berg", addresses: ["+4930555001"], tags: ["old"] });
+  await api("PUT", "/contacts/cem", { name: "Cem Can", addresses: ["+4930555002"] });
+  await api("PUT", "/contacts/dan", { name: "Dan Dorn", addresses: ["+4930555003"] });
+  const csv = [
+    "Vorname;Nachname;Telefon;Firma;Tags;Betreuer",
+    'Jörg;Müller;\'+4930555000;"Müller; ""Söhne""\r\nGmbH";Key Café;Root',
+    "Bea;Berg;+49 30 555-001;;new;",
+    "Eve;Else;+4930555002;;;",
+    "Rob;Round;4,93056E+09;;;",
+    "Dan;Dorn;+4930555003;Dorn AG;;",
+  ].join("\r\n");
+  const page = await openPage(browser, `${node.url}/#/import/contacts`, { as: "root" });
+  const choose = (buffer) => page.getByLabel("Choose a CSV file").setInputFiles({ name: "people.csv", mimeType: "text/csv", buffer });
+  await choose(Buffer.from('Name,Phone\n"Ann,1\nBob,2'));
+  await page.getByText("A quotation mark in row 2 is never closed.").waitFor();
+  await choose(Buffer.from(`\ufeff${csv}`, "utf16le"));
+  await waitUntilEqual(importResults(page), ["4 Rejected", "5 Rejected", "2 New", "3 To update", "6 To update"]);
+  await api("PATCH", "/contacts/dan", { language: "de" });
+  await button(page, "Import 3 rows").click();
+  await page.getByRole("row", { name: /Dan Dorn Rejected Someone changed this record/ }).waitFor();
+  const [created] = (await api("GET", "/contacts?address=%2B4930555000")).items;
+  assert.deepEqual(
+    [created.name, created.fields, created.tags, created.owner],
+    ["Jörg Müller", { company: 'Müller; "Söhne" GmbH' }, ["Key-Cafe"], "root"],
+  );
+  assert.deepEqual((await api("GET", "/contacts/bea")).tags, ["new", "old"]);
+  for (const buffer of [Buffer.from(`\ufeffsep=;\r\n${csv}\r\n`), Buffer.from(csv, "latin1")]) {
+    await button(page, "Choose another file").click();
+    await choose(buffer);
+    await waitUntilEqual(importResults(page), ["4 Rejected", "5 Rejected", "6 To update", "2 Unchanged", "3 Unchanged"]);
+  }
+  assert.deepEqual(page.pageErrors, []);
+});
+
+test("the list of backups says what to ask for, and then has the newest first", async () => {
+  const page = await openPage(browser, `${node.url}/#/cluster/backups`, { as: "root" });
+  await page.getByText("Backups are not set up.").waitFor();
+  const backup = (name) => ({ name, place: "/backups", at: "2026-01-01T03:00:00Z", bytes: 2048, verified: true, encrypted: false });
+  await page.route("**/v1/backups", (route) => route.fulfill({ json: { items: [backup("older"), backup("newer")] } }));
+  await page.reload();
+  await waitUntilEqual(() => page.locator(".backups td:nth-child(2)").allTextContents(), ["newer/backups", "older/backups"]);
+  assert.deepEqual(page.pageErrors, []);
 });

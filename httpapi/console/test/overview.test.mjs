@@ -34,6 +34,9 @@ test("teams in trouble come first, columns sort, and a row opens the team's own 
     () => page.locator(".waits tbody td:nth-child(-n + 2)").allTextContents(),
     ["1", "Vic Urgent Priority 9", "2", "Ann Early "],
   );
+  assert.match(await page.getByRole("link", { name: "Transfer…" }).getAttribute("href"), /team=weekend.*&select=all$/);
+  await eventually(() => page.locator(".stream li").count(), 2);
+  assert.equal(await page.locator(".stream .why").count(), 1, "both wait for the same reason");
   await page.getByLabel("Team", { exact: true }).selectOption("sales");
   await page.getByText("No conversations are waiting.").waitFor();
   assert.deepEqual(page.pageErrors, []);
@@ -63,6 +66,7 @@ test("the wallboard hides the menu, and a burst of events causes few reloads", a
   await page.getByRole("link", { name: "Wallboard" }).click();
   const waiting = page.locator(".tiles li", { hasText: "Weekend" }).locator("dd").first();
   await waiting.getByText("2").waitFor();
+  assert.deepEqual(await page.locator(".tiles .critical h2").allTextContents(), ["Weekend"]);
   assert.equal(await page.getByRole("link", { name: "Reports" }).count(), 0);
   let loads = 0;
   page.on("request", (request) => {

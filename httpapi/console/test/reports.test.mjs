@@ -12,6 +12,14 @@ const person = await callApi(node, "GET", `/agents/${first}`);
 await callApi(node, "PUT", `/agents/${first}/presence`, { status: "in_break" });
 for (let n = 0; n < 4 * members.length; n++) await sendCustomerMessage(node, `Fair ${n}`);
 
+async function exportCsv(page, button) {
+  const [download] = await Promise.all([page.waitForEvent("download"), button.click()]);
+  const [head, ...rows] = readFileSync(await download.path(), "utf8")
+    .trimEnd()
+    .split("\r\n");
+  return { name: download.suggestedFilename(), head, rows };
+}
+
 test("who was on a break has fewer turns, and the reason stands beside them", async () => {
   const page = await openPage(browser, `${node.url}/#/reports/today/sales`);
   const row = page.locator(".turns-report tbody tr", { hasText: person.name });
@@ -25,7 +33,7 @@ test("who was on a break has fewer turns, and the reason stands beside them", as
 
 test("the filters apply to the URL and to the CSV export", async () => {
   const page = await openPage(browser, `${node.url}/#/reports`, { countsRequests: true });
-  const link = page.locator(".turns-report").getByRole("link", { name: "Export CSV" });
+  const link = page.locator(".turns-report").getByRole("button", { name: "Export CSV" });
   await page.getByRole("combobox", { name: "Team" }).selectOption({ value: "support" });
   await page.getByText("No turns in this period.").waitFor();
   await page.getByRole("combobox", { name: "Team" }).selectOption({ value: "sales" });
@@ -33,13 +41,20 @@ test("the filters apply to the URL and to the CSV export", async () => {
   await page.getByRole("combobox", { name: "Period" }).selectOption("today");
   await page.waitForURL("**/#/reports/today/sales/-");
   await waitUntilSettled(page); // the link moves while the section above it loads
-  const [download] = await Promise.all([page.waitForEvent("download"), link.click()]);
-  assert.equal(download.suggestedFilename(), "turns.csv");
-  const [head, ...rows] = readFileSync(await download.path(), "utf8")
-    .trim()
-    .split("\r\n");
-  assert.match(head, /^agent,name,turns,fair_share,/);
-  assert.equal(rows.length, members.length);
+  const fairness = await exportCsv(page, link);
+  assert.match(fairness.name, /^assignment-fairness_sales_\d{4}-\d\d-\d\d\.csv$/);
+  assert.equal(fairness.head, "\ufeffAgent,Turns taken,Fair share,Difference,Explanation");
+  assert.equal(fairness.rows.length, members.length);
+  assert.equal(fairness.rows[0], `${person.name},0,4,-4,4 fewer turns: on a break (4).`);
+
+  await callApi(node, "PATCH", "/inboxes/sms", { name: '=1+1, "SMS"' });
+  await page.getByRole("button", { name: "By inbox" }).click();
+  await page.getByRole("rowheader", { name: "=1+1" }).waitFor();
+  const performance = await exportCsv(page, page.locator(".breakdown").getByRole("button", { name: "Export CSV" }));
+  assert.match(performance.name, /^performance-by-inbox_sales_\d{4}-/);
+  assert.match(performance.head, /^\ufeffName,Conversations,Service level \(%\),"Time to assignment \(median, seconds\)",/);
+  assert.equal(performance.rows.length, 1);
+  assert.ok(performance.rows[0].startsWith(`"'=1+1, ""SMS""",${4 * members.length},`), performance.rows[0]);
   assert.deepEqual(page.pageErrors, []);
 });
 
@@ -49,16 +64,17 @@ test("the report counts waiting customers, and compares with the previous period
   const { conversation } = await sendCustomerMessage(node, "Owl", "night");
   await eventually(async () => (await callApi(node, "GET", `/conversations/${conversation.id}`)).service_level.breached, true);
   const page = await openPage(browser, "about:blank");
+  let previousVolume = 20;
   await page.route("**/v1/reports/waiting?*", async (route) => {
     const json = await (await route.fetch()).json();
-    json.previous.all.came = 4; // a new cluster has no previous period
+    json.previous.all.came = previousVolume; // a new cluster has no previous period
     Object.assign(json.all.abandoned, { count: 2, median_seconds: 20, longest_seconds: 40 });
     await route.fulfill({ json });
   });
   await page.goto(`${node.url}/#/reports/week/night`);
   const longestAbandoned = page.locator(".figures div", { hasText: "Longest wait before leaving" }).getByText(/^40\s/);
   await longestAbandoned.waitFor();
-  await page.getByRole("button", { name: "Conversations 1 −75% from 4" }).waitFor();
+  await page.getByRole("button", { name: "Conversations 1 −95% from 20" }).waitFor();
   await page.getByRole("button", { name: /^Time to assignment [1-9]\d*\ss/ }).click();
   assert.equal(await page.locator(".figures div", { hasText: "Still waiting" }).getByRole("link").textContent(), "1");
   await page.getByRole("button", { name: "Service level 0%" }).click();
@@ -68,16 +84,24 @@ test("the report counts waiting customers, and compares with the previous period
   await page.getByRole("button", { name: "By inbox" }).click();
   await page.getByRole("rowheader", { name: "Night line" }).waitFor();
   await page.getByLabel("Time counted").selectOption("inbox");
-  await page.waitForURL("**/#/reports/week/night/-/inbox");
+  await page.waitForURL("**/#/reports/week/night/-/inbox?measure=service_level&by=inboxes");
+  previousVolume = 4;
+  await page.reload();
+  await page.getByRole("button", { name: "Conversations 1 No comparison" }).waitFor();
+  await page.getByRole("button", { name: "Service level 0%", pressed: true }).waitFor();
+  await page.getByRole("rowheader", { name: "Night line" }).waitFor();
+  const plot = page.locator(".plot .u-over");
+  await plot.hover({ position: { x: (await plot.boundingBox()).width - 20, y: 50 } });
+  await page.locator(".chart-tooltip").getByText("Service level: 0%").waitFor();
   assert.deepEqual(page.pageErrors, []);
 });
 
-test("agents are in name order until sorted, and their figures can be switched off", async () => {
+test("performance is in name order and fairness by difference, and figures per agent can be switched off", async () => {
   const page = await openPage(browser, `${node.url}/#/reports/today/sales`);
   await page.getByRole("button", { name: "By agent" }).click();
   const names = await page.locator(".turns-report tbody td:first-child").allTextContents();
-  assert.deepEqual(names, [...names].sort());
-  const others = names.filter((name) => name !== person.name);
+  assert.equal(names[0], person.name);
+  const others = names.slice(1).sort();
   await eventually(() => page.locator(".breakdown tbody th").allTextContents(), others);
   await page.getByRole("switch", { name: "Figures per agent" }).click();
   await page.locator(".turns-report").getByText("Figures per agent are switched off").waitFor();

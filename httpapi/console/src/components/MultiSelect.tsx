@@ -10,12 +10,14 @@ interface Props {
   /** The selected ids. An empty list means all. */
   selected: string[];
   onSelect: (ids: string[]) => void;
+  /** The label of the empty selection, if it does not mean all. */
+  empty?: string;
 }
 
 /** A multi-select menu with an "All" option. */
-export function MultiSelect({ name, options, selected, onSelect }: Props) {
+export function MultiSelect({ name, options, selected, onSelect, empty = t.cluster.tokens.all }: Props) {
   const all = [...options.values()].sort((a, b) => compareNames(a.name, b.name));
-  const summary = selected.length ? t.list(selected.map((id) => options.get(id)?.name ?? id)) : t.cluster.tokens.all;
+  const summary = selected.length ? t.list(selected.map((id) => options.get(id)?.name ?? id)) : empty;
   const toggle = (id: string) => onSelect(selected.includes(id) ? selected.filter((item) => item !== id) : [...selected, id]);
   return (
     <Menu
@@ -31,7 +33,7 @@ export function MultiSelect({ name, options, selected, onSelect }: Props) {
       {() => (
         <div class="choices">
           <button type="button" aria-pressed={!selected.length} onClick={() => onSelect([])}>
-            {t.cluster.tokens.all}
+            {empty}
           </button>
           {all.map((item) => (
             <button key={item.id} type="button" aria-pressed={selected.includes(item.id)} onClick={() => toggle(item.id)}>

@@ -78,7 +78,10 @@ export function DecisionDot({ decision }: { decision: Decision | null }) {
   return <span class={decision?.consumed_turn ? "dot turn" : waits ? "dot waits" : "dot"} />;
 }
 
-export function DecisionLine({ decision, isNew }: { decision: Decision; isNew: boolean }) {
+/** A decision in a list. Of several customers in a row who wait for the same reason, only the first shows it. */
+export function DecisionLine({ decision, above, isNew }: { decision: Decision; above?: Decision | undefined; isNew: boolean }) {
+  const explanation = explainDecision(decision);
+  const isRepeated = above && !decision.assignee && !decision.offered_to && explainDecision(above) === explanation;
   return (
     <li class={isNew ? "new" : ""} data-decision={decision.id}>
       <DecisionDot decision={decision} />
@@ -86,7 +89,7 @@ export function DecisionLine({ decision, isNew }: { decision: Decision; isNew: b
         <DecisionHeadline decision={decision} />
       </span>
       <Timestamp class="small dim" time={decision.at} />
-      <span class="why">{explainDecision(decision)}</span>
+      {!isRepeated && <span class="why">{explanation}</span>}
     </li>
   );
 }

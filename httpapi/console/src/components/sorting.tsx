@@ -1,6 +1,6 @@
-import { useState } from "preact/hooks";
 import { Icon } from "./Icon";
 import { compareNames } from "./ParticipantPicker";
+import { useRouteParam } from "./useRouteParam";
 
 /** A column that a table can be sorted by. Rows without a value come last in both directions. */
 export interface SortableColumn<R> {
@@ -10,15 +10,18 @@ export interface SortableColumn<R> {
   class?: string;
 }
 
-/** Sorts the rows of a table in the browser. Until a column is chosen, and after a third click, the given order applies. */
-export function useSorting<R>(rows: R[], columns: SortableColumn<R>[]) {
-  const [by, setBy] = useState<{ key: string; descending: boolean; second: boolean }>();
+/**
+ * Sorts the rows of a table in the browser. Until a column is chosen, and after a third click, the given order applies.
+ * The choice is kept in the URL parameter `param`, as the column's key with a minus sign if it is descending.
+ */
+export function useSorting<R>(rows: R[], columns: SortableColumn<R>[], param = "sort") {
+  const [sort, setSort] = useRouteParam(param);
+  const by = sort ? { key: sort.replace(/^-/, ""), descending: sort.startsWith("-") } : undefined;
   const value = columns.find((column) => column.key === by?.key)?.value;
   const sorted = value && by ? [...rows].sort((a, b) => compareValues(value(a), value(b), by.descending)) : rows;
-  const select = ({ key }: SortableColumn<R>, first: boolean) => {
-    if (by?.key !== key)
-      setBy({ key, descending: !first, second: false }); // names rise, figures fall
-    else setBy(by.second ? undefined : { key, descending: !by.descending, second: true });
+  const select = ({ key }: SortableColumn<R>, isName: boolean) => {
+    const cycle = isName ? [key, `-${key}`] : [`-${key}`, key]; // names rise first, figures fall first
+    setSort(cycle[cycle.indexOf(sort ?? "") + 1]);
   };
   const head = (
     <thead>

@@ -8,10 +8,12 @@ import type { Texts } from "./en";
 import { errors } from "./errors.de";
 import { forms } from "./forms.de";
 import { frame } from "./frame.de";
+import { imports } from "./imports.de";
 import type { SomeLabels } from "./labels";
 import { leads } from "./leads.de";
 import { contacts, details, lists } from "./lists.de";
 import { mailboxes } from "./mailboxes.de";
+import { backups, membership, newLead, timeOff } from "./management.de";
 import { quotas } from "./quotas.de";
 import { rules } from "./rules.de";
 import { sending } from "./sending.de";
@@ -779,6 +781,11 @@ export const de: Texts = {
   sla,
   clusterLimits,
   leads,
+  newLead,
+  imports,
+  membership,
+  timeOff,
+  backups,
   whatIf,
 
   schedules: {

@@ -27,10 +27,12 @@ import { connections } from "./connections.en";
 import { errors } from "./errors.en";
 import { forms } from "./forms.en";
 import { frame } from "./frame.en";
+import { imports } from "./imports.en";
 import type { Labels, SomeLabels } from "./labels";
 import { leads } from "./leads.en";
 import { contacts, details, lists } from "./lists.en";
 import { mailboxes } from "./mailboxes.en";
+import { backups, membership, newLead, timeOff } from "./management.en";
 import { quotas } from "./quotas.en";
 import { rules } from "./rules.en";
 import { sending } from "./sending.en";
@@ -793,6 +795,11 @@ export const en = {
   sla,
   clusterLimits,
   leads,
+  newLead,
+  imports,
+  membership,
+  timeOff,
+  backups,
   whatIf,
 
   schedules: {

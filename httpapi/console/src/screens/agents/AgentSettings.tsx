@@ -17,10 +17,12 @@ import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
 import { findScreen } from "../../shell/screens";
 import { interpolate, t } from "../../texts";
+import { AddToTeam } from "./AddToTeam";
 import { languageName, PresenceLabel } from "./agentLabels";
 import { DeleteAgent, RedistributeHoldings, useHoldings } from "./Holdings";
 import { NotificationPreferences } from "./NotificationPreferences";
 import { ReassignActions } from "./ReassignActions";
+import { TimeOff } from "./TimeOff";
 
 function toForm({ name, email, role, onboarded, suspended, languages, skills, skill_levels, regions, limits }: Agent) {
   return { name, email, role, onboarded, suspended, languages, skills, skill_levels, regions, open: limits.open };
@@ -65,6 +67,7 @@ export function AgentSettings({ agent }: { agent: Agent }) {
       <div class="form">
         <div>
           {(canSupervise() || agent.id === currentAgentId()) && <StatusControls agent={agent} />}
+          {(canSupervise() || agent.id === currentAgentId()) && <TimeOff agent={agent} />}
           <fieldset disabled={!canAdminister()}>
             <AgentFields form={draft.form} onChange={draft.set} fieldErrors={draft.fieldErrors} />
             {canAdminister() && <AccountActions agent={agent} />}
@@ -235,6 +238,7 @@ function AgentSummary({ agent }: { agent: Agent }) {
         ))}
         {!agent.teams.length && t.agents.noTeam}
       </p>
+      <AddToTeam agent={agent} />
       <p class="soft">
         {t.agents.id} <code>{agent.id}</code>
       </p>

@@ -12,6 +12,7 @@ import { AgentSettings } from "./AgentSettings";
 import { AgentTable } from "./AgentTable";
 import { GroupSettings } from "./GroupSettings";
 import { RedistributeHoldings, useHoldings } from "./Holdings";
+import { NewAgentForm } from "./NewAgentForm";
 
 /** The page of an agent who does not exist, with whatever a deleted agent still owns. */
 function DeletedAgentPage({ id }: { id: string }) {
@@ -43,19 +44,17 @@ export function AgentsScreen({ rest: [id, group] }: { rest: string[] }) {
             {t.agents.available(free, all.length)}
           </a>
         )}
+        {canAdminister() && (
+          <a class="button end" href={routeUrl("import", "agents")}>
+            {t.imports.open.agents}
+          </a>
+        )}
       </header>
+      {canAdminister() && <NewAgentForm />}
       {all.length > 0 ? <AgentTable all={all} /> : <p class="soft">{t.agents.none}</p>}
-      {canAdminister() && <CreateForm name={t.agents.create} field={t.agents.name} create={createAgent} />}
       <GroupList />
     </>
   );
-}
-
-async function createAgent(name: string): Promise<void> {
-  const response = await createWithUniqueId(name, (id) =>
-    api.call("PUT /v1/agents/{id}", { path: { id }, body: { name } }, { create: true }),
-  );
-  location.hash = routeUrl("people", response.data.id);
 }
 
 function GroupList() {

@@ -4,6 +4,7 @@ import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { AccessTab } from "./AccessTab";
 import { AuditLog } from "./AuditLog";
+import { Backups } from "./Backups";
 import { Nodes } from "./Nodes";
 
 interface Tab {
@@ -15,11 +16,12 @@ interface Tab {
 
 const tabs = (): Tab[] => [
   { route: "", name: t.cluster.nodes, permission: "cluster.read", View: Nodes },
+  { route: "backups", name: t.backups.title, permission: "backups.read", View: Backups },
   { route: "access", name: t.cluster.tokens.title, permission: "access.read", View: AccessTab },
   { route: "audit", name: t.cluster.audit.title, permission: "access.read", View: AuditLog },
 ];
 
-/** The Cluster screen: nodes, access control and the audit log. */
+/** The Cluster screen: nodes, backups, access control and the audit log. */
 export function Cluster({ rest: [name = "", id] }: { rest: string[] }) {
   const all = tabs().filter((tab) => hasPermission(tab.permission));
   const tab = all.find((tab) => tab.route === name) ?? all[0];

@@ -3,6 +3,7 @@ import { type Contact, type Given, newKey } from "../../../client/rondo";
 import { FilterMenu, type Option, toSortedOptions } from "../../components/FilterMenu";
 import { Menu } from "../../components/Menu";
 import { SearchField } from "../../components/SearchField";
+import { useRouteParam } from "../../components/useRouteParam";
 import { VirtualTable } from "../../components/VirtualTable";
 import { api, currentAgentId, hasPermission } from "../../data/api";
 import { affectsContacts, contactName } from "../../data/contacts";
@@ -16,9 +17,11 @@ import { AccountPage } from "./AccountPage";
 import { Accounts } from "./Accounts";
 import { ContactPage } from "./ContactPage";
 import { Duplicates } from "./Duplicates";
+import { NewLeadDialog } from "./NewLeadDialog";
 
 /** The list of contacts, or the page of one. */
 export function Contacts({ rest: [id] }: { rest: string[] }) {
+  const [creating, setCreating] = useRouteParam("new");
   if (id) return <ContactPage key={id} id={id} />;
   const texts = t.contacts;
   const { show, account } = routeParams.value;
@@ -30,11 +33,20 @@ export function Contacts({ rest: [id] }: { rest: string[] }) {
       <header class="head">
         <h1>{texts.title}</h1>
         {hasPermission("contacts.write") && (
-          <Menu class="button end" name={texts.create} button={texts.create}>
-            {() => <NewContact />}
-          </Menu>
+          <div class="row wrap end">
+            <a class="button" href={routeUrl("import", "contacts")}>
+              {t.imports.open.contacts}
+            </a>
+            <Menu name={texts.create} button={texts.create}>
+              {() => <NewContact />}
+            </Menu>
+            <button type="button" class="button" onClick={() => setCreating("lead")}>
+              {t.newLead.title}
+            </button>
+          </div>
         )}
       </header>
+      {creating === "lead" && <NewLeadDialog onClose={() => setCreating(undefined)} />}
       <nav class="tabs" aria-label={t.inbox.lists}>
         <a href={routeUrl("contacts")} aria-current={duplicates || accounts ? undefined : "page"}>
           {texts.all}

@@ -25,8 +25,8 @@ export function DecisionFeed({ decisions, fresh }: ReturnType<typeof useDecision
       </div>
       {decisions?.length === 0 && <p class="soft">{t.overview.noDecisions}</p>}
       <ol class="stream">
-        {shown.map((decision) => (
-          <DecisionLine key={decision.id} decision={decision} isNew={fresh.has(decision.id)} />
+        {shown.map((decision, index) => (
+          <DecisionLine key={decision.id} decision={decision} above={shown[index - 1]} isNew={fresh.has(decision.id)} />
         ))}
       </ol>
     </aside>

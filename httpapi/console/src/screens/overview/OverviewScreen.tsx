@@ -2,13 +2,15 @@ import type { Rotation } from "../../../client/rondo";
 import { Select } from "../../components/formControls";
 import { Icon } from "../../components/Icon";
 import { NoTeams } from "../../components/NoTeams";
-import { compareNames } from "../../components/ParticipantPicker";
+import { compareNames, ParticipantPicker } from "../../components/ParticipantPicker";
 import { Ring } from "../../components/Ring";
 import { TeamMetrics } from "../../components/TeamMetrics";
 import { TeamRing } from "../../components/TeamRing";
 import { directoryStatus, rings, teamName, teams } from "../../data/directory";
+import { addTeamMember } from "../../data/membership";
 import { useOffers } from "../../data/offers";
 import { useOverview } from "../../data/overview";
+import { canSuperviseTeam } from "../../data/roles";
 import { Loading } from "../../shell/Frame";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
@@ -87,13 +89,17 @@ function TeamTitle({ team }: { team: string }) {
 
 function TeamPanel({ ring, queue }: { ring: Rotation; queue: Queue }) {
   const offers = useOffers().filter((offer) => offer.team === ring.team);
+  // While customers wait and no turn is coming, the ring would only repeat the names in the list.
+  const isStalled = Boolean(queue?.rows.length) && !offers.length && !ring.members.some((member) => member.eligible);
   return (
     <>
+      <QueueList team={ring.team} value={queue} />
+      <RotationHeader ring={ring} />
       {ring.members.length ? (
         <TeamRing ring={ring}>
           {(own) => (
-            <section class="board">
-              <Ring ring={own} offers={offers} />
+            <section class={isStalled ? "board list-only" : "board"}>
+              {!isStalled && <Ring ring={own} offers={offers} />}
               <RotationList ring={own} offers={offers} />
             </section>
           )}
@@ -101,7 +107,25 @@ function TeamPanel({ ring, queue }: { ring: Rotation; queue: Queue }) {
       ) : (
         <p class="empty">{t.overview.empty}</p>
       )}
-      <QueueList team={ring.team} value={queue} />
     </>
+  );
+}
+
+function RotationHeader({ ring }: { ring: Rotation }) {
+  const team = teams.value.get(ring.team);
+  return (
+    <div class="part row wrap">
+      <h2 class="grow">{t.agents.title}</h2>
+      {team && canSuperviseTeam(team) && (
+        <ParticipantPicker
+          name={t.membership.addAgent}
+          button={t.membership.addAgent}
+          selected={ring.members.map(({ agent }) => ({ agent, group: null }))}
+          onSelect={({ agent }) => agent && void addTeamMember(team.id, agent)}
+          agentsOnly
+          single
+        />
+      )}
+    </div>
   );
 }

@@ -2,7 +2,7 @@ import type { Conversation } from "../../../client/rondo";
 import { CustomerLink } from "../../components/decision";
 import { TimeLeft } from "../../components/TimeLeft";
 import { ElapsedTime } from "../../components/time";
-import { api } from "../../data/api";
+import { api, hasPermission } from "../../data/api";
 import { inboxName, teamName } from "../../data/directory";
 import { type ReadFreshness, useLive } from "../../data/live";
 import { throttleMs, waitingStates, waitingUrl } from "../../data/overview";
@@ -49,27 +49,35 @@ export function QueueList({ team, value }: { team: string; value: Queue }) {
             {value?.more ? queue.all : queue.asList}
           </a>
         )}
+        {rows.length > 0 && hasPermission("conversations.assign") && (
+          <a class="button" href={`${waitingUrl({ team })}&select=all`}>
+            {queue.transfer}
+          </a>
+        )}
       </div>
       {value && !rows.length && <p class="soft">{t.overview.nothingWaits}</p>}
       {rows.length > 0 && (
-        <table>
-          <thead>
-            <tr>
-              <th class="place">{queue.position}</th>
-              <th>{t.overview.customer}</th>
-              <th class="roomy">{t.overview.reason}</th>
-              <th class="roomy">{t.overview.inbox}</th>
-              <th class="number">{t.overview.waitTime}</th>
-              <th class="number roomy">{queue.estimate}</th>
-              <th class="number">{queue.deadline}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {rows.map((row) => (
-              <QueueRow key={row.id} row={row} />
-            ))}
-          </tbody>
-        </table>
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrolling table must be reachable by keyboard
+        <section class="queue-rows" tabIndex={0} aria-label={t.overview.waits}>
+          <table>
+            <thead>
+              <tr>
+                <th class="place">{queue.position}</th>
+                <th>{t.overview.customer}</th>
+                <th class="roomy">{t.overview.reason}</th>
+                <th class="roomy">{t.overview.inbox}</th>
+                <th class="number">{t.overview.waitTime}</th>
+                <th class="number roomy">{queue.estimate}</th>
+                <th class="number">{queue.deadline}</th>
+              </tr>
+            </thead>
+            <tbody>
+              {rows.map((row) => (
+                <QueueRow key={row.id} row={row} />
+              ))}
+            </tbody>
+          </table>
+        </section>
       )}
     </section>
   );

@@ -1,14 +1,15 @@
-import { useState } from "preact/hooks";
 import type { WaitingReport } from "../../../client/rondo";
+import { CsvExportButton } from "../../components/CsvExportButton";
 import { compareNames } from "../../components/ParticipantPicker";
 import { ServiceLevelValue } from "../../components/ServiceLevel";
 import { type SortableColumn, useSorting } from "../../components/sorting";
 import { CountLink } from "../../components/TeamMetrics";
+import { useRouteParam } from "../../components/useRouteParam";
 import type { ConversationFilter } from "../../data/conversationFilter";
 import { inboxName, teamName } from "../../data/directory";
-import { t } from "../../texts";
-import { describeChange, formatMeasure, type Measure, type MeasureGroup, measures, measureValue } from "./measures";
-import { openedInPeriodUrl, type ReportQuery } from "./period";
+import { interpolate, t } from "../../texts";
+import { describeChange, formatMeasure, isDuration, type Measure, type MeasureGroup, measures, measureValue } from "./measures";
+import { exportFileName, openedInPeriodUrl, type ReportQuery } from "./period";
 import { useFirstRows } from "./useFirstRows";
 
 const groupings = ["teams", "inboxes", "agents"] as const;
@@ -42,31 +43,13 @@ function buildRows(groups: Pick<WaitingReport, Grouping>, by: Grouping): Breakdo
 
 /** The figures by team, inbox or agent. Rows are in name order until the user sorts them, so that there is no ranking. */
 export function Breakdown({ report, query }: { report: WaitingReport; query: ReportQuery }) {
-  const [by, select] = useState<Grouping>("teams");
+  const [selected, select] = useRouteParam("by");
+  const by = groupings.find((grouping) => grouping === selected) ?? "teams";
   const previous = report.previous && !report.previous.truncated ? buildRows(report.previous, by) : [];
   const before = new Map(previous.map((row) => [row.id, row.current]));
   const rows = buildRows(report, by)
     .map((row) => ({ ...row, previous: before.get(row.id) }))
     .sort((a, b) => compareNames(a.name, b.name));
-  return (
-    <div class="breakdown">
-      <fieldset class="tabs" aria-label={t.sla.report.by}>
-        {groupings.map((grouping) => (
-          <button key={grouping} type="button" aria-current={grouping === by ? "true" : undefined} onClick={() => select(grouping)}>
-            {t.sla.report.groupings[grouping]}
-          </button>
-        ))}
-      </fieldset>
-      {by === "agents" && !report.per_agent ? (
-        <p class="empty">{t.sla.report.agentsOff}</p>
-      ) : (
-        <BreakdownTable key={by} rows={rows} by={by} query={query} />
-      )}
-    </div>
-  );
-}
-
-function BreakdownTable({ rows, by, query }: { rows: BreakdownRow[]; by: Grouping; query: ReportQuery }) {
   const shown = measures.filter((measure) => by !== "agents" || measure !== "waited");
   const columns: SortableColumn<BreakdownRow>[] = [
     { key: "name", name: t.setup.name, value: (row) => row.name },
@@ -80,33 +63,58 @@ function BreakdownTable({ rows, by, query }: { rows: BreakdownRow[]; by: Groupin
   const { sorted, head } = useSorting(rows, columns);
   const { first, more } = useFirstRows(sorted);
   return (
-    <>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrolling table must be reachable by keyboard */}
-      <section class="sideways" tabIndex={0} aria-label={t.sla.report.groupings[by]}>
-        <table>
-          {head}
-          <tbody>
-            {first.map((row) => (
-              <tr key={row.id}>
-                <th scope="row">
-                  <b>{row.name}</b>
-                </th>
-                {shown.map((measure) => (
-                  <MeasureCell key={measure} row={row} measure={measure} query={query} />
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </section>
+    <div class="breakdown">
+      <div class="row wrap">
+        <fieldset class="tabs grow" aria-label={t.sla.report.by}>
+          {groupings.map((grouping) => (
+            <button key={grouping} type="button" aria-current={grouping === by ? "true" : undefined} onClick={() => select(grouping)}>
+              {t.sla.report.groupings[grouping]}
+            </button>
+          ))}
+        </fieldset>
+        {rows.length > 0 && (
+          <CsvExportButton
+            fileName={exportFileName(`${t.sla.report.title} ${t.sla.report.groupings[by]}`, query)}
+            table={() => [[t.setup.name, ...shown.map(nameWithUnit)], ...sorted.map((row) => columns.map((column) => column.value(row)))]}
+          />
+        )}
+      </div>
+      {by === "agents" && !report.per_agent ? (
+        <p class="empty">{t.sla.report.agentsOff}</p>
+      ) : (
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrolling table must be reachable by keyboard
+        <section class="sideways" tabIndex={0} aria-label={t.sla.report.groupings[by]}>
+          <table>
+            {head}
+            <tbody>
+              {first.map((row) => (
+                <tr key={row.id}>
+                  <th scope="row">
+                    <b>{row.name}</b>
+                  </th>
+                  {shown.map((measure) => (
+                    <MeasureCell key={measure} row={row} measure={measure} query={query} />
+                  ))}
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </section>
+      )}
       {more}
-    </>
+    </div>
   );
+}
+
+/** An export has plain numbers, which a spreadsheet can calculate with, so the unit is in the header. */
+function nameWithUnit(measure: Measure): string {
+  const { measures: names, inSeconds, inPercent } = t.sla.report;
+  return measure === "came" ? names.came : interpolate(isDuration(measure) ? inSeconds : inPercent, { measure: names[measure] });
 }
 
 function MeasureCell({ row, measure, query }: { row: BreakdownRow; measure: Measure; query: ReportQuery }) {
   const value = measureValue(row.current, measure);
-  const change = row.previous && describeChange(value, measureValue(row.previous, measure), measure);
+  const change = describeChange(row.current, row.previous, measure);
   return (
     <td class="number">
       {measure === "came" ? (
@@ -116,7 +124,7 @@ function MeasureCell({ row, measure, query }: { row: BreakdownRow; measure: Meas
       ) : (
         formatMeasure(value, measure)
       )}
-      {change && <bdi class="change">{change.text}</bdi>}
+      {change && <bdi class={`change trend-${change.trend}`}>{change.text}</bdi>}
     </td>
   );
 }

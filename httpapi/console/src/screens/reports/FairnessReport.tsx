@@ -1,4 +1,5 @@
 import type { AgentTurns } from "../../../client/rondo";
+import { CsvExportButton } from "../../components/CsvExportButton";
 import { compareNames } from "../../components/ParticipantPicker";
 import { useSorting } from "../../components/sorting";
 import { api } from "../../data/api";
@@ -7,13 +8,13 @@ import { routeUrl } from "../../shell/route";
 import { findScreen } from "../../shell/screens";
 import { interpolate, t } from "../../texts";
 import { Adjustments } from "./Adjustments";
-import { CsvExportLink, RetentionWarning } from "./CsvExportLink";
 import { explainTurnDifference, listOwnActions } from "./fairness";
-import { type ReportQuery, refreshMs } from "./period";
+import { exportFileName, type ReportQuery, refreshMs } from "./period";
 import { Requirements } from "./Requirements";
+import { RetentionWarning } from "./RetentionWarning";
 import { useFirstRows } from "./useFirstRows";
 
-/** Compares each agent's turns with their fair share and explains the difference. */
+/** Compares each agent's turns with their fair share and explains the difference. The largest differences come first. */
 export function FairnessReport({ query: { today: _, ...query }, live }: { query: ReportQuery; live: boolean }) {
   const found = useLive(
     `turns ${JSON.stringify(query)}`,
@@ -24,12 +25,13 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
   );
   const report = found.value;
   const { sorted: agents, head } = useSorting(
-    [...(report?.agents ?? [])].sort((a, b) => compareNames(a.name, b.name)),
+    [...(report?.agents ?? [])].sort((a, b) => distanceFromShare(b) - distanceFromShare(a) || compareNames(a.name, b.name)),
     [
       { key: "agent", name: t.reports.agent, value: (agentTurns) => agentTurns.name },
       { key: "turns", name: t.reports.turnsTaken, value: (agentTurns) => agentTurns.turns, class: "bars" },
       { key: "difference", name: t.reports.difference, value: (agentTurns) => agentTurns.difference },
     ],
+    "fairness",
   );
   const { first, more } = useFirstRows(agents);
   if (!report) return null; // the previous section shows the error
@@ -39,7 +41,7 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
       <div class="row wrap">
         <h2>{t.reports.turns}</h2>
         <span class="soft grow">{t.reports.taken(report.turns)}</span>
-        {agents.length > 0 && <CsvExportLink report="turns" query={query} />}
+        {agents.length > 0 && <CsvExportButton fileName={exportFileName(t.reports.turns, query)} table={() => toTable(agents)} />}
       </div>
       <RetentionWarning report={report} />
       {report.to_account_owners > 0 && (
@@ -69,8 +71,22 @@ export function FairnessReport({ query: { today: _, ...query }, live }: { query:
   );
 }
 
+const distanceFromShare = (agentTurns: AgentTurns) => Math.abs(Math.round(agentTurns.difference));
+
+const toTable = (agents: AgentTurns[]) => [
+  [t.reports.agent, t.reports.turnsTaken, t.reports.fair, t.reports.difference, t.sla.report.explanation],
+  ...agents.map((row) => [row.name, row.turns, row.fair_share, row.difference, listExplanations(row).join(" ")]),
+];
+
+const listExplanations = (agentTurns: AgentTurns) => [
+  explainTurnDifference(agentTurns),
+  ...(agentTurns.actions.length > 0 ? [listOwnActions(agentTurns)] : []),
+  ...(agentTurns.as_account_owner > 0 ? [interpolate(t.accounts.asOwner, { n: t.reports.number(agentTurns.as_account_owner) })] : []),
+];
+
 function FairnessRow({ agentTurns, max }: { agentTurns: AgentTurns; max: number }) {
   const share = (n: number) => `${(100 * n) / max}%`;
+  const [explanation, ...remarks] = listExplanations(agentTurns);
   const day = findScreen("person") && routeUrl("person", agentTurns.agent);
   return (
     <tr>
@@ -93,11 +109,12 @@ function FairnessRow({ agentTurns, max }: { agentTurns: AgentTurns; max: number 
         </a>
       </td>
       <td class="why">
-        {explainTurnDifference(agentTurns)}
-        {agentTurns.actions.length > 0 && <div class="small soft">{listOwnActions(agentTurns)}</div>}
-        {agentTurns.as_account_owner > 0 && (
-          <div class="small soft">{interpolate(t.accounts.asOwner, { n: t.reports.number(agentTurns.as_account_owner) })}</div>
-        )}
+        {explanation}
+        {remarks.map((remark) => (
+          <div key={remark} class="small soft">
+            {remark}
+          </div>
+        ))}
       </td>
     </tr>
   );

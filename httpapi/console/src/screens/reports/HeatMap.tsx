@@ -3,26 +3,27 @@ import { useWidth } from "../../components/useWidth";
 import { interpolate, t } from "../../texts";
 import { formatMeasure, isDuration, type Measure, measureValue } from "./measures";
 
-const days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
+const weekdays = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
 const wide = 760;
 /** The maximum cell width, so that a few hours do not look like bars. */
 const cellWidth = 96;
 
-/** A heat map of a measure by weekday and hour. Darker means more, slower or further from the target. */
+/** A heat map of a measure by weekday and hour. Deeper blue means more; deeper orange, slower or fewer in time. */
 export function HeatMap({ report, measure }: { report: WaitingReport; measure: Measure }) {
   const [ref, width] = useWidth<HTMLDivElement>();
   const found = new Map(report.hours.map((hourWaiting) => [`${hourWaiting.day} ${hourWaiting.hour}`, hourWaiting]));
   const all = report.hours.map((hourWaiting) => hourWaiting.hour);
   const first = Math.min(...all);
   const hours = Array.from({ length: Math.max(...all) - first + 1 }, (_, index) => first + index);
+  const days = weekdays.filter((day) => report.hours.some((hourWaiting) => hourWaiting.day === day));
   const max = Math.max(...report.hours.map((hourWaiting) => measureValue(hourWaiting, measure) ?? 0));
   const cell = (day: string, hour: number) => (
     <HeatMapCell key={`${day} ${hour}`} bucket={found.get(`${day} ${hour}`)} measure={measure} max={max} />
   );
-  const dayName = (day: (typeof days)[number]) => t.reports.days[days.indexOf(day)] ?? day;
+  const dayName = (day: (typeof weekdays)[number]) => t.reports.days[weekdays.indexOf(day)] ?? day;
   const across = width >= wide;
   return (
-    <div ref={ref} class="heat">
+    <div ref={ref} class={measure === "came" ? "heat" : "heat delays"}>
       <h3>{interpolate(t.sla.report.byHour, { measure: t.sla.report.measures[measure] })}</h3>
       <p class="small soft" id="heat-about">
         {interpolate(isDuration(measure) ? t.reports.heatMap : t.sla.report.zone, { zone: report.zone.replaceAll("_", " ") })}

@@ -3,14 +3,15 @@ import { compareNames } from "../../components/ParticipantPicker";
 import { useClockOptions } from "../../components/ServiceLevel";
 import { clusterNow } from "../../data/clock";
 import { inboxes, teams } from "../../data/directory";
-import { routeUrl } from "../../shell/route";
+import { queryString, routeParams, routeUrl } from "../../shell/route";
 import { t } from "../../texts";
 import { type PresetPeriod, periodBounds, presetDays, type ReportParams, toRouteSegments } from "./period";
 
 /** The period, team and inbox filters, and the choice of clock. */
 export function ReportFilters({ params }: { params: ReportParams }) {
   const goTo = (other: Partial<ReportParams>) => {
-    location.hash = routeUrl("reports", ...toRouteSegments({ ...params, ...other }));
+    const path = routeUrl("reports", ...toRouteSegments({ ...params, ...other }));
+    location.hash = [path, queryString(routeParams.value)].filter(Boolean).join("?");
   };
   const clocks = useClockOptions(params.hours);
   const days = periodBounds(params.period, new Date(clusterNow()));

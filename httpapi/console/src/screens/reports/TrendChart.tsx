@@ -5,8 +5,9 @@ import { CountLink } from "../../components/TeamMetrics";
 import { useWidth } from "../../components/useWidth";
 import { t } from "../../texts";
 import { formatShortDate } from "../../texts/times";
+import { chartTooltip } from "./chartTooltip";
 import { formatShortDuration } from "./HeatMap";
-import { formatMeasure, isDuration, type Measure, measureValue } from "./measures";
+import { formatMeasure, isComparable, isDuration, type Measure, measureValue } from "./measures";
 import { openedInPeriodUrl, type ReportQuery } from "./period";
 
 const height = 220;
@@ -31,7 +32,7 @@ function buildPoints(report: WaitingReport, measure: Measure, query: ReportQuery
   const days = new Map([...report.days, ...(report.previous?.days ?? [])].map((dayWaiting) => [dayWaiting.date, dayWaiting]));
   const between = (a: string, b: string) => (Date.parse(b) - Date.parse(a)) / dayMs + 1;
   const date = (index: number) => new Date(Date.parse(from) + index * dayMs).toISOString().slice(0, 10);
-  const compares = report.previous?.days.length && !report.previous.truncated;
+  const compares = report.previous?.days.length && !report.previous.truncated && isComparable(report.all, report.previous.all);
   return Array.from({ length: Math.min(between(from, to), between(from, today), 3660) }, (_, index) => ({
     label: formatShortDate(date(index)),
     current: measureValue(days.get(date(index)), measure),
@@ -49,8 +50,9 @@ export function TrendChart({ report, measure, query }: { report: WaitingReport; 
   useLayoutEffect(() => {
     const box = ref.current;
     if (!box || !width || points.length < 2) return;
-    const series = [points.map((point) => point.current), points.map((point) => point.previous), points.map(() => target)];
-    const plot = new uPlot(chartOptions(width, measure, points), [points.map((_, index) => index), ...series], box);
+    const missed = points.map(({ current }) => (target !== null && current !== null && current < target ? current : null));
+    const series = [points.map((point) => point.current), points.map((point) => point.previous), points.map(() => target), missed];
+    const plot = new uPlot(chartOptions(width, measure, points, target), [points.map((_, index) => index), ...series], box);
     const redraw = () => plot.redraw();
     const dark = matchMedia("(prefers-color-scheme: dark)");
     const theme = new MutationObserver(redraw);
@@ -74,7 +76,7 @@ export function TrendChart({ report, measure, query }: { report: WaitingReport; 
         )}
         {target !== null && (
           <>
-            <i class="target" /> {t.sla.target}
+            <i class="target" /> {t.sla.target} <i class="missed" /> {t.sla.trouble.below_target}
           </>
         )}
       </p>
@@ -121,16 +123,27 @@ const durationGridSteps = [1, 5, 10, 30, 60, 300, 600, 1800, 3600, 7200, 21_600,
 
 const countGridSteps = [1, 10, 100, 1000, 10_000, 100_000, 1_000_000].flatMap((n) => [n, 2 * n, 5 * n]);
 
-function chartOptions(width: number, measure: Measure, points: Point[]): uPlot.Options {
+function describePoint(point: Point | undefined, measure: Measure, target: number | null): string[] {
+  if (!point) return [];
+  const line = (name: string, value: number | null) => `${name}: ${formatMeasure(value, measure)}`;
+  return [
+    point.label,
+    line(t.sla.report.measures[measure], point.current),
+    ...(point.previous === null ? [] : [line(t.sla.report.previous, point.previous)]),
+    ...(target === null ? [] : [line(t.sla.target, target)]),
+  ];
+}
+
+function chartOptions(width: number, measure: Measure, points: Point[], target: number | null): uPlot.Options {
   const axis = {
     stroke: themeColor("--ink3"),
     grid: { stroke: themeColor("--line"), width: 1 },
     ticks: { show: false },
     font: "12px system-ui",
   };
-  const line = { stroke: themeColor("--ink"), width: 2, points: { show: points.length < 40, size: 4, fill: themeColor("--ink") } };
+  const line = { stroke: themeColor("--chart"), width: 2, points: { show: points.length < 40, size: 5, fill: themeColor("--chart") } };
   const bars = {
-    fill: themeColor("--edge"),
+    fill: themeColor("--chart"),
     width: 0,
     points: { show: false },
     paths: uPlot.paths.bars?.({ size: [0.6, 48] }) ?? (() => null),
@@ -139,7 +152,8 @@ function chartOptions(width: number, measure: Measure, points: Point[]): uPlot.O
     width,
     height,
     legend: { show: false },
-    cursor: { show: false },
+    cursor: { y: false, drag: { x: false, y: false }, points: { show: false } },
+    plugins: [chartTooltip((index) => describePoint(points[index], measure, target))],
     scales: {
       x: { time: false, range: [-0.5, points.length - 0.5] },
       y: { range: (_, __, max) => [0, measure === "service_level" ? 100 : Math.max(1, (max ?? 0) * 1.05)] },
@@ -149,6 +163,7 @@ function chartOptions(width: number, measure: Measure, points: Point[]): uPlot.O
       measure === "came" ? bars : line,
       { stroke: themeColor(measure === "came" ? "--ink" : "--ink2"), width: 1.5, dash: [5, 4], points: { show: false } },
       { stroke: themeColor("--late"), width: 1, points: { show: false } },
+      { stroke: themeColor("--late"), paths: () => null, points: { show: true, size: 8, fill: themeColor("--late") } },
     ],
     axes: [
       {
@@ -162,6 +177,9 @@ function chartOptions(width: number, measure: Measure, points: Point[]): uPlot.O
       {
         ...axis,
         size: 60,
+        label: t.sla.report.measures[measure],
+        labelFont: axis.font,
+        labelSize: 18,
         incrs: isDuration(measure) ? durationGridSteps : countGridSteps,
         values: (_, at) => at.map((n) => (isDuration(measure) ? formatShortDuration(n) : formatMeasure(n, measure))),
       },

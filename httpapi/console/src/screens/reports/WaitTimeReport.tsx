@@ -1,25 +1,26 @@
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
 import type { WaitingReport } from "../../../client/rondo";
 import { CustomerLink } from "../../components/decision";
 import { formatGoal } from "../../components/ServiceLevel";
 import { CountLink } from "../../components/TeamMetrics";
 import { ElapsedTime } from "../../components/time";
+import { useRouteParam } from "../../components/useRouteParam";
 import { api } from "../../data/api";
 import type { ConversationFilter } from "../../data/conversationFilter";
 import { useLive } from "../../data/live";
 import { overdueUrl, waitingStates } from "../../data/overview";
 import { interpolate, t } from "../../texts";
 import { Breakdown } from "./Breakdown";
-import { CsvExportLink, RetentionWarning } from "./CsvExportLink";
 import { HeatMap } from "./HeatMap";
 import { describeChange, formatMeasure, isDuration, type Measure, measures, measureValue } from "./measures";
 import { openedInPeriodUrl, type ReportQuery, refreshMs, returnedSinceUrl } from "./period";
+import { RetentionWarning } from "./RetentionWarning";
 import { TrendChart } from "./TrendChart";
 
 /** Volume, service level and waiting times, against the previous period. */
 export function WaitTimeReport({ query, hours, live }: { query: ReportQuery; hours: string; live: boolean }) {
-  const [measure, select] = useState<Measure>("came");
+  const [selected, select] = useRouteParam("measure");
+  const measure = measures.find((item) => item === selected) ?? "came";
   const reportQuery = { ...query, hours, ...(query.from <= query.today && { compare: "previous" as const }) };
   const { today: _, ...sent } = reportQuery;
   const found = useLive(
@@ -36,7 +37,6 @@ export function WaitTimeReport({ query, hours, live }: { query: ReportQuery; hou
       <div class="row wrap">
         <h2>{t.sla.report.title}</h2>
         <span class="soft grow">{empty ? t.reports.came(0) : t.sla.report.description}</span>
-        {!empty && <CsvExportLink report="waiting" query={sent} />}
       </div>
       <RetentionWarning report={report} />
       {!empty && (
@@ -49,7 +49,7 @@ export function WaitTimeReport({ query, hours, live }: { query: ReportQuery; hou
           <MeasureDetails report={report} measure={measure} query={query} />
           <TrendChart report={report} measure={measure} query={query} />
           <Breakdown report={report} query={query} />
-          <HeatMap report={report} measure={measure} />
+          {query.from !== query.to && <HeatMap report={report} measure={measure} />}
           <WaitingNow report={report} query={query} />
         </>
       )}
@@ -64,16 +64,15 @@ interface MeasureProps {
 
 function MeasureCard({ report, measure, selected, onSelect }: MeasureProps & { selected: boolean; onSelect: () => void }) {
   const value = measureValue(report.all, measure);
-  const before = report.previous && !report.previous.truncated ? measureValue(report.previous.all, measure) : null;
-  const change = describeChange(value, before, measure);
+  const change = describeChange(report.all, report.previous?.truncated ? undefined : report.previous?.all, measure);
   return (
     <button type="button" aria-pressed={selected} onClick={onSelect}>
       <span class="small soft">{t.sla.report.measures[measure]}</span>
       <b>{formatMeasure(value, measure)}</b>
       <span class="small dim">
-        {change && <bdi class={change.worse ? "late" : "soft"}>{change.text} </bdi>}
+        {change && <bdi class={`trend-${change.trend}`}>{change.text} </bdi>}
         {change
-          ? interpolate(t.sla.report.before, { value: formatMeasure(before, measure).replaceAll(" ", "\u00a0") })
+          ? interpolate(t.sla.report.before, { value: formatMeasure(change.previous, measure).replaceAll(" ", "\u00a0") })
           : t.sla.report.nothingBefore}
       </span>
     </button>

@@ -30,11 +30,18 @@ export function formatMeasure(n: number | null, measure: Measure): string {
   return n >= 60 && n < 600 && n % 60 ? `${formatDuration(n * 1000)} ${formatDuration((n % 60) * 1000)}` : formatDuration(n * 1000);
 }
 
-/** Describes the change from the previous period. Volume is neither better nor worse. Returns undefined without two values. */
-export function describeChange(current: number | null, previous: number | null, measure: Measure) {
-  if (current === null || previous === null || (measure === "came" && previous === 0)) return undefined;
+const minConversationsToCompare = 10;
+
+/** Whether a previous period is a meaningful baseline. A few conversations are not, and neither is a period before the team's start. */
+export const isComparable = (current: MeasureGroup, previous: MeasureGroup | undefined): previous is MeasureGroup =>
+  previous !== undefined && previous.came >= Math.max(minConversationsToCompare, current.came / 10);
+
+/** Describes the change from the previous period, if there is a meaningful one. Volume is neither better nor worse. */
+export function describeChange(group: MeasureGroup, previousGroup: MeasureGroup | undefined, measure: Measure) {
+  if (!isComparable(group, previousGroup)) return undefined;
+  const [current, previous] = [measureValue(group, measure), measureValue(previousGroup, measure)];
+  if (current === null || previous === null) return undefined;
   const difference = current - previous;
-  if (measure === "came" && difference >= 10 * previous) return { text: `>\u00a0+${t.sla.percent(999)}`, worse: false };
   const size = Math.abs(difference);
   const amount =
     measure === "came"
@@ -42,7 +49,8 @@ export function describeChange(current: number | null, previous: number | null, 
       : isDuration(measure)
         ? formatMeasure(size, measure)
         : t.sla.points(size);
-  const worse = measure !== "came" && (measure === "service_level" ? difference < 0 : difference > 0);
+  const worse = measure === "service_level" ? difference < 0 : difference > 0;
   const same = difference === 0 || (measure === "came" && 200 * size < previous); // rounds to 0%
-  return { text: same ? "±0" : `${difference > 0 ? "+" : "−"}${amount}`, worse };
+  const trend = same || measure === "came" ? "neutral" : worse ? "worse" : "better";
+  return { text: same ? "±0" : `${difference > 0 ? "+" : "−"}${amount}`, trend, previous };
 }

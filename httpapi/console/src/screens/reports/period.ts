@@ -1,4 +1,5 @@
 import { type ConversationFilter, conversationsUrl } from "../../data/conversationFilter";
+import { inboxName, teamName } from "../../data/directory";
 import { userTimeZone } from "../../data/overview";
 
 // Report filters are stored in the URL, so that a report can be shared.
@@ -66,6 +67,10 @@ export function toReportQuery(params: ReportParams, today: Date) {
 }
 
 export type ReportQuery = ReturnType<typeof toReportQuery>;
+
+/** Names an export after its table, its filters and its period. */
+export const exportFileName = (table: string, { team, inbox, from, to }: Omit<ReportQuery, "today">) =>
+  [table, teamName(team), inboxName(inbox), from, to !== from && to].filter(Boolean).join("_");
 
 /** Builds the URL of the list of conversations that were opened in a report's period. */
 export function openedInPeriodUrl({ from, to, team, inbox }: ReportQuery, filter: ConversationFilter = {}): string {

@@ -55,11 +55,14 @@ function gridLayout(tiles: number) {
   return { "--columns": columns, "--rows": Math.ceil(tiles / columns) };
 }
 
+/** Critical: customers go unanswered now. Warning: they are served, but too slowly. */
+const severity = { unstaffed: "critical", overdue: "critical", long_wait: "warning", below_target: "warning" } as const;
+
 function TeamTile({ row }: { row: TeamOverview }) {
   const { overview, wallboard } = t.sla;
   const [trouble] = row.trouble;
   return (
-    <li class={trouble ? "troubled" : undefined}>
+    <li class={trouble && severity[trouble]}>
       <h2 class="cut">{row.team ? <a href={routeUrl("now", row.team)}>{row.name}</a> : t.sla.noTeam}</h2>
       <p class="cut">{trouble ? t.sla.trouble[trouble] : wallboard.fine}</p>
       <dl>

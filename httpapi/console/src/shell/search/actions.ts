@@ -12,7 +12,7 @@ const statuses = ["available", "in_break", "away", "unavailable"] as const;
 
 /** Returns the actions that match the search text. */
 export function searchActions(input: string): ResultGroup {
-  const all = [...presenceActions(), ...createActions()];
+  const all = [...presenceActions(), ...createActions(), ...linkActions()];
   const found = input ? bestMatches(all, input, ({ name, description }) => [name, description ?? ""], 6) : all;
   return { name: t.search.actions, results: found };
 }
@@ -29,6 +29,20 @@ function presenceActions(): SearchResult[] {
       icon: "people",
       run: () => void setPresence(agent, status),
     }));
+}
+
+function linkActions(): SearchResult[] {
+  const self = currentAgentId();
+  const writesContacts = hasPermission("contacts.write");
+  const all = [
+    [writesContacts, t.newLead.title, t.newLead.keywords, `${routeUrl("contacts")}?new=lead`],
+    [agents.value.has(self), t.timeOff.add, t.timeOff.keywords, `${routeUrl("people", self)}?timeOff=new`],
+    [canAdminister(), t.imports.open.agents, t.imports.keywords, routeUrl("import", "agents")],
+    [writesContacts, t.imports.open.contacts, t.imports.keywords, routeUrl("import", "contacts")],
+  ] as const;
+  return all.flatMap(([allowed, name, description, href]) =>
+    allowed ? [{ id: `open ${href}`, name, description, icon: "plus", href }] : [],
+  );
 }
 
 /** Each action opens a screen and focuses its name field. */

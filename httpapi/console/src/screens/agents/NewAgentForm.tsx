@@ -1,0 +1,41 @@
+import { useState } from "preact/hooks";
+import { CreateForm } from "../../components/CreateForm";
+import { MultiSelect } from "../../components/MultiSelect";
+import { runAction } from "../../data/actions";
+import { api } from "../../data/api";
+import { createWithUniqueId } from "../../data/createResource";
+import { teams } from "../../data/directory";
+import { routeUrl } from "../../shell/route";
+import { t } from "../../texts";
+
+/** Creates an agent who can get conversations at once: in their teams, and available. */
+export function NewAgentForm() {
+  const [selected, select] = useState(teams.value.size === 1 ? [...teams.value.keys()] : []);
+  const [available, setAvailable] = useState(true);
+  const create = async (name: string) => {
+    const response = await createWithUniqueId(name, (id) =>
+      api.call("PUT /v1/agents/{id}", { path: { id }, body: { name } }, { create: true }),
+    );
+    const { id } = response.data;
+    // The agent exists now, so a failure below is a toast, and their page has the controls to try again.
+    for (const team of selected) await runAction("PUT /v1/teams/{id}/members/{agent}", { path: { id: team, agent: id }, body: {} });
+    if (available) await runAction("PUT /v1/agents/{id}/presence", { path: { id }, body: { status: "available" } });
+    location.hash = routeUrl("people", id);
+  };
+  return (
+    <CreateForm name={t.agents.create} field={t.agents.name} create={create}>
+      {teams.value.size > 0 && (
+        <div class="new-agent-teams">
+          <span class="small soft" aria-hidden="true">
+            {t.membership.teams}
+          </span>
+          <MultiSelect name={t.membership.teams} options={teams.value} selected={selected} onSelect={select} empty={t.sla.noTeam} />
+        </div>
+      )}
+      <label class="new-agent-available">
+        <input type="checkbox" checked={available} onChange={(event) => setAvailable(event.currentTarget.checked)} />
+        {t.membership.available}
+      </label>
+    </CreateForm>
+  );
+}

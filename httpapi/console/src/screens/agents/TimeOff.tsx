@@ -1,0 +1,143 @@
+import { useState } from "preact/hooks";
+import type { Agent, PresencePlan } from "../../../client/rondo";
+import { setPresence } from "../../components/AwaySetting";
+import { FormDialog } from "../../components/FormDialog";
+import { compareNames } from "../../components/ParticipantPicker";
+import { statusReason } from "../../components/presence";
+import { useRouteParam } from "../../components/useRouteParam";
+import { runAction } from "../../data/actions";
+import { clusterNow } from "../../data/clock";
+import { agentName, agents } from "../../data/directory";
+import { writeRequest } from "../../data/writeRequest";
+import { showToast } from "../../shell/toast";
+import { interpolate, t } from "../../texts";
+import { formatClockTime, formatShortDate } from "../../texts/times";
+import { formatIsoDate } from "../reports/period";
+
+type Absence = Pick<PresencePlan, "status" | "from" | "until" | "deputy" | "reason">;
+
+/** Returns the local midnight at which a day begins, `offset` days later. */
+function startOfDay(day: string, offset = 0): Date {
+  const date = new Date(`${day}T00:00`);
+  date.setDate(date.getDate() + offset);
+  return date;
+}
+
+const dayOf = (time: string | number) => formatIsoDate(new Date(time));
+
+/** The last day of an absence that ends at `until`. */
+const lastDayOf = (until: string) => dayOf(Date.parse(until) - 1);
+
+const isMidnight = (time: string) => startOfDay(dayOf(time)).getTime() === Date.parse(time);
+
+function describeAbsence({ status, from, until, deputy, reason }: Absence): string {
+  const texts = t.timeOff;
+  const period = interpolate(until ? texts.period : texts.openPeriod, {
+    status: t.status[status] ?? status,
+    from: isMidnight(from) ? formatShortDate(dayOf(from)) : formatClockTime(from),
+    until: !until ? "" : isMidnight(until) ? formatShortDate(lastDayOf(until)) : formatClockTime(until),
+  });
+  return [period, statusReason(reason), deputy && interpolate(texts.coveredBy, { agent: agentName(deputy) })].filter(Boolean).join(" · ");
+}
+
+/** An agent's current and planned absence. `?timeOff=new` opens the form, so that other screens can link to it. */
+export function TimeOff({ agent }: { agent: Agent }) {
+  const texts = t.timeOff;
+  const [editing, setEditing] = useRouteParam("timeOff");
+  const { presence } = agent;
+  const { planned } = presence;
+  const current = presence.status === "away" ? { ...presence, from: presence.since } : undefined;
+  const cancel = () => runAction("DELETE /v1/agents/{id}/presence/plan", { path: { id: agent.id } }, { successMessage: texts.canceled });
+  const row = (absence: Absence, key: string, endLabel: string, end: () => unknown) => (
+    <li class="wrap">
+      <span class="grow">{describeAbsence(absence)}</span>
+      <button type="button" class="button plain" onClick={() => setEditing(key)}>
+        {texts.edit}
+      </button>
+      <button type="button" class="button" onClick={end}>
+        {endLabel}
+      </button>
+    </li>
+  );
+  const edited = editing === "current" ? current : editing === "planned" ? planned : undefined;
+  return (
+    <section class="time-off" aria-label={texts.title}>
+      <div class="row wrap">
+        <h2>{texts.title}</h2>
+        <span class="soft grow">{!current && !planned && texts.none}</span>
+        <button type="button" class="button" onClick={() => setEditing("new")}>
+          {texts.add}
+        </button>
+      </div>
+      <ul class="rows">
+        {current && row(current, "current", texts.end, () => setPresence(agent, "available"))}
+        {planned && row(planned, "planned", texts.cancel, cancel)}
+      </ul>
+      {editing && <TimeOffDialog agent={agent} absence={edited ?? undefined} onClose={() => setEditing(undefined)} />}
+    </section>
+  );
+}
+
+function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Absence | undefined; onClose: () => void }) {
+  const texts = t.timeOff;
+  const today = dayOf(clusterNow());
+  const [initial] = useState({
+    first: absence && dayOf(absence.from) > today ? dayOf(absence.from) : today,
+    last: absence?.until ? lastDayOf(absence.until) : "",
+    deputy: absence?.deputy ?? "",
+    reason: absence?.reason ?? "",
+  });
+  const [form, setForm] = useState(initial);
+  const update = (field: keyof typeof form) => (event: { currentTarget: { value: string } }) =>
+    setForm({ ...form, [field]: event.currentTarget.value });
+  const { planned } = agent.presence;
+  const editsPlan = absence !== undefined && Date.parse(absence.from) > clusterNow();
+  // A day that was not edited keeps its time of day, which the API or a calendar may have set.
+  const from = editsPlan && form.first === initial.first ? absence.from : form.first > today ? startOfDay(form.first).toISOString() : null;
+  const submit = async () => {
+    const path = { id: agent.id };
+    const until = form.last === initial.last ? (absence?.until ?? null) : form.last ? startOfDay(form.last, 1).toISOString() : null;
+    const body = { status: "away" as const, from, until, deputy: form.deputy || null, reason: form.reason.trim() || null };
+    await writeRequest("PUT /v1/agents/{id}/presence", { path, body }).send();
+    if (editsPlan && !from) await writeRequest("DELETE /v1/agents/{id}/presence/plan", { path }).send();
+    showToast(interpolate(texts.saved, { agent: agent.name }));
+    onClose();
+  };
+  const deputies = [...agents.value.values()]
+    .filter((other) => other.id === form.deputy || (other.id !== agent.id && other.kind !== "bot" && !other.suspended))
+    .sort((a, b) => compareNames(a.name, b.name));
+  const latest = formatIsoDate(startOfDay(today, 363)); // the API plans at most a year ahead
+  return (
+    <FormDialog title={interpolate(texts.titleFor, { agent: agent.name })} submitLabel={t.setup.save} onSubmit={submit} onClose={onClose}>
+      <div class="field-pair">
+        <label>
+          {texts.first}
+          <input type="date" required min={today} max={latest} value={form.first} onInput={update("first")} />
+        </label>
+        <label>
+          {texts.last}
+          <input type="date" min={form.first} max={latest} value={form.last} onInput={update("last")} />
+        </label>
+      </div>
+      <label>
+        {texts.deputy}
+        <select value={form.deputy} onChange={update("deputy")}>
+          <option value="">{texts.noDeputy}</option>
+          {deputies.map((other) => (
+            <option key={other.id} value={other.id}>
+              {other.name}
+            </option>
+          ))}
+        </select>
+        <span class="small dim">{texts.deputyHint}</span>
+      </label>
+      <label>
+        {texts.reason}
+        <input maxLength={200} value={form.reason} onInput={update("reason")} />
+        <span class="small dim">{texts.reasonHint}</span>
+      </label>
+      <p class="small soft">{[!from && texts.startsNow, form.last ? texts.endsItself : texts.noEnd].filter(Boolean).join(" ")}</p>
+      {from && planned && !editsPlan && <p class="late">{interpolate(texts.replaces, { absence: describeAbsence(planned) })}</p>}
+    </FormDialog>
+  );
+}

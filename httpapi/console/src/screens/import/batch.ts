@@ -1,0 +1,78 @@
+import { parseErrorResponse } from "../../../client/errors";
+import { type BatchResult, NoAnswer, type Refusal, type Write, type Written } from "../../../client/rondo";
+import { api } from "../../data/api";
+import { formatError } from "../../data/draft";
+import { t } from "../../texts";
+import type { PlannedRow } from "./plan";
+
+type Line = Write | { method: "GET"; path: string };
+
+/** A browser sends the whole request before it reads the response, so a longer batch could block both sides. */
+const linesPerRequest = 500;
+const timeoutMs = 20_000;
+
+/** Returns the result that each line would have. Nothing changes. */
+export async function dryRun(lines: Line[]): Promise<Written[]> {
+  const results: Written[] = [];
+  while (results.length < lines.length) results.push(...(await sendDryRun(lines.slice(results.length, results.length + linesPerRequest))));
+  return results;
+}
+
+async function sendDryRun(lines: Line[]): Promise<Written[]> {
+  for (const _ of api.settings.nodes) {
+    const { node } = api;
+    const response = await fetch(`${node}/v1/batch?dry_run=true`, {
+      method: "POST",
+      headers: api.headers({ "Content-Type": "application/x-ndjson" }, "POST /v1/batch"),
+      body: lines.map((line) => `${JSON.stringify(line)}\n`).join(""),
+      credentials: "include",
+      signal: AbortSignal.timeout(timeoutMs),
+    }).catch(() => undefined);
+    const text = (await response?.text().catch(() => "")) ?? "";
+    if (response && !response.ok && response.status < 500) throw parseErrorResponse(response.status, text);
+    const results = response?.ok ? text.split("\n").filter(Boolean) : [];
+    if (results.length === lines.length) return results.map(parseResult);
+    api.leave(node);
+  }
+  throw new NoAnswer("rejected");
+}
+
+function parseResult(text: string): Written {
+  const result: BatchResult = JSON.parse(text);
+  return result.status < 400 ? result : { ...result, refusal: parseErrorResponse(result.status, JSON.stringify(result.body)) };
+}
+
+const reject = (row: PlannedRow, refusal: Refusal): PlannedRow => ({
+  ...row,
+  outcome: "rejected",
+  detail: refusal.problem.status === 412 ? t.imports.errors.changedSince : formatError(refusal),
+  writes: [],
+});
+
+/** Has the server check the plan, and rejects the rows that it would reject. */
+export async function checkPlan(plan: PlannedRow[]): Promise<PlannedRow[]> {
+  const results = await dryRun(plan.flatMap((row) => row.writes));
+  let next = 0;
+  return plan.map((row) => {
+    next += row.writes.length;
+    const refusal = results.slice(next - row.writes.length, next).find((result) => result.refusal)?.refusal;
+    return refusal ? reject(row, refusal) : row;
+  });
+}
+
+/** Applies the plan, and returns what happened to each row. `onProgress` receives the number of rows that were sent. */
+export async function applyPlan(plan: PlannedRow[], onProgress: (rows: number) => void): Promise<PlannedRow[]> {
+  const pending = plan.filter((row) => row.writes.length);
+  const writes = pending.flatMap<Write>(({ writes: changes }) =>
+    changes.length > 1 ? { method: "POST", path: "/v1/changes", body: { changes } } : changes,
+  );
+  const refusals = new Map<PlannedRow | undefined, Refusal | undefined>();
+  for await (const { line, refusal } of api.batch(writes)) {
+    refusals.set(pending[line - 1], refusal);
+    onProgress(line);
+  }
+  return plan.map((row) => {
+    const refusal = refusals.get(row);
+    return refusal ? reject(row, refusal) : row;
+  });
+}

@@ -1,0 +1,89 @@
+// Maps a sheet's columns to fields. The headers are those that `rondo import` knows, and their German equivalents.
+
+import type { SheetRow } from "./spreadsheet";
+
+const headers = {
+  id: /^(id|login|user(name|id)?|(agent|contact|customer)id)$/,
+  name: /^((full|display|agent|contact|customer)?name|anzeigename)$/,
+  firstName: /^((first|given)name|vorname)$/,
+  middleName: /^(middle|additional)name$/,
+  lastName: /^((last|family|sur)name|nachname)$/,
+  email: /^((work|home|personal|other|secondary)?e?mail\d*(address|adresse|value)?\d*)$/,
+  phone:
+    /^(((business|home|work|other|primary|mobile|cell|whatsapp)?phone|telephone|mobile|cell|whatsapp)\d*(number|value)?|addresses|telefon(nummer)?|handy|mobil)$/,
+  role: /^(role|rolle)$/,
+  teams: /^teams?$/,
+  languages: /^(languages?|sprachen?)$/,
+  regions: /^(regions?|regionen)$/,
+  skills: /^(skills?|fahigkeiten)$/,
+  capacity: /^(maxopen|capacity|limit|kapazitat)$/,
+  owner: /^((contact)?owner|assignedto|accountmanager|(kunden)?betreuer|inhaber|zustandig)$/,
+  tags: /^(tags|labels|groupmembership|categories)$/,
+  language: /^((preferred)?language|locale|sprache)$/,
+  region: /^region$/,
+  company: /^((associated)?company(name)?|organi[sz]ation(1?name)?|firma|unternehmen)$/,
+};
+
+export type Field = keyof typeof headers;
+
+/** The field of each column, or "" for a column that is not imported. */
+export type Mapping = (Field | "")[];
+
+const nameFields = ["name", "firstName", "middleName", "lastName"] as const;
+
+export const fieldsOf = {
+  agents: [...nameFields, "email", "teams", "role", "languages", "regions", "skills", "capacity", "id"],
+  contacts: [...nameFields, "email", "phone", "company", "owner", "tags", "language", "region", "id"],
+} satisfies Record<string, Field[]>;
+
+export type ImportKind = keyof typeof fieldsOf;
+
+/** Removes case and accents. */
+export const fold = (text: string) => text.toLowerCase().replaceAll("ß", "ss").normalize("NFKD").replace(/\p{M}/gu, "");
+
+export const guessMapping = (kind: ImportKind, header: string[]): Mapping =>
+  header.map((text) => fieldsOf[kind].find((field) => headers[field].test(fold(text).replace(/[^a-z0-9]/g, ""))) ?? "");
+
+/** The header is the first row with a known column name, because exports can start with a title. */
+export const findHeaderIndex = (kind: ImportKind, rows: SheetRow[]) =>
+  Math.max(
+    0,
+    rows.slice(0, 10).findIndex((row) => guessMapping(kind, row.cells).some(Boolean)),
+  );
+
+/** What people and programs write instead of leaving a cell empty. */
+const placeholder = /^([\p{Pd}−_.?*/ ]*|n\/a|n\.a\.?|k\. ?a\.?|null|\\N|[(<[](none|blank|empty|null|no value|not set|unknown)[)>\]])$/iu;
+
+/** Removes what exports add to keep a cell from being read as a formula or a number: '+15550111 and ="0151". */
+const unescapeCell = (cell: string) => cell.replace(/^'([-+=@\d].*)$|^="([^"]*)"$/, "$1$2");
+
+/** A row's values by field. Empty cells and placeholders are left out, so they never clear a stored value. */
+export class ImportRow {
+  readonly number: number;
+  readonly #values = new Map<Field, string[]>();
+
+  constructor({ number, cells }: SheetRow, mapping: Mapping) {
+    this.number = number;
+    mapping.forEach((field, index) => {
+      const cell = unescapeCell(cells[index] ?? "");
+      if (field && !placeholder.test(cell)) this.#values.set(field, [...this.cells(field), cell]);
+    });
+  }
+
+  cells = (field: Field): string[] => this.#values.get(field) ?? [];
+
+  text = (field: Field): string => (this.cells(field)[0] ?? "").replace(/\s+/g, " ");
+
+  /** The distinct values of all the field's cells. Google Contacts separates values with three colons. */
+  list(field: Field): string[] {
+    const values = this.cells(field).flatMap((cell) => cell.split(/:::|[,;|\n]/).map((value) => value.trim()));
+    return [...new Set(values.filter((value) => !placeholder.test(value)))];
+  }
+
+  get name(): string {
+    const [name, first, middle, last] = nameFields.map(this.text);
+    // Beside a column of first names, "Name" is often the last name.
+    if (name && (!first || last || name.includes(first))) return name;
+    return [first, middle, last || name].filter(Boolean).join(" ");
+  }
+}

@@ -1,0 +1,65 @@
+import type { Texts } from "./en";
+
+export const membership: Texts["membership"] = {
+  teams: "Teams",
+  available: "Sofort verfügbar",
+  addToTeam: "Zu Team hinzufügen",
+  addAgent: "Agent zum Team hinzufügen",
+  added: "{agent} wurde zu {team} hinzugefügt.",
+};
+
+export const timeOff: Texts["timeOff"] = {
+  title: "Abwesenheit",
+  titleFor: "Abwesenheit von {agent}",
+  none: "Keine geplant.",
+  add: "Abwesenheit eintragen",
+  keywords: "Urlaub und Vertretung",
+  edit: "Bearbeiten",
+  end: "Jetzt beenden",
+  cancel: "Abwesenheit löschen",
+  period: "{status} von {from} bis {until}",
+  openPeriod: "{status} ab {from}, ohne Enddatum",
+  coveredBy: "Vertretung: {agent}",
+  first: "Erster Tag",
+  last: "Letzter Tag",
+  deputy: "Vertretung",
+  noDeputy: "Keine Vertretung",
+  deputyHint: "Übernimmt die eigenen Kunden dieses Agenten. Alle anderen Konversationen teilt sich das Team.",
+  reason: "Grund (optional)",
+  reasonHint: "Nur für den Agenten, die Teamleitung und Admins sichtbar.",
+  startsNow: "Der Status wechselt sofort auf „Abwesend“.",
+  endsItself: "Nach dem letzten Tag gilt wieder der vorherige Status.",
+  noEnd: "Ohne letzten Tag gilt die Abwesenheit, bis jemand sie beendet.",
+  replaces: "Pro Agent lässt sich eine Abwesenheit planen. Beim Speichern wird diese ersetzt: {absence}",
+  saved: "Die Abwesenheit von {agent} wurde gespeichert.",
+  canceled: "Die geplante Abwesenheit wurde gelöscht.",
+};
+
+export const newLead: Texts["newLead"] = {
+  title: "Neuer Lead",
+  keywords: "Lead manuell erfassen",
+  address: "Telefonnummer oder E-Mail",
+  team: "Team",
+  chooseTeam: "Team auswählen",
+  noTeams: "Erstellen Sie zuerst ein Team",
+  note: "Notiz (optional)",
+  about: "Hat bereits ein Kontakt diese Telefonnummer oder E-Mail-Adresse, wird der Lead diesem Kontakt zugeordnet.",
+  submit: "Lead erstellen",
+  assigned: "{name} ist {agent} zugewiesen.",
+  waiting: "{name} wartet in {team} auf einen Agenten.",
+};
+
+export const backups: Texts["backups"] = {
+  title: "Backups",
+  about: "Die Backups, die der verbundene Knoten sieht, das neueste zuerst.",
+  none: "Es gibt noch keine Backups.",
+  notConfigured: "Backups sind nicht eingerichtet. Bitten Sie Ihren Betreiber, backup.to in der Konfiguration jedes Knotens zu setzen.",
+  manual: "Anleitung zum Sichern und Wiederherstellen",
+  created: "Erstellt",
+  file: "Datei und Ziel",
+  size: "Größe",
+  verified: "Geprüft",
+  unverified: "Nicht geprüft",
+  encrypted: "Verschlüsselt",
+  unencrypted: "Nicht verschlüsselt",
+};
