@@ -43,9 +43,11 @@ export const newLead: Texts["newLead"] = {
   chooseTeam: "Team auswählen",
   noTeams: "Erstellen Sie zuerst ein Team",
   note: "Notiz (optional)",
-  about: "Hat bereits ein Kontakt diese Telefonnummer oder E-Mail-Adresse, wird der Lead diesem Kontakt zugeordnet.",
+  about:
+    "Hat bereits ein Kontakt diese Telefonnummer oder E-Mail-Adresse, wird dieser Kontakt verwendet. Ein Kontakt mit Betreuer bleibt bei diesem.",
   submit: "Lead erstellen",
   assigned: "{name} ist {agent} zugewiesen.",
+  owned: "{name} wird bereits von {agent} betreut. Deshalb wurde kein neuer Lead erstellt.",
   waiting: "{name} wartet in {team} auf einen Agenten.",
 };
 

@@ -42,9 +42,10 @@ export const newLead = {
   chooseTeam: "Choose a team",
   noTeams: "Create a team first",
   note: "Note (optional)",
-  about: "If a contact already has this phone number or email, the lead is added to that contact.",
+  about: "If a contact already has this phone number or email, that contact is used. A contact who has an owner stays with them.",
   submit: "Create lead",
   assigned: "{name} is assigned to {agent}.",
+  owned: "{name} already belongs to {agent}, so no new lead was created.",
   waiting: "{name} is waiting for an agent in {team}.",
 };
 

@@ -1,8 +1,7 @@
 import { signal } from "@preact/signals";
-import { newKey } from "../../../client/rondo";
+import { type Contact, newKey } from "../../../client/rondo";
 import { FormDialog } from "../../components/FormDialog";
 import { compareNames } from "../../components/ParticipantPicker";
-import { runAction } from "../../data/actions";
 import { api } from "../../data/api";
 import { agentName, teamName, teams } from "../../data/directory";
 import { writeRequest } from "../../data/writeRequest";
@@ -26,14 +25,13 @@ export function NewLeadDialog({ onClose }: { onClose: () => void }) {
   };
   const submit = async () => {
     const contact = await findOrCreateContact(name.trim(), address.trim());
-    const request = writeRequest("POST /v1/contacts/{id}/assign", { path: { id: contact.id }, body: { team, keep_open: true } });
-    const lead = (await request.send()).conversation;
+    const lead = await findOrCreateLead(contact, team);
     const names = { name: contact.name, agent: agentName(lead?.assignee ?? contact.owner), team: teamName(lead?.team ?? team) };
-    showToast(interpolate(names.agent ? texts.assigned : texts.waiting, names));
+    showToast(interpolate(contact.owner ? texts.owned : names.agent ? texts.assigned : texts.waiting, names));
     const text = note.trim();
-    if (lead && text && !(await runAction("POST /v1/conversations/{id}/notes", { path: { id: lead.id }, body: { id: newKey(), text } })))
-      return;
-    form.value = { ...emptyForm, team };
+    if (lead && text)
+      await writeRequest("POST /v1/conversations/{id}/notes", { path: { id: lead.id }, body: { id: newKey(), text } }).send();
+    if (lead || !text) form.value = { ...emptyForm, team }; // a note that has no conversation to go to is kept
     location.replace(lead ? routeUrl("story", lead.id) : routeUrl("contacts", contact.id));
   };
   return (
@@ -66,8 +64,15 @@ export function NewLeadDialog({ onClose }: { onClose: () => void }) {
   );
 }
 
-/** A retry finds the contact of the first attempt, and the server reuses its open lead, so it costs no second turn. */
 async function findOrCreateContact(name: string, address: string) {
   const [existing] = (await api.call("GET /v1/contacts", { query: { address } })).data.items;
   return existing ?? writeRequest("PUT /v1/contacts/{id}", { path: { id: newKey() }, body: { name, addresses: [address] } }).send();
+}
+
+/** A lead finds an owner, so a contact who has one gets no new lead and costs no turn. Their open lead or conversation is used instead. */
+async function findOrCreateLead({ id, owner }: Contact, team: string) {
+  if (!owner)
+    return (await writeRequest("POST /v1/contacts/{id}/assign", { path: { id }, body: { team, keep_open: true } }).send()).conversation;
+  const { items } = (await api.call("GET /v1/conversations", { query: { contact: id, status: ["open", "snoozed"] } })).data;
+  return items.find((item) => item.kind === "lead") ?? items[0];
 }

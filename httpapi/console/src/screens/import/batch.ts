@@ -42,22 +42,22 @@ function parseResult(text: string): Written {
   return result.status < 400 ? result : { ...result, refusal: parseErrorResponse(result.status, JSON.stringify(result.body)) };
 }
 
-const reject = (row: PlannedRow, refusal: Refusal): PlannedRow => ({
-  ...row,
-  outcome: "rejected",
-  detail: refusal.problem.status === 412 ? t.imports.errors.changedSince : formatError(refusal),
-  writes: [],
-});
+const markRejected = (plan: PlannedRow[], refusals: ReadonlyMap<PlannedRow | undefined, Refusal | undefined>) =>
+  plan.map((row): PlannedRow => {
+    const refusal = refusals.get(row);
+    if (!refusal) return row;
+    const detail = refusal.problem.status === 412 ? t.imports.errors.changedSince : formatError(refusal);
+    return { ...row, outcome: "rejected", detail, writes: [] };
+  });
 
 /** Has the server check the plan, and rejects the rows that it would reject. */
 export async function checkPlan(plan: PlannedRow[]): Promise<PlannedRow[]> {
-  const results = await dryRun(plan.flatMap((row) => row.writes));
-  let next = 0;
-  return plan.map((row) => {
-    next += row.writes.length;
-    const refusal = results.slice(next - row.writes.length, next).find((result) => result.refusal)?.refusal;
-    return refusal ? reject(row, refusal) : row;
-  });
+  // A dry run does not take memberships. Their teams were found in the directory.
+  const checked = plan.flatMap((row) => row.writes.filter(({ path }) => !path.startsWith("/v1/teams/")).map((write) => ({ row, write })));
+  const results = await dryRun(checked.map(({ write }) => write));
+  const refusals = new Map<PlannedRow, Refusal | undefined>();
+  for (const [index, { row }] of checked.entries()) refusals.set(row, refusals.get(row) ?? results[index]?.refusal);
+  return markRejected(plan, refusals);
 }
 
 /** Applies the plan, and returns what happened to each row. `onProgress` receives the number of rows that were sent. */
@@ -71,8 +71,5 @@ export async function applyPlan(plan: PlannedRow[], onProgress: (rows: number) =
     refusals.set(pending[line - 1], refusal);
     onProgress(line);
   }
-  return plan.map((row) => {
-    const refusal = refusals.get(row);
-    return refusal ? reject(row, refusal) : row;
-  });
+  return markRejected(plan, refusals);
 }
