@@ -33,6 +33,8 @@ type consoleCommand struct {
 // handwrittenCommands are the commands that are no rows of the tables, and the calls without any.
 var handwrittenCommands = []consoleCommand{
 	{Call: "DELETE /v1/agents/{}", Words: "agent delete", Args: []string{"0"}, Flags: map[string][2]string{"?conversations": {"conversations", "text"}}, Rest: "--yes"},
+	{Call: "DELETE /v1/agents/{}/presence/plan", Words: "presence unplan", Args: []string{"0"}},
+	{Call: "POST /v1/agents/{}/heartbeat", Words: "presence heartbeat", Args: []string{"0"}},
 	{Call: "DELETE /v1/agents/{}/wrap-up", Words: "presence end-wrap-up", Args: []string{"0"}},
 	{Call: "DELETE /v1/cluster/nodes/{}", Words: "cluster remove", Args: []string{"0"}, Rest: "--yes"},
 	{Call: "DELETE /v1/connectors/{}", Words: "connector remove", Args: []string{"0"}},
