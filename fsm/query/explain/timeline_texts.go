@@ -54,7 +54,7 @@ var briefCauses = map[store.AssignmentCause]string{
 	store.CauseRule:              "Waiting for a rule to assign it",
 	store.CauseAfterHours:        "Unassigned: received outside office hours",
 	store.CauseDeclined:          "Queued in {team}: no agent accepted",
-	store.CauseNoAccess:          "Queued in {team}: the inbox's access list or Manage Members excludes every member",
+	store.CauseNoAccess:          "Queued in {team}: the inbox's access list or Manage members excludes every member",
 	store.CauseNoLanguage:        "Queued in {team}: no member speaks the language",
 	store.CauseNoRegion:          "Queued in {team}: no member covers the region",
 	store.CauseNoSkill:           "Queued in {team}: no member has the skill",

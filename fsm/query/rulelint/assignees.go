@@ -141,7 +141,7 @@ func (j assigneeChecker) checkReachableInboxes(at stepLocation, pointer string, 
 	case inboxes > 0 && !served && len(barred) == 0:
 		j.addWarning(NobodyEligible, pointer, "no member of team %q has access to any inbox: give the team access to one, or choose another team", team.ID)
 	case len(barred) > 0 && (!served || len(step.Otherwise) == 0 && j.describeFallback(team) == "" && !slices.ContainsFunc(at.given, mayRestrictInboxes)):
-		j.addWarning(NobodyEligible, pointer, "the member list (Manage Members) of inbox %s excludes every member of team %q, so this step cannot assign conversations from there: change that list, or restrict the trigger to another inbox", abbreviateIDs(barred), team.ID)
+		j.addWarning(NobodyEligible, pointer, "the member list (Manage members) of inbox %s excludes every member of team %q, so this step cannot assign conversations from there: change that list, or restrict the trigger to another inbox", abbreviateIDs(barred), team.ID)
 	}
 }
 
@@ -225,7 +225,7 @@ func (j assigneeChecker) describeUnmetRequirements(at stepLocation, step store.A
 		}
 		description += fmt.Sprintf("has access to inbox %q", inbox.ID)
 		if len(inbox.People.Members) > 0 {
-			description += " and is one of its members (Manage Members)"
+			description += " and is one of its members (Manage members)"
 		}
 	}
 	return description

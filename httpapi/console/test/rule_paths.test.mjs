@@ -193,7 +193,7 @@ test("S1.10 a rule warns if an inbox's selected members exclude its team", async
   await useTemplate("Round robin");
   await select("Team", "Sales");
   await page.getByText("no member of the team can be assigned").click();
-  await page.getByText(`(Manage Members) of inbox ${id} excludes every member of team "sales"`).waitFor();
+  await page.getByText(`(Manage members) of inbox ${id} excludes every member of team "sales"`).waitFor();
   await callApi(leader, "DELETE", `/inboxes/${id}`);
 });
 
