@@ -124,7 +124,7 @@ test(`requests of an open tab with ${agents} agents`, async () => {
   console.log(`${agents} agents, ${conversationsPerSecond} conversations a second. Per minute:`);
   printRow("Screen", "opened", "requests", "agent pages", "rotations", "KB");
   for (const [name, route, as] of [
-    ["Inbox", "inbox", "team0-0"],
+    ["My conversations", "conversations?assignee=me", "team0-0"],
     ["Overview", "now"],
   ]) {
     const page = await openPage(browser, `${node.url}/#/${route}`, { as, countsRequests: true, viewport: { width: 1360, height: 850 } });

@@ -1,17 +1,31 @@
 import type { Rotation } from "../../client/rondo";
 import { pointAt, topAngle } from "./circle";
 
+type Seat = "next" | "in" | "out";
+
+const maxSeats = 24;
+
 /** A team's rotation as an icon, with the next agent at the top. */
 export function MiniRing({ ring, size = 24 }: { ring: Rotation | undefined; size?: number }) {
-  const members = ring?.members.slice(0, 24) ?? [];
-  const first = members.findIndex((member) => member.agent === ring?.next[0]);
+  const seats = ring?.members.slice(0, maxSeats).map(({ agent, eligible }) => (agent === ring.next[0] ? "next" : eligible ? "in" : "out"));
+  return <SeatRing seats={seats ?? []} size={size} />;
+}
+
+/** The same icon for a team's share of available members. It needs no rotation, which changes with every conversation. */
+export function AvailabilityRing({ members, available }: { members: number; available: number }) {
+  const length = Math.min(members, maxSeats);
+  const filled = Math.ceil((length * available) / members);
+  return <SeatRing seats={Array.from({ length }, (_, index) => (index >= filled ? "out" : index ? "in" : "next"))} size={24} />;
+}
+
+function SeatRing({ seats, size }: { seats: Seat[]; size: number }) {
+  const first = Math.max(seats.indexOf("next"), 0);
   return (
     <svg class="mini" width={size} height={size} viewBox="-12 -12 24 24" aria-hidden="true">
       <circle class="line" r="8.5" stroke-width=".8" />
-      {members.map((member, index) => {
-        const [x, y] = pointAt(topAngle + (360 / members.length) * (index - Math.max(first, 0)), 8.5);
-        const kind = index === first ? "next" : member.eligible ? "in" : "out";
-        return <circle key={member.agent} class={kind} cx={x} cy={y} r={index === first ? 3 : 1.6} />;
+      {seats.map((seat, index) => {
+        const [x, y] = pointAt(topAngle + (360 / seats.length) * (index - first), 8.5);
+        return <circle key={index} class={seat} cx={x} cy={y} r={seat === "next" ? 3 : 1.6} />;
       })}
     </svg>
   );

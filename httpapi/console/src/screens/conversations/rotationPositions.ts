@@ -1,12 +1,13 @@
 import type { Offer } from "../../../client/rondo";
-import { rings, teamName } from "../../data/directory";
+import { agents, rings, teamName } from "../../data/directory";
 import { interpolate, t } from "../../texts";
 
-/** Describes the agent's position in each of their teams. */
+/** Describes the agent's position in each of their teams. It reads no other rotation, because that would keep it reloading. */
 export function describeRotationPositions(agent: string, offers: Offer[]): string {
-  const places = [...rings.value.values()].flatMap((ring) => {
-    const member = ring.members.find((member) => member.agent === agent);
-    if (!member) return [];
+  const places = (agents.value.get(agent)?.teams ?? []).flatMap((team) => {
+    const ring = rings.value.get(team);
+    const member = ring?.members.find((member) => member.agent === agent);
+    if (!ring || !member) return [];
     const position = [...new Set(ring.next)].indexOf(agent);
     const isOffered = member.reason === "offered" || offers.some((offer) => offer.team === ring.team);
     const text = isOffered

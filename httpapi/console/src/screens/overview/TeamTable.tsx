@@ -1,9 +1,8 @@
 import type { TeamOverview } from "../../../client/rondo";
 import { Meter } from "../../components/Avatar";
-import { MiniRing } from "../../components/MiniRing";
+import { AvailabilityRing } from "../../components/MiniRing";
 import { type SortableColumn, useSorting } from "../../components/sorting";
 import { AvailableAgentsLink, CountLink, LongestWait, openConversationsUrl, ServiceLevelToday } from "../../components/TeamMetrics";
-import { rings } from "../../data/directory";
 import { overdueUrl, waitingUrl } from "../../data/overview";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
@@ -47,7 +46,7 @@ function TeamRow({ row }: { row: TeamOverview }) {
     <tr class={team ? "opens" : undefined} onClick={open}>
       <th scope="row">
         <span class="row">
-          <MiniRing ring={rings.value.get(team ?? "")} />
+          <AvailabilityRing members={row.members} available={row.available} />
           <span class="grow">
             {team ? (
               <a href={routeUrl("now", team)}>
