@@ -18,6 +18,9 @@ export const paneUrl = (id?: string) => conversationsUrl(routeParams.value, id);
 /** Replaces the history entry, so that Back leads to the list however many conversations the user has passed. */
 const show = (row: Row | undefined) => location.replace(paneUrl(row?.id));
 
+/** How many of the following rows mark the place of the open conversation. */
+const maxSuccessors = 20;
+
 interface Props {
   id: string;
   rows: Row[];
@@ -30,18 +33,25 @@ export function DetailPane({ id, rows, total, filter }: Props) {
   const index = rows.findIndex((row) => row.id === id);
   // A conversation that leaves the list keeps its place, between the rows that were its neighbours.
   const place = useRef(0);
-  if (index >= 0) place.current = index;
+  const successors = useRef<string[]>([]);
+  if (index >= 0) successors.current = rows.slice(index + 1, index + 1 + maxSuccessors).map((row) => row.id);
+  const found = index >= 0 ? index : rows.findIndex((row) => successors.current.includes(row.id));
+  if (found >= 0) place.current = found;
   const [previous, next] = [rows[place.current - 1], rows[index < 0 ? place.current : index + 1]];
 
-  // The list is reloaded after a delay, so it may still hold conversations that are done, at these revisions or older ones.
-  const handled = useRef(new Map<string, number>());
+  // The list is reloaded after a delay, so it may still hold conversations that are done, as they were before or after the action.
+  const handled = useRef(new Map<string, Row>());
   const latestRows = useRef(rows);
   latestRows.current = rows;
   const advance: OnHandled = (done, action) => {
     if (action === "transfer" && !filter.assignee) return;
-    handled.current.set(done.id, done.revision);
+    handled.current.set(done.id, done);
     if (route.value[0] !== "conversations" || route.value[1] !== done.id) return; // the user has moved on
-    const remains = (row: Row) => row.id !== done.id && row.revision > (handled.current.get(row.id) ?? -1);
+    const remains = (row: Row) => {
+      const was = handled.current.get(row.id);
+      const isBack = was && row.revision > was.revision && row.status === was.status && row.assignee === was.assignee;
+      return row.id !== done.id && (!was || isBack);
+    };
     const [before, after] = [latestRows.current.slice(0, place.current), latestRows.current.slice(place.current)];
     show(after.find(remains) ?? before.findLast(remains));
   };
