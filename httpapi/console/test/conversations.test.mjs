@@ -104,10 +104,10 @@ test("the search narrows the list, and the export holds the same rows with names
   const [header, ...rows] = readFileSync(await download.path(), "utf8")
     .trim()
     .split("\r\n");
-  assert.match(header, /^"Customer",.*"Assignee","Team","Priority"/);
+  assert.match(header, /^Customer,.*,Assignee,Team,Priority,/);
   assert.deepEqual(
     rows.map((row) => row.split(",").slice(0, 7).join()),
-    [`"Bob","SMS","'+1","Open","Mallory Quinn","Sales","High (5)"`],
+    ["Bob,SMS,'+1,Open,Mallory Quinn,Sales,High (5)"],
   );
   await api("DELETE", `/conversations/${bob.id}/tags/+1`);
 });

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import type { Conversation } from "../../../client/rondo";
+import { saveCsv } from "../../components/CsvExportButton";
 import { api, hasPermission } from "../../data/api";
 import type { ConversationFilter } from "../../data/conversationFilter";
 import { agentName, inboxName, teamName } from "../../data/directory";
@@ -54,23 +55,13 @@ async function fetchTable(filter: ConversationFilter): Promise<string[][]> {
   return [header, ...table.values()];
 }
 
-/** The apostrophe keeps a spreadsheet from running a customer's text as a formula. */
-const toCsvCell = (text: string) => `"${text.replace(/^(?=\s*[=+\-@]|[\t\r])/, "'").replaceAll('"', '""')}"`;
-
-function saveCsv(name: string, table: string[][]): void {
-  const text = table.map((cells) => `${cells.map(toCsvCell).join(",")}\r\n`).join("");
-  const href = URL.createObjectURL(new Blob(["\ufeff", text], { type: "text/csv" })); // Excel needs the mark to read UTF-8
-  Object.assign(document.createElement("a"), { href, download: name }).click();
-  setTimeout(() => URL.revokeObjectURL(href), 60_000);
-}
-
 /** Downloads the list as a CSV file. */
 export function ExportButton({ filter }: { filter: ConversationFilter }) {
   const [busy, setBusy] = useState(false);
   const run = async () => {
     setBusy(true);
     try {
-      saveCsv(`conversations-${formatSheetTime(new Date().toISOString()).slice(0, 10)}.csv`, await fetchTable(filter));
+      saveCsv(`conversations-${formatSheetTime(new Date().toISOString()).slice(0, 10)}`, await fetchTable(filter));
     } catch (error) {
       showToast(`${t.workspace.exportFailed} ${formatError(error)}`);
     }
