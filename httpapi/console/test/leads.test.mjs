@@ -98,7 +98,6 @@ test("a new agent joins teams at once, and time off has dates and a deputy", asy
 
   const day = (offset) => new Date(Date.now() + offset * 86_400_000).toISOString().slice(0, 10);
   const addTimeOff = async (page, first, last) => {
-    await button(page, "Add time off").click();
     if (first) await page.getByLabel("First day").fill(first);
     await page.getByLabel("Last day").fill(last);
     await page.getByRole("combobox", { name: /^Deputy/ }).selectOption("lia");
@@ -106,6 +105,7 @@ test("a new agent joins teams at once, and time off has dates and a deputy", asy
     await page.locator(".time-off li", { hasText: "Deputy: Lia" }).waitFor();
   };
   const [first, last] = [day(10), day(14)];
+  await button(page, "Add time off").click();
   await addTimeOff(page, first, last);
   const { status, planned } = await presence();
   assert.deepEqual(
@@ -115,10 +115,14 @@ test("a new agent joins teams at once, and time off has dates and a deputy", asy
   await button(page, "Cancel time off").click();
   await waitUntilEqual(async () => (await presence()).planned, null);
 
-  const own = await openPage(browser, `${node.url}/#/people/nia`, { as: "nia", timezoneId: "UTC" });
+  await api("PUT", "/agents/nia/presence", { status: "available", lease_seconds: 180 });
+  const own = await openPage(browser, `${node.url}/#/now`, { as: "nia", timezoneId: "UTC" });
+  await own.getByRole("button", { name: /^Your status/ }).click();
+  await own.getByRole("link", { name: "Add time off" }).click();
   await addTimeOff(own, "", last);
   const away = await presence();
   assert.deepEqual([away.status, away.deputy, Date.parse(away.until)], ["away", "lia", Date.parse(`${last}T24:00Z`)]);
+  assert.equal(away.lease_seconds, 180, "automatic away stays on");
   await button(own, "End now").click();
   await waitUntilEqual(async () => (await presence()).status, "available");
   assert.deepEqual([...page.pageErrors, ...own.pageErrors], []);

@@ -15,7 +15,7 @@ export async function setPresence(
 ): Promise<void> {
   const { presence } = agent;
   const change = (
-    body: { status: Status; reason?: string | null; until?: string | null },
+    body: { status: Status; reason?: string | null; until?: string | null; deputy?: string | null },
     feedback: { undo?: (changed: Agent) => void; seenRevision?: number },
   ) =>
     runAction(
@@ -27,7 +27,10 @@ export async function setPresence(
       },
     );
   const undo = ({ revision }: Agent) =>
-    void change({ status: presence.status, reason: presence.reason, until: presence.until }, { seenRevision: revision });
+    void change(
+      { status: presence.status, reason: presence.reason, until: presence.until, deputy: presence.deputy },
+      { seenRevision: revision },
+    );
   await change({ status, ...more }, { undo });
 }
 

@@ -11,6 +11,7 @@ import { agents } from "../data/directory";
 import { interpolate, t } from "../texts";
 import { formatClockTime } from "../texts/times";
 import { MenuChoice } from "./MenuChoice";
+import { routeUrl } from "./route";
 import { isInWrapUp } from "./WrapUpBar";
 
 type Presence = Agent["presence"];
@@ -65,6 +66,11 @@ export function StatusMenu() {
           ))}
           <hr />
           <AbsenceForm key={presence.status} agent={agent} onClose={close} />
+          <hr />
+          <a href={`${routeUrl("people", agent.id)}?timeOff=new`} onClick={close}>
+            <Icon name="plus" />
+            {t.timeOff.add}
+          </a>
         </>
       )}
     </Menu>

@@ -8,6 +8,7 @@ import { useRouteParam } from "../../components/useRouteParam";
 import { runAction } from "../../data/actions";
 import { clusterNow } from "../../data/clock";
 import { agentName, agents } from "../../data/directory";
+import { storedDraft } from "../../data/textDraft";
 import { writeRequest } from "../../data/writeRequest";
 import { showToast } from "../../shell/toast";
 import { interpolate, t } from "../../texts";
@@ -87,28 +88,33 @@ function TimeOffDialog({ agent, absence, onClose }: { agent: Agent; absence: Abs
     deputy: absence?.deputy ?? "",
     reason: absence?.reason ?? "",
   });
-  const [form, setForm] = useState(initial);
+  const [draft, setForm] = storedDraft<typeof initial>(`time off ${agent.id} ${absence?.from ?? "new"}`);
+  const form = draft.value ?? initial;
+  const close = () => {
+    setForm(undefined);
+    onClose();
+  };
   const update = (field: keyof typeof form) => (event: { currentTarget: { value: string } }) =>
     setForm({ ...form, [field]: event.currentTarget.value });
-  const { planned } = agent.presence;
+  const { planned, lease_seconds } = agent.presence;
   const editsPlan = absence !== undefined && Date.parse(absence.from) > clusterNow();
   // A day that was not edited keeps its time of day, which the API or a calendar may have set.
   const from = editsPlan && form.first === initial.first ? absence.from : form.first > today ? startOfDay(form.first).toISOString() : null;
   const submit = async () => {
     const path = { id: agent.id };
     const until = form.last === initial.last ? (absence?.until ?? null) : form.last ? startOfDay(form.last, 1).toISOString() : null;
-    const body = { status: "away" as const, from, until, deputy: form.deputy || null, reason: form.reason.trim() || null };
+    const body = { status: "away" as const, from, until, deputy: form.deputy || null, reason: form.reason.trim() || null, lease_seconds };
     await writeRequest("PUT /v1/agents/{id}/presence", { path, body }).send();
     if (editsPlan && !from) await writeRequest("DELETE /v1/agents/{id}/presence/plan", { path }).send();
     showToast(interpolate(texts.saved, { agent: agent.name }));
-    onClose();
+    close();
   };
   const deputies = [...agents.value.values()]
     .filter((other) => other.id === form.deputy || (other.id !== agent.id && other.kind !== "bot" && !other.suspended))
     .sort((a, b) => compareNames(a.name, b.name));
   const latest = formatIsoDate(startOfDay(today, 363)); // the API plans at most a year ahead
   return (
-    <FormDialog title={interpolate(texts.titleFor, { agent: agent.name })} submitLabel={t.setup.save} onSubmit={submit} onClose={onClose}>
+    <FormDialog title={interpolate(texts.titleFor, { agent: agent.name })} submitLabel={t.setup.save} onSubmit={submit} onClose={close}>
       <div class="field-pair">
         <label>
           {texts.first}

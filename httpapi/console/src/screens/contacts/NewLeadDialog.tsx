@@ -1,9 +1,9 @@
-import { signal } from "@preact/signals";
 import { type Contact, newKey } from "../../../client/rondo";
 import { FormDialog } from "../../components/FormDialog";
 import { compareNames } from "../../components/ParticipantPicker";
 import { api } from "../../data/api";
 import { agentName, teamName, teams } from "../../data/directory";
+import { storedDraft } from "../../data/textDraft";
 import { writeRequest } from "../../data/writeRequest";
 import { routeUrl } from "../../shell/route";
 import { showToast } from "../../shell/toast";
@@ -11,17 +11,17 @@ import { interpolate, t } from "../../texts";
 
 const emptyForm = { name: "", address: "", team: "", note: "" };
 
-/** Outside the component, so that the input survives closing the dialog to answer an offer. */
-const form = signal(emptyForm);
-
 /** Enters a lead by hand, such as after a phone call, and has a team's rotation assign it. */
 export function NewLeadDialog({ onClose }: { onClose: () => void }) {
   const texts = t.newLead;
   const options = [...teams.value.values()].sort((a, b) => compareNames(a.name, b.name));
-  const { name, address, note } = form.value;
-  const team = form.value.team || (options.length === 1 ? (options[0]?.id ?? "") : "");
+  // The input survives closing the dialog to answer an offer.
+  const [draft, storeDraft] = storedDraft<typeof emptyForm>("new lead");
+  const form = draft.value ?? emptyForm;
+  const { name, address, note } = form;
+  const team = form.team || (options.length === 1 ? (options[0]?.id ?? "") : "");
   const update = (field: keyof typeof emptyForm) => (event: { currentTarget: { value: string } }) => {
-    form.value = { ...form.value, [field]: event.currentTarget.value };
+    storeDraft({ ...form, [field]: event.currentTarget.value });
   };
   const submit = async () => {
     const contact = await findOrCreateContact(name.trim(), address.trim());
@@ -31,7 +31,7 @@ export function NewLeadDialog({ onClose }: { onClose: () => void }) {
     const text = note.trim();
     if (lead && text)
       await writeRequest("POST /v1/conversations/{id}/notes", { path: { id: lead.id }, body: { id: newKey(), text } }).send();
-    if (lead || !text) form.value = { ...emptyForm, team }; // a note that has no conversation to go to is kept
+    if (lead || !text) storeDraft(undefined); // a note that has no conversation to go to is kept
     location.replace(lead ? routeUrl("story", lead.id) : routeUrl("contacts", contact.id));
   };
   return (

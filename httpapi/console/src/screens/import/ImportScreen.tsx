@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { Select } from "../../components/formControls";
 import { hasPermission } from "../../data/api";
 import { canAdminister } from "../../data/roles";
+import { useTextDraft } from "../../data/textDraft";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { fieldsOf, findHeaderIndex, guessMapping, type ImportKind, type Mapping } from "./columns";
@@ -59,15 +60,16 @@ export function ImportScreen({ rest: [segment] }: { rest: string[] }) {
 
 function SheetInput({ kind, onRead }: { kind: ImportKind; onRead: (sheet: Sheet) => void }) {
   const texts = t.imports;
-  const [pasted, setPasted] = useState("");
+  const [pasted, setPasted] = useTextDraft(`import ${kind}`);
   const [error, setError] = useState("");
   const read = async (source: string | File) => {
     if (typeof source !== "string" && source.size > maxBytes) return setError(texts.unreadable.tooLarge);
     try {
       const all = parseSheet(typeof source === "string" ? source : decodeText(new Uint8Array(await source.arrayBuffer())));
       const [header, ...rows] = all.slice(findHeaderIndex(kind, all));
-      if (header && rows.length) onRead({ header: header.cells, rows, mapping: guessMapping(kind, header.cells) });
-      else setError(texts.unreadable.empty);
+      if (!header || !rows.length) return setError(texts.unreadable.empty);
+      setPasted("");
+      onRead({ header: header.cells, rows, mapping: guessMapping(kind, header.cells) });
     } catch (error) {
       const { reason, row } = error instanceof UnreadableSheet ? error : new UnreadableSheet("binary");
       setError(interpolate(texts.unreadable[reason], { row: String(row) }));

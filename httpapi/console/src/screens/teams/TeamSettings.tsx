@@ -71,7 +71,7 @@ export function TeamSettings({ team }: { team: Team }) {
                 content: (
                   <>
                     <AdvancedFields draft={draft} />
-{canSupervise() && <AutoAway team={team} />}
+                    {canSupervise() && <AutoAway team={team} />}
                     {canAdminister() && (
                       <p class="part">
                         <DeleteButton

@@ -3,13 +3,14 @@ import type { Team } from "../../../client/rondo";
 import { NumberField, Select, SettingRow } from "../../components/formControls";
 import { runAction } from "../../data/actions";
 import { agentName, rings } from "../../data/directory";
+import { useTextDraft } from "../../data/textDraft";
 import { interpolate, t } from "../../texts";
 
 /** Credits or debits turns, and lists the pending corrections. Changes apply immediately, without saving. */
 export function TurnAdjustments({ team }: { team: Team }) {
   const [selected, setSelected] = useState("");
   const [turns, setTurns] = useState(1);
-  const [reason, setReason] = useState("");
+  const [reason, setReason] = useTextDraft(`turns reason ${team.id}`);
   const members = rings.value.get(team.id)?.members ?? [];
   const agent = (members.find((member) => member.agent === selected) ?? members[0])?.agent;
   if (!agent) return <p class="soft">{t.teams.empty}</p>;
