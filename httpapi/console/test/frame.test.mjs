@@ -210,7 +210,7 @@ test("with automatic away, an open console sends heartbeats, and a change of sta
     const { status, reason, deputy, lease_seconds } = (await callApi(node, "GET", `/agents/${agent}`)).presence;
     return [status, reason, deputy, lease_seconds];
   };
-  const [admin, agent] = await Promise.all([openScreenAs("", `teams/${id}`), openScreenAs("lee")]);
+  const [admin, agent] = await Promise.all([openScreenAs("", `teams/${id}/advanced`), openScreenAs("lee")]);
   const heartbeat = agent.waitForResponse("**/agents/lee/heartbeat");
   await admin.getByRole("button", { name: "Turn on", exact: true }).click();
   assert.equal((await heartbeat).status(), 200);

@@ -158,7 +158,7 @@ test("a node is added by what stands there to copy, and is removed again", async
   const row = page.getByRole("listitem", { name: "n4" });
   await row.getByText("non-voter").waitFor();
   await row.getByRole("button", { name: "Remove" }).click();
-  await page.getByText("n4 does not count towards quorum.").waitFor();
+  await page.getByText("n4 does not count toward quorum.").waitFor();
   await page.getByRole("button", { name: "Remove n4 permanently" }).click();
   await row.waitFor({ state: "detached" });
   assert.deepEqual(page.pageErrors, []);

@@ -32,9 +32,9 @@ test("teams in trouble come first, columns sort, and a row opens the team's own 
   await page.getByRole("heading", { name: "Overview / Weekend" }).waitFor();
   await eventually(
     () => page.locator(".waits tbody td:nth-child(-n + 2)").allTextContents(),
-    ["1", "Vic Urgent Priority 9", "2", "Ann Early "],
+    ["1", "Vic Urgent Urgent", "2", "Ann Early "],
   );
-  assert.match(await page.getByRole("link", { name: "Transfer…" }).getAttribute("href"), /team=weekend.*&select=all$/);
+  assert.match(await page.getByRole("link", { name: "Transfer all" }).getAttribute("href"), /team=weekend.*&select=all$/);
   await eventually(() => page.locator(".stream li").count(), 2);
   assert.equal(await page.locator(".stream .why").count(), 1, "both wait for the same reason");
   await page.getByLabel("Team", { exact: true }).selectOption("sales");

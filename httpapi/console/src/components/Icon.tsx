@@ -9,7 +9,6 @@ const shapes = {
   close: "m4 4 8 8M12 4l-8 8",
   done: "m3 8.5 3.2 3.2L13 5",
   down: "m4 6 4 4 4-4",
-  pass: "M3 4.5h6a4 4 0 0 1 0 8H5M5.8 1.8 3 4.5l2.8 2.7",
   mail: "M2 3.5h12v9H2zM2 4l6 5 6-5",
   chat: "M2.5 3h11v8H7l-3 2.5V11H2.5z",
   phone: "M4.5 1.8h7v12.4h-7zM7.2 12h1.6",

@@ -1,6 +1,7 @@
 import type { Draft } from "../data/draft";
 import { type PlainSettingValues, plainSettings } from "../data/plainSettings";
 import { t } from "../texts";
+import { DurationField } from "./DurationField";
 import { NumberField, SettingRow, Switch } from "./formControls";
 
 /** The labels by field, for the form's SaveBar. */
@@ -16,18 +17,15 @@ export function PlainSettings<F extends PlainSettingValues>({ draft }: { draft: 
       {plainSettings.map(([key, { type, maximum }]) => {
         const value = draft.form[key as keyof F];
         const set = (next: number | boolean) => draft.set({ [key]: next } as Partial<F>);
-        const unit = key.endsWith("_seconds") ? t.setup.seconds : "";
+        const name = t.plainSettings[key]?.name ?? key;
         return (
-          <SettingRow
-            key={key}
-            name={t.plainSettings[key]?.name ?? key}
-            hint={t.plainSettings[key]?.hint}
-            error={draft.fieldErrors[`/${key}`]}
-          >
+          <SettingRow key={key} name={name} hint={t.plainSettings[key]?.hint} error={draft.fieldErrors[`/${key}`]}>
             {type === "boolean" ? (
               <Switch checked={Boolean(value)} onChange={set} />
+            ) : key.endsWith("_seconds") ? (
+              <DurationField name={name} seconds={Number(value ?? 0)} onChange={set} placeholder={t.setup.off} />
             ) : (
-              <NumberField value={Number(value ?? 0)} onChange={(n) => set(n ?? 0)} max={maximum} unit={unit} />
+              <NumberField value={Number(value ?? 0)} onChange={(n) => set(n ?? 0)} max={maximum} />
             )}
           </SettingRow>
         );

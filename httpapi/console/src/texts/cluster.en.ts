@@ -49,7 +49,7 @@ export const cluster = {
     new_leader: "If {node} fails, a new leader is elected.",
     goes_on: "If {node} fails, the cluster keeps running.",
     thenNone: "A second failure would stop assignments.",
-    missing: "{node} does not currently count towards quorum.",
+    missing: "{node} does not currently count toward quorum.",
     noVote: "A failure of {node} does not affect quorum.",
   } satisfies Record<Exclude<Node["if_lost"], "nothing"> | "thenNone" | "missing" | "noVote", string>,
   open: "Access control is off and this cluster is reachable from other machines. Anyone who can connect has full access.",
@@ -101,7 +101,7 @@ export const cluster = {
   remove: "Remove {node} permanently",
   removed: "{node} removed. Stop its process if it is still running.",
   ifRemoved: {
-    nothing: "{node} does not count towards quorum. Its ID cannot be reused.",
+    nothing: "{node} does not count toward quorum. Its ID cannot be reused.",
     spare: "The remaining nodes can still tolerate a failure. The ID {node} cannot be reused.",
     no_spare: "Without {node}, the cluster cannot tolerate a failure until you add a node. The ID cannot be reused.",
     refused: "{node} cannot be removed because too few healthy nodes would remain for quorum. Recover the other nodes first.",

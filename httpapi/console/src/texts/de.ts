@@ -490,7 +490,6 @@ export const de: Texts = {
     on: "Ein",
     off: "Aus",
     noLimit: "Kein Limit",
-    seconds: "s",
     people: (n) => plural(n, "1 Agent", "{n} Agenten"),
     findPeople: "Nach Namen suchen",
     nobodyFound: "Es wurden keine Agenten gefunden.",

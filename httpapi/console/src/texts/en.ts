@@ -474,7 +474,6 @@ export const en = {
     on: "On",
     off: "Off",
     noLimit: "No limit",
-    seconds: "s",
     people: (n: number) => plural(n, "1 agent", "{n} agents"),
     findPeople: "Search by name",
     nobodyFound: "No agents found.",

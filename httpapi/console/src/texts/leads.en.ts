@@ -5,7 +5,7 @@ import type { Holdings } from "../../client/rondo";
 export const leads = {
   work: "Mark as worked",
   worked: "The lead of {customer} was worked and is closed.",
-  open: "Contact the customer, then mark the lead as worked. Until then it counts towards your capacity and can be escalated.",
+  open: "Contact the customer, then mark the lead as worked. Until then it counts toward your capacity and can be escalated.",
   junk: "Junk",
   junkQuestion: "This closes the lead and refunds its turn, so the agent goes first once. Turns can be refunded for 30 days.",
   junkAnswer: "Close and refund",

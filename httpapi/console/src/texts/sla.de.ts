@@ -56,11 +56,10 @@ export const sla: Texts["sla"] = {
     estimate: "Zuweisung in",
     approximately: "etwa {time}",
     deadline: "Erste Antwort",
-    priority: (n) => `Priorität ${n}`,
     lead: "Lead",
     asList: "Als Liste öffnen",
     all: "Alle anzeigen",
-    transfer: "Weiterleiten …",
+    transfer: "Alle weiterleiten",
   },
   wallboard: {
     title: "Wallboard",

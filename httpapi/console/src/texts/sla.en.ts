@@ -58,11 +58,10 @@ export const sla = {
     estimate: "Expected in",
     approximately: "about {time}",
     deadline: "First reply",
-    priority: (n: number) => `Priority ${n}`,
     lead: "Lead",
     asList: "Open as a list",
     all: "Show all",
-    transfer: "Transfer…",
+    transfer: "Transfer all",
   },
   wallboard: {
     title: "Wallboard",

@@ -1,6 +1,5 @@
 import { type Backup, Refusal } from "../../../client/rondo";
-import { api } from "../../data/api";
-import { baseUrl } from "../../data/baseUrl";
+import { api, liveNode } from "../../data/api";
 import { formatError } from "../../data/draft";
 import { usePolled } from "../../data/poll";
 import { t } from "../../texts";
@@ -34,7 +33,7 @@ export function Backups() {
       {backups !== undefined && (
         <p class="soft">
           {backups === null ? texts.notConfigured : backups.length ? texts.about : texts.none}{" "}
-          <a class="link" href={`${baseUrl}/manual/backup-and-restore`}>
+          <a class="link" href={`${liveNode.value}/manual/backup-and-restore`}>
             {texts.manual}
           </a>
         </p>

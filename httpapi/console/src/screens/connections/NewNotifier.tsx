@@ -1,8 +1,7 @@
 import { useState } from "preact/hooks";
 import { CreateForm } from "../../components/CreateForm";
 import { InlineLabel, Select } from "../../components/formControls";
-import { api } from "../../data/api";
-import { baseUrl } from "../../data/baseUrl";
+import { api, liveNode } from "../../data/api";
 import { createWithUniqueId } from "../../data/createResource";
 import { routeUrl } from "../../shell/route";
 import { t } from "../../texts";
@@ -12,7 +11,7 @@ export function NewNotifier() {
   const texts = t.connections.in;
   const [kind, setKind] = useState<"slack" | "smtp">("slack");
   const create = async (name: string) => {
-    const body = { name, kind, settings: { console: baseUrl } };
+    const body = { name, kind, settings: { console: liveNode.value } };
     const { data } = await createWithUniqueId(name, (id) => api.call("PUT /v1/connectors/{id}", { path: { id }, body }, { create: true }));
     location.hash = routeUrl("connections", "in", data.id);
   };

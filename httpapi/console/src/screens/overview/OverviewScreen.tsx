@@ -7,6 +7,7 @@ import { Ring } from "../../components/Ring";
 import { TeamMetrics } from "../../components/TeamMetrics";
 import { TeamRing } from "../../components/TeamRing";
 import { directoryStatus, rings, teamName, teams } from "../../data/directory";
+import { formatError } from "../../data/errors";
 import { addTeamMember } from "../../data/membership";
 import { useOffers } from "../../data/offers";
 import { useOverview } from "../../data/overview";
@@ -43,7 +44,7 @@ export function OverviewScreen({ rest: [team = ""] }: { rest: string[] }) {
           </a>
         )}
       </header>
-      {error ? <p class="late">{String((error as Error).message)}</p> : null}
+      {error ? <p class="late">{formatError(error)}</p> : null}
       {rings.value.size === 0 ? (
         <NoTeams />
       ) : (

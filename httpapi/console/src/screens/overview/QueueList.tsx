@@ -8,6 +8,7 @@ import { type ReadFreshness, useLive } from "../../data/live";
 import { throttleMs, waitingStates, waitingUrl } from "../../data/overview";
 import { interpolate, t } from "../../texts";
 import { formatDuration } from "../../texts/times";
+import { priorityLabel, priorityName } from "../timeline/priority";
 
 const max = 50;
 
@@ -89,7 +90,12 @@ function QueueRow({ row }: { row: Conversation }) {
     <tr>
       <td class="place dim">{row.queue_position ?? "–"}</td>
       <td>
-        <CustomerLink conversation={row.id} /> {row.priority > 0 && <span class="tag">{t.sla.queue.priority(row.priority)}</span>}
+        <CustomerLink conversation={row.id} />{" "}
+        {row.priority > 0 && (
+          <span class="tag" title={priorityLabel(row.priority)}>
+            {priorityName(row.priority)}
+          </span>
+        )}
       </td>
       <td class="roomy soft">{describeWaitReason(row)}</td>
       <td class="roomy soft">{row.inbox ? inboxName(row.inbox) : t.sla.queue.lead}</td>

@@ -7,6 +7,7 @@ import { ElapsedTime } from "../../components/time";
 import { useRouteParam } from "../../components/useRouteParam";
 import { api } from "../../data/api";
 import type { ConversationFilter } from "../../data/conversationFilter";
+import { formatError } from "../../data/errors";
 import { useLive } from "../../data/live";
 import { overdueUrl, waitingStates } from "../../data/overview";
 import { interpolate, t } from "../../texts";
@@ -30,7 +31,7 @@ export function WaitTimeReport({ query, hours, live }: { query: ReportQuery; hou
     refreshMs,
   );
   const report = found.value;
-  if (!report) return <p class="empty waiting-report">{found.error ? String((found.error as Error).message) : ""}</p>;
+  if (!report) return <p class="empty waiting-report">{formatError(found.error)}</p>;
   const empty = report.teams.length === 0;
   return (
     <section class="part waiting-report">

@@ -2,6 +2,7 @@ import { useEffect } from "preact/hooks";
 import type { TeamOverview } from "../../../client/rondo";
 import { ServiceLevelValue } from "../../components/ServiceLevel";
 import { AvailableAgentsLink, CountLink, LongestWait, TeamMetrics } from "../../components/TeamMetrics";
+import { formatError } from "../../data/errors";
 import { useOverview, waitingUrl } from "../../data/overview";
 import { routeParams, routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
@@ -34,7 +35,7 @@ export function Wallboard() {
           </a>
         </span>
       </header>
-      {!report && error ? <p class="empty">{String((error as Error).message)}</p> : null}
+      {!report && error ? <p class="empty">{formatError(error)}</p> : null}
       {report && (
         <>
           <TeamMetrics metrics={report.all} team={routeParams.value.team} />
