@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { after, test } from "node:test";
 import { allowHost, callApi, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
+import { saveChanges, saveSecret } from "./desk.mjs";
 
 const cluster = await startCluster();
 const browser = await startBrowser();
@@ -48,11 +49,7 @@ test("WhatsApp is connected, and the first message finds somebody", async () => 
   await page.getByRole("button", { name: "Generate token" }).click();
 
   await page.getByText("No deliveries received yet.").waitFor();
-  const enter = async (secret) => {
-    await page.getByLabel("App Secret").fill(secret);
-    await page.locator(".steps form").getByRole("button", { name: "Save" }).click();
-    await page.waitForFunction(() => document.querySelector("input[type=password]").value === "");
-  };
+  const enter = (secret) => saveSecret(page, "App Secret", secret);
   const ask = () => page.getByRole("button", { name: "Test connector" }).click();
   await ask();
   await page.getByText("App Secret: enter it below.").waitFor();
@@ -148,10 +145,12 @@ test("a mailbox shows the values that its sign-in needs, and why it cannot be re
   await page.getByLabel("Service account key").waitFor();
   await page.getByText(`Allowed hosts: ${unlisted}, oauth2.googleapis.com`).waitFor();
   await page.getByLabel("Sign-in method").selectOption({ label: "Password" });
-  await page.getByRole("button", { name: /^Save/ }).last().click();
-  await page.getByText("Changes saved.").waitFor();
   await page.locator("input[type=password]").fill("hush");
-  await page.locator(".steps form").getByRole("button", { name: "Save" }).click();
+  assert.doesNotMatch(await page.evaluate(() => JSON.stringify(sessionStorage)), /hush/);
+  assert.equal(await page.locator(".save").getByRole("button", { name: "Show as command" }).count(), 0, "a command would show the secret");
+  await saveChanges(page);
+  await page.getByText("Changes saved.").waitFor();
+  assert.equal(await page.locator("input[type=password]").inputValue(), "");
   await page.getByText(`${unlisted} is not an allowed host`).waitFor();
   await callApi(node, "DELETE", "/connectors/mailbox");
   await page.close();

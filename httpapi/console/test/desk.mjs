@@ -33,6 +33,12 @@ export async function saveChanges(page) {
   await page.locator(".save").waitFor({ state: "hidden" });
 }
 
+/** Enters a connector's secret, and saves the form. */
+export async function saveSecret(page, label, secret) {
+  await page.getByLabel(label).and(page.locator("[type=password]")).fill(secret);
+  await saveChanges(page);
+}
+
 /** Opens a screen from the menu. */
 export const openFromMenu = (page, name) =>
   page.getByRole("navigation", { name: "Console" }).getByRole("link", { name, exact: true }).click();

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { after, test } from "node:test";
 import { allowHost, callApi, openPage, startBrowser, startNode } from "./cluster.mjs";
+import { saveSecret } from "./desk.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
@@ -78,15 +79,8 @@ test("a help desk is compared before anything is changed there", async () => {
   await page.getByLabel("Sync mode").selectOption({ label: "Compare only" });
   await page.locator(".save").getByRole("button", { name: "Save" }).click();
   await page.locator(".save").waitFor({ state: "hidden" });
-  for (const [label, secret] of [
-    ["Webhook secret", "signs"],
-    ["API token", "opens"],
-  ]) {
-    const form = page.locator("form", { has: page.getByLabel(label) });
-    await form.getByLabel(label).fill(secret);
-    await form.getByRole("button", { name: "Save" }).click();
-    await page.waitForFunction(() => [...document.querySelectorAll("input[type=password]")].every((input) => input.value === ""));
-  }
+  await saveSecret(page, "Webhook secret", "signs");
+  await saveSecret(page, "API token", "opens");
   await page.getByText("2 agents matched.").waitFor();
   await page.getByText("Eve Old, eve@example.com").waitFor();
 

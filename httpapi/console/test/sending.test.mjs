@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { after, test } from "node:test";
 import { allowHost, callApi, eventually, openPage, sendCustomerMessage, startBrowser, startNode } from "./cluster.mjs";
+import { saveSecret } from "./desk.mjs";
 
 const cluster = await startNode();
 const browser = await startBrowser();
@@ -28,12 +29,6 @@ after(() => slack.close().closeAllConnections());
 const host = `127.0.0.1:${slack.address().port}`;
 await allowHost(cluster, host);
 
-const fillField = async (page, label, value) => {
-  const form = page.locator("form", { hasText: label });
-  await form.getByLabel(label).fill(value);
-  await form.getByRole("button", { name: "Save" }).click();
-};
-
 test("an admin connects Slack, and an agent who opts in gets a link to the conversation", async () => {
   await callApi(node, "PUT", "/agents/noor", { name: "Noor", email: "noor@example.com" });
   const page = await openPage(browser, `${node.url}/#/connections`);
@@ -42,7 +37,7 @@ test("an admin connects Slack, and an agent who opts in gets a link to the conve
   await page.getByLabel("Recipient").selectOption({ label: "Noor" });
   await page.getByRole("button", { name: "Send test message" }).click();
   await page.getByText("Bot_token is not set").waitFor();
-  await fillField(page, "Bot token", "xoxb-1");
+  await saveSecret(page, "Bot token", "xoxb-1");
   await page.getByText(/^Set .* ago/).waitFor();
   await callApi(node, "PATCH", "/connectors/slack", { settings: { api: `http://${host}` } });
   await page.getByRole("button", { name: "Send test message" }).click();
@@ -71,7 +66,7 @@ test("a channel warns before it takes the only webhook, and can relay and send",
   await callApi(node, "PUT", "/connectors/bot", { name: "Bot", kind: "telegram", inbox: "sms" });
   const page = await openPage(browser, `${node.url}/#/connections/in/bot`);
   await page.getByText("This provider sends messages to one URL only").waitFor();
-  await fillField(page, "Relay URL", `http://${host}/hook`);
+  await saveSecret(page, "Relay URL", `http://${host}/hook`);
   await page.getByRole("button", { name: "Stop relaying" }).click();
   await page.getByText("This provider sends messages to one URL only").waitFor();
 

@@ -2,6 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { actorName } from "../data/directory";
 import type { Draft } from "../data/draft";
+import { isSecret } from "../data/edits";
 import { summarizeFieldErrors } from "../data/errors";
 import { showToast } from "../shell/toast";
 import { interpolate, t } from "../texts";
@@ -78,7 +79,7 @@ export function SaveBar<F extends object>({
         {notice}
         <p role="alert">{summarizeFieldErrors(draft.fieldErrors, names) || errorMessage || (requested === missingInput && requested)}</p>
       </div>
-      {changed.length > 0 && <CopyAsCommandMenu request={draft.change()} />}
+      {changed.length > 0 && !changed.map(String).some(isSecret) && <CopyAsCommandMenu request={draft.change()} />}
       <button type="button" class="button plain" onClick={discard}>
         {t.setup.discard}
       </button>

@@ -31,7 +31,7 @@ export function applyEdits<F extends object>(current: F, changes: DraftEdits<F> 
   };
 }
 
-const isSecret = (field: string) => /secret|password|credential|auth_token|header_value/i.test(field);
+export const isSecret = (field: string) => /secret|password|credential|auth_token|header_value/i.test(field);
 
 /** Returns the edits without passwords and other secrets, which must not be stored in the browser. */
 export function withoutSecrets<F>({ start, from, mine }: DraftEdits<F>): DraftEdits<F> {

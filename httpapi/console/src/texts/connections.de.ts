@@ -162,7 +162,6 @@ export const connections: Texts["connections"] = {
       "zendesk.client_secret":
         "Erstellen Sie im Admin Center unter Apps und Integrationen > APIs > OAuth-Clients einen vertraulichen Client.",
     },
-    write: "Speichern",
     writing: "Hier einfügen",
     generateToken: "Token generieren",
     regenerateToken: "Neues Token generieren",
@@ -172,7 +171,13 @@ export const connections: Texts["connections"] = {
     kept: "Das Secret wurde gespeichert. Das bisherige bleibt noch 24 Stunden gültig.",
     saved: "Die Änderungen wurden gespeichert.",
 
-    fields: { name: "Name", inbox: "Postfach", opens: "Konversationen für neue Nachrichten eröffnen", settings: "Einstellungen" },
+    fields: {
+      name: "Name",
+      inbox: "Postfach",
+      opens: "Konversationen für neue Nachrichten eröffnen",
+      settings: "Einstellungen",
+      secrets: "Zugangsdaten",
+    },
     opens: "Deaktivieren Sie diese Option, wenn dieselben Nachrichten auch über einen anderen Konnektor eingehen.",
     settings: {
       ...mailboxFields.settings,

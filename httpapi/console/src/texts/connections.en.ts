@@ -167,7 +167,6 @@ export const connections = {
       "zendesk.api_token": "Zendesk no longer issues new API tokens.",
       "zendesk.client_secret": "Add a confidential client in Admin Center under Apps and integrations > APIs > OAuth clients.",
     } as Labels,
-    write: "Save",
     writing: "Paste here",
     generateToken: "Generate token",
     regenerateToken: "Generate new token",
@@ -177,7 +176,7 @@ export const connections = {
     kept: "Secret saved. The previous secret remains valid for 24 hours.",
     saved: "Changes saved.",
 
-    fields: { name: "Name", inbox: "Inbox", opens: "Open conversations for new messages", settings: "Settings" },
+    fields: { name: "Name", inbox: "Inbox", opens: "Open conversations for new messages", settings: "Settings", secrets: "Credentials" },
     opens: "Turn this off if the same messages also arrive through another connector.",
     settings: {
       ...mailboxFields.settings,

@@ -2,6 +2,7 @@ import { useEffect, useState } from "preact/hooks";
 import type { Connector } from "../../../client/rondo";
 import { CreateForm } from "../../components/CreateForm";
 import { Icon } from "../../components/Icon";
+import { SaveBar } from "../../components/SaveBar";
 import { api } from "../../data/api";
 import { customerName } from "../../data/customers";
 import { agentName } from "../../data/directory";
@@ -11,13 +12,14 @@ import { subscribeToEvents } from "../../data/stream";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ConnectorStatus } from "../connections/ConnectorStatus";
+import { useConnectorDraft } from "../connections/form";
 import { useClearSecretOnLeave } from "../connections/newSecret";
 import { isPublicHttpsUrl, ProviderValues } from "../connections/ProviderUrlStep";
 import { completeDeliveryUrl, deliveryUrl, usesSignature } from "../connections/providers";
 import { SecretField } from "../connections/SecretField";
 import { hasSingleWebhook, RelaySettings } from "../connections/Sending";
 import { useConnector } from "../connections/useConnectors";
-import { channels, isChannelProvider } from "./channels";
+import { type ChannelProvider, channels, isChannelProvider } from "./channels";
 import { HostPermission } from "./HostPermission";
 import { OperatorRequest } from "./OperatorRequest";
 import { WizardStep } from "./WizardStep";
@@ -29,12 +31,17 @@ interface Props {
 
 /** The last step: point the provider to Rondo, and watch a message arrive. */
 export function TestStep({ id }: { id: string }) {
-  const texts = t.connect;
   const { value: connector, error, reload } = useConnector(id);
   useClearSecretOnLeave();
   if (!connector || !isChannelProvider(connector.kind))
     return error ? <p class="late">{formatError(error)}</p> : <div class="grey-line" aria-busy="true" />;
-  const lateSecret = usesSignature(connector.settings.mapping) ? "signing_secret" : channels[connector.kind].lateSecret;
+  return <ProviderSteps connector={connector} provider={connector.kind} reload={reload} />;
+}
+
+function ProviderSteps({ connector, provider, reload }: Props & { provider: ChannelProvider }) {
+  const texts = t.connect;
+  const draft = useConnectorDraft(connector, reload);
+  const lateSecret = usesSignature(connector.settings.mapping) ? "signing_secret" : channels[provider].lateSecret;
   return (
     <WizardStep step={3} title={texts.finish}>
       <ol class="steps">
@@ -45,19 +52,19 @@ export function TestStep({ id }: { id: string }) {
             {hasSingleWebhook(connector.kind) && (
               <>
                 <p class="soft">{texts.replaces}</p>
-                <RelaySettings connector={connector} reload={reload} folded />
+                <RelaySettings connector={connector} draft={draft} reload={reload} folded />
               </>
             )}
           </li>
         )}
         {lateSecret && (
           <li>
-            <SecretField connector={connector} name={lateSecret} reload={reload} />
+            <SecretField connector={connector} name={lateSecret} draft={draft} />
           </li>
         )}
         <HostPermission connector={connector} />
         <li>
-          <p>{texts.providers[connector.kind].test}</p>
+          <p>{texts.providers[provider].test}</p>
           <Arrival connector={connector} reload={reload} />
         </li>
       </ol>
@@ -65,10 +72,11 @@ export function TestStep({ id }: { id: string }) {
         <a class={connector.last_event_at ? "button main" : "button"} href={routeUrl("inboxes")}>
           {connector.last_event_at ? texts.done : texts.later}
         </a>
-        <a class="link" href={routeUrl("connections", "in", id)}>
+        <a class="link" href={routeUrl("connections", "in", connector.id)}>
           {texts.moreSettings}
         </a>
       </p>
+      <SaveBar draft={draft} names={t.connections.in.fields} />
     </WizardStep>
   );
 }

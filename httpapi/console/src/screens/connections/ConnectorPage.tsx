@@ -3,15 +3,13 @@ import { DeleteButton } from "../../components/DeleteButton";
 import { EditableTitle } from "../../components/EditableTitle";
 import { NotFound } from "../../components/NotFound";
 import { SaveBar } from "../../components/SaveBar";
-import { api, hasPermission } from "../../data/api";
-import { useDraft } from "../../data/draft";
-import { writeRequest } from "../../data/writeRequest";
+import { hasPermission } from "../../data/api";
 import { routeUrl } from "../../shell/route";
 import { interpolate, t } from "../../texts";
 import { ConnectorFields } from "./ConnectorFields";
 import { ConnectorStatus } from "./ConnectorStatus";
 import { FailedItems } from "./FailedItems";
-import { toForm, toPatch } from "./form";
+import { useConnectorDraft } from "./form";
 import { HelpDeskSync } from "./HelpDeskSync";
 import { NotifierSettings } from "./NotifierSettings";
 import { useClearSecretOnLeave } from "./newSecret";
@@ -33,15 +31,10 @@ export function ConnectorPage({ id }: { id: string }) {
 function ConnectorDetails({ connector, reload }: { connector: Connector; reload: () => void }) {
   const texts = t.connections.in;
   const path = { id: connector.id };
-  const draft = useDraft({
-    subject: `connectors/${connector.id}`,
-    row: connector,
-    toForm,
-    read: async () => (await api.call("GET /v1/connectors/{id}", { path })).data,
-    change: (form, changed) => writeRequest("PATCH /v1/connectors/{id}", { path, body: toPatch(connector.id, form, changed) }),
-  });
+  const draft = useConnectorDraft(connector, reload);
   const { form, set } = draft;
   const allowed = hasPermission("connectors.write");
+  const replacesSecret = connector.secrets_set.some(({ name }) => name in form.secrets);
   const receives = !isNotifier(connector.kind);
   return (
     <div class="connections">
@@ -59,10 +52,10 @@ function ConnectorDetails({ connector, reload }: { connector: Connector; reload:
       </div>
       {connector.failed_items > 0 && <FailedItems connector={connector} reload={reload} />}
       {allowed && receives && <TestConnector connector={connector} />}
-      {allowed && <RelaySettings connector={connector} reload={reload} />}
+      {allowed && <RelaySettings connector={connector} draft={draft} reload={reload} />}
       {allowed && receives && <SetupSteps connector={connector} draft={draft} reload={reload} />}
-      {allowed && <AssignmentMessageSettings connector={connector} draft={draft} reload={reload} />}
-      {allowed && !receives && <NotifierSettings connector={connector} draft={draft} reload={reload} />}
+      {allowed && <AssignmentMessageSettings connector={connector} draft={draft} />}
+      {allowed && !receives && <NotifierSettings connector={connector} draft={draft} />}
       {allowed && <SourceMapping connector={connector} draft={draft} />}
       {isHelpDesk(connector.kind) && <HelpDeskSync connector={connector} draft={draft} />}
       <fieldset class="part" disabled={!allowed} hidden={!receives}>
@@ -81,7 +74,7 @@ function ConnectorDetails({ connector, reload }: { connector: Connector; reload:
           />
         </p>
       )}
-      <SaveBar draft={draft} names={texts.fields} successMessage={texts.saved} />
+      <SaveBar draft={draft} names={texts.fields} successMessage={replacesSecret ? texts.kept : texts.saved} />
     </div>
   );
 }

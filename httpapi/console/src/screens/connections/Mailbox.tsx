@@ -31,7 +31,7 @@ export function requiredHosts(kind: Connector["kind"], settings: Settings): stri
 
 /** The setup steps of a mailbox that Rondo polls. */
 export function MailboxSteps(props: SetupProps) {
-  const { connector, draft, reload } = props;
+  const { connector, draft } = props;
   const texts = t.mailboxes;
   return (
     <>
@@ -44,7 +44,7 @@ export function MailboxSteps(props: SetupProps) {
             <SettingFields kind={connector.kind} names={["mailbox", "tenant", "client_id"]} draft={draft} />
           </li>
           <li>
-            <SecretField connector={connector} name="client_secret" reload={reload} />
+            <SecretField connector={connector} name="client_secret" draft={draft} />
           </li>
         </>
       )}
@@ -59,7 +59,7 @@ export function MailboxSteps(props: SetupProps) {
   );
 }
 
-function ImapSteps({ connector, draft, reload }: SetupProps) {
+function ImapSteps({ connector, draft }: SetupProps) {
   const texts = t.mailboxes;
   const { settings } = draft.form;
   const select = (name: string) => (value: string) => draft.set({ settings: { ...settings, [name]: value } });
@@ -79,7 +79,7 @@ function ImapSteps({ connector, draft, reload }: SetupProps) {
         </InlineLabel>
         <SettingFields kind="imap" names={signIn.settings} draft={draft} />
         {signIn.secrets.map((name) => (
-          <SecretField key={name} connector={connector} name={name} reload={reload} />
+          <SecretField key={name} connector={connector} name={name} draft={draft} />
         ))}
       </li>
     </>

@@ -13,7 +13,7 @@ import { SecretField } from "./SecretField";
 import { SettingFields } from "./SettingFields";
 
 /** The settings of a connector that sends notifications to agents. */
-export function NotifierSettings({ connector, draft, reload }: SetupProps) {
+export function NotifierSettings({ connector, draft }: Omit<SetupProps, "reload">) {
   const texts = t.sending.notifier;
   const { settings } = draft.form;
   const select = (name: string) => (value: string) => draft.set({ settings: { ...settings, [name]: value } });
@@ -24,9 +24,9 @@ export function NotifierSettings({ connector, draft, reload }: SetupProps) {
         <p>{texts.abouts[connector.kind]}</p>
         <SettingFields kind={connector.kind} names={mail ? ["server", "from", "username", "console"] : ["console"]} draft={draft} />
         {mail ? (
-          <SmtpAuthFields connector={connector} draft={draft} reload={reload} />
+          <SmtpAuthFields connector={connector} draft={draft} />
         ) : (
-          <SecretField connector={connector} name="bot_token" reload={reload} />
+          <SecretField connector={connector} name="bot_token" draft={draft} />
         )}
         {mail && (
           <SettingRow name={texts.security}>
@@ -52,7 +52,7 @@ const smtpAuthMethods: Record<string, { settings: string[]; secrets: string[]; h
   client_credentials: { settings: ["tenant", "client_id"], secrets: ["client_secret"], host: "login.microsoftonline.com" },
 };
 
-function SmtpAuthFields({ connector, draft, reload }: SetupProps) {
+function SmtpAuthFields({ connector, draft }: Omit<SetupProps, "reload">) {
   const { settings } = draft.form;
   const auth = settings.auth || "password";
   const signIn = smtpAuthMethods[auth] ?? imapAuthMethods.password;
@@ -70,7 +70,7 @@ function SmtpAuthFields({ connector, draft, reload }: SetupProps) {
       </SettingRow>
       <SettingFields kind={connector.kind} names={signIn.settings} draft={draft} />
       {signIn.secrets.map((name) => (
-        <SecretField key={name} connector={connector} name={name} reload={reload} />
+        <SecretField key={name} connector={connector} name={name} draft={draft} />
       ))}
     </>
   );

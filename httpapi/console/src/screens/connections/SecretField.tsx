@@ -1,72 +1,40 @@
-import { useId, useState } from "preact/hooks";
 import type { Connector } from "../../../client/rondo";
 import { Interpolate } from "../../components/Interpolate";
 import { ElapsedTime, Timestamp } from "../../components/time";
-import { api } from "../../data/api";
-import { formatError } from "../../data/draft";
-import { showToast } from "../../shell/toast";
 import { t } from "../../texts";
+import type { SetupProps } from "./form";
 
-interface Props {
-  connector: Connector;
-  name: string;
-  reload: () => void;
-}
+type Props = Omit<SetupProps, "reload"> & { name: string };
 
-/** The field for a provider's secret. Secrets are write-only, so it shows only when the secret was set. */
-export function SecretField({ connector, name, reload }: Props) {
+/** The field for a provider's secret. Secrets are write-only, so it is empty until a new one is entered. */
+export function SecretField({ connector, name, draft: { form, set, fieldErrors } }: Props) {
   const texts = t.connections.in;
-  const field = useId();
-  const [text, setText] = useState("");
-  const [error, setError] = useState("");
-  const save = async (event: Event) => {
-    event.preventDefault();
-    const value = text.trim();
-    if (!value) return;
-    try {
-      const args = { path: { id: connector.id }, body: { secrets: { [name]: value } } };
-      await api.call("PATCH /v1/connectors/{id}", args, { timeout: 5_000 });
-      setText("");
-      setError("");
-      showToast(connector.secrets_set.some((storedSecret) => storedSecret.name === name) ? texts.kept : texts.saved);
-    } catch (error) {
-      setError(formatError(error));
-    }
-    reload();
-  };
+  const { [name]: text = "", ...others } = form.secrets;
+  const error = fieldErrors[`/secrets/${name}`];
+  const enter = (value: string) => set({ secrets: value.trim() ? { ...others, [name]: value } : others });
   return (
     <div>
-      <form onSubmit={save}>
-        <label for={field}>
-          <span>
-            <b>{texts.secrets[`${connector.kind}.${name}`] ?? texts.secrets[name]}</b>{" "}
-            <span class="soft">{texts.stands[`${connector.kind}.${name}`] ?? texts.stands[name]}</span>
-          </span>
-        </label>
-        <p class="row">
-          <input
-            id={field}
-            type="password"
-            autocomplete="off"
-            value={text}
-            placeholder={texts.writing}
-            onInput={(event) => setText(event.currentTarget.value)}
-          />
-          <button type="submit" class="button">
-            {texts.write}
-          </button>
-        </p>
-      </form>
-      <p class="wrong" role="alert">
-        {error}
-      </p>
+      <label class="secret-field">
+        <span>
+          <b>{texts.secrets[`${connector.kind}.${name}`] ?? texts.secrets[name]}</b>{" "}
+          <span class="soft">{texts.stands[`${connector.kind}.${name}`] ?? texts.stands[name]}</span>
+        </span>
+        <input
+          type="password"
+          autocomplete="off"
+          value={text}
+          placeholder={texts.writing}
+          onInput={(event) => enter(event.currentTarget.value)}
+        />
+        {error && <span class="small late">{error}</span>}
+      </label>
       <SecretStatus connector={connector} name={name} />
     </div>
   );
 }
 
 /** Shows when a secret was set, and how long the previous one remains valid. */
-export function SecretStatus({ connector, name }: Pick<Props, "connector" | "name">) {
+export function SecretStatus({ connector, name }: { connector: Connector; name: string }) {
   const texts = t.connections.in;
   return (
     <>

@@ -18,7 +18,7 @@ const channels: Partial<Record<Connector["kind"], { secret?: string }>> = {
 export const hasSingleWebhook = (kind: Connector["kind"]) => kind in channels;
 
 /** Passes deliveries on to the system that received them before. It precedes the setup steps, which cut that system off. */
-export function RelaySettings({ connector, reload, folded = false }: Omit<SetupProps, "draft"> & { folded?: boolean }) {
+export function RelaySettings({ connector, draft, reload, folded = false }: SetupProps & { folded?: boolean }) {
   const texts = t.sending.relay;
   if (!channels[connector.kind] && connector.kind !== "generic") return null;
   const on = connector.secrets_set.some((storedSecret) => storedSecret.name === "relay_url");
@@ -34,7 +34,7 @@ export function RelaySettings({ connector, reload, folded = false }: Omit<SetupP
     <details class="part relay" open={on || (!folded && !connector.last_event_at && connector.kind !== "generic")}>
       <summary>{texts.title}</summary>
       <p>{on ? texts.on : texts.description}</p>
-      <SecretField connector={connector} name="relay_url" reload={reload} />
+      <SecretField connector={connector} name="relay_url" draft={draft} />
       {on && (
         <button type="button" class="button" onClick={stop}>
           {texts.stop}
@@ -45,7 +45,8 @@ export function RelaySettings({ connector, reload, folded = false }: Omit<SetupP
 }
 
 /** Whether a channel sends the assignment message. */
-export function AssignmentMessageSettings({ connector, draft: { form, set, fieldErrors }, reload }: SetupProps) {
+export function AssignmentMessageSettings({ connector, draft }: Omit<SetupProps, "reload">) {
+  const { form, set, fieldErrors } = draft;
   const texts = t.sending.replies;
   const channel = channels[connector.kind];
   if (!channel) return null;
@@ -56,7 +57,7 @@ export function AssignmentMessageSettings({ connector, draft: { form, set, field
       <SettingRow name={texts.send} hint={texts.hints[connector.kind]} error={fieldErrors["/settings/assignment_message"]}>
         <Switch checked={on} onChange={(send) => set({ settings: { ...form.settings, assignment_message: send ? "on" : "" } })} />
       </SettingRow>
-      {on && channel.secret && <SecretField connector={connector} name={channel.secret} reload={reload} />}
+      {on && channel.secret && <SecretField connector={connector} name={channel.secret} draft={draft} />}
     </section>
   );
 }

@@ -29,12 +29,12 @@ export function SetupSteps(props: SetupProps) {
 }
 
 /** A step whose values are entered in the console. */
-function InputStep({ step: { about, settings = [], secret }, connector, draft, reload }: SetupProps & { step: SetupStep }) {
+function InputStep({ step: { about, settings = [], secret }, connector, draft }: SetupProps & { step: SetupStep }) {
   return (
     <>
       {about && <p>{t.connections.in.stepDescriptions[about]}</p>}
       <SettingFields kind={connector.kind} names={settings} draft={draft} />
-      {secret && <SecretField connector={connector} name={secret} reload={reload} />}
+      {secret && <SecretField connector={connector} name={secret} draft={draft} />}
     </>
   );
 }

@@ -1,8 +1,11 @@
 import type { Connector, ConnectorPatch } from "../../../client/rondo";
-import type { Draft } from "../../data/draft";
+import { api } from "../../data/api";
+import { type Draft, useDraft } from "../../data/draft";
+import { writeRequest } from "../../data/writeRequest";
 import { completeDeliveryUrl } from "./providers";
 
-export const toForm = ({ name, inbox, opens, settings }: Connector) => ({ name, inbox, opens, settings });
+/** Secrets cannot be read, so the form holds only those that were entered. */
+const toForm = ({ name, inbox, opens, settings }: Connector) => ({ name, inbox, opens, settings, secrets: {} as Record<string, string> });
 
 export type ConnectorForm = ReturnType<typeof toForm>;
 
@@ -13,8 +16,28 @@ export interface SetupProps {
 }
 
 /** Builds a patch of the edited fields. An empty setting is removed. */
-export function toPatch(id: string, form: ConnectorForm, changed: Array<keyof ConnectorForm>): ConnectorPatch {
+function toPatch(id: string, form: ConnectorForm, changed: Array<keyof ConnectorForm>): ConnectorPatch {
   const toSettingValue = (name: string, text: string) => (name === "address" ? completeDeliveryUrl(text, id) : text.trim()) || null;
   const settings = Object.fromEntries(Object.entries(form.settings).map(([name, text]) => [name, toSettingValue(name, text)]));
-  return Object.fromEntries(changed.map((field) => [field, field === "settings" ? settings : form[field]]));
+  const secrets = Object.fromEntries(Object.entries(form.secrets).map(([name, text]) => [name, text.trim()]));
+  return Object.fromEntries(changed.map((field) => [field, { ...form, settings, secrets }[field]]));
+}
+
+/** Without an encryption key, no node can store a secret, so retrying for longer does not help. */
+const secretTimeoutMs = 5_000;
+
+/** The draft of a connector's settings and new secrets. Connectors are polled, so it reloads after saving. */
+export function useConnectorDraft(connector: Connector, reload: () => void): Draft<ConnectorForm> {
+  const path = { id: connector.id };
+  return useDraft({
+    subject: `connectors/${connector.id}`,
+    row: connector,
+    toForm,
+    read: async () => (await api.call("GET /v1/connectors/{id}", { path })).data,
+    change: (form, changed) => {
+      const request = writeRequest("PATCH /v1/connectors/{id}", { path, body: toPatch(connector.id, form, changed) });
+      const limit = changed.includes("secrets") && { timeout: secretTimeoutMs };
+      return { ...request, send: (options) => request.send({ ...options, ...limit }).finally(reload) };
+    },
+  });
 }
