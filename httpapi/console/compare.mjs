@@ -15,7 +15,8 @@ try {
   const [committed, built] = [readFolder("dist"), readFolder(outDir)];
   const names = [...new Set([...committed.keys(), ...built.keys()])];
   const stale = names.filter((name) => !committed.get(name)?.equals(built.get(name) ?? Buffer.alloc(0)));
-  const initialBytes = ["index.html", "console.js", "console.css"].reduce((sum, name) => sum + gzipSync(built.get(name) ?? "").length, 0);
+  const initialFiles = names.filter((name) => name === "index.html" || built.get("index.html").includes(`/console/${name}"`));
+  const initialBytes = initialFiles.reduce((sum, name) => sum + gzipSync(built.get(name) ?? "").length, 0);
   if (stale.length) console.error(`dist is out of date; run npm run build in httpapi/console and commit ${stale.join(", ")}`);
   if (initialBytes > maxBytes)
     console.error(`the initial load is ${initialBytes} bytes, over the limit of ${maxBytes}; load more screens on demand`);

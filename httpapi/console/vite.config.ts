@@ -20,7 +20,7 @@ export default defineConfig({
   server: { proxy: Object.fromEntries(["/v1", "/sign-in"].map((path) => [path, "http://127.0.0.1:4600"])) },
   build: {
     target: "es2022",
-    // The page names the shared chunk, so that it downloads alongside the entry. preload.ts handles the other chunks.
+    // The page names the shared chunks, so that they download alongside the entry. preload.ts handles the other chunks.
     modulePreload: { polyfill: false, resolveDependencies: (_, files, { hostType }) => (hostType === "html" ? files : []) },
     assetsInlineLimit: 0,
     cssCodeSplit: false,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 import { callApi, eventually, openPage, sendCustomerMessage, startBrowser, startCluster } from "./cluster.mjs";
 
@@ -146,7 +146,9 @@ test("who has waited 30 seconds is told what became of a click", async () => {
 
 test("every screen loads after the node that served the page is gone, and its code does not delay the first screen", async () => {
   const page = await openScreenAs("", "teams");
-  const lazy = readdirSync("dist").filter((file) => file.endsWith(".js") && !["console.js", "Frame.js", "de.js"].includes(file));
+  const html = readFileSync("dist/index.html", "utf8");
+  const lazy = readdirSync("dist").filter((file) => file.endsWith(".js") && file !== "de.js" && !html.includes(`/${file}"`));
+  assert.ok(["Conversations.js", "Reports.js", "Rules.js"].every((file) => lazy.includes(file)));
   const loads = () =>
     page.evaluate(() => performance.getEntriesByType("resource").map(({ name, startTime }) => [name.split(/[/?]/)[4], startTime]));
   await eventually(async () => {
