@@ -162,7 +162,11 @@ export class Rondo {
     return { status: result.status, headers: result.headers, text: await result.text() };
   }
 
+  /** Called with the node that has responded to a request, which `node` may no longer name. */
+  protected onResponse(_node: string): void {}
+
   #recordSuccess(node: string): void {
+    this.onResponse(node);
     if (this.#trouble && node === this.node) {
       this.#trouble = undefined;
       this.settings.onTrouble?.(undefined);

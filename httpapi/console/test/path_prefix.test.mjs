@@ -64,6 +64,12 @@ for (const [name, headers, start, cookiePath] of [
     await page.waitForURL(`${site}/change-password`);
     await page.getByRole("link", { name: "Back to the console" }).click();
     await page.getByRole("button", { name: "Mallory Quinn" }).first().click();
+    // Signing out ends the event stream, which then tries the node's own address. Let that happen before the response arrives.
+    await page.route(`${node.url}/v1/**`, () => {});
+    await page.route("**/v1/sign-out", async (route) => {
+      const [response] = await Promise.all([route.fetch(), page.waitForRequest("**/v1/events*")]);
+      await route.fulfill({ response });
+    });
     await page.getByRole("button", { name: "Sign out" }).click();
     // The event stream also notices the end of the session, and its reload can replace the first navigation.
     await page.locator("[name=password]").waitFor();

@@ -1,4 +1,4 @@
-import { api } from "../data/api";
+import { liveNode } from "../data/api";
 import { toCliCommand } from "../data/command";
 import entries from "../data/commands.json";
 import { toCurlCommand } from "../data/curl";
@@ -33,7 +33,7 @@ function ShellCommands({ request }: { request: RequestDescription }) {
     <>
       <CopyableText name={t.copy.curl} text={toCurlCommand(request)} />
       {command && <CopyableText name={t.copy.rondo} text={command} />}
-      <p class="small dim">{command ? interpolate(t.copy.servers, { node: api.node }) : t.copy.none}</p>
+      <p class="small dim">{command ? interpolate(t.copy.servers, { node: liveNode.value }) : t.copy.none}</p>
     </>
   );
 }

@@ -15,7 +15,10 @@ const agentOperations = /^\w+ \/v1\/(self|views|offers|conversations|batch)\b/;
 /** Whether the session has ended while the user was editing. */
 export const sessionEnded = signal(false);
 
-/** The base URL of the node that is responding. Build links and downloads from it, because the page's own node may be down. */
+/**
+ * The base URL of the node that responded last. Build links and downloads from it: the page's own node may be down,
+ * and `api.node` may be an untried address that bypasses the proxy.
+ */
 export const liveNode = signal(baseUrl);
 
 /** A write that has changed something. */
@@ -43,9 +46,8 @@ export function announceWrite(write: CompletedWrite): void {
 const readOnlyOperations = /^GET |\/(preview|lint|try|test|simulations|staffing|heartbeats?)$/;
 
 class ConsoleClient extends Rondo {
-  override leave(node: string): void {
-    super.leave(node);
-    liveNode.value = this.node;
+  protected override onResponse(node: string): void {
+    liveNode.value = node;
   }
 
   override async call<N extends CallName>(name: N, args: Given<N>, options?: Wishes): Promise<Answer<N>> {
@@ -113,6 +115,6 @@ export async function signOut(): Promise<void> {
     if (!sessionEnded.value) await api.call("POST /v1/sign-out", { body: {} } as never);
     leaving = true;
     sessionStorage.clear(); // drafts and the screen to return to
-    location.assign(`${api.node}/sign-in`);
+    location.assign(`${liveNode.value}/sign-in`);
   } else viewAs("");
 }

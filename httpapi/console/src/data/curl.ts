@@ -1,5 +1,5 @@
 import { takesKey } from "../../client/rondo";
-import { api, currentAgentId, currentUser } from "./api";
+import { currentAgentId, currentUser, liveNode } from "./api";
 import { shellQuote } from "./command";
 import type { RequestDescription } from "./requestDescription";
 
@@ -14,5 +14,5 @@ export function toCurlCommand({ name, address, body }: RequestDescription): stri
   else if (currentAgentId()) words.push("-H", shellQuote(`Rondo-Actor: agent:${currentAgentId()}`));
   if (method === "POST" && takesKey(name)) words.push("--retry", "5", "-H", '"Idempotency-Key: $(date +%s%N)$RANDOM"');
   if (body !== undefined) words.push("-H", "'Content-Type: application/json'", "-d", shellQuote(JSON.stringify(body)));
-  return [...words, shellQuote(api.node + address)].join(" ");
+  return [...words, shellQuote(liveNode.value + address)].join(" ");
 }

@@ -1,6 +1,6 @@
 import { effect, signal } from "@preact/signals";
 import { type Event, isBehind } from "../../client/rondo";
-import { api, currentUser, sessionEnded, subscribeToWrites } from "./api";
+import { api, currentUser, liveNode, sessionEnded, subscribeToWrites } from "./api";
 import { baseUrl } from "./baseUrl";
 import { syncClock } from "./clock";
 import { handleSessionEnd, resumeSession } from "./session";
@@ -93,7 +93,8 @@ function handleMessage(message: StreamMessage): void {
       for (const onReset of resetListeners) onReset();
       return;
     case "state":
-      if (!message.state.node) api.leave(message.state.before); // another tab may have noticed the failure
+      if (message.state.node) liveNode.value = message.state.node;
+      else api.leave(message.state.before); // another tab may have noticed the failure
       streamState.value = message.state;
       return;
     case "stalled":

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from "preact/hooks";
 import { runAction } from "../data/actions";
-import { connectionProblem, currentAgentId, goToSignIn, hasPermission, liveNode, sessionEnded } from "../data/api";
+import { api, connectionProblem, currentAgentId, goToSignIn, hasPermission, sessionEnded } from "../data/api";
 import { baseUrl } from "../data/baseUrl";
 import { secondTick } from "../data/clock";
 import { agents } from "../data/directory";
@@ -40,7 +40,7 @@ export function StatusBanner() {
 
 /** Drafts are stored per origin, so another node's sign-in page opens in a new tab, and this page continues afterwards. */
 function SessionEndedBanner() {
-  const signIn = () => (liveNode.value === baseUrl ? goToSignIn() : window.open(`${liveNode.value}/sign-in`, "_blank", "noopener"));
+  const signIn = () => (api.node === baseUrl ? goToSignIn() : window.open(`${api.node}/sign-in`, "_blank", "noopener"));
   return (
     <p class="row wrap">
       {t.errors.sessionEnded}

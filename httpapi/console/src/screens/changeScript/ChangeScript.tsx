@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { CopyableText } from "../../components/CopyableText";
 import { InlineLabel, Select } from "../../components/formControls";
-import { api } from "../../data/api";
+import { liveNode } from "../../data/api";
 import { toCliCommand } from "../../data/command";
 import entries from "../../data/commands.json";
 import { toCurlCommand } from "../../data/curl";
@@ -12,7 +12,7 @@ import { t } from "../../texts";
 export function ChangeScript() {
   const [format, setFormat] = useState<"rondo" | "curl">("rondo");
   const lines = writeLog.value.map((request) => (format === "rondo" && toCliCommand(request, entries)) || toCurlCommand(request));
-  const text = format === "rondo" ? [`export RONDO_SERVERS=${api.node}`, ...lines].join("\n") : lines.join("\n");
+  const text = format === "rondo" ? [`export RONDO_SERVERS=${liveNode.value}`, ...lines].join("\n") : lines.join("\n");
   return (
     <>
       <header class="head">
