@@ -15,7 +15,7 @@ export function saveCsv(fileName: string, table: CsvTable): void {
 export function CsvExportButton({ fileName, table }: { fileName: string; table: () => CsvTable }) {
   return (
     <button type="button" class="button" onClick={() => saveCsv(fileName, table())}>
-      <Icon name="down" />
+      <Icon name="download" />
       {t.reports.download}
     </button>
   );

@@ -9,6 +9,7 @@ const shapes = {
   close: "m4 4 8 8M12 4l-8 8",
   done: "m3 8.5 3.2 3.2L13 5",
   down: "m4 6 4 4 4-4",
+  download: "M8 2.5v8M4.8 7.5 8 10.7l3.2-3.2M3 13.5h10",
   mail: "M2 3.5h12v9H2zM2 4l6 5 6-5",
   chat: "M2.5 3h11v8H7l-3 2.5V11H2.5z",
   phone: "M4.5 1.8h7v12.4h-7zM7.2 12h1.6",
