@@ -28,13 +28,14 @@ test("daily screens", async () => {
   await page.locator(".team-table tbody tr").first().waitFor();
   await screenshot("overview", page);
 
-  await page.goto(`${node.url}/#/conversations?assignee=none&sort=-priority`);
+  await page.goto(`${node.url}/#/conversations?assignee=none&state=waiting,held,manual&sort=-priority`);
   for (const row of [0, 1]) await page.locator(".conversations tbody input").nth(row).check();
   await screenshot("conversations", page);
 
   const agent = await offerToBusyAgent(node);
   const [newest] = (await callApi(node, "GET", `/conversations?assignee=${agent}&status=open&state=assigned&sort=-opened_at`)).items;
-  const inbox = await openPage(browser, `${node.url}/#/conversations/${newest.id}?assignee=me`, { ...settings, as: agent });
+  const url = `${node.url}/#/conversations/${newest.id}?assignee=me&sort=-opened_at`;
+  const inbox = await openPage(browser, url, { ...settings, as: agent });
   await inbox.getByRole("button", { name: /^Accept/ }).waitFor();
   await inbox.getByText("Show rotation").first().click();
   await screenshot("inbox", inbox);
