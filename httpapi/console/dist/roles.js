@@ -1,0 +1,1 @@
+import{M as e,Mt as t,St as n,bt as r,yt as i}from"./createResource.js";var a=()=>r.value?.role??(t?void 0:e.value.get(i())?.role)??`admin`,o=()=>a()===`agent`,s=()=>a()===`admin`&&n(`agents.write`),c=()=>a()===`admin`||a()===`supervisor`,l=e=>c()||e.supervisors.some(e=>e.agent===i());export{o as i,c as n,l as r,s as t};
