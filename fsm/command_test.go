@@ -69,9 +69,9 @@ func TestPreconditionIsPartOfTheRequest(t *testing.T) {
 	}
 }
 
-// TestCommandsWithoutPreconditionTarget: a command that may not have a precondition is one that is
+// TestEveryCommandIsTargetedOrExempt: a command that may not have a precondition is one that is
 // about nothing that is there already.
-func TestCommandsWithoutPreconditionTarget(t *testing.T) {
+func TestEveryCommandIsTargetedOrExempt(t *testing.T) {
 	without := map[string]bool{
 		"term.begin": true, "node.announce": true, "node.forget": true, "checkpoint.begin": true, "checkpoint.report": true,
 		"conversation.open": true, "message.receive": true, "presence.renew": true, "decision.refund": true,

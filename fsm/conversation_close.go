@@ -115,8 +115,8 @@ func ConversationAcceptsMessage(inbox store.Inbox, c *store.Conversation, nowMs 
 	return c.Status != store.StatusClosed || period > 0 && nowMs-c.ClosedMs <= period
 }
 
-// addReopenPeriodNote adds a note to the next decision if the default period would have reopened c.
-func (tx *Tx) addReopenPeriodNote(c *store.Conversation) {
+// noteNotReopenedIfRecentlyClosed adds a note to the next decision if the default period would have reopened c.
+func (tx *Tx) noteNotReopenedIfRecentlyClosed(c *store.Conversation) {
 	if tx.NowMs-c.ClosedMs <= DefaultReopenMs {
 		tx.addNote(store.NotReopened)
 	}

@@ -319,9 +319,9 @@ func searchPassedOverNaively(s *store.State, q store.SkippedAgentSearch) (list [
 	return list
 }
 
-// TestPassedOverSearch: it finds what a walk over every record finds, over several
+// TestSkipHistorySearchMatchesFullScan: it finds what a walk over every record finds, over several
 // segments, from and to any moment, in pages of any size, and after a restore.
-func TestPassedOverSearch(t *testing.T) {
+func TestSkipHistorySearchMatchesFullScan(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(4, store.RotationSettings{DrainBurst: uint32Ptr(0)})
 	h.mustApply(setAvailable(0), setAvailable(1))

@@ -201,7 +201,7 @@ func (tx *Tx) recordInboundMessageStats(t *store.MessageStats) {
 // alone and returns false: the message needs a new conversation.
 func (tx *Tx) addInbound(c *store.Conversation, inbox store.Inbox, tags []string) bool {
 	if !ConversationAcceptsMessage(inbox, c, tx.NowMs) {
-		tx.addReopenPeriodNote(c)
+		tx.noteNotReopenedIfRecentlyClosed(c)
 		return false
 	}
 	tx.deliverInbound(c, inbox, tags)

@@ -43,7 +43,7 @@ type reply struct {
 
 var channels = map[string]replyChannel{
 	"whatsapp": {"https://graph.facebook.com/v23.0", "access_token", nil, 4096, func(store.ReplyAddress) bool { return true }, sendWhatsApp},
-	"twilio":   {"https://api.twilio.com", "auth_token", []string{"account"}, 1600, isTwilioChat, sendTwilio},
+	"twilio":   {"https://api.twilio.com", "auth_token", []string{"account"}, 1600, isWhatsAppOrMessenger, sendTwilio},
 	"telegram": {"https://api.telegram.org", "bot_token", nil, 4096, func(a store.ReplyAddress) bool { return a.From != "" }, sendTelegram},
 }
 
@@ -111,7 +111,7 @@ func sendWhatsApp(ctx context.Context, n Transport, r reply) *provider.Failure {
 	return f
 }
 
-func isTwilioChat(a store.ReplyAddress) bool {
+func isWhatsAppOrMessenger(a store.ReplyAddress) bool {
 	return strings.HasPrefix(a.To, "whatsapp:") || strings.HasPrefix(a.To, "messenger:")
 }
 

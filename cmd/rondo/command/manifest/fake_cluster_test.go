@@ -58,7 +58,7 @@ func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.Method == http.MethodGet && strings.Count(path, "/") == 2 && !there:
 		items := []cli.Doc{}
-		for _, p := range f.paths() {
+		for _, p := range f.storedResourcePaths() {
 			if strings.HasPrefix(p, path+"/") {
 				items = append(items, f.resources[p])
 			}
@@ -107,7 +107,7 @@ func addNullMemberFields(members any) {
 	}
 }
 
-func (f *fakeCluster) paths() []string {
+func (f *fakeCluster) storedResourcePaths() []string {
 	var paths []string
 	for p := range f.resources {
 		paths = append(paths, p)

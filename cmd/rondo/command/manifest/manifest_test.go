@@ -102,9 +102,9 @@ func TestExportRoundTrip(t *testing.T) {
 		}
 	}
 	delete(f.resources, "/v1/contacts/stranger")
-	before := f.paths()
+	before := f.storedResourcePaths()
 	f.resources = map[string]cli.Doc{}
-	if out, err := run(file, "apply", "-f", "-"); err != nil || !slices.Equal(f.paths(), before) {
+	if out, err := run(file, "apply", "-f", "-"); err != nil || !slices.Equal(f.storedResourcePaths(), before) {
 		t.Errorf("into nothing: %v\n%s", err, out)
 	}
 }
