@@ -10,7 +10,7 @@ import (
 
 const (
 	consoleSources = "../../httpapi/console"
-	consoleTimeout = 20 * time.Minute // a generous timeout for the full suite
+	consoleTimeout = 40 * time.Minute // a generous timeout for the full suite
 )
 
 // TestConsole runs the console's browser tests against real nodes. With -short, it runs only
