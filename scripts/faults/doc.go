@@ -5,7 +5,8 @@
 //	go run ./scripts/faults cursor key  faults whose names contain one of the words
 //	go run ./scripts/faults -list       list names and tests
 //
-// A fault is a text replacement passed to go test as an overlay, so no file is changed. The exit
+// A fault is a text replacement passed to go test as an overlay, so no file is changed. All faults
+// are compiled together, and an environment variable switches one on. The exit
 // code is 1 if a fault is not caught, does not compile, or no longer matches the source.
 //
 // Each entry of faults.txt has a name after "==", what the fault breaks, the package and pattern
@@ -16,5 +17,5 @@
 // fault breaks. The name is the bold text that begins the guarantee, without links or a final
 // period. A test requires at least one fault for every guarantee.
 //
-// Read fault.go (the entry format), then main.go (the runner).
+// Read fault.go (the entry format), overlay.go (planting), then main.go (the runner).
 package main

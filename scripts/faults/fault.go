@@ -56,8 +56,8 @@ func parseFaults(text string) (faults []fault, err error) {
 	return faults, nil
 }
 
-// mutatedSource returns the file's source with the fault applied.
-func (f fault) mutatedSource(root string) (string, error) {
+// originalSource returns the source of the fault's file, after checking that the fault fits it.
+func (f fault) originalSource(root string) (string, error) {
 	source, err := os.ReadFile(filepath.Join(root, f.file))
 	if err != nil {
 		return "", fmt.Errorf("fault %q: %w", f.name, err)
@@ -65,5 +65,5 @@ func (f fault) mutatedSource(root string) (string, error) {
 	if n := strings.Count(string(source), f.search); n != 1 || f.search == "" {
 		return "", fmt.Errorf("fault %q: its original lines occur %d times in %s, want once: update scripts/faults/faults.txt", f.name, n, f.file)
 	}
-	return strings.Replace(string(source), f.search, f.replace, 1), nil
+	return string(source), nil
 }

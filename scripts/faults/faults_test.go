@@ -4,6 +4,7 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -21,14 +22,48 @@ func TestEveryFaultStillApplies(t *testing.T) {
 	if len(faults) < 12 {
 		t.Errorf("%d faults, want at least twelve", len(faults))
 	}
-	for _, f := range faults {
-		source, err := f.mutatedSource(root)
-		if err != nil {
+	sources, rest, err := switchableSources(root, faults)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for file, source := range sources {
+		if _, err := parser.ParseFile(token.NewFileSet(), file, source, 0); err != nil {
 			t.Error(err)
-			continue
 		}
-		if _, err := parser.ParseFile(token.NewFileSet(), f.file, source, 0); err != nil {
+	}
+	for _, f := range rest {
+		t.Logf("fault %q is outside a function, and needs a build of its own", f.name)
+		source, _ := f.originalSource(root)
+		if _, err := parser.ParseFile(token.NewFileSet(), f.file, strings.Replace(source, f.search, f.replace, 1), 0); err != nil {
 			t.Errorf("fault %q: %v", f.name, err)
+		}
+	}
+}
+
+// TestOnlyTheNamedFaultIsOn guards against a runner that reports every fault as caught.
+func TestOnlyTheNamedFaultIsOn(t *testing.T) {
+	root := t.TempDir()
+	const program = "package main\n\nfunc sum(a int) (n int) {\n\tn = a\n\tn += 2\n\treturn\n}\n\nfunc main() {\n\tprint(sum(1))\n}\n"
+	if err := os.WriteFile(filepath.Join(root, "main.go"), []byte(program), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	sources, _, err := switchableSources(root, []fault{
+		{name: "first", file: "main.go", search: "\tn = a\n", replace: "\tn = -a\n"},
+		{name: "second", file: "main.go", search: "\tn += 2\n", replace: "\tn += 3\n"},
+		{name: "no result", file: "main.go", search: "\tprint(sum(1))\n", replace: "\tprint(sum(7))\n"},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	overlay, err := writeOverlay(root, root, sources)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"": "3", "first": "1", "second": "4", "no result": "9"} {
+		run := exec.Command("go", "run", "-overlay", overlay, "main.go")
+		run.Dir, run.Env = root, append(os.Environ(), faultVariable+"="+name)
+		if out, err := run.CombinedOutput(); string(out) != want {
+			t.Errorf("fault %q: got %q (%v), want %q", name, out, err, want)
 		}
 	}
 }

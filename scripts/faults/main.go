@@ -1,13 +1,12 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -23,21 +22,35 @@ func main() {
 }
 
 func run(listOnly bool, words []string) error {
-	faults, err := parseFaults(faultsText)
+	all, err := parseFaults(faultsText)
 	if err != nil {
 		return err
 	}
-	faults = slices.DeleteFunc(faults, func(f fault) bool {
+	faults := slices.DeleteFunc(slices.Clone(all), func(f fault) bool {
 		return len(words) > 0 && !slices.ContainsFunc(words, func(w string) bool { return strings.Contains(f.name, w) })
 	})
+	if len(faults) == 0 {
+		return fmt.Errorf("no fault matches %q: see -list", words)
+	}
+	if listOnly {
+		for _, f := range faults {
+			fmt.Printf("%-45s %s\n", f.name, strings.Join(f.test, " "))
+		}
+		return nil
+	}
+	dir, err := os.MkdirTemp("", "rondo-fault-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	overlays, err := plantFaults(dir, all) // all of them, so that every selection shares the build cache
+	if err != nil {
+		return err
+	}
 	missed := 0
 	for _, f := range faults {
-		if listOnly {
-			fmt.Printf("%-45s %s\n", f.name, strings.Join(f.test, " "))
-			continue
-		}
 		began := time.Now()
-		how, err := f.runTestWithFault()
+		how, err := f.runTest(dir, overlays[f.name])
 		took := time.Since(began).Round(time.Second)
 		if err != nil {
 			missed++
@@ -46,44 +59,51 @@ func run(listOnly bool, words []string) error {
 		}
 		fmt.Printf("caught      %-45s %s, in %s\n", f.name, how, took)
 	}
-	switch {
-	case listOnly:
-		return nil
-	case len(faults) == 0:
-		return fmt.Errorf("no fault matches %q: see -list", words)
-	case missed > 0:
+	if missed > 0 {
 		return fmt.Errorf("%d of %d faults were not caught", missed, len(faults))
 	}
 	fmt.Printf("all %d faults were caught\n", len(faults))
 	return nil
 }
 
-// runTestWithFault runs the test with the fault planted and describes the failure.
-func (f fault) runTestWithFault() (how string, err error) {
+// plantFaults writes overlays to dir, and returns the overlay of each fault by name.
+func plantFaults(dir string, faults []fault) (map[string]string, error) {
 	root, err := os.Getwd()
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	source, err := f.mutatedSource(root)
+	sources, rest, err := switchableSources(root, faults)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	dir, err := os.MkdirTemp("", "rondo-fault-")
+	shared, err := writeOverlay(root, dir, sources)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	defer os.RemoveAll(dir)
-	planted, overlay := filepath.Join(dir, "planted.go"), filepath.Join(dir, "overlay.json")
-	replaced, err := json.Marshal(map[string]map[string]string{"Replace": {filepath.Join(root, f.file): planted}})
-	if err != nil {
-		return "", err
+	overlays := map[string]string{}
+	for _, f := range faults {
+		overlays[f.name] = shared
 	}
-	if err := errors.Join(os.WriteFile(planted, []byte(source), 0o600), os.WriteFile(overlay, replaced, 0o600)); err != nil {
-		return "", err
+	for _, f := range rest {
+		source, err := f.originalSource(root)
+		if err != nil {
+			return nil, err
+		}
+		own := maps.Clone(sources)
+		own[f.file] = strings.Replace(source, f.search, f.replace, 1)
+		if overlays[f.name], err = writeOverlay(root, dir, own); err != nil {
+			return nil, err
+		}
 	}
+	return overlays, nil
+}
+
+// runTest runs the fault's test with the fault switched on, and describes the failure. The test
+// saves its artefacts in dir.
+func (f fault) runTest(dir, overlay string) (how string, err error) {
 	args := []string{"test", "-overlay", overlay, "-vet=off", "-count=1", "-failfast", "-timeout=10m", "-run", f.test[1]}
 	test := exec.Command("go", append(append(args, f.test[0]), f.test[2:]...)...)
-	test.Env = append(os.Environ(), "TMPDIR="+dir) // so that failure artefacts are removed with dir
+	test.Env = append(os.Environ(), "TMPDIR="+dir, faultVariable+"="+f.name)
 	out, err := test.CombinedOutput()
 	return classifyTestResult(string(out), err)
 }
