@@ -101,7 +101,7 @@ func (c *checkpointer) run(ctx context.Context) {
 // verifyChain stops this node if its event history no longer matches the hash chain.
 func (c *checkpointer) verifyChain() {
 	m := c.replica.machine
-	if err := fsm.VerifyChain(m.Latest()); err != nil {
+	if err := m.Latest().VerifyChain(); err != nil {
 		_ = m.failFatally(fmt.Errorf("%w: %w; test the machine's memory, then start the node again: it rebuilds its state from disk", errDiverged, err))
 	}
 }

@@ -474,7 +474,7 @@ func accessGrowthCases() []growthCase {
 func connectorGrowthCases() []growthCase {
 	desk := PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "idle", Settings: map[string]string{store.AssignmentsSetting: store.AssignmentsWrite}}
 	link, customer := LinkConversation{"cw", "51", "", "queued"}, store.Sender{Address: "+15550111"}
-	ticket := Ticket{Connector: "cw", Remote: "52", Inbox: "idle", Customer: []store.Sender{customer}, Status: TicketOpen, AtMs: 5, FirstID: "t52", MintedContact: "new", MintedID: "c"}
+	ticket := Ticket{Connector: "cw", Remote: "52", Inbox: "idle", Customer: []store.Sender{customer}, Status: store.TicketOpen, AtMs: 5, FirstID: "t52", MintedContact: "new", MintedID: "c"}
 	failed := NoteFailedItem{Connector: "cw", Item: "ticket:51", Reason: "forbidden"}
 	calendar := PutCalendar{Agent: "novice", Zone: "UTC", Host: "calendar.example", Address: store.EncryptedSecret{1, 2}}
 	return []growthCase{

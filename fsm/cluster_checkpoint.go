@@ -88,13 +88,3 @@ func StateDigest(s *store.State) (hash [32]byte) {
 	sum.Sum(hash[:0])
 	return hash
 }
-
-// VerifyChain recomputes the hash chain from the records that s keeps. It hashes the whole
-// history, so call it on a clone and never from Apply. The error is ErrChain.
-func VerifyChain(s *store.State) error {
-	v := store.NewHashChainVerifier(s.Meta)
-	for segment := range s.Records.AllSegments() {
-		v.Add(segment)
-	}
-	return v.Finish()
-}

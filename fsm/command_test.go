@@ -316,7 +316,7 @@ func TestSanitizedTextPassesValidation(t *testing.T) {
 	for text, want := range map[string]string{
 		"Ann Lee": "Ann Lee", " Ann\r\n\tLee\x00 ": "Ann Lee", "caf\xc3": "caf", strings.Repeat("ü", 30): strings.Repeat("ü", 20), "\u0085": "",
 	} {
-		got := SanitizeText(text, 20)
+		got := store.SanitizeText(text, 20)
 		var check store.Validator
 		check.CheckText("/name", got, 20)
 		if err := check.Err(); got != want || err != nil {

@@ -3,28 +3,10 @@ package fsm
 import (
 	"iter"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/rondohq/rondo/fsm/feature"
 	"github.com/rondohq/rondo/fsm/store"
 )
-
-// SanitizeText sanitises external text so that it passes checker.text. It drops invalid UTF-8,
-// collapses control characters and white space to single spaces, and truncates to limit runes.
-func SanitizeText(text string, limit int) string {
-	blank := func(r rune) rune {
-		if unicode.IsControl(r) {
-			return ' '
-		}
-		return r
-	}
-	text = strings.Join(strings.Fields(strings.Map(blank, strings.ToValidUTF8(text, ""))), " ")
-	if utf8.RuneCountInString(text) > limit {
-		text = string([]rune(text)[:limit])
-	}
-	return text
-}
 
 // idempotencyRowsWithoutMessages strips the messages from idempotency key rows, as yielded by Keys.written, so
 // that nodes can compare them.
@@ -59,14 +41,11 @@ func checkDecisionReason(check *store.Validator, pointer string, r DecisionReaso
 	check.CheckText(pointer, string(r), store.MaxReasonRunes)
 }
 
-// MaxOffsets limits the UTC offsets of a Zone.
-const MaxOffsets = 200
-
 func checkZone(c *store.Validator, name string, offsets []store.ZoneOffset) {
 	if len(name) > store.MaxZoneBytes {
 		c.Add("/time_zone", "too_long", "%d bytes, but at most %d are allowed", len(name), store.MaxZoneBytes)
 	}
-	valid := len(offsets) <= MaxOffsets
+	valid := len(offsets) <= store.MaxZoneOffsets
 	for i, o := range offsets {
 		valid = valid && max(int64(o.Seconds), -int64(o.Seconds))*1000 < store.DayMs && (i == 0 || offsets[i-1].FromMs < o.FromMs)
 	}

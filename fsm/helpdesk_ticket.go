@@ -15,15 +15,6 @@ import (
 // change is applied, so a conversation that is closed or snoozed here stays so until its ticket
 // changes.
 
-// The statuses of a ticket.
-const (
-	TicketOpen    = "open"
-	TicketPending = "pending" // with the help desk's bot
-	TicketSnoozed = "snoozed" // waiting for the customer, a third party or a time
-	TicketClosed  = "closed"
-	TicketDeleted = "deleted" // also spam; followed as closed
-)
-
 // deletedLagMs delays the read that confirms a deletion, which a help desk's API may show late.
 const deletedLagMs = 60_000
 
@@ -69,7 +60,7 @@ func (t Ticket) check(check *store.Validator) {
 		check.CheckAddress("/customer/address", sender.Address)
 		check.CheckText("/customer/name", sender.Name, store.MaxNameRunes)
 	}
-	check.CheckOneOf("/status", t.Status, TicketOpen, TicketPending, TicketSnoozed, TicketClosed, TicketDeleted)
+	check.CheckOneOf("/status", t.Status, store.TicketOpen, store.TicketPending, store.TicketSnoozed, store.TicketClosed, store.TicketDeleted)
 	check.CheckText("/there", t.There, maxDeskIDRunes)
 	check.CheckID("/customer", string(t.MintedContact))
 	check.CheckIDUpTo("/remote", string(t.FirstID), store.MaxLongIDBytes)
@@ -100,9 +91,9 @@ func FindTicket(s *store.State, connector store.ConnectorHandle, remote string) 
 // defaultTicketStatus returns the status to assume for a ticket that has not reported one.
 func defaultTicketStatus(c store.Conversation) string {
 	if c.Status == store.StatusClosed {
-		return TicketClosed
+		return store.TicketClosed
 	}
-	return TicketOpen
+	return store.TicketOpen
 }
 
 // MergeAttributes returns list with changes applied, and whether that changes it. An empty value
@@ -138,9 +129,9 @@ func (t Ticket) beginTx(tx *Tx) (*ticketTx, error) {
 	if !ok {
 		return nil, store.Reject(store.NotFound, "there is no connector %q", t.Connector)
 	}
-	x := &ticketTx{tx: tx, Ticket: t, connector: connector, deleted: t.Status == TicketDeleted}
+	x := &ticketTx{tx: tx, Ticket: t, connector: connector, deleted: t.Status == store.TicketDeleted}
 	if x.deleted {
-		x.Status = TicketClosed
+		x.Status = store.TicketClosed
 	}
 	if isSuspended(tx.State, x.Agent) {
 		x.Agent = "" // like an assignee who is no agent here
@@ -174,7 +165,7 @@ func (x *ticketTx) prepareConversation() (inbox store.Inbox, ok bool) {
 	x.row = tx.newConversation(id, inbox, contact)
 	x.row.Attributes, _ = MergeAttributes(nil, x.Attributes)
 	x.row.Attributes, _ = MergeAttributes(x.row.Attributes, map[string]string{URLAttribute: x.URL})
-	x.Status, tx.subject = cmp.Or(x.Status, TicketOpen), x.row.Handle
+	x.Status, tx.subject = cmp.Or(x.Status, store.TicketOpen), x.row.Handle
 	return inbox, true
 }
 
@@ -185,7 +176,7 @@ func (x *ticketTx) routeNewTicket(inbox store.Inbox) {
 	case x.There != "":
 		x.row.Assignment.Team = inbox.Team
 		x.adoptAssignee(store.ConversationOpened, false)
-	case x.Status == TicketOpen:
+	case x.Status == store.TicketOpen:
 		x.tx.routeNewConversation(&x.row, inbox, "")
 	default:
 		x.tx.setNewConversationPending(&x.row, inbox, 0)
@@ -244,9 +235,9 @@ func (x *ticketTx) reload() { x.row, _ = x.tx.Conversations.Get(x.row.Handle) }
 func (x *ticketTx) closeOrSnooze() {
 	x.reload()
 	switch { // neither command can be rejected in these statuses
-	case x.Status == TicketClosed && x.row.Status != store.StatusClosed:
+	case x.Status == store.TicketClosed && x.row.Status != store.StatusClosed:
 		_, _ = CloseConversation{x.row.ID}.apply(x.tx)
-	case x.Status == TicketSnoozed && x.row.Status == store.StatusOpen:
+	case x.Status == store.TicketSnoozed && x.row.Status == store.StatusOpen:
 		until := time.UnixMilli(x.tx.NowMs + MaxSnoozeMs).UTC().Format(time.RFC3339)
 		_, _ = SnoozeConversation{Conversation: x.row.ID, Until: until}.apply(x.tx)
 	}

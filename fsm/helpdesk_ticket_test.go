@@ -11,7 +11,7 @@ import (
 func init() {
 	ticket := Ticket{
 		Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", Inbox: "support", Attributes: map[string]string{"provider_inbox": "5"},
-		Customer: []store.Sender{{Address: "+15550111", Name: "Kim"}}, Status: TicketOpen, There: "7", Agent: "ann", AtMs: 5, FirstID: "t51", MintedContact: "p1", MintedID: "c1",
+		Customer: []store.Sender{{Address: "+15550111", Name: "Kim"}}, Status: store.TicketOpen, There: "7", Agent: "ann", AtMs: 5, FirstID: "t51", MintedContact: "p1", MintedID: "c1",
 	}
 	samples = append(samples, FollowTicket{ticket, true, true}, ReceiveTicketMessage{ticket, "m1", true, true})
 	maps.Copy(laterSamples, map[string]Command{
@@ -64,18 +64,18 @@ func (h *ticketHarness) wantConversation(remote string, status store.Conversatio
 
 func TestTicketStatusesAreFollowed(t *testing.T) {
 	h := newTicketHarness(t)
-	h.receiveMessage(h.ticket("1", TicketPending))
+	h.receiveMessage(h.ticket("1", store.TicketPending))
 	h.wantConversation("1", store.StatusPending, "")
-	h.receiveMessage(h.ticket("2", TicketOpen))
+	h.receiveMessage(h.ticket("2", store.TicketOpen))
 	h.wantConversation("2", store.StatusOpen, "ann") // the bot's ticket used no turn
-	late := h.ticket("1", TicketOpen)
+	late := h.ticket("1", store.TicketOpen)
 	for _, step := range []struct {
 		ticket string
 		status store.ConversationStatus
 		agent  store.AgentID
 	}{
-		{TicketOpen, store.StatusOpen, "bob"}, {TicketSnoozed, store.StatusSnoozed, "bob"}, {TicketClosed, store.StatusClosed, "bob"}, {TicketSnoozed, store.StatusSnoozed, "bob"},
-		{TicketOpen, store.StatusOpen, "bob"}, {TicketPending, store.StatusPending, ""}, {TicketOpen, store.StatusOpen, "ann"}, {TicketDeleted, store.StatusClosed, "ann"},
+		{store.TicketOpen, store.StatusOpen, "bob"}, {store.TicketSnoozed, store.StatusSnoozed, "bob"}, {store.TicketClosed, store.StatusClosed, "bob"}, {store.TicketSnoozed, store.StatusSnoozed, "bob"},
+		{store.TicketOpen, store.StatusOpen, "bob"}, {store.TicketPending, store.StatusPending, ""}, {store.TicketOpen, store.StatusOpen, "ann"}, {store.TicketDeleted, store.StatusClosed, "ann"},
 	} {
 		h.followTicket(h.ticket("1", step.ticket))
 		h.wantConversation("1", step.status, step.agent)
@@ -94,7 +94,7 @@ func TestTicketStatusesAreFollowed(t *testing.T) {
 func TestTicketKeepsItsAssignee(t *testing.T) {
 	h := newTicketHarness(t)
 	for remote, agent := range map[string]store.AgentID{"1": "bob", "2": ""} {
-		ticket := h.ticket(remote, TicketOpen)
+		ticket := h.ticket(remote, store.TicketOpen)
 		ticket.There, ticket.Agent = "8", agent
 		h.receiveMessage(ticket)
 		if row := h.wantConversation(remote, store.StatusOpen, agent); row.ManualSeq <= h.state.Seq {
@@ -102,13 +102,13 @@ func TestTicketKeepsItsAssignee(t *testing.T) {
 		}
 	}
 	h.mustApply(PutPresence{Agent: "bob", Status: "away"})
-	h.followTicket(h.ticket("1", TicketClosed))
-	h.followTicket(h.ticket("1", TicketOpen))
-	h.receiveMessage(h.ticket("1", TicketOpen))
+	h.followTicket(h.ticket("1", store.TicketClosed))
+	h.followTicket(h.ticket("1", store.TicketOpen))
+	h.receiveMessage(h.ticket("1", store.TicketOpen))
 	h.wantConversation("1", store.StatusOpen, "bob") // a person reopened it a minute before the message
 
-	h.followTicket(h.ticket("1", TicketClosed))
-	reopened := h.ticket("1", TicketOpen)
+	h.followTicket(h.ticket("1", store.TicketClosed))
+	reopened := h.ticket("1", store.TicketOpen)
 	h.followTicket(reopened)
 	h.receiveMessage(reopened)
 	h.wantConversation("1", store.StatusOpen, "ann") // the message reopened it
@@ -117,7 +117,7 @@ func TestTicketKeepsItsAssignee(t *testing.T) {
 func TestTicketStartedByAnAgentHasNoDeadline(t *testing.T) {
 	h := newTicketHarness(t)
 	h.mustApply(PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
-	ticket := h.ticket("1", TicketOpen)
+	ticket := h.ticket("1", store.TicketOpen)
 	ticket.There, ticket.Agent = "7", "ann"
 	h.mustApply(ReceiveTicketMessage{Ticket: ticket, ID: "m1", Outbound: true})
 	if got := h.wantConversation("1", store.StatusOpen, "ann").Response; got != (store.ResponseWait{}) {
@@ -133,13 +133,13 @@ func TestReturningCustomerHasADeadlineInEitherOrder(t *testing.T) {
 	}{{name: "message first"}, {name: "status first", statusFirst: true}, {name: "assignee away", statusFirst: true, away: true}, {name: "reopened by a person", statusFirst: true, laterMs: 2 * sameActionMs}} {
 		h := newTicketHarness(t)
 		h.mustApply(PutTeam{ID: "desk", Name: "Desk", Members: []TeamMember{{Agent: "ann"}, {Agent: "bob"}}, ServiceLevel: &ServiceLevelSettings{WithinSeconds: 60}})
-		h.receiveMessage(h.ticket("1", TicketOpen))
-		h.mustApply(ReceiveTicketMessage{Ticket: h.ticket("1", TicketOpen), ID: "reply", Outbound: true})
-		h.followTicket(h.ticket("1", TicketClosed))
+		h.receiveMessage(h.ticket("1", store.TicketOpen))
+		h.mustApply(ReceiveTicketMessage{Ticket: h.ticket("1", store.TicketOpen), ID: "reply", Outbound: true})
+		h.followTicket(h.ticket("1", store.TicketClosed))
 		if c.away {
 			h.mustApply(PutPresence{Agent: "ann", Status: "away"})
 		}
-		reopened := h.ticket("1", TicketOpen)
+		reopened := h.ticket("1", store.TicketOpen)
 		if c.statusFirst {
 			h.followTicket(reopened)
 		}
@@ -162,8 +162,8 @@ func TestReturningCustomerHasADeadlineInEitherOrder(t *testing.T) {
 
 func TestTicketMovesToAnotherInbox(t *testing.T) {
 	h := newTicketHarness(t)
-	h.receiveMessage(h.ticket("1", TicketOpen))
-	moved := h.ticket("1", TicketOpen)
+	h.receiveMessage(h.ticket("1", store.TicketOpen))
+	moved := h.ticket("1", store.TicketOpen)
 	moved.Inbox, moved.Attributes = "sales", map[string]string{"provider_group": "9"}
 	h.followTicket(moved)
 	row := h.wantConversation("1", store.StatusOpen, "")
@@ -177,8 +177,8 @@ func TestSharedConversationOfEarlierReleaseIsSplit(t *testing.T) {
 	h.mustApply(OpenConversation{ID: "old", Inbox: "support", From: &store.Sender{Address: "+15550111"}, MintedContact: "kim"},
 		LinkConversation{Connector: "cw", Remote: "1", Conversation: "old"}, LinkConversation{Connector: "cw", Remote: "2", Conversation: "old"},
 		LinkConversation{Connector: "cw", Remote: "3", Conversation: "old"})
-	h.followTicket(h.ticket("1", TicketClosed))
-	older := h.ticket("2", TicketOpen)
+	h.followTicket(h.ticket("1", store.TicketClosed))
+	older := h.ticket("2", store.TicketOpen)
 	older.There, older.Agent, older.Customer = "8", "bob", nil
 	h.followTicket(older)
 	newest, split := h.wantConversation("3", store.StatusOpen, "ann"), h.wantConversation("2", store.StatusOpen, "bob")
@@ -189,14 +189,14 @@ func TestSharedConversationOfEarlierReleaseIsSplit(t *testing.T) {
 
 func TestTicketOfErasedContact(t *testing.T) {
 	h := newTicketHarness(t)
-	h.receiveMessage(h.ticket("1", TicketOpen))
+	h.receiveMessage(h.ticket("1", store.TicketOpen))
 	h.mustApply(EraseContact{"p1"}, LinkConversation{Connector: "cw", Remote: "1", Conversation: "t1"})
-	h.followTicket(h.ticket("1", TicketOpen))
-	h.followTicket(h.ticket("1", TicketClosed))
+	h.followTicket(h.ticket("1", store.TicketOpen))
+	h.followTicket(h.ticket("1", store.TicketClosed))
 	if h.state.Links.Len() != 0 || h.state.Contacts.Len() != 1 || h.conversation("t1").Status != store.StatusClosed {
 		t.Errorf("%d links, %d contacts, and the conversation is %s", h.state.Links.Len(), h.state.Contacts.Len(), h.conversation("t1").Status)
 	}
-	h.receiveMessage(h.ticket("1", TicketOpen))
+	h.receiveMessage(h.ticket("1", store.TicketOpen))
 	if row := h.wantConversation("1", store.StatusOpen, "bob"); h.state.ContactOf(row).ErasedMs != 0 {
 		t.Error("the new message belongs to the erased contact")
 	}

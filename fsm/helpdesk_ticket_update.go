@@ -58,12 +58,12 @@ func (c FollowTicket) apply(tx *Tx) (store.Result, error) {
 func (x *ticketTx) openConversationForTicket() (opened bool) {
 	linked := x.link.Conversation != 0
 	if first, had := x.tx.Conversations.ByID(x.FirstID); had && !linked {
-		if x.row = first; x.Status == TicketClosed {
+		if x.row = first; x.Status == store.TicketClosed {
 			x.closeOrSnooze()
 		}
 		return false
 	}
-	if x.Status != TicketClosed {
+	if x.Status != store.TicketClosed {
 		if inbox, ok := x.prepareConversation(); ok {
 			x.routeNewTicket(inbox)
 			x.linkConversation()
@@ -84,7 +84,7 @@ func (x *ticketTx) updateAttributesAndInbox() (moved bool) {
 		return false
 	}
 	old := x.row
-	if inbox, _ := x.tx.Inboxes.ByID(x.Inbox); len(x.connector.Mapped) > 0 && inbox.Handle != old.Inbox && x.Status != TicketClosed {
+	if inbox, _ := x.tx.Inboxes.ByID(x.Inbox); len(x.connector.Mapped) > 0 && inbox.Handle != old.Inbox && x.Status != store.TicketClosed {
 		if _, ok := x.prepareConversation(); ok {
 			_, _ = CloseConversation{old.ID}.apply(x.tx) // rejected if it is closed already
 			x.tx.finishUnitOfWork()
@@ -110,15 +110,15 @@ func (x *ticketTx) applyStatusChange(assigns bool) {
 	x.link.Kept = 0
 	closed := x.row.Status == store.StatusClosed
 	switch {
-	case closed && (x.Status == TicketClosed || !x.mayReopenTicket()):
-	case x.Status == TicketPending:
+	case closed && (x.Status == store.TicketClosed || !x.mayReopenTicket()):
+	case x.Status == store.TicketPending:
 		x.leaveToHelpDeskBot()
-	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != TicketOpen, closed && x.hasUnknownAssignee():
+	case assigns, x.There != "" && x.row.Status == store.StatusPending && before != store.TicketOpen, closed && x.hasUnknownAssignee():
 		x.assignTicket()
-	case x.Status == TicketClosed:
-	case closed, x.Status == TicketOpen && x.row.Status == store.StatusSnoozed:
+	case x.Status == store.TicketClosed:
+	case closed, x.Status == store.TicketOpen && x.row.Status == store.StatusSnoozed:
 		x.resumeTicket()
-	case x.Status == TicketOpen && x.row.Status == store.StatusPending:
+	case x.Status == store.TicketOpen && x.row.Status == store.StatusPending:
 		x.tx.handOffFromBot(&x.row, store.ConversationHandedOff)
 	}
 	if closed && x.row.Status != store.StatusClosed && x.tx.Has(feature.CustomerReturnTime) {
@@ -147,9 +147,9 @@ func (x *ticketTx) assignTicket() {
 	agent, known := x.tx.Agents.ByID(x.Agent)
 	switch {
 	case x.row.Status == store.StatusClosed:
-		x.adoptAssignee(store.ConversationReopened, x.Status == TicketOpen)
+		x.adoptAssignee(store.ConversationReopened, x.Status == store.TicketOpen)
 	case known && !isAlreadyAssignedTo(x.row, agent):
-		x.adoptAssignee(store.ConversationAssigned, x.Status == TicketOpen)
+		x.adoptAssignee(store.ConversationAssigned, x.Status == store.TicketOpen)
 	case !known && (x.row.Assignment.State != store.StateHeld || x.row.Status != store.StatusOpen):
 		x.adoptAssignee(store.ConversationUnassigned, false)
 	}
@@ -300,10 +300,10 @@ func (x *ticketTx) addTicketReply(sent message) {
 func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 	tx, c := x.tx, &x.row
 	before, kept := x.link.Status, x.link.Kept != 0 && x.link.Kept == c.Decided && c.Status == store.StatusOpen
-	if x.Status == "" && before == TicketPending || x.Status == TicketPending {
-		x.Status = TicketPending
+	if x.Status == "" && before == store.TicketPending || x.Status == store.TicketPending {
+		x.Status = store.TicketPending
 	} else {
-		x.Status = TicketOpen
+		x.Status = store.TicketOpen
 	}
 	switch {
 	case kept && x.AtMs <= x.link.AtMs+sameActionMs: // the customer reopened it, so the assignee must be eligible
@@ -312,20 +312,20 @@ func (x *ticketTx) addTicketInbound(inbox store.Inbox, sent message) {
 		tx.recordInboundMessageStats(&c.Messages)
 		tx.route(c, inbox, store.MessageReceived)
 		return
-	case x.isOutdated() && before != TicketOpen:
+	case x.isOutdated() && before != store.TicketOpen:
 		tx.message = sent
 		tx.recordInboundMessageStats(&c.Messages)
 		tx.appendWithoutRouting(c)
 	case x.isOutdated():
 		x.deliverToTicket(inbox, sent)
 	default:
-		if x.Status == TicketPending || before != TicketOpen && (c.Status == store.StatusPending || x.hasUnknownAssignee()) {
+		if x.Status == store.TicketPending || before != store.TicketOpen && (c.Status == store.StatusPending || x.hasUnknownAssignee()) {
 			x.applyStatusChange(false)
 		}
 		x.storeLink()
 		x.deliverToTicket(inbox, sent)
 	}
-	if before != TicketOpen || x.Status != TicketOpen {
+	if before != store.TicketOpen || x.Status != store.TicketOpen {
 		x.requestVerification()
 	}
 }

@@ -22,7 +22,7 @@ func hashChainErrorsByReader(t *testing.T, s *store.State) map[string]error {
 	data := snapshotBytes(t, s)
 	_, read := store.ReadSnapshot(bytes.NewReader(data))
 	_, _, scan := store.ScanSnapshot(bytes.NewReader(data))
-	return map[string]error{"VerifyChain": VerifyChain(s), "ReadSnapshot": read, "ScanSnapshot": scan}
+	return map[string]error{"VerifyChain": s.VerifyChain(), "ReadSnapshot": read, "ScanSnapshot": scan}
 }
 
 // TestAlteredHistoryIsRejected by every reader, with a complete history and after old records

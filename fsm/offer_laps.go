@@ -148,7 +148,7 @@ func (tx *Tx) endOfferLap(team store.Team, handle store.ConversationHandle, trig
 		return
 	}
 	o := decisionContext{trigger: trigger, event: store.ConversationAssigned, allDeclined: true}
-	if _, _, falls := nextFallbackStep(tx.State, c.Assignment.FallbackProgress); !falls {
+	if _, _, falls := tx.NextFallbackStep(c.Assignment.FallbackProgress); !falls {
 		o.cause = store.CauseDeclined
 		tx.recordQueued(&c, team, ch.Turn, o) // it stays in the queue
 		return

@@ -36,7 +36,7 @@ func verifyChain(t testing.TB, s *store.State) {
 	if seal(); link != s.Chain {
 		t.Fatalf("at entry %d: the chain is %x, what is kept behind %s gives %x", s.Index, s.Chain, s.Deleted.Last, link)
 	}
-	if err := VerifyChain(s); err != nil {
+	if err := s.VerifyChain(); err != nil {
 		t.Fatalf("at entry %d: %v", s.Index, err)
 	}
 }

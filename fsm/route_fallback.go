@@ -7,31 +7,12 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// nextFallbackStep returns the next fallback step for p and when it is due. If the chain has been
-// shortened, that is its last step. A removed team has no steps, because their targets may be
-// gone too.
-func nextFallbackStep(s *store.State, p store.FallbackProgress) (step store.NumberedFallbackStep, dueMs int64, ok bool) {
-	team, _ := s.Teams.Get(p.Chain)
-	steps := team.Rotation.NumberedSteps()
-	if len(steps) == 0 || team.Removed {
-		return step, 0, false
-	}
-	step = steps[min(int(p.Step), len(steps)-1)]
-	return step, p.StepMs + step.AfterMs, true
-}
-
-// NextFallback returns a queued conversation's next fallback step, if any, and when it is due.
-func NextFallback(s *store.State, c store.Conversation) (step store.FallbackStep, dueMs int64, ok bool) {
-	next, dueMs, ok := nextFallbackStep(s, c.Assignment.FallbackProgress)
-	return next.FallbackStep, dueMs, ok
-}
-
 // runFallback runs the due fallback steps for c, which is not queued and has no eligible member in
 // its team. turn lists the skipped members.
 func (tx *Tx) runFallback(c *store.Conversation, turn rotation.Turn, o decisionContext) {
 	for {
 		team, _ := tx.Teams.Get(c.Assignment.Team)
-		step, dueMs, ok := nextFallbackStep(tx.State, c.Assignment.FallbackProgress)
+		step, dueMs, ok := tx.NextFallbackStep(c.Assignment.FallbackProgress)
 		if !ok || dueMs > tx.NowMs && !o.allDeclined {
 			if o.allDeclined {
 				o.cause = store.CauseDeclined
@@ -179,7 +160,7 @@ func (tx *Tx) runDueFallbacks(chain store.TeamHandle, trigger store.EventType) {
 			tx.excludeFromRotation(&c, trigger, store.ConversationAssigned, nil)
 			continue
 		}
-		if step, _, _ := nextFallbackStep(tx.State, c.Assignment.FallbackProgress); failedFallbackChecks(tx.State, &c, step) != 0 {
+		if step, _, _ := tx.NextFallbackStep(c.Assignment.FallbackProgress); failedFallbackChecks(tx.State, &c, step) != 0 {
 			o.step = &step.Number
 			tx.endFallbackChain(&c, step, &turn)
 			tx.recordQueued(&c, team, turn, o) // stay in the queue: emptying it would end members' draining
@@ -198,7 +179,7 @@ func nextDueFallback(s *store.State, chain store.TeamHandle) (handle store.Conve
 		if !found || at.Chain != chain {
 			return handle, dueMs, ok
 		}
-		if _, ms, does := nextFallbackStep(s, at.FallbackProgress); does && (!ok || ms < dueMs) {
+		if _, ms, does := s.NextFallbackStep(at.FallbackProgress); does && (!ok || ms < dueMs) {
 			handle, dueMs, ok = at.Handle, ms, true
 		}
 		from.Step = at.Step + 1

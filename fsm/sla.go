@@ -72,7 +72,7 @@ func (tx *Tx) awaitLaterReply(c *store.Conversation, resumed bool) {
 		c.Status == store.StatusPending || c.Status == store.StatusClosed {
 		return
 	}
-	if ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team).TargetFor(c.Priority).NextWithinMs == 0 {
+	if tx.State.ServiceLevelOf(c.Inbox, c.Assignment.Team).TargetFor(c.Priority).NextWithinMs == 0 {
 		return
 	}
 	if resumed {
@@ -131,7 +131,7 @@ func (tx *Tx) setDeadline(c *store.Conversation) {
 		return
 	}
 	due := int64(0)
-	target := ServiceLevelOf(tx.State, c.Inbox, c.Assignment.Team)
+	target := tx.ServiceLevelOf(c.Inbox, c.Assignment.Team)
 	if allowedMs := target.TargetFor(c.Priority).AllowedMs(r.Later); allowedMs != 0 {
 		due = tx.State.DeadlineOnClock(c, target.Clock, r.SinceMs, allowedMs)
 	}
@@ -158,7 +158,7 @@ func (tx *Tx) recordBreachIfLate(c *store.Conversation) {
 
 // serviceLevelOutcomeRecord returns the record of a wait's outcome, which says which time of the target applied.
 func serviceLevelOutcomeRecord(s *store.State, event store.EventType, agent store.AgentHandle, c *store.Conversation) store.Record {
-	times := ServiceLevelOf(s, c.Inbox, c.Assignment.Team).TargetFor(c.Priority)
+	times := s.ServiceLevelOf(c.Inbox, c.Assignment.Team).TargetFor(c.Priority)
 	return store.Record{Event: event, Agent: agent, LaterReply: c.Response.Later, EventDetails: store.EventDetails{Priority: times.Priority}}
 }
 
@@ -295,17 +295,6 @@ func (t *ServiceLevelSettings) resolve(s *store.State) store.ServiceLevel {
 	}
 	slices.SortFunc(level.ByPriority, func(a, b store.PriorityTarget) int { return cmp.Compare(a.Priority, b.Priority) })
 	return level
-}
-
-// ServiceLevelOf returns the target for conversations in an inbox and team. The inbox's target
-// takes precedence, because customers' expectations depend on the channel.
-func ServiceLevelOf(s *store.State, inbox store.InboxHandle, team store.TeamHandle) store.ServiceLevel {
-	ofInbox, _ := s.Inboxes.Get(inbox)
-	ofTeam, _ := s.Teams.Get(team)
-	if ofTeam.Removed || ofInbox.ServiceLevel.WithinMs != 0 {
-		return ofInbox.ServiceLevel
-	}
-	return ofTeam.ServiceLevel
 }
 
 // serviceLevelsUsingSchedule describes the targets that use a schedule.

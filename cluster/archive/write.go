@@ -7,7 +7,6 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -17,7 +16,7 @@ import (
 // It rejects a state with a broken hash chain, so that an unreadable snapshot never replaces a
 // good one.
 func Write(w io.Writer, s *store.State) error {
-	if err := fsm.VerifyChain(s); err != nil {
+	if err := s.VerifyChain(); err != nil {
 		return fmt.Errorf("write snapshot: %w", err)
 	}
 	return writeWithHeader(w, HeaderOf(s), s)

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -71,7 +70,7 @@ func (r ErasureAndRevocationList) withoutObsoleteEntries(since time.Time) Erasur
 // erasedContactsSince lists the contacts erased since the given time, including contacts merged into them,
 // which older backups still contain.
 func erasedContactsSince(s *store.State, since time.Time) (r ErasureAndRevocationList) {
-	for row := range fsm.MergedOrErasedContacts(s.Contacts) {
+	for row := range s.Contacts.MergedOrErased() {
 		end := row
 		for end.MergedInto != 0 {
 			end, _ = s.Contacts.Get(end.MergedInto)

@@ -79,7 +79,7 @@ func exerciseTicketSync(t *testing.T, servers []*testServer, status int) {
 	}
 	created.want(t, http.StatusCreated, `{"id":"newstickets"}`)
 	ticket := fsm.Ticket{
-		Connector: "newstickets", Remote: "61", Inbox: "news", Customer: []store.Sender{{Address: "+15550161"}}, Status: fsm.TicketClosed,
+		Connector: "newstickets", Remote: "61", Inbox: "news", Customer: []store.Sender{{Address: "+15550161"}}, Status: store.TicketClosed,
 		FirstID: "newstickets-61", MintedContact: "newstickets-61", MintedID: "newstickets-61b",
 	}
 	proposeAsNode(t, servers, fsm.ReceiveTicketMessage{Ticket: ticket, ID: "m61"}, fsm.FollowTicket{Ticket: ticket})

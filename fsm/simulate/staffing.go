@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/rotation"
 )
@@ -224,7 +223,7 @@ func (d *Demand) medianCapacity() int {
 	var limits []int64
 	for _, m := range d.state.MembersOf(d.team.Handle) {
 		agent, _ := d.state.Agents.Get(m.Agent)
-		_, inTeam := fsm.MemberLoad(d.state, d.team.Handle, m.Agent)
+		_, inTeam := d.state.MemberLoad(d.team.Handle, m.Agent)
 		limits = append(limits, int64(min(cmp.Or(inTeam, math.MaxUint32), cmp.Or(agent.Limits.Open, math.MaxUint32))))
 	}
 	slices.Sort(limits)

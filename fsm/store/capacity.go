@@ -312,3 +312,15 @@ func (d Decision) IsAutomatic() bool {
 		return false
 	}
 }
+
+// MemberLoad returns a member's open conversations and the limit on them, either in the team or
+// overall, whichever leaves fewer free slots. If there is no limit, it returns the overall count
+// and 0.
+func (s *State) MemberLoad(team TeamHandle, agent AgentHandle) (open, limit uint32) {
+	overall, inTeam := LoadKey{Agent: agent}, LoadKey{Agent: agent, Team: team}
+	open, limit = s.OpenConversationLoad(overall), s.CapacityLimit(overall)
+	if teamOpen, teamLimit := s.OpenConversationLoad(inTeam), s.CapacityLimit(inTeam); teamLimit != 0 && (limit == 0 || teamLimit+open < limit+teamOpen) {
+		return teamOpen, teamLimit
+	}
+	return open, limit
+}

@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 )
 
@@ -206,4 +207,11 @@ func SortedTags(tags []string) []string {
 	list := slices.Clone(tags)
 	slices.Sort(list)
 	return slices.Compact(list)
+}
+
+// MergedOrErased yields the contacts that were merged or erased, in handle order.
+func (t Contacts) MergedOrErased() iter.Seq[Contact] {
+	return func(yield func(Contact) bool) {
+		t.Ended.Each(0, func(handle ContactHandle) bool { return yield(*t.Find(handle)) })
+	}
 }

@@ -198,3 +198,16 @@ func (c FallbackChain) NumberedSteps() []NumberedFallbackStep {
 	}
 	return list
 }
+
+// NextFallbackStep returns the next fallback step for p and when it is due. If the chain has been
+// shortened, that is its last step. A removed team has no steps, because their targets may be
+// gone too.
+func (s *State) NextFallbackStep(p FallbackProgress) (step NumberedFallbackStep, dueMs int64, ok bool) {
+	team, _ := s.Teams.Get(p.Chain)
+	steps := team.Rotation.NumberedSteps()
+	if len(steps) == 0 || team.Removed {
+		return step, 0, false
+	}
+	step = steps[min(int(p.Step), len(steps)-1)]
+	return step, p.StepMs + step.AfterMs, true
+}

@@ -303,3 +303,12 @@ const LinkGraceMs = 60_000
 func RetryBackoffMs(tries uint8) int64 {
 	return min(int64(deskSyncFirstRetryMs)<<min(max(tries, 1)-1, 20), DeskSyncMaxRetryMs)
 }
+
+// The statuses of a ticket.
+const (
+	TicketOpen    = "open"
+	TicketPending = "pending" // with the help desk's bot
+	TicketSnoozed = "snoozed" // waiting for the customer, a third party or a time
+	TicketClosed  = "closed"
+	TicketDeleted = "deleted" // also spam; followed as closed
+)

@@ -74,3 +74,13 @@ func PeekNextRecord(data []byte) (id RecordID, size int, ok bool) {
 	record, _, err := UnpackRecord(frame) // not in the deterministic encoding
 	return record.ID, len(frame), err == nil
 }
+
+// VerifyChain recomputes the hash chain from the records that s keeps. It hashes the whole
+// history, so call it on a clone and never from Apply. The error is ErrChain.
+func (s *State) VerifyChain() error {
+	v := NewHashChainVerifier(s.Meta)
+	for segment := range s.Records.AllSegments() {
+		v.Add(segment)
+	}
+	return v.Finish()
+}

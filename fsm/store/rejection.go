@@ -365,3 +365,19 @@ func (r *Rejection) WithoutMessages() *Rejection {
 	}
 	return &plain
 }
+
+// SanitizeText sanitises external text so that it passes Validator.CheckText. It drops invalid UTF-8,
+// collapses control characters and white space to single spaces, and truncates to limit runes.
+func SanitizeText(text string, limit int) string {
+	blank := func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}
+	text = strings.Join(strings.Fields(strings.Map(blank, strings.ToValidUTF8(text, ""))), " ")
+	if utf8.RuneCountInString(text) > limit {
+		text = string([]rune(text)[:limit])
+	}
+	return text
+}

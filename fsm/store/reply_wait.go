@@ -243,3 +243,14 @@ func (s *State) HasMemberAtWork(team TeamHandle) bool {
 	}
 	return false
 }
+
+// ServiceLevelOf returns the target for conversations in an inbox and team. The inbox's target
+// takes precedence, because customers' expectations depend on the channel.
+func (s *State) ServiceLevelOf(inbox InboxHandle, team TeamHandle) ServiceLevel {
+	ofInbox, _ := s.Inboxes.Get(inbox)
+	ofTeam, _ := s.Teams.Get(team)
+	if ofTeam.Removed || ofInbox.ServiceLevel.WithinMs != 0 {
+		return ofInbox.ServiceLevel
+	}
+	return ofTeam.ServiceLevel
+}

@@ -82,3 +82,6 @@ func (s *State) CheckMaxSeats(more int) error {
 	}
 	return Reject(LimitReached, "all teams together would have %d members, and the limit is %d; remove members or teams that are no longer needed", total, MaxSeats)
 }
+
+// MaxZoneOffsets limits the UTC offsets of a TimeZone.
+const MaxZoneOffsets = 200

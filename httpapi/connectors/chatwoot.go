@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // Chatwoot is the channel for account, inbox and agent bot webhooks of Chatwoot. Chatwoot does
@@ -95,7 +95,7 @@ func (c chatwootConversation) ticket() Ticket {
 // assignee has marked it as waiting.
 func chatwootTicket(status string, assignee Person) Ticket {
 	if status == "pending" && assignee.ID == "" {
-		return Ticket{Status: fsm.TicketPending}
+		return Ticket{Status: store.TicketPending}
 	}
 	return newTicket(status, assignee)
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -52,14 +51,14 @@ type Event struct {
 type Change struct {
 	Assignee Person // for AssignmentChanged; the zero value means unassigned
 
-	// Status is a ticket status, such as fsm.TicketOpen, for StatusChanged, and available, away or
+	// Status is a ticket status, such as store.TicketOpen, for StatusChanged, and available, away or
 	// unavailable for AvailabilityChanged.
 	Status string
 }
 
 // A Ticket is the state of a help desk's conversation at the time of an event.
 type Ticket struct {
-	Status   string // such as fsm.TicketOpen; if it is set, the event's Location is complete
+	Status   string // such as store.TicketOpen; if it is set, the event's Location is complete
 	Assignee Person // never a bot or a team
 }
 
@@ -114,7 +113,7 @@ func sanitizeEvents(events []Event) []Event {
 		if missing := e.missingField(); missing != "" {
 			e = unknownEvent(string(e.Kind) + " without " + missing)
 		}
-		e.Type = fsm.SanitizeText(e.Type, maxTypeRunes)
+		e.Type = store.SanitizeText(e.Type, maxTypeRunes)
 		events[i] = e
 	}
 	return events
@@ -144,7 +143,7 @@ func (e Event) missingField() string {
 
 // sanitize drops invalid addresses.
 func (p *Person) sanitize() {
-	p.Name = fsm.SanitizeText(p.Name, store.MaxNameRunes)
+	p.Name = store.SanitizeText(p.Name, store.MaxNameRunes)
 	if !isValidAddress(p.Email) {
 		p.Email = ""
 	}

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -58,7 +57,7 @@ func (p Location) sourceID(kind string) string {
 func (p Location) Attributes(connectorKind string) map[string]string {
 	attributes := map[string]string{}
 	for _, kind := range sourceKinds[connectorKind] {
-		attributes["provider_"+kind] = fsm.SanitizeText(p.sourceID(kind), store.MaxNameRunes)
+		attributes["provider_"+kind] = store.SanitizeText(p.sourceID(kind), store.MaxNameRunes)
 	}
 	return attributes
 }
@@ -98,7 +97,7 @@ func ParseInboxMap(connectorKind, text string) (InboxMap, error) {
 		case len(m) == MaxInboxMapEntries:
 			return nil, fmt.Errorf("at most %d entries are allowed; use %s for the remaining sources", MaxInboxMapEntries, AnySource)
 		case slices.ContainsFunc(m, func(e InboxMapEntry) bool { return e.ID == AnySource || e.Kind == entry.Kind && e.ID == entry.ID }):
-			return nil, fmt.Errorf("%q can never match, because an earlier entry covers it; remove it or move it forward", fsm.SanitizeText(written, maxTypeRunes))
+			return nil, fmt.Errorf("%q can never match, because an earlier entry covers it; remove it or move it forward", store.SanitizeText(written, maxTypeRunes))
 		}
 		m = append(m, entry)
 	}
@@ -122,7 +121,7 @@ func parseInboxMapEntry(kinds []string, written string) (InboxMapEntry, error) {
 	}
 	if e.ID != AnySource && !cmp.Or(sourceFormats[e.Kind], anySource).MatchString(e.ID) || mapped && e.Inbox == "" {
 		return e, fmt.Errorf("%q is not valid; write KIND:ID or KIND:ID=INBOX, where KIND is %s and ID is the provider's id, address or number with its + prefix",
-			fsm.SanitizeText(written, maxTypeRunes), strings.Join(kinds, " or "))
+			store.SanitizeText(written, maxTypeRunes), strings.Join(kinds, " or "))
 	}
 	return e, nil
 }

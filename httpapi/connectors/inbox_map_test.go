@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestInboxMap(t *testing.T) {
-	open := Ticket{Status: fsm.TicketOpen}
+	open := Ticket{Status: store.TicketOpen}
 	for _, c := range []struct {
 		kind, setting string
 		event         Event
@@ -64,14 +64,14 @@ func TestTicketStatuses(t *testing.T) {
 		return `{"event":"conversation_status_changed","id":5,"status":"pending","meta":` + meta + `}`
 	}
 	for _, c := range []struct{ channel, body, want string }{
-		{"zendesk", zendesk("status_changed", "HOLD"), fsm.TicketSnoozed},
-		{"zendesk", zendesk("soft_deleted", "OPEN"), fsm.TicketDeleted},
-		{"zendesk", zendesk("marked_as_spam", "NEW"), fsm.TicketDeleted},
-		{"zendesk", zendesk("merged", "OPEN"), fsm.TicketClosed},
-		{"zendesk", zendesk("undeleted", "NEW"), fsm.TicketOpen},
-		{"chatwoot", chatwoot(`{"assignee":{"id":7,"type":"user"},"assignee_type":"User"}`), fsm.TicketSnoozed},
-		{"chatwoot", chatwoot(`{"assignee":{"id":7},"assignee_type":"Captain::Assistant"}`), fsm.TicketPending},
-		{"intercom", `{"topic":"conversation.deleted","id":"n","data":{"item":{"type":"conversation","conversation_id":"5"}}}`, fsm.TicketDeleted},
+		{"zendesk", zendesk("status_changed", "HOLD"), store.TicketSnoozed},
+		{"zendesk", zendesk("soft_deleted", "OPEN"), store.TicketDeleted},
+		{"zendesk", zendesk("marked_as_spam", "NEW"), store.TicketDeleted},
+		{"zendesk", zendesk("merged", "OPEN"), store.TicketClosed},
+		{"zendesk", zendesk("undeleted", "NEW"), store.TicketOpen},
+		{"chatwoot", chatwoot(`{"assignee":{"id":7,"type":"user"},"assignee_type":"User"}`), store.TicketSnoozed},
+		{"chatwoot", chatwoot(`{"assignee":{"id":7},"assignee_type":"Captain::Assistant"}`), store.TicketPending},
+		{"intercom", `{"topic":"conversation.deleted","id":"n","data":{"item":{"type":"conversation","conversation_id":"5"}}}`, store.TicketDeleted},
 	} {
 		events, err := channels[c.channel].ParseEvents(Delivery{Body: []byte(c.body)})
 		if err != nil || len(events) != 1 || events[0].Kind != StatusChanged || events[0].Status != c.want || events[0].RemoteID() != "5" {

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -39,7 +38,7 @@ func (e Event) ReplyAddress(c store.Connector) *store.ReplyAddress {
 		a.From, a.To = e.Account, customer
 	}
 	clean := func(address string) bool {
-		return address == "" || isValidAddress(address) && fsm.SanitizeText(address, store.MaxAddressBytes) == address
+		return address == "" || isValidAddress(address) && store.SanitizeText(address, store.MaxAddressBytes) == address
 	}
 	if a.To == "" || !clean(a.To) || !clean(a.From) {
 		return nil

@@ -4,16 +4,16 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 )
 
 // statuses maps help desk conversation statuses to ticket statuses. Zendesk's pending and hold
 // wait for the customer and for a third party; for Chatwoot's pending, see chatwootTicket.
 var statuses = map[string]string{
-	"open": fsm.TicketOpen, "new": fsm.TicketOpen,
-	"pending": fsm.TicketSnoozed, "hold": fsm.TicketSnoozed, "snoozed": fsm.TicketSnoozed,
-	"resolved": fsm.TicketClosed, "solved": fsm.TicketClosed, "closed": fsm.TicketClosed, "archived": fsm.TicketClosed,
-	"deleted": fsm.TicketDeleted, "scrubbed": fsm.TicketDeleted,
+	"open": store.TicketOpen, "new": store.TicketOpen,
+	"pending": store.TicketSnoozed, "hold": store.TicketSnoozed, "snoozed": store.TicketSnoozed,
+	"resolved": store.TicketClosed, "solved": store.TicketClosed, "closed": store.TicketClosed, "archived": store.TicketClosed,
+	"deleted": store.TicketDeleted, "scrubbed": store.TicketDeleted,
 }
 
 // newTicket returns a ticket's state. Its Status is "" if word is not recognised.

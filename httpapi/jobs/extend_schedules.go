@@ -83,9 +83,9 @@ func (k *ScheduleExtender) ExtendDue(ctx context.Context, v *store.State) bool {
 			return false
 		}
 	}
-	for _, refresh := range hours.ZoneRefreshCommands(v) {
-		if err := k.extend(ctx, refresh); err != nil {
-			k.log.Debug("time zone of a team is not refreshed yet", "team", refresh.Team, "error", err)
+	for _, outdated := range hours.FindOutdatedZones(v) {
+		if err := k.extend(ctx, fsm.RefreshZone{Team: outdated.Team, Zone: outdated.Current}); err != nil {
+			k.log.Debug("time zone of a team is not refreshed yet", "team", outdated.Team, "error", err)
 			return false
 		}
 	}

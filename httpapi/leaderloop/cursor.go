@@ -50,7 +50,7 @@ func (c *Cursor) RecordFailure(ctx context.Context, reason, detail string) error
 
 // Put stores a position together with a failure. An empty reason means success.
 func (c *Cursor) Put(ctx context.Context, position, reason, detail string) error {
-	detail = fsm.SanitizeText(detail, store.MaxAttributeRunes)
+	detail = store.SanitizeText(detail, store.MaxAttributeRunes)
 	if position == c.Position && reason == c.Reason && detail == c.Detail {
 		return nil
 	}

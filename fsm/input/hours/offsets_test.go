@@ -40,13 +40,13 @@ func TestZoneRefreshes(t *testing.T) {
 	}
 	apply(fsm.PutTeam{ID: "outdated", Name: "T", TimeZone: "Europe/Berlin", Offsets: []store.ZoneOffset{{Seconds: 3600}}})
 	apply(fsm.PutTeam{ID: "current", Name: "T", TimeZone: "Asia/Tokyo", Offsets: []store.ZoneOffset{{Seconds: 9 * 3600}}})
-	due := ZoneRefreshCommands(s)
+	due := FindOutdatedZones(s)
 	if len(due) != 1 || due[0].Team != "outdated" {
 		t.Fatalf("due: %+v", due)
 	}
 	nowMs += 1000 * 24 * 3600 * 1000
-	apply(due[0])
-	if due = ZoneRefreshCommands(s); len(due) != 0 {
+	apply(fsm.RefreshZone{Team: due[0].Team, Zone: due[0].Current})
+	if due = FindOutdatedZones(s); len(due) != 0 {
 		t.Errorf("due again: %+v", due)
 	}
 }

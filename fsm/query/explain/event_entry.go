@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -83,7 +82,7 @@ var eventTexts = map[string]func(explainer) string{
 // ruleStepName names the record's step by its position in the rule, or by its index among all steps
 // if that published version is no longer retained. end is true past the last step.
 func (s explainer) ruleStepName() (name string, end bool) {
-	stepName, kept := fsm.StepOutlineNumber(s.state, s.rec.Rule, s.rec.Version, s.rec.Step)
+	stepName, kept := s.state.StepOutlineNumber(s.rec.Rule, s.rec.Version, s.rec.Step)
 	switch {
 	case !kept:
 		return fmt.Sprintf("step %d overall", s.rec.Step+1), false

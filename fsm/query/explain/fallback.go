@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -77,7 +76,7 @@ func describeNextFallback(s explainer) string {
 	if !ok || row.Assignment.State != store.StateWaiting || !s.isLatestDecision(row) {
 		return ""
 	}
-	step, dueMs, ok := fsm.NextFallback(s.state, row)
+	step, dueMs, ok := s.state.NextFallbackStep(row.Assignment.FallbackProgress)
 	if !ok {
 		return ""
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -98,7 +97,7 @@ func (t *TeamLiveStats) countMembers(s *store.State, all *LiveStats, counted map
 		agent, _ := s.Agents.Get(m.Agent)
 		available := 0
 		if agent.Presence.Status.String() == "available" && !agent.Suspended {
-			open, limit := fsm.MemberLoad(s, t.Team.Handle, m.Agent)
+			open, limit := s.MemberLoad(t.Team.Handle, m.Agent)
 			available, limited = 1, limited && limit > 0
 			t.Capacity, t.Used = t.Capacity+int(limit), t.Used+int(min(open, limit))
 		}

@@ -3,7 +3,6 @@ package report
 import (
 	"iter"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -112,7 +111,7 @@ func (l *supportCaseLog) outcomesOf(period Period, targets serviceLevelTargetCac
 func (t serviceLevelTargetCache) percentFor(from inboxTeam) int {
 	percent, known := t.percent[from]
 	if !known {
-		percent = int(fsm.ServiceLevelOf(t.state, from.inbox, from.team).Percent)
+		percent = int(t.state.ServiceLevelOf(from.inbox, from.team).Percent)
 		t.percent[from] = percent
 	}
 	return percent

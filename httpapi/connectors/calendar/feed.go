@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/input/hours"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/egress"
@@ -69,7 +68,7 @@ func (f *feed) fetch(ctx context.Context, s *Syncer) {
 	}
 	list, err := hours.ReadAbsences(string(hours.RepairFoldedUTF8(body)), calendarOwner(s.Cluster.Latest(), f.agent), zone, now.Add(-lookBehind), now.Add(lookAhead))
 	if err != nil {
-		f.reason, f.detail = "unreadable", fsm.SanitizeText(err.Error(), maxDetailLength)
+		f.reason, f.detail = "unreadable", store.SanitizeText(err.Error(), maxDetailLength)
 	}
 	var nothing *hours.LineError
 	if !errors.As(err, &nothing) {

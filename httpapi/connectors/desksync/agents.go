@@ -29,7 +29,7 @@ func (s *Syncer) listAgents(ctx context.Context, a *account) {
 	}
 	list := make([]store.DeskAgent, 0, len(listed))
 	for _, t := range listed[:min(len(listed), fsm.MaxDeskAgents)] {
-		list = append(list, store.DeskAgent{ID: t.ID, Name: fsm.SanitizeText(t.Name, store.MaxNameRunes), Email: fsm.SanitizeText(t.Email, store.MaxAddressBytes/4)})
+		list = append(list, store.DeskAgent{ID: t.ID, Name: store.SanitizeText(t.Name, store.MaxNameRunes), Email: store.SanitizeText(t.Email, store.MaxAddressBytes/4)})
 	}
 	slices.SortFunc(list, func(a, b store.DeskAgent) int { return strings.Compare(a.ID, b.ID) })
 	known, _ := s.Cluster.Latest().HelpDesks.Get(a.connector.Handle)

@@ -69,7 +69,7 @@ func (s *Syncer) syncConversation(ctx context.Context, a *account, m store.DeskS
 		a.resetBackoff()
 		a.items.RecordSuccess(ctx, item.ID)
 	}
-	note.Detail = fsm.SanitizeText(note.Detail, store.MaxAttributeRunes)
+	note.Detail = store.SanitizeText(note.Detail, store.MaxAttributeRunes)
 	if unchanged := (fsm.NoteMirror{Connector: note.Connector, Conversation: note.Conversation, Asked: v.Asked, Reason: v.Reason, Detail: v.Detail}); v.DueMs != 0 || note != unchanged {
 		_, _ = s.propose(ctx, note, principal)
 	}

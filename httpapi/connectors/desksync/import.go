@@ -54,7 +54,7 @@ func (s *Syncer) handlePageFailure(ctx context.Context, a *account, deskImport *
 	switch {
 	case ctx.Err() != nil || !errors.As(err, &f):
 	case deskImport.Page != "" && f.IsPersistent() && (f.Reason == provider.NotFound || f.Reason == provider.Rejected):
-		detail := fsm.SanitizeText("the help desk no longer recognises the next page; restart the import: "+f.Error(), store.MaxAttributeRunes)
+		detail := store.SanitizeText("the help desk no longer recognises the next page; restart the import: "+f.Error(), store.MaxAttributeRunes)
 		_, _ = s.propose(ctx, fsm.StopImport{Connector: a.connector.ID, Detail: detail}, importActor)
 	default:
 		s.recordDeskFailure(ctx, a, string(f.Reason), f.Error(), f.RetryAfter)
@@ -84,7 +84,7 @@ func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Con
 	}
 	colleague, _ := p.desk.AgentByID(atDesk.Assignee)
 	agent, _ := view.Agents.ByEmail(colleague.Email)
-	command.Agent, command.ShareOut = agent.ID, p.desk.Import.Distribute && e.Ticket.Status != fsm.TicketPending && e.Ticket.Status != fsm.TicketSnoozed
+	command.Agent, command.ShareOut = agent.ID, p.desk.Import.Distribute && e.Ticket.Status != store.TicketPending && e.Ticket.Status != store.TicketSnoozed
 	outcome, _ := command.PlannedOutcome(view)
 	if slices.Contains(p.desk.Import.NewAgents, atDesk.Assignee) {
 		outcome = command.PlannedOutcomeWithNewAgent(view)
@@ -98,7 +98,7 @@ func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Con
 		case !done:
 			return false
 		}
-		if e.Ticket.Status == fsm.TicketSnoozed && view.Has(feature.HelpDeskTickets) { // if this is lost, reconciliation snoozes it
+		if e.Ticket.Status == store.TicketSnoozed && view.Has(feature.HelpDeskTickets) { // if this is lost, reconciliation snoozes it
 			_, _ = p.propose(ctx, fsm.FollowTicket{Ticket: ingest.TicketFromListing(view, p.Normalize, p.connector, e), Read: true}, importActor)
 		}
 	}
@@ -108,7 +108,7 @@ func (p *pageImport) importConversation(ctx context.Context, atDesk helpdesk.Con
 
 func (p *pageImport) countRejection(reason string) {
 	p.note.Counts.Increment(store.ImportRejects)
-	p.note.Detail = fsm.SanitizeText(reason, store.MaxAttributeRunes)
+	p.note.Detail = store.SanitizeText(reason, store.MaxAttributeRunes)
 }
 
 func (p *pageImport) progressCommand() fsm.NoteImport {

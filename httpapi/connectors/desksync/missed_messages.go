@@ -125,7 +125,7 @@ func (a *account) retrySkippedTickets(ctx context.Context, view *store.State, re
 			err = archive.FetchMissedIn(ctx, remote, time.Unix(since, 0), receive)
 		}
 		if isTicketGone(err) && a.desk != nil {
-			if atDesk, _ := a.fetchTicket(ctx, remote); atDesk.Status == fsm.TicketDeleted {
+			if atDesk, _ := a.fetchTicket(ctx, remote); atDesk.Status == store.TicketDeleted {
 				err = nil
 			}
 		}

@@ -85,7 +85,7 @@ func (s *Syncer) reopenUnresolvedTickets(ctx context.Context, a *account) {
 		}
 		view := s.Cluster.Latest()
 		for _, atDesk := range list {
-			if link, _, own := fsm.FindTicket(view, a.connector.Handle, atDesk.ID); own && link.Status == fsm.TicketClosed {
+			if link, _, own := fsm.FindTicket(view, a.connector.Handle, atDesk.ID); own && link.Status == store.TicketClosed {
 				s.reconcileTicket(ctx, a, atDesk, 0, map[string]time.Time{})
 			}
 		}
@@ -117,7 +117,7 @@ func (s *Syncer) auditOpenTickets(ctx context.Context, a *account) {
 			continue
 		}
 		_, row, own := fsm.FindTicket(view, link.Connector, link.Remote)
-		if row.Status == store.StatusClosed || !own && (link.Status == fsm.TicketClosed || a.connector.Links) {
+		if row.Status == store.StatusClosed || !own && (link.Status == store.TicketClosed || a.connector.Links) {
 			continue
 		}
 		if read++; read > MaxAudited {
@@ -174,7 +174,7 @@ func isTicketOutOfSync(view *store.State, link store.ConversationLink, row store
 		return false // a status that this version does not know
 	case ticket.Status != link.Status:
 		return true
-	case ticket.Status == fsm.TicketClosed || m.DueMs != 0:
+	case ticket.Status == store.TicketClosed || m.DueMs != 0:
 		return false
 	default:
 		return moved || m.RemoteAssignee != assignee || ticket.Agent != "" && m.Agent == 0 && row.Status != store.StatusClosed
@@ -185,9 +185,9 @@ func isTicketOutOfSync(view *store.State, link store.ConversationLink, row store
 // its creation was missed, it shares a conversation from an earlier release, or it was closed
 // after its contact was erased.
 func lacksConversation(view *store.State, ticket fsm.Ticket, c store.Connector, recent bool) bool {
-	closed := ticket.Status == fsm.TicketClosed
+	closed := ticket.Status == store.TicketClosed
 	if link, shared := view.Links.ByRemoteID(c.Handle, ticket.Remote); shared {
-		return !closed || link.Status != fsm.TicketClosed
+		return !closed || link.Status != store.TicketClosed
 	}
 	if first, had := fsm.ConversationOrTombstoneByID(view, ticket.FirstID); had {
 		return closed && first.Status != store.StatusClosed

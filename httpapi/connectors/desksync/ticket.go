@@ -58,7 +58,7 @@ func (a *account) fetchTicket(ctx context.Context, remote string) (helpdesk.Conv
 			return atDesk, err //nolint:wrapcheck // a Failure says all
 		}
 		if atDesk, err = a.desk.Conversation(ctx, remote); isTicketGone(err) {
-			return helpdesk.Conversation{ID: remote, Status: fsm.TicketDeleted}, nil
+			return helpdesk.Conversation{ID: remote, Status: store.TicketDeleted}, nil
 		}
 	}
 	if err == nil && atDesk.ID == "" { // it would read as unassigned
@@ -81,12 +81,12 @@ func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.Not
 	if ticket.Status == "" {
 		ticket.Status = link.Status
 	}
-	if atDesk.Status == fsm.TicketDeleted {
+	if atDesk.Status == store.TicketDeleted {
 		ticket.Attributes = nil
 	}
-	closed := ticket.Status == fsm.TicketClosed
+	closed := ticket.Status == store.TicketClosed
 	_, moved := fsm.MergeAttributes(v.conversation.Attributes, ticket.Attributes)
-	assigns := ticket.There == atDesk.Assignee && atDesk.Status != fsm.TicketDeleted && v.deskAssigneeWins(atDesk.Assignee, closed)
+	assigns := ticket.There == atDesk.Assignee && atDesk.Status != store.TicketDeleted && v.deskAssigneeWins(atDesk.Assignee, closed)
 	if assigns || moved && !closed || ticket.Status != link.Status {
 		rejection, done := v.propose(ctx, fsm.FollowTicket{Ticket: ticket, Read: true, Assigns: assigns}, v.actor())
 		if !done || !v.load() {
@@ -97,7 +97,7 @@ func (v *conversationSync) applyTicketChanges(ctx context.Context, note *fsm.Not
 		}
 	}
 	if v.connector.AssignmentSyncMode() == store.AssignmentsCompare {
-		return atDesk.Status != fsm.TicketDeleted
+		return atDesk.Status != store.TicketDeleted
 	}
 	return !closed && (v.conversation.Status != store.StatusClosed || v.agent.Handle != 0)
 }

@@ -18,7 +18,7 @@ func TestContactFromEarlierRelease(t *testing.T) {
 		s := newSimulation(t, "zendesk", 0)
 		s.desk.WithLock(func() { s.desk.create(70, 1, "") })
 		s.mustApply(fsm.FollowTicket{Read: true, Ticket: fsm.Ticket{
-			Connector: "desk", Remote: "1", Inbox: "site", Status: fsm.TicketOpen, Customer: []store.Sender{{Address: "desk:1:70"}},
+			Connector: "desk", Remote: "1", Inbox: "site", Status: store.TicketOpen, Customer: []store.Sender{{Address: "desk:1:70"}},
 			FirstID: "first", MintedID: "minted", MintedContact: "kim",
 		}})
 		s.replaceLeader()

@@ -32,7 +32,7 @@ func (t Ingester) applyReportedAssignee(ctx context.Context, c store.Connector, 
 	v := t.View(0)
 	_, row, own := fsm.FindTicket(v, c.Handle, e.RemoteID())
 	follows := own || row.Handle != 0 && !v.Has(feature.HelpDeskTickets)
-	if e.Kind != connectors.AssignmentChanged || c.AssignmentSyncMode() != "" || !follows || row.Status == store.StatusClosed || e.Ticket.Status == fsm.TicketPending {
+	if e.Kind != connectors.AssignmentChanged || c.AssignmentSyncMode() != "" || !follows || row.Status == store.StatusClosed || e.Ticket.Status == store.TicketPending {
 		return nil
 	}
 	next, known := v.Agents.ByEmail(e.Assignee.Email)
@@ -81,7 +81,7 @@ func (t Ingester) isOwnMessage(ctx context.Context, c store.Connector, e connect
 func (t Ingester) applyStatus(ctx context.Context, c store.Connector, e connectors.Event) error {
 	v := t.View(0)
 	row, found := linkedConversation(v, c, e)
-	if !found || e.Status != fsm.TicketClosed && e.Status != fsm.TicketDeleted || row.Status == store.StatusClosed {
+	if !found || e.Status != store.TicketClosed && e.Status != store.TicketDeleted || row.Status == store.StatusClosed {
 		return nil
 	}
 	_, _, err := t.propose(ctx, c, e, actorFor(v, c, e.Agent), fsm.CloseConversation{Conversation: row.ID})

@@ -25,8 +25,8 @@ func EventFromListing(c store.Connector, listed helpdesk.Conversation) connector
 // Taker.Read.
 func TicketFromListing(v *store.State, normalize func(*store.State, fsm.Command) fsm.Command, c store.Connector, e connectors.Event) fsm.Ticket {
 	ticket, _ := Ingester{Normalize: normalize}.ticketOf(v, c, e)
-	if ticket.Status == fsm.TicketDeleted {
-		ticket.Status = fsm.TicketClosed
+	if ticket.Status == store.TicketDeleted {
+		ticket.Status = store.TicketClosed
 	}
 	return ticket
 }

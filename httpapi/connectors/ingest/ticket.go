@@ -51,7 +51,7 @@ func (t Ingester) ticketOf(v *store.State, c store.Connector, e connectors.Event
 		}
 	}
 	if !included && !c.Links {
-		ticket.Status = fsm.TicketClosed
+		ticket.Status = store.TicketClosed
 		return ticket, false
 	}
 	if inbox, _ := v.Inboxes.Get(c.Inbox); !inbox.Removed && !c.Links {
@@ -101,7 +101,7 @@ func (t Ingester) ingestTicketEvent(ctx context.Context, c store.Connector, e co
 	ticket, included := t.ticketOf(v, c, e)
 	link, _, own := fsm.FindTicket(v, c.Handle, ticket.Remote)
 	switch {
-	case !included && (!own || link.Status == fsm.TicketClosed):
+	case !included && (!own || link.Status == store.TicketClosed):
 		return nil
 	case !included && c.AssignmentSyncMode() != "":
 		ticket.Status = "" // only the API can say that the ticket has left for good
@@ -129,11 +129,11 @@ func changesState(v *store.State, c store.Connector, e connectors.Event, ticket 
 	link, row, own := fsm.FindTicket(v, c.Handle, ticket.Remote)
 	changesStatus := e.Kind == connectors.StatusChanged
 	switch {
-	case link.Conversation == 0 && (ticket.Status == fsm.TicketClosed || ticket.Status == fsm.TicketDeleted):
+	case link.Conversation == 0 && (ticket.Status == store.TicketClosed || ticket.Status == store.TicketDeleted):
 		_, erased := v.Conversations.ByID(ticket.FirstID)
 		return erased
 	case link.Conversation == 0:
-		return len(ticket.Customer) > 0 && (len(c.Mapped) > 0 || changesStatus && ticket.Status == fsm.TicketOpen)
+		return len(ticket.Customer) > 0 && (len(c.Mapped) > 0 || changesStatus && ticket.Status == store.TicketOpen)
 	case !own || changesStatus:
 		return true
 	}

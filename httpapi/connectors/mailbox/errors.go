@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
@@ -47,11 +46,11 @@ type pollError struct {
 }
 
 func newPollError(reason, format string, args ...any) *pollError {
-	return &pollError{reason: reason, message: fsm.SanitizeText(fmt.Sprintf(format, args...), store.MaxAttributeRunes)}
+	return &pollError{reason: reason, message: store.SanitizeText(fmt.Sprintf(format, args...), store.MaxAttributeRunes)}
 }
 
 func (f *pollError) withCause(cause string) *pollError {
-	f.cause = fsm.SanitizeText(cause, maxCauseRunes)
+	f.cause = store.SanitizeText(cause, maxCauseRunes)
 	return f
 }
 

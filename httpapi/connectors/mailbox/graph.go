@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
+	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
 )
@@ -150,7 +150,7 @@ func addressList(recipients ...graphRecipient) string {
 
 // writeHeaderField unfolds the value, so that it cannot add a field.
 func writeHeaderField(header *bytes.Buffer, name, value string) {
-	fmt.Fprintf(header, "%s: %s\r\n", name, fsm.SanitizeText(value, maxHeaderBytes))
+	fmt.Fprintf(header, "%s: %s\r\n", name, store.SanitizeText(value, maxHeaderBytes))
 }
 
 // markers lists the fields that have no property in Graph. They identify automatic mail.

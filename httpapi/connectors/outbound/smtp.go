@@ -20,7 +20,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors/oauth"
 	"github.com/rondohq/rondo/httpapi/connectors/provider"
@@ -134,7 +133,7 @@ func smtpFailure(err error, step string) *provider.Failure {
 	if !replied {
 		return provider.UnreachableFailure(err)
 	}
-	return provider.SMTP.ClassifyCode(reply.Code, step, fsm.SanitizeText(sanitizeName(reply.Msg), store.MaxNameRunes))
+	return provider.SMTP.ClassifyCode(reply.Code, step, store.SanitizeText(sanitizeName(reply.Msg), store.MaxNameRunes))
 }
 
 // composeMail renders a digest as plain text. Auto-Submitted keeps out-of-office replies away,

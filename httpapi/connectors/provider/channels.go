@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -76,7 +75,7 @@ func parseTelegramError(body []byte) errorResponse {
 		Description string
 	}
 	_ = json.Unmarshal(body, &r) // a proxy's page has neither field
-	return errorResponse{fromProvider: r.Code != 0, code: r.Description, message: fsm.SanitizeText(r.Description, store.MaxNameRunes)}
+	return errorResponse{fromProvider: r.Code != 0, code: r.Description, message: store.SanitizeText(r.Description, store.MaxNameRunes)}
 }
 
 // Slack classifies the errors of the Web API, most of which have status 200.
@@ -98,5 +97,5 @@ func parseSlackError(body []byte) errorResponse {
 	if json.Unmarshal(body, &r) != nil || r.OK == nil {
 		return errorResponse{}
 	}
-	return errorResponse{fromProvider: true, code: r.Error, message: "Slack error " + fsm.SanitizeText(r.Error, store.MaxIDBytes)}
+	return errorResponse{fromProvider: true, code: r.Error, message: "Slack error " + store.SanitizeText(r.Error, store.MaxIDBytes)}
 }

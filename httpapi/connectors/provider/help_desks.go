@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 )
 
@@ -52,7 +51,7 @@ func parseHelpDeskError(body []byte) errorResponse {
 			}
 		}
 	}
-	return errorResponse{fromProvider: message != "", code: firstStringAt(members, 0, "code", "error", "errors"), message: fsm.SanitizeText(message, store.MaxNameRunes)}
+	return errorResponse{fromProvider: message != "", code: firstStringAt(members, 0, "code", "error", "errors"), message: store.SanitizeText(message, store.MaxNameRunes)}
 }
 
 // firstStringAt returns the first string that is reached through members with the given names.

@@ -140,7 +140,7 @@ func (t *Tracker) RecordFailure(ctx context.Context, item Item, f *provider.Fail
 	}
 	t.mu.Unlock()
 
-	note := fsm.NoteFailedItem{Item: item.ID, Conversation: item.Conversation, Reason: string(f.Reason), Detail: fsm.SanitizeText(f.Error(), store.MaxAttributeRunes), Final: final}
+	note := fsm.NoteFailedItem{Item: item.ID, Conversation: item.Conversation, Reason: string(f.Reason), Detail: store.SanitizeText(f.Error(), store.MaxAttributeRunes), Final: final}
 	row, _ := t.cluster.Latest().FailedItems.ByID(t.connector.Handle, item.ID)
 	if row.Reason == "" && previousFailures+1 < ShowAfterAttempts && (!f.IsPersistent() && !item.Periodic || f.AffectsConnector()) {
 		return false

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/rondohq/rondo/fsm"
 	"github.com/rondohq/rondo/fsm/store"
 	"github.com/rondohq/rondo/httpapi/connectors"
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk"
@@ -55,7 +54,7 @@ func getConnectorSources(a *rest.API, c *rest.Request) (rest.Response, error) {
 	mapping, _ := connectors.ParseInboxMap(connector.Kind, connector.Setting(connectors.InboxMapSetting)) // checked when it was set
 	own, _ := v.Inboxes.Get(connector.Inbox)
 	for _, s := range sources {
-		item := sourceView{Source: fsm.SanitizeText(s.Kind+":"+s.ID, store.MaxNameRunes), Name: fsm.SanitizeText(s.Name, store.MaxNameRunes)}
+		item := sourceView{Source: store.SanitizeText(s.Kind+":"+s.ID, store.MaxNameRunes), Name: store.SanitizeText(s.Name, store.MaxNameRunes)}
 		if inbox, taken := mapping.InboxOf(s.Kind, s.ID); taken {
 			item.Inbox = render.OrNull(string(cmp.Or(inbox, own.ID)))
 		}

@@ -155,7 +155,7 @@ func ViewMember(v *store.State, team store.Team, agent store.Agent, m store.Memb
 		Agent: OrNull(agent.ID), Eligible: m.IsEligible(), Position: position,
 		Draining: m.Draining, NextAllowanceAt: FormatTimestamp(m.AllowanceMs), memberBalance: viewMemberBalance(v, team, m),
 	}
-	open, limit := fsm.MemberLoad(v, m.Team, m.Agent)
+	open, limit := v.MemberLoad(m.Team, m.Agent)
 	view.Open, view.Capacity = open, limitOrNull(limit)
 	if !view.Eligible {
 		view.Reason = OrNull(m.DisplayVerdict().String())

@@ -61,7 +61,7 @@ func viewRun(v *store.State, row store.RuleRun) runView {
 		For: row.Pending.For.String(), Until: render.FormatTimestamp(row.Pending.DueMs), Schedule: render.OrNull(schedule.ID),
 		Step: row.At, Left: row.Pending.Left,
 	}
-	if outline, _ := fsm.StepOutlineNumber(v, row.Rule, row.Version, row.At); outline != "" {
+	if outline, _ := v.StepOutlineNumber(row.Rule, row.Version, row.At); outline != "" {
 		view.Place = &outline
 	}
 	if row.Pending.For == store.PendingWebhook {

@@ -54,7 +54,7 @@ func (l *randomWorkload) ticketCommands() []fsm.Command {
 	}
 	remote := l.randomID("", 12)
 	ticket := fsm.Ticket{Connector: "desk", Remote: remote, Inbox: "i0", Customer: []store.Sender{{Address: l.randomID("+1555011", 9)}}, AtMs: l.nowMs,
-		Status:  oneOf(l, fsm.TicketOpen, fsm.TicketOpen, fsm.TicketOpen, fsm.TicketClosed, fsm.TicketSnoozed, fsm.TicketPending),
+		Status:  oneOf(l, store.TicketOpen, store.TicketOpen, store.TicketOpen, store.TicketClosed, store.TicketSnoozed, store.TicketPending),
 		FirstID: store.ConversationID("t" + remote), MintedContact: store.ContactID(fmt.Sprint("customer", l.keys)), MintedID: l.newConversationID()}
 	if l.IntN(10) == 0 {
 		ticket.Inbox = store.InboxID(l.randomID("i", 2))
