@@ -110,9 +110,9 @@ func (by Caller) RestrictQuery(s *store.State, w store.ConversationFilter) store
 	switch own := len(w.Assignee) == 1 && w.Assignee[0] == by.Agent.Handle; {
 	case by.Agent.Handle == 0 || own && !by.Agent.Removed:
 	case by.Agent.Handle == store.NoAgent:
-		w.Inbox = w.Inbox.Intersect(s.InboxesMatching(func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) }))
+		w.Inbox = store.IntersectValues(w.Inbox, s.InboxesMatching(func(inbox store.Inbox) bool { return by.onAccessList(s, inbox) }))
 	default:
-		w.Inbox = w.Inbox.Intersect(s.InboxesVisibleTo(by.Agent))
+		w.Inbox = store.IntersectValues(w.Inbox, s.InboxesVisibleTo(by.Agent))
 	}
 	return w
 }

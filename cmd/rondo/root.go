@@ -19,6 +19,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/command/batch"
 	"github.com/rondohq/rondo/cmd/rondo/command/cluster"
 	"github.com/rondohq/rondo/cmd/rondo/command/config"
+	"github.com/rondohq/rondo/cmd/rondo/command/connector"
 	"github.com/rondohq/rondo/cmd/rondo/command/debug"
 	"github.com/rondohq/rondo/cmd/rondo/command/dev"
 	"github.com/rondohq/rondo/cmd/rondo/command/events"
@@ -65,7 +66,7 @@ func rootCommand() *cobra.Command {
 	for _, cmd := range cluster.PauseAndResumeCommands() {
 		root.AddCommand(cli.AddTLSFlags(cmd))
 	}
-	calling := append(resource.Commands(replay.DevServers), manifest.Commands(replay.DevServers)...)
+	calling := append(resource.Commands(replay.DevServers, connectorSubcommands), manifest.Commands(replay.DevServers)...)
 	calling = append(calling, access.Commands(replay.DevServers)...)
 	calling = append(calling, join.TokenCommand(replay.DevServers))
 	for _, cmd := range append(calling, conformance.Command(replay.DevServers, conformancePreset), preset.Command(replay.DevServers), importer.Command(replay.DevServers), batch.Command(replay.DevServers), audit.Command(replay.DevServers), backup.Command(replay.DevServers), debug.Command(replay.DevServers), top.Command(replay.DevServers), report.Command(replay.DevServers), simulate.SimulateCommand(replay.DevServers), simulate.StaffingCommand(replay.DevServers), verify.Command(replay.DevServers)) {
@@ -204,4 +205,8 @@ func wrapWords(words []string) string {
 		column += len(word)
 	}
 	return b.String()
+}
+
+func connectorSubcommands(o *cli.Options, completeID cobra.CompletionFunc) []*cobra.Command {
+	return append(connector.Commands(o), importer.HelpDeskImportCommand(o, completeID))
 }

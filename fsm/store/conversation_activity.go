@@ -267,7 +267,7 @@ func (x *PriorityIterator) selectPriority(priority uint8, after ConversationHand
 		after = 0
 	}
 	w := x.where
-	w.Priority = w.Priority.Intersect(NewValueSetFilter(found))
+	w.Priority = IntersectValues(w.Priority, NewValueSetFilter(found))
 	x.priority = found
 	x.rest = x.state.SelectConversations(w, after, false, max(x.maxSteps-x.steps, 1))
 }

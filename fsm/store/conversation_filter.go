@@ -25,8 +25,9 @@ func (a ValueSetFilter[T]) Has(v T) bool {
 	return ok
 }
 
-// Intersect returns the intersection of two filters.
-func (a ValueSetFilter[T]) Intersect(b ValueSetFilter[T]) ValueSetFilter[T] {
+// IntersectValues returns the intersection of two filters. It is a function because every importer
+// compiles the methods of a generic type again.
+func IntersectValues[T cmp.Ordered](a, b ValueSetFilter[T]) ValueSetFilter[T] {
 	switch {
 	case a == nil:
 		return b
@@ -93,17 +94,17 @@ func (r ResponseWait) deadlineState() DeadlineState {
 // Intersect returns the intersection of two filters.
 func (w ConversationFilter) Intersect(other ConversationFilter) ConversationFilter {
 	return ConversationFilter{
-		Assignee: w.Assignee.Intersect(other.Assignee), Team: w.Team.Intersect(other.Team), Inbox: w.Inbox.Intersect(other.Inbox),
-		Contact: w.Contact.Intersect(other.Contact), Owner: w.Owner.Intersect(other.Owner), Status: w.Status.Intersect(other.Status),
-		State: w.State.Intersect(other.State), Tags: slices.Concat(w.Tags, other.Tags), Priority: w.Priority.Intersect(other.Priority),
+		Assignee: IntersectValues(w.Assignee, other.Assignee), Team: IntersectValues(w.Team, other.Team), Inbox: IntersectValues(w.Inbox, other.Inbox),
+		Contact: IntersectValues(w.Contact, other.Contact), Owner: IntersectValues(w.Owner, other.Owner), Status: IntersectValues(w.Status, other.Status),
+		State: IntersectValues(w.State, other.State), Tags: slices.Concat(w.Tags, other.Tags), Priority: IntersectValues(w.Priority, other.Priority),
 		FlagFilter: w.FlagFilter.intersect(other.FlagFilter),
 	}
 }
 
 func (w FlagFilter) intersect(other FlagFilter) FlagFilter {
 	both := FlagFilter{
-		Unread: w.Unread.Intersect(other.Unread), Outbound: w.Outbound.Intersect(other.Outbound), Lead: w.Lead.Intersect(other.Lead),
-		Deadline: w.Deadline.Intersect(other.Deadline), Replied: w.Replied.Intersect(other.Replied), ReturnedFromMs: max(w.ReturnedFromMs, other.ReturnedFromMs),
+		Unread: IntersectValues(w.Unread, other.Unread), Outbound: IntersectValues(w.Outbound, other.Outbound), Lead: IntersectValues(w.Lead, other.Lead),
+		Deadline: IntersectValues(w.Deadline, other.Deadline), Replied: IntersectValues(w.Replied, other.Replied), ReturnedFromMs: max(w.ReturnedFromMs, other.ReturnedFromMs),
 		OpenedFromMs: max(w.OpenedFromMs, other.OpenedFromMs), OpenedBeforeMs: w.OpenedBeforeMs,
 	}
 	if both.OpenedBeforeMs == 0 || other.OpenedBeforeMs != 0 && other.OpenedBeforeMs < both.OpenedBeforeMs {

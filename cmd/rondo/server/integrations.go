@@ -46,8 +46,9 @@ func (w WebhookConfig) check() (errs []error) {
 	return errs
 }
 
-// parse returns the allowlist, which follows the cluster's list of public hosts, and the signing secret.
-func (w WebhookConfig) parse(group *cluster.Group) (hosts egress.Allowlist, secret webhook.Secret, err error) {
+// parseWebhookConfig returns the allowlist, which follows the cluster's list of public hosts, and the
+// signing secret. As a method, it would make every user of Config compile the cluster's generic types.
+func parseWebhookConfig(w WebhookConfig, group *cluster.Group) (hosts egress.Allowlist, secret webhook.Secret, err error) {
 	if hosts, err = egress.ParseAllowlist(w.WebhookHosts); err != nil {
 		return hosts, secret, fmt.Errorf("webhook_hosts: %w", err)
 	}
@@ -55,7 +56,7 @@ func (w WebhookConfig) parse(group *cluster.Group) (hosts egress.Allowlist, secr
 		return hosts, secret, fmt.Errorf("webhook_secret: %w", err)
 	}
 	return hosts.WithPublicHosts(func() []string {
-		if v := group.Latest(); w.allowsAdminHosts(v) {
+		if v := group.Latest(); w.allowsAdminHosts(v.FoundedAt) {
 			return v.Settings.Egress.Hosts
 		}
 		return nil
@@ -89,7 +90,7 @@ type integrations struct {
 }
 
 func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keyring, registry *prometheus.Registry, logger hclog.Logger) (*integrations, error) {
-	hosts, secret, err := c.parse(group)
+	hosts, secret, err := parseWebhookConfig(c.WebhookConfig, group)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +116,7 @@ func newIntegrations(c Config, group *cluster.Group, keys *keyring.Keyring, regi
 
 // applyConfig applies new settings to subsequent requests.
 func (h *integrations) applyConfig(w WebhookConfig, group *cluster.Group) error {
-	hosts, secret, err := w.parse(group)
+	hosts, secret, err := parseWebhookConfig(w, group)
 	if err != nil {
 		return err
 	}

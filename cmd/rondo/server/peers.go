@@ -29,7 +29,7 @@ func loadSecretsKeyring(c Config) (t secretsKeyring, err error) {
 // withPeers adds the other nodes as peers.
 func (t secretsKeyring) withPeers(node *cluster.Node, config *reloader, hosts func() egress.Allowlist) httpapi.Trust {
 	t.Hosts, t.Authority = hosts, newJoinAuthority(config, node)
-	t.AdminHosts = func(v *store.State) bool { return config.current.Load().allowsAdminHosts(v) }
+	t.AdminHosts = func(v *store.State) bool { return config.current.Load().allowsAdminHosts(v.FoundedAt) }
 	t.Neighbours = peerAdapter{node.Group(), store.NodeID(config.initial.NodeID)}
 	return t.Trust
 }

@@ -31,9 +31,9 @@ const (
 
 // allowsAdminHosts reports whether this node calls the public hosts that admins have allowed. The
 // operator of an older cluster may rely on webhook_hosts alone, so it is off there by default.
-func (w WebhookConfig) allowsAdminHosts(v *store.State) bool {
+func (w WebhookConfig) allowsAdminHosts(foundedAtLevel uint32) bool {
 	setting := w.canonicalSettings().AdminHosts
-	return setting == adminHostsOn || setting == "" && feature.AdminHosts.ActiveAt(v.FoundedAt)
+	return setting == adminHostsOn || setting == "" && feature.AdminHosts.ActiveAt(foundedAtLevel)
 }
 
 // canonicalSettings returns the settings in a canonical form, without the secret.

@@ -4,8 +4,6 @@ import (
 	"maps"
 	"strings"
 	"testing"
-
-	"github.com/rondohq/rondo/fsm/store"
 )
 
 func TestOnlyNewClustersAllowAdminHostsByDefault(t *testing.T) {
@@ -14,9 +12,7 @@ func TestOnlyNewClustersAllowAdminHostsByDefault(t *testing.T) {
 		foundedAt uint32
 		want      bool
 	}{{"auto", 10, true}, {"auto", 9, false}, {"auto", 0, false}, {"on", 9, true}, {"off", 10, false}} {
-		v := store.NewState()
-		v.FoundedAt = c.foundedAt
-		if got := (WebhookConfig{AdminHosts: c.setting}).allowsAdminHosts(v); got != c.want {
+		if got := (WebhookConfig{AdminHosts: c.setting}).allowsAdminHosts(c.foundedAt); got != c.want {
 			t.Errorf("%+v: %v", c, got)
 		}
 	}

@@ -89,16 +89,16 @@ func (r *filterResolver) addField(w *store.ConversationFilter, field string, val
 			row, ok := v.Inboxes.ByID(store.InboxID(id))
 			return row.Handle, ok
 		})
-		w.Inbox = w.Inbox.Intersect(inboxes)
+		w.Inbox = store.IntersectValues(w.Inbox, inboxes)
 	case filter.Contact:
 		var contacts store.ValueSetFilter[store.ContactHandle]
 		contacts, err = resolveHandles(r, field, "contact", values, func(id string) (store.ContactHandle, bool) {
 			row, ok := v.Contacts.ByID(store.ContactID(id))
 			return row.Handle, ok
 		})
-		w.Contact = w.Contact.Intersect(contacts)
+		w.Contact = store.IntersectValues(w.Contact, contacts)
 	case filter.Source:
-		w.Inbox = w.Inbox.Intersect(inboxesOfKind(v, values))
+		w.Inbox = store.IntersectValues(w.Inbox, inboxesOfKind(v, values))
 	case filter.Tag:
 		w.Tags = append(w.Tags, store.NewValueSetFilter(values...))
 	case filter.OpenedAfter, filter.OpenedBefore, filter.ReturnedAfter:
@@ -185,7 +185,7 @@ func (r *filterResolver) restrictToFollowedContacts(w *store.ConversationFilter,
 	for _, agent := range agents {
 		contacts = slices.AppendSeq(contacts, r.v.Followers.FollowedBy(agent, 0))
 	}
-	w.Contact = w.Contact.Intersect(store.NewValueSetFilter(contacts...))
+	w.Contact = store.IntersectValues(w.Contact, store.NewValueSetFilter(contacts...))
 	return nil
 }
 

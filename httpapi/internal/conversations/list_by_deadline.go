@@ -42,7 +42,7 @@ func selectByDeadline(v *store.State, w store.ConversationFilter, after []uint64
 		r.at = deadlinePosition{after[0], store.ConversationHandle(after[1])}
 	}
 	others := w
-	others.Deadline = w.Deadline.Intersect(store.NewValueSetFilter(0, store.DeadlineMissed, store.DeadlineMet))
+	others.Deadline = store.IntersectValues(w.Deadline, store.NewValueSetFilter(0, store.DeadlineMissed, store.DeadlineMet))
 	if len(others.Deadline) == 0 {
 		others.Assignee = store.NewValueSetFilter[store.AgentHandle]() // also matches nothing, but needs no scan
 	}
@@ -52,8 +52,8 @@ func selectByDeadline(v *store.State, w store.ConversationFilter, after []uint64
 	}
 	r.others = v.SelectConversations(others, 0, false, maxDeadlineSteps)
 
-	w.Deadline = w.Deadline.Intersect(store.NewValueSetFilter(store.DeadlineDue, store.DeadlineBreached))
-	w.Status = w.Status.Intersect(store.NewValueSetFilter(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
+	w.Deadline = store.IntersectValues(w.Deadline, store.NewValueSetFilter(store.DeadlineDue, store.DeadlineBreached))
+	w.Status = store.IntersectValues(w.Status, store.NewValueSetFilter(store.StatusOpen, store.StatusSnoozed)) // the clock runs in no other status
 	rows := v.SelectConversations(w, 0, false, maxDeadlineSteps)
 	for row, ok := rows.Next(); ok; row, ok = rows.Next() {
 		if at := (deadlinePosition{uint64(row.Response.DueMs), row.Handle}); at.compare(r.at) > 0 {

@@ -3,6 +3,7 @@ package rest
 import (
 	"context"
 	"net/http"
+	"reflect"
 	"sync"
 	"time"
 
@@ -37,7 +38,9 @@ type API struct {
 	WebhookAllowed func(url string) bool   // nil: no URL is allowed
 	AdminHosts     func(*store.State) bool // whether the hosts that admins allow are called; nil: no
 
-	states sync.Map // by reflect.Type; see PackageStateOf
+	// See PackageStateOf. Every importer would compile the generic code of a sync.Map again.
+	statesMu sync.Mutex
+	states   map[reflect.Type]any
 }
 
 // Config configures NewAPI. The fields are documented on httpapi.Options, which also supplies
@@ -88,11 +91,17 @@ func NewAPI(o Config) (*API, error) {
 // PackageStateOf returns the state that a resource package keeps for a. Each package has a private type
 // T, which starts as the zero value. It is safe for concurrent use.
 func PackageStateOf[T any](a *API) *T {
-	state, ok := a.states.Load(TypeOf[T]())
+	a.statesMu.Lock()
+	defer a.statesMu.Unlock()
+	state, ok := a.states[TypeOf[T]()].(*T)
 	if !ok {
-		state, _ = a.states.LoadOrStore(TypeOf[T](), new(T))
+		if a.states == nil {
+			a.states = map[reflect.Type]any{}
+		}
+		state = new(T)
+		a.states[TypeOf[T]()] = state
 	}
-	return state.(*T) // nothing else is stored under this key
+	return state
 }
 
 // ForDryRun returns an API that runs handlers against cluster. It has no metrics and no audit log,

@@ -34,12 +34,12 @@ var groups = []commandGroup{
 
 // Commands returns a command for each resource kind. defaults are the servers to use if none is
 // specified.
-func Commands(defaults []string) []*cobra.Command {
+func Commands(defaults []string, more ...ConnectorSubcommands) []*cobra.Command {
 	var list []*cobra.Command
 	for _, g := range groups {
 		list = append(list, g.command(defaults))
 	}
-	list = append(list, presenceCommand(defaults), notificationCommand(defaults), tokenCommand(defaults), webhookCommand(defaults), connectorCommand(defaults))
+	list = append(list, presenceCommand(defaults), notificationCommand(defaults), tokenCommand(defaults), webhookCommand(defaults), connectorCommand(defaults, more))
 	list = append(list, explainCommand(defaults))
 	for _, cmd := range list {
 		cli.UseClientExitCodes(cmd)

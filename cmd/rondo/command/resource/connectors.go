@@ -5,8 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/rondohq/rondo/cmd/rondo/command/connector"
-	"github.com/rondohq/rondo/cmd/rondo/command/importer"
 	"github.com/rondohq/rondo/cmd/rondo/command/key"
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
@@ -31,14 +29,19 @@ provider. "list" shows whether messages are arriving and why any were rejected.`
 var removeConnector = action{use: "remove CONNECTOR", short: "Remove a connector; conversations are kept and new deliveries are rejected", args: []string{"connectors"},
 	route: "DELETE /v1/connectors/{0}", show: showDeleted}
 
+// ConnectorSubcommands builds further subcommands of `rondo connector`. They are passed in because
+// they import the server's code, which this package would otherwise be recompiled with.
+type ConnectorSubcommands func(o *cli.Options, completeID cobra.CompletionFunc) []*cobra.Command
+
 // connectorCommand is `rondo connector`.
-func connectorCommand(defaults []string) *cobra.Command {
+func connectorCommand(defaults []string, more []ConnectorSubcommands) *cobra.Command {
 	o := cli.New(defaults)
 	cmd := &cobra.Command{Use: "connector", Aliases: []string{"connectors"}, Short: "Manage connectors for WhatsApp, email, help desks and other providers", Long: connectorHelp + "\n\n" + cli.ExitHelp, Example: connectorExamples}
 	o.AddFlags(cmd)
 	cmd.AddCommand(listCommand(o, catalog.Connector), showCommand(o, catalog.Connector), editCommand(o, catalog.Connector), revisionsCommand(o, catalog.Connector), diffCommand(o, catalog.Connector), key.Command(o))
-	cmd.AddCommand(connector.Commands(o)...)
-	cmd.AddCommand(importer.HelpDeskImportCommand(o, completeArgs(o, "connectors")))
+	for _, subcommands := range more {
+		cmd.AddCommand(subcommands(o, completeArgs(o, "connectors"))...)
+	}
 	cmd.AddCommand(dismissItemsCommand(o))
 	for _, a := range slices.Concat([]action{removeConnector}, failedItemActions, helpDeskActions) {
 		addAction(cmd, o, a)
