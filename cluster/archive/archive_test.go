@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// stateWithContacts returns a state with so many contacts.
+// stateWithContacts returns a state with the given number of contacts.
 func stateWithContacts(t *testing.T, contacts int) *store.State {
 	t.Helper()
 	s := store.NewState()
@@ -49,7 +49,7 @@ func encodeArchive(t *testing.T, s *store.State) []byte {
 	return b.Bytes()
 }
 
-// TestRoundTrip: what is read is what was written, from every format there was.
+// TestRoundTrip checks that an archive reads back as written, in every format version.
 func TestRoundTrip(t *testing.T) {
 	for _, contacts := range []int{0, 1, 5000} {
 		s := stateWithContacts(t, contacts)
@@ -83,7 +83,7 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// TestEveryFlippedBitIsNoticed, and every lost and every added byte.
+// TestEveryFlippedBitIsNoticed checks that any flipped bit, missing byte or extra byte is detected.
 func TestEveryFlippedBitIsNoticed(t *testing.T) {
 	whole := encodeArchive(t, stateWithContacts(t, 3))
 	wantRefused := func(what string, stream []byte) {
@@ -105,8 +105,8 @@ func TestEveryFlippedBitIsNoticed(t *testing.T) {
 	wantRefused("twice", append(bytes.Clone(whole), whole...))
 }
 
-// TestHashChainIsVerified although every checksum is valid. The header's chain, which operators
-// compare, must be the state's.
+// TestHashChainIsVerified checks that a broken chain is detected even if every checksum is valid. The
+// header's chain, which operators compare, must match the state's.
 func TestHashChainIsVerified(t *testing.T) {
 	intact, altered := stateWithContacts(t, 3), stateWithContacts(t, 3)
 	altered.Chain[0]++
@@ -126,7 +126,7 @@ func TestHashChainIsVerified(t *testing.T) {
 	}
 }
 
-// TestNewerFormatErrorSaysWhatToDo: a downgraded binary says what to do.
+// TestNewerFormatErrorSaysWhatToDo covers the error that a downgraded binary reports.
 func TestNewerFormatErrorSaysWhatToDo(t *testing.T) {
 	for name, h := range map[string]Header{
 		"format":       {Format: Format + 1},
@@ -150,7 +150,7 @@ func (w *failingWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestWriteReportsEveryFailure of the disk underneath, wherever it comes.
+// TestWriteReportsEveryFailure checks that a disk error is reported at any offset.
 func TestWriteReportsEveryFailure(t *testing.T) {
 	s := stateWithContacts(t, 200)
 	whole := encodeArchive(t, s)

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestBucketConfigurationErrors: each names the setting and what to do.
+// TestBucketConfigurationErrors checks that each error names the setting and the fix.
 func TestBucketConfigurationErrors(t *testing.T) {
 	right := testS3Options(t)
 	closed, err := freePort()
@@ -40,7 +40,7 @@ func TestBucketConfigurationErrors(t *testing.T) {
 				t.Errorf("list: %v\nwant %q", err, c.says)
 			}
 			if c.about == "the bucket" {
-				return // SeaweedFS makes one for who writes
+				return // SeaweedFS creates the bucket on the first write
 			}
 			if _, err := p.Write(t.Context(), newPendingBackup(t, 5)); err == nil || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("write: %v\nwant %q", err, c.says)
@@ -49,7 +49,7 @@ func TestBucketConfigurationErrors(t *testing.T) {
 	}
 }
 
-// TestCredentialsFile is read for each use, so new keys need no restart.
+// TestCredentialsFile checks that the file is read on each use, so new access keys need no restart.
 func TestCredentialsFile(t *testing.T) {
 	o := testS3Options(t)
 	file := filepath.Join(t.TempDir(), "credentials")
@@ -70,7 +70,7 @@ func TestCredentialsFile(t *testing.T) {
 	}
 }
 
-// TestAWSEnvironmentDefaults count where the settings say nothing.
+// TestAWSEnvironmentDefaults checks that the AWS environment variables apply where a setting is empty.
 func TestAWSEnvironmentDefaults(t *testing.T) {
 	for name, value := range map[string]string{
 		"AWS_ENDPOINT_URL_S3": "https://a.example", "AWS_REGION": "r", "AWS_ACCESS_KEY_ID": "k", "AWS_SECRET_ACCESS_KEY": "s", "AWS_SESSION_TOKEN": "t",

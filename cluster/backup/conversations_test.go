@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// conversationWriter returns what writes conversations; each text is "id opened_at status".
+// conversationWriter returns a function that writes conversations. Each text is "id opened_at status".
 func conversationWriter(texts ...string) func(io.Writer) error {
 	return func(w io.Writer) error {
 		for _, text := range texts {
@@ -36,8 +36,8 @@ func newRetentionFixture(t *testing.T) *stateFixture {
 	return h
 }
 
-// TestArchiveConversations: what was kept is found again by its id, the newest copy of each, whether
-// it is encrypted or not; and no part of the backups takes such a file for one.
+// TestArchiveConversations checks that the newest copy of each archived conversation is found by ID,
+// encrypted or not, and that an archive file is never mistaken for a backup.
 func TestArchiveConversations(t *testing.T) {
 	key, to := newIdentityFile(t)
 	forEachDestination(t, func(t *testing.T, p *Destination) {
@@ -100,8 +100,8 @@ func TestArchiveConversations(t *testing.T) {
 	})
 }
 
-// TestArchiveConversationsFails: where one place fails none has a copy, and it is known why nothing is
-// forgotten, as long as copies are wanted.
+// TestArchiveConversationsFails checks that if one destination fails, none keeps a copy, and that the reason
+// why nothing is deleted is reported for as long as archiving is configured.
 func TestArchiveConversationsFails(t *testing.T) {
 	h := newRetentionFixture(t)
 	good, later := t.TempDir(), filepath.Join(t.TempDir(), "later")

@@ -34,7 +34,7 @@ func writeFile(t *testing.T, path string, body []byte) {
 	}
 }
 
-// newIdentityFile makes an identity file, and returns it with its recipient.
+// newIdentityFile creates an identity file and returns its path and recipient.
 func newIdentityFile(t *testing.T) (path string, to *age.X25519Recipient) {
 	t.Helper()
 	id, err := age.GenerateX25519Identity()
@@ -62,8 +62,8 @@ func encrypt(t *testing.T, body []byte, to age.Recipient) []byte {
 	return b.Bytes()
 }
 
-// TestReadingAFolder: finished backups are listed by age and read, encrypted or not;
-// nothing else in the folder counts.
+// TestReadingAFolder checks that finished backups, encrypted or not, are listed by age and can be read, and
+// that other files in the folder are ignored.
 func TestReadingAFolder(t *testing.T) {
 	dir := t.TempDir()
 	key, to := newIdentityFile(t)
@@ -112,7 +112,7 @@ func TestReadingAFolder(t *testing.T) {
 	}
 }
 
-// TestInvalidDestinationsAreRejected are refused with what to write instead.
+// TestInvalidDestinationsAreRejected checks that each error says what to write instead.
 func TestInvalidDestinationsAreRejected(t *testing.T) {
 	for location, wantText := range map[string]string{
 		"backups":    "use an absolute path",

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestFullFolder: a backup that has no room says what to do, and leaves nothing.
+// TestFullFolder checks that a backup to a full volume says what to do and leaves no files.
 func TestFullFolder(t *testing.T) {
 	dir := t.TempDir()
 	err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=64k")

@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// TestFolderSyncs: old conversations are deleted from the cluster once a folder reports them
-// stored, so files and their names must be on disk by then. The kernel rejects fsync on a FIFO
-// with EINVAL. Each case puts a FIFO where the sync must happen, and expects that error.
+// TestFolderSyncs checks that files and their names are on disk when a folder reports them stored, because
+// the cluster then deletes the old conversations. The kernel rejects fsync on a FIFO with EINVAL. Each case
+// puts a FIFO where the sync must happen, and expects that error.
 func TestFolderSyncs(t *testing.T) {
 	for name, run := range map[string]func(t *testing.T, dir, fifo string) error{
 		"create syncs the file after writing": func(t *testing.T, dir, fifo string) error {

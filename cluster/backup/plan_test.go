@@ -8,8 +8,8 @@ import (
 	"filippo.io/age"
 )
 
-// TestRecipients: every kind of key that is accepted can also decrypt, and what could not be
-// encrypted to is rejected with the configuration, not at the first backup.
+// TestRecipients checks that every accepted key type can also decrypt, and that an unusable recipient is
+// rejected when the configuration is loaded, not at the first backup.
 func TestRecipients(t *testing.T) {
 	classicFile, classic := newIdentityFile(t)
 	hybrid, err := age.GenerateHybridIdentity()

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A stateFixture is a state to which things happen, one second after the other.
+// A stateFixture is a state to which commands are applied, one second apart.
 type stateFixture struct {
 	*store.State
 	t *testing.T
@@ -47,8 +47,8 @@ func (r ErasureAndRevocationList) text() string {
 	return strings.Join(lines, " ")
 }
 
-// TestUpdateRemovals: the list has what older backups may still hold, whoever writes it, for
-// as long as there is one; and of a token which secrets are still good.
+// TestUpdateRemovals checks that the list keeps each removal, whichever node writes it, while an older backup
+// may still hold the data. For a token, it records which secrets are still valid.
 func TestUpdateRemovals(t *testing.T) {
 	p, err := Open(t.TempDir(), Options{})
 	if err != nil {
@@ -72,7 +72,7 @@ func TestUpdateRemovals(t *testing.T) {
 		return r
 	}
 	h.apply(fsm.EraseContact{Contact: "bob"})
-	note("n1", "") // there is no backup that could hold him
+	note("n1", "") // no backup can contain this contact
 
 	backup := func(at int64) Entry {
 		t.Helper()
@@ -114,8 +114,8 @@ func TestUpdateRemovals(t *testing.T) {
 
 func (h *stateFixture) now() time.Time { return time.UnixMilli(h.NowMs).UTC() }
 
-// TestContactErasedAgainAfterRestore: after a restore, a caller can use the id of an erased contact again. If that
-// contact is erased too, restoring a backup from between the erasures must not bring it back.
+// TestContactErasedAgainAfterRestore reuses an erased contact's ID after a restore. If that contact is erased
+// too, restoring a backup from between the erasures must not bring it back.
 func TestContactErasedAgainAfterRestore(t *testing.T) {
 	p := newTestPlan(t, t.TempDir()).Destinations[0]
 	began := time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC)

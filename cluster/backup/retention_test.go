@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// entriesAt lists backups of a cluster by their times, such as "12-23 06", the oldest first.
+// entriesAt lists a cluster's backups at the given times, such as "12-23 06", oldest first.
 func entriesAt(cluster string, times ...string) (list []Entry) {
 	for _, text := range times {
 		at, err := time.Parse("2006-01-02 15", "2026-"+text)
@@ -20,7 +20,7 @@ func entriesAt(cluster string, times ...string) (list []Entry) {
 	return list
 }
 
-// TestRetentionPolicy: what is kept of a list, in words.
+// TestRetentionPolicy checks which backups each policy keeps.
 func TestRetentionPolicy(t *testing.T) {
 	// 2026-12-21 is a Monday.
 	defaultRetained := []string{"12-05 00", "12-06 00", "12-07 00", "12-13 00", "12-20 18", "12-21 00", "12-21 12", "12-22 00", "12-22 12", "12-23 00", "12-23 06"}
@@ -61,7 +61,7 @@ func TestRetentionPolicy(t *testing.T) {
 	}
 }
 
-// TestRetentionNeverDropsTheNewest, whatever it says and whenever backups were made.
+// TestRetentionNeverDropsTheNewest checks that the newest backup is kept under any policy and schedule.
 func TestRetentionNeverDropsTheNewest(t *testing.T) {
 	var list []Entry
 	for hours := range 24 * 80 {
@@ -78,7 +78,7 @@ func TestRetentionNeverDropsTheNewest(t *testing.T) {
 	}
 }
 
-// TestUnverifiedBackupsDoNotCountForRetention: uploads that were never verified do not push good backups out.
+// TestUnverifiedBackupsDoNotCountForRetention checks that unverified uploads do not displace good backups.
 func TestUnverifiedBackupsDoNotCountForRetention(t *testing.T) {
 	var list []Entry
 	for i, name := range []string{"old unverified", "old good", "good", "unverified", "newest good"} {
@@ -89,7 +89,7 @@ func TestUnverifiedBackupsDoNotCountForRetention(t *testing.T) {
 	}
 }
 
-// TestFrequentBackups applies the rule after each of three days' backups, five minutes apart.
+// TestFrequentBackups applies the policy after each backup, every five minutes for three days.
 func TestFrequentBackups(t *testing.T) {
 	rule, now := RetentionPolicy{Last: 8, Hourly: 24, Daily: 14}, time.Date(2026, 12, 21, 0, 0, 0, 0, time.UTC)
 	var list []Entry

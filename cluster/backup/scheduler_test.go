@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// Read and Latest make a history a Cluster.
+// Read, Held and Latest make stateFixture implement Cluster.
 func (h *stateFixture) Read(context.Context) (*store.State, error) { return h.Clone(), nil }
 func (h *stateFixture) Held() string                               { return "" }
 func (h *stateFixture) Latest() *store.State                       { return h.Clone() }
@@ -37,7 +37,7 @@ func newTestPlan(t *testing.T, folders ...string) Plan {
 	return p
 }
 
-// TestNextBackupDue: one backup in each period, whoever made it, and the next one when that ends.
+// TestNextBackupDue checks that each period gets one backup, from any node, and the next is due when it ends.
 func TestNextBackupDue(t *testing.T) {
 	at := func(clock string) time.Time {
 		parsed, err := time.Parse("2006-01-02 15:04", "2026-12-23 "+clock)
@@ -74,8 +74,8 @@ func TestNextBackupDue(t *testing.T) {
 	}
 }
 
-// TestTakeDueBackups: the leader makes what is due in every place, once; a place that fails stops no
-// other one, is told of, and is tried again soon.
+// TestTakeDueBackups checks that the leader takes each due backup once per destination. A failing destination
+// does not block the others, is reported, and is retried soon.
 func TestTakeDueBackups(t *testing.T) {
 	h := newStateFixture(t, time.Now())
 	good, missing := t.TempDir(), filepath.Join(t.TempDir(), "later")
@@ -107,7 +107,7 @@ func TestTakeDueBackups(t *testing.T) {
 	}
 }
 
-// TestStartBackup: a backup that somebody asks for, alone, and what there is to say of it.
+// TestStartBackup checks that manual backups run one at a time and report their status.
 func TestStartBackup(t *testing.T) {
 	h := newStateFixture(t, time.Now())
 	k := newTestScheduler(t, h)
@@ -124,7 +124,7 @@ func TestStartBackup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	k.slot <- struct{}{} // until it is done
+	k.slot <- struct{}{} // blocks until the backup is done
 	<-k.slot
 	if latest, ok := k.LatestRun(run.Name); !ok || latest.Ended.IsZero() || !latest.Parts[0].Good || latest.Parts[0].Bytes == 0 {
 		t.Errorf("it says %+v", latest)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// TestStalledDownload: a read-back that stops in the middle fails, and not as a damaged backup.
+// TestStalledDownload checks that a read-back that stalls midway fails, but not as a corrupt backup.
 func TestStalledDownload(t *testing.T) {
 	start := snapshotOf(t, 5)[:20]
 	stalling := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -31,7 +31,7 @@ func TestStalledDownload(t *testing.T) {
 	}
 }
 
-// TestSlowUpload: an upload may take much longer than the timeout while it moves, although the
+// TestSlowUpload checks that an upload may far outlast the timeout while it makes progress, although the
 // response is awaited all that time. It fails once the storage stops reading.
 func TestSlowUpload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -16,8 +16,7 @@ import (
 	"github.com/minio/minio-go/v7"
 )
 
-// The tests of buckets run against SeaweedFS, a real S3-compatible server, if its program,
-// weed, is installed.
+// The bucket tests run against SeaweedFS, a real S3-compatible server, if its binary, weed, is installed.
 const (
 	serverKey    = "rondo-test"
 	serverSecret = "not-a-secret"
@@ -35,14 +34,14 @@ var server = struct {
 func TestMain(m *testing.M) {
 	code := m.Run()
 	if server.process != nil {
-		_ = server.process.Process.Kill() // it may have ended
+		_ = server.process.Process.Kill() // it may have exited already
 		_ = server.process.Wait()
 		_ = os.RemoveAll(filepath.Dir(server.process.Dir))
 	}
 	os.Exit(code)
 }
 
-// testS3Options returns how the server is reached, which all tests share.
+// testS3Options returns the connection settings of the server that all tests share.
 func testS3Options(t *testing.T) S3 {
 	t.Helper()
 	program, err := exec.LookPath("weed")
@@ -59,7 +58,7 @@ func testS3Options(t *testing.T) S3 {
 	return server.s3
 }
 
-// newTestBucket returns a place of the test's own on the server.
+// newTestBucket returns a destination on the server that only this test uses.
 func newTestBucket(t *testing.T) *Destination {
 	t.Helper()
 	p, err := Open(bucketScheme+serverBucket+"/"+strings.ReplaceAll(t.Name(), "/", "-")+"/", Options{S3: testS3Options(t)})

@@ -18,8 +18,8 @@ import (
 	"github.com/minio/minio-go/v7"
 )
 
-// bucketBehindProxy returns the test's place on the server, reached through a proxy. The proxy forwards
-// every request for which intercept returns false.
+// bucketBehindProxy returns the test's destination, reached through a proxy. The proxy forwards every request
+// for which intercept returns false.
 func bucketBehindProxy(t *testing.T, intercept func(http.ResponseWriter, *http.Request) bool) *Destination {
 	t.Helper()
 	o := testS3Options(t)
@@ -68,8 +68,8 @@ func incompleteUploads(t *testing.T, p *Destination) (keys []string) {
 	return keys
 }
 
-// TestUploadToObjectLockStorage: Object Lock rejects uploads without a checksum, and some storage cannot
-// copy. The object that is read back is the one that is kept, and its checksum file comes last.
+// TestUploadToObjectLockStorage covers Object Lock, which rejects uploads without a checksum, and storage
+// that cannot copy. The object that is read back is the one that is kept, and its checksum file comes last.
 func TestUploadToObjectLockStorage(t *testing.T) {
 	requests := make(chan string, 100)
 	p := bucketBehindProxy(t, func(w http.ResponseWriter, r *http.Request) bool {
@@ -104,8 +104,8 @@ func TestUploadToObjectLockStorage(t *testing.T) {
 	}
 }
 
-// TestListingCutShort: the client ends a listing without an error when its context has ended.
-// Taken for complete, the listing would hide backups and lists of erased contacts.
+// TestListingCutShort checks that an interrupted listing fails. The client ends it without an error when the
+// context is done, and a partial listing would hide backups and lists of erased contacts.
 func TestListingCutShort(t *testing.T) {
 	p := newTestBucket(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -115,8 +115,8 @@ func TestListingCutShort(t *testing.T) {
 	}
 }
 
-// TestIncompleteUploads: an interrupted upload is aborted and shows no object, whatever the
-// error. Uploads of a killed node are aborted once they are old, and those of others never.
+// TestIncompleteUploads checks that an interrupted upload is aborted and leaves no object, whatever the
+// error. A killed node's uploads are aborted once they are old, and other programs' uploads never are.
 func TestIncompleteUploads(t *testing.T) {
 	p := newTestBucket(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -151,7 +151,7 @@ func TestIncompleteUploads(t *testing.T) {
 	}
 }
 
-// TestVersionedBucket: a backup is stored once, and one that fails its verification leaves
+// TestVersionedBucket checks that a backup is stored once, and that one that fails verification leaves
 // neither a version nor a delete marker.
 func TestVersionedBucket(t *testing.T) {
 	p, err := Open(bucketScheme+"versioned", Options{S3: testS3Options(t)})
@@ -184,8 +184,8 @@ func TestVersionedBucket(t *testing.T) {
 	}
 }
 
-// TestSameBackupTwice: two nodes that back up one state in the same second use one name, and
-// encrypted copies differ. Neither node may replace or delete the other's good copy.
+// TestSameBackupTwice has two nodes back up one state in the same second, so they use the same name for
+// different encrypted copies. Neither node may replace or delete the other's good copy.
 func TestSameBackupTwice(t *testing.T) {
 	key, to := newIdentityFile(t)
 	first, second := newTestBucket(t), newTestBucket(t)

@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/cluster/archive"
 )
 
-// forEachDestination are where each test of writing goes: a folder, and a bucket if there is a server.
+// forEachDestination runs a test against a folder and, if there is a server, a bucket.
 func forEachDestination(t *testing.T, run func(*testing.T, *Destination)) {
 	t.Run("folder", func(t *testing.T) {
 		p, err := Open(t.TempDir(), Options{})
@@ -49,7 +49,7 @@ func listFileNames(t *testing.T, p *Destination) (names []string) {
 	return names
 }
 
-// corruptFile puts something else under a name, as a bad disk would.
+// corruptFile changes the contents of a stored file, as a bad disk would.
 func corruptFile(t *testing.T, p *Destination, name string, change func([]byte) []byte) {
 	t.Helper()
 	body, err := p.readAll(t.Context(), name)
@@ -65,8 +65,8 @@ func corruptFile(t *testing.T, p *Destination, name string, change func([]byte) 
 	}
 }
 
-// TestWriteAndVerify: a backup is whole, verified and readable, encrypted or not; and
-// damage is found.
+// TestWriteAndVerify checks that a backup is complete, verified and readable, encrypted or not, and that
+// corruption is detected.
 func TestWriteAndVerify(t *testing.T) {
 	key, to := newIdentityFile(t)
 	forEachDestination(t, func(t *testing.T, p *Destination) {
@@ -99,7 +99,7 @@ func TestWriteAndVerify(t *testing.T) {
 	})
 }
 
-// TestInterruptedWrite leaves nothing.
+// TestInterruptedWrite checks that an interrupted backup leaves no files.
 func TestInterruptedWrite(t *testing.T) {
 	stopped := errors.New("the node stops")
 	forEachDestination(t, func(t *testing.T, p *Destination) {
@@ -121,7 +121,7 @@ func TestInterruptedWrite(t *testing.T) {
 	})
 }
 
-// A corruptingStore is a place that does not keep what it is given.
+// A corruptingStore is an objectStore that corrupts the data written to it.
 type corruptingStore struct{ objectStore }
 
 func (l corruptingStore) create(ctx context.Context, name string, write func(io.Writer) error) error {
@@ -136,7 +136,7 @@ func (l corruptingStore) create(ctx context.Context, name string, write func(io.
 	})
 }
 
-// TestReadBackDetectsCorruption: a place that keeps something else is found out before the backup counts.
+// TestReadBackDetectsCorruption checks that corrupted data is detected before the backup counts as done.
 func TestReadBackDetectsCorruption(t *testing.T) {
 	_, to := newIdentityFile(t)
 	forEachDestination(t, func(t *testing.T, honest *Destination) {
@@ -155,8 +155,8 @@ func TestReadBackDetectsCorruption(t *testing.T) {
 	})
 }
 
-// TestPruneDeletesExpiredBackups removes what the rule drops, and what was abandoned, and nothing that is not
-// ours.
+// TestPruneDeletesExpiredBackups checks that pruning deletes expired backups and abandoned partial files, but
+// no files that Rondo did not write.
 func TestPruneDeletesExpiredBackups(t *testing.T) {
 	dir := t.TempDir()
 	p, err := Open(dir, Options{})
@@ -177,7 +177,7 @@ func TestPruneDeletesExpiredBackups(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	writeFile(t, filepath.Join(dir, "rondo-z.snapshot.abc"+partialSuffix), nil) // is being written
+	writeFile(t, filepath.Join(dir, "rondo-z.snapshot.abc"+partialSuffix), nil) // still being written
 	dropped, err := p.Prune(t.Context(), last.State, RetentionPolicy{Last: 2})
 	if err != nil || len(dropped) != 2 {
 		t.Errorf("dropped %v, %v", dropped, err)
