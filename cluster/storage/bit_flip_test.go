@@ -24,7 +24,7 @@ var (
 	flipCount = flag.Int("flips", 1000, "number of bits that TestBitFlips flips")
 )
 
-// smallWALBytes keeps a thousand starts quick, and goes around several times in writeSampleRaftData.
+// smallWALBytes keeps a thousand starts quick, and makes writeSampleRaftData wrap around several times.
 const smallWALBytes = 32 * walPageBytes
 
 // A dirContents is the content of the files of a data directory, by relative path.
@@ -91,7 +91,7 @@ func writeSampleRaftData(t *testing.T, rng *rand.Rand) (afterKill, afterStop dir
 	}
 	must(t, d.Logs().DeleteRange(1, snapshots[1]))
 	appendSome(3, 40)
-	// Bolt catches up in the background. A copy is a possible crash only if bolt stood still.
+	// Bolt catches up in the background. A copy is a valid crash image only if bolt was idle meanwhile.
 	for flushed := false; !flushed; {
 		appendSome(3, 3)
 		afterKill = readDirectory(t, dir)
@@ -151,7 +151,7 @@ func readRecoveredState(dir string) (r recoveredState, err error) {
 	return r, nil
 }
 
-// compareRecoveredState compares what a damaged directory gives with what the intact one gave.
+// compareRecoveredState compares the state recovered from a damaged directory with the intact state.
 func compareRecoveredState(got recoveredState, err error, want recoveredState) string {
 	switch {
 	case errors.Is(err, ErrCorrupt):
@@ -183,8 +183,8 @@ func compareRecoveredState(got recoveredState, err error, want recoveredState) s
 	return "harmless"
 }
 
-// usedByteOffsets returns groups of offsets in a file that hold something. Each group is hit equally
-// often, so that the few bytes of structure are not outnumbered by payload.
+// usedByteOffsets returns groups of offsets of the bytes in use. Each group is hit equally often, so that the
+// few structural bytes are not outnumbered by payload.
 func usedByteOffsets(t *testing.T, path string, content []byte) [][]int {
 	t.Helper()
 	span := func(from, length int) (offsets []int) {

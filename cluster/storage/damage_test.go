@@ -22,7 +22,7 @@ import (
 
 const boltPath = "groups/0/raft.db"
 
-// withBolt changes raft.db behind the back of this package.
+// withBolt changes raft.db directly, bypassing this package's checksums.
 func withBolt(t *testing.T, dir string, change func(*raftboltdb.BoltStore)) {
 	t.Helper()
 	store, err := openUnchecked(filepath.Join(dir, boltPath))
@@ -40,8 +40,8 @@ func wantOpenError(t *testing.T, dir, wantText string) {
 	}
 }
 
-// TestLostRowsAreNoticed: a raft.db that is valid in itself, but lacks something, is refused.
-// A damaged page number that points to an earlier version of a page has this effect.
+// TestLostRowsAreNoticed checks that a structurally valid raft.db with missing rows is rejected. A damaged
+// page number that points to an earlier version of a page has this effect.
 func TestLostRowsAreNoticed(t *testing.T) {
 	afterKill, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
@@ -108,7 +108,7 @@ func TestEveryEntryFieldIsChecksummed(t *testing.T) {
 	}
 }
 
-// TestChecksumsDoNotAccumulate: a leader of an older release sends entries with the seal it has stored.
+// TestChecksumsDoNotAccumulate covers a leader of an older release, which sends entries with their checksum.
 func TestChecksumsDoNotAccumulate(t *testing.T) {
 	leader, follower := memdisk.New(1).Logs(), checksummedLogs{memdisk.New(2).Logs()}
 	l := &raft.Log{Index: 1, Term: 1, Data: []byte("x")}
@@ -162,7 +162,7 @@ func TestDowngradeAndUpgradeKeepDirectoryValid(t *testing.T) {
 	}
 }
 
-// TestCorruptionWhileOpenStopsNode: damage to raft.db after the start stops the node without a panic.
+// TestCorruptionWhileOpenStopsNode checks that damage to raft.db after startup stops the node without a panic.
 func TestCorruptionWhileOpenStopsNode(t *testing.T) {
 	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
@@ -188,8 +188,8 @@ func TestCorruptionWhileOpenStopsNode(t *testing.T) {
 	}
 }
 
-// TestDamagedSnapshotIsWithdrawn: whichever file of the newest snapshot decays, the snapshot is
-// reported and no longer offered, and the next one removes it.
+// TestDamagedSnapshotIsWithdrawn checks that if any file of the newest snapshot is corrupted, the snapshot is
+// reported and no longer listed, and the next snapshot removes it.
 func TestDamagedSnapshotIsWithdrawn(t *testing.T) {
 	_, afterStop := writeSampleRaftData(t, rand.New(rand.NewPCG(1, 0)))
 	dir := filepath.Join(fastTempDir(t), "data")
@@ -216,7 +216,7 @@ func TestDamagedSnapshotIsWithdrawn(t *testing.T) {
 	}
 }
 
-// TestSnapshotInMemoryIsChecksummed: the store of a memdisk.Disk has no checksum of its own.
+// TestSnapshotInMemoryIsChecksummed matters because a memdisk.Disk has no snapshot checksum of its own.
 func TestSnapshotInMemoryIsChecksummed(t *testing.T) {
 	mem := memdisk.New(1)
 	d := openMem(t, mem)

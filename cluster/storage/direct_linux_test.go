@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// A journal holds what was written, from memory at any address and of any number of pages, also
-// where its pages were in the cache before.
+// TestWALFile checks that writes of any number of pages, from any memory address, read back correctly, even
+// if those pages were cached before.
 func TestWALFile(t *testing.T) {
 	const size = 3 * directBytes
 	files := walPath(filepath.Join(t.TempDir(), "journal"))
@@ -38,7 +38,7 @@ func TestWALFile(t *testing.T) {
 	}
 }
 
-// A volume without direct writes is no failure. Everything else is one.
+// A volume without direct I/O is not an error, but any other failure to open is.
 func TestNoDirectWrites(t *testing.T) {
 	if file, err := openDirect(os.DevNull); file != nil || err != nil {
 		t.Errorf("a file that takes none: %v, %v", file, err)
@@ -48,9 +48,9 @@ func TestNoDirectWrites(t *testing.T) {
 	}
 }
 
-// TestWALFileSyncs: an entry is acknowledged only after the kernel has synced the journal.
-// The file's descriptor is redirected to /dev/null, which takes every write and rejects every
-// sync, so a Sync that does not reach the kernel is the only way to succeed.
+// TestWALFileSyncs checks that an entry is acknowledged only after the kernel has synced the WAL. The file's
+// descriptor is redirected to /dev/null, which accepts every write and rejects every sync, so a Sync can
+// succeed only by not reaching the kernel.
 func TestWALFileSyncs(t *testing.T) {
 	null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	must(t, err)

@@ -79,7 +79,7 @@ func TestDiskKeepsWhatWasWritten(t *testing.T) {
 	}
 }
 
-// nil0 is what FileSnapshotStore needs of a transport: to encode no peers.
+// nil0 is a transport that FileSnapshotStore needs only to encode an empty peer list.
 var _, nil0 = raft.NewInmemTransport("")
 
 func TestDiskRejectsAnotherNode(t *testing.T) {
@@ -202,8 +202,8 @@ func TestOpenMemKeepsIdentityRules(t *testing.T) {
 	}
 }
 
-// TestBoltSyncs: every commit is synced. Only a power cut tells the difference, so
-// the setting itself is looked at, through every layer.
+// TestBoltSyncs checks that every commit is synced. Only a power cut would show the difference, so the test
+// inspects the setting itself, through every layer.
 func TestBoltSyncs(t *testing.T) {
 	store, err := openBolt(filepath.Join(t.TempDir(), "raft.db"))
 	if err != nil {
@@ -247,8 +247,8 @@ func TestLogWithoutItsSnapshotSaysWhy(t *testing.T) {
 	}
 }
 
-// TestMemDiskBehavesLikeBolt: whatever is written, the disk in memory answers as bolt
-// does, or the simulation tests another product.
+// TestMemDiskBehavesLikeBolt checks that the in-memory disk responds like bolt after any writes. Otherwise
+// the simulation would test a different product.
 func TestMemDiskBehavesLikeBolt(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		bolt := boltStores(t)

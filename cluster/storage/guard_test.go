@@ -18,8 +18,8 @@ import (
 
 var errBroken = errors.New("input/output error")
 
-// brokenStore fails everything while broken is set, then is well again: the
-// disk whose second fsync says that all is fine.
+// brokenStore fails every operation while broken is set and then recovers, like a disk whose second fsync
+// reports success.
 type brokenStore struct {
 	*raft.InmemStore
 	broken    atomic.Bool
@@ -132,7 +132,7 @@ func TestGuardReportsAHungDisk(t *testing.T) {
 		if took := time.Since(begin); took != DefaultOpLimit {
 			t.Fatalf("reported after %s: %v", took, err)
 		}
-		// The write ends well after all, but nobody may be told so.
+		// The write succeeds after all, but must not be acknowledged.
 		close(b.hang)
 		if err := <-done; !errors.Is(err, ErrStopped) {
 			t.Fatalf("acknowledged by a disk that was declared dead: %v", err)
@@ -209,7 +209,7 @@ func TestGuardFindsCorruption(t *testing.T) {
 	}
 }
 
-// constantLogStore answers every index with the same entry.
+// constantLogStore returns the same entry for every index.
 type constantLogStore struct{ entry *raft.Log }
 
 func (constantLogStore) FirstIndex() (uint64, error)          { return 1, nil }
@@ -266,7 +266,7 @@ func (s brokenSink) Close() error {
 	return s.SnapshotSink.Close()
 }
 
-// TestGuardStopsAtASnapshotThatFails, whichever step of it does.
+// TestGuardStopsAtASnapshotThatFails fails each step of a snapshot in turn.
 func TestGuardStopsAtASnapshotThatFails(t *testing.T) {
 	for _, at := range []string{"create", "write", "close", "nowhere"} {
 		t.Run(at, func(t *testing.T) {
@@ -292,7 +292,7 @@ func TestGuardStopsAtASnapshotThatFails(t *testing.T) {
 	}
 }
 
-// TestCanaryDetectsFailedIdleDisk: a disk that is gone is noticed on a node that writes nothing.
+// TestCanaryDetectsFailedIdleDisk checks that a failed disk is detected on a node that writes nothing.
 func TestCanaryDetectsFailedIdleDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := filepath.Join(t.TempDir(), "data")

@@ -17,7 +17,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// The snapshot that the tests of this file install, and an entry that no majority had.
+// The snapshot that this file's tests install, and an entry that never reached a quorum.
 const (
 	tailSnapshot, tailTerm = 500, 3
 	neverCommitted         = "never committed"
@@ -43,7 +43,7 @@ func installSnapshot(snapshots raft.SnapshotStore, index, term uint64) error {
 	return sink.Close()
 }
 
-// formatLog returns the log as text, "index/term" and a "!" behind what was never
+// formatLog returns the log as text: "index/term" for each entry, followed by "!" if the entry was never
 // committed.
 func formatLog(t *testing.T, logs raft.LogStore) string {
 	t.Helper()
@@ -68,7 +68,7 @@ func formatLog(t *testing.T, logs raft.LogStore) string {
 	return strings.Join(list, " ")
 }
 
-// A recordingFSM is a state machine that remembers what it was told.
+// A recordingFSM is a state machine that records its input.
 type recordingFSM struct {
 	mu   sync.Mutex
 	seen []string
@@ -95,12 +95,12 @@ func (d *recordingFSM) Apply(l *raft.Log) any               { d.record(string(l.
 func (*recordingFSM) Snapshot() (raft.FSMSnapshot, error)   { return oneByteSnapshot{}, nil }
 func (d *recordingFSM) Restore(r io.ReadCloser) (err error) { d.record("snapshot"); return r.Close() }
 
-// TestSupersededEntriesAreNotReplicated: a node that was another leader's follower gets a
-// snapshot, and then leads. Whoever follows it gets only what was committed.
+// TestSupersededEntriesAreNotReplicated lets a former follower of another leader install a snapshot and then
+// become leader. Its followers must receive only committed entries.
 func TestSupersededEntriesAreNotReplicated(t *testing.T) {
 	for name, c := range map[string]struct {
-		own      func(*testing.T, *Disk) // what the node has of its own, behind entries 1 to 64
-		restores int                     // of the node, as a follower
+		own      func(*testing.T, *Disk) // writes the node's own entries after entries 1 to 64
+		restores int                     // snapshots that the node restores as a follower
 	}{
 		"its log ends below the snapshot": {func(t *testing.T, d *Disk) {
 			must(t, d.Logs().StoreLog(makeEntries(65, 65, 2, neverCommitted)[0]))
@@ -194,8 +194,8 @@ func waitUntil(t *testing.T, what string, condition func() bool) {
 	}
 }
 
-// describeCrashedLog describes the log of a disk as a crash has left it: what bolt has, and what the
-// journal has beyond that.
+// describeCrashedLog describes a disk's log after a crash: the entries in bolt, and any further entries in
+// the WAL.
 func describeCrashedLog(t *testing.T, mem *memdisk.Disk) string {
 	t.Helper()
 	var list []string
@@ -221,8 +221,8 @@ func describeCrashedLog(t *testing.T, mem *memdisk.Disk) string {
 	return strings.Join(list, " ")
 }
 
-// TestInstallSurvivesCrashAtEveryStep: whatever a crash leaves of an installation, the next
-// start makes good, or the snapshot is not there and nothing is lost.
+// TestInstallSurvivesCrashAtEveryStep checks that after a crash during an installation, either the next start
+// completes it, or the snapshot is absent and nothing is lost.
 func TestInstallSurvivesCrashAtEveryStep(t *testing.T) {
 	const step = time.Millisecond
 	seen := map[string]bool{}
@@ -249,7 +249,7 @@ func TestInstallSurvivesCrashAtEveryStep(t *testing.T) {
 					want := before
 					if len(list) > 0 {
 						want = "500/3"
-						if tail > tailSnapshot { // what it parts with there, the next leader sees
+						if tail > tailSnapshot { // the next leader detects the divergence there
 							want += " 501/2! 502/2! 503/2!"
 						}
 					}
@@ -263,15 +263,15 @@ func TestInstallSurvivesCrashAtEveryStep(t *testing.T) {
 			}
 		}
 	}
-	// Of each log: in bolt, without the mark, without the old entries, with the mark again, and
-	// with the anchor in the journal. Before that, both are in the journal alone.
+	// For each log: in bolt, without the marker, without the old entries, with the marker again, and with the
+	// anchor in the WAL. Before that, both logs are only in the WAL.
 	if len(seen) != 11 {
 		t.Errorf("crashes left %d different logs, want 11: some step was not tried", len(seen))
 	}
 }
 
-// TestOpenRepairsTheLog: what the released 65be6cc may have left, and what it may not
-// lose.
+// TestOpenRepairsTheLog checks that logs that release 65be6cc may have left behind are repaired, and that
+// valid entries are kept.
 func TestOpenRepairsTheLog(t *testing.T) {
 	anchor := []*raft.Log{{Index: 500, Term: tailTerm, Type: raft.LogNoop}}
 	begun := []*raft.Log{{Index: 500, Term: tailTerm, Type: raft.LogNoop, AppendedAt: time.Unix(1, 0)}}
@@ -311,8 +311,8 @@ func TestOpenRepairsTheLog(t *testing.T) {
 	}
 }
 
-// TestSnapshotsBeforeTheAnchorAreNotListed: Raft would fall back to one, and take the
-// anchor for the entry that follows it.
+// TestSnapshotsBeforeTheAnchorAreNotListed checks that such snapshots are hidden. Raft would fall back to one
+// and mistake the anchor for the entry that follows it.
 func TestSnapshotsBeforeTheAnchorAreNotListed(t *testing.T) {
 	d := openMem(t, memdisk.New(1))
 	must(t, d.Logs().StoreLogs(makeEntries(490, 499, 3, "")))
@@ -335,8 +335,8 @@ func TestSnapshotsBeforeTheAnchorAreNotListed(t *testing.T) {
 	}
 }
 
-// TestLeadersFirstEntryHasTimestamp, also on the disk and on that of a follower: it is
-// what tells it from an anchor, and a node must not lose its log for it.
+// TestLeadersFirstEntryHasTimestamp checks the leader's disk and a follower's. Only the timestamp
+// distinguishes that entry from an anchor, and a mix-up would cost the node its log.
 func TestLeadersFirstEntryHasTimestamp(t *testing.T) {
 	a, b := newSnapshotInstallNode(t, "A", boltStores(t)), newSnapshotInstallNode(t, "B", boltStores(t))
 	connect(a, b)

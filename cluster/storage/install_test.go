@@ -18,7 +18,7 @@ import (
 
 const testDeadline = 30 * time.Second
 
-// countingFSM counts what it is given and tells about every restore.
+// countingFSM counts restores and signals each one.
 type countingFSM struct {
 	mu       sync.Mutex
 	restores int
@@ -72,7 +72,7 @@ type snapshotInstallNode struct {
 
 var installConfiguration = raft.Configuration{Servers: []raft.Server{{ID: "A", Address: "A"}, {ID: "B", Address: "B"}, {ID: "C", Address: "C"}}}
 
-// newSnapshotInstallNode has taken part in term 2, whose leader was C.
+// newSnapshotInstallNode returns a node that has taken part in term 2, whose leader was C.
 func newSnapshotInstallNode(t *testing.T, id string, stores Stores) *snapshotInstallNode {
 	t.Helper()
 	_, trans := raft.NewInmemTransport(raft.ServerAddress(id))
@@ -111,9 +111,9 @@ func boltStores(t *testing.T) Stores {
 	return Stores{Logs: bolt, Stable: bolt, Snapshots: snapshots}
 }
 
-// TestSnapshotInstallLivelock shows a follower that is sent the same snapshot for ever,
-// and that RepairInstalls ends it: A and B have a snapshot at an index where C,
-// leader of an older term, holds entries it never replicated.
+// TestSnapshotInstallLivelock reproduces a follower that is sent the same snapshot forever, and checks that
+// RepairInstalls fixes it. A and B have a snapshot at an index where C, the leader of an older term, holds
+// entries that it never replicated.
 func TestSnapshotInstallLivelock(t *testing.T) {
 	for kind, stores := range map[string]func(*testing.T) Stores{
 		"inmem":   inmemStores,
@@ -243,9 +243,8 @@ func TestRepairInstallsKeepsWhatFits(t *testing.T) {
 	}
 }
 
-// TestInstallOnADiskRepairsTheLog: what RepairInstalls promises holds for the disk
-// as a node gets it, in a directory and in memory, and in the same store that Raft
-// reads its log from.
+// TestInstallOnADiskRepairsTheLog checks that the guarantee of RepairInstalls holds for a Disk as a node
+// opens it, in a directory and in memory, and applies to the same store from which Raft reads its log.
 func TestInstallOnADiskRepairsTheLog(t *testing.T) {
 	for name, open := range map[string]func() (*Disk, error){
 		"directory": func() (*Disk, error) {

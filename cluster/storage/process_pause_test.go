@@ -18,8 +18,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// slowWriter makes this test binary a process that writes all the time, to a disk that
-// takes a while. It ends with its standard input.
+// slowWriter makes this test binary a process that writes continuously to a slow disk. It exits when its
+// standard input closes.
 const slowWriter = "RONDO_TEST_SLOW_WRITER"
 
 const (
@@ -49,8 +49,8 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// TestPausedProcessIsNoDiskFailure: it was stopped in the middle of a write for longer
-// than a disk may take.
+// TestPausedProcessIsNoDiskFailure pauses a process in the middle of a write for longer than the disk
+// timeout.
 func TestPausedProcessIsNoDiskFailure(t *testing.T) {
 	writer := exec.Command(os.Args[0])
 	writer.Env = append(os.Environ(), slowWriter+"=1")
@@ -68,7 +68,7 @@ func TestPausedProcessIsNoDiskFailure(t *testing.T) {
 	}
 	for range 3 {
 		written()
-		must(t, writer.Process.Signal(syscall.SIGSTOP)) // the next write has begun, or will
+		must(t, writer.Process.Signal(syscall.SIGSTOP)) // the next write has begun or is about to
 		time.Sleep(2 * writerLimit)                     //tidy:sleep it stands still for so long
 		must(t, writer.Process.Signal(syscall.SIGCONT))
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// TestProgress: what is on its way is told with how far, how fast and how long
-// still, and what it is: Raft opens and creates snapshots for two reasons each.
+// TestProgress checks that a snapshot in transit is reported with its progress, rate, remaining time and
+// purpose. Raft opens and creates snapshots for two reasons each.
 func TestProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
@@ -73,7 +73,7 @@ func TestProgress(t *testing.T) {
 	})
 }
 
-// A wrappedSource is how Raft hands a snapshot to its state machine.
+// A wrappedSource mimics the wrapper in which Raft passes a snapshot to its state machine.
 type wrappedSource struct{ io.ReadCloser }
 
 func (w wrappedSource) WrappedReadCloser() io.ReadCloser { return w.ReadCloser }

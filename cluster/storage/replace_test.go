@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestInterruptedReplaceIsFinished: wherever the exchange of two states is cut off, a node refuses the
-// directory, and the exchange goes on to the same end.
+// TestInterruptedReplaceIsFinished checks that wherever the swap of two states is interrupted, a node rejects
+// the directory, and resuming the swap gives the same result.
 func TestInterruptedReplaceIsFinished(t *testing.T) {
 	for cut := range 6 {
 		dir := t.TempDir()
@@ -28,7 +28,7 @@ func TestInterruptedReplaceIsFinished(t *testing.T) {
 		if err := os.Mkdir(filepath.Join(dir, "old-1"), dirMode); err != nil {
 			t.Fatal(err)
 		}
-		// The moves of swap, as far as this one came.
+		// Repeat the renames of swap up to the interruption.
 		moves := [][2]string{{"node-id", "old-1/node-id"}, {"cluster-id", "old-1/cluster-id"}, {"groups", "old-1/groups"},
 			{"founding/groups", "groups"}, {"founding/cluster-id", "cluster-id"}}
 		for _, m := range moves[:cut] {

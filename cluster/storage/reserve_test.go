@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestFullDiskReleasesReserve: a write that finds no room takes that of the reserve, once. A failed sync is
-// not tried again.
+// TestFullDiskReleasesReserve checks that a write that fails with ENOSPC releases the reserve and is retried
+// once. A failed sync is not retried.
 func TestFullDiskReleasesReserve(t *testing.T) {
 	noRoom := &fs.PathError{Op: "write", Path: "raft.db", Err: syscall.ENOSPC}
 	unsynced := &fs.PathError{Op: "sync", Path: "raft.db", Err: syscall.ENOSPC}

@@ -13,8 +13,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// crashingStable lets a number of writes through and loses the rest, which is
-// what a crash does.
+// crashingStable simulates a crash: it lets a number of writes through and drops the rest.
 type crashingStable struct {
 	raft.StableStore
 	left int
@@ -129,7 +128,7 @@ func voteAfterCrash(t *testing.T, logs raft.LogStore, raw raft.StableStore, fix 
 		return response.Granted
 	}
 	stale = ask(1, 1)
-	// With the whole vote for Y on disk X gets nothing, however good its log.
+	// Once the vote for Y is fully on disk, X gets no vote, however good its log.
 	fresh = writes == 2 && !fix || ask(10, 5)
 	return stale, fresh
 }
@@ -143,7 +142,7 @@ func TestAtomicVotesKeepsAVoteOfTheSameTerm(t *testing.T) {
 	}
 }
 
-// TestAtomicVotesReadsBlankAsNone: to Raft an empty value is a vote.
+// TestAtomicVotesReadsBlankAsNone matters because Raft treats an empty value as a vote.
 func TestAtomicVotesReadsBlankAsNone(t *testing.T) {
 	raw := raft.NewInmemStore()
 	must(t, raw.Set([]byte(keyLastVoteCand), []byte{}))
@@ -169,8 +168,8 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// TestVoteOfADiskIsNotTorn: what AtomicVotes promises holds for the disk as a node
-// gets it, not only for the decorator.
+// TestVoteOfADiskIsNotTorn checks that the guarantee of AtomicVotes holds for a Disk as a node opens it, not
+// only for the decorator.
 func TestVoteOfADiskIsNotTorn(t *testing.T) {
 	mem := memdisk.New(1)
 	open := func() *Disk {
@@ -184,7 +183,7 @@ func TestVoteOfADiskIsNotTorn(t *testing.T) {
 	for _, err := range []error{
 		d.Stable().SetUint64([]byte(keyLastVoteTerm), 5),
 		d.Stable().Set([]byte(keyLastVoteCand), []byte("n2")),
-		d.Stable().SetUint64([]byte(keyLastVoteTerm), 6), // and the power goes
+		d.Stable().SetUint64([]byte(keyLastVoteTerm), 6), // then the power fails
 	} {
 		if err != nil {
 			t.Fatal(err)

@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// copyAsIfKilled returns a copy of a data directory as it is while its node runs: what the node would
-// leave if it were killed now.
+// copyAsIfKilled copies the data directory of a running node, which is what the node would leave if it were
+// killed now.
 func copyAsIfKilled(t *testing.T, dir string) string {
 	t.Helper()
 	to := filepath.Join(t.TempDir(), "data")
@@ -26,8 +26,8 @@ func copyAsIfKilled(t *testing.T, dir string) string {
 	return to
 }
 
-// TestWALOnRealDisk: the file is there while the directory is open, for its owner alone, and
-// holds what a killed node has acknowledged.
+// TestWALOnRealDisk checks that the WAL file exists while the directory is open, is accessible only to its
+// owner, and holds what a killed node acknowledged.
 func TestWALOnRealDisk(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "groups", "0", walFileName)
@@ -56,7 +56,7 @@ func TestWALOnRealDisk(t *testing.T) {
 	must(t, bolt.Close())
 }
 
-// writeUnflushedWAL writes entries 1 to 4 into a journal alone, each into a record of its own.
+// writeUnflushedWAL writes entries 1 to 4 to the WAL only, one record each.
 func writeUnflushedWAL(t *testing.T, group string) {
 	t.Helper()
 	bolt, err := openBolt(filepath.Join(group, "raft.db"))
@@ -73,7 +73,7 @@ func writeUnflushedWAL(t *testing.T, group string) {
 	must(t, errors.Join(file.Close(), bolt.Close()))
 }
 
-// TestDamagedWAL: what a crash may leave is mended, and all else is refused with what to do.
+// TestDamagedWAL checks that damage that a crash can cause is repaired, and other damage is rejected with advice.
 func TestDamagedWAL(t *testing.T) {
 	dir := t.TempDir()
 	must(t, openTestDisk(t, dir, "n1").Close())
@@ -104,7 +104,7 @@ func TestDamagedWAL(t *testing.T) {
 			if c.damage != nil {
 				must(t, os.WriteFile(path, c.damage(content), fileMode))
 			}
-			for range 2 { // a refusal changes nothing
+			for range 2 { // a rejection changes nothing
 				again, err := Open(left, Options{NodeID: "n1"})
 				if c.err != nil {
 					if !errors.Is(err, c.err) || !strings.Contains(err.Error(), c.want) || !strings.Contains(err.Error(), left) {
@@ -122,7 +122,7 @@ func TestDamagedWAL(t *testing.T) {
 	}
 }
 
-// TestNewerWALFormatIsRejected: a later version may write another format.
+// TestNewerWALFormatIsRejected covers a WAL that a later version wrote in another format.
 func TestNewerWALFormatIsRejected(t *testing.T) {
 	mem := memdisk.New(1)
 	must(t, putWALMarker(mem.Logs(), walMarker{}))
@@ -138,7 +138,7 @@ func TestNewerWALFormatIsRejected(t *testing.T) {
 	}
 }
 
-// fullWALStorage has room for no journal.
+// fullWALStorage has no room for a WAL.
 type fullWALStorage struct{ walStorage }
 
 func (fullWALStorage) CreateWAL(int64) (walFile, error) {
@@ -161,7 +161,7 @@ func TestNoSpaceForWAL(t *testing.T) {
 	}
 }
 
-// gatedBolt takes entries only while its door is open.
+// gatedBolt accepts entries only when its gate lets them through.
 type gatedBolt struct {
 	raft.LogStore
 	gate chan error
@@ -178,7 +178,7 @@ func (s gatedBolt) StoreLogs(logs []*raft.Log) error {
 
 func (s gatedBolt) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
-// newWALOnGatedBolt is a guarded log on a journal whose bolt does not move.
+// newWALOnGatedBolt returns a guarded log on a WAL whose bolt store is blocked.
 func newWALOnGatedBolt(t *testing.T, size int64) (logs raft.LogStore, wal *WAL, gate chan error, fatal chan error) {
 	t.Helper()
 	mem := memdisk.New(1)
@@ -189,14 +189,14 @@ func newWALOnGatedBolt(t *testing.T, size int64) (logs raft.LogStore, wal *WAL, 
 	return stores.Logs, wal, gate, fatal
 }
 
-// TestWALBacklogIsBounded: whoever writes waits when bolt is too far behind, by bytes or by
-// entries, and goes on when it moves.
+// TestWALBacklogIsBounded checks that writers block when bolt is too far behind, in bytes or in entries, and
+// resume when it makes progress.
 func TestWALBacklogIsBounded(t *testing.T) {
 	for name, c := range map[string]struct {
 		size   int64
-		each   uint64 // entries in a call
-		most   int    // calls that do not wait
-		length int    // of an entry
+		each   uint64 // entries per call
+		most   int    // calls that do not block
+		length int    // size of an entry
 	}{
 		"bytes":   {memWALBytes, 1, 16, 3*walPageBytes + 1},
 		"entries": {WALBytes, maxBacklogEntries / 4, 4, 1},
@@ -226,8 +226,8 @@ func TestWALBacklogIsBounded(t *testing.T) {
 	}
 }
 
-// TestWALFlushFailureStopsTheNode: a background write that fails or hangs does what one in front
-// would, and what was acknowledged stays readable and in the journal.
+// TestWALFlushFailureStopsTheNode checks that a background write that fails or hangs stops the node as a
+// foreground write would, and that acknowledged entries stay readable and in the WAL.
 func TestWALFlushFailureStopsTheNode(t *testing.T) {
 	for name, outcome := range map[string]error{"fails": errBroken, "hangs": nil} {
 		t.Run(name, func(t *testing.T) {
@@ -266,8 +266,8 @@ func TestWALFlushFailureStopsTheNode(t *testing.T) {
 	}
 }
 
-// TestForgedWALRecordIsIgnored: what customers write lies in the journal, too, and must not pass for a
-// record: it does not know the generation.
+// TestForgedWALRecordIsIgnored checks that customer data, which is also stored in the WAL, cannot pass for a
+// record, because a customer cannot know the generation.
 func TestForgedWALRecordIsIgnored(t *testing.T) {
 	forged, err := walRecord{generation: newGeneration(), number: 99, logs: makeEntries(1, 1, 1, "forged")}.appendTo(nil)
 	must(t, err)
@@ -278,15 +278,15 @@ func TestForgedWALRecordIsIgnored(t *testing.T) {
 	if !bytes.Equal(whole[walPageBytes:walPageBytes+len(forged)], forged) {
 		t.Fatal("the forged record begins no page: this test proves nothing")
 	}
-	whole[recordHeader] ^= 1 // the true one is only half there
+	whole[recordHeader] ^= 1 // the real record is torn
 	records, err := scanWAL(whole, g).unflushedRecords()
 	if err != nil || len(records) > 0 {
 		t.Errorf("found %v, %v", records, err)
 	}
 }
 
-// TestWALFlushesBeforeItIsFull: bolt is asked for more before anybody has to wait, and not with
-// each entry.
+// TestWALFlushesBeforeItIsFull checks that a flush starts before any writer has to block, but not after every
+// entry.
 func TestWALFlushesBeforeItIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		logs, wal, gate, _ := newWALOnGatedBolt(t, memWALBytes)

@@ -16,8 +16,8 @@ import (
 )
 
 // crashAfterManyWrites writes records of many sizes, some of them all zeros, through several laps and
-// generations, and kills the node. It returns the disk, the journal as it was before the last
-// record, the offsets of that record, and the last index.
+// generations, and kills the node. It returns the disk, the WAL as it was before the last record, the offsets
+// of that record, and the last index.
 func crashAfterManyWrites(t *testing.T, seed uint64) (left *memdisk.Disk, before []byte, from, to int, last uint64) {
 	t.Helper()
 	rng, mem := rand.New(rand.NewPCG(seed, 0)), memdisk.New(seed)
@@ -44,7 +44,7 @@ func crashAfterManyWrites(t *testing.T, seed uint64) (left *memdisk.Disk, before
 	return left, before, to - int(recordPageCount(s.lastRecord().logs))*walPageBytes, to, last
 }
 
-// TestDamagedWALTailRaisesDoubt: every kind of damage to the last record raises a doubt, and a kill alone does not.
+// TestDamagedWALTailRaisesDoubt tries every kind of damage to the last record. A kill alone raises no doubt.
 func TestDamagedWALTailRaisesDoubt(t *testing.T) {
 	flip := func(at int) func(_, _ []byte) { return func(record, _ []byte) { record[at] ^= 4 } }
 	for name, damage := range map[string]func(record, old []byte){
@@ -83,7 +83,7 @@ func TestDamagedWALTailRaisesDoubt(t *testing.T) {
 	}
 }
 
-// TestTailDoubtLastsUntilCleared: a journal of zeros raises a doubt, which survives restarts.
+// TestTailDoubtLastsUntilCleared checks that a WAL of zeros raises a doubt, which survives restarts.
 func TestTailDoubtLastsUntilCleared(t *testing.T) {
 	dir := t.TempDir()
 	d := openTestDisk(t, dir, "n1")
@@ -106,7 +106,7 @@ func TestTailDoubtLastsUntilCleared(t *testing.T) {
 	}
 }
 
-// TestTailDoubtIsRecordedBeforeReplay: if the doubt cannot be recorded, the evidence stays.
+// TestTailDoubtIsRecordedBeforeReplay checks that the evidence stays if the doubt cannot be recorded.
 func TestTailDoubtIsRecordedBeforeReplay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mem, _, from, _, _ := crashAfterManyWrites(t, 1)
@@ -121,8 +121,8 @@ func TestTailDoubtIsRecordedBeforeReplay(t *testing.T) {
 	})
 }
 
-// TestWALOfAnOlderRelease: it has zeros for filler, no trailers and no first record, which
-// is no reason for doubt. A damaged record is.
+// TestWALOfAnOlderRelease checks that such a WAL (zeros as filler, no trailers, no first record) raises no
+// doubt unless a record is damaged.
 func TestWALOfAnOlderRelease(t *testing.T) {
 	for name, c := range map[string]struct {
 		records, flip int // flip: an offset in the last record, or 0

@@ -19,7 +19,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// logModel is what a log should hold: a model without a journal, files or time.
+// logModel is the expected content of a log, without a WAL, files or time.
 type logModel map[uint64]string
 
 func (p logModel) store(logs []*raft.Log) logModel {
@@ -49,7 +49,7 @@ func formatEntry(l *raft.Log) string {
 		len(l.Data), crc32.Checksum(l.Data, castagnoli), l.Extensions)
 }
 
-// readLogModel reads a whole log, and checks that its ends are where it says.
+// readLogModel reads a whole log and checks its reported first and last index.
 func readLogModel(t *testing.T, logs raft.LogStore, upTo uint64) logModel {
 	t.Helper()
 	found := logModel{}
@@ -71,7 +71,7 @@ func readLogModel(t *testing.T, logs raft.LogStore, upTo uint64) logModel {
 	return found
 }
 
-// crashInjector crashes a disk at its nth step: everything that changes the disk is one.
+// crashInjector crashes a disk at its nth step. Each change to the disk is a step.
 type crashInjector struct {
 	raft.LogStore
 	memdisk.WAL
@@ -130,11 +130,11 @@ type walWorkload struct {
 	logs *WAL
 	want logModel
 	top  uint64 // the highest index that was ever used
-	full bool   // it fills the journal, and never cuts the log
+	full bool   // fill the WAL and never truncate the log
 }
 
-// runUntilCrash does random things until one fails, and returns what the log may hold then: as it was
-// before that, or as it should have become.
+// runUntilCrash applies random changes until one fails. It returns the two valid states of the log: before
+// and after the failed change.
 func (l *walWorkload) runUntilCrash(changes int) (before, after logModel, died bool) {
 	for range changes {
 		next, err := l.applyRandomChange()
@@ -158,9 +158,9 @@ func (l *walWorkload) runUntilCrash(changes int) (before, after logModel, died b
 func (l *walWorkload) applyRandomChange() (logModel, error) {
 	first, last := l.want.bounds()
 	if cut := l.rng.IntN(8); cut < 2 && first > 0 && !l.full {
-		from, to := first, first+l.rng.Uint64N(last-first+1) // what a snapshot holds
+		from, to := first, first+l.rng.Uint64N(last-first+1) // compaction after a snapshot
 		if cut == 0 {
-			from, to = to, last // what another leader wrote
+			from, to = to, last // truncation of another leader's entries
 		}
 		return l.want.deleted(from, to), l.logs.DeleteRange(from, to)
 	}
@@ -188,9 +188,9 @@ func (l *walWorkload) randomEntries(from uint64) (logs []*raft.Log) {
 	return logs
 }
 
-// TestWALSurvivesCrashAtEveryStep: whatever it was doing when the power failed, and at the start
-// after that, the log has what was acknowledged, nothing that was cut, and of the last change
-// all or nothing.
+// TestWALSurvivesCrashAtEveryStep cuts the power at any step, including during the following start. The log
+// must keep every acknowledged entry, must not bring back deleted ones, and must have all or nothing of the
+// last change.
 func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 	var died, replayed int
 	for seed := range uint64(40) {
@@ -209,7 +209,7 @@ func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 				if err == nil {
 					wal, err = newWAL(f, f, memWALBytes)
 				}
-				if err != nil { // it died while it started
+				if err != nil { // crashed during startup
 					if !errors.Is(err, memdisk.ErrCrashed) {
 						t.Fatal(err)
 					}
@@ -233,7 +233,7 @@ func TestWALSurvivesCrashAtEveryStep(t *testing.T) {
 				}
 				if dead {
 					died++
-					_ = wal.Close() // it says again why
+					_ = wal.Close() // returns the same error again
 				} else if left := describeCrashedLog(t, mem); !strings.HasSuffix(left, "no mark") || mem.Image.WAL != nil {
 					t.Fatalf("a stop in good order left %s", left)
 				}

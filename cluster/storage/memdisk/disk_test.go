@@ -55,15 +55,15 @@ func TestKeepsCompletedWrites(t *testing.T) {
 	if b, _ := io.ReadAll(r); string(b) != "state" {
 		t.Errorf("snapshot %q", b)
 	}
-	// The image is one's own: the new disk writes, the old one sees nothing.
+	// Each disk has its own image: the old disk does not see the new disk's writes.
 	must(t, next.Logs().StoreLog(&raft.Log{Index: 2, Term: 2}))
 	if last, _ := disk.Logs().LastIndex(); last != 1 {
 		t.Errorf("the old disk changed: last %d", last)
 	}
 }
 
-// TestLosesOrKeepsInFlightWrites: both must happen, the same seed must
-// choose the same, and the writer learns nothing.
+// TestLosesOrKeepsInFlightWrites checks that both outcomes occur, that the seed determines which, and that
+// the writer cannot tell them apart.
 func TestLosesOrKeepsInFlightWrites(t *testing.T) {
 	outcome := func(seed uint64) (kept bool) {
 		synctest.Test(t, func(t *testing.T) {
