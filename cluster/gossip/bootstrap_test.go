@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// agreeingServers makes metas that agree on expect and show each other.
+// agreeingServers returns metas that agree on expect and on the server list.
 func agreeingServers(expect int, names ...string) []Meta {
 	var metas []Meta
 	for _, name := range names {
@@ -121,11 +121,11 @@ func TestSeenHashTellsListsApart(t *testing.T) {
 	}
 }
 
-// gossipModel is servers that hear of each other late, partly, and never all.
+// gossipModel models servers whose gossip arrives late, partly, or not at all.
 type gossipModel struct {
 	names     []string
-	published map[string]Meta            // what each tells now
-	received  map[string]map[string]Meta // what each has heard, perhaps long ago
+	published map[string]Meta            // each server's current meta
+	received  map[string]map[string]Meta // the metas each server has received, possibly stale
 	promised  map[string][]byte
 }
 
@@ -158,10 +158,9 @@ func (c *gossipModel) publish(name string) {
 	c.published[name] = m
 }
 
-// TestNeverTwoFirstConfigurations: whatever part of the news arrives, however
-// late, and whoever is forgotten meanwhile, all first configurations that are
-// ever written are one, by one node. Fewer than twice expect servers: beyond
-// that two halves that never meet cannot know of each other.
+// TestNeverTwoFirstConfigurations checks that only one node ever writes an initial configuration, and always
+// the same one, however gossip is lost or delayed and whichever members are dropped. This holds for fewer
+// than 2*expect servers. With more, two halves that never meet cannot know of each other.
 func TestNeverTwoFirstConfigurations(t *testing.T) {
 	bootstraps := 0
 	rapid.Check(t, func(t *rapid.T) {
@@ -183,8 +182,8 @@ func TestNeverTwoFirstConfigurations(t *testing.T) {
 			default:
 				c.publish(a)
 			}
-			// A node that has written does not tell of its state here: the
-			// worst case, in which nobody ever hears of it.
+			// Worst case: a node that has bootstrapped never publishes that it has state, so no other node
+			// finds out.
 			if d := Decide(a, c.published[a].Expect, c.view(a)); d.Verdict == Bootstrap {
 				written[a] = joinIDs(d.Voters)
 				bootstraps++
@@ -199,8 +198,8 @@ func TestNeverTwoFirstConfigurations(t *testing.T) {
 	}
 }
 
-// TestBootstrapPromiseSurvivesMemberLoss: n0 bootstraps with n1 and is never heard of
-// again; n1 then meets n2 and must not bootstrap with it.
+// TestBootstrapPromiseSurvivesMemberLoss lets n0 bootstrap with n1 and disappear. n1 then meets n2 and must
+// not bootstrap with it.
 func TestBootstrapPromiseSurvivesMemberLoss(t *testing.T) {
 	c := newGossipModel(2, 3)
 	hear := func(who, of string) {

@@ -44,7 +44,7 @@ func startMember(t *testing.T, id string, o Options) *testMember {
 	return m
 }
 
-// wait looks at each change until ok.
+// wait re-evaluates ok after each change until it returns true.
 func (m *testMember) wait(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	deadline := time.After(testDeadline)
@@ -57,8 +57,8 @@ func (m *testMember) wait(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// TestAdvertisedAddress: the others are told an address that they can use, or the node does
-// not start and says what to set.
+// TestAdvertisedAddress checks that a node advertises a usable address, or else fails to start and names the
+// setting to change.
 func TestAdvertisedAddress(t *testing.T) {
 	for _, c := range []struct{ bind, advertise, want string }{
 		{"[::]:0", "", ""},
@@ -73,7 +73,7 @@ func TestAdvertisedAddress(t *testing.T) {
 	} {
 		g, err := Start(Options{NodeID: "n1", Bind: c.bind, Advertise: c.advertise})
 		if err != nil {
-			// A machine without any private address is told what to do.
+			// On a machine with no private address, the error says what to do.
 			if alone := c.advertise == "" && c.bind != "127.0.0.1:0"; !strings.Contains(err.Error(), "set gossip.advertise") || c.want == "" && !alone {
 				t.Errorf("bind %s, advertise %q: %v", c.bind, c.advertise, err)
 			}
@@ -89,7 +89,7 @@ func TestAdvertisedAddress(t *testing.T) {
 	}
 }
 
-// TestStaleJoinAddresses: nobody is at the addresses that a node was told to join any more.
+// TestStaleJoinAddresses covers join addresses at which no member listens any more.
 func TestStaleJoinAddresses(t *testing.T) {
 	there := startMember(t, "a", Options{})
 	stale, err := net.Listen("tcp", "127.0.0.1:0")
@@ -106,13 +106,12 @@ func TestStaleJoinAddresses(t *testing.T) {
 	b.wait(t, "b finds a", func() bool { return joinNames(b.Peers()) == "a" })
 }
 
-// TestSlowGuessedAddresses: the machines at the old addresses are gone, and each takes seconds to
-// say nothing. Who was told a good address is found there nevertheless, as soon as
-// somebody is there.
+// TestSlowGuessedAddresses checks that a good join address is reached as soon as a member listens there, even
+// though the machines at the old addresses are gone and each attempt takes seconds to time out.
 func TestSlowGuessedAddresses(t *testing.T) {
 	var gone []string
 	for range 3 {
-		silent, err := net.Listen("tcp", "127.0.0.1:0") // nobody accepts
+		silent, err := net.Listen("tcp", "127.0.0.1:0") // never accepts
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -152,8 +151,7 @@ func TestThreeServersAgreeWhoBootstraps(t *testing.T) {
 	var all []*testMember
 	all = append(all, n1)
 	for _, id := range []string{"n2", "n3"} {
-		// Its own address in the list, and one that nobody listens on, as in
-		// a configuration that is the same everywhere.
+		// The list includes the node's own address and a dead one, as when all nodes share one configuration.
 		all = append(all, startMember(t, id, Options{Meta: Meta{Expect: 3}, Join: []string{n1.Addr(), "127.0.0.1:1"}}))
 	}
 	n1.wait(t, "n1 may bootstrap", func() bool {
@@ -165,7 +163,7 @@ func TestThreeServersAgreeWhoBootstraps(t *testing.T) {
 			return strings.Contains(Decide(m.options.NodeID, 3, m.Members()).Reason, "the smallest id, to bootstrap")
 		})
 	}
-	// n1 has done it, and everybody hears.
+	// n1 has bootstrapped, and all members learn of it.
 	if err := n1.SetMeta(Meta{Expect: 3, ClusterAddr: "n1:4601", HasState: true, ClusterID: "blue"}); err != nil {
 		t.Fatal(err)
 	}
@@ -186,7 +184,7 @@ func TestThreeServersAgreeWhoBootstraps(t *testing.T) {
 	}
 }
 
-// TestJoinKeepsTrying: the one to join starts later than the one that joins.
+// TestJoinKeepsTrying starts the join target after the joining node.
 func TestJoinKeepsTrying(t *testing.T) {
 	first := startMember(t, "n1", Options{})
 	address := first.Addr()

@@ -10,8 +10,8 @@ var (
 	keyB = []byte("bbbbbbbbbbbbbbbbbbbbbbbb")
 )
 
-// TestFromPlainToKeys: each step of a node is understood by those that have taken it and
-// by those that have not.
+// TestFromPlainToKeys checks that a node at each step of enabling encryption can gossip with nodes that have
+// taken that step and with nodes that have not.
 func TestFromPlainToKeys(t *testing.T) {
 	steps := []Keys{
 		{},
@@ -33,8 +33,8 @@ func TestFromPlainToKeys(t *testing.T) {
 	}
 }
 
-// TestGossipKeyRotation: keys rotate in a running node, which then does not understand the old
-// one any more. What needs a restart says so and changes nothing.
+// TestGossipKeyRotation checks that a running node can rotate gossip keys and then rejects the old one. A
+// change that needs a restart returns an error and has no effect.
 func TestGossipKeyRotation(t *testing.T) {
 	n1 := startMember(t, "n1", Options{Keys: Keys{Secret: keyA}})
 	joins := func(k Keys) bool {

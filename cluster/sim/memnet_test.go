@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// newTestConnPair is a connection from a to b.
+// newTestConnPair returns both ends of a connection from a to b.
 func newTestConnPair(t *testing.T, n *Net) (near, far net.Conn) {
 	t.Helper()
 	l, err := n.Listen("b")
@@ -96,7 +96,7 @@ func TestDeadlinesEndWaits(t *testing.T) {
 		if took := time.Since(begin); took != 2*time.Minute {
 			t.Fatalf("took %s", took)
 		}
-		// A waiting write goes on when there is room.
+		// A blocked write resumes when there is room.
 		must(t, near.SetDeadline(time.Time{}))
 		done := make(chan error, 1)
 		go func() { _, err := near.Write([]byte("x")); done <- err }()
@@ -256,8 +256,8 @@ func TestNetForgetsClosedConnections(t *testing.T) {
 	})
 }
 
-// TestNoDeliveryAfterLostBytes: a write that found the cut, and lost its bytes only
-// after Heal had looked, must not leave a stream with a gap in it.
+// TestNoDeliveryAfterLostBytes checks that a write that saw the partition, but dropped its bytes only after
+// Heal checked the pipe, does not leave a gap in the stream.
 func TestNoDeliveryAfterLostBytes(t *testing.T) {
 	p := newPipe()
 	for _, cut := range []bool{true, false} {

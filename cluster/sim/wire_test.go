@@ -19,8 +19,8 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// countFSM counts entries; raft calls it from one goroutine, and the test
-// reads it when everything stands still.
+// countFSM counts entries. Raft calls it from one goroutine, and the test reads it only when all goroutines
+// are idle.
 type countFSM struct{ applied int }
 
 func (f *countFSM) Apply(*raft.Log) any                 { f.applied++; return f.applied }
@@ -115,10 +115,9 @@ func startNodes(t *testing.T, n *sim.Net, count int) map[string]*testNode {
 	return nodes
 }
 
-// TestRaftRunsOnTheSimulatedNetwork: the real transport, the real cluster port
-// and the real decorators, in virtual time: a leader is cut off, another
-// crashes and comes back from what its disk kept, and nothing acknowledged is
-// missing anywhere.
+// TestRaftRunsOnTheSimulatedNetwork runs the real transport, cluster port and store decorators in virtual
+// time. One leader is partitioned, and another crashes and restarts from its disk. No node may miss an
+// acknowledged entry.
 func TestRaftRunsOnTheSimulatedNetwork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := sim.NewNet()
@@ -161,8 +160,8 @@ func TestRaftRunsOnTheSimulatedNetwork(t *testing.T) {
 	})
 }
 
-// TestFramesInVirtualTime: what a cut does to calls under way and to later
-// ones, and that the pool notices silence and connects again.
+// TestFramesInVirtualTime checks how a partition affects in-flight and later requests, and that the pool
+// detects a silent connection and reconnects.
 func TestFramesInVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := sim.NewNet()
@@ -176,7 +175,7 @@ func TestFramesInVirtualTime(t *testing.T) {
 		if err != nil || string(response.Payload) != "b hears a: hello" {
 			t.Fatalf("%q, %v", response.Payload, err)
 		}
-		// Idle, and still alive after an hour.
+		// An idle connection is still alive after an hour.
 		<-time.After(time.Hour)
 		_, err = call(time.Second)
 		must(t, err)
@@ -196,7 +195,7 @@ func TestFramesInVirtualTime(t *testing.T) {
 		_, err = call(10 * time.Second)
 		must(t, err)
 
-		// A host that crashes with the call in hand.
+		// The host crashes before it responds.
 		b.host.Crash()
 		if _, err := call(time.Second); !errors.Is(err, wire.ErrLost) && !errors.Is(err, wire.ErrNotSent) {
 			t.Fatalf("%v", err)

@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// TestTimer in virtual time: a standstill is a leap of the clock that no timer of the
-// process has seen coming.
+// TestTimer runs in virtual time, where a process pause is simulated as a clock jump that none of the
+// process's timers anticipated.
 func TestTimer(t *testing.T) {
 	const timeout = 10 * time.Second
 	for name, c := range map[string]struct {
-		leaps    []time.Duration // one each second, from the first on
+		leaps    []time.Duration // one per second, starting at the first
 		stop     time.Duration   // 0: never
-		earliest time.Duration   // 0: it must never be up
+		earliest time.Duration   // 0 if the timer must never fire
 		latest   time.Duration
 	}{
 		"a process that runs":            {nil, 0, timeout, timeout},

@@ -13,13 +13,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// fixedAddresses is an Options.Find that has these addresses for every node.
+// fixedAddresses returns an Options.Find that yields the same addresses for every node.
 func fixedAddresses(addresses ...string) func(string) []string {
 	return func(string) []string { return addresses }
 }
 
-// TestRaftDialRejectsWrongNode: the address of c leads to b. Whatever Raft wants of
-// c, b does not answer for it, nor adopts a cluster that called somebody else.
+// TestRaftDialRejectsWrongNode points c's address at b. b must not respond to any Raft RPC meant for c, nor
+// adopt the cluster ID of a caller that dialed another node.
 func TestRaftDialRejectsWrongNode(t *testing.T) {
 	stop := make(chan struct{})
 	defer close(stop)
@@ -57,8 +57,8 @@ func TestRaftDialRejectsWrongNode(t *testing.T) {
 	}
 }
 
-// serveAsOldRelease answers a caller as a node of the first release: who it is, without a
-// look at whom he is looking for.
+// serveAsOldRelease responds like a node of the first release: it identifies itself and ignores which node
+// the caller wants.
 func serveAsOldRelease(id string, conn net.Conn) {
 	old := Options{NodeID: id, ClusterID: fixedClusterID(""), Gate: allowAllGate{}, HelloTimeout: testDeadline}
 	if _, theirs, err := old.readHello(conn); err == nil {
@@ -67,7 +67,7 @@ func serveAsOldRelease(id string, conn net.Conn) {
 	}
 }
 
-// inMemoryDialOptions reaches machines in memory, each after its pause; "" never answers.
+// inMemoryDialOptions dials in-memory machines, each after its pause. A machine "" never responds.
 func inMemoryDialOptions(t *testing.T, machines map[string]string, pause map[string]time.Duration) Options {
 	t.Helper()
 	o, err := Options{NodeID: "a", Dial: func(ctx context.Context, address string) (net.Conn, error) {
@@ -92,8 +92,8 @@ func inMemoryDialOptions(t *testing.T, machines map[string]string, pause map[str
 	return o
 }
 
-// TestNodeIsFoundAtAnyAddress: behind a name that leads nowhere, one that leads to
-// another node, and a machine that says nothing.
+// TestNodeIsFoundAtAnyAddress lists the right address after one that does not resolve, one of another node,
+// and one of a machine that never responds.
 func TestNodeIsFoundAtAnyAddress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := inMemoryDialOptions(t, map[string]string{"stale": "b", "silent": "", "new": "c"}, nil)
@@ -118,8 +118,8 @@ func TestNodeIsFoundAtAnyAddress(t *testing.T) {
 	})
 }
 
-// TestFirstAddressComesFirst: of two machines with one id, that of the first address
-// is found each time, though the other would answer sooner.
+// TestFirstAddressComesFirst checks that of two machines with the same ID, the one at the first address
+// always wins, even though the other would respond sooner.
 func TestFirstAddressComesFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := inMemoryDialOptions(t, map[string]string{"original": "c", "copy": "c"}, map[string]time.Duration{"original": headStart - time.Millisecond})

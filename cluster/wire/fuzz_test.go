@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// FuzzFrame: whatever comes over the port is a frame that encodes again, or an
-// error; it is never a panic, and nothing beyond the frame is read.
+// FuzzFrame checks that any input yields either an error or a frame that can be encoded again. Decoding never
+// panics and never reads past the frame.
 func FuzzFrame(f *testing.F) {
 	for _, frame := range []Frame{{}, {ID: 1, Kind: Propose, Payload: []byte("x")}, {ID: 1 << 60, Group: 3, Kind: 255, DeadlineMS: 1 << 62, Hops: 2, ErrorCode: "c", ErrorText: "t"}} {
 		raw, err := encodeFrame(frame)
@@ -44,7 +44,7 @@ func FuzzFrame(f *testing.F) {
 	})
 }
 
-// FuzzHello: a hello is judged, never trusted.
+// FuzzHello checks that a hello is validated as untrusted input.
 func FuzzHello(f *testing.F) {
 	raw, err := encodeMessage(hello{ClusterID: "c", NodeID: "n", Versions: [2]uint64{1, 1}, Group: 1}, maxHelloBytes)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// respondAfter is a node that answers a call after so long; 0: never within a minute.
+// respondAfter simulates an RPC that succeeds after the given time. With 0, it fails after a minute.
 func respondAfter(after time.Duration) func() error {
 	return func() error {
 		if after == 0 {
@@ -19,14 +19,14 @@ func respondAfter(after time.Duration) func() error {
 	}
 }
 
-// TestHeartbeatRateToRemoteNode: Raft hears of a far node that answers at the pace of a near one, whatever
-// the round trip; and of one that has fallen silent no more, once its last answer is old.
+// TestHeartbeatRateToRemoteNode checks that Raft sees responses from a distant node as often as from a near
+// one, whatever the round-trip time, and sees none once a silent node's last response is old.
 func TestHeartbeatRateToRemoteNode(t *testing.T) {
 	for _, rtt := range []time.Duration{5 * time.Millisecond, 160 * time.Millisecond, 400 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {
-			const pace = 45 * time.Millisecond // of Raft with a heartbeat of 300 ms, on average
+			const pace = 45 * time.Millisecond // Raft's average interval at a heartbeat timeout of 300 ms
 			p := newHeartbeatPacer()
-			if err := p.timeRPC(respondAfter(rtt)); err != nil { // its vote
+			if err := p.timeRPC(respondAfter(rtt)); err != nil { // the vote request
 				t.Fatal(err)
 			}
 			for last, beats := time.Now(), 0; beats < 100; beats++ {
@@ -43,7 +43,7 @@ func TestHeartbeatRateToRemoteNode(t *testing.T) {
 			for p.sendHeartbeat(1, respondAfter(0)) == nil {
 				<-time.After(pace)
 			}
-			heardUntil := time.Since(silent) - time.Minute // when its first call was given up
+			heardUntil := time.Since(silent) - time.Minute // when the first unanswered RPC timed out
 			if heardUntil > responseGrace+rtt+pace+maxNearRTT {
 				t.Errorf("round trip %s: a silent node counts as heard for %s", rtt, heardUntil)
 			}
@@ -52,7 +52,7 @@ func TestHeartbeatRateToRemoteNode(t *testing.T) {
 	}
 }
 
-// TestHeartbeatsAfterRemoteNodeReturns: what is left of calls from before does not count against it.
+// TestHeartbeatsAfterRemoteNodeReturns checks that leftover RPCs from the outage do not count against it.
 func TestHeartbeatsAfterRemoteNodeReturns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newHeartbeatPacer()

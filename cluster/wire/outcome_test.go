@@ -46,8 +46,8 @@ func TestBadRequestsAreNotSent(t *testing.T) {
 	}
 }
 
-// TestRequestWithoutResponseIsLost: the handler has it, and then the connection breaks,
-// the caller's patience ends, or the pool is closed.
+// TestRequestWithoutResponseIsLost checks that a request that reached the handler counts as lost if the
+// connection breaks, the caller times out, or the pool is closed.
 func TestRequestWithoutResponseIsLost(t *testing.T) {
 	for name, end := range map[string]func(dials *recordingDialer, p *Pool, cancel func()){
 		"connection breaks": func(d *recordingDialer, _ *Pool, _ func()) { d.all()[0].Close() },
@@ -78,7 +78,7 @@ func TestRequestWithoutResponseIsLost(t *testing.T) {
 	}
 }
 
-// gatedConn stops in Write once it is armed, having sent nothing.
+// gatedConn blocks in Write once it is armed, without sending anything.
 type gatedConn struct {
 	net.Conn
 	mu      sync.Mutex
@@ -108,9 +108,8 @@ func (g *gatedConn) Close() error {
 	return g.Conn.Close()
 }
 
-// TestOnlyWhatReachedTheWriterIsLost: with the writer stuck in one call, the
-// others wait behind it; when the connection breaks, or their patience ends,
-// that one is lost and the others were not sent.
+// TestOnlyWhatReachedTheWriterIsLost blocks the writer on one request while others queue behind it. When the
+// connection breaks or the callers time out, only that request counts as lost, and the others as not sent.
 func TestOnlyWhatReachedTheWriterIsLost(t *testing.T) {
 	const waiting = 20
 	l := newTestListener(t, Options{})
@@ -156,8 +155,8 @@ func TestOnlyWhatReachedTheWriterIsLost(t *testing.T) {
 	}
 }
 
-// TestTakenButUnwrittenIsNotSent: the writer has taken the call and not begun
-// it when the connection ends; then it must not begin it any more.
+// TestTakenButUnwrittenIsNotSent closes the connection after the writer has dequeued a request but before it
+// starts writing. The writer must then not write it.
 func TestTakenButUnwrittenIsNotSent(t *testing.T) {
 	c := newPeerConn()
 	failed := make(chan error, 1)
@@ -173,13 +172,13 @@ func TestTakenButUnwrittenIsNotSent(t *testing.T) {
 	}
 }
 
-// writeFailingConn is a connection that cannot be greeted over.
+// writeFailingConn is a connection on which the hello cannot be written.
 type writeFailingConn struct{ net.Conn }
 
 func (writeFailingConn) Write([]byte) (int, error) { return 0, net.ErrClosed }
 
-// TestOutcomeIsExact breaks connections at random under load: what was not
-// sent was never handled, and what was answered was handled once.
+// TestOutcomeIsExact breaks connections at random under load. A request reported as not sent must never have
+// been handled, and one with a response must have been handled once.
 func TestOutcomeIsExact(t *testing.T) {
 	const workers, callsEach = 16, 150
 	l := newTestListener(t, Options{})

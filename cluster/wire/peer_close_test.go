@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A lostPeerGate is told of whom a port lost.
+// A lostPeerGate reports each peer that the listener loses.
 type lostPeerGate struct {
 	allowAllGate
 	onLost func(string)
@@ -17,8 +17,8 @@ type lostPeerGate struct {
 
 func (g lostPeerGate) Lost(id string) { g.onLost(id) }
 
-// newPeerLossFixture is a server that tells of whom it lost, and a node that has called it
-// over Raft, by the connection it did that with.
+// newPeerLossFixture starts a server and a node that sends it a Raft RPC. It returns the server's reports of
+// lost peers, and the node's connection.
 func newPeerLossFixture(t *testing.T, o Options) (lost <-chan string, client net.Conn) {
 	t.Helper()
 	stop := make(chan struct{})
@@ -50,8 +50,8 @@ func wantPeerReportedLost(t *testing.T, lost <-chan string) {
 	}
 }
 
-// TestPeerCloseIsReported: by an end of file, by a reset, and under TLS without the
-// farewell that a process that is killed does not send.
+// TestPeerCloseIsReported covers EOF, a reset, and a TLS connection that ends without close_notify, as when a
+// process is killed.
 func TestPeerCloseIsReported(t *testing.T) {
 	t.Run("end of file", func(t *testing.T) {
 		lost, conn := newPeerLossFixture(t, Options{})
@@ -80,8 +80,8 @@ func TestPeerCloseIsReported(t *testing.T) {
 	})
 }
 
-// TestLocalCloseIsNotReported: neither when Raft closes a connection, nor when the port
-// does underneath it.
+// TestLocalCloseIsNotReported covers a connection closed by Raft, and one closed underneath it by the
+// listener.
 func TestLocalCloseIsNotReported(t *testing.T) {
 	for name, end := range map[string]func(outer, inner net.Conn) error{
 		"Raft": func(outer, _ net.Conn) error { return outer.Close() },
@@ -126,11 +126,11 @@ func tcpPair(t *testing.T) (near, far net.Conn) {
 	return near, far
 }
 
-// TestProbe: only nobody at all refuses.
+// TestProbe checks that a probe is refused only if nothing listens on the port.
 func TestProbe(t *testing.T) {
 	ours, theirs := Options{}, newTestListener(t, Options{NodeID: "b", MaxConnections: 1})
 	address := theirs.Addr().String()
-	for range 3 { // a full port is no dead one
+	for range 3 { // a listener at its connection limit is not dead
 		if err := ours.Probe(testContext(t), address); err != nil {
 			t.Fatal(err)
 		}

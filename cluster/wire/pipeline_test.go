@@ -21,7 +21,7 @@ func memTransport(t *testing.T, network *sim.Net, id string) Transport {
 	return newTestTransport(t, newTestListener(t, Options{NodeID: id, Listener: socket, Dial: host.Dial, Find: func(peer string) []string { return []string{peer} }}))
 }
 
-// rejectAllEntries answers every call for entries with no.
+// rejectAllEntries rejects every AppendEntries request.
 func rejectAllEntries(trans Transport, stop <-chan struct{}) {
 	for {
 		select {
@@ -33,8 +33,8 @@ func rejectAllEntries(trans Transport, stop <-chan struct{}) {
 	}
 }
 
-// sendAsRaft does what Raft does with a pipeline: one goroutine sends, another one reads answers
-// until the first that is no success. It says whether the sender comes to an end.
+// sendAsRaft uses a pipeline as Raft does: one goroutine sends, and another reads responses until the first
+// failure. It reports whether the sender terminates.
 func sendAsRaft(p raft.AppendPipeline, timeout time.Duration) (ended bool) {
 	go func() {
 		for response := range p.Consumer() {
@@ -61,8 +61,8 @@ func sendAsRaft(p raft.AppendPipeline, timeout time.Duration) (ended bool) {
 	}
 }
 
-// TestPipelineEndsOnRejection: Raft is told when a follower refuses entries, also while it is about
-// to send more. With the library's pipeline it would wait for ever, and the follower get nothing.
+// TestPipelineEndsOnRejection checks that Raft learns of a follower's rejection even while it is about to
+// send more. The library's pipeline would block forever, and the follower would receive nothing.
 func TestPipelineEndsOnRejection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stop := make(chan struct{})
@@ -94,8 +94,8 @@ func TestPipelineEndsOnRejection(t *testing.T) {
 	})
 }
 
-// TestPipelineIsBounded: what is under way to a node that does not answer yet is no more than the
-// link carries, and closing ends the wait.
+// TestPipelineIsBounded checks that the data in flight to an unresponsive node is limited to the link's
+// capacity, and that Close unblocks the sender.
 func TestPipelineIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := sim.NewNet()
@@ -116,7 +116,7 @@ func TestPipelineIsBounded(t *testing.T) {
 				sent <- len(request.Entries)
 			}
 		}()
-		rpc := <-tb.Consumer() // and no answer
+		rpc := <-tb.Consumer() // never responded to
 		if first := <-sent; first != initialWindowBytes/(50<<10) {
 			t.Errorf("%d entries of 50 KiB went at once, want %d", first, initialWindowBytes/(50<<10))
 		}

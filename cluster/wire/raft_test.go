@@ -33,7 +33,7 @@ func TestTransportKeepsOptionalInterfaces(t *testing.T) {
 	}
 }
 
-// grantAllVotes grants everything and says on which connection nothing came.
+// grantAllVotes grants every vote request until stop is closed.
 func grantAllVotes(trans Transport, stop <-chan struct{}) {
 	for {
 		select {
@@ -121,8 +121,8 @@ func TestEmptyNodeAdoptsTheLeadersCluster(t *testing.T) {
 	}
 }
 
-// TestLayerCloseEndsItsConnections: the library closes none of them, and their
-// readers would stay for ever.
+// TestLayerCloseEndsItsConnections matters because the library does not close them, so their readers would
+// leak.
 func TestLayerCloseEndsItsConnections(t *testing.T) {
 	stop := make(chan struct{})
 	defer close(stop)
@@ -147,7 +147,7 @@ func TestLayerCloseEndsItsConnections(t *testing.T) {
 	if err := requestVote(ta, tb); err == nil {
 		t.Error("a closed transport answered")
 	}
-	// The port itself serves on, and so does a new transport.
+	// The listener keeps serving, and so does a new transport.
 	if _, err := newTestPool(t, Options{NodeID: "a"}).Call(testContext(t), b.Addr().String(), Frame{Kind: Propose}); err != nil {
 		t.Error(err)
 	}

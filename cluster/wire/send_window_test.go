@@ -16,8 +16,8 @@ func makeEntries(count, bytes int) []*raft.Log {
 	return list
 }
 
-// TestSendWindowAdaptsToBandwidth: 18 MB of large entries pass a thin link, no call takes so long that
-// it would be given up, and the link is busy most of the time.
+// TestSendWindowAdaptsToBandwidth sends 18 MB of large entries over a slow link. No RPC may take long enough
+// to time out, and the link must be busy most of the time.
 func TestSendWindowAdaptsToBandwidth(t *testing.T) {
 	const perSecond, rtt = 5 << 20 / 8, 160 * time.Millisecond // 5 Mbit/s
 	var b sendWindow

@@ -51,7 +51,7 @@ func (a testCA) sign(t *testing.T, template *x509.Certificate) *tls.Certificate 
 	return &tls.Certificate{Certificate: [][]byte{raw}, PrivateKey: key, Leaf: leaf}
 }
 
-// nodeTLS is the TLS of a node with these ids, which believes all of these authorities.
+// nodeTLS returns the TLS configuration of a node with the given IDs that trusts the given CAs.
 func (a testCA) nodeTLS(t *testing.T, trusted []testCA, ids ...string) *TLS {
 	t.Helper()
 	return a.tlsFromTemplate(t, trusted, &x509.Certificate{DNSNames: ids, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}})
@@ -66,7 +66,7 @@ func (a testCA) tlsFromTemplate(t *testing.T, trusted []testCA, template *x509.C
 	return &TLS{Credentials: func() (*tls.Certificate, *x509.CertPool) { return shown, roots }}
 }
 
-// testTLS is one certificate for all nodes of a test.
+// testTLS returns one certificate for all nodes of a test.
 func testTLS(t *testing.T) *TLS {
 	t.Helper()
 	ca := newTestCA(t)
@@ -78,15 +78,15 @@ func requireTLS(o *TLS) *TLS {
 	return o
 }
 
-// TestMixedPlaintextAndTLS: which of two nodes reach each other while a cluster goes from plain
-// to encrypted, and what those say that do not.
+// TestMixedPlaintextAndTLS checks which nodes can connect while a cluster moves from plaintext to TLS, and
+// the errors of those that cannot.
 func TestMixedPlaintextAndTLS(t *testing.T) {
 	ca := newTestCA(t)
 	all := []testCA{ca}
 	for _, c := range []struct {
 		name           string
 		caller, callee *TLS
-		want           string // in the error of the caller; "": it is answered
+		want           string // expected in the caller's error; "" for success
 	}{
 		{"optional calls plain", ca.nodeTLS(t, all, "client"), nil, ""},
 		{"plain calls optional", nil, ca.nodeTLS(t, all, "server"), ""},
@@ -119,8 +119,8 @@ func wantResponse(t *testing.T, caller *TLS, l *Listener, want string) {
 	}
 }
 
-// TestUntrustedCertificatesAreRejected: a certificate opens the cluster port to the node that it names
-// and that a known authority has signed, and to nobody else. Optional TLS is no way round.
+// TestUntrustedCertificatesAreRejected checks that the cluster port accepts only a certificate that names the
+// node and is signed by a trusted CA. Optional TLS does not bypass this.
 func TestUntrustedCertificatesAreRejected(t *testing.T) {
 	ours, theirs := newTestCA(t), newTestCA(t)
 	both := []testCA{ours, theirs}
@@ -147,8 +147,8 @@ func TestUntrustedCertificatesAreRejected(t *testing.T) {
 	}
 }
 
-// TestImpostorCannotSetClusterID: who is not the node that he says does not reach Raft, nor
-// makes a new node adopt his cluster.
+// TestImpostorCannotSetClusterID checks that a peer with a false node ID cannot reach Raft or make a new node
+// adopt its cluster ID.
 func TestImpostorCannotSetClusterID(t *testing.T) {
 	ca := newTestCA(t)
 	all := []testCA{ca}
@@ -167,8 +167,8 @@ func TestImpostorCannotSetClusterID(t *testing.T) {
 	}
 }
 
-// TestCARotation: certificates are changed while nodes run, and count from the next
-// connection on.
+// TestCARotation checks that certificates can be replaced while nodes run, and take effect with the next
+// connection.
 func TestCARotation(t *testing.T) {
 	first, next := newTestCA(t), newTestCA(t)
 	both := []testCA{first, next}

@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestRaftSeesWhichEntriesWereSent: Raft counts the entries of its request as replicated, so the
-// request must lose the entries that did not fit. The follower must not be told to commit them either.
+// TestRaftSeesWhichEntriesWereSent checks that entries that did not fit are removed from the request, because
+// Raft counts its entries as replicated. The follower must not be told to commit them either.
 func TestRaftSeesWhichEntriesWereSent(t *testing.T) {
 	from, to := newTestTransport(t, newTestListener(t, Options{NodeID: "cut-a"})), newTestTransport(t, newTestListener(t, Options{NodeID: "cut-b"}))
 	received := make(chan *raft.AppendEntriesRequest, 1)

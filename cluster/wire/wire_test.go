@@ -18,7 +18,7 @@ import (
 
 const testDeadline = 20 * time.Second
 
-// logBuffer is a log that can be waited for.
+// logBuffer is a log in which a test can wait for a line.
 type logBuffer struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
@@ -59,7 +59,7 @@ func (l *logBuffer) logger() hclog.Logger { return hclog.New(&hclog.LoggerOption
 
 func fixedClusterID(id string) func() string { return func() string { return id } }
 
-// ports are the addresses of the listeners of all tests, by their nodes' ids.
+// ports holds the listener addresses of all tests, by node ID.
 var ports sync.Map
 
 func findPort(id string) []string {
@@ -114,7 +114,7 @@ func echo(_ context.Context, from string, f Frame) Frame {
 	return f
 }
 
-// recordingDialer also keeps the connections, so that a test can break them.
+// recordingDialer records its connections, so that a test can break them.
 type recordingDialer struct {
 	mu    sync.Mutex
 	conns []net.Conn
@@ -142,8 +142,8 @@ func (c *recordingDialer) all() []net.Conn {
 	return append([]net.Conn(nil), c.conns...)
 }
 
-// TestRequestsShareOneConnection: many calls in flight, answered in the reverse
-// of the order they came in, each to its caller, over one connection.
+// TestRequestsShareOneConnection sends many concurrent requests over one connection. The responses come in
+// reverse order, and each must reach its own caller.
 func TestRequestsShareOneConnection(t *testing.T) {
 	const n = 500
 	l := newTestListener(t, Options{})
@@ -194,7 +194,7 @@ func TestCallCarriesItsDeadline(t *testing.T) {
 	p := newTestPool(t, Options{})
 	ctx, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
 	defer cancel()
-	// Who is faster at the deadline is anybody's guess.
+	// Either side may notice the deadline first.
 	response, err := p.Call(ctx, l.Addr().String(), Frame{Kind: Fence})
 	if !errors.Is(err, ErrLost) && response.ErrorCode != "late" {
 		t.Errorf("answer %+v, error %v", response, err)
@@ -224,7 +224,7 @@ func TestCallReconnects(t *testing.T) {
 			if err == nil {
 				break
 			}
-			// The break may be noticed by a call; then it says so.
+			// A request may be the first to notice the broken connection, and then fails.
 			if !errors.Is(err, ErrLost) && !errors.Is(err, ErrNotSent) {
 				t.Fatal(err)
 			}
@@ -350,7 +350,7 @@ func TestConnectionsAreLimited(t *testing.T) {
 		t.Fatalf("a third connection: %v", err)
 	}
 	log.wait(t, "max_connections=2")
-	// A place that becomes free is given away again.
+	// A freed connection slot is reused.
 	second.Close()
 	third := newTestPool(t, Options{})
 	for {
@@ -364,8 +364,7 @@ func TestConnectionsAreLimited(t *testing.T) {
 	}
 }
 
-// TestHandlersAreLimited floods one connection past the pool, which would
-// hold itself back.
+// TestHandlersAreLimited floods one connection directly, because the pool would throttle itself.
 func TestHandlersAreLimited(t *testing.T) {
 	const sent = maxHandlers + 200
 	l := newTestListener(t, Options{})
