@@ -27,7 +27,7 @@ func (w *testCluster) restartAtAddress(n *simNode, address string) *simNode {
 	return moved
 }
 
-// awaitAddresses waits until Raft's configuration has every node where it is.
+// awaitAddresses waits until the Raft configuration has every node's current address.
 func (w *testCluster) awaitAddresses(ctx context.Context) {
 	w.t.Helper()
 	w.await(ctx, "all addresses to be known", func() bool {
@@ -40,8 +40,8 @@ func (w *testCluster) awaitAddresses(ctx context.Context) {
 	})
 }
 
-// TestClusterRecoversWhenAllAddressesChange: after a power cut some or all machines come back with their disks,
-// under new addresses. They find each other by gossip, and elect a leader.
+// TestClusterRecoversWhenAllAddressesChange checks that nodes find each other by gossip and elect a leader
+// when some or all of them restart with their disks at new addresses.
 func TestClusterRecoversWhenAllAddressesChange(t *testing.T) {
 	for count := 1; count <= 3; count++ {
 		t.Run(fmt.Sprint(count, " of 3"), func(t *testing.T) {
@@ -72,8 +72,8 @@ func TestClusterRecoversWhenAllAddressesChange(t *testing.T) {
 	}
 }
 
-// TestMovedNodeIsFoundWithoutGossip: who has moved calls who has not, and that says where it is.
-// One that stayed is enough for all to find each other.
+// TestMovedNodeIsFoundWithoutGossip checks that a moved node announces its address by connecting to a node
+// that has not moved. One unmoved node is enough for all to find each other.
 func TestMovedNodeIsFoundWithoutGossip(t *testing.T) {
 	for count := 1; count <= 2; count++ {
 		t.Run(fmt.Sprint(count, " of 3"), func(t *testing.T) {
@@ -96,8 +96,8 @@ func TestMovedNodeIsFoundWithoutGossip(t *testing.T) {
 	}
 }
 
-// TestAllAddressesChangeWithoutDiscovery: every address has changed, and nobody hears of anybody. The
-// log and the line on the leader say what to do; done on one node, it helps all.
+// TestAllAddressesChangeWithoutDiscovery checks that the log and the leader health check say what to do when
+// no node can find another, and that applying the fix on one node is enough.
 func TestAllAddressesChangeWithoutDiscovery(t *testing.T) {
 	withCluster(t, 82, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		for _, n := range w.nodes {
@@ -124,7 +124,7 @@ func TestAllAddressesChangeWithoutDiscovery(t *testing.T) {
 	})
 }
 
-// TestAddressesAreSwapped: each machine comes back under the address of another.
+// TestAddressesAreSwapped restarts each machine at another machine's address.
 func TestAddressesAreSwapped(t *testing.T) {
 	withCluster(t, 80, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		old := slices.Clone(w.nodes)
@@ -144,9 +144,9 @@ func TestAddressesAreSwapped(t *testing.T) {
 	})
 }
 
-// TestMovedToADeadMembersAddress: one member is dead for good, and another comes back
-// with its disk under the address of the dead one. It is taken in, the dead one can
-// be removed, and a new node still gets a vote.
+// TestMovedToADeadMembersAddress restarts a member, with its disk, at the address of a permanently dead
+// member. The moved member must be accepted, the dead one must be removable, and a new node must still become
+// a voter.
 func TestMovedToADeadMembersAddress(t *testing.T) {
 	withCluster(t, 77, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		dead, mover := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
@@ -178,8 +178,8 @@ func TestMovedToADeadMembersAddress(t *testing.T) {
 	})
 }
 
-// TestDeadMembersNameResolvesToAnotherNode: three of five machines are down, and the name
-// of one leads to a machine that is up. Two machines of five acknowledge nothing.
+// TestDeadMembersNameResolvesToAnotherNode checks that two of five machines acknowledge no writes, even if
+// the name of one of the three stopped machines resolves to a running one.
 func TestDeadMembersNameResolvesToAnotherNode(t *testing.T) {
 	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -217,8 +217,8 @@ func TestDeadMembersNameResolvesToAnotherNode(t *testing.T) {
 	})
 }
 
-// TestGossipAddressesAreGuessedFromMembers: gossip is looked for where members are, and not where a machine of
-// another cluster has the address of one that is gone.
+// TestGossipAddressesAreGuessedFromMembers checks that gossip is tried at the members' addresses, but not
+// where a machine of another cluster has taken over a departed member's address.
 func TestGossipAddressesAreGuessedFromMembers(t *testing.T) {
 	withCluster(t, 85, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		for i, n := range slices.Clone(w.nodes) {
@@ -244,8 +244,8 @@ func TestGossipAddressesAreGuessedFromMembers(t *testing.T) {
 	})
 }
 
-// TestWrongGossipAddressesAreIgnored has a wrong address for every member, and a node that is not there.
-// Nobody moves, and a new node is taken in all the same.
+// TestWrongGossipAddressesAreIgnored supplies a wrong address for every member, and a node that does not
+// exist. No member's address may change, and a new node must still be admitted.
 func TestWrongGossipAddressesAreIgnored(t *testing.T) {
 	withCluster(t, 83, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		w.startEmptyNode("n9")
@@ -263,8 +263,8 @@ func TestWrongGossipAddressesAreIgnored(t *testing.T) {
 	})
 }
 
-// TestClonedMemberIsKeptOut: a copy of a member's disk runs on another machine, with the same
-// PID. While the original answers, nobody follows the copy.
+// TestClonedMemberIsKeptOut runs a copy of a member's disk on another machine, with the same PID. While the
+// original responds, no node may switch to the copy.
 func TestClonedMemberIsKeptOut(t *testing.T) {
 	withCluster(t, 84, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		original := w.nodesExcept(leader)[0]

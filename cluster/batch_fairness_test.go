@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// TestClientsShareTheLog: while a client has thousands of items waiting, what others
-// send is in the next entry but one: the one that is under way, and then theirs.
+// TestClientsShareTheLog checks that while one client has thousands of items queued, other clients' items
+// wait only for the entry in flight and are included in the next one.
 func TestClientsShareTheLog(t *testing.T) {
 	const flooding, others = 3000, 100
 	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
@@ -50,8 +50,8 @@ func TestClientsShareTheLog(t *testing.T) {
 	})
 }
 
-// TestBatchIsRoundRobinByClient: the first item of each client comes before the second of any, each
-// client's own stay in order, and operators go before all.
+// TestBatchIsRoundRobinByClient checks that each client's first item precedes any client's second, that each
+// client's items stay in order, and that operators come first.
 func TestBatchIsRoundRobinByClient(t *testing.T) {
 	var held batch
 	add := func(client string, n int, first bool) {
@@ -74,8 +74,8 @@ func TestBatchIsRoundRobinByClient(t *testing.T) {
 	}
 }
 
-// TestClientIDsAreForwarded: the leader learns whose an item is, and the first release, on
-// either side, is none the worse for it.
+// TestClientIDsAreForwarded checks that the leader learns each item's client, and that the message stays
+// compatible with the first release in both directions.
 func TestClientIDsAreForwarded(t *testing.T) {
 	const trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 	ours := batch{
@@ -102,7 +102,7 @@ func TestClientIDsAreForwarded(t *testing.T) {
 		}
 	}
 
-	// As the first release has it.
+	// The message as the first release defines it.
 	type released struct {
 		Items     []fsm.Item `cbor:"1,keyasint"`
 		Operators uint32     `cbor:"2,keyasint,omitempty"`

@@ -16,16 +16,16 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A fakeBatchSender answers as a test tells it to, and remembers what it was given.
+// A fakeBatchSender responds as the test specifies and records the batches it receives.
 type fakeBatchSender struct {
 	respond      func(ctx context.Context, try int, items []fsm.Item) (batchResult, error)
-	steadyWindow int // steady window; 0 is 1
-	maxWindow    int // how many batches may be under way where each has far to go
+	steadyWindow int // 0 means 1
+	maxWindow    int // limit on batches in flight when latency is high
 
 	mu          sync.Mutex
 	batches     [][]fsm.Item
 	inFlight    int
-	maxInFlight int // batches under way at once
+	maxInFlight int // most batches seen in flight at once
 }
 
 func (c *fakeBatchSender) send(ctx context.Context, items []fsm.Item, _ batchItemMetadata) (batchResult, error) {
@@ -55,7 +55,7 @@ func (c *fakeBatchSender) batchCount() int {
 	return len(c.batches)
 }
 
-// acceptAfter is the answer of a leader that applies everything; it takes d.
+// acceptAfter simulates a leader that applies every item after a delay of d.
 func acceptAfter(d time.Duration) func(context.Context, int, []fsm.Item) (batchResult, error) {
 	return func(ctx context.Context, try int, items []fsm.Item) (batchResult, error) {
 		sleep(ctx, d)
@@ -81,7 +81,7 @@ func withBatcher(t *testing.T, c *fakeBatchSender, f func(t *testing.T, b *batch
 	})
 }
 
-// itemOfSize has a body of so many bytes that the codec lets pass: a byte string.
+// itemOfSize returns an item whose body has the given size and is valid for the codec: a byte string.
 func itemOfSize(bytes int) *fsm.Item {
 	body := make([]byte, bytes)
 	switch {
@@ -115,15 +115,15 @@ func TestBatcherSendsQueuedProposalsTogether(t *testing.T) {
 		if c.maxInFlight != 1 {
 			t.Errorf("%d batches were under way at once, want 1", c.maxInFlight)
 		}
-		// One for the first that came, and what waited behind it: 400 items need two.
+		// One batch for the first arrivals, plus those for the items queued behind it: 400 items need two.
 		if n := c.batchCount(); n > 4 {
 			t.Errorf("500 proposals took %d batches", n)
 		}
 	})
 }
 
-// TestBatcherSendsAhead: where a batch has far to go, a call waits for its own round trip and
-// hardly for those of others, and calls that come together still share a batch.
+// TestBatcherSendsAhead checks that at high latency a request waits for little more than its own round trip,
+// and that concurrent requests still share a batch.
 func TestBatcherSendsAhead(t *testing.T) {
 	const rtt = 100 * time.Millisecond
 	c := &fakeBatchSender{respond: acceptAfter(rtt), steadyWindow: 1, maxWindow: 64}
@@ -150,8 +150,8 @@ func TestBatcherSendsAhead(t *testing.T) {
 	})
 }
 
-// TestBatcherRespectsInFlightLimit: as many batches are under way as the batchSender wants,
-// those that fail are carried again, and each call gets the outcome of its own.
+// TestBatcherRespectsInFlightLimit checks that the batchSender's window limits the batches in flight, that
+// failed batches are resent, and that each request gets its own outcome.
 func TestBatcherRespectsInFlightLimit(t *testing.T) {
 	yes := acceptAfter(10 * time.Millisecond)
 	c := &fakeBatchSender{steadyWindow: 2}
@@ -181,7 +181,7 @@ func TestBatcherRespectsInFlightLimit(t *testing.T) {
 	})
 }
 
-// TestBatcherSharesFences: readers that wait cost nothing more than one.
+// TestBatcherSharesFences checks that many waiting readers cost no more than one.
 func TestBatcherSharesFences(t *testing.T) {
 	c := &fakeBatchSender{respond: acceptAfter(10 * time.Millisecond)}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
@@ -239,7 +239,7 @@ func TestBatchesRespectEntryLimits(t *testing.T) {
 	}
 }
 
-// TestItemOverhead: no item is larger in the log than the batcher reckons.
+// TestItemOverhead checks that no encoded item is larger than the batcher's estimate.
 func TestItemOverhead(t *testing.T) {
 	for name, it := range map[string]fsm.Item{
 		"small": fsm.NewItem(fsm.PutPresence{Agent: "a", Status: "away"}, "p", "v", clientKey("k")),
@@ -263,10 +263,10 @@ func encodedText(t *testing.T, n int) []byte {
 	return b
 }
 
-// outcomeCase is one way a proposal can end, on a batchSender that does as told.
+// outcomeCase is one way a proposal can end, given a scripted batchSender.
 type outcomeCase struct {
 	respond func(ctx context.Context, try int, items []fsm.Item) (batchResult, error)
-	timeout time.Duration // of the caller; 0: a minute
+	timeout time.Duration // the caller's; 0 means one minute
 	code    string        // "": committed
 	outcome string
 }
@@ -289,7 +289,7 @@ func hangUntilCancelled(ctx context.Context, _ int, _ []fsm.Item) (batchResult, 
 	return batchResult{}, errors.Join(errUncertain, ctx.Err())
 }
 
-// TestProposalOutcomes: committed, rejected and unknown are never mixed up.
+// TestProposalOutcomes checks that committed, rejected and unknown are never mixed up.
 func TestProposalOutcomes(t *testing.T) {
 	certain, lost := errors.New("not sent"), fmt.Errorf("answer lost: %w", errUncertain)
 	for name, test := range map[string]outcomeCase{
@@ -314,7 +314,7 @@ func TestProposalOutcomes(t *testing.T) {
 			withBatcher(t, c, func(t *testing.T, b *batcher) {
 				timeout := test.timeout
 				if timeout == 0 {
-					timeout = time.Minute - retryPause/3 // not in the very moment of a try
+					timeout = time.Minute - retryPause/3 // avoid coinciding with a retry
 				}
 				ctx, cancel := context.WithTimeout(t.Context(), timeout)
 				defer cancel()
@@ -339,7 +339,7 @@ func loseResponseThenExpire(ctx context.Context, try int, items []fsm.Item) (bat
 	return respondExpired(ctx, try, items)
 }
 
-// TestFenceIsNeverUnknown: a fence changes nothing, so there is nothing to know.
+// TestFenceIsNeverUnknown checks that a fence, which changes nothing, never has an unknown outcome.
 func TestFenceIsNeverUnknown(t *testing.T) {
 	withBatcher(t, &fakeBatchSender{respond: failWith(errUncertain)}, func(t *testing.T, b *batcher) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
@@ -363,8 +363,8 @@ func TestOversizedItemIsRejectedImmediately(t *testing.T) {
 	})
 }
 
-// TestFullQueueRejectsProposals: what a node holds for others is bounded, also while it
-// can carry nothing.
+// TestFullQueueRejectsProposals checks that a node's proposal queue is bounded, even while the node cannot
+// send anything.
 func TestFullQueueRejectsProposals(t *testing.T) {
 	c := &fakeBatchSender{respond: hangUntilCancelled}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
@@ -395,12 +395,12 @@ func TestFullQueueRejectsProposals(t *testing.T) {
 	})
 }
 
-// TestOperatorsGoFirst: with everything full they are still taken, and carried in
-// the next batch, before all that waits; and their queue has an end, too.
+// TestOperatorsGoFirst checks that operators' proposals are accepted when the queue is full and go in the
+// next batch, ahead of the backlog. Their own queue is bounded too.
 func TestOperatorsGoFirst(t *testing.T) {
 	c := &fakeBatchSender{respond: func(ctx context.Context, try int, items []fsm.Item) (batchResult, error) {
 		if try == 1 {
-			return acceptAfter(time.Minute)(ctx, try, items) // virtual; the flood comes meanwhile
+			return acceptAfter(time.Minute)(ctx, try, items) // virtual time; the flood arrives meanwhile
 		}
 		return acceptAfter(0)(ctx, try, items)
 	}}
@@ -411,7 +411,7 @@ func TestOperatorsGoFirst(t *testing.T) {
 			flood = append(flood, newProposal(ctx, itemOfSize(1)))
 			b.submit(flood[i])
 			if i == 0 {
-				synctest.Wait() // it is being carried
+				synctest.Wait() // the batch is in flight
 			}
 		}
 		turnedAway := newProposal(ctx, itemOfSize(1))
@@ -443,8 +443,8 @@ func TestOperatorsGoFirst(t *testing.T) {
 	})
 }
 
-// TestAbandonedProposalIsNotResent: what its caller has given up is not sent
-// again, so that a long trouble leaves no backlog behind it.
+// TestAbandonedProposalIsNotResent checks that a proposal is not resent once its caller has given up, so that
+// a long outage leaves no backlog.
 func TestAbandonedProposalIsNotResent(t *testing.T) {
 	c := &fakeBatchSender{respond: failWith(errUncertain)}
 	withBatcher(t, c, func(t *testing.T, b *batcher) {
@@ -464,8 +464,8 @@ func TestAbandonedProposalIsNotResent(t *testing.T) {
 	})
 }
 
-// TestCloseCompletesAllProposals: those under way are unknown, the others rejected,
-// and nobody waits for ever, however late he came.
+// TestCloseCompletesAllProposals checks that on close, proposals in flight end as unknown and the others as
+// rejected. No caller blocks forever, however late it submits.
 func TestCloseCompletesAllProposals(t *testing.T) {
 	c := &fakeBatchSender{respond: hangUntilCancelled}
 	synctest.Test(t, func(t *testing.T) {
@@ -473,7 +473,7 @@ func TestCloseCompletesAllProposals(t *testing.T) {
 		b := newBatcher(life, c)
 		first := newProposal(context.Background(), itemOfSize(1))
 		b.submit(first)
-		synctest.Wait() // it is under way
+		synctest.Wait() // the proposal is in flight
 		var calling sync.WaitGroup
 		for range 100 {
 			calling.Go(func() {
@@ -492,7 +492,7 @@ func TestCloseCompletesAllProposals(t *testing.T) {
 		calling.Wait()
 		life.running.Wait()
 
-		// One that was queued in the very moment in which the batcher ended.
+		// This proposal is queued just as the batcher stops.
 		late := newProposal(context.Background(), itemOfSize(1))
 		b.queue <- late
 		if r := b.await(late); r.err == nil || r.err.Outcome() != Rejected {

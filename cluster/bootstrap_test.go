@@ -22,8 +22,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestBootstrapInAnyOrder: three nodes started in any order, their lists written
-// in any order, form one cluster, once.
+// TestBootstrapInAnyOrder checks that three nodes form exactly one cluster, whatever the order in which they
+// start or list their peers.
 func TestBootstrapInAnyOrder(t *testing.T) {
 	for _, order := range [][]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
 		for _, pause := range []time.Duration{0, 2 * time.Second} {
@@ -46,7 +46,7 @@ func TestBootstrapInAnyOrder(t *testing.T) {
 	}
 }
 
-// checkOneCluster: every node has the same first configuration and the same id.
+// checkOneCluster checks that all nodes have the same initial configuration and cluster ID.
 func checkOneCluster(t *testing.T, w *testCluster, s *store.State) {
 	t.Helper()
 	var first raft.Log
@@ -71,7 +71,7 @@ func checkOneCluster(t *testing.T, w *testCluster, s *store.State) {
 	}
 }
 
-// TestRestartDoesNotBootstrapAgain, whoever comes back first.
+// TestRestartDoesNotBootstrapAgain restarts the nodes in different orders.
 func TestRestartDoesNotBootstrapAgain(t *testing.T) {
 	withCluster(t, 72, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		before := w.healAndConverge(ctx)
@@ -92,9 +92,9 @@ func TestRestartDoesNotBootstrapAgain(t *testing.T) {
 	})
 }
 
-// TestWipedNodeDoesNotBootstrap: the one that once founded the cluster has lost its
-// disk. Whether it sees the others or not, it founds no second one, votes for
-// nobody, and is given nothing: it learns that it is out.
+// TestWipedNodeDoesNotBootstrap wipes the disk of the node that bootstrapped the cluster. Whether or not it
+// can reach the others, it must not bootstrap a second cluster, vote or receive data. It learns that it is no
+// longer a member.
 func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 	for name, up := range map[string]int{"alone": 0, "with one of the others": 1, "with all": 2} {
 		t.Run(name, func(t *testing.T) {
@@ -134,7 +134,7 @@ func TestWipedNodeDoesNotBootstrap(t *testing.T) {
 	}
 }
 
-// TestEmptiedQuorumDoesNotBootstrap: the voter that does not respond may be the one with the data.
+// TestEmptiedQuorumDoesNotBootstrap matters because the unreachable voter may be the one with the data.
 func TestEmptiedQuorumDoesNotBootstrap(t *testing.T) {
 	withCluster(t, 86, func(ctx context.Context, t *testing.T, w *testCluster, _ *simNode) {
 		for _, n := range w.nodes {
@@ -156,7 +156,7 @@ func TestEmptiedQuorumDoesNotBootstrap(t *testing.T) {
 	})
 }
 
-// TestMinorityDoesNotBootstrap: with WithQuorum, the first configuration waits for a quorum only.
+// TestMinorityDoesNotBootstrap checks that with WithQuorum, bootstrap waits for a quorum and no more.
 func TestMinorityDoesNotBootstrap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -175,8 +175,8 @@ func TestMinorityDoesNotBootstrap(t *testing.T) {
 	})
 }
 
-// TestOneNodeUnderTwoNamesIsNoQuorum: two of five machines are there, and the name of a third
-// leads to one of them. They found nothing, and say why, until the third is there.
+// TestOneNodeUnderTwoNamesIsNoQuorum checks that two of five machines do not bootstrap when a third's name
+// resolves to one of them. They report why until the third machine is up.
 func TestOneNodeUnderTwoNamesIsNoQuorum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
@@ -202,7 +202,7 @@ func TestOneNodeUnderTwoNamesIsNoQuorum(t *testing.T) {
 	})
 }
 
-// TestNodeOfAnotherClusterIsRejected by frames and by Raft, in both directions.
+// TestNodeOfAnotherClusterIsRejected covers both frames and Raft RPCs, in both directions.
 func TestNodeOfAnotherClusterIsRejected(t *testing.T) {
 	withCluster(t, 75, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		other := newStoppedCluster(t, 1, 76)
@@ -226,7 +226,7 @@ func TestNodeOfAnotherClusterIsRejected(t *testing.T) {
 		if !errors.Is(err, wire.ErrOtherCluster) {
 			t.Errorf("we ask the stranger: %v", err)
 		}
-		// Somebody adds it by mistake: it gets nothing, and stays what it is.
+		// If the node is added by mistake, it receives nothing and keeps its own state.
 		if err := leader.group().replica.raft.AddNonvoter("n9", "n9", 0, 0).Error(); err != nil {
 			t.Fatal(err)
 		}
@@ -242,8 +242,8 @@ func TestNodeOfAnotherClusterIsRejected(t *testing.T) {
 	})
 }
 
-// TestBootstrapExpect: three real processes' worth of nodes, on real ports, with
-// real gossip and real disks, in any order. It runs in real time.
+// TestBootstrapExpect starts three nodes in different orders, with real ports, gossip and disks. It runs in
+// real time.
 func TestBootstrapExpect(t *testing.T) {
 	for _, order := range [][]int{{0, 1, 2}, {2, 1, 0}} {
 		t.Run(fmt.Sprint(order), func(t *testing.T) {

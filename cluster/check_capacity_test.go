@@ -6,32 +6,31 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// minCapacityCoverage are how many of each all stories together must have seen, for one
-// change of leader.
+// minCapacityCoverage is the minimum count of each event per leader change, summed over all scenarios.
 var minCapacityCoverage = map[string]float64{
 	"given under a rate": 0.1, "rates that slid": 0.05, "passed over by a rate": 0.1, "passed over at a limit": 0.05, "limits changed": 0.02,
 }
 
-// A capacityChecker counts anew, from the records and the commands alone, who has what open
-// and who was given what of late; it looks at no row, verdict, counter or window.
+// A capacityChecker recomputes each agent's open conversations and recent assignments from the records and
+// commands alone. It reads no row, verdict, counter or window.
 type capacityChecker struct {
 	*logChecker
-	ids           map[string]uint32 // handles, by agent, team and inbox
+	ids           map[string]uint32 // handles of agents, teams and inboxes, by ID
 	conversations map[store.ConversationHandle]*capacityConversationModel
 	present       map[uint32]bool
 	assignedAt    map[teamAgentKey][]int64
 
-	freed   map[uint32]uint64                // the number of what gave an agent a place last: it is filled behind that
-	limits  map[uint32]*uint32               // of agents
-	shares  map[uint32]*fsm.CapacitySettings // of teams and inboxes
-	members map[uint32][]uint32              // of teams
-	rates   map[uint32]fsm.RateSettings      // of teams
-	earlier int64                            // time of the entry before
+	freed   map[uint32]uint64                // Seq of the item that last freed one of an agent's slots, which is filled afterwards
+	limits  map[uint32]*uint32               // by agent
+	shares  map[uint32]*fsm.CapacitySettings // by team or inbox
+	members map[uint32][]uint32              // by team
+	rates   map[uint32]fsm.RateSettings      // by team
+	earlier int64                            // time of the previous entry
 }
 
 type teamAgentKey struct{ team, agent uint32 }
 
-// A capacityConversationModel is a conversation that is open. Nobody has it if assignee is 0.
+// A capacityConversationModel is an open conversation. It is unassigned if assignee is 0.
 type capacityConversationModel struct {
 	team, inbox, assignee uint32
 	waits                 bool
@@ -50,13 +49,13 @@ func newCapacityChecker(j *logChecker, s *store.State) *capacityChecker {
 		r.ids[string(team.ID)], r.ids[string(inbox.ID)] = uint32(team.Handle), uint32(inbox.Handle)
 		r.rates[uint32(team.Handle)] = capacityRates[i]
 	}
-	delete(r.ids, "") // what the story did not come to
+	delete(r.ids, "") // resources that the scenario never created
 	return r
 }
 
-// checkCapacityLimits: automation gives nobody more than each of the limits and the rate
-// allow, passes over for one of them only who has come to it, and leaves nothing
-// waiting that somebody has a place for.
+// checkCapacityLimits checks that automatic assignment never exceeds a capacity or rate limit, skips only
+// agents who have reached that limit, and leaves no conversation queued while an agent has a free slot for
+// it.
 func (j *logChecker) checkCapacityLimits(log replayedLog) {
 	r, next := newCapacityChecker(j, log.state), 0
 	for i, rec := range log.records {
@@ -73,7 +72,7 @@ func (j *logChecker) checkCapacityLimits(log replayedLog) {
 	}
 }
 
-// applyLimits notes the limits of now.
+// applyLimits records the limits that a command sets.
 func (r *capacityChecker) applyLimits(c fsm.Command, seq uint64) {
 	switch c := c.(type) {
 	case fsm.PutAgent:
@@ -113,7 +112,7 @@ func (r *capacityChecker) checkRecord(rec store.Record) {
 	r.conversations[rec.Conversation] = conversation
 	if d := rec.Decision; d != nil {
 		r.freed[conversation.assignee] = rec.Seq
-		conversation.assignee, conversation.waits = 0, false // it does not count twice
+		conversation.assignee, conversation.waits = 0, false // avoid counting it twice
 		conversation.team = uint32(rec.Team)
 		r.checkSkipped(rec, conversation)
 		r.checkAssignment(rec, conversation)
@@ -126,7 +125,7 @@ func (r *capacityChecker) checkRecord(rec store.Record) {
 	}
 }
 
-// checkAssignment judges what automation has given.
+// checkAssignment checks an automatic assignment against the limits.
 func (r *capacityChecker) checkAssignment(rec store.Record, conversation *capacityConversationModel) {
 	d := rec.Decision
 	if d.Assignee == 0 || d.Assignee == d.PreviousAssignee || d.Kind != store.DecidedRotation && d.Kind != store.DecidedLeastOpen {
@@ -150,12 +149,12 @@ func (r *capacityChecker) checkAssignment(rec store.Record, conversation *capaci
 	r.assignedAt[key] = append(r.assignedAt[key], rec.TimeMs)
 }
 
-// checkSkipped judges why members were passed over.
+// checkSkipped checks the reasons for which members were skipped.
 func (r *capacityChecker) checkSkipped(rec store.Record, conversation *capacityConversationModel) {
 	for _, p := range rec.Decision.Skipped {
 		key := teamAgentKey{uint32(rec.Team), uint32(p.Agent)}
 		switch p.Verdict {
-		case rotation.RateLimited: // timers fire one after the other: hers may be behind this
+		case rotation.RateLimited: // timers fire in sequence, and this agent's may come later
 			r.counts["passed over by a rate"]++
 			if n := r.assignmentsInWindow(key, r.earlier); n < int(r.rates[key.team].Limit) {
 				r.addViolation("record %s passes over agent %d by her rate, and she had %d of %d within the window", rec.ID, p.Agent, n, r.rates[key.team].Limit)
@@ -169,7 +168,7 @@ func (r *capacityChecker) checkSkipped(rec store.Record, conversation *capacityC
 	}
 }
 
-// checkNothingAssignableWaits: at the end of an entry nothing waits that somebody may be given.
+// checkNothingAssignableWaits checks that no assignable conversation is queued at the end of an entry.
 func (r *capacityChecker) checkNothingAssignableWaits(rec store.Record) {
 	for handle, conversation := range r.conversations {
 		if !conversation.waits {
@@ -183,7 +182,7 @@ func (r *capacityChecker) checkNothingAssignableWaits(rec store.Record) {
 	}
 }
 
-// assignmentsInWindow counts what a member was given within the window that ends at a time.
+// assignmentsInWindow counts a member's assignments in the window that ends at ms.
 func (r *capacityChecker) assignmentsInWindow(key teamAgentKey, ms int64) (n int) {
 	for _, at := range r.assignedAt[key] {
 		if at > ms-int64(r.rates[key.team].WindowSeconds)*1000 {
@@ -193,7 +192,7 @@ func (r *capacityChecker) assignmentsInWindow(key teamAgentKey, ms int64) (n int
 	return n
 }
 
-// reachedLimit names a limit that an agent has come to; "" if she has a place.
+// reachedLimit names a limit that the agent has reached, or returns "" if the agent has a free slot.
 func (r *capacityChecker) reachedLimit(of *capacityConversationModel, agent uint32) string {
 	var all, inTeam, inInbox uint32
 	for _, conversation := range r.conversations {
@@ -220,7 +219,7 @@ func (r *capacityChecker) reachedLimit(of *capacityConversationModel, agent uint
 	return ""
 }
 
-// capacityOf returns how many of a team or of an inbox an agent may have.
+// capacityOf returns an agent's capacity in a team or inbox.
 func (r *capacityChecker) capacityOf(of, agent uint32) *uint32 {
 	c := r.shares[of]
 	if c == nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A coverageCounts counts what was seen, by name.
+// coverageCounts counts observed events by name.
 type coverageCounts map[string]int
 
 func (t coverageCounts) add(more coverageCounts) {
@@ -20,9 +20,8 @@ func (t coverageCounts) add(more coverageCounts) {
 	}
 }
 
-// minContactCoverage are how many of each all stories together must have seen, for one
-// change of leader. They are far below what is usual;
-// of what is rare, the short run need not have seen any.
+// minContactCoverage is the minimum count of each event per leader change, summed over all scenarios. The
+// values are far below the usual counts, and a short run need not see the rare events at all.
 var minContactCoverage = map[string]float64{
 	"bursts": 0.1, "bursts across a change of leader": 0.02, "messages that were sent twice": 0.1,
 	"contests won by a person": 0.01, "contests won by automation": 0.01, "automation told that a person decided": 0.02,
@@ -30,7 +29,7 @@ var minContactCoverage = map[string]float64{
 	"handed off": 0.005, "undone": 0.003, "notices": 0.5, "notices to followers": 0.003, "alerts of what is held": 0.005,
 }
 
-// A logChecker collects what is wrong and what was counted.
+// A logChecker collects violations and coverage counts.
 type logChecker struct {
 	counts     coverageCounts
 	violations []string
@@ -50,17 +49,17 @@ type appliedItem struct {
 	command   fsm.Command
 }
 
-// A replayedLog is what the log came to, applied once more with nothing but package fsm.
+// A replayedLog is the result of applying the log again with package fsm alone.
 type replayedLog struct {
 	state   *store.State
 	records []store.Record
 	items   []appliedItem
-	erased  []string // texts that told who somebody was
-	broken  bool     // it cannot be applied to its end
+	erased  []string // personal data of erased contacts
+	broken  bool     // the log cannot be applied to the end
 	entries []replayedEntry
 }
 
-// A replayedEntry is an entry, whether it has records or not, and the time behind it.
+// A replayedEntry is a log entry, with or without records, and the cluster time after it.
 type replayedEntry struct {
 	index uint64
 	nowMs int64
@@ -105,8 +104,8 @@ func replayLog(entries []appliedEntry) replayedLog {
 	return c
 }
 
-// checkWorkloads judges what the log has done to the contactWorkload's contacts and
-// conversations. A log that cannot be applied is judged by itself.
+// checkWorkloads checks the log's effects on the contactWorkload's contacts and conversations. A log that
+// cannot be applied is reported separately.
 func checkWorkloads(c replayedLog) logChecker {
 	j := logChecker{counts: coverageCounts{}}
 	if c.broken {
@@ -129,7 +128,7 @@ func checkWorkloads(c replayedLog) logChecker {
 	return j
 }
 
-// personalDataOf is what tells who a contact is.
+// personalDataOf returns the texts that identify a contact.
 func personalDataOf(s *store.State, contact store.Contact) []string {
 	texts := slices.Clone(contact.Addresses)
 	if contact.Name != "" {
@@ -145,8 +144,8 @@ func personalDataOf(s *store.State, contact store.Contact) []string {
 	return texts
 }
 
-// checkMessageBursts: whoever writes several times has one conversation, which took one turn,
-// and each message is told once.
+// checkMessageBursts checks that a burst of messages from one contact opens one conversation and takes one
+// turn, and that each message is recorded once.
 func (j *logChecker) checkMessageBursts(log replayedLog) {
 	type burst struct {
 		conversations map[uint64]bool
@@ -188,7 +187,7 @@ func (j *logChecker) checkMessageBursts(log replayedLog) {
 		}
 	}
 	recorded, turns := map[string]int{}, map[string]int{}
-	last := map[store.ConversationHandle][]string{} // turns since its opening, and until its last message
+	last := map[store.ConversationHandle][]string{} // turns from the conversation's opening to its last message
 	for _, rec := range log.records {
 		name, _, is := parseBurstMessageID(rec.MessageID)
 		opens := rec.Event == store.ConversationOpened
@@ -218,7 +217,7 @@ func (j *logChecker) checkMessageBursts(log replayedLog) {
 	}
 }
 
-// parseBurstMessageID takes the id of a message apart.
+// parseBurstMessageID splits a message ID into its burst and message parts.
 func parseBurstMessageID(id string) (burst, message string, ok bool) {
 	if !strings.HasPrefix(id, "burst-") {
 		return "", "", false
@@ -227,8 +226,8 @@ func parseBurstMessageID(id string) (burst, message string, ok bool) {
 	return id[:at], id[at+1:], true
 }
 
-// checkClaimRaces: of a claim and of automation that knew the newest decision, never both
-// have won; and if neither has, somebody else was before them.
+// checkClaimRaces checks that a claim and an automation based on the latest decision never both win. If
+// neither wins, a third party must have decided first.
 func (j *logChecker) checkClaimRaces(log replayedLog) {
 	byKey := map[string]appliedItem{}
 	for _, it := range log.items {
@@ -260,7 +259,7 @@ func (j *logChecker) checkClaimRaces(log replayedLog) {
 	}
 }
 
-// checkOverwrittenDecisions: what a program did to a person's decision, it did knowing it.
+// checkOverwrittenDecisions checks that automation overwrites a person's decision only knowingly.
 func (j *logChecker) checkOverwrittenDecisions(log replayedLog) {
 	bySeq := map[uint64]appliedItem{}
 	for _, it := range log.items {
@@ -296,7 +295,7 @@ func (j *logChecker) checkOverwrittenDecisions(log replayedLog) {
 			}
 		case fsm.RequeueConversation, fsm.TransferConversation:
 		case fsm.UndoDecision:
-			believes = c.Decision // it names what it knows
+			believes = c.Decision // the command names the decision it is based on
 		default:
 			continue
 		}
@@ -306,7 +305,7 @@ func (j *logChecker) checkOverwrittenDecisions(log replayedLog) {
 	}
 }
 
-// checkMergedContacts: all that a contact ever had belongs to whom it is part of now.
+// checkMergedContacts checks that a merged contact's data all belongs to the surviving contact.
 func (j *logChecker) checkMergedContacts(log replayedLog) {
 	into := map[store.ContactHandle]store.ContactHandle{}
 	had := map[store.ConversationHandle]store.ContactHandle{}
@@ -333,8 +332,8 @@ func (j *logChecker) checkMergedContacts(log replayedLog) {
 	}
 }
 
-// checkErasedContacts: of whom nobody has written since, nothing is left in the state; what was
-// not erased is, which shows that it would be found.
+// checkErasedContacts checks that the state holds no data of an erased contact, unless it was written again
+// later. As a control, it checks that data that was not erased is found.
 func (j *logChecker) checkErasedContacts(log replayedLog) {
 	var b bytes.Buffer
 	if err := log.state.WriteSnapshot(&b); err != nil {
@@ -360,8 +359,8 @@ func (j *logChecker) checkErasedContacts(log replayedLog) {
 	}
 }
 
-// missingCoverage names what has happened too seldom for so many changes of leader. Of what a
-// run so short would see a few times at best it asks nothing: chance would decide.
+// missingCoverage lists the events that were too rare for the given number of leader changes. It ignores
+// events that a run this short would see only a few times, since chance would decide.
 func missingCoverage(counts coverageCounts, changes int) (void []string) {
 	const few = 5
 	minimums := maps.Clone(minContactCoverage)

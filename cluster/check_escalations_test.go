@@ -8,33 +8,33 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// escalationTimes are what the steps of escalations count from.
+// escalationTimes are the times from which escalation steps are measured.
 type escalationTimes struct {
-	teamMs    int64           // since when the team has it, a person decided, or somebody answered
-	givenMs   int64           // since when somebody has it
-	offeredMs int64           // first offer since
-	messageMs int64           // the oldest without an answer; 0: none
-	replied   bool            // ever
-	seen      bool            // by who has it
+	teamMs    int64           // when the team got the conversation, a person decided, or an agent replied
+	givenMs   int64           // when it was assigned
+	offeredMs int64           // first offer since then
+	messageMs int64           // oldest unanswered message; 0 if none
+	replied   bool            // at least once
+	seen      bool            // by the assignee
 	done      map[string]bool // in this episode, by team and step
 }
 
-// settled is behind how many entries a change of settings has reached everything.
+// settled is the number of entries after which a settings change has taken effect everywhere.
 const settled = 5
 
 func stepKey(team store.TeamHandle, step fsm.EscalationSettings) string {
 	return fmt.Sprint(team, step.When, step.AfterSeconds, step.Do)
 }
 
-// updateEscalationTimes notes what steps count from, behind a record; holder is the principal who has
-// the conversation then.
+// updateEscalationTimes updates the escalation times after a record. holder is the principal who has the
+// conversation at that point.
 func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder string) {
 	switch rec.Event {
 	case store.ConversationOpened, store.MessageReceived, store.ConversationReopened:
 		if t.messageMs == 0 && rec.MessageID != "" {
 			t.messageMs = rec.TimeMs
 		}
-		if rec.Event == store.ConversationReopened { // no time before counts
+		if rec.Event == store.ConversationReopened { // earlier time does not count
 			t.teamMs = rec.TimeMs
 		}
 	case store.MessageSent:
@@ -71,7 +71,7 @@ func (t *offerConversationModel) updateEscalationTimes(rec store.Record, holder 
 	}
 }
 
-// escalationStart returns when what a step waits for began; false: it is not so.
+// escalationStart returns when a step's condition began to hold, or false if it does not hold.
 func (t *offerConversationModel) escalationStart(step fsm.EscalationSettings) (int64, bool) {
 	assigned := t.givenMs != 0 && t.holder != 0
 	from := max(t.teamMs, t.givenMs)
@@ -90,7 +90,7 @@ func (t *offerConversationModel) escalationStart(step fsm.EscalationSettings) (i
 	}
 }
 
-// checkEscalation judges a step: once an episode, and not before its time.
+// checkEscalation checks that a step runs once per episode, and not early.
 func (k *offerChecker) checkEscalation(rec store.Record, conversation *offerConversationModel) {
 	team := k.teams[rec.Team]
 	if team == nil || int(rec.Escalation) > len(team.Escalations) || rec.Escalation == 0 {
@@ -113,11 +113,11 @@ func (k *offerChecker) checkEscalation(rec store.Record, conversation *offerConv
 	}
 }
 
-// checkNoOverdueEscalation: no step is left undone whose time has come.
+// checkNoOverdueEscalation checks that every step that is due has run.
 func (k *offerChecker) checkNoOverdueEscalation(at replayedEntry, handle store.ConversationHandle, conversation *offerConversationModel) {
 	team := k.teams[conversation.team]
 	if team == nil || k.entry < team.changed+settled || k.entry < conversation.touched+2 {
-		return // what is due at once is done in the next entry
+		return // a step that is due immediately runs in the next entry
 	}
 	for _, step := range team.Escalations {
 		since, counts := conversation.escalationStart(step)
@@ -125,6 +125,6 @@ func (k *offerChecker) checkNoOverdueEscalation(at replayedEntry, handle store.C
 			continue
 		}
 		k.addViolation("after entry %d, at %d, %s %s was not done for conversation %d, which is so since %d", at.index, at.nowMs, step.When, step.Do, handle, since)
-		conversation.touched = k.entry + 1<<20 // once is enough
+		conversation.touched = k.entry + 1<<20 // report only once
 	}
 }

@@ -14,21 +14,20 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// linearTimeout is how long the history of one team may take to be judged; it
-// takes milliseconds. A history that could not be judged has failed.
+// linearTimeout limits the check of one team's history, which normally takes milliseconds. A history that
+// cannot be checked in time fails.
 const linearTimeout = time.Minute
 
-// A modelState is one team as a plain list: who is there, who was last, what
-// waits; and the Seq of the newest item that is known to be behind it. It shares
-// no code with fsm or rotation.
+// A modelState models one team: the available agents, the last turn, the queue, and the Seq of the newest
+// item known to be applied. It shares no code with fsm or rotation.
 type modelState struct {
 	observedTeamState
 	Seq  uint64
-	Rank int // of the newest change behind it, where the order is known
+	Rank int // rank of the newest applied change, if the order is known
 }
 
-// rotationModel says which answers are right, one call after the other. A call
-// whose outcome is unknown is right in any way it may have happened.
+// rotationModel is the sequential specification of the responses. A request with an unknown outcome is valid
+// in any way it may have taken effect.
 var rotationModel = porcupine.Model{
 	Init: func() any {
 		return modelState{observedTeamState: observedTeamState{Available: strings.Repeat("+", simAgents), Last: nobody}}
@@ -38,8 +37,8 @@ var rotationModel = porcupine.Model{
 	DescribeOperation: func(input, _ any) string { return fmt.Sprintf("%+v", *input.(*clientOp)) },
 }
 
-// checkLinearizable judges the calls that concern a team. final is what stands in the
-// end: a read after everything.
+// checkLinearizable checks the requests that concern one team. final is the end state, which is treated as a
+// read after all other operations.
 func checkLinearizable(ops []*clientOp, team int, final *observedTeamState) error {
 	last := int64(0)
 	for _, o := range ops {
@@ -70,14 +69,13 @@ func checkLinearizable(ops []*clientOp, team int, final *observedTeamState) erro
 	}
 }
 
-// resolveUnknownOps gives the calls whose outcome is unknown the place that they have in the
-// log, which is the same on all nodes, and leaves out those that are not in it.
-// Then one order is tried, that of the log: without it the hundred calls that were
-// settled in the end or never may each have happened at any time, and none is found
-// in minutes.
+// resolveUnknownOps gives each request with an unknown outcome its position in the log, which is the same on
+// all nodes, and drops those that are not in the log. The checker then tries only the log's order. Otherwise
+// each of about a hundred requests that were resolved late or never could have taken effect at any time, and
+// the search finds no order in minutes.
 func resolveUnknownOps(log replayedLog, ops []*clientOp) []*clientOp {
 	if log.broken {
-		return ops // it is judged by itself
+		return ops // reported separately
 	}
 	at := map[string]uint64{}
 	for _, it := range log.items {
@@ -101,10 +99,10 @@ func resolveUnknownOps(log replayedLog, ops []*clientOp) []*clientOp {
 	return rankByLogOrder(placed)
 }
 
-// rankByLogOrder numbers the calls of each team in the order of the log: a change stands
-// behind the one before it, and a read behind all that its view has.
+// rankByLogOrder numbers each team's requests in log order: a change follows the previous change, and a read
+// follows every change in its view.
 func rankByLogOrder(ops []*clientOp) []*clientOp {
-	changes := map[int][]uint64{} // Seqs of a team's
+	changes := map[int][]uint64{} // Seqs by team
 	for _, o := range ops {
 		if o.Kind != opRead && o.Kind != opStale {
 			changes[o.Team] = append(changes[o.Team], o.Seq)
@@ -174,7 +172,7 @@ func (m modelState) step(o *clientOp) (bool, modelState) {
 	return o.Refused == rejected && (holder == "" || o.Holder == holder) && (!decides || o.Assignee == assignee), m
 }
 
-// applyConversationOp is a claim, a close or a requeue of a conversation that exists.
+// applyConversationOp applies a claim, close or requeue of an existing conversation.
 func (m *modelState) applyConversationOp(o *clientOp, f byte) (rejected store.RejectionReason, holder string, assignee int) {
 	closed := f < stateWaiting
 	waits, has := f == stateWaiting, int(f)-stateWaiting-1
@@ -205,7 +203,7 @@ func (m *modelState) applyConversationOp(o *clientOp, f byte) (rejected store.Re
 	return "", "", nobody
 }
 
-// enqueue gives a conversation to whoever's turn it is, or lets it wait.
+// enqueue assigns a conversation to the next agent, or queues it.
 func (m *modelState) enqueue(label int) (assignee int) {
 	if m.Queue == "" && m.nextAgent() != nobody {
 		return m.assignNextTurn(label)
@@ -221,7 +219,7 @@ func (m *modelState) assignNextTurn(label int) (assignee int) {
 	return m.Last
 }
 
-// nextAgent is whose turn it is.
+// nextAgent returns the agent whose turn it is.
 func (m *modelState) nextAgent() int {
 	for i := range simAgents {
 		if at := (m.Last + 1 + i) % simAgents; m.Available[at] == '+' {
@@ -247,7 +245,7 @@ func (m *modelState) setConversationState(label int, f byte) {
 	m.Fates = string(fates)
 }
 
-// TestModelRejectsInvalidHistories to histories that are wrong in one thing each.
+// TestModelRejectsInvalidHistories gives the model histories that each contain one error.
 func TestModelRejectsInvalidHistories(t *testing.T) {
 	full := strings.Repeat("+", simAgents)
 	open := func(label, assignee int, seq uint64, invokedAt, back int64) *clientOp {

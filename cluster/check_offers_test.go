@@ -7,15 +7,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// minOfferCoverage are how many of each all stories together must have seen, for one
-// change of leader.
+// minOfferCoverage is the minimum count of each event per leader change, summed over all scenarios.
 var minOfferCoverage = map[string]float64{
 	"offers accepted": 0.03, "offers declined": 0.03, "offers that timed out": 0.03, "offers withdrawn": 0.005, "laps": 0.01,
 	"answers that came too late": 0.01, "answers of somebody else": 0.004, "escalations": 0.03, "offers behind a pause": 0.005,
 }
 
-// An offerChecker judges the offers of an offerWorkload. Who is asked, until when, and who was,
-// it knows from the records and the commands, and never from rows or timers.
+// An offerChecker checks the offers of an offerWorkload. It derives current offers, deadlines and past offers
+// from the records and commands, never from rows or timers.
 type offerChecker struct {
 	*logChecker
 	teams         map[store.TeamHandle]*offerTeamModel
@@ -23,13 +22,13 @@ type offerChecker struct {
 	conversations map[store.ConversationHandle]*offerConversationModel
 	offers        map[store.OfferHandle]*offerModel
 	open          map[store.AgentHandle]store.OfferHandle
-	entry         uint64 // how many entries have passed
+	entry         uint64 // number of entries processed
 }
 
-// An offerTeamModel is a team as its newest command has put it.
+// An offerTeamModel is a team as set by its latest command.
 type offerTeamModel struct {
 	fsm.PutTeam
-	changed uint64 // the number of the entry
+	changed uint64 // number of the entry that last changed it
 }
 
 type offerModel struct {
@@ -40,21 +39,21 @@ type offerModel struct {
 	endedMs      int64
 }
 
-// An offerConversationModel is a conversation of theirs.
+// An offerConversationModel is a conversation of the offerWorkload.
 type offerConversationModel struct {
 	team     store.TeamHandle
 	holder   store.AgentHandle
-	offer    store.OfferHandle          // the open one
-	asked    map[store.AgentHandle]bool // in this lap
-	before   map[store.AgentHandle]bool // or maybe in this one: what falls due in one entry has an order of its own
-	touched  uint64                     // the number of the entry that told of it last
-	waitMs   int64                      // since when it waits; 0: it does not
-	pauseMs  int64                      // how long it does until all may be asked again; 0: nobody was
-	taken    store.AgentHandle          // she has accepted, and it was not given to her yet
-	between  bool                       // its offer has ended, and nothing has come of it yet
+	offer    store.OfferHandle          // the open offer
+	asked    map[store.AgentHandle]bool // agents offered it in this lap
+	before   map[store.AgentHandle]bool // agents possibly offered it in this lap: events due in one entry have their own order
+	touched  uint64                     // number of the last entry with a record about it
+	waitMs   int64                      // when it was queued; 0 if it is not queued
+	pauseMs  int64                      // pause before the next lap; 0 if no agent was offered it
+	taken    store.AgentHandle          // agent who has accepted but is not assigned yet
+	between  bool                       // its offer has ended, with no follow-up yet
 	closed   bool
 	priority uint8
-	openedMs int64 // 0: somebody else has decided since, or it was passed on
+	openedMs int64 // 0 after another party's decision or a transfer
 	seq      uint64
 	escalationTimes
 }
@@ -75,14 +74,14 @@ func newOfferChecker(j *logChecker, s *store.State) *offerChecker {
 	return k
 }
 
-// checkOffers: an offer ends once, only who was asked has accepted it, nobody is
-// asked twice in a lap, and no escalation comes too early, twice or never.
+// checkOffers checks that an offer ends once, that only its recipient accepts it, that no agent gets two
+// offers in a lap, and that no escalation is early, repeated or missing.
 func (j *logChecker) checkOffers(log replayedLog) {
 	k, next := newOfferChecker(j, log.state), 0
 	records := log.records
 	for _, at := range log.entries {
 		k.entry++
-		steps := 0 // of rules that ran in a loop
+		steps := 0 // steps taken by rules that looped
 		for len(records) > 0 && records[0].ID.Index <= at.index {
 			rec := records[0]
 			if rec.Event == store.RuleRan && rec.Outcome == fsm.OutcomeTooManySteps {
@@ -100,7 +99,7 @@ func (j *logChecker) checkOffers(log replayedLog) {
 	k.checkFinalState(log.state)
 }
 
-// applyTeamSettings notes the settings of now.
+// applyTeamSettings records the team settings that a command sets.
 func (k *offerChecker) applyTeamSettings(it appliedItem, s *store.State) {
 	c, puts := it.command.(fsm.PutTeam)
 	if !puts || it.Replayed || it.Rejection != nil {
@@ -137,7 +136,7 @@ func (k *offerChecker) checkRecord(rec store.Record) {
 	case store.ConversationPrioritized:
 		conversation.priority = rec.Priority
 	case store.ConversationRequeued, store.ConversationTransferred, store.ConversationReopened, store.ConversationUnassigned, store.DecisionUndone:
-		if rec.Decision == nil { // what brings an offer is told before it
+		if rec.Decision == nil { // the cause of an offer is recorded before the offer
 			conversation.holder, conversation.openedMs, conversation.waitMs, conversation.between, conversation.closed = 0, 0, 0, true, false
 			clear(conversation.asked)
 		}
@@ -152,7 +151,7 @@ func (k *offerChecker) checkRecord(rec store.Record) {
 	conversation.updateEscalationTimes(rec, k.names[conversation.holder])
 }
 
-// checkOfferMade judges an offer.
+// checkOfferMade checks a new offer.
 func (k *offerChecker) checkOfferMade(rec store.Record, conversation *offerConversationModel) {
 	k.counts["offers"]++
 	team := k.teams[rec.Team]
@@ -182,8 +181,8 @@ func (k *offerChecker) checkOfferMade(rec store.Record, conversation *offerConve
 	conversation.waitMs, conversation.between, conversation.closed = 0, false, false
 }
 
-// checkQueueOrder: nothing older waits that she might have been asked for. Of what people
-// have moved about, the age is not known here.
+// checkQueueOrder checks that no older queued conversation could have been offered to the agent instead. The
+// checker does not know the age of conversations that were moved manually.
 func (k *offerChecker) checkQueueOrder(rec store.Record, conversation *offerConversationModel) {
 	for handle, older := range k.conversations {
 		if conversation.openedMs != 0 && older.openedMs != 0 && older.team == conversation.team && older.waitMs != 0 && older.seq < conversation.seq &&
@@ -193,7 +192,7 @@ func (k *offerChecker) checkQueueOrder(rec store.Record, conversation *offerConv
 	}
 }
 
-// checkOfferEnded judges an offer's end.
+// checkOfferEnded checks the end of an offer.
 func (k *offerChecker) checkOfferEnded(rec store.Record, conversation *offerConversationModel) {
 	offer := k.offers[rec.Offer]
 	if offer == nil || offer.conversation != rec.Conversation || offer.agent != rec.Agent {
@@ -228,7 +227,7 @@ func (k *offerChecker) checkOfferEnded(rec store.Record, conversation *offerConv
 	}
 }
 
-// checkDecision goes on with a conversation that was given to somebody, or to nobody.
+// checkDecision checks and applies a decision that assigns or unassigns a conversation.
 func (k *offerChecker) checkDecision(rec store.Record, conversation *offerConversationModel) {
 	d := rec.Decision
 	if conversation.offer != 0 {
@@ -263,13 +262,13 @@ func (k *offerChecker) checkDecision(rec store.Record, conversation *offerConver
 	}
 }
 
-// checkEndOfEntry is the end of an entry: no offer is open beyond its time, and none has ended
-// without anything having come of it. If the entry has spent its steps, timers wait for the next one.
+// checkEndOfEntry checks that no offer is open past its deadline or has ended without a follow-up. If the
+// entry has used up its step budget, timers wait for the next entry.
 func (k *offerChecker) checkEndOfEntry(at replayedEntry, spent bool) {
 	for agent, handle := range k.open {
 		if offer := k.offers[handle]; offer.dueMs <= at.nowMs && !spent {
 			k.addViolation("after entry %d, at %d, agent %d is asked by offer %d, which was open until %d", at.index, at.nowMs, agent, handle, offer.dueMs)
-			delete(k.open, agent) // once is enough
+			delete(k.open, agent) // report only once
 		}
 	}
 	for handle, conversation := range k.conversations {
@@ -283,7 +282,7 @@ func (k *offerChecker) checkEndOfEntry(at replayedEntry, spent bool) {
 	}
 }
 
-// checkOfferResponses judges what those were told who have answered.
+// checkOfferResponses checks the results returned to agents who accepted or declined an offer.
 func (k *offerChecker) checkOfferResponses(log replayedLog) {
 	won := map[store.OfferHandle]string{}
 	for _, it := range log.items {
@@ -315,7 +314,7 @@ func (k *offerChecker) checkOfferResponses(log replayedLog) {
 	}
 }
 
-// checkFinalState: every conversation is where its records have brought it, and as old.
+// checkFinalState checks that each conversation's state and age match its records.
 func (k *offerChecker) checkFinalState(s *store.State) {
 	for handle, conversation := range k.conversations {
 		c, _ := s.Conversations.Get(handle)

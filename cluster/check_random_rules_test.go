@@ -9,47 +9,46 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// minRandomRuleCoverage are how many of each all stories together must have seen, for one
-// change of leader.
+// minRandomRuleCoverage is the minimum count of each event per leader change, summed over all scenarios.
 var minRandomRuleCoverage = map[string]float64{
 	"drawn rules that ran": 0.06, "drawn rules that waited": 0.05, "waits that went on": 0.05, "waits that went on when their time had come": 0.02,
 	"openings whose answer is known": 0.02, "drafts put in force": 0.03, "rules rolled back": 0.004, "rules paused": 0.005, "rules removed": 0.005,
 	"turns of drawn schedules": 0.04, "schedules removed": 0.004, "webhooks answered": 0.005,
 }
 
-// A ruleModel is a rule as its commands, one after the other, leave it.
+// A ruleModel is the state of a rule, derived from its commands.
 type ruleModel struct {
 	place       int
-	draft, live int // their numbers; 0: none
+	draft, live int // draft numbers; 0 if none
 	inForce     bool
 	kept        map[uint64]int // the draft of each revision
 }
 
-// A ruleRunModel is a run as its records tell it.
+// A ruleRunModel is the state of a run, derived from its records.
 type ruleRunModel struct {
 	rule         store.RuleHandle
-	draft        int    // with which it began
-	seq          uint64 // when it did
+	draft        int    // draft that the run started with
+	seq          uint64 // Seq at which the run started
 	conversation store.ConversationHandle
-	waits        *store.Record // it has said so, and has not gone on
+	waits        *store.Record // record of the current wait, until the run resumes
 	ended        bool
 }
 
-// randomRuleChecker judges the rules that randomRuleWorkload has drawn. What is in force it knows from
-// the commands, and never from rows, editions or what a record says.
+// randomRuleChecker checks the rules that randomRuleWorkload generates. It derives the active version from
+// the commands, never from rows, published versions or records.
 type randomRuleChecker struct {
 	*logChecker
 	rules  map[store.RuleHandle]*ruleModel
-	bodies map[int]store.RuleBody // of drafts
+	bodies map[int]store.RuleBody // by draft number
 	runs   map[store.RunHandle]*ruleRunModel
-	newest map[store.ConversationHandle]store.Record // decision
-	opened *store.Record                             // by the command at hand
+	newest map[store.ConversationHandle]store.Record // latest decision
+	opened *store.Record                             // conversation opened by the current command
 	inbox  map[store.InboxHandle]store.InboxID
 
-	looped []uint64 // the entry of each run that took all the steps it may
+	looped []uint64 // entry of each run that reached its step limit
 }
 
-// isEntryBudgetSpent says whether such runs have used up an entry. Timers that are due then wait for the next.
+// isEntryBudgetSpent reports whether looping runs used up an entry's steps, which defers due timers.
 func (f *randomRuleChecker) isEntryBudgetSpent(entry uint64) bool {
 	steps := 0
 	for _, index := range f.looped {
@@ -85,7 +84,7 @@ func (j *logChecker) checkRandomRules(log replayedLog) {
 	j.checkRandomSchedules(log)
 }
 
-// applyRuleCommand notes what a command has put in force.
+// applyRuleCommand records which version a command makes active.
 func (f *randomRuleChecker) applyRuleCommand(it appliedItem) {
 	c, puts := it.command.(fsm.PutRule)
 	handle := store.RuleHandle(it.Subject.Handle)
@@ -146,8 +145,8 @@ func (f *randomRuleChecker) checkRecord(rec, before store.Record) {
 	f.newest[rec.Conversation] = rec
 }
 
-// checkRunProgress: a run begins with what is in force, keeps to it, goes on when its time has
-// come, and ends once.
+// checkRunProgress checks that a run starts with the active version, keeps that version, resumes when due,
+// and ends once.
 func (f *randomRuleChecker) checkRunProgress(rec, before store.Record) {
 	rule := f.rules[rec.Rule]
 	run := f.runs[rec.Run]
@@ -190,7 +189,7 @@ func (f *randomRuleChecker) checkRunProgress(rec, before store.Record) {
 	}
 }
 
-// checkRunResumeTime judges when a run goes on that has said until when it waits.
+// checkRunResumeTime checks when a run resumes after a wait with a recorded deadline.
 func (f *randomRuleChecker) checkRunResumeTime(rec, before, waits store.Record) {
 	ends := rec.Event == store.RuleRan && (rec.Outcome == fsm.OutcomeRemoved || rec.Outcome == fsm.OutcomeEnded)
 	if !ends {
@@ -208,8 +207,8 @@ func (f *randomRuleChecker) checkRunResumeTime(rec, before, waits store.Record) 
 	}
 }
 
-// checkFirstMatchingRule: what is opened is answered by the first rule in force that has no
-// condition, or by one before it, and by no other.
+// checkFirstMatchingRule checks that a new conversation is handled by the first active rule without a
+// condition or by an earlier rule, and by no other.
 func (f *randomRuleChecker) checkFirstMatchingRule(seq uint64) {
 	rec := f.opened
 	f.opened = nil
@@ -240,8 +239,8 @@ func (f *randomRuleChecker) checkFirstMatchingRule(seq uint64) {
 	}
 }
 
-// checkFinalState: what waits is there, and nothing else; what is left to a rule has one; and
-// nothing waits for what has come.
+// checkFinalState checks that exactly the waiting runs exist, that each conversation left to a rule has a
+// run, and that no run waits for an event that has happened.
 func (f *randomRuleChecker) checkFinalState(s *store.State) {
 	awaited := map[store.ConversationHandle]bool{}
 	for run := range s.Runs.All() {

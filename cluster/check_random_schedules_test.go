@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A scheduleModel is a drawn schedule as its commands, one after the other, leave it, and
-// what must have been told of it.
+// A scheduleModel is the state of a random schedule, derived from its commands, and the records expected for
+// it.
 type scheduleModel struct {
 	open        bool
 	transitions []store.ScheduleTransition
@@ -29,7 +29,7 @@ func (h *scheduleModel) expectTransition(opens bool, dueMs int64) {
 	h.expected = append(h.expected, fmt.Sprintf("%s at %d", event, dueMs))
 }
 
-// advanceTo does what is due at a time.
+// advanceTo applies the transitions that are due at nowMs.
 func (h *scheduleModel) advanceTo(nowMs int64) {
 	for len(h.transitions) > 0 && h.transitions[0].AtMs <= nowMs {
 		h.expectTransition(h.transitions[0].On == 1, h.transitions[0].AtMs)
@@ -37,7 +37,7 @@ func (h *scheduleModel) advanceTo(nowMs int64) {
 	}
 }
 
-// applyHorizon is what a command says at a time, about what was as about what will be.
+// applyHorizon applies a command's horizon at nowMs, including both past and future transitions.
 func (h *scheduleModel) applyHorizon(ahead store.ScheduleHorizon, nowMs int64) {
 	h.advanceTo(nowMs)
 	on := ahead.On
@@ -47,9 +47,9 @@ func (h *scheduleModel) applyHorizon(ahead store.ScheduleHorizon, nowMs int64) {
 	h.expectTransition(on == 1, 0)
 }
 
-// checkRandomSchedules: each turn of a schedule that is there is told once, in order, as due at
-// its moment and in the first entry that has come to it; nothing is told of one that
-// was replaced before, or removed.
+// checkRandomSchedules checks that each transition of an existing schedule is recorded once, in order, with
+// its due time, and in the first entry that reaches that time. Replaced and removed schedules must produce no
+// records.
 func (j *logChecker) checkRandomSchedules(log replayedLog) {
 	all := map[store.ScheduleHandle]*scheduleModel{}
 	for _, it := range log.items {

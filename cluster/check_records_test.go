@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A recordChecker tracks what the records of a contactWorkload tell, one after the other: who is
-// there, who has what, who follows whom. It shares no code with fsm.
+// A recordChecker replays the records of a contactWorkload and tracks presence, assignees and followers. It
+// shares no code with fsm.
 type recordChecker struct {
 	state         *store.State
 	inboxes       map[store.InboxHandle]bool
@@ -22,16 +22,16 @@ type recordChecker struct {
 	conversations map[store.ConversationHandle]*conversationModel
 	undone        map[store.RecordID]bool
 	refunded      map[store.RecordID]int
-	listed        map[store.AgentHandle][]store.RecordID // whom a list should name
+	listed        map[store.AgentHandle][]store.RecordID // expected notification list of each agent
 }
 
 // A conversationModel is one conversation.
 type conversationModel struct {
-	newest  store.Record // with a decision
+	newest  store.Record // latest record with a decision
 	holder  store.AgentHandle
-	kept    bool // since a decision gave it to holder, nobody has given it up
+	kept    bool // not released since a decision assigned it to holder
 	pending bool
-	untilMs int64 // snoozed
+	untilMs int64 // end of the snooze
 }
 
 func newRecordChecker(s *store.State) *recordChecker {
@@ -91,17 +91,17 @@ func (b *recordChecker) checkRecord(j *logChecker, rec store.Record) {
 		expected := b.expectedNotifications(rec, *conversation)
 		conversation.applyRecord(j, rec, b.existing)
 		b.checkNotifications(j, rec, expected)
-	case rec.Event == store.QueueWaiting || rec.Event == store.QueueAlert: // of other teams too: they have no supervisor
+	case rec.Event == store.QueueWaiting || rec.Event == store.QueueAlert: // includes other teams, which have no supervisor
 		b.checkNotifications(j, rec, b.expectedNotifications(rec, conversationModel{}))
-	default: // who supervises is told of teams that have nobody for it
+	default: // supervisors are notified about teams that have none of their own
 		for _, n := range rec.Notices {
 			b.listed[n.Agent] = append(b.listed[n.Agent], rec.ID)
 		}
 	}
 }
 
-// checkUndo: what is taken back was the newest decision, and is taken back once: its
-// assignee is who had the conversation before it.
+// checkUndo checks that only the latest decision is undone, only once, and that the conversation returns to
+// its previous assignee.
 func (b *recordChecker) checkUndo(j *logChecker, rec store.Record, conversation conversationModel) {
 	if rec.Decision == nil || rec.Event != store.DecisionUndone {
 		return
@@ -119,7 +119,7 @@ func (b *recordChecker) checkUndo(j *logChecker, rec store.Record, conversation 
 	b.undone[was.ID] = true
 }
 
-// applyRecord goes on with one conversation.
+// applyRecord updates the conversation's model with a record.
 func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, there map[store.AgentHandle]bool) {
 	d := rec.Decision
 	switch rec.Event {
@@ -155,7 +155,7 @@ func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, there m
 		j.addViolation("record %s: automation gives what agent %d has to agent %d, and nobody gave it up", rec.ID, t.holder, d.Assignee)
 	case d.Turn && t.pending:
 		j.addViolation("record %s takes a turn for what is pending", rec.ID)
-	case rec.Event == store.ConversationReopened && d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedClaim && !there[d.Assignee]: // who opens it herself may be absent
+	case rec.Event == store.ConversationReopened && d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedClaim && !there[d.Assignee]: // an agent who reopens it manually may be away
 		j.addViolation("record %s reopens and gives it to agent %d, who is absent", rec.ID, d.Assignee)
 	}
 	if d.Assignee != 0 && d.Kind != store.DecidedBot && d.Kind != store.DecidedTransfer {
@@ -164,7 +164,7 @@ func (t *conversationModel) applyRecord(j *logChecker, rec store.Record, there m
 	t.newest, t.holder, t.kept = rec, d.Assignee, d.Assignee != 0
 }
 
-// expectedNotifications says whom a record is to be told, and as what.
+// expectedNotifications returns the agents to notify of a record, with each one's notification kind.
 func (b *recordChecker) expectedNotifications(rec store.Record, conversation conversationModel) map[store.AgentHandle]store.NoticeKind {
 	list := map[store.AgentHandle]store.NoticeKind{}
 	add := func(agent store.AgentHandle, kind store.NoticeKind) {
@@ -204,8 +204,8 @@ func (b *recordChecker) expectedNotifications(rec store.Record, conversation con
 	return list
 }
 
-// checkNotifications: everybody whom it concerns is told of a record once, the actor
-// never, and nobody of what she does not want to hear.
+// checkNotifications checks that each affected agent is notified of a record once, that the actor never is,
+// and that notification preferences are respected.
 func (b *recordChecker) checkNotifications(j *logChecker, rec store.Record, want map[store.AgentHandle]store.NoticeKind) {
 	deaf, unlisted := b.agents[principalOf(contactWorkloadAgentID(3))], b.agents[principalOf(contactWorkloadAgentID(2))]
 	maps.DeleteFunc(want, func(agent store.AgentHandle, kind store.NoticeKind) bool {
@@ -236,8 +236,8 @@ func (b *recordChecker) checkNotifications(j *logChecker, rec store.Record, want
 	}
 }
 
-// checkFinalState: the lists hold what was told, each once, the newest of it; nothing sleeps
-// beyond its time; every turn that was taken back is given back.
+// checkFinalState checks that the lists hold the newest notifications, each once, that no snooze is overdue,
+// and that every undone turn was refunded.
 func (b *recordChecker) checkFinalState(j *logChecker) {
 	for principal, agent := range b.agents {
 		var rows []store.RecordID

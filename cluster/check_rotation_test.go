@@ -7,14 +7,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A ringModel recomputes whose turn it was in one team from the records alone, by the
-// rules as a person would tell them: agents in the order of their names, the next
-// available one after who took the last turn, going round; with nobody available
-// it waits, and what waits is served oldest first, before anything new. It shares
-// no code with fsm or rotation. It knows no drain allowance: the teams have none.
+// A ringModel recomputes one team's turns from the records alone, by the plainly stated rules: agents are
+// ordered by name, and the turn goes to the next available agent after the last one, wrapping around. If no
+// agent is available, conversations are queued and served oldest first, before any new one. The model shares
+// no code with fsm or rotation. It ignores the drain allowance, which these teams do not have.
 type ringModel struct {
 	available []bool
-	last      int // who took the last turn, nobody before the first
+	last      int // agent who took the last turn; initially nobody
 	queue     []store.ConversationHandle
 	seen      map[store.ConversationHandle]bool
 	closed    map[store.ConversationHandle]bool
@@ -28,8 +27,7 @@ func (c ringModelCounts) plus(d ringModelCounts) ringModelCounts {
 	return ringModelCounts{c.turns + d.turns, c.waits + d.waits, c.served + d.served, c.passed + d.passed, c.claims + d.claims}
 }
 
-// checkRotation goes through all records. It returns what was counted, and what is
-// wrong.
+// checkRotation replays all records and returns the counts and the violations.
 func checkRotation(s *store.State) (total ringModelCounts, violations []string) {
 	rings := map[store.TeamHandle]*ringModel{}
 	teams := map[store.AgentHandle]store.TeamHandle{}
@@ -154,7 +152,7 @@ func (r *ringModel) checkTurn(rec store.Record, assignee int) string {
 	return ""
 }
 
-// nextAgent is who may be picked next.
+// nextAgent returns the agent whose turn is next.
 func (r *ringModel) nextAgent() int {
 	for i := range r.available {
 		if at := (r.last + 1 + i) % len(r.available); r.available[at] {

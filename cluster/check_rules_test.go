@@ -8,28 +8,26 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// minRuleCoverage are how many of each all stories together must have seen, for one
-// change of leader.
+// minRuleCoverage is the minimum count of each event per leader change, summed over all scenarios.
 var minRuleCoverage = map[string]float64{
 	"conversations that a rule answered": 0.3, "decisions of rules": 0.2, "runs that waited": 0.2, "runs that came to their end": 0.2,
 	"customers who waited too long": 0.05, "too late for within_seconds": 0.02, "turns of the schedule": 0.1, "rules put in force": 0.03,
 	"runs that a person overruled or ended": 0.01,
 }
 
-// A ruleConversationModel is one conversation of the ruled inbox.
+// A ruleConversationModel is one conversation in ruleInbox.
 type ruleConversationModel struct {
-	left     bool // to a rule, when it was opened
+	left     bool // left to a rule when it was opened
 	answered bool // a decision names a rule, or a rule says why there is none
 	newest   store.Record
 }
 
-// checkRules judges what rules and schedules did, from the records alone, and from the
-// state in the end.
+// checkRules checks the effects of rules and schedules, using only the records and the final state.
 func (j *logChecker) checkRules(log replayedLog) {
 	inbox, _ := log.state.Inboxes.ByID(ruleInbox)
 	conversations := map[store.ConversationHandle]*ruleConversationModel{}
-	inForce := map[store.RuleHandle]uint64{}    // its edition
-	start := map[store.RunHandle]store.Record{} // the first that tells of a run
+	inForce := map[store.RuleHandle]uint64{}    // published version of each rule
+	start := map[store.RunHandle]store.Record{} // first record of each run
 	for _, rec := range log.records {
 		if rec.Event == store.RuleIsPublished {
 			inForce[rec.Rule] = rec.Version
@@ -52,7 +50,7 @@ func (j *logChecker) checkRules(log replayedLog) {
 	j.checkScheduleTransitions(log)
 }
 
-// checkRuleRunVersion: a run begins with what is in force then, and says so to its end.
+// checkRuleRunVersion checks that a run starts with the active version and reports it until it ends.
 func (j *logChecker) checkRuleRunVersion(rec store.Record, inForce map[store.RuleHandle]uint64, start map[store.RunHandle]store.Record) {
 	first, known := start[rec.Run]
 	if !known {
@@ -76,8 +74,8 @@ func (j *logChecker) checkRuleRunVersion(rec store.Record, inForce map[store.Rul
 	}
 }
 
-// checkRuleEffects goes on with one conversation: no draft has an effect, and no run
-// overwrites what a person has decided since it began.
+// checkRuleEffects applies a record to one conversation. It checks that no draft has an effect and that no
+// run overwrites a decision that a person made after the run started.
 func (j *logChecker) checkRuleEffects(rec store.Record, conversation *ruleConversationModel, start map[store.RunHandle]store.Record) {
 	switch {
 	case slices.Contains(rec.Tags, tagDrafted):
@@ -107,8 +105,8 @@ func (j *logChecker) checkRuleEffects(rec store.Record, conversation *ruleConver
 	conversation.newest = rec
 }
 
-// checkUndecidedConversations: every conversation that was left to a rule has a decision that names it,
-// or the rule says why there is none; and none is left to a run that is not there.
+// checkUndecidedConversations checks that each conversation left to a rule has a decision naming the rule, or
+// a recorded reason why not, and that none waits for a run that does not exist.
 func (j *logChecker) checkUndecidedConversations(s *store.State, conversations map[store.ConversationHandle]*ruleConversationModel) {
 	waits := map[store.ConversationHandle]bool{}
 	for run := range s.Runs.All() {
@@ -128,8 +126,8 @@ func (j *logChecker) checkUndecidedConversations(s *store.State, conversations m
 	}
 }
 
-// checkScheduleTransitions: each turn of the schedule is told once, in order, as due at its moment, and
-// in the first entry that has come to it.
+// checkScheduleTransitions checks that each transition is recorded once, in order, with its due time, and in
+// the first entry that reaches that time.
 func (j *logChecker) checkScheduleTransitions(log replayedLog) {
 	row, _ := log.state.Schedules.ByID(ruleSchedule)
 	next, before := int64(0), store.Record{}
@@ -138,7 +136,7 @@ func (j *logChecker) checkScheduleTransitions(log replayedLog) {
 			before = rec
 			continue
 		}
-		if rec.FromMs == 0 { // when it was made
+		if rec.FromMs == 0 { // the schedule's creation
 			if next != 0 {
 				j.addViolation("record %s: %s, and no turn was due", rec.ID, rec.Event)
 			}

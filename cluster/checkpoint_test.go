@@ -47,9 +47,9 @@ func TestEvaluateCheckpoint(t *testing.T) {
 	}
 }
 
-// TestCheckpoint: nodes that have the same say so, across crashes and leaders; one
-// whose memory has changed stops, at the next checkpoint, and names both hashes.
-// The others go on.
+// TestCheckpoint checks that nodes with the same state report agreement, across crashes and leader changes. A
+// node whose memory is corrupted stops at the next checkpoint and reports both hashes, while the others
+// continue.
 func TestCheckpoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
@@ -117,7 +117,7 @@ func TestCheckpoint(t *testing.T) {
 	})
 }
 
-// awaitCheckpointAgreement waits until a new checkpoint has the reports of all.
+// awaitCheckpointAgreement waits until all nodes have reported on a new checkpoint.
 func (w *testCluster) awaitCheckpointAgreement(ctx context.Context) {
 	w.t.Helper()
 	leader := w.awaitLeader(ctx)
@@ -132,8 +132,8 @@ func (w *testCluster) awaitCheckpointAgreement(ctx context.Context) {
 	})
 }
 
-// TestBrokenHashChainStopsANode without a second opinion: the cluster is in the middle of an upgrade,
-// when no hashes are compared.
+// TestBrokenHashChainStopsANode checks that a node detects a broken chain on its own. The cluster is in the
+// middle of an upgrade, when no hashes are compared.
 func TestBrokenHashChainStopsANode(t *testing.T) {
 	skipIfShort(t)
 	withOldReleaseCluster(t, ManualUpgradeFinish, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {

@@ -12,9 +12,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestTwoWrongClocksOfFive, the same hour fast, move the cluster's time by nothing,
-// however often the leader changes, and be it to one of them: while most nodes can
-// be asked, two are never the majority.
+// TestTwoWrongClocksOfFive checks that two clocks with the same one-hour skew never move cluster time,
+// however often the leader changes and even if one of them leads. While most nodes are reachable, two are
+// never the majority.
 func TestTwoWrongClocksOfFive(t *testing.T) {
 	for _, skew := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(skew.String(), func(t *testing.T) {
@@ -43,9 +43,9 @@ func TestTwoWrongClocksOfFive(t *testing.T) {
 	}
 }
 
-// TestWallClocksDoNotAffectDecisions: the same workload is played to a cluster whose clocks are
-// right and to one in which a clock is an hour fast, one an hour slow and one jumps
-// about, with the same changes of leader; every decision is the same.
+// TestWallClocksDoNotAffectDecisions runs the same workload and leader changes on a cluster with correct
+// clocks and on one where one clock is an hour fast, one is an hour slow and one jumps around. Every decision
+// must be the same.
 func TestWallClocksDoNotAffectDecisions(t *testing.T) {
 	var honest, skewClocks []string
 	synctest.Test(t, func(t *testing.T) { honest = runWorkloadAndListDecisions(t, func(*testCluster, int) {}) })
@@ -67,8 +67,7 @@ func TestWallClocksDoNotAffectDecisions(t *testing.T) {
 	}
 }
 
-// runWorkloadAndListDecisions plays a workload, one call after the other, and returns what was
-// decided, without times and ids.
+// runWorkloadAndListDecisions runs a workload sequentially and returns the decisions, without times and IDs.
 func runWorkloadAndListDecisions(t *testing.T, skewClocks func(w *testCluster, step int)) (decisions []string) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 	defer cancel()
@@ -107,7 +106,7 @@ func runWorkloadAndListDecisions(t *testing.T, skewClocks func(w *testCluster, s
 			decision, was := *d, store.PreviousAssignment{}
 			if d.PreviousState != nil {
 				was, decision.PreviousState = *d.PreviousState, nil
-				was.SinceMs, was.QueueSeq = 0, 0 // numbers count what timers did, too
+				was.SinceMs, was.QueueSeq = 0, 0 // sequence numbers also count timer actions
 			}
 			decisions = append(decisions, fmt.Sprint(rec.Conversation, rec.Event, decision, was))
 		}

@@ -46,7 +46,7 @@ func TestClockOfANewTerm(t *testing.T) {
 	}
 }
 
-// TestClockAheadRunsAtHalfSpeed until the nodes' clocks have caught up.
+// TestClockAheadRunsAtHalfSpeed checks that cluster time slows down until the nodes' clocks catch up.
 func TestClockAheadRunsAtHalfSpeed(t *testing.T) {
 	at := time.Now()
 	c := newClusterClock(clockReading{stateMs: 5000, clocksMs: []int64{3000, 3000}, quorum: 2}, at)
@@ -57,8 +57,8 @@ func TestClockAheadRunsAtHalfSpeed(t *testing.T) {
 	}
 }
 
-// TestClockNeverGoesBack whatever the nodes' clocks say and however often the
-// leader changes, and it never stands still or outruns real time for long.
+// TestClockNeverGoesBack checks that cluster time is monotonic for any node clocks and leader changes, and
+// never stands still or outruns real time for long.
 func TestClockNeverGoesBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		at, state := time.Now(), rapid.Int64Range(0, 100*hourMs).Draw(t, "state")
@@ -96,7 +96,7 @@ func TestClockNeverGoesBack(t *testing.T) {
 func TestSkewFromMedian(t *testing.T) {
 	const h = time.Hour
 	for name, test := range map[string]struct {
-		ahead []time.Duration // of every clock, our own first
+		ahead []time.Duration // offset of each clock, the local one first
 		want  time.Duration
 	}{
 		"alone":                      {[]time.Duration{0}, 0},
@@ -115,8 +115,8 @@ func TestSkewFromMedian(t *testing.T) {
 	}
 }
 
-// TestNodeWithAWrongClock warns, is not ready and does not lead for long, and the
-// cluster's time goes on as if it were not there.
+// TestNodeWithAWrongClock checks that such a node warns, is not ready and does not lead for long, and that it
+// does not affect cluster time.
 func TestNodeWithAWrongClock(t *testing.T) {
 	for _, skew := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(skew.String(), func(t *testing.T) {
@@ -136,8 +136,7 @@ func TestNodeWithAWrongClock(t *testing.T) {
 						t.Errorf("%s: %+v", n.name, c)
 					}
 				}
-				// Wherever leadership goes, and be it to the wrong one, time is as it
-				// would have been.
+				// Cluster time is unaffected whichever node leads, even the one with the wrong clock.
 				for range 6 {
 					leader := w.awaitLeader(ctx)
 					w.net.Isolate(leader.name)
@@ -155,9 +154,9 @@ func TestNodeWithAWrongClock(t *testing.T) {
 	}
 }
 
-// TestAllClocksLeap: the machines are started with clocks that are an hour slow, or were
-// suspended, and are set right one after the other while the cluster runs. It follows,
-// under the leader that it has, and nobody is taken for gone because of that.
+// TestAllClocksLeap corrects, one by one in a running cluster, clocks that are an hour slow (as after a bad
+// boot or a suspend). Cluster time must follow without a leader change, and the leap must not expire any
+// agent's presence.
 func TestAllClocksLeap(t *testing.T) {
 	withCluster(t, 57, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		lease := uint32(300)
@@ -183,8 +182,8 @@ func TestAllClocksLeap(t *testing.T) {
 	})
 }
 
-// TestClusterTimeCatchesUpAfterShutdown: a cluster that was off follows the nodes' clocks at once, and what
-// expired meanwhile has expired.
+// TestClusterTimeCatchesUpAfterShutdown checks that after a shutdown, cluster time jumps to the nodes' clocks
+// immediately, and that deadlines that passed meanwhile have expired.
 func TestClusterTimeCatchesUpAfterShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 24*time.Hour)

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestFollowerRespondsWithoutCommitDelay also when nothing else happens, and not only when Raft
-// next tells it what is committed.
+// TestFollowerRespondsWithoutCommitDelay checks that on an idle cluster a follower responds without waiting
+// for Raft's next commit index update.
 func TestFollowerRespondsWithoutCommitDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
@@ -27,7 +27,7 @@ func TestFollowerRespondsWithoutCommitDelay(t *testing.T) {
 		leader := w.awaitLeader(ctx)
 		for _, n := range w.nodesExcept(leader) {
 			for i := range 5 {
-				sleep(ctx, 20*time.Second) // no entries, no traffic but heartbeats
+				sleep(ctx, 20*time.Second) // no entries, and no traffic except heartbeats
 				start := time.Now()
 				w.mustProposeOn(ctx, n, openConversation(conversationID(i)))
 				if took := time.Since(start); took > 20*time.Millisecond {
@@ -38,8 +38,8 @@ func TestFollowerRespondsWithoutCommitDelay(t *testing.T) {
 	})
 }
 
-// TestCommitNoticeCoversOnlyCommittedEntries: only a leader gives one, it says nothing that is not committed, and a node
-// whose log differs refuses it.
+// TestCommitNoticeCoversOnlyCommittedEntries checks that only a leader issues a commit notice, that it covers
+// only committed entries, and that a node with a different log rejects it.
 func TestCommitNoticeCoversOnlyCommittedEntries(t *testing.T) {
 	withCluster(t, 82, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		follower := w.nodesExcept(leader)[0]
@@ -77,8 +77,8 @@ func TestCommitNoticeCoversOnlyCommittedEntries(t *testing.T) {
 	})
 }
 
-// TestConsecutiveRequestsHaveNoCommitDelay: of two calls that end one after the other, neither waits until
-// Raft next tells its node what is committed.
+// TestConsecutiveRequestsHaveNoCommitDelay checks that when two requests finish in quick succession, neither
+// waits for Raft's next commit index update.
 func TestConsecutiveRequestsHaveNoCommitDelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
@@ -95,8 +95,8 @@ func TestConsecutiveRequestsHaveNoCommitDelay(t *testing.T) {
 		n := w.nodesExcept(leader)[0]
 		w.net.SetLatency(leader.name, n.name, 5*time.Millisecond)
 		for step := range 60 {
-			// Between two calls; then nothing. The second ends while its node hears
-			// of the first.
+			// gap separates two requests, after which the cluster is idle. The second finishes while its node
+			// is learning that the first is committed.
 			gap := 10*time.Millisecond + time.Duration(step-30)*10*time.Microsecond
 			var calling sync.WaitGroup
 			for i := range 2 {
@@ -117,5 +117,5 @@ func TestConsecutiveRequestsHaveNoCommitDelay(t *testing.T) {
 	})
 }
 
-// forwarder is what carries the calls of this node.
+// forwarder returns the forwarder that sends this node's proposals.
 func (g *Group) forwarder() *forwarder { return g.proposer.batcher.sender.(*forwarder) }

@@ -38,7 +38,7 @@ func TestDiskSpacePolicyThresholds(t *testing.T) {
 	}
 }
 
-// TestLeaderWithFullDiskTransfersLeadership to a node with room, and work goes on.
+// TestLeaderWithFullDiskTransfersLeadership checks that a node with free space takes over and writes continue.
 func TestLeaderWithFullDiskTransfersLeadership(t *testing.T) {
 	withCluster(t, 71, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		leader.disk.SetSpace(fullDisk)
@@ -61,8 +61,8 @@ func TestLeaderWithFullDiskTransfersLeadership(t *testing.T) {
 	})
 }
 
-// TestWritesAreRejectedWhenQuorumDisksAreFull: new work is refused through every node, for sure; what is
-// vital and what was done before goes on; with room, all does.
+// TestWritesAreRejectedWhenQuorumDisksAreFull checks that every node definitely rejects new writes, while
+// vital commands and replays still succeed. All writes resume once there is space.
 func TestWritesAreRejectedWhenQuorumDisksAreFull(t *testing.T) {
 	withCluster(t, 72, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
@@ -78,7 +78,7 @@ func TestWritesAreRejectedWhenQuorumDisksAreFull(t *testing.T) {
 		for _, n := range w.nodes {
 			tries := 0
 			w.await(ctx, "work to be refused by "+n.name, func() bool {
-				tries++ // under a key of its own each: a known one would be answered
+				tries++ // use a new idempotency key each time: a known one would be replayed
 				id := fmt.Sprintf("new-%s-%d", n.name, tries)
 				_, failed := propose(ctx, n, 5*time.Second, openConversation(store.ConversationID(id)), id)
 				if failed == nil {
@@ -115,8 +115,8 @@ func TestWritesAreRejectedWhenQuorumDisksAreFull(t *testing.T) {
 	})
 }
 
-// TestFullDiskKeepsTheOrder: behind an item that is rejected for space, a vital item of the same
-// sequence is rejected too, so a retry applies both in order. Other sequences are not affected.
+// TestFullDiskKeepsTheOrder checks that after an item is rejected for space, a vital item of the same
+// sequence is rejected too, so that a retry applies both in order. Other sequences are not affected.
 func TestFullDiskKeepsTheOrder(t *testing.T) {
 	withCluster(t, 73, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		w.mustPropose(ctx, openConversation("c"))

@@ -22,14 +22,14 @@ import (
 )
 
 const (
-	realTimeout = 2 * time.Minute // a fifth of what slowTiming takes to miss a leader
+	realTimeout = 2 * time.Minute // a fifth of the time slowTiming takes to detect a dead leader
 
-	// childNodeEnv tells a copy of this test binary to be a node: its directory, and the
-	// ports of all.
+	// childNodeEnv makes a copy of this test binary run as a node. It holds the node's directory and the
+	// ports of all nodes.
 	childNodeEnv = "RONDO_TEST_HEIR_CHILD"
 )
 
-// openSlowElectionNode opens a node on TCP that would miss a dead leader after ten minutes.
+// openSlowElectionNode opens a TCP node whose heartbeat timeout is ten minutes.
 func openSlowElectionNode(t *testing.T, i int, ports []string, dir string, host Environment, logger hclog.Logger) *Node {
 	t.Helper()
 	var voters []Voter
@@ -47,12 +47,12 @@ func openSlowElectionNode(t *testing.T, i int, ports []string, dir string, host 
 	return n
 }
 
-// closeSlowElectionNodes closes the leader first: without a majority it would wait for the
-// end of its lease, to answer what it owes.
+// closeSlowElectionNodes closes the leader first. Without a quorum, it would wait for its lease to expire
+// before responding to pending requests.
 func closeSlowElectionNodes(t *testing.T, nodes ...*Node) {
 	t.Helper()
 	slices.SortStableFunc(nodes, func(a, b *Node) int {
-		return cmp.Compare(b.group.replica.raft.State(), a.group.replica.raft.State()) // Leader is the highest but Shutdown
+		return cmp.Compare(b.group.replica.raft.State(), a.group.replica.raft.State()) // Leader is the highest state except Shutdown
 	})
 	for _, n := range nodes {
 		if err := n.Close(); err != nil {
@@ -61,7 +61,7 @@ func closeSlowElectionNodes(t *testing.T, nodes ...*Node) {
 	}
 }
 
-// electBootstrapNode makes a founder the first leader; its own heartbeat would take minutes.
+// electBootstrapNode starts the first election, which would otherwise wait minutes for a timeout.
 func electBootstrapNode(ctx context.Context, t *testing.T, founder *Node) {
 	t.Helper()
 	for len(founder.group.replica.servers()) == 0 && ctx.Err() == nil {
@@ -72,7 +72,7 @@ func electBootstrapNode(ctx context.Context, t *testing.T, founder *Node) {
 	}
 }
 
-// awaitReplicated waits until the nodes have all that has been acknowledged.
+// awaitReplicated waits until the nodes have every acknowledged entry.
 func awaitReplicated(ctx context.Context, t *testing.T, nodes ...*Node) {
 	t.Helper()
 	for _, n := range nodes {
@@ -82,10 +82,9 @@ func awaitReplicated(ctx context.Context, t *testing.T, nodes ...*Node) {
 	}
 }
 
-// TestKilledLeaderIsReplacedAtOnce: a real process, killed; the others are told of it
-// by its kernel only. On a busy machine the second heir may stand before the first is
-// known to have won. Then both wait for their heartbeat, which takes ten minutes here, and
-// the test begins anew.
+// TestKilledLeaderIsReplacedAtOnce kills a real process, so the other nodes learn of it only from its kernel.
+// On a busy machine the second candidate may start an election before it learns that the first has won. Both
+// then wait for the heartbeat timeout, ten minutes here, so the test starts over.
 func TestKilledLeaderIsReplacedAtOnce(t *testing.T) {
 	if childConfig := os.Getenv(childNodeEnv); childConfig != "" {
 		leadUntilKilled(t, childConfig)
@@ -99,19 +98,19 @@ func TestKilledLeaderIsReplacedAtOnce(t *testing.T) {
 	t.Error("of five killed leaders none was replaced at once")
 }
 
-// leadUntilKilled is the child's part.
+// leadUntilKilled runs in the child process.
 func leadUntilKilled(t *testing.T, childConfig string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), realTimeout)
 	defer cancel()
 	dir, ports, _ := strings.Cut(childConfig, ",")
 	electBootstrapNode(ctx, t, openSlowElectionNode(t, 0, strings.Split(ports, ","), dir, Environment{}, hclog.NewNullLogger()))
-	_, err := io.Copy(io.Discard, os.Stdin) // until our parent is gone
+	_, err := io.Copy(io.Discard, os.Stdin) // until the parent exits
 	t.Fatalf("nobody killed this process: %v", err)
 }
 
-// isKilledLeaderReplacedQuickly kills a leader, and says whether another serves long before a heartbeat
-// is missed.
+// isKilledLeaderReplacedQuickly kills a leader and reports whether another one serves requests well before
+// the heartbeat timeout.
 func isKilledLeaderReplacedQuickly(t *testing.T) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), realTimeout)
@@ -150,7 +149,7 @@ func isKilledLeaderReplacedQuickly(t *testing.T) bool {
 	return true
 }
 
-// TestLeaderThatEndsAConnectionStays: its process lives, and its port is open.
+// TestLeaderThatEndsAConnectionStays checks that a live leader with an open port is not deposed.
 func TestLeaderThatEndsAConnectionStays(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), realTimeout)
 	defer cancel()
@@ -178,7 +177,7 @@ func TestLeaderThatEndsAConnectionStays(t *testing.T) {
 	}
 }
 
-// recordingDialer keeps the connections that it made.
+// recordingDialer records the connections that it opens.
 type recordingDialer struct {
 	mu    sync.Mutex
 	conns []net.Conn
@@ -196,7 +195,7 @@ func (k *recordingDialer) dial(ctx context.Context, address string) (net.Conn, e
 	return conn, nil
 }
 
-// closeAll leaves to Raft what was closed already.
+// closeAll closes all connections, ignoring those that Raft has already closed.
 func (k *recordingDialer) closeAll() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -205,7 +204,7 @@ func (k *recordingDialer) closeAll() {
 	}
 }
 
-// A logLineWatcher tells of every line of a log with something in it.
+// A logLineWatcher signals each log line that contains a given text.
 type logLineWatcher struct {
 	line  string
 	found chan struct{}

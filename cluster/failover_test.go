@@ -17,8 +17,8 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// TestLeaderCutOff is the smallest story that needs all of it: a command through
-// a follower, the leader cut off, and the ring goes on where it was.
+// TestLeaderCutOff is the smallest end-to-end scenario: a command goes through a follower, the leader is
+// partitioned, and the rotation continues where it left off.
 func TestLeaderCutOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -47,7 +47,7 @@ func TestLeaderCutOff(t *testing.T) {
 	})
 }
 
-// slowTiming is so patient that whoever leads after seconds was told of a death.
+// slowTiming has such long timeouts that only fast failover can elect a leader within seconds.
 var slowTiming = RaftTimeouts{10 * time.Minute, 10 * time.Minute, 10 * time.Minute, 50 * time.Millisecond}
 
 func withSlowElectionCluster(t *testing.T, size int, seed uint64, f func(ctx context.Context, w *testCluster, leader *simNode)) {
@@ -61,7 +61,7 @@ func withSlowElectionCluster(t *testing.T, size int, seed uint64, f func(ctx con
 		for _, n := range w.nodes {
 			w.boot(n)
 		}
-		first := w.nodes[0] // by itself it would take more than ten minutes, which are long even here
+		first := w.nodes[0] // an unprompted election takes over ten minutes, which is slow even here
 		w.await(ctx, "a founder", func() bool { return len(first.group().replica.servers()) > 0 })
 		if err := first.group().failover.connections.StartElection(ctx); err != nil {
 			w.t.Fatal(err)
@@ -75,8 +75,8 @@ func withSlowElectionCluster(t *testing.T, size int, seed uint64, f func(ctx con
 
 func (n *simNode) term() uint64 { return n.group().replica.raft.CurrentTerm() }
 
-// TestDeadLeaderIsReplacedAtOnce, by the first of the others, in one election: they
-// do not run against each other. Of five, two may die one after another.
+// TestDeadLeaderIsReplacedAtOnce checks that the first-ranked follower wins in a single election, with no
+// competing candidates. In a cluster of five, two leaders may die in succession.
 func TestDeadLeaderIsReplacedAtOnce(t *testing.T) {
 	for _, size := range []int{3, 5} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
@@ -91,7 +91,7 @@ func TestDeadLeaderIsReplacedAtOnce(t *testing.T) {
 						w.t.Errorf("after %s %s leads in term %d; want %s in term %d", time.Since(died), leader.name, leader.term(), w.nodes[0].name, term+1)
 					}
 					w.mustProposeOn(ctx, leader, setPresence(0, "away"))
-					w.await(ctx, "all to have it", func() bool { // or the first may lack it, and cannot win
+					w.await(ctx, "all to have it", func() bool { // otherwise the first candidate may lack the entry and lose
 						return !slices.ContainsFunc(w.nodes, func(n *simNode) bool {
 							return n.group().replica.raft.LastIndex() < leader.group().replica.raft.LastIndex()
 						})
@@ -102,8 +102,8 @@ func TestDeadLeaderIsReplacedAtOnce(t *testing.T) {
 	}
 }
 
-// TestLatestLeaderFailureIsInvestigated: a leader that dies while the death of the one before is
-// still being looked into, which a second connection had told of, is not forgotten.
+// TestLatestLeaderFailureIsInvestigated checks that a leader's death is not dropped while the previous
+// leader's death, reported by a second connection, is still being investigated.
 func TestLatestLeaderFailureIsInvestigated(t *testing.T) {
 	for _, told := range [][]uint64{{2, 3}, {3, 2}, {2, 3, 2}, {3}} {
 		h := &fastFailover{suspicions: make(chan deadLeaderSuspicion, 1)}
@@ -116,8 +116,8 @@ func TestLatestLeaderFailureIsInvestigated(t *testing.T) {
 	}
 }
 
-// TestNextCandidateRunsWhenFirstLacksEntries: the first cannot win, since the other has more
-// of the log, and the other does not wait for a heartbeat then.
+// TestNextCandidateRunsWhenFirstLacksEntries checks that when the first candidate's log is too short to win,
+// the second runs without waiting for the heartbeat timeout.
 func TestNextCandidateRunsWhenFirstLacksEntries(t *testing.T) {
 	withSlowElectionCluster(t, 3, 85, func(ctx context.Context, w *testCluster, leader *simNode) {
 		others, term := w.nodesExcept(leader), leader.term()
@@ -140,7 +140,7 @@ func TestNextCandidateRunsWhenFirstLacksEntries(t *testing.T) {
 	})
 }
 
-// TestFastFailoverNeedsADeadLeader than a refusal by the leader of its term, and once.
+// TestFastFailoverNeedsADeadLeader checks that only a refused connection to the current leader triggers it, once.
 func TestFastFailoverNeedsADeadLeader(t *testing.T) {
 	withSlowElectionCluster(t, 3, 86, func(ctx context.Context, w *testCluster, leader *simNode) {
 		others := w.nodesExcept(leader)
@@ -187,10 +187,10 @@ func TestFastFailoverNeedsADeadLeader(t *testing.T) {
 	})
 }
 
-// TestFastFailoverIgnoresOlderTerm: while it looked, leadership was handed over.
+// TestFastFailoverIgnoresOlderTerm covers a leadership transfer during the probe.
 func TestFastFailoverIgnoresOlderTerm(t *testing.T) {
 	withSlowElectionCluster(t, 3, 87, func(ctx context.Context, w *testCluster, leader *simNode) {
-		var looked atomic.Bool // later ones are of the world's end
+		var looked atomic.Bool // later probes come from the cluster's shutdown
 		for _, n := range w.nodesExcept(leader) {
 			h := n.group().failover
 			h.connections.Probe = func(context.Context, string) error {
@@ -218,8 +218,8 @@ func TestFastFailoverIgnoresOlderTerm(t *testing.T) {
 	})
 }
 
-// TestFalseSuspicionCostsOneElection: both followers are made to believe that the leader is
-// dead while it lives. It is deposed once, and nothing is lost.
+// TestFalseSuspicionCostsOneElection makes both followers suspect a live leader. The leader must be deposed
+// only once, and nothing may be lost.
 func TestFalseSuspicionCostsOneElection(t *testing.T) {
 	withSlowElectionCluster(t, 3, 88, func(ctx context.Context, w *testCluster, leader *simNode) {
 		term := leader.term()
@@ -237,7 +237,7 @@ func TestFalseSuspicionCostsOneElection(t *testing.T) {
 	})
 }
 
-// TestFailoverCandidateRank among the voters that may follow.
+// TestFailoverCandidateRank checks a node's rank among the voters that can succeed the leader.
 func TestFailoverCandidateRank(t *testing.T) {
 	servers := []raft.Server{{ID: "d"}, {ID: "b", Suffrage: raft.Nonvoter}, {ID: "c"}, {ID: "a"}, {ID: "e"}}
 	for id, want := range map[raft.ServerID]int{"d": 1, "c": 0, "e": 2} {
@@ -252,7 +252,7 @@ func TestFailoverCandidateRank(t *testing.T) {
 	}
 }
 
-// TestStartElectionTimesOut when Raft is busy for too long, or the node stops.
+// TestStartElectionTimesOut covers a Raft that stays busy for too long, and a node that stops.
 func TestStartElectionTimesOut(t *testing.T) {
 	done := make(chan struct{})
 	b := newRaftRPCFilter(wire.Transport{}, nil, nil, nil, done)

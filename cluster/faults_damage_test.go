@@ -59,7 +59,7 @@ func injectFileDamage(s *simulation, _ *simNode) {
 		behind := randomElement(s.rng, s.nodesExcept(n))
 		s.net.Isolate(behind.name)
 		attempt, cancel := context.WithTimeout(s.ctx, 2*time.Second)
-		_, _ = n.group().Members.Transfer(attempt, n.nodeID()) // refused if it has no vote
+		_, _ = n.group().Members.Transfer(attempt, n.nodeID()) // rejected if the node is not a voter
 		cancel()
 		s.net.Heal()
 		sleep(s.ctx, time.Second)
@@ -82,7 +82,7 @@ func injectWALTailDamage(s *simulation, _ *simNode) {
 	// A quarter of the time the fence is the only entry that the others lack.
 	sleep(s.ctx, time.Duration(max(0, s.rng.IntN(400)-100))*time.Millisecond)
 	attempt, cancel := context.WithTimeout(s.ctx, time.Second)
-	_, _ = leader.group().Fence(attempt) // fails if the weather has deposed the leader
+	_, _ = leader.group().Fence(attempt) // fails if injected latency has deposed the leader
 	cancel()
 
 	damaged := randomElement(s.rng, holders)

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/cluster/sim"
 )
 
-// The kinds of story.Weather: conditions that last through all faults of a swarm world.
+// The values of the scenario's Weather: conditions that last through all faults of a swarm scenario.
 const (
 	unevenConnections = "uneven connections"
 	slowSyncs         = "slow syncs"
@@ -34,7 +34,7 @@ const (
 // latencyInjector draws the delays of connections and syncs. It may be used from any goroutine.
 type latencyInjector struct {
 	mu  sync.Mutex
-	rng *rand.Rand // nil: the weather is fair
+	rng *rand.Rand // nil if no latency is injected
 
 	lags map[sim.Stream]time.Duration // drawn at the first write; nil: connections are even
 
@@ -121,8 +121,8 @@ func (s *simulation) slowDownSyncs(load context.Context, rng *rand.Rand) {
 }
 
 // slowFirstSyncOfLeader slows down the first sync of most new leaders. If a node is down, the sync tends to
-// end when that node comes back: two recoveries that coincide are rare by chance, and are
-// where stale state meets new state.
+// end when that node comes back. Two recoveries rarely coincide by chance, and that is when stale state meets
+// new state.
 func (s *simulation) slowFirstSyncOfLeader(p *monitoredProcess) {
 	var takes time.Duration
 	s.latency.withLock(func() {

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// retryUntilSuccess repeats a request, through any node that runs, until it succeeds. It returns the
-// last error if the story ends before.
+// retryUntilSuccess repeats a request, through any running node, until it succeeds. It returns the last error
+// if the scenario ends first.
 func (s *simulation) retryUntilSuccess(rng *rand.Rand, request func(context.Context, *Group) error) (err error) {
 	for ; s.ctx.Err() == nil; sleep(s.ctx, 100*time.Millisecond) {
 		attempt, cancel := context.WithTimeout(s.ctx, 3*time.Second)
@@ -47,7 +47,7 @@ func (s *simulation) replaceNode(n *simNode, meanwhile func()) {
 			if err := g.Members.Remove(ctx, id); errorCode(err) != CodeUnknownNode {
 				return err
 			}
-			return nil // by an earlier attempt
+			return nil // an earlier attempt removed it
 		})
 	}()
 	meanwhile()
@@ -83,8 +83,8 @@ func injectNodeReplacement(s *simulation, _ *simNode) {
 	})
 }
 
-// injectReadReplicaSwitch restarts nodes with another read_replica setting, so that the one read
-// replica of the world is another node, and the vote moves. It needs story.Extra.
+// injectReadReplicaSwitch restarts nodes with a different read_replica setting, so that another node becomes
+// the only read replica and the vote moves. It needs the scenario's Extra node.
 func injectReadReplicaSwitch(s *simulation, _ *simNode) {
 	s.awaitAllVotersCaughtUp()
 	next := randomElement(s.rng, s.nodes)

@@ -7,22 +7,21 @@ import (
 	"time"
 )
 
-// A fault is one thing that happens to a cluster and its leader. What it leaves
-// behind is put right by calm.
+// A fault is one disruption of a cluster and its leader. healFaults undoes its lasting effects.
 type fault struct {
 	name  string
-	nodes int // the fewest it takes
+	nodes int // minimum cluster size
 	do    func(s *simulation, leader *simNode)
 }
 
-// An injectedFault is when a fault happened, for the record.
+// An injectedFault records when a fault happened.
 type injectedFault struct {
 	At   time.Duration
 	Name string
 	Node string // the leader at that time, or the node that was hit
 }
 
-// leaderFaults each depose the leader, or try to.
+// leaderFaults returns the faults that depose the leader, or try to.
 func leaderFaults() []fault {
 	return []fault{
 		{"isolated leader", 3, func(s *simulation, leader *simNode) { s.net.Isolate(leader.name) }},
@@ -62,7 +61,7 @@ func leaderFaults() []fault {
 	}
 }
 
-// healFaults ends what a fault has left behind.
+// healFaults undoes the lasting effects of faults.
 func (s *simulation) healFaults() {
 	s.net.Heal()
 	for i, n := range s.nodes {
@@ -73,7 +72,7 @@ func (s *simulation) healFaults() {
 	}
 }
 
-// injectMinorityPartition cuts five nodes into three and two, the leader among the two.
+// injectMinorityPartition splits five nodes into three and two, with the leader in the minority.
 func injectMinorityPartition(s *simulation, leader *simNode) {
 	others := s.nodesExcept(leader)
 	s.rng.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
@@ -84,7 +83,7 @@ func injectMinorityPartition(s *simulation, leader *simNode) {
 	}
 }
 
-// injectBridgePartition cuts five nodes into two and two, and one that both can reach.
+// injectBridgePartition splits five nodes into two pairs and a bridge node that both can reach.
 func injectBridgePartition(s *simulation, leader *simNode) {
 	others := s.nodesExcept(leader)
 	s.rng.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
@@ -94,12 +93,11 @@ func injectBridgePartition(s *simulation, leader *simNode) {
 		}
 	}
 	sleep(s.ctx, 700*time.Millisecond)
-	s.net.Isolate(leader.name) // the bridge may have kept it in office
+	s.net.Isolate(leader.name) // the bridge may have kept it as leader
 }
 
-// injectLeaderPause is a leader that stands still and then goes on as if nothing had been:
-// what it wrote and what was written to it arrives late, its disk waits too, and
-// its wall clock has jumped.
+// injectLeaderPause simulates a leader that freezes and then resumes unaware. Its messages are delayed in
+// both directions, its disk stalls, and its wall clock jumps.
 func injectLeaderPause(s *simulation, leader *simNode) {
 	const pause = 700 * time.Millisecond
 	for _, n := range s.nodesExcept(leader) {
@@ -122,7 +120,7 @@ func injectSlowDiskThenCrash(s *simulation, leader *simNode) {
 
 func injectLeadershipTransfer(s *simulation, leader *simNode) {
 	if err := leader.group().Transfer(s.ctx); err != nil {
-		s.net.Isolate(leader.name) // nobody to take over just now
+		s.net.Isolate(leader.name) // no node can take over right now
 	}
 }
 
@@ -135,8 +133,7 @@ func injectLeaderStop(s *simulation, leader *simNode) {
 	s.boot(leader)
 }
 
-// injectLaggingFollower keeps a follower away until it needs a snapshot, and then cuts off
-// the leader.
+// injectLaggingFollower isolates a follower until it needs a snapshot, and then isolates the leader.
 func injectLaggingFollower(s *simulation, leader *simNode) {
 	other := s.nodesExcept(leader)[s.rng.IntN(len(s.nodes)-1)]
 	s.net.Isolate(other.name)
@@ -146,8 +143,8 @@ func injectLaggingFollower(s *simulation, leader *simNode) {
 	s.net.Isolate(leader.name)
 }
 
-// compactLogBeyond makes the leader cut its log beyond what the other node has: at the
-// snapshot before its newest, and behind the entries it keeps in any case.
+// compactLogBeyond makes the leader compact its log past the other node's last entry. Compaction stops at the
+// second newest snapshot and always keeps the trailing entries.
 func (s *simulation) compactLogBeyond(leader, other *simNode) {
 	for range 3 {
 		first, err := leader.group().snapshotter.disk.Logs().FirstIndex()
@@ -165,10 +162,9 @@ func (s *simulation) compactLogBeyond(leader, other *simNode) {
 	}
 }
 
-// skewClocksRandomly sets the clock of a node wrong, again and again: by a millisecond or by two
-// hours, fast or slow, all sizes alike, and now and then right. It is one node, so
-// that even those who are left when others are cut off have more right clocks than
-// wrong ones, or as many.
+// skewClocksRandomly repeatedly skews one node's clock, fast or slow, by 1 ms to 2 h (log-uniform), and
+// sometimes corrects it. Only one node is skewed, so that the nodes that remain after a partition have at
+// least as many correct clocks as wrong ones.
 func (s *simulation) skewClocksRandomly(load context.Context, rng *rand.Rand) {
 	node := s.nodes[rng.IntN(len(s.nodes))]
 	for ; load.Err() == nil; sleep(load, time.Duration(rng.IntN(1500))*time.Millisecond) {

@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestNewClusterStartsAtItsFinalLevel: from the first instant, no write, read or readiness
-// check sees a feature level below the highest that the founding members share.
+// TestNewClusterStartsAtItsFinalLevel checks that no write, read or readiness check ever sees a feature level
+// below the highest that the founding members share.
 func TestNewClusterStartsAtItsFinalLevel(t *testing.T) {
 	skipIfShort(t)
 	const previous = store.MaxFeatureLevel - 1
@@ -107,7 +107,7 @@ func wantRollbackWindow(ctx context.Context, w *testCluster, level uint32) {
 	}
 }
 
-// TestRestoredClusterIsNotNew: a snapshot of an older release keeps its feature level, although
+// TestRestoredClusterIsNotNew checks that a snapshot of an older release keeps its feature level, although
 // the restore empties the node table.
 func TestRestoredClusterIsNotNew(t *testing.T) {
 	state := store.NewState()

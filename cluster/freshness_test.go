@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// TestStalenessBound: what a node has is as old as the beginning of the newest call that has
-// ended there, whatever it heard of its leader since.
+// TestStalenessBound checks that staleness is measured from the start of the node's newest completed request,
+// regardless of later contact with the leader.
 func TestStalenessBound(t *testing.T) {
 	var m freshnessTracker
 	if m.age() != math.MaxInt64 {
@@ -23,11 +23,11 @@ func TestStalenessBound(t *testing.T) {
 		if age := follower.group().Staleness(); age > time.Since(start) {
 			t.Errorf("%s old right after a fence of %s", age, time.Since(start))
 		}
-		sleep(ctx, 5*time.Second) // the leader is heard all the time
+		sleep(ctx, 5*time.Second) // heartbeats keep arriving
 		if age := follower.group().Staleness(); age < 5*time.Second || age > time.Since(start) {
 			t.Errorf("%s old, 5 s after a fence", age)
 		}
-		// An older call that ends later makes nothing older.
+		// An older request that completes later does not increase staleness.
 		before := follower.group().Staleness()
 		follower.group().proposer.freshness.recordCompleted(start.Add(-time.Second))
 		if age := follower.group().Staleness(); age != before {

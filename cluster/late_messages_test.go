@@ -66,7 +66,7 @@ func nextRequest[T any](p scriptedPeer) (raft.RPC, *T) {
 	}
 }
 
-// withScriptedPeers runs f with one real follower whose two peers are played.
+// withScriptedPeers runs f with one real follower and two scripted peers.
 func withScriptedPeers(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *testCluster, n *simNode, a, b scriptedPeer)) {
 	t.Helper()
 	withCluster(t, seed, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
@@ -133,7 +133,7 @@ func TestFollowerCommitsOnlyWhatMatches(t *testing.T) {
 	})
 }
 
-// A savedSnapshot is what a leader sends to install one.
+// A savedSnapshot is the payload of a leader's InstallSnapshot request.
 type savedSnapshot struct {
 	meta *raft.SnapshotMeta
 	data []byte
@@ -173,8 +173,8 @@ func (p scriptedPeer) install(to *simNode, term uint64, s savedSnapshot) error {
 	return err
 }
 
-// The snapshot is older than the node's state. It ends either inside the node's log or before it.
-// The leader must be able to continue behind the snapshot in both cases.
+// The snapshot is older than the node's state. It ends either inside the node's log or before it. In both
+// cases the leader must be able to continue replicating after the snapshot.
 func TestLateSnapshotIsNotInstalled(t *testing.T) {
 	for name, writes := range map[string]int{"inside the log": 5, "before the log": 700} {
 		t.Run(name, func(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// setUpWaitingQueue has a team of which everybody is away while five conversations come.
-// Who comes back takes one at once and one every ten seconds.
+// setUpWaitingQueue queues five conversations for a team whose agents are all away. An agent who returns gets
+// one immediately and then one every ten seconds.
 func setUpWaitingQueue(ctx context.Context, w *testCluster) {
 	w.t.Helper()
 	one, interval, never := uint32(1), uint32(10), uint32(0)
@@ -27,8 +27,8 @@ func setUpWaitingQueue(ctx context.Context, w *testCluster) {
 	}
 }
 
-// TestTimersFireWithoutACommand on time, by the leader's own ticks, and go on
-// under the next leader.
+// TestTimersFireWithoutACommand checks that the leader's own ticks fire timers on time, and that the next
+// leader continues them.
 func TestTimersFireWithoutACommand(t *testing.T) {
 	for name, failover := range map[string]bool{"one leader": false, "through a failover": true} {
 		t.Run(name, func(t *testing.T) {
@@ -52,7 +52,7 @@ func TestTimersFireWithoutACommand(t *testing.T) {
 				if len(taken) != 5 {
 					t.Fatalf("%d were taken, after %v", len(taken), taken)
 				}
-				// A time is known to the millisecond, and an entry takes a few.
+				// Times have millisecond resolution, and an entry takes a few milliseconds.
 				for i, at := range taken {
 					want := time.Duration(i) * 10 * time.Second
 					if off := at - want; off < -20*time.Millisecond || off > time.Duration(i+1)*20*time.Millisecond {
@@ -64,7 +64,7 @@ func TestTimersFireWithoutACommand(t *testing.T) {
 	}
 }
 
-// TestTimerDueWhileNobodyLed fires as soon as somebody does.
+// TestTimerDueWhileNobodyLed checks that such a timer fires as soon as there is a leader.
 func TestTimerDueWhileNobodyLed(t *testing.T) {
 	withCluster(t, 52, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		setUpWaitingQueue(ctx, w)
@@ -79,13 +79,13 @@ func TestTimerDueWhileNobodyLed(t *testing.T) {
 	})
 }
 
-// TestTimerTickDuringSlowWrite: a timer is due while the leader's disk takes seconds over an
-// entry, but not so long that it counts as broken. The leader goes on afterwards.
+// TestTimerTickDuringSlowWrite makes a timer due during a disk write that takes seconds, but not long enough
+// for the disk to count as failed. The leader must continue afterwards.
 func TestTimerTickDuringSlowWrite(t *testing.T) {
 	withCluster(t, 55, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		setUpWaitingQueue(ctx, w)
 		w.mustPropose(ctx, setPresence(0, "available"))
-		sleep(ctx, 9*time.Second) // the next is taken in a second
+		sleep(ctx, 9*time.Second) // the next assignment is due in a second
 		leader.disk.SetWriteDelay(8 * time.Second)
 		slow := make(chan *Error, 1)
 		go func() {
@@ -113,9 +113,9 @@ func countAssigned(n *simNode) (count int) {
 	return count
 }
 
-// TestIdleClusterProposesNothing but the ticks that the state asks for: the keys
-// of what the nodes did for themselves expire within two minutes. Its nodes are
-// slow, so that hours cost little.
+// TestIdleClusterProposesNothing checks that an idle cluster writes only the ticks that the state requires:
+// the idempotency keys of the nodes' own commands expire within two minutes. Long timeouts make the simulated
+// hours cheap.
 func TestIdleClusterProposesNothing(t *testing.T) {
 	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -152,15 +152,15 @@ func TestIdleClusterProposesNothing(t *testing.T) {
 	})
 }
 
-// TestTermStartsWithLeadershipEntry: a leader writes nothing before it has taken office,
-// and what it stamps from then on is never earlier.
+// TestTermStartsWithLeadershipEntry checks that a leader writes nothing before its leadership entry, and that
+// its timestamps never decrease from then on.
 func TestTermStartsWithLeadershipEntry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
 		w := newStoppedCluster(t, 3, 54)
 		defer w.close()
-		w.snapshots = SnapshotPolicy{} // the whole log stays
+		w.snapshots = SnapshotPolicy{} // keep the whole log
 		for _, n := range w.nodes {
 			w.boot(n)
 		}
@@ -191,7 +191,7 @@ func TestTermStartsWithLeadershipEntry(t *testing.T) {
 	})
 }
 
-// checkLogTerms looks through the logs on all disks, which hold so many terms.
+// checkLogTerms checks the logs on all disks, which must hold at least minimum terms.
 func checkLogTerms(t *testing.T, w *testCluster, minimum int) {
 	t.Helper()
 	for _, n := range w.nodes {

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// longestRequestDuring runs f under a load of calls through every node and returns the longest
-// call. Each call is patient and must succeed.
+// longestRequestDuring runs f under load through the given nodes and returns the highest latency. Each
+// request has a long timeout and must succeed.
 func longestRequestDuring(ctx context.Context, t *testing.T, w *testCluster, through []*simNode, f func()) time.Duration {
 	t.Helper()
 	load, stop := context.WithCancel(ctx)
@@ -42,8 +42,8 @@ func longestRequestDuring(ctx context.Context, t *testing.T, w *testCluster, thr
 	return longest
 }
 
-// TestTransferBeforeAStop: nobody notices a node that stops in good order, while a
-// leader that dies costs an election.
+// TestTransferBeforeAStop checks that clients do not notice a graceful stop, whereas a dead leader costs an
+// election.
 func TestTransferBeforeAStop(t *testing.T) {
 	withCluster(t, 61, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		handed := longestRequestDuring(ctx, t, w, w.nodesExcept(leader), func() {
@@ -59,7 +59,7 @@ func TestTransferBeforeAStop(t *testing.T) {
 		w.healAndConverge(ctx)
 		sleep(ctx, time.Second)
 		leader = w.awaitLeader(ctx)
-		// The load through the others alone: their calls are all that must succeed.
+		// Send load through the followers only: only their requests must succeed.
 		died := longestRequestDuring(ctx, t, w, w.nodesExcept(leader), func() { w.net.Isolate(leader.name) })
 		if died < LANTiming.Heartbeat {
 			t.Errorf("void: an election took only %s", died)
@@ -68,8 +68,8 @@ func TestTransferBeforeAStop(t *testing.T) {
 	})
 }
 
-// TestTransferPicksCaughtUpVoter, never to a node that is dead, or far behind, which
-// is what Raft itself might choose.
+// TestTransferPicksCaughtUpVoter checks that leadership never goes to a dead or lagging node, which Raft
+// itself might choose.
 func TestTransferPicksCaughtUpVoter(t *testing.T) {
 	withCluster(t, 62, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		dead := w.nodesExcept(leader)[0]
@@ -93,7 +93,7 @@ func TestTransferPicksCaughtUpVoter(t *testing.T) {
 		for i := range 2 * maxTransferLag {
 			w.mustProposeOn(ctx, leader, openConversation(conversationID(i)))
 		}
-		w.net.Heal() // it answers at once and has not caught up yet
+		w.net.Heal() // it responds immediately but has not caught up yet
 		successor, ok := leader.group().transfer.pickSuccessor(ctx, anySuccessor)
 		if !ok || successor.id != able.name {
 			t.Errorf("the successor is %q, want %s", successor.id, able.name)
@@ -101,7 +101,7 @@ func TestTransferPicksCaughtUpVoter(t *testing.T) {
 	})
 }
 
-// TestCloseOfACutOffNode does not wait for calls that nobody answers.
+// TestCloseOfACutOffNode checks that Close does not wait for requests that get no response.
 func TestCloseOfACutOffNode(t *testing.T) {
 	withCluster(t, 65, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		for _, n := range []*simNode{leader, w.nodesExcept(leader)[0]} {
@@ -119,7 +119,7 @@ func TestCloseOfACutOffNode(t *testing.T) {
 	})
 }
 
-// TestTransferWithoutSuccessorFails says so, and the node leads on if it still can.
+// TestTransferWithoutSuccessorFails expects an error, and that the node stays leader if it can.
 func TestTransferWithoutSuccessorFails(t *testing.T) {
 	withCluster(t, 64, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		if err := leader.group().transfer.transfer(ctx, func(voterStats) bool { return false }); !errors.Is(err, ErrNoSuccessor) {
@@ -139,15 +139,15 @@ func TestTransferWithoutSuccessorFails(t *testing.T) {
 	})
 }
 
-// TestNoSecondTransferToASlowNode: Raft's goroutine for a transfer may hang for ever
-// if there is another one to a node that did not take the last of the log in time.
+// TestNoSecondTransferToASlowNode guards against a hang: Raft's transfer goroutine may block forever on a
+// second transfer to a node that did not receive the end of the log in time.
 func TestNoSecondTransferToASlowNode(t *testing.T) {
 	withCluster(t, 66, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		slow := w.nodesExcept(leader)[0]
 		to := func(r voterStats) bool { return r.peer.id == slow.name }
 		handover := leader.group().transfer
-		// It answers in time, and takes entries too late for a transfer: the connection
-		// that Raft uses is the one that is slow.
+		// The node responds in time but appends entries too slowly for a transfer. Only the connection that
+		// Raft uses is slow.
 		leader.disk.SetWriteDelay(0)
 		slow.disk.SetWriteDelay(2 * LANTiming.Election)
 		load, stop := context.WithCancel(ctx)
@@ -177,8 +177,8 @@ func TestNoSecondTransferToASlowNode(t *testing.T) {
 	})
 }
 
-// TestTransfersAreSerialized: a transfer that begins during another one must not choose the successor
-// that the first is about to find too slow.
+// TestTransfersAreSerialized checks that a transfer that begins during another one does not choose the
+// successor that the first is about to find too slow.
 func TestTransfersAreSerialized(t *testing.T) {
 	withCluster(t, 67, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		slow := w.nodesExcept(leader)[0]

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// TestLogSamplerAccuracy: what it says of any entry is right to a twentieth, whatever was
-// written and however long ago, and it stays small.
+// TestLogSamplerAccuracy checks that the estimate for any entry is within 5%, whatever was written and
+// however long ago, and that the sampler stays small.
 func TestLogSamplerAccuracy(t *testing.T) {
 	const entries = 300_000
 	rng := rand.New(rand.NewPCG(20, 1))
@@ -37,7 +37,7 @@ func TestLogSamplerAccuracy(t *testing.T) {
 	now += 1000
 	for range 20_000 {
 		has := rng.IntN(entries)
-		if rng.IntN(2) == 0 { // of the newest as often as of all the others
+		if rng.IntN(2) == 0 { // pick recent entries as often as all the others
 			has = entries - 1 - rng.IntN(3000)
 		}
 		got := kept.lagAfter(uint64(has), now)
@@ -58,7 +58,7 @@ func TestLogSamplerAccuracy(t *testing.T) {
 	}
 }
 
-// TestLogSamplerStartsAfterSnapshot: of what came before, it tells the least that it may be.
+// TestLogSamplerStartsAfterSnapshot checks that the lag for earlier entries is a lower bound.
 func TestLogSamplerStartsAfterSnapshot(t *testing.T) {
 	kept := newLogSampler(1000, 50_000)
 	if got := kept.lagAfter(10, 60_000); got != (Lag{Entries: 990, Age: 10 * time.Second}) {

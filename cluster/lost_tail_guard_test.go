@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// truncateLogTail leaves a stopped node without the entries from an index on, and with a broken last
-// record in its journal. With index 0 the broken record is all that the node loses.
+// truncateLogTail removes a stopped node's entries from an index on, and leaves a torn last record in its
+// write-ahead log. With index 0, the node loses only the torn record.
 func truncateLogTail(ctx context.Context, t *testing.T, n *simNode, from uint64) {
 	t.Helper()
 	for doubt := ""; doubt == ""; {

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// TestRemovalThatBreaksQuorumIsRejected: a removal that would leave too few healthy voters is refused
-// with the reason; that of the dead is not; and done again it says so.
+// TestRemovalThatBreaksQuorumIsRejected checks that a removal that would leave too few healthy voters is
+// rejected with the reason. Removing a dead node succeeds, and repeating that is reported.
 func TestRemovalThatBreaksQuorumIsRejected(t *testing.T) {
 	withCluster(t, 211, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		alive, dead := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
@@ -44,8 +44,8 @@ func TestRemovalThatBreaksQuorumIsRejected(t *testing.T) {
 	})
 }
 
-// TestRemovedNodeDoesNotDisruptCluster: one that was away when it was removed comes back, learns
-// it from the others, serves nobody, and disturbs nobody, also after a restart.
+// TestRemovedNodeDoesNotDisruptCluster removes a partitioned node. When it returns, it must learn of its
+// removal from the others, serve no requests and disrupt nothing, even after a restart.
 func TestRemovedNodeDoesNotDisruptCluster(t *testing.T) {
 	withCluster(t, 212, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		gone := w.nodesExcept(leader)[0]
@@ -79,7 +79,7 @@ func TestRemovedNodeDoesNotDisruptCluster(t *testing.T) {
 	})
 }
 
-// TestDuplicateMembersAreRejected: an id, an address and a node of another cluster are refused.
+// TestDuplicateMembersAreRejected covers a duplicate ID, a duplicate address and another cluster's node.
 func TestDuplicateMembersAreRejected(t *testing.T) {
 	withCluster(t, 213, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		members := leader.group().Members
@@ -106,8 +106,8 @@ func TestDuplicateMembersAreRejected(t *testing.T) {
 	})
 }
 
-// TestMemberKeepsVoteAtNewAddress: a node that starts at another address, with its disk, is found
-// there and keeps its vote.
+// TestMemberKeepsVoteAtNewAddress checks that a node that restarts with its disk at another address is found
+// there and stays a voter.
 func TestMemberKeepsVoteAtNewAddress(t *testing.T) {
 	withCluster(t, 214, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		mover := w.nodesExcept(leader)[0]
@@ -132,8 +132,8 @@ func TestMemberKeepsVoteAtNewAddress(t *testing.T) {
 	})
 }
 
-// TestReplaceDeadNode: remove the dead, a new machine under a new id comes in its
-// place, and the load never fails.
+// TestReplaceDeadNode removes a dead node and adds a new machine under a new ID. No request may fail
+// meanwhile.
 func TestReplaceDeadNode(t *testing.T) {
 	withGrowingCluster(t, 215, func(ctx context.Context, t *testing.T, w *testCluster) {
 		w.startEmptyNode("n2")
@@ -161,7 +161,7 @@ func TestReplaceDeadNode(t *testing.T) {
 	})
 }
 
-// TestBlankNodeVotesForFounders and for nobody else.
+// TestBlankNodeVotesForFounders checks that an empty node votes only for founding members.
 func TestBlankNodeVotesForFounders(t *testing.T) {
 	disk, err := storage.OpenMem(memdisk.New(1), storage.Options{NodeID: "n1"})
 	if err != nil {
@@ -196,8 +196,8 @@ func TestBlankNodeVotesForFounders(t *testing.T) {
 	}
 }
 
-// TestTransferOnRequest: through any node, to the one that is named, or the best;
-// never to one that cannot lead.
+// TestTransferOnRequest checks that a transfer through any node goes to the named node, or else the best one,
+// and never to a node that cannot lead.
 func TestTransferOnRequest(t *testing.T) {
 	withCluster(t, 216, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		one, other := w.nodesExcept(leader)[0], w.nodesExcept(leader)[1]
@@ -223,9 +223,8 @@ func TestTransferOnRequest(t *testing.T) {
 	})
 }
 
-// TestChangeOnStaleConfigurationIsRejected: a change that was decided on another
-// configuration than the one in force is refused; the one in force is known also
-// where only a snapshot speaks of it.
+// TestChangeOnStaleConfigurationIsRejected checks that a change based on an outdated configuration is
+// rejected, and that the current configuration is known even when only a snapshot holds it.
 func TestChangeOnStaleConfigurationIsRejected(t *testing.T) {
 	withCluster(t, 217, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		w.startEmptyNode("n4")

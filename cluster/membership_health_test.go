@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// TestHealthTrackerCountsSilenceFromFirstPoll: a node is silent since it was first asked in vain. A
-// leader that stood still for a weekend must not remove who is a moment later than it.
+// TestHealthTrackerCountsSilenceFromFirstPoll checks that silence counts from the first failed poll. A leader
+// that was paused for a weekend must not remove a node that resumes a moment later.
 func TestHealthTrackerCountsSilenceFromFirstPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)

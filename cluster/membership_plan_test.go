@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// parseServerStatuses reads a cluster: V healthy voter, v sick voter, N stable node without
-// a vote, n one that is not stable yet, u one that never announced itself.
+// parseServerStatuses parses a cluster: V is a healthy voter, v an unhealthy voter, N a stable non-voter, n a
+// non-voter that is not stable yet, and u a node that never announced itself.
 func parseServerStatuses(text string) (list []serverStatus) {
 	for i, r := range text {
 		s := serverStatus{id: string(rune('a' + i)), voter: r == 'V' || r == 'v', placement: placement{announced: r != 'u'}, healthy: r != 'v', healthyFor: time.Minute}
@@ -23,10 +23,10 @@ func TestNextToPromote(t *testing.T) {
 	for cluster, want := range map[string]string{
 		"V": "", "VN": "", "VNN": "b", "VVN": "c", "VVV": "", "VVVN": "", "VVVNN": "d", "VVVVN": "e",
 		"VVVVVNN": "", "Vnn": "", "VNn": "", "VNu": "", "Vuu": "",
-		"VvN":  "c", // the odd one helps
-		"VVvN": "",  // the sick one still counts: remove it first
+		"VvN":  "c", // a third voter helps
+		"VVvN": "",  // the unhealthy voter still counts: remove it first
 		"VVn":  "",  // not stable
-		"VnNN": "c", // in the order of ids among equals
+		"VnNN": "c", // ties are broken by ID
 	} {
 		s, ok := nextToPromote(parseServerStatuses(cluster), MembershipPolicy{}.withDefaults())
 		if ok != (want != "") || s.id != want {

@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// TestNewNodeIsNotTakenForWiped adds an empty node while its question to a distant member is in
-// flight. That member responds that it knows the node, which by then has announced itself.
+// TestNewNodeIsNotTakenForWiped adds an empty node while its query to a distant member is in flight. That
+// member responds that it knows the node, which by then has announced itself.
 func TestNewNodeIsNotTakenForWiped(t *testing.T) {
 	withCluster(t, 231, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		n := &simNode{name: "n4", joins: true, disk: memdisk.New(4)}

@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// withGrowingCluster is a cluster of one, n1, that hears of every machine there is.
+// withGrowingCluster runs f on a one-node cluster, n1, that discovers every other machine.
 func withGrowingCluster(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *testCluster)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -31,7 +31,7 @@ func withGrowingCluster(t *testing.T, seed uint64, f func(ctx context.Context, t
 	})
 }
 
-// enableDiscovery lets a node know of all machines that run.
+// enableDiscovery lets a node discover all running machines.
 func (w *testCluster) enableDiscovery(n *simNode) {
 	all := func() (list []nodeHint) {
 		for _, other := range w.allNodes() {
@@ -48,7 +48,7 @@ func (w *testCluster) enableDiscovery(n *simNode) {
 	n.group().Members.setHintSource(all)
 }
 
-var nodesMu sync.Mutex // of world.nodes, in tests that grow
+var nodesMu sync.Mutex // guards testCluster.nodes in tests that add nodes
 
 func (w *testCluster) allNodes() []*simNode {
 	nodesMu.Lock()
@@ -68,7 +68,7 @@ func (w *testCluster) startEmptyNode(name string) *simNode {
 	return n
 }
 
-// removeNode removes a node through another, and takes its machine away.
+// removeNode removes a node through another node and discards its machine.
 func (w *testCluster) removeNode(ctx context.Context, through, n *simNode) {
 	w.t.Helper()
 	if err := through.group().Members.Remove(ctx, n.name); err != nil {
@@ -89,7 +89,7 @@ func errorCode(err error) string {
 	return ""
 }
 
-// configuredMembers is the configuration as a node sees it: its voters and the others.
+// configuredMembers returns the voters and non-voters in a node's Raft configuration.
 func configuredMembers(n *simNode) (voters, others []string) {
 	for _, s := range n.group().replica.servers() {
 		if s.Suffrage == raft.Voter {
@@ -109,9 +109,8 @@ func (w *testCluster) awaitVoters(ctx context.Context, n *simNode, count int) {
 	})
 }
 
-// TestGrowAndShrink: 1 to 3 to 5 to 3 to 1 under a load through every member, the
-// founder leaving on the way. Nobody who retries fails; nothing is lost or done
-// twice.
+// TestGrowAndShrink resizes the cluster from 1 to 3, 5, 3 and 1 nodes under load through every member, and
+// removes the founding node on the way. No retried request may fail, be lost or be applied twice.
 func TestGrowAndShrink(t *testing.T) {
 	skipIfShort(t)
 	withGrowingCluster(t, 201, func(ctx context.Context, t *testing.T, w *testCluster) {
@@ -123,7 +122,7 @@ func TestGrowAndShrink(t *testing.T) {
 		w.startEmptyNode("n5")
 		w.awaitVoters(ctx, w.nodes[0], 5)
 		checkNodeTable(t, w.healAndConverge(ctx), 5, 0)
-		// The leader goes first, through itself.
+		// Remove the leader first, through the leader itself.
 		leader := w.awaitLeader(ctx)
 		w.removeNode(ctx, leader, leader)
 		w.removeNode(ctx, w.nodes[0], w.nodes[3])
@@ -147,7 +146,7 @@ func checkNodeTable(t *testing.T, s *store.State, known, forgotten int) {
 	}
 }
 
-// A backgroundWriter is a client that opens conversations through whoever is there.
+// A backgroundWriter is a client that opens conversations through any running node.
 type backgroundWriter struct {
 	quit context.CancelFunc
 	done sync.WaitGroup
@@ -178,7 +177,7 @@ func startBackgroundWriter(ctx context.Context, w *testCluster) *backgroundWrite
 	return l
 }
 
-// skipStoppedNodes skips machines that are being taken away.
+// skipStoppedNodes skips machines that are being removed.
 func skipStoppedNodes(pick func() *simNode) func() *simNode {
 	return func() *simNode {
 		for {
@@ -228,8 +227,8 @@ func (l *backgroundWriter) check(t *testing.T, s *store.State) {
 	}
 }
 
-// TestNoPromotionBeforeNodeIsStable: a node that joins has no vote while it is behind,
-// nor before it has been stable for ten seconds.
+// TestNoPromotionBeforeNodeIsStable checks that a joining node is not promoted while it is behind, nor before
+// it has been stable for ten seconds.
 func TestNoPromotionBeforeNodeIsStable(t *testing.T) {
 	withGrowingCluster(t, 202, func(ctx context.Context, t *testing.T, w *testCluster) {
 		leader := w.nodes[0]
@@ -260,8 +259,8 @@ func TestNoPromotionBeforeNodeIsStable(t *testing.T) {
 	})
 }
 
-// TestUnreachableJoiner: it is refused, or, should it vanish later, stays without
-// a vote; the cluster decides on all the while.
+// TestUnreachableJoiner checks that an unreachable node is rejected, or stays a non-voter if it disappears
+// after joining. The cluster keeps committing throughout.
 func TestUnreachableJoiner(t *testing.T) {
 	withGrowingCluster(t, 203, func(ctx context.Context, t *testing.T, w *testCluster) {
 		leader := w.nodes[0]

@@ -19,7 +19,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// withCluster runs a story on a cluster of three with a leader, in virtual time.
+// withCluster runs f on a three-node cluster with a leader, in virtual time.
 func withCluster(t *testing.T, seed uint64, f func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -33,7 +33,7 @@ func withCluster(t *testing.T, seed uint64, f func(ctx context.Context, t *testi
 	})
 }
 
-// propose asks once.
+// propose proposes a command once, without retrying.
 func propose(ctx context.Context, n *simNode, timeout time.Duration, c fsm.Command, key string) (store.Outcome, *Error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -45,15 +45,15 @@ func propose(ctx context.Context, n *simNode, timeout time.Duration, c fsm.Comma
 	return outcome, failed
 }
 
-// A requestFailureCase is what happens to a call on its way.
+// A requestFailureCase is a failure that hits a request.
 type requestFailureCase struct {
-	// before makes the trouble and says which node is asked.
+	// before injects the failure and returns the node to send the request to.
 	before  func(ctx context.Context, w *testCluster, leader *simNode) *simNode
-	while   func(ctx context.Context, w *testCluster, leader *simNode) // it is under way
-	code    string                                                     // "": committed at the first call
+	while   func(ctx context.Context, w *testCluster, leader *simNode) // runs while the request is in flight
+	code    string                                                     // "" if the first attempt commits
 	outcome string
 
-	timeout time.Duration // of the caller; 0: so short that he sees no new leader come
+	timeout time.Duration // the caller's; 0 means too short to see a new leader elected
 }
 
 var requestFailureCases = map[string]requestFailureCase{
@@ -105,9 +105,9 @@ func onIsolatedLeader(_ context.Context, w *testCluster, leader *simNode) *simNo
 	return leader
 }
 
-// TestRequestOutcomesUnderFailures: whatever happens, a call ends as exactly one of committed, rejected
-// or unknown, what is called rejected has not happened, and a client that asks
-// again with its key has it done once.
+// TestRequestOutcomesUnderFailures checks that a request always ends as exactly one of committed, rejected or
+// unknown, that a rejected request has no effect, and that a retry with the same idempotency key is applied
+// once.
 func TestRequestOutcomesUnderFailures(t *testing.T) {
 	for name, m := range requestFailureCases {
 		t.Run(name, func(t *testing.T) {
@@ -153,8 +153,8 @@ func TestRequestOutcomesUnderFailures(t *testing.T) {
 	}
 }
 
-// TestRetryAfterUnknownOutcomeAppliesOnce: the answer is lost, the command is in the log, and its
-// repetition gets what became of it.
+// TestRetryAfterUnknownOutcomeAppliesOnce loses the response to a command that is in the log. The retry must
+// return the original outcome.
 func TestRetryAfterUnknownOutcomeAppliesOnce(t *testing.T) {
 	withCluster(t, 32, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		follower := w.nodesExcept(leader)[0]
@@ -170,8 +170,8 @@ func TestRetryAfterUnknownOutcomeAppliesOnce(t *testing.T) {
 	})
 }
 
-// TestNodeThatDoesNotKnowTheTime asks before it stamps what it sends, or it would
-// come too late; its callers notice nothing.
+// TestNodeThatDoesNotKnowTheTime checks that a node fetches cluster time before it stamps items, which would
+// otherwise arrive expired. Its callers notice nothing.
 func TestNodeThatDoesNotKnowTheTime(t *testing.T) {
 	withCluster(t, 33, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		late := w.nodesExcept(leader)[0]
@@ -179,22 +179,21 @@ func TestNodeThatDoesNotKnowTheTime(t *testing.T) {
 		sleep(ctx, 10*time.Minute)
 		w.mustProposeOn(ctx, leader, openConversation(conversationID(1)))
 		w.boot(late)
-		// It knows the leader before it knows what has happened: slow entries, quick
-		// frames.
+		// Entries are slow and frames are fast, so the node knows the leader before it has caught up.
 		late.disk.SetWriteDelay(200 * time.Millisecond)
-		// Raft waits up to ten seconds before it tries again who was away for long.
+		// Raft waits up to ten seconds before it retries a node that was down for long.
 		outcome, failed := propose(ctx, late, 30*time.Second, openConversation(conversationID(2)), "key")
 		if failed != nil || !outcome.Created {
 			t.Errorf("got %+v %v, want a new conversation", outcome, failed)
 		}
 		late.disk.SetWriteDelay(time.Millisecond)
-		// Should it be wrong all the same, it finds out by the answer.
+		// If the node's time is still wrong, the response corrects it.
 		late.group().replica.machine.rewindClock(10 * time.Minute)
 		outcome, failed = propose(ctx, late, 10*time.Second, openConversation(conversationID(4)), "another key")
 		if failed != nil || !outcome.Created {
 			t.Errorf("got %+v %v, want a new conversation", outcome, failed)
 		}
-		// And when nothing ever tells it, it says so instead of trying for ever.
+		// If the node never learns the time, it returns an error instead of retrying forever.
 		d := &proposer{machine: late.group().replica.machine}
 		d.knowsTime.Store(true)
 		life := newTaskGroup()
@@ -209,7 +208,7 @@ func TestNodeThatDoesNotKnowTheTime(t *testing.T) {
 	})
 }
 
-// rewindClock makes a machine believe that it is earlier.
+// rewindClock sets a state machine's estimate of cluster time back by d.
 func (m *stateMachine) rewindClock(d time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -218,8 +217,8 @@ func (m *stateMachine) rewindClock(d time.Duration) {
 	m.tip.Store(&later)
 }
 
-// TestItemsDoNotOutliveTheirKeys: a node that believes to be in the future cannot
-// make an item that is applied after its key is forgotten.
+// TestItemsDoNotOutliveTheirKeys checks that a node whose time is ahead cannot create an item that is applied
+// after its idempotency key has expired.
 func TestItemsDoNotOutliveTheirKeys(t *testing.T) {
 	withCluster(t, 34, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		it := newItem(openConversation("c"), "key")
@@ -248,12 +247,12 @@ func serveItems(t *testing.T, ctx context.Context, n *simNode, items ...fsm.Item
 	return n.group().Handler()(ctx, "n9", wire.Frame{Kind: wire.Propose, Payload: payload})
 }
 
-// commandAt reads an entry of the log, if it is a command of ours.
+// commandAt returns the log entry at index, if it is a Rondo command.
 func commandAt(t *testing.T, n *simNode, index uint64) (log raft.Log, entry fsm.Entry, ok bool) {
 	t.Helper()
 	if err := n.group().snapshotter.disk.Logs().GetLog(index, &log); err != nil {
 		if errors.Is(err, raft.ErrLogNotFound) {
-			return log, entry, false // a snapshot was installed: there is a gap
+			return log, entry, false // installing a snapshot left a gap
 		}
 		t.Fatal(err)
 	}
@@ -267,8 +266,8 @@ func commandAt(t *testing.T, n *simNode, index uint64) (log raft.Log, entry fsm.
 	return log, entry, true
 }
 
-// TestBadFramesReachNoLog: what another node sends is checked before anything else
-// is done with it, since one bad item would stop every node.
+// TestBadFramesReachNoLog checks that frames from other nodes are validated first, because one bad item in
+// the log would stop every node.
 func TestBadFramesReachNoLog(t *testing.T) {
 	withCluster(t, 35, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		unknown, garbage := newItem(openConversation("c"), "a"), newItem(openConversation("c"), "b")
@@ -299,7 +298,7 @@ func TestBadFramesReachNoLog(t *testing.T) {
 		if after := leader.group().replica.raft.LastIndex(); after != before {
 			t.Errorf("the log went from %d to %d", before, after)
 		}
-		// The same from a caller of this node.
+		// The same applies to local callers.
 		for _, n := range []*simNode{leader, follower} {
 			_, _, err := n.group().Propose(ctx, unknown)
 			var failed *Error
@@ -315,8 +314,8 @@ func TestBadFramesReachNoLog(t *testing.T) {
 	})
 }
 
-// TestSlowDiskOfTheLeader: an append that takes long is waited for, and not put
-// into the log a second time.
+// TestSlowDiskOfTheLeader checks that the leader waits for a slow append and does not append the item a
+// second time.
 func TestSlowDiskOfTheLeader(t *testing.T) {
 	withCluster(t, 36, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		before := leader.group().replica.raft.LastIndex()
@@ -337,7 +336,7 @@ func TestSlowDiskOfTheLeader(t *testing.T) {
 	})
 }
 
-// TestGroupCommit: what waits travels together, on the leader and on a follower.
+// TestGroupCommit checks that queued proposals are batched, on the leader and on a follower.
 func TestGroupCommit(t *testing.T) {
 	for _, where := range []string{"leader", "follower"} {
 		t.Run(where, func(t *testing.T) {
@@ -361,8 +360,8 @@ func TestGroupCommit(t *testing.T) {
 					})
 				}
 				calling.Wait()
-				// The first alone or not, then 256 and the rest; a frame's items enter
-				// the leader's queue one by one, so each may be cut once more.
+				// The first proposal may go alone, then 256, then the rest. A frame's items enter the
+				// leader's queue one by one, so each frame may be split once more.
 				if n := leader.group().replica.raft.LastIndex() - before; n > 8 {
 					t.Errorf("500 proposals and 500 fences took %d entries", n)
 				}

@@ -10,9 +10,9 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// parseServerTopology reads a cluster, the leader first: each word is REGION or REGION/ZONE, with marks behind
-// it for a node that does not vote (.), is sick (-), is well since a moment ago (~), is behind (<), has
-// a full disk (#), is a read replica (r), or has handed over to the leader on purpose (!).
+// parseServerTopology parses a cluster, leader first. Each word is REGION or REGION/ZONE, with suffixes for a
+// node that is a non-voter (.), is unhealthy (-), has only just become healthy (~), is behind (<), has a full
+// disk (#), is a read replica (r), or manually transferred leadership to the leader (!).
 func parseServerTopology(text string) (list []serverStatus) {
 	for i, word := range strings.Fields(text) {
 		where := strings.TrimRight(word, ".-~<#r!")
@@ -38,7 +38,7 @@ func TestPreferredSuccessor(t *testing.T) {
 	for _, c := range []struct{ preferred, nodes, want string }{
 		{"eu us", "us eu asia", "b"},
 		{"eu us", "asia us eu", "c"},
-		{"eu us", "asia us eu-", "b"}, // the second best is better than none
+		{"eu us", "asia us eu-", "b"}, // fall back to the second choice
 		{"eu us", "us us eu-", ""},
 		{"eu us", "eu eu us", ""},
 		{"eu", "asia us us", ""},
@@ -46,7 +46,7 @@ func TestPreferredSuccessor(t *testing.T) {
 		{"mars eu", "us eu asia", "b"},
 		{"eu", "us eu. eu~ eu< eu# eur", ""},
 		{"eu", "us eu- eu", "c"},
-		{"eu", "us eu! eu", ""}, // somebody wants the leader where it is
+		{"eu", "us eu! eu", ""}, // an operator chose this leader
 	} {
 		got, ok := preferredSuccessor(parseServerTopology(c.nodes), "a", strings.Fields(c.preferred))
 		if got.id != c.want || ok != (c.want != "") {
@@ -55,8 +55,8 @@ func TestPreferredSuccessor(t *testing.T) {
 	}
 }
 
-// TestFailbackBacksOff: a leadership that does not stay is brought back at once the first
-// time, then after pauses that double, and soon again after a quiet time.
+// TestFailbackBacksOff checks that the first failback is immediate, that the pause doubles while leadership
+// keeps moving away, and that it resets after a quiet period.
 func TestFailbackBacksOff(t *testing.T) {
 	var r failbackBackoff
 	now := time.Now()
@@ -85,8 +85,8 @@ func TestFailbackBacksOff(t *testing.T) {
 	}
 }
 
-// TestLeaderReturnsToPreferredRegion: the region of the leader is cut off, another one leads, it heals, and
-// the leader is back soon, by one hand-over that no writer notices.
+// TestLeaderReturnsToPreferredRegion partitions the leader's region so that another one leads. After healing,
+// leadership must return soon, in one transfer that no writer notices.
 func TestLeaderReturnsToPreferredRegion(t *testing.T) {
 	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -125,7 +125,7 @@ func TestLeaderReturnsToPreferredRegion(t *testing.T) {
 			t.Errorf("a write took %s", longest)
 		}
 
-		// Whoever is told to lead is left alone, for a while.
+		// After a manual transfer, the preferred region is ignored for a while.
 		if _, err := eu.group().Members.Transfer(ctx, us.name); err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// simulateVoterChanges lets the leader, the first server, give and take votes until it leaves them.
+// simulateVoterChanges lets the leader, the first server, promote and demote nodes until it is done.
 func simulateVoterChanges(servers []serverStatus, p MembershipPolicy) (steps []string, ends bool) {
 	at := func(s serverStatus) *serverStatus {
 		return &servers[slices.IndexFunc(servers, func(one serverStatus) bool { return one.id == s.id })]
@@ -35,26 +35,26 @@ func simulateVoterChanges(servers []serverStatus, p MembershipPolicy) (steps []s
 
 func TestVotersAreSpreadOverRegions(t *testing.T) {
 	for _, c := range []struct{ nodes, steps string }{
-		{"eu eu. eu. us. asia.", "+d +e"},                   // one in each region: of five votes eu would have three
+		{"eu eu. eu. us. asia.", "+d +e"},                   // one voter per region: with five, eu would have three
 		{"eu eu. us. us. asia.", "+c +e +b +d"},             // two, two and one
-		{"eu eu eu us. asia.", "+d -c +e -b"},               // one at a time, and never the leader's
-		{"eu eu eu us asia us.", "+f -c"},                   // with the sixth node five can be spread
-		{"eu eu eu us asia", ""},                            // nodes are missing
-		{"eu eu us asia", "-b"},                             // four survive no more failures than three, and no region less
-		{"eu eu eu us.", ""},                                // of two regions one has the majority in any case
-		{"eu eu. us. us.", "+c +b"},                         // but both have some
+		{"eu eu eu us. asia.", "+d -c +e -b"},               // one at a time, and never the leader
+		{"eu eu eu us asia us.", "+f -c"},                   // a sixth node allows five votes to be spread
+		{"eu eu eu us asia", ""},                            // too few nodes
+		{"eu eu us asia", "-b"},                             // four tolerate no more node or region failures than three
+		{"eu eu eu us.", ""},                                // with two regions, one always holds the quorum
+		{"eu eu. us. us.", "+c +b"},                         // but both get votes
 		{"eu eu eu us.~ asia.~", ""},                        // not stable yet
-		{"eu eu- eu us. asia.", "+d -b +e -c"},              // that of the dead is taken first
-		{"eu eu- eu- us. asia.", ""},                        // nobody could agree to it
+		{"eu eu- eu us. asia.", "+d -b +e -c"},              // the dead voter is demoted first
+		{"eu eu- eu- us. asia.", ""},                        // no quorum to commit a change
 		{"eu us asia asia.r", ""},                           // a read replica gets no vote
 		{"eu us asiar", ""},                                 // its vote is needed
-		{"eu us asiar us.", "+d -c"},                        // it is taken when another node has one
-		{"eu us eu us asiar", "-e"},                         // four survive a failure, too
-		{"eu usr", "-b"},                                    // two survive none either
-		{"eu/1 eu/1. eu/2. eu/2. eu/3.", "+c +e +b +d"},     // the zones of a region
-		{"eu/1 eu/2 eu/2 us/1. us/1. asia.", "+d +f +e -c"}, // of the fuller zone
+		{"eu us asiar us.", "+d -c"},                        // demoted once another node has a vote
+		{"eu us eu us asiar", "-e"},                         // four also tolerate one failure
+		{"eu usr", "-b"},                                    // two tolerate no failure either
+		{"eu/1 eu/1. eu/2. eu/2. eu/3.", "+c +e +b +d"},     // zones within a region
+		{"eu/1 eu/2 eu/2 us/1. us/1. asia.", "+d +f +e -c"}, // demote in the zone with more voters
 		{"/1 /1. /2.", "+c +b"},                             // zones without regions
-		{"eu eu eu us. asia. .", "+d +e"},                   // who does not say its region: they do not count
+		{"eu eu eu us. asia. .", "+d +e"},                   // a node has no region, so regions are ignored
 	} {
 		steps, ends := simulateVoterChanges(parseServerTopology(c.nodes), MembershipPolicy{}.withDefaults())
 		if got := strings.Join(steps, " "); got != c.steps || !ends {
@@ -63,8 +63,8 @@ func TestVotersAreSpreadOverRegions(t *testing.T) {
 	}
 }
 
-// TestVoterChangesConverge: however the nodes stand, the changes end; then no region has a majority
-// if the nodes allow it, no step was unsafe, and the leader and every healthy majority stay.
+// TestVoterChangesConverge checks that the changes end for any topology, that no region then holds a quorum
+// if that is avoidable, and that no step is unsafe, demotes the leader or loses a healthy quorum.
 func TestVoterChangesConverge(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		words := rapid.SliceOfN(rapid.SampledFrom(strings.Fields("eu eu/2 eu. eu/2. eu- us us. us.~ us- usr asia asia. asia.r sa. sa")), 1, MaxServers-1).Draw(t, "nodes")

@@ -16,10 +16,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// BenchmarkPropose opens conversations on three nodes of this process, with bolt
-// on real disks and TCP over loopback: at so many callers at once, on the leader
-// and on a follower. It tells conversations per second and the middle and the
-// 99th percentile of how long a call takes.
+// BenchmarkPropose opens conversations on three in-process nodes, with real disks and loopback TCP, at
+// several levels of concurrency, on the leader and on a follower. It reports conversations per second and the
+// median and 99th percentile latency.
 //
 //	go test ./cluster -run '^$' -bench Propose -benchtime 2s
 func BenchmarkPropose(b *testing.B) {
@@ -32,7 +31,7 @@ func BenchmarkPropose(b *testing.B) {
 	}
 }
 
-var benchmarked atomic.Int64 // makes ids
+var benchmarked atomic.Int64 // source of unique IDs
 
 func benchmarkPropose(b *testing.B, g *Group, callers int) {
 	took := make([][]time.Duration, callers)
@@ -60,7 +59,7 @@ func benchmarkPropose(b *testing.B, g *Group, callers int) {
 	b.ReportMetric(float64(all[len(all)/2].Microseconds())/1000, "ms-p50")
 	b.ReportMetric(float64(all[len(all)*99/100].Microseconds())/1000, "ms-p99")
 	b.ReportMetric(float64(len(all))/float64(g.replica.raft.LastIndex()-before), "opens/entry")
-	b.ReportMetric(0, "ns/op") // the mean says nothing that these do not
+	b.ReportMetric(0, "ns/op") // the mean adds nothing to the other metrics
 }
 
 func openTCPNodes(b *testing.B) []*Node {

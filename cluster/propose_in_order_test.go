@@ -14,9 +14,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestOrderSurvivesLeaderChanges: what one caller proposes in order takes effect in that order,
-// each thing once, through a follower with a long way to go, beside others who fill the
-// entries, while two leaders die.
+// TestOrderSurvivesLeaderChanges checks that one caller's ordered items take effect in order and once each,
+// through a distant follower, while other clients fill the entries and two leaders die.
 func TestOrderSurvivesLeaderChanges(t *testing.T) {
 	withCluster(t, 51, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		w.linkDelay = 30 * time.Millisecond
@@ -61,7 +60,7 @@ func TestOrderSurvivesLeaderChanges(t *testing.T) {
 	})
 }
 
-// TestSequenceStopsAtUnknownOutcome: where an item has no outcome, what follows is not tried.
+// TestSequenceStopsAtUnknownOutcome checks that no later items are tried after an unknown outcome.
 func TestSequenceStopsAtUnknownOutcome(t *testing.T) {
 	withCluster(t, 52, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		for _, n := range w.nodesExcept(leader) {
@@ -92,8 +91,8 @@ func TestSequenceStopsAtUnknownOutcome(t *testing.T) {
 	})
 }
 
-// TestSequencesStayTogether: a sequence is in one entry, also where others fill it, and has the
-// turn of its first item.
+// TestSequencesStayTogether checks that a sequence stays in one entry, even when other clients fill it, and
+// is scheduled at the position of its first item.
 func TestSequencesStayTogether(t *testing.T) {
 	var held batch
 	for i := range fsm.MaxEntryItems {
@@ -137,8 +136,8 @@ func proposeAllInOrder(ctx context.Context, n *simNode, items []fsm.Item) (resul
 	return results
 }
 
-// TestUpgradeGateKeepsTheOrder: upgrade_unfinished is final and stops no other item. If the gate
-// cannot reach the leader, the item has no outcome, and the items behind it are not proposed.
+// TestUpgradeGateKeepsTheOrder checks that upgrade_unfinished is final and stops no other item. If the gate
+// cannot reach the leader, the item has no outcome, and later items are not proposed.
 func TestUpgradeGateKeepsTheOrder(t *testing.T) {
 	withOldReleaseCluster(t, ManualUpgradeFinish, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
 		upgrade(w.nodes[0])
@@ -158,7 +157,7 @@ func TestUpgradeGateKeepsTheOrder(t *testing.T) {
 	})
 }
 
-// fenceFailingSender is a batchSender that is cut off for fences, and reconnected for items.
+// fenceFailingSender is a batchSender that fails fences but delivers items.
 type fenceFailingSender struct{ batchSender }
 
 func (f fenceFailingSender) send(ctx context.Context, items []fsm.Item, from batchItemMetadata) (batchResult, error) {
@@ -168,7 +167,7 @@ func (f fenceFailingSender) send(ctx context.Context, items []fsm.Item, from bat
 	return f.batchSender.send(ctx, items, from)
 }
 
-// TestKeyLimitKeepsTheOrder: after too_many_keys, later sequences are not proposed. Idempotency
+// TestKeyLimitKeepsTheOrder checks that after too_many_keys, later sequences are not proposed. Idempotency
 // keys may expire in between, and those items would overtake the rejected ones.
 func TestKeyLimitKeepsTheOrder(t *testing.T) {
 	withCluster(t, 53, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {

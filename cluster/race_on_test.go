@@ -2,6 +2,5 @@
 
 package cluster
 
-// raceEnabled says whether the race detector is on: it makes everything ten times
-// slower.
+// raceEnabled reports whether the race detector is on, which makes everything ten times slower.
 const raceEnabled = true

@@ -30,7 +30,7 @@ func (f *stuckFSM) Apply(*raft.Log) any {
 func (*stuckFSM) Snapshot() (raft.FSMSnapshot, error) { return nil, errors.New("none") }
 func (*stuckFSM) Restore(io.ReadCloser) error         { return errors.New("none") }
 
-// newSingleNodeRaft is one server that leads itself, without anything of ours.
+// newSingleNodeRaft returns a plain single-server Raft leader, without any Rondo code.
 func newSingleNodeRaft(t *testing.T, m raft.FSM) *raft.Raft {
 	t.Helper()
 	logStore := raft.NewInmemStore()
@@ -57,9 +57,9 @@ func newSingleNodeRaft(t *testing.T, m raft.FSM) *raft.Raft {
 	return r
 }
 
-// TestFuturesOfRaftMayHang shows the trap: entries that were committed and not
-// yet applied are never answered after a shutdown. It cannot use synctest, because the goroutines
-// that wait for those answers never end.
+// TestFuturesOfRaftMayHang demonstrates the pitfall: futures of entries that are committed but not yet
+// applied never complete after a shutdown. The test cannot use synctest, because the goroutines that wait for
+// those futures never exit.
 func TestFuturesOfRaftMayHang(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
@@ -73,7 +73,7 @@ func TestFuturesOfRaftMayHang(t *testing.T) {
 			responses <- struct{}{}
 		}()
 		if i == 0 {
-			<-f.entered // the others are handed over behind it, one by one
+			<-f.entered // the other entries queue up behind this one
 		}
 	}
 	for r.AppliedIndex() < uint64(cap(responses)) && ctx.Err() == nil {
@@ -84,8 +84,8 @@ func TestFuturesOfRaftMayHang(t *testing.T) {
 	if err := down.Error(); err != nil {
 		t.Fatal(err)
 	}
-	// Nothing of Raft runs any more: who has no answer now never gets one. Those
-	// that have it need a moment to say so.
+	// Raft has stopped, so a future that is incomplete now never completes. The completed ones need a moment
+	// to report.
 	hanging := cap(responses)
 	for said := true; said && hanging > 0; {
 		select {
@@ -101,7 +101,7 @@ func TestFuturesOfRaftMayHang(t *testing.T) {
 	t.Logf("%d of %d futures were never answered", hanging, cap(responses))
 }
 
-// A blockingFuture never answers until it is told to.
+// A blockingFuture completes only when the test says so.
 type blockingFuture chan error
 
 func (f blockingFuture) Error() error { return <-f }
@@ -141,10 +141,9 @@ func TestPendingFuturesDoNotBlockShutdown(t *testing.T) {
 	})
 }
 
-// TestCloseWithAStuckMachine: while the log is committed and nothing is applied,
-// calls still reach the log. They are answered as soon as the node is closed, and the node
-// does close.
-// This runs in real time: a lock that is held stops virtual time.
+// TestCloseWithAStuckMachine checks that requests still reach the log while entries are committed but not
+// applied. Closing the node must succeed and complete those requests.
+// The test runs in real time, because a held lock stops virtual time.
 func TestCloseWithAStuckMachine(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
@@ -200,8 +199,8 @@ func TestCloseWithAStuckMachine(t *testing.T) {
 	}
 }
 
-// TestMachineStopsAtWhatItCannotApply: skipping an entry would make this node
-// drift from the others.
+// TestMachineStopsAtWhatItCannotApply matters because a node that skipped an entry would diverge from the
+// others.
 func TestMachineStopsAtWhatItCannotApply(t *testing.T) {
 	var fatal []error
 	m := newStateMachine(hclog.NewNullLogger(), func(err error) { fatal = append(fatal, err) }, func(string) error { return nil })

@@ -13,8 +13,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// What belongs to every start is no warning, and what is said many times a second is
-// written once a minute, for each node, with how often it came.
+// TestRaftLogFilter checks that routine startup messages are not warnings, and that a frequent message is
+// logged once a minute per node, with a repeat count.
 func TestRaftLogFilter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer

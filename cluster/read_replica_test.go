@@ -7,9 +7,8 @@ import (
 	"time"
 )
 
-// TestReadReplica: it never votes, and what is written through it is seen there at once. Who
-// turns the setting off has an ordinary node, and who turns it on takes the vote away, once
-// another node has it.
+// TestReadReplica checks that a read replica never votes and immediately sees writes made through it. Turning
+// the setting off gives an ordinary node. Turning it on demotes the node once another node has the vote.
 func TestReadReplica(t *testing.T) {
 	withGrowingCluster(t, 221, func(ctx context.Context, t *testing.T, w *testCluster) {
 		first := w.nodes[0]
@@ -49,7 +48,7 @@ func TestReadReplica(t *testing.T) {
 	})
 }
 
-// TestLeaderBecomesReadReplica: it hands over before its vote is taken.
+// TestLeaderBecomesReadReplica checks that the leader transfers leadership before it is demoted.
 func TestLeaderBecomesReadReplica(t *testing.T) {
 	withGrowingCluster(t, 222, func(ctx context.Context, t *testing.T, w *testCluster) {
 		for _, name := range []string{"n2", "n3", "n4"} {

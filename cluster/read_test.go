@@ -30,7 +30,7 @@ func TestWaitApplied(t *testing.T) {
 		if !errors.As(err, &failed) || failed.Code() != CodeDeadline || failed.Outcome() != Rejected || time.Since(start) != time.Second {
 			t.Errorf("got %v after %s", err, time.Since(start))
 		}
-		// Whoever waits is woken by the entry, not by the clock.
+		// Waiters are woken by the entry, not by a timer.
 		var waiting sync.WaitGroup
 		for _, n := range w.nodes {
 			waiting.Go(func() {
@@ -45,8 +45,8 @@ func TestWaitApplied(t *testing.T) {
 	})
 }
 
-// TestReadYourWrites: the index that a call returns is applied on the node that
-// was called, and a fence there sees what was acknowledged on another.
+// TestReadYourWrites checks that the index that a request returns is applied on the node that served it, and
+// that a fence there sees writes acknowledged by another node.
 func TestReadYourWrites(t *testing.T) {
 	withCluster(t, 42, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		for i, n := range append(w.nodes, w.nodes...) {
@@ -70,8 +70,8 @@ func TestReadYourWrites(t *testing.T) {
 	})
 }
 
-// TestViewsAreSharedAndImmutable: readers of one moment get one clone, and what happens
-// later does not change it.
+// TestViewsAreSharedAndImmutable checks that concurrent readers share one clone, which later entries do not
+// change.
 func TestViewsAreSharedAndImmutable(t *testing.T) {
 	withCluster(t, 43, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		g := leader.group()
@@ -109,8 +109,8 @@ func TestViewsAreSharedAndImmutable(t *testing.T) {
 	})
 }
 
-// TestRestartedNodeKnowsThatItIsBehind: it has gone back in time, and says so
-// until it has heard from a leader and caught up.
+// TestRestartedNodeKnowsThatItIsBehind checks that a restarted node, whose state is older, reports that until
+// it has heard from a leader and caught up.
 func TestRestartedNodeKnowsThatItIsBehind(t *testing.T) {
 	withCluster(t, 44, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		n := w.nodesExcept(leader)[0]
@@ -147,7 +147,7 @@ func isHealthy(n *simNode) bool {
 	return true
 }
 
-// TestPartitionedNodeIsNotReady, be it follower or leader, and is again soon after.
+// TestPartitionedNodeIsNotReady covers follower and leader. Readiness must return soon after healing.
 func TestPartitionedNodeIsNotReady(t *testing.T) {
 	withCluster(t, 45, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		for _, n := range []*simNode{leader, w.nodesExcept(leader)[0]} {
@@ -170,8 +170,8 @@ func TestPartitionedNodeIsNotReady(t *testing.T) {
 	})
 }
 
-// TestNodeStatusesAgree: every node tells the same story of all, and who does not answer is
-// not left out.
+// TestNodeStatusesAgree checks that every node reports the same status for all nodes, including those that do
+// not respond.
 func TestNodeStatusesAgree(t *testing.T) {
 	withCluster(t, 46, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		w.await(ctx, "all to be announced", func() bool { return leader.group().Latest().Nodes.Len() == 3 })
@@ -208,7 +208,7 @@ func TestNodeStatusesAgree(t *testing.T) {
 	})
 }
 
-// TestRejectedAnnouncementIsRetried (it has no addresses) is tried again, ever more rarely.
+// TestRejectedAnnouncementIsRetried checks that an announcement without addresses is retried with backoff.
 func TestRejectedAnnouncementIsRetried(t *testing.T) {
 	skipIfShort(t)
 	withCluster(t, 47, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
@@ -227,10 +227,9 @@ func TestRejectedAnnouncementIsRetried(t *testing.T) {
 	})
 }
 
-// TestFenceOfALeaderThatIsCutOff: a leader that nobody hears any more does not know
-// it for a while, and must not answer a read out of what it has. On a quiet cluster
-// a fence is an entry of its own: nothing that was under way before can stand for a
-// majority.
+// TestFenceOfALeaderThatIsCutOff checks that a partitioned leader, which does not notice for a while, does
+// not serve reads from its local state. On an idle cluster a fence must be a new entry, because an entry that
+// was already in flight does not prove a current quorum.
 func TestFenceOfALeaderThatIsCutOff(t *testing.T) {
 	withCluster(t, 84, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		before := leader.group().replica.raft.LastIndex()
@@ -252,7 +251,7 @@ func TestFenceOfALeaderThatIsCutOff(t *testing.T) {
 	})
 }
 
-// TestClonedStateIsPrivate: what is applied to a copy reaches nobody.
+// TestClonedStateIsPrivate checks that commands applied to a clone are not visible elsewhere.
 func TestClonedStateIsPrivate(t *testing.T) {
 	withCluster(t, 43, func(ctx context.Context, t *testing.T, w *testCluster, leader *simNode) {
 		w.mustProposeOn(ctx, leader, openConversation("c1"))

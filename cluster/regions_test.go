@@ -10,8 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// setRegionRTTs gives the links between three regions their round trips, with each node in the
-// region that its place says.
+// setRegionRTTs sets the round-trip times between three regions. Node i is in region regions[i].
 func (w *testCluster) setRegionRTTs(regions []int, roundTrips [3][3]time.Duration) {
 	for i, a := range w.nodes {
 		for j, b := range w.nodes[:i] {
@@ -31,8 +30,8 @@ func uniformRTTs(roundTrip time.Duration) (all [3][3]time.Duration) {
 	return all
 }
 
-// TestLeaderIsStableAcrossDistantRegions: with the settings of a node that is told nothing, a leader stays however far
-// apart the regions are, and somebody else leads soon after it is gone.
+// TestLeaderIsStableAcrossDistantRegions checks that with default settings a leader is stable however far
+// apart the regions are, and is replaced soon after it fails.
 func TestLeaderIsStableAcrossDistantRegions(t *testing.T) {
 	skipIfShort(t)
 	for _, roundTrip := range []time.Duration{2 * time.Millisecond, 90 * time.Millisecond, 160 * time.Millisecond, 300 * time.Millisecond} {
@@ -69,8 +68,8 @@ func TestLeaderIsStableAcrossDistantRegions(t *testing.T) {
 	}
 }
 
-// TestPartitionedNodeFailsFast: who calls a node that is cut off, the leader or another one, is told within two
-// seconds; its state can still be read, and it takes calls again soon after the network is mended.
+// TestPartitionedNodeFailsFast checks that requests to a partitioned leader or follower fail within two
+// seconds, that its state stays readable, and that it accepts requests again soon after the network heals.
 func TestPartitionedNodeFailsFast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
@@ -86,7 +85,7 @@ func TestPartitionedNodeFailsFast(t *testing.T) {
 		leader := w.awaitLeader(ctx)
 		for i, n := range []*simNode{w.nodesExcept(leader)[0], leader} {
 			w.net.Isolate(n.name)
-			for k := range 3 { // the first hangs on to the leader that there was
+			for k := range 3 { // the first request still waits for the old leader
 				start := time.Now()
 				_, _, err := n.group().Propose(ctx, fsm.NewItem(openConversation(conversationID(10*i+k)), "test", "", newIdempotencyKey()))
 				var failed *Error

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// TestReplayProgressIsReported: a node that was started waits for a leader, says so, and says
-// when it has applied what its log held.
+// TestReplayProgressIsReported checks that a restarted node reports that it is waiting for a leader, and then
+// that it has replayed its log.
 func TestReplayProgressIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -22,7 +22,7 @@ func TestReplayProgressIsReported(t *testing.T) {
 			w.stop(n)
 		}
 		n := w.nodes[0]
-		w.boot(n) // no majority yet
+		w.boot(n) // no quorum yet
 		healthCheck := func() Check {
 			for _, c := range n.group().Health() {
 				if c.Name == "replay" {

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// TestReplicationStatus: who is behind is stuck when it has come no closer for half a minute, whatever is
-// written meanwhile, and not before.
+// TestReplicationStatus checks that a lagging node counts as stuck only after half a minute without getting
+// closer, whatever is written meanwhile.
 func TestReplicationStatus(t *testing.T) {
 	const mb = 1_000_000
 	constant := func(int) uint64 { return 18 * mb }
@@ -52,7 +52,7 @@ func TestReplicationStatus(t *testing.T) {
 	}
 }
 
-// TestRemoteNodeCountsAsCurrent: a node far away lacks what was written just now.
+// TestRemoteNodeCountsAsCurrent checks that a distant node may lack the very latest writes.
 func TestRemoteNodeCountsAsCurrent(t *testing.T) {
 	var c lagSamples
 	lag := Lag{Entries: 900, Bytes: 9 << 20, Age: behindAfter - time.Millisecond}
@@ -64,7 +64,7 @@ func TestRemoteNodeCountsAsCurrent(t *testing.T) {
 	}
 }
 
-// TestStaleReplicationReport: a node may have caught up since its leader looked.
+// TestStaleReplicationReport covers a node that has caught up since the leader's report.
 func TestStaleReplicationReport(t *testing.T) {
 	note := ReplicationReport{ID: "n2", State: ReplicationStuck, Newest: 100, Bytes: 5000, AgeMs: 60_000}
 	if got, want := note.statusAt(40), (ReplicationStatus{State: ReplicationStuck, Lag: Lag{60, 5000, time.Minute}}); got != want {
@@ -78,7 +78,7 @@ func TestStaleReplicationReport(t *testing.T) {
 	}
 }
 
-// TestDescribeReplicationLag: a node that is behind is not healthy, and one that is stuck says where to look.
+// TestDescribeReplicationLag checks that a lagging node is unhealthy and that a stuck one gets advice.
 func TestDescribeReplicationLag(t *testing.T) {
 	stuck := ReplicationStatus{State: ReplicationStuck, Lag: Lag{70, 18 << 20, time.Minute}}
 	for want, test := range map[string]struct {

@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// TestRequestFilterReportsSnapshotSize of a snapshot that begins to come, which Raft tells nobody.
+// TestRequestFilterReportsSnapshotSize covers an incoming snapshot, whose size Raft does not expose.
 func TestRequestFilterReportsSnapshotSize(t *testing.T) {
 	told := int64(0)
 	f := newRaftRPCFilter(wire.Transport{}, nil, func(bytes int64) { told = bytes }, nil, nil)

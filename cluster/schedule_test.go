@@ -17,10 +17,10 @@ const (
 	transitionCount      = 15
 )
 
-// What a schedule does in turn: closed, open with the early shift, open with the late.
+// transitionCycle is the schedule's cycle: closed, open with the early shift, open with the late shift.
 var transitionCycle = []uint32{0, 0b011, 0b101}
 
-// horizonFrom is a horizon with a turn a minute.
+// horizonFrom returns a horizon with one transition per minute.
 func horizonFrom(ms int64) store.ScheduleHorizon {
 	ahead := store.ScheduleHorizon{Zones: "test", FromMs: ms, UntilMs: ms + 24*3600*1000, On: transitionCycle[0]}
 	for i := range transitionCount {
@@ -29,11 +29,10 @@ func horizonFrom(ms int64) store.ScheduleHorizon {
 	return ahead
 }
 
-// TestScheduleTransitionsAcrossFailovers: a schedule turns each minute, and around each turn the
-// leader is cut off, crashes or goes on. Each turn is told once, in order, with the
-// moment at which it was due, by an entry that is not older than that; nothing that
-// has come since stands before it; and what comes while the schedule is closed waits
-// for the next turn, with whoever leads then.
+// TestScheduleTransitionsAcrossFailovers runs a schedule with a transition every minute. Around each one, the
+// leader is partitioned, crashes or continues. Each transition must be recorded once, in order, with its due
+// time, by an entry no older than that time, and ahead of anything that arrived later. Conversations that
+// arrive while the schedule is closed must wait for the next transition, whichever node leads then.
 func TestScheduleTransitionsAcrossFailovers(t *testing.T) {
 	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -53,7 +52,7 @@ func TestScheduleTransitionsAcrossFailovers(t *testing.T) {
 		for i, turn := range leaderState.Ahead.Transitions {
 			sleepUntil(turn.AtMs - transitionIntervalMs/2)
 			w.mustPropose(ctx, openConversation(conversationID(i)))
-			sleepUntil(turn.AtMs - int64(i%5)*250) // up to a second before it, and right at it
+			sleepUntil(turn.AtMs - int64(i%5)*250) // from a second before the transition to exactly at it
 			failovers += w.disruptLeader(ctx, i)
 		}
 		sleepUntil(leaderState.Ahead.Transitions[transitionCount-1].AtMs + 1000)
@@ -71,8 +70,7 @@ func sleepUntil(ms int64) {
 	time.Sleep(time.Until(time.UnixMilli(ms))) //tidy:sleep time is virtual, and what is due in it is what the test is about
 }
 
-// disruptLeader takes the leader away, in two rounds of three, and waits until another one
-// serves.
+// disruptLeader disrupts the leader in two of every three rounds, and waits until a leader serves again.
 func (w *testCluster) disruptLeader(ctx context.Context, round int) (failovers int) {
 	old := w.awaitLeader(ctx)
 	switch round % 3 {
@@ -89,7 +87,7 @@ func (w *testCluster) disruptLeader(ctx context.Context, round int) (failovers i
 	return 1
 }
 
-// checkScheduleTransitions holds what was told against the horizon.
+// checkScheduleTransitions compares the recorded transitions with the horizon.
 func checkScheduleTransitions(t *testing.T, s *store.State, ahead store.ScheduleHorizon) {
 	t.Helper()
 	row, _ := s.Schedules.ByID("office")
@@ -112,7 +110,7 @@ func checkScheduleTransitions(t *testing.T, s *store.State, ahead store.Schedule
 		}
 		on = turn.On
 	}
-	turned := ahead.FromMs // up to which everything was told
+	turned := ahead.FromMs // all transitions up to this time are recorded
 	for rec := range s.Records.From(store.RecordID{}) {
 		switch rec.Event {
 		case store.ScheduleOpened, store.ScheduleClosed, store.ShiftBegan, store.ShiftEnded:
@@ -132,8 +130,8 @@ func checkScheduleTransitions(t *testing.T, s *store.State, ahead store.Schedule
 	}
 }
 
-// checkOfficeHours: what came while it was open was assigned by its own entry, and
-// what came while it was closed by the turn that opened it.
+// checkOfficeHours checks that a conversation that arrived while the schedule was open was assigned in its
+// own entry, and any other by the transition that opened the schedule.
 func checkOfficeHours(t *testing.T, s *store.State, ahead store.ScheduleHorizon) {
 	t.Helper()
 	opened, waited := map[store.ConversationHandle]int64{}, 0

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// What the clients of a simulation do and see.
+// The operations of simulated clients.
 const (
 	opOpen     = "open"
 	opClaim    = "claim"
@@ -21,22 +21,21 @@ const (
 	opStale    = "stale" // with min_index
 )
 
-// How a call ended, as far as the client knows.
+// How a request ended, as far as the client knows.
 const (
 	endDone    = "done"
-	endUnknown = "unknown" // and was never asked about again: it may have happened at any time since
-	endNever   = "never"   // the cluster said that it had not happened and would not
+	endUnknown = "unknown" // never retried, so it may have taken effect at any later time
+	endNever   = "never"   // the cluster reported that it did not and will not take effect
 )
 
-// A clientOp is one call of a client, as the client saw it. Conversations are known by
-// a number that the client gave them, in an attribute, so that a conversation that
-// nobody was told of can be told from one that was made twice.
+// A clientOp is one request as its client saw it. The client labels each conversation with a number in an
+// attribute, so that a conversation that was never acknowledged can be distinguished from a duplicate.
 type clientOp struct {
 	Client    int
 	Kind      string
 	Team      int
-	Label     int // of the conversation
-	Agent     int // of the team
+	Label     int // identifies the conversation
+	Agent     int // index within the team
 	Available bool
 	Key       string
 
@@ -44,21 +43,20 @@ type clientOp struct {
 	Call, Return int64  // nanoseconds of virtual time
 	Seq          uint64 // of the item, or of the view
 	Refused      store.RejectionReason
-	Holder       string             // who has it, in a refusal
-	Decision     store.RecordID     // of what was decided
-	Assignee     int                // in that decision; nobody: -1
-	View         *observedTeamState `json:",omitempty"` // that a read has seen
+	Holder       string             // the current assignee, in a rejection
+	Decision     store.RecordID     // the resulting decision
+	Assignee     int                // in that decision; -1 if unassigned
+	View         *observedTeamState `json:",omitempty"` // what a read returned
 	Outcomes     []store.RecordID   `json:",omitempty"`
 
-	rank int // in the order of the log, if it is known; see place
+	rank int // position in log order, if known; see rankByLogOrder
 }
 
 const nobody = -1
 
-// An observedTeamState is all that can be seen of a team, as text: who is available ('+' or
-// '-' each), who took the last turn, the labels that wait (one rune each), and
-// what became of each conversation ('.' none; 'a' open and waiting, 'b' open and
-// with the first agent, ...; capitals when it is closed).
+// An observedTeamState is a team's visible state as text: each agent's availability ('+' or '-'), who took
+// the last turn, the queued labels (one rune each), and each conversation's state ('.' does not exist, 'a'
+// open and queued, 'b' open and assigned to the first agent, and so on; upper case if closed).
 type observedTeamState struct {
 	Available string
 	Last      int
@@ -67,7 +65,7 @@ type observedTeamState struct {
 }
 
 const (
-	firstLabelRune = 0x100 // beyond what JSON escapes
+	firstLabelRune = 0x100 // above the characters that JSON escapes
 	stateNone      = '.'
 	stateWaiting   = 'a'
 	stateClosed    = 'A'
@@ -80,7 +78,7 @@ func encodeConversationState(assignee int, closed bool) byte {
 	return byte(stateWaiting + assignee + 1)
 }
 
-// conversationLabel reads the client's number off a conversation.
+// conversationLabel returns the label that the client gave a conversation.
 func conversationLabel(c store.Conversation) int {
 	for _, a := range c.Attributes {
 		if label, err := strconv.Atoi(a.Value); err == nil && a.Name == "label" {
@@ -93,7 +91,7 @@ func conversationLabel(c store.Conversation) int {
 func teamID(team int) store.TeamID   { return store.TeamID(fmt.Sprintf("team%d", team)) }
 func inboxID(team int) store.InboxID { return store.InboxID(fmt.Sprintf("inbox%d", team)) }
 
-// agentIndex is an agent's place in its team.
+// agentIndex returns an agent's index within the team.
 func agentIndex(s *store.State, h store.AgentHandle) int {
 	if h == 0 {
 		return nobody
@@ -106,7 +104,7 @@ func agentIndex(s *store.State, h store.AgentHandle) int {
 	return number % simAgents
 }
 
-// observedTeamStateOf is what a client would put together from the API.
+// observedTeamStateOf returns the view that a client would assemble from the API.
 func observedTeamStateOf(s *store.State, team int) *observedTeamState {
 	row, _ := s.Teams.ByID(teamID(team))
 	inbox, _ := s.Inboxes.ByID(inboxID(team))
@@ -143,13 +141,13 @@ func observedTeamStateOf(s *store.State, team int) *observedTeamState {
 type clientHistory struct {
 	mu         sync.Mutex
 	ops        []*clientOp
-	labels     [simTeams]int                 // given so far
+	labels     [simTeams]int                 // labels used so far
 	known      [simTeams][]knownConversation // conversations that were acknowledged
 	watched    map[int][]watchedRecord       // what each watcher saw, in order
-	violations []string                      // seen at once
-	unknown    int                           // answers that said so
-	settled    int                           // calls that said unknown and were told in the end
-	retries    int                           // calls that were asked twice and answered alike
+	violations []string                      // detected during the run
+	unknown    int                           // responses with an unknown outcome
+	settled    int                           // requests whose unknown outcome was resolved later
+	retries    int                           // requests that were sent twice and got the same response
 	batches    []sentBatch
 	byFault    map[string]int
 }
@@ -181,7 +179,7 @@ func (h *clientHistory) addViolation(format string, args ...any) {
 	h.withLock(func() { h.violations = append(h.violations, fmt.Sprintf(format, args...)) })
 }
 
-// newLabel numbers the next conversation of a team.
+// newLabel returns the label for a team's next conversation.
 func (h *clientHistory) newLabel(team int) (label int) {
 	h.withLock(func() {
 		label = h.labels[team]
@@ -200,7 +198,7 @@ func (h *clientHistory) recentConversation(team, back int) (c knownConversation,
 	return c, ok
 }
 
-// countOps returns how many ops of a kind ended so; "" is any.
+// countOps counts the operations with the given kind and end. "" matches any.
 func (h *clientHistory) countOps(kind, end string) (n int) {
 	for _, o := range h.ops {
 		if (kind == "" || o.Kind == kind) && (end == "" || o.End == end) {

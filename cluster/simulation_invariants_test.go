@@ -17,7 +17,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage/memdisk"
 )
 
-// An invariantMonitor checks Raft's invariants on the nodes of a world, at the moment when a node acts:
+// An invariantMonitor checks Raft's invariants on a testCluster's nodes at the moment a node acts:
 //
 //   - At most one node leads a term, and only one command is ever written for an index and term.
 //   - A node's term never decreases, also across restarts.
@@ -27,8 +27,8 @@ import (
 //   - No process stops with a fatal error, unless it has detected damage that was injected.
 type invariantMonitor struct {
 	appliedLog *appliedLog
-	report     func(violation string)    // told the first violation; must not block
-	onElected  func(p *monitoredProcess) // told of each new leader before it writes; nil: nobody is
+	report     func(violation string)    // called with the first violation; must not block
+	onElected  func(p *monitoredProcess) // called for each new leader before it writes; may be nil
 	newest     atomic.Pointer[Node]      // the process that was started last
 
 	mu      sync.Mutex
@@ -153,7 +153,7 @@ func (m *invariantMonitor) isStoredOnQuorum(entry entryID, configured uint64) bo
 	return false
 }
 
-// A monitoredProcess is one life of a node as the monitor sees it.
+// A monitoredProcess is one run of a node's process, as the monitor sees it.
 type monitoredProcess struct {
 	monitor *invariantMonitor
 	id      string
@@ -221,7 +221,7 @@ func (p *monitoredProcess) onRestored() {
 	}
 }
 
-// onApplied is Host.Observe.
+// onApplied implements Environment.Observe.
 func (p *monitoredProcess) onApplied(entry *raft.Log) {
 	if last := p.index.Swap(entry.Index); entry.Index <= last {
 		p.monitor.withLock(func() {
@@ -253,14 +253,14 @@ func (p *monitoredProcess) onFatal(err error) {
 	})
 }
 
-// end may be called on nil, in a world without a monitor.
+// end may be called on nil, in a cluster without a monitor.
 func (p *monitoredProcess) end() {
 	if p != nil {
 		p.once.Do(func() { close(p.ended) })
 	}
 }
 
-// TestMonitorReportsViolations gives the monitor observations that are wrong in one thing each.
+// TestMonitorReportsViolations gives the monitor observations that each contain one error.
 func TestMonitorReportsViolations(t *testing.T) {
 	command := func(index, term uint64, data string) *raft.Log {
 		return &raft.Log{Index: index, Term: term, Data: []byte(data)}

@@ -11,16 +11,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Swarm testing (Groce et al., ISSTA 2012): each world enables a random subset of the faults.
-// Faults that need each other then meet often, and faults that hide each other are often apart.
+// Swarm testing (Groce et al., ISSTA 2012): each scenario enables a random subset of the faults. Faults that
+// depend on each other then often coincide, and faults that mask each other often do not.
 
-// The roles of story.Extra.
+// The values of scenario.Extra.
 const (
 	extraReplica = "read replica"
 	extraSpare   = "spare" // gets a vote when a voter leaves
 )
 
-// swarmFaults are drawn in swarm worlds, beside the leaderFaults.
+// swarmFaults returns the faults that swarm scenarios use in addition to leaderFaults.
 func swarmFaults() []fault {
 	return []fault{
 		{"election storm", 3, injectElectionStorm},
@@ -34,8 +34,8 @@ func swarmFaults() []fault {
 	}
 }
 
-// scenarioFromSeed derives a world from a seed alone. One in eight is a world of leader faults under
-// the full load. The others are swarm worlds, most of them under the light load.
+// scenarioFromSeed derives a scenario from a seed alone. One in eight has leader faults under the full load.
+// The others are swarm scenarios, most of them under the light load.
 func scenarioFromSeed(seed uint64) scenario {
 	rng := rand.New(rand.NewPCG(seed, 1000))
 	s := scenario{Seed: seed, Nodes: 3 + 2*(rng.IntN(4)/3)}
@@ -59,7 +59,7 @@ func scenarioFromSeed(seed uint64) scenario {
 	return s
 }
 
-// allFaultsScenario is a swarm world in which each of the swarmFaults happens once.
+// allFaultsScenario returns a swarm scenario in which each of the swarmFaults happens once.
 func allFaultsScenario(seed uint64) scenario {
 	return scenario{
 		Seed: seed, Nodes: 3 + 2*int(seed%4/3), Light: true, Extra: []string{extraSpare, extraReplica}[seed%2],
@@ -85,7 +85,7 @@ func randomDuration(rng *rand.Rand, minimum, limit time.Duration) time.Duration 
 
 func randomElement[T any](rng *rand.Rand, list []T) T { return list[rng.IntN(len(list))] }
 
-// injectRandomFaults injects each fault of the story once, and then random ones until the time is up. It
+// injectRandomFaults injects each fault of the scenario once, and then random ones until the time is up. It
 // returns the number of leader changes.
 func (s *simulation) injectRandomFaults(load context.Context, working *sync.WaitGroup) (changes int) {
 	faults := slices.DeleteFunc(slices.Concat(leaderFaults(), swarmFaults()), func(f fault) bool {
@@ -136,8 +136,8 @@ func injectElectionStorm(s *simulation, _ *simNode) {
 	}
 }
 
-// injectLeaderOutage takes the network from the leader, then the power, and keeps it down for a while.
-// It comes back with entries that no other node has.
+// injectLeaderOutage isolates the leader, powers it off and keeps it down for a while. It comes back with
+// entries that no other node has.
 func injectLeaderOutage(s *simulation, leader *simNode) {
 	s.net.Isolate(leader.name)
 	attempt, cancel := context.WithTimeout(s.ctx, randomDuration(s.rng, 5*time.Millisecond, 300*time.Millisecond))

@@ -18,22 +18,22 @@ import (
 
 var replayDir = flag.String("replay", "", "a folder that a failed simulation has saved, for TestReplaySavedSimulation")
 
-// Evidence is all that is known of a story when it is over. It is judged from
-// itself alone, so that a saved one is judged as the fresh one was.
+// A simulationRecord is everything known about a finished scenario. Verification uses nothing else, so a
+// saved record gives the same result as a fresh one.
 type simulationRecord struct {
 	Story   scenario
 	Ops     []*clientOp
-	Entries []appliedEntry `json:"-"` // in a file of their own, a line each
+	Entries []appliedEntry `json:"-"` // saved in a separate file, one per line
 	Watched map[int][]watchedRecord
 	Batches []sentBatch
 	Faults  []injectedFault
-	Wrong   []string // seen while it ran
+	Wrong   []string // violations detected during the run
 
-	final []byte // snapshot of what all nodes came to, if they did
-	tail  string // of the nodes' logs
+	final []byte // snapshot of the state that all nodes converged on, if they did
+	tail  string // end of the nodes' log output
 }
 
-// collect takes over what a simulation has seen.
+// collect copies a simulation's observations into the record.
 func (e *simulationRecord) collect(s *simulation) {
 	e.Entries, e.tail = s.appliedLog.list(), s.log.tail()
 	violations := s.monitor.violations()
@@ -43,16 +43,16 @@ func (e *simulationRecord) collect(s *simulation) {
 	})
 }
 
-// A verificationResult is what is wrong, and what was counted on the way.
+// A verificationResult holds the violations and the coverage counts.
 type verificationResult struct {
 	counts     ringModelCounts
 	violations []string
 
-	removals, rerouted int // of agents; of conversations by removals and releases
+	removals, rerouted int // agents removed; conversations rerouted by removals and releases
 	coverage           coverageCounts
 }
 
-// verify holds what the clients saw against the log, and the log against the rules.
+// verify checks the client history against the log, and the log against the rules.
 func (e *simulationRecord) verify() verificationResult {
 	j := verificationResult{violations: slices.Clone(e.Wrong)}
 	final, err := e.finalIndex()
@@ -93,8 +93,8 @@ func (e *simulationRecord) verify() verificationResult {
 	return j
 }
 
-// finalIndex returns the index of the state that all nodes came to, or the last of
-// all if they did not.
+// finalIndex returns the index of the state that all nodes converged on, or an index past all entries if they
+// did not.
 func (e *simulationRecord) finalIndex() (uint64, error) {
 	if e.final == nil {
 		return math.MaxUint64 - 1, nil
@@ -106,8 +106,8 @@ func (e *simulationRecord) finalIndex() (uint64, error) {
 	return state.Index, nil
 }
 
-// verifyAcknowledgedWrites: what was acknowledged is there, once, under the decision that was
-// told; what was said not to have happened is not.
+// verifyAcknowledgedWrites checks that each acknowledged write exists once, with the decision that was
+// returned, and that no rejected write exists.
 func (e *simulationRecord) verifyAcknowledgedWrites(s *store.State) (violations []string) {
 	type label struct{ team, label int }
 	there := map[label]store.RecordID{}
@@ -118,7 +118,7 @@ func (e *simulationRecord) verifyAcknowledgedWrites(s *store.State) (violations 
 	}
 	for c := range s.Conversations.All() {
 		if conversationLabel(c) < 0 {
-			continue // of a settingsWorkload
+			continue // belongs to a settingsWorkload
 		}
 		at := label{teams[c.Inbox], conversationLabel(c)}
 		if old, twice := there[at]; twice {
@@ -148,8 +148,8 @@ func (e *simulationRecord) verifyAcknowledgedWrites(s *store.State) (violations 
 	return violations
 }
 
-// verifyWatchers: each has seen the records from the first on, without a gap, a
-// repetition, or another order.
+// verifyWatchers checks that each watcher saw the records from the first one on, in order and without gaps or
+// duplicates.
 func (e *simulationRecord) verifyWatchers(s *store.State) (violations []string) {
 	var all []watchedRecord
 	for rec := range s.Records.From(store.RecordID{}) {
@@ -173,12 +173,12 @@ const (
 	nodesFile    = "nodes.log"
 )
 
-// save writes everything into a folder and says where.
+// save writes the record to a directory and logs its path.
 func (e *simulationRecord) save(t *testing.T) {
 	t.Helper()
 	dir := t.ArtifactDir()
 	if artifacts := flag.Lookup("test.artifacts"); artifacts == nil || artifacts.Value.String() != "true" {
-		var err error // that folder would go with the test
+		var err error // that directory would be deleted with the test
 		if dir, err = os.MkdirTemp("", "rondo-simulation-"); err != nil {
 			t.Error(err)
 			return

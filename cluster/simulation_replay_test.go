@@ -10,11 +10,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestReplaySavedSimulation judges again what a failed simulation has saved (-replay DIR): the log
-// goes through package fsm, which is exact, and the clients' history is held
-// against it. If the log itself is at fault, the fewest entries that show it are
-// written next to it. Without -replay it proves on a short story that what is
-// saved is enough for that.
+// TestReplaySavedSimulation verifies again what a failed simulation saved (-replay DIR). It replays the log
+// through package fsm, which is deterministic, and checks the client history against the result. If the log
+// itself is wrong, it writes a minimal failing log next to it. Without -replay, it uses a short scenario to
+// prove that the saved data is sufficient for this.
 func TestReplaySavedSimulation(t *testing.T) {
 	skipIfShort(t)
 	if *replayDir == "" {
@@ -47,7 +46,7 @@ func TestReplaySavedSimulation(t *testing.T) {
 func checkRotationInLog(entries []appliedEntry) (ringModelCounts, []string) {
 	state, violations := replayEntries(entries)
 	if len(violations) > 0 {
-		return ringModelCounts{}, nil // a log that cannot be applied shows nothing
+		return ringModelCounts{}, nil // a log that cannot be applied proves nothing
 	}
 	return checkRotation(state)
 }
@@ -57,7 +56,7 @@ func violatesRotation(entries []appliedEntry) bool {
 	return len(violations) > 0
 }
 
-// shrinkLog leaves out entries, in ever smaller runs, as long as what is left is bad.
+// shrinkLog removes ever smaller runs of entries for as long as the remaining log is still bad.
 func shrinkLog(entries []appliedEntry, bad func([]appliedEntry) bool) []appliedEntry {
 	for run := len(entries) / 2; run > 0; run /= 2 {
 		for at := 0; at < len(entries); {
@@ -88,8 +87,8 @@ func TestShrinkFailingLog(t *testing.T) {
 	}
 }
 
-// checkReplayDetectsTampering falsifies what a right story has left behind, in one thing each,
-// saves it, and expects the same verdict of what was read back.
+// checkReplayDetectsTampering corrupts the record of a passing scenario in one way at a time, saves it, and
+// expects the same verdict after reading it back.
 func checkReplayDetectsTampering(t *testing.T) {
 	e := &simulationRecord{Story: scenario{Seed: 77, Nodes: 3, Changes: 6}}
 	e.Story.runInVirtualTime(t, e)
@@ -136,7 +135,7 @@ func checkReplayDetectsTampering(t *testing.T) {
 			e.Watched = map[int][]watchedRecord{0: append(slices.Clone(seen[:3]), seen[2:]...)}
 		}, "watcher 0"},
 		{"the nodes' state is not the log's", func(e *simulationRecord) {
-			final, _ := e.finalIndex() // ticks may have come behind it
+			final, _ := e.finalIndex() // ticks may follow it
 			e.Entries = slices.DeleteFunc(slices.Clone(e.Entries), func(l appliedEntry) bool { return l.Index == final })
 		}, "does not lead to"},
 		{"an entry is damaged", func(e *simulationRecord) {

@@ -20,22 +20,22 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A scenario is one world and what happens to it. The seed fixes the faults and the
-// load, though not the order of goroutines.
+// A scenario is one simulated cluster and its faults. The seed determines the faults and the load, but not
+// goroutine scheduling.
 type scenario struct {
 	Seed    uint64
 	Nodes   int
-	Changes int  // of leader
-	Clocks  bool // strobe that of a node
+	Changes int  // number of leader changes
+	Clocks  bool // skew one node's clock repeatedly
 
-	Apart time.Duration // half a round trip between any two nodes; 0: they stand side by side
+	Apart time.Duration // one-way latency between any two nodes; 0 if they are colocated
 
-	// A scenario with Faults is a swarm world (simulation_random_faults_test.go): it draws from these faults alone, and
-	// ends after Lasts of virtual time instead of after Changes.
+	// A scenario with Faults is a swarm scenario (see simulation_random_faults_test.go). It uses only these
+	// faults, and ends after Lasts of virtual time instead of after Changes.
 	Faults  []string
 	Weather []string
 	Lasts   time.Duration
-	Extra   string // the role of one more node, which joins without a vote; "": there is none
+	Extra   string // role of an additional node that joins as a non-voter; "" if none
 	Light   bool   // only the clients that the linearizability model knows, and batches
 }
 
@@ -50,10 +50,10 @@ func (s scenario) String() string {
 	return name
 }
 
-// multiRegionDelay is the distance of nodes in different regions.
+// multiRegionDelay is the one-way latency between regions.
 const multiRegionDelay = 40 * time.Millisecond
 
-// defaultScenarios force 2,000 changes of leader and a few more.
+// defaultScenarios returns scenarios that force just over 2,000 leader changes.
 func defaultScenarios() (scenarios []scenario, changes int) {
 	count, each := 20, 105
 	if raceEnabled || testing.Short() {
@@ -66,7 +66,7 @@ func defaultScenarios() (scenarios []scenario, changes int) {
 		}
 		scenarios, changes = append(scenarios, s), changes+each
 	}
-	// These do less in the same time, so they count for none of the floors.
+	// These do less in the same time, so they do not count toward the coverage minimums.
 	for i := range count / 4 {
 		scenarios = append(scenarios, scenario{Seed: uint64(101 + i), Nodes: 3 + 2*(i%2), Changes: each / 2, Clocks: i%2 == 1, Apart: multiRegionDelay})
 	}
@@ -76,9 +76,9 @@ func defaultScenarios() (scenarios []scenario, changes int) {
 	return scenarios, changes
 }
 
-// TestSimulation: see scripts/TESTING.md.
+// TestSimulation is described in scripts/TESTING.md.
 func TestSimulation(t *testing.T) {
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small worlds
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // many small clusters
 	if runRequestedSeeds(t) {
 		return
 	}
@@ -98,8 +98,8 @@ func TestSimulation(t *testing.T) {
 	total.requireCoverage(t, wanted)
 }
 
-// runAndVerify runs the story in a bubble of virtual time and judges it outside, where
-// time is real. If anything is wrong, everything that is known is saved.
+// runAndVerify runs the scenario in a synctest bubble and verifies it outside, in real time. On failure, it
+// saves the whole record.
 func (s scenario) runAndVerify(t *testing.T) scenarioStats {
 	e := &simulationRecord{Story: s}
 	defer func() {
@@ -117,17 +117,17 @@ func (s scenario) runAndVerify(t *testing.T) scenarioStats {
 	return r
 }
 
-// runInVirtualTime runs the story in virtual time.
+// runInVirtualTime runs the scenario in a synctest bubble.
 func (s scenario) runInVirtualTime(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	synctest.Test(t, func(t *testing.T) { r = s.run(t, e) })
 	return r
 }
 
-// recoveryTime is the virtual time that a swarm world gets beyond Lasts. A cluster that has
-// not recovered by then is stuck.
+// recoveryTime is the virtual time that a swarm scenario gets beyond Lasts. A cluster that has not recovered
+// by then is stuck.
 const recoveryTime = 5 * time.Minute
 
-// startCluster starts the nodes of the story. The first violation of an invariant calls abort.
+// startCluster starts the scenario's nodes. The first invariant violation calls abort.
 func (s scenario) startCluster(ctx context.Context, t *testing.T, abort func()) *simulation {
 	size := s.Nodes
 	if s.Extra != "" {
@@ -156,7 +156,7 @@ func (s scenario) startCluster(ctx context.Context, t *testing.T, abort func()) 
 	return storm
 }
 
-// run returns what was done, and leaves what was seen in e.
+// run returns the scenario's statistics and stores its observations in e.
 func (s scenario) run(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	limit := 4 * time.Hour
 	if s.Faults != nil {
@@ -166,7 +166,7 @@ func (s scenario) run(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	storm := s.startCluster(ctx, t, cancel)
 	w := storm.testCluster
 	var working sync.WaitGroup
-	defer func() { // also when the test has been ended inside
+	defer func() { // also runs after t.Fatal
 		cancel()
 		working.Wait()
 		e.collect(storm)
@@ -197,7 +197,7 @@ func (s scenario) run(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	start := time.Now().UnixMilli()
 	state := w.healAndConverge(ctx)
 	e.final = encodeSnapshot(t, state)
-	// The last entry was stamped at some moment of settle, which a late connection can stretch to seconds.
+	// The last entry was stamped at some point in healAndConverge, which a slow connection can stretch to seconds.
 	nearest := min(max(state.NowMs, start), time.Now().UnixMilli())
 	if drift := time.Duration(state.NowMs-nearest) * time.Millisecond; drift.Abs() > maxDrift {
 		t.Errorf("the cluster's time is off the honest clocks by %s", drift)
@@ -210,7 +210,7 @@ func (s scenario) run(t *testing.T, e *simulationRecord) (r scenarioStats) {
 	return r
 }
 
-// A scenarioStats is what a story has done.
+// scenarioStats counts what a scenario did.
 type scenarioStats struct {
 	changes, ops, reads, unknown, settled, retries, taken, installed, removals, rerouted, batches int
 
@@ -225,7 +225,7 @@ func (r scenarioStats) String() string {
 		r.changes, r.ops, r.reads, r.batches, r.unknown, r.settled, r.retries, r.counts, r.taken, r.installed, r.removals, r.rerouted, r.virtual.Round(time.Second))
 }
 
-// requireCoverage fails a story that did too little to prove anything.
+// requireCoverage fails a scenario that did too little to prove anything.
 func (r scenarioStats) requireCoverage(t *testing.T, s scenario) {
 	t.Helper()
 	if s.Faults != nil {
@@ -252,7 +252,7 @@ func (r scenarioStats) requireCoverage(t *testing.T, s scenario) {
 	}
 }
 
-// A scenarioTotals adds up stories.
+// scenarioTotals sums the statistics of scenarios.
 type scenarioTotals struct {
 	mu  sync.Mutex
 	sum scenarioStats
@@ -286,7 +286,7 @@ func (t *scenarioTotals) String() string {
 	return fmt.Sprintf("%s; %s; %v", t.sum, strings.Join(faults, ", "), t.sum.coverage)
 }
 
-// requireCoverage: one story alone may go by without one thing or the other.
+// requireCoverage checks the totals, because a single scenario may miss some events.
 func (t *scenarioTotals) requireCoverage(test *testing.T, wanted int) {
 	test.Helper()
 	if t.sum.changes < wanted {
@@ -314,9 +314,9 @@ func (t *scenarioTotals) requireCoverage(test *testing.T, wanted int) {
 	}
 }
 
-// maxDrift is how far the cluster's time may be off the honest clocks. A leader that
-// hears two clocks takes the one nearer to what it expects, and what it expects is as
-// late as the newest entry was when it arrived: a second, on a paused node.
+// maxDrift is how far cluster time may deviate from the correct clocks. A leader with only two clock readings
+// takes the one nearer to its estimate, and that estimate lags by the delivery delay of the newest entry: one
+// second on a paused node.
 const maxDrift = 1500 * time.Millisecond
 
 // An appliedLog is the log as the nodes have applied it.
@@ -351,13 +351,13 @@ func (a *appliedLog) list() []appliedEntry {
 	return slices.SortedFunc(maps.Values(a.entries), func(x, y appliedEntry) int { return int(x.Index) - int(y.Index) })
 }
 
-// replayEntries makes the state of a log, with nothing but package fsm.
+// replayEntries computes the state from a log, using only package fsm.
 func replayEntries(entries []appliedEntry) (s *store.State, violations []string) {
 	s = store.NewState()
 	return s, replayEntriesOn(s, entries)
 }
 
-// replayEntriesOn goes on from a state.
+// replayEntriesOn applies entries to an existing state.
 func replayEntriesOn(s *store.State, entries []appliedEntry) (violations []string) {
 	stamp, term, now := int64(0), uint64(0), int64(0)
 	for _, e := range entries {
@@ -369,8 +369,8 @@ func replayEntriesOn(s *store.State, entries []appliedEntry) (violations []strin
 		if err != nil {
 			return append(violations, fmt.Sprintf("entry %d: %v", e.Index, err))
 		}
-		// The first of a term is stamped by a leader that may not have applied all
-		// that came before; everything after it knows better.
+		// A term's first entry is stamped by a leader that may not have applied all earlier entries yet, so
+		// timestamps are compared only within a term.
 		if s.NowMs < now || e.Term == term && entry.TimeMs < stamp {
 			violations = append(violations, fmt.Sprintf("time runs back: entry %d of term %d is stamped %d, after %d", e.Index, e.Term, entry.TimeMs, stamp))
 		}

@@ -20,11 +20,11 @@ var (
 	simulateWith  = flag.String("with", "", "of a range of seeds, run only the worlds that have all these faults and kinds of weather, separated by commas")
 )
 
-// simulationTimeout is the real time after which one world counts as hung.
+// simulationTimeout is the real time after which a scenario counts as hung.
 const simulationTimeout = 3 * time.Minute
 
-// runRequestedSeeds runs the worlds that the flags ask for, and reports whether they ask for any. Each
-// world of a range gets a process of its own, so that a panic or a hang fails that seed alone.
+// runRequestedSeeds runs the scenarios that the flags select, and reports whether there are any. Each seed of
+// a range gets its own process, so that a panic or a hang fails only that seed.
 func runRequestedSeeds(t *testing.T) bool {
 	if *simulateSeeds == 0 && *simulateFor == 0 {
 		if *simulateSeed > 0 {
@@ -67,18 +67,18 @@ func runRequestedSeeds(t *testing.T) bool {
 	return true
 }
 
-// includesFaults reports whether the story draws from every fault and kind of weather in a list.
+// includesFaults reports whether the scenario uses every listed fault and latency condition.
 func (s scenario) includesFaults(list string) bool {
 	return list == "" || !slices.ContainsFunc(strings.Split(list, ","), func(name string) bool {
 		return !slices.Contains(s.Faults, name) && !slices.Contains(s.Weather, name)
 	})
 }
 
-// failurePattern finds the first thing that a failed world printed.
+// failurePattern matches the first failure in a scenario's output.
 var failurePattern = regexp.MustCompile(`(?m)^(?:\s+\w+_test\.go:\d+: |panic: |fatal error: ).*`)
 
-// runInProcess runs one world in a new process of this test binary, and returns its CPU time.
-// The output of a world that fails is kept in a file that the error names.
+// runInProcess runs one scenario in a new process of this test binary and returns its CPU time. On failure,
+// the output is kept in a file that the error names.
 func runInProcess(seed uint64) (cpu time.Duration, err error) {
 	world := exec.Command(os.Args[0], "-test.run=^TestSimulation$", "-test.v", "-test.timeout="+simulationTimeout.String(),
 		fmt.Sprint("-seed=", seed), fmt.Sprint("-log-lines=", *logLines))

@@ -39,18 +39,18 @@ type testCluster struct {
 	timing    RaftTimeouts
 	members   MembershipPolicy
 	log       *logTail
-	monitor   *invariantMonitor // checks Raft's invariants; nil: nobody does
+	monitor   *invariantMonitor // checks Raft's invariants; may be nil
 
 	checkpoint      time.Duration
 	downgradeWindow time.Duration
 	maxLeap         time.Duration
 
-	linkDelay time.Duration // the delay of every line, when nothing is wrong
+	linkDelay time.Duration // latency of every link when there is no fault
 
-	staleNames atomic.Pointer[map[string]string] // names that lead to another machine; nil: none
+	staleNames atomic.Pointer[map[string]string] // names that resolve to another machine; may be nil
 }
 
-// resolveName is where a name leads.
+// resolveName returns the machine that a name resolves to.
 func (w *testCluster) resolveName(name string) string {
 	if stale := w.staleNames.Load(); stale != nil {
 		return cmp.Or((*stale)[name], name)
@@ -58,36 +58,36 @@ func (w *testCluster) resolveName(name string) string {
 	return name
 }
 
-// A simNode is one machine of the world, through all its lives.
+// A simNode is one machine of a testCluster, across restarts.
 type simNode struct {
-	name    string // of the machine: its address
-	id      string // of the node; "" is name
+	name    string // the machine's name and address
+	id      string // node ID; defaults to name
 	disk    *memdisk.Disk
 	host    *sim.Host
 	node    atomic.Pointer[Node]
 	log     *nodeLog
-	crashed []crashedNode // cut off, to be shut down a while later
+	crashed []crashedNode // crashed processes, to be closed later
 	skew    atomic.Int64  // time.Duration by which its clock is fast
 
 	applyTime atomic.Int64 // time.Duration that it takes to apply an entry
 
-	joins   bool                             // it is added to the running cluster, and is no initial voter
-	process atomic.Pointer[monitoredProcess] // the current life as the monitor sees it; nil without a monitor
+	joins   bool                             // joins the running cluster instead of being an initial voter
+	process atomic.Pointer[monitoredProcess] // the current process; nil without a monitor
 
-	release uint32 // which semantics its binary says to know; 0: the newest
+	release uint32 // highest feature level that its binary reports; 0 means the newest
 
-	placement // region, zone and readReplica, as its configuration has them
+	placement // configured region, zone and readReplica
 }
 
 func (n *simNode) group() *Group { return n.node.Load().group }
 
-// A crashedNode is a life of a machine that a crash has cut off.
+// A crashedNode is a process that a crash has cut off from its disk and the network.
 type crashedNode struct {
 	node *Node
 	died time.Time
 }
 
-// newTestCluster makes a cluster of size nodes called n1, n2, ... and starts them.
+// newTestCluster creates and starts a cluster of size nodes named n1, n2, and so on.
 func newTestCluster(t *testing.T, size int, seed uint64) *testCluster {
 	t.Helper()
 	w := newStoppedCluster(t, size, seed)
@@ -97,7 +97,7 @@ func newTestCluster(t *testing.T, size int, seed uint64) *testCluster {
 	return w
 }
 
-// newStoppedCluster makes the machines and starts none.
+// newStoppedCluster creates the machines without starting them.
 func newStoppedCluster(t *testing.T, size int, seed uint64) *testCluster {
 	t.Helper()
 	w := &testCluster{
@@ -112,7 +112,7 @@ func newStoppedCluster(t *testing.T, size int, seed uint64) *testCluster {
 	return w
 }
 
-// applyLinkDelay gives every line the delay of the world.
+// applyLinkDelay sets every link's latency to linkDelay.
 func (w *testCluster) applyLinkDelay() {
 	for i, n := range w.nodes {
 		for _, other := range w.nodes[:i] {
@@ -144,7 +144,7 @@ func (w *testCluster) bootAs(n *simNode, b Bootstrap) {
 
 func (n *simNode) nodeID() string { return cmp.Or(n.id, n.name) }
 
-// start returns why the node refuses to start, if it does.
+// start starts a node and returns its startup error, if any.
 func (w *testCluster) start(n *simNode, b Bootstrap) (err error) {
 	n.host = w.net.Host(n.name)
 	defer func() {
@@ -197,9 +197,9 @@ func (w *testCluster) start(n *simNode, b Bootstrap) (err error) {
 	return nil
 }
 
-// crash cuts the power of a machine and starts it again at once from what its
-// disk had kept. The old process lives on, unable to reach anybody, until the
-// burial: Raft may leave futures hanging when it is shut down under load.
+// crash cuts a machine's power and immediately restarts it from what its disk retained. The old process keeps
+// running, isolated, until closeCrashedNodes, because Raft may leave futures hanging when it is shut down
+// under load.
 func (w *testCluster) crash(n *simNode) {
 	w.t.Helper()
 	w.cutPower(n)
@@ -220,7 +220,7 @@ func (w *testCluster) cutPower(n *simNode) {
 	n.log.mute.Store(true)
 }
 
-// closeCrashedNodes shuts down the zombies that died some time ago.
+// closeCrashedNodes closes the processes that crashed at least the given time ago.
 func (w *testCluster) closeCrashedNodes(ago time.Duration) {
 	w.t.Helper()
 	for _, n := range w.nodes {
@@ -236,7 +236,7 @@ func (w *testCluster) closeCrashedNodes(ago time.Duration) {
 	}
 }
 
-// stop ends a node in good order; boot starts it again.
+// stop shuts a node down gracefully. boot starts it again.
 func (w *testCluster) stop(n *simNode) {
 	w.t.Helper()
 	n.process.Load().end()
@@ -270,7 +270,7 @@ func (w *testCluster) leader() *simNode {
 	return nil
 }
 
-// awaitLeader waits until somebody is in office who is none of those.
+// awaitLeader waits for a leader other than the given nodes.
 func (w *testCluster) awaitLeader(ctx context.Context, not ...*simNode) *simNode {
 	w.t.Helper()
 	var found *simNode
@@ -281,7 +281,7 @@ func (w *testCluster) awaitLeader(ctx context.Context, not ...*simNode) *simNode
 	return found
 }
 
-// await looks every few milliseconds of virtual time until yes says so.
+// await polls yes every few milliseconds of virtual time until it returns true.
 func (w *testCluster) await(ctx context.Context, what string, yes func() bool) {
 	w.t.Helper()
 	for !yes() {
@@ -292,7 +292,7 @@ func (w *testCluster) await(ctx context.Context, what string, yes func() bool) {
 	}
 }
 
-// nodesExcept are all nodes but one.
+// nodesExcept returns all nodes but one.
 func (w *testCluster) nodesExcept(not *simNode) []*simNode {
 	return slices.DeleteFunc(slices.Clone(w.nodes), func(n *simNode) bool { return n == not })
 }
@@ -305,8 +305,8 @@ func newItem(c fsm.Command, key string) fsm.Item {
 	return fsm.NewItem(c, "system:test", "", clientKey(key))
 }
 
-// proposeWithRetry proposes a command until it has an outcome, as a client that retries with
-// its key does, on a node of pick each time, waiting for patience at most.
+// proposeWithRetry retries a command under one idempotency key until it has an outcome. Each attempt goes to
+// the node that pick returns and waits for at most timeout.
 func (w *testCluster) proposeWithRetry(ctx context.Context, pick func() *simNode, timeout time.Duration, c func() fsm.Command, key string) (outcome store.Outcome, unknown int, err error) {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, timeout)
@@ -335,7 +335,7 @@ func setPresence(agent int, s string) fsm.Command {
 	return fsm.PutPresence{Agent: agentID(agent), Status: s}
 }
 
-// mustPropose does what no client loses: the setting up.
+// mustPropose proposes a setup command that must succeed.
 func (w *testCluster) mustPropose(ctx context.Context, c fsm.Command) store.Outcome {
 	w.t.Helper()
 	return w.mustProposeOn(ctx, w.nodes[0], c)
@@ -371,8 +371,7 @@ func assigneeOf(s *store.State, id store.ConversationID) string {
 	return string(a.ID)
 }
 
-// healAndConverge heals everything and returns the state all nodes have come to, byte for
-// byte the same.
+// healAndConverge heals the network and returns the state on which all nodes converge, byte for byte.
 func (w *testCluster) healAndConverge(ctx context.Context) *store.State {
 	w.t.Helper()
 	w.net.Heal()
@@ -381,7 +380,7 @@ func (w *testCluster) healAndConverge(ctx context.Context) *store.State {
 		newest := uint64(0)
 		for _, n := range w.nodes {
 			index, err := n.group().Fence(ctx)
-			for errors.Is(err, errPartitioned) && ctx.Err() == nil { // it has not looked since
+			for errors.Is(err, errPartitioned) && ctx.Err() == nil { // the node has not noticed the healing yet
 				sleep(ctx, partitionCheckInterval)
 				index, err = n.group().Fence(ctx)
 			}
@@ -398,7 +397,7 @@ func (w *testCluster) healAndConverge(ctx context.Context) *store.State {
 		}
 		other := slices.IndexFunc(states, func(s *store.State) bool { return s.Index != states[0].Index })
 		if other >= 0 {
-			continue // something came in between; look again
+			continue // another entry was applied meanwhile; try again
 		}
 		first := encodeSnapshot(w.t, states[0])
 		for i, s := range states {
@@ -430,12 +429,12 @@ type logTail struct {
 
 var logLines = flag.Int("log-lines", 60, "how many lines of the nodes' logs a failed simulation prints and saves")
 
-// A nodeLog is the log of one life of a machine.
+// A nodeLog is the log output of one process.
 type nodeLog struct {
 	*logTail
-	mute atomic.Bool // it is dead, and has nothing to say that matters
+	mute atomic.Bool // the process has crashed, so its output is irrelevant
 
-	process *monitoredProcess // told of each restored snapshot; nil: nobody is
+	process *monitoredProcess // notified of each restored snapshot; may be nil
 }
 
 func (l *nodeLog) Write(p []byte) (int, error) {
@@ -481,14 +480,14 @@ func (l *logTail) snapshots() (taken, installed int) {
 	return l.taken, l.installs
 }
 
-// newAgentCommand makes agent a0 and returns a command about it.
+// newAgentCommand creates agent a0 and returns a command for that agent.
 func newAgentCommand(w *testCluster, ctx context.Context) fsm.Command {
 	w.t.Helper()
 	w.mustPropose(ctx, fsm.PutAgent{ID: "a0", Name: "A0", SortKey: sortKey("A0"), Collation: collation.Version})
 	return setPresence(0, "available")
 }
 
-// findHealthCheck is one line of a node's health.
+// findHealthCheck returns a node's health check with the given name.
 func findHealthCheck(n *simNode, name string) Check {
 	for _, c := range n.group().Health() {
 		if c.Name == name {

@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// TestAdviceOnStuckReplication slows one part of a follower until its status blames that part,
-// does what the status says, and expects the follower to catch up under the same load.
+// TestAdviceOnStuckReplication slows one part of a follower until its status blames that part, follows the
+// status's advice, and expects the follower to catch up under the same load.
 func TestAdviceOnStuckReplication(t *testing.T) {
 	skipIfShort(t)
 	for part, slowDown := range map[string]func(w *testCluster, n *simNode) (follow func()){

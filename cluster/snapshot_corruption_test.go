@@ -23,7 +23,7 @@ func withThreeSnapshots(t *testing.T, test func(ctx context.Context, n *Node, sn
 		}
 		defer n.Close()
 		more := func() {
-			for range 140 { // more entries than are kept behind a snapshot
+			for range 140 { // more than the trailing entries kept after a snapshot
 				if _, err := n.group.Fence(ctx); err != nil {
 					t.Fatal(err)
 				}
@@ -39,7 +39,7 @@ func withThreeSnapshots(t *testing.T, test func(ctx context.Context, n *Node, sn
 	})
 }
 
-// TestDecayedSnapshotIsReplaced: damage is found when a follower needs the snapshot, or by the
+// TestDecayedSnapshotIsReplaced checks that damage is found when a follower needs the snapshot, or by the
 // periodic check. Health reports it until another snapshot has been taken.
 func TestDecayedSnapshotIsReplaced(t *testing.T) {
 	skipIfShort(t)
@@ -62,8 +62,8 @@ func TestDecayedSnapshotIsReplaced(t *testing.T) {
 	}
 }
 
-// TestLogIsNotCompactedAtCorruptSnapshot: the log continues the newest older snapshot that is intact,
-// also when nobody has noticed the damage before.
+// TestLogIsNotCompactedAtCorruptSnapshot checks that the log still continues from the newest intact older
+// snapshot, even if the damage had not been detected before.
 func TestLogIsNotCompactedAtCorruptSnapshot(t *testing.T) {
 	withThreeSnapshots(t, func(_ context.Context, n *Node, snapshots []string, more func()) {
 		disk := n.group.snapshotter.disk

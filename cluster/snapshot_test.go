@@ -23,9 +23,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestSnapshotOfAnIdleLog shows the trap with a plain FSM, and that the machine is
-// not in it: after a change of configuration no command comes, and a snapshot is
-// wanted all the same.
+// TestSnapshotOfAnIdleLog shows that a plain FSM cannot take a snapshot when no command follows a
+// configuration change, and checks that stateMachine can.
 func TestSnapshotOfAnIdleLog(t *testing.T) {
 	for name, test := range map[string]struct {
 		fsm  func(m *stateMachine) raft.FSM
@@ -58,7 +57,7 @@ func TestSnapshotOfAnIdleLog(t *testing.T) {
 	}
 }
 
-// TestSnapshotAfterMembershipChange is the same through our own node.
+// TestSnapshotAfterMembershipChange repeats TestSnapshotOfAnIdleLog on a full node.
 func TestSnapshotAfterMembershipChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -77,7 +76,7 @@ func TestSnapshotAfterMembershipChange(t *testing.T) {
 	})
 }
 
-// TestSnapshotReachesReturningFollower while writes go on.
+// TestSnapshotReachesReturningFollower installs the snapshot while writes continue.
 func TestSnapshotReachesReturningFollower(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -117,7 +116,7 @@ func firstIndex(t *testing.T, n *simNode) uint64 {
 	return index
 }
 
-// TestRestartFromSnapshot: every node comes back with everything, its keys too.
+// TestRestartFromSnapshot checks that every node recovers its full state, including idempotency keys.
 func TestRestartFromSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -153,8 +152,8 @@ func TestRestartFromSnapshot(t *testing.T) {
 	})
 }
 
-// TestRestartKeepsTheLog below a node's own snapshots, through changes of the leader:
-// who was away for a moment still gets it.
+// TestRestartKeepsTheLog checks that a node keeps the entries below its own snapshots across leader changes,
+// so that a follower that was briefly down can still catch up from the log.
 func TestRestartKeepsTheLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -180,7 +179,7 @@ func TestRestartKeepsTheLog(t *testing.T) {
 	})
 }
 
-// A diskNode is one node on a real directory in virtual time.
+// openDiskNode opens one node on a real directory, in virtual time.
 func openDiskNode(t *testing.T, dir string, log io.Writer) (*Node, error) {
 	t.Helper()
 	host := sim.NewNet().Host("n1")
@@ -201,9 +200,9 @@ func openDiskNode(t *testing.T, dir string, log io.Writer) (*Node, error) {
 	})
 }
 
-// TestDamagedSnapshot: when the newest snapshot cannot be read, an older one and
-// the log behind it are enough, it is said, and a new one is taken. When the log
-// does not reach back that far, the node refuses to start.
+// TestDamagedSnapshot checks that when the newest snapshot is unreadable, the node recovers from an older one
+// and the log, reports the damage and takes a new snapshot. If the log does not reach back that far, the node
+// refuses to start.
 func TestDamagedSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
@@ -217,7 +216,7 @@ func TestDamagedSnapshot(t *testing.T) {
 		snapshotMore := func(times int) {
 			t.Helper()
 			for range times {
-				for range 140 { // more entries than are kept behind a snapshot
+				for range 140 { // more than the trailing entries kept after a snapshot
 					if _, err := n.group.Fence(ctx); err != nil {
 						t.Fatal(err)
 					}
@@ -320,7 +319,7 @@ func (*fakeSink) Close() error  { return nil }
 func (*fakeSink) Cancel() error { return nil }
 func (*fakeSink) ID() string    { return "fake" }
 
-// TestFailedSnapshotIsRetried: only what has reached the disk counts as done.
+// TestFailedSnapshotIsRetried checks that a snapshot counts as done only once it is on disk.
 func TestFailedSnapshotIsRetried(t *testing.T) {
 	m := newStateMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
 	apply := func(index uint64) {
@@ -345,7 +344,7 @@ func TestFailedSnapshotIsRetried(t *testing.T) {
 	}
 }
 
-// TestSnapshotBeforeTheFirstTerm knows no cluster, and can be restored.
+// TestSnapshotBeforeTheFirstTerm checks that such a snapshot has no cluster ID and can be restored.
 func TestSnapshotBeforeTheFirstTerm(t *testing.T) {
 	adopted := []string{}
 	m := newStateMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(id string) error {

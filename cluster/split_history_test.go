@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// wantLogDivergenceStop also keeps the world from reporting the stop as a failure.
+// wantLogDivergenceStop expects the node to stop with ErrSplitHistory, which then is no test failure.
 func wantLogDivergenceStop(t *testing.T, n *simNode) {
 	t.Helper()
 	select {
@@ -27,8 +27,8 @@ func wantLogDivergenceStop(t *testing.T, n *simNode) {
 	}
 }
 
-// withRolledBackLeader runs f with a follower that has applied its whole log, and a played leader of a
-// later term, as a node whose disk was rolled back can become.
+// withRolledBackLeader runs f with a follower that has applied its whole log, and a scripted leader of a
+// later term, which a node with a rolled-back disk can become.
 func withRolledBackLeader(t *testing.T, f func(t *testing.T, n *simNode, leader scriptedPeer, term uint64, applied savedSnapshot)) {
 	t.Helper()
 	withCluster(t, 3210, func(_ context.Context, t *testing.T, w *testCluster, leader *simNode) {
@@ -78,7 +78,7 @@ func TestSecondLeaderOfATermIsFatal(t *testing.T) {
 	}
 }
 
-// A corruptibleLog is damaged from a moment on.
+// A corruptibleLog is a LogStore that is corrupt once damaged is set.
 type corruptibleLog struct {
 	raft.LogStore
 	damaged atomic.Bool

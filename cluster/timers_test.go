@@ -19,7 +19,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// dueTimerCount is how many timers are due in one moment.
+// dueTimerCount returns the number of timers that are due at once.
 func dueTimerCount() int {
 	if raceEnabled || testing.Short() {
 		return 10_000
@@ -27,12 +27,12 @@ func dueTimerCount() int {
 	return 100_000
 }
 
-// maxTimerEntries is how many of the hundreds of entries that the timers take may come
-// before that of a command. Two are usual.
+// maxTimerEntries is how many of the timers' hundreds of entries may precede a command's entry. Two is
+// typical.
 const maxTimerEntries = 16
 
-// stateWithManyTimers has as many teams, in each of which one conversation waits, with an
-// alert to be told at a moment of its own within the minute.
+// stateWithManyTimers returns a state with dueTimerCount teams. Each has one queued conversation and an alert
+// that is due at a different moment within one minute.
 func stateWithManyTimers(nowMs int64) *store.State {
 	s := store.NewState()
 	s.Index, s.Seq, s.NowMs, s.ClusterID, s.Collation = 10, 10, nowMs, "crowded", collation.Version
@@ -41,7 +41,7 @@ func stateWithManyTimers(nowMs int64) *store.State {
 	s.LastHandle, s.LastSmall = uint64(n+1), uint32(2*n)
 	for i := range n {
 		team, inbox := store.TeamHandle(i+1), store.InboxHandle(n+i+1)
-		due := nowMs + int64(i*7919%n)*60_000/int64(n) // in another order than the teams
+		due := nowMs + int64(i*7919%n)*60_000/int64(n) // in a different order than the teams
 		s.Teams.Put(store.Team{Handle: team, ID: store.TeamID(fmt.Sprint("t", i)), Name: "T",
 			Rotation: store.Rotation{AlertAfterMs: 1, DrainIntervalMs: 1000}, Revision: 1})
 		s.Inboxes.Put(store.Inbox{Handle: inbox, ID: store.InboxID(fmt.Sprint("i", i)), Name: "I", Mode: store.ModeRotation, Team: team, Revision: 1})
@@ -54,10 +54,9 @@ func stateWithManyTimers(nowMs int64) *store.State {
 	return s
 }
 
-// TestManyTimersDueAtOnce: a cluster comes back after an hour, and 100,000 timers are due
-// at once. All fire, once each, in the order in which they were due, 256 an entry at
-// most; and a command that comes meanwhile stands in the log after a few entries,
-// however many timers are left.
+// TestManyTimersDueAtOnce restarts a cluster after an hour, when 100,000 timers are due at once. Each must
+// fire once, in order of due time, at most 256 per entry. A command that arrives meanwhile must reach the log
+// within a few entries, however many timers remain.
 func TestManyTimersDueAtOnce(t *testing.T) {
 	skipIfShort(t)
 	var snapshot bytes.Buffer
@@ -77,7 +76,7 @@ func TestManyTimersDueAtOnce(t *testing.T) {
 		defer w.close()
 
 		leader := w.awaitLeader(ctx)
-		left := func() bool { // the alerts are due first of all
+		left := func() bool { // the alerts are due first
 			for timer := range leader.group().Latest().Timers.All() {
 				return timer.Kind == store.TimerAlert
 			}
@@ -101,7 +100,7 @@ func TestManyTimersDueAtOnce(t *testing.T) {
 	})
 }
 
-// checkAlertsMatchTimers holds the alerts that were told against the timers there were.
+// checkAlertsMatchTimers compares the recorded alerts with the timers that existed before.
 func checkAlertsMatchTimers(t *testing.T, s, before *store.State) {
 	t.Helper()
 	inEntry := map[uint64]int{}

@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// withOldReleaseCluster makes a cluster of the first release, and a way to start a node anew
-// with today's.
+// withOldReleaseCluster runs f with a cluster of the first release and a function that restarts a node with
+// the current release.
 func withOldReleaseCluster(t *testing.T, downgradeWindow time.Duration, f func(ctx context.Context, w *testCluster, upgrade func(*simNode))) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Hour)
@@ -43,10 +43,9 @@ func withOldReleaseCluster(t *testing.T, downgradeWindow time.Duration, f func(c
 // newerLevelCommand is a command that the first release does not know.
 var newerLevelCommand = fsm.RaiseSemantics{To: store.MaxFeatureLevel}
 
-// TestUpgrade: until the last node is upgraded, and for as long after that as the way
-// back is open, nothing is
-// written that the older version cannot read; who asks for it is told who is behind,
-// and when the way back closes.
+// TestUpgrade checks that nothing unreadable to the older version is written until the last node is upgraded
+// and the rollback window has closed. A request that needs the new version is rejected with the nodes that
+// are behind, or with the time at which the window closes.
 func TestUpgrade(t *testing.T) {
 	skipIfShort(t)
 	withOldReleaseCluster(t, 5*time.Minute, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
@@ -75,7 +74,7 @@ func TestUpgrade(t *testing.T) {
 			t.Fatalf("before the way back closes: semantics %d, %d more items", after.FeatureLevel, after.Seq-before.Seq)
 		}
 
-		// Who is away at that moment may come back with the older version.
+		// A node that is down at that moment may come back with the older version.
 		away := w.nodesExcept(w.awaitLeader(ctx))[0]
 		w.stop(away)
 		sleep(ctx, 2*time.Minute)
@@ -94,8 +93,8 @@ func TestUpgrade(t *testing.T) {
 	})
 }
 
-// TestAddressChangeKeepsDowngradeDeadline: a node that is found elsewhere now, as a container is
-// after each restart, was not upgraded by that.
+// TestAddressChangeKeepsDowngradeDeadline checks that a new address, such as a container gets at each
+// restart, does not count as an upgrade.
 func TestAddressChangeKeepsDowngradeDeadline(t *testing.T) {
 	skipIfShort(t)
 	withOldReleaseCluster(t, 10*time.Minute, func(ctx context.Context, w *testCluster, upgrade func(*simNode)) {
@@ -116,7 +115,7 @@ func TestAddressChangeKeepsDowngradeDeadline(t *testing.T) {
 	})
 }
 
-// TestManualUpgradeFinish: it is finished when somebody says so, through any node, and not
+// TestManualUpgradeFinish checks that the upgrade finishes on an explicit request through any node, and not
 // before.
 func TestManualUpgradeFinish(t *testing.T) {
 	skipIfShort(t)
@@ -140,8 +139,8 @@ func TestManualUpgradeFinish(t *testing.T) {
 	})
 }
 
-// TestSecondUpgradeAttempt: the rollback window starts again when a node that was rolled back
-// is upgraded a second time. That also holds on a node that did not see the rollback happen.
+// TestSecondUpgradeAttempt checks that the rollback window starts again when a node that was rolled back is
+// upgraded a second time, even on a node that did not see the rollback.
 func TestSecondUpgradeAttempt(t *testing.T) {
 	skipIfShort(t)
 	const window = 3 * time.Minute
@@ -175,8 +174,8 @@ func TestSecondUpgradeAttempt(t *testing.T) {
 	})
 }
 
-// TestUpgradeWithTheSameVersionString: development builds all have one version string, so the
-// feature level has to tell an upgrade from a move.
+// TestUpgradeWithTheSameVersionString checks that the feature level distinguishes an upgrade from an address
+// change, because all development builds have the same version string.
 func TestUpgradeWithTheSameVersionString(t *testing.T) {
 	state, u := store.NewState(), &featureLevelUpgrader{}
 	for i, step := range []struct {

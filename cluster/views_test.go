@@ -15,8 +15,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newStandaloneMachine returns a machine without Raft, and a function that has it apply an entry with so many
-// new contacts.
+// newStandaloneMachine returns a state machine without Raft, and a function that applies an entry with the
+// given number of new contacts.
 func newStandaloneMachine(t *testing.T) (m *stateMachine, apply func(contacts int)) {
 	m = newStateMachine(hclog.NewNullLogger(), func(err error) { t.Error(err) }, func(string) error { return nil })
 	made := 0
@@ -33,7 +33,7 @@ func newStandaloneMachine(t *testing.T) (m *stateMachine, apply func(contacts in
 	}
 }
 
-// TestBorrowersCostNoClone: where each gives the state back before the next entry, it is never cloned.
+// TestBorrowersCostNoClone checks that the state is never cloned if it is released before the next entry.
 func TestBorrowersCostNoClone(t *testing.T) {
 	m, apply := newStandaloneMachine(t)
 	own := m.state
@@ -51,7 +51,7 @@ func TestBorrowersCostNoClone(t *testing.T) {
 	}
 }
 
-// TestBorrowedStateIsImmutable: neither entries nor a snapshot change it, or wait for him.
+// TestBorrowedStateIsImmutable checks that entries and snapshots neither change it nor wait for its release.
 func TestBorrowedStateIsImmutable(t *testing.T) {
 	m, apply := newStandaloneMachine(t)
 	apply(1)
@@ -61,7 +61,7 @@ func TestBorrowedStateIsImmutable(t *testing.T) {
 	early()
 	apply(1)
 	next, _ := m.borrow(0)
-	late() // of the state before: it must not count for this one
+	late() // releases the earlier state, and must not count for this one
 	apply(1)
 	if !bytes.Equal(encodeSnapshot(t, kept), before) || next.Contacts.Len() != 2 || m.Latest().Contacts.Len() != 3 {
 		t.Errorf("the borrowers have %d and %d contacts, the machine %d", kept.Contacts.Len(), next.Contacts.Len(), m.Latest().Contacts.Len())
@@ -83,8 +83,8 @@ func TestBorrowedStateIsImmutable(t *testing.T) {
 	}
 }
 
-// TestBorrowConcurrentWithApply: the race detector watches, and the machine comes to the same state
-// as one that nobody reads.
+// TestBorrowConcurrentWithApply relies on the race detector, and checks that the state machine reaches the
+// same state as one without readers.
 func TestBorrowConcurrentWithApply(t *testing.T) {
 	const entries = 300
 	m, apply := newStandaloneMachine(t)
@@ -96,7 +96,7 @@ func TestBorrowConcurrentWithApply(t *testing.T) {
 			for index := range indexes {
 				s, release := m.borrow(index)
 				if index%7 == 0 {
-					m.Latest() // a clone writes to the state that is lent
+					m.Latest() // cloning writes to the borrowed state
 				}
 				err := s.WriteSnapshot(io.Discard)
 				if err != nil || s.Index < index || uint64(s.Contacts.Len()) != s.Index {

@@ -12,19 +12,17 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A seenRecord is what somebody was shown under an id, and where first.
+// A seenRecord is the content seen under a record ID, and the node that showed it first.
 type seenRecord struct{ content, node string }
 
-// A recordWatcher follows the records of every node, through all its lives, as a stream of
-// events does.
+// A recordWatcher follows the records of every node across restarts, as an event stream does.
 type recordWatcher struct {
 	t    *testing.T
 	mu   sync.Mutex
 	seen map[store.RecordID]seenRecord
 }
 
-// followNode returns the ids that a node has shown, in the order it did, once ctx has
-// ended.
+// followNode runs until ctx is done, and returns the record IDs that the node showed, in order.
 func (o *recordWatcher) followNode(ctx context.Context, n *simNode) (ids []store.RecordID) {
 	var last store.RecordID
 	for {
@@ -37,7 +35,7 @@ func (o *recordWatcher) followNode(ctx context.Context, n *simNode) (ids []store
 		if ctx.Err() != nil {
 			return ids
 		}
-		pause, done := context.WithTimeout(ctx, 50*time.Millisecond) // the node may have another life by then
+		pause, done := context.WithTimeout(ctx, 50*time.Millisecond) // the node may have restarted by then
 		select {
 		case <-changed:
 		case <-pause.Done():
@@ -46,7 +44,7 @@ func (o *recordWatcher) followNode(ctx context.Context, n *simNode) (ids []store
 	}
 }
 
-// checkConsistent: an id stands for the same everywhere and for ever.
+// checkConsistent checks that a record ID has the same content on every node at all times.
 func (o *recordWatcher) checkConsistent(rec store.Record, node string) {
 	decision := rec.Decision
 	rec.Decision = nil
@@ -64,9 +62,9 @@ func (o *recordWatcher) checkConsistent(rec store.Record, node string) {
 	}
 }
 
-// TestWatchersSeeConsistentEvents: whoever follows the events of any node, through crashes of leaders,
-// restarts from snapshots and cuts of the network, is shown what the records hold
-// at the end, in that order, and never anything that is taken back.
+// TestWatchersSeeConsistentEvents checks that a watcher on any node sees exactly the final records, in order,
+// through leader crashes, restarts from snapshots and partitions. It must never see an event that is later
+// rolled back.
 func TestWatchersSeeConsistentEvents(t *testing.T) {
 	skipIfShort(t)
 	for seed := range uint64(3) {

@@ -71,7 +71,7 @@ func (s *simulation) tryBatch(b sentBatch, rng *rand.Rand) (complete bool) {
 // acknowledged, and after the item before it.
 func checkBatches(log replayedLog, batches []sentBatch) (violations []string) {
 	if log.broken {
-		return nil // reported by replay
+		return nil // reported by replayEntries
 	}
 	applied := map[string][]uint64{}
 	for _, item := range log.items {

@@ -12,11 +12,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A capacityWorkload is a client with two teams that have rates, and limits that change all
-// the time: of each agent, each team and each inbox. More comes than may be given, so
-// windows have to slide and places to become free before it is, while leaders die and
-// clocks jump. It does one thing after the other until its outcome is known, as a
-// contactWorkload does.
+// A capacityWorkload is a client with two rate-limited teams and constantly changing capacities of agents,
+// teams and inboxes. More conversations arrive than may be assigned, so they wait for windows to slide and
+// slots to free up, while leaders die and clocks jump. Like a contactWorkload, it retries each command until
+// the outcome is known before it sends the next.
 type capacityWorkload struct {
 	*contactWorkload
 	opened int
@@ -24,10 +23,10 @@ type capacityWorkload struct {
 
 const (
 	capacityAgents = 3
-	capacityKeys   = 2_000_000 // its calls are numbered from here
+	capacityKeys   = 2_000_000 // first request number
 )
 
-// capacityRates are the rates of the teams, which stay as they are.
+// capacityRates are the teams' rate limits, which never change.
 var capacityRates = []fsm.RateSettings{{Limit: 2, WindowSeconds: 15}, {Limit: 3, WindowSeconds: 11}}
 
 func capacityAgentID(i int) store.AgentID { return store.AgentID(fmt.Sprintf("q%d", i)) }
@@ -60,7 +59,7 @@ func (r *capacityWorkload) run(load context.Context) {
 	}
 }
 
-// openConversations opens some conversations at once, each through another node.
+// openConversations opens several conversations at once, each through a different node.
 func (r *capacityWorkload) openConversations() {
 	var arriving sync.WaitGroup
 	for at := range 1 + r.rng.IntN(3) {
@@ -71,7 +70,7 @@ func (r *capacityWorkload) openConversations() {
 	arriving.Wait()
 }
 
-// randomLimit draws one: often none, and else so low that it is reached.
+// randomLimit returns no limit, or one low enough to be reached.
 func (r *capacityWorkload) randomLimit(of ...uint32) *uint32 {
 	if n := of[r.rng.IntN(len(of))]; n > 0 {
 		return &n
@@ -96,7 +95,7 @@ func (r *capacityWorkload) randomCapacity(of ...uint32) *fsm.CapacitySettings {
 func (r *capacityWorkload) randomTeam(i int) fsm.Command {
 	team := fsm.PutTeam{ID: capacityTeamID(i), Name: "Rationed", Rate: &capacityRates[i], Capacity: r.randomCapacity(0, 0, 3, 5),
 		Rotation: &store.RotationSettings{DrainBurst: new(uint32), Strategy: []string{"round_robin", "least_open", "weighted"}[r.rng.IntN(3)]}}
-	for at := i; at < capacityAgents; at++ { // the second team lacks one
+	for at := i; at < capacityAgents; at++ { // the second team has one member fewer
 		team.Members = append(team.Members, fsm.TeamMember{Agent: capacityAgentID(at), Weight: new(uint32(at + 1))})
 	}
 	return team
@@ -107,7 +106,7 @@ func (r *capacityWorkload) randomInbox(i int) fsm.Command {
 		Assignment: fsm.InboxAssignment{Mode: "rotation", Team: capacityTeamID(i)}}
 }
 
-// doManualAction is what people do, who know neither limits nor rates.
+// doManualAction performs a manual action, which ignores capacity and rate limits.
 func (r *capacityWorkload) doManualAction() {
 	id, who := capacityConversationID(max(1, r.opened-r.rng.IntN(14))), capacityAgentID(r.rng.IntN(capacityAgents))
 	principal := principalOf(who)

@@ -13,24 +13,23 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A contactWorkload is a client that does what people and programs do with contacts and
-// conversations, in two inboxes of its own, of which a bot has one: bursts of
-// messages, claims against automation, snoozes, handoffs, transfers, undoing,
-// merging, erasing, following. One thing after the other is done until its
-// outcome is known, and what is meant to meet is sent through several nodes at
-// once, so that the log can be judged.
+// A contactWorkload is a client that acts on contacts and conversations as people and programs do: message
+// bursts, claims that race with automation, snoozes, handoffs, transfers, undo, merging, erasure and
+// following. It has two inboxes, one of them served by a bot. So that the log can be checked, it retries each
+// command until the outcome is known before it sends the next. Commands that are meant to race are sent
+// through several nodes at once.
 type contactWorkload struct {
 	*simulation
 	rng      *rand.Rand
-	number   int           // of the next burst or contest
-	requests int           // made one after the other
-	contacts []testContact // whose bursts are over, and whom nobody has erased
+	number   int           // number of the next burst or race
+	requests int           // sequential requests so far
+	contacts []testContact // contacts whose bursts have ended and that are not erased
 }
 
-// A testContact is a contact, under every address that has become theirs.
+// A testContact is all the addresses of one contact.
 type testContact []string
 
-// The world of a contactWorkload: b0 supervises, the others are members.
+// The agents of a contactWorkload: b0 is the supervisor, and the others are members.
 const (
 	contactWorkloadAgents = 4
 	contactWorkloadBot    = store.AgentID("bbot")
@@ -42,7 +41,7 @@ func contactWorkloadAgentID(i int) store.AgentID   { return store.AgentID(fmt.Sp
 func workloadKey(text string) store.IdempotencyKey { return clientKey("loadClient-" + text) }
 func principalOf(agent store.AgentID) string       { return "agent:" + string(agent) }
 
-// Nothing else in a world has such an address, such a name or such a value.
+// These addresses, names and values appear nowhere else in a simulation.
 func contactAddress(n int) string   { return fmt.Sprintf("zq%05d@guests.test", n) }
 func contactName(n int) string      { return fmt.Sprintf("Zq%05d Quetzalcoatl", n) }
 func contactAttribute(n int) string { return fmt.Sprintf("wants-zq%05d-back", n) }
@@ -52,7 +51,7 @@ func claimRaceKey(number int, side string) string { return fmt.Sprintf("contest-
 
 const (
 	sideClaim = "claim"
-	sideAgent = "assign" // by automation that names the decision it knows
+	sideAgent = "assign" // by automation that names the decision it is based on
 )
 
 func (b *contactWorkload) run(load context.Context) {
@@ -95,14 +94,14 @@ func (b *contactWorkload) setupCommands() (list []fsm.Command) {
 		fsm.PutPreferences{Agent: contactWorkloadAgentID(3), Notifications: fsm.NoticePreferences{Followed: deaf}})
 }
 
-// propose does one thing until its outcome is known.
+// propose retries a command until its outcome is known.
 func (b *contactWorkload) propose(principal string, c fsm.Command) store.Outcome {
 	b.requests++
 	return b.proposeVia(b.rng.IntN(len(b.nodes)), principal, c, fmt.Sprint(b.requests))
 }
 
-// proposeVia asks for something until its outcome is known, first at the node with that
-// number, and with one key always. It may run in several goroutines.
+// proposeVia retries a command under one idempotency key until its outcome is known, starting at node number
+// first. It is safe for concurrent use.
 func (b *contactWorkload) proposeVia(first int, principal string, c fsm.Command, key string) store.Outcome {
 	for at := first; b.ctx.Err() == nil; at++ {
 		if node := b.nodes[at%len(b.nodes)].node.Load(); node != nil {
@@ -119,8 +118,8 @@ func (b *contactWorkload) proposeVia(first int, principal string, c fsm.Command,
 	return store.Outcome{Result: store.Result{}, Rejection: &store.Rejection{}}
 }
 
-// sendMessageBurst is somebody unknown who writes several times within an instant, or within
-// half a second; each message arrives at another node, and one of them twice.
+// sendMessageBurst simulates a new contact who sends several messages at once, or within about half a second.
+// Each message arrives at a different node, and one arrives twice.
 func (b *contactWorkload) sendMessageBurst(load context.Context) {
 	number, inbox := b.number, contactWorkloadInboxes[b.rng.IntN(3)/2]
 	b.number++
@@ -143,9 +142,8 @@ func (b *contactWorkload) sendMessageBurst(load context.Context) {
 	b.contacts = append(b.contacts, testContact{contactAddress(number)})
 }
 
-// raceClaimWithAutomation lets a person claim what a person has given up, while programs want to
-// give it to somebody: one that knows the newest decision, one that knows an older
-// one, and one that knows nothing.
+// raceClaimWithAutomation has an agent claim a conversation that another has released, while three
+// automations try to assign it: one based on the latest decision, one on an older decision, and one on none.
 func (b *contactWorkload) raceClaimWithAutomation() {
 	c, ok := b.recentConversation(func(c store.Conversation) bool { return c.Status == store.StatusOpen })
 	if !ok {
@@ -183,7 +181,7 @@ func (b *contactWorkload) latestDecision(c store.Conversation) store.RecordID {
 	return rec.ID
 }
 
-// recentConversation returns one of the newest conversations of guests that a node knows.
+// recentConversation returns one of the workload's newest conversations that a random node knows.
 func (b *contactWorkload) recentConversation(fits func(store.Conversation) bool) (store.Conversation, bool) {
 	state := b.randomLiveNode(b.rng).group.Latest()
 	for range min(len(b.contacts), 8) {
@@ -199,7 +197,7 @@ func (b *contactWorkload) recentConversation(fits func(store.Conversation) bool)
 	return store.Conversation{}, false
 }
 
-// doRandomAction does one thing of those that people do all day.
+// doRandomAction performs one everyday action.
 func (b *contactWorkload) doRandomAction() {
 	someone := contactWorkloadAgentID(1 + b.rng.IntN(contactWorkloadAgents-1))
 	if b.rng.IntN(5) == 0 {
@@ -248,8 +246,8 @@ func (b *contactWorkload) randomCommand(c store.Conversation, someone store.Agen
 	}
 }
 
-// doContactAction does something about the guests themselves, who write again most of
-// the time: that wakes or opens what they have.
+// doContactAction acts on a contact. Most often the contact writes again, which wakes or reopens their
+// conversation.
 func (b *contactWorkload) doContactAction(someone store.AgentID) {
 	state := b.randomLiveNode(b.rng).group.Latest()
 	at := max(0, len(b.contacts)-1-b.rng.IntN(12))
@@ -279,7 +277,7 @@ func (b *contactWorkload) doContactAction(someone store.AgentID) {
 	}
 }
 
-// attributeOf is a value that tells of one guest only.
+// attributeOf returns an attribute value that is unique to one contact.
 func attributeOf(one testContact) string {
 	var number int
 	_, _ = fmt.Sscanf(one[0], "zq%05d@", &number)

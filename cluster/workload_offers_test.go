@@ -12,18 +12,17 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// An offerWorkload is a client with two teams that offer what comes, and one that gives
-// and escalates. Offers are accepted, declined and left alone, answered twice at
-// once, at their deadline and by others; people come and go, and decide something
-// else. It does one thing after the other until its outcome is known, as a contactWorkload
-// does.
+// An offerWorkload is a client with two teams that offer conversations, and one that assigns and escalates
+// them. Offers are accepted, declined and ignored. Responses come twice at once, at the deadline, and from
+// the wrong agent. Agents come and go, and make manual decisions. Like a contactWorkload, it retries each
+// command until the outcome is known before it sends the next.
 type offerWorkload struct {
 	*contactWorkload
 	contacts int
 }
 
 const (
-	offerAgents = 4 // the last one is in no team: what nobody wants falls to her
+	offerAgents = 4 // the last agent is in no team and is the fallback
 	offerTeams  = 3 // the last one escalates
 	offerKeys   = 4_000_000
 )
@@ -48,7 +47,7 @@ func (k *offerWorkload) run(load context.Context) {
 		k.propose("system:test", fsm.PutAgent{ID: id, Name: string(id), SortKey: sortKey(string(id)), Collation: collation.Version})
 		k.propose("system:test", fsm.PutPresence{Agent: id, Status: "available"})
 	}
-	for i := offerTeams - 1; i >= 0; i-- { // the first names the second
+	for i := offerTeams - 1; i >= 0; i-- { // the first team refers to the second
 		k.propose("system:test", k.randomTeam(i))
 		k.propose("system:test", fsm.PutInbox{ID: offerInboxID(i), Name: "Courting", Assignment: fsm.InboxAssignment{Mode: "rotation", Team: offerTeamID(i)}})
 	}
@@ -67,7 +66,7 @@ func (k *offerWorkload) run(load context.Context) {
 	}
 }
 
-// randomTeam draws the settings of a team. No two steps of its escalations are equal.
+// randomTeam generates a team's settings. No two of its escalation steps are equal.
 func (k *offerWorkload) randomTeam(i int) fsm.Command {
 	rotation := &store.RotationSettings{DrainBurst: new(uint32)}
 	team := fsm.PutTeam{ID: offerTeamID(i), Name: "Courting", Rotation: rotation}
@@ -108,7 +107,7 @@ func (k *offerWorkload) randomEscalations() (steps []fsm.EscalationSettings) {
 	return steps
 }
 
-// openConversations is one who writes, or two at once, each through another node.
+// openConversations sends one or two concurrent first messages, each through a different node.
 func (k *offerWorkload) openConversations() {
 	var arriving sync.WaitGroup
 	for at := range 1 + k.rng.IntN(2) {
@@ -121,14 +120,14 @@ func (k *offerWorkload) openConversations() {
 	arriving.Wait()
 }
 
-// changePresence lets somebody go, or come back.
+// changePresence sets a random agent to away or available.
 func (k *offerWorkload) changePresence() {
 	who := offerAgentID(k.rng.IntN(offerAgents - 1))
 	status := []string{"available", "available", "away"}[k.rng.IntN(3)]
 	k.propose(principalOf(who), fsm.PutPresence{Agent: who, Status: status})
 }
 
-// respondToOffer answers an open offer, in one of the ways in which people and programs do.
+// respondToOffer responds to an open offer in one of the ways that people and programs do.
 func (k *offerWorkload) respondToOffer(load context.Context) {
 	state, i := k.randomLiveNode(k.rng).group.Latest(), k.rng.IntN(offerAgents-1)
 	agent, _ := state.Agents.ByID(offerAgentID(i))
@@ -143,7 +142,7 @@ func (k *offerWorkload) respondToOffer(load context.Context) {
 		k.propose(who, accept)
 	case 2, 3, 4:
 		k.propose(who, decline)
-	case 5, 6: // whoever is asked answers on three screens
+	case 5, 6: // the recipient responds from three screens
 		var meeting sync.WaitGroup
 		for at, c := range []fsm.Command{accept, accept, decline} {
 			k.requests++
@@ -154,7 +153,7 @@ func (k *offerWorkload) respondToOffer(load context.Context) {
 	case 7: // at the deadline
 		sleep(load, time.Duration(offer.DueMs-state.NowMs+k.rng.Int64N(400)-200)*time.Millisecond)
 		k.propose(who, accept)
-	case 8: // whom nobody has asked
+	case 8: // an agent who did not get the offer
 		k.propose(other, accept)
 	case 9: // twice, and the second time too late
 		k.propose("system:desk", decline)
@@ -162,7 +161,7 @@ func (k *offerWorkload) respondToOffer(load context.Context) {
 	}
 }
 
-// doManualAction is what people do, who have no offers in mind.
+// doManualAction performs a manual action that disregards offers.
 func (k *offerWorkload) doManualAction() {
 	i := k.rng.IntN(offerAgents - 1)
 	n := max(1, k.contacts-k.rng.IntN(10))

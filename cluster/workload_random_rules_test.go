@@ -12,14 +12,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// randomRuleWorkload is a client with two inboxes whose rules and schedules are drawn at
-// random: well formed and not sensible. They are put in force, paused, rolled back
-// and removed, while customers write and people take what rules have in hand. It does
-// one thing after the other until its outcome is known, as a contactWorkload does.
+// randomRuleWorkload is a client with two inboxes whose rules and schedules are random: valid but not
+// sensible. They are published, paused, rolled back and removed, while customers write and agents claim
+// conversations that rules are handling. Like a contactWorkload, it retries each command until the outcome is
+// known before it sends the next.
 //
-// Every draft begins with a tag of its own, so that a record tells which draft it was
-// that had an effect. Waits last an odd number of seconds and assignments an even one,
-// so that a record tells what a run waits for.
+// Each draft first adds its own tag, so that a record shows which draft took effect. Waits last an odd number
+// of seconds and assignments an even number, so that a record shows what a run is waiting for.
 type randomRuleWorkload struct {
 	*contactWorkload
 	drafts   int
@@ -30,7 +29,7 @@ const (
 	randomRuleTeam   = store.TeamID("kt")
 	randomRuleAgents = 3
 	randomRuleCount  = 4
-	randomRuleKeys   = 3_000_000 // its calls are numbered from here
+	randomRuleKeys   = 3_000_000 // first request number
 )
 
 func randomRuleAgentID(i int) store.AgentID   { return store.AgentID(fmt.Sprintf("k%d", i)) }
@@ -41,7 +40,7 @@ func randomRuleConversationID(n int) store.ConversationID {
 	return store.ConversationID(fmt.Sprintf("km%d", n))
 }
 
-// draftTag is what only the draft with a number puts.
+// draftTag returns the tag that only draft n adds.
 func draftTag(n int) string { return fmt.Sprintf("draft-%d", n) }
 
 func newRandomRuleWorkload(s *simulation, seed uint64) *randomRuleWorkload {
@@ -78,7 +77,7 @@ func (k *randomRuleWorkload) run(load context.Context) {
 	}
 }
 
-// openConversations is one who writes, or several at once, each through another node.
+// openConversations sends one or two concurrent first messages, each through a different node.
 func (k *randomRuleWorkload) openConversations() {
 	var arriving sync.WaitGroup
 	for at := range 1 + k.rng.IntN(2) {
@@ -91,7 +90,7 @@ func (k *randomRuleWorkload) openConversations() {
 	arriving.Wait()
 }
 
-// changeRuleOrSchedule changes a rule or a schedule, or what is in force of it.
+// changeRuleOrSchedule changes a rule or a schedule, or which version of a rule is active.
 func (k *randomRuleWorkload) changeRuleOrSchedule() {
 	i := k.rng.IntN(randomRuleCount)
 	id := randomRuleID(i)
@@ -116,7 +115,7 @@ func (k *randomRuleWorkload) changeRuleOrSchedule() {
 	}
 }
 
-// randomRevision draws one that a node knows to be kept.
+// randomRevision returns a revision of the rule that a random node still retains.
 func (k *randomRuleWorkload) randomRevision(id store.RuleID) uint64 {
 	state := k.randomLiveNode(k.rng).group.Latest()
 	row, _ := state.Rules.ByID(id)
@@ -127,7 +126,7 @@ func (k *randomRuleWorkload) randomRevision(id store.RuleID) uint64 {
 	return kept[k.rng.IntN(len(kept))]
 }
 
-// doManualAction is what people do with what rules have in hand.
+// doManualAction performs a manual action on a conversation that rules may be handling.
 func (k *randomRuleWorkload) doManualAction() {
 	id, who := randomRuleConversationID(max(1, k.contacts-k.rng.IntN(6))), randomRuleAgentID(k.rng.IntN(randomRuleAgents))
 	principal := principalOf(who)
@@ -148,8 +147,7 @@ func (k *randomRuleWorkload) doManualAction() {
 	}
 }
 
-// sendWebhookResult brings a run what its webhook has answered, if one was called, now and then
-// twice.
+// sendWebhookResult delivers a webhook response to a run that is waiting for one, sometimes twice.
 func (k *randomRuleWorkload) sendWebhookResult() {
 	for due := range fsm.DueWebhooks(k.randomLiveNode(k.rng).group.Latest()) {
 		c := fsm.AnswerRun{WebhookTry: due.WebhookTry, OK: true, Status: 200, Values: map[string]string{"data.f": "a"}}
@@ -163,8 +161,7 @@ func (k *randomRuleWorkload) sendWebhookResult() {
 	}
 }
 
-// randomSchedule draws a schedule, which turns at any moment. What a node computes of it may
-// begin a while ago.
+// randomSchedule generates a schedule with transitions at arbitrary times. Its horizon may begin in the past.
 func (k *randomRuleWorkload) randomSchedule(i int) fsm.Command {
 	state := k.randomLiveNode(k.rng).group.Latest()
 	id, now := randomScheduleID(i), state.NowMs-k.rng.Int64N(1500)
@@ -172,7 +169,7 @@ func (k *randomRuleWorkload) randomSchedule(i int) fsm.Command {
 	at, on := now, ahead.On
 	for range k.rng.IntN(12) {
 		at += []int64{1, 700, 3100, 9000}[k.rng.IntN(4)]
-		if k.rng.IntN(4) > 0 { // else it is a turn at which nothing is different
+		if k.rng.IntN(4) > 0 { // otherwise the transition changes nothing
 			on = 1 - on
 		}
 		ahead.Transitions = append(ahead.Transitions, store.ScheduleTransition{AtMs: at, On: on})
@@ -184,7 +181,7 @@ func (k *randomRuleWorkload) randomSchedule(i int) fsm.Command {
 	return fsm.PutSchedule{ID: id, Name: fmt.Sprintf("Hours %d", k.requests), Zone: "Europe/Berlin", Ahead: ahead}
 }
 
-// randomRule draws a draft. Its place is always the same.
+// randomRule generates a draft. The rule's position never changes.
 func (k *randomRuleWorkload) randomRule(i int) fsm.Command {
 	k.drafts++
 	body := store.RuleBody{On: k.randomTrigger(), Steps: append([]store.Step{{AddTag: &store.TagStep{Tag: draftTag(k.drafts)}}}, k.randomSteps(2)...)}

@@ -11,14 +11,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A ruleWorkload is a client with an inbox in which rules say who gets what, and a team of
-// its own: people publish, pause and rewrite rules while customers write, agents
-// come, go and claim, and a schedule opens and closes every few seconds. It does one
-// thing after the other until its outcome is known, as a contactWorkload does.
+// A ruleWorkload is a client with its own team and an inbox in which rules assign conversations. Rules are
+// published, paused and rewritten while customers write, agents come, go and claim, and a schedule opens and
+// closes every few seconds. Like a contactWorkload, it retries each command until the outcome is known before
+// it sends the next.
 type ruleWorkload struct {
 	*contactWorkload
 	contacts int
-	untilMs  int64 // so far the turns of the schedule are known
+	untilMs  int64 // end of the schedule's horizon
 }
 
 const (
@@ -26,22 +26,22 @@ const (
 	ruleInbox    = store.InboxID("ri")
 	ruleSchedule = store.ScheduleID("rs")
 	ruleAgents   = 3
-	ruleKeys     = 1_000_000 // its calls are numbered from here
+	ruleKeys     = 1_000_000 // first request number
 )
 
-// Tags that the rules of a ruling put, each for one reason.
+// Tags that the rules of a ruleWorkload add, each for one reason.
 const (
-	tagCaught  = "caught"  // a rule has answered to the opening
-	tagDrafted = "drafted" // only drafts that are never published put it
-	tagWaited  = "waited"  // a run has gone on behind a wait
-	tagLate    = "late"    // the customer has waited for an answer
-	tagOver    = "over"    // nobody had it in time
+	tagCaught  = "caught"  // a rule ran when the conversation was opened
+	tagDrafted = "drafted" // added only by drafts that are never published
+	tagWaited  = "waited"  // a run resumed after a wait
+	tagLate    = "late"    // the customer waited too long for a reply
+	tagOver    = "over"    // not assigned in time
 )
 
 func ruleAgentID(i int) store.AgentID { return store.AgentID(fmt.Sprintf("r%d", i)) }
 
-// ruleTransitionMs is the distance of turns, which all are on one grid, whoever computes
-// them: at the even ones it opens.
+// ruleTransitionMs is the interval between transitions. They are on one grid, whichever node computes them,
+// and the schedule opens at the even ones.
 const ruleTransitionMs = 2000
 
 func (r *ruleWorkload) run(load context.Context) {
@@ -64,7 +64,7 @@ func (r *ruleWorkload) run(load context.Context) {
 			r.doManualAction()
 		}
 	}
-	for i := range ruleAgents { // so that what waits comes to its end
+	for i := range ruleAgents { // so that waiting runs can finish
 		r.propose(principalOf(ruleAgentID(i)), fsm.PutPresence{Agent: ruleAgentID(i), Status: "available"})
 	}
 }
@@ -88,7 +88,7 @@ func (r *ruleWorkload) setupCommands() (list []fsm.Command) {
 		fsm.PublishRule{ID: "late"})
 }
 
-// putAssignmentRule is the rule that says who gets what is opened.
+// putAssignmentRule returns the rule that assigns new conversations.
 func putAssignmentRule(within uint32, tag string) fsm.Command {
 	to := func(seconds uint32, otherwise ...store.Step) store.Step {
 		return store.Step{Assign: &store.AssignStep{Team: ruleTeam, WithinSeconds: seconds, Otherwise: otherwise}}
@@ -98,7 +98,7 @@ func putAssignmentRule(within uint32, tag string) fsm.Command {
 		Steps: []store.Step{{AddTag: &store.TagStep{Tag: tag}}, to(within, store.Step{AddTag: &store.TagStep{Tag: tagOver}}, to(0))}}}
 }
 
-// extendSchedule says what the schedule means further ahead, as a leader would.
+// extendSchedule extends the schedule's horizon, as a leader would.
 func (r *ruleWorkload) extendSchedule(first bool) {
 	state := r.randomLiveNode(r.rng).group.Latest()
 	if !first && r.untilMs > state.NowMs+5*60_000 {
@@ -128,8 +128,8 @@ func ruleConversationID(n int) store.ConversationID {
 	return store.ConversationID(fmt.Sprintf("rm%d", n))
 }
 
-// rewriteRule changes the rule that catches: a draft that says something else, and then
-// one that is published; or it is paused and goes on.
+// rewriteRule changes the assignment rule. It either saves a different draft and sometimes publishes another,
+// or pauses and resumes the rule.
 func (r *ruleWorkload) rewriteRule() {
 	if r.rng.IntN(3) == 0 {
 		r.propose("system:test", fsm.PauseRule{ID: "catch"})
@@ -145,7 +145,7 @@ func (r *ruleWorkload) rewriteRule() {
 	}
 }
 
-// doManualAction is what people do with what rules have in hand.
+// doManualAction performs a manual action on a conversation that rules may be handling.
 func (r *ruleWorkload) doManualAction() {
 	if r.contacts == 0 {
 		return

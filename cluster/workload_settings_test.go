@@ -11,11 +11,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A settingsWorkload is a client that changes everything that can be configured about
-// two teams of its own, beside those that the model knows: people come and go,
-// are released and removed, hold leases, groups and inboxes change, turns are
-// given back. What it is told does not matter; what the log makes of it is
-// judged by rules that hold whatever the order was.
+// A settingsWorkload is a client that changes every setting of two teams that the model does not cover.
+// Agents come and go, hold leases, and are released and removed. Groups and inboxes change, and turns are
+// refunded. The responses are ignored, and the log is checked against invariants that hold in any order.
 type settingsWorkload struct {
 	*simulation
 	rng      *rand.Rand
@@ -33,8 +31,8 @@ func (u *settingsWorkload) run(load context.Context) {
 	}
 }
 
-// send asks once, at any node. Half of what is drawn is refused, and some of it
-// is never answered.
+// send proposes a command once, through any node. Half of the random commands are rejected, and some never
+// get a response.
 func (u *settingsWorkload) send(c fsm.Command) {
 	u.requests++
 	attempt, cancel := context.WithTimeout(u.ctx, time.Second)
@@ -72,7 +70,7 @@ func (u *settingsWorkload) randomGroup() fsm.Command {
 	return c
 }
 
-// randomTeam puts one that goes on to the other, or to one agent, if nobody is there.
+// randomTeam generates a team that falls back to the other team, or to one agent, if nobody is available.
 func (u *settingsWorkload) randomTeam(id store.TeamID) fsm.Command {
 	one := func(words ...string) string { return words[u.rng.IntN(len(words))] }
 	dwell, soon := uint32(u.rng.IntN(3)), uint32(u.rng.IntN(20))
@@ -169,8 +167,8 @@ func (u *settingsWorkload) randomConversationCommand() fsm.Command {
 	return u.randomMessage()
 }
 
-// checkAgentRemovals: nobody who was removed is given anything, every chore has
-// ended, and nothing waits where nobody serves.
+// checkAgentRemovals checks that nothing is assigned to a removed agent, that every chore has finished, and
+// that no conversation waits in a queue that nobody serves.
 func checkAgentRemovals(s *store.State) (removals, rerouted int, violations []string) {
 	removed := map[store.AgentHandle]bool{}
 	for rec := range s.Records.From(store.RecordID{}) {

@@ -16,11 +16,11 @@ import (
 
 const (
 	simTeams   = 2
-	simAgents  = 4 // a team
+	simAgents  = 4 // per team
 	simClients = 4
 )
 
-// A simulation is the load on a world and what happens to it meanwhile.
+// A simulation is a testCluster with its load and its faults.
 type simulation struct {
 	*testCluster
 	history    *clientHistory
@@ -33,7 +33,7 @@ type simulation struct {
 	joined     int // number of nodes that joined under a new id
 }
 
-// setUpTeams makes the teams. Nobody drains: whoever comes back takes all that waits.
+// setUpTeams creates the teams. They have no drain limit: a returning agent gets the whole queue.
 func (s *simulation) setUpTeams() {
 	s.t.Helper()
 	s.mustPropose(s.ctx, fsm.PutContact{ID: "contact", Name: "Contact"})
@@ -52,7 +52,7 @@ func (s *simulation) setUpTeams() {
 	}
 }
 
-// now is the time for a history.
+// now returns a timestamp for the history.
 func (s *simulation) now() int64 { return int64(time.Since(s.began)) + 1 }
 
 // randomLiveNode picks a node that runs. While all are down, it returns the last process of one.
@@ -66,8 +66,8 @@ func (s *simulation) randomLiveNode(rng *rand.Rand) *Node {
 	return s.monitor.newest.Load()
 }
 
-// startClients starts the clients and the watchers, which run until load ends. The function it
-// returns asks again for what they left unknown; call it once the cluster is healthy.
+// startClients starts the clients and the watchers, which run until load ends. The returned function retries
+// their requests with unknown outcomes; call it once the cluster is healthy.
 func (s *simulation) startClients(load context.Context, working *sync.WaitGroup) (settle func()) {
 	seed := s.scenario.Seed
 	clients := make([]*modelClient, simClients)
@@ -97,7 +97,7 @@ func (s *simulation) startClients(load context.Context, working *sync.WaitGroup)
 	}
 }
 
-// watchRecords follows the records as a subscriber does who goes from node to node.
+// watchRecords follows the records like a subscriber that keeps switching nodes.
 func (s *simulation) watchRecords(load context.Context, number int, rng *rand.Rand) {
 	var last store.RecordID
 	for ; load.Err() == nil; sleep(load, time.Duration(rng.IntN(600))*time.Millisecond) {
@@ -114,18 +114,18 @@ func (s *simulation) watchRecords(load context.Context, number int, rng *rand.Ra
 	}
 }
 
-// A modelClient calls one node after the other and keeps what it was told.
+// A modelClient sends requests to one node after another and records the responses.
 type modelClient struct {
 	*simulation
 	number  int
 	rng     *rand.Rand
 	calls   int
-	wrote   [simTeams]*clientOp // its last change, and the index it was told
-	index   [simTeams]uint64    // to read from
+	wrote   [simTeams]*clientOp // the client's last write to each team
+	index   [simTeams]uint64    // the index returned for that write, from which to read
 	unknown []pendingOp
 }
 
-// A pendingOp was given up while its outcome was unknown.
+// A pendingOp is a request that was abandoned while its outcome was unknown.
 type pendingOp struct {
 	op      *clientOp
 	command func() fsm.Command
@@ -139,7 +139,7 @@ func (c *modelClient) run(load context.Context) {
 			c.openConversation(team)
 		case roll < 65:
 			c.actOnConversation(team, []string{opClaim, opClose, opRequeue}[c.rng.IntN(3)])
-		case roll < 68: // everybody goes, so that things wait
+		case roll < 68: // all agents go away, so that conversations queue up
 			for agent := range simAgents {
 				c.setPresence(team, agent, false)
 			}
@@ -153,8 +153,8 @@ func (c *modelClient) run(load context.Context) {
 	}
 }
 
-// openConversation makes a conversation whose id each sending mints anew, as a node does for a
-// client that gives none: only the key says that two are the same.
+// openConversation opens a conversation with a new ID on each attempt, as a node does for a client that
+// supplies none. Only the idempotency key identifies a retry.
 func (c *modelClient) openConversation(team int) {
 	o := &clientOp{Kind: opOpen, Team: team, Label: c.history.newLabel(team)}
 	c.write(o, func() fsm.Command {
@@ -179,7 +179,7 @@ func (c *modelClient) actOnConversation(team int, kind string) {
 	}[kind]))
 }
 
-// firstWaiting is what an agent would take who looks at a queue.
+// firstWaiting returns the conversation at the head of a team's queue.
 func (c *modelClient) firstWaiting(team int) (knownConversation, bool) {
 	state := c.randomLiveNode(c.rng).group.Latest()
 	row, _ := state.Teams.ByID(teamID(team))
@@ -198,8 +198,8 @@ func (c *modelClient) setPresence(team, agent int, available bool) {
 	c.write(o, constantCommand(setPresence(team*simAgents+agent, status)))
 }
 
-// write makes a change. It is tried until its outcome is known, or, now and then,
-// given up: for good if the cluster says that it did not happen.
+// write retries a change until its outcome is known, but sometimes gives up. It gives up permanently if the
+// cluster reports that the change did not happen.
 func (c *modelClient) write(o *clientOp, command func() fsm.Command) {
 	c.calls++
 	o.Client, o.Key, o.Call = c.number, fmt.Sprintf("%d-%d", c.number, c.calls), c.now()
@@ -236,7 +236,7 @@ func (c *modelClient) write(o *clientOp, command func() fsm.Command) {
 	}
 }
 
-// proposeOnce asks once, and fills in what it was told.
+// proposeOnce makes one attempt and stores the response in o.
 func (c *modelClient) proposeOnce(o *clientOp, timeout time.Duration, command fsm.Command) *Error {
 	node := c.randomLiveNode(c.rng)
 	attempt, cancel := context.WithTimeout(c.ctx, timeout)
@@ -246,7 +246,7 @@ func (c *modelClient) proposeOnce(o *clientOp, timeout time.Duration, command fs
 	if errors.As(err, &failed) {
 		return failed
 	}
-	if isExpired(outcome) { // refused, and not remembered
+	if isExpired(outcome) { // rejected, and the idempotency key is not stored
 		return newRejectedError(CodeDeadline, outcome.Rejection)
 	}
 	state, release := node.group.Borrow(index)
@@ -278,7 +278,7 @@ func (c *modelClient) proposeOnce(o *clientOp, timeout time.Duration, command fs
 	return nil
 }
 
-// verifyIdempotentRetry repeats what was answered: the answer is the same.
+// verifyIdempotentRetry sometimes repeats a completed request and expects the same response.
 func (c *modelClient) verifyIdempotentRetry(o *clientOp, timeout time.Duration, command func() fsm.Command) {
 	if c.rng.IntN(10) > 0 {
 		return
@@ -295,7 +295,7 @@ func (c *modelClient) verifyIdempotentRetry(o *clientOp, timeout time.Duration, 
 	c.history.withLock(func() { c.history.retries++ })
 }
 
-// resolveUnknownOps asks for what was given up, but leaves some unknown for ever.
+// resolveUnknownOps retries the abandoned requests, but leaves some unknown forever.
 func (c *modelClient) resolveUnknownOps() {
 	for _, p := range c.unknown {
 		if c.rng.IntN(12) == 0 {
@@ -325,8 +325,8 @@ func (c *modelClient) readLinearizable(team int) {
 	c.recordView(o, node.group.View(index))
 }
 
-// readStale reads what a node has, but not older than the client's own last change,
-// wherever it was made. So its place is somewhere between that change and now.
+// readStale reads a node's local state, which must include the client's last write through any node. The read
+// is therefore linearized between that write and now.
 func (c *modelClient) readStale(team int) {
 	wrote := c.wrote[team]
 	if wrote == nil {
@@ -351,8 +351,8 @@ func (c *modelClient) recordView(o *clientOp, state *store.State) {
 	c.history.withLock(func() { c.history.ops = append(c.history.ops, o) })
 }
 
-// forceLeaderChanges does something to the leader until it has changed so often. It returns
-// the number of changes.
+// forceLeaderChanges injects faults until the leader has changed the given number of times. It returns the
+// number of changes.
 func (s *simulation) forceLeaderChanges(changes int, faults []fault) (seen int) {
 	s.awaitLeader(s.ctx)
 	for last := s.term(); seen < changes && s.ctx.Err() == nil; {
@@ -379,7 +379,7 @@ func (s *simulation) inject(f fault, leader *simNode) {
 	f.do(s, leader)
 }
 
-// recordFault notes a fault for the evidence. It may be called from any goroutine.
+// recordFault adds a fault to the simulation's record. It may be called from any goroutine.
 func (s *simulation) recordFault(name, node string) {
 	s.history.withLock(func() {
 		s.faults = append(s.faults, injectedFault{time.Duration(s.now()), name, node})
@@ -387,7 +387,7 @@ func (s *simulation) recordFault(name, node string) {
 	})
 }
 
-// term is the newest term in which a leader is in office.
+// term returns the current leader's term, or 0 if there is no leader.
 func (s *simulation) term() uint64 {
 	if leader := s.leader(); leader != nil {
 		return leader.group().replica.raft.CurrentTerm()
@@ -395,8 +395,8 @@ func (s *simulation) term() uint64 {
 	return 0
 }
 
-// awaitLeaderChange waits until somebody leads in a newer term, but not for ever: some
-// faults change no leader.
+// awaitLeaderChange waits for a leader in a newer term. It has a timeout because some faults do not change
+// the leader.
 func (s *simulation) awaitLeaderChange(last uint64, timeout time.Duration) {
 	until := time.Now().Add(timeout)
 	for s.ctx.Err() == nil && time.Now().Before(until) {
