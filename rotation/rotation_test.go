@@ -7,8 +7,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestRoundRobinAgainstModel compares RoundRobin with a model that is too dumb
-// to be wrong: a list of names, turned by hand.
+// TestRoundRobinAgainstModel compares RoundRobin with a model that is too simple to be wrong: a list of names
+// that is rotated step by step.
 func TestRoundRobinAgainstModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ring := drawRing(t)
@@ -52,9 +52,8 @@ func TestRoundRobinAgainstModel(t *testing.T) {
 	})
 }
 
-// TestWindowedFairness is the promise of the ring: over any stretch in which two
-// members were both eligible throughout, their turns differ by at most one,
-// whatever the others do, join or leave.
+// TestWindowedFairness checks the ring's guarantee: over any period in which two members are always eligible,
+// their numbers of turns differ by at most one, whatever the other members do, including joining and leaving.
 func TestWindowedFairness(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ring := Seats{{Key: Key{"a", 1}}, {Key: Key{"m", 2}}}
@@ -100,7 +99,7 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// TestEnumNumbersAndNamesAreStable: the numbers stand in logs and the names in the API.
+// TestEnumNumbersAndNamesAreStable pins the numbers, which logs store, and the names, which the API uses.
 func TestEnumNumbersAndNamesAreStable(t *testing.T) {
 	if Away.String() != "away" || DrainAllowance.String() != "drain_allowance" || DrainAllowance != 10 {
 		t.Error("a verdict has moved")

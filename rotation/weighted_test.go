@@ -7,14 +7,13 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestWeightedShares is the bound: while the same seats are eligible, whatever was
-// before, any stretch of as many turns as the sum of their weights gives each
-// exactly her weight.
+// TestWeightedShares checks that while the same seats are eligible, any run of as many turns as the sum of
+// their weights gives each seat exactly its weight, whatever happened before.
 func TestWeightedShares(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ring := drawWeights(t)
 		cursor, slot := Key{}, Slot{}
-		for range rapid.IntRange(0, 30).Draw(t, "before") { // a history with others away, or gone
+		for range rapid.IntRange(0, 30).Draw(t, "before") { // earlier turns with other seats away or removed
 			other := slices.Clone(ring)
 			for i := range other {
 				if rapid.Bool().Draw(t, "away") {
@@ -49,7 +48,7 @@ func TestWeightedShares(t *testing.T) {
 	})
 }
 
-// TestEqualWeightsMatchRoundRobin: with equal weights it is the ring, passed over and all.
+// TestEqualWeightsMatchRoundRobin checks that the results are identical, including the skipped seats.
 func TestEqualWeightsMatchRoundRobin(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ring := drawRing(t)
@@ -61,7 +60,7 @@ func TestEqualWeightsMatchRoundRobin(t *testing.T) {
 	})
 }
 
-// TestWeightedIsSmooth: who has many turns does not take them in a row.
+// TestWeightedIsSmooth checks that a seat with a high weight does not take its turns consecutively.
 func TestWeightedIsSmooth(t *testing.T) {
 	ring := Seats{{Key: Key{"a", 1}, Weight: 5}}
 	for i := range uint32(10) {
