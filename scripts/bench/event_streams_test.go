@@ -2,8 +2,8 @@ package main
 
 import "testing"
 
-// Screens are owed an event for each turn of their agent, also where some agents have more of
-// them than others.
+// TestExpectedStreamEvents checks that each stream expects one event per turn of its agent, even if some
+// agents have more streams than others.
 func TestExpectedStreamEvents(t *testing.T) {
 	for _, s := range []eventStreams{{n: 10, agents: 5}, {n: 13, agents: 5}, {n: 2, agents: 5}} {
 		want := 0

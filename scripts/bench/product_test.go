@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// A run is void unless everybody had a turn before anybody had the next.
+// TestVerifyTurns checks that a run is invalid if an agent gets another turn before all have had one.
 func TestVerifyTurns(t *testing.T) {
 	even := func(n int) (took []string) {
 		for i := range n {
@@ -43,7 +43,7 @@ func TestVerifyTurns(t *testing.T) {
 	}
 }
 
-// The picture is well-formed and holds every point within its axes.
+// TestPlotSVG checks that the plot is well-formed and that every point is within its axes.
 func TestPlotSVG(t *testing.T) {
 	var found []productResult
 	for _, name := range []string{"A", "B"} {
@@ -76,7 +76,7 @@ func TestPlotSVG(t *testing.T) {
 	}
 }
 
-// A port that somebody has is refused: calls would reach him, and not the product.
+// TestRequireFreePorts checks that a port in use is rejected: requests would reach the wrong process.
 func TestRequireFreePorts(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -94,7 +94,7 @@ func TestRequireFreePorts(t *testing.T) {
 	}
 }
 
-// A slow minute of the machine changes no ratio, as it would that of two medians.
+// TestMedianThroughputRatio checks that a slow minute has no effect, as it would on a ratio of medians.
 func TestMedianThroughputRatio(t *testing.T) {
 	rounds := func(rates ...float64) (all []roundResult) {
 		for _, rate := range rates {
@@ -107,7 +107,7 @@ func TestMedianThroughputRatio(t *testing.T) {
 	}
 }
 
-// What cannot be measured is refused before anything is started.
+// TestInvalidRoundsAreRejected checks that unusable options are rejected before anything starts.
 func TestInvalidRoundsAreRejected(t *testing.T) {
 	for _, line := range []string{
 		"--round 0", "--rounds 0", "--warm-up -1s", "batch --round 0", "batch --rounds 0", "followers --round 0", "followers --rounds 101",
@@ -120,7 +120,7 @@ func TestInvalidRoundsAreRejected(t *testing.T) {
 	}
 }
 
-// TestRequestSchedule: calls are due evenly, and those that no connection was free for are left out.
+// TestRequestSchedule checks that requests are due evenly, and are skipped if no connection is free.
 func TestRequestSchedule(t *testing.T) {
 	at := func(ms int) time.Time { return time.UnixMilli(int64(ms)) }
 	requests := requestSchedule{interval: 10 * time.Millisecond, counted: at(10), end: at(110)}

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// What a closed conversation may keep of memory, with its records, its indexes and its share of a
-// contact. It does not depend on the machine. A large state needs a little less for each.
+// keptBytes is the memory budget of a closed conversation, including its records, its indexes and its share
+// of a contact. It does not depend on the machine. A large state needs slightly less per conversation.
 const keptBytes = 640
 
 func TestMemoryOfAConversation(t *testing.T) {

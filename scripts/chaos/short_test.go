@@ -81,7 +81,7 @@ func TestShortRunsCoverEveryFault(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !check.CheckRun(run).Passed() {
-			continue // it was void, and was repeated
+			continue // the run was invalid and was repeated
 		}
 		for _, f := range run.Faults {
 			injected[f.Kind] = injected[f.Kind] || !f.Missed

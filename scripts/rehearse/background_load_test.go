@@ -16,16 +16,16 @@ import (
 	"github.com/rondohq/rondo/scripts/rehearse/machine"
 )
 
-// backgroundLoad is the background load. It opens conversations one at a time, and retries each
-// with its idempotency key until a node acknowledges it.
+// backgroundLoad is a client that opens conversations one at a time, and retries each with its idempotency
+// key until a node acknowledges it.
 type backgroundLoad struct {
 	client *http.Client
 	scheme string
 
 	mu           sync.Mutex
-	nodes        []string // addresses of nodes, the next one to ask first
+	nodes        []string // node addresses, starting with the next one to try
 	token        string
-	acknowledged []string // the conversations that were acknowledged, in their order
+	acknowledged []string // acknowledged conversations, in order
 
 	stop, done chan struct{}
 }

@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// skipWithoutGitHistory skips a test where the clone has no history, unless nothing may skip.
+// skipWithoutGitHistory skips a test if the clone has no history, unless RONDO_TEST_STRICT is 1.
 func skipWithoutGitHistory(t *testing.T, err error) {
 	t.Helper()
 	switch {
@@ -23,8 +23,8 @@ func skipWithoutGitHistory(t *testing.T, err error) {
 	}
 }
 
-// Several callers get one binary, which one of them has built. To build a release takes
-// minutes, so it is done for those that the tests of upgrades need anyway.
+// TestConcurrentBuildsShareOneBinary checks that several callers get the binary that one of them builds. A
+// build takes minutes, so the test uses the releases that the upgrade tests need anyway.
 func TestConcurrentBuildsShareOneBinary(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
@@ -53,7 +53,7 @@ func TestConcurrentBuildsShareOneBinary(t *testing.T) {
 					t.Error("it was built more than once")
 				}
 			}
-			binary, err := Build(t.TempDir(), r) // what is built needs no clone
+			binary, err := Build(t.TempDir(), r) // a cached build needs no clone
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -82,12 +82,12 @@ func TestOnlyThreeReleasesAreBuilt(t *testing.T) {
 	}
 }
 
-// The list says what the sources of each release say.
+// TestReleasesMatchTheirSources compares Releases with the source of each release.
 func TestReleasesMatchTheirSources(t *testing.T) {
 	for _, r := range Releases {
 		date, err := git(".", "log", "-1", "--format=%cs", r.Commit)
 		if err != nil {
-			skipWithoutGitHistory(t, checkOut(".", r, t.TempDir())) // it knows why
+			skipWithoutGitHistory(t, checkOut(".", r, t.TempDir())) // checkOut reports the cause
 			t.Fatal(err)
 		}
 		if date != r.Date {
@@ -110,7 +110,7 @@ func TestReleasesMatchTheirSources(t *testing.T) {
 	}
 }
 
-// Whoever lacks the history is told what to do.
+// TestMissingGitHistoryIsReported checks that the error says what to do.
 func TestMissingGitHistoryIsReported(t *testing.T) {
 	full, shallow := t.TempDir(), t.TempDir()
 	must := func(dir string, args ...string) string {
@@ -138,7 +138,7 @@ func TestMissingGitHistoryIsReported(t *testing.T) {
 	}
 }
 
-// The manual's table of versions numbers the releases in order.
+// TestVersionsPage checks that the manual's table of versions numbers the releases in order.
 func TestVersionsPage(t *testing.T) {
 	page, err := os.ReadFile("../../httpapi/manual/versions.md")
 	if err != nil {

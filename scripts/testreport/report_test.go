@@ -10,13 +10,13 @@ import (
 	"testing/iotest"
 )
 
-// The events are those of a real go test, run on small modules that pass, fail
-// and break in every way a package can.
+// TestReportOfRealRuns uses the events of a real go test on small modules that pass, fail and break in every
+// way a package can.
 func TestReportOfRealRuns(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		source  string
-		args    []string // of testreport
+		args    []string // arguments of testreport
 		ok      bool
 		closing string
 		want    []string
@@ -100,7 +100,7 @@ func TestC(t *testing.T) { t.Skip("no network") }`,
 	}
 }
 
-// goTestEvents runs go test -json on a package of this body.
+// goTestEvents runs go test -json on a package with the given source.
 func goTestEvents(t *testing.T, body string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -146,8 +146,8 @@ func TestReportOfBrokenRuns(t *testing.T) {
 	}
 }
 
-// A package that the race detector's own assertion has ended counts as it runs
-// again, and has failed if it does not, or if a test had failed before.
+// TestReportOfRaceDetectorCrash checks that a package aborted by the race detector's own assertion gets the
+// result of its rerun. It fails if there is no rerun, or if a test had already failed.
 func TestReportOfRaceDetectorCrash(t *testing.T) {
 	const (
 		started = `{"Action":"run","Package":"p","Test":"TestA"}` + "\n"

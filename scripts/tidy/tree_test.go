@@ -47,7 +47,7 @@ type sourceFile struct {
 	directives map[int]*directive // by line
 }
 
-// A directive is a "//tidy:kind reason" directive at the end of a line.
+// A directive is a "//tidy:kind reason" comment at the end of a line.
 type directive struct {
 	kind, reason string
 	used         bool

@@ -13,7 +13,7 @@ import (
 
 type object = map[string]any
 
-// rotationDecision is a decision by the rotation.
+// rotationDecision returns a decision made by the rotation.
 func rotationDecision(id, assignee, before string, skipped ...string) object {
 	list, counts := []object{}, object{}
 	for _, agent := range skipped {
@@ -24,14 +24,14 @@ func rotationDecision(id, assignee, before string, skipped ...string) object {
 		"cursor_after": assignee, "consumed_turn": true, "passed_over": list, "passed_over_counts": counts}
 }
 
-// withFields returns a decision with something changed.
+// withFields returns a copy of a decision with some fields changed.
 func withFields(d object, changes object) object {
 	d = maps.Clone(d)
 	maps.Copy(d, changes)
 	return d
 }
 
-// A historyBuilder is a history before it becomes lines.
+// A historyBuilder is a history that has not been serialized yet.
 type historyBuilder struct {
 	*history.Run
 	events []object
@@ -47,13 +47,13 @@ func (s *historyBuilder) addEvent(id, kind, actor, conversation, agent, status s
 		"time": fmt.Sprintf("2026-11-21T09:00:%02d.000Z", index.index)})
 }
 
-// addOfferEvent is an event about an offer that nobody's operation has caused.
+// addOfferEvent adds an offer event that no client operation caused.
 func (s *historyBuilder) addOfferEvent(id, kind, offer, conversation, agent string) {
 	s.addEvent(id, kind, "system:timer", conversation, agent, "", nil)
 	s.events[len(s.events)-1]["data"].(object)["offer"] = offer
 }
 
-// addOp adds an operation that began when the one before had ended.
+// addOp adds an operation that begins after the previous one has ended.
 func (s *historyBuilder) addOp(kind string, subject history.OpArguments, decision, assignee string, revision uint64) {
 	n := len(s.Ops) + 1
 	s.Ops = append(s.Ops, history.Op{N: n, Kind: kind, Actor: fmt.Sprintf("system:op-%d", n), Subject: subject,
@@ -61,8 +61,7 @@ func (s *historyBuilder) addOp(kind string, subject history.OpArguments, decisio
 		Answer: history.Response{Node: "n1", Status: 200, Index: uint64(20), Decision: decision, Conversation: subject.Conversation, Assignee: assignee, State: "open", Revision: revision}})
 }
 
-// healthyHistory is a history in which all is well: two agents, four conversations, one
-// of which had to wait.
+// healthyHistory returns a valid history with two agents and four conversations, one of which was queued.
 func healthyHistory() *historyBuilder {
 	s := &historyBuilder{Run: &history.Run{
 		Config: history.Config{ForUs: 10e6, Nemeses: []string{"kill"}, Nodes: 2, Rate: 1, Watching: true,
@@ -111,7 +110,7 @@ func healthyHistory() *historyBuilder {
 	return s
 }
 
-// buildRun writes the history as both nodes and watchers saw it.
+// buildRun serializes the history as both nodes and the watchers saw it.
 func (s *historyBuilder) buildRun() *history.Run {
 	var d history.Dump
 	rows := map[string]object{}
@@ -163,8 +162,8 @@ func TestHealthyHistoryPasses(t *testing.T) {
 	}
 }
 
-// TestCorruptedEventsAreDetected breaks the history before it is written down: the cluster did
-// something wrong.
+// TestCorruptedEventsAreDetected corrupts the history before it is serialized, as if the cluster had made a
+// mistake.
 func TestCorruptedEventsAreDetected(t *testing.T) {
 	for _, test := range []struct {
 		what, broken, says string
@@ -235,7 +234,7 @@ func TestCorruptedEventsAreDetected(t *testing.T) {
 	}
 }
 
-// TestCorruptedRunIsDetected breaks what was written down: somebody was told something else.
+// TestCorruptedRunIsDetected corrupts the serialized run, so that its observations disagree.
 func TestCorruptedRunIsDetected(t *testing.T) {
 	for _, test := range []struct {
 		what, broken, says string
@@ -311,7 +310,7 @@ func TestCorruptedRunIsDetected(t *testing.T) {
 
 var installs = []string{"[INFO]  n2: snapshot restored: index=7 conversations=0", "[INFO]  n2.raft: Installed remote snapshot"}
 
-// TestSnapshotAfterRestart: a node that was wiped needs the same snapshot again.
+// TestSnapshotAfterRestart checks that a wiped node may install the same snapshot again.
 func TestSnapshotAfterRestart(t *testing.T) {
 	run := healthyHistory().buildRun()
 	run.Logs["n2"] = slices.Concat(installs, []string{"[INFO]  n2.raft: initial configuration: index=0"}, installs)
@@ -326,7 +325,7 @@ func addDamageFault(r *history.Run, node, output string) {
 	r.Exits = []history.Exit{{Node: "n2", AtUs: 60e6, How: "exit status 1", Said: output}}
 }
 
-// TestDamagedNodeMayExit: a damaged node may stop, however late, if it names the repair.
+// TestDamagedNodeMayExit checks that a damaged node may exit, however late, if it names the repair.
 func TestDamagedNodeMayExit(t *testing.T) {
 	run := healthyHistory().buildRun()
 	addDamageFault(run, "n2", "start it with an empty data directory and a new node_id")
@@ -335,7 +334,7 @@ func TestDamagedNodeMayExit(t *testing.T) {
 	}
 }
 
-// TestBatchViolations: the records of a batch must be its lines, once each and in order.
+// TestBatchViolations checks that a batch's records must match its lines, once each and in order.
 func TestBatchViolations(t *testing.T) {
 	for _, test := range []struct{ what, outcome, happened, says string }{
 		{"in order", history.OK, "open a1 a2 close", ""},
@@ -399,7 +398,7 @@ func wantViolation(t *testing.T, v Verdict, broken, message string) {
 	t.Errorf("there is no check %s", broken)
 }
 
-// TestNodeMayExitOnDiskFault: a node may end when its disk is spoiled.
+// TestNodeMayExitOnDiskFault checks that a node is allowed to exit during a disk fault.
 func TestNodeMayExitOnDiskFault(t *testing.T) {
 	run := healthyHistory().buildRun()
 	run.Faults = append(run.Faults, history.Fault{Kind: "disk", Nodes: []string{"n2"}, BeginUs: 4e6, EndUs: 6e6})

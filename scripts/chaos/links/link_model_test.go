@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-const packetBytes = 1250 // ten thousand bits
+const packetBytes = 1250 // 10,000 bits
 
-// threeRegionModel regions, 40, 90 and 160 ms apart, and lines without fault.
+// threeRegionModel returns three regions, 40, 90 and 160 ms apart, with fault-free links.
 func threeRegionModel(t *testing.T, change func(*Options)) *linkModel {
 	t.Helper()
 	rtts, err := ParseRoundTripTimes(3, "40,90,160")
@@ -22,8 +22,8 @@ func threeRegionModel(t *testing.T, change func(*Options)) *linkModel {
 	return newLinkModel(o)
 }
 
-// TestParseRoundTripTimes: each pair has its own, one number is that of all, and a wrong list says
-// what is right.
+// TestParseRoundTripTimes checks that each pair of regions gets its own value, that a single number applies
+// to all pairs, and that the error for an invalid list shows the right form.
 func TestParseRoundTripTimes(t *testing.T) {
 	d, err := ParseRoundTripTimes(3, "40,90,160")
 	if err != nil || d[0][1] != 40*time.Millisecond || d[1][2] != 90*time.Millisecond || d[2][0] != 160*time.Millisecond {
@@ -42,8 +42,7 @@ func TestParseRoundTripTimes(t *testing.T) {
 	}
 }
 
-// TestDelayAndOrder: packets take half a round trip, give or take a tenth, and never
-// overtake.
+// TestDelayAndOrder checks that packets take half a round trip, within 10%, and are never reordered.
 func TestDelayAndOrder(t *testing.T) {
 	w := threeRegionModel(t, nil)
 	now, last := time.Now(), time.Time{}
@@ -66,8 +65,8 @@ func TestDelayAndOrder(t *testing.T) {
 	}
 }
 
-// TestPacketLoss: so many are lost as was asked for, by the line itself and by a link fault on
-// either side of it.
+// TestPacketLoss checks that the loss rate is as configured, for the link itself and for a link fault at
+// either end.
 func TestPacketLoss(t *testing.T) {
 	const packets = 100_000
 	w := threeRegionModel(t, func(o *Options) { o.Loss = 2 })
@@ -94,20 +93,20 @@ func TestPacketLoss(t *testing.T) {
 	}
 }
 
-// TestBandwidth: a line carries what it can in a second, and drops what would wait too
-// long. The thinnest part counts.
+// TestBandwidth checks that a link is limited to its bandwidth and drops packets that would queue too long.
+// The slowest segment sets the limit.
 func TestBandwidth(t *testing.T) {
 	w := threeRegionModel(t, func(o *Options) { o.Mbit = 100 })
 	w.faults[2] = []*LinkFault{{Mbit: 5}}
 	now := time.Now()
 	for _, c := range []struct{ from, to, least, most int }{
-		{0, 2, 580, 610}, // 5 Mbit/s are 500 packets a second, and 100 more wait
+		{0, 2, 580, 610}, // 5 Mbit/s is 500 packets a second, plus 100 queued
 		{2, 1, 580, 610},
-		{0, 1, 10_000, 10_000}, // 100 Mbit/s are enough
+		{0, 1, 10_000, 10_000}, // 100 Mbit/s is enough
 	} {
 		arrived := 0
-		now = now.Add(time.Second) // the lines are free again
-		for range 10_000 {         // in a second, of 100 Mbit
+		now = now.Add(time.Second) // the links are idle again
+		for range 10_000 {         // one second at 100 Mbit/s
 			now = now.Add(100 * time.Microsecond)
 			if _, ok := w.arrivalTime(now, c.from, c.to, packetBytes); ok {
 				arrived++
@@ -119,8 +118,8 @@ func TestBandwidth(t *testing.T) {
 	}
 }
 
-// TestOneWayPartitions: who is deaf is still heard, who is mute still hears, and others are not
-// affected.
+// TestOneWayPartitions checks that dropping a region's inbound or outbound packets affects neither the
+// opposite direction nor other regions.
 func TestOneWayPartitions(t *testing.T) {
 	w := threeRegionModel(t, nil)
 	w.faults[0] = []*LinkFault{{DropInbound: true}}

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// A fakeDevice is the device of a host that exists in this test alone.
+// A fakeDevice is the network device of a simulated host.
 type fakeDevice struct {
-	out    chan []byte // what the host sends; who has sent something knows that all before is decided
-	in     chan []byte // what it gets
+	out    chan []byte // packets from the host; a completed send means that all earlier ones were processed
+	in     chan []byte // packets to the host
 	closed chan struct{}
 }
 
@@ -38,8 +38,8 @@ func (w *fakeDevice) Close() error {
 	return nil
 }
 
-// TestRelay: packets reach whom they are for, in their order and not before their time,
-// and none does while the region is cut off.
+// TestRelay checks that packets reach their destination in order and not early, and that none arrives while
+// the region is partitioned.
 func TestRelay(t *testing.T) {
 	rtts, err := ParseRoundTripTimes(2, "100")
 	if err != nil {
@@ -58,7 +58,7 @@ func TestRelay(t *testing.T) {
 		here.out <- data
 	}
 	began := time.Now()
-	nothing := []byte{6 << 4} // of IPv6, and cut short: passed over
+	nothing := []byte{6 << 4} // a truncated IPv6 packet, which is ignored
 	here.out <- nothing
 	for range 50 {
 		send()

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// TestStalledFlowKeepsOrder: other connections overtake a stalled one, which keeps its order and loses
-// nothing.
+// TestStalledFlowKeepsOrder checks that other connections overtake a stalled one, which keeps its order and
+// loses nothing.
 func TestStalledFlowKeepsOrder(t *testing.T) {
 	here, there := newFakeDevice(), newFakeDevice()
 	relay := StartRelay(Options{RoundTripTimes: RoundTripTimes{{0}}}, Host{netip.MustParseAddr("10.0.0.1"), 0, here}, Host{netip.MustParseAddr("10.0.0.2"), 0, there})

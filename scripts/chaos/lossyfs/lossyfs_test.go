@@ -18,8 +18,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// The test binary is also the process that serves a disk, and the programs that
-// work on it: all three must be apart.
+// TestMain also runs the test binary as the disk's server and as the programs that use the disk. The test,
+// the server and the programs must be separate processes.
 func TestMain(m *testing.M) {
 	role, dir := os.Getenv("LOSSYFS_ROLE"), os.Getenv("LOSSYFS_DIR")
 	var err error
@@ -48,7 +48,7 @@ func roleCommand(role, dir string) *exec.Cmd {
 	return cmd
 }
 
-// serveDisk runs a disk until the returned function or the test ends.
+// serveDisk serves a disk until the returned function is called or the test ends.
 func serveDisk(t *testing.T, dir string) (*Client, func()) {
 	t.Helper()
 	if os.Getuid() != 0 {
@@ -107,7 +107,7 @@ func runRole(t *testing.T, role, dir string) {
 	}
 }
 
-// programs work on a disk, in processes of their own.
+// programs use a disk, each in its own process.
 var programs = map[string]func(mount string) error{
 	"synced":   func(mount string) error { return writeFile(mount, true) },
 	"unsynced": func(mount string) error { return writeFile(mount, false) },
@@ -149,7 +149,7 @@ var programs = map[string]func(mount string) error{
 	},
 	"node": func(mount string) error {
 		_, err := storage.Open(filepath.Join(mount, "var", "rondo"), storage.Options{NodeID: "n1"})
-		return err // never closed, as by kill -9
+		return err // never closed, as after kill -9
 	},
 	"small": func(mount string) error {
 		f, err := os.Create(filepath.Join(mount, "small"))
@@ -201,11 +201,11 @@ func commit(mount string, noSync bool) error {
 			return err
 		}
 	}
-	return nil // and never closed, as by kill -9
+	return nil // never closed, as after kill -9
 }
 
-// TestOnlySyncedDataSurvivesPowerCut: a program without fsync loses its data, one with fsync does
-// not; nothing is lost without a cut.
+// TestOnlySyncedDataSurvivesPowerCut checks that a power cut loses data only if it was not synced, and that
+// nothing is lost without a power cut.
 func TestOnlySyncedDataSurvivesPowerCut(t *testing.T) {
 	for _, test := range []struct {
 		program   string
@@ -228,8 +228,8 @@ func TestOnlySyncedDataSurvivesPowerCut(t *testing.T) {
 	}
 }
 
-// TestUnsyncedOverwriteIsRolledBack: what an unsynced write or truncation covered comes back, and a
-// torn cut leaves a mixture of whole sectors.
+// TestUnsyncedOverwriteIsRolledBack checks that data replaced by an unsynced write or truncation is restored,
+// and that a torn power cut leaves a mix of whole old and new sectors.
 func TestUnsyncedOverwriteIsRolledBack(t *testing.T) {
 	for _, torn := range []bool{false, true} {
 		dir := t.TempDir()
@@ -253,7 +253,7 @@ func TestUnsyncedOverwriteIsRolledBack(t *testing.T) {
 	}
 }
 
-// TestUnsyncedDirectoryChangesAreRolledBack: names that were not synced are as they were.
+// TestUnsyncedDirectoryChangesAreRolledBack checks that unsynced directory entries revert.
 func TestUnsyncedDirectoryChangesAreRolledBack(t *testing.T) {
 	dir := t.TempDir()
 	disk, end := serveDisk(t, dir)
@@ -286,7 +286,7 @@ func listDir(t *testing.T, dir string) string {
 	return strings.Join(names, " ")
 }
 
-// TestBoltSurvivesTornWrites: a database that syncs survives torn cuts, one that does not is lost.
+// TestBoltSurvivesTornWrites checks that a database survives torn power cuts only if it syncs.
 func TestBoltSurvivesTornWrites(t *testing.T) {
 	for _, program := range []string{"bolt", "bolt-nosync"} {
 		for seed := range uint64(3) {
@@ -306,9 +306,9 @@ func TestBoltSurvivesTornWrites(t *testing.T) {
 	}
 }
 
-// TestDataDirectorySurvivesPowerCut: a node that has opened its data directory still has it after
-// a power loss, the directories above it that it made included. (Without them it
-// comes back as a new node, and when all lose power, as a new cluster.)
+// TestDataDirectorySurvivesPowerCut checks that an opened data directory survives a power cut, including the
+// parent directories that the node created. Otherwise the node would come back as a new node, and after a
+// cluster-wide power cut as a new cluster.
 func TestDataDirectorySurvivesPowerCut(t *testing.T) {
 	dir := t.TempDir()
 	disk, end := serveDisk(t, dir)
@@ -324,7 +324,7 @@ func TestDataDirectorySurvivesPowerCut(t *testing.T) {
 	}
 }
 
-// TestFullAndHangingDisk: a full disk refuses writes, one that hangs answers when it is
+// TestFullAndHangingDisk checks that a full disk rejects writes, and that a hanging disk responds once it is
 // healed.
 func TestFullAndHangingDisk(t *testing.T) {
 	dir := t.TempDir()

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestRemovedDirectory: the files of a removed directory come back with it, and stay
-// removed once its parent is synced. This is how old snapshots are deleted.
+// TestRemovedDirectory checks that the files of a removed directory come back with it, and stay removed once
+// its parent is synced. This is how old snapshots are deleted.
 func TestRemovedDirectory(t *testing.T) {
 	for _, synced := range []bool{false, true} {
 		d := newDisk(t.TempDir(), t.TempDir())

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// TestStats: what is printed follows from the calls, and from nothing else.
+// TestStats checks that the statistics are computed from the selected requests only.
 func TestStats(t *testing.T) {
 	const ms = time.Millisecond
 	requests := &RequestLog{
@@ -14,8 +14,8 @@ func TestStats(t *testing.T) {
 			{Kind: Write, Begin: 200 * ms, End: 250 * ms, Status: 200, Event: "6.0"},
 			{Kind: Write, Begin: 400 * ms, End: 800 * ms, Status: 503, Code: "no_leader"},
 			{Kind: Write, Begin: 500 * ms, End: 900 * ms, Status: 201, Event: "9.0"},
-			{Kind: Read, Begin: 100 * ms, End: 101 * ms, Status: 200},                   // of another kind
-			{Location: 1, Kind: Write, Begin: 100 * ms, End: 999 * ms, Status: 201},     // from elsewhere
+			{Kind: Read, Begin: 100 * ms, End: 101 * ms, Status: 200},                   // another kind
+			{Location: 1, Kind: Write, Begin: 100 * ms, End: 999 * ms, Status: 201},     // another location
 			{Kind: Write, Begin: 1200 * ms, End: 1300 * ms, Status: 201, Event: "10.0"}, // later
 		},
 		seen: []map[string]time.Duration{

@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/scripts/chaos/history"
 )
 
-// TestFaultConflicts: what is under way is neither undone nor waited for by the next fault.
+// TestFaultConflicts checks that the next fault neither undoes nor waits for a fault in progress.
 func TestFaultConflicts(t *testing.T) {
 	of := func(kind string, nodes ...int) *fault {
 		return &fault{nodes: nodes, record: history.Fault{Kind: kind}}
@@ -38,7 +38,7 @@ func TestFaultConflicts(t *testing.T) {
 	}
 }
 
-// TestParseKinds: faults between regions are for those who have regions.
+// TestParseKinds checks that faults between regions require a run with regions.
 func TestParseKinds(t *testing.T) {
 	for _, c := range []struct {
 		list    string
@@ -59,8 +59,8 @@ func TestParseKinds(t *testing.T) {
 	}
 }
 
-// TestKindsForSeedCoverEveryKind: every group of seeds covers all kinds, and no run has an earlier release
-// together with a fault that the release is known to fail under.
+// TestKindsForSeedCoverEveryKind checks that every group of seeds covers all kinds, and that no run combines
+// an earlier release with a fault under which that release is known to fail.
 func TestKindsForSeedCoverEveryKind(t *testing.T) {
 	all, _ := ParseKinds("all", false)
 	for _, kinds := range [][]string{all, {Binary, Delay, Sync, Damage}} {
