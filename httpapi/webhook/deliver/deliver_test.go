@@ -506,3 +506,42 @@ func TestEventBlockingTooManyIsDeadLettered(t *testing.T) {
 		d.waitUntilReported("it is given up", func() bool { return d.Latest().WebhookBacklogOf(d.webhook("crm"), 100).Dead == 1 })
 	})
 }
+
+// TestPendingDeliveriesFollowTheFilter: an event that is pending when the filter stops selecting it never
+// reaches the new URL, whether or not the leader changes.
+func TestPendingDeliveriesFollowTheFilter(t *testing.T) {
+	t.Parallel()
+	for _, restart := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			var broken atomic.Bool
+			broken.Store(true)
+			r := newReceiver(t, func(eventSummary) int {
+				if broken.Load() {
+					return http.StatusInternalServerError
+				}
+				return http.StatusOK
+			})
+			d := newFixture(t)
+			d.mustApply(fsm.PutInbox{ID: "vip", Name: "VIP", Assignment: fsm.InboxAssignment{Mode: "manual"}})
+			d.putWebhook("crm", r.URL)
+			stop := d.startSender(r)
+			d.mustApply(fsm.OpenConversation{ID: "outside", Inbox: "vip", Contact: "p"})
+			d.tagConversation("outside", "a")
+			d.openConversations("inside")
+			d.waitUntilReported("both are pending", func() bool { return d.Latest().Deliveries.Len() == 2 })
+
+			d.mustApply(fsm.PutWebhook{ID: "crm", Name: "crm", URL: r.URL + "/new", Inbox: "sms", Types: []string{"conversation.opened", "conversation.tagged"}})
+			if restart {
+				stop()
+				d.startSender(r)
+			}
+			broken.Store(false)
+			d.advanceClock(5 * time.Second)
+			d.waitUntil("the event in the filter arrives", r.hasAccepted("inside", "opened"))
+			d.waitUntilReported("nothing is pending", func() bool { return d.Latest().Deliveries.Len() == 0 })
+			if got := r.acceptedIn("outside"); got != nil {
+				t.Errorf("the new URL received %v from outside the filter", got)
+			}
+		})
+	}
+}

@@ -154,7 +154,9 @@ func (s *Sender) startDueRequests(ctx context.Context, view *store.State, row st
 		if !ok && next.Event.Compare(view.Records.NewestRecordID()) > 0 {
 			return // a later view will include the event
 		}
-		if !ok { // the state has already counted it as missed
+		// The state has already counted a deleted event as missed. A pending event must also match the
+		// present filter, because a scoped token may have chosen the URL for that filter alone.
+		if !ok || !row.Matches(&what.Record) {
 			c.completeDelivery(next)
 			continue
 		}
