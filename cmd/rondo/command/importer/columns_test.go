@@ -110,3 +110,13 @@ func TestPhoneNumberIsNotUsedAsID(t *testing.T) {
 		}
 	}
 }
+
+func TestTicketNumberWithHyphenIsKept(t *testing.T) {
+	for id, kept := range map[string]bool{
+		"2-245599": true, "1-1234567890": true, "261203-000045": true, "202-5550111": false, "555-0111": false, "0170-1234567": false, "+49-1701234567": false,
+	} {
+		if _, r, err := firstRow(conversationColumns, "id,email,phone\n"+id+",t@example.com,+12025550111"); err != nil || (conversationID(r) == id) != kept {
+			t.Errorf("conversation %s has the id %q: %v", id, conversationID(r), err)
+		}
+	}
+}

@@ -54,11 +54,19 @@ func (o *conversationImporter) orderingKeys(r row) (bool, []string) {
 func conversationID(r row) string {
 	id := strings.TrimPrefix(r.cells["id"], "#")
 	own := slices.Contains(person{Addresses: r.senders}.addressKeys(false), addressKey(id))
-	if store.IsEmailOrPhone(id, r.senders) && (own || !strings.Contains(id, "@")) {
+	number := id
+	if ticketNumber.MatchString(id) { // like plain digits, it is a phone number only if it is the customer's
+		number = strings.Replace(id, "-", "", 1)
+	}
+	if store.IsEmailOrPhone(number, r.senders) && (own || !strings.Contains(id, "@")) {
 		return ""
 	}
 	return id
 }
+
+// ticketNumber matches a serial number with a prefix, such as 2-245599. A phone number in two groups
+// usually starts with a zero or a plus.
+var ticketNumber = regexp.MustCompile(`^[1-9]\d*-\d+$`)
 
 // namedAddress matches HubSpot's form of a contact: Ann Lee (ann@example.com).
 var namedAddress = regexp.MustCompile(`^(.*?)\(([^() ]+@[^() ]+)\)`)
