@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/rondohq/rondo/cluster/backup"
 )
 
 // A backupStatus is a node's backup status. It is absent if the node neither takes nor needs
@@ -24,7 +26,7 @@ const backupLateFactor = 2
 func backupsHint(nodes []nodeStatus, now time.Time) string {
 	var newest time.Time
 	var every time.Duration
-	var without, problems, unkept []string
+	var without, held, problems, unkept []string
 	for _, n := range nodes {
 		b := n.Backups
 		if b != nil && b.RetentionProblem != "" {
@@ -39,7 +41,9 @@ func backupsHint(nodes []nodeStatus, now time.Time) string {
 			if b.LastAt.After(newest) {
 				newest = b.LastAt
 			}
-			if b.Problem != "" {
+			if why, onHold := strings.CutPrefix(b.Problem, backup.ErrPaused.Error()+": "); onHold {
+				held = append(held, n.ID+": "+why)
+			} else if b.Problem != "" {
 				problems = append(problems, n.ID+": "+b.Problem)
 			}
 		}
@@ -56,6 +60,9 @@ func backupsHint(nodes []nodeStatus, now time.Time) string {
 	}
 	if len(without) > 0 {
 		message += " No backups are taken while " + strings.Join(without, " or ") + " is the leader: set backup.to on every node."
+	}
+	if len(held) > 0 {
+		message += "\nBackups are on hold on " + strings.Join(held, "\n")
 	}
 	if len(problems) > 0 {
 		message += "\nBackups are failing on " + strings.Join(problems, "\n")
