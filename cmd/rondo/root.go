@@ -124,7 +124,7 @@ func rejectUnknownCommands(root *cobra.Command) {
 		if words := c.Flags().Args(); c == root && len(words) > 0 {
 			return unknown(c, words[0])
 		}
-		return cli.UsageErrorf("%w\nSee: %s --help", err, c.CommandPath())
+		return cli.UsageErrorf("%w\nSee: %s --help", cli.ExplainFlagError(err), c.CommandPath())
 	})
 }
 

@@ -78,7 +78,7 @@ func Command(defaults []string, presets func(name string) (Preset, error)) *cobr
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError(err) })
+	cmd.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError(cli.ExplainFlagError(err)) })
 	f := cmd.Flags()
 	var named, older []string
 	f.StringArrayVar(&named, "server", nil, "HTTP address of a node; repeat for each node ("+cli.ServersEnv+", comma-separated; default: the nodes of rondo dev)")

@@ -226,7 +226,7 @@ func UseUsageErrors(cmd *cobra.Command) {
 func installUsageErrors(cmd *cobra.Command) {
 	cmd.SilenceUsage, cmd.SilenceErrors = true, true
 	cmd.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		return UsageErrorf("%w\nSee: %s --help", err, c.CommandPath())
+		return UsageErrorf("%w\nSee: %s --help", ExplainFlagError(err), c.CommandPath())
 	})
 	if cmd.HasSubCommands() && !cmd.Runnable() {
 		cmd.RunE = func(c *cobra.Command, args []string) error {
