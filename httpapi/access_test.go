@@ -232,7 +232,8 @@ func TestPermissionsPage(t *testing.T) {
 		}
 	}
 	b.WriteString("\nA scoped token never has these cluster-wide permissions: " + strings.Join(wide, ", ") + ".\n")
-	b.WriteString("\nA caller without a token has only " + strings.Join(open, " and ") + ".\n\n## Routes\n\n| Permission | Routes |\n|---|---|\n")
+	b.WriteString("\nA caller without a token has only " + strings.Join(open, " and ") + ".\n")
+	b.WriteString(describeSupervisorRoutes() + "\n## Routes\n\n| Permission | Routes |\n|---|---|\n")
 	for _, right := range fsm.Permissions() {
 		var list []string
 		for _, rt := range routes {
