@@ -89,7 +89,7 @@ func CheckHistory(h History) *Findings {
 	f.Checks = []*Check{
 		checkTicketsDecidedOnce(h, f).addVerifierViolations(f.Verified, verify.CheckOnce),
 		checkDecisionOrder(h).addVerifierViolations(f.Verified, verify.CheckOrder),
-		ring.addVerifierViolations(f.Verified, verify.CheckTurns, verify.CheckQueue, verify.CheckLimits, verify.CheckReturn).markIfNoEvents(f),
+		ring.addVerifierViolations(f.Verified, verify.CheckTurns, verify.CheckQueue, verify.CheckLimits, verify.CheckReturn, verify.CheckReasons).markIfNoEvents(f),
 		checkFairness(h, rotationEvents, f),
 	}
 	return f

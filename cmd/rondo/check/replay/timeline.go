@@ -66,7 +66,7 @@ func CheckTimeline(c Timeline) *Findings {
 	f.Checks = []*Check{
 		checkTicketsDecidedOnce(c.History, f).addVerifierViolations(f.Verified, verify.CheckOnce),
 		checkDecisionOrder(c.History).addVerifierViolations(f.Verified, verify.CheckOrder),
-		turns.addVerifierViolations(f.Verified, verify.CheckTurns, verify.CheckReturn).markIfNoEvents(f),
+		turns.addVerifierViolations(f.Verified, verify.CheckTurns, verify.CheckReturn, verify.CheckReasons).markIfNoEvents(f),
 		queue.addVerifierViolations(f.Verified, verify.CheckQueue).markIfNoEvents(f),
 		checkCapacity(c, c.decisionsWithSteps()).addVerifierViolations(f.Verified, verify.CheckLimits),
 	}

@@ -5,31 +5,31 @@ package verify
 // through the events. Which contacts are colleagues depends on addresses and fields, which events
 // omit, and is taken as given.
 
-// An ownedResource is a contact or a saved account.
-type ownedResource struct{ kind, id string }
+// A resource is a contact, saved account, agent, team, inbox or group.
+type resource struct{ kind, id string }
 
 // trackOwnership follows an event that can change an owner. Events before feature level 9 name no
 // owner, and so leave all of them unknown.
 func (v *Verifier) trackOwnership(e *Event) {
-	set := func(resource ownedResource, owner string) {
-		if _, known := v.owners[resource]; known || owner != "" {
-			v.owners[resource] = owner
+	set := func(owned resource, owner string) {
+		if _, known := v.owners[owned]; known || owner != "" {
+			v.owners[owned] = owner
 		}
 	}
 	switch d := &e.Data; e.Type {
 	case "contact.merged":
-		set(ownedResource{"contact", d.Merged}, "")
-		set(ownedResource{"contact", d.Contact}, d.Owner)
+		set(resource{"contact", d.Merged}, "")
+		set(resource{"contact", d.Contact}, d.Owner)
 	case "contact.changed", "contact.erased":
-		set(ownedResource{"contact", d.Contact}, d.Owner)
+		set(resource{"contact", d.Contact}, d.Owner)
 	case "account.changed", "account.removed":
-		set(ownedResource{"account", d.Account}, d.Owner)
+		set(resource{"account", d.Account}, d.Owner)
 	}
 }
 
-// existingOwner returns the owner of thing if that agent is known not to have been removed.
-func (v *Verifier) existingOwner(resource ownedResource) string {
-	if a := v.agents[v.owners[resource]]; a != nil && a.config != nil && !a.config.Removed {
+// existingOwner returns the owner of owned if that agent is known not to have been removed.
+func (v *Verifier) existingOwner(owned resource) string {
+	if a := v.agents[v.owners[owned]]; a != nil && a.config != nil && !a.config.Removed {
 		return a.id
 	}
 	return ""
@@ -45,18 +45,18 @@ func (v *Verifier) checkAccountOwner(e *Event) uncheckableReason {
 	if from == nil {
 		return accountOwner
 	}
-	saved := ownedResource{"account", from.Account}
+	saved := resource{"account", from.Account}
 	source := saved
 	if from.Colleague != "" {
-		source = ownedResource{"contact", from.Colleague}
+		source = resource{"contact", from.Colleague}
 	}
 	owner, known := v.owners[source]
-	switch own, named := v.existingOwner(ownedResource{"contact", e.Data.Contact}), v.existingOwner(saved); {
+	switch own, named := v.existingOwner(resource{"contact", e.Data.Contact}), v.existingOwner(saved); {
 	case own != "":
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the contact has the owner %s", to.id, own)
 	case named != "" && named != to.id:
 		v.addViolation(CheckTurns, e, "%s got it as the account's owner, but the owner of account %s is %s", to.id, saved.id, named)
-	case !known && !v.has(checkableOwners):
+	case !known && (!v.has(checkableOwners) || mayBeRenamed(from.Colleague)):
 		v.owners[source] = to.id // later decisions must agree
 		return missingStart
 	case owner != to.id:

@@ -16,7 +16,8 @@ import (
 
 const help = `Verify recomputes every assignment from the event history, with code that shares nothing
 with the server. It checks order and gaps, exactly-once assignment, each turn, capacity
-and rate limits, queue order within and across teams, and requeues.
+and rate limits, queue order within and across teams, requeues, and the stated reason of
+each assignment that used no turn. A gap or a missing field is a violation.
 
 Without arguments it reads a running cluster, up to its newest decision. That needs an
 unscoped auditor or admin token if access control is on. Otherwise it reads the given

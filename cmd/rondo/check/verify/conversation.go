@@ -12,6 +12,7 @@ type conversation struct {
 	id, inbox, team string
 	requires        Requirement
 	fullHistory     bool // everything since it was opened or reopened is known
+	assignmentOrigin
 
 	// Who has, was offered or has had the conversation.
 	decided      bool // assignee is known
@@ -80,6 +81,7 @@ func (v *Verifier) conversationOf(e *Event) *conversation {
 		return c
 	}
 	c = &conversation{id: d.Conversation, fullHistory: opens || e.Type == "conversation.reopened", decided: opens}
+	c.openedHere = opens
 	if v.complete && !c.fullHistory && d.Routing.Status != "closed" {
 		v.addViolation(CheckOnce, e, "the conversation is closed, or was never opened")
 	}
@@ -105,6 +107,7 @@ func (v *Verifier) applyDecision(e *Event, c, previous *conversation) {
 		v.checkLimits(e, c, to)
 		v.checkDrainDelayedPriority(e, c, to)
 		v.checkDirectRequirements(e, c, to)
+		v.checkReason(e, c, previous)
 	}
 	if to != nil && (d.advancesRingCursor() || v.takesSlotDirectly(e, c, to)) {
 		arrival := *c

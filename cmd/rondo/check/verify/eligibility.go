@@ -69,6 +69,7 @@ type TeamConfig struct {
 	Rate         Rate           `json:"rate"`
 	Offsets      []Offset       `json:"utc_offsets"`
 	TimeZone     string         `json:"time_zone"`
+	Escalations  []Step         `json:"escalations"`
 }
 
 // A member is an agent in a team.

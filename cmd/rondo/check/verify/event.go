@@ -35,6 +35,7 @@ type Data struct {
 	FoundedAt    int    `json:"founded_at_level"`
 	FeatureLevel int    `json:"feature_level"`
 	Account      string `json:"account"`
+	Rule         string `json:"rule"`
 	Merged       string `json:"merged"`
 	Owner        string `json:"owner"`
 
@@ -47,6 +48,9 @@ type Data struct {
 	Configuration *Configuration `json:"configuration"`
 	Baseline      *Baseline      `json:"baseline"`
 	OwnerFrom     *OwnerSource   `json:"owner_from"`
+	Escalation    *struct {
+		Step int `json:"step"` // from 1
+	} `json:"escalation"`
 }
 
 // An OwnerSource is what the cluster says made an agent the owner of an account.
@@ -110,6 +114,8 @@ type Skip struct {
 // recipient returns the agent who was assigned or offered the conversation.
 func (d *Decision) recipient() string { return cmp.Or(d.Assignee, d.OfferedTo) }
 
+func (d *Decision) hasNote(note string) bool { return slices.Contains(d.Notes, note) }
+
 // advancesRingCursor reports whether the rotation picked the recipient. The turn of an offer is picked when
 // the offer is made, not when it is accepted.
 func (d *Decision) advancesRingCursor() bool {
@@ -163,6 +169,14 @@ type Rotation struct {
 	CountManual          bool   `json:"count_manual"`
 	CountOwned           bool   `json:"count_owned"`
 	MaxCatchUp           int    `json:"max_catch_up"`
+
+	Fallback *Step `json:"fallback"`
+}
+
+// A Step is a step of a fallback or an escalation.
+type Step struct {
+	Agent string `json:"agent"` // "": it names none
+	Then  *Step  `json:"then"`  // the next step of a fallback
 }
 
 // A Capacity limits the open conversations per agent. 0 means no limit.
@@ -188,6 +202,7 @@ type AgentConfig struct {
 
 // An InboxConfig is an inbox's lists and capacity.
 type InboxConfig struct {
+	Mode     string        `json:"mode"`
 	Access   []Participant `json:"access"`
 	Members  []Participant `json:"members"`
 	Capacity Capacity      `json:"capacity"`

@@ -5,6 +5,7 @@ package verify
 type feature int
 
 const (
+	numberedEvents              feature = 6  // Events are numbered and hold every input of a turn.
 	directAssignmentsYield      feature = 7  // An assignment without a turn lets a held-back conversation go first.
 	simultaneousTimers          feature = 7  // A colleague's timer of the same instant fires before an agent's comeback.
 	checkableOwners             feature = 9  // Events show who owns a contact or an account.
@@ -18,15 +19,25 @@ const (
 	totalsResetOnChange         feature = 10 // Another strategy, period or time zone clears the totals.
 )
 
-// has reports whether the events so far show that f applies. Each level has its own evidence, and
-// that of a higher level does not stand in for it.
+// has reports whether the events so far show that f applies. For level 9 they must go back to the
+// cluster's creation, so evidence of a higher level does not stand in for it.
 func (v *Verifier) has(f feature) bool {
 	return f == 7 && v.level7 || f == 9 && v.level9 || f == 10 && v.level10
 }
 
 // learnFeatureLevel notes the levels that e is evidence of. A baseline is too; see loadBaseline.
 func (v *Verifier) learnFeatureLevel(e *Event) {
-	v.level7 = v.level7 || e.Data.FoundedAt >= 7
+	v.level7 = v.level7 || e.shownFeatureLevel() >= 7
+	v.ownersNamed = v.ownersNamed || e.shownFeatureLevel() >= 9
 	v.level9 = v.level9 || e.Data.FoundedAt >= 9
 	v.level10 = v.level10 || max(e.Data.FoundedAt, e.Data.FeatureLevel) >= 10 || e.reservesForAgent() && e.Data.Routing.QueuedAt != 0
+}
+
+// shownFeatureLevel returns the lowest feature level at which the cluster can have written e, or 0 if e does not show it.
+func (e *Event) shownFeatureLevel() int {
+	level := max(e.Data.FoundedAt, e.Data.FeatureLevel)
+	if e.Data.Owner != "" || e.Data.OwnerFrom != nil {
+		return max(level, int(checkableOwners))
+	}
+	return level
 }

@@ -141,7 +141,7 @@ func (v *Verifier) isChosenByPerson(e *Event) bool {
 	d := e.Data.Decision
 	_, automatic := v.newOwners[e.Data.Contact]
 	return d.isOwnerAssignment() && !automatic || slices.Contains([]string{"claim", "manual", "undo", "bot"}, d.Kind) ||
-		d.Kind == "transfer" && e.Type == "conversation.assigned" || slices.Contains(d.Notes, "ticket_reopened")
+		d.Kind == "transfer" && e.Type == "conversation.assigned" || d.Kind == "last_assignee" && d.hasNote("ticket_reopened")
 }
 
 // checkLimits checks that an automatic assignment or an offer keeps its recipient within every
@@ -159,6 +159,8 @@ func (v *Verifier) checkLimits(e *Event, c *conversation, a *agent) {
 	for i, l := range v.capacityLimits(a, c) {
 		switch {
 		case l.open == 0 || c.Status != "open" || c.closesOnAssignment() || c.countedFor == a && c.loadKey.countsTowards(l.loadKey):
+		case !c.fullHistory && !c.decided && d.PreviousAssignee == a.id: // it may have one of the agent's slots already
+			why = missingStart
 		case l.open > 0 && a.load[l.loadKey] >= l.open:
 			v.addViolation(CheckLimits, e, "%s already had %d open, and the %s limit is %d", a.id, a.load[l.loadKey], []string{"agent's", "team's", "inbox's"}[i], l.open)
 		case l.open < 0 || a.createdSeq == 0:

@@ -219,7 +219,7 @@ var plantedFaults = []struct {
 	}},
 	{"assigned in wrap-up", CheckLimits, "ida was in wrap-up", func(h *history) *Event {
 		e := h.openedEvent("rated1")
-		e.Type, e.Data.Agent, e.Data.Decision = "agent.wrap_up_started", "ida", nil
+		e.Type, e.Data.Agent, e.Data.Decision, e.Data.Routing = "agent.wrap_up_started", "ida", nil, nil
 		return editDecision(h.openedEvent("rated2"), markDecidedByRule)
 	}},
 	{"manual assignment not counted", CheckTurns, "it was the turn of lea", func(h *history) *Event {

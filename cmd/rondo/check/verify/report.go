@@ -9,12 +9,13 @@ import (
 
 // The names of the checks. They are stable.
 const (
-	CheckOrder  = "order"
-	CheckOnce   = "exactly_once"
-	CheckTurns  = "turns"
-	CheckLimits = "limits"
-	CheckQueue  = "queue_order"
-	CheckReturn = "no_return"
+	CheckOrder   = "order"
+	CheckOnce    = "exactly_once"
+	CheckTurns   = "turns"
+	CheckLimits  = "limits"
+	CheckQueue   = "queue_order"
+	CheckReturn  = "no_return"
+	CheckReasons = "reasons"
 )
 
 // ViolationsShown is how many violations of each check a report lists. The rest are counted.
@@ -33,6 +34,7 @@ const (
 	onShift         uncheckableReason = "shift"
 	dwellCredit     uncheckableReason = "return_after_dwell"
 	accountOwner    uncheckableReason = "account_owner"
+	hiddenContact   uncheckableReason = "contact_hidden"
 )
 
 var uncheckableDetails = map[uncheckableReason]string{
@@ -45,6 +47,7 @@ var uncheckableDetails = map[uncheckableReason]string{
 	onShift:         "a rule required a shift, and events do not say who works it",
 	dwellCredit:     "the team combines on_return next with dwell_seconds",
 	accountOwner:    "they went to an account's owner before feature level 9",
+	hiddenContact:   "they depend on a contact who may be blocked or was erased, whose owner events do not show",
 }
 
 // A Report is the result of verifying a history. Its JSON names are stable.
@@ -103,6 +106,7 @@ func newChecks() []*Check {
 		{Name: CheckLimits, Guarantee: "capacity and rate limits"},
 		{Name: CheckQueue, Guarantee: "no overtaking, no idle slot"},
 		{Name: CheckReturn, Guarantee: "no return after a requeue"},
+		{Name: CheckReasons, Guarantee: "true reason if no turn used"},
 	}
 }
 
@@ -130,6 +134,11 @@ func (v *Verifier) countCheck(check string, why uncheckableReason) {
 		return
 	}
 	v.report.Check(check).NotCheckable++
+	v.markUncheckable(why)
+}
+
+// markUncheckable keeps the current decision from being counted as checked.
+func (v *Verifier) markUncheckable(why uncheckableReason) {
 	if v.firstUncheckable == "" {
 		v.firstUncheckable = why
 	}

@@ -70,6 +70,8 @@ type inbox struct {
 	InboxConfig
 	id      string
 	removed bool
+
+	defaultAssignee string // according to the decisions since it last changed
 }
 
 // A credit lets a member go first once.
@@ -143,7 +145,7 @@ func (v *Verifier) changePresence(a *agent, status string) {
 
 func (v *Verifier) configureInbox(id string, c *Configuration) {
 	if delete(v.inboxes, id); c != nil && c.Inbox != nil {
-		v.inboxes[id] = &inbox{*c.Inbox, id, c.Removed}
+		v.inboxes[id] = &inbox{InboxConfig: *c.Inbox, id: id, removed: c.Removed}
 	}
 }
 

@@ -7,12 +7,13 @@
 // Invariant: a violation is reported only if the events prove it. Whatever depends on something
 // that the events do not say is counted as not checkable.
 //
-// Memory depends on the configuration, the open conversations and the contacts that have had an
-// owner, not on the number of events.
+// Memory depends on the configuration, the open conversations, and the contacts with the agents who
+// have had them, not on the number of events.
 //
 // Start with this file. Then read conversation.go (what is checked for each decision),
 // eligibility.go (who can be picked), turn.go and ring.go (whose turn it is), shared_ring.go,
-// totals.go, limits.go, queue.go and account.go. team.go follows the configuration, and baseline.go supplies
+// totals.go, limits.go, queue.go, and reason.go, contact.go and account.go (assignments without a turn).
+// integrity.go finds gaps and missing fields, team.go follows the configuration, and baseline.go supplies
 // the state if the start of the history is missing.
 package verify
 
@@ -34,11 +35,13 @@ type Verifier struct {
 	last     Event // the newest event that was in order
 	previous Event // the one before last
 	lastID   EventID
-	number   uint64 // of the newest numbered event; 0: the next number is unknown
+	integrityState
 
 	// The feature levels whose guarantees are known to apply. A gap does not discard them. See has.
 	level7  bool
 	level10 bool
+	// An event has shown feature level 9 or higher.
+	ownersNamed bool
 
 	clusterState
 	nowMs int64
@@ -48,9 +51,16 @@ type Verifier struct {
 
 // A clusterState is the state of the cluster as far as the events reveal it. A gap discards it.
 type clusterState struct {
+	hasState bool   // an event has been applied
 	complete bool   // the events go back to the creation of the cluster, or to a baseline
 	level9   bool   // they go back to its creation, at feature level 9 or higher
 	created  uint64 // the highest agent.born
+
+	foundedAt  int // the feature level at the cluster's creation, if the events go back to it and state it
+	exactLevel int // the feature level, from the creation until it may have risen; otherwise 0
+
+	configured   map[resource]bool   // whose configuration an event has stated
+	unconfigured map[resource]*Event // changes of the current command without a configuration
 
 	// The progress through a baseline.
 	loadingBaseline bool
@@ -62,8 +72,14 @@ type clusterState struct {
 	groups        map[string]map[string]bool // members; nil if unknown
 	conversations map[string]*conversation   // those that are not closed
 
-	owners    map[ownedResource]string // "": it has had an owner, and has none that counts now
-	newOwners map[string]ownerGrant    // by contact
+	owners    map[resource]string   // "": it has had an owner, and has none that counts now
+	newOwners map[string]ownerGrant // by contact
+
+	// What the reasons of assignments without a turn rest on.
+	contacts        map[string]*contact
+	pastAssignments map[pastAssignment]struct{}
+	publishedRules  map[string]bool
+	escalated       *Event // the newest conversation.escalated
 
 	// What later events must settle.
 	touched    []*agent // whose eligibility the current command may have changed
@@ -82,17 +98,15 @@ func New() *Verifier {
 func newClusterState() clusterState {
 	return clusterState{agents: map[string]*agent{}, teams: map[string]*team{}, inboxes: map[string]*inbox{},
 		groups: map[string]map[string]bool{}, conversations: map[string]*conversation{},
-		owners: map[ownedResource]string{}, newOwners: map[string]ownerGrant{}}
+		owners: map[resource]string{}, newOwners: map[string]ownerGrant{},
+		configured: map[resource]bool{}, unconfigured: map[resource]*Event{}, contacts: map[string]*contact{},
+		pastAssignments: map[pastAssignment]struct{}{}, publishedRules: map[string]bool{}}
 }
-
-// isReset reports whether e is the cluster's notice that retention deleted events.
-func (e *Event) isReset() bool { return e.Type == "reset" || e.Type == "stream.reset" }
 
 // Add checks the next event.
 func (v *Verifier) Add(e *Event) {
 	if e.isReset() {
-		v.resetState()
-		v.number = 0
+		v.sawReset = true // the next number shows whether there is a gap
 		return
 	}
 	if strings.HasPrefix(e.Type, "stream.") {
@@ -107,8 +121,12 @@ func (v *Verifier) Add(e *Event) {
 		v.resetState()
 	default:
 		v.complete = v.complete || e.Data.Number == 1 && v.unchecked[oldFeatureLevel] == 0 && e.Type != "cluster.upgraded"
+		v.checkFoundingLevel(e)
 		v.learnFeatureLevel(e)
+		v.checkFields(e)
 		v.applyEvent(e)
+		v.trackReasons(e)
+		v.hasState = true
 	}
 	switch {
 	case e.Data.Decision == nil:
@@ -126,8 +144,7 @@ func (v *Verifier) Add(e *Event) {
 // resetState discards what earlier events revealed, because later ones are missing.
 func (v *Verifier) resetState() {
 	v.endCommand(false)
-	v.complete, v.level9, v.loadingBaseline, v.listed = false, false, false, nil
-	if len(v.agents)+len(v.teams)+len(v.inboxes)+len(v.groups)+len(v.conversations)+len(v.newOwners)+len(v.owners) > 0 {
+	if v.hasState {
 		v.clusterState = newClusterState()
 	}
 }
@@ -147,10 +164,8 @@ func (v *Verifier) checkEventOrder(e *Event) bool {
 	case order < 0:
 		v.addViolation(CheckOrder, e, "it follows event %s, which is later", v.last.ID)
 		return false
-	case number != 0 && v.number != 0 && number != v.number+1:
-		v.addViolation(CheckOrder, e, "its number is %d, but event %s had number %d: events are missing or were added", number, v.last.ID, v.number)
-		v.resetState()
-	case e.Time.Before(v.last.Time) || e.Data.Seq < v.last.Data.Seq:
+	}
+	if v.checkEventNumber(e); e.Time.Before(v.last.Time) || e.Data.Seq < v.last.Data.Seq {
 		v.addViolation(CheckOrder, e, "its time or seq is earlier than that of event %s", v.last.ID)
 	}
 	if number == 0 {
@@ -159,11 +174,12 @@ func (v *Verifier) checkEventOrder(e *Event) bool {
 		v.countCheck(CheckOrder, "")
 	}
 	if e.Data.Seq != v.last.Data.Seq {
+		v.checkConfigurationsStated()
 		v.checkDuePauseApplied()
 		v.endCommand(true)
 	}
 	v.previous = v.last
-	v.last, v.lastID, v.number, v.nowMs = *e, id, number, e.Time.UnixMilli()
+	v.last, v.lastID, v.nowMs = *e, id, e.Time.UnixMilli()
 	if v.nowMs > v.markMs+timerSlackMs {
 		v.firedMs, v.markMs = v.markMs, v.nowMs
 	}
@@ -175,6 +191,12 @@ func (v *Verifier) applyEvent(e *Event) {
 	d := &e.Data
 	v.trackNewOwners(e)
 	v.trackOwnership(e)
+	v.trackContact(e)
+	if d.Decision != nil && d.Routing != nil { // whatever its type says, because it is counted as checked
+		v.applyRoutingEvent(e)
+		return
+	}
+	v.trackConfiguration(e)
 	switch e.Type {
 	case "agent.changed", "agent.removed":
 		v.configureAgent(v.agent(d.Agent), d.Configuration)
