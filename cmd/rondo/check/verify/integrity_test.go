@@ -101,6 +101,7 @@ func TestGapsAndMissingFieldsAreNamed(t *testing.T) {
 		"field configuration is":         edit(func(h history) { h.lastEvent("team.changed", "rr").Data.Configuration = nil }),
 		"field configuration.created is": edit(func(h history) { h.lastEvent("agent.changed", "ana").Data.Configuration.Created = false }),
 		"team other, which no event":     edit(func(h history) { h.openedEvent("rr4").Data.Team = "other" }),
+		"inbox other, which no event":    edit(func(h history) { first(h).Type, h.openedEvent("rr4").Data.Inbox = "cluster.upgraded", "other" }),
 		"founded_at_level":               edit(func(h history) { first(h).Data.FoundedAt = 0 }),
 	} {
 		if got := verifyEvents(plant(c.events())).First; got == nil || got.Check != CheckOrder || !strings.Contains(got.Detail, says) {

@@ -11,9 +11,10 @@ import (
 
 // assignmentOrigin is what a conversation's earlier events say about the reasons it can be assigned for.
 type assignmentOrigin struct {
-	openedHere bool      // the history has its opening, and it has not been closed since
-	writers    []string  // the agents who opened it or wrote to the customer
-	latest     *Decision // nil: unknown
+	openedHere bool     // the history has its opening, and it has not been closed since
+	writers    []string // the agents who opened it or wrote to the customer
+	undoKnown  bool     // the history has its latest decision
+	undoTo     string   // the assignee before that decision
 }
 
 // checkReason checks the stated reason of a decision that gives c to an agent without a turn. previous is c before it.
@@ -194,10 +195,10 @@ func checkRequestedAssignment(e *Event, c, previous *conversation) (mismatch str
 		}
 		return mismatchIf(d.Assignee != d.PreviousAssignee, "a transfer only lets the assignee keep a conversation"), false
 	default:
-		if e.Type != "decision.undone" || c.latest == nil {
+		if e.Type != "decision.undone" || !c.undoKnown {
 			return mismatchIf(e.Type != "decision.undone", "no decision was undone"), true
 		}
-		return mismatchIf(c.latest.PreviousAssignee != d.Assignee, "the assignee before the undone decision was "+agentOrNobody(c.latest.PreviousAssignee)), false
+		return mismatchIf(c.undoTo != d.Assignee, "the assignee before the undone decision was "+agentOrNobody(c.undoTo)), false
 	}
 }
 
@@ -218,7 +219,7 @@ func (v *Verifier) trackReasons(e *Event) {
 		return
 	}
 	if d.Decision != nil {
-		c.latest = d.Decision
+		c.undoKnown, c.undoTo = true, d.Decision.PreviousAssignee
 	}
 	if writer, byAgent := strings.CutPrefix(d.Actor, "agent:"); byAgent && !slices.Contains(c.writers, writer) &&
 		(e.Type == "conversation.opened" || e.Type == "message.sent") {

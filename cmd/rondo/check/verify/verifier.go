@@ -120,7 +120,7 @@ func (v *Verifier) Add(e *Event) {
 	case e.Data.Number == 0:
 		v.resetState()
 	default:
-		v.complete = v.complete || e.Data.Number == 1 && v.unchecked[oldFeatureLevel] == 0 && e.Type != "cluster.upgraded"
+		v.complete = v.complete || e.Data.Number == 1 && (e.Data.FoundedAt != 0 || v.unchecked[oldFeatureLevel] == 0 && e.Type != "cluster.upgraded")
 		v.checkFoundingLevel(e)
 		v.learnFeatureLevel(e)
 		v.checkFields(e)
