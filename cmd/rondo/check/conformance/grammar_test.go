@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// wanted are the cases that must have steps by now.
+// wanted lists the cases that must have steps.
 const wanted = `K1 K2 K3 K4 K5 K6 K7 K8 K9 K10 K11 K12 K13 K14 K15 K16 K17 K18 K19 K20 K21 K22 K23 K25 K26 K27 K28 K29 K30 K31 K32
 	K33 K35 K36 K37 K38 K39 K40 K42 K47 K48 K49 K50 K51 K52 K53 K54 K55 K56 K57 K59 K60 K61 K62 K63 K64 K65 K66 K67 K68 K69
 	K70 K71 K72 K73 K74 K75 K76 K77 K78 K79 K81 K82 K83 K84 K85 K86 K87 K88 K89 K90 K91 K92 K94 K95 K97 K99 K100 K102 K103 K104 K105
@@ -16,7 +16,7 @@ const wanted = `K1 K2 K3 K4 K5 K6 K7 K8 K9 K10 K11 K12 K13 K14 K15 K16 K17 K18 K
 
 const catalogueSize = 114
 
-// The catalogue has every case once: with steps, or with the reason why not.
+// TestCatalogueIsComplete checks that every case appears once, with steps or with the reason it has none.
 func TestCatalogueIsComplete(t *testing.T) {
 	list, err := Catalogue()
 	if err != nil {
@@ -41,7 +41,7 @@ func TestCatalogueIsComplete(t *testing.T) {
 	}
 }
 
-// A kind of line that no case uses is not a part of the language.
+// TestEveryStepDefinitionIsUsed checks that the grammar has no kind of step that no case uses.
 func TestEveryStepDefinitionIsUsed(t *testing.T) {
 	list, err := Catalogue()
 	if err != nil {
@@ -60,7 +60,7 @@ func TestEveryStepDefinitionIsUsed(t *testing.T) {
 	}
 }
 
-// What is not understood is an error with its line, never a step that is left out.
+// TestInvalidCaseFilesAreRejected checks that an unknown step is an error with a line number, never skipped.
 func TestInvalidCaseFilesAreRejected(t *testing.T) {
 	const head = "K7  A title\n"
 	for _, c := range []struct{ name, text, want string }{

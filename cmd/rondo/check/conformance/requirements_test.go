@@ -13,8 +13,8 @@ import (
 //go:embed requirements.txt
 var requirementsText string
 
-// requirementRows are the rows that speak of rules and settings of the engine: of
-// S1, S2, S4 and S5 those of kind E, C or I, and of S3 those of kind E or C.
+// requirementRows are the rows about the engine's rules and settings: those of kind E, C or I in S1, S2, S4
+// and S5, and those of kind E or C in S3.
 const requirementRows = `
 	S1.1 S1.2 S1.3 S1.4 S1.5 S1.6 S1.7 S1.8 S1.9 S1.10 S1.11 S1.12 S1.13 S1.14 S1.15 S1.16 S1.18
 	S2.1 S2.2 S2.3 S2.4 S2.5 S2.6 S2.7 S2.8 S2.9 S2.10 S2.11 S2.12 S2.13 S2.14 S2.15 S2.16 S2.17 S2.18 S2.19 S2.20 S2.21
@@ -22,10 +22,10 @@ const requirementRows = `
 	S4.3 S4.5 S4.10 S4.12 S4.13 S4.14 S4.15 S4.16 S4.17 S4.18 S4.19 S4.20 S4.21 S4.22 S4.24 S4.29 S4.30
 	S5.1 S5.2 S5.3 S5.4 S5.5 S5.6 S5.7 S5.8 S5.9 S5.10 S5.11 S5.12 S5.13 S5.14 S5.15 S5.16 S5.17 S5.18 S5.19 S5.20 S5.21`
 
-// laterSubjects are what a row may wait for.
+// laterSubjects are the subjects that a row may be deferred to.
 var laterSubjects = []string{"rules", "capacity", "reports", "console"}
 
-// root is where paths of the table begin.
+// root is the directory that paths in the table are relative to.
 const root = "../../../.."
 
 var (
@@ -34,7 +34,7 @@ var (
 	testName        = regexp.MustCompile(`^([a-z/]+):(Test\w+)$`)
 )
 
-// validateRequirementEvidence says what is wrong with one entry of the table; "" is nothing.
+// validateRequirementEvidence describes what is wrong with a table entry, or returns "" if it is valid.
 func validateRequirementEvidence(t *testing.T, cases map[string]*Case, entry string) string {
 	t.Helper()
 	if subject, later := strings.CutPrefix(entry, "later: "); later {
@@ -71,7 +71,7 @@ func validateRequirementEvidence(t *testing.T, cases map[string]*Case, entry str
 	return ""
 }
 
-// Each row is shown by something that exists, or waits for a subject by name.
+// TestEveryRequirementHasEvidence checks that each row cites existing evidence or a deferred subject.
 func TestEveryRequirementHasEvidence(t *testing.T) {
 	list, err := Catalogue()
 	if err != nil {
@@ -103,8 +103,8 @@ func TestEveryRequirementHasEvidence(t *testing.T) {
 	}
 }
 
-// The table must not shrink to what happens to be shown, so what a wrong entry
-// looks like is tried, too.
+// TestInvalidEvidenceIsRejected checks that invalid entries fail validation. Otherwise the table could pass
+// without evidence for every row.
 func TestInvalidEvidenceIsRejected(t *testing.T) {
 	cases := map[string]*Case{"K7": {ID: "K7", steps: []step{{}}}, "K24": {ID: "K24"}}
 	for entry, want := range map[string]string{

@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// An unfairFakeCluster says yes to everything, gives every conversation to the first
-// agent it was told of, and refuses to remove anything.
+// An unfairFakeCluster accepts every request except deletions, and assigns every conversation to the first
+// agent that was created.
 type unfairFakeCluster struct {
 	*httptest.Server
 	mu       sync.Mutex
@@ -75,8 +75,8 @@ func mustSelectCases(t *testing.T, names ...string) []*Case {
 	return cases
 }
 
-// A cluster that does not take turns fails, and the report says where, what was
-// expected, what was seen, and what was decided.
+// TestFailureIsReported checks that a cluster that does not rotate fails, and that the report has the
+// location, the expected and actual values, and the decisions.
 func TestFailureIsReported(t *testing.T) {
 	c := newUnfairFakeCluster(t)
 	var notifications []string
@@ -105,7 +105,7 @@ func TestFailureIsReported(t *testing.T) {
 	}
 }
 
-// With Keep nothing is put away, and a refusal that no step expects is a failure.
+// TestKeepOptionAndUnexpectedRejection checks that Keep skips cleanup and an unexpected error fails a case.
 func TestKeepOptionAndUnexpectedRejection(t *testing.T) {
 	c := newUnfairFakeCluster(t)
 	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, Keep: true}, mustSelectCases(t, "K7", "K88"))
@@ -127,7 +127,7 @@ func TestKeepOptionAndUnexpectedRejection(t *testing.T) {
 	}
 }
 
-// The end of the run is an error, and what was not run is not called a failure.
+// TestInterruptedRun checks that an interruption is an error, and that cases not run do not count as failed.
 func TestInterruptedRun(t *testing.T) {
 	c := newUnfairFakeCluster(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -152,7 +152,7 @@ func TestUnreachableCluster(t *testing.T) {
 	}
 }
 
-// A case that never ends is a failure that says so.
+// TestCaseTimeout checks that a case that never ends fails with a timeout message.
 func TestCaseTimeout(t *testing.T) {
 	c := newUnfairFakeCluster(t)
 	results, err := Run(t.Context(), Options{Servers: []string{c.URL}, Keep: true, Timeout: time.Nanosecond}, mustSelectCases(t, "K7"))

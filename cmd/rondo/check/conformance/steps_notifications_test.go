@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// newStubbedCaseState returns a caseState whose only node responds to each path with what is written here.
+// newStubbedCaseState returns a caseState whose only node serves the given response for each path.
 func newStubbedCaseState(t *testing.T, responses map[string]any) *caseState {
 	t.Helper()
 	node := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
@@ -40,8 +40,8 @@ func runStepLine(t *testing.T, w *caseState, line string) error {
 	return r.run(t.Context(), w, args)
 }
 
-// What somebody was told is compared per conversation, in the order in which it
-// came, and the same thing told twice is never right.
+// TestNotificationAssertions checks that notifications are compared per conversation, in order of arrival,
+// and that a duplicate always fails.
 func TestNotificationAssertions(t *testing.T) {
 	item := func(id, kind, conversation string) map[string]any {
 		return map[string]any{"id": id, "kind": kind, "conversation": conversation}
@@ -73,7 +73,7 @@ func TestNotificationAssertions(t *testing.T) {
 	}
 }
 
-// An erased contact is searched for wherever a conversation is told of.
+// TestErasedDataAssertion checks that an erased contact is searched for wherever a conversation appears.
 func TestErasedDataAssertion(t *testing.T) {
 	empty := map[string]any{"items": []any{}}
 	responses := map[string]any{

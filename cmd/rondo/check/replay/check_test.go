@@ -16,8 +16,8 @@ func formatFindings(f *Findings) string {
 	return b.String()
 }
 
-// TestGoodHistoriesPass: whatever happens in a team by the book is found right,
-// also when lost responses make the indexes vague.
+// TestGoodHistoriesPass checks that every history of a correct team passes, even when lost responses make
+// the indexes imprecise.
 func TestGoodHistoriesPass(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var order []string
@@ -64,8 +64,8 @@ func TestGoodHistoriesPass(t *testing.T) {
 	})
 }
 
-// sampleHistory is a history with everything in it: turns, a queue, its draining in order,
-// one closed while waiting, one that waits to the end.
+// sampleHistory builds a history with every feature: turns, a queue that drains in order, one conversation
+// closed while waiting, and one that waits until the end.
 func sampleHistory() *historyBuilder {
 	s := newHistoryBuilder("a", "b", "c")
 	s.makeAvailable("a")
@@ -124,7 +124,7 @@ func findTicket(h *History, id string) *Ticket {
 	panic("no such ticket: " + id)
 }
 
-// dropDecisions takes out a ticket's decisions.
+// dropDecisions removes a ticket's decisions.
 func dropDecisions(h *History, ticket, kind string) {
 	var kept []Decision
 	for _, d := range h.Decisions {
@@ -135,8 +135,8 @@ func dropDecisions(h *History, ticket, kind string) {
 	h.Decisions = kept
 }
 
-// corruptions are the ways in which a cluster could break a promise: the named check
-// must see it, by the words given.
+// corruptions are the ways in which a cluster could violate a guarantee. The named check must detect each,
+// with the given message.
 var corruptions = []struct {
 	name, check, says string
 	corrupt           func(h *History)
@@ -189,7 +189,7 @@ var corruptions = []struct {
 	}},
 }
 
-// TestEveryCheckCanFail corrupts a good history in each of these ways.
+// TestEveryCheckCanFail applies each of corruptions to a valid history.
 func TestEveryCheckCanFail(t *testing.T) {
 	for _, test := range corruptions {
 		t.Run(test.name, func(t *testing.T) {
@@ -208,8 +208,8 @@ func TestEveryCheckCanFail(t *testing.T) {
 	}
 }
 
-// TestFairnessAgainstAllWindows compares the incremental check with the promise
-// as it is written, over every window.
+// TestFairnessAgainstAllWindows compares the incremental check with a direct evaluation of the guarantee
+// over every window.
 func TestFairnessAgainstAllWindows(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := History{Ring: []string{"a", "b", "c"}}
@@ -246,8 +246,8 @@ func isFairInAllWindows(rotationEvents []rotationEvent) bool {
 	return true
 }
 
-// turnDifference counts the turns of a less those of b in rotationEvents[from:to]; 0 if one of
-// them was not eligible throughout.
+// turnDifference returns a's turns minus b's in rotationEvents[from:to], or 0 if either agent was not
+// eligible throughout.
 func turnDifference(rotationEvents []rotationEvent, from, to, a, b int) int {
 	on := map[int]bool{}
 	d := 0

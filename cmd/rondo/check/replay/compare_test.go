@@ -14,8 +14,8 @@ import (
 	"unicode/utf8"
 )
 
-// twoAgentLog is a log of two people, worked out by hand for a limit of one. Ann
-// takes most of it.
+// twoAgentLog returns a log of two agents, with results worked out by hand for a capacity of one. Ann takes
+// most of the tickets.
 func twoAgentLog() string {
 	return header +
 		logRow("Case 1", "Take in charge ticket", "Ann", "08:00") + // Ann's
@@ -23,7 +23,7 @@ func twoAgentLog() string {
 		logRow("Case 3", "Take in charge ticket", "Ann", "08:20") + // waits 40 minutes
 		logRow("Case 4", "Take in charge ticket", "Bob", "08:30") + // waits 2 hours 30 minutes
 		logRow("Case 1", "Closed", "Ann", "09:00") + // 3 to Ann
-		logRow("Case 5", "Take in charge ticket", "Ann", "10:00") + // waits 2 hours in vain
+		logRow("Case 5", "Take in charge ticket", "Ann", "10:00") + // waits 2 hours and is never assigned
 		logRow("Case 2", "Closed", "Bob", "11:00") + // 4 to Bob
 		logRow("Case 5", "Closed", "Ann", "12:00") +
 		logRow("Case 3", "Closed", "Ann", "13:00") +
@@ -56,8 +56,8 @@ func formatComparison(r Comparison) string {
 	return b.String()
 }
 
-// TestCompareMatchesKnownResult: with two places there is nothing to choose, so all strategies
-// come to the same, which is known.
+// TestCompareMatchesKnownResult uses two slots, which leave no choice, so every strategy must reach the
+// same known result.
 func TestCompareMatchesKnownResult(t *testing.T) {
 	_, servers := startFakeCluster(t, 3)
 	r, err := runComparison(t, Options{Path: writeLog(t, twoAgentLog()), Servers: servers, Prefix: "r1", Compare: CompareOptions{Capacity: 1}})
@@ -87,9 +87,8 @@ func TestCompareMatchesKnownResult(t *testing.T) {
 	}
 }
 
-// TestComparisonSurvivesLostResponses: with a busy log, lost responses and rejections the
-// checks hold, the three teams of the cluster do not disturb one another, and a
-// second run comes to the same.
+// TestComparisonSurvivesLostResponses uses a busy log, lost responses and rejections. The checks must pass,
+// the cluster's three teams must not affect each other, and a second run must give the same result.
 func TestComparisonSurvivesLostResponses(t *testing.T) {
 	f, servers := startFakeCluster(t, 3)
 	f.loseResponse = func(n int) bool { return n < 900 && n%5 == 0 }
@@ -123,7 +122,7 @@ func TestComparisonSurvivesLostResponses(t *testing.T) {
 	}
 }
 
-// TestABrokenLimitIsReported: a cluster that forgets a limit is caught, end to end.
+// TestABrokenLimitIsReported checks that a cluster that ignores a limit is caught, end to end.
 func TestABrokenLimitIsReported(t *testing.T) {
 	f, servers := startFakeCluster(t, 1)
 	f.observe = func(string) { clear(f.limits) }
@@ -163,7 +162,7 @@ func TestCompareOptionsAreValidated(t *testing.T) {
 	}
 }
 
-// TestWeightsRequireTakenTickets: where nobody takes anything there is nothing to weigh by.
+// TestWeightsRequireTakenTickets checks that a log without taken tickets cannot provide weights.
 func TestWeightsRequireTakenTickets(t *testing.T) {
 	_, servers := startFakeCluster(t, 1)
 	o := Options{Path: writeLog(t, strings.ReplaceAll(twoAgentLog(), "Take in charge", "Look at")), Servers: servers, Prefix: "r1"}
@@ -224,7 +223,7 @@ func TestCompareCommand(t *testing.T) {
 	}
 }
 
-// TestComparisonTextFitsWidth: the text stays in 110 columns, whatever the names.
+// TestComparisonTextFitsWidth checks that the text fits in 110 columns, whatever the names.
 func TestComparisonTextFitsWidth(t *testing.T) {
 	r := &Comparison{Log: LogReport{Tickets: 12_345}, Capacity: new(40)}
 	for _, s := range []string{RoundRobin, LeastOpen, Weighted} {
@@ -249,10 +248,9 @@ func TestComparisonTextFitsWidth(t *testing.T) {
 	}
 }
 
-// TestTimelineOfALog plays logs to the model, with a limit, and compares with figures
-// that something else came to: for the small one a calculation by hand, for the one that
-// RONDO_TEST_LOG may name (the event log of a real help desk) a program of
-// another language.
+// TestTimelineOfALog replays logs against the model with a capacity limit, and compares the figures with
+// independent ones. Those of the small log were calculated by hand. Those of the log that RONDO_TEST_LOG
+// may name (the event log of a real help desk) come from a program in another language.
 func TestTimelineOfALog(t *testing.T) {
 	small := Outcome{AssignedAtOnce: 3, Waited: 2, ClosedWaiting: 1, StillWaiting: 1, WaitOfAll: WaitStats{5, 0, 9000, 9000}, WaitOfWaited: WaitStats{2, 2400, 9000, 9000}}
 	path := writeLog(t, twoAgentLog())
@@ -297,8 +295,8 @@ func wantTimeline(t *testing.T, path, strategy string, capacity int, want Outcom
 	}
 }
 
-// TestRejectionEndsTheComparison: no report of half a comparison is written, and the
-// error says which strategy it was.
+// TestRejectionEndsTheComparison checks that no partial report is written, and that the error names the
+// strategy.
 func TestRejectionEndsTheComparison(t *testing.T) {
 	f, servers := startFakeCluster(t, 2)
 	f.reject = func(n int) int {
@@ -319,7 +317,7 @@ func TestRejectionEndsTheComparison(t *testing.T) {
 	}
 }
 
-// TestAComparisonIsPaced: the small log of two places is ten hours long.
+// TestAComparisonIsPaced uses the small log with two slots, which spans ten hours.
 func TestAComparisonIsPaced(t *testing.T) {
 	_, servers := startFakeCluster(t, 1)
 	start := time.Now()

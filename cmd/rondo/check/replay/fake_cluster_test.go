@@ -14,24 +14,24 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 )
 
-// A fakeCluster answers the few routes a replay needs, decides by the model, and
-// loses responses on demand: the request has been applied, then the connection breaks.
+// A fakeCluster serves the few routes that a replay needs and decides with the model. It can lose a
+// response on demand: it applies the request, then breaks the connection.
 type fakeCluster struct {
 	mu        sync.Mutex
 	model     *teamModel // of the newest team
 	models    []*teamModel
-	limits    map[string]int // of agents
+	limits    map[string]int // by agent
 	names     map[string]string
 	created   map[string]bool
-	bodies    map[string]map[string]any // of conversations
+	bodies    map[string]map[string]any // by conversation
 	responses map[string]fakeResponse   // by Idempotency-Key
 	changes   int
 	log       []string
 
-	loseResponse func(n int) bool                     // of the n-th write: its response
-	reject       func(n int) int                      // its status instead of doing it; 0 does it
-	corrupt      func(path string, items []any) []any // what lists say
-	observe      func(requestLine string)             // each changing call when it comes: method, path and id
+	loseResponse func(n int) bool                     // whether to lose the n-th write's response
+	reject       func(n int) int                      // the status that rejects it; 0 applies it
+	corrupt      func(path string, items []any) []any // alters list responses
+	observe      func(requestLine string)             // gets each write's method, path and id on arrival
 }
 
 type fakeResponse struct {
@@ -151,7 +151,7 @@ func (f *fakeCluster) handlePut(resource, id string, body map[string]any) fakeRe
 	return fakeResponse{status, map[string]any{"id": id}}
 }
 
-// decisionJSON writes a decision as the API does: null for what is not there.
+// decisionJSON encodes a decision as the API does, with null for absent fields.
 func decisionJSON(d Decision) map[string]any {
 	raw, _ := json.Marshal(d)
 	var m map[string]any
@@ -208,7 +208,7 @@ func (f *fakeCluster) handleRead(r *http.Request) fakeResponse {
 	from, _ := strconv.Atoi(strings.TrimSuffix(r.URL.Query().Get("page_token"), "."))
 	to := min(from+7, len(items)) // small pages, so that there are several
 	if strings.HasSuffix(r.URL.Query().Get("page_token"), ".") {
-		to = from // and one in between that has looked at others' rows only
+		to = from // and an empty one in between, which scanned only unrelated rows
 	}
 	page := map[string]any{"items": items[from:to], "next_page_token": nil}
 	if to < len(items) {

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// formatLogEvents returns what a log says, on one line.
+// formatLogEvents returns a log's events on one line.
 func formatLogEvents(t *testing.T, text string, f Format) string {
 	t.Helper()
 	log, err := ReadLog(strings.NewReader(text), f)
@@ -23,7 +23,7 @@ func formatLogEvents(t *testing.T, text string, f Format) string {
 	return b.String()
 }
 
-// One log, as programs and people save it.
+// TestReadLogFileFormats reads one log in the formats that programs and people save it in.
 func TestReadLogFileFormats(t *testing.T) {
 	const want = "1 Take in charge ticket Zoë 14 09:20; 1 Closed Zoë 14 09:50; "
 	clean := "Case ID,Activity,Resource,Complete Timestamp\n1,Take in charge ticket,Zoë,2024/03/14 09:20:00.000\n1,Closed,Zoë,2024/03/14 09:50:00.000\n"
@@ -56,7 +56,7 @@ func TestReadLogFileFormats(t *testing.T) {
 	}
 }
 
-// A log whose dates turn out to begin with the day is read again from the start.
+// TestDayFirstDatesDetectedLate checks that a log is reread once its dates turn out to be day-first.
 func TestDayFirstDatesDetectedLate(t *testing.T) {
 	const text = "case;activity;agent;time\n1;Open;Ann;03/04/2024 09:00\n1;Closed;Ann;13/04/2024 09:00\n"
 	if got := formatLogEvents(t, text, Format{}); got != "1 Open Ann 03 09:00; 1 Closed Ann 13 09:00; " {
@@ -68,8 +68,8 @@ func TestDayFirstDatesDetectedLate(t *testing.T) {
 	}
 }
 
-// Days are those of the zone that was asked for: who works from nine to five in Los
-// Angeles is not at work through the night of Greenwich.
+// TestDaysFollowTheTimeZone checks that days are those of the requested zone. An agent who works nine to
+// five in Los Angeles must not appear to work overnight in UTC.
 func TestDaysFollowTheTimeZone(t *testing.T) {
 	text := "Case ID,Activity,Resource,Complete Timestamp\n"
 	for day := range 4 {
@@ -97,7 +97,7 @@ func TestDaysFollowTheTimeZone(t *testing.T) {
 	}
 }
 
-// A log in which nothing closes a case is no log of a desk that never closes any.
+// TestMissingActivitiesAreRejected checks that a log with no closing activity is an error, not all-open.
 func TestMissingActivitiesAreRejected(t *testing.T) {
 	const text = "Case ID,Activity,Resource,Complete Timestamp\n1,Accepted,Bo,2024/03/04 09:20\n1,Completed,Bo,2024/03/04 09:50\n2,Accepted,Bo,2024/03/04 09:55\n"
 	for _, c := range []struct{ closed, taken, says, wrong string }{
@@ -119,7 +119,7 @@ func TestMissingActivitiesAreRejected(t *testing.T) {
 	}
 }
 
-// The log that comes with the program is one that it understands.
+// TestSampleLogParses checks that the bundled sample log is valid.
 func TestSampleLogParses(t *testing.T) {
 	log, plan, err := loadLogAndPlan(Options{Path: SamplePath, Prefix: "s"})
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 
 const header = "Case ID,Activity,Resource,Complete Timestamp,Variant,Variant index,Variant,seriousness,customer,product\n"
 
-// logRow writes a line of the small logs: everything happens on 2012/10/09 or the day
-// of october given before the time, "10 08:00".
+// logRow returns one row of a small log. The date is 2012/10/09, unless at starts with another day of
+// October, as in "10 08:00".
 func logRow(caseID, activity, resource, at string) string {
 	day, clock, found := strings.Cut(at, " ")
 	if !found {
@@ -88,9 +88,9 @@ func TestReadLogRejectsInvalidInput(t *testing.T) {
 	}
 }
 
-// TestPlanOfHelpDeskLog plans the real log. The numbers were counted by other means.
+// TestPlanOfHelpDeskLog plans the real log. The expected numbers were counted independently.
 func TestPlanOfHelpDeskLog(t *testing.T) {
-	// Beside the checkout, four levels above this package.
+	// The log is next to the checkout, whose root is four levels above this package.
 	path := filepath.Join("..", "..", "..", "..", "..", "shared", "data", "helpdesk.csv")
 	file, err := os.Open(path)
 	if err != nil {
@@ -134,7 +134,7 @@ func TestPlanOfHelpDeskLog(t *testing.T) {
 	checkPlanOnModel(t, plan)
 }
 
-// checkPlanOnModel plays a plan on the model: the checks hold for a log of real size.
+// checkPlanOnModel runs a plan on the model, to show that the checks pass for a log of real size.
 func checkPlanOnModel(t *testing.T, plan *Plan) {
 	t.Helper()
 	var order []string

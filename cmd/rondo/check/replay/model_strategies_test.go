@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// A strategyModel is what a model knows of places and strategies, as dumb as it: a
-// weighted turn is found with fractions, slot by slot.
+// A strategyModel adds capacity and strategies to a teamModel. It is just as naive: it finds a weighted
+// turn with fractions, slot by slot.
 type strategyModel struct {
 	strategy string
 	capacity int
 	weights  []int
 	open     map[string]int
-	slot     *big.Rat // the place on the way round of the last weighted turn
-	peeked   *big.Rat // that of the turn picked now
+	slot     *big.Rat // position in the cycle of the last weighted turn
+	peeked   *big.Rat // position of the turn just picked
 }
 
 func newStrategyModel() strategyModel {
@@ -32,7 +32,7 @@ func (m *teamModel) decisionKind() string {
 
 func (m *teamModel) inbox() string { return strings.TrimSuffix(m.team, "-team") + "-inbox" }
 
-// skipReason says why an agent cannot be picked.
+// skipReason returns why an agent cannot be picked.
 func (m *teamModel) skipReason(agent string) string {
 	switch {
 	case !m.available[agent]:
@@ -43,7 +43,7 @@ func (m *teamModel) skipReason(agent string) string {
 	return ""
 }
 
-// pickAgent is next for all strategies.
+// pickAgent picks the next agent by the team's strategy.
 func (m *teamModel) pickAgent() (string, []SkippedAgent) {
 	first, skipped := m.pickRoundRobin()
 	switch {
@@ -79,8 +79,7 @@ func (m *teamModel) pickLeastOpen() (string, []SkippedAgent) {
 	panic("somebody has the fewest")
 }
 
-// pickWeighted looks for the nearest slot behind the last one, of all slots of two
-// laps.
+// pickWeighted searches all slots of two laps for the nearest one after the last turn.
 func (m *teamModel) pickWeighted() (string, []SkippedAgent) {
 	type slot struct {
 		agent string
@@ -121,25 +120,25 @@ func (m *teamModel) pickWeighted() (string, []SkippedAgent) {
 	panic("somebody has a slot")
 }
 
-// timeline returns what the script came to as a course.
+// timeline returns the Timeline built so far.
 func (s *historyBuilder) timeline() Timeline {
 	return Timeline{History: s.history(), Strategy: s.strategy, Capacity: s.capacity, Weights: s.weights, Steps: slices.Clone(s.steps)}
 }
 
-// recordStep notes a step that was answered; each is a minute after the one before.
+// recordStep records a completed step, one minute after the previous one.
 func (s *historyBuilder) recordStep(kind StepKind, of string, span IndexRange) {
 	at := time.Date(2012, 10, 9, 8, len(s.steps), 0, 0, time.UTC)
 	s.steps = append(s.steps, CompletedStep{At: at, Kind: kind, Of: of, By: span.By})
 }
 
-// newTeamHistoryBuilder makes a script for a strategy and a limit.
+// newTeamHistoryBuilder returns a historyBuilder for a strategy and a capacity.
 func newTeamHistoryBuilder(strategy string, capacity int, weights []int, order ...string) *historyBuilder {
 	s := newHistoryBuilder(order...)
 	s.strategy, s.capacity, s.weights = strategy, capacity, weights
 	return s
 }
 
-// maxIndex is the highest that any team has come to.
+// maxIndex returns the highest index that any team has reached.
 func (f *fakeCluster) maxIndex() uint64 {
 	highest := uint64(10)
 	for _, m := range f.models {
@@ -148,8 +147,8 @@ func (f *fakeCluster) maxIndex() uint64 {
 	return highest
 }
 
-// findModel returns the newest team that is meant, ready to decide behind all that
-// the others have decided; nil if there is none.
+// findModel returns the newest matching team, or nil. The team's next decision comes after those of all
+// other teams.
 func (f *fakeCluster) findModel(is func(*teamModel) bool) *teamModel {
 	for _, m := range slices.Backward(f.models) {
 		if is(m) {

@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/check/verify"
 )
 
-// A teamModel is a team by the book, too dumb to be wrong: it makes the histories that
+// A teamModel is a reference team, simple enough to be obviously correct. It produces the histories that
 // the checks must accept, and decides for the fake cluster.
 type teamModel struct {
 	team      string
@@ -28,7 +28,7 @@ func newTeamModel(team string, order []string) *teamModel {
 	return &teamModel{team: team, order: order, available: map[string]bool{}, index: 10, began: 10, ends: map[string]*FinalState{}, strategyModel: newStrategyModel()}
 }
 
-// drainQueue gives the queue away and records it at the current index.
+// drainQueue assigns waiting conversations and records the decisions at the current index.
 func (m *teamModel) drainQueue(arrival string) {
 	n := 0
 	if arrival == "" {
@@ -58,7 +58,7 @@ func (m *teamModel) drainQueue(arrival string) {
 
 func (m *teamModel) recordDecision(n int, d Decision) {
 	d.ID, d.Team = fmt.Sprintf("%d.%d", m.index, n), m.team
-	d.Skipped = d.Skipped[:min(len(d.Skipped), 32)] // the others are counted only
+	d.Skipped = d.Skipped[:min(len(d.Skipped), 32)] // the rest are only counted
 	m.decisions = append(m.decisions, d)
 }
 
@@ -115,8 +115,8 @@ func (m *teamModel) setPresence(agent string, available bool) {
 type historyBuilder struct {
 	*teamModel
 	h History
-	// loose makes the responses as vague as lost responses do: it returns how much
-	// later than the request itself a response's index may be.
+	// loose simulates the imprecision of lost responses. It returns how far a response's index may be
+	// beyond that of the request.
 	loose func() uint64
 	steps []CompletedStep
 }
@@ -125,8 +125,8 @@ func newHistoryBuilder(order ...string) *historyBuilder {
 	return &historyBuilder{teamModel: newTeamModel("t", order), h: History{Team: "t", Ring: order}, loose: func() uint64 { return 0 }}
 }
 
-// recordIndexRange notes when do was called and answered. Empty entries stand for other
-// people's calls.
+// recordIndexRange returns the range of indexes between the call of do and its response. Empty entries
+// stand for other clients' requests.
 func (s *historyBuilder) recordIndexRange(do func()) IndexRange {
 	span := IndexRange{After: s.index}
 	s.index += s.loose()
@@ -168,7 +168,7 @@ func (s *historyBuilder) addClose(ticket string) {
 	}
 }
 
-// history returns what the script came to; the caller may change it.
+// history returns the History built so far. The caller may modify it.
 func (s *historyBuilder) history() History {
 	h := s.h
 	h.Decisions = slices.Clone(s.decisions)

@@ -10,7 +10,7 @@ import (
 
 var validID = regexp.MustCompile(`^[A-Za-z0-9._:@+-]{1,64}$`)
 
-// checkPlan checks what every plan must keep to.
+// checkPlan checks the invariants of a plan.
 func checkPlan(t *testing.T, p *Plan) {
 	t.Helper()
 	on := make([]bool, len(p.Agents))
@@ -116,7 +116,7 @@ func TestPlanOfASmallLog(t *testing.T) {
 	}
 }
 
-// TestPlanIsDeterministic: maps are ranged over while planning, and must not show.
+// TestPlanIsDeterministic checks that map iteration order does not affect the plan.
 func TestPlanIsDeterministic(t *testing.T) {
 	log := mustReadLog(t, smallLog())
 	first, err := NewPlan(log, "r1")

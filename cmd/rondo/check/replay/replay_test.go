@@ -68,9 +68,9 @@ func runReplay(t *testing.T, o Options) (Report, string, error) {
 	return r, progress.String(), err
 }
 
-// TestReplaySurvivesLostResponses plays a log over three nodes that lose every third
-// response after the work was done and reject some requests briefly. Nothing may be
-// done twice, and the checks hold.
+// TestReplaySurvivesLostResponses replays a log against three nodes that lose every third response after
+// applying the request, and briefly reject some requests. Nothing may be applied twice, and the checks must
+// pass.
 func TestReplaySurvivesLostResponses(t *testing.T) {
 	f, servers := startFakeCluster(t, 3)
 	f.loseResponse = func(n int) bool { return n%3 == 0 }
@@ -95,7 +95,7 @@ func TestReplaySurvivesLostResponses(t *testing.T) {
 	}
 	seen := map[string]bool{}
 	for _, requestLine := range f.log {
-		if seen[requestLine] && !strings.Contains(requestLine, "/presence") { // people come and go every day
+		if seen[requestLine] && !strings.Contains(requestLine, "/presence") { // presence changes repeat every day
 			t.Errorf("%s was done twice", requestLine)
 		}
 		seen[requestLine] = true
@@ -110,7 +110,7 @@ func TestReplaySurvivesLostResponses(t *testing.T) {
 	}
 }
 
-// TestPresenceIsABarrier: nothing else is under way while presence changes.
+// TestPresenceIsABarrier checks that no other request is in flight during a presence change.
 func TestPresenceIsABarrier(t *testing.T) {
 	f, servers := startFakeCluster(t, 2)
 	path := writeLog(t, busyLog())
@@ -154,7 +154,7 @@ func mustPlan(t *testing.T, path, prefix string) *Plan {
 	return plan
 }
 
-// TestHiddenDecisionIsReported: a cluster that hides one decision is caught, end to end.
+// TestHiddenDecisionIsReported checks that a cluster that hides one decision is caught, end to end.
 func TestHiddenDecisionIsReported(t *testing.T) {
 	f, servers := startFakeCluster(t, 1)
 	f.corrupt = func(path string, items []any) []any {
@@ -208,8 +208,7 @@ func TestRequestRetriesTimeOut(t *testing.T) {
 	}
 }
 
-// TestCancelStopsClearly cancels in the middle, with calls that would be retried
-// for ever.
+// TestCancelStopsClearly cancels a replay midway, while its requests would be retried forever.
 func TestCancelStopsClearly(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	f, servers := startFakeCluster(t, 2)
@@ -229,7 +228,7 @@ func TestCancelStopsClearly(t *testing.T) {
 func TestSpeedPacesTheReplay(t *testing.T) {
 	_, servers := startFakeCluster(t, 1)
 	start := time.Now()
-	// The small log is 33 hours long: at 200,000 times its pace about 0.6 s.
+	// The small log spans 33 hours, which is about 0.6 s at 200,000 times its speed.
 	if _, _, err := runReplay(t, Options{Path: writeLog(t, smallLog()), Servers: servers, Prefix: "r1", Speed: 200_000}); err != nil {
 		t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 
 const kindRotation = "rotation"
 
-// TestGoodTimelinesPass: whatever happens at a desk by the book is found right, with
-// every strategy and limit, also when lost responses make the indexes vague.
+// TestGoodTimelinesPass checks that every timeline of a correct team passes, with every strategy and
+// capacity, even when lost responses make the indexes imprecise.
 func TestGoodTimelinesPass(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var order []string
@@ -60,16 +60,16 @@ func TestGoodTimelinesPass(t *testing.T) {
 	})
 }
 
-// capacityHistory is a course with everything in it that a limit of two brings: places
-// that fill, a queue while everybody there is full, a closing that frees a place, one
-// that frees a place of somebody who has left, one closed while it waits, somebody
-// who comes and takes two.
+// capacityHistory builds a history with everything that a capacity of two can cause: slots filling up, a
+// queue while all available agents are full, a close that frees a slot, a close that frees a slot of an
+// agent who has left, a conversation closed while waiting, and an agent who becomes available and takes
+// two.
 func capacityHistory(strategy string) *historyBuilder {
 	s := newTeamHistoryBuilder(strategy, 2, []int{2, 1, 1}, "a", "b", "c")
 	s.makeAvailable("a")
 	s.makeAvailable("b")
 	for i := range 4 {
-		s.addArrival(fmt.Sprintf("c%d", i)) // all locations of a and b
+		s.addArrival(fmt.Sprintf("c%d", i)) // fills all slots of a and b
 	}
 	for i := range 5 {
 		s.addArrival(fmt.Sprintf("w%d", i))
@@ -77,7 +77,7 @@ func capacityHistory(strategy string) *historyBuilder {
 	s.addClose("w2")
 	s.addClose("c0") // w0
 	s.makeUnavailable("b")
-	s.addClose("c1")     // b's place, who is not there
+	s.addClose("c1")     // frees a slot of b, who is away
 	s.makeAvailable("c") // w1 and w3
 	s.addArrival("d0")
 	s.makeAvailable("b") // w4
@@ -89,7 +89,7 @@ func capacityHistory(strategy string) *historyBuilder {
 	return s
 }
 
-// TestCapacityHistoryMatchesKnownResult has its answers worked out by hand.
+// TestCapacityHistoryMatchesKnownResult compares with results worked out by hand.
 func TestCapacityHistoryMatchesKnownResult(t *testing.T) {
 	c := capacityHistory(RoundRobin).timeline()
 	f := CheckTimeline(c)
@@ -115,9 +115,9 @@ func TestCapacityHistoryMatchesKnownResult(t *testing.T) {
 		"w1 c b unavailable", "w3 c a at_capacity, b unavailable",
 		"d0  a at_capacity, b unavailable, c at_capacity",
 		"w4 b a at_capacity",
-		"d0 a c at_capacity", // w0's place
-		"d1 c b at_capacity", // w1's place
-		"d2 b a at_capacity", // c3's place
+		"d0 a c at_capacity", // w0's slot
+		"d1 c b at_capacity", // w1's slot
+		"d2 b a at_capacity", // c3's slot
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -125,15 +125,15 @@ func TestCapacityHistoryMatchesKnownResult(t *testing.T) {
 	if fmt.Sprint(f.Waiting, f.ClosedWaiting) != "[] [w2]" {
 		t.Errorf("waiting %v, closed waiting %v", f.Waiting, f.ClosedWaiting)
 	}
-	// Each step is a minute: a comes at 0, b at 1, c0 at 2 ... w0 at 6 ... w4 at 10,
-	// w2 is closed at 11, c0 at 12, c comes at 15, d0 arrives at 16, b comes at 17, w0
-	// is closed at 18.
+	// Each step takes a minute: a becomes available at 0, b at 1, c0 arrives at 2 ... w0 at 6 ... w4 at 10,
+	// w2 is closed at 11, c0 at 12, c becomes available at 15, d0 arrives at 16, b becomes available at 17,
+	// and w0 is closed at 18.
 	o := measureWaits(c, c.decisionsWithSteps())
 	if o.AssignedAtOnce != 6 || o.Waited != 5 || o.ClosedWaiting != 1 || o.StillWaiting != 0 || o.FoundAllFull != 6 {
 		t.Errorf("%+v", o)
 	}
 	quiet := newTeamHistoryBuilder(RoundRobin, 1, nil, "a")
-	quiet.addArrival("c0") // nobody is there, so nobody is full
+	quiet.addArrival("c0") // no agent is available, so none is full
 	if c := quiet.timeline(); measureWaits(c, c.decisionsWithSteps()).FoundAllFull != 0 {
 		t.Error("found somebody full where nobody was")
 	}
@@ -142,9 +142,8 @@ func TestCapacityHistoryMatchesKnownResult(t *testing.T) {
 	}
 }
 
-// timelineCorruptions are the ways in which a cluster could break a promise about places: the
-// named check must see it, by the words given. The strategy is round_robin where
-// none is named.
+// timelineCorruptions are the ways in which a cluster could violate a guarantee about capacity. The named
+// check must detect each, with the given message. The default strategy is round_robin.
 var timelineCorruptions = []struct {
 	name, strategy, check, says string
 	corrupt                     func(c *Timeline)
@@ -160,7 +159,7 @@ var timelineCorruptions = []struct {
 	{"two in a row", "", WindowFairness, "more than", func(c *Timeline) { findDecision(&c.History, "c1", kindRotation).Assignee = "a" }},
 }
 
-// TestEveryCheckOfATimelineCanFail falsifies a good course in each of these ways.
+// TestEveryCheckOfATimelineCanFail applies each of timelineCorruptions to a valid timeline.
 func TestEveryCheckOfATimelineCanFail(t *testing.T) {
 	for _, test := range timelineCorruptions {
 		t.Run(test.name, func(t *testing.T) {
@@ -185,8 +184,7 @@ func TestEveryCheckOfATimelineCanFail(t *testing.T) {
 	}
 }
 
-// TestCapacityAgainstEveryStep compares the sweep over tenures with counting at
-// every step.
+// TestCapacityAgainstEveryStep compares the sweep over hold intervals with a count at every step.
 func TestCapacityAgainstEveryStep(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var list []ticketHoldInterval

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// One timestamp, as programs and people write it.
+// TestTimestampFormats parses one timestamp in the formats that programs and people write.
 func TestTimestampFormats(t *testing.T) {
 	const want = "2024-03-14T09:20:00.000Z"
 	for _, text := range []string{
@@ -37,7 +37,7 @@ func TestTimestampFormats(t *testing.T) {
 	}
 }
 
-// The column as a whole shows whether the day or the month comes first.
+// TestDateOrderDetection checks that the whole column decides whether the day or the month comes first.
 func TestDateOrderDetection(t *testing.T) {
 	for _, c := range []struct{ column, dates, says string }{
 		{"03/04/2024 09:00;03/14/2024 09:00", "", ""},
