@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// fakeNode answers with pages of two lines, and counts the seconds at which they happened.
+// fakeNode serves audit lines at the given seconds, in pages of two.
 func fakeNode(t *testing.T, id string, down *atomic.Bool, seconds ...int) *nodeIterator {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -48,8 +48,8 @@ func fakeNode(t *testing.T, id string, down *atomic.Bool, seconds ...int) *nodeI
 	return newNodeIterators([]cli.Node{{ID: id, URL: s.URL, Client: c}}, map[string][]string{"since": {"2026-12-22T00:00:01Z"}})[0]
 }
 
-// TestMergeByTime: lines of all nodes come by time, each once also when it goes on, and a node
-// that does not answer is named, once, and once when it is back.
+// TestMergeByTime checks that all nodes' lines are merged by time, each once, also when following. An
+// unreachable node is reported once, and once more when it is back.
 func TestMergeByTime(t *testing.T) {
 	var up, down atomic.Bool
 	down.Store(true)

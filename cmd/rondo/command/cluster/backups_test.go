@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// TestBackupsHint: how old the last verified backup is, and what is wrong.
+// TestBackupsHint checks that the hint gives the age of the last verified backup, and any problem.
 func TestBackupsHint(t *testing.T) {
 	now := time.Date(2026, 12, 23, 9, 0, 0, 0, time.UTC)
 	node := func(id string, hoursAgo int, problem string) nodeStatus {

@@ -42,7 +42,7 @@ func TestRemovalText(t *testing.T) {
 	}
 }
 
-// A person is asked before a removal, a script is not; both are told what it means.
+// TestConfirmRemoval checks that a person is prompted and a script is not, and that both are warned.
 func TestConfirmRemoval(t *testing.T) {
 	for _, c := range []struct {
 		person  bool

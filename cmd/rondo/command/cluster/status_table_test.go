@@ -16,15 +16,15 @@ func renderNodeTable(t *testing.T, nodes ...nodeStatus) string {
 	return out.String()
 }
 
-// voterInRegion has the role of a voter that keeps up.
+// voterInRegion returns the status of a voter that keeps up with the leader.
 func voterInRegion(id, region, zone string, away time.Duration) nodeStatus {
 	n := nodeStatus{ID: id, HTTP: "10.0.0.1:4600", Role: "voter", AppliedIndex: 1234567, Version: "v1.12.3", Reachable: true}
 	n.Healthy, n.Region, n.Zone, n.RoundTripUs, n.Pace = true, region, zone, away.Microseconds(), "keeps_up"
 	return n
 }
 
-// TestNodeTableShowsRegions: it shows where the nodes are and how far behind, and its lines are at
-// most 100 columns wide before the reason of a node that is not healthy.
+// TestNodeTableShowsRegions checks that the table shows each node's location and lag, and that its lines
+// are at most 100 columns wide, not counting the reason of an unhealthy node.
 func TestNodeTableShowsRegions(t *testing.T) {
 	leader, far, stuck := voterInRegion("n1", "eu-west-1", "a", 0), voterInRegion("n2", "ap-southeast-2", "b", 161*time.Millisecond), voterInRegion("n3", "eu-west-1", "b", 1234*time.Microsecond)
 	leader.Leader, far.LagEntries = true, 3
@@ -46,7 +46,6 @@ func TestNodeTableShowsRegions(t *testing.T) {
 	}
 }
 
-// TestNodeTableOmitsUniformColumns has no column that says the same of all.
 func TestNodeTableOmitsUniformColumns(t *testing.T) {
 	for _, test := range []struct {
 		nodes []nodeStatus

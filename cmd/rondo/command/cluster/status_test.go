@@ -18,7 +18,7 @@ const twoNodes = `{"items":[
 {"id":"n2","http":"","cluster":"c2","role":"nonvoter","leader":false,"applied_index":0,"pid":0,"version":"","reachable":false,"healthy":false,"reason":"it does not answer","lag_entries":70,"last_contact_ms":0,"clock_skew_ms":0,"zone":"","region":""}
 ],"next_page_token":null}`
 
-// runCommand runs `rondo cluster` against a server that keeps what it was asked to change.
+// runCommand runs `rondo cluster` against a server that records write requests.
 func runCommand(t *testing.T, status int, response string, args ...string) (out string, requests []string, err error) {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -42,8 +42,8 @@ func runCommand(t *testing.T, status int, response string, args ...string) (out 
 	return stdout.String(), requests, err
 }
 
-// TestUpgradeHint what an upgrade waits for; a finished one, and a node that knows of
-// none, say nothing.
+// TestUpgradeHint checks that the hint says what an upgrade is waiting for. There is no hint for a finished
+// upgrade, or from a node that reports none.
 func TestUpgradeHint(t *testing.T) {
 	for text, want := range map[string]string{
 		`{}`: "", `{"upgrade":{"finished":true,"waits_for":null,"way_back_closes":null}}`: "",
@@ -94,7 +94,7 @@ func TestStatus(t *testing.T) {
 	}
 }
 
-// TestStatusShowsTheNodesThatWereChecked: what is shown, and what --check goes by, are the nodes that were judged.
+// TestStatusShowsTheNodesThatWereChecked checks that the table and --check use the nodes of the health check.
 func TestStatusShowsTheNodesThatWereChecked(t *testing.T) {
 	const node = `[{"id":"n1","role":"voter","healthy":true,"reachable":true,"leader":%t}]`
 	for _, leads := range []bool{true, false} {
@@ -145,7 +145,7 @@ func TestMembershipCommands(t *testing.T) {
 	}
 }
 
-// TestOpenAccessWarning: a cluster that others reach and that lets everybody in says so.
+// TestOpenAccessWarning checks that a cluster that is exposed without access control gets a warning.
 func TestOpenAccessWarning(t *testing.T) {
 	yes, no := new(bool), new(bool)
 	*yes = true
@@ -164,7 +164,7 @@ func TestOpenAccessWarning(t *testing.T) {
 	}
 }
 
-// TestOpenGossipWarning names the node, and does not fail --check.
+// TestOpenGossipWarning checks that the warning names the node and does not fail --check.
 func TestOpenGossipWarning(t *testing.T) {
 	nodes := strings.Replace(twoNodes, `"healthy":false`, `"healthy":true,"open_gossip":true`, 1)
 	out, _, err := runCommand(t, 200, nodes, "status", "--check")
@@ -173,7 +173,7 @@ func TestOpenGossipWarning(t *testing.T) {
 	}
 }
 
-// TestUncheckedHostWarning names the node and the setting, and does not fail --check.
+// TestUncheckedHostWarning checks that the warning names the node and setting, and does not fail --check.
 func TestUncheckedHostWarning(t *testing.T) {
 	nodes := strings.Replace(twoNodes, `"healthy":false`, `"healthy":true,"any_host":true`, 1)
 	out, _, err := runCommand(t, 200, nodes, "status", "--check")

@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/server"
 )
 
-// TestVolatileDataDirWarning: what lies in memory is gone after a restart.
+// TestVolatileDataDirWarning checks that a data directory in memory, which a reboot loses, gets a warning.
 func TestVolatileDataDirWarning(t *testing.T) {
 	dir, err := os.MkdirTemp("/dev/shm", "rondo-test")
 	if err != nil {
@@ -27,7 +27,7 @@ func TestVolatileDataDirWarning(t *testing.T) {
 	}
 }
 
-// TestOpenFileLimitWarning lowers the limit of this process for good, and leaves enough for other tests.
+// TestOpenFileLimitWarning lowers this process's limit permanently, but leaves enough for other tests.
 func TestOpenFileLimitWarning(t *testing.T) {
 	const enough = 50_000
 	if limit, _ := server.OpenFileLimit(); limit > enough {
@@ -42,8 +42,8 @@ func TestOpenFileLimitWarning(t *testing.T) {
 	}
 }
 
-// TestUnwritableDataDir judges as another user, on a thread of its own that ends with it: root may write
-// everywhere.
+// TestUnwritableDataDir runs the check as another user, because root can write everywhere. It does so on a
+// dedicated thread that exits afterwards.
 func TestUnwritableDataDir(t *testing.T) {
 	s := newConfigFixture(t)
 	source := s.writeConfig(t, "")

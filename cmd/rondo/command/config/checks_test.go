@@ -40,8 +40,8 @@ func newConfigFixture(t *testing.T) configFixture {
 
 func (s configFixture) path(name string) string { return filepath.Join(s.dir, name) }
 
-// writeConfig is the configuration with these lines behind node_id and data_dir, in which DIR
-// stands for the directory.
+// writeConfig writes a configuration with node_id, data_dir and text. In text, DIR stands for the fixture's
+// directory.
 func (s configFixture) writeConfig(t *testing.T, text string, environ ...string) server.ConfigSource {
 	t.Helper()
 	text = fmt.Sprintf("node_id = 'n1'\ndata_dir = %q\n%s", s.path("data"), strings.ReplaceAll(text, "DIR", s.dir))
@@ -61,10 +61,10 @@ const (
 	nearExpiry = 340 * 24 * time.Hour
 )
 
-// linuxOnlyChecks are those that checks_machine_linux_test.go tries.
+// linuxOnlyChecks are the checks that checks_machine_linux_test.go covers.
 var linuxOnlyChecks = []string{"data_dir_closed", "data_dir_fleeting", "few_files"}
 
-// Each advice is given where it belongs, with its line, and alone.
+// TestWarningChecks checks that each warning appears alone, for its cause, and with its line.
 func TestWarningChecks(t *testing.T) {
 	s := newConfigFixture(t)
 	if kind := server.EphemeralVolumeKind(s.dir); kind != "" {
@@ -122,7 +122,7 @@ func TestWarningChecks(t *testing.T) {
 	}
 }
 
-// chmodDuringTest gives a file another mode until the test ends.
+// chmodDuringTest changes a file's mode until the test ends.
 func (s configFixture) chmodDuringTest(name string, mode os.FileMode) func(*testing.T) {
 	return func(t *testing.T) {
 		t.Helper()
@@ -133,7 +133,7 @@ func (s configFixture) chmodDuringTest(name string, mode os.FileMode) func(*test
 	}
 }
 
-// What a start refuses is wrong, with its line, and never only unwise.
+// TestStartupErrorsAreNotWarnings checks that whatever prevents a start is an error, with its line.
 func TestStartupErrorsAreNotWarnings(t *testing.T) {
 	s := newConfigFixture(t)
 	for _, c := range []struct{ text, want string }{
@@ -166,7 +166,7 @@ func runCommand(t *testing.T, args ...string) (output string, err error) {
 	return out.String(), err
 }
 
-// Show tells each value and its place, and no secret.
+// TestShowPrintsValuesWithoutSecrets checks that show also prints the source of each value.
 func TestShowPrintsValuesWithoutSecrets(t *testing.T) {
 	s := newConfigFixture(t)
 	file := s.writeConfig(t, "webhook_secret = 'whsec_"+strings.Repeat("A", 32)+"'\n[gossip]\nsecret_key = '"+gossipKey+"'\naccept_keys = ['"+gossipKey+"']\n").File

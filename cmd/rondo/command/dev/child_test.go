@@ -11,8 +11,8 @@ import (
 
 const timeout = 30 * time.Second
 
-// fakeChild runs a shell script in place of a server: descriptor 3 takes the word
-// that it is ready, 4 ends when it shall stop.
+// fakeChild runs a shell script in place of a server. The script signals readiness on descriptor 3, and
+// descriptor 4 closes when it should stop.
 func fakeChild(t *testing.T, script string) (*childProcess, chan childExit) {
 	t.Helper()
 	dir := t.TempDir()
@@ -61,7 +61,7 @@ func TestChildStops(t *testing.T) {
 	}
 }
 
-// An end that is not in order is told, with the last words.
+// TestChildFailureIncludesLogTail checks that an abnormal exit is reported with the last log lines.
 func TestChildFailureIncludesLogTail(t *testing.T) {
 	c, _ := fakeChild(t, waitScript+"echo the disk is on fire >&2; exit 7")
 	if err := c.start(); err != nil {
@@ -84,8 +84,8 @@ func TestChildDoesNotStart(t *testing.T) {
 	}
 }
 
-// One that was killed is reported, may be started again, and is no failure of its
-// own when all stop.
+// TestChildKilled checks that a killed child is reported, can be restarted, and does not count as a failure
+// at shutdown.
 func TestChildKilled(t *testing.T) {
 	c, exits := fakeChild(t, waitScript+"exit 0")
 	for range 2 {

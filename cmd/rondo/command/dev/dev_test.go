@@ -19,7 +19,7 @@ import (
 func TestValidateOptions(t *testing.T) {
 	for _, c := range []struct {
 		options Options
-		want    string // "": they are good
+		want    string // "" if the options are valid
 	}{
 		{Options{Nodes: 3, PortBase: 4600}, ""},
 		{Options{Nodes: 1, PortBase: 1024}, ""},
@@ -46,8 +46,8 @@ func TestValidateOptions(t *testing.T) {
 	}
 }
 
-// The configurations that dev writes are ones that a server takes, and they agree
-// with each other.
+// TestNodeConfigsAreValid checks that a server accepts the configurations that dev writes, and that they
+// agree with each other.
 func TestNodeConfigsAreValid(t *testing.T) {
 	for _, nodes := range []int{1, 3, 9} {
 		o := Options{Nodes: nodes, PortBase: 4600}
@@ -87,7 +87,7 @@ func TestNodeConfigsAreValid(t *testing.T) {
 	}
 }
 
-// A port that is taken is named before anything is started.
+// TestPortInUseIsReported checks that a port in use is named before anything is started.
 func TestPortInUseIsReported(t *testing.T) {
 	for attempt := range 20 {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -95,7 +95,7 @@ func TestPortInUseIsReported(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = l.Close() })
-		// Ours shall be the gossip port of the third node.
+		// Make the listener's port the gossip port of the third node.
 		port := l.Addr().(*net.TCPAddr).Port
 		dir := filepath.Join(t.TempDir(), strconv.Itoa(attempt))
 		o := Options{Nodes: 3, PortBase: port - 22, Data: dir}
@@ -109,7 +109,7 @@ func TestPortInUseIsReported(t *testing.T) {
 		if strings.Contains(err.Error(), l.Addr().String()+" is in use (is another rondo dev running?); choose other ports with --port-base") {
 			return
 		}
-		// Another program has one of the ports before it: try again.
+		// Another program holds one of the earlier ports, so try again.
 		if !strings.Contains(err.Error(), "is in use") {
 			t.Fatalf("error %v, want one that names the port", err)
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// TestFormatEvent: what an event is about is read without -o json.
+// TestFormatEvent checks that an event's subject is readable without -o json.
 func TestFormatEvent(t *testing.T) {
 	local := func(s string) string {
 		at, err := time.Parse(time.RFC3339, s)
@@ -43,7 +43,7 @@ func TestFormatEvent(t *testing.T) {
 	}
 }
 
-// TestOutputFormatsAndLimit: both forms, and an end after so many.
+// TestOutputFormatsAndLimit checks that both output formats work, and that output stops at the limit.
 func TestOutputFormatsAndLimit(t *testing.T) {
 	const opened = `{"time":"2026-11-21T09:00:00Z","subject":"conversations/c1","data":{"actor":"agent:x","decision":{"kind":"rotation","assignee":"chris"}}}`
 	stream := "id: 7.0\nevent: reset\ndata: {\"reason\":\"too_old\",\"detail\":\"gone\"}\n\nid: 8.0\nevent: conversation.opened\ndata: " + opened + "\n\n"

@@ -55,7 +55,7 @@ func TestCustomFieldsAreMerged(t *testing.T) {
 	}
 }
 
-// firstRow returns where a file's columns go, and its first row.
+// firstRow returns a file's column mapping and its first row.
 func firstRow(columns []sheet.Column, file string) (string, row, error) {
 	l, _ := newColumnLayout(columns, nil)
 	table, err := sheet.Options{}.Open(strings.NewReader(file), l.columns)

@@ -21,7 +21,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/keyring"
 )
 
-// A testNode serves the real API and state machine without Raft, on a clock that stands still.
+// A testNode serves the real API and state machine without Raft, on a frozen clock.
 type testNode struct {
 	httpapi.Cluster // nil: imports need nothing else
 

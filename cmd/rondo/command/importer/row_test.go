@@ -23,7 +23,7 @@ func TestCellParsing(t *testing.T) {
 	}
 }
 
-// What spreadsheets write besides values is no value.
+// TestSpreadsheetArtifactsAreIgnored checks that formatting added by spreadsheets is not part of a value.
 func TestSpreadsheetArtifactsAreIgnored(t *testing.T) {
 	for cell, want := range map[string]string{"5": "5", "5.0": "5", "5,0": "5", "5.00E+00": "5", "５": "5", "5.5": "5.5", "-1": "-1", "five": "five", "1,000": "1,000", "2.000": "2.000"} {
 		if got := normaliseInteger(cell); got != want {
@@ -46,7 +46,7 @@ func TestSpreadsheetArtifactsAreIgnored(t *testing.T) {
 	}
 }
 
-// A row is known again whatever stands around it, and told from one that says the same.
+// TestRowFingerprint checks that a fingerprint ignores surrounding rows and tells identical rows apart.
 func TestRowFingerprint(t *testing.T) {
 	at := &columnLayout{cellIndexes: map[string][]int{"id": {0}, "name": {1}}}
 	columns := []sheet.Column{{Name: "id"}, {Name: "name"}}

@@ -16,9 +16,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A fakeCluster keeps things as a cluster would: GET gives back what was PUT, with a
-// revision, and If-Match is obeyed. It knows no defaults and judges nothing, unless
-// refuse says so.
+// A fakeCluster stores resources as a cluster would: GET returns what was PUT, with a revision, and
+// If-Match is honoured. It applies no defaults, and rejects only the paths in rejections.
 type fakeCluster struct {
 	resources  map[string]cli.Doc // by path
 	seq        int
@@ -64,7 +63,7 @@ func (f *fakeCluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 		say(200, cli.Doc{"items": items, "next_page_token": nil})
-	case r.Method == http.MethodGet && !there && (strings.HasPrefix(path, "/v1/cluster/") || path == "/v1/reports/settings"): // nobody has set it
+	case r.Method == http.MethodGet && !there && (strings.HasPrefix(path, "/v1/cluster/") || path == "/v1/reports/settings"): // never set
 		say(200, cli.Doc{})
 	case r.Method == http.MethodGet && !there:
 		say(404, cli.Doc{"code": "not_found", "title": "Not found"})
@@ -116,7 +115,7 @@ func (f *fakeCluster) storedResourcePaths() []string {
 	return paths
 }
 
-// startFakeCluster returns a fake and how to run a command line on it.
+// startFakeCluster returns a fake cluster and a function that runs a command line against it.
 func startFakeCluster(t *testing.T) (*fakeCluster, func(stdin string, args ...string) (string, error)) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")

@@ -28,7 +28,7 @@ contacts:
   p1: {name: Ann, addresses: ["+2"], owner: ana}
 `
 
-// What others name goes first, and nothing is sent twice.
+// TestApplyIsOrderedAndIdempotent checks that referenced resources go first and nothing is sent twice.
 func TestApplyIsOrderedAndIdempotent(t *testing.T) {
 	f, run := startFakeCluster(t)
 	out, err := run(sampleManifest, "apply", "-f", "-", "--dry-run")
@@ -50,7 +50,7 @@ func TestApplyIsOrderedAndIdempotent(t *testing.T) {
 	}
 }
 
-// Fields that a file does not name stay; null brings the default back.
+// TestApplyChangesOnlyWhatIsNamed checks that omitted fields are kept, and that null restores the default.
 func TestApplyChangesOnlyWhatIsNamed(t *testing.T) {
 	f, run := startFakeCluster(t)
 	if _, err := run(sampleManifest, "apply", "-f", "-"); err != nil {
@@ -109,7 +109,6 @@ func TestExportRoundTrip(t *testing.T) {
 	}
 }
 
-// A failure in the middle says how far it came.
 func TestPartialFailureReportsProgress(t *testing.T) {
 	f, run := startFakeCluster(t)
 	f.rejections["/v1/teams/backup"] = "team_full"
@@ -132,7 +131,7 @@ func TestPartialFailureReportsProgress(t *testing.T) {
 	}
 }
 
-// What is wrong with a file is said at its line, all of it, and nothing is sent.
+// TestErrorsIncludeLineNumbers checks that every error in a file is reported, and that nothing is sent.
 func TestErrorsIncludeLineNumbers(t *testing.T) {
 	_, run := startFakeCluster(t)
 	for file, message := range map[string]string{
@@ -170,7 +169,6 @@ func TestErrorsIncludeLineNumbers(t *testing.T) {
 	}
 }
 
-// A plan for programs.
 func TestPlanAsJSON(t *testing.T) {
 	_, run := startFakeCluster(t)
 	out, err := run("agents: {a: {name: A}}", "apply", "-f", "-", "--dry-run", "-o", "json")

@@ -19,7 +19,7 @@ import (
 
 var ruleBody = []string{"on", "when", "steps", "even_if_owned"}
 
-// preserveRuleState keeps of a rule what a PUT leaves alone.
+// preserveRuleState keeps the fields of a rule that a PUT does not change.
 func preserveRuleState(path string, before, body cli.Doc) {
 	if !strings.HasPrefix(path, "/v1/rules/") {
 		return
@@ -69,8 +69,8 @@ const ruleFile = `rules:
   old: {name: Old, on: {on: conversation_opened}, steps: [{close: {}}], state: paused}
 `
 
-// A file says what is in force: it is published where the cluster does something
-// else, and a draft beside it is left alone.
+// TestRulesInFiles checks that a file describes the published version. A rule is published if the cluster's
+// version differs, and an existing draft is left alone.
 func TestRulesInFiles(t *testing.T) {
 	f, run := startFakeCluster(t)
 	want := []string{"PUT /v1/rules/vip", "POST /v1/rules/vip/publish", "PUT /v1/rules/night", "PUT /v1/rules/old"}
@@ -115,7 +115,6 @@ func TestRulesInFiles(t *testing.T) {
 	nothing(paused, "paused again")
 }
 
-// What may only be changed is left alone where it is not.
 func TestUpdateOnlyDoesNotCreate(t *testing.T) {
 	f, run := startFakeCluster(t)
 	if out, err := run(ruleFile, "apply", "-f", "-"); err != nil {

@@ -31,8 +31,8 @@ groups:
   day: {name: Day, members: [{agent: ann}]}
 `
 
-// addScheduleDefaults makes of a stored schedule what a cluster tells of it: every field of every
-// item, and what holds now.
+// addScheduleDefaults turns a stored schedule into what a cluster returns for it: every field of every
+// item, and the current status.
 func addScheduleDefaults(schedule cli.Doc) {
 	for _, list := range []struct {
 		name   string
@@ -58,8 +58,8 @@ func addScheduleDefaults(schedule cli.Doc) {
 	}
 }
 
-// Schedules come before what names them, and are not changed by what a cluster tells
-// of them in other words.
+// TestSchedulesInFiles checks that schedules are applied before the resources that refer to them, and that
+// the cluster's normalised form does not count as a change.
 func TestSchedulesInFiles(t *testing.T) {
 	f, run := startFakeCluster(t)
 	out, err := run(scheduleManifest, "apply", "-f", "-")
@@ -94,7 +94,7 @@ func TestSchedulesInFiles(t *testing.T) {
 	}
 }
 
-// What differs is read item by item.
+// TestScheduleDifferences checks that differences are listed item by item.
 func TestScheduleDifferences(t *testing.T) {
 	f, run := startFakeCluster(t)
 	if out, err := run(scheduleManifest, "apply", "-f", "-"); err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// storeSecrets keeps the secrets of a connector or a webhook, and shows only that it has them.
+// storeSecrets stores the secrets of a connector or a webhook, and exposes only that they are set.
 func (f *fakeCluster) storeSecrets(path string, before, body cli.Doc) {
 	if strings.HasPrefix(path, "/v1/webhooks/") {
 		if secret := body["secret"]; secret != nil {
@@ -49,8 +49,8 @@ connectors:
       verify_token: env:TEST_VERIFY
 `
 
-// TestSecretsAreSentOnce: a file says where they stand. They are read where the cluster has none,
-// and the same file changes nothing afterwards, also where they are gone.
+// TestSecretsAreSentOnce checks that secrets are read from the sources that a file names only if the
+// cluster lacks them. Applying the file again changes nothing, even if the sources are gone.
 func TestSecretsAreSentOnce(t *testing.T) {
 	f, run := startFakeCluster(t)
 	secret := filepath.Join(t.TempDir(), "app-secret")
@@ -130,7 +130,7 @@ func TestExportIncludesLimitsOnceSet(t *testing.T) {
 	}
 }
 
-// TestMissingSecretIsNoted: who makes something without its secret is told what follows.
+// TestMissingSecretIsNoted checks that creating a resource without its secret prints the consequence.
 func TestMissingSecretIsNoted(t *testing.T) {
 	f, run := startFakeCluster(t)
 	const file = "connectors: {wa: {kind: whatsapp, inbox: sms}}\nwebhooks: {crm: {url: \"https://crm.example.com/\"}}\n"
@@ -143,7 +143,7 @@ func TestMissingSecretIsNoted(t *testing.T) {
 	}
 }
 
-// TestValidationPrecedesRequests: what the cluster would refuse when the rest is done already.
+// TestValidationPrecedesRequests checks that errors are caught before part of a file is applied.
 func TestValidationPrecedesRequests(t *testing.T) {
 	f, run := startFakeCluster(t)
 	f.resources["/v1/connectors/there"] = cli.Doc{"id": "there", "name": "There", "kind": "chatwoot", "inbox": "sms", "revision": 1}

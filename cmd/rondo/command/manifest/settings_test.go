@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// What there is one of in a cluster stands in a file without an id.
+// TestSingletonSettings checks that cluster-wide settings appear in a file without an id.
 func TestSingletonSettings(t *testing.T) {
 	f, run := startFakeCluster(t)
 	for path, field := range map[string]string{"/v1/criteria": "qualified", "/v1/numbering": "phone_region"} {

@@ -19,8 +19,8 @@ views:
   vips: {name: VIPs, team: sales, filter: "tag=vip&status=open", sort: -activity}
 `
 
-// Views come last, since they name others, and all that a team, an inbox and a
-// contact may say of conversations stands in files.
+// TestViewsInFiles checks that views are applied last, because they refer to other resources, and that
+// files support every conversation setting of teams, inboxes and contacts.
 func TestViewsInFiles(t *testing.T) {
 	f, run := startFakeCluster(t)
 	want := []string{"PUT /v1/teams/sales", "PUT /v1/inboxes/sms", "PUT /v1/contacts/p1", "PUT /v1/views/vips"}
@@ -44,7 +44,6 @@ func TestViewsInFiles(t *testing.T) {
 	}
 }
 
-// A view of one agent is hers: it is neither exported nor pruned.
 func TestPersonalViewsAreNotExportedOrPruned(t *testing.T) {
 	f, run := startFakeCluster(t)
 	f.resources["/v1/views/mine2"] = cli.Doc{"id": "mine2", "owner": "ann", "filter": "assignee=ann", "revision": json.Number("3")}
@@ -57,7 +56,7 @@ func TestPersonalViewsAreNotExportedOrPruned(t *testing.T) {
 	}
 }
 
-// A filter that no list would take is said at its line.
+// TestInvalidFilterIsReported checks that a filter that lists would reject is reported with its line.
 func TestInvalidFilterIsReported(t *testing.T) {
 	_, run := startFakeCluster(t)
 	for file, message := range map[string]string{

@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// What is true of several things is said once, and names them.
+// TestWarningsAreDeduplicated checks that a warning about several resources is printed once and names them.
 func TestWarningsAreDeduplicated(t *testing.T) {
 	response := func(code, detail string) cli.Doc {
 		return cli.Doc{"warnings": []any{cli.Doc{"code": code, "detail": detail}}}

@@ -27,8 +27,8 @@ var (
 	sourceID = regexp.MustCompile(`^S[1-5]\.[1-9][0-9]?$`)
 )
 
-// Every preset has settings without slips once its names are filled in, says what it
-// is, and names requirements and cases.
+// TestPresetsAreValid checks that every preset has valid settings once its names are filled in, has a
+// description, and cites requirements and cases.
 func TestPresetsAreValid(t *testing.T) {
 	all, err := All()
 	if err != nil {
@@ -80,7 +80,7 @@ func TestPresetsAreValid(t *testing.T) {
 	}
 }
 
-// sampleParameters is what stands for the parameters that have no default.
+// sampleParameters holds values for the parameters that have no default.
 var sampleParameters = map[string]map[string]string{
 	"chatwoot":   {"max_open": "5"},
 	"intercom":   {"max_open": "20", "strategy": "least_open"},
@@ -89,7 +89,7 @@ var sampleParameters = map[string]map[string]string{
 		"tag": "hot", "form": "landing"},
 }
 
-// countRules counts the rules of a preset with so many inboxes.
+// countRules returns how many rules a preset has for the given number of inboxes.
 func countRules(p Preset, inboxes int) (n int) {
 	for _, spec := range p.Rules {
 		if n++; strings.HasPrefix(spec.ID, inboxPlaceholder) {
@@ -99,8 +99,8 @@ func countRules(p Preset, inboxes int) (n int) {
 	return n
 }
 
-// All presets speak of the same settings, so that nothing of one stays behind when
-// another is applied over it.
+// TestPresetsSetTheSameFields checks that all presets set the same fields, so that applying one over
+// another leaves nothing of the first behind.
 func TestPresetsSetTheSameFields(t *testing.T) {
 	all, err := All()
 	if err != nil {
@@ -136,7 +136,7 @@ func TestPresetsSetTheSameFields(t *testing.T) {
 	}
 }
 
-// Without --members a team keeps those it has: nothing is said of them.
+// TestMembersAreOmittedWithoutFlag checks that a team keeps its members unless --members is given.
 func TestMembersAreOmittedWithoutFlag(t *testing.T) {
 	p, err := ByName("saleshiker")
 	if err != nil {
@@ -154,7 +154,7 @@ func TestMembersAreOmittedWithoutFlag(t *testing.T) {
 	}
 }
 
-// runCommand runs `rondo preset` on a cluster that has nothing and keeps what is put.
+// runCommand runs `rondo preset` against an empty fake cluster that records PUT requests.
 func runCommand(t *testing.T, args ...string) (string, []string, error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")

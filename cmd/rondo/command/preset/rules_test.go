@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// Rules are put and published, and what is in force is said in plain words.
+// TestApplyPublishesRules checks that rules are stored, published and described in plain words.
 func TestApplyPublishesRules(t *testing.T) {
 	out, puts, err := runCommand(t, "apply", "respond-io", "--team", "sales", "--inbox", "wa1", "--set", "fewer_than=5")
 	if err != nil || len(puts) != 4 {
@@ -32,8 +32,8 @@ func TestApplyPublishesRules(t *testing.T) {
 	}
 }
 
-// Prompt transfer is a step of the team, and none unless it is wanted. It counts working
-// hours unless other hours are said.
+// TestPromptTransfer checks that prompt transfer is an optional step of the team, off by default. It counts
+// working hours unless other hours are given.
 func TestPromptTransfer(t *testing.T) {
 	p, err := ByName("respond-io")
 	if err != nil {
@@ -68,8 +68,8 @@ func TestPromptTransfer(t *testing.T) {
 	}
 }
 
-// What a parameter that is nothing would need is left out, and paused where another
-// preset, or this one with other parameters, has made it.
+// TestRulesWithEmptyParametersAreOmitted checks that a rule that needs an empty parameter is left out, and
+// is paused if another preset, or this one with other parameters, created it.
 func TestRulesWithEmptyParametersAreOmitted(t *testing.T) {
 	p, err := ByName("crm")
 	if err != nil {
@@ -103,8 +103,8 @@ func TestRulesWithEmptyParametersAreOmitted(t *testing.T) {
 	}
 }
 
-// Each way of choosing has rules that are right, and no two rules of all presets have
-// one id.
+// TestRuleIDsAreUnique checks that the rules are valid for each choice of parameters, and that no two rules
+// of any presets share an id.
 func TestRuleIDsAreUnique(t *testing.T) {
 	all, err := All()
 	if err != nil {

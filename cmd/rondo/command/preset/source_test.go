@@ -6,7 +6,6 @@ import (
 	"github.com/rondohq/rondo/httpapi"
 )
 
-// TestSourceProvidesTeamInboxAndRules: each preset gives the API a team, its inbox and its rules.
 func TestSourceProvidesTeamInboxAndRules(t *testing.T) {
 	all, err := Source{}.All()
 	if err != nil || len(all) < 6 {

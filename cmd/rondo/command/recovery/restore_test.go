@@ -29,8 +29,8 @@ func rowsByTable(s *store.State) map[string][]any {
 	return tables
 }
 
-// TestRestoreKeepsEveryRow of snapshots that releases have saved with every kind of command,
-// but for what a new cluster has anew: its nodes, and what tells of the restore.
+// TestRestoreKeepsEveryRow restores snapshots that releases saved after every kind of command. Only the
+// rows that a new cluster replaces may differ: its nodes, and the record of the restore.
 func TestRestoreKeepsEveryRow(t *testing.T) {
 	files, err := filepath.Glob("../../testdata/released/*.snapshot")
 	if err != nil || len(files) == 0 {

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// runCommand runs a command line against a server that answers everything alike.
+// runCommand runs a command line against a server that gives every request the same response.
 func runCommand(t *testing.T, response string, args ...string) (out, request string, err error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")

@@ -14,8 +14,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A person at a terminal is asked what becomes of the conversations, and says whether
-// anything is deleted; a program is not asked, and told.
+// TestDeleteAgentPromptsOnTerminal checks that a person at a terminal is asked what to do with the
+// conversations and whether to delete. A program gets a message instead of a prompt.
 func TestDeleteAgentPromptsOnTerminal(t *testing.T) {
 	deleted := ""
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -9,7 +9,7 @@ const sampleSkips = `{"agent":"ana","since":null,"until":null,"total":12,"by_rea
 "first":"2026-11-21T09:00:00.000Z","last":"2026-11-21T10:00:00.000Z","items":[{"decision":"42.0","at":"2026-11-21T10:00:00.000Z","reason":"away",
 "conversation":"c9","team":"sales","inbox":"sms","assignee":"ben"}],"complete":false,"next_page_token":"dG9rZW4","truncated":true}`
 
-// The commonest reason comes first, and what is not all says so.
+// TestSkipReasonsAreShown checks that the commonest reason comes first, and that a partial list says so.
 func TestSkipReasonsAreShown(t *testing.T) {
 	out, requests, err := runCommand(t, 200, sampleSkips, "agent", "passed-over", "ana", "--page-token", "YXQ")
 	if err != nil || requests[0].line != "GET /v1/agents/ana/passed-over?page_token=YXQ" {

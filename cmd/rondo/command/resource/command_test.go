@@ -15,10 +15,10 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A recordedRequest is what a server was asked.
+// A recordedRequest is a request that the test server received.
 type recordedRequest struct{ line, body, ifMatch, ifNoneMatch, key string }
 
-// runCommand runs a command line against a server that answers everything alike.
+// runCommand runs a command line against a server that gives every request the same response.
 func runCommand(t *testing.T, status int, response string, args ...string) (out string, requests []recordedRequest, err error) {
 	t.Helper()
 	return runWithHandler(t, func(w http.ResponseWriter, _ *http.Request) {
@@ -47,7 +47,7 @@ func runWithHandler(t *testing.T, serve http.HandlerFunc, args ...string) (out s
 	return stdout.String() + stderr.String(), requests, err
 }
 
-// Every action sends the one call that its row says.
+// TestActionRequests checks that each action sends exactly the request in its row.
 func TestActionRequests(t *testing.T) {
 	for _, c := range []struct{ args, line, body string }{
 		{"agent away mallory --reason lunch", "PUT /v1/agents/mallory/presence", `{"reason":"lunch","status":"away"}`},
@@ -92,7 +92,7 @@ func TestActionRequests(t *testing.T) {
 	}
 }
 
-// A message without --id gets one of its own each time.
+// TestMessageGeneratesID checks that a message without --id gets a new id each time.
 func TestMessageGeneratesID(t *testing.T) {
 	ids := map[string]bool{}
 	for range 2 {
@@ -111,7 +111,7 @@ func TestMessageGeneratesID(t *testing.T) {
 const sampleTeam = `{"id":"sales","name":"Sales","members":[{"agent":"a"},{"group":"g"}],"seats":["a","b"],
 "rotation":{"strategy":"round_robin","fallback":{"to":"agent","agent":"boss","team":null,"then":null}},"revision":17}`
 
-// set changes what its flags name, keeps the rest, and only over what it has seen.
+// TestSetKeepsOtherFields checks that set changes only the given fields, and only the revision it read.
 func TestSetKeepsOtherFields(t *testing.T) {
 	tries := 0
 	serve := func(w http.ResponseWriter, r *http.Request) {
@@ -150,7 +150,6 @@ func TestSetCreatesMissingResource(t *testing.T) {
 	}
 }
 
-// What makes no sense is said before anything is sent.
 func TestUsageErrorsSendNothing(t *testing.T) {
 	for args, message := range map[string]string{
 		"agent show":                       "wrong number of arguments (0 given)",
@@ -184,7 +183,7 @@ func TestUsageErrorsSendNothing(t *testing.T) {
 	}
 }
 
-// An argument that a script left empty is no path of its own.
+// TestEmptyArguments checks that an argument that a script left empty does not select another route.
 func TestEmptyArguments(t *testing.T) {
 	for _, args := range [][]string{{"team", "create", ""}, {"agent", "away", ""}, {"conversation", "assign", "c1", ""}} {
 		_, requests, err := runCommand(t, 200, `{}`, args...)
@@ -195,7 +194,7 @@ func TestEmptyArguments(t *testing.T) {
 	}
 }
 
-// Whoever creates what is there changes nothing, and is told what to do.
+// TestCreateRejectsExistingResource checks that create changes nothing and suggests what to do.
 func TestCreateRejectsExistingResource(t *testing.T) {
 	for args, hint := range map[string]string{
 		"agent create ana":                 "To change it, run: rondo agent set ana",
@@ -259,7 +258,7 @@ last turn for language=es: cleo
 	}
 }
 
-// A name is a stranger's: it must not speak to the terminal.
+// TestTerminalEscapesInNamesAreSanitised checks that an untrusted name cannot control the terminal.
 func TestTerminalEscapesInNamesAreSanitised(t *testing.T) {
 	out, _, err := runCommand(t, 200, `{"items":[{"id":"a","name":"\u001b[31mRed\nNext"}]}`, "agent", "list")
 	if err != nil || strings.Contains(out, "\x1b") || strings.Count(out, "\n") != 2 {
@@ -281,7 +280,7 @@ func TestCompletion(t *testing.T) {
 			t.Errorf("%s: %v %q want %q, asked %v", args, err, out, want, requests)
 		}
 	}
-	// A server that says no is no reason for noise.
+	// Completion stays silent when the server returns an error.
 	if out, _, err := runCommand(t, 500, `oops`, "__complete", "agent", "show", ""); err != nil || !strings.HasPrefix(out, ":4\n") {
 		t.Errorf("%v %q", err, out)
 	}

@@ -19,18 +19,18 @@ var update = flag.Bool("update", false, "write the commands that the console off
 
 const consoleCommands = "../../../../httpapi/console/src/data/commands.json"
 
-// A consoleCommand says how a person types a call of the API. The web console goes by it
-// when somebody wants what was clicked as a command.
+// A consoleCommand describes the CLI command for an API request. The web console uses it to show a user's
+// action as a command.
 type consoleCommand struct {
-	Call  string               `json:"call"`            // with {} for each part of the path
-	Words string               `json:"words,omitempty"` // "agent away"; "": there is no command
-	Args  []string             `json:"args,omitempty"`  // the number of a part of the path, or a pointer into the body
-	Says  cli.Doc              `json:"says,omitempty"`  // what the body has to say, by pointer
-	Flags map[string][2]string `json:"flags,omitempty"` // the flag of a pointer, or of a ?parameter, and its kind
+	Call  string               `json:"call"`            // with {} for each path parameter
+	Words string               `json:"words,omitempty"` // "agent away"; "" if there is no command
+	Args  []string             `json:"args,omitempty"`  // a path parameter's number, or a body pointer
+	Says  cli.Doc              `json:"says,omitempty"`  // values that the body must have, by pointer
+	Flags map[string][2]string `json:"flags,omitempty"` // flag and kind, by pointer or ?parameter
 	Rest  string               `json:"rest,omitempty"`  // "--yes"; "edit": any field by its pointer
 }
 
-// handwrittenCommands are the commands that are no rows of the tables, and the calls without any.
+// handwrittenCommands lists the commands that the tables lack, and the requests that have no command.
 var handwrittenCommands = []consoleCommand{
 	{Call: "DELETE /v1/agents/{}", Words: "agent delete", Args: []string{"0"}, Flags: map[string][2]string{"?conversations": {"conversations", "text"}}, Rest: "--yes"},
 	{Call: "DELETE /v1/agents/{}/presence/plan", Words: "presence unplan", Args: []string{"0"}},
@@ -73,8 +73,8 @@ var handwrittenCommands = []consoleCommand{
 
 var placeholder = regexp.MustCompile(`\{(\d)\}`)
 
-// kinds are those whose flags the console can write; a field of another kind is edited by
-// its pointer.
+// kinds lists the kinds whose flags the console can write. A field of another kind is edited by its
+// pointer.
 var kinds = map[catalog.Kind]string{
 	catalog.Text: "text", catalog.Choice: "text", catalog.Number: "text", catalog.Time: "text", catalog.Bool: "bool",
 	catalog.List: "list", catalog.Agents: "people", catalog.Members: "people",
@@ -90,7 +90,7 @@ func flagsByPointer(fields []catalog.Field) map[string][2]string {
 	return flags
 }
 
-// toConsoleCommand says how a person types an action; false: the console cannot say it.
+// toConsoleCommand returns the command for an action, or false if the console cannot express it.
 func (a action) toConsoleCommand(of string) (consoleCommand, bool) {
 	words := []string{of, strings.Fields(a.use)[0]}
 	if a.parent != "" {
@@ -121,7 +121,7 @@ func (a action) toConsoleCommand(of string) (consoleCommand, bool) {
 	return c, a.isWrite() && a.completeBody == nil
 }
 
-// commandsForConsole lists, for each call, the command that says the most first.
+// commandsForConsole lists the commands for each request, the most specific first.
 func commandsForConsole() []consoleCommand {
 	list := slices.Clone(handwrittenCommands)
 	list = append(list, consoleCommand{Call: "PUT /v1/tokens/{}", Words: "token create", Args: []string{"0"}, Flags: flagsByPointer(tokenFields[1:])})
@@ -151,7 +151,7 @@ func commandsForConsole() []consoleCommand {
 	return list
 }
 
-// TestConsoleCommands compares what the console offers with the commands there are.
+// TestConsoleCommands compares the commands that the console offers with those of the CLI.
 func TestConsoleCommands(t *testing.T) {
 	var text bytes.Buffer
 	text.WriteString("[\n")

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestDuplicatesAreMerged: each into the one to keep, also where that has become a part of another
-// one meanwhile; what is refused stays, and is said.
+// TestDuplicatesAreMerged checks that each duplicate is merged into the contact to keep, even if that one
+// has since been merged into another. A rejected merge is reported and its contact stays.
 func TestDuplicatesAreMerged(t *testing.T) {
 	const list = `{"items":[
 		{"address":"ann@x","keep":"ann","contacts":[{"id":"ann"},{"id":"ann2"}]},

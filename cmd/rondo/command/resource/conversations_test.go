@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// Every action on contacts, conversations and views sends the one call that its row
-// says.
+// TestConversationActionRequests checks that each action on contacts, conversations and views sends exactly
+// the request in its row.
 func TestConversationActionRequests(t *testing.T) {
 	for _, c := range []struct{ args, line, body string }{
 		{"contact owner set p1 a --conversations none", "PUT /v1/contacts/p1/owner", `{"agent":"a","conversations":"none"}`},
@@ -65,7 +65,6 @@ func TestConversationActionRequests(t *testing.T) {
 	}
 }
 
-// What makes no sense is said before anything is sent.
 func TestConversationUsageErrorsSendNothing(t *testing.T) {
 	for args, message := range map[string]string{
 		"contact erase p1":                           "--yes is required: confirm this action, which cannot be undone",
@@ -88,7 +87,7 @@ func TestConversationUsageErrorsSendNothing(t *testing.T) {
 	}
 }
 
-// An age is a time before now, in a flag and in a filter.
+// TestAgesInFilters checks that an age means that long before now, in a flag and in a filter.
 func TestAgesInFilters(t *testing.T) {
 	for _, args := range [][]string{{"--opened-before", "2h"}, {"--filter", "opened_before=2h"}} {
 		_, requests, err := runCommand(t, 200, `{"items":[]}`, append([]string{"conversation", "list"}, args...)...)
@@ -100,8 +99,8 @@ func TestAgesInFilters(t *testing.T) {
 	}
 }
 
-// The newest decision is looked up and taken back, and where there is none nothing
-// is.
+// TestUndoOfAConversation checks that undo looks up the newest decision and undoes it, and does nothing if
+// there is none.
 func TestUndoOfAConversation(t *testing.T) {
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		switch {
@@ -125,7 +124,7 @@ func TestUndoOfAConversation(t *testing.T) {
 
 const sampleNotifications = `{"items":[{"id":"9.1","kind":"held","conversation":"c2","read":false},{"id":"7.0","kind":"assigned","conversation":"c1","read":true}],"unread":1,"next_page_token":null}`
 
-// --all reads up to the newest that is there, so that what comes then stays unread.
+// TestNotificationLists checks that --all marks up to the newest existing item, so later ones stay unread.
 func TestNotificationLists(t *testing.T) {
 	out, _, err := runCommand(t, 200, sampleNotifications, "notification", "list", "ann")
 	want := "ID   AT  KIND      CONVERSATION  READ\n9.1  -   held      c2            no\n7.0  -   assigned  c1            yes\n1 unread\n"
@@ -146,7 +145,7 @@ func TestNotificationLists(t *testing.T) {
 	}
 }
 
-// A choice changes what it names, and keeps the rest as it is.
+// TestPreferences checks that only the named preferences change.
 func TestPreferences(t *testing.T) {
 	const now = `{"notifications":{"assigned":{"list":true,"stream":true,"webhook":false},"held":{"list":true,"stream":true,"webhook":true}}}`
 	out, requests, err := runCommand(t, 200, now, "notification", "preferences", "ann", "--off", "held:stream", "--on", "assigned", "--off", "waiting")
@@ -168,7 +167,7 @@ func TestPreferences(t *testing.T) {
 	}
 }
 
-// Each line is one notification of hers, and what others are told is not shown.
+// TestWatchNotifications checks that each line is one of the agent's notifications, and nobody else's.
 func TestWatchNotifications(t *testing.T) {
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Get("notify") != "ann" || r.URL.Path != "/v1/events" {

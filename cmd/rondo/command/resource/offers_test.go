@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// What she is offered stands first, with how to take it, once, and with the seconds
-// that are left.
+// TestWatchShowsOffers checks that an offer is listed first and once, with how to accept it and the seconds
+// left.
 func TestWatchShowsOffers(t *testing.T) {
 	n := &streamingNode{open: 3, events: make(chan string)}
 	out, stop, end := startWatch(t, n)
@@ -29,7 +29,7 @@ func TestWatchShowsOffers(t *testing.T) {
 	}
 }
 
-// Seconds go on between two looks, and never below nothing; the picture fits still.
+// TestSecondsLeftOnScreen checks that the countdown runs between polls, stops at zero and fits the screen.
 func TestSecondsLeftOnScreen(t *testing.T) {
 	offer := cli.Doc{"id": "42", "conversation": "c9", "customer": "Pia", "seconds_left": json.Number("30")}
 	for ago, limit := range map[time.Duration]int{0: 30, 12 * time.Second: 18, time.Hour: 0} {
@@ -48,7 +48,7 @@ func TestSecondsLeftOnScreen(t *testing.T) {
 	}
 }
 
-// A node that knows no offers yet ends no watch.
+// TestWatchWithoutOffers checks that a node that does not support offers does not end the watch.
 func TestWatchWithoutOffers(t *testing.T) {
 	n := &streamingNode{open: 3, events: make(chan string), offer: "none"}
 	out, stop, end := startWatch(t, n, "-o", "json")

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Create writes what most people want, and what is said comes before that. Set leaves alone
-// what it does not name.
+// TestCreateAddsRecommendedValues checks that create writes the recommended values unless flags override
+// them, and that set leaves unnamed fields alone.
 func TestCreateAddsRecommendedValues(t *testing.T) {
 	for _, c := range []struct {
 		args []string
@@ -29,7 +29,7 @@ func TestCreateAddsRecommendedValues(t *testing.T) {
 		t.Errorf("while the cluster is upgraded: %v, asked %+v", err, requests)
 	}
 
-	// A document is taken as it is, or not at all.
+	// A file is sent unchanged or not at all.
 	file := filepath.Join(t.TempDir(), "sms.yaml")
 	if err := os.WriteFile(file, []byte("name: Texts\n"), 0o600); err != nil {
 		t.Fatal(err)

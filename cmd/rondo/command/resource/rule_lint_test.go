@@ -13,8 +13,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// runRuleCommand runs a command of `rondo rule` against a server that answers each call as
-// it says.
+// runRuleCommand runs a `rondo rule` command against a server that serves the given response for each
+// request.
 func runRuleCommand(t *testing.T, responses map[string]string, args ...string) (out string, requests []string, err error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")

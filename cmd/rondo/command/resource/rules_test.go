@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Every action on rules sends the one call that its row says.
+// TestRuleActionRequests checks that each action on rules sends exactly the request in its row.
 func TestRuleActionRequests(t *testing.T) {
 	const rule = `{"id":"vip","name":"VIP","place":1,"state":"published","edition":7,"changed":false,"on":{"on":"conversation_opened"},"steps":[],"live":{},"revision":8}`
 	for _, c := range []struct{ args, line, body, answer string }{
@@ -37,7 +37,7 @@ func TestRuleActionRequests(t *testing.T) {
 	}
 }
 
-// People count steps from 1; programs get the index.
+// TestRunsAreShown checks that steps are numbered from 1 for people, and by index for programs.
 func TestRunsAreShown(t *testing.T) {
 	const one = `{"id":"42","rule":"vip","rule_revision":7,"conversation":"c1","contact":"p1","because":"conversation.opened","actor":"agent:ann",
 		"waits_for":"schedule_opened","until":null,"schedule":"office","tries":null,"step":3,"place":"2.1","left":true}`
@@ -65,7 +65,6 @@ func TestRunsAreShown(t *testing.T) {
 	}
 }
 
-// A rule is shown as people read it.
 func TestRuleIsShownAsText(t *testing.T) {
 	const rule = `{"id":"vip","name":"VIP","place":2,"state":"published","edition":7,"changed":true,"revision":9,"even_if_owned":true,
 		"on":{"on":"tag_applied","tag":"vip"},

@@ -19,7 +19,7 @@ const officeSchedule = `{"id":"office","name":"Office","zone":"Europe/Berlin","w
 		{"name":"night","days":["sat"],"from":"22:00","to":"06:00","agents":[]}],
 	"presence":true,"revision":7,"open":false,"on_shift":["night"],"known_until":"2026-11-28T00:00:00.000Z","zones":"2025c"}`
 
-// Every action on schedules sends the one call that its row says.
+// TestScheduleActionRequests checks that each action on schedules sends exactly the request in its row.
 func TestScheduleActionRequests(t *testing.T) {
 	for _, c := range []struct{ args, line, body, answer string }{
 		{"schedule list", "GET /v1/schedules?limit=50", "", `{"items":[` + officeSchedule + `],"next_page_token":null}`},
@@ -43,7 +43,7 @@ func TestScheduleActionRequests(t *testing.T) {
 	}
 }
 
-// scheduleHandler answers for the schedule office, some turns at a time.
+// scheduleHandler serves the schedule "office", pageSize items at a time.
 func scheduleHandler(t *testing.T, now time.Time, pageSize int) http.HandlerFunc {
 	zone, err := hours.LoadZone("Europe/Berlin")
 	if err != nil {
@@ -105,8 +105,8 @@ Thu Oct 29 ..................#################.............  open 09:00-17:30
 Fri Oct 30 ..................#################.............  open 09:00-17:30
 `
 
-// The week is drawn by the clocks of the schedule's zone, also where they change, and
-// however few turns a node tells at a time.
+// TestScheduleIsDrawn checks that the week is drawn in the schedule's time zone, also across a clock
+// change, and with any page size.
 func TestScheduleIsDrawn(t *testing.T) {
 	t.Setenv("TZ", "America/New_York")
 	now := time.Date(2026, 10, 24, 20, 30, 0, 0, time.UTC) // half an hour into the shift
@@ -150,7 +150,7 @@ func TestScheduleHolidays(t *testing.T) {
 		t.Errorf("%s\nwant\n%s", out, want)
 	}
 
-	// Saved by an old program, and by one that breaks lines inside a letter.
+	// One file has a legacy encoding, and the other folds a line inside a UTF-8 sequence.
 	for _, name := range []string{"K\xf6nige", "K\xc3\r\n \xb6nige"} {
 		if err := os.WriteFile(file, []byte("SUMMARY:"+name+"\r\nEND:VCALENDAR\r\n"), 0o600); err != nil {
 			t.Fatal(err)

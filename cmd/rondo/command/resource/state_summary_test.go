@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/catalog"
 )
 
-// What a conversation waits for, and what a call did to a contact, is said.
+// TestActionsPrintResultingState checks that output says what a conversation waits for or how a contact changed.
 func TestActionsPrintResultingState(t *testing.T) {
 	const nine = "2026-03-01T09:00:00.000Z"
 	for _, c := range []struct{ args, answer, says string }{

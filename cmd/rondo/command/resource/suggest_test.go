@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A wrong id is answered with the one that may have been meant, and with the command
-// that lists all.
+// TestSuggestsSimilarID checks that the error for an unknown id suggests a similar id, and the command that
+// lists all ids.
 func TestSuggestsSimilarID(t *testing.T) {
 	for id, want := range map[string]string{"JOSE": "Did you mean jose? To see the existing ids, run: rondo agent list", "joes": "Did you mean jose?", "mallory": "To see the existing ids, run: rondo agent list"} {
 		_, _, err := runWithHandler(t, func(w http.ResponseWriter, r *http.Request) {
@@ -30,7 +30,7 @@ func TestSuggestsSimilarID(t *testing.T) {
 	}
 }
 
-// What the cluster says of a field is said of the flag behind which it was written.
+// TestErrorsNameFlags checks that the cluster's error about a field names the flag that set the field.
 func TestErrorsNameFlags(t *testing.T) {
 	const rejected = `{"status":400,"code":"invalid","title":"The request is not valid","detail":"assignment/team: an id is needed","errors":[{"pointer":"/assignment/team","code":"required","detail":"an id is needed"}]}`
 	_, _, err := runCommand(t, 400, rejected, "inbox", "create", "web", "--mode", "rotation")
@@ -55,8 +55,8 @@ func TestPresenceSummaryLine(t *testing.T) {
 	}
 }
 
-// A conversation is shown by the beginning of its id, if no other begins so; nothing is
-// done with it by half a name.
+// TestIDPrefixLookup checks that a unique prefix of an id is enough to show a conversation, but never to
+// change one.
 func TestIDPrefixLookup(t *testing.T) {
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		switch {

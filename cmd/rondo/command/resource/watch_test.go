@@ -17,14 +17,13 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// A streamingNode answers what a watch asks, and sends an event for each text of its
-// channel.
+// A streamingNode serves the requests of a watch, and sends an event for each string on its channel.
 type streamingNode struct {
 	mu     sync.Mutex
 	open   int
-	offer  string // that is made to ann
+	offer  string // the offer made to ann
 	gone   bool
-	events chan string // to the stream about the agent
+	events chan string // sent on the agent's event stream
 }
 
 func (n *streamingNode) set(change func()) {
@@ -54,7 +53,7 @@ func (n *streamingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		say(`{"count":%d,"exact":true}`, open)
 	case path == "/v1/conversations/count" && r.URL.Query().Get("team") == "sales,support":
 		say(`{"count":10000,"exact":false}`)
-	case path == "/v1/offers" && offer == "none": // as an older version
+	case path == "/v1/offers" && offer == "none": // like an older version
 		w.WriteHeader(http.StatusNotFound)
 		say(`{"code":"not_found","title":"Not found"}`)
 	case path == "/v1/offers" && r.URL.Query().Get("agent") == "ann":
@@ -83,7 +82,7 @@ func (n *streamingNode) stream(w http.ResponseWriter, r *http.Request) {
 		case <-r.Context().Done():
 			return
 		case text := <-n.events:
-			if text == "" { // as a node that dies
+			if text == "" { // simulates a node that dies
 				return
 			}
 			_, _ = fmt.Fprintf(w, "id: 7.0\nevent: %s\ndata: {}\n\n", text)
@@ -127,8 +126,7 @@ func (b *outputBuffer) await(t *testing.T, what string) {
 	}
 }
 
-// startWatch runs `rondo inbox watch ann` until stop is called; end returns how it
-// ended.
+// startWatch runs `rondo inbox watch ann` until stop is called. end returns the command's error.
 func startWatch(t *testing.T, n *streamingNode, args ...string) (out *outputBuffer, stop func(), end func() error) {
 	t.Helper()
 	t.Setenv(cli.ServersEnv, "")
@@ -154,8 +152,8 @@ func startWatch(t *testing.T, n *streamingNode, args ...string) (out *outputBuff
 	}
 }
 
-// Away from a terminal there is a line for each change, what is heard is shown at
-// once, a node that dies is told of, and Ctrl-C is no failure.
+// TestWatchPrintsLinePerChange checks that without a terminal each change prints a line, an event is shown
+// at once, a dead node is reported, and Ctrl-C is not an error.
 func TestWatchPrintsLinePerChange(t *testing.T) {
 	n := &streamingNode{open: 3, events: make(chan string)}
 	out, stop, end := startWatch(t, n)
@@ -167,7 +165,7 @@ func TestWatchPrintsLinePerChange(t *testing.T) {
 	n.events <- ""
 	out.await(t, " ended: EOF; reconnecting to the next node\n")
 	n.set(func() { n.open = 5 })
-	n.events <- "conversation.assigned" // through the stream that was begun anew
+	n.events <- "conversation.assigned" // on the reconnected stream
 	out.await(t, "ann: assigned c5\n")
 	stop()
 	if err := end(); err != nil {
@@ -189,7 +187,7 @@ func TestWatchAsJSON(t *testing.T) {
 	}
 }
 
-// An agent who is removed ends the watch, and one who is not there begins none.
+// TestWatchOfMissingAgent checks that deleting the agent ends a watch, and an unknown agent starts none.
 func TestWatchOfMissingAgent(t *testing.T) {
 	n := &streamingNode{open: 3, events: make(chan string)}
 	out, _, end := startWatch(t, n)
@@ -209,7 +207,7 @@ func TestWatchOfMissingAgent(t *testing.T) {
 	}
 }
 
-// A screen is painted only when there is something new, at once, and left as it was.
+// TestScreenDoesNotFlicker checks that the screen is redrawn only on a change, in one go, and then restored.
 func TestScreenDoesNotFlicker(t *testing.T) {
 	var out bytes.Buffer
 	s := newFullScreenDisplay(&cli.Printer{Out: &out, Columns: 60})
@@ -249,7 +247,7 @@ func TestScreenDoesNotFlicker(t *testing.T) {
 	}
 }
 
-// However much there is, a picture is no higher than its terminal.
+// TestScreenFitsTerminal checks that the display is never taller than the terminal.
 func TestScreenFitsTerminal(t *testing.T) {
 	d := agentWorkSnapshot{Agent: "ann", Teams: []string{"sales"}}
 	for i := range maxWatchedItems {

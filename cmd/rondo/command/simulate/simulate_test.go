@@ -62,7 +62,7 @@ func writeTempFile(t testing.TB, content string) string {
 	return path
 }
 
-// writeCallLog has a call of four minutes every five on a Monday morning. Its agents take turns.
+// writeCallLog logs a four-minute call every five minutes on a Monday morning. Its agents take turns.
 func writeCallLog(t *testing.T) string {
 	log := "arrived,wait_seconds,handle_seconds,agent\n"
 	for i := range 24 {

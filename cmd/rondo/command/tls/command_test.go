@@ -32,7 +32,7 @@ func mustRun(t *testing.T, args ...string) string {
 	return output
 }
 
-// TestCertificates: what is made is good for what it is made for, and for nothing else.
+// TestCertificates checks that each certificate is valid for its purpose and for nothing else.
 func TestCertificates(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new")
 	at := func(name string) string { return filepath.Join(dir, name) }
@@ -88,7 +88,7 @@ func TestCertificates(t *testing.T) {
 	}
 }
 
-// TestExistingFilesAreNotOverwritten: neither by repeating a command, nor by a name that is taken.
+// TestExistingFilesAreNotOverwritten covers a repeated command and a name that is already taken.
 func TestExistingFilesAreNotOverwritten(t *testing.T) {
 	dir := t.TempDir()
 	for _, c := range []struct {

@@ -27,7 +27,7 @@ rondo_waiting_conversations{team="sales"} 3
 rondo_waiting_oldest_seconds{team="sales"} 75
 `
 
-// TestComputeFrame: a frame has what came between two looks, without what watches the cluster.
+// TestComputeFrame checks that a frame has the activity between two polls, without monitoring requests.
 func TestComputeFrame(t *testing.T) {
 	began := time.Now()
 	nodes := []nodeStatus{{ID: "n1", Role: "voter", Leader: true, Healthy: true}, {ID: "n2", Role: "voter", Reason: "it does not answer"}}

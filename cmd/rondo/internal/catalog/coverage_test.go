@@ -75,8 +75,8 @@ func (d *apiDocument) fieldsWithoutRow(s apiSchema, at string, rows []Field) []s
 	return missing
 }
 
-// TestEveryFieldHasARow: a field without a row has no flag, and apply and export do not
-// support it.
+// TestEveryFieldHasARow checks that the catalog covers the API. A field without a row has no flag, and
+// apply and export do not support it.
 func TestEveryFieldHasARow(t *testing.T) {
 	doc := readAPIDocument(t)
 	exempt := []string{

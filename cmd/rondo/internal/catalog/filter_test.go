@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// One language in the address, on the command line and in stored views.
+// TestFilterLanguage checks that URLs, the command line and saved views share one filter syntax.
 func TestFilterLanguage(t *testing.T) {
 	for text, want := range map[string]string{
 		"assignee=ann,bob status=open": "assignee=ann%2Cbob&status=open",

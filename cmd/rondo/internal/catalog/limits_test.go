@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// Limits and weights by the ids of agents: what a flag says is what a file may say.
+// TestCountsAndWeights checks that per-agent limits and weights mean the same in a flag and in a file.
 func TestCountsAndWeights(t *testing.T) {
 	agents, _ := Team.Field("/capacity/agents")
 	members, _ := Team.Field("/members")
@@ -51,8 +51,8 @@ func TestCountsAndWeights(t *testing.T) {
 	}
 }
 
-// What brings the default back is left out, and with it an object that says nothing
-// else: half a rate is refused.
+// TestRemoveNulls checks that nulls, which restore defaults, are left out, as is an object with nothing
+// else in it. The API rejects half a rate.
 func TestRemoveNulls(t *testing.T) {
 	doc := cli.Doc{"name": "T", "rate": cli.Doc{"limit": nil, "window_seconds": nil}, "capacity": cli.Doc{"open": nil, "agents": cli.Doc{}},
 		"rotation": cli.Doc{"order": "list", "per": nil}, "assignment_message": nil}

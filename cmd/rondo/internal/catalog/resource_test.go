@@ -11,10 +11,10 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/cli"
 )
 
-// The descriptions agree with themselves: no flag and no pointer twice, no default
-// that is none of the choices, no completion of a resource that is none.
+// TestCatalogIsConsistent checks that no flag or pointer appears twice, every default is one of the
+// choices, and every completion refers to an existing resource.
 func TestCatalogIsConsistent(t *testing.T) {
-	// Flags that the commands have besides.
+	// These flags are already taken by the commands themselves.
 	taken := []string{"server", "actor", "timeout", "output", "color", "key", "wait", "file", "help"}
 	for _, n := range All {
 		flags, pointers := slices.Clone(taken), []string{}
@@ -38,7 +38,7 @@ func TestCatalogIsConsistent(t *testing.T) {
 	}
 }
 
-// What a flag says is what Format writes, and the same value.
+// TestFallbackChainRoundTrip checks that Format writes the flag's syntax, and that the value is preserved.
 func TestFallbackChainRoundTrip(t *testing.T) {
 	f, _ := Team.Field("/rotation/fallback")
 	for _, text := range []string{"wait", "team_inbox", "agent:boss", "team:night@300>agent:boss>wait", "wait@60>team_inbox"} {
@@ -91,7 +91,7 @@ func TestParseTime(t *testing.T) {
 		"2026-03-01T09:00:00+01:00": "2026-03-01T08:00:00Z",
 		"90m":                       "2026-02-28T17:30:00Z",
 		"17:30":                     "2026-02-28T16:30:00Z",
-		"17:00":                     "2026-03-01T16:00:00Z", // the next
+		"17:00":                     "2026-03-01T16:00:00Z", // the next occurrence
 		"09:15":                     "2026-03-01T08:15:00Z",
 	} {
 		if got, err := parseTime("until", text, now); err != nil || got != want {
@@ -105,7 +105,7 @@ func TestParseTime(t *testing.T) {
 	}
 }
 
-// What is written back is what may be written, without what is null.
+// TestWritableFields checks that only writable fields are sent back, and no nulls.
 func TestWritableFields(t *testing.T) {
 	view := cli.Doc{"id": "t", "name": "T", "seats": []any{"a"}, "members": []any{cli.Doc{"agent": "a", "group": nil}}, "revision": json.Number("7"),
 		"rotation": cli.Doc{"order": "list", "unheard_of": true, "fallback": cli.Doc{"to": "wait", "agent": nil, "then": nil}}}

@@ -20,8 +20,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A table is aligned by what a terminal shows, and cut to it, the widest column
-// first; a pipe gets all.
+// TestWriteTable checks that a table is aligned by display width and truncated to the terminal, widest
+// column first. Output to a pipe is not truncated.
 func TestWriteTable(t *testing.T) {
 	rows := func() [][]Cell {
 		return [][]Cell{
@@ -48,7 +48,7 @@ func TestWriteTable(t *testing.T) {
 	}
 }
 
-// What was JSON is the same as YAML, whatever its texts look like, in its order.
+// TestYAMLPreservesStrings checks that JSON keeps its values and order as YAML, whatever its strings look like.
 func TestYAMLPreservesStrings(t *testing.T) {
 	raw := []byte(`{"z":"true","a":"1","n":null,"f":1.5,"i":12345678901234567890,"l":["null",{"x":"a: b","empty":{}}],"e":"","u":"\u001b[31m\nline","t":"2026-01-01"}`)
 	text, err := jsonToYAML(raw)
@@ -68,7 +68,7 @@ func TestYAMLPreservesStrings(t *testing.T) {
 	}
 }
 
-// Some bytes of anchors must not become millions of values, nor a circle.
+// TestYAMLIsBounded checks that a few bytes of anchors cannot expand to millions of values or a cycle.
 func TestYAMLIsBounded(t *testing.T) {
 	bomb := "a: &a [x,x,x,x,x,x,x,x,x]\n"
 	for i := 'b'; i < 'k'; i++ {
@@ -77,7 +77,7 @@ func TestYAMLIsBounded(t *testing.T) {
 	for _, text := range []string{bomb, "a: &a\n  b: *a\n", strings.Repeat("[", 100) + strings.Repeat("]", 100)} {
 		var node yaml.Node
 		if err := yaml.Unmarshal([]byte(text), &node); err != nil {
-			continue // refused even earlier
+			continue // rejected even earlier
 		}
 		if _, err := YAMLToValue(&node); err == nil || !strings.Contains(err.Error(), "more than") {
 			t.Errorf("%.40q: %v", text, err)
@@ -180,7 +180,7 @@ func TestColoursOnlyWhereWanted(t *testing.T) {
 	}
 }
 
-// newStubClient answers with what next returns, and a rising index.
+// newStubClient returns a client whose server responds with the result of next and a rising index.
 func newStubClient(t *testing.T, next func(r *http.Request) string) *client.Client {
 	t.Helper()
 	index := 40
@@ -256,7 +256,7 @@ func TestWaitForAllNodes(t *testing.T) {
 	}
 }
 
-// A weight of 1 is what everybody has; it is told only where it says something.
+// TestFormatMembers checks that the default weight of 1 is shown only where it is informative.
 func TestFormatMembers(t *testing.T) {
 	members := []any{Doc{"agent": "ann", "group": nil, "weight": json.Number("1")}, Doc{"group": "day", "weight": json.Number("1")}, Doc{"agent": "ben", "weight": json.Number("3")}}
 	if got := FormatValue(members); got != "ann, group:day, ben=3" {

@@ -7,7 +7,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// A file of settings is the same however it was saved, or the message names the cause.
+// TestParseDocuments checks that a file parses the same in any encoding, or the error names the cause.
 func TestParseDocuments(t *testing.T) {
 	const text = "agents:\n  ana: {name: Zoë}\n"
 	wide, err := unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().String(text)

@@ -21,15 +21,14 @@ func eventFixture(source, id, timestamp string) string {
 	return fmt.Sprintf(`{"id":%q,"source":%q,"type":"x","time":%q}`, id, source, timestamp)
 }
 
-// copyStream copies what a node tells, and then no more, and returns what the copier ended with and
-// said.
+// copyStream copies the events that a fake node streams, stops, and returns the copier's output and error.
 func copyStream(t *testing.T, target Target, blocks string) (output string, err error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	reported := false
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		if reported { // the copier has kept all that came before it asks again
+		if reported { // the copier stores everything it has received before it reconnects
 			cancel()
 			return
 		}
@@ -73,8 +72,8 @@ func readFile(t *testing.T, path string) string {
 	return string(text)
 }
 
-// TestFilesRotateDaily: a file for each day, those that are over compressed, and a gap where events are
-// missing.
+// TestFilesRotateDaily checks that each day has a file, past days are compressed, and missing events are
+// recorded as a gap.
 func TestFilesRotateDaily(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new", "[1]")
 	first, second, third := eventFixture("/clusters/a", "1.0", "2026-12-22T23:59:59.999Z"), eventFixture("/clusters/a", "2.0", "2026-12-23T00:00:00.000Z"), eventFixture("/clusters/a", "9.0", "2026-12-24T08:00:00.000Z")
@@ -97,13 +96,13 @@ func TestFilesRotateDaily(t *testing.T) {
 	}
 }
 
-// TestFilesResume: a copy goes on behind its last whole line, however long that is, and whatever
-// stands behind it.
+// TestFilesResume checks that a copy resumes after its last complete line, however long that line is and
+// whatever follows it.
 func TestFilesResume(t *testing.T) {
 	long := fmt.Sprintf(`{"id":"7.0","source":"/clusters/a","text":%q}`, strings.Repeat("x", 300_000))
 	day := eventFixture("/clusters/a", "6.0", "2026-12-22T10:00:00Z") + "\n"
 	for name, c := range map[string]struct {
-		days []string // from the 22nd of December on
+		days []string // starting on 22 December
 		want string
 		kept string // of the last day that has a line
 	}{
@@ -132,7 +131,7 @@ func TestFilesResume(t *testing.T) {
 	}
 }
 
-// TestFilesPermanentErrors: what only a person can mend ends the copier, and changes nothing.
+// TestFilesPermanentErrors checks that an error that needs an operator stops the copier and changes nothing.
 func TestFilesPermanentErrors(t *testing.T) {
 	dir := t.TempDir()
 	mine := eventFixture("/clusters/a", "6.0", "2026-12-22T10:00:00Z")

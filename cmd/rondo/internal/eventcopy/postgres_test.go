@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// TestPositionsSortInEventOrder: they sort as the events do.
 func TestPositionsSortInEventOrder(t *testing.T) {
 	var before *big.Int
 	for _, id := range []string{"0", "0.0", "9.0", "9.9", "9.10", "9.4294967295", "10.0", "18446744073709551615.1"} {
@@ -30,7 +29,7 @@ func TestPositionsSortInEventOrder(t *testing.T) {
 	}
 }
 
-// TestPostgresAddressRejectsPassword: a password in it is refused, and not repeated.
+// TestPostgresAddressRejectsPassword checks that the error does not repeat the password.
 func TestPostgresAddressRejectsPassword(t *testing.T) {
 	for address, want := range map[string]string{
 		"postgres://rondo:open-sesame@db/reports":          "PGPASSFILE",
@@ -55,7 +54,7 @@ func TestPostgresAddressRejectsPassword(t *testing.T) {
 	}
 }
 
-// TestClassifyError: waiting helps against a database that starts, not against a wrong password.
+// TestClassifyError checks that a database that is starting is retried, and a wrong password is not.
 func TestClassifyError(t *testing.T) {
 	var stays []string
 	for _, code := range []string{"57P03", "28P01", "53100", "42501", "08006", "3D000"} {

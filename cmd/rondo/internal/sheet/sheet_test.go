@@ -31,7 +31,7 @@ func readTable(t *testing.T, text string) (string, *Reader) {
 	}
 }
 
-// One table, as people, Windows and spreadsheets save it.
+// TestSeparatorsAndEncodings reads one table as people, Windows and spreadsheets save it.
 func TestSeparatorsAndEncodings(t *testing.T) {
 	const plain = "id,full name,email\nana,Ana Ruiz,a@example.org\nben,Ben,\n"
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(plain, ",", "\t"))

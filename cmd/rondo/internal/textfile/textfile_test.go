@@ -22,7 +22,7 @@ func encodeSample(t *testing.T, encode func(string) (string, error)) string {
 	return out
 }
 
-// The same text comes out however it was saved, and the reader says how.
+// TestEncodings checks that every encoding decodes to the same text, and that the reader names it.
 func TestEncodings(t *testing.T) {
 	for _, c := range []struct{ name, saved, encoding, want string }{
 		{"plain", sampleText, "", "UTF-8"},
@@ -50,7 +50,7 @@ func TestEncodings(t *testing.T) {
 	}
 }
 
-// A long file is read in pieces, which end anywhere.
+// TestLongFile checks that a long file is read in chunks, which may end anywhere.
 func TestLongFile(t *testing.T) {
 	long := strings.Repeat("x", 4095) + strings.Repeat("é\n", 100_000)
 	latin, err := charmap.Windows1252.NewEncoder().String(long)
@@ -87,7 +87,6 @@ func TestUnreadableFilesAreRejected(t *testing.T) {
 	}
 }
 
-// Settings are never guessed.
 func TestConfigEncodingIsNotGuessed(t *testing.T) {
 	for _, saved := range []string{sampleText, "\uFEFF" + sampleText, encodeSample(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String)} {
 		if got, err := DecodeConfig([]byte(saved)); err != nil || string(got) != sampleText {
