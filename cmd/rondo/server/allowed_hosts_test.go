@@ -39,7 +39,7 @@ func TestHostsOfConfig(t *testing.T) {
 	}
 }
 
-// TestInvalidProxiesAreRejected: what is no proxy is named with the key and the fix.
+// TestInvalidProxiesAreRejected checks that the error names the setting and the fix.
 func TestInvalidProxiesAreRejected(t *testing.T) {
 	for value, fix := range map[string]string{
 		"10.0.0":              "use the form 10.1.2.3",

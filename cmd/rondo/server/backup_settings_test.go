@@ -14,11 +14,11 @@ var recipientsForTests = []string{
 	"age16hzjqtjvffstjhp8gsjvcgksg0tm9697qr7986nnytavh7ewn9cqlxkq8s",
 }
 
-// TestBackupSettings: each mistake names the setting first, by which its line is found, and
-// the fix.
+// TestBackupSettings checks that each error starts with the setting, which is used to find its line, and
+// gives the fix.
 func TestBackupSettings(t *testing.T) {
 	for _, c := range []struct {
-		want   string // "": it passes
+		want   string // "" if valid
 		change func(*BackupConfig)
 	}{
 		{"", func(b *BackupConfig) { b.To, b.Recipients = []string{"/mnt/backups"}, recipientsForTests }},

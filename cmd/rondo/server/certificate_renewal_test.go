@@ -143,7 +143,7 @@ func runTLSCommand(t *testing.T, dir string, args ...string) {
 	}
 }
 
-// createCertificates returns a directory with an authority, a node n1 and a client ana.
+// createCertificates returns a directory with certificates for a CA, node n1 and client ana.
 func createCertificates(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-// A configuration is the same however an editor has saved it, or the message names the
-// cause.
+// TestConfigFileEncodings checks that a configuration loads the same however an editor saved it, or that
+// the error names the cause.
 func TestConfigFileEncodings(t *testing.T) {
 	const text = "# node one\nnode_id = \"n1\"\ndata_dir = \"/var/lib/rondo/Büro\"\n\n[http]\nevent_heartbeat_seconds = 17\n"
 	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestAddressesConflict: two ports collide where the system would refuse the second.
+// TestAddressesConflict checks that two addresses conflict if the system would refuse to bind the second.
 func TestAddressesConflict(t *testing.T) {
 	for _, k := range []struct {
 		a, b string
@@ -29,7 +29,7 @@ func TestAddressesConflict(t *testing.T) {
 	}
 }
 
-// TestSecretSettingsAreRedacted: whoever adds a setting that holds a secret sees here whether it is hidden.
+// TestSecretSettingsAreRedacted lists the hidden settings. Add any new setting that holds a secret.
 func TestSecretSettingsAreRedacted(t *testing.T) {
 	if got, want := SecretSettings(), []string{"gossip.secret_key", "gossip.accept_keys", "webhook_secret", "backup.s3_secret_key"}; !slices.Equal(got, want) {
 		t.Errorf("hidden are %q, want %q", got, want)

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// samples are three values for every setting, valid beside each other, as the
-// file, a variable and a flag write them.
+// samples has three mutually compatible values for every setting: for the file, an environment variable and
+// a flag.
 var samples = map[string][3]string{
 	"node_id":                         {"n1", "n2", "n3"},
 	"data_dir":                        {"/a", "/b", "/c"},
@@ -149,7 +149,7 @@ func flagSet(t *testing.T, args ...string) *pflag.FlagSet {
 // twoValuedSettings are the settings that have two values, so that one of the samples is the default.
 var twoValuedSettings = map[string]bool{"log_format": true, "insecure_listen": true, "read_replica": true, "cluster.bootstrap_with_quorum": true, "backup.s3_path_style": true, "backup.s3_role": true, "oidc.create_agents": true, "cluster.finish_upgrade": true, "http.tls": true, "gossip.encrypt": true}
 
-// configWith returns what a configuration is after one setting was given a value.
+// configWith returns the default configuration with one setting changed.
 func configWith(t *testing.T, s setting, value string) Config {
 	t.Helper()
 	c := Defaults()
@@ -159,7 +159,7 @@ func configWith(t *testing.T, s setting, value string) Config {
 	return c
 }
 
-// Every setting can be set in three ways, and the later overrules the earlier.
+// TestPrecedence checks that a flag overrides a variable, which overrides the file, for every setting.
 func TestPrecedence(t *testing.T) {
 	for _, s := range settings {
 		t.Run(s.key, func(t *testing.T) {
@@ -187,7 +187,7 @@ func TestPrecedence(t *testing.T) {
 				{"", environ, []string{flag}, values[2]},
 				{"", nil, []string{flag}, values[2]},
 			} {
-				got, _ := Load(c.file, c.environ, flagSet(t, c.args...)) // alone it does not pass Validate
+				got, _ := Load(c.file, c.environ, flagSet(t, c.args...)) // one setting alone does not pass Validate
 				if want := configWith(t, s, c.want); !reflect.DeepEqual(got, want) {
 					t.Errorf("file %v, variable %v, flag %v: %+v\nwant %+v", c.file != "", c.environ != nil, c.args != nil, got, want)
 				}
@@ -199,8 +199,8 @@ func TestPrecedence(t *testing.T) {
 	}
 }
 
-// Every field of the configuration is a setting: none can be reached by the file
-// alone.
+// TestSettingsCoverConfig checks that every field of Config is a setting, so that none can be set only in
+// the file.
 func TestSettingsCoverConfig(t *testing.T) {
 	var keys []string
 	var walk func(prefix string, typ reflect.Type)
@@ -229,7 +229,6 @@ func TestSettingsCoverConfig(t *testing.T) {
 	}
 }
 
-// A flag that was not given and an empty environment leave the file alone.
 func TestUnsetFlagsKeepFileValues(t *testing.T) {
 	got, err := Load("", nil, flagSet(t))
 	if want := Defaults(); !reflect.DeepEqual(got, want) {
@@ -240,7 +239,7 @@ func TestUnsetFlagsKeepFileValues(t *testing.T) {
 	}
 }
 
-// A variable that is set to nothing is set: it takes away what the file says.
+// TestEmptyEnvVariableOverridesFile checks that a variable set to "" counts as set and clears the file's value.
 func TestEmptyEnvVariableOverridesFile(t *testing.T) {
 	file := writeConfigFile(t, "node_id = 'n1'\ndata_dir = '/a'\nzone = 'z'\n[gossip]\njoin = ['a:1']\n")
 	got, err := Load(file, []string{"RONDO_ZONE=", "RONDO_GOSSIP_JOIN="}, flagSet(t))
@@ -289,7 +288,7 @@ func TestConfigValueErrors(t *testing.T) {
 	}
 }
 
-// validConfig is a configuration that passes.
+// validConfig returns a configuration that passes Validate.
 func validConfig() Config {
 	c := Defaults()
 	c.NodeID, c.DataDir = "n1", "/var/lib/rondo"
@@ -303,7 +302,7 @@ func TestConfigValidation(t *testing.T) {
 		t.Fatalf("a complete configuration does not pass: %v", err)
 	}
 	for _, k := range []struct {
-		want   string // "": it passes
+		want   string // "" if valid
 		change func(*Config)
 	}{
 		{"node_id is required: a permanent name", func(c *Config) { c.NodeID = "" }},
@@ -376,7 +375,6 @@ func TestConfigValidation(t *testing.T) {
 	}
 }
 
-// All that is wrong is said at once.
 func TestCheckReportsAllErrors(t *testing.T) {
 	c := Config{}
 	err := c.Validate()
@@ -387,7 +385,7 @@ func TestCheckReportsAllErrors(t *testing.T) {
 	}
 }
 
-// Whether a node is insecure is told by what it listens on, not by what it may.
+// TestListensBeyondLoopback checks that the actual listen addresses count, not the permission to use them.
 func TestListensBeyondLoopback(t *testing.T) {
 	for _, k := range []struct {
 		want   bool
@@ -407,7 +405,7 @@ func TestListensBeyondLoopback(t *testing.T) {
 	}
 }
 
-// What a person may copy from a running node's settings is a file that loads.
+// TestFileRoundTrip checks that a running node's settings, copied to a file, load again.
 func TestFileRoundTrip(t *testing.T) {
 	c := validConfig()
 	c.Cluster.InitialVoters = []VoterConfig{{"n1", "127.0.0.1:4601"}, {"n2", "127.0.0.1:4611"}}
@@ -419,7 +417,7 @@ func TestFileRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// An empty list is written, and read back as one that is there.
+	// A nil list is written as an empty one, and read back as non-nil.
 	got.Gossip.Join, got.Gossip.AcceptKeys, got.OIDC.Roles = nil, nil, nil
 	got.Backup.To, got.Backup.Recipients, got.OIDC.Scopes = nil, nil, nil
 	if got.WebhookHosts, got.HTTP.TrustedProxies, got.HTTP.AllowedHosts = nil, nil, nil; !reflect.DeepEqual(got, c) {

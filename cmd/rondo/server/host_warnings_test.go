@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/cluster"
 )
 
-// TestHostWarningThresholds: what is measured is judged by the thresholds that monitoring.md states.
+// TestHostWarningThresholds checks that measurements are judged by the thresholds in monitoring.md.
 func TestHostWarningThresholds(t *testing.T) {
 	c := Defaults()
 	c.HTTP.MaxConnections = 4096
@@ -48,7 +48,7 @@ func TestMeasureSyncLatency(t *testing.T) {
 	}
 }
 
-// TestLogRingBuffer: the end of the log is kept, by whole lines, and no more than there is room for.
+// TestLogRingBuffer checks that the buffer keeps the last whole lines of the log, within its size.
 func TestLogRingBuffer(t *testing.T) {
 	var l logRingBuffer
 	line := strings.Repeat("a", 99) + "\n"

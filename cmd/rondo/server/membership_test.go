@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/cluster/storage"
 )
 
-// TestAutoNodeID: an empty directory gets a new id, one that is somebody's keeps
-// it, and an id that was given is never changed.
+// TestAutoNodeID checks that an empty directory gets a new id, a used directory keeps its id, and an
+// explicit id is never changed.
 func TestAutoNodeID(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	first, second := Config{NodeID: "auto", DataDir: dir}, Config{NodeID: "auto", DataDir: dir}
@@ -34,8 +34,8 @@ func TestAutoNodeID(t *testing.T) {
 	}
 }
 
-// TestAutoNodeIDWithTLS: an empty directory gets the id that the certificate names, and keeps
-// it when there is another certificate.
+// TestAutoNodeIDWithTLS checks that an empty directory gets the id in the certificate, and keeps it when
+// the certificate changes.
 func TestAutoNodeIDWithTLS(t *testing.T) {
 	certificates, dir := createCertificates(t), filepath.Join(t.TempDir(), "data")
 	runTLSCommand(t, certificates, "node", "n2")

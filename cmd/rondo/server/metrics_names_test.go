@@ -35,15 +35,15 @@ func metricValue(m *dto.Metric) float64 {
 	}
 }
 
-// TestPrometheusNames: what the libraries measure in milliseconds is shown in seconds,
-// under a name that says so; what they count is left as it is.
+// TestPrometheusNames checks that the libraries' millisecond timings are exposed in seconds, under a name
+// that says so, and that their counts are unchanged.
 func TestPrometheusNames(t *testing.T) {
 	const counter, gauge, summary = dto.MetricType_COUNTER, dto.MetricType_GAUGE, dto.MetricType_SUMMARY
 	for _, c := range []struct {
 		old   string
 		kind  dto.MetricType
 		name  string
-		value float64 // of 1500
+		value float64 // for an input of 1500
 	}{
 		{"raft_commitTime", summary, "raft_commit_time_seconds", 1.5},
 		{"raft_boltdb_storeLogs", summary, "raft_boltdb_store_logs_seconds", 1.5},
@@ -93,7 +93,7 @@ func TestPrometheusNames(t *testing.T) {
 	}
 }
 
-// TestPrometheusNamesOnGatherError: what could be gathered is shown in spite of an error.
+// TestPrometheusNamesOnGatherError checks that the gathered metrics are exposed despite an error.
 func TestPrometheusNamesOnGatherError(t *testing.T) {
 	invalid := errors.New("one collector failed")
 	got, err := withPrometheusNames(prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {

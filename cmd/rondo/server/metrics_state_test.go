@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// stateWithExtraQueues returns a state in which a conversation waits in so many teams
-// more than have a series.
+// stateWithExtraQueues returns a state in which the teams with a waiting conversation exceed the limit on
+// series by more.
 func stateWithExtraQueues(t *testing.T, more int) *store.State {
 	t.Helper()
 	s, nowMs := store.NewState(), int64(1_000_000)
@@ -41,8 +41,8 @@ func stateWithExtraQueues(t *testing.T, more int) *store.State {
 	return s
 }
 
-// TestTeamSeriesAreBounded: teams beyond the bound are added up, so that no number
-// of teams makes a page of metrics that nobody can store.
+// TestTeamSeriesAreBounded checks that teams beyond the limit are summed, so that the number of series
+// stays bounded however many teams there are.
 func TestTeamSeriesAreBounded(t *testing.T) {
 	for more, want := range map[int]float64{0: 0, 3: 3} {
 		waiting, oldest := map[string]float64{}, 0

@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// What was counted stays, however long nothing is added: only what a leader is like
-// is forgotten when it has not been said for a while.
+// TestCountersDoNotExpire checks that counters stay however long they are idle. Only a leader's gauges
+// expire when they are not updated.
 func TestCountersDoNotExpire(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	sink, err := newMetricsSink(registry, time.Nanosecond)
@@ -43,7 +43,7 @@ func TestCountersDoNotExpire(t *testing.T) {
 	}
 }
 
-// newLibraryMetrics returns what the libraries speak to. It decides which methods of a sink are called.
+// newLibraryMetrics returns the front end that the libraries report to. It picks the sink's methods.
 func newLibraryMetrics(t *testing.T, sink metrics.MetricSink) *metrics.Metrics {
 	t.Helper()
 	m, err := metrics.New(&metrics.Config{FilterDefault: true}, sink)

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// Each setting is either taken over or said to need a restart, and none is both.
+// TestCompareAllSettings checks that each setting is either reloaded or reported to need a restart, never both.
 func TestCompareAllSettings(t *testing.T) {
 	for _, s := range settings {
 		before, after := configWith(t, s, samples[s.key][0]), configWith(t, s, samples[s.key][1])
@@ -28,7 +28,7 @@ func TestCompareAllSettings(t *testing.T) {
 	}
 }
 
-// A mistake is told with its place: where the value comes from that counts.
+// TestConfigErrorsHaveLocations checks that an error points to the source of the effective value.
 func TestConfigErrorsHaveLocations(t *testing.T) {
 	file := writeConfigFile(t, `# a comment
 node_id = "n1"

@@ -47,7 +47,7 @@ func writeExpiredCertificate(t *testing.T, dir string) {
 	}
 }
 
-// TestTLSConfigErrors: each is told with its line, its setting, the file and the fix.
+// TestTLSConfigErrors checks that each error gives the line, the setting, the file and the fix.
 func TestTLSConfigErrors(t *testing.T) {
 	dir, foreign := createCertificates(t), createCertificates(t)
 	runTLSCommand(t, dir, "node", "n2")
@@ -95,7 +95,7 @@ func TestTLSConfigErrors(t *testing.T) {
 
 func dateInDays(from int) string { return time.Now().UTC().AddDate(0, 0, from).Format(time.DateOnly) }
 
-// TestCertificateExpiryWarnings: operators hear of it 30 days before.
+// TestCertificateExpiryWarnings checks that warnings start 30 days before expiry.
 func TestCertificateExpiryWarnings(t *testing.T) {
 	now := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
 	for _, c := range []struct {
@@ -113,7 +113,7 @@ func TestCertificateExpiryWarnings(t *testing.T) {
 	}
 }
 
-// TestSecuritySummary: what /readyz tells of the security of a node is true of it.
+// TestSecuritySummary checks that /readyz describes a node's security accurately.
 func TestSecuritySummary(t *testing.T) {
 	encrypted := func(c *Config) { c.HTTP.Cert, c.Cluster.TLS, c.Gossip.SecretKey = "/a.crt", tlsRequired, "x" }
 	beyond := func(c *Config) { c.HTTP.Listen, c.InsecureListen = "10.0.0.1:4600", true }
@@ -146,7 +146,7 @@ func TestSecuritySummary(t *testing.T) {
 	}
 }
 
-// TestCertificateReload: a new certificate is used at once, and a damaged file changes nothing.
+// TestCertificateReload checks that a new certificate is used at once, and a damaged file changes nothing.
 func TestCertificateReload(t *testing.T) {
 	dir := createCertificates(t)
 	c := validConfig()
