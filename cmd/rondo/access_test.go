@@ -12,9 +12,9 @@ import (
 
 var tokenLine = regexp.MustCompile(`(?m)rondo_[a-z2-7]{52}`)
 
-// TestDevAccessEnforcesRoles: what rondo dev --access prints lets people in, each to what is theirs, on every
-// node. A token that was revoked is worth nothing anywhere soon after, also to write with.
-// Who has lost every token comes in with the key in a data directory.
+// TestDevAccessEnforcesRoles checks that the tokens that rondo dev --access prints grant their roles on
+// every node. A revoked token soon stops working everywhere, for writes too. An operator who has lost every
+// token regains access with the key in a data directory.
 func TestDevAccessEnforcesRoles(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t, "--access", "--demo")
@@ -45,7 +45,7 @@ func TestDevAccessEnforcesRoles(t *testing.T) {
 	}
 	mustRunRondo(t, "token", "revoke", "gateway", "--token-file", file, servers)
 	awaitStatusOnAllNodes(t, c, "POST", "/v1/inboxes/sms/messages", fmt.Sprintf(message, "late"), http.StatusUnauthorized, gateway)
-	// Nodes that had not heard of it yet have asked the cluster, which refused.
+	// Nodes that had not seen the revocation yet forwarded the write, and the cluster rejected it.
 	if got := c.nodeAt(0).requestWithRetry(t, "GET", "/v1/operations/late?inbox=sms", "", admin); got.status == http.StatusOK && got.textAt(t, "outcome") == "committed" {
 		t.Errorf("a revoked token has brought a message: %s", got.raw)
 	}
@@ -65,7 +65,7 @@ func TestDevAccessEnforcesRoles(t *testing.T) {
 	awaitStatusOnAllNodes(t, c, "GET", "/v1/agents", "", http.StatusOK)
 }
 
-// awaitStatusOnAllNodes waits until every node answers with a status.
+// awaitStatusOnAllNodes waits until every node responds with the given status.
 func awaitStatusOnAllNodes(t *testing.T, c *testCluster, method, path, body string, status int, headers ...string) {
 	t.Helper()
 	for i := range c.nodes {

@@ -13,7 +13,7 @@ import (
 
 const monitoringDir = "../../deploy/monitoring"
 
-// A ruleFile is deploy/monitoring/alerts.yml, as far as the tests look into it.
+// A ruleFile is the part of deploy/monitoring/alerts.yml that the tests read.
 type ruleFile struct {
 	Groups []struct {
 		Rules []alertRule `yaml:"rules"`
@@ -51,7 +51,7 @@ func readAlertRules(t *testing.T) (rules []alertRule) {
 	return rules
 }
 
-// requireProgram returns the path of a program that the Debian package prometheus has.
+// requireProgram returns the path of a program from the Debian package prometheus.
 func requireProgram(t *testing.T, program string) string {
 	t.Helper()
 	path, err := exec.LookPath(program)
@@ -64,8 +64,8 @@ func requireProgram(t *testing.T, program string) string {
 	return path
 }
 
-// TestAlertRules: Prometheus accepts the alerts and the example of its configuration, and
-// their cases hold.
+// TestAlertRules checks that Prometheus accepts the alert rules and the example configuration, and that the
+// rules' test cases pass.
 func TestAlertRules(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -81,8 +81,8 @@ func TestAlertRules(t *testing.T) {
 
 var alertInCase = regexp.MustCompile(`alertname="(\w+)"`)
 
-// TestAlertsHaveCases: each alert has a case in which it fires and one in which it is
-// silent, and says how urgent it is, what to do, and where to read on.
+// TestAlertsHaveCases checks that each alert has a case in which it fires and one in which it does not, and
+// that it states its severity, what to do, and a runbook link.
 func TestAlertsHaveCases(t *testing.T) {
 	t.Parallel()
 	type cases struct {

@@ -27,8 +27,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// simulatedAlerts are the alerts whose fault cannot be caused within a test. Prometheus reads the
-// page of a real node in which one series is another one.
+// simulatedAlerts are the alerts whose cause a test cannot produce. Prometheus instead scrapes the metrics
+// of a real node with one series replaced.
 var simulatedAlerts = []struct{ alert, why, series string }{
 	{"RondoKeysNearLimit", "it takes eight million changes", `rondo_keys 8.5e+06`},
 	{"RondoLimitApproaching", "it takes hundreds of thousands of messages", `rondo_limit_reached_in_seconds{limit="idempotency_keys"} 3600`},
@@ -42,7 +42,7 @@ var simulatedAlerts = []struct{ alert, why, series string }{
 
 func scrapeJobForAlert(alert string) string { return "rondo-" + alert }
 
-// serveAlteredMetrics serves the page of metrics of a node with one series changed.
+// serveAlteredMetrics serves a node's metrics with one series replaced.
 func serveAlteredMetrics(t *testing.T, n nodeClient, series string) (address string) {
 	t.Helper()
 	name, _, _ := strings.Cut(series, " ")
@@ -63,13 +63,13 @@ func serveAlteredMetrics(t *testing.T, n nodeClient, series string) (address str
 // A monitoredCluster is a cluster that a real Prometheus scrapes.
 type monitoredCluster struct {
 	servers        []*testServer
-	volumes        []string // of their data
-	webhookAddress string   // address of a server that answers with errors
+	volumes        []string // their data volumes
+	webhookAddress string   // a server that responds with errors
 	prometheus     *prometheusServer
-	fired          map[string]bool // ever, as job/alert
+	fired          map[string]bool // every alert that has fired, as job/alert
 }
 
-// isAlertFiring says whether an alert does now.
+// isAlertFiring reports whether an alert is firing now.
 func (w *monitoredCluster) isAlertFiring(t *testing.T, alert string) bool {
 	t.Helper()
 	for _, a := range w.prometheus.firingAlerts(t) {
@@ -78,7 +78,7 @@ func (w *monitoredCluster) isAlertFiring(t *testing.T, alert string) bool {
 	return w.fired["rondo/"+alert]
 }
 
-// awaitAlerts waits until each has fired.
+// awaitAlerts waits until each of the alerts has fired.
 func (w *monitoredCluster) awaitAlerts(t *testing.T, alerts ...string) {
 	t.Helper()
 	started := time.Now()
@@ -93,7 +93,7 @@ func (w *monitoredCluster) awaitAlerts(t *testing.T, alerts ...string) {
 	t.Logf("%v fired after %v", alerts, time.Since(started).Round(100*time.Millisecond))
 }
 
-// writeExpiringCertificate writes a certificate that ends after so long, and returns the flags for it.
+// writeExpiringCertificate writes a certificate that expires after left, and returns its flags.
 func writeExpiringCertificate(t *testing.T, dir string, left time.Duration) []string {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -117,11 +117,10 @@ func writeExpiringCertificate(t *testing.T, dir string, left time.Duration) []st
 		}
 		flags = append(flags, "--http-tls-"+name, path)
 	}
-	return append(flags, "--http-tls", "optional") // so that the tests may speak plain
+	return append(flags, "--http-tls", "optional") // so that the tests can use plain HTTP
 }
 
-// injectDiskLatency has each sync of a running node take so much longer, until the function that it
-// returns is called.
+// injectDiskLatency adds a delay to each fsync of a running node, until repair is called.
 func injectDiskLatency(t *testing.T, s *testServer, by time.Duration) (repair func()) {
 	t.Helper()
 	const requests = "fsync,fdatasync"
@@ -130,8 +129,8 @@ func injectDiskLatency(t *testing.T, s *testServer, by time.Duration) (repair fu
 	return func() { strace.terminate(t) }
 }
 
-// TestAlertsFire: a cluster has one fault after the other, and a real Prometheus raises the
-// alert for it. Its times run faster; see shortenAlertDurations.
+// TestAlertsFire causes one fault after another in a cluster, and checks that a real Prometheus fires the
+// alert for each. The alerts' durations are shortened; see shortenAlertDurations.
 func TestAlertsFire(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -151,7 +150,7 @@ func TestAlertsFire(t *testing.T) {
 		t.Errorf("%v fire before there is a fault", extra)
 	}
 	w.triggerQueueAlerts(t)
-	proposeAsNode(t, w.servers, fsm.PutRetention{ClosedDays: 7}) // and no node has a place for backups
+	proposeAsNode(t, w.servers, fsm.PutRetention{ClosedDays: 7}) // and no node has a backup destination
 	w.triggerWebhookAlerts(t)
 	w.triggerMailboxAlert(t)
 	w.prometheus.wantQueriesReturnData(t)
@@ -173,8 +172,8 @@ func TestAlertsFire(t *testing.T) {
 	}
 }
 
-// startMonitoredCluster starts three nodes: the certificate of the first ends tomorrow, that of the
-// second next week, and the clock of the third is wrong.
+// startMonitoredCluster starts three nodes. The first node's certificate expires tomorrow, the second's
+// expires next week, and the third node's clock is wrong.
 func startMonitoredCluster(t *testing.T) *monitoredCluster {
 	t.Helper()
 	w := &monitoredCluster{servers: newTestServers(t, 3), fired: map[string]bool{}}
@@ -212,7 +211,7 @@ func (w *monitoredCluster) startNode(t *testing.T, k int) {
 	w.servers[k].start(t, flags...)
 }
 
-// createTeamWithInbox makes a team with one agent, an inbox and a contact, all called id.
+// createTeamWithInbox creates a team with one agent, an inbox and a contact, all named id.
 func (w *monitoredCluster) createTeamWithInbox(t *testing.T, id string, limit int) {
 	t.Helper()
 	n := w.servers[0]
@@ -235,14 +234,14 @@ func (w *monitoredCluster) openConversations(t *testing.T, team string, count in
 	}
 }
 
-// triggerQueueAlerts: an agent is at work and has all that she may have, and one more comes. The
-// alert takes half a minute, in which other faults happen.
+// triggerQueueAlerts opens one more conversation than an available agent has capacity for. The alert takes
+// half a minute to fire, during which the test causes other faults.
 func (w *monitoredCluster) triggerQueueAlerts(t *testing.T) {
 	w.createTeamWithInbox(t, "full", 1)
 	w.openConversations(t, "full", 2)
 }
 
-// triggerWebhookAlerts: the server that a rule calls is broken.
+// triggerWebhookAlerts makes a rule call a server that fails.
 func (w *monitoredCluster) triggerWebhookAlerts(t *testing.T) {
 	w.createTeamWithInbox(t, "hook", 100)
 	n := w.servers[0]
@@ -251,7 +250,7 @@ func (w *monitoredCluster) triggerWebhookAlerts(t *testing.T) {
 	w.openConversations(t, "hook", 20)
 }
 
-// triggerRejectedDeliveryAlert: a provider calls without the secret that it should show.
+// triggerRejectedDeliveryAlert delivers a provider's webhook without the required secret.
 func (w *monitoredCluster) triggerRejectedDeliveryAlert(t *testing.T) {
 	n := w.servers[0]
 	n.requestWithRetry(t, "PUT", "/v1/connectors/bot", `{"name":"Bot","kind":"telegram","inbox":"hook","secrets":{"secret_token":"right"}}`).want(t, http.StatusCreated, `{}`)
@@ -266,7 +265,7 @@ func (w *monitoredCluster) triggerRejectedDeliveryAlert(t *testing.T) {
 
 var checkpointMatchLine = regexp.MustCompile(`3 of 3 voters had the hash \w+ at entry (\d+), and this node matches`)
 
-// triggerDivergenceAlert: two nodes report other states than they have.
+// triggerDivergenceAlert makes two nodes report states that differ from their real ones.
 func (w *monitoredCluster) triggerDivergenceAlert(t *testing.T) {
 	proposeAsNode(t, w.servers, fsm.BeginCheckpoint{})
 	var index uint64
@@ -287,7 +286,7 @@ func (w *monitoredCluster) triggerDivergenceAlert(t *testing.T) {
 	proposeAsNode(t, w.servers, fsm.BeginCheckpoint{})
 }
 
-// triggerDiskFullAlerts: first little is left on the disk of the third node, then next to nothing.
+// triggerDiskFullAlerts leaves little space on the third node's disk, then almost none.
 func (w *monitoredCluster) triggerDiskFullAlerts(t *testing.T) {
 	volume := w.volumes[2]
 	fillVolume(t, volume, 30<<20)
@@ -312,9 +311,9 @@ func (w *monitoredCluster) triggerDiskFullAlerts(t *testing.T) {
 	}
 }
 
-// startWriteLoad makes many changes at once through a node, whatever the answers, until the function
-// that it returns is called. Callers begin one after the other: while no node leads a call
-// is answered after ten seconds, and they are to be spread over these.
+// startWriteLoad sends concurrent writes through a node and ignores the responses, until the returned
+// function is called. The clients start at intervals: without a leader a request takes ten seconds to fail,
+// and the requests should be spread over that time.
 func startWriteLoad(t *testing.T, n nodeClient, apart time.Duration) (rest func()) {
 	const callers = 12
 	var work sync.WaitGroup
@@ -338,8 +337,8 @@ func startWriteLoad(t *testing.T, n nodeClient, apart time.Duration) (rest func(
 	return rest
 }
 
-// triggerSlowDiskAlerts: one follower cannot keep up; then there is no majority any more with a good
-// disk, and everybody waits.
+// triggerSlowDiskAlerts first slows one follower's disk until it lags. It then leaves no quorum with fast
+// disks, so every write waits.
 func (w *monitoredCluster) triggerSlowDiskAlerts(t *testing.T) {
 	transferLeadership(t, w.servers, 0)
 	rest := startWriteLoad(t, w.servers[0].nodeClient, 0)
@@ -352,7 +351,7 @@ func (w *monitoredCluster) triggerSlowDiskAlerts(t *testing.T) {
 	rest()
 }
 
-// triggerLeaderChangeAlerts: whoever leads stands still for a moment, again and again.
+// triggerLeaderChangeAlerts repeatedly pauses the current leader for a moment.
 func (w *monitoredCluster) triggerLeaderChangeAlerts(t *testing.T) {
 	started := time.Now()
 	for leader := w.awaitLeader(t, nil); !w.isAlertFiring(t, "RondoLeaderUnsteady"); {
@@ -364,7 +363,7 @@ func (w *monitoredCluster) triggerLeaderChangeAlerts(t *testing.T) {
 	t.Logf("RondoLeaderUnsteady fired after %v", time.Since(started).Round(100*time.Millisecond))
 }
 
-// awaitLeader returns who leads, as the others see it that run; it is not the one who has stopped.
+// awaitLeader waits until the running nodes report a leader other than stopped, and returns it.
 func (w *monitoredCluster) awaitLeader(t *testing.T, stopped *testServer) (leader *testServer) {
 	t.Helper()
 	eventually(t, "a node leads", func() error {
@@ -383,8 +382,8 @@ func (w *monitoredCluster) awaitLeader(t *testing.T, stopped *testServer) (leade
 	return leader
 }
 
-// triggerOutdatedNodeAlert: one was forgotten when the others were upgraded. It says so again and again, since
-// the node that really runs there says after an election that it is new.
+// triggerOutdatedNodeAlert reports one node as not upgraded. It repeats the report, because the real node
+// announces its current version after each election.
 func (w *monitoredCluster) triggerOutdatedNodeAlert(t *testing.T) {
 	s := w.servers[2]
 	eventually(t, "RondoUpgradeUnfinished fires", func() error {
@@ -396,8 +395,8 @@ func (w *monitoredCluster) triggerOutdatedNodeAlert(t *testing.T) {
 	})
 }
 
-// triggerNodeLossAlerts: one dies, and comes back; it is removed, and runs on; another one dies, and too
-// few are left.
+// triggerNodeLossAlerts kills and restarts one node, removes it while it keeps running, and then kills
+// another, so that quorum is lost.
 func (w *monitoredCluster) triggerNodeLossAlerts(t *testing.T) {
 	kill := func(k int) {
 		w.servers[k].process.signal(t, syscall.SIGKILL)
@@ -412,7 +411,7 @@ func (w *monitoredCluster) triggerNodeLossAlerts(t *testing.T) {
 	kill(1)
 	rest := startWriteLoad(t, w.servers[0].nodeClient, 800*time.Millisecond)
 	w.awaitAlerts(t, "RondoNoLeader", "RondoCallsFail")
-	kill(0) // or the last calls would take ten seconds
+	kill(0) // otherwise the last requests would take ten seconds
 	rest()
 }
 

@@ -23,15 +23,15 @@ import (
 	"github.com/rondohq/rondo/httpapi/contract"
 )
 
-// A nodeClient is the API of one node.
+// A nodeClient is a client for the API of one node.
 type nodeClient struct {
 	id       string
 	url      string       // http://127.0.0.1:4600
-	released bool         // it runs an earlier release, whose answers may lack what is documented now
-	https    *httpsClient // nil: it is called in plain
+	released bool         // it runs an earlier release, whose responses may lack documented fields
+	https    *httpsClient // nil for plain HTTP
 }
 
-// An apiResponse is what a node said to one call.
+// An apiResponse is a node's response to one request.
 type apiResponse struct {
 	request string
 	status  int
@@ -39,7 +39,7 @@ type apiResponse struct {
 	raw     []byte
 }
 
-// httpClient holds every call against the OpenAPI document.
+// httpClient validates every request and response against the OpenAPI document.
 var httpClient = newContractCheckingClient(http.DefaultTransport)
 
 func newContractCheckingClient(transport http.RoundTripper) *http.Client {
@@ -53,10 +53,9 @@ func newContractCheckingClient(transport http.RoundTripper) *http.Client {
 	return &http.Client{Timeout: 20 * time.Second, Transport: checker.Transport(transport, nil)}
 }
 
-// requestWithRetry makes a call and returns the answer, whatever it is, unless it is one that
-// asks to come again: no answer, or 503 or 429 while there is no leader. It comes
-// again then under the same key. Headers are "Name: value"; an empty value takes
-// the header away.
+// requestWithRetry sends a request and returns the response, whatever its status. It retries with the same
+// idempotency key if there is no response, or a 503 or 429 while there is no leader. Headers have the form
+// "Name: value"; an empty value removes the header.
 func (n nodeClient) requestWithRetry(t *testing.T, method, path, body string, headers ...string) apiResponse {
 	t.Helper()
 	key := uuid.NewString()
@@ -118,7 +117,7 @@ func (n nodeClient) get(t *testing.T, path string) apiResponse {
 	return got
 }
 
-// getOnce looks at a page for operators once, without insisting.
+// getOnce gets an operator endpoint once, without retrying.
 func (n nodeClient) getOnce(path string) (apiResponse, error) {
 	request, err := http.NewRequest(http.MethodGet, n.url+path, nil)
 	if err != nil {
@@ -169,7 +168,7 @@ func decodeJSON(raw []byte) (any, error) {
 	return v, err
 }
 
-// valueAt returns what stands at a path such as decision.passed_over.0.agent.
+// valueAt returns the value at a path such as decision.passed_over.0.agent.
 func (a apiResponse) valueAt(t *testing.T, path string) any {
 	t.Helper()
 	v, ok := lookupJSONPath(a.decode(t), path)
@@ -222,9 +221,9 @@ func fieldOfEach(items []any, path string) []string {
 	return list
 }
 
-// want checks the status, and the body key by key: what want names must be there
-// and equal, and lists as long. Further keys may be there, since the API grows.
-// <number>, <time>, <record>, <id> and <any> stand for what differs each time.
+// want checks the status and the body. Every field in want must be present and equal, and lists must have
+// the same length. Extra fields are allowed, because the API grows. <number>, <time>, <record>, <id> and
+// <any> match values that differ between runs.
 func (a apiResponse) want(t *testing.T, status int, want string) apiResponse {
 	t.Helper()
 	if a.status != status {
@@ -240,7 +239,7 @@ func (a apiResponse) want(t *testing.T, status int, want string) apiResponse {
 	return a
 }
 
-// awaitBody reads a path until its body is as want would have it. Every answer must have status 200.
+// awaitBody polls a path until its body matches want. Every response must have status 200.
 func (n nodeClient) awaitBody(t *testing.T, path, want string) {
 	t.Helper()
 	wanted, err := decodeJSON([]byte(want))
@@ -312,7 +311,7 @@ func matchesJSONValue(got, want any) bool {
 	}
 }
 
-// raftIndex returns the Raft index an answer was given at.
+// raftIndex returns the Raft index of a response.
 func (a apiResponse) raftIndex(t *testing.T) uint64 {
 	t.Helper()
 	n, err := strconv.ParseUint(a.header.Get("Rondo-Index"), 10, 64)
@@ -322,7 +321,7 @@ func (a apiResponse) raftIndex(t *testing.T) uint64 {
 	return n
 }
 
-// The comparison that all these tests stand on must itself be able to fail.
+// TestJSONComparisonHelperFindsMismatches checks that the comparison these tests rely on can fail.
 func TestJSONComparisonHelperFindsMismatches(t *testing.T) {
 	for _, c := range []struct{ got, want, wrong string }{
 		{`{"a":1,"b":null}`, `{"a":1}`, ""},

@@ -12,8 +12,8 @@ import (
 	"github.com/rondohq/rondo/fsm"
 )
 
-// TestOldConversationsAreArchived: where no copy can be kept, that is said, and nothing is forgotten; where one
-// can, a conversation that was closed long ago leaves the cluster, and is found again without it.
+// TestOldConversationsAreArchived checks that nothing is deleted, and the reason is reported, if no archive
+// can be written. Otherwise an old closed conversation leaves the cluster and is found offline.
 func TestOldConversationsAreArchived(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -22,7 +22,7 @@ func TestOldConversationsAreArchived(t *testing.T) {
 	s.start(t)
 	s.awaitReady(t)
 	wantCommandRejected(t, "backup.to", "cluster", "keep", "7", "--server", s.url)
-	proposeAsNode(t, []*testServer{s}, fsm.PutRetention{ClosedDays: 7}) // as when the setting has vanished since
+	proposeAsNode(t, []*testServer{s}, fsm.PutRetention{ClosedDays: 7}) // as if the setting was removed later
 	wantContains(t, s.runClusterCommand(t, 0, "status"), backup.ErrNoDestinations.Error())
 	wantContains(t, string(s.get(t, "/metrics").raw), "rondo_retention_blocked 1")
 	s.requestWithRetry(t, "PUT", "/v1/inboxes/sms", `{"name":"SMS"}`).want(t, http.StatusCreated, `{}`)

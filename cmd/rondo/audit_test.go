@@ -13,7 +13,7 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/audit"
 )
 
-// TestAuditOfAllNodes: rondo audit shows what each node was asked, by time, and goes on.
+// TestAuditOfAllNodes checks that rondo audit merges all nodes' requests by time, and follows new ones.
 func TestAuditOfAllNodes(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()

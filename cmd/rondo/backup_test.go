@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// readBackupRemovalLists returns what the nodes have noted beside the backups in a folder.
+// readBackupRemovalLists returns the removal lists that the nodes wrote next to the backups in dir.
 func readBackupRemovalLists(t *testing.T, dir string) (text string) {
 	t.Helper()
 	lists, err := filepath.Glob(filepath.Join(dir, "rondo-removed-*.json"))
@@ -36,9 +36,8 @@ func awaitErasureInRemovalList(t *testing.T, dir, id string) {
 	})
 }
 
-// TestBackups: a cluster backs itself up as soon as it is there, and again when it is asked
-// to; what is erased is noted at once, whoever leads; and all of it can be read when no node
-// is left.
+// TestBackups checks that a cluster backs itself up once it is created and again on request, that an
+// erasure is recorded at once whichever node leads, and that all of this is readable when no node is left.
 func TestBackups(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)

@@ -8,15 +8,15 @@ import (
 	"testing"
 )
 
-// A badRequestCase is a call with something wrong, and what the problem must say of it.
+// A badRequestCase is an invalid request and the error that it must produce.
 type badRequestCase struct {
 	name               string
 	method, path, body string
 	header             string // "Name: value"
 	status             int
 	code               string
-	firstError         string // JSON of the first of errors; "" when it is not about one place
-	detail             string // a part of detail: what to do
+	firstError         string // the first item of errors, as JSON; "" if no single field is at fault
+	detail             string // the part of detail that says what to do
 }
 
 const bodyLimit = 128 << 10
@@ -71,7 +71,7 @@ var badRequestCases = []badRequestCase{
 	{"wrong method", "POST", "/v1/agents/a", `{"name":"B"}`, "", 405, "method_not_allowed", "", "use DELETE, GET, HEAD, PATCH, PUT"},
 }
 
-// Each slip is named with its place and its cure, and changes nothing.
+// TestBadInput checks that each validation error names its location and its fix, and changes nothing.
 func TestBadInput(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t)
@@ -143,7 +143,7 @@ func (s badRequestCase) checkResponse(t *testing.T, got apiResponse) {
 	}
 }
 
-// dumpAllResources returns all that the node has, at an index or later.
+// dumpAllResources returns all of the node's resources, as of index or later.
 func dumpAllResources(t *testing.T, n nodeClient, index uint64) string {
 	t.Helper()
 	var all []string

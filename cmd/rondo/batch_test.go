@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// TestBatchSurvivesLeaderFailover: the leader is killed in the middle of a long batch, twice. Each
-// line has its answer, in order, and none was done twice or left out.
+// TestBatchSurvivesLeaderFailover kills the leader twice during a long batch. Each line must get its
+// response, in order, and none may be applied twice or skipped.
 func TestBatchSurvivesLeaderFailover(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -29,7 +29,7 @@ func TestBatchSurvivesLeaderFailover(t *testing.T) {
 	const all = 1500
 	sent := func(yield func(client.Write) bool) {
 		for i := range all {
-			// Without an id of its own, a conversation that is opened twice is there twice.
+			// The conversation has no id, so a request that is applied twice creates a duplicate.
 			body := map[string]any{"inbox": "batch", "direction": "inbound", "from": map[string]string{"address": fmt.Sprint("batch-", i)}}
 			if !yield(client.Write{Method: http.MethodPost, Path: "/v1/conversations", Body: body}) {
 				return

@@ -11,11 +11,11 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// The scripts in testdata/client run client commands against one real cluster of
-// three nodes, whose addresses are in $RONDO_SERVERS. They share it and run at once,
-// so each uses names of its own. Nobody listens at $NOBODY, and $HOOK takes webhooks. Beyond the commands of TestCommandLineScripts they have
+// TestClientScripts runs the scripts in testdata/client against one real three-node cluster, at
+// $RONDO_SERVERS. They run concurrently, so each uses its own names. Nothing listens at $NOBODY, and $HOOK
+// accepts webhooks. Besides the commands of TestCommandLineScripts, they can use:
 //
-//	grab NAME               puts what the last command has said into $NAME
+//	grab NAME               stores the last command's output in $NAME
 func TestClientScripts(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -44,11 +44,11 @@ func TestClientScripts(t *testing.T) {
 	})
 }
 
-// setScheduleDateVariables names days of three weeks to come, since a schedule knows nothing of the past.
-// The first of them is one of d-ana, in the duty of schedules.txtar.
+// setScheduleDateVariables sets variables for days of three future weeks, because a schedule does not cover
+// the past. d-ana is on duty in the first of these weeks in schedules.txtar.
 func setScheduleDateVariables(env *testscript.Env) {
 	saturday := time.Date(2027, time.January, 9, 0, 0, 0, 0, time.UTC)
-	for time.Until(saturday) < 24*time.Hour || saturday.YearDay() == 1 { // New Year is closed there
+	for time.Until(saturday) < 24*time.Hour || saturday.YearDay() == 1 { // that schedule is closed on New Year's Day
 		saturday = saturday.AddDate(0, 0, 14)
 	}
 	for name, days := range map[string]int{"SAT1": 0, "MON2": 2, "SAT2": 7, "SAT3": 14} {
@@ -56,8 +56,8 @@ func setScheduleDateVariables(env *testscript.Env) {
 	}
 }
 
-// unreachableAddress returns an address that takes no connection, and that nobody else gets
-// during the test: the calling end of a connection.
+// unreachableAddress returns an address that refuses connections and that no other process can take during
+// the test: the client end of an open connection.
 func unreachableAddress(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -73,7 +73,7 @@ func unreachableAddress(t *testing.T) string {
 	return caller.LocalAddr().String()
 }
 
-// captureOutputToEnv puts what the last command has said into a variable: an id, say.
+// captureOutputToEnv stores the last command's output, such as an id, in a variable.
 func captureOutputToEnv(ts *testscript.TestScript, neg bool, args []string) {
 	output := strings.TrimSpace(ts.ReadFile("stdout"))
 	if neg || len(args) != 1 || output == "" || strings.ContainsAny(output, " \n") {

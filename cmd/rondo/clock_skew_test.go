@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// clockSkewEnv is the variable that has this binary of the tests run as a node whose clock is
-// fast by so much. It does not begin with RONDO_, which are settings of a node.
+// clockSkewEnv makes this test binary run as a node whose clock is ahead by the given duration. It does not
+// start with RONDO_, because those variables are node settings.
 const clockSkewEnv = "TEST_CLOCK_FAST_BY"
 
-// runAsNodeIfRequested runs the command line, and returns true when that has ended, if a test has started
-// this binary as a node.
+// runAsNodeIfRequested runs the command line if a test started this binary as a node, and then returns
+// true.
 func runAsNodeIfRequested() bool {
 	by := os.Getenv(clockSkewEnv)
 	if by == "" {
@@ -26,8 +26,8 @@ func runAsNodeIfRequested() bool {
 	return true
 }
 
-// skewClockWithoutLeapLimit has a host run as the same program, with a clock that is fast, and that
-// cluster time follows however far.
+// skewClockWithoutLeapLimit makes a server run this test binary with a clock that is ahead. Cluster time
+// follows that clock however far it leaps.
 func (s *testServer) skewClockWithoutLeapLimit(t *testing.T, by time.Duration) {
 	t.Helper()
 	s.skewClock(t, by)

@@ -18,8 +18,8 @@ import (
 // localCommands lists the commands that act on this machine and take no --server, with their subcommands.
 var localCommands = []string{"rondo server", "rondo init", "rondo join", "rondo dev", "rondo tls", "rondo config", "rondo version", "rondo completion", "rondo help", "rondo man", "rondo snapshot inspect", "rondo snapshot restore", "rondo restore", "rondo recover", "rondo preset list", "rondo preset show"}
 
-// Every command that speaks to a cluster takes --server and the flags for https, and says
-// in its help which variable stands for each.
+// TestClientCommandsAcceptServerFlag checks that every client command takes --server and the HTTPS flags,
+// and that its help names the environment variable for each.
 func TestClientCommandsAcceptServerFlag(t *testing.T) {
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
@@ -52,7 +52,7 @@ func runInProcess(t *testing.T, args ...string) error {
 	return root.ExecuteContext(t.Context())
 }
 
-// What RONDO_SERVERS names is asked, also by those commands that have their own ways.
+// TestServersFromEnvironment checks that RONDO_SERVERS also works for commands that connect in their own way.
 func TestServersFromEnvironment(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "log.csv")
 	if err := os.WriteFile(log, []byte("Case ID,Activity,Resource,Complete Timestamp\nc1,Take in charge ticket,Ann,2012/10/09 14:50:17.000\nc1,Closed,Ann,2012/10/09 15:50:17.000\n"), 0o600); err != nil {
@@ -78,7 +78,7 @@ func TestServersFromEnvironment(t *testing.T) {
 	}
 }
 
-// A mistake in the command line ends with 2, wherever it is made, and says what to do.
+// TestUsageErrors checks that every command-line mistake exits with 2 and says what to do.
 func TestUsageErrors(t *testing.T) {
 	for line, want := range map[string]string{
 		"agnet list":             "did you mean agent?",

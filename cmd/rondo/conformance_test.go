@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/check/conformance"
 )
 
-// A conformanceReport is what rondo conformance -o json says.
+// A conformanceReport is the output of rondo conformance -o json.
 type conformanceReport struct {
 	Passed, Failed int
 	Cases          []struct {
@@ -21,8 +21,8 @@ type conformanceReport struct {
 	}
 }
 
-// TestConformance runs the whole suite, as shipped, against three nodes, several
-// cases at once, and looks at what it leaves behind.
+// TestConformance runs the whole shipped suite against three nodes, several cases at a time, and checks
+// what it leaves behind.
 func TestConformance(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -52,7 +52,7 @@ func TestConformance(t *testing.T) {
 	wantConformanceCleanedUp(t, c)
 }
 
-// wantConformanceCleanedUp checks that nobody of the suite is available and nothing of it open.
+// wantConformanceCleanedUp checks that the suite left no available agent and no open conversation.
 func wantConformanceCleanedUp(t *testing.T, c *testCluster) {
 	t.Helper()
 	for _, path := range []string{"/v1/conversations?status=open", "/v1/conversations?state=waiting"} {
@@ -67,7 +67,7 @@ func wantConformanceCleanedUp(t *testing.T, c *testCluster) {
 	}
 }
 
-// With --keep what a case has made stays, under the prefix that it tells.
+// TestConformanceKeepFlag checks that --keep leaves a case's resources, under the reported prefix.
 func TestConformanceKeepFlag(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t, "--nodes", "1")
@@ -84,7 +84,7 @@ func TestConformanceKeepFlag(t *testing.T) {
 	}
 }
 
-// runConformance runs the command, which must end with 0 exactly if nothing failed.
+// runConformance runs the command, which must exit with 0 if and only if nothing failed.
 func runConformance(t *testing.T, c *testCluster, args ...string) conformanceReport {
 	t.Helper()
 	args = append([]string{"conformance", "-o", "json"}, args...)

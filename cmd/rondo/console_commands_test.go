@@ -18,8 +18,8 @@ var (
 	commandPartPattern    = regexp.MustCompile(`\{\w+\}`)
 )
 
-// TestConsoleOffersCommands finds calls of the console of which nobody has said how a
-// person types them, and commands and flags that are no more.
+// TestConsoleOffersCommands fails for a console request that has no entry in commands.json, and for
+// commands and flags that no longer exist.
 func TestConsoleOffersCommands(t *testing.T) {
 	raw, err := os.ReadFile(filepath.Join(consoleSources, "src/data/commands.json"))
 	if err != nil {

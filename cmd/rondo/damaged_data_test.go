@@ -24,11 +24,11 @@ import (
 type dataDirFixture struct {
 	data    string
 	address string // of its cluster port
-	saved   []byte // a snapshot of what it holds
+	saved   []byte // a snapshot of its state
 	index   uint64 // of that snapshot
 }
 
-// newDataDirFixture has two snapshots, and a log that continues the older one.
+// newDataDirFixture returns a directory with two snapshots and a log that continues the older one.
 func newDataDirFixture(t *testing.T, s *testServer) dataDirFixture {
 	t.Helper()
 	state := newLargeState(t, 3)
@@ -61,7 +61,7 @@ func newDataDirFixture(t *testing.T, s *testServer) dataDirFixture {
 	return r
 }
 
-// writeContact writes something without a look at the answer's form.
+// writeContact creates a contact without validating the response's schema.
 func (s *testServer) writeContact(t *testing.T, contact string) {
 	t.Helper()
 	request, err := http.NewRequest("PUT", s.url+"/v1/contacts/"+contact, strings.NewReader(`{"name":"Later"}`))
@@ -79,7 +79,7 @@ func (s *testServer) writeContact(t *testing.T, contact string) {
 	}
 }
 
-// addSnapshot adds one of term 2, which is then the newest.
+// addSnapshot adds a snapshot of term 2, which becomes the newest.
 func (r dataDirFixture) addSnapshot(t *testing.T, index uint64, content []byte) {
 	t.Helper()
 	logStore, err := raft.NewFileSnapshotStoreWithLogger(filepath.Join(r.data, "groups", "0"), storage.SnapshotsRetained, hclog.NewNullLogger())
@@ -100,7 +100,7 @@ func (r dataDirFixture) addSnapshot(t *testing.T, index uint64, content []byte) 
 	}
 }
 
-// snapshotFiles are the files that hold them, oldest first.
+// snapshotFiles returns the paths of the snapshots, oldest first.
 func (r dataDirFixture) snapshotFiles(t *testing.T) []string {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(r.data, "groups", "0", "snapshots", "*", "state.bin"))
@@ -129,7 +129,7 @@ func (r dataDirFixture) writeFile(t *testing.T, file, content string) {
 
 func (r dataDirFixture) path(name string) string { return filepath.Join(r.data, name) }
 
-// rewriteLastLogCommand changes the newest command of the log as it lies on the disk.
+// rewriteLastLogCommand changes the newest command in the log on disk.
 func (r dataDirFixture) rewriteLastLogCommand(t *testing.T, change func(data []byte) []byte) {
 	t.Helper()
 	log, err := raftboltdb.NewBoltStore(filepath.Join(r.data, "groups", "0", "raft.db"))
@@ -151,8 +151,8 @@ func (r dataDirFixture) rewriteLastLogCommand(t *testing.T, change func(data []b
 	}
 }
 
-// TestStartFailsOnDamagedData: whatever is wrong with a data directory, a server that cannot
-// trust it ends with a message that says what is wrong, where, and what to do.
+// TestStartFailsOnDamagedData checks that a server that cannot trust its data directory exits with a
+// message that says what is wrong, where, and what to do.
 func TestStartFailsOnDamagedData(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -231,7 +231,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// wantStartFails starts a server on a ruin; DIR stands for where that is.
+// wantStartFails starts a server on a damaged directory. In message, DIR stands for its path.
 func (s *testServer) wantStartFails(t *testing.T, r dataDirFixture, code int, message []string, flags ...string) {
 	t.Helper()
 	base := allocatePortRange(t)
@@ -252,7 +252,7 @@ func (s *testServer) wantStartFails(t *testing.T, r dataDirFixture, code int, me
 	}
 }
 
-// wantOlderSnapshotUsed: a damaged newest snapshot costs nothing, and is not kept secret.
+// wantOlderSnapshotUsed checks that a damaged newest snapshot is reported and loses no data.
 func (s *testServer) wantOlderSnapshotUsed(t *testing.T, r dataDirFixture) {
 	t.Helper()
 	files := r.snapshotFiles(t)

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// expectedEmptyQueries are expressions, by a part of them, that have no series in a cluster that is well.
+// expectedEmptyQueries lists substrings of the expressions that return no series in a healthy cluster.
 var expectedEmptyQueries = map[string]string{
 	"ALERTS{":               "no alert fires",
 	"rondo_backup_":         "no backups are set up",
@@ -45,8 +45,8 @@ func dashboardExpressions(t *testing.T) map[string][]string {
 	return found
 }
 
-// wantQueriesReturnData puts every question of the dashboard and of the alerts to a Prometheus that
-// watches real nodes: each is understood, and what it compares is there.
+// wantQueriesReturnData runs every query of the dashboard and the alerts on a Prometheus that scrapes real
+// nodes. Each must be valid, and the series that it compares must exist.
 func (p *prometheusServer) wantQueriesReturnData(t *testing.T) {
 	t.Helper()
 	ask := func(where, expr string) {
@@ -78,11 +78,11 @@ func (p *prometheusServer) wantQueriesReturnData(t *testing.T) {
 		if _, err := p.countSeries(rule.Expr); err != nil {
 			t.Errorf("%s: %v", rule.Alert, err)
 		}
-		for _, series := range seriesPattern.FindAllString(rule.Expr, -1) { // the comparison has no answer while all is well
+		for _, series := range seriesPattern.FindAllString(rule.Expr, -1) { // the comparison is empty while the cluster is healthy
 			ask(rule.Alert, series)
 		}
 	}
 }
 
-// seriesPattern finds what an expression reads.
+// seriesPattern matches the series that an expression reads.
 var seriesPattern = regexp.MustCompile(`\b(?:rondo_\w+|up\b)(?:\{[^}]*\})?`)

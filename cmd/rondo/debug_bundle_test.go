@@ -14,8 +14,8 @@ import (
 	"testing"
 )
 
-// What `rondo debug` packs is whole, and says nothing of the people whom the cluster knows; a
-// node that is alone says so at its start.
+// TestDebugBundleHasNoPersonalData checks that the bundle of `rondo debug` is complete and holds no
+// personal data, and that a single node says at startup that it is alone.
 func TestDebugBundleHasNoPersonalData(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)
@@ -54,7 +54,7 @@ func TestDebugBundleHasNoPersonalData(t *testing.T) {
 	s.stop(t)
 }
 
-// extractArchive returns the files of an archive, those that are zipped as they are inside.
+// extractArchive returns the files of an archive, with compressed files decompressed.
 func extractArchive(t *testing.T, path string) map[string][]byte {
 	t.Helper()
 	data, err := os.ReadFile(path)

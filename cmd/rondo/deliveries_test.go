@@ -23,9 +23,9 @@ const (
 	killedAfter    = 200 // messages
 )
 
-// A burst of messages reaches a cluster whose leader is killed, from a provider that repeats
-// what was not taken, and some of what was. No message is lost or counted twice, and each
-// customer has one conversation that somebody has or that waits.
+// TestDeliveriesWhileLeaderDies kills the leader during a burst of messages. The provider resends what was
+// not accepted, and some of what was. No message may be lost or counted twice, and each customer must have
+// one conversation, assigned or waiting.
 func TestDeliveriesWhileLeaderDies(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -75,7 +75,7 @@ func TestDeliveriesWhileLeaderDies(t *testing.T) {
 	}
 }
 
-// deleteSecretsKey removes the key of secrets of a node, which reads it when it starts.
+// deleteSecretsKey deletes a node's secrets key, which the node reads at startup.
 func (c *testCluster) deleteSecretsKey(t *testing.T, id string) {
 	t.Helper()
 	found, err := filepath.Glob(filepath.Join(c.dir, id, "*", "secrets.key"))
@@ -87,8 +87,8 @@ func (c *testCluster) deleteSecretsKey(t *testing.T, id string) {
 	}
 }
 
-// wantDeliveriesWithoutKey checks that a node without the key says so, and takes deliveries all the
-// same.
+// wantDeliveriesWithoutKey checks that a node without the secrets key reports that, and still accepts
+// deliveries.
 func (n nodeClient) wantDeliveriesWithoutKey(t *testing.T) {
 	t.Helper()
 	if output := mustRunRondo(t, "cluster", "status", "--server", n.url); !regexp.MustCompile(n.id+`\b.*rondo connector key`).MatchString(output) || strings.Contains(output, "--from") {
@@ -119,8 +119,8 @@ func (c *testCluster) setUpChannel(t *testing.T) {
 		want(t, http.StatusCreated, `{}`)
 }
 
-// deliverWithRetry sends a message through any node until it is taken, with growing pauses, and says how
-// often it was sent again. Of some the provider does not hear that they were taken.
+// deliverWithRetry sends a message through any node, with backoff, until it is accepted, and returns the
+// number of retries. For some messages it acts as if the acknowledgement was lost.
 func (c *testCluster) deliverWithRetry(i int) (again int, err error) {
 	unheard := i%10 == 0
 	for again = range 30 {
@@ -134,7 +134,7 @@ func (c *testCluster) deliverWithRetry(i int) (again int, err error) {
 	return again, err
 }
 
-// deliverMessages sends messages as WhatsApp does, in one call.
+// deliverMessages sends messages as WhatsApp does, in one request.
 func (n nodeClient) deliverMessages(numbers ...int) error {
 	var messages []string
 	for _, i := range numbers {
@@ -159,8 +159,8 @@ func (n nodeClient) deliverMessages(numbers ...int) error {
 	return err
 }
 
-// wantEachMessageOnce checks that each customer has one conversation with her messages, and that it
-// is assigned or waits.
+// wantEachMessageOnce checks that each customer has one conversation with all their messages, and that it
+// is assigned or waiting.
 func (n nodeClient) wantEachMessageOnce(t *testing.T) {
 	t.Helper()
 	all := n.listAll(t, "/v1/conversations?inbox=support")

@@ -15,12 +15,12 @@ import (
 )
 
 const (
-	demoTickets = 12000            // so many that the leader can die three times meanwhile, on a quick machine too
+	demoTickets = 12000            // enough for three leader kills, even on a fast machine
 	demoTimeout = 12 * time.Minute // far more than it takes
 )
 
-// scripts/demo.sh is a proof, so it must itself hold: on the event log of a real help
-// desk, if RONDO_TEST_LOG names one, and on one that is made up otherwise.
+// TestDemo checks scripts/demo.sh, which serves as a proof. It uses the event log of a real help desk if
+// RONDO_TEST_LOG names one, and a synthetic log otherwise.
 func TestDemo(t *testing.T) {
 	skipIfShort(t)
 	log := os.Getenv("RONDO_TEST_LOG")
@@ -60,7 +60,7 @@ func TestDemo(t *testing.T) {
 	eventually(t, "all ports are free", func() error { return checkPortsFree(base) })
 }
 
-// A demo that is interrupted cleans up, too, and says that it is no proof.
+// TestDemoInterrupted checks that an interrupted demo cleans up and says that it proved nothing.
 func TestDemoInterrupted(t *testing.T) {
 	skipIfShort(t)
 	if _, err := exec.LookPath("curl"); err != nil {
@@ -104,8 +104,8 @@ func TestDemoData(t *testing.T) {
 	}
 }
 
-// skipOrFailIfMissing skips a test for want of something on this machine, aloud; where every
-// skip is a failure, it fails and says what is missing.
+// skipOrFailIfMissing skips a test, with a notice, because this machine lacks something. With
+// RONDO_TEST_STRICT=1 it fails instead, and says what is missing.
 func skipOrFailIfMissing(t *testing.T, why string) {
 	t.Helper()
 	if os.Getenv("RONDO_TEST_STRICT") == "1" {

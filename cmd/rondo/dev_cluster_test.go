@@ -12,25 +12,25 @@ import (
 	"testing"
 )
 
-// A testCluster is some nodes that belong together.
+// A testCluster is the nodes of one cluster.
 type testCluster struct {
 	nodes       []nodeClient
 	dev         *process // nil when started by hand
-	basePort    int      // of its ports
-	dir         string   // of data and logs
-	tempDir     string   // where dev makes dir
-	raceLogPath string   // where the race detector writes, with dots and pids behind
+	basePort    int      // its first port
+	dir         string   // holds data and logs
+	tempDir     string   // where dev creates dir
+	raceLogPath string   // the race detector's log, to which it appends .PID
 }
 
 var greetingLine = regexp.MustCompile(`(?m)^  (n\d) +(http://\S+) +\S+ +\S+ +(\d+) `)
 
-// startDevCluster starts `rondo dev` on ports of its own and returns once it has greeted.
-// When the test ends, dev is interrupted, and must leave nothing behind.
+// startDevCluster starts `rondo dev` on its own ports and returns after the welcome message. When the test
+// ends, dev is interrupted and must leave nothing behind.
 func startDevCluster(t *testing.T, args ...string) *testCluster {
 	return startDevWithEnv(t, nil, args...)
 }
 
-// startDevWithEnv does so with more in the environment, which its nodes read.
+// startDevWithEnv is startDevCluster with extra environment variables for the nodes.
 func startDevWithEnv(t *testing.T, env []string, args ...string) *testCluster {
 	t.Helper()
 	acquireClusterSlot(t)
@@ -102,8 +102,8 @@ func wantNoRaceReports(t *testing.T, path string) {
 	}
 }
 
-// sameID is a race in hashicorp/raft that does no harm: it reads the id of a member while
-// it exchanges its address, and the id with it for the same one.
+// sameID matches a harmless race in hashicorp/raft: it reads a member's id while replacing the member's
+// address, which overwrites the id with the same value.
 var sameID = regexp.MustCompile(`(?s)(Read at \S+ by [^\n]*\n +github.com/hashicorp/raft\.updateLastAppended\(\).*Previous write at \S+ by [^\n]*\n +github.com/hashicorp/raft\.\(\*Raft\)\.startStopReplication\(\))` +
 	`|(Write at \S+ by [^\n]*\n +github.com/hashicorp/raft\.\(\*Raft\)\.startStopReplication\(\).*Previous read at \S+ by [^\n]*\n +github.com/hashicorp/raft\.updateLastAppended\(\))`)
 
@@ -112,7 +112,7 @@ func (c *testCluster) logFiles() []string {
 	return files
 }
 
-// printLogs shows what a person needs to understand a failure.
+// printLogs logs the output needed to diagnose a failure.
 func (c *testCluster) printLogs(t *testing.T) {
 	t.Logf("rondo dev wrote\n%s%s", c.dev.stdout.tail(50), c.dev.stderr.tail(50))
 	if c.dir == "" {
@@ -126,7 +126,7 @@ func (c *testCluster) printLogs(t *testing.T) {
 
 var crashPattern = regexp.MustCompile(`(?m)^(panic: |fatal error: ).*`)
 
-// wantNoCrashInLogs finds crashes that a restart has covered.
+// wantNoCrashInLogs finds crashes that a restart has hidden.
 func (c *testCluster) wantNoCrashInLogs(t *testing.T) {
 	files := c.logFiles()
 	if len(files) != len(c.nodes) {
@@ -142,7 +142,7 @@ func (c *testCluster) wantNoCrashInLogs(t *testing.T) {
 
 var startedLine = regexp.MustCompile(`(?m)(n\d) restarted, pid (\d+)`)
 
-// pids returns the newest pid of each node that dev has told.
+// pids returns the latest pid that dev has printed for each node.
 func (c *testCluster) pids() map[string]int {
 	pids := map[string]int{}
 	out := c.dev.stdout.String()
@@ -173,15 +173,15 @@ func (n nodeClient) awaitReady(t *testing.T) {
 	})
 }
 
-// nodeAt returns a node, counted round.
+// nodeAt returns node i, wrapping around.
 func (c *testCluster) nodeAt(i int) nodeClient { return c.nodes[i%len(c.nodes)] }
 
-// A clusterMember is a line of GET /v1/cluster/nodes.
+// A clusterMember is an item of GET /v1/cluster/nodes.
 type clusterMember struct {
 	id        string
 	pid       int
 	leader    bool
-	reachable bool // reachable
+	reachable bool
 }
 
 func (n nodeClient) listMembers() ([]clusterMember, error) {
@@ -206,7 +206,7 @@ func (n nodeClient) listMembers() ([]clusterMember, error) {
 	return list, nil
 }
 
-// awaitMembers waits until a node reaches so many members, one of which leads.
+// awaitMembers waits until a node reaches count members, one of which is the leader.
 func (n nodeClient) awaitMembers(t *testing.T, count int) {
 	t.Helper()
 	eventually(t, n.id+" reaches all members and their leader", func() error {
@@ -227,8 +227,7 @@ func (n nodeClient) awaitMembers(t *testing.T, count int) {
 	})
 }
 
-// awaitLeader returns the one member that leads and answers, asking every node that
-// does.
+// awaitLeader asks every reachable node, and returns the one member that is the leader and responds.
 func (c *testCluster) awaitLeader(t *testing.T) clusterMember {
 	t.Helper()
 	var found clusterMember
@@ -252,8 +251,8 @@ func (c *testCluster) awaitLeader(t *testing.T) clusterMember {
 	return found
 }
 
-// killLeader kills the leader, waits until another one serves and the dead node
-// is back and ready, and returns who it was.
+// killLeader kills the leader and returns its id. It waits until a new leader serves requests and the
+// killed node is ready again.
 func (c *testCluster) killLeader(t *testing.T) string {
 	t.Helper()
 	dead := c.awaitLeader(t)
@@ -273,7 +272,7 @@ func (c *testCluster) killLeader(t *testing.T) string {
 	return dead.id
 }
 
-// killMember kills a member of which it is known that it is ours.
+// killMember kills a member, after checking that its pid belongs to this cluster.
 func (c *testCluster) killMember(t *testing.T, dead clusterMember) {
 	t.Helper()
 	if c.pids()[dead.id] != dead.pid {

@@ -14,7 +14,7 @@ import (
 
 var curlLine = regexp.MustCompile(`(?m)^  curl -s (?:-X (\w+) )?(?:--json '([^']*)' )?http://127\.0\.0\.1:\d+(/\S+)$`)
 
-// What dev prints is what a newcomer does first, so it must work as it stands.
+// TestDevWelcomeCommandsWork checks that the commands that a newcomer tries first work as printed.
 func TestDevWelcomeCommandsWork(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t)
@@ -34,7 +34,7 @@ func TestDevWelcomeCommandsWork(t *testing.T) {
 	c.nodeAt(2).requestWithRetry(t, "GET", get[3], "").want(t, http.StatusOK, `{"id":"chris","name":"Chris Alder"}`)
 }
 
-// --data keeps the state from one run to the next, and --demo may be given again.
+// TestDevKeepsData checks that --data keeps the state between runs, and that --demo can be repeated.
 func TestDevKeepsData(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -52,7 +52,7 @@ func TestDevKeepsData(t *testing.T) {
 			message, rotation := lines[0], lines[1]
 			c.nodeAt(0).requestWithRetry(t, "POST", message[3], message[2]).want(t, http.StatusCreated,
 				`{"opened":true,"conversation":{"assignee":"chris"},"decision":{"kind":"rotation"}}`)
-			// The same message again in the second run is the same message.
+			// The second run sends the same message again, which is deduplicated.
 			c.nodeAt(0).get(t, rotation[3]).want(t, http.StatusOK, `{"team":"sales","cursors":[{"agent":"chris"}]}`)
 			id := c.nodeAt(0).get(t, "/v1/cluster").textAt(t, "cluster_id")
 			if run > 0 && id != cluster {
@@ -66,8 +66,8 @@ func TestDevKeepsData(t *testing.T) {
 	}
 }
 
-// A cluster is started again at other ports: its nodes find each other, elect a leader,
-// and tell the new addresses.
+// TestDevRestartsOnOtherPorts checks that the nodes of a cluster restarted on other ports find each other,
+// elect a leader and report their new addresses.
 func TestDevRestartsOnOtherPorts(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -102,7 +102,7 @@ func TestDevFiveNodes(t *testing.T) {
 	if err != nil || len(members) != 5 || len(c.nodes) != 5 {
 		t.Errorf("members %v (%v), want five", members, err)
 	}
-	// A node that nobody calls tells the operator how far it is now.
+	// A node that gets no requests must still report its current index.
 	wrote := c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/a", `{"name":"A"}`).want(t, http.StatusCreated, `{"id":"a"}`).raftIndex(t)
 	for _, n := range c.nodes {
 		eventually(t, n.id+" tells of the newest entry", func() error {
@@ -114,7 +114,7 @@ func TestDevFiveNodes(t *testing.T) {
 	}
 }
 
-// A dead node is reported, and with 0 stays down; the others go on.
+// TestDevLeavesDeadNodeDown checks that with --restart-after 0 a dead node is reported and the others go on.
 func TestDevLeavesDeadNodeDown(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t, "--restart-after", "0")
@@ -138,7 +138,7 @@ func TestDevLeavesDeadNodeDown(t *testing.T) {
 	}
 }
 
-// Servers never outlive dev, however it dies.
+// TestServersExitWhenDevIsKilled checks that servers never outlive dev, however it dies.
 func TestServersExitWhenDevIsKilled(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)
@@ -154,8 +154,8 @@ func TestServersExitWhenDevIsKilled(t *testing.T) {
 	c.dev.signal(t, syscall.SIGKILL)
 	c.dev.wait(t, timeout)
 	eventually(t, "the servers end with dev", func() error {
-		// Nobody waits for them, so each is there for a moment after it has let go of its
-		// memory, and with that of the command line that running looks for.
+		// No parent waits for them. Each exists for a moment after releasing its memory, which holds the
+		// command line that findProcesses looks for.
 		for id, pid := range pids {
 			if isProcessAlive(pid) {
 				return fmt.Errorf("%s, pid %d, is still there", id, pid)
@@ -172,7 +172,7 @@ func TestServersExitWhenDevIsKilled(t *testing.T) {
 	}
 }
 
-// An interrupt while the nodes are still starting is no failure, either.
+// TestDevInterruptedEarly checks that an interrupt while the nodes are starting is not a failure.
 func TestDevInterruptedEarly(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// mountSmallVolume mounts a volume of so many megabytes in a directory of its own.
+// mountSmallVolume mounts a volume of the given size on a new directory.
 func mountSmallVolume(t *testing.T, mebibytes int) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -30,7 +30,7 @@ func mountSmallVolume(t *testing.T, mebibytes int) string {
 	return dir
 }
 
-// fillVolume leaves so many bytes free on the volume of dir, and returns what to delete.
+// fillVolume fills the volume of dir until leave bytes are free, and returns the file to delete.
 func fillVolume(t *testing.T, dir string, leave uint64) string {
 	t.Helper()
 	path := filepath.Join(dir, "ballast")
@@ -58,7 +58,7 @@ func fillVolume(t *testing.T, dir string, leave uint64) string {
 	}
 }
 
-// requestOnce makes a call once, whatever the answer.
+// requestOnce sends a request once, without retrying.
 func (n nodeClient) requestOnce(t *testing.T, method, path, body string) (apiResponse, error) {
 	t.Helper()
 	request, err := http.NewRequest(method, n.url+path, strings.NewReader(body))
@@ -69,9 +69,9 @@ func (n nodeClient) requestOnce(t *testing.T, method, path, body string) (apiRes
 	return n.sendOnce(request)
 }
 
-// TestDiskFull: below the soft limit new work is refused while presence, closing
-// and reads go on; with room work goes on. A disk that is really full ends the node
-// with a message, and nothing that was acknowledged is lost.
+// TestDiskFull checks that below the soft limit new work is rejected while presence changes, closing and
+// reads still work, and that work resumes when there is space. On a completely full disk the node exits
+// with a message and loses no acknowledged write.
 func TestDiskFull(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -130,7 +130,7 @@ func TestDiskFull(t *testing.T) {
 	})
 	more := fillReleasedReserve(t, volume)
 	for i := 0; !hasExited(s.process); i++ {
-		// Its answers do not matter: it is to run out of room.
+		// The responses do not matter: the node only has to run out of space.
 		_, _ = s.requestOnce(t, "PUT", "/v1/agents/w.a/presence", fmt.Sprintf(`{"status":%q,"reason":%q}`, []string{"away", "available"}[i%2], strings.Repeat("r", 150)))
 	}
 	s.wantExitCode(t, 3)
@@ -148,7 +148,7 @@ func TestDiskFull(t *testing.T) {
 	s.stop(t)
 }
 
-// fillReleasedReserve takes what the reserve has given back.
+// fillReleasedReserve uses up the space that the node freed by releasing its reserve.
 func fillReleasedReserve(t *testing.T, volume string) string {
 	t.Helper()
 	dir := filepath.Join(volume, "more")

@@ -11,10 +11,9 @@ import (
 	"testing"
 )
 
-// TestStateIsIndependentOfEnvironment: three nodes of different time zones, languages and zone
-// files (of one, Berlin is where Tokyo is) have the same state, byte for byte,
-// whichever of them took a schedule; and so they have when each of them reads its
-// disk again in the environment of another one.
+// TestStateIsIndependentOfEnvironment runs three nodes with different time zones, languages and zone files
+// (in one, Berlin has Tokyo's rules). Their states must be identical, byte for byte, whichever node
+// received a schedule, and again after each restarts from its disk in another node's environment.
 func TestStateIsIndependentOfEnvironment(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -36,7 +35,7 @@ func TestStateIsIndependentOfEnvironment(t *testing.T) {
 			"exceptions":[{"date":"2030-12-24","closed":true}],"shifts":[{"name":"night","days":["sat"],"from":"22:00","to":"02:30","agents":[{"agent":"ann"}]}]}`
 		s.requestWithRetry(t, "PUT", fmt.Sprintf("/v1/schedules/s%d", k), body).want(t, http.StatusCreated, `{"zone":"Europe/Berlin"}`)
 	}
-	// Both days of a year on which clocks change, asked of each about what each took.
+	// Ask each node about the schedule that each received, on both days of the year when clocks change.
 	for _, at := range []struct{ moment, next string }{
 		{"2030-03-31T00:00:00Z", "2030-03-31T00:30:00.000Z"}, {"2030-03-31T00:45:00Z", "2030-03-31T01:00:00.000Z"},
 		{"2030-10-26T23:00:00Z", "2030-10-26T23:30:00.000Z"}, {"2030-10-26T23:45:00Z", "2030-10-27T00:30:00.000Z"},
@@ -59,8 +58,8 @@ func TestStateIsIndependentOfEnvironment(t *testing.T) {
 	stopAll(t, all)
 }
 
-// wantIdenticalStates waits until all nodes have the same index, and compares what they would
-// save, byte for byte. While nothing is asked of the cluster its index rests.
+// wantIdenticalStates waits until all nodes have the same index, and compares their snapshots byte for
+// byte. The index does not advance while the cluster gets no requests.
 func wantIdenticalStates(t *testing.T, all []*testServer) {
 	t.Helper()
 	eventually(t, "all nodes have the same index", func() error {
@@ -94,7 +93,7 @@ func wantIdenticalStates(t *testing.T, all []*testServer) {
 	})
 }
 
-// writeAlteredZoneFiles makes zone files in which Europe/Berlin is another zone.
+// writeAlteredZoneFiles writes zone files in which Europe/Berlin has another zone's rules.
 func writeAlteredZoneFiles(t *testing.T, other string) (dir string) {
 	t.Helper()
 	files, err := zip.OpenReader(filepath.Join("..", "..", "fsm", "input", "hours", "zoneinfo.zip"))

@@ -19,9 +19,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// TestEventsCopy: copies in PostgreSQL and in files have every event once, and as it was told, though
-// copiers die in the middle of a batch, two write at once, the database crashes and the leader is
-// killed.
+// TestEventsCopy checks that copies in PostgreSQL and in files have every event once and unchanged, even
+// though copiers die mid-batch, two write at once, the database crashes and the leader is killed.
 func TestEventsCopy(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -83,8 +82,8 @@ func TestEventsCopy(t *testing.T) {
 	t.Logf("%d events", len(want))
 }
 
-// wantGapRecorded: where a cluster has forgotten events before they were copied, a row says so. The
-// node is played, since a real one keeps its events for longer than a test takes.
+// wantGapRecorded checks that a row records events that the cluster deleted before they were copied. The
+// node is a fake, because a real one retains events for longer than a test runs.
 func wantGapRecorded(t *testing.T, d *postgresServer, look *pgx.Conn) {
 	t.Helper()
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -112,7 +111,7 @@ func wantGapRecorded(t *testing.T, d *postgresServer, look *pgx.Conn) {
 	}
 }
 
-// runDocumentedQueries: the questions on the page have answers.
+// runDocumentedQueries checks that the queries in events.md return results.
 func runDocumentedQueries(t *testing.T, c *pgx.Conn) {
 	t.Helper()
 	page, err := os.ReadFile("../../httpapi/manual/events.md")
@@ -136,7 +135,7 @@ func runDocumentedQueries(t *testing.T, c *pgx.Conn) {
 	}
 }
 
-// killCopierMidBatch has a copier wait inside its transaction, and kills it there.
+// killCopierMidBatch blocks a copier inside its transaction, and kills it there.
 func killCopierMidBatch(t *testing.T, d *postgresServer, p *process) {
 	t.Helper()
 	look, other := d.connect(t), d.connect(t)
@@ -181,7 +180,7 @@ func killCopierMidLine(t *testing.T, dir string, p *process) {
 	}
 }
 
-// parseEventsToEndMarker reads events, a line each, up to the last that the test has caused.
+// parseEventsToEndMarker parses one event per line, up to the last event that the test caused.
 func parseEventsToEndMarker(t *testing.T, text string) (list []map[string]any) {
 	t.Helper()
 	for line := range strings.Lines(text) {
@@ -196,7 +195,7 @@ func parseEventsToEndMarker(t *testing.T, text string) (list []map[string]any) {
 	return list
 }
 
-// readEventsFromDatabase reads the copy in a database, whose columns must say what the event says.
+// readEventsFromDatabase reads the copy in a database, whose columns must match each event's body.
 func readEventsFromDatabase(t *testing.T, c *pgx.Conn) []map[string]any {
 	t.Helper()
 	rows, err := c.Query(t.Context(), `SELECT body::text FROM rondo_events

@@ -10,9 +10,9 @@ import (
 
 const eventKills = 2
 
-// Two follow the events through different nodes while the leader is killed again
-// and again. Both are shown the same, in order, each once: what the nodes have in
-// their records at the end, and every conversation that was acknowledged.
+// TestEventsWhileLeadersDie follows the events through two nodes while the leader is killed repeatedly.
+// Both clients must see the same events, in order, each once: the nodes' final event history, including
+// every acknowledged conversation.
 func TestEventsWhileLeadersDie(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -30,7 +30,7 @@ func TestEventsWhileLeadersDie(t *testing.T) {
 	w.awaitMoreAcks(t, acksBetween)
 	acks := w.finish(t)
 
-	// The last thing that happens is one that everybody can wait for.
+	// This last event is the end marker that every client waits for.
 	c.nodeAt(0).requestWithRetry(t, "PUT", "/v1/agents/the-end", `{"name":"End"}`).want(t, 201, `{}`)
 	var seen [][]string
 	for _, p := range watchers {
@@ -62,7 +62,7 @@ func TestEventsWhileLeadersDie(t *testing.T) {
 	t.Logf("%d events, %d conversations acknowledged", len(seen[0]), len(acks))
 }
 
-// eventIDs reads what `rondo events -o json` has written, up to the end.
+// eventIDs returns the ids that `rondo events -o json` has written, up to the end marker.
 func eventIDs(t *testing.T, p *process) (ids []string) {
 	t.Helper()
 	for line := range bytes.Lines([]byte(p.stdout.String())) {
@@ -86,7 +86,7 @@ func firstDifference(a, b []string) int {
 	return min(len(a), len(b))
 }
 
-// compareEventIDs compares by index, then by number, as texts without leading zeroes.
+// compareEventIDs compares by index, then by number. Both are strings without leading zeroes.
 func compareEventIDs(a, b string) int {
 	ai, an, _ := strings.Cut(a, ".")
 	bi, bn, _ := strings.Cut(b, ".")

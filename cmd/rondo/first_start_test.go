@@ -7,18 +7,18 @@ import (
 	"testing"
 )
 
-// A warningLine is a line that sounds as if something were wrong, or had happened to a
-// cluster that has only begun.
+// warningLine matches a log line that suggests a problem, or an upgrade, which a new cluster cannot have
+// had.
 var warningLine = regexp.MustCompile(`(?m)^.*(\[(WARN|ERROR)\]|upgrade).*$`)
 
-// allowedFirstStartWarnings are the warnings that a first start may log: what is wrong with the machine of
-// the test, and what one that is too busy to let its processes run in time makes of any cluster.
+// allowedFirstStartWarnings matches the warnings that a first start may log: those about the test machine,
+// and those that any cluster logs when a busy machine does not schedule its processes in time.
 var allowedFirstStartWarnings = regexp.MustCompile(`raft: (failed to contact|failed to contact quorum of nodes, stepping down|new leader elected, stepping down|duplicate requestVote from|` +
 	`rejecting (pre-)?vote request since our last (term|index) is greater)|` +
 	` sync_ms=|http\.max_connections.* needed=|chrony|: (data_dir is on |memory is low|single-node cluster)`)
 
-// A first start in which nothing is wrong logs nothing that sounds as if something
-// were, alone and as three.
+// TestFirstStartLogsNoWarnings checks that a healthy first start logs nothing that suggests a problem, with
+// one node and with three.
 func TestFirstStartLogsNoWarnings(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()

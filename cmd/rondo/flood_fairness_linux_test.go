@@ -15,18 +15,18 @@ import (
 )
 
 const (
-	floodedConnections = 256 // of clients on each node, and a quarter more
-	floodConnections   = 400 // of the client that floods, to each node
+	floodedConnections = 256 // each node's limit for clients; it accepts a quarter more
+	floodConnections   = 400 // from the flooding client to each node
 	politeWrites       = 30
 )
 
-// longRaftTimeouts is for a machine that others keep busy: what is tested here is who gets
-// through, and not how soon a silent leader is replaced.
+// longRaftTimeouts allows for a busy machine. The test is about whose requests get through, not how soon a
+// silent leader is replaced.
 var longRaftTimeouts = []string{"--raft-heartbeat-ms=4000", "--raft-election-ms=4000", "--raft-lease-ms=3000"}
 
-// While one client floods every node over more connections than there may be, every
-// write of another gets through at the first try, by each node; the leader goes on;
-// and who floods is told when to come again.
+// TestFloodDoesNotStarveOtherClients has one client flood every node with more connections than the limit.
+// Every write of another client must succeed at the first try on each node, the leader must stay the
+// leader, and the flooding client must be told when to retry.
 func TestFloodDoesNotStarveOtherClients(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -72,10 +72,10 @@ func floodBody(name string, i int) string {
 	return fmt.Sprintf(`{"id":"%s-%d","inbox":"i","from":{"address":"%s"}}`, name, i, name)
 }
 
-// A flooder sends without pause, from an address of his own.
+// A flooder sends requests nonstop, from its own IP address.
 type flooder struct{ done, rejected atomic.Int64 }
 
-// start returns when every connection has been tried; end ends the flood.
+// start returns once every connection has been attempted. end stops the flood.
 func (f *flooder) start(t *testing.T, nodes []nodeClient) (end func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var tried, flooding sync.WaitGroup
@@ -100,7 +100,7 @@ func (f *flooder) start(t *testing.T, nodes []nodeClient) (end func()) {
 	return end
 }
 
-// floodConnection sends one request after another until the node ends the connection.
+// floodConnection sends one request after another until the node closes the connection.
 func (f *flooder) floodConnection(ctx context.Context, t *testing.T, n nodeClient, name string, count *int, dialed func()) {
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
 	conn, err := d.DialContext(ctx, "tcp", strings.TrimPrefix(n.url, "http://"))

@@ -15,9 +15,9 @@ import (
 	"time"
 )
 
-// floodSize returns how many connections a node lets in, and how many calls come at
-// once, each on a connection of its own. Under the race detector thousands of clients
-// need so long to send that they are cut off as slow ones.
+// floodSize returns a node's connection limit and the number of concurrent requests, each on its own
+// connection. Under the race detector, thousands of clients take so long to send that they are cut off as
+// slow clients.
 func floodSize() (places, requests int) {
 	if raceDetector {
 		return 1024, 1250
@@ -25,8 +25,8 @@ func floodSize() (places, requests int) {
 	return 4096, 5000
 }
 
-// During a flood every call is answered, operators' and probes' with 200, and what
-// was refused has not happened; clients that retry get on.
+// TestRequestFloodIsAnswered checks that during a flood every request gets a response (200 for operators
+// and probes), rejected requests have no effect, and clients that retry make progress.
 func TestRequestFloodIsAnswered(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -76,7 +76,7 @@ func TestRequestFloodIsAnswered(t *testing.T) {
 	s.stop(t)
 }
 
-// sendFlood returns how many calls were answered with which status.
+// sendFlood returns the number of responses by status.
 func sendFlood(t *testing.T, n nodeClient, requests int) map[int]int {
 	client := &http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	var mu sync.Mutex
@@ -108,7 +108,7 @@ func sendFlood(t *testing.T, n nodeClient, requests int) map[int]int {
 	return responses
 }
 
-// dial opens a connection for a client that does not behave.
+// dial opens a raw connection for a misbehaving client.
 func (n nodeClient) dial(t *testing.T) net.Conn {
 	t.Helper()
 	conn, err := net.Dial("tcp", strings.TrimPrefix(n.url, "http://"))
@@ -122,15 +122,15 @@ func (n nodeClient) dial(t *testing.T) net.Conn {
 
 const (
 	idleConnections   = 3000
-	slowConnections   = 1200 // more than there are places for calls
+	slowConnections   = 1200 // more than there are request slots
 	slowReaders       = 100
-	pipelinedRequests = 40 // pipelined; more than the kernel keeps for a reader
+	pipelinedRequests = 40 // more responses than the kernel buffers for a reader
 )
 
 var inFlight = regexp.MustCompile(`(?m)^rondo_http_requests_in_flight (\d+)`)
 
-// Clients that do nothing, that send or read slowly, by the hundred, take no place
-// from others, and are cut off after a while.
+// TestSlowClients checks that hundreds of clients that idle, or send or read slowly, take no request slots
+// from others and are eventually disconnected.
 func TestSlowClients(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -158,7 +158,7 @@ func TestSlowClients(t *testing.T) {
 		sendPartialRequest(t, conn, strings.Repeat("GET "+[]string{"/metrics", "/v1/decisions?limit=200"}[i%2]+" HTTP/1.1\r\nHost: localhost\r\n\r\n", pipelinedRequests))
 	}
 	w.awaitMoreAcks(t, 20)
-	// None of them holds a place; the writer's own calls come and go.
+	// None of them holds a slot. The writer's own requests hold one briefly.
 	eventually(t, "no place is held", func() error {
 		found := inFlight.FindStringSubmatch(string(s.get(t, "/metrics").raw))
 		if found == nil || len(found[1]) > 1 {
@@ -179,11 +179,11 @@ func TestSlowClients(t *testing.T) {
 	}
 	w.awaitMoreAcks(t, 20)
 	w.wantAcksDurable(t, []nodeClient{s.nodeClient}, w.finish(t), false)
-	s.process.signal(t, 9) // the slow readers would hold its end up
+	s.process.signal(t, 9) // the slow readers would delay a graceful stop
 	s.wantExitCode(t, -1)
 }
 
-// sendPartialRequest sends a part of what a client should have sent.
+// sendPartialRequest sends only a part of a request.
 func sendPartialRequest(t *testing.T, conn net.Conn, part string) {
 	t.Helper()
 	if _, err := io.WriteString(conn, part); err != nil {

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// freezeDuration is longer than a disk may take for a write, and than the shortest lease.
+// freezeDuration is longer than the time allowed for a disk write, and than the shortest lease.
 const freezeDuration = 12 * time.Second
 
-// freezeProcesses stops processes where they are, for a standstill.
+// freezeProcesses suspends processes until thaw is called.
 func freezeProcesses(t *testing.T, pids ...int) (thaw func()) {
 	t.Helper()
 	send := func(s syscall.Signal) {
@@ -25,8 +25,8 @@ func freezeProcesses(t *testing.T, pids ...int) (thaw func()) {
 	return func() { send(syscall.SIGCONT) }
 }
 
-// TestFrozenLeaderResumesAsFollower as a follower: it stood still in the middle of its writes, and
-// its disk has done nothing wrong.
+// TestFrozenLeaderResumesAsFollower freezes the leader in the middle of its writes. It must resume as a
+// follower, without treating the pause as a disk fault.
 func TestFrozenLeaderResumesAsFollower(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -49,8 +49,8 @@ func TestFrozenLeaderResumesAsFollower(t *testing.T) {
 	}
 }
 
-// TestFrozenClusterExpiresNoLeases: who was heard of until it stood still, and is again, was
-// there all the time. It has one node, which nobody relieves.
+// TestFrozenClusterExpiresNoLeases checks that an agent who sent heartbeats before and after a freeze
+// counts as present throughout. The cluster has one node, so no other can take over.
 func TestFrozenClusterExpiresNoLeases(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()

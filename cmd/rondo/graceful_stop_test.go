@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// SIGTERM to the leader under load: it hands its office over, finishes its calls
-// and ends in order; no call of a client that retries fails.
+// TestGracefulStop sends SIGTERM to the leader under load. It must transfer leadership, finish its requests
+// and exit cleanly. No request of a client that retries may fail.
 func TestGracefulStop(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t)
@@ -24,7 +24,7 @@ func TestGracefulStop(t *testing.T) {
 	if err := syscall.Kill(old.pid, syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	// "ended" is an exit code of 0; anything else is named.
+	// "exited" alone means exit code 0; any other outcome is spelled out.
 	c.dev.stdout.awaitMatch(t, c.dev, fmt.Sprintf(`%s, pid %d: exited; restarting in`, old.id, old.pid))
 	w.awaitMoreAcks(t, 20)
 	if now := c.awaitLeader(t); now.id == old.id {

@@ -13,13 +13,13 @@ import (
 	"github.com/rondohq/rondo/httpapi/connectors/helpdesk/deskmock"
 )
 
-// A helpDeskCluster is a cluster beside a help desk, whose connector is called desk.
+// A helpDeskCluster is a cluster connected to a mock help desk by the connector "desk".
 type helpDeskCluster struct {
 	*mockDesk
 	nodes []*testServer
 }
 
-// startHelpDeskCluster starts so many nodes beside a help desk. Chris and Dana take turns there and here.
+// startHelpDeskCluster starts nodes and a help desk. Chris and Dana take turns in both systems.
 func startHelpDeskCluster(t *testing.T, kind string, nodes int, assignments string, others ...string) helpDeskCluster {
 	t.Helper()
 	acquireClusterSlot(t)
@@ -64,7 +64,7 @@ func (d helpDeskCluster) connectorBody(assignments string) string {
 	return string(body)
 }
 
-// rondoAssignee returns who has a conversation in the cluster, by the id of the help desk's.
+// rondoAssignee returns a conversation's assignee in the cluster, given its id at the help desk.
 func (d helpDeskCluster) rondoAssignee(id string) (string, error) {
 	for _, s := range d.nodes {
 		got, err := s.getOnce("/v1/conversations?limit=200")
@@ -85,7 +85,7 @@ func (d helpDeskCluster) rondoAssignee(id string) (string, error) {
 	return "", errorText("no node answers")
 }
 
-// awaitAssignees waits until both sides say who has a conversation.
+// awaitAssignees waits until a conversation's assignee is here in Rondo and there at the help desk.
 func (d helpDeskCluster) awaitAssignees(id, here, there string) {
 	d.t.Helper()
 	eventually(d.t, "both say that "+here+" has "+id, func() error {
@@ -102,8 +102,8 @@ func (d helpDeskCluster) awaitAssignees(id, here, there string) {
 	})
 }
 
-// TestHelpDeskSync: who gets a conversation here has it there, whom a person gives it to there has it
-// here, nothing comes back as an echo, and the customer is told once who has it.
+// TestHelpDeskSync checks that assignments sync in both directions without echoing back, and that the
+// customer is told the assignee once.
 func TestHelpDeskSync(t *testing.T) {
 	t.Parallel()
 	for kind := range deskKinds {
@@ -131,8 +131,8 @@ func TestHelpDeskSync(t *testing.T) {
 	}
 }
 
-// TestHelpDeskSyncRetriesFailures: calls that are refused for a while are made again, what was carried out
-// though its answer was lost is not done twice, and a wrong token is told where people look.
+// TestHelpDeskSyncRetriesFailures checks that rejected requests are retried, a request whose response was
+// lost is not applied twice, and a wrong token is reported where operators look.
 func TestHelpDeskSyncRetriesFailures(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -163,8 +163,8 @@ func TestHelpDeskSyncRetriesFailures(t *testing.T) {
 	})
 }
 
-// TestHelpDeskSyncAcrossFailover: a message that the leader was sending when it died is not sent again,
-// and the comparison says so. The next leader goes on.
+// TestHelpDeskSyncAcrossFailover checks that a message that the leader was sending when it died is not
+// resent, that the comparison reports it, and that the next leader continues.
 func TestHelpDeskSyncAcrossFailover(t *testing.T) {
 	t.Parallel()
 	skipIfShort(t)
@@ -185,14 +185,14 @@ func TestHelpDeskSyncAcrossFailover(t *testing.T) {
 	d.wantReceived("51 to 7, 52 to 8, 53 to 7", "51: Chris is here, 52: Dana is here, 53: Chris is here")
 	for _, s := range d.nodes {
 		if s != leader {
-			// The desk has a message before the leader has noted that it was sent.
+			// The help desk receives a message before the leader records it as sent.
 			s.awaitBody(t, "/v1/connectors/desk/comparison", `{"compared":3,"same":2,"items":[{"remote_id":"52","here":"dana","reason":"message_unsure"}]}`)
 		}
 	}
 	leader.start(t)
 }
 
-// awaitLeadingServer returns the host that leads.
+// awaitLeadingServer returns the server that is the leader.
 func awaitLeadingServer(t *testing.T, all []*testServer) (leader *testServer) {
 	t.Helper()
 	eventually(t, "one leads", func() error {
@@ -212,8 +212,8 @@ func awaitLeadingServer(t *testing.T, all []*testServer) (leader *testServer) {
 	return leader
 }
 
-// TestCatchUpAfterWebhookOutage: what customers write to Chatwoot and Twilio while nobody hears it is there
-// afterwards, once, and so is what a person has changed at the help desk.
+// TestCatchUpAfterWebhookOutage checks that messages sent to Chatwoot and Twilio while webhooks are down
+// are fetched afterwards, once each, as are manual changes at the help desk.
 func TestCatchUpAfterWebhookOutage(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -277,8 +277,8 @@ func TestCatchUpAfterWebhookOutage(t *testing.T) {
 	wantIn("sms", many)
 }
 
-// TestHelpDeskShadowMode: beside a help desk that assigns itself nothing is changed there, and the report says
-// how the two would have shared the conversations.
+// TestHelpDeskShadowMode checks that nothing is changed at a help desk that does its own assignment, and
+// that the report compares how the two would have distributed the conversations.
 func TestHelpDeskShadowMode(t *testing.T) {
 	t.Parallel()
 	d := startHelpDeskCluster(t, "chatwoot", 1, "compare")

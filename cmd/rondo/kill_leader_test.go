@@ -17,12 +17,12 @@ import (
 
 const (
 	leaderKills = 3
-	acksBetween = 20 // so many conversations are acknowledged before the next kill
+	acksBetween = 20 // conversations acknowledged between two kills
 )
 
-// A help desk is replayed while the leader is killed again and again, and nothing
-// may be lost, repeated or out of order: by the replay's own checks, and by what
-// every node shows of a second load.
+// TestKillLeader replays a help desk's log while the leader is killed repeatedly. Nothing may be lost,
+// duplicated or reordered, according to the replay's own checks and to what every node shows of a second
+// workload.
 func TestKillLeader(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t)
@@ -114,11 +114,11 @@ func (r replayReport) check(t *testing.T, c *testCluster, log syntheticEventLog)
 			t.Errorf("%s has %d conversations of the replay, %d different ones, want %d", n.id, len(ids), unique, log.tickets)
 		}
 	}
-	// The agents ended the log unavailable; nothing of it goes on by itself.
+	// The log ends with all agents unavailable, so nothing more is assigned.
 	c.nodeAt(0).get(t, "/v1/teams/"+r.Team+"/rotation").want(t, http.StatusOK, `{"next":[]}`)
 }
 
-// A syntheticEventLog is an event log made up for a test.
+// A syntheticEventLog is an event log generated for a test.
 type syntheticEventLog struct {
 	path            string
 	speed           string
@@ -129,11 +129,11 @@ const (
 	deskAgents  = 8
 	deskDays    = 6
 	deskTickets = 900
-	deskSeconds = 25 // how long a replay at syntheticEventLog.speed lasts at least
+	deskSeconds = 25 // minimum duration of a replay at syntheticEventLog.speed
 )
 
-// writeSyntheticLog writes the log of a help desk that works round the clock in shifts,
-// always the same one. Some tickets come at night, when nobody is there.
+// writeSyntheticLog writes a deterministic log of a help desk that works in shifts. Some tickets arrive at
+// night, when no agent is available.
 func writeSyntheticLog(t *testing.T, tickets int) syntheticEventLog {
 	t.Helper()
 	type event struct {
@@ -141,7 +141,7 @@ func writeSyntheticLog(t *testing.T, tickets int) syntheticEventLog {
 		at                      time.Time
 	}
 	random := rand.New(rand.NewPCG(2, 7))
-	first := time.Date(2024, 2, 26, 0, 0, 0, 0, time.UTC) // over the 29th of February
+	first := time.Date(2024, 2, 26, 0, 0, 0, 0, time.UTC) // spans 29 February
 	var events []event
 	for i := range tickets {
 		day := first.AddDate(0, 0, random.IntN(deskDays))

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// With real processes: the leader is killed, and who is heard of is never
-// marked as gone; who is not heard of is.
+// TestLeasesSurviveLeaderFailover kills the leader process. An agent who sends heartbeats must never be
+// marked as gone, and one who sends none must be.
 func TestLeasesSurviveLeaderFailover(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -39,8 +39,8 @@ func TestLeasesSurviveLeaderFailover(t *testing.T) {
 	}
 }
 
-// sendHeartbeats sends those of an agent to one node after the other, once a
-// second, whatever they answer, until stop is called.
+// sendHeartbeats sends an agent's heartbeat once a second, to each node in turn, until stop is called. It
+// ignores the responses.
 func sendHeartbeats(t *testing.T, nodes []nodeClient, agent string) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup

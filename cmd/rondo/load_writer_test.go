@@ -16,9 +16,8 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A loadWriter opens conversations through all nodes at once, with the client that
-// retries, and keeps what was acknowledged. Its team of three is available all the
-// time, so whose turn each is is known.
+// A loadWriter opens conversations through all nodes at once, with the retrying client, and records the
+// acknowledged ones. Its three agents are always available, so the order of turns is known.
 type loadWriter struct {
 	client *client.Client
 	prefix string
@@ -32,7 +31,7 @@ type loadWriter struct {
 	failure error
 }
 
-// An ackedWrite is what the cluster has promised to keep.
+// An ackedWrite is a write that the cluster has acknowledged.
 type ackedWrite struct {
 	conversation, decision, assignee string
 	at                               time.Time
@@ -40,13 +39,13 @@ type ackedWrite struct {
 
 const (
 	writers        = 4
-	writerPause    = 40 * time.Millisecond // after each call, or reading it all back would take long
+	writerPause    = 40 * time.Millisecond // after each request, or reading everything back would be slow
 	requestTimeout = timeout
 )
 
 var ringOfThree = []string{"a", "b", "c"}
 
-// startLoadWriter sets the team up and starts the load. It ends with the test.
+// startLoadWriter creates the team and starts the load, which stops when the test ends.
 func startLoadWriter(t *testing.T, nodes []nodeClient, prefix string, pause time.Duration) *loadWriter {
 	t.Helper()
 	w := &loadWriter{prefix: prefix, changed: make(chan struct{})}
@@ -86,7 +85,7 @@ func startLoadWriter(t *testing.T, nodes []nodeClient, prefix string, pause time
 	return w
 }
 
-// runWorker opens one conversation after another until the writer ends.
+// runWorker opens one conversation after another until the writer stops.
 func (w *loadWriter) runWorker(worker int, pause time.Duration) {
 	c := w.client.StartAt(worker)
 	pace := time.NewTicker(pause)
@@ -97,7 +96,7 @@ func (w *loadWriter) runWorker(worker int, pause time.Duration) {
 		var got struct {
 			Decision struct{ ID, Assignee string }
 		}
-		// Not the writer's own context: what has been sent is seen through.
+		// Do not use the writer's context: a request that was sent must run to completion.
 		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 		_, err := c.Do(ctx, http.MethodPost, "/v1/conversations", body, &got)
 		cancel()
@@ -121,7 +120,7 @@ func (w *loadWriter) recordResult(a ackedWrite, err error) {
 	w.changed = make(chan struct{})
 }
 
-// awaitMoreAcks waits until so many further conversations have been acknowledged.
+// awaitMoreAcks waits until count more conversations have been acknowledged.
 func (w *loadWriter) awaitMoreAcks(t *testing.T, count int) {
 	t.Helper()
 	timer := time.NewTimer(timeout)
@@ -147,8 +146,7 @@ func (w *loadWriter) awaitMoreAcks(t *testing.T, count int) {
 	}
 }
 
-// finish ends the load and returns everything that was acknowledged. No call may
-// have failed.
+// finish stops the load and returns all acknowledged writes. No request may have failed.
 func (w *loadWriter) finish(t *testing.T) []ackedWrite {
 	t.Helper()
 	w.quit()
@@ -168,10 +166,9 @@ func longestAckGap(acks []ackedWrite) time.Duration {
 	return longest
 }
 
-// wantAcksDurable checks that what was acknowledged is there, once, on every node, as
-// promised; that all nodes list the same decisions in one strict order; and that
-// the writer's team was served in turn. With others, conversations may be there
-// whose acknowledgement was lost.
+// wantAcksDurable checks that every acknowledged write is on every node, once and unchanged, that all nodes
+// list the same decisions in one strict order, and that the writer's team was assigned in turn. If others
+// is set, conversations whose acknowledgement was lost may also exist.
 func (w *loadWriter) wantAcksDurable(t *testing.T, nodes []nodeClient, acks []ackedWrite, others bool) {
 	t.Helper()
 	var first []any
@@ -226,7 +223,7 @@ func (w *loadWriter) wantEachAckOnce(t *testing.T, n nodeClient, acks []ackedWri
 	}
 }
 
-// wantStrictOrder checks that record ids, INDEX.N, rise.
+// wantStrictOrder checks that record ids, INDEX.N, strictly increase.
 func wantStrictOrder(t *testing.T, ids []string) {
 	t.Helper()
 	var lastIndex, lastN uint64

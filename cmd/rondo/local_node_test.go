@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/internal/credentials"
 )
 
-// On the machine of a node, who may read its files names neither its address nor a token.
+// TestCLIFindsLocalNode checks that a user who can read a local node's files needs no address or token.
 func TestCLIFindsLocalNode(t *testing.T) {
 	t.Parallel()
 	s := newSingleNodeServer(t, "n1")
@@ -30,8 +30,8 @@ func TestCLIFindsLocalNode(t *testing.T) {
 	s.stop(t)
 }
 
-// TestLocalDebugBundleWithoutQuorum: what helps to find a fault is packed also when the cluster
-// cannot make a token for the other nodes.
+// TestLocalDebugBundleWithoutQuorum checks that a debug bundle is written even if the cluster cannot create
+// a token for the other nodes.
 func TestLocalDebugBundleWithoutQuorum(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -53,8 +53,8 @@ func TestLocalDebugBundleWithoutQuorum(t *testing.T) {
 	all[0].stop(t)
 }
 
-// TestAccessStartListsClientsWithoutToken: whoever begins to control access with the key of one node hears
-// who calls the others without a token.
+// TestAccessStartListsClientsWithoutToken checks that enabling access control with one node's key lists the
+// clients that call the other nodes without a token.
 func TestAccessStartListsClientsWithoutToken(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)

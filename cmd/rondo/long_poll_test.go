@@ -10,10 +10,10 @@ import (
 	"time"
 )
 
-// A longPoll asks again and again, as a client does that waits for news, until
-// its answer is what it waits for.
+// A longPoll repeats a blocking read, as a client that waits for changes does, until the response matches
+// want.
 type longPoll struct {
-	path string // with wait
+	path string // includes the wait parameter
 	want string
 	done chan error
 }
@@ -64,8 +64,8 @@ func (r *longPoll) wantStillWaiting(t *testing.T) {
 	}
 }
 
-// Who waits on one node for what happens through another one is told, with a
-// change of leader in between; an index from one node holds on every other.
+// TestLongPollsSurviveFailover checks that a client waiting on one node sees a write made through another,
+// across a leader change, and that an index from one node is valid on every other.
 func TestLongPollsSurviveFailover(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -104,7 +104,7 @@ func TestLongPollsSurviveFailover(t *testing.T) {
 		t.Errorf("indexes do not rise over a change of leader: %d, %d, %d", index, closed.raftIndex(t), opened.raftIndex(t))
 	}
 
-	// The node that was away has what others have seen, or says that it has not.
+	// The restarted node either has what the others have seen, or reports that it is behind.
 	dead.start(t)
 	for _, n := range []nodeClient{dead.nodeClient, others[0]} {
 		got := n.get(t, fmt.Sprintf("/v1/conversations/not-yet?consistency=stale&min_index=%d", opened.raftIndex(t)))

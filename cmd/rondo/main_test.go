@@ -17,7 +17,7 @@ import (
 // rondoBinary is the path of the binary under test.
 var rondoBinary string
 
-// raceExitImmediately has the race detector end a process at once.
+// raceExitImmediately stops the race detector from sleeping at exit.
 const raceExitImmediately = "atexit_sleep_ms=0"
 
 func TestMain(m *testing.M) {
@@ -59,9 +59,8 @@ func buildAndRunTests(m *testing.M) (code int, err error) {
 	return m.Run(), nil
 }
 
-// watchdogPipe tells a process of its own what we start and what has ended. Should we
-// end without cleaning up, by a test's panic or its time limit, it interrupts
-// what is left.
+// watchdogPipe tells a watchdog process which processes the tests start and which have exited. If the tests
+// end without cleaning up, after a panic or a timeout, the watchdog interrupts the remaining processes.
 var watchdogPipe io.Writer
 
 const watchdogScript = `pids=
@@ -79,7 +78,7 @@ for p in $pids; do kill -INT "$p"; done`
 
 func startWatchdog() (stop func(), err error) {
 	cmd := exec.Command("sh", "-c", watchdogScript)
-	cmd.SysProcAttr = newProcessGroupAttr() // an interrupt for us is not one for the watch
+	cmd.SysProcAttr = newProcessGroupAttr() // so that our interrupt does not reach the watchdog
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -89,7 +88,7 @@ func startWatchdog() (stop func(), err error) {
 	}
 	watchdogPipe = in
 	return func() {
-		_ = in.Close() // the watch ends with it
+		_ = in.Close() // the watchdog exits when the pipe closes
 		_ = cmd.Wait()
 	}, nil
 }

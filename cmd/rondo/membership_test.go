@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// fastPromotionFlag makes nodes earn their vote within a test's patience.
+// fastPromotionFlag gets nodes promoted to voters within a test's timeout.
 const fastPromotionFlag = "--cluster-stable-ms=1500"
 
 // bootstrapSingleNode starts the first server as a cluster of one.
@@ -21,14 +21,13 @@ func bootstrapSingleNode(t *testing.T, s *testServer) {
 	s.awaitReady(t)
 }
 
-// startJoiningNode starts an empty server that knows nothing but where to gossip.
+// startJoiningNode starts an empty server that knows only its gossip peers.
 func startJoiningNode(t *testing.T, s *testServer, flags ...string) {
 	t.Helper()
 	s.start(t, append([]string{"--cluster-bootstrap-expect=0", fastPromotionFlag}, flags...)...)
 }
 
-// awaitVoters waits until so many nodes vote, all are healthy, and there are no
-// others.
+// awaitVoters waits until the cluster has exactly count nodes, all of them healthy voters.
 func (n nodeClient) awaitVoters(t *testing.T, count int) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("%s sees %d voters", n.id, count), func() error {
@@ -61,9 +60,9 @@ func wantContains(t *testing.T, output, want string) {
 	}
 }
 
-// One node becomes three and five by gossip, and three and one again by its
-// operators, under a load of clients that retry: no call fails, nothing that was
-// acknowledged is lost.
+// TestGrowAndShrinkCluster grows a cluster from one node to three and five by gossip, and shrinks it to
+// three and one by operator commands, under load from clients that retry. No request may fail, and no
+// acknowledged write may be lost.
 func TestGrowAndShrinkCluster(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -80,7 +79,7 @@ func TestGrowAndShrinkCluster(t *testing.T) {
 	startJoiningNode(t, all[4])
 	all[1].awaitVoters(t, 5)
 
-	// The founder leaves, and ends; the others are told to go, and know it.
+	// The first node leaves and exits. The others are removed, and notice it.
 	wantContains(t, all[0].runClusterCommand(t, 0, "leave"), "n1 has left")
 	all[0].wantExitCode(t, 0)
 	w.awaitMoreAcks(t, 10)
@@ -105,8 +104,8 @@ func TestGrowAndShrinkCluster(t *testing.T) {
 	all[1].stop(t)
 }
 
-// A node dies under load and its disk is lost. Under its old id it is kept out and
-// says what to do; removed, and started under a new one, it takes its place.
+// TestReplaceDeadNodeManually kills a node under load and loses its disk. Under its old id the node is
+// rejected and says what to do. Once removed and started under a new id, it rejoins.
 func TestReplaceDeadNodeManually(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -173,7 +172,7 @@ func TestJoinBeforeBootstrap(t *testing.T) {
 	stopAll(t, all)
 }
 
-// Without gossip a node is added by its address. Whoever is not there is refused.
+// TestAddByAddress checks that a node can be added by address without gossip, unless it is unreachable.
 func TestAddByAddress(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -192,8 +191,8 @@ func TestAddByAddress(t *testing.T) {
 	stopAll(t, all)
 }
 
-// SIGTERM to each node in turn, as an upgrade does: no call of a client that
-// retries fails.
+// TestRollingRestart sends SIGTERM to each node in turn, as an upgrade does. No request of a client that
+// retries may fail.
 func TestRollingRestart(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()

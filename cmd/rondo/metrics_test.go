@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 )
 
-// TestMetricNames: names, units and help are what Prometheus expects of them, and
-// what Raft, memberlist and the state know is there.
+// TestMetricNames checks that names, units and help texts follow Prometheus conventions, and that the
+// metrics of Raft, memberlist and the state are present.
 func TestMetricNames(t *testing.T) {
 	t.Parallel()
 	promtool, err := exec.LookPath("promtool")
@@ -40,8 +40,8 @@ func TestMetricNames(t *testing.T) {
 	}
 }
 
-// expectedSeries are series of our own that a node shows once it has done everything
-// that they count; the values that are certain are there.
+// expectedSeries are Rondo's own series that a node exposes once it has done everything that they count.
+// Values are included where they are deterministic.
 var expectedSeries = []string{
 	`rondo_unknown_outcomes_total \d+`,
 	`rondo_replays_total ([2-9]|[1-9]\d+)`,
@@ -56,7 +56,7 @@ var expectedSeries = []string{
 	`raft_\w+ `,
 }
 
-// What a node measures is there under names that promtool accepts.
+// TestMetrics checks that a node exposes its metrics under names that promtool accepts.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)

@@ -26,8 +26,8 @@ var deskKinds = map[string]struct {
 	"zendesk":  {connectors.Zendesk{}, "signing_secret"},
 }
 
-// A mockDesk serves a mock help desk's API, and delivers its webhooks in order. Desk.Do also
-// guards closed and pending.
+// A mockDesk serves a mock help desk's API, and delivers its webhooks in order. Desk.WithLock also guards
+// closed and pending.
 type mockDesk struct {
 	*deskmock.Desk
 	t           *testing.T
@@ -100,7 +100,7 @@ func (d *mockDesk) postWebhook(address string, body []byte) (accepted bool) {
 	return response.StatusCode == http.StatusOK
 }
 
-// ticket returns the ticket with an id, or nil. Call it inside Do.
+// ticket returns the ticket with an id, or nil. Call it inside WithLock.
 func (d *mockDesk) ticket(id string) *deskmock.Ticket {
 	n, _ := strconv.Atoi(id)
 	return d.Ticket(n)

@@ -18,14 +18,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// proposeAsNode sends commands to the leader that only nodes send, as another node
-// would: through the cluster port.
+// proposeAsNode sends node-only commands to the leader as another node would, through the cluster port.
 func proposeAsNode(t *testing.T, all []*testServer, commands ...fsm.Command) {
 	t.Helper()
 	proposeAsNodeAt(t, all, time.Now(), commands...)
 }
 
-// proposeAsNodeAt is proposeAsNode for a cluster whose time is now.
+// proposeAsNodeAt is proposeAsNode for a cluster whose current time is the argument now.
 func proposeAsNodeAt(t *testing.T, all []*testServer, now time.Time, commands ...fsm.Command) {
 	t.Helper()
 	id := all[0].clusterID(t)
@@ -60,7 +59,7 @@ func proposeAsNodeAt(t *testing.T, all []*testServer, now time.Time, commands ..
 	})
 }
 
-// wantAccepted checks that commands were carried out, or came too late, as those of nodes may.
+// wantAccepted checks that commands were applied or came too late, which node commands may.
 func wantAccepted(t *testing.T, payload []byte, commands []fsm.Command) {
 	t.Helper()
 	var response struct {
@@ -82,7 +81,7 @@ type logEntry struct {
 	entry fsm.Entry
 }
 
-// readRaftLog returns the entries of package fsm in the log of a node that has ended.
+// readRaftLog returns the fsm entries in the log of a stopped node.
 func readRaftLog(t *testing.T, data string) []logEntry {
 	t.Helper()
 	logStore, err := raftboltdb.New(raftboltdb.Options{

@@ -10,8 +10,7 @@ import (
 
 const packageFiles = "../../deploy/package"
 
-// TestPackagedNode: the node of the package starts by its own configuration, and is a whole
-// cluster.
+// TestPackagedNode checks that a node starts with the packaged configuration and forms a cluster by itself.
 func TestPackagedNode(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)
@@ -32,8 +31,8 @@ func TestPackagedNode(t *testing.T) {
 	p.terminate(t)
 }
 
-// TestPackagedSystemdUnit: systemd understands the unit, which starts the program as the package
-// installs it.
+// TestPackagedSystemdUnit checks that systemd accepts the unit, and that the unit starts the binary where
+// the package installs it.
 func TestPackagedSystemdUnit(t *testing.T) {
 	t.Parallel()
 	verifier, err := exec.LookPath("systemd-analyze")

@@ -16,15 +16,15 @@ import (
 
 const databasePassword = "open-sesame"
 
-// A postgresServer is a real PostgreSQL server of a test, on a socket in a directory of its own.
+// A postgresServer is a real PostgreSQL server for one test, on a socket in its own directory.
 type postgresServer struct {
 	binDir string // where its programs are
 	dir    string
-	env    []string // with where the password stands
+	env    []string // includes the location of the password
 	owner  *syscall.SysProcAttr
 }
 
-// startPostgres makes a server and starts it. It ends with the test.
+// startPostgres creates and starts a server, which stops when the test ends.
 func startPostgres(t *testing.T) *postgresServer {
 	t.Helper()
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
@@ -46,7 +46,7 @@ func startPostgres(t *testing.T) *postgresServer {
 		}
 	}
 	d.env = []string{"PGPASSFILE=" + filepath.Join(dir, "pgpass")}
-	if os.Getuid() == 0 { // which it refuses to run as
+	if os.Getuid() == 0 { // PostgreSQL does not run as root
 		d.chownToNobody(t)
 	}
 	d.runProgram(t, "initdb", "-D", d.dataDir(), "-U", "rondo", "--pwfile", filepath.Join(dir, "password"), "--auth=scram-sha-256", "--locale=C", "--encoding=UTF8", "--no-sync")
@@ -80,7 +80,7 @@ func (d *postgresServer) runProgram(t *testing.T, program string, args ...string
 	t.Helper()
 	cmd := exec.Command(filepath.Join(d.binDir, program), args...)
 	cmd.Dir, cmd.SysProcAttr = d.dir, d.owner
-	out, err := os.Create(filepath.Join(d.dir, program+".log")) // no pipe, which the server would keep
+	out, err := os.Create(filepath.Join(d.dir, program+".log")) // not a pipe, which the server would keep open
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,16 +103,16 @@ func (d *postgresServer) start(t *testing.T) {
 	fmt.Fprintf(watchdogPipe, "started %s\n", pid)
 }
 
-// crash ends the server as if its machine had failed: what was not committed is lost.
+// crash stops the server as if its machine had failed. Uncommitted data is lost.
 func (d *postgresServer) crash(t *testing.T) {
 	t.Helper()
 	d.runProgram(t, "pg_ctl", "-D", d.dataDir(), "-w", "-m", "immediate", "stop")
 }
 
-// url is how the server is called, without its password.
+// url returns the server's connection URL, without the password.
 func (d *postgresServer) url() string { return "postgres://rondo@/postgres?host=" + d.dir }
 
-// connect returns a connection for the test to look with.
+// connect returns a connection for the test's own queries.
 func (d *postgresServer) connect(t *testing.T) *pgx.Conn {
 	t.Helper()
 	config, err := pgx.ParseConfig(d.url())

@@ -10,9 +10,9 @@ import (
 	"github.com/rondohq/rondo/cmd/rondo/command/preset"
 )
 
-// Every preset works as it stands, rules included: it sets up a team and an inbox that assign the
-// next message, says nothing the second time, and replaces another one wholly. What
-// is then exported is what is there.
+// TestPresetsOnACluster checks that every preset works unchanged, rules included. It sets up a team and an
+// inbox that assign the next message, changes nothing when applied again, and completely replaces another
+// preset. An export then matches the cluster.
 func TestPresetsOnACluster(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -58,8 +58,8 @@ func TestPresetsOnACluster(t *testing.T) {
 	}
 }
 
-// Every preset passes the cases that it names, with its settings and rules applied.
-// With rules they run one after another: those about contacts are the whole cluster's.
+// TestPresetsPassTheirCases runs the cases that each preset cites, with its settings and rules applied.
+// Presets with rules run sequentially, because rules about contacts are cluster-wide.
 func TestPresetsPassTheirCases(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -87,8 +87,8 @@ func TestPresetsPassTheirCases(t *testing.T) {
 	}
 }
 
-// teamAndInboxSettings returns the settings of the team and the inbox of one id, without it,
-// and which of their rules are in force.
+// teamAndInboxSettings returns the settings of the team and the inbox named id, with the id removed, and
+// their published rules.
 func teamAndInboxSettings(rondo func(...string) string, id string) string {
 	output := rondo("export", "--nouns", "teams,inboxes", "--match", id)
 	for rule := range strings.Lines(rondo("rule", "list", "--all", "--state", "published", "-o", "name")) {

@@ -19,14 +19,14 @@ import (
 	"time"
 )
 
-// patience bounds every wait for something that takes a moment on an idle
-// machine; this one may be busy, and the race detector is slow.
+// timeout bounds every wait for something that is quick on an idle machine. This machine may be busy, and
+// the race detector is slow.
 const timeout = 90 * time.Second
 
 // clusterSlots bounds how many clusters run at once.
 var clusterSlots = make(chan struct{}, 2)
 
-// acquireClusterSlot waits for a place for a cluster; the test has it until it ends.
+// acquireClusterSlot waits for one of clusterSlots, and holds it until the test ends.
 func acquireClusterSlot(t *testing.T) {
 	t.Helper()
 	clusterSlots <- struct{}{}
@@ -41,20 +41,20 @@ func skipIfShort(t *testing.T) {
 	}
 }
 
-// A process is one that a test has started.
+// A process is a child process that a test has started.
 type process struct {
 	name    string
 	cmd     *exec.Cmd
 	stdout  *outputBuffer
 	stderr  *outputBuffer
 	exited  chan struct{}
-	waitErr error // after ended
+	waitErr error // valid once exited is closed
 }
 
 func newProcessGroupAttr() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
-// startProcess starts a command without our RONDO_* variables and with more of its own.
-// It does not outlive the test.
+// startProcess starts a command with env added and the test's RONDO_* variables removed. The process does
+// not outlive the test.
 func startProcess(t *testing.T, name string, env []string, command string, args ...string) *process {
 	t.Helper()
 	p := &process{name: name, stdout: newOutputBuffer(), stderr: newOutputBuffer(), exited: make(chan struct{})}
@@ -62,7 +62,7 @@ func startProcess(t *testing.T, name string, env []string, command string, args 
 	p.cmd.Env = append(cleanEnv(), env...)
 	p.cmd.Stdout, p.cmd.Stderr = p.stdout, p.stderr
 	p.cmd.SysProcAttr = newProcessGroupAttr()
-	p.cmd.WaitDelay = 10 * time.Second // should a grandchild keep our pipes
+	p.cmd.WaitDelay = 10 * time.Second // in case a grandchild keeps our pipes open
 	if err := p.cmd.Start(); err != nil {
 		t.Fatalf("start %s: %v", name, err)
 	}
@@ -95,7 +95,7 @@ func (p *process) signal(t *testing.T, s syscall.Signal) {
 	}
 }
 
-// wait waits for the end and returns the exit code, -1 if a signal ended it.
+// wait waits for the process to exit and returns its exit code, or -1 if a signal killed it.
 func (p *process) wait(t *testing.T, limit time.Duration) int {
 	t.Helper()
 	timer := time.NewTimer(limit)
@@ -109,7 +109,7 @@ func (p *process) wait(t *testing.T, limit time.Duration) int {
 	}
 }
 
-// terminate is the last resort of a test that has failed on the way.
+// terminate stops a process that a failed test has left running.
 func (p *process) terminate(t *testing.T) {
 	for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
 		select {
@@ -181,8 +181,8 @@ func (o *outputBuffer) awaitMatch(t *testing.T, p *process, pattern string) []st
 	}
 }
 
-// lastLines leaves out the complaints of a leader about a dead follower, five each
-// second, which would hide all else.
+// lastLines returns the last n lines. It omits a leader's errors about a dead follower, five a second,
+// which would hide everything else.
 func lastLines(data []byte, n int) string {
 	lines := slices.DeleteFunc(bytes.Split(bytes.TrimRight(data, "\n"), []byte("\n")), func(line []byte) bool {
 		return bytes.Contains(line, []byte("raft: failed to heartbeat to:"))
@@ -190,7 +190,7 @@ func lastLines(data []byte, n int) string {
 	return string(bytes.Join(lines[max(0, len(lines)-n):], []byte("\n")))
 }
 
-// eventually looks again and again until try finds nothing to complain about.
+// eventually polls until try returns nil.
 func eventually(t *testing.T, what string, try func() error) {
 	t.Helper()
 	const pause = 50 * time.Millisecond
@@ -209,8 +209,8 @@ func eventually(t *testing.T, what string, try func() error) {
 	}
 }
 
-// Ports of test clusters lie below those that the kernel gives to outgoing
-// connections: a killed node must find its own free when it starts again.
+// Test clusters use ports below the kernel's ephemeral range, so that a killed node finds its ports free
+// when it restarts.
 const (
 	portFirst       = 12_000
 	portLast        = 32_000
@@ -225,8 +225,8 @@ var (
 	allocatedPorts = map[int]bool{}
 )
 
-// allocatePortRange returns the base of a range in which a whole cluster finds its ports
-// free, given to nobody else in this process.
+// allocatePortRange returns the first port of a free range for a whole cluster. No other test in this
+// process gets the same range.
 func allocatePortRange(t *testing.T) int {
 	t.Helper()
 	portsMu.Lock()
@@ -266,8 +266,7 @@ func checkPortsFree(base int) error {
 	return nil
 }
 
-// findProcesses returns the processes whose command line names dir, as far as the
-// system shows them, by pid.
+// findProcesses returns, by pid, the visible processes whose command line contains dir.
 func findProcesses(dir string) map[int]string {
 	found := map[int]string{}
 	files, _ := filepath.Glob("/proc/[0-9]*/cmdline")
@@ -281,7 +280,7 @@ func findProcesses(dir string) map[int]string {
 	return found
 }
 
-// wantNoneRunning checks that no process of dir is left, and leaves none.
+// wantNoneRunning checks that no process of dir is left, and kills any that is.
 func wantNoneRunning(t *testing.T, dir string) {
 	t.Helper()
 	for pid, line := range findProcesses(dir) {
@@ -297,8 +296,7 @@ func (e errorText) Error() string { return string(e) }
 
 func portText(base int) string { return strconv.Itoa(base) }
 
-// isProcessAlive says whether a process runs. One that has ended but whose parent has not
-// asked how is not running, although it still has its pid.
+// isProcessAlive reports whether a process is running. A zombie still has its pid, but does not count.
 func isProcessAlive(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err == nil && bytes.Contains(stat, []byte(") Z ")) {
@@ -307,7 +305,7 @@ func isProcessAlive(pid int) bool {
 	return syscall.Kill(pid, 0) == nil
 }
 
-// runConcurrently runs f(0) to f(n-1) at once and returns when all have.
+// runConcurrently runs f(0) to f(n-1) concurrently and waits for all of them.
 func runConcurrently(n int, f func(i int)) {
 	var running sync.WaitGroup
 	begin := make(chan struct{})

@@ -15,15 +15,15 @@ import (
 	"time"
 )
 
-// A prometheusServer is a real server that scrapes nodes each second, with the alerts of
-// deploy/monitoring in which time runs faster.
+// A prometheusServer is a real Prometheus that scrapes nodes every second. It has the alerts of
+// deploy/monitoring, with shortened durations.
 type prometheusServer struct {
 	url     string
 	process *process
 }
 
-// alertSpeedup is how many times: windows, `for:` and waiting times of alerts.yml are divided by it.
-// No `for:` is longer than longestFor then, or three days would last an hour.
+// The windows, `for:` and waiting times of alerts.yml are divided by alertSpeedup. Each `for:` is also
+// capped at longestFor, because three days would still last an hour.
 const (
 	alertSpeedup = 60
 	longestFor   = 5 * time.Second
@@ -61,10 +61,10 @@ func shortenAlertDurations(t *testing.T, rules string) string {
 	return secondsIn.ReplaceAllString(rules, "$1 * 1")
 }
 
-// prometheusClient calls Prometheus, which answers at once.
+// prometheusClient has a short timeout, because Prometheus responds at once.
 var prometheusClient = &http.Client{Timeout: 10 * time.Second}
 
-// startPrometheus scrapes addresses, by job.
+// startPrometheus starts a Prometheus that scrapes the addresses of each job.
 func startPrometheus(t *testing.T, jobs map[string][]string) *prometheusServer {
 	t.Helper()
 	dir, at := t.TempDir(), portAt(allocatePortRange(t), 0, 0)
@@ -98,7 +98,7 @@ func startPrometheus(t *testing.T, jobs map[string][]string) *prometheusServer {
 	return p
 }
 
-// getAPI puts a question to its API and fills in the data of the answer.
+// getAPI queries the Prometheus API and decodes the response's data.
 func (p *prometheusServer) getAPI(path string, into any) error {
 	response, err := prometheusClient.Get(p.url + path)
 	if err != nil {
@@ -119,7 +119,7 @@ func (p *prometheusServer) getAPI(path string, into any) error {
 	return json.Unmarshal(envelope.Data, into)
 }
 
-// countSeries returns how many an expression has now.
+// countSeries returns how many series an expression has now.
 func (p *prometheusServer) countSeries(expr string) (int, error) {
 	var found struct {
 		Type   string            `json:"resultType"`

@@ -127,7 +127,7 @@ func TestErasedNameIsPurgedFromEveryDisk(t *testing.T) {
 	stopAll(t, all)
 }
 
-// TestRollbackAfterPurge: the previous release opens a directory that was purged and then killed.
+// TestRollbackAfterPurge checks that the previous release opens the directory of a node killed after a purge.
 func TestRollbackAfterPurge(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -186,7 +186,7 @@ func TestLimitsCommand(t *testing.T) {
 	wantContains(t, s.runClusterCommand(t, 0, "status"), "rondo cluster limits --idempotency-keys 6400\n")
 	const last = `{"id":"last","from":{"address":"a"}}`
 	var got apiResponse
-	for i := 50; i <= 1000 && got.status != http.StatusTooManyRequests; i++ { // s.do would retry
+	for i := 50; i <= 1000 && got.status != http.StatusTooManyRequests; i++ { // requestWithRetry would retry
 		request, err := http.NewRequest(http.MethodPost, s.url+"/v1/inboxes/i/messages", strings.NewReader(strings.Replace(last, "last", fmt.Sprint("m", i), 1)))
 		if err != nil {
 			t.Fatal(err)

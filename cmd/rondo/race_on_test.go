@@ -2,6 +2,6 @@
 
 package main
 
-// raceDetector says whether this test binary has the race detector; the server
-// processes that it starts then have it, too.
+// raceDetector reports whether this test binary has the race detector. If so, the servers that it starts
+// have it too.
 const raceDetector = true

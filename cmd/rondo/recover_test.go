@@ -16,9 +16,8 @@ import (
 
 var lastEntry = regexp.MustCompile(`(?m)^last entry +(\d+) of term`)
 
-// TestRecover: two of three disks are lost for good under load. The third goes on with all
-// that it has, in order and in turn, two empty machines join it, and an old one that comes
-// back is refused.
+// TestRecover loses two of three disks permanently under load. The third node continues with all its data,
+// in order and in turn, two empty machines join it, and an old node that returns is rejected.
 func TestRecover(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -36,9 +35,9 @@ func TestRecover(t *testing.T) {
 		s.wantExitCode(t, -1)
 	}
 	left.stop(t)
-	acks := w.acksSoFar() // clients go on trying
+	acks := w.acksSoFar() // clients keep retrying
 
-	// While an old node answers, there is nothing to recover.
+	// Recovery is rejected while an old node is reachable.
 	lost[0].start(t)
 	wantCommandRejected(t, "n1 at "+lost[0].clusterAddress, "recover", "--config", left.configPath(), "--yes", "--old-nodes-are-off")
 	lost[0].process.signal(t, syscall.SIGKILL)
@@ -60,7 +59,7 @@ func TestRecover(t *testing.T) {
 		t.Errorf("the old state is of %q: %v", id, err)
 	}
 
-	// What reached this machine is there; what came later only the others had.
+	// Entries that reached this machine survive. Later ones existed only on the lost disks.
 	lacks := map[string]bool{}
 	for _, a := range acks {
 		if logIndexOf(t, a) > last {
@@ -80,7 +79,7 @@ func TestRecover(t *testing.T) {
 	had := slices.DeleteFunc(w.finish(t), func(a ackedWrite) bool { return lacks[a.conversation] })
 	w.wantAcksDurable(t, []nodeClient{left.nodeClient}, had, true)
 
-	// One comes back with what it had, and is refused; empty, it joins.
+	// An old node is rejected if it returns with its data, and joins if it is empty.
 	lost[0].start(t, fastPromotionFlag)
 	eventually(t, "an old node is refused", func() error {
 		if !strings.Contains(lost[0].allLogs(), wire.ErrOtherCluster.Error()) {
@@ -103,14 +102,14 @@ func TestRecover(t *testing.T) {
 	stopAll(t, all)
 }
 
-// acksSoFar returns what has been acknowledged while the writer goes on.
+// acksSoFar returns the acknowledged writes without stopping the writer.
 func (w *loadWriter) acksSoFar() []ackedWrite {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return slices.Clone(w.acks)
 }
 
-// logIndexOf returns the entry of the log that decided about a conversation.
+// logIndexOf returns the index of the log entry that decided a conversation.
 func logIndexOf(t *testing.T, a ackedWrite) uint64 {
 	t.Helper()
 	id, err := store.ParseRecordID(a.decision)
@@ -120,14 +119,14 @@ func logIndexOf(t *testing.T, a ackedWrite) uint64 {
 	return id.Index
 }
 
-// wantLostWritesListed has an old machine list what it had after an entry: each conversation since, and none
-// from before.
+// wantLostWritesListed has an old machine list its writes after an index. The list must have every later
+// conversation and no earlier one.
 func wantLostWritesListed(t *testing.T, old *testServer, acks []ackedWrite) {
 	t.Helper()
 	after := logIndexOf(t, acks[len(acks)/2])
 	missed := mustRunRondo(t, "recover", "--missed", strconv.FormatUint(after, 10), "--config", old.configPath())
-	for _, a := range acks[:len(acks)-10] { // the last moment may not have reached it
-		entry := logIndexOf(t, a) // clients hear of theirs in any order
+	for _, a := range acks[:len(acks)-10] { // the last writes may not have reached it
+		entry := logIndexOf(t, a) // acknowledgements arrive in any order
 		if listed := regexp.MustCompile(`(?m) ` + regexp.QuoteMeta(a.conversation) + ` `).MatchString(missed); entry != after && listed != (entry > after) {
 			t.Errorf("after entry %d: conversation %s of entry %d is listed: %t", after, a.conversation, entry, listed)
 		}

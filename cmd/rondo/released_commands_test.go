@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// nodeOnlyCommands are those that no client can send, about what a lap has left.
+// nodeOnlyCommands returns commands that no client can send, for resources that a script round left.
 func nodeOnlyCommands(t *testing.T, n nodeClient, suffix string) []fsm.Command {
 	t.Helper()
 	got, err := n.getOnce("/v1/schedules/never" + suffix)
@@ -34,7 +34,7 @@ func nodeOnlyCommands(t *testing.T, n nodeClient, suffix string) []fsm.Command {
 	}
 }
 
-// wantAllCommandKinds checks that a log has every kind of command there is by some semantics.
+// wantAllCommandKinds checks that a log has every kind of command up to a feature level.
 func wantAllCommandKinds(t *testing.T, log []logEntry, featureLevel int) {
 	t.Helper()
 	seen := map[fsm.Kind]bool{}

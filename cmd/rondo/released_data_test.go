@@ -57,15 +57,15 @@ func readRecording(t *testing.T, r released.Release) (saved releaseRecording) {
 	return saved
 }
 
-// setClockTo sets a host's clock to the time of a recording. The same timers are then due as for the
+// setClockTo sets a server's clock to the time of a recording. The same timers are then due as for the
 // release, on whatever date the test runs.
 func (s *testServer) setClockTo(t *testing.T, recorded time.Time) {
 	t.Helper()
 	s.skewClock(t, time.Until(recorded))
 }
 
-// TestOpensDataDirectoryOfRelease: a node opens the data directory of a release, and two empty nodes join it. Each
-// responds to every request as the release did.
+// TestOpensDataDirectoryOfRelease checks that a node opens a release's data directory and two empty nodes
+// join it. Each must respond to every request as the release did.
 func TestOpensDataDirectoryOfRelease(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -90,8 +90,8 @@ func TestOpensDataDirectoryOfRelease(t *testing.T) {
 	}
 }
 
-// TestRestoresSnapshotOfRelease: a snapshot that a release has saved founds the same cluster
-// with today's binary as with the release.
+// TestRestoresSnapshotOfRelease checks that restoring a release's snapshot gives the same cluster with
+// today's binary as with the release.
 func TestRestoresSnapshotOfRelease(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -118,7 +118,7 @@ func restoreReleasedSnapshot(t *testing.T, r released.Release, s *testServer) {
 	}
 }
 
-// addLaterEvent writes an event after all that are compared, at which past stops reading.
+// addLaterEvent writes an event after all the compared ones, at which eventsUpTo stops reading.
 func addLaterEvent(t *testing.T, n nodeClient) {
 	t.Helper()
 	n.requestWithRetry(t, http.MethodPut, "/v1/agents/later", `{"name":"Later"}`)
@@ -157,7 +157,7 @@ func getJSON(t *testing.T, n nodeClient, path string) any {
 	return n.requestWithRetry(t, http.MethodGet, path, "").decode(t)
 }
 
-// eventsUpTo returns the events up to an index, and needs one behind it.
+// eventsUpTo returns the events up to an index. A later event must exist.
 func eventsUpTo(t *testing.T, n nodeClient, index uint64) (events []any) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
@@ -197,11 +197,11 @@ func recordIndex(id string) (uint64, bool) {
 	return at, ok && err == nil
 }
 
-// A baseline is where two clusters had the same state. What has happened since has
-// other numbers and moments in each.
+// A baseline is the point at which two clusters had the same state. Anything later has different numbers
+// and timestamps in each.
 type baseline struct {
 	index uint64
-	seq   uint64 // of revisions
+	seq   uint64 // the revision counter
 	at    time.Time
 
 	started time.Time // when the nodes started from that state, by their clocks
@@ -211,13 +211,12 @@ func newReleaseResponseBaseline(saved *store.State, started time.Time) baseline 
 	return baseline{saved.Index, saved.Seq, time.UnixMilli(saved.NowMs), started}
 }
 
-// mayDiffer are sentences, which may be said in better words; zones, which become
-// newer; how far ahead a schedule is known, which grows from day to day; the seconds that an
-// offer has left, which pass while one asks; and the cluster that an event names, since a
-// snapshot founds another one.
+// mayDiffer lists the fields that are not compared: prose, which may be reworded; time zone data, which is
+// updated; how far ahead a schedule is known, which grows daily; an offer's remaining seconds, which pass
+// during the test; and an event's cluster, because a restore creates a new one.
 var mayDiffer = []string{"explanation", "detail", "sentence", "text", "title", "warnings", "zones", "known_until", "seconds_left", "source"}
 
-// diffResponse says what of an answer of then is not in that of now.
+// diffResponse describes what the old response has that the new one lacks.
 func (b baseline) diffResponse(at string, was, is any) (problems []string) {
 	switch w := was.(type) {
 	case map[string]any:
@@ -248,7 +247,7 @@ func (b baseline) diffResponse(at string, was, is any) (problems []string) {
 	return problems
 }
 
-// isAfterBaseline says whether a value is a number or a moment of what happened since.
+// isAfterBaseline reports whether a value is a number or a timestamp from after the baseline.
 func (b baseline) isAfterBaseline(v any) bool {
 	number := fmt.Sprint(v)
 	if at, ok := recordIndex(number); ok {

@@ -41,7 +41,7 @@ func wantReservedPorts(t *testing.T, data string) {
 	}
 }
 
-// unpackReleasedData puts the data directory that a release has left into dir, as data.
+// unpackReleasedData extracts a release's recorded data directory to dir/data.
 func unpackReleasedData(t *testing.T, r released.Release, dir string) {
 	t.Helper()
 	if out, err := exec.Command("tar", "-xzf", releasedFile(r, ".tar.gz"), "-C", dir).CombinedOutput(); err != nil {
@@ -64,8 +64,8 @@ func releasedState(t *testing.T, r released.Release) *store.State {
 	return s
 }
 
-// TestReplaysLogOfRelease: the log of a release leads to the state that the release had, with
-// the same chain of records. A refusal may say the same in better words.
+// TestReplaysLogOfRelease checks that replaying a release's log gives the release's state, with the same
+// chain of records. Error messages may be reworded.
 func TestReplaysLogOfRelease(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -92,7 +92,7 @@ func TestReplaysLogOfRelease(t *testing.T) {
 	}
 }
 
-// wantSameTables compares all rows as they are written, but for sentences.
+// wantSameTables compares all rows in their encoded form, except for prose.
 func wantSameTables(t *testing.T, got, want *store.State) {
 	t.Helper()
 	if diff := cmp.Diff(roundTripRow(t, want.Meta), roundTripRow(t, got.Meta)); diff != "" {
@@ -122,7 +122,7 @@ func tableRows(t *testing.T, s *store.State, field int) (list []any) {
 	return list
 }
 
-// roundTripRow returns what a reader of another version finds.
+// roundTripRow encodes and decodes a row, to get what another version would read.
 func roundTripRow(t *testing.T, row any) (found any) {
 	t.Helper()
 	data, err := cbor.Marshal(row)

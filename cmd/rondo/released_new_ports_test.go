@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// TestMixedVersionClusterRestartsOnNewPorts: two nodes of today's and one of a release, which looks for
-// the others only where Raft's configuration has them, come back with their data at
-// other ports, all at once. Then each leads, and takes calls for the others.
+// TestMixedVersionClusterRestartsOnNewPorts restarts two current nodes and one of a release on new ports,
+// all at once and with their data. The release looks for its peers only at the addresses in the Raft
+// configuration. Each node then leads in turn, and serves requests for the others.
 func TestMixedVersionClusterRestartsOnNewPorts(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()

@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/scripts/released"
 )
 
-// releasedFile is a file that a release has left, by what its name ends with.
+// releasedFile returns the path of a release's recorded file with the given suffix.
 func releasedFile(r released.Release, ending string) string {
 	return filepath.Join("testdata", "released", r.Name()+ending)
 }
@@ -29,9 +29,9 @@ func releasedBinary(t *testing.T, r released.Release) string {
 	return binary
 }
 
-// TestReleasedClientScriptStillWorks: a program that was written for a release goes on working. Each
-// call has the status that the release gave it, and each field of the release's
-// answer is there, with its type. There may be more. A first lap fills the cluster.
+// TestReleasedClientScriptStillWorks checks that a client written for a release keeps working. Each request
+// gets the status that the release returned, and every field of the release's response, with the same type.
+// Extra fields are allowed. A first round populates the cluster.
 func TestReleasedClientScriptStillWorks(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -64,7 +64,7 @@ func webhookHostsFlag(hook string) string {
 	return "--webhook-hosts=" + strings.TrimPrefix(hook, "http://")
 }
 
-// diffResponse says what of the release's answer is not in got.
+// diffResponse describes what the release's response has that got lacks.
 func (s scriptStep) diffResponse(got stepResponse) []string {
 	if s.status == 0 {
 		return []string{"no response is recorded: see scripts/README.md"}
@@ -75,9 +75,8 @@ func (s scriptStep) diffResponse(got stepResponse) []string {
 	return missingFromShape("", s.shape, got.body)
 }
 
-// jsonShape is what programs rely on in an answer: its fields and their types. Of the
-// codes of problems it is the word itself. What all items of a list have is the shape
-// of its only item.
+// jsonShape returns what clients rely on in a response: its fields and their types. For an error code it
+// keeps the value. A list is reduced to one item, with the shape that all items share.
 func jsonShape(name string, v any) any {
 	switch v := v.(type) {
 	case nil:
@@ -111,7 +110,7 @@ func jsonShape(name string, v any) any {
 	}
 }
 
-// intersectShapes is what two shapes have in common. null says nothing about a type.
+// intersectShapes returns what two shapes have in common. null says nothing about a type.
 func intersectShapes(a, b any) any {
 	fieldsA, objectA := a.(map[string]any)
 	fieldsB, objectB := b.(map[string]any)
@@ -137,13 +136,13 @@ func intersectShapes(a, b any) any {
 	}
 }
 
-// dependsOnTimeOfDay says whether a list may be empty now, though it was not when the release was
+// dependsOnTimeOfDay reports whether a list may be empty now, though it was not when the release was
 // recorded.
 func dependsOnTimeOfDay(at string) bool {
 	return strings.HasSuffix(at, ".on_shift")
 }
 
-// missingFromShape says what of a shape is not in v.
+// missingFromShape describes the parts of a shape that v lacks.
 func missingFromShape(at string, want, v any) (problems []string) {
 	switch w := want.(type) {
 	case nil:

@@ -105,8 +105,8 @@ func settledResponses(t *testing.T, state *store.State, s *testServer) recordedR
 	return got
 }
 
-// fetchAllResponses returns the answers to all questions there are about what is there, by
-// path. What a release does not know is not asked.
+// fetchAllResponses returns the response to every read of the existing resources, by path. It skips routes
+// that the release does not have.
 func fetchAllResponses(t *testing.T, n nodeClient) map[string]any {
 	t.Helper()
 	responses := map[string]any{}
@@ -185,7 +185,7 @@ func recordDataDirectory(t *testing.T, r released.Release, binary string) {
 	}
 }
 
-// exerciseKnownFeatures sends what a release knows.
+// exerciseKnownFeatures exercises the gated features that a release supports.
 func exerciseKnownFeatures(t *testing.T, s *testServer, r released.Release) {
 	t.Helper()
 	createFeatureFixtures(t, s)
@@ -196,7 +196,7 @@ func exerciseKnownFeatures(t *testing.T, s *testServer, r released.Release) {
 	}
 }
 
-// recordResponse keeps the answer of a release: its status, and what each lap's had.
+// recordResponse stores a release's response: its status, and the shape common to all rounds.
 func (s *scriptStep) recordResponse(t *testing.T, round int, got stepResponse) {
 	now := jsonShape("", got.body)
 	if round > 0 {
@@ -207,7 +207,7 @@ func (s *scriptStep) recordResponse(t *testing.T, round int, got stepResponse) {
 
 var responseLine = regexp.MustCompile(`^\t[0-9]`)
 
-// writeResponses puts the answers below their calls, and takes the old ones away.
+// writeResponses writes each response below its request, replacing the old one.
 func writeResponses(t *testing.T, file string, steps requestScript) {
 	t.Helper()
 	text, err := os.ReadFile(file)

@@ -11,8 +11,8 @@ import (
 
 const hangup = syscall.SIGHUP
 
-// SIGHUP has a running server take over what of its configuration it can. A mistake
-// changes nothing, and nothing that the file says ends the server.
+// TestReload checks that SIGHUP makes a running server apply its reloadable settings. An invalid file
+// changes nothing, and no file content stops the server.
 func TestReload(t *testing.T) {
 	t.Parallel()
 	s := newTestServers(t, 1)[0]
@@ -39,7 +39,7 @@ func TestReload(t *testing.T) {
 	message(`snapshot taken`)
 	s.wantEventStreamLimit(t, 1)
 
-	// The third line is the mistake; the new level is none, as nothing is taken over.
+	// The third line is invalid, so nothing is applied, not even the new log level.
 	s.writeConfig(t, "log_level = 'error'\n\nwebhook_hosts = ['https://hooks.example.com/x']\n"+begin+rest)
 	s.process.signal(t, hangup)
 	message(`\[ERROR\].*configuration reload rejected.*rondo.toml:3: webhook_hosts: .*the entry must be host`)
@@ -61,7 +61,7 @@ func (s *testServer) readConfig(t *testing.T) string {
 	return readFile(t, filepath.Join(s.dir, "rondo.toml"))
 }
 
-// wantRateLimit calls until it is told that this is too often.
+// wantRateLimit sends requests until one is rate limited.
 func (s *testServer) wantRateLimit(t *testing.T) {
 	t.Helper()
 	for range 100 {
@@ -77,7 +77,7 @@ func (s *testServer) wantRateLimit(t *testing.T) {
 	t.Error("of 100 calls none is refused, and there may be one a second")
 }
 
-// wantEventStreamLimit checks that so many streams of events are served at once.
+// wantEventStreamLimit checks that exactly limit event streams are served at once.
 func (s *testServer) wantEventStreamLimit(t *testing.T, limit int) {
 	t.Helper()
 	for i := range limit + 1 {
@@ -92,8 +92,8 @@ func (s *testServer) wantEventStreamLimit(t *testing.T, limit int) {
 	}
 }
 
-// A terminal that closes does not end `rondo dev`: its nodes read their configuration
-// again.
+// TestDevReloadsOnSIGHUP checks that closing the terminal does not stop `rondo dev`, and that its nodes
+// reload their configuration.
 func TestDevReloadsOnSIGHUP(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t, "--nodes", "1")

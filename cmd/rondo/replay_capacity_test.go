@@ -23,8 +23,8 @@ type comparisonReport struct {
 	}
 }
 
-// Real nodes keep a limit of two open conversations with every strategy, by the
-// replay's own checks, while the leader is killed.
+// TestReplayWithCapacity checks that real nodes enforce a capacity of two open conversations with every
+// strategy, according to the replay's own checks, while the leader is killed.
 func TestReplayWithCapacity(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()

@@ -18,27 +18,27 @@ import (
 	"github.com/rondohq/rondo/httpapi/client"
 )
 
-// A requestScript is what customers' programs ask of a cluster, one call after another, and
-// what a release has answered. It is written as a text:
+// A requestScript is a sequence of client requests to a cluster, with the responses that a release gave.
+// Its text form is:
 //
 //	# a comment
-//	PUT /v1/agents/ana~ {"name":"Ana"}           a call; ~ is another text in each lap
-//	@agent:ana~ POST /v1/offers/$offer/accept    who calls; $offer is what was kept
-//	#key~ =5 PUT /v1/agents/ana~ {"name":"A"}    under which key, if its revision is 5 (=0: if it is not there)
-//		offer conversation.assignment.offer.id   what to keep of the answer above
-//		200 {"id":"string","revision":"number"}  that answer; see shape
+//	PUT /v1/agents/ana~ {"name":"Ana"}           a request; ~ is replaced by a different suffix in each round
+//	@agent:ana~ POST /v1/offers/$offer/accept    the actor; $offer is a captured value
+//	#key~ =5 PUT /v1/agents/ana~ {"name":"A"}    the idempotency key and required revision (=0: must not exist)
+//		offer conversation.assignment.offer.id   a value to capture from the response
+//		200 {"id":"string","revision":"number"}  the recorded response; see jsonShape
 //
 // <7d> is the date in seven days, <7d compact> the same without hyphens, <monday> the date of the
-// next Monday, and <hook> the address of a server that answers webhooks.
+// next Monday, and <hook> the address of a server that accepts webhooks.
 type requestScript []scriptStep
 
 type scriptStep struct {
-	line               string // as it is written
+	line               string // the request as written in the script
 	actor, key, match  string
 	method, path, body string
 	captures           []capturedValue
 
-	status int // that was answered, and its shape; 0 if nobody knows yet
+	status int // the recorded status and shape; 0 if not recorded yet
 	shape  any
 }
 
@@ -78,7 +78,7 @@ func readRequestScript(t *testing.T, file string) requestScript {
 	return p
 }
 
-// isRequestLine tells a call from a comment.
+// isRequestLine reports whether a line is neither empty nor a comment.
 func isRequestLine(line string) bool {
 	return line != "" && line != "#" && !strings.HasPrefix(line, "# ")
 }
@@ -96,12 +96,11 @@ func (s *scriptStep) parseAnnotation(line string) (err error) {
 	return err
 }
 
-// A scriptRunner sends programs to a cluster, as its clients do: what is answered 429 or
-// 503, or not at all, is sent again under the same key, to the next node. Each lap has
-// a player of its own.
+// A scriptRunner sends scripts to a cluster as a client would. After a 429, a 503 or no response, it
+// retries on the next node with the same idempotency key. Each round has its own runner.
 type scriptRunner struct {
 	servers        []string
-	first          int // the node that it stays with while that answers
+	first          int // the node that it uses while that node responds
 	webhookAddress string
 	clients        map[string]*client.Client // by actor
 }
@@ -119,15 +118,15 @@ func newScriptRunner(t *testing.T, nodes []nodeClient, first int, hook string) *
 	return p
 }
 
-// A stepResponse is the final answer to a step.
+// A stepResponse is the final response to a step.
 type stepResponse struct {
 	status   int
 	replayed bool
 	body     any // nil unless it is JSON
 }
 
-// runScript plays a program once and tells what was answered. What a step needs of an
-// answer that did not have it is an error, as is a call that nobody answers.
+// runScript runs a script once and passes each response to onResponse. It fails if a response lacks a value
+// that a step needs, or if a request gets no response.
 func (p *scriptRunner) runScript(ctx context.Context, steps requestScript, round int, onResponse func(i int, got stepResponse)) error {
 	words := map[string]string{}
 	suffix := ".lap" + strconv.Itoa(round)
@@ -148,7 +147,7 @@ func (p *scriptRunner) runScript(ctx context.Context, steps requestScript, round
 	return nil
 }
 
-// sendStep sends a step until it is answered.
+// sendStep retries a step until it gets a response.
 func (p *scriptRunner) sendStep(ctx context.Context, s scriptStep, suffix string, words map[string]string) (stepResponse, error) {
 	fill := func(text string) string {
 		text = placeholderPattern.ReplaceAllStringFunc(text, func(name string) string { return words[name] })
@@ -216,7 +215,7 @@ func expandDatePlaceholders(text string) string {
 	})
 }
 
-// startWebhookSink starts a server that is content with whatever it is sent.
+// startWebhookSink starts a server that accepts every request.
 func startWebhookSink(t *testing.T) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
 	t.Cleanup(server.Close)

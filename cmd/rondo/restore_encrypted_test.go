@@ -10,8 +10,8 @@ import (
 	"filippo.io/age"
 )
 
-// TestRestoreEncrypted: who has the key founds a cluster on an encrypted backup, and nobody
-// else does.
+// TestRestoreEncrypted checks that an encrypted backup can be restored with its encryption key, and not
+// without it.
 func TestRestoreEncrypted(t *testing.T) {
 	t.Parallel()
 	dir, keys := t.TempDir(), t.TempDir()

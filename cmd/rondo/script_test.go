@@ -12,13 +12,13 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// The scripts in testdata/script are the command line's contract: what is said,
-// on which of the two outputs, and the exit code. Beyond the commands of package
-// testscript they have
+// TestCommandLineScripts runs the scripts in testdata/script. They are the command line's contract: the
+// output, which stream it goes to, and the exit code. Besides the commands of package testscript, they
+// can use:
 //
-//	exits CODE command...   runs a command, which must end with CODE
-//	freeports NAME          puts the base of free ports into $NAME
-//	taken NAME              likewise, and listens on the first of them
+//	exits CODE command...   runs a command, which must exit with CODE
+//	freeports NAME          stores the first port of a free range in $NAME
+//	taken NAME              does the same, and listens on that port
 func TestCommandLineScripts(t *testing.T) {
 	t.Parallel()
 	testscript.RunT(sequentialT{t}, testscript.Params{
@@ -66,8 +66,8 @@ func expectExitCode(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// sequentialT has scripts run one after another, at once. In parallel, they would begin when all other
-// tests of the package have ended, and keep their cluster, and its slot, until then.
+// sequentialT runs scripts immediately, one after another. Parallel scripts would start only after all
+// other tests of the package, and hold their cluster and its slot until then.
 type sequentialT struct{ *testing.T }
 
 // Parallel implements testscript.T.

@@ -10,22 +10,22 @@ import (
 	"testing"
 )
 
-// What a customer is called and writes, and what opens doors: none of it may be seen by who
-// reads logs, metrics or the list of processes. Each is told by its middle, so that half of
-// one is found, too. None has the form of an id: what stands as one in a path is taken for one.
+// plantedSecrets are personal data and credentials, which must not appear in logs, metrics or the process
+// list. The test searches for a fragment of each, so a partial leak is found too. None looks like an id,
+// because a path segment of that form is treated as one.
 var plantedSecrets = map[string]string{
 	"a name": "Plantina Quux", "the text of a message": "plum jam please", "a phone number": "+15557770142", "an e-mail address": "plantina@quux.example",
 	"the secret of webhooks": "whsec_UGxhbnRlZFNlY3JldEZvcldlYmhvb2tzMTIz", "the key of gossip": "cGxhbnRlZGdvc3NpcGtleQ==", "a token": "", "another token": "", "a password": "quince on toast at noon", "the secret of an invitation": "", "the secret of a session": "", "a token that nobody knows": "rondo_" + strings.Repeat("plant2me", 6) + "abcd",
 }
 
-// plantedWordFragment is what is looked for of a planted word.
+// plantedWordFragment returns the part of a planted secret that the test searches for.
 func plantedWordFragment(word string) string {
 	word = strings.TrimPrefix(strings.TrimPrefix(strings.TrimPrefix(word, "rondo_"), "whsec_"), "+")
 	return word[:min(len(word), 11)]
 }
 
-// TestSecretsDoNotLeak runs a server through a small life, with planted words wherever a client or
-// an operator can write any, and looks for them in all that others see.
+// TestSecretsDoNotLeak runs a server with planted secrets wherever a client or an operator can enter text,
+// and searches for them in all output that others can see.
 func TestSecretsDoNotLeak(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -55,7 +55,7 @@ func TestSecretsDoNotLeak(t *testing.T) {
 	reported := map[string]string{"answers to others": sendRequestsWithSecrets(t, s, words, admin)}
 	reported["metrics"] = string(s.requestWithRetry(t, "GET", "/metrics", "", admin).raw)
 
-	// A configuration with mistakes is told about, and not its secrets.
+	// An invalid configuration is reported without its secrets.
 	for _, problems := range []string{
 		strings.Replace(config, "whsec_", "whsec-", 1), strings.Replace(config, "webhook_secret", "webhook_sekret", 1),
 		config + "\n[gossip]\nsecret_key = '" + words["the secret of webhooks"] + "'\n", strings.Replace(config, "webhook_secret = ", "webhook_secret = ''", 1),
@@ -113,8 +113,8 @@ func wantNoLeaks(t *testing.T, words, reported map[string]string) {
 	}
 }
 
-// sendRequestsWithSecrets makes calls with the words in each place, and returns what others are told
-// who have not sent them.
+// sendRequestsWithSecrets sends the words in every position of a request, and returns the responses that
+// clients who did not send them get.
 func sendRequestsWithSecrets(t *testing.T, s *testServer, words map[string]string, admin string) (others string) {
 	t.Helper()
 	gateway := "Authorization: Bearer " + words["another token"]
@@ -161,7 +161,7 @@ func sendRequestsWithSecrets(t *testing.T, s *testServer, words map[string]strin
 	return others + s.sendRawRequest(t, "GET", "/v1/audit", "", admin)
 }
 
-// sendRawRequest makes a call once, however wrong it is, and returns the body of the answer.
+// sendRawRequest sends a request once, however invalid, and returns the response body.
 func (s *testServer) sendRawRequest(t *testing.T, method, path, body string, headers ...string) string {
 	t.Helper()
 	request, err := http.NewRequest(method, s.url+path, strings.NewReader(body))

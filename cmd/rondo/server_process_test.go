@@ -16,23 +16,23 @@ import (
 	"github.com/rondohq/rondo/cluster/wire"
 )
 
-// stopTimeout is how long a server may take from SIGTERM to its end.
+// stopTimeout is how long a server may take to exit after SIGTERM.
 const stopTimeout = 30 * time.Second
 
-// A testServer is one `rondo server`, through all its lives.
+// A testServer is one `rondo server`, across all its restarts.
 type testServer struct {
 	nodeClient
 	clusterAddress string // address of its cluster port
-	dir            string // of rondo.toml and data
+	dir            string // holds rondo.toml and data
 	raceLogPath    string
 	process        *process
-	logs           []string // of earlier lives
-	env            []string // besides ours
+	logs           []string // of earlier runs
+	env            []string // extra environment variables
 	binary         string   // "" is the one under test
 }
 
-// newTestServers writes configurations for a cluster of so many that find each other by
-// gossip. Nothing is started yet.
+// newTestServers writes the configurations of count servers that find each other by gossip. It does not
+// start them.
 func newTestServers(t *testing.T, count int) []*testServer {
 	t.Helper()
 	base := allocatePortRange(t)
@@ -92,13 +92,12 @@ func (s *testServer) start(t *testing.T, flags ...string) {
 	s.process.stderr.awaitMatch(t, s.process, `: serving: `)
 }
 
-// useBinary says which binary is started from now on: that of a release, or "" for the one
-// under test.
+// useBinary sets the binary for later starts: that of a release, or "" for the one under test.
 func (s *testServer) useBinary(binary string) { s.binary, s.released = binary, binary != "" }
 
 func (s *testServer) binaryPath() string { return cmp.Or(s.binary, rondoBinary) }
 
-// stop ends the server in order.
+// stop shuts the server down gracefully.
 func (s *testServer) stop(t *testing.T) {
 	t.Helper()
 	s.process.signal(t, syscall.SIGTERM)
@@ -115,7 +114,7 @@ func (s *testServer) wantExitCode(t *testing.T, want int) {
 	wantNoRaceReports(t, s.raceLogPath)
 }
 
-// allLogs is what the server has written in all its lives.
+// allLogs returns the server's output from all its runs.
 func (s *testServer) allLogs() string {
 	all := strings.Join(s.logs, "")
 	if s.process != nil {
@@ -140,7 +139,7 @@ func startAll(t *testing.T, all []*testServer, order ...int) {
 	}
 }
 
-// startThreeServers is a cluster of three that runs.
+// startThreeServers returns a running cluster of three.
 func startThreeServers(t *testing.T) []*testServer {
 	t.Helper()
 	all := newTestServers(t, 3)
@@ -148,7 +147,7 @@ func startThreeServers(t *testing.T) []*testServer {
 	return all
 }
 
-// stopAll stops all in order, one while the others still run.
+// stopAll stops the servers gracefully, one at a time.
 func stopAll(t *testing.T, all []*testServer) {
 	t.Helper()
 	for _, s := range all {
@@ -156,8 +155,8 @@ func stopAll(t *testing.T, all []*testServer) {
 	}
 }
 
-// wantOneCluster checks that all are in one cluster, which was founded once in
-// their lives, and returns its id.
+// wantOneCluster checks that all servers are in one cluster, which was bootstrapped exactly once, and
+// returns its id.
 func wantOneCluster(t *testing.T, all []*testServer) string {
 	t.Helper()
 	id, founded := all[0].clusterID(t), 0
@@ -181,8 +180,8 @@ func clientsOf(all []*testServer) []nodeClient {
 	return list
 }
 
-// Three servers started by hand, in whatever order, become one cluster, once: now
-// and whenever they are started again.
+// TestManualBootstrap checks that three servers started in any order bootstrap one cluster, once, and keep
+// it when they restart.
 func TestManualBootstrap(t *testing.T) {
 	t.Parallel()
 	for _, order := range [][]int{{0, 1, 2}, {2, 1, 0}, {1, 2, 0}} {
@@ -209,8 +208,8 @@ func TestManualBootstrap(t *testing.T) {
 	}
 }
 
-// All servers die at once under load: what was acknowledged is there when they
-// come back, and they are the same cluster.
+// TestWritesSurviveKillingAllNodes kills all servers at once under load. After a restart they must be the
+// same cluster and have every acknowledged write.
 func TestWritesSurviveKillingAllNodes(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -238,8 +237,8 @@ func TestWritesSurviveKillingAllNodes(t *testing.T) {
 	stopAll(t, all)
 }
 
-// A server of another cluster that listens where one of ours used to is refused,
-// and neither cluster takes harm.
+// TestNodeOfOtherClusterIsRejected checks that a server of another cluster at a member's former address is
+// rejected, and that neither cluster is harmed.
 func TestNodeOfOtherClusterIsRejected(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -248,7 +247,7 @@ func TestNodeOfOtherClusterIsRejected(t *testing.T) {
 	id := wantOneCluster(t, all)
 	all[1].requestWithRetry(t, "PUT", "/v1/agents/ours", `{"name":"Ours"}`).want(t, http.StatusCreated, `{"id":"ours"}`)
 
-	// The fourth is a cluster of its own; then its address becomes that of n3.
+	// The fourth server forms its own cluster, and then takes over n3's address.
 	stranger := newTestServers(t, 1)[0]
 	stranger.id = "x1"
 	stranger.start(t, "--node-id", "x1")
@@ -265,7 +264,7 @@ func TestNodeOfOtherClusterIsRejected(t *testing.T) {
 			t.Errorf("%s is in cluster %s now, was in %s", s.id, got, id)
 		}
 	}
-	stranger.awaitReady(t) // it goes on as the cluster of one that it is
+	stranger.awaitReady(t) // it remains its own single-node cluster
 	if got := stranger.clusterID(t); got != theirs || got == id {
 		t.Errorf("the stranger is in cluster %s now, was in %s", got, theirs)
 	}
@@ -281,7 +280,7 @@ func TestNodeOfOtherClusterIsRejected(t *testing.T) {
 	stopAll(t, all)
 }
 
-// What is wrong with a data directory is said, and nothing is written to it.
+// TestInvalidDataDirectoryIsRejected checks that the problem is reported and nothing is written.
 func TestInvalidDataDirectoryIsRejected(t *testing.T) {
 	t.Parallel()
 	s := newTestServers(t, 1)[0]
@@ -314,7 +313,7 @@ func TestInvalidDataDirectoryIsRejected(t *testing.T) {
 	s.stop(t)
 }
 
-// A server that may listen beyond loopback does so, and says it loudly.
+// TestInsecureListen checks that a server allowed to listen beyond loopback does so, with a clear warning.
 func TestInsecureListen(t *testing.T) {
 	t.Parallel()
 	s := newTestServers(t, 1)[0]
@@ -330,7 +329,7 @@ func TestInsecureListen(t *testing.T) {
 	}
 	s.stop(t)
 
-	// The permission alone, without its use, is nothing to warn of.
+	// The flag alone causes no warning while the server listens on loopback.
 	s.start(t, "--insecure-listen")
 	s.awaitReady(t)
 	if ready := string(s.get(t, "/readyz?verbose").raw); strings.Contains(ready, "INSECURE") || !strings.Contains(ready, "listening on loopback only") {

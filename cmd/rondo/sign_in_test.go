@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestInviteAndSignIn: an admin invites an agent, who sets a password on one node and signs in from a
-// terminal through another. Signed out, she is so on every node.
+// TestInviteAndSignIn invites an agent, who sets a password on one node and signs in from a terminal
+// through another. Signing out must take effect on every node.
 func TestInviteAndSignIn(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t, "--demo")
@@ -19,7 +19,7 @@ func TestInviteAndSignIn(t *testing.T) {
 		t.Fatalf("the link is %q", link)
 	}
 	const password = "correct horse battery"
-	// As a browser does it, without a key: what holds a secret is never answered again.
+	// Send no idempotency key, like a browser: a response that holds a secret is never replayed.
 	r, err := http.Post(c.nodeAt(2).url+"/v1/password", "application/json", strings.NewReader(`{"secret":"`+secret+`","password":"`+password+`"}`))
 	if err != nil {
 		t.Fatal(err)

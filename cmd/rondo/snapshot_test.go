@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// runRondo runs the binary to its end and returns its exit code and what it wrote.
+// runRondo runs the binary to completion and returns its exit code and output.
 func runRondo(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	p := startProcess(t, "rondo "+args[0], nil, rondoBinary, args...)
@@ -51,9 +51,9 @@ func newSingleNodeServer(t *testing.T, id string) *testServer {
 
 func (s *testServer) configPath() string { return filepath.Join(s.dir, "rondo.toml") }
 
-// TestSnapshotSaveRestore: a snapshot saved under load founds a cluster of one in
-// which everything acknowledged before is there, keys are known, the next turn is
-// the next one's, and nodes of the old cluster are not let in.
+// TestSnapshotSaveRestore checks that a snapshot saved under load restores to a single-node cluster that
+// has every earlier acknowledged write, knows the idempotency keys, continues the rotation, and rejects
+// nodes of the old cluster.
 func TestSnapshotSaveRestore(t *testing.T) {
 	t.Parallel()
 	c := startDevCluster(t)
@@ -67,7 +67,7 @@ func TestSnapshotSaveRestore(t *testing.T) {
 	w.mu.Unlock()
 	file := filepath.Join(t.TempDir(), "s.snapshot")
 	saved := mustRunRondo(t, "snapshot", "save", file, "--server", "http://127.0.0.1:1", "--server", c.nodeAt(1).url)
-	w.awaitMoreAcks(t, 5) // it goes on
+	w.awaitMoreAcks(t, 5) // the cluster keeps serving writes
 	w.finish(t)
 	old := c.nodeAt(0).get(t, "/v1/cluster").textAt(t, "cluster_id")
 	if !strings.Contains(saved, "cluster        "+old) || !strings.Contains(saved, "sha256") {
@@ -115,7 +115,7 @@ func TestSnapshotSaveRestore(t *testing.T) {
 	s.wantNextTurn(t, "w.")
 	s.stop(t)
 
-	// A node of the old cluster that finds the new one stays outside.
+	// A node of the old cluster that finds the new one must not join it.
 	data := filepath.Join(s.dataDir(), "cluster-id")
 	if err := os.WriteFile(data, []byte(old+"\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -127,8 +127,8 @@ func TestSnapshotSaveRestore(t *testing.T) {
 	}
 }
 
-// wantNextTurn opens conversations and checks that the turns of the writer's ring
-// go on from the last one that was taken.
+// wantNextTurn opens conversations and checks that the rotation of the writer's team continues from the
+// last turn.
 func (n nodeClient) wantNextTurn(t *testing.T, prefix string) {
 	t.Helper()
 	decisions := n.listAll(t, "/v1/decisions?team="+prefix+"team")
@@ -140,8 +140,8 @@ func (n nodeClient) wantNextTurn(t *testing.T, prefix string) {
 	}
 }
 
-// TestRestoreRejectsInvalidInput: what cannot be restored is refused by name, and leaves the
-// directory as it was.
+// TestRestoreRejectsInvalidInput checks that the error names what cannot be restored, and that the
+// directory is unchanged.
 func TestRestoreRejectsInvalidInput(t *testing.T) {
 	t.Parallel()
 	acquireClusterSlot(t)

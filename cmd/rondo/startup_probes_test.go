@@ -17,7 +17,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newLargeState takes a moment to load: so many contacts.
+// newLargeState returns a state with the given number of contacts, to make loading slow.
 func newLargeState(t *testing.T, contacts int) *store.State {
 	t.Helper()
 	s := store.NewState()
@@ -52,8 +52,8 @@ func newLargeState(t *testing.T, contacts int) *store.State {
 	return s
 }
 
-// TestAliveWhileLoading: from its first moment on a server says that it is alive,
-// not ready and why; it takes no work; and told to stop it stops at once.
+// TestAliveWhileLoading checks that a loading server reports from the start that it is live, that it is not
+// ready, and why. It accepts no work, and stops at once on request.
 func TestAliveWhileLoading(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -94,8 +94,8 @@ func TestAliveWhileLoading(t *testing.T) {
 	s.stop(t)
 }
 
-// awaitLoaded waits until the server is ready, however long that takes a busy machine, as long
-// as it comes further.
+// awaitLoaded waits until the server is ready. It allows a busy machine any amount of time, as long as
+// loading makes progress.
 func (s *testServer) awaitLoaded(t *testing.T) {
 	t.Helper()
 	ticker := time.NewTicker(50 * time.Millisecond)
@@ -115,8 +115,7 @@ func (s *testServer) awaitLoaded(t *testing.T) {
 	}
 }
 
-// awaitLoading waits until the server says that it is loading its snapshot, and how
-// far it has come.
+// awaitLoading waits until the server reports that it is loading its snapshot, with its progress.
 func (s *testServer) awaitLoading(t *testing.T) {
 	t.Helper()
 	last := ""
@@ -136,7 +135,7 @@ func (s *testServer) awaitLoading(t *testing.T) {
 	})
 }
 
-// probe looks at a page as a load balancer does.
+// probe gets an endpoint as a load balancer does.
 func (n nodeClient) probe(path string) (status int, output string, err error) {
 	response, err := http.Get(n.url + path)
 	if err != nil {

@@ -215,7 +215,7 @@ func TestAdviceOnNodes(t *testing.T) {
 	a.stop(t)
 }
 
-// TestAdviceOnTime accepts the time of wrong clocks, and takes the documented way back.
+// TestAdviceOnTime accepts the time of wrong clocks, and then follows the documented recovery.
 func TestAdviceOnTime(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()

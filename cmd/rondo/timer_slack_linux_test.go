@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// TestTimerSlack: all threads of a node with few processors have a millisecond, those of the runtime
-// too, unless whoever starts it has chosen something else.
+// TestTimerSlack checks that all threads of a node with few CPUs, including the runtime's, have a timer
+// slack of one millisecond, unless the parent process chose another value.
 func TestTimerSlack(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -25,7 +25,7 @@ func TestTimerSlack(t *testing.T) {
 		"chosen":          {"2", "200000", 200_000},
 	} {
 		t.Run(name, func(t *testing.T) {
-			runtime.LockOSThread() // for good: the thread ends with this test, and its slack with it
+			runtime.LockOSThread() // never unlocked: the thread and its slack end with this test
 			if err := unix.Prctl(unix.PR_SET_TIMERSLACK, c.inherited, 0, 0, 0); err != nil {
 				t.Fatal(err)
 			}
@@ -43,7 +43,7 @@ func TestTimerSlack(t *testing.T) {
 	}
 }
 
-// timerSlacks returns those of a process, by thread.
+// timerSlacks returns the timer slack of each thread of a process.
 func timerSlacks(t *testing.T, pid int) map[string]string {
 	t.Helper()
 	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
@@ -56,7 +56,7 @@ func timerSlacks(t *testing.T, pid int) map[string]string {
 		if errors.Is(err, fs.ErrPermission) {
 			skipWithNotice(t, "only root may read the timer slack of another process")
 		}
-		if err == nil { // else it has ended
+		if err == nil { // otherwise the thread has exited
 			slacks[thread.Name()] = strings.TrimSpace(string(text))
 		}
 	}

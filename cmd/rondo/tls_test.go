@@ -14,13 +14,13 @@ import (
 	"time"
 )
 
-// An httpsClient is how a test calls nodes that speak it.
+// An httpsClient is a client for nodes that serve HTTPS.
 type httpsClient struct {
 	config *tls.Config
 	client *http.Client
 }
 
-// newHTTPSClient returns an https that believes the authorities in a file.
+// newHTTPSClient returns a client that trusts the CAs in a file.
 func newHTTPSClient(t *testing.T, file string) *httpsClient {
 	t.Helper()
 	config := &tls.Config{RootCAs: x509.NewCertPool()}
@@ -65,18 +65,18 @@ func parseExtraSettings(toml string) extraSettings {
 	return extraSettings{table("http"), table("cluster"), table("gossip")}
 }
 
-// A tlsMigration is a cluster and the place where its certificates are made: what security.md
-// leads from plain to encrypted.
+// A tlsMigration is a cluster that follows security.md from plaintext to TLS, and the directory in which
+// its certificates are created.
 type tlsMigration struct {
 	servers         []*testServer
 	plainConfigs    []string // configurations without any TLS
 	dir             string
 	writer          *loadWriter
-	finishedWriters []*loadWriter // have finished
+	finishedWriters []*loadWriter
 	page            securityPage
 }
 
-// runShell runs commands of the page where the certificates are made.
+// runShell runs commands from the page in the certificate directory.
 func (s *tlsMigration) runShell(t *testing.T, commands string) {
 	t.Helper()
 	places := []string{"/etc/rondo/", s.dir + "/"}
@@ -89,8 +89,8 @@ func (s *tlsMigration) runShell(t *testing.T, commands string) {
 	}
 }
 
-// newTLSMigration is a cluster that is not encrypted, and has not been started. Each node has its
-// certificate already.
+// newTLSMigration returns an unencrypted cluster that has not been started. Each node already has its
+// certificate.
 func newTLSMigration(t *testing.T) *tlsMigration {
 	t.Helper()
 	s := &tlsMigration{servers: newTestServers(t, 3), dir: t.TempDir(), page: readSecurityPage(t)}
@@ -104,7 +104,7 @@ func newTLSMigration(t *testing.T) *tlsMigration {
 
 func (s *tlsMigration) path(name string) string { return filepath.Join(s.dir, name) }
 
-// copyFilesTo puts files on the machine of a node, under other names.
+// copyFilesTo copies files to a node's directory, under new names.
 func (s *tlsMigration) copyFilesTo(t *testing.T, h *testServer, files map[string]string) {
 	t.Helper()
 	for from, to := range files {
@@ -124,7 +124,7 @@ func (s *tlsMigration) configure(t *testing.T, k int, add extraSettings) {
 	s.servers[k].writeConfig(t, text)
 }
 
-// rollingRestart has every node start with more settings, one after the other, under load.
+// rollingRestart restarts each node in turn with extra settings, under load.
 func (s *tlsMigration) rollingRestart(t *testing.T, add extraSettings) {
 	t.Helper()
 	for k, h := range s.servers {
@@ -138,7 +138,7 @@ func (s *tlsMigration) rollingRestart(t *testing.T, add extraSettings) {
 	s.writer.awaitMoreAcks(t, 10)
 }
 
-// reloadAll has every node read its configuration again, one after the other.
+// reloadAll makes each node in turn reload its configuration.
 func (s *tlsMigration) reloadAll(t *testing.T, add extraSettings) {
 	t.Helper()
 	const message = "configuration reloaded"
@@ -156,8 +156,8 @@ func (s *tlsMigration) reloadAll(t *testing.T, add extraSettings) {
 	s.writer.awaitMoreAcks(t, 10)
 }
 
-// switchClientsToHTTPS has all clients speak https from now on, and believe the authorities in a
-// file. Those that call already go on until the new ones have been answered.
+// switchClientsToHTTPS makes all clients use HTTPS and trust the CAs in a file. Running clients continue
+// until the new ones have had responses.
 func (s *tlsMigration) switchClientsToHTTPS(t *testing.T, authorities string) {
 	t.Helper()
 	secure := newHTTPSClient(t, s.path(authorities))
@@ -176,9 +176,9 @@ const (
 	secondKey = "YWJjZGVmZ2hpamFiY2RlZmdoaWphYmNkZWZnaGlqYWI="
 )
 
-// TestMigrationToTLS follows security.md: a cluster goes from plain to encrypted
-// under load, then changes its authority and its gossip key. No call fails, and what was
-// acknowledged is there at the end, once.
+// TestMigrationToTLS follows security.md: a cluster moves from plaintext to TLS under load, then rotates
+// its CA and its gossip key. No request may fail, and every acknowledged write must exist exactly once at
+// the end.
 func TestMigrationToTLS(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -212,7 +212,7 @@ func TestMigrationToTLS(t *testing.T) {
 		add.gossip = keys
 		s.reloadAll(t, add)
 	}
-	s.rollingRestart(t, add) // with nothing left of what was before
+	s.rollingRestart(t, add) // drops all of the old settings
 	s.wantEncrypted(t)
 	for _, w := range append(s.finishedWriters, s.writer) {
 		w.finish(t)
@@ -223,8 +223,8 @@ func TestMigrationToTLS(t *testing.T) {
 	stopAll(t, s.servers)
 }
 
-// TestTLSNodesWorkWithOldRelease: nodes that have certificates speak plain with one of a release,
-// which knows no TLS, whoever leads.
+// TestTLSNodesWorkWithOldRelease checks that nodes with certificates use plaintext with a node of a release
+// that has no TLS, whichever node leads.
 func TestTLSNodesWorkWithOldRelease(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -250,8 +250,8 @@ func TestTLSNodesWorkWithOldRelease(t *testing.T) {
 	}
 }
 
-// rotateCA goes over to a new one: first both are believed, then the new one signs,
-// then the old one is believed no more. No node is restarted.
+// rotateCA switches to a new CA without restarting any node: trust both CAs, sign with the new one, then
+// stop trusting the old one.
 func (s *tlsMigration) rotateCA(t *testing.T, now extraSettings) {
 	t.Helper()
 	exchange := func(files func(h *testServer) map[string]string) {
@@ -280,7 +280,7 @@ func (s *tlsMigration) rotateCA(t *testing.T, now extraSettings) {
 	}
 }
 
-// wantEncrypted checks what a node says of itself, and that it speaks with nobody in plain.
+// wantEncrypted checks that each node reports encryption and accepts no plaintext connection.
 func (s *tlsMigration) wantEncrypted(t *testing.T) {
 	t.Helper()
 	for _, h := range s.servers {

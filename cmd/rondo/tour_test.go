@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// The tour of cli.md is typed while the demo runs: nothing in it may meet what the demo has
-// made already.
+// TestCLITour runs the tour in cli.md while the demo is running. Nothing in the tour may collide with the
+// demo's resources.
 func TestCLITour(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../httpapi/manual/cli.md")
@@ -17,7 +17,7 @@ func TestCLITour(t *testing.T) {
 	_, tour, _ := strings.Cut(string(page), "## A tour")
 	_, tour, _ = strings.Cut(tour, "```sh\n")
 	tour, _, _ = strings.Cut(tour, "```")
-	tour, _, ends := strings.Cut(tour, "rondo inbox watch ida") // which never ends
+	tour, _, ends := strings.Cut(tour, "rondo inbox watch ida") // this command never exits
 	before, after, explains := strings.Cut(tour, "rondo conversation explain ID")
 	if !ends || !explains {
 		t.Fatalf("cli.md has another tour:\n%s", tour)

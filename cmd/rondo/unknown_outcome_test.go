@@ -12,19 +12,19 @@ import (
 	"time"
 )
 
-// frequentSnapshotsFlag makes a server write a snapshot and cut its log again and again.
+// frequentSnapshotsFlag makes a server snapshot and compact its log often.
 const frequentSnapshotsFlag = "--raft-snapshot-commands=40"
 
-// A trackedRequest is a call whose outcome is asked for, and what every node must say.
+// A trackedRequest is a request whose outcome is queried, and the outcome that every node must report.
 type trackedRequest struct {
 	method, path, body string
-	key                string // "" of a message, whose id is the key
-	operation          string // where to ask
+	key                string // "" for a message, whose id is the idempotency key
+	operation          string // the path that reports the outcome
 	want               string
-	decision           string // of the first answer; "" of a refusal
+	decision           string // from the first response; "" if rejected
 }
 
-// send makes the call, for the first time or again.
+// send sends or resends the request.
 func (s *trackedRequest) send(t *testing.T, n nodeClient) apiResponse {
 	t.Helper()
 	if s.key == "" {
@@ -33,7 +33,7 @@ func (s *trackedRequest) send(t *testing.T, n nodeClient) apiResponse {
 	return n.requestWithRetry(t, s.method, s.path, s.body, "Idempotency-Key: "+s.key)
 }
 
-// sendTrackedRequests makes one call of each sort through another node each.
+// sendTrackedRequests sends one request of each kind, each through a different node.
 func sendTrackedRequests(t *testing.T, all []nodeClient) []*trackedRequest {
 	t.Helper()
 	requests := []*trackedRequest{
@@ -54,8 +54,8 @@ func sendTrackedRequests(t *testing.T, all []nodeClient) []*trackedRequest {
 	return requests
 }
 
-// wantOutcomesKnown checks that a node knows what became of each call, that the call
-// made again is answered as the first one was, and that nothing else is known.
+// wantOutcomesKnown checks that a node knows each request's outcome, that a retry gets the original
+// response, and that no other outcome is known.
 func (n nodeClient) wantOutcomesKnown(t *testing.T, requests []*trackedRequest) {
 	t.Helper()
 	for _, s := range requests {
@@ -76,8 +76,8 @@ func (n nodeClient) wantOutcomesKnown(t *testing.T, requests []*trackedRequest) 
 	}
 }
 
-// What became of a call is known to every node: after its leader was killed, and
-// after the entry that decided it is gone from every log and only in snapshots.
+// TestOutcomesSurviveFailoverAndCompaction checks that every node knows a request's outcome after the
+// leader is killed, and after its entry has left every log and exists only in snapshots.
 func TestOutcomesSurviveFailoverAndCompaction(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -104,7 +104,7 @@ func TestOutcomesSurviveFailoverAndCompaction(t *testing.T) {
 	dead.awaitReady(t)
 	dead.wantOutcomesKnown(t, requests)
 
-	// Two snapshots more in one life, and neither is without the keys.
+	// Wait for two more snapshots without a restart. Both must have the idempotency keys.
 	for _, s := range all {
 		eventually(t, s.id+" writes snapshots", func() error {
 			if n := strings.Count(s.process.stderr.String(), "snapshot taken"); n < 3 {
@@ -154,19 +154,19 @@ func findLeader(t *testing.T, all []*testServer) *testServer {
 	return nil
 }
 
-// The calls of TestUnknownOutcomes: enough that some are under way at any time.
+// TestUnknownOutcomes sends enough requests that some are in flight at any time.
 const (
 	unknownClients    = 12
 	requestsPerClient = 4
 	clientTimeout     = 700 * time.Millisecond
 )
 
-// Some clients give up while their call is carried out.
+// clientTimeouts make some clients give up while their request is being applied.
 var clientTimeouts = []time.Duration{clientTimeout, 3 * time.Millisecond, 6 * time.Millisecond, 12 * time.Millisecond}
 
-// Clients whose time is up while the leader hangs know nothing. By asking, and by
-// sending again with the key, each learns of the one decision there is; also when
-// the leader wakes up and finds the calls that it was sent.
+// TestUnknownOutcomes makes clients time out while the leader hangs. By querying the outcome, and by
+// retrying with the idempotency key, each must learn of exactly one decision, even when the old leader
+// resumes and finds the requests that it was sent.
 func TestUnknownOutcomes(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -181,7 +181,7 @@ func TestUnknownOutcomes(t *testing.T) {
 		}
 	}
 
-	over := make(chan bool, unknownClients*requestsPerClient+3) // whether a call was answered
+	over := make(chan bool, unknownClients*requestsPerClient+3) // whether a request got a response
 	var known []bool
 	var clients sync.WaitGroup
 	for i := range unknownClients {
@@ -196,12 +196,12 @@ func TestUnknownOutcomes(t *testing.T) {
 		known = append(known, <-over)
 	}
 	hung.process.signal(t, syscall.SIGSTOP)
-	t.Cleanup(func() { // or it could not be ended
+	t.Cleanup(func() { // a stopped process could not be shut down
 		if hung.process != nil {
 			hung.process.signal(t, syscall.SIGCONT)
 		}
 	})
-	for i := range 3 { // at least these are never answered
+	for i := range 3 { // at least these never get a response
 		if tryOpenConversation(t, hung.nodeClient, idempotencyKeyFor(unknownClients, i), clientTimeout) {
 			t.Errorf("%s answers although it is stopped", hung.id)
 		}
@@ -238,8 +238,8 @@ func allIdempotencyKeys() (keys []string) {
 
 const conversationBody = `{"inbox":"w.inbox","contact":"w.contact"}`
 
-// tryOpenConversation opens a conversation without an id of its own, so that nothing but the
-// key tells two apart. It says whether it was answered.
+// tryOpenConversation opens a conversation without an id, so that only the idempotency key tells two apart.
+// It reports whether there was a response.
 func tryOpenConversation(t *testing.T, n nodeClient, key string, timeout time.Duration) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
@@ -254,15 +254,15 @@ func tryOpenConversation(t *testing.T, n nodeClient, key string, timeout time.Du
 	return err == nil && got.status == http.StatusCreated
 }
 
-// resolveUnknownOutcomes asks what became of every call, and makes those again that nobody has
-// seen, and a third of the others, too.
+// resolveUnknownOutcomes queries the outcome of every request. It retries those that no node has seen, and
+// a third of the others.
 func resolveUnknownOutcomes(t *testing.T, nodes []nodeClient) {
 	t.Helper()
 	unseen, seen := 0, 0
 	for i, key := range allIdempotencyKeys() {
 		n := nodes[i%len(nodes)]
 		known := ""
-		// "pending" is not for ever: the node itself has it under way.
+		// "pending" is temporary: it means that the request is in flight on this node.
 		eventually(t, key+" is not pending", func() error {
 			got := n.requestWithRetry(t, "GET", "/v1/operations/"+key, "")
 			switch {
@@ -288,8 +288,8 @@ func resolveUnknownOutcomes(t *testing.T, nodes []nodeClient) {
 	t.Logf("%d calls had been seen, %d had not", seen, unseen)
 }
 
-// wantDecidedOnce checks that every node knows one decision, the same, for each
-// call, and that there is no other.
+// wantDecidedOnce checks that every node has the same single decision for each request, and no other
+// decisions.
 func wantDecidedOnce(t *testing.T, nodes []nodeClient) {
 	t.Helper()
 	decided := map[string]string{}

@@ -11,14 +11,14 @@ import (
 	"github.com/rondohq/rondo/httpapi/auth/secret"
 )
 
-// A gatedFeature is what came with some semantics: calls that the releases before do not
-// know. status is what each must answer: 200, or 409 while the upgrade is not finished.
+// A gatedFeature is a set of requests that came with a feature level and that earlier releases lack. status
+// is the expected response to each: 200, or 409 while the upgrade is unfinished.
 type gatedFeature struct {
 	featureLevel int
 	exercise     func(t *testing.T, servers []*testServer, status int)
 }
 
-// gatedFeatures make every kind of command that came after the first release.
+// gatedFeatures cover every kind of command added after the first release.
 var gatedFeatures = []gatedFeature{
 	{2, exerciseSkipTurn},
 	{2, exerciseAPITokens},
@@ -51,8 +51,8 @@ var gatedFeatures = []gatedFeature{
 
 const upgradeUnfinishedProblem = `{"code":"upgrade_unfinished"}`
 
-// exerciseNewFeatures sends what is new: what the release does not know waits for the end of the
-// upgrade.
+// exerciseNewFeatures exercises the gated features. Those that the release lacks must be rejected until the
+// upgrade is finished.
 func (u *upgradeHarness) exerciseNewFeatures(t *testing.T, status int) {
 	t.Helper()
 	createFeatureFixtures(t, u.servers[0])
@@ -63,7 +63,7 @@ func (u *upgradeHarness) exerciseNewFeatures(t *testing.T, status int) {
 	}
 }
 
-// createFeatureFixtures puts the agent and the team that the novelties are about.
+// createFeatureFixtures creates the agent and the team that the gated features use.
 func createFeatureFixtures(t *testing.T, n *testServer) {
 	t.Helper()
 	n.requestWithRetry(t, http.MethodPut, "/v1/agents/news", `{"name":"News"}`)
@@ -97,8 +97,8 @@ func exerciseAccounts(t *testing.T, servers []*testServer, status int) {
 	n.requestWithRetry(t, http.MethodDelete, "/v1/accounts/news", "").want(t, status, `{"id":"news"}`)
 }
 
-// exerciseClaimLimits lets the limits of the agent news hold for claims, and takes that back: what an
-// upgrade may not write yet are fields, too.
+// exerciseClaimLimits applies the limits of the agent news to claims, and reverts that. It shows that new
+// fields are gated during an upgrade too.
 func exerciseClaimLimits(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	n := servers[0]
@@ -123,8 +123,8 @@ func exerciseChangeSets(t *testing.T, servers []*testServer, status int) {
 	created.want(t, status, `{"changes":[{"status":200},{"status":200}]}`)
 }
 
-// okOrCreated is the status of a setting of the whole cluster that was put: the program of a
-// release that knows it has done so before.
+// okOrCreated returns the expected status of a PUT of a cluster-wide setting. The script of a release that
+// supports the setting has already created it.
 func okOrCreated(put apiResponse) int {
 	if put.status == http.StatusOK {
 		return http.StatusOK
@@ -132,7 +132,7 @@ func okOrCreated(put apiResponse) int {
 	return http.StatusCreated
 }
 
-// exercisePreferredRegion says where the leader should stand, and takes that back.
+// exercisePreferredRegion sets and clears the leader's preferred region.
 func exercisePreferredRegion(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	put := servers[0].requestWithRetry(t, http.MethodPut, "/v1/cluster/regions", `{"preferred":["eu"]}`)
@@ -144,8 +144,8 @@ func exercisePreferredRegion(t *testing.T, servers []*testServer, status int) {
 	servers[0].requestWithRetry(t, http.MethodPut, "/v1/cluster/regions", `{}`).want(t, status, `{"preferred":[]}`)
 }
 
-// exerciseConversationRetention says how long closed conversations are kept, has none forgotten that is not old, and
-// takes that back.
+// exerciseConversationRetention sets the retention of closed conversations, checks that recent ones are not
+// deleted, and reverts the setting.
 func exerciseConversationRetention(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	put := servers[0].requestWithRetry(t, http.MethodPut, "/v1/cluster/retention", `{"closed_days":365,"archive":"none"}`)
@@ -254,8 +254,8 @@ func exerciseAPITokens(t *testing.T, servers []*testServer, status int) {
 	n.requestWithRetry(t, http.MethodDelete, "/v1/tokens/news", "").want(t, status, `{"id":"news"}`)
 }
 
-// exerciseSignIn has the agent news set a password, come in and go. Access is controlled for no
-// longer than an entry takes: the customers' program has no token.
+// exerciseSignIn has the agent news set a password, sign in and sign out. Access control is on for only one
+// log entry, because the client script has no token.
 func exerciseSignIn(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	const unkeyed = "Idempotency-Key: "
@@ -318,7 +318,7 @@ func exercisePasswordChange(t *testing.T, servers []*testServer, status int) {
 		unkeyed, "Authorization: Bearer "+session.Secret).want(t, status, want)
 }
 
-// exerciseOutgoingPause has calls to other systems wait, and has them made again.
+// exerciseOutgoingPause pauses and resumes outgoing requests.
 func exerciseOutgoingPause(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	for _, request := range []struct{ path, want string }{{"pause", `{"paused":true}`}, {"resume", `{"paused":false,"since":null}`}} {
@@ -344,7 +344,7 @@ func exerciseConnectors(t *testing.T, servers []*testServer, status int) {
 	n.requestWithRetry(t, http.MethodDelete, "/v1/connectors/news", "").want(t, status, `{"id":"news"}`)
 }
 
-// exerciseWebhooks has another system told what happens, which no node may call, and ends that.
+// exerciseWebhooks creates a webhook that no node may call, runs each action on it, and deletes it.
 func exerciseWebhooks(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	n := servers[0]
@@ -362,7 +362,7 @@ func exerciseWebhooks(t *testing.T, servers []*testServer, status int) {
 	n.requestWithRetry(t, http.MethodDelete, "/v1/webhooks/news", "").want(t, status, `{"id":"news"}`)
 }
 
-// exerciseHelpDeskImport begins to take over what a help desk has open, which no node may call.
+// exerciseHelpDeskImport starts importing open tickets from a help desk that no node may call.
 func exerciseHelpDeskImport(t *testing.T, servers []*testServer, status int) {
 	t.Helper()
 	n := servers[0]

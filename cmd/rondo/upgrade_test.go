@@ -21,8 +21,8 @@ var upgradeRounds = flag.Int("upgrade-rounds", 1, "how often TestUpgrade sends e
 
 var allReleases = flag.Bool("all-releases", false, "run mixed clusters with every release in released.Runnable, not only the oldest and the newest")
 
-// mixedClusterReleases are the releases whose nodes are in clusters with today's: that takes minutes
-// for each. What releases have written is tested for all of them.
+// mixedClusterReleases returns the releases to run in a cluster with today's binary, which takes minutes
+// for each. The data that releases have written is tested for all of them.
 func mixedClusterReleases() []released.Release {
 	list := released.RunnableReleases()
 	if *allReleases {
@@ -31,11 +31,10 @@ func mixedClusterReleases() []released.Release {
 	return []released.Release{list[0], list[len(list)-1]}
 }
 
-// TestUpgrade exchanges the nodes of a cluster one after the other while customers
-// work on: from a release to today's binary and, for the oldest release and the newest,
-// back and there again. Each node leads for a while in each version, and one is away for a
-// part of it. One is also rolled back after kill -9. No node stops by itself, no call fails, and what was acknowledged is there at
-// the end.
+// TestUpgrade replaces a cluster's nodes one by one under load: from a release to today's binary and, for
+// the oldest and the newest release, back and forward again. Each node leads for a while in each version,
+// and one is down for part of the time. One is also rolled back after kill -9. No node may stop by itself,
+// no request may fail, and every acknowledged write must exist at the end.
 func TestUpgrade(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -56,7 +55,7 @@ func TestUpgrade(t *testing.T) {
 			if u.raisesFeatureLevel() {
 				u.wantOldBinaryRejected(t, 2)
 			} else {
-				u.swapBinary(t, 2, false) // both know all there is
+				u.swapBinary(t, 2, false) // both versions have the same feature level
 				u.swapBinary(t, 2, true)
 			}
 			u.sendAllEdits(t)
@@ -65,7 +64,7 @@ func TestUpgrade(t *testing.T) {
 	}
 }
 
-// upgradeAndRollBack upgrades every node, and takes each back to the release.
+// upgradeAndRollBack upgrades every node, and rolls each back to the release.
 func (u *upgradeHarness) upgradeAndRollBack(t *testing.T) {
 	t.Helper()
 	u.swapBinary(t, 0, true)
@@ -108,7 +107,7 @@ func (u *upgradeHarness) killAndRollBack(t *testing.T, k int) {
 	u.wantRunning(t)
 }
 
-// An upgradeHarness is a cluster of three on its way between a release and today's binary.
+// An upgradeHarness is a cluster of three that moves between a release and today's binary.
 type upgradeHarness struct {
 	from           released.Release
 	servers        []*testServer
@@ -136,26 +135,26 @@ func beginUpgrade(t *testing.T, r released.Release) *upgradeHarness {
 	return u
 }
 
-// pausesOutgoingRequests says whether a step would have the other laps that are played beside it refused
-// what calls other systems. exerciseNewFeatures pauses calls, too.
+// pausesOutgoingRequests reports whether a step would make concurrent script rounds fail on requests that
+// call other systems. exerciseNewFeatures covers pausing as well.
 func pausesOutgoingRequests(s scriptStep) bool {
 	return s.path == "/v1/cluster/pause" || s.path == "/v1/cluster/resume"
 }
 
-// raisesFeatureLevel says whether today's binary knows more than the release. It does not from a
-// release until the next semantics begin.
+// raisesFeatureLevel reports whether today's binary has a higher feature level than the release. It has not
+// between a release and the start of the next level.
 func (u *upgradeHarness) raisesFeatureLevel() bool {
 	return u.from.FeatureLevel < store.MaxFeatureLevel
 }
 
-// serverFlags make leaders patient: who leads is what the test says, however busy the machine.
+// serverFlags returns long Raft timeouts, so that the test decides who leads however busy the machine is.
 // Snapshots are frequent, so that each version starts from those of the other.
 func (u *upgradeHarness) serverFlags() []string {
 	return []string{webhookHostsFlag(u.webhookAddress), "--raft-snapshot-commands=500", "--raft-heartbeat-ms=3000", "--raft-election-ms=3000", "--raft-lease-ms=3000"}
 }
 
-// swapBinary starts a node with the other binary and makes it lead, while every edit is
-// sent, and again when it leads.
+// swapBinary restarts a node with the other binary and makes it the leader. Every kind of edit is sent
+// during the swap, and again once the node leads.
 func (u *upgradeHarness) swapBinary(t *testing.T, k int, forward bool) {
 	t.Helper()
 	edited := u.startEditClients(t)
@@ -218,8 +217,7 @@ func (u *upgradeHarness) wantRunning(t *testing.T) {
 	}
 }
 
-// sendAllEdits sends every kind of edit through each node that runs, and has the nodes compare
-// their states.
+// sendAllEdits sends every kind of edit through each running node, and has the nodes compare their states.
 func (u *upgradeHarness) sendAllEdits(t *testing.T) {
 	t.Helper()
 	for range *upgradeRounds {
@@ -231,13 +229,12 @@ func (u *upgradeHarness) sendAllEdits(t *testing.T) {
 	u.wantRunning(t)
 }
 
-// runningServers returns the nodes that run.
 func (u *upgradeHarness) runningServers() []*testServer {
 	return slices.DeleteFunc(slices.Clone(u.servers), func(s *testServer) bool { return s.process == nil })
 }
 
-// startEditClients sends the program through each node at once. What it returns waits for
-// the end and checks the answers.
+// startEditClients runs the script through all nodes concurrently. The returned function waits for the
+// clients and checks their responses.
 func (u *upgradeHarness) startEditClients(t *testing.T) (wait func()) {
 	t.Helper()
 	var running sync.WaitGroup
@@ -265,7 +262,7 @@ func (u *upgradeHarness) startEditClients(t *testing.T) (wait func()) {
 	}
 }
 
-// awaitClients waits for the clients, or for the node that stops by itself.
+// awaitClients waits until the clients finish or a node stops by itself.
 func (u *upgradeHarness) awaitClients(t *testing.T, done <-chan struct{}) {
 	t.Helper()
 	look := time.NewTicker(time.Second)
@@ -280,13 +277,13 @@ func (u *upgradeHarness) awaitClients(t *testing.T, done <-chan struct{}) {
 	}
 }
 
-// runScriptOnce sends the whole program once and puts away what would become too much. Each call
-// must have the status that the release gave it; TestReleasedClientScriptStillWorks looks at the rest,
-// where the pages of lists are not full of others' things.
+// runScriptOnce runs the whole script once and cleans up what would accumulate. Each request must get the
+// status that the release returned. TestReleasedClientScriptStillWorks checks the bodies, in a cluster
+// whose lists are not full of other clients' resources.
 func (u *upgradeHarness) runScriptOnce(ctx context.Context, p *scriptRunner, round int) error {
 	var problems []string
 	err := p.runScript(ctx, u.steps, round, func(i int, got stepResponse) {
-		if want := u.steps[i].status; round > 2 && got.status != want { // the first laps fill the cluster
+		if want := u.steps[i].status; round > 2 && got.status != want { // the first rounds populate the cluster
 			problems = append(problems, fmt.Sprintf("%s: %d, want %d: %v", u.steps[i].line, got.status, want, got.body))
 		}
 	})
@@ -303,8 +300,8 @@ func (u *upgradeHarness) runScriptOnce(ctx context.Context, p *scriptRunner, rou
 	return p.runScript(ctx, cleanUp, round, func(int, stepResponse) {})
 }
 
-// wantSnapshotReadableByRelease checks that the release reads what today's binary has saved: the leader
-// sends the same to a node that was away for long.
+// wantSnapshotReadableByRelease checks that the release reads a snapshot of today's binary. The leader
+// sends the same format to a node that is far behind.
 func (u *upgradeHarness) wantSnapshotReadableByRelease(t *testing.T) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "snapshot")
@@ -315,7 +312,7 @@ func (u *upgradeHarness) wantSnapshotReadableByRelease(t *testing.T) {
 	}
 }
 
-// closeDowngradeWindow closes the way back. A node that is slow to answer keeps it open.
+// closeDowngradeWindow finishes the upgrade. It retries, because a slow node keeps the window open.
 func (u *upgradeHarness) closeDowngradeWindow(t *testing.T) {
 	t.Helper()
 	eventually(t, "the upgrade is finished", func() error {
@@ -334,9 +331,9 @@ func (u *upgradeHarness) closeDowngradeWindow(t *testing.T) {
 	})
 }
 
-// wantOldBinaryRejected: a node of the release ends and says that it has to be upgraded. It meets what
-// is new in its newest snapshot, or in the log behind it, as the snapshots happened to fall.
-// The wording is the release's, so it cannot change.
+// wantOldBinaryRejected checks that a node of the release exits and says that it must be upgraded. It finds
+// the new data in its newest snapshot or in the log after it, depending on when snapshots were taken. The
+// wording is the release's, so it cannot change.
 func (u *upgradeHarness) wantOldBinaryRejected(t *testing.T, k int) {
 	t.Helper()
 	const refusedSnapshot, refusedEntry = 1, 3

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestWebhookFailover: a webhook is sent every event that it wants, under one id and in the order
-// of its conversation, though leaders are killed and its server fails now and then.
+// TestWebhookFailover checks that a webhook gets every subscribed event, under one id and in order per
+// conversation, even though leaders are killed and its server sometimes fails.
 func TestWebhookFailover(t *testing.T) {
 	skipIfShort(t)
 	t.Parallel()
@@ -56,7 +56,7 @@ func TestWebhookFailover(t *testing.T) {
 	}
 }
 
-// listEvents lists all events of some types, as the API has them.
+// listEvents returns all events of the given types from the API.
 func (n nodeClient) listEvents(t *testing.T, types ...string) (list []eventSummary) {
 	t.Helper()
 	n.requestWithRetry(t, "PUT", "/v1/agents/the-end", `{"name":"End"}`).want(t, http.StatusCreated, `{}`)

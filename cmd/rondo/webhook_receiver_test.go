@@ -31,7 +31,7 @@ func sentByRondo(header http.Header, body []byte, secret string) bool {
 	return slices.ContainsFunc(strings.Fields(header.Get("webhook-signature")), func(s string) bool { return hmac.Equal([]byte(s), []byte(want)) })
 }
 
-// TestDocumentedSignatureCheck: the page shows the function with which these tests verify what they are sent.
+// TestDocumentedSignatureCheck checks that events.md shows the function that these tests verify with.
 func TestDocumentedSignatureCheck(t *testing.T) {
 	page, err := os.ReadFile("../../httpapi/manual/events.md")
 	if err != nil {
@@ -48,14 +48,14 @@ func TestDocumentedSignatureCheck(t *testing.T) {
 	}
 }
 
-// A webhookReceiver is a server that notes which events it takes. It fails now and then: it does
-// not take some events at first.
+// A webhookReceiver is a server that records the events it accepts. It rejects some events on their first
+// delivery.
 type webhookReceiver struct {
 	*httptest.Server
 	secret string
 
 	mu       sync.Mutex
-	rejected map[string]bool // by id of the event
+	rejected map[string]bool // by event id
 	accepted []eventSummary
 	problems []string
 }
@@ -65,7 +65,7 @@ type eventSummary struct {
 	ID, Type, Subject string
 }
 
-// rejectOneIn is which share of the events is not taken at first.
+// One in rejectOneIn events is rejected on its first delivery.
 const rejectOneIn = 9
 
 func newWebhookReceiver(t *testing.T, secret string) *webhookReceiver {
@@ -97,7 +97,7 @@ func (r *webhookReceiver) ServeHTTP(w http.ResponseWriter, request *http.Request
 
 // A receiverStats is what a receiver has seen so far.
 type receiverStats struct {
-	accepted          []eventSummary // each at its first time
+	accepted          []eventSummary // the first delivery of each
 	repeats, rejected int
 	problems          []string
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// The worked example is the first contract of the API. It must hold to the letter
-// on whichever node of a new cluster one begins.
+// TestWorkedExample checks that the worked example, the API's first contract, holds exactly, whichever node
+// of a new cluster it starts on.
 func TestWorkedExample(t *testing.T) {
 	t.Parallel()
 	for i, name := range []string{"n1", "n2", "n3"} {
@@ -32,10 +32,10 @@ func TestWorkedExample(t *testing.T) {
 	}
 }
 
-// A workedExample speaks to one node, and where that matters to the two others.
+// A workedExample sends requests to one node, and to the other two where that matters.
 type workedExample struct{ on, second, third nodeClient }
 
-// conversationJSON is a JSON object with the fields of one, changed as told.
+// conversationJSON returns a conversation as JSON, with the given changes.
 func conversationJSON(changes ...string) string {
 	return objectJSON(map[string]string{
 		"id": `"c1"`, "inbox": `"sms"`, "contact": `"p1"`, "direction": `"inbound"`, "status": `"open"`, "team": `"sales"`,
@@ -44,7 +44,7 @@ func conversationJSON(changes ...string) string {
 	}, changes)
 }
 
-// decisionJSON likewise.
+// decisionJSON returns a decision as JSON, with the given changes.
 func decisionJSON(changes ...string) string {
 	return objectJSON(map[string]string{
 		"id": `"<record>"`, "at": `"<time>"`, "actor": `"system:anonymous"`, "conversation": `"c1"`, "trigger": `"conversation.opened"`,
@@ -110,7 +110,7 @@ const (
 	contactJSON = `{"id":"p1","name":"Bob","addresses":["+15550112"],"owner":null,"known":true,"tags":[],"fields":{},"revision":"<number>"}`
 )
 
-// checkRoundRobin: chris, mallory, uk, chris, each through another node.
+// checkRoundRobin expects chris, mallory, uk and chris, each through a different node.
 func (x workedExample) checkRoundRobin(t *testing.T) {
 	t.Helper()
 	got := x.on.requestWithRetry(t, "POST", "/v1/inboxes/sms/messages", `{"id":"SM1","direction":"inbound","from":{"address":"+15550111","name":"Ann"}}`).
@@ -123,7 +123,7 @@ func (x workedExample) checkRoundRobin(t *testing.T) {
 	if opened != decided {
 		t.Errorf("the decision is about %q, want %q", decided, opened)
 	}
-	// A follower's answer names an index that a read on the same node sees.
+	// A follower's response has an index that a read on the same node sees.
 	got = x.second.requestWithRetry(t, "POST", "/v1/conversations", `{"id":"c1","inbox":"sms","contact":"p1","direction":"inbound"}`).
 		want(t, http.StatusCreated, actionResultJSON(conversationJSON(), decisionJSON()))
 	read := x.second.requestWithRetry(t, "GET", "/v1/conversations/c1?consistency=stale", "").want(t, http.StatusOK, conversationJSON())
@@ -148,7 +148,7 @@ func (x workedExample) checkAwayAgent(t *testing.T) {
 	x.on.requestWithRetry(t, "PUT", "/v1/agents/mallory/presence", `{"status":"available"}`).want(t, http.StatusOK, `{"presence":{"status":"available"}}`)
 }
 
-// checkManualAssignment: what people do themselves takes no turn.
+// checkManualAssignment checks that manual assignments take no turn.
 func (x workedExample) checkManualAssignment(t *testing.T) {
 	t.Helper()
 	const byHand = `cursor_before=null`
@@ -165,7 +165,7 @@ func (x workedExample) checkManualAssignment(t *testing.T) {
 			`assignee="uk"`, byHand, `cursor_after=null`, `consumed_turn=false`)))
 	x.third.requestWithRetry(t, "POST", "/v1/conversations/c1/claim", `{"agent":"chris"}`).
 		want(t, http.StatusConflict, `{"code":"already_assigned","assignee":"uk","decision":"<record>"}`)
-	// The ring stood at uk, so chris is next.
+	// The cursor was at uk, so chris is next.
 	x.on.requestWithRetry(t, "POST", "/v1/conversations/c1/requeue", `{"if_assignee":"uk"}`).
 		want(t, http.StatusOK, actionResultJSON(conversationJSON(`assignee="chris"`), decisionJSON(`trigger="conversation.requeued"`, `assignee="chris"`,
 			`cursor_before="uk"`, `cursor_after="chris"`)))
@@ -181,7 +181,7 @@ func (x workedExample) checkClosing(t *testing.T) {
 			`cursor_before=null`, `cursor_after=null`, `consumed_turn=false`)))
 }
 
-// checkReads: every noun, on every node.
+// checkReads reads every kind of resource on every node.
 func (x workedExample) checkReads(t *testing.T) {
 	t.Helper()
 	for _, n := range []nodeClient{x.on, x.second, x.third} {
