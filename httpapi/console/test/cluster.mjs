@@ -1,4 +1,4 @@
-// Real nodes and a real browser, for the tests in this directory.
+// Helpers that start real nodes and a real browser for the tests in this directory.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -31,7 +31,7 @@ async function freePort() {
     const server = createServer().listen(port, "127.0.0.1");
     const free = await once(server, "listening").then(
       () => true,
-      () => false, // it is taken
+      () => false, // the port is in use
     );
     server.close();
     if (free) return port;
@@ -182,7 +182,7 @@ async function serveFromDist(route) {
   if (!existsSync(path)) return route.continue();
   const response = await route.fetch().catch(() => undefined);
   if (!response) return route.abort(); // the node is dead, as it is in some tests
-  await route.fulfill({ path, ...(response.ok() && { response }) }); // it may not know the file yet
+  await route.fulfill({ path, ...(response.ok() && { response }) }); // the node may not have the file yet
 }
 
 /** Opens a page, and remembers in `pageErrors` what goes wrong on it. */
