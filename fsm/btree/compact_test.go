@@ -11,8 +11,8 @@ type countedValue struct {
 	moves int
 }
 
-// TestCompaction: most entries are compacted, each only a few times, and the leaves of a copy are
-// never touched.
+// TestCompaction checks that most entries are compacted, each only a few times, and that the leaves of a
+// clone are never modified.
 func TestCompaction(t *testing.T) {
 	const rows = 5000
 	entries := NewMap(byNumber, &Compactor[uint64, countedValue]{

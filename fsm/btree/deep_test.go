@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestDeepTree has four levels, so that branches of branches are emptied, filled again and merged.
-// Keys come in order and go in runs, as those of a queue do.
+// TestDeepTree builds a tree of four levels, so that branches of branches are emptied, refilled and merged.
+// Keys are inserted in order and deleted in runs, as in a queue.
 func TestDeepTree(t *testing.T) {
 	const keys = 3 * leafSize * branchSize * branchSize
 	for seed := range uint64(60) {

@@ -38,7 +38,7 @@ func (p modelledTree) set(t *rapid.T, key uint64, n uint32) {
 	p.plain[key] = n
 }
 
-// bulkSet sets many at once, as when a snapshot is read.
+// bulkSet sets many keys in bulk-load mode, as reading a snapshot does.
 func (p modelledTree) bulkSet(from, n uint64, value uint32) {
 	entries := &p.tree.(*tree[row, uint64, uint32]).entries
 	entries.SetBulkLoad(true)
@@ -69,7 +69,7 @@ func (p modelledTree) sorted() []row {
 	return list
 }
 
-// check compares all that can be read, from a place on and from the ends.
+// check compares every kind of read with the map, starting from position and from both ends.
 func (p modelledTree) check(t *rapid.T, position uint64) {
 	all := p.sorted()
 	if got := p.tree.Items(); !slices.Equal(got, all) || p.tree.Len() != len(all) {
@@ -97,7 +97,7 @@ func (p modelledTree) check(t *rapid.T, position uint64) {
 		"descend": {func(each func(row) bool) { p.tree.Descend(from, each) }, falling[behind:]},
 		"reverse": {p.tree.Reverse, falling},
 	} {
-		for _, limit := range []int{1, len(all) + 1} { // one is left at once, one goes to the end
+		for _, limit := range []int{1, len(all) + 1} { // stop after the first row, then iterate to the end
 			var got []row
 			walk.begin(func(c row) bool { got = append(got, c); return len(got) < limit })
 			if want := walk.want[:min(limit, len(walk.want))]; !slices.Equal(got, want) {
@@ -107,13 +107,13 @@ func (p modelledTree) check(t *rapid.T, position uint64) {
 	}
 }
 
-// TestTreeAgreesWithPlainMap: whatever is set, deleted and cloned in whatever order, a
-// tree holds what a sorted map would, and no clone sees what another one does.
+// TestTreeAgreesWithPlainMap checks that after any sequence of sets, deletes and clones a tree holds what a
+// sorted map would, and that no clone sees another's writes.
 func TestTreeAgreesWithPlainMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		trees := []modelledTree{newModelledTree()}
 		for k := range rapid.SampledFrom([]uint64{0, 4 * leafSize * branchSize}).Draw(t, "at first") {
-			trees[0].set(t, k, 0) // many are enough for branches below branches
+			trees[0].set(t, k, 0) // enough keys for two levels of branches
 		}
 		key := rapid.Uint64Range(0, 1500)
 		for i := range rapid.IntRange(1, 60).Draw(t, "steps") {
@@ -157,8 +157,8 @@ func TestTreeAgreesWithPlainMap(t *testing.T) {
 	})
 }
 
-// TestTreeStaysSmall where rows come at one end and go at the other, as in a queue, also in
-// several at once: it has no more pages than its rows need.
+// TestTreeStaysSmall checks that a tree has no more pages than its rows need when it is used as several
+// queues, with rows added at one end and deleted at the other.
 func TestTreeStaysSmall(t *testing.T) {
 	const queues, length, steps = 20, 500, 1_000_000
 	tree := NewMap[uint64, uint32](byNumber, nil)

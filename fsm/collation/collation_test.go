@@ -23,8 +23,8 @@ func TestCaseIsIgnored(t *testing.T) {
 	}
 }
 
-// TestGoldenKeys: when the library's tables change, these keys do, and then
-// Version must rise, since keys of both would meet in one ring.
+// TestGoldenKeys fails when the library's tables change the sort keys. Raise Version then, because old and
+// new keys would otherwise be mixed in one ring.
 func TestGoldenKeys(t *testing.T) {
 	for name, want := range map[string]string{
 		"Chris Brisson":    "161d16b417bd16cd17f30109160517bd16cd17f317f31771174f00000020002000200020002000200020002000200020002000200020",

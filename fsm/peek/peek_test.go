@@ -28,7 +28,7 @@ func encodeSample(t *testing.T) []byte {
 	return data
 }
 
-// TestFields: each field is seen with its value, and none behind the one that was enough.
+// TestFields checks that EachField visits each field and value until the callback returns false.
 func TestFields(t *testing.T) {
 	found := map[uint64]uint64{}
 	EachField(encodeSample(t), func(key uint64, value []byte) bool {
@@ -45,7 +45,7 @@ func TestFields(t *testing.T) {
 	}
 }
 
-// TestTruncatedInput: what ends too early is never read as a whole, wherever it ends.
+// TestTruncatedInput checks that input cut off at any byte is never accepted.
 func TestTruncatedInput(t *testing.T) {
 	whole := encodeSample(t)
 	if rest, ok := SkipItem(append(whole, 7)); !ok || len(rest) != 1 || rest[0] != 7 {

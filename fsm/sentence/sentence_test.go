@@ -10,8 +10,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// Handles and ids have types of their own; a handle may have a String that says something
-// else than its number.
+// Handles and ids have their own types. A handle's String method may return something other than its number.
 type (
 	handle uint64
 	id     string
@@ -19,15 +18,15 @@ type (
 
 func (handle) String() string { return "something else" }
 
-// TestStoredMessagesRenderTheSame: each says the same from its number and arguments, behind a
-// trip through a snapshot, too.
+// TestStoredMessagesRenderTheSame checks that each message renders the same from its stored number and
+// arguments, also after being encoded for a snapshot.
 func TestStoredMessagesRenderTheSame(t *testing.T) {
 	for number, listed := range sentences[1:] {
 		var args []any
 		for _, verb := range FormatVerbsOf(listed.Text) {
 			switch verb {
 			case 'd':
-				args = append(args, handle(1042)) // whose String says something else
+				args = append(args, handle(1042)) // its String method does not return the number
 			case 's':
 				args = append(args, MessageList{Format("nobody"), Format("%q", "t%d")})
 			case 'q':

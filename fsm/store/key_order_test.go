@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm/btree"
 )
 
-// TestKeySearchMatchesLinearScan: both searches find what a look at one key after the other does. The parts of
-// the keys are few, so that many are equal.
+// TestKeySearchMatchesLinearScan checks that both searches agree with a linear scan. Key parts are drawn from
+// a few values, so that many are equal.
 func TestKeySearchMatchesLinearScan(t *testing.T) {
 	number := rapid.SampledFrom([]uint64{0, 1, 2, 1 << 63, math.MaxUint64})
 	text := rapid.SampledFrom([]string{"", "a", "a\x00", "b"})

@@ -14,14 +14,14 @@ import (
 	"github.com/rondohq/rondo/fsm/btree"
 )
 
-// A keyOrder is how the keys of one type sort. It is written down here once more, by
-// comparisons: snapshots that exist are written in this order.
+// A keyOrder is the sort order of one key type. It is restated here with comparisons, because existing
+// snapshots are written in this order.
 type keyOrder struct {
 	key   reflect.Type
 	check func(t *testing.T)
 }
 
-// indexKeyOrder, tableKeyOrder and treeKeyOrder put keys where they belong and list them.
+// indexKeyOrder, tableKeyOrder and treeKeyOrder insert keys into a container and list them in order.
 
 func indexKeyOrder[K, P comparable](p indexPacking[K, P], compare func(a, b K) int) keyOrder {
 	return builtIndexKeyOrder(func() Index[K, struct{}] { return newMultiKeyIndex[struct{}](p) }, compare)
@@ -85,7 +85,7 @@ func newKeyOrder[K comparable](list func([]K) []K, compare func(a, b K) int) key
 	}}
 }
 
-// randomizeFields gives about half of the fields a value at an edge.
+// randomizeFields sets about half of the fields to a boundary value.
 func randomizeFields(random *rand.Rand, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
@@ -181,7 +181,7 @@ var accountOrders = []keyOrder{
 	}),
 }
 
-// retentionOrders are those of what is left of conversations.
+// retentionOrders are the key orders of the rows that outlive a deleted conversation.
 var retentionOrders = []keyOrder{
 	indexKeyOrder(tombstoneAgeKeys, func(a, b TombstoneAgeKey) int {
 		return cmp.Or(cmp.Compare(a.Latest, b.Latest), cmp.Compare(a.Handle, b.Handle))
@@ -191,7 +191,7 @@ var retentionOrders = []keyOrder{
 	}),
 }
 
-// entryOrders are those of what lets people and programs in.
+// entryOrders are the key orders of the tables for authentication and integrations.
 var entryOrders = slices.Concat(namedOrder[TokenID, TokenHandle](), namedOrder[ConnectorID, ConnectorHandle](), namedOrder[WebhookID, WebhookHandle](), numberOrder[SessionID](), numberOrder[SignInKey](), []keyOrder{
 	tableKeyOrder(remoteKeys, func(a, b RemoteKey) int {
 		return cmp.Or(cmp.Compare(a.Connector, b.Connector), cmp.Compare(a.Remote, b.Remote))
@@ -377,15 +377,14 @@ var innerOrders = []keyOrder{
 	treeKeyOrder(func() btree.Tree[notificationCounts] { return newNotifications().counts }, func(a, b notificationCounts) int { return cmp.Compare(a.agent, b.agent) }),
 }
 
-// TestPackedKeysSortAsTheirFields: for every type of key, whatever its values.
+// TestPackedKeysSortAsTheirFields checks every key type with random values.
 func TestPackedKeysSortAsTheirFields(t *testing.T) {
 	for _, order := range keyOrders {
 		t.Run(order.key.Name(), order.check)
 	}
 }
 
-// TestEveryKeyTypeHasOrderTest: no tree of the state has keys of which keyOrders does
-// not know.
+// TestEveryKeyTypeHasOrderTest checks that keyOrders covers the key type of every tree in the state.
 func TestEveryKeyTypeHasOrderTest(t *testing.T) {
 	known := map[reflect.Type]bool{}
 	for _, order := range keyOrders {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestStateHasNoGenericStructFields: each package that knows the state would compile their
-// methods anew, some hundred of them for a second or more. See Index.
+// TestStateHasNoGenericStructFields keeps compile times down. Every package that uses State would recompile
+// such a field's methods, some hundred of them, which takes a second or more. See Index.
 func TestStateHasNoGenericStructFields(t *testing.T) {
 	generic, seen := 0, map[reflect.Type]bool{}
 	var walk func(path string, typ reflect.Type)

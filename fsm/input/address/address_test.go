@@ -9,8 +9,8 @@ import (
 	"github.com/nyaruka/phonenumbers"
 )
 
-// TestNormalize: when a line must change, since the library knows numbers otherwise, Version
-// must rise: contacts have the older forms.
+// TestNormalize pins the normal forms. If a library update changes one, raise Version, because stored
+// contacts have the old form.
 func TestNormalize(t *testing.T) {
 	nowhere, germany, whatsApp := Normalizer{}, Normalizer{Region: "DE"}, Normalizer{International: true}
 	for _, c := range []struct {
@@ -27,7 +27,7 @@ func TestNormalize(t *testing.T) {
 		{nowhere, "\u039f\u0394\u039f\u03a3@example.com", "\u03bf\u03b4\u03bf\u03c3@example.com"},
 		{nowhere, "\u03bf\u03b4\u03bf\u03c2@example.com", "\u03bf\u03b4\u03bf\u03c3@example.com"},
 		{nowhere, "ann@example.com.", "ann@example.com"},
-		{nowhere, "ann+tag@example.com", "ann+tag@example.com"}, // may be somebody else's
+		{nowhere, "ann+tag@example.com", "ann+tag@example.com"}, // may be another person's address
 
 		{nowhere, "+4915123456789", "+4915123456789"},
 		{nowhere, "+49 151 234 56789", "+4915123456789"},
@@ -44,7 +44,7 @@ func TestNormalize(t *testing.T) {
 		{nowhere, "4915123456789:12@s.whatsapp.net", "+4915123456789"},
 		{nowhere, "\u202a+4915123456789\u202c", "+4915123456789"},
 		{nowhere, "+15550111", "+15550111"},
-		{nowhere, "+39 06 1234 5678", "+390612345678"}, // the 0 belongs to it in Italy
+		{nowhere, "+39 06 1234 5678", "+390612345678"}, // Italian numbers keep the leading 0
 
 		{nowhere, "0151 23456789", "0151 23456789"},
 		{germany, "0151 23456789", "+4915123456789"},
@@ -60,7 +60,7 @@ func TestNormalize(t *testing.T) {
 		{germany, "+49", "+49"},
 		{germany, "+1 2", "+1 2"},
 		{germany, "+999 123456789", "+999 123456789"},
-		{germany, "24820734567890123", "24820734567890123"}, // an id of Messenger
+		{germany, "24820734567890123", "24820734567890123"}, // a Messenger id
 		{germany, "+49 151 23456789 ext. 5", "+49 151 23456789 ext. 5"},
 		{germany, "DHL", "DHL"},
 		{nowhere, "@Ann", "@Ann"},
@@ -80,8 +80,8 @@ func TestNormalize(t *testing.T) {
 	}
 }
 
-// TestDigitsAreIDsOnNonPhoneChannels: a customer on Telegram is nobody with the same
-// digits in a telephone number.
+// TestDigitsAreIDsOnNonPhoneChannels checks that a Telegram id is not mistaken for a phone number with the
+// same digits.
 func TestDigitsAreIDsOnNonPhoneChannels(t *testing.T) {
 	for kind, form := range map[string]string{"": "+4930123456789", "SMS": "+4930123456789", "telegram": "030123456789", "email": "030123456789"} {
 		if got := NormalizerForChannel(kind, "DE").Normalize("030123456789"); got != form {
@@ -90,7 +90,7 @@ func TestDigitsAreIDsOnNonPhoneChannels(t *testing.T) {
 	}
 }
 
-// TestNormalizedFastPathMatchesLibrary: what is not given to the library is as the library would have it.
+// TestNormalizedFastPathMatchesLibrary checks that numbers that skip the library get the library's result.
 func TestNormalizedFastPathMatchesLibrary(t *testing.T) {
 	settledOnes := 0
 	for region := range phonenumbers.GetSupportedRegions() {
@@ -118,7 +118,7 @@ func TestNormalizedFastPathMatchesLibrary(t *testing.T) {
 	}
 }
 
-// TestRenormalize: another country changes what was read by the one before, and nothing else.
+// TestRenormalize checks that a new region changes only the numbers parsed with the previous region.
 func TestRenormalize(t *testing.T) {
 	for _, c := range []struct{ written, known, before, now, form string }{
 		{"Ann@Example.com", "Ann@Example.com", "", "", "ann@example.com"},
@@ -126,7 +126,7 @@ func TestRenormalize(t *testing.T) {
 		{"0151 23456789", "0151 23456789", "", "DE", "+4915123456789"},
 		{"0664 1234567", "+496641234567", "DE", "AT", "+436641234567"},
 		{"0664 1234567", "+496641234567", "DE", "", "0664 1234567"},
-		{"06 12 34 56 78", "+33612345678", "DE", "AT", "+33612345678"}, // it came to an inbox in France
+		{"06 12 34 56 78", "+33612345678", "DE", "AT", "+33612345678"}, // it arrived at an inbox in France
 		{"DHL", "DHL", "DE", "AT", "DHL"},
 	} {
 		if form := Renormalize(c.written, c.known, Normalizer{Region: c.before}, Normalizer{Region: c.now}); form != c.form {
@@ -153,7 +153,7 @@ func TestKnownRegion(t *testing.T) {
 	}
 }
 
-// FuzzNormalize: a form is its own, and bytes that are no text are left alone.
+// FuzzNormalize checks that normalizing is idempotent, and leaves invalid UTF-8 unchanged.
 func FuzzNormalize(f *testing.F) {
 	for _, text := range []string{"+49 (0)151 234", "Ann <a@b>", "whatsapp:US.1", "a@b:c", "tel:\u0661", "\xff", "İ@x", "a:b:+1"} {
 		f.Add(text, "DE", true)

@@ -79,8 +79,7 @@ func TestParseRelativeTimes(t *testing.T) {
 	}
 }
 
-// TestParseStringRoundTrip: what was taken is written so that it is taken again
-// as the same.
+// TestParseStringRoundTrip checks that formatting a parsed filter and parsing it again gives the same filter.
 func TestParseStringRoundTrip(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		text := rapid.StringMatching(`(assignee|tag|team|status|unread|opened_after)=[a-z:+@,%&=0-9]{0,12}(&(contact|priority)=[0-9a-z,%]{1,4})?`).Draw(r, "text")

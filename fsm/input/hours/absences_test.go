@@ -9,8 +9,7 @@ import (
 
 var ana = CalendarOwner{"Ana Ruiz", "ana@example.com", []string{"Ben Roth", "Ana Roth", "Ana", ""}}
 
-// TestReadAbsences are those that calendar programs write, as people in the zone of the agent read
-// them.
+// TestReadAbsences reads absences as calendar programs write them, in the agent's time zone.
 func TestReadAbsences(t *testing.T) {
 	berlin, err := LoadZone("Europe/Berlin")
 	if err != nil {

@@ -21,8 +21,8 @@ func parseDay(text string) int {
 
 func formatDay(day int) string { return time.Unix(int64(day)*86400, 0).UTC().Format(time.DateOnly) }
 
-// buildCalendar puts events into a calendar; each is lines with blanks between them, which
-// stand for line feeds, and _ for a blank.
+// buildCalendar wraps events in an iCalendar file. Within an event, a space stands for a line break and "_"
+// for a space.
 func buildCalendar(events ...string) string {
 	var b strings.Builder
 	b.WriteString("BEGIN:VCALENDAR\r\nVERSION:2.0\r\n")
@@ -36,7 +36,7 @@ func holidayOptionsIn(t *testing.T, zone string) hours.HolidayOptions {
 	return hours.HolidayOptions{Zone: load(t, zone), First: parseDay("2026-12-01"), Last: parseDay("2028-12-31")}
 }
 
-// formatHolidays writes what was found in one line each.
+// formatHolidays formats the holidays and the skipped events, each list on one line.
 func formatHolidays(found hours.Holidays) (days, skipped string) {
 	var list, left []string
 	for _, h := range found.Days {
@@ -48,7 +48,7 @@ func formatHolidays(found hours.Holidays) (days, skipped string) {
 	return strings.Join(list, ", "), strings.Join(left, ", ")
 }
 
-// TestHolidays: a file closes the days that a calendar program shows.
+// TestHolidays checks that a file closes the same days that a calendar program shows.
 func TestHolidays(t *testing.T) {
 	const yearly = "UID:1 DTSTART;VALUE=DATE:20210402 DTEND;VALUE=DATE:20210403 RRULE:FREQ=YEARLY SUMMARY:Friday"
 	for _, test := range []struct {
@@ -92,7 +92,7 @@ func TestHolidays(t *testing.T) {
 	}
 }
 
-// TestRecurrenceRules: the dates of each rule are those that dateutil.rrule of Python gives.
+// TestRecurrenceRules expects the dates that Python's dateutil.rrule gives for each rule.
 func TestRecurrenceRules(t *testing.T) {
 	for _, test := range []struct{ start, rule, want string }{
 		{"20211125", "FREQ=YEARLY;BYMONTH=11;BYDAY=4TH", "2027-11-25 2028-11-23"},
@@ -144,8 +144,8 @@ func TestOnlyAndExcept(t *testing.T) {
 	}
 }
 
-// TestRepairFoldedUTF8: a letter of several bytes that a fold cuts is whole again, and nothing
-// else is changed.
+// TestRepairFoldedUTF8 checks that a multi-byte character split by line folding is rejoined, and that nothing
+// else changes.
 func TestRepairFoldedUTF8(t *testing.T) {
 	for _, text := range []string{"Drei Könige", "元日 und mehr", "🎄x", "ö", "K\xf6nige"} {
 		for cut := 0; cut <= len(text); cut++ {
@@ -179,7 +179,7 @@ func TestBadCalendars(t *testing.T) {
 	}
 }
 
-// TestRecurrenceWithoutOccurrencesIsBounded: each takes a look at every year to come, so there is a limit.
+// TestRecurrenceWithoutOccurrencesIsBounded checks the limit on rules that scan all years in vain.
 func TestRecurrenceWithoutOccurrencesIsBounded(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long test: run scripts/test --all")
@@ -196,8 +196,8 @@ func TestRecurrenceWithoutOccurrencesIsBounded(t *testing.T) {
 	}
 }
 
-// Whatever a file holds, reading it ends, and gives dates that were asked for, each
-// once and with a name that fits.
+// FuzzHolidays checks that reading any file terminates, and returns only dates in the requested range, each
+// once and with a name within the length limit.
 func FuzzHolidays(f *testing.F) {
 	f.Add(buildCalendar("UID:1 DTSTART;VALUE=DATE:20261225 RRULE:FREQ=YEARLY", "UID:1 RECURRENCE-ID:20271225 DTSTART:20271226 DURATION:P2D"))
 	f.Add("BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:20200101\nRRULE:FREQ=YEARLY;INTERVAL=0;COUNT=-1\nEND:VEVENT\nEND:VCALENDAR")

@@ -17,8 +17,8 @@ import (
 
 const minute = int64(60_000)
 
-// A dumb oracle looks at every minute by itself: what the clocks have shown at
-// most until then is within a window, or not.
+// expandByMinute is a naive oracle. For each minute, it tests whether the latest wall-clock time reached so
+// far is inside a window.
 func expandByMinute(t interface{ Fatal(args ...any) }, p hours.Plan, zone *time.Location, fromMs, untilMs int64) (on uint32, turns []hours.Transition) {
 	shown, last := -1<<62, uint32(0)
 	for at := fromMs - 4*24*60*minute; at < untilMs; at += minute {
@@ -99,11 +99,11 @@ func parseHourMinute(text string) int {
 
 const every = 0x7f
 
-// Both days of the year on which clocks change, and stranger ones. Each line says
-// when it opens and closes; an empty one that it does not open.
+// TestDaylightSavingTransitions covers both yearly clock changes, and some unusual ones. Each case lists the
+// opening and closing times. An empty list means that it does not open.
 func TestDaylightSavingTransitions(t *testing.T) {
 	for _, test := range []struct {
-		name, zone, from, to, day string // of the zone's midnight, in UTC
+		name, zone, from, to, day string // day is the zone's midnight, in UTC
 		turns                     string
 	}{
 		{"across the gap", "Europe/Berlin", "01:00", "04:00", "2026-03-28T23:00:00Z", "00:00 02:00"},
@@ -135,8 +135,8 @@ func TestDaylightSavingTransitions(t *testing.T) {
 	}
 }
 
-// Samoa went from December 29th to the 31st in 2011: what belongs to the 30th
-// alone never happens, and a night that begins on the 29th ends with it.
+// Samoa went from December 29 to December 31 in 2011. Hours that lie only on the 30th never happen, and a
+// night that begins on the 29th ends with that day.
 func TestDaySkippedByTimeZone(t *testing.T) {
 	zone := load(t, "Pacific/Apia")
 	from, until := parseUnixMs(t, "2011-12-29T12:00:00Z"), parseUnixMs(t, "2012-01-01T00:00:00Z")
@@ -148,7 +148,7 @@ func TestDaySkippedByTimeZone(t *testing.T) {
 	}
 }
 
-// Zones and years in which the oracle's whole minutes are right.
+// odd lists zones and dates with whole-minute offsets, which the oracle requires.
 var odd = []struct {
 	zone string
 	from string
@@ -165,7 +165,7 @@ var odd = []struct {
 }
 
 func drawHoursPlan(t *rapid.T, date int) hours.Plan {
-	// Near the hours at which clocks change, and at any other.
+	// Draw times near the hours at which clocks change, as well as arbitrary ones.
 	of := rapid.OneOf(rapid.IntRange(0, 4*60), rapid.IntRange(0, hours.DayMinutes-1), rapid.SampledFrom([]int{0, 60, 120, 150, 180, 23 * 60}))
 	to := rapid.OneOf(of, rapid.Just(hours.DayMinutes))
 	window := rapid.Custom(func(t *rapid.T) hours.Window {
@@ -181,8 +181,8 @@ func drawHoursPlan(t *rapid.T, date int) hours.Plan {
 	}
 }
 
-// Every plan turns exactly when an oracle that looks at each minute says so, also
-// from any moment on.
+// TestExpandMatchesOracle checks that any plan, from any start time, has the same transitions as the
+// minute-by-minute oracle.
 func TestExpandMatchesOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		sample := rapid.SampledFrom(odd).Draw(t, "place")
@@ -199,7 +199,7 @@ func TestExpandMatchesOracle(t *testing.T) {
 	})
 }
 
-// Two stretches of a time that are expanded one behind the other are the whole.
+// Expanding two adjacent periods gives the same transitions as expanding the whole.
 func TestExpandInPiecesMatchesWhole(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone := load(t, "Europe/Berlin")
@@ -208,7 +208,7 @@ func TestExpandInPiecesMatchesWhole(t *testing.T) {
 		cut := from + rapid.Int64Range(1, until-from-1).Draw(t, "cut")
 		plan := drawHoursPlan(t, hours.DateOf(zone, from))
 		_, whole := plan.Expand(zone, from, until)
-		_, first := plan.Expand(zone, from, cut+1) // a turn at the cut itself is in what holds from there
+		_, first := plan.Expand(zone, from, cut+1) // a transition at the cut is part of the second piece's initial state
 		on, second := plan.Expand(zone, cut, until)
 		if fmt.Sprint(append(first, second...)) != fmt.Sprint(whole) {
 			t.Fatalf("%v and %v are not %v", first, second, whole)
@@ -237,7 +237,7 @@ func TestZoneNames(t *testing.T) {
 	}
 }
 
-// The zones in the binary are those of a version of Go, which says which they are.
+// The embedded time zone database comes from a Go release, whose source names its version.
 func TestVersionOfZones(t *testing.T) {
 	root, err := exec.CommandContext(t.Context(), "go", "env", "GOROOT").Output()
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A fixture is a state in which a template is in force, and time goes on.
+// A fixture is a state with a published template and a clock.
 type fixture struct {
 	t     *testing.T
 	state *store.State
@@ -18,8 +18,8 @@ type fixture struct {
 
 const second = 1000
 
-// newTemplateFixture puts a template in force. Ana and Ben are there; she is on the early shift,
-// he on the late one that follows it after 10 seconds. The schedule opens then.
+// newTemplateFixture publishes a template. Ana and Ben are available. Ana is on the early shift, and Ben on
+// the late shift, which starts after 10 seconds. The schedule opens at the same time.
 func newTemplateFixture(t *testing.T, name string, values map[string]string) *fixture {
 	filled, _ := fill(t, name, values)
 	d := &fixture{t: t, state: newState(t), nowMs: second}
@@ -54,15 +54,15 @@ func (d *fixture) apply(items ...fsm.Item) {
 	}
 }
 
-// advanceSeconds lets time go on, as an entry without items does.
+// advanceSeconds advances the clock and applies empty entries.
 func (d *fixture) advanceSeconds(seconds int64) {
 	d.nowMs += seconds * second
-	for range 4 { // jobs go on in the next entry
+	for range 4 { // jobs continue in the next entry
 		d.apply()
 	}
 }
 
-// wantAssignee checks who has a conversation; "" is nobody.
+// wantAssignee checks a conversation's assignee. "" means unassigned.
 func (d *fixture) wantAssignee(when string, id store.ConversationID, agent store.AgentID) store.Conversation {
 	d.t.Helper()
 	c, _ := d.state.Conversations.ByID(id)
@@ -77,7 +77,7 @@ func openCommand(id store.ConversationID) fsm.Command {
 	return fsm.OpenConversation{ID: id, Inbox: "wa", Contact: "p"}
 }
 
-// TestTemplatesOfSchedulesRun: by-shift, next-shift and office-hours.
+// TestTemplatesOfSchedulesRun runs the templates by-shift, next-shift and office-hours.
 func TestTemplatesOfSchedulesRun(t *testing.T) {
 	d := newTemplateFixture(t, "by-shift", map[string]string{"team": "sales", "schedule": "office"})
 	d.applyCommands(openCommand("c1"), openCommand("c2"))
@@ -101,7 +101,7 @@ func TestTemplatesOfSchedulesRun(t *testing.T) {
 	d.wantAssignee("open", "c1", "ana")
 }
 
-// TestTemplatesOfRepliesRun: prompt-transfer and escalate, and what a reply spares.
+// TestTemplatesOfRepliesRun runs the templates prompt-transfer and escalate, with and without a reply.
 func TestTemplatesOfRepliesRun(t *testing.T) {
 	inbound := fsm.ReceiveMessage{Inbox: "wa", ID: "m1", From: store.Sender{Address: "+1"}, MintedContact: "q", MintedID: "c1"}
 	outbound := fsm.AddMessage{Conversation: "c1", ID: "m2", Direction: "outbound", MintedID: "c9"}
@@ -134,7 +134,7 @@ func TestTemplatesOfRepliesRun(t *testing.T) {
 	}
 }
 
-// TestTagTeamRuns: a tag brings a conversation to the team that it chooses.
+// TestTagTeamRuns checks that a tag moves a conversation to the configured team.
 func TestTagTeamRuns(t *testing.T) {
 	d := newTemplateFixture(t, "tag-team", map[string]string{"tag": "gold", "team": "vip"})
 	d.applyCommands(openCommand("c1"), openCommand("c2"))

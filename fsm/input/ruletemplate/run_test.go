@@ -20,8 +20,8 @@ func mustApply(t *testing.T, s *store.State, n int, c fsm.Command) store.Result 
 	return outcomes[0].Result
 }
 
-// TestTemplatesRun: each template that answers to an opening gives the conversation
-// to somebody, in one inbox and in all. By-shift and office-hours need a schedule.
+// TestTemplatesRun checks that each template triggered by an opening assigns the conversation, for one inbox
+// and for all. It omits by-shift and office-hours, which need a schedule.
 func TestTemplatesRun(t *testing.T) {
 	for _, name := range []string{"round-robin", "round-robin-online", "least-open", "by-language", "language-teams", "by-region", "by-source",
 		"vip", "new-and-returning", "dedicated-agent", "agent-from-field"} {
@@ -51,8 +51,8 @@ func TestTemplatesRun(t *testing.T) {
 	}
 }
 
-// TestLeadTemplatesRun: forms and qualified contacts become leads, and who had what
-// is closed is let go.
+// TestLeadTemplatesRun checks that forms and qualified contacts become leads, and that a closed conversation
+// is unassigned.
 func TestLeadTemplatesRun(t *testing.T) {
 	begun := func(name string) *store.State {
 		values := map[string]string{"team": "sales"}

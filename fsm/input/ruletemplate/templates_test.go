@@ -21,7 +21,7 @@ var wanted = []string{
 	"prompt-transfer", "next-shift", "escalate",
 }
 
-// fitting is what stands for each parameter in the state of newState.
+// fitting holds a value for each parameter that is valid in the state from newState.
 var fitting = map[string]string{
 	"team": "sales", "to": "vip", "new": "sales", "returning": "vip", "agent": "ana", "inbox": "wa", "schedule": "office", "shift": "day",
 	"seconds": "60", "tag": "gold", "field": "owner", "form": "landing", "message": "{{agent.name}} is with you", "priority": "2", "fewer_than": "5",
@@ -48,7 +48,7 @@ func newState(t *testing.T) *store.State {
 	return s
 }
 
-// alwaysOnShiftEnvironment is a schedule on which ana is on shift at all times.
+// alwaysOnShiftEnvironment returns an environment with a schedule in which ana is always on shift.
 func alwaysOnShiftEnvironment(s *store.State) rulelint.Environment {
 	ana, _ := s.Agents.ByID("ana")
 	all := rulelint.Span{FromMs: 1000, ToMs: time.Hour.Milliseconds()}
@@ -57,8 +57,8 @@ func alwaysOnShiftEnvironment(s *store.State) rulelint.Environment {
 	return rulelint.Environment{Schedule: func(id store.ScheduleID) (rulelint.Schedule, bool) { return row, id == "office" }}
 }
 
-// Every template gives a rule without faults where its set-up fits, with and without
-// what is optional, and leaves no place unfilled.
+// TestTemplatesPassLint checks that in a suitable setup every template gives a valid rule, with and without
+// its optional parameters, and leaves no placeholder unfilled.
 func TestTemplatesPassLint(t *testing.T) {
 	all, err := All()
 	if err != nil {
@@ -111,7 +111,7 @@ func TestTemplatesPassLint(t *testing.T) {
 	}
 }
 
-// namesTemplateTeam says whether the rule names the team of the template, if it has one.
+// namesTemplateTeam reports whether the rule names the template's team, if it has one.
 func namesTemplateTeam(template Template, filled FilledRule) bool {
 	text, _ := json.Marshal(filled.Document)
 	return !slices.ContainsFunc(template.Parameters, func(p Parameter) bool {
@@ -146,7 +146,7 @@ func TestFillSubstitutesTemplateParameters(t *testing.T) {
 	}
 }
 
-// A step that is about something is left out where that is.
+// A step that depends on an optional parameter is omitted when the parameter is empty.
 func TestStepOmittedWithoutItsParameter(t *testing.T) {
 	for message, want := range map[string]int{"": 1, "{{agent.name}} is with you": 2} {
 		if filled, fieldErrors := fill(t, "round-robin-online", map[string]string{"team": "a", "message": message}); len(fieldErrors) > 0 || len(filled.Steps) != want {
@@ -204,7 +204,6 @@ func TestParseTemplate(t *testing.T) {
 	}
 }
 
-// teamMembers are members of a team.
 func teamMembers(ids ...store.AgentID) (list []fsm.TeamMember) {
 	for _, id := range ids {
 		list = append(list, fsm.TeamMember{Agent: id})

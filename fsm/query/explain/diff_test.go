@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestCompare: what came and what went, and nothing else.
+// TestCompare checks that Compare reports exactly the added, removed and changed values.
 func TestCompare(t *testing.T) {
 	for _, c := range []struct{ before, after, want string }{
 		{`{"a":1}`, `{"a":1}`, ""},
@@ -38,8 +38,8 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-// TestCompareLongLists: one that goes from a long list is found; another order of
-// it is told as a whole.
+// TestCompareLongLists checks that one removal from a long list is found, and that a reordered list is
+// reported as a single change.
 func TestCompareLongLists(t *testing.T) {
 	var list []any
 	for i := range 2000 {
@@ -55,7 +55,7 @@ func TestCompareLongLists(t *testing.T) {
 	}
 }
 
-// What differs is said without the braces of JSON.
+// Changed values are shown without JSON braces.
 func TestFormatValue(t *testing.T) {
 	for raw, want := range map[string]string{
 		`"ann"`: `"ann"`,

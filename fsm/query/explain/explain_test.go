@@ -17,7 +17,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the generated files; scripts/generate sets this flag")
 
-// A fixture is a cluster of one whose decisions are told.
+// A fixture is a single-node cluster that writes an explanation of each decision.
 type fixture struct {
 	t     *testing.T
 	state *store.State
@@ -34,8 +34,7 @@ func newFixture(t *testing.T) *fixture {
 	return d
 }
 
-// applyAndExplain applies a command ten seconds after the one before, and tells every decision
-// that it led to.
+// applyAndExplain applies an entry ten seconds after the previous one, and explains each of its decisions.
 func (d *fixture) applyAndExplain(actor string, commands ...fsm.Command) {
 	d.t.Helper()
 	d.nowMs += 10_000
@@ -118,8 +117,8 @@ func (d *fixture) compareWithFile(path, got string) {
 	}
 }
 
-// TestDecisionsInWords tells a day of a desk. The file is to be read: that is what
-// these texts are for.
+// TestDecisionsInWords explains a day at a support desk. The texts are for people, so read the golden file
+// when it changes.
 func TestDecisionsInWords(t *testing.T) {
 	d := newFixture(t)
 	d.applyAndExplain("system:anonymous", fsm.PutAgent{ID: "ann", Name: "Ann", SortKey: cbor.ByteString("ann"), Role: "supervisor"}, putAgent("bob", "Bob"), putAgent("cleo", "Cleo"), putAgent("dan", "Dan"), putAgent("dan2", "Dan"),
@@ -165,7 +164,7 @@ func TestDecisionsInWords(t *testing.T) {
 	d.checkGolden("testdata/decisions.txt")
 }
 
-// TestManySkippedAgents: those beyond the ones that a record names are counted.
+// TestManySkippedAgents checks that skipped agents beyond those named in the record are counted.
 func TestManySkippedAgents(t *testing.T) {
 	d := newFixture(t)
 	var members []store.AgentID
@@ -183,15 +182,15 @@ func TestManySkippedAgents(t *testing.T) {
 	d.checkGolden("testdata/many.txt")
 }
 
-// eachEnumValue calls each word of an enumeration.
+// eachEnumValue calls look with each value of an enum and its name.
 func eachEnumValue[E ~uint8](name func(E) string, look func(E, string)) {
 	for e := E(0); name(e) != "unknown"; e++ {
 		look(e, name(e))
 	}
 }
 
-// TestEveryEnumValueHasText: whoever adds a kind, a reason, a note or an event adds
-// what people read of it, too. The first of most means that there is nothing to say.
+// TestEveryEnumValueHasText checks that every kind, reason, note and event has an explanation. The zero value
+// of most enums needs none.
 func TestEveryEnumValueHasText(t *testing.T) {
 	missing := func(where, word, phrase string) {
 		if word != "" && phrase == "" {
@@ -220,8 +219,8 @@ func TestEveryEnumValueHasText(t *testing.T) {
 	}
 }
 
-// TestNoPlaceholderIsLeftUnfilled: whatever is put together, nothing is left unfilled, and
-// words of a newer version are said as they are.
+// TestNoPlaceholderIsLeftUnfilled checks that no combination of values leaves a placeholder unfilled, and
+// that values from a newer version are printed verbatim.
 func TestNoPlaceholderIsLeftUnfilled(t *testing.T) {
 	d := newFixture(t)
 	d.applyAndExplain("system:anonymous", putAgent("ann", "{team}"), putTeam("t", "T", store.RotationSettings{}, "ann"), putInbox("i", "I", "t"))

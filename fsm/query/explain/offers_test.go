@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestOffersInWords tells what becomes of offers, each decision by itself and then
-// each conversation from its beginning. The file is to be read.
+// TestOffersInWords explains the outcomes of offers: first each decision, then each conversation's timeline.
+// Read the golden file when it changes.
 func TestOffersInWords(t *testing.T) {
 	d := newFixture(t)
 	seconds := uint32(60)
@@ -74,7 +74,7 @@ func TestExpiredOfferBelongsToItsConversation(t *testing.T) {
 	}
 }
 
-// openOffer is the open offer of a conversation.
+// openOffer returns the open offer of a conversation.
 func (d *fixture) openOffer(conversation store.ConversationID) store.OfferHandle {
 	d.t.Helper()
 	row, _ := d.state.Conversations.ByID(conversation)
@@ -85,7 +85,7 @@ func (d *fixture) openOffer(conversation store.ConversationID) store.OfferHandle
 	return offer.Handle
 }
 
-// writeTimeline tells a conversation from its beginning.
+// writeTimeline writes a conversation's timeline, oldest event first.
 func (d *fixture) writeTimeline(conversation store.ConversationID) {
 	for rec := range d.state.Records.From(store.RecordID{}) {
 		if row, _ := d.state.Conversations.Get(rec.Conversation); row.ID == conversation {

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestRulesInWords tells what the rules of teams and inboxes lead to, as decisions.txt
-// tells an ordinary day. The file is to be read.
+// TestRulesInWords explains the decisions that team and inbox settings cause, as decisions.txt does for an
+// ordinary day. Read the golden file when it changes.
 func TestRulesInWords(t *testing.T) {
 	d := newFixture(t)
 	const boss = "agent:zoe"
@@ -78,7 +78,7 @@ func explainTurnCases(d *fixture, boss string, present func(string, ...string)) 
 	d.applyAndExplain(boss, putTeam("old", "Old", store.RotationSettings{Order: "least_recently_assigned"}, "cleo", "bob"), putInbox("old", "Old", "old"))
 	d.applyAndExplain(boss, openCommand("e2", "old"))
 	row, _ := d.state.Conversations.ByID("e2")
-	for rec := range d.state.ConversationHistory(row) { // its only one
+	for rec := range d.state.ConversationHistory(row) { // it has only one record
 		d.applyAndExplain(boss, fsm.RefundDecision{Decision: rec.ID.String(), Reason: "spam"})
 		break
 	}

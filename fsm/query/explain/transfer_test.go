@@ -10,9 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestHandoversInWords tells what people do with conversations besides answering
-// them: leads, passing on, taking back, owners, bots and putting off. The file is to
-// be read.
+// TestHandoversInWords explains leads, transfers, undos, owners, bots and snoozes. Read the golden file when
+// it changes.
 func TestHandoversInWords(t *testing.T) {
 	d := newFixture(t)
 	bot := putAgent("robo", "Robo").(fsm.PutAgent)
@@ -72,7 +71,7 @@ func TestHandoversInWords(t *testing.T) {
 	d.checkGolden("testdata/handover.txt")
 }
 
-// undo takes the newest decision back.
+// undo undoes the newest decision.
 func (d *fixture) undo(actor string) {
 	id := store.RecordID{}
 	for rec := range d.state.Records.Before(store.RecordID{}) {

@@ -8,7 +8,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// BenchmarkReportOverYear measures reports over a year of a million conversations, once they were read.
+// BenchmarkReportOverYear measures reports on a year's million conversations, already in the ledger.
 func BenchmarkReportOverYear(b *testing.B) {
 	const many = 1_000_000
 	var l EventLedger

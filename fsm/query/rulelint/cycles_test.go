@@ -9,7 +9,7 @@ func TestSelfTriggeringRules(t *testing.T) {
 	l.wantFindings(on("conversation_reopened", snooze), "warning goes_round /steps/0/snooze")
 	l.wantFindings(on("conversation_reopened", `{"branch":{"if":{"field":"contact.vip","op":"is","value":"true"},"else":[`+snooze+`]}}`), "warning goes_round /steps/0/branch/else/0/snooze")
 	l.wantFindings(on("conversation_opened", snooze))
-	l.wantFindings(on("conversation_closed", open+`,`+snooze)) // its end reopens, and that is another trigger
+	l.wantFindings(on("conversation_closed", open+`,`+snooze)) // the end of the snooze reopens, which is a different trigger
 	l.wantFindings(on("conversation_reopened", `{"snooze":{}}`))
 	l.wantFindings(on("conversation_reopened", shut))
 	l.wantFindings(on("conversation_reopened", shut+`,`+open), "warning goes_round /steps/1/reopen")

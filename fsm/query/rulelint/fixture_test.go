@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A fixture is a state with teams, and rules in force, that a rule is judged by.
+// A fixture is a state with teams and published rules, against which a rule is linted.
 type fixture struct {
 	t      *testing.T
 	state  *store.State
@@ -76,7 +76,7 @@ func parseBody(t *testing.T, text string) (b store.RuleBody) {
 	return b
 }
 
-// publish puts a rule in force behind all others, as publishing does.
+// publish publishes a rule after all others, without going through PublishRule.
 func (l *fixture) publish(id store.RuleID, text string) {
 	b := parseBody(l.t, text)
 	l.put(id, store.Rule{State: store.RulePublished, Draft: b, Live: &b, Version: 1})
@@ -92,7 +92,7 @@ func (l *fixture) put(id store.RuleID, row store.Rule) {
 	l.state.Rules.Put(row)
 }
 
-// lintFindings returns what is found about a rule, each as "severity code pointer".
+// lintFindings returns a rule's findings, each as "severity code pointer".
 func (l *fixture) lintFindings(id store.RuleID, text string) (list []string) {
 	for _, f := range CheckRule(l.state, id, parseBody(l.t, text), l.env) {
 		list = append(list, strings.TrimSpace(fmt.Sprintf("%s %s %s", f.Severity, f.Code, f.Pointer)))
@@ -100,7 +100,7 @@ func (l *fixture) lintFindings(id store.RuleID, text string) (list []string) {
 	return list
 }
 
-// wantFindings checks that exactly the findings that are wanted are found.
+// wantFindings checks that a rule has exactly the given findings.
 func (l *fixture) wantFindings(text string, want ...string) {
 	l.t.Helper()
 	if got := l.lintFindings("new", text); strings.Join(got, "\n") != strings.Join(want, "\n") {
@@ -108,7 +108,7 @@ func (l *fixture) wantFindings(text string, want ...string) {
 	}
 }
 
-// onOpenedRule is a rule on opening with these steps.
+// onOpenedRule returns the JSON of a conversation_opened rule with these steps.
 func onOpenedRule(steps string) string {
 	return `{"on":{"on":"conversation_opened"},"steps":[` + steps + `]}`
 }
@@ -119,7 +119,6 @@ func ruleWithCondition(condition string) string {
 
 func assignStepJSON(team string) string { return `{"assign":{"team":"` + team + `"}}` }
 
-// teamMembers are members of a team.
 func teamMembers(ids ...store.AgentID) (list []fsm.TeamMember) {
 	for _, id := range ids {
 		list = append(list, fsm.TeamMember{Agent: id})

@@ -86,13 +86,13 @@ func TestNobodyEligible(t *testing.T) {
 	l.wantFindings(step(`,"requires":{"language":"en","skill":"support"}`), want)
 	l.wantFindings(step(`,"requires":{"region":"eu"}`), want)
 	l.wantFindings(step(`,"match":["language"]`))
-	l.wantFindings(step(`,"match":["region"]`), "warning nobody_eligible /steps/0/assign") // contacts without a region are taken
+	l.wantFindings(step(`,"match":["region"]`), "warning nobody_eligible /steps/0/assign") // contacts without a region still match
 	l.wantFindings(step(`,"requires":{"region":"eu"},"otherwise":[{"close":{}}]`), "warning nobody_eligible /steps/0/assign")
 	l.wantFindings(onOpenedRule(assignStepJSON("night")), want)
 	l.apply(fsm.PutTeam{ID: "night", Name: "Night", Members: teamMembers("dora"), Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team_inbox"}}})
 	l.wantFindings(onOpenedRule(assignStepJSON("night")), "warning nobody_eligible /steps/0/assign")
 
-	// What the rule knows of the contact and the inbox counts.
+	// The linter uses what the rule's conditions imply about the contact and the inbox.
 	known := func(condition, more string) string {
 		return `{"on":{"on":"conversation_opened"},"when":` + condition + `,"steps":[{"assign":{"team":"sales"` + more + `}}]}`
 	}
@@ -186,7 +186,7 @@ func TestMinorRuleMistakes(t *testing.T) {
 	l.wantFindings(`{"on":{"on":"conversation_opened"},"even_if_owned":true,"steps":[{"branch":{"if":{"field":"contact.new","op":"is","value":"true"},"then":[` + assignStepJSON("sales") + `]}}]}`)
 }
 
-// Findings are bounded, errors come first, and each says something to do.
+// Findings are bounded, errors come first, and each suggests a fix.
 func TestFindingsAreBoundedAndOrdered(t *testing.T) {
 	l := newFixture(t)
 	steps := strings.Repeat(`{"follow":{"agent":"ben"}},`, MaxFindings+10)

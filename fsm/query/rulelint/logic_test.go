@@ -55,8 +55,8 @@ func parse(t *testing.T, text string) *store.Condition {
 	return &c
 }
 
-// Whenever the first holds, so does the second; never the other way round, unless
-// they say the same.
+// TestConditionImplication checks that the first condition of each pair implies the second, and that the
+// reverse holds only if they are equivalent.
 func TestConditionImplication(t *testing.T) {
 	for _, pair := range [][2]string{
 		{"contact.language is de", "contact.language in de,en"},
@@ -148,7 +148,7 @@ func TestConditionContradiction(t *testing.T) {
 	}
 }
 
-// A question about trees that are as large as they may be ends.
+// TestLogicIsBounded checks that the analysis terminates on condition trees of the maximum size.
 func TestLogicIsBounded(t *testing.T) {
 	deep := func(word, leaf string) string {
 		text := comparisonJSON(leaf)
@@ -202,13 +202,13 @@ func TestShadowedRules(t *testing.T) {
 	l.wantFindings(rule(`{"on":"field_changed"}`, ""))
 	l.wantFindings(rule(`{"on":"field_changed","field":"plan"}`, ""), never)
 
-	// Each of these has its own time, or is set off by name.
+	// These rules do not hide each other: each has its own timer, or is triggered by name.
 	for _, on := range []string{`{"on":"no_reply","for_seconds":60}`, `{"on":"rule"}`} {
 		l.publish("first", rule(on, ""))
 		l.wantFindings(rule(on, ""))
 	}
 
-	// A rule that stands before others hides them.
+	// An earlier rule hides later ones.
 	row, _ := l.state.Rules.ByID("vip")
 	row.ID, row.Handle, row.Position = "new", 9000, 0
 	l.state.Rules.Put(row)

@@ -24,8 +24,7 @@ func schedule(shifts ...Shift) Schedule {
 
 func shift(name string, hours ...Span) Shift { return Shift{Name: name, Hours: hours} }
 
-// weeklySpans returns what is from one hour of the week to another one, each week; hour 0
-// is Monday's first.
+// weeklySpans returns the span between two hours of the week, for each week. Hour 0 is Monday 00:00.
 func weeklySpans(from, to int) (list []Span) {
 	monday := time.Date(2026, 11, 16, 0, 0, 0, 0, time.UTC)
 	for range 6 {
@@ -53,7 +52,7 @@ func (l *fixture) shiftWithAgents(s Shift, ids ...store.AgentID) Shift {
 
 const byShift = `{"assign":{"team":"sales","on_shift":"office"}}`
 
-// findingDetail returns the sentence of the one finding that is wanted.
+// findingDetail expects exactly one finding, with the given code, and returns its detail.
 func (l *fixture) findingDetail(code Code, text string) string {
 	l.t.Helper()
 	found := CheckRule(l.state, "vip", parseBody(l.t, text), l.env)
@@ -78,7 +77,7 @@ func TestHoursWithoutCover(t *testing.T) {
 	put(l.shiftWithAgents(shift("week", weeklySpans(0, sunday+2)...), "ana"), l.shiftWithAgents(shift("sunday", weeklySpans(sunday+6, 7*24)...), "ben"))
 	l.wantDetail(NoCover, onOpenedRule(byShift), "Sunday 02:00 to 06:00 (UTC) no agent is eligible for VIP: ")
 
-	// Who is not in the team, or may not take it, covers nothing.
+	// An agent who is not in the team, or is not eligible, provides no coverage.
 	put(l.shiftWithAgents(shift("week", window), "cleo"), l.shiftWithAgents(shift("noon", weeklySpans(12, 14)...), "ana"))
 	l.wantDetail(NoCover, onOpenedRule(byShift), "Monday 14:00 to Monday 12:00 (UTC)")
 	put(l.shiftWithAgents(shift("all", window), "ben"))
@@ -87,13 +86,13 @@ func TestHoursWithoutCover(t *testing.T) {
 	put(l.shiftWithAgents(shift("all", window), "cleo"))
 	l.wantFindings(onOpenedRule(byShift), "error nobody_on_shift /steps/0/assign/on_shift")
 
-	// A day off is told by its date.
+	// A day off is reported by its date.
 	off := time.Date(2026, 12, 8, 0, 0, 0, 0, time.UTC)
 	put(l.shiftWithAgents(shift("all", Span{window.FromMs, off.UnixMilli()}, Span{off.AddDate(0, 0, 1).UnixMilli(), window.ToMs}), "ana"))
 	l.wantDetail(NoCover, onOpenedRule(byShift), "Tuesday, December 8 00:00 to 24:00 (UTC)")
 }
 
-// What else happens then, and when nothing comes, is counted.
+// Coverage takes account of "otherwise" steps, and of hours in which no conversation arrives.
 func TestCoverageCountsOtherwiseSteps(t *testing.T) {
 	l := newFixture(t)
 	office := schedule(l.shiftWithAgents(shift("day", weeklySpans(8, 18)...), "ana"))
