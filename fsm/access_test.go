@@ -13,7 +13,7 @@ func init() {
 	laterRows["editions, with a publisher"] = store.RuleVersion{Rule: 1, Version: 3, Publisher: &store.TokenScope{Role: store.RoleSupervisor, Agent: 2, Inboxes: []store.InboxHandle{4}, Teams: []store.TeamHandle{5}}}
 }
 
-// newTokenHarness is a cluster at a feature level, with access control on and one token called t.
+// newTokenHarness returns a cluster at a feature level, with access control on and one token, "t".
 func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
 	h := newHarness(t)
 	h.state.FeatureLevel = level
@@ -23,8 +23,8 @@ func newTokenHarness(t *testing.T, level uint32, token PutToken) *harness {
 	return h
 }
 
-// TestScopeDeniesByDefault: every command, also one that is added later, is rejected unless it
-// touches a row within the scope.
+// TestScopeDeniesByDefault checks that every command, including any added later, is rejected unless it
+// touches a row within the token's scope.
 func TestScopeDeniesByDefault(t *testing.T) {
 	h := newTokenHarness(t, store.MaxFeatureLevel, PutToken{Role: "admin", Inboxes: []store.InboxID{"own"}})
 	for _, c := range samples {
@@ -84,7 +84,7 @@ func TestSupervisorsStayRestricted(t *testing.T) {
 	}
 }
 
-// TestHeartbeatPermissions: a view says what Apply says.
+// TestHeartbeatPermissions checks that a read view and Apply agree on the permissions.
 func TestHeartbeatPermissions(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(putAgent(0), putAgent(1), PutAgent{ID: agentID(2), Name: "Boss", Role: "supervisor", Collation: h.state.Collation})
@@ -116,8 +116,8 @@ func init() {
 	laterRows["credentials, identity"] = store.Credential{Agent: 1, Password: "$argon2id$x", Revision: 2, Link: store.SecretHash{3}, LinkUntilMs: 4, KnownOrigins: []store.SignInKey{5}, Identity: id, LinkedMs: 6}
 }
 
-// TestSignInBeforeIdentities: a single sign-on without an identity, as nodes propose it until
-// feature level 6 is in force, writes nothing that an older node could not read.
+// TestSignInBeforeIdentities checks that a single sign-on without an identity, as nodes propose it below
+// feature level 6, writes nothing that an older node cannot read.
 func TestSignInBeforeIdentities(t *testing.T) {
 	h := newHarnessAt(t, 5)
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, SignIn{ID: "ann", Role: "admin", Minted: store.SecretHash{1}})
@@ -132,8 +132,8 @@ func TestSignInBeforeIdentities(t *testing.T) {
 	}
 }
 
-// TestSignInLimits: one session more ends the oldest, a place that she has not used for long
-// is forgotten, and a whole office may mistype more often than one person.
+// TestSignInLimits checks that one session too many ends the oldest, that a long-unused origin is dropped,
+// and that an office's shared address is allowed more failed attempts than one person.
 func TestSignInLimits(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(putAgent(0), InviteAgent{ID: agentID(0), NewSecret: NewSecret{Minted: store.SecretHash{1}}})
@@ -198,7 +198,7 @@ func TestJoinTokens(t *testing.T) {
 		{0, useJoinTokenCommand("b", "n2", 9), store.IDTaken},
 		{0, useJoinTokenCommand("a", "n3", 3), ""},
 		{0, useJoinTokenCommand("a", "n4", 4), store.NotSignedIn},
-		{0, useJoinTokenCommand("a", "n3", 3), ""}, // a retry needs no use
+		{0, useJoinTokenCommand("a", "n3", 3), ""}, // a retry does not count as a use
 		{60_000, useJoinTokenCommand("a", "n3", 3), store.NotSignedIn},
 		{0, useJoinTokenCommand("b", "n3", 9), ""}, // n3 never started, and its claim has expired
 		{0, useJoinTokenCommand("b", "n4", 4), store.NotSignedIn},

@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// TestAgentWithEmail: an address is compared without its case, and one that several have is
-// nobody's, or the work of one would go to the other.
+// TestAgentWithEmail checks that email addresses match case-insensitively, and that a shared address matches
+// no agent. Otherwise one agent's work would go to another.
 func TestAgentWithEmail(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann", Email: "Ann@example.com"}, PutAgent{ID: "bea", Name: "Bea", Email: "both@example.com"},

@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// seconds and other numbers of a RotationSettings.
+// uint32Ptr returns a pointer to n, for the optional numbers in RotationSettings.
 func uint32Ptr(n uint32) *uint32 { return new(n) }
 
 // openCommands opens conversations prefix0000 and so on.
@@ -21,8 +21,7 @@ func openCommands(prefix string, n int) []Command {
 	return commands
 }
 
-// lastAssignedIDs returns the ids of the conversations that the last entry gave to
-// somebody, in order.
+// lastAssignedIDs returns the ids of the conversations that the last entry assigned, in order.
 func (h *harness) lastAssignedIDs() []string {
 	var ids []string
 	for _, rec := range h.lastRecords() {
@@ -34,9 +33,8 @@ func (h *harness) lastAssignedIDs() []string {
 	return ids
 }
 
-// TestBacklogIsServedInBatches: 1,000 wait and one agent without a limit comes
-// back. Each entry serves 256 of them, the next one is due at once, and who comes
-// meanwhile goes to the end.
+// TestBacklogIsServedInBatches queues 1,000 conversations, and then one agent without a limit returns. Each
+// entry assigns 256, the next entry is due at once, and new arrivals join the end of the queue.
 func TestBacklogIsServedInBatches(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
@@ -52,12 +50,12 @@ func TestBacklogIsServedInBatches(t *testing.T) {
 			t.Fatalf("after round %d the next entry is due at %d, %v, want at once", round, due, ok)
 		}
 		switch round {
-		case 0: // an arrival finds the queue before it
+		case 0: // a new arrival queues behind the backlog
 			h.mustApply(openCommand("late0"))
 			if c := h.conversation("late0"); c.Assignment.State != store.StateWaiting || c.Assignment.Cause != store.QueueAhead {
 				t.Fatalf("the late one is %+v", c.Assignment)
 			}
-		case 1: // so does one behind which another agent comes
+		case 1: // even if another agent becomes available right after it
 			h.mustApply(openCommand("late1"), setAvailable(1))
 		default:
 			h.apply()
@@ -90,8 +88,8 @@ func TestBacklogIsServedInBatches(t *testing.T) {
 	}
 }
 
-// TestCommandsDoNotUseStepBudget: an entry serves all that its own commands bring,
-// however many steps it has.
+// TestCommandsDoNotUseStepBudget checks that an entry assigns every conversation that its own commands open,
+// regardless of the step budget.
 func TestCommandsDoNotUseStepBudget(t *testing.T) {
 	h := newHarness(t)
 	const waiting, own = 50, MaxEntryItems - 1
@@ -103,8 +101,8 @@ func TestCommandsDoNotUseStepBudget(t *testing.T) {
 	}
 }
 
-// TestStepsAreSharedByTheWholeEntry: two teams come back in one entry that has
-// steps for one and a half; the rest of the second comes first in the next.
+// TestStepsAreSharedByTheWholeEntry makes two teams available in one entry whose step budget covers one and a
+// half queues. The next entry starts with the rest of the second queue.
 func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{DrainBurst: uint32Ptr(0)})
@@ -130,8 +128,8 @@ func TestStepsAreSharedByTheWholeEntry(t *testing.T) {
 	}
 }
 
-// TestManyTimersAtOnce: 10,000 alerts are due in one moment. Each entry fires
-// 256 of them, the oldest first, and all fire exactly once.
+// TestManyTimersAtOnce makes 10,000 alerts due at the same time. Each entry fires 256, oldest first, and each
+// alert fires exactly once.
 func TestManyTimersAtOnce(t *testing.T) {
 	skipIfShort(t)
 	const teams = 10_000
@@ -150,7 +148,7 @@ func TestManyTimersAtOnce(t *testing.T) {
 		t.Fatalf("%d timers, want %d", n, teams)
 	}
 
-	h.nowMs += 3_600_000 // the cluster was away for an hour
+	h.nowMs += 3_600_000 // the cluster was down for an hour
 	var alerted []store.TeamHandle
 	for len(alerted) < teams {
 		if due, ok := h.state.NextDueTime(); !ok || due > h.nowMs {
@@ -174,8 +172,8 @@ func TestManyTimersAtOnce(t *testing.T) {
 	}
 }
 
-// TestManyDrainTimersAtOnce: 300 agents drain a queue one by one and are all due at
-// once. Whatever an entry has steps for, the queue leaves in its order.
+// TestManyDrainTimersAtOnce has 300 agents drain a queue one conversation at a time, with all timers due at
+// once. The queue must be served in order wherever the step budget runs out.
 func TestManyDrainTimersAtOnce(t *testing.T) {
 	const agents, backlog = 300, 1500
 	h := newHarness(t)
@@ -220,8 +218,8 @@ func TestManyDrainTimersAtOnce(t *testing.T) {
 	}
 }
 
-// TestKeysExpireInBatches: 1,000 keys expire at once; each entry forgets
-// 256, and one that is not forgotten yet is dead all the same.
+// TestKeysExpireInBatches expires 1,000 idempotency keys at once. Each entry deletes 256, and a key that is
+// not yet deleted still counts as expired.
 func TestKeysExpireInBatches(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -239,7 +237,7 @@ func TestKeysExpireInBatches(t *testing.T) {
 			t.Fatalf("%d keys left, want %d", n, want)
 		}
 	}
-	// Of the last ones each is expired; one of them is used again.
+	// All remaining keys have expired. Reuse one of them.
 	var dead store.IdempotencyRow
 	for row := range h.state.Keys.All() {
 		dead = row
@@ -258,10 +256,9 @@ func TestKeysExpireInBatches(t *testing.T) {
 	}
 }
 
-// TestDeletedAgentsConversationsAreRequeued: an agent with 1,000 conversations is removed. Each
-// entry sends 256 of them on, the oldest first, the next one is due at once, a
-// replica that comes from a snapshot in the middle does the same, and what somebody
-// gave meanwhile is left alone.
+// TestDeletedAgentsConversationsAreRequeued deletes an agent who has 1,000 conversations. Each entry requeues
+// 256, oldest first, and the next entry is due at once. A replica restored from a snapshot midway does the
+// same, and a conversation that was assigned manually in the meantime is left alone.
 func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 	const many = 1000
 	h := newHarness(t)
@@ -283,7 +280,7 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 		replica := restoreSnapshot(t, snapshotBytes(t, h.state))
 		h.nowMs += 10
 		var items []Item
-		if round == 1 { // somebody wants her to have this one again
+		if round == 1 { // manually assign this one to the same agent again
 			items = append(items, h.item(AssignConversation{Conversation: "c0000", Agent: agentID(0)}))
 		}
 		h.apply(items...)
@@ -318,8 +315,8 @@ func TestDeletedAgentsConversationsAreRequeued(t *testing.T) {
 	}
 }
 
-// TestTeamRecreatedDuringReroute: a team that is put again while what waits in it goes
-// elsewhere serves the rest itself.
+// TestTeamRecreatedDuringReroute checks that a deleted team that is recreated while its queue is being
+// rerouted serves the rest of the queue itself.
 func TestTeamRecreatedDuringReroute(t *testing.T) {
 	const many = 600
 	h := newHarness(t)

@@ -9,16 +9,15 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// What an assignment may cost in the state: allocations and bytes, in entries of 32 with a
-// view of the state after each, as a busy leader has them. They do not depend on the
-// machine, so whoever makes the way of every call dearer is told here. Where they fall by
-// more than a tenth, lower them.
+// The allocations and bytes that one assignment may cost, measured as on a busy leader: entries of 32 items,
+// with a read view after each. The numbers do not depend on the machine, so they catch any change that makes
+// the hot path more expensive. Lower them when the cost falls by more than a tenth.
 const (
 	assignmentAllocations = 42
 	assignmentBytes       = 10_400
 )
 
-// TestCostOfAssignment: see assignmentAllocations.
+// TestCostOfAssignment enforces assignmentAllocations and assignmentBytes.
 func TestCostOfAssignment(t *testing.T) {
 	const existing, entries, batch = 20_000, 100, 32
 	h := newHarness(t)
@@ -62,8 +61,8 @@ func TestCostOfAssignment(t *testing.T) {
 	requireCostWithin(t, "bytes", bytes, assignmentBytes)
 }
 
-// requireCostWithin fails if an assignment costs more than it may, or so much less that its limit
-// would miss the next change for the worse.
+// requireCostWithin fails if an assignment costs more than the limit, or so much less that the limit would
+// miss the next regression.
 func requireCostWithin(t *testing.T, what string, got, limit uint64) {
 	t.Helper()
 	if underRace {
@@ -74,8 +73,8 @@ func requireCostWithin(t *testing.T, what string, got, limit uint64) {
 	}
 }
 
-// TestCostOfAttributes: every node checks each attribute, so a good one costs no more than the
-// name of its place.
+// TestCostOfAttributes checks that a valid attribute allocates only its JSON pointer. This matters because
+// every node validates every attribute.
 func TestCostOfAttributes(t *testing.T) {
 	fields := map[string]string{"campaign": "spring", "source": "landing page", "plan": "pro", "seats": "12"}
 	var check store.Validator
@@ -85,9 +84,9 @@ func TestCostOfAttributes(t *testing.T) {
 	}
 }
 
-// newLargeHarness returns a harness with n conversations, a tenth as many contacts, 20 agents in
-// one team, and the bytes of heap that each conversation took, with its records
-// and its share of the contacts, without keys.
+// newLargeHarness returns a harness with n conversations, a tenth as many contacts and a team of 20 agents.
+// It also returns the heap bytes per conversation, including its records and its share of the contacts but
+// excluding idempotency keys.
 func newLargeHarness(b *testing.B, n int) (*harness, float64) {
 	b.Helper()
 	h := newHarness(b)
@@ -116,8 +115,8 @@ func newLargeHarness(b *testing.B, n int) (*harness, float64) {
 	return h, float64(heapBytes()-before) / float64(n)
 }
 
-// openCommandNumbered opens conversation i for one of so many contacts, under an id of the
-// length of a minted one.
+// openCommandNumbered opens conversation i for one of the given number of contacts. Its id is as long as a
+// generated one.
 func openCommandNumbered(i, contacts int) Command {
 	return OpenConversation{ID: store.ConversationID(fmt.Sprintf("01KAM8Q4TZ5R0W9%011d", i)), Inbox: "i", Contact: store.ContactID(fmt.Sprint("contact-", i%contacts))}
 }
@@ -130,9 +129,8 @@ func heapBytes() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// BenchmarkOpenConversation is one decision, in an entry of its own, at half a million
-// conversations: without copies, and with a view of the state made every 64
-// entries and after every one.
+// BenchmarkOpenConversation measures one decision per entry with half a million conversations: without
+// clones, with a clone every 64 entries, and with a clone after every entry.
 func BenchmarkOpenConversation(b *testing.B) {
 	const existing = 500_000
 	h, size := newLargeHarness(b, existing)
@@ -187,8 +185,8 @@ func BenchmarkSnapshot(b *testing.B) {
 	})
 }
 
-// BenchmarkRecordByID finds a record in the middle of a segment, as every answer
-// with a decision does.
+// BenchmarkRecordByID measures finding a record in the middle of a segment, which every response that
+// contains a decision needs.
 func BenchmarkRecordByID(b *testing.B) {
 	h, _ := newLargeHarness(b, 20_000)
 	h.mustApply(openCommandNumbered(20_000, 2000))
@@ -200,8 +198,8 @@ func BenchmarkRecordByID(b *testing.B) {
 	}
 }
 
-// BenchmarkLargeChanges measures commands that touch a great deal in one entry, on
-// a state as large as the limits allow, or a tenth of it where that takes too long.
+// BenchmarkLargeChanges measures commands that change many rows in one entry. The state is as large as the
+// limits allow, or a tenth of that where the full size takes too long.
 func BenchmarkLargeChanges(b *testing.B) {
 	for _, bench := range []struct {
 		name string
@@ -269,8 +267,8 @@ func setUpManyInboxes(h *harness) Command {
 	return DeleteAgent{ID: agentID(0)}
 }
 
-// BenchmarkRotation is one decision, in an entry of its own, in a team of 2,000:
-// by either strategy, in each order, and with all or one of them there.
+// BenchmarkRotation measures one decision per entry in a team of 2,000, for each strategy and order, with all
+// members available and with only one.
 func BenchmarkRotation(b *testing.B) {
 	for _, strategy := range []string{"round_robin", "least_open"} {
 		for _, order := range []string{"name", "least_recently_assigned"} {
@@ -282,7 +280,7 @@ func BenchmarkRotation(b *testing.B) {
 					for i := range there {
 						arrive = append(arrive, setAvailable(store.MaxMembers-1-i))
 					}
-					for i := range store.MaxMembers { // nobody is without anything, which would be the end of the search
+					for i := range store.MaxMembers { // a member without conversations would end the search early
 						arrive = append(arrive, openCommand(fmt.Sprint("first-", i)))
 					}
 					h.mustApplyAll(arrive)
@@ -296,9 +294,8 @@ func BenchmarkRotation(b *testing.B) {
 	}
 }
 
-// newRestrictedHarness returns a harness with a team of 20, all away but those who are there, and
-// 10,000 conversations that wait in 65 lines: 64 restrictions, and those without.
-// Nobody meets a restriction.
+// newRestrictedHarness returns a harness with a team of 20 unavailable agents and 10,000 conversations queued
+// in 65 lines: one for each of 64 restrictions, and one unrestricted. No agent meets any restriction.
 func newRestrictedHarness(b *testing.B) *harness {
 	const lines, waiting = store.MaxRestrictions + 1, 10_000
 	h := newHarness(b)
@@ -319,9 +316,9 @@ func newRestrictedHarness(b *testing.B) *harness {
 	return h
 }
 
-// BenchmarkLongQueue is what happens while 10,000 wait in 65 lines: one more arrives
-// that nobody may take, one that somebody takes at once, somebody comes for whom
-// nothing waits, and one waiting is served.
+// BenchmarkLongQueue measures four events while 10,000 conversations wait in 65 lines: an arrival that no
+// agent can take, an arrival that is assigned at once, the return of an agent who can take nothing in the
+// queue, and an assignment from the queue.
 func BenchmarkLongQueue(b *testing.B) {
 	h := newRestrictedHarness(b)
 	b.Run("one-more-waits", func(b *testing.B) {
@@ -340,7 +337,7 @@ func BenchmarkLongQueue(b *testing.B) {
 	})
 	b.Run("somebody-comes-for-nothing", func(b *testing.B) {
 		h := newRestrictedHarness(b)
-		h.mustApply(setAvailable(0)) // takes those without a restriction
+		h.mustApply(setAvailable(0)) // takes the unrestricted conversations
 		for b.Loop() {
 			h.nowMs++
 			h.apply(h.item(setAvailable(1)), h.item(PutPresence{Agent: agentID(1), Status: "away"}))

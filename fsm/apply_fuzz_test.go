@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// FuzzDecodeEntry: no bytes make the decoder panic, and what it accepts means the
-// same after it was written again.
+// FuzzDecodeEntry checks that no input makes the decoder panic, and that an accepted entry is unchanged after
+// encoding and decoding it again.
 func FuzzDecodeEntry(f *testing.F) {
 	for _, c := range samples {
 		data := EncodeEntry(sampleEntry(c))
@@ -17,7 +17,7 @@ func FuzzDecodeEntry(f *testing.F) {
 		f.Add(data[entryHeader:])
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		// Damage is refused by the checksum, so the decoder behind it is asked too.
+		// The checksum rejects corrupt data, so also try a valid checksum to reach the decoder.
 		for _, data := range [][]byte{data, entryWithChecksum(data)} {
 			e, err := DecodeEntry(data)
 			if err != nil {
@@ -37,7 +37,7 @@ func FuzzDecodeEntry(f *testing.F) {
 	})
 }
 
-// normalizeEntry makes absent bytes and no bytes the same.
+// normalizeEntry makes nil and empty byte slices compare equal.
 func normalizeEntry(e Entry) Entry {
 	for i := range e.Items {
 		e.Items[i].Key = append([]byte{}, e.Items[i].Key...)
@@ -46,9 +46,8 @@ func normalizeEntry(e Entry) Entry {
 	return e
 }
 
-// FuzzApply: whatever can be decoded can be applied, at any time and by anybody,
-// to a state with agents, teams, inboxes, contacts and conversations; and the
-// state that comes out survives a snapshot.
+// FuzzApply checks that any decodable entry can be applied, at any time and by any principal, to a state with
+// agents, teams, inboxes, contacts and conversations, and that the resulting state survives a snapshot.
 func FuzzApply(f *testing.F) {
 	for i, c := range samples {
 		it := NewItem(c, "agent:mallory", "", store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:mallory", Text: "k"})
@@ -95,11 +94,11 @@ func FuzzApply(f *testing.F) {
 	})
 }
 
-// roundTripIfValid returns e as it comes out of the log, if a leader would propose it: it
-// reads what it wrote before it does.
+// roundTripIfValid returns e as it is read back from the log. ok reports whether a leader would propose it: a
+// leader decodes what it encoded before proposing.
 func roundTripIfValid(e Entry) (read Entry, ok bool) {
 	for _, it := range e.Items {
-		if store.DecMode.Wellformed(it.Body) != nil { // bodies come out of a decoder as strict
+		if store.DecMode.Wellformed(it.Body) != nil { // real bodies come from an equally strict decoder
 			return read, false
 		}
 	}

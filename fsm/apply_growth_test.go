@@ -15,7 +15,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A growthSize is the size of a cluster in three respects, which grow separately.
+// A growthSize is the size of a cluster in three independent dimensions.
 type growthSize struct {
 	waiting int // queued with varied skill levels, and as many reserved for an absent account owner
 	members int // of each of the teams "t", which is full, and "idle"
@@ -24,7 +24,7 @@ type growthSize struct {
 
 var usualSize = growthSize{waiting: 200, members: 50, others: 20}
 
-// tenfold holds the usual size with each respect in turn ten times as large.
+// tenfold holds usualSize with each dimension in turn ten times as large.
 var tenfold = map[string]growthSize{
 	"waiting": {10 * usualSize.waiting, usualSize.members, usualSize.others},
 	"members": {usualSize.waiting, 10 * usualSize.members, usualSize.others},
@@ -33,8 +33,8 @@ var tenfold = map[string]growthSize{
 
 // A growthCase is a command whose cost is measured.
 type growthCase struct {
-	name    string    // the command's, and after a comma what is special about the case
-	grows   string    // the respects in which its job grows, so that its cost may grow in proportion
+	name    string    // the command's name, then optionally a comma and the variant
+	grows   string    // the dimensions with which its work, and so its cost, may grow in proportion
 	setUp   []Command // applied first
 	command func(h *harness) Command
 }
@@ -52,8 +52,8 @@ func TestEveryCommandHasAGrowthCase(t *testing.T) {
 	}
 }
 
-// TestCommandCostIsIndependentOfClusterSize: at ten times the size, a command costs at most twice
-// as much, or 15 times if its job grows.
+// TestCommandCostIsIndependentOfClusterSize checks that at ten times the size a command costs at most twice
+// as much, or 15 times as much if its work grows with that dimension.
 func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
 	baseline := newGrowthHarness(t, usualSize)
 	for _, respect := range slices.Sorted(maps.Keys(tenfold)) {
@@ -68,7 +68,7 @@ func TestCommandCostIsIndependentOfClusterSize(t *testing.T) {
 	}
 }
 
-// TestCostAtLargeSizes: the commonest requests stay cheap at the limits of the product.
+// TestCostAtLargeSizes checks that the most common requests stay cheap at the product's limits.
 func TestCostAtLargeSizes(t *testing.T) {
 	skipIfShort(t)
 	few, many := newGrowthHarness(t, growthSize{100, 20, 1}), newGrowthHarness(t, growthSize{10_000, 20, 1})
@@ -172,7 +172,7 @@ func (h *harness) applyToCompletion(item Item) {
 
 const growthSkills = 20
 
-// agentWithAllSkills returns an agent who has every skill at a level.
+// agentWithAllSkills returns an agent who has every skill at the given level.
 func agentWithAllSkills(id store.AgentID, level uint8) PutAgent {
 	a := PutAgent{ID: id, Name: string(id), SkillLevels: map[string]uint8{}}
 	for i := range growthSkills {
@@ -191,9 +191,9 @@ func variedSkills(random *rand.Rand) *store.Requirement {
 	return &store.Requirement{Skills: []store.SkillNeed{need(0), need(1)}}
 }
 
-// newGrowthHarness returns a cluster of a size. In team t, every member has one conversation and no
-// free slot: "expert", who can take anything, has "c-expert", and "novice", who can take nothing
-// that waits, has "c-novice". The queue ends with "queued". The agent "absent" owns the accounts.
+// newGrowthHarness returns a cluster of the given size. In team t, every member has one conversation and no
+// free slot: "expert", who can take anything, has "c-expert", and "novice", who can take nothing in the
+// queue, has "c-novice". The queue ends with "queued". The agent "absent" owns the accounts.
 func newGrowthHarness(t testing.TB, size growthSize) *harness {
 	h, random := newHarness(t), rand.New(rand.NewPCG(1, 2))
 	full := PutTeam{ID: "t", Name: "T", Capacity: &CapacitySettings{Open: new(uint32(1))}}
@@ -227,7 +227,7 @@ func newGrowthHarness(t testing.TB, size growthSize) *harness {
 		arrive(fmt.Sprint("q", i), "i", "gmail.com", variedSkills(random))
 	}
 	arrive("queued", "i", "gmail.com", variedSkills(random))
-	for i := range 30 { // so that requirements have no ring of their own left
+	for i := range 30 { // use up the rings that requirements can have to themselves
 		arrive(fmt.Sprint("turn", i), "idle", "gmail.com", variedSkills(random))
 	}
 	for i := range size.others {

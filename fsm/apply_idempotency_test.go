@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// itemWithKey is item under a key of the test's own.
+// itemWithKey is like item, but uses the given idempotency key.
 func (h *harness) itemWithKey(c Command, key store.IdempotencyKey) Item {
 	it := h.item(c)
 	it.Key = key.Bytes()
@@ -26,8 +26,8 @@ func agentExists(s *store.State, i int) bool {
 	return ok
 }
 
-// TestKeysNeverCollide: a source, a scope and a text are one key, and however
-// they are cut, no other three are.
+// TestKeysNeverCollide checks that source, scope and text identify an idempotency key: no two triples give
+// the same key, even if they concatenate to the same string.
 func TestKeysNeverCollide(t *testing.T) {
 	texts := []string{"", "a", "b", "aa", "ab", "a:b", "\x01", "\x02", "\x03", "\x01a", "agent:a", "0"}
 	seen := map[store.KeyHash]store.IdempotencyKey{}
@@ -48,8 +48,8 @@ func TestKeysNeverCollide(t *testing.T) {
 	}
 }
 
-// TestKeySourcesAndScopesAreDistinct: one text from another source or for another scope
-// is another request; in its own it is a repetition.
+// TestKeySourcesAndScopesAreDistinct checks that the same key text from another source or scope is a new
+// request, and from the same source and scope a retry.
 func TestKeySourcesAndScopesAreDistinct(t *testing.T) {
 	h := newHarness(t)
 	keys := []store.IdempotencyKey{{Source: store.KeyMessage, Scope: "sms", Text: "1"}, {Source: store.KeyMessage, Scope: "web", Text: "1"}, {Source: store.KeyClient, Scope: "sms", Text: "1"}, {Source: store.KeyClient, Scope: "agent:a", Text: "1"},
@@ -70,8 +70,8 @@ func TestKeySourcesAndScopesAreDistinct(t *testing.T) {
 	}
 }
 
-// TestIdempotencyKeyLifetimes: a client's key and a message id for 24 hours, a
-// minted one for a minute, to the millisecond; then the key may be used anew.
+// TestIdempotencyKeyLifetimes checks, to the millisecond, that a client's key and a message id last 24 hours
+// and a generated key one minute. After that the key can be reused.
 func TestIdempotencyKeyLifetimes(t *testing.T) {
 	for _, test := range []struct {
 		key    store.IdempotencyKey
@@ -87,7 +87,7 @@ func TestIdempotencyKeyLifetimes(t *testing.T) {
 		h.nowMs += test.lifeMs
 		want := first
 		want.Replayed = true
-		for range 2 { // the last moment may see many entries
+		for range 2 { // several entries may share the last millisecond
 			if o := h.apply(h.itemWithKey(putAgent(1), test.key))[0]; !reflect.DeepEqual(o, want) {
 				t.Errorf("%+v at the end of its life: got %+v, want %+v", test.key, o, want)
 			}
@@ -103,8 +103,8 @@ func TestIdempotencyKeyLifetimes(t *testing.T) {
 	}
 }
 
-// TestRetriedItemIsAppliedOnce: an item is sent again at every moment until long
-// after it has expired. It is applied once, then answered, then refused.
+// TestRetriedItemIsAppliedOnce resends an item repeatedly until long after its deadline. It is applied once,
+// then its outcome is replayed, and finally it is rejected.
 func TestRetriedItemIsAppliedOnce(t *testing.T) {
 	for _, key := range []store.IdempotencyKey{{Source: store.KeyGenerated, Scope: "", Text: "x"}, {Source: store.KeyClient, Scope: "agent:a", Text: "x"}} {
 		h := newHarness(t)
@@ -130,9 +130,9 @@ func TestRetriedItemIsAppliedOnce(t *testing.T) {
 	}
 }
 
-// TestExpiredItemIsRejected: an item that comes too late is refused and leaves no key, so that
-// the client may send it again; one that was applied in time is answered however
-// late its copy is.
+// TestExpiredItemIsRejected checks that an item past its deadline is rejected and stores no idempotency key,
+// so that the client can resend it. An item that was applied in time has its outcome replayed even if the
+// retry is past the deadline.
 func TestExpiredItemIsRejected(t *testing.T) {
 	h := newHarness(t)
 	key := store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:a", Text: "k"}
@@ -153,15 +153,14 @@ func TestExpiredItemIsRejected(t *testing.T) {
 	if o := h.apply(inTime)[0]; !o.Replayed || !o.Created {
 		t.Fatalf("a late copy: %+v", o)
 	}
-	late.NotAfterMs = h.nowMs // the last moment is good
+	late.NotAfterMs = h.nowMs // the deadline is inclusive
 	if o := h.apply(late)[0]; o.Replayed || !o.Created {
 		t.Fatalf("sent again: %+v", o)
 	}
 }
 
-// TestRejectionsAreStoredUnderKey: a refused request is refused in the same words when it
-// comes again, whatever has changed meanwhile, and a state that was restored
-// knows it too.
+// TestRejectionsAreStoredUnderKey checks that a retry of a rejected request gets the same error, even after
+// the state has changed or was restored from a snapshot.
 func TestRejectionsAreStoredUnderKey(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -181,8 +180,8 @@ func TestRejectionsAreStoredUnderKey(t *testing.T) {
 	}
 }
 
-// TestTooManyKeys: below feature level 8, at the limit nothing new is taken and nothing old is forgotten
-// for it: repetitions are still answered, and there is room when keys expire.
+// TestTooManyKeys checks the idempotency key limit below feature level 8. New requests are rejected and no
+// key is evicted, retries are still replayed, and expiring keys make room.
 func TestTooManyKeys(t *testing.T) {
 	const limit = 5
 	h := newHarnessAt(t, feature.KeyLimitOnlyForIntake.Level()-1)
@@ -326,8 +325,8 @@ func TestKeysMatchAMap(t *testing.T) {
 	}
 }
 
-// TestViewsShareUnchangedTables: a view equals a clone, stays as it is, and reuses the tables of
-// the previous view.
+// TestViewsShareUnchangedTables checks that a view equals a clone, never changes, and reuses the unchanged
+// tables of the previous view.
 func TestViewsShareUnchangedTables(t *testing.T) {
 	h := newFullHarness(t)
 	views, want := []*store.State{store.ReadView(h.state, nil)}, [][]byte{snapshotBytes(t, h.state)}

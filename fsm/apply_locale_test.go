@@ -15,12 +15,11 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// localeLogVariable names the file with the log that a process of TestResultsAreIndependentOfLocale
-// applies.
+// localeLogVariable names the log file that a subprocess of TestResultsAreIndependentOfLocale applies.
 const localeLogVariable = "RONDO_TEST_PLACE_LOG"
 
-// TestResultsAreIndependentOfLocale: machines anywhere in the world, whatever they take for the
-// time of day, the language or the database of zones, come from one log to one state.
+// TestResultsAreIndependentOfLocale checks that the same log gives the same state regardless of the machine's
+// time zone, language and time zone database.
 func TestResultsAreIndependentOfLocale(t *testing.T) {
 	if path := os.Getenv(localeLogVariable); path != "" {
 		applyLocaleLog(t, path)
@@ -56,7 +55,7 @@ func TestResultsAreIndependentOfLocale(t *testing.T) {
 	}
 }
 
-// applyLocaleLog prints what a log leads to. One that told too little shows nothing.
+// applyLocaleLog applies a log and prints the result. A log with too few events would prove nothing.
 func applyLocaleLog(t *testing.T, path string) {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -91,7 +90,7 @@ func applyLocaleLog(t *testing.T, path string) {
 	fmt.Printf("state %x\n", sha256.Sum256(b.Bytes()))
 }
 
-// localeTestEntries is a day or two of a team with shifts, hours and rules.
+// localeTestEntries returns a log of a day or two for a team with shifts, office hours and rules.
 func localeTestEntries() (entries []Entry) {
 	nowMs, n := int64(1_800_000_000_000), 0
 	entry := func(commands ...Command) {

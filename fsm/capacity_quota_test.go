@@ -46,7 +46,7 @@ func (h *quotaHarness) id(n int) store.ConversationID {
 	return store.ConversationID(fmt.Sprint("c", n))
 }
 
-// assignees returns the number of the assignee of each conversation from the first on, or - for none.
+// assignees returns the assignee's digit, or "-", for each conversation from number first on.
 func (h *quotaHarness) assignees(first int) string {
 	var b strings.Builder
 	for n := first; n < h.opened; n++ {
@@ -155,7 +155,7 @@ func TestFewestGiven(t *testing.T) {
 	h.mustApply(PutPresence{Agent: agentID(0), Status: "away"})
 	h.openAndWantAssignees("121212121212")
 	h.mustApply(setAvailable(0))
-	h.openAndWantAssignees("00120120") // six behind, and two are made up
+	h.openAndWantAssignees("00120120") // six turns behind, of which two are caught up
 
 	h = evens(store.RotationSettings{Period: "week"})
 	byHand(h)
@@ -169,7 +169,7 @@ func TestFewestGiven(t *testing.T) {
 	for _, agent := range h.state.ForecastTurns(team, 0, 12) {
 		forecast.WriteString(string(h.state.Agents.IDOf(agent)[4:]))
 	}
-	h.openAndWantAssignees("221212012012") // the strategy does not take the corrections back
+	h.openAndWantAssignees("221212012012") // the strategy does not undo the corrections
 	h.wantAssignees(0, forecast.String())
 }
 

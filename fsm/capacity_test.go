@@ -12,20 +12,19 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// A capacityFixture is a state with limits everywhere, and what was seen of it. It counts by
-// walking over everything, and looks at no verdict, tally or window of the state.
+// A capacityFixture is a state with limits at every level, plus the assignments observed so far. It counts by
+// scanning, and never reads the state's verdicts, counters or rate windows.
 type capacityFixture struct {
 	*harness
 	t        *rapid.T
-	given    map[[2]uint32][]int64 // when automation gave something, by team and agent
+	given    map[[2]uint32][]int64 // times of automatic assignments, by team and agent
 	coverage map[string]int
 
-	later []store.Record // of the same entry: a team without limits may have given her more by then
+	later []store.Record // later records of the same entry: a team without limits may have assigned more
 }
 
-// TestAutomationNeverExceedsLimits: whatever people and clocks do, automation gives
-// nobody more than each of the limits and the rate allow, and leaves nothing waiting
-// for which somebody has a place.
+// TestAutomationNeverExceedsLimits checks that for any commands and timing, automatic assignment respects
+// every limit and the rate, and leaves no conversation queued while an agent has a slot for it.
 func TestAutomationNeverExceedsLimits(t *testing.T) {
 	met, steps := map[string]int{}, 150
 	if underRace {
@@ -83,7 +82,7 @@ func (w *capacityFixture) agentWith(i, limit int) PutAgent {
 	return c
 }
 
-// drawTeam draws a team. Its rate is the same whenever it is drawn.
+// drawTeam draws a team. The rate limit is the same in every draw.
 func (w *capacityFixture) drawTeam(id store.TeamID, agents []int) PutTeam {
 	c := PutTeam{ID: id, Name: string(id), Rate: &RateSettings{Limit: 2, WindowSeconds: 300},
 		Capacity: &CapacitySettings{Open: limitOrNil(drawFrom(w.t, []int{0, 1, 2, 3, 6}, "team limit"))},
@@ -141,7 +140,7 @@ func (w *capacityFixture) draw(n int) Command {
 	}
 }
 
-// applyAndCheck applies an entry, and looks at what automation has done in it.
+// applyAndCheck applies an entry and checks its automatic assignments.
 func (w *capacityFixture) applyAndCheck(items ...Item) {
 	w.apply(items...)
 	records := w.lastRecords()
@@ -189,8 +188,8 @@ func (w *capacityFixture) refund(turn store.Record) {
 	}
 }
 
-// exceededLimit names the limit that an agent is above, had she so many more, and none of
-// what came later; "" if none.
+// exceededLimit names the limit that the agent would exceed with more additional conversations, ignoring the
+// assignments in w.later. It returns "" if there is none.
 func (w *capacityFixture) exceededLimit(c store.Conversation, team store.TeamHandle, agent store.AgentHandle, more int) string {
 	t, _ := w.state.Teams.Get(team)
 	if t.Rotation.IgnoreCapacity {
@@ -241,7 +240,7 @@ func (w *capacityFixture) rateOf(team store.TeamHandle) int {
 	return 1 << 20
 }
 
-// countInRateWindow counts what an agent who is a member was given within the team's window.
+// countInRateWindow counts a member's automatic assignments within the team's rate window.
 func (w *capacityFixture) countInRateWindow(team store.TeamHandle, agent store.AgentHandle) (n int) {
 	t, _ := w.state.Teams.Get(team)
 	if _, member := w.state.Members.Lookup(team, agent); !member {
@@ -255,7 +254,7 @@ func (w *capacityFixture) countInRateWindow(team store.TeamHandle, agent store.A
 	return n
 }
 
-// checkNoFreeSlotWhileQueued: nothing waits that somebody who is there has a place for.
+// checkNoFreeSlotWhileQueued fails if an available agent has a slot for a waiting conversation.
 func (w *capacityFixture) checkNoFreeSlotWhileQueued() {
 	for c := range w.state.Conversations.All() {
 		at := c.Assignment
@@ -282,7 +281,7 @@ func (w *capacityFixture) checkNoFreeSlotWhileQueued() {
 	}
 }
 
-// capacityLimitCases are those of limits on open conversations, rates and weights.
+// capacityLimitCases returns the cases for capacity limits, rates and weights.
 func capacityLimitCases() []sizeLimitCase {
 	agents := func(n int) *CapacitySettings {
 		s := &CapacitySettings{Agents: map[store.AgentID]uint32{}}

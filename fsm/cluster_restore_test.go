@@ -14,15 +14,15 @@ func init() {
 	laterRows["runs, of a webhook that is held"] = store.RunWait{For: store.PendingWebhook, DueMs: 1, Schedule: 2, Attempts: 1, Left: true, Paused: true, Call: 7, SinceSeq: 7, Held: true}
 }
 
-// publishWebhookRule puts a rule in force that calls another system for each new conversation.
+// publishWebhookRule publishes a rule that calls a webhook for each new conversation.
 func (h *harness) publishWebhookRule() {
 	h.t.Helper()
 	steps := []store.Step{{Webhook: &store.WebhookStep{URL: "https://h.example.com/", Otherwise: []store.Step{{AddTag: &store.TagStep{Tag: "failed"}}}}}, {AddTag: &store.TagStep{Tag: "behind"}}}
 	h.mustApply(PutRule{ID: "call", Name: "Call", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: steps}}, PublishRule{"call"})
 }
 
-// TestRestore: what was erased and revoked after a backup is gone again before the first
-// leader begins, and nothing else has changed.
+// TestRestore checks that erasures and revocations made after a backup are reapplied before the first leader
+// starts, and that nothing else changes.
 func TestRestore(t *testing.T) {
 	h := newHarness(t)
 	h.createMarkedContacts()
@@ -63,7 +63,7 @@ func TestRestore(t *testing.T) {
 	}
 }
 
-// mustApplyVia is mustApply for somebody who has proven who asks.
+// mustApplyVia is mustApply for a principal who authenticated through via.
 func (h *harness) mustApplyVia(via string, c Command) {
 	h.t.Helper()
 	it := h.item(c)
@@ -73,7 +73,7 @@ func (h *harness) mustApplyVia(via string, c Command) {
 	}
 }
 
-// TestRestoreIsDeterministic everywhere: who restores the same backup twice gets the same state.
+// TestRestoreIsDeterministic checks that restoring the same backup twice gives the same state.
 func TestRestoreIsDeterministic(t *testing.T) {
 	h := newHarness(t)
 	h.createMarkedContacts()
@@ -88,8 +88,8 @@ func TestRestoreIsDeterministic(t *testing.T) {
 	}
 }
 
-// TestRestorePausesOutgoingRequests: what waited when the backup was taken is held however long that is ago,
-// and is then called, or dropped alone; more than one entry can see to it.
+// TestRestorePausesOutgoingRequests checks that requests pending in a backup of any age are held, and are
+// then sent or dropped without affecting later ones. There are more than one entry can process.
 func TestRestorePausesOutgoingRequests(t *testing.T) {
 	const before, behind = 300, 20
 	for _, drop := range []bool{false, true} {
@@ -138,8 +138,8 @@ func TestRestorePausesOutgoingRequests(t *testing.T) {
 	}
 }
 
-// TestPauseOutgoingWhileResuming: who pauses while the calls of a long pause are still looked at,
-// pauses.
+// TestPauseOutgoingWhileResuming checks that a pause takes effect even while the requests held by an earlier
+// pause are still being resumed.
 func TestPauseOutgoingWhileResuming(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})

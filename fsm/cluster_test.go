@@ -102,8 +102,8 @@ func TestPastTheKeyLimit(t *testing.T) {
 	}
 }
 
-// TestKeyLimitRejectsRestOfSequence: an item that follows a rejected message must not overtake it,
-// but other items of the entry are applied. Raising the limit takes effect at once.
+// TestKeyLimitRejectsRestOfSequence checks that an item that follows a rejected message does not overtake it,
+// while other items of the entry are applied. Raising the limit takes effect at once.
 func TestKeyLimitRejectsRestOfSequence(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -122,8 +122,8 @@ func TestKeyLimitRejectsRestOfSequence(t *testing.T) {
 	}
 }
 
-// TestForgottenNodesAreBounded: the id that was removed first may come back when
-// there are too many; nodes that are there are never dropped.
+// TestForgottenNodesAreBounded checks that the node that was removed first is dropped at the limit, so its id
+// can be reused. Current nodes are never dropped.
 func TestForgottenNodesAreBounded(t *testing.T) {
 	nodes := store.NewNodes()
 	nodes.Put(store.Node{ID: "n1", Revision: 1})
@@ -157,8 +157,7 @@ func init() {
 	})
 }
 
-// TestPreferRegions: the list is replaced as a whole, and one that cannot be meant changes
-// nothing.
+// TestPreferRegions checks that the list is replaced as a whole, and that an invalid list changes nothing.
 func TestPreferRegions(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(PreferRegions{[]string{"eu", "us"}})
@@ -225,7 +224,7 @@ func TestWebhookOptionsAndIntegrationsNeedLevel10(t *testing.T) {
 	}
 }
 
-// TestClusterCreationTimeIsPreserved: neither an upgrade nor the restore of an old backup makes a cluster new.
+// TestClusterCreationTimeIsPreserved checks that no upgrade or restore makes an old cluster look new.
 func TestClusterCreationTimeIsPreserved(t *testing.T) {
 	for raise, want := range map[RaiseSemantics]uint32{{store.MaxFeatureLevel, true}: store.MaxFeatureLevel, {store.MaxFeatureLevel, false}: 0, {5, true}: 0} {
 		h := newHarness(t)

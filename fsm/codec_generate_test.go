@@ -19,14 +19,14 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// generatedTypes are the types of which there are most.
+// generatedTypes are the most numerous types, which get a generated codec.
 var generatedTypes = []reflect.Type{
 	reflect.TypeFor[Entry](), reflect.TypeFor[store.Record](), reflect.TypeFor[store.Conversation](), reflect.TypeFor[store.IdempotencyRow](), reflect.TypeFor[store.Contact](),
 	reflect.TypeFor[OpenConversation](), reflect.TypeFor[CloseConversation](), reflect.TypeFor[ReceiveMessage](),
 }
 
-// leftToLibrary: few have one. A result holds others, so its depth must be limited, which the
-// library does.
+// leftToLibrary are the types that the CBOR library encodes. They are rare, and a Result is recursive, so it
+// needs the library's depth limit.
 var leftToLibrary = []reflect.Type{reflect.TypeFor[store.Rejection](), reflect.TypeFor[store.Result]()}
 
 // TestGeneratedCode checks that the generated codec matches the types. scripts/generate writes it.
@@ -55,10 +55,10 @@ func TestGeneratedCode(t *testing.T) {
 	}
 }
 
-// A codecGenerator writes two functions for each struct: one that writes it, and one that reads it.
+// A codecGenerator generates a write function and a read function for each struct.
 type codecGenerator struct {
 	pkg       string // import path of the generated file
-	qualifier string // of the names in package store
+	qualifier string // prefix for names from package store
 	out       bytes.Buffer
 	written   map[reflect.Type]bool
 }
@@ -82,7 +82,7 @@ func (g *codecGenerator) writeLine(format string, values ...any) {
 func (g *codecGenerator) generateMethods(root reflect.Type) {
 	g.generateStruct(root)
 	writes := "(v *%[1]s) AppendCBOR(to []byte) (text []byte, whole bool) {\nw := store.CodeWriter{Bytes: to}\nwrite%[1]s(&w, v)"
-	if root.Implements(reflect.TypeFor[Command]()) { // and is handed around as a value
+	if root.Implements(reflect.TypeFor[Command]()) { // commands are passed by value
 		writes = "(v %[1]s) AppendCBOR(to []byte) (text []byte, whole bool) {\nw := store.CodeWriter{Bytes: to}\nwrite%[1]s(&w, &v)"
 	}
 	g.writeLine("func "+writes+`
@@ -99,10 +99,10 @@ func (v *%[1]s) ParseCBOR(data []byte) (rest []byte, ok bool) {
 `, root.Name())
 }
 
-// A codedField is a field as the library sees it: those of embedded structs are fields, too.
+// A codedField is a field as the CBOR library sees it, with embedded structs flattened.
 type codedField struct {
 	number  int
-	path    string // in Go
+	path    string // Go selector expression
 	t       reflect.Type
 	options string
 }
@@ -193,7 +193,7 @@ func (g *codecGenerator) generateStruct(t reflect.Type) {
 	}
 }
 
-// presenceCondition is the condition under which a field is written; "": always.
+// presenceCondition returns the condition under which a field is written, or "" for always.
 func (f codedField) presenceCondition() string {
 	empty, zero := strings.Contains(f.options, "omitempty"), strings.Contains(f.options, "omitzero")
 	if !empty && !zero {
@@ -230,8 +230,8 @@ func nonZeroCondition(t reflect.Type, at string) string {
 	}
 }
 
-// valueCodec returns the calls that write and read a value, and the struct for which there must be
-// functions then. Two empty ones leave it to the library.
+// valueCodec returns the calls that write and read a value, and the struct whose functions they need. Two
+// empty strings mean that the library handles the value.
 func valueCodec(t reflect.Type, at string) (write, read string, structure reflect.Type) {
 	call := func(kind string) (string, string, reflect.Type) {
 		return fmt.Sprintf("store.Write%s(w, &%s)", kind, at), fmt.Sprintf("store.Read%s(r, &%s)", kind, at), nil
@@ -272,8 +272,8 @@ func valueCodec(t reflect.Type, at string) (write, read string, structure reflec
 	panic("how is " + at + " written?")
 }
 
-// elementCodec returns loops and conditions, and no calls with functions: those would have each
-// reader and writer allocated.
+// elementCodec generates inline loops and conditions. Passing functions instead would move every reader and
+// writer to the heap.
 func elementCodec(t reflect.Type, at string) (write, read string, structure reflect.Type) {
 	if t.Kind() == reflect.Pointer {
 		write, read, structure = valueCodec(t.Elem(), "(*"+at+")")
@@ -283,8 +283,8 @@ func elementCodec(t reflect.Type, at string) (write, read string, structure refl
 	return fmt.Sprintf("store.WriteLength(w, %s)\nfor i := range %s {\n%s\n}", at, at, write), fmt.Sprintf("store.ReadLength(r, &%s)\nfor i := range %s {\n%s\n}", at, at, read), structure
 }
 
-// TestGeneratedCodecMatchesLibrary: it writes the same bytes, and reads the same from them,
-// whichever byte is another one.
+// TestGeneratedCodecMatchesLibrary checks that the generated codec writes the same bytes as the library, and
+// decodes them to the same value, even with one byte corrupted.
 func TestGeneratedCodecMatchesLibrary(t *testing.T) {
 	for _, of := range generatedTypes {
 		t.Run(of.Name(), func(t *testing.T) {
@@ -298,7 +298,7 @@ func TestGeneratedCodecMatchesLibrary(t *testing.T) {
 				if text, whole := row.Interface().(store.CBORAppender).AppendCBOR(nil); whole && !bytes.Equal(text, data) {
 					t.Fatalf("%+v is written as\n%x, want\n%x", row.Elem(), text, data)
 				}
-				data = append(data, 7) // something follows
+				data = append(data, 7) // trailing data
 				if random.IntN(2) == 0 {
 					data[random.IntN(len(data))] = byte(random.Uint32())
 					data = data[:randomOf(random, len(data), random.IntN(len(data)+1))]
@@ -324,7 +324,7 @@ func TestGeneratedCodecMatchesLibrary(t *testing.T) {
 	}
 }
 
-// fillRandomFields gives one field in many a value.
+// fillRandomFields sets a random subset of the fields of v.
 func fillRandomFields(random *rand.Rand, v reflect.Value, depth, few int) {
 	if v.Kind() == reflect.Struct {
 		for i := range v.NumField() {
@@ -377,7 +377,7 @@ func fillRandomFields(random *rand.Rand, v reflect.Value, depth, few int) {
 	}
 }
 
-// randomBody returns that of a command, or now and then none, or one beyond the limits of the codec.
+// randomBody returns a command body, or occasionally nil or a body around the codec's limits.
 func randomBody(random *rand.Rand) []byte {
 	if random.IntN(20) == 0 {
 		depth := append(bytes.Repeat([]byte{0x81}, store.MaxEntryNesting-random.IntN(6)), 0)

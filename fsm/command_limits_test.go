@@ -12,23 +12,22 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A sizeLimitCase is a command as large as one may be, the same one size up, and how that
-// is refused: where, and in which word.
+// A sizeLimitCase is a command at a size limit, the same command one past the limit, and the JSON pointer and
+// code of the expected validation error.
 type sizeLimitCase struct {
 	name          string
 	at, beyond    Command
 	pointer, code string
 }
 
-// newSizeLimitCase builds both commands of a limit.
+// newSizeLimitCase builds the commands at and one past a limit.
 func newSizeLimitCase(name string, maximum int, build func(n int) Command, pointer, code string) sizeLimitCase {
 	return sizeLimitCase{name, build(maximum), build(maximum + 1), pointer, code}
 }
 
 func asciiText(n int) string { return strings.Repeat("x", n) }
 
-// fourByteRuneText are four bytes each, so that a limit in runes cannot pass for one in
-// bytes.
+// fourByteRuneText returns n four-byte runes, so that a limit in runes cannot be mistaken for one in bytes.
 func fourByteRuneText(n int) string { return strings.Repeat("𝄞", n) }
 
 func numberedAttributes(n int) map[string]string {
@@ -48,7 +47,7 @@ func idLimitCases() []sizeLimitCase {
 		newSizeLimitCase("contact id", store.MaxIDBytes, func(n int) Command { return PutContact{ID: store.ContactID(asciiText(n))} }, "/id", "too_long"),
 		newSizeLimitCase("node id", store.MaxIDBytes, func(n int) Command { return AnnounceNode{ID: store.NodeID(asciiText(n)), HTTP: "h", Cluster: "c"} }, "/id", "too_long"),
 		newSizeLimitCase("cluster id", store.MaxIDBytes, func(n int) Command {
-			// At the limit it is well formed and still another cluster's: see below.
+			// At the limit the id is valid but still names another cluster. See TestLimits.
 			return BeginTerm{Node: "n1", ClusterID: asciiText(n)}
 		}, "/cluster_id", "too_long"),
 		newSizeLimitCase("channel kind", store.MaxIDBytes, func(n int) Command {
@@ -146,8 +145,8 @@ func numberLimitCases() []sizeLimitCase {
 	}
 }
 
-// TestLimits: each is accepted as large as it may be, and one more is refused by
-// the pointer of the field, before it is proposed and when it is applied.
+// TestLimits checks that each limit is accepted at its maximum, and that one more is rejected with the
+// field's pointer, both before it is proposed and when it is applied.
 func TestLimits(t *testing.T) {
 	few := newHarness(t)
 	few.setUpTeam(1, store.RotationSettings{})
@@ -177,8 +176,8 @@ func TestLimits(t *testing.T) {
 	}
 }
 
-// TestOneMemberTooMany: the limit of a team holds for members that are put one by
-// one, and that of an agent's teams either way.
+// TestOneMemberTooMany checks that a team's member limit holds for members added one at a time, and that the
+// limit on an agent's teams holds for both PutMember and PutTeam.
 func TestOneMemberTooMany(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(store.MaxMembers, store.RotationSettings{})
@@ -190,7 +189,7 @@ func TestOneMemberTooMany(t *testing.T) {
 	h.mustApply(PutMember{Team: "t", Agent: agentID(store.MaxMembers)})
 
 	var teams []Command
-	for i := range store.MaxTeamsOfAgent - 1 { // she is in "t" already
+	for i := range store.MaxTeamsOfAgent - 1 { // the agent is already in "t"
 		teams = append(teams, PutTeam{ID: store.TeamID(fmt.Sprint("u", i)), Name: "U", Members: []TeamMember{{Agent: agentID(0)}}})
 	}
 	h.mustApplyAll(append(teams, PutTeam{ID: "last", Name: "Last"}))
@@ -199,12 +198,12 @@ func TestOneMemberTooMany(t *testing.T) {
 			t.Errorf("%T was refused for %s", c, r.Reason)
 		}
 	}
-	h.mustApply(PutTeam{ID: "u0", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}}) // no new one
+	h.mustApply(PutTeam{ID: "u0", Name: "renamed", Members: []TeamMember{{Agent: agentID(0)}}}) // not a new membership
 	h.mustApply(DeleteMember{Team: "u0", Agent: agentID(0)})
 	h.mustApply(PutMember{Team: "last", Agent: agentID(0)})
 }
 
-// TestValidationErrorsAreListedTogether, and not without end.
+// TestValidationErrorsAreListedTogether checks that one rejection lists all errors, up to a limit.
 func TestValidationErrorsAreListedTogether(t *testing.T) {
 	h := newHarness(t)
 	c := PutTeam{ID: "no spaces", Name: "bell\a", Rotation: &store.RotationSettings{Order: "backwards", Fallback: &store.FallbackSettings{To: "wait", Agent: "a"}}}
@@ -227,8 +226,8 @@ func TestValidationErrorsAreListedTogether(t *testing.T) {
 	}
 }
 
-// TestEntriesAreBounded: too many items are refused, and the largest commands
-// there may be fit into an entry.
+// TestEntriesAreBounded checks that an entry with too many items is rejected, and that the largest valid
+// commands fit into an entry.
 func TestEntriesAreBounded(t *testing.T) {
 	h := newHarness(t)
 	var items []Item
@@ -303,8 +302,8 @@ func TestSizeLimits(t *testing.T) {
 	}
 }
 
-// paddedMemberTable is a table of seats that claims to have more rows, since a million real ones
-// take too long.
+// A paddedMemberTable is a member table that reports more rows than it has, because creating a million real
+// ones takes too long.
 type paddedMemberTable struct {
 	store.Table[store.MemberKey, store.Member]
 	more int
@@ -330,7 +329,7 @@ func TestTotalMembershipLimit(t *testing.T) {
 	h.mustRejectWith(store.LimitReached, PutGroupMember{"g", agentID(5)})
 }
 
-// TestLimitsCountSeatsThatAreDue: requests cannot outrun the jobs that add seats.
+// TestLimitsCountSeatsThatAreDue checks that requests cannot outrun the jobs that add seats.
 func TestLimitsCountSeatsThatAreDue(t *testing.T) {
 	const size = 100
 	h := newGroupHarness(t, size, store.MaxTeamsOfGroup)
@@ -364,8 +363,8 @@ func TestSeatsOfChangesAreBounded(t *testing.T) {
 
 func contactID(i int) store.ContactID { return store.ContactID(fmt.Sprintf("p%05d", i)) }
 
-// TestFollowersAreLimited: a hundred follow a contact, and an agent follows ten
-// thousand; who goes makes room.
+// TestFollowersAreLimited checks the limits of 100 followers per contact and 10,000 followed contacts per
+// agent, and that a removal makes room.
 func TestFollowersAreLimited(t *testing.T) {
 	h := newHarness(t)
 	var commands []Command
@@ -392,7 +391,7 @@ func TestFollowersAreLimited(t *testing.T) {
 		FollowContact{contactID(0), agentID(store.MaxFollowers)}, FollowContact{contactID(store.MaxFollowing), agentID(0)})
 }
 
-// TestNotificationsAreLimited: the newest five hundred are kept, for thirty days.
+// TestNotificationsAreLimited checks that the newest 500 notifications are kept, for 30 days.
 func TestNotificationsAreLimited(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -427,7 +426,7 @@ func TestNotificationsAreLimited(t *testing.T) {
 	}
 }
 
-// TestViewsAreLimited: each agent, each team and all together have so many.
+// TestViewsAreLimited checks the limits on views per agent, per team and shared by all.
 func TestViewsAreLimited(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -453,7 +452,7 @@ func TestViewsAreLimited(t *testing.T) {
 	}
 }
 
-// TestSnoozeIsLimited to a year ahead, and to what is ahead at all.
+// TestSnoozeIsLimited checks that a snooze must end in the future, at most a year ahead.
 func TestSnoozeIsLimited(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -466,7 +465,7 @@ func TestSnoozeIsLimited(t *testing.T) {
 	h.mustApply(SnoozeConversation{Conversation: "c", Until: formatRFC3339(h.nowMs + MaxSnoozeMs)})
 }
 
-// TestPriorityIsLimited: 0 to 9.
+// TestPriorityIsLimited checks that a priority must be between 0 and 9.
 func TestPriorityIsLimited(t *testing.T) {
 	for priority, good := range map[uint8]bool{0: true, store.MaxPriority: true, store.MaxPriority + 1: false, 255: false} {
 		if err := (PutPriority{"c", &priority}).Validate(); (err == nil) != good {

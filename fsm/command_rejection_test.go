@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// checkRejectionReplays: what is kept of each refusal answers a repeated request as the first
-// one was answered.
+// checkRejectionReplays checks that each stored rejection gives a retry the same error as the first request
+// got.
 func checkRejectionReplays(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
@@ -22,7 +22,7 @@ func checkRejectionReplays(t interface {
 	for i, o := range outcomes {
 		row, kept := s.Keys.Get(store.HashOf(items[i].Key))
 		if o.Rejection == nil || !kept || row.Seq != o.Seq {
-			continue // or it is not kept: the key was used before, say
+			continue // or it was not stored, for example because the key was already in use
 		}
 		if again := row.Outcome().Rejection; !reflect.DeepEqual(again, o.Rejection) {
 			t.Fatalf("%s was refused by %+v, and again by %+v", items[i].Kind.Name(), o.Rejection, again)
@@ -36,15 +36,15 @@ func checkRejectionReplays(t interface {
 	}
 }
 
-// TestRejectionsAreReplayed: under either semantics, and when the row was written before
-// the newer ones came.
+// TestRejectionsAreReplayed runs at the first and the newest feature level, and with a rejection that was
+// stored before the upgrade.
 func TestRejectionsAreReplayed(t *testing.T) {
 	rejected := []Command{
 		ClaimConversation{Conversation: "none", Agent: "a0000"},
-		PutAgent{ID: "no id", Email: "x"},                      // by its fields
-		AssignConversation{Conversation: "c", Agent: "nobody"}, // by one of them
-		DeleteTeam{"t"}, // by a list of sentences
-		PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team", Team: "t"}}}, // by one that stands for both
+		PutAgent{ID: "no id", Email: "x"},                      // several field errors
+		AssignConversation{Conversation: "c", Agent: "nobody"}, // one field error
+		DeleteTeam{"t"}, // a list of messages
+		PutTeam{ID: "t", Name: "T", Rotation: &store.RotationSettings{Fallback: &store.FallbackSettings{To: "team", Team: "t"}}}, // one message for both the field and the detail
 		PutRule{ID: "r", Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: "tag_aplied"}, When: &store.Condition{Field: "contact.tag", Op: "has"}}},
 		RaiseSemantics{To: store.MaxFeatureLevel + 1},
 	}
@@ -71,8 +71,8 @@ func TestRejectionsAreReplayed(t *testing.T) {
 	}
 }
 
-// TestUnknownMessageNumbers: one that this version does not know, or not with such arguments,
-// leaves an answer all the same.
+// TestUnknownMessageNumbers checks that a stored message still gives an error text if this version does not
+// know its number or its arguments do not match.
 func TestUnknownMessageNumbers(t *testing.T) {
 	known := store.FormatMessage("there is no conversation %q", "c").Stored
 	for _, s := range []sentence.Stored{
@@ -93,8 +93,8 @@ func TestUnknownMessageNumbers(t *testing.T) {
 	}
 }
 
-// TestDigestIgnoresMessageWording: states that differ only in how refusals are worded, or in what
-// is put into the words, have one digest.
+// TestDigestIgnoresMessageWording checks that states have the same digest if they differ only in the wording
+// or the arguments of rejection messages.
 func TestDigestIgnoresMessageWording(t *testing.T) {
 	for _, featureLevel := range []uint32{store.FirstFeatureLevel, store.MaxFeatureLevel} {
 		h := newHarness(t)
@@ -125,12 +125,12 @@ func TestDigestIgnoresMessageWording(t *testing.T) {
 	}
 }
 
-// checkNoMessagesInDigest: of what nodes compare, only what somebody has written holds a space.
+// checkNoMessagesInDigest checks that only user input contains spaces in the data that nodes compare.
 func checkNoMessagesInDigest(t testing.TB, s *store.State, heard []byte) {
 	t.Helper()
 	look := func(what string, row reflect.Value) {
 		forEachString(row, func(text string) {
-			text = text[strings.LastIndex(text, "/")+1:] // pointers end in what somebody has written
+			text = text[strings.LastIndex(text, "/")+1:] // pointers end in user input
 			if strings.Contains(text, " ") && !bytes.Contains(heard, []byte(text)) {
 				t.Fatalf("%s: the state holds a sentence, which another version may word differently: %q", what, text)
 			}
@@ -156,7 +156,7 @@ func checkNoMessagesInDigest(t testing.TB, s *store.State, heard []byte) {
 	}
 }
 
-// forEachString calls f for each text in v, at any depth.
+// forEachString calls f for each string in v, at any depth.
 func forEachString(v reflect.Value, f func(string)) {
 	switch v.Kind() {
 	case reflect.String:
@@ -167,7 +167,7 @@ func forEachString(v reflect.Value, f func(string)) {
 		}
 	case reflect.Slice, reflect.Array:
 		if v.Type().Elem().Kind() == reflect.Uint8 {
-			return // hashes, and revisions as they were put
+			return // hashes and encoded revisions
 		}
 		for i := range v.Len() {
 			forEachString(v.Index(i), f)
@@ -181,11 +181,11 @@ func forEachString(v reflect.Value, f func(string)) {
 			forEachString(key, f)
 			forEachString(v.MapIndex(key), f)
 		}
-	default: // no text
+	default: // holds no string
 	}
 }
 
-// TestFirstLevelKeepsOriginalMessages: the first release hashes the stored text of a rejection.
+// TestFirstLevelKeepsOriginalMessages pins the rejection text, which the first release hashes.
 func TestFirstLevelKeepsOriginalMessages(t *testing.T) {
 	h := newHarnessAt(t, store.FirstFeatureLevel)
 	if r := h.mustReject(PutAgent{Name: "Ann"}); !strings.Contains(r.Detail, "id: an id is needed") {

@@ -39,8 +39,8 @@ func parsePrecondition(t *testing.T, word string) Precondition {
 	return Precondition{MustHaveRevision, revision}
 }
 
-// TestPreconditionOnTheWire: an item without one is the bytes it always was, so
-// old logs mean what they meant; one with it comes back as it was.
+// TestPreconditionOnTheWire checks that an item without a precondition encodes as it always did, so old logs
+// keep their meaning, and that an item with one survives a round trip.
 func TestPreconditionOnTheWire(t *testing.T) {
 	want := conditionalEntry()
 	got, err := DecodeEntry(EncodeEntry(want))
@@ -53,7 +53,7 @@ func TestPreconditionOnTheWire(t *testing.T) {
 	}
 }
 
-// TestPreconditionIsPartOfTheRequest: a key is not used for another wish.
+// TestPreconditionIsPartOfTheRequest checks that the precondition is part of the request hash.
 func TestPreconditionIsPartOfTheRequest(t *testing.T) {
 	hash := func(p Precondition) store.KeyHash {
 		it := NewItem(CloseConversation{"c1"}, "a", "", store.IdempotencyKey{Source: store.KeyClient, Scope: "a", Text: "k"})
@@ -69,8 +69,8 @@ func TestPreconditionIsPartOfTheRequest(t *testing.T) {
 	}
 }
 
-// TestEveryCommandIsTargetedOrExempt: a command that may not have a precondition is one that is
-// about nothing that is there already.
+// TestEveryCommandIsTargetedOrExempt checks that the only commands that take no precondition are those that
+// do not target an existing resource.
 func TestEveryCommandIsTargetedOrExempt(t *testing.T) {
 	without := map[string]bool{
 		"term.begin": true, "node.announce": true, "node.forget": true, "checkpoint.begin": true, "checkpoint.report": true,
@@ -98,11 +98,11 @@ func TestEveryCommandIsTargetedOrExempt(t *testing.T) {
 	}
 }
 
-// sendWithPrecondition sends one command alone, with a precondition of every sort, and
-// once more under its key.
+// sendWithPrecondition sends one command in its own entry with a random kind of precondition, and then
+// retries it with the same idempotency key.
 func (w *modelRun) sendWithPrecondition(t *rapid.T) {
 	if due, ok := w.state.NextDueTime(); ok && due <= w.nowMs {
-		return // a timer would come between the look and the item
+		return // a timer would fire between the read and the item
 	}
 	s := w.draw(t)
 	c, err := DecodeItem(s.item)
@@ -132,19 +132,19 @@ func (w *modelRun) sendWithPrecondition(t *rapid.T) {
 	}
 	w.apply(t, 0, []modelRequest{s})
 	w.apply(t, 0, []modelRequest{s})
-	w.sent = w.sent[:max(0, len(w.sent)-2)] // later its expectation would be another
+	w.sent = w.sent[:max(0, len(w.sent)-2)] // a later resend would have a different expected outcome
 }
 
-// amendmentItem is the item of a node that has merged what was asked into the agent as
-// she was at a revision.
+// amendmentItem returns the item that a node proposes after merging the patch asked into the agent's row at
+// the given revision.
 func (h *harness) amendmentItem(c PutAgent, asked string, revision uint64, key store.IdempotencyKey) Item {
 	it := h.itemWithKey(c, key)
 	it.Amends = PatchMarkerOf(string(c.ID), []byte(asked), revision)
 	return it
 }
 
-// TestPatchOnStaleRevisionIsRejected: what was made of an old state is refused without a trace and
-// made anew under the same key, which answers then whatever the body is.
+// TestPatchOnStaleRevisionIsRejected checks that a patch merged into a stale revision is rejected without storing
+// its idempotency key. Once it is merged again and applied, the key replays whatever the merged body is.
 func TestPatchOnStaleRevisionIsRejected(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(putAgent(1), putAgent(2))
@@ -169,7 +169,7 @@ func TestPatchOnStaleRevisionIsRejected(t *testing.T) {
 
 	h.mustApply(PutAgent{ID: agentID(1), Name: "Bea", Collation: h.state.Collation})
 	other := renamed
-	other.Email = "bea@example.com" // somebody has set that meanwhile, so another body is made
+	other.Email = "bea@example.com" // changed in the meantime, so the merged body differs
 	first.Replayed = true
 	if o := h.apply(h.amendmentItem(other, `{"name":"Ann"}`, 0, key))[0]; !reflect.DeepEqual(o, first) {
 		t.Errorf("again: %+v, want %+v", o, first)
@@ -195,8 +195,8 @@ func TestPatchOnStaleRevisionIsRejected(t *testing.T) {
 	}
 }
 
-// TestAmendmentsNeverCreate: who is not there, or not any more, cannot be amended;
-// nor can what is no one thing.
+// TestAmendmentsNeverCreate checks that a patch is rejected if its target is missing or deleted, or if the
+// command has no single target.
 func TestAmendmentsNeverCreate(t *testing.T) {
 	h := newHarness(t)
 	nobody := PutAgent{ID: "nobody", Name: "Nobody", Collation: h.state.Collation}
@@ -213,8 +213,8 @@ func TestAmendmentsNeverCreate(t *testing.T) {
 	}
 }
 
-// TestPreconditionOfAnAmendment: what a client says must hold is judged when the
-// body is about what is there, and finally then.
+// TestPreconditionOfAnAmendment checks that the client's precondition is evaluated only once the patch is
+// based on the current revision, and that the result is then final.
 func TestPreconditionOfAnAmendment(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(putAgent(1))
@@ -238,7 +238,7 @@ func amendingEntry() Entry {
 	return e
 }
 
-// TestAmendmentInTheLog: it comes back as it was written.
+// TestAmendmentInTheLog checks that a patch marker survives encoding and decoding.
 func TestAmendmentInTheLog(t *testing.T) {
 	want := amendingEntry()
 	got, err := DecodeEntry(EncodeEntry(want))
@@ -256,7 +256,7 @@ func init() {
 
 func changeOf(c Command) Change { return NewChange(NewItem(c, "", "", store.IdempotencyKey{})) }
 
-// TestMakeChangesIsAtomic: all are made, each with a revision of its own, or none.
+// TestMakeChangesIsAtomic checks that all changes apply, each with its own revision, or none does.
 func TestMakeChangesIsAtomic(t *testing.T) {
 	h := newHarness(t)
 	put := []Change{
@@ -284,7 +284,7 @@ func TestMakeChangesIsAtomic(t *testing.T) {
 	}
 }
 
-// A reason in one word may stand in the log of every version, a sentence may not.
+// A one-word reason is valid at every feature level. Free text needs level 3.
 func TestDecisionReasonsByFeatureLevel(t *testing.T) {
 	for remark, need := range map[DecisionReason]uint32{"": 1, "busy": 1, "on.the-phone": 1, "on the phone": 3, "später": 3} {
 		for _, c := range []Command{
@@ -310,8 +310,8 @@ func TestDecisionReasonLimits(t *testing.T) {
 	}
 }
 
-// TestSanitizedTextPassesValidation: whatever others write, a command takes what comes of it, and
-// has all that fits.
+// TestSanitizedTextPassesValidation checks that SanitizeText turns any external input into valid text, and
+// keeps as much as fits.
 func TestSanitizedTextPassesValidation(t *testing.T) {
 	for text, want := range map[string]string{
 		"Ann Lee": "Ann Lee", " Ann\r\n\tLee\x00 ": "Ann Lee", "caf\xc3": "caf", strings.Repeat("ü", 30): strings.Repeat("ü", 20), "\u0085": "",

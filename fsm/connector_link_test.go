@@ -22,7 +22,7 @@ func newLinkHarness(t *testing.T) *harness {
 	return h
 }
 
-// TestLinksAreFoundFromBothSides, and are gone with what they belong to.
+// TestLinksAreFoundFromBothSides also checks that links are deleted with the rows they belong to.
 func TestLinksAreFoundFromBothSides(t *testing.T) {
 	h := newLinkHarness(t)
 	desk, _ := h.state.Connectors.ByID("desk")
@@ -56,7 +56,7 @@ func TestLinksAreFoundFromBothSides(t *testing.T) {
 	}
 }
 
-// TestSeveralAddressesAreOneContact, whichever of them the provider shows.
+// TestSeveralAddressesAreOneContact checks that any of a sender's addresses finds the same contact.
 func TestSeveralAddressesAreOneContact(t *testing.T) {
 	h := newLinkHarness(t)
 	both := ReceiveMessage{Inbox: "support", ID: "m2", From: store.Sender{Address: "+4915550000111", Name: "Ann"}, Also: []store.Sender{{Address: "DE.7"}}, MintedContact: "p2", MintedID: "c2"}
@@ -80,8 +80,8 @@ func init() {
 	samples = append(samples, AwaitConversation{"desk", "512", "https://chat.example.com/512", []store.Sender{{Address: "+1", Name: "Ann", Normal: "+1"}}})
 }
 
-// TestHelpDeskTicketLinksToLaterConversation: the help desk tells of a message before its channel does. What the
-// customer opens then is linked, once, and nothing is remembered for longer than it may matter.
+// TestHelpDeskTicketLinksToLaterConversation has the help desk report a message before the channel delivers
+// it. The conversation that the customer then opens is linked once, and the pending link expires.
 func TestHelpDeskTicketLinksToLaterConversation(t *testing.T) {
 	h := newLinkHarness(t)
 	desk, _ := h.state.Connectors.ByID("desk")
@@ -108,7 +108,7 @@ func TestHelpDeskTicketLinksToLaterConversation(t *testing.T) {
 	if c := h.conversation("c2"); leads("2") != "c2" || store.AttributeValue(c.Attributes, URLAttribute) != "https://desk.example.com/2" {
 		t.Errorf("2 leads to %q, want c2, whose attributes are %v", leads("2"), c.Attributes)
 	}
-	// The other address is hers, too, as another channel finds out.
+	// Another channel reveals that the second address belongs to the same customer.
 	h.mustApply(PutInbox{ID: "sms", Name: "SMS"}, ReceiveMessage{Inbox: "sms", ID: "m3", From: store.Sender{Address: "bob@example.com"}, MintedContact: "p3", MintedID: "c3"})
 	if leads("2") != "c2" {
 		t.Errorf("2 leads to %q after another message, want c2 still", leads("2"))

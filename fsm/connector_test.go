@@ -24,8 +24,8 @@ func newConnectorHarness(t *testing.T) *harness {
 	return h
 }
 
-// TestConnectorSecretRotation: for a day the secret before is good, too, and what is not
-// named stays.
+// TestConnectorSecretRotation checks that the previous secret stays valid for a day, and that secrets omitted
+// from the command are kept.
 func TestConnectorSecretRotation(t *testing.T) {
 	h := newConnectorHarness(t)
 	put := func(secrets ...NamedEncryptedSecret) {
@@ -82,7 +82,7 @@ func TestConnectorsAreLimited(t *testing.T) {
 	} {
 		c := put
 		change(&c)
-		if c.Secrets != nil { // they never come into the log
+		if c.Secrets != nil { // plaintext secrets never enter the log
 			if r, _ := store.AsRejection(c.Validate()); r == nil || r.Fields[0].Pointer != want {
 				t.Errorf("%s: %v", want, r)
 			}
@@ -111,8 +111,8 @@ func TestConnectorsAreLimited(t *testing.T) {
 	}
 }
 
-// TestConnectorsSurviveSnapshot: a snapshot holds them, and one that was removed is the same when it
-// is put again, without its secrets.
+// TestConnectorsSurviveSnapshot checks that a snapshot holds connectors, and that a deleted connector keeps
+// its identity, but not its secrets, when it is recreated.
 func TestConnectorsSurviveSnapshot(t *testing.T) {
 	h := newConnectorHarness(t)
 	put := PutConnector{ID: "wa", Name: "WhatsApp", Kind: "whatsapp", Inbox: "support", Settings: map[string]string{"b": "2", "a": "1"}, Sealed: []NamedEncryptedSecret{{"app_secret", store.EncryptedSecret{1}}}}

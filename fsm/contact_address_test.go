@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// checkAddresses fails if the indexes of addresses are not what the contacts have.
+// checkAddresses fails if the address indexes do not match the contacts.
 func checkAddresses(t interface {
 	Helper()
 	Fatalf(format string, args ...any)
@@ -42,7 +42,7 @@ func checkAddresses(t interface {
 	}
 }
 
-// newNormalizingHarness begins a state in which all nodes know normal forms.
+// newNormalizingHarness returns a harness at a feature level that normalizes addresses.
 func newNormalizingHarness(t *testing.T) *harness {
 	h := newHarness(t)
 	h.state.FeatureLevel = store.MaxFeatureLevel
@@ -55,7 +55,7 @@ func messageFromAddress(id, written, normal string) ReceiveMessage {
 	return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: written, Normal: normal}, MintedContact: store.ContactID("of-" + id), MintedID: store.ConversationID("c-" + id)}
 }
 
-// contactOfMessage returns the contact to whom a message went.
+// contactOfMessage applies a message and returns the contact that it was matched to.
 func (h *harness) contactOfMessage(m ReceiveMessage) store.ContactID {
 	h.t.Helper()
 	out := h.mustApply(m)
@@ -69,15 +69,15 @@ func (h *harness) contactOfMessage(m ReceiveMessage) store.ContactID {
 	return row.ID
 }
 
-// TestAddressSpellingsMatchOneContact: whoever is known by one spelling is known by all, and is
-// shown as she was written.
+// TestAddressSpellingsMatchOneContact checks that every spelling of an address finds the contact, and that
+// the address is displayed as it was entered.
 func TestAddressSpellingsMatchOneContact(t *testing.T) {
 	h := newNormalizingHarness(t)
 	h.mustApply(PutContact{ID: "ann", Name: "Ann", Addresses: []string{"Ann@Example.com", "+1 (555) 010-0111"}, Normals: []string{"ann@example.com", "+15550100111"}})
 	for i, m := range []ReceiveMessage{
 		messageFromAddress("m0", "ann@example.com", "ann@example.com"), messageFromAddress("m1", "ANN@example.com", "ann@example.com"),
 		messageFromAddress("m2", "+15550100111", "+15550100111"), messageFromAddress("m3", "0015550100111", "+15550100111"),
-		messageFromAddress("m4", "Ann@Example.com", ""), // from a node that knows no normal forms yet
+		messageFromAddress("m4", "Ann@Example.com", ""), // from an older node that does not normalize
 	} {
 		if who := h.contactOfMessage(m); who != "ann" {
 			t.Errorf("message %d is of %s", i, who)
@@ -97,9 +97,9 @@ func TestAddressSpellingsMatchOneContact(t *testing.T) {
 	checkAddresses(t, h.state)
 }
 
-// TestNumericChannelIDIsNotPhoneNumber: an id of a channel finds the contact that was put with it,
-// though its digits were read as a number; a number that is written so in another country
-// does not.
+// TestNumericChannelIDIsNotPhoneNumber checks that a channel's numeric id finds the contact created with it,
+// even though the digits were normalized as a phone number. The same digits as a phone number of another
+// country do not.
 func TestNumericChannelIDIsNotPhoneNumber(t *testing.T) {
 	h := newNormalizingHarness(t)
 	h.mustApply(PutContact{ID: "tom", Name: "Tom", Addresses: []string{"301234567"}, Normals: []string{"+49301234567"}})
@@ -111,8 +111,8 @@ func TestNumericChannelIDIsNotPhoneNumber(t *testing.T) {
 	}
 }
 
-// TestDuplicateContactsFromBeforeNormalization: contacts that were there before there were normal
-// forms stay usable, are found as doubles, and a blocked one counts for all of them.
+// TestDuplicateContactsFromBeforeNormalization checks that contacts that predate normalization stay usable
+// and are reported as duplicates, and that blocking one applies to all its duplicates.
 func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -155,8 +155,8 @@ func TestDuplicateContactsFromBeforeNormalization(t *testing.T) {
 	checkRevisions(t, h.state)
 }
 
-// TestAddressesFromOlderNodesAreNormalized: what comes without a normal form, once there are some, is
-// looked at again.
+// TestAddressesFromOlderNodesAreNormalized checks that an address that arrives without a normal form restarts
+// the normalization pass.
 func TestAddressesFromOlderNodesAreNormalized(t *testing.T) {
 	h := newNormalizingHarness(t)
 	h.mustApply(ReadAddresses{Rules: 1, Next: 1000, Done: true}, messageFromAddress("m1", "Ann@Example.com", "ann@example.com"))
@@ -170,7 +170,7 @@ func TestAddressesFromOlderNodesAreNormalized(t *testing.T) {
 	}
 }
 
-// TestDuplicateContactLookupIsBounded: nobody looks at more than a few.
+// TestDuplicateContactLookupIsBounded checks that a lookup reads only a bounded number of duplicates.
 func TestDuplicateContactLookupIsBounded(t *testing.T) {
 	s := store.NewState()
 	s.FeatureLevel = store.MaxFeatureLevel

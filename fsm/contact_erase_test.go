@@ -12,10 +12,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// personalDataMarkers are what nobody would find by chance.
+// personalDataMarkers are strings that cannot occur in a snapshot by chance.
 var personalDataMarkers = []string{"Zyxwvut", "+49777123", "zyx@vut.example", "fieldvalue77", "fieldname77", "tagmark77", "zz-lang77", "region77", "attrvalue77", "secondname77"}
 
-// findPlantedMarkers returns which of the marks stand in data.
+// findPlantedMarkers returns the personalDataMarkers that occur in data.
 func findPlantedMarkers(data []byte) (found []string) {
 	for _, mark := range personalDataMarkers {
 		if bytes.Contains(data, []byte(mark)) {
@@ -25,8 +25,8 @@ func findPlantedMarkers(data []byte) (found []string) {
 	return found
 }
 
-// createMarkedContacts is two contacts with a mark in everything, who have written, were changed,
-// and were refused things.
+// createMarkedContacts creates two contacts with a marker in every field. They have messages, changes and
+// rejected commands.
 func (h *harness) createMarkedContacts() {
 	h.t.Helper()
 	h.setUpTeam(2, store.RotationSettings{})
@@ -42,7 +42,7 @@ func (h *harness) createMarkedContacts() {
 		PutContactTag{"x", "tagmark77b"}, DeleteContactTag{"x", "tagmark77b"},
 		PutContactOwner{Contact: "y", Agent: agentID(1)}, DeleteContactOwner{Contact: "y"},
 		PutPresence{Agent: agentID(0), Status: "away"}, AssignContact{Contact: "x", Team: "t", MintedID: "lead"})
-	// What is refused is remembered, too.
+	// Rejections are stored too.
 	for _, c := range []Command{
 		PutContact{ID: "p", Name: "P", Addresses: []string{"+49777123"}}, DeleteContactTag{"x", "tagmark77c"},
 		OpenConversation{ID: "c1", Inbox: "i", From: &store.Sender{Address: "zyx@vut.example", Name: "Zyxwvut"}, MintedContact: "m3", Attributes: map[string]string{"order": "attrvalue77b"}},
@@ -52,8 +52,8 @@ func (h *harness) createMarkedContacts() {
 	}
 }
 
-// TestNothingOfAnErasedContactIsLeft: not in any table, record, revision, index or
-// refusal; and the chain of hashes still verifies.
+// TestNothingOfAnErasedContactIsLeft checks that no table, record, revision, index or rejection holds the
+// contact's data, and that the hash chain still verifies.
 func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 	h := newHarness(t)
 	h.createMarkedContacts()
@@ -84,7 +84,7 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 			t.Errorf("the index still has %v", key)
 		}
 		for key := range s.Contacts.Properties.From(store.ContactPropertyKey{}) {
-			if row, _ := s.Contacts.Get(key.Handle); row.ID != "p" { // somebody else
+			if row, _ := s.Contacts.Get(key.Handle); row.ID != "p" { // "p" is another contact
 				t.Errorf("the index still has %v", key)
 			}
 		}
@@ -98,7 +98,7 @@ func TestNothingOfAnErasedContactIsLeft(t *testing.T) {
 	checkRevisions(t, h.state)
 }
 
-// computeHashChain computes the chain of hashes from the records alone.
+// computeHashChain computes the hash chain from the records alone.
 func computeHashChain(s *store.State) (chain [32]byte) {
 	entries, order := map[uint64][]byte{}, []uint64(nil)
 	for _, rec := range s.Records.PackedRecords() {
@@ -113,9 +113,9 @@ func computeHashChain(s *store.State) (chain [32]byte) {
 	return chain
 }
 
-// TestContactJobsContinueAcrossEntries: what an owner, a merge or an erasure has to do
-// for more conversations than an entry has steps is done by the next ones, by whoever
-// asked for it; and all of it is done once.
+// TestContactJobsContinueAcrossEntries covers owner changes, merges and erasures that exceed an entry's step
+// budget. Later entries finish the work on behalf of the original actor, and process each conversation
+// exactly once.
 func TestContactJobsContinueAcrossEntries(t *testing.T) {
 	const many = 2*StepsPerEntry + 10
 	h := newHarness(t)
@@ -154,7 +154,7 @@ func TestContactJobsContinueAcrossEntries(t *testing.T) {
 	if due, ok := h.state.NextDueTime(); !ok || due != 0 {
 		t.Fatal("nobody goes on")
 	}
-	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(2)}) // who comes later wins
+	h.mustApply(PutContactOwner{Contact: "p", Agent: agentID(2)}) // the later command wins
 	settle()
 	count("are the last owner's", func(c store.Conversation) bool { return c.Assignment.Assignee == agentHandleOf(h, 2) })
 	for rec := range h.state.Records.From(store.RecordID{}) {
@@ -177,7 +177,7 @@ func agentHandleOf(h *harness, i int) store.AgentHandle {
 	return agent.Handle
 }
 
-// TestMergeLimits: what would be too much for one contact is refused.
+// TestMergeLimits checks that a merge is rejected if the result would exceed a contact's limits.
 func TestMergeLimits(t *testing.T) {
 	h := newHarness(t)
 	full := func(id string) PutContact {
@@ -264,7 +264,7 @@ func (h *harness) writeFreeText(id store.ConversationID, contact store.ContactID
 	_ = h.mustReject(DeleteTag{id, name + "-missing"})
 }
 
-// visibleFreeText returns the free text that each way of reading records shows, which must be the
+// visibleFreeText returns the free text in the records, and checks that every way of reading them shows the
 // same.
 func visibleFreeText(t *testing.T, s *store.State) string {
 	t.Helper()
@@ -386,8 +386,8 @@ func TestOlderTextIsHiddenAndExpires(t *testing.T) {
 	}
 }
 
-// The runs of an erased contact end one conversation after the other, over many
-// entries. An answer that comes in between brings it no fields back.
+// The rule runs of an erased contact end one conversation at a time, over many entries. A webhook response
+// that arrives in between must not write fields to the contact.
 func TestWebhookResponseForErasedContact(t *testing.T) {
 	s := store.NewState()
 	s.Contacts.Put(store.Contact{Handle: 7, ID: "p", ContactEnd: store.ContactEnd{ErasedMs: 1}})

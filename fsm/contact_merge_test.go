@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// openManyForContact opens more conversations of contact "p" than an entry has steps, and lets
-// their opening settle.
+// openManyForContact opens n conversations of contact "p", more than an entry's step budget, and finishes the
+// work that this causes.
 func (h *harness) openManyForContact(n int) {
 	h.t.Helper()
 	var opens []Command
@@ -29,8 +29,8 @@ func (h *harness) finishBackgroundWork() {
 	}
 }
 
-// TestCommandsDuringMerge: what is done with a contact while a merge still moves
-// conversations to it reaches those, too.
+// TestCommandsDuringMerge checks that a command on a contact also affects the conversations that a merge is
+// still moving to it.
 func TestCommandsDuringMerge(t *testing.T) {
 	const many = 2*StepsPerEntry + 10
 	start := func(t *testing.T) *harness {
@@ -100,8 +100,8 @@ func TestCommandsDuringMerge(t *testing.T) {
 	})
 }
 
-// TestALeadEndsWhenItsContactHasAnOwner, however it came to have one: a lead that went
-// on would take the contact from its owner.
+// TestALeadEndsWhenItsContactHasAnOwner covers every way of getting an owner. A lead that stayed open would
+// take the contact from its owner.
 func TestALeadEndsWhenItsContactHasAnOwner(t *testing.T) {
 	for name, own := range map[string][]Command{
 		"put":      {PutContactOwner{Contact: "p", Agent: agentID(1), Conversations: "none"}},
@@ -127,9 +127,8 @@ func TestALeadEndsWhenItsContactHasAnOwner(t *testing.T) {
 	}
 }
 
-// TestMergedContactResolvesToSurvivor: who writes to a customer, or follows one,
-// under the id that was merged, is sent to the one of today; and a message that was
-// due before names that.
+// TestMergedContactResolvesToSurvivor checks that messaging or following a merged contact's id reaches the
+// surviving contact, and that a message due from before the merge names the survivor.
 func TestMergedContactResolvesToSurvivor(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})

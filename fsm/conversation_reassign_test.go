@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// checkHoldAlerts: what is held has its alert, as long as that is to come.
+// checkHoldAlerts checks that each held conversation has a timer for its pending alert.
 func checkHoldAlerts(t *rapid.T, s *store.State) {
 	for c := range s.Conversations.All() {
 		timer, wanted := holdAlertTimer(s, c, c.Assignment.SinceMs)
@@ -23,10 +23,10 @@ func checkHoldAlerts(t *rapid.T, s *store.State) {
 	}
 }
 
-// TestConcurrentDecisionsAreNotOverwritten lets people and automation, each with what it
-// last saw, go for the same conversations in random order, and judges every outcome
-// by a model of a few lines: of those who go by the same state one wins, and what a
-// person decided is changed only by who shows to have seen it.
+// TestConcurrentDecisionsAreNotOverwritten lets people and automation act on the same conversations in random
+// order, each from the state it last saw, and compares every outcome with a small model. Of several actors
+// who saw the same state, one wins. A person's decision is changed only by an actor who proves to have seen
+// it.
 func TestConcurrentDecisionsAreNotOverwritten(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := newContentionFixture(t)
@@ -36,7 +36,7 @@ func TestConcurrentDecisionsAreNotOverwritten(t *testing.T) {
 	})
 }
 
-// contentionFixture is a desk with people, and what each of those who act has seen.
+// A contentionFixture is a small cluster, plus the assignments that each actor last saw.
 type contentionFixture struct {
 	s     *store.State
 	index uint64
@@ -45,16 +45,16 @@ type contentionFixture struct {
 	model map[store.ConversationID]expectedAssignment
 }
 
-// An observedAssignment is what somebody believes of a conversation.
+// An observedAssignment is a conversation's assignment as an actor last saw it.
 type observedAssignment struct {
 	decision string
 	assignee store.AgentID
 }
 
-// An expectedAssignment is what the model knows of one.
+// An expectedAssignment is a conversation's assignment according to the model.
 type expectedAssignment struct {
 	observedAssignment
-	person bool // decided it
+	person bool // a person made the decision
 	held   bool
 }
 
@@ -93,7 +93,7 @@ func (d *contentionFixture) mustApply(t *rapid.T, actor string, c Command) store
 	return out
 }
 
-// step lets somebody look, or act on what she saw when she last looked.
+// step lets a random actor read a conversation, or act on their last read.
 func (d *contentionFixture) step(t *rapid.T) {
 	actor := rapid.SampledFrom(d.who).Draw(t, "actor")
 	id := rapid.SampledFrom([]store.ConversationID{"c1", "c2"}).Draw(t, "conversation")
@@ -133,7 +133,7 @@ func (d *contentionFixture) step(t *rapid.T) {
 	d.checkOutcome(t, id, next, d.apply(t, actor, c), stale || now.person && !person && !shown && !idle, idle)
 }
 
-// checkOutcome compares what became of a command with what the model says.
+// checkOutcome compares a command's outcome with the model.
 func (d *contentionFixture) checkOutcome(t *rapid.T, id store.ConversationID, next expectedAssignment, out store.Outcome, rejected, idle bool) {
 	now := d.model[id]
 	if rejected != (out.Rejection != nil) {
@@ -153,7 +153,7 @@ func (d *contentionFixture) checkOutcome(t *rapid.T, id store.ConversationID, ne
 	}
 }
 
-// lostRejection has what a lost race tells.
+// lostRejection is a sample rejection with the fields that describe a lost race.
 var lostRejection = store.Rejection{Reason: store.DecidedByPerson, Detail: "no", Assignee: "uk", Decision: store.RecordID{Index: 7, N: 1}, SinceMs: 9, By: "agent:uk"}
 
 func init() {

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestUndoWakesSnoozedConversation: a decision that is taken back while the conversation is
-// put off opens it, or it would wait in a queue and be counted there twice.
+// TestUndoWakesSnoozedConversation checks that undoing a decision wakes a snoozed conversation. Otherwise it
+// would be queued while snoozed, and counted twice.
 func TestUndoWakesSnoozedConversation(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -32,7 +32,7 @@ func TestUndoWakesSnoozedConversation(t *testing.T) {
 	}
 }
 
-// TestUndoOfReopenKeepsTransferTeam: what was passed on to a team stays with that.
+// TestUndoOfReopenKeepsTransferTeam checks that a transferred conversation stays with its new team.
 func TestUndoOfReopenKeepsTransferTeam(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -45,8 +45,8 @@ func TestUndoOfReopenKeepsTransferTeam(t *testing.T) {
 	}
 }
 
-// TestHoldAlertOfSnoozedConversation: supervisors are told of what is held when it has been awake for
-// as long as its team lets it; until then nothing happens again and again.
+// TestHoldAlertOfSnoozedConversation checks that supervisors are alerted only once a held conversation has
+// been awake for the team's alert time, and that nothing fires repeatedly until then.
 func TestHoldAlertOfSnoozedConversation(t *testing.T) {
 	const minute = 60_000
 	alerts := func(h *harness) (n int) {
@@ -98,8 +98,8 @@ func TestHoldAlertOfSnoozedConversation(t *testing.T) {
 
 func formatRFC3339(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.RFC3339Nano) }
 
-// TestAutomaticMessages: they open, wake and open again nothing, nobody waits for an answer
-// to them, and they are none.
+// TestAutomaticMessages checks that automatic messages never open, wake or reopen a conversation, need no
+// reply, and do not count as a reply.
 func TestAutomaticMessages(t *testing.T) {
 	write := func(id string, automatic bool) ReceiveMessage {
 		return ReceiveMessage{Inbox: "i", ID: id, From: store.Sender{Address: "+1"}, Automatic: automatic, MintedContact: "x", MintedID: store.ConversationID("of-" + id)}
@@ -131,8 +131,8 @@ func TestAutomaticMessages(t *testing.T) {
 	}
 }
 
-// TestSnoozeSurvivesInboundMessage: what the customer writes does not wake it, is noted, and is
-// looked at when it wakes.
+// TestSnoozeSurvivesInboundMessage checks that with WakeOnMessage off, a customer's message is recorded
+// without waking the conversation, and is handled when it wakes.
 func TestSnoozeSurvivesInboundMessage(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -153,8 +153,8 @@ func TestSnoozeSurvivesInboundMessage(t *testing.T) {
 	}
 }
 
-// TestReplyToSnoozedOutbound: the reply to an outbound conversation that sleeps on takes its turn
-// when that wakes.
+// TestReplyToSnoozedOutbound checks that the reply to an outbound conversation that stays snoozed is routed
+// when the conversation wakes.
 func TestReplyToSnoozedOutbound(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -167,8 +167,8 @@ func TestReplyToSnoozedOutbound(t *testing.T) {
 	}
 }
 
-// TestManualInboxNotifiesAgents: who may claim what comes to an inbox that picks nobody is told once,
-// unless she does not want to be, or may not see it.
+// TestManualInboxNotifiesAgents checks that agents who can claim a conversation in a manual inbox are
+// notified once, unless they opted out or have no access.
 func TestManualInboxNotifiesAgents(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(4, store.RotationSettings{})

@@ -13,8 +13,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// describeEscalation says which step a record of a transcript tells of, and what came
-// of it.
+// describeEscalation renders a record's escalation step and its outcome for a transcript.
 func describeEscalation(b *strings.Builder, rec store.Record) {
 	if rec.Event == store.ConversationEscalated {
 		fmt.Fprintf(b, " step %d: %s", rec.Escalation, rec.Outcome)
@@ -27,7 +26,7 @@ func describeEscalation(b *strings.Builder, rec store.Record) {
 	}
 }
 
-// printEscalation shows how far a conversation has come in the escalations of its team.
+// printEscalation prints a conversation's progress through its team's escalation steps.
 func (s *transcriptRunner) printEscalation(c store.Conversation) {
 	e := c.Escalation
 	if e == nil {
@@ -46,9 +45,9 @@ func (s *transcriptRunner) printEscalation(c store.Conversation) {
 	fmt.Fprintln(&s.out)
 }
 
-// TestChangedEscalationsApplyToOpenConversations: new steps come to what waits already, 256 an
-// entry, and count from when it began to wait; a replica from a snapshot in the middle
-// does the same; and when the steps are gone no timer is left.
+// TestChangedEscalationsApplyToOpenConversations checks that new steps apply to conversations that already
+// wait, 256 per entry, and count from the start of the wait. A replica restored from a snapshot midway does
+// the same, and removing the steps leaves no timer.
 func TestChangedEscalationsApplyToOpenConversations(t *testing.T) {
 	const many = 600
 	h := newHarness(t)
@@ -92,7 +91,7 @@ func TestChangedEscalationsApplyToOpenConversations(t *testing.T) {
 	}
 }
 
-// escalationLimitCases are those of the escalations of a team.
+// escalationLimitCases returns the cases for the limits on a team's escalations.
 func escalationLimitCases() []sizeLimitCase {
 	put := func(list ...EscalationSettings) Command {
 		return PutTeam{ID: "t-escalations", Name: "T", Escalations: list}
@@ -118,7 +117,7 @@ func escalationLimitCases() []sizeLimitCase {
 	}
 }
 
-// drawEscalations draws the steps of a team, with none of them mostly.
+// drawEscalations draws a team's escalation steps, often none.
 func drawEscalations(t *rapid.T) []EscalationSettings {
 	next := EscalationSettings{When: "no_reply", AfterSeconds: 60, Do: "next"}
 	accept := EscalationSettings{When: "no_acceptance", AfterSeconds: 5, Do: "next"}
@@ -130,7 +129,7 @@ func drawEscalations(t *rapid.T) []EscalationSettings {
 		{{When: "no_acceptance", AfterSeconds: 30, Do: "team", Team: "t"}}}, "escalations")
 }
 
-// checkEscalationTimers: what must hold of escalations between entries.
+// checkEscalationTimers checks the escalation invariants that hold between entries.
 func checkEscalationTimers(t *rapid.T, s *store.State) {
 	armed, anew := map[store.Timer]bool{}, map[store.TeamHandle]bool{}
 	for timer := range s.Timers.All() {
@@ -140,7 +139,7 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 	}
 	for job := range s.Chores.All() {
 		if job.Kind == store.JobEscalate {
-			anew[job.Team] = true // it has not come to all yet
+			anew[job.Team] = true // the job has not reached every conversation yet
 		}
 	}
 	for c := range s.Conversations.All() {
@@ -163,7 +162,7 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 		case (e.DueMs != 0) != armed[timer]:
 			t.Fatalf("%s is to be escalated at %d, a timer is there: %v", c.ID, e.DueMs, armed[timer])
 		case e.DueMs != 0 && due > e.DueMs && slices.ContainsFunc(team.Escalations, func(f store.EscalationStep) bool { return f.Clock != 0 }):
-			// its hours are known further ahead now: it is looked at in time
+			// The schedule's horizon has been extended since. The timer still fires in time.
 		case due != e.DueMs && !anew[e.Team] && !team.Removed:
 			t.Fatalf("%s is to be escalated at %d, not %d: %+v, %+v", c.ID, due, e.DueMs, e, c.Assignment)
 		}
@@ -175,7 +174,7 @@ func checkEscalationTimers(t *rapid.T, s *store.State) {
 	}
 }
 
-// checkEscalationStepCounts: no step is done more often than it stands in a list.
+// checkEscalationStepCounts checks that no step ran more often than it is listed.
 func checkEscalationStepCounts(t *rapid.T, c store.Conversation) {
 	done := map[store.CompletedEscalation]int{}
 	for _, one := range c.Escalation.Done {
@@ -186,9 +185,8 @@ func checkEscalationStepCounts(t *rapid.T, c store.Conversation) {
 	}
 }
 
-// checkEscalationsWereDue: what an entry has escalated was due before it, and neither held, put off,
-// pending nor closed; and nobody had decided about it, or answered, since too short a
-// time. before is the state in front of the entry.
+// checkEscalationsWereDue checks that each conversation that an entry escalated was due, was not held,
+// snoozed, pending or closed, and had no recent decision or reply. before is the state before the entry.
 func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]int) {
 	seen := map[store.ConversationHandle]bool{}
 	for rec := range s.Records.From(store.RecordID{Index: s.Index, N: 0}) {
@@ -197,11 +195,11 @@ func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]
 		}
 		seen[rec.Conversation] = true
 		if earlier, ok := s.Records.At(rec.Previous); ok && earlier.ID.Index == s.Index {
-			continue // an offer that has ended in this very entry, say
+			continue // for example, an offer that ended in this entry
 		}
 		was, _ := before.Conversations.Get(rec.Conversation)
 		if begins := slices.ContainsFunc(slices.Collect(before.Chores.All()), func(c store.Job) bool { return c.Kind == store.JobEscalate }); begins {
-			continue // its steps may have come in this very entry
+			continue // its steps may have been added in this entry
 		}
 		step, number, due, ok := NextEscalation(before, was)
 		met["escalated "+step.Do.String()]++
@@ -228,8 +226,8 @@ func checkEscalationsWereDue(t *rapid.T, before, s *store.State, met map[string]
 	}
 }
 
-// TestEscalationsUnderRandomCommands: with steps of all kinds in three teams that send to each other,
-// some of which offer, the invariants of escalations hold after every entry.
+// TestEscalationsUnderRandomCommands checks the escalation invariants after every entry, with steps of all
+// kinds in three teams that escalate to each other. Some of the teams require acceptance.
 func TestEscalationsUnderRandomCommands(t *testing.T) {
 	skipIfShort(t)
 	met := map[string]int{}

@@ -74,8 +74,8 @@ func countAllocations(f func()) uint64 {
 	return after.Mallocs - before.Mallocs
 }
 
-// TestCostOfOneGroupMember: the cost per team does not depend on the size of the group, and
-// the change is complete within its own entry.
+// TestCostOfOneGroupMember checks that the cost per team does not depend on the size of the group, and that
+// the change completes within its own entry.
 func TestCostOfOneGroupMember(t *testing.T) {
 	const teams, mostPerTeam = 30, 300
 	h := newGroupHarness(t, 500, teams)
@@ -112,7 +112,7 @@ func TestReplacedGroupIsSyncedInBatches(t *testing.T) {
 	h.checkSeats()
 }
 
-// TestRemovedAgentLosesSeatsAtOnce, even in teams that wait to be reseated.
+// TestRemovedAgentLosesSeatsAtOnce includes teams that are still waiting to be reseated.
 func TestRemovedAgentLosesSeatsAtOnce(t *testing.T) {
 	h := newGroupHarness(t, 500, 30)
 	agent, _ := h.state.Agents.ByID(agentID(1))
@@ -124,8 +124,8 @@ func TestRemovedAgentLosesSeatsAtOnce(t *testing.T) {
 	h.checkSeats()
 }
 
-// TestMemberSyncByFeatureLevel: older entries reseat every team at once and number the seats.
-// After the upgrade those teams take single members in the right place.
+// TestMemberSyncByFeatureLevel checks that older entries reseat every team at once and number the seats, and
+// that after the upgrade those teams insert single members in the right position.
 func TestMemberSyncByFeatureLevel(t *testing.T) {
 	h := newGroupHarness(t, 500, 12)
 	h.state.FeatureLevel = feature.SeatBudget.Level() - 1

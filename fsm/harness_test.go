@@ -15,8 +15,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A harness is a state with a clock and fresh keys, for tests that say what they mean
-// in commands.
+// A harness is a state with a clock and fresh idempotency keys, for tests written as commands.
 type harness struct {
 	t        testing.TB
 	state    *store.State
@@ -34,7 +33,7 @@ func newHarnessAt(t testing.TB, level uint32) *harness {
 	return h
 }
 
-// item packs a command under a key of its own that is good for a minute.
+// item wraps a command in an item with a fresh idempotency key and a deadline in one minute.
 func (h *harness) item(c Command) Item {
 	h.keyCount++
 	it := NewItem(c, "agent:x", "", store.IdempotencyKey{Source: store.KeyGenerated, Scope: "", Text: fmt.Sprint(h.keyCount)})
@@ -42,7 +41,7 @@ func (h *harness) item(c Command) Item {
 	return it
 }
 
-// apply applies one entry, the next one.
+// apply applies the items as the next entry.
 func (h *harness) apply(items ...Item) []store.Outcome {
 	h.t.Helper()
 	outcomes, err := Apply(h.state, h.state.Index+1, Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: h.nowMs, Items: items})
@@ -52,7 +51,7 @@ func (h *harness) apply(items ...Item) []store.Outcome {
 	return outcomes
 }
 
-// mustApply applies one entry and fails if anything in it is refused.
+// mustApply applies one entry and fails if any command is rejected.
 func (h *harness) mustApply(commands ...Command) []store.Outcome {
 	h.t.Helper()
 	var items []Item
@@ -94,7 +93,7 @@ func (h *harness) mustApplyAll(commands []Command) {
 	}
 }
 
-// expireKeys lets all minted keys expire and be forgotten.
+// expireKeys advances the clock and applies entries until all generated idempotency keys are deleted.
 func (h *harness) expireKeys() {
 	h.t.Helper()
 	h.nowMs += store.GeneratedKeyLifetimeMs + 1
@@ -106,8 +105,8 @@ func (h *harness) expireKeys() {
 	}
 }
 
-// mustReject applies one command that must be refused, and must leave nothing but its
-// number and its key.
+// mustReject applies one command that must be rejected, and must change nothing but the sequence number and
+// the idempotency keys.
 func (h *harness) mustReject(c Command) *store.Rejection {
 	h.t.Helper()
 	before := h.state.Clone()
@@ -132,7 +131,7 @@ func snapshotBytes(t testing.TB, s *store.State) []byte {
 	return b.Bytes()
 }
 
-// lastRecords returns what the last entry told.
+// lastRecords returns the records that the last entry wrote.
 func (h *harness) lastRecords() []store.Record {
 	return slices.Collect(h.state.Records.From(store.RecordID{Index: h.state.Index, N: 0}))
 }
@@ -179,7 +178,7 @@ func openCommand(id string) Command {
 
 func setAvailable(i int) Command { return PutPresence{Agent: agentID(i), Status: "available"} }
 
-// timerCount counts what is due some day, but for what forgets notifications.
+// timerCount counts the timers, except those that expire notifications and former members.
 func (h *harness) timerCount() (n int) {
 	for timer := range h.state.Timers.All() {
 		if timer.Kind != store.TimerNotices && timer.Kind != store.TimerFormerMember {
@@ -227,7 +226,7 @@ func checkUntilCovered(t *testing.T, missing func() []string, property func(*rap
 	t.Errorf("after %d draws it has never met, or not often enough, and so proves nothing about: %q", draws, left)
 }
 
-// uncoveredCases returns those of the names that were never counted.
+// uncoveredCases returns a function that lists the names that met has not counted.
 func uncoveredCases(met map[string]int, names ...string) func() []string {
 	return func() (left []string) {
 		for _, name := range names {

@@ -18,7 +18,7 @@ func init() {
 	laterSamples["later entry of mirror.note, over"] = NoteMirror{Connector: "cw", Conversation: "c1", NotedMessage: NotedMessage{Over: 5, SentAs: "900"}}
 }
 
-// newHelpDeskSyncHarness has a conversation that ann has, and that a help desk has, too.
+// newHelpDeskSyncHarness has a conversation that is assigned to ann and linked to a help desk.
 func newHelpDeskSyncHarness(t *testing.T, assignments string) *harness {
 	h := newConnectorHarness(t)
 	h.mustApply(PutConnector{ID: "cw", Name: "Chatwoot", Kind: "chatwoot", Inbox: "support", Settings: map[string]string{store.AssignmentsSetting: assignments}},
@@ -37,8 +37,8 @@ func (h *harness) mirror() store.DeskSync {
 	return store.DeskSync{}
 }
 
-// TestHelpDeskSyncScheduling: what changes hands is, until the leader has made both sides equal, and
-// what changed since it looked stays due.
+// TestHelpDeskSyncScheduling checks that a reassigned conversation is due for a sync until the leader has
+// made both sides equal, and stays due if it changed after the leader read it.
 func TestHelpDeskSyncScheduling(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	note := func(asked uint64, agent store.AgentID) {
@@ -82,7 +82,7 @@ func TestHelpDeskSyncScheduling(t *testing.T) {
 	due(false, "it is closed")
 }
 
-// TestHelpDeskFailuresBackOff and end.
+// TestHelpDeskFailuresBackOff checks that retries back off and eventually stop.
 func TestHelpDeskFailuresBackOff(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	last := int64(0)
@@ -100,7 +100,7 @@ func TestHelpDeskFailuresBackOff(t *testing.T) {
 	}
 }
 
-// TestMessagesAreClaimedOnce: of two leaders one sends.
+// TestMessagesAreClaimedOnce checks that only one of two leaders sends a message.
 func TestMessagesAreClaimedOnce(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	row := h.mirror()
@@ -117,7 +117,7 @@ func TestMessagesAreClaimedOnce(t *testing.T) {
 	}
 }
 
-// TestMirrorKeepsFirstAssignees: whose turn it was first on both sides stays, whoever has it later.
+// TestMirrorKeepsFirstAssignees checks that each side's first assignee survives later reassignments.
 func TestMirrorKeepsFirstAssignees(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsCompare)
 	there := func(id string) {
@@ -133,7 +133,7 @@ func TestMirrorKeepsFirstAssignees(t *testing.T) {
 	}
 }
 
-// TestSnapshotsHoldHelpDesks, and what is due there.
+// TestSnapshotsHoldHelpDesks checks that a snapshot holds help desks and their pending syncs.
 func TestSnapshotsHoldHelpDesks(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	h.mustApply(NoteHelpDesk{Connector: "cw", Listed: true, Agents: []store.DeskAgent{{ID: "7", Name: "Ann", Email: "ann@example.com"}}, CaughtMs: 5})
@@ -153,8 +153,8 @@ func TestSnapshotsHoldHelpDesks(t *testing.T) {
 	}
 }
 
-// TestMirrorsAreDeletedWithLinks: an erased customer leaves none, and what is a later conversation
-// there is not written to for the old one.
+// TestMirrorsAreDeletedWithLinks checks that an erased contact leaves no mirror, and that a ticket linked to
+// a later conversation is no longer synced for the old one.
 func TestMirrorsAreDeletedWithLinks(t *testing.T) {
 	h := newHelpDeskSyncHarness(t, store.AssignmentsWrite)
 	h.mustApply(OpenConversation{ID: "c2", Inbox: "support", From: &store.Sender{Address: "+1556"}, MintedContact: "p2"},
@@ -174,8 +174,8 @@ func TestMirrorsAreDeletedWithLinks(t *testing.T) {
 	}
 }
 
-// TestLateLinkSendsAssignmentMessage: the message that was due when the help desk was not known yet
-// is sent there, unless that is long ago.
+// TestLateLinkSendsAssignmentMessage checks that a message that became due before the ticket was linked is
+// still sent, unless LinkGraceMs has passed.
 func TestLateLinkSendsAssignmentMessage(t *testing.T) {
 	for wait, want := range map[int64]bool{1_000: true, store.LinkGraceMs + 1: false} {
 		h := newConnectorHarness(t)
@@ -213,13 +213,13 @@ func newImportHarness(t *testing.T, assignments string) *harness {
 	return h
 }
 
-// importCommand is conversation 51 of a help desk, which ann has there.
+// importCommand imports help desk conversation 51, which is assigned to ann there.
 func importCommand(id store.ConversationID) ImportConversation {
 	return ImportConversation{Connector: "cw", Remote: "51", URL: "https://chat.example.com/51", From: store.Sender{Address: "+1555", Name: "Cara"},
 		There: "7", Agent: "ann", MintedContact: "p1", MintedID: id}
 }
 
-// applyAsSystem applies what no person asks for.
+// applyAsSystem applies a command as the connector "cw", and fails if it is rejected.
 func (h *harness) applyAsSystem(c Command) {
 	h.t.Helper()
 	it := h.item(c)
@@ -236,8 +236,8 @@ func (h *harness) wantImportedAssignee(id store.ConversationID, want store.Agent
 	}
 }
 
-// TestImportKeepsAssignee: who has a conversation there has it here, the customer is told
-// nothing, and the next message joins it.
+// TestImportKeepsAssignee checks that the help desk's assignee is kept, the customer gets no assignment
+// message, and the next message joins the imported conversation.
 func TestImportKeepsAssignee(t *testing.T) {
 	h := newImportHarness(t, store.AssignmentsWrite)
 	h.applyAsSystem(importCommand("c1"))
@@ -259,7 +259,7 @@ func TestImportKeepsAssignee(t *testing.T) {
 	h.wantImportedAssignee("c1", "ann")
 }
 
-// TestImportIsIdempotent does nothing twice, and leaves alone what a person has decided since.
+// TestImportIsIdempotent checks that a second import changes nothing, not even a later manual decision.
 func TestImportIsIdempotent(t *testing.T) {
 	h := newImportHarness(t, store.AssignmentsCompare)
 	h.applyAsSystem(importCommand("c1"))
@@ -278,7 +278,7 @@ func TestImportIsIdempotent(t *testing.T) {
 	}
 }
 
-// TestImportAfterComparing: what the cluster has only tried out gives way to who has it there.
+// TestImportAfterComparing checks that the help desk's assignee replaces one chosen in compare mode.
 func TestImportAfterComparing(t *testing.T) {
 	for assignments, want := range map[string]store.AgentID{store.AssignmentsCompare: "ann", store.AssignmentsWrite: "bob"} {
 		h := newImportHarness(t, assignments)
@@ -289,8 +289,8 @@ func TestImportAfterComparing(t *testing.T) {
 	}
 }
 
-// TestImportOfUnassignedConversation: what nobody has there is left there, or goes to whoever's
-// turn it is; what a stranger has is nobody's here until she is known.
+// TestImportOfUnassignedConversation checks that an unassigned ticket is skipped or routed by rotation, and
+// that a ticket of an unknown agent stays unassigned until that agent is known.
 func TestImportOfUnassignedConversation(t *testing.T) {
 	h := newImportHarness(t, store.AssignmentsCompare)
 	nobodys := importCommand("c1")
@@ -314,7 +314,7 @@ func TestImportOfUnassignedConversation(t *testing.T) {
 	h.wantImportedAssignee("c2", "ann")
 }
 
-// TestImportProgress is told once for each page, and a new run begins anew.
+// TestImportProgress checks that each page is counted once, and that a new run starts from zero.
 func TestImportProgress(t *testing.T) {
 	h := newImportHarness(t, store.AssignmentsCompare)
 	connector, _ := h.state.Connectors.ByID("cw")
@@ -346,7 +346,7 @@ func init() {
 	samples = append(samples, FollowAvailability{Connector: "ic", There: "7", Agent: "ann", Status: "away", Found: true})
 }
 
-// TestAvailabilityFollowsHelpDesk, and what she says here herself comes first.
+// TestAvailabilityFollowsHelpDesk also checks that a status the agent sets in Rondo takes precedence.
 func TestAvailabilityFollowsHelpDesk(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutConnector{ID: "ic", Name: "Intercom", Kind: "intercom", Inbox: "support"}, PutAgent{ID: "ann", Name: "Ann"})
@@ -386,8 +386,8 @@ func TestAvailabilityFollowsHelpDesk(t *testing.T) {
 	}
 }
 
-// TestAvailabilityBeforeFirstChange: what a new connector finds is no news to who has said
-// something here.
+// TestAvailabilityBeforeFirstChange checks that the status a new connector first finds does not override one
+// that the agent set in Rondo.
 func TestAvailabilityBeforeFirstChange(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutConnector{ID: "ic", Name: "Intercom", Kind: "intercom", Inbox: "support"}, PutAgent{ID: "ann", Name: "Ann"},

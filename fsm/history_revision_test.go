@@ -14,7 +14,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// revisionsOf returns the numbers of the revisions of a thing, the oldest first.
+// revisionsOf returns the revision numbers of a resource, oldest first.
 func (h *harness) revisionsOf(resource store.ResourceRef) []uint64 {
 	var list []uint64
 	for r := range h.state.Revisions.OfResource(resource) {
@@ -23,9 +23,9 @@ func (h *harness) revisionsOf(resource store.ResourceRef) []uint64 {
 	return list
 }
 
-// checkRevisions fails unless the newest revision of everything that has any is
-// how that thing is configured now. So a command that changes a thing and does
-// not tell of it, or tells of it before it has put the row, is found.
+// checkRevisions fails unless the newest revision of each resource matches its current configuration. This
+// catches a command that changes a resource without recording a revision, or that records it before writing
+// the row.
 func checkRevisions(t *testing.T, s *store.State) {
 	t.Helper()
 	newest := map[store.ResourceRef]store.Revision{}
@@ -49,7 +49,7 @@ func checkRevisions(t *testing.T, s *store.State) {
 	}
 	for resource, r := range newest {
 		now, _ := s.CurrentRevision(resource)
-		if resource.Kind == store.ResourceAgent { // its number rises with its presence, too
+		if resource.Kind == store.ResourceAgent { // presence changes also raise an agent's revision
 			now.Row, r.Row = withoutRevision(t, now), withoutRevision(t, r)
 		}
 		if !bytes.Equal(now.Row, r.Row) || !slices.Equal(now.Seats, r.Seats) {
@@ -72,8 +72,8 @@ func withoutRevision(t *testing.T, r store.Revision) []byte {
 	return store.Encode(row)
 }
 
-// TestRevisionsAreOfTheConfiguration: a change makes one, with who made it and
-// when; presence, and a change to what is there already, make none.
+// TestRevisionsAreOfTheConfiguration checks that a change creates a revision with its actor and time, and
+// that presence changes and no-op writes create none.
 func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -109,7 +109,7 @@ func TestRevisionsAreOfTheConfiguration(t *testing.T) {
 	checkRevisions(t, h.state)
 }
 
-// TestRevisionsOfTeamsKeepTheSeats: however the list is changed.
+// TestRevisionsOfTeamsKeepTheSeats covers every way of changing the member list.
 func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{Order: "list"})
@@ -129,8 +129,8 @@ func TestRevisionsOfTeamsKeepTheSeats(t *testing.T) {
 	checkRevisions(t, h.state)
 }
 
-// TestOldRevisionsAreDropped: the newest fifty of each thing stay, and the
-// neighbours keep theirs.
+// TestOldRevisionsAreDropped checks that the newest 50 revisions of a resource are kept, and that
+// neighbouring resources keep theirs.
 func TestOldRevisionsAreDropped(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(PutInbox{ID: "h", Name: "H"}, PutInbox{ID: "i", Name: "I"}, PutInbox{ID: "j", Name: "J"})
@@ -155,8 +155,8 @@ func TestOldRevisionsAreDropped(t *testing.T) {
 	checkRevisions(t, h.state)
 }
 
-// TestRevisionsOfContacts: one that a message made has none until somebody changes
-// it, and then as it was before, too; erased, it leaves none.
+// TestRevisionsOfContacts checks that a contact created by a message has no revision until its first change,
+// which also records the earlier state. Erasure deletes all revisions.
 func TestRevisionsOfContacts(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -190,7 +190,7 @@ func TestRevisionsOfContacts(t *testing.T) {
 	}
 }
 
-// TestRevisionsOfGroups are packed as those of everything else.
+// TestRevisionsOfGroups checks that group revisions are encoded like all others.
 func TestRevisionsOfGroups(t *testing.T) {
 	h := newHarness(t)
 	h.state.Groups.Put(store.Group{Handle: 9, ID: "g", Name: "G", Members: []store.AgentHandle{3, 4}, Revision: 12})
@@ -201,8 +201,8 @@ func TestRevisionsOfGroups(t *testing.T) {
 	}
 }
 
-// TestOlderSnapshotsHaveNoRevisions: what was kept before there were any is read,
-// and the next change keeps one.
+// TestOlderSnapshotsHaveNoRevisions checks that a state from before revisions existed is readable, and that
+// the next change stores a revision.
 func TestOlderSnapshotsHaveNoRevisions(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -279,7 +279,7 @@ func TestArchivedRevisions(t *testing.T) {
 	}
 }
 
-// TestOpeningTagsAreErased: the tags on an opening event are free text about the contact.
+// TestOpeningTagsAreErased checks that an opening event's tags count as free text about the contact.
 func TestOpeningTagsAreErased(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})

@@ -16,7 +16,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// hashChainErrorsByReader returns what each reader says of s. A snapshot of s has a valid checksum.
+// hashChainErrorsByReader returns each reader's error for s. A snapshot of s has a valid checksum.
 func hashChainErrorsByReader(t *testing.T, s *store.State) map[string]error {
 	t.Helper()
 	data := snapshotBytes(t, s)
@@ -25,8 +25,8 @@ func hashChainErrorsByReader(t *testing.T, s *store.State) map[string]error {
 	return map[string]error{"VerifyChain": s.VerifyChain(), "ReadSnapshot": read, "ScanSnapshot": scan}
 }
 
-// TestAlteredHistoryIsRejected by every reader, with a complete history and after old records
-// were deleted.
+// TestAlteredHistoryIsRejected checks that every reader detects a change, both in a complete history and
+// after old records were deleted.
 func TestAlteredHistoryIsRejected(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
 	flip := func(data []byte, from int) []byte {
@@ -76,7 +76,7 @@ func TestAlteredHistoryIsRejected(t *testing.T) {
 	}
 }
 
-// TestRecordsChangedSince compares with what a reader of every record would say.
+// TestRecordsChangedSince compares the lookup with a scan of all records.
 func TestRecordsChangedSince(t *testing.T) {
 	h := newHarness(t)
 	type change struct{ index, revision uint64 }
@@ -98,8 +98,8 @@ func TestRecordsChangedSince(t *testing.T) {
 	}
 }
 
-// TestHasEventSince finds a rare event behind a record, among many and after some were forgotten,
-// and says what a look at each record says.
+// TestHasEventSince checks that a rare event after a given record is found among many, also after old records
+// were deleted, and that the result matches a full scan.
 func TestHasEventSince(t *testing.T) {
 	h := newHarness(t)
 	h.createMarkedContacts()
@@ -231,8 +231,8 @@ func TestHistoryIsCompressedToLessThanHalf(t *testing.T) {
 	}
 }
 
-// TestRecordSketchesMatchRecords: a sketch says what the whole record says, of each that reports
-// count, from any record on and over several segments.
+// TestRecordSketchesMatchRecords checks that a sketch agrees with the full record for every event that
+// reports count, from any starting record and across segments.
 func TestRecordSketchesMatchRecords(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(4, store.RotationSettings{OfferSeconds: uint32Ptr(30)})
@@ -293,7 +293,7 @@ func TestRecordSketchesMatchRecords(t *testing.T) {
 	}
 }
 
-// searchSkipped returns what a search finds, a page of `most` records at a time.
+// searchSkipped returns all results of a search, and the number of pages it took.
 func searchSkipped(s *store.State, q store.SkippedAgentSearch) (list []string, pages int) {
 	for {
 		pages++
@@ -304,7 +304,7 @@ func searchSkipped(s *store.State, q store.SkippedAgentSearch) (list []string, p
 	}
 }
 
-// searchPassedOverNaively is the naive search.
+// searchPassedOverNaively is searchSkipped implemented as a scan of all records.
 func searchPassedOverNaively(s *store.State, q store.SkippedAgentSearch) (list []string) {
 	for rec := range s.Records.From(store.RecordID{}) {
 		if rec.Decision == nil || rec.TimeMs < q.SinceMs || q.UntilMs > 0 && rec.TimeMs >= q.UntilMs {
@@ -319,8 +319,8 @@ func searchPassedOverNaively(s *store.State, q store.SkippedAgentSearch) (list [
 	return list
 }
 
-// TestSkipHistorySearchMatchesFullScan: it finds what a walk over every record finds, over several
-// segments, from and to any moment, in pages of any size, and after a restore.
+// TestSkipHistorySearchMatchesFullScan checks that the search agrees with a full scan: across segments, for
+// any time range and page size, and after a restore.
 func TestSkipHistorySearchMatchesFullScan(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(4, store.RotationSettings{DrainBurst: uint32Ptr(0)})
@@ -360,8 +360,8 @@ func TestSkipHistorySearchMatchesFullScan(t *testing.T) {
 	}
 }
 
-// TestPeekedRecordMatchesDecoded: what is peeked at is what is written, for the fullest record there
-// is, and nothing that is cut off is believed.
+// TestPeekedRecordMatchesDecoded checks that PeekRecord agrees with the decoder on a record with every field
+// set, and never accepts truncated data.
 func TestPeekedRecordMatchesDecoded(t *testing.T) {
 	packed := store.Encode(sampleRecord)
 	p, ok := store.PeekRecord(packed)

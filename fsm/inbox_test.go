@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// putGroup puts a group row as its command would, and tells the inboxes.
+// putGroup writes a group row as PutGroup would, and updates the inboxes.
 func (h *harness) putGroup(id store.GroupID, members ...int) {
 	h.t.Helper()
 	row, known := h.state.Groups.ByID(id)
@@ -42,9 +42,8 @@ func (h *harness) assigneeID(id string) store.AgentID {
 	return agent.ID
 }
 
-// TestGroupsOfAnInbox: a group and one of its members listed beside it is each person
-// once; who leaves the group leaves the ring, who comes takes what waits, and access
-// through a group is access.
+// TestGroupsOfAnInbox checks that an agent listed both directly and through a group counts once. Leaving the
+// group leaves the ring, a new member takes queued conversations, and a group grants access.
 func TestGroupsOfAnInbox(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(4, store.RotationSettings{})
@@ -80,8 +79,8 @@ func TestGroupsOfAnInbox(t *testing.T) {
 	}
 }
 
-// TestOwnerBacklogSpansEntries: more waits for an owner than one entry can give; the next goes
-// on at once, and nothing is given twice.
+// TestOwnerBacklogSpansEntries has more conversations wait for an owner than one entry can assign. The next
+// entry continues at once, and nothing is assigned twice.
 func TestOwnerBacklogSpansEntries(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -111,7 +110,7 @@ func TestOwnerBacklogSpansEntries(t *testing.T) {
 	checkIndexes(t, h.state)
 }
 
-// TestLimitsOfAnInbox: as many entries as it may have, and not one more.
+// TestLimitsOfAnInbox checks that an inbox accepts MaxMembers roster entries and no more.
 func TestLimitsOfAnInbox(t *testing.T) {
 	h := newHarness(t)
 	var agents []Command
@@ -134,21 +133,21 @@ func TestLimitsOfAnInbox(t *testing.T) {
 	}
 }
 
-// ownsContacts says whether an agent is the owner of a contact.
+// ownsContacts reports whether an agent owns any contact.
 func ownsContacts(s *store.State, agent store.AgentHandle) bool {
 	key, ok := store.First(s.Contacts.Owners.From(store.OwnerKey{Owner: agent}))
 	return ok && key.Owner == agent
 }
 
-// putInboxWithOfficeHours puts an inbox that waits for the schedule office, which opens after ms.
+// putInboxWithOfficeHours puts an inbox that waits for the schedule "office", which opens after ms.
 func (h *harness) putInboxWithOfficeHours(ms int64) {
 	h.t.Helper()
 	h.mustApply(officeSchedule(newHorizon(h.nowMs, 0, store.ScheduleTransition{AtMs: h.nowMs + ms, On: 1})))
 	h.mustApply(PutInbox{ID: "i", Name: "I", Assignment: InboxAssignment{Mode: "rotation", Team: "t", Hours: "office", OutsideHours: "wait"}})
 }
 
-// TestBacklogIsRoutedWhenOfficeOpens: they go on in the order in which they came, however
-// many entries that takes, and what comes meanwhile waits behind them.
+// TestBacklogIsRoutedWhenOfficeOpens checks that waiting conversations are routed in arrival order, over as
+// many entries as needed, and that new arrivals wait behind them.
 func TestBacklogIsRoutedWhenOfficeOpens(t *testing.T) {
 	const n = StepsPerEntry + 50
 	h := newHarness(t)
@@ -182,8 +181,8 @@ func TestBacklogIsRoutedWhenOfficeOpens(t *testing.T) {
 	}
 }
 
-// TestShiftPresenceChangesInBatches: an entry changes no more presences than it has steps, and
-// the next ones go on until all have followed.
+// TestShiftPresenceChangesInBatches checks that an entry changes no more presences than its step budget
+// allows, and that later entries finish the rest.
 func TestShiftPresenceChangesInBatches(t *testing.T) {
 	const n = StepsPerEntry + 100
 	h := newHarness(t)
@@ -207,7 +206,7 @@ func TestShiftPresenceChangesInBatches(t *testing.T) {
 	if got := there(); got == 0 || got > StepsPerEntry {
 		t.Fatalf("%d follow in one entry", got)
 	}
-	h.nowMs += 1000 // it ends before all have begun
+	h.nowMs += 1000 // the shift ends before every agent has started it
 	for due, ok := h.state.NextDueTime(); ok && due <= h.nowMs; due, ok = h.state.NextDueTime() {
 		before := there()
 		h.apply()
@@ -220,8 +219,8 @@ func TestShiftPresenceChangesInBatches(t *testing.T) {
 	}
 }
 
-// TestScheduleQueriesForRules: what rules ask is answered for now, with groups expanded, and a
-// removed schedule is closed.
+// TestScheduleQueriesForRules checks that the queries that rules make use the current time and expand groups,
+// and that a deleted schedule counts as closed.
 func TestScheduleQueriesForRules(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(3, store.RotationSettings{})

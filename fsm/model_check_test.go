@@ -13,23 +13,23 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// An invariantChecker follows one state through its entries and says what must hold for
-// any state, whatever the commands were.
+// An invariantChecker follows one state through its entries, and checks the invariants that hold for any
+// sequence of commands.
 type invariantChecker struct {
-	clone   *store.State // of before the entry
-	bytes   []byte       // of its snapshot, nil if this entry's copies are not looked at
+	clone   *store.State // taken before the entry
+	bytes   []byte       // the clone's snapshot, or nil if clones are not checked for this entry
 	indexes string
 
 	lastRecord store.RecordID
-	lines      map[store.TeamHandle][]store.ConversationHandle // who waits, as the records tell
-	aged       map[store.ConversationHandle]bool               // who waits, but not behind all others
-	threads    map[store.ConversationHandle][]store.RecordID   // all records about it, oldest first
+	lines      map[store.TeamHandle][]store.ConversationHandle // the queues, according to the records
+	aged       map[store.ConversationHandle]bool               // queued by age rather than at the end
+	threads    map[store.ConversationHandle][]store.RecordID   // each conversation's records, oldest first
 	fairness   map[string]map[[2]*modelMember]*turnCountDrift  // by ring
 	links      map[uint64][32]byte                             // the chain after each entry
 }
 
-// A turnCountDrift is how far the turns of two have drifted apart since both could
-// be picked, and the least and the most it has been.
+// A turnCountDrift is the difference between two members' turn counts since both became eligible, with its
+// minimum and maximum so far.
 type turnCountDrift struct{ now, least, most int }
 
 func newInvariantChecker() *invariantChecker {
@@ -42,13 +42,13 @@ func newInvariantChecker() *invariantChecker {
 func (w *invariantChecker) beforeEntry(t *rapid.T, s *store.State) {
 	w.clone = s.Clone()
 	w.bytes, w.indexes = nil, ""
-	if few := 40; s.Conversations.Len() < few || s.Index%4 == 0 { // copies of a large state take their time
+	if few := 40; s.Conversations.Len() < few || s.Index%4 == 0 { // snapshots of a large state are slow
 		w.bytes, w.indexes = rapidSnapshotBytes(t, w.clone), dumpDerivedState(w.clone)
 	}
 }
 
-// checkAfterEntry checks everything once the entry at index has been applied to s. e is
-// that entry and d the model after it.
+// checkAfterEntry runs all checks after the entry e at index was applied to s. d is the model after the same
+// entry.
 func (w *invariantChecker) checkAfterEntry(t *rapid.T, s *store.State, index uint64, e Entry, d *model) {
 	if w.bytes != nil {
 		w.checkClonesAndRestores(t, s, index, e)
@@ -73,8 +73,8 @@ func rapidSnapshotBytes(t *rapid.T, s *store.State) []byte {
 	return b.Bytes()
 }
 
-// checkClonesAndRestores: the clone made before has not moved, and whoever was restored from
-// its snapshot goes the same way, to the byte.
+// checkClonesAndRestores checks that the clone taken before the entry is unchanged, and that a state restored
+// from its snapshot applies the entry with a byte-identical result.
 func (w *invariantChecker) checkClonesAndRestores(t *rapid.T, s *store.State, index uint64, e Entry) {
 	if !bytes.Equal(rapidSnapshotBytes(t, w.clone), w.bytes) || dumpDerivedState(w.clone) != w.indexes {
 		t.Fatalf("entry %d changed a clone that was made before it", index)
@@ -97,8 +97,8 @@ func (w *invariantChecker) checkClonesAndRestores(t *rapid.T, s *store.State, in
 	}
 }
 
-// checkRecords: ids rise strictly, nothing overtakes, and each conversation's
-// records name each other back to its opening.
+// checkRecords checks that record ids strictly increase, that queue order is respected, and that each
+// conversation's records link back to its opening.
 func (w *invariantChecker) checkRecords(t *rapid.T, s *store.State, index uint64) {
 	touched := map[store.ConversationHandle]bool{}
 	n := uint32(0)
@@ -136,9 +136,9 @@ func (w *invariantChecker) checkRecords(t *rapid.T, s *store.State, index uint64
 	}
 }
 
-// checkQueueOrder follows the queues by their records alone: the rotation takes whoever
-// has waited longest of those that the same agents may take, and who has just come
-// only when none of them waits. People and fallbacks may take anyone out.
+// checkQueueOrder rebuilds the queues from the records alone. Invariant: among conversations that the same
+// agents can take, the rotation assigns the longest-waiting one, and a new arrival only if none is queued.
+// People and fallbacks may remove any conversation from a queue.
 func (w *invariantChecker) checkQueueOrder(t *rapid.T, s *store.State, rec store.Record) {
 	if rec.Decision == nil && rec.Event != store.ConversationIsClosed {
 		return
@@ -166,13 +166,13 @@ func (w *invariantChecker) checkQueueOrder(t *rapid.T, s *store.State, rec store
 		return
 	}
 	if rec.Decision.FallbackStep != nil || rec.Event == store.ConversationUntagged {
-		w.aged[rec.Conversation] = true // it stands where its age puts it
+		w.aged[rec.Conversation] = true // its position depends on its age
 		return
 	}
 	w.lines[rec.Team] = append(w.lines[rec.Team], rec.Conversation)
 }
 
-// checkHashChain computes the chain anew from the packed records alone.
+// checkHashChain recomputes the hash chain from the packed records alone.
 func (w *invariantChecker) checkHashChain(t *rapid.T, s *store.State) {
 	var link [32]byte
 	sum := sha256.New()
@@ -209,8 +209,8 @@ func (w *invariantChecker) checkHashChain(t *rapid.T, s *store.State) {
 	}
 }
 
-// checkQueues: something waits only where nobody may be picked, or where the
-// entry had no steps left, and it is counted.
+// checkQueues checks that a conversation waits only if no member is eligible or the entry ran out of steps,
+// and that the queue counts are right.
 func checkQueues(t *rapid.T, s *store.State) {
 	waiting := map[store.TeamHandle]uint32{}
 	for c := range s.Conversations.All() {
@@ -252,8 +252,8 @@ func checkQueues(t *rapid.T, s *store.State) {
 	}
 }
 
-// checkTimers: there is a timer for each member whose portion is to come and for
-// each queue whose alert is, and no other.
+// checkTimers checks that there is a timer for each pending drain allowance and each pending queue alert, and
+// no other.
 func checkTimers(t *rapid.T, s *store.State) {
 	want := map[store.Timer]bool{}
 	for m := range s.Members.All() {
@@ -306,7 +306,7 @@ func checkTimers(t *rapid.T, s *store.State) {
 	for timer := range s.Timers.All() {
 		switch timer.Kind {
 		case store.TimerRequeue, store.TimerHeld, store.TimerNotices: // see checkHoldAlerts
-			continue // it goes by itself
+			continue // it expires by itself
 		}
 		got[timer] = true
 	}
@@ -321,8 +321,8 @@ func checkTimers(t *rapid.T, s *store.State) {
 	}
 }
 
-// checkRevisions: a row that has changed carries the number of what changed it,
-// and no row's number has gone back.
+// checkRevisions checks that a changed row has the sequence number of the change as its revision, and that no
+// revision decreases.
 func (w *invariantChecker) checkRevisions(t *rapid.T, s *store.State) {
 	judge := func(what any, before, after uint64, same bool) {
 		if after < before || after > s.Seq || !same && (after == before || after <= w.clone.Seq) {
@@ -339,14 +339,14 @@ func (w *invariantChecker) checkRevisions(t *rapid.T, s *store.State) {
 	for row := range s.Agents.All() {
 		old, _ := w.clone.Agents.Get(row.Handle)
 		was, revision := old.Revision, row.Revision
-		for _, a := range []*store.Agent{&old, &row} { // neither a heartbeat nor a conversation that she loses changes her
+		for _, a := range []*store.Agent{&old, &row} { // neither a heartbeat nor a lost conversation is a change
 			a.Revision, a.LatestLoss, a.Presence.Lease.ExpiresMs, a.Presence.Lease.TimerMs = 0, 0, 0, 0
 		}
 		judge(row.ID, was, revision, reflect.DeepEqual(row, old))
 	}
 	for row := range s.Teams.All() {
 		old, _ := w.clone.Teams.Get(row.Handle)
-		old.Unattended, row.Unattended = false, false // nobody sets it
+		old.Unattended, row.Unattended = false, false // derived, not set by a command
 		judge(row.ID, old.Revision, row.Revision, reflect.DeepEqual(row, old))
 	}
 	for row := range s.Inboxes.All() {
@@ -362,8 +362,8 @@ func (w *invariantChecker) checkRevisions(t *rapid.T, s *store.State) {
 	}
 }
 
-// checkFairness: as long as two members of a ring could both be picked at every
-// turn, neither is ever more than one turn ahead since any moment in between.
+// checkFairness checks that while two members of a ring are both eligible at every turn, their turn counts
+// over any interval differ by at most one.
 func (w *invariantChecker) checkFairness(t *rapid.T, d *model) {
 	for _, turn := range d.turns {
 		if !turn.even {
@@ -392,12 +392,12 @@ func (w *invariantChecker) checkFairness(t *rapid.T, d *model) {
 				pairs[[2]*modelMember{a, b}] = distance
 			}
 		}
-		w.fairness[turn.ring] = pairs // whoever could not be picked begins anew
+		w.fairness[turn.ring] = pairs // the counts of ineligible members restart
 	}
 }
 
-// notificationTimersDue is when lists of notifications are weeded until nowMs, and how often.
-// The model does not know who is told what; that it happens counts as a step.
+// notificationTimersDue returns the time of each step that expires notifications up to nowMs. The model does
+// not track notifications, but their expiry uses the step budget.
 func notificationTimersDue(s *store.State, nowMs int64) (dueMs []int64) {
 	for timer := range s.Timers.All() {
 		if timer.Kind != store.TimerNotices || timer.DueMs > nowMs {
@@ -418,5 +418,5 @@ func notificationTimersDue(s *store.State, nowMs int64) (dueMs []int64) {
 	return dueMs
 }
 
-// inLine are the causes for which something waits in the queue of a team.
+// inLine lists the causes for which a conversation waits in a team's queue.
 var inLine = []store.AssignmentCause{store.NoOneAvailable, store.NoMembers, store.QueueAhead, store.CauseNoAccess, store.CauseNoLanguage, store.CauseNoRegion, store.CauseNoSkill}

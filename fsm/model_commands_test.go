@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// The commands of the reference model. Each returns what the client would be told:
-// "created", "ok", or the reason of a refusal.
+// The commands of the reference model. Each returns the outcome that a client would get: "created", "ok", or
+// the reason for a rejection.
 
 const (
 	outcomeCreated = "created"
@@ -104,7 +104,7 @@ func (d *model) rankOf(t *modelTeam, m *modelMember) string {
 	}
 }
 
-// sortText stands for the collation, which the edge computes.
+// sortText stands in for the collation key, which the proposing node computes.
 func sortText(name string) string { return strings.ToLower(name) }
 
 func (d *model) deleteMember(team, agent string) string {
@@ -180,7 +180,7 @@ func (d *model) putTeam(id, name string, members []string, rules modelSettings) 
 	return word
 }
 
-// fallbackLeadsTo says whether the fallback of a team may end in another one.
+// fallbackLeadsTo reports whether the fallback chain of team from can reach team to.
 func (d *model) fallbackLeadsTo(from, to string) bool {
 	for _, s := range d.team(from).rules.fallback {
 		if s.to == "team" && (s.team == to || d.fallbackLeadsTo(s.team, to)) {
@@ -190,7 +190,7 @@ func (d *model) fallbackLeadsTo(from, to string) bool {
 	return false
 }
 
-// describe is all that a PUT of the team can change.
+// describe renders everything that a PUT of the team can change.
 func (t *modelTeam) describe() string {
 	s := fmt.Sprintf("%s %+v", t.name, t.rules)
 	for _, m := range t.ring() {
@@ -199,8 +199,8 @@ func (t *modelTeam) describe() string {
 	return s
 }
 
-// setMembers brings the members to a list. around is the old ring from its next turn on:
-// so far whoever comes first there has waited longest.
+// setMembers replaces the members with ids. around is the old ring, starting at its next turn. Its first
+// member counts as having waited longest.
 func (d *model) setMembers(t *modelTeam, ids []string, rerank bool, around []*modelMember) {
 	d.removeMembers(t, func(m *modelMember) bool { return !slices.Contains(ids, m.agent.id) })
 	if rerank && t.rules.order == "least_recently_assigned" {
@@ -224,8 +224,8 @@ func (d *model) setMembers(t *modelTeam, ids []string, rerank bool, around []*mo
 	t.members = list
 }
 
-// remainingInOldOrder and remainingInNewOrder are those of an old ring who are still there, in its
-// order and in the order of now.
+// remainingInOldOrder and remainingInNewOrder return the members of an old ring who are still in the team, in
+// the old and in the current order.
 func (t *modelTeam) remainingInOldOrder(old []modelMember) (list []*modelAgent) {
 	for _, m := range old {
 		if t.member(m.agent) != nil {
@@ -244,8 +244,8 @@ func (t *modelTeam) remainingInNewOrder(old []modelMember) (list []*modelAgent) 
 	return list
 }
 
-// remapCursors moves the cursors of a ring that was sorted anew: each to the last of
-// those up to whom it stood who is still there, going round backwards.
+// remapCursors moves the cursors of a re-sorted ring. Each moves to the nearest remaining member at or before
+// its old position, wrapping around.
 func (t *modelTeam) remapCursors(old []modelMember, order string) {
 	for name, cursor := range t.cursors {
 		if cursor.agent == nil {
@@ -326,7 +326,7 @@ func (d *model) open(id, inbox, contact, direction, language, skill string, tags
 	return outcomeCreated
 }
 
-// route goes to the owner of the contact, if she is there, and else by the mode.
+// route assigns c to the contact's owner if available, and otherwise by the inbox's mode.
 func (d *model) route(c *modelConversation, event string) {
 	owner, t := c.contact.owner, c.inbox.team
 	if owner != nil {
@@ -386,7 +386,7 @@ func (d *model) receiveMessage(inbox, address, mintedContact, mintedID string) s
 	}
 }
 
-// reopenClosed opens a closed conversation again: hers if she may be picked.
+// reopenClosed reopens a closed conversation. The assignee keeps it if still eligible.
 func (d *model) reopenClosed(c *modelConversation, by *modelAgent) {
 	c.closed, c.closedMs = false, 0
 	keeps := false
@@ -402,7 +402,7 @@ func (d *model) reopenClosed(c *modelConversation, by *modelAgent) {
 		d.setAssignment(c, "assigned", c.assignee, modelDecision{kind: "last_assignee", trigger: "conversation.reopened"})
 		return
 	}
-	if by != nil { // who opens it again works on it
+	if by != nil { // the agent who reopens it takes it
 		d.setAssignment(c, "assigned", by, modelDecision{kind: "claim", trigger: "conversation.reopened"})
 		c.individual = true
 		return
@@ -547,7 +547,7 @@ func (d *model) deleteTag(id, tag string) string {
 	return outcomeOK
 }
 
-// A modelRefundableTurn is a turn as a refund finds it.
+// A modelRefundableTurn holds what a refund needs to know about a turn.
 type modelRefundableTurn struct {
 	id, team, agent    string
 	inbox, restriction string

@@ -30,7 +30,7 @@ func drawRules(t *rapid.T) modelSettings {
 		alertMs:    drawFrom(t, []int64{0, 4000, 4000, 300_000}, "alert"),
 	}
 	if r.strategy == "weighted" && r.order == "least_recently_assigned" {
-		r.order = "list" // the other way round it is refused
+		r.order = "list" // that combination is rejected
 	}
 	if drawUpTo(t, 2, "excludes") == 0 {
 		r.exclude = []string{"spam"}
@@ -51,8 +51,8 @@ func drawRules(t *rapid.T) modelSettings {
 	return r
 }
 
-// drawAgent is somebody who is called something else or has learned something,
-// perhaps what a conversation waits for.
+// drawAgent draws an agent with a new name, languages or skills, possibly the ones that a queued conversation
+// requires.
 func (w *modelRun) drawAgent(t *rapid.T, id store.AgentID) modelRequest {
 	name := drawFrom(t, namePool, "name")
 	languages, skills := drawFrom(t, languagePool, "languages"), drawFrom(t, [][]string{nil, {"vip"}}, "skills")
@@ -88,8 +88,7 @@ func (w *modelRun) drawUntag(t *rapid.T, id store.ConversationID) modelRequest {
 	return w.newRequest(DeleteTag{id, tag}, func(d *model) string { return d.deleteTag(string(id), tag) })
 }
 
-// compareTeam compares a team's ring, whose turn is next in each, its portions
-// and its queue.
+// compareTeam compares a team's ring, next turns, drain allowances and queue with the model.
 func (w *modelRun) compareTeam(t *rapid.T, team *modelTeam) {
 	row, _ := w.state.Teams.ByID(store.TeamID(team.id))
 	var got, want []string
@@ -107,7 +106,7 @@ func (w *modelRun) compareTeam(t *rapid.T, team *modelTeam) {
 	if !slices.Equal(got, want) || int(row.Members) != len(want) {
 		t.Fatalf("ring of %s: got %v (%d), want %v", team.id, got, row.Members, want)
 	}
-	for _, c := range w.model.conversations[max(0, len(w.model.conversations)-6):] { // whoever would take it here
+	for _, c := range w.model.conversations[max(0, len(w.model.conversations)-6):] { // compare who would be picked for each
 		asked, _ := w.state.Conversations.ByID(store.ConversationID(c.id))
 		ch := pickNext(w.state, row, &asked)
 		next, _, _ := w.model.pick(team, c)

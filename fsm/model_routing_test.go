@@ -11,13 +11,13 @@ import (
 
 // The model of members who miss turns, leave and rejoin.
 
-// A modelFormerMember is a member as she was when she left.
+// A modelFormerMember is a member's state at the time of leaving.
 type modelFormerMember struct {
 	*modelMember
 	leftMs int64
 }
 
-// removeMembers takes members out: what they had to come is not theirs any more.
+// removeMembers removes the matching members, who lose their pending turns.
 func (d *model) removeMembers(t *modelTeam, who func(*modelMember) bool) {
 	weighted := slices.ContainsFunc(t.members, func(m *modelMember) bool { return modelWeight(m.agent.id) > 1 })
 	for _, m := range t.members {
@@ -32,7 +32,7 @@ func (d *model) removeMembers(t *modelTeam, who func(*modelMember) bool) {
 	t.members = slices.DeleteFunc(t.members, who)
 }
 
-// newMember returns an agent who joins. If she left during this episode, her portion goes on.
+// newMember returns a joining member. One who left during this queue episode keeps their allowance.
 func (d *model) newMember(t *modelTeam, a *modelAgent) *modelMember {
 	m := &modelMember{agent: a}
 	at := slices.IndexFunc(t.former, func(f modelFormerMember) bool { return f.agent == a })
@@ -66,10 +66,9 @@ func (d *model) markMissedTurns(t *modelTeam, c *modelConversation, next *modelM
 	}
 }
 
-// What the reference model knows of who takes a conversation by what she does with it, and of
-// what nobody in a team could ever take.
+// The model of assignment by reply, and of conversations that no member of a team can ever take.
 
-// addReply is somebody who writes to the customer: what nobody has is hers from then on.
+// addReply models an agent's reply, which assigns an unassigned conversation to that agent.
 func (d *model) addReply(id, agent string) string {
 	c, a := d.conversation(id), d.agent(agent)
 	switch {
@@ -84,7 +83,7 @@ func (d *model) addReply(id, agent string) string {
 	return outcomeOK
 }
 
-// unassignedCause says why nobody in a team takes a conversation.
+// unassignedCause returns the reason why no member of the team takes c.
 func (t *modelTeam) unassignedCause(c *modelConversation) string {
 	speak, able := 0, 0
 	for _, m := range t.members {
@@ -107,14 +106,14 @@ func (t *modelTeam) unassignedCause(c *modelConversation) string {
 	}
 }
 
-// asAgent lets an agent ask for what is sent.
+// asAgent makes the agent the request's principal.
 func (s modelRequest) asAgent(agent store.AgentID) modelRequest {
 	s.item.Principal = "agent:" + string(agent)
 	return s
 }
 
-// cascadeOwnerChange gives what a contact has open to its new owner; without one, what
-// the old one has goes back to the rotation.
+// cascadeOwnerChange assigns a contact's open conversations to the new owner. If there is none, the old
+// owner's conversations are requeued.
 func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 	if p.owner == before {
 		return
@@ -128,7 +127,7 @@ func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 		}
 	}
 	if len(live) > d.steps {
-		d.beyond = true // the rest is for the next entries, which the model does not carry on
+		d.beyond = true // later entries do the rest, which the model does not cover
 		return
 	}
 	for _, c := range live {
@@ -139,7 +138,7 @@ func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 		case p.owner == nil:
 			if c.state == "assigned" && c.assignee == before {
 				if c.inbox.mode == "rotation" && !c.isExcludedFrom(c.inbox.team) {
-					d.hasBacklog(c.inbox.team, "conversation.requeued") // those that wait there are served first
+					d.hasBacklog(c.inbox.team, "conversation.requeued") // the existing queue is served first
 				}
 				c.gaveUp = before
 				d.routeByMode(c, "contact.changed")
@@ -153,9 +152,9 @@ func (d *model) cascadeOwnerChange(p *modelContact, before *modelAgent) {
 
 func (c *modelConversation) keepIndividual(was bool) { c.individual = was }
 
-// The reference model, continued: fallbacks, and who goes first.
+// The model of fallbacks and credits.
 
-// fallbackSteps are what a team's fallback does: a wait only puts off what comes after it.
+// fallbackSteps returns a team's fallback steps, with each wait added to the delay of the next step.
 func (t *modelTeam) fallbackSteps() (list []modelFallbackStep) {
 	wait := int64(0)
 	for i, s := range t.rules.fallback {
@@ -168,7 +167,7 @@ func (t *modelTeam) fallbackSteps() (list []modelFallbackStep) {
 	return list
 }
 
-// nextFallback is when the next step of the fallback comes for c, if one does.
+// nextFallback returns the next fallback step for c and its due time, if there is one.
 func (c *modelConversation) nextFallback() (ms int64, step modelFallbackStep, ok bool) {
 	steps := c.chain.fallbackSteps()
 	if len(steps) == 0 {
@@ -178,7 +177,7 @@ func (c *modelConversation) nextFallback() (ms int64, step modelFallbackStep, ok
 	return c.stepMs + step.afterMs, step, true
 }
 
-// runFallback takes c, for whom nobody may be picked, through its fallback.
+// runFallback runs the due fallback steps for c, for which no member is eligible.
 func (d *model) runFallback(c *modelConversation, x modelDecision) {
 	for {
 		ms, step, ok := c.nextFallback()
@@ -222,7 +221,7 @@ func (d *model) runFallback(c *modelConversation, x modelDecision) {
 	}
 }
 
-// nextDueFallback returns what is due first in the chain of a team.
+// nextDueFallback returns the conversation that is due first in a team's fallback chain.
 func (d *model) nextDueFallback(chain *modelTeam) (first *modelConversation, ms int64) {
 	for _, c := range d.conversations {
 		if c.state != "waiting" || c.chain != chain {
@@ -262,8 +261,8 @@ func (d *model) runDueFallbacks(chain *modelTeam, trigger string) {
 	}
 }
 
-// updateEligibility is a member of whom it is asked anew whether she may be picked. One who
-// returns while something waits for her gets her portion, once an episode.
+// updateEligibility reevaluates whether a member is eligible. A member who returns to a queue with work for
+// them gets a drain allowance, once per queue episode.
 func (d *model) updateEligibility(t *modelTeam, m *modelMember, could bool) {
 	can := t.accepts(m.agent.status)
 	if can && !could && !m.draining && t.hasDrainLimit() && d.hasQueuedFor(t, m) {
@@ -279,8 +278,7 @@ func (d *model) updateEligibility(t *modelTeam, m *modelMember, could bool) {
 	m.was, m.missed = m.was || can, m.missed && !can && t.rules.onReturn == "next"
 }
 
-// addCredit adds one: the oldest first, and of those that are equally old the one of
-// the agent who was born first.
+// addCredit adds a credit. Credits are sorted oldest first, with ties going to the agent created first.
 func (t *modelTeam) addCredit(c *modelCredit) {
 	t.credits = append(t.credits, c)
 	slices.SortStableFunc(t.credits, func(a, b *modelCredit) int {
@@ -370,7 +368,7 @@ func (d *model) turnByWait(t *modelTeam, c *modelConversation, next *modelMember
 	return shares
 }
 
-// A modelTimer is due at a time; kinds and then the older team and agent first.
+// A modelTimer is a pending timer. Ties are ordered by kind, then by the older team and agent.
 type modelTimer struct {
 	ms   int64
 	kind int
@@ -413,7 +411,7 @@ func (d *model) timers() []modelTimer {
 	slices.SortStableFunc(list, func(a, b modelTimer) int {
 		return cmp.Or(cmp.Compare(a.ms, b.ms), cmp.Compare(a.kind, b.kind), cmp.Compare(a.team, b.team),
 			cmp.Compare(creationOrder(a.of), creationOrder(b.of)))
-	}) // stable: of two credits the older one
+	}) // stable, so the older of two credits comes first
 	return list
 }
 
@@ -442,33 +440,33 @@ func (d *model) refillColleague(agent *modelAgent) bool {
 	return false
 }
 
-// The reference model, continued: a weighted rotation. Its lap is written out as a list of
-// all turns of all members, each with where it stands on the way round.
+// The model of weighted rotation. A lap is written out as a list of every turn of every member, each with its
+// position in the lap.
 
-// modelWeight is how many turns somebody has in a lap, in every team.
+// modelWeight returns an agent's number of turns per lap, which is the same in every team.
 func modelWeight(agent string) int { return 1 + int(agent[len(agent)-1])%3 }
 
-// A modelSlot is one of the turns that a member has in a lap: the nth of so many,
-// counting from 0. The zero value is the only one of one.
+// A modelSlot is one of a member's turns in a lap: number n, counting from 0, out of a total. The zero value
+// is the single turn of a member with weight 1.
 type modelSlot struct{ n, of int }
 
-// A modelLapPosition is where a turn stands, in twelfths of a member's share of the way round.
+// A modelLapPosition is a turn's position in a lap, in twelfths of one member's share of the lap.
 type modelLapPosition struct {
 	at, member int
 	of         *modelMember
 	slot       modelSlot
 }
 
-// lapPosition says where a slot stands whose owner has a place in the ring, given in halves:
-// whoever has gone stood between two of those who are there.
+// lapPosition returns the position of a slot. halves is its member's position in the ring in half steps, so
+// that a former member can lie between two current ones.
 func (t *modelTeam) lapPosition(halves int, s modelSlot) int {
 	return (2*len(t.members)*s.n + halves) * 6 / max(s.of, 1) // weights are 1 to 3
 }
 
-// lap returns the turns that follow the last one by a cursor, once round.
+// lap returns one full lap of turns, starting after the cursor.
 func (t *modelTeam) lap(cursor modelCursor) []modelLapPosition {
 	var stops []modelLapPosition
-	last, halves := 0, 0 // how many are before who took the last turn
+	last, halves := 0, 0 // the number of members before the one who took the last turn
 	for i, m := range t.ring() {
 		for n := range modelWeight(m.agent.id) {
 			slot := modelSlot{n, modelWeight(m.agent.id)}
@@ -510,7 +508,7 @@ func (t *modelTeam) membersInLapOrder(cursor modelCursor) (list []*modelMember) 
 	return list
 }
 
-// slotOf returns which of her turns a member takes next.
+// slotOf returns the slot that a member takes next.
 func (t *modelTeam) slotOf(m *modelMember, cursor modelCursor) modelSlot {
 	if t.rules.strategy != "weighted" {
 		return modelSlot{}

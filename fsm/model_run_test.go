@@ -13,10 +13,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestStateAgainstModel sends random commands to the state machine and to the
-// reference model of model_test.go, and compares every decision, in order and word for
-// word, every row and every number; the invariants of model_check_test.go hold
-// after every entry.
+// TestStateAgainstModel sends random commands to the state machine and to the reference model in
+// model_test.go. It compares the order and content of all decisions, every row and every counter, and checks
+// the invariants in model_check_test.go after every entry.
 func TestStateAgainstModel(t *testing.T) {
 	skipIfShort(t)
 	met, steps := map[string]int{}, 120
@@ -48,15 +47,15 @@ func TestStateAgainstModel(t *testing.T) {
 	t.Log(met)
 }
 
-// A modelRequest is one item for both sides: expect does the same to the model.
+// A modelRequest is one item for the state machine. expect applies the same request to the model.
 type modelRequest struct {
 	item    Item
-	request string // equal for two sendings of one request
+	request string // equal for a request and its retry
 	expect  func(*model) string
-	again   func() modelRequest // makes it anew, if that differs from sending it once more
+	again   func() modelRequest // rebuilds the item, if a retry differs from resending the same bytes
 }
 
-// A storedOutcome key is what a client would be told when it sends again.
+// A storedOutcome is the outcome that a retry with the same idempotency key must get.
 type storedOutcome struct {
 	request   string
 	expiresMs int64
@@ -71,8 +70,8 @@ type modelRun struct {
 	sent     []modelRequest
 	keys     map[string]storedOutcome
 	checker  *invariantChecker
-	names    int                   // for keys and minted ids
-	picks    []modelRefundableTurn // decisions that gave something to somebody
+	names    int                   // counter for idempotency keys and generated ids
+	picks    []modelRefundableTurn // decisions that assigned a conversation
 	coverage map[string]int        // how often something happened, over all runs
 }
 
@@ -119,8 +118,8 @@ func drawFrom[T any](t *rapid.T, pool []T, label string) T {
 	return pool[drawUpTo(t, len(pool)-1, label)]
 }
 
-// drawUpTo draws a number, each as often as any other: rapid's own draws prefer small
-// ones, which suits sizes and leaves kinds of commands out.
+// drawUpTo draws a number from 0 to limit uniformly. rapid's own draws prefer small numbers, which suits
+// sizes but would starve some kinds of command.
 func drawUpTo(t *rapid.T, limit int, label string) int {
 	n := rapid.Uint64().Draw(t, label)
 	n = (n ^ n>>33) * 0xff51afd7ed558ccd
@@ -137,7 +136,7 @@ func (w *modelRun) newRequest(c Command, expect func(*model) string) modelReques
 	case w.names%2 == 0:
 		key = store.IdempotencyKey{Source: store.KeyClient, Scope: "agent:x", Text: fmt.Sprint(w.names)}
 	}
-	request, err := json.Marshal(c) // leaves out what nodes mint
+	request, err := json.Marshal(c) // omits the ids that nodes generate
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -179,7 +178,7 @@ func (w *modelRun) teamRequest(id store.TeamID, members []store.AgentID, rules m
 	return w.newRequest(c, func(d *model) string { return d.putTeam(string(id), "team", names, rules) })
 }
 
-// drawConversation draws mostly one there is.
+// drawConversation draws a conversation id, usually of one that exists.
 func (w *modelRun) drawConversation(t *rapid.T) store.ConversationID {
 	ids := []string{"no-such"}
 	for _, c := range w.model.conversations[max(0, len(w.model.conversations)-12):] {
@@ -221,8 +220,7 @@ func (w *modelRun) drawMessage(t *rapid.T) modelRequest {
 	return w.messageRequest(inbox, address, fmt.Sprint("m", w.names))
 }
 
-// messageRequest is one of a channel. Who sends it again, perhaps through another node,
-// mints anew.
+// messageRequest returns a message from a channel. A retry, possibly through another node, generates new ids.
 func (w *modelRun) messageRequest(inbox store.InboxID, address, id string) modelRequest {
 	generated := fmt.Sprint(id, "-", w.names)
 	s := w.newRequest(
@@ -264,7 +262,7 @@ func (w *modelRun) drawConfiguration(t *rapid.T) modelRequest {
 	}
 }
 
-// drawManualAction is a person who does it herself.
+// drawManualAction draws a manual action on a conversation.
 func (w *modelRun) drawManualAction(t *rapid.T) modelRequest {
 	id, agent := w.drawConversation(t), drawFrom(t, agentPool, "agent")
 	switch drawUpTo(t, 14, "hand") {
@@ -314,7 +312,7 @@ func (w *modelRun) drawEntry(t *rapid.T) {
 	w.apply(t, drawFrom(t, stepPool, "step"), entry)
 }
 
-// tick is the leader who proposes nothing at the moment something is due.
+// tick applies an empty entry at the next due time, as the leader does.
 func (w *modelRun) tick(t *rapid.T) {
 	due, ok := w.state.NextDueTime()
 	if !ok {
@@ -323,8 +321,7 @@ func (w *modelRun) tick(t *rapid.T) {
 	w.apply(t, max(0, due-w.nowMs), nil)
 }
 
-// repeatItem sends an old item again: the same bytes, or the same request or
-// another one under its key.
+// repeatItem reuses an old idempotency key: with the same bytes, the same request or a different request.
 func (w *modelRun) repeatItem(t *rapid.T) {
 	again := drawFrom(t, w.sent, "again")
 	step := drawFrom(t, stepPool, "step")
@@ -341,8 +338,8 @@ func (w *modelRun) repeatItem(t *rapid.T) {
 	w.apply(t, step, []modelRequest{again})
 }
 
-// buildBacklog is a night: everybody leaves, a queue fills, now and then beyond what
-// one entry may serve, and somebody returns.
+// buildBacklog simulates a night: all agents leave, a queue fills, occasionally beyond one entry's step
+// budget, and an agent returns.
 func (w *modelRun) buildBacklog(t *rapid.T) {
 	portion := 1 + drawUpTo(t, 4, "portion")
 	if drawUpTo(t, 49, "rarely") == 0 && len(w.model.conversations) < 60 {
@@ -376,7 +373,7 @@ func (w *modelRun) buildBacklog(t *rapid.T) {
 	w.apply(t, 1000, []modelRequest{w.presenceRequest(drawFrom(t, agentPool, "returns"), "available"), w.drawOpen(t), w.drawOpen(t)})
 }
 
-// apply brings one entry to both sides and compares them.
+// apply applies one entry to the state machine and the model, and compares them.
 func (w *modelRun) apply(t *rapid.T, stepMs int64, entry []modelRequest) {
 	w.nowMs += stepMs
 	e := Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: w.nowMs, Items: []Item{}}
@@ -415,7 +412,7 @@ func (w *modelRun) apply(t *rapid.T, stepMs int64, entry []modelRequest) {
 	w.checker.checkAfterEntry(t, w.state, index, e, w.model)
 }
 
-// checkOutcome compares what became of one item.
+// checkOutcome compares the outcome of one item with the model.
 func (w *modelRun) checkOutcome(t *rapid.T, s modelRequest, got store.Outcome) {
 	key := string(s.item.Key)
 	if k, known := w.keys[key]; known && k.expiresMs >= w.model.nowMs {
@@ -510,8 +507,8 @@ func (w *modelRun) compare(t *rapid.T, index uint64) {
 	}
 }
 
-// expireModelRows lets the model forget what the state has forgotten before the items of the entry,
-// if that was old enough.
+// expireModelRows deletes from the model the conversations that retention deleted before the entry's items,
+// and checks that they were old enough.
 func (w *modelRun) expireModelRows(t *rapid.T) {
 	w.model.conversations = slices.DeleteFunc(w.model.conversations, func(c *modelConversation) bool {
 		was, _ := w.checker.clone.Conversations.ByID(store.ConversationID(c.id))
@@ -544,7 +541,7 @@ func (w *modelRun) describe(rec store.Record) string {
 		x.step = fmt.Sprint(*step)
 	}
 	for _, n := range rec.Decision.Notes {
-		if n == store.WentFirstRefunded || n == store.WentFirstReturned { // the others say which ways were not open: transcripts
+		if n == store.WentFirstRefunded || n == store.WentFirstReturned { // transcripts test the other notes
 			x.note = n.String()
 		}
 	}
@@ -584,7 +581,7 @@ func (w *modelRun) countCoverage(index uint64, before []store.Cursor) {
 	}
 }
 
-// recordRefundableTurn remembers who got something, for refunds.
+// recordRefundableTurn remembers an assignment, so that it can be refunded later.
 func (w *modelRun) recordRefundableTurn(rec store.Record) {
 	d := rec.Decision
 	if d.Assignee == 0 {

@@ -9,18 +9,17 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// The model model: the rules of assignment in slices, names and walks over everything.
-// It shares no code with the state machine and keeps no index, no handle and no
-// verdict: whatever it needs to know it looks up anew. It says for every entry which
-// decisions there must be, in which order and in which words. It knows no limits,
-// rates, office hours or rules: capacity_test.go counts limits by itself.
+// model is the reference model: the assignment rules written with slices, names and full scans. It shares no
+// code with the state machine, and keeps no indexes, handles or cached verdicts. For every entry it predicts
+// the decisions, their order and their content. It does not cover limits, rates, office hours or rules.
+// capacity_test.go checks the limits separately.
 type model struct {
 	instantMs int64 // when the timer being fired was due
 
 	nowMs int64
 	seq   uint64
 	steps int // left in this entry
-	moved int // how often somebody joined or took a turn, for rings by who has waited longest
+	moved int // counts joins and turns, for least_recently_assigned rings
 
 	agents        []*modelAgent
 	teams         []*modelTeam
@@ -30,8 +29,8 @@ type model struct {
 
 	decisions            []string    // of this entry, as describeDecision renders them
 	turns                []modelTurn // of this entry
-	notificationExpiries []int64     // when lists of notifications are weeded
-	beyond               bool        // an entry asked for more than its steps of one contact: the case is dropped
+	notificationExpiries []int64     // when notifications expire
+	beyond               bool        // one contact's work exceeded an entry's steps, so the case is skipped
 }
 
 type modelAgent struct {
@@ -48,8 +47,8 @@ type modelMember struct {
 	draining  bool
 	allowance int
 	refillMs  int64
-	was       bool // she could be picked once
-	missed    bool // a turn has passed her since she became absent
+	was       bool // was eligible at some time
+	missed    bool // missed a turn during the current absence
 	lastTurn  int  // counts like model.moved; 0: none since the team first used a restriction
 }
 
@@ -67,21 +66,21 @@ type modelFallbackStep struct {
 	number          int
 }
 
-// A modelCredit lets somebody go first once.
+// A modelCredit lets a member go first once.
 type modelCredit struct {
 	member    *modelMember
 	seq       uint64
 	expiresMs int64
-	decision  string // "": she returned
-	ring      string // where it counts, if it is a refund
+	decision  string // "" if granted for returning
+	ring      string // the ring in which a refund applies
 	spent     bool
 }
 
-// A modelCursor is where a cursor stands: behind everybody up to this rank.
+// A modelCursor is a cursor's position: after every member up to this rank.
 type modelCursor struct {
 	rank  string
 	agent *modelAgent // nil: before the top
-	slot  modelSlot   // of a lap
+	slot  modelSlot   // within a weighted lap
 }
 
 type modelTeam struct {
@@ -91,8 +90,8 @@ type modelTeam struct {
 	former   []modelFormerMember
 	cursors  map[string]modelCursor // by inbox, if each has its own ring, and restriction
 	credits  []*modelCredit
-	episode  *modelQueueEpisode // while something waits
-	sortings int                // how often those who stayed were put into another order
+	episode  *modelQueueEpisode // set while the queue is not empty
+	sortings int                // how often the remaining members were reordered
 
 	restricted bool                             // a restricted conversation has used a turn
 	balances   map[string]map[*modelAgent]int64 // by unrestricted ring
@@ -129,13 +128,13 @@ type modelConversation struct {
 	queueSeq  uint64
 
 	tags            []string
-	language, skill string // that whoever takes it must have
+	language, skill string // required of the assignee
 	cause           string
-	individual      bool // a person said so
+	individual      bool // assigned by a person
 	chain           *modelTeam
 	step            int
 	stepMs          int64
-	toldMs          int64       // since when it was held that has been told
+	toldMs          int64       // start of the hold that was last alerted
 	gaveUp          *modelAgent // gets it only if no one else can
 }
 
@@ -158,12 +157,12 @@ func (c *modelConversation) isExcludedFrom(t *modelTeam) bool {
 	return slices.ContainsFunc(c.tags, func(tag string) bool { return slices.Contains(t.rules.exclude, tag) })
 }
 
-// A modelTurn says who could have been picked when somebody was.
+// A modelTurn records who was eligible for a turn and who was picked.
 type modelTurn struct {
 	ring     string // team and, where each has a ring of its own, inbox
 	eligible []*modelMember
 	picked   *modelMember
-	even     bool // turns go round: by neither credit nor load
+	even     bool // plain round robin, not decided by credit or load
 }
 
 func find[T any](list []*T, is func(*T) bool) *T {
@@ -214,7 +213,7 @@ func (t *modelTeam) ringOf(inbox, restriction string) string {
 	return "|" + restriction
 }
 
-// wholeRing is the one that goes by who has waited longest, where one does.
+// wholeRing names the unrestricted ring, which least_recently_assigned sorts by waiting time.
 const wholeRing = "|"
 
 func (t *modelTeam) accepts(status string) bool {
@@ -228,7 +227,7 @@ func (t *modelTeam) accepts(status string) bool {
 	}
 }
 
-// skipReason is the one reason why a member may not be picked, or "".
+// skipReason returns the reason why a member is not eligible, or "".
 func (t *modelTeam) skipReason(m *modelMember) string {
 	switch {
 	case !t.accepts(m.agent.status):
@@ -243,7 +242,7 @@ func (t *modelTeam) skipReason(m *modelMember) string {
 func (t *modelTeam) hasDrainLimit() bool { return t.rules.burst > 0 }
 
 func (t *modelTeam) skipReasonFor(c *modelConversation, m *modelMember) string {
-	if !c.isSuitedTo(m.agent) { // it does not pass by itself, so it comes first
+	if !c.isSuitedTo(m.agent) { // this reason is permanent, so it takes precedence
 		return "requirement"
 	}
 	if t.skipReason(m) == "" && m.agent == c.gaveUp &&
@@ -253,7 +252,7 @@ func (t *modelTeam) skipReasonFor(c *modelConversation, m *modelMember) string {
 	return t.skipReason(m)
 }
 
-// membersInTurnOrder returns the members from the one behind the cursor, going round.
+// membersInTurnOrder returns the members starting after the cursor, wrapping around.
 func (t *modelTeam) membersInTurnOrder(ring string) []*modelMember {
 	cursor, list := t.cursors[ring], t.ring()
 	longest := t.rules.order == "least_recently_assigned"
@@ -278,7 +277,7 @@ func (t *modelTeam) membersInTurnOrder(ring string) []*modelMember {
 	return append(ahead, behind...)
 }
 
-// pick says who takes c: by a credit, or else by the strategy of the team.
+// pick chooses the member for c: by a credit, or else by the team's strategy.
 func (d *model) pick(t *modelTeam, c *modelConversation) (next *modelMember, by *modelCredit, passed []string) {
 	ring := t.ringName(c)
 	for _, credit := range t.credits {
@@ -315,7 +314,7 @@ func (t *modelTeam) searchOrder(c *modelConversation) []*modelMember {
 		return t.membersByLongestWait(c)
 	}
 	if t.rules.strategy == "weighted" && slices.ContainsFunc(t.members, func(m *modelMember) bool { return t.skipReasonFor(c, m) == "" }) {
-		return t.membersInLapOrder(t.cursors[ring]) // of nobody's turn there is no lap
+		return t.membersInLapOrder(t.cursors[ring]) // there is no lap if no member is eligible
 	}
 	return t.membersInTurnOrder(ring)
 }
@@ -329,7 +328,7 @@ func (d *model) load(m *modelMember) (open int) {
 	return open
 }
 
-// queuedIn returns what waits in a team, first come first.
+// queuedIn returns a team's queue, in order of arrival.
 func (d *model) queuedIn(t *modelTeam) []*modelConversation {
 	var list []*modelConversation
 	for _, c := range d.conversations {
@@ -341,7 +340,7 @@ func (d *model) queuedIn(t *modelTeam) []*modelConversation {
 	return list
 }
 
-// modelDecision is a decision in words.
+// A modelDecision is a decision with names in place of handles and enums.
 type modelDecision struct {
 	conversation, kind, trigger, before, assignee, cause, cursor, after string
 	passed                                                              []string
@@ -361,7 +360,7 @@ func nameOfAgent(a *modelAgent) string {
 	return a.id
 }
 
-// setAssignment hands c to somebody, or to nobody, and writes it down.
+// setAssignment assigns or unassigns c, and records the decision.
 func (d *model) setAssignment(c *modelConversation, state string, to *modelAgent, x modelDecision) {
 	x.conversation, x.before, x.assignee = c.id, nameOfAgent(c.assignee), nameOfAgent(to)
 	x.absent = to != nil && to.status != "available"
@@ -377,13 +376,13 @@ func (d *model) setAssignment(c *modelConversation, state string, to *modelAgent
 	d.decisions = append(d.decisions, x.String())
 }
 
-// routeToTeam is a conversation that comes to a team: behind all that wait there.
+// routeToTeam routes c to a team, behind all conversations queued there.
 func (d *model) routeToTeam(c *modelConversation, t *modelTeam, event string) {
 	c.team, c.queueSeq, c.sinceMs = t, d.seq, d.nowMs
 	d.routeWithinTeam(c, event)
 }
 
-// routeWithinTeam is routeToTeam for one that may have its age already.
+// routeWithinTeam is routeToTeam for a conversation that keeps its queue position.
 func (d *model) routeWithinTeam(c *modelConversation, event string) {
 	t := c.team
 	c.state, c.chain, c.step, c.stepMs = "arriving", t, 0, d.nowMs
@@ -403,8 +402,8 @@ func (d *model) routeWithinTeam(c *modelConversation, event string) {
 	d.assignTurn(t, c, next, by, modelDecision{trigger: event, passed: passed})
 }
 
-// hasBacklog says whether something waits that somebody may take and the entry has no
-// steps left for.
+// hasBacklog reports whether a conversation that a member could take is still queued because the entry ran
+// out of steps.
 func (d *model) hasBacklog(t *modelTeam, trigger string) bool {
 	if t.episode != nil && t.episode.unserved {
 		d.serveQueue(t, trigger)
@@ -429,7 +428,7 @@ func (d *model) addToQueue(c *modelConversation, x modelDecision) {
 	}
 }
 
-// serveQueue gives the oldest that somebody may take, again and again.
+// serveQueue repeatedly assigns the oldest conversation that a member can take.
 func (d *model) serveQueue(t *modelTeam, trigger string) {
 	for t.episode != nil {
 		var c *modelConversation
@@ -457,7 +456,7 @@ func (d *model) serveQueue(t *modelTeam, trigger string) {
 	}
 }
 
-// assignTurn is a turn.
+// assignTurn assigns c to next and uses a turn.
 func (d *model) assignTurn(t *modelTeam, c *modelConversation, next *modelMember, by *modelCredit, x modelDecision) {
 	ring := t.ringName(c)
 	turn := modelTurn{ring: fmt.Sprint(t.id, " ", ring, " ", t.sortings), picked: next, even: by == nil && t.rules.strategy == "round_robin"}
@@ -502,14 +501,14 @@ func (d *model) assignTurn(t *modelTeam, c *modelConversation, next *modelMember
 	}
 }
 
-// lastRank is behind everybody in a ring by who has waited longest.
+// lastRank returns a rank after all others in a least_recently_assigned ring.
 func (d *model) lastRank() string {
 	d.moved++
 	return fmt.Sprintf("%09d", d.moved)
 }
 
-// removeFromQueue takes c out of its queue; the last one ends the episode, and the portions
-// of those for whom nothing waits any more end, too.
+// removeFromQueue removes c from its queue. Members who can take nothing that remains stop draining, and an
+// empty queue ends the episode.
 func (d *model) removeFromQueue(c *modelConversation) {
 	if c.state != "waiting" {
 		return
@@ -535,7 +534,7 @@ func (t *modelTeam) endDraining() {
 	}
 }
 
-// beginEntry is the start of an entry: its time, and what has become due.
+// beginEntry sets the time of a new entry and fires the due timers.
 func (d *model) beginEntry(nowMs int64) {
 	d.nowMs, d.steps = max(d.nowMs, nowMs), StepsPerEntry
 	d.decisions, d.turns = nil, nil
@@ -582,7 +581,7 @@ func (d *model) beginEntry(nowMs int64) {
 	}
 }
 
-// endEntry is the end of an entry: queues that an earlier one could not finish.
+// endEntry resumes the queues that an earlier entry could not finish.
 func (d *model) endEntry() {
 	for _, t := range d.teams {
 		if t.episode != nil && t.episode.unserved && d.steps > 0 {

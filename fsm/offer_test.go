@@ -16,9 +16,9 @@ import (
 // openOffers counts the offers that are open.
 func (h *harness) openOffers() int { return h.state.Offers.OpenByAgent.Len() }
 
-// TestOffersAreWithdrawnInBatches: when a whole team may not have what was offered
-// any more, no entry does more than its share, nothing can be accepted meanwhile, and
-// all waits in the end, with its age.
+// TestOffersAreWithdrawnInBatches makes a whole team ineligible for its open offers. No entry exceeds its
+// step budget, no offer can be accepted in the meantime, and every conversation ends up queued with its
+// original age.
 func TestOffersAreWithdrawnInBatches(t *testing.T) {
 	const n = 600
 	h := newHarness(t)
@@ -56,7 +56,7 @@ func TestOffersAreWithdrawnInBatches(t *testing.T) {
 	}
 }
 
-// TestEndedOffersExpire: what became of an offer is known for a day.
+// TestEndedOffersExpire checks that an offer's outcome is kept for a day.
 func TestEndedOffersExpire(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{OfferSeconds: uint32Ptr(60)})
@@ -78,8 +78,8 @@ func TestEndedOffersExpire(t *testing.T) {
 	}
 }
 
-// TestOfferLapOffersToEachMemberOnce: where nobody ever answers, each conversation is offered to
-// each member once, and again to somebody when the pause is over.
+// TestOfferLapOffersToEachMemberOnce checks that if no agent responds, each conversation is offered to each
+// member once, and is offered again after the pause.
 func TestOfferLapOffersToEachMemberOnce(t *testing.T) {
 	const n = 5
 	h := newHarness(t)
@@ -117,7 +117,7 @@ func TestOfferLapOffersToEachMemberOnce(t *testing.T) {
 	}
 }
 
-// newOfferHarness returns a harness with n agents who are there, in a team that asks.
+// newOfferHarness returns a harness with n available agents in a team that requires acceptance.
 func newOfferHarness(t testing.TB, n int, rotation store.RotationSettings) *harness {
 	h := newHarness(t)
 	rotation.OfferSeconds = uint32Ptr(60)
@@ -149,8 +149,8 @@ func (h *harness) wantWithdrawal(reason store.WithdrawalReason) {
 	h.t.Errorf("nothing was withdrawn for %q: %v", reason, h.scheduleEvents())
 }
 
-// TestEveryOfferWithdrawalReason: for each reason there is a command by which an offer is
-// withdrawn in the very entry.
+// TestEveryOfferWithdrawalReason checks that for each reason, a command withdraws the offer within the same
+// entry.
 func TestEveryOfferWithdrawalReason(t *testing.T) {
 	limited := PutAgent{ID: agentID(0), Name: string(agentID(0)), Limits: &LimitSettings{Open: uint32Ptr(1)}}
 	for reason, commands := range map[store.WithdrawalReason][]Command{
@@ -177,8 +177,8 @@ func TestEveryOfferWithdrawalReason(t *testing.T) {
 	}
 }
 
-// TestAgentReleaseWithdrawsOffer: who is let go is asked no longer, also where her status does
-// not matter.
+// TestAgentReleaseWithdrawsOffer checks that a released agent's offer is withdrawn, even in a team that
+// ignores presence.
 func TestAgentReleaseWithdrawsOffer(t *testing.T) {
 	for _, to := range []string{toKeep, toRequeue} {
 		h := newOfferHarness(t, 2, store.RotationSettings{AssignTo: "anyone"})
@@ -190,8 +190,8 @@ func TestAgentReleaseWithdrawsOffer(t *testing.T) {
 	}
 }
 
-// TestShiftEndWithdrawsOffer: a rule has asked for who is on shift. When the shift is
-// over, or she is taken out of it, her offer is withdrawn.
+// TestShiftEndWithdrawsOffer uses a rule that requires an agent on shift. The offer is withdrawn when the
+// shift ends or the agent is removed from it.
 func TestShiftEndWithdrawsOffer(t *testing.T) {
 	hours := func(h *harness, agents ...RosterEntry) PutSchedule {
 		c := officeSchedule(newHorizon(h.nowMs, 3, store.ScheduleTransition{AtMs: h.nowMs + 10_000, On: 0}), "late")
@@ -221,8 +221,8 @@ func TestShiftEndWithdrawsOffer(t *testing.T) {
 	}
 }
 
-// TestOfferLapEndsWithLastCandidate: c waits for the one agent who was not asked, since she has
-// another offer. When that makes her full, or she goes, the fallback takes over at once.
+// TestOfferLapEndsWithLastCandidate has c wait for its last candidate, who is busy with another offer. When
+// that agent accepts it and reaches capacity, or leaves, the fallback takes over at once.
 func TestOfferLapEndsWithLastCandidate(t *testing.T) {
 	for name, last := range map[string]Command{"accepts": AcceptOffer{}, "goes": setAway(1)} {
 		for _, fallback := range []*store.FallbackSettings{nil, {To: "team_inbox", AfterSeconds: uint32Ptr(900)}} {
@@ -247,7 +247,7 @@ func TestOfferLapEndsWithLastCandidate(t *testing.T) {
 	}
 }
 
-// TestOnlyRecipientRespondsToOffer: who may not answer is told who may.
+// TestOnlyRecipientRespondsToOffer checks that the error for another agent says who may respond.
 func TestOnlyRecipientRespondsToOffer(t *testing.T) {
 	h := newOfferHarness(t, 2, store.RotationSettings{})
 	h.mustApply(PutAgent{ID: "x", Name: "X", Role: "agent"}, openCommand("c"))
@@ -257,7 +257,7 @@ func TestOnlyRecipientRespondsToOffer(t *testing.T) {
 	}
 }
 
-// TestNoMoreEndedOffersThanTheLimit: the oldest go, in portions.
+// TestNoMoreEndedOffersThanTheLimit checks that the oldest ended offers are deleted, in batches.
 func TestNoMoreEndedOffersThanTheLimit(t *testing.T) {
 	h := newHarness(t)
 	const more = StepsPerEntry + 10
@@ -275,8 +275,8 @@ func TestNoMoreEndedOffersThanTheLimit(t *testing.T) {
 	}
 }
 
-// BenchmarkOfferLines: everything that waits was offered to others before, so each is a
-// line of its own, and an agent accepts one and is asked for the next.
+// BenchmarkOfferLines measures an agent accepting one offer and getting the next, when every queued
+// conversation was offered to other agents before and so forms its own line.
 func BenchmarkOfferLines(b *testing.B) {
 	for _, n := range []int{1000, 10_000} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
@@ -405,7 +405,7 @@ func init() {
 	})
 }
 
-// describeOffer names the offer that a record tells of.
+// describeOffer renders the offer that a record refers to.
 func describeOffer(b *strings.Builder, rec store.Record) {
 	if rec.Offer != 0 {
 		fmt.Fprintf(b, " offer %d", rec.Offer)

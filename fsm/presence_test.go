@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// leasedPresence makes an agent available for as long as she is heard of.
+// leasedPresence makes an agent available for as long as heartbeats renew the lease.
 func leasedPresence(i int, seconds uint32) Command {
 	return PutPresence{Agent: agentID(i), Status: "available", LeaseSeconds: &seconds}
 }
@@ -21,8 +21,8 @@ func (h *harness) status(i int) rotation.Status {
 	return row.Presence.Status
 }
 
-// TestNewTermEndsNoLease: a leader that begins a night later, in the very entry
-// in which every lease is long over, gives each a whole period.
+// TestNewTermEndsNoLease checks that a new leader grants every lease a full period, even if its first entry
+// comes a night later, when all leases have long expired.
 func TestNewTermEndsNoLease(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -41,7 +41,7 @@ func TestNewTermEndsNoLease(t *testing.T) {
 	}
 }
 
-// TestHeartbeatsCostNoTimers: a renewal changes one row, and says nothing.
+// TestHeartbeatsCostNoTimers checks that a renewal changes one row and writes no record.
 func TestHeartbeatsCostNoTimers(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -70,8 +70,8 @@ func TestHeartbeatsCostNoTimers(t *testing.T) {
 	}
 }
 
-// TestAwayRequeueRunsInBatches in portions: an entry does no more than its steps, and the next
-// ones go on until all are back.
+// TestAwayRequeueRunsInBatches checks that no entry exceeds its step budget, and that later entries requeue
+// the remaining conversations.
 func TestAwayRequeueRunsInBatches(t *testing.T) {
 	const n = StepsPerEntry + 100
 	h := newHarness(t)
@@ -106,7 +106,7 @@ func TestAwayRequeueRunsInBatches(t *testing.T) {
 	}
 }
 
-// TestReturningAgentKeepsRemainingConversations: what has not gone back yet stays hers.
+// TestReturningAgentKeepsRemainingConversations checks that a return stops the requeuing.
 func TestReturningAgentKeepsRemainingConversations(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -120,7 +120,6 @@ func TestReturningAgentKeepsRemainingConversations(t *testing.T) {
 	}
 }
 
-// TestForgedPageTokenShowsNothing: a page token that was made up shows nothing.
 func TestForgedPageTokenShowsNothing(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -134,7 +133,7 @@ func TestForgedPageTokenShowsNothing(t *testing.T) {
 	}
 }
 
-// TestPlannedPresenceTimeLimits: a year is the most, and in the millisecond of now is too late.
+// TestPlannedPresenceTimeLimits checks that a planned time must be after now, and within a year.
 func TestPlannedPresenceTimeLimits(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -155,8 +154,8 @@ func TestPlannedPresenceTimeLimits(t *testing.T) {
 	}
 }
 
-// TestAbsenceAtOlderFeatureLevel: in a log of before semantics 3 everybody is available when an
-// absence is over, and a shift calls back who is away.
+// TestAbsenceAtOlderFeatureLevel checks that below feature level 3 every agent is available after an absence,
+// and a shift makes an away agent available.
 func TestAbsenceAtOlderFeatureLevel(t *testing.T) {
 	for featureLevel, want := range map[uint32]rotation.Status{2: rotation.StatusAvailable, 3: rotation.StatusUnavailable} {
 		h := newHarness(t)
@@ -180,7 +179,7 @@ func init() {
 	)
 }
 
-// TestCalendarEventSetsAgentAway until the event ends; what she says herself meanwhile stands.
+// TestCalendarEventSetsAgentAway checks that the agent is away until the event ends, unless they set a status.
 func TestCalendarEventSetsAgentAway(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutPresence{Agent: "ann", Status: "available"},
@@ -224,7 +223,7 @@ func TestCalendarEventSetsAgentAway(t *testing.T) {
 	}
 }
 
-// TestCalendarIsDeletedWithAgent: whoever comes under the same id has one of her own.
+// TestCalendarIsDeletedWithAgent checks that a new agent with the same id does not inherit it.
 func TestCalendarIsDeletedWithAgent(t *testing.T) {
 	h := newConnectorHarness(t)
 	h.mustApply(PutAgent{ID: "ann", Name: "Ann"}, PutCalendar{Agent: "ann", Zone: "UTC", Host: "calendar.example.com", Address: store.EncryptedSecret{1}},

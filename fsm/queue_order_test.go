@@ -16,21 +16,21 @@ import (
 
 var orderSeeds = flag.Uint64("order-seeds", 40, "how many seeds TestQueueOrderHolds runs")
 
-// A queueOrderModel plays random commands, and keeps the queue order by itself from the events.
+// A queueOrderModel applies random commands, and derives the queue order independently from the events.
 type queueOrderModel struct {
 	*harness
 	*rand.Rand
 	opened   int
-	seq      map[store.ConversationHandle]uint64 // of those that wait
+	seq      map[store.ConversationHandle]uint64 // position of each queued conversation
 	began    map[store.ConversationHandle]uint64
 	coverage map[string]int
 }
 
 const orderAgents = 4
 
-// TestQueueOrderHolds: with escalations, snoozes, owners, accounts, wrap-up, drain limits, skills and
-// transfers, no automatic assignment takes a slot from an earlier conversation, and the queues list
-// their conversations in that order. Every third cluster is upgraded while conversations wait.
+// TestQueueOrderHolds checks that no automatic assignment takes a slot from an earlier conversation, and that
+// the queues are listed in that order. It uses escalations, snoozes, owners, accounts, wrap-up, drain limits,
+// skills and transfers. Every third cluster is upgraded while conversations wait.
 func TestQueueOrderHolds(t *testing.T) {
 	met := map[string]int{}
 	seeds := []uint64{96, 535} // a reservation behind an obsolete one; an account's owner who has a drain allowance left

@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newOwnerHarness returns a harness in which a0000 owns contact "p" and inbox "i" keeps for
-// her what she cannot take.
+// newOwnerHarness returns a harness in which a0000 owns contact "p", and inbox "i" reserves conversations for
+// an owner who cannot take them yet.
 func newOwnerHarness(t *testing.T, limit int) *harness {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -27,8 +27,8 @@ func (h *harness) limitedAgent(i, limit int) Command {
 	return c
 }
 
-// TestReservationsRespectOwnerCapacity: who comes back to a thousand conversations gets as many as
-// she takes, the oldest first, and one more for each that she closes.
+// TestReservationsRespectOwnerCapacity checks that an owner who returns to 1,000 conversations gets as many
+// as capacity allows, oldest first, and one more for each one closed.
 func TestReservationsRespectOwnerCapacity(t *testing.T) {
 	h := newOwnerHarness(t, 3)
 	h.mustApplyAll(openCommands("c", 1000))
@@ -42,8 +42,8 @@ func TestReservationsRespectOwnerCapacity(t *testing.T) {
 	}
 }
 
-// TestReservationsAreServedInBatches: what is given to an owner counts as steps of the entry,
-// beside what else it does, and the next one goes on at once.
+// TestReservationsAreServedInBatches checks that assignments to an owner share the entry's step budget with
+// its other work, and that the next entry continues at once.
 func TestReservationsAreServedInBatches(t *testing.T) {
 	h := newOwnerHarness(t, 1)
 	h.mustApplyAll(openCommands("c", 600))
@@ -68,8 +68,8 @@ func TestReservationsAreServedInBatches(t *testing.T) {
 	}
 }
 
-// TestReservationForAgentAtLimit: what waits for somebody who is at her limit goes on
-// if it is not for her any more.
+// TestReservationForAgentAtLimit checks that a conversation reserved for an agent at capacity is rerouted
+// when the contact gets another owner.
 func TestReservationForAgentAtLimit(t *testing.T) {
 	h := newOwnerHarness(t, 1)
 	h.mustApply(setAvailable(0), setAvailable(1), openCommand("c1"), openCommand("c2"), openCommand("c3"))
@@ -82,9 +82,9 @@ func TestReservationForAgentAtLimit(t *testing.T) {
 	}
 }
 
-// TestConversationReservedForOwnerAgain: what does not wait for an owner any more, and then waits for the
-// same agent as the default assignee of the inbox, comes to an end. So it does as
-// often as the inbox changes.
+// TestConversationReservedForOwnerAgain checks that rerouting terminates when a conversation stops waiting
+// for an owner and then waits for the same agent as the inbox's default assignee, however often the inbox
+// changes.
 func TestConversationReservedForOwnerAgain(t *testing.T) {
 	h := newOwnerHarness(t, 1)
 	toAgent := func(i int) Command {
@@ -104,8 +104,8 @@ func TestConversationReservedForOwnerAgain(t *testing.T) {
 	}
 }
 
-// TestReviewMissesNoReservation: whichever account, contact or setting changes, the narrow review
-// leaves no obsolete reservation behind. Half of the clusters are upgraded while conversations wait.
+// TestReviewMissesNoReservation checks that after any change of an account, contact or setting, the narrow
+// review leaves no obsolete reservation. Half of the clusters are upgraded while conversations wait.
 func TestReviewMissesNoReservation(t *testing.T) {
 	reviewed := 0
 	for seed := range uint64(30) {

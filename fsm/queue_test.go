@@ -7,14 +7,13 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestWaitingIsExplainedByItsOwnRing: where each inbox has a ring, who was passed
-// over is told from the cursor of the conversation's own inbox, even while one of
-// another inbox is first in line.
+// TestWaitingIsExplainedByItsOwnRing checks that with a ring per inbox, skipped agents are listed from the
+// cursor of the conversation's own inbox, even if a conversation of another inbox is first in the queue.
 func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(3, store.RotationSettings{Per: "inbox"})
 	h.mustApply(PutInbox{ID: "j", Name: "J", Assignment: InboxAssignment{Mode: "rotation", Team: "t"}},
-		setAvailable(0), setAvailable(1), openCommand("c1")) // the cursor of i stands on the first, that of j at the top
+		setAvailable(0), setAvailable(1), openCommand("c1")) // i's cursor is on the first member, j's before it
 	for i := range 2 {
 		h.mustApply(PutPresence{Agent: agentID(i), Status: "away"})
 	}
@@ -33,8 +32,8 @@ func TestWaitingIsExplainedByItsOwnRing(t *testing.T) {
 	}
 }
 
-// TestSmallHandlesAreNotExhausted: conversations and contacts may use up more numbers than
-// fit into the handle of an agent; she must not become somebody else by that.
+// TestSmallHandlesAreNotExhausted checks that agent handles stay unique after conversations and contacts have
+// used more handles than fit into an AgentHandle.
 func TestSmallHandlesAreNotExhausted(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -56,8 +55,8 @@ func TestSmallHandlesAreNotExhausted(t *testing.T) {
 	}
 }
 
-// TestQueueAlertFollowsOldestConversation: the alert is about who waits now. When the one it
-// was set for is gone it waits for the next, and it comes once.
+// TestQueueAlertFollowsOldestConversation checks that when the oldest conversation leaves the queue, the
+// alert moves to the next one, and that it fires once.
 func TestQueueAlertFollowsOldestConversation(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)})
@@ -93,8 +92,8 @@ func TestQueueAlertFollowsOldestConversation(t *testing.T) {
 	}
 }
 
-// TestQueueAlertIsResetBySettingChange when a team's setting changes while something waits: there
-// is never more than one timer for it.
+// TestQueueAlertIsResetBySettingChange checks that a queue never has more than one alert timer when the
+// team's setting changes.
 func TestQueueAlertIsResetBySettingChange(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{AlertAfterSeconds: uint32Ptr(10)})
@@ -117,8 +116,8 @@ func TestQueueAlertIsResetBySettingChange(t *testing.T) {
 	}
 }
 
-// TestCursorOfRemovedMemberIsRemapped: the one who took the last turn has left, and then
-// the ring is sorted anew. Whoever was next is still next.
+// TestCursorOfRemovedMemberIsRemapped removes the member who took the last turn and then re-sorts the ring.
+// The member who was next must still be next.
 func TestCursorOfRemovedMemberIsRemapped(t *testing.T) {
 	for took, next := range []int{1, 2, 3, 0} {
 		h := newHarness(t)
@@ -144,8 +143,8 @@ func TestCursorOfRemovedMemberIsRemapped(t *testing.T) {
 	}
 }
 
-// TestClonesAreIndependent: two clones and the state they were made from go on
-// with entries of their own, and none sees what the others wrote.
+// TestClonesAreIndependent applies different entries to a state and its clones. None may see another's
+// writes.
 func TestClonesAreIndependent(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -178,8 +177,8 @@ func TestClonesAreIndependent(t *testing.T) {
 	}
 }
 
-// TestTimersAreDeletedWithMember, whichever way she is taken out: a portion that
-// is due for nobody must not keep the cluster awake.
+// TestTimersAreDeletedWithMember covers both ways of removing a member. An orphaned drain timer must not keep
+// waking the cluster.
 func TestTimersAreDeletedWithMember(t *testing.T) {
 	rotation := store.RotationSettings{DrainBurst: uint32Ptr(1), AlertAfterSeconds: uint32Ptr(0)}
 	for _, leave := range []Command{
@@ -202,8 +201,8 @@ func TestTimersAreDeletedWithMember(t *testing.T) {
 	}
 }
 
-// TestOldestQueuedSince: what has waited longest is found among all teams, and where somebody
-// has to be at work, an agent who is full is at work and one who is away is not.
+// TestOldestQueuedSince checks that the longest wait is found across all teams. With attended set, an agent
+// at capacity counts as working and an away agent does not.
 func TestOldestQueuedSince(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})

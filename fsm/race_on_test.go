@@ -2,6 +2,6 @@
 
 package fsm
 
-// underRace says that the race detector watches, which makes one goroutine that
-// encodes and decodes twenty times slower and finds nothing in it.
+// underRace reports whether the race detector is on. It makes single-goroutine encoding and decoding twenty
+// times slower, and can find nothing there.
 const underRace = true

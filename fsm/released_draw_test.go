@@ -11,8 +11,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A routingGenerator draws a busy desk: few agents in overlapping teams, long queues, and time that
-// passes in seconds. The storm rarely reaches those states, and most corrections concern them.
+// A routingGenerator draws a busy desk: few agents in overlapping teams, long queues, and time that passes in
+// seconds. The stress test rarely reaches those states, and most routing fixes concern them.
 type routingGenerator struct {
 	*stressRun
 	random *rand.Rand

@@ -104,7 +104,7 @@ func sampleLog(level uint32) recordedLog {
 	return compactLog(recordedLog{Name: fmt.Sprint("samples ", level), Level: level}, entries)
 }
 
-// randomLog draws a log of the storm, or else one that concentrates on routing.
+// randomLog draws a stress log if ofStorm is set, and otherwise one that concentrates on routing.
 func randomLog(level uint32, n int, ofStorm bool) recordedLog {
 	return rapid.Custom(func(t *rapid.T) recordedLog {
 		w := &stressRun{state: store.NewState(), nowMs: 1_800_000_000_000}

@@ -23,8 +23,8 @@ type recording struct {
 	Values  []string      // the names of this level's variants that the release accepts
 }
 
-// A recordedLog omits what entriesAt can derive, so that it compresses well: TimeMs is the time
-// since the previous entry, and items have no deadline and no minted idempotency key.
+// A recordedLog omits what entriesAt can derive, so that it compresses well: TimeMs is the time since the
+// previous entry, and items have no deadline and no generated idempotency key.
 type recordedLog struct {
 	Name    string
 	Level   uint32
@@ -39,7 +39,7 @@ type logDigest struct {
 	Sum   [8]byte
 }
 
-// An entryResult is what a state machine made of one entry.
+// An entryResult is a state machine's result for one entry.
 type entryResult struct {
 	Outcomes []store.Outcome
 	Chain    [32]byte
@@ -94,9 +94,9 @@ func readRecording(t *testing.T, level uint32) (r recording) {
 	return r
 }
 
-// entriesAt returns the log as a cluster writes it that ends at the given level. The level is raised
-// within existing entries, because items refer to decisions by log index. Invariant: the result
-// never changes for a recorded log.
+// entriesAt returns the log as written by a cluster that ends at the given level. The level is raised within
+// existing entries, because items refer to decisions by log index. Invariant: the result never changes for a
+// recorded log.
 func (l recordedLog) entriesAt(level uint32) []Entry {
 	raises := map[int]RaiseSemantics{0: {To: level, Founding: true}}
 	if l.Upgrade && level > l.Level {

@@ -19,12 +19,12 @@ func init() {
 	laterRows["last assignees"] = store.LastAssignee{Contact: 1, Inbox: 2, Agent: 3}
 }
 
-// setRetentionDays says how long closed conversations are kept.
+// setRetentionDays sets how long closed conversations are kept.
 func (h *harness) setRetentionDays(days uint32) {
 	h.mustApply(PutRetention{ClosedDays: days, Archive: ArchiveNone})
 }
 
-// runRetentionRound applies entries when they are due, until a round of forgetting is over.
+// runRetentionRound applies entries as they become due, until a retention round ends.
 func (h *harness) runRetentionRound() (entries int) {
 	h.t.Helper()
 	for {
@@ -41,7 +41,7 @@ func (h *harness) runRetentionRound() (entries int) {
 	}
 }
 
-// conversationIDs returns what there is of some prefix.
+// conversationIDs returns the conversation ids that start with prefix.
 func (h *harness) conversationIDs(prefix string) (ids []string) {
 	for c := range h.state.Conversations.AscendByID(store.ConversationID(prefix)) {
 		if strings.HasPrefix(string(c.ID), prefix) {
@@ -74,8 +74,8 @@ func TestPutRetention(t *testing.T) {
 	}
 }
 
-// TestClosedConversationsExpire: those without activity for long enough go, the oldest first and
-// a few in each entry; what is not closed stays, however old it is.
+// TestClosedConversationsExpire checks that closed conversations that were inactive long enough are deleted,
+// oldest first and in batches. Conversations that are not closed are kept regardless of age.
 func TestClosedConversationsExpire(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -115,7 +115,7 @@ func TestClosedConversationsExpire(t *testing.T) {
 		t.Fatalf("the indexes have drifted:\n%s", firstDifference(kept, made))
 	}
 
-	h.state = copied // in the middle of the round: a restored node goes on there
+	h.state = copied // a node restored in the middle of the round continues it
 	if h.runRetentionRound(); len(h.conversationIDs("old")) != 0 || h.state.RetentionProgress.Left != many {
 		t.Errorf("behind the snapshot %d are left", len(h.conversationIDs("old")))
 	}
@@ -130,9 +130,9 @@ func roundTripSnapshot(t *testing.T, s *store.State) *store.State {
 	return restored
 }
 
-// TestCustomerReturnsAfterRetentionDeletion: a customer whose conversation was forgotten meets
-// whoever had it, by a new message or by one to the old conversation; everybody else is told that
-// it has left, but for those who could never see it.
+// TestCustomerReturnsAfterRetentionDeletion checks that a customer whose conversation was deleted gets its
+// last assignee, by a new message or one to the old id. Other requests learn that it was deleted, unless the
+// caller never had access to it.
 func TestCustomerReturnsAfterRetentionDeletion(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(3, store.RotationSettings{})
@@ -162,7 +162,7 @@ func TestCustomerReturnsAfterRetentionDeletion(t *testing.T) {
 	if next := h.conversation("next"); next.Assignment.Assignee != had {
 		t.Errorf("the next one is with %d, want %d", next.Assignment.Assignee, had)
 	}
-	h.mustApply(CloseConversation{"next"}, openCommand("c")) // the id names a new one now
+	h.mustApply(CloseConversation{"next"}, openCommand("c")) // the id now names a new conversation
 	if again := h.conversation("c"); again.Status != store.StatusOpen || again.Assignment.Assignee != had {
 		t.Errorf("opened again by its id: %+v", again)
 	}
@@ -176,7 +176,7 @@ func TestCustomerReturnsAfterRetentionDeletion(t *testing.T) {
 	}
 }
 
-// TestTombstonesExpire: a trace goes with the last record that names its conversation.
+// TestTombstonesExpire checks that a tombstone is deleted with the last record of its conversation.
 func TestTombstonesExpire(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -199,7 +199,7 @@ func TestTombstonesExpire(t *testing.T) {
 	}
 }
 
-// deletableIDs returns what may be forgotten now, in its order.
+// deletableIDs returns the conversations that retention may delete now, in deletion order.
 func deletableIDs(s *store.State) (ids []store.ConversationID) {
 	for c := range DeletableConversations(s) {
 		ids = append(ids, c.ID)
@@ -207,8 +207,8 @@ func deletableIDs(s *store.State) (ids []store.ConversationID) {
 	return ids
 }
 
-// TestDeleteArchivedConversations: where copies are to be kept, nothing goes by itself, and of what was copied
-// goes what has not changed since and may still leave.
+// TestDeleteArchivedConversations checks that with archiving on, nothing is deleted automatically. An
+// archived conversation is deleted only if it is unchanged and still deletable.
 func TestDeleteArchivedConversations(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})

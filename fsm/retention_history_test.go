@@ -11,7 +11,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// verifyChain recomputes the chain from what is kept.
+// verifyChain recomputes the hash chain from the retained records.
 func verifyChain(t testing.TB, s *store.State) {
 	t.Helper()
 	link, open := s.Deleted.Chain, uint64(0)
@@ -41,7 +41,7 @@ func verifyChain(t testing.TB, s *store.State) {
 	}
 }
 
-// fillSegments opens conversations until so many segments have been begun.
+// fillSegments opens conversations until the given number of segments has been started.
 func (h *harness) fillSegments(segments uint64) {
 	h.t.Helper()
 	for h.state.Deleted.Segments+uint64(h.state.Records.SegmentCount()) < segments {
@@ -50,8 +50,8 @@ func (h *harness) fillSegments(segments uint64) {
 	}
 }
 
-// TestRecordsAreBounded: beyond the limit goes what is older than any key, and
-// nothing younger.
+// TestRecordsAreBounded checks that above the size limit, only records older than the longest idempotency key
+// lifetime are deleted.
 func TestRecordsAreBounded(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(40, store.RotationSettings{})
@@ -80,7 +80,7 @@ func TestRecordsAreBounded(t *testing.T) {
 		t.Fatalf("%+v, %d bytes are left", f, h.state.Records.Bytes())
 	}
 	verifyChain(t, h.state)
-	kept := slices.DeleteFunc(slices.Collect(h.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.TimeMs > wrote }) // an alert came meanwhile
+	kept := slices.DeleteFunc(slices.Collect(h.state.Records.From(store.RecordID{})), func(r store.Record) bool { return r.TimeMs > wrote }) // an alert fired in the meantime
 	if at := slices.IndexFunc(all, func(r store.Record) bool { return r.ID == kept[0].ID }); at < 1 || all[at-1].ID != f.Last || len(all)-at != len(kept) {
 		t.Errorf("%d of %d records are kept, from %s on, number %d; the last forgotten is %s, behind %s", len(kept), len(all), kept[0].ID, at, f.Last, all[max(at, 1)-1].ID)
 	}
@@ -105,9 +105,9 @@ func (h *harness) openAndGet(id store.ConversationID) store.Conversation {
 	return h.conversation(id)
 }
 
-// TestRecordsHardBound: at twice the limit the oldest go however young they are,
-// and it is said. Every entry's records are verified with what is kept, positions
-// stay good, and a state restored on the way goes the same way.
+// TestRecordsHardBound checks that at twice the limit the oldest records are deleted regardless of age, and
+// that this is reported. After every entry the hash chain verifies, record positions stay valid, and a state
+// restored from a snapshot behaves identically.
 func TestRecordsHardBound(t *testing.T) {
 	skipIfShort(t)
 	h := newHarness(t)
@@ -145,8 +145,8 @@ func TestRecordsHardBound(t *testing.T) {
 	}
 }
 
-// TestRecordDeletionRunsInBatches: an entry forgets a few segments, and asks for another entry
-// at once until it is done.
+// TestRecordDeletionRunsInBatches checks that an entry deletes only a few segments, and that the next entry
+// is due at once until the deletion is done.
 func TestRecordDeletionRunsInBatches(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(40, store.RotationSettings{})
@@ -164,8 +164,7 @@ func TestRecordDeletionRunsInBatches(t *testing.T) {
 	}
 }
 
-// TestRetryAfterRecordDeletion: the outcome of a key outlives the record of its
-// decision.
+// TestRetryAfterRecordDeletion checks that an idempotency key's outcome outlives the record of its decision.
 func TestRetryAfterRecordDeletion(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -179,7 +178,7 @@ func TestRetryAfterRecordDeletion(t *testing.T) {
 	if _, ok := h.state.Records.ByID(decided.Decision); ok || !again.Replayed || again.Decision != decided.Decision || again.Rejection != nil {
 		t.Errorf("%+v, first %+v", again, decided)
 	}
-	// Commands that look back in the records find nothing, and say so alike.
+	// Commands that look up the deleted decision all report an empty one.
 	if out := h.mustApply(OpenConversation{ID: "c1", Inbox: "i", Contact: "p"})[0]; !out.Decision.IsZero() {
 		t.Errorf("a repeated id is answered with decision %s, which is gone", out.Decision)
 	}
@@ -195,7 +194,7 @@ func init() {
 	laterRows["forgotten, with an offset"] = store.DeletedRecords{Segments: 1, Last: store.RecordID{Index: 2, N: 3}, Chain: [32]byte{4}, Early: 5, Offset: 6}
 }
 
-// catchUpHistory applies entries while the state asks for one.
+// catchUpHistory applies entries for as long as one is due.
 func (h *harness) catchUpHistory() {
 	for due, ok := h.state.NextDueTime(); ok && due <= h.nowMs; due, ok = h.state.NextDueTime() {
 		before := h.state.Deleted.Segments

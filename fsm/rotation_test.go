@@ -145,8 +145,8 @@ func rotationLimitCases() []sizeLimitCase {
 	}
 }
 
-// TestTagLimitAppliesToSingleTags: the limit holds for tags that are put one by one, and a message
-// with more than there is room for is taken with as many as fit.
+// TestTagLimitAppliesToSingleTags checks that the limit holds for tags added one at a time, and that a
+// message with too many tags is accepted with as many as fit.
 func TestTagLimitAppliesToSingleTags(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -162,13 +162,12 @@ func TestTagLimitAppliesToSingleTags(t *testing.T) {
 	if r := h.mustReject(PutTag{"c", "z"}); r.Reason != store.TooManyTags {
 		t.Errorf("refused for %s", r.Reason)
 	}
-	h.mustApply(PutTag{"c", "tag3"}) // it has that
+	h.mustApply(PutTag{"c", "tag3"}) // already has this tag
 	h.mustApply(DeleteTag{"c", "x"}, PutTag{"c", "z"})
 }
 
-// TestRestrictionsOfARing: of more than there may be, the one that was used least
-// recently loses its cursor; neither another one nor the unrestricted one does, and
-// other rings are not counted.
+// TestRestrictionsOfARing checks that beyond the limit, only the least recently used restriction loses its
+// cursor. The unrestricted cursor is kept, and other rings do not count towards the limit.
 func TestRestrictionsOfARing(t *testing.T) {
 	h := newHarness(t)
 	h.state.FeatureLevel = 5 // later levels drop no cursor
@@ -204,8 +203,8 @@ func TestRestrictionsOfARing(t *testing.T) {
 	}
 }
 
-// TestPendingRefundLimit: a team owes a bounded number of turns; once one is taken there
-// is room for another.
+// TestPendingRefundLimit checks that a team has a bounded number of pending refunds, and that using one makes
+// room for another.
 func TestPendingRefundLimit(t *testing.T) {
 	testRefundLimit(t, 6, MaxRefunds+store.MaxMembers)
 	testRefundLimit(t, 7, MaxRefunds)
@@ -243,8 +242,8 @@ func init() {
 	laterRows["members, a skip"] = store.Member{Team: 1, Agent: 2, Skips: true}
 }
 
-// TestSkippedTurns: under every strategy and order whoever skips misses exactly one turn
-// that would have been hers, and the forecast says so beforehand.
+// TestSkippedTurns checks that under every strategy and order a skipping member misses exactly one turn, and
+// that the forecast predicts it.
 func TestSkippedTurns(t *testing.T) {
 	for name, settings := range map[string]store.RotationSettings{
 		"round robin by name":   {},
@@ -285,8 +284,8 @@ func TestSkippedTurns(t *testing.T) {
 	}
 }
 
-// newOverrideHarness returns a harness with two agents, of whom nobody is there, and c1, which waits
-// and asks for something; and what the command then gave.
+// newOverrideHarness returns a harness with two unavailable agents and the queued conversation c1, which has
+// the policy override asks. The commands in before are applied first.
 func newOverrideHarness(t *testing.T, asks store.PolicyOverride, before ...Command) *harness {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -316,8 +315,8 @@ var (
 
 func setAway(i int) Command { return PutPresence{Agent: agentID(i), Status: "away"} }
 
-// TestPolicyOverrideServesQueue: who may be picked only for what asks for another policy gets it, in
-// the entry in which she may.
+// TestPolicyOverrideServesQueue checks that an agent who is eligible only under a conversation's policy
+// override gets it in the entry that makes them eligible.
 func TestPolicyOverrideServesQueue(t *testing.T) {
 	full := []Command{PutAgent{ID: agentID(0), Name: "A", Limits: &LimitSettings{Open: new(uint32(1))}}, setAvailable(0), openCommand("c0")}
 	asTeam := func(c PutTeam) PutTeam {
@@ -348,8 +347,8 @@ func TestPolicyOverrideServesQueue(t *testing.T) {
 	}
 }
 
-// TestPolicyOverrideLimitsOpenCount: of those who are there, only who has fewer open ones is picked,
-// though no limit is set anywhere; and as soon as she has.
+// TestPolicyOverrideLimitsOpenCount checks that FewerThan picks only an available agent with fewer open
+// conversations, even if no limit is set, and does so as soon as there is one.
 func TestPolicyOverrideLimitsOpenCount(t *testing.T) {
 	h := newOverrideHarness(t, store.PolicyOverride{FewerThan: 2})
 	h.mustApply(AssignConversation{Conversation: "c1", Agent: agentID(0)}, setAvailable(0), openCommand("c2"))
@@ -366,8 +365,8 @@ func TestPolicyOverrideLimitsOpenCount(t *testing.T) {
 	}
 }
 
-// TestPolicyOverrideRequiresAvailability: in a team of anyone, what asks for who is available is
-// nobody else's; what stands behind it, and asks nothing, is.
+// TestPolicyOverrideRequiresAvailability checks that in a team that assigns to anyone, a conversation that
+// requires an available agent waits, while a later one without the override is assigned.
 func TestPolicyOverrideRequiresAvailability(t *testing.T) {
 	h := newOverrideHarness(t, present)
 	h.mustApply(PutTeam{ID: "t", Name: "T", Members: []TeamMember{{Agent: agentID(0)}, {Agent: agentID(1)}}, Rotation: &store.RotationSettings{AssignTo: "anyone"}}, openCommand("c2"))
@@ -379,8 +378,8 @@ func TestPolicyOverrideRequiresAvailability(t *testing.T) {
 	h.wantAssignedTo("c1", 1)
 }
 
-// TestPolicyOverrideSetsStrategy: each strategy works for one conversation in a team of another, and
-// the cursor moves as by rotation.
+// TestPolicyOverrideSetsStrategy checks that one conversation can override any team strategy with any other,
+// and that the cursor moves as in a normal rotation.
 func TestPolicyOverrideSetsStrategy(t *testing.T) {
 	for strategy, want := range map[store.Strategy]int{store.RoundRobin: 0, store.LeastOpen: 1, store.Weighted: 0} {
 		for _, of := range store.StrategyNames {

@@ -49,7 +49,7 @@ func (s *directRouteFixture) assignIn(inbox store.InboxID) {
 	s.mustApply(AssignConversation{Conversation: "c", Agent: "z"})
 }
 
-// keepOwner waives the presence of owners unless the scene is strict.
+// keepOwner lets an absent owner keep conversations, unless the fixture is strict.
 func (s *directRouteFixture) keepOwner() {
 	if !s.strict {
 		s.inbox.Assignment.WhenOwnerAbsent = "keep"

@@ -19,15 +19,15 @@ func replyCommand(c store.ConversationID, id string) Command {
 	return AddMessage{Conversation: c, ID: id, Direction: "outbound", MintedID: store.ConversationID("of-" + id)}
 }
 
-// assigneeOf returns the id of who has a conversation, "" for nobody.
+// assigneeOf returns the id of a conversation's assignee, or "" if there is none.
 func (h *harness) assigneeOf(id store.ConversationID) store.AgentID {
 	h.t.Helper()
 	agent, _ := h.state.Agents.Get(h.conversation(id).CurrentAssignee())
 	return agent.ID
 }
 
-// TestReplyAssignsToReplier: who answers in what nobody has takes it, without a turn, wherever it
-// was: in the queue, in an inbox that is left to people, held, offered to her or to another.
+// TestReplyAssignsToReplier checks that replying to an unassigned conversation assigns it without using a
+// turn, whether it was queued, in a manual inbox, held, or offered to any agent.
 func TestReplyAssignsToReplier(t *testing.T) {
 	team := func(h *harness, members int, r store.RotationSettings) {
 		h.setUpTeam(3, r)
@@ -105,15 +105,15 @@ func TestReplyAssignsToReplier(t *testing.T) {
 		if h.conversation("c").Messages.OutboundMs == 0 {
 			t.Errorf("%s: the answer was not noted", c.name)
 		}
-		h.mustApply(setAvailable(1)) // whoever comes is not given what was answered
+		h.mustApply(setAvailable(1)) // an agent who arrives later does not get the answered conversation
 		if got := h.assigneeOf("c"); c.want != "" && got != c.want {
 			t.Errorf("%s: %q has it after another came", c.name, got)
 		}
 	}
 }
 
-// TestReplyKeepsSnooze: who answers in what was put off from the queue has it, and
-// it sleeps on.
+// TestReplyKeepsSnooze checks that replying to a conversation that was snoozed from the queue assigns it and
+// leaves it snoozed.
 func TestReplyKeepsSnooze(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -124,8 +124,8 @@ func TestReplyKeepsSnooze(t *testing.T) {
 	}
 }
 
-// TestReplyAtOlderFeatureLevel: with the semantics of the release before, an answer changes nobody's
-// assignment, and who opens again gets nothing by that.
+// TestReplyAtOlderFeatureLevel checks that at feature level 2 neither replying nor reopening assigns the
+// conversation.
 func TestReplyAtOlderFeatureLevel(t *testing.T) {
 	h := newHarness(t)
 	h.state.FeatureLevel = 2
@@ -142,12 +142,12 @@ func TestReplyAtOlderFeatureLevel(t *testing.T) {
 	}
 }
 
-// TestReopenAssignsToReopener: who opens a closed conversation again has it, unless who had it is
-// there, or she only looks after those who work there.
+// TestReopenAssignsToReopener checks that the agent who reopens a conversation gets it, unless the last
+// assignee is available or the reopener is a supervisor outside the team.
 func TestReopenAssignsToReopener(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		had  string // presence of who had it
+		had  string // presence of the last assignee
 		who  store.AgentID
 		want store.AgentID
 	}{
@@ -168,8 +168,8 @@ func TestReopenAssignsToReopener(t *testing.T) {
 	}
 }
 
-// TestReplyGoesToWriter: the reply to an outbound conversation goes to who wrote first, if
-// the inbox says so and she is there; else it takes a turn.
+// TestReplyGoesToWriter checks that the reply to an outbound conversation goes to its author, if the inbox is
+// set that way and the author is available. Otherwise it uses a turn.
 func TestReplyGoesToWriter(t *testing.T) {
 	for _, c := range []struct {
 		name, goesTo, presence string
@@ -198,8 +198,8 @@ func TestReplyGoesToWriter(t *testing.T) {
 	}
 }
 
-// TestLimitsApplyToManualAssignment: a claim beyond them is refused, and so is assigning oneself;
-// somebody else may give her more, with a warning.
+// TestLimitsApplyToManualAssignment checks that claiming and self-assigning beyond the limit are rejected.
+// Another person can still assign more, and gets a warning.
 func TestLimitsApplyToManualAssignment(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})

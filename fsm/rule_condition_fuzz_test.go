@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// FuzzConditionJSON: whatever JSON says, check and holds come to an end without a
-// panic, and what was checked survives the log.
+// FuzzConditionJSON checks that no JSON makes validation or evaluation hang or panic, and that a valid
+// condition survives encoding for the log.
 func FuzzConditionJSON(f *testing.F) {
 	h := newConditionHarness(f)
 	facts := h.factsOf("c2")
@@ -39,7 +39,7 @@ func FuzzConditionJSON(f *testing.F) {
 	})
 }
 
-// FuzzRuleCBOR: no bytes make the decoder of rules panic, nor the checks behind it.
+// FuzzRuleCBOR checks that no input makes the decoding or validation of a rule panic.
 func FuzzRuleCBOR(f *testing.F) {
 	h := newConditionHarness(f)
 	f.Add(store.Encode(store.RuleBody{On: store.Trigger{On: store.OnOpened}, When: &store.Condition{Field: "form", Op: "set"}, Steps: []store.Step{{Assign: &store.AssignStep{Team: "sales"}}}}))
@@ -56,8 +56,8 @@ func FuzzRuleCBOR(f *testing.F) {
 	})
 }
 
-// TestDeepestRuleDecodes: what check lets pass can be read from an entry, and what is
-// far deeper is refused by the decoder.
+// TestDeepestRuleDecodes checks that the deepest valid rule can be decoded from an entry, and that the
+// decoder rejects a much deeper one.
 func TestDeepestRuleDecodes(t *testing.T) {
 	when := store.Condition{Field: "contact.language", Op: "in", Values: []string{"es"}}
 	for range store.MaxConditionDepth - 1 {
@@ -83,8 +83,8 @@ func TestDeepestRuleDecodes(t *testing.T) {
 	}
 }
 
-// evaluateNaively is holds as one would write it without a thought for cost: node by node,
-// the fields by their names.
+// evaluateNaively is a simple, slow version of Condition.IsMet. It goes node by node and looks fields up by
+// name.
 func evaluateNaively(c store.Condition, fields map[string]any) bool {
 	switch {
 	case len(c.All) > 0:
@@ -125,7 +125,7 @@ func negateAll(list []store.Condition) (all []store.Condition) {
 	return all
 }
 
-// TestConditionsMatchNaiveEvaluation draws trees, and what fails must be what is named.
+// TestConditionsMatchNaiveEvaluation draws random trees, and also checks the node reported as failing.
 func TestConditionsMatchNaiveEvaluation(t *testing.T) {
 	h := newConditionHarness(t)
 	facts := h.factsOf("c2")

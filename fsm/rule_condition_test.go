@@ -24,7 +24,7 @@ func parseCondition(t testing.TB, text string) *store.Condition {
 	return &c
 }
 
-// newConditionHarness is a state in which each field of a condition has something to find.
+// newConditionHarness returns a harness in which every condition field has a value.
 func newConditionHarness(t testing.TB) *harness {
 	h := newHarness(t)
 	h.mustApply(
@@ -44,14 +44,13 @@ func newConditionHarness(t testing.TB) *harness {
 	return h
 }
 
-// factsOf returns the facts about a conversation.
+// factsOf returns the condition context of a conversation.
 func (h *harness) factsOf(id store.ConversationID) store.ConditionContext {
 	c, _ := h.state.Conversations.ByID(id)
 	return triggerFiring{conversation: c.Handle}.facts(h.state)
 }
 
-// TestConditionEvaluation says of each condition whether it holds about c2, and which
-// node fails.
+// TestConditionEvaluation checks whether each condition is met for c2, and which node fails.
 func TestConditionEvaluation(t *testing.T) {
 	h := newConditionHarness(t)
 	facts := h.factsOf("c2")
@@ -86,16 +85,16 @@ func TestConditionEvaluation(t *testing.T) {
 		{`{"field":"team.eligible","op":"is","value":"true"}`, "met"},
 		{`{"field":"agent.status","of":"ben","op":"is","value":"unavailable"}`, "met"},
 		{`{"field":"agent.open","of":"ana","op":"less_than","value":"3"}`, "met"},
-		// What is not at hand meets nothing, and so its denial holds.
+		// A missing subject meets no comparison, so "not" around one is met.
 		{`{"field":"team.queue_length","of":"gone","op":"at_least","value":"0"}`, ""},
 		{`{"not":{"field":"agent.status","of":"gone","op":"not_set"}}`, "met"},
 		{`{"field":"form","op":"is_not","value":"landing"}`, ""},
-		// Which node failed.
+		// The pointer names the node that failed.
 		{`{"all":[{"field":"contact.vip","op":"is","value":"true"},{"field":"contact.tags","op":"has","value":"none"}]}`, "/all/1"},
 		{`{"all":[{"any":[{"field":"contact.vip","op":"is","value":"false"},{"field":"contact.tags","op":"has","value":"none"}]}]}`, "/all/0"},
 		{`{"all":[{"field":"contact.vip","op":"is","value":"true"},{"all":[{"not":{"field":"contact.vip","op":"is","value":"true"}}]}]}`, "/all/1/all/0"},
 		{`{"any":[{"field":"contact.vip","op":"is","value":"false"},{"field":"contact.tags","op":"has","value":"gold"}]}`, "met"},
-		// What a newer binary has checked, and this one does not know.
+		// A field and an operator that only a newer binary knows.
 		{`{"field":"contact.shoe_size","op":"is","value":"43"}`, ""},
 		{`{"field":"contact.tags","op":"resembles","value":"vip"}`, ""},
 	} {
@@ -115,7 +114,7 @@ func TestConditionEvaluation(t *testing.T) {
 	}
 }
 
-// TestConditionValidationErrors: each fault is named at the pointer of its node.
+// TestConditionValidationErrors checks that each error has the JSON pointer of its node.
 func TestConditionValidationErrors(t *testing.T) {
 	depth := strings.Repeat(`{"not":`, store.MaxConditionDepth) + `{"field":"form","op":"set"}` + strings.Repeat("}", store.MaxConditionDepth)
 	for _, test := range []struct{ condition, fieldErrors string }{
@@ -209,8 +208,8 @@ func TestConditionLimits(t *testing.T) {
 	}
 }
 
-// TestConditionFieldsAreStable: a field keeps its name, type and operators, because old logs
-// refer to them. The golden file is edited by hand, so that regenerating cannot hide a break.
+// TestConditionFieldsAreStable checks that a field keeps its name, type and operators, because old logs refer
+// to them. The golden file is edited by hand, so that regenerating cannot hide a break.
 func TestConditionFieldsAreStable(t *testing.T) {
 	const golden = "testdata/conditions.golden"
 	var b strings.Builder
@@ -233,7 +232,7 @@ func TestConditionFieldsAreStable(t *testing.T) {
 	}
 }
 
-// TestConditionOnQualifiedContact: once a contact knows when it was qualified, conditions must.
+// TestConditionOnQualifiedContact checks that conditions use QualifiedMs if Contact has that field.
 func TestConditionOnQualifiedContact(t *testing.T) {
 	var c store.Contact
 	row := map[string]any{}
@@ -242,14 +241,14 @@ func TestConditionOnQualifiedContact(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, there := row["QualifiedMs"]; !there {
-		return // nothing says so yet
+		return // Contact has no such field
 	}
 	if err := json.Unmarshal([]byte(`{"QualifiedMs":1}`), &c); err != nil || !c.IsQualified() {
 		t.Errorf("isQualified does not know it (%v)", err)
 	}
 }
 
-// BenchmarkCondition is a tree of ten nodes that holds, so that all are looked at.
+// BenchmarkCondition evaluates a tree of ten nodes that is met, so that every node is visited.
 func BenchmarkCondition(b *testing.B) {
 	h := newConditionHarness(b)
 	facts := h.factsOf("c2")
@@ -265,8 +264,8 @@ func BenchmarkCondition(b *testing.B) {
 	}
 }
 
-// TestConditionsAllocateNothing: rules are asked for each message. Only the search
-// in an index allocates.
+// TestConditionsAllocateNothing matters because rules are evaluated for every message. Only index searches
+// may allocate.
 func TestConditionsAllocateNothing(t *testing.T) {
 	h := newConditionHarness(t)
 	facts := h.factsOf("c2")
@@ -278,7 +277,7 @@ func TestConditionsAllocateNothing(t *testing.T) {
 		}
 		limit := 0.0
 		if f.Of != "" || f.Number == store.ContactNew || f.Number == store.ContactReturning {
-			limit = 16 // a search in an index or two
+			limit = 16 // one or two index searches
 		}
 		if n := testing.AllocsPerRun(100, func() { c.IsMet(&facts) }); n > limit {
 			t.Errorf("%s: %v allocations", f.Name, n)

@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// runJobsCountingEntries applies empty entries for as long as there are jobs. A replica that
-// comes from a snapshot before each of them does the same.
+// runJobsCountingEntries applies empty entries until no job is left. Before each entry it restores a replica
+// from a snapshot, which must give the same result.
 func (h *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
 	t.Helper()
 	for ; h.state.Chores.Len() > 0; rounds++ {
@@ -31,15 +31,15 @@ func (h *harness) runJobsCountingEntries(t *testing.T) (rounds int) {
 	return rounds
 }
 
-// inboundFrom is a customer's message, each from somebody else.
+// inboundFrom returns an inbound message from customer number i.
 func inboundFrom(i int) Command {
 	return ReceiveMessage{Inbox: "i", ID: fmt.Sprint("m", i), Direction: "inbound", From: store.Sender{Address: fmt.Sprint("+", i)},
 		MintedContact: store.ContactID(fmt.Sprint("p", i)), MintedID: store.ConversationID(fmt.Sprint("c", i))}
 }
 
-// TestNoReplyTimersAreSetInBatches: 600 customers wait when a rule about them comes in
-// force. Each entry sets the timers of some; another rule that is published in the
-// middle is theirs, too, and all have been asked in the end.
+// TestNoReplyTimersAreSetInBatches publishes a no_reply rule while 600 customers wait. Each entry sets some
+// of the timers. A second rule published midway applies to them too, and in the end the rules were evaluated
+// for every conversation.
 func TestNoReplyTimersAreSetInBatches(t *testing.T) {
 	const many = 600
 	h := newHarness(t)
@@ -73,8 +73,8 @@ func TestNoReplyTimersAreSetInBatches(t *testing.T) {
 	}
 }
 
-// TestNoReplyTimersOfPausedRule: what is paused before the job is through is asked about
-// by no timer more, and the job ends.
+// TestNoReplyTimersOfPausedRule checks that pausing a rule before its job is done leaves no timer for it, and
+// that the job ends.
 func TestNoReplyTimersOfPausedRule(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{DrainBurst: uint32Ptr(0)})
@@ -94,9 +94,9 @@ func TestNoReplyTimersOfPausedRule(t *testing.T) {
 	}
 }
 
-// TestRunsOfARemovedRuleEnd: a rule with more runs than an entry has steps for is
-// deleted. They end a step each, what was left to them goes the usual way, none of them
-// does anything in between, and the rule may be there again before the last has ended.
+// TestRunsOfARemovedRuleEnd deletes a rule that has more runs than an entry has steps. Ending a run costs one
+// step, its deferred conversation is routed normally, and no run acts in the meantime. The rule can be
+// recreated before the last run has ended.
 func TestRunsOfARemovedRuleEnd(t *testing.T) {
 	h := newRuleHarness(t)
 	rule := publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}, {SetPriority: &store.PriorityStep{}}}})

@@ -10,7 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newRuleHarness is a harness with an agent, a team, an inbox, a contact and a conversation.
+// newRuleHarness returns a harness with an agent, a team, an inbox, a contact and a conversation.
 func newRuleHarness(t *testing.T) *harness {
 	h := newHarness(t)
 	h.mustApply(
@@ -23,7 +23,7 @@ func newRuleHarness(t *testing.T) *harness {
 	return h
 }
 
-// runOutcomes returns how the runs of the last entry have ended.
+// runOutcomes counts the outcomes of the runs that ended in the last entry.
 func (h *harness) runOutcomes() map[string]int {
 	ended := map[string]int{}
 	for _, rec := range h.lastRecords() {
@@ -34,8 +34,8 @@ func (h *harness) runOutcomes() map[string]int {
 	return ended
 }
 
-// TestRunsAtOnceAreBounded: a rule that answers to each of many tags of one command
-// runs for as many as may, and the rest is told once, and dropped.
+// TestRunsAtOnceAreBounded has one command trigger a rule for each of many tags. The rule runs up to the
+// limit. The remaining runs are dropped, which is reported once.
 func TestRunsAtOnceAreBounded(t *testing.T) {
 	for _, n := range []int{store.MaxTags, store.MaxTags + 1} {
 		h := newRuleHarness(t)
@@ -57,7 +57,7 @@ func TestRunsAtOnceAreBounded(t *testing.T) {
 	}
 }
 
-// TestStepsAtOnceAreBounded: also when no run by itself does too many.
+// TestStepsAtOnceAreBounded checks that the step limit also applies to the sum of many small runs.
 func TestStepsAtOnceAreBounded(t *testing.T) {
 	h := newRuleHarness(t)
 	var steps []store.Step
@@ -75,8 +75,8 @@ func TestStepsAtOnceAreBounded(t *testing.T) {
 	}
 }
 
-// TestRunsThatWaitAreBounded: one more than may ends where it would have to wait, and
-// one at most waits of a rule for a conversation.
+// TestRunsThatWaitAreBounded checks that a run beyond the limit ends at its wait step, and that at most one
+// run waits per rule and conversation.
 func TestRunsThatWaitAreBounded(t *testing.T) {
 	h := newRuleHarness(t)
 	rule := publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 3600}}}})
@@ -94,8 +94,8 @@ func TestRunsThatWaitAreBounded(t *testing.T) {
 	}
 }
 
-// TestConversationDeferredToRuleIsRouted: what was left to a rule that gives it to nobody goes the
-// usual way, when its run ends and not before.
+// TestConversationDeferredToRuleIsRouted checks that a conversation deferred to a rule that does not assign
+// it is routed normally when the run ends, and not before.
 func TestConversationDeferredToRuleIsRouted(t *testing.T) {
 	h := newRuleHarness(t)
 	rule := publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnTagApplied}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}}}})
@@ -113,8 +113,8 @@ func TestConversationDeferredToRuleIsRouted(t *testing.T) {
 	}
 }
 
-// TestStepsOfAnEntryAreBounded: runs that are due at once, each of which does as much
-// as a run may, do not all do it in one entry. The next ones go on at once.
+// TestStepsOfAnEntryAreBounded checks that runs that are due together, each with the maximum number of steps,
+// are spread over several entries that follow at once.
 func TestStepsOfAnEntryAreBounded(t *testing.T) {
 	h := newRuleHarness(t)
 	publishRuleDirectly(h.state, "r", store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Wait: &store.WaitStep{Seconds: 60}},
@@ -140,8 +140,8 @@ func TestStepsOfAnEntryAreBounded(t *testing.T) {
 	}
 }
 
-// TestRuleThatTriggersItself: a rule whose first step sets it off again, and whose
-// second one opens a conversation, has one run about that.
+// TestRuleThatTriggersItself uses a rule whose first step triggers it again and whose second step opens a
+// conversation. From feature level 4, that conversation has only one run.
 func TestRuleThatTriggersItself(t *testing.T) {
 	for featureLevel, want := range map[uint32]int{3: 2, 4: 1} {
 		h := newRuleHarness(t)
@@ -157,7 +157,7 @@ func TestRuleThatTriggersItself(t *testing.T) {
 	}
 }
 
-// TestTwoTagsBeginOneRun: one change of a contact triggers a rule twice, and the first run opens a
+// TestTwoTagsBeginOneRun has one change of a contact trigger a rule twice, and the first run opens a
 // conversation. Before feature level 4 both runs wait, and neither is nested.
 func TestTwoTagsBeginOneRun(t *testing.T) {
 	for featureLevel, want := range map[uint32]int{1: 2, 4: 1} {
@@ -177,8 +177,8 @@ func ruleWithID(id string) PutRule {
 	return PutRule{ID: store.RuleID(id), Name: "R", RuleBody: store.RuleBody{On: store.Trigger{On: store.OnOpened}, Steps: []store.Step{{Close: &store.PlainStep{}}}}}
 }
 
-// TestRulesAreLimited: one more rule than there may be is refused, a draft of one that
-// is there is not, and one that is deleted makes room.
+// TestRulesAreLimited checks that a new rule beyond the limit is rejected, that a draft of an existing rule
+// is not, and that deleting a rule makes room.
 func TestRulesAreLimited(t *testing.T) {
 	h := newHarness(t)
 	for i := range MaxRules {
@@ -201,7 +201,7 @@ func TestRuleFormLimits(t *testing.T) {
 		c.Steps = []store.Step{{SendMessage: &store.MessageStep{Template: strings.Repeat("x", n)}}}
 		return c
 	}
-	size := MaxRuleBytes - len(store.Encode(long(1000).RuleBody)) + 1000 // both lengths take two bytes to write
+	size := MaxRuleBytes - len(store.Encode(long(1000).RuleBody)) + 1000 // both lengths are encoded in two bytes
 	order := func(n int) OrderRules {
 		var c OrderRules
 		for i := range n {
@@ -212,7 +212,7 @@ func TestRuleFormLimits(t *testing.T) {
 	for _, c := range []struct {
 		name          string
 		command       Command
-		pointer, code string // "": allowed there
+		pointer, code string // code is "" if there is no error at pointer
 	}{
 		{"place", at(MaxRulePlace), "/place", ""},
 		{"place beyond", at(MaxRulePlace + 1), "/place", "out_of_range"},
@@ -236,8 +236,8 @@ func TestRuleFormLimits(t *testing.T) {
 	}
 }
 
-// TestRuleVersionsInUseAreKept: what a rule said stays for as long as a run that began
-// with it is under way, and no longer; deleting the rule ends its runs.
+// TestRuleVersionsInUseAreKept checks that a published version is kept exactly as long as a run uses it, and
+// that deleting the rule ends its runs.
 func TestRuleVersionsInUseAreKept(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(ruleWithID("r"), PublishRule{"r"})
@@ -264,8 +264,8 @@ func TestRuleVersionsInUseAreKept(t *testing.T) {
 	}
 }
 
-// runUntilRunEnds lets time pass until a run has ended, or 2,000 timers have fired, and
-// returns how often an event was told and the outcome of the run.
+// runUntilRunEnds advances time until a run ends or 2,000 timers have fired. It returns how often event was
+// recorded, and the run's outcome.
 func (h *harness) runUntilRunEnds(event store.EventType) (notified int, outcome string) {
 	h.t.Helper()
 	for range 2000 {
@@ -287,8 +287,8 @@ func (h *harness) runUntilRunEnds(event store.EventType) (notified int, outcome 
 	return notified, ""
 }
 
-// TestRuleRoundsAreLimited: a rule that snoozes what has woken goes round MaxRounds times,
-// and says so; whatever is done with the conversation lets it begin anew.
+// TestRuleRoundsAreLimited checks that a rule that snoozes every woken conversation stops after MaxRounds and
+// reports it. Any action on the conversation resets the count.
 func TestRuleRoundsAreLimited(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -309,7 +309,7 @@ func TestRuleRoundsAreLimited(t *testing.T) {
 	}
 }
 
-// TestWaitsOfARunAreLimited: a run that jumps back to a wait ends in the end.
+// TestWaitsOfARunAreLimited checks that a run that loops back to a wait step eventually ends.
 func TestWaitsOfARunAreLimited(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -322,8 +322,8 @@ func TestWaitsOfARunAreLimited(t *testing.T) {
 	}
 }
 
-// TestRunsWaitingAfterScheduleTransition: runs that began to wait after a schedule had opened and
-// closed again wait for its next opening, though the job of the first is not through.
+// TestRunsWaitingAfterScheduleTransition checks that a run that starts waiting after a schedule opened and
+// closed again waits for the next opening, even if the job for the first opening is unfinished.
 func TestRunsWaitingAfterScheduleTransition(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(ruleWithID("r"), PublishRule{"r"})
@@ -336,7 +336,7 @@ func TestRunsWaitingAfterScheduleTransition(t *testing.T) {
 	tx := &Tx{State: h.state, steps: StepsPerEntry}
 	tx.Seq++
 	tx.startScheduleTriggerJobs(7, true)
-	tx.Seq++ // it closes again, and another run comes to its wait
+	tx.Seq++ // the schedule closes again, and another run reaches its wait step
 	wait(2, tx.Seq)
 	h.apply()
 	if _, waits := h.state.Runs.Get(1); waits {

@@ -26,7 +26,7 @@ func fieldErrorsOf(t testing.TB, body string) string {
 	return strings.Join(fieldErrors, " ")
 }
 
-// TestTriggerValidationErrors: what does not belong to a trigger is refused.
+// TestTriggerValidationErrors checks that a field that does not belong to the trigger is rejected.
 func TestTriggerValidationErrors(t *testing.T) {
 	for on, want := range map[string]string{
 		`{}`:                                                         "/on/on required",
@@ -49,7 +49,7 @@ func TestTriggerValidationErrors(t *testing.T) {
 	}
 }
 
-// TestStepValidationErrors: each fault of a step stands at its node.
+// TestStepValidationErrors checks that each error has the JSON pointer of its node.
 func TestStepValidationErrors(t *testing.T) {
 	for step, want := range map[string]string{
 		`{}`:                                  " required",
@@ -127,8 +127,8 @@ func TestRuleLimits(t *testing.T) {
 	}
 }
 
-// TestRuleReferencesMustExist: a rule is not put in force with a reference to nothing.
-// With what a condition compares is no such reference.
+// TestRuleReferencesMustExist checks that a rule with a dangling reference cannot be published. A value that
+// a condition compares with is not such a reference.
 func TestRuleReferencesMustExist(t *testing.T) {
 	h := newConditionHarness(t)
 	body := `{"on":{"on":"no_reply","for_seconds":5,"inbox":"%[1]s","team":"%[2]s"},
@@ -162,7 +162,7 @@ func TestRuleReferencesMustExist(t *testing.T) {
 	}
 }
 
-// TestRuleDryRun: the answer names what failed, with what was found there.
+// TestRuleDryRun checks that the result names the failing node and the value found there.
 func TestRuleDryRun(t *testing.T) {
 	h := newConditionHarness(t)
 	c, _ := h.state.Conversations.ByID("c2")
@@ -191,8 +191,8 @@ func TestRuleDryRun(t *testing.T) {
 	}
 }
 
-// TestRemovalsWarnOfRules: who removes what a rule in force names is told so, and not
-// for a draft, nor for a rule that is paused. What a condition compares with counts.
+// TestRemovalsWarnOfRules checks that deleting a resource that a published rule names gives a warning, even
+// if a condition only compares with it. Drafts and paused rules give none.
 func TestRemovalsWarnOfRules(t *testing.T) {
 	is := func(field, value string) *store.Condition {
 		return &store.Condition{Field: field, Op: store.OpIs, Value: value}
@@ -224,8 +224,8 @@ func TestRemovalsWarnOfRules(t *testing.T) {
 	}
 }
 
-// TestReferenceDeletedBeforePublishing: what is deleted behind the writing of a rule is found
-// when it is put in force, by publishing, resuming or rolling back.
+// TestReferenceDeletedBeforePublishing checks that publishing, resuming and rolling back all detect a
+// resource that was deleted after the rule was written.
 func TestReferenceDeletedBeforePublishing(t *testing.T) {
 	h := newHarness(t)
 	body := ruleWithID("r")
@@ -242,7 +242,7 @@ func TestReferenceDeletedBeforePublishing(t *testing.T) {
 	h.mustApply(PutTeam{ID: "team", Name: "T"}, ResumeRule{"r"})
 }
 
-// TestUnknownReferencesAreLimited: a refusal names the first of them only.
+// TestUnknownReferencesAreLimited checks that a rejection lists at most MaxUnknownReported of them.
 func TestUnknownReferencesAreLimited(t *testing.T) {
 	for _, n := range []int{store.MaxUnknownReported, store.MaxUnknownReported + 1} {
 		h := newHarness(t)
@@ -255,9 +255,9 @@ func TestUnknownReferencesAreLimited(t *testing.T) {
 	}
 }
 
-// TestFormRuleDryRun: a form is about its contact and what is open of it, in the
-// inbox by which it comes, as when it is submitted: not about a conversation that the
-// contact would open there.
+// TestFormRuleDryRun checks that a dry run evaluates a form like a real submission: against its contact, that
+// contact's open conversations and the form's inbox, not against a conversation that the contact would open
+// there.
 func TestFormRuleDryRun(t *testing.T) {
 	h := newRuleHarness(t)
 	h.mustApply(PutInbox{ID: "web", Name: "Web"}, PutContact{ID: "q", Name: "Q"})
@@ -294,8 +294,7 @@ func init() {
 	laterSamples["entry with agent.preferences_put, of rules"] = PutPreferences{"uk", NoticePreferences{Rule: &ChannelPreferences{List: new(false), Stream: new(false), Webhook: new(true)}}}
 }
 
-// Samples of the commands of rules, for the golden file and for whoever goes
-// through all commands.
+// Samples of the rule commands, for the golden file and for tests that iterate over all commands.
 func init() {
 	samples = append(samples,
 		PutRule{ID: "vip", Name: "VIP", Place: new(uint32(2)), RuleBody: sampleRule},
@@ -304,7 +303,7 @@ func init() {
 	)
 }
 
-// sampleRule has every member of every step.
+// sampleRule sets every field of every kind of step.
 var sampleRule = store.RuleBody{
 	On: store.Trigger{On: store.OnOpened, Inbox: "sms", Team: "sales", Tag: "vip", Field: "plan", Form: "landing", Schedule: "hours", Shift: "late", Status: "away", ForSeconds: 600},
 	When: &store.Condition{All: []store.Condition{
@@ -327,7 +326,7 @@ var sampleRule = store.RuleBody{
 	EvenIfOwned: true,
 }
 
-// laterRows are rows of tables that came later.
+// laterRows are sample rows of tables that were added later.
 var laterRows = map[string]any{
 	"rules":    store.Rule{Handle: 1, ID: "vip", Name: "VIP", Position: 2, State: store.RulePaused, Draft: sampleRule, Version: 3, Live: &sampleRule, Revision: 4, Removed: true},
 	"editions": store.RuleVersion{Rule: 1, Version: 3, Body: sampleRule},

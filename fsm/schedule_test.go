@@ -10,8 +10,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A transcriptHorizon lets transcripts say what a node would compute: from, until, what
-// is on, and turns such as "2026-11-21T10:00:00Z 1".
+// A transcriptHorizon lets a transcript spell out the horizon that a node would compute: from, until, the
+// initial state, and transitions such as "2026-11-21T10:00:00Z 1".
 type transcriptHorizon store.ScheduleHorizon
 
 func (h *transcriptHorizon) UnmarshalJSON(data []byte) error {
@@ -62,7 +62,7 @@ func officeSchedule(ahead store.ScheduleHorizon, shifts ...string) PutSchedule {
 	return c
 }
 
-// scheduleEvents returns what the last entry told of schedules.
+// scheduleEvents returns the events of the last entry, each with its shift.
 func (h *harness) scheduleEvents() (list []string) {
 	for rec := range h.state.Records.From(store.RecordID{Index: h.state.Index, N: 0}) {
 		list = append(list, strings.TrimSpace(rec.Event.String()+" "+rec.Shift))
@@ -77,8 +77,8 @@ func (h *harness) wantScheduleEvents(want ...string) {
 	}
 }
 
-// What a node computed a while before it is applied holds from then on: what has
-// turned meanwhile is not told as a turn of its own.
+// A horizon takes effect when it is applied, not when a node computed it. Transitions in between get no
+// events of their own.
 func TestHorizonAppliesFromCurrentTime(t *testing.T) {
 	h := newHarness(t)
 	now := h.nowMs
@@ -93,7 +93,7 @@ func TestHorizonAppliesFromCurrentTime(t *testing.T) {
 	}
 }
 
-// Every turn is told with the moment it was due, in order, however late.
+// Every transition is recorded in order and with its due time, however late it fires.
 func TestScheduleTransitionsAfterDowntime(t *testing.T) {
 	h := newHarness(t)
 	now := h.nowMs
@@ -113,8 +113,7 @@ func TestScheduleTransitionsAfterDowntime(t *testing.T) {
 	}
 }
 
-// Whether it is open is exact for every arrival, also while timers wait for their
-// steps.
+// Whether a schedule is open is exact for every arrival, even while its timers wait for the step budget.
 func TestScheduleIsOpenBeforeTimersFire(t *testing.T) {
 	now := int64(1_800_000_000_000)
 	row := store.Schedule{Hours: store.ScheduleHours{Shifts: []store.ShiftRow{{Name: "a"}, {Name: "b"}}},
@@ -134,7 +133,7 @@ func TestScheduleIsOpenBeforeTimersFire(t *testing.T) {
 	}
 }
 
-// A change of the shifts is judged by their names, not by their places.
+// Old and new shifts are matched by name, not by position.
 func TestShiftsByName(t *testing.T) {
 	h := newHarness(t)
 	h.mustApply(officeSchedule(newHorizon(h.nowMs, 1|2), "early", "late"))
@@ -150,8 +149,8 @@ func TestShiftsByName(t *testing.T) {
 	}
 }
 
-// A top-up that was computed from another schedule, or is out of order, changes
-// nothing; one by other zones holds from now on.
+// TestExtendSchedule checks that an extension changes nothing if it was computed from another revision or is
+// out of order. One computed with another time zone database takes effect from now.
 func TestExtendSchedule(t *testing.T) {
 	h := newHarness(t)
 	now := h.nowMs
@@ -250,8 +249,8 @@ func TestTimesOfDay(t *testing.T) {
 	}
 }
 
-// TestShiftRotationOnDate counts turns in whole days: weeks from a weekday on, or the days of the
-// shift.
+// TestShiftRotationOnDate checks that shifts rotate by whole days: weekly from a given weekday, or on each
+// day of the shift.
 func TestShiftRotationOnDate(t *testing.T) {
 	date := func(text string) int {
 		at, err := time.Parse(time.DateOnly, text)
@@ -265,7 +264,7 @@ func TestShiftRotationOnDate(t *testing.T) {
 		days        uint8
 		rotate      store.ShiftRotation
 		first, from string
-		turns       []int // of that date and the ones behind it
+		turns       []int // for that date and the following ones
 	}{
 		{weekend, store.RotateWeekly, "2027-01-04", "2027-01-02", []int{-1, -1, 0, 0, 0, 0, 0, 0, 0, 1}},
 		{weekend, store.RotateWeekly, "2027-01-06", "2027-01-04", []int{-1, -1, 0, 0, 0, 0, 0, 0, 0, 1}},
@@ -286,8 +285,8 @@ func TestShiftRotationOnDate(t *testing.T) {
 
 const hourMs = 3_600_000
 
-// scheduleWithTransitions returns a schedule that opens and closes by turns at the given times, in
-// milliseconds from now, and is open at first.
+// scheduleWithTransitions returns a schedule that starts open, and alternately closes and opens at the given
+// times, in milliseconds from now.
 func scheduleWithTransitions(h *harness, id store.ScheduleID, flips ...int64) PutSchedule {
 	ahead := store.ScheduleHorizon{Zones: "test", FromMs: h.nowMs, UntilMs: h.nowMs + 35*store.DayMs, On: 1}
 	for i, at := range flips {
@@ -297,7 +296,7 @@ func scheduleWithTransitions(h *harness, id store.ScheduleID, flips ...int64) Pu
 		Weekly: []WeeklyHours{{Days: []string{"mon"}, From: "09:00", To: formatRFC3339(h.nowMs + int64(len(flips))*60_000)[11:16]}}}
 }
 
-// advanceBy lets everything happen that is due up to a moment from now on.
+// advanceBy advances the clock by ms, and applies an entry at each due time on the way.
 func (h *harness) advanceBy(ms int64) {
 	h.t.Helper()
 	for end := h.nowMs + ms; ; {
@@ -321,12 +320,12 @@ func setUpWaitingCustomer(h *harness, hours string) {
 		setAvailable(0), setAvailable(1), ReceiveMessage{Inbox: "i", ID: "m", From: store.Sender{Address: "+1"}, MintedContact: "x", MintedID: "c"})
 }
 
-// TestEscalationInWorkingHours: one hour is left today and three are to come tomorrow, so
-// four hours are over then, and not in the evening.
+// TestEscalationInWorkingHours checks that a four-hour delay with one working hour left today ends three
+// hours into tomorrow, not this evening.
 func TestEscalationInWorkingHours(t *testing.T) {
 	for _, c := range []struct {
 		hours  string
-		passed int64 // when it goes on to the next
+		passed int64 // time until it is escalated to the next agent
 	}{{"", 4 * hourMs}, {"always", 4 * hourMs}, {"inbox", 19 * hourMs}, {"office", 19 * hourMs}} {
 		h := newHarness(t)
 		setUpWaitingCustomer(h, c.hours)
@@ -341,13 +340,13 @@ func TestEscalationInWorkingHours(t *testing.T) {
 	}
 }
 
-// TestChangedScheduleMovesTheClock: what has passed stays as it was; what is to come counts
-// by the new hours, whether they are longer or shorter.
+// TestChangedScheduleMovesTheClock checks that elapsed time is kept, and that the remaining time counts by
+// the new hours, whether they are longer or shorter.
 func TestChangedScheduleMovesTheClock(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		flips  []int64 // from two hours on
-		passed int64   // from then on
+		flips  []int64 // relative to the change, two hours in
+		passed int64   // from the change to the escalation
 	}{
 		{"it opens again at once", nil, 3 * hourMs},
 		{"tomorrow is a holiday", []int64{0, 38 * hourMs}, 41 * hourMs},
@@ -372,8 +371,8 @@ func TestChangedScheduleMovesTheClock(t *testing.T) {
 	}
 }
 
-// TestInboxScheduleChangeMovesClock: the clock of the inbox is that of its schedule, also when it
-// gets another one, or none.
+// TestInboxScheduleChangeMovesClock checks that an escalation in the inbox's hours follows when the inbox
+// gets another schedule, or none.
 func TestInboxScheduleChangeMovesClock(t *testing.T) {
 	h := newHarness(t)
 	setUpWaitingCustomer(h, "inbox")
@@ -389,7 +388,7 @@ func TestInboxScheduleChangeMovesClock(t *testing.T) {
 	}
 }
 
-// TestScheduleOpenDuration compares the time that a schedule was open with a count minute by minute.
+// TestScheduleOpenDuration compares a schedule's open time with a naive count.
 func TestScheduleOpenDuration(t *testing.T) {
 	lived := []store.ScheduleTransition{{AtMs: 0, On: 1}, {AtMs: 10, On: 0}, {AtMs: 20, On: 1}}
 	r := store.Schedule{PastTransitions: lived, Horizon: store.ScheduleHorizon{FromMs: 25, UntilMs: 100, On: 3, Transitions: []store.ScheduleTransition{{AtMs: 27, On: 1}, {AtMs: 30, On: 0}, {AtMs: 50, On: 1}, {AtMs: 60, On: 2}}}}
@@ -413,8 +412,8 @@ func TestScheduleOpenDuration(t *testing.T) {
 	}
 }
 
-// TestRulesInWorkingHours: a rule about a customer who waits stands still, too, and one that
-// counts all the time answers before it, though it waits for longer.
+// TestRulesInWorkingHours checks that a no_reply rule in working hours pauses while the office is closed, so
+// a rule with a longer delay that counts around the clock fires first.
 func TestRulesInWorkingHours(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -442,8 +441,6 @@ func TestRulesInWorkingHours(t *testing.T) {
 	}
 }
 
-// TestScheduleUsedByEscalationCannotBeDeleted: a schedule by which an escalation counts is not
-// removed.
 func TestScheduleUsedByEscalationCannotBeDeleted(t *testing.T) {
 	h := newHarness(t)
 	setUpWaitingCustomer(h, "office")

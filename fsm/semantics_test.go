@@ -19,20 +19,20 @@ import (
 
 var release = flag.Bool("release", false, "write down what the newest semantics brought: from then on nothing may be added to them")
 
-// laterRights came after access control.
+// laterRights maps the permissions added after access control to their feature levels.
 var laterRights = map[Permission]uint32{"backups.read": 4, "backups.write": 4, "changes.make": 4, "cluster.debug": 4, "reports.read": 4,
 	"connectors.read": 5, "connectors.write": 5, "webhooks.read": 5, "webhooks.write": 5}
 
-// laterTables are tables of the state that came as a whole.
+// laterTables maps the tables that were added as a whole to their feature levels.
 var laterTables = map[string]uint32{"accounts": 8, "formermembers": 10, "tokens": 2, "sessions": 2, "credentials": 2, "tries": 2, "connectors": 5, "links": 5, "awaited": 5, "webhooks": 5, "deliveries": 5, "mirrors": 5, "helpdesks": 5, "pollcursors": 7, "traces": 5, "lastassignees": 5, "texts": 6, "replypaths": 7, "faileditems": 10}
 
 // taggedWord matches a row of gatedEnumValues that a field refers to with its enum tag. A release
 // may lack the tag, so only TestReleasedValues can tell whether such a line is new.
 var taggedWord = regexp.MustCompile(`/\d+ takes `)
 
-// TestFeatureLevelCatalog: each command, field and word came with the semantics that it
-// says. Those that testdata/semantics lists are released: other versions run
-// beside this one that know exactly them.
+// TestFeatureLevelCatalog checks that each command, field and enum value has the feature level at which it
+// was introduced. The levels in testdata/semantics are released and must not change, because other versions
+// in the same cluster know exactly those lists.
 func TestFeatureLevelCatalog(t *testing.T) {
 	found := wireCatalog(t)
 	for n := uint32(store.FirstFeatureLevel); n <= store.MaxFeatureLevel; n++ {
@@ -50,7 +50,7 @@ func TestFeatureLevelCatalog(t *testing.T) {
 			data = []byte(strings.Join(have, "\n"))
 		}
 		if os.IsNotExist(err) && n == store.MaxFeatureLevel {
-			continue // still open
+			continue // not released yet
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -77,8 +77,8 @@ func TestFeatureLevelCatalog(t *testing.T) {
 	}
 }
 
-// wireCatalog returns everything that stands in a log or a snapshot, and with which
-// semantics it came.
+// wireCatalog returns everything that can occur in a log or a snapshot, with the feature level that
+// introduced it.
 func wireCatalog(t *testing.T) map[string]uint32 {
 	found := map[string]uint32{}
 	add := func(resource string, since uint32) {
@@ -105,7 +105,7 @@ func wireCatalog(t *testing.T) map[string]uint32 {
 	for _, right := range permissionTable {
 		for role := range store.RoleCount {
 			if right.IsGrantedTo(role) {
-				add(fmt.Sprintf("right %s of %s", right.Permission, role), max(2, laterRights[right.Permission], gatedEnumValues["role "+role.String()])) // Apply judges by them
+				add(fmt.Sprintf("right %s of %s", right.Permission, role), max(2, laterRights[right.Permission], gatedEnumValues["role "+role.String()])) // Apply depends on them
 			}
 		}
 	}
@@ -156,7 +156,7 @@ func collectFields(t *testing.T, typ reflect.Type, at string, since uint32, add 
 			collectFields(t, f.Type, at, since, add, above)
 			continue
 		case number == "":
-			number = f.Name // of an array, where the place counts
+			number = f.Name // encoded as an array, by position
 		}
 		came := max(since, fieldLevel(f))
 		if came > since && !strings.Contains(options, "omitempty") && !strings.Contains(options, "omitzero") {
@@ -172,8 +172,8 @@ func collectFields(t *testing.T, typ reflect.Type, at string, since uint32, add 
 	}
 }
 
-// collectEnumValues adds the words that the fields of a command take: those that its check
-// lists when it meets another.
+// collectEnumValues adds the enum values of a command's fields, as listed in the validation error for an
+// unknown value.
 func collectEnumValues(c Command, add func(string, uint32)) {
 	at, _ := findRegistrationIndex(kindOf(c))
 	since := registrations[at].since
@@ -195,7 +195,7 @@ func collectEnumValues(c Command, add func(string, uint32)) {
 	})
 }
 
-// forEachSettableString calls f for each text in v, which f may set.
+// forEachSettableString calls f for each string in v, with a function that sets it.
 func forEachSettableString(v reflect.Value, f func(set func(string), field reflect.StructField)) {
 	var walk func(v reflect.Value, field reflect.StructField, put func(reflect.Value))
 	walk = func(v reflect.Value, field reflect.StructField, put func(reflect.Value)) {
@@ -244,7 +244,7 @@ func forEachSettableString(v reflect.Value, f func(set func(string), field refle
 				}
 				put(reflect.ValueOf(text).Convert(v.Type()))
 			}, field)
-		default: // no text
+		default: // holds no string
 		}
 	}
 	walk(v, reflect.StructField{}, func(changed reflect.Value) { v.Set(changed) })
@@ -264,7 +264,7 @@ type newerPart struct {
 	Size int `cbor:"1,keyasint,omitempty" since:"7"`
 }
 
-// TestRequiredFeatureLevel: what is set and what is said decide, not what could be.
+// TestRequiredFeatureLevel checks that the level depends on the fields and values actually used.
 func TestRequiredFeatureLevel(t *testing.T) {
 	for _, c := range []struct {
 		command newerCommand
@@ -287,8 +287,8 @@ func TestRequiredFeatureLevel(t *testing.T) {
 	}
 }
 
-// checkWithinFeatureLevel fails if a state holds what came with semantics that are not in force: a
-// member of an older version could not read its snapshot.
+// checkWithinFeatureLevel fails if a state holds data of a feature level that is not yet active. A node of an
+// older version could not read its snapshot.
 func checkWithinFeatureLevel(t interface {
 	Helper()
 	Fatalf(format string, args ...any)

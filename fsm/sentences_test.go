@@ -19,8 +19,7 @@ import (
 
 const sentencesFile = "sentence/list.go"
 
-// TestSentences: what the source says when it refuses stands in the list of sentences,
-// and the list holds nothing else.
+// TestSentences checks that the sentence catalog holds exactly the rejection messages in the source.
 func TestSentences(t *testing.T) {
 	source := sentencesInSource(t)
 	list := slices.Clone(sentence.Catalog())
@@ -53,7 +52,7 @@ func TestSentences(t *testing.T) {
 	}
 }
 
-// writeSentences replaces the lines of the list.
+// writeSentences rewrites the catalog entries in sentencesFile.
 func writeSentences(t *testing.T, list []sentence.CatalogEntry) {
 	t.Helper()
 	data, err := os.ReadFile(sentencesFile)
@@ -88,8 +87,8 @@ func writeSentences(t *testing.T, list []sentence.CatalogEntry) {
 	}
 }
 
-// sentencesInSource returns the formats that are given to functions with a parameter
-// of that name, and where each is.
+// sentencesInSource returns the strings that are passed to a parameter named format, with their source
+// positions.
 func sentencesInSource(t *testing.T) map[string]string {
 	t.Helper()
 	files := token.NewFileSet()
@@ -106,7 +105,7 @@ func sentencesInSource(t *testing.T) map[string]string {
 		}
 		parsed = append(parsed, f)
 	}
-	formatOf := map[string]int{} // which argument of which function it is
+	formatOf := map[string]int{} // index of the format parameter, by function
 	for _, f := range parsed {
 		for _, d := range f.Decls {
 			if f, ok := d.(*ast.FuncDecl); ok {
@@ -132,11 +131,11 @@ func sentencesInSource(t *testing.T) map[string]string {
 			}
 			at, takes := formatOf[calledName(call)]
 			if !takes || len(call.Args) <= at {
-				return true // notices and records are added, too
+				return true // notices and records also have an add method
 			}
 			where := files.Position(call.Args[at].Pos()).String()
 			if name, ok := call.Args[at].(*ast.Ident); ok && name.Name == "format" {
-				return true // handed on
+				return true // a forwarded format parameter
 			}
 			text, ok := literalText(call.Args[at])
 			if !ok {
@@ -149,7 +148,7 @@ func sentencesInSource(t *testing.T) map[string]string {
 	return found
 }
 
-// formatParameter returns the place of a parameter named format, or -1.
+// formatParameter returns the index of the parameter named format, or -1.
 func formatParameter(f *ast.FuncType) int {
 	at := 0
 	for _, field := range f.Params.List {
@@ -163,7 +162,7 @@ func formatParameter(f *ast.FuncType) int {
 	return -1
 }
 
-// calledName returns the name of what is called, with a dot if it is a method.
+// calledName returns the name of the called function, with a dot if it is a method.
 func calledName(call *ast.CallExpr) string {
 	switch f := call.Fun.(type) {
 	case *ast.Ident:

@@ -15,7 +15,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// newFullHarness is a harness whose state has a row in every table.
+// newFullHarness returns a harness whose state has a row in every table.
 func newFullHarness(t *testing.T) *harness {
 	h := newHarness(t)
 	h.setUpTeam(5, store.RotationSettings{Per: "inbox", DrainBurst: uint32Ptr(1)})
@@ -49,8 +49,8 @@ func requireSnapshotRejected(t *testing.T, data []byte, what string) {
 	}
 }
 
-// TestCorruptSnapshotsAreRejected: whichever byte has changed, and wherever it
-// ends.
+// TestCorruptSnapshotsAreRejected checks that a snapshot is rejected if any byte is changed or it is
+// truncated anywhere.
 func TestCorruptSnapshotsAreRejected(t *testing.T) {
 	skipIfShort(t)
 	data := snapshotBytes(t, newFullHarness(t).state)
@@ -81,7 +81,7 @@ type failingIO struct{}
 func (failingIO) Read([]byte) (int, error)  { return 0, errDisk }
 func (failingIO) Write([]byte) (int, error) { return 0, errDisk }
 
-// TestSnapshotWriterReportsDiskErrors whenever it fails.
+// TestSnapshotWriterReportsDiskErrors makes the disk fail at several points in the file.
 func TestSnapshotWriterReportsDiskErrors(t *testing.T) {
 	s := newFullHarness(t).state
 	size := len(snapshotBytes(t, s))
@@ -105,7 +105,7 @@ func (d *limitedWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// withSnapshotHeader replaces the header of a snapshot and makes its checksum right again.
+// withSnapshotHeader modifies the header of a snapshot and recomputes the checksum.
 func withSnapshotHeader(t *testing.T, data []byte, change func(*store.SnapshotHeader)) []byte {
 	t.Helper()
 	var header store.SnapshotHeader
@@ -119,7 +119,7 @@ func withSnapshotHeader(t *testing.T, data []byte, change func(*store.SnapshotHe
 	return append(body, sum[:]...)
 }
 
-// TestNewerSnapshotsAreRejected by an error that says what to do.
+// TestNewerSnapshotsAreRejected checks that the error says what to do.
 func TestNewerSnapshotsAreRejected(t *testing.T) {
 	data := snapshotBytes(t, newFullHarness(t).state)
 	if same := withSnapshotHeader(t, data, func(*store.SnapshotHeader) {}); !bytes.Equal(same, data) {
@@ -155,9 +155,8 @@ func TestNewerSnapshotsAreRejected(t *testing.T) {
 	}
 }
 
-// TestRecordsOverManySegments: records are found by position, by id and in order
-// wherever their segments end, also after a restore and behind what is written
-// then.
+// TestRecordsOverManySegments checks that records are found by position, by id and in order across segment
+// boundaries, also after a restore and further writes.
 func TestRecordsOverManySegments(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(40, store.RotationSettings{}) // all absent: each decision names 32 of them
@@ -172,7 +171,7 @@ func TestRecordsOverManySegments(t *testing.T) {
 	view := h.state.Clone()
 	seen := slices.Collect(view.Records.From(store.RecordID{}))
 
-	// Both go on, and the view stays.
+	// Both states continue, and the view must not change.
 	it := h.item(openCommand("later"))
 	h.apply(it)
 	if _, err := Apply(twin, twin.Index+1, Entry{MinSemantics: 1, TimeMs: h.nowMs, Items: []Item{it}}); err != nil {
@@ -190,8 +189,8 @@ func TestRecordsOverManySegments(t *testing.T) {
 	}
 }
 
-// TestPeekRecordID: ids of every size are seen without unpacking, and what is no record
-// is left to the decoder.
+// TestPeekRecordID checks that ids of every size are read without decoding the record, and that other data is
+// left to the decoder.
 func TestPeekRecordID(t *testing.T) {
 	for _, n := range []uint64{0, 1, 23, 24, 255, 256, 1<<16 - 1, 1 << 16, 1<<32 - 1, 1 << 32, 1<<64 - 1} {
 		for _, rec := range []store.Record{{ID: store.RecordID{Index: n, N: uint32(n)}}, {ID: store.RecordID{Index: 1, N: uint32(n)}, Seq: n, Decision: &store.Decision{}}} {
@@ -221,7 +220,7 @@ func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
 	if len(all) != count {
 		t.Fatalf("%s: %d records, want %d", name, len(all), count)
 	}
-	// Those on both sides of a segment's border, the last ones, and some between.
+	// Choose the records on both sides of a segment boundary, the last ones, and some in between.
 	border := 0
 	chosen := func(i int, id store.RecordID) bool {
 		if slices.ContainsFunc(s.Records.Full, func(s store.Segment) bool { return s.First == id }) {
@@ -273,8 +272,8 @@ func checkRecordsOf(t *testing.T, name string, s *store.State, count int) {
 	}
 }
 
-// TestRestoredStateMatchesOriginal: a state that went through a snapshot and one that never did stay
-// equal to the byte over 500 random entries, however often one of them is copied.
+// TestRestoredStateMatchesOriginal checks that a state restored from a snapshot stays byte-identical to the
+// original over 500 random entries, however often one of them is copied.
 func TestRestoredStateMatchesOriginal(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	h := newHarness(t)
@@ -340,8 +339,7 @@ func randomCommand(random *rand.Rand, n int) Command {
 	}
 }
 
-// TestEqualStatesGiveEqualBytes whichever way they were reached: rows are written
-// in the order of their keys, not in that of their making.
+// TestEqualStatesGiveEqualBytes checks that rows are written in key order, not in insertion order.
 func TestEqualStatesGiveEqualBytes(t *testing.T) {
 	s := newFullHarness(t).state
 	want := snapshotBytes(t, s)
@@ -363,8 +361,8 @@ func TestEqualStatesGiveEqualBytes(t *testing.T) {
 	}
 }
 
-// An older version knew fewer tables: those it did not know are empty, and one
-// that this version does not know is refused.
+// TestSnapshotOfAnOlderVersion checks that tables missing from an older snapshot are empty, and that an
+// unknown table is rejected.
 func TestSnapshotOfAnOlderVersion(t *testing.T) {
 	s := newFullHarness(t).state
 	write := func(names ...string) *bytes.Buffer {
@@ -390,7 +388,7 @@ func TestSnapshotOfAnOlderVersion(t *testing.T) {
 	}
 }
 
-// TestScanCountsWhatReadRestores, and notices what it notices.
+// TestScanCountsWhatReadRestores also checks that ScanSnapshot detects the same damage.
 func TestScanCountsWhatReadRestores(t *testing.T) {
 	s := newFullHarness(t).state
 	var whole bytes.Buffer
@@ -426,7 +424,7 @@ func TestScanCountsWhatReadRestores(t *testing.T) {
 	}
 }
 
-// TestResetAsNewCluster: another cluster, without the machines of the old one, with all else.
+// TestResetAsNewCluster checks that a reset changes the cluster id, drops the nodes and keeps the rest.
 func TestResetAsNewCluster(t *testing.T) {
 	s := newFullHarness(t).state
 	other := s.Clone()

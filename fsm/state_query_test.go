@@ -14,8 +14,7 @@ import (
 // An intGenerator draws numbers below n.
 type intGenerator func(n int) int
 
-// seededGenerator draws the same numbers in every run, for states too large to be drawn one
-// by one.
+// seededGenerator draws the same numbers in every run, for states too large to draw with rapid.
 func seededGenerator(seed uint64) intGenerator {
 	return func(n int) int {
 		seed = seed*6364136223846793005 + 1442695040888963407
@@ -23,7 +22,7 @@ func seededGenerator(seed uint64) intGenerator {
 	}
 }
 
-// fillConversations puts conversations that commands may not make yet, and contacts with owners.
+// fillConversations writes random conversations and owned contacts directly, bypassing commands.
 func fillConversations(s *store.State, n int, draw intGenerator) {
 	for range 6 {
 		h := store.ContactHandle(s.NewHandle())
@@ -32,7 +31,7 @@ func fillConversations(s *store.State, n int, draw intGenerator) {
 	for i := range n {
 		h := store.ConversationHandle(s.NewHandle())
 		s.Conversations.Put(randomConversation(s, h, int64(1000+i/3*10), draw))
-		if i%4 == 0 { // it changes, and the indexes with it
+		if i%4 == 0 { // overwrite the row, so that the indexes are updated
 			s.Conversations.Put(randomConversation(s, h, int64(1000+i/3*10), draw))
 		}
 	}
@@ -59,7 +58,7 @@ func randomConversation(s *store.State, h store.ConversationHandle, openedMs int
 	return c
 }
 
-// filters are questions by one field each.
+// filters each set one field of a ConversationFilter.
 var filters = map[string]func(w *store.ConversationFilter, draw intGenerator){
 	"assignee": func(w *store.ConversationFilter, draw intGenerator) {
 		w.Assignee = drawSubset[store.AgentHandle](draw, 0, 5)
@@ -108,8 +107,7 @@ func drawSubset[T ~uint8 | ~uint32 | ~uint64](draw intGenerator, minimum, beyond
 	return store.NewValueSetFilter(list...)
 }
 
-// filterNaively are all rows that are asked for, found the long way: by fields, without
-// anything that the lists are made of.
+// filterNaively returns the matching rows by scanning every conversation, without using any index.
 func filterNaively(s *store.State, w store.ConversationFilter) (list []store.Conversation) {
 	has := func(asked bool, found bool) bool { return !asked || found }
 	for c := range s.Conversations.All() {
@@ -132,15 +130,15 @@ func filterNaively(s *store.State, w store.ConversationFilter) (list []store.Con
 	return list
 }
 
-// A rowReader is what lists have in common.
+// A rowReader is the interface that all selections share.
 type rowReader interface {
 	Next() (store.Conversation, bool)
 	HitStepLimit() bool
 	Steps() int
 }
 
-// readAllPages reads a list page by page, each of them beginning where the one before
-// stood, until one is not cut short.
+// readAllPages reads a selection page by page, each continuing from the previous one, until a page reaches
+// the end.
 func readAllPages(t interface{ Fatalf(string, ...any) }, limit int, begin func(last rowReader) rowReader) (ids []store.ConversationID) {
 	var x rowReader
 	for page := 0; ; page++ {
@@ -210,9 +208,8 @@ func readerByUrgency(s *store.State, w store.ConversationFilter, steps int) func
 	}
 }
 
-// TestSelectionsMatchNaiveFilter: whatever is asked for, in whatever order and
-// in pages of whatever size, however few steps each may take, is what somebody would
-// find who looks at every row.
+// TestSelectionsMatchNaiveFilter checks that a selection agrees with a full scan for any filter, sort order,
+// page size and step limit.
 func TestSelectionsMatchNaiveFilter(t *testing.T) {
 	names := sortedNames()
 	rapid.Check(t, func(r *rapid.T) {
@@ -248,8 +245,8 @@ func TestSelectionsMatchNaiveFilter(t *testing.T) {
 	})
 }
 
-// requireSameIndexes compares the indexes of conversations with those of a state to which
-// the rows were put once.
+// requireSameIndexes compares the conversation indexes with those of a fresh state in which each row was
+// written once.
 func requireSameIndexes(r *rapid.T, s *store.State) {
 	fresh := store.NewState()
 	for c := range s.Conversations.All() {
@@ -273,13 +270,12 @@ func sortedNames() (names []string) {
 	return names
 }
 
-// TestPagesScanFewRows: among 100,000 conversations a page by any two filters is
-// full after a few hundred looks, where the filters let through what fills it, and
-// no page ever takes more steps than it may, by any order.
+// TestPagesScanFewRows uses 100,000 conversations. A page with any two filters fills within a few hundred
+// steps if enough rows match, and no page exceeds the step limit in any sort order.
 func TestPagesScanFewRows(t *testing.T) {
 	s := store.NewState()
 	fillConversations(s, 100_000, seededGenerator(7))
-	const limit, maximum, slack = 50, 10_000, 2_000 // slack: to find the ways
+	const limit, maximum, slack = 50, 10_000, 2_000 // slack is for choosing the indexes
 	names := sortedNames()
 	for i, one := range names {
 		for _, other := range names[i:] {
@@ -309,8 +305,8 @@ func TestPagesScanFewRows(t *testing.T) {
 	}
 }
 
-// TestPagesOfDisjointFilters: two filters that never meet, row for row, are the worst there
-// is. A page of them is cut, and the next one goes on.
+// TestPagesOfDisjointFilters covers the worst case: two filters that match alternating rows. Each page stops
+// at the step limit, and the next one continues.
 func TestPagesOfDisjointFilters(t *testing.T) {
 	s := store.NewState()
 	const n, limit = 20_000, 1000
@@ -367,8 +363,7 @@ func makeQueued(c *store.Conversation) {
 	c.Status, c.ClosedMs, c.Assignment = store.StatusOpen, 0, store.Assignment{State: store.StateWaiting, Team: 1, SinceMs: c.OpenedMs, QueueSeq: 1}
 }
 
-// rareRowCases are filters, each alone, of which few conversations are asked for, and all
-// those the oldest.
+// rareRowCases are filters that match only a few conversations, which are also the oldest.
 var rareRowCases = map[string]struct {
 	rare, common func(*store.Conversation)
 	where        store.ConversationFilter
@@ -396,7 +391,7 @@ var rareRowCases = map[string]struct {
 	"no leads":   {func(c *store.Conversation) { c.Lead = false }, func(c *store.Conversation) { c.Lead = true }, store.ConversationFilter{FlagFilter: store.FlagFilter{Lead: store.NewValueSetFilter[uint8](0)}}},
 	"old":        {makeClosed, makeClosed, store.ConversationFilter{FlagFilter: store.FlagFilter{OpenedBeforeMs: 1006}}},
 
-	// Those of the built-in views that have more than one.
+	// The built-in views that combine several filters.
 	"unassigned": {makeQueued, makeClosed, store.ConversationFilter{Assignee: store.NewValueSetFilter[store.AgentHandle](0), Status: store.NewValueSetFilter(store.StatusOpen), State: store.NewValueSetFilter(store.StateWaiting, store.StateHeld, store.StateManual)}},
 	"replies": {func(c *store.Conversation) { c.Direction, c.Assignment.State = store.Outbound, store.StateOutbound }, makeClosed,
 		store.ConversationFilter{Status: store.NewValueSetFilter(store.StatusOpen), State: store.NewValueSetFilter(store.StateOutbound)}},
@@ -414,9 +409,9 @@ func contactsUpTo(n store.ContactHandle) store.ValueSetFilter[store.ContactHandl
 	return list
 }
 
-// TestRareRowsAreFoundByIndex: whatever one asks for by one filter or one of the
-// built-in views, the first page has it all after a few looks, in every order, also
-// where it is what nearly all others are in other companies.
+// TestRareRowsAreFoundByIndex checks that for any single filter or built-in view, the first page holds every
+// match after a few steps in every sort order. This includes values that are rare here but common in other
+// deployments.
 func TestRareRowsAreFoundByIndex(t *testing.T) {
 	const rows, few, limit, enough = 15_000, 6, 10_000, 400
 	for name, r := range rareRowCases {
@@ -442,8 +437,8 @@ func TestRareRowsAreFoundByIndex(t *testing.T) {
 	}
 }
 
-// TestLargeSelectionsUseActivityIndex: what nobody has is too much to be sorted, and
-// next to nothing of all there is. By activity a page of it is full all the same.
+// TestLargeSelectionsUseActivityIndex has too many unassigned conversations to sort, yet they are a small
+// share of all rows. A page sorted by activity must still fill.
 func TestLargeSelectionsUseActivityIndex(t *testing.T) {
 	s := stateWithRareRows(30_000, store.MaxCollected+500, makeQueued, makeClosed)
 	r := rareRowCases["unassigned"]

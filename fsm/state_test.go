@@ -11,9 +11,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestReadersOfClones: many goroutines read clones, whole and row by row, while
-// one goes on applying entries and making more. The race detector watches; each
-// reader also finds in its clone exactly what was there when it was made.
+// TestReadersOfClones has several goroutines read clones, as a whole and row by row, while another applies
+// entries and makes more clones. The race detector checks the accesses, and each reader must find exactly the
+// contents from the time of cloning.
 func TestReadersOfClones(t *testing.T) {
 	const entries, readers = 120, 3
 	h := newHarness(t)
@@ -68,8 +68,8 @@ func readAll(view *store.State) error {
 	return view.WriteSnapshot(io.Discard)
 }
 
-// TestSuccessorStateAppendsRecords: it adds records in place, unless its state had them from
-// another one, and leaves that state as it was.
+// TestSuccessorStateAppendsRecords checks that a WritableClone appends records in place, unless its source is
+// itself a clone, and leaves the source unchanged.
 func TestSuccessorStateAppendsRecords(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -85,8 +85,8 @@ func TestSuccessorStateAppendsRecords(t *testing.T) {
 	}
 }
 
-// TestOldConversationsArePacked: packing changes no result, skips conversations that wait, and
-// also happens when a snapshot is read.
+// TestOldConversationsArePacked checks that packing changes no result, skips waiting conversations, and also
+// happens when a snapshot is read.
 func TestOldConversationsArePacked(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -111,7 +111,7 @@ func TestOldConversationsArePacked(t *testing.T) {
 	}
 }
 
-// TestOldContactsArePacked: an old contact costs the garbage collector about one object instead of
+// TestOldContactsArePacked checks that an old contact costs the garbage collector about one object instead of
 // five, and is still found by its handle, id and address.
 func TestOldContactsArePacked(t *testing.T) {
 	const contacts, gap = 20_000, store.RecentHandles / 100

@@ -10,8 +10,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// What the storm is made of. Most of what is drawn is about something that is there,
-// or was.
+// Generators for the stress test. Most commands refer to resources that exist or once existed.
 
 func (w *stressRun) draw(t *rapid.T) Command {
 	draws := []func(*rapid.T) Command{w.drawMessage, w.drawMessage, w.drawMessage, w.drawReassignment, w.drawReassignment, w.drawStatusChange, w.drawStatusChange,
@@ -19,7 +18,7 @@ func (w *stressRun) draw(t *rapid.T) Command {
 	return draws[drawUpTo(t, len(draws)-1, "draw")](t)
 }
 
-// drawChanges draws several changes of settings that come at once.
+// drawChanges draws several configuration changes as one MakeChanges.
 func (w *stressRun) drawChanges(t *rapid.T) Command {
 	var several MakeChanges
 	for range 1 + drawUpTo(t, 3, "changes") {
@@ -49,8 +48,8 @@ func drawContactID(t *rapid.T) store.ContactID {
 
 func drawAddress(t *rapid.T) string { return fmt.Sprint(secret, drawUpTo(t, 5, "address")) }
 
-// drawSender writes from an address in one of two ways, from a node that knows their normal form
-// or from one that does not.
+// drawSender draws a sender whose address has one of two spellings, as proposed by a node that normalizes
+// addresses or by one that does not.
 func (w *stressRun) drawSender(t *rapid.T) store.Sender {
 	from := store.Sender{Address: drawAddress(t), Name: secret}
 	if w.state.FeatureLevel >= 3 && drawUpTo(t, 3, "read") > 0 {
@@ -135,7 +134,7 @@ func (w *stressRun) drawMessage(t *rapid.T) Command {
 	}
 }
 
-// drawReassignment changes who has something.
+// drawReassignment draws a command that changes a conversation's assignee or team.
 func (w *stressRun) drawReassignment(t *rapid.T) Command {
 	id, agent, team := w.drawConversationID(t), drawAgentID(t), drawTeamID(t)
 	switch drawUpTo(t, 9, "move") {
@@ -306,8 +305,7 @@ func (w *stressRun) drawFallback(t *rapid.T) *store.FallbackSettings {
 	return drawFrom(t, []*store.FallbackSettings{nil, {To: "wait"}, {To: "team_inbox"}, {To: "agent", Agent: "b"}, {To: "team", Team: "u"}}, "fallback")
 }
 
-// Limits, rates and weights of the storm: often none, and else so small that they
-// are reached.
+// The stress test's limits, rates and weights are often unset, and otherwise small enough to be reached.
 
 func drawLimit(t *rapid.T) *uint32 { return limitOrNil(drawFrom(t, []int{0, 0, 1, 2, 4}, "limit")) }
 

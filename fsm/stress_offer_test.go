@@ -15,7 +15,7 @@ func drawOfferSeconds(t *rapid.T) *uint32 {
 	return limitOrNil(drawFrom(t, []int{0, 0, 5, 30}, "offer"))
 }
 
-// drawOffer answers an offer: mostly an open one, else one that has ended or never was.
+// drawOffer draws a response to an offer: usually an open one, otherwise an ended or unknown one.
 func (w *stressRun) drawOffer(t *rapid.T) Command {
 	list := []store.OfferHandle{99_999}
 	for row := range w.state.Offers.All() {
@@ -31,15 +31,14 @@ func (w *stressRun) drawOffer(t *rapid.T) Command {
 	return DeclineOffer{offer, DecisionReason(drawFrom(t, []string{"", "busy"}, "reason"))}
 }
 
-// TestOffersUnderRandomCommands: in teams that offer, with people who come and go, limits, rates,
-// fallbacks and rules of the house that change under way, the invariants of offers
-// hold after every entry.
+// TestOffersUnderRandomCommands checks the offer invariants after every entry, while agents come and go and
+// limits, rates, fallbacks and settings change.
 func TestOffersUnderRandomCommands(t *testing.T) {
 	skipIfShort(t)
 	ends := map[store.OfferStatus]int{}
 	reason := map[store.WithdrawalReason]int{}
 	laps := 0
-	few := func() (list []string) { // that each reason occurs is for TestEveryOfferWithdrawalReason
+	few := func() (list []string) { // TestEveryOfferWithdrawalReason covers each reason
 		if len(ends) < 5 || len(reason) < 3 || laps == 0 {
 			list = append(list, fmt.Sprintf("offers that ended %v, were withdrawn for %v, and %d conversations that waited when all had been asked", ends, reason, laps))
 		}
@@ -79,7 +78,7 @@ func TestOffersUnderRandomCommands(t *testing.T) {
 	})
 }
 
-// drawOfferRelatedCommand draws what matters to offers: half of it is arrivals and answers.
+// drawOfferRelatedCommand draws a command that affects offers. Half are arrivals and responses.
 func (w *stressRun) drawOfferRelatedCommand(t *rapid.T) Command {
 	switch drawUpTo(t, 11, "around") {
 	case 0, 1, 2:
@@ -103,7 +102,7 @@ func (w *stressRun) drawOfferRelatedCommand(t *rapid.T) Command {
 	}
 }
 
-// checkOpenOffers: what must hold of offers between entries.
+// checkOpenOffers checks the offer invariants that hold between entries.
 func checkOpenOffers(t *rapid.T, s *store.State) {
 	armed := map[store.Timer]bool{}
 	for timer := range s.Timers.All() {
@@ -141,7 +140,7 @@ func checkOpenOffers(t *rapid.T, s *store.State) {
 	checkOfferedConversations(t, s, ofConversation, armed)
 }
 
-// checkOfferedConversations is checkOpenOffers of conversations.
+// checkOfferedConversations checks the offer invariants from the side of the conversations.
 func checkOfferedConversations(t *rapid.T, s *store.State, offered map[store.ConversationHandle]bool, armed map[store.Timer]bool) {
 	for c := range s.Conversations.All() {
 		waits := c.Assignment.State == store.StateWaiting

@@ -9,7 +9,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// checkRules: what rules and schedules leave behind is in order.
+// checkRules checks the invariants of rules and schedules.
 func (w *stressRun) checkRules(t *rapid.T) {
 	s := w.state
 	busy := s.Chores.Len() > 0
@@ -26,8 +26,8 @@ func (w *stressRun) checkRules(t *rapid.T) {
 	}
 }
 
-// checkRuleVersions: each rule in force has what it says, and nothing else is kept but
-// what runs began with.
+// checkRuleVersions checks that each published rule has its current version stored, and that other versions
+// are kept only while a run uses them.
 func checkRuleVersions(t *rapid.T, s *store.State) {
 	wanted := map[store.RuleVersionKey]bool{}
 	for rule := range s.Rules.InOrder() {
@@ -50,8 +50,8 @@ func checkRuleVersions(t *rapid.T, s *store.State) {
 	}
 }
 
-// checkRuns: each run has a rule, its edition, something that it is about, and at most
-// one of its rule is about that.
+// checkRuns checks that each run has a rule, a published version and a subject, and that a rule has at most
+// one run per subject.
 func (w *stressRun) checkRuns(t *rapid.T, busy bool) {
 	s := w.state
 	type about struct {
@@ -99,7 +99,7 @@ func mayRepeatBeforeLevel4(first, second store.RuleRun) bool {
 
 var pendingNames = []string{"nothing", "time", "a schedule to open", "a schedule to close", "an assignment", "a webhook"}
 
-// checkRuleTimers: timers, and those who wait for them, match one to one.
+// checkRuleTimers checks that timers and the rows that wait for them match one to one.
 func checkRuleTimers(t *rapid.T, s *store.State, busy bool) {
 	armed := map[store.TimerKind]int{}
 	for timer := range s.Timers.All() {
@@ -137,15 +137,14 @@ func checkRuleTimers(t *rapid.T, s *store.State, busy bool) {
 	}
 }
 
-// ruleFloors are what storms of rules must have seen, so that one that did too little
-// is void.
+// ruleFloors are the minimum counts of rule events. A stress test that reaches fewer proves too little.
 var ruleFloors = map[string]int{
 	"rule ran: " + OutcomeDone: 20, "rule ran: " + OutcomeFailed: 5, "decided by a rule": 20,
-	"run waits for time": 5, "run waits for a webhook": 5, // for a schedule, or somebody: seldom, and in transcripts
+	"run waits for time": 5, "run waits for a webhook": 5, // other waits are rare here, and transcripts cover them
 	"schedule opened": 20, "shift ended": 10,
 }
 
-// countRuleCoverage counts what the records of an entry tell of rules.
+// countRuleCoverage counts the rule and schedule events of an entry.
 func (w *stressRun) countRuleCoverage(t *rapid.T, index uint64) {
 	for rec := range w.state.Records.From(store.RecordID{Index: index, N: 0}) {
 		switch rec.Event {
@@ -165,8 +164,8 @@ func (w *stressRun) countRuleCoverage(t *rapid.T, index uint64) {
 	}
 }
 
-// What the storm draws of rules and schedules. What it writes is well formed, if not
-// sensible: rules go round in circles, set each other off, and name what is gone.
+// Generators for rules and schedules. The results are valid but not sensible: rules loop, trigger each other
+// and name deleted resources.
 
 func drawRuleID(t *rapid.T) store.RuleID {
 	return drawFrom(t, []store.RuleID{"ra", "ra", "rb", "rb", "rc", "rd", "no-such"}, "rule")
@@ -178,7 +177,7 @@ func drawScheduleID(t *rapid.T) store.ScheduleID {
 	return drawFrom(t, []store.ScheduleID{"s", "s", "s", "z"}, "schedule")
 }
 
-// drawRules writes rules, and decides which of them are in force.
+// drawRules draws a command that writes a rule or changes which rules are published.
 func (w *stressRun) drawRules(t *rapid.T) Command {
 	id := drawRuleID(t)
 	switch drawUpTo(t, 14, "rules") {
@@ -212,7 +211,7 @@ func (w *stressRun) drawRevision(t *rapid.T, id store.RuleID) uint64 {
 	return drawFrom(t, kept, "revision")
 }
 
-// drawRuleTriggeringCommand is what rules answer to, beside all the rest, and what becomes of runs.
+// drawRuleTriggeringCommand draws a command that triggers rules, or that resumes or ends a run.
 func (w *stressRun) drawRuleTriggeringCommand(t *rapid.T) Command {
 	run := w.drawRun(t)
 	switch drawUpTo(t, 14, "ruled") {
@@ -247,7 +246,7 @@ func (w *stressRun) drawRuleTriggeringCommand(t *rapid.T) Command {
 	}
 }
 
-// drawRun draws a run that waits; one that waits for an answer, if there is any.
+// drawRun draws a waiting run, preferring one that waits for a webhook response.
 func (w *stressRun) drawRun(t *rapid.T) store.RuleRun {
 	runs := []store.RuleRun{{Handle: 1 << 40}}
 	for run := range w.state.Runs.All() {
@@ -279,7 +278,7 @@ func scheduleWithShift(id store.ScheduleID, agent store.AgentID, presence bool, 
 		Shifts: []Shift{{Name: "early", Days: []string{"mon"}, From: "06:00", To: "14:00", Agents: []RosterEntry{{Agent: agent}, {Group: "g"}}}}, Ahead: ahead}
 }
 
-// drawHorizon draws moments, some so near that they come within the storm.
+// drawHorizon draws schedule transitions, some near enough to occur during the test.
 func (w *stressRun) drawHorizon(t *rapid.T, shifts int) store.ScheduleHorizon {
 	limit := 1<<(1+min(shifts, 1)) - 1
 	h := store.ScheduleHorizon{Zones: drawFrom(t, []string{"2026a", "2026b"}, "zones"), FromMs: w.nowMs - drawFrom(t, []int64{0, 0, 5000}, "late"), On: uint32(drawUpTo(t, limit, "on"))}

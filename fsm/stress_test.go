@@ -17,11 +17,10 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestInvariantsUnderRandomCommands throws commands of every kind at states that were reached by
-// others, by whoever and about whatever: what was closed, merged, erased or removed, too. No entry
-// fails, a refusal leaves no trace, indexes are what they would be if they were made anew, copies
-// stay as they were, replicas are equal, what waits is counted, and nothing of a person stands
-// outside of rows.
+// TestInvariantsUnderRandomCommands applies random commands of every kind, by any actor and on any resource,
+// including closed, merged, erased and deleted ones. Invariants: no entry fails, a rejection changes nothing,
+// indexes equal rebuilt ones, clones never change, replicas are equal, queue counts are right, and personal
+// data occurs only in rows.
 func TestInvariantsUnderRandomCommands(t *testing.T) {
 	skipIfShort(t)
 	met := map[string]int{}
@@ -39,7 +38,7 @@ func TestInvariantsUnderRandomCommands(t *testing.T) {
 	})
 }
 
-// missingStressCoverage names what the storms have done too little of.
+// missingStressCoverage lists the cases that the stress runs have not reached often enough.
 func missingStressCoverage(met map[string]int) (list []string) {
 	for _, what := range slices.Sorted(maps.Keys(ruleFloors)) {
 		if met[what] < ruleFloors[what] {
@@ -58,7 +57,7 @@ func missingStressCoverage(met map[string]int) (list []string) {
 	return list
 }
 
-// commandsNotStressed are the commands that have tests of their own, and why.
+// commandsNotStressed lists the commands that the stress test does not draw, with the reason.
 var commandsNotStressed = map[string]string{
 	"term.begin": "once, at the beginning", "agent.presence_plan_delete": "plans are not drawn", "checkpoint.begin": "of the cluster", "checkpoint.report": "of the cluster",
 	"semantics.raise": "of the cluster", "node.announce": "of the cluster", "node.forget": "of the cluster", "presence.renew": "leases are not drawn",
@@ -87,7 +86,7 @@ const (
 	hookless    = "webhooks change nothing else"
 )
 
-// secret marks all that tells of a person: it may stand in rows only.
+// secret marks personal data, which may occur only in rows.
 const secret = "Zyxwvut"
 
 type stressRun struct {
@@ -136,7 +135,7 @@ func (w *stressRun) item(actor string, c Command) Item {
 	return it
 }
 
-// applyRandomEntry applies one entry of a few random commands, or time passes.
+// applyRandomEntry advances the clock and applies an entry of a few random commands, or none.
 func (w *stressRun) applyRandomEntry(t *rapid.T) { w.apply(t, w.drawEntry(t)) }
 
 // drawEntry advances the clock and returns the items of the next entry.
@@ -144,7 +143,7 @@ func (w *stressRun) drawEntry(t *rapid.T) (items []Item) {
 	w.nowMs += drawFrom(t, []int64{0, 0, 1, 1000, 60_000, 31 * 60_000, 3_600_000, 8 * 24 * 3_600_000, 31 * 24 * 3_600_000}, "passes")
 	for range drawUpTo(t, 6, "items") {
 		actor := drawFrom(t, []string{"agent:a", "agent:b", "agent:c", "agent:d", "agent:bot", "agent:nobody", "system:crm", "connector:wa"}, "actor")
-		if it := w.item(actor, w.draw(t)); it.RequiredFeatureLevel() <= w.state.FeatureLevel { // nobody proposes others
+		if it := w.item(actor, w.draw(t)); it.RequiredFeatureLevel() <= w.state.FeatureLevel { // no node would propose the others
 			items = append(items, it)
 		}
 	}
@@ -202,7 +201,7 @@ func (w *stressRun) apply(t *rapid.T, items []Item) {
 	w.told.trackRecords(t, w.state, index, items, out)
 }
 
-// checkRejectionChangesNothing: a refusal leaves its number and its key.
+// checkRejectionChangesNothing checks that only the sequence number and idempotency keys change.
 func (w *stressRun) checkRejectionChangesNothing(t *rapid.T, before *store.State, o store.Outcome) {
 	after := w.state.Clone()
 	after.Keys, after.Seq, after.Index, after.NowMs = before.Keys, before.Seq, before.Index, before.NowMs
@@ -211,7 +210,7 @@ func (w *stressRun) checkRejectionChangesNothing(t *rapid.T, before *store.State
 	}
 }
 
-// checkRows: what cannot be, is not.
+// checkRows checks the invariants of individual rows.
 func (w *stressRun) checkRows(t *rapid.T) {
 	s := w.state
 	for c := range s.Conversations.All() {
@@ -241,21 +240,21 @@ func (w *stressRun) checkRows(t *rapid.T) {
 	}
 }
 
-// hasUnchangedOwner says whether a contact has an owner who was not put since: one who was
-// removed, and is back, is an owner again of what may be waiting for one meanwhile.
+// hasUnchangedOwner reports whether a contact's owner has not been written since the contact was. A deleted
+// and recreated agent owns the contact again, although a lead may have been opened in between.
 func hasUnchangedOwner(s *store.State, contact store.Contact) bool {
 	owner, owned := s.Agents.GetUnlessRemoved(contact.Owner)
 	return owned && owner.Revision <= contact.Revision
 }
 
-// wasOpenedByRule says whether a rule has opened a lead: one that comes before owners
-// (even_if_owned) does so for a contact that has one.
+// wasOpenedByRule reports whether a rule opened the lead. A rule with even_if_owned opens one even for a
+// contact that has an owner.
 func wasOpenedByRule(s *store.State, lead store.Conversation) bool {
 	rec, kept := s.Records.At(lead.Opening)
 	return !kept || strings.HasPrefix(rec.Actor, "rule:")
 }
 
-// drainAndCheckErasure lets all that is due happen, and looks for what tells of a person.
+// drainAndCheckErasure finishes all due work, and checks records and idempotency keys for personal data.
 func (w *stressRun) drainAndCheckErasure(t *rapid.T) {
 	for range 20 {
 		w.apply(t, nil)
@@ -275,8 +274,8 @@ func (w *stressRun) drainAndCheckErasure(t *rapid.T) {
 	}
 }
 
-// dumpDerivedState writes all that is derived from rows: every index and every count that a
-// table has, so that none is forgotten when it is new.
+// dumpDerivedState renders every index and count derived from rows. It uses reflection, so that new ones are
+// included automatically.
 func dumpDerivedState(s *store.State) string {
 	var out strings.Builder
 	var walk func(path string, v reflect.Value)
@@ -340,7 +339,7 @@ func firstDifference(kept, made string) string {
 	return "one has more"
 }
 
-// TestDerivedStateDumpIsComplete: dumpDerivedState finds what is known to be there.
+// TestDerivedStateDumpIsComplete checks that dumpDerivedState includes known indexes.
 func TestDerivedStateDumpIsComplete(t *testing.T) {
 	h := newFullHarness(t)
 	found := dumpDerivedState(h.state)
@@ -356,9 +355,8 @@ func TestDerivedStateDumpIsComplete(t *testing.T) {
 
 func sortKeyOf(name string) cbor.ByteString { return cbor.ByteString(strings.ToLower(name)) }
 
-// A notificationModel is what lists of notifications must hold, counted from the records: one
-// for each agent and record that names her on that channel, the newest
-// MaxNotifications, as long as they live.
+// A notificationModel is the expected notifications, derived from the records: one per agent and record that
+// notifies the agent on the list channel. It keeps the newest MaxNotifications until they expire.
 type notificationModel map[store.AgentHandle][]store.Notification
 
 func (r notificationModel) trackRecords(t *rapid.T, s *store.State, index uint64, items []Item, out []store.Outcome) {
@@ -382,7 +380,7 @@ func (r notificationModel) trackRecords(t *rapid.T, s *store.State, index uint64
 	r.compare(t, s)
 }
 
-// markRead marks what an accepted command says was read.
+// markRead applies the accepted ReadNotifications commands to the model.
 func (r notificationModel) markRead(s *store.State, items []Item, out []store.Outcome) {
 	for i, it := range items {
 		command, _ := DecodeItem(it)
@@ -407,7 +405,7 @@ func (r notificationModel) compare(t *rapid.T, s *store.State) {
 			list = list[1:]
 		}
 		got := slices.Collect(s.Notifications.OfAgent(agent))
-		for len(list) > len(got) && list[0].TimeMs+NotificationLifeMs <= s.NowMs { // within the hour
+		for len(list) > len(got) && list[0].TimeMs+NotificationLifeMs <= s.NowMs { // expiry may lag by up to an hour
 			list = list[1:]
 		}
 		r[agent] = list

@@ -30,9 +30,9 @@ func (h *harness) teamHandle(id store.TeamID) store.TeamHandle {
 	return team.Handle
 }
 
-// TestFallbackChainOfDeletedTeam: what waits in another team by the fallback of one that
-// was removed does not fall to an agent whom only that chain named, and who was
-// removed as well. It goes on by the chain of the team where it waits.
+// TestFallbackChainOfDeletedTeam covers a conversation that a deleted team's fallback moved to another team.
+// It must not go to a deleted agent whom only the old chain named. It follows the chain of the team in which
+// it waits.
 func TestFallbackChainOfDeletedTeam(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -63,8 +63,8 @@ func TestFallbackChainOfDeletedTeam(t *testing.T) {
 	}
 }
 
-// TestUntaggedInARemovedTeam: what was kept out of the rotation of a team that has
-// been removed since goes where its inbox says, not to a queue that nobody serves.
+// TestUntaggedInARemovedTeam checks that a conversation that a since-deleted team excluded by tag is routed
+// by its inbox when untagged, not to a queue that no agent serves.
 func TestUntaggedInARemovedTeam(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{ExcludeTags: []string{"spam"}})
@@ -78,8 +78,8 @@ func TestUntaggedInARemovedTeam(t *testing.T) {
 	}
 }
 
-// TestReplyInboxDeleted: what waits as a reply to an inbox that is removed may be taken
-// by whom its own inbox lets, at once, each by its own.
+// TestReplyInboxDeleted checks that when the inbox for replies is deleted, each queued reply at once follows
+// the access list of its own inbox.
 func TestReplyInboxDeleted(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -104,8 +104,7 @@ func TestReplyInboxDeleted(t *testing.T) {
 	}
 }
 
-// TestRefundOfAReply: a turn that was taken in the ring of the inbox that a reply
-// went to is given back in that ring.
+// TestRefundOfAReply checks that a turn taken in the ring of the inbox for replies is refunded in that ring.
 func TestRefundOfAReply(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{Per: "inbox"})
@@ -123,8 +122,8 @@ func TestRefundOfAReply(t *testing.T) {
 	}
 }
 
-// TestRefundedOnceOnly: the credit of a turn that was refunded in the very
-// millisecond in which it was taken expires as the turn becomes too old.
+// TestRefundedOnceOnly checks that a turn cannot be refunded again after its credit expires, even if it was
+// refunded in the millisecond in which it was taken.
 func TestRefundedOnceOnly(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(1, store.RotationSettings{})
@@ -136,8 +135,8 @@ func TestRefundedOnceOnly(t *testing.T) {
 	_ = h.mustReject(RefundDecision{Decision: decision})
 }
 
-// TestLastAssigneeMustMeetRequirements: whoever had the contact last does not get what
-// asks for a language that she does not speak.
+// TestLastAssigneeMustMeetRequirements checks that the last assignee does not get a conversation that
+// requires a language they do not speak.
 func TestLastAssigneeMustMeetRequirements(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})

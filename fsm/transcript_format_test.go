@@ -10,20 +10,20 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// A transcript may say in a few lines who is there, as the conformance cases do:
+// A transcript can set up agents and contacts in a few lines, as the conformance cases do:
 //
 //	given agents A, B available
 //	and agent Admin unavailable
 //	and a contact P
 //
-// They are one entry, of which nothing is printed: first the agents, then the contacts,
-// then who is available. The id of each is its name in small letters.
+// These lines form one entry that prints nothing: first the agents, then the contacts,
+// then the presences. Each id is the name in lowercase.
 var (
 	givenAgents  = regexp.MustCompile(`^(?:given|and) agents? (.+) (available|unavailable)$`)
 	givenContact = regexp.MustCompile(`^(?:given|and) a contact (\S+)$`)
 )
 
-// applyGivenLines applies the lines that say what there is, and returns how many they are.
+// applyGivenLines applies the leading "given" and "and" lines, and returns their number.
 func (s *transcriptRunner) applyGivenLines(lines []string) int {
 	s.t.Helper()
 	var agents, contacts, presences []string
@@ -57,8 +57,8 @@ func (s *transcriptRunner) applyGivenLines(lines []string) int {
 	return n
 }
 
-// printNotifications answers "told", who is to be told of the last entry, and
-// "notifications AGENT".
+// printNotifications answers the queries "told" (the agents that the last entry notifies) and "notifications
+// AGENT".
 func (s *transcriptRunner) printNotifications(words []string) {
 	if words[0] == "notifications" {
 		agent, _ := s.state.Agents.ByID(store.AgentID(words[1]))
@@ -80,7 +80,7 @@ func (s *transcriptRunner) printNotifications(words []string) {
 	}
 }
 
-// describeRuleDecision says of a decision which rule made it, and which were asked before.
+// describeRuleDecision renders the rule that made a decision, and the earlier rules that did not match.
 func (s *transcriptRunner) describeRuleDecision(d *store.Decision) string {
 	var b strings.Builder
 	if d.Rule != "" {
@@ -93,7 +93,7 @@ func (s *transcriptRunner) describeRuleDecision(d *store.Decision) string {
 	return b.String()
 }
 
-// publishRule puts a rule in force, as publishing its draft would: "vip {...}".
+// publishRule publishes the rule in a line such as "vip {...}".
 func (s *transcriptRunner) publishRule(line string) {
 	s.t.Helper()
 	id, text, _ := strings.Cut(line, " ")
@@ -107,7 +107,7 @@ func (s *transcriptRunner) publishRule(line string) {
 	publishRuleDirectly(s.replica, store.RuleID(id), body)
 }
 
-// publishRuleDirectly puts a rule in force behind all others, or in place of its old edition.
+// publishRuleDirectly publishes a rule after all others, or replaces its published version.
 func publishRuleDirectly(s *store.State, id store.RuleID, body store.RuleBody) store.Rule {
 	row, known := s.Rules.ByID(id)
 	if !known {
@@ -163,7 +163,7 @@ func (s *transcriptRunner) printRuns() {
 	}
 }
 
-// describeRule renders what a record tells of a rule.
+// describeRule renders the rule fields of a record.
 func (s *transcriptRunner) describeRule(b *strings.Builder, rec store.Record) {
 	rule, ok := s.state.Rules.Get(rec.Rule)
 	if !ok {

@@ -20,22 +20,22 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the generated files; scripts/generate sets this flag")
 
-// TestTranscripts replays every transcript in testdata. They are the tests of
-// the commands and their documentation:
+// TestTranscripts replays every transcript in testdata. Transcripts both test and document
+// the commands:
 //
 //	# a comment
-//	given agents A, B available                   who is there; see transcript_format_test.go
+//	given agents A, B available                   setup; see transcript_format_test.go
 //	> agent.put {"id":"chris","name":"Chris"}     an entry with one command
 //	& agent.put {"id":"uk","name":"UK"}           another command in the same entry
-//	> @agent:mallory #key1 conversation.close {}  who asks, and under which key
-//	> ~gateway message.receive {}                 with which token
-//	> =5 agent.put {"id":"chris","name":"C"}      if its revision is 5; =* if it is there, =! if not
+//	> @agent:mallory #key1 conversation.close {}  the principal and the idempotency key
+//	> ~gateway message.receive {}                 the token
+//	> =5 agent.put {"id":"chris","name":"C"}      if its revision is 5; =* if it exists, =! if not
 //	+60s                                          time passes; the leader ticks
-//	! vip {"on":{"on":"tag_applied"},"steps":[]}  a rule is in force from here on
-//	? ring sales                                  what the state says
+//	! vip {"on":{"on":"tag_applied"},"steps":[]}  publishes a rule
+//	? ring sales                                  queries the state
 //
-// Below each line stands what came of it. After each step the state makes a trip
-// through a snapshot, and a replica that only knows the log agrees with it.
+// Each line is followed by its result. After each step the state is restored from a snapshot,
+// and must equal a replica that only applies the log.
 func TestTranscripts(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/*.txt")
 	if len(paths) < 10 {
@@ -62,12 +62,12 @@ func TestTranscripts(t *testing.T) {
 type transcriptRunner struct {
 	t       *testing.T
 	out     strings.Builder
-	state   *store.State // clones and goes through snapshots
-	replica *store.State // only ever applies
+	state   *store.State // is cloned and restored from snapshots
+	replica *store.State // only applies entries
 	nowMs   int64
 	minted  int
-	heard   []byte  // all that was asked
-	log     []Entry // all that was applied
+	heard   []byte  // all request input
+	log     []Entry // every applied entry
 	quiet   bool    // nothing is printed
 }
 
@@ -112,7 +112,7 @@ func (s *transcriptRunner) replay(text string) string {
 	return s.out.String()
 }
 
-// advanceTime lets time go by as a leader would: an entry at each moment that is due.
+// advanceTime advances the clock as a leader would, with an entry at each due time.
 func (s *transcriptRunner) advanceTime(d string) {
 	step, err := time.ParseDuration(d)
 	if err != nil {
@@ -179,7 +179,7 @@ func (s *transcriptRunner) parseItem(line string) Item {
 	return it
 }
 
-// fillGenerated fills in what a node would.
+// fillGenerated fills in the fields that the proposing node generates.
 func (s *transcriptRunner) fillGenerated(pointer any) Command {
 	switch c := pointer.(type) {
 	case *PutAgent:
@@ -257,8 +257,8 @@ func (s *transcriptRunner) apply(items ...Item) {
 	s.print(index, outcomes)
 }
 
-// checkRejections: an entry whose items were all refused leaves nothing behind but
-// their keys and their numbers.
+// checkRejections checks that an entry whose items were all rejected changes only the idempotency keys and
+// the sequence number.
 func (s *transcriptRunner) checkRejections(before *store.State, outcomes []store.Outcome) {
 	if len(outcomes) == 0 {
 		return
@@ -384,7 +384,7 @@ func (s *transcriptRunner) describe(rec store.Record) string {
 	return b.String()
 }
 
-// formatRestriction is a restriction as it stands in a transcript.
+// formatRestriction formats a restriction for a transcript.
 func formatRestriction(restriction string) string {
 	if restriction == "" {
 		return ""
@@ -490,7 +490,7 @@ func (s *transcriptRunner) runQuery(words []string) {
 	}
 }
 
-// formatTimeOfDay is the time of day, or "-".
+// formatTimeOfDay returns the time of day in UTC, or "-" for zero.
 func formatTimeOfDay(ms int64) string {
 	if ms == 0 {
 		return "-"
@@ -517,7 +517,7 @@ func restoreSnapshot(t *testing.T, data []byte) *store.State {
 	return s
 }
 
-// checkIndexes compares the indexes that were kept row by row with new ones.
+// checkIndexes compares the incrementally maintained indexes with rebuilt ones.
 func checkIndexes(t *testing.T, s *store.State) {
 	t.Helper()
 	var b bytes.Buffer

@@ -7,7 +7,7 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// TestWarningsHaveRows: each bit has its row, at its place, with a name and a sentence.
+// TestWarningsHaveRows checks that WarningTable has a row for each bit, in order, with a name and text.
 func TestWarningsHaveRows(t *testing.T) {
 	bit := store.Warnings(1)
 	for _, row := range store.WarningTable {
@@ -21,7 +21,7 @@ func TestWarningsHaveRows(t *testing.T) {
 	}
 }
 
-// putIneligibleTeam puts a team "u" that cannot take what comes to the inbox "i", for a reason.
+// putIneligibleTeam puts a team "u" that cannot take the conversations of inbox "i", for the given reason.
 func putIneligibleTeam(h *harness, reason string) {
 	h.t.Helper()
 	h.setUpTeam(2, store.RotationSettings{})
@@ -42,8 +42,8 @@ func putIneligibleTeam(h *harness, reason string) {
 	h.mustApply(open)
 }
 
-// TestTransferToTeamWithoutEligibleMember: who passes a conversation on to a team where nobody
-// could ever take it is told why, and the conversation says so, too.
+// TestTransferToTeamWithoutEligibleMember checks that a transfer to a team in which no member could ever take
+// the conversation returns a warning, and sets the same cause on the conversation.
 func TestTransferToTeamWithoutEligibleMember(t *testing.T) {
 	for reason, warning := range map[string]store.Warnings{
 		"no_members": store.WarnTeamNoMembers, "no_access": store.WarnTeamNoAccess, "no_language": store.WarnTeamNoLanguage, "": 0,
@@ -58,8 +58,8 @@ func TestTransferToTeamWithoutEligibleMember(t *testing.T) {
 	}
 }
 
-// TestUnassignedCauseAtOlderFeatureLevel: with the semantics of the release before the reason is as
-// it was.
+// TestUnassignedCauseAtOlderFeatureLevel checks that feature level 2 gives no warning and keeps the old
+// cause.
 func TestUnassignedCauseAtOlderFeatureLevel(t *testing.T) {
 	h := newHarness(t)
 	h.state.FeatureLevel = 2
@@ -69,8 +69,8 @@ func TestUnassignedCauseAtOlderFeatureLevel(t *testing.T) {
 	}
 }
 
-// TestEscalationToIneligibleTarget: an escalation to a team, or an agent, that could never take it
-// leaves it where it is, says why, and supervisors know.
+// TestEscalationToIneligibleTarget checks that an escalation to a team or agent that could never take the
+// conversation leaves it in place, records the reason and notifies supervisors.
 func TestEscalationToIneligibleTarget(t *testing.T) {
 	for _, reason := range []string{"no_members", "no_access", "no_language", ""} {
 		h := newHarness(t)
@@ -107,7 +107,7 @@ func requirementOfRow(c store.Conversation) *store.Requirement {
 	return &c.Requires
 }
 
-// TestAgentLosesInboxAccess: what an agent has of an inbox that is closed to her goes back, or stays.
+// TestAgentLosesInboxAccess checks that an agent who loses access keeps or requeues conversations, as asked.
 func TestAgentLosesInboxAccess(t *testing.T) {
 	for _, c := range []struct {
 		conversations string

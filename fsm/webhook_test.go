@@ -34,7 +34,7 @@ func init() {
 	laterRecords["record of a webhook"] = store.Record{ID: store.RecordID{Index: 8, N: 1}, Actor: "system:webhook", Event: store.WebhookStopped, EventDetails: store.EventDetails{Webhook: 3}}
 }
 
-// putWebhook puts a webhook that wants everything about conversations opened and closed.
+// putWebhook puts a webhook that subscribes to conversation.opened and conversation.closed.
 func (h *harness) putWebhook(id store.WebhookID) {
 	h.t.Helper()
 	h.mustApply(PutWebhook{ID: id, Name: "Hook", URL: "https://hooks.example.com/", Types: []string{"conversation.opened", "conversation.closed"},
@@ -50,8 +50,8 @@ func (h *harness) webhook(id store.WebhookID) store.Webhook {
 	return row
 }
 
-// TestWebhookSecrets: a secret that changes signs beside the one before for a day, also where
-// it is given by a PUT, and the same one again changes nothing.
+// TestWebhookSecrets checks that after a rotation, including one by PUT, both the old and the new secret sign
+// for a day. Putting the same secret again changes nothing.
 func TestWebhookSecrets(t *testing.T) {
 	h := newHarness(t)
 	h.putWebhook("crm")
@@ -82,7 +82,7 @@ func TestWebhookSecrets(t *testing.T) {
 	}
 }
 
-// TestWebhookLimits: what is too much is refused, and says what to do.
+// TestWebhookLimits checks that exceeding a limit gives an error that says what to do.
 func TestWebhookLimits(t *testing.T) {
 	h := newHarness(t)
 	for i := range MaxWebhooks {
@@ -107,8 +107,8 @@ func TestWebhookLimits(t *testing.T) {
 	}
 }
 
-// TestWebhookMissedEvents: records that go before a webhook was sent them are counted, and told once;
-// it goes on behind them.
+// TestWebhookMissedEvents checks that records deleted before delivery are counted as missed and reported
+// once, and that delivery continues after them.
 func TestWebhookMissedEvents(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})
@@ -162,7 +162,7 @@ func TestWebhookMissedEvents(t *testing.T) {
 	}
 }
 
-// TestDeadLetterLimit: beyond MaxDeadLetters the oldest go, and count as missed.
+// TestDeadLetterLimit checks that beyond MaxDeadLetters the oldest are dropped and counted as missed.
 func TestDeadLetterLimit(t *testing.T) {
 	h := newHarness(t)
 	h.putWebhook("crm")
@@ -178,8 +178,8 @@ func TestDeadLetterLimit(t *testing.T) {
 	}
 }
 
-// TestDeliveryReportFromFormerLeader: what a former leader tells after the next one has begun
-// changes nothing.
+// TestDeliveryReportFromFormerLeader checks that a former leader's report changes nothing once the next term
+// has begun.
 func TestDeliveryReportFromFormerLeader(t *testing.T) {
 	h := newHarness(t)
 	h.putWebhook("crm")
@@ -198,7 +198,7 @@ func TestDeliveryReportFromFormerLeader(t *testing.T) {
 	}
 }
 
-// TestWebhookBacklogs: counted together, webhooks wait for what each waits for alone.
+// TestWebhookBacklogs checks that counting all backlogs together agrees with counting each alone.
 func TestWebhookBacklogs(t *testing.T) {
 	h := newHarness(t)
 	h.setUpTeam(2, store.RotationSettings{})

@@ -12,7 +12,7 @@ import (
 	"github.com/rondohq/rondo/rotation"
 )
 
-// laterSamples are commands with the fields that came after their golden lines.
+// laterSamples are commands with fields that were added after their golden lines.
 var laterSamples = map[string]Command{
 	"entry with agent.put, attributes": PutAgent{ID: "chris", Name: "Chris", Email: "chris@example.com", Role: "supervisor", Onboarded: new(false),
 		Languages: []string{"es"}, Regions: []string{"EU"}, Skills: []string{"vip"}, Fields: map[string]string{"desk": "4"}, Collation: 1},
@@ -71,7 +71,7 @@ func init() {
 	})
 }
 
-// laterRecords likewise.
+// laterRecords are records with fields that were added after their golden lines.
 var laterRecords = map[string]store.Record{
 	"record with routing inputs": {ID: store.RecordID{Index: 8, N: 0}, Event: store.ConversationOpened, Conversation: 9, Number: 12, Routing: store.RoutingInputs{
 		Status: store.StatusOpen, State: store.StateAssigned, Priority: 3, QueueSeq: 4, Requires: store.Requirement{Language: "fi"},
@@ -111,7 +111,7 @@ func checkDecodes(t *testing.T, name, value string, want Command) {
 	}
 }
 
-// The samples of what happens to a conversation between its opening and its end.
+// Samples of the commands that act on a conversation between its opening and closing.
 func init() {
 	samples = append(samples,
 		HandOffConversation{"c1"},
@@ -168,8 +168,8 @@ type generatedSample struct {
 	value any
 }
 
-// generatedSamples returns a sample for each field of a command or row that has a since tag and
-// holds a number, a switch or a text. wire.golden pins those that have no hand-written sample.
+// generatedSamples returns a sample for each field of a command or row that has a since tag and holds a
+// number, bool or string. wire.golden pins those that have no hand-written sample.
 func generatedSamples() (list []generatedSample) {
 	written, _ := handWrittenSamples()
 	add := func(subject string, typ reflect.Type) {

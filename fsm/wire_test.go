@@ -113,7 +113,7 @@ func sampleEntry(c Command) Entry {
 	return Entry{Format: EntryFormat, MinSemantics: 1, TimeMs: 1_800_000_000_000, Items: []Item{it}}
 }
 
-// goldenLines returns what must never change, each with its name.
+// goldenLines returns the named encodings that must never change.
 func goldenLines() (lines [][2]string) {
 	add := func(name, value string) { lines = append(lines, [2]string{name, value}) }
 	for _, r := range registrations {
@@ -163,8 +163,7 @@ func goldenLines() (lines [][2]string) {
 	return lines
 }
 
-// enumerations are the words of the state, each list by the numbers that stand for
-// them.
+// enumerations returns the names of each enum in the state, indexed by their stored numbers.
 func enumerations() map[string][]string {
 	return map[string][]string{
 		"set owner": store.SetOwnerNames,
@@ -190,7 +189,7 @@ var sampleRecord = store.Record{
 
 var sampleGroupRecord = store.Record{ID: store.RecordID{Index: 1043, N: 0}, Seq: 78, TimeMs: 1_800_000_000_000, Actor: "agent:mallory", Event: store.GroupChanged, Group: 9}
 
-// sampleRows are what snapshots are made of.
+// sampleRows returns a sample of each kind of row in a snapshot.
 func sampleRows() map[string]any {
 	return map[string]any{
 		"header": store.SnapshotHeader{Magic: store.SnapshotMagic, Format: store.SnapshotFormat, Meta: store.Meta{Index: 1, Seq: 2, NowMs: 3, Chain: [32]byte{4}, ClusterID: "cl-1", FeatureLevel: 1,
@@ -310,9 +309,8 @@ func sampleRows() map[string]any {
 	}
 }
 
-// TestWireIsForEver: kinds, names, numbers and fields that stand in logs and
-// snapshots never change. scripts/generate appends new lines to the golden file,
-// but never rewrites an existing one.
+// TestWireIsForEver checks that the kinds, names, numbers and fields in logs and snapshots never change.
+// scripts/generate appends new lines to the golden file, but never rewrites an existing one.
 func TestWireIsForEver(t *testing.T) {
 	data, err := os.ReadFile(wireGolden)
 	if err != nil && !*update {
@@ -352,8 +350,8 @@ func TestWireIsForEver(t *testing.T) {
 	}
 }
 
-// TestEveryCommandHasASample with every field set, so that none is forgotten in
-// the golden file.
+// TestEveryCommandHasASample checks that each command has a sample with every field set, so that the golden
+// file misses none.
 func TestEveryCommandHasASample(t *testing.T) {
 	for _, r := range registrations {
 		found := false
@@ -378,7 +376,7 @@ func TestEveryCommandHasASample(t *testing.T) {
 	}
 }
 
-// TestOldEntriesAreRead: what the golden file holds decodes to what was written.
+// TestOldEntriesAreRead checks that the entries in the golden file decode to their samples.
 func TestOldEntriesAreRead(t *testing.T) {
 	data, err := os.ReadFile(wireGolden)
 	if err != nil {
@@ -419,8 +417,8 @@ func TestOldEntriesAreRead(t *testing.T) {
 	}
 }
 
-// TestCorruptEntriesAreDetected: no entry with a flipped bit, cut off or with something behind
-// it is ever accepted.
+// TestCorruptEntriesAreDetected checks that an entry with a flipped bit, a truncated entry and an entry with
+// trailing data are never accepted.
 func TestCorruptEntriesAreDetected(t *testing.T) {
 	for _, c := range samples {
 		data := EncodeEntry(sampleEntry(c))
@@ -449,14 +447,14 @@ func TestCorruptEntriesAreDetected(t *testing.T) {
 	}
 }
 
-// entryWithChecksum returns the data of an entry of any body, with a right checksum.
+// entryWithChecksum returns an encoded entry with the given body and a valid checksum.
 func entryWithChecksum(body []byte) []byte {
 	data := append([]byte{EntryFormat}, binary.BigEndian.AppendUint32(nil, crc32.Checksum(body, castagnoli))...)
 	return append(data, body...)
 }
 
-// TestNewerEntriesAreRejected: what this binary cannot know is an error that says
-// what to do, and changes nothing.
+// TestNewerEntriesAreRejected checks that an entry from a newer version changes nothing, and gives an error
+// that says what to do.
 func TestNewerEntriesAreRejected(t *testing.T) {
 	type newerEntry struct {
 		Entry
@@ -493,7 +491,7 @@ func TestNewerEntriesAreRejected(t *testing.T) {
 	}
 }
 
-// TestOneUnreadableItemStopsTheWholeEntry before anything is written.
+// TestOneUnreadableItemStopsTheWholeEntry checks that the entry fails before anything is written.
 func TestOneUnreadableItemStopsTheWholeEntry(t *testing.T) {
 	h := newHarness(t)
 	before := snapshotBytes(t, h.state)
