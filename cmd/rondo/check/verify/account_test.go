@@ -8,8 +8,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// clusterWithAccountOwners has three decisions for account owners: lou and max go to ana, who owns their colleague
-// kim, and sam goes to ben, who owns the saved account.
+// clusterWithAccountOwners returns a cluster with three account owner decisions: lou and max go to ana, who
+// owns their colleague kim, and sam goes to ben, who owns the saved account.
 func clusterWithAccountOwners(t *testing.T, level uint32) *testCluster {
 	c := newTestCluster(t, level)
 	c.createStaffedTeam(fsm.PutTeam{ID: "t"}, "ana", "ben")

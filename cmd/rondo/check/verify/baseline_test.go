@@ -61,8 +61,8 @@ func TestVerifyAfterRetention(t *testing.T) {
 	}
 }
 
-// TestLevel7Checks shows the verifier histories of level 6, which lacks the corrections, as if they
-// were of level 7.
+// TestLevel7Checks verifies histories from feature level 6, which lacks the level 7 fixes, as if they came
+// from level 7.
 func TestLevel7Checks(t *testing.T) {
 	skipIfShort(t)
 	for seed, name := range map[uint64]string{7: CheckQueue, 11: CheckReturn} {

@@ -14,9 +14,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// BenchmarkVerify decodes and verifies b.N events of a steady load on three teams of 20, and
-// reports the memory that the verifier holds afterwards. It counts the CPU time of Read, because the
-// benchmark spends most of its time making the events.
+// BenchmarkVerify decodes and verifies b.N events of a steady load on three teams of 20, and reports the
+// memory that the verifier holds afterwards. It counts the CPU time of Read, because the benchmark spends
+// most of its time generating the events.
 func BenchmarkVerify(b *testing.B) {
 	c := newTestCluster(b, store.MaxFeatureLevel)
 	c.mustApply(fsm.PutContact{ID: "p", Name: "P"})
@@ -63,7 +63,7 @@ func BenchmarkVerify(b *testing.B) {
 func liveHeap() int64 {
 	var stats runtime.MemStats
 	runtime.GC()
-	runtime.GC() // the first only empties the pools
+	runtime.GC() // the first GC only empties the pools
 	runtime.ReadMemStats(&stats)
 	return int64(stats.HeapAlloc)
 }

@@ -82,8 +82,8 @@ func TestVerifyEventFiles(t *testing.T) {
 	}
 }
 
-// TestVerifyLiveCluster: the command stops at the newest decision although the stream stays open, and gives up
-// on a stream that does not get there.
+// TestVerifyLiveCluster checks that the command stops at the newest decision although the stream stays
+// open, and times out on a stream that never reaches it.
 func TestVerifyLiveCluster(t *testing.T) {
 	events := clusterWithValidHistory(t, store.MaxFeatureLevel).events()
 	for newest, want := range map[string]int{history(events).openedEvent("rr8").ID: cli.ExitOK, "9999.0": cli.ExitTimeout} {

@@ -68,7 +68,7 @@ func newGreedyScenario(t testing.TB, seed uint64, presets []preset.Preset) *gree
 	g.team.Rotation.Strategy = store.StrategyNames[seed%4]
 	g.randomizeSettings(rules == nil) // a rule may choose a strategy that ignores weights
 	g.mustApply(append([]fsm.Command{g.team, g.inbox}, rules...)...)
-	if g.oneIn(5) && !usesLeastOpen(g) { // least_open makes up for a debit
+	if g.oneIn(5) && !usesLeastOpen(g) { // least_open compensates for a debit
 		g.debits = 5
 		g.mustApply(fsm.SkipTurn{Team: "t", Agent: greedy, Turns: &g.debits})
 	}
@@ -137,7 +137,7 @@ func (g *greedyScenario) randomizeSettings(weights bool) {
 	}
 }
 
-// play lets the leads arrive, and returns the moves that were accepted.
+// play sends the leads and returns the moves that were accepted.
 func (g *greedyScenario) play() (made []greedyMove) {
 	for n := range gameLeads {
 		for _, move := range g.tactic[n%len(g.tactic)] {

@@ -31,7 +31,7 @@ func TestOneLineCannotHideAWrongTurn(t *testing.T) {
 	}
 	for at, line := range lines {
 		wantReported("a reset line", at, []byte(`{"type":"reset"}`+"\n"), line)
-		if at < wrong { // nothing shows a cut end
+		if at < wrong { // a truncated end is undetectable
 			wantReported("a removed line", at)
 			wantReported("another type", at, bytes.Replace(line, []byte(`"type":"`), []byte(`"type":"stream.`), 1))
 		}
@@ -110,7 +110,7 @@ func TestGapsAndMissingFieldsAreNamed(t *testing.T) {
 	}
 }
 
-// TestExportThatGainsAnUnscopedToken: numbers that start in the middle, after events that a scoped token read, are no gap.
+// TestExportThatGainsAnUnscopedToken checks that event numbers starting mid-export are not seen as a gap.
 func TestExportThatGainsAnUnscopedToken(t *testing.T) {
 	h := newTestClusterWithTurns(t).events()
 	for _, e := range h[:len(h)-2] {
@@ -143,7 +143,7 @@ func TestHistoriesOfReleasesHaveNoViolations(t *testing.T) {
 	}
 }
 
-// TestTransferFromBeforeTheHistoryNeedsNoSlot: an agent at their limit keeps a conversation whose assignment is not in the history.
+// TestTransferFromBeforeTheHistoryNeedsNoSlot covers an agent at capacity with an earlier assignment.
 func TestTransferFromBeforeTheHistoryNeedsNoSlot(t *testing.T) {
 	c := newTestClusterWithTurns(t)
 	start := len(c.events())

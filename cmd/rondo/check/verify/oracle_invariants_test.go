@@ -9,9 +9,9 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// The verifier checks whom the cluster picks. This file checks what it cannot see in events: what
-// forms, redistributions and requeued leads do to contacts, and that timers for silence, wrap-up and
-// skill levels fire neither early nor late.
+// The verifier checks which agent the cluster picks. This file checks what events do not show: how forms,
+// redistributions and requeued leads affect contacts, and that timers for silence, wrap-up and skill levels
+// fire neither early nor late.
 
 // salesFeatures are the events, decision kinds, notes, skip reasons and probes that a load must reach.
 var salesFeatures = []string{
@@ -28,7 +28,7 @@ const silenceMs = 20_000
 // A recordWatcher follows a load's records.
 type recordWatcher struct {
 	next    store.RecordID
-	replied map[store.ConversationHandle]int64 // when, unless the customer has written or the rule has run since
+	replied map[store.ConversationHandle]int64 // reply time, until the customer writes or the rule runs
 }
 
 // checkInvariants checks the invariants that hold between entries, and sometimes one command's effect.
@@ -127,7 +127,7 @@ func (l *randomWorkload) auditTimers(c store.Conversation) {
 
 func (l *randomWorkload) accepts(c fsm.Command) bool { return l.apply(c)[0].Rejection == nil }
 
-// checkFormEffects: every form has a lead, and the contact's assigned conversations stay as they are.
+// checkFormEffects checks that every form has a lead and the contact's assigned conversations are unchanged.
 func (l *randomWorkload) checkFormEffects(seen featureCounts) {
 	c, _ := l.state.Conversations.ByID(l.randomConversation())
 	contact, _ := l.state.Contacts.Get(c.Contact)
@@ -160,7 +160,7 @@ func (l *randomWorkload) checkFormEffects(seen featureCounts) {
 	}
 }
 
-// checkRequeueEffects: ownership that came with an open lead follows the lead.
+// checkRequeueEffects checks that ownership that came with an open lead follows the lead.
 func (l *randomWorkload) checkRequeueEffects(seen featureCounts) {
 	contact, _ := l.state.Contacts.ByID(l.contactWithOpenLead())
 	lead, _ := l.state.Conversations.LatestInInbox(contact.Handle, 0)
@@ -177,7 +177,7 @@ func (l *randomWorkload) checkRequeueEffects(seen featureCounts) {
 	l.fail("the owner of %s did not follow %s", contact.ID, lead.ID)
 }
 
-// checkCloseEffects: closing a conversation starts its team's wrap-up time, and shortens none.
+// checkCloseEffects checks that closing a conversation starts its team's wrap-up time, and shortens none.
 func (l *randomWorkload) checkCloseEffects(seen featureCounts) {
 	c, _ := l.state.Conversations.ByID(l.randomConversation())
 	team, _ := l.state.Teams.Get(c.Assignment.Team)
@@ -199,8 +199,8 @@ func (l *randomWorkload) debitTurns(featureCounts) {
 	l.apply(fsm.SkipTurn{Team: l.randomTeam(), Agent: l.randomAgent(), Turns: l.randomLimit(3)})
 }
 
-// checkAgentDeletionEffects: a deleted agent's successors own every contact that no lead takes elsewhere, and the
-// agent keeps no account or open conversation.
+// checkAgentDeletionEffects checks that a deleted agent's successors own every contact that no lead takes
+// elsewhere, and the agent keeps no account or open conversation.
 func (l *randomWorkload) checkAgentDeletionEffects(seen featureCounts) {
 	leaver, _ := l.state.Agents.ByID(l.randomAgent())
 	team, _ := l.state.Teams.ByID(l.randomTeam())

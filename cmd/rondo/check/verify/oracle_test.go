@@ -82,7 +82,7 @@ func (l *randomWorkload) saveFailingEvents(seed uint64) {
 	}
 }
 
-// TestTruncatedHistoryHasNoFalseViolations: a history whose start was deleted, at any point, raises no false alarm.
+// TestTruncatedHistoryHasNoFalseViolations checks that a history with any prefix deleted raises no false alarm.
 func TestTruncatedHistoryHasNoFalseViolations(t *testing.T) {
 	turns := 0
 	for seed := range *seeds / 4 {

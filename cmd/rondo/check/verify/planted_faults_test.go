@@ -109,7 +109,7 @@ func setAssignee(agent string) func(*Decision) {
 	return func(d *Decision) { d.Assignee, d.CursorAfter = agent, agent }
 }
 
-// blankEvent removes what an event says, without leaving a gap.
+// blankEvent clears an event's content without leaving a gap in the numbering.
 func blankEvent(e *Event) { e.Type, e.Data = "other", Data{Number: e.Data.Number, Seq: e.Data.Seq} }
 
 // Each fault returns the event that the report must name.
@@ -262,7 +262,7 @@ var plantedFaults = []struct {
 
 func markDecidedByRule(d *Decision) { d.Kind, d.ConsumedTurn = "rule", false }
 
-// TestPlantedFaultsAreReported: each fault is the report's first violation, with the right event.
+// TestPlantedFaultsAreReported checks that each fault is the report's first violation, with the right event.
 func TestPlantedFaultsAreReported(t *testing.T) {
 	c := clusterWithTotals(t)
 	if r := verifyEvents(c.events()); !r.OK || r.NotCheckable > 0 {

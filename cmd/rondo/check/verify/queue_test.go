@@ -38,7 +38,7 @@ func TestReservedConversationKeepsQueueOrder(t *testing.T) {
 	}
 }
 
-// The history of level 9 is what a cluster of level 10 would write without its order.
+// TestOvertakingByReservedConversationIsFound relabels a level 9 history as level 10, which forbids overtaking.
 func TestOvertakingByReservedConversationIsFound(t *testing.T) {
 	events := slotBehindEscalation(t, 9)
 	events[1].Data.FoundedAt = 10 // the first numbered event
@@ -47,7 +47,7 @@ func TestOvertakingByReservedConversationIsFound(t *testing.T) {
 	}
 }
 
-// A cluster that is upgraded with conversations waiting raises no false alarm, before or after.
+// TestOracleAcrossUpgrade checks that an upgrade with waiting conversations raises no false alarm, before or after.
 func TestOracleAcrossUpgrade(t *testing.T) {
 	for seed := range *seeds / 4 {
 		l := newRandomWorkloadAtLevel(t, seed, 9).run(oracleEntries / 2)

@@ -101,8 +101,8 @@ func TestAnotherAgentForTheSameReasonIsReported(t *testing.T) {
 	}
 }
 
-// TestTurnCannotBeRelabelled gives a turn every other kind of the server, so a new kind needs a check. Only
-// manual can be true, because a help desk's ticket can arrive with an assignee.
+// TestTurnCannotBeRelabelled relabels a turn with every other decision kind, so a new kind needs a check.
+// Only manual can be valid, because a help desk's ticket can arrive with an assignee.
 func TestTurnCannotBeRelabelled(t *testing.T) {
 	c := clusterWithReasons(t, store.MaxFeatureLevel)
 	for _, kind := range append([]string{"invented"}, store.DecisionKinds...) {
@@ -118,7 +118,7 @@ func TestTurnCannotBeRelabelled(t *testing.T) {
 	}
 }
 
-// TestOwnersThatEventsDoNotShow: an owner whom the events cannot name is no violation, and is not counted as checked.
+// TestOwnersThatEventsDoNotShow checks that an unknown owner is neither a violation nor counted as checked.
 func TestOwnersThatEventsDoNotShow(t *testing.T) {
 	c := clusterWithReasons(t, store.MaxFeatureLevel)
 	c.mustApply(fsm.PutContact{ID: "sam", Blocked: true}, fsm.PutContactOwner{Contact: "sam", Agent: "ana"})
@@ -141,7 +141,7 @@ func TestOwnersThatEventsDoNotShow(t *testing.T) {
 	wantFalseReason(t, h, editDecision(h.lastDecision("again"), setAssignee("ben")), "the owner of contact kim is ana")
 }
 
-// TestErasureDuringAnExport: the events that an exporter reads after an erasure have another id for the contact.
+// TestErasureDuringAnExport covers an export in which the contact's id changes midway because of an erasure.
 func TestErasureDuringAnExport(t *testing.T) {
 	c := clusterWithReasons(t, store.MaxFeatureLevel)
 	c.mustApply(fsm.PutContact{ID: "eve@example.com", Owner: "ana"})

@@ -9,8 +9,8 @@ import (
 	"github.com/rondohq/rondo/fsm/store"
 )
 
-// The parts of a load with accounts, skill levels and exclusions. They draw no random numbers
-// unless load.accounts is set, so the other seeds are unaffected.
+// This file adds accounts, skill levels and exclusions to the workload. It draws no random numbers unless
+// randomWorkload.accounts is set, so the other seeds are unaffected.
 
 func (l *randomWorkload) withSkills(r *store.Requirement) *store.Requirement {
 	if !l.accounts {

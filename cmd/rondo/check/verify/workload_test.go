@@ -24,8 +24,8 @@ type randomWorkload struct {
 	periodic  bool // quotas, totals, corrections and wrap-up are used; see workload_periods_test.go
 	opened    int
 	lastTeam  fsm.Command                  // repeated, as `rondo apply` does
-	blocked   map[store.ContactHandle]bool // as audit last saw them
-	violation string                       // the first finding of audit
+	blocked   map[store.ContactHandle]bool // as auditEntry last saw them
+	violation string                       // the first violation found
 	watch     *recordWatcher               // see oracle_invariants_test.go
 }
 
@@ -137,7 +137,7 @@ func (l *randomWorkload) randomRequirement() *store.Requirement {
 
 func (l *randomWorkload) putAgent(id store.AgentID) fsm.Command {
 	a := putAgent(id)
-	a.SortKey = cbor.ByteString(l.randomID("", 10)) // the order of names is not that of ids
+	a.SortKey = cbor.ByteString(l.randomID("", 10)) // so that name order differs from id order
 	a.Languages, a.Regions, a.Skills = l.randomSubset("de", "en", "fr"), l.randomSubset("n", "s", "e", "w"), l.randomSubset("tax")
 	if l.IntN(2) == 0 {
 		a.Limits = &fsm.LimitSettings{Open: l.randomLimit(4)}
@@ -242,8 +242,8 @@ func (l *randomWorkload) run(n int) *randomWorkload {
 	return l
 }
 
-// salesCommands makes rare combinations likely: a contact with both a lead and a conversation in
-// the queues, deputies who are asked to take leads, and several agents who return in one entry.
+// salesCommands makes rare combinations likely: a contact with both a lead and a conversation in the
+// queues, deputies who are offered leads, and several agents who return in one entry.
 func (l *randomWorkload) salesCommands() (commands []fsm.Command) {
 	if l.IntN(3) > 0 {
 		contact := l.randomContact()
